@@ -27,8 +27,8 @@ type ServiceOptions struct {
 	Prefix  string           // of all keys that the run writes; nobody else has any there
 	Read    *smr.Consistency // clients read; nil: they write
 	Reads   []smr.Consistency
-	Servers Servers
-	Setup   string // of servers that were started for the run; may be empty // how its servers are struck; nil: they are left alone
+	Servers Servers // how its servers are struck
+	Setup   string  // of servers that were started for the run; may be empty
 }
 
 // ServiceCluster is a system that runs elsewhere ([smr.Service]), with the clients of every other

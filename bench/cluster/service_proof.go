@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -86,7 +87,8 @@ func (w *writes) acknowledged() uint64 {
 
 // Limits on what comes after a run. They are for systems that do not answer any more.
 const (
-	listLimit   = 10 * time.Second // without another key
+	listLimit   = 30 * time.Second // without another key: three rounds of an election of NATS
+	auditLimit  = 10 * time.Second
 	removeLimit = 15 * time.Second // and a second more for so many keys:
 	removeRate  = 1000
 )
@@ -97,13 +99,14 @@ func (c *ServiceCluster) list(visit func(smr.Item)) error {
 	defer cancel()
 	limit := time.AfterFunc(listLimit, cancel)
 	defer limit.Stop()
-	n := 0
-	return c.service.Service.List(ctx, c.service.Prefix, func(item smr.Item) {
-		if n++; n%removeRate == 0 {
-			limit.Reset(listLimit)
-		}
+	err := c.service.Service.List(ctx, c.service.Prefix, func(item smr.Item) {
+		limit.Reset(listLimit)
 		visit(item)
 	})
+	if errors.Is(err, context.Canceled) {
+		return fmt.Errorf("the servers sent no key for %v", listLimit)
+	}
+	return err
 }
 
 // prove reads back all keys. Nobody writes any more.
@@ -170,7 +173,7 @@ func (c *ServiceCluster) audit(p *Proof) {
 		p.Unseen = "what each server holds cannot be seen"
 		return
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), listLimit)
+	ctx, cancel := context.WithTimeout(context.Background(), auditLimit)
 	defer cancel()
 	var err error
 	if p.Digests, p.Revision, err = auditor.Digests(ctx); err != nil {

@@ -27,7 +27,7 @@ func consbench(t *testing.T, args ...string) string {
 	t.Helper()
 	var out, complaints bytes.Buffer
 	if status := cmd.Main(protocols(), args, &out, &complaints); status != 0 {
-		t.Fatalf("consbench-peers %s: status %d\n%s%s", strings.Join(args, " "), status, &out, &complaints)
+		t.Fatalf("consbench-peers %s: status %d\n%s%s", strings.Join(args, " "), status, &complaints, &out)
 	}
 	return out.String()
 }

@@ -258,14 +258,22 @@ const mostHashed = 256 << 20
 
 // Digests implements [smr.Auditor].
 func (e *etcd) Digests(ctx context.Context) (digests []uint64, revision uint64, err error) {
-	r, err := e.Get(ctx, "consbench/", clientv3.WithCountOnly())
+	var r *clientv3.GetResponse
+	err = persist(ctx, func(ctx context.Context) (err error) {
+		r, err = e.Get(ctx, "consbench/", clientv3.WithCountOnly())
+		return err
+	})
 	if err != nil {
 		return nil, 0, err
 	}
 	var compacted []int64
 	for _, client := range e.each {
 		server := pb.NewMaintenanceClient(client.ActiveConnection())
-		s, err := server.Status(ctx, &pb.StatusRequest{})
+		var s *pb.StatusResponse
+		err := persist(ctx, func(ctx context.Context) (err error) {
+			s, err = server.Status(ctx, &pb.StatusRequest{})
+			return err
+		})
 		if err != nil {
 			return nil, 0, err
 		}

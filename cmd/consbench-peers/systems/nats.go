@@ -158,9 +158,12 @@ func (s *stream) Members(ctx context.Context) []smr.Member {
 }
 
 // List implements [smr.Service]. A message that the stream has twice is visited twice.
+//
+// Consumers are made by the leader of the cluster's metadata, which may be elected later than that of
+// the stream. Until then nobody answers, so only another attempt helps.
 func (s *stream) List(ctx context.Context, prefix string, visit func(smr.Item)) error {
 	seen := uint64(0) // the last sequence number, for another attempt
-	return persist(ctx, func(context.Context) error {
+	return persist(ctx, func(ctx context.Context) error {
 		here, err := s.stream(ctx)
 		if err != nil {
 			return err

@@ -261,7 +261,11 @@ func (e *ensemble) children(ctx context.Context, dir string) (names []string, er
 
 // List implements [smr.Service].
 func (e *ensemble) List(ctx context.Context, prefix string, visit func(smr.Item)) error {
-	if _, err := within(ctx, func() (string, error) { return e.Sync("/") }); err != nil { // this server may lag behind
+	err := persist(ctx, func(ctx context.Context) error { // this server may lag behind
+		_, err := within(ctx, func() (string, error) { return e.Sync("/") })
+		return err
+	})
+	if err != nil {
 		return err
 	}
 	var one sync.Mutex
