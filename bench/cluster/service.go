@@ -60,6 +60,7 @@ type ServiceCluster struct {
 	probing sync.WaitGroup
 	members atomic.Pointer[[]smr.Member]
 
+	sound   smr.Time // when a server last answered while no write had failed
 	down    map[downKey]bool
 	cut     map[[2]smr.NodeID]int // links, from and to: how many faults keep them so
 	outcome *Outcome              // after Stop
@@ -342,17 +343,18 @@ func (c *ServiceCluster) unusable() error {
 	if err := c.service.Servers.Err(); err != nil {
 		return err
 	}
-	if c.Now() < smr.Time(useless) || c.written.acknowledged() > 0 {
+	err, members := c.failure.Load(), *c.members.Load()
+	if err == nil && slices.ContainsFunc(members, func(m smr.Member) bool { return m.Err == nil }) {
+		c.sound = c.Now() // the first leader may take long
+	}
+	if c.Now()-c.sound < smr.Time(useless) || c.written.acknowledged() > 0 {
 		return nil
 	}
-	if err := c.failure.Load(); err != nil {
+	if err != nil {
 		return fmt.Errorf("no write was acknowledged within %v; the last error was: %w", useless, *err)
 	}
 	var why []string
-	for i, m := range *c.members.Load() {
-		if m.Err == nil {
-			return nil // a leader may take longer
-		}
+	for i, m := range members {
 		why = append(why, fmt.Sprintf("n%d: %v", i+1, m.Err))
 	}
 	return fmt.Errorf("none of the servers has answered within %v: %s", useless, strings.Join(why, "; "))

@@ -15,6 +15,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 
+	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/servers"
 	"github.com/consbench/consbench/bench/smr"
@@ -83,14 +84,14 @@ func TestEtcdCrash(t *testing.T) {
 func TestEtcd(t *testing.T) {
 	withServers(t)
 	dir := t.TempDir()
-	cluster, err := servers.Start(systems.Etcd.Service.Server, servers.Options{
+	local, err := servers.Start(systems.Etcd.Service.Server, servers.Options{
 		Nodes: 3, Dir: dir, ElectionMin: smr.Time(500 * time.Millisecond), Heartbeat: smr.Time(50 * time.Millisecond),
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer cluster.Close()
-	at := strings.Join(cluster.Endpoints(), ",")
+	defer local.Close()
+	at := strings.Join(local.Endpoints(), ",")
 	run := func(args ...string) result.Run {
 		t.Helper()
 		return measured(t, append([]string{"run", "--system", "etcd", "--endpoints", at, "--warmup", "100ms", "-d", "500ms"}, args...)...)[0]
@@ -105,7 +106,7 @@ func TestEtcd(t *testing.T) {
 	if f := r.Faults[0]; f.Skipped != "" || f.Unavailable < int64(400*time.Millisecond) {
 		t.Errorf("%+v", f)
 	}
-	client, err := clientv3.New(clientv3.Config{Endpoints: cluster.Endpoints(), Logger: zap.NewNop()})
+	client, err := clientv3.New(clientv3.Config{Endpoints: local.Endpoints(), Logger: zap.NewNop()})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -124,6 +125,35 @@ func TestNATS(t *testing.T) {
 		"--fault", "crash leader at 500ms for 1s")[0]
 	if r.Faults[0].Skipped != "" || r.Faults[0].Unavailable == 0 {
 		t.Errorf("%+v", r.Faults[0])
+	}
+}
+
+// TestNATSWithoutLeader: a server that answers is not called silent because its stream has no leader.
+func TestNATSWithoutLeader(t *testing.T) {
+	withServers(t)
+	local, err := servers.Start(systems.NATS.Service.Server, servers.Options{Nodes: 3, Dir: t.TempDir()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer local.Close()
+	for _, id := range []smr.NodeID{2, 3} {
+		if err := local.Strike(cluster.ReplicaCrash, id, ""); err != nil {
+			t.Fatal(err)
+		}
+	}
+	client, err := systems.NATS.Service.Connect(smr.ServiceConfig{Endpoints: local.Endpoints()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer client.Close()
+	var m smr.Member
+	for attempt := 0; attempt < 16 && m.Name == ""; attempt++ { // it is still starting
+		ctx, cancel := context.WithTimeout(t.Context(), 500*time.Millisecond)
+		m = client.Members(ctx)[0]
+		cancel()
+	}
+	if m.Err != nil || m.Name != "n1" || m.Leader {
+		t.Errorf("%+v", m)
 	}
 }
 

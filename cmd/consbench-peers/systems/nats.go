@@ -135,12 +135,6 @@ func (s *stream) Read(ctx context.Context, key, _ string) (smr.Item, error) {
 
 // Members implements [smr.Service]. The leader is that of the stream.
 func (s *stream) Members(ctx context.Context) []smr.Member {
-	leader := ""
-	if here, err := s.stream(ctx); err == nil {
-		if info, err := here.Info(ctx); err == nil && info.Cluster != nil {
-			leader = info.Cluster.Leader
-		}
-	}
 	all := make([]smr.Member, len(s.each))
 	var group sync.WaitGroup
 	for i, one := range s.each {
@@ -149,11 +143,20 @@ func (s *stream) Members(ctx context.Context) []smr.Member {
 				all[i] = smr.Member{Err: cmp.Or(one.LastError(), err)}
 				return
 			}
-			name := one.ConnectedServerName()
-			all[i] = smr.Member{Name: name, Leader: name == leader || len(s.each) == 1, Version: one.ConnectedServerVersion()}
+			all[i] = smr.Member{Name: one.ConnectedServerName(), Version: one.ConnectedServerVersion()}
 		})
 	}
+	// This comes second: during an election it takes all the time, and servers that answer would seem silent.
+	leader := ""
+	if here, err := s.stream(ctx); err == nil {
+		if info, err := here.Info(ctx); err == nil && info.Cluster != nil {
+			leader = info.Cluster.Leader
+		}
+	}
 	group.Wait()
+	for i, m := range all {
+		all[i].Leader = m.Err == nil && (m.Name == leader || len(all) == 1)
+	}
 	return all
 }
 
