@@ -33,9 +33,10 @@ func (m *Mail) release() {
 // Size is the length of the frame.
 func (m *Mail) Size() int { return len(m.Data) + len(m.Body) }
 
-// Lender is what a Port may implement whose frames stay within the process.
+// Lender is what a Port may implement that has a use for a body after Send has returned.
 type Lender interface {
-	// Lend is Send for a body in memory that several hold: the receiver may read it there.
+	// Lend is Send for a body in memory that several hold: a receiver within the process may read
+	// it there, and a socket is given several at once.
 	Lend(now smr.Time, to smr.NodeID, channel uint8, head, body []byte, at arena.Place)
 }
 
@@ -47,6 +48,14 @@ func Lend(p Port, now smr.Time, to smr.NodeID, channel uint8, head, body []byte,
 	} else {
 		p.Send(now, to, channel, head, body)
 	}
+}
+
+// Fetcher is what a Port may implement whose mail is brought by goroutines of its own. These wait for
+// the runtime's poller, which a process without an idle processor asks only every 10 ms.
+type Fetcher interface {
+	// Fetch does their work now, as far as it can without waiting, and wakes the port's Waker if mail
+	// has come. It is called between turns, by whoever takes them. Mail comes without it, too.
+	Fetch()
 }
 
 // Port is one replica's end of a network. All methods but Close belong to one

@@ -46,6 +46,9 @@ func Storm(t *testing.T, net netsim.Network, seed uint64) {
 						t.Errorf("seed %d: %v in life %d heard from %v only; %+v", seed, id, life, heard, port.Stats())
 						break
 					}
+					if f, ok := port.(netsim.Fetcher); ok && rng.IntN(2) == 0 {
+						f.Fetch()
+					}
 					port.PeerChanges(func(smr.NodeID, bool) {})
 					port.Poll(now)
 					for m, ok := port.Next(); ok; m, ok = port.Next() {

@@ -22,10 +22,11 @@
 //
 // # Sending
 //
-// The turn itself writes. Send gathers small frames in the connection's buffer; a
-// large body is written at once, behind what was gathered, with one writev and no
-// copy. Flush writes the rest. These writes never block: what the socket does not
-// take goes to a bounded queue, drained by a goroutine that waits for the socket.
+// The turn itself writes. Send gathers small frames in the connection's buffer, and
+// Lend holds large bodies where they lie; Flush writes both with one writev. A large
+// body that is only borrowed is written at once. These writes never block: what the
+// socket does not take goes to a bounded queue, drained by a goroutine that waits for
+// the socket.
 // While that queue is not empty all frames go there, so their order is kept. Frames
 // that find it full are dropped whole and counted. With TLS, everything goes there.
 //
@@ -37,4 +38,8 @@
 // off at the end of a chunk is moved to the start of the next one. A connection has
 // a fixed number of chunks: when the port has them all, nobody reads, and TCP holds
 // the sender.
+//
+// On Linux and macOS a port is a [netsim.Fetcher]: between turns it can read its
+// sockets and drain its queues itself, so that nobody has to be woken. Connections
+// with TLS are left to their goroutines.
 package tcp

@@ -26,21 +26,21 @@ func TestEarlierLife(t *testing.T) {
 	}
 	p := one.(*port)
 	q := p.peers.Get(2)
-	connect := func() (*conn, func()) {
+	connect := func(before *conn) (*conn, func()) {
 		two, err := network.Open(2, parker)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for !network.Connected(1, 2) {
+		for q.conn.Load() == before || !network.Connected(1, 2) { // its end may not have been noticed yet
 			if !parker.Park(limit) {
 				t.Fatal("no connection")
 			}
 		}
 		return q.conn.Load(), func() { two.Close() }
 	}
-	old, crash := connect()
+	old, crash := connect(nil)
 	crash()
-	now, crash := connect()
+	now, crash := connect(old)
 	defer crash()
 	if now == old || now.call <= old.call {
 		t.Fatalf("call %d came after call %d", now.call, old.call)

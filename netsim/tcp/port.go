@@ -2,11 +2,14 @@ package tcp
 
 import (
 	"context"
+	"maps"
 	"net"
+	"slices"
 	"sync"
 	"sync/atomic"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/arena"
 	"github.com/consbench/consbench/netsim"
 )
 
@@ -21,13 +24,14 @@ type port struct {
 	peers  netsim.Table[*peer] // does not change
 
 	// The turn's side.
-	stats netsim.Stats
-	dirty []*conn
-	now   smr.Time         // of the last Poll
-	taken []segment        // by the last Poll
-	next  int              // segment in taken
-	rest  []byte           // of that segment
-	held  *netsim.HoldBack // not yet due
+	stats  netsim.Stats
+	dirty  []*writer
+	polled pollSet
+	now    smr.Time         // of the last Poll
+	taken  []segment        // by the last Poll
+	next   int              // segment in taken
+	rest   []byte           // of that segment
+	held   *netsim.HoldBack // not yet due
 
 	spent bool // taken holds the last of a chunk
 
@@ -227,6 +231,11 @@ func (p *port) received(m netsim.Mail) (netsim.Mail, bool) {
 }
 
 func (p *port) Send(now smr.Time, to smr.NodeID, channel uint8, head, body []byte) {
+	p.Lend(now, to, channel, head, body, arena.Place{})
+}
+
+// Lend implements netsim.Lender. The body is held until Flush at the latest.
+func (p *port) Lend(now smr.Time, to smr.NodeID, channel uint8, head, body []byte, at arena.Place) {
 	size := len(head) + len(body)
 	p.stats.SentFrames++
 	p.stats.SentBytes += uint64(size)
@@ -244,8 +253,9 @@ func (p *port) Send(now smr.Time, to smr.NodeID, channel uint8, head, body []byt
 		p.stats.Dropped[netsim.DropDown]++
 		return
 	}
+	f := outgoing{channel: channel, head: head, body: body, block: at.Block}
 	if q.out.Straight() {
-		p.put(c, channel, 0, false, head, body)
+		p.put(&c.out, &f)
 		return
 	}
 	fate := q.out.Send(now, size)
@@ -255,25 +265,24 @@ func (p *port) Send(now smr.Time, to smr.NodeID, channel uint8, head, body []byt
 	}
 	p.stats.Duplicated += uint64(fate.Copies - 1)
 	for i := range fate.Copies {
-		p.put(c, channel, fate.Due[i]-now, fate.Reordered[i], head, body)
+		f.hold, f.reordered = fate.Due[i]-now, fate.Reordered[i]
+		p.put(&c.out, &f)
 	}
 }
 
-func (p *port) put(c *conn, channel uint8, hold smr.Time, reordered bool, head, body []byte) {
-	if !c.send(channel, hold, reordered, head, body) {
+func (p *port) put(w *writer, f *outgoing) {
+	if !w.send(f) {
 		p.stats.Dropped[netsim.DropFull]++
-		return
-	}
-	if !c.dirty && len(c.out) > 0 {
-		c.dirty = true
-		p.dirty = append(p.dirty, c)
+	} else if !w.dirty {
+		w.dirty = true
+		p.dirty = append(p.dirty, w)
 	}
 }
 
 func (p *port) Flush(smr.Time) {
-	for i, c := range p.dirty {
-		c.flush()
-		c.dirty = false
+	for i, w := range p.dirty {
+		w.flush()
+		w.dirty = false
 		p.dirty[i] = nil
 	}
 	p.dirty = p.dirty[:0]
@@ -311,10 +320,11 @@ func (p *port) Close() error {
 		return nil
 	}
 	p.closed = true
-	for sock := range p.socks {
-		reset(sock)
-	}
+	socks := slices.Collect(maps.Keys(p.socks))
 	p.mu.Unlock()
+	for _, sock := range socks {
+		reset(sock) // not under mu: it waits for a read, which may be about to deliver
+	}
 	p.cancel()
 	for _, q := range p.peers.All() {
 		if c := q.conn.Load(); c != nil {

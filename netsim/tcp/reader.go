@@ -1,6 +1,7 @@
 package tcp
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -36,64 +37,111 @@ type reader struct {
 	made    int      // chunks in existence
 	stopped bool
 
-	// The largest frame beyond a chunk that has come whole: a claim up to this size
-	// is believed. It belongs to run.
-	largest int
+	// Whoever reads holds reading: run, or the turn in fetch. It comes before mu.
+	reading sync.Mutex
+	chunk   *chunk // that is read into; nil: another is needed
+	partial []byte // what has come of a frame that is cut off; ends at chunk.mem[end] if there is a chunk
+	end     int
+	need    int   // bytes of that frame in all, as far as can be told
+	largest int   // of the frames that were cut off and have come whole: a claim up to this size is believed
+	err     error // why nothing more is read
+
+	readSocket func(fd uintptr) // for conn.raw, made once
 }
 
 func (r *reader) init(c *conn) {
-	r.conn = c
-	r.freed.L = &r.mu
+	r.conn, r.freed.L = c, &r.mu
+	r.readSocket = func(fd uintptr) {
+		if r.read(fd); r.chunk == nil { // the end of a chunk says nothing of that of the mail
+			r.read(fd)
+		}
+	}
 }
 
 // run reads until the connection ends.
 func (r *reader) run() {
-	defer r.conn.kill()
-	if err := r.read(); err != nil {
-		r.conn.port.net.opt.Report(fmt.Errorf("tcp: connection of %v with %v: %w", r.conn.port.id, r.conn.peer.id, err))
+	c := r.conn
+	defer c.kill()
+	read := func(fd uintptr) bool {
+		r.reading.Lock()
+		defer r.reading.Unlock()
+		return r.read(fd)
+	}
+	r.reading.Lock()
+	defer r.reading.Unlock()
+	for r.err == nil && r.makeRoom(true) {
+		if c.raw == nil {
+			r.got(c.stream.Read(r.chunk.mem[r.end:]))
+			continue
+		}
+		r.reading.Unlock()
+		err := c.raw.Read(read)
+		r.reading.Lock()
+		r.err = cmp.Or(r.err, err)
+	}
+	if r.err != nil && !isOver(r.err) {
+		c.port.net.opt.Report(fmt.Errorf("tcp: connection of %v with %v: %w", c.port.id, c.peer.id, r.err))
 	}
 }
 
-// read returns an error only if what came was damaged.
-func (r *reader) read() error {
-	p := r.conn.port
-	maxFrame := p.net.opt.MaxFrame
-	ch := r.take(0, 0)
-	wanted := 0        // size of the frame that was cut off last
-	given, end := 0, 0 // ch.mem[:given] has been passed on, ch.mem[given:end] not yet
-	for ch != nil {
-		n, err := r.conn.stream.Read(ch.mem[end:])
-		end += n
-		whole, need, bad := scan(ch.mem[given:end], maxFrame)
-		if bad != nil {
-			return bad
-		}
-		if whole > 0 {
-			r.largest = max(r.largest, wanted)
-		}
-		wanted = need
-		cut := given + whole // where the cut-off frame begins
-		full := r.retire(len(ch.mem), cut, end, need)
-		if whole > 0 || full {
-			p.deliver(r.conn, segment{ch, ch.mem[given:cut:cut], full})
-			given = cut
-		}
-		if err != nil {
-			if isOver(err) {
-				return nil
-			}
-			return err
-		}
-		if full {
-			// The old chunk may come back from the port and be taken again: copy
-			// works on itself.
-			rest := ch.mem[cut:end]
-			if ch = r.take(len(rest), need); ch != nil {
-				given, end = 0, copy(ch.mem, rest)
-			}
-		}
+// fetch reads in the place of run, unless that is at it. What it leaves in the socket still wakes run,
+// which sleeps only when it has found the socket empty.
+func (r *reader) fetch() {
+	if !r.reading.TryLock() {
+		return
 	}
-	return nil
+	_ = r.conn.raw.Control(r.readSocket) // an error says that the connection has ended already
+	failed := r.err != nil
+	r.reading.Unlock()
+	if failed {
+		r.conn.kill() // run wakes up and reports it
+	}
+}
+
+// read reads once, without waiting for the socket or for a chunk. It reports false if the socket is empty.
+func (r *reader) read(fd uintptr) bool {
+	if r.err != nil || !r.makeRoom(false) {
+		return true
+	}
+	n, err := readNow(fd, r.chunk.mem[r.end:])
+	if n == 0 && err == nil {
+		return false
+	}
+	r.got(n, err)
+	return true
+}
+
+// makeRoom reports whether there is a chunk to read into; see take.
+func (r *reader) makeRoom(wait bool) bool {
+	if r.chunk != nil {
+		return true
+	}
+	if r.chunk = r.take(len(r.partial), r.need, wait); r.chunk == nil {
+		return false
+	}
+	r.end = copy(r.chunk.mem, r.partial) // it may be the old chunk again: copy works on itself
+	r.partial = r.chunk.mem[:r.end]
+	return true
+}
+
+// got takes the outcome of a read into the chunk, and passes whole frames to the port.
+func (r *reader) got(n int, err error) {
+	p, data := r.conn.port, r.chunk.mem[r.end-len(r.partial):r.end+n]
+	whole, need, bad := scan(data, p.net.opt.MaxFrame)
+	if r.err = cmp.Or(bad, err); bad != nil {
+		return
+	}
+	if whole > 0 {
+		r.largest = max(r.largest, r.need)
+	}
+	r.partial, r.end, r.need = data[whole:], r.end+n, need
+	full := r.retire(len(r.chunk.mem), r.end-len(r.partial), r.end, need)
+	if whole > 0 || full {
+		p.deliver(r.conn, segment{r.chunk, data[:whole:whole], full})
+	}
+	if full {
+		r.chunk = nil
+	}
 }
 
 // isOver reports whether an error says no more than that a connection has ended.
@@ -113,9 +161,9 @@ func (r *reader) retire(size, cut, end, need int) bool {
 
 // take returns a chunk that has room for have bytes of a frame and more, if
 // possible for all of its need bytes. It does not trust a need that is larger than
-// all frames before: memory then at most doubles with what has come. It waits for
-// the port if the port has all chunks, and returns nil when the connection has ended.
-func (r *reader) take(have, need int) *chunk {
+// all frames before: memory then at most doubles with what has come. It returns nil
+// when the connection has ended, and if the port has all chunks and is not to be waited for.
+func (r *reader) take(have, need int, wait bool) *chunk {
 	opt := &r.conn.port.net.opt
 	size := max(opt.ChunkSize, min(need, max(2*have, r.largest)))
 	r.mu.Lock()
@@ -134,6 +182,9 @@ func (r *reader) take(have, need int) *chunk {
 		if r.made < opt.Chunks {
 			r.made++
 			return &chunk{make([]byte, size), r}
+		}
+		if !wait {
+			break
 		}
 		// The port gives back what it has read when it polls. It may have to poll
 		// twice, first to take what it then gives back.

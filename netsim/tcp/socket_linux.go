@@ -1,0 +1,35 @@
+package tcp
+
+import (
+	"unsafe"
+
+	"golang.org/x/sys/unix"
+)
+
+// These calls never block, so the scheduler is not told of them. It would take the processor away
+// from a write of more than 20 us and wake another thread for it.
+
+func read(fd int, b []byte) (int, error) {
+	return outcome(unix.RawSyscall(unix.SYS_READ, uintptr(fd), uintptr(unsafe.Pointer(unsafe.SliceData(b))), uintptr(len(b))))
+}
+
+func writev(fd int, parts [][]byte) (int, error) {
+	var vector [maxParts]unix.Iovec
+	for i, part := range parts {
+		vector[i].Base = unsafe.SliceData(part)
+		vector[i].SetLen(len(part))
+	}
+	return outcome(unix.RawSyscall(unix.SYS_WRITEV, uintptr(fd), uintptr(unsafe.Pointer(&vector)), uintptr(len(parts))))
+}
+
+func poll(fds []unix.PollFd) (int, error) {
+	var atOnce unix.Timespec
+	return outcome(unix.RawSyscall6(unix.SYS_PPOLL, uintptr(unsafe.Pointer(unsafe.SliceData(fds))), uintptr(len(fds)), uintptr(unsafe.Pointer(&atOnce)), 0, 0, 0))
+}
+
+func outcome(n, _ uintptr, errno unix.Errno) (int, error) {
+	if errno != 0 {
+		return 0, errno
+	}
+	return int(n), nil
+}

@@ -1,0 +1,80 @@
+//go:build linux || darwin
+
+package tcp
+
+import (
+	"io"
+	"os"
+
+	"golang.org/x/sys/unix"
+)
+
+// nonblocking says that sockets can be read and written here without waiting for them.
+const nonblocking = true
+
+// readNow reads what a socket has now, which may be nothing. b is not empty.
+func readNow(fd uintptr, b []byte) (int, error) {
+	for {
+		switch n, err := read(int(fd), b); {
+		case err == unix.EINTR:
+		case err == unix.EAGAIN:
+			return 0, nil
+		case err != nil:
+			return 0, os.NewSyscallError("read", err)
+		case n == 0:
+			return 0, io.EOF
+		default:
+			return n, nil
+		}
+	}
+}
+
+// writeNow writes as much of at most maxParts as a socket takes now, which may be nothing.
+func writeNow(fd uintptr, parts ...[]byte) (int, error) {
+	for {
+		switch n, err := writev(int(fd), parts); err {
+		case unix.EINTR:
+		case unix.EAGAIN:
+			return 0, nil
+		case nil:
+			return n, nil
+		default:
+			return 0, os.NewSyscallError("writev", err)
+		}
+	}
+}
+
+// pollSet is the memory of Fetch: connections, and their sockets in the same order.
+type pollSet struct {
+	conns []*conn
+	fds   []unix.PollFd
+}
+
+// Fetch implements netsim.Fetcher, with one system call if nothing has happened.
+func (p *port) Fetch() {
+	s := &p.polled
+	s.conns, s.fds = s.conns[:0], s.fds[:0]
+	for _, q := range p.peers.All() {
+		c := q.conn.Load()
+		if c == nil || c.raw == nil {
+			continue
+		}
+		fd := unix.PollFd{Fd: int32(c.fd), Events: unix.POLLIN}
+		if c.out.busy.Load() {
+			fd.Events |= unix.POLLOUT
+		}
+		s.conns, s.fds = append(s.conns, c), append(s.fds, fd)
+	}
+	if len(s.fds) == 0 {
+		return
+	}
+	_, _ = poll(s.fds) // after an error there are no events, and the goroutines of the connections go on
+	for i, fd := range s.fds {
+		if fd.Revents&unix.POLLOUT != 0 {
+			s.conns[i].out.drainNow()
+		}
+		if fd.Revents&^unix.POLLOUT != 0 {
+			s.conns[i].in.fetch()
+		}
+	}
+}
