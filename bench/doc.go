@@ -87,7 +87,7 @@
 //	smr/smrtest     the conformance suite of protocols             crc32c smr smr/invariant smr/watch smr/window
 //	transcript      what happens in a cluster, event by event      smr smr/invariant smr/watch
 //	client          the load generator                             all below
-//	floor           replicas that only copy                        command measure smr wal
+//	floor           replicas that only copy                        command machine measure smr wal
 //	store           results that are kept                          atomicfile result text
 //	values          the value of each metric of a result           measure result stat
 //

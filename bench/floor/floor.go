@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/command"
+	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/wal"
@@ -52,15 +53,33 @@ const (
 
 	rounds  = 32 // commands of each client over TCP, whose connections begin slowly
 	longest = 5  // times Options.For, to wait for these
+
+	leastPolling = 100 * time.Millisecond // within 20 ms their throughput varies by a factor of five
 )
 
-// Copy measures. It returns the first error of a file or socket.
+// Copy measures. Over TCP it does so twice where it can, with replicas that sleep and with replicas that
+// poll, and the faster ones count. It returns the first error of a file or socket.
 func Copy(o Options) (Result, error) {
 	if o.Nodes < 1 || o.Size < 0 || o.Size > command.MaxPayload || o.Clients < 1 || o.For <= 0 {
 		return Result{}, fmt.Errorf("floor: %d replicas, %d clients with payloads of %d bytes for %v", o.Nodes, o.Clients, o.Size, o.For)
 	}
+	sleeping, err := o.measure((*cluster).startSleeping)
+	processors := min(machine.AtOnce(), o.Nodes)
+	if err != nil || !canPoll || !o.TCP || o.Dir != "" || processors < 2 {
+		return sleeping, err
+	}
+	o.For = max(o.For, leastPolling)
+	polling, err := o.measure(func(c *cluster) error { return c.startPolling(processors) })
+	if polling.PerSecond < sleeping.PerSecond {
+		return sleeping, err
+	}
+	return polling, err
+}
+
+// measure makes replicas, has them started and puts them under load.
+func (o Options) measure(start func(*cluster) error) (Result, error) {
 	size := command.Size(o.Size)
-	c := &cluster{Options: o, size: size, slots: uint64(o.slots()), replicas: make([]*replica, o.Nodes), clients: newBell()}
+	c := &cluster{Options: o, burst: burst, size: size, slots: uint64(o.slots()), replicas: make([]*replica, o.Nodes), clients: newBell()}
 	defer c.close()
 	for i := range c.replicas {
 		r := &replica{cluster: c, bell: newBell(), disk: newBell(), log: make([]byte, c.slots*uint64(size)), last: make([]uint64, o.Clients)}
@@ -74,18 +93,26 @@ func Copy(o Options) (Result, error) {
 			}
 		}
 	}
-	for _, f := range c.replicas[1:] {
-		if !o.TCP {
-			c.running.Go(f.follow)
-		} else if err := f.connect(); err != nil {
-			return Result{}, err
-		}
+	if err := start(c); err != nil {
+		return Result{}, err
 	}
-	c.running.Go(c.lead)
 	result := c.load()
 	c.stop(nil)
 	c.running.Wait()
 	return result, c.err
+}
+
+// startSleeping gives each replica goroutines of its own, which sleep when they have no work.
+func (c *cluster) startSleeping() error {
+	for _, f := range c.replicas[1:] {
+		if !c.TCP {
+			c.running.Go(f.follow)
+		} else if err := f.connect(); err != nil {
+			return err
+		}
+	}
+	c.running.Go(c.lead)
+	return nil
 }
 
 // cluster is the replicas; the first one leads.
@@ -95,6 +122,10 @@ type cluster struct {
 	slots    uint64 // commands that a log holds
 	replicas []*replica
 	clients  bell
+	burst    uint64
+
+	leaderTurn func()      // that the clients take in place of sleeping; nil: the leader has a goroutine
+	sockets    []io.Closer // to be closed when no goroutine uses them any more
 
 	running sync.WaitGroup
 	stopped atomic.Bool
@@ -124,6 +155,9 @@ func (c *cluster) stop(err error) {
 func (c *cluster) close() {
 	c.stop(nil)
 	c.running.Wait()
+	for _, s := range c.sockets {
+		s.Close()
+	}
 	for _, r := range c.replicas {
 		if r != nil && r.file != nil {
 			r.file.Close()
@@ -277,84 +311,28 @@ func (r *replica) follow() {
 	}
 }
 
-// connect puts a loopback socket between the leader and r. A message is how many commands
-// follow, how many are committed, and the commands; the answer is how many r has.
-func (r *replica) connect() error {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return err
-	}
-	defer listener.Close()
-	out, err := net.Dial("tcp", listener.Addr().String())
-	if err != nil {
-		return err
-	}
-	in, err := listener.Accept()
-	if err != nil {
-		out.Close()
-		return err
-	}
-	r.conns = []net.Conn{out, in}
-	leader := r.replicas[0]
-	r.running.Go(func() {
-		var answer [8]byte
-		for {
-			if _, err := io.ReadFull(out, answer[:]); err != nil {
-				r.stop(err)
-				return
-			}
-			leader.ring()
-		}
-	})
-	r.running.Go(func() {
-		for {
-			if err := r.read(in); err != nil {
-				r.stop(err)
-				return
-			}
-			r.clients.ring()
-		}
-	})
-	return nil
-}
-
-// read takes one message.
-func (r *replica) read(conn net.Conn) error {
-	var head [16]byte
-	if _, err := io.ReadFull(conn, head[:]); err != nil {
-		return err
-	}
-	from := r.written.Load()
-	to := from + binary.LittleEndian.Uint64(head[:])
-	if to > from {
-		if err := r.spans(from, to, func(_ int64, b []byte) error { _, err := io.ReadFull(conn, b); return err }); err != nil {
-			return err
-		}
-		r.wrote(to)
-		if _, err := conn.Write(binary.LittleEndian.AppendUint64(head[:0], to)); err != nil {
-			return err
-		}
-	}
-	r.apply(min(binary.LittleEndian.Uint64(head[8:]), to))
-	return nil
+// majority is how many commands most replicas have. It sorts stored.
+func majority(stored []uint64) uint64 {
+	slices.Sort(stored)
+	return stored[(len(stored)-1)/2]
 }
 
 // lead sends what the clients have written, and commits what a majority has.
 func (c *cluster) lead() {
 	leader, sent := c.replicas[0], uint64(0)
 	stored := make([]uint64, len(c.replicas))
-	majority := func() uint64 {
+	committed := func() uint64 {
 		for i, r := range c.replicas {
 			stored[i] = r.stored.Load()
 		}
-		slices.Sort(stored)
-		return stored[(len(stored)-1)/2]
+		return majority(stored)
 	}
-	for c.wait(&leader.bell, func() bool { return leader.written.Load() > sent || majority() > leader.applied.Load() }) {
-		to, commit := leader.written.Load(), majority()
+	for c.wait(&leader.bell, func() bool { return leader.written.Load() > sent || committed() > leader.applied.Load() }) {
+		to, commit := leader.written.Load(), committed()
 		for _, f := range c.replicas[1:] {
 			if c.TCP {
-				if err := leader.send(f.conns[0], sent, to, commit); err != nil {
+				message := leader.message(sent, to, commit)
+				if _, err := message.WriteTo(f.conns[0]); err != nil {
 					c.stop(err)
 					return
 				}
@@ -368,14 +346,6 @@ func (c *cluster) lead() {
 			c.clients.ring()
 		}
 	}
-}
-
-func (r *replica) send(conn net.Conn, from, to, commit uint64) error {
-	head := binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(nil, to-from), commit)
-	message := net.Buffers{head}
-	_ = r.spans(from, to, func(_ int64, b []byte) error { message = append(message, b); return nil })
-	_, err := message.WriteTo(conn)
-	return err
 }
 
 // enough reports whether a measurement may end that has taken so long and has seen so many
@@ -410,14 +380,14 @@ func (c *cluster) load() Result {
 	}
 	start := time.Now()
 	now := smr.Time(0)
-	for ; !c.enough(now, done); now = smr.Time(time.Since(start)) {
+	for ; !c.enough(now, done) && !c.stopped.Load(); now = smr.Time(time.Since(start)) {
 		for ; done < leader.applied.Load(); done++ {
 			i := owner[done%c.slots]
 			latencies.Record(now - clients[i].since)
 			idle = append(idle, i)
 		}
 		first := sent
-		for end := min(free(), sent+burst); len(idle) > 0 && sent < end; sent++ {
+		for end := min(free(), sent+c.burst); len(idle) > 0 && sent < end; sent++ {
 			i := idle[len(idle)-1]
 			idle = idle[:len(idle)-1]
 			k := &clients[i]
@@ -430,10 +400,11 @@ func (c *cluster) load() Result {
 		if sent > first {
 			leader.wrote(sent)
 			leader.ring()
-			continue
 		}
-		if !c.wait(&c.clients, func() bool { return leader.applied.Load() > done || len(idle) > 0 && free() > sent }) {
-			break
+		if c.leaderTurn != nil {
+			c.leaderTurn()
+		} else if sent == first {
+			c.wait(&c.clients, func() bool { return leader.applied.Load() > done || len(idle) > 0 && free() > sent })
 		}
 	}
 	result := Result{PerSecond: float64(done) / time.Duration(now).Seconds()}

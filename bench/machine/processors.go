@@ -28,6 +28,9 @@ func (p Processors) Usable() float64 {
 // Available returns what this program may use now.
 func Available() Processors { return available("/", affinity()) }
 
+// AtOnce is how many goroutines can run all the time without keeping each other waiting, at least 1.
+func AtOnce() int { return max(1, min(runtime.GOMAXPROCS(0), int(Available().Usable()))) }
+
 // available has the files of the system below root, and runs on some of the processors.
 func available(root string, runsOn func(id int) bool) Processors {
 	all := busy(read(root, "proc/stat"))
