@@ -42,8 +42,8 @@ func (r *runner) build() error {
 		Clocks: disturbsClocks(r.schedule), First: cfg.FirstLeader(),
 		Cost: cfg.Work(), Cores: cfg.Cores, Meter: cfg.Meter,
 		Report: r.shortage.report, Lean: r.lean,
-		Together: cfg.together(),
-		Storage:  cluster.Storage{Disk: cfg.Storage == StorageDisk, Policy: cfg.Policy()},
+		Together: cfg.together(), Pollers: cfg.pollers(),
+		Storage: cluster.Storage{Disk: cfg.Storage == StorageDisk, Policy: cfg.Policy()},
 	}
 	if cfg.Keys > 0 {
 		o.Histories = min(histories, allHistories/cfg.workers())

@@ -111,6 +111,33 @@ func (c plan) burst() int {
 // wait for the one that reads or cuts its files.
 func (c plan) together() bool { return c.Network == NetworkInproc && c.Storage == StorageMemory }
 
+// pollers is how many goroutines take all turns over TCP. With logs on disk there are none, for the
+// reason that [plan.together] gives; nor on other systems than Linux, where it was not measured.
+func (c plan) pollers() int {
+	if c.Network != NetworkTCP || c.Storage != StorageMemory || runtime.GOOS != "linux" {
+		return 0
+	}
+	return c.pollersOn(machine.AtOnce())
+}
+
+// lightLoad is how many bytes of commands a second reach all replicas together in an open loop that
+// one processor carries with ease: a third of what one did where this was measured.
+const lightLoad = 1e9
+
+// pollersOn is one for each processor, and for each replica at most. A light open loop leaves a processor
+// to the rest of the machine, which would otherwise take one for milliseconds: all commands that come due
+// meanwhile would count that.
+func (c plan) pollersOn(processors int) int {
+	peak := c.Rate
+	for _, p := range c.Load() {
+		peak = max(peak, float64(p.From), float64(p.To))
+	}
+	if peak > 0 && peak*float64(c.Nodes*command.Size(max(c.Size, 256))) <= lightLoad { // smaller ones cost little less
+		processors--
+	}
+	return max(1, min(processors, c.Nodes))
+}
+
 // link is what every link of the cluster is like.
 func (c plan) link() netsim.Link {
 	delay := netsim.Constant(smr.Time(c.Delay))

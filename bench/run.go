@@ -24,7 +24,7 @@ var ErrInterrupted = errors.New("interrupted")
 // run whose verdict is INCORRECT is no error: the caller reads the verdict.
 //
 // Run sets the garbage collector's percentage for the process while it lasts, and
-// GOMAXPROCS where logs are files.
+// GOMAXPROCS where logs are files or replicas talk over TCP.
 func Run(ctx context.Context, cfg Config, known []smr.Protocol, progress Progress) (*result.File, error) {
 	cfg = cfg.Completed()
 	if err := cfg.Validate(known); err != nil {

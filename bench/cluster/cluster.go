@@ -49,6 +49,9 @@ type Options struct {
 	// Together has one goroutine take the turns of all actors of a live cluster. It is for those
 	// that hand each other memory and never block.
 	Together bool
+	// Pollers is how many goroutines share the turns of a live cluster otherwise, and fetch its mail from
+	// sockets between them. Each needs a processor, and actors must not block. 0: each actor has a goroutine.
+	Pollers int
 
 	Report func(error) // hears what networks of this process report; see tcp.Options
 
@@ -147,6 +150,13 @@ func (n *node) Turn(now smr.Time) (wake smr.Time) {
 		n.cluster.replicaStopped(n)
 	}
 	return wake
+}
+
+// Fetch implements [netsim.Fetcher].
+func (n *node) Fetch() {
+	if f, ok := n.port.(netsim.Fetcher); ok {
+		f.Fetch()
+	}
 }
 
 // Cluster is replicas and clients under one driver. Its methods are called from

@@ -44,7 +44,7 @@ func payloads(size int) *workload.Payloads { return workload.NewPayloads(size, 1
 func live(t *testing.T, p smr.Protocol, over string) *cluster.Cluster {
 	t.Helper()
 	var network netsim.Network = inproc.New(inproc.Options{})
-	if over == "tcp" {
+	if over != "inproc" {
 		addrs, err := tcp.Addresses("127.0.0.1:0", []smr.NodeID{1, 2, 3})
 		if err != nil {
 			t.Fatal(err)
@@ -55,6 +55,9 @@ func live(t *testing.T, p smr.Protocol, over string) *cluster.Cluster {
 	}
 	o := options(p)
 	o.Together = over == "inproc"
+	if over == "polled" {
+		o.Pollers = 2
+	}
 	c, err := cluster.NewLive(o, network)
 	if err != nil {
 		t.Fatal(err)
@@ -190,7 +193,7 @@ func TestStorms(t *testing.T) {
 			storm(t, c, seed, faults)
 			c.Close()
 		}
-		for _, over := range []string{"inproc", "tcp"} {
+		for _, over := range []string{"inproc", "tcp", "polled"} {
 			c := live(t, p, over)
 			storm(t, c, 9, faults)
 			if err := c.Close(); err != nil {

@@ -1,11 +1,14 @@
 package cluster
 
 import (
+	"runtime"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/netsim"
 	"github.com/consbench/consbench/netsim/park"
 )
 
@@ -14,7 +17,9 @@ import (
 type lane struct {
 	*park.Parker
 	clock *park.Clock
-	tasks []*task
+	tasks []*task // that are in this lane, or may come here
+	polls bool    // it fetches the mail of its actors from their sockets
+	spins bool    // other lanes answer it from processors of their own; see [spin]
 	ended atomic.Bool
 }
 
@@ -36,11 +41,13 @@ func (o *occupation) share() float64 { return float64(o.busy) / float64(max(o.lo
 
 // task is an actor as its lane sees it.
 type task struct {
-	lane  *lane
-	ready atomic.Bool // Wake was called since the last turn began
+	lane   atomic.Pointer[lane] // that takes its turns; only that lane changes it
+	wanted atomic.Pointer[lane] // that is to take them
+	ready  atomic.Bool          // Wake was called since the last turn began
 
-	actor actor    // nil: it has no turns; belongs to the lane, as does due
-	due   smr.Time // when the next turn comes without Wake
+	actor actor          // nil: it has no turns; belongs to the lane, as do mail and due
+	mail  netsim.Fetcher // the actor, if it is one
+	due   smr.Time       // when the next turn comes without Wake
 
 	mu      sync.Mutex
 	asked   atomic.Bool // there is something in jobs
@@ -48,28 +55,94 @@ type task struct {
 	stopped bool // the lane does nothing for it any more
 }
 
+// yieldEvery is how often a lane that polls lets other goroutines run. Such lanes may have all
+// processors, and the runtime would keep the timer of a fault waiting for 10 ms.
+const yieldEvery = smr.Time(500 * time.Microsecond)
+
+// leastSleep is how long a Park has taken at least in which other goroutines could run.
+const leastSleep = smr.Time(10 * time.Microsecond)
+
 // run takes turns until the lane is ended.
 func (l *lane) run() {
 	defer l.Close()
+	if l.polls {
+		l.poll()
+		return
+	}
 	for !l.ended.Load() {
-		now, next, idle := l.clock.Now(), smr.Never, true
-		for _, t := range l.tasks {
-			if t.ready.Load() || now >= t.due {
-				t.turn(now)
-				now, idle = l.clock.Now(), false
-			}
-			next = min(next, t.due)
-		}
-		if idle {
+		if next, worked := l.round(l.clock.Now()); !worked {
 			l.Park(next)
 		}
 	}
 }
 
+// poll is run for a lane that polls.
+func (l *lane) poll() {
+	var wait spin
+	yielded := l.clock.Now()
+	for l.Take(); !l.ended.Load(); l.Take() { // the round sees all that it was woken for so far
+		now := l.clock.Now()
+		next, worked := l.round(now)
+		switch {
+		case worked:
+			wait.busy()
+		case !l.spins || !wait.idle(now):
+			l.Park(next)
+			if woken := l.clock.Now(); woken-now > leastSleep {
+				yielded = woken
+			}
+		}
+		if now-yielded > yieldEvery {
+			runtime.Gosched()
+			yielded = l.clock.Now()
+		}
+	}
+}
+
+// round takes one turn of each actor that has something to do. It returns when the next one is due.
+func (l *lane) round(now smr.Time) (next smr.Time, worked bool) {
+	next = smr.Never
+	for _, t := range l.tasks {
+		if t.lane.Load() != l {
+			continue
+		}
+		if to := t.wanted.Load(); to != l {
+			t.lane.Store(to)
+			to.Wake()
+			continue
+		}
+		if l.polls {
+			if t.mail != nil {
+				t.mail.Fetch()
+			}
+			now = l.clock.Now() // its last turn may have been in another lane, just now
+		}
+		if t.ready.Load() || now >= t.due {
+			t.turn(now)
+			now, worked = l.clock.Now(), true
+		}
+		next = min(next, t.due)
+	}
+	return next, worked
+}
+
+// move has another lane take the turns, soon. Both poll.
+func (t *task) move(to *lane) {
+	if t.wanted.Swap(to) != to {
+		t.lane.Load().Wake()
+	}
+}
+
+// set is called by the lane.
+func (t *task) set(a actor) {
+	t.actor = a
+	t.mail, _ = a.(netsim.Fetcher)
+}
+
 // Wake implements netsim.Waker.
 func (t *task) Wake() {
 	if !t.ready.Load() && !t.ready.Swap(true) {
-		t.lane.Wake()
+		t.lane.Load().Wake()
 	}
 }
 
@@ -109,7 +182,7 @@ func (t *task) do(f func(), stop bool) {
 	t.jobs = append(t.jobs, func() {
 		f()
 		if stop {
-			t.actor = nil
+			t.set(nil)
 		}
 		close(done)
 	})

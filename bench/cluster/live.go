@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"runtime"
 	"sync"
 	"time"
 
@@ -17,6 +18,8 @@ type live struct {
 	lanes   []*lane
 	running sync.WaitGroup
 	stopped sync.Once
+
+	processors int // GOMAXPROCS after Stop; 0: it stays as it is
 }
 
 // newLive starts n actors, each in a lane of its own. precise says which must meet their
@@ -24,7 +27,7 @@ type live struct {
 func newLive(clock *park.Clock, n int, precise func(i int) bool) *live {
 	d := &live{clock: clock}
 	for i := range n {
-		d.start(1, park.Options{Precise: precise(i)})
+		d.start(1, d.newLane(park.Options{Precise: precise(i)}))
 	}
 	return d
 }
@@ -38,18 +41,60 @@ func newShared(clock *park.Clock, n int, precise bool) *live {
 	if precise {
 		o.Precise, o.Early = true, early
 	}
-	d.start(n, o)
+	d.start(n, d.newLane(o))
 	return d
 }
 
-// start starts a lane with the next n actors.
-func (d *live) start(n int, o park.Options) {
-	l := &lane{clock: d.clock, Parker: park.New(d.clock, o)}
-	for range n {
-		l.tasks = append(l.tasks, &task{lane: l, due: smr.Never})
+// newPolling starts n actors in lanes that poll, all in the first one until [live.place] spreads them.
+//
+// Until Stop the process has no more processors than lanes. The thread of a spare one would wait in
+// the runtime's poller, and each write to a socket would take the time to wake it for nothing.
+func newPolling(clock *park.Clock, n, lanes int, precise bool) *live {
+	d := &live{clock: clock}
+	if runtime.GOMAXPROCS(0) > lanes {
+		d.processors = runtime.GOMAXPROCS(lanes)
 	}
-	d.tasks, d.lanes = append(d.tasks, l.tasks...), append(d.lanes, l)
-	d.running.Go(l.run)
+	for range lanes {
+		l := d.newLane(park.Options{Precise: precise, Yields: -1})
+		l.polls, l.spins = true, lanes > 1
+	}
+	d.start(n, d.lanes...)
+	return d
+}
+
+func (d *live) newLane(o park.Options) *lane {
+	l := &lane{clock: d.clock, Parker: park.New(d.clock, o)}
+	d.lanes = append(d.lanes, l)
+	return l
+}
+
+// start starts lanes that share the next n actors. These begin in the first lane.
+func (d *live) start(n int, lanes ...*lane) {
+	tasks := make([]*task, n)
+	for i := range tasks {
+		tasks[i] = &task{due: smr.Never}
+		tasks[i].lane.Store(lanes[0])
+		tasks[i].wanted.Store(lanes[0])
+	}
+	d.tasks = append(d.tasks, tasks...)
+	for _, l := range lanes {
+		l.tasks = tasks
+		d.running.Go(l.run)
+	}
+}
+
+// place moves the leader of so many replicas to the first of several lanes, and spreads the others over
+// the rest. The clients stay in the first: commands and answers then stay in one processor's cache.
+func (d *live) place(replicas int, leader smr.NodeID) {
+	others, followers := d.lanes[1:], 0
+	for i, t := range d.tasks[:replicas] {
+		if smr.NodeID(i+1) == leader {
+			t.move(d.lanes[0])
+		} else {
+			t.move(others[followers%len(others)])
+			followers++
+		}
+	}
 }
 
 // NewLive starts a cluster on a live network.
@@ -58,9 +103,29 @@ func NewLive(o Options, network netsim.Network) (*Cluster, error) {
 	if o.Together {
 		return start(o, newShared(clock, o.actors(), o.preciseClients()), network)
 	}
+	if o.Pollers > 0 {
+		return startPolling(o, clock, network)
+	}
 	return start(o, newLive(clock, o.actors(), func(i int) bool {
 		return i < o.Nodes && o.preciseReplicas() || i >= o.Nodes && o.preciseClients()
 	}), network)
+}
+
+// startPolling starts a cluster in lanes that poll, and keeps its leader with the clients.
+func startPolling(o Options, clock *park.Clock, network netsim.Network) (*Cluster, error) {
+	d := newPolling(clock, o.actors(), o.Pollers, o.preciseClients())
+	c, err := start(o, d, network)
+	if err != nil || o.Pollers == 1 {
+		return c, err
+	}
+	supervise := c.supervise
+	c.supervise = func() error {
+		if leader := c.Leader(); leader != smr.None {
+			d.place(o.Nodes, leader)
+		}
+		return supervise()
+	}
+	return c, nil
 }
 
 // preciseReplicas: replicas must be on time, too, where links take time, which is only as good
@@ -78,7 +143,7 @@ func (d *live) Events() uint64           { return 0 }
 func (d *live) Parallel() bool           { return true }
 
 func (d *live) Set(i int, a actor) {
-	d.tasks[i].actor = a
+	d.tasks[i].set(a)
 	d.tasks[i].Wake()
 }
 
@@ -92,6 +157,7 @@ func (d *live) Stop() {
 			l.Wake()
 		}
 		d.running.Wait()
+		runtime.GOMAXPROCS(d.processors)
 	})
 }
 
