@@ -131,6 +131,8 @@ func (k *checking) broken(ctx context.Context, p smr.Protocol, c *swarm.Case, v 
 		if info, err := os.Stat(path); err != nil || info.Mode().IsRegular() { // nothing stands beside /dev/null
 			k.play(ctx, p, c, name+".play.html", whole)
 		}
+	} else if k.save != "" {
+		say(k.stderr, "--save: nothing is saved, for the case was not shrunk")
 	}
 	if k.transcript != "-" {
 		fmt.Fprintf(k.stdout, "TRANSCRIPT  %s --transcript -\n            ends with\n", whole)

@@ -152,7 +152,10 @@ func TestViolationCountsUnsaved(t *testing.T) {
 		}
 		return out.String(), errs.String()
 	}
-	found, _ := check("check", "-p", "raft", "--quiet", "--shrink=false")
+	found, said := check("check", "-p", "raft", "--quiet", "--shrink=false", "--save", "case.json")
+	if !strings.Contains(said, "--save: nothing is saved") {
+		t.Errorf("no case was saved, and it says only: %s", said)
+	}
 	_, command, _ := strings.Cut(found, "\nREPLAY      ")
 	command, _, _ = strings.Cut(command, "\n")
 	seed := command[strings.LastIndex(command, " ")+1:]
