@@ -103,7 +103,7 @@ func (c *ServiceCluster) list(visit func(smr.Item)) error {
 		limit.Reset(listLimit)
 		visit(item)
 	})
-	if errors.Is(err, context.Canceled) {
+	if errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) {
 		return fmt.Errorf("the servers sent no key for %v", listLimit)
 	}
 	return err

@@ -237,15 +237,20 @@ func (e *etcd) Remove(ctx context.Context, prefix string) error {
 	})
 }
 
-// persist tries until it works or ctx has ended. A single attempt may be lost with its server.
-func persist(ctx context.Context, try func(context.Context) error) error {
+// persist tries until it works or ctx has ended. A single attempt may be lost with its server. The
+// error is that of the last attempt that ctx has not cut short, if there was one.
+func persist(ctx context.Context, try func(context.Context) error) (last error) {
 	for {
 		one, cancel := context.WithTimeout(ctx, 3*time.Second)
 		err := try(one)
 		cancel()
-		if err == nil || ctx.Err() != nil {
-			return err
+		switch {
+		case err == nil:
+			return nil
+		case ctx.Err() != nil:
+			return cmp.Or(last, err)
 		}
+		last = err
 		select {
 		case <-ctx.Done():
 		case <-time.After(50 * time.Millisecond):

@@ -179,7 +179,10 @@ func (s *stream) List(ctx context.Context, prefix string, visit func(smr.Item)) 
 		if info.State.Msgs == 0 || seen >= last {
 			return nil
 		}
-		consumer, err := here.OrderedConsumer(ctx, jetstream.OrderedConsumerConfig{HeadersOnly: true, DeliverPolicy: jetstream.DeliverByStartSequencePolicy, OptStartSeq: seen + 1})
+		consumer, err := here.OrderedConsumer(ctx, jetstream.OrderedConsumerConfig{
+			HeadersOnly: true, DeliverPolicy: jetstream.DeliverByStartSequencePolicy, OptStartSeq: seen + 1,
+			MaxResetAttempts: 1, // these ignore ctx
+		})
 		if err != nil {
 			return err
 		}
