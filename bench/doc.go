@@ -75,7 +75,7 @@
 //	placement       regions for replicas and their leader          topology
 //	stat            what a difference between figures is worth     measure workload
 //	netsim/inproc   the network in one process                     netsim smr smr/arena
-//	netsim/tcp      the network over sockets                       crc32c netsim refusal smr
+//	netsim/tcp      the network over sockets                       crc32c netsim refusal smr smr/arena
 //	netsim/nettest  the conformance suite of networks              netsim netsim/park smr smr/arena
 //
 //	smr/invariant   what must never happen in a replicated log     smr smr/watch smr/window

@@ -24,14 +24,16 @@ var ErrInterrupted = errors.New("interrupted")
 // run whose verdict is INCORRECT is no error: the caller reads the verdict.
 //
 // Run sets the garbage collector's percentage for the process while it lasts, and
-// GOMAXPROCS where logs are files or replicas talk over TCP.
+// GOMAXPROCS where logs are files or replicas talk over TCP. So live runs should not overlap.
 func Run(ctx context.Context, cfg Config, known []smr.Protocol, progress Progress) (*result.File, error) {
 	cfg = cfg.Completed()
 	if err := cfg.Validate(known); err != nil {
 		return nil, err
 	}
 	defer debug.SetGCPercent(debug.SetGCPercent(cfg.GOGC))
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(plan{&cfg}.processors(machine.Available())))
+	if cfg.Network != NetworkSim {
+		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(plan{&cfg}.processors(machine.Available())))
+	}
 	file := &result.File{
 		Schema: result.Schema, Started: time.Now().UTC().Format(time.RFC3339), Config: cfg.JSON(),
 		Environment: Describe(&cfg), Runs: []result.Run{},

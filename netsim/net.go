@@ -59,7 +59,7 @@ type Fetcher interface {
 }
 
 // Port is one replica's end of a network. All methods but Close belong to one
-// goroutine, the one that takes the replica's turns.
+// goroutine at a time, the one that takes the replica's turns.
 type Port interface {
 	// Poll takes what has come. The Mail of the Poll before becomes invalid. If
 	// Next has not yet returned everything that an earlier Poll took, Poll leaves

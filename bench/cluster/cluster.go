@@ -376,6 +376,9 @@ func (c *Cluster) Restart(id smr.NodeID) error {
 		return n.disk.gone
 	}
 	n.box.Swap() // what clients sent to nobody
+	if d, ok := c.driver.(*polling); ok {
+		d.keepSpare(true)
+	}
 	if err := c.open(n); err != nil {
 		c.cannotRecover(n, err)
 		return err

@@ -3,6 +3,7 @@ package cluster_test
 import (
 	"context"
 	"math/rand/v2"
+	"runtime"
 	"testing"
 	"time"
 
@@ -311,4 +312,30 @@ func TestTotalsOutliveTheReplicas(t *testing.T) {
 	if after.Commits < before.Commits || after.Entries < before.Entries || before.Commits < 50 {
 		t.Errorf("%d commits in %d entries before the crashes, %d in %d behind", before.Commits, before.Entries, after.Commits, after.Entries)
 	}
+}
+
+// TestSpareProcessor: lanes that poll have the processors to themselves, except while a replica comes back.
+func TestSpareProcessor(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(8))
+	c := live(t, raft.Protocol, "polled")
+	defer c.Close()
+	expect := func(when string, want int, within smr.Time) {
+		t.Helper()
+		is := func() bool { return runtime.GOMAXPROCS(0) == want }
+		if within > 0 {
+			_, _ = c.Await(t.Context(), c.Now()+within, is)
+		}
+		if !is() {
+			t.Fatalf("%s: GOMAXPROCS is %d, want %d", when, runtime.GOMAXPROCS(0), want)
+		}
+	}
+	expect("connected", 2, 60_000*ms)
+	c.Crash(2)
+	if err := c.Restart(2); err != nil {
+		t.Fatal(err)
+	}
+	expect("restarted", 3, 0)
+	expect("connected again", 2, 60_000*ms)
+	c.Stop()
+	expect("stopped", 8, 0)
 }

@@ -6,8 +6,8 @@
 // Replicas and client workers are actors: they have one method, Turn. A driver
 // decides when it is called. The virtual one pops an event heap; the live one has
 // lanes, goroutines that each take the turns of one actor or of several, and park when
-// there is nothing to do. Over TCP lanes poll their sockets, and a replica that comes
-// to lead moves to the lane of the clients.
+// there is nothing to do. With [Options].Pollers lanes poll their sockets, and a replica
+// that comes to lead moves to the lane of the clients.
 //
 // # Processes
 //

@@ -1,10 +1,8 @@
 package cluster
 
 import (
-	"runtime"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
@@ -19,7 +17,6 @@ type lane struct {
 	clock *park.Clock
 	tasks []*task // that are in this lane, or may come here
 	polls bool    // it fetches the mail of its actors from their sockets
-	spins bool    // other lanes answer it from processors of their own; see [spin]
 	ended atomic.Bool
 }
 
@@ -55,46 +52,11 @@ type task struct {
 	stopped bool // the lane does nothing for it any more
 }
 
-// yieldEvery is how often a lane that polls lets other goroutines run. Such lanes may have all
-// processors, and the runtime would keep the timer of a fault waiting for 10 ms.
-const yieldEvery = smr.Time(500 * time.Microsecond)
-
-// leastSleep is how long a Park has taken at least in which other goroutines could run.
-const leastSleep = smr.Time(10 * time.Microsecond)
-
 // run takes turns until the lane is ended.
 func (l *lane) run() {
-	defer l.Close()
-	if l.polls {
-		l.poll()
-		return
-	}
 	for !l.ended.Load() {
 		if next, worked := l.round(l.clock.Now()); !worked {
 			l.Park(next)
-		}
-	}
-}
-
-// poll is run for a lane that polls.
-func (l *lane) poll() {
-	var wait spin
-	yielded := l.clock.Now()
-	for l.Take(); !l.ended.Load(); l.Take() { // the round sees all that it was woken for so far
-		now := l.clock.Now()
-		next, worked := l.round(now)
-		switch {
-		case worked:
-			wait.busy()
-		case !l.spins || !wait.idle(now):
-			l.Park(next)
-			if woken := l.clock.Now(); woken-now > leastSleep {
-				yielded = woken
-			}
-		}
-		if now-yielded > yieldEvery {
-			runtime.Gosched()
-			yielded = l.clock.Now()
 		}
 	}
 }

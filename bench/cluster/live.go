@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"context"
-	"runtime"
 	"sync"
 	"time"
 
@@ -18,8 +17,6 @@ type live struct {
 	lanes   []*lane
 	running sync.WaitGroup
 	stopped sync.Once
-
-	processors int // GOMAXPROCS after Stop; 0: it stays as it is
 }
 
 // newLive starts n actors, each in a lane of its own. precise says which must meet their
@@ -27,7 +24,7 @@ type live struct {
 func newLive(clock *park.Clock, n int, precise func(i int) bool) *live {
 	d := &live{clock: clock}
 	for i := range n {
-		d.start(1, d.newLane(park.Options{Precise: precise(i)}))
+		d.start(1, (*lane).run, d.newLane(park.Options{Precise: precise(i)}))
 	}
 	return d
 }
@@ -41,24 +38,7 @@ func newShared(clock *park.Clock, n int, precise bool) *live {
 	if precise {
 		o.Precise, o.Early = true, early
 	}
-	d.start(n, d.newLane(o))
-	return d
-}
-
-// newPolling starts n actors in lanes that poll, all in the first one until [live.place] spreads them.
-//
-// Until Stop the process has no more processors than lanes. The thread of a spare one would wait in
-// the runtime's poller, and each write to a socket would take the time to wake it for nothing.
-func newPolling(clock *park.Clock, n, lanes int, precise bool) *live {
-	d := &live{clock: clock}
-	if runtime.GOMAXPROCS(0) > lanes {
-		d.processors = runtime.GOMAXPROCS(lanes)
-	}
-	for range lanes {
-		l := d.newLane(park.Options{Precise: precise, Yields: -1})
-		l.polls, l.spins = true, lanes > 1
-	}
-	d.start(n, d.lanes...)
+	d.start(n, (*lane).run, d.newLane(o))
 	return d
 }
 
@@ -69,7 +49,7 @@ func (d *live) newLane(o park.Options) *lane {
 }
 
 // start starts lanes that share the next n actors. These begin in the first lane.
-func (d *live) start(n int, lanes ...*lane) {
+func (d *live) start(n int, run func(*lane), lanes ...*lane) {
 	tasks := make([]*task, n)
 	for i := range tasks {
 		tasks[i] = &task{due: smr.Never}
@@ -79,21 +59,10 @@ func (d *live) start(n int, lanes ...*lane) {
 	d.tasks = append(d.tasks, tasks...)
 	for _, l := range lanes {
 		l.tasks = tasks
-		d.running.Go(l.run)
-	}
-}
-
-// place moves the leader of so many replicas to the first of several lanes, and spreads the others over
-// the rest. The clients stay in the first: commands and answers then stay in one processor's cache.
-func (d *live) place(replicas int, leader smr.NodeID) {
-	others, followers := d.lanes[1:], 0
-	for i, t := range d.tasks[:replicas] {
-		if smr.NodeID(i+1) == leader {
-			t.move(d.lanes[0])
-		} else {
-			t.move(others[followers%len(others)])
-			followers++
-		}
+		d.running.Go(func() {
+			defer l.Close()
+			run(l)
+		})
 	}
 }
 
@@ -109,23 +78,6 @@ func NewLive(o Options, network netsim.Network) (*Cluster, error) {
 	return start(o, newLive(clock, o.actors(), func(i int) bool {
 		return i < o.Nodes && o.preciseReplicas() || i >= o.Nodes && o.preciseClients()
 	}), network)
-}
-
-// startPolling starts a cluster in lanes that poll, and keeps its leader with the clients.
-func startPolling(o Options, clock *park.Clock, network netsim.Network) (*Cluster, error) {
-	d := newPolling(clock, o.actors(), o.Pollers, o.preciseClients())
-	c, err := start(o, d, network)
-	if err != nil || o.Pollers == 1 {
-		return c, err
-	}
-	supervise := c.supervise
-	c.supervise = func() error {
-		if leader := c.Leader(); leader != smr.None {
-			d.place(o.Nodes, leader)
-		}
-		return supervise()
-	}
-	return c, nil
 }
 
 // preciseReplicas: replicas must be on time, too, where links take time, which is only as good
@@ -157,7 +109,6 @@ func (d *live) Stop() {
 			l.Wake()
 		}
 		d.running.Wait()
-		runtime.GOMAXPROCS(d.processors)
 	})
 }
 

@@ -11,7 +11,7 @@ const (
 	// takes to wake up and answer, or two lanes would never be awake at the same time.
 	spinFor = smr.Time(200 * time.Microsecond)
 	// maxBackoff is how many waits at most are slept through after a spin that found nothing.
-	maxBackoff = 64
+	maxBackoff = 256
 )
 
 // spin decides whether a lane without work sleeps. A thread that sleeps costs its sender a wake-up,

@@ -112,6 +112,9 @@ type Outcome struct {
 
 	Busy     float64   // share of the measured period in which the clients here were at work, 0 to 1; 0: not known
 	Machines []Machine // that replicas were on, but for this one
+
+	Pollers int      // see [Options]; 0 where nobody polled
+	Spun    smr.Time // of the measured period, in which they looked for work and found none
 }
 
 // Machine is one elsewhere that had a replica.

@@ -97,6 +97,9 @@ func (c *Cluster) Stop() *Outcome {
 	}
 	o := &Outcome{Elections: c.Events(), Commit: c.commitLatency(), Syncs: c.syncs(), Simulated: c.Simulated()}
 	c.report(o)
+	if d, ok := c.driver.(*polling); ok {
+		d.report(o)
+	}
 	o.Names, o.States = c.States()
 	for _, n := range c.nodes {
 		if n.cpu != nil {

@@ -119,11 +119,7 @@ func (r *Run) warnings(run *result.Run, l *client.Ledger) []string {
 		warn("%s commands were never handed to a replica: the clients were too few, or the offered rate was more than the cluster can do", workload.Count(n))
 	}
 	if elsewhere := len(r.Outcome.Machines) > 0; live && r.Wall > 0 && !elsewhere { // time of other processors is in r.CPU, and their load is unknown
-		processors := r.Processors.Usable()
-		if !r.Config.Processes { // of which each has a GOMAXPROCS of its own
-			processors = min(processors, float64(runtime.GOMAXPROCS(0)))
-		}
-		if share := float64(r.CPU) / float64(r.Wall) / processors; share > saturated {
+		if share, processors := r.utilization(); share > saturated {
 			warn("the processors were saturated (%.0f%% of %.3g): the figures are of this machine as much as of the protocol", 100*min(share, 1), processors)
 		}
 		if n := r.Load.Throttled; n > 0 {
@@ -208,4 +204,14 @@ func (r *Run) heldUp(unavailable smr.Time) (out []string) {
 		say(fmt.Sprintf("the process of %v", worst.ID), worst.Standstill)
 	}
 	return out
+}
+
+// utilization is the share of the time in which the processors of a live run were at work, and how
+// many it had. To look for work is none.
+func (r *Run) utilization() (share, processors float64) {
+	processors = r.Processors.Usable()
+	if !r.Config.Processes { // of which each has a GOMAXPROCS of its own
+		processors = min(processors, float64(cmp.Or(r.Outcome.Pollers, runtime.GOMAXPROCS(0))))
+	}
+	return float64(r.CPU-r.Outcome.Spun) / float64(r.Wall) / processors, processors
 }

@@ -183,11 +183,12 @@ func (r *reader) take(have, need int, wait bool) *chunk {
 			r.made++
 			return &chunk{make([]byte, size), r}
 		}
-		if !wait {
-			break
-		}
 		// The port gives back what it has read when it polls. It may have to poll
 		// twice, first to take what it then gives back.
+		if !wait {
+			r.conn.port.waker.Wake()
+			break
+		}
 		r.conn.port.starving.Add(1)
 		r.conn.port.waker.Wake()
 		r.freed.Wait()

@@ -14,7 +14,7 @@ const (
 	// gatherSize is how many copied bytes are written before the turn ends.
 	gatherSize = 64 << 10
 	// maxParts is how many pieces of memory one system call writes: four bodies, and what is before
-	// each. The receiver should not wait longer for the first, and unix.Writev allocates for more.
+	// each. The receiver should not wait longer for the first.
 	maxParts = 8
 )
 

@@ -1,10 +1,10 @@
 package cluster
 
 import (
-	"runtime"
 	"slices"
 	"testing"
 
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/netsim/park"
 )
@@ -41,7 +41,7 @@ func (w *witness) lane() *lane {
 // wake-up is lost on the way, and no actor's time runs backwards.
 func TestPlace(t *testing.T) {
 	const replicas = 4
-	d := newPolling(park.NewClock(), replicas+1, 3, false)
+	d := newPolling(park.NewClock(), replicas+1, 3, false, measure.NewPeriod())
 	defer d.Stop()
 	var all []*witness
 	for i, task := range d.tasks {
@@ -61,16 +61,6 @@ func TestPlace(t *testing.T) {
 				t.Fatalf("n%d leads: lanes %v, want %v", leader+1, got, want)
 			}
 		}
-	}
-}
-
-func TestPollingGivesProcessorsBack(t *testing.T) {
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(8))
-	d := newPolling(park.NewClock(), 4, 3, false)
-	during := runtime.GOMAXPROCS(0)
-	d.Stop()
-	if after := runtime.GOMAXPROCS(0); during != 3 || after != 8 {
-		t.Errorf("GOMAXPROCS is %d and then %d, want 3 and 8", during, after)
 	}
 }
 
