@@ -140,8 +140,8 @@ func TestVerdictFindsMutants(t *testing.T) {
 	}
 }
 
-// TestViolationCountsUnsaved: check exits 3 where it cannot write what it has found, and says so.
-func TestViolationCountsUnsaved(t *testing.T) {
+// TestMutantsCountUnsaved: check exits 3 where it cannot write what it has found, and says so.
+func TestMutantsCountUnsaved(t *testing.T) {
 	t.Chdir(t.TempDir())
 	mutant.Choose(mutant.SessionAnswersAnew, 0)
 	defer mutant.Choose(mutant.None, 0)
