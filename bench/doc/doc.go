@@ -86,6 +86,9 @@ type Fact struct {
 	// be pasted into a shell.
 	Command bool
 
+	// Path marks the first of Items as the path of a file. It is never broken, so that it can be copied.
+	Path bool
+
 	// Alarm marks what makes figures worthless, such as a run that was incorrect. A page
 	// begins with it.
 	Alarm bool

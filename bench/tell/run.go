@@ -400,6 +400,7 @@ func verdict(c *bench.Config, r *result.Run) doc.Facts {
 		}
 		if k.Drawing != "" {
 			add(" drawn", doc.Plain, k.Drawing)
+			out[len(out)-1].Path = true
 		}
 	}
 	if f.Label == "INCORRECT" && r.Network == bench.NetworkSim {
@@ -407,6 +408,7 @@ func verdict(c *bench.Config, r *result.Run) doc.Facts {
 	}
 	if v.Trace != "" {
 		add(" trace", doc.Plain, v.Trace, "the last events of each replica, for a live run cannot be replayed")
+		out[len(out)-1].Path = true
 	}
 	return out
 }

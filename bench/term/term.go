@@ -139,7 +139,10 @@ func (p *printer) fact(f *doc.Fact) {
 		for i, item := range f.Items {
 			items[i] = p.text(item)
 		}
-		lines = fill(items, room)
+		if f.Path {
+			lines, items = []string{items[0]}, items[1:]
+		}
+		lines = append(lines, fill(items, room)...)
 	}
 	label := strings.ToUpper(f.Label)
 	pad := strings.Repeat(" ", max(1, margin-columns.Width(label)))

@@ -14,11 +14,11 @@ import (
 	"github.com/consbench/consbench/cmd"
 )
 
-// TestEvidence: answers before their time are no linearizable history, wherever the
+// TestMutantsLeaveEvidence: answers before their time are no linearizable history, wherever the
 // clients are. The violation is drawn beside the result; the transcript of a run in
 // virtual time ends with the operation that does not fit, and a live run leaves the last
 // events of its replicas, for it cannot be replayed.
-func TestEvidence(t *testing.T) {
+func TestMutantsLeaveEvidence(t *testing.T) {
 	mutant.Choose(mutant.SessionAnswersEarly, 0)
 	defer mutant.Choose(mutant.None, 0)
 	for network, names := range map[string][]string{"sim": {"raft", "multipaxos", "paxos"}, "inproc": {"raft"}, "tcp": {"multipaxos"}} {
@@ -49,7 +49,7 @@ func TestEvidence(t *testing.T) {
 				t.Errorf("%s over %s: drawn in %q: %v", protocol, network, drawing, err)
 			}
 			trace, err := os.ReadFile(v.Trace)
-			if live := network != "sim"; live != (v.Trace != "") || live && (err != nil || !bytes.Contains(trace, []byte("takes proposal"))) {
+			if live := network != "sim"; live != (v.Trace != "") || live && (err != nil || !bytes.Contains(trace, []byte("for its clients"))) {
 				t.Errorf("%s over %s: trace in %q: %v", protocol, network, v.Trace, err)
 			}
 			if network == "sim" {
@@ -63,7 +63,7 @@ func TestEvidence(t *testing.T) {
 				}
 			}
 			for _, p := range []string{drawing, v.Trace} {
-				if !strings.Contains(stdout.String(), filepath.Base(p)) {
+				if !strings.Contains(stdout.String(), p) {
 					t.Errorf("the report does not name %s:\n%s", p, stdout.String())
 				}
 			}
