@@ -148,7 +148,9 @@ func TestRuns(t *testing.T) {
 	seen := ""
 	file, err := bench.Run(context.Background(), c, protocols, func(u bench.Update) {
 		if u.Phase == bench.Draining && seen == "" {
-			seen = get(t, servers[0], "/metrics")
+			for _, s := range servers { // one that has just restarted may have synced nothing yet
+				seen += get(t, s, "/metrics")
+			}
 		}
 	})
 	if err != nil {
@@ -169,7 +171,7 @@ func TestRuns(t *testing.T) {
 		}
 	}
 	for _, want := range []string{
-		"consbench_replica_up 1", `consbench_replica_role{role="\w+"} 1`, `consbench_replica_commands_total \d+`, `consbench_replica_syncs_total [1-9]`,
+		"consbench_replica_up 1", `consbench_replica_role{role="[a-z-]+"} 1`, `consbench_replica_commands_total \d+`, `consbench_replica_syncs_total [1-9]`,
 		`consbench_replica_sync_seconds_bucket{le="\+Inf"} [1-9]`,
 	} {
 		if !regexp.MustCompile("(?m)^" + want).MatchString(seen) {

@@ -279,10 +279,15 @@ func testReorder(t *testing.T, w *World) {
 	a, b := nodes[0], nodes[1]
 	w.Net.SetLink(1, 2, netsim.Link{Delay: netsim.Constant(ms), Reorder: 0.3})
 	const count = 500
+	sent := w.Now()
 	for i := range count {
-		a.port.Send(w.Now(), 2, 0, numbered(i, 0), nil)
+		a.port.Send(sent, 2, 0, numbered(i, 0), nil)
 	}
-	a.port.Flush(w.Now())
+	a.port.Flush(sent)
+	b.port.Poll(sent) // frames that are overdue when the receiver first looks may come in the order of sending
+	if _, early := b.port.Next(); early {
+		t.Fatal("a frame came without its delay")
+	}
 	b.awaitFrames(count)
 	seen := map[uint64]bool{}
 	overtaken, last := 0, uint64(0)
