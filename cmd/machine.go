@@ -72,8 +72,8 @@ func (p program) machineCommand() command {
 	}
 }
 
-// copyTime is how long replicas copy on each network and device.
-const copyTime = 500 * time.Millisecond
+// copyTime is how long replicas copy on each network and device, in each way to schedule them.
+const copyTime = 250 * time.Millisecond
 
 // copyEverywhere measures replicas that only copy: in process, over TCP, and with logs on disk.
 func copyEverywhere(cfg *config.Config) (copies []tell.Copying, err error) {

@@ -31,7 +31,7 @@ type Options struct {
 	Clients int           // each has one command in flight
 	TCP     bool          // followers copy from loopback sockets, not out of the leader's memory
 	Dir     string        // a command counts when a majority has synced it to a file here; "" = memory
-	For     time.Duration // how long to measure, at least
+	For     time.Duration // how long to measure each schedule, at least
 }
 
 // Memory is how many bytes the logs take. With Dir their files take as many.
@@ -49,37 +49,35 @@ type Result struct {
 const (
 	ringBytes = 1 << 20 // of each log: one that stays in the processor's cache
 	pageSize  = 4 << 10 // bytes
-	burst     = 256     // commands that the clients hand over at once, at most
 
 	rounds  = 32 // commands of each client over TCP, whose connections begin slowly
 	longest = 5  // times Options.For, to wait for these
-
-	leastPolling = 100 * time.Millisecond // within 20 ms their throughput varies by a factor of five
 )
 
-// Copy measures. Over TCP it does so twice where it can, with replicas that sleep and with replicas that
-// poll, and the faster ones count. It returns the first error of a file or socket.
+// Copy measures each way to schedule the replicas that suits their network and logs, and returns the
+// fastest, or the first error of a file or socket.
 func Copy(o Options) (Result, error) {
 	if o.Nodes < 1 || o.Size < 0 || o.Size > command.MaxPayload || o.Clients < 1 || o.For <= 0 {
 		return Result{}, fmt.Errorf("floor: %d replicas, %d clients with payloads of %d bytes for %v", o.Nodes, o.Clients, o.Size, o.For)
 	}
-	sleeping, err := o.measure((*cluster).startSleeping)
-	processors := min(machine.AtOnce(), o.Nodes)
-	if err != nil || !canPoll || !o.TCP || o.Dir != "" || processors < 2 {
-		return sleeping, err
+	var best Result
+	for _, s := range o.schedules(machine.AtOnce()) {
+		r, err := o.measure(s)
+		if err != nil {
+			return Result{}, err
+		}
+		if r.PerSecond > best.PerSecond {
+			best = r
+		}
 	}
-	o.For = max(o.For, leastPolling)
-	polling, err := o.measure(func(c *cluster) error { return c.startPolling(processors) })
-	if polling.PerSecond < sleeping.PerSecond {
-		return sleeping, err
-	}
-	return polling, err
+	return best, nil
 }
 
 // measure makes replicas, has them started and puts them under load.
-func (o Options) measure(start func(*cluster) error) (Result, error) {
+func (o Options) measure(s schedule) (Result, error) {
+	o.For = max(o.For, s.least)
 	size := command.Size(o.Size)
-	c := &cluster{Options: o, burst: burst, size: size, slots: uint64(o.slots()), replicas: make([]*replica, o.Nodes), clients: newBell()}
+	c := &cluster{Options: o, burst: s.burst, size: size, slots: uint64(o.slots()), replicas: make([]*replica, o.Nodes), clients: newBell()}
 	defer c.close()
 	for i := range c.replicas {
 		r := &replica{cluster: c, bell: newBell(), disk: newBell(), log: make([]byte, c.slots*uint64(size)), last: make([]uint64, o.Clients)}
@@ -93,26 +91,13 @@ func (o Options) measure(start func(*cluster) error) (Result, error) {
 			}
 		}
 	}
-	if err := start(c); err != nil {
+	if err := s.start(c); err != nil {
 		return Result{}, err
 	}
-	result := c.load()
+	result := c.load(smr.Time(s.warmUp))
 	c.stop(nil)
 	c.running.Wait()
 	return result, c.err
-}
-
-// startSleeping gives each replica goroutines of its own, which sleep when they have no work.
-func (c *cluster) startSleeping() error {
-	for _, f := range c.replicas[1:] {
-		if !c.TCP {
-			c.running.Go(f.follow)
-		} else if err := f.connect(); err != nil {
-			return err
-		}
-	}
-	c.running.Go(c.lead)
-	return nil
 }
 
 // cluster is the replicas; the first one leads.
@@ -292,6 +277,12 @@ func (r *replica) apply(to uint64) {
 	r.applied.Store(to)
 }
 
+// copyFrom copies the commands below to that r lacks.
+func (r *replica) copyFrom(leader *replica, to uint64) {
+	_ = leader.spans(r.written.Load(), to, func(at int64, b []byte) error { copy(r.log[at:], b); return nil })
+	r.wrote(to)
+}
+
 // follow copies out of the leader's log, whose bytes stay until every replica has applied them.
 func (r *replica) follow() {
 	leader := r.replicas[0]
@@ -299,9 +290,8 @@ func (r *replica) follow() {
 	for r.wait(&r.bell, func() bool {
 		return leader.written.Load() > r.written.Load() || committed() > r.applied.Load()
 	}) {
-		if from, to := r.written.Load(), leader.written.Load(); to > from {
-			_ = leader.spans(from, to, func(at int64, b []byte) error { copy(r.log[at:], b); return nil })
-			r.wrote(to)
+		if to := leader.written.Load(); to > r.written.Load() {
+			r.copyFrom(leader, to)
 			leader.ring()
 		}
 		if to := committed(); to > r.applied.Load() {
@@ -357,43 +347,53 @@ func (o *Options) enough(now smr.Time, done uint64) bool {
 	return !o.TCP || done >= rounds*uint64(o.Clients) || now >= longest*smr.Time(o.For)
 }
 
-// load is the clients: each has one command in flight.
-func (c *cluster) load() Result {
+// load is the clients: each has one command in flight, and they send in the order of their answers. A command
+// is due when the one before it is answered, so its time includes the wait for a burst with room.
+func (c *cluster) load(warmUp smr.Time) Result {
 	leader := c.replicas[0]
 	type client struct {
 		number uint64 // of its last command
-		since  smr.Time
+		due    smr.Time
 	}
-	clients, idle := make([]client, c.Clients), make([]int, c.Clients)
-	for i := range idle {
-		idle[i] = i
+	clients, payload := make([]client, c.Clients), make([]byte, c.Size)
+	sender, answered := 0, 0 // the clients that come next
+	next := func(i int) int {
+		if i+1 == len(clients) {
+			return 0
+		}
+		return i + 1
 	}
-	owner, payload := make([]int, c.slots), make([]byte, c.Size)
 	latencies := measure.NewHistogram()
 	sent, done := uint64(0), uint64(0)
-	free := func() uint64 { // slots that nobody reads any more
+	limit := func() uint64 { // of sent: a command needs an idle client, and a slot that nobody reads any more
 		low := leader.applied.Load()
 		for _, f := range c.replicas[1:] {
 			low = min(low, f.applied.Load())
 		}
-		return c.slots + low
+		return min(done+uint64(c.Clients), low+c.slots)
 	}
 	start := time.Now()
 	now := smr.Time(0)
-	for ; !c.enough(now, done) && !c.stopped.Load(); now = smr.Time(time.Since(start)) {
+	from, before := smr.Time(0), uint64(0) // now and done at the end of the warm-up
+	for ; !c.stopped.Load(); now = smr.Time(time.Since(start)) {
+		if from < warmUp {
+			from, before = now, done
+		} else if c.enough(now-from, done-before) {
+			break
+		}
 		for ; done < leader.applied.Load(); done++ {
-			i := owner[done%c.slots]
-			latencies.Record(now - clients[i].since)
-			idle = append(idle, i)
+			k := &clients[answered]
+			if from >= warmUp {
+				latencies.Record(now - k.due)
+			}
+			k.due, answered = now, next(answered)
 		}
 		first := sent
-		for end := min(free(), sent+c.burst); len(idle) > 0 && sent < end; sent++ {
-			i := idle[len(idle)-1]
-			idle = idle[:len(idle)-1]
-			k := &clients[i]
-			k.number, k.since, owner[sent%c.slots] = k.number+1, now, i
+		for end := min(limit(), sent+c.burst); sent < end; sent, sender = sent+1, next(sender) {
+			k := &clients[sender]
+			k.number++
 			b := leader.log[sent%c.slots*uint64(c.size):][:c.size]
-			binary.LittleEndian.PutUint64(b, uint64(i))
+			binary.LittleEndian.PutUint64(b, uint64(sender))
 			binary.LittleEndian.PutUint64(b[8:], k.number)
 			copy(b[command.HeaderSize:], payload)
 		}
@@ -404,10 +404,10 @@ func (c *cluster) load() Result {
 		if c.leaderTurn != nil {
 			c.leaderTurn()
 		} else if sent == first {
-			c.wait(&c.clients, func() bool { return leader.applied.Load() > done || len(idle) > 0 && free() > sent })
+			c.wait(&c.clients, func() bool { return leader.applied.Load() > done || limit() > sent })
 		}
 	}
-	result := Result{PerSecond: float64(done) / time.Duration(now).Seconds()}
+	result := Result{PerSecond: float64(done-before) / time.Duration(now-from).Seconds()}
 	result.P50, _ = latencies.Quantile(0.50)
 	result.P99, _ = latencies.Quantile(0.99)
 	return result

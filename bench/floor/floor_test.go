@@ -1,9 +1,12 @@
 package floor
 
 import (
+	"bytes"
 	"cmp"
+	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -39,6 +42,61 @@ func TestCopy(t *testing.T) {
 	}
 	if files, err := os.ReadDir(dir); err != nil || len(files) > 0 {
 		t.Errorf("left behind: %v, %v", files, err)
+	}
+}
+
+// TestSchedules: replicas that sleep are no floor for those that take turns or poll, on however many processors.
+func TestSchedules(t *testing.T) {
+	overTCP := []string{"sleeping"}
+	if canPoll {
+		overTCP = append(overTCP, "polling")
+	}
+	for o, want := range map[Options][]string{
+		{Nodes: 3}:                      {"sleeping", "in turns"},
+		{Nodes: 3, Clients: 65}:         {"sleeping", "in turns", "in turns"},
+		{Nodes: 3, TCP: true}:           overTCP,
+		{Nodes: 1, TCP: true}:           overTCP,
+		{Nodes: 3, Dir: "d"}:            {"sleeping"},
+		{Nodes: 3, Dir: "d", TCP: true}: {"sleeping"},
+	} {
+		for _, processors := range []int{1, 2, 64} {
+			var got []string
+			for _, s := range o.schedules(processors) {
+				got = append(got, s.name)
+			}
+			if !slices.Equal(got, want) {
+				t.Errorf("%+v on %d processors: %q, want %q", o, processors, got, want)
+			}
+		}
+	}
+}
+
+// TestOneGoroutineLeavesNothingOut: all clients send, and every follower ends with the leader's log, also
+// where a message is larger than the buffers of its connection.
+func TestOneGoroutineLeavesNothingOut(t *testing.T) {
+	for _, o := range []Options{
+		{Size: 256, Clients: 1000}, {Size: 256, Clients: 1000, TCP: true}, {Size: 64 << 10, Clients: 256, TCP: true},
+	} {
+		o.Nodes, o.For = 3, 20*time.Millisecond
+		for _, s := range o.schedules(1)[1:] {
+			t.Run(fmt.Sprintf("%s, %d of %d B", s.name, s.burst, o.Size), func(t *testing.T) {
+				var replicas []*replica
+				start := s.start
+				s.least, s.start = 0, func(c *cluster) error { replicas = c.replicas; return start(c) }
+				if r, err := o.measure(s); err != nil || r.PerSecond <= 0 {
+					t.Fatalf("%+v, %v", r, err)
+				}
+				leader := replicas[0]
+				if least, most := slices.Min(leader.last), slices.Max(leader.last); most > least+1 {
+					t.Errorf("one client has sent %d commands, another %d", least, most)
+				}
+				for i, f := range replicas[1:] {
+					if same := bytes.Equal(f.log, leader.log); !same || f.written.Load() != leader.written.Load() {
+						t.Errorf("follower %d has %d of %d commands; the same bytes: %v", i+1, f.written.Load(), leader.written.Load(), same)
+					}
+				}
+			})
+		}
 	}
 }
 

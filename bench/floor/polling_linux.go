@@ -12,9 +12,6 @@ import (
 
 const canPoll = true
 
-// pollingBurst is burst where the clients write to the sockets themselves.
-const pollingBurst = 512
-
 // socket is an end of a connection that the runtime's poller does not know. Who waits for it spins,
 // until the cluster stops.
 type socket struct {
@@ -61,29 +58,29 @@ func (s socket) Read(b []byte) (int, error) {
 
 func (s socket) Write(b []byte) (int, error) { return len(b), s.writeAll(b) }
 
-// writeAll writes up to three parts, none of which is empty.
-func (s socket) writeAll(parts ...[]byte) error {
-	var vector [3]unix.Iovec
-	for skip := 0; ; {
-		for len(parts) > 0 && skip >= len(parts[0]) {
-			parts, skip = parts[1:], skip-len(parts[0])
-		}
-		if len(parts) == 0 {
-			return nil
-		}
-		for i, part := range parts {
-			if i == 0 {
-				part = part[skip:]
-			}
-			vector[i].Base = &part[0]
-			vector[i].SetLen(len(part))
-		}
-		n, err := s.call(unix.SYS_WRITEV, unsafe.Pointer(&vector), len(parts))
-		if err != nil {
-			return err
-		}
-		skip += n
+// writeAll writes up to three parts, none of which is empty. It changes parts.
+func (s socket) writeAll(parts ...[]byte) (err error) {
+	for len(parts) > 0 && err == nil {
+		parts, err = s.writeSome(parts)
 	}
+	return err
+}
+
+// writeSome writes as much of such parts as the socket takes at once, and returns the rest.
+func (s socket) writeSome(parts [][]byte) ([][]byte, error) {
+	var vector [3]unix.Iovec
+	for i, part := range parts {
+		vector[i].Base = &part[0]
+		vector[i].SetLen(len(part))
+	}
+	n, err := s.call(unix.SYS_WRITEV, unsafe.Pointer(&vector), len(parts))
+	for len(parts) > 0 && n >= len(parts[0]) {
+		parts, n = parts[1:], n-len(parts[0])
+	}
+	if len(parts) > 0 {
+		parts[0] = parts[0][n:]
+	}
+	return parts, err
 }
 
 // link is the connection to a follower.
@@ -91,7 +88,24 @@ type link struct {
 	out, in socket // the leader's end, the follower's
 	answers [64]byte
 	partial int // bytes in answers of one that is cut off
+
+	parts  [3][]byte // of the leader's message
+	unsent [][]byte  // what is left of parts
 }
+
+// Read is the follower's where one goroutine has both ends. It sends as it reads, for a message may be
+// larger than what the connection holds.
+func (l *link) Read(b []byte) (n int, err error) {
+	if len(l.unsent) > 0 {
+		if l.unsent, err = l.out.writeSome(l.unsent); err != nil {
+			return 0, err
+		}
+	}
+	return l.in.Read(b)
+}
+
+// Write sends the follower's answer.
+func (l *link) Write(b []byte) (int, error) { return l.in.Write(b) }
 
 // receive sets stored to the follower's latest answer, if there is a new one.
 func (l *link) receive(stored *uint64) error {
@@ -105,8 +119,8 @@ func (l *link) receive(stored *uint64) error {
 	return err
 }
 
-// startPolling starts replicas of which none ever sleeps, on at least two processors: the clients do the
-// leader's work on one, and the followers share the others.
+// startPolling starts replicas of which none ever sleeps. The clients do the leader's work on one processor,
+// and the followers share the others; where there are none, the clients do their work, too.
 func (c *cluster) startPolling(processors int) error {
 	leader, followers := c.replicas[0], c.replicas[1:]
 	links := make([]link, len(followers))
@@ -132,11 +146,17 @@ func (c *cluster) startPolling(processors int) error {
 		})
 	}
 	stored, sorted := make([]uint64, c.Nodes), make([]uint64, c.Nodes) // the leader has sent all that it has stored
-	c.burst, c.leaderTurn = pollingBurst, func() {
+	c.leaderTurn = func() {
 		if to := leader.written.Load(); to > stored[0] {
 			message := leader.message(stored[0], to, leader.applied.Load())
 			for i := range links {
-				c.stopOn(links[i].out.writeAll(message...))
+				l := &links[i]
+				l.unsent = append(l.parts[:0], message...)
+				if processors == 1 {
+					c.stopOn(followers[i].read(l))
+				} else {
+					c.stopOn(l.out.writeAll(l.unsent...))
+				}
 			}
 			stored[0] = to
 		}

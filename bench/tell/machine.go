@@ -28,7 +28,7 @@ func Machine(e *result.Environment, dir string, copies []Copying) *doc.Document 
 		means string
 	}{
 		{"clock step", e.Floors.Clock, "any time that can be told from zero"},
-		{"wake-up", e.Floors.Wake, "a message between replicas of one process"},
+		{"wake-up", e.Floors.Wake, "a message to a goroutine that sleeps"},
 		{"loopback round trip", e.Floors.Loopback, "a frame and its answer over TCP"},
 		{"fdatasync", e.Floors.Fdatasync, "a commit with its log in " + dir},
 	} {
