@@ -116,7 +116,7 @@ func ofFloors(c *result.Comparison) (out []string) {
 			}
 		}
 		if len(shares) > 0 {
-			out = append(out, fmt.Sprintf("%s %.2f of %s/s", result.Letter(i), stat.Summarize(shares).Median, doc.Number(doc.FourDigits(stat.Summarize(floors).Median))))
+			out = append(out, fmt.Sprintf("%s %s of %s/s", result.Letter(i), times(stat.Summarize(shares).Median), doc.Number(doc.FourDigits(stat.Summarize(floors).Median))))
 		}
 	}
 	return out

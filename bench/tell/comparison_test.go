@@ -70,7 +70,7 @@ func comparisons(t testing.TB) map[string]*result.Comparison {
 		line("cpu/commit", 475, 462, .08, .01, .05, "better", ""),
 	}}}
 	c.Notes = []string{}
-	for i, share := range []float64{.21, .1} {
+	for i, share := range []float64{.21, .0048} {
 		for k := range c.Sides[i].Samples[:18] {
 			c.Sides[i].Samples[k].Values = map[string]float64{"floor": 5.2e6 + float64(k), "throughput/floor": share}
 		}
