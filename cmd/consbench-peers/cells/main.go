@@ -26,6 +26,8 @@ type cell struct {
 	size  int
 	load  int // clients, each of which sends when it has its answer; 0: there is a rate
 	rate  int // commands/s
+
+	least time.Duration // of a run, where a shorter one has too few commands for a p99
 }
 
 var cells = []cell{
@@ -41,7 +43,7 @@ var cells = []cell{
 	{name: "disk", disk: true, nodes: 3, size: 256, load: 1024},
 	{name: "disk, 1 client", disk: true, nodes: 3, size: 256, load: 1},
 	{name: "in process, 100,000 commands/s", nodes: 3, size: 256, rate: 100_000},
-	{name: "in process, 1,000 commands/s", nodes: 3, size: 256, rate: 1000},
+	{name: "in process, 1,000 commands/s", nodes: 3, size: 256, rate: 1000, least: 5 * time.Second},
 }
 
 func main() {
@@ -87,7 +89,7 @@ func (c *cell) measure(path, dir string, pairs int, length time.Duration) (*resu
 	}
 	defer os.RemoveAll(temporary)
 	args := append([]string{"compare"}, sides...)
-	args = append(args, "--pairs", fmt.Sprint(pairs), "-d", length.String(), "--dir", temporary,
+	args = append(args, "--pairs", fmt.Sprint(pairs), "-d", max(length, c.least).String(), "--dir", temporary,
 		"--nodes", fmt.Sprint(c.nodes), "--size", fmt.Sprintf("%dB", c.size), "--network", "inproc")
 	if c.tcp {
 		args[len(args)-1] = "tcp"

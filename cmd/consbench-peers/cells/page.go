@@ -43,9 +43,9 @@ func page(done []measured) *doc.Document {
 			top.Add(append(facts, reason(closed)...))
 		}
 	}
-	top.Add(doc.Text(fmt.Sprintf("%d interleaved runs of %s each in every cell, replicas and clients in one process; 3 nodes, 256 B and 1,024 clients unless the cell says otherwise. "+
+	top.Add(doc.Text(fmt.Sprintf("%d interleaved runs in every cell, each of %s; replicas and clients in one process; 3 nodes, 256 B and 1,024 clients unless the cell says otherwise. "+
 		"etcd-node, hashicorp and dragonboat are libraries with loops, transports and logs of their own; etcd is the library of etcd-node on the networks and logs of raft.",
-		last.Pairs, lengthOf(last.Comparison))))
+		last.Pairs, lengths(done))))
 	d := &doc.Document{Title: "beside the replicated logs of others", Sections: []doc.Section{top}}
 	if len(closed) > 0 {
 		d.Sections = append(d.Sections, doc.Section{Title: "Throughput", Blocks: []doc.Block{
@@ -71,10 +71,22 @@ func page(done []measured) *doc.Document {
 		where.Add(doc.Facts{{Label: "Not alone", Tone: doc.Doubt, Items: []string{fmt.Sprintf("other programs kept processors busy during %d of %d runs", disturbed, runs)}}})
 	}
 	d.Sections = append(d.Sections,
-		doc.Section{Name: "Columns", Blocks: []doc.Block{doc.Text("Medians over runs. p50 and p99: response times. CPU and allocations: of the whole process, clients included, over commands committed. " +
+		doc.Section{Name: "Columns", Blocks: []doc.Block{doc.Text("Medians over runs; that of the floor over the runs of all sides. p50 and p99: response times. CPU and allocations: of the whole process, clients included, over commands committed. " +
 			"Blank: not known, or no run counted.")}},
 		doc.Section{Title: "Set up", Blocks: []doc.Block{setup}}, where)
 	return d
+}
+
+// lengths says how long runs were, and names the cells that differ from the first.
+func lengths(done []measured) string {
+	usual := lengthOf(done[0].Comparison)
+	text := usual
+	for _, m := range done {
+		if own := lengthOf(m.Comparison); own != usual {
+			text += fmt.Sprintf(" (%s in %q)", own, m.name)
+		}
+	}
+	return text
 }
 
 func lengthOf(c *result.Comparison) string {
@@ -125,12 +137,18 @@ func (m *measured) line(side, metric string) *result.Line {
 	return nil
 }
 
-// median is that of a side's good runs.
+// median is that of a side's good runs. The floor is the machine's, so it is taken over the runs of all
+// sides: shares of it then stand to each other as throughputs do.
 func (m *measured) median(side, metric string) (float64, bool) {
+	if metric == "throughput/floor" {
+		throughput, a := m.median(side, "throughput")
+		floor, b := m.median(side, "floor")
+		return throughput / floor, a && b
+	}
 	var all []float64
 	for i := range m.Sides {
 		for _, s := range m.Sides[i].Samples {
-			if v, known := s.Values[metric]; known && m.Sides[i].Name == side {
+			if v, known := s.Values[metric]; known && (m.Sides[i].Name == side || metric == "floor") {
 				all = append(all, v)
 			}
 		}
@@ -141,9 +159,11 @@ func (m *measured) median(side, metric string) (float64, bool) {
 	return stat.Summarize(all).Median, true
 }
 
-// times writes a ratio with two digits.
+// times writes a ratio with two digits, and three decimals at most.
 func times(x float64) string {
 	switch {
+	case x < .0995:
+		return strconv.FormatFloat(x, 'f', 3, 64)
 	case x < .995:
 		return strconv.FormatFloat(x, 'f', 2, 64)
 	case x < 9.95:
@@ -211,7 +231,7 @@ var figures = []struct {
 	{"allocs/commit", "allocations a command", doc.One},
 }
 
-// table has a row for each side.
+// table has a row for each side, and one for the floor.
 func (m *measured) table() *doc.Table {
 	t := &doc.Table{Columns: []doc.Column{{}}}
 	for _, f := range figures {
@@ -226,6 +246,11 @@ func (m *measured) table() *doc.Table {
 			row[0].Note = fmt.Sprintf("%d of %d runs do not count", s.Incorrect+s.Failed, s.Good+s.Incorrect+s.Failed)
 			row[0].Tone = doc.Doubt
 		}
+		t.Rows = append(t.Rows, row)
+	}
+	if _, known := m.median("", "floor"); known {
+		row := make([]doc.Cell, len(t.Columns))
+		row[0], row[1] = doc.Words("floor"), m.cellOf("", "floor", doc.PerSecond)
 		t.Rows = append(t.Rows, row)
 	}
 	return t

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/compare"
@@ -17,6 +18,7 @@ import (
 func invented(t *testing.T, c *cell, pairs int, multiples map[string]float64) measured {
 	t.Helper()
 	cfg := bench.Defaults()
+	cfg.Duration = max(time.Second, c.least)
 	raw, err := json.Marshal(cfg)
 	if err != nil {
 		t.Fatal(err)
@@ -30,7 +32,7 @@ func invented(t *testing.T, c *cell, pairs int, multiples map[string]float64) me
 				x *= m
 			}
 			s.Samples = append(s.Samples, result.Sample{Pair: i, Status: result.Good, Values: map[string]float64{
-				"throughput": 1000 * x, "throughput/floor": .25 * x, "response.p99": 1e6 / x, "cpu/commit": 1e3 / x,
+				"throughput": 1000 * x, "floor": 4000, "response.p99": 1e6 / x, "cpu/commit": 1e3 / x,
 			}})
 		}
 		all.Sides = append(all.Sides, s)
@@ -61,6 +63,7 @@ func TestPage(t *testing.T) {
 		"| in process | 1,002/s | 0.25 | 4.0 <sub>4.0-4.0</sub> | 2.0 <sub>2.0-2.0</sub> | 10 <sub>10-10</sub> | 2.0 <sub>2.0-2.0</sub> | 1.0 <sub>1.0-1.0</sub> |",
 		"| disk, 1 client | 1,002/s | 0.25 | **0.50** <sub>0.50-0.50</sub> |",
 		"| dragonboat | dragonboat v1 |",
+		`each of 1s (5s in "in process, 1,000 commands/s");`,
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no %q in\n%s", want, text)
@@ -68,6 +71,20 @@ func TestPage(t *testing.T) {
 	}
 	if n := strings.Count(text, "\n| in process, 1,000 commands/s |"); n != 1 {
 		t.Errorf("where the rate decides the throughput, %d tables have it; want that of response times", n)
+	}
+}
+
+// TestOneFloorACell: a side beside whose runs the floor came out low does not get a larger share for that.
+func TestOneFloorACell(t *testing.T) {
+	m := invented(t, &cells[0], 6, map[string]float64{"etcd-node": 2})
+	for _, s := range m.Sides[1].Samples {
+		s.Values["floor"], s.Values["throughput/floor"] = 2000, 1
+	}
+	text := written(t, m)
+	for _, want := range []string{"| raft | 1,002/s | 0.25 |", "| etcd-node | 2,005/s | 0.50 |", "| floor | 4,000/s |"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("no %q in\n%s", want, text)
+		}
 	}
 }
 
