@@ -4,4 +4,5 @@
 //   - node.go: the loop around a raft.RawNode, and the state machine.
 //   - disk.go: etcd's write-ahead log and snapshot files, written by a goroutine of their own.
 //   - transport.go: messages by reference within the process, or over TCP.
+//   - stream.go: messages as bytes on a connection.
 package etcdnode

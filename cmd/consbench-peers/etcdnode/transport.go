@@ -1,9 +1,6 @@
 package etcdnode
 
 import (
-	"bufio"
-	"encoding/binary"
-	"io"
 	"net"
 	"sync"
 	"time"
@@ -69,9 +66,8 @@ type peer struct {
 }
 
 const (
-	maxQueue  = 4096 // messages; then they are dropped
-	bufferFor = 256 << 10
-	redial    = 20 * time.Millisecond
+	maxQueue = 4096 // messages; then they are dropped
+	redial   = 20 * time.Millisecond
 )
 
 func newSockets(n *node) (*sockets, error) {
@@ -107,10 +103,10 @@ func (s *sockets) send(messages []pb.Message) {
 	}
 }
 
-// write sends a peer what is queued for it, each message behind its length.
+// write sends a peer what is queued for it.
 func (s *sockets) write(p *peer) {
 	var conn net.Conn
-	var buf []byte
+	var stream encoder
 	for {
 		p.mu.Lock()
 		for len(p.queue) == 0 && !p.closed {
@@ -133,16 +129,7 @@ func (s *sockets) write(p *peer) {
 				continue
 			}
 		}
-		buf = buf[:0]
-		for i := range queue {
-			n := queue[i].Size()
-			at := len(buf) + 4
-			buf = append(binary.LittleEndian.AppendUint32(buf, uint32(n)), make([]byte, n)...)
-			if _, err := queue[i].MarshalTo(buf[at:]); err != nil {
-				panic(err) // Size says how long it is
-			}
-		}
-		if _, err := conn.Write(buf); err != nil {
+		if err := stream.write(conn, queue); err != nil {
 			conn.Close()
 			conn = nil
 		}
@@ -171,35 +158,12 @@ func (s *sockets) accept() {
 	}
 }
 
-// read hands on messages, as many at once as have come.
+// read hands the node what comes, until the connection ends.
 func (s *sockets) read(conn net.Conn) {
 	defer conn.Close()
-	r := bufio.NewReaderSize(conn, bufferFor)
-	var buf []byte
-	var come []pb.Message
-	for {
-		var size [4]byte
-		if _, err := io.ReadFull(r, size[:]); err != nil {
-			return
-		}
-		n := int(binary.LittleEndian.Uint32(size[:]))
-		if cap(buf) < n {
-			buf = make([]byte, n)
-		}
-		if _, err := io.ReadFull(r, buf[:n]); err != nil {
-			return
-		}
-		var m pb.Message
-		if err := m.Unmarshal(buf[:n]); err != nil {
-			return
-		}
-		come = append(come, m)
-		if r.Buffered() == 0 {
-			s.node.put(func(in *inbox) { in.messages = append(in.messages, come...) })
-			clear(come)
-			come = come[:0]
-		}
-	}
+	decode(conn, func(come []pb.Message) {
+		s.node.put(func(in *inbox) { in.messages = append(in.messages, come...) })
+	})
 }
 
 func (s *sockets) close() {
