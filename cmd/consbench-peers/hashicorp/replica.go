@@ -3,6 +3,7 @@ package hashicorp
 import (
 	"errors"
 	"io"
+	"math"
 	"os"
 	"path/filepath"
 	"sync"
@@ -30,8 +31,6 @@ var Protocol = smr.Protocol{
 
 const (
 	appendEntries = 1024 // in a message, at most
-	kept          = 512  // entries behind a snapshot, for followers that lag; and between two snapshots
-	snapshotEvery = 50 * time.Millisecond
 	cached        = 4096 // entries of a log on disk
 )
 
@@ -75,6 +74,7 @@ type replica struct {
 	stores    *stores
 
 	futures   chan future // in the order in which they were proposed
+	trailing  chan uint64 // asks for a snapshot that leaves so many entries in the log
 	stopped   chan struct{}
 	following sync.WaitGroup
 }
@@ -89,14 +89,14 @@ func (c *cluster) start(id smr.NodeID, machine smr.StateMachine) (smr.Library, e
 	if err != nil {
 		return nil, err
 	}
-	r := &replica{cluster: c, id: id, stores: stores, futures: make(chan future, 4*appendEntries), stopped: make(chan struct{})}
+	r := &replica{cluster: c, id: id, stores: stores, futures: make(chan future, 4*appendEntries), trailing: make(chan uint64), stopped: make(chan struct{})}
 	cfg := raft.DefaultConfig()
 	cfg.LocalID = raft.ServerID(id.String())
 	cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLeaseTimeout = time.Duration(c.ElectionMin), time.Duration(c.ElectionMin), time.Duration(c.ElectionMin)
 	cfg.CommitTimeout = time.Duration(c.Heartbeat)
 	cfg.PreVoteDisabled = !c.PreVote
 	cfg.MaxAppendEntries, cfg.BatchApplyCh = appendEntries, true
-	cfg.SnapshotInterval, cfg.SnapshotThreshold, cfg.TrailingLogs = snapshotEvery, kept, kept
+	cfg.SnapshotThreshold = math.MaxUint64 // see [fsm.Apply]
 	cfg.Logger = hclog.NewNullLogger()
 	notices := make(chan bool)
 	cfg.NotifyCh = notices
@@ -119,6 +119,7 @@ func (c *cluster) start(id smr.NodeID, machine smr.StateMachine) (smr.Library, e
 		return nil, errors.Join(err, r.transport.Close(), stores.close())
 	}
 	go r.wait()
+	r.following.Go(r.snapshot)
 	return r, nil
 }
 
@@ -205,6 +206,20 @@ func (r *replica) follow(notices <-chan bool) {
 	}
 }
 
+// snapshot takes the snapshots that the state machine asks for, which cannot wait for them itself.
+func (r *replica) snapshot() {
+	for cfg := r.raft.ReloadableConfig(); ; {
+		select {
+		case cfg.TrailingLogs = <-r.trailing:
+			if r.raft.ReloadConfig(cfg) == nil {
+				_ = r.raft.Snapshot().Error() // the next one makes up for it
+			}
+		case <-r.stopped:
+			return
+		}
+	}
+}
+
 // errLost is the answer where the replica no longer knows what becomes of an entry.
 var errLost = errors.New("hashicorp: no longer the leader")
 
@@ -274,10 +289,22 @@ func (r *replica) Stop() {
 type fsm struct {
 	replica *replica
 	machine smr.StateMachine
+
+	entries uint64 // applied since a snapshot was asked for
+	grown   int    // their bytes
 }
 
 // Apply implements [raft.FSM]. Only a leader is asked for answers.
+// Snapshots go by bytes: the library would count entries, and keep gigabytes of large ones.
 func (f *fsm) Apply(log *raft.Log) any {
+	f.entries++
+	if f.grown += len(log.Data); f.grown > f.replica.cluster.SnapshotAfter() {
+		select {
+		case f.replica.trailing <- f.entries:
+			f.entries, f.grown = 0, 0
+		default: // one is being written
+		}
+	}
 	return f.machine.Apply(log.Data, f.replica.leads.Load())
 }
 

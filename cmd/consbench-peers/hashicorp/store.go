@@ -18,6 +18,10 @@ func newRing() *ring { return &ring{slots: make([]raft.Log, 1024)} }
 
 func (r *ring) slot(i uint64) *raft.Log { return &r.slots[i%uint64(len(r.slots))] }
 
+// IsMonotonic implements [raft.MonotonicLogStore]: a ring cannot have a gap, so the library has to empty it when
+// it installs a snapshot.
+func (r *ring) IsMonotonic() bool { return true }
+
 // FirstIndex implements [raft.LogStore].
 func (r *ring) FirstIndex() (uint64, error) {
 	r.mu.RLock()
