@@ -177,7 +177,11 @@ func (r *libraryReplica) serve(lib smr.Library, stopped <-chan struct{}, most in
 	}
 }
 
-// firstCommands is the length of the first commands in data, up to most of them.
+// maxLibraryEntry bounds an entry of several commands, in bytes, as frames bound those of our replicas. Larger
+// ones leave the processor's cache, and hashicorp's transport copies them anew for each further 256 KiB.
+const maxLibraryEntry = 256 << 10
+
+// firstCommands is the length of the first commands in data that make an entry, up to most of them.
 func firstCommands(data []byte, most int) (n int) {
 	for range most {
 		if n == len(data) {
@@ -186,6 +190,9 @@ func firstCommands(data []byte, most int) (n int) {
 		_, size, err := command.Next(data[n:])
 		if err != nil {
 			panic("cluster: a client sent no command")
+		}
+		if n > 0 && n+size > maxLibraryEntry {
+			break
 		}
 		n += size
 	}
