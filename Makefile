@@ -84,7 +84,7 @@ docs: pictures ## what README.md and docs/ show of virtual runs, written anew, a
 pages: ## the topics of consbench explain as a static site, to read and to play: pages/
 	$(GO) run ./cmd/consbench explain --pages pages
 
-peers: ## our protocols beside those of others, live, for 20 minutes on a quiet machine: results/peers.md
+peers: ## our protocols beside those of others, live, for 40 minutes on a quiet machine: results/peers.md
 	cd cmd/consbench-peers && $(GO) build -ldflags '$(LDFLAGS)' -o ../../bin/consbench-peers . && \
 	$(GO) run ./cells -program ../../bin/consbench-peers -o ../../results/peers.md $(CELLS)
 

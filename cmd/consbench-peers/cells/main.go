@@ -30,6 +30,12 @@ type cell struct {
 	least time.Duration // of a run, where a shorter one has too few commands for a p99
 }
 
+// With many clients the heaps of libraries grow for seconds, and the faults of fresh pages would count against them.
+const (
+	manyClients = 1024
+	longWarmup  = 4 * time.Second
+)
+
 var cells = []cell{
 	{name: "in process", nodes: 3, size: 256, load: 1024},
 	{name: "in process, 64 clients", nodes: 3, size: 256, load: 64},
@@ -96,6 +102,9 @@ func (c *cell) measure(path, dir string, pairs int, length time.Duration) (*resu
 	}
 	if c.disk {
 		args = append(args, "--storage", "disk")
+	}
+	if c.load >= manyClients {
+		args = append(args, "--warmup", longWarmup.String())
 	}
 	if c.rate > 0 {
 		args = append(args, "--rate", fmt.Sprintf("%d/s", c.rate))
