@@ -44,7 +44,10 @@ func (w *Worker) answers(now smr.Time) smr.Time {
 // the first one. known is false where nobody can tell whether the command took effect, which is then
 // given up.
 func (w *Worker) done(now smr.Time, from uint16, of uint32, seq, result uint64, known bool) bool {
-	i := int(of) / w.Workers
+	i := int(of)
+	if w.Workers > 1 { // else the division is saved
+		i /= w.Workers
+	}
 	if i >= len(w.sessions) {
 		w.byHand = append(w.byHand, of)
 		return false
@@ -54,13 +57,17 @@ func (w *Worker) done(now smr.Time, from uint16, of uint32, seq, result uint64, 
 		w.ledger.Superfluous++ // a retried command is answered as often as it was sent
 		return false
 	}
-	n := i*w.Inflight + int(seq%uint64(w.Inflight))
+	at := int(s.at) - int(s.next-seq) // an open command is at most Inflight behind the next
+	if at < 0 {
+		at += w.Inflight
+	}
+	n := i*w.Inflight + at
 	o := &w.slots[n]
 	if o.fate == free {
 		w.ledger.Superfluous++
 		return false
 	}
-	g := &w.groups[i%len(w.groups)]
+	g := &w.groups[s.group]
 	if known {
 		if from != g.to && from != 0 && !w.Leaderless {
 			g.to = from // it leads, whatever its silence made us think
@@ -214,7 +221,7 @@ func (w *Worker) scan(now smr.Time) {
 		g.to = g.to%uint16(len(w.Replicas)) + 1
 	}
 	w.again(waiting, func(n int, o *slot) bool {
-		g := &w.groups[n/w.Inflight%len(w.groups)]
+		g := &w.groups[w.sessions[n/w.Inflight].group]
 		ask := g.silent && now-o.last >= w.RetryAfter<<(2*maxSilences)
 		if now-o.last < max(w.RetryAfter, 8*g.usual)<<o.silences && !ask {
 			return false

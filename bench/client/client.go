@@ -119,6 +119,8 @@ type session struct {
 	acked  command.Seen
 	next   uint64   // number of the next command
 	opened smr.Time // when there was last room in its window, after none
+	group  uint16   // its place in Worker.groups
+	at     uint8    // next % Inflight, kept to save a division for each command
 	listed bool     // in Worker.ready
 }
 
@@ -190,6 +192,7 @@ func NewWorker(o Options, p Parts) *Worker {
 		ledger:   newLedger(p.Histogram),
 	}
 	for i := range w.sessions {
+		w.sessions[i].group = uint16(i % groups)
 		w.list(i)
 	}
 	for i := range w.slots {
@@ -342,12 +345,15 @@ func (w *Worker) list(i int) {
 func (w *Worker) open1(i int, intended, now smr.Time) {
 	s := &w.sessions[i]
 	s.listed = false
-	n := i*w.Inflight + int(s.next%uint64(w.Inflight))
+	n := i*w.Inflight + int(s.at)
 	if w.Rate == 0 {
 		intended = max(intended, s.opened, w.slots[n].intended)
 	}
 	seq := s.next
 	s.next++
+	if s.at++; int(s.at) == w.Inflight {
+		s.at = 0
+	}
 	w.slots[n] = slot{intended: intended, first: smr.Never, fate: waiting, queued: w.slots[n].queued}
 	if w.keys != nil {
 		o := &w.slots[n]
@@ -356,7 +362,7 @@ func (w *Worker) open1(i int, intended, now smr.Time) {
 		o.expect = w.values[o.key-1]
 	}
 	w.open++
-	g := &w.groups[i%len(w.groups)]
+	g := &w.groups[s.group]
 	if g.open++; g.open == 1 {
 		g.heard = now // silence counts from the first question on
 	}
@@ -364,7 +370,7 @@ func (w *Worker) open1(i int, intended, now smr.Time) {
 		w.ledger.Issued++
 	}
 	w.list(i)
-	if !w.send(n, seq, now) {
+	if !w.send(i, n, seq, now) {
 		w.enqueue(n)
 	}
 }
@@ -389,11 +395,10 @@ func (w *Worker) enqueue(n int) {
 	}
 }
 
-// send hands the command in slot n, the session's number seq, to its group's replica. It
+// send hands the command in slot n, number seq of own session i, to its group's replica. It
 // reports false if none is known or has no room.
-func (w *Worker) send(n int, seq uint64, now smr.Time) bool {
-	i := n / w.Inflight
-	g := &w.groups[i%len(w.groups)]
+func (w *Worker) send(i, n int, seq uint64, now smr.Time) bool {
+	g := &w.groups[w.sessions[i].group]
 	if g.to == 0 {
 		return false
 	}
@@ -453,8 +458,8 @@ func (w *Worker) seq(s *session, n int) uint64 {
 func (w *Worker) resend(now smr.Time) {
 	for w.unsent.len() > 0 {
 		n := int(w.unsent.peek())
-		o := &w.slots[n]
-		if (o.fate == waiting || o.fate == refused) && !w.send(n, w.seq(&w.sessions[n/w.Inflight], n), now) {
+		i, o := n/w.Inflight, &w.slots[n]
+		if (o.fate == waiting || o.fate == refused) && !w.send(i, n, w.seq(&w.sessions[i], n), now) {
 			return
 		}
 		o.queued = false

@@ -157,6 +157,31 @@ func TestAWindowIsCountedFromItsOldest(t *testing.T) {
 	}
 }
 
+func TestAnswersInAnyOrderFindTheirCommands(t *testing.T) {
+	for _, inflight := range []int{1, 3, 7, command.WindowSize} {
+		b := newBed(t, Options{Sessions: 3, Inflight: inflight, RetryAfter: 1 << 40})
+		b.Control.Start(0, 10_000)
+		b.serving(1, 1)
+		b.turn(0)
+		rng := rand.New(rand.NewPCG(1, uint64(inflight)))
+		var open []command.Command
+		sent := map[uint64]smr.Time{}
+		for range 2000 {
+			for _, c := range b.received(1) {
+				open, sent[c.ID()] = append(open, c), b.now
+			}
+			i := rng.IntN(len(open))
+			c := open[i]
+			open = slices.Delete(open, i, i+1)
+			b.done(c)
+			b.turn(b.now + 1)
+			if got, want := b.alike.first, sent[c.ID()]; got != want || b.ledger.Superfluous > 0 {
+				t.Fatalf("%d in flight: the answer to %+v, sent at %d, counts from %d; %d superfluous", inflight, c, want, got, b.ledger.Superfluous)
+			}
+		}
+	}
+}
+
 func TestAnOpenLoopDoesNotWaitForAnswers(t *testing.T) {
 	b := newBed(t, Options{Sessions: 4, Rate: 1e9 / 100, Arrival: "constant", RetryAfter: 4000}) // one every 100
 	b.serving(1, 1)
