@@ -278,7 +278,11 @@ func (c *Cluster) open(n *node) (err error) {
 		Events: &n.events, Commit: c.opts.histogram(), Failed: c.failed,
 	}
 	if c.opts.Tell != nil {
-		parts.Port = replica.TraceSnapshots(parts.Port, n.id, c.Now, c.opts.Tell)
+		parts.Pieces = func(e *watch.Event) {
+			e.At = c.Now()
+			e.Clock = e.At
+			c.opts.Tell(e)
+		}
 	}
 	if c.opts.CrashPoints {
 		n.crasher = new(replica.CrashPoints)

@@ -2,6 +2,7 @@ package replica
 
 import (
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/watch"
 )
 
 // The channels of the network that a replica uses.
@@ -26,6 +27,9 @@ func (r *Replica) receive(now smr.Time) (more bool) {
 			return false
 		}
 		bytes += m.Size()
+		if m.Channel != channelCore {
+			r.tracePiece(watch.PieceReceived, m.From, m.Data, nil)
+		}
 		switch m.Channel {
 		case channelCore:
 			if smr.Step(r.core, now, m.From, m.Data, m.Body) != nil {

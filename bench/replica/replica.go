@@ -8,6 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/mutant"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/watch"
 	"github.com/consbench/consbench/bench/wal"
 	"github.com/consbench/consbench/netsim"
 )
@@ -49,6 +50,7 @@ type Parts struct {
 	Events   *measure.EventLog                    // of all incarnations
 	Commit   *measure.Histogram                   // of commit latency; nil = one of its own
 	Failed   func(node smr.NodeID, problem error) // the state machine met what it must never meet
+	Pieces   func(*watch.Event)                   // told of pieces of snapshots, without their times; may be nil
 }
 
 // Counters are what one incarnation of a replica has done.

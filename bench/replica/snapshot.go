@@ -8,6 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/probe"
 	"github.com/consbench/consbench/bench/smr/timer"
+	"github.com/consbench/consbench/bench/smr/watch"
 )
 
 // A snapshot travels as the core's meta and then the state's image, in chunks:
@@ -260,6 +261,7 @@ func (s *snapshotter) sendChunk(now smr.Time, o *outgoing, n int) {
 
 func (s *snapshotter) frame(now smr.Time, to smr.NodeID, channel uint8, head, body []byte) {
 	s.r.counters.Sent(smr.CatchUp, len(head)+len(body))
+	s.r.tracePiece(watch.PieceSent, to, head, body)
 	s.r.Port.Send(now, to, channel, head, body)
 }
 
