@@ -189,15 +189,15 @@ type Window[X any] struct {
 
 // ring has as many places as a power of two, in pages that are taken when they are used.
 type ring[T any] struct {
-	pages [][]T
-	spare [][]T  // zeroed
-	mask  uint64 // places - 1
+	pages []*[ringPage]T
+	spare []*[ringPage]T // zeroed
+	mask  uint64         // places - 1
 }
 
 const ringPage = 256
 
 func newRing[T any](places int) ring[T] {
-	return ring[T]{pages: make([][]T, places/ringPage), mask: uint64(places - 1)}
+	return ring[T]{pages: make([]*[ringPage]T, places/ringPage), mask: uint64(places - 1)}
 }
 
 func (r *ring[T]) at(i uint64) *T {
@@ -206,7 +206,7 @@ func (r *ring[T]) at(i uint64) *T {
 		if n := len(r.spare); n > 0 {
 			*page, r.spare = r.spare[n-1], r.spare[:n-1]
 		} else {
-			*page = make([]T, ringPage)
+			*page = new([ringPage]T)
 		}
 	}
 	return &(*page)[i%ringPage]
@@ -287,17 +287,18 @@ func (w *Window[X]) Capacity() int { return w.capacity }
 func (w *Window[X]) Limit() uint64 { return w.first + w.slots.mask }
 
 // Has reports whether slot i is filled.
-func (w *Window[X]) Has(i uint64) bool {
-	return i >= w.first && i <= w.last && w.slots.at(i).Ballot != 0
-}
+func (w *Window[X]) Has(i uint64) bool { return w.At(i) != nil }
 
 // At returns slot i, or nil if it is not filled. The pointer is good until the
 // slot is overwritten, truncated or released.
 func (w *Window[X]) At(i uint64) *Slot[X] {
-	if !w.Has(i) {
+	if i < w.first || i > w.last {
 		return nil
 	}
-	return w.slots.at(i)
+	if page := w.slots.pages[i&w.slots.mask/ringPage]; page != nil && page[i%ringPage].Ballot != 0 {
+		return &page[i%ringPage]
+	}
+	return nil
 }
 
 // Put fills or overwrites slot i; ballot is not 0. It copies data and keeps sum,
