@@ -114,8 +114,9 @@ func (m *appendEntries) decode(flags byte, b []byte) error {
 	if len(b) < appendSize {
 		return errLength
 	}
-	*m = appendEntries{term: get(b, 8), seq: get(b, 16), prevIndex: get(b, 24), prevTerm: get(b, 32), commit: get(b, 40),
-		again: flags&flagAgain != 0, wanted: get(b, 0) >> 16}
+	// Field by field: a literal is built apart and copied, and the copy waits until its stores are done.
+	m.term, m.seq, m.prevIndex, m.prevTerm, m.commit = get(b, 8), get(b, 16), get(b, 24), get(b, 32), get(b, 40)
+	m.again, m.wanted = flags&flagAgain != 0, get(b, 0)>>16
 	if flags&^flagAgain != 0 || m.term == 0 || m.prevTerm > m.term || !inRange(m.term, m.prevIndex, m.commit) ||
 		(m.prevIndex == 0) != (m.prevTerm == 0) || m.wanted > m.commit && m.wanted != allWanted {
 		return errFields
@@ -131,8 +132,9 @@ func (m *appendReply) decode(flags byte, b []byte) error {
 	if len(b) != appendReplySize {
 		return errLength
 	}
-	*m = appendReply{term: get(b, 8), seq: get(b, 16), match: get(b, 24), last: get(b, 32), conflictTerm: get(b, 40), conflictIndex: get(b, 48),
-		rejected: flags&flagRejected != 0, nonVoter: flags&flagNonVoter != 0}
+	m.term, m.seq, m.match, m.last = get(b, 8), get(b, 16), get(b, 24), get(b, 32)
+	m.conflictTerm, m.conflictIndex = get(b, 40), get(b, 48)
+	m.rejected, m.nonVoter = flags&flagRejected != 0, flags&flagNonVoter != 0
 	if flags&^(flagRejected|flagNonVoter) != 0 || m.term == 0 || !inRange(m.term, m.match, m.last, m.conflictTerm, m.conflictIndex) ||
 		!m.rejected && (m.conflictTerm != 0 || m.conflictIndex != 0) {
 		return errFields

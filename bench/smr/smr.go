@@ -309,10 +309,10 @@ func (rd *Ready) Reset() {
 	clear(rd.Records)
 	clear(rd.Frames)
 	clear(rd.Committed)
-	*rd = Ready{
-		Records: rd.Records[:0], Frames: rd.Frames[:0], Committed: rd.Committed[:0],
-		Lost: rd.Lost[:0], SnapshotTo: rd.SnapshotTo[:0], Events: rd.Events[:0], Deadline: Never,
-	}
+	// Field by field, for a literal would be built apart and copied.
+	rd.Records, rd.Frames, rd.Committed = rd.Records[:0], rd.Frames[:0], rd.Committed[:0]
+	rd.Lost, rd.SnapshotTo, rd.Events = rd.Lost[:0], rd.SnapshotTo[:0], rd.Events[:0]
+	rd.Number, rd.Sync, rd.Baseline, rd.Leader, rd.Deadline, rd.More = 0, SyncNone, false, None, Never, false
 }
 
 // EventType is a step of an election, seen from one replica.

@@ -41,7 +41,7 @@ type inbox struct {
 }
 
 // put takes a frame. It copies what is not lent, and reports whether there was room.
-func (b *inbox) put(f frame) bool {
+func (b *inbox) put(f *frame) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	size := len(f.head) + len(f.body)
@@ -59,12 +59,13 @@ func (b *inbox) put(f frame) bool {
 	at := b.memory.Take(size)
 	data := at.Bytes(size)
 	n := copy(data, f.head)
-	f.own, f.head = at.Block, data
+	b.frames = append(b.frames, *f)
+	kept := &b.frames[len(b.frames)-1]
+	kept.own, kept.head = at.Block, data
 	if f.lender == nil {
 		copy(data[n:], f.body)
-		f.body = nil
+		kept.body = nil
 	}
-	b.frames = append(b.frames, f)
 	if !b.full.Load() {
 		b.full.Store(true)
 	}

@@ -63,7 +63,7 @@ func (p *port) Lend(now smr.Time, to smr.NodeID, channel uint8, head, body []byt
 		f.lender = at.Block
 	}
 	if q.out.line.Straight() {
-		p.put(q, dst, f)
+		p.put(q, dst, &f)
 		return
 	}
 	fate := q.out.line.Send(now, size)
@@ -74,12 +74,12 @@ func (p *port) Lend(now smr.Time, to smr.NodeID, channel uint8, head, body []byt
 	p.stats.Duplicated += uint64(fate.Copies - 1)
 	for i := range fate.Copies {
 		f.due, f.reordered = fate.Due[i], fate.Reordered[i]
-		p.put(q, dst, f)
+		p.put(q, dst, &f)
 	}
 }
 
 // put hands a frame to dst, which Flush wakes.
-func (p *port) put(q *peer, dst *port, f frame) {
+func (p *port) put(q *peer, dst *port, f *frame) {
 	if !dst.box.put(f) {
 		p.stats.Dropped[netsim.DropFull]++
 		return
@@ -116,21 +116,23 @@ func (p *port) Poll(now smr.Time) {
 	p.mail, p.read = p.box.take(p.mail), 0
 }
 
-func (p *port) Next() (netsim.Mail, bool) {
+func (p *port) Next() (m netsim.Mail, ok bool) {
 	for p.held.Due() <= p.now {
-		m, _ := p.held.Next(p.now)
-		if p.peer(m.From).in.line.Cut() {
+		due, _ := p.held.Next(p.now)
+		if p.peer(due.From).in.line.Cut() {
 			p.stats.Dropped[netsim.DropCut]++
 			continue
 		}
-		return p.received(m)
+		p.count(&due)
+		return due, true
 	}
 	for p.read < len(p.mail) {
 		f := &p.mail[p.read]
 		p.read++
-		m := netsim.Mail{From: f.from, Channel: f.channel, Data: f.head, Body: f.body}
+		m.From, m.Channel, m.Data, m.Body = f.from, f.channel, f.head, f.body
 		if p.held.Passes(p.now, f.due, m.From) {
-			return p.received(m)
+			p.count(&m)
+			return m, true
 		}
 		if !p.held.Add(f.due, f.reordered, m) {
 			p.stats.Dropped[netsim.DropFull]++
@@ -139,10 +141,9 @@ func (p *port) Next() (netsim.Mail, bool) {
 	return netsim.Mail{}, false
 }
 
-func (p *port) received(m netsim.Mail) (netsim.Mail, bool) {
+func (p *port) count(m *netsim.Mail) {
 	p.stats.ReceivedFrames++
 	p.stats.ReceivedBytes += uint64(m.Size())
-	return m, true
 }
 
 func (p *port) Due() smr.Time { return p.held.Due() }
