@@ -16,7 +16,6 @@ type Board struct {
 	commit  atomic.Uint64
 	applied atomic.Uint64
 	chose   atomic.Int64 // when it last answered a command of its own
-	turns   atomic.Uint64
 }
 
 // View is a Board at one moment; its fields may be of neighbouring turns.
@@ -24,7 +23,6 @@ type View struct {
 	smr.Status
 	Applied uint64
 	Chose   smr.Time
-	Turns   uint64
 }
 
 // View reads the board.
@@ -39,7 +37,6 @@ func (b *Board) View() View {
 		},
 		Applied: b.applied.Load(),
 		Chose:   smr.Time(b.chose.Load()),
-		Turns:   b.turns.Load(),
 	}
 }
 
@@ -72,5 +69,4 @@ func (r *Replica) publish() {
 	set(&b.last, s.Last)
 	set(&b.commit, s.Commit)
 	set(&b.applied, r.state.Index)
-	b.turns.Add(1)
 }
