@@ -23,6 +23,7 @@ type Memory struct {
 	base     position // start of the newest durable baseline
 	end      position // behind the last record
 	durable  position // end of what is synced
+	copied   position // no body before it is where a core has it
 	number   uint64   // last Ready appended
 	persists uint64   // last Ready that is durable
 
@@ -104,9 +105,9 @@ func (m *Memory) Append(now smr.Time, number uint64, sync smr.SyncKind, baseline
 func (m *Memory) write(r smr.Record) {
 	k := m.records.add()
 	end := m.end + uint64(recordHeader+len(r.Head)+len(r.Body))
-	*k = kept{start: m.end, head: m.copy(r.Head, &m.heads, end)}
+	*k = kept{start: m.end, head: m.copy(r.Head, &m.heads, m.end, end)}
 	if r.Place.Block == nil {
-		k.body = m.copy(r.Body, &m.bodies, end)
+		k.body = m.copy(r.Body, &m.bodies, m.end, end)
 	} else {
 		m.bodies.add(r.Place.Block, m.end, end)
 		k.body = placed{r.Place, len(r.Body)}
@@ -116,16 +117,33 @@ func (m *Memory) write(r smr.Record) {
 	m.stats.Bytes += m.end - k.start
 }
 
-// copy keeps b as part of the record that ends at end.
-func (m *Memory) copy(b []byte, h *holds, end position) placed {
+// copy keeps b as part of the record from start to end.
+func (m *Memory) copy(b []byte, h *holds, start, end position) placed {
 	if len(b) == 0 {
 		return placed{}
 	}
 	p := placed{m.copies.Take(len(b)), len(b)}
 	copy(p.view(), b)
-	h.add(p.Block, m.end, end)
+	h.add(p.Block, start, end)
 	p.Block.Release() // of Take
 	return p
+}
+
+// copyBodies copies the bodies that are where a crashed core had them. A single one would keep all
+// the memory of that core from the garbage collector, and so for every restart until the next baseline.
+func (m *Memory) copyBodies() {
+	before := m.bodies
+	m.bodies = nil
+	for i := m.records.first; i < m.records.next; i++ {
+		switch k := m.records.at(i); {
+		case k.start >= m.copied:
+			k.body = m.copy(k.body.view(), &m.bodies, k.start, k.end())
+		case k.body.size > 0:
+			m.bodies.add(k.body.Block, k.start, k.end())
+		}
+	}
+	before.cut(0)
+	m.copied = m.end
 }
 
 // sync starts a sync at now of all that is wanted.
@@ -338,6 +356,7 @@ var ErrTorn = errors.New("wal: the last record is cut short")
 func (m *Memory) Recover(restore func(index uint64, meta, image []byte) error, replay func(record []byte) error) (Recovery, error) {
 	rec := Recovery{Bytes: m.end - m.base, Lost: m.lost}
 	m.number, m.persists, m.err, m.lost = 0, 0, nil, false
+	m.copyBodies()
 	if s := &m.saved; s.index != 0 {
 		rec.Snapshot = s.index
 		if err := restore(s.index, s.meta, s.image); err != nil {

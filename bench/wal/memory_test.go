@@ -3,8 +3,10 @@ package wal
 import (
 	"fmt"
 	"math/rand/v2"
+	"runtime"
 	"slices"
 	"testing"
+	"weak"
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/arena"
@@ -29,6 +31,34 @@ func recovered(t *testing.T, m *Memory) (index uint64, records []string) {
 		t.Fatal(err)
 	}
 	return index, records
+}
+
+func TestARecoveredLogKeepsNoMemoryOfCrashedCores(t *testing.T) {
+	m := NewMemory(0)
+	var cores []weak.Pointer[arena.Arena]
+	var want []string
+	for i := range 200 {
+		core := new(arena.Arena)
+		cores = append(cores, weak.Make(core))
+		body := fmt.Sprintf("%01000d", i)
+		at := core.Take(len(body))
+		copy(at.Bytes(len(body)), body)
+		baseline := i%70 == 0 // the blocks of earlier copies are used again
+		if baseline {
+			want = nil
+		}
+		m.Append(0, 1, smr.SyncEntries, baseline, []smr.Record{{Head: []byte("h"), Body: at.Bytes(len(body)), Place: at}})
+		want = append(want, "h"+body)
+		m.Crash(0)
+		if _, got := recovered(t, m); !slices.Equal(got, want) {
+			t.Fatalf("restart %d: %d records came back, which are not the %d written", i, len(got), len(want))
+		}
+	}
+	runtime.GC()
+	if kept := slices.DeleteFunc(cores, func(p weak.Pointer[arena.Arena]) bool { return p.Value() == nil }); len(kept) > 0 {
+		t.Errorf("the memory of %d crashed cores is kept", len(kept))
+	}
+	runtime.KeepAlive(m)
 }
 
 func TestOneSyncCoversWhatCameBefore(t *testing.T) {
