@@ -200,8 +200,11 @@ func newRing[T any](places int) ring[T] {
 	return ring[T]{pages: make([]*[ringPage]T, places/ringPage), mask: uint64(places - 1)}
 }
 
+// page is where the ring keeps the page of place i, which is nil until it is used.
+func (r *ring[T]) page(i uint64) **[ringPage]T { return &r.pages[i&r.mask/ringPage] }
+
 func (r *ring[T]) at(i uint64) *T {
-	page := &r.pages[i&r.mask/ringPage]
+	page := r.page(i)
 	if *page == nil {
 		if n := len(r.spare); n > 0 {
 			*page, r.spare = r.spare[n-1], r.spare[:n-1]
@@ -218,7 +221,7 @@ func (r *ring[T]) left(i, last uint64) {
 	if i%ringPage != ringPage-1 || last+ringPage > i+r.mask+1 {
 		return
 	}
-	if page := &r.pages[i&r.mask/ringPage]; *page != nil {
+	if page := r.page(i); *page != nil {
 		r.spare = append(r.spare, *page)
 		*page = nil
 	}
@@ -295,7 +298,7 @@ func (w *Window[X]) At(i uint64) *Slot[X] {
 	if i < w.first || i > w.last {
 		return nil
 	}
-	if page := w.slots.pages[i&w.slots.mask/ringPage]; page != nil && page[i%ringPage].Ballot != 0 {
+	if page := *w.slots.page(i); page != nil && page[i%ringPage].Ballot != 0 {
 		return &page[i%ringPage]
 	}
 	return nil
