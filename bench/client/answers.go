@@ -45,7 +45,7 @@ func (w *Worker) answers(now smr.Time) smr.Time {
 // given up.
 func (w *Worker) done(now smr.Time, from uint16, of uint32, seq, result uint64, known bool) bool {
 	i := int(of)
-	if w.Workers > 1 { // else the division is saved
+	if w.Workers > 1 { // a division is slow, even by 1
 		i /= w.Workers
 	}
 	if i >= len(w.sessions) {

@@ -7,13 +7,13 @@
 //	              committed entries to the state machine,
 //	              answers to the clients                    turn.go
 //	snapshots: taken, sent, installed                       snapshot.go
+//	events of the snapshot transfer                         snapshot_trace.go
 //	recovery from the log after a crash                     replica.go
 //
-// What looks at a turn or disturbs it wraps the parts that a replica is made of, and is not
+// What disturbs a turn wraps the parts that a replica is made of, and is not
 // there in runs without it:
 //
 //	crashes between any two steps of a turn                 crashpoints.go, boundary.go
-//	events of the snapshot transfer                         snapshot_trace.go
 //
 // A turn polls its log once, when it begins: a sync that has ended may be why it does. Only
 // what the turn itself writes is asked about once more, for a log in memory has it at once.

@@ -23,7 +23,7 @@ type Memory struct {
 	base     position // start of the newest durable baseline
 	end      position // behind the last record
 	durable  position // end of what is synced
-	copied   position // no body before it is where a core has it
+	copied   position // the bodies before it are the log's own copies
 	number   uint64   // last Ready appended
 	persists uint64   // last Ready that is durable
 
@@ -129,8 +129,8 @@ func (m *Memory) copy(b []byte, h *holds, start, end position) placed {
 	return p
 }
 
-// copyBodies copies the bodies that are where a crashed core had them. A single one would keep all
-// the memory of that core from the garbage collector, and so for every restart until the next baseline.
+// copyBodies copies bodies out of the memory of a crashed core. One that stayed there would keep
+// all of that memory alive until the next baseline, and each restart would add to it.
 func (m *Memory) copyBodies() {
 	before := m.bodies
 	m.bodies = nil
