@@ -53,7 +53,7 @@ func (c plan) coreConfig() smr.Config {
 		Peers:       cluster.Members(c.Nodes),
 		Seed:        c.Seed,
 		ElectionMin: smr.Time(c.ElectionMin), ElectionMax: smr.Time(c.ElectionMax), Heartbeat: smr.Time(c.Heartbeat),
-		MaxFrame: c.maxFrame(), Inflight: c.Window, Retain: c.Retain,
+		MaxFrame: c.maxFrame(), Inflight: c.Window, Bandwidth: c.Bandwidth, Retain: c.Retain,
 		Prefault: c.Network != NetworkSim,
 		PreVote:  c.PreVote, CheckQuorum: c.CheckQuorum, Q1: c.Q1, Q2: c.Q2,
 	}

@@ -94,6 +94,11 @@ type Config struct {
 	// committed. Propose returns ErrFull when this limit is reached.
 	Inflight int
 
+	// Bandwidth is the nominal capacity of the link to each peer in bytes per second, or 0 if
+	// it is unknown. Flow control uses it only to limit the size of messages, because the
+	// first message is sent before anything has been measured.
+	Bandwidth int64 `json:",omitempty"`
+
 	// Retain is the number of bytes of committed entries to keep in memory for lagging peers.
 	// A peer that falls further behind needs a snapshot. See also [Config.Spare].
 	Retain int
@@ -335,6 +340,15 @@ func Step(c Core, now Time, from NodeID, head, body []byte) error {
 		return g.StepParts(now, from, head, body)
 	}
 	return c.Step(now, from, slices.Concat(head, body))
+}
+
+// Pacer is an optional interface for a Core with flow control (see package bench/smr/flow).
+// It lets the driver adapt its batches to the capacity of the network.
+type Pacer interface {
+	// Room returns the size in bytes that the next proposal should not exceed. A single command
+	// may still be larger. If Room returns 0, the driver waits and asks again after the next
+	// input. A core that would return ErrNotLeader must not return 0.
+	Room() int
 }
 
 // Promiser is an optional interface for a Core that makes a separate Paxos promise for each

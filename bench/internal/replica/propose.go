@@ -57,8 +57,8 @@ func (t *tagRing) end(tag smr.Tag) (taken smr.Time, ok bool) {
 	return taken, true
 }
 
-// propose drains the queued commands and proposes them in batches, each limited by Batch
-// and BatchBytes.
+// propose drains the queued commands and proposes them in batches, each limited by Batch,
+// BatchBytes and the core's flow control.
 func (r *Replica) propose(now smr.Time) {
 	for {
 		if len(r.inbound) == 0 {
@@ -67,7 +67,14 @@ func (r *Replica) propose(now smr.Time) {
 			}
 			r.taken = r.Clock() // Some commands may have arrived after the iteration began.
 		}
-		n, commands := r.batch()
+		limit := r.BatchBytes
+		if r.pacer != nil {
+			if limit = min(limit, r.pacer.Room()); limit == 0 {
+				r.stalled = true
+				return
+			}
+		}
+		n, commands := r.batch(limit)
 		// Commit latency runs from when the commands left the mailbox, also if the
 		// core had no room for them then.
 		err := r.core.Propose(now, r.tags.add(r.taken), r.inbound[:n])
@@ -96,8 +103,9 @@ func (r *Replica) propose(now smr.Time) {
 	}
 }
 
-// batch returns the size of the next batch in r.inbound.
-func (r *Replica) batch() (bytes, commands int) {
+// batch returns the size of the next batch in r.inbound. It exceeds limit bytes only if it
+// has a single command.
+func (r *Replica) batch(limit int) (bytes, commands int) {
 	for bytes < len(r.inbound) && commands < r.Batch {
 		session, seq, size, plain := command.Plain(r.inbound[bytes:])
 		if !plain {
@@ -107,7 +115,7 @@ func (r *Replica) batch() (bytes, commands int) {
 			}
 			session, seq, size = c.Session, c.Seq, n
 		}
-		if commands > 0 && bytes+size > r.BatchBytes {
+		if commands > 0 && bytes+size > limit {
 			break
 		}
 		if mutant.Enabled && commands == 0 && len(r.inbound) > size && mutant.Strike(mutant.SessionEarly) {

@@ -70,6 +70,7 @@ type Replica struct {
 	Parts
 	id    smr.NodeID
 	core  smr.Core
+	pacer smr.Pacer // nil if the core has no flow control
 	state *State
 	board *Board
 
@@ -135,6 +136,7 @@ func New(o Options, p Parts, b *Board, incarnation int) (*Replica, wal.Recovery,
 	if err != nil {
 		return nil, recovery, fmt.Errorf("%v cannot recover: %w", r.id, err)
 	}
+	r.pacer, _ = smr.As[smr.Pacer](r.core)
 	return r, recovery, nil
 }
 

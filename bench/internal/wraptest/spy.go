@@ -103,3 +103,9 @@ func (s *Spy) Vote() (uint64, smr.NodeID) {
 	s.record("Vote", 0)
 	return 11, 2
 }
+
+// Room implements [smr.Pacer].
+func (s *Spy) Room() int {
+	s.record("Room", 0)
+	return 7
+}

@@ -1,0 +1,38 @@
+// Package flow implements flow control and selective retransmission. The built-in protocols
+// and the snapshot transfer share it, so that differences in their results under overload or
+// packet loss come from the protocols and not from their flow control. It affects only when
+// and how often data is sent, never whether an entry may be accepted or committed.
+//
+// A sender keeps one [Link] for each peer. It numbers its messages with [Link.Send]. Every
+// reply echoes the highest number that the peer has received, which the sender passes to
+// [Link.Acked].
+//
+// # Bytes in flight
+//
+// A link is not limited until there is evidence of a queue, so flow control has no effect on
+// a network with spare capacity. The evidence is a round-trip time that keeps rising. A
+// single jump does not count, because a pause or a change of route also causes one. Packet
+// loss does not count either.
+//
+// While there is a queue, the link is busy and the acknowledgements arrive at its capacity.
+// The window is then set to that delivery rate multiplied by the sum of the round-trip time
+// without queueing and the target delay, which is two heartbeat intervals. When the queue is
+// gone, the window doubles in every round trip that uses it. smr.Config.Inflight is the upper
+// bound.
+//
+// # Message size
+//
+// A follower restarts its election timer only when a whole message has arrived. [Link.Chunk]
+// therefore limits a message to the bytes that the link carries in half a heartbeat interval.
+// An entry is never split, so a core also passes the limit to its driver (see [Admission]
+// and smr.Pacer).
+//
+// # Retransmission
+//
+// No timer triggers a retransmission, because a timer cannot distinguish a lost message from
+// a queued one. Instead, each reply lists the gaps in the peer's log ([Range]). A gap is resent
+// unless a message that fills it was sent after the message that the reply echoes, as in RACK
+// (RFC 8985). Heartbeats are exempt from the window, and their replies reveal a loss at the end
+// of the log. Retransmissions count against the same window as new data, and they back off
+// exponentially if the same gap is reported again and again.
+package flow

@@ -1,0 +1,56 @@
+package flow
+
+import "github.com/consbench/consbench/bench/smr"
+
+// delay estimates how much of the round-trip time is spent in queues.
+type delay struct {
+	least  smr.Time // the shortest round trip; 0 if none was measured
+	latest smr.Time
+	queued smr.Time // the part of latest that is attributed to queueing
+}
+
+// sample records a round-trip time and returns the queueing delay. A queue builds up one
+// message at a time, so the part of an increase that exceeds maxStep is attributed to the path.
+// The usual estimate, rtt - least, would treat a slower route as a queue that never drains.
+func (d *delay) sample(rtt, maxStep smr.Time) (queued smr.Time) {
+	if d.least == 0 || rtt < d.least {
+		d.least = rtt
+	}
+	d.queued = min(max(d.queued+min(rtt-d.latest, maxStep), 0), rtt-d.least)
+	d.latest = rtt
+	return d.queued
+}
+
+// rate is a number of bytes per period.
+type rate struct {
+	bytes  int64
+	period smr.Time
+}
+
+func (r rate) bytesIn(d smr.Time) int { return scale(r.bytes, d, max(r.period, 1)) }
+
+// meter measures the delivery rate of a busy link over consecutive intervals.
+type meter struct {
+	running  bool
+	since    smr.Time // the start of the current interval
+	acked    uint64   // the bytes that were acknowledged before it
+	previous rate
+}
+
+// sample records that acked bytes have been acknowledged in total. At the end of each interval
+// but the first, it returns the higher rate of the last two intervals. One interval is not
+// enough, because it may contain a pause of either replica.
+func (m *meter) sample(now smr.Time, acked uint64, interval smr.Time) (r rate, ok bool) {
+	if !m.running {
+		*m = meter{running: true, since: now, acked: acked}
+	}
+	if now-m.since < interval {
+		return rate{}, false
+	}
+	r, previous := rate{int64(acked - m.acked), now - m.since}, m.previous
+	m.since, m.acked, m.previous = now, acked, r
+	if previous.bytesIn(r.period) > int(r.bytes) {
+		r = previous
+	}
+	return r, previous.period != 0
+}

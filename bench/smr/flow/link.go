@@ -1,0 +1,159 @@
+package flow
+
+import (
+	"time"
+
+	"github.com/consbench/consbench/bench/smr"
+)
+
+const (
+	// minChunk is the lowest limit on the size of a message. Below it, headers would use a
+	// large share of the link.
+	minChunk = 2 << 10
+	// firstChunk limits the size of a message on a link about which nothing is known.
+	firstChunk = 64 << 10
+	// minTarget is the lowest target delay. A live run has scheduling delays of several
+	// milliseconds, which must not count as a queue.
+	minTarget = 20 * smr.Time(time.Millisecond)
+)
+
+// Link is a sender's flow control for one peer. Create it with [NewLink]. What it has learned
+// about the network remains valid across terms, so keep it and call [Link.Reset].
+type Link struct {
+	target    smr.Time // the queueing delay that the window aims for
+	chunkTime smr.Time // how long one message may occupy the link
+	maxWindow int
+	maxChunk  int
+
+	window  int  // the limit on bytes in flight
+	chunk   int  // the limit on the size of a message
+	limited bool // chunk reflects the link's capacity, and not merely a lack of measurements
+
+	seq     uint64 // the number of the last message sent
+	echo    uint64 // the highest number that the peer has echoed
+	sent    uint64 // the bytes of all messages up to seq
+	acked   uint64 // the bytes of all messages up to echo, whether they arrived or were lost
+	history history
+
+	delay delay
+	meter meter
+	repairs
+}
+
+// NewLink returns the flow control for one peer of a replica with the given configuration.
+func NewLink(cfg *smr.Config) Link {
+	l := Link{
+		target:    max(2*cfg.Heartbeat, minTarget),
+		chunkTime: max(min(cfg.Heartbeat, cfg.ElectionMin-cfg.Heartbeat)/2, 1),
+		maxWindow: cfg.Inflight, window: cfg.Inflight,
+		maxChunk: cfg.MaxFrame - smr.Overhead,
+	}
+	l.setChunk(firstChunk)
+	if cfg.Bandwidth > 0 {
+		l.maxChunk = min(l.maxChunk, max(scale(cfg.Bandwidth, l.chunkTime, smr.Time(time.Second)), minChunk))
+		l.chunk, l.limited = l.maxChunk, true
+	}
+	return l
+}
+
+// Open reports whether the window has room for another message. The message may be as large
+// as Chunk, even if less room than that is left; otherwise messages would become ever smaller.
+func (l *Link) Open() bool { return l.InFlight() < l.window }
+
+// InFlight returns the bytes sent after the last message that the peer has echoed.
+func (l *Link) InFlight() int { return int(l.sent - l.acked) }
+
+// Window returns the current limit on the bytes in flight.
+func (l *Link) Window() int { return l.window }
+
+// Chunk returns the size that the body of a message should not exceed.
+func (l *Link) Chunk() int { return l.chunk }
+
+// Seq returns the number of the last message sent, or 0 if there is none.
+func (l *Link) Seq() uint64 { return l.seq }
+
+// Echo returns the highest message number that the peer has echoed.
+func (l *Link) Echo() uint64 { return l.echo }
+
+// RoundTrip returns the latest round-trip time, including any queueing, or 0 if none has
+// been measured.
+func (l *Link) RoundTrip() smr.Time { return l.delay.latest }
+
+// Send records a message of the given size and returns its number. Numbers start at 1 and
+// are never reused. Call it for heartbeats too; they may be sent while the window is full.
+func (l *Link) Send(now smr.Time, size int) (seq uint64) {
+	l.seq++
+	l.history.push(message{seq: l.seq, sentAt: now, size: size, end: l.sent + uint64(size), ackedBefore: l.acked})
+	l.sent += uint64(size)
+	return l.seq
+}
+
+// Acked handles a reply that echoes the message number seq. All messages up to that one have
+// left the network. Acked returns false if the reply is outdated, because a later message was
+// echoed already or because the link has been reset since.
+func (l *Link) Acked(now smr.Time, seq uint64) (current bool) {
+	if seq <= l.echo || seq > l.seq {
+		return seq == l.echo && seq > l.resetAt
+	}
+	l.echo = seq
+	l.retire(seq)
+	if m := l.history.popThrough(seq); m != nil {
+		l.acked = m.end
+		if m.seq == seq {
+			l.measure(now, m)
+		}
+	}
+	return true
+}
+
+// Reset forgets the messages in flight and the reported gaps. Call it when no replies to those
+// messages are expected: at the end of a term, or when the connection breaks.
+func (l *Link) Reset(now smr.Time) {
+	// A message that is long overdue may have been too large for the link, and may thereby
+	// have caused the election. No reply will reveal that, so try smaller messages.
+	if m := l.history.oldest(); m != nil && m.size > minChunk && now-m.sentAt > l.delay.least+l.target {
+		l.setChunk(min(l.chunk, m.size/4))
+	}
+	l.history.clear()
+	l.echo, l.acked = l.seq, l.sent
+	l.meter = meter{}
+	l.repairs.reset(l.seq)
+}
+
+// measure adjusts the window and the message size after m was acknowledged.
+func (l *Link) measure(now smr.Time, m *message) {
+	rtt := max(now-m.sentAt, 1)
+	queued := l.delay.sample(rtt, l.target/2)
+	wanted := rtt - queued + l.target // the round-trip time at the target delay
+	if queued <= l.target/4 {
+		l.meter = meter{}
+	} else if rate, ok := l.meter.sample(now, l.acked, l.target); ok && queued > l.target {
+		l.setChunk(rate.bytesIn(l.chunkTime))
+		l.window, l.limited = min(max(rate.bytesIn(wanted), 2*l.chunk), l.maxWindow), true
+	}
+	if queued > l.target {
+		return
+	}
+	// These bytes were delivered within one round trip, which is a lower bound on the capacity.
+	delivered := int64(m.end - m.ackedBefore)
+	if l.window < l.maxWindow {
+		window := scale(delivered, wanted, rtt)
+		if queued <= l.target/4 {
+			window = max(window, 2*int(delivered))
+		}
+		l.window = min(max(l.window, window), l.maxWindow)
+	}
+	if l.chunk < l.maxChunk {
+		// The transmission of m took no longer than the excess over the shortest round trip.
+		// Jitter can hide a part of that time, so one sample at most quadruples the size.
+		excess := max(rtt-l.delay.least, l.chunkTime/4, 1)
+		l.setChunk(max(l.chunk, scale(int64(m.size), l.chunkTime, excess), scale(delivered, l.chunkTime, max(rtt, l.chunkTime/16))))
+	}
+}
+
+func (l *Link) setChunk(size int) { l.chunk = min(max(size, minChunk), l.maxChunk) }
+
+// scale returns bytes * num / den, limited to a range that fits an int on every platform.
+func scale(bytes int64, num, den smr.Time) int {
+	return int(min(float64(float64(bytes)*float64(num))/float64(den), 1<<30))
+}
