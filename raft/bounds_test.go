@@ -46,7 +46,7 @@ func TestReadyIsBounded(t *testing.T) {
 		t.Errorf("%d Readys, %d bytes of records, %d of frames, want %d and twice that", readys, records, frames, want)
 	}
 	l.core.Persisted(l.now, l.core.number)
-	seq := l.core.peers[1].seq
+	seq := l.core.peers[1].link.Seq()
 	l.step(2, (&appendReply{term: 1, seq: seq, match: n + 1, last: n + 1}).encode(nil))
 	total := 0
 	for more := true; more; {

@@ -21,6 +21,7 @@ func (c *core) campaign(now smr.Time) {
 // startRound restarts the election timer and schedules a vote request to every peer.
 func (c *core) startRound(now smr.Time) {
 	c.election.Restart(now)
+	c.early.clear()
 	c.round++
 	c.votes = smr.Set{}
 	for i := range c.peers {

@@ -13,7 +13,8 @@ import (
 type acks struct {
 	matched uint64 // the log is known to match the leader's up to this index
 	acked   uint64 // highest index acknowledged to this leader
-	seq     uint64 // highest sequence number of an accepted append
+	seq     uint64 // highest sequence number of an accepted or buffered append; 0 before the first is accepted
+	sent    uint64 // highest index that this leader is known to have sent
 
 	repliedAt smr.Time // when the last reply was sent
 	due       bool     // a reply is due even if it acknowledges nothing new
@@ -47,13 +48,24 @@ func (c *core) handleAppend(now smr.Time, from int, m *appendEntries, entries []
 	c.election.Restart(now)
 
 	a := &c.acks
-	if conflict, ok := c.checkConsistency(m); !ok {
+	conflict, ok := c.checkConsistency(m)
+	if !ok && a.seq == 0 { // the leader has not found out yet how far the logs match
 		c.reached(probe.RaftAppendRejected)
 		a.rejected, a.reject = true, conflict
 		return nil
 	}
-	a.seq = max(a.seq, m.seq)
+	a.seq, a.sent = max(a.seq, m.seq), max(a.sent, m.prevIndex+uint64(len(entries)))
+	if !ok { // an earlier append was lost or is late
+		c.reached(probe.RaftAppendEarly)
+		c.early.add(m.prevTerm, entries, c.cfg.Inflight)
+		a.due, a.kind = true, smr.CatchUp
+		return nil
+	}
 	a.matched = max(a.matched, c.storeEntries(m.prevIndex, entries))
+	if len(c.early.entries) > 0 && c.storeEarly() {
+		c.reached(probe.RaftGapFilled)
+		a.waiting = true
+	}
 	if m.commit > a.matched {
 		c.reached(probe.RaftCommitCapped)
 	}
@@ -117,25 +129,33 @@ func (c *core) checkConsistency(m *appendEntries) (appendReply, bool) {
 // log now matches the leader's. Entries that do not fit are dropped, as if the network had
 // lost them.
 func (c *core) storeEntries(prev uint64, entries []window.Encoded) uint64 {
-	l := &c.log
 	for i := range entries {
-		e := &entries[i]
-		switch {
-		case e.Index <= l.base(): // committed and already discarded from memory
-		case e.Index <= l.last() && l.term(e.Index) == e.Ballot: // already in the log
-		default:
-			if e.Index <= l.last() {
-				c.reached(probe.RaftLogTruncated)
-				l.truncate(e.Index)
-			}
-			if !c.appendEntry(0, e) {
-				c.reached(probe.RaftAppendNoRoom)
-				return prev
-			}
+		if !c.storeEntry(&entries[i]) {
+			break
 		}
-		prev = e.Index
+		prev = entries[i].Index
 	}
 	return prev
+}
+
+// storeEntry stores an entry whose predecessor matches the leader's log. It returns false if
+// the entry does not fit.
+func (c *core) storeEntry(e *window.Encoded) bool {
+	l := &c.log
+	switch {
+	case e.Index <= l.base(): // committed and already discarded from memory
+	case e.Index <= l.last() && l.term(e.Index) == e.Ballot: // already in the log
+	default:
+		if e.Index <= l.last() {
+			c.reached(probe.RaftLogTruncated)
+			l.truncate(e.Index)
+		}
+		if !c.appendEntry(0, e) {
+			c.reached(probe.RaftAppendNoRoom)
+			return false
+		}
+	}
+	return true
 }
 
 // handleVote implements the receiver side of RequestVote (5.2, 5.4.1). The reply is sent by
@@ -219,9 +239,9 @@ func (c *core) sendReplies(now smr.Time, rd *smr.Ready) {
 }
 
 // acknowledge sends one reply for all appends received since the previous reply. It
-// acknowledges the entries that both match the leader's log and are durable here. While the
-// disk is busy, the follower still replies once per heartbeat interval, so that the leader
-// does not mistake a slow disk for a dead peer.
+// acknowledges the entries that both match the leader's log and are durable here, and lists
+// those that were lost. While the disk is busy, the follower still replies once per heartbeat
+// interval, so that the leader does not mistake a slow disk for a dead peer.
 func (c *core) acknowledge(now smr.Time, rd *smr.Ready) {
 	a := &c.acks
 	if c.role != smr.Follower || c.leader == smr.None {
@@ -248,6 +268,8 @@ func (c *core) acknowledge(now smr.Time, rd *smr.Ready) {
 	}
 	if a.rejected {
 		m = a.reject
+	} else if a.sent > a.matched {
+		m.gaps = c.early.gaps(c.gaps[:0], a.matched, a.sent)
 	}
 	m.term, m.match, m.nonVoter = c.term, match, c.cfg.NonVoter
 	a.due, a.kind, a.rejected, a.repliedAt = false, 0, false, now

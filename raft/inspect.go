@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/flow"
 	"github.com/consbench/consbench/bench/smr/window"
 )
 
@@ -36,7 +37,7 @@ func describe(frame []byte) string {
 		if m.rejected {
 			return fmt.Sprintf("append rejected term=%d seq=%d last=%d; its term %d starts at %d", m.term, m.seq, m.last, m.conflictTerm, m.conflictIndex)
 		}
-		return fmt.Sprintf("append accepted term=%d seq=%d durable=%d last=%d", m.term, m.seq, m.match, m.last)
+		return fmt.Sprintf("append accepted term=%d seq=%d durable=%d last=%d%s", m.term, m.seq, m.match, m.last, describeGaps(m.gaps))
 	case typeVote:
 		var m requestVote
 		if err := m.decode(flags, frame); err != nil {
@@ -55,6 +56,19 @@ func describe(frame []byte) string {
 		return fmt.Sprintf("%s %s term=%d round=%d", votes(m.pre), answer, m.term, m.round)
 	}
 	return errType.Error()
+}
+
+// describeGaps formats the gaps of a reply, or returns "" if there are none.
+func describeGaps(gaps []flow.Range) string {
+	text, separator := "", "; missing "
+	for _, g := range gaps {
+		text += fmt.Sprint(separator, g.Lo)
+		if g.Hi > g.Lo {
+			text += fmt.Sprint("..", g.Hi)
+		}
+		separator = ", "
+	}
+	return text
 }
 
 func votes(pre bool) string {

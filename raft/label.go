@@ -28,6 +28,9 @@ func label(frame []byte) string {
 		if m.rejected {
 			return fmt.Sprintf("reject, last is %d", m.last)
 		}
+		if len(m.gaps) > 0 {
+			return fmt.Sprintf("missing %d", m.gaps[0].Lo)
+		}
 		return fmt.Sprintf("has up to %d", m.match)
 	case typ == typeVote:
 		var m requestVote

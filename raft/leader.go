@@ -66,7 +66,7 @@ func (c *core) handleAppendReply(now smr.Time, from int, m *appendReply) error {
 		return nil
 	}
 	p, last := &c.peers[from], c.log.last()
-	if m.match > last || !m.rejected && m.last > last || m.seq > p.seq {
+	if m.match > last || !m.rejected && m.last > last || m.seq > p.link.Seq() {
 		return errNeverSent
 	}
 	if m.nonVoter {
@@ -92,6 +92,9 @@ func (c *core) handleAppendReply(now smr.Time, from int, m *appendReply) error {
 		}
 	case p.state == probing && current:
 		p.become(replicate, c.resumeAt(p, m))
+	}
+	if p.link.Acked(now, m.seq) {
+		p.link.Report(p.outstanding(m.gaps))
 	}
 	if m.match > c.log.commit {
 		c.advanceCommit(now)
@@ -211,75 +214,4 @@ func (c *core) tickLeader(now smr.Time) {
 			p.heartbeatDue = true
 		}
 	}
-}
-
-// sendAppends sends entries and heartbeats to the peers. It reports whether the size limit
-// of a Ready left entries unsent.
-func (c *core) sendAppends(now smr.Time, rd *smr.Ready) (more bool) {
-	for i := range c.peers {
-		if i == c.self {
-			continue
-		}
-		p := &c.peers[i]
-		budget := maxReady
-		switch p.state {
-		case probing:
-			if !p.probed {
-				p.probed = true
-				if p.next <= c.log.last() {
-					c.sendEntries(now, rd, p, c.cfg.MaxFrame)
-				} else {
-					p.heartbeatDue = true
-				}
-			}
-		case replicate:
-			// A peer that has not acknowledged entries that are already released is far
-			// behind or down. It is sent no more entries until it replies.
-			for p.match >= c.log.base() && p.next <= c.log.last() {
-				inFlight := c.log.bytes(p.match, p.next-1)
-				if inFlight >= c.cfg.Inflight {
-					c.reached(probe.RaftFlightFull)
-					break
-				}
-				if budget <= 0 {
-					more = true
-					break
-				}
-				run, next := c.sendEntries(now, rd, p, c.cfg.Inflight-inFlight)
-				p.next = next
-				budget -= run
-			}
-		case snapshot:
-			c.reached(probe.RaftSnapshotWanted)
-			rd.SnapshotTo = append(rd.SnapshotTo, p.id)
-		}
-		if p.heartbeatDue {
-			c.sendAppend(now, rd, p, smr.Heartbeat, p.next-1, nil)
-		}
-	}
-	return more
-}
-
-// sendEntries sends consecutive entries starting at p.next, limited to limit bytes and to
-// the size of one message. It returns their size and the index that follows them.
-func (c *core) sendEntries(now smr.Time, rd *smr.Ready, p *peer, limit int) (size int, next uint64) {
-	run, next := c.log.w.Run(p.next, c.log.last(), min(limit, c.cfg.MaxFrame-appendSize))
-	kind := smr.Replication
-	if p.next <= p.sent {
-		c.reached(probe.RaftRetransmitted)
-		kind = smr.CatchUp
-	}
-	p.sent = max(p.sent, next-1)
-	c.sendAppend(now, rd, p, kind, p.next-1, run)
-	return len(run), next
-}
-
-func (c *core) sendAppend(now smr.Time, rd *smr.Ready, p *peer, kind smr.Kind, prev uint64, run []byte) {
-	p.seq++
-	p.sentAt, p.heartbeatDue = now, false
-	m := appendEntries{term: c.term, seq: p.seq, prevIndex: prev, prevTerm: c.log.term(prev), commit: c.log.commit,
-		again: kind == smr.CatchUp, wanted: min(c.log.commit+1-c.wanted(), allWanted)}
-	at := len(c.heads)
-	c.heads = m.encode(c.heads)
-	c.send(rd, p.id, kind, at, run)
 }

@@ -166,7 +166,7 @@ func (l *lone) win() {
 // ack acknowledges everything sent to a peer so far, up to match.
 func (l *lone) ack(from smr.NodeID, match uint64) {
 	l.t.Helper()
-	seq := l.core.peers[from-1].seq
+	seq := l.core.peers[from-1].link.Seq()
 	l.step(from, (&appendReply{term: l.core.term, seq: seq, match: match, last: match}).encode(nil))
 	l.drain()
 }

@@ -2,6 +2,7 @@ package raft
 
 import (
 	"github.com/consbench/consbench/bench/smr/arena"
+	"github.com/consbench/consbench/bench/smr/flow"
 	"github.com/consbench/consbench/bench/smr/window"
 )
 
@@ -10,7 +11,7 @@ import (
 // refers directly to the leader's in-memory log.
 type appendEntries struct {
 	term      uint64 // the leader's term
-	seq       uint64 // numbers the appends to this peer in this term; echoed in the reply
+	seq       uint64 // numbers the appends to this peer; echoed in the reply
 	prevIndex uint64
 	prevTerm  uint64
 	commit    uint64 // the leader's commit index
@@ -21,7 +22,7 @@ type appendEntries struct {
 // appendReply answers one or more appends.
 type appendReply struct {
 	term  uint64 // the follower's term
-	seq   uint64 // sequence number of the rejected append, or the highest accepted one
+	seq   uint64 // sequence number of the rejected append, or else the highest one received
 	match uint64 // the follower's log matches the leader's and is durable up to this index
 	last  uint64 // accepted: last matching index, durable or not; rejected: min(prevIndex, the follower's last index)
 
@@ -29,6 +30,8 @@ type appendReply struct {
 	rejected      bool
 	conflictTerm  uint64 // rejected: the term of the follower's entry at last
 	conflictIndex uint64 // rejected: the follower's first known index with that term
+
+	gaps []flow.Range // accepted: entries after last that were sent but have not arrived, in ascending order
 }
 
 // requestVote asks for a vote in term. As a pre-vote (dissertation, 9.6) it asks whether

@@ -335,7 +335,7 @@ func TestFastBackup_5_3(t *testing.T) {
 	l.sent()
 	// A peer with 100 entries of term 1 and then 900 of term 3.
 	p := &l.core.peers[2]
-	l.step(3, (&appendReply{term: 6, seq: p.seq, rejected: true, last: 501, conflictTerm: 3, conflictIndex: 101}).encode(nil))
+	l.step(3, (&appendReply{term: 6, seq: p.link.Seq(), rejected: true, last: 501, conflictTerm: 3, conflictIndex: 101}).encode(nil))
 	l.drain()
 	if p.next != 101 || p.state != probing {
 		t.Fatalf("next %d, %v; want 101", p.next, p.state)

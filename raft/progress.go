@@ -1,6 +1,9 @@
 package raft
 
-import "github.com/consbench/consbench/bench/smr"
+import (
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/flow"
+)
 
 // progressState says how a leader sends entries to a peer.
 type progressState uint8
@@ -25,11 +28,10 @@ type progress struct {
 	next  uint64 // probing: next index to try; replicate: first unsent entry; snapshot: first entry in memory
 	sent  uint64 // entries up to this index were already sent or precede this term
 
-	// Appends to a peer are numbered, so that the leader can ignore rejections of appends
-	// that it sent before the last state change. One lost message makes the peer reject all
-	// later appends in the pipeline, and only the first rejection matters.
-	seq   uint64 // sequence number of the last append
-	reset uint64 // value of seq at the last state change
+	// reset is the sequence number of the last append before the last state change. A peer
+	// that has restarted rejects all appends in the pipeline, and only the first rejection
+	// matters, so the leader ignores rejections up to this number.
+	reset uint64
 
 	nonVoter bool // the peer has lost its log; match is used for flow control but not for commits
 
@@ -42,6 +44,7 @@ type progress struct {
 type peer struct {
 	id smr.NodeID
 	progress
+	link flow.Link // numbers the appends and limits those in flight; it outlives the term
 
 	// Replies to send as soon as the state that they depend on is durable.
 	voteReplyDue  bool // reply to its RequestVote of the current or an earlier term
@@ -58,19 +61,20 @@ type peer struct {
 
 // lead resets the progress for a new leader whose last entry has index last.
 func (p *peer) lead(last uint64) {
-	p.progress = progress{next: last + 1, sent: last, heartbeatDue: true}
+	p.progress = progress{next: last + 1, sent: last, reset: p.link.Seq(), heartbeatDue: true}
 }
 
-func (p *progress) become(s progressState, next uint64) {
+func (p *peer) become(s progressState, next uint64) {
 	p.state, p.next = s, max(next, p.match+1)
-	p.reset, p.probed = p.seq, false
+	p.reset, p.probed = p.link.Seq(), false
+	p.link.Report(nil)
 }
 
 // forget handles a reply from a peer that has lost its log, possibly including entries that
-// it had acknowledged. Every such loss leads to a rejection. Lowering match unnecessarily
-// is safe and only causes retransmissions.
+// it had acknowledged. Every such loss leads to a rejection or a gap. Lowering match
+// unnecessarily is safe and only causes retransmissions.
 func (p *progress) forget(m *appendReply) {
-	if !p.nonVoter || m.rejected {
+	if !p.nonVoter || m.rejected || len(m.gaps) > 0 {
 		p.match = min(p.match, m.match)
 	}
 	p.nonVoter = true
@@ -78,10 +82,22 @@ func (p *progress) forget(m *appendReply) {
 
 // released switches to the snapshot state if the peer needs entries before first, the new
 // start of the in-memory log.
-func (p *progress) released(first uint64) {
+func (p *peer) released(first uint64) {
 	if p.next < first {
 		p.become(snapshot, first)
 	}
+}
+
+// outstanding reduces gaps, in place, to the entries that need a retransmission. The peer has
+// acknowledged the entries up to match, and those from next onward will be sent anyway.
+func (p *progress) outstanding(gaps []flow.Range) []flow.Range {
+	kept := gaps[:0]
+	for _, g := range gaps {
+		if g.Lo, g.Hi = max(g.Lo, p.match+1), min(g.Hi, p.next-1); g.Lo <= g.Hi {
+			kept = append(kept, g)
+		}
+	}
+	return kept
 }
 
 // wants returns the lowest index that the peer may still need.
@@ -94,7 +110,8 @@ func (p *progress) wants() uint64 {
 
 // linkChanged handles a connection that went up or down, which may have lost the appends in
 // flight. The leader probes again from match, but not while the connection is down.
-func (p *progress) linkChanged(up bool) {
+func (p *peer) linkChanged(now smr.Time, up bool) {
+	p.link.Reset(now)
 	switch p.state {
 	case replicate:
 		if p.next == p.match+1 {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/flow"
 	"github.com/consbench/consbench/bench/smr/probe"
 	"github.com/consbench/consbench/bench/smr/timer"
 	"github.com/consbench/consbench/bench/smr/window"
@@ -50,7 +51,8 @@ type core struct {
 	followed uint64     // last term for which the Following event was emitted
 	election timer.Election
 
-	acks acks // follower: state of the next reply to the leader
+	acks  acks          // follower: state of the next reply to the leader
+	early reorderBuffer // follower: entries that wait for their predecessors
 
 	votes     smr.Set // candidate, pre-candidate: servers that granted their vote
 	round     uint64  // number of elections and pre-vote rounds that this server has started
@@ -77,6 +79,7 @@ type core struct {
 	lost    []smr.Tag
 	heads   []byte
 	scratch []window.Encoded
+	gaps    [flow.MaxGaps]flow.Range
 }
 
 // New returns a Raft server. It supports PreVote and CheckQuorum. Quorums are always
@@ -96,7 +99,7 @@ func New(cfg smr.Config) (smr.Core, error) {
 		scratch: make([]window.Encoded, 0, 64),
 	}
 	for i, id := range cfg.Peers {
-		c.peers[i].id = id
+		c.peers[i].id, c.peers[i].link = id, flow.NewLink(&cfg)
 	}
 	c.log = newLog(window.Size(&cfg), 0, 0)
 	c.log.w.Share(cfg.Memory)
@@ -137,7 +140,7 @@ func (c *core) StepParts(now smr.Time, from smr.NodeID, frame, body []byte) erro
 		window.Drop(c.scratch)
 		return err
 	case typeAppendReply:
-		var m appendReply
+		m := appendReply{gaps: c.gaps[:0]}
 		if err := m.decode(flags, frame); err != nil {
 			return err
 		}
@@ -199,6 +202,9 @@ func (c *core) becomeFollower(now smr.Time, term uint64, leader smr.NodeID) {
 		c.reportLostProposals()
 		c.election.Restart(now)
 		c.checkAt = smr.Never
+		for i := range c.peers {
+			c.peers[i].link.Reset(now)
+		}
 		c.event(smr.SteppedDown, now, smr.None)
 	case smr.Candidate:
 		c.reached(probe.RaftCandidateStepsDown)
@@ -212,6 +218,7 @@ func (c *core) becomeFollower(now smr.Time, term uint64, leader smr.NodeID) {
 	}
 	c.role, c.leader = smr.Follower, leader
 	c.acks = acks{matched: c.log.commit, repliedAt: now}
+	c.early.clear()
 	if leader != smr.None && c.followed != c.term {
 		c.followed = c.term
 		c.event(smr.Following, now, leader)
@@ -330,7 +337,7 @@ func (c *core) Applied(index uint64) {
 
 // Peer handles the hint that the connection to id went up or down, so that messages in
 // flight may have been lost.
-func (c *core) Peer(_ smr.Time, id smr.NodeID, up bool) {
+func (c *core) Peer(now smr.Time, id smr.NodeID, up bool) {
 	i := c.cfg.Position(id)
 	if i < 0 || i == c.self || c.role != smr.Leader {
 		return
@@ -338,7 +345,7 @@ func (c *core) Peer(_ smr.Time, id smr.NodeID, up bool) {
 	if p := &c.peers[i]; p.state == replicate && p.next > p.match+1 {
 		c.reached(probe.RaftLinkLost)
 	}
-	c.peers[i].linkChanged(up)
+	c.peers[i].linkChanged(now, up)
 	c.peers[i].released(c.log.w.First())
 }
 

@@ -206,6 +206,7 @@ func (c *core) Installed(now smr.Time, index uint64, meta []byte) {
 	}
 	c.acks.matched = max(c.acks.matched, min(index, l.commit))
 	c.acks.due, c.acks.kind = true, smr.CatchUp
+	c.acks.waiting = c.storeEarly() || c.acks.waiting
 	c.shrink(false)
 }
 

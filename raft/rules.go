@@ -25,6 +25,7 @@ var rules = []smr.Rule{
 	{When: "proposes", Text: "The leader appends client commands to its log and sends them to the followers.", Paper: paper + "5.3"},
 	{When: "does not lead", Text: "Only the leader accepts commands.", Paper: paper + "5.1, 8"},
 	{When: "-> append rejected", Text: "The entry before the new ones is missing from this log or has a different term. The leader will retry from an earlier index, and conflicting entries will be replaced.", Paper: paper + "5.3"},
+	{When: "-> append accepted*; missing", Text: "An earlier append was lost, so the entries after it cannot join the log yet. The follower buffers them, and the leader resends only the missing ones.", Paper: paper + "5.3"},
 	{When: "-> append accepted", Text: "A follower acknowledges the entries that match the leader's log and are on stable storage.", Paper: paper + "5.3"},
 	{When: "-> append*: no entries", Text: "A heartbeat is an append without entries. It prevents new elections and carries the commit index.", Paper: paper + "5.2, 5.3"},
 	{When: "-> append", Text: "The leader sends new entries with the index and term of the preceding entry, so that followers can check that their logs match.", Paper: paper + "5.3"},

@@ -209,10 +209,10 @@ func TestMatchRises_5_3(t *testing.T) {
 	l := leading(t, plain(3))
 	l.ack(3, 4)
 	p := &l.core.peers[2]
-	if l.step(3, (&appendReply{term: l.core.term, seq: p.seq, match: 1, last: 1}).encode(nil)); p.match != 4 {
+	if l.step(3, (&appendReply{term: l.core.term, seq: p.link.Seq(), match: 1, last: 1}).encode(nil)); p.match != 4 {
 		t.Errorf("match %d after an old reply", p.match)
 	}
-	l.step(3, (&appendReply{term: l.core.term, seq: p.seq, nonVoter: true}).encode(nil))
+	l.step(3, (&appendReply{term: l.core.term, seq: p.link.Seq(), nonVoter: true}).encode(nil))
 	if p.match != 0 || !p.nonVoter {
 		t.Errorf("match %d after the loss of the log", p.match)
 	}
@@ -231,8 +231,8 @@ func TestSnapshotIsOver(t *testing.T) {
 		t.Fatalf("snapshots to %v", l.rd.SnapshotTo)
 	}
 	base := l.core.log.base()
-	p.seq++
-	l.step(3, (&appendReply{term: l.core.term, seq: p.seq, match: 0, last: base}).encode(nil))
+	p.link.Send(0, 0)
+	l.step(3, (&appendReply{term: l.core.term, seq: p.link.Seq(), match: 0, last: base}).encode(nil))
 	l.core.Ready(l.now, &l.rd)
 	if len(l.rd.SnapshotTo) != 0 || p.state != replicate {
 		t.Errorf("%v, snapshots to %v", p.state, l.rd.SnapshotTo)

@@ -85,7 +85,7 @@ func TestInstalledOverOwnProposals_7(t *testing.T) {
 	l.propose(8, "y")
 	l.drain()
 	p := &l.core.peers[1]
-	l.step(2, (&appendReply{term: l.core.term, seq: p.seq, match: 3, last: 3}).encode(nil))
+	l.step(2, (&appendReply{term: l.core.term, seq: p.link.Seq(), match: 3, last: 3}).encode(nil))
 	l.core.Installed(l.now, 3, []byte{byte(l.core.term), 0, 0, 0, 0, 0, 0, 0})
 	if l.drain(); !slices.Equal(l.lost, []smr.Tag{7, 8}) || len(l.commits) != 0 {
 		t.Errorf("lost %v, handed out %d", l.lost, len(l.commits))

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/flow"
 )
 
 // Message format, little-endian. Every message starts with a type, flags and six bytes that
@@ -13,9 +14,11 @@ import (
 //
 //	           0    1     2..7  8     16    24         32        40            48
 //	append     1  again wanted  term  seq   prevIndex  prevTerm  commit        entries...
-//	reply      2  rej,nonv 0    term  seq   match      last      conflictTerm  conflictIndex
+//	reply      2  rej,nonv 0    term  seq   match      last      conflictTerm  conflictIndex  gaps...
 //	vote       3  pre      0    term  round lastIndex  lastTerm
 //	voteReply  4  pre,grant 0   term  round
+//
+// A gap consists of its first and its last index.
 //
 // A message is malformed if it sets an unlisted flag or a byte shown as 0. Decoding a
 // message and encoding it again therefore gives the same bytes.
@@ -29,6 +32,7 @@ const (
 const (
 	appendSize      = 48
 	appendReplySize = 56
+	gapSize         = 16
 	voteSize        = 40
 	voteReplySize   = 24
 )
@@ -126,11 +130,16 @@ func (m *appendEntries) decode(flags byte, b []byte) error {
 }
 
 func (m *appendReply) encode(dst []byte) []byte {
-	return put(dst, first(typeAppendReply, flag(m.rejected, flagRejected)|flag(m.nonVoter, flagNonVoter)), m.term, m.seq, m.match, m.last, m.conflictTerm, m.conflictIndex)
+	dst = put(dst, first(typeAppendReply, flag(m.rejected, flagRejected)|flag(m.nonVoter, flagNonVoter)), m.term, m.seq, m.match, m.last, m.conflictTerm, m.conflictIndex)
+	for _, g := range m.gaps {
+		dst = put(dst, g.Lo, g.Hi)
+	}
+	return dst
 }
 
+// decode reuses the memory of m.gaps.
 func (m *appendReply) decode(flags byte, b []byte) error {
-	if len(b) != appendReplySize {
+	if n := len(b) - appendReplySize; n < 0 || n%gapSize != 0 || n > flow.MaxGaps*gapSize {
 		return errLength
 	}
 	m.term, m.seq, m.match, m.last = get(b, 8), get(b, 16), get(b, 24), get(b, 32)
@@ -139,6 +148,14 @@ func (m *appendReply) decode(flags byte, b []byte) error {
 	if flags&^(flagRejected|flagNonVoter) != 0 || m.term == 0 || !inRange(m.term, m.match, m.last, m.conflictTerm, m.conflictIndex) ||
 		!m.rejected && (m.conflictTerm != 0 || m.conflictIndex != 0) {
 		return errFields
+	}
+	m.gaps = m.gaps[:0]
+	for at, after := appendReplySize, m.last; at < len(b); at += gapSize {
+		g := flow.Range{Lo: get(b, at), Hi: get(b, at+8)}
+		if m.rejected || g.Lo <= after || g.Hi < g.Lo || !inRange(g.Hi) {
+			return errFields
+		}
+		m.gaps, after = append(m.gaps, g), g.Hi
 	}
 	return nil
 }

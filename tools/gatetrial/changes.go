@@ -28,7 +28,7 @@ var changes = []change{
 		name: "raft-no-pipeline", area: "Raft", kind: roundTrip,
 		what: "the leader waits for a reply before it sends more entries",
 		pairs: `
-@@ raft/leader.go
+@@ raft/replicate.go
 -if inFlight >= c.cfg.Inflight {
 +if inFlight > 0 {
 `,

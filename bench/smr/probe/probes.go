@@ -63,6 +63,9 @@ const (
 	RaftBaselineGivenUp
 	RaftReplayOverwrites
 	RaftLeadsShorterLog
+	RaftAppendEarly
+	RaftGapFilled
+	RaftLinkFull
 
 	MultiPrepareRejected
 	MultiPrepareRepeated
@@ -223,6 +226,9 @@ var infos = [Count]Info{
 	RaftBaselineGivenUp:      {"baseline-given-up", raft, "a checkpoint was skipped because its entries had left the in-memory log"},
 	RaftReplayOverwrites:     {"replay-overwrites", raft, "a replayed record overwrote entries from earlier records"},
 	RaftLeadsShorterLog:      {"leads-shorter-log", raft, "a re-elected leader's log was shorter than what a peer had acknowledged in its earlier term"},
+	RaftAppendEarly:          {"append-early", raft, "an append arrived before an earlier one and was buffered"},
+	RaftGapFilled:            {"gap-filled", raft, "buffered entries joined the log after the missing ones had arrived"},
+	RaftLinkFull:             {"link-full", raft, "entries were delayed because flow control had measured a queue on the link"},
 
 	MultiPrepareRejected:      {"prepare-rejected", multipaxos, "a prepare had a lower ballot than the one promised"},
 	MultiPrepareRepeated:      {"prepare-repeated", multipaxos, "a prepare was repeated for the promised ballot"},

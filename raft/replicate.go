@@ -1,0 +1,118 @@
+package raft
+
+import (
+	"math"
+
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/flow"
+	"github.com/consbench/consbench/bench/smr/probe"
+)
+
+// Room implements smr.Pacer.
+func (c *core) Room() int {
+	if c.role != smr.Leader {
+		return math.MaxInt
+	}
+	var a flow.Admission
+	for i := range c.peers {
+		if p := &c.peers[i]; i != c.self {
+			a.Add(&p.link, c.log.bytes(p.next-1, c.log.last()), !p.nonVoter)
+		}
+	}
+	return a.Room(c.quorum - 1)
+}
+
+// sendAppends sends entries and heartbeats to the peers. It reports whether the size limit
+// of a Ready left entries unsent.
+func (c *core) sendAppends(now smr.Time, rd *smr.Ready) (more bool) {
+	for i := range c.peers {
+		if i == c.self {
+			continue
+		}
+		p := &c.peers[i]
+		switch {
+		case p.state == replicate:
+			budget := c.sendMissing(now, rd, p, maxReady)
+			more = c.sendNew(now, rd, p, budget) <= 0 || more
+		case p.state == probing && !p.probed:
+			p.probed = true
+			if p.next <= c.log.last() {
+				c.sendEntries(now, rd, p, p.next, c.log.last(), c.cfg.MaxFrame)
+			} else {
+				p.heartbeatDue = true
+			}
+		}
+		if p.state == snapshot {
+			c.reached(probe.RaftSnapshotWanted)
+			rd.SnapshotTo = append(rd.SnapshotTo, p.id)
+		}
+		if p.heartbeatDue {
+			c.sendAppend(now, rd, p, smr.Heartbeat, p.link.Send(now, 0), p.next-1, nil)
+		}
+	}
+	return more
+}
+
+// sendMissing resends the entries that the peer has reported as missing, as far as flow control
+// and the budget of bytes allow. It returns the rest of the budget.
+func (c *core) sendMissing(now smr.Time, rd *smr.Ready, p *peer, budget int) int {
+	for budget > 0 {
+		gap, ok := p.link.NextRepair(now)
+		if !ok {
+			break
+		}
+		if gap.Lo <= c.log.base() {
+			p.become(snapshot, c.log.w.First())
+			break
+		}
+		size, _ := c.sendEntries(now, rd, p, gap.Lo, gap.Hi, c.cfg.MaxFrame)
+		budget -= size
+	}
+	return budget
+}
+
+// sendNew pipelines the entries from p.next onward, as far as flow control and the budget of
+// bytes allow. It returns the rest of the budget.
+func (c *core) sendNew(now smr.Time, rd *smr.Ready, p *peer, budget int) int {
+	// A peer that has not acknowledged entries that are already released is far behind or
+	// down. It is sent no more entries until it replies.
+	for budget > 0 && p.state == replicate && p.match >= c.log.base() && p.next <= c.log.last() {
+		inFlight := c.log.bytes(p.match, p.next-1) // includes entries that wait for the peer's disk
+		if inFlight >= c.cfg.Inflight {
+			c.reached(probe.RaftFlightFull)
+			break
+		}
+		if !p.link.Open() {
+			c.reached(probe.RaftLinkFull)
+			break
+		}
+		size, next := c.sendEntries(now, rd, p, p.next, c.log.last(), c.cfg.Inflight-inFlight)
+		p.next = next
+		budget -= size
+	}
+	return budget
+}
+
+// sendEntries sends one append with consecutive entries from lo up to at most hi, limited to
+// limit bytes and to the link's message size. It returns their size and the index that follows
+// them.
+func (c *core) sendEntries(now smr.Time, rd *smr.Ready, p *peer, lo, hi uint64, limit int) (size int, next uint64) {
+	run, next := c.log.w.Run(lo, hi, min(limit, p.link.Chunk()))
+	if lo <= p.sent {
+		c.reached(probe.RaftRetransmitted)
+		c.sendAppend(now, rd, p, smr.CatchUp, p.link.Resend(now, len(run), flow.Range{Lo: lo, Hi: next - 1}), lo-1, run)
+	} else {
+		c.sendAppend(now, rd, p, smr.Replication, p.link.Send(now, len(run)), lo-1, run)
+	}
+	p.sent = max(p.sent, next-1)
+	return len(run), next
+}
+
+func (c *core) sendAppend(now smr.Time, rd *smr.Ready, p *peer, kind smr.Kind, seq, prev uint64, run []byte) {
+	p.sentAt, p.heartbeatDue = now, false
+	m := appendEntries{term: c.term, seq: seq, prevIndex: prev, prevTerm: c.log.term(prev), commit: c.log.commit,
+		again: kind == smr.CatchUp, wanted: min(c.log.commit+1-c.wanted(), allWanted)}
+	at := len(c.heads)
+	c.heads = m.encode(c.heads)
+	c.send(rd, p.id, kind, at, run)
+}
