@@ -64,6 +64,9 @@ func (w *Worker) done(now smr.Time, from uint16, of uint32, seq, result uint64, 
 	s := &w.sessions[i]
 	if seq >= s.next || s.acked.Has(seq) {
 		w.ledger.Superfluous++ // a retried command is answered as often as it was sent
+		if int(from) < len(w.retries.replicas) && from != 0 {
+			w.retries.replicas[from].heard = now
+		}
 		return false
 	}
 	at := int(s.at) - int(s.next-seq) // an open command is at most Inflight behind the next
@@ -82,12 +85,15 @@ func (w *Worker) done(now smr.Time, from uint16, of uint32, seq, result uint64, 
 			g.to = from // This replica is the leader, even if an earlier timeout suggested otherwise.
 		}
 		if g.to == o.to {
-			g.heard, g.redirects, g.silent = now, 0, false
+			g.heard, g.redirects, g.silent, g.probes = now, 0, false, 0
 		}
 		g.usual += (now - o.last - g.usual) / 8
-		if by := int(cmp.Or(from, o.to)); by < len(w.unserved) && w.unserved[by] != 0 {
-			w.ledger.Terms = append(w.ledger.Terms, FirstCommit{Term: w.unserved[by], Leader: smr.NodeID(by), At: now})
-			w.unserved[by] = 0
+		if by := int(cmp.Or(from, o.to)); by < len(w.unserved) {
+			w.retries.acknowledged(now, by, o)
+			if w.unserved[by] != 0 {
+				w.ledger.Terms = append(w.ledger.Terms, FirstCommit{Term: w.unserved[by], Leader: smr.NodeID(by), At: now})
+				w.unserved[by] = 0
+			}
 		}
 		if r := &w.alike; r.intended != o.intended || r.first != o.first || r.measured != o.measured {
 			w.count(now)
@@ -174,6 +180,8 @@ func (w *Worker) count(now smr.Time) {
 }
 
 // serving handles a new leader's announcement by resending all in-flight commands to it.
+// Commands that were sent to the same replica a moment ago are probably in its queue, because it
+// would have refused them otherwise. Resending those is subject to the retry budget.
 func (w *Worker) serving(now smr.Time, from uint16, term uint64) {
 	if w.Leaderless {
 		return
@@ -187,6 +195,10 @@ func (w *Worker) serving(now smr.Time, from uint16, term uint64) {
 	}
 	g.to, g.term, g.heard, g.redirects = from, term, now, 0
 	w.again(func(_ int, o *slot) bool {
+		if o.to == from && now-o.last < w.RetryAfter/2 && !w.retries.budget.take() {
+			return false
+		}
+		o.repeated = o.to == from
 		o.silences = 0
 		return true
 	})
@@ -227,49 +239,4 @@ func (w *Worker) failAttempts(replica uint16, as fate) {
 			}
 		}
 	}
-}
-
-// maxSilences limits how often a command's retry timeout doubles.
-const maxSilences = 3
-
-// scan handles timeouts. A group that has received nothing for RetryAfter switches to the
-// next replica.
-//
-// A command is retried when it has had no response for RetryAfter and for several times the
-// usual response time. The second condition matters under overload, where retrying commands
-// that are merely slow would make the overload worse. If the group is silent, the retry
-// goes to the replica after the one that the command was last sent to. Otherwise it could
-// always land on the same replicas, which may be down permanently.
-//
-// The timeout doubles with each retry. A response is attributed to the latest attempt, so
-// the usual response time stays low even while a queue of retries builds up (Karn and
-// Partridge, "Improving Round-Trip Time Estimates", SIGCOMM 1987).
-//
-// A group that receives nothing at all retries one command after 64 times RetryAfter,
-// regardless of the usual response time, which may date from a period of slow links. It
-// does not retry sooner, because competing leaderless replicas need some time without new
-// commands.
-func (w *Worker) scan(now smr.Time) {
-	w.scanAt = now + w.RetryAfter/4
-	for i := range w.groups {
-		g := &w.groups[i]
-		if now-g.heard < w.RetryAfter || g.open == 0 {
-			continue
-		}
-		g.redirects = 0
-		g.heard, g.silent = now, true
-		g.to = g.to%uint16(len(w.Replicas)) + 1
-	}
-	w.again(func(n int, o *slot) bool {
-		g := &w.groups[w.sessions[n/w.Inflight].group]
-		ask := g.silent && now-o.last >= w.RetryAfter<<(2*maxSilences)
-		if now-o.last < max(w.RetryAfter, 8*g.usual)<<o.silences && !ask {
-			return false
-		}
-		o.silences = min(o.silences+1, maxSilences)
-		if g.silent {
-			g.to, g.silent = o.to%uint16(len(w.Replicas))+1, false
-		}
-		return true
-	})
 }

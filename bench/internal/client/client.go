@@ -122,6 +122,7 @@ type slot struct {
 	measured bool  // it was due in the measured period, which an interruption may shorten later
 	queued   bool  // the slot is in Worker.unsent
 	silences uint8 // the number of retries after a timeout, at most maxSilences
+	repeated bool  // it was resent while an earlier attempt could still get a response
 }
 
 type session struct {
@@ -143,6 +144,10 @@ type group struct {
 	open      int      // commands without an answer
 	usual     smr.Time // running mean of the time to an answer
 	silent    bool     // a scan has taken it to another replica, which has not answered yet
+
+	probeAt smr.Time // the earliest time for a retry that the budget does not cover
+	probed  uint16   // the replica that received the last retry after a timeout
+	probes  uint8    // the number of such retries without a response, at most maxSilences
 }
 
 // Worker is the load generator of one goroutine.
@@ -176,6 +181,7 @@ type Worker struct {
 	held      uint16   // replica whose box is locked for sending, 0 = none
 	batch     int      // commands sent under that lock
 	ledger    Ledger
+	retries   retries
 }
 
 // NewWorker returns a worker that waits for Control.Start.
@@ -199,6 +205,7 @@ func NewWorker(o Options, p Parts) *Worker {
 		scanAt:   smr.Never,
 		shortest: smr.Never,
 		ledger:   newLedger(p.Histogram),
+		retries:  newRetries(&o, len(p.Replicas)),
 	}
 	for i := range w.sessions {
 		w.sessions[i].group = uint16(i % groups)

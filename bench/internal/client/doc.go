@@ -9,6 +9,10 @@
 // its response time is still measured from the intended time. This avoids coordinated
 // omission.
 //
+// A command without a response is retried only if it is not merely waiting in a queue, and
+// within a budget unless there is evidence that it was lost. See "Client retries" in
+// docs/architecture.md.
+//
 // Each worker returns a [Record] of what happened to its commands. The correctness checks
 // compare it with the session tables of the replicas.
 package client

@@ -1,0 +1,154 @@
+package client
+
+import (
+	"math/rand/v2"
+
+	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+const (
+	// maxSilences limits how often a retry timeout doubles.
+	maxSilences = 3
+	// budgetBytes is the size of the commands that a full budget can retry.
+	budgetBytes = 32 << 10
+	// retryCost is the number of acknowledged commands that pay for one retry.
+	retryCost = 50
+)
+
+// budget is a token bucket that limits the retries that may be duplicates. Each acknowledged
+// command adds one token, and a retry takes retryCost tokens.
+type budget struct{ tokens, capacity int }
+
+// newBudget returns a full budget for commands with the given payload size.
+func newBudget(size int) budget {
+	capacity := retryCost * max(budgetBytes/command.Size(size), 1)
+	return budget{capacity, capacity}
+}
+
+// take pays for one retry, or reports false if there are too few tokens.
+func (b *budget) take() bool {
+	if b.tokens < retryCost {
+		return false
+	}
+	b.tokens -= retryCost
+	return true
+}
+
+// progress is what a worker knows about the queue of one replica.
+type progress struct {
+	heard  smr.Time // when its last response arrived
+	newest smr.Time // the latest send time of the commands that it has acknowledged
+}
+
+// retries is the state of a worker's retry policy.
+type retries struct {
+	budget   budget
+	replicas []progress // by replica number
+	jitter   *rand.Rand
+}
+
+func newRetries(o *Options, replicas int) retries {
+	return retries{
+		budget:   newBudget(o.Size),
+		replicas: make([]progress, replicas+1),
+		jitter:   rand.New(rand.NewPCG(o.Seed, uint64(o.Worker))),
+	}
+}
+
+// acknowledged records that replica by has acknowledged the command in o.
+//
+// If an earlier attempt may have caused the response, it says nothing about the replica's
+// position in its queue (Karn and Partridge, "Improving Round-Trip Time Estimates", SIGCOMM 1987).
+// It pays for two more retries instead. As long as only retries succeed, their number therefore
+// doubles with each timeout.
+func (r *retries) acknowledged(now smr.Time, by int, o *slot) {
+	p, b := &r.replicas[by], &r.budget
+	p.heard = now
+	if o.repeated {
+		b.tokens += 2 * retryCost
+		return
+	}
+	b.tokens = min(b.tokens+1, b.capacity)
+	if by == int(o.to) {
+		p.newest = max(p.newest, o.last)
+	}
+}
+
+// scan handles timeouts. A group that has received nothing for RetryAfter switches to the
+// next replica, and overdue commands are retried unless they are queued or the budget
+// is empty.
+//
+// A command is overdue when it has had no response for RetryAfter and for several times the
+// usual response time. That timeout doubles with each retry. If the group is silent, the retry
+// goes to the replica after the one that the command was last sent to. Otherwise it could
+// always land on the same replicas, which may be down permanently.
+//
+// A group that receives nothing at all retries one command after 64 times RetryAfter,
+// regardless of the usual response time, which may date from a period of slow links. It
+// does not retry sooner, because competing leaderless replicas need some time without new
+// commands.
+func (w *Worker) scan(now smr.Time) {
+	w.scanAt = now + w.RetryAfter/4
+	for i := range w.groups {
+		g := &w.groups[i]
+		if now-g.heard < w.RetryAfter || g.open == 0 {
+			continue
+		}
+		g.redirects = 0
+		g.heard, g.silent = now, true
+		g.to = w.after(g.to)
+	}
+	w.again(func(n int, o *slot) bool {
+		g := &w.groups[w.sessions[n/w.Inflight].group]
+		ask := g.silent && now-o.last >= w.RetryAfter<<(2*maxSilences)
+		if now-o.last < max(w.RetryAfter, 8*g.usual)<<o.silences && !ask {
+			return false
+		}
+		switch {
+		case w.queued(now, o):
+			return false
+		case w.missing(g, o) || w.retries.budget.take():
+			if g.silent {
+				g.to, g.silent = w.after(o.to), false
+			}
+			g.probed = g.to
+			g.probeAt = max(g.probeAt, now+w.RetryAfter)
+		case now >= g.probeAt:
+			w.probe(now, g)
+		default:
+			return false
+		}
+		o.silences, o.repeated = min(o.silences+1, maxSilences), true
+		return true
+	})
+}
+
+// queued reports whether the command in o is waiting for its turn: its replica is responding, but
+// only to commands that were sent no later. A retry would only make the queue longer.
+func (w *Worker) queued(now smr.Time, o *slot) bool {
+	p := &w.retries.replicas[o.to]
+	return p.heard > o.last && now-p.heard < w.RetryAfter && p.newest <= o.last
+}
+
+// missing reports whether there is evidence that the overdue command in o needs a retry, which is
+// then exempt from the budget. Either its replica has acknowledged a later command, or that
+// replica is silent while the group's current one responds.
+func (w *Worker) missing(g *group, o *slot) bool {
+	p := &w.retries.replicas[o.to]
+	return p.newest > o.last || w.retries.replicas[g.to].heard > max(p.heard, o.last)
+}
+
+// probe prepares the single retry that a group may send when the budget is empty. Probes go to
+// each replica in turn. The interval between them doubles, and it has jitter so that groups and
+// workers do not probe at the same time.
+func (w *Worker) probe(now smr.Time, g *group) {
+	g.probed = w.after(g.probed)
+	g.to, g.heard, g.silent = g.probed, now, false
+	g.probes = min(g.probes+1, maxSilences)
+	half := w.RetryAfter << g.probes / 2
+	g.probeAt = now + half + smr.Time(w.retries.jitter.Int64N(int64(half)+1))
+}
+
+// after returns the replica that follows the given one.
+func (w *Worker) after(replica uint16) uint16 { return replica%uint16(len(w.Replicas)) + 1 }
