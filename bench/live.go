@@ -89,7 +89,7 @@ func (c plan) tcpOptions(p *smr.Protocol) (tcp.Options, error) {
 	addrs, err := tcp.Addresses(c.listen(), c.coreConfig().Peers)
 	return tcp.Options{
 		Cluster: fmt.Sprintf("consbench-%d-%d", os.Getpid(), c.Seed), Protocol: p.Name,
-		Addrs: addrs, Seed: c.Seed, Link: c.link(), MaxFrame: c.maxFrame(),
+		Addrs: addrs, Seed: c.Seed, Link: c.link(), MaxFrame: c.MaxMessage(),
 	}, err
 }
 

@@ -37,23 +37,13 @@ func (c plan) processors(has machine.Processors) int {
 	return n
 }
 
-// fullFrame is the size in bytes up to which messages are filled. Links deliver in order, so a
-// message in flight delays the next heartbeat. At 1 MB/s a message of this size takes 66 ms, less
-// than half of the minimum election timeout of 150 ms.
-const fullFrame = 64 << 10
-
-// maxFrame returns the maximum message size in bytes, which always fits one command.
-func (c plan) maxFrame() int {
-	return max(fullFrame, command.Size(c.Size)) + smr.Overhead
-}
-
 // coreConfig returns the configuration that all protocol cores share.
 func (c plan) coreConfig() smr.Config {
 	return smr.Config{
 		Peers:       cluster.Members(c.Nodes),
 		Seed:        c.Seed,
 		ElectionMin: smr.Time(c.ElectionMin), ElectionMax: smr.Time(c.ElectionMax), Heartbeat: smr.Time(c.Heartbeat),
-		MaxFrame: c.maxFrame(), Inflight: c.Window, Bandwidth: c.Bandwidth, Retain: c.Retain,
+		MaxFrame: c.MaxMessage(), Inflight: c.Window, Bandwidth: c.Bandwidth, Retain: c.Retain,
 		Prefault: c.Network != NetworkSim,
 		PreVote:  c.PreVote, CheckQuorum: c.CheckQuorum, Q1: c.Q1, Q2: c.Q2,
 	}
@@ -95,8 +85,8 @@ func (c plan) burst() int {
 		return 512
 	}
 	size := command.Size(c.Size)
-	full := max(fullFrame/size, 1) // commands
-	frames := max(min(32/full, 8*fullFrame/(full*size)), 1)
+	full := max(config.FullMessage/size, 1) // commands
+	frames := max(min(32/full, 8*config.FullMessage/(full*size)), 1)
 	return min(full*frames, client.DefaultBurst)
 }
 
@@ -173,11 +163,14 @@ func (c plan) distances() func(worker int, node smr.NodeID) netsim.Dist {
 	}
 }
 
-// whyUnstable returns a suffix for an error message if round trips are too long for a leader to
-// stay elected (Raft paper, section 5.6), and "" otherwise.
+// whyUnstable returns a suffix for an error message if round trips or syncs are too long for a
+// leader to stay elected (Raft paper, section 5.6), and "" otherwise.
 func (c plan) whyUnstable() string {
 	if trip := c.Trip(); trip >= c.ElectionMin {
 		return fmt.Sprintf("; a round trip of %v is at least as long as the minimum election timeout: raise --election-timeout from %v-%v", trip, c.ElectionMin, c.ElectionMax)
+	}
+	if took := 2*c.SyncLatency + c.Trip(); took >= c.ElectionMin {
+		return fmt.Sprintf("; an election takes two syncs and a round trip, %v here, which is at least as long as the minimum election timeout: raise --election-timeout from %v-%v", took, c.ElectionMin, c.ElectionMax)
 	}
 	return ""
 }

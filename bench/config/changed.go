@@ -27,7 +27,6 @@ func Differences(old, now Config) (all []Difference) {
 		}
 	}
 	add("batch-bytes", workload.Size(old.BatchBytes).String(), workload.Size(now.BatchBytes).String())
-	add("window", workload.Size(old.Window).String(), workload.Size(now.Window).String())
 	add("drain", old.Drain.String(), now.Drain.String())
 	return all
 }

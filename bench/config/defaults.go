@@ -11,7 +11,6 @@ import (
 const (
 	drainTime  = 10 * time.Second
 	batchBytes = 64 << 10
-	windowSize = 8 << 20
 )
 
 // The default link delay and jitter in simulation.
@@ -27,7 +26,7 @@ func Defaults() Config { return RunSettings.defaults() }
 
 // defaults returns a Config with the defaults that depend on no other setting.
 func (t Settings) defaults() Config {
-	c := Config{Drain: drainTime, BatchBytes: batchBytes, Window: windowSize}
+	c := Config{Drain: drainTime, BatchBytes: batchBytes}
 	for i := range t {
 		s := &t[i]
 		if s.Var != nil || s.Default == "" {

@@ -103,6 +103,12 @@ var RunSettings = slices.Concat(serviceSettings, Settings{
 		Field: func(c *Config) any { return &c.Batch },
 	},
 	{
+		Name: "window", Group: "Cluster", Key: "cluster.window",
+		Help:    "upper bound on the bytes of entries that a leader has in flight. Flow control keeps fewer in flight if a link is congested",
+		Example: "1MiB", Default: "8MiB",
+		Field: func(c *Config) any { return (*workload.Size)(&c.Window) },
+	},
+	{
 		Name: "retain", Group: "Cluster", Key: "cluster.retain",
 		Help:    "total size of the committed entries that a leader keeps for lagging followers",
 		Example: "16MiB", Default: "16MiB",

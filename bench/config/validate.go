@@ -32,6 +32,7 @@ func (c *Config) Validate(known []smr.Protocol) error {
 	c.validateCluster(&v)
 	c.validateMachines(&v)
 	c.validateWorkload(&v)
+	c.validateWindow(&v)
 	c.validateLinks(&v)
 	c.validateTimers(&v)
 	if c.Nodes < 1 {
