@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/smr"
 )
 
 // costs returns the cost per commit, the utilization of replicas, and storage statistics.
@@ -20,7 +21,7 @@ func costs(c *config.Config, r *result.Run) doc.Facts {
 	case r.Service:
 		return setup
 	case r.Totals.Commits == 0:
-		return doc.Facts{{Label: "Per commit", Items: []string{"nothing was committed"}}}
+		return append(doc.Facts{{Label: "Per commit", Items: []string{"nothing was committed"}}}, catchUp(r)...)
 	}
 	k, n := &r.PerCommit, doc.Number
 	items := []string{n(k.Messages) + " messages"}
@@ -38,7 +39,7 @@ func costs(c *config.Config, r *result.Run) doc.Facts {
 	if r.Totals.Entries > 0 {
 		items = append(items, n(float64(r.Totals.Commits)/float64(r.Totals.Entries))+" commands per entry")
 	}
-	out := doc.Facts{{Label: "Per commit", Items: items}}
+	out := append(doc.Facts{{Label: "Per commit", Items: items}}, catchUp(r)...)
 	if items := busy(r); len(items) > 0 {
 		out = append(out, doc.Fact{Label: "Busy", Items: items})
 	}
@@ -49,6 +50,25 @@ func costs(c *config.Config, r *result.Run) doc.Facts {
 		out = append(out, setup...)
 	}
 	return out
+}
+
+// catchUp returns the share of catch-up messages in the bytes sent, or nil if there were none.
+func catchUp(r *result.Run) doc.Facts {
+	var all uint64
+	for _, n := range r.Totals.FrameBytes {
+		all += n
+	}
+	part := r.Totals.FrameBytes[smr.CatchUp.String()]
+	if part == 0 {
+		return nil
+	}
+	share := "less than 0.1%"
+	if x := 100 * float64(part) / float64(all); x >= 0.1 {
+		share = fmt.Sprintf("%.1f%%", x)
+	}
+	return doc.Facts{{Label: "Catch-up", Items: []string{
+		share + " of the " + formatBytes(float64(all)) + " sent were retransmissions or data for lagging replicas",
+	}}}
 }
 
 // busy lists the utilization of the replicas of a simulated run, busiest first.
