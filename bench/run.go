@@ -23,8 +23,9 @@ var ErrInterrupted = errors.New("interrupted")
 //
 // The file is never nil when the error is nil or [ErrInterrupted]. A run that fails has its Error
 // field set; Run returns an error only if the configuration is invalid or needs too much memory
-// (see [CheckMemory]), all runs fail or ctx is cancelled. An INCORRECT verdict is not an error, so
-// the caller must check the verdict.
+// (see [CheckMemory]), no run can be executed or ctx is cancelled. Neither an INCORRECT verdict nor
+// a cluster that makes no progress ([result.Run.Stalled]) is an error, so the caller must check
+// [result.Run.Outcome].
 //
 // Run changes the garbage collector's target percentage for the whole process until it returns. It
 // also changes GOMAXPROCS if logs are on disk or replicas use TCP. Live runs should therefore not
@@ -65,11 +66,18 @@ func Run(ctx context.Context, cfg Config, known []smr.Protocol, progress Progres
 			file.Interrupted = true
 			return file, ErrInterrupted
 		}
-		if err != nil {
+		if err == nil {
+			continue
+		}
+		failed := result.Run{Protocol: name, Network: cfg.Network, Nodes: cfg.Nodes, Seed: cfg.Seed, Rep: rep}
+		if stall, ok := errors.AsType[*stallError](err); ok {
+			failed.Stalled = stall.phase
+		} else {
 			err = fmt.Errorf("%s: %w", name, err)
 			failures = append(failures, err)
-			file.Runs = append(file.Runs, result.Run{Protocol: name, Network: cfg.Network, Nodes: cfg.Nodes, Seed: cfg.Seed, Rep: rep, Error: err.Error()})
 		}
+		failed.Error = err.Error()
+		file.Runs = append(file.Runs, failed)
 	}
 	if len(failures) == len(cfg.Protocols)*cfg.Repetitions() {
 		return nil, errors.Join(failures...)

@@ -58,7 +58,7 @@ type runner struct {
 // step is the interval of the time series, and how often the runner checks on the cluster.
 const step = smr.Time(100 * time.Millisecond)
 
-// Limits on waiting. They are generous, because reaching one is an error.
+// Limits on waiting. They are generous, because reaching one ends the run.
 const (
 	electLimit  = smr.Time(60 * time.Second)
 	settleLimit = smr.Time(20 * time.Second)
@@ -70,6 +70,11 @@ func runOne(ctx context.Context, cfg *Config, p smr.Protocol, progress Progress)
 	r := newRunner(cfg, p, progress)
 	defer func() { r.close(run) }()
 	if err := r.runPhases(ctx); err != nil {
+		if _, ok := errors.AsType[*stallError](err); ok { // the transcript shows why
+			if err := r.transcript.Close(); err != nil {
+				return nil, fmt.Errorf("--transcript: %w", err)
+			}
+		}
 		return nil, err
 	}
 	if run, err = r.finish(); err != nil {
@@ -199,11 +204,11 @@ const refusedLimit = 10 * smr.Time(time.Second)
 func (r *runner) elect(ctx context.Context) error {
 	begin := r.patient.at(r.clients.Now())
 	waited := func() smr.Time { return r.patient.at(r.clients.Now()) - begin }
-	_, err := r.await(ctx, Electing, electLimit, func() bool {
+	_, err := r.await(ctx, Electing, max(electLimit, 4*smr.Time(r.cfg.ElectionMax)), func() bool {
 		return r.leader() != smr.None || waited() > refusedLimit && r.shortage.refused() != ""
 	})
 	if err == nil && r.leader() == smr.None {
-		err = fmt.Errorf("no leader was elected within %v%s", time.Duration(waited()).Round(time.Second), r.cfg.whyUnstable()+r.shortage.refused())
+		return r.noLeader(waited())
 	}
 	return err
 }
@@ -217,19 +222,16 @@ func (r *runner) leader() smr.NodeID {
 // counted in the measured period.
 func (r *runner) warmUp(ctx context.Context) error {
 	r.note(r.clients.Now(), "the warm-up begins")
+	first := progressOf(r.system.Replicas())
 	r.clients.Load(r.clients.Now(), smr.Never)
 	if _, err := r.await(ctx, WarmingUp, smr.Time(r.cfg.Warmup), nil); err != nil {
 		return err
 	}
 	r.clients.Unload()
+	unloaded := progressOf(r.system.Replicas())
 	ok, err := r.await(ctx, WarmingUp, settleLimit, func() bool { return r.clients.Open() == 0 && r.system.Settled() })
 	if err == nil && !ok {
-		overload := ""
-		if r.cfg.Rate > 0 && r.clients.Open() > 0 {
-			overload = "; warm-up commands are still waiting: if --rate exceeds the cluster's capacity, lower --rate or --warmup"
-		}
-		err = fmt.Errorf("the cluster did not settle within %v after the warm-up: %s%s%s",
-			time.Duration(settleLimit), cluster.Describe(r.system.Replicas()), overload, r.cfg.whyUnstable())
+		return r.unsettled(first, unloaded)
 	}
 	return err
 }

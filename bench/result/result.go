@@ -92,6 +92,8 @@ type Run struct {
 	Wall        int64    `json:"wall_ns"`              // wall-clock time from start to verdict
 	Interrupted bool     `json:"interrupted,omitempty"`
 	Error       string   `json:"error,omitempty"` // why the run failed before reaching a verdict
+	// Stalled is the phase that the cluster did not complete in time, if that is why the run failed.
+	Stalled Stall `json:"stalled,omitempty"`
 
 	Commands     Commands    `json:"commands"`
 	Throughput   float64     `json:"throughput_per_s"`
@@ -120,6 +122,16 @@ type Run struct {
 	Verdict   Verdict   `json:"verdict"`
 	Warnings  []string  `json:"warnings"`
 }
+
+// Stall names a phase before the measured period that a cluster did not complete. Such a run has an
+// Error that describes what happened, and no measurements.
+type Stall string
+
+// Values of [Run.Stalled].
+const (
+	StalledInElection Stall = "election" // no first leader was elected
+	StalledInWarmup   Stall = "warm-up"  // the commands of the warm-up did not complete on all replicas
+)
 
 // Machine is a remote machine that ran a replica.
 type Machine struct {

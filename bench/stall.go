@@ -1,0 +1,75 @@
+package bench
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/internal/collect"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// stallError reports that a running cluster did not reach the measured period. That is a finding
+// about the protocol and its settings, so [Run] returns it as a result and not as an error.
+type stallError struct {
+	phase result.Stall
+	text  string
+}
+
+func (e *stallError) Error() string { return e.text }
+
+// stalled returns a [stallError] with the given text. If replicas could not be reached, the cluster
+// is not to blame, and stalled returns an ordinary error.
+func (r *runner) stalled(phase result.Stall, text string) error {
+	silent := func(s cluster.ReplicaStatus) bool { return !s.Live }
+	if refused := r.shortage.refused(); phase == result.StalledInElection && refused != "" {
+		return errors.New(text + refused)
+	}
+	if r.backend.external && slices.ContainsFunc(r.system.Replicas(), silent) {
+		return errors.New(text)
+	}
+	return &stallError{phase, text}
+}
+
+// noLeader describes a first election that did not finish.
+func (r *runner) noLeader(waited smr.Time) error {
+	return r.stalled(result.StalledInElection, fmt.Sprintf("the cluster made no progress: no leader was elected within %v of its start%s",
+		time.Duration(waited).Round(time.Second), r.cfg.whyUnstable()))
+}
+
+// clusterProgress is the highest term and the highest applied index of any replica.
+type clusterProgress struct{ term, applied uint64 }
+
+func progressOf(replicas []cluster.ReplicaStatus) (p clusterProgress) {
+	for i := range replicas {
+		v := &replicas[i].View
+		p.term, p.applied = max(p.term, v.Term), max(p.applied, v.Applied)
+	}
+	return p
+}
+
+// unsettled describes a cluster that did not settle after the warm-up. first is its progress when the
+// warm-up began, and unloaded is its progress when the clients stopped issuing commands.
+func (r *runner) unsettled(first, unloaded clusterProgress) error {
+	replicas := r.system.Replicas()
+	now := progressOf(replicas)
+	what := "the cluster did not settle within %v after the warm-up: %s"
+	if now.applied == unloaded.applied && !r.backend.external { // external servers do not report what they apply
+		what = "the cluster made no progress for %v after the warm-up: %s"
+	}
+	text := fmt.Sprintf(what, time.Duration(settleLimit), cluster.Describe(replicas))
+	lostLeader := !r.protocol.Leaderless && (now.term > first.term || r.leader() == smr.None)
+	switch cause := collect.LongCommand(r.cfg.Config); {
+	case lostLeader && cause != "":
+		text += "; it could not keep a leader, because " + cause
+	case r.clients.Open() == 0:
+	case r.cfg.Rate > 0:
+		text += "; warm-up commands are still waiting: if --rate exceeds the cluster's capacity, lower --rate or --warmup"
+	case now.applied > unloaded.applied:
+		text += "; warm-up commands are still waiting: lower --clients, or skip the warm-up with --warmup 0s"
+	}
+	return r.stalled(result.StalledInWarmup, text+r.cfg.whyUnstable())
+}
