@@ -4,6 +4,7 @@ import (
 	"bytes"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/flow"
 	"github.com/consbench/consbench/bench/smr/probe"
 	"github.com/consbench/consbench/bench/smr/timer"
 	"github.com/consbench/consbench/bench/smr/window"
@@ -30,6 +31,18 @@ type promiseReply struct {
 	n      int  // the number of spans in have, which lists what the candidate already holds
 	due    bool // pages are waiting to be sent
 	behind bool // the candidate needs a snapshot first
+	burst  burst
+}
+
+// burst describes the pages of a promise that were last sent together. Pages are numbered, and a
+// prepare echoes the highest number that has arrived. The next burst waits for that echo, so no
+// entry is sent again while it is merely queued.
+type burst struct {
+	seq      uint64 // the number of the last page sent in this ballot
+	end      uint64 // the number of the last page of the burst; 0 if it has left the network or had no entries
+	size     int    // the limit on the bytes of a burst; 0 before the first one
+	sentAt   smr.Time
+	probedAt smr.Time // when the burst or the last probe was sent
 }
 
 // following is the acceptor's side of phase 2 under one leader. The slots up to base were chosen
@@ -48,7 +61,7 @@ type following struct {
 
 	newlyDurable bool // entries have become durable since the last acknowledgement
 	heartbeatDue bool // a heartbeat needs a reply
-	replyDue     bool // a duplicate accept, a dropped accept or a gap needs a reply
+	replyDue     bool // a duplicate or dropped accept, a gap or a learn message needs a reply
 }
 
 // at returns the acceptor state of one instance.
@@ -105,7 +118,19 @@ func (m *MultiPaxos) stepPrepare(now smr.Time, pos int, in *message) {
 		}
 	}
 	behind := m.promiseReply.ballot == in.ballot && m.promiseReply.behind && in.slot < m.win.First()
-	m.promiseReply = promiseReply{to: pos, ballot: in.ballot, next: in.slot, n: in.countSpans(), due: true, behind: behind}
+	var b burst
+	if m.promiseReply.ballot == in.ballot {
+		b = m.promiseReply.burst
+	}
+	if in.other < b.end {
+		m.promiseReply.due = now-b.probedAt >= m.cfg.Heartbeat/2
+		return
+	}
+	if b.end != 0 && now-b.sentAt < m.cfg.ElectionMin/2 {
+		b.size = min(2*b.size, p.link.Window())
+	}
+	b.seq, b.end = max(b.seq, in.other), 0 // after a restart, the numbers continue from the echo
+	m.promiseReply = promiseReply{to: pos, ballot: in.ballot, next: in.slot, n: in.countSpans(), due: true, behind: behind, burst: b}
 	for i := range m.promiseReply.n {
 		m.promiseReply.have[i] = in.span(i)
 	}
@@ -118,24 +143,31 @@ func (m *MultiPaxos) mustReport(pl *promiseReply, s uint64) bool {
 	if slot == nil {
 		return false
 	}
-	for _, h := range pl.have[:pl.n] {
-		if h.lo <= s && s <= h.hi && h.ballot >= roles.Ballot(slot.Ballot) {
-			return false
-		}
-	}
-	return true
+	return ballotIn(pl.have[:pl.n], s) < roles.Ballot(slot.Ballot)
 }
 
-// sendPromise sends pages of the promise until about Inflight bytes are sent. The candidate then
-// asks for the rest.
-func (m *MultiPaxos) sendPromise(rd *smr.Ready) {
+// firstBurst is the size of the first burst of a promise, in messages of the largest size that the
+// link allows.
+const firstBurst = 4
+
+// sendPromise sends one burst of pages, after which the candidate asks for the rest. If a burst is
+// still in flight, it sends only an empty page as a probe. Once the candidate echoes the probe, the
+// burst has either arrived or been lost.
+func (m *MultiPaxos) sendPromise(now smr.Time, rd *smr.Ready) {
 	pl := &m.promiseReply
 	if !pl.due || pl.ballot != m.promised || !m.promiseDurable() {
 		return
 	}
 	pl.due = false
-	to := m.peers[pl.to].id
+	to, link, b := m.peers[pl.to].id, &m.peers[pl.to].link, &pl.burst
 	head := message{typ: msgPromise, ballot: pl.ballot, known: m.commit}
+	b.probedAt = now
+	if b.end != 0 {
+		b.seq++
+		head.flags, head.slot, head.last, head.other = flagMore, pl.next, pl.next-1, b.seq
+		m.send(rd, to, smr.Election, &head, nil, nil)
+		return
+	}
 	if pl.next < m.win.First() {
 		m.reached(probe.MultiPromiseBehind)
 		pl.behind = true
@@ -144,7 +176,10 @@ func (m *MultiPaxos) sendPromise(rd *smr.Ready) {
 		return
 	}
 	pl.behind = false
+	b.size, b.sentAt = max(b.size, min(firstBurst*link.Chunk(), link.Window())), now
 	for sent := 0; ; {
+		b.seq++
+		head.other = b.seq
 		lo := pl.next
 		for lo <= m.win.Last() && !m.mustReport(pl, lo) {
 			lo++
@@ -159,13 +194,14 @@ func (m *MultiPaxos) sendPromise(rd *smr.Ready) {
 		for hi < m.win.Last() && m.mustReport(pl, hi+1) {
 			hi++
 		}
-		run, next := m.win.Run(lo, hi, m.cfg.MaxFrame-headSize)
+		run, next := m.win.Run(lo, hi, link.Chunk())
 		sent += len(run)
+		b.end = b.seq
 		head.last, pl.next = next-1, next
 		switch {
 		case next > m.win.Last():
 			head.flags = flagFinal
-		case sent >= m.cfg.Inflight:
+		case sent >= b.size:
 			m.reached(probe.MultiPromisePaged)
 			head.flags = flagMore
 		}
@@ -194,6 +230,7 @@ func (m *MultiPaxos) stepAccept(now smr.Time, p *peer, in *message) error {
 	if len(in.entries) == 0 {
 		f.heartbeatDue = true
 	}
+	m.acceptHeld(in)
 	fresh := false
 	for i := range in.entries {
 		e := &in.entries[i]
@@ -212,11 +249,7 @@ func (m *MultiPaxos) stepAccept(now smr.Time, p *peer, in *message) error {
 			break // no room: drop the remaining entries
 		}
 		fresh = true
-		if e.Index != f.top+1 {
-			m.reached(probe.MultiAcceptOutOfOrder)
-			f.outOfOrder = max(f.outOfOrder, f.top, e.Index)
-		}
-		f.top = max(f.top, e.Index)
+		m.noteAccepted(e.Index)
 	}
 	m.advanceReceived()
 	f.notice = max(f.notice, in.known)
@@ -243,16 +276,44 @@ func (m *MultiPaxos) follow(now smr.Time, id smr.NodeID, in *message) {
 		m.followed = in.ballot
 		m.event(now, smr.Following, in.ballot, id)
 	}
-	m.timer.Restart(now)
-	m.heardAt, m.yielded = now, false
+	m.heardLeader(now)
 	f := &m.following
 	if f.ballot != in.ballot {
 		*f = following{ballot: in.ballot, base: in.slot, frontier: in.slot, received: in.slot, top: max(in.slot, m.commit), repliedAt: now}
-		m.fetching.asked = false
 	}
 	f.sent = max(f.sent, in.last)
 	f.echo = max(f.echo, in.other)
 	m.promiseReply.behind = false // a candidate that has become leader no longer needs a snapshot
+}
+
+// heardLeader records a message from the current leader.
+func (m *MultiPaxos) heardLeader(now smr.Time) {
+	m.timer.Restart(now)
+	m.heardAt, m.yielded = now, false
+}
+
+// acceptHeld accepts proposals that the leader has sent by reference. The leader proposes the value
+// that the span's ballot proposed, and equal ballots in the same slot imply equal values.
+func (m *MultiPaxos) acceptHeld(in *message) {
+	for i := range in.countSpans() {
+		sp := in.span(i)
+		for s := max(sp.lo, m.commit+1); s <= min(sp.hi, m.win.Last()); s++ {
+			if m.at(s).Accepted == sp.ballot {
+				m.reaccept(s, in.ballot)
+				m.noteAccepted(s)
+			}
+		}
+	}
+}
+
+// noteAccepted records that slot s was accepted in the leader's ballot.
+func (m *MultiPaxos) noteAccepted(s uint64) {
+	f := &m.following
+	if s != f.top+1 {
+		m.reached(probe.MultiAcceptOutOfOrder)
+		f.outOfOrder = max(f.outOfOrder, f.top, s)
+	}
+	f.top = max(f.top, s)
 }
 
 // accept stores an entry in the in-memory log under the entry's ballot. It returns false if there
@@ -337,7 +398,7 @@ func (m *MultiPaxos) sendAccepted(now smr.Time, rd *smr.Ready) {
 		return
 	}
 	moved := m.advanceFrontier()
-	var spans []span
+	spans := m.spanBuf[:0]
 	if f.frontier < f.outOfOrder {
 		spans = m.spansAbove(f.frontier)
 		moved = moved || f.newlyDurable && len(spans) > 0
@@ -359,11 +420,9 @@ func (m *MultiPaxos) sendAccepted(now smr.Time, rd *smr.Ready) {
 	if m.cfg.NonVoter {
 		head.flags = flagNonVoter
 	}
-	m.advanceReceived()
-	if f.received < f.sent {
-		m.reached(probe.MultiGapReported)
-		head.last = f.received + 1
-	}
+	accepted := len(spans)
+	spans = m.appendGaps(spans, min(flow.MaxGaps, max(1, (m.cfg.MaxFrame-headSize)/spanSize-accepted)))
+	head.last = uint64(len(spans) - accepted)
 	m.send(rd, m.leader, kind, &head, spans, nil)
 }
 

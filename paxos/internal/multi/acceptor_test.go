@@ -154,34 +154,6 @@ func TestNewLeaderNeedsNoSnapshot(t *testing.T) {
 	}
 }
 
-// A fetch waits until the promise is durable, and is repeated if no reply arrives. It is also
-// resent at once to a new leader, after a reconnection, and when a reply says that there is more.
-func TestFetch(t *testing.T) {
-	s := newSingle(t, nil)
-	fetches := func(why, to string, want bool) {
-		t.Helper()
-		s.wantMessage(why, s.drain(), to+" fetch", want)
-	}
-	b := roles.NewBallot(5, 2)
-	s.accept(b, 3, 3, 0, "")
-	s.wantMessage("before the promise is durable", s.ready(), "fetch", false)
-	fetches("then", "n2", true)
-	fetches("twice", "n2", false)
-	if s.rd.Deadline > s.fetching.retryAt {
-		t.Errorf("the deadline is %v, the fetch is to be repeated at %v", s.rd.Deadline, s.fetching.retryAt)
-	}
-	s.now += s.cfg.Heartbeat
-	fetches("after a heartbeat interval", "n2", true)
-	s.Peer(s.now, 2, true)
-	fetches("the link is back", "n2", true)
-	s.step(2, message{typ: msgLearn, flags: flagMore, ballot: b, slot: 1, last: 1}, encoded(1, roles.NewBallot(3, 3), "x"))
-	fetches("there is more", "n2", true)
-	s.step(2, message{typ: msgLearn, ballot: b, slot: 2, last: 2}, encoded(2, roles.NewBallot(3, 3), "x"))
-	fetches("there is no word of more", "n2", false)
-	s.accept(roles.NewBallot(6, 3), 3, 3, 0, "")
-	fetches("a new leader", "n3", true)
-}
-
 // A span in a learn message confirms only entries held under exactly its ballot (PMS 2.3; see
 // roles.Confirms).
 func TestLearnConfirmsByBallot(t *testing.T) {

@@ -21,6 +21,7 @@ type proposal struct {
 // phase1 tracks the reply of one acceptor to our pre-vote request or prepare.
 type phase1 struct {
 	cursor   uint64 // the lowest slot that the pages of its promise have not covered
+	echo     uint64 // the highest page number that has arrived
 	complete bool   // all pages of the promise, or the pre-vote reply, have arrived
 	ask      bool   // a pre-vote request, or a prepare starting at cursor, must be sent
 }
@@ -142,7 +143,7 @@ func (m *MultiPaxos) sendPrepares(now smr.Time, rd *smr.Ready) {
 			from = p.cursor
 			have = m.holdings(from, m.win.Last())
 		}
-		m.send(rd, p.id, smr.Election, &message{typ: msgPrepare, ballot: m.proposer.Ballot, slot: from}, have, nil)
+		m.send(rd, p.id, smr.Election, &message{typ: msgPrepare, ballot: m.proposer.Ballot, slot: from, other: p.echo}, have, nil)
 	}
 }
 
@@ -167,15 +168,11 @@ func (m *MultiPaxos) holdings(lo, hi uint64) []span {
 	return spans
 }
 
-// stepPromise handles one page of a promise. Pages must arrive in slot order. A page that is out of
-// order is dropped and requested again later.
+// stepPromise handles one page of a promise. A page counts only if it continues the earlier ones.
+// The entries of any other page are still adopted, so that they need not be sent again.
 func (m *MultiPaxos) stepPromise(now smr.Time, pos int, in *message) error {
 	p := &m.peers[pos]
 	if m.role != smr.Candidate || in.ballot != m.proposer.Ballot || p.complete || !m.promiseDurable() {
-		return nil
-	}
-	if in.flags&flagBehind != 0 || in.slot > p.cursor || in.last+1 < p.cursor {
-		m.reached(probe.MultiPageOutOfTurn)
 		return nil
 	}
 	for i := range in.entries {
@@ -183,10 +180,26 @@ func (m *MultiPaxos) stepPromise(now smr.Time, pos int, in *message) error {
 			return codec.Malformed("%v: the value for slot %d contradicts the local log", in.typ, e.Index)
 		}
 	}
+	fresh := in.other > p.echo
+	p.echo = max(p.echo, in.other)
+	inTurn := in.flags&flagBehind == 0 && in.slot <= p.cursor && in.last+1 >= p.cursor
+	if !inTurn {
+		m.reached(probe.MultiPageOutOfTurn)
+		p.ask = p.ask || fresh && in.flags&(flagFinal|flagMore) != 0 // the burst has ended
+		if m.win.Bytes()-m.retained >= m.cfg.Inflight {
+			return nil // leave room for the missing page
+		}
+	}
 	for i := range in.entries {
 		if !m.adopt(&in.entries[i], in.entries[i].Index <= in.known) {
 			return nil // no room: drop the page
 		}
+	}
+	if !inTurn {
+		return nil
+	}
+	if len(in.entries) > 0 && in.last >= p.cursor {
+		m.timer.Restart(now) // a new ballot would not make the rest arrive sooner
 	}
 	// If the acceptor knows a slot to be chosen but did not send it, we hold that slot under the
 	// acceptor's ballot or a higher one. By P2b, our value is the chosen one.

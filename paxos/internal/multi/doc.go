@@ -15,9 +15,10 @@
 //
 //   - replica.go: the replica's state, and the dispatch of inputs
 //   - candidate.go: pre-vote, phase 1a and the adoption of reported values
-//   - leader.go: phase 2a, pipelining, retransmission and counting acceptances
+//   - leader.go: proposing and counting acceptances
+//   - replicate.go: phase 2a, flow control, retransmission and replies to fetches
 //   - acceptor.go: phases 1b and 2b
-//   - learner.go: commit notices, fetching and in-order delivery
+//   - learner.go: commit notices, gap reports and in-order delivery
 //   - log.go, recovery.go: the in-memory log, WAL records, checkpoints, replay and snapshots
 //   - wire.go, ready.go: the message format and the output
 //   - inspect.go, guide.go: the text of transcripts and help

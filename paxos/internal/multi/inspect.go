@@ -62,10 +62,17 @@ func describe(frame []byte) string {
 		fmt.Fprintf(&out, " base %d, sent up to %d, chosen up to %d", m.slot, m.last, m.known)
 	case msgAccepted:
 		fmt.Fprintf(&out, " up to %d", m.slot)
-		if m.last != 0 {
-			fmt.Fprintf(&out, ", missing %d", m.last)
+		for i := range m.countGaps() {
+			g := m.gap(i)
+			fmt.Fprintf(&out, ", missing %d", g.lo)
+			if g.hi > g.lo {
+				fmt.Fprintf(&out, "..%d", g.hi)
+			}
+			if g.ballot != 0 {
+				fmt.Fprintf(&out, " (holds %v)", g.ballot)
+			}
 		}
-	case msgFetch, msgLearn:
+	case msgLearn:
 		fmt.Fprintf(&out, " slots %d..%d", m.slot, m.last)
 	}
 	for i := range m.countSpans() {
@@ -91,7 +98,7 @@ func label(frame []byte) string {
 		return "malformed"
 	}
 	switch {
-	case m.typ == msgAccept && len(m.entries) == 0:
+	case m.typ == msgAccept && len(m.entries) == 0 && m.countSpans() == 0:
 		return "heartbeat"
 	case m.typ == msgPreVoteReply && m.flags&flagGranted != 0:
 		return "pre-vote: yes"
@@ -99,8 +106,6 @@ func label(frame []byte) string {
 		return "pre-vote: no"
 	case m.typ == msgReject:
 		return fmt.Sprintf("reject, has %v", roles.Ballot(m.other))
-	case m.typ == msgFetch:
-		return fmt.Sprintf("fetch %d", m.slot)
 	case m.typ == msgAccepted && m.countSpans() > 0:
 		return fmt.Sprintf("accepted up to %d, %d", m.slot, m.span(0).lo)
 	case m.typ == msgAccepted:

@@ -1,6 +1,8 @@
 package multi
 
 import (
+	"slices"
+
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/probe"
 	"github.com/consbench/consbench/bench/smr/window"
@@ -13,6 +15,7 @@ import (
 type leading struct {
 	base      uint64  // the commit index when this replica was elected
 	inherited uint64  // the highest slot inherited from earlier ballots
+	adopted   []span  // the ballots under which the leader held the inherited slots when it was elected
 	own       uint64  // the local acceptances in (base, own] have been counted
 	confirmed smr.Set // the voters that have replied in this ballot since the election, and the leader
 	serving   bool    // all inherited slots are chosen, and confirmed has q2 members
@@ -29,24 +32,11 @@ type progress struct {
 	next         uint64 // the next slot to send for the first time
 	sentEnd      uint64 // the end of slot next-1
 	known        uint64 // the peer's commit index
-	echo         uint64 // the highest sequence number that the peer has echoed
-	missing      uint64 // the lowest slot to resend; 0 if none
-	seq          uint64 // the sequence number of the last accept or heartbeat
-	resent       uint64 // the value of seq after the last retransmission
-	resendUpTo   uint64 // slots up to here are resent even if the peer acknowledged them before
+	gaps         []span // the gaps that the peer reported last
 	snapshot     bool   // the peer needs slots that have left the in-memory log
 	nonVoter     bool   // the peer has lost its WAL; its acknowledgements only control what is sent
 	heartbeatDue bool   // a heartbeat is due
 	sentAt       smr.Time
-}
-
-// lostInFlight schedules everything that the peer has not acknowledged to be resent.
-func (p *progress) lostInFlight() {
-	p.heartbeatDue = true
-	p.resent = 0
-	if p.acked+1 < p.next {
-		p.missing = p.acked + 1
-	}
 }
 
 // becomeLeader starts phase 2. In every inherited slot above the commit index, the leader proposes
@@ -59,6 +49,7 @@ func (m *MultiPaxos) becomeLeader(now smr.Time) {
 	m.timer.Stop()
 	m.contacts.Reset(now)
 	m.leading = leading{base: m.commit, inherited: m.win.Last(), own: m.commit}
+	m.adopted = slices.Clone(m.holdings(m.base+1, m.inherited))
 	for s := m.commit + 1; s <= m.inherited; s++ {
 		if m.win.Has(s) {
 			m.reached(probe.MultiReproposed)
@@ -161,12 +152,12 @@ func (m *MultiPaxos) stepAccepted(now smr.Time, pos int, in *message) {
 		s := in.span(i)
 		m.acceptedBy(pos, max(s.lo, m.base+1), s.hi)
 	}
-	if in.other >= p.echo { // not overtaken by a later acknowledgement
-		p.echo, p.known = in.other, min(in.known, m.win.Last())
+	if p.link.Acked(now, in.other) {
+		p.known = min(in.known, m.win.Last())
 		if p.known >= m.base && p.next <= p.known { // the peer caught up through another leader or a snapshot
 			p.next, p.sentEnd = p.known+1, m.endOf(p.known)
 		}
-		m.noteMissing(p, in.last)
+		m.noteGaps(p, in)
 	} else {
 		m.reached(probe.MultiAcceptedOvertaken)
 	}
@@ -174,21 +165,6 @@ func (m *MultiPaxos) stepAccepted(now smr.Time, pos int, in *message) {
 		p.snapshot = false
 	}
 	m.advanceLeader(now)
-}
-
-// noteMissing handles a peer's report that it lacks slot s. It ignores the report if the last
-// retransmission may still be in flight. The slot may be one that the peer has acknowledged: after
-// a restart, a peer may have forgotten that a slot accepted under an earlier ballot is chosen.
-func (m *MultiPaxos) noteMissing(p *peer, s uint64) {
-	if s <= m.base || s >= p.next || p.echo < p.resent {
-		return
-	}
-	if s <= p.acked {
-		m.reached(probe.MultiAckTakenBack)
-		p.resendUpTo = p.acked
-		p.acked, p.ackedEnd = s-1, min(m.endOf(s-1), p.sentEnd)
-	}
-	p.missing = s
 }
 
 // endOf returns the byte offset at which slot s ends. For a slot that is not in memory or not above
@@ -212,9 +188,6 @@ func (m *MultiPaxos) advanceAcked(pos int, frontier uint64) {
 		p.next, p.sentEnd = p.acked+1, p.ackedEnd
 	}
 	p.ackedEnd = min(p.ackedEnd, p.sentEnd)
-	if p.missing <= p.acked {
-		p.missing = 0
-	}
 }
 
 // holdsUpTo returns the highest slot up to which the peer has every entry. This is its commit index
@@ -264,84 +237,4 @@ func (m *MultiPaxos) tickLeader(now smr.Time) {
 		p := &m.peers[i]
 		p.heartbeatDue = p.heartbeatDue || now-p.sentAt >= m.cfg.Heartbeat
 	}
-}
-
-// sendAccepts is phase 2a. It sends each peer the lost slots and the new slots, or a heartbeat if
-// one is due and there is nothing else to send.
-func (m *MultiPaxos) sendAccepts(now smr.Time, rd *smr.Ready) {
-	for i := range m.peers {
-		if i == m.self {
-			continue
-		}
-		p := &m.peers[i]
-		if !p.down && !p.snapshot {
-			m.resend(now, rd, p)
-			m.sendNew(now, rd, p)
-		}
-		if p.heartbeatDue {
-			m.sendAccept(now, rd, p, smr.Heartbeat, nil)
-		}
-	}
-}
-
-// sendNew pipelines the slots that the peer has not been sent yet, up to the limit of Inflight
-// bytes per peer.
-func (m *MultiPaxos) sendNew(now smr.Time, rd *smr.Ready, p *peer) {
-	for p.next <= m.win.Last() {
-		inFlight := p.sentEnd - p.ackedEnd
-		if inFlight >= uint64(m.cfg.Inflight) || p.next-p.acked > m.ring/4 {
-			return
-		}
-		if p.next < m.win.First() {
-			p.snapshot = true
-			return
-		}
-		run, next := m.win.Run(p.next, m.win.Last(), min(m.cfg.MaxFrame-headSize, m.cfg.Inflight-int(inFlight)))
-		p.next = next
-		p.sentEnd = m.win.At(next - 1).X.end
-		m.sendAccept(now, rd, p, smr.Replication, run)
-	}
-}
-
-// resend retransmits the slots that the peer has not acknowledged, starting at the first missing
-// one.
-func (m *MultiPaxos) resend(now smr.Time, rd *smr.Ready, p *peer) {
-	lo := p.missing
-	if lo == 0 {
-		return
-	}
-	p.missing = 0
-	if lo < m.win.First() {
-		p.snapshot = true
-		return
-	}
-	pos := m.cfg.Position(p.id)
-	has := func(s uint64) bool {
-		return s > p.resendUpTo && !p.nonVoter && m.win.At(s).X.learner.Acceptors.Has(pos)
-	}
-	for lo < p.next {
-		if has(lo) {
-			lo++
-			continue
-		}
-		hi := lo
-		for hi+1 < p.next && !has(hi+1) {
-			hi++
-		}
-		var run []byte
-		m.reached(probe.MultiRetransmitted)
-		run, lo = m.win.Run(lo, hi, m.cfg.MaxFrame-headSize)
-		m.sendAccept(now, rd, p, smr.CatchUp, run)
-	}
-	p.resent, p.resendUpTo = p.seq, 0
-}
-
-// sendAccept sends one accept or heartbeat. Both carry the commit index as a notice.
-func (m *MultiPaxos) sendAccept(now smr.Time, rd *smr.Ready, p *peer, kind smr.Kind, run []byte) {
-	p.seq++
-	p.heartbeatDue = false
-	p.sentAt = now
-	head := message{typ: msgAccept, ballot: m.proposer.Ballot, slot: m.base, last: p.next - 1, known: m.commit, other: p.seq,
-		wanted: uint32(min(m.commit+1-m.wanted(), allWanted))}
-	m.send(rd, p.id, kind, &head, nil, run)
 }

@@ -178,8 +178,8 @@ func TestOvertakenAcknowledgement(t *testing.T) {
 	s.elect()
 	s.propose("a")
 	s.drain()
-	s.acked(3, message{slot: 1, other: s.peers[2].seq})
-	s.acked(3, message{last: 1, other: s.peers[2].seq - 1})
+	s.acked(3, message{slot: 1, other: s.peers[2].link.Seq()})
+	s.acked(3, message{other: s.peers[2].link.Seq() - 1}, span{lo: 1, hi: 1})
 	s.wantMessage("sent again", s.drain(), "n3 accept", false)
 }
 
@@ -192,36 +192,15 @@ func TestRestartedAcceptorIsBelieved(t *testing.T) {
 	s.drain()
 	s.acked(3, message{slot: 3})
 	s.drain()
-	s.acked(3, message{slot: 0, last: 2})
+	s.acked(3, message{}, span{lo: 2, hi: 3})
 	if p := &s.peers[2]; p.acked != 1 || p.ackedEnd != s.endOf(1) {
 		t.Errorf("acknowledged up to %d, %d bytes", p.acked, p.ackedEnd)
 	}
 	frames := s.drain()
 	s.wantMessage("slot 2", frames, "slot 2 = \"b\"", true)
 	s.wantMessage("slot 3", frames, "slot 3 = \"c\"", true)
-	s.acked(3, message{slot: 0, last: 2, other: s.peers[2].seq - 1})
+	s.acked(3, message{other: s.peers[2].link.Seq() - 1}, span{lo: 2, hi: 3})
 	s.wantMessage("an answer to what was sent before", s.drain(), "n3 accept", false)
-}
-
-// Slots acknowledged above a gap are not resent, except to a non-voter, which may have lost them
-// since.
-func TestOnlyTheGapIsResent(t *testing.T) {
-	for _, lost := range []bool{false, true} {
-		s := newSingle(t, nil)
-		b := s.elect()
-		s.propose("a", "b", "c")
-		s.drain()
-		s.acked(3, message{slot: 1, last: 2}, span{3, 3, b})
-		s.drain()
-		again := message{slot: 1, last: 2}
-		if lost {
-			again.flags = flagNonVoter
-		}
-		s.acked(3, again)
-		frames := s.drain()
-		s.wantMessage("the gap", frames, "slot 2 = \"b\"", true)
-		s.wantMessage("above it", frames, "slot 3 = \"c\"", lost)
-	}
 }
 
 // Only heartbeats are sent over a link that is down. When it is up again, the leader resends what
@@ -241,6 +220,8 @@ func TestLinks(t *testing.T) {
 	s.wantMessage("up again", s.drain(), "n3 accept 1.n1 base 0, sent up to 3, chosen up to 2, slot 3 = \"c\"", true)
 	s.Peer(s.now, 3, false)
 	s.Peer(s.now, 3, true)
+	s.wantMessage("before it is known what was lost", s.drain(), " = ", false)
+	s.acked(3, message{slot: 2, known: 2}, span{lo: 3, hi: 3})
 	s.wantMessage("up again with slot 3 on its way", s.drain(), "n3 accept 1.n1 base 0, sent up to 3, chosen up to 2, slot", true)
 }
 
@@ -253,11 +234,11 @@ func TestSnapshotIsRequestedUntilInstalled(t *testing.T) {
 	s.acked(2, message{slot: 3})
 	s.drain()
 	s.Applied(3)
-	s.acked(3, message{last: 1})
+	s.acked(3, message{}, span{lo: 1, hi: 3})
 	if s.drain(); !slices.Equal(s.rd.SnapshotTo, []smr.NodeID{3}) || s.win.First() <= 1 {
 		t.Fatalf("the in-memory log starts at %d, snapshots to %v", s.win.First(), s.rd.SnapshotTo)
 	}
-	s.step(2, message{typ: msgFetch, ballot: s.proposer.Ballot, slot: 1, last: 3})
+	s.acked(2, message{}, span{lo: 1, hi: 3})
 	if s.drain(); !slices.Equal(s.rd.SnapshotTo, []smr.NodeID{2, 3}) {
 		t.Errorf("snapshots to %v", s.rd.SnapshotTo)
 	}
@@ -265,22 +246,6 @@ func TestSnapshotIsRequestedUntilInstalled(t *testing.T) {
 	if s.drain(); !slices.Equal(s.rd.SnapshotTo, []smr.NodeID{2}) {
 		t.Errorf("snapshots to %v", s.rd.SnapshotTo)
 	}
-}
-
-// A fetch is served only in the leader's ballot, and only with chosen entries.
-func TestFetchIsServedWhatIsChosen(t *testing.T) {
-	s := newSingle(t, nil)
-	b := s.elect()
-	s.propose("a", "b")
-	s.drain()
-	s.acked(2, message{slot: 1})
-	s.drain()
-	s.step(3, message{typ: msgFetch, ballot: roles.NewBallot(9, 3), slot: 1, last: 2})
-	s.wantMessage("asked in another ballot", s.drain(), "learn", false)
-	s.step(3, message{typ: msgFetch, ballot: b, slot: 1, last: 2})
-	frames := s.drain()
-	s.wantMessage("chosen", frames, "n3 learn 1.n1 slots 1..1, slot 1 = \"a\"", true)
-	s.wantMessage("open", frames, "slot 2", false)
 }
 
 // For a peer that acknowledges nothing, both the bytes and the slots in flight are limited, however

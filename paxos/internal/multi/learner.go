@@ -11,21 +11,6 @@ import (
 type learned struct {
 	commit    uint64 // all slots up to here are known to be chosen
 	delivered uint64 // all slots up to here were returned in Ready.Committed
-	fetching  fetching
-}
-
-// fetching is the state of our request to the leader for chosen slots that no notice can confirm.
-type fetching struct {
-	asked   bool
-	retryAt smr.Time
-}
-
-// fetchRequest is a peer's request for the chosen entries in lo..hi.
-type fetchRequest struct {
-	lo, hi uint64
-	have   [maxSpans]span
-	n      int // the number of spans in have, which lists what the peer already holds
-	due    bool
 }
 
 // advanceCommit advances the commit index over the slots that are marked as chosen.
@@ -59,102 +44,43 @@ func (m *MultiPaxos) applyNotice() {
 	m.advanceCommit()
 }
 
-// needsFetch reports whether this replica must fetch chosen slots from the leader.
-func (m *MultiPaxos) needsFetch() bool {
-	return m.role == smr.Follower && m.leader != smr.None && m.following.ballot == m.promised && m.commit < m.following.base
-}
+// gapHorizon limits how many slots one reply examines for gaps, so that a replica that is far behind
+// does not scan its whole log for every reply.
+const gapHorizon = 1 << 13
 
-// sendFetch asks the leader for the slots that were chosen before its ballot.
-func (m *MultiPaxos) sendFetch(now smr.Time, rd *smr.Ready) {
-	ft := &m.fetching
-	if !m.needsFetch() || !m.promiseDurable() || ft.asked && now < ft.retryAt {
-		return
+// appendGaps appends up to limit gaps to spans, lowest first. A gap up to base fetches slots that
+// were chosen before the leader's ballot, and names the ballot that this replica holds there. A gap
+// above base consists of slots that the leader has sent and that have not arrived.
+func (m *MultiPaxos) appendGaps(spans []span, limit int) []span {
+	f := &m.following
+	m.advanceReceived()
+	lo := f.received + 1
+	if m.commit < f.base {
+		m.reached(probe.MultiFetched)
+		lo = m.commit + 1
 	}
-	m.reached(probe.MultiFetched)
-	ft.asked, ft.retryAt = true, now+m.cfg.Heartbeat
-	head := message{typ: msgFetch, ballot: m.promised, slot: m.commit + 1, last: m.following.base}
-	m.send(rd, m.leader, smr.CatchUp, &head, m.holdings(head.slot, head.last), nil)
-}
-
-func (m *MultiPaxos) stepFetch(p *peer, in *message) {
-	if m.role != smr.Leader || in.ballot != m.proposer.Ballot || in.slot == 0 {
-		return
+	if f.received < f.sent {
+		m.reached(probe.MultiGapReported)
 	}
-	p.fetch = fetchRequest{lo: in.slot, hi: in.last, n: in.countSpans(), due: true}
-	for i := range p.fetch.n {
-		p.fetch.have[i] = in.span(i)
-	}
-}
-
-// confirms reports whether the requester already holds the chosen entry of slot s. Equal ballots in
-// the same slot imply equal values.
-func (m *MultiPaxos) confirms(r *fetchRequest, s uint64) bool {
-	b := m.at(s).Accepted
-	for _, h := range r.have[:r.n] {
-		if h.lo <= s && s <= h.hi {
-			return roles.Confirms(h.ballot, b)
-		}
-	}
-	return false
-}
-
-// serveFetch replies to a fetch. One message lists which of the requester's entries are the chosen
-// ones. Further messages carry the other entries, up to about Inflight bytes.
-func (m *MultiPaxos) serveFetch(rd *smr.Ready, p *peer) {
-	r := &p.fetch
-	if !r.due {
-		return
-	}
-	r.due = false
-	if r.lo < m.win.First() {
-		p.snapshot = true
-		return
-	}
-	hi := min(r.hi, m.commit)
-	head := message{typ: msgLearn, ballot: m.proposer.Ballot, slot: r.lo, last: hi}
-	spans := m.spanBuf[:0]
-	others := false
-	for s := r.lo; s <= hi; s++ {
-		if !m.confirms(r, s) {
-			others = true
-		} else if n := len(spans); n > 0 && spans[n-1].hi == s-1 && spans[n-1].ballot == m.at(s).Accepted {
-			spans[n-1].hi = s
-		} else if n < maxSpans {
-			spans = append(spans, span{s, s, m.at(s).Accepted})
-		} else {
-			head.flags = flagMore
-			hi = s - 1
-		}
-	}
-	if len(spans) > 0 {
-		if others {
-			head.flags = 0
-		}
-		m.reached(probe.MultiFetchConfirmed)
-		m.send(rd, p.id, smr.CatchUp, &head, spans, nil)
-	}
-	more := hi < min(r.hi, m.commit)
-	for lo, sent := r.lo, 0; lo <= hi; {
-		if m.confirms(r, lo) {
-			lo++
+	first := len(spans)
+	for s := lo; s <= min(max(f.base, f.sent), lo+gapHorizon); s++ {
+		var held roles.Ballot
+		switch slot := m.win.At(s); {
+		case slot == nil:
+		case roles.Ballot(slot.Ballot) == f.ballot, s <= f.base && slot.X.chosen:
 			continue
+		case s <= f.base:
+			held = roles.Ballot(slot.Ballot)
 		}
-		end := lo
-		for end < hi && !m.confirms(r, end+1) {
-			end++
+		if n := len(spans); n > first && spans[n-1].hi == s-1 && spans[n-1].ballot == held && s != f.base+1 {
+			spans[n-1].hi = s
+		} else if n-first < limit {
+			spans = append(spans, span{s, s, held})
+		} else {
+			break
 		}
-		run, next := m.win.Run(lo, end, m.cfg.MaxFrame-headSize)
-		sent += len(run)
-		head.flags, head.slot, head.last = 0, lo, next-1
-		if sent >= m.cfg.Inflight && next <= hi || more && next > hi {
-			head.flags = flagMore
-		}
-		m.send(rd, p.id, smr.CatchUp, &head, nil, run)
-		if sent >= m.cfg.Inflight {
-			return
-		}
-		lo = next
 	}
+	return spans
 }
 
 // stepLearn handles the reply to a fetch, which carries chosen entries or confirms local ones by
@@ -163,7 +89,7 @@ func (m *MultiPaxos) serveFetch(rd *smr.Ready, p *peer) {
 // A fetch always names a ballot that we have promised. A reply with a higher ballot therefore
 // answers a fetch from before this replica lost its WAL. It is dropped, because it could add
 // entries numbered above our promise.
-func (m *MultiPaxos) stepLearn(in *message) error {
+func (m *MultiPaxos) stepLearn(now smr.Time, from smr.NodeID, in *message) error {
 	if in.ballot > m.promised {
 		return nil
 	}
@@ -187,8 +113,9 @@ func (m *MultiPaxos) stepLearn(in *message) error {
 	}
 	m.advanceCommit()
 	m.applyNotice()
-	if in.flags&flagMore != 0 {
-		m.fetching.asked = false
+	if f := &m.following; in.ballot == f.ballot && m.leader == from {
+		m.heardLeader(now) // its heartbeats may be queued behind these messages
+		f.echo, f.replyDue = max(f.echo, in.other), true
 	}
 	return nil
 }

@@ -14,7 +14,7 @@ func (m *MultiPaxos) Ready(now smr.Time, rd *smr.Ready) {
 			m.wroteAt = now
 		}
 		m.writeRecords(rd)
-		m.sendReplies(rd)
+		m.sendReplies(now, rd)
 		switch m.role {
 		case smr.Leader:
 			m.sendAccepts(now, rd)
@@ -22,7 +22,6 @@ func (m *MultiPaxos) Ready(now smr.Time, rd *smr.Ready) {
 			m.sendPrepares(now, rd)
 		default:
 			m.sendAccepted(now, rd)
-			m.sendFetch(now, rd)
 		}
 		m.requestSnapshots(rd)
 		rd.Leader = m.leader
@@ -40,13 +39,13 @@ func (m *MultiPaxos) send(rd *smr.Ready, to smr.NodeID, kind smr.Kind, head *mes
 	rd.Frames = append(rd.Frames, smr.Frame{To: to, Kind: kind, Head: m.heads[at:len(m.heads):len(m.heads)], Body: body, Place: m.win.Place(body)})
 }
 
-// sendReplies sends the pending promises, rejections, pre-vote replies and fetch replies. They
-// reveal the current promise, so they wait until it is durable.
-func (m *MultiPaxos) sendReplies(rd *smr.Ready) {
+// sendReplies sends the pending promises, rejections and pre-vote replies. They reveal the
+// current promise, so they wait until it is durable.
+func (m *MultiPaxos) sendReplies(now smr.Time, rd *smr.Ready) {
 	if !m.promiseDurable() {
 		return
 	}
-	m.sendPromise(rd)
+	m.sendPromise(now, rd)
 	for i := range m.peers {
 		p := &m.peers[i]
 		if p.rejected != 0 {
@@ -60,9 +59,6 @@ func (m *MultiPaxos) sendReplies(rd *smr.Ready) {
 			}
 			m.send(rd, p.id, smr.Election, &reply, nil, nil)
 			p.preVoteAsked = 0
-		}
-		if m.role == smr.Leader {
-			m.serveFetch(rd, p)
 		}
 	}
 }
@@ -100,9 +96,6 @@ func (m *MultiPaxos) deadline() smr.Time {
 		d = min(d, m.retryAt)
 	case smr.Follower:
 		d = min(d, m.keepAliveAt())
-		if m.fetching.asked && m.needsFetch() {
-			d = min(d, m.fetching.retryAt)
-		}
 	}
 	return d
 }

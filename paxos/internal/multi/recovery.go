@@ -151,7 +151,6 @@ func (m *MultiPaxos) Installed(now smr.Time, index uint64, meta []byte) {
 	m.durable = max(m.durable, index)
 	m.baseline, m.pinned = true, 0
 	m.applyNotice()
-	m.fetching.asked = false
 	m.following.replyDue = true
 	for i := range m.peers {
 		p := &m.peers[i].phase1

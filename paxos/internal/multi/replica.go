@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/flow"
 	"github.com/consbench/consbench/bench/smr/probe"
 	"github.com/consbench/consbench/bench/smr/timer"
 	"github.com/consbench/consbench/bench/smr/window"
@@ -27,7 +28,7 @@ var Protocol = smr.Protocol{
 }
 
 // MultiPaxos is one replica of a Multi-Paxos log. It is always an acceptor and a learner, and it is
-// a proposer while it campaigns or leads. It implements smr.Core.
+// a proposer while it campaigns or leads. It implements smr.Core and smr.Pacer.
 type MultiPaxos struct {
 	cfg    smr.Config
 	self   int // this replica's position in cfg.Peers
@@ -63,12 +64,12 @@ type slotState struct {
 // peer is what this replica knows about another one.
 type peer struct {
 	id   smr.NodeID
-	down bool // the driver reports that the connection is down
+	down bool      // the driver reports that the connection is down
+	link flow.Link // flow control; it outlives a ballot
 
 	progress // used while we lead
 	phase1   // used while we campaign
 
-	fetch        fetchRequest // its pending fetch
 	rejected     roles.Ballot // its ballot that we must reject; 0 if none
 	preVoteAsked roles.Ballot // the ballot of its pending pre-vote request; 0 if none
 	granted      bool         // our answer to that request
@@ -80,7 +81,8 @@ type outputs struct {
 	lost   []smr.Tag
 	heads  []byte // the record and message headers of the last Ready
 
-	spanBuf [maxSpans]span // scratch space
+	spanBuf  [maxSpans + flow.MaxGaps]span // scratch space
+	rangeBuf [flow.MaxGaps]flow.Range
 }
 
 // New returns an empty replica, or an error if cfg is invalid. Call Restore, Replay and Start next.
@@ -95,7 +97,7 @@ func New(cfg smr.Config) (*MultiPaxos, error) {
 		if id > roles.MaxNode || id == smr.None {
 			return nil, fmt.Errorf("paxos: replica ID %d is out of range; use 1 to %d", id, roles.MaxNode)
 		}
-		m.peers[i].id = id
+		m.peers[i].id, m.peers[i].link = id, flow.NewLink(&cfg)
 	}
 	m.heardAt, m.blockedAt = -cfg.ElectionMin, smr.Never
 	m.win = window.New[slotState](window.Size(&cfg), 0)
@@ -171,10 +173,8 @@ func (m *MultiPaxos) StepParts(now smr.Time, from smr.NodeID, frame, body []byte
 		err = m.stepAccept(now, p, in)
 	case msgAccepted:
 		m.stepAccepted(now, pos, in)
-	case msgFetch:
-		m.stepFetch(p, in)
 	case msgLearn:
-		err = m.stepLearn(in)
+		err = m.stepLearn(now, from, in)
 	}
 	if err != nil {
 		return err
@@ -199,13 +199,10 @@ func (m *MultiPaxos) Peer(now smr.Time, id smr.NodeID, up bool) {
 	}
 	switch m.role {
 	case smr.Leader:
-		p.lostInFlight()
+		p.link.Reset(now)
+		p.heartbeatDue = true // the reply lists what was lost
 	case smr.PreCandidate, smr.Candidate:
 		p.ask = !p.complete
-	case smr.Follower:
-		if m.leader == id {
-			m.fetching.asked = false
-		}
 	}
 }
 
@@ -262,6 +259,9 @@ func (m *MultiPaxos) becomeFollower(now smr.Time, leader smr.NodeID) {
 	}
 	if m.role == smr.Leader {
 		m.loseTags()
+		for i := range m.peers {
+			m.peers[i].link.Reset(now)
+		}
 		m.timer.Restart(now)
 	}
 	m.role, m.leader = smr.Follower, leader

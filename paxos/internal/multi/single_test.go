@@ -144,12 +144,18 @@ func (s *single) elect() roles.Ballot {
 	return b
 }
 
-// acked delivers an acknowledgement. By default it echoes the leader's last sequence number.
+// acked delivers an acknowledgement. By default it echoes the leader's last sequence number. The
+// spans that do not have the leader's ballot are gaps, and must come last.
 func (s *single) acked(from smr.NodeID, head message, spans ...span) {
 	s.t.Helper()
 	head.typ, head.ballot = msgAccepted, s.proposer.Ballot
 	if head.other == 0 {
-		head.other = s.peers[from-1].seq
+		head.other = s.peers[from-1].link.Seq()
+	}
+	for _, sp := range spans {
+		if sp.ballot != head.ballot {
+			head.last++
+		}
 	}
 	if err := s.Step(s.now, from, frame(head, spans)); err != nil {
 		s.t.Fatal(err)

@@ -76,7 +76,7 @@ func TestLeaderWithAHungDisk(t *testing.T) {
 					chosen = s.win.Last()
 				}
 				for id := smr.NodeID(2); id <= 3 && s.role == smr.Leader; id++ {
-					s.acked(id, message{slot: chosen, last: s.win.Last()})
+					s.acked(id, message{slot: chosen})
 				}
 				s.ready()
 				s.Applied(s.commit)

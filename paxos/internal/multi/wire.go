@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"github.com/consbench/consbench/bench/smr/arena"
+	"github.com/consbench/consbench/bench/smr/flow"
 	"github.com/consbench/consbench/bench/smr/window"
 	"github.com/consbench/consbench/paxos/internal/codec"
 	"github.com/consbench/consbench/paxos/internal/roles"
@@ -22,7 +23,7 @@ const (
 	kindMulti = 'm'
 	headSize  = 48 // the size in bytes of a header without its spans
 	spanSize  = 24 // the size in bytes of an encoded span
-	maxSpans  = 16 // the most spans in one message
+	maxSpans  = 16 // the most spans in one message, not counting gaps
 )
 
 // messageType is the type of a Multi-Paxos message.
@@ -40,11 +41,13 @@ const (
 
 	// msgPrepare is phase 1a for all slots from slot onward.
 	//   - spans: the ballots of the entries that the candidate already holds there
+	//   - other: the highest page number received
 	msgPrepare
 
 	// msgPromise is one page of phase 1b, for the slots slot..last. It may have flagFinal, flagMore
 	// or flagBehind.
 	//   - known: the sender's commit index
+	//   - other: the page number
 	//   - body: accepted entries
 	msgPromise
 
@@ -58,19 +61,19 @@ const (
 	//   - known: the leader's commit index
 	//   - other: the sequence number of this message
 	//   - wanted: see message.wanted
+	//   - spans: slots in which the leader proposes the same value as the span's ballot did
 	msgAccept
 
 	// msgAccepted is phase 2b. The slots in (base, slot] and in spans are durably accepted.
-	//   - last: the lowest missing slot, if any
+	//   - last: the number of gaps, which follow the spans and are included in count. A gap is a
+	//     span of slots that the sender lacks. Up to base, it fetches chosen entries, and its ballot
+	//     is that of the entries that the sender holds there. Otherwise its ballot is 0.
 	//   - known: the sender's commit index
 	//   - other: the highest sequence number received
 	msgAccepted
 
-	// msgFetch asks for the chosen entries slot..last.
-	//   - spans: the ballots of the entries that the sender already holds there
-	msgFetch
-
-	// msgLearn answers a msgFetch for the slots slot..last.
+	// msgLearn answers a fetch for the slots slot..last.
+	//   - other: the sequence number of this message
 	//   - body: chosen entries
 	//   - spans: slots in which the receiver's entry is the chosen one if it has the span's ballot
 	msgLearn
@@ -78,7 +81,7 @@ const (
 	msgEnd
 )
 
-var typeNames = [...]string{"?", "pre-vote", "pre-vote-reply", "prepare", "promise", "reject", "accept", "accepted", "fetch", "learn"}
+var typeNames = [...]string{"?", "pre-vote", "pre-vote-reply", "prepare", "promise", "reject", "accept", "accepted", "learn"}
 
 func (t messageType) String() string {
 	if t < msgEnd {
@@ -90,7 +93,7 @@ func (t messageType) String() string {
 const (
 	flagGranted  = 1 << iota // pre-vote reply: the sender would promise
 	flagFinal                // promise: nothing is accepted above last
-	flagMore                 // promise, learn: ask again for the slots after last
+	flagMore                 // promise: ask again for the slots after last
 	flagBehind               // promise: slot has left the acceptor's in-memory log, which starts at last
 	flagNonVoter             // accepted: the sender is in no quorum (smr.Config.NonVoter)
 	flagsAll     = 1<<iota - 1
@@ -105,6 +108,16 @@ type span struct {
 	ballot roles.Ballot
 }
 
+// ballotIn returns the ballot of the span that contains slot s, or 0 if there is none.
+func ballotIn(spans []span, s uint64) roles.Ballot {
+	for _, sp := range spans {
+		if sp.lo <= s && s <= sp.hi {
+			return sp.ballot
+		}
+	}
+	return 0
+}
+
 // message is a parsed message, or the header of one to be sent.
 type message struct {
 	typ    messageType
@@ -117,6 +130,7 @@ type message struct {
 	wanted uint32 // accept: how many of the slots ending at known some replica may still ask for
 
 	spans   []byte           // encoded
+	gaps    []byte           // encoded
 	entries []window.Encoded // decoded and verified
 }
 
@@ -136,8 +150,12 @@ func appendMessage(dst []byte, m *message, spans []span) []byte {
 
 func (m *message) countSpans() int { return len(m.spans) / spanSize }
 
-func (m *message) span(i int) span {
-	p := m.spans[i*spanSize:]
+func (m *message) countGaps() int { return len(m.gaps) / spanSize }
+
+func (m *message) span(i int) span { return decodeSpan(m.spans[i*spanSize:]) }
+func (m *message) gap(i int) span  { return decodeSpan(m.gaps[i*spanSize:]) }
+
+func decodeSpan(p []byte) span {
 	return span{
 		lo:     binary.LittleEndian.Uint64(p),
 		hi:     binary.LittleEndian.Uint64(p[8:]),
@@ -155,7 +173,7 @@ func (m *message) parse(frame, body []byte, memory *arena.Arena) error {
 	}
 	m.typ, m.flags = messageType(frame[1]), frame[2]
 	count := frame[3]
-	if m.typ == 0 || m.typ >= msgEnd || m.flags > flagsAll || count > maxSpans || int(count)*spanSize > len(frame)-headSize {
+	if m.typ == 0 || m.typ >= msgEnd || m.flags > flagsAll || count > maxSpans+flow.MaxGaps || int(count)*spanSize > len(frame)-headSize {
 		return codec.Malformed("invalid header: type %d, flags %x, %d spans in %d bytes", m.typ, m.flags, count, len(frame))
 	}
 	m.ballot = roles.Ballot(binary.LittleEndian.Uint64(frame[8:]))
@@ -165,7 +183,15 @@ func (m *message) parse(frame, body []byte, memory *arena.Arena) error {
 	m.other = binary.LittleEndian.Uint64(frame[40:])
 	m.wanted = binary.LittleEndian.Uint32(frame[4:])
 	end := headSize + int(count)*spanSize
-	m.spans = frame[headSize:end]
+	gaps := uint64(0)
+	if m.typ == msgAccepted {
+		gaps = m.last
+	}
+	if gaps > min(uint64(count), flow.MaxGaps) || uint64(count)-gaps > maxSpans {
+		return codec.Malformed("%v has an invalid count of spans: %d, of which %d are gaps", m.typ, count, gaps)
+	}
+	split := end - int(gaps)*spanSize
+	m.spans, m.gaps = frame[headSize:split], frame[split:end]
 	if m.wanted != 0 && (m.typ != msgAccept || m.wanted != allWanted && uint64(m.wanted) > m.known) {
 		return codec.Malformed("%v has an invalid count of wanted slots: %d of %d", m.typ, m.wanted, m.known)
 	}
@@ -176,9 +202,18 @@ func (m *message) parse(frame, body []byte, memory *arena.Arena) error {
 		return codec.Malformed("%v names the invalid ballot %v", m.typ, roles.Ballot(m.other))
 	}
 	for i := range m.countSpans() {
-		if s := m.span(i); s.lo == 0 || s.lo > s.hi || s.hi > codec.MaxSlot || !roles.Valid(s.ballot) {
+		if s := m.span(i); s.lo == 0 || s.lo > s.hi || s.hi > codec.MaxSlot || !roles.Valid(s.ballot) ||
+			m.typ == msgAccept && (s.lo <= m.slot || s.hi > m.last || s.ballot >= m.ballot) {
 			return codec.Malformed("span %d of %v is invalid: slots %d..%d, ballot %v", i, m.typ, s.lo, s.hi, s.ballot)
 		}
+	}
+	previous := uint64(0)
+	for i := range m.countGaps() {
+		g := m.gap(i)
+		if g.lo <= previous || g.lo > g.hi || g.hi > codec.MaxSlot || g.ballot != 0 && !roles.Valid(g.ballot) {
+			return codec.Malformed("gap %d of %v is invalid: slots %d..%d, ballot %v", i, m.typ, g.lo, g.hi, g.ballot)
+		}
+		previous = g.hi
 	}
 	if len(body) == 0 {
 		body = frame[end:]

@@ -23,8 +23,8 @@ func messagesForTest() (frames [][]byte) {
 		{typ: msgReject, ballot: b1, other: uint64(b2)},
 		{typ: msgPrepare, ballot: b2, slot: 1},
 		{typ: msgPromise, ballot: b2, slot: 4, last: 9, flags: flagBehind},
-		{typ: msgAccepted, ballot: b2, slot: 4, last: 5, known: 3, other: 17},
-		{typ: msgFetch, ballot: b2, slot: 1, last: 9},
+		{typ: msgAccepted, ballot: b2, slot: 4, last: 1, known: 3, other: 17},
+		{typ: msgAccept, ballot: roles.NewBallot(3, 1), last: 9},
 	} {
 		frames = append(frames, appendMessage(nil, &m, spans))
 	}
@@ -63,16 +63,20 @@ func TestMessagesRefused(t *testing.T) {
 	w.Put(3, uint64(b1), 0, window.Sum(nil), nil)
 	run, _ := w.Run(3, 3, 1<<20)
 	for name, frame := range map[string][]byte{
-		"no ballot":                   appendMessage(nil, &message{typ: msgPrepare, slot: 1}, nil),
-		"a round beyond bounds":       appendMessage(nil, &message{typ: msgPreVote, ballot: 1<<64 - 1}, nil),
-		"no such type":                appendMessage(nil, &message{typ: msgEnd, ballot: b1}, nil),
-		"a span upside down":          appendMessage(nil, &message{typ: msgFetch, ballot: b1, slot: 1, last: 2}, []span{{2, 1, b1}}),
-		"a slot that would wrap":      appendMessage(nil, &message{typ: msgFetch, ballot: b1, slot: 1, last: 1<<64 - 1}, nil),
-		"an entry of another ballot":  append(appendMessage(nil, &message{typ: msgAccept, ballot: b2, last: 3}, nil), run...),
-		"an entry at the base":        append(appendMessage(nil, &message{typ: msgAccept, ballot: b1, slot: 3, last: 3}, nil), run...),
-		"an entry beyond what's sent": append(appendMessage(nil, &message{typ: msgAccept, ballot: b1, last: 2}, nil), run...),
-		"an entry twice":              append(append(appendMessage(nil, &message{typ: msgAccept, ballot: b1, last: 9}, nil), run...), run...),
-		"a body where none belongs":   append(appendMessage(nil, &message{typ: msgPrepare, ballot: b1, slot: 1}, nil), run...),
+		"no ballot":                      appendMessage(nil, &message{typ: msgPrepare, slot: 1}, nil),
+		"a round beyond bounds":          appendMessage(nil, &message{typ: msgPreVote, ballot: 1<<64 - 1}, nil),
+		"no such type":                   appendMessage(nil, &message{typ: msgEnd, ballot: b1}, nil),
+		"a span upside down":             appendMessage(nil, &message{typ: msgLearn, ballot: b1, slot: 1, last: 2}, []span{{2, 1, b1}}),
+		"more gaps than spans":           appendMessage(nil, &message{typ: msgAccepted, ballot: b1, last: 2}, []span{{1, 1, 0}}),
+		"gaps out of order":              appendMessage(nil, &message{typ: msgAccepted, ballot: b1, last: 2}, []span{{3, 3, 0}, {1, 1, 0}}),
+		"a gap among the acceptances":    appendMessage(nil, &message{typ: msgAccepted, ballot: b1}, []span{{1, 1, 0}}),
+		"a reference to a higher ballot": appendMessage(nil, &message{typ: msgAccept, ballot: b1, last: 2}, []span{{1, 1, b2}}),
+		"a slot that would wrap":         appendMessage(nil, &message{typ: msgLearn, ballot: b1, slot: 1, last: 1<<64 - 1}, nil),
+		"an entry of another ballot":     append(appendMessage(nil, &message{typ: msgAccept, ballot: b2, last: 3}, nil), run...),
+		"an entry at the base":           append(appendMessage(nil, &message{typ: msgAccept, ballot: b1, slot: 3, last: 3}, nil), run...),
+		"an entry beyond what's sent":    append(appendMessage(nil, &message{typ: msgAccept, ballot: b1, last: 2}, nil), run...),
+		"an entry twice":                 append(append(appendMessage(nil, &message{typ: msgAccept, ballot: b1, last: 9}, nil), run...), run...),
+		"a body where none belongs":      append(appendMessage(nil, &message{typ: msgPrepare, ballot: b1, slot: 1}, nil), run...),
 	} {
 		var m message
 		if err := m.parse(frame, nil, nil); !errors.Is(err, smr.ErrMalformed) {
@@ -86,6 +90,9 @@ func reencode(t *testing.T, m *message, frame []byte) {
 	var spans []span
 	for i := range m.countSpans() {
 		spans = append(spans, m.span(i))
+	}
+	for i := range m.countGaps() {
+		spans = append(spans, m.gap(i))
 	}
 	again := appendMessage(nil, m, spans)
 	for _, e := range m.entries {

@@ -1,0 +1,157 @@
+package multi
+
+import (
+	"math"
+
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/flow"
+	"github.com/consbench/consbench/bench/smr/probe"
+	"github.com/consbench/consbench/paxos/internal/roles"
+)
+
+// Room implements smr.Pacer.
+func (m *MultiPaxos) Room() int {
+	if m.role != smr.Leader {
+		return math.MaxInt
+	}
+	var a flow.Admission
+	for i := range m.peers {
+		if p := &m.peers[i]; i != m.self {
+			a.Add(&p.link, int(min(m.lastEnd-p.sentEnd, uint64(m.cfg.Inflight))), !p.nonVoter)
+		}
+	}
+	return a.Room(m.q2 - 1)
+}
+
+// sendAccepts is phase 2a. It sends each peer the slots that it lacks and then the new slots, or a
+// heartbeat if one is due and there is nothing else to send.
+func (m *MultiPaxos) sendAccepts(now smr.Time, rd *smr.Ready) {
+	for i := range m.peers {
+		if i == m.self {
+			continue
+		}
+		p := &m.peers[i]
+		if !p.down && !p.snapshot {
+			m.sendInherited(now, rd, p)
+			m.fillGaps(now, rd, p)
+			m.sendNew(now, rd, p)
+		}
+		if p.heartbeatDue {
+			m.sendAccept(now, rd, p, smr.Heartbeat, nil, nil)
+		}
+	}
+}
+
+// sendInherited proposes the inherited slots by reference if their values do not fit in one
+// message. The peer usually holds these values already, and it reports the others as gaps.
+func (m *MultiPaxos) sendInherited(now smr.Time, rd *smr.Ready, p *peer) {
+	if p.next != m.base+1 || len(m.adopted) == 0 || p.next < m.win.First() {
+		return
+	}
+	last := m.adopted[len(m.adopted)-1].hi
+	if end := m.endOf(last); end > uint64(p.link.Chunk()) {
+		p.next, p.sentEnd = last+1, end
+		m.sendAccept(now, rd, p, smr.Replication, m.adopted, nil)
+	}
+}
+
+// sendNew pipelines the slots that the peer has not been sent yet, as far as the window allows.
+// The slots above the peer's first gap are limited too, because it must keep them in memory.
+func (m *MultiPaxos) sendNew(now smr.Time, rd *smr.Ready, p *peer) {
+	for p.next <= m.win.Last() {
+		if p.next < m.win.First() {
+			p.snapshot = true
+			return
+		}
+		unacked := p.sentEnd - p.ackedEnd
+		if !p.link.Open() || unacked >= uint64(m.cfg.Inflight) || p.next-p.acked > m.ring/4 {
+			return
+		}
+		run, next := m.win.Run(p.next, m.win.Last(), min(p.link.Chunk(), m.cfg.Inflight-int(unacked)))
+		p.next = next
+		p.sentEnd = m.win.At(next - 1).X.end
+		m.sendAccept(now, rd, p, smr.Replication, nil, run)
+	}
+}
+
+// noteGaps records the gaps that an acknowledgement lists. A gap may include slots that the peer
+// has acknowledged: after a restart, it may have forgotten that a slot accepted under an earlier
+// ballot is chosen.
+func (m *MultiPaxos) noteGaps(p *peer, in *message) {
+	p.gaps = p.gaps[:0]
+	ranges := m.rangeBuf[:0]
+	for i := range in.countGaps() {
+		g := in.gap(i)
+		if g.hi = min(g.hi, p.next-1); g.lo > g.hi {
+			break
+		}
+		if m.base < g.lo && g.lo <= p.acked {
+			m.reached(probe.MultiAckTakenBack)
+			p.acked, p.ackedEnd = g.lo-1, min(m.endOf(g.lo-1), p.sentEnd)
+		}
+		p.gaps = append(p.gaps, g)
+		ranges = append(ranges, flow.Range{Lo: g.lo, Hi: g.hi})
+	}
+	p.link.Report(ranges)
+}
+
+// fillGaps sends the slots that the peer lacks and that are not in flight, lowest first, as far as
+// the window allows.
+func (m *MultiPaxos) fillGaps(now smr.Time, rd *smr.Ready, p *peer) {
+	for {
+		r, ok := p.link.NextRepair(now)
+		switch {
+		case !ok:
+			return
+		case r.Lo < m.win.First():
+			p.snapshot = true
+			return
+		case r.Lo <= m.base:
+			m.sendChosen(now, rd, p, r.Lo, min(r.Hi, m.base))
+		default:
+			m.reached(probe.MultiRetransmitted)
+			run, next := m.win.Run(r.Lo, r.Hi, p.link.Chunk())
+			seq := p.link.Resend(now, headSize+len(run), flow.Range{Lo: r.Lo, Hi: next - 1})
+			head := m.acceptHead(now, p, seq)
+			m.send(rd, p.id, smr.CatchUp, &head, nil, run)
+		}
+	}
+}
+
+// sendChosen sends one learn message for a prefix of the slots lo..hi, which lie in one gap and
+// were chosen before this ballot. Where the peer holds the leader's ballot, it holds the same
+// value, so the message confirms the entries without carrying them.
+func (m *MultiPaxos) sendChosen(now smr.Time, rd *smr.Ready, p *peer, lo, hi uint64) {
+	held := ballotIn(p.gaps, lo)
+	confirms := func(s uint64) bool { return held != 0 && roles.Confirms(held, m.at(s).Accepted) }
+	end := lo
+	for end < hi && confirms(end+1) == confirms(lo) {
+		end++
+	}
+	var spans []span
+	var run []byte
+	if confirms(lo) {
+		m.reached(probe.MultiFetchConfirmed)
+		spans = append(m.spanBuf[:0], span{lo, end, held})
+	} else {
+		var next uint64
+		run, next = m.win.Run(lo, end, p.link.Chunk())
+		end = next - 1
+	}
+	seq := p.link.Resend(now, headSize+len(spans)*spanSize+len(run), flow.Range{Lo: lo, Hi: end})
+	m.send(rd, p.id, smr.CatchUp, &message{typ: msgLearn, ballot: m.proposer.Ballot, slot: lo, last: end, other: seq}, spans, run)
+}
+
+// sendAccept sends one accept or heartbeat that is not a retransmission.
+func (m *MultiPaxos) sendAccept(now smr.Time, rd *smr.Ready, p *peer, kind smr.Kind, spans []span, run []byte) {
+	head := m.acceptHead(now, p, p.link.Send(now, headSize+len(spans)*spanSize+len(run)))
+	m.send(rd, p.id, kind, &head, spans, run)
+}
+
+// acceptHead returns the header of an accept, which carries the commit index as a notice. Every
+// accept serves as a heartbeat, so the next heartbeat is postponed.
+func (m *MultiPaxos) acceptHead(now smr.Time, p *peer, seq uint64) message {
+	p.heartbeatDue, p.sentAt = false, now
+	return message{typ: msgAccept, ballot: m.proposer.Ballot, slot: m.base, last: p.next - 1, known: m.commit, other: seq,
+		wanted: uint32(min(m.commit+1-m.wanted(), allWanted))}
+}
