@@ -11,7 +11,9 @@
 //   - raft.go: the server's state, role changes and message dispatch.
 //   - follower.go: the receiver side of AppendEntries and RequestVote.
 //   - candidate.go: pre-vote rounds and elections.
-//   - leader.go: proposals, replication and the commit rule.
+//   - leader.go: proposals, replies and the commit rule.
+//   - replicate.go: what the leader sends, within the limits of flow control.
+//   - reorder.go: a follower's buffer for entries that arrive early.
 //   - progress.go: the leader's view of each peer.
 //   - log.go: the in-memory log.
 //   - ready.go: the output of the core: records, messages and committed entries.

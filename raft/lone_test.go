@@ -218,7 +218,7 @@ func show(f smr.Frame) string {
 		if m.rejected {
 			return to + fmt.Sprintf("reject term=%d match=%d last=%d conflict=%d from %d", m.term, m.match, m.last, m.conflictTerm, m.conflictIndex)
 		}
-		return to + fmt.Sprintf("ack term=%d match=%d last=%d", m.term, m.match, m.last)
+		return to + fmt.Sprintf("ack term=%d match=%d last=%d%s", m.term, m.match, m.last, describeGaps(m.gaps))
 	case typeVote:
 		var m requestVote
 		if err := m.decode(flags, b); err != nil {

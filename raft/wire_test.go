@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/flow"
 	"github.com/consbench/consbench/bench/smr/window"
 )
 
@@ -19,6 +20,7 @@ func sampleFrames() [][]byte {
 		append(a.encode(nil), run...),
 		(&appendEntries{term: 1, seq: 1}).encode(nil),
 		(&appendReply{term: 3, seq: 9, match: 5, last: 6}).encode(nil),
+		(&appendReply{term: 3, seq: 9, match: 5, last: 6, gaps: []flow.Range{{Lo: 7, Hi: 7}, {Lo: 9, Hi: 12}}}).encode(nil),
 		(&appendReply{term: 3, seq: 9, match: 1, last: 6, rejected: true, conflictTerm: 2, conflictIndex: 3}).encode(nil),
 		(&requestVote{term: 3, round: 1, lastIndex: 6, lastTerm: 3}).encode(nil),
 		(&requestVote{round: 1, pre: true}).encode(nil),
@@ -66,7 +68,9 @@ func TestFramesEncodeAgainAsTheyWere(t *testing.T) {
 			t.Errorf("frame %d: %x becomes %x, %v", i, f, again, err)
 		}
 		for n := range f {
-			if _, err := reencode(f[:n]); err == nil && !(i == 0 && (n == appendSize || n == appendSize+window.EncodedSize(4))) {
+			wholeEntries := i == 0 && (n == appendSize || n == appendSize+window.EncodedSize(4))
+			wholeGaps := f[0] == typeAppendReply && n >= appendReplySize && (n-appendReplySize)%gapSize == 0
+			if _, err := reencode(f[:n]); err == nil && !wholeEntries && !wholeGaps {
 				t.Errorf("frame %d cut to %d bytes is taken", i, n)
 			}
 		}

@@ -7,16 +7,28 @@ type delay struct {
 	least  smr.Time // the shortest round trip; 0 if none was measured
 	latest smr.Time
 	queued smr.Time // the part of latest that is attributed to queueing
+	rising bool     // the last increase was larger than the step that a queue explains
+	jump   smr.Time // the part of the last increase that was attributed to the path
 }
 
 // sample records a round-trip time and returns the queueing delay. A queue builds up one
 // message at a time, so the part of an increase that exceeds maxStep is attributed to the path.
+// If the next increase is also that large, both were caused by messages that are slow to send.
 // The usual estimate, rtt - least, would treat a slower route as a queue that never drains.
 func (d *delay) sample(rtt, maxStep smr.Time) (queued smr.Time) {
 	if d.least == 0 || rtt < d.least {
 		d.least = rtt
 	}
-	d.queued = min(max(d.queued+min(rtt-d.latest, maxStep), 0), rtt-d.least)
+	step := rtt - d.latest
+	switch {
+	case step <= maxStep:
+		d.jump, d.rising = 0, false
+	case d.rising:
+		step, d.jump = step+d.jump, 0
+	default:
+		step, d.jump, d.rising = maxStep, step-maxStep, true
+	}
+	d.queued = min(max(d.queued+step, 0), rtt-d.least)
 	d.latest = rtt
 	return d.queued
 }
