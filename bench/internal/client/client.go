@@ -57,7 +57,7 @@ type Parts struct {
 	Series   *measure.SeriesWorker
 	Gaps     *measure.Availability
 	History  *History // nil without keys
-	Trace    Trace    // nil except in tests
+	Trace    Trace    // nil in a benchmark run
 
 	Histogram func() *measure.Histogram // of latencies; nil = measure.NewHistogram
 }

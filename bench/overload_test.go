@@ -1,0 +1,154 @@
+package bench_test
+
+import (
+	"context"
+	"math"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/watch"
+)
+
+// rawCapacity returns how many commands per second would fill a link if messages had no headers.
+func (c *flowCase) rawCapacity() float64 {
+	return float64(c.Bandwidth) / float64(command.Size(c.Size))
+}
+
+// repeatedShare returns the share of the bytes sent that were retransmissions, or copies of
+// commands that a client's retry put into the log again.
+func repeatedShare(r *result.Run, size int) float64 {
+	var total uint64
+	for _, n := range r.Totals.FrameBytes {
+		total += n
+	}
+	retries := r.Commands.Duplicates * uint64(command.Size(size)*(r.Nodes-1))
+	return float64(r.Totals.FrameBytes[smr.CatchUp.String()]+retries) / float64(total)
+}
+
+// TestFlowOverload offers 2 to 10 times the capacity of the links for 10 s. Distinct commands must
+// commit at more than 90% of the capacity, with less than 10% of repeated bytes and no election.
+// The memory for uncommitted entries must not grow with the backlog: once the links have been
+// measured, no replica may hold more than they carry in one second.
+func TestFlowOverload(t *testing.T) {
+	eachFlowCase(t, protocols, *flowCases/4, func(c *flowCase) {
+		c.Rate, c.Arrival = math.Round(c.rawCapacity()*(2+8*c.Float64())), oneOf(c, "poisson", "constant")
+		c.Duration, c.Drain = 10*time.Second, time.Second
+		c.Inflight = 1 // so that the slow links can carry all submitted commands before the run must settle
+		var peak int64
+		uncommitted := make(map[smr.NodeID]int64)
+		c.Watch = func(e *watch.Event) {
+			switch e.Kind {
+			case watch.Proposed:
+				uncommitted[e.Node] += int64(len(e.Data))
+				if e.At > smr.Time(3*time.Second) {
+					peak = max(peak, uncommitted[e.Node])
+				}
+			case watch.Output:
+				for _, entry := range e.Ready.Committed {
+					uncommitted[e.Node] -= int64(len(entry.Data))
+				}
+			}
+		}
+		r := runReplayable(context.Background(), c.T, c.Config)
+		var acknowledged uint64
+		for _, interval := range r.Series {
+			acknowledged += interval.Acknowledged
+		}
+		if share := float64(acknowledged) / c.Duration.Seconds() / c.rawCapacity(); share <= 0.9 {
+			c.Errorf("commands committed at %.1f%% of the capacity, want more than 90%%", 100*share)
+		}
+		if share := repeatedShare(r, c.Size); share >= 0.1 {
+			c.Errorf("%.1f%% of the bytes sent were repeats, want less than 10%%", 100*share)
+		}
+		if len(r.Elections) > 0 {
+			c.Errorf("%d elections, want none", len(r.Elections))
+		}
+		if peak == 0 || peak > c.Bandwidth || r.Totals.Overflowed > 0 {
+			c.Errorf("up to %d bytes were uncommitted, want 1 to %d; full queues dropped %d messages, want none", peak, c.Bandwidth, r.Totals.Overflowed)
+		}
+	})
+}
+
+// TestFlowLoss checks that Raft and Multi-Paxos keep 90% of their goodput with 2% loss at 70% of
+// the link capacity.
+func TestFlowLoss(t *testing.T) {
+	eachFlowCase(t, protocols[:2], *flowCases/4, func(c *flowCase) {
+		c.Rate, c.Duration = math.Round(0.7*c.rawCapacity()), 8*time.Second
+		lossless := runReplayable(context.Background(), c.T, c.Config).Goodput
+		c.Loss = 0.02
+		if lossy := runReplayable(context.Background(), c.T, c.Config).Goodput; lossy < 0.9*lossless || lossless < 0.8*c.Rate {
+			c.Errorf("goodput is %.0f/s with loss and %.0f/s without, at an arrival rate of %.0f/s", lossy, lossless, c.Rate)
+		}
+	})
+}
+
+// TestFlowCollapses repeats runs in which cores without flow control fill the links with their own
+// retransmissions.
+func TestFlowCollapses(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates several minutes")
+	}
+	goodput := func(least float64) func(*testing.T, *result.Run) {
+		return func(t *testing.T, r *result.Run) {
+			if r.Goodput < least {
+				t.Errorf("goodput is %.0f/s, want at least %.0f/s", r.Goodput, least)
+			}
+			if share := repeatedShare(r, 0); share >= 0.1 {
+				t.Errorf("%.1f%% of the bytes sent were repeats, want less than 10%%", 100*share)
+			}
+		}
+	}
+	for _, row := range []struct {
+		name      string
+		protocols []smr.Protocol
+		flags     []string // names and values
+		check     func(*testing.T, *result.Run)
+	}{
+		// The burst leaves 2,090 commands, which an ideal link drains in 20 s. Commands are then
+		// late for 22 s of the 120 s, and the goodput is 164/s.
+		{"burst", protocols[:2], []string{
+			"bandwidth", "10Mbit/s", "size", "4KiB",
+			"phase", "steady 200/s for 2s", "phase", "steady 1k/s for 3s", "phase", "steady 200/s for 115s",
+		}, goodput(155)},
+		// The commands of the first 1.8 s of the pause are late even on an ideal link.
+		{"pause", protocols, []string{"bandwidth", "10Mbit/s", "rate", "2k/s", "duration", "20s", "fault", "pause all at 2s for 2s"}, goodput(1700)},
+		// Without loss, the goodput is 787/s.
+		{"loss", protocols[:2], []string{"bandwidth", "20Mbit/s", "size", "2KiB", "rate", "800/s", "delay", "20ms", "loss", "2%", "duration", "30s"}, goodput(0.9 * 787)},
+		// One command occupies the link for 210 ms, which is longer than some election timeouts.
+		{"long message", protocols[:2], []string{"size", "1MiB", "bandwidth", "40Mbit/s", "clients", "1"}, checkLongMessage},
+	} {
+		for _, p := range row.protocols {
+			t.Run(row.name+"/"+p.Name, func(t *testing.T) {
+				row.check(t, runReplayable(context.Background(), t, configFromFlags(t, append([]string{"protocol", p.Name}, row.flags...))))
+			})
+		}
+	}
+}
+
+// checkLongMessage requires a run without elections, or a warning that names the flag to change.
+func checkLongMessage(t *testing.T, r *result.Run) {
+	explained := slices.ContainsFunc(r.Warnings, func(w string) bool { return strings.Contains(w, "--election-timeout") })
+	if (len(r.Elections) > 0 || r.Goodput == 0) && !explained {
+		t.Errorf("%d elections and a goodput of %.1f/s, but no warning names --election-timeout: %q", len(r.Elections), r.Goodput, r.Warnings)
+	}
+}
+
+// configFromFlags returns the configuration for the given flag names and values.
+func configFromFlags(t *testing.T, flags []string) bench.Config {
+	in := config.NewInput(config.RunSettings)
+	for pair := range slices.Chunk(flags, 2) {
+		in.AssignFlag(pair[0], pair[1])
+	}
+	c, err := in.Resolve()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
