@@ -195,6 +195,10 @@ func (k *checking) smaller(ctx context.Context, p smr.Protocol, c *swarm.Case, n
 		say(k.stderr, "--save: "+err.Error())
 		return nil, "", nil
 	}
+	if s.Runs == 0 { // a recovery case is saved as it is
+		fmt.Fprintf(k.stdout, "SAVED       %s\n", path)
+		return s.Case, path, nil
+	}
 	fmt.Fprintf(k.stdout, "SHRUNK      %s events (was %s), %d nodes, %s; took %d runs and %v\n", workload.Count(s.Outcome.Events), workload.Count(s.Before), s.Case.Nodes, countFaults(s.Case), s.Runs, s.Took.Round(10*time.Millisecond))
 	k.printViolation("", s.Outcome.Violation)
 	return s.Case, path, nil

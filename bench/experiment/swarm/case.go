@@ -51,6 +51,11 @@ type Case struct {
 	Duplicate float64 `json:"duplicate"`
 	Reorder   float64 `json:"reorder"`
 
+	// Bandwidth limits each link, in bytes per second, and makes this a recovery case. Its commands
+	// arrive at constant intervals, and the times of its faults are relative to the first election.
+	// It runs until the cluster must have recovered, whatever Load, Span and Events are.
+	Bandwidth int64 `json:"bandwidth,omitempty"`
+
 	Sessions int     `json:"sessions"`
 	Open     int     `json:"open"`   // maximum commands in flight per session
 	Size     int     `json:"size"`   // payload bytes
@@ -246,6 +251,9 @@ func (c *Case) Validate() error {
 	if err := core.Validate(); err != nil {
 		return err
 	}
+	if err := c.validateRecovery(); err != nil {
+		return err
+	}
 	if err := c.validateLasting(); err != nil {
 		return err
 	}
@@ -323,7 +331,7 @@ func (c *Case) core() smr.Config {
 		Peers:       cluster.Members(min(c.Nodes, maxNodes)),
 		Seed:        c.Seed,
 		ElectionMin: smr.Time(c.ElectionMin), ElectionMax: smr.Time(c.ElectionMax), Heartbeat: smr.Time(c.Heartbeat),
-		MaxFrame: c.MaxFrame, Inflight: c.Inflight, Retain: c.Retain,
+		MaxFrame: c.MaxFrame, Inflight: c.Inflight, Retain: c.Retain, Bandwidth: c.Bandwidth,
 		PreVote: c.PreVote, CheckQuorum: c.CheckQuorum, Q1: c.Q1, Q2: c.Q2,
 	}
 }

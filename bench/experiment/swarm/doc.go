@@ -9,7 +9,8 @@
 // [Run] simulates a case with the same replicas, clients and links as a benchmark run. It wraps
 // each core so that package invariant can check every input and output; benchmark runs have no
 // such wrapper and do not pay for it. After the faults are healed, the cluster must make progress
-// within a time limit.
+// within a time limit. If the cores have flow control, some cases limit the bandwidth and require
+// the latency to recover from a fault within the bound of package recovery.
 //
 // The checks do not trust the cores. They count a quorum from the acceptances, votes and promises
 // that became durable under one term or ballot.

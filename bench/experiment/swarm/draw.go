@@ -34,10 +34,19 @@ type drawer struct {
 	aim        aim
 }
 
+func newDrawer(p smr.Protocol, seed uint64) *drawer {
+	return &drawer{Rand: rand.New(rand.NewPCG(seed, streamDraw)), c: &Case{Schema: Schema, Protocol: p.Name, Seed: seed}}
+}
+
 // Draw draws the case of a seed. What masks bugs is mostly off: pre-vote,
 // check-quorum, deep batches, long timeouts.
 func Draw(p smr.Protocol, seed uint64) *Case {
-	d := &drawer{Rand: rand.New(rand.NewPCG(seed, streamDraw)), c: &Case{Schema: Schema, Protocol: p.Name, Seed: seed}}
+	if seed%recoveryEvery == 0 {
+		if c := newDrawer(p, seed).drawRecovery(p); hasFlowControl(p, c) {
+			return c
+		}
+	}
+	d := newDrawer(p, seed)
 	c := d.c
 	d.aim = pick(d, aims...)
 	if own := ownAim(p); own != anything && seed%ownAimEvery == 0 {

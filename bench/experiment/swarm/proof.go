@@ -44,7 +44,7 @@ func (t *caseTranscript) violation(v *invariant.Violation) {
 		t.differ()
 	case invariant.Linearizable:
 		t.printHistory()
-	case invariant.Progress:
+	case invariant.Progress, invariant.Recovery:
 		t.printActivity()
 	}
 	t.over = true

@@ -86,6 +86,10 @@ func perform(ctx context.Context, p smr.Protocol, c *Case, record *caseTranscrip
 	r := &run{Case: c, ctx: ctx, protocol: p, rng: rand.New(rand.NewPCG(c.Seed, streamFaults))}
 	r.out.Faults = make(map[Kind]uint64)
 	r.judge, r.record, r.clock = invariant.New(p, c.core()), record, func() smr.Time { return 0 }
+	first := r.safety
+	if c.Bandwidth > 0 {
+		r.monitor, first = c.newMonitor(p), r.runRecovery
+	}
 	defer func() {
 		v := recover()
 		if v == nil {
@@ -110,7 +114,7 @@ func perform(ctx context.Context, p smr.Protocol, c *Case, record *caseTranscrip
 			return r.cluster.Now()
 		}
 	}
-	for _, phase := range []func() error{r.safety, r.runLasting, r.heal, r.settle} {
+	for _, phase := range []func() error{first, r.runLasting, r.heal, r.settle} {
 		if err := phase(); err != nil {
 			return nil, err
 		}
@@ -152,6 +156,10 @@ func (r *run) options() local.Options {
 	core := c.core()
 	core.Probes = &r.out.Probes
 	delay := netsim.Uniform(smr.Time(c.DelayMin+c.DelayMax)/2, smr.Time(c.DelayMax-c.DelayMin)/2)
+	arrival, parts := "poisson", client.Parts{Payloads: payloads(), Control: new(client.Control)}
+	if r.monitor != nil {
+		arrival, parts.Trace = "constant", r.monitor.Command
+	}
 	return local.Options{
 		Options: cluster.Options{
 			Nodes: c.Nodes,
@@ -161,16 +169,16 @@ func (r *run) options() local.Options {
 			},
 			Clients: client.Options{
 				Workers: 1, Sessions: c.Sessions, Inflight: c.Open, Size: c.Size, Keys: c.Keys, Seed: c.Seed,
-				Rate: workload.Rate(c.Rate), Arrival: "poisson", Timeout: smr.Time(time.Second), RetryAfter: smr.Time(c.Retry),
+				Rate: workload.Rate(c.Rate), Arrival: arrival, Timeout: smr.Time(time.Second), RetryAfter: smr.Time(c.Retry),
 				Leaderless: r.protocol.Leaderless, Spread: c.Spread,
 			},
-			Client:    client.Parts{Payloads: payloads(), Control: new(client.Control)},
+			Client:    parts,
 			Measured:  measure.NewPeriod(), // never begins, so nothing is measured
 			Series:    measure.NewSeries(1, 1),
 			Histories: min(c.Keys, 1) * maxHistory,
 			Lean:      true,
 		},
-		Hardware: cluster.Hardware{SyncLatency: smr.Time(c.Sync), Storage: cluster.Storage{Disk: c.Files}, Link: netsim.Link{Delay: delay}},
+		Hardware: cluster.Hardware{SyncLatency: smr.Time(c.Sync), Storage: cluster.Storage{Disk: c.Files}, Link: netsim.Link{Delay: delay, Bandwidth: c.Bandwidth}},
 		Clocks:   slices.ContainsFunc(slices.Concat(c.Faults, c.Lasting), Fault.affectsClock), CrashPoints: true,
 		Tell: r.record.start(r),
 	}

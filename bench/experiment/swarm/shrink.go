@@ -53,6 +53,12 @@ func Shrink(ctx context.Context, p smr.Protocol, c *Case, limit time.Duration) (
 	s := &shrinker{ctx: ctx, protocol: p, want: shape(out.Violation), start: start, limit: limit, rng: rand.New(rand.NewPCG(c.Seed, streamShrink))}
 	s.best = Shrunk{Before: out.Events, WithinTheTime: true}
 	s.keep(c, out)
+	if out.Violation.Invariant == invariant.Recovery {
+		// The case has a single period of faults already. With fewer sessions or smaller
+		// windows, even a correct core would miss the bound.
+		s.best.Took = time.Since(start)
+		return &s.best, nil
+	}
 	s.wait()
 	s.wander(s.limit / 2)
 	for again := true; again && s.going(); {

@@ -102,6 +102,7 @@ func unusual(c *Case) (words []string) {
 	add(c.PreVote, "pre-vote is on")
 	add(c.CheckQuorum, "check-quorum is on")
 	add(c.Q1 > 0 || c.Q2 > 0, "the election quorum is %d and the replication quorum is %d", c.Q1, c.Q2)
+	add(c.Bandwidth > 0, "each link carries %d bytes per second, and %g commands of %d bytes arrive per second", c.Bandwidth, c.Rate, c.Size)
 	add(c.Loss > 0, "%.0f%% of messages are lost", 100*c.Loss)
 	add(c.Duplicate > 0, "%.0f%% of messages are duplicated", 100*c.Duplicate)
 	add(c.Reorder > 0, "%.0f%% of messages are reordered", 100*c.Reorder)

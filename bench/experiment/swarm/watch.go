@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/bits"
 
+	"github.com/consbench/consbench/bench/internal/recovery"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
 	"github.com/consbench/consbench/bench/smr/watch"
@@ -16,7 +17,8 @@ type stop struct{}
 // watched holds the state that a run derives from the events of its cores.
 type watched struct {
 	judge     *invariant.Judge
-	record    *caseTranscript // nil without a transcript
+	record    *caseTranscript   // nil without a transcript
+	monitor   *recovery.Monitor // nil except in a recovery case
 	clock     func() smr.Time
 	now       smr.Time
 	broken    *invariant.Violation
@@ -57,6 +59,9 @@ func (w *watched) observe(e *watch.Event) {
 	w.now = e.At
 	w.trace.event(e)
 	w.record.observe(e)
+	if w.monitor != nil {
+		w.monitor.Observe(e)
+	}
 	switch e.Kind {
 	case watch.Received, watch.Ticked, watch.Proposed:
 		if w.inputs++; w.inputs == maxInputs {

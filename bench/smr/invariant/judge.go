@@ -27,6 +27,7 @@ const (
 	Agreement    Invariant = "equal digests"
 	Linearizable Invariant = "linearizable"
 	Progress     Invariant = "progress after healing"
+	Recovery     Invariant = "recovery in time"
 	Contract     Invariant = "contract"
 )
 

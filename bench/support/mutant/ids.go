@@ -32,6 +32,7 @@ const (
 	RaftRemembersMatch
 	RaftBaselineDropsVote
 	RaftHungLeaderStays
+	RaftResendsEverything
 
 	MultiForgetsPromise
 	MultiPromiseNotDurable

@@ -86,6 +86,8 @@ var infos = [count]Info{
 		"writes the term but not the vote to a checkpoint", raftPaper + "figure 2, persistent state", needs(probe.FaultRestarted)},
 	RaftHungLeaderStays: {"raft-hung-leader-stays", "raft", onRaft, false,
 		"a leader with a hung disk does not step down when it has no room for proposals", "hashicorp/raft issue 503: a log store that hangs at the leader", nil},
+	RaftResendsEverything: {"raft-resends-everything", "raft", onRaft, false,
+		"resends all unacknowledged entries whenever it checks its quorum", "Nagle, Congestion Control in IP/TCP Internetworks, RFC 896 (1984): congestion collapse", nil},
 
 	MultiForgetsPromise: {"multi-forgets-promise", "multipaxos", onMulti, false,
 		"forgets its promise when it restarts", madeSimple + "2.5: stable storage", needs(probe.FaultRestarted)},
