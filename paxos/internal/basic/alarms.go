@@ -7,7 +7,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
-// alarm is the time at which the attempt in a slot must be retried.
+// alarm is the deadline of the attempt in a slot.
 type alarm struct {
 	at   smr.Time
 	slot uint64

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/paxos/internal/roles"
 )
 
 // TestBasicAlarms checks that each attempt is retried once, at its deadline and in slot order, no
@@ -33,6 +34,7 @@ func TestBasicAlarms(t *testing.T) {
 		due = due[:0]
 		for slot := uint64(1); slot <= open; slot++ {
 			at := c.now + 1 + smr.Time(rng.Int64N(1000))
+			c.at(slot).attempt.Phase = roles.Idle // its alarm starts a new ballot
 			c.schedule(c.at(slot).attempt, at)
 			due = append(due, at)
 		}
@@ -41,15 +43,14 @@ func TestBasicAlarms(t *testing.T) {
 		t.Errorf("room for %d alarms of %d proposals", n, open)
 	}
 	first := slices.Min(due)
-	c.resends.drop(c.resends.len())
-	if c.fireAlarms(first - 1); c.deadline() > first || c.resends.len() != 0 {
-		t.Errorf("%d proposals repeated before %d; the next is due at %d", c.resends.len(), first, c.deadline())
+	if c.fireAlarms(first - 1); c.deadline() > first || c.votes.len() != 0 {
+		t.Errorf("%d proposals repeated before %d; the next is due at %d", c.votes.len(), first, c.deadline())
 	}
 	middle := slices.Sorted(slices.Values(due))[open/2]
 	c.fireAlarms(middle)
 	var got, want []uint64
-	for i := range c.resends.len() {
-		got = append(got, *c.resends.at(i))
+	for i := range c.votes.len() {
+		got = append(got, c.votes.at(i).slot)
 	}
 	for i, at := range due {
 		if at <= middle {

@@ -7,7 +7,8 @@
 //   - propose.go: the proposer, which is also the distinguished learner
 //   - step.go: the acceptor, and the dispatch of incoming messages
 //   - ready.go: replies and other outgoing messages
-//   - timers.go, alarms.go, rtt.go: retransmission, catch-up and filling gaps
+//   - flow.go: flow control and the retransmission of requests
+//   - timers.go, alarms.go, rtt.go: new ballots, catch-up and filling gaps
 //   - log.go: WAL records, checkpoints and recovery
 //   - message.go, wire.go: the message format
 //   - inspect.go, guide.go: the text of transcripts and help

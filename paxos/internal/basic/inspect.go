@@ -35,12 +35,13 @@ func (c *replica) Data(slot uint64) []byte { return c.log.Data(slot) }
 func describe(frame []byte) string {
 	b, err := ParseBatch(frame)
 	if err != nil {
-		if len(frame) < BatchHeadSize || frame[0] != kindBatch {
+		claimed, _, ok := parseHead(frame)
+		if !ok {
 			return err.Error()
 		}
-		claimed, there := binary.LittleEndian.Uint32(frame[4:]), (len(frame)-BatchHeadSize)/ItemSize
+		there := (len(frame) - BatchHeadSize) / ItemSize
 		b.Known = binary.LittleEndian.Uint64(frame[8:])
-		b.items = frame[BatchHeadSize:][:ItemSize*int(min(uint64(claimed), uint64(there)))]
+		b.items = frame[BatchHeadSize:][:ItemSize*int(min(claimed, uint64(there)))]
 	}
 	var out []string
 	entries := b.Entries

@@ -24,7 +24,11 @@ type attempt struct {
 	failures int     // the number of abandoned ballots
 	repeated int     // the number of retransmissions in this phase
 	sent     smr.Time
-	deadline smr.Time // the time of the next ballot or retransmission; Never while waiting for the disk
+	deadline smr.Time // the time of the next ballot, or of the next check after a rejection; otherwise Never
+
+	size      int     // what this attempt adds to replica.preparing
+	missed    smr.Set // the acceptors whose request in this phase, or whose reply, is known to be lost
+	offeredTo smr.Set // the acceptors that were sent the accept request of Ballot
 }
 
 // vote is a promise (OpPrepare) or an acceptance (OpAccept) of the local acceptor. It counts once
@@ -39,6 +43,8 @@ type vote struct {
 type notice struct {
 	slot   uint64
 	ballot roles.Ballot
+	to     smr.Set // the peers that were sent the proposal; the others cannot confirm it
+	all    bool    // the slot is contested, so a proposer may be waiting for the notice
 }
 
 var errTooLarge = errors.New("paxos: the entry is larger than MaxFrame minus smr.Overhead")
@@ -117,6 +123,9 @@ func (c *replica) propose(now smr.Time, slot, value uint64) {
 		panic("paxos: the slot is already chosen or has an attempt in progress")
 	}
 	in.attempt = p
+	_, _, data := c.values.get(value)
+	p.size = len(data)
+	c.preparing += p.size
 	c.used = max(c.used, slot)
 	c.prepare(now, p)
 }
@@ -131,7 +140,7 @@ func (c *replica) prepare(now smr.Time, p *attempt) {
 		panic("paxos: the local acceptor rejected a ballot above its promise")
 	}
 	p.rejects, p.fromLog, p.repeated = smr.Set{}, false, 0
-	p.deadline = smr.Never
+	p.missed, p.offeredTo, p.deadline = smr.Set{}, smr.Set{}, smr.Never
 	c.logPromise(p.slot, smr.SyncCampaign)
 	c.votes.push(vote{OpPrepare, p.slot, b})
 }
@@ -158,7 +167,7 @@ loop:
 				break loop
 			}
 			c.votes.pop()
-			c.startTimeout(now, p)
+			c.startPhase(now, p)
 			c.prepares.push(p.slot)
 			c.countPromise(now, p, c.self, in.Accepted, 0, nil)
 		case v.op == OpAccept && p.Phase == roles.Accepting && in.Accepted == v.ballot:
@@ -175,10 +184,10 @@ loop:
 	c.updateTimers(now)
 }
 
-// startTimeout records that a request is being sent to all peers, and schedules its retransmission.
-func (c *replica) startTimeout(now smr.Time, p *attempt) {
+// startPhase records that a request is being sent to all peers.
+func (c *replica) startPhase(now smr.Time, p *attempt) {
 	p.sent, p.repeated = now, 0
-	c.schedule(p, now+c.rtt.timeout(&c.cfg, 0))
+	p.missed, p.deadline = smr.Set{}, smr.Never
 }
 
 // countPromise handles phase 1b at the proposer. The arguments accepted, sum and data describe the
@@ -225,6 +234,7 @@ func (c *replica) accept(now smr.Time, p *attempt) {
 		return
 	}
 	p.Accept()
+	c.preparing, p.size = c.preparing-p.size, 0
 	p.offered = p.offered || p.Adopted == 0 && p.value != 0
 	if !in.Accept(p.Ballot) {
 		panic("paxos: the local acceptor rejected the ballot that it promised")
@@ -233,7 +243,7 @@ func (c *replica) accept(now smr.Time, p *attempt) {
 	c.logEntry(p.slot, smr.SyncEntries)
 	c.votes.push(vote{OpAccept, p.slot, p.Ballot})
 	c.accepts.push(p.slot)
-	c.startTimeout(now, p)
+	c.startPhase(now, p)
 }
 
 // retryAccepts starts phase 2 for the attempts that found no room in the log for their value.
@@ -253,28 +263,46 @@ func (c *replica) countAccepted(now smr.Time, p *attempt, from int, b roles.Ball
 	}
 	// The local log holds the chosen value, either under b or under a higher ballot whose proposer
 	// had to adopt it.
-	c.notices[c.noticed%maxNotices] = notice{p.slot, b}
+	c.notices[c.noticed%maxNotices] = notice{p.slot, b, p.offeredTo, c.at(p.slot).contested}
 	c.noticed++
 	c.urgent = c.urgent || c.at(p.slot).contested
 	c.choose(now, p.slot, b)
 }
 
 // countReject counts a rejection. The proposer abandons its ballot when the remaining acceptors
-// cannot form a quorum, or when they take too long to reply (see retry).
+// cannot form a quorum, or when they stop replying (see retry).
 func (c *replica) countReject(now smr.Time, p *attempt, from int, b, higher roles.Ballot) {
 	c.at(p.slot).contested = true
 	p.Higher = max(p.Higher, higher)
 	if b != p.Ballot {
 		return
 	}
-	quorum := c.q1
-	if p.Phase == roles.Accepting {
-		quorum = c.q2
-	}
-	if p.rejects.Add(from) && len(c.peers)-p.rejects.Len() < quorum {
+	if p.rejects.Add(from) && len(c.peers)-p.rejects.Len() < c.quorum(p) {
 		c.reached(probe.BasicRejectedByQuorum)
 		c.abandon(now, p, higher)
+	} else if p.deadline == smr.Never {
+		c.schedule(p, max(now, p.sent+c.cfg.Heartbeat))
 	}
+}
+
+// quorum returns the number of acceptors that the current phase of an attempt needs.
+func (c *replica) quorum(p *attempt) int {
+	if p.Phase == roles.Accepting {
+		return c.q2
+	}
+	return c.q1
+}
+
+// mayReachQuorum reports whether enough acceptors have granted the request of an attempt or can
+// still be expected to reply, however long their links delay it.
+func (c *replica) mayReachQuorum(now smr.Time, p *attempt) bool {
+	n := 0
+	for i := range c.peers {
+		if i == c.self || !p.rejects.Has(i) && (!c.unanswered(p.slot, i) || c.responsive(now, i) && !p.missed.Has(i)) {
+			n++
+		}
+	}
+	return n >= c.quorum(p)
 }
 
 // abandon gives up the current ballot and schedules the next one after a random backoff.
@@ -334,6 +362,7 @@ func (c *replica) finishAttempt(now smr.Time, p *attempt) {
 
 func (c *replica) freeAttempt(p *attempt) {
 	c.at(p.slot).attempt = nil
+	c.preparing -= p.size
 	if cap(p.adopted) > 16<<10 {
 		p.adopted = nil // adoption is rare, so do not keep a large buffer
 	}
@@ -347,16 +376,10 @@ func (c *replica) retry(now smr.Time, p *attempt) {
 		c.schedule(p, now+c.cfg.Heartbeat)
 	case p.Phase == roles.Idle:
 		c.prepare(now, p)
-	case p.rejects.Len() > 0:
+	case c.mayReachQuorum(now, p):
+		c.schedule(p, now+c.cfg.Heartbeat)
+	default:
 		c.reached(probe.BasicRejectedInTime)
 		c.abandon(now, p, p.Higher)
-	case p.Prepared(c.q1):
-		c.schedule(p, now+c.rtt.timeout(&c.cfg, 0))
-		c.accept(now, p) // the log may have room now
-	default:
-		c.reached(probe.BasicRetransmitted)
-		p.repeated++
-		c.schedule(p, now+c.rtt.timeout(&c.cfg, p.repeated))
-		c.resends.push(p.slot)
 	}
 }

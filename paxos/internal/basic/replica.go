@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/flow"
 	"github.com/consbench/consbench/bench/smr/probe"
 	"github.com/consbench/consbench/bench/smr/timer"
 	"github.com/consbench/consbench/bench/smr/window"
@@ -61,6 +62,7 @@ type replica struct {
 	open       int          // bytes of unapplied entries in the log
 	filled     uint64       // the number of unapplied entries in the log
 	meanSize   int          // the moving average of entry sizes, in bytes
+	lastSize   int          // the size of the last entry stored, other than a no-op
 	promised   roles.Ballot // the highest ballot promised in any slot
 	lastSlot   uint64       // the highest slot known to be chosen
 	lastBallot roles.Ballot // the ballot under which lastSlot was chosen
@@ -71,7 +73,7 @@ type replica struct {
 	spare     []*attempt   // finished attempts, for reuse
 	prepares  fifo[uint64] // slots whose prepare must be sent
 	accepts   fifo[uint64] // slots whose accept must be sent
-	resends   fifo[uint64] // slots whose prepare or accept must be resent
+	preparing int          // bytes of our values that have a slot but have not reached phase 2
 	votes     fifo[vote]   // local promises and acceptances that are not yet durable
 	lost      []smr.Tag
 	notices   []notice // a ring buffer of the slots chosen under our ballots
@@ -95,9 +97,10 @@ type replica struct {
 	// The network.
 	peers    []peer
 	requests fifo[request]
-	in       Batch  // the message being processed
-	items    []byte // the items of the message being built
-	buf      []byte // the message and record headers of the last Ready
+	gaps     []flow.Range // scratch space for retransmit
+	in       Batch        // the message being processed
+	items    []byte       // the items of the message being built
+	buf      []byte       // the message and record headers of the last Ready
 
 	// Timers.
 	started   bool
@@ -120,10 +123,10 @@ const (
 	maxReadyEntries = 1024    // committed entries per Ready
 	maxReadyBytes   = 1 << 20 // bytes of entries per record, and of replies or accepts per Ready
 	maxDirty        = 4096    // slots logged per Ready
-	maxRepeat       = 256     // slots resent, fetched or filled at a time
+	maxRepeat       = 256     // slots fetched or filled, or gaps resent, at a time
 	maxNotices      = 1024    // notices kept; a peer that misses more finds out from Batch.Known
 	maxPins         = 8       // snapshots in progress
-	maxRequests     = 1 << 14 // requests waiting for the disk; further ones are dropped
+	maxRequests     = 1 << 14 // requests waiting for the disk or for one link; further ones are dropped
 )
 
 // replayed is the Ready number given to state that was read from the WAL after a restart.
@@ -140,6 +143,26 @@ type peer struct {
 	snapshot   bool     // it needs a snapshot
 	fresh      []byte   // queued items that are sent for the first time
 	catchUp    []byte   // queued items that are retransmissions or catch-up traffic
+
+	// Our messages and requests to the peer (see flow.go).
+	link     flow.Link
+	header   header         // of the last message built
+	last     []byte         // the head of the last message in the Ready being built
+	prepares fifo[outgoing] // waiting for the window
+	accepts  fifo[outgoing] // waiting for the window
+	unsent   int            // bytes of the entries in accepts
+	asked    fifo[outgoing] // sent once, and not yet echoed
+	missed   []uint64       // the slots whose request was echoed but not answered, in ascending order
+	repair   bool           // an echo has arrived since missed was last reported to the link
+	echoedAt smr.Time       // when it last echoed a new message
+
+	// The peer's messages and requests to us.
+	received   uint32        // the number of its last message
+	flags      uint8         // the flags of that message
+	unreplied  fifo[uint32]  // for each of its requests in replica.requests, the number of the message before
+	postponed  int           // its requests that wait for the disk a second time; unreplied omits them
+	blocked    fifo[request] // its requests whose reply carries an entry and waits for the window
+	backlogged smr.Time      // when an entry last arrived from it while its echoes were overdue
 }
 
 // New returns an empty replica of basic Paxos, or an error if cfg is invalid.
@@ -175,7 +198,7 @@ func New(cfg smr.Config) (smr.Core, error) {
 	c.instances = make([]instance, c.log.Limit()-c.log.First()+1)
 	c.mask = uint64(len(c.instances) - 1)
 	for i, id := range cfg.Peers {
-		c.peers[i].id = id
+		c.peers[i].id, c.peers[i].link = id, flow.NewLink(&cfg)
 	}
 	return c, nil
 }
@@ -187,6 +210,8 @@ type instance struct {
 	logged  uint64   // the Ready that logged Promised; 0 if not yet logged
 	heard   smr.Time // when the last prepare or accept for this slot arrived
 	attempt *attempt // our proposer for this slot, if any
+
+	fetchedFrom smr.NodeID // the peer from which a fetch of this slot is in flight, if any
 
 	chosen       bool // the entry in the log is known to be chosen
 	contested    bool // more than one proposer has used this slot
@@ -292,6 +317,9 @@ func (c *replica) put(slot uint64, ballot roles.Ballot, sum uint32, data []byte,
 		if c.log.Bytes()-before+size+reserve <= c.log.Capacity() && c.log.Put(slot, uint64(ballot), 0, sum, data) != nil {
 			c.open += size - before
 			c.meanSize += (size - c.meanSize) / 8
+			if len(data) > 0 {
+				c.lastSize = size
+			}
 			if held != nil {
 				c.reached(probe.BasicAcceptOverwrites)
 			} else {

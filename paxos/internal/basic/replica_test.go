@@ -231,7 +231,7 @@ func TestBasicSlotsAreIndependent(t *testing.T) {
 	l.propose(1, "a")
 	first := l.take(1, 0)
 	l.propose(1, "b")
-	l.settle()
+	l.intercept(10*ms, func(f flight) bool { return f.kind == smr.CatchUp }) // slot 1 is resent in vain
 	c := l.core(1)
 	if !c.at(2).chosen || c.at(1).chosen || len(l.committed[0]) != 0 {
 		t.Fatal("slot 2 should be chosen, slot 1 open, nothing committed")

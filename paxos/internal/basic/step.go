@@ -11,12 +11,13 @@ import (
 // request is a peer's request that waits for its reply. Ready builds the reply from the state that
 // is durable at that time.
 type request struct {
-	op     Op // OpPrepare, OpAccept or OpFetch
-	again  bool
-	to     int
-	slot   uint64
-	ballot roles.Ballot
-	wait   uint64 // the Ready that must be durable before the reply
+	op        Op // OpPrepare, OpAccept or OpFetch
+	again     bool
+	to        int
+	slot      uint64
+	ballot    roles.Ballot
+	wait      uint64 // the Ready that must be durable before the reply
+	postponed bool   // it is counted in peer.postponed
 }
 
 // Step implements smr.Core.
@@ -35,9 +36,7 @@ func (c *replica) Step(now smr.Time, from smr.NodeID, frame []byte) error {
 	if b.Len() > 0 {
 		p.heardItems = now
 	}
-	if b.Known > p.known {
-		c.resendNow(now, b.Known+1)
-	}
+	advanced := b.Known > p.known
 	p.known = b.Known // can decrease if the peer has restarted
 	c.used = max(c.used, b.Known)
 	if p.known+1 >= c.log.First() {
@@ -51,6 +50,13 @@ func (c *replica) Step(now smr.Time, from smr.NodeID, frame []byte) error {
 			e, entries = entries[0], entries[1:]
 		}
 		c.stepItem(now, sender, it, e.Sum, e.Data)
+	}
+	if len(b.Entries) > 0 && !c.responsive(now, sender) {
+		p.backlogged = now
+	}
+	c.stepHeader(now, sender, b.header)
+	if advanced {
+		c.resendNow(sender, b.Known+1)
 	}
 	c.updateTimers(now)
 	return nil
@@ -92,7 +98,7 @@ func (c *replica) stepItem(now smr.Time, from int, it Item, sum uint32, data []b
 			c.choose(now, it.Slot, it.Ballot)
 		default:
 			c.reached(probe.BasicNoticeUnconfirmed)
-			c.peers[from].catchUp = AppendItem(c.peers[from].catchUp, Item{Op: OpFetch, Slot: it.Slot})
+			c.fetchSlot(now, from, it.Slot)
 		}
 	case OpLearn:
 		c.stepLearn(now, it, sum, data)
@@ -117,7 +123,7 @@ func (c *replica) stepPrepare(now smr.Time, from int, it Item) {
 	}
 	c.checkPreempted(now, it.Slot)
 	wait := c.loggedBy(in)
-	c.queueRequest(request{OpPrepare, again, from, it.Slot, it.Ballot, wait})
+	c.queueRequest(request{OpPrepare, again, from, it.Slot, it.Ballot, wait, false})
 }
 
 // stepAccept is phase 2b at the local acceptor.
@@ -140,7 +146,7 @@ func (c *replica) stepAccept(now smr.Time, from int, it Item, sum uint32, data [
 		return // a non-voter keeps the value for a later notice, but does not reply
 	}
 	wait := c.loggedBy(in)
-	c.queueRequest(request{OpAccept, again, from, it.Slot, it.Ballot, wait})
+	c.queueRequest(request{OpAccept, again, from, it.Slot, it.Ballot, wait, false})
 }
 
 // stepLearn stores a value that is known to be chosen. An acceptor may record it as accepted
@@ -193,6 +199,8 @@ func (c *replica) sample(now smr.Time, p *attempt) {
 func (c *replica) queueRequest(a request) {
 	if c.requests.len() < maxRequests {
 		c.requests.push(a)
+		p := &c.peers[a.to]
+		p.unreplied.push(p.received)
 	}
 }
 
@@ -209,5 +217,7 @@ func (c *replica) replyBehind(to int, slot uint64) {
 	c.reached(probe.BasicBehindTold)
 	p := &c.peers[to]
 	p.snapshot = p.snapshot || p.known+1 < c.log.First()
-	p.catchUp = AppendItem(p.catchUp, Item{Op: OpBehind, Slot: slot})
+	if n := len(p.catchUp); n == 0 || Op(p.catchUp[n-ItemSize]) != OpBehind { // one reply covers a run of requests
+		p.catchUp = AppendItem(p.catchUp, Item{Op: OpBehind, Slot: slot})
+	}
 }

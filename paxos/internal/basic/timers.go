@@ -14,24 +14,19 @@ func (c *replica) Start(now smr.Time) {
 	}
 	for i := range c.peers {
 		c.peers[i].sent = now - c.cfg.Heartbeat // announce the commit index immediately
-		c.peers[i].heard = now
+		c.peers[i].heard, c.peers[i].echoedAt = now, now
 	}
 	c.counted = now
 	c.updateTimers(now)
 }
 
-// Peer implements smr.Core.
+// Peer implements smr.Core. The echo of the heartbeat reveals what was lost with the connection.
 func (c *replica) Peer(now smr.Time, id smr.NodeID, up bool) {
 	i := c.cfg.Position(id)
 	if i < 0 || i == c.self || !up {
 		return
 	}
 	c.peers[i].sent = min(c.peers[i].sent, now-c.cfg.Heartbeat)
-	for slot := c.commit + 1; slot <= c.used && c.holds(slot); slot++ {
-		if p := c.at(slot).attempt; p != nil && p.Phase != roles.Idle && p.deadline != smr.Never {
-			c.schedule(p, now)
-		}
-	}
 }
 
 // Tick implements smr.Core.
@@ -61,13 +56,13 @@ func (c *replica) Tick(now smr.Time) {
 func (c *replica) countPeers(now smr.Time) {
 	if now-c.counted >= c.cfg.ElectionMin {
 		for i := range c.peers {
-			c.peers[i].heard = now
+			c.peers[i].heard, c.peers[i].echoedAt = now, now
 		}
 	}
 	c.counted = now
 	heard := 0
 	for i := range c.peers {
-		if i == c.self || now-c.peers[i].heard < c.cfg.ElectionMin {
+		if i == c.self || now-c.peers[i].heard < c.patience() {
 			heard++
 		}
 	}
@@ -90,7 +85,9 @@ func (c *replica) updateTimers(now smr.Time) {
 	}
 	moved := c.gapCommit != c.commit
 	if moved {
-		c.resendNow(now, c.commit+1)
+		for i := range c.peers {
+			c.resendNow(i, c.commit+1)
+		}
 	}
 	switch {
 	case c.commit >= c.used:
@@ -120,40 +117,62 @@ func (c *replica) updateTimers(now smr.Time) {
 	}
 }
 
-// resendNow makes our accept request for a slot due immediately, if it has been retransmitted
-// before. It is called when some replica learns that all earlier slots are chosen. An acceptor with
-// a full log drops accepts for all but that next slot (see put). Without this shortcut, each slot
-// would have to wait for a timeout that has doubled in the meantime.
-func (c *replica) resendNow(now smr.Time, slot uint64) {
-	if !c.holds(slot) {
+// resendNow queues our accept request for a slot again, without waiting for the backoff, if peer i
+// has missed it repeatedly. It is called when this replica or the peer learns that all earlier slots
+// are chosen. An acceptor with a full log drops accepts for all but that next slot (see put).
+func (c *replica) resendNow(i int, slot uint64) {
+	if !c.inPhase(slot, roles.Accepting) || !c.unanswered(slot, i) {
 		return
 	}
-	if p := c.at(slot).attempt; p != nil && p.Phase == roles.Accepting && p.repeated > 0 && p.deadline != smr.Never {
+	if p := c.at(slot).attempt; p.missed.Has(i) && p.repeated > 1 {
 		c.reached(probe.BasicAcceptNudged)
-		p.repeated = 1 // not 0, because its replies are still not valid round-trip samples
-		c.schedule(p, now)
+		c.queueAccept(i, slot)
 	}
 }
 
-// fetch requests missing chosen entries from a peer that is ahead. It rotates through such peers.
+// fetch requests missing chosen entries from a peer that is ahead. It rotates through such peers,
+// and prefers those that are responsive.
 func (c *replica) fetch(now smr.Time) {
-	c.fetching = 0
-	for range c.peers {
-		c.fetchPeer = (c.fetchPeer + 1) % len(c.peers)
-		p := &c.peers[c.fetchPeer]
-		if c.fetchPeer == c.self || p.known <= c.commit {
-			continue
+	c.fetching, c.fetchAt = 0, now+c.cfg.Heartbeat
+	from := -1
+	for k := range c.peers {
+		i := (c.fetchPeer + 1 + k) % len(c.peers)
+		if i != c.self && c.peers[i].known > c.commit && (from < 0 || !c.responsive(now, from) && c.responsive(now, i)) {
+			from = i
 		}
-		c.reached(probe.BasicFetched)
-		for slot := c.commit + 1; slot <= min(p.known, c.commit+maxRepeat, c.log.Limit()); slot++ {
-			if !c.at(slot).chosen {
-				p.catchUp = AppendItem(p.catchUp, Item{Op: OpFetch, Slot: slot})
-			}
-			c.fetching = slot
-		}
-		break
 	}
-	c.fetchAt = now + c.rtt.timeout(&c.cfg, 0)
+	if from < 0 {
+		return
+	}
+	c.fetchPeer = from
+	c.reached(probe.BasicFetched)
+	for slot := c.commit + 1; slot <= min(c.peers[from].known, c.commit+maxRepeat, c.log.Limit()); slot++ {
+		if in := c.at(slot); !in.chosen && !c.arriving(now, slot) {
+			c.fetchSlot(now, from, slot)
+		}
+		c.fetching = slot
+	}
+}
+
+// arriving reports whether the entry of a slot or its notice is probably on its way from the
+// proposer. Both precede the message in which the proposer reports the slot as chosen.
+func (c *replica) arriving(now smr.Time, slot uint64) bool {
+	in := c.at(slot)
+	i := c.cfg.Position(in.Promised.Node())
+	return i >= 0 && i != c.self && c.peers[i].known < slot && now-c.peers[i].heardItems < c.cfg.Heartbeat &&
+		now-in.heard < c.patience()+c.peers[i].link.RoundTrip()
+}
+
+// fetchSlot asks peer i for the chosen entry of a slot, unless an earlier fetch is still expected
+// to bring it.
+func (c *replica) fetchSlot(now smr.Time, i int, slot uint64) {
+	in, p := c.at(slot), &c.peers[i]
+	if in.fetchedFrom != smr.None && (c.responsive(now, c.cfg.Position(in.fetchedFrom)) || !c.responsive(now, i)) {
+		return
+	}
+	in.fetchedFrom = p.id
+	c.queueItem(i, true, Item{Op: OpFetch, Slot: slot})
+	p.ask(outgoing{op: OpFetch, slot: slot})
 }
 
 // fillGaps proposes a no-op in each open slot that has had no request for a while. As in any other
@@ -162,10 +181,16 @@ func (c *replica) fillGaps(now smr.Time) {
 	if c.cutOff {
 		return
 	}
+	settled := c.commit // slots up to here are chosen and can be fetched
+	for i := range c.peers {
+		if i != c.self && c.responsive(now, i) {
+			settled = max(settled, c.peers[i].known)
+		}
+	}
 	filled := 0
-	for slot := c.commit + 1; slot <= c.used && c.holds(slot) && filled < maxRepeat; slot++ {
+	for slot := settled + 1; slot <= c.used && c.holds(slot) && filled < maxRepeat; slot++ {
 		in := c.at(slot)
-		if !in.chosen && in.attempt == nil && now-in.heard >= c.fillDelay(now, in) {
+		if !in.chosen && in.attempt == nil && c.abandoned(now, in) {
 			c.reached(probe.BasicHoleFilled)
 			c.propose(now, slot, 0)
 			filled++
@@ -173,15 +198,19 @@ func (c *replica) fillGaps(now smr.Time) {
 	}
 }
 
-// fillDelay returns how long a slot may go without a request before this replica fills it. The
-// delay is longer while the slot's proposer is sending other items, because its requests for this
-// slot may be queued on a busy link. It is still finite, because the proposer may have restarted
-// and forgotten the slot.
-func (c *replica) fillDelay(now smr.Time, in *instance) smr.Time {
-	if i := c.cfg.Position(in.Promised.Node()); i >= 0 && i != c.self && now-c.peers[i].heardItems < c.cfg.ElectionMin {
-		return 8 * c.cfg.ElectionMax
+// abandoned reports whether a slot has gone without a request for so long that this replica should
+// fill it. The delay is longer while the slot's proposer is sending other items or has requests
+// waiting for its window, and it does not start while the proposer's messages arrive from a long
+// queue. It is still finite, because the proposer may be unable to reach a quorum.
+func (c *replica) abandoned(now smr.Time, in *instance) bool {
+	for i := range c.peers {
+		p := &c.peers[i]
+		proposer := p.id == in.Promised.Node() || in.Promised == 0 && p.flags&flagRequests != 0
+		if i != c.self && proposer && now-p.heardItems < c.patience() {
+			return now-max(in.heard, p.backlogged) >= 8*c.cfg.ElectionMax+p.link.RoundTrip()
+		}
 	}
-	return c.cfg.ElectionMin
+	return now-in.heard >= c.patience()
 }
 
 // deadline returns when Tick must be called next.

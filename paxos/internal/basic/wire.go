@@ -21,11 +21,49 @@ import (
 //	+------+-----+--------+--------+--------+
 //	| op   | 0   | slot   | ballot | other  |
 //	+------+-----+--------+--------+--------+
+//
+// The replicas send numbered batches. Their first 8 bytes hold, from the lowest bit up: 'n' (8
+// bits), the message's number and the echoed number (19 bits each), flags (2 bits) and count (16
+// bits).
 const (
 	kindBatch     = 'b'
+	kindNumbered  = 'n'
 	BatchHeadSize = 16 // the size in bytes of a header without its items
 	ItemSize      = 32 // the size in bytes of an encoded Item
 )
+
+const (
+	seqBits  = 19
+	seqMask  = 1<<seqBits - 1
+	maxItems = 1 << 14 // the limit on each of the three groups of items that share a message (see build)
+
+	flagReplies  = 1 // some replies to the echoed requests have not been sent yet
+	flagRequests = 2 // requests for the receiver are waiting for the sender's window
+)
+
+// header holds the flow control fields of a numbered batch. The numbers are truncated to seqBits.
+type header struct {
+	seq, echo uint32
+	flags     uint8
+}
+
+// put is FinishBatch for a numbered batch. It may be called again to change the fields.
+func (h header) put(head []byte) {
+	count := uint64(len(head)-BatchHeadSize) / ItemSize
+	binary.LittleEndian.PutUint64(head, kindNumbered|uint64(h.seq)<<8|uint64(h.echo)<<(8+seqBits)|uint64(h.flags)<<46|count<<48)
+}
+
+// parseHead returns the number of items that a message claims to have, and its flow control fields.
+func parseHead(frame []byte) (count uint64, h header, ok bool) {
+	if len(frame) < BatchHeadSize {
+		return 0, h, false
+	}
+	w := binary.LittleEndian.Uint64(frame)
+	if frame[0] != kindNumbered {
+		return w >> 32, h, uint32(w) == kindBatch
+	}
+	return w >> 48, header{seq: uint32(w>>8) & seqMask, echo: uint32(w>>(8+seqBits)) & seqMask, flags: uint8(w>>46) & 3}, true
+}
 
 // Batch is a parsed message of basic Paxos. It refers to the bytes that it was parsed from.
 type Batch struct {
@@ -33,6 +71,7 @@ type Batch struct {
 	Body    []byte           // the encoded entries of the items that carry one, in item order
 	Entries []window.Encoded // the same entries, decoded and verified
 	items   []byte
+	header  header
 }
 
 // AppendBatchHead appends the header of a Batch to dst. Add items with AppendItem, and then call
@@ -79,10 +118,10 @@ func ParseBatch(frame []byte) (b Batch, err error) {
 // its item. It copies nothing and reuses b.Entries. After an error, b is empty.
 func (b *Batch) Parse(frame []byte) error {
 	*b = Batch{Entries: b.Entries[:0]}
-	if len(frame) < BatchHeadSize || frame[0] != kindBatch || frame[1]|frame[2]|frame[3] != 0 {
+	count, h, ok := parseHead(frame)
+	if !ok {
 		return codec.Malformed("message of %d bytes has no valid batch header", len(frame))
 	}
-	count := uint64(binary.LittleEndian.Uint32(frame[4:]))
 	if count > uint64(len(frame)-BatchHeadSize)/ItemSize {
 		return codec.Malformed("%d items do not fit in a message of %d bytes", count, len(frame))
 	}
@@ -91,7 +130,7 @@ func (b *Batch) Parse(frame []byte) error {
 		return codec.Malformed("commit index %d is out of range", known)
 	}
 	end := BatchHeadSize + int(count)*ItemSize
-	p := Batch{Known: known, items: frame[BatchHeadSize:end], Body: frame[end:], Entries: b.Entries}
+	p := Batch{Known: known, items: frame[BatchHeadSize:end], Body: frame[end:], Entries: b.Entries, header: h}
 	rest := p.Body
 	for i := range p.Len() {
 		it := p.Item(i)

@@ -42,6 +42,9 @@ func TestBatchRoundTrip(t *testing.T) {
 
 func FuzzParseBatch(f *testing.F) {
 	f.Add(batchForTest())
+	numbered := AppendItem(AppendBatchHead(nil, 2), Item{Op: OpFetch, Slot: 1})
+	header{seq: seqMask, echo: 5, flags: flagReplies}.put(numbered)
+	f.Add(numbered)
 	f.Fuzz(func(t *testing.T, frame []byte) {
 		b, err := ParseBatch(frame)
 		if err != nil {
@@ -54,7 +57,11 @@ func FuzzParseBatch(f *testing.F) {
 		for i := range b.Len() {
 			head = AppendItem(head, b.Item(i))
 		}
-		FinishBatch(head)
+		if frame[0] == kindNumbered {
+			b.header.put(head)
+		} else {
+			FinishBatch(head)
+		}
 		if again := append(head, b.Body...); !bytes.Equal(again, frame) {
 			t.Fatalf("encodes as %x, was %x", again, frame)
 		}

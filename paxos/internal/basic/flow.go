@@ -1,0 +1,300 @@
+package basic
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/flow"
+	"github.com/consbench/consbench/bench/smr/probe"
+	"github.com/consbench/consbench/bench/smr/window"
+	"github.com/consbench/consbench/paxos/internal/roles"
+)
+
+// Every message has a number and echoes a number of its receiver. A replica echoes a message only
+// after it has replied to the requests in it, or else sets flagReplies. A request that is echoed
+// but unanswered was therefore lost or dropped, or its reply was lost. Nothing else causes a
+// retransmission.
+
+// outgoing is a request of this replica to one peer.
+type outgoing struct {
+	op     Op // OpPrepare, OpAccept or OpFetch
+	slot   uint64
+	ballot roles.Ballot
+	size   int    // the size of its entry, if it has one
+	seq    uint64 // the number of the last message to the peer in the Ready that sent it
+}
+
+// unnumbered is outgoing.seq until finishMessages sets it. No echo reaches it.
+const unnumbered = math.MaxUint64
+
+// ask records a request that the next Ready sends.
+func (p *peer) ask(r outgoing) {
+	r.seq = unnumbered
+	p.asked.push(r)
+}
+
+// Room implements smr.Pacer.
+func (c *replica) Room() int {
+	if c.cfg.NonVoter || c.cutOff {
+		return math.MaxInt // Propose redirects the client
+	}
+	needed, responsive := max(c.q1, c.q2)-1, 0
+	for i := range c.peers {
+		if i != c.self && c.responsive(c.now, i) {
+			responsive++
+		}
+	}
+	var a flow.Admission
+	for i := range c.peers {
+		if p := &c.peers[i]; i != c.self {
+			// Phase 1 takes a round trip too, so one window of values may wait in it.
+			unsent := p.unsent + max(c.preparing-p.link.Window(), 0)
+			a.Add(&p.link, unsent, responsive < needed || c.responsive(c.now, i))
+		}
+	}
+	return a.Room(needed)
+}
+
+// patience returns how long a peer may be silent before it counts as failed. It allows for the
+// transmission of a large entry, during which nothing else arrives.
+func (c *replica) patience() smr.Time {
+	if c.cfg.Bandwidth <= 0 {
+		return c.cfg.ElectionMin
+	}
+	return c.cfg.ElectionMin + 2*smr.Time(int64(c.lastSize)*int64(time.Second)/c.cfg.Bandwidth)
+}
+
+// responsive reports whether peer i has recently echoed a new message. If so, the link works in
+// both directions and the peer's disk is not hung.
+func (c *replica) responsive(now smr.Time, i int) bool {
+	return now-c.peers[i].echoedAt < c.patience()
+}
+
+// stepHeader handles the numbers and flags of a message from peer i. Call it after the items,
+// because they may answer the requests that the message echoes.
+func (c *replica) stepHeader(now smr.Time, i int, h header) {
+	p := &c.peers[i]
+	if step := (h.seq - p.received) & seqMask; p.received != 0 && step > 1 && step < seqMask/2 {
+		p.sent = min(p.sent, now-c.cfg.Heartbeat) // a message is missing, so send the echo at once
+	}
+	p.received, p.flags = h.seq, h.flags
+	if h.flags&flagRequests != 0 {
+		p.heardItems = now
+	}
+
+	// Numbers are truncated on the wire, and they start again after a restart. A number that is
+	// misread for either reason causes at most an unnecessary retransmission.
+	age := uint64((uint32(p.link.Seq()) - h.echo) & seqMask)
+	if age >= p.link.Seq() {
+		return
+	}
+	echo := p.link.Seq() - age
+	if echo > p.link.Echo() {
+		p.echoedAt = now
+	}
+	if !p.link.Acked(now, echo) || h.flags&flagReplies != 0 {
+		return
+	}
+	for p.asked.len() > 0 && p.asked.at(0).seq <= echo {
+		switch r := p.asked.pop(); {
+		case !c.awaited(i, &r):
+		case r.op == OpFetch:
+			c.at(r.slot).fetchedFrom = smr.None // the fetch timer asks again
+		case c.at(r.slot).attempt.missed.Add(i):
+			if k, found := slices.BinarySearch(p.missed, r.slot); !found {
+				p.missed = slices.Insert(p.missed, k, r.slot)
+			}
+		}
+	}
+	p.repair = len(p.missed) > 0
+}
+
+// awaited reports whether the reply of peer i to a request is still needed.
+func (c *replica) awaited(i int, r *outgoing) bool {
+	switch r.op {
+	case OpFetch:
+		return c.holds(r.slot) && !c.at(r.slot).chosen && c.at(r.slot).fetchedFrom == c.peers[i].id
+	case OpPrepare:
+		return c.inPhase(r.slot, roles.Preparing) && c.at(r.slot).attempt.Ballot == r.ballot && c.unanswered(r.slot, i)
+	}
+	return c.inPhase(r.slot, roles.Accepting) && c.at(r.slot).attempt.Ballot == r.ballot && c.unanswered(r.slot, i)
+}
+
+// unanswered reports whether peer i has yet to grant or reject our request for a slot.
+func (c *replica) unanswered(slot uint64, i int) bool {
+	switch {
+	case c.inPhase(slot, roles.Preparing):
+		p := c.at(slot).attempt
+		return !p.Prepared(c.q1) && !p.Promises.Has(i) && !p.rejects.Has(i)
+	case c.inPhase(slot, roles.Accepting):
+		p := c.at(slot).attempt
+		return !p.Learner.Acceptors.Has(i) && !p.rejects.Has(i)
+	}
+	return false
+}
+
+// queueRequests adds the new prepares and accepts to the queue of each peer.
+func (c *replica) queueRequests() {
+	for c.prepares.len() > 0 {
+		if slot := c.prepares.pop(); c.inPhase(slot, roles.Preparing) {
+			r := outgoing{op: OpPrepare, slot: slot, ballot: c.at(slot).attempt.Ballot}
+			for i := range c.peers {
+				if i != c.self {
+					c.peers[i].prepares.push(r)
+				}
+			}
+		}
+	}
+	for c.accepts.len() > 0 {
+		if slot := c.accepts.pop(); c.inPhase(slot, roles.Accepting) {
+			for i := range c.peers {
+				if i != c.self {
+					c.queueAccept(i, slot)
+				}
+			}
+		}
+	}
+}
+
+func (c *replica) queueAccept(i int, slot uint64) {
+	p, size := &c.peers[i], window.EncodedSize(c.log.At(slot).Size())
+	p.accepts.push(outgoing{op: OpAccept, slot: slot, ballot: c.at(slot).Accepted, size: size})
+	p.unsent += size
+}
+
+// sendPrepares adds phase 1a to the items for peer i, as far as its window allows.
+func (c *replica) sendPrepares(i int) {
+	for p := &c.peers[i]; p.prepares.len() > 0; p.prepares.drop(1) {
+		r := p.prepares.at(0)
+		if !c.inPhase(r.slot, roles.Preparing) || c.at(r.slot).attempt.Ballot != r.ballot {
+			continue
+		}
+		if p.link.InFlight()+len(p.fresh) >= p.link.Window() {
+			return
+		}
+		c.queueItem(i, false, Item{Op: OpPrepare, Slot: r.slot, Ballot: r.ballot})
+		p.ask(*r)
+	}
+}
+
+// sendAccepts sends phase 2a to peer i, as far as its window allows. An accept is dropped if its
+// slot is chosen while it waits; the peer then fetches the entry.
+func (c *replica) sendAccepts(now smr.Time, rd *smr.Ready, i int) {
+	p := &c.peers[i]
+	for budget := maxReadyBytes; p.accepts.len() > 0; {
+		first := p.accepts.at(0)
+		if !c.awaited(i, first) {
+			p.unsent -= p.accepts.pop().size
+			continue
+		}
+		if !p.link.Open() {
+			return
+		}
+		if budget <= 0 {
+			rd.More = true
+			return
+		}
+		lo, n := first.slot, 1
+		for size := first.size; n < p.accepts.len() && size < p.link.Chunk(); n++ {
+			r := p.accepts.at(n)
+			if r.slot != lo+uint64(n) || !c.awaited(i, r) {
+				break
+			}
+			size += r.size
+		}
+		body, next := c.pack(i, OpAccept, lo, lo+uint64(n)-1)
+		kind := smr.Replication
+		if c.at(lo).attempt.offeredTo.Has(i) {
+			kind = smr.CatchUp // see resendNow
+		}
+		c.sendEntries(now, rd, i, kind, body)
+		budget -= len(body)
+		for slot := lo; slot < next; slot++ {
+			r := p.accepts.pop()
+			p.unsent -= r.size
+			p.ask(r)
+			c.at(slot).attempt.offeredTo.Add(i)
+		}
+	}
+}
+
+// retransmit resends the requests that peer i has missed, as far as its link allows.
+func (c *replica) retransmit(now smr.Time, rd *smr.Ready, i int) {
+	p := &c.peers[i]
+	if !p.repair || !p.link.Open() {
+		return
+	}
+	p.repair = false
+	p.missed = slices.DeleteFunc(p.missed, func(slot uint64) bool {
+		return !c.unanswered(slot, i) || !c.at(slot).attempt.missed.Has(i)
+	})
+	c.gaps = c.gaps[:0]
+	for _, slot := range p.missed {
+		if n := len(c.gaps); n > 0 && c.gaps[n-1].Hi+1 == slot {
+			c.gaps[n-1].Hi = slot
+		} else if n < maxRepeat {
+			c.gaps = append(c.gaps, flow.Range{Lo: slot, Hi: slot})
+		} else {
+			break
+		}
+	}
+	p.link.Report(c.gaps)
+	for budget := maxReadyBytes; budget > 0; {
+		r, ok := p.link.NextRepair(now)
+		if !ok {
+			return
+		}
+		phase, hi := c.at(r.Lo).attempt.Phase, r.Lo
+		for hi < min(r.Hi, r.Lo+uint64(c.page(i)/ItemSize)-1) && c.inPhase(hi+1, phase) {
+			hi++
+		}
+		var body []byte
+		if phase == roles.Accepting {
+			var next uint64
+			body, next = c.pack(i, OpAccept, r.Lo, hi)
+			hi = next - 1
+		} else {
+			c.items = c.items[:0]
+			for slot := r.Lo; slot <= hi; slot++ {
+				c.items = AppendItem(c.items, Item{Op: OpPrepare, Slot: slot, Ballot: c.at(slot).attempt.Ballot})
+			}
+		}
+		for slot := r.Lo; slot <= hi; slot++ {
+			c.at(slot).attempt.repeated++
+		}
+		c.reached(probe.BasicRetransmitted)
+		size := c.build(now, rd, i, smr.CatchUp, c.items, nil, body)
+		p.link.Resend(now, size, flow.Range{Lo: r.Lo, Hi: hi})
+		budget -= size
+	}
+}
+
+// finishMessages completes the messages of this Ready to peer i. Only the last one gets the new
+// echo, because an echo must not overtake the replies that it covers.
+func (c *replica) finishMessages(i int) {
+	p := &c.peers[i]
+	if p.last == nil {
+		return
+	}
+	p.header.echo, p.header.flags = p.received, 0
+	if p.unreplied.len() > 0 {
+		p.header.echo = *p.unreplied.at(0)
+	}
+	if p.postponed > 0 || p.blocked.len() > 0 {
+		p.header.flags |= flagReplies
+	}
+	if p.prepares.len() > 0 || p.accepts.len() > 0 {
+		p.header.flags |= flagRequests
+	}
+	p.header.put(p.last)
+	p.last = nil
+
+	for k := p.asked.len() - 1; k >= 0 && p.asked.at(k).seq == unnumbered; k-- {
+		p.asked.at(k).seq = p.link.Seq()
+	}
+	for p.asked.len() > 0 && !c.awaited(i, p.asked.at(0)) { // bounds the queue if the peer is down
+		p.asked.drop(1)
+	}
+}
