@@ -99,7 +99,7 @@ func (c *replica) requeue(now smr.Time) {
 	if c.used >= c.log.Limit() {
 		c.trim()
 	}
-	for c.displaced.len() > 0 && c.used < c.log.Limit() {
+	for c.displaced.len() > 0 && c.used < c.log.Limit() && !c.lagging(now) {
 		seq := c.displaced.pop()
 		if tag, _, _ := c.values.get(seq); tag == 0 {
 			c.values.release(seq)
@@ -107,6 +107,18 @@ func (c *replica) requeue(now smr.Time) {
 		}
 		c.propose(now, c.used+1, seq)
 	}
+}
+
+// lagging reports whether slots are being chosen before their requests arrive here. The slot after
+// c.used is then already taken. A proposal in it would fail, and each peer would reply with the
+// chosen entry, which adds to the load that makes this replica lag.
+func (c *replica) lagging(now smr.Time) bool {
+	for i := range c.peers {
+		if c.peers[i].known > max(c.commit, c.requested) && c.responsive(now, i) {
+			return true
+		}
+	}
+	return false
 }
 
 // propose starts an attempt in a slot.

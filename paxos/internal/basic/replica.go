@@ -55,6 +55,7 @@ type replica struct {
 	mask       uint64
 	base       roles.Ballot // the ballot of the slot before log.First, if known
 	used       uint64       // the highest slot known to be in use
+	requested  uint64       // the highest slot for which a peer's prepare or accept has arrived
 	commit     uint64       // all slots up to here are known to be chosen
 	delivered  uint64       // all slots up to here were returned in Ready.Committed
 	applied    uint64       // all slots up to here are applied

@@ -114,7 +114,7 @@ func (c *replica) stepPrepare(now smr.Time, from int, it Item) {
 	if again {
 		c.reached(probe.BasicPrepareRepeated)
 	}
-	in.heard = now
+	in.heard, c.requested = now, max(c.requested, it.Slot)
 	if c.cfg.NonVoter && !in.chosen {
 		return // a non-voter does not promise, but it may send a chosen value like any learner
 	}
@@ -133,7 +133,7 @@ func (c *replica) stepAccept(now smr.Time, from int, it Item, sum uint32, data [
 	if again {
 		c.reached(probe.BasicAcceptRepeated)
 	}
-	in.heard = now
+	in.heard, c.requested = now, max(c.requested, it.Slot)
 	if !in.chosen && !again && it.Ballot >= in.Promised {
 		if !c.put(it.Slot, it.Ballot, sum, data, false) {
 			return // no room: drop the request
