@@ -145,7 +145,7 @@ func TestDependentDefaults(t *testing.T) {
 func TestRerun(t *testing.T) {
 	values := map[string][]string{
 		"protocol": {"raft", "multipaxos,paxos", "paxos", "raft,multipaxos,paxos"}, "nodes": {"3", "5", "7"},
-		"q1": {"0", "4", "5"}, "q2": {"0", "2", "5"}, "proposers": {"one", "all"}, "batch": {"1", "1024"}, "retain": {"0", "1KB", "3MiB"},
+		"q1": {"0", "4", "5"}, "q2": {"0", "2", "5"}, "proposers": {"one", "all"}, "batch": {"1", "1024"}, "retain": {"0", "1KB", "3MiB"}, "window": {"2MiB", "8MiB"},
 		"storage": {"memory", "disk"}, "fsync": {"always", "off"}, "keep": {"true"}, "sync-latency": {"0", "1.5ms", "2us"}, "dir": {"/tmp/a b", "it's", `back\slash`, "$HOME", "x"}, "gogc": {"100", "400"},
 		"network": {"sim", "inproc", "tcp"}, "processes": {"true", "false"}, "delay": {"0", "1ms", "20ms", "1h"}, "jitter": {"0", "1ns", "200us"}, "loss": {"0", "1%", "0.333"}, "bandwidth": {"0", "100Mbit/s", "1KB/s"},
 		"cluster": {"127.0.0.1:7000,127.0.0.1:7010,127.0.0.1:7020", "a:1"}, "load": {"127.0.0.1:7100", "a:1,127.0.0.1:7100"}, "certs": {"certs"}, "insecure": {"true"},
@@ -193,7 +193,7 @@ func TestRerun(t *testing.T) {
 
 // TestOptionsCoverConfig finds fields of the configuration that no flag sets.
 func TestOptionsCoverConfig(t *testing.T) {
-	fixed := map[string]bool{"Drain": true, "BatchBytes": true, "Window": true, "Matrix": true, "Evidence": true, "Transcript": true, "CostModel": true, "Meter": true, "Watch": true}
+	fixed := map[string]bool{"Drain": true, "BatchBytes": true, "Matrix": true, "Evidence": true, "Transcript": true, "CostModel": true, "Meter": true, "Watch": true}
 	changed := map[string]bool{}
 	for _, o := range config.RunSettings {
 		c := bench.Defaults()

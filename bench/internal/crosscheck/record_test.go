@@ -124,7 +124,9 @@ func record(cfg config.Config) (*recording, error) {
 	if err != nil {
 		return nil, err
 	}
-	r.run = &file.Runs[0]
+	if r.run = &file.Runs[0]; r.run.Stalled != "" { // it has no measured period
+		return nil, r.run.Err()
+	}
 	for i := range r.steps {
 		r.steps[i].at -= int64(start)
 	}
