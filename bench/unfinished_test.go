@@ -41,7 +41,9 @@ func TestUnavailabilityAtTheEndsOfThePeriod(t *testing.T) {
 		atLeast  bool
 	}{
 		"no response in the period": {func(c *bench.Config) {
-			c.Bandwidth, c.Size = 250_000, 1024
+			// The only command takes 8 s to transmit, which is longer than the period and the drain.
+			c.Bandwidth, c.Size, c.Clients, c.Warmup, c.Drain = 16<<10, 128<<10, 1, 0, time.Second
+			c.Heartbeat, c.ElectionMin, c.ElectionMax = time.Second, 20*time.Second, 40*time.Second
 		}, 5000 * ms, 5000 * ms, true},
 		"a period shorter than a round trip": {func(c *bench.Config) {
 			c.Delay, c.Jitter, c.Duration = 35*ms, 0, 50*ms
