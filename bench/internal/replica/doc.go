@@ -12,7 +12,7 @@
 //  5. Process the core's output: append records, send messages and apply committed entries
 //     (turn.go).
 //  6. Take a snapshot if the log has grown enough, and continue snapshot transfers
-//     (snapshot.go).
+//     (snapshot.go, snapshot_send.go).
 //  7. Flush messages and responses, and publish the replica's status (board.go).
 //
 // Each iteration polls the log near its start, because a completed sync may be what woke

@@ -28,7 +28,7 @@ func (r *Replica) receive(now smr.Time) (more bool) {
 		}
 		bytes += m.Size()
 		if m.Channel != channelCore {
-			r.tracePiece(watch.PieceReceived, m.From, m.Data, nil)
+			r.tracePiece(watch.PieceReceived, m.From, m.Channel, m.Data, nil)
 		}
 		switch m.Channel {
 		case channelCore:

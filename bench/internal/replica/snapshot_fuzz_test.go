@@ -20,11 +20,7 @@ func appendFrame(dst []byte, from smr.NodeID, channel uint8, data []byte) []byte
 
 // chunkOf is a chunk of a snapshot, with a header that says anything.
 func chunkOf(id, index, meta, total, offset uint64, piece []byte) []byte {
-	var b []byte
-	for _, v := range [...]uint64{id, index, meta, total, offset} {
-		b = binary.LittleEndian.AppendUint64(b, v)
-	}
-	return append(b, piece...)
+	return append(appendWords(nil, id, index, meta, total, offset, 1), piece...)
 }
 
 // FuzzChunk: whatever comes on the channels of snapshots is refused or does what a
@@ -42,9 +38,13 @@ func FuzzChunk(f *testing.F) {
 	halves = appendFrame(halves, 0, 0, nil)
 	halves = appendFrame(halves, 1, channelChunk, chunkOf(1, 77, 4, size, 50, whole[50:]))
 	f.Add(halves)
+	backwards := appendFrame(nil, 3, channelChunk, chunkOf(1, 77, 4, size, 0, nil))
+	backwards = appendFrame(backwards, 3, channelChunk, chunkOf(1, 77, 4, size, 50, whole[50:]))
+	f.Add(appendFrame(backwards, 3, channelChunk, chunkOf(1, 77, 4, size, 0, whole[:60])))
 	f.Add(appendFrame(nil, 1, channelChunk, chunkOf(1, 77, 1<<40, size+1<<40, 0, nil)))
-	acks := appendFrame(nil, 2, channelAck, binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(nil, 1), 60))
-	f.Add(appendFrame(acks, 2, channelAck, binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(nil, 1), 0)))
+	acks := appendFrame(nil, 2, channelAck, appendWords(nil, 1, 60, 1, 10, 19, 40, 49))
+	acks = appendFrame(acks, 0, 0, nil)
+	f.Add(appendFrame(acks, 2, channelAck, appendWords(nil, 1, 0, 0)))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		sim, from, to, cores, turn := pairOf(t, sessions, netsim.Link{}, 0)
 		image := from.State().AppendImage(nil)
@@ -65,12 +65,17 @@ func FuzzChunk(f *testing.F) {
 			switch channel {
 			case channelChunk:
 				s := &to.snapshot
-				had := len(s.bytes)
-				if !s.chunk(sim.Now(), who, frame) && (len(s.bytes) != had || to.State().Index != before) {
+				in := &s.in
+				had := in.received
+				if !s.chunk(sim.Now(), who, frame) && (in.received != had || to.State().Index != before) {
 					t.Fatal("a refused chunk was kept")
 				}
-				if len(s.bytes) > s.total || s.total > maxMeta+s.imageSize() || s.metaSize > s.total {
-					t.Fatalf("%d of %d bytes, %d of them meta", len(s.bytes), s.total, s.metaSize)
+				missing := uint64(0)
+				for _, g := range in.gaps {
+					missing += g.Hi - g.Lo + 1
+				}
+				if in.received+missing != in.extent || in.extent > in.total || len(in.bytes) > maxMeta+s.imageSize() || in.meta > in.total {
+					t.Fatalf("%d bytes received and %d missing up to offset %d of %+v", in.received, missing, in.extent, in.description)
 				}
 			case channelAck:
 				from.snapshot.ack(sim.Now(), who, frame)
@@ -82,8 +87,8 @@ func FuzzChunk(f *testing.F) {
 				t.Fatal("the sender's own state has changed")
 			}
 			for _, o := range from.snapshot.out {
-				if o.acked > o.sent || o.sent > len(o.bytes) {
-					t.Fatalf("%d bytes acknowledged, %d sent of %d", o.acked, o.sent, len(o.bytes))
+				if o.received > o.sent || o.sent > o.total {
+					t.Fatalf("%d bytes acknowledged, %d sent of %d", o.received, o.sent, o.total)
 				}
 			}
 			if s := to.State(); s.Index < before || s.Index != before && !damaged && cores[1].installed != s.Index {

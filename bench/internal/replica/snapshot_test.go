@@ -1,7 +1,6 @@
 package replica
 
 import (
-	"encoding/binary"
 	"errors"
 	"math/rand/v2"
 	"testing"
@@ -67,7 +66,7 @@ func pairOf(t testing.TB, sessions int, link netsim.Link, latency smr.Time) (sim
 		}
 		o := Options{
 			Protocol: smr.Protocol{New: func(smr.Config) (smr.Core, error) { return core, nil }},
-			Core:     smr.Config{ID: smr.NodeID(i + 1), MaxFrame: 4 << 10, ElectionMin: 100, ElectionMax: 200, Heartbeat: 30},
+			Core:     smr.Config{ID: smr.NodeID(i + 1), MaxFrame: 4 << 10, Inflight: 8 << 20, ElectionMin: 100, ElectionMax: 200, Heartbeat: 30},
 			Sessions: sessions, Keys: 10, Batch: 1,
 		}
 		replicas[i], _, err = New(o, Parts{
@@ -157,10 +156,10 @@ func TestAHungSnapshotSilencesItsReplica(t *testing.T) {
 // another sender's transfer, while chunks in the middle are under way.
 func TestATransferGivenUpBeginsAgain(t *testing.T) {
 	_, _, to, cores, turn := pair(t, netsim.Link{Delay: netsim.Uniform(5, 0)}, 0)
-	for len(to.snapshot.bytes) == 0 {
+	for to.snapshot.in.received == 0 {
 		turn()
 	}
-	to.snapshot.from, to.snapshot.id, to.snapshot.bytes = 3, 9, nil
+	to.snapshot.in = incoming{}
 	for turns := 0; cores[1].installed == 0; turns++ {
 		if turns > 1000 {
 			t.Fatal("the snapshot does not arrive")
@@ -185,15 +184,11 @@ func TestSendersDoNotUndoOneAnother(t *testing.T) {
 		}
 		for i := range senders {
 			s := &senders[i]
-			if to.snapshot.from != s.id { // as its acknowledgements tell it
+			if to.snapshot.in.from != s.id { // as its acknowledgements tell it
 				s.sent = 0
 			}
 			end := min(s.sent+piece, len(whole))
-			var chunk []byte
-			for _, v := range [...]uint64{uint64(s.id), 77, 4, uint64(len(whole)), uint64(s.sent), 0} {
-				chunk = binary.LittleEndian.AppendUint64(chunk, v)
-			}
-			if !to.snapshot.chunk(sim.Now(), s.id, append(chunk, whole[s.sent:end]...)) {
+			if !to.snapshot.chunk(sim.Now(), s.id, chunkOf(uint64(s.id), 77, 4, uint64(len(whole)), uint64(s.sent), whole[s.sent:end])) {
 				t.Fatal("malformed")
 			}
 			s.sent = end
@@ -219,13 +214,7 @@ func TestChunksThatNobodySent(t *testing.T) {
 	_, from, to, _, _ := pair(t, netsim.Link{}, 0)
 	s := &to.snapshot
 	good := func(id, index, meta, total, offset uint64, n int) []byte {
-		b := make([]byte, chunkHeader+n)
-		for i, v := range []uint64{id, index, meta, total, offset} {
-			for j := range 8 {
-				b[8*i+j] = byte(v >> (8 * j))
-			}
-		}
-		return b
+		return chunkOf(id, index, meta, total, offset, make([]byte, n))
 	}
 	size := uint64(from.snapshot.imageSize())
 	if !s.chunk(0, 1, good(1, 9, 4, size+4, 0, 10)) {
@@ -246,8 +235,8 @@ func TestChunksThatNobodySent(t *testing.T) {
 			t.Errorf("%s: accepted", name)
 		}
 	}
-	if len(s.bytes) != 10 {
-		t.Fatalf("%d bytes kept", len(s.bytes))
+	if s.in.received != 10 {
+		t.Fatalf("%d bytes kept", s.in.received)
 	}
 }
 
@@ -258,7 +247,7 @@ func TestADamagedSnapshotIsReported(t *testing.T) {
 	var problem error
 	to.Failed = func(_ smr.NodeID, err error) { problem = err }
 	s := &to.snapshot
-	s.index, s.metaSize, s.bytes = 5, 0, make([]byte, s.imageSize())
+	s.in.index, s.in.bytes = 5, make([]byte, s.imageSize())
 	s.install(0)
 	if !errors.Is(problem, ErrImage) {
 		t.Fatalf("problem: %v", problem)

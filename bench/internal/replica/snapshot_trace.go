@@ -1,7 +1,6 @@
 package replica
 
 import (
-	"encoding/binary"
 	"fmt"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -9,15 +8,23 @@ import (
 )
 
 // tracePiece reports a snapshot chunk or its acknowledgement, which cores do not see.
-func (r *Replica) tracePiece(k watch.Kind, peer smr.NodeID, head, body []byte) {
-	if r.Pieces == nil || len(head) < ackSize {
+func (r *Replica) tracePiece(k watch.Kind, peer smr.NodeID, channel uint8, head, body []byte) {
+	if r.Pieces == nil {
 		return
 	}
-	le, e := binary.LittleEndian, watch.Event{Kind: k, Node: r.id, Peer: peer}
-	if size := len(head) + len(body); len(head) >= chunkHeader {
-		e.Text = fmt.Sprintf("snapshot %d up to entry %d: %d bytes at offset %d of %d", le.Uint64(head), le.Uint64(head[8:]), size-chunkHeader, le.Uint64(head[32:]), le.Uint64(head[24:]))
+	e := watch.Event{Kind: k, Node: r.id, Peer: peer}
+	var a chunkAck
+	if c, ok := decodeChunk(head); ok && channel == channelChunk {
+		e.Text = fmt.Sprintf("snapshot %d up to entry %d: %d bytes at offset %d of %d", c.id, c.index, len(c.data)+len(body), c.offset, c.total)
+	} else if channel != channelAck || !a.decode(head) {
+		return
+	} else if a.echo == 0 {
+		e.Text = fmt.Sprintf("snapshot %d: unknown transfer", a.id)
 	} else {
-		e.Text = fmt.Sprintf("snapshot %d: %d bytes received", le.Uint64(head), le.Uint64(head[8:]))
+		e.Text = fmt.Sprintf("snapshot %d: %d bytes received", a.id, a.received)
+		if len(a.gaps) > 0 {
+			e.Text += fmt.Sprintf(", first gap at offset %d", a.gaps[0].Lo)
+		}
 	}
 	r.Pieces(&e)
 }

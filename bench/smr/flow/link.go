@@ -120,6 +120,14 @@ func (l *Link) Reset(now smr.Time) {
 	l.repairs.reset(l.seq)
 }
 
+// SlowStart reduces the window and the message size to their minimums, from which they grow with
+// each round trip. Call it before a bulk transfer, which would otherwise fill the whole window
+// before any reply could reveal a queue.
+func (l *Link) SlowStart() {
+	l.setChunk(minChunk)
+	l.window = min(2*l.chunk, l.maxWindow)
+}
+
 // measure adjusts the window and the message size after m was acknowledged.
 func (l *Link) measure(now smr.Time, m *message) {
 	rtt := max(now-m.sentAt, 1)

@@ -1,0 +1,164 @@
+package replica
+
+import (
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/flow"
+	"github.com/consbench/consbench/bench/smr/probe"
+)
+
+// firstChunk is the number of bytes that are sent before the receiver accepts a transfer.
+const firstChunk = 1 << 10
+
+// outgoing is the transfer of a snapshot to one peer. Its flow.Link decides how much is in flight,
+// how large the chunks are, and which ranges are resent. Timers only send probes, whose replies
+// reveal a lost chunk or acknowledgement.
+type outgoing struct {
+	peer   smr.NodeID
+	wanted bool // the core has asked for it since the last turn
+	link   flow.Link
+
+	description // id is 0 if no transfer is in progress
+	bytes       []byte
+	sent        uint64 // every byte before this offset has been sent at least once
+	received    uint64 // the number of bytes that the peer has
+	accepted    bool   // the peer has acknowledged a chunk of this transfer
+
+	progress smr.Time // when the transfer began or received last grew
+	lastSent smr.Time
+	probeIn  smr.Time // the time from lastSent to the next probe
+}
+
+// wanted records that the core has requested a snapshot for peer.
+func (s *snapshotter) wanted(peer smr.NodeID) {
+	for i := range s.out {
+		if s.out[i].peer == peer {
+			s.out[i].wanted = true
+			return
+		}
+	}
+	// The transfer aims for half of the core's queueing delay. Otherwise the core would see its
+	// heartbeats wait in a queue, and would take their low rate for the capacity of the link.
+	cfg := s.r.Core
+	cfg.Heartbeat /= 2
+	s.out = append(s.out, outgoing{peer: peer, wanted: true, link: flow.NewLink(&cfg)})
+}
+
+// send continues all transfers and returns when it must be called again.
+func (r *Replica) send(now smr.Time) smr.Time {
+	s := &r.snapshot
+	wake := smr.Never
+	for i := range s.out {
+		o := &s.out[i]
+		wanted := o.wanted
+		o.wanted = false
+		arrived, idle := o.received == o.total, now >= s.idleAt(o)
+		switch {
+		case o.id == 0 && !wanted:
+			continue
+		case !wanted && (arrived || idle):
+			if !arrived {
+				r.Core.Probes.Hit(probe.ReplicaSnapshotAbandoned)
+			}
+			o.id = 0 // The peer has caught up, or the core no longer leads.
+			continue
+		case o.id == 0 || arrived && idle:
+			s.begin(now, o) // This is the first snapshot, or the previous one was not enough.
+		case arrived:
+			wake = min(wake, s.idleAt(o))
+			continue
+		}
+		s.transmit(now, o)
+		wake = min(wake, o.lastSent+o.probeIn)
+	}
+	return wake
+}
+
+// silence returns how long a peer that is up may take to respond on a link without a queue.
+func (s *snapshotter) silence() smr.Time { return max(s.r.Core.ElectionMin, 2*s.r.Core.Heartbeat) }
+
+// idleAt returns when a transfer without further progress counts as idle. The upper bound prevents
+// one delayed reply from holding back the next transfer.
+func (s *snapshotter) idleAt(o *outgoing) smr.Time {
+	return o.progress + min(max(2*o.link.RoundTrip(), s.silence()), 16*s.silence())
+}
+
+// begin starts a transfer of the current state.
+func (s *snapshotter) begin(now smr.Time, o *outgoing) {
+	s.r.Core.Probes.Hit(probe.ReplicaSnapshotSent)
+	s.ids++
+	o.bytes = s.r.core.Meta(s.r.state.Index, o.bytes[:0])
+	meta := len(o.bytes)
+	o.bytes = s.r.state.AppendImage(o.bytes)
+	o.description = description{s.ids, s.r.state.Index, uint64(meta), uint64(len(o.bytes))}
+	o.received, o.accepted, o.progress, o.probeIn = 0, false, now, s.r.Core.Heartbeat
+	o.link.Reset(now)
+	o.link.SlowStart()
+	if o.link.RoundTrip() == 0 {
+		// A probe measures the round trip without the time that it takes to send a chunk.
+		s.sendChunk(now, o, 0, 0, o.link.Send(now, chunkHeader))
+	}
+	o.sent = o.chunkEnd(0, min(o.total, firstChunk))
+	s.sendChunk(now, o, 0, o.sent, o.link.Send(now, chunkHeader+int(o.sent)))
+}
+
+// transmit sends the missing ranges and then new data, as far as the window allows. It sends a
+// probe if nothing has been sent for a while.
+func (s *snapshotter) transmit(now smr.Time, o *outgoing) {
+	for gap, ok := o.link.NextRepair(now); ok; gap, ok = o.link.NextRepair(now) {
+		s.r.Core.Probes.Hit(probe.ReplicaSnapshotResent)
+		end := o.chunkEnd(gap.Lo, gap.Hi+1)
+		s.sendChunk(now, o, gap.Lo, end, o.link.Resend(now, chunkHeader+int(end-gap.Lo), flow.Range{Lo: gap.Lo, Hi: end - 1}))
+	}
+	for o.accepted && o.sent < o.total && o.link.Open() {
+		end := o.chunkEnd(o.sent, o.total)
+		s.sendChunk(now, o, o.sent, end, o.link.Send(now, chunkHeader+int(end-o.sent)))
+		o.sent = end
+	}
+	if now < o.lastSent+o.probeIn {
+		return
+	}
+	offset := o.sent
+	if !o.accepted {
+		offset = 0 // Only a chunk at offset 0 can start a transfer at the receiver.
+	}
+	s.sendChunk(now, o, offset, offset, o.link.Send(now, chunkHeader))
+	o.probeIn = min(2*o.probeIn, s.silence())
+}
+
+// chunkEnd returns the end of the chunk that starts at from and must not extend beyond limit.
+func (o *outgoing) chunkEnd(from, limit uint64) uint64 {
+	return min(from+uint64(o.link.Chunk()), limit)
+}
+
+func (s *snapshotter) sendChunk(now smr.Time, o *outgoing, from, to, seq uint64) {
+	c := chunk{description: o.description, offset: from, seq: seq}
+	s.head = c.appendHeader(s.head[:0])
+	s.frame(now, o.peer, channelChunk, o.bytes[from:to])
+	o.lastSent = now
+}
+
+// ack processes an acknowledgement and reports whether it was well formed.
+func (s *snapshotter) ack(now smr.Time, from smr.NodeID, data []byte) (ok bool) {
+	a := &s.lastAck
+	if !a.decode(data) {
+		return false
+	}
+	for i := range s.out {
+		o := &s.out[i]
+		switch {
+		case o.peer != from || o.id != a.id || o.id == 0:
+		case a.received > o.sent || len(a.gaps) > 0 && a.gaps[len(a.gaps)-1].Hi >= o.sent:
+			return false
+		case a.echo == 0:
+			s.r.Core.Probes.Hit(probe.ReplicaSnapshotRefused)
+			o.id = 0 // The receiver has crashed or turned to another sender, so start again.
+		case o.link.Acked(now, a.echo):
+			o.link.Report(a.gaps)
+			if a.received > o.received || !o.accepted {
+				o.progress = now
+			}
+			o.received, o.accepted, o.probeIn = a.received, true, s.r.Core.Heartbeat
+		}
+	}
+	return true
+}
