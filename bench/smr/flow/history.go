@@ -7,8 +7,9 @@ type message struct {
 	seq         uint64
 	sentAt      smr.Time
 	size        int
-	end         uint64 // Link.sent, including this message
-	ackedBefore uint64 // Link.acked when the message was sent
+	end         uint64   // Link.sent, including this message
+	ackedBefore uint64   // Link.acked when the message was sent
+	ackedAt     smr.Time // Link.ackedAt when the message was sent
 }
 
 // maxHistory bounds the memory that is used for a peer that never replies.

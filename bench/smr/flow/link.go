@@ -29,10 +29,11 @@ type Link struct {
 	chunk   int  // the limit on the size of a message
 	limited bool // chunk reflects the link's capacity, and not merely a lack of measurements
 
-	seq     uint64 // the number of the last message sent
-	echo    uint64 // the highest number that the peer has echoed
-	sent    uint64 // the bytes of all messages up to seq
-	acked   uint64 // the bytes of all messages up to echo, whether they arrived or were lost
+	seq     uint64   // the number of the last message sent
+	echo    uint64   // the highest number that the peer has echoed
+	sent    uint64   // the bytes of all messages up to seq
+	acked   uint64   // the bytes of all messages up to echo, whether they arrived or were lost
+	ackedAt smr.Time // when acked last grew, or when the link last ceased to be idle
 	history history
 
 	delay delay
@@ -82,8 +83,11 @@ func (l *Link) RoundTrip() smr.Time { return l.delay.latest }
 // Send records a message of the given size and returns its number. Numbers start at 1 and
 // are never reused. Call it for heartbeats too; they may be sent while the window is full.
 func (l *Link) Send(now smr.Time, size int) (seq uint64) {
+	if l.InFlight() == 0 {
+		l.ackedAt = now
+	}
 	l.seq++
-	l.history.push(message{seq: l.seq, sentAt: now, size: size, end: l.sent + uint64(size), ackedBefore: l.acked})
+	l.history.push(message{seq: l.seq, sentAt: now, size: size, end: l.sent + uint64(size), ackedBefore: l.acked, ackedAt: l.ackedAt})
 	l.sent += uint64(size)
 	return l.seq
 }
@@ -98,9 +102,10 @@ func (l *Link) Acked(now smr.Time, seq uint64) (current bool) {
 	l.echo = seq
 	l.retire(seq)
 	if m := l.history.popThrough(seq); m != nil {
-		l.acked = m.end
+		bytes := m.end - l.acked
+		l.acked, l.ackedAt = m.end, now
 		if m.seq == seq {
-			l.measure(now, m)
+			l.measure(now, m, bytes)
 		}
 	}
 	return true
@@ -128,10 +133,17 @@ func (l *Link) SlowStart() {
 	l.window = min(2*l.chunk, l.maxWindow)
 }
 
-// measure adjusts the window and the message size after m was acknowledged.
-func (l *Link) measure(now smr.Time, m *message) {
+// measure adjusts the window and the message size after a reply has acknowledged m. bytes is the
+// size of m and of the earlier messages that had no reply of their own.
+func (l *Link) measure(now smr.Time, m *message, bytes uint64) {
 	rtt := max(now-m.sentAt, 1)
-	queued := l.delay.sample(rtt, l.target/2)
+	step := l.target / 2
+	if l.window < l.maxWindow {
+		// A limited link carries about one window per round trip. If it is very slow or loses
+		// replies, the time to send these bytes explains a larger increase.
+		step = max(step, 2*l.delay.latest*smr.Time(min(bytes, uint64(l.window)))/smr.Time(l.window))
+	}
+	queued := l.delay.sample(rtt, step)
 	wanted := rtt - queued + l.target // the round-trip time at the target delay
 	if queued <= l.target/4 {
 		l.meter = meter{}
@@ -142,8 +154,9 @@ func (l *Link) measure(now smr.Time, m *message) {
 	if queued > l.target {
 		return
 	}
-	// These bytes were delivered within one round trip, which is a lower bound on the capacity.
-	delivered := int64(m.end - m.ackedBefore)
+	// The bytes delivered per round trip are a lower bound on the capacity. After a loss, the reply
+	// to a later heartbeat also covers bytes that left the link before that heartbeat was sent.
+	delivered := int64(scale(int64(m.end-m.ackedBefore), rtt, max(now-m.ackedAt, rtt)))
 	if l.window < l.maxWindow {
 		window := scale(delivered, wanted, rtt)
 		if queued <= l.target/4 {
