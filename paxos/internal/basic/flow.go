@@ -232,6 +232,9 @@ func (c *replica) retransmit(now smr.Time, rd *smr.Ready, i int) {
 	})
 	c.gaps = c.gaps[:0]
 	for _, slot := range p.missed {
+		if c.beingFetched(now, slot) {
+			continue
+		}
 		if n := len(c.gaps); n > 0 && c.gaps[n-1].Hi+1 == slot {
 			c.gaps[n-1].Hi = slot
 		} else if n < maxRepeat {

@@ -95,11 +95,15 @@ func (c *replica) tooManyOpen(size int) bool {
 
 // requeue proposes displaced values again in later slots. It drops values that were reported as
 // lost, because their clients retry them.
+//
+// It waits while slots are being chosen before their requests arrive here, because the slot after
+// c.used is then already taken. A proposal in it would fail, and the replies would add to the load
+// that makes this replica lag.
 func (c *replica) requeue(now smr.Time) {
 	if c.used >= c.log.Limit() {
 		c.trim()
 	}
-	for c.displaced.len() > 0 && c.used < c.log.Limit() && !c.lagging(now) {
+	for c.displaced.len() > 0 && c.used < c.log.Limit() && now >= c.lagsUntil {
 		seq := c.displaced.pop()
 		if tag, _, _ := c.values.get(seq); tag == 0 {
 			c.values.release(seq)
@@ -107,18 +111,6 @@ func (c *replica) requeue(now smr.Time) {
 		}
 		c.propose(now, c.used+1, seq)
 	}
-}
-
-// lagging reports whether slots are being chosen before their requests arrive here. The slot after
-// c.used is then already taken. A proposal in it would fail, and each peer would reply with the
-// chosen entry, which adds to the load that makes this replica lag.
-func (c *replica) lagging(now smr.Time) bool {
-	for i := range c.peers {
-		if c.peers[i].known > max(c.commit, c.requested) && c.responsive(now, i) {
-			return true
-		}
-	}
-	return false
 }
 
 // propose starts an attempt in a slot.
@@ -277,6 +269,7 @@ func (c *replica) countAccepted(now smr.Time, p *attempt, from int, b roles.Ball
 	// had to adopt it.
 	c.notices[c.noticed%maxNotices] = notice{p.slot, b, p.offeredTo, c.at(p.slot).contested}
 	c.noticed++
+	c.requested = max(c.requested, p.slot)
 	c.urgent = c.urgent || c.at(p.slot).contested
 	c.choose(now, p.slot, b)
 }

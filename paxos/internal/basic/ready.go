@@ -165,7 +165,11 @@ func (c *replica) reply(r request) (needsEntry bool) {
 	accepted := r.op == OpAccept && in.Accepted == r.ballot && !c.cfg.NonVoter
 	switch {
 	case in.chosen && !accepted:
-		return true
+		if r.op == OpFetch || c.peers[r.to].link.Window() == c.cfg.Inflight {
+			return r.slot > c.peers[r.to].known
+		}
+		// The link is busy. The proposer may have the entry, and otherwise it fetches a single copy.
+		c.queueItem(r.to, true, Item{Op: OpChosen, Slot: r.slot, Ballot: in.Accepted})
 	case in.Accepted != 0 && !c.onDisk(r.slot), in.Promised != in.Accepted && !c.promiseOnDisk(in):
 		c.reached(probe.BasicReplyWaitsAgain)
 		r.wait, r.postponed = c.loggedBy(in), true // the state has changed again: reply once that is durable

@@ -55,7 +55,7 @@ type replica struct {
 	mask       uint64
 	base       roles.Ballot // the ballot of the slot before log.First, if known
 	used       uint64       // the highest slot known to be in use
-	requested  uint64       // the highest slot for which a peer's prepare or accept has arrived
+	requested  uint64       // the highest slot for which a peer's request has arrived or ours has succeeded
 	commit     uint64       // all slots up to here are known to be chosen
 	delivered  uint64       // all slots up to here were returned in Ready.Committed
 	applied    uint64       // all slots up to here are applied
@@ -71,6 +71,7 @@ type replica struct {
 	// This replica's proposals.
 	values    valueStore
 	displaced fifo[uint64] // displaced values that wait for a new slot
+	lagsUntil smr.Time     // displaced values wait until this time (see requeue)
 	spare     []*attempt   // finished attempts, for reuse
 	prepares  fifo[uint64] // slots whose prepare must be sent
 	accepts   fifo[uint64] // slots whose accept must be sent

@@ -42,6 +42,9 @@ func (c *replica) Step(now smr.Time, from smr.NodeID, frame []byte) error {
 	if p.known+1 >= c.log.First() {
 		p.snapshot = false
 	}
+	if advanced && b.Known > c.requested {
+		c.lagsUntil = now + 2*c.cfg.Heartbeat
+	}
 	entries := b.Entries
 	for i := range b.Len() {
 		it := b.Item(i)

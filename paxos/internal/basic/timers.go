@@ -163,11 +163,17 @@ func (c *replica) arriving(now smr.Time, slot uint64) bool {
 		now-in.heard < c.patience()+c.peers[i].link.RoundTrip()
 }
 
+// beingFetched reports whether a responsive peer has been asked for the chosen entry of a slot.
+func (c *replica) beingFetched(now smr.Time, slot uint64) bool {
+	from := c.at(slot).fetchedFrom
+	return from != smr.None && c.responsive(now, c.cfg.Position(from))
+}
+
 // fetchSlot asks peer i for the chosen entry of a slot, unless an earlier fetch is still expected
 // to bring it.
 func (c *replica) fetchSlot(now smr.Time, i int, slot uint64) {
 	in, p := c.at(slot), &c.peers[i]
-	if in.fetchedFrom != smr.None && (c.responsive(now, c.cfg.Position(in.fetchedFrom)) || !c.responsive(now, i)) {
+	if c.beingFetched(now, slot) || in.fetchedFrom != smr.None && !c.responsive(now, i) {
 		return
 	}
 	in.fetchedFrom = p.id
