@@ -279,7 +279,7 @@ var infos = [Count]Info{
 	BasicValueReplaced:      {"value-replaced", basic, "a later promise reported a proposal with a higher ballot"},
 	BasicOwnValueKept:       {"own-value-kept", basic, "a proposer adopted the value that its local acceptor had accepted"},
 	BasicRejectedByQuorum:   {"rejected-by-quorum", basic, "a proposer gave up because too many acceptors had rejected its ballot"},
-	BasicRejectedInTime:     {"rejected-in-time", basic, "a proposer timed out after one acceptor rejected its ballot and others did not reply"},
+	BasicRejectedInTime:     {"rejected-in-time", basic, "a proposer gave up after one acceptor rejected its ballot and others did not reply"},
 	BasicOutbidPreparing:    {"outbid-preparing", basic, "the local acceptor promised a rival's ballot while the local proposer was in phase 1"},
 	BasicOutbidAccepting:    {"outbid-accepting", basic, "the local acceptor accepted a rival's proposal while the local proposal was in flight"},
 	BasicDuel:               {"duel", basic, "a proposer was preempted three times in a row"},

@@ -72,6 +72,9 @@ func (c *replica) responsive(now smr.Time, i int) bool {
 	return now-c.peers[i].echoedAt < c.patience()
 }
 
+// congested reports whether the link to peer i has had a queue that still limits its window.
+func (c *replica) congested(i int) bool { return c.peers[i].link.Window() < c.cfg.Inflight }
+
 // stepHeader handles the numbers and flags of a message from peer i. Call it after the items,
 // because they may answer the requests that the message echoes.
 func (c *replica) stepHeader(now smr.Time, i int, h header) {

@@ -103,7 +103,7 @@ func (c *replica) requeue(now smr.Time) {
 	if c.used >= c.log.Limit() {
 		c.trim()
 	}
-	for c.displaced.len() > 0 && c.used < c.log.Limit() && now >= c.lagsUntil {
+	for c.displaced.len() > 0 && c.used < c.log.Limit() && now >= c.lagsUntil && c.Room() > 0 {
 		seq := c.displaced.pop()
 		if tag, _, _ := c.values.get(seq); tag == 0 {
 			c.values.release(seq)
@@ -374,10 +374,25 @@ func (c *replica) freeAttempt(p *attempt) {
 	c.spare = append(c.spare, p)
 }
 
+// rivalDelayed reports whether the proposer that preempted an attempt is probably still at work on
+// the slot, and is slow only because the network is busy. The proposer with the highest ballot never
+// waits for another one, and the wait is finite because the rival may lack a quorum.
+func (c *replica) rivalDelayed(now smr.Time, p *attempt) bool {
+	i := c.cfg.Position(max(p.Higher, c.at(p.slot).Promised).Node())
+	if i < 0 || i == c.self {
+		return false
+	}
+	rival := &c.peers[i]
+	return now-rival.heardItems < c.patience() && now-p.sent < 8*c.cfg.ElectionMax+rival.link.RoundTrip() &&
+		(c.congested(i) || rival.flags&flagRequests != 0)
+}
+
 // retry handles an attempt whose deadline has passed.
 func (c *replica) retry(now smr.Time, p *attempt) {
 	switch {
 	case p.Phase == roles.Idle && c.cutOff: // a higher ballot would only disrupt proposers that have a quorum
+		c.schedule(p, now+c.cfg.Heartbeat)
+	case p.Phase == roles.Idle && c.rivalDelayed(now, p):
 		c.schedule(p, now+c.cfg.Heartbeat)
 	case p.Phase == roles.Idle:
 		c.prepare(now, p)

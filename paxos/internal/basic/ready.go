@@ -165,7 +165,7 @@ func (c *replica) reply(r request) (needsEntry bool) {
 	accepted := r.op == OpAccept && in.Accepted == r.ballot && !c.cfg.NonVoter
 	switch {
 	case in.chosen && !accepted:
-		if r.op == OpFetch || c.peers[r.to].link.Window() == c.cfg.Inflight {
+		if r.op == OpFetch || !c.congested(r.to) {
 			return r.slot > c.peers[r.to].known
 		}
 		// The link is busy. The proposer may have the entry, and otherwise it fetches a single copy.

@@ -160,7 +160,7 @@ func (c *replica) arriving(now smr.Time, slot uint64) bool {
 	in := c.at(slot)
 	i := c.cfg.Position(in.Promised.Node())
 	return i >= 0 && i != c.self && c.peers[i].known < slot && now-c.peers[i].heardItems < c.cfg.Heartbeat &&
-		now-in.heard < c.patience()+c.peers[i].link.RoundTrip()
+		now-max(in.heard, c.peers[i].backlogged) < c.patience()+c.peers[i].link.RoundTrip()
 }
 
 // beingFetched reports whether a responsive peer has been asked for the chosen entry of a slot.
