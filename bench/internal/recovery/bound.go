@@ -48,12 +48,16 @@ type Cluster struct {
 // SteadyLatency returns the longest response time in the steady state. Each phase of the protocol
 // takes a round trip, a sync in progress and a sync of its own, and may wait for one other command
 // on the link. The command itself is transmitted once.
+//
+// With two phases, requests of the first phase queue behind entries and are answered in groups, even
+// without a fault. A phase may then wait for the whole busy period that one command starts.
 func (c Cluster) SteadyLatency() smr.Time {
 	phases, transmit := smr.Time(1), smr.Time(second/c.Capacity)
+	wait := transmit
 	if c.Leaderless {
-		phases = 2
+		phases, wait = 2, c.Drain(1)
 	}
-	return phases*(2*c.Delay+2*c.Sync+transmit) + transmit
+	return phases*(2*c.Delay+2*c.Sync+wait) + transmit
 }
 
 // Election returns the time of an election without split votes: the longest election timeout plus
