@@ -53,6 +53,9 @@ func NewLink(cfg *smr.Config) Link {
 	if cfg.Bandwidth > 0 {
 		l.maxChunk = min(l.maxChunk, max(scale(cfg.Bandwidth, l.chunkTime, smr.Time(time.Second)), minChunk))
 		l.chunk, l.limited = l.maxChunk, true
+		// Without this limit, the first backlog would fill the link before it has been measured.
+		// A round trip is shorter than the election timeout, or no leader would last.
+		l.window = min(max(scale(cfg.Bandwidth, cfg.ElectionMin, smr.Time(time.Second)), 2*l.chunk), l.maxWindow)
 	}
 	return l
 }
