@@ -207,3 +207,29 @@ func TestBasicNumbersWrap(t *testing.T) {
 		t.Fatalf("sent %d, echoed %d", link.Seq(), link.Echo())
 	}
 }
+
+// A replica whose clients have left gives up a value that keeps losing its slot.
+func TestBasicIdleLoserGivesUp(t *testing.T) {
+	for _, idle := range []bool{false, true} {
+		l := newLab(t, labConfig(3))
+		l.propose(1, "a")
+		if idle {
+			l.now += l.cfg.ElectionMin
+		}
+		for _, v := range []string{"b", "c"} {
+			l.take(1, 0) // n2 does not see that the slot is in use
+			l.propose(2, v)
+			for len(l.net) > 0 {
+				l.take(1, 0)
+				l.step(l.take(0, 0))
+			}
+			notice := AppendItem(AppendBatchHead(nil, 0), Item{Op: OpChosen, Slot: l.core(2).commit, Ballot: roles.NewBallot(1, 2)})
+			FinishBatch(notice)
+			l.step([]flight{{from: 2, to: 1, data: notice}})
+		}
+		l.wantCommitted(1, "b", "c")
+		if lost, retried := len(l.lost[0]) == 1, l.core(1).at(3).attempt != nil; lost != idle || retried == idle {
+			t.Errorf("idle %v: lost %v, retried %v", idle, lost, retried)
+		}
+	}
+}

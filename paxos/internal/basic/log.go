@@ -229,10 +229,7 @@ func (c *replica) Installed(now smr.Time, index uint64, meta []byte) {
 			case seq == 0:
 			case offered: // the snapshot does not show whether this value was chosen
 				c.reached(probe.BasicTagsLost)
-				if tag, _, _ := c.values.get(seq); tag != 0 {
-					c.lost = append(c.lost, tag)
-				}
-				c.values.release(seq)
+				c.giveUp(seq)
 			default:
 				c.displaced.push(seq)
 			}

@@ -71,6 +71,7 @@ func (c *replica) Propose(now smr.Time, tag smr.Tag, data []byte) error {
 		c.reached(probe.BasicWindowFull)
 		return smr.ErrFull
 	}
+	c.proposedAt = now
 	c.propose(now, c.used+1, seq)
 	c.updateTimers(now)
 	return nil
@@ -344,6 +345,9 @@ func (c *replica) checkPreempted(now smr.Time, slot uint64) {
 
 // finishAttempt ends the attempt in a chosen slot. If the slot has a different value from ours, it
 // queues our value for a later slot.
+//
+// A value that loses repeatedly is given up if no new commands arrive here. Its clients have then
+// probably moved to the winning proposer, which further attempts would only disrupt.
 func (c *replica) finishAttempt(now smr.Time, p *attempt) {
 	seq := p.value
 	own := false
@@ -360,9 +364,21 @@ func (c *replica) finishAttempt(now smr.Time, p *attempt) {
 	c.freeAttempt(p)
 	if seq != 0 && !own {
 		c.reached(probe.BasicValueBeaten)
+		if c.values.displace(seq) && now-c.proposedAt >= max(c.cfg.ElectionMin, 8*c.rtt.mean) && c.Room() > 0 {
+			c.giveUp(seq)
+			return
+		}
 		c.displaced.push(seq)
 		c.requeue(now)
 	}
+}
+
+// giveUp drops one of our values and reports it as lost.
+func (c *replica) giveUp(seq uint64) {
+	if tag, _, _ := c.values.get(seq); tag != 0 {
+		c.lost = append(c.lost, tag)
+	}
+	c.values.release(seq)
 }
 
 func (c *replica) freeAttempt(p *attempt) {

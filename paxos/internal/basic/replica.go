@@ -69,20 +69,21 @@ type replica struct {
 	lastBallot roles.Ballot // the ballot under which lastSlot was chosen
 
 	// This replica's proposals.
-	values    valueStore
-	displaced fifo[uint64] // displaced values that wait for a new slot
-	lagsUntil smr.Time     // displaced values wait until this time (see requeue)
-	spare     []*attempt   // finished attempts, for reuse
-	prepares  fifo[uint64] // slots whose prepare must be sent
-	accepts   fifo[uint64] // slots whose accept must be sent
-	preparing int          // bytes of our values that have a slot but have not reached phase 2
-	votes     fifo[vote]   // local promises and acceptances that are not yet durable
-	lost      []smr.Tag
-	notices   []notice // a ring buffer of the slots chosen under our ballots
-	noticed   uint64   // the total number of notices
-	needsRoom bool     // an attempt waits for room in the log to start phase 2
-	urgent    bool     // a competing proposer is waiting for the notices
-	rtt       roundTrip
+	values     valueStore
+	displaced  fifo[uint64] // displaced values that wait for a new slot
+	lagsUntil  smr.Time     // displaced values wait until this time (see requeue)
+	proposedAt smr.Time     // when Propose last succeeded
+	spare      []*attempt   // finished attempts, for reuse
+	prepares   fifo[uint64] // slots whose prepare must be sent
+	accepts    fifo[uint64] // slots whose accept must be sent
+	preparing  int          // bytes of our values that have a slot but have not reached phase 2
+	votes      fifo[vote]   // local promises and acceptances that are not yet durable
+	lost       []smr.Tag
+	notices    []notice // a ring buffer of the slots chosen under our ballots
+	noticed    uint64   // the total number of notices
+	needsRoom  bool     // an attempt waits for room in the log to start phase 2
+	urgent     bool     // a competing proposer is waiting for the notices
+	rtt        roundTrip
 
 	// The WAL.
 	number       uint64       // the number of the last Ready with records

@@ -121,6 +121,14 @@ func TestBasicDuelsEnd(t *testing.T) {
 		}
 		acked := func() int {
 			n := 0
+			for i := range l.lost { // retry the values that were given up, as their clients would
+				if id := smr.NodeID(i + 1); len(l.lost[i]) > 0 {
+					if tag := l.lost[i][0]; l.core(id).Propose(l.now, tag, []byte(fmt.Sprint(tag-1, " of ", id))) == nil {
+						l.lost[i] = l.lost[i][1:]
+						l.drain(id)
+					}
+				}
+			}
 			for i := range l.committed {
 				for _, e := range l.committed[i] {
 					if e.Tag != 0 {

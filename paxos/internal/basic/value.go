@@ -9,15 +9,20 @@ import (
 // here during phase 1, and is proposed again from here if it is displaced. Values are identified by
 // sequence number, and 0 is the no-op.
 type valueStore struct {
-	win   *window.Window[struct{ settled bool }]
+	win   *window.Window[valueState]
 	limit int // the limit on open
 	open  int // the encoded size of the values that are not yet released
+}
+
+type valueState struct {
+	settled   bool // the value was chosen or given up
+	displaced bool // the value has lost a slot before
 }
 
 func newValueStore(cfg *smr.Config) valueStore {
 	// Memory is freed in order. Twice the limit is allocated so that one slow slot does not block
 	// the values after it.
-	return valueStore{win: window.New[struct{ settled bool }](2*cfg.Inflight, 0), limit: cfg.Inflight}
+	return valueStore{win: window.New[valueState](2*cfg.Inflight, 0), limit: cfg.Inflight}
 }
 
 // put stores a value and returns its sequence number, or 0 if there is no room.
@@ -40,6 +45,13 @@ func (v *valueStore) get(seq uint64) (tag smr.Tag, sum uint32, data []byte) {
 	}
 	s := v.win.At(seq)
 	return s.Tag, s.Sum, v.win.Data(seq)
+}
+
+// displace records that a value has lost its slot, and reports whether that has happened before.
+func (v *valueStore) displace(seq uint64) (again bool) {
+	x := &v.win.At(seq).X
+	again, x.displaced = x.displaced, true
+	return again
 }
 
 // release removes a value that was chosen or given up.
