@@ -181,7 +181,8 @@ func (w *Worker) count(now smr.Time) {
 
 // serving handles a new leader's announcement by resending all in-flight commands to it.
 // Commands that were sent to the same replica a moment ago are probably in its queue, because it
-// would have refused them otherwise. Resending those is subject to the retry budget.
+// would have refused them otherwise. Resending those is subject to the retry budget. Commands
+// that followed a recent redirect to this replica are not resent at all.
 func (w *Worker) serving(now smr.Time, from uint16, term uint64) {
 	if w.Leaderless {
 		return
@@ -193,8 +194,12 @@ func (w *Worker) serving(now smr.Time, from uint16, term uint64) {
 	if term <= g.term {
 		return
 	}
+	redirected := g.redirects > 0 && g.to == from && now-g.redirectedAt < 2*w.RetryAfter
 	g.to, g.term, g.heard, g.redirects = from, term, now, 0
 	w.again(func(_ int, o *slot) bool {
+		if redirected && o.to == from && o.last >= g.redirectedAt {
+			return false
+		}
 		if o.to == from && now-o.last < w.RetryAfter/2 && !w.retries.budget.take() {
 			return false
 		}
@@ -217,7 +222,7 @@ func (w *Worker) redirect(now smr.Time, from, to uint16) {
 			continue
 		}
 		g.redirects++
-		g.to, g.heard = to, now
+		g.to, g.heard, g.redirectedAt = to, now, now
 		if to == from || g.redirects > 2*len(w.Replicas) {
 			g.to = 0 // The replicas disagree, so wait for an announcement or the next scan.
 		}

@@ -145,6 +145,8 @@ type group struct {
 	usual     smr.Time // running mean of the time to an answer
 	silent    bool     // a scan has taken it to another replica, which has not answered yet
 
+	redirectedAt smr.Time // the time of the last redirect
+
 	probeAt smr.Time // the earliest time for a retry that the budget does not cover
 	probed  uint16   // the replica that received the last retry after a timeout
 	probes  uint8    // the number of such retries without a response, at most maxSilences
