@@ -114,7 +114,7 @@ func TestANewLeaderDoesNotGetItsQueueTwice(t *testing.T) {
 	s.run(60, 0, 1, 2, 3) // Replica 1 redirects the commands before replica 2 announces itself.
 	s.serving(2, 2)
 	s.run(6000, 1, 1, 2, 3)
-	if d := s.duplicates(); d > 7 || s.ledger.Acknowledged < 200 {
+	if d := s.duplicates(); d > 0 || s.ledger.Acknowledged < 200 {
 		t.Errorf("%d duplicates, %+v", d, s.ledger.Counts)
 	}
 }
