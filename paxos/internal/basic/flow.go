@@ -49,8 +49,9 @@ func (c *replica) Room() int {
 	var a flow.Admission
 	for i := range c.peers {
 		if p := &c.peers[i]; i != c.self {
-			// Phase 1 takes a round trip too, so one window of values may wait in it.
-			unsent := p.unsent + max(c.preparing-p.link.Window(), 0)
+			// Phase 1 takes a round trip too, so both phases together may hold two windows. With a
+			// limit for each phase they would take turns, and the link would be idle in between.
+			unsent := p.unsent + c.preparing - p.link.Window()
 			a.Add(&p.link, unsent, responsive < needed || c.responsive(c.now, i))
 		}
 	}
