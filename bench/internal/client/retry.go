@@ -46,6 +46,7 @@ type retries struct {
 	budget   budget
 	replicas []progress // by replica number
 	jitter   *rand.Rand
+	interval smr.Time // running mean of the wait for a replica's next batch of responses
 }
 
 func newRetries(o *Options, replicas int) retries {
@@ -64,7 +65,10 @@ func newRetries(o *Options, replicas int) retries {
 // doubles with each timeout.
 func (r *retries) acknowledged(now smr.Time, by int, o *slot) {
 	p, b := &r.replicas[by], &r.budget
-	p.heard = now
+	if now > p.heard {
+		r.interval += (now - max(p.heard, o.last) - r.interval) / 8
+		p.heard = now
+	}
 	if o.repeated {
 		b.tokens += 2 * retryCost
 		return
@@ -84,10 +88,10 @@ func (r *retries) acknowledged(now smr.Time, by int, o *slot) {
 // goes to the replica after the one that the command was last sent to. Otherwise it could
 // always land on the same replicas, which may be down permanently.
 //
-// A group that receives nothing at all retries one command after 64 times RetryAfter,
-// regardless of the usual response time, which may date from a period of slow links. It
-// does not retry sooner, because competing leaderless replicas need some time without new
-// commands.
+// The usual response time may date from a period of overload or slow links. A group that
+// receives nothing at all therefore retries one command after several times the usual interval
+// between responses, and at the latest after 64 times RetryAfter. It does not retry sooner,
+// because competing leaderless replicas need some time without new commands.
 func (w *Worker) scan(now smr.Time) {
 	w.scanAt = now + w.RetryAfter/4
 	for i := range w.groups {
@@ -101,7 +105,7 @@ func (w *Worker) scan(now smr.Time) {
 	}
 	w.again(func(n int, o *slot) bool {
 		g := &w.groups[w.sessions[n/w.Inflight].group]
-		ask := g.silent && now-o.last >= w.RetryAfter<<(2*maxSilences)
+		ask := g.silent && w.stopped(now, o)
 		if now-o.last < max(w.RetryAfter, 8*g.usual)<<o.silences && !ask {
 			return false
 		}
@@ -122,6 +126,12 @@ func (w *Worker) scan(now smr.Time) {
 		o.silences, o.repeated = min(o.silences+1, maxSilences), true
 		return true
 	})
+}
+
+// stopped reports whether the replica of the command in o has been silent for much longer than usual.
+func (w *Worker) stopped(now smr.Time, o *slot) bool {
+	silence := now - max(o.last, w.retries.replicas[o.to].heard)
+	return silence >= max(w.RetryAfter, 8*w.retries.interval)<<o.silences || now-o.last >= w.RetryAfter<<(2*maxSilences)
 }
 
 // queued reports whether the command in o is waiting for its turn: its replica is responding, but

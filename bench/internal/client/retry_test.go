@@ -108,6 +108,19 @@ func TestLostCommandsAreRetriedBeyondTheBudget(t *testing.T) {
 	}
 }
 
+// TestFailoverUnderOverload checks that long response times do not delay the retries when a
+// leaderless replica crashes.
+func TestFailoverUnderOverload(t *testing.T) {
+	s := newServer(t, 0, 1)
+	s.run(10_000, 1, 1, 2, 3)
+	s.run(1200, 1000, 2, 3)
+	for _, c := range s.queues[1] {
+		if n := s.accepted[c.ID()]; n != 2 {
+			t.Fatalf("%+v was accepted %d times, want once by the crashed replica and once by another", c, n)
+		}
+	}
+}
+
 func TestANewLeaderDoesNotGetItsQueueTwice(t *testing.T) {
 	s := newServer(t, 1, 1)
 	s.leader = 2
