@@ -18,16 +18,23 @@ const (
 
 // budget is a token bucket that limits the retries that may be duplicates. Each acknowledged
 // command adds one token, and a retry takes retryCost tokens.
-type budget struct{ tokens, capacity int }
+type budget struct {
+	tokens, capacity int
+	extra            int // the retries that acknowledged retries have earned since the last other acknowledgement
+}
 
 // newBudget returns a full budget for commands with the given payload size.
 func newBudget(size int) budget {
 	capacity := retryCost * max(budgetBytes/command.Size(size), 1)
-	return budget{capacity, capacity}
+	return budget{tokens: capacity, capacity: capacity}
 }
 
 // take pays for one retry, or reports false if there are too few tokens.
 func (b *budget) take() bool {
+	if b.extra > 0 {
+		b.extra--
+		return true
+	}
 	if b.tokens < retryCost {
 		return false
 	}
@@ -38,6 +45,7 @@ func (b *budget) take() bool {
 // progress is what a worker knows about the queue of one replica.
 type progress struct {
 	heard  smr.Time // when its last response arrived
+	timed  smr.Time // when it last acknowledged a command that had only one attempt in flight
 	newest smr.Time // the latest send time of the commands that it has acknowledged
 }
 
@@ -46,12 +54,15 @@ type retries struct {
 	budget   budget
 	replicas []progress // by replica number
 	jitter   *rand.Rand
+	timeout  smr.Time // Options.RetryAfter
+	draining smr.Time // until when replicas may be working off the backlog of a stall
 	interval smr.Time // running mean of the wait for a replica's next batch of responses
 }
 
 func newRetries(o *Options, replicas int) retries {
 	return retries{
 		budget:   newBudget(o.Size),
+		timeout:  o.RetryAfter,
 		replicas: make([]progress, replicas+1),
 		jitter:   rand.New(rand.NewPCG(o.Seed, uint64(o.Worker))),
 	}
@@ -65,15 +76,22 @@ func newRetries(o *Options, replicas int) retries {
 // doubles with each timeout.
 func (r *retries) acknowledged(now smr.Time, by int, o *slot) {
 	p, b := &r.replicas[by], &r.budget
-	if now > p.heard {
-		r.interval += (now - max(p.heard, o.last) - r.interval) / 8
-		p.heard = now
-	}
+	p.heard = now
 	if o.repeated {
-		b.tokens += 2 * retryCost
+		if by == int(o.to) && now >= r.draining {
+			b.extra += 2
+		}
 		return
 	}
-	b.tokens = min(b.tokens+1, b.capacity)
+	b.tokens, b.extra = min(b.tokens+1, b.capacity), 0
+	if now > p.timed {
+		wait := now - max(p.timed, o.last)
+		if wait >= r.timeout {
+			r.draining = max(r.draining, now+2*wait)
+		}
+		r.interval += (wait - r.interval) / 8
+		p.timed = now
+	}
 	if by == int(o.to) {
 		p.newest = max(p.newest, o.last)
 	}
@@ -112,13 +130,13 @@ func (w *Worker) scan(now smr.Time) {
 		switch {
 		case w.queued(now, o):
 			return false
-		case w.missing(g, o) || w.retries.budget.take():
+		case w.missing(now, g, o) || w.retries.budget.take():
 			if g.silent {
 				g.to, g.silent = w.after(o.to), false
 			}
 			g.probed = g.to
 			g.probeAt = max(g.probeAt, now+w.RetryAfter)
-		case now >= g.probeAt:
+		case now >= g.probeAt && now-w.retries.replicas[g.to].heard >= w.RetryAfter:
 			w.probe(now, g)
 		default:
 			return false
@@ -143,8 +161,12 @@ func (w *Worker) queued(now smr.Time, o *slot) bool {
 
 // missing reports whether there is evidence that the overdue command in o needs a retry, which is
 // then exempt from the budget. Either its replica has acknowledged a later command, or that
-// replica is silent while the group's current one responds.
-func (w *Worker) missing(g *group, o *slot) bool {
+// replica is silent while the group's current one responds. Neither is evidence just after a
+// stall, when leaderless replicas compete for the log and commit their queues out of order.
+func (w *Worker) missing(now smr.Time, g *group, o *slot) bool {
+	if w.Leaderless && now < w.retries.draining {
+		return false
+	}
 	p := &w.retries.replicas[o.to]
 	return p.newest > o.last || w.retries.replicas[g.to].heard > max(p.heard, o.last)
 }

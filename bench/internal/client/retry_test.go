@@ -108,6 +108,28 @@ func TestLostCommandsAreRetriedBeyondTheBudget(t *testing.T) {
 	}
 }
 
+// TestReorderingAfterAStall checks that leaderless replicas may work off their queues in any order.
+func TestReorderingAfterAStall(t *testing.T) {
+	s := newServer(t, 0, 1)
+	s.run(20, 0, 1)
+	s.run(2000, 0)
+	// From here on, only the last session gets responses, and its commands overtake all the others.
+	s.say(command.Answer{From: 1, Session: 199})
+	for range 100 {
+		s.turn(s.now + 20)
+		for node := 1; node <= 3; node++ {
+			for _, c := range s.received(node) {
+				if c.Seq > 0 {
+					s.done(c)
+				}
+			}
+		}
+	}
+	if s.ledger.Retried > 20 || s.ledger.Acknowledged < 90 {
+		t.Errorf("%+v", s.ledger.Counts)
+	}
+}
+
 // TestFailoverUnderOverload checks that long response times do not delay the retries when a
 // leaderless replica crashes.
 func TestFailoverUnderOverload(t *testing.T) {
