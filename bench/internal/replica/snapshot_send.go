@@ -153,6 +153,11 @@ func (s *snapshotter) ack(now smr.Time, from smr.NodeID, data []byte) (ok bool) 
 			s.r.Core.Probes.Hit(probe.ReplicaSnapshotRefused)
 			o.id = 0 // The receiver has crashed or turned to another sender, so start again.
 		case o.link.Acked(now, a.echo):
+			if !o.accepted && o.index < s.r.state.Index && now-o.progress > 8*max(o.link.RoundTrip(), s.silence()) {
+				// The peer was down. It would need a second snapshot after this outdated one.
+				o.id = 0
+				break
+			}
 			o.link.Report(a.gaps)
 			if a.received > o.received || !o.accepted {
 				o.progress = now

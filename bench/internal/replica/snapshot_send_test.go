@@ -52,6 +52,24 @@ func TestTransferOnSlowAndLossyLinks(t *testing.T) {
 	}
 }
 
+func TestAPeerThatWasDownGetsTheCurrentState(t *testing.T) {
+	sim, from, to, cores, turn := pair(t, netsim.Link{Delay: netsim.Constant(5)}, 0)
+	for range 200 {
+		sim.Run(sim.Now() + 10)
+		from.Turn(sim.Now())
+		to.Port.Poll(sim.Now())
+		for _, ok := to.Port.Next(); ok; _, ok = to.Port.Next() { // The peer discards everything.
+		}
+	}
+	from.State().Index = 99
+	for i := 0; i < 1000 && cores[1].installed == 0; i++ {
+		turn()
+	}
+	if cores[1].installed != 99 {
+		t.Errorf("the snapshot at index %d was installed, want 99", cores[1].installed)
+	}
+}
+
 // TestChunksInAnyOrder feeds a receiver overlapping chunks and probes, with more gaps than it
 // tracks.
 func TestChunksInAnyOrder(t *testing.T) {
