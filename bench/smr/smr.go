@@ -95,8 +95,8 @@ type Config struct {
 	Inflight int
 
 	// Bandwidth is the nominal capacity of the link to each peer in bytes per second, or 0 if
-	// it is unknown. Flow control uses it only to limit the size of messages, because the
-	// first message is sent before anything has been measured.
+	// it is unknown. Flow control uses it to limit the size of messages and the first
+	// window, which are sent before anything has been measured.
 	Bandwidth int64 `json:",omitempty"`
 
 	// Retain is the number of bytes of committed entries to keep in memory for lagging peers.
