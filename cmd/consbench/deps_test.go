@@ -86,14 +86,14 @@ func TestLayers(t *testing.T) {
 // pureImports are the packages of the standard library that a core may use. Of context that is the
 // type alone, which the contract with systems that run elsewhere names.
 var pureImports = []string{
-	"bytes", "cmp", "context", "encoding/binary", "errors", "fmt", "hash/crc32", "iter", "math", "math/bits", "math/rand/v2", "slices", "strconv", "strings", "time",
+	"bytes", "cmp", "context", "encoding/binary", "errors", "fmt", "hash/crc32", "iter", "math", "math/bits", "math/rand/v2", "slices", "sort", "strconv", "strings", "time",
 }
 
 // TestCoresArePure checks that the cores and the contract start no goroutine, take no lock, do no
 // I/O, read no clock and use only seeded randomness. It covers every package under raft and paxos.
 func TestCoresArePure(t *testing.T) {
 	list := exec.Command("go", "list", "-f", `{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}`,
-		"./raft/...", "./paxos/...", "./bench/smr", "./bench/smr/probe", "./bench/smr/timer", "./bench/smr/window")
+		"./raft/...", "./paxos/...", "./bench/smr", "./bench/smr/flow", "./bench/smr/probe", "./bench/smr/timer", "./bench/smr/window")
 	list.Dir = "../.."
 	out, err := list.Output()
 	if err != nil || !strings.Contains(filepath.ToSlash(string(out)), "paxos/internal/") {

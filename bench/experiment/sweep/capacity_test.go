@@ -38,7 +38,10 @@ func rateSearch(t *testing.T, rates, objective string, change func(*bench.Config
 // TestSustainableRate checks the search against closed forms. A link of B bytes per second carries
 // B/(size+overhead) commands per second, and a leader that spends t on a command handles 1/t.
 func TestSustainableRate(t *testing.T) {
-	const overhead = 104 // bytes of headers in a message with one command
+	const (
+		overhead = 24  // bytes of headers per command in the large batches of a saturated link
+		single   = 104 // bytes of headers in a message with one command
+	)
 	link := func(bits float64, size int, more func(*bench.Config)) func(*bench.Config) {
 		return func(c *bench.Config) {
 			c.Bandwidth, c.Size = int64(bits/8), size
@@ -50,7 +53,7 @@ func TestSustainableRate(t *testing.T) {
 	carries := func(bits float64, size int) float64 { return bits / 8 / float64(size+overhead) }
 	// Poisson arrivals at a link form an M/D/1 queue. With a service time S and a utilization u, the
 	// mean wait is S u/(2(1-u)). The rest of the response time is S and one round trip.
-	service := 1 / carries(10e6, 4096)
+	service := 1 / carries(10e6, 4096+single-overhead)
 	wait := .012 - service - .002
 	for _, c := range []struct {
 		name, rates, objective string
@@ -61,7 +64,8 @@ func TestSustainableRate(t *testing.T) {
 		{"short runs", "100..5k", "p99<=1h", link(10e6, 4096, func(c *bench.Config) { c.Duration, c.Seed = 200*time.Millisecond, 7 }), carries(10e6, 4096)},
 		{"small commands", "500..50k", "max<=1h", link(2e6, 64, nil), carries(2e6, 64)},
 		{"large commands", "100..1k", "p50<=1h", link(1e9, 512<<10, nil), carries(1e9, 512<<10)},
-		{"a count as the objective", "300..9k", "late<=100000", link(20e6, 1024, func(c *bench.Config) { c.Duration = time.Second }), carries(20e6, 1024)},
+		// This run ends before the queue on the link is long enough for commands to form batches.
+		{"a count as the objective", "300..9k", "late<=100000", link(20e6, 1024, func(c *bench.Config) { c.Duration = time.Second }), carries(20e6, 1024+single-overhead)},
 		{"constant arrivals", "100..5k", "p50<=1s", link(10e6, 4096, func(c *bench.Config) { c.Arrival, c.Duration = "constant", time.Second }), carries(10e6, 4096)},
 		{"a fault", "100..5k", "p50<=1s", link(10e6, 4096, func(c *bench.Config) { c.Faults = []string{"crash leader at 1s for 1s"} }), carries(10e6, 4096)},
 		{"long round trips", "1k..50k", "p50<=1h", link(100e6, 1024, func(c *bench.Config) {
