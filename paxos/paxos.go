@@ -101,7 +101,7 @@ const (
 	OpAccept   Op = basic.OpAccept   // phase 2a: asks to accept the attached entry under Ballot
 	OpAccepted Op = basic.OpAccepted // phase 2b: Ballot is durably accepted
 	OpChosen   Op = basic.OpChosen   // notice: the proposal numbered Ballot is chosen in Slot
-	OpFetch    Op = basic.OpFetch    // asks for the chosen entry of Slot; Ballot is 0
+	OpFetch    Op = basic.OpFetch    // asks for the chosen entry of Slot; Ballot is that of the sender's accepted entry, or 0
 	OpLearn    Op = basic.OpLearn    // carries the chosen entry of Slot, which has the ballot Ballot
 	OpBehind   Op = basic.OpBehind   // replies that Slot has left the sender's in-memory log; Ballot is 0
 )

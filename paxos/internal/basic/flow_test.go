@@ -233,3 +233,27 @@ func TestBasicIdleLoserGivesUp(t *testing.T) {
 		}
 	}
 }
+
+// A lost notice is recovered while an earlier slot is still open, and the entry is not sent again.
+func TestBasicLostNoticeAfterOpenSlot(t *testing.T) {
+	cfg := labConfig(2)
+	cfg.ElectionMax = seconds(1000) // n2 must not fill the slots
+	l := newLab(t, cfg)
+	l.propose(1, "a")
+	l.propose(1, "b")
+	noticeLost, learns := false, 0
+	l.intercept(cfg.ElectionMin+6*cfg.Heartbeat, func(f flight) bool {
+		learns += l.count(OpLearn, []flight{f})
+		if !noticeLost && l.count(OpChosen, []flight{f}) > 0 {
+			noticeLost = true
+			return true
+		}
+		return slices.ContainsFunc(l.items([]flight{f}), func(it Item) bool { return it.Op == OpAccept && it.Slot == 1 })
+	})
+	if !noticeLost || l.core(1).commit != 0 {
+		t.Fatal("the test must drop a notice and keep slot 1 open")
+	}
+	if chosen := l.core(2).at(2).chosen; !chosen || learns != 0 {
+		t.Fatalf("n2 knows that slot 2 is chosen: %v, after %d entries were sent again; want true and 0", chosen, learns)
+	}
+}

@@ -18,7 +18,7 @@ const (
 	OpAccept                 // phase 2a: asks to accept the attached entry under Ballot
 	OpAccepted               // phase 2b: Ballot is durably accepted
 	OpChosen                 // notice: the proposal numbered Ballot is chosen in Slot
-	OpFetch                  // asks for the chosen entry of Slot; Ballot is 0
+	OpFetch                  // asks for the chosen entry of Slot; Ballot is that of the sender's accepted entry, or 0
 	OpLearn                  // carries the chosen entry of Slot, which has the ballot Ballot
 	OpBehind                 // replies that Slot has left the sender's in-memory log; Ballot is 0
 	opEnd
@@ -59,7 +59,9 @@ func (it Item) valid() bool {
 		return false
 	}
 	switch it.Op {
-	case OpFetch, OpBehind:
+	case OpFetch:
+		return (it.Ballot == 0 || roles.Valid(it.Ballot)) && it.Other == 0
+	case OpBehind:
 		return it.Ballot == 0 && it.Other == 0
 	case OpReject:
 		return roles.Valid(it.Ballot) && it.Other > it.Ballot

@@ -164,6 +164,8 @@ func (c *replica) reply(r request) (needsEntry bool) {
 	in := c.at(r.slot)
 	accepted := r.op == OpAccept && in.Accepted == r.ballot && !c.cfg.NonVoter
 	switch {
+	case in.chosen && r.op == OpFetch && roles.Confirms(r.ballot, in.Accepted): // the peer lacks only the notice
+		c.queueItem(r.to, true, Item{Op: OpChosen, Slot: r.slot, Ballot: in.Accepted})
 	case in.chosen && !accepted:
 		if r.op == OpFetch || !c.congested(r.to) {
 			return r.slot > c.peers[r.to].known

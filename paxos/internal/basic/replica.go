@@ -119,6 +119,8 @@ type replica struct {
 	fetchAt   smr.Time // when to fetch next; Never if this replica is not behind
 	fetching  uint64   // the highest slot being fetched; 0 if none
 	fetchPeer int      // the position of the peer that was asked last
+	doubtful  uint64   // the highest slot that was in use when a message from a peer was last lost
+	inquireAt smr.Time // the earliest time at which inquire runs again
 }
 
 // Limits on the work per Ready and on the size of queues.
@@ -127,6 +129,7 @@ const (
 	maxReadyBytes   = 1 << 20 // bytes of entries per record, and of replies or accepts per Ready
 	maxDirty        = 4096    // slots logged per Ready
 	maxRepeat       = 256     // slots fetched or filled, or gaps resent, at a time
+	maxInquiries    = 32      // slots that inquire asks about at a time
 	maxNotices      = 1024    // notices kept; a peer that misses more finds out from Batch.Known
 	maxPins         = 8       // snapshots in progress
 	maxRequests     = 1 << 14 // requests waiting for the disk or for one link; further ones are dropped

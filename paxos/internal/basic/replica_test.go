@@ -292,7 +292,7 @@ func TestBasicNoticeOfAnotherBallotFetches(t *testing.T) {
 		t.Fatal("a notice of 1.n2 confirmed what was accepted under 1.n1")
 	}
 	l.drain(3)
-	l.wantSent(3, 2, Item{OpFetch, 1, 0, 0})
+	l.wantSent(3, 2, Item{OpFetch, 1, roles.NewBallot(1, 1), 0})
 }
 
 // Lost requests are resent until the value is chosen.

@@ -92,7 +92,7 @@ func (c *replica) stepItem(now smr.Time, from int, it Item, sum uint32, data []b
 		c.stepAccept(now, from, it, sum, data)
 	case OpFetch:
 		if in.chosen {
-			c.queueRequest(request{op: OpFetch, again: true, to: from, slot: it.Slot})
+			c.queueRequest(request{op: OpFetch, again: true, to: from, slot: it.Slot, ballot: it.Ballot})
 		}
 	case OpChosen:
 		switch {

@@ -37,6 +37,9 @@ func (c *replica) Tick(now smr.Time) {
 	if now >= c.fetchAt {
 		c.fetch(now)
 	}
+	if c.commit < c.doubtful && now >= c.inquireAt {
+		c.inquire(now)
+	}
 	if c.gap.Expired(now) {
 		c.gap.Restart(now)
 		if c.fetchAt == smr.Never || c.stalled { // if a peer is ahead, give the fetch one timeout first
@@ -154,6 +157,33 @@ func (c *replica) fetch(now smr.Time) {
 	}
 }
 
+// inquire fetches the quiet slots whose notice may have been lost, each from its last known proposer.
+// A proposer that has not seen the slot chosen does not reply.
+//
+// A commit index also reveals a lost notice, but only for the slots below it. If the slots of
+// several proposers alternate, their indexes would advance in turns, by a few slots per round trip.
+func (c *replica) inquire(now smr.Time) {
+	c.inquireAt = now + c.cfg.Heartbeat
+	asked := 0
+	for slot := c.commit + 1; slot <= c.doubtful && c.holds(slot) && asked < maxInquiries; slot++ {
+		in := c.at(slot)
+		if in.chosen {
+			continue
+		}
+		b := in.Promised
+		if p := in.attempt; p != nil && p.Phase == roles.Idle {
+			b = max(b, p.Higher)
+		} else if p != nil {
+			continue // the replies will show whether the slot is chosen
+		}
+		i := c.cfg.Position(b.Node())
+		if i >= 0 && i != c.self && c.responsive(now, i) && now-in.heard >= c.patience()+c.peers[i].link.RoundTrip() {
+			c.fetchSlot(now, i, slot)
+			asked++
+		}
+	}
+}
+
 // arriving reports whether the entry of a slot or its notice is probably on its way from the
 // proposer. Both precede the message in which the proposer reports the slot as chosen.
 func (c *replica) arriving(now smr.Time, slot uint64) bool {
@@ -177,7 +207,7 @@ func (c *replica) fetchSlot(now smr.Time, i int, slot uint64) {
 		return
 	}
 	in.fetchedFrom = p.id
-	c.queueItem(i, true, Item{Op: OpFetch, Slot: slot})
+	c.queueItem(i, true, Item{Op: OpFetch, Slot: slot, Ballot: in.Accepted})
 	p.ask(outgoing{op: OpFetch, slot: slot})
 }
 
