@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/gate"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
@@ -108,8 +109,9 @@ func (c *checker) saw(situation string, did bool) {
 }
 
 // check simulates the run with the given flags and applies all checks to it. withCommands adds the
-// comparison of the commands, which repeats the run several times.
-func check(t *testing.T, flags []string, withCommands bool) (c *checker) {
+// comparison of the commands, which repeats the run several times. Each of the changes is
+// applied to the configuration, for settings that have no flag.
+func check(t *testing.T, flags []string, withCommands bool, changes ...func(*config.Config)) (c *checker) {
 	c = &checker{seen: map[string]bool{}}
 	defer func() {
 		if p := recover(); p != nil {
@@ -120,6 +122,9 @@ func check(t *testing.T, flags []string, withCommands bool) (c *checker) {
 	if err != nil {
 		c.errorf("the configuration is invalid: %v", err)
 		return c
+	}
+	for _, change := range changes {
+		change(&cfg)
 	}
 	c.recording, err = record(cfg)
 	c.saw(noResult, err != nil)
@@ -132,7 +137,7 @@ func check(t *testing.T, flags []string, withCommands bool) (c *checker) {
 		c.checkElections()
 		c.checkRelations()
 	}
-	if withCommands || c.seen[undecided] && cfg.Seed%undecidedEvery == 0 {
+	if withCommands || len(changes) == 0 && c.seen[undecided] && cfg.Seed%undecidedEvery == 0 {
 		c.checkCommands(t, flags)
 	}
 	return c

@@ -2,116 +2,181 @@ package crosscheck
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/smr"
 )
 
-// TestFindings repeats runs in which the random test found a wrong figure. It spells out their flags,
-// because a seed draws other flags whenever the generator changes.
+// findingSeeds is the number of seeds that a case of TestFindings may try.
+const findingSeeds = 40
+
+// TestFindings recreates situations in which the random test found a wrong figure. Each case tries
+// seeds until a run reaches its situation, so that it does not depend on the exact timing of the cores
+// and clients. Every run on the way must agree with the reference.
 func TestFindings(t *testing.T) {
-	refusedAndUnknown := func(r *result.Run) bool { return r.Commands.Refused > 0 && r.Commands.Unknown > 0 }
 	for _, test := range []struct {
-		name  string
-		flags string // names and values, separated by |
-		holds func(*result.Run) bool
+		name    string
+		flags   string                // names and values, separated by |
+		drain   time.Duration         // replaces the default, unless it is zero
+		reached func(*recording) bool // whether the run has the situation; nil if every run has it
+		holds   func(*recording) bool // what must then hold besides the reference, if anything
 	}{
 		{
-			"the first election of a cold start is not needless",
-			"cold-start|true|duration|1s|clients|1",
-			func(r *result.Run) bool {
-				needless, known := values.OfRun(r, "needless_elections")
-				return len(r.Elections) == 1 && known && needless == 0
+			name:  "the first election of a cold start is not needless",
+			flags: "cold-start|true|duration|1s|clients|1",
+			holds: func(r *recording) bool {
+				needless, known := values.OfRun(r.run, "needless_elections")
+				return len(r.run.Elections) == 1 && known && needless == 0
 			},
 		},
 		{
-			"the first election of a chosen leader is detected at once",
-			"cold-start|true|duration|1s|clients|1|leader|2",
-			func(r *result.Run) bool { return orNever(r.Elections[0].Detected) == 0 },
+			name:  "the first election of a chosen leader is detected at once",
+			flags: "cold-start|true|duration|1s|clients|1|leader|2",
+			holds: func(r *recording) bool { return orNever(r.run.Elections[0].Detected) == 0 },
 		},
 		{
-			"a fault that ended before a leader was elected does not cause its loss",
-			"seed|193|protocol|multipaxos|retain|1MiB|delay|4ms|bandwidth|23333B/s|clients|17|duration|2.719s|warmup|0s|" +
-				"fault|disk stall any at 60ms for 30ms|fault|crash minority at 24ms for 35ms|fault|pause all at 461ms for 251ms",
-			func(r *result.Run) bool {
-				return len(r.Elections) >= 2 && !slices.ContainsFunc(r.Elections, func(e result.Election) bool {
-					return e.Fault != nil && *e.Crash > orNever(r.Faults[*e.Fault].Until)
+			// Message loss and a wide range of timeouts cause needless elections soon after the restart.
+			name: "a fault that ended before a leader was elected does not cause its loss",
+			flags: "protocol|multipaxos|pre-vote|false|election-timeout|60ms-600ms|delay|10ms|loss|30%|clients|1|duration|1200ms|warmup|0s|" +
+				"fault|crash all at 10ms for 50ms",
+			reached: lostSoonAfterEarlierFault,
+			holds: func(r *recording) bool {
+				return len(r.run.Elections) >= 2 && !slices.ContainsFunc(r.run.Elections, func(e result.Election) bool {
+					return e.Fault != nil && *e.Crash > orNever(r.run.Faults[*e.Fault].Until)
 				})
 			},
 		},
 		{
-			"a command that commits together with the first entry of a term is its first commit",
-			"seed|1433|pre-vote|false|retain|1MiB|nodes|4|delay|2ms|bandwidth|41965B/s|clients|2|inflight|4|duration|2.316s|warmup|0s|" +
+			name: "a command that commits together with the first entry of a term is its first commit",
+			flags: "protocol|raft|pre-vote|false|retain|1MiB|nodes|4|delay|2ms|bandwidth|41965B/s|clients|2|inflight|4|duration|2.316s|warmup|0s|" +
 				"fault|crash leader at 110ms for 1.676s|fault|crash any at 122ms for 12ms|fault|disk full all at 1.963s for 222ms|fault|crash node 1 at 1.296s for 1.27s",
-			func(r *result.Run) bool { return len(r.Elections) == 3 && r.Elections[2].FirstCommit != nil },
-		},
-		{
-			"an acknowledgement from a deposed leader is the first commit of its term",
-			"seed|3120|retain|1MiB|sync-latency|13ms|nodes|5|delay|3ms|jitter|300us|bandwidth|136009B/s|rate|123.83/s|duration|1.823s|arrival|constant|inflight|1|warmup|0s|" +
-				"fault|loss 100% majority without leader at 1.451s for 463ms|fault|disk full leader at 1.416s for 48ms|" +
-				"fault|pause leader at 737ms for 974ms|fault|pause leader at 505ms every 457ms for 228.5ms",
-			func(r *result.Run) bool {
-				return r.Elections[0].FirstCommit != nil && r.Elections[1].FirstCommit == nil
+			reached: func(r *recording) bool {
+				want := r.elections()
+				return len(want) == 3 && want[2].firstCommit != never
 			},
 		},
 		{
-			"a throughput above the capacity of a link has a warning",
-			"seed|18|retain|1MiB|topology|east west 37ms; east north 18.5ms; west north 46.25ms|size|4096B|bandwidth|314773B/s|inflight|4|warmup|0s|" +
-				"phase|steady 741.08/s for 1.176s|phase|burst 218 every 294ms for 1.176s|fault|pause leader at 2.139s",
-			func(r *result.Run) bool {
-				return r.Throughput > 1.02*314773/4096 && strings.Contains(strings.Join(r.Warnings, "\n"), "throughput may be off")
+			// The leader is paused with its first command in flight, and resumes before its successor commits.
+			name: "an acknowledgement from a deposed leader is the first commit of its term",
+			flags: "protocol|raft|cold-start|true|leader|2|election-timeout|200ms-240ms|delay|20ms|clients|1|duration|700ms|" +
+				"fault|pause node 2 at 140ms for 350ms",
+			reached: firstCommitAfterLoss,
+			holds: func(r *recording) bool {
+				e := r.run.Elections
+				return len(e) >= 2 && e[0].FirstCommit != nil && *e[0].FirstCommit > orNever(e[1].Elected)
 			},
 		},
 		{
-			"a rejection does not apply to a command whose outcome was reported as unknown, seed 7007",
-			"seed|7007|protocol|raft|retain|256KiB|topology|east west 61ms; east north 30.5ms; west north 76.25ms|loss|10%|size|256B|bandwidth|10685B/s|rate|33.96/s|duration|6.056s|inflight|4|warmup|0s|" +
-				"fault|pause leader at 5.518s for 103ms|fault|isolate any at 529ms for 3.996s",
-			refusedAndUnknown,
+			// The link carries 2.4 commands in the period, and 3 are counted. The fault is harmless, but
+			// it rules out the warning about batches.
+			name: "a throughput above the capacity of a link has a warning",
+			flags: "protocol|raft|batch|1|size|4096B|bandwidth|100000B/s|delay|1ms|rate|50/s|arrival|constant|duration|100ms|warmup|0s|" +
+				"fault|pause follower at 90ms for 1ms",
+			reached: aboveLinkCapacity,
+			holds: func(r *recording) bool {
+				return strings.Contains(strings.Join(r.run.Warnings, "\n"), "one link carries only")
+			},
 		},
 		{
-			"a rejection does not apply to a command whose outcome was reported as unknown, seed 7064",
-			"seed|7064|protocol|raft|retain|1MiB|topology|east west 8ms; east north 4ms; west north 10ms|loss|10%|size|256B|bandwidth|129261B/s|rate|483.61/s|duration|1.413s|inflight|1|cold-start|true|" +
-				"fault|crash majority without leader at 1.017s for 31ms|fault|loss 100% leader at 377ms until healed|fault|clock drift 50% leader at 562ms for 86ms",
-			refusedAndUnknown,
+			// The clients give up on the paused leader and find no other, so they cannot resend. The leader
+			// resumes, steps down and rejects its backlog. The run ends before the next election does.
+			name: "a rejection does not apply to a command whose outcome was reported as unknown",
+			flags: "protocol|raft|leader|1|size|4096B|bandwidth|500000B/s|rate|300/s|inflight|1|delay|20ms|duration|600ms|warmup|0s|" +
+				"fault|isolate all at 10ms for 490ms|fault|pause node 1 at 100ms for 400ms",
+			drain:   time.Millisecond,
+			reached: rejectionAfterUnknownOutcome,
+			holds:   func(r *recording) bool { return r.run.Commands.Unknown > 0 },
 		},
 		{
-			"a rejection does not apply to a command whose outcome was reported as unknown, seed 11371",
-			"seed|11371|protocol|raft|retain|256KiB|topology|wan5|size|64B|bandwidth|10676B/s|rate|282.62/s|duration|4.142s|inflight|1|warmup|0s|" +
-				"fault|crash follower at 1.434s for 100ms",
-			refusedAndUnknown,
-		},
-		{
-			"a rejection does not apply to a command whose outcome was reported as unknown, seed 15963",
-			"seed|15963|protocol|raft|batch|1|retain|1MiB|topology|wan5|size|1024B|bandwidth|33949B/s|phase|burst 90 every 1.525s for 6.1s|phase|pause for 6.1s|phase|steady 58.62/s for 6.1s|inflight|1|warmup|0s|timeout|1.529s|" +
-				"fault|cut leader -> follower at 11.822s for 4.455s|fault|loss 100% follower at 15.908s for 7.184s|fault|partition minority without leader at 14.085s for 7.968s",
-			refusedAndUnknown,
-		},
-		{
-			"a rejection does not apply to a command whose outcome was reported as unknown, seed 17337",
-			"seed|17337|protocol|raft|batch|8|retain|1MiB|topology|wan5|size|1024B|bandwidth|40433B/s|rate|274.24/s|duration|3.09s|arrival|constant|inflight|4|warmup|0s|" +
-				"fault|pause leader at 1.262s for 889ms|fault|reorder 20% follower at 2.381s for 282ms|fault|clock jump 3.609s follower at 88ms",
-			refusedAndUnknown,
-		},
-		{
-			"a rejection does not apply to a command whose outcome was reported as unknown, seed 17766",
-			"seed|17766|protocol|raft|retain|1MiB|cost|example|topology|wan5|size|1024B|bandwidth|54887B/s|rate|194.46/s|duration|5.177s|arrival|constant|inflight|1|warmup|0s|keys|20",
-			refusedAndUnknown,
-		},
-		{
-			"a leader that is out of service from its election to the end does not finish a failover",
-			"seed|12742|protocol|multipaxos|retain|256KiB|nodes|5|delay|6ms|jitter|600us|loss|10%|size|256B|bandwidth|239239B/s|rate|1704.77/s|duration|739ms|inflight|1|warmup|0s|timeout|7ms|" +
-				"fault|cut leader -> follower at 698ms for 1.153s|fault|crash follower at 329ms for 78ms|fault|crash follower at 654ms for 406ms|fault|partition minority with leader at 359ms for 870ms",
-			func(r *result.Run) bool { return len(r.Elections) == 1 && r.Elections[0].Elected == nil },
+			// Replica 2 is paused while its vote for replica 3 is in flight.
+			name: "a leader that is out of service from its election to the end does not finish a failover",
+			flags: "protocol|multipaxos|leader|1|delay|30ms|election-timeout|200ms-260ms|clients|1|duration|550ms|warmup|0s|" +
+				"fault|crash node 1 at 100ms|fault|pause node 2 at 430ms",
+			reached: leaderNeverInService,
+			holds:   func(r *recording) bool { return len(r.run.Elections) == 1 && r.run.Elections[0].Elected == nil },
 		},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			flags := strings.Split(test.flags, "|")
-			c := check(t, flags, false)
-			if len(c.problems) > 0 || c.recording == nil || !test.holds(c.run) {
-				t.Errorf("it does not hold for consbench run %s\n  %s", commandLine(flags), strings.Join(c.problems, "\n  "))
+			var changes []func(*config.Config)
+			if test.drain != 0 {
+				t.Logf("the runs have a drain of %v, which no flag can set", test.drain)
+				changes = append(changes, func(cfg *config.Config) { cfg.Drain = test.drain })
 			}
+			flags := strings.Split(test.flags, "|")
+			for seed := 1; seed <= findingSeeds; seed++ {
+				seeded := append([]string{"seed", strconv.Itoa(seed)}, flags...)
+				c := check(t, seeded, false, changes...)
+				if len(c.problems) > 0 {
+					t.Fatalf("consbench run %s\n  %s", commandLine(seeded), strings.Join(c.problems, "\n  "))
+				}
+				if c.recording == nil || test.reached != nil && !test.reached(c.recording) {
+					continue
+				}
+				if test.holds != nil && !test.holds(c.recording) {
+					t.Errorf("it does not hold for consbench run %s", commandLine(seeded))
+				}
+				return
+			}
+			t.Errorf("no seed from 1 to %d reaches the situation, so the case needs other flags than: %s", findingSeeds, commandLine(flags))
 		})
 	}
+}
+
+// anyLeader reports whether a leader that was elected in the measured period matches. The function
+// receives the step of its election and the time of its loss.
+func (r *recording) anyLeader(matches func(leader step, lost int64) bool) bool {
+	for won, s := range r.steps {
+		if s.is(smr.Elected) && 0 <= s.at && s.at < r.period && matches(s, r.lost(won)) {
+			return true
+		}
+	}
+	return false
+}
+
+// lostSoonAfterEarlierFault reports whether a leader was out of service before its election, committed
+// a command, and was lost within an election timeout of that outage, with no fault in between.
+func lostSoonAfterEarlierFault(r *recording) bool {
+	commits := r.firstCommits()
+	return r.anyLeader(func(leader step, lost int64) bool {
+		_, committed := commits[leader.term]
+		return committed && lost < r.period && r.leftService(step{node: leader.node, at: lost - int64(r.cfg.ElectionMax)}, leader.at) &&
+			!slices.ContainsFunc(r.faults, func(f fault) bool { return f.from <= lost && f.to > leader.at })
+	})
+}
+
+// firstCommitAfterLoss reports whether the first acknowledgement of a term came after its leader was lost.
+func firstCommitAfterLoss(r *recording) bool {
+	commits := r.firstCommits()
+	return r.anyLeader(func(leader step, lost int64) bool {
+		first, committed := commits[leader.term]
+		return committed && first > lost && first < r.period
+	})
+}
+
+// aboveLinkCapacity reports whether the throughput is more than one link carries.
+func aboveLinkCapacity(r *recording) bool {
+	return r.run.Throughput > 1.02*float64(r.cfg.Bandwidth)/float64(r.cfg.Size)
+}
+
+// rejectionAfterUnknownOutcome reports whether a command ended with an unknown outcome, although its
+// replica went on to send a rejection.
+func rejectionAfterUnknownOutcome(r *recording) bool {
+	return slices.ContainsFunc(r.offered(), func(c command) bool {
+		return c.lostThenRejection && c.answered == never && c.abandoned == never
+	})
+}
+
+// leaderNeverInService reports whether the last leader was out of service both at its election and at
+// the end of the period.
+func leaderNeverInService(r *recording) bool {
+	r = r.observed()
+	return r.anyLeader(func(leader step, lost int64) bool {
+		return lost == never && !r.inService(leader.node, leader.at) && !r.inService(leader.node, r.period-1)
+	})
 }

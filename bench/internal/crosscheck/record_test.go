@@ -58,6 +58,8 @@ type command struct {
 	by        smr.NodeID // the replica that acknowledged it
 	rejected  bool       // the last attempt was rejected
 	lost      bool       // the replica reported that it does not know the outcome of the last attempt
+	// After that report, the same replica rejected another command of the same worker.
+	lostThenRejection bool
 }
 
 // step is a step of an election on one replica, or the crash of a replica.
@@ -165,7 +167,7 @@ func (r *recording) follow(events []client.Event, warmUp int, start int64) {
 		case e.Kind == client.Sent:
 			c := &r.commands[i]
 			c.sent, c.lastSent, c.to = min(c.sent, at), at, e.Replica
-			c.rejected, c.lost = false, false
+			c.rejected, c.lost, c.lostThenRejection = false, false, false
 			c.attempts++
 		case e.Kind == client.Answered && isOpen:
 			r.commands[i].answered, r.commands[i].by = at, e.Replica
@@ -175,7 +177,11 @@ func (r *recording) follow(events []client.Event, warmUp int, start int64) {
 			delete(open, key)
 		case e.Kind == client.Rejected || e.Kind == client.Lost:
 			for _, i := range open {
-				if c := &r.commands[i]; c.worker == e.Worker && c.to == e.Replica && !c.rejected && !c.lost {
+				switch c := &r.commands[i]; {
+				case c.worker != e.Worker || c.to != e.Replica:
+				case c.lost:
+					c.lostThenRejection = c.lostThenRejection || e.Kind == client.Rejected
+				case !c.rejected:
 					c.rejected, c.lost = e.Kind == client.Rejected, e.Kind == client.Lost
 				}
 			}
