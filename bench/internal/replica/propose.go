@@ -66,6 +66,11 @@ func (r *Replica) propose(now smr.Time) {
 				return
 			}
 			r.taken = r.Clock() // Some commands may have arrived after the iteration began.
+			if r.retries != nil {
+				if r.inbound = r.retries.admit(r.inbound, r.state); len(r.inbound) == 0 {
+					continue
+				}
+			}
 		}
 		limit := r.BatchBytes
 		if r.pacer != nil {
@@ -75,6 +80,9 @@ func (r *Replica) propose(now smr.Time) {
 			}
 		}
 		n, commands := r.batch(limit)
+		if n == 0 {
+			continue
+		}
 		// Commit latency runs from when the commands left the mailbox, also if the
 		// core had no room for them then.
 		err := r.core.Propose(now, r.tags.add(r.taken), r.inbound[:n])
@@ -104,7 +112,7 @@ func (r *Replica) propose(now smr.Time) {
 }
 
 // batch returns the size of the next batch in r.inbound. It exceeds limit bytes only if it
-// has a single command.
+// has a single command. It is 0 if all commands were retries that are already applied.
 func (r *Replica) batch(limit int) (bytes, commands int) {
 	for bytes < len(r.inbound) && commands < r.Batch {
 		session, seq, size, plain := command.Plain(r.inbound[bytes:])
@@ -117,6 +125,13 @@ func (r *Replica) batch(limit int) (bytes, commands int) {
 		}
 		if commands > 0 && bytes+size > limit {
 			break
+		}
+		if r.retries != nil && r.isApplied(session, seq) {
+			if commands > 0 {
+				break
+			}
+			r.answerApplied()
+			continue
 		}
 		if mutant.Enabled && commands == 0 && len(r.inbound) > size && mutant.Strike(mutant.SessionEarly) {
 			r.answer(command.Answer{Session: session, Seq: seq})
@@ -146,6 +161,7 @@ func (r *Replica) answerAll(data []byte) {
 
 // refuse rejects all queued commands with one notice to each client.
 func (r *Replica) refuse() {
+	r.retries.forget()
 	for len(r.inbound) > 0 {
 		r.inbound = r.Commands.Swap()
 	}

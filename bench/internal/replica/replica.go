@@ -87,6 +87,7 @@ type Replica struct {
 	stalled  bool // the core's window was full at the last Propose
 	peer     func(id smr.NodeID, up bool)
 	tags     tagRing
+	retries  *retryFilter // nil unless the core has flow control and the bandwidth is limited
 	answers  []byte
 	sorted   [][]byte // answers by client, if there are several
 	snapshot snapshotter
@@ -137,6 +138,9 @@ func New(o Options, p Parts, b *Board, incarnation int) (*Replica, wal.Recovery,
 		return nil, recovery, fmt.Errorf("%v cannot recover: %w", r.id, err)
 	}
 	r.pacer, _ = smr.As[smr.Pacer](r.core)
+	if r.pacer != nil && r.Core.Bandwidth > 0 {
+		r.retries = &retryFilter{sessions: make([]admitted, o.Sessions)}
+	}
 	return r, recovery, nil
 }
 

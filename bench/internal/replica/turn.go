@@ -83,6 +83,7 @@ func (r *Replica) drain(now smr.Time) {
 		}
 		r.announce(events)
 		if len(rd.Lost) > 0 {
+			r.retries.forget()
 			for _, tag := range rd.Lost {
 				r.tags.end(tag)
 			}
