@@ -152,6 +152,30 @@ func TestFlowRecovery(t *testing.T) {
 	})
 }
 
+// TestRetriesAfterASlowFailover crashes the leader while the only other follower is far behind, so
+// the clients time out and try the crashed replica again. Those commands must be resent soon after
+// the new leader responds.
+func TestRetriesAfterASlowFailover(t *testing.T) {
+	for _, name := range []string{"raft", "multipaxos"} {
+		cfg := configFromFlags(t, []string{"bandwidth", "10Mbit/s", "size", "4KiB", "rate", "240/s", "duration", "15s"})
+		cfg.Protocols = []string{name}
+		cfg.Faults = []string{"isolate follower at 2s for 3s", "crash leader at 5s for 3s"}
+		due, longest := make(map[[2]uint64]smr.Time), smr.Time(0)
+		runReplayable(client.WithTrace(context.Background(), func(e client.Event) {
+			id := [2]uint64{uint64(e.Session), e.Seq}
+			if at, open := due[id]; e.Kind == client.Answered && open {
+				longest = max(longest, e.At-at)
+				delete(due, id)
+			} else if e.Kind == client.Assigned {
+				due[id] = e.At
+			}
+		}), t, cfg)
+		if d := time.Duration(longest); d < 2*time.Second || d > 4500*time.Millisecond {
+			t.Errorf("%s: the slowest command took %v, want 2s to 4.5s", name, d)
+		}
+	}
+}
+
 // setLoad sets an open loop that continues for tail after the transient.
 func (c *flowCase) setLoad(rate float64, t recovery.Transient, tail time.Duration) {
 	c.Rate, c.Duration = rate, transientStart+time.Duration(t.Length)+tail

@@ -124,7 +124,11 @@ func (w *Worker) scan(now smr.Time) {
 	w.again(func(n int, o *slot) bool {
 		g := &w.groups[w.sessions[n/w.Inflight].group]
 		ask := g.silent && w.stopped(now, o)
-		if now-o.last < max(w.RetryAfter, 8*g.usual)<<o.silences && !ask {
+		timeout := max(w.RetryAfter, 8*g.usual)
+		if !w.Leaderless && w.bypassed(g, o) {
+			timeout = w.RetryAfter // The leader's response time says nothing about another replica.
+		}
+		if now-o.last < timeout<<o.silences && !ask {
 			return false
 		}
 		switch {
@@ -167,8 +171,13 @@ func (w *Worker) missing(now smr.Time, g *group, o *slot) bool {
 	if w.Leaderless && now < w.retries.draining {
 		return false
 	}
-	p := &w.retries.replicas[o.to]
-	return p.newest > o.last || w.retries.replicas[g.to].heard > max(p.heard, o.last)
+	return w.retries.replicas[o.to].newest > o.last || w.bypassed(g, o)
+}
+
+// bypassed reports whether the replica of the command in o is silent while the group's current
+// one responds.
+func (w *Worker) bypassed(g *group, o *slot) bool {
+	return w.retries.replicas[g.to].heard > max(w.retries.replicas[o.to].heard, o.last)
 }
 
 // probe prepares the single retry that a group may send when the budget is empty. Probes go to
