@@ -87,7 +87,7 @@ func (r *retries) acknowledged(now smr.Time, by int, o *slot) {
 	if now > p.timed {
 		wait := now - max(p.timed, o.last)
 		if wait >= r.timeout {
-			r.draining = max(r.draining, now+2*wait)
+			r.draining = max(r.draining, now+wait*3/2)
 		}
 		r.interval += (wait - r.interval) / 8
 		p.timed = now
@@ -105,6 +105,9 @@ func (r *retries) acknowledged(now smr.Time, by int, o *slot) {
 // usual response time. That timeout doubles with each retry. If the group is silent, the retry
 // goes to the replica after the one that the command was last sent to. Otherwise it could
 // always land on the same replicas, which may be down permanently.
+//
+// A leaderless cluster announces no new leader to which commands could be resent. A command that is
+// missing on a replica that its group has left therefore does not wait for the doubled timeout.
 //
 // The usual response time may date from a period of overload or slow links. A group that
 // receives nothing at all therefore retries one command after several times the usual interval
@@ -128,7 +131,10 @@ func (w *Worker) scan(now smr.Time) {
 		if !w.Leaderless && w.bypassed(g, o) {
 			timeout = w.RetryAfter // The leader's response time says nothing about another replica.
 		}
-		if now-o.last < timeout<<o.silences && !ask {
+		if !w.Leaderless || o.to == g.to || !w.missing(now, g, o) {
+			timeout <<= o.silences
+		}
+		if now-o.last < timeout && !ask {
 			return false
 		}
 		switch {
