@@ -5,6 +5,7 @@ import (
 
 	"github.com/consbench/consbench/bench/cost"
 	"github.com/consbench/consbench/bench/internal/check"
+	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/watch"
@@ -74,6 +75,7 @@ type Replica struct {
 	state *State
 	board *Board
 
+	restarted bool         // it is not the first incarnation
 	stopped   bool         // its log has failed
 	log       wal.Progress // as of the last look
 	now       smr.Time     // of the turn
@@ -107,7 +109,7 @@ func New(o Options, p Parts, b *Board, incarnation int) (*Replica, wal.Recovery,
 	o.Core.NonVoter = o.Core.NonVoter && !untold
 	o.Core.Seed = incarnationSeed(o.Core.Seed, o.Core.ID, incarnation)
 	r := &Replica{
-		Options: o, Parts: p, id: o.Core.ID, board: b,
+		Options: o, Parts: p, id: o.Core.ID, board: b, restarted: incarnation > 0,
 		state:   NewState(o.Sessions, o.Keys),
 		sorted:  make([][]byte, len(p.Clients)),
 		commit:  p.Commit,
@@ -147,6 +149,11 @@ func New(o Options, p Parts, b *Board, incarnation int) (*Replica, wal.Recovery,
 // Start ends recovery; timers run from now.
 func (r *Replica) Start(now smr.Time) {
 	r.core.Start(now)
+	if r.restarted && r.Protocol.Leaderless {
+		// No new leader will prompt the clients to resend the commands that the crash has lost.
+		// A real client would learn of the crash from its connection.
+		r.notify(command.Answer{Status: command.Lost, From: uint32(r.id)})
+	}
 	r.publish()
 }
 

@@ -252,6 +252,9 @@ func (c *replica) abandoned(now smr.Time, in *instance) bool {
 // deadline returns when Tick must be called next.
 func (c *replica) deadline() smr.Time {
 	d := min(c.wake, c.gap.Deadline(), c.fetchAt)
+	if len(c.peers) > 1 { // a busy proposer needs no heartbeats, but must still notice that it is cut off
+		d = min(d, c.counted+c.cfg.Heartbeat)
+	}
 	for i := range c.peers {
 		if i != c.self {
 			d = min(d, c.peers[i].sent+c.cfg.Heartbeat)
