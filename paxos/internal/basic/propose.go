@@ -364,7 +364,7 @@ func (c *replica) finishAttempt(now smr.Time, p *attempt) {
 	c.freeAttempt(p)
 	if seq != 0 && !own {
 		c.reached(probe.BasicValueBeaten)
-		if c.values.displace(seq) && now-c.proposedAt >= max(c.cfg.ElectionMin, 8*c.rtt.mean) && c.Room() > 0 {
+		if c.values.displace(seq) && now-c.proposedAt >= c.patience() && c.Room() > 0 {
 			c.giveUp(seq)
 			return
 		}
