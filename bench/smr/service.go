@@ -10,7 +10,10 @@ import (
 //
 // Its methods must be safe for concurrent use. Except for List and Remove, each method
 // makes a single attempt and must return when its context ends, if not earlier. The caller
-// decides whether to retry, so the underlying client must not retry automatically.
+// decides whether to retry, so the underlying client must not retry automatically. Once the
+// context has ended, a request that has not been sent yet must never be sent.
+//
+// A run creates several clients: one for all endpoints, and others for single endpoints.
 type Service interface {
 	// Create writes a new key and returns its revision, which is the version number that the
 	// cluster gave the write. It returns once the cluster has acknowledged the write. It must
@@ -78,6 +81,14 @@ type Member struct {
 	// Name is the server's name in the cluster, or its endpoint if it has none.
 	Name string
 
+	// ID identifies the server in the cluster, however its endpoint is spelled. It is empty if
+	// the identity is unknown.
+	ID string
+
+	// Endpoint is the client address that the server advertises, or empty if it is unknown. Only
+	// [Surveyor.Survey] needs to set it.
+	Endpoint string
+
 	// Err is set if the server did not respond. The remaining fields are then zero.
 	Err error
 
@@ -93,6 +104,11 @@ type Member struct {
 
 	// Version is the version of the server software.
 	Version string
+
+	// Problem describes what is wrong with a server that responds, such as an alarm, and Repair
+	// holds the commands that correct it, one per line. Both are empty for a healthy server. Only
+	// [Surveyor.Survey] needs to set them.
+	Problem, Repair string
 }
 
 // Consistency describes a consistency level for reads.
@@ -115,6 +131,10 @@ type ServiceType struct {
 	// Server returns the command that starts one local server for a run. It is nil if
 	// starting servers is not supported.
 	Server func(ServerConfig) Server
+
+	// RetryWindow is how long after its first attempt a call of Service.Create can be repeated
+	// without taking effect twice. Zero means that there is no limit.
+	RetryWindow Time
 }
 
 // ServiceConfig configures the client of an external cluster.
@@ -135,6 +155,16 @@ type ServiceConfig struct {
 	// User and Password are the client's credentials. They may be empty.
 	User     string
 	Password string
+
+	// Credentials is the optional path of a credentials file in the system's own format.
+	Credentials string
+
+	// Pinned is true if the client must use only the given endpoints, and none that it learns
+	// from the cluster. The benchmark sets it to measure a single endpoint.
+	Pinned bool
+
+	// ValueSize is the size in bytes of the values that the run writes.
+	ValueSize int
 }
 
 // ServerConfig configures one server of a cluster that is started on this machine.

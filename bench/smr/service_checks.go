@@ -1,0 +1,71 @@
+package smr
+
+import (
+	"context"
+	"errors"
+	"fmt"
+)
+
+// This file has the optional interfaces with which a [Service] lets a run check the cluster before
+// it starts, protect the cluster while it runs, and verify the data afterwards.
+
+// ErrRefused is wrapped by a [Service] error when the cluster has refused an operation and will
+// refuse it again, for example because a permission is missing. It wraps [ErrNotApplied]. The
+// error's text should include the server's own message.
+var ErrRefused = fmt.Errorf("%w: refused", ErrNotApplied)
+
+// ErrGone is wrapped by the error of [Scanner.Scan] or Service.List when the cluster responds, but
+// the container that held the run's keys, such as a stream, no longer exists. All writes are lost.
+var ErrGone = errors.New("the data of the run no longer exists")
+
+// Surveyor is an optional interface for a [Service] that can list the members of its cluster.
+// Without it, each endpoint is assumed to be a different member.
+type Surveyor interface {
+	// Survey returns every member of the cluster once, in a stable order, whether or not it is
+	// among the endpoints. It sets Member.ID and Member.Endpoint, and checks the health of each
+	// member that it can reach. It returns an error, with the server's own message, if no
+	// endpoint can list the members.
+	Survey(ctx context.Context) ([]Member, error)
+}
+
+// Preparer is an optional interface for a [Service] that needs to set something up before it can
+// write keys with a prefix. Service.Remove undoes it. Other clients of the same cluster can use
+// the prefix afterwards, and must not set it up again if it disappears.
+type Preparer interface {
+	// Prepare makes one attempt and is idempotent. bytes is the total size of the values that
+	// the run plans to write, or 0 if it is unknown.
+	Prepare(ctx context.Context, prefix string, bytes uint64) error
+}
+
+// Limited is an optional interface for a [Service] whose cluster may have a storage quota.
+type Limited interface {
+	// Space returns the storage use of the member or account that is closest to its quota.
+	Space(ctx context.Context) (Space, error)
+}
+
+// Space describes how much of a storage quota is in use. Sizes are in bytes.
+type Space struct {
+	// Used is the size that the cluster compares with Quota.
+	Used uint64
+
+	// Quota is the limit, or 0 if there is none.
+	Quota uint64
+
+	// Assumed is true if the cluster did not reveal its quota, and Quota is the default.
+	Assumed bool
+
+	// PerWrite is an upper estimate of how much one write of the run adds to Used, for values
+	// of ServiceConfig.ValueSize bytes.
+	PerWrite uint64
+
+	// Setting names the server's setting for the quota, such as "--quota-backend-bytes".
+	Setting string
+}
+
+// Scanner is an optional interface for a [Service] that can read back values. Without it, only
+// the keys and their revisions are verified.
+type Scanner interface {
+	// Scan is like Service.List, but the items carry their values. A value is valid only during
+	// the call of visit.
+	Scan(ctx context.Context, prefix string, visit func(Item)) error
+}
