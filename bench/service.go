@@ -3,7 +3,6 @@
 package bench
 
 import (
-	"crypto/rand"
 	"errors"
 	"slices"
 	"strings"
@@ -18,7 +17,7 @@ import (
 // servers first.
 func startExternal(r *runner) (_ cluster.System, err error) {
 	c, p := r.cfg, &r.protocol
-	o := service.Options{Options: r.clusterOptions(), Prefix: "consbench/" + strings.ToLower(rand.Text()[:10]) + "/", Reads: p.Service.Reads}
+	o := service.Options{Options: r.clusterOptions(), Prefix: c.Service.RunPrefix(), Reads: p.Service.Reads}
 	if i := slices.IndexFunc(o.Reads, func(r smr.Consistency) bool { return r.Name == c.Read }); i >= 0 {
 		o.Read = &o.Reads[i]
 	}
@@ -43,6 +42,7 @@ func startExternal(r *runner) (_ cluster.System, err error) {
 	o.Service, err = p.Service.Connect(smr.ServiceConfig{
 		Endpoints: endpoints, Inflight: o.Clients.Sessions * o.Clients.Inflight,
 		CA: c.Service.CACert, Cert: c.Service.Cert, Key: c.Service.Key, SkipVerify: c.Service.SkipVerify, User: user, Password: password,
+		Credentials: c.Service.Credentials, ValueSize: c.Size,
 	})
 	if err != nil {
 		return nil, err

@@ -2,8 +2,10 @@ package config
 
 import (
 	"cmp"
+	"crypto/rand"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -27,6 +29,25 @@ type Service struct {
 	CACert, Cert, Key string // paths of PEM files
 	SkipVerify        bool
 	User              string // name:password
+	Credentials       string // path of a credentials file
+
+	KeyPrefix string // the run writes below this prefix; if empty, it uses defaultKeyPrefix
+}
+
+// defaultKeyPrefix is the default of --key-prefix.
+const defaultKeyPrefix = "consbench/"
+
+// keyPrefixSyntax matches the prefixes that are valid as etcd keys, ZooKeeper paths and NATS
+// subjects. It excludes wildcards and relative paths.
+var keyPrefixSyntax = regexp.MustCompile(`^/?[A-Za-z0-9_-]+(/[A-Za-z0-9_-]+)*/?$`)
+
+// maxKeyPrefix is the maximum length of --key-prefix in bytes.
+const maxKeyPrefix = 128
+
+// RunPrefix returns a new prefix for the keys of one run. It ends in a random component, so a run
+// never reads or deletes keys that it did not write.
+func (s *Service) RunPrefix() string {
+	return strings.TrimSuffix(cmp.Or(s.KeyPrefix, defaultKeyPrefix), "/") + "/" + strings.ToLower(rand.Text()[:10]) + "/"
 }
 
 // suffix is appended to a system's name to form its protocol name, because etcd is also the name of
@@ -63,6 +84,11 @@ var serviceSettings = Settings{
 		Kind: "consistency", Example: "serializable",
 		Field: func(c *Config) any { return &c.Read },
 	},
+	{
+		Name: "key-prefix", Help: "write all keys below this prefix (default " + defaultKeyPrefix + "); each run adds a random component and deletes only its own keys",
+		Kind: "prefix", Example: "team/bench/",
+		Field: func(c *Config) any { return &c.Service.KeyPrefix },
+	},
 	hook("kill", "crash", "kills a server; {node} is the server's name and {host} is the host of its endpoint", "docker kill {node}", func(c *Config) *string { return &c.Service.Kill }),
 	hook("restart", "crash", "restarts a killed server", "docker start {node}", func(c *Config) *string { return &c.Service.Restart }),
 	hook("pause", "pause", "pauses a server", "docker pause {node}", func(c *Config) *string { return &c.Service.Pause }),
@@ -93,6 +119,11 @@ var serviceSettings = Settings{
 		Name: "user", Help: "user name and password for authentication; set CONSBENCH_USER instead to keep the password out of the process list",
 		Kind: "name:password", Example: "bench:secret", Aside: true,
 		Field: func(c *Config) any { return &c.Service.User },
+	},
+	{
+		Name: "credentials", Help: "NATS credentials file, which holds a user JWT and its seed",
+		Kind: "file", Example: "bench.creds",
+		Field: func(c *Config) any { return &c.Service.Credentials },
 	},
 }.With(func(s *Setting) { s.Group, s.DefaultHelp = GroupService, "-" })
 
@@ -206,7 +237,9 @@ func (c *Config) validateService(v *validation, known []smr.Protocol) bool {
 	}
 	if service == nil {
 		v.refuse(c.Endpoints != nil, "endpoints", "needs the name of the external system; add --system %s", cmp.Or(strings.Join(names, "|"), "etcd"))
-		v.refuse(c.Read != "", "read", "applies only to external clusters; add --system %s", strings.Join(names, "|"))
+		for _, s := range [][2]string{{"read", c.Read}, {"key-prefix", c.Service.KeyPrefix}, {"credentials", c.Service.Credentials}} {
+			v.refuse(s[1] != "", s[0], "applies only to external clusters; add --system %s", cmp.Or(strings.Join(names, "|"), "etcd"))
+		}
 		return true
 	}
 	v.refuse(c.servers() == 0, "endpoints", "the server addresses are missing; give them, such as --endpoints 127.0.0.1:2379, or start local servers with --start %s:3", names[0])
@@ -228,6 +261,11 @@ func (c *Config) validateService(v *validation, known []smr.Protocol) bool {
 		v.refuse(pair[1] != "" && c.Start != "", pair[0], "servers started with --start are controlled with signals; remove this flag")
 	}
 	v.refuse((c.Service.Cert == "") != (c.Service.Key == ""), "cert", "a client certificate needs both --cert FILE and --key FILE")
+	v.refuse(c.Service.Credentials != "" && c.Service.User != "", "credentials", "cannot be combined with --user; use only one of the two")
+	if prefix := c.Service.KeyPrefix; prefix != "" {
+		v.refuse(len(prefix) > maxKeyPrefix, "key-prefix", "is %d bytes long; use at most %d", len(prefix), maxKeyPrefix)
+		v.refuse(!keyPrefixSyntax.MatchString(prefix), "key-prefix", "%q is not a valid prefix; use letters, digits, - and _, with single slashes between the parts, such as team/bench/", prefix)
+	}
 	return true
 }
 

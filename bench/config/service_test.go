@@ -59,6 +59,17 @@ func TestServiceDefaults(t *testing.T) {
 	}
 }
 
+// TestRunPrefix checks that each run gets its own prefix below the one that the user chose.
+func TestRunPrefix(t *testing.T) {
+	for given, want := range map[string]string{"": "consbench/", "a": "a/", "/a/b/": "/a/b/"} {
+		s := Service{KeyPrefix: given}
+		got := s.RunPrefix()
+		if own, ok := strings.CutPrefix(got, want); !ok || strings.Index(own, "/") != 10 || got == s.RunPrefix() {
+			t.Errorf("--key-prefix %q gives %q, want %s and a random component", given, got, want)
+		}
+	}
+}
+
 // TestServiceMistakes: each names the flag, and what would be right.
 func TestServiceMistakes(t *testing.T) {
 	at := []string{"system", "etcd", "endpoints", "a:1,b:1,c:1"}
@@ -70,6 +81,11 @@ func TestServiceMistakes(t *testing.T) {
 		`--start: etcd:3 starts new servers, but --endpoints names existing ones`:      {"start", "etcd:3", "endpoints", "a:1,b:1,c:1"},
 		`--nodes: the external cluster has 3 servers; remove this setting`:             append(at, "nodes", "5"),
 		`--read: "stale" is not one of linearizable, serializable`:                     append(at, "read", "stale"),
+		`--key-prefix: "a/../b" is not a valid prefix`:                                 append(at, "key-prefix", "a/../b"),
+		`--key-prefix: "a/>" is not a valid prefix`:                                    append(at, "key-prefix", "a/>"),
+		`--key-prefix: "/" is not a valid prefix`:                                      append(at, "key-prefix", "/"),
+		`--key-prefix: applies only to external clusters`:                              {"key-prefix", "a"},
+		`--credentials: cannot be combined with --user`:                                append(at, "credentials", "a.creds", "user", "a:b"),
 		`--kill: needs --restart to undo the fault`:                                    append(at, "kill", "x"),
 		`--cert: a client certificate needs both --cert FILE and --key FILE`:           append(at, "cert", "x"),
 		`--fault: crash leader at 1s for 1s: an external cluster needs shell commands`: append(at, "fault", "crash leader at 1s for 1s"),
