@@ -158,7 +158,7 @@ func TestRerun(t *testing.T) {
 		"propose": {"red at 0s", "red at 0s; blue to node 2 at 0s"}, "payload": {"random", "name"}, "cold-start": {"true", "false"},
 		"phase":  {"steady 10k/s for 5s", "ramp 1k/s to 2k/s for 1s; pause for 1s; burst 5 for 1s"},
 		"system": {""}, "start": {""}, "read": {""}, "kill": {""}, "restart": {""}, "pause": {""}, "resume": {""}, "disconnect": {""}, "reconnect": {""},
-		"cacert": {""}, "cert": {""}, "key": {""}, "insecure-skip-tls-verify": {"false"}, "user": {""}, // of systems that this program has not
+		"cacert": {""}, "cert": {""}, "key": {""}, "insecure-skip-tls-verify": {"false"}, "user": {""}, "credentials": {""}, "key-prefix": {""}, // of systems that this program has not
 		"fault": {"crash leader at 0s for 1s", "partition {1,2} | {3} at 0s", "crash leader at 0s; pause follower at 0s for 1ms"}, "seed": {"0", "42", "18446744073709551615"},
 	}
 	for _, o := range config.RunSettings {
