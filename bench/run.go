@@ -25,7 +25,7 @@ var ErrInterrupted = errors.New("interrupted")
 // field set; Run returns an error only if the configuration is invalid or needs too much memory
 // (see [CheckMemory]), no run can be executed or ctx is cancelled. Neither an INCORRECT verdict nor
 // a cluster that makes no progress ([result.Run.Stalled]) is an error, so the caller must check
-// [result.Run.Outcome].
+// [result.Run.Outcome]. No further run follows one that left an external cluster unhealthy.
 //
 // Run changes the garbage collector's target percentage for the whole process until it returns. It
 // also changes GOMAXPROCS if logs are on disk or replicas use TCP. Live runs should therefore not
@@ -62,14 +62,21 @@ func Run(ctx context.Context, cfg Config, known []smr.Protocol, progress Progres
 			run.Rep = rep
 			file.Runs = append(file.Runs, *run)
 		}
+		failed := result.Run{Protocol: name, Network: cfg.Network, Nodes: cfg.Nodes, Seed: cfg.Seed, Rep: rep}
+		if unhealthy, ok := errors.AsType[*unhealthyError](err); ok {
+			failed.Error, failed.Service, failed.Health = err.Error(), true, unhealthy.health
+			file.Runs = append(file.Runs, failed)
+		}
 		if errors.Is(err, context.Canceled) {
 			file.Interrupted = true
 			return file, ErrInterrupted
 		}
+		if failed.Health.Worse() || run != nil && run.Health.Worse() {
+			return file, nil // the cluster must be repaired before it gets more load
+		}
 		if err == nil {
 			continue
 		}
-		failed := result.Run{Protocol: name, Network: cfg.Network, Nodes: cfg.Nodes, Seed: cfg.Seed, Rep: rep}
 		if stall, ok := errors.AsType[*stallError](err); ok {
 			failed.Stalled = stall.phase
 		} else {

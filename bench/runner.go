@@ -35,6 +35,7 @@ type runner struct {
 	clients  *cluster.Clients // the system's clients
 	faults   *inject.Injector
 	report   reporter
+	abort    context.CancelCauseFunc // ends the load, with an abortError
 
 	tell       func(*watch.Event) // nil if there is no observer
 	commands   client.Trace       // nil except in tests
@@ -75,7 +76,7 @@ func runOne(ctx context.Context, cfg *Config, p smr.Protocol, progress Progress)
 				return nil, fmt.Errorf("--transcript: %w", err)
 			}
 		}
-		return nil, err
+		return nil, r.abandon(err)
 	}
 	if run, err = r.finish(); err != nil {
 		return nil, err
@@ -107,16 +108,22 @@ func (r *runner) runPhases(ctx context.Context) (err error) {
 	}
 	r.proposals = r.cfg.Proposals()
 	slices.SortStableFunc(r.proposals, func(a, b workload.Proposal) int { return cmp.Compare(a.At, b.At) })
-	phases := []func(context.Context) error{r.start, r.elect, r.warmUp, r.measure, r.drain}
+	phases := []func(context.Context) error{r.start, r.elect, r.warmUp, r.measure}
 	if r.cfg.Cold {
 		phases = slices.Delete(phases, 1, 3)
 	}
+	load, abort := context.WithCancelCause(ctx)
+	defer abort(nil)
+	r.abort = abort
 	for _, phase := range phases {
-		if err := phase(ctx); err != nil {
+		if err := phase(load); err != nil {
+			if reason := abortOf(load); reason != nil {
+				return fmt.Errorf("nothing was measured: %w", reason)
+			}
 			return err
 		}
 	}
-	return nil
+	return r.drain(ctx)
 }
 
 // start starts the system, with its log files and its fault injector.
@@ -141,6 +148,9 @@ func (r *runner) start(ctx context.Context) (err error) {
 	r.faults, err = inject.New(r.system, inject.Options{
 		Config: r.cfg.Config, Schedule: r.schedule, Leaderless: r.protocol.Leaderless, Note: r.note,
 	})
+	if p, ok := r.system.(preflighter); ok && err == nil {
+		return p.Preflight(ctx)
+	}
 	return err
 }
 
@@ -278,6 +288,9 @@ func (r *runner) measure(ctx context.Context) error {
 		}
 		if _, err := r.clients.Await(ctx, min(to, r.faults.Next(), r.nextProposal(), nextStep()), overcome); err != nil {
 			n.Interrupted = true
+			if reason := abortOf(ctx); reason != nil {
+				n.Aborted = reason.Error()
+			}
 			to = r.clients.Now()
 			r.measured.Set(from, to)
 			break

@@ -4,6 +4,7 @@ package bench
 
 import (
 	"errors"
+	"math"
 	"slices"
 	"strings"
 
@@ -39,11 +40,13 @@ func startExternal(r *runner) (_ cluster.System, err error) {
 		}
 	}()
 	user, password, _ := strings.Cut(c.Service.User, ":")
-	o.Service, err = p.Service.Connect(smr.ServiceConfig{
+	connection := smr.ServiceConfig{
 		Endpoints: endpoints, Inflight: o.Clients.Sessions * o.Clients.Inflight,
 		CA: c.Service.CACert, Cert: c.Service.Cert, Key: c.Service.Key, SkipVerify: c.Service.SkipVerify, User: user, Password: password,
 		Credentials: c.Service.Credentials, ValueSize: c.Size,
-	})
+	}
+	o.Safety = r.safety(func() (smr.Service, error) { return p.Service.Connect(connection) })
+	o.Service, err = p.Service.Connect(connection)
 	if err != nil {
 		return nil, err
 	}
@@ -52,6 +55,19 @@ func startExternal(r *runner) (_ cluster.System, err error) {
 		return nil, errors.Join(err, o.Service.Close())
 	}
 	return s, nil
+}
+
+// safety returns the options with which the run protects its cluster. fresh connects a new client.
+func (r *runner) safety(fresh func() (smr.Service, error)) service.Safety {
+	c := r.cfg
+	s := service.Safety{
+		Fresh: fresh, Abort: func(reason error) { r.abort(abortError{reason}) },
+		Duration: c.Duration, Starting: c.Start != "",
+	}
+	if c.Rate > 0 {
+		s.Commands = uint64(math.Ceil(c.Rate*c.Duration.Seconds() + float64(c.OpeningRate())*c.Warmup.Seconds()))
+	}
+	return s
 }
 
 // hooks returns the shell commands that inject and heal server faults.

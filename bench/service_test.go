@@ -85,7 +85,7 @@ func (m *memory) Create(_ context.Context, key string, value []byte) (uint64, er
 func (m *memory) Read(_ context.Context, key, _ string) (smr.Item, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.read != nil {
+	if m.read != nil && !strings.HasSuffix(key, "preflight") {
 		m.read[key] = true
 	}
 	item := m.keys[key]

@@ -197,6 +197,9 @@ func (k *comparing) outcome(file *result.Comparison, rerun []string) *outcome {
 func judgeComparison(c *result.Comparison, signalled int) (int, []error) {
 	p := problems{}
 	for _, s := range c.Sides {
+		for i := range s.Samples {
+			p.addSafety(s.Name, &s.Samples[i])
+		}
 		if s.Incorrect > 0 {
 			p.add(result.OutcomeIncorrect, "%s: %d of %d runs were INCORRECT", s.Name, s.Incorrect, len(s.Samples))
 		}

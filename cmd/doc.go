@@ -25,6 +25,7 @@
 //	2    usage error: an unknown or invalid command, flag or value
 //	3    INCORRECT: a correctness check failed
 //	4    a gate was inconclusive
+//	5    a run left an external cluster unhealthy
 //	99   a gate failed, or a scenario's expectation was missed
 //	130  interrupted by SIGINT (143 for SIGTERM); the partial result is kept
 package cmd

@@ -16,10 +16,21 @@ func (p problems) add(o result.Outcome, format string, args ...any) {
 	p[o] = append(p[o], fmt.Errorf(format, args...))
 }
 
+// addSafety adds what the samples of an experiment say about the state of an external cluster. It
+// reports only the first sample of each kind.
+func (p problems) addSafety(name string, s *result.Sample) {
+	if s.Unhealthy != "" && len(p[result.OutcomeUnhealthy]) == 0 {
+		p.add(result.OutcomeUnhealthy, "%s: UNHEALTHY: %s", name, s.Unhealthy)
+	}
+	if s.Aborted && len(p[result.OutcomeAborted]) == 0 {
+		p.add(result.OutcomeAborted, "%s: ABORTED: %s", name, s.Detail)
+	}
+}
+
 // exit returns the exit status for the most serious outcome, and all messages with the most serious
 // ones first. signalled is the status for an interruption.
 func (p problems) exit(signalled int) (status int, messages []error) {
-	for _, o := range []result.Outcome{result.OutcomeIncorrect, result.OutcomeUndecided, result.OutcomeFailed, result.OutcomeInterrupted} {
+	for _, o := range []result.Outcome{result.OutcomeIncorrect, result.OutcomeUnhealthy, result.OutcomeAborted, result.OutcomeUndecided, result.OutcomeFailed, result.OutcomeInterrupted} {
 		if len(messages) == 0 && len(p[o]) > 0 {
 			status = exitStatus(o, signalled)
 		}

@@ -36,7 +36,8 @@ const runExamples = `  consbench run
 const runEnding = `
 Sizes, times and rates need a unit: 256B, 64KiB, 150ms, 2s, 10k/s.
 Exit status: 0 success, 1 the run failed, 2 usage error, 3 INCORRECT,
-99 a scenario's expectation was missed, 130 interrupted.
+5 an external cluster was left unhealthy, 99 a scenario's expectation was
+missed, 130 interrupted.
 `
 
 func (p program) runCommand() command {
@@ -198,7 +199,13 @@ func unexpectedArgument(args []string, protocols []smr.Protocol) error {
 func judge(file *result.File, interrupted bool, signalled int) (int, []error) {
 	p := problems{}
 	for i := range file.Runs {
-		switch r := &file.Runs[i]; r.Outcome() {
+		r := &file.Runs[i]
+		if r.Health.Worse() {
+			p.add(result.OutcomeUnhealthy, "%s: UNHEALTHY: %s", r.Protocol, r.Health.Advice())
+		}
+		switch r.Outcome() {
+		case result.OutcomeAborted:
+			p.add(r.Outcome(), "%s: ABORTED: %s", r.Protocol, r.Aborted)
 		case result.OutcomeFailed:
 			p.add(r.Outcome(), "%s: %s", r.Protocol, r.Error)
 		case result.OutcomeUndecided:

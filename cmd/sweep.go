@@ -205,6 +205,13 @@ func judgeSweep(s *result.Sweep, signalled int) (int, []error) {
 		}
 	}
 	p := problems{}
+	for _, c := range s.Curves {
+		for _, point := range c.Points {
+			for i := range point.Samples {
+				p.addSafety(c.Protocol, &point.Samples[i].Sample)
+			}
+		}
+	}
 	if n := count[result.Undecided]; n > 0 && (len(s.Objective) == 0 || count[result.Good] == 0) {
 		p.add(result.OutcomeUndecided, "%d of %d runs were UNDECIDED: %s", n, runs, first[result.Undecided])
 	}

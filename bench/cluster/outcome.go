@@ -53,7 +53,25 @@ type ServiceOutcome struct {
 	Probe    *measure.Availability // availability as seen by a probe that runs alongside the clients
 	Retried  uint64                // attempts after each command's first, in the measured period
 	Warnings []string
+
+	Health   []MemberHealth // the members after the clean-up; nil if the preflight found none that was usable
+	Leftover string         // why the clean-up failed; empty if it succeeded
+	Skipped  []Skipped      // the safety checks that the driver could not make
 }
+
+// MemberHealth is the state of one member of an external cluster after a run.
+type MemberHealth struct {
+	Name    string
+	Problem string   // what is wrong; empty for a healthy member
+	Before  bool     // it was already down before the run
+	Repair  []string // the commands or steps that correct the problem
+}
+
+// Worse reports whether the member has a problem that it did not have before the run.
+func (m MemberHealth) Worse() bool { return m.Problem != "" && !m.Before }
+
+// Skipped names a check that was not made, and says why.
+type Skipped struct{ Check, Reason string }
 
 // Machine describes another machine that ran a replica.
 type Machine struct {
@@ -80,6 +98,8 @@ type Proof struct {
 	Unheard      uint64   // keys that exist although their write was never acknowledged
 	Reads        uint64   // reads of keys whose write was already acknowledged
 	Stale        uint64   // those reads that did not return the acknowledged revision
+	Shared       uint64   // keys of a --keys run that were read back
+	Values       bool     // the values were compared too
 	Err          error    // why the keys could not be read back
 
 	Digests  []uint64 // digest of each server's data at Revision; nil if they were not compared

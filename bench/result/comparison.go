@@ -84,6 +84,8 @@ type Sample struct {
 	Seed      uint64             `json:"seed"`
 	Status    string             `json:"status"`
 	Detail    string             `json:"detail,omitempty"`    // what was wrong
+	Aborted   bool               `json:"aborted,omitempty"`   // the load was stopped early to protect an external cluster
+	Unhealthy string             `json:"unhealthy,omitempty"` // how the run left an external cluster unhealthy, and how to repair it
 	Disturbed bool               `json:"disturbed,omitempty"` // other programs kept CPUs busy during the run
 	Values    map[string]float64 `json:"values,omitempty"`    // by metric, in its unit; unknown ones are absent
 	AtLeast   []string           `json:"at_least,omitempty"`  // the metrics whose value is only a lower bound

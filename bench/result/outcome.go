@@ -16,15 +16,21 @@ const (
 	OutcomeUndecided   Outcome = "undecided"   // no check found a violation, but not all of them could finish
 	OutcomeFailed      Outcome = "failed"      // the run ended with an error before it reached a verdict
 	OutcomeInterrupted Outcome = "interrupted" // a signal ended the run early
+	OutcomeAborted     Outcome = "aborted"     // the load was stopped early to protect an external cluster
+	OutcomeUnhealthy   Outcome = "unhealthy"   // no check found a violation, but the run left an external cluster unhealthy
 )
 
 // Outcome returns how the run ended.
 func (r *Run) Outcome() Outcome {
 	switch {
-	case r.Error != "":
+	case r.Error != "" && !r.Health.Worse():
 		return OutcomeFailed
 	case slices.ContainsFunc(r.Verdict.Checks, Check.Violated):
 		return OutcomeIncorrect
+	case r.Health.Worse():
+		return OutcomeUnhealthy
+	case r.Aborted != "":
+		return OutcomeAborted
 	case r.Interrupted:
 		return OutcomeInterrupted
 	case r.Verdict.Correct:
@@ -47,7 +53,8 @@ func (r *Run) OutcomeWord() string {
 }
 
 // Reason explains the outcome. It is the error of a failed run, the first violated check of an
-// incorrect run, or the first unfinished check of an undecided run. Otherwise it is empty.
+// incorrect run, or the first unfinished check of an undecided run. For an aborted or unhealthy run it
+// says what happened and what to do. Otherwise it is empty.
 func (r *Run) Reason() string {
 	o := r.Outcome()
 	for _, c := range r.Verdict.Checks {
@@ -55,8 +62,13 @@ func (r *Run) Reason() string {
 			return strings.TrimSuffix(c.Name+": "+c.Detail, ": ")
 		}
 	}
-	if o == OutcomeUndecided {
+	switch o {
+	case OutcomeUndecided:
 		return "the correctness checks were not completed"
+	case OutcomeAborted:
+		return r.Aborted
+	case OutcomeUnhealthy:
+		return r.Health.Advice()
 	}
 	return r.Error
 }
@@ -69,6 +81,8 @@ func (o Outcome) ExitStatus() int {
 		return 0
 	case OutcomeIncorrect:
 		return 3
+	case OutcomeUnhealthy:
+		return 5
 	case OutcomeInterrupted:
 		return 130
 	}
@@ -77,8 +91,11 @@ func (o Outcome) ExitStatus() int {
 
 // Status returns the [Sample.Status] of a run with this outcome.
 func (o Outcome) Status() string {
-	if o == OutcomeCorrect {
+	switch o {
+	case OutcomeCorrect:
 		return Good
+	case OutcomeAborted, OutcomeUnhealthy:
+		return Failed
 	}
 	return string(o)
 }
@@ -92,7 +109,7 @@ type OutcomeError struct {
 
 func (e *OutcomeError) Error() string {
 	switch e.Outcome {
-	case OutcomeFailed:
+	case OutcomeFailed, OutcomeAborted, OutcomeUnhealthy:
 		return e.Reason
 	case OutcomeInterrupted:
 		return "the run was interrupted"

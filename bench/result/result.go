@@ -94,6 +94,11 @@ type Run struct {
 	Error       string   `json:"error,omitempty"` // why the run failed before reaching a verdict
 	// Stalled is the phase that the cluster did not complete in time, if that is why the run failed.
 	Stalled Stall `json:"stalled,omitempty"`
+	// Aborted says why the load was stopped early to protect an external cluster. Interrupted is then
+	// set too, because the result is partial.
+	Aborted string `json:"aborted,omitempty"`
+	// Health is the state of an external cluster after the run.
+	Health Health `json:"health,omitempty"`
 
 	Commands     Commands    `json:"commands"`
 	Throughput   float64     `json:"throughput_per_s"`

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -79,13 +80,16 @@ const (
 	removeRate  = 1000
 )
 
+// lister is [smr.Service.List] or [smr.Scanner.Scan].
+type lister func(ctx context.Context, prefix string, visit func(smr.Item)) error
+
 // list calls visit for all keys of the run.
-func (c *Cluster) list(visit func(smr.Item)) error {
+func (c *Cluster) list(through lister, visit func(smr.Item)) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	limit := time.AfterFunc(listLimit, cancel)
 	defer limit.Stop()
-	err := c.opts.Service.List(ctx, c.opts.Prefix, func(item smr.Item) {
+	err := through(ctx, c.opts.Prefix, func(item smr.Item) {
 		limit.Reset(listLimit)
 		visit(item)
 	})
@@ -95,21 +99,48 @@ func (c *Cluster) list(visit func(smr.Item)) error {
 	return err
 }
 
-// prove reads back all keys and compares them with the acknowledged writes. All writers must have
-// stopped.
-func (c *Cluster) prove() *cluster.Proof {
-	w := &c.written
+// prove reads back all keys through s and compares them with the acknowledged writes. All writers
+// must have stopped.
+func (c *Cluster) prove(s smr.Service) *cluster.Proof {
+	w, f, size := &c.written, &c.safety.finals, c.opts.Clients.Size
 	p := &cluster.Proof{Acknowledged: w.count, Reads: w.reads, Stale: w.stale}
+	if w.count+f.count == 0 {
+		return p // there is nothing to verify
+	}
+	through := s.List
+	if scanner, ok := s.(smr.Scanner); ok {
+		through, p.Values = scanner.Scan, true
+	}
 	problem := func(format string, args ...any) {
 		if len(p.Problems) < cluster.MaxProblems {
 			p.Problems = append(p.Problems, fmt.Sprintf(format, args...))
 		}
 	}
-	p.Err = c.list(func(item smr.Item) {
+	if p.Stale > 0 && c.opts.Read.Linearizable {
+		problem("%d %s reads did not return a write that was already acknowledged; one of them read %s", p.Stale, c.opts.Read.Name, w.sample)
+	}
+	if f.vanished > 0 {
+		problem("%d writes found their key missing, although an earlier write to it was acknowledged; one of them wrote %s", f.vanished, f.sample)
+	}
+	listed := 0
+	p.Err = c.list(through, func(item smr.Item) {
+		listed++
+		if k := f.keys[item.Key]; k != nil {
+			k.listed = true
+			p.Shared++
+			switch id := writerOf(item.Value); {
+			case !p.Values:
+			case id == 0 || !bytes.Equal(item.Value, c.value(id, size)):
+				problem("%s holds a value that no client wrote", item.Key)
+			case !k.allows(id):
+				problem("%s holds a value that was overwritten or never stored, so its last acknowledged write is lost", item.Key)
+			}
+			return
+		}
 		name, _ := strings.CutPrefix(item.Key, c.opts.Prefix)
 		id, err := strconv.ParseUint(name, 16, 64)
 		if err != nil {
-			return // a key of --keys, which the linearizability check covers
+			return // the key of the preflight
 		}
 		k := command.Named(id)
 		var revision *uint64
@@ -119,6 +150,8 @@ func (c *Cluster) prove() *cluster.Proof {
 		switch {
 		case item.Writes != 1:
 			problem("%s was written %d times", item.Key, item.Writes)
+		case p.Values && !bytes.Equal(item.Value, c.opts.Client.Payloads.At(id, size)):
+			problem("%s holds another value than the one that was written", item.Key)
 		case revision == nil || *revision == 0:
 			p.Unheard++
 		case *revision&readBack != 0:
@@ -130,7 +163,15 @@ func (c *Cluster) prove() *cluster.Proof {
 			*revision |= readBack
 		}
 	})
-	if p.Err != nil {
+	switch {
+	case errors.Is(p.Err, smr.ErrGone):
+		problem("all %d acknowledged writes are lost: %v", w.count+f.count, p.Err)
+		p.Err = nil
+		return p
+	case p.Err != nil:
+		return p
+	case listed == 0:
+		problem("all %d acknowledged writes are lost: the cluster has no key with the prefix %s", w.count+f.count, c.opts.Prefix)
 		return p
 	}
 	lost, first := 0, ""
@@ -147,15 +188,15 @@ func (c *Cluster) prove() *cluster.Proof {
 	if lost > 0 {
 		problem("%d acknowledged writes are lost; the first is %s", lost, first)
 	}
-	if p.Stale > 0 && c.opts.Read.Linearizable {
-		problem("%d %s reads did not return a write that was already acknowledged; one of them read %s", p.Stale, c.opts.Read.Name, w.sample)
+	if n, first := f.missing(); n > 0 {
+		problem("%d keys with acknowledged writes are lost; the first is %s", n, first)
 	}
 	return p
 }
 
 // audit compares the servers' digests, if the cluster provides them.
-func (c *Cluster) audit(p *cluster.Proof) {
-	auditor, ok := c.opts.Service.(smr.Auditor)
+func audit(s smr.Service, p *cluster.Proof) {
+	auditor, ok := s.(smr.Auditor)
 	if !ok {
 		p.Unseen = "this system does not allow the servers' data to be compared"
 		return
@@ -170,17 +211,25 @@ func (c *Cluster) audit(p *cluster.Proof) {
 
 // clean removes all keys of the run. It repeats until none are left, because an abandoned write may
 // still arrive.
-func (c *Cluster) clean() error {
-	limit := removeLimit + time.Duration(c.written.count/removeRate)*time.Second
+func (c *Cluster) clean(s smr.Service) error {
+	limit := removeLimit + time.Duration((c.written.count+uint64(len(c.safety.finals.keys)))/removeRate)*time.Second
+	if !c.safety.passed {
+		limit = requestLimit // there is at most one key, and the user is waiting for the error
+	}
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
 	for {
-		if err := c.opts.Service.Remove(ctx, c.opts.Prefix); err != nil {
+		if err := s.Remove(ctx, c.opts.Prefix); err != nil {
 			return err
 		}
 		left := 0
-		if err := c.list(func(smr.Item) { left++ }); err != nil || left == 0 {
+		switch err := s.List(ctx, c.opts.Prefix, func(smr.Item) { left++ }); {
+		case errors.Is(err, smr.ErrGone):
+			return nil
+		case err != nil || left == 0:
 			return err
+		case ctx.Err() != nil:
+			return fmt.Errorf("%d keys are left after %v", left, limit)
 		}
 	}
 }

@@ -37,8 +37,8 @@ func TestListLimit(t *testing.T) {
 		"2 keys, the servers sent no key for 30s": {0, election, time.Hour},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			c, keys := Cluster{opts: Options{Service: slowList{pauses: pauses}}}, 0
-			err := c.list(func(smr.Item) { keys++ })
+			c, keys := Cluster{}, 0
+			err := c.list(slowList{pauses: pauses}.List, func(smr.Item) { keys++ })
 			if got := fmt.Sprintf("%d keys, %v", keys, err); got != want {
 				t.Errorf("%s, want %s", got, want)
 			}

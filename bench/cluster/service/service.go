@@ -32,6 +32,7 @@ type Options struct {
 	Reads   []smr.Consistency
 	Servers Servers // injects faults into the servers
 	Setup   string  // describes the servers that were started for the run; may be empty
+	Safety  Safety
 }
 
 // Cluster drives an external cluster with the same clients as every other backend. It implements
@@ -51,6 +52,7 @@ type Cluster struct {
 	end     context.CancelFunc
 
 	written   writes
+	safety    safety
 	retried   atomic.Uint64
 	busy      atomic.Int64          // commands in flight
 	failure   atomic.Pointer[error] // the last write error
@@ -172,6 +174,9 @@ func (c *Cluster) work(one call) {
 // perform executes a command, retrying as needed, and responds to the client.
 func (c *Cluster) perform(one *call) {
 	answer := command.Answer{Session: one.Session, Seq: one.Seq, From: 1}
+	if c.isWrite(one) && !c.safety.quota.admit() {
+		return
+	}
 	counts := c.opts.Measured.Has(c.Now())
 	c.busy.Add(1)
 	defer c.busy.Add(-1)
@@ -249,9 +254,9 @@ func (c *Cluster) operate(ctx context.Context, one *call) (found uint64, err err
 		item, err = c.opts.Service.Read(ctx, key, c.linearizable())
 		before = item.Value
 	case command.CompareAndSwap:
-		before, err = c.register.Swap(ctx, key, c.value(one.Expect, one.size), value)
+		before, err = c.safety.finals.swap(ctx, c.register, key, c.value(one.Expect, one.size), value)
 	default:
-		before, err = c.register.Write(ctx, key, value)
+		before, err = c.safety.finals.write(ctx, c.register, key, value)
 	}
 	if err != nil || before == nil {
 		return 0, err
@@ -301,7 +306,7 @@ func (c *Cluster) probeOutages() {
 			mu.Unlock()
 			asking = is
 		}
-		if !asking {
+		if !asking || !c.safety.quota.admit() {
 			continue
 		}
 		one := call{Command: command.Command{Session: session, Seq: seq}, size: c.opts.Clients.Size}
@@ -414,15 +419,7 @@ func (c *Cluster) Stop() *cluster.Outcome {
 		o.Service.Warnings = append(o.Service.Warnings, fmt.Sprintf("%d commands still had no response at the end of the run; the last error was: %v", open, *err))
 	}
 	c.outcome = o
-	if c.written.count == 0 && cluster.Leader(c.Replicas(), false) == smr.None { // the cluster never became available
-		o.Service.Proof = &cluster.Proof{Err: errors.New("no server was the leader")}
-		return o
-	}
-	o.Service.Proof = c.prove()
-	c.audit(o.Service.Proof)
-	if err := c.clean(); err != nil {
-		o.Service.Warnings = append(o.Service.Warnings, fmt.Sprintf("could not remove the keys with the prefix %s: %v", c.opts.Prefix, err))
-	}
+	c.conclude(&o.Service)
 	return o
 }
 

@@ -105,6 +105,8 @@ func Run(ctx context.Context, sides []Side, o Options) (*result.Comparison, erro
 }
 
 type runner struct {
+	unhealthy bool // a run left an external cluster unhealthy, so no other may follow
+
 	ctx   context.Context
 	sides []Side
 	o     Options
@@ -150,6 +152,10 @@ func (r *runner) firstSeed() uint64 {
 // SampleOf extracts the values that a comparison stores for a run.
 func SampleOf(run *result.Run, pair int) result.Sample {
 	s := result.Sample{Pair: pair, Seed: run.Seed, Status: run.Outcome().Status(), Detail: run.Reason(), Disturbed: bench.Disturbed(run)}
+	s.Aborted = run.Outcome() == result.OutcomeAborted
+	if run.Health.Worse() {
+		s.Unhealthy = run.Health.Advice()
+	}
 	if s.Status != result.Good {
 		return s
 	}
@@ -249,7 +255,7 @@ func caused(s *result.Side) int {
 // one executes one run. An error stops the whole comparison.
 func (r *runner) one(i, pair int) error {
 	side := &r.c.Sides[i]
-	if side.Good == 0 && side.Failed >= maxFailures {
+	if side.Good == 0 && side.Failed >= maxFailures || r.unhealthy {
 		return nil
 	}
 	cfg := r.sides[i].Config
@@ -272,7 +278,7 @@ func (r *runner) one(i, pair int) error {
 		if !r.ran {
 			r.c.Environment, r.ran = file.Environment, true
 		}
-		side.Setup = file.Runs[0].Setup
+		side.Setup, r.unhealthy = file.Runs[0].Setup, file.Runs[0].Health.Worse()
 		r.add(i, sampleWithRegions(&file.Runs[0], pair))
 	case err != nil && !errors.Is(err, bench.ErrInterrupted):
 		r.add(i, result.Sample{Pair: pair, Seed: cfg.Seed, Status: result.Failed, Detail: err.Error()})

@@ -9,6 +9,7 @@ import (
 	"runtime/debug"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/consbench/consbench/bench"
@@ -121,6 +122,8 @@ func notes(o *Options) (out []string) {
 }
 
 type runner struct {
+	unhealthy atomic.Pointer[result.Health] // set when a run has left an external cluster unhealthy
+
 	o       Options
 	virtual bool
 	slots   chan struct{} // limits the number of parallel runs
@@ -216,7 +219,10 @@ func (r *runner) warmUp(ctx context.Context, v Value) error {
 	if err != nil {
 		return err
 	}
-	_, err = r.o.Run(ctx, cfg, func(bench.Update) { r.report("warm-up") })
+	file, err := r.o.Run(ctx, cfg, func(bench.Update) { r.report("warm-up") })
+	if file != nil && len(file.Runs) > 0 && file.Runs[0].Health.Worse() {
+		r.unhealthy.Store(&file.Runs[0].Health)
+	}
 	if errors.Is(err, bench.ErrInterrupted) || ctx.Err() != nil {
 		return bench.ErrInterrupted
 	}
@@ -284,6 +290,10 @@ func (r *runner) one(ctx context.Context, curve int, v Value, rep int, point fun
 
 // sample measures cfg. In a search it may lengthen cfg first, or run it again for longer.
 func (r *runner) sample(ctx context.Context, name string, cfg *bench.Config, rep int) (result.SweepSample, error) {
+	if h := r.unhealthy.Load(); h != nil {
+		const detail = "not run, because an earlier run left the cluster unhealthy"
+		return result.SweepSample{Sample: result.Sample{Pair: rep, Seed: cfg.Seed, Status: result.Failed, Detail: detail, Unhealthy: h.Advice()}}, nil
+	}
 	asked, stretch := cfg.Duration, stretchable(cfg, r.o.Objective)
 	if stretch && r.virtual && r.o.Over[0].Setting == "rate" {
 		cfg.Duration = preciseDuration(cfg)
@@ -305,6 +315,9 @@ func (r *runner) sample(ctx context.Context, name string, cfg *bench.Config, rep
 	}
 	if err != nil {
 		return result.SweepSample{}, err
+	}
+	if run.Health.Worse() {
+		r.unhealthy.Store(&run.Health)
 	}
 	s := sampleOf(run, cfg, rep)
 	if s.Status == result.Good && r.virtual && cfg.Rate > 0 && len(cfg.Phases) == 0 {

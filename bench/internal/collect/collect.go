@@ -37,6 +37,7 @@ type Run struct {
 	Leader      smr.NodeID    // as it began
 	Leaders     []smr.NodeID  // at its start, and after each step of the series
 	Interrupted bool
+	Aborted     string // why the system ended the load early; Interrupted is then set too
 
 	Wall       time.Duration // of the measured period, by the machine's clock
 	CPU        smr.Time      // of all processes of the run within it
@@ -67,7 +68,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 		Protocol: r.Protocol.Name, Network: r.Config.Network, Nodes: r.Config.Nodes, Seed: r.Config.Seed, Rep: 1, Leaderless: r.Protocol.Leaderless,
 		Setup: append(slices.Clip(r.Protocol.Setup), r.Outcome.Setup...), Opaque: r.Opaque, Service: r.External,
 		Fingerprint: r.Config.Fingerprint(r.Protocol.Name),
-		Measured:    int64(length), Interrupted: r.Interrupted,
+		Measured:    int64(length), Interrupted: r.Interrupted, Aborted: r.Aborted, Health: Health(r.Outcome.Service.Health),
 		Commands: result.Commands{
 			Offered: ledger.Issued, Acknowledged: ledger.Acknowledged, Refused: ledger.Refused,
 			TimedOut: ledger.TimedOut, Unknown: ledger.Unknown,

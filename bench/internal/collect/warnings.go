@@ -85,7 +85,9 @@ func (r *Run) warnings(run *result.Run, l *client.Ledger) []string {
 	out := []string{}
 	warn := func(format string, args ...any) { out = append(out, fmt.Sprintf(format, args...)) }
 	live := r.Config.Network != config.NetworkSim
-	if run.Interrupted {
+	if run.Aborted != "" {
+		warn("aborted after %v of %v, and all figures cover only that time: %s", time.Duration(run.Measured).Round(time.Millisecond), r.Config.Duration, run.Aborted)
+	} else if run.Interrupted {
 		warn("interrupted after %v of %v: all figures cover only that time", time.Duration(run.Measured).Round(time.Millisecond), r.Config.Duration)
 	}
 	if !r.Config.Durable() {

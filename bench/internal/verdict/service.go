@@ -16,6 +16,12 @@ func (r *Run) checkProof() []result.Check {
 	p := r.Outcome.Service.Proof
 	once := r.checkWrites(p)
 	r.skipped("logs and recovery", "an external cluster does not expose its logs")
+	if !p.Values && once.OK {
+		r.skipped("stored values", "this system's driver reads back only keys and revisions")
+	}
+	for _, s := range r.Outcome.Service.Skipped {
+		r.skipped(s.Check, "%s", s.Reason)
+	}
 	const name = "servers agree"
 	if p.Digests == nil {
 		r.skipped(name, "%s", cmp.Or(p.Unseen, "the run ended before they were compared"))
@@ -36,10 +42,18 @@ func (r *Run) checkWrites(p *cluster.Proof) result.Check {
 		return failed(name, "%s", strings.Join(p.Problems, "; "))
 	case p.Err != nil:
 		return undecided(name, "the keys could not be read back: %v", p.Err)
-	case p.Acknowledged == 0:
+	case p.Acknowledged == 0 && p.Shared == 0:
 		return undecided(name, "no write was acknowledged")
 	}
 	detail := fmt.Sprintf("%s acknowledged writes were read back, each at its acknowledged revision and written only once", workload.Count(p.Acknowledged))
+	switch {
+	case p.Values && p.Shared > 0:
+		detail += fmt.Sprintf("; all values match, including the final values of %s shared keys", workload.Count(p.Shared))
+	case p.Values:
+		detail += "; all values match"
+	case p.Shared > 0:
+		detail += fmt.Sprintf("; all %s shared keys exist", workload.Count(p.Shared))
+	}
 	if p.Unheard > 0 {
 		detail += fmt.Sprintf("; %s more took effect without being acknowledged", workload.Count(p.Unheard))
 	}

@@ -28,7 +28,7 @@ func Run(f *result.File, rerun []string) (*doc.Document, error) {
 		d.Sections = append(d.Sections, doc.Section{Title: d.Title + ", " + conditions(&files[0], false)})
 	}
 	for i := range runs {
-		if !repeated || !runs[i].valid() || runs[i].Interrupted {
+		if !repeated || !runs[i].valid() || runs[i].Interrupted || runs[i].Health.Worse() {
 			d.Sections = append(d.Sections, run(&c, runs[i].Run))
 		}
 	}
@@ -69,6 +69,7 @@ func runsOpening(files []RunFile, runs []namedRun) doc.Section {
 	if len(void) > 1 {
 		alarms = append(alarms, "The results of "+someOf(void[1:], runs)+" are not valid either.")
 	}
+	alarms = append(alarms, safetyAlarms(runs)...)
 	for _, f := range missed(files) {
 		alarms = append(alarms, "The scenario missed "+f.Items[0]+".")
 	}
@@ -101,7 +102,7 @@ func whyInvalid(r *namedRun) string {
 func run(c *config.Config, r *result.Run) doc.Section {
 	s := doc.Section{Title: doc.List(texts(headline(c, r))...)}
 	if r.Error != "" {
-		s.Add(append(doc.Facts{{Label: "Failed", Tone: doc.Bad, Items: []string{r.Error}}}, warnings(r)...))
+		s.Add(append(doc.Facts{{Label: "Failed", Tone: doc.Bad, Items: []string{r.Error}}}, append(health(r), warnings(r)...)...))
 		return s
 	}
 	s.Add(load(c, r))
@@ -114,7 +115,7 @@ func run(c *config.Config, r *result.Run) doc.Section {
 	if leaders := leaderMoves(c, r); len(leaders) > 0 {
 		s.Add(doc.Facts{{Label: "Leader", Items: leaders}})
 	}
-	s.Add(overTime(r), costs(c, r), machines(r), append(verdict(c, r), warnings(r)...))
+	s.Add(overTime(r), costs(c, r), machines(r), slices.Concat(verdict(c, r), health(r), warnings(r)))
 	return s
 }
 
@@ -131,6 +132,9 @@ func load(c *config.Config, r *result.Run) doc.Facts {
 	over := "over " + doc.Short(r.Measured)
 	if r.Interrupted {
 		over = "over " + doc.Short(r.Measured/1e7*1e7) + " of " + doc.Short(int64(c.Duration)) + ": interrupted"
+		if r.Aborted != "" {
+			over = strings.TrimSuffix(over, "interrupted") + "aborted"
+		}
 	}
 	throughput := []string{got, over, "goodput " + rate(r, r.Goodput) + "/s (answered within " + doc.Short(int64(c.Timeout)) + ")"}
 	if share, known := values.OfRun(r, "throughput/floor"); known {

@@ -172,6 +172,12 @@ func runSuite(d *Document, r *result.Run) junitSuite {
 		s.Cases = append(s.Cases, junitCase{Name: junitText(name), Class: junitText(class), Time: "0"})
 		return &s.Cases[len(s.Cases)-1]
 	}
+	if r.Health.Worse() {
+		one("cluster health").Error = problem("unhealthy", r.Health.Advice())
+	}
+	if r.Aborted != "" {
+		one("storage quota").Error = problem("aborted", r.Aborted)
+	}
 	if r.Error != "" {
 		one("run").Error = problem("failed", r.Error)
 		return s

@@ -95,6 +95,8 @@ type file struct {
 	Config      json.RawMessage
 	Runs        []struct {
 		Protocol, Network, Fingerprint, Error string
+		Aborted                               string
+		Health                                result.Health
 		Nodes                                 int
 		Seed                                  uint64
 		Interrupted                           bool
@@ -195,7 +197,7 @@ func (e *Entry) fill(f *file) error {
 				Protocol: r.Protocol, Network: r.Network, Nodes: r.Nodes, Seed: r.Seed, Fingerprint: r.Fingerprint,
 				Throughput: r.Throughput, P99: p99, Unavailable: r.Unavailable,
 				P99AtLeast: p99 != nil && response.AtLeast(float64(*p99)), UnavailableAtLeast: r.UnavailableAtLeast,
-				Verdict: Verdict(&result.Run{Error: r.Error, Interrupted: r.Interrupted, Verdict: r.Verdict}),
+				Verdict: Verdict(&result.Run{Error: r.Error, Interrupted: r.Interrupted, Aborted: r.Aborted, Health: r.Health, Verdict: r.Verdict}),
 			})
 		}
 		if len(e.Runs) == 0 {

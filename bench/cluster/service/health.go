@@ -1,0 +1,78 @@
+package service
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// Timeouts and intervals of the health check.
+const (
+	recoveryLimit = 10 * time.Second // how long a member may take to become healthy after the clean-up
+	healthPause   = 200 * time.Millisecond
+)
+
+// surveyOf returns the members of a cluster, or one for each endpoint if the driver cannot list them.
+func surveyOf(ctx context.Context, s smr.Service) ([]smr.Member, error) {
+	if surveyor, ok := s.(smr.Surveyor); ok {
+		return surveyor.Survey(ctx)
+	}
+	return s.Members(ctx), nil
+}
+
+// memberName returns a name for the member with index i.
+func memberName(i int, m smr.Member) string {
+	return cmp.Or(m.Name, m.Endpoint, m.ID, smr.NodeID(i+1).String())
+}
+
+// checkHealth compares the members with their state before the run. It gives those that have become
+// worse some time to recover, because a server may just have been restarted.
+func checkHealth(s smr.Service, before []smr.Member) []cluster.MemberHealth {
+	for end := time.Now().Add(recoveryLimit); ; time.Sleep(healthPause) {
+		ctx, cancel := context.WithTimeout(context.Background(), requestLimit)
+		after, err := surveyOf(ctx, s)
+		cancel()
+		health := compareMembers(before, after, err)
+		if !slices.ContainsFunc(health, cluster.MemberHealth.Worse) || time.Now().After(end) {
+			return health
+		}
+	}
+}
+
+// compareMembers returns the health of each member that the cluster had before the run. If the
+// members could not be listed afterwards, err says why.
+func compareMembers(before, after []smr.Member, err error) []cluster.MemberHealth {
+	health := make([]cluster.MemberHealth, len(before))
+	for i, was := range before {
+		h := &health[i]
+		h.Name = memberName(i, was)
+		k := slices.IndexFunc(after, func(m smr.Member) bool { return m.ID != "" && m.ID == was.ID })
+		if k < 0 && len(after) == len(before) && (was.ID == "" || after[i].ID == "") {
+			k = i // a member that is down may have no known identity
+		}
+		switch {
+		case err != nil || k >= 0 && after[k].Err != nil:
+			why := err
+			if why == nil {
+				why = after[k].Err
+			}
+			h.Problem = fmt.Sprintf("does not respond: %v", why)
+			h.Repair = []string{"start, resume or reconnect the server " + h.Name + ", and check its log"}
+		case k < 0:
+			h.Problem = "is no longer a member of the cluster"
+			h.Repair = []string{"add the server " + h.Name + " to the cluster again"}
+		default:
+			h.Problem = after[k].Problem
+		}
+		if err == nil && k >= 0 && after[k].Repair != "" {
+			h.Repair = appendLines(nil, after[k].Repair)
+		}
+		h.Before = h.Problem != "" && was.Err != nil && (err != nil || k < 0 || after[k].Err != nil)
+	}
+	return health
+}

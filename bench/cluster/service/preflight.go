@@ -1,0 +1,218 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// Safety holds the options with which a [Cluster] protects the external cluster and verifies its data.
+type Safety struct {
+	// Fresh connects a new client to all endpoints. The data is read back through one, because the
+	// session of an older client may not have survived what happened to the cluster.
+	Fresh func() (smr.Service, error)
+	// Abort ends the load, because the cluster is close to its quota. It may be called from any
+	// goroutine, and is called at most once.
+	Abort func(reason error)
+	// Duration is the length of the measured period.
+	Duration time.Duration
+	// Commands is the expected number of commands including the warm-up, or 0 for a closed loop.
+	Commands uint64
+	// Starting is true if the servers were started for this run, and may need long to become ready.
+	Starting bool
+}
+
+// safety is the state of the checks before, during and after a run.
+type safety struct {
+	before  []smr.Member // the members before the run wrote anything; nil if the cluster never responded
+	touched bool         // the cluster may hold something that must be removed
+	passed  bool         // the preflight succeeded
+	quota   quota
+	finals  finals
+}
+
+// Timeouts and intervals of the preflight.
+const (
+	preflightLimit = 5 * time.Second  // for each step
+	startingLimit  = 60 * time.Second // for each step, if the servers are still starting
+	requestLimit   = 2 * time.Second  // for one attempt
+	preflightPause = 50 * time.Millisecond
+)
+
+// Preflight checks that the run can proceed without harming the cluster: the cluster responds and has
+// no alarm, the planned writes fit into its quota, and the client may write, read, list and delete
+// keys. It must be called before any load.
+func (c *Cluster) Preflight(ctx context.Context) error {
+	for _, check := range []func(context.Context) error{c.checkMembers, c.checkQuota, c.checkPermissions} {
+		if err := check(ctx); ctx.Err() != nil {
+			return ctx.Err()
+		} else if err != nil {
+			return fmt.Errorf("preflight: %w", err)
+		}
+	}
+	c.safety.passed = true
+	if c.safety.quota.limited() {
+		c.running.Go(c.watchSpace)
+	}
+	return nil
+}
+
+// retry repeats one step of the preflight until it succeeds, the cluster refuses it, or its time is
+// up. It prefers an error from the server to a timeout, which says less.
+func (c *Cluster) retry(ctx context.Context, step func(context.Context) error) error {
+	limit := preflightLimit
+	if c.opts.Safety.Starting {
+		limit = startingLimit
+	}
+	var best error
+	for end := time.Now().Add(limit); ; {
+		attempt, cancel := context.WithTimeout(ctx, requestLimit)
+		err := step(attempt)
+		timedOut := attempt.Err() != nil
+		cancel()
+		if err == nil || errors.Is(err, smr.ErrRefused) {
+			return err
+		}
+		if best == nil || !timedOut {
+			best = err
+		}
+		if err := c.opts.Servers.Err(); err != nil {
+			return err
+		}
+		if time.Now().After(end) {
+			return best
+		}
+		select {
+		case <-time.After(preflightPause):
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// checkMembers checks that some member responds and that none reports a problem. It records their
+// state for the health check. Members that are down are allowed, unless they are still starting.
+func (c *Cluster) checkMembers(ctx context.Context) error {
+	var members []smr.Member
+	err := c.retry(ctx, func(ctx context.Context) (err error) {
+		if members, err = surveyOf(ctx, c.opts.Service); err != nil {
+			return fmt.Errorf("cannot reach the cluster: %w; check --endpoints and the credentials", err)
+		}
+		var down, problems, repairs []string
+		for i, m := range members {
+			if m.Err != nil {
+				down = append(down, fmt.Sprintf("%s: %v", memberName(i, m), m.Err))
+			} else if m.Problem != "" {
+				problems = append(problems, memberName(i, m)+": "+m.Problem)
+				repairs = appendLines(repairs, m.Repair)
+			}
+		}
+		switch {
+		case len(down) == len(members):
+			return fmt.Errorf("no server responded: %s; check --endpoints and the credentials", strings.Join(down, "; "))
+		case len(down) > 0 && c.opts.Safety.Starting:
+			return fmt.Errorf("not all servers started: %s", strings.Join(down, "; "))
+		case len(repairs) > 0:
+			return fmt.Errorf("the cluster is already unhealthy: %s; to repair it:\n  %s", strings.Join(problems, "; "), strings.Join(repairs, "\n  "))
+		case len(problems) > 0:
+			return fmt.Errorf("the cluster is already unhealthy: %s", strings.Join(problems, "; "))
+		}
+		return nil
+	})
+	if err == nil {
+		c.safety.before = members
+	}
+	return err
+}
+
+// checkPermissions writes, reads, lists and deletes one key, and then prepares the prefix for the
+// run. It has a client of its own, so that no client of the run has seen the prefix being removed.
+func (c *Cluster) checkPermissions(ctx context.Context) error {
+	s, err := c.opts.Safety.Fresh()
+	if err != nil {
+		return err
+	}
+	defer s.Close()
+	prefix, size := c.opts.Prefix, c.opts.Clients.Size
+	key, read := prefix+"preflight", c.linearizable()
+	if c.opts.Read != nil {
+		read = c.opts.Read.Name
+	}
+	// change records whether a step may have left something in the cluster.
+	change := func(err error) error {
+		c.safety.touched = c.safety.touched || !errors.Is(err, smr.ErrNotApplied)
+		return err
+	}
+	prepare := func(ctx context.Context, s smr.Service) error {
+		if p, ok := s.(smr.Preparer); ok {
+			return change(p.Prepare(ctx, prefix, c.plannedWrites()*uint64(size)))
+		}
+		return nil
+	}
+	for _, step := range []struct {
+		verb string
+		do   func(context.Context) error
+	}{
+		{"prepare", func(ctx context.Context) error { return prepare(ctx, s) }},
+		{"write", func(ctx context.Context) error {
+			_, err := s.Create(ctx, key, c.opts.Client.Payloads.At(0, size))
+			return change(err)
+		}},
+		{"read", func(ctx context.Context) error { _, err := s.Read(ctx, key, read); return err }},
+		{"list", func(ctx context.Context) error { return s.List(ctx, prefix, func(smr.Item) {}) }},
+		{"delete", func(ctx context.Context) error { return s.Remove(ctx, prefix) }},
+		{"prepare", func(ctx context.Context) error { return prepare(ctx, c.opts.Service) }},
+	} {
+		if err := c.retry(ctx, step.do); err != nil {
+			return fmt.Errorf("cannot %s keys with the prefix %s: %w", step.verb, prefix, err)
+		}
+	}
+	return nil
+}
+
+// appendLines appends the lines of text that are not in list yet.
+func appendLines(list []string, text string) []string {
+	for line := range strings.Lines(text) {
+		if line = strings.TrimSpace(line); line != "" && !slices.Contains(list, line) {
+			list = append(list, line)
+		}
+	}
+	return list
+}
+
+// conclude verifies the data, removes it and checks the health of the cluster, as far as the run
+// got. All writers must have stopped.
+func (c *Cluster) conclude(o *cluster.ServiceOutcome) {
+	o.Proof = &cluster.Proof{Err: errors.New("the preflight failed")}
+	if c.safety.before == nil {
+		return
+	}
+	s := c.opts.Service
+	if fresh, err := c.opts.Safety.Fresh(); err != nil {
+		o.Warnings = append(o.Warnings, fmt.Sprintf("the data was read back through an old connection, because a new one failed: %v", err))
+	} else {
+		defer fresh.Close()
+		s = fresh
+	}
+	if c.safety.passed {
+		o.Proof = c.prove(s)
+		audit(s, o.Proof)
+	}
+	if c.safety.touched {
+		if err := c.clean(s); err != nil {
+			o.Leftover = fmt.Sprintf("could not remove the keys with the prefix %s: %v", c.opts.Prefix, err)
+			o.Warnings = append(o.Warnings, o.Leftover)
+		}
+	}
+	o.Health = checkHealth(s, c.safety.before)
+	c.safety.quota.report(o)
+	if _, ok := s.(smr.Surveyor); !ok {
+		o.Skipped = append(o.Skipped, cluster.Skipped{Check: "alarms", Reason: "this system's driver can only tell whether each endpoint responds"})
+	}
+}

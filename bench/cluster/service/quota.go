@@ -1,0 +1,188 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// The load stops when the estimated use reaches stopPercent of the quota. Commands that were already
+// due are still sent, up to refusePercent. The rest is left for the clean-up and for other users.
+const (
+	stopPercent   = 80
+	refusePercent = 90
+)
+
+// The cluster's own figure is polled every spaceEvery, and is assumed to include all writes that
+// were sent spaceLag polls earlier.
+const (
+	spaceEvery = 250 * time.Millisecond
+	spaceLag   = 4
+)
+
+// quota keeps the writes of a run below the cluster's storage quota. It estimates the use as a base
+// plus the size of all writes sent, so it does not depend on a figure that lags. Polling raises the
+// base if the cluster fills faster than that, for example because it has other users.
+type quota struct {
+	space   smr.Space // before the run; constant once the load has begun
+	unknown string    // why the quota cannot be guarded; empty if it can, or if there is none
+	abort   func(error)
+
+	base     atomic.Uint64
+	sent     atomic.Uint64 // writes, each counted once however often it is retried
+	withheld atomic.Uint64 // writes that were not sent
+	stop     sync.Once
+}
+
+func (q *quota) limited() bool { return q.space.Quota > 0 }
+
+// share returns a percentage of the quota, in bytes.
+func (q *quota) share(percent uint64) uint64 { return q.space.Quota / 100 * percent }
+
+// admit counts a write that is about to be sent, and reports whether it may be.
+func (q *quota) admit() bool {
+	if !q.limited() {
+		return true
+	}
+	if q.check(q.sent.Add(1)) > q.share(refusePercent) {
+		q.withheld.Add(1)
+		return false
+	}
+	return true
+}
+
+// check returns the estimated use after the given number of writes, and ends the load if it is too high.
+func (q *quota) check(sent uint64) (used uint64) {
+	used = q.base.Load() + sent*q.space.PerWrite
+	if used > q.share(stopPercent) {
+		q.stop.Do(func() {
+			q.abort(fmt.Errorf("the load was stopped to protect the cluster, because an estimated %s, over %d%% of %s, was in use; %s",
+				bytesText(used), stopPercent, q.name(), q.advice("set or lower --rate, lower --size, --duration or --warmup")))
+		})
+	}
+	return used
+}
+
+// observe takes in the cluster's own figure, which includes at least the given number of writes.
+func (q *quota) observe(used, included uint64) {
+	q.base.Store(max(q.space.Used, used-min(used, included*q.space.PerWrite)))
+	q.check(q.sent.Load())
+}
+
+func (q *quota) name() string {
+	if q.space.Assumed {
+		return "the default quota of " + bytesText(q.space.Quota) + " (the cluster does not report its own)"
+	}
+	return "the quota of " + bytesText(q.space.Quota)
+}
+
+// advice adds what can be changed in the cluster to what can be changed in the run.
+func (q *quota) advice(flags string) string {
+	if q.space.Setting == "" {
+		return flags + ", or free space in the cluster"
+	}
+	return flags + ", free space in the cluster, or raise its " + q.space.Setting
+}
+
+// report adds what the guard could not check, and what it did to the load.
+func (q *quota) report(o *cluster.ServiceOutcome) {
+	switch {
+	case q.unknown != "":
+		o.Skipped = append(o.Skipped, cluster.Skipped{Check: "storage quota", Reason: q.unknown})
+	case q.space.Assumed:
+		o.Skipped = append(o.Skipped, cluster.Skipped{Check: "storage quota", Reason: "the run assumed " + q.name()})
+	}
+	if n := q.withheld.Load(); n > 0 {
+		o.Warnings = append(o.Warnings, fmt.Sprintf("%d writes were not sent and got no response, because the cluster was close to %s", n, q.name()))
+	}
+}
+
+// isWrite reports whether a command may store a value.
+func (c *Cluster) isWrite(one *call) bool {
+	if c.opts.Clients.Keys > 0 {
+		return one.Op != command.Read
+	}
+	return c.opts.Read == nil || one.Seq == 0
+}
+
+// plannedWrites returns the number of writes that the run is expected to make, including those of
+// the warm-up and the probes. It returns 0 if the number is unknown.
+func (c *Cluster) plannedWrites() uint64 {
+	switch {
+	case c.opts.Read != nil && c.opts.Clients.Keys == 0:
+		return c.probeWrites() + uint64(c.opts.Clients.Sessions)
+	case c.opts.Safety.Commands == 0:
+		return 0
+	}
+	return c.probeWrites() + c.opts.Safety.Commands
+}
+
+// probeWrites returns the number of writes that the probes make in a run.
+func (c *Cluster) probeWrites() uint64 { return uint64(c.opts.Safety.Duration / probeEvery) }
+
+// checkQuota sets up the guard, and checks that the planned writes fit.
+func (c *Cluster) checkQuota(ctx context.Context) error {
+	q := &c.safety.quota
+	limited, ok := c.opts.Service.(smr.Limited)
+	if !ok {
+		q.unknown = "this system's driver does not report one"
+		return nil
+	}
+	var space smr.Space
+	switch err := c.retry(ctx, func(ctx context.Context) (err error) { space, err = limited.Space(ctx); return err }); {
+	case errors.Is(err, smr.ErrRefused): // a user with few permissions can still run a benchmark
+		q.unknown = fmt.Sprintf("the run was not kept below the quota, because it could not be read: %v", err)
+		return nil
+	case err != nil:
+		return fmt.Errorf("cannot read the storage quota: %w", err)
+	}
+	space.PerWrite = max(space.PerWrite, uint64(c.opts.Clients.Size), 1)
+	q.space, q.abort = space, c.opts.Safety.Abort
+	q.base.Store(space.Used)
+	writes := max(c.plannedWrites(), c.probeWrites())
+	if need := float64(writes) * float64(space.PerWrite); q.limited() && float64(space.Used)+need > float64(q.share(stopPercent)) {
+		return fmt.Errorf("the run would add about %s (%d writes, including the warm-up and the probes) to the %s in use, which exceeds %d%% of %s; %s",
+			bytesText(need), writes, bytesText(space.Used), stopPercent, q.name(), q.advice("lower --rate, --size, --duration or --warmup"))
+	}
+	return nil
+}
+
+// watchSpace polls the cluster's storage use until the cluster stops. While polls fail, the guard
+// relies on its count of writes.
+func (c *Cluster) watchSpace() {
+	q, limited := &c.safety.quota, c.opts.Service.(smr.Limited)
+	tick := time.NewTicker(spaceEvery)
+	defer tick.Stop()
+	var sent [spaceLag]uint64 // at the last polls
+	for i := 0; ; i = (i + 1) % spaceLag {
+		select {
+		case <-c.ctx.Done():
+			return
+		case <-tick.C:
+		}
+		included := sent[i]
+		sent[i] = q.sent.Load()
+		ctx, cancel := context.WithTimeout(c.ctx, requestLimit)
+		space, err := limited.Space(ctx)
+		cancel()
+		if err == nil {
+			q.observe(space.Used, included)
+		}
+	}
+}
+
+// bytesText formats a size for a message.
+func bytesText[T uint64 | float64](bytes T) string {
+	n, units := float64(bytes), []string{"B", "KiB", "MiB", "GiB", "TiB"}
+	for n >= 1024 && len(units) > 1 {
+		n, units = n/1024, units[1:]
+	}
+	return fmt.Sprintf("%.1f %s", n, units[0])
+}

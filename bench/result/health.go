@@ -1,0 +1,55 @@
+package result
+
+import (
+	"slices"
+	"strings"
+)
+
+// Health is the state of the members of an external cluster after a run and its clean-up.
+type Health []MemberHealth
+
+// MemberHealth is the state of one member of an external cluster.
+type MemberHealth struct {
+	Name    string   `json:"name"`
+	Problem string   `json:"problem,omitempty"`     // what is wrong; empty for a healthy member
+	Before  bool     `json:"down_before,omitempty"` // it was already down before the run
+	Repair  []string `json:"repair,omitempty"`      // the commands or steps that correct the problem
+}
+
+// Worse reports whether the member has a problem that it did not have before the run.
+func (m MemberHealth) Worse() bool { return m.Problem != "" && !m.Before }
+
+// Worse reports whether the run left the cluster unhealthy.
+func (h Health) Worse() bool { return slices.ContainsFunc(h, MemberHealth.Worse) }
+
+// Problems describes the problems that the members did not have before the run.
+func (h Health) Problems() string {
+	var all []string
+	for _, m := range h {
+		if m.Worse() {
+			all = append(all, m.Name+": "+m.Problem)
+		}
+	}
+	return strings.Join(all, "; ")
+}
+
+// Repairs returns the steps that correct those problems, each once.
+func (h Health) Repairs() (steps []string) {
+	for _, m := range h {
+		for _, step := range m.Repair {
+			if m.Worse() && !slices.Contains(steps, step) {
+				steps = append(steps, step)
+			}
+		}
+	}
+	return steps
+}
+
+// Advice says that the run left the cluster unhealthy, and lists the repairs on lines of their own.
+func (h Health) Advice() string {
+	text := "the run left the cluster unhealthy: " + h.Problems()
+	if steps := h.Repairs(); len(steps) > 0 {
+		text += "; to repair it:\n  " + strings.Join(steps, "\n  ")
+	}
+	return text
+}

@@ -1,0 +1,55 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/consbench/consbench/bench/internal/collect"
+	"github.com/consbench/consbench/bench/result"
+)
+
+// This file has the parts of a run that protect an external cluster.
+
+// preflighter is a system that checks, before any load, whether the run can proceed.
+type preflighter interface {
+	Preflight(context.Context) error
+}
+
+// abortError is the cause with which a system ends the load early, to protect the cluster.
+type abortError struct{ error }
+
+// abortOf returns the reason for which the system has ended the load, or nil.
+func abortOf(ctx context.Context) error {
+	if abort, ok := errors.AsType[abortError](context.Cause(ctx)); ok {
+		return abort.error
+	}
+	return nil
+}
+
+// unhealthyError is the error of a run that failed and left the cluster unhealthy.
+type unhealthyError struct {
+	error
+	health result.Health
+}
+
+func (e *unhealthyError) Unwrap() error { return e.error }
+
+// abandon ends the faults, cleans up and checks the health of an external cluster after a run has
+// failed with err. It returns err together with what the user must know about the cluster.
+func (r *runner) abandon(err error) error {
+	if !r.backend.external || r.system == nil {
+		return err
+	}
+	if r.faults != nil {
+		r.faults.EndAll()
+	}
+	o := &r.system.Stop().Service
+	if o.Leftover != "" {
+		err = fmt.Errorf("%w; %s", err, o.Leftover)
+	}
+	if health := collect.Health(o.Health); health.Worse() {
+		return &unhealthyError{err, health}
+	}
+	return err
+}
