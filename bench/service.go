@@ -74,8 +74,8 @@ func (r *runner) safety(fresh func() (smr.Service, error)) service.Safety {
 func (c plan) hooks() map[cluster.FaultKind]servers.Hook {
 	s := &c.Service
 	return map[cluster.FaultKind]servers.Hook{
-		cluster.ReplicaCrash: {Begin: s.Kill, End: s.Restart},
-		cluster.ReplicaPause: {Begin: s.Pause, End: s.Resume},
-		cluster.LinkFailure:  {Begin: s.Disconnect, End: s.Reconnect},
+		cluster.ReplicaCrash: {Begin: s.Kill, End: s.Restart, BeginName: "--kill", EndName: "--restart"},
+		cluster.ReplicaPause: {Begin: s.Pause, End: s.Resume, BeginName: "--pause", EndName: "--resume"},
+		cluster.LinkFailure:  {Begin: s.Disconnect, End: s.Reconnect, BeginName: "--disconnect", EndName: "--reconnect"},
 	}
 }

@@ -1,73 +1,56 @@
 package servers
 
 import (
+	"errors"
 	"fmt"
-	"io"
-	"os/exec"
-	"strings"
-	"time"
+	"os"
 )
 
 // guard is a shell that runs a cleanup command when it is released or when this process ends for
-// any reason. The shell waits for the end of its standard input, which this process holds open. It
-// has its own process group, so that Ctrl-C at the terminal does not end it.
+// any reason. The shell waits for the end of its standard input, which this process holds open.
 type guard struct {
-	cmd    *exec.Cmd
-	input  io.Closer
-	output strings.Builder
-	text   string
+	*shell
+	input *os.File
 }
 
-// limit is the timeout of a command.
-const limit = time.Minute
+// guardScript waits until the cleanup may start. The last line of its input is the process ID of a
+// command that [guard.run] has started and that may still be running. The cleanup must come after
+// that command, so the script waits for it, and kills it at the timeout.
+var guardScript = fmt.Sprintf(`(
+	pid= waited=0
+	while read -r line; do pid=$line; done
+	while [ -n "$pid" ] && kill -0 "$pid" 2>/dev/null; do
+		if [ $((waited += 1)) -gt %.0f ]; then kill -s KILL -- "-$pid"; break; fi
+		sleep 1
+	done
+)`, limit.Seconds())
 
 func newGuard(command string) (*guard, error) {
-	g := &guard{cmd: shell("cat >/dev/null; " + command), text: command}
-	g.cmd.Stdout, g.cmd.Stderr = &g.output, &g.output
-	input, err := g.cmd.StdinPipe()
-	if err == nil {
-		g.input, err = input, g.cmd.Start()
-	}
+	r, w, err := os.Pipe()
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", command, err)
+		return nil, err
 	}
-	return g, nil
+	defer r.Close()
+	s, err := startShell(guardScript, command, r)
+	if err != nil {
+		return nil, errors.Join(err, w.Close())
+	}
+	return &guard{s, w}, nil
+}
+
+// run runs the command that the cleanup undoes, and waits for it.
+func (g *guard) run(command string) error {
+	s, err := startShell("echo $$ >&0", command, g.input)
+	if err != nil {
+		return err
+	}
+	err = s.wait(killGroup)      // no part of the command may take effect after the cleanup
+	_, _ = fmt.Fprintln(g.input) // if the guard has ended, release reports it
+	return err
 }
 
 // release runs the cleanup command and waits for it.
 func (g *guard) release() error {
 	g.input.Close()
-	return wait(g.cmd, &g.output, g.text)
-}
-
-// run runs a shell command and waits for it.
-func run(command string) error {
-	cmd, output := shell(command), new(strings.Builder)
-	cmd.Stdout, cmd.Stderr = output, output
-	if err := cmd.Start(); err != nil {
-		return fmt.Errorf("%s: %w", command, err)
-	}
-	return wait(cmd, output, command)
-}
-
-func shell(command string) *exec.Cmd {
-	cmd := exec.Command("sh", "-c", command)
-	cmd.SysProcAttr = ownGroup()
-	cmd.WaitDelay = time.Second // a background child may keep the output open
-	return cmd
-}
-
-func wait(cmd *exec.Cmd, output *strings.Builder, command string) error {
-	timer := time.AfterFunc(limit, func() { _ = cmd.Process.Kill() })
-	err := cmd.Wait()
-	if !timer.Stop() {
-		return fmt.Errorf("%s: took longer than %v", command, limit)
-	}
-	if err == nil || cmd.ProcessState.Success() {
-		return nil
-	}
-	if words := strings.TrimSpace(output.String()); words != "" {
-		return fmt.Errorf("%s: %w: %s", command, err, words)
-	}
-	return fmt.Errorf("%s: %w", command, err)
+	return g.wait((*os.Process).Kill) // a timeout spares a server that the command has started
 }

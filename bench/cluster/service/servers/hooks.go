@@ -9,16 +9,32 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"strings"
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/secret"
 )
 
 // Hook is a pair of shell commands that start and end a server fault. In both, {node} is replaced
 // by the name under which the cluster knows the server, {host} by the host of its endpoint, and
 // {id} by its number in the run, starting at 1.
-type Hook struct{ Begin, End string }
+type Hook struct {
+	Begin, End string
+
+	// BeginName and EndName identify the commands in errors, which never quote a command because
+	// it may contain secrets.
+	BeginName, EndName string
+}
+
+// named adds the name of a command to its error.
+func named(name string, err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("the %s command failed: %w", name, err)
+}
 
 // Hooks injects faults by running shell commands.
 type Hooks struct {
@@ -47,14 +63,17 @@ func (h *Hooks) Strike(kind cluster.FaultKind, id smr.NodeID, name string) error
 	if name == "" {
 		return fmt.Errorf("the name of %v is unknown, because it has not responded yet", id)
 	}
+	if strings.Contains(name, "://") || slices.Contains(h.endpoints, name) { // a server without a name is known by its endpoint
+		name = secret.WithoutLogin(name)
+	}
 	place := strings.NewReplacer("{node}", Quote(name), "{host}", Quote(host(h.endpoints[id-1])), "{id}", fmt.Sprint(uint32(id)))
 	hook := h.hooks[kind]
 	g, err := newGuard(place.Replace(hook.End))
 	if err != nil {
 		return err
 	}
-	if err := run(place.Replace(hook.Begin)); err != nil {
-		return errors.Join(err, g.release()) // the command may have partly succeeded
+	if err := g.run(place.Replace(hook.Begin)); err != nil {
+		return errors.Join(named(hook.BeginName, err), named(hook.EndName, g.release())) // the command may have partly succeeded
 	}
 	h.active[fault{kind, id}] = g
 	return nil
@@ -68,7 +87,7 @@ func (h *Hooks) Restore(kind cluster.FaultKind, id smr.NodeID) error {
 		return nil
 	}
 	delete(h.active, f)
-	return g.release()
+	return named(h.hooks[kind].EndName, g.release())
 }
 
 // Err implements [service.Servers]. It returns nil, because Hooks does not monitor the servers.
@@ -85,6 +104,7 @@ func (h *Hooks) Close() error {
 
 // host returns the host of an endpoint such as https://a.example:2379, a:2379 or a.
 func host(endpoint string) string {
+	endpoint = secret.WithoutLogin(endpoint)
 	if _, rest, ok := strings.Cut(endpoint, "://"); ok {
 		endpoint = rest
 	}

@@ -2,9 +2,14 @@
 
 package servers
 
-import "syscall"
+import (
+	"os"
+	"syscall"
+)
 
-func ownGroup() *syscall.SysProcAttr { return nil }
+func ownSession() *syscall.SysProcAttr { return nil }
+
+func killGroup(p *os.Process) error { return p.Kill() }
 
 // This platform has no such signals, so pausing is not supported.
 const (

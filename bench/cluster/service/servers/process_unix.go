@@ -2,10 +2,16 @@
 
 package servers
 
-import "syscall"
+import (
+	"os"
+	"syscall"
+)
 
-// ownGroup puts a process in its own group, where signals from the terminal do not reach it.
-func ownGroup() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }
+// ownSession puts a process in its own session and process group, without a controlling terminal.
+func ownSession() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setsid: true} }
+
+// killGroup kills the process group that p leads.
+func killGroup(p *os.Process) error { return syscall.Kill(-p.Pid, syscall.SIGKILL) }
 
 const (
 	pause  = syscall.SIGSTOP

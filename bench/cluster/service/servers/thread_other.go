@@ -5,4 +5,4 @@ package servers
 import "syscall"
 
 // boundToThread is not available on this platform, so the guard kills the servers.
-func boundToThread() *syscall.SysProcAttr { return ownGroup() }
+func boundToThread() *syscall.SysProcAttr { return ownSession() }
