@@ -1,0 +1,32 @@
+package systems
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// persist calls try until it succeeds, the cluster refuses it, or ctx ends. Each attempt has its own
+// timeout, because its server may never respond. The error is that of the last attempt that ctx did
+// not interrupt, if there was one.
+func persist(ctx context.Context, try func(context.Context) error) (last error) {
+	for {
+		one, cancel := context.WithTimeout(ctx, 3*time.Second)
+		err := try(one)
+		cancel()
+		switch {
+		case err == nil || errors.Is(err, smr.ErrRefused):
+			return err
+		case ctx.Err() != nil:
+			return cmp.Or(last, err)
+		}
+		last = err
+		select {
+		case <-ctx.Done():
+		case <-time.After(50 * time.Millisecond):
+		}
+	}
+}
