@@ -11,13 +11,13 @@ import (
 func TestMemberOfEnsemble(t *testing.T) {
 	const head = "Zookeeper version: 3.8.0-${mvngit.commit.id}, built on 2022-08-20 12:09 UTC\nLatency min/avg/max: 0/1.5/9\nZxid: 0x200000007\n"
 	for mode, leads := range map[string]bool{"leader": true, "follower": false, "standalone": true} {
-		m, err := readMember(head + "Mode: " + mode + "\nNode count: 5\n")
+		m, err := parseZKStatus(head + "Mode: " + mode + "\nNode count: 5\n")
 		if want := (smr.Member{Version: "3.8.0", Term: 2, Applied: 0x200000007, Leader: leads}); err != nil || m != want {
 			t.Errorf("%s: %+v, %v", mode, m, err)
 		}
 	}
 	for _, text := range []string{"", "This ZooKeeper instance is not currently serving requests\n", "srvr is not executed because it is not in the whitelist.\n"} {
-		if _, err := readMember(text); err == nil || !strings.Contains(err.Error(), strings.TrimSpace(text)) {
+		if _, err := parseZKStatus(text); err == nil || !strings.Contains(err.Error(), strings.TrimSpace(text)) {
 			t.Errorf("%q: %v", text, err)
 		}
 	}

@@ -1,0 +1,35 @@
+package systems
+
+import (
+	"fmt"
+	"net"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// zooKeeperServer describes one server of an ensemble that is started for a run. A follower abandons
+// a silent leader after syncLimit ticks, but it notices a closed connection immediately.
+func zooKeeperServer(c smr.ServerConfig) smr.Server {
+	const ticks = 5
+	tick := max(c.ElectionMin/ticks, smr.Time(10*time.Millisecond)) / smr.Time(time.Millisecond)
+	var b strings.Builder
+	fmt.Fprintf(&b, "dataDir=%s\ntickTime=%d\ninitLimit=%d\nsyncLimit=%d\nclientPort=%d\nclientPortAddress=127.0.0.1\n"+
+		"admin.enableServer=false\n4lw.commands.whitelist=srvr\nmaxClientCnxns=0\n", c.Dir, tick, 10*ticks, ticks, portOf(c.Clients[c.ID-1]))
+	for i := range c.Peers {
+		fmt.Fprintf(&b, "server.%d=127.0.0.1:%d:%d\n", i+1, portOf(c.Peers[i]), portOf(c.Votes[i]))
+	}
+	return smr.Server{
+		Program: "zkServer.sh", Args: []string{"start-foreground", c.Dir + "/zoo.cfg"}, Endpoint: c.Clients[c.ID-1],
+		Files: map[string]string{"zoo.cfg": b.String(), "myid": fmt.Sprintln(uint32(c.ID))},
+		Setup: fmt.Sprintf("every write is synced before it is acknowledged; followers abandon an unresponsive leader after %d ticks of %d ms", ticks, tick),
+	}
+}
+
+func portOf(addr string) int {
+	_, service, _ := net.SplitHostPort(addr)
+	port, _ := strconv.Atoi(service) // the benchmark chose the address, so it is valid
+	return port
+}
