@@ -59,20 +59,22 @@ func connectZooKeeper(c smr.ServiceConfig) (smr.Service, error) {
 	}
 	e := &ensemble{endpoints: c.Endpoints, pinned: c.Pinned, ids: map[string]uint64{}}
 	e.valueSize, e.outstanding = c.ValueSize, min(max(c.Inflight, zkMinOutstanding), zkMaxOutstanding)
-	secure := c.CA != "" || c.Cert != "" || c.Key != "" || c.SkipVerify
+	e.secure = c.CA != "" || c.Cert != "" || c.Key != "" || c.SkipVerify
 	for _, endpoint := range c.Endpoints {
 		endpoint, scheme := strings.CutPrefix(endpoint, "tls://")
 		address, err := zkAddress(endpoint)
 		if err != nil {
 			return nil, err
 		}
-		e.addresses, secure = append(e.addresses, address), secure || scheme
+		e.addresses, e.secure = append(e.addresses, address), e.secure || scheme
 	}
-	if secure {
-		var err error
-		if e.tls, err = zkTLS(c); err != nil {
+	e.connect = new(net.Dialer).DialContext
+	if e.secure {
+		config, err := zkTLS(c)
+		if err != nil {
 			return nil, err
 		}
+		e.connect = (&tls.Dialer{Config: config}).DialContext
 	}
 	if c.User != "" {
 		e.digest = []byte(c.User + ":" + c.Password)

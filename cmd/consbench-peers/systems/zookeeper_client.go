@@ -25,20 +25,23 @@ const (
 
 // zkOptions are the settings that all connections to an ensemble share.
 type zkOptions struct {
-	tls         *tls.Config // nil for plain TCP
-	digest      []byte      // user:password, or nil
-	outstanding int         // the maximum number of requests without a response on one connection
+	connect     func(ctx context.Context, network, address string) (net.Conn, error)
+	secure      bool   // whether connect uses TLS
+	digest      []byte // user:password, or nil
+	outstanding int    // the maximum number of requests without a response on one connection
 	valueSize   int
 }
 
 // dial opens a connection for a session or a four-letter command.
 func (o zkOptions) dial(ctx context.Context, address string) (net.Conn, error) {
-	if o.tls == nil {
-		return new(net.Dialer).DialContext(ctx, "tcp", address)
+	conn, err := o.connect(ctx, "tcp", address)
+	if !o.secure {
+		return conn, err
 	}
-	conn, err := (&tls.Dialer{Config: o.tls}).DialContext(ctx, "tcp", address)
 	if _, invalid := errors.AsType[*tls.CertificateVerificationError](err); invalid {
 		return nil, fmt.Errorf("%w: %s: %w; check --cacert", smr.ErrRefused, address, err)
+	} else if alert, ok := errors.AsType[*net.OpError](err); ok && alert.Op == "remote error" {
+		return nil, fmt.Errorf("%w: %s: %w; check --cert and --key", smr.ErrRefused, address, err)
 	} else if err != nil {
 		return nil, fmt.Errorf("TLS connection to %s: %w", address, err)
 	}

@@ -87,10 +87,12 @@ func (e *ensemble) command(ctx context.Context, address, word string) (string, e
 		text, err = io.ReadAll(io.LimitReader(conn, 64<<10))
 	}
 	switch {
+	case err != nil && !e.secure && len(text) == 0:
+		return "", fmt.Errorf("no response to %s (if this is a TLS port, set --cacert): %w", word, cmp.Or(ctx.Err(), err))
 	case err != nil:
-		return "", fmt.Errorf("%s did not respond to %s: %w", address, word, cmp.Or(ctx.Err(), err))
+		return "", fmt.Errorf("no response to %s: %w", word, cmp.Or(ctx.Err(), err))
 	case len(text) == 0:
-		return "", fmt.Errorf("%s closed the connection without responding to %s; check the TLS settings and the server's maxClientCnxns", address, word)
+		return "", fmt.Errorf("the server closed the connection without responding to %s; check the TLS settings and its maxClientCnxns", word)
 	}
 	return string(text), nil
 }
@@ -214,7 +216,7 @@ func (e *ensemble) Survey(ctx context.Context) ([]smr.Member, error) {
 				e.mu.Lock()
 				e.ids[e.addresses[at]] = server.id
 				e.mu.Unlock()
-			case server.address == "" || e.tls != nil || e.pinned: // the configuration has no TLS ports
+			case server.address == "" || e.secure || e.pinned: // the configuration has no TLS ports
 				m.Name = fmt.Sprintf("server.%d", server.id)
 				m.Err = errors.New("its client address is unknown; add it to --endpoints")
 			default:

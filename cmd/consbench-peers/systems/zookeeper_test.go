@@ -1,20 +1,26 @@
 package systems
 
 import (
+	"errors"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/go-zookeeper/zk"
 
 	"github.com/consbench/consbench/bench/smr"
 )
 
-// TestMemberOfEnsemble reads what servers answer to srvr, and to those whom they do not allow it.
-func TestMemberOfEnsemble(t *testing.T) {
+func TestZKStatus(t *testing.T) {
 	const head = "Zookeeper version: 3.8.0-${mvngit.commit.id}, built on 2022-08-20 12:09 UTC\nLatency min/avg/max: 0/1.5/9\nZxid: 0x200000007\n"
 	for mode, leads := range map[string]bool{"leader": true, "follower": false, "standalone": true} {
 		m, err := parseZKStatus(head + "Mode: " + mode + "\nNode count: 5\n")
 		if want := (smr.Member{Version: "3.8.0", Term: 2, Applied: 0x200000007, Leader: leads}); err != nil || m != want {
 			t.Errorf("%s: %+v, %v", mode, m, err)
 		}
+	}
+	if m, err := parseZKStatus(head + "Mode: read-only\n"); err != nil || m.Problem == "" {
+		t.Errorf("a read-only server has no problem: %+v, %v", m, err)
 	}
 	for _, text := range []string{"", "This ZooKeeper instance is not currently serving requests\n", "srvr is not executed because it is not in the whitelist.\n"} {
 		if _, err := parseZKStatus(text); err == nil || !strings.Contains(err.Error(), strings.TrimSpace(text)) {
@@ -23,11 +29,90 @@ func TestMemberOfEnsemble(t *testing.T) {
 	}
 }
 
-// TestZnode: the names below one znode stay few.
 func TestZnode(t *testing.T) {
-	for key, want := range map[string]string{"consbench/x/0000000000000a1f": "/consbench/x/1f/0000000000000a1f", "a": "/a/a"} {
+	for key, want := range map[string]string{
+		"consbench/x/0000000000000a1f": "/consbench/x/1f/0000000000000a1f",
+		"a":                            "/a/a",
+		"/a//b/run-01":                 "/a/b/01/run-01",
+		"a/../.././é\x01/001":          "/a/%2E%2E/%2E%2E/%2E/é%01/01/001",
+	} {
 		if got := znode(key); got != want {
-			t.Errorf("%s is at %s, want %s", key, got, want)
+			t.Errorf("%q is at %s, want %s", key, got, want)
 		}
 	}
+}
+
+const zkTestConfig = "server.2=b:2888:3888:participant;0.0.0.0:2181\nserver.1=[fd00::1]:2888:3888:participant;[::]:2181\n" +
+	"server.3=c:2888:3888:observer\nversion=100000000"
+
+func TestZKMembership(t *testing.T) {
+	servers := parseZKConfig(zkTestConfig)
+	if want := []zkServer{{1, "[fd00::1]:2181"}, {2, "b:2181"}, {3, ""}}; !slices.Equal(servers, want) {
+		t.Fatalf("got %v, want %v", servers, want)
+	}
+	down := smr.Member{Err: errors.New("down")}
+	for _, c := range []struct {
+		name      string
+		given     []smr.Member
+		addresses []string
+		want      []int
+	}{
+		{"three spellings of one server", []smr.Member{{ID: "2"}, {ID: "2"}, {ID: "2"}}, []string{"x", "y", "z"}, []int{-1, 0, -1}},
+		{"down at its advertised address", []smr.Member{down, {ID: "1"}}, []string{"b:2181", "y"}, []int{1, 0, -1}},
+		{"the only one that is down", []smr.Member{down, {ID: "2"}, {ID: "1"}}, []string{"x", "y", "z"}, []int{2, 1, 0}},
+		{"two that are down", []smr.Member{down, down, {ID: "1"}}, []string{"x", "y", "z"}, []int{2, -1, -1}},
+	} {
+		if got := matchZKServers(servers, c.given, c.addresses); !slices.Equal(got, c.want) {
+			t.Errorf("%s: got %v, want %v", c.name, got, c.want)
+		}
+	}
+}
+
+func TestZKQuota(t *testing.T) {
+	for limits, want := range map[string]smr.Space{
+		"count=-1,bytes=-1":  {},
+		"count=-1,bytes=900": {Used: 50, Quota: 900, PerWrite: 10, Setting: "setquota -b 900 /q"},
+		"count=-1,bytes=-1=;byteHardLimit=70;countHardLimit=100":  {Used: 50, Quota: 70, PerWrite: 10, Setting: "setquota -B 70 /q"},
+		"count=-1,bytes=-1=;byteHardLimit=9000;countHardLimit=26": {Used: 160, Quota: 260, PerWrite: 10, Setting: "setquota -N 26 /q"},
+	} {
+		if got := zkSpace("/q", limits, "count=6,bytes=50", 10); got != want {
+			t.Errorf("%s: got %+v, want %+v", limits, got, want)
+		}
+	}
+}
+
+func TestZKErrors(t *testing.T) {
+	for _, err := range []error{zk.ErrNoAuth, zk.ErrAuthFailed, errors.New("unknown error: -125")} {
+		if !errors.Is(zkError(err), smr.ErrRefused) {
+			t.Errorf("%v is not a refusal", err)
+		}
+	}
+	for _, err := range []error{zk.ErrConnectionClosed, zk.ErrSessionExpired, zk.ErrSessionMoved} {
+		if errors.Is(zkError(err), smr.ErrNotApplied) {
+			t.Errorf("%v is treated as definite", err)
+		}
+	}
+	for _, endpoint := range []string{"u:secret@127.0.0.1:1", "u:secret", "tls://u:secret@127.0.0.1", "127.0.0.1:1/secret"} {
+		if _, err := connectZooKeeper(smr.ServiceConfig{Endpoints: []string{endpoint}}); err == nil || strings.Contains(err.Error(), "secret") {
+			t.Errorf("%s: %v", endpoint, err)
+		}
+	}
+}
+
+// FuzzZKResponses checks the parsers of the text that servers send.
+func FuzzZKResponses(f *testing.F) {
+	f.Add(zkTestConfig)
+	f.Add("Zxid: 0x200000007\nMode: leader\n")
+	f.Add("count=4,bytes=-1=;byteHardLimit=70")
+	f.Fuzz(func(t *testing.T, text string) {
+		if m, err := parseZKStatus(text); err != nil && m != (smr.Member{}) {
+			t.Errorf("a status with an error is not empty: %+v", m)
+		}
+		if n := len(parseZKConfig(text)); n > strings.Count(text, "server.") {
+			t.Errorf("found %d servers", n)
+		}
+		if s := zkSpace("/q", text, text, 10); (s.Quota == 0) != (s.Setting == "") {
+			t.Errorf("inconsistent quota: %+v", s)
+		}
+	})
 }
