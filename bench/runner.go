@@ -215,12 +215,20 @@ func (r *runner) elect(ctx context.Context) error {
 	begin := r.patient.at(r.clients.Now())
 	waited := func() smr.Time { return r.patient.at(r.clients.Now()) - begin }
 	_, err := r.await(ctx, Electing, max(electLimit, 4*smr.Time(r.cfg.ElectionMax)), func() bool {
-		return r.leader() != smr.None || waited() > refusedLimit && r.shortage.refused() != ""
+		return r.ready() || waited() > refusedLimit && r.shortage.refused() != ""
 	})
-	if err == nil && r.leader() == smr.None {
+	if err == nil && !r.ready() {
 		return r.noLeader(waited())
 	}
 	return err
+}
+
+// ready reports whether the load can start.
+func (r *runner) ready() bool {
+	if p, ok := r.system.(cluster.Preparing); ok {
+		return p.Ready()
+	}
+	return r.leader() != smr.None
 }
 
 // leader returns the current leader, or None.
@@ -405,6 +413,10 @@ func (r *runner) judge() result.Verdict {
 		Keys: r.cfg.Keys, Processes: r.cfg.Processes,
 		Settled: r.settled, Interrupted: n.Interrupted, Stuck: stuck(n.Replicas, r.faults.RestartDue), Patience: time.Duration(r.patience()),
 		Found: r.found, Proposed: r.proposed, Explain: r.explain,
+	}
+	r.faults.Retract(n.Outcome.Service.Ineffective)
+	for _, f := range n.Faults {
+		judged.Faults = append(judged.Faults, f.Record)
 	}
 	v := judged.Decide()
 	for _, c := range v.Checks {

@@ -31,11 +31,9 @@ func startExternal(r *runner) (_ cluster.System, err error) {
 			return nil, err
 		}
 		endpoints, o.Servers, o.Setup = local.Endpoints(), local, local.Setup()
-	} else {
-		o.Servers = servers.NewHooks(c.hooks(), endpoints)
 	}
 	defer func() {
-		if err != nil {
+		if err != nil && o.Servers != nil {
 			err = errors.Join(err, o.Servers.Close())
 		}
 	}()
@@ -49,6 +47,23 @@ func startExternal(r *runner) (_ cluster.System, err error) {
 	o.Service, err = p.Service.Connect(connection)
 	if err != nil {
 		return nil, err
+	}
+	o.Endpoints, o.RetryWindow = endpoints, p.Service.RetryWindow
+	o.Connect = func(endpoint string) (smr.Service, error) {
+		one := connection
+		one.Endpoints, one.Pinned = []string{endpoint}, true
+		return p.Service.Connect(one)
+	}
+	if c.Start != "" {
+		o.Roster = service.OnePerEndpoint(endpoints)
+	} else {
+		if o.Roster, err = service.Discover(o.Service, endpoints); err == nil {
+			err = c.ValidateFaults(r.schedule, o.Roster.Size())
+		}
+		if err != nil {
+			return nil, errors.Join(err, o.Service.Close())
+		}
+		o.Servers = servers.NewHooks(c.hooks(), o.Roster.Addresses())
 	}
 	s, err := service.New(o)
 	if err != nil {

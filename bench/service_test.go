@@ -241,8 +241,8 @@ func TestService(t *testing.T) {
 func TestServiceReadsOfAll(t *testing.T) {
 	m := &memory{keys: map[string]*smr.Item{}, read: map[string]bool{}}
 	m.measure(t, func(c *bench.Config) { c.Read, c.Clients, c.Rate = "strong", 8, 500 })
-	if len(m.read) != 8 {
-		t.Errorf("%d keys were read, want 8", len(m.read))
+	if len(m.read) != 8+1 {
+		t.Errorf("%d keys were read, want one for each of 8 clients and one for the probes", len(m.read))
 	}
 }
 

@@ -54,6 +54,11 @@ type ServiceOutcome struct {
 	Retried  uint64                // attempts after each command's first, in the measured period
 	Warnings []string
 
+	Endpoints             []Endpoint
+	Load, Probes, Preload Operations
+	Ineffective           []Ineffective
+	Unhealed              []string // describes the faults from which a server did not return
+
 	Health   []MemberHealth // the members after the clean-up; nil if the preflight found none that was usable
 	Leftover string         // why the clean-up failed; empty if it succeeded
 	Skipped  []Skipped      // the safety checks that the driver could not make
@@ -102,7 +107,8 @@ type Proof struct {
 	Values       bool     // the values were compared too
 	Err          error    // why the keys could not be read back
 
-	Digests  []uint64 // digest of each server's data at Revision; nil if they were not compared
+	Digests  []uint64     // digest of each server's data at Revision; nil if they were not compared
+	Compared []smr.NodeID // the members that Digests belong to
 	Revision uint64
 	Unseen   string // why the servers were not compared
 }

@@ -23,8 +23,17 @@ func (c *Config) Schedule() ([]fault.Fault, error) {
 	if err := c.survives(all); err != nil {
 		return nil, err
 	}
-	return all, fault.Validate(all, fault.Limits{
-		Nodes: c.Nodes, Period: smr.Time(c.Duration), UntilHealed: true, Regions: c.NodeRegions(),
+	nodes := c.Nodes
+	if len(c.Endpoints) > 0 && len(c.Protocols) == 1 { // the run checks again when the cluster has listed its members
+		nodes = smr.MaxNodes
+	}
+	return all, c.ValidateFaults(all, nodes)
+}
+
+// ValidateFaults checks a schedule for a cluster of the given size.
+func (c *Config) ValidateFaults(all []fault.Fault, nodes int) error {
+	return fault.Validate(all, fault.Limits{
+		Nodes: nodes, Period: smr.Time(c.Duration), UntilHealed: true, Regions: c.NodeRegions(),
 		Verbs: c.verbs(), Refused: c.unfit(),
 	})
 }

@@ -76,7 +76,7 @@ func New(s cluster.System, o Options) (*Injector, error) {
 	cfg := o.Config
 	return &Injector{
 		ahead:  ahead,
-		system: s, clients: s.Workload(), leaderless: o.Leaderless, nodes: cfg.Nodes, regions: cfg.NodeRegions(), note: o.Note,
+		system: s, clients: s.Workload(), leaderless: o.Leaderless, nodes: len(s.Replicas()), regions: cfg.NodeRegions(), note: o.Note,
 		actions: fault.Expand(o.Schedule, smr.Time(cfg.Duration), cfg.Seed),
 		down:    map[fault.Verb]map[smr.NodeID]int{fault.Crash: {}, fault.Pause: {}}, disks: newDisks(),
 		longest: longest,

@@ -107,8 +107,10 @@ type Run struct {
 	Instructions float64     `json:"instructions_per_commit,omitempty"` // CPU instructions of the whole process, if a gate counted them
 	Latency      Latencies   `json:"latency_ns"`
 	Series       []Interval  `json:"series"`
-	Regions      []Region    `json:"regions,omitempty"` // results by client region, in a run with a topology
-	Generators   []Generator `json:"load,omitempty"`    // results by remote load generator
+	Regions      []Region    `json:"regions,omitempty"`   // results by client region, in a run with a topology
+	Generators   []Generator `json:"load,omitempty"`      // results by remote load generator
+	Endpoints    []Endpoint  `json:"endpoints,omitempty"` // results by endpoint of an external cluster
+	Sent         *Sent       `json:"sent,omitempty"`      // operations sent to an external cluster
 
 	Faults        []Fault        `json:"faults"`
 	Elections     []Election     `json:"elections"`

@@ -1,6 +1,8 @@
 package service
 
 import (
+	"fmt"
+
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -58,23 +60,37 @@ func (c *Cluster) Heal(f cluster.Fault) error {
 	return c.restore(f.Kind, f.Node)
 }
 
+// isDown reports whether a kind of fault is active on a member.
+func (c *Cluster) isDown(kind cluster.FaultKind, id smr.NodeID) bool {
+	_, active := c.down[downKey{id, kind}]
+	return active
+}
+
 func (c *Cluster) inject(kind cluster.FaultKind, id smr.NodeID) error {
-	k := downKey{id, kind}
-	if c.down[k] {
+	if c.isDown(kind, id) {
 		return nil
 	}
-	err := c.opts.Servers.Strike(kind, id, (*c.members.Load())[id-1].Name)
-	c.down[k] = err == nil
-	return err
+	called := c.Now()
+	if err := c.opts.Servers.Strike(kind, id, c.members.list()[id-1].Name); err != nil {
+		return err
+	}
+	c.down[downKey{id, kind}] = span{called, c.Now()}
+	return nil
 }
 
 func (c *Cluster) restore(kind cluster.FaultKind, id smr.NodeID) error {
 	k := downKey{id, kind}
-	if !c.down[k] {
+	s, active := c.down[k]
+	if !active {
 		return nil
 	}
+	c.verifyEffect(k, s)
 	err := c.opts.Servers.Restore(kind, id)
-	c.down[k] = err != nil
+	delete(c.down, k) // the member's status shows whether it is back
+	c.restored[id] = c.Now()
+	if err != nil {
+		c.unhealed = append(c.unhealed, fmt.Sprintf("the %s of %s could not be ended: %v", faultNames[kind].noun, c.members.list()[id-1].describe(id), err))
+	}
 	return err
 }
 
@@ -85,7 +101,7 @@ func (c *Cluster) disconnect() error {
 		open, cut := 0, 0
 		for other := smr.NodeID(1); int(other) <= c.opts.Nodes; other++ {
 			switch {
-			case other == id || c.down[downKey{other, cluster.LinkFailure}]:
+			case other == id || c.isDown(cluster.LinkFailure, other):
 			case c.cut[[2]smr.NodeID{id, other}] > 0 && c.cut[[2]smr.NodeID{other, id}] > 0:
 				cut++
 			default:

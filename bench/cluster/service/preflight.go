@@ -56,7 +56,8 @@ func (c *Cluster) Preflight(ctx context.Context) error {
 			return fmt.Errorf("preflight: %w", err)
 		}
 	}
-	c.safety.passed = true
+	c.safety.passed, c.checkedAt = true, c.Now()
+	c.running.Go(c.preload)
 	if c.safety.quota.limited() {
 		c.running.Go(c.watchSpace)
 	}
@@ -202,7 +203,7 @@ func (c *Cluster) conclude(o *cluster.ServiceOutcome) {
 	}
 	if c.safety.passed {
 		o.Proof = c.prove(s)
-		audit(s, o.Proof)
+		c.audit(s, o.Proof)
 	}
 	if c.safety.touched {
 		if err := c.clean(s); err != nil {

@@ -195,7 +195,7 @@ func (c *Cluster) prove(s smr.Service) *cluster.Proof {
 }
 
 // audit compares the servers' digests, if the cluster provides them.
-func audit(s smr.Service, p *cluster.Proof) {
+func (c *Cluster) audit(s smr.Service, p *cluster.Proof) {
 	auditor, ok := s.(smr.Auditor)
 	if !ok {
 		p.Unseen = "this system does not allow the servers' data to be compared"
@@ -204,7 +204,10 @@ func audit(s smr.Service, p *cluster.Proof) {
 	ctx, cancel := context.WithTimeout(context.Background(), auditLimit)
 	defer cancel()
 	var err error
-	if p.Digests, p.Revision, err = auditor.Digests(ctx); err != nil {
+	if p.Digests, p.Revision, err = auditor.Digests(ctx); err == nil {
+		p.Digests, p.Compared, err = c.perMember(p.Digests)
+	}
+	if err != nil {
 		p.Digests, p.Unseen = nil, fmt.Sprintf("the servers could not be compared: %v", err)
 	}
 }

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
-	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -104,20 +103,12 @@ func (q *quota) report(o *cluster.ServiceOutcome) {
 	}
 }
 
-// isWrite reports whether a command may store a value.
-func (c *Cluster) isWrite(one *call) bool {
-	if c.opts.Clients.Keys > 0 {
-		return one.Op != command.Read
-	}
-	return c.opts.Read == nil || one.Seq == 0
-}
-
 // plannedWrites returns the number of writes that the run is expected to make, including those of
 // the warm-up and the probes. It returns 0 if the number is unknown.
 func (c *Cluster) plannedWrites() uint64 {
 	switch {
 	case c.opts.Read != nil && c.opts.Clients.Keys == 0:
-		return c.probeWrites() + uint64(c.opts.Clients.Sessions)
+		return uint64(c.opts.Clients.Sessions) + 1
 	case c.opts.Safety.Commands == 0:
 		return 0
 	}
@@ -125,7 +116,12 @@ func (c *Cluster) plannedWrites() uint64 {
 }
 
 // probeWrites returns the number of writes that the probes make in a run.
-func (c *Cluster) probeWrites() uint64 { return uint64(c.opts.Safety.Duration / probeEvery) }
+func (c *Cluster) probeWrites() uint64 {
+	if c.opts.Read != nil {
+		return 0
+	}
+	return uint64(c.opts.Safety.Duration / probeEvery)
+}
 
 // checkQuota sets up the guard, and checks that the planned writes fit.
 func (c *Cluster) checkQuota(ctx context.Context) error {

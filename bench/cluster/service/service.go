@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -26,22 +25,27 @@ import (
 // Options configure a [Cluster].
 type Options struct {
 	cluster.Options
-	Service smr.Service
+	Service smr.Service      // connected to all endpoints
 	Prefix  string           // prefix of all keys that the run writes; must not be used by anyone else
 	Read    *smr.Consistency // the consistency at which clients read; nil makes them write
 	Reads   []smr.Consistency
 	Servers Servers // injects faults into the servers
 	Setup   string  // describes the servers that were started for the run; may be empty
 	Safety  Safety
+
+	Endpoints   []string
+	Roster      Roster
+	Connect     func(endpoint string) (smr.Service, error) // returns a client that uses only this endpoint
+	RetryWindow smr.Time                                   // see [smr.ServiceType]
 }
 
 // Cluster drives an external cluster with the same clients as every other backend. It implements
 // [cluster.System].
 type Cluster struct {
 	cluster.Clients
-	opts     Options
-	driver   *driver.Live
-	register smr.Register // set if the run uses --keys
+	opts   Options
+	driver *driver.Live
+	shared bool // the run uses --keys
 
 	box     *mailbox.Box
 	wake    driver.WakeChannel
@@ -51,39 +55,48 @@ type Cluster struct {
 	ctx     context.Context // the context of all client operations
 	end     context.CancelFunc
 
+	endpoints   []*endpoint
+	recovered   atomic.Pointer[chan struct{}] // closed and replaced when a failing endpoint works again
+	invitations chan *endpoint                // failing endpoints whose probe has succeeded
+	trials      *time.Ticker
+	tried       atomic.Uint32 // number of trials
+	sent        struct{ load, probe, preload tally }
+	accepted    struct{ reads, writes atomic.Bool } // a client's command of this kind has succeeded
+	preloaded   chan struct{}                       // closed when the preload has ended
+	preloadedAt atomic.Int64                        // when that was; 0 until then
+	fatal       atomic.Pointer[error]               // why the run cannot continue
+
 	written   writes
+	expired   atomic.Uint64 // writes that were given up at the end of the retry window
 	safety    safety
 	retried   atomic.Uint64
 	busy      atomic.Int64          // commands in flight
-	failure   atomic.Pointer[error] // the last write error
+	failure   atomic.Pointer[error] // the last error of a command
 	probe     *measure.Availability
 	stopProbe chan struct{} // closed to stop the probe
 	probing   sync.WaitGroup
-	members   atomic.Pointer[[]smr.Member]
+	members   *membership
 
-	lastHealthy smr.Time // when a server last responded before any write had failed
-	down        map[downKey]bool
+	checkedAt   smr.Time                // when the preflight ended
+	down        map[downKey]span        // the active faults
+	restored    map[smr.NodeID]smr.Time // when the last fault of each member ended
+	ineffective []cluster.Ineffective
+	unverified  map[downKey]bool
+	unhealed    []string              // the faults that could not be ended
 	cut         map[[2]smr.NodeID]int // number of active faults on each directed link
 	outcome     *cluster.Outcome      // set by Stop
+	closing     error                 // from closing the connections to the endpoints
 }
 
 // call is a command to send to the cluster.
 type call struct {
 	command.Command
-	size int // payload size
+	size    int  // payload size
+	preload bool // it creates a key before the run
 }
 
-// Timeouts and intervals of a Cluster.
-const (
-	attemptLimit = time.Second           // timeout of one attempt, unless --timeout is longer
-	firstPause   = 5 * time.Millisecond  // backoff before the first retry
-	longestPause = 40 * time.Millisecond // maximum backoff
-	probeEvery   = 10 * time.Millisecond
-	memberEvery  = 50 * time.Millisecond // how often the members' status is polled
-	memberLimit  = 500 * time.Millisecond
-	startLimit   = 10 * time.Second         // how long to wait for the first success
-	neverAgain   = smr.Time(24 * time.Hour) // disables the clients' retries, because Cluster retries itself
-)
+// neverAgain disables the clients' retries, because Cluster retries itself.
+const neverAgain = smr.Time(24 * time.Hour)
 
 // maxCalls bounds the operations in flight. Further commands wait, and the wait counts towards
 // their latency.
@@ -95,22 +108,25 @@ func New(o Options) (*Cluster, error) {
 		return nil, errors.New("an external cluster supports only one client worker")
 	}
 	o.Clients.Leaderless, o.Clients.Spread, o.Clients.First, o.Clients.RetryAfter = true, false, smr.None, neverAgain
-	o.Clients.Recent = false // each client has its own keys, and writes the first before it reads
+	o.Nodes = len(o.Roster.members)
+	o.Clients.Recent = false // each client has its own keys and its own endpoint
 	c := &Cluster{
 		opts: o, box: o.NewCommandBox(), wake: make(driver.WakeChannel, 1), calls: make(chan call),
-		probe: measure.NewAvailability(), stopProbe: make(chan struct{}), down: map[downKey]bool{}, cut: map[[2]smr.NodeID]int{}, written: newWrites(o.Clients.Sessions + 1),
+		probe: measure.NewAvailability(), stopProbe: make(chan struct{}),
+		down: map[downKey]span{}, restored: map[smr.NodeID]smr.Time{}, unverified: map[downKey]bool{},
+		invitations: make(chan *endpoint), preloaded: make(chan struct{}), shared: o.Clients.Keys > 0,
+		cut: map[[2]smr.NodeID]int{}, written: newWrites(o.Clients.Sessions + 1),
 	}
-	if o.Clients.Keys > 0 {
-		var ok bool
-		if c.register, ok = o.Service.(smr.Register); !ok {
+	if c.shared {
+		if _, ok := o.Service.(smr.Register); !ok {
 			return nil, errors.New("linearizability cannot be checked, because this system has no write that returns the previous value: remove --keys")
 		}
 	}
-	unasked := make([]smr.Member, o.Nodes)
-	for i := range unasked {
-		unasked[i].Err = errUnasked
+	if err := c.connect(); err != nil {
+		return nil, err
 	}
-	c.members.Store(&unasked)
+	c.members, c.trials = newMembership(o.Roster), time.NewTicker(trialEvery)
+	c.recovered.Store(new(make(chan struct{})))
 	c.ctx, c.end = context.WithCancel(context.Background())
 	d := driver.NewLive(park.NewClock(), 1, func(int) bool { return o.OpenLoop() })
 	c.driver, c.Clients = d, cluster.NewClients(&o.Options, d, 0)
@@ -119,7 +135,7 @@ func New(o Options) (*Cluster, error) {
 	c.answers = cluster.BoxSender{Box: answers, Wake: d.Waker(0)}
 	d.Do(0, func() { d.Set(0, worker) })
 	c.running.Go(c.serve)
-	c.running.Go(c.askMembers)
+	c.watchMembers()
 	c.probing.Go(c.probeOutages)
 	return c, nil
 }
@@ -138,7 +154,7 @@ func (c *Cluster) serve() {
 			if err != nil {
 				panic("service: a client sent a malformed command")
 			}
-			one := call{k, int(binary.LittleEndian.Uint32(rest[4:]))}
+			one := call{Command: k, size: int(binary.LittleEndian.Uint32(rest[4:]))}
 			rest = rest[size:]
 			select {
 			case c.calls <- one:
@@ -171,61 +187,34 @@ func (c *Cluster) work(one call) {
 	}
 }
 
-// perform executes a command, retrying as needed, and responds to the client.
+// perform executes a command and responds to the client.
 func (c *Cluster) perform(one *call) {
-	answer := command.Answer{Session: one.Session, Seq: one.Seq, From: 1}
-	if c.isWrite(one) && !c.safety.quota.admit() {
+	if !c.isRead(one) && !c.safety.quota.admit() {
 		return
 	}
-	counts := c.opts.Measured.Has(c.Now())
 	c.busy.Add(1)
 	defer c.busy.Add(-1)
-	for wait := firstPause; ; wait = min(2*wait, longestPause) {
-		found, err := c.attempt(one)
-		if c.ctx.Err() != nil {
-			return
-		}
-		if err == nil {
-			answer.Result = found
-			break
-		}
-		select {
-		case <-time.After(wait):
-		case <-c.ctx.Done():
-			return
-		}
-		if c.register != nil && one.Op != command.Read && !errors.Is(err, smr.ErrNotApplied) {
-			answer.Status = command.Unknown
-			break
-		}
-		if counts {
-			c.retried.Add(1)
-		}
+	if c.opts.Read != nil { // only a cold run sends commands before it is ready
+		<-c.preloaded
+	}
+	found, known := c.execute(one)
+	if c.ctx.Err() != nil {
+		return
+	}
+	answer := command.Answer{Session: one.Session, Seq: one.Seq, From: 1, Result: found}
+	if !known {
+		answer.Status = command.Unknown
 	}
 	c.answers.Send(answer.Append(nil))
 }
 
-// attempt tries a command once. For a command on a shared key, it returns the key's previous value.
-func (c *Cluster) attempt(one *call) (found uint64, err error) {
-	ctx, cancel := context.WithTimeout(c.ctx, max(attemptLimit, time.Duration(c.opts.Clients.Timeout)))
-	defer cancel()
-	switch {
-	case c.register != nil:
-		return c.operate(ctx, one)
-	case c.opts.Read != nil && one.Seq > 0:
-		return 0, c.read(ctx, one.Session)
-	}
-	return 0, c.create(ctx, one.Session, one.Seq, one.size)
-}
-
 // create writes the key that belongs to one command alone.
-func (c *Cluster) create(ctx context.Context, session uint32, seq uint64, size int) error {
+func (c *Cluster) create(ctx context.Context, to connection, session uint32, seq uint64, size int) error {
 	id := command.ID(session, seq)
-	revision, err := c.opts.Service.Create(ctx, c.key(id), c.opts.Client.Payloads.At(id, size))
+	revision, err := to.Create(ctx, c.key(id), c.opts.Client.Payloads.At(id, size))
+	to.sent.write(err)
 	if err == nil {
 		c.written.acknowledge(session, seq, revision)
-	} else if c.ctx.Err() == nil {
-		c.failure.Store(&err)
 	}
 	return err
 }
@@ -233,10 +222,11 @@ func (c *Cluster) create(ctx context.Context, session uint32, seq uint64, size i
 // key returns the key of a command.
 func (c *Cluster) key(id uint64) string { return fmt.Sprintf("%s%016x", c.opts.Prefix, id) }
 
-// read reads the key that the session's first command wrote.
-func (c *Cluster) read(ctx context.Context, session uint32) error {
+// read reads the key that the preload wrote for the session.
+func (c *Cluster) read(ctx context.Context, to connection, session uint32) error {
 	before := c.written.revision(session, 0)
-	item, err := c.opts.Service.Read(ctx, c.key(command.ID(session, 0)), c.opts.Read.Name)
+	item, err := to.Read(ctx, c.key(command.ID(session, 0)), c.opts.Read.Name)
+	to.sent.read(err)
 	if err == nil && before != 0 {
 		c.written.found(item.Key, item.Revision == before)
 	}
@@ -245,18 +235,21 @@ func (c *Cluster) read(ctx context.Context, session uint32) error {
 
 // operate executes a command on a shared key. A key's value starts with the ID of the command that
 // wrote it.
-func (c *Cluster) operate(ctx context.Context, one *call) (found uint64, err error) {
+func (c *Cluster) operate(ctx context.Context, to connection, one *call) (found uint64, err error) {
 	key, value := fmt.Sprintf("%skey%08x", c.opts.Prefix, one.Key), c.value(one.ID(), one.size)
 	var before []byte
 	switch one.Op {
 	case command.Read:
 		var item smr.Item
-		item, err = c.opts.Service.Read(ctx, key, c.linearizable())
+		item, err = to.Read(ctx, key, c.linearizable())
+		to.sent.read(err)
 		before = item.Value
 	case command.CompareAndSwap:
-		before, err = c.safety.finals.swap(ctx, c.register, key, c.value(one.Expect, one.size), value)
+		before, err = c.safety.finals.swap(ctx, to.Service.(smr.Register), key, c.value(one.Expect, one.size), value)
+		to.sent.write(err)
 	default:
-		before, err = c.safety.finals.write(ctx, c.register, key, value)
+		before, err = c.safety.finals.write(ctx, to.Service.(smr.Register), key, value)
+		to.sent.write(err)
 	}
 	if err != nil || before == nil {
 		return 0, err
@@ -282,112 +275,6 @@ func (c *Cluster) value(id uint64, size int) []byte {
 	return append(value, c.opts.Client.Payloads.At(id, max(8, size))[8:]...)
 }
 
-// probeOutages writes a key every few milliseconds of the measured period, without waiting for the
-// previous write. Closed-loop clients alone would not notice the end of an outage while they all
-// wait for attempts that were lost during it.
-func (c *Cluster) probeOutages() {
-	tick := time.NewTicker(probeEvery)
-	defer tick.Stop()
-	session := uint32(c.opts.Clients.Sessions)
-	var attempts sync.WaitGroup
-	defer attempts.Wait()
-	var mu sync.Mutex // keeps the probe's events in time order
-	asking := false
-	for seq := uint64(0); ; {
-		select {
-		case <-c.stopProbe:
-			return
-		case <-tick.C:
-		}
-		from, now := c.opts.Measured.From(), c.Now()
-		if is := c.opts.Measured.Has(now); is != asking {
-			mu.Lock()
-			c.probe.Asking(min(c.Now(), c.opts.Measured.To())-from, is)
-			mu.Unlock()
-			asking = is
-		}
-		if !asking || !c.safety.quota.admit() {
-			continue
-		}
-		one := call{Command: command.Command{Session: session, Seq: seq}, size: c.opts.Clients.Size}
-		seq++
-		attempts.Go(func() {
-			ctx, cancel := context.WithTimeout(c.ctx, attemptLimit)
-			defer cancel()
-			if c.create(ctx, one.Session, one.Seq, one.size) == nil {
-				mu.Lock()
-				c.probe.Acknowledged(c.Now() - from)
-				mu.Unlock()
-			}
-		})
-	}
-}
-
-// askMembers polls the members' status until the cluster stops.
-func (c *Cluster) askMembers() {
-	tick := time.NewTicker(memberEvery)
-	defer tick.Stop()
-	for {
-		ctx, cancel := context.WithTimeout(c.ctx, memberLimit)
-		members := c.opts.Service.Members(ctx)
-		cancel()
-		c.members.Store(&members)
-		select {
-		case <-c.ctx.Done():
-			return
-		case <-tick.C:
-		}
-	}
-}
-
-var errUnasked = errors.New("its status has not been requested yet")
-
-// unusable returns an error if the run cannot continue: a server that was started for it has
-// exited, or nothing has succeeded since the start.
-func (c *Cluster) unusable() error {
-	if err := c.opts.Servers.Err(); err != nil {
-		return err
-	}
-	err, members := c.failure.Load(), *c.members.Load()
-	if err == nil && slices.ContainsFunc(members, func(m smr.Member) bool { return m.Err == nil }) {
-		c.lastHealthy = c.Now() // the first election may take long
-	}
-	if c.Now()-c.lastHealthy < smr.Time(startLimit) || c.written.acknowledged() > 0 {
-		return nil
-	}
-	if err != nil {
-		return fmt.Errorf("no write was acknowledged within %v; the last error was: %w", startLimit, *err)
-	}
-	var why []string
-	for i, m := range members {
-		why = append(why, fmt.Sprintf("n%d: %v", i+1, m.Err))
-	}
-	return fmt.Errorf("no server responded within %v: %s", startLimit, strings.Join(why, "; "))
-}
-
-// Replicas implements [cluster.System].
-func (c *Cluster) Replicas() []cluster.ReplicaStatus {
-	all := make([]cluster.ReplicaStatus, c.opts.Nodes)
-	for i, m := range *c.members.Load() {
-		id := smr.NodeID(i + 1)
-		r := cluster.ReplicaStatus{ID: id, Up: !c.down[downKey{id, cluster.ReplicaCrash}]}
-		r.Live = r.Up && m.Err == nil && !c.down[downKey{id, cluster.ReplicaPause}]
-		r.View.Term, r.View.Applied, r.View.Last, r.View.Commit = m.Term, m.Applied, m.Applied, m.Applied
-		if m.Leader {
-			r.View.Role = smr.Leader
-		}
-		all[i] = r
-	}
-	return all
-}
-
-// Settled implements [cluster.System]. It requires only that all members respond and one is the
-// leader, because they may be serving other users too.
-func (c *Cluster) Settled() bool {
-	all := c.Replicas()
-	return cluster.Leader(all, false) != smr.None && !slices.ContainsFunc(all, func(r cluster.ReplicaStatus) bool { return !r.Live })
-}
-
 // Freeze implements [cluster.System].
 func (c *Cluster) Freeze() bool { return c.Settled() }
 
@@ -405,12 +292,14 @@ func (c *Cluster) Stop() *cluster.Outcome {
 	c.probing.Wait()
 	c.end()
 	c.running.Wait()
+	c.trials.Stop()
+	c.closing = c.closeEndpoints() // so that no abandoned write is sent during the read-back
 	o := &cluster.Outcome{Commit: measure.NewHistogram(), Digests: check.NewDigests()}
 	o.Service.Probe, o.Service.Retried = c.probe, c.retried.Load()
 	if c.opts.Setup != "" {
 		o.Setup = append(o.Setup, c.opts.Setup)
 	}
-	for _, m := range *c.members.Load() {
+	for _, m := range c.members.list() {
 		if version := "version " + m.Version; m.Version != "" && !slices.Contains(o.Setup, version) {
 			o.Setup = append(o.Setup, version)
 		}
@@ -418,6 +307,13 @@ func (c *Cluster) Stop() *cluster.Outcome {
 	if err := c.failure.Load(); open > 0 && err != nil {
 		o.Service.Warnings = append(o.Service.Warnings, fmt.Sprintf("%d commands still had no response at the end of the run; the last error was: %v", open, *err))
 	}
+	if n := c.expired.Load(); n > 0 {
+		o.Service.Warnings = append(o.Service.Warnings, fmt.Sprintf("the outcome of %d writes is unknown: they had no response within %v, after which this system could apply a retry twice", n, time.Duration(c.opts.RetryWindow)))
+	}
+	o.Service.Warnings = append(o.Service.Warnings, c.memberWarnings()...)
+	o.Service.Endpoints = c.endpointResults()
+	o.Service.Load, o.Service.Probes, o.Service.Preload = c.sent.load.total(), c.sent.probe.total(), c.sent.preload.total()
+	c.faultResults(&o.Service)
 	c.outcome = o
 	c.conclude(&o.Service)
 	return o
@@ -426,5 +322,5 @@ func (c *Cluster) Stop() *cluster.Outcome {
 // Close implements [cluster.System].
 func (c *Cluster) Close() error {
 	c.Stop()
-	return errors.Join(c.opts.Service.Close(), c.opts.Servers.Close())
+	return errors.Join(c.closing, c.opts.Service.Close(), c.opts.Servers.Close())
 }

@@ -94,7 +94,9 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	}
 	r.failovers(run, ledger.Terms)
 	r.costs(run, &totals.Costs, totals.Commits, totals.Entries)
-	if !run.Service {
+	if run.Service {
+		r.endpoints(run, length)
+	} else {
 		run.Storage = r.storage(totals.Commits)
 	}
 	run.Cost = r.cost()

@@ -21,7 +21,7 @@ const endless = 10
 // it could speak with a quorum, and nobody stayed: elections were held in vain, or
 // not held at all.
 func (r *Run) livelocks(o *measure.Outages) (out []result.Livelock) {
-	if r.Protocol.Leaderless {
+	if r.Protocol.Leaderless || r.External { // an external cluster does not report its elections
 		return nil
 	}
 	for _, gap := range r.endless(o) {

@@ -29,8 +29,11 @@ func (r *Run) checkProof() []result.Check {
 	}
 	for i, digest := range p.Digests {
 		if digest != p.Digests[0] {
-			return []result.Check{once, failed(name, "n1 and n%d differ at revision %s: %08x, %08x", i+1, workload.Count(p.Revision), p.Digests[0], digest)}
+			return []result.Check{once, failed(name, "%v and %v differ at revision %s: %08x, %08x", p.Compared[0], p.Compared[i], workload.Count(p.Revision), p.Digests[0], digest)}
 		}
+	}
+	if n := len(r.Replicas); len(p.Digests) < n {
+		r.sampled(name, "--endpoints leads directly to only %d of the %d members", len(p.Digests), n)
 	}
 	return []result.Check{once, passed(name, "%d servers hold the same data at revision %s", len(p.Digests), workload.Count(p.Revision))}
 }

@@ -31,6 +31,8 @@ type Run struct {
 	Keys      int              // that commands are about; clients kept a history. 0 = none
 	Processes bool             // replicas were processes, killed rather than crashed
 
+	Faults []result.Fault // the faults that came due
+
 	Found smr.Time // when replicas first showed that something is wrong; 0: they did not
 
 	Proposed []uint32 // sessions of values that were proposed by hand, each with one command
@@ -58,6 +60,9 @@ func (r *Run) Decide() result.Verdict {
 	}
 	if r.Keys > 0 {
 		v.Checks = append(v.Checks, r.checkLinearizable())
+	}
+	if r.Outcome.Service.Proof != nil && len(r.Faults) > 0 {
+		v.Checks = append(v.Checks, r.checkFaults())
 	}
 	v.Omissions = r.omissions
 	for _, c := range v.Checks {

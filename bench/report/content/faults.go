@@ -2,6 +2,7 @@ package content
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/consbench/consbench/bench/measure"
@@ -104,7 +105,10 @@ func list(r *result.Run) []doc.Block {
 		{Name: "announced", Optional: 1, Stage: true}, {Name: "first commit", Stage: true}, {Name: "unavail\u00adable"},
 		{Name: "rounds", Optional: 2}, {Name: "leader", Optional: doc.WideOnly}},
 		Chart: doc.Chart{Kind: doc.Stages, Title: "Failover by phase", Caption: "Each bar starts at the fault that removed the leader."}}
-	rows, unfinished := values.Changes(r), false
+	rows, unfinished := slices.DeleteFunc(values.Changes(r), func(c values.Change) bool { return r.Service && c.Fault != nil && c.Fault.Skipped != "" }), false
+	if len(rows) == 0 {
+		return nil
+	}
 	more := max(0, len(rows)-2*listed) // each fault can have an election row
 	for _, c := range rows[:len(rows)-more] {
 		row := make([]doc.Cell, len(t.Columns))

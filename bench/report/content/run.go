@@ -112,6 +112,7 @@ func run(c *config.Config, r *result.Run) doc.Section {
 	}
 	s.Add(regions(r), generators(r))
 	s.Add(faults(r)...)
+	s.Add(endpoints(r)...)
 	if leaders := leaderMoves(c, r); len(leaders) > 0 {
 		s.Add(doc.Facts{{Label: "Leader", Items: leaders}})
 	}

@@ -83,6 +83,7 @@ func Runs(files []RunFile) (*doc.Document, error) {
 	add("Latency", latencyFigures(runs)...)
 	add("Over time", timeFigures(runs)...)
 	add("Failures", failures(runs)...)
+	add("Endpoints", endpointsOfRuns(runs)...)
 	add("Regions", append(regionsOfRuns(runs), roundTripsOfRuns(runs)...)...)
 	add("Costs", costsOfRuns(runs))
 	add("Metrics", metricsOfRuns(runs)...)

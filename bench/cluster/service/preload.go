@@ -1,0 +1,76 @@
+package service
+
+import (
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// Limits at the start of a run.
+const (
+	preloaders  = 32                         // concurrent writes of the preload
+	startLimit  = smr.Time(10 * time.Second) // how long to wait for the first success
+	leaderLimit = smr.Time(2 * time.Second)  // how long to look for the leader of a cluster that accepts writes
+)
+
+// preload writes the first key of the probes, which shows that the cluster accepts writes. If the
+// clients only read, it then writes the key of each client.
+func (c *Cluster) preload() {
+	write := func(session uint32) {
+		if !c.safety.quota.admit() {
+			return
+		}
+		one := call{Command: command.Command{Session: session}, size: c.opts.Clients.Size, preload: true}
+		if _, known := c.execute(&one); !known && c.ctx.Err() == nil {
+			c.fail(fmt.Errorf("could not write the key %s before the run", c.key(one.ID())))
+		}
+	}
+	write(c.probeSession())
+	if c.opts.Read != nil {
+		var next atomic.Uint32
+		var writers sync.WaitGroup
+		for range preloaders {
+			writers.Go(func() {
+				for s := next.Add(1) - 1; s < c.probeSession() && c.ctx.Err() == nil; s = next.Add(1) - 1 {
+					write(s)
+				}
+			})
+		}
+		writers.Wait()
+	}
+	c.preloadedAt.Store(int64(max(c.Now(), 1)))
+	close(c.preloaded)
+}
+
+// Ready implements [cluster.Preparing]. A cluster that accepts writes is ready even if its leader
+// cannot be seen from here.
+func (c *Cluster) Ready() bool {
+	at := smr.Time(c.preloadedAt.Load())
+	return at != 0 && (cluster.Leader(c.Replicas(), false) != smr.None || c.Now()-at > leaderLimit)
+}
+
+// fail ends the run with an error. Only the first call has an effect.
+func (c *Cluster) fail(err error) { c.fatal.CompareAndSwap(nil, &err) }
+
+// unusable returns an error if the run cannot continue: a server that was started for it has
+// exited, the cluster refuses the workload, or nothing has succeeded since the start.
+func (c *Cluster) unusable() error {
+	if err := c.opts.Servers.Err(); err != nil {
+		return err
+	}
+	if err := c.fatal.Load(); err != nil {
+		return *err
+	}
+	if c.written.acknowledged() > 0 || c.Now()-c.checkedAt < startLimit {
+		return nil
+	}
+	if err := c.failure.Load(); err != nil {
+		return fmt.Errorf("no write was acknowledged within %v; the last error was: %w", time.Duration(startLimit), *err)
+	}
+	return fmt.Errorf("no write was acknowledged within %v", time.Duration(startLimit))
+}

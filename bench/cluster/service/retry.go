@@ -1,0 +1,106 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// Timeouts and pauses of the attempts of a command.
+const (
+	attemptLimit = time.Second           // timeout of one attempt, unless --timeout is longer
+	firstPause   = 5 * time.Millisecond  // backoff before the first retry
+	longestPause = 40 * time.Millisecond // maximum backoff
+)
+
+// isRead reports whether a command only reads.
+func (c *Cluster) isRead(one *call) bool {
+	return !one.preload && (c.opts.Read != nil || c.shared && one.Op == command.Read)
+}
+
+// execute attempts a command until it succeeds. For a command on a shared key, it returns the key's
+// previous value. known is false if the command may have taken effect and cannot be retried safely,
+// or if the cluster has stopped.
+func (c *Cluster) execute(one *call) (found uint64, known bool) {
+	isRead, measured := c.isRead(one), !one.preload && c.opts.Measured.Has(c.Now())
+	accepted := &c.accepted.writes
+	if isRead {
+		accepted = &c.accepted.reads
+	}
+	ctx, refusals := c.ctx, 0
+	for failures, wait := 0, firstPause; ; failures, wait = failures+1, min(2*wait, longestPause) {
+		e := c.route(ctx, one.Session, failures)
+		if e == nil {
+			if c.ctx.Err() == nil {
+				c.expired.Add(1)
+			}
+			return 0, false
+		}
+		if failures > 0 && measured {
+			c.retried.Add(1)
+		}
+		began := c.Now()
+		found, err := c.attempt(ctx, e.load, one)
+		if c.ctx.Err() != nil {
+			return 0, false
+		}
+		c.attempted(e, began, err)
+		if err == nil {
+			if !one.preload {
+				accepted.Store(true)
+			}
+			return found, true
+		}
+		c.recordFailure(err)
+
+		// One server may refuse what the others accept, and a refusal that begins during the run is
+		// an outage. A workload that no server has ever accepted cannot be measured.
+		if errors.Is(err, smr.ErrRefused) && !accepted.Load() {
+			if refusals++; refusals >= len(c.endpoints) {
+				c.fail(fmt.Errorf("the cluster refuses the commands of this run: %w", err))
+			}
+		}
+		uncertain := !isRead && !errors.Is(err, smr.ErrNotApplied)
+		if window := c.opts.RetryWindow; uncertain && window > 0 && ctx == c.ctx {
+			var cancel context.CancelFunc
+			ctx, cancel = context.WithTimeout(c.ctx, time.Duration(began+window-c.Now()))
+			defer cancel() // at most once, because ctx has changed
+		}
+		select {
+		case <-time.After(wait):
+		case <-ctx.Done():
+		}
+		if uncertain && c.shared && !one.preload {
+			return 0, false
+		}
+	}
+}
+
+// recordFailure keeps the error of an attempt for messages. A timeout does not replace an error
+// that a server sent.
+func (c *Cluster) recordFailure(err error) {
+	if errors.Is(err, context.DeadlineExceeded) {
+		c.failure.CompareAndSwap(nil, &err)
+	} else {
+		c.failure.Store(&err)
+	}
+}
+
+// attempt tries a command once.
+func (c *Cluster) attempt(ctx context.Context, to connection, one *call) (found uint64, err error) {
+	ctx, cancel := context.WithTimeout(ctx, max(attemptLimit, time.Duration(c.opts.Clients.Timeout)))
+	defer cancel()
+	switch {
+	case one.preload:
+		to.sent = &c.sent.preload
+	case c.shared:
+		return c.operate(ctx, to, one)
+	case c.opts.Read != nil:
+		return 0, c.read(ctx, to, one.Session)
+	}
+	return 0, c.create(ctx, to, one.Session, one.Seq, one.size)
+}

@@ -1,0 +1,79 @@
+package service
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// shortestSilence is the least time without a response from which a member counts as silent.
+const shortestSilence = smr.Time(2 * memberEvery)
+
+// faultNames names the kinds of fault, and the flags with the commands that start them.
+var faultNames = map[cluster.FaultKind]struct{ noun, begin string }{
+	cluster.ReplicaCrash: {"crash", "--kill"},
+	cluster.ReplicaPause: {"pause", "--pause"},
+	cluster.LinkFailure:  {"isolation", "--disconnect"},
+}
+
+// span is the time of an active fault.
+type span struct{ called, began smr.Time } // before and after the call of Servers.Strike
+
+// verifyEffect checks that a fault that is about to end was visible from outside. A command can
+// succeed without doing anything, or act on another server.
+func (c *Cluster) verifyEffect(k downKey, s span) {
+	if c.opts.Safety.Starting { // the signals for servers that were started for the run cannot miss
+		return
+	}
+	m, now, names := c.members.list()[k.id-1], c.Now(), faultNames[k.kind]
+	// A command may return before it has taken effect, so only the second half of the fault counts.
+	half := s.began + (now-s.began)/2
+	worked, observable := m.answered, m.answered != 0
+	if k.kind == cluster.LinkFailure { // an isolated server may respond, but it cannot reach a quorum
+		worked, observable = c.lastQuorum(k.id)
+	}
+	switch {
+	case m.answered != 0 && m.silent > s.called:
+	case worked > max(half, now-2*smr.Time(memberLimit)) && (now-worked < 2*shortestSilence || k.kind == cluster.ReplicaCrash):
+		c.ineffective = append(c.ineffective, cluster.Ineffective{
+			Kind: k.kind, Node: k.id, At: s.began,
+			Why: fmt.Sprintf("%s kept working after the command of %s", m.describe(k.id), names.begin),
+		})
+	case !observable || now-max(worked, s.began) < shortestSilence || k.kind == cluster.ReplicaCrash && worked > s.began:
+		c.unverified[k] = true
+	}
+}
+
+// lastQuorum returns when the latest probe began that a member could answer only with the help of a
+// quorum. ok is false if the member gets no such probes.
+func (c *Cluster) lastQuorum(id smr.NodeID) (at smr.Time, ok bool) {
+	if c.opts.Read != nil && !c.opts.Read.Linearizable {
+		return 0, false
+	}
+	for i, e := range c.endpoints {
+		if c.members.behind(i) == id {
+			at, ok = max(at, e.lastProbed()), true
+		}
+	}
+	return at, ok
+}
+
+// faultResults adds to o what is known about the effect and the end of the faults.
+func (c *Cluster) faultResults(o *cluster.ServiceOutcome) {
+	o.Ineffective, o.Unhealed = c.ineffective, c.unhealed
+	for i, m := range c.members.list() {
+		id := smr.NodeID(i + 1)
+		if at := c.restored[id]; at != 0 && m.answered != 0 && m.answered < at && m.silent > at {
+			o.Unhealed = append(o.Unhealed, fmt.Sprintf("%s has not responded in the %v since its fault ended: %v",
+				m.describe(id), time.Duration(c.Now()-at).Round(100*time.Millisecond), m.Err))
+		}
+		for _, kind := range []cluster.FaultKind{cluster.ReplicaCrash, cluster.ReplicaPause, cluster.LinkFailure} {
+			if c.unverified[downKey{id, kind}] {
+				o.Warnings = append(o.Warnings, fmt.Sprintf("the %s of %s could not be verified, because it was too short or the server cannot be observed from this machine", faultNames[kind].noun, m.describe(id)))
+			}
+		}
+	}
+	o.Warnings = append(o.Warnings, o.Unhealed...)
+}

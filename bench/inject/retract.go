@@ -1,0 +1,37 @@
+package inject
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// Retract corrects the records of faults that had no effect on a replica. A fault that affected
+// none of its replicas is recorded as skipped.
+func (j *Injector) Retract(all []cluster.Ineffective) {
+	for _, in := range all {
+		for _, a := range slices.Backward(j.all) {
+			r := &a.Record
+			if smr.Time(r.At) > in.At-j.from || kindOf(a.Action.Fault.Verb) != in.Kind || !slices.Contains(r.Nodes, uint32(in.Node)) {
+				continue
+			}
+			r.Nodes = slices.DeleteFunc(r.Nodes, func(id uint32) bool { return id == uint32(in.Node) })
+			switch len(r.Nodes) {
+			case 0:
+				r.Skipped, r.Target = "it had no effect: "+in.Why, ""
+			case 1:
+				r.Target = smr.NodeID(r.Nodes[0]).String()
+			default:
+				names := make([]string, len(r.Nodes))
+				for i, id := range r.Nodes {
+					names[i] = smr.NodeID(id).String()
+				}
+				r.Target = fmt.Sprintf("{%s}", strings.Join(names, " "))
+			}
+			break
+		}
+	}
+}
