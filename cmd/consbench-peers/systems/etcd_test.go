@@ -216,7 +216,11 @@ func TestEtcdSurvey(t *testing.T) {
 	if want := strings.ReplaceAll(repair, "etcdctl", "etcdctl --endpoints="+a+","+b); all[1].Repair != want {
 		t.Errorf("the repair is\n%s\nwant\n%s", all[1].Repair, want)
 	}
-	if digests, revision, err := e.Digests(t.Context()); !slices.Equal(digests, []uint64{1, 2}) || revision != 7 {
+	if digests, _, err := e.Digests(t.Context()); err == nil {
+		t.Errorf("a member was compared with itself: %v", digests)
+	}
+	digests, revision, err := newTestEtcd(t, smr.ServiceConfig{Endpoints: []string{b, a, b}}).Digests(t.Context())
+	if !slices.Equal(digests, []uint64{2, 1, 2}) || revision != 7 {
 		t.Errorf("Digests: %v at %d, %v", digests, revision, err)
 	}
 	// The member that is down counts with the largest size and the smallest quota.
