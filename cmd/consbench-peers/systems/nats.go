@@ -1,14 +1,13 @@
 package systems
 
 import (
-	"cmp"
 	"context"
-	"crypto/rand"
-	"crypto/tls"
+	"encoding/json"
 	"errors"
 	"fmt"
-	"strings"
+	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -22,214 +21,236 @@ var NATS = smr.Protocol{
 	Name: "nats-server",
 	Doc:  "an external NATS JetStream cluster; use --system nats --endpoints ... or --start nats:3",
 	Service: &smr.ServiceType{
-		Connect: connectNATS, Server: natsServer,
-		Reads: []smr.Consistency{{Name: "leader"}}, // which may have been deposed without knowing it yet
+		Connect: connectNATS, Server: natsServer, RetryWindow: smr.Time(natsRetryWindow),
+		// The read is not linearizable, because a leader may not know yet that it was replaced.
+		Reads: []smr.Consistency{{Name: "leader"}},
 	},
 	Setup: []string{"the run creates a stream with one replica per server (at most 5); the stream detects duplicates by message ID"},
 }
 
-// stream is a client of a stream, whose subjects are keys.
-type stream struct {
-	name string
-	js   jetstream.JetStream // on a connection to whichever server there is
-	all  *nats.Conn          // that connection
-	each []*nats.Conn        // to one server each
+// natsClient stores each key as one message in a stream. The part of a key up to its last slash
+// selects the stream, so all clients of a run find it without any set-up of their own.
+type natsClient struct {
+	config    smr.ServiceConfig
+	ctx       context.Context // ends when the client is closed
+	stop      context.CancelFunc
+	endpoints []*natsLink                 // one for each endpoint of config
+	links     atomic.Pointer[[]*natsLink] // the endpoints, followed by the discovered servers
+	turn      atomic.Uint32               // the index of the link that requests try first
+	stream    atomic.Pointer[natsStream]  // the stream that was used last, or nil
+	removed   sync.Map                    // the prefixes whose streams this client has deleted
 
-	mu   sync.Mutex
-	here jetstream.Stream // nil until it is made
+	mu       sync.Mutex            // guards replicas, and serializes changes to links
+	replicas map[string]natsHealth // the stream's replicas by server name, as last reported
 }
 
-func connectNATS(c smr.ServiceConfig) (smr.Service, error) {
-	options := []nats.Option{nats.RetryOnFailedConnect(true), nats.MaxReconnects(-1), nats.Timeout(time.Second)}
-	if c.CA != "" {
-		options = append(options, nats.RootCAs(c.CA))
+var (
+	_ smr.Surveyor = (*natsClient)(nil)
+	_ smr.Preparer = (*natsClient)(nil)
+	_ smr.Limited  = (*natsClient)(nil)
+	_ smr.Scanner  = (*natsClient)(nil)
+)
+
+func connectNATS(config smr.ServiceConfig) (smr.Service, error) {
+	if len(config.Endpoints) == 0 {
+		return nil, errors.New("--endpoints must list at least one NATS server")
 	}
-	if c.Cert != "" {
-		options = append(options, nats.ClientCert(c.Cert, c.Key))
-	}
-	if c.SkipVerify {
-		options = append(options, nats.Secure(&tls.Config{InsecureSkipVerify: true}))
-	}
-	if c.User != "" {
-		options = append(options, nats.UserInfo(c.User, c.Password))
-	}
-	s := &stream{name: "consbench-" + strings.ToLower(rand.Text()[:10])}
-	var err error
-	if s.all, err = nats.Connect(strings.Join(c.Endpoints, ","), options...); err != nil {
-		return nil, err
-	}
-	options = append(options, nats.IgnoreDiscoveredServers(), nats.ReconnectWait(100*time.Millisecond))
-	for _, endpoint := range c.Endpoints {
-		one, err := nats.Connect(endpoint, options...)
+	c := &natsClient{config: config}
+	c.ctx, c.stop = context.WithCancel(context.Background())
+	for i, endpoint := range config.Endpoints {
+		address, err := parseNATSAddress(endpoint)
 		if err != nil {
-			return nil, errors.Join(fmt.Errorf("%s: %w", endpoint, err), s.Close())
+			c.stop()
+			return nil, fmt.Errorf("entry %d of --endpoints is invalid: %w", i+1, err)
 		}
-		s.each = append(s.each, one)
+		options, err := natsOptions(config, address)
+		if err != nil {
+			c.stop()
+			return nil, err
+		}
+		c.endpoints = append(c.endpoints, newNATSLink(c.ctx, address, options))
 	}
-	s.js, err = jetstream.New(s.all)
-	return s, err
+	c.links.Store(&c.endpoints)
+	return c, nil
 }
 
-// Close implements [smr.Service]. The stream goes with its client.
-func (s *stream) Close() (err error) {
-	if s.here != nil {
-		ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
-		defer cancel()
-		err = persist(ctx, func(ctx context.Context) error {
-			if err := s.js.DeleteStream(ctx, s.name); !errors.Is(err, jetstream.ErrStreamNotFound) {
-				return err
+// Close implements [smr.Service].
+func (c *natsClient) Close() error {
+	c.stop()
+	return nil
+}
+
+// conn returns an open connection. It waits only for links that are making their first attempt to
+// connect, so that a caller can try another client at once.
+func (c *natsClient) conn(ctx context.Context) (*natsConn, error) {
+	for {
+		links, turn := *c.links.Load(), int(c.turn.Load())
+		starting := false
+		var err error
+		for i := range links {
+			l := links[(turn+i)%len(links)]
+			select {
+			case <-l.tried:
+			default:
+				starting = true
 			}
-			return nil
-		})
+			state := l.state.Load()
+			if state.conn != nil {
+				return state.conn, nil
+			}
+			if err == nil || errors.Is(state.err, smr.ErrRefused) && slices.Contains(c.endpoints, l) {
+				err = state.err
+			}
+		}
+		if !starting {
+			return nil, natsUnsent(err)
+		}
+		select {
+		case <-ctx.Done():
+			return nil, natsUnsent(err)
+		case <-time.After(time.Millisecond):
+		}
 	}
-	for _, one := range append(s.each, s.all) {
-		one.Close()
+}
+
+// request sends a message once and decodes the JetStream response into result, which may be nil.
+// If there is no response, later requests prefer the next server.
+func (c *natsClient) request(ctx context.Context, msg *nats.Msg, result any) error {
+	turn := c.turn.Load()
+	conn, err := c.conn(ctx)
+	if err != nil {
+		return err
+	}
+	data, err := conn.request(ctx, msg)
+	if err != nil {
+		c.turn.CompareAndSwap(turn, (turn+1)%uint32(len(*c.links.Load())))
+		return err
+	}
+	return decodeNATS(data, result)
+}
+
+// api calls the JetStream API. The body may be nil.
+func (c *natsClient) api(ctx context.Context, subject string, body, result any) (err error) {
+	msg := &nats.Msg{Subject: jetstream.DefaultAPIPrefix + subject}
+	if body != nil {
+		if msg.Data, err = json.Marshal(body); err != nil {
+			return err
+		}
+	}
+	switch err = c.request(ctx, msg, result); {
+	case errors.Is(err, nats.ErrNoResponders):
+		return fmt.Errorf("JetStream is not enabled, or has not started yet: %w", err)
+	case errors.Is(err, context.DeadlineExceeded):
+		return fmt.Errorf("JetStream did not respond, and may have no leader: %w", err)
 	}
 	return err
 }
 
-// stream makes the stream if it is not there yet.
-func (s *stream) stream(ctx context.Context) (jetstream.Stream, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.here != nil {
-		return s.here, nil
+// The error codes of the JetStream API that the client library does not name.
+const (
+	natsAccountFull    jetstream.ErrorCode = 10002
+	natsNoPeers        jetstream.ErrorCode = 10005
+	natsNoResources    jetstream.ErrorCode = 10023
+	natsTooManyStreams jetstream.ErrorCode = 10027
+	natsNoStorage      jetstream.ErrorCode = 10047
+	natsInvalidConfig  jetstream.ErrorCode = 10052
+	natsSubjectOverlap jetstream.ErrorCode = 10065
+	natsNotClustered   jetstream.ErrorCode = 10074
+	natsStoreFailed    jetstream.ErrorCode = 10077
+	natsNoTier         jetstream.ErrorCode = 10120
+	natsStreamTooLarge jetstream.ErrorCode = 10122
+)
+
+// decodeNATS decodes a JetStream response, and returns the error that it contains.
+func decodeNATS(data []byte, result any) error {
+	var response struct {
+		Error *jetstream.APIError `json:"error"`
 	}
-	var err error
-	s.here, err = s.js.CreateOrUpdateStream(ctx, jetstream.StreamConfig{
-		Name: s.name, Subjects: []string{s.name + ".>"}, Storage: jetstream.FileStorage, Replicas: min(len(s.each), 5),
-	})
-	return s.here, err
+	if err := json.Unmarshal(data, &response); err != nil {
+		return fmt.Errorf("the response is not from JetStream: %w", err)
+	}
+	if e := response.Error; e != nil {
+		switch e.ErrorCode {
+		case natsStoreFailed:
+			if e.Description != "maximum bytes exceeded" { // an I/O error leaves the outcome unknown
+				return e
+			}
+		case natsAccountFull, natsTooManyStreams, natsNoStorage, natsInvalidConfig, natsSubjectOverlap,
+			natsNotClustered, natsNoTier, natsStreamTooLarge, jetstream.JSErrCodeStreamNameInUse,
+			jetstream.JSErrCodeStreamMessageExceedsMaximum, jetstream.JSErrCodeJetStreamNotEnabledForAccount:
+		default:
+			return e
+		}
+		return fmt.Errorf("%w: %w", smr.ErrRefused, e)
+	}
+	if result == nil {
+		return nil
+	}
+	return json.Unmarshal(data, result)
 }
 
-// subject is that of a key, whose words have slashes between them.
-func (s *stream) subject(key string) string { return s.name + "." + strings.ReplaceAll(key, "/", ".") }
-
-// Create implements [smr.Service]: a message that is sent again is found by its ID.
-func (s *stream) Create(ctx context.Context, key string, value []byte) (uint64, error) {
-	if _, err := s.stream(ctx); err != nil {
-		return 0, fmt.Errorf("%w: %w", smr.ErrNotApplied, err)
+// natsError returns the JetStream error that err wraps, or the zero value.
+func natsError(err error) jetstream.APIError {
+	var e *jetstream.APIError
+	if errors.As(err, &e) {
+		return *e
 	}
-	ack, err := s.js.PublishMsg(ctx, &nats.Msg{Subject: s.subject(key), Data: value}, jetstream.WithMsgID(key), jetstream.WithRetryAttempts(0))
-	if err != nil {
+	return jetstream.APIError{}
+}
+
+// Create implements [smr.Service]. The stream recognizes a repeated write by its message ID.
+func (c *natsClient) Create(ctx context.Context, key string, value []byte) (uint64, error) {
+	s := c.streamOf(key)
+	var ack jetstream.PubAck
+	subject := s.subject(key)
+	err := c.request(ctx, &nats.Msg{Subject: subject, Data: value, Header: nats.Header{jetstream.MsgIDHeader: {subject}}}, &ack)
+	switch {
+	case errors.Is(err, nats.ErrNoResponders):
+		return 0, fmt.Errorf("the stream %s has no leader or does not exist: %w", s.name, err)
+	case err != nil:
 		return 0, err
+	case ack.Stream != s.name:
+		return 0, fmt.Errorf("the write was acknowledged by the stream %q instead of %s", ack.Stream, s.name)
+	case ack.Sequence == 0:
+		return 0, errors.New("an earlier attempt of the write is still being replicated")
 	}
 	return ack.Sequence, nil
 }
 
-// Read implements [smr.Service].
-func (s *stream) Read(ctx context.Context, key, _ string) (smr.Item, error) {
-	here, err := s.stream(ctx)
-	if err != nil {
-		return smr.Item{}, err
+// natsQuery selects a stored message: the last one with a subject, or the first one at or after a
+// sequence number.
+type natsQuery struct {
+	Last     string `json:"last_by_subj,omitempty"`
+	Next     string `json:"next_by_subj,omitempty"`
+	Sequence uint64 `json:"seq,omitempty"`
+}
+
+// natsMessage is a stored message.
+type natsMessage struct {
+	Subject  string    `json:"subject"`
+	Sequence uint64    `json:"seq"`
+	Data     []byte    `json:"data"`
+	Time     time.Time `json:"time"`
+}
+
+// get asks the stream's leader for a message. The sequence number is 0 if there is none.
+func (c *natsClient) get(ctx context.Context, s *natsStream, q natsQuery) (natsMessage, error) {
+	var response struct {
+		Message natsMessage `json:"message"`
 	}
-	m, err := here.GetLastMsgForSubject(ctx, s.subject(key))
-	switch {
-	case errors.Is(err, jetstream.ErrMsgNotFound):
-		return smr.Item{Key: key}, nil
-	case err != nil:
-		return smr.Item{}, err
+	err := c.api(ctx, "STREAM.MSG.GET."+s.name, q, &response)
+	if natsError(err).ErrorCode == jetstream.JSErrCodeMessageNotFound {
+		err = nil
+	}
+	return response.Message, err
+}
+
+// Read implements [smr.Service].
+func (c *natsClient) Read(ctx context.Context, key, _ string) (smr.Item, error) {
+	s := c.streamOf(key)
+	m, err := c.get(ctx, s, natsQuery{Last: s.subject(key)})
+	if err != nil || m.Sequence == 0 {
+		return smr.Item{Key: key}, err
 	}
 	return smr.Item{Key: key, Value: m.Data, Revision: m.Sequence, Writes: 1}, nil
-}
-
-// Members implements [smr.Service]. The leader is that of the stream.
-func (s *stream) Members(ctx context.Context) []smr.Member {
-	all := make([]smr.Member, len(s.each))
-	var group sync.WaitGroup
-	for i, one := range s.each {
-		group.Go(func() {
-			if err := one.FlushWithContext(ctx); err != nil {
-				all[i] = smr.Member{Err: cmp.Or(one.LastError(), err)}
-				return
-			}
-			all[i] = smr.Member{Name: one.ConnectedServerName(), Version: one.ConnectedServerVersion()}
-		})
-	}
-	// This comes second: during an election it takes all the time, and servers that answer would seem silent.
-	leader := ""
-	if here, err := s.stream(ctx); err == nil {
-		if info, err := here.Info(ctx); err == nil && info.Cluster != nil {
-			leader = info.Cluster.Leader
-		}
-	}
-	group.Wait()
-	for i, m := range all {
-		all[i].Leader = m.Err == nil && (m.Name == leader || len(all) == 1)
-	}
-	return all
-}
-
-// List implements [smr.Service]. A message that the stream has twice is visited twice.
-//
-// Consumers are made by the leader of the cluster's metadata, which may be elected later than that of
-// the stream. Until then nobody answers, so only another attempt helps.
-func (s *stream) List(ctx context.Context, prefix string, visit func(smr.Item)) error {
-	seen := uint64(0) // the last sequence number, for another attempt
-	return persist(ctx, func(ctx context.Context) error {
-		here, err := s.stream(ctx)
-		if err != nil {
-			return err
-		}
-		info, err := here.Info(ctx)
-		if err != nil {
-			return err
-		}
-		last := info.State.LastSeq
-		if info.State.Msgs == 0 || seen >= last {
-			return nil
-		}
-		consumer, err := here.OrderedConsumer(ctx, jetstream.OrderedConsumerConfig{
-			HeadersOnly: true, DeliverPolicy: jetstream.DeliverByStartSequencePolicy, OptStartSeq: seen + 1,
-			MaxResetAttempts: 1, // these ignore ctx
-		})
-		if err != nil {
-			return err
-		}
-		messages, err := consumer.Messages()
-		if err != nil {
-			return err
-		}
-		defer messages.Stop()
-		for seen < last {
-			m, err := messages.Next(jetstream.NextContext(ctx))
-			if err != nil {
-				return err
-			}
-			meta, err := m.Metadata()
-			if err != nil {
-				return err
-			}
-			seen = meta.Sequence.Stream
-			key := strings.ReplaceAll(strings.TrimPrefix(m.Subject(), s.name+"."), ".", "/")
-			if strings.HasPrefix(key, prefix) {
-				visit(smr.Item{Key: key, Revision: seen, Writes: 1})
-			}
-		}
-		return nil
-	})
-}
-
-// Remove implements [smr.Service].
-func (s *stream) Remove(ctx context.Context, prefix string) error {
-	return persist(ctx, func(ctx context.Context) error {
-		here, err := s.stream(ctx)
-		if err != nil {
-			return err
-		}
-		return here.Purge(ctx, jetstream.WithPurgeSubject(s.subject(prefix)+">"))
-	})
-}
-
-// natsServer is a server of a cluster that is started for a run. Its timers cannot be set.
-func natsServer(c smr.ServerConfig) smr.Server {
-	return smr.Server{
-		Program: "nats-server", Args: []string{"--config=" + c.Dir + "/nats.conf"}, Endpoint: "nats://" + c.Clients[c.ID-1],
-		Files: map[string]string{"nats.conf": fmt.Sprintf(`server_name: %v
-listen: %q
-jetstream { store_dir: %q, sync_interval: always }
-cluster { name: consbench, listen: %q, routes: [%s] }
-`, c.ID, c.Clients[c.ID-1], c.Dir, c.Peers[c.ID-1], `"nats://`+strings.Join(c.Peers, `", "nats://`)+`"`)},
-		Setup: "every message is synced before it is acknowledged (sync_interval: always); NATS has election timeouts of 4s-9s",
-	}
 }

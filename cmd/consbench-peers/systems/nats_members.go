@@ -1,0 +1,192 @@
+package systems
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// This file finds the servers of a NATS cluster. A server's identity is its server_name, which
+// JetStream requires to be unique. The leader is that of the run's stream.
+
+// natsStatusLimit is how long a server may take to report its status.
+const natsStatusLimit = time.Second
+
+// natsHealth is the state of a replica according to the stream's leader.
+type natsHealth struct{ offline bool }
+
+var errNATSOffline = errors.New("the leader of the stream reports that the server is offline")
+
+// Members implements [smr.Service]. A server that does not respond keeps its name and ID.
+func (c *natsClient) Members(ctx context.Context) []smr.Member {
+	members, _ := c.status(ctx, c.endpoints)
+	return members
+}
+
+// status pings the links, and asks the first server that responds about the stream. It returns one
+// member for each link, and the stream's state, or nil if it is unknown.
+func (c *natsClient) status(ctx context.Context, links []*natsLink) ([]smr.Member, *jetstream.StreamInfo) {
+	ctx, cancel := context.WithTimeout(ctx, natsStatusLimit)
+	defer cancel()
+	members := make([]smr.Member, len(links))
+	var info *jetstream.StreamInfo
+	var once sync.Once
+	var group sync.WaitGroup
+	for i, l := range links {
+		group.Go(func() {
+			err := l.ping(ctx)
+			state := l.state.Load()
+			members[i] = smr.Member{Name: cmp.Or(state.server.name, l.address.String()), ID: state.server.name, Endpoint: l.address.String(), Err: err}
+			if err != nil {
+				return
+			}
+			members[i].Version = state.server.version
+			if s := c.stream.Load(); s != nil && state.conn != nil {
+				once.Do(func() {
+					data, err := state.conn.request(ctx, &nats.Msg{Subject: jetstream.DefaultAPIPrefix + "STREAM.INFO." + s.name})
+					if response := new(jetstream.StreamInfo); err == nil && decodeNATS(data, response) == nil {
+						info = response
+					}
+				})
+			}
+		})
+	}
+	group.Wait()
+	if info != nil {
+		c.noteReplicas(info)
+		for i, m := range members {
+			members[i].Leader = m.Err == nil && (!natsClustered(info) || m.ID == info.Cluster.Leader)
+		}
+	}
+	return members, info
+}
+
+// natsClustered reports whether a stream belongs to a cluster rather than to a single server.
+func natsClustered(info *jetstream.StreamInfo) bool {
+	return info.Cluster != nil && (info.Cluster.Name != "" || info.Config.Replicas > 1)
+}
+
+// noteReplicas remembers which servers hold the stream, for when it has no leader or was deleted.
+func (c *natsClient) noteReplicas(info *jetstream.StreamInfo) {
+	if !natsClustered(info) || info.Cluster.Leader == "" {
+		return
+	}
+	replicas := map[string]natsHealth{info.Cluster.Leader: {}}
+	for _, r := range info.Cluster.Replicas {
+		if !strings.HasPrefix(r.Name, "Server name unknown") { // the leader has not heard from it since it started
+			replicas[r.Name] = natsHealth{offline: r.Offline}
+		}
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.replicas == nil {
+		c.replicas = map[string]natsHealth{}
+	}
+	maps.Copy(c.replicas, replicas)
+}
+
+// discover adds links to the servers that the endpoints advertise, unless the client is pinned.
+// It returns all links.
+func (c *natsClient) discover(ctx context.Context) []*natsLink {
+	if c.config.Pinned {
+		return c.endpoints
+	}
+	_, _ = c.conn(ctx) // waits for a first connection; the caller reports the links' errors
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	links := slices.Clone(*c.links.Load())
+	for _, from := range c.endpoints {
+		conn := from.state.Load().conn
+		if conn == nil {
+			continue
+		}
+		for _, peer := range *conn.peers.Load() {
+			address, err := parseNATSAddress(peer)
+			if err != nil || slices.ContainsFunc(links, func(l *natsLink) bool { return l.address.host == address.host }) {
+				continue
+			}
+			address.scheme, address.login = from.address.scheme, from.address.login
+			if options, err := natsOptions(c.config, address); err == nil {
+				links = append(links, newNATSLink(c.ctx, address, options))
+			}
+		}
+	}
+	c.links.Store(&links)
+	return links
+}
+
+// leastReplicas counts the JetStream servers of the cluster that respond. A stream with fewer
+// replicas would not measure the cluster, even if a server that has just started is not yet
+// ready to hold one.
+func (c *natsClient) leastReplicas(ctx context.Context) int {
+	ctx, cancel := context.WithTimeout(ctx, natsStatusLimit/2)
+	defer cancel()
+	links := c.discover(ctx)
+	servers := map[string]bool{}
+	cluster := ""
+	for _, l := range links {
+		select {
+		case <-l.tried:
+		case <-ctx.Done():
+		}
+		if state := l.state.Load(); state.conn != nil && state.server.jetStream {
+			if cluster = cmp.Or(cluster, state.server.cluster); state.server.cluster == cluster {
+				servers[state.server.name] = true
+			}
+		}
+	}
+	return min(max(1, len(servers)), natsMostReplicas)
+}
+
+// Survey implements [smr.Surveyor]. The members are the servers behind the endpoints, the JetStream
+// servers that those advertise, and the replicas of the stream, in the order of their names. An
+// ordinary account cannot learn the name of any other server.
+func (c *natsClient) Survey(ctx context.Context) ([]smr.Member, error) {
+	links := c.discover(ctx)
+	reached, info := c.status(ctx, links)
+	byName := map[string]smr.Member{}
+	var failure error
+	responded := false
+	for i, m := range reached {
+		isEndpoint := i < len(c.endpoints)
+		if isEndpoint && (failure == nil || errors.Is(m.Err, smr.ErrRefused)) {
+			failure = m.Err
+		}
+		responded = responded || m.Err == nil
+		if m.ID == "" || !isEndpoint && !links[i].state.Load().server.jetStream {
+			continue
+		}
+		if known, ok := byName[m.ID]; !ok || known.Err != nil && m.Err == nil {
+			byName[m.ID] = m
+		}
+	}
+	if !responded {
+		return nil, failure
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for name, health := range c.replicas {
+		m, known := byName[name]
+		switch {
+		case !known && health.offline:
+			m = smr.Member{Name: name, ID: name, Err: errNATSOffline}
+		case !known:
+			m = smr.Member{Name: name, ID: name, Leader: info != nil && natsClustered(info) && info.Cluster.Leader == name}
+		case m.Err == nil && health.offline && info != nil:
+			m.Problem = "the server accepts clients, but the leader of the stream reports that its JetStream is offline"
+			m.Repair = "nats server report jetstream"
+		}
+		byName[name] = m
+	}
+	return slices.SortedFunc(maps.Values(byName), func(a, b smr.Member) int { return cmp.Compare(a.ID, b.ID) }), nil
+}

@@ -1,0 +1,38 @@
+package systems
+
+import (
+	"context"
+	"fmt"
+	"os/exec"
+	"strings"
+	"time"
+
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// natsServer describes a server that is started for a run. NATS has no settings for its timers.
+func natsServer(c smr.ServerConfig) smr.Server {
+	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	defer cancel()
+	version, _ := exec.CommandContext(ctx, "nats-server", "--version").Output() // starting the server reports any error
+	return natsServerOfVersion(c, string(version))
+}
+
+// natsServerOfVersion takes the output of nats-server --version. If the version is unknown, it asks
+// for synced writes, so that a server that cannot provide them fails to start.
+func natsServerOfVersion(c smr.ServerConfig, version string) smr.Server {
+	sync, durability := ", sync_interval: always", "every message is synced before it is acknowledged (sync_interval: always)"
+	var major, minor int
+	if _, err := fmt.Sscanf(version, "nats-server: v%d.%d", &major, &minor); err == nil && major == 2 && minor < 10 {
+		sync, durability = "", "messages are acknowledged before they are synced, because NATS has no sync_interval before version 2.10"
+	}
+	config := fmt.Sprintf("server_name: %v\nlisten: %q\njetstream { store_dir: %q%s }\n", c.ID, c.Clients[c.ID-1], c.Dir, sync)
+	if len(c.Peers) > 1 { // a JetStream cluster needs at least two servers
+		config += fmt.Sprintf("cluster { name: consbench, listen: %q, routes: [\"nats://%s\"] }\n", c.Peers[c.ID-1], strings.Join(c.Peers, `", "nats://`))
+	}
+	return smr.Server{
+		Program: "nats-server", Args: []string{"--config=" + c.Dir + "/nats.conf"}, Endpoint: "nats://" + c.Clients[c.ID-1],
+		Files: map[string]string{"nats.conf": config},
+		Setup: durability + "; NATS has election timeouts of 4s-9s",
+	}
+}
