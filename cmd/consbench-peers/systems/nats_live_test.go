@@ -60,6 +60,15 @@ func startNATSFixture(t *testing.T, n int, limits, extra string) *natsFixture {
 		f.start(i)
 		t.Cleanup(func() { f.kill(i) })
 	}
+	for _, endpoint := range f.endpoints {
+		f.must(f.retry(func(ctx context.Context) error {
+			socket, err := new(net.Dialer).DialContext(ctx, "tcp", endpoint)
+			if err != nil {
+				return err
+			}
+			return socket.Close()
+		}))
+	}
 	return f
 }
 
@@ -141,9 +150,6 @@ func (f *natsFixture) info(c *natsClient) (info *jetstream.StreamInfo) {
 
 func TestNATSLiveOneEndpointThenDataLoss(t *testing.T) {
 	f := startNATSFixture(t, 3, "", "")
-	for _, endpoint := range f.endpoints {
-		f.must(f.retry(f.connect(true, endpoint).endpoints[0].ping))
-	}
 	c, pinned := f.connect(false, f.endpoints[0]), f.connect(true, f.endpoints[0])
 	f.must(f.prepare(c))
 	f.must(f.prepare(c))
@@ -179,6 +185,9 @@ func TestNATSLiveOneEndpointThenDataLoss(t *testing.T) {
 
 func TestNATSLiveMemberDown(t *testing.T) {
 	f := startNATSFixture(t, 3, "", "")
+	first := f.connect(false, f.endpoints...) // a new cluster needs all of its servers to form
+	f.must(f.prepare(first))
+	f.must(first.Remove(t.Context(), natsTestPrefix))
 	f.kill(2)
 	c := f.connect(false, f.endpoints...)
 	f.must(f.prepare(c))
@@ -186,6 +195,9 @@ func TestNATSLiveMemberDown(t *testing.T) {
 	f.wantKeys(c, 1)
 	if replicas := f.info(c).Config.Replicas; replicas < 2 {
 		t.Errorf("got %d replicas", replicas)
+	}
+	if members, err := c.Survey(t.Context()); len(members) != 3 || members[2].Err == nil {
+		t.Errorf("got the members %+v and the error %v", members, err)
 	}
 }
 
@@ -218,7 +230,12 @@ func TestNATSLiveWriteOutlivesTheDuplicateWindow(t *testing.T) {
 	time.Sleep(3 * time.Second)
 	f.must(f.processes[follower].Process.Signal(syscall.SIGCONT))
 	f.must(f.create(paused, "last"))
-	t.Logf("the stream holds %d messages", f.info(c).State.Msgs)
+	info = f.info(c)
+	t.Logf("the stream has the window %v and the state %+v", info.Config.Duplicates, info.State)
+	for i := range info.State.LastSeq {
+		m, err := c.get(t.Context(), c.streamOf(natsTestPrefix), natsQuery{Sequence: i + 1})
+		t.Log(m.Subject, m.Time, err)
+	}
 	f.wantKeys(c, 3)
 }
 
@@ -253,7 +270,7 @@ func TestNATSLiveQuota(t *testing.T) {
 }
 
 func TestNATSLivePermissions(t *testing.T) {
-	f := startNATSFixture(t, 1, "limits { duplicate_window: 5m }", `authorization { users: [
+	f := startNATSFixture(t, 1, `limits { duplicate_window: "5m" }`, `authorization { users: [
 		{user: reader, password: secret, permissions: {publish: {deny: ["team_a.>", "$JS.API.STREAM.CREATE.*"]}}}
 		{user: deaf, password: secret, permissions: {subscribe: {deny: ">"}}}
 		{user: writer, password: secret, permissions: {publish: {deny: "$JS.API.CONSUMER.>"}}}

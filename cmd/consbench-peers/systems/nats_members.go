@@ -148,45 +148,55 @@ func (c *natsClient) leastReplicas(ctx context.Context) int {
 	return min(max(1, len(servers)), natsMostReplicas)
 }
 
-// Survey implements [smr.Surveyor]. The members are the servers behind the endpoints, the JetStream
-// servers that those advertise, and the replicas of the stream, in the order of their names. An
-// ordinary account cannot learn the name of any other server.
+// Survey implements [smr.Surveyor]. The members are the servers behind the endpoints, in the order of
+// the endpoints, followed by the other JetStream servers and replicas in the order of their names.
+// An ordinary account cannot learn the name of a server that is down and holds no replica, so an
+// endpoint that has never responded counts as a member without an ID.
 func (c *natsClient) Survey(ctx context.Context) ([]smr.Member, error) {
 	links := c.discover(ctx)
 	reached, info := c.status(ctx, links)
-	byName := map[string]smr.Member{}
-	var failure error
-	responded := false
+	if !slices.ContainsFunc(reached, func(m smr.Member) bool { return m.Err == nil }) {
+		refused := slices.IndexFunc(reached, func(m smr.Member) bool { return errors.Is(m.Err, smr.ErrRefused) })
+		return nil, reached[max(0, refused)].Err
+	}
+	var members []smr.Member
+	find := func(name string) int {
+		return slices.IndexFunc(members, func(m smr.Member) bool { return m.Name == name })
+	}
+	listed := 0 // the number of members that have an endpoint
 	for i, m := range reached {
 		isEndpoint := i < len(c.endpoints)
-		if isEndpoint && (failure == nil || errors.Is(m.Err, smr.ErrRefused)) {
-			failure = m.Err
+		if at := find(m.Name); at < 0 && (isEndpoint || links[i].state.Load().server.jetStream) {
+			members = append(members, m)
+		} else if at >= 0 && members[at].Err != nil && m.Err == nil {
+			members[at] = m
 		}
-		responded = responded || m.Err == nil
-		if m.ID == "" || !isEndpoint && !links[i].state.Load().server.jetStream {
-			continue
+		if isEndpoint {
+			listed = len(members)
 		}
-		if known, ok := byName[m.ID]; !ok || known.Err != nil && m.Err == nil {
-			byName[m.ID] = m
-		}
-	}
-	if !responded {
-		return nil, failure
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	unmatched := 0 // the number of offline replicas that no link leads to
 	for name, health := range c.replicas {
-		m, known := byName[name]
-		switch {
-		case !known && health.offline:
-			m = smr.Member{Name: name, ID: name, Err: errNATSOffline}
-		case !known:
-			m = smr.Member{Name: name, ID: name, Leader: info != nil && natsClustered(info) && info.Cluster.Leader == name}
-		case m.Err == nil && health.offline && info != nil:
-			m.Problem = "the server accepts clients, but the leader of the stream reports that its JetStream is offline"
-			m.Repair = "nats server report jetstream"
+		switch at := find(name); {
+		case at < 0 && health.offline:
+			unmatched++
+			members = append(members, smr.Member{Name: name, ID: name, Err: errNATSOffline})
+		case at < 0:
+			members = append(members, smr.Member{Name: name, ID: name, Leader: info != nil && natsClustered(info) && info.Cluster.Leader == name})
+		case members[at].Err == nil && health.offline && info != nil:
+			members[at].Problem = "the server accepts clients, but the leader of the stream reports that its JetStream is offline"
+			members[at].Repair = "nats server report jetstream"
 		}
-		byName[name] = m
 	}
-	return slices.SortedFunc(maps.Values(byName), func(a, b smr.Member) int { return cmp.Compare(a.ID, b.ID) }), nil
+	slices.SortFunc(members[listed:], func(a, b smr.Member) int { return cmp.Compare(a.Name, b.Name) })
+	// An offline replica and a silent endpoint are taken to be the same server, and listed once.
+	return slices.DeleteFunc(members, func(m smr.Member) bool {
+		if m.ID != "" || unmatched == 0 {
+			return false
+		}
+		unmatched--
+		return true
+	}), nil
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -226,26 +227,32 @@ func (c *natsClient) Space(ctx context.Context) (smr.Space, error) {
 				Used: info.State.Bytes, Quota: uint64(max(0, info.Config.MaxBytes)), PerWrite: c.storedSize(s),
 				Setting: "max_file_store or the account's JetStream limits",
 			}
-			return tighterSpace(stream, natsAccountSpace(account, info.Config.Replicas, stream.PerWrite)), nil
+			return tighterSpace(stream, c.accountSpace(account, info.Config.Replicas, stream.PerWrite)), nil
 		} else if !natsStreamMissing(err) {
 			return smr.Space{}, err
 		}
 	} else {
 		s = newNATSStream("consbench/0123456789/")
 	}
-	return natsAccountSpace(account, c.leastReplicas(ctx), c.storedSize(s)), nil
+	return c.accountSpace(account, c.leastReplicas(ctx), c.storedSize(s)), nil
 }
 
-// natsAccountSpace returns the storage use of an account, which counts every replica.
-func natsAccountSpace(account jetstream.AccountInfo, replicas int, storedSize uint64) smr.Space {
+// accountSpace returns the storage use of an account, which counts every replica.
+func (c *natsClient) accountSpace(account jetstream.AccountInfo, replicas int, storedSize uint64) smr.Space {
 	tier, copies := account.Tier, 1
 	if t, ok := account.Tiers[fmt.Sprint("R", replicas)]; ok {
 		tier, copies = t, replicas // the limit of a tier applies to each replica
 	}
-	return smr.Space{
+	space := smr.Space{
 		Used: tier.Store, Quota: uint64(max(0, tier.Limits.MaxStore)) * uint64(copies),
 		PerWrite: storedSize * uint64(replicas), Setting: "the account's max_file",
 	}
+	// NATS 2.9 refuses writes once the total of all replicas reaches the limit for one stream.
+	old := slices.ContainsFunc(c.endpoints, func(l *natsLink) bool { return strings.HasPrefix(l.state.Load().server.version, "2.9.") })
+	if limit := tier.Limits.StoreMaxStreamBytes; old && limit > 0 {
+		return tighterSpace(space, smr.Space{Used: space.Used, Quota: uint64(limit), PerWrite: space.PerWrite, Setting: "the account's disk_max_stream_bytes"})
+	}
+	return space
 }
 
 // tighterSpace returns the space that has room for fewer writes.
