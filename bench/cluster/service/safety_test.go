@@ -1,0 +1,137 @@
+package service
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// TestFinals checks which values a key may hold after overlapping, failed and unanswered writes.
+func TestFinals(t *testing.T) {
+	value := func(id uint64) []byte {
+		if id == 0 {
+			return nil
+		}
+		return binary.LittleEndian.AppendUint64(nil, id)
+	}
+	var f finals
+	starts := map[uint64]uint64{}
+	begin := func(id uint64) { starts[id] = f.begin("k", value(id)) }
+	end := func(id, before uint64, stored bool, err error) {
+		f.end("k", value(id), starts[id], value(before), stored, err)
+	}
+	expect := func(when, want string) {
+		t.Helper()
+		var got []uint64
+		for id := range uint64(10) {
+			if f.keys["k"].allows(id) {
+				got = append(got, id)
+			}
+		}
+		if fmt.Sprint(got) != want {
+			t.Errorf("after %s the key may hold %v, want %s", when, got, want)
+		}
+	}
+	begin(1)
+	end(1, 0, true, errors.New("timeout"))
+	if n, _ := f.missing(); n != 0 {
+		t.Error("a key without an acknowledged write must be allowed to be missing")
+	}
+	begin(2)
+	begin(3)
+	end(3, 2, true, nil)
+	end(2, 0, true, nil)
+	expect("responses in reverse order", "[1 3]")
+	begin(4)
+	end(4, 0, true, smr.ErrNotApplied)
+	begin(5)
+	end(5, 3, false, nil)
+	expect("a refused write and a failed swap", "[1 3]")
+	begin(6)
+	end(6, 1, true, nil)
+	expect("a write that replaced the unanswered one", "[6]")
+	if n, _ := f.missing(); n != 1 || f.vanished != 0 {
+		t.Errorf("%d keys are missing and %d vanished, want 1 and 0", n, f.vanished)
+	}
+	begin(7)
+	end(7, 0, true, nil)
+	if f.vanished != 1 {
+		t.Error("a write that found the key missing was not counted")
+	}
+}
+
+// surveyed is a service whose members depend on the time.
+type surveyed struct {
+	smr.Service
+	members func() []smr.Member
+}
+
+func (s surveyed) Members(context.Context) []smr.Member { return s.members() }
+
+// TestCheckHealth checks that a run is blamed only for what it changed and what does not recover.
+func TestCheckHealth(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		down, start := smr.Member{Err: errors.New("refused")}, time.Now()
+		before := []smr.Member{{ID: "a"}, down, {ID: "c"}, {ID: "d"}, down}
+		health := checkHealth(surveyed{members: func() []smr.Member {
+			after := []smr.Member{{ID: "a"}, down, down, {ID: "d"}, {ID: "e", Problem: "alarm"}}
+			if time.Since(start) < recoveryLimit/2 {
+				after[3] = down
+			}
+			return after
+		}}, before)
+		var got []string
+		for _, h := range health {
+			got = append(got, fmt.Sprint(h.Before, h.Worse()))
+		}
+		if want := "false false, true false, false true, false false, false true"; strings.Join(got, ", ") != want {
+			t.Errorf("got %+v, want Before and Worse to be %s", health, want)
+		}
+	})
+}
+
+// running is a set of servers of which none has exited.
+type running struct{ Servers }
+
+func (running) Err() error { return nil }
+
+// TestCheckMembers checks that the preflight accepts a degraded cluster, and rejects one that is
+// unreachable or has an alarm within seconds.
+func TestCheckMembers(t *testing.T) {
+	down := smr.Member{Err: errors.New("connection refused")}
+	for want, members := range map[string][]smr.Member{
+		"<nil>": {{}, down, {}},
+		"no server responded: n1: connection refused": {down},
+		"a: NOSPACE; to repair it:\n  disarm":         {{Name: "a", Problem: "NOSPACE", Repair: "disarm"}},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c := Cluster{opts: Options{Servers: running{}, Service: surveyed{members: func() []smr.Member { return members }}}}
+			start := time.Now()
+			if err := c.checkMembers(t.Context()); !strings.Contains(fmt.Sprint(err), want) || time.Since(start) > 6*time.Second {
+				t.Errorf("got %v after %v, want %q", err, time.Since(start), want)
+			}
+		})
+	}
+}
+
+// TestQuotaOtherUsers checks that the guard reacts to space that the run did not write.
+func TestQuotaOtherUsers(t *testing.T) {
+	var stopped error
+	q := quota{space: smr.Space{Quota: 1000, PerWrite: 10}, abort: func(err error) { stopped = err }}
+	if q.observe(790, 0); !q.admit() || stopped != nil {
+		t.Fatalf("the load was stopped at 80%%: %v", stopped)
+	}
+	if !q.admit() || stopped == nil {
+		t.Fatal("above 80% the load must stop, but writes that are due must still be sent")
+	}
+	if q.observe(920, 2); q.admit() {
+		t.Error("a write was admitted above 90%")
+	}
+}
