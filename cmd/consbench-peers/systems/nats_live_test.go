@@ -201,8 +201,13 @@ func TestNATSLiveMemberDown(t *testing.T) {
 	}
 }
 
-// A write waits in the socket of a paused server until the shortened duplicate window has passed.
-func TestNATSLiveWriteOutlivesTheDuplicateWindow(t *testing.T) {
+// A write waits in the socket of a paused server, while its retry succeeds at another server.
+func TestNATSLiveDelayedWrite(t *testing.T) {
+	t.Run("within the duplicate window", func(t *testing.T) { testNATSDelayedWrite(t, false) })
+	t.Run("after the duplicate window", func(t *testing.T) { testNATSDelayedWrite(t, true) })
+}
+
+func testNATSDelayedWrite(t *testing.T, shortened bool) {
 	f := startNATSFixture(t, 3, "", "")
 	c := f.connect(false, f.endpoints...)
 	f.must(f.prepare(c))
@@ -211,8 +216,13 @@ func TestNATSLiveWriteOutlivesTheDuplicateWindow(t *testing.T) {
 	if info.Config.Duplicates != natsDuplicateWindow {
 		t.Errorf("the duplicate window is %v", info.Config.Duplicates)
 	}
-	info.Config.Duplicates = time.Second
-	f.must(c.api(t.Context(), "STREAM.UPDATE."+info.Config.Name, info.Config, nil))
+	if shortened {
+		if strings.HasPrefix(c.Members(t.Context())[0].Version, "2.9.") {
+			t.Skip("the replicas of NATS 2.9 diverge, because the paused one drops the copy that the leader stores")
+		}
+		info.Config.Duplicates = time.Second
+		f.must(c.api(t.Context(), "STREAM.UPDATE."+info.Config.Name, info.Config, nil))
+	}
 	follower := 0
 	if info.Cluster.Leader == "n1" {
 		follower = 1
@@ -230,11 +240,8 @@ func TestNATSLiveWriteOutlivesTheDuplicateWindow(t *testing.T) {
 	time.Sleep(3 * time.Second)
 	f.must(f.processes[follower].Process.Signal(syscall.SIGCONT))
 	f.must(f.create(paused, "last"))
-	info = f.info(c)
-	t.Logf("the stream has the window %v and the state %+v", info.Config.Duplicates, info.State)
-	for i := range info.State.LastSeq {
-		m, err := c.get(t.Context(), c.streamOf(natsTestPrefix), natsQuery{Sequence: i + 1})
-		t.Log(m.Subject, m.Time, err)
+	if stored := f.info(c).State.Msgs; !shortened && stored != 3 {
+		t.Errorf("the stream holds %d messages, want 3", stored)
 	}
 	f.wantKeys(c, 3)
 }

@@ -23,9 +23,12 @@ import (
 const natsStatusLimit = time.Second
 
 // natsHealth is the state of a replica according to the stream's leader.
-type natsHealth struct{ offline bool }
+type natsHealth struct {
+	offline bool // a server that has crashed is not marked as offline at once
+	current bool // it has responded to the leader recently
+}
 
-var errNATSOffline = errors.New("the leader of the stream reports that the server is offline")
+var errNATSOffline = errors.New("the leader of the stream has not heard from the server")
 
 // Members implements [smr.Service]. A server that does not respond keeps its name and ID.
 func (c *natsClient) Members(ctx context.Context) []smr.Member {
@@ -81,10 +84,10 @@ func (c *natsClient) noteReplicas(info *jetstream.StreamInfo) {
 	if !natsClustered(info) || info.Cluster.Leader == "" {
 		return
 	}
-	replicas := map[string]natsHealth{info.Cluster.Leader: {}}
+	replicas := map[string]natsHealth{info.Cluster.Leader: {current: true}}
 	for _, r := range info.Cluster.Replicas {
 		if !strings.HasPrefix(r.Name, "Server name unknown") { // the leader has not heard from it since it started
-			replicas[r.Name] = natsHealth{offline: r.Offline}
+			replicas[r.Name] = natsHealth{offline: r.Offline, current: r.Current}
 		}
 	}
 	c.mu.Lock()
@@ -177,10 +180,11 @@ func (c *natsClient) Survey(ctx context.Context) ([]smr.Member, error) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	silent := slices.ContainsFunc(members, func(m smr.Member) bool { return m.ID == "" })
 	unmatched := 0 // the number of offline replicas that no link leads to
 	for name, health := range c.replicas {
 		switch at := find(name); {
-		case at < 0 && health.offline:
+		case at < 0 && (health.offline || silent && !health.current):
 			unmatched++
 			members = append(members, smr.Member{Name: name, ID: name, Err: errNATSOffline})
 		case at < 0:
