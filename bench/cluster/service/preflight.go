@@ -49,7 +49,11 @@ const (
 // no alarm, the planned writes fit into its quota, and the client may write, read, list and delete
 // keys. It must be called before any load.
 func (c *Cluster) Preflight(ctx context.Context) error {
-	for _, check := range []func(context.Context) error{c.checkMembers, c.checkQuota, c.checkPermissions} {
+	checks := []func(context.Context) error{c.checkMembers, c.checkQuota, c.checkPermissions}
+	if _, ok := c.opts.Service.(smr.Preparer); ok {
+		checks = append(checks, c.checkQuota) // what was prepared may have a limit of its own
+	}
+	for _, check := range checks {
 		if err := check(ctx); ctx.Err() != nil {
 			return ctx.Err()
 		} else if err != nil {
