@@ -104,8 +104,10 @@ func TestOmissions(t *testing.T) {
 		"skipped exact recovery;skipped final state of n3;": func(r *Run) {
 			r.Processes, r.Outcome.Restarts, r.Replicas = true, []cluster.Restart{{}}, []cluster.ReplicaStatus{{ID: 1}, {ID: 3}}
 		},
-		"skipped logs and recovery;":                       func(r *Run) { r.Outcome.Service.Proof = &cluster.Proof{Acknowledged: 1, Digests: []uint64{1, 1}} },
-		"skipped logs and recovery;skipped servers agree;": func(r *Run) { r.Outcome.Service.Proof = &cluster.Proof{Acknowledged: 1, Unseen: "no hashes"} },
+		"skipped logs and recovery;": func(r *Run) {
+			r.Outcome.Service.Proof = &cluster.Proof{Acknowledged: 1, Values: true, Digests: []uint64{1, 1}}
+		},
+		"skipped logs and recovery;skipped stored values;skipped servers agree;": func(r *Run) { r.Outcome.Service.Proof = &cluster.Proof{Acknowledged: 1, Unseen: "no hashes"} },
 	} {
 		r := sound()
 		change(r)

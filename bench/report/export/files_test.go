@@ -252,8 +252,8 @@ func fill(v reflect.Value, s string) {
 		for i := range v.NumField() {
 			switch v.Type().Field(i).Name {
 			case "Schema", "Started", "HDR", "Config", "Status":
-			case "Error":
-				if v.Field(i).String() != "" && s != "" {
+			case "Error", "Aborted": // setting these would change the outcome of a run
+				if v.Field(i).Kind() == reflect.String && v.Field(i).String() != "" && s != "" {
 					v.Field(i).SetString(s)
 				}
 			default:
