@@ -17,13 +17,14 @@ import (
 const zkBuckets = 256
 
 // Space implements [smr.Limited]. It returns the quota on the prepared prefix or on one of its
-// ancestors. ZooKeeper does not allow nested quotas, so there is at most one such znode.
+// ancestors. ZooKeeper does not allow nested quotas, so there is at most one such znode. Before
+// Prepare no quota applies; the preflight asks again afterwards.
 func (e *ensemble) Space(ctx context.Context) (smr.Space, error) {
 	e.mu.Lock()
 	top := e.top
 	e.mu.Unlock()
 	if top == "" {
-		return smr.Space{}, errors.New("the quota depends on the key prefix, which has not been prepared")
+		return smr.Space{}, nil
 	}
 	s, err := e.client.session(ctx)
 	if err != nil {

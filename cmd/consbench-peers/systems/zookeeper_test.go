@@ -69,6 +69,9 @@ func TestZKMembership(t *testing.T) {
 }
 
 func TestZKQuota(t *testing.T) {
+	if got, err := new(ensemble).Space(t.Context()); err != nil || got != (smr.Space{}) {
+		t.Errorf("before Prepare: got %+v, %v, want no quota", got, err)
+	}
 	for limits, want := range map[string]smr.Space{
 		"count=-1,bytes=-1":  {},
 		"count=-1,bytes=900": {Used: 50, Quota: 900, PerWrite: 10, Setting: "setquota -b 900 /q"},
