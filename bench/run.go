@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"runtime"
 	"runtime/debug"
 	"time"
@@ -58,6 +59,11 @@ func Run(ctx context.Context, cfg Config, known []smr.Protocol, progress Progres
 		name, cfg, rep := cfg.Repetition(i)
 		runtime.GC() // each run starts with an empty heap whose pages are already mapped
 		run, err := runOne(ctx, &cfg, *config.Find(known, name), progress)
+		if cfg.Elsewhere() { // drivers and fault commands may repeat a secret in any text
+			secrets := cfg.Secrets(os.Environ())
+			secrets.RedactFields(run)
+			err = secrets.Error(err)
+		}
 		if run != nil {
 			run.Rep = rep
 			file.Runs = append(file.Runs, *run)

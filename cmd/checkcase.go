@@ -31,7 +31,7 @@ func (k *checking) replayed(ctx context.Context) error {
 	if err != nil {
 		return failed(fmt.Errorf("--replay: %w", err))
 	}
-	return k.one(ctx, *p, c, "consbench check --replay "+config.Quote(k.replay), false)
+	return k.one(ctx, *p, c, config.Program()+" check --replay "+config.Quote(k.replay), false)
 }
 
 // maxCaseFile is the size limit of a saved case, in bytes.
@@ -64,7 +64,7 @@ func (k *checking) single(ctx context.Context, chosen []smr.Protocol) error {
 }
 
 func replayLine(p smr.Protocol, seed uint64) string {
-	return fmt.Sprintf("consbench check -p %s --seed %d", p.Name, seed)
+	return fmt.Sprintf("%s check -p %s --seed %d", config.Program(), p.Name, seed)
 }
 
 // one runs one case and prints its outcome. again is the command that repeats it.
@@ -135,7 +135,7 @@ func (k *checking) reportViolation(ctx context.Context, p smr.Protocol, c *swarm
 			return failed(err)
 		}
 		if small != nil {
-			c, whole, name = small, "consbench check --replay "+config.Quote(path), strings.TrimSuffix(path, ".json")
+			c, whole, name = small, config.Program()+" check --replay "+config.Quote(path), strings.TrimSuffix(path, ".json")
 		}
 		if info, err := os.Stat(path); err != nil || info.Mode().IsRegular() { // do not write a page next to /dev/null
 			k.play(ctx, p, c, name+".play.html", whole)

@@ -65,6 +65,7 @@ type invocation struct {
 
 // cobraCommand builds the cobra command for k.
 func (p program) cobraCommand(k command) *cobra.Command {
+	k.examples = withProgramName(k.examples)
 	if k.commands != nil {
 		c := &cobra.Command{Use: k.use, Short: k.short, Long: k.about, Example: k.examples, Args: refuseUnknown, RunE: showHelp}
 		for _, below := range k.commands {
@@ -178,7 +179,7 @@ func (in *invocation) files() (names []string) {
 func (in *invocation) commandLine(name string, flags ...[]config.Flag) []string {
 	var args []string
 	for _, a := range in.args {
-		args = append(args, config.Quote(a))
+		args = append(args, config.RedactPart(config.Quote(a)))
 	}
 	return slices.Insert(config.Command(name, flags...), 2, args...)
 }

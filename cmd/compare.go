@@ -256,10 +256,14 @@ func differences(sides []compare.Side) []result.Difference {
 			continue
 		}
 		d := result.Difference{Option: s.Name}
+		var secretValues []string // they may differ although they are shown alike
 		for i := range sides {
 			d.Values = append(d.Values, s.InWords(&sides[i].Config))
+			if value := s.Value(&sides[i].Config).String(); sides[i].File == nil && config.Redact(s.Name, value) != value {
+				secretValues = append(secretValues, value)
+			}
 		}
-		if len(slices.Compact(slices.Clone(d.Values))) > 1 {
+		if len(slices.Compact(slices.Clone(d.Values))) > 1 || len(slices.Compact(secretValues)) > 1 {
 			out = append(out, d)
 		}
 	}

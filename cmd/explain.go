@@ -247,8 +247,8 @@ func (k *explaining) format(w io.Writer, lesson *lessons.Lesson, s *lessons.Stor
 		flags = append(flags, name)
 	}
 	b.WriteString(strong("Next steps") + "\n" + besides([][2]string{
-		{"play interactively", "consbench play " + s.Name + " --open"},
-		{"print every step", "consbench run --transcript - " + strings.Join(flags, " ")},
+		{"play interactively", config.Program() + " play " + s.Name + " --open"},
+		{"print every step", config.Program() + " run --transcript - " + strings.Join(flags, " ")},
 	}, "", min(wide, 80)))
 	return b.String()
 }

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"strings"
 
@@ -75,8 +76,9 @@ func Main(protocols []smr.Protocol, args []string, stdout, stderr io.Writer) int
 		status = f.status
 	}
 	mistakes := flatten(err)
+	secrets := config.SecretsIn(args, os.Environ())
 	for _, e := range mistakes[:min(len(mistakes), maxMistakes)] {
-		say(stderr, e.Error())
+		say(stderr, secrets.Redact(e.Error()))
 	}
 	if more := len(mistakes) - maxMistakes; more > 0 {
 		say(stderr, fmt.Sprintf("and %d more", more))
@@ -97,7 +99,7 @@ func Rerun(c bench.Config) []string { return config.Command("run", config.RerunF
 // say prints a message with the program name as its prefix. Further lines of the message, such as
 // a marker under a mistyped word, have no prefix.
 func say(w io.Writer, msg string) {
-	for i, line := range strings.Split(msg, "\n") {
+	for i, line := range strings.Split(withProgramName(msg), "\n") {
 		if i == 0 {
 			line = "consbench: " + line
 		}
@@ -146,11 +148,12 @@ const examples = `  # Simulate three Raft replicas and crash the leader after tw
 
 // Command returns the root cobra command, for example to generate manual pages from it.
 func Command(protocols []smr.Protocol, stdout, stderr io.Writer) *cobra.Command {
+	config.SetProgram(programName())
 	root := &cobra.Command{
-		Use:           "consbench",
+		Use:           config.Program(),
 		Short:         "benchmark replicated logs",
 		Long:          about,
-		Example:       examples,
+		Example:       withProgramName(examples),
 		SilenceErrors: true, // Main prints them
 		SilenceUsage:  true,
 		Args:          refuseUnknown,
@@ -255,7 +258,7 @@ Examples:
   {{rpad .Name .NamePadding}} {{.Short}}{{end}}{{end}}
 {{- if .HasHelpSubCommands}}
 
-Help topics (consbench help <topic>):
+Help topics ({{.CommandPath}} help <topic>):
 {{- range $commands}}{{if .IsAdditionalHelpTopicCommand}}
   {{rpad .Name .NamePadding}} {{.Short}}{{end}}{{end}}
 {{- end}}

@@ -34,7 +34,7 @@ func (k *playing) ofCase(path string) (*page.Page, error) {
 	if err != nil {
 		return nil, failed(err)
 	}
-	made, err := casePage(context.Background(), *p, c, "consbench check --replay "+config.Quote(path))
+	made, err := casePage(context.Background(), *p, c, config.Program()+" check --replay "+config.Quote(path))
 	return made, failed(err)
 }
 

@@ -20,24 +20,28 @@ import (
 func rerunOf(f *export.Document) []string {
 	switch {
 	case f.Comparison != nil:
-		return storedOr(f.Comparison.Rerun, f.Comparison, comparisonAgain)
+		return storedOr(f.Comparison.Rerun, &f.Comparison.Environment, f.Comparison, comparisonAgain)
 	case f.Sweep != nil:
-		return storedOr(f.Sweep.Rerun, f.Sweep, sweepAgain)
+		return storedOr(f.Sweep.Rerun, &f.Sweep.Environment, f.Sweep, sweepAgain)
 	case f.Gate != nil:
-		return storedOr(f.Gate.Rerun, f.Gate, gateAgain)
+		return storedOr(f.Gate.Rerun, &f.Gate.Environment, f.Gate, gateAgain)
 	case f.Elections != nil:
-		return storedOr(f.Elections.Rerun, f.Elections, electionsAgain)
+		return storedOr(f.Elections.Rerun, &f.Elections.Environment, f.Elections, electionsAgain)
 	case f.Advice != nil:
 		return f.Advice.Rerun
 	}
-	return storedOr(f.Result.Rerun, f.Result, runAgain)
+	return storedOr(f.Result.Rerun, &f.Result.Environment, f.Result, runAgain)
 }
 
-func storedOr[T any](rerun []string, file *T, older func(*T) []string) []string {
-	if len(rerun) > 0 {
+// storedOr returns the stored command, or else the one that older reconstructs. Either names the
+// program that wrote the file, which may not be the one that shows it.
+func storedOr[T any](rerun []string, e *result.Environment, file *T, older func(*T) []string) []string {
+	if len(rerun) == 0 {
+		rerun = older(file)
+	} else if rerun[0] != config.DefaultProgram {
 		return rerun
 	}
-	return older(file)
+	return append([]string{programOf(e)}, rerun[1:]...)
 }
 
 // runAgain is the command of runs.

@@ -102,7 +102,7 @@ func (k *comparing) sides(c *invocation) ([]compare.Side, error) {
 		k.repeat = max(k.repeat, cfg.Repeat)
 		own[i] = config.Flatten(err)
 		cfg.Repeat = 0
-		sides[i] = compare.Side{Name: n.arg, Config: cfg}
+		sides[i] = compare.Side{Name: config.RedactSide(n.arg), Config: cfg}
 	}
 	for i := range own {
 		for _, err := range own[i] {
@@ -116,7 +116,7 @@ func (k *comparing) sides(c *invocation) ([]compare.Side, error) {
 			case everywhere:
 				errs = append(errs, err)
 			default:
-				errs = append(errs, fmt.Errorf("%s: %w", all[i].arg, err))
+				errs = append(errs, fmt.Errorf("%s: %w", sides[i].Name, err))
 			}
 		}
 	}

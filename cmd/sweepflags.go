@@ -150,13 +150,14 @@ func (k *sweeping) curves(over []sweep.Axis) (curves []sweep.Curve) {
 	if len(over) > 1 {
 		second = over[1].Values
 	}
+	secretOf := maskValues(over)
 	base, _ := k.Resolve()
 	for _, protocol := range base.Protocols {
 		for _, at := range second {
 			curves = append(curves, sweep.Curve{Protocol: protocol, At: at.Text, Config: func(v sweep.Value) (bench.Config, error) {
-				own := []string{over[0].Setting, v.Text}
+				own := []string{over[0].Setting, cmp.Or(secretOf[0][v.Text], v.Text)}
 				if len(over) > 1 {
-					own = append(own, over[1].Setting, at.Text)
+					own = append(own, over[1].Setting, cmp.Or(secretOf[1][at.Text], at.Text))
 				}
 				if len(base.Protocols) > 1 {
 					own = append(own, "protocol", protocol)
@@ -166,6 +167,22 @@ func (k *sweeping) curves(over []sweep.Axis) (curves []sweep.Curve) {
 		}
 	}
 	return curves
+}
+
+// maskValues replaces each value that contains a secret with a distinct label. For each axis, it
+// returns the original values by label.
+func maskValues(over []sweep.Axis) (originals []map[string]string) {
+	for _, a := range over {
+		original := map[string]string{}
+		for i, v := range a.Values {
+			if label := config.Redact(a.Setting, v.Text); label != v.Text {
+				a.Values[i].Text = fmt.Sprintf("%s#%d", label, i+1)
+				original[a.Values[i].Text] = v.Text
+			}
+		}
+		originals = append(originals, original)
+	}
+	return originals
 }
 
 // refused validates the configuration of every point. An error that affects only some points names

@@ -7,6 +7,7 @@
 //	validate.go       checks a configuration, wherever it came from
 //	json.go           encodes the configuration for result files
 //	rerun.go          builds the command line that reproduces a configuration
+//	secrets.go        knows which settings hold secrets, and how to show their values
 package config
 
 import (

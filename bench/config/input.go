@@ -103,7 +103,7 @@ func (in *Input) AssignVariables(environ, known []string, ignored func(name stri
 		name = strings.ReplaceAll(name, "_", "-")
 		if s := in.Settings.Find(name); s == nil || s.FlagOnly || Variable(name) != variable {
 			if s != nil && s.FlagOnly && !slices.Contains(known, name) { // it may be a valid variable for another command
-				in.misnamed = append(in.misnamed, fmt.Errorf("%s has no effect; use the flag --%s %s", variable, name, value))
+				in.misnamed = append(in.misnamed, fmt.Errorf("%s has no effect; use the flag --%s %s", variable, name, Redact(name, value)))
 			} else if hint := suggest.Of(name, known); hint != "" && Variable(hint) != variable {
 				in.misnamed = append(in.misnamed, fmt.Errorf("%s is not a setting; did you mean %s?", variable, Variable(hint)))
 			}

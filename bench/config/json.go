@@ -4,8 +4,11 @@ import (
 	"bytes"
 	"encoding/json"
 	"reflect"
+	"slices"
 	"strings"
 	"sync"
+
+	"github.com/consbench/consbench/bench/support/secret"
 )
 
 // JSON returns c in the form used in result files. Result files keep the configuration as raw JSON,
@@ -30,7 +33,13 @@ func Read(raw json.RawMessage) (c Config, err error) {
 // MarshalJSON omits optional fields (those tagged omitempty) that have their default value, even if
 // the default is not zero. Adding an optional setting therefore changes neither the files nor the
 // fingerprints of runs that do not use it.
+//
+// The endpoints are encoded without their user information.
 func (c Config) MarshalJSON() ([]byte, error) {
+	c.Endpoints = slices.Clone(c.Endpoints)
+	for i, e := range c.Endpoints {
+		c.Endpoints[i] = secret.Endpoint(e)
+	}
 	return marshal(reflect.ValueOf(c), reflect.ValueOf(usual()))
 }
 

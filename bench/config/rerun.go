@@ -14,11 +14,11 @@ type Flag struct {
 	Value   string
 }
 
-// String returns the flag and its value, quoted for a shell.
+// String returns the flag and its value, quoted for a shell and without secrets.
 func (f Flag) String() string {
 	switch {
 	case !f.Setting.IsSwitch():
-		return "--" + f.Setting.Name + " " + Quote(f.Value)
+		return RedactPart("--" + f.Setting.Name + " " + Quote(f.Value))
 	case f.Value == "true":
 		return "--" + f.Setting.Name
 	}
@@ -86,7 +86,7 @@ func occurrences(v Value) []string {
 // Command returns a consbench command line as a list of parts. Each flag and its value form one
 // part, quoted for a shell.
 func Command(name string, flags ...[]Flag) []string {
-	parts := []string{"consbench", name}
+	parts := []string{Program(), name}
 	for _, f := range slices.Concat(flags...) {
 		parts = append(parts, f.String())
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/secret"
 	"github.com/consbench/consbench/bench/support/suggest"
 )
 
@@ -261,6 +262,8 @@ func (c *Config) validateService(v *validation, known []smr.Protocol) bool {
 		v.refuse(pair[1] != "" && c.Start != "", pair[0], "servers started with --start are controlled with signals; remove this flag")
 	}
 	v.refuse((c.Service.Cert == "") != (c.Service.Key == ""), "cert", "a client certificate needs both --cert FILE and --key FILE")
+	v.refuse(hasSplitLogin(c.Endpoints), "endpoints", "a password seems to contain a comma; write it as %%2C, or use --user")
+	v.refuse(strings.Contains(strings.Join(c.Endpoints, ","), "://"+secret.Mask+"@"), "endpoints", "%s stands for credentials that were not saved; replace it with the real ones", secret.Mask)
 	v.refuse(c.Service.Credentials != "" && c.Service.User != "", "credentials", "cannot be combined with --user; use only one of the two")
 	if prefix := c.Service.KeyPrefix; prefix != "" {
 		v.refuse(len(prefix) > maxKeyPrefix, "key-prefix", "is %d bytes long; use at most %d", len(prefix), maxKeyPrefix)

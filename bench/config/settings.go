@@ -107,14 +107,14 @@ func (s *Setting) Value(c *Config) Value {
 // IsSwitch reports whether the flag needs no value.
 func (s *Setting) IsSwitch() bool { return s.Value(new(Config)).Type() == "bool" }
 
-// InWords returns the value of the setting in c as text. If the setting is not set, it returns a
-// description of the default.
+// InWords returns the value of the setting in c as text, without secrets. If the setting is not
+// set, it returns a description of the default.
 func (s *Setting) InWords(c *Config) string {
 	value := s.Value(c).String()
 	isUnset := value == "" || value == "0" && s.Min > 0 && s.Default == "" // 0 is out of range, so it means "not set"
 	switch {
 	case !isUnset:
-		return value
+		return Redact(s.Name, value)
 	case s.DefaultHelp == "" || s.DefaultHelp == "-":
 		return "none"
 	}

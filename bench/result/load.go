@@ -45,7 +45,7 @@ func LoadLeniently(path string) (*File, error) {
 // read reads a file of up to maxFile bytes.
 func read(path string) ([]byte, error) {
 	data, err := textfile.Read(path, maxFile, "a result file")
-	return textfile.Decode(data), err
+	return Redact(textfile.Decode(data)), err
 }
 
 // Parse is like [Load] but takes the contents of a file.

@@ -18,7 +18,7 @@ const (
 
 // renew says that the baseline in a file has an older definition of a metric, and how to renew it.
 func renew(path string) string {
-	return result.DefinitionCorrected + "; renew it with consbench gate --baseline " + config.Quote(path) + " --update"
+	return result.DefinitionCorrected + "; renew it with " + config.Program() + " gate --baseline " + config.Quote(path) + " --update"
 }
 
 // boundNote returns the note for a row with a lower bound, or "" if it has none.

@@ -97,7 +97,7 @@ func Read(name string, r io.Reader) (Document, error) {
 	d := Document{Name: name}
 	data, err := textfile.ReadAll(r, MaxFile, "a result file")
 	if err == nil {
-		err = d.parse(textfile.Decode(data))
+		err = d.parse(result.Redact(textfile.Decode(data)))
 	}
 	if err != nil {
 		return Document{}, fmt.Errorf("%s: %w", name, err)

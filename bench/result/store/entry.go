@@ -134,7 +134,7 @@ type file struct {
 // parse reads what a list shows of a file.
 func parse(data []byte) (Entry, error) {
 	var f file
-	err := json.Unmarshal(data, &f)
+	err := json.Unmarshal(result.Redact(data), &f) // the ID remains the hash of the original data
 	kind, known := kinds[f.Schema]
 	if err != nil || !known { // no result that is in order is read twice
 		var other struct{ Schema string }

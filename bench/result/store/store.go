@@ -193,7 +193,7 @@ func (s *Store) Load(e *Entry, v any) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
-	if err := json.Unmarshal(data, v); err != nil {
+	if err := json.Unmarshal(result.Redact(data), v); err != nil {
 		return fmt.Errorf("%s: %w", name, damage(data, err))
 	}
 	return nil
@@ -236,7 +236,7 @@ func (s *Store) Find(all []Entry, name string) (*Entry, error) {
 // Add keeps the result that data holds, and returns its entry. known is true if it
 // was there already.
 func (s *Store) Add(data []byte) (e Entry, known bool, err error) {
-	data = textfile.Decode(data)
+	data = result.Redact(textfile.Decode(data))
 	if e, err = parse(data); err != nil {
 		return e, false, err
 	}

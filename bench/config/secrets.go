@@ -1,0 +1,170 @@
+package config
+
+import (
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/consbench/consbench/bench/support/secret"
+	"github.com/consbench/consbench/bench/support/textfile"
+)
+
+// commandSettings are the settings whose values are shell commands. Any part of a command may be a
+// secret, so a command is never shown.
+var commandSettings = []string{"kill", "restart", "pause", "resume", "disconnect", "reconnect"}
+
+// Redact returns the value of the named setting in a form that may be printed and saved.
+func Redact(name, value string) string {
+	switch {
+	case value == "":
+		return ""
+	case name == "user" || slices.Contains(commandSettings, name):
+		return secret.Mask
+	case name == "endpoints":
+		endpoints := strings.Split(value, ",")
+		for i, e := range endpoints {
+			endpoints[i] = secret.Endpoint(e)
+		}
+		return strings.Join(endpoints, ",")
+	}
+	return value
+}
+
+// RedactSide applies [Redact] to the settings in an argument of the form NAME:SETTING=VALUE,...
+func RedactSide(arg string) string {
+	name, rest, ok := strings.Cut(arg, ":")
+	if !ok {
+		return arg
+	}
+	settings := strings.Split(rest, ",")
+	for i, s := range settings {
+		if key, value, ok := strings.Cut(s, "="); ok {
+			settings[i] = key + "=" + Redact(bareName(key), value)
+		}
+	}
+	return name + ":" + strings.Join(settings, ",")
+}
+
+// RedactPart removes the secrets from one part of a command line from [Command].
+func RedactPart(part string) string {
+	flag, word, _ := strings.Cut(part, " ")
+	name, isFlag := strings.CutPrefix(flag, "--")
+	if !isFlag {
+		word = part
+	}
+	value := unquote(word)
+	clean := Redact(name, value)
+	switch {
+	case !isFlag:
+		if clean = RedactSide(value); clean != value {
+			return Quote(clean)
+		}
+	case slices.Contains(commandSettings, name):
+		return flag + ` "$` + strings.ToUpper(name) + `_COMMAND"`
+	case name == "over":
+		if key, values, ok := strings.Cut(value, "="); ok {
+			clean = key + "=" + Redact(bareName(key), values)
+		}
+	}
+	if isFlag && clean != value {
+		return flag + " " + Quote(clean)
+	}
+	return part
+}
+
+// unquote reverses [Quote], except for the escapes of control characters.
+func unquote(word string) string {
+	if inner, ok := strings.CutPrefix(strings.TrimPrefix(word, "$"), "'"); ok {
+		return strings.ReplaceAll(strings.TrimSuffix(inner, "'"), `'\''`, "'")
+	}
+	return word
+}
+
+// bareName returns the name of a setting without spaces and leading dashes.
+func bareName(key string) string { return strings.TrimLeft(strings.TrimSpace(key), "-") }
+
+// AddSecrets adds to set the secrets in a value of the named setting.
+func AddSecrets(set *secret.Set, name, value string) {
+	switch {
+	case name == "user":
+		set.AddLogin(value)
+	case name == "endpoints":
+		for e := range strings.SplitSeq(value, ",") {
+			set.AddEndpoint(strings.TrimSpace(e))
+		}
+		if hasSplitLogin(strings.Split(value, ",")) {
+			set.AddEndpoint(value)
+		}
+	case slices.Contains(commandSettings, name):
+		set.AddCommand(value)
+	}
+}
+
+// hasSplitLogin reports whether a list of endpoints seems to have been split at a comma in a
+// password, as in nats://name:pass,word@host.
+func hasSplitLogin(endpoints []string) bool {
+	for i, e := range endpoints {
+		_, rest, hasScheme := strings.Cut(e, "://")
+		_, port, _ := strings.Cut(rest, ":")
+		isAddress := !hasScheme || strings.ContainsAny(rest, "@[/") || strings.Trim(port, "0123456789 ") == ""
+		if !isAddress && strings.Contains(strings.Join(endpoints[i+1:], ","), "@") {
+			return true
+		}
+	}
+	return false
+}
+
+// maxKeyFile is the size limit of a key or credentials file.
+const maxKeyFile = 1 << 20
+
+// Secrets returns the secrets of a run: those in its settings, in its key and credentials files,
+// and in environ, which its fault commands inherit.
+func (c *Config) Secrets(environ []string) *secret.Set {
+	set := new(secret.Set)
+	for i := range serviceSettings {
+		s := &serviceSettings[i]
+		AddSecrets(set, s.Name, s.Value(c).String())
+	}
+	for _, path := range []string{c.Service.Key, c.Service.Credentials} {
+		if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() { // a pipe can be read only once
+			contents, _ := textfile.Read(path, maxKeyFile, "a key") // the driver reports errors
+			set.AddFile(contents)
+		}
+	}
+	set.AddEnvironment(environ)
+	return set
+}
+
+// SecretsIn returns the secrets in a command line, which need not be valid, and in the environment
+// variables of settings.
+func SecretsIn(args, environ []string) *secret.Set {
+	set := new(secret.Set)
+	for i, arg := range args {
+		for _, s := range serviceSettings {
+			if arg == "--"+s.Name && i+1 < len(args) {
+				AddSecrets(set, s.Name, args[i+1])
+			}
+			if _, value, ok := strings.Cut(arg, s.Name+"="); ok { // a flag, a side of a comparison or an axis of a sweep
+				AddSecrets(set, s.Name, value)
+				for one := range strings.SplitSeq(value, ",") {
+					AddSecrets(set, s.Name, one)
+				}
+			}
+		}
+		if i >= 2 && args[i-2] == "--user" && !strings.HasPrefix(arg, "-") && !strings.Contains(args[i-1], ":") {
+			set.Add(arg) // --user NAME PASSWORD
+		}
+		if strings.Contains(arg, "@") && strings.Contains(arg, ":") { // an endpoint after a space instead of a comma
+			AddSecrets(set, "endpoints", arg[strings.IndexByte(arg, '=')+1:])
+		}
+	}
+	for _, entry := range environ {
+		variable, value, _ := strings.Cut(entry, "=")
+		for _, s := range serviceSettings {
+			if variable == Variable(s.Name) {
+				AddSecrets(set, s.Name, value)
+			}
+		}
+	}
+	return set
+}
