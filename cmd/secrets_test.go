@@ -64,8 +64,11 @@ func (l leaky) List(_ context.Context, prefix string, visit func(smr.Item)) erro
 	return nil
 }
 
-func (leaky) Remove(context.Context, string) error { return nil }
-func (leaky) Close() error                         { return nil }
+func (l leaky) Remove(ctx context.Context, prefix string) error {
+	return l.List(ctx, prefix, func(item smr.Item) { l.keys.Delete(item.Key) })
+}
+
+func (leaky) Close() error { return nil }
 
 // leakyProtocols returns a system that works, and one whose driver cannot connect.
 func leakyProtocols() []smr.Protocol {
@@ -107,7 +110,7 @@ func TestSecrets(t *testing.T) {
 		{"wrong flag", "", []string{"run", "--nodes", "nats://u:hush21@a:1"}, "not a whole number"},
 		{"scenario", "", []string{"run", "s.yaml"}, "s.yaml"},
 		{"compare", "", with("compare", "leaky-server:user=u:hush22", "leaky-server:user=u:hush23,endpoints=nats://hush24@a:1", "--system", "leaky", "--endpoints", "u:hush25@a:1", "--pairs", "1"), "user=***"},
-		{"invalid side", "", []string{"compare", "leaky-server:user=u:hush26,x=1", "nothing.json:user=u:hush27"}, "no such file"},
+		{"invalid side", "", []string{"compare", "leaky-server:user=u:hush26,x=1", "dir/nothing:user=u:hush27"}, "no such file"},
 		{"sweep", "", with("sweep", "--system", "leaky", "--endpoints", "u:hush28@a:1", "--over", "user=u:hush29,u:hush30"), "***#2"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
