@@ -101,6 +101,7 @@ type Proof struct {
 	Acknowledged uint64   // acknowledged writes
 	Problems     []string // acknowledged keys that were missing, at another revision, or written more than once
 	Unheard      uint64   // keys that exist although their write was never acknowledged
+	Repeated     uint64   // second copies of writes whose attempt a silent server held beyond the retry window
 	Reads        uint64   // reads of keys whose write was already acknowledged
 	Stale        uint64   // those reads that did not return the acknowledged revision
 	Shared       uint64   // keys of a --keys run that were read back

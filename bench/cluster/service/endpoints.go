@@ -32,6 +32,8 @@ type endpoint struct {
 	served    smr.Time // when a client's attempt last succeeded
 	probed    smr.Time // when the latest successful probe began
 	counts    cluster.Endpoint
+	abandoned []abandoned // only for a system with a retry window
+	overdue   []uint64    // see Cluster.overdue
 }
 
 // connection is a client of one endpoint. It counts the operations that are sent through it.
@@ -174,6 +176,9 @@ func (c *Cluster) probed(e *endpoint, began smr.Time, err error) {
 // count adds an operation to the figures of the measured period. The caller holds e.mu.
 func (c *Cluster) count(e *endpoint, began, now smr.Time, err error, all, failed *uint64) {
 	period := c.opts.Measured
+	if err == nil {
+		e.caughtUp(began, now)
+	}
 	if err == nil && period.Has(now) {
 		e.available.Acknowledged(now - period.From())
 	}

@@ -122,7 +122,7 @@ func (c *Cluster) prove(s smr.Service) *cluster.Proof {
 	if f.vanished > 0 {
 		problem("%d writes found their key missing, although an earlier write to it was acknowledged; one of them wrote %s", f.vanished, f.sample)
 	}
-	listed := 0
+	listed, overdue := 0, c.overdue()
 	p.Err = c.list(through, func(item smr.Item) {
 		listed++
 		if k := f.keys[item.Key]; k != nil {
@@ -148,6 +148,8 @@ func (c *Cluster) prove(s smr.Service) *cluster.Proof {
 			revision = &w.of[k.Session][k.Seq]
 		}
 		switch {
+		case overdue[id] && (item.Writes > 1 || revision != nil && *revision&readBack != 0):
+			p.Repeated++
 		case item.Writes != 1:
 			problem("%s was written %d times", item.Key, item.Writes)
 		case p.Values && !bytes.Equal(item.Value, c.opts.Client.Payloads.At(id, size)):

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/consbench/consbench/bench/internal/command"
@@ -32,6 +33,7 @@ func (c *Cluster) execute(one *call) (found uint64, known bool) {
 		accepted = &c.accepted.reads
 	}
 	ctx, refusals := c.ctx, 0
+	var until smr.Time // the end of the retry window; 0 until an attempt has an unknown outcome
 	for failures, wait := 0, firstPause; ; failures, wait = failures+1, min(2*wait, longestPause) {
 		e := c.route(ctx, one.Session, failures)
 		if e == nil {
@@ -65,10 +67,14 @@ func (c *Cluster) execute(one *call) (found uint64, known bool) {
 			}
 		}
 		uncertain := !isRead && !errors.Is(err, smr.ErrNotApplied)
-		if window := c.opts.RetryWindow; uncertain && window > 0 && ctx == c.ctx {
-			var cancel context.CancelFunc
-			ctx, cancel = context.WithTimeout(c.ctx, time.Duration(began+window-c.Now()))
-			defer cancel() // at most once, because ctx has changed
+		if window := c.opts.RetryWindow; uncertain && window > 0 {
+			if until == 0 {
+				until = began + window
+				var cancel context.CancelFunc
+				ctx, cancel = context.WithTimeout(c.ctx, time.Duration(until-c.Now()))
+				defer cancel()
+			}
+			e.abandon(abandoned{one.ID(), began, until})
 		}
 		select {
 		case <-time.After(wait):
@@ -78,6 +84,43 @@ func (c *Cluster) execute(one *call) (found uint64, known bool) {
 			return 0, false
 		}
 	}
+}
+
+// abandoned is an attempt of a write that got no response. A paused server may still apply it when it
+// resumes. If that is after the retry window, a correct cluster can store the write twice.
+type abandoned struct {
+	id           uint64
+	began, until smr.Time // until is the end of the write's retry window
+}
+
+func (e *endpoint) abandon(a abandoned) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.abandoned = append(e.abandoned, a)
+}
+
+// caughtUp records that by now, the endpoint has handled the attempts that began before the given
+// time. The caller holds e.mu.
+func (e *endpoint) caughtUp(before, now smr.Time) {
+	e.abandoned = slices.DeleteFunc(e.abandoned, func(a abandoned) bool {
+		if a.began < before && now > a.until {
+			e.overdue = append(e.overdue, a.id)
+		}
+		return a.began < before
+	})
+}
+
+// overdue returns the writes of which an attempt may have arrived after the retry window. All clients
+// and probes must have stopped.
+func (c *Cluster) overdue() map[uint64]bool {
+	ids := map[uint64]bool{}
+	for _, e := range c.endpoints {
+		e.caughtUp(smr.Never, c.Now())
+		for _, id := range e.overdue {
+			ids[id] = true
+		}
+	}
+	return ids
 }
 
 // recordFailure keeps the error of an attempt for messages. A timeout does not replace an error

@@ -57,6 +57,9 @@ func (r *Run) checkWrites(p *cluster.Proof) result.Check {
 	case p.Shared > 0:
 		detail += fmt.Sprintf("; all %s shared keys exist", workload.Count(p.Shared))
 	}
+	if p.Repeated > 0 {
+		detail += fmt.Sprintf("; as an exception, %s were stored again, because a silent server held them for longer than this system detects duplicates", workload.Count(p.Repeated))
+	}
 	if p.Unheard > 0 {
 		detail += fmt.Sprintf("; %s more took effect without being acknowledged", workload.Count(p.Unheard))
 	}
