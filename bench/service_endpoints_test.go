@@ -133,6 +133,9 @@ func TestServiceMembersComeFromTheCluster(t *testing.T) {
 		t.Run(endpoints, func(t *testing.T) {
 			t.Parallel()
 			run := (&addressed{memory: &memory{}}).mustRun(t, endpoints, nil)
+			if run.UnavailableAtLeast {
+				t.Error("a healthy run reports an outage that did not end")
+			}
 			var members []string
 			for _, e := range run.Endpoints {
 				if members = append(members, e.Member); e.Attempts == 0 || e.Errors > 0 {

@@ -37,6 +37,11 @@ func (c *Cluster) probeOutages() {
 	for seq := uint64(0); ; {
 		select {
 		case <-c.stopProbe:
+			if asking { // otherwise the time since the last probe would be an outage that never ended
+				mu.Lock()
+				c.probe.Asking(min(c.Now(), c.opts.Measured.To())-c.opts.Measured.From(), false)
+				mu.Unlock()
+			}
 			return
 		case <-tick.C:
 		}
