@@ -295,11 +295,11 @@ func (r *runner) measure(ctx context.Context) error {
 			overcome = r.faults.EndOvercome
 		}
 		if _, err := r.clients.Await(ctx, min(to, r.faults.Next(), r.nextProposal(), nextStep()), overcome); err != nil {
-			n.Interrupted = true
+			n.Interrupted = r.clients.Frozen() == nil
 			if reason := abortOf(ctx); reason != nil {
 				n.Aborted = reason.Error()
 			}
-			to = r.clients.Now()
+			to = min(to, r.clients.Now())
 			r.measured.Set(from, to)
 			break
 		}
@@ -347,8 +347,14 @@ func (r *runner) drain(interruption context.Context) error {
 		r.notes.Interrupted, err = true, nil
 	}
 	r.clients.Silence()
-	if err == nil {
+	if err == nil || r.clients.Frozen() != nil {
 		err = r.clients.Gather()
+	}
+	if f := r.clients.Frozen(); f != nil {
+		r.notes.Interrupted = interruption.Err() != nil
+		if f.Generator {
+			err = nil // see withoutRecords
+		}
 	}
 	r.notes.After = r.system.Stats()
 	if r.watch != nil {
@@ -412,7 +418,7 @@ func (r *runner) judge() result.Verdict {
 		Outcome: n.Outcome, Clients: r.clients, Replicas: n.Replicas, Counters: n.After.Counters, From: n.From,
 		Keys: r.cfg.Keys, Processes: r.cfg.Processes,
 		Settled: r.settled, Interrupted: n.Interrupted, Stuck: stuck(n.Replicas, r.faults.RestartDue), Patience: time.Duration(r.patience()),
-		Found: r.found, Proposed: r.proposed, Explain: r.explain,
+		Frozen: r.clients.Frozen(), Found: r.found, Proposed: r.proposed, Explain: r.explain,
 	}
 	r.faults.Retract(n.Outcome.Service.Ineffective)
 	for _, f := range n.Faults {
@@ -428,14 +434,29 @@ func (r *runner) judge() result.Verdict {
 	return v
 }
 
+// withoutRecords builds the result of a run that lost the records of a frozen load generator. Totals
+// and checks need all records, so only the time series is kept, as far as it is complete.
+func (r *runner) withoutRecords(f *cluster.FrozenError) *result.Run {
+	r.system.Stop()
+	// A generator reports an interval shortly after its end, so the last one may be incomplete.
+	complete := min(f.LastReport-step, r.notes.To) - r.notes.From
+	return r.notes.SeriesOnly(max(complete, 0)/step*step, f)
+}
+
 // finish builds the result.
 func (r *runner) finish() (*result.Run, error) {
+	if f := r.clients.Frozen(); f != nil && f.Generator {
+		return r.withoutRecords(f), r.transcript.Close()
+	}
 	v := r.judge()
 	warnings := r.measureFloorsAgain()
 	r.notes.ClockStep = Floors(r.cfg.Dir).Clock
 	r.notes.Logs = r.logs.path()
 	run := r.notes.Result(v)
 	run.Warnings = append(run.Warnings, warnings...)
+	if f := r.clients.Frozen(); f != nil {
+		run.Warnings = append(run.Warnings, "a process froze, and the figures may include the time until that was detected: "+f.Error())
+	}
 	if err := r.trace(&run.Verdict); err != nil {
 		run.Warnings = append(run.Warnings, err.Error())
 	}

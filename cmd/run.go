@@ -195,6 +195,16 @@ func unexpectedArgument(args []string, protocols []smr.Protocol) error {
 	return fmt.Errorf("unexpected argument %q: %s", args[0], hint)
 }
 
+// frozenPeers names the processes that froze during a run, as the end of a sentence.
+func frozenPeers(r *result.Run) string {
+	for _, c := range r.Verdict.Checks {
+		if c.Name == result.CheckResponsive {
+			return ": " + c.Detail
+		}
+	}
+	return ""
+}
+
 // judge returns the exit status for a result and the errors that explain it.
 func judge(file *result.File, interrupted bool, signalled int) (int, []error) {
 	p := problems{}
@@ -209,7 +219,7 @@ func judge(file *result.File, interrupted bool, signalled int) (int, []error) {
 		case result.OutcomeFailed:
 			p.add(r.Outcome(), "%s: %s", r.Protocol, r.Error)
 		case result.OutcomeUndecided:
-			p.add(r.Outcome(), "%s: UNDECIDED: some correctness checks could not be completed", r.Protocol)
+			p.add(r.Outcome(), "%s: UNDECIDED: some correctness checks could not be completed%s", r.Protocol, frozenPeers(r))
 		case result.OutcomeIncorrect:
 			var names []string
 			for _, c := range r.Verdict.Checks {

@@ -86,6 +86,7 @@ func (s *server) serve(in *invocation) error {
 		handler = slog.NewJSONHandler(in.stderr, nil)
 	}
 	s.Log = slog.New(handler)
+	s.AnyHTTPPort = !in.IsSet("http") // several nodes on one machine cannot share the default
 	ctx, interruption := interruptible(context.Background())
 	defer interruption.stop()
 	served, err := agent.Listen(s.Options)

@@ -26,6 +26,8 @@ type Clients struct {
 	Remote    RemoteWorkers // workers in other processes; may be nil
 	Supervise func() error  // called periodically by Await; an error ends the run; may be nil
 	Changed   func()        // called by Load and Unload; may be nil
+
+	FindFrozen func() *FrozenError // see [Clients.Frozen]; may be nil
 }
 
 // NewClients returns clients without workers. The workers that [Clients.NewWorker] adds are the

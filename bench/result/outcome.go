@@ -39,6 +39,9 @@ func (r *Run) Outcome() Outcome {
 	return OutcomeUndecided
 }
 
+// CheckResponsive is the name of the undecided check of a run in which a process froze.
+const CheckResponsive = "processes respond"
+
 // Violated reports whether the check found a violation. A check that could not finish did not.
 func (c Check) Violated() bool { return !c.OK && !c.Undecided }
 

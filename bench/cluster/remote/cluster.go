@@ -112,6 +112,14 @@ func (m *member) status() cluster.ReplicaStatus {
 	return cluster.ReplicaStatus{ID: m.id, Up: m.up, Live: m.up && !m.paused, View: m.view, Standstill: m.still}
 }
 
+// named prefixes err with the name of m and, if it runs on a node, with the node's address.
+func (m *member) named(err error) error {
+	if m.host.addr == "" {
+		return fmt.Errorf("%v: %w", m.id, err)
+	}
+	return fmt.Errorf("%v: node %s: %w", m.id, m.host.addr, err)
+}
+
 // New starts a cluster of processes.
 func New(o Options) (*Cluster, error) {
 	if os.Getenv(NodeEnv) != "" {
@@ -128,6 +136,7 @@ func New(o Options) (*Cluster, error) {
 	r.driver = driver.NewLive(clusterClock(r.clock, control.Now), o.Clients.Workers-len(o.Load), func(int) bool { return o.preciseClients() })
 	r.Clients = cluster.NewClients(&o.Options, r.driver, 0)
 	r.Supervise, r.Changed = r.exited, r.sendPeriod
+	r.FindFrozen = r.frozen
 	for _, id := range o.Replica.Core.Peers {
 		r.members = append(r.members, &member{id: id, commit: measure.NewHistogram(), syncs: cluster.NewSyncs(measure.NewHistogram), events: measure.EventLog{Node: id}})
 	}
@@ -157,9 +166,12 @@ func (r *Cluster) send(m *member, kind control.Kind, v any) {
 	wait(m.host.Ask(kind, body))
 }
 
-// exited returns an error if a replica or load generator has exited unexpectedly.
+// exited returns an error if a replica or load generator has exited unexpectedly or is frozen.
 func (r *Cluster) exited() error {
 	r.reap(nil)
+	if f := r.frozen(); f != nil {
+		return f
+	}
 	if len(r.workers) > 0 {
 		r.work.Sample(r.driver, r.opts.Measured)
 	}

@@ -26,6 +26,7 @@ type generator struct {
 
 	mu     sync.Mutex
 	status loadStatus // the latest status
+	heard  smr.Time   // when it arrived
 	failed error      // errors of failed requests
 }
 
@@ -86,7 +87,7 @@ func (g *generator) handleStatus(r *Cluster, body []byte) error {
 	s, err := readLoadStatus(body, r.opts.Series)
 	if err == nil {
 		g.mu.Lock()
-		g.status = s
+		g.status, g.heard = s, r.Now()
 		g.mu.Unlock()
 	}
 	return err

@@ -130,6 +130,8 @@ type loadProcess struct {
 // ServeLoad runs a load generator process. It reads control requests from a [Cluster] on in, writes
 // replies to out, and returns when in is closed.
 func ServeLoad(in io.Reader, out io.Writer) error {
+	out, stop := control.WithHeartbeats(out)
+	defer stop()
 	r := bufio.NewReader(in)
 	p := &loadProcess{w: out, over: make(chan struct{}), denied: make(chan error, 1)}
 	first, err := readConfig(r, &p.cfg)

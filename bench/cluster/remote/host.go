@@ -16,8 +16,9 @@ import (
 // host runs the successive processes of one replica, on this machine or through a remote agent.
 type host struct {
 	*control.Conn
-	clock control.Offset
-	exit  atomic.Pointer[control.Exit] // how the last process exited; nil until it is known to have
+	clock  control.Offset
+	exit   atomic.Pointer[control.Exit] // how the last process exited; nil until it is known to have
+	killed atomic.Pointer[control.Exit] // the process that was killed because it was frozen, if any
 
 	addr        string // the agent's address; empty for this machine
 	description string // description of its machine
@@ -57,8 +58,9 @@ func (r *Cluster) connectHost(m *member) (*host, error) {
 	}
 	if err != nil {
 		conn.Close()
+		return h, fmt.Errorf("node %s: %w", addr, err)
 	}
-	return h, err
+	return h, nil
 }
 
 // listener returns the handler for a process's unsolicited messages. It records the exit of the
@@ -71,7 +73,7 @@ func (h *host) listener(report func(body []byte) error) func(control.Kind, []byt
 		e := new(control.Exit)
 		err := json.Unmarshal(body, e)
 		if err == nil {
-			h.exit.Store(e)
+			h.recordExit(e)
 		}
 		return err
 	}
@@ -129,7 +131,7 @@ func (h *host) end(how control.Kind) { h.ended(h.Ask(how, nil)) }
 // ended waits for a requested exit.
 func (h *host) ended(p control.Pending) {
 	if e, err := p.Exit(); err == nil {
-		h.exit.CompareAndSwap(nil, &e)
+		h.recordExit(&e)
 	}
 }
 

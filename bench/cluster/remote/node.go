@@ -149,6 +149,8 @@ func (n *remoteNode) networkError(err error) {
 // ServeNode runs a replica process. It reads control requests from a [Cluster] on in, writes
 // replies to out, and returns when in is closed. known lists the protocols that it can run.
 func ServeNode(known []smr.Protocol, in io.Reader, out io.Writer) error {
+	out, stop := control.WithHeartbeats(out)
+	defer stop()
 	r := bufio.NewReader(in)
 	n := &remoteNode{w: out, finished: make(chan struct{}), halted: true, died: make(chan error, 1)}
 	for i := range n.spare {

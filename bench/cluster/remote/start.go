@@ -95,7 +95,7 @@ func (r *Cluster) spawn(m *member) (ready nodeReady, err error) {
 		err = json.Unmarshal(body, &ready)
 	}
 	if err != nil {
-		return ready, fmt.Errorf("%v: %w", m.id, err)
+		return ready, m.named(err)
 	}
 	m.mu.Lock()
 	m.up, m.paused, m.fresh = true, false, true
@@ -145,7 +145,7 @@ func (r *Cluster) join(m *member) error {
 		_, err = m.host.Call(msgJoin, nil)
 	}
 	if err != nil {
-		return fmt.Errorf("%v: %w", m.id, err)
+		return m.named(err)
 	}
 	return nil
 }

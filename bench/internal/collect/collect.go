@@ -3,6 +3,7 @@
 package collect
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -113,6 +114,16 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	run.Warnings = append(run.Warnings, r.droppedEvents()...)
 	run.Wall = int64(time.Since(r.Started))
 	return run
+}
+
+// SeriesOnly returns a failed result that has only the first length of the time series. It is for a
+// run that has lost the records of its clients.
+func (r *Run) SeriesOnly(length smr.Time, why error) *result.Run {
+	return &result.Run{
+		Protocol: r.Protocol.Name, Network: r.Config.Network, Nodes: r.Config.Nodes, Seed: r.Config.Seed, Rep: 1, Leaderless: r.Protocol.Leaderless,
+		Error: why.Error(), Measured: int64(length), Series: r.intervals(length, new(client.Ledger)), Wall: int64(time.Since(r.Started)),
+		Warnings: []string{fmt.Sprintf("nothing was checked, and only the time series of the first %v was kept", time.Duration(length))},
+	}
 }
 
 // ledger adds up those of all workers.

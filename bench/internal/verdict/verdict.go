@@ -39,8 +39,9 @@ type Run struct {
 
 	Settled     bool // all replicas stood at the same entry in the end
 	Interrupted bool
-	Stuck       bool          // a replica stays down that no fault explains
-	Patience    time.Duration // for how long the replicas had time to settle
+	Frozen      *cluster.FrozenError // nil unless a process froze
+	Stuck       bool                 // a replica stays down that no fault explains
+	Patience    time.Duration        // for how long the replicas had time to settle
 
 	// Explain writes a file that explains why a check failed, and returns its path.
 	Explain func(kind string, content func(io.Writer) error) (path string, err error)
@@ -52,6 +53,9 @@ type Run struct {
 func (r *Run) Decide() result.Verdict {
 	v := result.Verdict{Correct: true}
 	r.omissions = nil
+	if r.Frozen != nil {
+		return result.Verdict{Checks: r.checkFrozen()}
+	}
 	if r.Outcome.Service.Proof != nil {
 		v.Checks = r.checkProof()
 	} else {
@@ -121,6 +125,19 @@ func (r *Run) checkLogs() result.Check {
 		}
 	}
 	return passed(name, "%s entries on %d replicas, %s digest comparisons during the run%s", workload.Count(states[0].Index), len(states), workload.Count(digests.Compared()), r.outside())
+}
+
+// checkFrozen returns the checks of a run in which a replica's process froze. Its state is lost, so
+// only a difference between the digests reported until then is conclusive.
+func (r *Run) checkFrozen() []result.Check {
+	checks := []result.Check{undecided(result.CheckResponsive, "%v", r.Frozen)}
+	if len(r.Outcome.Digests.Diverged()) > 0 {
+		checks = append(checks, r.checkLogs())
+	}
+	if r.Keys > 0 {
+		checks = append(checks, r.checkLinearizable())
+	}
+	return checks
 }
 
 // checkSessions checks that every acknowledged command took effect exactly once.

@@ -103,6 +103,9 @@ func run(c *config.Config, r *result.Run) doc.Section {
 	s := doc.Section{Title: doc.List(texts(headline(c, r))...)}
 	if r.Error != "" {
 		s.Add(append(doc.Facts{{Label: "Failed", Tone: doc.Bad, Items: []string{r.Error}}}, append(health(r), warnings(r)...)...))
+		if len(r.Series) > 0 {
+			s.Add(overTime(r))
+		}
 		return s
 	}
 	s.Add(load(c, r))
@@ -136,6 +139,8 @@ func load(c *config.Config, r *result.Run) doc.Facts {
 		if r.Aborted != "" {
 			over = strings.TrimSuffix(over, "interrupted") + "aborted"
 		}
+	} else if r.Outcome() == result.OutcomeUndecided && r.Measured > 0 && r.Measured < int64(c.Duration) {
+		over = "over " + doc.Short(r.Measured/1e7*1e7) + " of " + doc.Short(int64(c.Duration)) + ": ended early"
 	}
 	throughput := []string{got, over, "goodput " + rate(r, r.Goodput) + "/s (answered within " + doc.Short(int64(c.Timeout)) + ")"}
 	if share, known := values.OfRun(r, "throughput/floor"); known {

@@ -42,6 +42,8 @@ type Options struct {
 	Advertise string // the name or address by which the other nodes reach this one; empty uses the run's address for it
 	Dir       string // parent of the replica's logs, which are removed after each run; empty uses the temporary directory
 	HTTP      string // host:port of /healthz and /metrics; empty disables them
+	// AnyHTTPPort allows a free port on the same host if HTTP cannot be bound.
+	AnyHTTPPort bool
 
 	Certs    string          // the directory that Identity was loaded from
 	Identity *certs.Identity // nil disables TLS and authentication
@@ -71,12 +73,19 @@ func Listen(o Options) (*Server, error) {
 	}
 	var err error
 	if s.orders, err = net.Listen("tcp", o.Listen); err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%w; choose another address with --listen", err)
 	}
 	if o.HTTP != "" {
-		if s.http, err = net.Listen("tcp", o.HTTP); err != nil {
+		s.http, err = net.Listen("tcp", o.HTTP)
+		if err != nil && o.AnyHTTPPort {
+			host, _, _ := net.SplitHostPort(o.HTTP)
+			if s.http, err = net.Listen("tcp", net.JoinHostPort(host, "0")); err == nil {
+				s.Log.Warn("the default HTTP port is not available, so another one is used; choose one with --http", "default", o.HTTP, "http", s.HTTPAddr())
+			}
+		}
+		if err != nil {
 			s.orders.Close()
-			return nil, err
+			return nil, fmt.Errorf("%w; choose another address with --http, or use --http none", err)
 		}
 	}
 	return s, nil

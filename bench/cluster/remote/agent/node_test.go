@@ -31,6 +31,33 @@ import (
 var protocols = []smr.Protocol{raft.Protocol, paxos.Multi, paxos.Basic}
 
 // TestMain makes this binary the processes of replicas and load generators of its tests as well.
+// TestHTTPPortTaken checks that a second node starts although the first has the default HTTP port,
+// and that an address chosen by the user is never replaced.
+func TestHTTPPortTaken(t *testing.T) {
+	taken, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer taken.Close()
+	o := agent.Options{Purpose: agent.Replica, Listen: "127.0.0.1:0", HTTP: taken.Addr().String(), Log: slog.New(slog.DiscardHandler)}
+	if _, err := agent.Listen(o); err == nil || !strings.Contains(err.Error(), "--http") {
+		t.Errorf("with a chosen address: %v", err)
+	}
+	o.AnyHTTPPort = true
+	s, err := agent.Listen(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := s.HTTPAddr(); got == o.HTTP || !strings.HasPrefix(got, "127.0.0.1:") {
+		t.Errorf("HTTP is served at %q", got)
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if err := s.Serve(ctx); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestMain(m *testing.M) {
 	var err error
 	switch {

@@ -12,8 +12,8 @@ import (
 	"time"
 )
 
-// AnswerLimit bounds an answer. A recovery may take long, and so may one on a machine with other
-// things to do; who is silent for so long hangs.
+// AnswerLimit bounds the wait for a response from a peer that still sends heartbeats. It is
+// generous, because a recovery can take a long time.
 const AnswerLimit = 2 * time.Minute
 
 // ErrClosed is wrapped by the errors of a connection that this end has closed.
@@ -50,10 +50,15 @@ func Local(h *Host, heard func(Kind, []byte) error) *Conn {
 }
 
 func (c *Conn) read() {
-	r := bufio.NewReaderSize(c.stream, 64<<10)
+	watched := &watchedReader{r: c.stream}
+	go watched.watch(c.gone, func() { c.end(ErrFrozen) })
+	r := bufio.NewReaderSize(watched, 64<<10)
 	var buf []byte // whoever has asked keeps his answer
 	for {
 		m, err := Read(r, buf)
+		if err == nil && m.Kind == heartbeat {
+			continue
+		}
 		if err == nil && m.ID == 0 {
 			buf = m.Body
 			err = c.heard(m.Kind, m.Body)
@@ -85,8 +90,8 @@ func (c *Conn) end(why error) {
 	}
 	c.mu.Unlock()
 	if first {
+		close(c.gone) // first, because closing a TLS connection can block
 		c.stream.Close()
-		close(c.gone)
 	}
 }
 

@@ -52,6 +52,7 @@ type session struct {
 // Serve complies with what comes over stream until that ends, and then ends the process.
 func (h *Host) Serve(stream io.ReadWriteCloser) {
 	s := &session{host: h, spawner: newSpawner(), stream: stream, over: make(chan struct{}), open: make(map[uint32]struct{})}
+	go sendHeartbeats(s.over, s.write)
 	r := bufio.NewReader(stream)
 	for {
 		m, err := Read(r, nil)
@@ -209,11 +210,11 @@ func (s *session) mourn(p *process) {
 	s.open = make(map[uint32]struct{})
 	p.close()
 	s.mu.Unlock()
+	if !asked { // first, so that the run knows why its requests fail
+		s.write(Message{0, Exited, p.exit.json()})
+	}
 	for id := range open {
 		s.fail(id, &p.exit)
-	}
-	if !asked {
-		s.write(Message{0, Exited, p.exit.json()})
 	}
 	close(p.mourned)
 }

@@ -39,6 +39,8 @@ const (
 	Clock // what time is it? answered by Now
 	At    // comply with the message in the body at an instant; see [Conn.At]
 
+	heartbeat // from a host or a process; see [SilenceLimit]
+
 	Own Kind = 16 // from here on, a run and its processes name their own
 )
 

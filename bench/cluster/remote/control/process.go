@@ -10,16 +10,18 @@ import (
 	"runtime"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
 // Exit says how a process has ended.
 type Exit struct {
-	PID   int
-	State string        // in the words of the system, such as "signal: killed"
-	CPU   time.Duration // that it has used
-	Words string        // what it wrote to its standard error, from the beginning
-	Why   string        // it was stopped because of this; empty: it was not, or was asked to end
+	PID    int
+	State  string        // in the words of the system, such as "signal: killed"
+	CPU    time.Duration // that it has used
+	Words  string        // what it wrote to its standard error, from the beginning
+	Why    string        // it was stopped because of this; empty: it was not, or was asked to end
+	Frozen bool          // it was killed because it had stopped sending heartbeats
 }
 
 // Error makes an Exit that nobody has asked for an error.
@@ -27,6 +29,9 @@ func (e *Exit) Error() string {
 	msg := fmt.Sprintf("process %d exited unexpectedly: %s", e.PID, e.State)
 	if e.Why != "" {
 		msg = fmt.Sprintf("process %d was stopped: %s", e.PID, e.Why)
+	}
+	if e.Frozen {
+		msg = fmt.Sprintf("process %d was killed: no heartbeat for %v, so it was frozen", e.PID, SilenceLimit)
 	}
 	if e.Words != "" {
 		msg += "; its error output was:\n" + e.Words
@@ -92,7 +97,13 @@ func (p *process) write() {
 
 // read takes what the process says until it ends.
 func (p *process) read(r *os.File, heard func(Message) error) {
-	err := listen(r, heard)
+	var frozen atomic.Bool
+	watched := &watchedReader{r: r}
+	go watched.watch(p.gone, func() {
+		frozen.Store(true)
+		_ = p.cmd.Process.Kill()
+	})
+	err := listen(watched, heard)
 	if err != nil {
 		_ = p.cmd.Process.Kill()
 		_, _ = io.Copy(io.Discard, r)
@@ -102,7 +113,7 @@ func (p *process) read(r *os.File, heard func(Message) error) {
 	_ = p.cmd.Wait() // its state says it all
 	state := p.cmd.ProcessState
 	p.exit.PID, p.exit.State, p.exit.CPU = state.Pid(), state.String(), state.UserTime()+state.SystemTime()
-	p.exit.Words = p.stderr.String()
+	p.exit.Words, p.exit.Frozen = p.stderr.String(), frozen.Load()
 	close(p.gone)
 }
 
@@ -114,7 +125,7 @@ func listen(r io.Reader, heard func(Message) error) error {
 		switch {
 		case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF): // it may be killed while it writes
 			return nil
-		case err == nil:
+		case err == nil && m.Kind != heartbeat:
 			err = heard(m)
 		}
 		if err != nil {

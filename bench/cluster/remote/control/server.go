@@ -37,7 +37,7 @@ const (
 	freeLimit  = 5 * time.Second // for the run before to be gone
 )
 
-// keepAlive finds out within about a minute that a machine is gone; shorter cuts are survived.
+// keepAlive is a backstop for the heartbeats, which detect a lost machine sooner.
 var keepAlive = net.KeepAliveConfig{Enable: true, Idle: 15 * time.Second, Interval: 15 * time.Second, Count: 4}
 
 // Server takes the connections of runs, one run at a time.

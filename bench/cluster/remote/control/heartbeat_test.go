@@ -1,0 +1,55 @@
+package control
+
+import (
+	"errors"
+	"io"
+	"net"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// A request to a frozen peer fails within 10 s, even if the peer does not read it.
+func TestFrozenPeer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ours, theirs := net.Pipe()
+		defer theirs.Close()
+		start := time.Now()
+		_, err := NewConn(ours, ignore).Call(Clock, nil)
+		if took := time.Since(start); !errors.Is(err, ErrFrozen) || took < SilenceLimit || took > 10*time.Second {
+			t.Errorf("after %v: %v", took, err)
+		}
+	})
+}
+
+// A peer is not frozen if it only takes long to respond, or if this end is slow to read.
+func TestSlowPeer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ours, theirs := net.Pipe()
+		c := NewConn(ours, func(Kind, []byte) error {
+			time.Sleep(3 * SilenceLimit)
+			return nil
+		})
+		defer c.Close()
+		w, stop := WithHeartbeats(theirs)
+		defer stop()
+		go func() {
+			m, _ := Read(theirs, nil)
+			time.Sleep(3 * SilenceLimit)
+			_ = Write(w, Message{0, tell, nil})
+			_ = Write(w, Message{m.ID, Done, nil})
+		}()
+		if _, err := c.Call(repeat, nil); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
+// Time in which nothing is being read does not count as silence.
+func TestNotReading(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		done := make(chan struct{})
+		time.AfterFunc(3*SilenceLimit, func() { close(done) })
+		(&watchedReader{r: io.MultiReader()}).watch(done, func() { t.Error("the sender was reported as frozen") })
+	})
+}
