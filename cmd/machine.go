@@ -20,8 +20,8 @@ const machineAbout = `Measure the limits that this machine puts on any protocol.
 seconds.
 
 The FLOORS section of the output lists the hardware lower bounds on latency. For
-example, a commit on disk takes at least one fdatasync. The reports of runs in
-real time also show these bounds.
+example, a commit on disk takes at least one fdatasync (F_FULLFSYNC on macOS).
+The reports of runs in real time also show these bounds.
 
 The COPYING section gives an upper bound on throughput. It comes from a
 copy-only benchmark, which runs three replicas in one process. These replicas

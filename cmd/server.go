@@ -6,12 +6,14 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"runtime"
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/cluster/remote/agent"
 	"github.com/consbench/consbench/bench/cluster/remote/certs"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/result"
 )
 
 // server holds the settings that the node and load commands share.
@@ -79,7 +81,7 @@ func (s *server) serve(in *invocation) error {
 	}
 	s.Version, s.Machine = bench.ProgramVersion(), bench.MachineInWords()
 	if sync := bench.Floors(s.Dir).Fdatasync; s.Purpose == agent.Replica && sync != nil {
-		s.Machine += ", fdatasync " + doc.Duration(float64(*sync))
+		s.Machine += ", " + result.SyncCall(runtime.GOOS) + " " + doc.Duration(float64(*sync))
 	}
 	var handler slog.Handler = slog.NewTextHandler(in.stderr, nil)
 	if s.form == "json" {

@@ -67,6 +67,20 @@ type Environment struct {
 	Floors      Floors            `json:"floors"`
 }
 
+// SyncCall returns the name of the system call that makes a log durable on an operating system,
+// given as a GOOS value. [Floors.Fdatasync] is the time of this call.
+func SyncCall(goos string) string {
+	switch goos {
+	case "linux", "android", "":
+		return "fdatasync"
+	case "darwin", "ios":
+		return "F_FULLFSYNC"
+	case "windows":
+		return "FlushFileBuffers"
+	}
+	return "fsync"
+}
+
 // Floors holds the hardware lower bounds on latency for the machine. A value is null if it was not
 // measured.
 type Floors struct {

@@ -4,7 +4,8 @@ package wal
 
 import "os"
 
-// SyncData makes a file's data durable. This platform has no fdatasync, so it uses fsync.
+// SyncData makes a file's data durable with [os.File.Sync], which is F_FULLFSYNC on macOS,
+// FlushFileBuffers on Windows and fsync elsewhere.
 func SyncData(f *os.File) error { return f.Sync() }
 
 // allocate makes a file at least size bytes long.

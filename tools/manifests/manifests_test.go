@@ -72,6 +72,9 @@ func TestCompose(t *testing.T) {
 		if len(s.Volumes) != 1 || s.Volumes[0].Source != name || s.Volumes[0].Type != types.VolumeTypeVolume {
 			t.Errorf("%s: volumes %+v", name, s.Volumes)
 		}
+		if p := s.Deploy.RestartPolicy; s.Restart != "" || p == nil || p.Condition != "any" {
+			t.Errorf("%s: Swarm ignores restart %q and needs a restart policy, which is %+v", name, s.Restart, p)
+		}
 		knows(t, s.Command)
 		knows(t, s.HealthCheck.Test[2:])
 	}
@@ -141,6 +144,16 @@ func TestKubernetes(t *testing.T) {
 		if selector.Matches(nodes) != s.takes || selector.Matches(run) != s.run {
 			t.Errorf("%s: %v selects nodes: %v, runs: %v", s.name, selector, selector.Matches(nodes), selector.Matches(run))
 		}
+	}
+
+	var open []string
+	for _, rule := range policy.Spec.Egress {
+		for _, p := range rule.Ports {
+			open = append(open, fmt.Sprintf("%s/%s", p.Port, *p.Protocol))
+		}
+	}
+	if want := []string{"53/UDP", "53/TCP", "5353/UDP", "5353/TCP"}; !slices.Equal(open, want) {
+		t.Errorf("the policy opens ports %v, but DNS needs %v", open, want)
 	}
 
 	if int(*set.Spec.Replicas) != options.Nodes || set.Spec.ServiceName != service.Name || service.Spec.ClusterIP != core.ClusterIPNone {

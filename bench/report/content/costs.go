@@ -15,7 +15,7 @@ import (
 )
 
 // costs returns the cost per commit, the utilization of replicas, and storage statistics.
-func costs(c *config.Config, r *result.Run) doc.Facts {
+func costs(c *config.Config, e *result.Environment, r *result.Run) doc.Facts {
 	setup := doc.Facts{{Label: "Setup", Items: r.Setup}}
 	switch {
 	case r.Service:
@@ -44,7 +44,7 @@ func costs(c *config.Config, r *result.Run) doc.Facts {
 		out = append(out, doc.Fact{Label: "Busy", Items: items})
 	}
 	if r.Storage != nil {
-		out = append(out, doc.Fact{Label: "Storage", Items: storage(r)})
+		out = append(out, doc.Fact{Label: "Storage", Items: storage(e, r)})
 	}
 	if len(r.Setup) > 0 {
 		out = append(out, setup...)
@@ -106,13 +106,13 @@ func busy(r *result.Run) (items []string) {
 }
 
 // storage describes the syncs and recoveries of logs on disk.
-func storage(r *result.Run) []string {
+func storage(e *result.Environment, r *result.Run) []string {
 	s := r.Storage
 	items := []string{"fsync " + s.Fsync}
 	if !s.Durable {
 		items[0] += ": NOT DURABLE"
 	}
-	beside := fmt.Sprintf("256B append + fdatasync on %d files in parallel, measured with this run", r.Nodes)
+	beside := fmt.Sprintf("256B append + %s on %d files in parallel, measured with this run", result.SyncCall(e.OS), r.Nodes)
 	switch {
 	case s.Sync.P50 != nil && s.Floor != nil && *s.Floor > 0:
 		items = append(items, fmt.Sprintf("sync p50 %s, %.2f × the hardware lower bound of %s (%s)", doc.Duration(float64(*s.Sync.P50)), float64(*s.Sync.P50)/float64(*s.Floor), doc.Duration(float64(*s.Floor)), beside))

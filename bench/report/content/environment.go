@@ -83,7 +83,7 @@ func machine(e *result.Environment) doc.Facts {
 	floor("clock resolution", e.Floors.Clock)
 	floor("goroutine wake-up", e.Floors.Wake)
 	floor("loopback round trip", e.Floors.Loopback)
-	floor("fdatasync", e.Floors.Fdatasync)
+	floor(result.SyncCall(e.OS), e.Floors.Fdatasync)
 	out := doc.Facts{{Label: "Machine", Items: []string{doc.List(parts...)}}}
 	if len(floors) > 0 {
 		out = append(out, doc.Fact{Label: "Floors", Items: append([]string{"hardware lower bounds:"}, floors...)})

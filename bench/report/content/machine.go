@@ -16,7 +16,7 @@ type Copying struct {
 	P50, P99  smr.Time
 }
 
-// Machine returns the report of "consbench machine". dir is the directory in which fdatasync was
+// Machine returns the report of "consbench machine". dir is the directory in which syncs were
 // measured; "" means the temporary directory.
 func Machine(e *result.Environment, dir string, copies []Copying) *doc.Document {
 	if dir == "" {
@@ -31,7 +31,7 @@ func Machine(e *result.Environment, dir string, copies []Copying) *doc.Document 
 		{"clock resolution", e.Floors.Clock, "any measurable duration"},
 		{"wake-up", e.Floors.Wake, "a message to a sleeping goroutine"},
 		{"loopback round trip", e.Floors.Loopback, "a request and its response over TCP"},
-		{"fdatasync", e.Floors.Fdatasync, "a commit with its log in " + dir},
+		{result.SyncCall(e.OS), e.Floors.Fdatasync, "a commit with its log in " + dir},
 	} {
 		takes := doc.Words("unknown")
 		if f.takes != nil {

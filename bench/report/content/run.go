@@ -29,7 +29,7 @@ func Run(f *result.File, rerun []string) (*doc.Document, error) {
 	}
 	for i := range runs {
 		if !repeated || !runs[i].valid() || runs[i].Interrupted || runs[i].Health.Worse() {
-			d.Sections = append(d.Sections, run(&c, runs[i].Run))
+			d.Sections = append(d.Sections, run(&c, &f.Environment, runs[i].Run))
 		}
 	}
 	sum := doc.Section{Summary: true}
@@ -99,7 +99,7 @@ func whyInvalid(r *namedRun) string {
 	return text
 }
 
-func run(c *config.Config, r *result.Run) doc.Section {
+func run(c *config.Config, e *result.Environment, r *result.Run) doc.Section {
 	s := doc.Section{Title: doc.List(texts(headline(c, r))...)}
 	if r.Error != "" {
 		s.Add(append(doc.Facts{{Label: "Failed", Tone: doc.Bad, Items: []string{r.Error}}}, append(health(r), warnings(r)...)...))
@@ -119,7 +119,7 @@ func run(c *config.Config, r *result.Run) doc.Section {
 	if leaders := leaderMoves(c, r); len(leaders) > 0 {
 		s.Add(doc.Facts{{Label: "Leader", Items: leaders}})
 	}
-	s.Add(overTime(r), costs(c, r), machines(r), slices.Concat(verdict(c, r), health(r), warnings(r)))
+	s.Add(overTime(r), costs(c, e, r), machines(r), slices.Concat(verdict(c, r), health(r), warnings(r)))
 	return s
 }
 

@@ -252,6 +252,6 @@ func runDetails(r *namedRun) doc.Section {
 			s.Add(f)
 		}
 	}
-	s.Add(costs(c, r.Run))
+	s.Add(costs(c, &r.file.Environment, r.Run))
 	return s
 }

@@ -15,8 +15,7 @@ x-node: &node
   user: {{quote .User}} # this user must be able to read the certificates
   read_only: true
   cap_drop: [ALL]
-  security_opt: ["no-new-privileges:true"]
-  restart: unless-stopped
+  security_opt: ["no-new-privileges:true"] # Compose only; docker stack deploy ignores it with a warning
   secrets: [ca.crt, tls.crt, tls.key]
   healthcheck:
     test: [CMD, /consbench, node, --check, --http, ":7080"]
@@ -24,6 +23,7 @@ x-node: &node
     timeout: 5s
   deploy:
     endpoint_mode: dnsrr # a virtual IP address would add a network hop
+    restart_policy: {condition: any} # unlike restart, this works with both Compose and Swarm
 
 services:
 {{- range .Hosts}}

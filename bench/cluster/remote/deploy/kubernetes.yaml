@@ -19,7 +19,7 @@
 #   kubectl create secret generic {{.Name}}-node --type kubernetes.io/tls --from-file certs/node
 #   kubectl create secret generic {{.Name}}-control --type kubernetes.io/tls --from-file certs/control
 #   kubectl apply --filename kubernetes.yaml
-#   kubectl logs --follow job/{{.Name}}-run
+#   until kubectl logs --follow job/{{.Name}}-run; do sleep 5; done # fails until the nodes are ready
 apiVersion: v1
 kind: Service
 metadata:
@@ -150,3 +150,5 @@ spec: # allows traffic between the nodes and the Job, and DNS; kubelet probes ar
     - ports:
         - {protocol: UDP, port: 53}
         - {protocol: TCP, port: 53}
+        - {protocol: UDP, port: 5353} # policies see the port of the DNS pods, which is 5353 on OpenShift
+        - {protocol: TCP, port: 5353}
