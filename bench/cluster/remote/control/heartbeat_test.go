@@ -31,13 +31,13 @@ func TestSlowPeer(t *testing.T) {
 			return nil
 		})
 		defer c.Close()
-		w, stop := WithHeartbeats(theirs)
-		defer stop()
-		go func() {
+		go func() { // the only writer, because simulated time stops while a goroutine waits for a mutex
 			m, _ := Read(theirs, nil)
-			time.Sleep(3 * SilenceLimit)
-			_ = Write(w, Message{0, tell, nil})
-			_ = Write(w, Message{m.ID, Done, nil})
+			ready := make(chan struct{})
+			time.AfterFunc(3*SilenceLimit, func() { close(ready) })
+			sendHeartbeats(ready, func(m Message) { _ = Write(theirs, m) })
+			_ = Write(theirs, Message{0, tell, nil})
+			_ = Write(theirs, Message{m.ID, Done, nil})
 		}()
 		if _, err := c.Call(repeat, nil); err != nil {
 			t.Error(err)
