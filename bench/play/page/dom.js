@@ -72,14 +72,11 @@ function nanoseconds(text) {
  * @param {string} id
  */
 function unpack(id) {
-  const text = get(id).textContent, bytes = new Uint8Array(Math.floor(text.length * 4 / 5));
-  for (let i = 0, to = 0; i < text.length; i += 5) {
-    let group = 0;
-    for (let k = i; k < i + 5; k++) {
-      const c = k < text.length ? text.charCodeAt(k) : 117;
-      group = group * 85 + (c === 118 ? 27 : c - 33);
-    }
-    for (let shift = 24; shift >= 0; shift -= 8) bytes[to++] = group >>> shift;
+  const text = get(id).textContent, bytes = new Uint8Array(Math.floor(text.length * 7 / 8));
+  for (let i = 0, to = 0, pending = 0, n = 0; i < text.length; i++) {
+    pending = pending << 7 | text.charCodeAt(i) & 127;
+    n += 7;
+    if (n >= 8) bytes[to++] = pending >>> (n -= 8);
   }
   return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip")));
 }

@@ -25,7 +25,6 @@ import (
 	"bytes"
 	"compress/gzip"
 	"embed"
-	"encoding/ascii85"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -134,12 +133,28 @@ func Write(w io.Writer, p *Page) error {
 // list is never null in JSON.
 func list[T any](l []T) []T { return append([]T{}, l...) }
 
-// text is data as ascii85, which takes less room than base64. Its < is written as v, and a group of
-// zeros like any other.
+// text encodes data with seven bits per character, which takes 12% less room than base64. An HTML
+// parser changes NUL and carriage return, and < could end the element. Those three are therefore
+// written 256 code points higher, where their low seven bits are the same.
 func text(data []byte) string {
-	out := make([]byte, ascii85.MaxEncodedLen(len(data)))
-	out = out[:ascii85.Encode(out, data)]
-	return strings.NewReplacer("<", "v", "z", "!!!!!").Replace(string(out))
+	var out strings.Builder
+	write := func(bits uint) {
+		c := rune(bits & 127)
+		if c == 0 || c == '\r' || c == '<' {
+			c += 256
+		}
+		out.WriteRune(c)
+	}
+	var pending, n uint // the low n bits of pending have not been written
+	for _, b := range data {
+		for pending, n = pending<<8|uint(b), n+8; n >= 7; n -= 7 {
+			write(pending >> (n - 7))
+		}
+	}
+	if n > 0 {
+		write(pending << (7 - n))
+	}
+	return out.String()
 }
 
 // pack is v as compressed JSON.
