@@ -9,10 +9,10 @@ DIST    ?= # flags of tools/dist, such as -only linux/amd64
 CELLS   ?= # flags of cmd/consbench-peers/cells, such as -only disk
 TRIAL   ?= # arguments of tools/gatetrial, such as -short
 
-.PHONY: help run build test long short race lint api vuln fuzz bench decoders soak figure16 kill overlay mutants gate-trial table docs cluster browser pages peers places pictures everywhere dist clean
+.PHONY: help run build test long short race lint api vuln fuzz bench decoders soak figure16 kill conformance overlay mutants gate-trial table docs cluster browser pages peers places pictures everywhere dist clean
 
 help: ## print this list
-	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-11s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 run: ## simulate a leader crash in Raft and Multi-Paxos
 	$(GO) run ./cmd/consbench run -p raft,multipaxos --fault 'crash leader at 2s for 1s'
@@ -95,6 +95,9 @@ soak: ## run the long randomized tests (100,000 seeds per protocol)
 
 kill: ## kill and restart replica processes 1,000 times (30 minutes)
 	$(GO) test -count=1 -timeout 1h -v -run 'TestKill$$' ./bench/cluster/remote -kill.cycles 1000
+
+conformance: ## test against real etcd, NATS and ZooKeeper clusters (15 minutes)
+	cd cmd/consbench-peers && $(GO) test -count=1 -timeout 1h -v -run 'TestConformance|TestStart' . -conformance.full
 
 figure16: ## reproduce Figure 16 of the Raft paper
 	$(GO) run ./cmd/consbench elections --figure16

@@ -11,9 +11,12 @@ import (
 	"github.com/consbench/consbench/cmd"
 )
 
+// mainEnv is the environment variable that makes the test binary act as consbench-peers.
+const mainEnv = "TEST_AS_CONSBENCH_PEERS"
+
 func TestMain(m *testing.M) {
-	if os.Getenv(remote.NodeEnv) != "" {
-		main() // a replica of a run with --processes
+	if os.Getenv(mainEnv) != "" || os.Getenv(remote.NodeEnv) != "" { // the latter is a replica of a run with --processes
+		main()
 	}
 	status := m.Run()
 	if serversDir != "" {

@@ -12,9 +12,6 @@ import (
 	"testing"
 	"time"
 
-	clientv3 "go.etcd.io/etcd/client/v3"
-	"go.uber.org/zap"
-
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/service/servers"
 	"github.com/consbench/consbench/bench/result"
@@ -39,13 +36,39 @@ var buildServers = sync.OnceValue(func() (err error) {
 	return nil
 })
 
-// withServers puts etcd and nats-server on PATH.
+// withServers puts the servers on PATH. It builds etcd and nats-server, unless TEST_SERVERS names a
+// directory that has them.
 func withServers(t *testing.T) {
 	t.Helper()
-	if err := buildServers(); err != nil {
-		t.Fatalf("cannot build the servers: %v", err)
+	dir := os.Getenv("TEST_SERVERS")
+	if dir == "" {
+		if err := buildServers(); err != nil {
+			t.Fatalf("cannot build the servers: %v", err)
+		}
+		dir = serversDir
 	}
-	t.Setenv("PATH", serversDir+string(os.PathListSeparator)+os.Getenv("PATH"))
+	dir, err := filepath.Abs(dir)
+	must(t, err)
+	for _, program := range []string{"etcd", "nats-server"} {
+		if _, err := exec.LookPath(filepath.Join(dir, program)); err != nil {
+			t.Fatalf("TEST_SERVERS must name a directory with etcd and nats-server: %v", err)
+		}
+	}
+	const debianZooKeeper = "/usr/share/zookeeper/bin"
+	t.Setenv("PATH", strings.Join([]string{dir, os.Getenv("PATH"), debianZooKeeper}, string(os.PathListSeparator)))
+}
+
+// needProgram skips the test if a server is not installed. In CI and in the full conformance suite,
+// it fails the test instead.
+func needProgram(t *testing.T, program string) {
+	t.Helper()
+	if _, err := exec.LookPath(program); err != nil {
+		stop := t.Skipf
+		if *full || os.Getenv("CI") != "" {
+			stop = t.Fatalf
+		}
+		stop("%v; on Debian, ZooKeeper is in the package zookeeper", err)
+	}
 }
 
 // measured are the runs of a command.
@@ -79,55 +102,6 @@ func TestEtcdCrash(t *testing.T) {
 	}
 }
 
-// TestEtcd measures servers that run already: histories of keys, both kinds of reads, and a leader that
-// commands of ours freeze. Nothing is left behind.
-func TestEtcd(t *testing.T) {
-	withServers(t)
-	dir := t.TempDir()
-	local, err := servers.Start(systems.Etcd.Service.Server, servers.Options{
-		Nodes: 3, Dir: dir, ElectionMin: smr.Time(500 * time.Millisecond), Heartbeat: smr.Time(50 * time.Millisecond),
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer local.Close()
-	at := strings.Join(local.Endpoints(), ",")
-	run := func(args ...string) result.Run {
-		t.Helper()
-		return measured(t, append([]string{"run", "--system", "etcd", "--endpoints", at, "--warmup", "100ms", "-d", "500ms"}, args...)...)[0]
-	}
-	if r := run("--keys", "10"); len(r.Verdict.Checks) != 3 {
-		t.Errorf("histories were not checked: %+v", r.Verdict)
-	}
-	run("--read", "linearizable")
-	run("--read", "serializable", "--rate", "200/s")
-	process := "$(cat " + dir + "/*/pid.{node})"
-	r := run("--pause", "kill -STOP "+process, "--resume", "kill -CONT "+process, "-d", "3s", "--fault", "pause leader at 500ms for 1500ms")
-	if f := r.Faults[0]; f.Skipped != "" || f.Unavailable < int64(400*time.Millisecond) {
-		t.Errorf("%+v", f)
-	}
-	client, err := clientv3.New(clientv3.Config{Endpoints: local.Endpoints(), Logger: zap.NewNop()})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer client.Close()
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
-	if left, err := client.Get(ctx, "", clientv3.WithPrefix(), clientv3.WithCountOnly()); err != nil || left.Count > 0 {
-		t.Errorf("%+v keys are left behind, %v", left, err)
-	}
-}
-
-// TestNATS: a stream of three replicas loses its leader.
-func TestNATS(t *testing.T) {
-	withServers(t)
-	r := measured(t, "run", "--start", "nats:3", "--dir", t.TempDir(), "--clients", "8", "--warmup", "200ms", "-d", "3s",
-		"--fault", "crash leader at 500ms for 1s")[0]
-	if r.Faults[0].Skipped != "" || r.Faults[0].Unavailable == 0 {
-		t.Errorf("%+v", r.Faults[0])
-	}
-}
-
 // TestNATSWithoutLeader: a server that answers is not called silent because its stream has no leader.
 func TestNATSWithoutLeader(t *testing.T) {
 	withServers(t)
@@ -157,16 +131,20 @@ func TestNATSWithoutLeader(t *testing.T) {
 	}
 }
 
-// TestZooKeeper: an ensemble of three loses its leader; its own scripts start the servers.
-func TestZooKeeper(t *testing.T) {
-	const debian = "/usr/share/zookeeper/bin"
-	t.Setenv("PATH", os.Getenv("PATH")+string(os.PathListSeparator)+debian)
-	if _, err := exec.LookPath("zkServer.sh"); err != nil {
-		t.Skipf("there is no ZooKeeper to measure: %v: Debian has the package zookeeper", err)
+// TestStart crashes the leader of servers that --start has started. TestEtcdCrash covers etcd.
+func TestStart(t *testing.T) {
+	if !*full {
+		t.Skip("make conformance runs this test")
 	}
-	r := measured(t, "run", "--start", "zookeeper:3", "--dir", t.TempDir(), "--clients", "8", "--warmup", "200ms", "-d", "3s",
-		"--fault", "crash leader at 500ms for 1s")[0]
-	if r.Faults[0].Skipped != "" || r.Faults[0].Unavailable == 0 {
-		t.Errorf("%+v", r.Faults[0])
+	withServers(t)
+	for _, s := range []*system{natsSystem, zooKeeperSystem} {
+		t.Run(s.name, func(t *testing.T) {
+			needProgram(t, s.program)
+			r := measured(t, "run", "--start", s.name+":3", "--dir", t.TempDir(), "--clients", "8", "--warmup", "200ms", "-d", "3s",
+				"--fault", "crash leader at 500ms for 1s")[0]
+			if r.Faults[0].Skipped != "" || r.Faults[0].Unavailable == 0 {
+				t.Errorf("%+v", r.Faults[0])
+			}
+		})
 	}
 }
