@@ -39,7 +39,8 @@ type safety struct {
 
 // Timeouts and intervals of the preflight.
 const (
-	preflightLimit = 5 * time.Second  // for each step
+	preflightLimit = 5 * time.Second  // for each step that only asks a server
+	electionLimit  = 12 * time.Second // for each step that needs a leader; a NATS election takes up to 9 s
 	startingLimit  = 60 * time.Second // for each step, if the servers are still starting
 	requestLimit   = 2 * time.Second  // for one attempt
 	preflightPause = 50 * time.Millisecond
@@ -70,8 +71,7 @@ func (c *Cluster) Preflight(ctx context.Context) error {
 
 // retry repeats one step of the preflight until it succeeds, the cluster refuses it, or its time is
 // up. It prefers an error from the server to a timeout, which says less.
-func (c *Cluster) retry(ctx context.Context, step func(context.Context) error) error {
-	limit := preflightLimit
+func (c *Cluster) retry(ctx context.Context, limit time.Duration, step func(context.Context) error) error {
 	if c.opts.Safety.Starting {
 		limit = startingLimit
 	}
@@ -105,7 +105,7 @@ func (c *Cluster) retry(ctx context.Context, step func(context.Context) error) e
 // state for the health check. Members that are down are allowed, unless they are still starting.
 func (c *Cluster) checkMembers(ctx context.Context) error {
 	var members []smr.Member
-	err := c.retry(ctx, func(ctx context.Context) (err error) {
+	err := c.retry(ctx, preflightLimit, func(ctx context.Context) (err error) {
 		if members, err = surveyOf(ctx, c.opts.Service); err != nil {
 			return fmt.Errorf("cannot reach the cluster: %w; check --endpoints and the credentials", err)
 		}
@@ -174,7 +174,7 @@ func (c *Cluster) checkPermissions(ctx context.Context) error {
 		{"delete", func(ctx context.Context) error { return s.Remove(ctx, prefix) }},
 		{"prepare", func(ctx context.Context) error { return prepare(ctx, c.opts.Service) }},
 	} {
-		if err := c.retry(ctx, step.do); err != nil {
+		if err := c.retry(ctx, electionLimit, step.do); err != nil {
 			return fmt.Errorf("cannot %s keys with the prefix %s: %w", step.verb, prefix, err)
 		}
 	}

@@ -132,7 +132,7 @@ func (c *Cluster) checkQuota(ctx context.Context) error {
 		return nil
 	}
 	var space smr.Space
-	switch err := c.retry(ctx, func(ctx context.Context) (err error) { space, err = limited.Space(ctx); return err }); {
+	switch err := c.retry(ctx, preflightLimit, func(ctx context.Context) (err error) { space, err = limited.Space(ctx); return err }); {
 	case errors.Is(err, smr.ErrRefused): // a user with few permissions can still run a benchmark
 		q.unknown = fmt.Sprintf("the run was not kept below the quota, because it could not be read: %v", err)
 		return nil
