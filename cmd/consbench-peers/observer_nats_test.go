@@ -27,7 +27,8 @@ func configureNATS(d *deployment, n node) ([]string, error) {
 	}
 	limit := ""
 	if d.quota > 0 {
-		limit = fmt.Sprint(", max_file_store: ", d.quota)
+		// A run's stream reserves only a part of the store, and that part is the run's quota.
+		limit = fmt.Sprint(", max_file_store: ", 4*d.quota)
 	}
 	file := filepath.Join(n.dir, "nats.conf")
 	return []string{"--config=" + file}, os.WriteFile(file, fmt.Appendf(nil, `server_name: %s
