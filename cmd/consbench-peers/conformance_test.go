@@ -7,7 +7,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"math"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -228,12 +227,12 @@ func (t *trial) wantText(r report, pattern string) {
 	}
 }
 
-// wantCount compares one of our counts with the servers'. The tolerance covers the requests that
-// check the cluster before and after the run.
-func (t *trial) wantCount(what string, ours, theirs float64) {
+// wantCount compares one of our counts with the servers'. A failed attempt may or may not have
+// reached a server. The tolerance covers the requests that check the cluster before and after the run.
+func (t *trial) wantCount(what string, succeeded, failed uint64, theirs float64) {
 	t.Helper()
-	t.Logf("%s: consbench reports %.0f, the servers counted %.0f", what, ours, theirs)
-	if math.Abs(ours-theirs) > 25+0.02*ours {
+	t.Logf("%s: consbench reports %d and %d failed attempts, the servers counted %.0f", what, succeeded, failed, theirs)
+	if tolerance := 25 + 0.02*float64(succeeded); theirs < float64(succeeded)-tolerance || theirs > float64(succeeded+failed)+tolerance {
 		t.Errorf("the counts of %s differ", what)
 	}
 }
@@ -260,15 +259,19 @@ func healthy(reads bool, load ...string) func(*trial) {
 		if r.Sent == nil {
 			t.Fatal("the result does not say what was sent")
 		}
-		probe, preload := r.Sent.Probe, r.Sent.Preload
-		ours := counts{writes: float64(probe.Writes + preload.Writes), reads: float64(probe.Reads + preload.Reads)}
-		if reads {
-			ours.reads += float64(r.Commands.Acknowledged)
-		} else {
-			ours.writes += float64(r.Commands.Acknowledged)
+		var succeeded struct{ writes, reads uint64 }
+		failedWrites, failedReads := r.Sent.Load.FailedWrites, r.Sent.Load.FailedReads
+		for _, o := range []result.Operations{r.Sent.Probe, r.Sent.Preload} {
+			succeeded.writes, failedWrites = succeeded.writes+o.Writes-o.FailedWrites, failedWrites+o.FailedWrites
+			succeeded.reads, failedReads = succeeded.reads+o.Reads-o.FailedReads, failedReads+o.FailedReads
 		}
-		t.wantCount("writes", ours.writes, servers.writes)
-		t.wantCount("reads", ours.reads, servers.reads)
+		if reads {
+			succeeded.reads += r.Commands.Acknowledged
+		} else {
+			succeeded.writes += r.Commands.Acknowledged
+		}
+		t.wantCount("writes", succeeded.writes, failedWrites, servers.writes)
+		t.wantCount("reads", succeeded.reads, failedReads, servers.reads)
 	}
 }
 
@@ -303,9 +306,9 @@ func oneEndpoint(node int) func(*trial) {
 // tampered damages n of the keys that contain part while the run is in progress.
 func tampered(damage func(observer, context.Context, string) error, n int, part string, args ...string) func(*trial) {
 	return func(t *trial) {
-		_, wait := t.start(append([]string{"--rate", "50/s", "-d", "2s"}, args...)...)
+		_, wait := t.start(append([]string{"--rate", "50/s", "-d", "3s"}, args...)...)
 		keys := t.awaitKeys(n+10, part)
-		time.Sleep(100 * time.Millisecond) // for the acknowledgements to arrive
+		time.Sleep(500 * time.Millisecond) // for the acknowledgements to arrive
 		var errs []error
 		for _, key := range keys[5 : 5+n] { // the first keys may belong to the preflight check
 			errs = append(errs, damage(t.observer, t.Context(), key))

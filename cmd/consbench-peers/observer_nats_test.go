@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -135,8 +136,8 @@ func (o *natsObserver) count(ctx context.Context) (func() (counts, error), error
 		written := map[string]bool{}
 		for len(routed) > 0 {
 			switch m := <-routed; {
-			case strings.HasPrefix(m.Subject, "$JS.API.STREAM.MSG.GET."), strings.HasPrefix(m.Subject, "$JS.API.DIRECT.GET."):
-				c.reads++
+			case strings.HasPrefix(m.Subject, "$JS.API.STREAM.MSG.GET.") && bytes.Contains(m.Data, []byte("last_by_subj")):
+				c.reads++ // the read-back asks by sequence number instead
 			case strings.HasPrefix(m.Subject, "consbench"):
 				written[m.Subject] = true
 			}
