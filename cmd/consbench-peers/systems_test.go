@@ -121,7 +121,8 @@ func TestNATSWithoutLeader(t *testing.T) {
 	}
 	defer client.Close()
 	var m smr.Member
-	for attempt := 0; attempt < 16 && m.Name == ""; attempt++ { // it is still starting
+	for attempt := 0; attempt < 300 && (m.ID == "" || m.Err != nil); attempt++ { // it is still starting
+		time.Sleep(100 * time.Millisecond)
 		ctx, cancel := context.WithTimeout(t.Context(), 500*time.Millisecond)
 		m = client.Members(ctx)[0]
 		cancel()
