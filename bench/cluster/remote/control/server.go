@@ -61,9 +61,9 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	s.busy = make(chan struct{}, 1)
 	var calls sync.WaitGroup
 	defer calls.Wait()
-	defer context.AfterFunc(ctx, func() { l.Close() })()
 	limit := rejectlog.Limit{All: maxCalls, Each: maxCallsOf}
 	l = limit.Listener(l, s.refused)
+	defer context.AfterFunc(ctx, func() { l.Close() })()
 	for {
 		c, err := l.Accept()
 		switch {
