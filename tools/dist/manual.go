@@ -17,6 +17,7 @@ import (
 
 // manual is the completions and the manual pages, made from the commands themselves.
 func manual(when time.Time) (files []file, err error) {
+	os.Args[0] = "consbench" // the commands take their name from the running program
 	root := cmd.Command([]smr.Protocol{raft.Protocol, paxos.Multi, paxos.Basic}, io.Discard, io.Discard)
 	for _, shell := range []struct {
 		script string
