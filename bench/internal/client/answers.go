@@ -22,6 +22,7 @@ func (w *Worker) answers(now smr.Time) smr.Time {
 			done = w.done(now, uint16(from), session, seq, result, true) || done
 			continue
 		}
+		w.count(now)
 		switch a := command.ReadAnswer(data); a.Status {
 		case command.Serving:
 			w.serving(now, uint16(a.From), a.Term)
@@ -81,23 +82,9 @@ func (w *Worker) done(now smr.Time, from uint16, of uint32, seq, result uint64, 
 	}
 	g := &w.groups[s.group]
 	if known {
-		if from != g.to && from != 0 && !w.Leaderless {
-			g.to = from // This replica is the leader, even if an earlier timeout suggested otherwise.
-		}
-		if g.to == o.to {
-			g.heard, g.redirects, g.silent, g.probes = now, 0, false, 0
-		}
 		g.usual += (now - o.last - g.usual) / 8
-		if by := int(cmp.Or(from, o.to)); by < len(w.unserved) {
-			w.retries.acknowledged(now, by, o)
-			if w.unserved[by] != 0 {
-				w.ledger.Terms = append(w.ledger.Terms, FirstCommit{Term: w.unserved[by], Leader: smr.NodeID(by), At: now})
-				w.unserved[by] = 0
-			}
-		}
-		if r := &w.alike; r.intended != o.intended || r.first != o.first || r.measured != o.measured {
-			w.count(now)
-			r.intended, r.first, r.measured = o.intended, o.first, o.measured
+		if r := &w.alike; r.group != g || r.intended != o.intended || r.first != o.last || r.from != from || o.repeated || r.first != o.first || r.measured != o.measured {
+			w.beginAlike(now, from, g, o)
 		}
 		w.alike.n++
 		if o.key != 0 {
@@ -137,13 +124,38 @@ func (w *Worker) abandon(now smr.Time, n int, session uint32, seq uint64) {
 	}
 }
 
-// alike counts consecutive responses whose commands have the same intended and first send
-// times. A closed loop produces many of them, and recording them together saves most of the
+// alike counts consecutive responses from one replica whose commands have the same intended
+// and send times. A closed loop produces many of them, and recording them together saves most of the
 // work.
 type alike struct {
 	intended, first smr.Time
 	n               int
+	group           *group // nil if the next response starts a new series
+	from            uint16 // the replica that responded
 	measured        bool
+}
+
+// beginAlike starts a series of alike responses with that to the command in o. It records what
+// the response shows about its replica, to which the rest of the series would add nothing.
+func (w *Worker) beginAlike(now smr.Time, from uint16, g *group, o *slot) {
+	w.count(now)
+	w.alike = alike{intended: o.intended, first: o.first, group: g, from: from, measured: o.measured}
+	if o.repeated || o.first != o.last {
+		w.alike.group = nil
+	}
+	if from != g.to && from != 0 && !w.Leaderless {
+		g.to = from // This replica is the leader, even if an earlier timeout suggested otherwise.
+	}
+	if g.to == o.to {
+		g.heard, g.redirects, g.silent, g.probes = now, 0, false, 0
+	}
+	if by := int(cmp.Or(from, o.to)); by < len(w.unserved) {
+		w.retries.acknowledged(now, by, o)
+		if w.unserved[by] != 0 {
+			w.ledger.Terms = append(w.ledger.Terms, FirstCommit{Term: w.unserved[by], Leader: smr.NodeID(by), At: now})
+			w.unserved[by] = 0
+		}
+	}
 }
 
 // count records the responses collected in w.alike.
@@ -153,7 +165,8 @@ func (w *Worker) count(now smr.Time) {
 	if n == 0 {
 		return
 	}
-	r.n = 0
+	r.n, r.group = 0, nil
+	w.retries.budget.earn(n - 1) // beginAlike has accounted for the first one
 	response := now - r.intended
 	if r.measured {
 		w.ledger.Acknowledged += uint64(n)

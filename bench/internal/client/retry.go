@@ -29,6 +29,9 @@ func newBudget(size int) budget {
 	return budget{tokens: capacity, capacity: capacity}
 }
 
+// earn adds the tokens for n acknowledged commands.
+func (b *budget) earn(n int) { b.tokens = min(b.tokens+n, b.capacity) }
+
 // take pays for one retry, or reports false if there are too few tokens.
 func (b *budget) take() bool {
 	if b.extra > 0 {
@@ -83,7 +86,8 @@ func (r *retries) acknowledged(now smr.Time, by int, o *slot) {
 		}
 		return
 	}
-	b.tokens, b.extra = min(b.tokens+1, b.capacity), 0
+	b.earn(1)
+	b.extra = 0
 	if now > p.timed {
 		wait := now - max(p.timed, o.last)
 		if wait >= r.timeout {

@@ -114,6 +114,7 @@ func (r *Replica) propose(now smr.Time) {
 // batch returns the size of the next batch in r.inbound. It exceeds limit bytes only if it
 // has a single command. It is 0 if all commands were retries that are already applied.
 func (r *Replica) batch(limit int) (bytes, commands int) {
+	filtered := r.retries != nil
 	for bytes < len(r.inbound) && commands < r.Batch {
 		session, seq, size, plain := command.Plain(r.inbound[bytes:])
 		if !plain {
@@ -126,7 +127,7 @@ func (r *Replica) batch(limit int) (bytes, commands int) {
 		if commands > 0 && bytes+size > limit {
 			break
 		}
-		if r.retries != nil && r.isApplied(session, seq) {
+		if filtered && r.isApplied(session, seq) {
 			if commands > 0 {
 				break
 			}
