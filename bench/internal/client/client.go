@@ -376,9 +376,11 @@ func (w *Worker) open1(i int, intended, now smr.Time) {
 		s.at = 0
 	}
 	measured := w.Measured.Has(intended)
-	w.slots[n] = slot{intended: intended, first: smr.Never, fate: waiting, measured: measured, queued: w.slots[n].queued}
+	// Assign field by field, because a composite literal would be built separately and copied.
+	o := &w.slots[n]
+	o.intended, o.first, o.last, o.to = intended, smr.Never, 0, 0
+	o.fate, o.measured, o.silences, o.repeated = waiting, measured, 0, false
 	if w.keys != nil {
-		o := &w.slots[n]
 		o.key = uint32(w.keys.Next()) + 1
 		o.op = w.operation(command.Command{Session: uint32(i*w.Workers + w.Worker), Seq: s.next - 1}.ID())
 		o.expect = w.values[o.key-1]

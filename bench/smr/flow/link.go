@@ -154,7 +154,7 @@ func (l *Link) measure(now smr.Time, m *message, bytes uint64) {
 		l.setChunk(rate.bytesIn(l.chunkTime))
 		l.window, l.limited = min(max(rate.bytesIn(wanted), 2*l.chunk), l.maxWindow), true
 	}
-	if queued > l.target {
+	if queued > l.target || l.window == l.maxWindow && l.chunk == l.maxChunk {
 		return
 	}
 	// The bytes delivered per round trip are a lower bound on the capacity. After a loss, the reply
