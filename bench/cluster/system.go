@@ -3,6 +3,7 @@ package cluster
 import (
 	"errors"
 
+	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/wal"
@@ -74,6 +75,13 @@ type Fault struct {
 type Ahead interface {
 	// Ahead returns how much notice the system needs.
 	Ahead() smr.Time
+}
+
+// Administrator is implemented by a system that can transfer leadership or change its membership.
+type Administrator interface {
+	// Request passes a request to a replica that is live. It does not wait for the outcome, which
+	// shows in [System.Replicas]. It returns an error if the request could not be delivered.
+	Request(smr.NodeID, replica.Request) error
 }
 
 // ErrUnsupported is returned by Inject for a fault that the system does not support.

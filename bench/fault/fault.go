@@ -34,6 +34,14 @@ const (
 	ClockDrift
 	ClockJump
 	CPUSlow
+
+	// Operations; see [Verb.Operation].
+	Transfer
+	Add
+	AddLearner
+	Promote
+	Remove
+	Replace
 )
 
 // shape is the kind of target that a verb takes.
@@ -87,7 +95,20 @@ var verbs = [...]verbInfo{
 	ClockDrift:  {name: "clock drift", amount: aSignedPercent},
 	ClockJump:   {name: "clock jump", amount: aSignedTime, instant: true},
 	CPUSlow:     {name: "cpu slow", amount: aFactor},
+	Transfer:    {name: "transfer", instant: true},
+	Add:         {name: "add", instant: true},
+	AddLearner:  {name: "add learner", instant: true},
+	Promote:     {name: "promote", instant: true},
+	Remove:      {name: "remove", instant: true},
+	Replace:     {name: "replace", instant: true},
 }
+
+// Operation reports whether the verb is a planned operation instead of a fault: a leadership
+// transfer or a membership change.
+func (v Verb) Operation() bool { return v >= Transfer }
+
+// ChangesMembers reports whether the verb is a membership change.
+func (v Verb) ChangesMembers() bool { return v > Transfer }
 
 func (v Verb) String() string {
 	if int(v) < len(verbs) {
@@ -210,6 +231,9 @@ type Fault struct {
 	Arrow  Arrow    // NoLink if the fault has only a Target
 	To     Target   // destination of a link
 	Groups []Target // partition: the groups; a single group is separated from all other replicas
+
+	With smr.NodeID // replace: the new replica; None until [Plan] has numbered it
+	In   string     // add, add learner, replace: the region of the new replica; empty for the default
 
 	At          smr.Time // start of the first occurrence
 	Every       smr.Time // interval between occurrences; 0 means once

@@ -131,6 +131,7 @@ type Run struct {
 	Sent         *Sent       `json:"sent,omitempty"`      // operations sent to an external cluster
 
 	Faults        []Fault        `json:"faults"`
+	Operations    []Operation    `json:"operations,omitempty"`
 	Elections     []Election     `json:"elections"`
 	Distributions *Distributions `json:"distributions,omitempty"` // over the elections caused by faults
 	Unavailable   int64          `json:"unavailable_ns"`

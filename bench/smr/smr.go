@@ -79,8 +79,22 @@ type Config struct {
 	// ID identifies this replica.
 	ID NodeID
 
-	// Peers lists all members of the cluster in ascending order, including ID.
+	// Peers lists all replicas in ascending order, including ID. They are all voters, unless
+	// Reconfigures is set.
 	Peers []NodeID
+
+	// Reconfigures is set if the membership may change (see [Reconfigurer]). Peers must then be
+	// numbered from 1 without gaps. If it is not set, a core must behave exactly as if it had no
+	// support for membership changes.
+	Reconfigures bool `json:",omitempty"`
+
+	// Spares is the number of replicas at the end of Peers that are not members at first. They run
+	// like the others, and wait until a leader adds them. It requires Reconfigures.
+	Spares int `json:",omitempty"`
+
+	// Alpha is the number of slots after which a membership change takes effect under
+	// [ChangeAfterAlpha]. Zero means [DefaultAlpha]. See [Config.EffectiveAlpha].
+	Alpha int `json:",omitempty"`
 
 	// Seed initializes the core's random number generator. It differs for each replica and
 	// each incarnation.
@@ -157,14 +171,14 @@ func (c *Config) Spare() int { return c.Retain / 16 }
 // data of one entry is at most MaxFrame - Overhead bytes.
 const Overhead = 256
 
-// Quorums returns the effective quorum sizes for phase 1 and phase 2.
+// Quorums returns the effective quorum sizes for phase 1 and phase 2 in the initial membership.
 func (c *Config) Quorums() (q1, q2 int) {
 	q1, q2 = c.Q1, c.Q2
 	if q1 == 0 {
-		q1 = len(c.Peers)/2 + 1
+		q1 = c.InitialVoters()/2 + 1
 	}
 	if q2 == 0 {
-		q2 = len(c.Peers)/2 + 1
+		q2 = c.InitialVoters()/2 + 1
 	}
 	return q1, q2
 }
@@ -205,6 +219,14 @@ type Protocol struct {
 	// ReadModes lists the supported read modes besides [ReadLog]. If a mode needs a read index,
 	// the protocol's cores must implement [ReadIndexer].
 	ReadModes []ReadMode
+
+	// Changes says when a membership change takes effect. If it is not [NoChanges], the protocol's
+	// cores must implement [Reconfigurer].
+	Changes ChangeRule
+
+	// Transfers is true if a leader can hand over to another replica. The protocol's cores must
+	// then implement [Transferer].
+	Transfers bool
 
 	// CannotSurvive lists the faults that the protocol is not designed to tolerate. The
 	// check command and the conformance suite do not inject them.
@@ -386,169 +408,6 @@ type Voter interface {
 	// Vote returns the core's current term and the replica that it voted for in that term. The
 	// replica is None if the core has not voted.
 	Vote() (term uint64, to NodeID)
-}
-
-// SyncKind states why the records of a Ready must become durable. A storage model can
-// assign a different latency to each kind.
-type SyncKind uint8
-
-// The sync kinds.
-const (
-	SyncNone     SyncKind = iota // the sync can wait, for example if only the commit index changed
-	SyncEntries                  // entries must be durable before they are acknowledged
-	SyncVote                     // a vote or promise must be durable before it is granted
-	SyncCampaign                 // the replica's own candidacy must be durable before it is announced
-)
-
-// Record is one record of the write-ahead log.
-type Record struct {
-	// Head and Body form the record. The log stores only their concatenation.
-	//
-	// The invariant checker reads Body to learn which entries a replica has accepted, and
-	// verifies that a quorum accepted each committed entry. It can read only entries that were
-	// encoded by bench/smr/window, the package that implements an in-memory log. With any
-	// other encoding, it skips that check.
-	Head, Body []byte
-
-	// Place optionally says where Body is stored in an [arena.Block], which is a
-	// reference-counted buffer. The log can then take a reference to the block instead of
-	// copying Body. If Place is zero, Body is valid only until the next call on the core.
-	Place arena.Place
-}
-
-// Frame is one encoded message to a peer.
-type Frame struct {
-	// To is the recipient. It must be another member of the cluster.
-	To NodeID
-
-	// Kind determines how reports count the message.
-	Kind Kind
-
-	// Head and Body form the message. Their concatenation must be between 1 and
-	// Config.MaxFrame bytes long. Messages that carry the same entries to several peers can
-	// share one Body. The transport checksums only Head, so Body must carry its own checksums.
-	// Entries that were encoded by package bench/smr/window already include them.
-	Head, Body []byte
-
-	// Place optionally says where Body is stored in an [arena.Block], which is a
-	// reference-counted buffer. Code in the same process that is given the Frame can then take
-	// a reference to the block instead of copying Body. See also [Record].
-	Place arena.Place
-}
-
-// Entry is one committed entry of the replicated log.
-type Entry struct {
-	// Index is the entry's position in the log, starting at 1.
-	Index uint64
-
-	// Tag is the tag passed to Propose if this replica proposed the entry, and otherwise 0.
-	Tag Tag
-
-	// Sum is the CRC-32C checksum of Data.
-	Sum uint32
-
-	// Data holds a batch of client commands. It is empty for a no-op.
-	Data []byte
-}
-
-// Ready holds the output of a core: the work that the driver must do next.
-type Ready struct {
-	// Number identifies this Ready in later calls to Persisted. It must increase with each
-	// Ready that has Records, and must be 0 if there are none.
-	Number uint64
-
-	// Sync says why the Records must be written. A simulated disk can use a different latency
-	// for each SyncKind.
-	Sync SyncKind
-
-	// Records must be appended to the write-ahead log, in order.
-	Records []Record
-
-	// Baseline is true if the records of this Ready form a checkpoint. (The field has nothing
-	// to do with the baselines of consbench gate.) A checkpoint and the latest snapshot
-	// together hold everything that the core needs to recover. Once the checkpoint is durable,
-	// the log may discard all earlier records.
-	Baseline bool
-
-	// Frames lists the messages to send, in order. The driver sends them without waiting
-	// for Records to become durable.
-	Frames []Frame
-
-	// Committed lists the entries to apply to the state machine. They are in index order and
-	// have no gaps. The first one directly follows the entry that was last returned, or the
-	// snapshot that was last restored.
-	Committed []Entry
-
-	// Lost lists the proposals that this replica made but whose outcome it can no longer
-	// determine. Clients retry the commands in those proposals. Each accepted proposal must
-	// appear exactly once, in either Committed or Lost, unless the replica crashes first.
-	Lost []Tag
-
-	// Reads lists the results of read requests (see [ReadIndexer]), in the order of their tags.
-	Reads []ReadResult
-
-	// SnapshotTo lists the peers that need a snapshot, because the entries they are missing
-	// are no longer in the in-memory log. The core lists such a peer in every Ready until that
-	// peer has caught up.
-	SnapshotTo []NodeID
-
-	// Leader is the leader known to this replica, or None. In a leaderless protocol, it is
-	// the replica whose value was chosen last.
-	Leader NodeID
-
-	// Events lists the election events since the previous Ready.
-	Events []Event
-
-	// Deadline is the time at which the driver must next call Tick, or Never.
-	Deadline Time
-
-	// More is true if the core has more output than it put in this Ready. The driver then
-	// calls Ready again immediately.
-	More bool
-}
-
-// Reset empties rd but keeps the capacity of its slices. A core calls it at the start of
-// its Ready method.
-func (rd *Ready) Reset() {
-	clear(rd.Records)
-	clear(rd.Frames)
-	clear(rd.Committed)
-	// Assign field by field, because a composite literal would be built separately and
-	// copied.
-	rd.Records, rd.Frames, rd.Committed = rd.Records[:0], rd.Frames[:0], rd.Committed[:0]
-	rd.Lost, rd.Reads, rd.SnapshotTo, rd.Events = rd.Lost[:0], rd.Reads[:0], rd.SnapshotTo[:0], rd.Events[:0]
-	rd.Number, rd.Sync, rd.Baseline, rd.Leader, rd.Deadline, rd.More = 0, SyncNone, false, None, Never, false
-}
-
-// EventType identifies a step of an election, as seen by one replica.
-type EventType uint8
-
-// The event types. Term and Node refer to the fields of [Event].
-const (
-	TimedOut    EventType = iota // The election timer expired. If pre-vote is enabled, the pre-vote starts next.
-	Campaign                     // The replica became a candidate for Term and is requesting votes.
-	Elected                      // The replica won the election for Term.
-	Following                    // The replica received its first message from Node, the leader of Term.
-	SteppedDown                  // The replica stopped being the leader or a candidate of Term.
-	Serving                      // The leader of Term knows that all entries from earlier terms are committed.
-)
-
-var eventNames = [...]string{"timed-out", "campaign", "elected", "following", "stepped-down", "serving"}
-
-// String returns the event type's name, such as "stepped-down".
-func (t EventType) String() string {
-	if int(t) < len(eventNames) {
-		return eventNames[t]
-	}
-	return "event(" + strconv.Itoa(int(t)) + ")"
-}
-
-// Event records a step of an election on the replica that reports it.
-type Event struct {
-	Type EventType
-	Time Time   // when the step happened
-	Term uint64 // the term or ballot
-	Node NodeID // the leader that the event refers to, or None
 }
 
 // Role is a replica's current role in its protocol.

@@ -2,6 +2,7 @@ package local
 
 import (
 	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -9,6 +10,15 @@ import (
 // retries.
 func (c *Cluster) Propose(id smr.NodeID, session uint32, payload []byte) {
 	c.Submit(id, command.Command{Session: session}, payload)
+}
+
+// Request implements [cluster.Administrator].
+func (c *Cluster) Request(id smr.NodeID, r replica.Request) error {
+	if n := c.nodes[id-1]; n.current != nil {
+		c.driver.Do(int(id-1), func() { n.current.Request(r) })
+		c.driver.Waker(int(id - 1)).Wake()
+	}
+	return nil
 }
 
 // Submit puts a command into the mailbox of replica id.

@@ -16,6 +16,10 @@ type Board struct {
 	commit  atomic.Uint64
 	applied atomic.Uint64
 	chose   atomic.Int64 // when it last responded to a command that it proposed
+
+	serving  atomic.Int64
+	received atomic.Uint64
+	members  atomic.Pointer[Members] // nil unless the membership may change
 }
 
 // View is a copy of a Board. Its fields may come from consecutive iterations.
@@ -23,11 +27,15 @@ type View struct {
 	smr.Status
 	Applied uint64
 	Chose   smr.Time
+
+	Serving  smr.Time `json:",omitzero"` // when it started to serve as the leader of Term; 0 if it does not
+	Received uint64   `json:",omitzero"` // bytes from peers in all incarnations; 0 unless the membership may change
+	Members  Members  `json:",omitzero"` // zero unless the membership may change
 }
 
 // View reads the board.
 func (b *Board) View() View {
-	return View{
+	v := View{
 		Status: smr.Status{
 			Role:   smr.Role(b.role.Load()),
 			Term:   b.term.Load(),
@@ -37,7 +45,14 @@ func (b *Board) View() View {
 		},
 		Applied: b.applied.Load(),
 		Chose:   smr.Time(b.chose.Load()),
+
+		Serving:  smr.Time(b.serving.Load()),
+		Received: b.received.Load(),
 	}
+	if m := b.members.Load(); m != nil {
+		v.Members = *m
+	}
+	return v
 }
 
 // Down resets the published status after a crash.
@@ -47,6 +62,8 @@ func (b *Board) Down() {
 	b.last.Store(0)
 	b.commit.Store(0)
 	b.applied.Store(0)
+	b.serving.Store(0)
+	b.members.Store(nil)
 }
 
 // set stores x only if it differs, because a write to a cache line shared between CPUs is
@@ -60,6 +77,9 @@ func set(v *atomic.Uint64, x uint64) {
 func (r *Replica) publish() {
 	s, b := &r.status, r.board
 	r.core.Status(s)
+	if r.admin.reconfigurer != nil {
+		r.publishMembers()
+	}
 	if x := uint32(s.Role); b.role.Load() != x {
 		b.role.Store(x)
 	}

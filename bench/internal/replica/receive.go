@@ -27,6 +27,7 @@ func (r *Replica) receive() (more bool) {
 			return false
 		}
 		bytes += m.Size()
+		r.admin.received += uint64(m.Size())
 		if r.reader != nil {
 			r.refreshLeaseClock()
 		}

@@ -101,6 +101,7 @@ type Replica struct {
 	answers  []byte
 	sorted   [][]byte // answers by client, if there are several
 	snapshot snapshotter
+	admin    admin
 
 	entries  check.Entries
 	counters Counters
@@ -148,6 +149,9 @@ func New(o Options, p Parts, b *Board, incarnation int) (*Replica, wal.Recovery,
 		return nil, recovery, fmt.Errorf("%v cannot recover: %w", r.id, err)
 	}
 	r.pacer, _ = smr.As[smr.Pacer](r.core)
+	if r.admin, err = newAdmin(r); err != nil {
+		return nil, recovery, err
+	}
 	if r.ApplyLatency > 0 {
 		r.slow = newSlowApplier(r)
 	}

@@ -96,6 +96,9 @@ func (s *State) Apply(e smr.Entry, want bool, answers []byte) ([]byte, error) {
 	}
 	s.Index = e.Index
 	s.Digest = fold(fold(s.Digest, e.Index), uint64(e.Sum)|uint64(len(e.Data))<<32)
+	if e.Membership {
+		return answers, nil
+	}
 	data := e.Data
 	if !mutant.Enabled {
 		if data, answers = s.applyPlain(data, want, answers); len(data) == 0 {

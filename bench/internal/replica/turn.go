@@ -30,6 +30,9 @@ func (r *Replica) Turn(now smr.Time) (wake smr.Time) {
 	if r.slow != nil && r.slow.applyUntil(now) {
 		r.core.Applied(r.state.Index)
 	}
+	if r.admin.pending {
+		r.administer()
+	}
 	r.propose(now)
 	if now >= r.deadline {
 		r.core.Tick(now)
@@ -141,7 +144,11 @@ func (r *Replica) poll(now smr.Time) bool {
 // announce notifies the clients if events show that this replica has started to serve as leader.
 func (r *Replica) announce(events []smr.Event) {
 	for _, e := range events {
+		if e.Type == smr.SteppedDown {
+			r.board.serving.Store(0)
+		}
 		if e.Type == smr.Serving {
+			r.board.serving.Store(int64(max(r.now, 1)))
 			r.notify(command.Answer{Status: command.Serving, From: uint32(r.id), Term: e.Term})
 		}
 	}

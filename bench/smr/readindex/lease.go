@@ -13,35 +13,42 @@ func (t *Tracker) Acknowledged(from int, sentAt smr.Time) {
 	p.leaseEnd = max(p.leaseEnd, sentAt+t.leaseTime)
 }
 
+// EndLease makes the leader of term confirm every read with a round from now on. The leader calls it
+// before it asks another replica to take over. That request overrides the voters' refusal to vote,
+// and it can arrive at any later time, so no lease is safe again in this term. EndLease does nothing
+// if t is nil.
+func (t *Tracker) EndLease(term uint64) {
+	if t != nil {
+		t.leaseless = term
+	}
+}
+
 // holdsLease reports whether no other leader can have been elected by now. The leader counts itself,
 // because it steps down, and so gives up the lease, before it votes for another replica.
 func (t *Tracker) holdsLease(now smr.Time) bool {
-	if !t.Leases() {
+	if !t.Leases() || t.leaseless == t.term {
 		return false
 	}
-	voters := 1
+	var voters smr.Set
 	for i := range t.members {
-		if now < t.members[i].leaseEnd {
-			voters++
+		if i == t.self || now < t.members[i].leaseEnd {
+			voters.Add(i)
 		}
 	}
-	return voters >= t.quorum
+	return t.quorum.Reached(voters)
 }
 
 // LeaseEnd implements [smr.Leaseholder]. It returns 0 if t is nil.
-func (t *Tracker) LeaseEnd() (end smr.Time) {
-	if !t.Leases() {
+func (t *Tracker) LeaseEnd() smr.Time {
+	if !t.Leases() || t.leaseless == t.term {
 		return 0
 	}
-	if t.holdsLease(smr.Never) {
-		return smr.Never
-	}
-	for i := range t.members {
-		if until := t.members[i].leaseEnd; until > end && t.holdsLease(until-1) {
-			end = until
+	return t.quorum.Until(func(i int) smr.Time {
+		if i == t.self {
+			return smr.Never
 		}
-	}
-	return end
+		return t.members[i].leaseEnd
+	})
 }
 
 // Withholds reports whether a replica must refuse to vote, because a lease may depend on it. The

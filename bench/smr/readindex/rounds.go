@@ -27,7 +27,7 @@ func (t *Tracker) lead(now smr.Time, commit uint64, rd *smr.Ready) {
 	}
 	m := message{typ: msgConfirm, term: t.term, number: t.round}
 	for i := range t.members {
-		if i != t.self && t.sendPaced(now, &t.members[i], &m, rd) {
+		if i != t.self && t.quorum.Counts(i) && t.sendPaced(now, &t.members[i], &m, rd) {
 			t.roundOpen = false
 		}
 	}
@@ -45,13 +45,13 @@ func (t *Tracker) joinRound(requests []request, commit uint64) {
 
 // confirmed reports whether a quorum has answered the given round or a later one.
 func (t *Tracker) confirmed(round uint64) bool {
-	voters := 1 // the leader
+	var voters smr.Set
 	for i := range t.members {
-		if t.members[i].pacer.answered >= round {
-			voters++
+		if i == t.self || t.members[i].pacer.answered >= round {
+			voters.Add(i)
 		}
 	}
-	return voters >= t.quorum
+	return t.quorum.Reached(voters)
 }
 
 // answerRound answers a peer's round, unless this replica may have voted in a later term. A

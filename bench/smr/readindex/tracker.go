@@ -28,14 +28,16 @@ type Tracker struct {
 	self        int
 	nonVoter    bool
 	incarnation uint64
-	quorum      int      // the number of voters that confirm a leader, including the leader
-	timeout     smr.Time // how long a request may wait
+	quorum      smr.Quorum // the voters that confirm a leader, who may include the leader
+	timeout     smr.Time   // how long a request may wait
 	leaseTime   smr.Time
 	withholdFor smr.Time // how long a voter refuses to vote after hearing from a leader
 
 	members []member
 	term    uint64     // View.Term at the last Ready
 	leader  smr.NodeID // View.Leader at the last Ready
+
+	leaseless uint64 // the last term in which this replica has given up leases; see EndLease
 
 	round     uint64 // leader: the newest round of this term
 	roundOpen bool   // leader: that round has not been sent to anyone, so new requests may join it
@@ -70,10 +72,9 @@ func New(cfg *smr.Config) *Tracker {
 	if !cfg.ReadMode.NeedsIndex() {
 		return nil
 	}
-	q1, _ := cfg.Quorums()
 	t := &Tracker{
 		mode: cfg.ReadMode, self: cfg.Position(cfg.ID), nonVoter: cfg.NonVoter, incarnation: cfg.Seed,
-		quorum:  len(cfg.Peers) - q1 + 1,
+		quorum:  cfg.ConfirmationQuorum(cfg.InitialMembership()),
 		timeout: 2 * cfg.ElectionMax, leaseTime: cfg.LeaseTime(), withholdFor: cfg.ElectionMin,
 		members: make([]member, len(cfg.Peers)),
 	}
@@ -81,6 +82,14 @@ func New(cfg *smr.Config) *Tracker {
 		t.members[i] = member{id: id, pacer: newPacer(cfg)}
 	}
 	return t
+}
+
+// SetQuorum changes the replicas that confirm a leader and support its lease. It applies to waiting
+// requests too. It does nothing if t is nil.
+func (t *Tracker) SetQuorum(q smr.Quorum) {
+	if t != nil {
+		t.quorum = q
+	}
 }
 
 // Request implements smr.ReadIndexer.RequestRead. It panics if t is nil.

@@ -92,6 +92,18 @@ func (c *Contacts) Within(now, span smr.Time) int {
 	return n
 }
 
+// Loses returns the time at which the replicas that were heard from within the last span, including
+// this one, will stop being a quorum if no more messages arrive. It returns smr.Never if this replica
+// is a quorum by itself.
+func (c *Contacts) Loses(q *smr.Quorum, span smr.Time) smr.Time {
+	return q.Until(func(i int) smr.Time {
+		if i == c.self {
+			return smr.Never
+		}
+		return c.last[i] + span
+	})
+}
+
 // LosesQuorum returns the time at which Within(now, span) will drop below quorum if no more
 // messages arrive. It returns smr.Never if quorum is 1.
 func (c *Contacts) LosesQuorum(quorum int, span smr.Time) smr.Time {

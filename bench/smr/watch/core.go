@@ -186,7 +186,7 @@ func written(slots []Slot, rd *smr.Ready) []Slot {
 			if err != nil {
 				break
 			}
-			slots = append(slots, Slot{Index: e.Index, Ballot: e.Ballot, Sum: e.Sum, Data: e.Data})
+			slots = append(slots, Slot{Index: e.Index, Ballot: e.Ballot, Sum: e.Sum, Data: e.Data, Membership: e.Membership})
 			run = rest
 		}
 	}

@@ -90,4 +90,6 @@ type Slot struct {
 	Ballot uint64 // the term or ballot
 	Sum    uint32 // the CRC-32C checksum of Data
 	Data   []byte // nil in a Started event
+
+	Membership bool // Data is an encoded [smr.Membership]; false in a Started event
 }

@@ -28,8 +28,12 @@ import (
 //	+--------+--------+-------+-------+-------+-------+---- - -
 //
 // The size field is the length of data in bytes, sum is the CRC-32C of data, and check is
-// the CRC-32C of the first 24 bytes. The flags field must be zero.
+// the CRC-32C of the first 24 bytes plus flags. The flags field is 1 if data is an encoded
+// smr.Membership, and otherwise 0.
 const HeaderSize = 32
+
+// flagMembership marks an entry that changes the membership.
+const flagMembership = 1
 
 // MaxData is the maximum size of an entry's data in bytes.
 const MaxData = 64 << 20
@@ -51,7 +55,9 @@ type Encoded struct {
 	Ballot uint64 // the term (Raft) or ballot (Paxos)
 	Index  uint64
 	Sum    uint32 // the CRC-32C of Data; [Window.Keep] computes it if it is 0
-	Data   []byte // points into the encoded bytes
+
+	Membership bool   // Data is an encoded smr.Membership
+	Data       []byte // points into the encoded bytes
 
 	// Place locates the encoded entry in an arena block. [DecodeInto] sets it for use by
 	// [Window.Keep]; [Decode] does not.
@@ -113,7 +119,8 @@ func Peek(run []byte) (e Encoded, rest []byte, err error) {
 	if size > MaxData || EncodedSize(size) > len(run) {
 		return e, nil, ErrShort
 	}
-	if binary.LittleEndian.Uint32(run[24:]) != headerCheck(run) || binary.LittleEndian.Uint32(run[28:]) != 0 {
+	flags := binary.LittleEndian.Uint32(run[28:])
+	if binary.LittleEndian.Uint32(run[24:]) != headerCheck(run)+flags || flags > flagMembership {
 		return e, nil, ErrChecksum
 	}
 	end := HeaderSize + size
@@ -127,6 +134,8 @@ func Peek(run []byte) (e Encoded, rest []byte, err error) {
 		Index:  binary.LittleEndian.Uint64(run[8:]),
 		Sum:    binary.LittleEndian.Uint32(run[20:]),
 		Data:   run[HeaderSize:end:end],
+
+		Membership: flags == flagMembership,
 	}
 	return e, run[EncodedSize(size):], nil
 }
@@ -152,16 +161,20 @@ func encode(dst []byte, e *Encoded) {
 		copy(dst[HeaderSize:], e.Data)
 	}
 	clear(dst[HeaderSize+len(e.Data):])
-	encodeHeader(dst, e.Ballot, e.Index, len(e.Data), e.Sum)
+	encodeHeader(dst, e.Ballot, e.Index, len(e.Data), e.Sum, e.Membership)
 }
 
-func encodeHeader(dst []byte, ballot, index uint64, size int, sum uint32) {
+func encodeHeader(dst []byte, ballot, index uint64, size int, sum uint32, membership bool) {
+	flags := uint32(0)
+	if membership {
+		flags = flagMembership
+	}
 	binary.LittleEndian.PutUint64(dst, ballot)
 	binary.LittleEndian.PutUint64(dst[8:], index)
 	binary.LittleEndian.PutUint32(dst[16:], uint32(size))
 	binary.LittleEndian.PutUint32(dst[20:], sum)
-	binary.LittleEndian.PutUint32(dst[24:], headerCheck(dst))
-	binary.LittleEndian.PutUint32(dst[28:], 0)
+	binary.LittleEndian.PutUint32(dst[24:], headerCheck(dst)+flags)
+	binary.LittleEndian.PutUint32(dst[28:], flags)
 }
 
 // Slot describes one entry in a Window. X is the type of the protocol's own per-entry
@@ -171,7 +184,9 @@ type Slot[X any] struct {
 	Number uint64  // the Ready.Number that last logged the entry, or 0 if none has
 	Tag    smr.Tag // the tag if this replica proposed the entry, otherwise 0
 	Sum    uint32  // the CRC-32C of the data
-	X      X
+
+	Membership bool // the data is an encoded smr.Membership
+	X          X
 
 	size  uint32      // the length of the data
 	place arena.Place // the encoded entry; the slot holds a reference to its block
@@ -357,7 +372,7 @@ func (w *Window[X]) Keep(tag smr.Tag, e *Encoded) *Slot[X] {
 	}
 	w.last = max(w.last, e.Index)
 	w.used += size
-	*slot = Slot[X]{Ballot: e.Ballot, Tag: tag, Sum: e.Sum, size: uint32(len(e.Data)), place: at}
+	*slot = Slot[X]{Ballot: e.Ballot, Tag: tag, Sum: e.Sum, Membership: e.Membership, size: uint32(len(e.Data)), place: at}
 	return slot
 }
 
@@ -379,7 +394,7 @@ func (w *Window[X]) SetBallot(i, ballot uint64) {
 	s := w.At(i)
 	at := w.memory.Take(EncodedSize(int(s.size)))
 	copy(at.Bytes(EncodedSize(int(s.size))), s.encoded())
-	encodeHeader(at.Bytes(HeaderSize), ballot, i, int(s.size), s.Sum)
+	encodeHeader(at.Bytes(HeaderSize), ballot, i, int(s.size), s.Sum, s.Membership)
 	s.place.Block.Release()
 	s.Ballot, s.Number, s.place = ballot, 0, at
 }

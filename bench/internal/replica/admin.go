@@ -1,0 +1,75 @@
+package replica
+
+import (
+	"fmt"
+
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// Request asks a leader for a leadership transfer or a membership change. A replica ignores a
+// request that it cannot carry out now, so the sender watches the [Board] and repeats it if needed.
+type Request struct {
+	// Transfer is the replica that is to take over, or None for a membership change.
+	Transfer smr.NodeID
+
+	// From and To describe a membership change. It starts only if From is the stable membership, so
+	// a late or repeated request cannot undo a later change.
+	From, To smr.Membership
+}
+
+// Members is what a replica knows about the membership; see [smr.Reconfigurer].
+type Members struct {
+	smr.Membership
+	Stable bool
+	Since  smr.Time // when Membership or Stable last changed on this replica
+}
+
+// admin is the state of a replica's leadership transfers and membership changes.
+type admin struct {
+	reconfigurer smr.Reconfigurer // nil unless the membership may change
+	request      Request
+	pending      bool    // the next iteration passes request to the core
+	members      Members // as last published
+	received     uint64  // bytes from peers in all incarnations
+}
+
+func newAdmin(r *Replica) (a admin, err error) {
+	a.received = r.board.received.Load()
+	if r.Core.Reconfigures {
+		var ok bool
+		if a.reconfigurer, ok = smr.As[smr.Reconfigurer](r.core); !ok {
+			err = fmt.Errorf("%s cannot change its membership, because its core does not implement smr.Reconfigurer", r.Protocol.Name)
+		}
+	}
+	return a, err
+}
+
+// Request queues a request for the next iteration, in place of any that is still waiting. It must
+// not be called while Turn runs.
+func (r *Replica) Request(q Request) { r.admin.request, r.admin.pending = q, true }
+
+// administer passes the waiting request to the core. A refusal needs no handling, because the
+// sender sees that nothing has changed.
+func (r *Replica) administer() {
+	a := &r.admin
+	a.pending = false
+	if to := a.request.Transfer; to != smr.None {
+		if t, ok := smr.As[smr.Transferer](r.core); ok {
+			_ = t.TransferLeadership(to)
+		}
+	} else if a.reconfigurer != nil {
+		if m, stable := a.reconfigurer.Membership(); stable && m == a.request.From {
+			_ = a.reconfigurer.Reconfigure(a.request.To)
+		}
+	}
+}
+
+// publishMembers publishes the membership and the bytes received.
+func (r *Replica) publishMembers() {
+	a := &r.admin
+	set(&r.board.received, a.received)
+	if m, stable := a.reconfigurer.Membership(); m != a.members.Membership || stable != a.members.Stable {
+		a.members = Members{m, stable, r.now}
+		r.board.members.Store(new(a.members))
+	}
+}
