@@ -33,6 +33,8 @@ type Run struct {
 	Faults   []*inject.Applied
 	Series   *measure.Series
 
+	Operations []result.Operation // as the operator recorded them; Result adds what the clients saw
+
 	From, To    smr.Time      // the measured period
 	Before      cluster.Stats // as it began
 	After       cluster.Stats // when all commands had been answered
@@ -81,6 +83,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 		},
 		Series:      r.intervals(length, &ledger),
 		Faults:      r.faultRecords(outages),
+		Operations:  r.Operations,
 		Elections:   []result.Election{},
 		Unavailable: int64(outages.Longest()),
 		Regions:     r.regions,
