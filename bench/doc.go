@@ -48,6 +48,7 @@
 //	result               result files, their metrics and the store
 //
 //	inject               applies the fault schedule to a cluster
+//	operate              carries out leadership transfers and membership changes
 //	report               terminal reports, HTML pages and exports
 //	internal/verdict     decides whether a run was correct
 //

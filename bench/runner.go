@@ -17,6 +17,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/verdict"
 	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/operate"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/watch"
@@ -34,6 +35,7 @@ type runner struct {
 	system   cluster.System
 	clients  *cluster.Clients // the system's clients
 	faults   *inject.Injector
+	operator *operate.Operator
 	report   reporter
 	abort    context.CancelCauseFunc // ends the load, with an abortError
 
@@ -149,6 +151,9 @@ func (r *runner) start(ctx context.Context) (err error) {
 	r.faults, err = inject.New(r.system, inject.Options{
 		Config: r.cfg.Config, Schedule: r.schedule, Leaderless: r.protocol.Leaderless, Note: r.note,
 	})
+	if err == nil {
+		r.operator, err = operate.New(r.system, r.operatorOptions())
+	}
 	if p, ok := r.system.(preflighter); ok && err == nil {
 		return p.Preflight(ctx)
 	}
@@ -269,6 +274,7 @@ func (r *runner) measure(ctx context.Context) error {
 		to = from
 	}
 	r.faults.Begin(from)
+	r.operator.Begin(from)
 	n.Leader = r.leader()
 	if r.tell != nil {
 		r.tell(&watch.Event{Kind: watch.Measured, At: from, Clock: from, Text: "the measured period begins"})
@@ -297,11 +303,7 @@ func (r *runner) measure(ctx context.Context) error {
 		for nextStep() <= now {
 			n.Leaders = append(n.Leaders, r.leader())
 		}
-		var overcome func() bool
-		if r.faults.AwaitsHealing() {
-			overcome = r.faults.EndOvercome
-		}
-		if _, err := r.clients.Await(ctx, min(to, r.faults.Next(), r.nextProposal(), nextStep()), overcome); err != nil {
+		if _, err := r.clients.Await(ctx, min(to, r.faults.Next(), r.operator.Next(), r.nextProposal(), nextStep()), r.poller()); err != nil {
 			n.Interrupted = r.clients.Frozen() == nil
 			to = max(from, min(to, r.clients.Now()))
 			r.measured.Set(from, to)
@@ -313,6 +315,8 @@ func (r *runner) measure(ctx context.Context) error {
 	}
 	n.From, n.To = from, to
 	n.Leaders = append(n.Leaders, r.leader())
+	r.operator.End()
+	n.Operations = r.operator.Records()
 	r.note(to, "the measured period ends, and all faults are healed")
 	r.clients.Unload()
 	n.Wall = time.Since(wall)
@@ -435,7 +439,11 @@ func (r *runner) judge() result.Verdict {
 	r.report.phase(Checking, 0, 0)
 	n := &r.notes
 	n.Replicas = r.system.Replicas()
+	strange := r.operator.Verify()
 	n.Clients, n.Outcome, n.Faults = r.clients, r.system.Stop(), r.faults.Applied()
+	if strange != nil {
+		n.Outcome.Problems = append(n.Outcome.Problems, strange.Error())
+	}
 	judged := verdict.Run{
 		Outcome: n.Outcome, Clients: r.clients, Replicas: n.Replicas, Counters: n.After.Counters, From: n.From,
 		Keys: r.cfg.Keys, Processes: r.cfg.Processes,

@@ -11,7 +11,7 @@ import (
 // Outcome is the final state of a system, from which the verdict and the result are computed.
 // A backend leaves empty what it cannot know.
 type Outcome struct {
-	Names  []string         // names of the replicas that are up
+	Names  []string         // names of the members that are up
 	States []*replica.State // their state machines, in the same order
 
 	Digests  *check.Digests // digests of applied entries, compared during the run

@@ -56,6 +56,9 @@ func Leader(replicas []ReplicaStatus, leaderless bool) smr.NodeID {
 // Replicas that are down permanently are ignored. The others must then be able to elect and commit
 // on their own, under a leader with the highest term. This guarantees that one of them, and so all
 // of them, know every committed entry.
+//
+// If the membership may change, it must be stable, and replicas outside it are ignored unless they
+// are ahead of the leader.
 func Settled(replicas []ReplicaStatus, o *replica.Options) bool {
 	leaderless := o.Protocol.Leaderless
 	leader := Leader(replicas, leaderless)
@@ -63,10 +66,14 @@ func Settled(replicas []ReplicaStatus, o *replica.Options) bool {
 		return false
 	}
 	lead := replicas[leader-1].View
+	if o.Core.Reconfigures && (!lead.Members.Stable || !lead.Members.Votes(leader)) {
+		return false
+	}
+	members := Membership(replicas)
 	voters, highest := 0, uint64(0)
 	for i := range replicas {
 		r := &replicas[i]
-		if r.Gone {
+		if r.Gone || !members.Contains(r.ID) && r.View.Commit <= lead.Applied {
 			continue
 		}
 		open := r.View.Last > r.View.Applied && (r.ID == leader || leaderless || r.View.Term > lead.Term)
@@ -74,25 +81,30 @@ func Settled(replicas []ReplicaStatus, o *replica.Options) bool {
 			return false
 		}
 		highest = max(highest, r.View.Term)
-		if !r.NonVoter {
+		if !r.NonVoter && members.Votes(r.ID) {
 			voters++
 		}
 	}
-	q1, q2 := o.Core.Quorums()
-	complete := voters == len(replicas)
+	q1, q2 := o.Core.QuorumSizes(members.Voters.Len())
+	complete := voters == members.Voters.Len()
 	return complete || voters >= max(q1, q2) && (leaderless || lead.Term == highest)
 }
 
 // Describe summarizes the state of each replica for an error message.
 func Describe(replicas []ReplicaStatus) string {
 	var out []string
+	members := Membership(replicas)
 	for i := range replicas {
 		r := &replicas[i]
 		role := r.View.Role.String()
 		if r.NonVoter {
 			role = "non-voter"
+		} else if !members.Votes(r.ID) {
+			role = "learner"
 		}
 		switch {
+		case !members.Contains(r.ID):
+			out = append(out, fmt.Sprintf("%v is not a member", r.ID))
 		case r.Gone:
 			out = append(out, fmt.Sprintf("%v is down permanently", r.ID))
 		case !r.Up:

@@ -1,5 +1,6 @@
 // Package inject applies the fault schedule of a run to the system under test. It records each
-// fault, the replicas that it affected and how long it lasted.
+// fault, the replicas that it affected and how long it lasted. Package operate carries out the
+// transfers and membership changes of the same schedule.
 package inject
 
 import (
@@ -16,12 +17,11 @@ import (
 
 // Injector executes a fault schedule. Its methods must be called from one goroutine.
 type Injector struct {
-	system     cluster.System
-	clients    *cluster.Clients
-	leaderless bool
-	nodes      int
-	regions    []string // by node
-	note       func(at smr.Time, format string, args ...any)
+	system  cluster.System
+	clients *cluster.Clients
+	targets cluster.Targets
+	nodes   int
+	note    func(at smr.Time, format string, args ...any)
 
 	from    smr.Time // start of the measured period
 	ahead   smr.Time // how early the system needs to know of a fault; see [cluster.Ahead]
@@ -62,7 +62,7 @@ func New(s cluster.System, o Options) (*Injector, error) {
 	longest := smr.Time(0)
 	for i := range o.Schedule {
 		f := &o.Schedule[i]
-		if !s.Supports(kindOf(f.Verb)) {
+		if !f.Verb.Operation() && !s.Supports(kindOf(f.Verb)) {
 			return nil, fmt.Errorf("the replicas of this run do not support the fault %q: remove it from --fault", f.Verb)
 		}
 		if f.Verb == fault.Delay || f.Verb == fault.DiskSlow {
@@ -79,12 +79,15 @@ func New(s cluster.System, o Options) (*Injector, error) {
 	cfg := o.Config
 	return &Injector{
 		ahead:  ahead,
-		system: s, clients: s.Workload(), leaderless: o.Leaderless, nodes: len(s.Replicas()), regions: cfg.NodeRegions(), note: o.Note,
-		actions: fault.Expand(o.Schedule, smr.Time(cfg.Duration), cfg.Seed),
+		system: s, clients: s.Workload(), nodes: len(s.Replicas()), note: o.Note,
+		targets: cluster.Targets{System: s, Leaderless: o.Leaderless, Regions: cfg.NodeRegions()},
+		actions: slices.DeleteFunc(fault.Expand(o.Schedule, smr.Time(cfg.Duration), cfg.Seed), isOperation),
 		down:    map[fault.Verb]map[smr.NodeID]int{fault.Crash: {}, fault.Pause: {}}, disks: newDisks(),
 		longest: longest,
 	}, nil
 }
+
+func isOperation(a fault.Action) bool { return a.Fault.Verb.Operation() }
 
 // kindOf returns the kind of system fault that implements a verb of the schedule.
 func kindOf(v fault.Verb) cluster.FaultKind {
@@ -114,18 +117,6 @@ func (j *Injector) Applied() []*Applied { return j.all }
 // LongestDelay returns the most that all faults together can delay a message or a write.
 func (j *Injector) LongestDelay() smr.Time { return j.longest }
 
-// Members implements [fault.View].
-func (j *Injector) Members() []smr.NodeID { return cluster.Members(j.nodes) }
-
-// Live implements [fault.View].
-func (j *Injector) Live(id smr.NodeID) bool { return j.system.Replicas()[id-1].Live }
-
-// Leader implements [fault.View].
-func (j *Injector) Leader() smr.NodeID { return cluster.Leader(j.system.Replicas(), j.leaderless) }
-
-// Region implements [fault.View].
-func (j *Injector) Region(id smr.NodeID) string { return j.regions[id-1] }
-
 // Next returns the time at which to call Step, or Never if no action is left.
 func (j *Injector) Next() smr.Time {
 	if len(j.actions) == 0 {
@@ -153,7 +144,7 @@ func (j *Injector) Step() {
 	}
 	f := &Applied{Action: a, Until: smr.Never, Record: record(&a, j.now()-j.from)}
 	j.all = append(j.all, f)
-	effect, err := a.Resolve(j)
+	effect, err := a.Resolve(j.targets)
 	if err != nil {
 		f.Record.Skipped = err.Error()
 		f.untimely = errors.Is(err, fault.ErrNoLeader) || errors.Is(err, fault.ErrNobody)
@@ -164,7 +155,7 @@ func (j *Injector) Step() {
 	for _, id := range effect.Nodes {
 		f.Record.Nodes = append(f.Record.Nodes, uint32(id))
 	}
-	if leader := j.Leader(); slices.Contains(effect.Out(a.Fault.Verb, j.Members()), leader) {
+	if leader := j.targets.Leader(); slices.Contains(effect.Out(a.Fault.Verb, j.targets.Voters()), leader) {
 		f.Leader = leader
 	}
 	if a.Fault.Verb.Instant() {

@@ -324,19 +324,23 @@ func (c *Cluster) Resume(id smr.NodeID) {
 	}
 }
 
-// Freeze stops the replicas if all state machines have applied the same entry, and reports whether
+// Freeze stops the replicas if the state machines of all members have applied the same entry, and reports whether
 // they have. Otherwise the replicas keep running. The published statuses alone cannot decide this,
 // because the log may advance between reading one and the next.
 func (c *Cluster) Freeze() bool {
 	if !c.Settled() {
 		return false
 	}
+	members := cluster.Membership(c.Replicas())
 	same, first, index := true, true, uint64(0)
 	for i, n := range c.nodes {
 		if n.current == nil {
 			continue
 		}
 		c.driver.Do(i, func() { c.driver.Set(i, nil) })
+		if !members.Contains(n.id) {
+			continue
+		}
 		at := n.current.State().Index
 		same = same && (first || at == index) && !n.current.Stopped()
 		first, index = false, at

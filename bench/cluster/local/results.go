@@ -81,10 +81,11 @@ func (c *Cluster) Stop() *cluster.Outcome {
 
 // States and Events read state that belongs to the actors. Call them only after Stop.
 
-// States returns the name and the state machine of each replica that is up.
+// States returns the name and the state machine of each member that is up.
 func (c *Cluster) States() (names []string, states []*replica.State) {
+	members := cluster.Membership(c.Replicas())
 	for _, n := range c.nodes {
-		if n.current != nil {
+		if n.current != nil && members.Contains(n.id) {
 			names = append(names, n.id.String())
 			states = append(states, n.current.State())
 		}

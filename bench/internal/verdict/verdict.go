@@ -252,8 +252,11 @@ func (r *Run) outside() string {
 			said = append(said, fmt.Sprintf("; %v is down permanently", s.Node))
 		}
 	}
+	members := cluster.Membership(r.Replicas)
 	for _, s := range r.Replicas {
-		if s.NonVoter {
+		if !members.Contains(s.ID) {
+			said = append(said, fmt.Sprintf("; %v is not a member", s.ID))
+		} else if s.NonVoter {
 			said = append(said, fmt.Sprintf("; %v is a non-voter", s.ID))
 		}
 	}

@@ -1,0 +1,276 @@
+package operate
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// Options configure an [Operator].
+type Options struct {
+	Core    smr.Config // the initial membership, the quorum sizes and the timeouts
+	Regions []string   // by node; nil if the replicas have no regions
+
+	// Actions is the expanded schedule. The operator ignores the faults in it.
+	Actions []fault.Action
+
+	// Grace is how long a transfer may take in addition to twice the maximum election timeout,
+	// before it counts as failed.
+	Grace smr.Time
+
+	// Note receives a description of each operation when it starts and when it ends. It may be nil.
+	Note func(at smr.Time, format string, args ...any)
+}
+
+// Operator executes the operations of a schedule. Its methods must be called from one goroutine.
+type Operator struct {
+	opts    Options
+	targets cluster.Targets
+	admin   cluster.Administrator // nil if the system is none
+	from    smr.Time              // the start of the measured period
+
+	queue   []fault.Action // the operations that have not started
+	current *operation     // nil if none is in progress
+	records []result.Operation
+
+	term      uint64                  // the highest term in which a leader was seen serving
+	requested map[smr.Membership]bool // the initial membership and all that were requested
+	problem   error
+}
+
+// operation is an operation in progress.
+type operation struct {
+	result.Operation
+	steps []step // the remaining steps; the first is in progress
+}
+
+// New returns an Operator for s. It returns an error if the schedule has an operation and s is not
+// a [cluster.Administrator].
+func New(s cluster.System, opts Options) (*Operator, error) {
+	if opts.Note == nil {
+		opts.Note = func(smr.Time, string, ...any) {}
+	}
+	o := &Operator{
+		opts: opts, targets: cluster.Targets{System: s, Regions: opts.Regions},
+		requested: map[smr.Membership]bool{opts.Core.InitialMembership(): true},
+	}
+	o.admin, _ = s.(cluster.Administrator)
+	for _, a := range opts.Actions {
+		if !a.Fault.Verb.Operation() {
+			continue
+		}
+		if o.admin == nil {
+			return nil, fmt.Errorf("the replicas of this run do not support the operation %q: remove it from --fault", a.Fault.Verb)
+		}
+		o.Enqueue(a)
+	}
+	return o, nil
+}
+
+// Enqueue adds an operation after all others. The system must be a [cluster.Administrator].
+func (o *Operator) Enqueue(a fault.Action) { o.queue = append(o.queue, a) }
+
+// Begin sets the start of the measured period, to which the times in the schedule are relative.
+func (o *Operator) Begin(from smr.Time) { o.from = from }
+
+func (o *Operator) now() smr.Time { return o.targets.System.Workload().Now() }
+
+// Busy reports whether an operation is in progress or due. The caller must then poll [Operator.Step].
+func (o *Operator) Busy() bool {
+	return o.current != nil || len(o.queue) > 0 && o.from+o.queue[0].At <= o.now()
+}
+
+// Next returns when the operator becomes busy. It returns Never if it is busy now or has no
+// operation left.
+func (o *Operator) Next() smr.Time {
+	if o.Busy() || len(o.queue) == 0 {
+		return smr.Never
+	}
+	return o.from + o.queue[0].At
+}
+
+// Step makes as much progress as the state of the replicas allows.
+func (o *Operator) Step() {
+	if !o.Busy() {
+		return
+	}
+	s := o.observe()
+	for o.Busy() {
+		if o.current == nil {
+			if s.leader == nil {
+				return
+			}
+			o.start(s)
+			continue
+		}
+		op := o.current
+		end, err := op.steps[0].poll(o, s)
+		switch {
+		case err != nil:
+			o.finish(s.now, result.OperationFailed, err.Error())
+		case end == smr.Never:
+			return
+		case len(op.steps) == 1:
+			o.finish(end, result.OperationDone, op.Reason)
+		default:
+			op.steps = op.steps[1:]
+		}
+	}
+}
+
+// state is the status of the replicas at one poll.
+type state struct {
+	now      smr.Time
+	replicas []cluster.ReplicaStatus
+	leader   *cluster.ReplicaStatus // nil unless a leader is ready for a request
+	members  smr.Membership         // the stable membership of leader
+}
+
+// observe reads the status of the replicas. It ignores a leader that is known to have been replaced.
+func (o *Operator) observe() *state {
+	s := &state{now: o.now(), replicas: o.targets.System.Replicas()}
+	id := cluster.Leader(s.replicas, false)
+	if id == smr.None {
+		return s
+	}
+	leader := &s.replicas[id-1]
+	v := &leader.View
+	if v.Serving == 0 || v.Term < o.term {
+		return s
+	}
+	o.term = v.Term
+	if o.opts.Core.Reconfigures {
+		if !v.Members.Stable || !v.Members.Votes(id) {
+			return s
+		}
+		if !o.requested[v.Members.Membership] && o.problem == nil {
+			o.problem = fmt.Errorf("%v reports the membership %v, which was never requested", id, v.Members.Membership)
+		}
+	}
+	s.leader, s.members = leader, cluster.Membership(s.replicas)
+	return s
+}
+
+// start starts the first operation in the queue. It fails at once if it is impossible.
+func (o *Operator) start(s *state) {
+	a := o.queue[0]
+	o.queue = o.queue[1:]
+	op := &operation{Operation: newRecord(&a)}
+	op.At, o.current = new(int64(s.now-o.from)), op
+	effect, err := a.Resolve(o.targets)
+	if err == nil {
+		op.Node = uint32(effect.Nodes[0])
+		op.steps, err = plan(a.Fault, effect.Nodes[0], s)
+	}
+	o.opts.Note(s.now, "OPERATION: %s", op)
+	if err != nil {
+		o.finish(s.now, result.OperationFailed, err.Error())
+	}
+}
+
+func newRecord(a *fault.Action) result.Operation {
+	return result.Operation{Action: a.Fault.Verb.String(), Role: a.Fault.Target.String(), Intended: int64(a.At), With: uint32(a.Fault.With)}
+}
+
+// finish ends the current operation.
+func (o *Operator) finish(at smr.Time, status result.OperationStatus, reason string) {
+	op := o.current
+	op.Until, op.Status, op.Reason = new(max(int64(at-o.from), *op.At)), status, reason
+	o.records, o.current = append(o.records, op.Operation), nil
+	if reason != "" {
+		reason = ": " + reason
+	}
+	o.opts.Note(o.now(), "OPERATION %s: %s%s", status, op, reason)
+}
+
+// End records the operation in progress as unfinished, and those that are due as not started. It
+// discards the rest of the schedule. A change that the leader has begun may still complete.
+func (o *Operator) End() {
+	why := "no leader was ready before the measured period ended"
+	if op := o.current; op != nil {
+		why = "an earlier operation was still in progress when the measured period ended"
+		o.finish(o.now(), result.OperationUnfinished, "the measured period ended while "+op.steps[0].waiting())
+	}
+	for ; o.Busy(); o.queue = o.queue[1:] {
+		r := newRecord(&o.queue[0])
+		r.Status, r.Reason = result.OperationNotStarted, why
+		o.records = append(o.records, r)
+	}
+	o.queue = nil
+}
+
+// Records returns the operations that have ended, in order.
+func (o *Operator) Records() []result.Operation { return slices.Clone(o.records) }
+
+// Verify returns an error if a leader has reported a membership that this operator never requested,
+// now or at an earlier poll. The verdict compares only members, so it must not take a core's word for
+// who they are.
+func (o *Operator) Verify() error {
+	if o.opts.Core.Reconfigures {
+		o.observe()
+	}
+	return o.problem
+}
+
+// String describes the operation in one line.
+func (op *operation) String() string {
+	switch {
+	case op.Node == 0:
+		return op.Action + " " + op.Role
+	case op.Action == fault.Transfer.String():
+		return fmt.Sprintf("transfer to %v", smr.NodeID(op.Node))
+	case op.With != 0:
+		return fmt.Sprintf("replace %v with %v", smr.NodeID(op.Node), smr.NodeID(op.With))
+	}
+	return fmt.Sprintf("%s %v", op.Action, smr.NodeID(op.Node))
+}
+
+var errLastVoter = errors.New("the cluster would have no voter left")
+
+// plan returns the steps of an operation on replica id, or the reason why it is impossible.
+func plan(f *fault.Fault, id smr.NodeID, s *state) ([]step, error) {
+	m := s.members
+	join := func(id smr.NodeID) []step {
+		return []step{&change{edit: func(m smr.Membership) smr.Membership { return m.WithLearner(id) }}, newCatchUp(id, s)}
+	}
+	promote := &change{edit: func(m smr.Membership) smr.Membership { return m.WithVoter(id) }}
+	switch adds := f.Verb == fault.Add || f.Verb == fault.AddLearner; {
+	case adds && m.Contains(id):
+		return nil, fmt.Errorf("%v is already a member", id)
+	case !adds && !m.Contains(id):
+		return nil, fmt.Errorf("%v is not a member", id)
+	}
+	switch f.Verb {
+	case fault.Transfer:
+		if !m.Votes(id) {
+			return nil, fmt.Errorf("%v is a learner", id)
+		}
+		return []step{&transfer{to: id}}, nil
+	case fault.Add:
+		return append(join(id), promote), nil
+	case fault.AddLearner:
+		return join(id), nil
+	case fault.Promote:
+		if m.Votes(id) {
+			return nil, fmt.Errorf("%v is already a voter", id)
+		}
+		return []step{newCatchUp(id, s), promote}, nil
+	case fault.Remove:
+		return []step{&change{edit: func(m smr.Membership) smr.Membership { return m.Without(id) }}}, nil
+	}
+	if m.Contains(f.With) {
+		return nil, fmt.Errorf("%v is already a member", f.With)
+	}
+	votes := m.Votes(id)
+	return append(join(f.With), &change{edit: func(m smr.Membership) smr.Membership {
+		if votes {
+			m = m.WithVoter(f.With)
+		}
+		return m.Without(id)
+	}}), nil
+}

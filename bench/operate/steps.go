@@ -1,0 +1,157 @@
+package operate
+
+import (
+	"fmt"
+
+	"github.com/consbench/consbench/bench/internal/replica"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// step is one part of an operation.
+type step interface {
+	// poll advances the step. It returns the time at which the step completed, or Never if it is
+	// still in progress. An error makes the operation fail.
+	poll(*Operator, *state) (end smr.Time, err error)
+
+	// waiting says what the step is waiting for, as a clause that follows "while".
+	waiting() string
+}
+
+// transfer hands the leadership to another voter.
+type transfer struct {
+	to       smr.NodeID
+	term     uint64   // the term of the leader that was asked
+	deadline smr.Time // when that leader has certainly given up; 0 until it is asked
+}
+
+func (t *transfer) poll(o *Operator, s *state) (smr.Time, error) {
+	switch l := s.leader; {
+	case l == nil:
+	case t.deadline == 0 && l.ID == t.to:
+		o.current.Reason = fmt.Sprintf("%v was already the leader", t.to)
+		return s.now, nil
+	case t.deadline == 0:
+		t.term, t.deadline = l.View.Term, s.now+2*o.opts.Core.ElectionMax+o.opts.Grace
+		return smr.Never, o.admin.Request(l.ID, replica.Request{Transfer: t.to})
+	case l.ID == t.to:
+		return l.View.Serving, nil
+	case l.View.Term > t.term:
+		return 0, fmt.Errorf("%v won the election instead of %v", l.ID, t.to)
+	case s.now >= t.deadline:
+		return 0, fmt.Errorf("%v did not take over, and %v remains the leader", t.to, l.ID)
+	}
+	return smr.Never, nil
+}
+
+func (t *transfer) waiting() string { return fmt.Sprintf("%v had not taken over", t.to) }
+
+// change puts a new membership in force.
+type change struct {
+	edit func(smr.Membership) smr.Membership // returns the target; it does not change its own result
+
+	target  smr.Membership
+	term    uint64   // the term of the leader that was asked last
+	retryAt smr.Time // when to ask that leader again
+}
+
+func (c *change) poll(o *Operator, s *state) (smr.Time, error) {
+	l := s.leader
+	if l == nil {
+		return smr.Never, nil
+	}
+	if c.target = c.edit(s.members); c.target == s.members {
+		at := l.View.Members.Since
+		o.current.Changes = append(o.current.Changes, result.MembershipChange{
+			At: max(int64(at-o.from), *o.current.At), Voters: numbers(c.target.Voters), Learners: numbers(c.target.Learners),
+		})
+		return at, nil
+	}
+	if l.View.Term == c.term && s.now < c.retryAt {
+		return smr.Never, nil
+	}
+	if err := o.viable(s, c.target); err != nil {
+		return 0, err
+	}
+	c.term, c.retryAt = l.View.Term, s.now+o.opts.Core.Heartbeat
+	o.requested[c.target] = true
+	return smr.Never, o.admin.Request(l.ID, replica.Request{From: s.members, To: c.target})
+}
+
+func (c *change) waiting() string {
+	if c.target.Voters.Len() == 0 {
+		return "no leader was ready for the membership change"
+	}
+	return fmt.Sprintf("the change to %v was not yet in force", c.target)
+}
+
+// viable returns an error if the target membership could never elect a leader or commit. It allows
+// voters that are only down, because they may return.
+func (o *Operator) viable(s *state, target smr.Membership) error {
+	voters, intact := target.Voters.IDs(), 0
+	for _, id := range voters {
+		if r := &s.replicas[id-1]; !r.Gone && !r.NonVoter {
+			intact++
+		} else if !s.members.Votes(id) {
+			return fmt.Errorf("%v has lost its log, so it must not become a voter", id)
+		}
+	}
+	if len(voters) == 0 {
+		return errLastVoter
+	}
+	if q1, q2 := o.opts.Core.QuorumSizes(len(voters)); intact < max(q1, q2) {
+		return fmt.Errorf("only %d of the remaining %d voters still have their logs, which is not a quorum", intact, len(voters))
+	}
+	return nil
+}
+
+func numbers(s smr.Set) (all []uint32) {
+	for _, id := range s.IDs() {
+		all = append(all, uint32(id))
+	}
+	return all
+}
+
+// MaxRounds is the number of rounds after which a learner that has not caught up is given up.
+const MaxRounds = 10
+
+// catchUp waits until a learner is less than an election timeout behind the leader.
+type catchUp struct {
+	id       smr.NodeID
+	began    smr.Time // the start of the operation
+	received uint64   // the bytes that the learner had received by then
+
+	goal    uint64   // the index that ends the current round
+	roundAt smr.Time // when that round began; 0 between rounds
+}
+
+func newCatchUp(id smr.NodeID, s *state) *catchUp {
+	return &catchUp{id: id, began: s.now, received: s.replicas[id-1].View.Received}
+}
+
+func (c *catchUp) poll(o *Operator, s *state) (smr.Time, error) {
+	if o.current.CatchUp == nil {
+		o.current.CatchUp = new(result.CatchUp)
+	}
+	r, learner := o.current.CatchUp, &s.replicas[c.id-1]
+	r.Time, r.Bytes = int64(s.now-c.began), max(learner.View.Received, c.received)-c.received
+	if learner.Gone {
+		return 0, fmt.Errorf("%v is down permanently", c.id)
+	}
+	if c.roundAt != 0 && learner.Live && learner.View.Applied >= c.goal {
+		if r.Complete = s.now-c.roundAt < o.opts.Core.ElectionMin; r.Complete {
+			return s.now, nil
+		}
+		if r.Rounds == MaxRounds {
+			return 0, fmt.Errorf("%v did not catch up in %d rounds and remains a learner; the last round took %v", c.id, MaxRounds, s.now-c.roundAt)
+		}
+		c.roundAt = 0
+	}
+	if c.roundAt == 0 && s.leader != nil {
+		c.goal, c.roundAt = s.leader.View.Commit, s.now
+		r.Rounds++
+	}
+	return smr.Never, nil
+}
+
+func (c *catchUp) waiting() string { return fmt.Sprintf("%v was still catching up", c.id) }

@@ -1,0 +1,43 @@
+package bench
+
+import (
+	"time"
+
+	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/operate"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// externalTransferLimit is how long an external cluster, whose timeouts are unknown, may take for a
+// leadership transfer.
+const externalTransferLimit = smr.Time(10 * time.Second)
+
+// operatorOptions returns the options for the transfers and membership changes of the schedule.
+func (r *runner) operatorOptions() operate.Options {
+	cfg := r.cfg
+	o := operate.Options{
+		Core: cfg.coreConfig(), Regions: cfg.NodeRegions(), Note: r.note,
+		Actions: fault.Expand(r.schedule, smr.Time(cfg.Duration), cfg.Seed),
+		Grace:   smr.Time(cfg.Trip()+cfg.SyncLatency) + r.faults.LongestDelay(),
+	}
+	if r.backend.external {
+		o.Grace = externalTransferLimit
+	}
+	return o
+}
+
+// poller returns the function that advances the schedule while the runner waits, or nil if nothing
+// in the schedule depends on the state of the cluster now. The function reports whether a fault or
+// the last due operation has ended.
+func (r *runner) poller() func() bool {
+	healing, operating := r.faults.AwaitsHealing(), r.operator.Busy()
+	if !healing && !operating {
+		return nil
+	}
+	return func() bool {
+		if operating {
+			r.operator.Step()
+		}
+		return healing && r.faults.EndOvercome() || operating && !r.operator.Busy()
+	}
+}
