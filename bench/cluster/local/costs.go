@@ -223,7 +223,7 @@ func (w *costedWorker) Turn(now smr.Time) (wake smr.Time) {
 
 // waiting returns the number of responses in the worker's mailbox.
 func (w *costedWorker) waiting() (n int) {
-	if !w.cluster.opts.Replica.KeyValue { // all responses have the same size
+	if o := &w.cluster.opts.Replica; !o.KeyValue && !o.Core.Reconfigures { // all responses have the same size
 		return w.worker.Answers.Len() / command.AnswerSize
 	}
 	w.worker.Answers.Peek(func(answers []byte) {

@@ -41,13 +41,14 @@ func (w *Worker) plainAnswers(now smr.Time, data []byte) (done bool) {
 			continue
 		}
 		a := command.ReadAnswer(data)
-		w.notice(now, &a)
+		w.notice(now, &a, data)
+		data = data[command.AnswerLen(data)-command.AnswerSize:]
 	}
 	return done
 }
 
-// notice processes a response that acknowledges nothing.
-func (w *Worker) notice(now smr.Time, a *command.Answer) {
+// notice processes a response that acknowledges nothing. Its encoding is at the start of data.
+func (w *Worker) notice(now smr.Time, a *command.Answer, data []byte) {
 	w.count(now)
 	switch a.Status {
 	case command.Serving:
@@ -59,6 +60,8 @@ func (w *Worker) notice(now smr.Time, a *command.Answer) {
 			w.trace(Lost, now, 0, 0, uint16(a.From))
 		}
 		w.failAttempts(uint16(a.From), lost)
+	case command.Members:
+		w.learnMembers(now, a, data)
 	case command.Unknown:
 		w.done(now, uint16(a.From), a.Session, a.Seq, 0, false)
 	}
@@ -165,7 +168,7 @@ func (w *Worker) beginAlike(now smr.Time, from uint16, g *group, o *slot) {
 	if o.repeated || o.first != o.last {
 		w.alike.group = nil
 	}
-	if from != g.to && from != 0 && !w.Leaderless && (g.nearest == nil || g.to == 0) {
+	if from != g.to && w.members.has(from) && !w.Leaderless && (g.nearest == nil || g.to == 0) {
 		g.to = from // This replica is the leader, even if an earlier timeout suggested otherwise.
 	}
 	if g.to == o.to {
@@ -288,7 +291,7 @@ func (w *Worker) redirect(now smr.Time, from, to uint16) {
 // without progress is limited, so refusals cannot cause a busy loop.
 func (w *Worker) follow(now smr.Time, g *group, to uint16) {
 	g.redirects++
-	if to == g.to || g.redirects > 2*len(w.Replicas) {
+	if to == g.to || !w.members.has(to) || g.redirects > 2*len(w.Replicas) {
 		to = 0 // The replicas disagree, so wait for an announcement or the next scan.
 	}
 	g.to, g.heard, g.redirectedAt = to, now, now

@@ -207,6 +207,7 @@ type Worker struct {
 	retries   retries // of the commands that pass through the log
 	leader    uint16  // the replica that announced the highest term
 	lingering *group  // the group that still reads from an earlier leader, or nil; see lingers
+	members   members
 
 	mixer      *mixer // nil unless the workload is a key-value workload
 	kinds      *Kinds // nil unless the workload has Gets
@@ -243,6 +244,7 @@ func NewWorker(o Options, p Parts) *Worker {
 		shortest: smr.Never,
 		ledger:   newLedger(p.Histogram),
 		retries:  newRetries(&o, len(p.Replicas)),
+		members:  allMembers(len(p.Replicas)),
 	}
 	for g := range w.groups {
 		w.groups[g].retries = &w.retries

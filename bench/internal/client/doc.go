@@ -17,6 +17,13 @@
 // bypass the log have their own route and their own retry state. See "Reads in the load generator"
 // in docs/architecture.md.
 //
+// If the membership can change, the leader tells the workers who the members are, and repeats that
+// notice once per minimum election timeout. A worker that knows only dead or removed replicas
+// therefore still finds the cluster. Retries go only to voters, and redirects are followed only to
+// members. Gets that any replica can serve are spread over the nearest voters and the learners that
+// have caught up. A learner has caught up once it has applied what the leader had committed at its
+// previous notice.
+//
 // Each worker returns a [Record] of what happened to its commands. The correctness checks
 // compare it with the session tables of the replicas.
 package client

@@ -138,7 +138,7 @@ func (w *Worker) mixedAnswers(now smr.Time, data []byte) bool {
 		case command.Done, command.Unknown:
 			written = w.written(now, &a) || written
 		default:
-			w.notice(now, &a)
+			w.notice(now, &a, data)
 		}
 		data = data[n:]
 	}

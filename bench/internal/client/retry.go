@@ -192,7 +192,7 @@ func (w *Worker) bypassed(g *group, o *slot) bool {
 }
 
 // probe prepares the single retry that a group may send when the budget is empty. Probes go to
-// each replica in turn. The interval between them doubles, and it has jitter so that groups and
+// each voter in turn. The interval between them doubles, and it has jitter so that groups and
 // workers do not probe at the same time.
 func (w *Worker) probe(now smr.Time, g *group) {
 	g.probed = w.after(g, g.probed)
@@ -207,5 +207,5 @@ func (w *Worker) after(g *group, replica uint16) uint16 {
 	if g.nearest != nil {
 		return cmp.Or(g.nearest.after(replica), g.nearest.order[0])
 	}
-	return replica%uint16(len(w.Replicas)) + 1
+	return w.members.voterAfter(replica, len(w.Replicas))
 }

@@ -11,7 +11,7 @@ import (
 
 // nearest is the state of a group whose Gets any replica can serve.
 type nearest struct {
-	order []uint16 // all replicas, starting with the preferred one
+	order []uint16 // all replicas that serve reads, starting with the preferred one
 
 	// While the group uses another replica, it repeats an answered Get on the nearer ones to find
 	// out whether they are back. No client waits for these trial Gets.
@@ -41,12 +41,23 @@ func (w *Worker) routeGets() {
 	}
 	first, r := len(w.groups), newRetries(&w.Options, len(w.Replicas))
 	if w.ReadMode.AnyReplica() || w.Sticky {
-		for _, order := range preferences(w.Replicas) {
-			w.groups = append(w.groups, group{to: order[0], retries: &r, gets: true, nearest: &nearest{order: order, triedAt: -smr.Never}})
-		}
+		w.groupByDistance(&r)
 	} else {
 		w.groups = append(w.groups, group{retries: &r, gets: true})
 	}
+	w.spreadGets(first)
+}
+
+// groupByDistance adds a group of Gets for each of the nearest replicas that serve reads.
+func (w *Worker) groupByDistance(r *retries) {
+	for _, order := range preferences(w.Replicas, w.members.readers) {
+		w.groups = append(w.groups, group{to: order[0], retries: r, gets: true, nearest: &nearest{order: order, triedAt: -smr.Never}})
+	}
+}
+
+// spreadGets distributes the rows of Gets over the groups from first on.
+func (w *Worker) spreadGets(first int) {
+	gets := w.sessions[w.own:]
 	if len(w.groups)-first > 1 {
 		w.Recent = false // Otherwise a few clients, and so a few replicas, would get all arrivals.
 	}
@@ -55,21 +66,21 @@ func (w *Worker) routeGets() {
 	}
 }
 
-// preferences returns one order of all replicas for each replica at the shortest distance. An order
-// starts with that replica and continues by distance.
-func preferences(replicas []Target) (orders [][]uint16) {
-	byDistance := func(a, b Target) int { return cmp.Compare(a.Distance, b.Distance) }
-	shortest := slices.MinFunc(replicas, byDistance).Distance
-	for home, t := range replicas {
-		if t.Distance != shortest {
-			continue
+// preferences returns one order of all readers for each reader at the shortest distance. An order
+// starts with that reader and continues by distance.
+func preferences(replicas []Target, readers smr.Set) (orders [][]uint16) {
+	var all []uint16
+	for _, id := range readers.IDs() {
+		all = append(all, uint16(id))
+	}
+	byDistance := func(a, b uint16) int { return cmp.Compare(replicas[a-1].Distance, replicas[b-1].Distance) }
+	closest := slices.MinFunc(all, byDistance)
+	for i, home := range all {
+		if byDistance(home, closest) == 0 {
+			order := slices.Concat(all[i:], all[:i])
+			slices.SortStableFunc(order, byDistance)
+			orders = append(orders, order)
 		}
-		order := make([]uint16, len(replicas))
-		for i := range order {
-			order[i] = uint16((home+i)%len(replicas) + 1)
-		}
-		slices.SortStableFunc(order, func(a, b uint16) int { return byDistance(replicas[a-1], replicas[b-1]) })
-		orders = append(orders, order)
 	}
 	return orders
 }
@@ -113,7 +124,7 @@ func (w *Worker) repeatedValue(now smr.Time, g *group, a *command.Answer) {
 	if n == nil || n.trial != command.ID(a.Session, a.Seq) || now >= n.triedAt+w.RetryAfter {
 		return
 	}
-	if g.to == 0 || slices.Index(n.order, from) < slices.Index(n.order, g.to) {
+	if i := slices.Index(n.order, from); i >= 0 && (g.to == 0 || i < slices.Index(n.order, g.to)) {
 		g.to, g.heard, g.redirects, g.silent = from, now, 0, false
 	}
 }

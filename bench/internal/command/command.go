@@ -157,6 +157,7 @@ const (
 	Unknown                 // The command's outcome cannot be determined. Do not resend it.
 	Value                   // The Get was served, and Result is the version of the value that follows.
 	Refused                 // From cannot serve the Get. Try Node, unless it is 0.
+	Members                 // The membership that follows is in force at Index. If From is a learner in it, From has applied Index.
 )
 
 // Answer is a replica's response to a client.
@@ -168,9 +169,10 @@ type Answer struct {
 	From    uint32 // replica, below 1<<24
 	Node    uint32 // replica; of NotLeader and Refused
 	Term    uint64 // of Serving
+	Index   uint64 // of Members: a log index
 }
 
-// AnswerSize is the encoded size of an Answer. A Value response is longer; see [AnswerLen].
+// AnswerSize is the encoded size of an Answer. A Value response and a Members notice are longer; see [AnswerLen].
 //
 //	        0   1         5      8      16       24
 //	        +---+---------+------+------+--------+
@@ -181,9 +183,9 @@ type Answer struct {
 //	        +---+---------+------+------+--------+
 const AnswerSize = 24
 
-// Append appends a to dst. A Value response gets an empty value; see [AppendValue].
+// Append appends a to dst. A Value response gets an empty value; see [AppendValue]. For a Members
+// notice, use [AppendMembers].
 func (a Answer) Append(dst []byte) []byte {
-	le := binary.LittleEndian
 	switch a.Status {
 	case Done:
 		return AppendDone(dst, a.From, a.Session, a.Seq, a.Result)
@@ -195,9 +197,14 @@ func (a Answer) Append(dst []byte) []byte {
 	case Value:
 		return AppendValue(dst, a.From, a.Session, a.Seq, a.Result, nil)
 	}
-	dst = le.AppendUint64(dst, uint64(a.From)<<8|uint64(a.Status))
-	dst = le.AppendUint64(dst, uint64(a.Node))
-	return le.AppendUint64(dst, a.Term)
+	return appendNotice(dst, a.Status, a.From, a.Node, a.Term)
+}
+
+func appendNotice(dst []byte, status Status, from, node uint32, last uint64) []byte {
+	le := binary.LittleEndian
+	dst = le.AppendUint64(dst, uint64(from)<<8|uint64(status))
+	dst = le.AppendUint64(dst, uint64(node))
+	return le.AppendUint64(dst, last)
 }
 
 // AppendDone appends the answer to a command.
@@ -229,6 +236,9 @@ func ReadAnswer(src []byte) Answer {
 	}
 	le := binary.LittleEndian
 	head := le.Uint64(src)
+	if Status(head) == Members {
+		return Answer{Status: Members, From: uint32(head >> 8), Index: result}
+	}
 	return Answer{Status: Status(head), From: uint32(head >> 8), Node: uint32(le.Uint64(src[8:])), Term: le.Uint64(src[16:])}
 }
 

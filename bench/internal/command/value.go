@@ -32,9 +32,11 @@ func AnswerLen(src []byte) int {
 	switch {
 	case len(src) < AnswerSize:
 		return 0
-	case Status(src[0]) != Value:
+	case Status(src[0]) != Value && Status(src[0]) != Members:
 		return AnswerSize
-	case len(src) < valueHeaderSize:
+	case Status(src[0]) == Members && len(src) >= MembersSize:
+		return MembersSize
+	case Status(src[0]) == Members || len(src) < valueHeaderSize:
 		return 0
 	}
 	n := binary.LittleEndian.Uint64(src[AnswerSize:])

@@ -32,6 +32,12 @@
 // copy-on-write snapshot of it (values_frozen.go). snapshot_values.go connects both to the event
 // loop.
 //
+// # Membership changes
+//
+// admin.go passes an operator's requests to the core, and members.go tells the clients who the
+// members are. A replica that is not a member refuses all reads, including stale ones. A spare
+// holds no values until it joins.
+//
 // # Crashes
 //
 // [New] recovers a replica from its log. [CrashPoints] can crash a replica between any two

@@ -196,11 +196,14 @@ func (r *Replica) answer(a command.Answer) { r.answers = a.Append(r.answers) }
 // notify tells every client. What was queued before is sent first.
 func (r *Replica) notify(a command.Answer) {
 	r.flushAnswers()
-	notice := a.Append(r.answers[:0])
+	r.broadcast(a.Append(r.answers))
+}
+
+// broadcast sends an encoded notice to every client.
+func (r *Replica) broadcast(notice []byte) {
 	for _, c := range r.Clients {
 		c.Send(notice)
 	}
-	r.answers = r.answers[:0]
 }
 
 // flushAnswers sends what is queued, each client its own.

@@ -22,6 +22,10 @@ const (
 	answersPerTurn = 1 << 20
 )
 
+// ReadLimit returns how many Gets may wait in a replica. That leaves room for a retry of every Get
+// that can be in flight.
+func (o *Options) ReadLimit() int { return min(2*command.WindowSize*o.Sessions, maxReads) }
+
 // read is a Get that waits in a replica.
 type read struct {
 	session, key uint32
@@ -50,8 +54,7 @@ type reader struct {
 
 // newReader returns a reader that takes over the mailbox of r.
 func newReader(r *Replica) (*reader, error) {
-	// The limit leaves room for a retry of every Get that can be in flight.
-	rr := &reader{r: r, mailbox: r.Commands, limit: min(2*command.WindowSize*r.Sessions, maxReads)}
+	rr := &reader{r: r, mailbox: r.Commands, limit: r.ReadLimit()}
 	if mode := r.Core.ReadMode; mode.NeedsIndex() {
 		var ok bool
 		if rr.indexer, ok = smr.As[smr.ReadIndexer](r.core); !ok {
@@ -112,6 +115,8 @@ func (rr *reader) split(data []byte) {
 			}
 		case !r.Accepts(c):
 			r.counters.Malformed++
+		case r.standing.outside:
+			rr.refuse(read{session: c.Session, seq: c.Seq})
 		case rr.requested.len()+rr.confirmed.len() < rr.limit:
 			queue.push(read{session: c.Session, key: c.Key, seq: c.Seq, awaits: awaits})
 		}
@@ -137,7 +142,6 @@ func (r *Replica) refreshLeaseClock() {
 
 // resolve passes the core's results to the Gets that they cover.
 func (rr *reader) resolve(results []smr.ReadResult) {
-	r := rr.r
 	for _, result := range results {
 		n := 0
 		for _, get := range rr.requested.items() {
@@ -146,7 +150,7 @@ func (rr *reader) resolve(results []smr.ReadResult) {
 			}
 			n++
 			if result.Refused {
-				r.answer(command.Answer{Status: command.Refused, Session: get.session, Seq: get.seq, From: uint32(r.id), Node: uint32(r.rd.Leader)})
+				rr.refuse(get)
 				continue
 			}
 			get.awaits = result.Index
@@ -156,10 +160,23 @@ func (rr *reader) resolve(results []smr.ReadResult) {
 	}
 }
 
+// refuse tells the client of a Get to try another replica.
+func (rr *reader) refuse(get read) {
+	r := rr.r
+	r.answer(command.Answer{Status: command.Refused, Session: get.session, Seq: get.seq, From: uint32(r.id), Node: uint32(r.rd.Leader)})
+}
+
 // serve responds to the Gets whose read index has been applied. It reports whether it has left
 // some of them for the next iteration.
 func (rr *reader) serve() (more bool) {
 	r, n := rr.r, 0
+	if r.standing.outside { // It may never apply another entry.
+		for _, get := range rr.confirmed.items() {
+			rr.refuse(get)
+		}
+		rr.confirmed.pop(rr.confirmed.len())
+		return false
+	}
 	start := len(r.answers)
 	for _, get := range rr.confirmed.items() {
 		if get.awaits > r.state.Index && !(mutant.Enabled && mutant.On(mutant.SessionReadsEarly)) {

@@ -21,6 +21,7 @@ type scripted struct {
 	grants    bool  // every read request gets the read index 0 at once
 	results   []smr.ReadResult
 	committed []smr.Entry
+	events    []smr.Event
 
 	request          smr.ReadTag // the newest
 	proposals        [][]byte
@@ -48,6 +49,7 @@ func (c *scripted) Propose(_ smr.Time, _ smr.Tag, data []byte) error {
 func (c *scripted) Ready(now smr.Time, rd *smr.Ready) {
 	rd.Reset()
 	rd.Leader, rd.Reads, rd.Committed = c.leader, append(rd.Reads, c.results...), append(rd.Committed, c.committed...)
+	rd.Events, c.events = append(rd.Events, c.events...), nil
 	c.readied, c.results, c.committed = now, c.results[:0], nil
 }
 

@@ -102,6 +102,7 @@ type Replica struct {
 	sorted   [][]byte // answers by client, if there are several
 	snapshot snapshotter
 	admin    admin
+	standing standing
 
 	entries  check.Entries
 	counters Counters
@@ -117,6 +118,7 @@ func New(o Options, p Parts, b *Board, incarnation int) (*Replica, wal.Recovery,
 	untold := mutant.Enabled && mutant.On(mutant.LogLossUntold)
 	o.Core.NonVoter = o.Core.NonVoter && !untold
 	o.Core.Seed = incarnationSeed(o.Core.Seed, o.Core.ID, incarnation)
+	o.Core.Prefault = o.Core.Prefault && !o.startsAsSpare()
 	r := &Replica{
 		Options: o, Parts: p, id: o.Core.ID, board: b, restarted: incarnation > 0,
 		state:   o.unloadedState(),
@@ -135,6 +137,7 @@ func New(o Options, p Parts, b *Board, incarnation int) (*Replica, wal.Recovery,
 		r.counters.Unreadable = 1
 	}
 	r.state.Node = uint32(r.id)
+	r.standing = standing{unloaded: o.startsAsSpare(), operated: o.Core.Reconfigures}
 	r.tags.init()
 	r.snapshot.init(r, incarnation)
 	r.peer = func(id smr.NodeID, up bool) { r.core.Peer(r.now, id, up) }
@@ -174,6 +177,9 @@ func (r *Replica) Start(now smr.Time) {
 		// A real client would learn of the crash from its connection.
 		r.notify(command.Answer{Status: command.Lost, From: uint32(r.id)})
 	}
+	if r.admin.reconfigurer != nil {
+		r.startMembers()
+	}
 	r.publish()
 }
 
@@ -189,10 +195,12 @@ func (r *Replica) recover() (wal.Recovery, error) {
 		return r.core.Restore(index, meta)
 	}
 	restore := func(index uint64, meta, image []byte) error {
-		if index == 0 {
+		if index != 0 {
+			if err := r.state.Restore(index, image); err != nil {
+				return err
+			}
+		} else if !r.standing.unloaded {
 			r.state.preload()
-		} else if err := r.state.Restore(index, image); err != nil {
-			return err
 		}
 		return restoreCore(index, meta)
 	}
@@ -228,6 +236,9 @@ func (r *Replica) applyRecovered() error {
 			}
 			if mutant.Enabled && mutant.On(mutant.SessionSkipsEntry) && r.snapshot.last > 0 && e.Index == r.snapshot.last+1 {
 				e.Data = nil
+			}
+			if r.standing.unloaded {
+				r.loadValues()
 			}
 			var err error
 			if r.answers, err = r.state.Apply(e, false, r.answers[:0]); err != nil {

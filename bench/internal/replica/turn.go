@@ -31,6 +31,7 @@ func (r *Replica) Turn(now smr.Time) (wake smr.Time) {
 		r.core.Applied(r.state.Index)
 	}
 	if r.admin.pending {
+		r.standing.operated = true
 		r.administer()
 	}
 	r.propose(now)
@@ -41,6 +42,12 @@ func (r *Replica) Turn(now smr.Time) (wake smr.Time) {
 	r.compact(now)
 	sending := r.send(now)
 	r.Port.Flush(now)
+	if r.standing.deposed {
+		r.redirectQueued()
+	}
+	if r.admin.reconfigurer != nil {
+		r.reviewMembers()
+	}
 	if r.reader != nil && r.reader.serve() {
 		more = true
 	}
@@ -146,6 +153,7 @@ func (r *Replica) announce(events []smr.Event) {
 	for _, e := range events {
 		if e.Type == smr.SteppedDown {
 			r.board.serving.Store(0)
+			r.standing.deposed = r.standing.operated
 		}
 		if e.Type == smr.Serving {
 			r.board.serving.Store(int64(max(r.now, 1)))
@@ -159,6 +167,9 @@ func (r *Replica) announce(events []smr.Event) {
 func (r *Replica) apply(e *smr.Entry) {
 	if err := r.entries.Verify(r.now, e); err != nil {
 		r.Failed(r.id, err)
+	}
+	if r.standing.unloaded {
+		r.loadValues()
 	}
 	commands, duplicates, gets := r.state.Commands, r.state.Duplicates, r.state.Gets
 	answers, err := r.state.Apply(*e, e.Tag != 0, r.answers)

@@ -1,0 +1,116 @@
+package client
+
+import (
+	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// members is what a worker knows about the membership. Every replica counts as a voter until a
+// [command.Members] notice says otherwise, and there are no such notices if the membership is fixed.
+type members struct {
+	smr.Membership
+	readers smr.Set // the voters, and the learners that have caught up
+	index   uint64  // the commit index in the newest notice from a leader
+
+	// goal is the index that a learner must have applied to count as caught up. It is that of the
+	// leader's previous notice, or of its newest notice if that one changed the membership.
+	goal uint64
+}
+
+func allMembers(replicas int) (m members) {
+	for i := range replicas {
+		m.Voters.Add(i)
+	}
+	m.readers = m.Voters
+	return m
+}
+
+// has reports whether replica is a voter or a learner. It may be 0.
+func (m *members) has(replica uint16) bool { return replica != 0 && m.Contains(smr.NodeID(replica)) }
+
+// voterAfter returns the voter that follows replica in a round robin.
+func (m *members) voterAfter(replica uint16, replicas int) uint16 {
+	for {
+		if replica = replica%uint16(replicas) + 1; m.Voters.Has(int(replica) - 1) {
+			return replica
+		}
+	}
+}
+
+// update applies a leader's notice. It reports false if a newer one has already arrived.
+func (m *members) update(index uint64, next smr.Membership) bool {
+	if index < m.index {
+		return false
+	}
+	if m.goal = m.index; next != m.Membership {
+		m.goal = index
+	}
+	m.Membership, m.index = next, index
+	m.readers = next.Voters.Union(m.readers.Intersection(next.Learners))
+	return true
+}
+
+// learnMembers processes the Members notice a, whose encoding is at the start of data.
+func (w *Worker) learnMembers(now smr.Time, a *command.Answer, data []byte) {
+	next, err := command.MembersOf(data, len(w.Replicas))
+	from, m := uint16(a.From), &w.members
+	if err != nil || from == 0 || int(from) > len(w.Replicas) {
+		return
+	}
+	before := *m
+	if i := int(from) - 1; next.Learners.Has(i) { // A learner reports its own progress.
+		if m.Learners.Has(i) && a.Index >= m.goal {
+			m.readers.Add(i)
+		}
+	} else if m.update(a.Index, next) && a.Index > 0 {
+		w.findLeader(now, from)
+	}
+	if m.readers != before.readers {
+		w.regroupGets(now)
+	}
+	if m.Membership != before.Membership {
+		w.again(func(_ int, o *slot) bool { return !m.has(o.to) })
+	}
+}
+
+// findLeader moves the groups that have no replica, or one that was removed, to the leader that has
+// sent a notice. They may have missed its announcement.
+func (w *Worker) findLeader(now smr.Time, leader uint16) {
+	for i := range w.groups {
+		if g := &w.groups[i]; !w.members.has(g.to) && (g.nearest == nil || g.to == 0) {
+			g.to, g.heard, g.redirects, g.silent = leader, now, 0, false
+		}
+	}
+}
+
+// regroupGets distributes the Gets that any replica can serve over the nearest of the current readers.
+// A group whose preferred replica is still among those keeps its state.
+func (w *Worker) regroupGets(now smr.Time) {
+	first := len(w.groups)
+	previous := make(map[uint16]group)
+	for ; first > 0 && w.groups[first-1].nearest != nil; first-- {
+		g := w.groups[first-1]
+		previous[g.nearest.order[0]] = g
+	}
+	if len(previous) == 0 {
+		return
+	}
+	r := w.groups[first].retries
+	w.groups = w.groups[:first]
+	w.groupByDistance(r)
+	for i := first; i < len(w.groups); i++ {
+		g := &w.groups[i]
+		g.heard = now
+		if old, ok := previous[g.to]; ok && w.members.has(old.to) {
+			old.nearest.order, old.open = g.nearest.order, 0
+			*g = old
+		}
+	}
+	w.spreadGets(first)
+	for n := w.own * w.Inflight; n < len(w.slots); n++ {
+		if w.slots[n].fate != free {
+			w.groupOf(n).open++
+		}
+	}
+	w.alike.group = nil
+}
