@@ -26,7 +26,7 @@ const (
 func (r *runner) clusterOptions() cluster.Options {
 	cfg, p := r.cfg, &r.protocol
 	o := cluster.Options{
-		Nodes: cfg.Nodes,
+		Nodes: cfg.Replicas(),
 		Replica: replica.Options{
 			Protocol: *p, Core: cfg.coreConfig(),
 			Sessions: cfg.ClientSessions() + len(cfg.Propose), Keys: cfg.Keys, Batch: cfg.Batch, BatchBytes: cfg.BatchBytes,
@@ -63,7 +63,7 @@ func (r *runner) localOptions() local.Options {
 		Together: cfg.together(), Pollers: cfg.pollers(),
 	}
 	if n := r.cfg.traced(); n > 0 {
-		r.rings, o.Hold = transcript.NewRings(r.cfg.Nodes, n)
+		r.rings, o.Hold = transcript.NewRings(o.Nodes, n)
 		o.Tell = func(e *watch.Event) { r.rings[e.Node-1].Observe(e) }
 		o.Replica.Protocol = watch.Outline(r.protocol, o.Tell)
 	}

@@ -11,15 +11,15 @@ import (
 // descriptors returns a slightly low estimate of the files and connections that the process of a
 // run has open at once. A replica process needs fewer than the process that started it.
 func (c plan) descriptors() int {
-	n := 10 // the program's own
+	n, replicas := 10, c.Replicas() // the program itself has 10
 	if c.Network == NetworkTCP && !c.Processes {
-		n += c.Nodes * c.Nodes // one listener per replica, and both ends of each pair's connection
+		n += replicas * replicas // one listener per replica, and both ends of each pair's connection
 	}
 	if c.Processes {
-		n += 5 * c.Nodes // three pipes, a handle and the clients' connection
+		n += 5 * replicas // three pipes, a handle and the clients' connection
 	}
 	if c.Storage == StorageDisk && c.Network != NetworkSim && !c.Processes {
-		n += 4 * c.Nodes // the lock, two segments and a snapshot
+		n += 4 * replicas // the lock, two segments and a snapshot
 	}
 	return n
 }
@@ -28,7 +28,7 @@ func (c plan) descriptors() int {
 // Without this check, some replicas would silently fail to connect.
 func (c plan) checkDescriptors(limit uint64) error {
 	if need := uint64(c.descriptors()); limit > 0 && need > limit {
-		return fmt.Errorf("too many open files: %d nodes need %d, and the limit is %d: raise it with ulimit -n, or use fewer nodes", c.Nodes, need, limit)
+		return fmt.Errorf("too many open files: %d nodes need %d, and the limit is %d: raise it with ulimit -n, or use fewer nodes", c.Replicas(), need, limit)
 	}
 	return nil
 }
@@ -70,7 +70,7 @@ func (s *shortage) err(c plan) error {
 		return nil
 	}
 	if errors.Is(*err, syscall.EMFILE) {
-		return fmt.Errorf("%w: the limit is %d, and %d nodes need %d: raise it with ulimit -n, or use fewer nodes", *err, descriptorLimit(), c.Nodes, c.descriptors())
+		return fmt.Errorf("%w: the limit is %d, and %d nodes need %d: raise it with ulimit -n, or use fewer nodes", *err, descriptorLimit(), c.Replicas(), c.descriptors())
 	}
 	return *err
 }

@@ -26,7 +26,7 @@ func (c plan) traced() int {
 	if c.Network == NetworkSim {
 		return 0
 	}
-	return min(traceEvents, traceMemory/traceEvent/c.Nodes)
+	return min(traceEvents, traceMemory/traceEvent/c.Replicas())
 }
 
 // maxTranscript is the maximum number of lines in a transcript.

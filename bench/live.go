@@ -102,7 +102,7 @@ func (c plan) tcpOptions(p *smr.Protocol) (tcp.Options, error) {
 func (c plan) remoteOptions() (remote.Options, error) {
 	o := remote.Options{
 		Cluster: fmt.Sprintf("consbench-%d-%d-%s", os.Getpid(), c.Seed, rand.Text()), Listen: c.listen(), GOGC: c.GOGC,
-		Hosts: c.Cluster, Load: c.Generators,
+		Hosts: c.Hosts(), Load: c.Generators,
 	}
 	if len(c.Cluster) == 0 {
 		o.Processors = runtime.GOMAXPROCS(0) // see [plan.processors]

@@ -40,15 +40,15 @@ func (c plan) checkMemory(known []smr.Protocol, limits machine.Memory) error {
 		p := config.Find(known, name)
 		process, total := c.memory(p)
 		state, fix := c.localState(p), "lower --nodes, --size, --clients or --retain"
-		if int64(c.Nodes)*int64(state) > total/4 {
-			fix = fmt.Sprintf("%v, and %d replicas run here; lower --keys, --size or --nodes", state, c.Nodes)
+		if int64(c.Replicas())*int64(state) > total/4 {
+			fix = fmt.Sprintf("%v, and %d replicas run here; lower --keys, --size or --nodes", state, c.Replicas())
 		}
 		if err := limits.Check(process, total, fix); err != nil {
 			return err
 		}
 		if c.Storage == StorageDisk && c.Network != NetworkSim {
-			fix = fmt.Sprintf("%v, and each of the %d replicas keeps two snapshots and a log of that size; lower --keys, --size or --nodes, or choose another --dir", state, c.Nodes)
-			if err := machine.CheckSpace(c.Dir, int64(c.Nodes)*state.Disk(), fix); err != nil {
+			fix = fmt.Sprintf("%v, and each of the %d replicas keeps two snapshots and a log of that size; lower --keys, --size or --nodes, or choose another --dir", state, c.Replicas())
+			if err := machine.CheckSpace(c.Dir, int64(c.Replicas())*state.Disk(), fix); err != nil {
 				return err
 			}
 		}
@@ -120,7 +120,7 @@ func (c plan) memory(p *smr.Protocol) (process, total int64) {
 	if len(c.Faults) > 0 { // A replica may need a snapshot, and keeps its own state until that is complete.
 		incoming = int64(state)
 	}
-	total = clients + int64(c.Nodes)*each + incoming
+	total = clients + int64(c.Replicas())*each + incoming
 	if c.Processes {
 		return max(clients, each+incoming), total
 	}
@@ -140,9 +140,9 @@ func (c plan) linkMemory() int64 {
 	}
 	// Clients have no link to a replica at distance 0. At best that replica is the leader, or it
 	// serves their reads.
-	direct, atLeader := 0, 0
+	direct, atLeader, replicas := 0, 0, cluster.Members(c.Replicas())
 	for worker, clients := range workload.Apportion(c.Clients, weights) {
-		if slices.ContainsFunc(cluster.Members(c.Nodes), func(node smr.NodeID) bool { return distance(worker, node) == netsim.Dist{} }) {
+		if slices.ContainsFunc(replicas, func(node smr.NodeID) bool { return distance(worker, node) == netsim.Dist{} }) {
 			direct, atLeader = direct+clients, max(atLeader, clients)
 		}
 	}

@@ -29,18 +29,19 @@ type plan struct{ *Config }
 func (c plan) processors(has machine.Processors) int {
 	n := runtime.GOMAXPROCS(0)
 	if c.Processes && len(c.Cluster) == 0 && os.Getenv("GOMAXPROCS") == "" {
-		return max(1, n/(c.Nodes+1))
+		return max(1, n/(c.Replicas()+1))
 	}
 	if c.Storage == StorageDisk && c.Network != NetworkSim && !c.Processes && (has.Quota == 0 || n >= has.Allowed) {
-		n += c.Nodes
+		n += c.Replicas()
 	}
 	return n
 }
 
 // coreConfig returns the configuration that all protocol cores share.
 func (c plan) coreConfig() smr.Config {
+	layout := c.Layout()
 	core := smr.Config{
-		Peers:       cluster.Members(c.Nodes),
+		Peers: cluster.Members(layout.Replicas), Spares: layout.Replicas - c.Nodes, Reconfigures: layout.Changes, Alpha: c.Alpha,
 		Seed:        c.Seed,
 		ElectionMin: smr.Time(c.ElectionMin), ElectionMax: smr.Time(c.ElectionMax), Heartbeat: smr.Time(c.Heartbeat),
 		MaxFrame: c.MaxMessage(), Inflight: c.Window, Bandwidth: c.Bandwidth, Retain: c.Retain,
@@ -124,10 +125,10 @@ func (c plan) pollersOn(processors int) int {
 	for _, p := range c.Load() {
 		peak = max(peak, float64(p.From), float64(p.To))
 	}
-	if peak > 0 && peak*float64(c.Nodes*command.Size(max(c.Size, 256))) <= lightLoad { // smaller commands are barely cheaper
+	if peak > 0 && peak*float64(c.Replicas()*command.Size(max(c.Size, 256))) <= lightLoad { // smaller commands are barely cheaper
 		processors--
 	}
-	return max(1, min(processors, c.Nodes))
+	return max(1, min(processors, c.Replicas()))
 }
 
 // link returns the model of the links between replicas. With a topology, [plan.links] overrides it.

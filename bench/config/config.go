@@ -5,6 +5,7 @@
 //	input.go          collects the values that the user gave, each with its origin
 //	resolve.go        turns those values and the defaults into a [Config] or a list of errors
 //	validate.go       checks a configuration, wherever it came from
+//	members.go        derives the replicas of a run from the membership changes in its schedule
 //	json.go           encodes the configuration for result files
 //	rerun.go          builds the command line that reproduces a configuration
 //	secrets.go        knows which settings hold secrets, and how to show their values
@@ -41,7 +42,7 @@ type Config struct {
 	Protocols []string `json:"protocols"`
 	Network   string   `json:"network"`
 	Processes bool     `json:"processes,omitempty"` // run each replica in its own process; tcp only
-	Nodes     int      `json:"nodes"`
+	Nodes     int      `json:"nodes"`               // initial voters; see also [Config.Replicas]
 	Seed      uint64   `json:"seed"`
 	Repeat    int      `json:"repeat,omitempty"` // runs per protocol, with consecutive seeds; 0 means 1
 	Leader    string   `json:"leader,omitempty"` // first leader: a node number or a region; empty means any node
@@ -98,7 +99,8 @@ type Config struct {
 	CheckQuorum bool          `json:"check_quorum"`
 	Q1          int           `json:"q1"` // 0 means a majority
 	Q2          int           `json:"q2"`
-	Proposers   string        `json:"proposers"` // one or all
+	Alpha       int           `json:"alpha,omitempty"` // Multi-Paxos: slots until a membership change takes effect; 0 means smr.DefaultAlpha
+	Proposers   string        `json:"proposers"`       // one or all
 
 	Storage     string        `json:"storage"`         // memory or disk
 	Fsync       string        `json:"fsync,omitempty"` // for disk storage: always, batch or off; empty means batch

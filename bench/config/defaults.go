@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -51,11 +52,15 @@ func (c Config) Completed() Config {
 }
 
 func defaultNodes(c *Config, _ IsSet) {
-	if n := max(len(c.Cluster), c.servers()); n > 0 {
-		c.Nodes = n
+	if n := c.servers(); n > 0 {
+		c.Nodes = max(len(c.Cluster), n)
 		return
 	}
-	if m := c.World(); m != nil {
+	if n := len(c.Cluster); n > 0 {
+		c.Nodes = fault.InitialVoters(c.operations(), n)
+		return
+	}
+	if m := c.homes(); m != nil {
 		c.Nodes = cmp.Or(len(m.Homes), len(m.Regions))
 	}
 }

@@ -105,7 +105,7 @@ func (c *Config) validateMachines(v *validation) {
 			break // one error is enough when several addresses have the same problem
 		}
 	}
-	v.refuse(c.Nodes != len(c.Cluster), "nodes", "%d replicas do not match the %d nodes in --cluster; each node runs one replica", c.Nodes, len(c.Cluster))
+	c.validateHosts(v)
 	v.refuse(!c.Processes, "processes", "cannot be turned off with --cluster, because each remote replica runs in its own process")
 	for _, f := range []struct {
 		set  bool

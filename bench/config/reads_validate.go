@@ -86,8 +86,11 @@ func (c *Config) instantReads() (why string, is bool) {
 	if c.Network != NetworkSim || c.Rate != 0 || c.Clients < 1 || c.Cost != "" || !c.ReadMode.OutsideLog() || c.ReadRatio <= maxInstantReads {
 		return "", false
 	}
-	q1, _ := c.Quorums()
-	confirmsAlone := q1 >= c.Nodes // No other replica can be elected without the leader's vote.
+	layout, core := c.Layout(), smr.Config{Peers: make([]smr.NodeID, max(c.Nodes, 0)), Q1: c.Q1, Q2: c.Q2}
+	confirmsAlone := slices.ContainsFunc([]int{c.Nodes, layout.FewestVoters}, func(voters int) bool {
+		q1, _ := core.QuorumSizes(voters)
+		return q1 >= voters // No other replica can be elected without the leader's vote.
+	})
 	if c.ReadMode != smr.ReadLease && c.ReadMode != smr.ReadStale && !confirmsAlone && c.LongestTrip() > 0 {
 		return "", false // every read waits for a quorum
 	}
@@ -96,7 +99,7 @@ func (c *Config) instantReads() (why string, is bool) {
 		return "clients are next to the replicas", true
 	}
 	for _, at := range c.ClientPlaces() {
-		for _, home := range m.Occupied(c.Nodes) { // any replica may become the leader
+		for _, home := range m.Occupied(layout.Replicas) { // any replica may become the leader
 			if at >= 0 && m.OneWay(at, home)+m.OneWay(home, at) == 0 {
 				return "the topology has no delay for clients in " + m.Regions[at], true
 			}
@@ -123,7 +126,7 @@ func (c *Config) validateInstantReads(v *validation) {
 func (c *Config) LeaseNote() string {
 	core := smr.Config{ElectionMin: smr.Time(c.ElectionMin), MaxClockDrift: c.MaxClockDrift}
 	lease := time.Duration(core.LeaseTime())
-	if c.ReadMode != smr.ReadLease || c.Nodes == 1 || c.Heartbeat+c.Trip() < lease {
+	if c.ReadMode != smr.ReadLease || c.Layout().MostVoters == 1 || c.Heartbeat+c.Trip() < lease {
 		return ""
 	}
 	duration := func(d time.Duration) string { return workload.FormatDuration(d.Round(10 * time.Microsecond)) }

@@ -14,6 +14,27 @@ import (
 // World returns the topology of the run with its replicas placed in regions, or nil if the run has
 // no topology.
 func (c *Config) World() *topology.Matrix {
+	m := c.homes()
+	if m == nil {
+		return nil
+	}
+	layout := c.plan(c.operations(), m)
+	if !layout.Changes {
+		return m
+	}
+	placed := *m
+	for i, name := range layout.Regions {
+		at := m.Index(name)
+		if at < 0 { // Schedule reports it
+			at = m.Of(smr.NodeID(i + 1))
+		}
+		placed.Placed = append(placed.Placed, at)
+	}
+	return &placed
+}
+
+// homes is like World, but ignores the regions that the schedule gives to new replicas.
+func (c *Config) homes() *topology.Matrix {
 	m := c.Matrix
 	if m == nil {
 		m = topology.Builtin(c.Topology)
@@ -33,16 +54,17 @@ func (c *Config) World() *topology.Matrix {
 
 // Regions returns the number of regions in the topology, or 0 if there is no topology.
 func (c *Config) Regions() int {
-	if m := c.World(); m != nil {
+	if m := c.homes(); m != nil {
 		return len(m.Regions)
 	}
 	return 0
 }
 
-// LongestTrip returns the longest round-trip time between two nodes, excluding jitter.
+// LongestTrip returns the longest round-trip time between two replicas, including those that are
+// added later. It excludes jitter.
 func (c *Config) LongestTrip() time.Duration {
 	if m := c.World(); m != nil {
-		return m.Longest(c.Nodes)
+		return m.Longest(c.Replicas())
 	}
 	return 2 * c.Delay
 }
@@ -50,9 +72,10 @@ func (c *Config) LongestTrip() time.Duration {
 // Trip returns the longest round-trip time between two nodes, including jitter.
 func (c *Config) Trip() time.Duration { return c.LongestTrip() + 2*c.Jitter }
 
-// NodeRegions returns the region name of each node. The names are empty without a topology.
+// NodeRegions returns the region name of each replica, including those that are added later. The
+// names are empty without a topology.
 func (c *Config) NodeRegions() []string {
-	out := make([]string, max(c.Nodes, 0))
+	out := make([]string, max(c.Replicas(), 0))
 	if m := c.World(); m != nil {
 		for i := range out {
 			out[i] = m.Regions[m.Of(smr.NodeID(i+1))]
@@ -118,7 +141,9 @@ func (c *Config) ValidateRegions() (errs []error) {
 	}
 	if c.Leader != "" && c.FirstLeader() == smr.None && c.Nodes > 0 {
 		here := c.NodeRegions()
-		if m == nil {
+		if n, err := strconv.Atoi(c.Leader); err == nil && n > c.Nodes && n <= len(here) || m != nil && slices.Contains(here, m.Name(c.Leader)) {
+			errs = append(errs, wrong("leader", "%q is not a member at the start; choose one of the first %d nodes, and move the leader with --fault 'transfer to ...'", c.Leader, c.Nodes))
+		} else if m == nil {
 			errs = append(errs, wrong("leader", "%q is not a node from 1 to %d; a region name needs --topology", c.Leader, c.Nodes))
 		} else {
 			errs = append(errs, wrong("leader", "%q is neither a node from 1 to %d nor a region with a node%s", c.Leader, c.Nodes, suggest.Hint(c.Leader, here)))
@@ -141,7 +166,7 @@ func (c *Config) validateNames(m *topology.Matrix, flag string, names []string) 
 }
 
 // FirstLeader returns the node that should be the first leader. If Leader names a region, that is
-// the first node in the region. It returns [smr.None] if Leader is empty or matches no node.
+// the first node in the region. It returns [smr.None] if Leader is empty or matches no initial voter.
 func (c *Config) FirstLeader() smr.NodeID {
 	if c.Leader == "" {
 		return smr.None
@@ -150,7 +175,7 @@ func (c *Config) FirstLeader() smr.NodeID {
 		return smr.NodeID(n)
 	}
 	if m := c.World(); m != nil {
-		return smr.NodeID(slices.Index(c.NodeRegions(), m.Name(c.Leader)) + 1)
+		return smr.NodeID(slices.Index(c.NodeRegions()[:max(c.Nodes, 0)], m.Name(c.Leader)) + 1)
 	}
 	return smr.None
 }

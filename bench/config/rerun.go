@@ -26,14 +26,23 @@ func (f Flag) String() string {
 }
 
 // RerunFlags returns the flags of consbench run that reproduce c. It omits a flag whose value is
-// already the default, given the flags before it. The seed is always included, because its default
+// already the default, given the faults and the flags before it. The seed is always included, because its default
 // may differ in another version.
 func RerunFlags(c Config) (flags []Flag) {
 	in := NewInput(RunSettings)
+	for _, text := range c.Faults { // the defaults of earlier flags depend on the replicas that they add
+		in.AssignFlag("fault", text)
+	}
 	so, _ := in.Resolve()
 	for i := range RunSettings {
 		s := &RunSettings[i]
 		want := s.Value(&c)
+		if s.Name == "fault" {
+			for _, text := range c.Faults {
+				flags = append(flags, Flag{s, text})
+			}
+			continue
+		}
 		if want.String() == s.Value(&so).String() && s.Name != "seed" || s.Aside {
 			continue
 		}

@@ -129,8 +129,8 @@ func (c *Config) checkListen() error {
 	if err != nil || n < 1 || n > 65535 {
 		return fmt.Errorf("%q is not a port from 1 to 65535, such as 127.0.0.1:7000", port)
 	}
-	if n+c.Nodes-1 > 65535 {
-		return fmt.Errorf("%d nodes starting at port %d would need ports above 65535", c.Nodes, n)
+	if replicas := c.Replicas(); n+replicas-1 > 65535 {
+		return fmt.Errorf("%d nodes starting at port %d would need ports above 65535", replicas, n)
 	}
 	return nil
 }

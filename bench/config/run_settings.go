@@ -2,8 +2,10 @@ package config
 
 import (
 	"slices"
+	"strconv"
 
 	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -66,8 +68,8 @@ var RunSettings = slices.Concat(serviceSettings, readSettings, Settings{
 	},
 	{
 		Name: "nodes", Short: "n", Group: "Cluster", Key: "cluster.nodes",
-		Help: "number of replicas, 1 to 128",
-		Min:  1, Max: 128, Example: "5", Default: "3", DefaultHelp: "3; with --topology, one per region; with --cluster, one per node",
+		Help: "number of replicas at the start, 1 to 128; --fault can add and remove replicas",
+		Min:  1, Max: 128, Example: "5", Default: "3", DefaultHelp: "3; with --topology, one per region; with --cluster, one per node, less those that --fault adds",
 		Field:  func(c *Config) any { return &c.Nodes },
 		Derive: defaultNodes,
 	},
@@ -89,6 +91,12 @@ var RunSettings = slices.Concat(serviceSettings, readSettings, Settings{
 		Help: "replication (phase 2) quorum size; q1 + q2 must exceed the number of replicas",
 		Kind: "number", Min: 1, Max: 128, Example: "2", DefaultHelp: "majority",
 		Field: func(c *Config) any { return &c.Q2 },
+	},
+	{
+		Name: "alpha", Group: "Cluster", Key: "cluster.alpha",
+		Help: "number of log slots after which a membership change takes effect in Multi-Paxos. In a run with a membership change, it also limits the entries in flight",
+		Min:  1, Max: maxAlpha, Example: "256", Default: strconv.Itoa(smr.DefaultAlpha),
+		Field: func(c *Config) any { return (*alphaValue)(&c.Alpha) },
 	},
 	{
 		Name: "proposers", Group: "Cluster", Key: "cluster.proposers",
@@ -338,7 +346,7 @@ var RunSettings = slices.Concat(serviceSettings, readSettings, Settings{
 	},
 	{
 		Name: "fault", Group: "Faults", Key: "faults",
-		Help:    "inject a fault during the measured period, such as 'crash leader at 2s for 1s'; may be repeated",
+		Help:    "inject a fault or schedule an operation in the measured period, such as 'crash leader at 2s for 1s' or 'add node 4 at 2s'; may be repeated",
 		Example: "crash leader at 2s for 1s",
 		Field:   func(c *Config) any { return (*fault.Flag)(&c.Faults) },
 	},

@@ -6,10 +6,11 @@ import (
 
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/topology"
 )
 
-// Schedule parses and validates the faults of the configuration. The error gives the reason for
-// each fault that cannot be injected.
+// Schedule parses, plans and validates the faults and operations of the configuration; see
+// [fault.Plan]. The error gives the reason for each one that is impossible.
 func (c *Config) Schedule() ([]fault.Fault, error) {
 	var all []fault.Fault
 	for _, s := range c.Faults {
@@ -19,7 +20,7 @@ func (c *Config) Schedule() ([]fault.Fault, error) {
 		}
 		all = append(all, faults...)
 	}
-	c.nameRegions(all)
+	c.plan(all, c.homes())
 	if err := c.survives(all); err != nil {
 		return nil, err
 	}
@@ -30,26 +31,29 @@ func (c *Config) Schedule() ([]fault.Fault, error) {
 	return all, c.ValidateFaults(all, nodes)
 }
 
-// ValidateFaults checks a schedule for a cluster of the given size.
+// ValidateFaults checks a schedule for a cluster with the given number of initial voters.
 func (c *Config) ValidateFaults(all []fault.Fault, nodes int) error {
-	return fault.Validate(all, fault.Limits{
+	limits := fault.Limits{
 		Nodes: nodes, Period: smr.Time(c.Duration), UntilHealed: true, Regions: c.NodeRegions(),
 		Verbs: c.verbs(), Refused: c.unfit(),
-	})
+	}
+	if m := c.homes(); m != nil {
+		limits.Topology = m.Regions
+	}
+	return fault.Validate(all, limits)
 }
 
 // nameRegions replaces alternative spellings of regions in faults with the topology's names.
-func (c *Config) nameRegions(all []fault.Fault) {
-	m := c.World()
-	if m == nil {
-		return
-	}
+func nameRegions(all []fault.Fault, m *topology.Matrix) {
 	rename := func(t *fault.Target) {
 		if t.Role == fault.Region {
 			t.Name = m.Name(t.Name)
 		}
 	}
 	for i := range all {
+		if all[i].In != "" {
+			all[i].In = m.Name(all[i].In)
+		}
 		rename(&all[i].Target)
 		rename(&all[i].To)
 		for j := range all[i].Groups {
@@ -71,7 +75,7 @@ func (c *Config) survives(all []fault.Fault) error {
 // verbs returns the fault verbs that this program implements. unfit lists those that this run
 // cannot use.
 func (c *Config) verbs() []fault.Verb {
-	return slices.Concat(fault.Basic, fault.Disk, []fault.Verb{fault.ClockDrift, fault.ClockJump, fault.CPUSlow})
+	return slices.Concat(fault.Basic, fault.Disk, []fault.Verb{fault.ClockDrift, fault.ClockJump, fault.CPUSlow}, fault.Operations)
 }
 
 // Repetitions returns the number of runs per protocol.

@@ -40,6 +40,8 @@ func (c *Config) Validate(known []smr.Protocol) error {
 		return errors.Join(v...)
 	}
 	c.validateQuorums(&v)
+	c.validateOperations(&v, known)
+	c.validateAlpha(&v, known)
 	c.validateInstant(&v)
 	c.validateInstantReads(&v)
 	c.validateTrip(&v, known)
@@ -184,6 +186,8 @@ func (c *Config) instant() (flag, why string, is bool) {
 		return "nodes", "one node", true
 	case q2 == 1:
 		return "q2", "q2 is 1", true
+	case c.Layout().FewestVoters == 1:
+		return "fault", "the schedule leaves one voter", true
 	}
 	return "delay", "no delay", c.Delay == 0 && c.Topology == "" && c.crossing() == 0
 }
@@ -206,7 +210,7 @@ func (c *Config) validateTrip(v *validation, known []smr.Protocol) {
 	if c.Topology != "" {
 		flag = "topology"
 	}
-	v.refuse(c.Nodes > 1 && c.Trip() >= c.ElectionMax && c.ElectionMax > 0 && c.anyLeader(known),
+	v.refuse(c.Replicas() > 1 && c.Trip() >= c.ElectionMax && c.ElectionMax > 0 && c.anyLeader(known),
 		flag, "a round trip takes %s, which is at least the longest election timeout, %s, so no leader could be elected; raise --election-timeout",
 		workload.FormatDuration(c.Trip()), workload.FormatDuration(c.ElectionMax))
 }

@@ -5,11 +5,12 @@
 //	crash leader every 3s for 500ms jitter 100ms
 //	partition {1,2} | {3,4,5} at 1s for 2s; pause follower at 4s for 200ms
 //	delay 40ms-60ms leader -> node 3 at 2s
+//	add node 4 at 1s; transfer to node 4 at 3s; remove node 1 at 4s
 //
-// [Parse] parses a schedule, and [Validate] checks it against a cluster and a run. [Expand] turns
-// it into a list of actions sorted by time. When an action is due, [Action.Resolve] chooses the
-// replicas that it affects. All random choices depend only on the seed, so every protocol in a
-// comparison gets the same schedule.
+// [Parse] parses a schedule, [Plan] numbers and places the replicas that it adds, and [Validate]
+// checks it against a cluster and a run. [Expand] turns it into a list of actions sorted by time.
+// When an action is due, [Action.Resolve] chooses the replicas that it affects. All random choices
+// depend only on the seed, so every protocol in a comparison gets the same schedule.
 //
 // # Grammar
 //
@@ -18,7 +19,7 @@
 // at most once.
 //
 //	Schedule  = Fault { ";" [ Fault ] } .
-//	Fault     = Action { Clause } .
+//	Fault     = ( Action | Operation ) { Clause } .
 //	Action    = ( "crash" | "pause" | "isolate" ) Target
 //	          | "partition" Target { "|" Target }
 //	          | "cut" Link
@@ -30,6 +31,12 @@
 //	          | "clock" "drift" [ "-" ] Percent Target
 //	          | "clock" "jump" [ "-" ] Time Target
 //	          | "cpu" "slow" Factor Target .
+//	Operation = "transfer" "to" ( "node" Number | "follower" | "region" Name )
+//	          | "add" ( "node" | "learner" ) Number [ "in" Name ]
+//	          | "promote" "node" Number
+//	          | "remove" Member
+//	          | "replace" Member [ "with" "node" Number ] [ "in" Name ] .
+//	Member    = "node" Number | "leader" | "follower" .
 //	Link      = Target ( "->" | "<->" ) Target .
 //	Target    = "leader" | "follower" | "any" | "all"
 //	          | ( "minority" | "majority" ) [ ( "with" | "without" ) "leader" ]
@@ -70,11 +77,27 @@
 //   - cpu slow: All work of the replica takes longer by the given factor. This needs a cost
 //     model; see package cost.
 //
+// # Operations
+//
+// An operation is a planned change. It takes as long as the cluster needs and is never undone, so it
+// has no "for" or "until healed". Only transfer can repeat.
+//
+//   - transfer: The leader hands over to another voter.
+//   - add node: The replica joins as a learner, catches up and becomes a voter.
+//   - add learner: The replica joins and receives the log, but has no vote until it is promoted.
+//   - promote: The learner catches up and becomes a voter.
+//   - remove: The voter or learner leaves the cluster. It keeps running and can be added again.
+//   - replace: A new replica joins as a learner and catches up. One change then makes it a voter and
+//     removes the target, which may be down.
+//
+// New replicas are numbered after the initial ones, without gaps. They run from the start, so any
+// fault can name them.
+//
 // # Targets
 //
 // Targets are chosen when the action starts. follower, any, minority and majority are chosen at
-// random among the live replicas. A minority is the largest set of replicas that leaves a
-// majority outside it. Node numbers and regions select replicas whether or not they are live.
+// random among the live voters. A minority is the largest set of voters that leaves a majority
+// outside it. all, node numbers and regions select replicas whether or not they are live or members.
 //
 // A link connects every replica at one end with every other replica at the other end. An end
 // that is chosen at random avoids the replicas at the other end if it can.

@@ -244,6 +244,9 @@ type Fault struct {
 
 // String returns the canonical form of f, which parses to an equal Fault.
 func (f Fault) String() string {
+	if f.Verb.Operation() {
+		return f.operation() + " " + f.when()
+	}
 	w := []string{f.Verb.String()}
 	if a := f.Quantity(); a != "" {
 		w = append(w, a)

@@ -103,8 +103,10 @@ func (p *parser) fault() (f Fault, err error) {
 	if f.Amount, err = p.amount(info); err != nil {
 		return f, err
 	}
-	switch info.shape {
-	case groups:
+	switch {
+	case f.Verb.Operation():
+		err = p.operation(&f)
+	case info.shape == groups:
 		err = p.groups(&f)
 	default:
 		err = p.ends(&f, info)
@@ -126,7 +128,9 @@ var firstWords, diskWords, clockWords, cpuWords = func() (first, disk, clock, cp
 		case "cpu":
 			cpu = append(cpu, tail)
 		default:
-			first = append(first, head)
+			if tail == "" { // not add learner
+				first = append(first, head)
+			}
 		}
 	}
 	return append(first, "disk", "clock", "cpu"), disk, clock, cpu
@@ -151,11 +155,18 @@ func (p *parser) verb() (Verb, error) {
 			return 0, p.unknown(t, or(words)+fmt.Sprintf(" after %q, such as %s", name, example), words)
 		}
 		name += " " + strings.ToLower(t.text)
+	case "add":
+		if p.is("learner") {
+			return AddLearner, nil
+		}
 	}
 	for v, info := range verbs {
 		if info.name == name {
 			return Verb(v), nil
 		}
+	}
+	if advice := otherWords[name]; advice != "" {
+		return 0, p.fail(t, "%q is not an action; %s", name, advice)
 	}
 	return 0, p.unknown(t, "an action ("+or(firstWords)+")", firstWords)
 }
@@ -321,15 +332,8 @@ func (p *parser) target(what string) (g Target, err error) {
 	case "{":
 		return p.set()
 	case "region":
-		t := p.next()
-		if t.text == "" || mark(t.text) > 0 {
-			return g, p.fail(t, "expected the name of a region, as in region eu-west-1")
-		}
-		name := t.text
-		for next := p.peek(); next.text != "" && mark(next.text) == 0 && !slices.Contains(clauseWords, strings.ToLower(next.text)) && p.between() == 0; next = p.peek() {
-			name += "-" + p.next().text // West Europe is West-Europe
-		}
-		return Target{Role: Region, Name: name}, nil
+		name, err := p.regionName("region eu-west-1", clauseWords)
+		return Target{Role: Region, Name: name}, err
 	default:
 		if shortNode.MatchString(word) {
 			p.i--
@@ -339,6 +343,25 @@ func (p *parser) target(what string) (g Target, err error) {
 		return g, p.unknown(t, what+", such as leader, follower, any, minority, node 3 or {1,2}", targetWords)
 	}
 	return g, nil
+}
+
+// regionName reads the name of a region, which ends before any of the given words.
+func (p *parser) regionName(example string, before []string) (string, error) {
+	t := p.next()
+	if t.text == "" || mark(t.text) > 0 {
+		return "", p.fail(t, "expected the name of a region, as in %s", example)
+	}
+	name := t.text
+	for p.atName(before) {
+		name += "-" + p.next().text // West Europe is West-Europe
+	}
+	return name, nil
+}
+
+// atName reports whether the next token is a word of the current fault and none of the keywords.
+func (p *parser) atName(keywords []string) bool {
+	t := p.peek()
+	return t.text != "" && mark(t.text) == 0 && !slices.Contains(keywords, strings.ToLower(t.text)) && p.between() == 0
 }
 
 func (p *parser) set() (Target, error) {
@@ -393,6 +416,12 @@ func (p *parser) clauses(f *Fault) error {
 		if word == "" || p.between() > 0 {
 			break
 		}
+		if f.Verb.Operation() && slices.Contains(joinWords, word) {
+			if err := p.joinClause(f); err != nil {
+				return err
+			}
+			continue
+		}
 		if !slices.Contains(clauseWords, word) {
 			return p.unknown(t, or(clauseWords), clauseWords)
 		}
@@ -436,6 +465,12 @@ func (p *parser) consistent(f *Fault, given map[string]token) error {
 	length, hasFor := given["for"]
 	until, hasUntil := given["until"]
 	switch {
+	case f.Verb.Operation() && (hasFor || hasUntil):
+		return p.fail(later(length, until), "%s takes as long as the cluster needs and is never undone, so it cannot have a duration", f.Verb)
+	case f.Verb.ChangesMembers() && hasEvery:
+		return p.fail(every, `a membership change cannot repeat; write each one with "at", such as at 2s`)
+	case f.Verb.ChangesMembers() && !hasAt:
+		return p.fail(p.peek(), `expected a start time: "at" with a time, such as at 2s`)
 	case !hasAt && !hasEvery:
 		return p.fail(p.peek(), "expected a start time: %q with a time, such as at 2s, or %q, such as every 3s", "at", "every")
 	case hasFor && hasUntil:

@@ -97,10 +97,10 @@ expected a time after "at", such as 2s
 expected a target, such as leader, follower, any, minority, node 3 or {1,2}: did you mean leader?
   crash leeder at 2s
         ^^^^^^`, `
-expected an action (crash, pause, isolate, partition, cut, delay, loss, duplicate, reorder, slow, disk, clock or cpu): did you mean crash?
+expected an action (crash, pause, isolate, partition, cut, delay, loss, duplicate, reorder, slow, transfer, add, promote, remove, replace, disk, clock or cpu): did you mean crash?
   crsh leader at 2s
   ^^^^`, `
-expected an action (crash, pause, isolate, partition, cut, delay, loss, duplicate, reorder, slow, disk, clock or cpu)
+expected an action (crash, pause, isolate, partition, cut, delay, loss, duplicate, reorder, slow, transfer, add, promote, remove, replace, disk, clock or cpu)
   explode leader at 2s
   ^^^^^^^`, `
 expected at, every, for, until or jitter: did you mean for?
@@ -323,8 +323,17 @@ func random(r *rand.Rand) Fault {
 	case aBandwidth:
 		f.Amount.Bandwidth = 1 + r.Int64N(1<<(1+r.IntN(45)))
 	}
-	switch info.shape {
-	case groups:
+	switch {
+	case f.Verb.Operation():
+		for f.Target = target(); !slices.Contains(operands[f.Verb].roles, f.Target.Role); f.Target = target() {
+		}
+		if with := smr.NodeID(r.IntN(3)); f.Verb == Replace && with != f.Target.node() {
+			f.With = with
+		}
+		if f.Verb == Add || f.Verb == AddLearner || f.Verb == Replace {
+			f.In = []string{"", "eu-west-1", "region", "leader"}[r.IntN(4)]
+		}
+	case info.shape == groups:
 		f.Groups = []Target{{Role: []Role{Leader, Any, Minority}[r.IntN(3)]}}
 		for r.IntN(2) == 0 {
 			f.Groups = append(f.Groups, Target{Role: Node, Nodes: []smr.NodeID{smr.NodeID(len(f.Groups))}})
@@ -339,7 +348,7 @@ func random(r *rand.Rand) Fault {
 		}
 	}
 	f.At = long()
-	if r.IntN(2) == 0 {
+	if r.IntN(2) == 0 && !f.Verb.ChangesMembers() {
 		f.Every = long() + 2
 		if r.IntN(2) == 0 {
 			f.At = f.Every
@@ -389,6 +398,8 @@ func FuzzParse(f *testing.F) {
 	}
 	f.Add("crash leader at 2s; partition {1,2} | {3,4,5} every 3s for 1s jitter 10ms")
 	f.Add("crash {1,")
+	f.Add("add learner 6 in eu at 1s; promote node 6 at 2s jitter 1s; transfer to node 6 at 4s every 1s")
+	f.Add("replace leader at 1s; replace node 6 in region eu with n7 at 2s; remove follower at 3s; add node 1 at 4s")
 	f.Add("crash {1,; pause")
 	f.Fuzz(func(t *testing.T, text string) {
 		got, err := Parse(text)
@@ -409,7 +420,9 @@ func FuzzParse(f *testing.F) {
 		if err != nil || !reflect.DeepEqual(again, got) {
 			t.Errorf("%q printed as %q, read as %+v, %v", text, printed(got), again, err)
 		}
-		if Validate(got, Limits{Nodes: 5, Period: 10 * s, Regions: []string{"eu"}, UntilHealed: true, Verbs: []Verb{Crash, Partition}}) == nil {
+		regions := Plan(got, 5, func(smr.NodeID) string { return "eu" }).Regions
+		verbs := append([]Verb{Crash, Partition}, Operations...)
+		if Validate(got, Limits{Nodes: 5, Period: 10 * s, Regions: regions, Topology: []string{"eu", "us"}, UntilHealed: true, Verbs: verbs}) == nil {
 			Expand(got, 10*s, 1)
 		}
 	})

@@ -18,6 +18,12 @@ type View interface {
 	Region(smr.NodeID) string // "" if replicas have none
 }
 
+// VoterView is an optional interface for a [View] of a cluster whose membership can change. Without
+// it, all replicas are voters.
+type VoterView interface {
+	Voters() []smr.NodeID // the current voters, ascending
+}
+
 // Errors returned by [Action.Resolve] when no replica matches a target.
 var (
 	ErrNoLeader = errors.New("there is no leader at this time")
@@ -34,18 +40,30 @@ type Effect struct {
 	Groups [][]smr.NodeID // partition: at least two, each ascending
 	Links  []Link         // directed links that are cut or changed; empty if the fault affects only replicas
 	Text   string         // n2, {n1 n3}, n1 -> n3, {n1 n2} | {n3 n4 n5}
+
+	voters []smr.NodeID // the voters at the time; nil if all replicas are voters
 }
 
 // Resolve chooses the replicas and links that a affects in the current state of the cluster. The
 // result depends only on a and v. Each random choice goes through the replicas in an order
 // determined by the action's seed and takes the first that qualify. Two protocols therefore lose
 // the same replica whenever their leaders allow it.
+//
+// The target of an operation is always a single replica. For a follower or a region, it is a live
+// voter other than the leader.
 func (a *Action) Resolve(v View) (Effect, error) {
 	c := chooser{view: v, seed: a.Seed}
 	f := a.Fault
-	var e Effect
+	if changing, ok := v.(VoterView); ok {
+		c.voters = changing.Voters()
+	}
+	e := Effect{voters: c.voters}
 	var err error
 	switch {
+	case f.Verb.Operation():
+		if e.Nodes, err = c.operand(f.Target); err == nil {
+			e.Text = set(e.Nodes)
+		}
 	case f.Verb == Partition:
 		err = c.partition(f.Groups, &e)
 	case f.Arrow != NoLink:
@@ -63,7 +81,7 @@ func (a *Action) Resolve(v View) (Effect, error) {
 
 // Out returns, in ascending order, the replicas that the effect takes out of service: those that
 // crash, pause or stop at their next write, and those that no longer have two-way links to a
-// majority. Callers use it to find out whether a fault removes the leader.
+// majority of the voters. Callers use it to find out whether a fault removes the leader.
 func (e *Effect) Out(verb Verb, members []smr.NodeID) []smr.NodeID {
 	switch verb {
 	case Crash, Pause, DiskLose, DiskFull, DiskFail:
@@ -76,15 +94,19 @@ func (e *Effect) Out(verb Verb, members []smr.NodeID) []smr.NodeID {
 	for _, l := range e.Links {
 		silent[[2]smr.NodeID{min(l.From, l.To), max(l.From, l.To)}] = true
 	}
+	voters := e.voters
+	if voters == nil {
+		voters = members
+	}
 	var out []smr.NodeID
 	for _, id := range members {
 		hears := 0
-		for _, other := range members {
+		for _, other := range voters {
 			if !silent[[2]smr.NodeID{min(id, other), max(id, other)}] {
 				hears++
 			}
 		}
-		if hears <= len(members)/2 {
+		if hears <= len(voters)/2 {
 			out = append(out, id)
 		}
 	}
@@ -94,8 +116,26 @@ func (e *Effect) Out(verb Verb, members []smr.NodeID) []smr.NodeID {
 // chooser picks the targets of one action. Each target has its own random stream.
 type chooser struct {
 	view   View
+	voters []smr.NodeID // nil if all replicas are voters
 	seed   uint64
 	stream uint64
+}
+
+// operand returns the one replica that the target of an operation names.
+func (c *chooser) operand(t Target) ([]smr.NodeID, error) {
+	if t.Role != Follower && t.Role != Region {
+		return c.choose(t, nil)
+	}
+	if c.view.Leader() == smr.None { // any choice could be the next leader
+		return nil, ErrNoLeader
+	}
+	var elsewhere []smr.NodeID
+	for _, id := range c.view.Members() {
+		if t.Role == Region && c.view.Region(id) != t.Name {
+			elsewhere = append(elsewhere, id)
+		}
+	}
+	return c.choose(Target{Role: Follower}, elsewhere)
 }
 
 // choose returns the replicas that t names, ascending and at least one, none of
@@ -107,21 +147,25 @@ func (c *chooser) choose(t Target, taken []smr.NodeID) ([]smr.NodeID, error) {
 	if leader == smr.None && (t.Role == Leader || t.Side == WithLeader) {
 		return nil, ErrNoLeader
 	}
+	voters := c.voters
+	if voters == nil {
+		voters = members
+	}
 	var out []smr.NodeID
-	size, live := len(members), false
+	size := len(members)
 	qualifies := func(id smr.NodeID) bool { return true }
 	switch t.Role {
 	case Leader:
 		qualifies = func(id smr.NodeID) bool { return id == leader }
 	case Follower:
-		size, live = 1, true
+		size = 1
 		qualifies = func(id smr.NodeID) bool { return id != leader }
 	case Any:
-		size, live = 1, true
+		size = 1
 	case Minority, Majority:
-		size, live = (len(members)-1)/2, true
+		size = (len(voters) - 1) / 2
 		if t.Role == Majority {
-			size = len(members)/2 + 1
+			size = len(voters)/2 + 1
 		}
 		switch {
 		case t.Side == WithoutLeader:
@@ -142,7 +186,10 @@ func (c *chooser) choose(t Target, taken []smr.NodeID) ([]smr.NodeID, error) {
 	rng := rand.New(rand.NewPCG(c.seed, c.stream))
 	for _, i := range rng.Perm(len(members)) {
 		id := members[i]
-		if len(out) < size && qualifies(id) && (!live || c.view.Live(id)) && !slices.Contains(taken, id) && !slices.Contains(out, id) {
+		if t.drawn() && !(c.view.Live(id) && slices.Contains(voters, id)) {
+			continue
+		}
+		if len(out) < size && qualifies(id) && !slices.Contains(taken, id) && !slices.Contains(out, id) {
 			out = append(out, id)
 		}
 	}

@@ -27,6 +27,8 @@ type Action struct {
 // healed, or at the latest at Until, where its undo action is scheduled. Undoing an occurrence
 // twice has no effect.
 //
+// An operation has only a start action, with Until set to Never.
+//
 // The same faults, period and seed always give the same actions. Each fault has its own random
 // stream, so appending a fault to a schedule does not change the others. Expand limits each fault
 // to MaxInstances occurrences in case the schedule was not validated.

@@ -11,13 +11,14 @@ import (
 
 // Limits describes the cluster and the run that [Validate] checks a schedule against.
 type Limits struct {
-	Nodes  int      // replicas are numbered 1 to Nodes
+	Nodes  int      // the initial voters are numbered 1 to Nodes
 	Period smr.Time // length of the measured period
 
 	Verbs       []Verb          // supported verbs; nil means [Basic]
 	Refused     map[Verb]string // supported verbs that this run cannot use, with the reason
 	UntilHealed bool            // whether "until healed" is supported
 	Regions     []string        // region of each replica; nil or empty names mean that there are no regions
+	Topology    []string        // all regions, including those without a replica
 }
 
 // Basic lists the verbs that need only the cluster and its links.
@@ -26,19 +27,28 @@ var Basic = []Verb{Crash, Pause, Isolate, Partition, Cut, Delay, Loss, Duplicate
 // Disk lists the verbs that affect a replica's storage.
 var Disk = []Verb{DiskStall, DiskSlow, DiskFull, DiskFail, DiskCorrupt, DiskLose}
 
+// Operations lists the verbs that are operations; see [Verb.Operation].
+var Operations = []Verb{Transfer, Add, AddLearner, Promote, Remove, Replace}
+
 // MaxInstances is the maximum total number of fault occurrences in a schedule.
 const MaxInstances = 100_000
 
 // Validate returns one error for each fault that cannot be injected, joined into a single error.
 // Each message is the fault in canonical form, a colon and the reason.
+//
+// Validate follows the membership through the schedule and rejects the operations that are certain
+// to be impossible. After an operation on the leader or on a follower, it is not known which
+// replicas are members, so a later operation may pass here and fail in the run.
 func Validate(faults []Fault, l Limits) error {
 	if l.Verbs == nil {
 		l.Verbs = Basic
 	}
+	faults = slices.Clone(faults)
+	layout := Plan(faults, l.Nodes, nil)
 	var errs []error
 	total := 0
 	for _, f := range faults {
-		if why := f.wrong(l); why != "" {
+		if why := f.wrong(l, layout); why != "" {
 			errs = append(errs, fmt.Errorf("%s: %s", f, why))
 			continue
 		}
@@ -47,10 +57,13 @@ func Validate(faults []Fault, l Limits) error {
 			break
 		}
 	}
-	return errors.Join(errs...)
+	if len(errs) > 0 { // the membership cannot be followed through operations that are wrong by themselves
+		return errors.Join(errs...)
+	}
+	return errors.Join(validateOperations(faults, l)...)
 }
 
-func (f Fault) wrong(l Limits) string {
+func (f Fault) wrong(l Limits, layout Layout) string {
 	supported := false
 	var names []string
 	for _, v := range l.Verbs {
@@ -70,28 +83,36 @@ func (f Fault) wrong(l Limits) string {
 	if f.Every == 0 && f.Jitter >= l.Period-f.At {
 		return fmt.Sprintf("with its jitter, it could start after the measured period, which ends at %s", formatTime(l.Period))
 	}
+	switch {
+	case f.In != "" && len(l.Topology) == 0:
+		return noRegions
+	case f.In != "" && !slices.Contains(l.Topology, f.In):
+		return fmt.Sprintf("the topology has no region %s, only %s%s", f.In, strings.Join(l.Topology, ", "), didYouMean(f.In, l.Topology))
+	}
 	for _, t := range f.targets() {
-		if why := t.wrong(l); why != "" {
+		if why := t.wrong(l, layout); why != "" {
 			return why
 		}
 	}
 	return ""
 }
 
-func (t Target) wrong(l Limits) string {
+const noRegions = "this run has no regions; add --topology"
+
+func (t Target) wrong(l Limits, layout Layout) string {
 	for _, id := range t.Nodes {
-		if int(id) > l.Nodes {
-			return strings.TrimSuffix(fmt.Sprintf("there is no node %d: the cluster has nodes 1 to %d", id, l.Nodes), " to 1")
+		if int(id) > layout.Replicas {
+			return strings.TrimSuffix(fmt.Sprintf("there is no node %d: the cluster has nodes 1 to %d", id, layout.Replicas), " to 1")
 		}
 	}
 	switch {
 	case t.Role == Region && strings.Join(l.Regions, "") == "":
-		return "this run has no regions; add --topology"
+		return noRegions
 	case t.Role == Region && !slices.Contains(l.Regions, t.Name):
 		return fmt.Sprintf("no replica is in region %s%s", t.Name, didYouMean(t.Name, l.Regions))
-	case t.Role == Minority && l.Nodes < 3:
-		return fmt.Sprintf("a cluster of %d has no minority", l.Nodes)
-	case t.Role == Follower && l.Nodes < 2:
+	case t.Role == Minority && layout.MostVoters < 3:
+		return fmt.Sprintf("a cluster of %d has no minority", layout.MostVoters)
+	case t.Role == Follower && layout.MostVoters < 2:
 		return "a cluster of 1 has no follower"
 	}
 	return ""

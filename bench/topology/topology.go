@@ -43,6 +43,8 @@ type Matrix struct {
 
 	Note  string `json:"-"` // what Parse inferred or skipped; may be empty
 	Homes []int  `json:"-"` // indexes of the regions that nodes are assigned to round-robin; nil means all, in order
+
+	Placed []int `json:"-"` // index of the region of each of the first nodes; it takes precedence over Homes
 }
 
 // Builtin returns the built-in topology with the given name, or nil if there is none.
@@ -145,9 +147,12 @@ func (m *Matrix) sub(names []string) *Matrix {
 	return s
 }
 
-// Of returns the index of a node's region. Nodes are assigned round-robin to Homes, or to all
-// regions if Homes is empty.
+// Of returns the index of a node's region. Nodes that Placed does not cover are assigned round-robin
+// to Homes, or to all regions if Homes is empty.
 func (m *Matrix) Of(id smr.NodeID) int {
+	if int(id) <= len(m.Placed) && id != smr.None {
+		return m.Placed[id-1]
+	}
 	if len(m.Homes) > 0 {
 		return m.Homes[int(id-1)%len(m.Homes)]
 	}

@@ -1,0 +1,156 @@
+package config
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/topology"
+)
+
+// Replicas returns the number of replicas that run: the Nodes initial voters, and the spares that
+// the schedule adds. It parses the operations of the schedule, so keep it out of loops.
+func (c *Config) Replicas() int { return c.plan(c.operations(), nil).Replicas }
+
+// Layout returns the replicas that the schedule needs, and their regions.
+func (c *Config) Layout() fault.Layout { return c.plan(c.operations(), c.homes()) }
+
+// operations returns the transfers and membership changes of the schedule. It skips text with
+// syntax errors, which [Config.Schedule] reports.
+func (c *Config) operations() (all []fault.Fault) {
+	for _, text := range c.Faults {
+		if fault.MayOperate(text) {
+			faults, _ := fault.Parse(text)
+			all = append(all, slices.DeleteFunc(faults, func(f fault.Fault) bool { return !f.Verb.Operation() })...)
+		}
+	}
+	return all
+}
+
+// plan completes a schedule for the topology m, which may be nil, and returns its layout.
+func (c *Config) plan(all []fault.Fault, m *topology.Matrix) fault.Layout {
+	if m == nil || len(m.Regions) == 0 || c.Nodes > smr.MaxNodes { // Validate reports the last two
+		return fault.Plan(all, c.Nodes, nil)
+	}
+	nameRegions(all, m)
+	return fault.Plan(all, c.Nodes, func(id smr.NodeID) string { return m.Regions[m.Of(id)] })
+}
+
+// Hosts returns the addresses in Cluster that run a replica. It leaves out spares that the schedule
+// does not need.
+func (c *Config) Hosts() []string { return c.Cluster[:max(min(len(c.Cluster), c.Replicas()), 0)] }
+
+// validateHosts checks that there is a remote node for each replica.
+func (c *Config) validateHosts(v *validation) {
+	layout, hosts := c.Layout(), len(c.Cluster)
+	if !layout.Changes {
+		v.refuse(c.Nodes != hosts, "nodes", "%d replicas do not match the %d nodes in --cluster; each node runs one replica", c.Nodes, hosts)
+		return
+	}
+	v.refuse(layout.Replicas > hosts, "cluster", "has %d addresses, but the run needs %d: %d for the initial voters (--nodes) and %d for the replicas that --fault adds",
+		hosts, layout.Replicas, c.Nodes, layout.Replicas-c.Nodes)
+}
+
+// validateOperations rejects the operations that a protocol of the run does not support.
+func (c *Config) validateOperations(v *validation, known []smr.Protocol) {
+	all := c.operations()
+	for _, name := range c.Protocols {
+		p := Find(known, name)
+		if p == nil {
+			continue
+		}
+		if i := slices.IndexFunc(all, func(f fault.Fault) bool { return !supports(p, f.Verb) }); i >= 0 {
+			v.refuse(true, "fault", "%s: %s", all[i], lacksOperation(p, all, i, known))
+		}
+	}
+}
+
+// Operates reports whether p supports all operations of the schedule.
+func (c *Config) Operates(p *smr.Protocol) bool { return supportsAll(p, c.operations()) }
+
+func supportsAll(p *smr.Protocol, all []fault.Fault) bool {
+	return !slices.ContainsFunc(all, func(f fault.Fault) bool { return !supports(p, f.Verb) })
+}
+
+// supports reports whether p can carry out an operation.
+func supports(p *smr.Protocol, verb fault.Verb) bool {
+	if verb == fault.Transfer {
+		return p.Transfers
+	}
+	return p.Changes != smr.NoChanges && p.Service == nil && p.Library == nil
+}
+
+const fixedMembers = "consbench never changes the membership of an external cluster"
+
+// lacksOperation says that p does not support all[i], and which protocols support all operations.
+func lacksOperation(p *smr.Protocol, all []fault.Fault, i int, known []smr.Protocol) string {
+	msg := p.Name + " does not support membership changes"
+	switch {
+	case all[i].Verb == fault.Transfer && p.Leaderless:
+		msg = p.Name + " has no leader"
+	case all[i].Verb == fault.Transfer:
+		msg = p.Name + " does not support leadership transfer"
+	case p.Service != nil:
+		return fixedMembers
+	}
+	var others []string
+	for i := range known {
+		if known[i].Service == nil && supportsAll(&known[i], all) {
+			others = append(others, known[i].Name)
+		}
+	}
+	if len(others) > 0 && p.Service == nil {
+		msg += "; use --protocol with " + strings.Join(others, " or ")
+	}
+	return msg
+}
+
+// maxAlpha is the limit of --alpha. A leader fills up to α slots with no-ops for each change.
+const maxAlpha = 1 << 16
+
+// validateAlpha checks that --alpha is in range and has an effect.
+func (c *Config) validateAlpha(v *validation, known []smr.Protocol) {
+	usesAlpha := func(name string) bool {
+		p := Find(known, name)
+		return p == nil || p.Changes == smr.ChangeAfterAlpha // an unknown protocol is reported separately
+	}
+	switch {
+	case c.Alpha == 0:
+	case c.Alpha < 0 || c.Alpha > maxAlpha:
+		v.refuse(true, "alpha", "%d is out of range: use 1 to %d", c.Alpha, maxAlpha)
+	case !slices.ContainsFunc(c.Protocols, usesAlpha):
+		v.refuse(true, "alpha", "applies only to Multi-Paxos, not to %s", strings.Join(c.Protocols, ", "))
+	case !c.Layout().Changes:
+		*v = append(*v, &FieldError{Flag: "alpha", Msg: "has no effect without a membership change; add one, such as --fault 'replace node 2 at 2s'", After: []string{"fault"}})
+	}
+}
+
+// alphaValue is the [Value] of --alpha. It stores the default as 0, so that stored configurations
+// omit it.
+type alphaValue int
+
+func (v *alphaValue) Set(s string) error {
+	var n int
+	switch err := valueOf(&n).Set(s); {
+	case err != nil:
+		return err
+	case n == 0:
+		return fmt.Errorf("0 is out of range: use 1 to %d", maxAlpha)
+	case n == smr.DefaultAlpha:
+		n = 0
+	}
+	*v = alphaValue(n)
+	return nil
+}
+
+func (v *alphaValue) String() string {
+	if *v == 0 {
+		return strconv.Itoa(smr.DefaultAlpha)
+	}
+	return strconv.Itoa(int(*v))
+}
+
+func (*alphaValue) Type() string { return "number" }

@@ -1,0 +1,159 @@
+package fault
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// operands lists the targets that each operation accepts.
+var operands = map[Verb]struct {
+	roles   []Role
+	example string // the same in words
+}{
+	Transfer:   {[]Role{Node, Follower, Region}, "node 2, follower or region eu-west-1"},
+	Add:        {[]Role{Node}, "node 4 or learner 4"},
+	AddLearner: {[]Role{Node}, "4"},
+	Promote:    {[]Role{Node}, "node 4"},
+	Remove:     {[]Role{Node, Leader, Follower}, "node 2, leader or follower"},
+	Replace:    {[]Role{Node, Leader, Follower}, "node 2, leader or follower"},
+}
+
+// otherWords maps the names that other systems have for operations to advice.
+var otherWords = map[string]string{
+	"demote":       "remove the voter and add it again, as in remove node 2 at 2s; add learner 2 at 3s",
+	"join":         "use add, as in add node 4 at 2s",
+	"leave":        "use remove, as in remove node 2 at 2s",
+	"delete":       "use remove, as in remove node 2 at 2s",
+	"decommission": "use remove, as in remove node 2 at 2s",
+	"swap":         "use replace, as in replace node 2 at 2s",
+	"move":         "use transfer to move the leader, as in transfer to node 2 at 2s, or replace to move a replica, as in replace node 2 in eu-west-1 at 2s",
+	"move-leader":  "use transfer, as in transfer to node 2 at 2s",
+	"handover":     "use transfer, as in transfer to node 2 at 2s",
+	"stepdown":     "use transfer, as in transfer to follower at 2s",
+}
+
+// joinWords begin the clauses that describe a new replica.
+var joinWords = []string{"with", "in"}
+
+// MayOperate reports whether the text of a schedule may contain an operation. It is much faster
+// than [Parse].
+func MayOperate(text string) bool {
+	text = strings.ToLower(text)
+	return slices.ContainsFunc(Operations, func(v Verb) bool { return v != AddLearner && strings.Contains(text, v.String()) })
+}
+
+// Joins returns the replica that f brings into the cluster, or [smr.None] if there is none.
+func (f Fault) Joins() smr.NodeID {
+	if f.Verb == Add || f.Verb == AddLearner {
+		return f.Target.node()
+	}
+	return f.With
+}
+
+// node returns the replica that t names by its number, or [smr.None] for any other role.
+func (t Target) node() smr.NodeID {
+	if t.Role != Node {
+		return smr.None
+	}
+	return t.Nodes[0]
+}
+
+// lead returns the words of an operation before its target.
+func (v Verb) lead() string {
+	if v == Transfer {
+		return "transfer to"
+	}
+	return v.String()
+}
+
+// operation returns the canonical form of an operation without its timing.
+func (f Fault) operation() string {
+	text := f.Verb.lead() + " " + f.Target.String()
+	if f.Verb == AddLearner {
+		text = strings.Replace(text, " node", "", 1)
+	}
+	if f.With != smr.None {
+		text += " with node " + strconv.Itoa(int(f.With))
+	}
+	if f.In != "" {
+		text += " in " + f.In
+	}
+	return text
+}
+
+// operation reads the target of an operation.
+func (p *parser) operation(f *Fault) (err error) {
+	accepts := operands[f.Verb]
+	expected := fmt.Sprintf("a target such as %s after %q", accepts.example, f.Verb.lead())
+	if t := p.peek(); f.Verb == Transfer && !p.is("to") {
+		return p.fail(t, `expected "to" after "transfer", as in transfer to node 2`)
+	}
+	t := p.peek()
+	word := strings.ToLower(t.text)
+	switch {
+	case f.Verb == AddLearner:
+		p.is("node")
+		id, err := p.number("a node number, as in add learner 4")
+		f.Target = Target{Role: Node, Nodes: []smr.NodeID{id}}
+		return err
+	case plain.MatchString(word):
+		return p.fail(t, "expected \"node\" before the number: did you mean %s node %s?", f.Verb.lead(), word)
+	case word != "{" && !slices.Contains(targetWords, word) && !shortNode.MatchString(word):
+		known := []string{}
+		for _, role := range accepts.roles {
+			known = append(known, role.String())
+		}
+		if f.Verb == Add {
+			known = append(known, "learner")
+		}
+		return p.unknown(t, expected, known)
+	}
+	if f.Target, err = p.target(expected); err != nil || slices.Contains(accepts.roles, f.Target.Role) {
+		return err
+	}
+	t.end = p.tokens[p.i-1].end
+	if f.Verb != Transfer && (f.Target.Role == Nodes || f.Target.Role == Region) {
+		return p.fail(t, "expected %s; write one operation for each replica", expected)
+	}
+	return p.fail(t, "expected %s", expected)
+}
+
+// joinClause reads a clause that begins with one of joinWords.
+func (p *parser) joinClause(f *Fault) (err error) {
+	t := p.next()
+	with := strings.EqualFold(t.text, "with")
+	switch {
+	case with && f.Verb != Replace:
+		return p.fail(t, `"with" applies only to replace, as in replace node 2 with node 4`)
+	case f.Verb != Add && f.Verb != AddLearner && f.Verb != Replace:
+		return p.fail(t, `"in" gives the region of a new replica, so it applies only to add and replace`)
+	case with && f.With != smr.None || !with && f.In != "":
+		return p.fail(t, "%q is given twice", strings.ToLower(t.text))
+	case !with:
+		f.In, err = p.regionOfNew()
+		return err
+	}
+	if t = p.peek(); !p.is("node") && !shortNode.MatchString(t.text) {
+		return p.fail(t, `expected a node after "with", as in with node 4`)
+	}
+	if f.With, err = p.number("a node number, as in with node 4"); err == nil && f.With == f.Target.node() {
+		return p.fail(p.tokens[p.i-1], "node %d cannot replace itself", f.With)
+	}
+	return err
+}
+
+// regionOfNew reads the name after "in". The word "region" may come before it.
+func (p *parser) regionOfNew() (string, error) {
+	keywords := slices.Concat(clauseWords, joinWords)
+	if p.is("region") && !p.atName(keywords) {
+		return "region", nil
+	}
+	if !p.atName(keywords) {
+		return "", p.fail(p.peek(), "expected the name of a region, as in add node 4 in eu-west-1")
+	}
+	return p.regionName("add node 4 in eu-west-1", keywords)
+}
