@@ -91,6 +91,10 @@ func (j *Judge) quorum(n *node, index uint64, v value) {
 		j.skip(skipQuorums)
 		return
 	}
+	if j.members != nil {
+		j.quorumIn(n.committing(index), n, index, v)
+		return
+	}
 	most := 0
 	chosen := j.of(index, func(p *proposal) bool {
 		if p.sum == v.sum {
@@ -123,11 +127,10 @@ func (j *Judge) elects(n *node, term uint64) {
 	if n.votes {
 		p.to = n.id
 	}
-	by := j.pledges[p]
-	for i := range j.nodes {
-		if by.Has(i) && i != n.pos && !n.heard.Has(i) {
-			by[i>>6] &^= 1 << (i & 63) // The leader has received no message from this voter.
-		}
+	by := n.heardFrom(j.pledges[p])
+	if j.members != nil {
+		j.electsIn(n.electing(term), n, term, by)
+		return // Rule P2c is checked for each proposal, because phase 1 continues in later memberships.
 	}
 	if by.Len() < j.q1 {
 		j.fail(OneLeader, n.id, "became leader of %v, but heard from only %d replicas with a durable vote or promise for it (the quorum is %d)", ballot(term), by.Len(), j.q1)
@@ -137,36 +140,45 @@ func (j *Judge) elects(n *node, term uint64) {
 	}
 }
 
-// adopts checks rule P2c: in each slot, a leader must propose the value of the
-// highest-numbered proposal that its quorum of promises reported. The judge does not know
-// which quorum the leader used, so it assumes the one that constrains the leader least.
+// heardFrom returns the replicas in s that n has received a message from since it campaigned, and n
+// itself if it is in s.
+func (n *node) heardFrom(s smr.Set) smr.Set {
+	heard := n.heard
+	heard.Add(n.pos)
+	return s.Intersection(heard)
+}
+
+// adopts checks rule P2c for the entries that a new leader has written.
 func (j *Judge) adopts(n *node, term uint64, promised smr.Set) {
 	for index := max(n.base, n.status.Commit) + 1; index <= uint64(len(n.written)); index++ {
-		own := n.written[index-1]
-		if own.ballot != term {
+		if own := n.written[index-1]; own.ballot == term {
+			j.adoptsIn(n, origin{place{index, term}, own.sum}, promised, j.q1)
+		}
+	}
+}
+
+// adoptsIn checks rule P2c: in each slot, a leader must propose the value of the
+// highest-numbered proposal that its quorum of q1 promises reported. The judge does not know
+// which quorum the leader used, so it assumes the one that constrains the leader least.
+func (j *Judge) adoptsIn(n *node, own origin, promised smr.Set, q1 int) {
+	index, term := own.index, own.ballot
+	j.reports = j.reports[:0]
+	for i, m := range j.nodes {
+		if !promised.Has(i) {
 			continue
 		}
-		j.reports = j.reports[:0]
-		for i, m := range j.nodes {
-			if !promised.Has(i) {
-				continue
-			}
-			reported := uint64(0)
-			switch {
-			case index <= m.base: // The slot is chosen and may have left this replica's log.
-			case m.adopted[index] > term: // The replica may have stored the proposal after its promise.
-			case index <= uint64(len(m.durable)) && m.durable[index-1].ballot < term:
-				reported = m.durable[index-1].ballot
-			}
-			j.reports = append(j.reports, reported)
+		reported := uint64(0)
+		switch {
+		case index <= m.base: // The slot is chosen and may have left this replica's log.
+		case m.adopted[index] > term: // The replica may have stored the proposal after its promise.
+		case index <= uint64(len(m.durable)) && m.durable[index-1].ballot < term:
+			reported = m.durable[index-1].ballot
 		}
-		slices.Sort(j.reports)
-		least := j.reports[j.q1-1]
-		if least == 0 {
-			continue
-		}
-		if !j.of(index, func(p *proposal) bool { return p.ballot >= least && p.ballot < term && p.sum == own.sum }) {
-			j.fail(Completeness, n.id, "proposed in slot %v under %v a value other than that of the highest-numbered proposal; every quorum of its promises reports at least %v", entry(index), ballot(term), ballot(least))
-		}
+		j.reports = append(j.reports, reported)
+	}
+	slices.Sort(j.reports)
+	least := j.reports[q1-1]
+	if least != 0 && !j.of(index, func(p *proposal) bool { return p.ballot >= least && p.ballot < term && p.sum == own.sum }) {
+		j.fail(Completeness, n.id, "proposed in slot %v under %v a value other than that of the highest-numbered proposal; every quorum of its promises reports at least %v", entry(index), ballot(term), ballot(least))
 	}
 }

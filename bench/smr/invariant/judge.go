@@ -1,10 +1,12 @@
 // Package invariant checks the safety properties of a replicated log. A [Judge] receives
 // the inputs and outputs of all replicas as events. It does not trust their claims: it
 // counts quorums itself, from the acceptances, votes and promises that became durable under
-// a single term or ballot.
+// a single term or ballot. If the membership may change, it derives the membership in force from
+// the entries that the replicas write and commit, by the protocol's [smr.ChangeRule].
 package invariant
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -23,6 +25,7 @@ const (
 	Completeness  Invariant = "leader completeness"
 	Durability    Invariant = "committed is durable on a quorum"
 	Regression    Invariant = "nothing regresses"
+	Members       Invariant = "membership changes are legal"
 	Once          Invariant = "acknowledged once"
 	Agreement     Invariant = "equal digests"
 	Linearizable  Invariant = "linearizable"
@@ -75,7 +78,8 @@ func (v value) String() string {
 type Judge struct {
 	protocol smr.Protocol
 	cfg      smr.Config
-	q1, q2   int
+	q1, q2   int          // in the initial membership
+	members  *memberships // nil unless the membership may change
 	nodes    []*node
 	now      smr.Time
 
@@ -92,14 +96,18 @@ type Judge struct {
 // New returns a judge for a cluster of p. It uses only the fields of cfg that all replicas
 // share.
 func New(p smr.Protocol, cfg smr.Config) *Judge {
-	q1, q2 := len(cfg.Peers)/2+1, len(cfg.Peers)/2+1
+	majority := (len(cfg.Peers)-cfg.Spares)/2 + 1
+	q1, q2 := majority, majority
 	if p.Flexible {
-		q1, q2 = cfg.Quorums()
+		q1, q2 = cmp.Or(cfg.Q1, majority), cmp.Or(cfg.Q2, majority)
 	}
 	j := &Judge{
 		protocol: p, cfg: cfg, q1: q1, q2: q2,
 		proposed: make(map[value]int), leader: make(map[uint64]smr.NodeID),
 		elected: make(map[uint64]uint64), ballots: newBallots(),
+	}
+	if cfg.Reconfigures {
+		j.members = newMemberships(&cfg)
 	}
 	for i, id := range cfg.Peers {
 		j.nodes = append(j.nodes, &node{Judge: j, id: id, pos: i})
@@ -168,7 +176,9 @@ func (j *Judge) commit(n *node, e *smr.Entry) {
 			j.fail(OneValue, n.id, "committed a different value at index %v: it was chosen as %v and is now %v", entry(e.Index), was, v)
 		}
 	default:
-		if v.size > 0 {
+		if e.Membership {
+			n.choosesMembers(e)
+		} else if v.size > 0 {
 			if j.proposed[v] == 0 {
 				j.fail(OneValue, n.id, "committed index %v as %v, which was never proposed or was chosen more often than proposed", entry(e.Index), v)
 			}
@@ -176,6 +186,9 @@ func (j *Judge) commit(n *node, e *smr.Entry) {
 		}
 		j.chosen, j.terms = append(j.chosen, v), append(j.terms, n.status.Term)
 		j.quorum(n, e.Index, v)
+	}
+	if j.members != nil {
+		n.commitsMembers(e)
 	}
 }
 
@@ -191,7 +204,7 @@ func (j *Judge) leads(n *node, term uint64, leader smr.NodeID) {
 func (j *Judge) event(n *node, e *smr.Event) {
 	switch e.Type {
 	case smr.Campaign:
-		n.heard, n.sought = smr.Set{}, e.Term
+		n.heard, n.sought, n.view.campaign = smr.Set{}, e.Term, n.view.commit
 		if e.Term <= n.stand.term {
 			j.fail(Regression, n.id, "campaigned in %s, but had already made %v durable", j.termed(e.Term), ballot(n.stand.term))
 		}
@@ -243,6 +256,9 @@ func (j *Judge) write(n *node, s *watch.Slot) (id int32) {
 		j.fail(LogMatching, n.id, "wrote index %v of %v after an entry of %v, but elsewhere it follows an entry of %v", entry(s.Index), ballot(s.Ballot), ballot(before), ballot(was.before))
 	case was.before == 0:
 		was.before = before
+	}
+	if j.members != nil {
+		n.writesMembers(s, isNew)
 	}
 	return id
 }

@@ -22,6 +22,7 @@ type node struct {
 	tags      map[smr.Tag]value
 	contract
 	reads reads
+	view  view // only if the membership may change
 
 	written []slot    // written[i-1] is the entry last written to index i
 	durable []slot    // the same, for writes known to be durable
@@ -80,6 +81,9 @@ func (n *node) tell(e *watch.Event) {
 		if n.life > 1 {
 			n.returned(e)
 		}
+		if n.members != nil {
+			n.settlesMembers(e)
+		}
 	case watch.Received:
 		n.heard.Add(int(e.Peer) - 1)
 	case watch.Refused:
@@ -103,7 +107,7 @@ func (n *node) tell(e *watch.Event) {
 
 // begin starts the next incarnation.
 func (n *node) begin(life int) {
-	n.life, n.started, n.contract, n.reads = life, false, contract{}, reads{}
+	n.life, n.started, n.contract, n.reads, n.view = life, false, contract{}, reads{}, view{}
 	n.tags = make(map[smr.Tag]value)
 	n.unsure = append(n.unsure[:0], n.pending...)
 	n.pending, n.pledges = n.pending[:0], n.pledges[:0]
@@ -268,6 +272,9 @@ func (n *node) says(e *watch.Event) {
 	}
 	n.resolvesReads(e)
 	n.ready(e)
+	if n.members != nil && n.started && !rd.More {
+		n.settlesMembers(e)
+	}
 }
 
 // monotonic checks the status against the previous one of the same incarnation.

@@ -12,6 +12,7 @@ type Skip struct{ Check, Reason string }
 var (
 	skipQuorums = Skip{"quorums of committed entries", "the log records contain no entries in the encoding of package window"}
 	skipEntries = Skip{"durable entries after a restart", "the core does not implement smr.Inspector, so its Status is trusted"}
+	skipMembers = Skip{"uncommitted memberships", skipQuorums.Reason}
 	skipVotes   = Skip{"one vote per term", "the core does not implement smr.Voter"}
 )
 

@@ -36,6 +36,9 @@ func watched(p smr.Protocol, clock func() smr.Time, observe func(*Event), outlin
 		c := &core{Wrapper: smr.Wrapper{Core: inner}, clock: clock, observe: observe, outline: outline, event: Event{Node: cfg.ID, Life: life, Core: inner}}
 		c.voter, _ = smr.As[smr.Voter](inner)
 		c.inspector, _ = smr.As[smr.Inspector](inner)
+		if cfg.Reconfigures {
+			c.reconfigurer, _ = smr.As[smr.Reconfigurer](inner)
+		}
 		c.emit(Created, 0)
 		if indexer, ok := smr.As[smr.ReadIndexer](inner); ok && !outline && cfg.ReadMode.NeedsIndex() {
 			return &readingCore{c, indexer}, nil
@@ -54,9 +57,12 @@ type core struct {
 	voter     smr.Voter     // nil if the core is not a Voter
 	inspector smr.Inspector // nil if the core is not an Inspector
 
-	event Event // reused, as are vote and slots
-	vote  Vote
-	slots []Slot
+	reconfigurer smr.Reconfigurer // nil unless the membership may change
+
+	event   Event // reused, as are vote, members and slots
+	members Members
+	vote    Vote
+	slots   []Slot
 }
 
 // readingCore is a core that also reports requests for a read index.
@@ -79,12 +85,16 @@ func (c *core) emit(k Kind, now smr.Time) {
 	c.observe(&c.event)
 }
 
-// status copies the core's status and vote into the event.
+// status copies the core's status, vote and membership into the event.
 func (c *core) status() {
 	c.Core.Status(&c.event.Status)
 	if c.voter != nil {
 		c.vote.Term, c.vote.To = c.voter.Vote()
 		c.event.Vote = &c.vote
+	}
+	if c.reconfigurer != nil && c.event.Running {
+		c.members.Membership, c.members.Stable = c.reconfigurer.Membership()
+		c.event.Members = &c.members
 	}
 }
 
@@ -96,8 +106,9 @@ func (c *core) Restore(index uint64, meta []byte) error {
 
 func (c *core) Start(now smr.Time) {
 	c.Core.Start(now)
+	c.event.Running = true
 	c.status()
-	c.event.Slots, c.event.Running = c.recovered(), true
+	c.event.Slots = c.recovered()
 	c.emit(Started, now)
 }
 

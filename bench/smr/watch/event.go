@@ -13,7 +13,7 @@ type Kind uint8
 const (
 	Created   Kind = iota // A new incarnation is about to read its log.
 	Restored              // The replica read its snapshot at Index.
-	Started               // Recovery finished. Sets Status, Vote and Slots.
+	Started               // Recovery finished. Sets Status, Vote, Members and Slots.
 	Received              // A message arrived. Sets Peer, Data and Body.
 	Refused               // The core returned Err for the preceding message from Peer.
 	Ticked                // The core's deadline passed.
@@ -22,7 +22,7 @@ const (
 	Persisted             // Writes up to Ready Number are durable.
 	Saved                 // The replica's own snapshot at Index is durable.
 	Installed             // A peer's snapshot at Index is durable.
-	Output                // The core returned a Ready. Sets Ready, Status, Vote and Slots.
+	Output                // The core returned a Ready. Sets Ready, Status, Vote, Members and Slots.
 
 	// Cores do not see the following events, so the driver reports them.
 	Crashed       // The incarnation ended. Text gives the reason, unless it was an injected fault.
@@ -62,6 +62,7 @@ type Event struct {
 	Ready   *smr.Ready
 	Status  smr.Status
 	Vote    *Vote    // nil if the core is not an [smr.Voter]
+	Members *Members // nil unless the membership may change and recovery has finished
 	Slots   []Slot   // the recovered log for Started; the entries written for Output
 	Core    smr.Core // the core itself, for read-only calls
 
@@ -82,6 +83,12 @@ type Read struct {
 type Vote struct {
 	Term uint64
 	To   smr.NodeID
+}
+
+// Members is the result of [smr.Reconfigurer.Membership].
+type Members struct {
+	smr.Membership
+	Stable bool
 }
 
 // Slot describes an entry in a replica's log.
