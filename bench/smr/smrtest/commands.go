@@ -2,6 +2,7 @@ package smrtest
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -13,27 +14,36 @@ import (
 )
 
 var commands = map[string]func(*script, *testing.T, *datadriven.TestData){
-	"new":       func(*script, *testing.T, *datadriven.TestData) {},
-	"elect":     (*script).elect,
-	"propose":   (*script).propose,
-	"fill":      (*script).fill,
-	"persist":   (*script).persist,
-	"deliver":   (*script).deliver,
-	"drop":      (*script).deliver,
-	"tick":      func(s *script, t *testing.T, d *datadriven.TestData) { s.w.Tick(s.replica(t, d, 0)) },
-	"settle":    (*script).settle,
-	"advance":   (*script).advance,
-	"run":       (*script).advance,
-	"crash":     (*script).crash,
-	"restart":   func(s *script, t *testing.T, d *datadriven.TestData) { s.w.Restart(s.replica(t, d, 0)) },
-	"snapshot":  func(s *script, t *testing.T, d *datadriven.TestData) { s.w.Snapshot(s.replica(t, d, 0)) },
-	"partition": (*script).partition,
-	"cut":       (*script).cut,
-	"heal":      func(s *script, _ *testing.T, _ *datadriven.TestData) { s.w.Heal() },
-	"messages":  (*script).messages,
-	"status":    (*script).status,
-	"log":       (*script).log,
-	"agree":     (*script).agree,
+	"new":         func(*script, *testing.T, *datadriven.TestData) {},
+	"elect":       (*script).elect,
+	"propose":     (*script).propose,
+	"fill":        (*script).fill,
+	"persist":     (*script).persist,
+	"deliver":     (*script).deliver,
+	"drop":        (*script).deliver,
+	"tick":        func(s *script, t *testing.T, d *datadriven.TestData) { s.w.Tick(s.replica(t, d, 0)) },
+	"settle":      (*script).settle,
+	"advance":     (*script).advance,
+	"run":         (*script).advance,
+	"crash":       (*script).crash,
+	"restart":     func(s *script, t *testing.T, d *datadriven.TestData) { s.w.Restart(s.replica(t, d, 0)) },
+	"snapshot":    func(s *script, t *testing.T, d *datadriven.TestData) { s.w.Snapshot(s.replica(t, d, 0)) },
+	"partition":   (*script).partition,
+	"cut":         (*script).cut,
+	"heal":        func(s *script, _ *testing.T, _ *datadriven.TestData) { s.w.Heal() },
+	"hold":        (*script).hold,
+	"release":     (*script).release,
+	"wipe":        func(s *script, t *testing.T, d *datadriven.TestData) { s.w.Wipe(s.replica(t, d, 0)) },
+	"pause":       func(s *script, t *testing.T, d *datadriven.TestData) { s.w.Pause(s.replica(t, d, 0)) },
+	"resume":      func(s *script, t *testing.T, d *datadriven.TestData) { s.w.Resume(s.replica(t, d, 0)) },
+	"read":        func(s *script, t *testing.T, d *datadriven.TestData) { s.w.RequestRead(s.replica(t, d, 0)) },
+	"reconfigure": (*script).reconfigure,
+	"transfer":    (*script).transfer,
+	"members":     (*script).members,
+	"messages":    (*script).messages,
+	"status":      (*script).status,
+	"log":         (*script).log,
+	"agree":       (*script).agree,
 }
 
 // id reads a replica's ID and returns its position.
@@ -122,10 +132,10 @@ func (s *script) persist(t *testing.T, d *datadriven.TestData) {
 	}
 }
 
-// deliver implements the commands deliver and drop.
-func (s *script) deliver(t *testing.T, d *datadriven.TestData) {
+// pick returns the messages in flight that the arguments select, and whether "keep" is among them.
+func (s *script) pick(t *testing.T, d *datadriven.TestData) (chosen []*Held, keep bool) {
 	from, to := s.link(t, d)
-	only, keep := 0, false
+	only := 0
 	for _, arg := range d.CmdArgs[1:] {
 		if arg.Key == "keep" {
 			keep = true
@@ -135,7 +145,6 @@ func (s *script) deliver(t *testing.T, d *datadriven.TestData) {
 			d.Fatalf(t, "%q is neither \"keep\" nor a message number", arg.Key)
 		}
 	}
-	var chosen []*Held
 	k := 0
 	for _, h := range s.w.held {
 		if int(h.From) == from+1 && int(h.To) == to+1 {
@@ -147,6 +156,27 @@ func (s *script) deliver(t *testing.T, d *datadriven.TestData) {
 	if len(chosen) == 0 {
 		s.printf("nothing under way\n")
 	}
+	return chosen, keep
+}
+
+// hold sets messages aside, so that no command delivers them until they are released.
+func (s *script) hold(t *testing.T, d *datadriven.TestData) {
+	chosen, _ := s.pick(t, d)
+	s.aside = append(s.aside, chosen...)
+	s.w.held = slices.DeleteFunc(s.w.held, func(h *Held) bool { return slices.Contains(chosen, h) })
+}
+
+// release puts all messages that were set aside back in flight.
+func (s *script) release(t *testing.T, d *datadriven.TestData) {
+	if len(d.CmdArgs) > 0 || len(s.aside) == 0 {
+		d.Fatalf(t, "release takes no arguments and needs an earlier hold")
+	}
+	s.w.held, s.aside = append(s.w.held, s.aside...), nil
+}
+
+// deliver implements the commands deliver and drop.
+func (s *script) deliver(t *testing.T, d *datadriven.TestData) {
+	chosen, keep := s.pick(t, d)
 	for _, c := range chosen {
 		for k, h := range s.w.held {
 			if h != c {
@@ -234,7 +264,7 @@ func (s *script) status(_ *testing.T, _ *datadriven.TestData) {
 	}
 }
 
-// log prints the values that each replica has applied, except no-ops.
+// log prints the values that each replica has applied, except no-ops and memberships.
 func (s *script) log(_ *testing.T, _ *datadriven.TestData) {
 	for i, r := range s.w.replicas {
 		s.printf("n%d:", i+1)
@@ -250,11 +280,11 @@ func (s *script) log(_ *testing.T, _ *datadriven.TestData) {
 	}
 }
 
-// agree prints how many values all running replicas have applied.
+// agree prints how many values all running members have applied.
 func (s *script) agree(t *testing.T, d *datadriven.TestData) {
 	values, names := 0, ""
 	for i, r := range s.w.replicas {
-		if !r.up {
+		if !r.up || !s.w.members.Contains(r.config.ID) {
 			continue
 		}
 		if r.applied != s.w.Chosen() {

@@ -5,8 +5,8 @@
 //	func TestConformance(t *testing.T) { smrtest.Run(t, raft.Protocol) }
 //
 // [Toy] is a minimal example protocol that passes the suite. Run consists of parts that can
-// also be called separately: [Script], [Random], [Reads], [NonVoters], [Deterministic],
-// [Allocs], [Messages] and [Latency]. In addition, [FuzzStep] implements a fuzz test.
+// also be called separately: [Script], [Random], [Reads], [Members], [NonVoters],
+// [Deterministic], [Allocs], [Messages] and [Latency]. In addition, [FuzzStep] implements a fuzz test.
 //
 // Run assumes that any majority of replicas can make progress. It also expects a command to
 // cost 2(n-1) messages and two one-way delays, or 4(n-1) messages and four delays if the
@@ -28,6 +28,7 @@
 //   - testdata/any, for every protocol;
 //   - testdata/failover, for protocols that survive the crash of any replica;
 //   - testdata/leader, for those among them that hold elections;
+//   - testdata/members and testdata/transfer, for protocols with those operations;
 //   - testdata/NAME, for the protocol with that name.
 //
 // # The simulation
@@ -56,6 +57,10 @@
 //   - One leader per term or ballot, elected only once. A leader that reports smr.Serving
 //     knows every entry that was chosen before its election.
 //   - Log matching, for protocols that set smr.Protocol.LogMatching.
+//   - Legal membership changes. Quorums are counted in the membership in force, which the checker
+//     derives from the log. Only voters become leaders, and each replica reports the membership
+//     that its log holds. With joint consensus, a leader makes one change at a time, and only after
+//     it has committed an entry of its term.
 //   - No regression. The term and the commit index never decrease while a replica runs, and
 //     a durable term or entry survives a restart.
 //   - The contract of package smr, including its ordering rules and size limits. For

@@ -32,7 +32,7 @@ func (s *settings) drawOptions(seed uint64) Options {
 		if rng.IntN(3) > 0 {
 			o.Nodes = 3
 		}
-		if !s.protocol.Leaderless && (s.wipes || o.Nodes == 2) { // With two voters, one candidacy must become durable before the other starts.
+		if !s.protocol.Leaderless && (s.wipes || s.operates || o.Nodes == 2) { // With two voters, one candidacy must become durable before the other starts.
 			cfg.ElectionMax += 2 * o.Sync.Max
 		}
 	}
@@ -47,6 +47,9 @@ func (s *settings) drawOptions(seed uint64) Options {
 		cfg.Q2 = o.Nodes + 1 - cfg.Q1 + rng.IntN(cfg.Q1)
 	}
 	o.Config = cfg
+	if s.operates {
+		s.drawMembers(&o)
+	}
 	return o
 }
 
@@ -54,9 +57,13 @@ func (s *settings) drawOptions(seed uint64) Options {
 func (s *settings) describe(seed uint64) string {
 	o := s.drawOptions(seed)
 	c := &o.Config
-	return fmt.Sprintf("%s n=%d election=%v-%v heartbeat=%v delay=%v-%v sync=%v-%v lag=%v late=%.1f pre-vote=%v check-quorum=%v max-frame=%d inflight=%d retain=%d compact=%d q1=%d q2=%d:",
+	members := ""
+	if s.operates {
+		members = fmt.Sprintf(" spares=%d alpha=%d read-mode=%q may-lose-log=%v", c.Spares, c.EffectiveAlpha(), s.readMode, s.fragile)
+	}
+	return fmt.Sprintf("%s n=%d election=%v-%v heartbeat=%v delay=%v-%v sync=%v-%v lag=%v late=%.1f pre-vote=%v check-quorum=%v max-frame=%d inflight=%d retain=%d compact=%d q1=%d q2=%d%s:",
 		s.protocol.Name, o.Nodes, c.ElectionMin, c.ElectionMax, c.Heartbeat, o.Link.Delay.Min, o.Link.Delay.Max, o.Sync.Min, o.Sync.Max, o.Lag, o.Late,
-		c.PreVote, c.CheckQuorum, c.MaxFrame, c.Inflight, c.Retain, o.Compact, c.Q1, c.Q2)
+		c.PreVote, c.CheckQuorum, c.MaxFrame, c.Inflight, c.Retain, o.Compact, c.Q1, c.Q2, members)
 }
 
 // fault injects one random fault and schedules the next.
@@ -65,6 +72,14 @@ func (s *schedule) fault() {
 		return
 	}
 	s.After(s.gap(s.intensity), s.fault)
+	s.inject()
+}
+
+// inject injects one random fault, unless the faults have ended.
+func (s *schedule) inject() {
+	if !s.faults {
+		return
+	}
 	n := s.Nodes()
 	i := s.rng.IntN(n)
 	if l := s.Leader(); l >= 0 && s.rng.IntN(2) == 0 {

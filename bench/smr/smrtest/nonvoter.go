@@ -38,7 +38,11 @@ func wiping(s *settings) { s.wipes = true }
 
 // wipe wipes replica i with some probability.
 func (s *schedule) wipe(i int) {
-	if s.wipes && (s.replicas[i].config.NonVoter || s.voters() > s.needed()) && s.rng.IntN(3) == 0 {
+	if s.operates {
+		if s.replicas[i].config.ID == s.fragile && s.rng.IntN(3) == 0 {
+			s.Wipe(i)
+		}
+	} else if s.wipes && (s.replicas[i].config.NonVoter || s.voters() > s.needed()) && s.rng.IntN(3) == 0 {
 		s.Wipe(i)
 	}
 }

@@ -113,6 +113,9 @@ func (s *schedule) run() error {
 	if s.readMode != "" {
 		s.After(0, s.read)
 	}
+	if s.operates {
+		s.After(0, s.operate)
+	}
 	s.After(s.gap(s.intensity), s.fault)
 	s.Run(s.now + span)
 	s.faults = false
@@ -144,7 +147,7 @@ func (s *schedule) heal() {
 
 // needed is how many replicas must be up for progress.
 func (s *schedule) needed() int {
-	if s.needsAll {
+	if s.needsAll || s.operates { // convergeMembers stops replicas once it knows the membership.
 		return s.Nodes()
 	}
 	q1, q2 := s.replicas[0].config.Quorums()
@@ -168,6 +171,11 @@ func (s *schedule) converge() error {
 		}
 		for i := range s.replicas {
 			s.Restart(i)
+		}
+	}
+	if s.operates {
+		if err := s.convergeMembers(patience); err != nil {
+			return err
 		}
 	}
 	if s.readMode != "" {
@@ -194,10 +202,12 @@ func splitVotes(o *Options) smr.Time {
 	return 16 * 6 * ratio * ratio
 }
 
-// agreed reports whether all replicas have applied every chosen entry and no proposal or
+// agreed reports whether all members have applied every chosen entry and no proposal or
 // read is pending.
 func (s *schedule) agreed() bool {
-	return !slices.ContainsFunc(s.replicas, func(r *replica) bool { return r.applied != s.Chosen() || len(r.open) > 0 || r.readResolved < r.readTag })
+	return !slices.ContainsFunc(s.replicas, func(r *replica) bool {
+		return s.members.Contains(r.config.ID) && (r.applied != s.Chosen() || len(r.open) > 0 || r.readResolved < r.readTag)
+	})
 }
 
 // String describes the state of each replica.
@@ -213,6 +223,12 @@ func (w *World) String() string {
 		}
 		out += fmt.Sprintf("\n  n%d %s term %d leader %v log [%d, %d] commit %d durable %d, %d proposals pending",
 			i+1, state, r.status.Term, r.status.Leader, r.status.First, r.status.Last, r.status.Commit, r.status.Durable, len(r.open))
+		if r.up && r.config.Reconfigures {
+			out += ", " + w.describeMembers(i)
+		}
+		if r.config.NonVoter {
+			out += ", has lost its log"
+		}
 	}
 	return out
 }

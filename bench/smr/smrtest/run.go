@@ -19,6 +19,8 @@ type settings struct {
 	anyCost     bool
 	stormy      bool // of the seed drawn last
 	wipes       bool
+	operates    bool         // whether schedules include membership changes and transfers
+	fragile     smr.NodeID   // if operates is set, the only replica that may lose its log
 	readMode    smr.ReadMode // "" = no reads
 }
 
@@ -103,6 +105,13 @@ func Run(t *testing.T, p smr.Protocol, opts ...Option) {
 			n = 2
 		}
 		Reads(t, p, 1, n, opts...)
+	})
+	t.Run("Members", func(t *testing.T) {
+		n := 30
+		if testing.Short() {
+			n = 4
+		}
+		Members(t, p, 1, n, opts...)
 	})
 	t.Run("NonVoters", func(t *testing.T) {
 		if s.allowed&smr.LostLogs == 0 {

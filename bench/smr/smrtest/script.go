@@ -19,6 +19,9 @@ import (
 //
 //	new n=3 [seed=1 pre-vote=false check-quorum=false retain=0 ... quiet]
 //	                          create the cluster; must be the first command
+//	new n=5 spares=2 [alpha=4 read-mode=lease]
+//	                          the last 2 of 5 replicas are not members yet; spares=0
+//	                          also allows membership changes
 //	elect 1                   make the replica the leader, without a transcript
 //	propose 1 x=1 y=2         propose one entry per argument
 //	fill 1 n=100 size=64      propose many unnamed entries
@@ -26,23 +29,32 @@ import (
 //	deliver 1->2 [k] [keep]   deliver the messages in flight, or only the k-th;
 //	                          with keep, a copy stays in flight
 //	drop 1->2 [k]             discard the messages in flight, or only the k-th
+//	hold 1->2 [k]             set the messages in flight aside, or only the k-th
+//	release                   put all messages that were set aside back in flight
 //	tick 2                    advance the clock to this replica's deadline and tick it
 //	settle [twice] [reverse]  deliver and persist until nothing is pending
 //	advance 10ms              advance the clock and tick replicas; messages wait
 //	run 10ms                  like advance, but settle after every tick
 //	crash 3 [keep=1]          crash a replica; keep unsynced records survive
 //	restart 3                 restart a crashed replica
+//	wipe 3                    erase the log of a crashed replica
+//	pause 3, resume 3         suspend a replica; its messages wait for it
+//	read 2                    request a read index; the result is printed when it comes
+//	reconfigure 1 voters=(1,2,4) [learners=(5)]
+//	                          ask a replica to change the membership
+//	transfer 1->2             ask a replica to hand over its leadership
 //	snapshot 2                take a snapshot
 //	partition {1} {2,3}       cut all links between the groups
 //	cut 1->2                  cut one link in one direction
 //	heal                      restore all links
 //	messages                  print the messages in flight
 //	status                    print the status of each replica
+//	members                   print the membership that each replica reports
 //	log                       print the values that each replica has applied
-//	agree                     check that all running replicas applied every value
+//	agree                     check that all running members applied every value
 //
-// With quiet, only the last four commands print details, so that one script can serve every
-// protocol.
+// With quiet, only the last five commands, errors and read results print details, so that one
+// script can serve every protocol.
 func Script(t *testing.T, p smr.Protocol, path string, opts ...Option) {
 	t.Helper()
 	s := &script{settings: settingsOf(p, opts)}
@@ -55,6 +67,7 @@ type script struct {
 	quiet  bool
 	out    strings.Builder
 	values map[uint64]string
+	aside  []*Held // see the command hold
 }
 
 // run executes one command.
@@ -101,7 +114,10 @@ func (s *script) create(t *testing.T, d *datadriven.TestData) {
 	d.MaybeScanArgs(t, "max-frame", &c.MaxFrame)
 	d.MaybeScanArgs(t, "q1", &c.Q1)
 	d.MaybeScanArgs(t, "q2", &c.Q2)
-	s.quiet = d.HasArg("quiet")
+	d.MaybeScanArgs(t, "alpha", &c.Alpha)
+	d.MaybeScanArgs(t, "read-mode", (*string)(&c.ReadMode))
+	c.Reconfigures = d.MaybeScanArgs(t, "spares", &c.Spares)
+	s.quiet, s.aside = d.HasArg("quiet"), nil
 	s.values = make(map[uint64]string)
 	w, err := newWorld(s.protocol, o, s.observer())
 	if err != nil {
@@ -134,6 +150,12 @@ func (s *script) observer() observer {
 			}
 		},
 		commit: func(at smr.NodeID, e *smr.Entry) {
+			if e.Membership {
+				m, _ := smr.ParseMembership(e.Data, smr.MaxNodes) // The judge reports an invalid one.
+				s.values[e.Index] = "no-op"
+				s.say("%v commits %d: %v", at, e.Index, m)
+				return
+			}
 			value := string(e.Data)
 			switch {
 			case len(e.Data) == 0:
@@ -143,6 +165,16 @@ func (s *script) observer() observer {
 			}
 			s.values[e.Index] = value
 			s.say("%v commits %d: %s", at, e.Index, value)
+		},
+		read: func(at smr.NodeID, result smr.ReadResult) {
+			switch {
+			case result.Refused:
+				s.printf("%v refuses read %d\n", at, result.Tag)
+			case s.quiet: // Indexes differ between protocols.
+				s.printf("%v grants read %d\n", at, result.Tag)
+			default:
+				s.printf("%v grants read %d at index %d\n", at, result.Tag, result.Index)
+			}
 		},
 		lost: func(at smr.NodeID, tag smr.Tag) { s.say("%v loses its proposal %d", at, tag) },
 		records: func(at smr.NodeID, rd *smr.Ready) {
@@ -188,6 +220,12 @@ func (s *settings) runScripts(t *testing.T, opts []Option) {
 		if !s.protocol.Leaderless {
 			dirs = append(dirs, filepath.Join(shared, "leader"))
 		}
+	}
+	if s.protocol.Changes != smr.NoChanges {
+		dirs = append(dirs, filepath.Join(shared, "members"))
+	}
+	if s.protocol.Transfers {
+		dirs = append(dirs, filepath.Join(shared, "transfer"))
 	}
 	for _, dir := range append(dirs, s.scripts...) {
 		if _, err := os.Stat(dir); err != nil {

@@ -147,6 +147,10 @@ func (r *replica) apply(e *smr.Entry) {
 		delete(r.open, e.Tag)
 		r.w.acked++
 	}
+	if e.Membership && e.Index > r.w.changed {
+		r.w.members, _ = smr.ParseMembership(e.Data, r.w.Nodes()) // The judge reports an invalid one.
+		r.w.changed = e.Index
+	}
 	r.w.note(mix(e.Index, uint64(e.Sum)) ^ uint64(e.Tag))
 	if r.w.observe.commit != nil {
 		r.w.observe.commit(r.config.ID, e)

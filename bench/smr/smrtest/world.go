@@ -13,7 +13,7 @@ import (
 // Options configures a World. For most fields, the zero value means no delay and no faults.
 type Options struct {
 	Seed   uint64     // seeds all random choices
-	Nodes  int        // the number of replicas
+	Nodes  int        // the number of replicas, including Config.Spares
 	Config smr.Config // shared by all replicas, except for ID, Peers and Seed; see [DefaultConfig]
 	Link   Link       // applies to every link, in each direction
 	Sync   Range      // how long a durable write takes
@@ -81,6 +81,8 @@ type World struct {
 	held     []*Held
 	judge    *invariant.Judge // nil if invariants are not checked
 	acked    uint64           // proposals that their replica reported as committed
+	members  smr.Membership   // the last one that any replica has applied
+	changed  uint64           // the index of members, or 0
 	hash     uint64
 	err      error
 	payload  []byte
@@ -95,6 +97,7 @@ type observer struct {
 	frame    func(from, to smr.NodeID, f *smr.Frame, size int, dropped bool)
 	event    func(at smr.NodeID, e *smr.Event)
 	commit   func(at smr.NodeID, e *smr.Entry)
+	read     func(at smr.NodeID, result smr.ReadResult)
 	lost     func(at smr.NodeID, tag smr.Tag)
 	records  func(at smr.NodeID, rd *smr.Ready)
 	snapshot func(at, to smr.NodeID, index uint64)
@@ -134,6 +137,7 @@ func newWorld(p smr.Protocol, o Options, watch observer) (*World, error) {
 		r.config.ID, r.config.Peers = peers[i], peers
 		w.replicas = append(w.replicas, r)
 	}
+	w.members = w.replicas[0].config.InitialMembership()
 	w.watched()
 	for _, r := range w.replicas {
 		if err := r.start(); err != nil {
