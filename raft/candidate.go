@@ -6,27 +6,32 @@ import (
 )
 
 // campaign runs after an election timeout. It starts a pre-vote round if pre-vote is
-// enabled, and an election otherwise.
+// enabled, and an election otherwise. A server that is being removed always starts with a
+// pre-vote, because a higher term would cost an election if it were added again.
 func (c *core) campaign(now smr.Time) {
 	if c.role == smr.Candidate {
 		c.reached(probe.RaftSplitVote)
 	}
-	if c.cfg.PreVote && c.quorum > 1 {
+	var alone smr.Set
+	alone.Add(c.self)
+	if c.cfg.PreVote && !c.quorum.Reached(alone) || !c.members.Voters.Has(c.self) {
 		c.becomePreCandidate(now)
 		return
 	}
 	c.becomeCandidate(now)
 }
 
-// startRound restarts the election timer and schedules a vote request to every peer.
+// startRound restarts the election timer and schedules a vote request to every other voter.
 func (c *core) startRound(now smr.Time) {
 	c.election.Restart(now)
 	c.early.clear()
+	c.reviewHandover()
 	c.round++
 	c.votes = smr.Set{}
 	for i := range c.peers {
 		p := &c.peers[i]
-		p.ask, p.answered = i != c.self, i == c.self
+		p.ask = i != c.self && c.isVoter(i)
+		p.answered = !p.ask
 	}
 	if c.role == smr.PreCandidate {
 		c.votes.Add(c.self) // in a real election, the server's own vote counts only once it is durable
@@ -44,9 +49,13 @@ func (c *core) retryVoteRequests(now smr.Time) {
 	}
 }
 
+// elected reports whether the votes of this round form a quorum. The vote of a server that is not
+// a voter does not count, even if it is the candidate's own.
+func (c *core) elected() bool { return c.quorum.Reached(c.votes) }
+
 // countOwnVote counts the candidate's vote for itself once it is durable.
 func (c *core) countOwnVote(now smr.Time) {
-	if c.role == smr.Candidate && c.voteDurable() && c.votes.Add(c.self) && c.votes.Len() >= c.quorum {
+	if c.role == smr.Candidate && c.voteDurable() && c.votes.Add(c.self) && c.elected() {
 		c.becomeLeader(now)
 	}
 }
@@ -54,7 +63,7 @@ func (c *core) countOwnVote(now smr.Time) {
 // handleVoteReply counts the votes granted in the current election or pre-vote round.
 func (c *core) handleVoteReply(now smr.Time, from int, m *voteReply) {
 	if m.term > c.term {
-		c.becomeFollower(now, m.term, smr.None)
+		c.learnTerm(now, from, m.term)
 		return
 	}
 	// A pre-vote may come from a server in an earlier term. A real vote must be for the
@@ -66,7 +75,7 @@ func (c *core) handleVoteReply(now smr.Time, from int, m *voteReply) {
 	}
 	p := &c.peers[from]
 	p.answered, p.ask = true, false
-	if !m.granted || !c.votes.Add(from) || c.votes.Len() < c.quorum {
+	if !m.granted || !c.votes.Add(from) || !c.elected() {
 		return
 	}
 	if c.role == smr.PreCandidate {
@@ -83,7 +92,7 @@ func (c *core) sendVoteRequests(now smr.Time, rd *smr.Ready) {
 	if c.role != smr.Candidate && c.role != smr.PreCandidate || !c.voteDurable() {
 		return
 	}
-	m := requestVote{term: c.term, round: c.round, pre: c.role == smr.PreCandidate,
+	m := requestVote{term: c.term, round: c.round, pre: c.role == smr.PreCandidate, transfer: c.takingOver(),
 		lastIndex: c.log.last(), lastTerm: c.log.lastTerm()}
 	for i := range c.peers {
 		p := &c.peers[i]

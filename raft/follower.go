@@ -41,6 +41,11 @@ func (c *core) handleAppend(now smr.Time, from int, m *appendEntries, entries []
 	if c.contradicts(m, entries) {
 		return errCommitted
 	}
+	for i := range entries {
+		if e := &entries[i]; e.Membership && !c.validChange(e) {
+			return errMembership
+		}
+	}
 	if m.term > c.term || c.role != smr.Follower || c.leader != p.id {
 		c.becomeFollower(now, m.term, p.id) // a candidate also steps down here
 	}
@@ -148,7 +153,7 @@ func (c *core) storeEntry(e *window.Encoded) bool {
 	default:
 		if e.Index <= l.last() {
 			c.reached(probe.RaftLogTruncated)
-			l.truncate(e.Index)
+			c.truncate(e.Index)
 		}
 		if !c.appendEntry(0, e) {
 			c.reached(probe.RaftAppendNoRoom)
@@ -159,14 +164,18 @@ func (c *core) storeEntry(e *window.Encoded) bool {
 }
 
 // handleVote implements the receiver side of RequestVote (5.2, 5.4.1). The reply is sent by
-// sendReplies.
+// sendReplies. A server votes even if it or the candidate is not a voter in its own membership,
+// which may be out of date (dissertation, 4.1).
 func (c *core) handleVote(now smr.Time, from int, m *requestVote) {
 	p := &c.peers[from]
-	if m.term >= c.term && c.cfg.CheckQuorum && c.inLease(now) {
+	if m.term >= c.term && c.disruptive(now, from, m) {
+		return
+	}
+	if m.term >= c.term && !m.transfer && c.cfg.CheckQuorum && c.inLease(now) {
 		c.reached(probe.RaftVoteRefusedLease)
 		return // the leader is alive, so ignore both the request and its term (dissertation, 4.2.3)
 	}
-	if m.term >= c.term && c.reads.Withholds(now, c.heardAt) {
+	if m.term >= c.term && !m.transfer && c.reads.Withholds(now, c.heardAt) {
 		return // a leader may be serving reads under a lease; the candidate will ask again
 	}
 	if m.term > c.term {

@@ -47,7 +47,17 @@ func describe(frame []byte) string {
 		if err := m.decode(flags, frame); err != nil {
 			return err.Error()
 		}
-		return fmt.Sprintf("%s? term=%d round=%d, log ends at %d of term %d", votes(m.pre), m.term, m.round, m.lastIndex, m.lastTerm)
+		text := fmt.Sprintf("%s? term=%d round=%d, log ends at %d of term %d", votes(m.pre), m.term, m.round, m.lastIndex, m.lastTerm)
+		if m.transfer {
+			text += "; leadership transfer"
+		}
+		return text
+	case typeTimeoutNow:
+		var m timeoutNow
+		if err := m.decode(flags, frame); err != nil {
+			return err.Error()
+		}
+		return fmt.Sprintf("timeout now term=%d", m.term)
 	case typeVoteReply:
 		var m voteReply
 		if err := m.decode(flags, frame); err != nil {
@@ -90,7 +100,7 @@ func describeEntries(body []byte) string {
 		if err != nil {
 			return "truncated or corrupt entries"
 		}
-		words = append(words, fmt.Sprintf("%d of term %d = %s", e.Index, e.Ballot, smr.Name(e.Data)))
+		words = append(words, fmt.Sprintf("%d of term %d = %s", e.Index, e.Ballot, describeData(&e)))
 		body = rest
 	}
 	switch {
@@ -100,6 +110,18 @@ func describeEntries(body []byte) string {
 		words = append(words, "...")
 	}
 	return "entries " + strings.Join(words, ", ")
+}
+
+// describeData formats the commands or the membership in an entry.
+func describeData(e *window.Encoded) string {
+	if !e.Membership {
+		return smr.Name(e.Data)
+	}
+	m, err := smr.ParseMembership(e.Data, smr.MaxNodes)
+	if err != nil {
+		return "invalid membership"
+	}
+	return "membership (" + m.String() + ")"
 }
 
 // describeRecord formats a log record for a transcript.

@@ -41,6 +41,11 @@ func label(frame []byte) string {
 		if err = m.decode(flags, frame); err == nil {
 			return fmt.Sprintf("%s? term %d", votes(m.pre), m.term)
 		}
+	case typ == typeTimeoutNow:
+		var m timeoutNow
+		if m.decode(flags, frame) == nil {
+			return "timeout now"
+		}
 	case typ == typeVoteReply:
 		var m voteReply
 		if err = m.decode(flags, frame); err != nil {

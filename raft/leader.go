@@ -15,10 +15,16 @@ var errTooLong = errors.New("raft: the proposal is larger than MaxFrame - Overhe
 // and messages refer to that encoding without copying it.
 func (c *core) Propose(now smr.Time, tag smr.Tag, data []byte) error {
 	if c.role != smr.Leader {
+		if c.takingOver() {
+			return smr.ErrFull // the commands wait for the election instead of returning to the clients
+		}
 		return smr.ErrNotLeader
 	}
 	if len(data) > c.cfg.MaxFrame-smr.Overhead {
 		return errTooLong
+	}
+	if c.holdsProposals() {
+		return smr.ErrFull
 	}
 	uncommitted := c.log.bytes(c.log.commit, c.log.last())
 	if c.noop == 0 || uncommitted+window.EncodedSize(len(data)) > c.cfg.Inflight || c.log.halfFull() {
@@ -26,12 +32,17 @@ func (c *core) Propose(now smr.Time, tag smr.Tag, data []byte) error {
 		return smr.ErrFull
 	}
 	if !c.appendEntry(tag, &window.Encoded{Ballot: c.term, Data: data}) {
-		if c.log.durable < c.log.commit {
-			c.blockedAt = min(c.blockedAt, now)
-		}
+		c.logFull(now)
 		return smr.ErrFull
 	}
 	return nil
+}
+
+// logFull records that an entry did not fit in the leader's log; see blockedByDisk.
+func (c *core) logFull(now smr.Time) {
+	if c.log.durable < c.log.commit {
+		c.blockedAt = min(c.blockedAt, now)
+	}
 }
 
 // blockedByDisk reports whether this leader's disk is blocking a cluster that could make
@@ -58,7 +69,7 @@ func (c *core) proposeNoop() {
 // handleAppendReply updates the sender's progress, and then the commit index.
 func (c *core) handleAppendReply(now smr.Time, from int, m *appendReply) error {
 	if m.term > c.term {
-		c.becomeFollower(now, m.term, smr.None)
+		c.learnTerm(now, from, m.term)
 		return nil
 	}
 	if m.term < c.term || c.role != smr.Leader {
@@ -68,6 +79,12 @@ func (c *core) handleAppendReply(now smr.Time, from int, m *appendReply) error {
 	p, last := &c.peers[from], c.log.last()
 	if m.match > last || !m.rejected && m.last > last || m.seq > p.link.Seq() {
 		return errNeverSent
+	}
+	if p.standing == leaving && p.farewell.heardBy(m) {
+		p.dismiss(now)
+	}
+	if p.standing == outsider {
+		return nil
 	}
 	if m.nonVoter {
 		p.forget(m)
@@ -141,10 +158,10 @@ func (c *core) backUp(p *peer, m *appendReply) {
 	p.released(l.w.First())
 }
 
-// advanceCommit commits the highest entry that is durable on a majority, provided that it
+// advanceCommit commits the highest entry that is durable on a quorum, provided that it
 // belongs to the current term (5.4.2). It returns the commit index.
 func (c *core) advanceCommit(now smr.Time) uint64 {
-	n := c.majorityMatch()
+	n := c.quorumMatch()
 	if n <= c.log.commit {
 		return c.log.commit
 	}
@@ -160,25 +177,28 @@ func (c *core) advanceCommit(now smr.Time) uint64 {
 		c.serving = true
 		c.event(smr.Serving, now, c.cfg.ID)
 	}
+	if !c.isVoter(c.self) && c.changeCommitted() {
+		c.resign(now)
+	}
 	return n
 }
 
-// majorityMatch returns the highest index that is durable on a majority, including the
-// leader and excluding non-voters. Clusters are small, so it counts instead of sorting.
-func (c *core) majorityMatch() uint64 {
-	best := uint64(0)
+// quorumMatch returns the highest index that is durable on a quorum, or the commit index if
+// that is higher. Clusters are small, so it counts instead of sorting.
+func (c *core) quorumMatch() uint64 {
+	best := c.log.commit
 	for i := range c.peers {
 		m := c.matchOf(i)
 		if m <= best {
 			continue
 		}
-		have := 0
+		var holders smr.Set
 		for j := range c.peers {
 			if c.matchOf(j) >= m {
-				have++
+				holders.Add(j)
 			}
 		}
-		if have >= c.quorum {
+		if c.quorum.Reached(holders) {
 			best = m
 		}
 	}
@@ -205,15 +225,15 @@ func (c *core) tickLeader(now smr.Time) {
 		return
 	}
 	if now >= c.checkAt {
-		if c.contacts.Within(now, c.cfg.ElectionMin) < c.quorum {
+		c.checkAt = c.contacts.Loses(&c.quorum, c.cfg.ElectionMin)
+		if now >= c.checkAt {
 			c.reached(probe.RaftQuorumLost)
 			c.becomeFollower(now, c.term, smr.None)
 			return
 		}
-		c.checkAt = c.contacts.LosesQuorum(c.quorum, c.cfg.ElectionMin)
 	}
 	for i := range c.peers {
-		if p := &c.peers[i]; i != c.self && now >= p.sentAt+c.cfg.Heartbeat {
+		if p := &c.peers[i]; p.standing != outsider && now >= p.sentAt+c.cfg.Heartbeat {
 			p.heartbeatDue = true
 		}
 	}

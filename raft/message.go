@@ -43,6 +43,7 @@ type requestVote struct {
 	lastIndex uint64
 	lastTerm  uint64
 	pre       bool
+	transfer  bool // the leader of the previous term has asked for this election; never set with pre
 }
 
 // voteReply answers a requestVote.
@@ -51,6 +52,11 @@ type voteReply struct {
 	round   uint64
 	granted bool
 	pre     bool
+}
+
+// timeoutNow asks a voter to start an election at once (dissertation, 3.10).
+type timeoutNow struct {
+	term uint64 // the term that the sender hands over
 }
 
 // allWanted is the largest value that the encoding of appendEntries.wanted can hold. It

@@ -23,6 +23,8 @@ func (s progressState) String() string { return [...]string{"probing", "replicat
 // progress is a leader's view of one peer. The entries up to match are durable at the peer,
 // and match is always less than next.
 type progress struct {
+	standing standing
+
 	state progressState
 	match uint64
 	next  uint64 // probing: next index to try; replicate: first unsent entry; snapshot: first entry in memory
@@ -44,7 +46,8 @@ type progress struct {
 type peer struct {
 	id smr.NodeID
 	progress
-	link flow.Link // numbers the appends and limits those in flight; it outlives the term
+	link     flow.Link // numbers the appends and limits those in flight; it outlives the term
+	farewell farewell  // valid while the peer is leaving
 
 	// Replies to send as soon as the state that they depend on is durable.
 	voteReplyDue  bool // reply to its RequestVote of the current or an earlier term
@@ -59,7 +62,7 @@ type peer struct {
 	answered bool
 }
 
-// lead resets the progress for a new leader whose last entry has index last.
+// lead resets the progress for a new leader or a new member. The leader's last entry has index last.
 func (p *peer) lead(last uint64) {
 	p.progress = progress{next: last + 1, sent: last, reset: p.link.Seq(), heartbeatDue: true}
 }

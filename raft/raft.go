@@ -18,6 +18,8 @@ var Protocol = smr.Protocol{
 	New:  New,
 
 	LogMatching: true,
+	Changes:     smr.ChangeOnAppend,
+	Transfers:   true,
 	ReadModes:   []smr.ReadMode{smr.ReadIndex, smr.ReadLease, smr.ReadFollower, smr.ReadStale},
 	Describe:    describe,
 	Label:       label,
@@ -33,8 +35,7 @@ const unlogged = ^uint64(0)
 // core is one Raft server.
 type core struct {
 	cfg     smr.Config
-	self    int // position of ID in cfg.Peers
-	quorum  int
+	self    int    // position of ID in cfg.Peers
 	peers   []peer // indexed like cfg.Peers; the element at self is unused
 	started bool
 
@@ -46,6 +47,15 @@ type core struct {
 	voteReady uint64 // Ready that logged vote
 	persisted uint64 // highest Ready whose records are durable
 	number    uint64 // last Ready that carried records
+
+	// Membership. It is a function of the log; see setChanges.
+	changes    changes
+	members    smr.Membership // the latest of changes
+	quorum     smr.Quorum     // a majority of each set of voters in members, for elections and commits
+	regroupDue bool           // leader: members has changed since the last Ready
+
+	handover handover // the transfer that this server has started, if any
+	inherits uint64   // the last term in which this server campaigned because of TimeoutNow
 
 	role     smr.Role
 	leader   smr.NodeID // leader of the current term, or None if it is unknown
@@ -95,7 +105,7 @@ func New(cfg smr.Config) (smr.Core, error) {
 	}
 	cfg.Peers = append([]smr.NodeID(nil), cfg.Peers...)
 	c := &core{
-		cfg: cfg, self: cfg.Position(cfg.ID), quorum: len(cfg.Peers)/2 + 1,
+		cfg: cfg, self: cfg.Position(cfg.ID),
 		peers:    make([]peer, len(cfg.Peers)),
 		election: timer.NewElection(&cfg), contacts: timer.NewContacts(&cfg),
 		reads:   readindex.New(&cfg),
@@ -106,6 +116,7 @@ func New(cfg smr.Config) (smr.Core, error) {
 	for i, id := range cfg.Peers {
 		c.peers[i].id, c.peers[i].link = id, flow.NewLink(&cfg)
 	}
+	c.setChanges(changes{{Membership: cfg.InitialMembership()}})
 	c.log = newLog(window.Size(&cfg), 0, 0)
 	c.log.w.Share(cfg.Memory)
 	if cfg.Prefault {
@@ -168,6 +179,13 @@ func (c *core) StepParts(now smr.Time, from smr.NodeID, frame, body []byte) erro
 		}
 		c.handleVoteReply(now, i, &m)
 		return nil
+	case typeTimeoutNow:
+		var m timeoutNow
+		if err := m.decode(flags, frame); err != nil {
+			return err
+		}
+		c.handleTimeoutNow(now, &m)
+		return nil
 	}
 	if readindex.IsMessage(frame) {
 		return c.reads.Step(now, i, frame, body)
@@ -183,18 +201,22 @@ func (c *core) Tick(now smr.Time) {
 	if now >= c.markAt {
 		c.markAt, c.markDue = smr.Never, true
 	}
-	switch c.role {
-	case smr.Leader:
+	c.tickHandover(now)
+	switch {
+	case c.role == smr.Leader:
 		c.tickLeader(now)
-	default:
-		if c.election.Expired(now) && c.blockedAt != smr.Never {
-			c.election.Restart(now) // a server with a hung disk could not persist its own vote
-		} else if c.election.Expired(now) {
-			c.event(smr.TimedOut, now, smr.None)
-			c.campaign(now)
-		} else if c.role != smr.Follower {
+	case !c.election.Expired(now):
+		if c.role != smr.Follower {
 			c.retryVoteRequests(now)
 		}
+	case c.blockedAt != smr.Never:
+		c.election.Restart(now) // a server with a hung disk could not persist its own vote
+	case !c.mayCampaign():
+		c.becomeFollower(now, c.term, smr.None) // stop directing clients to a silent leader
+		c.election.Restart(now)
+	default:
+		c.event(smr.TimedOut, now, smr.None)
+		c.campaign(now)
 	}
 }
 
@@ -225,6 +247,7 @@ func (c *core) becomeFollower(now smr.Time, term uint64, leader smr.NodeID) {
 		c.enterTerm(term, smr.None)
 	}
 	c.role, c.leader = smr.Follower, leader
+	c.reviewHandover()
 	c.acks = acks{matched: c.log.commit, repliedAt: now}
 	c.early.clear()
 	if leader != smr.None && c.followed != c.term {
@@ -241,7 +264,7 @@ func (c *core) becomePreCandidate(now smr.Time) {
 }
 
 // becomeCandidate starts an election: it increments the term, votes for itself and requests
-// votes from all peers (5.2).
+// votes from all voters (5.2).
 func (c *core) becomeCandidate(now smr.Time) {
 	c.enterTerm(c.term+1, c.cfg.ID)
 	c.role, c.leader = smr.Candidate, smr.None
@@ -264,11 +287,7 @@ func (c *core) becomeLeader(now smr.Time) {
 		c.peers[i].lead(c.log.last())
 	}
 	c.election.Stop()
-	c.contacts.Reset(now)
-	c.checkAt = smr.Never
-	if c.cfg.CheckQuorum {
-		c.checkAt = c.contacts.LosesQuorum(c.quorum, c.cfg.ElectionMin)
-	}
+	c.regroup(now)
 	c.event(smr.Elected, now, c.cfg.ID)
 	c.proposeNoop()
 }
@@ -360,7 +379,7 @@ func (c *core) Peer(now smr.Time, id smr.NodeID, up bool) {
 
 // Status implements smr.Core.
 func (c *core) Status(s *smr.Status) {
-	*s = smr.Status{Role: c.role, Term: c.term, Leader: c.leader, First: c.log.w.First(),
+	*s = smr.Status{Role: c.role, Term: c.term, Leader: c.leaderHint(), First: c.log.w.First(),
 		Last: c.log.last(), Commit: c.log.commit, Durable: c.log.durable}
 }
 
@@ -430,14 +449,14 @@ func (c *core) lowOnSpace(freed int, slots uint64) bool {
 	return b+freed < c.cfg.Inflight-uncommitted+2*c.cfg.MaxFrame || s+slots < all/4
 }
 
-// wanted returns the lowest index that any server may still need. It is at most the
+// wanted returns the lowest index that any member may still need. It is at most the
 // leader's first uncommitted index.
 func (c *core) wanted() uint64 {
 	if c.role == smr.Leader {
 		first := c.log.commit + 1
 		for i := range c.peers {
-			if i != c.self {
-				first = min(first, c.peers[i].wants())
+			if p := &c.peers[i]; p.standing == member {
+				first = min(first, p.wants())
 			}
 		}
 		c.unwanted = max(c.unwanted, first-1)
@@ -448,11 +467,16 @@ func (c *core) wanted() uint64 {
 // appendEntry appends an entry to the log, releasing old entries if necessary. It reports
 // whether the entry fit.
 func (c *core) appendEntry(tag smr.Tag, e *window.Encoded) bool {
-	if c.log.append(tag, e) {
-		return true
+	if !c.log.append(tag, e) {
+		c.shrink(true)
+		if !c.log.append(tag, e) {
+			return false
+		}
 	}
-	c.shrink(true)
-	return c.log.append(tag, e)
+	if e.Membership {
+		c.recordChange(e)
+	}
+	return true
 }
 
 // Data implements smr.Reader.

@@ -16,6 +16,9 @@ func (c *core) LeaseEnd() smr.Time { return c.reads.LeaseEnd() }
 // (dissertation, 6.4).
 func (c *core) readyReads(now smr.Time, rd *smr.Ready) {
 	v := readindex.View{Term: c.term, Durable: c.termDurable(), Leader: c.leader, Serving: c.serving, Commit: c.log.commit}
+	if c.role != smr.Leader && !c.isMember(c.self) {
+		v.Leader = smr.None // this server would never receive the entries up to a read index
+	}
 	c.reads.Ready(now, v, rd)
 }
 

@@ -27,6 +27,9 @@ func (c *core) Ready(now smr.Time, rd *smr.Ready) {
 		return
 	}
 	c.proposeNoop()
+	if c.cfg.Reconfigures && c.role == smr.Leader {
+		c.advanceChange(now)
+	}
 	if !c.acks.waiting {
 		c.wroteAt = now
 	}
@@ -40,12 +43,15 @@ func (c *core) Ready(now smr.Time, rd *smr.Ready) {
 	} else {
 		c.sendVoteRequests(now, rd)
 	}
+	if c.handover.active() {
+		c.advanceHandover(now, rd)
+	}
 	rd.More = c.committed(rd) || rd.More
 
 	rd.Lost = append(rd.Lost, c.lost...)
 	rd.Events = append(rd.Events, c.events...)
 	c.lost, c.events = c.lost[:0], c.events[:0]
-	rd.Leader = c.leader
+	rd.Leader = c.leaderHint()
 	rd.Deadline = c.deadline()
 	if c.reads != nil {
 		c.readyReads(now, rd)
@@ -125,7 +131,7 @@ func (c *core) committed(rd *smr.Ready) (more bool) {
 		}
 		l.delivered++
 		s := l.w.At(l.delivered)
-		rd.Committed = append(rd.Committed, smr.Entry{Index: l.delivered, Tag: s.Tag, Sum: s.Sum, Data: l.w.Data(l.delivered)})
+		rd.Committed = append(rd.Committed, smr.Entry{Index: l.delivered, Tag: s.Tag, Sum: s.Sum, Membership: s.Membership, Data: l.w.Data(l.delivered)})
 		budget -= s.Size()
 	}
 	return false
@@ -134,14 +140,17 @@ func (c *core) committed(rd *smr.Ready) (more bool) {
 // deadline returns when Tick must be called next.
 func (c *core) deadline() smr.Time {
 	d := min(c.election.Deadline(), c.markAt)
+	if c.handover.active() {
+		d = min(d, c.handover.endAt, c.timeoutNowAt())
+	}
 	switch c.role {
 	case smr.Follower:
 		d = min(d, c.keepaliveAt())
 	case smr.Leader:
 		d = min(d, c.checkAt)
 		for i := range c.peers {
-			if i != c.self {
-				d = min(d, c.peers[i].sentAt+c.cfg.Heartbeat)
+			if p := &c.peers[i]; p.standing != outsider {
+				d = min(d, p.sentAt+c.cfg.Heartbeat)
 			}
 		}
 	case smr.PreCandidate, smr.Candidate:

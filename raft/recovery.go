@@ -9,10 +9,16 @@ import (
 	"github.com/consbench/consbench/bench/smr/window"
 )
 
-// metaSize is the length of a snapshot's metadata: the term of the last included entry, in
-// little-endian order. The consistency check and the voting rule need nothing else from the
-// entries that the snapshot replaces (section 7).
-const metaSize = 8
+// snapshotMeta is all that a server needs from the entries that a snapshot replaces (section 7).
+// It is encoded as the term in little-endian order, followed by the membership if
+// Config.Reconfigures is set.
+type snapshotMeta struct {
+	term    uint64         // of the last included entry
+	members smr.Membership // as of that entry; the initial one if the encoding has none
+}
+
+// termSize is the length of the encoded term in a snapshot's metadata.
+const termSize = 8
 
 // Meta appends the metadata of a snapshot at index, the last applied index. If space
 // permits, the entries after index stay in memory until the snapshot is durable, because
@@ -22,18 +28,28 @@ func (c *core) Meta(index uint64, dst []byte) []byte {
 		panic(fmt.Sprintf("raft: snapshot index %d is outside the range from the base %d to the last delivered entry %d", index, c.log.base(), c.log.delivered))
 	}
 	c.pins.add(index)
-	return binary.LittleEndian.AppendUint64(dst, c.log.term(index))
+	s := snapshotMeta{term: c.log.term(index), members: c.changes.at(index)}
+	dst = binary.LittleEndian.AppendUint64(dst, s.term)
+	if c.cfg.Reconfigures {
+		dst = s.members.Append(dst)
+	}
+	return dst
 }
 
-func decodeMeta(index uint64, meta []byte) (term uint64, err error) {
-	if len(meta) != metaSize {
-		return 0, errMeta
+func (c *core) decodeMeta(index uint64, meta []byte) (s snapshotMeta, err error) {
+	if len(meta) < termSize {
+		return s, errMeta
 	}
-	term = binary.LittleEndian.Uint64(meta)
-	if !inRange(index, term) || (index == 0) != (term == 0) {
-		return 0, errMeta
+	s = snapshotMeta{term: binary.LittleEndian.Uint64(meta), members: c.cfg.InitialMembership()}
+	if !inRange(index, s.term) || (index == 0) != (s.term == 0) {
+		return s, errMeta
 	}
-	return term, nil
+	if rest := meta[termSize:]; len(rest) > 0 {
+		if s.members, err = smr.ParseMembership(rest, len(c.peers)); err != nil || !c.cfg.Reconfigures {
+			return s, errMembership
+		}
+	}
+	return s, nil
 }
 
 // Restore starts the log after this server's own snapshot.
@@ -41,13 +57,13 @@ func (c *core) Restore(index uint64, meta []byte) error {
 	if index == 0 {
 		return nil
 	}
-	term, err := decodeMeta(index, meta)
+	s, err := c.decodeMeta(index, meta)
 	if err != nil {
 		return err
 	}
-	c.log.reset(index, term)
-	c.term = term
-	c.snapIndex, c.snapTerm = index, term
+	c.resetLog(index, s)
+	c.term = s.term
+	c.snapIndex, c.snapTerm = index, s.term
 	return nil
 }
 
@@ -77,6 +93,9 @@ func (c *core) Replay(b []byte) error {
 		if e.Ballot == 0 || e.Ballot > r.term || !inRange(e.Index) || prev != 0 && e.Index != prev+1 ||
 			r.baseline && prev == 0 && e.Index != r.snapIndex+1 {
 			return errRecord
+		}
+		if e.Membership && !c.validChange(&e) {
+			return errMembership
 		}
 		prev = e.Index
 		if err := c.replayEntry(&e); err != nil {
@@ -112,7 +131,7 @@ func (c *core) replayEntry(e *window.Encoded) error {
 		}
 		c.reached(probe.RaftReplayOverwrites)
 		l.commit = min(l.commit, e.Index-1) // the commit index referred to the replacement entries
-		l.truncate(e.Index)
+		c.truncate(e.Index)
 	}
 	if e.Ballot < l.lastTerm() {
 		return errRecord
@@ -169,11 +188,11 @@ func (c *core) snapshotDurable(index, term uint64) {
 // 7). The next Ready notifies the leader. Installed panics if meta was not produced by
 // Meta.
 func (c *core) Installed(now smr.Time, index uint64, meta []byte) {
-	term, err := decodeMeta(index, meta)
+	s, err := c.decodeMeta(index, meta)
 	if err != nil {
 		panic(err.Error())
 	}
-	l := &c.log
+	l, term := &c.log, s.term
 	if index > l.delivered {
 		switch c.role {
 		case smr.Leader:
@@ -199,7 +218,10 @@ func (c *core) Installed(now smr.Time, index uint64, meta []byte) {
 			if c.role == smr.Leader || index <= l.commit {
 				panic(fmt.Sprintf("raft: a snapshot at %d contradicts the committed log", index))
 			}
-			l.reset(index, term)
+			if c.role != smr.Follower && s.members != c.members {
+				c.becomeFollower(now, c.term, smr.None) // it has asked the voters of another membership
+			}
+			c.resetLog(index, s)
 		}
 		c.snapshotDurable(index, term)
 		c.pins.drop(index) // older snapshots in progress no longer need a checkpoint

@@ -8,28 +8,43 @@ import (
 	"github.com/consbench/consbench/bench/smr/probe"
 )
 
-// Room implements smr.Pacer.
+// Room implements smr.Pacer. It ignores learners: commits do not wait for them, and large
+// entries cannot make them start an election.
 func (c *core) Room() int {
 	if c.role != smr.Leader {
 		return math.MaxInt
 	}
+	room := c.roomAmong(&c.members.Voters)
+	if c.members.Joint() {
+		room = min(room, c.roomAmong(&c.members.Outgoing))
+	}
+	return room
+}
+
+// roomAmong returns the room on the links to a majority of one set of voters.
+func (c *core) roomAmong(voters *smr.Set) int {
 	var a flow.Admission
+	needed := voters.Len()/2 + 1
 	for i := range c.peers {
-		if p := &c.peers[i]; i != c.self {
+		switch p := &c.peers[i]; {
+		case !voters.Has(i):
+		case i == c.self:
+			needed--
+		default:
 			a.Add(&p.link, c.log.bytes(p.next-1, c.log.last()), !p.nonVoter)
 		}
 	}
-	return a.Room(c.quorum - 1)
+	return a.Room(needed)
 }
 
 // sendAppends sends entries and heartbeats to the peers. It reports whether the size limit
 // of a Ready left entries unsent.
 func (c *core) sendAppends(now smr.Time, rd *smr.Ready) (more bool) {
 	for i := range c.peers {
-		if i == c.self {
+		p := &c.peers[i]
+		if p.standing == outsider {
 			continue
 		}
-		p := &c.peers[i]
 		switch {
 		case p.state == replicate:
 			budget := c.sendMissing(now, rd, p, maxReady)
@@ -42,7 +57,7 @@ func (c *core) sendAppends(now smr.Time, rd *smr.Ready) (more bool) {
 				p.heartbeatDue = true
 			}
 		}
-		if p.state == snapshot {
+		if p.state == snapshot && p.standing == member {
 			c.reached(probe.RaftSnapshotWanted)
 			rd.SnapshotTo = append(rd.SnapshotTo, p.id)
 		}

@@ -15,8 +15,9 @@ import (
 //	           0    1     2..7  8     16    24         32        40            48
 //	append     1  again wanted  term  seq   prevIndex  prevTerm  commit        entries...
 //	reply      2  rej,nonv 0    term  seq   match      last      conflictTerm  conflictIndex  gaps...
-//	vote       3  pre      0    term  round lastIndex  lastTerm
+//	vote       3  pre,xfer 0    term  round lastIndex  lastTerm
 //	voteReply  4  pre,grant 0   term  round
+//	timeoutNow 5  0        0    term
 //
 // A gap consists of its first and its last index. Package readindex defines the messages for
 // reads.
@@ -28,6 +29,7 @@ const (
 	typeAppendReply
 	typeVote
 	typeVoteReply
+	typeTimeoutNow
 )
 
 const (
@@ -36,6 +38,7 @@ const (
 	gapSize         = 16
 	voteSize        = 40
 	voteReplySize   = 24
+	timeoutNowSize  = 16
 )
 
 // Flags by message type.
@@ -44,6 +47,7 @@ const (
 	flagRejected = 1 // reply
 	flagNonVoter = 2 // reply
 	flagPre      = 1 // vote, voteReply
+	flagTransfer = 2 // vote
 	flagGranted  = 2 // voteReply
 )
 
@@ -63,6 +67,7 @@ var (
 	errNeverSent  = malformed("reply acknowledges an entry or append that was never sent")
 	errRecord     = malformed("log record")
 	errMeta       = malformed("snapshot metadata")
+	errMembership = malformed("membership is invalid, or this cluster is not configured for membership changes")
 	errGap        = malformed("entries are missing between the snapshot and the end of the log")
 )
 
@@ -162,15 +167,16 @@ func (m *appendReply) decode(flags byte, b []byte) error {
 }
 
 func (m *requestVote) encode(dst []byte) []byte {
-	return put(dst, first(typeVote, flag(m.pre, flagPre)), m.term, m.round, m.lastIndex, m.lastTerm)
+	return put(dst, first(typeVote, flag(m.pre, flagPre)|flag(m.transfer, flagTransfer)), m.term, m.round, m.lastIndex, m.lastTerm)
 }
 
 func (m *requestVote) decode(flags byte, b []byte) error {
 	if len(b) != voteSize {
 		return errLength
 	}
-	*m = requestVote{term: get(b, 8), round: get(b, 16), lastIndex: get(b, 24), lastTerm: get(b, 32), pre: flags&flagPre != 0}
-	if flags&^flagPre != 0 || m.term == 0 && !m.pre || !inRange(m.term, m.lastIndex, m.lastTerm) {
+	*m = requestVote{term: get(b, 8), round: get(b, 16), lastIndex: get(b, 24), lastTerm: get(b, 32),
+		pre: flags&flagPre != 0, transfer: flags&flagTransfer != 0}
+	if flags&^(flagPre|flagTransfer) != 0 || m.pre && m.transfer || m.term == 0 && !m.pre || !inRange(m.term, m.lastIndex, m.lastTerm) {
 		return errFields
 	}
 	return nil
@@ -186,6 +192,19 @@ func (m *voteReply) decode(flags byte, b []byte) error {
 	}
 	*m = voteReply{term: get(b, 8), round: get(b, 16), pre: flags&flagPre != 0, granted: flags&flagGranted != 0}
 	if flags&^(flagPre|flagGranted) != 0 || m.term == 0 && !m.pre || !inRange(m.term) {
+		return errFields
+	}
+	return nil
+}
+
+func (m *timeoutNow) encode(dst []byte) []byte { return put(dst, first(typeTimeoutNow, 0), m.term) }
+
+func (m *timeoutNow) decode(flags byte, b []byte) error {
+	if len(b) != timeoutNowSize {
+		return errLength
+	}
+	m.term = get(b, 8)
+	if flags != 0 || m.term == 0 || !inRange(m.term) {
 		return errFields
 	}
 	return nil

@@ -20,8 +20,8 @@ var changes = []change{
 		what: "a commit needs one replica more than a majority",
 		pairs: `
 @@ raft/leader.go
--have >= c.quorum
-+have > c.quorum
+-c.quorum.Reached(holders)
++holders.Len() > len(c.peers)/2+1
 `,
 	},
 	{
@@ -198,22 +198,22 @@ var changes = []change{
 		what: "the count of a quorum moves into its own method",
 		pairs: `
 @@ raft/leader.go
--have := 0
+-var holders smr.Set
 -for j := range c.peers {
 -	if c.matchOf(j) >= m {
--		have++
+-		holders.Add(j)
 -	}
 -}
--if have >= c.quorum {
-+if c.holders(m) >= c.quorum {
+-if c.quorum.Reached(holders) {
++if c.quorum.Reached(c.holders(m)) {
 @@ raft/leader.go
-+func (c *core) holders(index uint64) (n int) {
++func (c *core) holders(index uint64) (s smr.Set) {
 +	for i := range c.peers {
 +		if c.matchOf(i) >= index {
-+			n++
++			s.Add(i)
 +		}
 +	}
-+	return n
++	return s
 +}
 +
  // matchOf returns

@@ -1,0 +1,112 @@
+package raft
+
+import "github.com/consbench/consbench/bench/smr"
+
+// handover is a leadership transfer that this server has started (dissertation, 3.10). Once
+// TimeoutNow is due, it outlasts the leadership, until the next leader is known.
+type handover struct {
+	to       smr.NodeID // None if there is no transfer
+	term     uint64     // the term that this server hands over
+	endAt    smr.Time   // when it gives up; 0 until the first Ready
+	caughtUp bool       // the whole log is committed, and durable at the target
+	sendAt   smr.Time   // when TimeoutNow is next sent, once caughtUp is set
+}
+
+func (h *handover) active() bool { return h.to != smr.None }
+
+// TransferLeadership implements smr.Transferer.
+func (c *core) TransferLeadership(to smr.NodeID) error {
+	switch i := c.cfg.Position(to); {
+	case c.role != smr.Leader:
+		return smr.ErrNotLeader
+	case !c.stable() || c.handover.active():
+		return smr.ErrBusy
+	case i < 0 || i == c.self || !c.isVoter(i) || c.peers[i].nonVoter:
+		return smr.ErrBadTarget
+	}
+	c.handover = handover{to: to, term: c.term}
+	return nil
+}
+
+// resign makes a leader step down whose removal or demotion is committed (dissertation, 4.2.2). It
+// hands over to the most up-to-date voter. The leader has taken no proposals since it appended its
+// removal, so that voter has the whole log.
+func (c *core) resign(now smr.Time) {
+	best, match := c.self, uint64(0)
+	for i := range c.peers {
+		if c.isVoter(i) && c.matchOf(i) > match {
+			best, match = i, c.matchOf(i)
+		}
+	}
+	if best != c.self {
+		c.handover = handover{to: c.peers[best].id, term: c.term, caughtUp: true}
+	}
+	c.becomeFollower(now, c.term, smr.None)
+}
+
+// advanceHandover sends TimeoutNow once the target can win and no proposal would be lost. It repeats
+// the message every heartbeat interval until the term changes.
+func (c *core) advanceHandover(now smr.Time, rd *smr.Ready) {
+	h, last := &c.handover, c.log.last()
+	if h.endAt == 0 {
+		h.endAt = now + c.cfg.ElectionMax
+	}
+	h.caughtUp = h.caughtUp || c.log.commit == last && c.matchOf(c.cfg.Position(h.to)) == last
+	if now < c.timeoutNowAt() {
+		return
+	}
+	c.reads.EndLease(c.term)
+	h.sendAt = now + c.cfg.Heartbeat
+	m := timeoutNow{term: c.term}
+	at := len(c.heads)
+	c.heads = m.encode(c.heads)
+	c.send(rd, h.to, smr.Election, at, nil)
+}
+
+// timeoutNowAt returns when the active handover must next send TimeoutNow, or Never.
+func (c *core) timeoutNowAt() smr.Time {
+	if h := &c.handover; h.caughtUp && h.term == c.term {
+		return h.sendAt
+	}
+	return smr.Never
+}
+
+// tickHandover gives up a transfer that has taken too long. A leader then accepts proposals again.
+func (c *core) tickHandover(now smr.Time) {
+	if h := &c.handover; h.endAt != 0 && now >= h.endAt {
+		*h = handover{}
+	}
+}
+
+// reviewHandover ends the transfer after a change of role or term, unless the target's election may
+// still be in progress.
+func (c *core) reviewHandover() {
+	if h := &c.handover; !h.caughtUp || c.role != smr.Follower || c.leader != smr.None || c.term > h.term+1 {
+		*h = handover{}
+	}
+}
+
+// leaderHint returns the server that clients should use. A server that has just handed over names
+// its successor, so that the clients' retries overlap with the election.
+func (c *core) leaderHint() smr.NodeID {
+	if c.leader == smr.None {
+		return c.handover.to
+	}
+	return c.leader
+}
+
+// handleTimeoutNow starts an election at once and without a pre-vote. Only the leader of the current
+// term can ask for that, because no other leader has given up its lease.
+func (c *core) handleTimeoutNow(now smr.Time, m *timeoutNow) {
+	if m.term != c.term || c.role == smr.Leader {
+		return
+	}
+	if c.cfg.NonVoter || !c.isVoter(c.self) {
+		return
+	}
+	c.becomeCandidate(now)
+	c.inherits = c.term
+}
+
+// takingOver reports whether this server is a candidate in the election that TimeoutNow started.
+func (c *core) takingOver() bool { return c.role == smr.Candidate && c.inherits == c.term }
