@@ -88,7 +88,7 @@
 //   - promote: The learner catches up and becomes a voter.
 //   - remove: The voter or learner leaves the cluster. It keeps running and can be added again.
 //   - replace: A new replica joins as a learner and catches up. One change then makes it a voter and
-//     removes the target, which may be down.
+//     removes the target, which may be down. The replacement of a learner stays a learner.
 //
 // New replicas are numbered after the initial ones, without gaps. They run from the start, so any
 // fault can name them.

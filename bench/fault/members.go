@@ -8,7 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
-// standing is the set of positions that a replica may have at some point of a schedule.
+// standing is the set of states that a replica may have at some point of a schedule.
 type standing uint8
 
 const (
@@ -18,6 +18,7 @@ const (
 	voter
 
 	outside = spare | removed
+	member  = learner | voter
 )
 
 // members is what a schedule alone tells about the membership at some point. It is exact until the
@@ -57,7 +58,7 @@ func (m *members) apply(f *Fault) (why string) {
 		m.move(id, learner, voter)
 		m.grow(was == learner)
 	case Remove:
-		m.leave(id, learner|voter)
+		m.leave(id)
 		if id == smr.None || was&voter != 0 {
 			m.fewest = max(m.fewest-1, 1)
 		}
@@ -65,20 +66,21 @@ func (m *members) apply(f *Fault) (why string) {
 			m.most--
 		}
 	case Replace:
-		joiner := m.nodes[f.With]
-		m.leave(id, voter)
-		m.nodes[f.With] = voter
-		if id != smr.None && was != voter { // the operation may fail
-			m.nodes[f.With] |= joiner
+		joiner, role := m.nodes[f.With], was&member
+		if id == smr.None {
+			role = voter
 		}
-		if id != smr.None && joiner&voter != 0 {
+		m.leave(id)
+		m.move(f.With, outside, role)
+		if was&outside != 0 || joiner&member != 0 { // the operation may fail
+			m.nodes[f.With] |= joiner
 			m.nodes[id] |= was
 		}
 	}
 	return ""
 }
 
-// move gives a replica a new position if it has one of the positions in from.
+// move gives a replica a new state in place of those in from.
 func (m *members) move(id smr.NodeID, from, to standing) { m.nodes[id] = m.nodes[id]&^from | to }
 
 // grow counts a new voter.
@@ -89,11 +91,10 @@ func (m *members) grow(certain bool) {
 	}
 }
 
-// leave removes a replica if it has one of the positions in from. If id is None, it removes an
-// unknown voter.
-func (m *members) leave(id smr.NodeID, from standing) {
+// leave removes a replica. If id is None, it removes an unknown voter.
+func (m *members) leave(id smr.NodeID) {
 	if id != smr.None {
-		m.move(id, from, removed)
+		m.move(id, member, removed)
 		return
 	}
 	for i, s := range m.nodes {
@@ -112,15 +113,17 @@ func (m *members) refuses(f *Fault) string {
 		needs = outside
 	case Promote:
 		needs = learner
-	case Remove:
-		needs = learner | voter
+	case Remove, Replace:
+		needs = member
 	}
 	switch {
 	case f.With > smr.MaxNodes:
 		return fmt.Sprintf("the run would need more than %d replicas, counting those that are removed", smr.MaxNodes)
 	case id != smr.None && m.nodes[id]&needs == 0:
 		return m.describe(id, f.Verb)
-	case f.With != smr.None && m.nodes[f.With] == voter:
+	case f.With != smr.None && m.nodes[f.With] == learner:
+		return fmt.Sprintf("node %d is already a learner at that time; use promote node %[1]d and then remove", f.With)
+	case f.With != smr.None && m.nodes[f.With]&outside == 0:
 		return m.describe(f.With, Add)
 	case f.Target.Role == Follower && m.most < 2:
 		return "the cluster has only one voter at that time, so it has no follower"
@@ -134,8 +137,6 @@ func (m *members) refuses(f *Fault) string {
 func (m *members) describe(id smr.NodeID, v Verb) string {
 	joins := v == Add || v == AddLearner
 	switch s := m.nodes[id]; {
-	case s == learner && v == Replace:
-		return fmt.Sprintf("node %d is a learner at that time, and only a voter can be replaced; use remove and add learner", id)
 	case s == learner && v == AddLearner:
 		return fmt.Sprintf("node %d is already a learner at that time", id)
 	case s == learner:

@@ -2,6 +2,7 @@ package fault
 
 import (
 	"strings"
+	"unicode/utf8"
 
 	"github.com/consbench/consbench/bench/support/suggest"
 )
@@ -11,6 +12,9 @@ import (
 func didYouMean(word string, known []string) string {
 	best, at := "", 3
 	for _, k := range known {
+		if utf8.RuneCountInString(word)+at <= utf8.RuneCountInString(k) { // too short to be closer
+			continue
+		}
 		if d := suggest.Distance(strings.ToLower(word), k); d < at && 3*d <= max(len(k), 3) {
 			best, at = k, d
 		}
