@@ -18,11 +18,12 @@ import (
 )
 
 const checkAbout = `Find bugs by deterministic simulation testing. Each seed generates a test case:
-a cluster with random options, a workload and faults. Safety invariants are
-checked at every step. The cluster must also commit commands after the faults
-are healed. Up to a quarter of the cases then inject further faults, which leave
-a quorum of replicas healthy. The cluster must commit commands while those
-faults are still active.
+a cluster with random options, a workload and faults. Every fifth case adds
+leadership transfers and membership changes if the protocol supports them.
+Safety invariants are checked at every step. The cluster must also commit
+commands after the faults are healed. Up to a quarter of the cases then inject
+further faults, which leave a quorum of replicas healthy. The cluster must
+commit commands while those faults are still active.
 
 A failing case is reduced to a smaller one and saved. Its transcript lists the
 messages that led to the violation. An HTML page, saved next to the case, replays

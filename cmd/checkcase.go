@@ -204,7 +204,7 @@ func (k *checking) smaller(ctx context.Context, p smr.Protocol, c *swarm.Case, n
 	return s.Case, path, nil
 }
 
-// countFaults says how many faults a case has, including those that last.
+// countFaults says how many faults a case has, including those that last, and how many operations.
 func countFaults(c *swarm.Case) string {
 	text := fmt.Sprintf("%d faults", len(c.Faults)+len(c.Lasting))
 	if len(c.Faults)+len(c.Lasting) == 1 {
@@ -212,6 +212,11 @@ func countFaults(c *swarm.Case) string {
 	}
 	if len(c.Lasting) > 0 {
 		text += fmt.Sprintf(" (%d lasting)", len(c.Lasting))
+	}
+	if n := len(c.Operations); n == 1 {
+		text += ", 1 operation"
+	} else if n > 1 {
+		text += fmt.Sprintf(", %d operations", n)
 	}
 	return text
 }

@@ -37,6 +37,10 @@ type Case struct {
 	Q1          int  `json:"q1"` // 0 = majority
 	Q2          int  `json:"q2"`
 
+	Reconfigures bool `json:"reconfigures,omitempty"` // the membership may change
+	Spares       int  `json:"spares,omitempty"`       // how many of the last nodes are not members at first
+	Alpha        int  `json:"alpha,omitempty"`        // see smr.Config.Alpha
+
 	MaxFrame int  `json:"max_frame"` // bytes
 	Inflight int  `json:"inflight"`  // bytes that a leader may have in flight
 	Retain   int  `json:"retain"`    // bytes kept for peers that lag
@@ -72,6 +76,8 @@ type Case struct {
 	Patience Time    `json:"patience,omitempty"` // how long a healed cluster may take to make progress; 0 = a thousand elections
 	Faults   []Fault `json:"faults"`
 	Lasting  []Fault `json:"lasting,omitempty"` // faults that leave a healthy quorum; At is relative to when Faults are healed
+
+	Operations []Operation `json:"operations,omitempty"` // transfers and membership changes in the phase with faults
 }
 
 // Kind is the type of a fault.
@@ -103,7 +109,11 @@ const (
 	Jump        Kind = "jump"         // the clock of Node jumps ahead by Extra, or stops for that long if it is negative
 )
 
-// Kinds lists all kinds of faults.
+// Delay makes each message from Node to Peer late by one to two times Extra, and lets later messages
+// overtake it. Generated cases use it only at a step of an operation, so it is not in Kinds.
+const Delay Kind = "delay"
+
+// Kinds lists the kinds of faults that cases of every protocol can have.
 var Kinds = []Kind{
 	Crash, CrashPoint, PowerLoss, Pause, Isolate, Partition, Cut, Lossy, Doubling, Shuffled, Slow, SlowDisk, Depose,
 	StalledDisk, FullDisk, FailingDisk, TornTail, RottenDisk, LostLog, Drift, Jump,
@@ -123,6 +133,9 @@ type Fault struct {
 	P      float64 `json:"p,omitempty"`
 	Extra  Time    `json:"extra,omitempty"`
 	Sync   Time    `json:"sync,omitempty"` // extra sync latency of a deposed leader while it is isolated
+
+	Trigger       // with a trigger, Node 0 is the leader at that moment
+	Group   Group `json:"group,omitempty"`
 }
 
 // Time is a time or duration that is saved as text.
@@ -217,6 +230,10 @@ func (c *Case) Validate() error {
 	switch {
 	case c.Nodes < 2 || c.Nodes > maxNodes:
 		return bad("nodes", "between 2 and 128")
+	case c.Spares < 0 || c.Spares >= c.Nodes || c.Alpha < 0:
+		return bad("spares and alpha", "in range: spares from 0 to one less than nodes, alpha not negative")
+	case !c.Reconfigures && (c.Spares > 0 || c.Alpha > 0):
+		return bad("reconfigures", "true if spares or alpha is set")
 	case c.ElectionMax > maxSpan || c.Sync < 0 || c.Sync > maxSpan:
 		return bad("election_max and sync", "at most an hour")
 	case c.Q2 == 1 && c.Sync < leastDelay:
@@ -262,6 +279,9 @@ func (c *Case) Validate() error {
 	if err := c.validateLasting(); err != nil {
 		return err
 	}
+	if err := c.validateOperations(); err != nil {
+		return err
+	}
 	if mayLoseLog, most := c.mayLoseLog(), c.spare(); mayLoseLog.Len() > most {
 		return fmt.Errorf("case: %d nodes lose their logs, but a quorum remains only if at most %d do", mayLoseLog.Len(), most)
 	}
@@ -278,11 +298,11 @@ func (c *Case) mayLoseLog() (nodes smr.Set) {
 	return nodes
 }
 
-// spare returns how many nodes can fail while both quorums remain available.
+// spare returns how many of the initial voters can fail while both quorums remain available.
 func (c *Case) spare() int {
 	core := c.core()
 	q1, q2 := core.Quorums()
-	return c.Nodes - max(q1, q2)
+	return c.voters() - max(q1, q2)
 }
 
 // losing reports whether f may exclude its node from all future quorums.
@@ -291,10 +311,13 @@ func (f *Fault) losing() bool { return f.Kind == RottenDisk || f.Kind == LostLog
 // affectsClock reports whether f makes a clock drift or jump.
 func (f Fault) affectsClock() bool { return f.Kind == Drift || f.Kind == Jump }
 
+// onLink reports whether f affects the link between Node and Peer.
+func (f *Fault) onLink() bool { return f.Kind == Cut || f.Kind == Delay }
+
 func share(p float64) bool { return p >= 0 && p <= 1 }
 
 func (f *Fault) validate(nodes int) error {
-	known := slices.Contains(Kinds, f.Kind)
+	known := slices.Contains(Kinds, f.Kind) || f.Kind == Delay
 	switch {
 	case !known:
 		return fmt.Errorf("unknown fault kind %q", f.Kind)
@@ -302,8 +325,8 @@ func (f *Fault) validate(nodes int) error {
 		return fmt.Errorf("at, for, extra and sync must be between 0 and an hour")
 	case f.Node < 0 || f.Node > nodes || f.Peer < 0 || f.Peer > nodes:
 		return fmt.Errorf("node and peer must be at most %d", nodes)
-	case f.Kind == Cut && (f.Peer == 0 || f.Node == 0 || f.Peer == f.Node):
-		return fmt.Errorf("a cut fault needs two different nodes in node and peer")
+	case f.onLink() && f.Group == "" && (f.Peer == 0 || f.Node == 0 || f.Peer == f.Node):
+		return fmt.Errorf("a %s fault needs two different nodes in node and peer", f.Kind)
 	case f.losing() && f.Node == 0:
 		return fmt.Errorf("a %s fault needs a node", f.Kind)
 	case f.Kind == Drift && !(f.P >= -.9 && f.P <= 9):
@@ -318,7 +341,7 @@ func (f *Fault) validate(nodes int) error {
 			return fmt.Errorf("unknown crash point %q", f.Point)
 		}
 	}
-	return nil
+	return f.validateTrigger()
 }
 
 func boundary(name string) (replica.Boundary, bool) {
@@ -339,6 +362,7 @@ func (c *Case) core() smr.Config {
 		MaxFrame: c.MaxFrame, Inflight: c.Inflight, Retain: c.Retain, Bandwidth: c.Bandwidth,
 		PreVote: c.PreVote, CheckQuorum: c.CheckQuorum, Q1: c.Q1, Q2: c.Q2,
 		ReadMode: c.KeyValue.ReadMode, MaxClockDrift: c.KeyValue.MaxClockDrift,
+		Reconfigures: c.Reconfigures, Spares: c.Spares, Alpha: c.Alpha,
 	}
 }
 

@@ -41,6 +41,16 @@ func newDrawer(p smr.Protocol, seed uint64) *drawer {
 // Draw draws the case of a seed. What masks bugs is mostly off: pre-vote,
 // check-quorum, deep batches, long timeouts.
 func Draw(p smr.Protocol, seed uint64) *Case {
+	if seed%operationsEvery == operationsRemainder && seed%recoveryEvery != 0 {
+		if c := drawOperations(p, seed); c != nil {
+			return c
+		}
+	}
+	return drawFixed(p, seed)
+}
+
+// drawFixed draws a case without operations.
+func drawFixed(p smr.Protocol, seed uint64) *Case {
 	if seed%recoveryEvery == 0 {
 		if c := newDrawer(p, seed).drawRecovery(p); hasFlowControl(p, c) {
 			return c
@@ -61,6 +71,19 @@ func Draw(p smr.Protocol, seed uint64) *Case {
 	case returns:
 		c.Nodes = pick(d, 4, 5, 5, 6, 7) // two are no quorum
 	}
+	d.settings(p)
+	d.faults()
+	d.lasting(p)
+	if seed%keyValueEvery == keyValueRemainder {
+		d.keyValue(p)
+	}
+	c.spareFrom(p.CannotSurvive)
+	return c
+}
+
+// settings draws the links, the options of the replicas and the load.
+func (d *drawer) settings(p smr.Protocol) {
+	c := d.c
 	c.DelayMax = pick(d, 100*us, ms, ms, 5*ms)
 	c.DelayMin = pick(d, 0, c.DelayMax/2, c.DelayMax)
 	c.Sync = pick(d, 0, 0, 100*us, ms, 5*ms)
@@ -78,8 +101,8 @@ func Draw(p smr.Protocol, seed uint64) *Case {
 	if p.Flexible && d.aim == latecomers && d.IntN(8) > 0 {
 		c.Q1, c.Q2 = 2, c.Nodes-1 // two elect, and what they propose waits for those who are late
 	} else if p.Flexible && d.IntN(4) == 0 {
-		c.Q1 = 1 + d.IntN(c.Nodes)
-		c.Q2 = c.Nodes + 1 - c.Q1 + d.IntN(c.Q1)
+		c.Q1 = 1 + d.IntN(c.voters())
+		c.Q2 = c.voters() + 1 - c.Q1 + d.IntN(c.Q1)
 		if c.Q2 == 1 {
 			c.Sync = max(c.Sync, 100*us) // a leader alone, on a disk without delay, would have no end of commands at one instant
 		}
@@ -116,20 +139,13 @@ func Draw(p smr.Protocol, seed uint64) *Case {
 		c.Span = 36 * c.ElectionMax
 	}
 	c.Load, c.Events = c.Span, safetyEvents
-	d.faults()
-	d.lasting(p)
-	if seed%keyValueEvery == keyValueRemainder {
-		d.keyValue(p)
-	}
-	c.spareFrom(p.CannotSurvive)
-	return c
 }
 
 // takes is what a protocol must survive for a case to have a kind of fault. The others only
 // delay something.
 var takes = map[Kind]smr.Faults{
 	Crash: smr.Crashes, CrashPoint: smr.Crashes, PowerLoss: smr.LeaderCrashes, Pause: smr.Pauses, Isolate: smr.Cuts,
-	Partition: smr.Cuts, Cut: smr.Cuts, Lossy: smr.Losses, Doubling: smr.Duplicates, Shuffled: smr.Reorders, Depose: smr.Cuts,
+	Partition: smr.Cuts, Cut: smr.Cuts, Lossy: smr.Losses, Doubling: smr.Duplicates, Shuffled: smr.Reorders, Depose: smr.Cuts, Delay: smr.Reorders,
 	StalledDisk: smr.Pauses, FullDisk: smr.Crashes, FailingDisk: smr.Crashes, TornTail: smr.Crashes, RottenDisk: smr.LostLogs, LostLog: smr.LostLogs,
 }
 
@@ -166,7 +182,7 @@ func (d *drawer) timers(p smr.Protocol) {
 	c.Heartbeat = c.ElectionMin / pick[Time](d, 2, 3, 8)
 }
 
-func pick[T any](d *drawer, of ...T) T { return of[d.IntN(len(of))] }
+func pick[T any](d interface{ IntN(int) int }, of ...T) T { return of[d.IntN(len(of))] }
 
 // share draws a share of frames, often none.
 func (d *drawer) share(most float64) float64 { return max(0, d.Float64()*1.5-.5) * most }

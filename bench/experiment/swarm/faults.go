@@ -44,6 +44,8 @@ func (r *run) inject(f *Fault) {
 		r.partition(end, f.Side, f.OneWay)
 	case Cut:
 		r.cutLink(end, id, smr.NodeID(f.Peer), f.OneWay)
+	case Delay:
+		r.impair(end, id, smr.NodeID(f.Peer), cluster.LinkFault{DelayMin: smr.Time(f.Extra), DelayMax: smr.Time(f.Extra), Reorder: 1})
 	case Lossy:
 		r.impairAll(end, cluster.LinkFault{Loss: f.P})
 	case Doubling:
@@ -173,6 +175,9 @@ func (r *run) healAll() {
 		_ = r.cluster.Heal(f)
 	}
 	r.actions, r.active, r.down, r.onElected, r.inForce = nil, nil, smr.Set{}, nil, nil
+	if r.operator != nil {
+		r.operator.waiters = nil
+	}
 	for id := smr.NodeID(1); int(id) <= r.Nodes; id++ {
 		r.cluster.CrashAt(id, local.CrashPoint{})
 		_ = r.cluster.Heal(cluster.Fault{Kind: cluster.ReplicaPause, Node: id})

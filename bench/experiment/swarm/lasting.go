@@ -20,7 +20,7 @@ func (d *drawer) lasting(p smr.Protocol) {
 	if d.IntN(2) == 0 {
 		c.PreVote, c.CheckQuorum = true, true
 	}
-	if c.guarded() && !p.LogMatching && out.Len() == 0 && d.IntN(3) == 0 {
+	if c.guarded() && !p.LogMatching && !c.Reconfigures && out.Len() == 0 && d.IntN(3) == 0 {
 		d.hub()
 		return
 	}
@@ -96,6 +96,9 @@ func (c *Case) validateLasting() error {
 		if err := f.validate(c.Nodes); err != nil {
 			return fmt.Errorf("case: lasting[%d]: %w", i, err)
 		}
+		if f.On != "" {
+			return fmt.Errorf("case: lasting[%d]: a lasting fault cannot have a trigger", i)
+		}
 		partial := f.OneWay || f.Kind != Crash && f.Kind != Pause && f.Kind != Isolate
 		if f.Node == 0 || f.losing() || partial && !c.guarded() {
 			return fmt.Errorf("case: lasting[%d]: a %s fault on node %d may prevent a healthy quorum from making progress", i, f.Kind, f.Node)
@@ -115,14 +118,14 @@ func (c *Case) validateLasting() error {
 func (c *Case) reached() []smr.Set {
 	out, reached := c.mayLoseLog(), make([]smr.Set, c.Nodes)
 	for i := range c.Lasting {
-		if f := &c.Lasting[i]; f.Kind != Cut {
+		if f := &c.Lasting[i]; !f.onLink() {
 			out.Add(f.Node - 1)
 		}
 	}
 	for a := range reached {
 		for b := range reached {
 			cut := func(f Fault) bool {
-				return f.Kind == Cut && (f.Node == a+1 && f.Peer == b+1 || f.Node == b+1 && f.Peer == a+1)
+				return f.onLink() && (f.Node == a+1 && f.Peer == b+1 || f.Node == b+1 && f.Peer == a+1)
 			}
 			if !out.Has(a) && !out.Has(b) && !slices.ContainsFunc(c.Lasting, cut) {
 				reached[a].Add(b)

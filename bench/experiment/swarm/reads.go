@@ -96,6 +96,24 @@ const streamKeyValue = 0x6e75
 func (d *drawer) keyValue(p smr.Protocol) {
 	c := d.c
 	d.Rand = rand.New(rand.NewPCG(c.Seed, streamKeyValue))
+	p = d.store(p)
+	if s := pick(d, situations...); s.faults != nil && p.CannotSurvive&s.needs == 0 {
+		if mode := pick(d, s.modes...); p.ServesReads(mode) {
+			c.KeyValue.ReadMode = mode
+			d.prepare()
+			s.faults(d, p)
+		}
+	}
+	if c.KeyValue.ReadMode == smr.ReadLease {
+		d.leaseClocks()
+	}
+	slices.SortStableFunc(c.Faults, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
+}
+
+// store draws the read mode, the mix and the size of a key-value workload. It returns p with only
+// the read modes that its cores implement.
+func (d *drawer) store(p smr.Protocol) smr.Protocol {
+	c := d.c
 	if c.hidesReadIndexer(p) {
 		p.ReadModes = slices.DeleteFunc(slices.Clone(p.ReadModes), smr.ReadMode.NeedsIndex)
 	}
@@ -108,17 +126,7 @@ func (d *drawer) keyValue(p smr.Protocol) {
 		c.Keys, c.Size, k.ReadRatio = pick(d, 100, 400), 500, pick(d, .2, .5)
 		c.Batch = min(c.Batch, 4)
 	}
-	if s := pick(d, situations...); s.faults != nil && p.CannotSurvive&s.needs == 0 {
-		if mode := pick(d, s.modes...); p.ServesReads(mode) {
-			k.ReadMode = mode
-			d.prepare()
-			s.faults(d, p)
-		}
-	}
-	if k.ReadMode == smr.ReadLease {
-		d.leaseClocks()
-	}
-	slices.SortStableFunc(c.Faults, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
+	return p
 }
 
 func (c *Case) hidesReadIndexer(p smr.Protocol) bool {

@@ -32,6 +32,8 @@ type Outcome struct {
 	Events    uint64               // simulator events
 	Chosen    uint64               // entries chosen
 	Commands  uint64               // commands acknowledged
+	Changes   uint64               // membership changes committed
+	Transfers uint64               // transfers whose target won the next election
 	Time      smr.Time             // simulated time
 	Faults    map[Kind]uint64
 	Crashes   [replica.Boundaries]uint64 // crashes at each crash point
@@ -47,6 +49,7 @@ type run struct {
 	protocol smr.Protocol
 	watched
 	cluster  *local.Cluster
+	operator *operator // nil unless the case operates
 	rng      *rand.Rand
 	actions  []action        // sorted by time
 	active   []cluster.Fault // link faults and clock drifts that have not been healed
@@ -82,6 +85,9 @@ func perform(ctx context.Context, p smr.Protocol, c *Case, record *caseTranscrip
 	}
 	if mode := c.KeyValue.ReadMode; mode != "" && !p.ServesReads(mode) {
 		return nil, fmt.Errorf("case: %s does not support the read mode %s", p.Name, mode)
+	}
+	if err := c.supportedBy(p); err != nil {
+		return nil, err
 	}
 	if p.IsLive() {
 		return nil, fmt.Errorf("%s runs only in real time and cannot be simulated", p.Name)
@@ -120,7 +126,7 @@ func perform(ctx context.Context, p smr.Protocol, c *Case, record *caseTranscrip
 			return r.cluster.Now()
 		}
 	}
-	for _, phase := range []func() error{first, r.runLasting, r.heal, r.settle} {
+	for _, phase := range []func() error{first, r.runLasting, r.heal, r.readmit, r.settle} {
 		if err := phase(); err != nil {
 			return nil, err
 		}
@@ -218,7 +224,16 @@ func (r *run) safety() error {
 	slices.SortStableFunc(r.Faults, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
 	for i := range r.Faults {
 		f := &r.Faults[i]
-		r.at(smr.Time(f.At), func() { r.inject(f) })
+		if f.On == "" {
+			r.at(smr.Time(f.At), func() { r.inject(f) })
+		} else {
+			r.at(smr.Time(f.At), func() { r.injectOnTrigger(f) })
+		}
+	}
+	if r.operates() {
+		if err := r.startOperator(); err != nil {
+			return err
+		}
 	}
 	if c := r.Case; c.Loss > 0 || c.Duplicate > 0 || c.Reorder > 0 {
 		r.impairAll(smr.Never, cluster.LinkFault{Loss: c.Loss, Duplicate: c.Duplicate, Reorder: c.Reorder})
@@ -282,7 +297,7 @@ func (r *run) revive() {
 	}
 }
 
-// settle requires that every command and read gets a response and that all replicas apply the same entry.
+// settle requires that every command and read gets a response and that all members apply the same entry.
 func (r *run) settle() error {
 	r.cluster.Unload()
 	start := r.cluster.Now()

@@ -28,20 +28,22 @@ type Search struct {
 
 // Tally summarises the seeds that have finished.
 type Tally struct {
-	Protocol string
-	First    uint64
-	Seeds    uint64
-	Of       uint64 // seeds requested; 0 if only the time was limited
-	Events   uint64
-	Chosen   uint64
-	Commands uint64
-	Took     time.Duration // real time
-	CPU      time.Duration // CPU time of the process
-	Virtual  smr.Time
-	Faults   map[Kind]uint64
-	Points   map[string]uint64 // crashes at crash points, by boundary
-	Probes   probe.Set         // coverage probes reached
-	Skipped  []invariant.Skip  // checks that could not be applied
+	Protocol  string
+	First     uint64
+	Seeds     uint64
+	Of        uint64 // seeds requested; 0 if only the time was limited
+	Events    uint64
+	Chosen    uint64
+	Commands  uint64
+	Changes   uint64        // membership changes committed
+	Transfers uint64        // transfers whose target won the next election
+	Took      time.Duration // real time
+	CPU       time.Duration // CPU time of the process
+	Virtual   smr.Time
+	Faults    map[Kind]uint64
+	Points    map[string]uint64 // crashes at crash points, by boundary
+	Probes    probe.Set         // coverage probes reached
+	Skipped   []invariant.Skip  // checks that could not be applied
 
 	Failed    *Case // the failing case of the lowest seed
 	Violation *invariant.Violation
@@ -52,6 +54,7 @@ type Tally struct {
 // reports the lowest, so that the result does not depend on Jobs.
 func (s *Search) Run(ctx context.Context) (*Tally, error) {
 	t := &Tally{Protocol: s.Protocol.Name, First: s.First, Of: s.Seeds, Faults: make(map[Kind]uint64), Points: make(map[string]uint64)}
+	_, t.Skipped = implemented(s.Protocol)
 	start, usage := time.Now(), measure.ReadUsage()
 	var (
 		mu    sync.Mutex
@@ -115,6 +118,8 @@ func (t *Tally) add(o *Outcome) {
 	t.Events += o.Events
 	t.Chosen += o.Chosen
 	t.Commands += o.Commands
+	t.Changes += o.Changes
+	t.Transfers += o.Transfers
 	t.Virtual += o.Time
 	t.Probes.Add(&o.Probes)
 	t.Skipped = invariant.Merge(t.Skipped, o.Skipped...)
@@ -137,6 +142,11 @@ func (t *Tally) Result() *result.Search {
 	}
 	for _, k := range Kinds {
 		r.Faults = append(r.Faults, result.SearchCount{Name: string(k), Count: t.Faults[k]})
+	}
+	for _, c := range []result.SearchCount{{Name: string(Delay), Count: t.Faults[Delay]}, {Name: "transfer", Count: t.Transfers}, {Name: "membership-change", Count: t.Changes}} {
+		if c.Count > 0 { // not every protocol supports operations
+			r.Faults = append(r.Faults, c)
+		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(t.Points)) {
 		r.Crashes = append(r.Crashes, result.SearchCount{Name: name, Count: t.Points[name]})

@@ -36,7 +36,7 @@ type shrinker struct {
 	score    uint64 // of best
 }
 
-// Shrink removes the nodes, faults, commands and non-default options that a failing case does not
+// Shrink removes the nodes, faults, operations, commands and non-default options that a failing case does not
 // need, until nothing more can be removed or limit has passed. A smaller case is accepted if it
 // violates the same invariant with the same message, apart from numbers and names.
 //
@@ -63,7 +63,7 @@ func Shrink(ctx context.Context, p smr.Protocol, c *Case, limit time.Duration) (
 	s.wander(s.limit / 2)
 	for again := true; again && s.going(); {
 		again = false
-		for _, pass := range []func() bool{s.wait, s.faults, s.lasting, s.nodes, s.plain, s.commands} {
+		for _, pass := range []func() bool{s.wait, s.operations, s.faults, s.lasting, s.nodes, s.plain, s.commands} {
 			if s.going() {
 				again = pass() || again
 			}
@@ -83,6 +83,7 @@ func shape(v *invariant.Violation) string {
 	if v.Invariant == invariant.Progress {
 		text, _, _ = strings.Cut(text, ": ") // the rest describes the state of the cluster
 	}
+	text = strings.NewReplacer("} and {", " ", ", learners {", " ").Replace(text) // the optional parts of a membership
 	text = strings.ReplaceAll(text, "a no-op", "1 bytes with checksum 00000000")
 	words := strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsPunct(r) })
 	words = slices.DeleteFunc(words, func(w string) bool { return strings.ContainsAny(w, "0123456789") })
@@ -107,7 +108,7 @@ const (
 )
 
 func weight(c *Case) uint64 {
-	return uint64(faultWeight*(len(c.Faults)+len(c.Lasting)) + nodeWeight*c.Nodes)
+	return uint64(faultWeight*(len(c.Faults)+len(c.Lasting)+len(c.Operations)) + nodeWeight*c.Nodes)
 }
 
 // keep makes a case the best one. What comes after the violation is dropped.
@@ -115,13 +116,19 @@ func (s *shrinker) keep(c *Case, out *Outcome) {
 	s.best.Case, s.best.Outcome = c, out
 	c, at := s.copy(), Time(out.Violation.At)
 	c.Faults = slices.DeleteFunc(c.Faults, func(f Fault) bool { return f.At > at })
+	c.Operations = slices.DeleteFunc(c.Operations, func(o Operation) bool { return o.At > at })
+	if s.best.Case.operates() { // A later loss of a log can be the reason why a change was not requested.
+		if again, err := Run(s.ctx, s.protocol, c); err != nil || again.Trace != out.Trace {
+			c = s.best.Case
+		}
+	}
 	s.best.Case, s.score = c, out.Events+weight(c)
 }
 
 // copy is the best case so far, to be changed.
 func (s *shrinker) copy() *Case {
 	c := *s.best.Case
-	c.Faults, c.Lasting = slices.Clone(c.Faults), slices.Clone(c.Lasting)
+	c.Faults, c.Lasting, c.Operations = slices.Clone(c.Faults), slices.Clone(c.Lasting), slices.Clone(c.Operations)
 	return &c
 }
 
@@ -230,8 +237,12 @@ func (s *shrinker) nodes() (better bool) {
 
 // without takes node n out of a case.
 func without(c *Case, n int) {
+	if n > c.voters() {
+		c.Spares--
+	}
 	c.Nodes--
-	c.Q1, c.Q2 = min(c.Q1, c.Nodes), min(c.Q2, c.Nodes)
+	c.Q1, c.Q2 = min(c.Q1, c.voters()), min(c.Q2, c.voters())
+	operationsWithout(c, n)
 	for _, faults := range []*[]Fault{&c.Faults, &c.Lasting} {
 		*faults = slices.DeleteFunc(*faults, func(f Fault) bool { return f.Node == n || f.Peer == n })
 		for i := range *faults {
@@ -242,11 +253,12 @@ func without(c *Case, n int) {
 			if f.Peer > n {
 				f.Peer--
 			}
-			low := uint64(1)<<(n-1) - 1
-			f.Side = f.Side&low | f.Side>>1&^low
+			f.Side = dropBit(f.Side, n)
 		}
 	}
-	c.Faults = slices.DeleteFunc(c.Faults, func(f Fault) bool { return f.Kind == Partition && (f.Side == 0 || f.Side == 1<<c.Nodes-1) })
+	c.Faults = slices.DeleteFunc(c.Faults, func(f Fault) bool {
+		return f.Kind == Partition && f.Group == "" && (f.Side == 0 || f.Side == 1<<c.Nodes-1)
+	})
 }
 
 // options set one option to what it usually is.
@@ -377,15 +389,19 @@ func (s *shrinker) wander(limit time.Duration) (found bool) {
 // afresh draws cases as a search does, cut short: an accident that takes much in the case
 // at hand may take little in another, which is found the sooner the commoner it is.
 func (s *shrinker) afresh() []*Case {
-	cases := make([]*Case, tries)
+	cases, draw := make([]*Case, tries), drawFixed
+	if len(s.best.Case.Operations) > 0 {
+		draw = drawOperations
+	}
 	for i := range cases {
-		c := Draw(s.protocol, s.rng.Uint64N(1<<32))
+		c := draw(s.protocol, s.rng.Uint64N(1<<32))
 		if c.Keys = min(c.Keys, s.best.Case.Keys); s.best.Case.KeyValue == (KeyValue{}) {
 			c.KeyValue = KeyValue{}
 		}
 		c.Span = fraction(s.rng, c.Span)
 		c.Load = c.Span
 		c.Faults = slices.DeleteFunc(c.Faults, func(f Fault) bool { return f.At > c.Span })
+		c.Operations = slices.DeleteFunc(c.Operations, func(o Operation) bool { return o.At > c.Span })
 		cases[i] = c
 	}
 	return cases
@@ -394,7 +410,10 @@ func (s *shrinker) afresh() []*Case {
 // changed draws cases that are like the best one, and shorter.
 func (s *shrinker) changed(depth int) []*Case {
 	n, end := tries<<depth, Time(s.best.Outcome.Violation.At)
-	cases := make([]*Case, 0, n)
+	cases, mutations := make([]*Case, 0, n), mutations
+	if s.best.Case.operates() {
+		mutations = slices.Concat(mutations, operationMutations, operationMutations)
+	}
 	for draws := 0; len(cases) < n && draws < 10*n; draws++ {
 		c := s.copy()
 		if s.rng.IntN(3) > 0 {
@@ -427,6 +446,19 @@ func late(rng *rand.Rand, c *Case, end, span Time) {
 		}
 		f.At -= gone
 	}
+	advanceOperations(c, from, gone)
+}
+
+// advance moves the faults and operations from the given time on earlier, and removes those that
+// they pass.
+func advance(c *Case, from, by Time) {
+	c.Faults = slices.DeleteFunc(c.Faults, func(f Fault) bool { return f.At > from-by && f.At < from })
+	for i := range c.Faults {
+		if f := &c.Faults[i]; f.At >= from {
+			f.At -= by
+		}
+	}
+	advanceOperations(c, from, by)
 }
 
 // streamShrink keeps what the search for smaller cases draws apart from all else.
@@ -471,17 +503,14 @@ var mutations = []func(rng *rand.Rand, c *Case, end Time){
 		for i := range c.Faults {
 			c.Faults[i].At = Time(float64(c.Faults[i].At) * by)
 		}
+		for i := range c.Operations {
+			c.Operations[i].At = Time(float64(c.Operations[i].At) * by)
+		}
 	},
 	func(rng *rand.Rand, c *Case, _ Time) { // time without faults is cut out, and faults with it
 		if n := len(c.Faults); n > 0 {
 			first := c.Faults[rng.IntN(n)].At
-			gone := fraction(rng, first)
-			c.Faults = slices.DeleteFunc(c.Faults, func(f Fault) bool { return f.At > first-gone && f.At < first })
-			for i := range c.Faults {
-				if f := &c.Faults[i]; f.At >= first {
-					f.At -= gone
-				}
-			}
+			advance(c, first, fraction(rng, first))
 		}
 	},
 	func(rng *rand.Rand, c *Case, end Time) { c.Load = fraction(rng, min(c.Load, end)) },

@@ -99,6 +99,8 @@ func unusual(c *Case) (words []string) {
 			words = append(words, fmt.Sprintf("; "+format, args...))
 		}
 	}
+	add(c.Spares > 0, "the voters are at first {%s}", members(1<<c.voters()-1))
+	add(c.Alpha > 0, "a membership change takes effect after %d slots", c.Alpha)
 	add(c.PreVote, "pre-vote is on")
 	add(c.CheckQuorum, "check-quorum is on")
 	add(c.Q1 > 0 || c.Q2 > 0, "the election quorum is %d and the replication quorum is %d", c.Q1, c.Q2)

@@ -24,6 +24,8 @@ func (f *Fault) describe(id smr.NodeID) string {
 		words = fmt.Sprintf("%s %v", f.Kind, id)
 	case Cut:
 		words = fmt.Sprintf("cut %v from n%d", id, f.Peer)
+	case Delay:
+		words = fmt.Sprintf("messages from %v to n%d are late by at least %v and may be overtaken", id, f.Peer, f.Extra)
 	case Partition:
 		words = fmt.Sprintf("partition {%s} from the others", members(f.Side))
 	case Lossy, Doubling, Shuffled:
@@ -64,6 +66,13 @@ func (t *caseTranscript) fault(now smr.Time, f *Fault, id smr.NodeID) {
 	}
 	t.account.begins(e)
 	t.note(now, smr.None, "FAULT: %s", words)
+}
+
+// operation records a step of an operation.
+func (t *caseTranscript) operation(now smr.Time, format string, args ...any) {
+	if t != nil {
+		t.note(now, smr.None, format, args...)
+	}
 }
 
 func ordinal(n int) string {

@@ -26,6 +26,7 @@ type watched struct {
 	led       smr.NodeID // the last node that reported being the leader
 	trace     trace
 	onElected func(id smr.NodeID) // called when a leader is elected, before it sends a message; may be nil
+	onOutput  func(*watch.Event)  // called for every output of a core; may be nil
 	hints     map[smr.NodeID]*hinted
 
 	inForce     []*Fault // lasting faults that have begun
@@ -74,6 +75,9 @@ func (w *watched) observe(e *watch.Event) {
 	}
 	if e.Kind == watch.Output && e.Status.Role == smr.Leader {
 		w.led = e.Node
+	}
+	if e.Kind == watch.Output && w.onOutput != nil {
+		w.onOutput(e)
 	}
 	if e.Kind == watch.Output && w.onElected != nil {
 		for i := range e.Ready.Events {
