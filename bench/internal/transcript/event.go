@@ -27,6 +27,7 @@ const (
 	Saved      Kind = "saved"       // its own snapshot is durable: Snapshot
 	Installed  Kind = "installed"   // a peer's snapshot is durable: Snapshot
 	LeftBehind Kind = "left behind" // Peer needs entries that are no longer in the log
+	Members    Kind = "members"     // the newest membership that it knows, if that may change: Text
 	Note       Kind = "note"        // Text
 
 	ReadRequested Kind = "read requested" // a read index for new reads: Request, Reads, Text

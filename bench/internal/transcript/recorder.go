@@ -16,6 +16,7 @@ type Recorder struct {
 
 	frame      []byte // scratch
 	votes      map[smr.NodeID]watch.Vote
+	members    map[smr.NodeID]smr.Membership
 	snapshots  map[smr.NodeID]uint64
 	leftBehind map[link]bool // links on which a snapshot is due: cores repeat that in every Ready
 }
@@ -25,7 +26,7 @@ type link struct{ from, to smr.NodeID }
 // NewRecorder returns a recorder of a cluster of p that calls emit with each event.
 func NewRecorder(p *smr.Protocol, emit func(Event)) *Recorder {
 	return &Recorder{
-		protocol: p, emit: emit,
+		protocol: p, emit: emit, members: make(map[smr.NodeID]smr.Membership),
 		votes: make(map[smr.NodeID]watch.Vote), snapshots: make(map[smr.NodeID]uint64), leftBehind: make(map[link]bool),
 	}
 }
@@ -40,6 +41,7 @@ func (r *Recorder) Observe(e *watch.Event) {
 	case watch.Started:
 		r.forget(func(l link) bool { return l.from == e.Node })
 		r.votes[e.Node] = vote(e)
+		delete(r.members, e.Node)
 		made = started(e)
 		made.Snapshot = r.snapshots[e.Node]
 	case watch.Received:
@@ -105,14 +107,18 @@ func (r *Recorder) output(e *watch.Event) {
 		r.promise(e)
 	}
 	for _, s := range e.Slots {
-		r.emit(Event{At: e.At, Kind: Accepted, Node: e.Node, Write: rd.Number, Term: s.Ballot, First: s.Index, Last: s.Index, Value: smr.Name(s.Data)})
+		r.emit(Event{At: e.At, Kind: Accepted, Node: e.Node, Write: rd.Number, Term: s.Ballot, First: s.Index, Last: s.Index, Value: entryName(s.Data, s.Membership)})
 	}
 	for _, f := range rd.Frames {
 		text := r.describe(r.protocol.Describe, f.Kind.String(), f.Head, f.Body)
 		r.emit(Event{At: e.At, Kind: Sent, Node: e.Node, Peer: f.To, Text: text, Label: r.label(text)})
 	}
 	for _, c := range rd.Committed {
-		r.emit(Event{At: e.At, Kind: Committed, Node: e.Node, First: c.Index, Last: c.Index, Value: smr.Name(c.Data)})
+		r.emit(Event{At: e.At, Kind: Committed, Node: e.Node, First: c.Index, Last: c.Index, Value: entryName(c.Data, c.Membership)})
+	}
+	if e.Members != nil && e.Members.Membership != r.members[e.Node] {
+		r.members[e.Node] = e.Members.Membership
+		r.emit(members(e))
 	}
 	for _, result := range rd.Reads {
 		r.emit(readResult(e.At, e.Node, result))
@@ -123,6 +129,21 @@ func (r *Recorder) output(e *watch.Event) {
 			r.emit(Event{At: e.At, Kind: LeftBehind, Node: e.Node, Peer: peer})
 		}
 	}
+}
+
+// members is the event of a replica whose membership has changed.
+func members(e *watch.Event) Event {
+	return Event{At: e.At, Kind: Members, Node: e.Node, Text: e.Members.String()}
+}
+
+// entryName is like [smr.Name], but spells out a membership.
+func entryName(data []byte, membership bool) string {
+	if membership {
+		if m, err := smr.ParseMembership(data, smr.MaxNodes); err == nil {
+			return "[" + m.String() + "]"
+		}
+	}
+	return smr.Name(data)
 }
 
 // promise emits the vote or promise that a write makes durable, if it is another one than

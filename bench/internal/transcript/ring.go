@@ -20,6 +20,8 @@ type Ring struct {
 	count  uint64 // of all events so far
 	held   *atomic.Bool
 	left   int // events that are still taken once the rings are held
+
+	members smr.Membership // as last kept in this incarnation
 }
 
 // kept is an event whose frame or record is put in words when it is printed. Millions are
@@ -84,6 +86,7 @@ func (r *Ring) Observe(e *watch.Event) {
 	switch e.Kind {
 	case watch.Started:
 		r.addRare(started(e))
+		r.members = smr.Membership{}
 	case watch.Crashed:
 		r.addRare(Event{At: e.At, Kind: Crashed, Text: e.Text})
 	case watch.Received:
@@ -106,6 +109,10 @@ func (r *Ring) Observe(e *watch.Event) {
 		r.add(e.At, ReadServed, smr.None, e.Index, uint64(len(e.Reads)), nil, nil)
 	case watch.Output:
 		r.output(e.At, e.Ready)
+		if e.Members != nil && e.Members.Membership != r.members {
+			r.members = e.Members.Membership
+			r.addRare(members(e))
+		}
 	}
 }
 

@@ -58,6 +58,8 @@ func (p *Printer) Sentence(line ...Event) string {
 		return fmt.Sprintf("INSTALLS a peer's snapshot at index %d", e.Snapshot)
 	case LeftBehind:
 		return fmt.Sprintf("must send %v a snapshot: the entries that it needs are no longer in the log", e.Peer)
+	case Members:
+		return "HAS THE MEMBERSHIP " + e.Text
 	case ReadRequested, ReadConfirmed, ReadRefused, ReadServed:
 		return readSentence(e)
 	case Election:

@@ -118,3 +118,21 @@ func (s *Spy) Room() int {
 
 // RequestRead implements [smr.ReadIndexer].
 func (s *Spy) RequestRead(smr.ReadTag) { s.record("RequestRead", 0) }
+
+// Reconfigure implements [smr.Reconfigurer].
+func (s *Spy) Reconfigure(smr.Membership) error {
+	s.record("Reconfigure", 0)
+	return smr.ErrBusy
+}
+
+// Membership implements [smr.Reconfigurer].
+func (s *Spy) Membership() (smr.Membership, bool) {
+	s.record("Membership", 0)
+	return smr.Membership{}.WithVoter(2), true
+}
+
+// TransferLeadership implements [smr.Transferer].
+func (s *Spy) TransferLeadership(smr.NodeID) error {
+	s.record("TransferLeadership", 0)
+	return smr.ErrBadTarget
+}

@@ -15,7 +15,7 @@ func Cores(p smr.Protocol, clock func() smr.Time, observe func(*Event)) smr.Prot
 }
 
 // Outline is a cheaper form of Cores for benchmark runs. Its [Output] events contain only
-// the Ready, and the replicas' clocks are assumed to be correct.
+// Ready and Members, and the replicas' clocks are assumed to be correct.
 func Outline(p smr.Protocol, observe func(*Event)) smr.Protocol {
 	return watched(p, nil, observe, true)
 }
@@ -85,13 +85,17 @@ func (c *core) emit(k Kind, now smr.Time) {
 	c.observe(&c.event)
 }
 
-// status copies the core's status, vote and membership into the event.
+// status copies the core's status and vote into the event.
 func (c *core) status() {
 	c.Core.Status(&c.event.Status)
 	if c.voter != nil {
 		c.vote.Term, c.vote.To = c.voter.Vote()
 		c.event.Vote = &c.vote
 	}
+}
+
+// membership copies the core's membership into the event, if it may change.
+func (c *core) membership() {
 	if c.reconfigurer != nil && c.event.Running {
 		c.members.Membership, c.members.Stable = c.reconfigurer.Membership()
 		c.event.Members = &c.members
@@ -106,9 +110,9 @@ func (c *core) Restore(index uint64, meta []byte) error {
 
 func (c *core) Start(now smr.Time) {
 	c.Core.Start(now)
-	c.event.Running = true
 	c.status()
-	c.event.Slots = c.recovered()
+	c.event.Slots, c.event.Running = c.recovered(), true
+	c.membership()
 	c.emit(Started, now)
 }
 
@@ -180,6 +184,7 @@ func (c *core) Installed(now smr.Time, index uint64, meta []byte) {
 func (c *core) Ready(now smr.Time, rd *smr.Ready) {
 	c.Core.Ready(now, rd)
 	c.event.Ready = rd
+	c.membership()
 	if !c.outline {
 		c.status()
 		c.slots = written(c.slots[:0], rd)
