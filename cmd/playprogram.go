@@ -4,7 +4,6 @@ package cmd
 
 import (
 	"bytes"
-	"compress/gzip"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -18,6 +17,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/support/atomicfile"
+	"github.com/consbench/consbench/bench/support/wasmpack"
 )
 
 // pageProgram is the WebAssembly simulator that a page contains.
@@ -160,21 +160,11 @@ func buildPageProgram(info *debug.BuildInfo) (*pageProgram, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := new(pageProgram)
+	p := &pageProgram{code: wasmpack.Compress(code)}
 	if p.support, err = os.ReadFile(filepath.Join(strings.TrimSpace(root), "lib", "wasm", "wasm_exec.js")); err != nil {
 		return nil, err
 	}
-	var out bytes.Buffer
-	z, err := gzip.NewWriterLevel(&out, gzip.BestCompression)
-	if err != nil {
-		return nil, err
-	}
-	if _, err := z.Write(code); err != nil {
-		return nil, err
-	}
-	err = z.Close()
-	p.code = out.Bytes()
-	return p, err
+	return p, nil
 }
 
 // runGo runs the Go tool. An error includes its standard error.

@@ -4,6 +4,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/consbench/consbench/bench/support/wasmpack"
 )
 
 // page builds the WebAssembly program that consbench play embeds in its pages. It is the same for
@@ -28,5 +30,5 @@ func page(source string) ([]file, error) {
 		return nil, err
 	}
 	support, err := os.ReadFile(filepath.Join(strings.TrimSpace(string(root)), "lib", "wasm", "wasm_exec.js"))
-	return []file{{"consbench-page.wasm.gz", 0o644, compressed(code)}, {"consbench-page.js", 0o644, support}}, err
+	return []file{{"consbench-page.wasm.gz", 0o644, wasmpack.Compress(code)}, {"consbench-page.js", 0o644, support}}, err
 }
