@@ -4,6 +4,9 @@ import "github.com/consbench/consbench/bench/smr"
 
 // lead grants the requests that the lease or a round has confirmed, and sends a round for the rest.
 func (t *Tracker) lead(now smr.Time, commit uint64, rd *smr.Ready) {
+	if t.newQuorum {
+		t.raiseIndexes(commit)
+	}
 	waiting := false
 	for i := range t.members {
 		q := &t.members[i].requests
@@ -29,6 +32,17 @@ func (t *Tracker) lead(now smr.Time, commit uint64, rd *smr.Ready) {
 	for i := range t.members {
 		if i != t.self && t.quorum.Counts(i) && t.sendPaced(now, &t.members[i], &m, rd) {
 			t.roundOpen = false
+		}
+	}
+}
+
+// raiseIndexes gives all waiting requests the commit index as their read index.
+func (t *Tracker) raiseIndexes(commit uint64) {
+	t.newQuorum = false
+	for i := range t.members {
+		requests := t.members[i].requests.items()
+		for k := range requests {
+			requests[k].index = commit
 		}
 	}
 }

@@ -38,6 +38,7 @@ type Tracker struct {
 	leader  smr.NodeID // View.Leader at the last Ready
 
 	leaseless uint64 // the last term in which this replica has given up leases; see EndLease
+	newQuorum bool   // the quorum has changed since the waiting requests got their read indexes
 
 	round     uint64 // leader: the newest round of this term
 	roundOpen bool   // leader: that round has not been sent to anyone, so new requests may join it
@@ -85,10 +86,11 @@ func New(cfg *smr.Config) *Tracker {
 }
 
 // SetQuorum changes the replicas that confirm a leader and support its lease. It applies to waiting
-// requests too. It does nothing if t is nil.
+// requests too, whose read indexes rise to the commit index of the next Ready: the new quorum cannot
+// rule out that the earlier voters have committed more. SetQuorum does nothing if t is nil.
 func (t *Tracker) SetQuorum(q smr.Quorum) {
-	if t != nil {
-		t.quorum = q
+	if t != nil && q != t.quorum {
+		t.quorum, t.newQuorum = q, true
 	}
 }
 

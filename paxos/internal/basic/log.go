@@ -294,6 +294,9 @@ func (c *replica) Replay(record []byte) error {
 			if err != nil {
 				return codec.Malformed("entry in a record: %v", err)
 			}
+			if e.Membership {
+				return codec.Malformed("slot %d of a record is a membership change, which basic Paxos does not support", e.Index)
+			}
 			if err := c.replayEntry(e); err != nil {
 				return err
 			}

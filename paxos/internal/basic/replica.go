@@ -2,6 +2,7 @@ package basic
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -181,6 +182,9 @@ type peer struct {
 func New(cfg smr.Config) (smr.Core, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
+	}
+	if cfg.Reconfigures {
+		return nil, errors.New("paxos: basic Paxos cannot change its membership; use multipaxos, or unset Config.Reconfigures")
 	}
 	for _, id := range cfg.Peers {
 		if id == smr.None || id > roles.MaxNode {

@@ -145,6 +145,9 @@ func (b *Batch) Parse(frame []byte) error {
 		if err != nil {
 			return codec.Malformed("entry of item %d: %v", i, err)
 		}
+		if e.Membership {
+			return codec.Malformed("entry of item %d is a membership change, which basic Paxos does not support", i)
+		}
 		if e.Index != it.Slot || e.Ballot != uint64(ballot) {
 			return codec.Malformed("item %d has slot %d and ballot %v, but its entry has slot %d and ballot %v", i, it.Slot, ballot, e.Index, roles.Ballot(e.Ballot))
 		}

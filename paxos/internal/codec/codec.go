@@ -19,6 +19,18 @@ func Malformed(format string, args ...any) error {
 	return fmt.Errorf("paxos: %w: %s", smr.ErrMalformed, fmt.Sprintf(format, args...))
 }
 
+// DescribeValue formats the commands or the membership in an entry.
+func DescribeValue(e *window.Encoded) string {
+	if !e.Membership {
+		return smr.Name(e.Data)
+	}
+	m, err := smr.ParseMembership(e.Data, smr.MaxNodes)
+	if err != nil {
+		return "invalid membership"
+	}
+	return "membership (" + m.String() + ")"
+}
+
 // DescribeEntries formats the slot, ballot and data of up to eight consecutive encoded entries.
 func DescribeEntries(run []byte) string {
 	var words []string
@@ -27,7 +39,7 @@ func DescribeEntries(run []byte) string {
 		if err != nil {
 			return "truncated or corrupt entries"
 		}
-		words = append(words, fmt.Sprintf("%d of %v = %s", e.Index, roles.Ballot(e.Ballot), smr.Name(e.Data)))
+		words = append(words, fmt.Sprintf("%d of %v = %s", e.Index, roles.Ballot(e.Ballot), DescribeValue(&e)))
 		run = rest
 	}
 	switch {

@@ -17,6 +17,7 @@ import (
 type acceptor struct {
 	promised      roles.Ballot // applies to every slot, and only grows
 	promiseNumber uint64       // the Ready that logged promised; 0 if not yet logged
+	earlier       support      // the leases that this acceptor may have supported before it raised its promise
 	promiseReply  promiseReply // phase 1 with the current candidate
 	following     following    // phase 2 with the current leader
 }
@@ -77,6 +78,7 @@ func (m *MultiPaxos) at(s uint64) roles.Acceptor {
 // promise raises the promise for all slots. The next Ready logs it.
 func (m *MultiPaxos) promise(b roles.Ballot) {
 	if b > m.promised {
+		m.earlier = support{m.promised, m.heardAt}
 		m.promised, m.promiseNumber = b, 0
 	}
 }
@@ -101,12 +103,15 @@ func (m *MultiPaxos) stepPrepare(now smr.Time, pos int, in *message) {
 	if in.slot == 0 {
 		return
 	}
-	if in.ballot > m.promised && m.reads.Withholds(now, m.heardAt) {
+	if f := &m.following; m.cfg.Reconfigures && in.ballot == f.ballot && in.slot <= f.sent {
+		return // the leader has since proposed in this slot, so it needs no reply
+	}
+	if m.withholds(now, in) {
 		return // a leader may be serving reads under a lease; the candidate will ask again
 	}
 	if in.ballot > m.promised {
 		m.promise(in.ballot)
-		m.becomeFollower(now, smr.None)
+		m.becomeFollower(now, m.successor(in.ballot))
 		// Give the candidate a full election timeout, but only once. Otherwise a series of
 		// candidates that cannot win would keep this replica, which perhaps can, from ever
 		// campaigning.
@@ -256,6 +261,9 @@ func (m *MultiPaxos) stepAccept(now smr.Time, p *peer, in *message) error {
 	}
 	m.advanceReceived()
 	f.notice = max(f.notice, in.known)
+	if in.flags&flagSettled != 0 {
+		m.settled = max(m.settled, in.known)
+	}
 	if in.wanted != allWanted {
 		m.unwanted = max(m.unwanted, in.known-uint64(in.wanted))
 	}
@@ -349,7 +357,7 @@ func (m *MultiPaxos) contradicts(e *window.Encoded, chosen bool) bool {
 }
 
 func (m *MultiPaxos) sameValue(e *window.Encoded, slot *window.Slot[slotState]) bool {
-	return slot.Sum == e.Sum && slot.Size() == len(e.Data) && bytes.Equal(m.win.Data(e.Index), e.Data)
+	return slot.Sum == e.Sum && slot.Size() == len(e.Data) && slot.Membership == e.Membership && bytes.Equal(m.win.Data(e.Index), e.Data)
 }
 
 // reaccept changes the ballot of slot s and keeps its value.
@@ -422,6 +430,9 @@ func (m *MultiPaxos) sendAccepted(now smr.Time, rd *smr.Ready) {
 	head := message{typ: msgAccepted, ballot: f.ballot, slot: f.frontier, known: m.commit, other: f.echo}
 	if m.cfg.NonVoter {
 		head.flags = flagNonVoter
+	}
+	if !m.commitLogged() {
+		head.flags |= flagUnlogged
 	}
 	accepted := len(spans)
 	spans = m.appendGaps(spans, min(flow.MaxGaps, max(1, (m.cfg.MaxFrame-headSize)/spanSize-accepted)))

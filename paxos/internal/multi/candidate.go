@@ -15,6 +15,7 @@ type proposal struct {
 	preVoteBallot roles.Ballot // the ballot that a pre-candidate would campaign with
 	preVotes      smr.Set      // the replicas that would promise it
 	retryAt       smr.Time
+	authority     roles.Ballot // the ballot whose leader asked for this campaign; 0 if none did
 	leading
 }
 
@@ -26,12 +27,15 @@ type phase1 struct {
 	ask      bool   // a pre-vote request, or a prepare starting at cursor, must be sent
 }
 
-// timeout handles an expired election timer. It starts a pre-vote or a campaign.
+// timeout handles an expired election timer. It starts a pre-vote or a campaign. A former voter
+// always starts with a pre-vote, because it will usually be dismissed.
 func (m *MultiPaxos) timeout(now smr.Time) {
-	m.event(now, smr.TimedOut, m.promised, smr.None)
-	if !m.cfg.PreVote {
-		m.campaign(now)
-		return
+	if m.votes(m.self) {
+		m.event(now, smr.TimedOut, m.promised, smr.None)
+		if !m.cfg.PreVote {
+			m.campaign(now)
+			return
+		}
 	}
 	m.role, m.leader = smr.PreCandidate, smr.None
 	m.proposer.Phase = roles.Idle
@@ -76,7 +80,7 @@ func (m *MultiPaxos) stepPreVoteReply(now smr.Time, pos int, in *message) {
 }
 
 func (m *MultiPaxos) countPreVotes(now smr.Time) {
-	if m.preVotes.Len() >= m.q1 {
+	if e := m.inForce(); e.count(m.preVotes) >= e.q1 {
 		m.campaign(now)
 	}
 }
@@ -89,7 +93,7 @@ func (m *MultiPaxos) campaign(now smr.Time) {
 	m.proposer.Prepare(b)
 	m.promise(b)
 	m.timer.Restart(now)
-	m.yielded = false
+	m.yielded, m.authority = false, 0
 	m.event(now, smr.Campaign, b, smr.None)
 	for i := range m.peers {
 		m.peers[i].phase1 = phase1{cursor: m.commit + 1}
@@ -121,29 +125,50 @@ func (m *MultiPaxos) tickCandidate(now smr.Time) {
 	}
 }
 
-// sendPrepares sends the pending pre-vote requests or prepares.
+// electorate returns the replicas whose promises this proposer wants, and the first slot that they
+// must cover. A leader needs them only for the epochs in which it has no phase 1 quorum yet. A
+// candidate also informs the leader that has handed over to it, which may not be a voter.
+func (m *MultiPaxos) electorate() (asked smr.Set, from uint64) {
+	if m.role == smr.Leader {
+		return votersOf(m.unprepared()), m.firstUnprepared()
+	}
+	asked = votersOf(m.known())
+	if pos := m.cfg.Position(m.authority.Node()); pos >= 0 {
+		asked.Add(pos)
+	}
+	return asked, m.commit + 1
+}
+
+// sendPrepares sends the pending pre-vote requests or prepares. A request to a replica outside the
+// electorate stays pending, because the electorate changes with the commit index.
 func (m *MultiPaxos) sendPrepares(now smr.Time, rd *smr.Ready) {
 	if m.role == smr.Candidate && !m.promiseDurable() {
 		return
 	}
 	var have []span
 	from := uint64(0)
+	asked, first := m.electorate()
 	for i := range m.peers {
 		p := &m.peers[i]
-		if !p.ask || i == m.self {
+		if !p.ask || i == m.self || !asked.Has(i) {
 			continue
 		}
 		p.ask = false
 		m.retryAt = now + m.cfg.Heartbeat
+		var known uint64
+		if m.cfg.Reconfigures {
+			known, p.cursor = m.commit, max(p.cursor, first)
+		}
 		if m.role == smr.PreCandidate {
-			m.send(rd, p.id, smr.Election, &message{typ: msgPreVote, ballot: m.preVoteBallot}, nil, nil)
+			m.send(rd, p.id, smr.Election, &message{typ: msgPreVote, ballot: m.preVoteBallot, known: known}, nil, nil)
 			continue
 		}
 		if p.cursor != from {
 			from = p.cursor
 			have = m.holdings(from, m.win.Last())
 		}
-		m.send(rd, p.id, smr.Election, &message{typ: msgPrepare, ballot: m.proposer.Ballot, slot: from, other: p.echo}, have, nil)
+		head := message{typ: msgPrepare, ballot: m.proposer.Ballot, slot: from, last: uint64(m.authority), known: known, other: p.echo}
+		m.send(rd, p.id, smr.Election, &head, have, nil)
 	}
 }
 
@@ -168,16 +193,32 @@ func (m *MultiPaxos) holdings(lo, hi uint64) []span {
 	return spans
 }
 
+// collectsPromises reports whether this replica is a candidate, or a leader that lacks a phase 1
+// quorum of a coming epoch.
+func (m *MultiPaxos) collectsPromises() bool {
+	return m.role == smr.Candidate || m.role == smr.Leader && len(m.unprepared()) > 0
+}
+
 // stepPromise handles one page of a promise. A page counts only if it continues the earlier ones.
 // The entries of any other page are still adopted, so that they need not be sent again.
 func (m *MultiPaxos) stepPromise(now smr.Time, pos int, in *message) error {
 	p := &m.peers[pos]
-	if m.role != smr.Candidate || in.ballot != m.proposer.Ballot || p.complete || !m.promiseDurable() {
+	if !m.collectsPromises() || in.ballot != m.proposer.Ballot || p.complete || !m.promiseDurable() {
 		return nil
 	}
 	for i := range in.entries {
 		if e := &in.entries[i]; e.Index > m.commit && m.contradicts(e, e.Index <= in.known) {
 			return codec.Malformed("%v: the value for slot %d contradicts the local log", in.typ, e.Index)
+		}
+	}
+	first := m.commit + 1
+	if m.role == smr.Leader {
+		first = m.firstUnprepared()
+		if in.known >= first {
+			// The new voters have already chosen values. They are better placed to lead, and only a
+			// candidate can catch up from promises.
+			m.becomeFollower(now, smr.None)
+			return nil
 		}
 	}
 	fresh := in.other > p.echo
@@ -191,19 +232,19 @@ func (m *MultiPaxos) stepPromise(now smr.Time, pos int, in *message) error {
 		}
 	}
 	for i := range in.entries {
-		if !m.adopt(&in.entries[i], in.entries[i].Index <= in.known) {
+		if e := &in.entries[i]; e.Index >= first && !m.adopt(e, e.Index <= in.known) {
 			return nil // no room: drop the page
 		}
 	}
 	if !inTurn {
 		return nil
 	}
-	if len(in.entries) > 0 && in.last >= p.cursor {
+	if len(in.entries) > 0 && in.last >= p.cursor && m.role == smr.Candidate {
 		m.timer.Restart(now) // a new ballot would not make the rest arrive sooner
 	}
 	// If the acceptor knows a slot to be chosen but did not send it, we hold that slot under the
 	// acceptor's ballot or a higher one. By P2b, our value is the chosen one.
-	for s := max(in.slot, m.commit+1); s <= min(in.last, in.known, m.win.Last()); s++ {
+	for s := max(in.slot, first); s <= min(in.last, in.known, m.win.Last()); s++ {
 		if slot := m.win.At(s); slot != nil {
 			slot.X.chosen = true
 		}
@@ -240,6 +281,9 @@ func (m *MultiPaxos) adopt(e *window.Encoded, chosen bool) bool {
 		if !m.accept(e) {
 			return false
 		}
+		if m.role == smr.Leader {
+			m.inherited = max(m.inherited, e.Index)
+		}
 	}
 	if chosen {
 		m.win.At(e.Index).X.chosen = true
@@ -249,23 +293,35 @@ func (m *MultiPaxos) adopt(e *window.Encoded, chosen bool) bool {
 
 // countPromise counts a promise once all its pages have arrived.
 func (m *MultiPaxos) countPromise(now smr.Time, pos int) {
-	m.proposer.Promised(pos, m.proposer.Ballot, 0)
-	if m.proposer.Prepared(m.q1) {
+	m.proposer.Promises.Add(pos)
+	switch {
+	case m.role == smr.Leader:
+		m.advanceLeader(now)
+	case m.cfg.Reconfigures: // see followMembership
+	case m.prepared(m.inForce()):
 		m.becomeLeader(now)
 	}
 }
 
+// prepared reports whether a phase 1 quorum of an epoch has promised our ballot.
+func (m *MultiPaxos) prepared(e *epoch) bool {
+	return e.count(m.proposer.Promises) >= e.q1
+}
+
 // stepReject handles a rejection that names a higher ballot. The proposer steps down, as a Raft
 // candidate or leader does when it sees a higher term.
-func (m *MultiPaxos) stepReject(now smr.Time, in *message) {
+func (m *MultiPaxos) stepReject(now smr.Time, pos int, in *message) {
 	higher := roles.Ballot(in.other)
 	m.seen = max(m.seen, higher)
+	if m.cfg.Reconfigures && m.survivesRejection(now, pos, in.ballot, higher) {
+		return
+	}
 	if m.proposer.Rejected(in.ballot, higher) {
 		if m.role == smr.Leader {
 			m.reached(probe.MultiLeaderStepsDown)
 		} else {
 			m.reached(probe.MultiCandidateStepsDown)
 		}
-		m.becomeFollower(now, smr.None)
+		m.becomeFollower(now, m.successor(higher))
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/readindex"
 	"github.com/consbench/consbench/bench/smr/window"
 	"github.com/consbench/consbench/paxos/internal/codec"
@@ -46,6 +45,16 @@ func describe(frame []byte) string {
 		}
 	case msgPrepare:
 		fmt.Fprintf(&out, " from slot %d", m.slot)
+		if m.last != 0 {
+			fmt.Fprintf(&out, ", taking over from %v", roles.Ballot(m.last))
+		}
+	case msgTakeOver:
+		fmt.Fprintf(&out, ", chosen up to %d", m.known)
+	case msgDismiss:
+		fmt.Fprintf(&out, ": not a voter after slot %d", m.known)
+		if m.flags&flagSettled != 0 {
+			fmt.Fprint(&out, ", settled")
+		}
 	case msgPromise:
 		if m.flags&flagBehind != 0 {
 			fmt.Fprintf(&out, ": slot %d is below %d, the first in memory", m.slot, m.last)
@@ -84,7 +93,7 @@ func describe(frame []byte) string {
 		fmt.Fprintf(&out, ", %d..%d of %v", s.lo, s.hi, s.ballot)
 	}
 	for _, e := range m.entries {
-		fmt.Fprintf(&out, ", slot %d = %s", e.Index, smr.Name(e.Data))
+		fmt.Fprintf(&out, ", slot %d = %s", e.Index, codec.DescribeValue(&e))
 		if b := roles.Ballot(e.Ballot); b != m.ballot {
 			fmt.Fprintf(&out, " of %v", b)
 		}
@@ -113,6 +122,8 @@ func label(frame []byte) string {
 		return "pre-vote: no"
 	case m.typ == msgReject:
 		return fmt.Sprintf("reject, has %v", roles.Ballot(m.other))
+	case m.typ == msgAccept && m.changes:
+		return fmt.Sprintf("accept %v membership", m.ballot)
 	case m.typ == msgAccepted && m.countSpans() > 0:
 		return fmt.Sprintf("accepted up to %d, %d", m.slot, m.span(0).lo)
 	case m.typ == msgAccepted:

@@ -15,10 +15,13 @@ import (
 type leading struct {
 	base      uint64  // the commit index when this replica was elected
 	inherited uint64  // the highest slot inherited from earlier ballots
+	last      uint64  // the highest slot proposed; the in-memory log may hold inherited slots above it
 	adopted   []span  // the ballots under which the leader held the inherited slots when it was elected
 	own       uint64  // the local acceptances in (base, own] have been counted
 	confirmed smr.Set // the voters that have replied in this ballot since the election, and the leader
-	serving   bool    // all inherited slots are chosen, and confirmed has q2 members
+	serving   bool    // all inherited slots are chosen, and confirmed has q2 voters
+	announced uint64  // the start of the last epoch that the peers were told to be in force
+	transfer  transfer
 
 	lastEnd     uint64 // the end of the last proposal
 	commitEnd   uint64 // the end of the slot at the commit index
@@ -37,20 +40,42 @@ type progress struct {
 	nonVoter     bool   // the peer has lost its WAL; its acknowledgements only control what is sent
 	heartbeatDue bool   // a heartbeat is due
 	sentAt       smr.Time
+
+	standing standing
+	logged   uint64   // the peer's last commit index whose epoch it durably knew to be in force
+	leaveAt  smr.Time // when a leaving peer is dismissed even if it has not replied
 }
 
-// becomeLeader starts phase 2. In every inherited slot above the commit index, the leader proposes
-// the value of the highest-numbered reported proposal, or a no-op if none was reported (Paxos Made
-// Simple, 3).
+// becomeLeader starts phase 2.
 func (m *MultiPaxos) becomeLeader(now smr.Time) {
 	b := m.proposer.Ballot
 	m.proposer.Accept()
 	m.role, m.leader = smr.Leader, m.cfg.ID
 	m.timer.Stop()
 	m.contacts.Reset(now)
-	m.leading = leading{base: m.commit, inherited: m.win.Last(), own: m.commit}
-	m.adopted = slices.Clone(m.holdings(m.base+1, m.inherited))
-	for s := m.commit + 1; s <= m.inherited; s++ {
+	m.leading = leading{base: m.commit, inherited: m.win.Last(), last: m.commit, own: m.commit}
+	m.adopted = slices.Clone(m.holdings(m.base+1, min(m.inherited, m.limit())))
+	m.proposeInherited()
+	for s := m.last + 1; s <= m.inherited; s++ {
+		if slot := m.win.At(s); slot != nil {
+			slot.X.chosen = false // the commit index must not pass the last proposal
+		}
+	}
+	for i := range m.peers {
+		m.peers[i].progress = progress{acked: m.base, next: m.base + 1, heartbeatDue: true, sentAt: now,
+			standing: m.initialStanding(i), leaveAt: now + m.cfg.ElectionMax}
+	}
+	m.event(now, smr.Elected, b, m.cfg.ID)
+	m.confirmed.Add(m.self)
+	m.advanceLeader(now)
+}
+
+// proposeInherited proposes the inherited slots, as far as the limit allows. In each, the leader
+// proposes the value of the highest-numbered reported proposal, or a no-op if none was reported
+// (Paxos Made Simple, 3).
+func (m *MultiPaxos) proposeInherited() {
+	b := m.proposer.Ballot
+	for s := m.last + 1; s <= min(m.inherited, m.limit()); s++ {
 		if m.win.Has(s) {
 			m.reached(probe.MultiReproposed)
 			m.reaccept(s, b)
@@ -60,12 +85,6 @@ func (m *MultiPaxos) becomeLeader(now smr.Time) {
 		}
 		m.open(s, b)
 	}
-	for i := range m.peers {
-		m.peers[i].progress = progress{acked: m.base, next: m.base + 1, heartbeatDue: true, sentAt: now}
-	}
-	m.event(now, smr.Elected, b, m.cfg.ID)
-	m.confirmed.Add(m.self)
-	m.advanceLeader(now)
 }
 
 // open starts phase 2 for slot s under ballot b.
@@ -74,6 +93,10 @@ func (m *MultiPaxos) open(s uint64, b roles.Ballot) {
 	m.lastEnd += uint64(window.EncodedSize(slot.Size()))
 	slot.X.learner = roles.Learner{Ballot: b}
 	slot.X.end = m.lastEnd
+	m.last = s
+	if slot.Membership {
+		m.addEpoch(s) // ask its voters for their promises while the entry is being chosen
+	}
 }
 
 // Propose implements smr.Core.
@@ -85,19 +108,39 @@ func (m *MultiPaxos) Propose(now smr.Time, tag smr.Tag, data []byte) error {
 		return codec.Malformed("entry of %d bytes exceeds the limit of %d", len(data), m.cfg.MaxFrame-smr.Overhead)
 	}
 	size := uint64(window.EncodedSize(len(data)))
-	s := m.win.Last() + 1
-	if open := m.lastEnd - m.commitEnd; open > 0 && open+size > uint64(m.cfg.Inflight) || s-m.commit > m.ring/4 {
+	if m.transfer.active() {
+		return smr.ErrFull
+	}
+	if !m.hasRoom(size) {
 		m.reached(probe.MultiWindowFull)
 		return smr.ErrFull
 	}
-	if m.put(tag, &window.Encoded{Ballot: uint64(m.proposer.Ballot), Index: s, Data: data}) == nil {
+	if !m.proposeNext(tag, &window.Encoded{Data: data}) {
 		if m.advanceDurable(); m.durable < m.commit {
 			m.blockedAt = min(m.blockedAt, now)
 		}
 		return smr.ErrFull
 	}
-	m.open(s, m.proposer.Ballot)
 	return nil
+}
+
+// hasRoom reports whether the limits on open slots allow a new entry of the given encoded size.
+func (m *MultiPaxos) hasRoom(size uint64) bool {
+	s := m.last + 1
+	if open := m.lastEnd - m.commitEnd; open > 0 && open+size > uint64(m.cfg.Inflight) || s-m.commit > m.ring/4 {
+		return false
+	}
+	return !m.cfg.Reconfigures || m.inherited < s && s <= m.limit()
+}
+
+// proposeNext proposes the value of e in the next slot. It returns false if the in-memory log is full.
+func (m *MultiPaxos) proposeNext(tag smr.Tag, e *window.Encoded) bool {
+	e.Ballot, e.Index = uint64(m.proposer.Ballot), m.last+1
+	if m.put(tag, e) == nil {
+		return false
+	}
+	m.open(e.Index, m.proposer.Ballot)
+	return true
 }
 
 // diskBlocksCluster reports whether this leader's disk is stalling a cluster that could continue
@@ -121,15 +164,15 @@ func (m *MultiPaxos) acceptSelf() {
 	}
 }
 
-// acceptedBy counts a replica's acceptance of the slots lo..hi, unless it is a non-voter. Each slot
-// is chosen independently, in any order.
+// acceptedBy counts a replica's acceptance of the slots lo..hi, where it is a voter and unless it
+// has lost its WAL. Each slot is chosen independently, in any order.
 func (m *MultiPaxos) acceptedBy(pos int, lo, hi uint64) {
 	if m.peers[pos].nonVoter {
 		return
 	}
-	for s := max(lo, m.commit+1); s <= min(hi, m.win.Last()); s++ {
-		slot := m.win.At(s)
-		if slot.X.learner.Accepted(pos, m.proposer.Ballot, m.q2) {
+	for s := max(lo, m.commit+1); s <= min(hi, m.last); s++ {
+		slot, e := m.win.At(s), m.governing(s)
+		if e.Voters.Has(pos) && slot.X.learner.Accepted(pos, m.proposer.Ballot, e.q2) {
 			slot.X.chosen = true
 		}
 	}
@@ -147,13 +190,19 @@ func (m *MultiPaxos) stepAccepted(now smr.Time, pos int, in *message) {
 		m.contacts.Heard(pos, now)
 		m.confirmed.Add(pos)
 	}
-	m.advanceAcked(pos, min(in.slot, m.win.Last()))
+	m.advanceAcked(pos, min(in.slot, m.last))
 	for i := range in.countSpans() {
 		s := in.span(i)
 		m.acceptedBy(pos, max(s.lo, m.base+1), s.hi)
 	}
 	if p.link.Acked(now, in.other) {
-		p.known = min(in.known, m.win.Last())
+		p.known = min(in.known, m.last)
+		if in.flags&flagUnlogged == 0 {
+			p.logged = p.known
+		}
+		if p.standing == joining {
+			p.standing = member
+		}
 		if p.known >= m.base && p.next <= p.known { // the peer caught up through another leader or a snapshot
 			p.next, p.sentEnd = p.known+1, m.endOf(p.known)
 		}
@@ -214,13 +263,35 @@ func (m *MultiPaxos) advanceLeader(now smr.Time) {
 			m.reached(probe.MultiChosenBeforeOwnDisk)
 		}
 	}
-	if !m.serving && m.commit >= m.inherited && m.confirmed.Len() < m.q2 {
+	if m.serving || !m.recovered() {
+		return
+	}
+	if e := m.inForce(); e.count(m.confirmed) < e.q2 {
 		m.reached(probe.MultiServingWaits)
+		return
 	}
-	if !m.serving && m.commit >= m.inherited && m.confirmed.Len() >= m.q2 {
-		m.serving = true
-		m.event(now, smr.Serving, m.proposer.Ballot, m.cfg.ID)
+	m.serving = true
+	m.event(now, smr.Serving, m.proposer.Ballot, m.cfg.ID)
+}
+
+// recovered reports whether no lower ballot can have chosen the slot after the commit index, because
+// a phase 1 quorum of that slot has promised and has reported nothing for it.
+func (m *MultiPaxos) recovered() bool {
+	return m.commit >= m.inherited && (!m.cfg.Reconfigures || m.prepared(m.inForce()))
+}
+
+// knowsAllChosen reports whether the leader's commit index covers everything that lower ballots have
+// committed. Unlike serving, it becomes false again while a new epoch waits for its promises.
+func (m *MultiPaxos) knowsAllChosen() bool { return m.serving && m.recovered() }
+
+// losesQuorumAt returns when fewer than q2 voters will have replied within ElectionMin, if no further
+// reply arrives.
+func (m *MultiPaxos) losesQuorumAt() smr.Time {
+	if !m.cfg.Reconfigures {
+		return m.contacts.LosesQuorum(m.inForce().q2, m.cfg.ElectionMin)
 	}
+	q := m.cfg.CommitQuorum(m.inForce().Membership)
+	return m.contacts.Loses(&q, m.cfg.ElectionMin)
 }
 
 // tickLeader schedules heartbeats. With CheckQuorum, it also steps down if the leader's disk stalls
@@ -231,7 +302,7 @@ func (m *MultiPaxos) tickLeader(now smr.Time) {
 		m.becomeFollower(now, smr.None)
 		return
 	}
-	if m.cfg.CheckQuorum && m.contacts.Within(now, m.cfg.ElectionMin) < m.q2 {
+	if m.cfg.CheckQuorum && now >= m.losesQuorumAt() {
 		m.reached(probe.MultiQuorumLost)
 		m.becomeFollower(now, smr.None)
 		return
@@ -240,4 +311,6 @@ func (m *MultiPaxos) tickLeader(now smr.Time) {
 		p := &m.peers[i]
 		p.heartbeatDue = p.heartbeatDue || now-p.sentAt >= m.cfg.Heartbeat
 	}
+	m.tickCandidate(now)
+	m.tickTransfer(now)
 }

@@ -3,6 +3,7 @@ package multi
 import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/probe"
+	"github.com/consbench/consbench/bench/smr/window"
 	"github.com/consbench/consbench/paxos/internal/codec"
 	"github.com/consbench/consbench/paxos/internal/roles"
 )
@@ -20,7 +21,16 @@ func (m *MultiPaxos) advanceCommit() {
 		if slot == nil || !slot.X.chosen {
 			return
 		}
-		m.commit++
+		m.commitNext(slot)
+	}
+}
+
+// commitNext advances the commit index over the slot that follows it.
+func (m *MultiPaxos) commitNext(slot *window.Slot[slotState]) {
+	slot.X.chosen = true
+	m.commit++
+	if slot.Membership || m.commit == m.boundary {
+		m.noteCommitted()
 	}
 }
 
@@ -38,8 +48,7 @@ func (m *MultiPaxos) applyNotice() {
 			}
 			return
 		}
-		slot.X.chosen = true
-		m.commit++
+		m.commitNext(slot)
 	}
 	m.advanceCommit()
 }
@@ -93,6 +102,9 @@ func (m *MultiPaxos) stepLearn(now smr.Time, from smr.NodeID, in *message) error
 	if in.ballot > m.promised {
 		return nil
 	}
+	if m.cfg.Reconfigures && m.role == smr.Leader {
+		return nil // its commit index must not pass its last proposal
+	}
 	for i := range in.entries {
 		if e := &in.entries[i]; e.Index > m.commit && m.contradicts(e, true) {
 			return codec.Malformed("%v: the value for slot %d contradicts the local log", in.typ, e.Index)
@@ -132,6 +144,6 @@ func (m *MultiPaxos) deliver(rd *smr.Ready) {
 		}
 		m.delivered++
 		slot := m.win.At(m.delivered)
-		rd.Committed = append(rd.Committed, smr.Entry{Index: m.delivered, Tag: slot.Tag, Sum: slot.Sum, Data: m.win.Data(m.delivered)})
+		rd.Committed = append(rd.Committed, smr.Entry{Index: m.delivered, Tag: slot.Tag, Sum: slot.Sum, Membership: slot.Membership, Data: m.win.Data(m.delivered)})
 	}
 }

@@ -23,6 +23,9 @@ type storage struct {
 	entriesNumber    uint64 // the last Ready that logged new entries
 	overwritten      uint64 // the last Ready that logged an entry that was later overwritten; used by a probe
 
+	commitDue    bool   // an epoch has come into force, so the next Ready must log the commit index
+	commitNumber uint64 // the last Ready that did so
+
 	applied  uint64 // all slots up to here are applied
 	retained int    // bytes of applied entries in memory
 	unwanted uint64 // no replica will ask for slots up to here, unless it loses its disk
@@ -37,6 +40,9 @@ const replayed = math.MaxUint64
 func (m *MultiPaxos) isDurable(number uint64) bool {
 	return number == replayed || number != 0 && number <= m.persisted
 }
+
+// commitLogged reports whether the epoch in force would still be in force after a restart.
+func (m *MultiPaxos) commitLogged() bool { return !m.commitDue && m.commitNumber <= m.persisted }
 
 // markDirty records that slot s must be logged.
 func (m *MultiPaxos) markDirty(s uint64) {
@@ -111,14 +117,14 @@ func (m *MultiPaxos) release(upTo uint64) {
 }
 
 // wanted returns the lowest slot that some replica may still ask for. The leader derives it from
-// the commit indexes of all replicas, and followers learn it from the leader. Acknowledging a slot
+// the commit indexes of all members, and followers learn it from the leader. Acknowledging a slot
 // is not enough: a candidate's prepare covers every slot that it does not know to be chosen.
 func (m *MultiPaxos) wanted() uint64 {
 	if m.role == smr.Leader {
 		first := m.commit + 1
 		for i := range m.peers {
-			if i != m.self {
-				first = min(first, m.peers[i].known+1)
+			if p := &m.peers[i]; i != m.self && p.standing.isMember() {
+				first = min(first, p.known+1)
 			}
 		}
 		m.unwanted = max(m.unwanted, first-1)
@@ -173,12 +179,12 @@ func (m *MultiPaxos) record(rd *smr.Ready, typ byte, commit uint64, run []byte) 
 	rd.Records = append(rd.Records, smr.Record{Head: m.heads[head:len(m.heads):len(m.heads)], Body: run, Place: m.win.Place(run)})
 }
 
-// writeRecords logs what has changed. The commit index is piggybacked and never causes a write by
-// itself.
+// writeRecords logs what has changed. The commit index is piggybacked. It causes a write by itself
+// only when an epoch has come into force.
 func (m *MultiPaxos) writeRecords(rd *smr.Ready) {
 	newPromise := m.promised != 0 && m.promiseNumber == 0
 	dirty := m.dirtyLo <= m.dirtyHi
-	if !newPromise && !dirty && !m.baseline {
+	if !newPromise && !dirty && !m.baseline && !m.commitDue {
 		return
 	}
 	m.number++
@@ -200,7 +206,7 @@ func (m *MultiPaxos) writeRecords(rd *smr.Ready) {
 		rd.Sync = smr.SyncCampaign
 	case newPromise && m.promiseReply.ballot == m.promised:
 		rd.Sync = smr.SyncVote
-	case newPromise || entries:
+	case newPromise || entries || m.commitDue:
 		rd.Sync = smr.SyncEntries
 	}
 	if newPromise {
@@ -208,6 +214,9 @@ func (m *MultiPaxos) writeRecords(rd *smr.Ready) {
 	}
 	if entries {
 		m.entriesNumber = m.number
+	}
+	if m.commitDue {
+		m.commitDue, m.commitNumber = false, m.number
 	}
 	m.clearDirty()
 	m.baseline = false

@@ -48,7 +48,7 @@ func TestNonVoterPromisesNothing(t *testing.T) {
 // current one.
 func TestRejectionRaisesTheNextBallot(t *testing.T) {
 	m := newReplica(t, 2)
-	m.stepReject(0, &message{typ: msgReject, ballot: roles.NewBallot(1, 2), other: uint64(roles.NewBallot(9, 3))})
+	m.stepReject(0, 0, &message{typ: msgReject, ballot: roles.NewBallot(1, 2), other: uint64(roles.NewBallot(9, 3))})
 	if b := m.nextBallot(); b <= roles.NewBallot(9, 3) {
 		t.Errorf("after a rejection that names 9.n3 the next ballot is %v", b)
 	}

@@ -13,11 +13,20 @@ func (m *MultiPaxos) Ready(now smr.Time, rd *smr.Ready) {
 		if m.entriesNumber <= m.persisted {
 			m.wroteAt = now
 		}
+		if m.cfg.Reconfigures {
+			m.followMembership(now)
+		}
 		m.writeRecords(rd)
 		m.sendReplies(now, rd)
 		switch m.role {
 		case smr.Leader:
 			m.sendAccepts(now, rd)
+			if m.cfg.Reconfigures {
+				m.sendPrepares(now, rd)
+			}
+			if m.transfer.active() {
+				m.advanceTransfer(now, rd)
+			}
 		case smr.PreCandidate, smr.Candidate:
 			m.sendPrepares(now, rd)
 		default:
@@ -42,7 +51,7 @@ func (m *MultiPaxos) send(rd *smr.Ready, to smr.NodeID, kind smr.Kind, head *mes
 	rd.Frames = append(rd.Frames, smr.Frame{To: to, Kind: kind, Head: m.heads[at:len(m.heads):len(m.heads)], Body: body, Place: m.win.Place(body)})
 }
 
-// sendReplies sends the pending promises, rejections and pre-vote replies. They reveal the
+// sendReplies sends the pending promises, rejections, dismissals and pre-vote replies. They reveal the
 // current promise, so they wait until it is durable.
 func (m *MultiPaxos) sendReplies(now smr.Time, rd *smr.Ready) {
 	if !m.promiseDurable() {
@@ -54,6 +63,9 @@ func (m *MultiPaxos) sendReplies(now smr.Time, rd *smr.Ready) {
 		if p.rejected != 0 {
 			m.send(rd, p.id, smr.Election, &message{typ: msgReject, ballot: p.rejected, other: uint64(m.promised)}, nil, nil)
 			p.rejected = 0
+		}
+		if p.dismissal != 0 {
+			m.sendDismissal(rd, i)
 		}
 		if p.preVoteAsked != 0 {
 			reply := message{typ: msgPreVoteReply, ballot: p.preVoteAsked, other: uint64(m.promised)}
@@ -75,9 +87,9 @@ func (m *MultiPaxos) requestSnapshots(rd *smr.Ready) {
 		return
 	}
 	for i := range m.peers {
-		if m.peers[i].snapshot {
+		if p := &m.peers[i]; p.snapshot && p.standing == member {
 			m.reached(probe.MultiSnapshotWanted)
-			rd.SnapshotTo = append(rd.SnapshotTo, m.peers[i].id)
+			rd.SnapshotTo = append(rd.SnapshotTo, p.id)
 		}
 	}
 }
@@ -88,12 +100,18 @@ func (m *MultiPaxos) deadline() smr.Time {
 	switch m.role {
 	case smr.Leader:
 		for i := range m.peers {
-			if i != m.self {
-				d = min(d, m.peers[i].sentAt+m.cfg.Heartbeat)
+			if p := &m.peers[i]; i != m.self && p.standing != outsider {
+				d = min(d, p.sentAt+m.cfg.Heartbeat)
 			}
 		}
 		if m.cfg.CheckQuorum {
-			d = min(d, m.contacts.LosesQuorum(m.q2, m.cfg.ElectionMin))
+			d = min(d, m.losesQuorumAt())
+		}
+		if m.cfg.Reconfigures {
+			d = min(d, m.retryAt)
+		}
+		if m.transfer.active() {
+			d = min(d, m.transfer.deadline())
 		}
 	case smr.PreCandidate, smr.Candidate:
 		d = min(d, m.retryAt)

@@ -10,25 +10,13 @@ import (
 	"github.com/consbench/consbench/paxos/internal/roles"
 )
 
-// metaSize is the length of a snapshot's metadata, which is only its index, as a consistency check.
-// An acceptor needs no other state for the slots that a snapshot covers, because they are chosen
-// and the promise is in the WAL.
-const metaSize = 8
-
 // Meta implements smr.Core. If there is room, the slots above index stay in memory until the
 // snapshot is durable.
 func (m *MultiPaxos) Meta(index uint64, dst []byte) []byte {
 	if m.pinned == 0 {
 		m.pinned = index
 	}
-	return binary.LittleEndian.AppendUint64(dst, index)
-}
-
-func checkMeta(index uint64, meta []byte) error {
-	if len(meta) != metaSize || binary.LittleEndian.Uint64(meta) != index {
-		return codec.Malformed("metadata of %d bytes does not match a snapshot at slot %d", len(meta), index)
-	}
-	return nil
+	return m.appendMeta(dst, index)
 }
 
 // Restore implements smr.Core.
@@ -36,11 +24,13 @@ func (m *MultiPaxos) Restore(index uint64, meta []byte) error {
 	if index == 0 {
 		return nil
 	}
-	if err := checkMeta(index, meta); err != nil {
+	epochs, err := m.parseMeta(index, meta)
+	if err != nil {
 		return err
 	}
 	m.win.Release(index)
 	m.commit, m.delivered, m.applied, m.snapshot, m.durable = index, index, index, index, index
+	m.setEpochs(epochs)
 	return nil
 }
 
@@ -85,8 +75,7 @@ func (m *MultiPaxos) Replay(record []byte) error {
 		if slot == nil {
 			return codec.Malformed("slots up to %d are marked as chosen, but slot %d is empty", commit, m.commit+1)
 		}
-		slot.X.chosen = true
-		m.commit++
+		m.commitNext(slot)
 	}
 	return nil
 }
@@ -94,6 +83,9 @@ func (m *MultiPaxos) Replay(record []byte) error {
 func (m *MultiPaxos) replayEntry(e *window.Encoded) error {
 	if e.Index <= m.commit {
 		return nil // already chosen: the snapshot covers it, or this is the same value under a later ballot
+	}
+	if err := m.checkMemberships(*e); err != nil {
+		return err
 	}
 	for !m.accept(e) {
 		if m.win.Capacity() >= window.MaxGrowth*window.Size(&m.cfg) {
@@ -126,7 +118,8 @@ func (m *MultiPaxos) Snapshotted(index uint64) {
 
 // Installed implements smr.Core.
 func (m *MultiPaxos) Installed(now smr.Time, index uint64, meta []byte) {
-	if checkMeta(index, meta) != nil || index <= m.delivered {
+	epochs, err := m.parseMeta(index, meta)
+	if err != nil || index <= m.delivered {
 		return
 	}
 	switch m.role {
@@ -146,7 +139,10 @@ func (m *MultiPaxos) Installed(now smr.Time, index uint64, meta []byte) {
 		}
 	}
 	m.win.Release(index)
-	m.commit = max(m.commit, index)
+	if index > m.commit {
+		m.commit = index
+		m.setEpochs(epochs)
+	}
 	m.delivered, m.applied, m.snapshot, m.retained = index, index, index, 0
 	m.durable = max(m.durable, index)
 	m.baseline, m.pinned = true, 0

@@ -22,6 +22,9 @@ var Protocol = smr.Protocol{
 	Describe: describe,
 	Label:    label,
 
+	Changes:   smr.ChangeAfterAlpha,
+	Transfers: true,
+
 	ReadModes:      []smr.ReadMode{smr.ReadIndex, smr.ReadLease, smr.ReadFollower, smr.ReadStale},
 	DescribeTerm:   func(ballot uint64) string { return roles.Ballot(ballot).String() },
 	DescribeRecord: describeRecord,
@@ -30,13 +33,12 @@ var Protocol = smr.Protocol{
 }
 
 // MultiPaxos is one replica of a Multi-Paxos log. It is always an acceptor and a learner, and it is
-// a proposer while it campaigns or leads. It implements smr.Core, smr.Pacer and
-// smr.ReadIndexer.
+// a proposer while it campaigns or leads. It implements smr.Core, smr.Pacer, smr.ReadIndexer,
+// smr.Reconfigurer and smr.Transferer.
 type MultiPaxos struct {
-	cfg    smr.Config
-	self   int // this replica's position in cfg.Peers
-	q1, q2 int
-	ring   uint64 // the number of slots that the in-memory log can hold
+	cfg  smr.Config
+	self int    // this replica's position in cfg.Peers
+	ring uint64 // the number of slots that the in-memory log can hold
 
 	role     smr.Role
 	leader   smr.NodeID // the current leader, which may be this replica; None if unknown
@@ -52,6 +54,8 @@ type MultiPaxos struct {
 	acceptor // promises and acceptances
 	proposal // our own ballot, as candidate or leader
 	learned  // what is chosen
+	history  // who the members are
+	tenure   // whether former voters are still needed
 	storage  // what is logged and durable
 	outputs  // what the next Ready reports
 	in       message
@@ -72,9 +76,10 @@ type peer struct {
 	link flow.Link // flow control; it outlives a ballot
 
 	progress // used while we lead
-	phase1   // used while we campaign
+	phase1   // used while we campaign, and while we lead and need the promises of new voters
 
 	rejected     roles.Ballot // its ballot that we must reject; 0 if none
+	dismissal    roles.Ballot // the ballot to name in a pending dismissal; 0 if none
 	preVoteAsked roles.Ballot // the ballot of its pending pre-vote request; 0 if none
 	granted      bool         // our answer to that request
 }
@@ -95,8 +100,8 @@ func New(cfg smr.Config) (*MultiPaxos, error) {
 		return nil, err
 	}
 	m := &MultiPaxos{cfg: cfg, self: cfg.Position(cfg.ID), timer: timer.NewElection(&cfg), contacts: timer.NewContacts(&cfg)}
-	m.q1, m.q2 = cfg.Quorums()
 	m.reads = readindex.New(&cfg)
+	m.setEpochs([]epoch{m.newEpoch(0, cfg.InitialMembership())})
 	m.peers = make([]peer, len(cfg.Peers))
 	for i, id := range cfg.Peers {
 		if id > roles.MaxNode || id == smr.None {
@@ -105,6 +110,7 @@ func New(cfg smr.Config) (*MultiPaxos, error) {
 		m.peers[i].id, m.peers[i].link = id, flow.NewLink(&cfg)
 	}
 	m.heardAt, m.blockedAt = -cfg.ElectionMin, smr.Never
+	m.earlier.heardAt = m.heardAt
 	m.win = window.New[slotState](window.Size(&cfg), 0)
 	m.win.Share(cfg.Memory)
 	if cfg.Prefault {
@@ -117,7 +123,7 @@ func New(cfg smr.Config) (*MultiPaxos, error) {
 
 // Start implements smr.Core.
 func (m *MultiPaxos) Start(now smr.Time) {
-	m.started = true
+	m.started, m.commitDue = true, false
 	m.clearDirty()
 	m.timer.Restart(now)
 	if m.reads.Leases() {
@@ -137,6 +143,9 @@ func (m *MultiPaxos) Tick(now smr.Time) {
 	case !m.timer.Expired(now):
 	case m.blockedAt != smr.Never:
 		m.timer.Restart(now) // do not campaign: the hung disk could not make our own promise durable
+	case !m.mayCampaign():
+		m.becomeFollower(now, smr.None)
+		m.timer.Restart(now)
 	default:
 		m.timeout(now)
 	}
@@ -161,13 +170,22 @@ func (m *MultiPaxos) StepParts(now smr.Time, from smr.NodeID, frame, body []byte
 	if err := in.parse(frame, body, m.win.Memory()); err != nil {
 		return err
 	}
-	switch in.typ {
-	case msgPreVote, msgPrepare, msgAccept:
-		if in.ballot.Node() != from {
-			return codec.Malformed("%v with ballot %v came from %v, which does not own that ballot", in.typ, in.ballot, from)
+	if in.changes {
+		if err := m.checkMemberships(in.entries...); err != nil {
+			return err
 		}
 	}
 	p := &m.peers[pos]
+	switch in.typ {
+	case msgPreVote, msgPrepare, msgAccept, msgTakeOver:
+		if in.ballot.Node() != from {
+			return codec.Malformed("%v with ballot %v came from %v, which does not own that ballot", in.typ, in.ballot, from)
+		}
+		if m.cfg.Reconfigures && m.dismisses(pos, in) {
+			p.dismissal = in.ballot
+			return nil
+		}
+	}
 	var err error
 	switch in.typ {
 	case msgPreVote:
@@ -179,13 +197,17 @@ func (m *MultiPaxos) StepParts(now smr.Time, from smr.NodeID, frame, body []byte
 	case msgPromise:
 		err = m.stepPromise(now, pos, in)
 	case msgReject:
-		m.stepReject(now, in)
+		m.stepReject(now, pos, in)
 	case msgAccept:
 		err = m.stepAccept(now, p, in)
 	case msgAccepted:
 		m.stepAccepted(now, pos, in)
 	case msgLearn:
 		err = m.stepLearn(now, from, in)
+	case msgTakeOver:
+		m.stepTakeOver(now, in)
+	case msgDismiss:
+		m.stepDismiss(now, in)
 	}
 	if err != nil {
 		return err
@@ -227,6 +249,9 @@ func (m *MultiPaxos) Persisted(now smr.Time, number uint64) {
 	}
 	if m.entriesNumber > m.persisted {
 		m.following.newlyDurable = true
+	}
+	if m.commitNumber > m.persisted && m.commitNumber <= number {
+		m.following.heartbeatDue = true // the leader is waiting for a reply without flagUnlogged
 	}
 	if m.overwritten > m.persisted && m.overwritten <= number {
 		m.reached(probe.MultiOverwrittenPersisted)
@@ -270,6 +295,7 @@ func (m *MultiPaxos) becomeFollower(now smr.Time, leader smr.NodeID) {
 	}
 	if m.role == smr.Leader {
 		m.loseTags()
+		m.setEpochs(m.upTo(m.commit)) // its other membership entries may never be chosen
 		for i := range m.peers {
 			m.peers[i].link.Reset(now)
 		}

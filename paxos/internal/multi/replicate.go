@@ -9,29 +9,33 @@ import (
 	"github.com/consbench/consbench/paxos/internal/roles"
 )
 
-// Room implements smr.Pacer.
+// Room implements smr.Pacer. Only the links to voters count, so that a learner cannot slow commits.
 func (m *MultiPaxos) Room() int {
 	if m.role != smr.Leader {
 		return math.MaxInt
 	}
 	var a flow.Admission
+	e := m.inForce()
 	for i := range m.peers {
-		if p := &m.peers[i]; i != m.self {
+		if p := &m.peers[i]; i != m.self && e.Voters.Has(i) {
 			a.Add(&p.link, int(min(m.lastEnd-p.sentEnd, uint64(m.cfg.Inflight))), !p.nonVoter)
 		}
 	}
-	return a.Room(m.q2 - 1)
+	if !e.Voters.Has(m.self) {
+		return a.Room(e.q2)
+	}
+	return a.Room(e.q2 - 1)
 }
 
 // sendAccepts is phase 2a. It sends each peer the slots that it lacks and then the new slots, or a
 // heartbeat if one is due and there is nothing else to send.
 func (m *MultiPaxos) sendAccepts(now smr.Time, rd *smr.Ready) {
 	for i := range m.peers {
-		if i == m.self {
+		p := &m.peers[i]
+		if i == m.self || p.standing == outsider {
 			continue
 		}
-		p := &m.peers[i]
-		if !p.down && !p.snapshot {
+		if !p.down && !p.snapshot && p.standing != joining {
 			m.sendInherited(now, rd, p)
 			m.fillGaps(now, rd, p)
 			m.sendNew(now, rd, p)
@@ -58,7 +62,7 @@ func (m *MultiPaxos) sendInherited(now smr.Time, rd *smr.Ready, p *peer) {
 // sendNew pipelines the slots that the peer has not been sent yet, as far as the window allows.
 // The slots above the peer's first gap are limited too, because it must keep them in memory.
 func (m *MultiPaxos) sendNew(now smr.Time, rd *smr.Ready, p *peer) {
-	for p.next <= m.win.Last() {
+	for p.next <= m.last {
 		if p.next < m.win.First() {
 			p.snapshot = true
 			return
@@ -67,7 +71,7 @@ func (m *MultiPaxos) sendNew(now smr.Time, rd *smr.Ready, p *peer) {
 		if !p.link.Open() || unacked >= uint64(m.cfg.Inflight) || p.next-p.acked > m.ring/4 {
 			return
 		}
-		run, next := m.win.Run(p.next, m.win.Last(), min(p.link.Chunk(), m.cfg.Inflight-int(unacked)))
+		run, next := m.win.Run(p.next, m.last, min(p.link.Chunk(), m.cfg.Inflight-int(unacked)))
 		p.next = next
 		p.sentEnd = m.win.At(next - 1).X.end
 		m.sendAccept(now, rd, p, smr.Replication, nil, run)
@@ -152,6 +156,10 @@ func (m *MultiPaxos) sendAccept(now smr.Time, rd *smr.Ready, p *peer, kind smr.K
 // accept serves as a heartbeat, so the next heartbeat is postponed.
 func (m *MultiPaxos) acceptHead(now smr.Time, p *peer, seq uint64) message {
 	p.heartbeatDue, p.sentAt = false, now
-	return message{typ: msgAccept, ballot: m.proposer.Ballot, slot: m.base, last: p.next - 1, known: m.commit, other: seq,
+	var flags uint8
+	if m.cfg.Reconfigures && m.isSettled() {
+		flags = flagSettled
+	}
+	return message{typ: msgAccept, flags: flags, ballot: m.proposer.Ballot, slot: m.base, last: p.next - 1, known: m.commit, other: seq,
 		wanted: uint32(min(m.commit+1-m.wanted(), allWanted))}
 }

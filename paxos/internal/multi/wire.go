@@ -33,6 +33,7 @@ type messageType uint8
 // The field ballot is always that of the candidate or leader concerned.
 const (
 	// msgPreVote asks whether the receiver would promise ballot.
+	//   - known: the sender's commit index, if smr.Config.Reconfigures is set
 	msgPreVote messageType = iota + 1
 
 	// msgPreVoteReply answers a msgPreVote, with flagGranted if the sender would promise.
@@ -41,6 +42,8 @@ const (
 
 	// msgPrepare is phase 1a for all slots from slot onward.
 	//   - spans: the ballots of the entries that the candidate already holds there
+	//   - last: the ballot whose leader asked for this campaign, or 0
+	//   - known: the sender's commit index, if smr.Config.Reconfigures is set
 	//   - other: the highest page number received
 	msgPrepare
 
@@ -55,7 +58,7 @@ const (
 	//   - other: the higher ballot that the sender has promised
 	msgReject
 
-	// msgAccept is phase 2a, or a heartbeat if the body is empty.
+	// msgAccept is phase 2a, or a heartbeat if the body is empty. It may have flagSettled.
 	//   - slot: the leader's base, its commit index when it was elected
 	//   - last: the highest slot sent to this peer
 	//   - known: the leader's commit index
@@ -78,10 +81,19 @@ const (
 	//   - spans: slots in which the receiver's entry is the chosen one if it has the span's ballot
 	msgLearn
 
+	// msgTakeOver asks the receiver to campaign at once. The leader of ballot has given up its lease.
+	//   - known: the leader's commit index
+	msgTakeOver
+
+	// msgDismiss says that the receiver is not a voter. It may have flagSettled. It answers a request
+	// with this ballot, or is the last message from the leader of ballot.
+	//   - known: the sender's commit index
+	msgDismiss
+
 	msgEnd
 )
 
-var typeNames = [...]string{"?", "pre-vote", "pre-vote-reply", "prepare", "promise", "reject", "accept", "accepted", "learn"}
+var typeNames = [...]string{"?", "pre-vote", "pre-vote-reply", "prepare", "promise", "reject", "accept", "accepted", "learn", "take-over", "dismiss"}
 
 func (t messageType) String() string {
 	if t < msgEnd {
@@ -96,6 +108,8 @@ const (
 	flagMore                 // promise: ask again for the slots after last
 	flagBehind               // promise: slot has left the acceptor's in-memory log, which starts at last
 	flagNonVoter             // accepted: the sender is in no quorum (smr.Config.NonVoter)
+	flagUnlogged             // accepted: the sender may forget in a restart which epoch is in force at known
+	flagSettled              // accept, dismiss: the newest membership chosen up to known is settled
 	flagsAll     = 1<<iota - 1
 )
 
@@ -132,6 +146,7 @@ type message struct {
 	spans   []byte           // encoded
 	gaps    []byte           // encoded
 	entries []window.Encoded // decoded and verified
+	changes bool             // some of the entries are membership entries
 }
 
 func appendMessage(dst []byte, m *message, spans []span) []byte {
@@ -167,7 +182,7 @@ func decodeSpan(p []byte) span {
 // only the header. After an error, m is not a valid message. If memory is not nil, the entries are
 // copied into it and the caller must call drop. Otherwise they refer to the input.
 func (m *message) parse(frame, body []byte, memory *arena.Arena) error {
-	m.entries = m.entries[:0]
+	m.entries, m.changes = m.entries[:0], false
 	if len(frame) < headSize || frame[0] != kindMulti {
 		return codec.Malformed("message of %d bytes has no valid Multi-Paxos header", len(frame))
 	}
@@ -195,11 +210,14 @@ func (m *message) parse(frame, body []byte, memory *arena.Arena) error {
 	if m.wanted != 0 && (m.typ != msgAccept || m.wanted != allWanted && uint64(m.wanted) > m.known) {
 		return codec.Malformed("%v has an invalid count of wanted slots: %d of %d", m.typ, m.wanted, m.known)
 	}
-	if !roles.Valid(m.ballot) || m.slot > codec.MaxSlot || m.last > codec.MaxSlot || m.known > codec.MaxSlot {
+	if !roles.Valid(m.ballot) || m.slot > codec.MaxSlot || m.last > codec.MaxSlot && m.typ != msgPrepare || m.known > codec.MaxSlot {
 		return codec.Malformed("%v has a field out of range: ballot %v, slots %d..%d, commit index %d", m.typ, m.ballot, m.slot, m.last, m.known)
 	}
 	if (m.typ == msgPreVoteReply || m.typ == msgReject) && m.other != 0 && !roles.Valid(roles.Ballot(m.other)) {
 		return codec.Malformed("%v names the invalid ballot %v", m.typ, roles.Ballot(m.other))
+	}
+	if by := roles.Ballot(m.last); m.typ == msgPrepare && by != 0 && (!roles.Valid(by) || by >= m.ballot) {
+		return codec.Malformed("%v with ballot %v names the invalid authority %v", m.typ, m.ballot, by)
 	}
 	for i := range m.countSpans() {
 		if s := m.span(i); s.lo == 0 || s.lo > s.hi || s.hi > codec.MaxSlot || !roles.Valid(s.ballot) ||
@@ -243,7 +261,7 @@ func (m *message) parseEntries(run []byte, memory *arena.Arena) error {
 		if err != nil {
 			return codec.Malformed("entry of %v: %v", m.typ, err)
 		}
-		m.entries = append(m.entries, e)
+		m.entries, m.changes = append(m.entries, e), m.changes || e.Membership
 		b := roles.Ballot(e.Ballot)
 		if e.Index == 0 || e.Index < lo || e.Index > hi || !roles.Valid(b) || b > m.ballot || m.typ == msgAccept && b != m.ballot {
 			return codec.Malformed("%v with ballot %v for slots %d..%d has an unexpected entry: slot %d, ballot %v", m.typ, m.ballot, m.slot, m.last, e.Index, b)

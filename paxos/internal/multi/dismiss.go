@@ -1,0 +1,102 @@
+package multi
+
+import (
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/paxos/internal/roles"
+)
+
+// tenure is what a replica has heard about the end of its own and other replicas' time as voters.
+// It is not logged: a restarted replica asks again, with a pre-vote.
+type tenure struct {
+	settled   uint64 // the newest membership chosen up to this slot is settled (see isSettled)
+	dismissed uint64 // the memberships chosen below this slot no longer need this replica as a voter
+}
+
+// votes reports whether the replica at position i is a voter now or in a chosen epoch to come.
+func (m *MultiPaxos) votes(i int) bool {
+	voters := votersOf(m.known())
+	return voters.Has(i)
+}
+
+// isMember reports whether this replica is a voter or learner now or in a chosen epoch to come, as
+// far as it knows.
+func (m *MultiPaxos) isMember() bool {
+	members := membersOf(m.known())
+	return members.Has(m.self)
+}
+
+// mayCampaign reports whether this replica is a voter, or was one in an epoch whose successor it does
+// not know to be settled. In that case it may be the only replica that knows who the new voters are.
+func (m *MultiPaxos) mayCampaign() bool {
+	epochs := m.upTo(m.commit)
+	for i := range epochs {
+		superseded := epochs[i].slot < m.dismissed || i+1 < len(epochs) && epochs[i+1].slot <= m.settled
+		if epochs[i].Voters.Has(m.self) && !superseded {
+			return true
+		}
+	}
+	return false
+}
+
+// dismisses reports whether a pre-vote request, prepare or accept comes from a former voter that
+// must not raise this replica's promise. The sender is dismissed only if it is not needed, because
+// this replica knows more of the log, or knows as much and can campaign itself.
+func (m *MultiPaxos) dismisses(pos int, in *message) bool {
+	if in.ballot <= m.promised && in.typ != msgPreVote || m.votes(pos) {
+		return false
+	}
+	return in.known < m.commit || in.known == m.commit && m.votes(m.self)
+}
+
+// sendDismissal tells a peer that it is not a voter as of the commit index, if that is still so.
+func (m *MultiPaxos) sendDismissal(rd *smr.Ready, pos int) {
+	p := &m.peers[pos]
+	head := message{typ: msgDismiss, ballot: p.dismissal, known: m.commit}
+	p.dismissal = 0
+	if m.votes(pos) {
+		return
+	}
+	if known := m.known(); known[len(known)-1].slot <= m.settled {
+		head.flags = flagSettled
+	}
+	m.send(rd, p.id, smr.Election, &head, nil, nil)
+}
+
+// stepDismiss ends the campaign or leadership that the message answers. If the sender's membership
+// is settled, this replica does not campaign again until it learns of a later one in which it votes.
+func (m *MultiPaxos) stepDismiss(now smr.Time, in *message) {
+	if !m.cfg.Reconfigures {
+		return
+	}
+	if in.flags&flagSettled != 0 {
+		m.dismissed = max(m.dismissed, in.known+1)
+	}
+	answered := in.ballot == m.proposer.Ballot
+	if m.role == smr.PreCandidate {
+		answered = in.ballot == m.preVoteBallot
+	}
+	if m.role != smr.Follower && (answered || !m.mayCampaign()) {
+		m.becomeFollower(now, smr.None)
+	}
+}
+
+// survivesRejection handles a rejection that shows no rival, and reports whether this was one. A
+// rejection by a replica that is not a member does not matter. A member may have promised a ballot of
+// a replica that is not a voter, usually its own while it was removed. It cannot accept anything
+// until the leader has a higher ballot, so the leader takes one without waiting for a timeout.
+func (m *MultiPaxos) survivesRejection(now smr.Time, pos int, ballot, higher roles.Ballot) bool {
+	if m.role != smr.Leader {
+		return false
+	}
+	if !m.peers[pos].standing.isMember() {
+		return true
+	}
+	owner := m.cfg.Position(higher.Node())
+	rival := owner < 0 || m.inForce().Voters.Has(owner)
+	if rival || ballot != m.proposer.Ballot || higher <= ballot || !m.knowsAllChosen() || m.transfer.active() {
+		return false
+	}
+	m.becomeFollower(now, smr.None)
+	m.takeOver(now, ballot)
+	return true
+}

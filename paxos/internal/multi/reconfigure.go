@@ -1,0 +1,188 @@
+package multi
+
+import (
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/window"
+)
+
+// standing is a leader's relation to a peer.
+type standing uint8
+
+const (
+	member   standing = iota // a voter or learner, now or in a coming epoch
+	joining                  // a new member that gets only heartbeats until it has said what it holds
+	leaving                  // a removed replica that gets entries, but no snapshot, until it is dismissed
+	outsider                 // a replica that gets nothing
+)
+
+// isMember reports whether the leader must keep the peer up to date.
+func (s standing) isMember() bool { return s <= joining }
+
+// Reconfigure implements smr.Reconfigurer.
+func (m *MultiPaxos) Reconfigure(target smr.Membership) error {
+	switch {
+	case m.role != smr.Leader:
+		return smr.ErrNotLeader
+	case !m.cfg.Reconfigures || !target.Valid(len(m.peers)) || target.Joint():
+		return smr.ErrBadTarget
+	case !m.stable() || m.transfer.active():
+		return smr.ErrBusy
+	case target == m.inForce().Membership:
+		return nil
+	}
+	for i := range m.peers {
+		if m.peers[i].nonVoter && target.Voters.Has(i) && !m.inForce().Voters.Has(i) {
+			return smr.ErrBadTarget // it has lost its WAL, and its replies would never count
+		}
+	}
+	if !m.hasRoom(uint64(window.EncodedSize(smr.MembershipSize))) || !m.proposeNext(0, &window.Encoded{Membership: true, Data: target.Append(nil)}) {
+		return smr.ErrFull
+	}
+	return nil
+}
+
+// Membership implements smr.Reconfigurer. It returns the newest membership that is known to be
+// chosen.
+func (m *MultiPaxos) Membership() (members smr.Membership, stable bool) {
+	known := m.known()
+	return known[len(known)-1].Membership, m.role == smr.Leader && m.stable()
+}
+
+// stable reports whether this leader has no membership change or handover left to complete.
+func (m *MultiPaxos) stable() bool {
+	return m.knowsAllChosen() && m.isSettled() && m.inForce().Voters.Has(m.self)
+}
+
+// isSettled reports whether the newest membership is settled: it is in force, and every phase 1
+// quorum of it has a voter that durably knows so. Its voters can then elect a leader without the
+// help of any former voter.
+func (m *MultiPaxos) isSettled() bool { return m.newest().slot <= m.settled }
+
+// unprepared returns the epochs from the first one in which the leader lacks a phase 1 quorum.
+func (m *MultiPaxos) unprepared() []epoch {
+	epochs := m.epochs[m.current:]
+	for len(epochs) > 0 && m.prepared(&epochs[0]) {
+		epochs = epochs[1:]
+	}
+	return epochs
+}
+
+// firstUnprepared returns the first slot for which the leader lacks a phase 1 quorum, or noSlot.
+func (m *MultiPaxos) firstUnprepared() uint64 {
+	if epochs := m.unprepared(); len(epochs) > 0 {
+		return epochs[0].start
+	}
+	return noSlot
+}
+
+// limit returns the highest slot in which the leader may propose. It must know the membership of
+// that slot, and have promises from a phase 1 quorum of it.
+func (m *MultiPaxos) limit() uint64 {
+	if !m.cfg.Reconfigures {
+		return noSlot
+	}
+	lastKnown := m.commit + m.cfg.EffectiveAlpha()
+	lastPrepared := m.firstUnprepared() - 1
+	return min(lastKnown, lastPrepared)
+}
+
+// followMembership does what the changes of the commit index and of the history since the last Ready
+// require. A candidate is elected only here, when its commit index has stopped moving.
+func (m *MultiPaxos) followMembership(now smr.Time) {
+	if m.role == smr.Candidate {
+		m.advanceCommit()
+		if m.peers[m.self].complete && m.prepared(m.inForce()) {
+			m.becomeLeader(now)
+		}
+	}
+	if m.role != smr.Leader {
+		return
+	}
+	m.proposeInherited()
+	m.closeGap()
+	if start := m.inForce().start; start != m.announced {
+		m.announce(now)
+		m.announced = start
+	}
+	m.settle()
+	m.updateStandings(now)
+	if m.isSettled() && !m.inForce().Voters.Has(m.self) && !m.transfer.active() {
+		m.resign()
+	}
+}
+
+// closeGap proposes no-ops until the chosen memberships are in force. It does not start before a
+// change is chosen, because clients would then have no slot for a whole round trip.
+func (m *MultiPaxos) closeGap() {
+	known := m.known()
+	for end := known[len(known)-1].start - 1; m.last < end; {
+		if !m.hasRoom(window.HeaderSize) || !m.proposeNext(0, &window.Encoded{}) {
+			return
+		}
+	}
+}
+
+// announce tells the peers at once that an epoch has come into force, and gives its voters a full
+// timeout to reply.
+func (m *MultiPaxos) announce(now smr.Time) {
+	m.contacts.Reset(now)
+	for i := range m.peers {
+		m.peers[i].heartbeatDue = true
+	}
+}
+
+// informed reports whether the replica at position i durably knows that the leader's epoch is in
+// force.
+func (m *MultiPaxos) informed(i int) bool {
+	if i == m.self {
+		return m.commitLogged()
+	}
+	p := &m.peers[i]
+	return !p.nonVoter && p.logged+1 >= m.inForce().start
+}
+
+// settle finds out whether the newest membership has become settled.
+func (m *MultiPaxos) settle() {
+	if m.isSettled() || m.inForce() != m.newest() {
+		return
+	}
+	var informed smr.Set
+	for i := range m.peers {
+		if m.informed(i) {
+			informed.Add(i)
+		}
+	}
+	if q := m.cfg.ConfirmationQuorum(m.inForce().Membership); q.Reached(informed) {
+		m.settled = m.commit
+	}
+}
+
+// initialStanding returns the standing of the peer at position i when this replica is elected. A
+// removed leader that has handed over is still waiting to learn who its successor is.
+func (m *MultiPaxos) initialStanding(i int) standing {
+	switch members := membersOf(m.epochs[m.current:]); {
+	case members.Has(i):
+		return member
+	case m.peers[i].id == m.authority.Node():
+		return leaving
+	}
+	return outsider
+}
+
+// updateStandings starts sending to new members. It dismisses a removed replica when the change is
+// settled and that replica has learned of it, or has had ElectionMax to do so.
+func (m *MultiPaxos) updateStandings(now smr.Time) {
+	members := membersOf(m.epochs[m.current:])
+	for i := range m.peers {
+		switch p := &m.peers[i]; {
+		case i == m.self || members.Has(i) == p.standing.isMember() && p.standing != leaving:
+		case members.Has(i):
+			p.link.Reset(now)
+			p.standing, p.snapshot, p.heartbeatDue = joining, false, true
+		case p.standing != leaving:
+			p.standing, p.leaveAt = leaving, now+m.cfg.ElectionMax
+		case m.isSettled() && (m.informed(i) || now >= p.leaveAt):
+			p.standing, p.dismissal = outsider, m.proposer.Ballot
+		}
+	}
+}
