@@ -93,7 +93,7 @@ func (r *runner) observe() {
 		}
 	}
 	if r.tell != nil {
-		r.note(0, "%s, %d nodes, seed %d", r.protocol.Name, r.cfg.Nodes, r.cfg.Seed)
+		r.note(0, "%s, %s, seed %d", r.protocol.Name, r.cfg.size(), r.cfg.Seed)
 	}
 }
 

@@ -59,7 +59,7 @@ func (r *runner) trace(v *result.Verdict) error {
 		return nil
 	}
 	path, err := r.explain("trace.txt", func(w io.Writer) error {
-		fmt.Fprintf(w, "# %s, %d nodes, %s, seed %d: INCORRECT\n", r.protocol.Name, r.cfg.Nodes, r.cfg.Network, r.cfg.Seed)
+		fmt.Fprintf(w, "# %s, %s, %s, seed %d: INCORRECT\n", r.protocol.Name, r.cfg.size(), r.cfg.Network, r.cfg.Seed)
 		for _, c := range v.Checks {
 			if !c.OK && !c.Undecided {
 				fmt.Fprintf(w, "# %s: %s\n", c.Name, c.Detail)

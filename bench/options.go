@@ -54,6 +54,14 @@ func (c plan) coreConfig() smr.Config {
 	return core
 }
 
+// size describes the initial cluster in the heading of a transcript.
+func (c plan) size() string {
+	if spares := c.Replicas() - c.Nodes; spares > 0 {
+		return fmt.Sprintf("%d nodes and %d more to be added", c.Nodes, spares)
+	}
+	return fmt.Sprintf("%d nodes", c.Nodes)
+}
+
 // workers returns the number of goroutines that generate load: one per region or load generator.
 func (c plan) workers() int { return max(1, len(c.ClientPlaces()), len(c.Generators)) }
 

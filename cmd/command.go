@@ -17,6 +17,7 @@ import (
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/config/scenario"
+	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/suggest"
 )
@@ -122,6 +123,9 @@ func (p program) cobraCommand(k command) *cobra.Command {
 	}
 	if settings.Find("protocol") != nil {
 		_ = c.RegisterFlagCompletionFunc("protocol", p.completeProtocols)
+	}
+	if settings.Find("fault") != nil {
+		_ = c.RegisterFlagCompletionFunc("fault", cobra.FixedCompletions(fault.Openings(), cobra.ShellCompDirectiveNoSpace|cobra.ShellCompDirectiveNoFileComp))
 	}
 	return c
 }

@@ -56,10 +56,11 @@ consbench play raft-election --open. To measure the cost of quorum sizes, use
 func newFaultsTopic() *cobra.Command {
 	return &cobra.Command{
 		Use:   "faults",
-		Short: "the syntax of --fault: actions, targets and times",
+		Short: "the syntax of --fault: actions, operations, targets and times",
 		Long: `A fault consists of an action, a target and a time. To inject several faults,
 repeat --fault or separate them with semicolons. Every protocol in a run gets the
-same fault schedule.
+same fault schedule. The schedule can also hold planned operations, which
+transfer the leadership or change the membership.
 
 Actions:
   crash TARGET                 stop the replica and discard its unsynced writes;
@@ -81,10 +82,11 @@ Actions:
   cpu slow 4x TARGET           make CPU work take 4 times as long (needs --cost)
   A target in place of a link means all links to and from that target.
 
-Targets (selected among the running replicas when the fault is injected):
+Targets (selected when the fault is injected):
   TARGET is leader, follower, any, all, minority, majority, node 3, {1,2} or
   region eu-west-1. After minority or majority, you can add "with leader" or
-  "without leader". A LINK is written TARGET -> TARGET.
+  "without leader". A LINK is written TARGET -> TARGET. follower, any, minority
+  and majority choose among the voters that are running.
 
 Times (relative to the start of the measured period):
   at 2s             inject the fault once
@@ -114,7 +116,20 @@ Disk faults (corrupt needs --storage disk; the others work with any storage):
   disk corrupt node 2 at 1s         one bit flips; the replica detects this at
                                     its next restart and stays down
   disk lose follower at 1s for 1s   the replica crashes and loses its log; it
-                                    restarts empty and counts toward no quorum`,
+                                    restarts empty and counts toward no quorum
+
+Operations (they run one at a time, and take "at" and "jitter"):
+  transfer to node 2 at 3s      hand over the leadership; also "to follower" or
+                                "to region eu-west-1"; can repeat with "every"
+  add node 4 at 2s              join as a learner, catch up and become a voter
+  add learner 4 at 2s           join and catch up, but get no vote
+  promote node 4 at 5s          make a learner a voter once it has caught up
+  remove node 2 at 5s           also "remove leader" or "remove follower"
+  replace node 2 at 8s          add a new node and remove this one, which may be
+                                down; also "replace leader", "replace follower"
+                                or "replace node 2 with node 4"
+  New nodes are numbered after the first --nodes, without gaps. With --topology,
+  "in" places one, as in "add node 4 in eu-west-1 at 2s".`,
 	}
 }
 

@@ -39,6 +39,23 @@ func (c *Config) plan(all []fault.Fault, m *topology.Matrix) fault.Layout {
 	return fault.Plan(all, c.Nodes, func(id smr.NodeID) string { return m.Regions[m.Of(id)] })
 }
 
+// fewestVoters returns the lowest number of voters that the run may have. If faults or the network can
+// keep a new replica from catching up, the removals may succeed although the additions fail.
+func (c *Config) fewestVoters() int {
+	all := c.operations()
+	layout := c.plan(all, nil)
+	if layout.Changes && (c.hasFaults() || c.Loss > 0 || c.Bandwidth > 0 || c.Trip() >= c.ElectionMin) {
+		return min(layout.FewestVoters, fault.FewestWithoutPromotions(all, c.Nodes))
+	}
+	return layout.FewestVoters
+}
+
+// hasFaults reports whether the schedule has anything besides operations.
+func (c *Config) hasFaults() bool {
+	all, _ := fault.Parse(strings.Join(c.Faults, ";"))
+	return slices.ContainsFunc(all, func(f fault.Fault) bool { return !f.Verb.Operation() })
+}
+
 // Hosts returns the addresses in Cluster that run a replica. It leaves out spares that the schedule
 // does not need.
 func (c *Config) Hosts() []string { return c.Cluster[:max(min(len(c.Cluster), c.Replicas()), 0)] }
@@ -62,25 +79,20 @@ func (c *Config) validateOperations(v *validation, known []smr.Protocol) {
 		if p == nil {
 			continue
 		}
-		if i := slices.IndexFunc(all, func(f fault.Fault) bool { return !supports(p, f.Verb) }); i >= 0 {
+		if i := unsupported(p, all); i >= 0 {
 			v.refuse(true, "fault", "%s: %s", all[i], lacksOperation(p, all, i, known))
 		}
 	}
 }
 
-// Operates reports whether p supports all operations of the schedule.
-func (c *Config) Operates(p *smr.Protocol) bool { return supportsAll(p, c.operations()) }
-
-func supportsAll(p *smr.Protocol, all []fault.Fault) bool {
-	return !slices.ContainsFunc(all, func(f fault.Fault) bool { return !supports(p, f.Verb) })
-}
-
-// supports reports whether p can carry out an operation.
-func supports(p *smr.Protocol, verb fault.Verb) bool {
-	if verb == fault.Transfer {
-		return p.Transfers
-	}
-	return p.Changes != smr.NoChanges && p.Service == nil && p.Library == nil
+// unsupported returns the index of the first operation that p cannot carry out, or -1.
+func unsupported(p *smr.Protocol, all []fault.Fault) int {
+	return slices.IndexFunc(all, func(f fault.Fault) bool {
+		if f.Verb == fault.Transfer {
+			return !p.Transfers
+		}
+		return p.Changes == smr.NoChanges || p.Service != nil || p.Library != nil
+	})
 }
 
 const fixedMembers = "consbench never changes the membership of an external cluster"
@@ -98,12 +110,12 @@ func lacksOperation(p *smr.Protocol, all []fault.Fault, i int, known []smr.Proto
 	}
 	var others []string
 	for i := range known {
-		if known[i].Service == nil && supportsAll(&known[i], all) {
+		if known[i].Service == nil && unsupported(&known[i], all) < 0 {
 			others = append(others, known[i].Name)
 		}
 	}
 	if len(others) > 0 && p.Service == nil {
-		msg += "; use --protocol with " + strings.Join(others, " or ")
+		msg += "; choose another protocol: " + strings.Join(others, " or ")
 	}
 	return msg
 }
@@ -113,16 +125,16 @@ const maxAlpha = 1 << 16
 
 // validateAlpha checks that --alpha is in range and has an effect.
 func (c *Config) validateAlpha(v *validation, known []smr.Protocol) {
-	usesAlpha := func(name string) bool {
+	other := slices.IndexFunc(c.Protocols, func(name string) bool {
 		p := Find(known, name)
-		return p == nil || p.Changes == smr.ChangeAfterAlpha // an unknown protocol is reported separately
-	}
+		return p != nil && p.Changes != smr.ChangeAfterAlpha
+	})
 	switch {
 	case c.Alpha == 0:
 	case c.Alpha < 0 || c.Alpha > maxAlpha:
 		v.refuse(true, "alpha", "%d is out of range: use 1 to %d", c.Alpha, maxAlpha)
-	case !slices.ContainsFunc(c.Protocols, usesAlpha):
-		v.refuse(true, "alpha", "applies only to Multi-Paxos, not to %s", strings.Join(c.Protocols, ", "))
+	case other >= 0:
+		v.refuse(true, "alpha", "applies only to Multi-Paxos, not to %s; in consbench compare, set it for one side, as in multipaxos:alpha=%d", c.Protocols[other], c.Alpha)
 	case !c.Layout().Changes:
 		*v = append(*v, &FieldError{Flag: "alpha", Msg: "has no effect without a membership change; add one, such as --fault 'replace node 2 at 2s'", After: []string{"fault"}})
 	}

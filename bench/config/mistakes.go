@@ -77,6 +77,8 @@ func (r *refusals) addConsequences(errs []error) {
 var causes = map[string][]string{
 	"q1":              {"nodes", "q1", "q2", "protocol"},
 	"q2":              {"nodes", "q1", "q2", "protocol"},
+	"alpha":           {"protocol"},
+	"cluster":         {"nodes"},
 	"heartbeat":       {"election-timeout", "heartbeat"},
 	"jitter":          {"delay", "jitter", "network"},
 	"delay":           {"jitter", "election-timeout"},

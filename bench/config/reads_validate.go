@@ -86,8 +86,8 @@ func (c *Config) instantReads() (why string, is bool) {
 	if c.Network != NetworkSim || c.Rate != 0 || c.Clients < 1 || c.Cost != "" || !c.ReadMode.OutsideLog() || c.ReadRatio <= maxInstantReads {
 		return "", false
 	}
-	layout, core := c.Layout(), smr.Config{Peers: make([]smr.NodeID, max(c.Nodes, 0)), Q1: c.Q1, Q2: c.Q2}
-	confirmsAlone := slices.ContainsFunc([]int{c.Nodes, layout.FewestVoters}, func(voters int) bool {
+	core := smr.Config{Peers: make([]smr.NodeID, max(c.Nodes, 0)), Q1: c.Q1, Q2: c.Q2}
+	confirmsAlone := slices.ContainsFunc([]int{c.Nodes, c.fewestVoters()}, func(voters int) bool {
 		q1, _ := core.QuorumSizes(voters)
 		return q1 >= voters // No other replica can be elected without the leader's vote.
 	})
@@ -99,7 +99,7 @@ func (c *Config) instantReads() (why string, is bool) {
 		return "clients are next to the replicas", true
 	}
 	for _, at := range c.ClientPlaces() {
-		for _, home := range m.Occupied(layout.Replicas) { // any replica may become the leader
+		for _, home := range m.Occupied(c.Replicas()) { // any replica may become the leader
 			if at >= 0 && m.OneWay(at, home)+m.OneWay(home, at) == 0 {
 				return "the topology has no delay for clients in " + m.Regions[at], true
 			}

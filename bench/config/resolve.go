@@ -57,9 +57,13 @@ func (in *Input) Config(protocols []smr.Protocol, others ...error) (Config, erro
 	in.checkZeros(&c, r)
 	r.addConsequences(in.withHints(&c, c.Validate(protocols)))
 	if !r.refused["fault"] && !r.refused["nodes"] && !r.refused["duration"] && !r.refused["topology"] {
+		told := r.errs // Validate may have rejected an operation for the same reason
 		_, err := c.Schedule()
 		for _, one := range Flatten(err) {
-			r.errs = append(r.errs, &FieldError{Flag: "fault", Msg: one.Error()})
+			wrong := &FieldError{Flag: "fault", Msg: one.Error()}
+			if !slices.ContainsFunc(told, func(e error) bool { return e.Error() == wrong.Error() }) {
+				r.errs = append(r.errs, wrong)
+			}
 		}
 	}
 	return c, in.Locate(append(append(r.errs, in.CheckWritten()), others...)...)

@@ -15,10 +15,11 @@ var Groups = []string{"Cluster", "Network", "Machines", "Workload", GroupReads, 
 // RunSettings lists the settings of a run. The help, the rerun command and the computation of
 // defaults all follow this order, so a setting must come after those that its default depends on.
 // This is why the settings for external clusters and reads, and cluster, topology and phase come first.
+// Defaults may also depend on the faults, which are always known by then.
 var RunSettings = slices.Concat(serviceSettings, readSettings, Settings{
 	{
 		Name: "cluster", Group: "Machines",
-		Help: "comma-separated addresses of remote nodes, which run one replica each. Start each node with 'consbench node'",
+		Help: "comma-separated addresses of remote nodes, which run one replica each. Addresses after the first --nodes are spares for the replicas that --fault adds. Start each node with 'consbench node'",
 		Kind: "host:port", Example: "10.0.0.1:7000,10.0.0.2:7000,10.0.0.3:7000", DefaultHelp: "-",
 		Field: func(c *Config) any { return &c.Cluster },
 	},
@@ -69,7 +70,7 @@ var RunSettings = slices.Concat(serviceSettings, readSettings, Settings{
 	{
 		Name: "nodes", Short: "n", Group: "Cluster", Key: "cluster.nodes",
 		Help: "number of replicas at the start, 1 to 128; --fault can add and remove replicas",
-		Min:  1, Max: 128, Example: "5", Default: "3", DefaultHelp: "3; with --topology, one per region; with --cluster, one per node, less those that --fault adds",
+		Min:  1, Max: 128, Example: "5", Default: "3", DefaultHelp: "3; with --topology, one per region; with --cluster, one per node that is not needed as a spare",
 		Field:  func(c *Config) any { return &c.Nodes },
 		Derive: defaultNodes,
 	},
@@ -88,7 +89,7 @@ var RunSettings = slices.Concat(serviceSettings, readSettings, Settings{
 	},
 	{
 		Name: "q2", Group: "Cluster", Key: "cluster.q2",
-		Help: "replication (phase 2) quorum size; q1 + q2 must exceed the number of replicas",
+		Help: "replication (phase 2) quorum size; q1 + q2 must exceed --nodes",
 		Kind: "number", Min: 1, Max: 128, Example: "2", DefaultHelp: "majority",
 		Field: func(c *Config) any { return &c.Q2 },
 	},

@@ -188,6 +188,8 @@ func (c *Config) instant() (flag, why string, is bool) {
 		return "q2", "q2 is 1", true
 	case c.Layout().FewestVoters == 1:
 		return "fault", "the schedule leaves one voter", true
+	case c.fewestVoters() == 1:
+		return "fault", "the schedule leaves one voter if a new replica fails to catch up", true
 	}
 	return "delay", "no delay", c.Delay == 0 && c.Topology == "" && c.crossing() == 0
 }

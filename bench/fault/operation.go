@@ -102,6 +102,8 @@ func (p *parser) operation(f *Fault) (err error) {
 		return err
 	case plain.MatchString(word):
 		return p.fail(t, "expected \"node\" before the number: did you mean %s node %s?", f.Verb.lead(), word)
+	case slices.Contains([]string{"learner", "voter", "member", "replica"}, word) && plain.MatchString(p.tokens[p.i+1].text):
+		return p.fail(t, "expected \"node\" before the number: did you mean %s node %s?", f.Verb.lead(), p.tokens[p.i+1].text)
 	case word != "{" && !slices.Contains(targetWords, word) && !shortNode.MatchString(word):
 		known := []string{}
 		for _, role := range accepts.roles {
@@ -120,6 +122,21 @@ func (p *parser) operation(f *Fault) (err error) {
 		return p.fail(t, "expected %s; write one operation for each replica", expected)
 	}
 	return p.fail(t, "expected %s", expected)
+}
+
+// clauseWordsOf returns the words that can begin a clause of v.
+func clauseWordsOf(v Verb) []string {
+	switch v {
+	case Transfer:
+		return []string{"at", "every", "jitter"}
+	case Add, AddLearner:
+		return []string{"in", "at", "jitter"}
+	case Promote, Remove:
+		return []string{"at", "jitter"}
+	case Replace:
+		return []string{"with", "in", "at", "jitter"}
+	}
+	return clauseWords
 }
 
 // joinClause reads a clause that begins with one of joinWords.

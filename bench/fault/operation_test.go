@@ -39,6 +39,8 @@ func TestOperationSyntaxErrors(t *testing.T) {
 	for text, want := range map[string]string{
 		"add 4 at 1s":                         "did you mean add node 4?",
 		"add lerner 4 at 1s":                  "did you mean learner?",
+		"remove learner 4 at 1s":              "did you mean remove node 4?",
+		"replace node 2 by node 4 at 1s":      "expected with, in, at or jitter",
 		"add follower at 1s":                  "node 4 or learner 4",
 		"add {4,5} at 1s":                     "one operation for each replica",
 		"transfer node 2 at 1s":               `expected "to"`,

@@ -423,7 +423,7 @@ func (p *parser) clauses(f *Fault) error {
 			continue
 		}
 		if !slices.Contains(clauseWords, word) {
-			return p.unknown(t, or(clauseWords), clauseWords)
+			return p.unknown(t, or(clauseWordsOf(f.Verb)), clauseWordsOf(f.Verb))
 		}
 		if _, twice := given[word]; twice {
 			return p.fail(t, "%q is given twice", word)

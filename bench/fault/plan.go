@@ -51,6 +51,18 @@ func Plan(faults []Fault, voters int, home func(smr.NodeID) string) Layout {
 	return layout
 }
 
+// FewestWithoutPromotions returns the lowest number of voters in a planned schedule if no new replica
+// ever catches up, so that each add and promote fails.
+func FewestWithoutPromotions(faults []Fault, voters int) int {
+	m := initialMembers(voters)
+	for _, c := range changesOf(faults) {
+		if c.Verb != Add && c.Verb != Promote {
+			m.apply(c.Fault)
+		}
+	}
+	return m.fewest
+}
+
 // InitialVoters returns the number of voters that a cluster should start with, so that the given
 // number of replicas is enough for the schedule. If there is no such number, it returns one that fits
 // the node numbers in the schedule.

@@ -7,6 +7,14 @@ import (
 	"github.com/consbench/consbench/bench/support/suggest"
 )
 
+// Openings returns the words with which each action and operation begins, for shell completion.
+func Openings() (all []string) {
+	for v := range Verb(len(verbs)) {
+		all = append(all, v.lead())
+	}
+	return all
+}
+
 // didYouMean returns a suggestion for the known word closest to word, or "" if none is close. It
 // allows an edit distance of two, or less for short words.
 func didYouMean(word string, known []string) string {

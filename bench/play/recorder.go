@@ -270,7 +270,7 @@ func values(body []byte) (names []string) {
 		if err != nil {
 			break
 		}
-		names, body = append(names, smr.Name(e.Data)), rest
+		names, body = append(names, entryName(e.Data, e.Membership)), rest
 	}
 	return names
 }

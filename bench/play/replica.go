@@ -14,6 +14,7 @@ type replica struct {
 	up        bool
 	status    smr.Status
 	vote      watch.Vote
+	member    string // see Replica.Member
 	deadline  smr.Time
 	since     smr.Time // when deadline was set
 	lease     smr.Time // the time left on its lease, by its own clock
@@ -29,6 +30,14 @@ type entry struct {
 	ballot uint64
 	value  string
 	write  uint64 // number of the write that it is in
+}
+
+// entryName returns the short name under which the page shows an entry.
+func entryName(data []byte, membership bool) string {
+	if membership {
+		return "members"
+	}
+	return smr.Name(data)
 }
 
 func newReplica(p *smr.Protocol) *replica {
@@ -62,6 +71,14 @@ func (n *replica) stand(e *watch.Event) {
 	if e.Vote != nil {
 		n.vote = *e.Vote
 	}
+	switch m := e.Members; {
+	case m == nil || m.Votes(e.Node):
+		n.member = ""
+	case m.Contains(e.Node):
+		n.member = "learner"
+	default:
+		n.member = "not a member"
+	}
 	for ; n.end > n.status.Last; n.end-- {
 		delete(n.log, n.end)
 	}
@@ -70,11 +87,11 @@ func (n *replica) stand(e *watch.Event) {
 // output takes what a core wants done.
 func (n *replica) output(e *watch.Event) {
 	for _, s := range e.Slots {
-		n.log[s.Index] = entry{ballot: s.Ballot, value: smr.Name(s.Data), write: e.Ready.Number}
+		n.log[s.Index] = entry{ballot: s.Ballot, value: entryName(s.Data, s.Membership), write: e.Ready.Number}
 		n.end = max(n.end, s.Index)
 	}
 	for _, c := range e.Ready.Committed {
-		if have, value := n.log[c.Index], smr.Name(c.Data); have.value != value {
+		if have, value := n.log[c.Index], entryName(c.Data, c.Membership); have.value != value {
 			n.log[c.Index] = entry{value: value}
 			n.end = max(n.end, c.Index)
 		}
@@ -99,7 +116,7 @@ func (n *replica) output(e *watch.Event) {
 func (n *replica) show() *Replica {
 	st := &n.status
 	s := &Replica{
-		Up: n.up, Role: st.Role.String(), Term: st.Term, Ballot: ballot(n.protocol, st.Term),
+		Up: n.up, Role: st.Role.String(), Member: n.member, Term: st.Term, Ballot: ballot(n.protocol, st.Term),
 		Leader: st.Leader, Lease: n.lease, Commit: st.Commit, First: 1, Log: []Slot{},
 	}
 	if n.vote.Term == st.Term {

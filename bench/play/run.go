@@ -34,7 +34,7 @@ func Run(ctx context.Context, args []string, protocols []smr.Protocol) ([]*Trace
 		one := cfg
 		one.Protocols = []string{name}
 		protocol := config.Find(protocols, name)
-		r := newRecorder(protocol, cfg.Nodes, around)
+		r := newRecorder(protocol, cfg.Replicas(), around)
 		one.Watch = r.observe
 		if around == 0 {
 			one.Transcript = &transcript

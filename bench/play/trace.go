@@ -75,7 +75,8 @@ type Condition struct {
 // Replica is the state of a replica.
 type Replica struct {
 	Up     bool       `json:"up"`
-	Role   string     `json:"role"` // follower, pre-candidate, candidate or leader
+	Role   string     `json:"role"`             // follower, pre-candidate, candidate or leader
+	Member string     `json:"member,omitempty"` // "learner" or "not a member", as far as it knows; empty for a voter
 	Term   uint64     `json:"term"`
 	Ballot string     `json:"ballot"` // Term as the protocol formats it
 	Vote   smr.NodeID `json:"vote,omitempty"`

@@ -220,7 +220,7 @@ class Cluster {
       const label = e.lastElementChild;
       if (!label) continue;
       const note = !r || !r.up ? "" : r.lease && !paused ? "has a lease" : r.vote && !r.leader ? `voted for n${r.vote}` : "";
-      label.replaceChildren(make("strong", {}, role), make("span", {}, r && r.up ? epoch(this.trace, r) : ""), make("span", {}, note));
+      label.replaceChildren(make("strong", {}, role === "follower" && r?.member || role), make("span", {}, r && r.up ? epoch(this.trace, r) : ""), make("span", {}, note));
     }
     const frame = this.ring.getBoundingClientRect(), scale = this.box.width / (frame.width || 1);
     this.occupied = [...this.ring.querySelectorAll("button, .label > :not(:empty)")].map((e) => {

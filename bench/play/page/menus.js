@@ -185,7 +185,7 @@ function describe(trace, r) {
   if (!r.up) return "This replica is down.";
   const last = r.first + r.log.length - 1;
   const term = epoch(trace, r);
-  return `This replica is a ${r.role}${term && ` in ${term}`}${r.vote ? ` and has voted for n${r.vote}` : ""}. ${last ? `Its log ends at index ${last}, and its commit index is ${r.commit}.` : "Its log is empty."}`;
+  return `This replica is ${r.member === "not a member" ? r.member : `a ${r.member || r.role}`}${term && ` in ${term}`}${r.vote ? ` and has voted for n${r.vote}` : ""}. ${last ? `Its log ends at index ${last}, and its commit index is ${r.commit}.` : "Its log is empty."}`;
 }
 
 /**

@@ -60,6 +60,7 @@ interface Condition {
 interface Replica {
   up: boolean;
   role: string;
+  member?: string;
   term: number;
   ballot: string;
   vote?: number;
