@@ -69,7 +69,7 @@ func (m *MultiPaxos) stepDismiss(now smr.Time, in *message) {
 		return
 	}
 	if in.flags&flagSettled != 0 {
-		m.dismissed = max(m.dismissed, in.known+1)
+		m.settled, m.dismissed = max(m.settled, in.known), max(m.dismissed, in.known+1)
 	}
 	answered := in.ballot == m.proposer.Ballot
 	if m.role == smr.PreCandidate {
@@ -81,9 +81,9 @@ func (m *MultiPaxos) stepDismiss(now smr.Time, in *message) {
 }
 
 // survivesRejection handles a rejection that shows no rival, and reports whether this was one. A
-// rejection by a replica that is not a member does not matter. A member may have promised a ballot of
-// a replica that is not a voter, usually its own while it was removed. It cannot accept anything
-// until the leader has a higher ballot, so the leader takes one without waiting for a timeout.
+// rejection by a replica that is not a member does not matter. A member may have promised the ballot
+// of a former voter, usually its own while it was removed. It cannot accept anything until the leader
+// has a higher ballot, so the leader takes one without waiting for a timeout.
 func (m *MultiPaxos) survivesRejection(now smr.Time, pos int, ballot, higher roles.Ballot) bool {
 	if m.role != smr.Leader {
 		return false
@@ -91,8 +91,8 @@ func (m *MultiPaxos) survivesRejection(now smr.Time, pos int, ballot, higher rol
 	if !m.peers[pos].standing.isMember() {
 		return true
 	}
-	owner := m.cfg.Position(higher.Node())
-	rival := owner < 0 || m.inForce().Voters.Has(owner)
+	owner, former := m.cfg.Position(higher.Node()), votersOf(m.epochs[:m.current])
+	rival := owner < 0 || !former.Has(owner) || m.inForce().Voters.Has(owner)
 	if rival || ballot != m.proposer.Ballot || higher <= ballot || !m.knowsAllChosen() || m.transfer.active() {
 		return false
 	}

@@ -128,7 +128,7 @@ func (m *MultiPaxos) noteCommitted() {
 }
 
 // mergeExpired returns the epochs, with those that end at or before slot s merged into one. The
-// merged epoch governs nothing. It only names the former voters, for mayCampaign.
+// merged epoch governs nothing. It only names the former voters.
 func (m *MultiPaxos) mergeExpired(s uint64) []epoch {
 	epochs := slices.Clone(m.epochs)
 	for len(epochs) > 2 && epochs[2].start <= s+1 {

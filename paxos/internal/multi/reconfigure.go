@@ -29,16 +29,26 @@ func (m *MultiPaxos) Reconfigure(target smr.Membership) error {
 		return smr.ErrBusy
 	case target == m.inForce().Membership:
 		return nil
-	}
-	for i := range m.peers {
-		if m.peers[i].nonVoter && target.Voters.Has(i) && !m.inForce().Voters.Has(i) {
-			return smr.ErrBadTarget // it has lost its WAL, and its replies would never count
-		}
+	case !m.viable(target):
+		return smr.ErrBadTarget
 	}
 	if !m.hasRoom(uint64(window.EncodedSize(smr.MembershipSize))) || !m.proposeNext(0, &window.Encoded{Membership: true, Data: target.Append(nil)}) {
 		return smr.ErrFull
 	}
 	return nil
+}
+
+// viable reports whether the target has both quorums without the replicas that are known to have lost
+// their WAL. Otherwise the cluster would stop for good once the target is in force.
+func (m *MultiPaxos) viable(target smr.Membership) bool {
+	intact := target.Voters
+	for i := range m.peers {
+		if m.peers[i].nonVoter {
+			intact.Remove(i)
+		}
+	}
+	q1, q2 := m.cfg.QuorumSizes(target.Voters.Len())
+	return intact.Len() >= max(q1, q2)
 }
 
 // Membership implements smr.Reconfigurer. It returns the newest membership that is known to be
