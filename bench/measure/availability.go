@@ -42,12 +42,20 @@ type Availability struct {
 	kept    []quiet // in order of time
 	dropped smr.Time
 	lengths []smr.Time
+
+	settled [][]quiet // earlier contents of kept, which are not pruned any more
+	stretch smr.Time  // kept is settled once it is full and covers this much time; 0 means never
 }
 
 // NewAvailability returns the record of a worker that has no commands in flight.
 func NewAvailability() *Availability {
 	return &Availability{last: -smr.Never, opened: smr.Never, kept: make([]quiet, 0, keptQuiet), lengths: make([]smr.Time, 0, keptQuiet)}
 }
+
+// KeepShortGaps makes a use more memory, so that it drops only gaps that are shorter than a 131,072th of
+// a measured period of the given length. A leadership transfer may cause a pause that is shorter than
+// thousands of ordinary gaps in the rest of the run.
+func (a *Availability) KeepShortGaps(period smr.Time) { a.stretch = period/64 + 1 }
 
 // Asking records whether the worker has commands in flight from now on.
 func (a *Availability) Asking(now smr.Time, outstanding bool) {
@@ -68,7 +76,7 @@ func (a *Availability) Acknowledged(now smr.Time) {
 			a.span(Gap{max(a.since, a.last), now})
 		}
 		if len(a.kept) == cap(a.kept) {
-			a.prune()
+			a.makeRoom()
 		}
 		if now-max(a.last, 0) > a.dropped {
 			a.kept = append(a.kept, quiet{Gap{max(a.last, 0), now}, a.first, slices.Clone(a.more)})
@@ -91,6 +99,22 @@ func (a *Availability) span(g Gap) {
 	default: // too many spans: extend the last one over the pause
 		a.more[askSpans-1].To = g.To
 	}
+}
+
+func (a *Availability) makeRoom() {
+	if a.stretch > 0 && a.last-a.kept[0].From >= a.stretch {
+		a.settled, a.kept = append(a.settled, a.kept), make([]quiet, 0, keptQuiet)
+	} else {
+		a.prune()
+	}
+}
+
+// stored returns all stored quiet intervals in order of time.
+func (a *Availability) stored() []quiet {
+	if a.settled == nil {
+		return a.kept
+	}
+	return append(slices.Concat(a.settled...), a.kept...)
 }
 
 // prune drops the shorter half and remembers the longest length dropped.
@@ -144,13 +168,14 @@ func NewOutages(period Gap, workers ...*Availability) *Outages {
 
 // within returns the quiet intervals in a period. The last one extends to the end of the period.
 func (a *Availability) within(period Gap) []quiet {
-	out := make([]quiet, 0, len(a.kept)+1)
+	stored := a.stored()
+	out := make([]quiet, 0, len(stored)+1)
 	add := func(q quiet) {
 		if q.Gap = clip(q.Gap, period); q.Length() > 0 {
 			out = append(out, q)
 		}
 	}
-	for _, q := range a.kept {
+	for _, q := range stored {
 		add(q)
 	}
 	last := quiet{Gap{a.last, max(period.To, a.last)}, a.first, slices.Clone(a.more)}
@@ -227,11 +252,14 @@ func (o *Outages) MarkUnfinished(t smr.Time) { o.unfinished, _ = o.At(t) }
 // then a lower bound.
 func (o *Outages) Unfinished(from, to smr.Time) bool {
 	g := o.unfinished
-	return g.Length() > 0 && g.From < to && g.To > from && !g.belongsToNext(from, to)
+	return g.Length() > 0 && g.From < to && g.To > from && !g.BelongsToNext(from, to)
 }
 
-// belongsToNext reports whether g extends past to and starts nearer to to than to from.
-func (g Gap) belongsToNext(from, to smr.Time) bool { return g.To > to && to-g.From < g.From-from }
+// IsUnfinished reports whether g, one of the gaps of o, is an outage that had not ended.
+func (o *Outages) IsUnfinished(g Gap) bool { return o.unfinished.Length() > 0 && g == o.unfinished }
+
+// BelongsToNext reports whether g extends past to and starts nearer to to than to from.
+func (g Gap) BelongsToNext(from, to smr.Time) bool { return g.To > to && to-g.From < g.From-from }
 
 // Longest returns the length of the longest gap, or 0 if there was none.
 func (o *Outages) Longest() smr.Time { return o.During(-smr.Never, smr.Never) }
@@ -245,7 +273,7 @@ func (o *Outages) During(from, to smr.Time) smr.Time {
 	var longest smr.Time
 	for _, g := range o.gaps {
 		if g.From < to && g.To > from {
-			if g.belongsToNext(from, to) {
+			if g.BelongsToNext(from, to) {
 				g.To = to
 			}
 			longest = max(longest, g.Length())

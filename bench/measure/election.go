@@ -33,6 +33,10 @@ type ElectionLog struct {
 	Timeout    smr.Time // the maximum election timeout
 	Logs       []*EventLog
 	Faults     []Fault // in the order in which they were injected
+	// Voters is the history of the voters, in order of time, and replaces Q1 and Q2. If it is nil, all
+	// Members vote throughout.
+	Voters    []Voters
+	Handovers []Handover // in order of time
 	// FirstAcks maps each term or ballot to the time at which a client first received an
 	// acknowledgement for a command that its leader proposed.
 	FirstAcks map[uint64]smr.Time
@@ -43,6 +47,7 @@ type ElectionLog struct {
 type Election struct {
 	Crash       *int64     // the time from which the failover is measured; nil if no fault caused it
 	Fault       *Fault     // the fault that caused it, or nil
+	Handover    *Handover  // the operation that caused it, or nil
 	Detected    *int64     // the first election timeout
 	Elected     *int64     // the final leader won a majority
 	Announced   *int64     // every survivor had heard from it or from a later leader
@@ -112,13 +117,13 @@ func (l *ElectionLog) Elections() (out []Election) {
 		if i+1 < len(r.leaders) {
 			next = r.leaders[i+1].Time
 		}
-		if open.fault == nil && leader.Time >= r.end {
-			break // an election without a fault counts only within the measured period
+		if open.fault == nil && open.handover == nil && leader.Time >= r.end {
+			break // an election without a cause counts only within the measured period
 		}
 		lost := r.lossOf(leader, next)
 		announced := r.announced(leader, open.start)
 		_, served := r.firstAck(leader.Term)
-		established := r.service.serves(leader.by, leader.Time) && (announced < smr.Never && announced <= next || lost != nil && lost.removed)
+		established := r.service.serves(leader.by, leader.Time) && (announced < smr.Never && announced <= next || lost != nil && (lost.removed || lost.handover != nil))
 		if !served && !established && lost != nil {
 			continue
 		}
@@ -150,6 +155,8 @@ type loss struct {
 	after   smr.Time // when the lost leader was elected
 	fault   *Fault   // the cause, or nil
 	removed bool     // the fault took the leader out of service
+
+	handover *Handover // the cause, if the loss was planned
 }
 
 // lossOf returns how leader was lost, given that the next leader was elected at next. It returns nil
@@ -176,8 +183,11 @@ func (r *reader) lossOf(leader observation, next smr.Time) *loss {
 	if at < r.end && ended <= now {
 		impairment = r.service.impairment(leader.by, from, now)
 	}
-	switch {
-	case removal != nil && (impairment == nil || impairment.At < ended) && leader.Time < r.end:
+	removed := removal != nil && (impairment == nil || impairment.At < ended) && leader.Time < r.end
+	switch planned := r.handover(leader, at, next); {
+	case planned != nil && (!removed || ended <= planned.At):
+		l.handover, l.start = planned, max(planned.At, r.firstSign(leader.Time, at))
+	case removed:
 		l.fault, l.removed, l.start = removal, true, max(removal.At, leader.Time)
 	case impairment != nil:
 		l.fault, l.start = impairment, max(impairment.At, leader.Time, r.firstSign(leader.Time, at)-r.Timeout)
@@ -216,7 +226,7 @@ func (r *reader) between(from, to smr.Time) []observation {
 // begun returns the election that followed l, with the timeouts and campaigns before to. If the
 // election has a final leader, won is its term, and otherwise 0.
 func (r *reader) begun(l *loss, to smr.Time, won uint64) Election {
-	e := Election{Fault: l.fault}
+	e := Election{Fault: l.fault, Handover: l.handover}
 	if l.fault != nil {
 		e.Crash = r.instant(l.start)
 	}

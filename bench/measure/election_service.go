@@ -35,9 +35,10 @@ type service struct {
 	spans []span // in order of time; the first has no faults
 }
 
-// span is a time in which no fault starts or ends.
+// span is a time in which no fault starts or ends, and the voters do not change.
 type span struct {
 	from   smr.Time
+	voters *Voters
 	faults []*Fault // in force, in the order of their start
 	state  *state   // computed on first use
 }
@@ -54,9 +55,19 @@ func newService(l *ElectionLog) *service {
 		f := &l.Faults[i]
 		waiting, changes = append(waiting, f), append(changes, f.At, f.end())
 	}
+	history := l.Voters
+	if history == nil {
+		history = []Voters{{Q1: l.Q1, Q2: l.Q2}}
+		for _, id := range l.Members {
+			history[0].Set.Add(int(id) - 1)
+		}
+	}
+	for _, v := range history[1:] {
+		changes = append(changes, v.From)
+	}
 	slices.SortStableFunc(waiting, func(a, b *Fault) int { return cmp.Compare(a.At, b.At) })
 	slices.Sort(changes)
-	s := &service{log: l, spans: []span{{from: -smr.Never}}}
+	s := &service{log: l, spans: []span{{from: -smr.Never, voters: &history[0]}}}
 	var active []*Fault
 	for _, t := range slices.Compact(changes) {
 		if t == smr.Never {
@@ -67,7 +78,7 @@ func newService(l *ElectionLog) *service {
 			active = append(active, waiting[0])
 		}
 		active = slices.DeleteFunc(active, func(f *Fault) bool { return f.end() <= t })
-		s.spans = append(s.spans, span{from: t, faults: active})
+		s.spans = append(s.spans, span{from: t, voters: VotersAt(history, t), faults: active})
 	}
 	return s
 }
@@ -76,9 +87,12 @@ func newService(l *ElectionLog) *service {
 func (f *Fault) end() smr.Time { return max(f.Until, f.At+1) }
 
 // evaluate returns the effect of faults. With worst set, what is impaired counts as disabled.
-func (s *service) evaluate(faults []*Fault, worst bool) *state {
+func (s *service) evaluate(voters *Voters, faults []*Fault, worst bool) *state {
 	n := len(s.log.Members)
 	st := &state{down: make([]bool, n), disqualified: make([]bool, n), serves: make([]bool, n)}
+	for i, id := range s.log.Members {
+		st.disqualified[i] = !voters.Has(id)
+	}
 	cut := make([]bool, n*n)
 	for _, f := range faults {
 		if f.Kind == Impairs && !worst {
@@ -103,7 +117,7 @@ func (s *service) evaluate(faults []*Fault, worst bool) *state {
 				reached++
 			}
 		}
-		st.serves[a] = !st.down[a] && reached >= s.log.Q2
+		st.serves[a] = !st.down[a] && reached >= voters.Q2
 	}
 	return st
 }
@@ -118,7 +132,7 @@ func (s *service) find(t smr.Time) int {
 // in returns the state during span i.
 func (s *service) in(i int) *state {
 	if s.spans[i].state == nil {
-		s.spans[i].state = s.evaluate(s.spans[i].faults, false)
+		s.spans[i].state = s.evaluate(s.spans[i].voters, s.spans[i].faults, false)
 	}
 	return s.spans[i].state
 }
@@ -126,13 +140,18 @@ func (s *service) in(i int) *state {
 // serves reports whether a replica is in service at t.
 func (s *service) serves(id smr.NodeID, t smr.Time) bool { return s.in(s.find(t)).serves[s.index(id)] }
 
-// anyone reports whether any replica is in service at t.
-func (s *service) anyone(t smr.Time) bool { return slices.Contains(s.in(s.find(t)).serves, true) }
+// votes reports whether a replica is in the set of voters at t.
+func (s *service) votes(id smr.NodeID, t smr.Time) bool { return s.spans[s.find(t)].voters.Has(id) }
 
-// takesPart reports whether a replica counts in an election at t: it is in service, or it is running
-// and no replica is in service.
+// anyone reports whether any voter is in service at t.
+func (s *service) anyone(t smr.Time) bool {
+	return slices.ContainsFunc(s.log.Members, func(id smr.NodeID) bool { return s.votes(id, t) && s.serves(id, t) })
+}
+
+// takesPart reports whether a replica counts in an election at t: it is a voter that is in service,
+// or that is running while no voter is in service.
 func (s *service) takesPart(id smr.NodeID, t smr.Time) bool {
-	return s.serves(id, t) || !s.in(s.find(t)).down[s.index(id)] && !s.anyone(t)
+	return s.votes(id, t) && (s.serves(id, t) || !s.in(s.find(t)).down[s.index(id)] && !s.anyone(t))
 }
 
 // leaves returns the first time in [from, to) at which a replica does not take part, or else to.
@@ -172,7 +191,7 @@ func (s *service) removal(id smr.NodeID, from, to smr.Time) (cause *Fault, ended
 	}
 	faults := s.spans[i].faults
 	for k, f := range faults {
-		if !s.evaluate(faults[:k+1], false).serves[node] {
+		if !s.evaluate(s.spans[i].voters, faults[:k+1], false).serves[node] {
 			return f, ended
 		}
 	}
@@ -184,8 +203,8 @@ func (s *service) removal(id smr.NodeID, from, to smr.Time) (cause *Fault, ended
 // that completes the faults before it.
 func (s *service) impairment(id smr.NodeID, from, to smr.Time) (latest *Fault) {
 	node := s.index(id)
-	survives := func(faults []*Fault) bool { return s.evaluate(faults, true).serves[node] }
 	for _, sp := range s.spans[s.find(from) : s.find(to)+1] {
+		survives := func(faults []*Fault) bool { return s.evaluate(sp.voters, faults, true).serves[node] }
 		for k, f := range sp.faults {
 			if latest != nil && f.At <= latest.At {
 				continue
@@ -216,5 +235,5 @@ func (s *service) undisturbed(t smr.Time) bool {
 			voters++
 		}
 	}
-	return voters >= max(s.log.Q1, s.log.Q2)
+	return voters >= max(s.spans[i].voters.Q1, s.spans[i].voters.Q2)
 }

@@ -57,7 +57,7 @@ func Corrected(name string, since int) bool {
 		return since < 3 && statistic != "split_votes"
 	case "throughput", "goodput", "commit":
 		return since < 1
-	case "read", "write", "staleness":
+	case "read", "write", "staleness", "operation":
 		return false
 	}
 	return since < 1 && strings.HasPrefix(statistic, "p")
@@ -73,6 +73,9 @@ var keys = []string{
 	"messages/commit", "wire_bytes/commit", "log_bytes/commit", "allocs/commit", "cpu/commit",
 }
 
+// operationKeys are key metrics too. Only runs with operations have them.
+var operationKeys = []string{"operation.not_done", "operation.duration", "operation.catch_up", "operation.pause", "operation.p99_during"}
+
 // keysWithReads replaces keys for workloads with reads. A percentile over reads and writes together
 // describes neither, and the number of commits depends on the read mode.
 var keysWithReads = []string{
@@ -85,6 +88,9 @@ func IsKey(name string) bool { return IsKeyFor(name, false) || IsKeyFor(name, tr
 
 // IsKeyFor is like [IsKey] for a workload with or without reads.
 func IsKeyFor(name string, reads bool) bool {
+	if slices.Contains(operationKeys, name) {
+		return true
+	}
 	if reads {
 		return slices.Contains(keysWithReads, name)
 	}
@@ -96,6 +102,7 @@ var sideBySide = []string{
 	"throughput", "throughput/floor", "response.p50", "response.p99", "response.p99.9", "response.max", "commit.p50", "commit.p99",
 	"unavailable", "election.detected", "election.elected", "election.first_commit", "messages/commit", "wire_bytes/commit",
 	"read.p50", "read.p99", "write.p50", "write.p99", "read.unavailable", "write.unavailable", "stale_reads", "staleness.max", "messages/op",
+	"operation.not_done", "operation.duration", "operation.pause", "operation.p99_during",
 }
 
 // SideBySide returns the metrics shown in the table that compares the runs of one file, in registry
@@ -168,10 +175,20 @@ var registry = func() []Metric {
 	spread("election.unavailable", "longest interval around the fault in which clients were waiting but no command was acknowledged")
 	perCommit := ", summed over all replicas, per distinct command committed."
 	perOperation := " per acknowledged read or write, in a workload with reads."
+	worst := " It is the highest value over the transfers and membership changes of the run that have one, and a lower bound if any of them is not done."
 	return append(m,
 		Metric{"election.rounds", Count, Lower, true, "Mean number of terms or ballots with a campaign per election, over the failovers that faults caused."},
 		Metric{"election.split_votes", Count, Lower, true, "Fraction of the trials of consbench elections in which the first term or ballot did not elect the final leader."},
-		Metric{"needless_elections", Count, Lower, true, "Leaders elected although no fault had removed or impaired the previous leader or its quorum, per hour of the measured period."},
+		Metric{"needless_elections", Count, Lower, true, "Leaders elected although no fault had removed or impaired the previous leader or its quorum, per hour of the measured period. Planned handovers do not count."},
+		Metric{"operation.not_done", Count, Lower, true, "Transfers and membership changes that failed, did not finish or did not start in the measured period."},
+		Metric{"operation.duration", Nanoseconds, Lower, true, "Time from the start of an operation until the leader saw it complete. An operation that is not done counts with the rest of the measured period." + worst},
+		Metric{"operation.catch_up", Nanoseconds, Lower, true, "Time from the start of an operation until its learner had caught up with the leader." + worst},
+		Metric{"operation.catch_up_bytes", Bytes, Lower, true, "Bytes that a learner received from other replicas until it had caught up." + worst},
+		Metric{"operation.pause", Nanoseconds, Lower, true, "Longest interval during an operation in which clients were waiting but no command was acknowledged. In a workload with reads, it is the longer of the intervals for reads and for writes." + worst},
+		Metric{"operation.p99_before", Nanoseconds, Lower, true, "99th percentile of the response time between the last fault, election or operation and the start of an operation. It needs 1,000 commands." + worst},
+		Metric{"operation.p99_during", Nanoseconds, Lower, true, "99th percentile of the response time of the commands that were waiting at any time during an operation. It needs 1,000 commands." + worst},
+		Metric{"operation.p99_ratio", Count, Lower, true, "The p99 during an operation divided by the p99 before it." + worst},
+		Metric{"operation.max_during", Nanoseconds, Lower, true, "Longest response time of the commands that were waiting at any time during an operation." + worst},
 		Metric{"messages/commit", Count, Lower, true, "Replication and election messages" + perCommit},
 		Metric{"heartbeats/commit", Count, Lower, true, "Heartbeat messages" + perCommit},
 		Metric{"catch_up/commit", Count, Lower, true, "Catch-up messages, including snapshot chunks" + perCommit},

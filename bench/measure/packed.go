@@ -23,8 +23,9 @@ type (
 func (a *Availability) Append(dst []byte) []byte {
 	dst = packed.Append(dst, packedAvailability{a.last, a.opened, a.since, a.dropped, a.asking, a.first})
 	dst = packed.AppendList(dst, a.more)
-	kept, more := make([]packedQuiet, len(a.kept)), []Gap(nil)
-	for i, q := range a.kept {
+	stored := a.stored()
+	kept, more := make([]packedQuiet, len(stored)), []Gap(nil)
+	for i, q := range stored {
 		kept[i] = packedQuiet{q.Gap, q.first, uint32(len(q.more))}
 		more = append(more, q.more...)
 	}

@@ -8,6 +8,9 @@ type Election struct {
 	Crash *int64 `json:"crash_ns"`
 	// Fault is the index in [Run.Faults] of the fault that caused the election. Older files omit it.
 	Fault *int `json:"fault,omitempty"`
+	// Operation is the index in [Run.Operations] of the transfer or removal that caused the election. Such
+	// an election is a planned handover, and has neither Crash nor Fault.
+	Operation *int `json:"operation,omitempty"`
 
 	Detected    *int64 `json:"detected_ns"`
 	Elected     *int64 `json:"elected_ns"`

@@ -231,7 +231,7 @@ func (r *Run) validate(path string) error {
 			return wrong(path+"."+f.name, "%g must not be negative", f.value)
 		}
 	}
-	return nil
+	return r.validateOperations(path)
 }
 
 type field struct {

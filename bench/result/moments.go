@@ -1,11 +1,16 @@
 package result
 
-// Outage returns the start time of the fault that caused the longest unavailability, and the length
-// of that unavailability, in nanoseconds. If no fault caused any, it returns [Run.Slowest].
+// Outage returns the start time of the fault or operation that caused the longest unavailability, and
+// the length of that unavailability, in nanoseconds. If none caused any, it returns [Run.Slowest].
 func (r *Run) Outage() (at, length int64) {
 	for i := range r.Faults {
 		if f := &r.Faults[i]; f.Unavailable > length {
 			at, length = f.At, f.Unavailable
+		}
+	}
+	for i := range r.Operations {
+		if o := &r.Operations[i]; o.Pause != nil && *o.Pause > length {
+			at, length = o.Start(), *o.Pause
 		}
 	}
 	if length == 0 {

@@ -1,5 +1,7 @@
 package result
 
+import "fmt"
+
 // Operation is one occurrence of a scheduled leadership transfer or membership change. Times are in
 // nanoseconds since the start of the measured period.
 type Operation struct {
@@ -17,6 +19,59 @@ type Operation struct {
 
 	CatchUp *CatchUp           `json:"catch_up,omitempty"` // nil unless a learner had to catch up
 	Changes []MembershipChange `json:"changes,omitempty"`  // the memberships that it put in force, in order
+
+	// The remaining fields say what the clients saw. They are nil if the operation never started, or if
+	// the run had no commands.
+	Pause        *int64  `json:"pause_ns,omitempty"`       // longest time in which clients were waiting but nothing was acknowledged
+	PauseAtLeast bool    `json:"pause_at_least,omitempty"` // the operation or the pause had not ended
+	Before       *Window `json:"before,omitempty"`         // commands that were due and answered in the undisturbed time before it
+	During       *Window `json:"during,omitempty"`         // commands that were waiting at any time during it
+}
+
+// Name describes the operation in a few words, such as "replace n2 with n4".
+func (o *Operation) Name() string {
+	name := o.Action + " "
+	if o.Action == "transfer" {
+		name += "to "
+	}
+	switch {
+	case o.Node == 0:
+		return name + o.Role
+	case o.With != 0:
+		return fmt.Sprintf("%sn%d with n%d", name, o.Node, o.With)
+	}
+	return fmt.Sprintf("%sn%d", name, o.Node)
+}
+
+// Start returns when the operation started or, if it never did, when it was due.
+func (o *Operation) Start() int64 {
+	if o.At == nil {
+		return o.Intended
+	}
+	return *o.At
+}
+
+// OperationsNotDone returns the number of operations that failed, did not finish or did not start.
+func (r *Run) OperationsNotDone() (n int) {
+	for i := range r.Operations {
+		if r.Operations[i].Status != OperationDone {
+			n++
+		}
+	}
+	return n
+}
+
+// Window summarises the response times of the commands before or during an [Operation].
+type Window struct {
+	From  int64  `json:"from_ns"`
+	Until int64  `json:"until_ns"`
+	Count uint64 `json:"count"`  // the commands on which the figures rest
+	P99   *int64 `json:"p99_ns"` // null if Count is below 1000
+	Max   *int64 `json:"max_ns"` // null if Count is 0; a lower bound if Sampled or Unanswered is set
+
+	Sampled    bool   `json:"sampled,omitempty"`      // the commands are a random sample of those in the window
+	Unanswered uint64 `json:"unanswered,omitempty"`   // the part of Count that counts with the time it had waited
+	P99AtLeast bool   `json:"p99_at_least,omitempty"` // unanswered commands make P99 a lower bound
 }
 
 // OperationStatus says how an [Operation] ended.

@@ -83,7 +83,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 		},
 		Series:      r.intervals(length, &ledger),
 		Faults:      r.faultRecords(outages),
-		Operations:  r.Operations,
+		Operations:  slices.Clone(r.Operations),
 		Elections:   []result.Election{},
 		Unavailable: int64(outages.Longest()),
 		Regions:     r.regions,
@@ -96,9 +96,11 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 		run.Throughput = float64(ledger.Throughput) / seconds
 		run.Goodput = float64(ledger.Goodput) / seconds
 	}
-	stalls := cmp.Or(r.readsAndWrites(run), outages) // reads can succeed while nothing is committed
+	ofReads, ofWrites := r.readsAndWrites(run)
+	stalls := cmp.Or(ofWrites, outages) // reads can succeed while nothing is committed
 	run.Livelocks = r.livelocks(stalls)
 	r.failovers(run, ledger.Terms)
+	r.operations(run, slices.Compact([]*measure.Outages{cmp.Or(ofReads, outages), outages, stalls}))
 	if run.Reads != nil && !r.Config.ReadMode.OutsideLog() && !r.External {
 		totals.Commits += run.Reads.Acknowledged // the state machine cannot tell a read from its retries
 	}
@@ -121,6 +123,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	}
 	run.Warnings = append(r.warnings(run, &ledger), r.hungDisks(stalls)...)
 	run.Warnings = append(run.Warnings, r.droppedEvents()...)
+	run.Warnings = append(run.Warnings, operationWarnings(run)...)
 	run.Wall = int64(time.Since(r.Started))
 	return run
 }

@@ -30,6 +30,9 @@ func (r *Run) failovers(run *result.Run, terms []client.FirstCommit) {
 		if e.Fault != nil && e.Fault.ID != notInjected {
 			stored.Fault = &e.Fault.ID
 		}
+		if e.Handover != nil {
+			stored.Operation = &e.Handover.ID
+		}
 		run.Elections = append(run.Elections, stored)
 	}
 	run.Distributions = r.distributions(elections, run)
@@ -48,9 +51,8 @@ func (r *Run) droppedEvents() []string {
 func (r *Run) electionLog(terms []client.FirstCommit) *measure.ElectionLog {
 	log := &measure.ElectionLog{
 		Start: r.From, End: r.To, Members: cluster.Members(len(r.Replicas)), Timeout: smr.Time(r.Config.ElectionMax),
-		Logs: r.Outcome.Elections, FirstAcks: make(map[uint64]smr.Time),
+		Logs: r.Outcome.Elections, FirstAcks: make(map[uint64]smr.Time), Voters: r.memberships(), Handovers: r.handovers(),
 	}
-	log.Q1, log.Q2 = r.Config.Quorums()
 	for _, t := range terms { // each worker has its own
 		if at, ok := log.FirstAcks[t.Term]; !ok || t.At < at {
 			log.FirstAcks[t.Term] = t.At

@@ -120,8 +120,8 @@ func (r *Run) hub(gap measure.Gap, writing bool) smr.NodeID {
 			down[s.Node] = true
 		}
 	}
-	q1, q2 := r.Config.Quorums()
-	members := cluster.Members(len(r.Replicas))
+	voters := measure.VotersAt(r.memberships(), r.From+at)
+	members := slices.DeleteFunc(cluster.Members(len(r.Replicas)), func(id smr.NodeID) bool { return !voters.Has(id) })
 	i := slices.IndexFunc(members, func(id smr.NodeID) bool {
 		reached := 0
 		for _, other := range members {
@@ -129,7 +129,7 @@ func (r *Run) hub(gap measure.Gap, writing bool) smr.NodeID {
 				reached++
 			}
 		}
-		return reached >= max(q1, q2)
+		return reached >= max(voters.Q1, voters.Q2)
 	})
 	if i < 0 {
 		return smr.None

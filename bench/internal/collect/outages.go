@@ -74,7 +74,8 @@ func (r *Run) outagesIn(seen observation, length smr.Time) *measure.Outages {
 // only the result of starting the period with no commands in flight.
 func (r *Run) startedNormally(first smr.Time) bool {
 	faults := r.injected()
-	return !r.Config.Cold && first <= smr.Time(r.Config.ElectionMax) && (len(faults) == 0 || smr.Time(faults[0].Record.At) >= first)
+	return !r.Config.Cold && first <= smr.Time(r.Config.ElectionMax) && (len(faults) == 0 || smr.Time(faults[0].Record.At) >= first) &&
+		(len(r.Operations) == 0 || smr.Time(r.Operations[0].Start()) >= first)
 }
 
 // endedByHealing reports whether last, the gap that was open at the end of the period, may have ended

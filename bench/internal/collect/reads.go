@@ -10,11 +10,11 @@ import (
 )
 
 // readsAndWrites adds the separate results for reads and writes to run and to its regions, if the
-// workload has reads. If it also has writes, it returns their outages.
-func (r *Run) readsAndWrites(run *result.Run) (ofWrites *measure.Outages) {
+// workload has reads. It returns the outages of each kind that has separate results.
+func (r *Run) readsAndWrites(run *result.Run) (ofReads, ofWrites *measure.Outages) {
 	records := r.Clients.Records()
 	if len(records) == 0 || records[0].Kinds == nil {
-		return nil
+		return nil, nil
 	}
 	// The probe of an external cluster writes, unless the workload only reads.
 	readProbe, writeProbe := r.Outcome.Service.Probe, r.Outcome.Service.Probe
@@ -22,7 +22,7 @@ func (r *Run) readsAndWrites(run *result.Run) (ofWrites *measure.Outages) {
 		readProbe = nil
 	}
 	reads := func(w *client.Record) *client.Kind { return &w.Kinds.Read }
-	run.Reads, run.Latency.Read, _ = r.kind(records, reads, readProbe)
+	run.Reads, run.Latency.Read, ofReads = r.kind(records, reads, readProbe)
 	for i := range run.Regions {
 		run.Regions[i].Reads, run.Regions[i].Read, _ = r.kind(records[i:i+1], reads, nil)
 	}
@@ -30,14 +30,14 @@ func (r *Run) readsAndWrites(run *result.Run) (ofWrites *measure.Outages) {
 		run.Staleness = &result.Staleness{Stale: s.Stale, Age: latency(s.Age), AtLeast: s.AtLeast, Sampled: s.Sampled}
 	}
 	if !r.Config.Operations().HasWrites() {
-		return nil
+		return ofReads, nil
 	}
 	writes := func(w *client.Record) *client.Kind { return &w.Kinds.Write }
 	run.Writes, run.Latency.Write, ofWrites = r.kind(records, writes, writeProbe)
 	for i := range run.Regions {
 		run.Regions[i].Writes, run.Regions[i].Write, _ = r.kind(records[i:i+1], writes, nil)
 	}
-	return ofWrites
+	return ofReads, ofWrites
 }
 
 // kind returns the results, the response times and the outages of one kind of operation, over the

@@ -33,7 +33,7 @@ func (r *Run) reading() *result.Reading {
 		out.Replay += int64(s.Spent.Replay)
 		out.Sync += int64(s.Spent.Sync)
 	}
-	for id := smr.NodeID(1); int(id) <= r.Config.Nodes; id++ {
+	for id := smr.NodeID(1); int(id) <= len(r.Replicas); id++ {
 		bytes, took, err := wal.ReadCold(filepath.Join(r.Logs, id.String()), readMost)
 		if err != nil || bytes < readLeast || took < time.Microsecond {
 			continue // what a fault has left may be anything
@@ -55,7 +55,7 @@ func (r *Run) storage(commands uint64) *result.Storage {
 	if syncs := r.Outcome.Syncs; syncs != nil {
 		s.Sync, s.Records, s.Bytes = latency(syncs.Took), batching(syncs.Records), batching(syncs.Bytes)
 		if n := syncs.Took.Count(); n > 0 {
-			s.Commands = float64(commands) * float64(r.Config.Nodes) / float64(n)
+			s.Commands = float64(commands) * r.meanMembers() / float64(n)
 		}
 	}
 	if len(r.SyncFloor) > 0 {

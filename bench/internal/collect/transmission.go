@@ -148,7 +148,7 @@ func (r *Run) longCommands(run *result.Run) string {
 func (r *Run) routeBefore(e *result.Election) (route, bool) {
 	p := route{c: r.Config, link: r.Config.Bandwidth}
 	switch {
-	case e.Initial:
+	case e.Initial, e.Operation != nil:
 		return p, false
 	case e.Fault != nil:
 		f := r.Faults[*e.Fault].Action.Fault

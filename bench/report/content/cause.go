@@ -96,10 +96,12 @@ var waits = map[string]string{
 	"write.unavailable":         "longest write outage",
 	"election.first_commit":     "median failover time",
 	"election.first_commit.p99": "p99 failover time",
+	"operation.pause":           "longest pause during an operation",
 }
 
-// lostCommands describes the commands that each metric of failed commands counts.
-var lostCommands = map[string]string{"unknown": "commands with an unknown outcome", "refused": "refused commands", "timed_out": "commands that were never sent"}
+// lostCommands describes what each metric of failed commands or operations counts.
+var lostCommands = map[string]string{"unknown": "commands with an unknown outcome", "refused": "refused commands", "timed_out": "commands that were never sent",
+	"operation.not_done": "operations that did not complete"}
 
 // GateHarm returns one sentence about the greatest harm to users that a gate found or an update accepted.
 // It returns "" if every run was correct and no row failed or changed.

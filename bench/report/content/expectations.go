@@ -11,7 +11,10 @@ import (
 	"github.com/consbench/consbench/bench/result"
 )
 
-func expectations(list []result.Expectation) []doc.Block {
+// expectations returns the outcome of the scenario's expectations. The figures of a run that is not
+// correct prove nothing, so they meet no expectation.
+func expectations(file *result.File) []doc.Block {
+	list := file.Expectations
 	if len(list) == 0 {
 		return nil
 	}
@@ -20,13 +23,16 @@ func expectations(list []result.Expectation) []doc.Block {
 	if several {
 		t.Columns = append(t.Columns, doc.Column{Name: "seed", Optional: 1})
 	}
-	missed := 0
+	missed, void := 0, 0
 	for i := range list {
 		x := &list[i]
 		first := doc.Cell{Text: "met", Tone: doc.Good}
 		if !x.Met {
 			missed++
 			first = doc.Cell{Text: "MISSED", Tone: doc.Bad}
+		} else if slices.ContainsFunc(file.Runs, func(r result.Run) bool { return r.Protocol == x.Protocol && r.Seed == x.Seed && failedVerdict(&r) }) {
+			void++
+			first = doc.Cell{Text: "not valid", Tone: doc.Bad}
 		}
 		row := []doc.Cell{first, doc.Words(x.Protocol), doc.Words(x.Threshold), doc.Words(Found(x))}
 		if several {
@@ -36,6 +42,7 @@ func expectations(list []result.Expectation) []doc.Block {
 	}
 	f := doc.Fact{Label: "Expected", Tone: doc.Bad}
 	switch n := len(list); {
+	case missed == 0 && void > 0:
 	case missed == 0 && n == 1:
 		f.Tone, f.Items = doc.Good, []string{"the expectation was met"}
 	case missed == 0:
@@ -47,13 +54,21 @@ func expectations(list []result.Expectation) []doc.Block {
 	default:
 		f.Items = []string{fmt.Sprintf("%d of %d expectations were missed", missed, n)}
 	}
+	if void > 0 {
+		f.Items = append(f.Items, fmt.Sprintf("%d of %s cannot be judged, because a run did not pass the correctness checks", void, doc.Plural(len(list), "expectation")))
+	}
 	return []doc.Block{doc.Facts{f}, t}
 }
+
+// failedVerdict reports whether the correctness checks of a run ran and did not all pass.
+func failedVerdict(r *result.Run) bool { return !r.Verdict.Correct && len(r.Verdict.Checks) > 0 }
 
 // Found formats the measured value of an expectation, or explains why there is none.
 func Found(x *result.Expectation) string {
 	switch {
-	case x.Value == nil && strings.Contains(x.Metric, ".p"): // a quantile
+	case x.Value == nil && strings.HasPrefix(x.Metric, "operation.p99"):
+		return "no operation had 1,000 samples"
+	case x.Value == nil && strings.Contains(x.Metric, ".p") && x.Metric != "operation.pause": // a quantile
 		return "too few samples; run longer"
 	case x.Value == nil:
 		return "not measured in this run"

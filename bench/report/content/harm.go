@@ -64,17 +64,21 @@ func concernOf(metric string, value float64) concern {
 	switch metric {
 	case "run":
 		return missingRun
-	case "unavailable", "read.unavailable", "write.unavailable":
+	case "unavailable", "read.unavailable", "write.unavailable", "operation.pause":
 		if value >= shortestOutage {
 			return outage
 		}
 	case "election.first_commit", "election.first_commit.p99":
 		return failover
+	case "operation.not_done":
+		return outage
+	case "operation.duration":
+		return failover
 	case "unknown", "refused", "timed_out":
 		return failedCommands
 	case "throughput":
 		return throughputLoss
-	case "response.p50", "response.p90", "response.p99", "read.p50", "read.p99", "write.p50", "write.p99":
+	case "response.p50", "response.p90", "response.p99", "read.p50", "read.p99", "write.p50", "write.p99", "operation.p99_during":
 		return responseTime
 	}
 	if strings.HasSuffix(metric, "/op") || strings.HasSuffix(metric, "/commit") && metric != "heartbeats/commit" { // heartbeats follow the clock, not the commits

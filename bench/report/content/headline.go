@@ -16,7 +16,11 @@ import (
 func headline(c *config.Config, r *result.Run) (parts []condition) {
 	add := func(t topic, text string) { parts = append(parts, condition{t, text}) }
 	add(aboutProtocol, r.Protocol)
-	add(aboutOther, doc.Plural(r.Nodes, "node"))
+	if c.Layout().Changes {
+		add(aboutOther, doc.Plural(r.Nodes, "node")+" at first")
+	} else {
+		add(aboutOther, doc.Plural(r.Nodes, "node"))
+	}
 	if q1, q2 := c.Quorums(); c.Q1 != 0 || c.Q2 != 0 {
 		add(aboutOther, fmt.Sprintf("q1 %d q2 %d", q1, q2))
 	}

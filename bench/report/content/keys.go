@@ -50,7 +50,7 @@ func keysOfRuns(runs []namedRun) *doc.Table {
 			names = []string{"throughput", "read.p50", "write.p50", "read.unavailable", "write.unavailable"}
 		}
 	}
-	for _, name := range names {
+	for _, name := range append(names, "operation.duration", "operation.pause") {
 		m, err := measure.Find(name)
 		if err != nil {
 			continue
@@ -119,7 +119,7 @@ func keysOfComparison(c *result.Comparison) *doc.Table {
 		k.Rows = append(k.Rows, []doc.Cell{doc.Words(c.Sides[i].Name + " (" + result.Letter(i) + ")")})
 	}
 	outages := false
-	for _, name := range []string{"throughput", "response.p50", "response.p99", "read.p50", "read.p99", "write.p50", "write.p99", "election.unavailable", "unavailable"} {
+	for _, name := range []string{"throughput", "response.p50", "response.p99", "read.p50", "read.p99", "write.p50", "write.p99", "election.unavailable", "unavailable", "operation.duration", "operation.pause"} {
 		m, err := measure.Find(name)
 		if err != nil || name == "unavailable" && outages {
 			continue

@@ -49,7 +49,7 @@ func Run(f *result.File, rerun []string) (*doc.Document, error) {
 	if w := warningsOfRuns(runs); repeated && len(w) > 0 {
 		sum.Add(w)
 	}
-	sum.Add(expectations(f.Expectations)...)
+	sum.Add(expectations(f)...)
 	sum.Add(environmentFacts(&f.Environment, rerun))
 	d.Sections = append(d.Sections, sum)
 	return d, nil
@@ -70,6 +70,7 @@ func runsOpening(files []RunFile, runs []namedRun) doc.Section {
 		alarms = append(alarms, "The results of "+someOf(void[1:], runs)+" are not valid either.")
 	}
 	alarms = append(alarms, safetyAlarms(runs)...)
+	alarms = append(alarms, operationAlarms(runs)...)
 	for _, f := range missed(files) {
 		alarms = append(alarms, "The scenario missed "+f.Items[0]+".")
 	}
@@ -119,6 +120,7 @@ func run(c *config.Config, e *result.Environment, r *result.Run) doc.Section {
 		s.Add(histogram(&r.Latency.Response))
 	}
 	s.Add(regions(r), generators(r))
+	s.Add(operationBlocks(r)...)
 	s.Add(faults(r)...)
 	s.Add(endpoints(r)...)
 	if leaders := leaderMoves(c, r); len(leaders) > 0 {
@@ -231,7 +233,7 @@ func latency(c *config.Config, r *result.Run) (out []doc.Block) {
 	if n := r.Latency.Response.Unanswered; n > 0 {
 		out = append(out, doc.Note("> marks a lower bound: "+unanswered(n)))
 	}
-	if c.Rate == 0 && len(r.Faults) > 0 {
+	if c.Rate == 0 && len(r.Faults)+len(r.Operations) > 0 {
 		out = append(out, doc.Note("closed-loop clients send nothing during an outage, so the quantiles understate the delay that an outage causes; use --rate to keep sending"))
 	}
 	return append(out, notes...)

@@ -65,6 +65,9 @@ func Runs(files []RunFile) (*doc.Document, error) {
 	if safety := safetyFacts(runs); len(safety) > 0 {
 		top.Add(safety)
 	}
+	for _, text := range operationAlarms(runs) {
+		top.Add(doc.Finding(text))
+	}
 	top.Add(opening(findingOfRuns(runs)).Blocks...)
 	for i := range files {
 		if text := conditions(&files[i], len(files) > 1); text != "" {
@@ -87,6 +90,7 @@ func Runs(files []RunFile) (*doc.Document, error) {
 	add("Reads and writes", readsAndWritesOfRuns(runs)...)
 	add("Latency", latencyFigures(runs)...)
 	add("Over time", timeFigures(runs)...)
+	add("Operations", operationsOfRuns(runs)...)
 	add("Failures", failures(runs)...)
 	add("Endpoints", endpointsOfRuns(runs)...)
 	add("Regions", append(regionsOfRuns(runs), roundTripsOfRuns(runs)...)...)
@@ -96,7 +100,7 @@ func Runs(files []RunFile) (*doc.Document, error) {
 		add("Correctness", checks(runs)...)
 	}
 	for i := range files {
-		add("Expectations", expectations(files[i].Expectations)...)
+		add("Expectations", expectations(files[i].File)...)
 	}
 	for i := range runs {
 		d.Sections = append(d.Sections, runDetails(&runs[i]))
@@ -145,7 +149,7 @@ func findingOfRuns(runs []namedRun) (finding, caveat string) {
 	case 0:
 		return "", ""
 	case 1:
-		if finding = findingOfRun(good[0].Run); len(runs) > 1 {
+		if finding = sentences(findingOfRun(good[0].Run), findingOfOperations(good[0].Run)); len(runs) > 1 {
 			finding = good[0].name + ": " + finding
 		}
 		if good[0].Interrupted && !good[0].AbortedInWarmup() {

@@ -34,8 +34,8 @@ func drawable(p *doc.Panel) bool {
 	return slices.ContainsFunc(p.Curves[0].Y, func(y float64) bool { return !math.IsNaN(y) })
 }
 
-// timeline plots throughput, the longest response time and p99 over time, with faults, elections and
-// leaders. It returns nil if the run was too short.
+// timeline plots throughput, the longest response time and p99 over time, with faults, operations,
+// elections, leaders and members. It returns nil if the run was too short.
 func timeline(r *result.Run) *doc.Figure {
 	const enough = 10 // intervals
 	if len(r.Series) < enough || r.Measured <= 0 {
@@ -106,15 +106,25 @@ func timeline(r *result.Run) *doc.Figure {
 		}
 		happened(x.Action, x.At, until, strings.TrimSpace(x.Action+" "+x.Target), when+"; no acknowledgement for "+formatTime(values.Outage(&x)))
 	}
-	for _, e := range r.Elections {
-		if e.Elected != nil {
-			happened("elected", *e.Elected, *e.Elected, fmt.Sprintf("n%d elected at %s", e.Leader, doc.Seconds(*e.Elected)), fmt.Sprintf("term or ballot %d", e.Term))
+	for i := range r.Operations {
+		if o := &r.Operations[i]; o.At != nil {
+			happened("operation", *o.At, max(*o.Until, *o.At+1), o.Name(), "started at "+doc.Seconds(*o.At)+" and "+howItEnded(o))
 		}
 	}
-	f.Extra = len(f.Lanes) == 0 // no faults or elections
+	for _, e := range r.Elections {
+		lane := "elected"
+		if e.Operation != nil {
+			lane = "handover"
+		}
+		if e.Elected != nil {
+			happened(lane, *e.Elected, *e.Elected, fmt.Sprintf("n%d elected at %s", e.Leader, doc.Seconds(*e.Elected)), fmt.Sprintf("term or ballot %d", e.Term))
+		}
+	}
+	f.Extra = len(f.Lanes) == 0 // no faults, operations or elections
 	if !r.Leaderless {
 		f.Lanes = append(f.Lanes, leader)
 	}
+	f.Lanes = append(f.Lanes, memberLanes(r)...)
 	return f
 }
 
@@ -125,14 +135,18 @@ func timeFigures(runs []namedRun) (out []doc.Block) {
 		{Title: "Longest response over time", Caption: "The longest response time of the commands acknowledged in each interval. Gaps are intervals without an acknowledgement."},
 		{Title: "p99 over time", Caption: "The p99 response time of the commands acknowledged in each interval. Gaps are intervals with too few samples."},
 	}
-	events, bounds := false, false
+	shaded, events, bounds, bars := "faults", false, false, false
 	for i := range runs {
 		r := &runs[i]
 		f := timeline(r.Run)
 		if r.Error != "" || f == nil {
 			continue
 		}
-		events = events || len(r.Faults)+len(r.Elections) > 0
+		events = events || len(r.Faults)+len(r.Elections)+len(r.Operations) > 0
+		bars = bars || slices.ContainsFunc(f.Lanes, func(l doc.Lane) bool { return l.Bar })
+		if len(r.Operations) > 0 {
+			shaded = "faults and operations"
+		}
 		bounds = bounds || r.Series[len(r.Series)-1].Unanswered > 0
 		for k, p := range f.Panels {
 			if k > 0 && !drawable(&p) {
@@ -157,7 +171,10 @@ func timeFigures(runs []namedRun) (out []doc.Block) {
 			f.Caption += " All runs have the same scale."
 		}
 		if events {
-			f.Caption += " Shaded areas are faults. A vertical line with a triangle marks the election of a leader."
+			f.Caption += " Shaded areas are " + shaded + ". A vertical line with a triangle marks the election of a leader."
+		}
+		if bars {
+			f.Caption += " The bars show the replicas that joined or left: dark while a voter, and light while a learner."
 		}
 		if slices.ContainsFunc(f.Panels, func(p doc.Panel) bool { return p.Link != "" }) {
 			f.Caption += " Click a point to replay the run from that time."

@@ -177,6 +177,7 @@ type Curve struct {
 type Lane struct {
 	Name  string
 	Spans []Span
+	Bar   bool // its spans are the states of one thing, and are drawn in a row of their own
 }
 
 // Span is one event, from From (inclusive) to To (exclusive). Where both are equal it is an instant.
@@ -185,6 +186,7 @@ type Span struct {
 	Sign     rune   // an optional character that fills the span, such as the leader's number
 	Name     string // the event; it defaults to the name of the lane
 	Text     string // details
+	Faint    bool   // in a bar, it is drawn lighter than the other spans
 }
 
 func (Text) block()    {}

@@ -204,6 +204,8 @@ func runSuite(d *Document, r *result.Run) junitSuite {
 		}
 		if t := one("expected " + x.Threshold); !x.Met {
 			t.Failure = problem("expectation", "expected "+x.Threshold+", found "+content.Found(x))
+		} else if r.Outcome() == result.OutcomeIncorrect {
+			t.Skipped = &junitSkipped{"the run is INCORRECT, so its figures are not valid"}
 		}
 	}
 	switch status(r) {

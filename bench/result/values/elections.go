@@ -28,14 +28,14 @@ func (c Change) At() int64 {
 }
 
 // Changes pairs each fault with the election that it caused, in the order of time.
-// Elections without a fault stand where they happened.
+// Elections without a fault stand where they happened. Planned handovers are left out.
 func Changes(r *result.Run) []Change {
 	byFault := map[int64][]*result.Election{} // by the instant of the fault
 	var out []Change
 	for i := range r.Elections {
 		if e := &r.Elections[i]; e.Crash != nil {
 			byFault[*e.Crash] = append(byFault[*e.Crash], e)
-		} else {
+		} else if e.Operation == nil {
 			out = append(out, Change{Election: e})
 		}
 	}

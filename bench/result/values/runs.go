@@ -64,6 +64,7 @@ var ofRuns = func() map[string]ofRun {
 		"recovery.bytes": recovery(func(took stat.Summary, bytes uint64) float64 { return float64(bytes) / float64(took.Count) }),
 
 		"needless_elections": needless,
+		"operation.not_done": operationsNotDone,
 	}
 	m := map[string]ofRun{"unavailable": unavailable}
 	for name, read := range exactly {
@@ -85,6 +86,9 @@ var ofRuns = func() map[string]ofRun {
 	})
 	for _, phase := range []string{"detected", "elected", "announced", "first_commit", "unavailable"} {
 		spread(m, "election."+phase)
+	}
+	for name, read := range ofOperations {
+		m[name] = worstOperation(read)
 	}
 	m["election.rounds"] = summary("election.rounds", mean)
 	return m
@@ -108,11 +112,12 @@ func unavailable(r *result.Run) (Figure, bool) {
 	return Figure{Value: float64(r.Unavailable), AtLeast: r.UnavailableAtLeast}, r.Commands.Offered > 0
 }
 
-// needless returns the number of elections per hour that replaced a leader without a fault.
+// needless returns the number of elections per hour that replaced a leader without a fault or an
+// operation.
 func needless(r *result.Run) (float64, bool) {
 	n := 0
 	for i := range r.Elections {
-		if e := &r.Elections[i]; e.Crash == nil && !e.Initial && e.Elected != nil && *e.Elected >= 0 {
+		if e := &r.Elections[i]; e.Crash == nil && e.Operation == nil && !e.Initial && e.Elected != nil && *e.Elected >= 0 {
 			n++
 		}
 	}

@@ -96,8 +96,10 @@ func TestRunsHaveEachMetric(t *testing.T) {
 			Crash: &at, Detected: after(1e6), Elected: after(2e6), Announced: after(3e6), FirstCommit: after(4e6), Rounds: 3 + int(i%2),
 		})
 	}
-	r.Faults = append(r.Faults, result.Fault{At: 7, Unavailable: 1})                        // took no leader away
-	r.Elections = append(r.Elections, result.Election{Elected: ptr(int64(9)), Rounds: 100}) // had no fault
+	r.Faults = append(r.Faults, result.Fault{At: 7, Unavailable: 1})                              // took no leader away
+	r.Elections = append(r.Elections, result.Election{Elected: ptr(int64(9)), Rounds: 100})       // had no fault
+	r.Elections = append(r.Elections, result.Election{Elected: ptr(int64(9)), Operation: new(0)}) // was planned
+	r.Operations = []result.Operation{doneOperation()}
 	seen := map[float64]string{}
 	for _, m := range measure.Metrics() {
 		v, known := OfRun(&r, m.Name)

@@ -245,7 +245,7 @@ func (p *plot) draw(c *canvas) {
 		y += 8
 		ys[i].at, ys[i].to = y+panel.height, y
 		panel.draw(c, x, ys[i], len(names) > 0 && !p.legend, noted)
-		y += panel.height + between
+		y += panel.height + panel.bars(c, x, y+panel.height) + between
 	}
 	c.xAxis(x, y-between, x.title)
 	c.H = y - between + 2*row + 12
@@ -310,6 +310,28 @@ func (p *panel) draw(c *canvas, x, y *axis, named, noted bool) {
 		c.labels(ends, x.to, y.to, y.at)
 	}
 	c.close()
+}
+
+// bars draws the lanes that are bars below the panel, which ends at top, and returns their height.
+func (p *panel) bars(c *canvas, x *axis, top float64) (height float64) {
+	const gap, step, thick = 10, 13, 8
+	for _, l := range p.lanes {
+		if !l.Bar {
+			continue
+		}
+		height = max(height, gap)
+		y := top + height
+		c.text("note", "end", x.at-6, y+thick, l.Name)
+		for _, s := range l.Spans {
+			class, from := "flag", x.pos(s.From)
+			if s.Faint {
+				class = "flag faint"
+			}
+			c.marks(class, "M"+u(from)+" "+u(y)+"H"+u(max(x.pos(s.To), from+1.5))+"V"+u(y+thick)+"H"+u(from)+"Z", []string{l.Name + " " + s.Name + ", " + s.Text})
+		}
+		height += step
+	}
+	return height
 }
 
 // happened draws the lanes of a panel behind its curves: what lasted as bands, instants as lines

@@ -74,7 +74,23 @@ func (d *drawing) draw(f *doc.Figure, first bool) (lines []string) {
 	for _, l := range f.Lanes {
 		lines = append(lines, trim(right(d.o.text(l.Name), gutter-2)+"  "+lane(&l, &d.x, d.cols)))
 	}
-	return append(lines, d.legend(f)...)
+	return slices.Concat(lines, d.signs(f), d.legend(f))
+}
+
+// signs returns a line that explains the signs in the bars of a figure, if it has any.
+func (d *drawing) signs(f *doc.Figure) []string {
+	var meanings []string
+	for _, l := range f.Lanes {
+		for _, s := range l.Spans {
+			if text := string(s.Sign) + " " + d.o.text(s.Name); l.Bar && !slices.Contains(meanings, text) {
+				meanings = append(meanings, text)
+			}
+		}
+	}
+	if meanings == nil {
+		return nil
+	}
+	return []string{strings.Repeat(" ", gutter) + strings.Join(meanings, "  ")}
 }
 
 // family is what a curve is called, together with others that have its letter.

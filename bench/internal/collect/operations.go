@@ -1,0 +1,243 @@
+package collect
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// impact derives what the clients saw of the operations of a run. The section "What is measured" of
+// docs/membership.md defines the figures. All times are relative to the start of the measured period.
+type impact struct {
+	run       *result.Run
+	outages   []*measure.Outages // of all commands, and of each kind of command
+	responses *measure.Responses // nil if the workers did not record them
+	ordinary  smr.Time           // a wait for a response of up to this length is no outage
+}
+
+// operations adds the pauses and response times to the operations of run, which must already have its
+// faults and elections.
+func (r *Run) operations(run *result.Run, outages []*measure.Outages) {
+	if len(run.Operations) == 0 || run.Commands.Offered == 0 {
+		return
+	}
+	m := impact{run: run, outages: outages, responses: r.responses()}
+	if shortest := r.seenBy(r.Clients.Records(), r.To-r.From).shortest; shortest != smr.Never {
+		m.ordinary = 2 * shortest
+	}
+	for i := range run.Operations {
+		if run.Operations[i].At != nil {
+			m.measure(i)
+		}
+	}
+}
+
+// measure fills in operation i. The earlier operations must have been measured.
+func (m *impact) measure(i int) {
+	op := &m.run.Operations[i]
+	from, end := smr.Time(*op.At), m.end(i)
+	felt := end // when the last command that the operation may have delayed was answered
+	if m.responses != nil {
+		during := m.responses.Overlapping(from, end)
+		op.Before, op.During, felt = m.before(i), stored(from, end, during), max(end, during.End)
+	}
+	next := m.next(i)
+	var pause smr.Time
+	for _, o := range m.outages {
+		pause = max(pause, o.Resolution)
+		for _, g := range o.Gaps(0) {
+			if part := m.share(i, g, min(felt, next), next); part > 0 {
+				pause, op.PauseAtLeast = max(pause, part), op.PauseAtLeast || o.IsUnfinished(g)
+			}
+		}
+	}
+	op.Pause, op.PauseAtLeast = new(int64(pause)), op.PauseAtLeast || op.Status == result.OperationUnfinished
+}
+
+// end returns when operation i ended. If it moved the leadership, that is no earlier than the first
+// acknowledgement from the new leader.
+func (m *impact) end(i int) smr.Time {
+	end := *m.run.Operations[i].Until
+	for k := range m.run.Elections {
+		if e := &m.run.Elections[k]; e.Operation != nil && *e.Operation == i {
+			end = max(end, recovered(e))
+		}
+	}
+	return smr.Time(end)
+}
+
+// recovered returns when clients were served again after an election, or when observation ended.
+func recovered(e *result.Election) int64 {
+	if e.FirstCommit != nil {
+		return *e.FirstCommit
+	}
+	return *e.Until
+}
+
+// next returns the start of the first operation or fault after operation i, or Never.
+func (m *impact) next(i int) smr.Time {
+	ops, next := m.run.Operations, smr.Never
+	if i+1 < len(ops) && ops[i+1].At != nil {
+		next = smr.Time(*ops[i+1].At)
+	}
+	for _, f := range m.run.Faults {
+		if f.Skipped == "" && f.At >= *ops[i].Until && f.At > *ops[i].At {
+			next = min(next, smr.Time(f.At))
+		}
+	}
+	return next
+}
+
+// share returns the length of the part of a gap that counts for operation i, whose effects can be seen
+// until to. The next operation or fault starts at next.
+func (m *impact) share(i int, g measure.Gap, to, next smr.Time) smr.Time {
+	from := smr.Time(*m.run.Operations[i].At)
+	if g.To <= from {
+		return 0
+	}
+	// The gap that ends with the first acknowledgement after a handover belongs to that handover, even if
+	// distant clients see it only after the next operation has started.
+	own, other := false, false
+	for k := range m.run.Elections {
+		if e := &m.run.Elections[k]; e.Operation != nil && g.From < smr.Time(recovered(e)) && smr.Time(recovered(e)) <= g.To {
+			own, other = own || *e.Operation == i, other || *e.Operation != i
+		}
+	}
+	switch {
+	case own:
+	case other || g.From >= to:
+		return 0
+	case g.BelongsToNext(from, next):
+		g.To = next
+	}
+	if from-g.From > m.ordinary { // the outage began before the operation
+		g.From = from
+	}
+	return g.Length()
+}
+
+// before returns the response times in the undisturbed time before operation i. If that time has too
+// few commands for a p99, the operation shares the window of the previous one.
+func (m *impact) before(i int) *result.Window {
+	at, from := *m.run.Operations[i].At, int64(0)
+	disturbedAt := func(t int64) {
+		if t < at {
+			from = max(from, t)
+		}
+	}
+	for _, f := range m.run.Faults {
+		if f.Skipped == "" {
+			disturbedAt(f.At)
+			if f.Until != nil {
+				disturbedAt(*f.Until)
+			}
+		}
+	}
+	for k := range m.run.Elections {
+		if e := &m.run.Elections[k]; e.Elected != nil && *e.Elected < at {
+			from = max(from, min(recovered(e), at))
+		}
+	}
+	var previous *result.Window
+	if i > 0 && m.run.Operations[i-1].During != nil {
+		previous, from = m.run.Operations[i-1].Before, max(from, min(m.run.Operations[i-1].During.Until, at))
+	}
+	w := stored(smr.Time(from), smr.Time(at), m.responses.Within(smr.Time(from), smr.Time(at)))
+	if w.P99 == nil && previous != nil && previous.P99 != nil {
+		return previous
+	}
+	return w
+}
+
+func stored(from, until smr.Time, w measure.Window) *result.Window {
+	out := &result.Window{From: int64(from), Until: int64(until), Count: w.Count, Sampled: w.Sampled, Unanswered: w.Unanswered}
+	if w.Count > 0 {
+		out.Max = new(int64(w.Max))
+	}
+	if measure.Enough(w.Count, .99) {
+		out.P99, out.P99AtLeast = new(int64(w.P99)), w.P99AtLeast
+	}
+	return out
+}
+
+// operationWarnings warns if operations are not done.
+func operationWarnings(run *result.Run) []string {
+	i := slices.IndexFunc(run.Operations, func(o result.Operation) bool { return o.Status != result.OperationDone })
+	if i < 0 {
+		return nil
+	}
+	others := ""
+	if n := run.OperationsNotDone(); n > 1 {
+		others = fmt.Sprintf(" (and %d more)", n-1)
+	}
+	op := &run.Operations[i]
+	return []string{fmt.Sprintf("the operation %q that was due at %v did not complete%s, so the operation metrics are lower bounds", op.Name(), rounded(smr.Time(op.Intended)), others)}
+}
+
+// memberships returns the voters over time, in the time of the cluster.
+func (r *Run) memberships() []measure.Voters {
+	core := smr.Config{Peers: make([]smr.NodeID, r.Config.Nodes), Q1: r.Config.Q1, Q2: r.Config.Q2}
+	var all []measure.Voters
+	add := func(from smr.Time, set smr.Set) {
+		q1, q2 := core.QuorumSizes(set.Len())
+		all = append(all, measure.Voters{From: from, Set: set, Q1: q1, Q2: q2})
+	}
+	add(-smr.Never, core.InitialMembership().Voters)
+	for _, op := range r.Operations {
+		for _, c := range op.Changes {
+			var set smr.Set
+			for _, id := range c.Voters {
+				set.Add(int(id) - 1)
+			}
+			add(r.From+smr.Time(c.At), set)
+		}
+	}
+	return all
+}
+
+// handovers returns the operations that can move the leadership on purpose.
+func (r *Run) handovers() (all []measure.Handover) {
+	for i, op := range r.Operations {
+		if op.At == nil || op.Node == 0 {
+			continue
+		}
+		h := measure.Handover{ID: i, At: r.From + smr.Time(*op.At), Until: r.From + smr.Time(*op.Until)}
+		switch op.Action {
+		case fault.Transfer.String():
+			h.To = smr.NodeID(op.Node)
+		case fault.Remove.String():
+			h.From = smr.NodeID(op.Node)
+		case fault.Replace.String():
+			if op.CatchUp == nil || !op.CatchUp.Complete {
+				continue
+			}
+			h.From, h.At = smr.NodeID(op.Node), h.At+smr.Time(op.CatchUp.Time)
+		default:
+			continue
+		}
+		all = append(all, h)
+	}
+	return all
+}
+
+// meanMembers returns the mean number of replicas that received the log in the measured period.
+func (r *Run) meanMembers() float64 {
+	length, now := float64(r.To-r.From), r.Config.Nodes
+	mean := float64(now)
+	for _, op := range r.Operations {
+		for _, c := range op.Changes {
+			n := len(c.Voters) + len(c.Learners)
+			mean, now = mean+float64(n-now)*max(length-float64(c.At), 0)/length, n
+		}
+	}
+	return mean
+}
+
+// changesMembers reports whether an operation changed the membership.
+func (r *Run) changesMembers() bool {
+	return slices.ContainsFunc(r.Operations, func(o result.Operation) bool { return len(o.Changes) > 0 })
+}

@@ -1,0 +1,167 @@
+package measure
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/consbench/consbench/bench/internal/packed"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// A [ResponseLog] stores its entries in blocks, so that a worker never pauses to copy many of them.
+const (
+	blockEntries = 8192
+	spareBlocks  = 32 // available at any time, for bursts
+	pacedBlocks  = 64 // these become available one by one over the measured period
+	mostHalvings = 40
+)
+
+// response stands for commands with the same due time and the same response time.
+type response struct {
+	Due, Time  smr.Time
+	Count      uint32
+	Halvings   uint8 // the entry was kept with a probability of 1 in 2^Halvings
+	Unanswered bool  // Time is how long the commands had waited when the client gave up
+}
+
+func (r *response) weight() float64 { return float64(uint64(r.Count) << r.Halvings) }
+
+// ResponseLog records when each command of one worker was due and how long it took. It gives the
+// response times in windows that are known only after the run, such as a membership change. Memory use
+// is bounded: a worker with more than about half a million responses keeps a random sample of them.
+type ResponseLog struct {
+	period   smr.Time // the length of the measured period
+	began    smr.Time // when the first recorded command was due
+	full     [][]response
+	block    []response
+	halvings uint8
+	random   uint64
+}
+
+// NewResponseLog returns an empty log for a measured period of the given length.
+func NewResponseLog(period smr.Time) *ResponseLog {
+	return &ResponseLog{period: period, began: smr.Never, block: make([]response, 0, blockEntries)}
+}
+
+// Answered records n commands that were due at due and acknowledged at now.
+func (l *ResponseLog) Answered(now, due smr.Time, n int) {
+	l.add(response{Due: due, Time: max(now-due, 0), Count: uint32(n)})
+}
+
+// GaveUp records a command that was due at due and has no acknowledgement at now.
+func (l *ResponseLog) GaveUp(now, due smr.Time) {
+	l.add(response{Due: due, Time: max(now-due, 0), Count: 1, Unanswered: true})
+}
+
+func (l *ResponseLog) add(r response) {
+	l.began = min(l.began, r.Due)
+	for len(l.block) == blockEntries {
+		l.makeRoom(r.Due - l.began)
+	}
+	if r.Halvings = l.halvings; l.keeps(r.Halvings) {
+		l.block = append(l.block, r)
+	}
+}
+
+// makeRoom starts a new block if one is available after the elapsed time. Otherwise it halves the
+// sampling rate, beginning with the current block.
+func (l *ResponseLog) makeRoom(elapsed smr.Time) {
+	if len(l.full) < spareBlocks+int(elapsed/(l.period/pacedBlocks+1)) {
+		l.full, l.block = append(l.full, l.block), make([]response, 0, blockEntries)
+		return
+	}
+	l.halvings++
+	l.block = slices.DeleteFunc(l.block, func(response) bool { return !l.keeps(1) })
+	for i := range l.block {
+		l.block[i].Halvings++
+	}
+}
+
+// keeps returns true with a probability of 1 in 2^halvings. It uses the high bits of a linear
+// congruential generator, so that the sample does not follow a pattern in the workload.
+func (l *ResponseLog) keeps(halvings uint8) bool {
+	l.random = l.random*6364136223846793005 + 1442695040888963407
+	return l.random>>(64-halvings) == 0
+}
+
+func (l *ResponseLog) entries() []response { return append(slices.Concat(l.full...), l.block...) }
+
+// Append appends l in its binary form.
+func (l *ResponseLog) Append(dst []byte) []byte { return packed.AppendList(dst, l.entries()) }
+
+// ReadResponseLog decodes the output of Append. The result may only be passed to [NewResponses].
+func ReadResponseLog(r *packed.Reader) *ResponseLog {
+	l := &ResponseLog{block: packed.List[response](r, nil)}
+	r.Refuse(slices.ContainsFunc(l.block, func(e response) bool { return e.Time < 0 || e.Count == 0 || e.Halvings > mostHalvings }))
+	return l
+}
+
+// Responses holds the response times of all workers.
+type Responses struct {
+	all     []response // in order of due time
+	slowest smr.Time
+}
+
+// NewResponses merges the logs of the workers, and makes their times relative to start.
+func NewResponses(start smr.Time, workers ...*ResponseLog) *Responses {
+	r := &Responses{}
+	for _, l := range workers {
+		r.all = append(r.all, l.entries()...)
+	}
+	for i := range r.all {
+		r.all[i].Due -= start
+		r.slowest = max(r.slowest, r.all[i].Time)
+	}
+	slices.SortFunc(r.all, func(a, b response) int { return cmp.Compare(a.Due, b.Due) })
+	return r
+}
+
+// Window summarises the response times of the commands in a window of time.
+type Window struct {
+	Count      uint64   // the commands on which the figures rest
+	Sampled    bool     // they are a random sample, so Max is a lower bound
+	Unanswered uint64   // the part of Count that counts with the time it had waited
+	P99        smr.Time // nearest rank; valid only if Count is [Enough]
+	P99AtLeast bool     // an unanswered command may raise P99
+	Max        smr.Time
+	End        smr.Time // when the last of the commands was answered or given up
+}
+
+// Within summarises the commands that were both due and answered in [from, to).
+func (r *Responses) Within(from, to smr.Time) Window {
+	return r.window(from, to, func(e *response) bool { return !e.Unanswered && e.Due+e.Time < to })
+}
+
+// Overlapping summarises the commands that were due before to and were not answered before from.
+func (r *Responses) Overlapping(from, to smr.Time) Window {
+	return r.window(from-r.slowest, to, func(e *response) bool { return e.Due+e.Time >= from })
+}
+
+// window summarises the chosen commands among those that were due in [from, to).
+func (r *Responses) window(from, to smr.Time, chosen func(*response) bool) (w Window) {
+	i, _ := slices.BinarySearchFunc(r.all, from, func(e response, t smr.Time) int { return cmp.Compare(e.Due, t) })
+	var in []response
+	total := 0.0
+	for ; i < len(r.all) && r.all[i].Due < to; i++ {
+		e := &r.all[i]
+		if !chosen(e) {
+			continue
+		}
+		in, total = append(in, *e), total+e.weight()
+		w.Count, w.Sampled = w.Count+uint64(e.Count), w.Sampled || e.Halvings > 0
+		w.Max, w.End = max(w.Max, e.Time), max(w.End, e.Due+e.Time)
+		if e.Unanswered {
+			w.Unanswered += uint64(e.Count)
+		}
+	}
+	slices.SortFunc(in, func(a, b response) int { return cmp.Compare(a.Time, b.Time) })
+	rank := math.Ceil(total * 99 / 100)
+	for _, e := range in {
+		if rank > 0 {
+			w.P99, rank = e.Time, rank-e.weight()
+		}
+		w.P99AtLeast = w.P99AtLeast || e.Unanswered && e.Time <= w.P99
+	}
+	return w
+}

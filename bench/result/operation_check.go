@@ -1,0 +1,56 @@
+package result
+
+import (
+	"fmt"
+	"slices"
+)
+
+// validateOperations checks the operations of a run, and the references of its elections to them.
+func (r *Run) validateOperations(path string) error {
+	for i := range r.Operations {
+		if err := r.Operations[i].validate(fmt.Sprintf("%s.operations[%d]", path, i)); err != nil {
+			return err
+		}
+	}
+	for i, e := range r.Elections {
+		if e.Operation != nil && (*e.Operation < 0 || *e.Operation >= len(r.Operations)) {
+			return wrong(fmt.Sprintf("%s.elections[%d].operation", path, i), "%d is not the index of an operation", *e.Operation)
+		}
+	}
+	return nil
+}
+
+func (o *Operation) validate(path string) error {
+	started := o.Status != OperationNotStarted
+	switch {
+	case !slices.Contains([]OperationStatus{OperationDone, OperationFailed, OperationUnfinished, OperationNotStarted}, o.Status):
+		return wrong(path+".status", "%q is not done, failed, unfinished or not started", o.Status)
+	case (o.At != nil) != started || (o.Until != nil) != started:
+		return wrong(path, "at_ns and until_ns must be null if the operation was not started, and set otherwise")
+	case started && *o.Until < *o.At:
+		return wrong(path+".until_ns", "%d is before at_ns", *o.Until)
+	}
+	unsigned := []field{{"intended_ns", float64(o.Intended)}}
+	add := func(name string, v *int64) {
+		if v != nil {
+			unsigned = append(unsigned, field{name, float64(*v)})
+		}
+	}
+	add("at_ns", o.At)
+	add("pause_ns", o.Pause)
+	if o.CatchUp != nil {
+		add("catch_up.time_ns", &o.CatchUp.Time)
+	}
+	for i, w := range []*Window{o.Before, o.During} {
+		if name := [...]string{"before", "during"}[i]; w != nil {
+			add(name+".p99_ns", w.P99)
+			add(name+".max_ns", w.Max)
+		}
+	}
+	for _, f := range unsigned {
+		if f.value < 0 {
+			return wrong(path+"."+f.name, "%g must not be negative", f.value)
+		}
+	}
+	return nil
+}
