@@ -23,8 +23,8 @@ import (
 
 // protocols are names only: the command line knows no more of them.
 var protocols = []smr.Protocol{
-	{Name: "raft", Doc: "Raft"},
-	{Name: "multipaxos", Doc: "Multi-Paxos with a stable leader", Flexible: true},
+	{Name: "raft", Doc: "Raft", Changes: smr.ChangeOnAppend, Transfers: true},
+	{Name: "multipaxos", Doc: "Multi-Paxos with a stable leader", Flexible: true, Changes: smr.ChangeAfterAlpha, Transfers: true},
 	{Name: "paxos", Doc: "single-decree Paxos for every slot", Flexible: true, Leaderless: true},
 }
 

@@ -145,7 +145,7 @@ func TestDependentDefaults(t *testing.T) {
 func TestRerun(t *testing.T) {
 	values := map[string][]string{
 		"protocol": {"raft", "multipaxos,paxos", "paxos", "raft,multipaxos,paxos"}, "nodes": {"3", "5", "7"},
-		"q1": {"0", "4", "5"}, "q2": {"0", "2", "5"}, "proposers": {"one", "all"}, "batch": {"1", "1024"}, "retain": {"0", "1KB", "3MiB"}, "window": {"2MiB", "8MiB"},
+		"q1": {"0", "4", "5"}, "q2": {"0", "2", "5"}, "alpha": {"1024", "1024", "16"}, "proposers": {"one", "all"}, "batch": {"1", "1024"}, "retain": {"0", "1KB", "3MiB"}, "window": {"2MiB", "8MiB"},
 		"storage": {"memory", "disk"}, "fsync": {"always", "off"}, "keep": {"true"}, "sync-latency": {"0", "1.5ms", "2us"}, "dir": {"/tmp/a b", "it's", `back\slash`, "$HOME", "x"}, "gogc": {"100", "400"},
 		"network": {"sim", "inproc", "tcp"}, "processes": {"true", "false"}, "delay": {"0", "1ms", "20ms", "1h"}, "jitter": {"0", "1ns", "200us"}, "loss": {"0", "1%", "0.333"}, "bandwidth": {"0", "100Mbit/s", "1KB/s"},
 		"cluster": {"127.0.0.1:7000,127.0.0.1:7010,127.0.0.1:7020", "a:1"}, "load": {"127.0.0.1:7100", "a:1,127.0.0.1:7100"}, "certs": {"certs"}, "insecure": {"true"},
@@ -161,7 +161,7 @@ func TestRerun(t *testing.T) {
 		"phase":  {"steady 10k/s for 5s", "ramp 1k/s to 2k/s for 1s; pause for 1s; burst 5 for 1s"},
 		"system": {""}, "start": {""}, "read": {""}, "kill": {""}, "restart": {""}, "pause": {""}, "resume": {""}, "disconnect": {""}, "reconnect": {""},
 		"cacert": {""}, "cert": {""}, "key": {""}, "insecure-skip-tls-verify": {"false"}, "user": {""}, "credentials": {""}, "key-prefix": {""}, // of systems that this program has not
-		"fault": {"crash leader at 0s for 1s", "partition {1,2} | {3} at 0s", "crash leader at 0s; pause follower at 0s for 1ms"}, "seed": {"0", "42", "18446744073709551615"},
+		"fault": {"crash leader at 0s for 1s", "partition {1,2} | {3} at 0s", "crash leader at 0s; pause follower at 0s for 1ms", "replace leader at 0s"}, "seed": {"0", "42", "18446744073709551615"},
 	}
 	for _, o := range config.RunSettings {
 		if values[o.Name] == nil && o.Name != "endpoints" {
