@@ -2,9 +2,9 @@
 //
 // The algorithm follows Ongaro and Ousterhout, "In Search of an Understandable Consensus
 // Algorithm" (extended version, 2014). Section and figure numbers in comments refer to
-// that paper. Pre-vote, check-quorum and the leader's parallel disk write come from
-// Ongaro's dissertation, "Consensus: Bridging Theory and Practice" (2014). DESIGN.md maps
-// the rules to the code and lists the differences.
+// that paper. Pre-vote, check-quorum, membership changes, leadership transfer and the
+// leader's parallel disk write come from Ongaro's dissertation, "Consensus: Bridging Theory
+// and Practice" (2014). DESIGN.md maps the rules to the code and lists the differences.
 //
 // # Files
 //
@@ -15,6 +15,9 @@
 //   - replicate.go: what the leader sends, within the limits of flow control.
 //   - reorder.go: a follower's buffer for entries that arrive early.
 //   - progress.go: the leader's view of each peer.
+//   - members.go: the membership in force, its quorums, and who may campaign.
+//   - reconfigure.go: the leader's part in a membership change.
+//   - transfer.go: leadership transfer.
 //   - reads.go: reads outside the log, on top of package readindex.
 //   - log.go: the in-memory log.
 //   - ready.go: the output of the core: records, messages and committed entries.

@@ -232,5 +232,5 @@ func show(f smr.Frame) string {
 		}
 		return to + fmt.Sprintf("vote pre=%v term=%d granted=%v", m.pre, m.term, m.granted)
 	}
-	return "unknown"
+	return to + describe(b)
 }

@@ -26,6 +26,9 @@ func sampleFrames() [][]byte {
 		(&requestVote{round: 1, pre: true}).encode(nil),
 		(&voteReply{term: 3, round: 1, granted: true}).encode(nil),
 		(&voteReply{round: 1, granted: true, pre: true}).encode(nil),
+		(&requestVote{term: 3, round: 1, lastIndex: 6, lastTerm: 3, transfer: true}).encode(nil),
+		(&timeoutNow{term: 2}).encode(nil),
+		changeFrame(jointOf(votersOf(1, 2, 3), votersOf(2)).Append(nil), 0),
 	}
 }
 
@@ -57,6 +60,10 @@ func reencode(frame []byte) ([]byte, error) {
 		var m voteReply
 		err := m.decode(flags, frame)
 		return m.encode(nil), err
+	case typeTimeoutNow:
+		var m timeoutNow
+		err := m.decode(flags, frame)
+		return m.encode(nil), err
 	}
 	return nil, errType
 }
@@ -68,7 +75,7 @@ func TestFramesEncodeAgainAsTheyWere(t *testing.T) {
 			t.Errorf("frame %d: %x becomes %x, %v", i, f, again, err)
 		}
 		for n := range f {
-			wholeEntries := i == 0 && (n == appendSize || n == appendSize+window.EncodedSize(4))
+			wholeEntries := f[0] == typeAppend && n == appendSize || i == 0 && n == appendSize+window.EncodedSize(4)
 			wholeGaps := f[0] == typeAppendReply && n >= appendReplySize && (n-appendReplySize)%gapSize == 0
 			if _, err := reencode(f[:n]); err == nil && !wholeEntries && !wholeGaps {
 				t.Errorf("frame %d cut to %d bytes is taken", i, n)
@@ -175,7 +182,7 @@ func FuzzFrame(f *testing.F) {
 			t.Fatalf("%x becomes %x", frame, again)
 		}
 		for _, role := range []smr.Role{smr.Follower, smr.Candidate, smr.Leader} {
-			l := newLone(t, tinyConfig(3))
+			l := newLone(t, reconfigurable(3, 0))
 			l.append(2, 0, 0, 3, 1, 1, 2)
 			if role != smr.Follower {
 				l.campaign()
@@ -203,6 +210,7 @@ func sampleRecords() [][]byte {
 		(&record{vote: 3, term: 7, commit: 4}).encode(nil),
 		append((&record{term: 7, commit: 4}).encode(nil), run...),
 		append((&record{baseline: true, term: 7, commit: 4, snapIndex: 4, snapTerm: 2}).encode(nil), run...),
+		append((&record{term: 7}).encode(nil), changeFrame(votersOf(1, 2).Append(nil), 0)[appendSize:]...),
 	}
 }
 
@@ -216,7 +224,7 @@ func FuzzRecord(f *testing.F) {
 				t.Fatalf("%x becomes %x", one, again)
 			}
 		}
-		c, err := New(tinyConfig(3))
+		c, err := New(reconfigurable(3, 0))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -20,7 +20,11 @@ func Names(run []byte) string {
 		if err != nil {
 			break
 		}
-		if count++; count <= mostNames {
+		switch count++; {
+		case count > mostNames:
+		case e.Membership:
+			names = append(names, "membership")
+		default:
 			names = append(names, smr.Unquoted(smr.Name(e.Data)))
 		}
 		run = rest
