@@ -51,5 +51,18 @@ With --read-mode index, a read needs no entry. The leader only confirms that it 
     n1   -> n3  still leader: yes, term=1 round=1
     n3   gets read index 1 for its requests up to 1
 
+A leader hands over by asking a voter that has its whole log to campaign at once
+(dissertation, 3.10). A new server joins as a learner. It then becomes a voter through a
+joint membership, which needs a majority of both the new and the old voters (4.3):
+
+  consbench run --fault 'transfer to node 2 at 10ms; add node 4 at 60ms' --clients 1 \
+      --delay 5ms --warmup 0s -d 150ms --transcript -
+
+    n3   -> n2  timeout now term=1
+    n2   IS ELECTED in term 2
+    n2   HAS THE MEMBERSHIP voters {n1 n2 n3}, learners {n4}
+    n2   HAS THE MEMBERSHIP voters {n1 n2 n3 n4} and {n1 n2 n3}
+    n2   HAS THE MEMBERSHIP voters {n1 n2 n3 n4}
+
 To measure thousands of elections with their phases and split votes, use consbench elections.
 raft/DESIGN.md lists each rule and where the code implements it.`

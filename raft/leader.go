@@ -15,8 +15,8 @@ var errTooLong = errors.New("raft: the proposal is larger than MaxFrame - Overhe
 // and messages refer to that encoding without copying it.
 func (c *core) Propose(now smr.Time, tag smr.Tag, data []byte) error {
 	if c.role != smr.Leader {
-		if c.takingOver() {
-			return smr.ErrFull // the commands wait for the election instead of returning to the clients
+		if c.keepsCommands() {
+			return smr.ErrFull
 		}
 		return smr.ErrNotLeader
 	}

@@ -10,6 +10,7 @@ type handover struct {
 	endAt    smr.Time   // when it gives up; 0 until the first Ready
 	caughtUp bool       // the whole log is committed, and durable at the target
 	sendAt   smr.Time   // when TimeoutNow is next sent, once caughtUp is set
+	named    bool       // a Ready has named the target as the leader
 }
 
 func (h *handover) active() bool { return h.to != smr.None }
@@ -51,6 +52,7 @@ func (c *core) advanceHandover(now smr.Time, rd *smr.Ready) {
 	if h.endAt == 0 {
 		h.endAt = now + c.cfg.ElectionMax
 	}
+	h.named = c.role != smr.Leader
 	h.caughtUp = h.caughtUp || c.log.commit == last && c.matchOf(c.cfg.Position(h.to)) == last
 	if now < c.timeoutNowAt() {
 		return
@@ -93,6 +95,13 @@ func (c *core) leaderHint() smr.NodeID {
 		return c.handover.to
 	}
 	return c.leader
+}
+
+// keepsCommands reports whether a server that is not the leader makes commands wait instead of
+// refusing them. The old leader does so until its driver knows where to redirect them, and the target
+// until its election is decided.
+func (c *core) keepsCommands() bool {
+	return c.handover.active() && !c.handover.named || c.takingOver()
 }
 
 // handleTimeoutNow starts an election at once and without a pre-vote. Only the leader of the current

@@ -162,6 +162,23 @@ func TestClientsAreDirectedToSuccessorDuringItsElection(t *testing.T) {
 	s.check(s.w.Status(position(1)).Leader == smr.None, "n1 still names a successor that never took over")
 }
 
+func TestOldLeaderRefusesNoCommandBeforeItNamesSuccessor(t *testing.T) {
+	l := newLone(t, testConfig(3))
+	l.campaign()
+	l.win()
+	l.ack(2, 1)
+	if err := l.core.TransferLeadership(2); err != nil {
+		t.Fatal(err)
+	}
+	l.drain()
+	l.step(2, (&requestVote{term: 2, round: 1, lastIndex: 1, lastTerm: 1, transfer: true}).encode(nil))
+	before := l.core.Propose(l.now, 1, nil)
+	l.drain()
+	if after := l.core.Propose(l.now, 1, nil); before != smr.ErrFull || after != smr.ErrNotLeader || l.rd.Leader != 2 {
+		t.Errorf("Propose returned %q and then %q, and the leader is %v", before, after, l.rd.Leader)
+	}
+}
+
 // TestTransferTakesFiveMessageDelays counts TimeoutNow, the election and the commit of the no-op.
 func TestTransferTakesFiveMessageDelays(t *testing.T) {
 	const delay = 5 * ms
