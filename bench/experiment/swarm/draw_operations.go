@@ -35,16 +35,16 @@ func drawOperations(p smr.Protocol, seed uint64) *Case {
 	d.Rand = rand.New(rand.NewPCG(seed, streamOperations))
 	c := d.c
 	d.cluster()
-	if d.IntN(2) == 0 {
-		d.faults()
-		d.lasting(p)
-	}
-	if d.IntN(3) > 0 {
-		d.reads()
-	}
-	if c.Reconfigures && d.IntN(16) == 0 && p.CannotSurvive == 0 {
-		d.unawareVoter()
+	if s := pick(d, scripts...); d.IntN(4) == 0 && s.suits(c, p) {
+		d.script(s)
 	} else {
+		if d.IntN(3) > 0 {
+			d.faults()
+			d.lasting(p)
+		}
+		if d.IntN(3) > 0 {
+			d.reads()
+		}
 		d.operations()
 	}
 	if c.KeyValue.ReadMode == smr.ReadLease {
@@ -86,15 +86,13 @@ func (d *planner) cluster() {
 
 // reads adds a key-value workload, most often with leases.
 func (d *planner) reads() {
-	c, k := d.c, &d.c.KeyValue
+	k := &d.c.KeyValue
 	p := d.store(d.protocol)
 	if p.ServesReads(smr.ReadLease) && d.IntN(2) == 0 {
 		k.ReadMode = smr.ReadLease
 	}
-	if k.ReadMode.NeedsIndex() && d.IntN(4) > 0 { // Clients keep reading from a leader that has been replaced.
-		c.Sessions, c.Open, c.Keys, c.Size = 9, 16, 2, 8
-		c.Rate, c.Retry = d.rate(20, 40), 2*c.ElectionMax
-		k.ReadRatio, k.Mix, k.Sticky = pick(d, .8, .95), "", true
+	if k.ReadMode.NeedsIndex() && d.IntN(4) > 0 {
+		d.stickyReads()
 	}
 }
 
@@ -182,22 +180,4 @@ func (d *planner) vary(m smr.Membership) smr.Membership {
 		assign(smr.NodeID(d.node()))
 	}
 	return m
-}
-
-// unawareVoter replaces the faults of the case. A replica becomes a voter while it is isolated, and
-// the leader then fails permanently, so the others need the vote of a replica that does not know
-// that it has one.
-func (d *planner) unawareVoter() {
-	c := d.c
-	c.Nodes, c.Spares, c.Q1, c.Q2, c.Faults, c.Loss, c.Rate = 4, 1, 0, 0, nil, 0, d.rate(5)
-	from := d.leadFirst()
-	if d.IntN(4) > 0 {
-		c.Operations = append(c.Operations, Operation{At: from, Kind: AddLearner, Node: 4})
-	}
-	from += c.ElectionMax
-	c.Span = from + 2*c.ElectionMax
-	c.Load = c.Span
-	d.add(Fault{At: from, Kind: Isolate, Node: 4, For: c.Span})
-	c.Operations = append(c.Operations, Operation{At: from, Kind: DirectChange, Voters: 0b1111, Wait: c.ElectionMax})
-	c.Lasting = []Fault{{Kind: Crash, Node: 1, For: maxSpan}}
 }

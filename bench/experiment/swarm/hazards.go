@@ -11,9 +11,10 @@ var (
 	changeHazards = []hazard{
 		(*planner).lostChange, (*planner).lostChange, (*planner).splitQuorums, (*planner).splitQuorums, (*planner).crashInChange,
 		(*planner).crashInChange, (*planner).laggingTargets, (*planner).rivalChange, (*planner).transferInChange,
+		(*planner).unawareLeader,
 	}
 	transferHazards = []hazard{
-		(*planner).unawareLeader, (*planner).lateTimeoutNow, (*planner).lateTimeoutNow, (*planner).crashInTransfer, (*planner).changeInTransfer,
+		(*planner).unawareLeader, (*planner).lateTimeoutNow, (*planner).staleTimeoutNow, (*planner).crashInTransfer, (*planner).changeInTransfer,
 	}
 )
 
@@ -117,12 +118,22 @@ func (d *planner) unawareLeader(at Time) Time {
 	return f.For
 }
 
-// lateTimeoutNow delays the message that starts the target's election until the leader may have
-// given up the transfer. Later messages overtake it.
+// lateTimeoutNow delays the messages that start the target's election until the leader has given up
+// the transfer. Later messages overtake them.
 func (d *planner) lateTimeoutNow(at Time) Time {
-	late := d.c.ElectionMax * pick[Time](d, 1, 2, 3, 4) / 2
-	d.add(Fault{At: at, Kind: Delay, Trigger: Trigger{On: TimeoutNow}, Group: Targets, For: pick(d, us, d.c.ElectionMax), Extra: late})
+	late := d.c.ElectionMax * pick[Time](d, 3, 4, 4, 5) / 4
+	d.add(Fault{At: at, Kind: Delay, Trigger: Trigger{On: TimeoutNow}, Group: Targets, For: d.c.ElectionMax, Extra: late})
 	return 2*late + d.unawareLeader(at)
+}
+
+// staleTimeoutNow delays only the first message that starts the target's election. It arrives when a
+// repeated one has completed the transfer, and the old leader has taken over again in a later term.
+func (d *planner) staleTimeoutNow(at Time) Time {
+	long := d.c.ElectionMax
+	d.add(Fault{At: at, Kind: Delay, Trigger: Trigger{On: TimeoutNow}, Group: Targets, For: us, Extra: long},
+		Fault{At: at, Kind: Isolate, Trigger: Trigger{On: TargetCampaigns, Skip: 2}, For: long / 2})
+	d.c.Operations = append(d.c.Operations, Operation{At: at, Kind: DirectTransfer, Trigger: Trigger{On: TimeoutNow, After: d.c.Heartbeat + 4*d.trip}, Wait: long})
+	return 5 * long / 2
 }
 
 // crashInTransfer restarts or isolates the leader or the target at a step of the transfer.

@@ -1,6 +1,7 @@
 package swarm
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -24,7 +25,8 @@ type operator struct {
 	waiters waiters
 
 	requested        map[smr.Membership]bool // includes the initial membership
-	change, transfer scene                   // the latest requests; transfer is zero once its target is elected
+	change, transfer scene                   // the latest requests; transfer is zero after the next election
+	heirs            smr.Set                 // the targets of all transfers so far
 	changed          uint64                  // the index of the last committed membership entry
 }
 
@@ -179,6 +181,9 @@ func (o *operator) Request(id smr.NodeID, q replica.Request) error {
 		}
 	}
 	o.requested[q.To], o.change = true, s
+	if !q.To.Votes(id) { // A leader that removes itself may hand over to any of the new voters.
+		o.transfer = scene{leader: id, targets: q.To.Voters, from: q.From, to: q.To}
+	}
 	r.record.operation(r.cluster.Now(), "REQUEST: %v is asked to change the membership to %v", id, q.To)
 	o.waiters.reach(ChangeRequested, s)
 	return r.cluster.Request(id, q)
@@ -194,18 +199,20 @@ func (o *operator) observe(e *watch.Event) {
 			o.waiters.reach(ChangeCommitted, change)
 		}
 	}
+	o.heirs = o.heirs.Union(o.transfer.targets)
 	if e.Node == o.transfer.leader && slices.ContainsFunc(e.Ready.Frames, func(f smr.Frame) bool {
 		return f.Kind == smr.Election && o.transfer.targets.Has(int(f.To)-1)
 	}) {
 		o.waiters.reach(TimeoutNow, o.transfer)
 	}
 	for _, step := range e.Ready.Events {
-		target := o.transfer.targets.Has(int(e.Node) - 1)
-		switch {
-		case step.Type == smr.Campaign && target:
-			o.waiters.reach(TargetCampaigns, o.transfer)
+		switch position := int(e.Node) - 1; {
+		case step.Type == smr.Campaign && o.heirs.Has(position):
+			s := scene{leader: cmp.Or(o.run.led, e.Node), from: change.to, to: change.to}
+			s.targets.Add(position)
+			o.waiters.reach(TargetCampaigns, s)
 		case step.Type == smr.Elected:
-			if target && e.Node != o.transfer.leader {
+			if o.transfer.targets.Has(position) && e.Node != o.transfer.leader && o.transfer.from == o.transfer.to {
 				o.run.out.Transfers++
 			}
 			o.transfer = scene{}

@@ -179,13 +179,20 @@ var (
 
 // prepare removes the faults of a case, and sets a steady load of reads with quick elections.
 func (d *drawer) prepare() {
-	c, k := d.c, &d.c.KeyValue
+	c := d.c
 	c.Nodes, c.Q1, c.Q2 = 3, 0, 0
 	c.Faults, c.Lasting, c.Files, c.Loss = nil, nil, false, 0
 	c.ElectionMax, c.Heartbeat = c.ElectionMin*3/2, c.ElectionMin/pick[Time](d, 2, 3)
 	c.PreVote, c.CheckQuorum = d.IntN(4) == 0, d.IntN(8) == 0
 	c.Span = 24 * c.ElectionMax
-	c.Load, c.Rate, c.Retry = c.Span, d.rate(20, 40), 2*c.ElectionMax
+	c.Load = c.Span
+	d.stickyReads()
+}
+
+// stickyReads sets a steady load of reads from clients that stay with a leader that has been replaced.
+func (d *drawer) stickyReads() {
+	c, k := d.c, &d.c.KeyValue
+	c.Rate, c.Retry = d.rate(20, 40), 2*c.ElectionMax
 	c.Sessions, c.Open, c.Keys, c.Size = 9, 16, 2, 8
 	k.ReadRatio, k.Mix, k.Sticky = pick(d, .8, .95), "", true
 }

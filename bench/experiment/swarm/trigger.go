@@ -18,7 +18,7 @@ const (
 	ChangeCommitted   Moment = "change-committed"   // a membership entry is committed, so the joint phase ends or the α gap begins
 	TransferRequested Moment = "transfer-requested" // a leader is about to start a transfer
 	TimeoutNow        Moment = "timeout-now"        // that leader sends an election message to the target
-	TargetCampaigns   Moment = "target-campaigns"   // the target starts an election
+	TargetCampaigns   Moment = "target-campaigns"   // the target of this or an earlier transfer starts an election
 	Elected           Moment = "elected"            // a replica wins an election
 )
 
