@@ -21,6 +21,9 @@
 // knowledge of the deliberate bugs in bench/support/mutant, so finding those bugs is only weak
 // evidence that unknown bugs would be found.
 //
+// If the protocol supports them, every fifth case also has leadership transfers and membership
+// changes; see [Operation]. A [Trigger] lets a fault begin at a step of such an operation.
+//
 // [Search] runs many seeds, [Shrink] reduces a failing case, and [Transcribe] and [Watch] show the
 // events that led to its violation.
 package swarm

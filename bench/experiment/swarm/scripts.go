@@ -18,7 +18,7 @@ var (
 	deadTarget    = script{(*planner).deadTarget, false, true, ""}
 
 	// scripts lists each script as often as it is drawn.
-	scripts = []script{staleIndexes, staleIndexes, staleLeases, lateTransfers, lateTransfers, lateTransfers, unawareVoter, deadTarget}
+	scripts = []script{staleIndexes, staleIndexes, staleLeases, lateTransfers, lateTransfers, lateTransfers, unawareVoter, unawareVoter, deadTarget, deadTarget}
 )
 
 // suits reports whether p supports the script, and c has the settings for it.
@@ -76,8 +76,8 @@ func (d *planner) lateTransfers() {
 	}
 }
 
-// unawareVoter makes a replica a voter while it is isolated. The leader then fails permanently, so
-// the others need the vote of a replica that does not know that it has one.
+// unawareVoter adds a voter while one replica is isolated. The leader then fails permanently, so the
+// others need the vote of a replica that does not know that it is a voter, or that the candidate is.
 func (d *planner) unawareVoter() {
 	c := d.c
 	c.Nodes, c.Spares = 4, 1
@@ -87,8 +87,12 @@ func (d *planner) unawareVoter() {
 	}
 	from += c.ElectionMax
 	c.Span, c.Load = from+2*c.ElectionMax, from+2*c.ElectionMax
-	d.add(Fault{At: from, Kind: Isolate, Node: 4, For: c.Span})
-	c.Operations = append(c.Operations, Operation{At: from, Kind: DirectChange, Voters: 0b1111, Wait: c.ElectionMax})
+	unaware, voters := 4, uint64(0b1111)
+	if d.IntN(2) == 0 {
+		unaware, voters = 3, 0b1101
+	}
+	d.add(Fault{At: from, Kind: Isolate, Node: unaware, For: c.Span})
+	c.Operations = append(c.Operations, Operation{At: from, Kind: DirectChange, Voters: voters, Wait: c.ElectionMax})
 	c.Lasting = []Fault{{Kind: Crash, Node: 1, For: maxSpan}}
 }
 

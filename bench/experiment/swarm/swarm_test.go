@@ -46,6 +46,9 @@ func TestSearch(t *testing.T) {
 					t.Errorf("no %s in %d seeds", k, tally.Seeds)
 				}
 			}
+			if (tally.Changes > 0) != (p.Changes != smr.NoChanges) || (tally.Transfers > 0) != p.Transfers && !testing.Short() {
+				t.Errorf("%d membership changes and %d transfers in %d seeds", tally.Changes, tally.Transfers, tally.Seeds)
+			}
 			t.Logf("%d seeds, %d events, %d entries chosen", tally.Seeds, tally.Events, tally.Chosen)
 		})
 	}
@@ -335,6 +338,7 @@ func TestLasting(t *testing.T) {
 func FuzzParse(f *testing.F) {
 	for _, p := range protocols {
 		f.Add(swarm.Draw(p, 1).JSON())
+		f.Add(swarm.Draw(p, 4).JSON())
 	}
 	f.Add([]byte(`{"schema":"consbench.case/v1","nodes":3,"loss":1e999}`))
 	f.Fuzz(func(t *testing.T, data []byte) {
