@@ -1,5 +1,7 @@
 package invariant
 
+import "github.com/consbench/consbench/bench/smr"
+
 // This file has the rules for a membership that takes effect after α slots (Lamport, "Paxos Made
 // Simple", section 3).
 
@@ -8,6 +10,17 @@ func (j *Judge) horizon(slot uint64) uint64 { return slot - min(slot, j.cfg.Effe
 
 // governing returns the membership that governs slot. All slots up to its horizon must be chosen.
 func (j *Judge) governing(slot uint64) change { return j.members.chosenAt(j.horizon(slot)) }
+
+// answers records the messages of a Ready that may be promises. A replica that has only accepted
+// entries under a ballot has promised it too, but has not told the leader what it accepted before.
+func (n *node) answers(rd *smr.Ready) {
+	for i := range rd.Frames {
+		f := &rd.Frames[i]
+		if to := n.nodes[f.To-1]; f.Kind == smr.Election && n.status.Term >= to.sought {
+			to.view.answered.Add(n.pos)
+		}
+	}
+}
 
 // proposes checks an entry that the replica was the first to write. The leader of its ballot must
 // know the membership that governs the slot, must have completed phase 1 in that membership, and
@@ -24,8 +37,10 @@ func (n *node) proposes(o origin) {
 		n.fail(Members, leader.id, "proposed in slot %v under %v, but cannot know the membership of that slot before it has committed slot %d", entry(o.index), ballot(o.ballot), need)
 	}
 	m, promised := n.governing(o.index).Membership, n.Judge.pledges[pledge{term: o.ballot}]
-	if leader.sought == o.ballot {
-		promised = leader.heardFrom(promised)
+	if leader == n && n.sought == o.ballot {
+		answered := n.view.answered
+		answered.Add(n.pos)
+		promised = n.heardFrom(promised.Intersection(answered))
 	}
 	if !n.isQuorum(electing, m, promised) {
 		n.fail(Completeness, leader.id, "proposed in slot %v under %v, but heard of a durable promise from %s", entry(o.index), ballot(o.ballot), n.shortfall(electing, m, promised))

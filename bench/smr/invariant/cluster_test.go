@@ -37,6 +37,7 @@ type replica struct {
 // newCluster starts the given number of voters, and spares that make seven replicas in all.
 func newCluster(rule smr.ChangeRule, voters int, cfg smr.Config) *cluster {
 	cfg.Peers, cfg.Reconfigures, cfg.Spares = []smr.NodeID{1, 2, 3, 4, 5, 6, 7}, rule != smr.NoChanges, 7-voters
+	cfg.MaxFrame = 4 << 10
 	if !cfg.Reconfigures {
 		cfg.Peers, cfg.Spares = cfg.Peers[:voters], 0
 	}
@@ -113,6 +114,10 @@ func (c *cluster) promise(to smr.NodeID, term uint64, by ...smr.NodeID) {
 		r := c.nodes[id]
 		r.status.Role, r.status.Term, r.vote = smr.Follower, term, to
 		c.flush(id)
+		if id != to {
+			r.ready.Frames = []smr.Frame{{To: to, Kind: smr.Election, Head: []byte("yes")}}
+			c.flush(id)
+		}
 		c.tell(to, watch.Event{Kind: watch.Received, Peer: id})
 	}
 }

@@ -204,7 +204,8 @@ func (j *Judge) leads(n *node, term uint64, leader smr.NodeID) {
 func (j *Judge) event(n *node, e *smr.Event) {
 	switch e.Type {
 	case smr.Campaign:
-		n.heard, n.sought, n.view.campaign = smr.Set{}, e.Term, n.view.commit
+		n.heard, n.sought = smr.Set{}, e.Term
+		n.view.campaign, n.view.answered = n.view.commit, smr.Set{}
 		if e.Term <= n.stand.term {
 			j.fail(Regression, n.id, "campaigned in %s, but had already made %v durable", j.termed(e.Term), ballot(n.stand.term))
 		}

@@ -63,6 +63,7 @@ type view struct {
 	leads  bool
 
 	campaign uint64   // its commit index before its last campaign
+	answered smr.Set  // the replicas that have sent it an election message since then
 	fresh    []origin // entries that it was the first to write, and that are not checked yet
 }
 
@@ -177,9 +178,9 @@ func (n *node) mayLead(c change) bool {
 	case c.Votes(n.id):
 		return true
 	case n.protocol.Changes == smr.ChangeAfterAlpha:
-		// A candidate learns chosen entries in phase 1, and may have to close the gap of α slots
-		// before the membership in which it votes.
-		return slices.ContainsFunc(n.members.between(n.horizon(n.view.campaign+1), n.status.Commit), func(c change) bool { return c.Votes(n.id) })
+		// A former voter may be the only replica that knows who the voters are now, and it cannot
+		// tell whether they have learned that. A future voter may have to close the gap of α slots.
+		return slices.ContainsFunc(n.members.between(0, n.status.Commit), func(c change) bool { return c.Votes(n.id) })
 	}
 	// The replica may be needed to commit its own removal (Ongaro's dissertation, section 4.2.2).
 	return n.protocol.Changes == smr.ChangeOnAppend && c.index > n.view.campaign && n.lastChange(c.index-1).Votes(n.id)

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/watch"
 )
 
 // enterJoint commits the joint membership of the new voters 3, 4 and 5 at replica 1.
@@ -154,7 +155,14 @@ func TestAlpha(t *testing.T) {
 		{"a proposal beyond α", Members, "cannot know", func(c *cluster) { c.propose(1); c.propose(1); c.propose(1) }},
 		{"no phase 1 with the new voters", Completeness, "only [n1 n2 n3 n4]", func(c *cluster) { closeGap(c); c.promise(1, 1, 4); c.propose(1) }},
 		{"the old voters elect too late", OneLeader, "voters {n4 n5 n6}", func(c *cluster) { closeGap(c); c.elect(2, 2, 3) }},
-		{"a removed replica leads", Members, "is not one of", func(c *cluster) { closeGap(c); c.elect(2, 2, 4, 5) }},
+		{"a former voter leads", "", "", func(c *cluster) { closeGap(c); c.elect(2, 2, 4, 5) }},
+		{"a spare leads", Members, "is not one of", func(c *cluster) { c.elect(7, 2, 2, 3) }},
+		{"acceptances replace promises", Completeness, "only [n1 n2 n3]", func(c *cluster) {
+			closeGap(c)
+			c.tell(1, watch.Event{Kind: watch.Received, Peer: 4})
+			c.tell(1, watch.Event{Kind: watch.Received, Peer: 5})
+			c.propose(1)
+		}},
 		{"a value that the new voters accepted is ignored", Completeness, "highest-numbered", func(c *cluster) {
 			c.change(1, voters("256"), 2)
 			c.commit(1, 2)

@@ -272,8 +272,11 @@ func (n *node) says(e *watch.Event) {
 	}
 	n.resolvesReads(e)
 	n.ready(e)
-	if n.members != nil && n.started && !rd.More {
-		n.settlesMembers(e)
+	if n.members != nil && n.started {
+		n.answers(rd)
+		if !rd.More {
+			n.settlesMembers(e)
+		}
 	}
 }
 
