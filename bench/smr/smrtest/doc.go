@@ -58,9 +58,10 @@
 //     knows every entry that was chosen before its election.
 //   - Log matching, for protocols that set smr.Protocol.LogMatching.
 //   - Legal membership changes. Quorums are counted in the membership in force, which the checker
-//     derives from the log. Only voters become leaders, and each replica reports the membership
-//     that its log holds. With joint consensus, a leader makes one change at a time, and only after
-//     it has committed an entry of its term.
+//     derives from the log. Only voters become leaders, or former voters that may be needed to
+//     complete a change. Each replica reports the membership that its log holds. With joint
+//     consensus, a leader makes one change at a time, and only after it has committed an entry of
+//     its term. With α, it proposes in a slot only after phase 1 in the membership of that slot.
 //   - No regression. The term and the commit index never decrease while a replica runs, and
 //     a durable term or entry survives a restart.
 //   - The contract of package smr, including its ordering rules and size limits. For

@@ -91,21 +91,62 @@ func (s *schedule) operate() {
 	if !r.up || r.paused {
 		return
 	}
+	accepted := false
 	for more := true; more; more = s.rng.IntN(4) == 0 { // The requests share one Ready.
 		if !cfg.Reconfigures || s.Protocol.Transfers && s.rng.IntN(3) == 0 {
-			_ = r.handOver(smr.NodeID(1 + s.rng.IntN(s.Nodes())))
+			accepted = r.handOver(smr.NodeID(1+s.rng.IntN(s.Nodes()))) == nil || accepted
 			continue
 		}
 		target := s.drawTarget(r.pos)
 		if s.rng.IntN(32) == 0 {
 			target = s.impossible(target)
 		}
-		_ = r.reconfigure(target)
+		accepted = r.reconfigure(target) == nil || accepted
 	}
 	r.input()
-	if s.rng.IntN(4) == 0 { // Most random faults would miss the few round trips that an operation takes.
-		s.After(s.draw(Range{0, 4 * (s.opts.Link.Delay.Max + s.opts.Sync.Max)}), s.inject)
+	// Most random faults would miss the few round trips that an operation takes.
+	delay := s.draw(Range{0, smr.Time(s.rng.IntN(5)) * (s.opts.Link.Delay.Max + s.opts.Sync.Max)})
+	switch n := s.rng.IntN(6); {
+	case !accepted:
+	case n == 0:
+		s.After(delay, s.inject)
+	case n <= 2 && s.allowed&Cuts != 0:
+		s.After(delay, func() { s.strand(r.pos) })
 	}
+}
+
+// strand cuts a leader off during an operation, alone or with some other replicas. The others can then
+// elect a successor while it still gets read requests.
+func (s *schedule) strand(leader int) {
+	if !s.faults {
+		return
+	}
+	m, _ := s.Membership(leader)
+	var side smr.Set
+	switch n := s.rng.IntN(3); {
+	case n == 0:
+		side = smr.Set{s.rng.Uint64()}
+	case n == 1 && m.Joint():
+		side = m.Outgoing
+	case n == 2 && m.Joint():
+		side = m.Voters
+	}
+	side.Add(leader)
+	oneWay := s.rng.IntN(2) == 0 // What the leader sends still arrives.
+	s.Heal()
+	for i := range s.Nodes() {
+		for j := range s.Nodes() {
+			if side.Has(i) && !side.Has(j) {
+				s.Cut(j, i, true)
+				s.Cut(i, j, !oneWay)
+			}
+		}
+	}
+	span := s.draw(Range{s.opts.Config.ElectionMin / 2, 3 * s.opts.Config.ElectionMax})
+	for at := span; s.readMode != "" && at > s.opts.Link.Delay.Max; at = at * 2 / 3 {
+		s.After(at, func() { s.RequestRead(leader) })
+	}
+	s.After(span, s.Heal)
 }
 
 // drawTarget draws a valid membership. It is either close to the one that replica i knows, or
