@@ -152,6 +152,14 @@ func Append(dst []byte, ballot, index uint64, data []byte) []byte {
 	return dst
 }
 
+// AppendMembership is like [Append] for an entry that changes the membership to m.
+func AppendMembership(dst []byte, ballot, index uint64, m smr.Membership) []byte {
+	at := len(dst)
+	dst = append(dst, make([]byte, EncodedSize(smr.MembershipSize))...)
+	encode(dst[at:], &Encoded{Ballot: ballot, Index: index, Membership: true, Data: m.Append(nil)})
+	return dst
+}
+
 // encode writes e to dst, whose length must be the entry's EncodedSize. If e.Sum is 0,
 // encode computes it while copying the data.
 func encode(dst []byte, e *Encoded) {

@@ -20,6 +20,8 @@ var Protocol = smr.Protocol{
 
 	ReadModes:   []smr.ReadMode{smr.ReadIndex, smr.ReadFollower, smr.ReadStale},
 	LogMatching: true,
+	Changes:     smr.ChangeOnApply,
+	Transfers:   true,
 	// The library cannot exclude a voter that lost its log from quorums. A leader applies and
 	// acknowledges only entries that are in its own log, and stays leader when that log hangs.
 	CannotSurvive: smr.LostLogs | smr.HungLogs,
@@ -49,9 +51,9 @@ type core struct {
 	beatAt   smr.Time // leader: the next tick
 
 	queue    []pb.Entry // proposals that the library has not seen
-	open     []smr.Tag  // own proposals that are not committed, the queue included
+	open     []smr.Tag  // own proposals that are not committed, the queue included; 0 for a membership
 	openFrom uint64     // index of the first one
-	openSize int        // bytes of them
+	openSize int        // bytes of those that have a tag
 	noop     uint64     // leader: index of the entry that began its term
 	serving  bool       // leader: that one is committed
 
@@ -70,6 +72,9 @@ type core struct {
 	snapshot  mark   // newest durable one
 	void      bool   // Replay: what follows the snapshot's index in the log is not what it stands for
 	baseline  bool   // one is due
+
+	members  members
+	transfer transfer
 
 	reads  reads
 	events []smr.Event
@@ -108,6 +113,7 @@ func New(cfg smr.Config) (smr.Core, error) {
 	return &core{
 		cfg: cfg, log: newStorage(&cfg), peers: make([]peer, len(cfg.Peers)),
 		election: timer.NewElection(&cfg), beatAt: smr.Never, reads: reads{deadline: smr.Never},
+		members: members{history: []change{{0, cfg.InitialMembership()}}}, transfer: transfer{deadline: smr.Never},
 	}, nil
 }
 
@@ -122,11 +128,13 @@ func (c *core) Start(now smr.Time) {
 	c.durable = c.log.last()
 	c.written = c.hard
 	_ = c.log.SetHardState(c.hard) // it has no errors
+	c.log.initial = c.confState(c.members.current())
 	node, err := raft.NewRawNode(&raft.Config{
 		ID: uint64(c.cfg.ID), Storage: c.log, Applied: c.delivered, Logger: silent,
 		HeartbeatTick: 1, ElectionTick: max(2, int((c.cfg.ElectionMin+c.cfg.Heartbeat-1)/c.cfg.Heartbeat)),
 		PreVote: c.cfg.PreVote, CheckQuorum: c.cfg.CheckQuorum,
 		AsyncStorageWrites:       true,
+		StepDownOnRemoval:        true,
 		MaxSizePerMsg:            uint64(c.cfg.MaxFrame - maxHead),
 		MaxInflightMsgs:          4096,
 		MaxInflightBytes:         uint64(2 * c.cfg.Inflight),
@@ -149,11 +157,14 @@ func (c *core) Step(now smr.Time, from smr.NodeID, frame []byte) error {
 	if err != nil {
 		return err
 	}
-	if len(m.Context) > 0 && !c.cfg.ReadMode.NeedsIndex() {
+	if isForRead(&m) && !c.cfg.ReadMode.NeedsIndex() {
 		return errFrame
 	}
 	m.From, m.To = uint64(from), uint64(c.cfg.ID)
 	c.endLease(now)
+	if c.cfg.Reconfigures && c.intercept(now, &m) {
+		return nil
+	}
 	if isReadIndex(&m) {
 		c.stepRead(now, m)
 		return nil
@@ -173,6 +184,10 @@ func (c *core) Step(now smr.Time, from smr.NodeID, frame []byte) error {
 		if m.Term == c.hard.Term && c.hard.Vote == m.From {
 			c.election.Restart(now)
 		}
+	case pb.MsgTimeoutNow:
+		if c.role == smr.Candidate && c.hard.Term == m.Term+1 {
+			c.election.Restart(now)
+		}
 	}
 	return nil
 }
@@ -187,6 +202,9 @@ func (c *core) step(now smr.Time, m pb.Message) {
 func (c *core) Tick(now smr.Time) {
 	switch {
 	case c.role == smr.Leader:
+		if now >= c.transfer.deadline {
+			c.abortTransfer()
+		}
 		if now < c.beatAt {
 			return
 		}
@@ -197,13 +215,18 @@ func (c *core) Tick(now smr.Time) {
 			}
 		}
 		c.node.Tick()
+		c.checkTransfer()
 	default:
 		c.endLease(now)
 		if !c.election.Expired(now) {
 			return
 		}
-		c.events = append(c.events, smr.Event{Type: smr.TimedOut, Time: now, Term: c.hard.Term})
 		c.election.Restart(now)
+		if c.cfg.Reconfigures && !c.members.current().Votes(c.cfg.ID) {
+			_ = c.node.ForgetLeader() // it has no errors
+			break
+		}
+		c.events = append(c.events, smr.Event{Type: smr.TimedOut, Time: now, Term: c.hard.Term})
 		_ = c.node.Campaign() // likewise
 	}
 	c.look(now)
@@ -248,7 +271,7 @@ func (c *core) look(now smr.Time) {
 	c.reads.dropped = true
 	if was == smr.Leader && role != smr.Leader {
 		c.giveUp()
-		c.beatAt = smr.Never
+		c.beatAt, c.transfer, c.members.proposed = smr.Never, transfer{deadline: smr.Never}, 0
 		c.election.Restart(now)
 	}
 	switch {
@@ -280,7 +303,11 @@ func (c *core) lead(now smr.Time) {
 
 // giveUp reports every own open proposal as Lost: its fate cannot be told here any more.
 func (c *core) giveUp() {
-	c.lost = append(c.lost, c.open...)
+	for _, tag := range c.open {
+		if tag != 0 {
+			c.lost = append(c.lost, tag)
+		}
+	}
 	clear(c.queue)
 	c.open, c.queue, c.openSize = c.open[:0], c.queue[:0], 0
 }
@@ -293,7 +320,7 @@ func (c *core) Propose(_ smr.Time, tag smr.Tag, data []byte) error {
 		return smr.ErrNotLeader
 	case len(data) > c.cfg.MaxFrame-smr.Overhead:
 		return errTooLong
-	case len(c.open) > 0 && c.openSize+size > c.cfg.Inflight:
+	case c.openSize > 0 && c.openSize+size > c.cfg.Inflight, c.transfer.to != smr.None, c.cfg.Reconfigures && c.leaving():
 		return smr.ErrFull
 	}
 	index := c.openFrom + uint64(len(c.open))

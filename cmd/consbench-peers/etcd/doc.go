@@ -4,6 +4,8 @@
 //   - core.go handles inputs, timers and elections.
 //   - ready.go converts the library's output to log records, messages and committed entries.
 //   - reads.go serves reads with the library's ReadIndex.
+//   - members.go changes the membership with the library's ConfChangeV2.
+//   - transfer.go transfers the leadership.
 //   - recovery.go rebuilds the library's log from records and snapshots.
 //   - storage.go implements the library's in-memory log.
 //   - wire.go encodes and decodes messages and records.
@@ -22,6 +24,28 @@
 //   - Reads use ReadOnlySafe. There is no lease mode, because ReadOnlyLeaseBased trusts a leader
 //     until a periodic quorum check fails, which can be after another leader was elected. That
 //     option also disables ForgetLeader.
+//
+// # Membership changes
+//
+// The library switches to a configuration when the entry is applied ([smr.ChangeOnApply]). A change
+// of the voters uses explicit joint consensus: every leader that finds itself in a joint
+// configuration proposes to leave it. A change that affects only learners is a single entry.
+// StepDownOnRemoval is on. A removed leader does not hand over, so the others wait for an election
+// timeout.
+//
+// The library leaves three things to its application, which the adapter does as follows.
+//
+//   - A leader that is being removed accepts no proposals in the joint configuration. Otherwise it
+//     could end up with the longest log, refuse its vote to replicas that still need it, and be
+//     unable to campaign itself.
+//   - A replica that has a leader ignores vote requests from replicas that are not members.
+//   - A snapshot from before a replica joined is restored as if it listed the replica as a learner.
+//
+// # Leadership transfer
+//
+// The library sends MsgTimeoutNow once. The target ignores it during its own pre-vote, and while it
+// has a committed membership change that it has not applied. The transfer then fails after an
+// election timeout.
 package etcd
 
 // version is the library version in go.mod. v3.7.0 allocates several times more per operation.

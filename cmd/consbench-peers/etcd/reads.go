@@ -50,7 +50,7 @@ func (c *core) askRead(now smr.Time, rd *smr.Ready) {
 	switch {
 	case r.requested == r.resolved:
 		return
-	case dropped || now >= r.deadline || c.leader == smr.None || c.role != smr.Leader && c.cfg.ReadMode != smr.ReadFollower:
+	case dropped || now >= r.deadline || c.leader == smr.None || c.role != smr.Leader && (c.cfg.ReadMode != smr.ReadFollower || !c.isMember(c.cfg.ID)):
 		rd.Reads = append(rd.Reads, smr.ReadResult{Tag: r.requested, Refused: true})
 		r.asked, r.resolved, r.deadline = r.requested, r.requested, smr.Never
 		return
@@ -83,6 +83,9 @@ func (c *core) stepRead(now smr.Time, m pb.Message) {
 		if c.role != smr.Leader {
 			return // the library would forward it, but frames do not carry the original sender
 		}
+		if !c.serving && c.cfg.Reconfigures && isSingleVoter(c.members.current()) {
+			return // see canAsk
+		}
 		c.setSerial(m.Context)
 	}
 	m.Entries, m.Context = []pb.Entry{{Data: m.Context}}, nil
@@ -109,10 +112,13 @@ func isReadIndex(m *pb.Message) bool {
 	return m.Type == pb.MsgReadIndex || m.Type == pb.MsgReadIndexResp
 }
 
+// isForRead reports whether a message has the context of a read.
+func isForRead(m *pb.Message) bool { return len(m.Context) == contextSize }
+
 // validContext reports whether a message from a frame has the kind of context that its type allows.
 func validContext(m *pb.Message) bool {
 	if len(m.Context) == 0 {
 		return !isReadIndex(m)
 	}
-	return len(m.Context) == contextSize && (isReadIndex(m) || between[m.Type] == smr.Heartbeat)
+	return isTransferVote(m) || isForRead(m) && (isReadIndex(m) || between[m.Type] == smr.Heartbeat)
 }

@@ -27,10 +27,16 @@ func (c *core) Ready(now smr.Time, rd *smr.Ready) {
 		return
 	}
 	c.answer(now)
+	if c.mustLeaveJoint() {
+		c.leaveJoint()
+	}
 	if len(c.queue) > 0 {
 		c.step(now, pb.Message{Type: pb.MsgProp, From: uint64(c.cfg.ID), Entries: c.queue})
 		clear(c.queue)
 		c.queue = c.queue[:0]
+	}
+	if c.transfer.due() {
+		c.startTransfer(now)
 	}
 	c.askRead(now, rd)
 	var log pb.Message
@@ -58,11 +64,14 @@ func (c *core) Ready(now smr.Time, rd *smr.Ready) {
 		c.serving = true
 		c.events = append(c.events, smr.Event{Type: smr.Serving, Time: now, Term: c.hard.Term, Node: c.cfg.ID})
 	}
+	if c.cfg.Reconfigures {
+		c.look(now) // a leader steps down when it applies its own removal
+	}
 	rd.Events, rd.Lost = append(rd.Events, c.events...), append(rd.Lost, c.lost...)
 	c.events, c.lost = c.events[:0], c.lost[:0]
 	rd.Leader = c.leader
-	rd.Deadline = min(c.beatAt, c.election.Deadline(), c.leaseEnd(), c.reads.deadline)
-	rd.More = len(c.answers) > 0 && c.answers[0].number <= c.synced || c.node.HasReady() || c.canAsk()
+	rd.Deadline = min(c.beatAt, c.election.Deadline(), c.leaseEnd(), c.reads.deadline, c.transfer.deadline)
+	rd.More = len(c.answers) > 0 && c.answers[0].number <= c.synced || c.node.HasReady() || c.canAsk() || c.mustLeaveJoint()
 }
 
 // answer sends on the answers to writes that are durable by now.
@@ -89,11 +98,16 @@ func (c *core) commit(rd *smr.Ready, entries []pb.Entry) {
 		if c.role == smr.Leader && e.Index == c.openFrom && len(c.open) > 0 {
 			tag = c.open[0]
 			c.open, c.openFrom = c.open[1:], c.openFrom+1
-			c.openSize -= len(e.Data)
+			if tag != 0 {
+				c.openSize -= len(e.Data)
+			}
+		}
+		if isMembership(e) {
+			c.applyMembership(e)
 		}
 		if e.Index > c.delivered {
 			c.delivered = e.Index
-			rd.Committed = append(rd.Committed, smr.Entry{Index: e.Index, Tag: tag, Sum: checksum(e), Data: payload(e)})
+			rd.Committed = append(rd.Committed, smr.Entry{Index: e.Index, Tag: tag, Sum: checksum(e), Membership: isMembership(e), Data: payload(e)})
 		} else if tag != 0 {
 			c.lost = append(c.lost, tag)
 		}
@@ -183,7 +197,7 @@ func (c *core) send(rd *smr.Ready) {
 		m := &c.frames[i]
 		to := c.cfg.Position(smr.NodeID(m.To))
 		if m.Type == pb.MsgSnap { // the driver has the snapshot
-			if c.role == smr.Leader && !c.peers[to].behind {
+			if c.role == smr.Leader && !c.peers[to].behind && c.isMember(smr.NodeID(m.To)) {
 				c.peers[to].behind = true
 				rd.SnapshotTo = append(rd.SnapshotTo, smr.NodeID(m.To))
 			}
@@ -208,7 +222,7 @@ func (c *core) send(rd *smr.Ready) {
 func (c *core) kind(to int, m *pb.Message) smr.Kind {
 	p := &c.peers[to]
 	switch {
-	case len(m.Context) > 0:
+	case isForRead(m):
 		return smr.Read
 	case m.Type == pb.MsgApp && len(m.Entries) == 0:
 		return smr.Heartbeat

@@ -13,10 +13,11 @@ func (c *core) Restore(index uint64, meta []byte) error {
 	if index == 0 {
 		return nil
 	}
-	if len(meta) != 8 {
-		return errMeta
+	term, m, err := c.parseMeta(meta)
+	if err != nil {
+		return err
 	}
-	c.snapshot = mark{index, binary.LittleEndian.Uint64(meta)}
+	c.snapshot, c.members.history = mark{index, term}, []change{{index, m}}
 	c.log.begin(c.snapshot)
 	c.delivered, c.hard.Commit = index, index
 	return nil
@@ -69,14 +70,31 @@ func (c *core) reread(rd *smr.Ready) {
 	rd.More = c.delivered < c.hard.Commit
 }
 
-// Meta appends the term of the entry at index, which is all that a log needs to know of
-// what a snapshot replaces.
+// Meta appends the term of the entry at index. If the membership may change, the membership at that
+// index follows.
 func (c *core) Meta(index uint64, dst []byte) []byte {
 	term := c.snapshot.term
 	if index != c.snapshot.index {
 		term, _ = c.log.Term(index) // it was handed out, and is behind the snapshot
 	}
-	return binary.LittleEndian.AppendUint64(dst, term)
+	dst = binary.LittleEndian.AppendUint64(dst, term)
+	if c.cfg.Reconfigures {
+		dst = c.members.at(index).Append(dst)
+	}
+	return dst
+}
+
+// parseMeta decodes the result of Meta. If it has no membership, the initial one is in force.
+func (c *core) parseMeta(meta []byte) (term uint64, m smr.Membership, err error) {
+	if len(meta) < 8 {
+		return 0, m, errMeta
+	}
+	if m = c.cfg.InitialMembership(); len(meta) > 8 {
+		if m, err = smr.ParseMembership(meta[8:], c.log.replicas); err != nil {
+			return 0, m, errMeta
+		}
+	}
+	return binary.LittleEndian.Uint64(meta), m, nil
 }
 
 // Snapshotted lets go of what the own snapshot at index stands for, and plans a Baseline.
@@ -86,19 +104,20 @@ func (c *core) Snapshotted(index uint64) {
 	}
 	term, _ := c.log.Term(index)
 	c.snapshot, c.baseline = mark{index, term}, true
+	c.members.forgetBefore(index)
 	c.log.compact(min(index, c.node.BasicStatus().Applied), c.cfg.Spare())
 }
 
 // Installed tells the library of a peer's snapshot as if its leader had sent it.
 func (c *core) Installed(now smr.Time, index uint64, meta []byte) {
-	if len(meta) != 8 {
-		panic(errMeta)
+	term, m, err := c.parseMeta(meta)
+	if err != nil {
+		panic(err)
 	}
 	if index <= c.delivered {
 		return
 	}
-	at := mark{index, binary.LittleEndian.Uint64(meta)}
-	c.snapshot, c.baseline = at, true
+	c.snapshot, c.members.history, c.baseline = mark{index, term}, []change{{index, m}}, true
 	c.delivered, c.durable = index, max(c.durable, index)
 	if c.role == smr.Leader {
 		return // it has these entries, and will find out that they are committed
@@ -110,7 +129,12 @@ func (c *core) Installed(now smr.Time, index uint64, meta []byte) {
 			from = c.cfg.Peers[i] // somebody has to have sent it
 		}
 	}
-	snapshot := c.log.snapshotAt(at)
+	if c.cfg.Reconfigures && !m.Contains(c.cfg.ID) {
+		// The library refuses a snapshot that predates this replica's membership, but the state machine
+		// has already been restored. As a learner, the replica can still neither campaign nor lead.
+		m = m.WithLearner(c.cfg.ID)
+	}
+	snapshot := pb.Snapshot{Metadata: pb.SnapshotMetadata{Index: index, Term: term, ConfState: c.confState(m)}}
 	_ = c.node.Step(pb.Message{Type: pb.MsgSnap, From: uint64(from), To: uint64(c.cfg.ID), Term: c.hard.Term, Snapshot: &snapshot})
 	if leader == smr.None {
 		_ = c.node.ForgetLeader()

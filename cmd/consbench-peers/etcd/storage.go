@@ -16,7 +16,8 @@ import (
 // to the durable log and to all peers without another copy.
 type storage struct {
 	*raft.MemoryStorage
-	voters pb.ConfState
+	initial  pb.ConfState // the configuration that the library starts with
+	replicas int          // the number of replicas that a membership may name; 0 if it cannot change
 
 	chunk []byte // the next entries are written behind what is in it
 	top   uint64 // index of the last one in it
@@ -33,8 +34,8 @@ type chunk struct {
 func newStorage(cfg *smr.Config) *storage {
 	size := max(cfg.MaxFrame, min(cfg.Inflight, 1<<20))
 	s := &storage{MemoryStorage: raft.NewMemoryStorage(), chunk: make([]byte, 0, size)}
-	for _, id := range cfg.Peers {
-		s.voters.Voters = append(s.voters.Voters, uint64(id))
+	if cfg.Reconfigures {
+		s.replicas = len(cfg.Peers)
 	}
 	return s
 }
@@ -42,7 +43,7 @@ func newStorage(cfg *smr.Config) *storage {
 // InitialState implements [raft.Storage].
 func (s *storage) InitialState() (pb.HardState, pb.ConfState, error) {
 	hard, _, err := s.MemoryStorage.InitialState()
-	return hard, s.voters, err
+	return hard, s.initial, err
 }
 
 func (s *storage) first() uint64 {
@@ -77,10 +78,8 @@ func (s *storage) at(index uint64) *pb.Entry {
 }
 
 // begin makes a snapshot the beginning of the log.
-func (s *storage) begin(at mark) { _ = s.ApplySnapshot(s.snapshotAt(at)) } // it is newer than the last
-
-func (s *storage) snapshotAt(at mark) pb.Snapshot {
-	return pb.Snapshot{Metadata: pb.SnapshotMetadata{Index: at.index, Term: at.term, ConfState: s.voters}}
+func (s *storage) begin(at mark) {
+	_ = s.ApplySnapshot(pb.Snapshot{Metadata: pb.SnapshotMetadata{Index: at.index, Term: at.term}}) // it is newer than the last
 }
 
 // compact lets go of the entries up to top, but for the last retain bytes of them.
@@ -91,7 +90,7 @@ func (s *storage) compact(top uint64, retain int) {
 		}
 	}
 	if top >= s.first() {
-		_, _ = s.CreateSnapshot(top, &s.voters, nil) // what the library asks peers to be sent: any snapshot will do
+		_, _ = s.CreateSnapshot(top, nil, nil) // what the library asks peers to be sent: any snapshot will do
 		_ = s.Compact(top)
 	}
 }
@@ -150,7 +149,14 @@ func (s *storage) entries(encoded []byte) ([]pb.Entry, error) {
 		} else if e.Index != list[0].Index+uint64(len(list)) {
 			return nil, errEntry
 		}
-		list = append(list, pb.Entry{Term: e.Ballot, Index: e.Index, Data: run[:n]})
+		kind := pb.EntryNormal
+		if e.Membership {
+			if _, err := smr.ParseMembership(e.Data, s.replicas); err != nil {
+				return nil, errEntry
+			}
+			kind = pb.EntryConfChangeV2
+		}
+		list = append(list, pb.Entry{Term: e.Ballot, Index: e.Index, Type: kind, Data: run[:n]})
 		run = rest
 	}
 	s.chunk, s.top = s.chunk[:at+len(encoded)], max(s.top, list[len(list)-1].Index)
@@ -188,8 +194,11 @@ func joined(entries []pb.Entry) []byte {
 // encoding is an entry as window.Decode reads it. The library makes the first entry of a
 // leader itself, without data.
 func encoding(e *pb.Entry) []byte {
-	if len(e.Data) == 0 {
+	switch {
+	case len(e.Data) == 0:
 		return window.Append(nil, e.Term, e.Index, nil)
+	case isMembership(e): // see proposeMembership
+		return e.Data[len(e.Data)-window.EncodedSize(smr.MembershipSize):]
 	}
 	return e.Data
 }
@@ -199,8 +208,9 @@ func payload(e *pb.Entry) []byte {
 	if len(e.Data) == 0 {
 		return nil
 	}
-	size := binary.LittleEndian.Uint32(e.Data[16:])
-	return e.Data[window.HeaderSize : window.HeaderSize+size : window.HeaderSize+size]
+	encoded := encoding(e)
+	size := binary.LittleEndian.Uint32(encoded[16:])
+	return encoded[window.HeaderSize : window.HeaderSize+size : window.HeaderSize+size]
 }
 
 // checksum is that of the payload.
@@ -208,5 +218,5 @@ func checksum(e *pb.Entry) uint32 {
 	if len(e.Data) == 0 {
 		return 0
 	}
-	return binary.LittleEndian.Uint32(e.Data[20:])
+	return binary.LittleEndian.Uint32(encoding(e)[20:])
 }

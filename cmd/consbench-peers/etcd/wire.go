@@ -36,7 +36,8 @@ var between = map[pb.MessageType]smr.Kind{
 	pb.MsgHeartbeat: smr.Heartbeat, pb.MsgHeartbeatResp: smr.Heartbeat,
 	pb.MsgVote: smr.Election, pb.MsgVoteResp: smr.Election,
 	pb.MsgPreVote: smr.Election, pb.MsgPreVoteResp: smr.Election,
-	pb.MsgReadIndex: smr.Read, pb.MsgReadIndexResp: smr.Read,
+	pb.MsgTimeoutNow: smr.Election,
+	pb.MsgReadIndex:  smr.Read, pb.MsgReadIndexResp: smr.Read,
 }
 
 // head appends a message without its entries to dst.
@@ -155,7 +156,11 @@ func describeEntries(run []byte) string {
 			words.WriteString(", ...")
 			break
 		}
-		fmt.Fprintf(&words, ", %d/%d %s", e.Ballot, e.Index, smr.Name(e.Data))
+		what := smr.Name(e.Data)
+		if m, err := smr.ParseMembership(e.Data, smr.MaxNodes); e.Membership && err == nil {
+			what = m.String()
+		}
+		fmt.Fprintf(&words, ", %d/%d %s", e.Ballot, e.Index, what)
 		run = rest
 	}
 	return words.String()
