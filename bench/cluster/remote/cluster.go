@@ -33,6 +33,10 @@ type Options struct {
 	cluster.Hardware
 	Report func(error) // receives the errors that networks report; see [tcp.Options]
 
+	// Operations must be set if the run transfers the leadership or changes the membership. The
+	// replicas then report the status that those operations depend on.
+	Operations bool
+
 	// Notify is told when a process goes silent and when it resumes. It is called from any goroutine
 	// and may be nil.
 	Notify func(text string)
@@ -96,7 +100,7 @@ type member struct {
 	incarnation int
 	paused      bool
 	dying       *control.Pending // a scheduled kill; nil if there is none
-	state       *replica.State   // set by Stop
+	state       *replica.State   // set by Stop, unless it is not in the final membership
 
 	mu     sync.Mutex // guards the following fields, which reports update
 	up     bool       // its process is running, or was until a moment ago
@@ -111,6 +115,8 @@ type member struct {
 	commit *measure.Histogram
 	syncs  cluster.Syncs
 	events measure.EventLog
+
+	received uint64 // the bytes that earlier incarnations reported in View.Received
 }
 
 func (m *member) status() cluster.ReplicaStatus {
@@ -257,6 +263,7 @@ func (r *Cluster) end() {
 		r.send(m, msgPause, nil)
 	}
 	r.refresh()
+	final := cluster.Membership(r.Replicas())
 	for _, m := range r.members {
 		if !m.up {
 			continue
@@ -270,7 +277,9 @@ func (r *Cluster) end() {
 			r.Failed(m.id, fmt.Errorf("could not read its state machine: %w", err))
 			continue
 		}
-		m.state = state
+		if final.Contains(m.id) {
+			m.state = state
+		}
 	}
 	r.shut()
 }

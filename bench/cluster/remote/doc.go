@@ -17,6 +17,10 @@
 // election events and the digests of what it has applied. Its whole state machine is fetched at the
 // end, so the verdict compares the same things as for a local cluster.
 //
+// In a run with leadership transfers or membership changes, a replica also reports at once when it
+// starts or stops serving and when its membership changes. A learner reports every millisecond while
+// it applies entries.
+//
 // # Crashes
 //
 // A crash is a SIGKILL. The replica loses its memory, the bytes in its sockets and its counts since

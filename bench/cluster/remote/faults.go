@@ -106,7 +106,8 @@ func (r *Cluster) retire(m *member) {
 	m.past.Counters.Add(&m.now.Counters)
 	r.furthest.Reach(m.now)
 	m.up, m.paused = false, false
-	m.view, m.now, m.spent = replica.View{}, cluster.Totals{}, measure.Usage{}
+	m.received = m.view.Received
+	m.view, m.now, m.spent = replica.View{Received: m.received}, cluster.Totals{}, measure.Usage{}
 }
 
 // Restart starts a new process for a replica that was killed. If recovery fails, Restart returns

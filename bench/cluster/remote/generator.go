@@ -85,7 +85,7 @@ func (r *Cluster) connectGenerator(worker int, addr string) (*generator, error) 
 		err = json.Unmarshal(body, &able)
 	}
 	if err == nil {
-		err = able.check(&o.Replica)
+		err = able.check(o)
 	}
 	return g, err
 }

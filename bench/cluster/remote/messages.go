@@ -5,7 +5,6 @@ import (
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/remote/control"
-	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/wal"
 	"github.com/consbench/consbench/netsim"
@@ -26,6 +25,10 @@ const (
 	msgReported                                   // sent by the process: a report; see report.go
 )
 
+// msgRequest carries a [replica.Request] as JSON to a replica process. It follows the messages of a
+// load generator, so that the older kinds keep their numbers.
+const msgRequest = msgStatus + 1
+
 // nodeConfig is the complete configuration of a replica process.
 type nodeConfig struct {
 	Protocol    string
@@ -44,6 +47,7 @@ type nodeConfig struct {
 	ValueSize    int      `json:",omitempty"`
 	ApplyLatency smr.Time `json:",omitempty"`
 	AnswerBound  int      `json:",omitempty"` // bytes of responses that may wait for one worker's socket
+	Operations   bool     `json:",omitempty"` // see [Options]
 
 	Cluster string                // name for the handshakes
 	Addrs   map[smr.NodeID]string // where the replicas listen, or should listen
@@ -84,16 +88,20 @@ type nodeReady struct {
 // of the reply to [control.Start]. A run normally refuses other builds in the handshake, but builds
 // without version information all look alike, and an older one would silently ignore the settings.
 type abilities struct {
-	KeyValue bool // key-value workloads, read modes and apply latency
+	KeyValue   bool // key-value workloads, read modes and apply latency
+	Operations bool // leadership transfers and membership changes
 }
 
 // ownAbilities are the abilities of this build.
-var ownAbilities = abilities{KeyValue: true}
+var ownAbilities = abilities{KeyValue: true, Operations: true}
 
 // check returns an error if a process with these abilities cannot take part in a run.
-func (a abilities) check(o *replica.Options) error {
-	if (o.KeyValue || o.ApplyLatency > 0) && !a.KeyValue {
+func (a abilities) check(o *Options) error {
+	switch {
+	case (o.Replica.KeyValue || o.Replica.ApplyLatency > 0) && !a.KeyValue:
 		return errors.New("it runs an older consbench that supports neither key-value workloads nor --apply-latency; upgrade it to this build")
+	case o.Operations && !a.Operations:
+		return errors.New("it runs an older consbench that supports neither leadership transfers nor membership changes; upgrade it to this build")
 	}
 	return nil
 }

@@ -43,7 +43,7 @@ func (m *Monitor) Hear(kind control.Kind, body []byte) {
 		k.Commit, k.Syncs = measure.NewHistogram(), cluster.NewSyncs(measure.NewHistogram)
 	}
 	m.up = true
-	k.View, k.Totals, k.Usage, k.Refused = r.View, r.Totals, r.Usage, r.Refused
+	k.View, k.Totals, k.Usage, k.Refused = r.view(), r.Totals, r.Usage, r.Refused
 	for _, why := range r.refusals {
 		if m.Refused != nil {
 			m.Refused(why)

@@ -91,6 +91,7 @@ type remoteNode struct {
 	period   *measure.Period
 	watch    *measure.Watch
 	replica  *replica.Replica
+	changes  *changeWatch // nil unless the run has operations
 
 	syncs cluster.Syncs
 	spare [histograms]*measure.Histogram // empty histograms to swap in; guarded by out, like reports and usage
@@ -121,6 +122,9 @@ func (n *remoteNode) Turn(now smr.Time) (wake smr.Time) {
 	n.commands.port.Flush(now)
 	if n.replica.Stopped() {
 		n.die(n.replica.Failure())
+	}
+	if n.changes != nil {
+		wake = min(wake, n.changes.check(now, n.id(), n.board.View()))
 	}
 	return min(wake, n.commands.port.Due())
 }
@@ -323,12 +327,20 @@ func (n *remoteNode) handle(kind control.Kind, body []byte) (reply []byte, err e
 			return nil, errors.New("the replica has already started")
 		}
 		n.started = true
+		if n.cfg.Operations {
+			n.changes = &changeWatch{due: make(chan struct{}, 1)}
+		}
 		n.driver.Do(0, func() { n.replica.Start(n.driver.Now()) })
 		if err := n.report(true); err != nil { // report the recovered state before the first iteration
 			return nil, err
 		}
 		n.halt(false)
 		go keepReporting(n.finished, n.report)
+		if n.changes != nil {
+			go n.reportChanges()
+		}
+	case msgRequest:
+		return nil, n.request(body)
 	case msgPause, msgResume:
 		if !n.started {
 			return nil, errors.New("the replica has not started yet")
@@ -382,51 +394,4 @@ func (n *remoteNode) halt(on bool) {
 			n.driver.Set(0, n)
 		}
 	})
-}
-
-// report sends a report. It includes latencies if full is set, and in every latencyEvery-th report.
-func (n *remoteNode) report(full bool) error {
-	n.out.Lock() // keeps reports in order
-	defer n.out.Unlock()
-	n.reports++
-	full = full || n.reports%latencyEvery == 0
-	r := &n.outgoing
-	r.nodeStatus = nodeStatus{}
-	var taken [histograms]*measure.Histogram
-	n.driver.Do(0, func() {
-		counters, network := n.replica.Counters(), n.port.Stats()
-		r.Totals.AddReplica(&counters, n.log.Stats(), &network)
-		r.Totals.Malformed += n.commands.malformed
-		r.Totals.Reach(cluster.StateTotals(n.replica.State()))
-		r.View, r.Halted = n.board.View(), n.halted
-		r.View.Status = n.replica.Status()
-		r.events = append(r.events[:0], n.events.Events...)
-		n.events.Events = n.events.Events[:0]
-		if full {
-			taken[commitLatency] = n.replica.TakeCommitLatency(n.spare[commitLatency])
-			taken[syncTook], n.syncs.Took = n.syncs.Took, n.spare[syncTook]
-			taken[syncRecords], n.syncs.Records = n.syncs.Records, n.spare[syncRecords]
-			taken[syncBytes], n.syncs.Bytes = n.syncs.Bytes, n.spare[syncBytes]
-		}
-	})
-	n.mu.Lock()
-	r.marks, n.marks = n.marks, r.marks[:0]
-	r.problems, n.problems = n.problems, r.problems[:0]
-	r.refusals, n.refusals = n.refusals, r.refusals[:0]
-	n.mu.Unlock()
-	for i := range r.samples {
-		r.samples[i] = r.samples[i][:0]
-		if h := taken[i]; h != nil && h.Count() > 0 {
-			r.samples[i] = h.AppendSparse(r.samples[i])
-			h.Reset()
-		}
-	}
-	if full {
-		n.spare = taken
-		n.usage = measure.ReadUsage() // stops the world
-	}
-	r.Usage, r.Still, r.Refused = n.usage, n.watch.Longest(), n.network.Refused()+n.clients.Refused()
-	n.buf = control.Finish(r.append(control.Begin(n.buf[:0], 0, msgReported)))
-	_, err := n.w.Write(n.buf)
-	return err
 }

@@ -20,6 +20,7 @@ type report struct {
 	problems []string
 	refusals []string           // rejected handshakes
 	samples  [histograms][]byte // sparse histograms
+	admin    adminStatus        // left out of the message if it is zero, as in a run without operations
 }
 
 // The histograms of a report.
@@ -33,13 +34,30 @@ const (
 
 // nodeStatus holds only fixed-size values, which are encoded in field order.
 type nodeStatus struct {
-	View   replica.View
-	Totals cluster.Totals
-	Usage  measure.Usage
-	Still  measure.Standstill // the longest stall of the process
-	Halted bool               // the replica is paused or has not started
+	Status  smr.Status
+	Applied uint64
+	Chose   smr.Time
+	Totals  cluster.Totals
+	Usage   measure.Usage
+	Still   measure.Standstill // the longest stall of the process
+	Halted  bool               // the replica is paused or has not started
 
 	Refused uint64 // rejected handshakes
+}
+
+// adminStatus holds the fields of a [replica.View] that only operations need.
+type adminStatus struct {
+	Serving  smr.Time
+	Received uint64 // by this process
+	Members  replica.Members
+}
+
+// view returns the reported status of the replica.
+func (r *report) view() replica.View {
+	return replica.View{
+		Status: r.Status, Applied: r.Applied, Chose: r.Chose,
+		Serving: r.admin.Serving, Received: r.admin.Received, Members: r.admin.Members,
+	}
 }
 
 // digestMark is the running digest after an entry.
@@ -55,6 +73,9 @@ func (r *report) append(dst []byte) []byte {
 	for _, h := range r.samples {
 		dst = packed.AppendList(dst, h)
 	}
+	if r.admin != (adminStatus{}) {
+		dst = packed.Append(dst, &r.admin)
+	}
 	return dst
 }
 
@@ -66,6 +87,9 @@ func (r *report) read(data []byte) error {
 	r.refusals = in.Texts()
 	for i := range r.samples {
 		r.samples[i] = packed.List(in, r.samples[i])
+	}
+	if r.admin = (adminStatus{}); in.More() {
+		in.Read(&r.admin)
 	}
 	if err := in.End(); err != nil {
 		return fmt.Errorf("%w: a report: %w", control.ErrMessage, err)

@@ -11,17 +11,18 @@ import (
 // handleReport records a report from m.
 func (r *Cluster) handleReport(m *member, rep *report) {
 	m.mu.Lock()
-	m.view, m.now, m.spent = rep.View, rep.Totals, rep.Usage
+	m.view, m.now, m.spent = rep.view(), rep.Totals, rep.Usage
+	m.view.Received += m.received
 	if rep.Still.For > m.still.For {
 		m.still = rep.Still
 	}
 	m.events.Add(rep.events)
 	err := rep.merge(m.commit, &m.syncs)
-	if err == nil && m.fresh && rep.View.Last < m.kept {
-		err = fmt.Errorf("recovered entries up to %d, but entries up to %d were committed and on its disk", rep.View.Last, m.kept)
+	if err == nil && m.fresh && rep.Status.Last < m.kept {
+		err = fmt.Errorf("recovered entries up to %d, but entries up to %d were committed and on its disk", rep.Status.Last, m.kept)
 	}
 	// Only committed entries must survive: another leader may overwrite durable ones that are not.
-	m.fresh, m.kept = false, max(m.kept, min(rep.View.Commit, rep.View.Durable))
+	m.fresh, m.kept = false, max(m.kept, min(rep.Status.Commit, rep.Status.Durable))
 	m.mu.Unlock()
 	if err != nil {
 		r.Failed(m.id, err)

@@ -81,7 +81,7 @@ func (r *Cluster) spawn(m *member) (ready nodeReady, err error) {
 		Seed: o.Core.Seed, Link: r.opts.Link,
 		GOGC: r.opts.GOGC, Processors: r.opts.Processors, Clock: r.clock + m.host.clock.Ahead, From: r.opts.Measured.From(), To: r.opts.Measured.To(), Stride: r.Digests().Stride(),
 	}
-	cfg.ApplyLatency = o.ApplyLatency
+	cfg.ApplyLatency, cfg.Operations = o.ApplyLatency, r.opts.Operations
 	if o.KeyValue {
 		cfg.KeyValue, cfg.ValueSize = true, o.ValueSize
 		cfg.AnswerBound = max(cluster.CommandBound, cluster.AnswerBound(&r.opts.Clients))
@@ -100,7 +100,7 @@ func (r *Cluster) spawn(m *member) (ready nodeReady, err error) {
 		err = json.Unmarshal(body, &ready)
 	}
 	if err == nil {
-		err = ready.check(o)
+		err = ready.check(&r.opts)
 	}
 	if err != nil {
 		return ready, m.named(err)

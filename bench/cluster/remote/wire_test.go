@@ -20,7 +20,7 @@ import (
 
 func fullReport() *report {
 	r := new(report)
-	r.View.Term, r.View.Role, r.View.Applied, r.Halted = 7, smr.Leader, 12, true
+	r.Status.Term, r.Status.Role, r.Applied, r.Halted = 7, smr.Leader, 12, true
 	r.Totals.Frames[1], r.Totals.LogBytes, r.Totals.Commits = 3, 1<<40, 99
 	r.Usage, r.Still = measure.Usage{Allocs: 5, CPU: 6}, measure.Standstill{At: 8, For: 9}
 	r.events = []smr.Event{{Type: smr.Elected, Time: 5, Term: 7, Node: 2}, {Type: smr.Serving, Time: 6, Term: 7}}
@@ -173,10 +173,11 @@ func TestOlderProcessesAreRefused(t *testing.T) {
 	if err := json.Unmarshal([]byte(`{"Addr":"127.0.0.1:1","Client":"127.0.0.1:2"}`), &old); err != nil {
 		t.Fatal(err)
 	}
-	if err := old.check(&replica.Options{Keys: 4}); err != nil {
+	if err := old.check(new(Options)); err != nil {
 		t.Errorf("a run without new settings: %v", err)
 	}
-	for _, o := range []*replica.Options{{KeyValue: true}, {ApplyLatency: 1}} {
+	with := func(o replica.Options) *Options { return &Options{Options: cluster.Options{Replica: o}} }
+	for _, o := range []*Options{with(replica.Options{KeyValue: true}), with(replica.Options{ApplyLatency: 1}), {Operations: true}} {
 		if old.check(o) == nil || ownAbilities.check(o) != nil {
 			t.Errorf("%+v: an older process gives %v, and this build gives %v", o, old.check(o), ownAbilities.check(o))
 		}
