@@ -75,6 +75,16 @@ type Auditor interface {
 	Digests(ctx context.Context) (digests []uint64, revision uint64, err error)
 }
 
+// LeaderMover is an optional interface for a [Service] whose cluster can transfer its leadership. Its
+// protocol must set Protocol.Transfers. There is no interface for membership changes, because a run
+// never changes the membership of an external cluster.
+type LeaderMover interface {
+	// MoveLeader asks the leader to hand over to the target, and returns the target's status as
+	// soon as it serves as the leader. The time of the return is reported as the end of the
+	// transfer. Both arguments come from Service.Members or [Surveyor.Survey].
+	MoveLeader(ctx context.Context, leader, target Member) (Member, error)
+}
+
 // ErrNotApplied is wrapped by a [Service] error when the operation definitely had no effect
 // and never will.
 var ErrNotApplied = errors.New("not applied")

@@ -163,6 +163,7 @@ type member struct {
 	asked    smr.Time // when the request for this status began
 	answered smr.Time // when the latest request with a response began; 0 if there was none
 	silent   smr.Time // when the latest request without a response ended; 0 if there was none
+	leading  smr.Time // when it was first seen as the leader of Term; valid only if Leader is set
 }
 
 // membership tracks the status of the members. It is safe for concurrent use.
@@ -222,6 +223,9 @@ func (m *membership) update(i int, status smr.Member, asked, now smr.Time) {
 		return
 	}
 	status.Name = cmp.Or(m.roster.members[i].name, status.Name, one.Name)
+	if !one.Leader || one.Term != status.Term {
+		one.leading = max(now, 1)
+	}
 	one.Member, one.answered = status, asked
 	m.sawLeader = m.sawLeader || status.Leader
 }
@@ -330,7 +334,7 @@ func (c *Cluster) Replicas() []cluster.ReplicaStatus {
 		r.Live = r.Up && m.Err == nil && !c.isDown(cluster.ReplicaPause, id)
 		r.View.Term, r.View.Applied, r.View.Last, r.View.Commit = m.Term, m.Applied, m.Applied, m.Applied
 		if m.Leader {
-			r.View.Role = smr.Leader
+			r.View.Role, r.View.Serving = smr.Leader, m.leading
 		}
 		all[i] = r
 	}

@@ -81,6 +81,8 @@ type Cluster struct {
 	probing   sync.WaitGroup
 	members   *membership
 
+	lateFailure atomic.Pointer[error] // the last error of a transfer that Request could not wait for
+
 	checkedAt   smr.Time                // when the preflight ended
 	down        map[downKey]span        // the active faults
 	restored    map[smr.NodeID]smr.Time // when the last fault of each member ended
@@ -339,6 +341,9 @@ func (c *Cluster) Stop() *cluster.Outcome {
 	}
 	if n := c.expired.Load(); n > 0 {
 		o.Service.Warnings = append(o.Service.Warnings, fmt.Sprintf("the outcome of %d writes is unknown: they had no response within %v, after which this system could apply a retry twice", n, time.Duration(c.opts.RetryWindow)))
+	}
+	if err := c.lateFailure.Load(); err != nil {
+		o.Service.Warnings = append(o.Service.Warnings, (*err).Error())
 	}
 	o.Service.Warnings = append(o.Service.Warnings, c.memberWarnings()...)
 	o.Service.Endpoints = c.endpointResults()

@@ -27,7 +27,8 @@ var Etcd = smr.Protocol{
 		// Any member serves a linearizable read after a ReadIndex round of the leader.
 		ReadModes: map[smr.ReadMode]string{smr.ReadIndex: "linearizable", smr.ReadFollower: "linearizable", smr.ReadStale: "serializable"},
 	},
-	Setup: []string{"each new key is created in a transaction, using the v3 client"},
+	Transfers: true,
+	Setup:     []string{"each new key is created in a transaction, using the v3 client"},
 }
 
 var _ interface {
@@ -36,6 +37,7 @@ var _ interface {
 	smr.Surveyor
 	smr.Limited
 	smr.Auditor
+	smr.LeaderMover
 } = (*etcd)(nil)
 
 // Create implements [smr.Service].

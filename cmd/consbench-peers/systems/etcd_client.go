@@ -34,6 +34,7 @@ const (
 	etcdMemberList   = "/etcdserverpb.Cluster/MemberList"
 	etcdStatus       = "/etcdserverpb.Maintenance/Status"
 	etcdHashKV       = "/etcdserverpb.Maintenance/HashKV"
+	etcdMoveLeader   = "/etcdserverpb.Maintenance/MoveLeader"
 )
 
 // etcdReconnect replaces gRPC's reconnect back-off, which grows to two minutes and would be measured

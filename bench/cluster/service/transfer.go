@@ -1,0 +1,70 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/consbench/consbench/bench/internal/replica"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// Timeouts of a leadership transfer.
+const (
+	// transferLimit is how long the driver watches a transfer. The timeouts of the cluster are unknown.
+	transferLimit = 10 * time.Second
+
+	// refusalLimit is how long Request waits, so that it can return the reason for a refusal. It is
+	// short, because the rest of the schedule waits too.
+	refusalLimit = 500 * time.Millisecond
+)
+
+var errMembershipChange = errors.New("the membership of an external cluster is never changed")
+
+// Request implements [cluster.Administrator] for leadership transfers. It refuses membership changes.
+// An error that arrives after Request has returned becomes a warning.
+func (c *Cluster) Request(id smr.NodeID, q replica.Request) error {
+	mover, ok := c.opts.Service.(smr.LeaderMover)
+	switch {
+	case q.Transfer == smr.None:
+		return errMembershipChange
+	case !ok:
+		return errors.New("the driver of this system cannot transfer the leadership")
+	}
+	result, late := make(chan error), make(chan struct{})
+	c.running.Go(func() {
+		err := c.transfer(mover, id, q.Transfer)
+		select {
+		case result <- err:
+		case <-late:
+			if err != nil && c.ctx.Err() == nil {
+				c.lateFailure.Store(&err)
+			}
+		}
+	})
+	select {
+	case err := <-result:
+		return err
+	case <-time.After(refusalLimit):
+		close(late)
+		return nil
+	}
+}
+
+// transfer moves the leadership, and records the new leader without waiting for the next poll.
+func (c *Cluster) transfer(mover smr.LeaderMover, from, to smr.NodeID) error {
+	ctx, cancel := context.WithTimeout(c.ctx, transferLimit)
+	defer cancel()
+	members := c.members.list()
+	leader, target := &members[from-1], &members[to-1]
+	status, err := mover.MoveLeader(ctx, leader.Member, target.Member)
+	if err != nil {
+		return fmt.Errorf("%s did not transfer the leadership to %s: %w", leader.describe(from), target.describe(to), err)
+	}
+	now := c.Now()
+	c.members.mu.Lock()
+	defer c.members.mu.Unlock()
+	c.members.update(int(to)-1, status, now, now)
+	return nil
+}
