@@ -172,6 +172,10 @@ func areAnswers(data []byte, from uint32, nodes int, worker *client.Options) boo
 		}
 		switch a.Status {
 		case command.NotLeader, command.Lost, command.Serving:
+		case command.Members:
+			if _, err := command.MembersOf(data, nodes); err != nil {
+				return false
+			}
 		case command.Value, command.Refused:
 			if worker.Mix.IsZero() {
 				return false

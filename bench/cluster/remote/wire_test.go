@@ -55,6 +55,52 @@ func TestReport(t *testing.T) {
 	}
 }
 
+// TestReportWithOperations checks that only a run with operations pays for their status.
+func TestReportWithOperations(t *testing.T) {
+	r := fullReport()
+	plain := r.append(nil)
+	r.admin = adminStatus{Serving: 6, Received: 1 << 33, Members: replica.Members{Membership: smr.Membership{}.WithVoter(2), Stable: true, Since: 5}}
+	data := r.append(nil)
+	var got report
+	if err := got.read(data); err != nil || got.view() != r.view() || len(data) <= len(plain) {
+		t.Errorf("%d bytes gave %+v and %v, want %+v from more than %d", len(data), got.view(), err, r.view(), len(plain))
+	}
+	if err := got.read(plain); err != nil || got.admin != (adminStatus{}) {
+		t.Errorf("a report without operations gave %+v and %v", got.admin, err)
+	}
+}
+
+func TestChangeWatch(t *testing.T) {
+	const us = learnerReportEvery / 1000
+	w := changeWatch{due: make(chan struct{}, 1)}
+	learner := replica.Members{Membership: smr.Membership{}.WithVoter(1).WithLearner(2)}
+	voter := replica.Members{Membership: learner.WithVoter(2)}
+	for _, step := range []struct {
+		what string
+		now  smr.Time
+		view replica.View
+		due  bool
+		wake smr.Time
+	}{
+		{"progress in a fixed membership", 5000 * us, replica.View{Applied: 1}, false, smr.Never},
+		{"a new membership", 6000 * us, replica.View{Applied: 1, Members: learner}, true, smr.Never},
+		{"progress soon after a report", 6100 * us, replica.View{Applied: 2, Members: learner}, false, 7000 * us},
+		{"the same progress later", 7000 * us, replica.View{Applied: 2, Members: learner}, true, smr.Never},
+		{"no progress", 9000 * us, replica.View{Applied: 2, Members: learner}, false, smr.Never},
+		{"a promotion", 9001 * us, replica.View{Applied: 3, Members: voter}, true, smr.Never},
+		{"the progress of a voter", 20000 * us, replica.View{Applied: 4, Members: voter}, false, smr.Never},
+		{"a new leader", 20001 * us, replica.View{Applied: 4, Members: voter, Serving: 1}, true, smr.Never},
+	} {
+		wake, due := w.check(step.now, 2, step.view), len(w.due) > 0
+		if due {
+			<-w.due
+		}
+		if due != step.due || wake != step.wake {
+			t.Errorf("%s: due is %v and the next check is at %v, want %v and %v", step.what, due, wake, step.due, step.wake)
+		}
+	}
+}
+
 // TestMonitor: whoever passes reports on hears of refused calls, and counts them.
 func TestMonitor(t *testing.T) {
 	var told []string
@@ -106,6 +152,7 @@ func FuzzClientFrames(f *testing.F) {
 	f.Add(command.Answer{Status: command.NotLeader, From: 1, Node: 3}.Append(nil), 0)
 	f.Add(command.Answer{Status: command.Refused, From: 2, Session: 1, Node: 3}.Append(nil), 0)
 	f.Add(command.AppendValue(command.AppendValue(nil, 2, 1, 0, 0, []byte("value")), 2, 3, 0, 7, nil), 48)
+	f.Add(command.AppendMembers(nil, 2, 7, smr.Membership{}.WithVoter(2).WithLearner(3)), 0)
 	get := make([]byte, command.Size(0))
 	command.Put(get, command.Command{Key: 4, Op: command.Get}, 0)
 	f.Add(get, 24)
@@ -138,7 +185,7 @@ func FuzzClientFrames(f *testing.F) {
 			}
 			for ; len(data) > 0; data = data[command.AnswerLen(data):] {
 				a := command.ReadAnswer(data)
-				if a.From != 2 || a.Node > 3 || a.Session >= 16 || (a.Status == command.Done || a.Status > command.Serving) && a.Session%2 != 1 {
+				if a.From != 2 || a.Node > 3 || a.Session >= 16 || (a.Status == command.Done || a.Status > command.Serving && a.Status != command.Members) && a.Session%2 != 1 {
 					t.Fatalf("took %+v", a)
 				}
 			}

@@ -320,7 +320,7 @@ func (c *core) Propose(_ smr.Time, tag smr.Tag, data []byte) error {
 		return smr.ErrNotLeader
 	case len(data) > c.cfg.MaxFrame-smr.Overhead:
 		return errTooLong
-	case c.openSize > 0 && c.openSize+size > c.cfg.Inflight, c.transfer.to != smr.None, c.cfg.Reconfigures && c.leaving():
+	case c.openSize > 0 && c.openSize+size > c.cfg.Inflight, c.transfer.to != smr.None:
 		return smr.ErrFull
 	}
 	index := c.openFrom + uint64(len(c.open))

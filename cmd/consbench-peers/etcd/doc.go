@@ -5,6 +5,7 @@
 //   - ready.go converts the library's output to log records, messages and committed entries.
 //   - reads.go serves reads with the library's ReadIndex.
 //   - members.go changes the membership with the library's ConfChangeV2.
+//   - removed.go keeps former voters from disrupting or blocking elections.
 //   - transfer.go transfers the leadership.
 //   - recovery.go rebuilds the library's log from records and snapshots.
 //   - storage.go implements the library's in-memory log.
@@ -33,11 +34,12 @@
 // StepDownOnRemoval is on. A removed leader does not hand over, so the others wait for an election
 // timeout.
 //
-// The library leaves three things to its application, which the adapter does as follows.
+// The adapter adds four rules to the library's.
 //
-//   - A leader that is being removed accepts no proposals in the joint configuration. Otherwise it
-//     could end up with the longest log, refuse its vote to replicas that still need it, and be
-//     unable to campaign itself.
+//   - A replica that is not a voter sends its commit index with a refused vote. Without this, a
+//     leader's crash at the end of a joint change can leave the cluster without a leader forever.
+//   - Such a replica also tells a leader with a lower term to step down, which the library does only
+//     with PreVote or CheckQuorum.
 //   - A replica that has a leader ignores vote requests from replicas that are not members.
 //   - A snapshot from before a replica joined is restored as if it listed the replica as a learner.
 //

@@ -57,12 +57,6 @@ func (c *core) isMember(id smr.NodeID) bool {
 	return !c.cfg.Reconfigures || c.members.current().Contains(id)
 }
 
-// leaving reports whether this replica is not among the incoming voters.
-func (c *core) leaving() bool {
-	m := c.members.current()
-	return !m.Voters.Has(int(c.cfg.ID) - 1)
-}
-
 // Reconfigure implements [smr.Reconfigurer].
 func (c *core) Reconfigure(target smr.Membership) error {
 	current := c.members.current()
@@ -197,23 +191,4 @@ func membershipOf(config tracker.Config) smr.Membership {
 	}
 	learners := set(config.Learners)
 	return smr.Membership{Voters: set(config.Voters[0]), Outgoing: set(config.Voters[1]), Learners: learners.Union(set(config.LearnersNext))}
-}
-
-// intercept handles the messages that the library would mishandle after a replica was removed, and
-// reports whether m was one of them.
-func (c *core) intercept(now smr.Time, m *pb.Message) bool {
-	switch m.Type {
-	case pb.MsgVote, pb.MsgPreVote:
-		// A replica that missed its removal campaigns forever. The library ignores it only with CheckQuorum.
-		hasLeader := c.role == smr.Leader || c.leader != smr.None && now < c.heardAt+c.cfg.ElectionMin
-		return hasLeader && !c.isMember(smr.NodeID(m.From)) && !isTransferVote(m)
-	case pb.MsgApp, pb.MsgHeartbeat:
-		// Such a replica may return with a higher term than the leader's. Without PreVote and CheckQuorum,
-		// the library expects its next campaign to tell the leader, but only voters campaign.
-		if m.Term < c.hard.Term && !c.cfg.PreVote && !c.cfg.CheckQuorum && !c.members.current().Votes(c.cfg.ID) {
-			c.frames = append(c.frames, pb.Message{Type: pb.MsgAppResp, To: m.From, Term: c.hard.Term})
-			return true
-		}
-	}
-	return false
 }

@@ -203,6 +203,9 @@ func (c *core) send(rd *smr.Ready) {
 			}
 			continue
 		}
+		if m.Reject && c.cfg.Reconfigures {
+			c.shareCommit(m)
+		}
 		if isReadIndex(m) {
 			m.Context, m.Entries = m.Entries[0].Data, nil
 		}

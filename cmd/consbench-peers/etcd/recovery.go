@@ -73,15 +73,20 @@ func (c *core) reread(rd *smr.Ready) {
 // Meta appends the term of the entry at index. If the membership may change, the membership at that
 // index follows.
 func (c *core) Meta(index uint64, dst []byte) []byte {
-	term := c.snapshot.term
-	if index != c.snapshot.index {
-		term, _ = c.log.Term(index) // it was handed out, and is behind the snapshot
-	}
-	dst = binary.LittleEndian.AppendUint64(dst, term)
+	dst = binary.LittleEndian.AppendUint64(dst, c.termOf(index))
 	if c.cfg.Reconfigures {
 		dst = c.members.at(index).Append(dst)
 	}
 	return dst
+}
+
+// termOf returns the term of a committed entry that does not precede the snapshot.
+func (c *core) termOf(index uint64) uint64 {
+	if index == c.snapshot.index {
+		return c.snapshot.term
+	}
+	term, _ := c.log.Term(index) // the log has it
+	return term
 }
 
 // parseMeta decodes the result of Meta. If it has no membership, the initial one is in force.
