@@ -114,11 +114,15 @@ func (m *MultiPaxos) promiseSelf(now smr.Time) {
 	m.countPromise(now, m.self)
 }
 
-// tickCandidate repeats the request to each peer whose reply is missing or incomplete.
+// tickCandidate repeats the requests when they have been unanswered for a heartbeat interval.
 func (m *MultiPaxos) tickCandidate(now smr.Time) {
-	if now < m.retryAt {
-		return
+	if now >= m.retryAt {
+		m.askAgain()
 	}
+}
+
+// askAgain schedules a request to each peer whose reply is missing or incomplete.
+func (m *MultiPaxos) askAgain() {
 	m.retryAt = smr.Never
 	for i := range m.peers {
 		m.peers[i].ask = !m.peers[i].complete
@@ -142,7 +146,7 @@ func (m *MultiPaxos) electorate() (asked smr.Set, from uint64) {
 // sendPrepares sends the pending pre-vote requests or prepares. A request to a replica outside the
 // electorate stays pending, because the electorate changes with the commit index.
 func (m *MultiPaxos) sendPrepares(now smr.Time, rd *smr.Ready) {
-	if m.role == smr.Candidate && !m.promiseDurable() {
+	if (m.role == smr.Candidate || !m.cfg.PreVote) && !m.promiseDurable() {
 		return
 	}
 	var have []span

@@ -19,6 +19,10 @@
 //   - replicate.go: phase 2a, flow control, retransmission and replies to fetches
 //   - acceptor.go: phases 1b and 2b
 //   - learner.go: commit notices, gap reports and in-order delivery
+//   - history.go: the memberships of the log, and their encoding in snapshots
+//   - reconfigure.go: how a leader carries out a membership change
+//   - dismiss.go: when former voters may campaign, and how they are stopped
+//   - transfer.go: handing over the leadership
 //   - reads.go: reads outside the log, on top of package readindex
 //   - log.go, recovery.go: the in-memory log, WAL records, checkpoints, replay and snapshots
 //   - wire.go, ready.go: the message format and the output

@@ -95,7 +95,8 @@ func (m *MultiPaxos) open(s uint64, b roles.Ballot) {
 	slot.X.end = m.lastEnd
 	m.last = s
 	if slot.Membership {
-		m.addEpoch(s) // ask its voters for their promises while the entry is being chosen
+		m.addEpoch(s)
+		m.askAgain() // the promises of new voters then arrive while the entry is being chosen
 	}
 }
 

@@ -3,6 +3,7 @@ package multi
 import (
 	"bytes"
 	"errors"
+	"slices"
 	"testing"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -22,6 +23,9 @@ func messagesForTest() (frames [][]byte) {
 		{typ: msgPreVoteReply, ballot: b2, flags: flagGranted},
 		{typ: msgReject, ballot: b1, other: uint64(b2)},
 		{typ: msgPrepare, ballot: b2, slot: 1},
+		{typ: msgPrepare, ballot: b2, slot: 3, last: uint64(b1), known: 2},
+		{typ: msgTakeOver, ballot: b1, known: 4},
+		{typ: msgDismiss, ballot: b2, known: 4, flags: flagSettled},
 		{typ: msgPromise, ballot: b2, slot: 4, last: 9, flags: flagBehind},
 		{typ: msgAccepted, ballot: b2, slot: 4, last: 1, known: 3, other: 17},
 		{typ: msgAccept, ballot: roles.NewBallot(3, 1), last: 9},
@@ -35,7 +39,8 @@ func messagesForTest() (frames [][]byte) {
 	} {
 		frames = append(frames, append(appendMessage(nil, &m, nil), run...))
 	}
-	return frames
+	change := appendMessage(nil, &message{typ: msgAccept, flags: flagSettled, ballot: b1, last: 1}, nil)
+	return append(frames, append(change, membershipEntry(voters(1, 2).Append(nil))...))
 }
 
 func TestMessagesRoundTrip(t *testing.T) {
@@ -65,6 +70,7 @@ func TestMessagesRefused(t *testing.T) {
 	for name, frame := range map[string][]byte{
 		"no ballot":                      appendMessage(nil, &message{typ: msgPrepare, slot: 1}, nil),
 		"a round beyond bounds":          appendMessage(nil, &message{typ: msgPreVote, ballot: 1<<64 - 1}, nil),
+		"a later authority":              appendMessage(nil, &message{typ: msgPrepare, ballot: b1, slot: 1, last: uint64(b2)}, nil),
 		"no such type":                   appendMessage(nil, &message{typ: msgEnd, ballot: b1}, nil),
 		"a span upside down":             appendMessage(nil, &message{typ: msgLearn, ballot: b1, slot: 1, last: 2}, []span{{2, 1, b1}}),
 		"more gaps than spans":           appendMessage(nil, &message{typ: msgAccepted, ballot: b1, last: 2}, []span{{1, 1, 0}}),
@@ -97,7 +103,7 @@ func reencode(t *testing.T, m *message, frame []byte) {
 	again := appendMessage(nil, m, spans)
 	for _, e := range m.entries {
 		w := window.New[struct{}](2*window.EncodedSize(len(e.Data)), e.Index-1)
-		w.Put(e.Index, e.Ballot, 0, e.Sum, e.Data)
+		w.Keep(0, &e)
 		run, _ := w.Run(e.Index, e.Index, 0)
 		again = append(again, run...)
 	}
@@ -133,10 +139,14 @@ func FuzzMultiReplay(f *testing.F) {
 	m.promised = b1
 	var rd smr.Ready
 	m.record(&rd, recordEntries, 2, run)
-	f.Add(append(rd.Records[0].Head, run...))
+	f.Add(slices.Concat(rd.Records[0].Head, run))
 	m.record(&rd, recordBaseline, 0, nil)
 	f.Add(bytes.Clone(rd.Records[1].Head))
+	run = membershipEntry(voters(1, 2).Append(nil))
+	m.record(&rd, recordEntries, 1, run)
+	f.Add(append(rd.Records[2].Head, run...))
 	cfg := benchConfig(3)
+	cfg.Reconfigures, cfg.Alpha = true, 1
 	cfg.ID, cfg.MaxFrame, cfg.Inflight, cfg.Retain = 1, 4<<10, 4<<10, 0
 	f.Fuzz(func(t *testing.T, record []byte) {
 		m, err := New(cfg)
