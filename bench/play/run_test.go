@@ -254,3 +254,18 @@ func TestPromises(t *testing.T) {
 		t.Error("no promise is shown before a value is accepted")
 	}
 }
+
+func TestTraceShowsWhoIsAMember(t *testing.T) {
+	traces, _ := run(t, "--clients", "1", "--delay", "5ms", "--warmup", "0s", "-d", "200ms", "--fault", "add node 4 at 10ms")
+	var standings []string
+	entries := false
+	for _, step := range traces[0].Steps {
+		if step.Node == 4 && step.After != nil {
+			standings = append(standings, step.After.Member)
+			entries = entries || slices.ContainsFunc(step.After.Log, func(s play.Slot) bool { return s.Value == "members" })
+		}
+	}
+	if got, want := slices.Compact(standings), []string{"not a member", "learner", ""}; !slices.Equal(got, want) || !entries {
+		t.Errorf("n4 is shown as %q, want %q; its log shows a membership entry: %v", got, want, entries)
+	}
+}
