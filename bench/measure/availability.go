@@ -3,6 +3,7 @@ package measure
 import (
 	"cmp"
 	"slices"
+	"sort"
 
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -260,6 +261,22 @@ func (o *Outages) IsUnfinished(g Gap) bool { return o.unfinished.Length() > 0 &&
 
 // BelongsToNext reports whether g extends past to and starts nearer to to than to from.
 func (g Gap) BelongsToNext(from, to smr.Time) bool { return g.To > to && to-g.From < g.From-from }
+
+// Overlapping returns the gaps that overlap [from, to), sorted by time. The caller must not change them.
+func (o *Outages) Overlapping(from, to smr.Time) []Gap {
+	first := sort.Search(len(o.gaps), func(i int) bool { return o.gaps[i].To > from })
+	end := sort.Search(len(o.gaps), func(i int) bool { return o.gaps[i].From >= to })
+	return o.gaps[first:max(first, end)]
+}
+
+// Without returns a copy of o without the gaps that drop selects.
+func (o *Outages) Without(drop func(Gap) bool) *Outages {
+	rest := &Outages{gaps: slices.DeleteFunc(slices.Clone(o.gaps), drop), Resolution: o.Resolution}
+	if slices.Contains(rest.gaps, o.unfinished) {
+		rest.unfinished = o.unfinished
+	}
+	return rest
+}
 
 // Longest returns the length of the longest gap, or 0 if there was none.
 func (o *Outages) Longest() smr.Time { return o.During(-smr.Never, smr.Never) }

@@ -99,8 +99,9 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	ofReads, ofWrites := r.readsAndWrites(run)
 	stalls := cmp.Or(ofWrites, outages) // reads can succeed while nothing is committed
 	run.Livelocks = r.livelocks(stalls)
-	r.failovers(run, ledger.Terms)
-	r.operations(run, slices.Compact([]*measure.Outages{cmp.Or(ofReads, outages), outages, stalls}))
+	elections := r.elections(run, ledger.Terms)
+	r.operations(run, outages, ofReads, ofWrites)
+	run.Distributions = r.distributions(elections, run)
 	if run.Reads != nil && !r.Config.ReadMode.OutsideLog() && !r.External {
 		totals.Commits += run.Reads.Acknowledged // the state machine cannot tell a read from its retries
 	}

@@ -16,9 +16,8 @@ import (
 // notInjected is the measure.Fault.ID of a replica's stop, which has no entry among the faults.
 const notInjected = -1
 
-// failovers adds the elections and their distributions to run, which must already have its faults.
-func (r *Run) failovers(run *result.Run, terms []client.FirstCommit) {
-	var elections []measure.Election
+// elections derives the elections and adds them to run.
+func (r *Run) elections(run *result.Run, terms []client.FirstCommit) (elections []measure.Election) {
 	if !run.Service { // external servers do not report their elections
 		elections = r.electionLog(terms).Elections()
 	}
@@ -35,7 +34,7 @@ func (r *Run) failovers(run *result.Run, terms []client.FirstCommit) {
 		}
 		run.Elections = append(run.Elections, stored)
 	}
-	run.Distributions = r.distributions(elections, run)
+	return elections
 }
 
 // droppedEvents returns a warning if the run had more election events than are recorded.

@@ -15,17 +15,26 @@ import (
 type impact struct {
 	run       *result.Run
 	outages   []*measure.Outages // of all commands, and of each kind of command
+	handovers []*result.Election // the elections that operations caused
 	responses *measure.Responses // nil if the workers did not record them
 	ordinary  smr.Time           // a wait for a response of up to this length is no outage
 }
 
 // operations adds the pauses and response times to the operations of run, which must already have its
-// faults and elections.
-func (r *Run) operations(run *result.Run, outages []*measure.Outages) {
+// faults and elections. The outages of reads and of writes may be nil.
+func (r *Run) operations(run *result.Run, all, reads, writes *measure.Outages) {
 	if len(run.Operations) == 0 || run.Commands.Offered == 0 {
 		return
 	}
-	m := impact{run: run, outages: outages, responses: r.responses()}
+	m := impact{run: run, outages: []*measure.Outages{all}, responses: r.responses()}
+	if reads != nil && writes != nil {
+		m.outages = []*measure.Outages{reads, writes, all}
+	}
+	for i := range run.Elections {
+		if e := &run.Elections[i]; e.Operation != nil {
+			m.handovers = append(m.handovers, e)
+		}
+	}
 	if shortest := r.seenBy(r.Clients.Records(), r.To-r.From).shortest; shortest != smr.Never {
 		m.ordinary = 2 * shortest
 	}
@@ -34,6 +43,35 @@ func (r *Run) operations(run *result.Run, outages []*measure.Outages) {
 			m.measure(i)
 		}
 	}
+	if len(run.Faults) > 0 {
+		run.Faults = r.faultRecords(all.Without(m.planned))
+	}
+}
+
+// planned reports whether a gap is the pause of a transfer or a handover, and of no fault. Such a gap
+// does not count towards the unavailability of an earlier fault.
+func (m *impact) planned(g measure.Gap) bool {
+	for i, op := range m.run.Operations {
+		if op.At == nil || smr.Time(*op.At)-g.From > m.ordinary || g.To <= smr.Time(*op.At) {
+			continue
+		}
+		if own, _ := m.handedOver(i, g); own || op.Action == fault.Transfer.String() && g.From < smr.Time(*op.Until) {
+			since := min(int64(g.From-m.ordinary), *op.At)
+			return !slices.ContainsFunc(m.run.Faults, func(f result.Fault) bool { return f.Skipped == "" && since <= f.At && f.At < int64(g.To) })
+		}
+	}
+	return false
+}
+
+// handedOver reports whether a gap ends with the first acknowledgement after a handover by operation i,
+// or by another operation. Distant clients may see that gap only after the next operation has started.
+func (m *impact) handedOver(i int, g measure.Gap) (own, other bool) {
+	for _, e := range m.handovers {
+		if at := smr.Time(recovered(e)); g.From < at && at <= g.To {
+			own, other = own || *e.Operation == i, other || *e.Operation != i
+		}
+	}
+	return own, other
 }
 
 // measure fills in operation i. The earlier operations must have been measured.
@@ -49,7 +87,7 @@ func (m *impact) measure(i int) {
 	var pause smr.Time
 	for _, o := range m.outages {
 		pause = max(pause, o.Resolution)
-		for _, g := range o.Gaps(0) {
+		for _, g := range o.Overlapping(from, felt) {
 			if part := m.share(i, g, min(felt, next), next); part > 0 {
 				pause, op.PauseAtLeast = max(pause, part), op.PauseAtLeast || o.IsUnfinished(g)
 			}
@@ -62,8 +100,8 @@ func (m *impact) measure(i int) {
 // acknowledgement from the new leader.
 func (m *impact) end(i int) smr.Time {
 	end := *m.run.Operations[i].Until
-	for k := range m.run.Elections {
-		if e := &m.run.Elections[k]; e.Operation != nil && *e.Operation == i {
+	for _, e := range m.handovers {
+		if *e.Operation == i {
 			end = max(end, recovered(e))
 		}
 	}
@@ -96,18 +134,7 @@ func (m *impact) next(i int) smr.Time {
 // until to. The next operation or fault starts at next.
 func (m *impact) share(i int, g measure.Gap, to, next smr.Time) smr.Time {
 	from := smr.Time(*m.run.Operations[i].At)
-	if g.To <= from {
-		return 0
-	}
-	// The gap that ends with the first acknowledgement after a handover belongs to that handover, even if
-	// distant clients see it only after the next operation has started.
-	own, other := false, false
-	for k := range m.run.Elections {
-		if e := &m.run.Elections[k]; e.Operation != nil && g.From < smr.Time(recovered(e)) && smr.Time(recovered(e)) <= g.To {
-			own, other = own || *e.Operation == i, other || *e.Operation != i
-		}
-	}
-	switch {
+	switch own, other := m.handedOver(i, g); {
 	case own:
 	case other || g.From >= to:
 		return 0
@@ -176,68 +203,4 @@ func operationWarnings(run *result.Run) []string {
 	}
 	op := &run.Operations[i]
 	return []string{fmt.Sprintf("the operation %q that was due at %v did not complete%s, so the operation metrics are lower bounds", op.Name(), rounded(smr.Time(op.Intended)), others)}
-}
-
-// memberships returns the voters over time, in the time of the cluster.
-func (r *Run) memberships() []measure.Voters {
-	core := smr.Config{Peers: make([]smr.NodeID, r.Config.Nodes), Q1: r.Config.Q1, Q2: r.Config.Q2}
-	var all []measure.Voters
-	add := func(from smr.Time, set smr.Set) {
-		q1, q2 := core.QuorumSizes(set.Len())
-		all = append(all, measure.Voters{From: from, Set: set, Q1: q1, Q2: q2})
-	}
-	add(-smr.Never, core.InitialMembership().Voters)
-	for _, op := range r.Operations {
-		for _, c := range op.Changes {
-			var set smr.Set
-			for _, id := range c.Voters {
-				set.Add(int(id) - 1)
-			}
-			add(r.From+smr.Time(c.At), set)
-		}
-	}
-	return all
-}
-
-// handovers returns the operations that can move the leadership on purpose.
-func (r *Run) handovers() (all []measure.Handover) {
-	for i, op := range r.Operations {
-		if op.At == nil || op.Node == 0 {
-			continue
-		}
-		h := measure.Handover{ID: i, At: r.From + smr.Time(*op.At), Until: r.From + smr.Time(*op.Until)}
-		switch op.Action {
-		case fault.Transfer.String():
-			h.To = smr.NodeID(op.Node)
-		case fault.Remove.String():
-			h.From = smr.NodeID(op.Node)
-		case fault.Replace.String():
-			if op.CatchUp == nil || !op.CatchUp.Complete {
-				continue
-			}
-			h.From, h.At = smr.NodeID(op.Node), h.At+smr.Time(op.CatchUp.Time)
-		default:
-			continue
-		}
-		all = append(all, h)
-	}
-	return all
-}
-
-// meanMembers returns the mean number of replicas that received the log in the measured period.
-func (r *Run) meanMembers() float64 {
-	length, now := float64(r.To-r.From), r.Config.Nodes
-	mean := float64(now)
-	for _, op := range r.Operations {
-		for _, c := range op.Changes {
-			n := len(c.Voters) + len(c.Learners)
-			mean, now = mean+float64(n-now)*max(length-float64(c.At), 0)/length, n
-		}
-	}
-	return mean
-}
-
-// changesMembers reports whether an operation changed the membership.
-func (r *Run) changesMembers() bool {
-	return slices.ContainsFunc(r.Operations, func(o result.Operation) bool { return len(o.Changes) > 0 })
 }
