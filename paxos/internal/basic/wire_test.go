@@ -27,6 +27,30 @@ func batchForTest() []byte {
 	return append(head, run...)
 }
 
+func TestMembershipIsRefused(t *testing.T) {
+	cfg := labConfig(3)
+	cfg.ID, cfg.Reconfigures = 1, true
+	if _, err := New(cfg); err == nil {
+		t.Error("Config.Reconfigures was accepted")
+	}
+	cfg.Reconfigures = false
+	core, err := New(cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	w, b := window.New[struct{}](4<<10, 0), roles.NewBallot(1, 2)
+	w.Keep(0, &window.Encoded{Ballot: uint64(b), Index: 1, Membership: true, Data: cfg.InitialMembership().Append(nil)})
+	run, _ := w.Run(1, 1, 0)
+	if err := core.Replay(append(appendRecordHead(nil, recordEntries), run...)); !errors.Is(err, smr.ErrMalformed) {
+		t.Errorf("a record: %v", err)
+	}
+	head := AppendItem(AppendBatchHead(nil, 0), Item{Op: OpAccept, Slot: 1, Ballot: b})
+	FinishBatch(head)
+	if err := core.Step(0, 2, append(head, run...)); !errors.Is(err, smr.ErrMalformed) {
+		t.Errorf("a message: %v", err)
+	}
+}
+
 func TestBatchRoundTrip(t *testing.T) {
 	frame := batchForTest()
 	b, err := ParseBatch(frame)

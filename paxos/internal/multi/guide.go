@@ -43,6 +43,19 @@ has completed phase 1. With --read-mode lease it skips this round while its leas
     n1   -> n3  still leader: yes, 1.n3 round=1
     n3   gets read index 0 for its requests up to 1
 
+A leader hands over by asking another voter to campaign at once. A membership is a value in
+the log, and governs the slots from α after its own (section 3). The leader fills the slots
+in between with no-ops, and asks new voters to promise the ballot that it already has:
+
+  consbench run -p multipaxos --fault 'transfer to node 2 at 10ms; replace node 1 at 60ms' \
+      --alpha 4 --clients 1 --delay 5ms --warmup 0s -d 200ms --transcript -
+
+    n3   -> n2  take-over 1.n3, chosen up to 2
+    n2   -> n1, n3  prepare 2.n2 from slot 3, taking over from 1.n3
+    n2   IS ELECTED in ballot 2.n2
+    n2   HAS THE MEMBERSHIP voters {n1 n2 n3}, learners {n4}
+    n2   HAS THE MEMBERSHIP voters {n2 n3 n4}
+
 To compare election times with Raft, run: consbench elections -p raft,multipaxos
 paxos/DESIGN.md in the source tree maps each rule to the code.`
 
@@ -50,6 +63,9 @@ paxos/DESIGN.md in the source tree maps each rule to the code.`
 var rules = slices.Concat([]smr.Rule{
 	{When: "TIMES OUT", Text: "There should be only one proposer, the leader, because several would keep preempting each other. A replica that does not hear from a leader tries to become the leader.", Paper: roles.Paper + "2.4, 3"},
 	{When: "CAMPAIGNS", Text: "A candidate runs phase 1 once for all open slots.", Paper: roles.Paper + "3"},
+	{When: "-> take-over", Text: "The leader hands over. All of its proposals are chosen and it has given up its lease, so the receiver may campaign at once.", Paper: "Raft dissertation, 3.10"},
+	{When: "-> dismiss", Text: "The receiver is no longer a voter. It need not campaign once the new voters are known to have learned the change.", Paper: "Raft dissertation, 4.2.3"},
+	{When: "HAS THE MEMBERSHIP", Text: "The set of voters is part of the replicated state. A membership chosen in slot i governs the slots from i+α on, so a leader may propose at most α slots ahead of its commit index.", Paper: roles.Paper + "3"},
 	{When: "-> prepare", Text: "Phase 1a: the candidate picks an unused proposal number and asks for a promise that covers every slot from the first open one onward.", Paper: roles.Paper + "3"},
 	{When: "-> promise*none accepted", Text: "Phase 1b: an acceptor promises not to accept proposals below this number in any of these slots. It has no accepted proposal to report.", Paper: roles.Paper + "2.2, 3"},
 	{When: "-> promise", Text: "Phase 1b: an acceptor promises not to accept proposals below this number, and reports what it has accepted. The new leader must propose those values again.", Paper: roles.Paper + "2.2, 3"},

@@ -20,6 +20,7 @@ type leading struct {
 	own       uint64  // the local acceptances in (base, own] have been counted
 	confirmed smr.Set // the voters that have replied in this ballot since the election, and the leader
 	serving   bool    // all inherited slots are chosen, and confirmed has q2 voters
+	change    []byte  // the data of a membership entry that is waiting for a slot; nil if there is none
 	announced uint64  // the start of the last epoch that the peers were told to be in force
 	transfer  transfer
 
@@ -109,7 +110,7 @@ func (m *MultiPaxos) Propose(now smr.Time, tag smr.Tag, data []byte) error {
 		return codec.Malformed("entry of %d bytes exceeds the limit of %d", len(data), m.cfg.MaxFrame-smr.Overhead)
 	}
 	size := uint64(window.EncodedSize(len(data)))
-	if m.transfer.active() {
+	if m.transfer.active() || m.change != nil {
 		return smr.ErrFull
 	}
 	if !m.hasRoom(size) {

@@ -32,10 +32,17 @@ func (m *MultiPaxos) Reconfigure(target smr.Membership) error {
 	case !m.viable(target):
 		return smr.ErrBadTarget
 	}
-	if !m.hasRoom(uint64(window.EncodedSize(smr.MembershipSize))) || !m.proposeNext(0, &window.Encoded{Membership: true, Data: target.Append(nil)}) {
-		return smr.ErrFull
-	}
+	m.change = target.Append(nil)
+	m.proposeChange()
 	return nil
+}
+
+// proposeChange proposes the waiting membership entry if there is room. Commands wait behind it,
+// because under full load they would otherwise take every slot as soon as it is free.
+func (m *MultiPaxos) proposeChange() {
+	if m.change != nil && m.hasRoom(uint64(window.EncodedSize(len(m.change)))) && m.proposeNext(0, &window.Encoded{Membership: true, Data: m.change}) {
+		m.change = nil
+	}
 }
 
 // viable reports whether the target has both quorums without the replicas that are known to have lost
@@ -60,7 +67,7 @@ func (m *MultiPaxos) Membership() (members smr.Membership, stable bool) {
 
 // stable reports whether this leader has no membership change or handover left to complete.
 func (m *MultiPaxos) stable() bool {
-	return m.knowsAllChosen() && m.isSettled() && m.inForce().Voters.Has(m.self)
+	return m.knowsAllChosen() && m.change == nil && m.isSettled() && m.inForce().Voters.Has(m.self)
 }
 
 // isSettled reports whether the newest membership is settled: it is in force, and every phase 1
@@ -109,6 +116,7 @@ func (m *MultiPaxos) followMembership(now smr.Time) {
 		return
 	}
 	m.proposeInherited()
+	m.proposeChange()
 	m.closeGap()
 	if start := m.inForce().start; start != m.announced {
 		m.announce(now)

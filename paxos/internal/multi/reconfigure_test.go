@@ -37,6 +37,15 @@ func TestAlphaLimitsOpenSlots(t *testing.T) {
 	c.check(n == 4, "%d slots are open, want 4", n)
 }
 
+func TestChangeGetsNextFreeSlot(t *testing.T) {
+	c := newCluster(t, 3, 1, alpha(1))
+	c.check(c.propose(1) == nil, "a proposal was refused")
+	c.begin(1, voters(1, 2, 3, 4))
+	_, stable := c.core(1).Membership()
+	c.settle()
+	c.check(!stable && c.core(1).newest().slot == 3, "the change did not wait for slot 3")
+}
+
 func TestLeaderWaitsForPromisesOfNewVoters(t *testing.T) {
 	c := newCluster(t, 3, 2)
 	c.lose = ofType(msgPromise)
