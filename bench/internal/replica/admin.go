@@ -49,7 +49,8 @@ func newAdmin(r *Replica) (a admin, err error) {
 func (r *Replica) Request(q Request) { r.admin.request, r.admin.pending = q, true }
 
 // administer passes the waiting request to the core. A refusal needs no handling, because the
-// sender sees that nothing has changed.
+// sender sees that nothing has changed. A change that only lacks room stays pending, so that it gets
+// the next free slot before the clients' commands do.
 func (r *Replica) administer() {
 	a := &r.admin
 	a.pending = false
@@ -59,7 +60,7 @@ func (r *Replica) administer() {
 		}
 	} else if a.reconfigurer != nil {
 		if m, stable := a.reconfigurer.Membership(); stable && m == a.request.From {
-			_ = a.reconfigurer.Reconfigure(a.request.To)
+			a.pending = a.reconfigurer.Reconfigure(a.request.To) == smr.ErrFull
 		}
 	}
 }
