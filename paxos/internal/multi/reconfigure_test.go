@@ -28,6 +28,17 @@ func TestMembershipGovernsAfterAlpha(t *testing.T) {
 	}
 }
 
+// One acknowledgement covers slots of both memberships, and counts only in the old one.
+func TestAcknowledgementSpansMemberships(t *testing.T) {
+	c := newCluster(t, 3, 2)
+	c.lose = func(p packet) bool { return p.typ == msgAccepted && (p.from > 3 || p.slot == 5) }
+	c.begin(1, voters(1, 4, 5))
+	c.settle()
+	c.check(c.core(1).commit == 2 && c.propose(1) == nil, "slot 6 was not proposed during the gap")
+	c.settle()
+	c.check(c.core(1).commit == 5, "n1 committed up to %d, want 5", c.core(1).commit)
+}
+
 func TestAlphaLimitsOpenSlots(t *testing.T) {
 	c := newCluster(t, 3, 0)
 	n := 0
@@ -214,6 +225,7 @@ func TestStableSurvivesPowerFailure(t *testing.T) {
 
 func TestSnapshotDuringLostChange(t *testing.T) {
 	c := newCluster(t, 3, 1)
+	c.change(voters(1, 2, 3).WithLearner(4))
 	c.lose = across(1)
 	c.begin(1, voters(1, 4))
 	c.snapshot(1)
@@ -221,9 +233,9 @@ func TestSnapshotDuringLostChange(t *testing.T) {
 	c.commit(2, 6)
 	c.restart(1)
 	c.lose = nil
-	c.await("n1 to catch up", func() bool { return c.core(1).commit == 7 })
+	c.await("n1 to catch up", func() bool { return c.core(1).commit == 11 })
 	c.restart(1)
-	c.knows(1, voters(1, 2, 3))
+	c.knows(1, voters(1, 2, 3).WithLearner(4))
 }
 
 func TestSnapshotCoversConflictingChange(t *testing.T) {
