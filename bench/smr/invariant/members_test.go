@@ -137,7 +137,15 @@ func TestAlpha(t *testing.T) {
 		c.propose(1, 2, 4, 5)
 		c.commit(1, 2, 4, 5)
 	}
+	sendEarly := func(c *cluster, as smr.Role) {
+		r := c.nodes[2]
+		r.status.Role, r.status.Term = as, 2
+		r.ready.Frames = []smr.Frame{{To: 4, Kind: smr.Election, Head: []byte("early")}}
+		c.flush(2)
+	}
 	judgeAll(t, smr.ChangeAfterAlpha, smr.Config{Alpha: 2}, []history{
+		{"a pre-vote before the promise is durable", "", "", func(c *cluster) { closeGap(c); sendEarly(c, smr.PreCandidate) }},
+		{"a promise before it is durable", Durability, "sent a message", func(c *cluster) { closeGap(c); sendEarly(c, smr.Follower) }},
 		{"a complete change", "", "", func(c *cluster) {
 			closeGap(c)
 			c.promise(1, 1, 4, 5)

@@ -348,8 +348,10 @@ func (n *node) unpledged(rd *smr.Ready) {
 	if n.protocol.Leaderless || n.status.Term <= n.stand.term {
 		return // In a leaderless protocol, each slot has its own promise.
 	}
+	// A former voter may use a pre-vote to find out whether it is still needed, even without PreVote.
+	preVotes := n.cfg.PreVote || n.members != nil && n.status.Role == smr.PreCandidate
 	for i := range rd.Frames {
-		if f := &rd.Frames[i]; !n.cfg.PreVote || f.Kind != smr.Election {
+		if f := &rd.Frames[i]; !preVotes || f.Kind != smr.Election {
 			n.fail(Durability, n.id, "sent a message to %v in %v, but only %s is durable", f.To, ballot(n.status.Term), n.termed(n.stand.term))
 		}
 	}
