@@ -110,39 +110,28 @@ func (m *MultiPaxos) Propose(now smr.Time, tag smr.Tag, data []byte) error {
 		return codec.Malformed("entry of %d bytes exceeds the limit of %d", len(data), m.cfg.MaxFrame-smr.Overhead)
 	}
 	size := uint64(window.EncodedSize(len(data)))
-	if m.transfer.active() || m.change != nil {
+	s := m.last + 1
+	if m.transfer.active() || m.cfg.Reconfigures && (m.change != nil || !m.isFree(s)) {
 		return smr.ErrFull
 	}
-	if !m.hasRoom(size) {
+	if m.windowFull(size) {
 		m.reached(probe.MultiWindowFull)
 		return smr.ErrFull
 	}
-	if !m.proposeNext(tag, &window.Encoded{Data: data}) {
+	if m.put(tag, &window.Encoded{Ballot: uint64(m.proposer.Ballot), Index: s, Data: data}) == nil {
 		if m.advanceDurable(); m.durable < m.commit {
 			m.blockedAt = min(m.blockedAt, now)
 		}
 		return smr.ErrFull
 	}
+	m.open(s, m.proposer.Ballot)
 	return nil
 }
 
-// hasRoom reports whether the limits on open slots allow a new entry of the given encoded size.
-func (m *MultiPaxos) hasRoom(size uint64) bool {
-	s := m.last + 1
-	if open := m.lastEnd - m.commitEnd; open > 0 && open+size > uint64(m.cfg.Inflight) || s-m.commit > m.ring/4 {
-		return false
-	}
-	return !m.cfg.Reconfigures || m.inherited < s && s <= m.limit()
-}
-
-// proposeNext proposes the value of e in the next slot. It returns false if the in-memory log is full.
-func (m *MultiPaxos) proposeNext(tag smr.Tag, e *window.Encoded) bool {
-	e.Ballot, e.Index = uint64(m.proposer.Ballot), m.last+1
-	if m.put(tag, e) == nil {
-		return false
-	}
-	m.open(e.Index, m.proposer.Ballot)
-	return true
+// windowFull reports whether the open slots leave no room for an entry of the given encoded size.
+func (m *MultiPaxos) windowFull(size uint64) bool {
+	open := m.lastEnd - m.commitEnd
+	return open > 0 && open+size > uint64(m.cfg.Inflight) || m.last+1-m.commit > m.ring/4
 }
 
 // diskBlocksCluster reports whether this leader's disk is stalling a cluster that could continue

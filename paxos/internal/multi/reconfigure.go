@@ -40,7 +40,7 @@ func (m *MultiPaxos) Reconfigure(target smr.Membership) error {
 // proposeChange proposes the waiting membership entry if there is room. Commands wait behind it,
 // because under full load they would otherwise take every slot as soon as it is free.
 func (m *MultiPaxos) proposeChange() {
-	if m.change != nil && m.hasRoom(uint64(window.EncodedSize(len(m.change)))) && m.proposeNext(0, &window.Encoded{Membership: true, Data: m.change}) {
+	if m.change != nil && m.proposeOwn(&window.Encoded{Membership: true, Data: m.change}) {
 		m.change = nil
 	}
 }
@@ -103,6 +103,19 @@ func (m *MultiPaxos) limit() uint64 {
 	return min(lastKnown, lastPrepared)
 }
 
+// isFree reports whether the leader may propose a value of its choice in slot s.
+func (m *MultiPaxos) isFree(s uint64) bool { return m.inherited < s && s <= m.limit() }
+
+// proposeOwn proposes a membership or a no-op in the next slot, and reports whether there was room.
+func (m *MultiPaxos) proposeOwn(e *window.Encoded) bool {
+	e.Ballot, e.Index = uint64(m.proposer.Ballot), m.last+1
+	if !m.isFree(e.Index) || m.windowFull(uint64(window.EncodedSize(len(e.Data)))) || m.put(0, e) == nil {
+		return false
+	}
+	m.open(e.Index, m.proposer.Ballot)
+	return true
+}
+
 // followMembership does what the changes of the commit index and of the history since the last Ready
 // require. A candidate is elected only here, when its commit index has stopped moving.
 func (m *MultiPaxos) followMembership(now smr.Time) {
@@ -134,7 +147,7 @@ func (m *MultiPaxos) followMembership(now smr.Time) {
 func (m *MultiPaxos) closeGap() {
 	known := m.known()
 	for end := known[len(known)-1].start - 1; m.last < end; {
-		if !m.hasRoom(window.HeaderSize) || !m.proposeNext(0, &window.Encoded{}) {
+		if !m.proposeOwn(&window.Encoded{}) {
 			return
 		}
 	}

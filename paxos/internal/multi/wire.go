@@ -261,7 +261,10 @@ func (m *message) parseEntries(run []byte, memory *arena.Arena) error {
 		if err != nil {
 			return codec.Malformed("entry of %v: %v", m.typ, err)
 		}
-		m.entries, m.changes = append(m.entries, e), m.changes || e.Membership
+		m.entries = append(m.entries, e)
+		if e.Membership {
+			m.changes = true
+		}
 		b := roles.Ballot(e.Ballot)
 		if e.Index == 0 || e.Index < lo || e.Index > hi || !roles.Valid(b) || b > m.ballot || m.typ == msgAccept && b != m.ballot {
 			return codec.Malformed("%v with ballot %v for slots %d..%d has an unexpected entry: slot %d, ballot %v", m.typ, m.ballot, m.slot, m.last, e.Index, b)
