@@ -36,7 +36,13 @@
 //
 // admin.go passes an operator's requests to the core, and members.go tells the clients who the
 // members are. A replica that is not a member refuses all reads, including stale ones. A spare
-// holds no values until it joins.
+// holds no values until it joins, and then receives them in a snapshot.
+//
+// A leader's snapshot chunks and log backlog for a learner yield to its other traffic (catchup.go,
+// and "Background traffic" in package flow). The learner is guaranteed a third more bytes than are
+// committed, so it catches up at any load. Clients are slowed down only if the interface cannot
+// carry that much: with three voters, above 60% of the capacity. Voters that lag do not yield,
+// because commits may depend on them.
 //
 // # Crashes
 //

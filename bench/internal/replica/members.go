@@ -8,10 +8,12 @@ import (
 // standing is how a replica presents itself to clients while the membership or the leader is changed
 // on purpose.
 type standing struct {
-	unloaded bool // it started as a spare, and its values are not loaded yet
+	unloaded bool // it started as a spare in a key-value workload, so it did not preload the values
 	outside  bool // it is not a member, so it refuses reads
 	operated bool // the membership may change, or the replica has received a Request
 	deposed  bool // it has stepped down in this iteration
+
+	askedAt smr.Time // when it first asked for values
 
 	told     smr.Membership // in the last notice; zero if the replica has not been sending notices
 	repeatAt smr.Time       // when that notice is sent again
@@ -22,11 +24,37 @@ func (o *Options) startsAsSpare() bool {
 	return o.Core.Spares > 0 && int(o.Core.ID) > o.Core.InitialVoters()
 }
 
-// loadValues gives a replica that started as a spare the initial values, before it applies the first
-// entry of the log. Until then it needs no memory for them.
+// lacksValues reports whether the replica is a spare that has not received a key-value state yet. The
+// log does not contain the initial values, so such a replica needs a snapshot even if the leader still
+// has all entries. Until then, it asks for one instead of passing messages to its core.
+func (r *Replica) lacksValues() bool { return r.standing.unloaded && r.state.Index == 0 }
+
+// askForValues tells a peer whose message was dropped for how long this replica has been asking.
+func (r *Replica) askForValues(peer smr.NodeID) {
+	if r.standing.askedAt == 0 {
+		r.standing.askedAt = r.now
+	}
+	r.signal(peer, signalNeedState, uint64(r.now-r.standing.askedAt))
+}
+
+// supplyValues responds to a peer that lacks values. A learner gets a snapshot. A replica that was made a
+// voter before it had one cannot wait, because there may be no leader without its vote. Any other peer is
+// either about to become a learner or, if it keeps asking, a voter of another membership that still counts.
+func (r *Replica) supplyValues(peer smr.NodeID, waited smr.Time) {
+	switch m, role := &r.admin.members, r.status.Role; {
+	case role == smr.Follower:
+	case role == smr.Leader && r.state.Index > 0 && m.Contains(peer) && !m.Votes(peer):
+		r.snapshot.requested(peer)
+	case m.Votes(peer) || waited >= r.Core.ElectionMin:
+		r.signal(peer, signalLoadState, 0)
+	}
+}
+
+// loadValues generates the initial values on a replica that lacks them.
 func (r *Replica) loadValues() {
-	if r.standing.unloaded = false; r.state.Index == 0 {
+	if r.lacksValues() {
 		r.state.preload()
+		r.standing.unloaded = false
 	}
 }
 
@@ -45,8 +73,9 @@ func (r *Replica) startMembers() {
 func (r *Replica) reviewMembers() {
 	s := &r.standing
 	m, stable := r.admin.reconfigurer.Membership()
+	r.reviewCatchUp(m)
 	// A leader that removes itself serves its clients until it steps down.
-	s.outside = !m.Contains(r.id) && r.rd.Leader != r.id || s.unloaded && r.state.Index == 0
+	s.outside = !m.Contains(r.id) && r.rd.Leader != r.id || r.lacksValues()
 	learns := m.Learners.Has(int(r.id)-1) && r.Core.ReadMode.AnyReplica()
 	switch {
 	case !stable && !learns:

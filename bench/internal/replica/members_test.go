@@ -48,12 +48,11 @@ func TestOnlyMembersServeReads(t *testing.T) {
 	core.members = core.members.WithVoter(2)
 	r.step()
 	expectStatuses(t, "before it has a state", r.step(getOf(0, 1, 1)), command.Refused)
-	core.commit(1, 0, nil)
+	state := r.NewState()
+	state.Index = 1
+	r.snapshot.replaceState(state)
 	r.step()
 	expectStatuses(t, "as a member", r.step(getOf(0, 2, 1)), command.Value)
-	if !command.IsInitial(r.state.values.get(8), 8) {
-		t.Error("the new member lacks the initial values")
-	}
 
 	core.members = core.members.Without(2)
 	expectStatuses(t, "after its removal", r.step(getOf(0, 3, 1)), command.Refused)

@@ -10,6 +10,8 @@ const (
 	channelCore  = 0 // frames of the protocol
 	channelChunk = 1 // a piece of a snapshot
 	channelAck   = 2 // how much of a snapshot has come
+
+	channelSignal = 3 // small messages that only membership changes need; see catchup.go
 )
 
 // mailPerTurn limits the bytes of inbound messages processed in one iteration. A replica
@@ -37,13 +39,17 @@ func (r *Replica) receive() (more bool) {
 		}
 		switch m.Channel {
 		case channelCore:
-			if smr.Step(r.core, now, m.From, m.Data, m.Body) != nil {
+			if r.lacksValues() {
+				r.askForValues(m.From)
+			} else if smr.Step(r.core, now, m.From, m.Data, m.Body) != nil {
 				r.counters.Malformed++
 			}
 		case channelChunk:
 			ok = r.snapshot.chunk(now, m.From, m.Data)
 		case channelAck:
 			ok = r.snapshot.ack(now, m.From, m.Data)
+		case channelSignal:
+			ok = r.signalled(m.From, m.Data)
 		default:
 			ok = false
 		}

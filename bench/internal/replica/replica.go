@@ -103,6 +103,7 @@ type Replica struct {
 	snapshot snapshotter
 	admin    admin
 	standing standing
+	catchUp  *catchUp // nil unless it leads a cluster with learners
 
 	entries  check.Entries
 	counters Counters
@@ -137,7 +138,7 @@ func New(o Options, p Parts, b *Board, incarnation int) (*Replica, wal.Recovery,
 		r.counters.Unreadable = 1
 	}
 	r.state.Node = uint32(r.id)
-	r.standing = standing{unloaded: o.startsAsSpare(), operated: o.Core.Reconfigures}
+	r.standing = standing{unloaded: o.KeyValue && o.startsAsSpare(), operated: o.Core.Reconfigures}
 	r.tags.init()
 	r.snapshot.init(r, incarnation)
 	r.peer = func(id smr.NodeID, up bool) { r.core.Peer(r.now, id, up) }
@@ -213,6 +214,7 @@ func (r *Replica) recover() (wal.Recovery, error) {
 				return err
 			}
 		}
+		r.loadValues() // A spare that has a log but no snapshot had loaded them before it crashed.
 		if err := r.core.Replay(record); err != nil {
 			return err
 		}
@@ -236,9 +238,6 @@ func (r *Replica) applyRecovered() error {
 			}
 			if mutant.Enabled && mutant.On(mutant.SessionSkipsEntry) && r.snapshot.last > 0 && e.Index == r.snapshot.last+1 {
 				e.Data = nil
-			}
-			if r.standing.unloaded {
-				r.loadValues()
 			}
 			var err error
 			if r.answers, err = r.state.Apply(e, false, r.answers[:0]); err != nil {

@@ -17,6 +17,9 @@ type outgoing struct {
 	wanted bool // the core has asked for it since the last turn
 	link   flow.Link
 
+	requested smr.Time // until when the peer's own request for a snapshot is valid
+	yieldsTo  *catchUp // nil unless the peer is a learner
+
 	description          // id is 0 if no transfer is in progress
 	bytes       []byte   // the snapshot from offset base on
 	base        uint64   // 0, except in a stream
@@ -44,18 +47,26 @@ func (o *outgoing) stop() {
 }
 
 // wanted records that the core has requested a snapshot for peer.
-func (s *snapshotter) wanted(peer smr.NodeID) {
+func (s *snapshotter) wanted(peer smr.NodeID) { s.outgoingTo(peer).wanted = true }
+
+// requested records that a peer has asked for a snapshot; see [Replica.lacksValues]. It repeats that
+// after every heartbeat.
+func (s *snapshotter) requested(peer smr.NodeID) {
+	s.outgoingTo(peer).requested = s.r.now + 4*s.silence()
+}
+
+func (s *snapshotter) outgoingTo(peer smr.NodeID) *outgoing {
 	for i := range s.out {
 		if s.out[i].peer == peer {
-			s.out[i].wanted = true
-			return
+			return &s.out[i]
 		}
 	}
 	// The transfer aims for half of the core's queueing delay. Otherwise the core would see its
 	// heartbeats wait in a queue, and would take their low rate for the capacity of the link.
 	cfg := s.r.Core
 	cfg.Heartbeat /= 2
-	s.out = append(s.out, outgoing{peer: peer, wanted: true, link: flow.NewLink(&cfg)})
+	s.out = append(s.out, outgoing{peer: peer, link: flow.NewLink(&cfg)})
+	return &s.out[len(s.out)-1]
 }
 
 // send continues all transfers and returns when it must be called again.
@@ -65,19 +76,28 @@ func (r *Replica) send(now smr.Time) smr.Time {
 	if r.KeyValue {
 		wake = s.valuesWake(now)
 	}
+	if r.catchUp != nil {
+		r.catchUp.release()
+	}
 	for i := range s.out {
 		o := &s.out[i]
-		wanted := o.wanted
-		o.wanted = false
 		arrived, idle := o.received == o.end, now >= s.idleAt(o)
+		removed := r.Core.Reconfigures && !r.admin.members.Contains(o.peer)
+		if arrived && o.id != 0 || removed || r.rd.Leader != r.id {
+			o.requested = 0
+		}
+		wanted := o.wanted || now < o.requested
+		if o.wanted, o.yieldsTo = false, nil; r.catchUp.covers(o.peer) {
+			o.yieldsTo = r.catchUp
+		}
 		switch {
 		case o.id == 0 && !wanted:
 			continue
-		case !wanted && (arrived || idle):
+		case !wanted && (arrived || idle || removed):
 			if !arrived {
 				r.Core.Probes.Hit(probe.ReplicaSnapshotAbandoned)
 			}
-			o.stop() // The peer has caught up, or the core no longer leads.
+			o.stop() // The peer has caught up or was removed, or the core no longer leads.
 			continue
 		case o.id == 0 || arrived && idle:
 			s.begin(now, o) // This is the first snapshot, or the previous one was not enough.
@@ -91,6 +111,9 @@ func (r *Replica) send(now smr.Time) smr.Time {
 			wake = min(wake, now+stepInterval)
 		}
 		wake = min(wake, o.lastSent+o.probeIn)
+	}
+	if r.catchUp != nil {
+		wake = min(wake, r.catchUp.probe())
 	}
 	return wake
 }
@@ -138,7 +161,7 @@ func (s *snapshotter) begin(now smr.Time, o *outgoing) {
 // probe if nothing has been sent for a while. It reports whether it has stopped early to keep the
 // iteration short.
 func (s *snapshotter) transmit(now smr.Time, o *outgoing) (more bool) {
-	for gap, ok := o.link.NextRepair(now); ok; gap, ok = o.link.NextRepair(now) {
+	for gap, ok := o.link.NextRepair(now); ok && o.mayUseInterface(); gap, ok = o.link.NextRepair(now) {
 		s.r.Core.Probes.Hit(probe.ReplicaSnapshotResent)
 		end := o.chunkEnd(gap.Lo, gap.Hi+1)
 		from := min(max(gap.Lo, o.base), end) // A report can be older than the peer's progress.
@@ -151,13 +174,13 @@ func (s *snapshotter) transmit(now smr.Time, o *outgoing) (more bool) {
 	if o.encoder != nil {
 		step = o.encoder.step(s.stepSize())
 	}
-	for o.accepted && o.sent < min(o.end, limit) && o.link.Open() {
+	for o.accepted && o.sent < min(o.end, limit) && o.link.Open() && o.mayUseInterface() {
 		if o.encoder != nil && o.sent == o.base+uint64(len(o.bytes)) {
 			if more = step <= 0; more {
 				break
 			}
-			s.produce(o, o.link.Chunk()-o.link.Chunk()/8) // The last value may exceed this size.
-			step -= o.link.Chunk()
+			s.produce(o, o.chunk()-o.chunk()/8) // The last value may exceed this size.
+			step -= o.chunk()
 		}
 		end := o.chunkEnd(o.sent, min(o.base+uint64(len(o.bytes)), limit))
 		s.sendChunk(now, o, o.sent, end, o.link.Send(now, chunkHeader+int(end-o.sent)))
@@ -177,8 +200,19 @@ func (s *snapshotter) transmit(now smr.Time, o *outgoing) (more bool) {
 
 // chunkEnd returns the end of the chunk that starts at from and must not extend beyond limit.
 func (o *outgoing) chunkEnd(from, limit uint64) uint64 {
-	return min(from+uint64(o.link.Chunk()), limit)
+	return min(from+uint64(o.chunk()), limit)
 }
+
+// chunk returns the size that the data of a chunk should not exceed.
+func (o *outgoing) chunk() int {
+	if c := o.yieldsTo; c != nil && c.schedule != nil {
+		return min(o.link.Chunk(), c.schedule.Chunk())
+	}
+	return o.link.Chunk()
+}
+
+// mayUseInterface reports whether the other traffic of the replica leaves room for a chunk.
+func (o *outgoing) mayUseInterface() bool { return o.yieldsTo == nil || o.yieldsTo.open() }
 
 func (s *snapshotter) sendChunk(now smr.Time, o *outgoing, from, to, seq uint64) {
 	c := chunk{description: o.description, offset: from, seq: seq}
@@ -189,6 +223,9 @@ func (s *snapshotter) sendChunk(now smr.Time, o *outgoing, from, to, seq uint64)
 	}
 	s.frame(now, o.peer, channelChunk, data)
 	o.lastSent = now
+	if c := o.yieldsTo; c != nil && c.schedule != nil {
+		c.schedule.Send(now, chunkHeader+len(data))
+	}
 }
 
 // ack processes an acknowledgement and reports whether it was well formed.

@@ -40,13 +40,13 @@ func (r *Replica) Turn(now smr.Time) (wake smr.Time) {
 	}
 	r.drain(now)
 	r.compact(now)
+	if r.admin.reconfigurer != nil {
+		r.reviewMembers()
+	}
 	sending := r.send(now)
 	r.Port.Flush(now)
 	if r.standing.deposed {
 		r.redirectQueued()
-	}
-	if r.admin.reconfigurer != nil {
-		r.reviewMembers()
 	}
 	if r.reader != nil && r.reader.serve() {
 		more = true
@@ -84,11 +84,14 @@ func (r *Replica) drain(now smr.Time) {
 				r.snapshot.rebased(rd.Records)
 			}
 		}
-		for i := range rd.Frames {
-			if silent {
-				break
-			}
-			f := &rd.Frames[i]
+		frames := rd.Frames
+		if silent {
+			frames = nil
+		} else if r.catchUp != nil {
+			frames = r.catchUp.hold(rd)
+		}
+		for i := range frames {
+			f := &frames[i]
 			r.counters.Sent(f.Kind, len(f.Head)+len(f.Body))
 			netsim.Lend(r.Port, now, f.To, channelCore, f.Head, f.Body, f.Place)
 			if mutant.Enabled && f.Place.Block != nil && mutant.On(mutant.LogLendsUnheld) {
@@ -167,9 +170,6 @@ func (r *Replica) announce(events []smr.Event) {
 func (r *Replica) apply(e *smr.Entry) {
 	if err := r.entries.Verify(r.now, e); err != nil {
 		r.Failed(r.id, err)
-	}
-	if r.standing.unloaded {
-		r.loadValues()
 	}
 	commands, duplicates, gets := r.state.Commands, r.state.Duplicates, r.state.Gets
 	answers, err := r.state.Apply(*e, e.Tag != 0, r.answers)

@@ -35,4 +35,22 @@
 // (RFC 8985). Heartbeats are exempt from the window, and their replies reveal a loss at the end
 // of the log. Retransmissions count against the same window as new data, and they back off
 // exponentially if the same gap is reported again and again.
+//
+// # Background traffic
+//
+// The links of a replica share one network interface. A window that tolerates a queue of two
+// heartbeat intervals on the link to a new replica would add that delay to every commit.
+// [Background] therefore sends such traffic only while the interface is otherwise idle, in messages
+// that take an eighth of a round trip.
+//
+// It needs no help from the operating system. It estimates the capacity of the interface, and
+// computes from all bytes sent when the interface would be idle at that rate. If the estimate is too
+// high, a queue builds up, which probes along the path of the foreground traffic reveal. The estimate
+// grows while the probes show no queue. When they show one, it falls by a few percent, and background
+// traffic pauses until the round-trip time without it has been measured again. A slower route is thus
+// not mistaken for a queue. Probes wait for the processor too, so a busy event loop has the same effect
+// as a busy interface.
+//
+// The sender can guarantee background traffic a share in proportion to the foreground traffic. The
+// estimate never falls below the sum of both, so a transfer ends even if there is no idle time.
 package flow
