@@ -26,7 +26,7 @@ func keysOfRuns(runs []namedRun) *doc.Table {
 		return nil
 	}
 	k := &doc.Table{Columns: []doc.Column{{Name: "run"}}}
-	last := "response.max" // replaced by the longest outage if there are faults
+	last := "response.max" // replaced by the longest outage if there are faults or operations
 	live, free := false, false
 	for _, g := range groups {
 		k.Rows = append(k.Rows, []doc.Cell{keyName(g)})
@@ -41,6 +41,9 @@ func keysOfRuns(runs []namedRun) *doc.Table {
 			}
 		}
 	}
+	if last != "unavailable" && slices.ContainsFunc(runs, func(r namedRun) bool { return len(r.Operations) > 0 }) {
+		last = "operation.pause"
+	}
 	list, _ := plain(runs)
 	chance := tooFewElections(list) != ""
 	names := []string{"throughput", "response.p50", "response.p99", last}
@@ -50,7 +53,7 @@ func keysOfRuns(runs []namedRun) *doc.Table {
 			names = []string{"throughput", "read.p50", "write.p50", "read.unavailable", "write.unavailable"}
 		}
 	}
-	for _, name := range append(names, "operation.duration", "operation.pause") {
+	for _, name := range names {
 		m, err := measure.Find(name)
 		if err != nil {
 			continue
@@ -119,7 +122,7 @@ func keysOfComparison(c *result.Comparison) *doc.Table {
 		k.Rows = append(k.Rows, []doc.Cell{doc.Words(c.Sides[i].Name + " (" + result.Letter(i) + ")")})
 	}
 	outages := false
-	for _, name := range []string{"throughput", "response.p50", "response.p99", "read.p50", "read.p99", "write.p50", "write.p99", "election.unavailable", "unavailable", "operation.duration", "operation.pause"} {
+	for _, name := range []string{"throughput", "response.p50", "response.p99", "read.p50", "read.p99", "write.p50", "write.p99", "election.unavailable", "unavailable", "operation.pause"} {
 		m, err := measure.Find(name)
 		if err != nil || name == "unavailable" && outages {
 			continue

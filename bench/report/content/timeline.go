@@ -174,7 +174,7 @@ func timeFigures(runs []namedRun) (out []doc.Block) {
 			f.Caption += " Shaded areas are " + shaded + ". A vertical line with a triangle marks the election of a leader."
 		}
 		if bars {
-			f.Caption += " The bars show the replicas that joined or left: dark while a voter, and light while a learner."
+			f.Caption += " The bars show the replicas that joined or left: solid while a voter, and faint while a learner."
 		}
 		if slices.ContainsFunc(f.Panels, func(p doc.Panel) bool { return p.Link != "" }) {
 			f.Caption += " Click a point to replay the run from that time."
