@@ -59,7 +59,7 @@ func operationCell(r *result.Run, o *result.Operation, metric string) doc.Cell {
 }
 
 func operationsTable(r *result.Run, shown []result.Operation) *doc.Table {
-	t := &doc.Table{Title: "Operations", Columns: []doc.Column{{}, {Name: "at"}, {Name: "duration"}, {Name: "catch-up"}, {Name: "catch-up bytes"}, {Name: "longest pause"}}}
+	t := &doc.Table{Title: "Admin operations", Columns: []doc.Column{{}, {Name: "at"}, {Name: "duration"}, {Name: "catch-up"}, {Name: "catch-up bytes"}, {Name: "longest pause"}}}
 	for i := range shown {
 		o := &shown[i]
 		duration := operationCell(r, o, "operation.duration")
