@@ -35,7 +35,7 @@ func drawOperations(p smr.Protocol, seed uint64) *Case {
 	d.Rand = rand.New(rand.NewPCG(seed, streamOperations))
 	c := d.c
 	d.cluster()
-	if s := pick(d, scripts...); d.IntN(10) < 3 && s.suits(c, p) {
+	if s := pick(d, scripts...); d.IntN(3) == 0 && s.suits(c, p) {
 		d.script(s)
 	} else {
 		if d.IntN(3) > 0 {
