@@ -33,6 +33,24 @@ const (
 	RaftBaselineDropsVote
 	RaftHungLeaderStays
 	RaftResendsEverything
+	RaftChangeWhenCommitted
+	RaftTruncationKeepsMembers
+	RaftSnapshotLatestMembers
+	RaftSnapshotMembersIgnored
+	RaftSnapshotDropsOutgoing
+	RaftSkipsJoint
+	RaftJointElectsByNew
+	RaftJointCommitsByNew
+	RaftLearnersCount
+	RaftRemovedVotesForItself
+	RaftRemovedLeaderCounts
+	RaftChangesBeforeNoop
+	RaftOverlappingChanges
+	RaftReadsInitialQuorum
+	RaftTransferKeepsLease
+	RaftLeaseResumes
+	RaftOldTimeoutNow
+	RaftTransferFlagStays
 
 	MultiForgetsPromise
 	MultiPromiseNotDurable
@@ -54,6 +72,25 @@ const (
 	MultiKnownPastGap
 	MultiSkipsChosen
 	MultiReadMajority
+	MultiAlphaOffByOne
+	MultiBeyondAlpha
+	MultiNoNewPromises
+	MultiAnyPromiseCounts
+	MultiLatePromiseIgnored
+	MultiCountsInOldEpoch
+	MultiLearnersCount
+	MultiInitialQuorumSizes
+	MultiKeepsProposedEpochs
+	MultiSnapshotDropsPending
+	MultiSnapshotMembersIgnored
+	MultiReadsUnprepared
+	MultiReadsInitialQuorum
+	MultiReadKeepsIndex
+	MultiAcceptEndsLease
+	MultiTransferKeepsLease
+	MultiLeaseResumes
+	MultiOldTakeOver
+	MultiOverridesLaterLease
 
 	BasicForgetsPromise
 	BasicPromiseNotDurable
