@@ -184,7 +184,8 @@ type Reconfigurer interface {
 	// caller's task to let a new voter catch up as a learner first. A target that equals the current
 	// membership has no effect.
 	//
-	// If Reconfigure returns an error, the core is unchanged. Otherwise the change may still be lost
+	// Reconfigure may return ErrBadTarget if too many voters of the target are known to have lost their
+	// logs. If it returns an error, the core is unchanged. Otherwise the change may still be lost
 	// with the leader. Once its first entry is committed, every later leader completes it. A leader
 	// that is not a voter in the target steps down when the change is complete.
 	Reconfigure(target Membership) error
@@ -201,5 +202,8 @@ type Transferer interface {
 	// next Ready. Until it ends, Propose returns ErrFull, so that the target can catch up. If the
 	// leader has not been replaced within Config.ElectionMax, it accepts proposals again. If
 	// TransferLeadership returns an error, the core is unchanged.
+	//
+	// Clients can retry during the target's election if the old leader names the target in
+	// Ready.Leader, and if the target's Propose returns ErrFull instead of ErrNotLeader.
 	TransferLeadership(to NodeID) error
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr/invariant"
 	"github.com/consbench/consbench/bench/workload"
@@ -47,8 +48,9 @@ func (r *Run) listOmissions() {
 		r.skipped("exact recovery", "a killed process cannot report what it had synced, so only its committed entries were checked")
 	}
 	var absent []string
+	members := cluster.Membership(r.Replicas)
 	for _, s := range r.Replicas {
-		if !slices.Contains(r.Outcome.Names, s.ID.String()) {
+		if members.Contains(s.ID) && !slices.Contains(r.Outcome.Names, s.ID.String()) {
 			absent = append(absent, s.ID.String())
 		}
 	}

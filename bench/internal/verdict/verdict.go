@@ -92,6 +92,14 @@ func undecided(name, format string, args ...any) result.Check {
 	return result.Check{Name: name, Undecided: true, Detail: fmt.Sprintf(format, args...)}
 }
 
+// replicas returns a count such as "3 replicas".
+func replicas(n int) string {
+	if n == 1 {
+		return "1 replica"
+	}
+	return fmt.Sprintf("%d replicas", n)
+}
+
 // notShown is why a check is undecided that has nothing to look at.
 const notShown = "no replica's state is available"
 
@@ -133,7 +141,7 @@ func (r *Run) checkLogs() result.Check {
 				names[0], names[i+1], workload.Count(s.Index), first, sum)
 		}
 	}
-	return passed(name, "%s entries on %d replicas, %s digest comparisons during the run%s", workload.Count(states[0].Index), len(states), workload.Count(digests.Compared()), r.outside())
+	return passed(name, "%s entries on %s, %s digest comparisons during the run%s", workload.Count(states[0].Index), replicas(len(states)), workload.Count(digests.Compared()), r.outside())
 }
 
 // checkFrozen returns the checks of a run in which a replica's process froze. Its state is lost, so
@@ -192,7 +200,7 @@ func (r *Run) checkSessions() result.Check {
 			return passed(name, "no write was acknowledged in the whole run")
 		}
 	}
-	return passed(name, "in the whole run, each of the %s acknowledged %s was applied exactly once on %d replicas", workload.Count(s.Acknowledged()), what, len(states))
+	return passed(name, "in the whole run, each of the %s acknowledged %s was applied exactly once on %s", workload.Count(s.Acknowledged()), what, replicas(len(states)))
 }
 
 // checkReplicas checks that no replica reported a violation, and that each recovered
