@@ -67,6 +67,7 @@ var conformanceCases = []conformanceCase{
 	{name: "pause leader", short: "etcd", run: outage("pause leader", 2*time.Second, "--rate", "100/s")},
 	{name: "pause leader for long", run: outage("pause leader", 13*time.Second, "--rate", "100/s")},
 	{name: "pause follower", run: outage("pause follower", 5*time.Second, "--clients", "4")},
+	{name: "transfer", short: "etcd", only: func(s *system) bool { return s == etcdSystem }, run: transfer},
 	{name: "member down", run: memberDown},
 	{name: "server never returns", run: neverReturns},
 	{name: "consbench killed during a fault", dirty: true, run: killedDuringFault},

@@ -25,7 +25,7 @@ func newTrio(t *testing.T) *trio {
 	r := &trio{T: t}
 	for id := smr.NodeID(1); id <= 3; id++ {
 		c, err := New(smr.Config{
-			ID: id, Peers: []smr.NodeID{1, 2, 3}, Seed: uint64(id), ReadMode: smr.ReadFollower,
+			ID: id, Peers: []smr.NodeID{1, 2, 3}, Seed: uint64(id), ReadMode: smr.ReadFollower, Reconfigures: true,
 			ElectionMin: 150e6, ElectionMax: 300e6, Heartbeat: 50e6, MaxFrame: 1 << 20, Inflight: 1 << 20, Retain: 1 << 20,
 		})
 		if err != nil {
