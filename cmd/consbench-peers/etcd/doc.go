@@ -38,8 +38,8 @@
 //
 //   - A replica that is not a voter sends its commit index with a refused vote. Without this, a
 //     leader's crash at the end of a joint change can leave the cluster without a leader forever.
-//   - Such a replica also tells a leader with a lower term to step down, which the library does only
-//     with PreVote or CheckQuorum.
+//   - A replica responds to a message with a lower term if its own campaigns cannot tell the sender
+//     the term, because one of the two is not a voter in its membership.
 //   - A replica that has a leader ignores vote requests from replicas that are not members.
 //   - A snapshot from before a replica joined is restored as if it listed the replica as a learner.
 //

@@ -15,7 +15,15 @@ func (c *core) intercept(now smr.Time, m *pb.Message) bool {
 	case pb.MsgVote, pb.MsgPreVote:
 		// A replica that missed its removal campaigns forever. The library ignores it only with CheckQuorum.
 		hasLeader := c.role == smr.Leader || c.leader != smr.None && now < c.heardAt+c.cfg.ElectionMin
-		return hasLeader && !c.isMember(smr.NodeID(m.From)) && !isTransferVote(m)
+		if hasLeader && !c.isMember(smr.NodeID(m.From)) && !isTransferVote(m) {
+			return true
+		}
+		// The library ignores a candidate with a lower term, which would learn the term from this replica's
+		// next campaign. That does not reach a candidate that this replica does not know as a voter.
+		if m.Type == pb.MsgVote && m.Term < c.hard.Term && !c.members.current().Votes(smr.NodeID(m.From)) {
+			c.frames = append(c.frames, pb.Message{Type: pb.MsgVoteResp, To: m.From, Term: c.hard.Term, Reject: true})
+			return true
+		}
 	case pb.MsgVoteResp, pb.MsgPreVoteResp:
 		if m.Commit > 0 {
 			c.step(now, *m)
