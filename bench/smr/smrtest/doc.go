@@ -28,7 +28,7 @@
 //   - testdata/any, for every protocol;
 //   - testdata/failover, for protocols that survive the crash of any replica;
 //   - testdata/leader, for those among them that hold elections;
-//   - testdata/members and testdata/transfer, for protocols with those operations;
+//   - testdata/members and testdata/transfer, for those among them with these operations;
 //   - testdata/NAME, for the protocol with that name.
 //
 // # The simulation

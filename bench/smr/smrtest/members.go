@@ -19,7 +19,7 @@ func Members(t *testing.T, p smr.Protocol, first uint64, n int, opts ...Option) 
 	if p.Changes == smr.NoChanges && !p.Transfers {
 		t.Skip("the protocol supports neither membership changes nor leadership transfers")
 	}
-	if p.New != nil && hidesOperations(p) {
+	if hidesOperations(p) {
 		t.Skip("the protocol lists membership changes or transfers, but its core does not implement smr.Reconfigurer or smr.Transferer")
 	}
 	Random(t, p, first, n, append(slices.Clone(opts), Operations())...)
@@ -31,6 +31,9 @@ func Operations() Option { return func(s *settings) { s.operates = true } }
 // hidesOperations reports whether the cores of p lack an interface that p announces. That happens
 // if a protocol is derived from another one and wraps its cores without [smr.Wrapper].
 func hidesOperations(p smr.Protocol) bool {
+	if p.Changes == smr.NoChanges && !p.Transfers {
+		return false
+	}
 	cfg := DefaultConfig()
 	cfg.ID, cfg.Peers, cfg.Reconfigures = 1, []smr.NodeID{1, 2, 3}, p.Changes != smr.NoChanges
 	core, err := p.New(cfg)

@@ -75,6 +75,21 @@ func TestMembersFindsMistakes(t *testing.T) {
 	}
 }
 
+// A protocol that was derived from Raft before Raft had these operations must still pass.
+func TestHiddenOperationsAreSkipped(t *testing.T) {
+	p := raft.Protocol
+	p.Name, p.New = "derived", func(cfg smr.Config) (smr.Core, error) {
+		core, err := raft.Protocol.New(cfg)
+		return struct{ smr.Core }{core}, err
+	}
+	if !hidesOperations(p) || hidesOperations(raft.Protocol) {
+		t.Fatal("only the derived protocol hides its operations")
+	}
+	s := settingsOf(p, nil)
+	s.runScripts(t, nil)
+	t.Run("Members", func(t *testing.T) { Members(t, p, 1, 1) })
+}
+
 func TestMembersIsDeterministic(t *testing.T) {
 	for seed := uint64(1); seed <= 3; seed++ {
 		a, errA := Schedule(raft.Protocol, seed, Operations())

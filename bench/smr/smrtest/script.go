@@ -221,11 +221,13 @@ func (s *settings) runScripts(t *testing.T, opts []Option) {
 			dirs = append(dirs, filepath.Join(shared, "leader"))
 		}
 	}
-	if s.protocol.Changes != smr.NoChanges {
-		dirs = append(dirs, filepath.Join(shared, "members"))
-	}
-	if s.protocol.Transfers {
-		dirs = append(dirs, filepath.Join(shared, "transfer"))
+	if s.allowed&LeaderCrashes != 0 && !hidesOperations(s.protocol) { // Members reports that skip.
+		if s.protocol.Changes != smr.NoChanges {
+			dirs = append(dirs, filepath.Join(shared, "members"))
+		}
+		if s.protocol.Transfers {
+			dirs = append(dirs, filepath.Join(shared, "transfer"))
+		}
 	}
 	for _, dir := range append(dirs, s.scripts...) {
 		if _, err := os.Stat(dir); err != nil {
