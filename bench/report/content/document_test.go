@@ -52,7 +52,9 @@ func populate(v reflect.Value, s string, depth int) {
 		v.SetMapIndex(reflect.ValueOf(s), e)
 	case reflect.Struct:
 		for i := range v.NumField() {
-			populate(v.Field(i), s, depth+1)
+			if v.Type().Field(i).Tag.Get("json") != "-" { // no file can set the others
+				populate(v.Field(i), s, depth+1)
+			}
 		}
 	}
 }

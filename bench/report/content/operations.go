@@ -135,7 +135,7 @@ func handovers(r *result.Run) doc.Facts {
 		switch {
 		case e.Operation == nil:
 		case e.Elected == nil:
-			items = append(items, "no leader was elected after "+operationAt(&r.Operations[*e.Operation]))
+			items = append(items, "one elected no leader")
 		default:
 			items = append(items, fmt.Sprintf("n%d took over at %s", e.Leader, doc.Seconds(*e.Elected)))
 		}
