@@ -223,9 +223,13 @@ func (s *schedule) convergeMembers(patience smr.Time) error {
 		}
 	}
 	voters := slices.DeleteFunc(s.rng.Perm(s.Nodes()), func(i int) bool { return !s.members.Voters.Has(i) || s.replicas[i].config.NonVoter })
-	if to := voters[0]; s.Protocol.Transfers {
-		if !s.insist(patience, func(leader int) { _ = s.TransferLeadership(leader, to) }, func() bool { return s.Leader() == to && s.stable() }) {
+	if to, before := voters[0], s.members; s.Protocol.Transfers {
+		done := func() bool { return s.members != before || s.Leader() == to && s.stable() }
+		if !s.insist(patience, func(leader int) { _ = s.TransferLeadership(leader, to) }, done) {
 			return s.stuck("at %v: the transfer to n%d did not finish after all faults were healed", s.now, to+1)
+		}
+		if s.members != before { // In Paxos, the new leader can inherit a change that an earlier leader left unfinished.
+			return s.convergeMembers(patience)
 		}
 	}
 	if s.needsAll || s.allowed&LeaderCrashes == 0 {
