@@ -4,9 +4,11 @@ import (
 	"fmt"
 	"os"
 	"runtime"
+	"slices"
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/machine"
@@ -75,8 +77,17 @@ func (c plan) clientOptions(p *smr.Protocol) client.Options {
 		Mix: c.Operations(), ReadMode: c.ReadMode, OneProcess: len(c.Generators) == 0,
 		Timeout:    smr.Time(c.Timeout),
 		RetryAfter: max(smr.Time(c.ElectionMax), 5*smr.Time(c.Trip())+4*smr.Time(c.SyncLatency)) + 2*smr.Time(c.ApplyLatency),
-		Leaderless: p.Leaderless, Spread: c.Proposers == "all", First: c.FirstLeader(), Burst: c.burst(),
+		Leaderless: p.Leaderless, Spread: c.Proposers == "all", First: c.FirstLeader(), Burst: c.burst(), Detailed: c.detailed(),
 	}
+}
+
+// detailed returns [client.Options.Detailed].
+func (c plan) detailed() smr.Time {
+	schedule, _ := c.Schedule() // the run has parsed it before
+	if slices.ContainsFunc(schedule, func(f fault.Fault) bool { return f.Verb.Operation() }) {
+		return smr.Time(c.Duration)
+	}
+	return 0
 }
 
 // payloads returns the source of command payloads.

@@ -197,6 +197,9 @@ func (w *Worker) count(now smr.Time) {
 		w.ledger.Acknowledged += uint64(n)
 		w.ledger.Response.RecordN(response, n)
 		w.ledger.Service.RecordN(now-r.first, n)
+		if w.ledger.Log != nil {
+			w.ledger.Log.Answered(now, r.intended, n)
+		}
 		if response > w.Timeout {
 			w.ledger.Late += uint64(n)
 		}

@@ -38,6 +38,10 @@ type Options struct {
 	Leaderless bool       // any replica accepts commands, so stay with one until it stops responding
 	First      smr.NodeID // leaderless only: the initial replica; None means the first
 	Spread     bool       // leaderless only: distribute the sessions over all replicas
+
+	// Detailed is the length of the measured period in a run with transfers or membership changes, and
+	// otherwise 0. The worker then keeps single response times and short gaps.
+	Detailed smr.Time
 }
 
 // sessions returns the number of sessions that this worker owns.
@@ -267,6 +271,9 @@ func NewWorker(o Options, p Parts) *Worker {
 	if o.Mix.HasReads() {
 		w.kinds, w.unsentGets = newKinds(p.Histogram), newRing(n*o.Inflight)
 		w.routeGets()
+	}
+	if o.Detailed > 0 {
+		w.keepDetails()
 	}
 	if !o.Mix.IsZero() {
 		w.mixer = newMixer(&o, p.Control)

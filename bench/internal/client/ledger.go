@@ -25,6 +25,8 @@ type Ledger struct {
 
 	Response, Service *measure.Histogram
 	Lateness          *measure.Histogram // open loop: the load generator's delay in sending a command that had a free client
+
+	Log *measure.ResponseLog // the samples of Response; nil unless Options.Detailed is set, and not merged by Add
 }
 
 // Counts holds the counters of a [Ledger].
@@ -58,6 +60,9 @@ func (c *Counts) Unanswered() uint64 { return c.Refused + c.TimedOut + c.Unknown
 func (l *Ledger) giveUp(now, intended, sent smr.Time) {
 	wait := max(now-intended, 0)
 	l.Response.Record(wait)
+	if l.Log != nil {
+		l.Log.GaveUp(now, intended)
+	}
 	l.ShortestResponse, l.OldestDue = min(l.ShortestResponse, wait), min(l.OldestDue, intended)
 	if sent != smr.Never {
 		wait = max(now-sent, 0)
@@ -82,6 +87,16 @@ func newLedger(histogram func() *measure.Histogram) Ledger {
 	return Ledger{
 		Waits:    Waits{smr.Never, smr.Never, smr.Never},
 		Response: histogram(), Service: histogram(), Lateness: histogram(),
+	}
+}
+
+// keepDetails makes the worker record what is needed to measure single operations.
+func (w *Worker) keepDetails() {
+	w.ledger.Log = measure.NewResponseLog(w.Detailed)
+	w.Gaps.KeepShortGaps(w.Detailed)
+	if w.kinds != nil {
+		w.kinds.Read.Gaps.KeepShortGaps(w.Detailed)
+		w.kinds.Write.Gaps.KeepShortGaps(w.Detailed)
 	}
 }
 

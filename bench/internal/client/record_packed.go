@@ -22,6 +22,9 @@ func (r *Record) Append(dst []byte) []byte {
 	for _, h := range l.histograms() {
 		dst = packed.AppendList(dst, (*h).AppendSparse(nil))
 	}
+	if l.Log != nil {
+		dst = l.Log.Append(dst)
+	}
 	dst = packed.Append(dst, r.Shortest)
 	dst = packed.Append(dst, r.Ended)
 	dst = r.Gaps.Append(dst)
@@ -91,6 +94,9 @@ func ReadRecord(data []byte, o *Options) (*Record, error) {
 		if err := (*h).MergeSparse(packed.List[byte](in, nil)); err != nil {
 			return bad(err)
 		}
+	}
+	if o.Detailed > 0 {
+		l.Log = measure.ReadResponseLog(in)
 	}
 	in.Read(&r.Shortest)
 	in.Read(&r.Ended)

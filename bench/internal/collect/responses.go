@@ -2,6 +2,14 @@ package collect
 
 import "github.com/consbench/consbench/bench/measure"
 
-// responses returns the response times of all workers. It is nil, because the workers keep no
-// [measure.ResponseLog] yet.
-func (r *Run) responses() *measure.Responses { return nil }
+// responses returns the response times of all workers, or nil if they were not recorded.
+func (r *Run) responses() *measure.Responses {
+	var logs []*measure.ResponseLog
+	for _, w := range r.Clients.Records() {
+		if w.Ledger.Log == nil {
+			return nil
+		}
+		logs = append(logs, w.Ledger.Log)
+	}
+	return measure.NewResponses(r.From, logs...)
+}
