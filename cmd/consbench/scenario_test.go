@@ -23,7 +23,8 @@ func TestBuiltinScenarios(t *testing.T) {
 			t.Parallel()
 			var stdout, stderr bytes.Buffer
 			names := "raft,multipaxos,paxos"
-			if name == "read-mostly" || name == "lease-and-drift" { // paxos has no index or lease reads
+			// paxos has no index or lease reads, and no operations.
+			if slices.Contains([]string{"read-mostly", "lease-and-drift", "rolling-upgrade", "replace-dead-node", "scale-out", "move-region"}, name) {
 				names = "raft,multipaxos"
 			}
 			args := []string{"run", name, "--quiet", "--format", "json", "-p", names}
