@@ -23,7 +23,6 @@
 //
 //	support              small utilities, and the registry of deliberate bugs
 //	machine              the CPUs, memory limits and load of this machine
-//	internal/command     the encoding of client commands and responses
 //	internal/packed      a binary encoding for plain data
 //	internal/strictjson  JSON decoding that rejects unknown and missing fields
 //
@@ -33,6 +32,7 @@
 //	paxos                the Multi-Paxos and Paxos cores
 //	netsim               the simulated, in-process and TCP networks
 //	wal                  the durable log
+//	internal/command     the encoding of client commands and responses
 //	workload             arrival processes, command sizes and keys
 //	topology             regions and their round-trip times
 //	cost                 models of CPU and network interface time
