@@ -68,6 +68,26 @@ func TestRemovedReplicaCampaigns(t *testing.T) {
 	}
 }
 
+// TestSnapshotBeforeAnyMessage gives a spare a snapshot from before it joined, as its first input.
+func TestSnapshotBeforeAnyMessage(t *testing.T) {
+	r := newTrio(t)
+	r.settle(r.reconfigure(voters(1, 2)))
+	cfg := r.cores[3].cfg
+	cfg.Spares = 1
+	spare, err := New(cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.cores[3] = spare.(*core)
+	spare.Start(r.now)
+	spare.Installed(r.now, r.cores[1].delivered, r.cores[1].Meta(r.cores[1].delivered, nil))
+	r.settle(r.output(3))
+	r.settle(r.reconfigure(voters(1, 2, 3)))
+	if m, _ := r.cores[3].Membership(); m != voters(1, 2, 3) || r.cores[3].log.first() == 1 {
+		t.Errorf("n3 has the %v, and its log starts at %d", m, r.cores[3].log.first())
+	}
+}
+
 // TestSnapshotWithoutMembership checks that a snapshot of an earlier release, whose metadata is only
 // a term, restores the initial membership.
 func TestSnapshotWithoutMembership(t *testing.T) {

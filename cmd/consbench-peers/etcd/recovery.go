@@ -124,10 +124,13 @@ func (c *core) Installed(now smr.Time, index uint64, meta []byte) {
 	}
 	c.snapshot, c.members.history, c.baseline = mark{index, term}, []change{{index, m}}, true
 	c.delivered, c.durable = index, max(c.durable, index)
-	if c.role == smr.Leader {
+	leader := c.leader
+	switch {
+	case term > c.hard.Term: // a new member can get a snapshot before any message of that term
+		leader = smr.None
+	case c.role == smr.Leader:
 		return // it has these entries, and will find out that they are committed
 	}
-	leader := c.leader
 	from := leader
 	for i := 0; from == smr.None; i++ {
 		if c.cfg.Peers[i] != c.cfg.ID {
@@ -140,7 +143,7 @@ func (c *core) Installed(now smr.Time, index uint64, meta []byte) {
 		m = m.WithLearner(c.cfg.ID)
 	}
 	snapshot := pb.Snapshot{Metadata: pb.SnapshotMetadata{Index: index, Term: term, ConfState: c.confState(m)}}
-	_ = c.node.Step(pb.Message{Type: pb.MsgSnap, From: uint64(from), To: uint64(c.cfg.ID), Term: c.hard.Term, Snapshot: &snapshot})
+	_ = c.node.Step(pb.Message{Type: pb.MsgSnap, From: uint64(from), To: uint64(c.cfg.ID), Term: max(c.hard.Term, term), Snapshot: &snapshot})
 	if leader == smr.None {
 		_ = c.node.ForgetLeader()
 	}
