@@ -26,7 +26,7 @@ type operator struct {
 
 	requested        map[smr.Membership]bool // includes the initial membership
 	change, transfer scene                   // the latest requests; transfer is zero after the next election
-	heirs            smr.Set                 // the targets of all transfers so far
+	pastTargets      smr.Set                 // the targets of all transfers so far
 	changed          uint64                  // the index of the last committed membership entry
 }
 
@@ -199,7 +199,7 @@ func (o *operator) observe(e *watch.Event) {
 			o.waiters.reach(ChangeCommitted, change)
 		}
 	}
-	o.heirs = o.heirs.Union(o.transfer.targets)
+	o.pastTargets = o.pastTargets.Union(o.transfer.targets)
 	if e.Node == o.transfer.leader && slices.ContainsFunc(e.Ready.Frames, func(f smr.Frame) bool {
 		return f.Kind == smr.Election && o.transfer.targets.Has(int(f.To)-1)
 	}) {
@@ -207,7 +207,7 @@ func (o *operator) observe(e *watch.Event) {
 	}
 	for _, step := range e.Ready.Events {
 		switch position := int(e.Node) - 1; {
-		case step.Type == smr.Campaign && o.heirs.Has(position):
+		case step.Type == smr.Campaign && o.pastTargets.Has(position):
 			s := scene{leader: cmp.Or(o.run.led, e.Node), from: change.to, to: change.to}
 			s.targets.Add(position)
 			o.waiters.reach(TargetCampaigns, s)
