@@ -22,8 +22,8 @@ const (
 	slowGrowth, fastGrowth, backoff, rateUnit = 1, 32, 16, 400
 	calmRounds                                = 48
 
-	// maxBurst limits the size of a background message, and the bytes that a late sender may send at once.
-	maxBurst = 64 << 10
+	// maxBackgroundChunk limits the time that one message takes in the sender's event loop.
+	maxBackgroundChunk = 64 << 10
 )
 
 // Background schedules bulk traffic into the idle time of a network interface that it shares with more
@@ -44,6 +44,11 @@ type Background struct {
 	calm    int      // the number of rounds since a queue was seen
 	round   round
 	probeAt smr.Time
+
+	// On a busy machine, probes are delayed by the scheduler. That also shows in the sender's own timer,
+	// which a queue in the network does not affect.
+	expected bool     // the sender has promised to call Probe by probeAt
+	noise    smr.Time // the decaying maximum of how late it was
 }
 
 // round holds the measurements since the last adjustment.
@@ -81,16 +86,17 @@ func (b *Background) Send(now smr.Time, bytes int) {
 }
 
 // Idle records that no background message is ready to be sent.
-func (b *Background) Idle() { b.waiting = false }
+func (b *Background) Idle() { b.waiting, b.expected = false, false }
 
 // Chunk returns the size that a background message should not exceed. Foreground traffic may have to
 // wait for one such message, which takes an eighth of a round trip.
 func (b *Background) Chunk() int {
-	return min(max(scale(b.rate, b.base/8, smr.Time(time.Second)), minChunk), maxBurst)
+	return min(max(scale(b.rate, (b.base+b.noise)/8, smr.Time(time.Second)), minChunk), maxBackgroundChunk)
 }
 
-// Due returns when a sender that waits should call Probe and Open again.
+// Due returns when a sender that waits must call Probe and Open again.
 func (b *Background) Due() smr.Time {
+	b.expected = true
 	due := min(b.probeAt, b.sentAt+b.silence)
 	if b.paused {
 		return due
@@ -103,8 +109,8 @@ func (b *Background) occupy(now smr.Time, bytes int) {
 	if b.paused {
 		return
 	}
-	if b.waiting { // Timers are late, which must not reduce the rate.
-		now -= b.duration(maxBurst)
+	if b.waiting { // A sender that is late may make up for it, because its clients have waited as long.
+		now -= b.silence
 	}
 	// The upper bound lets the sender continue soon after an overload has ended.
 	b.idleAt = min(max(b.idleAt, now)+b.duration(bytes), now+b.timeout)
@@ -119,6 +125,9 @@ func (b *Background) duration(bytes int) smr.Time {
 func (b *Background) Probe(now smr.Time) (send, lost bool) {
 	if now < b.probeAt {
 		return false, false
+	}
+	if b.expected {
+		b.noise = max(b.noise, min(now-b.probeAt, b.silence))
 	}
 	if now-b.round.start >= b.timeout {
 		if lost = b.round.samples == 0; lost { // Missing replies must not stop the transfer.
@@ -164,9 +173,11 @@ func (b *Background) adjust(now smr.Time) {
 	sent := int64(float64(r.bytes) / time.Duration(length).Seconds())
 	mean, previous := r.sum/smr.Time(r.samples), b.mean
 	b.mean = mean
-	margin := max(b.base/8, minQueue)
+	margin := max(b.base/8, b.noise, minQueue)
+	b.noise -= b.noise / 32
 	// A round that is long compared with the round trip would otherwise build too long a queue.
-	growth := max(min(int64(b.calm-calmRounds), fastGrowth*int64(min(2*b.base, length))/int64(length)), slowGrowth)
+	fastest := max(fastGrowth*int64(min(2*(b.base+b.noise), length))/int64(length), fastGrowth/4)
+	growth := max(min(int64(b.calm-calmRounds), fastest), slowGrowth)
 	switch {
 	case b.paused && mean > b.base+margin && mean < previous-margin: // The queue is still draining.
 	case b.paused:

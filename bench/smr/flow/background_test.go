@@ -15,6 +15,7 @@ type sharedPath struct {
 	jitter  smr.Time
 	reroute smr.Time // is added to the round trip of 2 ms after one second
 	silent  bool     // probes get no reply
+	stall   smr.Time // the sender does not run for this long in every 10 ms
 }
 
 // run returns the background's share of the interface, and the share of the foreground messages that
@@ -28,6 +29,9 @@ func (p sharedPath) run() (used, delayed float64) {
 	var probes []probe
 	messages := 0.
 	for now := smr.Time(0); now < 4000*ms; now += ms / 50 {
+		if now%(10*ms) < p.stall {
+			continue
+		}
 		free = max(free, now)
 		counts := float64(now / (2000 * ms))
 		for len(probes) > 0 && probes[0].due <= now {
@@ -49,6 +53,7 @@ func (p sharedPath) run() (used, delayed float64) {
 		if send, _ := b.Probe(now); send && !p.silent {
 			probes = append(probes, probe{now, free + 2*ms + smr.Time(rng.Int64N(int64(p.jitter)+1)) + min(now/(1000*ms), 1)*p.reroute})
 		}
+		b.Due()
 	}
 	return used / 20e6, delayed / max(messages, 1)
 }
@@ -63,6 +68,7 @@ func TestBackgroundFillsIdleTime(t *testing.T) {
 		"half load":         {sharedPath{load: .5}, .35, .01},
 		"jitter":            {sharedPath{load: .5, jitter: ms}, .35, .01},
 		"a longer route":    {sharedPath{load: .5, reroute: 3 * ms}, .35, .01},
+		"a busy machine":    {sharedPath{stall: 7 * ms}, .6, 0},
 		"no replies":        {sharedPath{load: .1, silent: true}, .2, .01},
 		"no idle time":      {sharedPath{load: 1, share: 300}, .25, 1},
 		"a share that fits": {sharedPath{load: .5, share: 600}, .35, .01},

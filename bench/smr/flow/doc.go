@@ -48,8 +48,8 @@
 // high, a queue builds up, which probes along the path of the foreground traffic reveal. The estimate
 // grows while the probes show no queue. When they show one, it falls by a few percent, and background
 // traffic pauses until the round-trip time without it has been measured again. A slower route is thus
-// not mistaken for a queue. Probes wait for the processor too, so a busy event loop has the same effect
-// as a busy interface.
+// not mistaken for a queue. Neither is a busy machine, because a delay counts only if it exceeds the
+// recent lateness of the sender's own timer.
 //
 // The sender can guarantee background traffic a share in proportion to the foreground traffic. The
 // estimate never falls below the sum of both, so a transfer ends even if there is no idle time.
