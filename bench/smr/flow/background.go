@@ -18,7 +18,7 @@ const (
 	// estimate of the whole capacity. Both are in bytes per second.
 	firstRate, minRate = 4 << 20, 64 << 10
 	// The rate grows by slowGrowth per round. After calmRounds without a queue, it accelerates to
-	// fastGrowth. All three of these and backoff are in units of 1/rateUnit.
+	// fastGrowth. A queue reduces it by backoff. All three are in units of 1/rateUnit.
 	slowGrowth, fastGrowth, backoff, rateUnit = 1, 32, 16, 400
 	calmRounds                                = 48
 
@@ -166,8 +166,8 @@ func (b *Background) endRound(now smr.Time) (r round, length smr.Time) {
 	return r, length
 }
 
-// adjust ends a round that has samples. There is a queue if even the fastest probe was slower than the usual mean, which
-// jitter alone rarely causes.
+// adjust ends a round that has samples. There is a queue if even the fastest probe was slower than
+// the usual mean, which jitter alone rarely causes.
 func (b *Background) adjust(now smr.Time) {
 	r, length := b.endRound(now)
 	sent := int64(float64(r.bytes) / time.Duration(length).Seconds())
