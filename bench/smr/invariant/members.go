@@ -152,7 +152,10 @@ func (n *node) committing(index uint64) []change {
 	case smr.ChangeAfterAlpha:
 		return []change{n.governing(index)}
 	case smr.ChangeOnApply:
-		return n.members.between(n.view.commit, index-1)
+		// A leader with a slow disk counts in the previous membership until it applies the last one, and
+		// a follower can return the entry first. It proposes no further change until then.
+		previous := max(n.members.chosenAt(index-1).index, 1) - 1
+		return n.members.between(min(n.view.commit, previous), index-1)
 	}
 	return n.committingOnAppend(index)
 }
