@@ -39,13 +39,23 @@ func (m *MultiPaxos) mayCampaign() bool {
 }
 
 // dismisses reports whether a pre-vote request, prepare or accept comes from a former voter that
-// must not raise this replica's promise. The sender is dismissed only if it is not needed, because
-// this replica knows more of the log, or knows as much and can campaign itself.
+// must not raise this replica's promise. The sender is dismissed only if it is not needed. That is
+// so if this replica knows as much of the log and is a voter. If it knows more, it is enough that it
+// may campaign, or that the new voters can do without either of them.
 func (m *MultiPaxos) dismisses(pos int, in *message) bool {
 	if in.ballot <= m.promised && in.typ != msgPreVote || m.votes(pos) {
 		return false
 	}
-	return in.known < m.commit || in.known == m.commit && m.votes(m.self)
+	if in.known < m.commit {
+		return m.mayCampaign() || m.chosenIsSettled()
+	}
+	return in.known == m.commit && m.votes(m.self)
+}
+
+// chosenIsSettled reports whether the newest membership that is known to be chosen is settled.
+func (m *MultiPaxos) chosenIsSettled() bool {
+	known := m.known()
+	return known[len(known)-1].slot <= m.settled
 }
 
 // sendDismissal tells a peer that it is not a voter as of the commit index, if that is still so.
@@ -56,7 +66,7 @@ func (m *MultiPaxos) sendDismissal(rd *smr.Ready, pos int) {
 	if m.votes(pos) {
 		return
 	}
-	if known := m.known(); known[len(known)-1].slot <= m.settled {
+	if m.chosenIsSettled() {
 		head.flags = flagSettled
 	}
 	m.send(rd, p.id, smr.Election, &head, nil, nil)
