@@ -14,9 +14,6 @@ import (
 )
 
 const (
-	// maxReads bounds the Gets that wait for the next barrier, whatever the number of sessions.
-	maxReads = 1 << 20
-
 	// answersPerLock limits the bytes of responses that are built while the state machine is locked,
 	// so that large values do not hold up the library.
 	answersPerLock = 256 << 10
@@ -56,7 +53,7 @@ func newReader(o *cluster.Options, i *libraryIncarnation, clients replica.Answer
 	}
 	r := &reader{
 		replica: i, mode: core.ReadMode, patience: time.Duration(core.ElectionMax), clients: clients,
-		limit: min(2*command.WindowSize*o.Replica.Sessions, maxReads), wake: make(driver.WakeChannel, 1),
+		limit: o.Replica.ReadLimit(), wake: make(driver.WakeChannel, 1),
 	}
 	if r.mode.NeedsIndex() {
 		var ok bool
