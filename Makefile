@@ -95,6 +95,7 @@ soak: ## run the long randomized tests (100,000 seeds per protocol)
 	$(GO) test -count=1 -timeout 1h -run TestFlow ./bench -flow.cases 2000
 	$(GO) test -count=1 -timeout 10m -v -run TestGibibyteSnapshot ./bench -values.large
 	$(GO) test -count=1 -timeout 1h -run TestValuesSurviveFaults ./bench -values.cases 1000
+	$(GO) test -count=1 -timeout 20m -v -run TestGibibyteCatchUp ./bench -catchup.large
 
 kill: ## kill and restart replica processes 1,000 times (30 minutes)
 	$(GO) test -count=1 -timeout 1h -v -run 'TestKill$$' ./bench/cluster/remote -kill.cycles 1000
