@@ -28,11 +28,12 @@
 //
 //	smr                  the contract with protocols, its shared helpers and its test suite
 //
+//	internal/command     the encoding of client commands and responses
+//
 //	raft                 the Raft core
 //	paxos                the Multi-Paxos and Paxos cores
 //	netsim               the simulated, in-process and TCP networks
 //	wal                  the durable log
-//	internal/command     the encoding of client commands and responses
 //	workload             arrival processes, command sizes and keys
 //	topology             regions and their round-trip times
 //	cost                 models of CPU and network interface time

@@ -130,7 +130,7 @@ func TestSkippedChecksAreListed(t *testing.T) {
 	if v := verdictOf(t, shortSimulation(), opaque); !v.Correct || !slices.Equal(omittedChecks(v.Omissions), []string{"stored entries"}) {
 		t.Errorf("run: %+v", v)
 	}
-	all := []string{"durable entries after a restart", "one vote per term", "quorums of committed entries", "read indexes", "stored entries"}
+	all := []string{"durable entries after a restart", "leadership transfers", "membership changes", "one vote per term", "quorums of committed entries", "read indexes", "stored entries"}
 	for i, p := range append([]smr.Protocol{opaque}, protocols...) {
 		tally, err := (&swarm.Search{Protocol: p, First: 1, Seeds: 5}).Run(t.Context())
 		if err != nil || tally.Violation != nil {
@@ -141,7 +141,7 @@ func TestSkippedChecksAreListed(t *testing.T) {
 			t.Fatal(err)
 		}
 		got := omittedChecks(tally.Result().Omissions)
-		if i == 0 && (!slices.Equal(got, all) || !strings.Contains(fmt.Sprint(w.Skipped()), all[2])) || i > 0 && len(got)+len(w.Skipped()) > 0 {
+		if i == 0 && (!slices.Equal(got, all) || !strings.Contains(fmt.Sprint(w.Skipped()), all[4])) || i > 0 && len(got)+len(w.Skipped()) > 0 {
 			t.Errorf("protocol %d: check skipped %q, and smrtest %q", i, got, w.Skipped())
 		}
 	}

@@ -18,12 +18,12 @@ func (c *Config) World() *topology.Matrix {
 	if m == nil {
 		return nil
 	}
-	layout := c.plan(c.operations(), m)
-	if !layout.Changes {
+	all := c.operations()
+	if !c.plan(all, nil).Changes {
 		return m
 	}
 	placed := *m
-	for i, name := range layout.Regions {
+	for i, name := range c.plan(all, m).Regions {
 		at := m.Index(name)
 		if at < 0 { // Schedule reports it
 			at = m.Of(smr.NodeID(i + 1))
@@ -43,7 +43,7 @@ func (c *Config) homes() *topology.Matrix {
 		return m
 	}
 	placed := *m
-	placed.Homes = nil
+	placed.Homes, placed.Placed = nil, nil
 	for _, name := range c.ReplicaRegions {
 		if i := m.Index(name); i >= 0 { // ValidateRegions reports the others
 			placed.Homes = append(placed.Homes, i)

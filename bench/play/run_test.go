@@ -202,6 +202,7 @@ func TestRules(t *testing.T) {
 		{"-p=raft", "--fault=crash follower at 50ms for 100ms; cut leader -> follower at 250ms for 30ms", "-d=400ms", "--clients=2", "--warmup=0s", "--delay=5ms"},
 		{"-p=raft,multipaxos", "--read-ratio=90%", "--read-mode=follower", "--fault=crash leader at 50ms for 10ms", "-d=150ms", "--clients=6", "--warmup=0s", "--delay=5ms"},
 		{"-p=raft", "--fault=transfer to node 2 at 10ms; remove node 1 at 60ms", "-d=150ms", "--clients=1", "--warmup=0s", "--delay=5ms"},
+		{"-p=multipaxos", "--alpha=2", "--fault=transfer to follower at 10ms; remove follower at 60ms", "-d=200ms", "--clients=1", "--warmup=0s", "--delay=5ms"},
 		{"-p=paxos", "--proposers=all", "--seed=4", "--clients=3", "--batch=1", "--delay=5ms", "--jitter=2ms", "--warmup=0s", "-d=300ms"},
 	} {
 		traces, _ := run(t, args...)

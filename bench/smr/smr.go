@@ -225,7 +225,7 @@ type Protocol struct {
 	Changes ChangeRule
 
 	// Transfers is true if a leader can hand over to another replica. The protocol's cores must
-	// then implement [Transferer].
+	// then implement [Transferer], or its Service must implement [LeaderMover].
 	Transfers bool
 
 	// CannotSurvive lists the faults that the protocol is not designed to tolerate. The

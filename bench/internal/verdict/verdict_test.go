@@ -102,7 +102,7 @@ func TestOmissions(t *testing.T) {
 		"skipped stored entries and recovery;": func(r *Run) { r.Outcome.Library = true },
 		"skipped exact recovery;":              func(r *Run) { r.Outcome.Restarts = []cluster.Restart{{Unchecked: true}} },
 		"skipped exact recovery;skipped final state of n3;": func(r *Run) {
-			r.Processes, r.Outcome.Restarts, r.Replicas = true, []cluster.Restart{{}}, []cluster.ReplicaStatus{{ID: 1}, {ID: 3}}
+			r.Processes, r.Outcome.Restarts, r.Replicas = true, []cluster.Restart{{}}, []cluster.ReplicaStatus{{ID: 1}, {ID: 2}, {ID: 3}}
 		},
 		"skipped logs and recovery;": func(r *Run) {
 			r.Outcome.Service.Proof = &cluster.Proof{Acknowledged: 1, Values: true, Digests: []uint64{1, 1}}
