@@ -72,6 +72,23 @@ func TestCatchUpEndsUnderSaturation(t *testing.T) {
 	}
 }
 
+// TestALogBacklogYields adds a replica that needs no snapshot. Multi-Paxos starts to send it the log before
+// the change is in force.
+func TestALogBacklogYields(t *testing.T) {
+	for _, protocol := range []string{"raft", "multipaxos"} {
+		c := sharedInterface(protocol, 125e6, 0)
+		c.KeyDistribution, c.Rate, c.Duration, c.Faults = virtual(protocol).KeyDistribution, 4000, time.Second, []string{"add node 4 at 300ms"}
+		r := run(t, c)
+		o := r.Operations[0]
+		if o.Status != result.OperationDone || r.Totals.Installs != 0 {
+			t.Fatalf("%s: %s (%s), with %d snapshots", protocol, o.Status, o.Reason, r.Totals.Installs)
+		}
+		if before, during := time.Duration(*o.Before.P99), time.Duration(*o.During.Max); during > 2*before {
+			t.Errorf("%s: p99 was %v before the operation, but a command took %v during it", protocol, before, during)
+		}
+	}
+}
+
 // TestANewReplicaReceivesTheInitialValues has so few writes that the leader still holds the whole log.
 func TestANewReplicaReceivesTheInitialValues(t *testing.T) {
 	for _, protocol := range []string{"raft", "multipaxos"} {

@@ -65,6 +65,19 @@ func (r *Replica) administer() {
 	}
 }
 
+// withJoining returns m with the learners that a change in progress adds. A core may send them its
+// backlog before that change is in force.
+func (a *admin) withJoining(m smr.Membership, stable bool) smr.Membership {
+	if !stable && m == a.request.From {
+		for _, id := range a.request.To.Learners.IDs() {
+			if !m.Contains(id) {
+				m = m.WithLearner(id)
+			}
+		}
+	}
+	return m
+}
+
 // publishMembers publishes the membership and the bytes received.
 func (r *Replica) publishMembers() {
 	a := &r.admin

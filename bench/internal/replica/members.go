@@ -73,7 +73,7 @@ func (r *Replica) startMembers() {
 func (r *Replica) reviewMembers() {
 	s := &r.standing
 	m, stable := r.admin.reconfigurer.Membership()
-	r.reviewCatchUp(m)
+	r.reviewCatchUp(r.admin.withJoining(m, stable))
 	// A leader that removes itself serves its clients until it steps down.
 	s.outside = !m.Contains(r.id) && r.rd.Leader != r.id || r.lacksValues()
 	learns := m.Learners.Has(int(r.id)-1) && r.Core.ReadMode.AnyReplica()
