@@ -215,6 +215,9 @@ func findingOfOperations(r *result.Run) string {
 	n := len(r.Operations)
 	if i := slices.IndexFunc(r.Operations, func(o result.Operation) bool { return o.Status != result.OperationDone }); i >= 0 {
 		o := &r.Operations[i]
+		if n == 1 {
+			return fmt.Sprintf("The operation did not complete: %s %s.", operationAt(o), howItEnded(o))
+		}
 		return fmt.Sprintf("%d of %s did not complete: %s %s.", r.OperationsNotDone(), doc.Plural(n, "operation"), operationAt(o), howItEnded(o))
 	}
 	duration, known := values.Of(r, "operation.duration")
@@ -236,7 +239,8 @@ func findingOfOperations(r *result.Run) string {
 func operationAlarms(runs []namedRun) (alarms []string) {
 	for i := range runs {
 		if r := &runs[i]; len(runs) > 1 && len(alarms) < maxNamed && r.valid() && r.OperationsNotDone() > 0 {
-			alarms = append(alarms, "With "+r.name+", "+findingOfOperations(r.Run))
+			finding := findingOfOperations(r.Run)
+			alarms = append(alarms, "With "+r.name+", "+strings.ToLower(finding[:1])+finding[1:])
 		}
 	}
 	return alarms
