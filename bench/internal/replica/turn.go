@@ -113,7 +113,9 @@ func (r *Replica) drain(now smr.Time) {
 				r.slow.applyUntil(now)
 			}
 		}
-		r.announce(events)
+		if len(events) > 0 {
+			r.announce(events)
+		}
 		if len(rd.Lost) > 0 {
 			r.retries.forget()
 			r.gets = 0
