@@ -11,7 +11,7 @@ const (
 	channelChunk = 1 // a piece of a snapshot
 	channelAck   = 2 // how much of a snapshot has come
 
-	channelSignal = 3 // small messages that only membership changes need; see catchup.go
+	channelSignal = 3 // small messages that only membership changes need; see signal.go
 )
 
 // mailPerTurn limits the bytes of inbound messages processed in one iteration. A replica
