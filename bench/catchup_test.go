@@ -51,7 +51,9 @@ func checkCatchUpYields(t *testing.T, c bench.Config, duration time.Duration) {
 
 func TestCatchUpYields(t *testing.T) {
 	for _, protocol := range []string{"raft", "multipaxos"} {
-		t.Run(protocol, func(t *testing.T) { checkCatchUpYields(t, sharedInterface(protocol, 125e6, 1<<14), 800*time.Millisecond) })
+		t.Run(protocol, func(t *testing.T) {
+			checkCatchUpYields(t, sharedInterface(protocol, 125e6, 1<<14), 800*time.Millisecond)
+		})
 	}
 }
 

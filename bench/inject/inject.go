@@ -17,9 +17,10 @@ import (
 
 // Injector executes a fault schedule. Its methods must be called from one goroutine.
 type Injector struct {
+	cluster.Targets // implements [fault.View]
+
 	system  cluster.System
 	clients *cluster.Clients
-	targets cluster.Targets
 	nodes   int
 	note    func(at smr.Time, format string, args ...any)
 
@@ -80,7 +81,7 @@ func New(s cluster.System, o Options) (*Injector, error) {
 	return &Injector{
 		ahead:  ahead,
 		system: s, clients: s.Workload(), nodes: len(s.Replicas()), note: o.Note,
-		targets: cluster.Targets{System: s, Leaderless: o.Leaderless, Regions: cfg.NodeRegions()},
+		Targets: cluster.Targets{System: s, Leaderless: o.Leaderless, Regions: cfg.NodeRegions()},
 		actions: slices.DeleteFunc(fault.Expand(o.Schedule, smr.Time(cfg.Duration), cfg.Seed), isOperation),
 		down:    map[fault.Verb]map[smr.NodeID]int{fault.Crash: {}, fault.Pause: {}}, disks: newDisks(),
 		longest: longest,
@@ -144,7 +145,7 @@ func (j *Injector) Step() {
 	}
 	f := &Applied{Action: a, Until: smr.Never, Record: record(&a, j.now()-j.from)}
 	j.all = append(j.all, f)
-	effect, err := a.Resolve(j.targets)
+	effect, err := a.Resolve(j)
 	if err != nil {
 		f.Record.Skipped = err.Error()
 		f.untimely = errors.Is(err, fault.ErrNoLeader) || errors.Is(err, fault.ErrNobody)
@@ -155,7 +156,7 @@ func (j *Injector) Step() {
 	for _, id := range effect.Nodes {
 		f.Record.Nodes = append(f.Record.Nodes, uint32(id))
 	}
-	if leader := j.targets.Leader(); slices.Contains(effect.Out(a.Fault.Verb, j.targets.Voters()), leader) {
+	if leader := j.Leader(); slices.Contains(effect.Out(a.Fault.Verb, j.Voters()), leader) {
 		f.Leader = leader
 	}
 	if a.Fault.Verb.Instant() {
