@@ -237,3 +237,18 @@ func TestOperationFiguresMatchTrace(t *testing.T) {
 		}
 	})
 }
+
+// The backlog of a new replica is catch-up traffic, so it must not count as a cost of commits.
+func TestBacklogIsNoCostOfCommits(t *testing.T) {
+	forOperators(t, "add learner 4 at 900ms", func(t *testing.T, c bench.Config) {
+		r := run(t, c)
+		wantDone(t, &r, 1)
+		c.Faults = nil
+		plain := run(t, c)
+		with, _ := values.OfRun(&r, "wire_bytes/commit")
+		without, _ := values.OfRun(&plain, "wire_bytes/commit")
+		if without == 0 || with > 1.1*without { // The learner gets a third copy for a tenth of the run.
+			t.Errorf("a commit costs %.0f bytes with the learner and %.0f without it", with, without)
+		}
+	})
+}

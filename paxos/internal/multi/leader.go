@@ -43,6 +43,7 @@ type progress struct {
 	sentAt       smr.Time
 
 	standing standing
+	backlog  uint64   // the commit index when the peer joined; sending it the slots up to there is catch-up
 	logged   uint64   // the peer's last commit index whose epoch it durably knew to be in force
 	leaveAt  smr.Time // when a leaving peer is dismissed even if it has not replied
 }

@@ -209,7 +209,7 @@ func (m *MultiPaxos) updateStandings(now smr.Time) {
 		case i == m.self || members.Has(i) == p.standing.isMember() && p.standing != leaving:
 		case members.Has(i):
 			p.link.Reset(now)
-			p.standing, p.snapshot, p.heartbeatDue = joining, false, true
+			p.standing, p.snapshot, p.heartbeatDue, p.backlog = joining, false, true, m.commit
 		case p.standing != leaving:
 			p.standing, p.leaveAt = leaving, now+m.cfg.ElectionMax
 		case m.isSettled() && (m.informed(i) || now >= p.leaveAt):

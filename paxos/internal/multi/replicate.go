@@ -74,7 +74,11 @@ func (m *MultiPaxos) sendNew(now smr.Time, rd *smr.Ready, p *peer) {
 		run, next := m.win.Run(p.next, m.last, min(p.link.Chunk(), m.cfg.Inflight-int(unacked)))
 		p.next = next
 		p.sentEnd = m.win.At(next - 1).X.end
-		m.sendAccept(now, rd, p, smr.Replication, nil, run)
+		kind := smr.Replication
+		if next-1 <= p.backlog {
+			kind = smr.CatchUp
+		}
+		m.sendAccept(now, rd, p, kind, nil, run)
 	}
 }
 
