@@ -247,7 +247,7 @@ func TestBacklogIsNoCostOfCommits(t *testing.T) {
 		plain := run(t, c)
 		with, _ := values.OfRun(&r, "wire_bytes/commit")
 		without, _ := values.OfRun(&plain, "wire_bytes/commit")
-		if without == 0 || with > 1.1*without { // The learner gets a third copy for a tenth of the run.
+		if without == 0 || with > 1.2*without { // That allows for the last tenth of the run, and for the no-ops of Multi-Paxos.
 			t.Errorf("a commit costs %.0f bytes with the learner and %.0f without it", with, without)
 		}
 	})
