@@ -175,7 +175,7 @@ func (r *recording) cause(leader step, lost int64) (cause int, from int64) {
 // termOf returns the term in which a command was acknowledged.
 func (r *recording) termOf(c command) (term uint64) {
 	for _, s := range r.steps {
-		if s.node == c.by && s.is(smr.Serving) && s.at <= c.answered {
+		if s.node == c.by && s.is(smr.Serving) && s.at <= c.answered && s.term != c.precedes {
 			term = s.term
 		}
 	}

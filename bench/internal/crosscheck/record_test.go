@@ -59,6 +59,7 @@ type command struct {
 	attempts  int
 	to        smr.NodeID // the replica of the last attempt
 	by        smr.NodeID // the replica that acknowledged it
+	precedes  uint64     // a term that this replica announced in the same instant, but after the acknowledgement
 	rejected  bool       // the last attempt was rejected
 	lost      bool       // the replica reported that it does not know the outcome of the last attempt
 	// After that report, the same replica rejected another command of the same worker.
@@ -182,6 +183,11 @@ func (r *recording) follow(events []client.Event, warmUp int, start int64) {
 		case e.Kind == client.Announced:
 			if _, known := r.announcements[e.Term]; !known {
 				r.announcements[e.Term] = at
+			}
+			for i := range r.commands {
+				if c := &r.commands[i]; c.answered == at && c.by == e.Replica && c.worker == e.Worker {
+					c.precedes = e.Term
+				}
 			}
 		case e.Kind == client.Refused && isOpen && r.commands[i].to == e.Replica:
 			r.commands[i].rejected = true
