@@ -152,10 +152,13 @@ func (n *node) committing(index uint64) []change {
 	case smr.ChangeAfterAlpha:
 		return []change{n.governing(index)}
 	case smr.ChangeOnApply:
-		// A leader with a slow disk counts in the previous membership until it applies the last one, and
-		// a follower can return the entry first. It proposes no further change until then.
-		previous := max(n.members.chosenAt(index-1).index, 1) - 1
-		return n.members.between(min(n.view.commit, previous), index-1)
+		from := n.view.commit
+		if n.status.Role != smr.Leader {
+			// A leader with a slow disk counts in the previous membership until it applies the last one,
+			// and a follower can return the entry first. The leader proposes no further change until then.
+			from = min(from, max(n.members.chosenAt(index-1).index, 1)-1)
+		}
+		return n.members.between(from, index-1)
 	}
 	return n.committingOnAppend(index)
 }

@@ -125,6 +125,7 @@ func TestQuorumsOnApply(t *testing.T) {
 	judgeAll(t, smr.ChangeOnApply, smr.Config{}, []history{
 		{"the old voters commit the change", "", "", func(c *cluster) { c.change(1, voters("345", "123"), 2); c.commit(1) }},
 		{"the old voters commit after it", Durability, "2 and 2", func(c *cluster) { enterJoint(c); c.propose(1, 2); c.commit(1) }},
+		{"a follower returns that commit first", "", "", func(c *cluster) { enterJoint(c); c.commit(2); c.propose(1, 2); c.commit(2) }},
 		{"the old voters elect before it is applied", "", "", func(c *cluster) { enterJoint(c); c.elect(2, 2, 3) }},
 		{"the old voters elect after that", OneLeader, "2 and 2", func(c *cluster) { enterJoint(c); c.commit(2); c.elect(2, 2, 3) }},
 	})
