@@ -86,13 +86,27 @@ decoders: ## fuzz only the parsers and decoders
 bench: ## run the Go benchmarks ten times each, for benchstat
 	$(GO) test -run '^$$' -bench . -benchmem -count 10 ./...
 
-soak: ## run the long randomized tests (100,000 seeds per protocol)
+# The parts of the soak are independent, so make -j2 soak runs two at a time.
+SOAK := soak-check soak-cores soak-measurements soak-flow soak-storage
+.PHONY: $(SOAK)
+
+soak: $(SOAK) ## run the long randomized tests (100,000 seeds per protocol)
+
+soak-check:
 	$(GO) run ./cmd/consbench check --seeds 100000 --reach
+
+soak-cores:
 	$(GO) test -count=1 -timeout 2h -run Conformance ./raft ./paxos/internal/multi ./paxos/internal/basic -smrtest.seeds 5000
+
+soak-measurements:
 	$(GO) test -count=1 -timeout 1h -v -run TestMeasurements ./bench/internal/crosscheck -crosscheck.configs 20000
-	$(GO) test -count=1 -timeout 2h -run PowerLoss ./bench/cluster/local -powerloss.cycles 10000
 	$(GO) test -count=1 -timeout 1h -v -run 'TestQueue$$' ./bench -cost.samples 4000000
+
+soak-flow:
 	$(GO) test -count=1 -timeout 1h -run TestFlow ./bench -flow.cases 2000
+
+soak-storage:
+	$(GO) test -count=1 -timeout 2h -run PowerLoss ./bench/cluster/local -powerloss.cycles 10000
 	$(GO) test -count=1 -timeout 10m -v -run TestGibibyteSnapshot ./bench -values.large
 	$(GO) test -count=1 -timeout 1h -run TestValuesSurviveFaults ./bench -values.cases 1000
 	$(GO) test -count=1 -timeout 20m -v -run TestGibibyteCatchUp ./bench -catchup.large
