@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -29,13 +30,16 @@ type flowCase struct {
 	protocol smr.Protocol
 }
 
-// eachFlowCase runs test for n seeds of each protocol.
-func eachFlowCase(t *testing.T, of []smr.Protocol, n int, test func(*flowCase)) {
+// eachFlowCase runs test for the first n seeds of each protocol, and for the given further seeds.
+func eachFlowCase(t *testing.T, of []smr.Protocol, n int, test func(*flowCase), further ...uint64) {
 	if testing.Short() {
 		n /= 3
 	}
 	for _, p := range of {
-		for seed := range uint64(max(n, 1)) {
+		for seed := range slices.Max(append(further, uint64(max(n, 1)))) {
+			if seed >= uint64(max(n, 1)) && !slices.Contains(further, seed+1) {
+				continue
+			}
 			t.Run(fmt.Sprintf("%s/%d", p.Name, seed+1), func(t *testing.T) {
 				c := &flowCase{T: t, Rand: rand.New(rand.NewPCG(seed+1, 0)), protocol: p}
 				c.Config = configFromFlags(t, []string{"rate", "1/s", "warmup", "0s"})
@@ -149,7 +153,7 @@ func TestFlowRecovery(t *testing.T) {
 			}
 			return
 		}
-	})
+	}, 255, 1059) // In basic Paxos, these have a starved proposer and a slot that a restart left open.
 }
 
 // TestRetriesAfterASlowFailover crashes the leader while the only other follower is far behind, so

@@ -61,14 +61,18 @@ type retries struct {
 	timeout  smr.Time // Options.RetryAfter
 	draining smr.Time // until when replicas may be working off the backlog of a stall
 	interval smr.Time // running mean of the wait for a replica's next batch of responses
+	timed    smr.Time // the latest progress.timed of any replica
+
+	leaderless bool // Options.Leaderless
 }
 
 func newRetries(o *Options, replicas int) retries {
 	return retries{
-		budget:   newBudget(o.Size),
-		timeout:  o.RetryAfter,
-		replicas: make([]progress, replicas+1),
-		jitter:   rand.New(rand.NewPCG(o.Seed, uint64(o.Worker))),
+		budget:     newBudget(o.Size),
+		timeout:    o.RetryAfter,
+		leaderless: o.Leaderless,
+		replicas:   make([]progress, replicas+1),
+		jitter:     rand.New(rand.NewPCG(o.Seed, uint64(o.Worker))),
 	}
 }
 
@@ -91,11 +95,15 @@ func (r *retries) acknowledged(now smr.Time, by int, o *slot) {
 	b.extra = 0
 	if now > p.timed {
 		wait := now - max(p.timed, o.last)
-		if wait >= r.timeout {
-			r.draining = max(r.draining, now+wait*3/2)
+		stall := wait
+		if r.leaderless { // One replica can lose every slot to another, and that is no stall of the cluster.
+			stall = min(wait, now-r.timed)
+		}
+		if stall >= r.timeout {
+			r.draining = max(r.draining, now+stall*3/2)
 		}
 		r.interval += (wait - r.interval) / 8
-		p.timed = now
+		p.timed, r.timed = now, now
 	}
 	if by == int(o.to) {
 		p.newest = max(p.newest, o.last)

@@ -237,8 +237,12 @@ func (c *replica) fillGaps(now smr.Time) {
 // abandoned reports whether a slot has gone without a request for so long that this replica should
 // fill it. The delay is longer while the slot's proposer is sending other items or has requests
 // waiting for its window, and it does not start while the proposer's messages arrive from a long
-// queue. It is still finite, because the proposer may be unable to reach a quorum.
+// queue. It is still finite, because the proposer may be unable to reach a quorum. If this replica was
+// the last proposer, it has forgotten its attempt in a restart, so there is nobody to wait for.
 func (c *replica) abandoned(now smr.Time, in *instance) bool {
+	if in.Promised.Node() == c.cfg.ID {
+		return true
+	}
 	for i := range c.peers {
 		p := &c.peers[i]
 		proposer := p.id == in.Promised.Node() || in.Promised == 0 && p.flags&flagRequests != 0
