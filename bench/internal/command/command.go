@@ -10,6 +10,8 @@ import (
 	"errors"
 	"math/bits"
 	"strconv"
+
+	"github.com/consbench/consbench/bench/smr"
 )
 
 // HeaderSize is the size of a command's header. A command is padded with zeros to a
@@ -183,7 +185,8 @@ type Answer struct {
 //	        +---+---------+------+------+--------+
 const AnswerSize = 24
 
-// Append appends a to dst. A Value response gets an empty value; see [AppendValue]. For a Members
+// Append appends a to dst. A Value response gets an empty value, and a Members notice an empty
+// membership; see [AppendValue] and [AppendMembers]. For a Members
 // notice, use [AppendMembers].
 func (a Answer) Append(dst []byte) []byte {
 	switch a.Status {
@@ -196,6 +199,8 @@ func (a Answer) Append(dst []byte) []byte {
 		return dst
 	case Value:
 		return AppendValue(dst, a.From, a.Session, a.Seq, a.Result, nil)
+	case Members:
+		return AppendMembers(dst, a.From, a.Index, smr.Membership{})
 	}
 	return appendNotice(dst, a.Status, a.From, a.Node, a.Term)
 }
