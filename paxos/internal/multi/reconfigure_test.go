@@ -106,7 +106,9 @@ func TestGrowAndShrinkUnderLoad(t *testing.T) {
 func TestChangeWhileEarlierChangeIsOpen(t *testing.T) {
 	c := newCluster(t, 3, 2)
 	c.lose = across(1)
-	c.check(c.propose(1) == nil && c.propose(1) == nil, "a proposal was refused")
+	for range 2 {
+		c.check(c.propose(1) == nil, "a proposal was refused")
+	}
 	c.begin(1, voters(1, 2, 3, 4))
 	c.elect(2)
 	c.change(voters(1, 2, 3, 5))
@@ -271,7 +273,9 @@ func TestRestartBetweenMemberships(t *testing.T) {
 func TestCommandsFollowChange(t *testing.T) {
 	c := newCluster(t, 3, 1, alpha(8))
 	c.begin(1, voters(1, 2, 3, 4))
-	c.check(c.propose(1) == nil && c.propose(1) == nil, "a proposal was refused")
+	for range 2 {
+		c.check(c.propose(1) == nil, "a proposal was refused")
+	}
 	c.check(c.w.Reconfigure(0, voters(1, 2, 3, 4)) == smr.ErrBusy, "a second change started")
 	c.run(1000 * ms)
 	c.check(c.core(1).last == 9 && len(c.core(1).epochs) == 2, "the log does not end with the gap")
