@@ -1,7 +1,7 @@
 // Package crc32c computes the CRC-32C checksums of log records and network frames. The
 // results equal those of hash/crc32 with the Castagnoli table. On CPUs with vector
-// carry-less multiplication, it is about twice as fast on long inputs, and [Copy] computes
-// the checksum at almost no extra cost.
+// carry-less multiplication, it is about twice as fast, and [Copy] computes the checksum at
+// almost no extra cost.
 package crc32c
 
 import "hash/crc32"
@@ -14,8 +14,8 @@ func Checksum(data []byte) uint32 { return Update(0, data) }
 // Update returns the checksum of the data that crc covers, followed by data.
 func Update(crc uint32, data []byte) uint32 {
 	reads(data)
-	if long := strides(data); long > 0 {
-		crc, data = ^fold(^crc, nil, data[:long]), data[long:]
+	if vectors {
+		return fold(crc, nil, data)
 	}
 	return crc32.Update(crc, castagnoli, data)
 }
@@ -26,8 +26,8 @@ func Copy(dst, src []byte) (crc uint32) {
 	dst = dst[:len(src)]
 	reads(src)
 	writes(dst)
-	if long := strides(src); long > 0 {
-		crc, dst, src = ^fold(^crc, &dst[0], src[:long]), dst[long:], src[long:]
+	if vectors && len(src) > 0 {
+		return fold(0, &dst[0], src)
 	}
 	for { // Work in chunks that are still in the L1 cache when they are checksummed.
 		n := copy(dst[:min(len(dst), 4<<10)], src)

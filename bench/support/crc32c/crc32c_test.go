@@ -42,7 +42,7 @@ func TestAgainstTheStandardLibrary(t *testing.T) {
 }
 
 func BenchmarkChecksum(b *testing.B) {
-	for _, n := range []int{256, 4 << 10, 64 << 10} {
+	for _, n := range []int{24, 280, 4 << 10, 64 << 10} {
 		data, to := make([]byte, n), make([]byte, n)
 		for _, way := range []struct {
 			name string

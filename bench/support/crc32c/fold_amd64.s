@@ -24,54 +24,82 @@ GLOBL by16<>(SB), RODATA|NOPTR, $16
 	VPTERNLOGD $0x96, next, tmp, acc
 
 // func fold(crc uint32, dst *byte, data []byte) uint32
+//
+// It takes steps of 256, 64, 8 and 1 bytes. BX is the offset of the next step, and CX is the number
+// of bytes that are left.
 TEXT ·fold(SB), NOSPLIT, $0-44
-	MOVL            crc+0(FP), AX
-	MOVQ            dst+8(FP), DI
-	MOVQ            data_base+16(FP), SI
-	MOVQ            data_len+24(FP), CX
+	MOVL crc+0(FP), AX
+	MOVQ dst+8(FP), DI
+	MOVQ data_base+16(FP), SI
+	MOVQ data_len+24(FP), CX
+	NOTL AX
+	XORL BX, BX
+	CMPQ CX, $128
+	JLT  by8
+
+	// Z0 holds four remainders. The checksum so far is added to the first bytes.
+	VMOVDQU64       (SI), Z10
+	VMOVD           AX, X0
+	VPXORQ          Z10, Z0, Z0
+	VBROADCASTI32X4 by64<>(SB), Z9
+	CMPQ            CX, $512
+	JLT             store64
+
+	// Long inputs use twelve more remainders, in Z1 to Z3.
 	VBROADCASTI32X4 by256<>(SB), Z8
+	VMOVDQU64       64(SI), Z11
+	VMOVDQU64       128(SI), Z12
+	VMOVDQU64       192(SI), Z13
+	VMOVDQA64       Z11, Z1
+	VMOVDQA64       Z12, Z2
+	VMOVDQA64       Z13, Z3
+	JMP             store256
 
-	// Four times four remainders, Z0 to Z3. The checksum so far is added to the first bytes.
-	VMOVDQU64 (SI), Z10
-	VMOVDQU64 64(SI), Z11
-	VMOVDQU64 128(SI), Z12
-	VMOVDQU64 192(SI), Z13
-	VMOVD     AX, X0
-	VPXORQ    Z10, Z0, Z0
-	VMOVDQA64 Z11, Z1
-	VMOVDQA64 Z12, Z2
-	VMOVDQA64 Z13, Z3
-	JMP       store
-
-step:
-	VMOVDQU64 (SI), Z10
-	VMOVDQU64 64(SI), Z11
-	VMOVDQU64 128(SI), Z12
-	VMOVDQU64 192(SI), Z13
+step256:
+	VMOVDQU64 (SI)(BX*1), Z10
+	VMOVDQU64 64(SI)(BX*1), Z11
+	VMOVDQU64 128(SI)(BX*1), Z12
+	VMOVDQU64 192(SI)(BX*1), Z13
 	FOLD(Z0, Z8, Z10, Z4)
 	FOLD(Z1, Z8, Z11, Z5)
 	FOLD(Z2, Z8, Z12, Z6)
 	FOLD(Z3, Z8, Z13, Z7)
 
-store:
+store256:
 	TESTQ     DI, DI
-	JEQ       next
-	VMOVDQU64 Z10, (DI)
-	VMOVDQU64 Z11, 64(DI)
-	VMOVDQU64 Z12, 128(DI)
-	VMOVDQU64 Z13, 192(DI)
-	ADDQ      $256, DI
+	JEQ       next256
+	VMOVDQU64 Z10, (DI)(BX*1)
+	VMOVDQU64 Z11, 64(DI)(BX*1)
+	VMOVDQU64 Z12, 128(DI)(BX*1)
+	VMOVDQU64 Z13, 192(DI)(BX*1)
 
-next:
-	ADDQ $256, SI
+next256:
+	ADDQ $256, BX
 	SUBQ $256, CX
-	JNE  step
+	CMPQ CX, $256
+	JGE  step256
+	FOLD(Z0, Z9, Z1, Z4)
+	FOLD(Z0, Z9, Z2, Z4)
+	FOLD(Z0, Z9, Z3, Z4)
+	CMPQ CX, $64
+	JLT  reduce
 
-	VBROADCASTI32X4 by64<>(SB), Z8
-	FOLD(Z0, Z8, Z1, Z4)
-	FOLD(Z0, Z8, Z2, Z4)
-	FOLD(Z0, Z8, Z3, Z4)
+step64:
+	VMOVDQU64 (SI)(BX*1), Z10
+	FOLD(Z0, Z9, Z10, Z4)
 
+store64:
+	TESTQ     DI, DI
+	JEQ       next64
+	VMOVDQU64 Z10, (DI)(BX*1)
+
+next64:
+	ADDQ $64, BX
+	SUBQ $64, CX
+	CMPQ CX, $64
+	JGE  step64
+
+reduce:
 	VMOVDQU       by16<>(SB), X8
 	VEXTRACTI32X4 $1, Z0, X1
 	VEXTRACTI32X4 $2, Z0, X2
@@ -80,12 +108,48 @@ next:
 	FOLD(X0, X8, X2, X4)
 	FOLD(X0, X8, X3, X4)
 
-	// The checksum of the last remainder is that of all.
+	// The checksum of the last remainder equals that of all bytes so far.
 	VMOVQ   X0, DX
-	VPEXTRQ $1, X0, BX
+	VPEXTRQ $1, X0, R8
 	VZEROUPPER
 	XORL    AX, AX
 	CRC32Q  DX, AX
-	CRC32Q  BX, AX
-	MOVL    AX, ret+40(FP)
+	CRC32Q  R8, AX
+
+by8:
+	CMPQ CX, $8
+	JLT  by1
+
+step8:
+	MOVQ   (SI)(BX*1), DX
+	CRC32Q DX, AX
+	TESTQ  DI, DI
+	JEQ    next8
+	MOVQ   DX, (DI)(BX*1)
+
+next8:
+	ADDQ $8, BX
+	SUBQ $8, CX
+	CMPQ CX, $8
+	JGE  step8
+
+by1:
+	TESTQ CX, CX
+	JEQ   done
+
+step1:
+	MOVBLZX (SI)(BX*1), DX
+	CRC32B  DX, AX
+	TESTQ   DI, DI
+	JEQ     next1
+	MOVB    DX, (DI)(BX*1)
+
+next1:
+	INCQ BX
+	DECQ CX
+	JNE  step1
+
+done:
+	NOTL AX
+	MOVL AX, ret+40(FP)
 	RET

@@ -2,7 +2,7 @@
 
 package crc32c
 
-func strides([]byte) int { return 0 }
+const vectors = false
 
 func fold(uint32, *byte, []byte) uint32 {
 	panic("crc32c: no vector implementation on this architecture")
