@@ -23,6 +23,7 @@ type raftLog struct {
 	w        *window.Window[mark]
 	baseTerm uint64 // term of the entry at the base, the index just before the first entry
 	baseEnd  uint64 // mark.end of that entry
+	lastEnd  uint64 // mark.end of the last entry, or baseEnd if the log is empty
 
 	submitted uint64 // returned in Ready.Records
 	durable   uint64 // confirmed by Persisted, without gaps
@@ -57,7 +58,10 @@ func (l *raftLog) term(i uint64) uint64 {
 
 // end returns mark.end of entry i; indexes before the base count as the base.
 func (l *raftLog) end(i uint64) uint64 {
-	if i <= l.base() {
+	switch {
+	case i == l.last():
+		return l.lastEnd
+	case i <= l.base():
 		return l.baseEnd
 	}
 	return l.w.At(i).X.end
@@ -78,13 +82,13 @@ func (l *raftLog) upToDate(index, term uint64) bool {
 
 // append adds e after the last entry. It returns false if the log is full.
 func (l *raftLog) append(tag smr.Tag, e *window.Encoded) bool {
-	end := l.end(l.last())
 	e.Index = l.last() + 1
 	s := l.w.Keep(tag, e)
 	if s == nil {
 		return false
 	}
-	s.X.end = end + uint64(window.EncodedSize(len(e.Data)))
+	l.lastEnd += uint64(window.EncodedSize(len(e.Data)))
+	s.X.end = l.lastEnd
 	return true
 }
 
@@ -98,6 +102,7 @@ func (l *raftLog) truncate(i uint64) {
 	if i <= l.submitted {
 		l.overwritten = max(l.overwritten, l.w.At(l.submitted).Number)
 	}
+	l.lastEnd = l.end(min(i-1, l.last()))
 	l.w.Truncate(i)
 	l.submitted = min(l.submitted, i-1)
 	l.durable = min(l.durable, i-1)
@@ -129,7 +134,7 @@ func (l *raftLog) release(i uint64) {
 
 // reset empties the log and makes (index, term) its base, after a snapshot has replaced it.
 func (l *raftLog) reset(index, term uint64) {
-	l.baseEnd = l.end(l.last())
+	l.baseEnd = l.lastEnd
 	l.w.Truncate(l.w.First())
 	l.w.Release(index)
 	l.baseTerm = term
@@ -160,4 +165,20 @@ func (l *raftLog) halfFull() bool {
 // room returns the free space in the log, in bytes and in slots.
 func (l *raftLog) room() (bytes int, slots uint64) {
 	return l.w.Capacity() - l.w.Bytes(), l.w.Limit() - l.last()
+}
+
+// lastWhere returns the highest index in (base, top] for which holds returns true, or base if there is
+// none. Those indexes must be consecutive and start at base+1. The search takes time in the logarithm
+// of their number.
+func lastWhere(base, top uint64, holds func(index uint64) bool) uint64 {
+	step := uint64(1)
+	for ; base+step <= top && holds(base+step); step *= 2 {
+		base += step
+	}
+	for step /= 2; step > 0; step /= 2 {
+		if base+step <= top && holds(base+step) {
+			base += step
+		}
+	}
+	return base
 }

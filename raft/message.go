@@ -66,22 +66,21 @@ const allWanted = 1<<48 - 1
 // maxIndex bounds indexes and terms on the wire, so that sums cannot overflow.
 const maxIndex = 1 << 62
 
-// entriesOf decodes the body of an append, copies the entries into memory and appends them
-// to dst. It verifies that the checksums match, that the indexes follow prevIndex without
+// entriesOf decodes the body of an append, copies the entries into memory and returns them
+// in buffer. It verifies that the checksums match, that the indexes follow prevIndex without
 // gaps, and that the terms never decrease and lie between prevTerm and the leader's term.
-func (m *appendEntries) entriesOf(body []byte, memory *arena.Arena, dst []window.Encoded) ([]window.Encoded, error) {
-	index, term := m.prevIndex, m.prevTerm
-	for len(body) > 0 {
-		e, rest, err := window.DecodeInto(memory, body)
-		if err != nil {
-			return dst, errEntry
-		}
-		dst = append(dst, e)
-		index++
-		if e.Index != index || e.Ballot < max(term, 1) || e.Ballot > m.term {
-			return dst, errSequence
-		}
-		term, body = e.Ballot, rest
+func (m *appendEntries) entriesOf(body []byte, memory *arena.Arena, buffer []window.Encoded) ([]window.Encoded, error) {
+	entries, err := window.DecodeAll(buffer[:0], memory, body)
+	if err != nil {
+		return entries, errEntry
 	}
-	return dst, nil
+	index, term := m.prevIndex, max(m.prevTerm, 1)
+	for i := range entries {
+		e := &entries[i]
+		if index++; e.Index != index || e.Ballot < term || e.Ballot > m.term {
+			return entries, errSequence
+		}
+		term = e.Ballot
+	}
+	return entries, nil
 }

@@ -150,7 +150,7 @@ func (c *core) StepParts(now smr.Time, from smr.NodeID, frame, body []byte) erro
 		if len(body) == 0 {
 			body = frame[appendSize:]
 		}
-		if c.scratch, err = m.entriesOf(body, c.log.w.Memory(), c.scratch[:0]); err == nil {
+		if c.scratch, err = m.entriesOf(body, c.log.w.Memory(), c.scratch); err == nil {
 			err = c.handleAppend(now, i, &m, c.scratch)
 		}
 		window.Drop(c.scratch)
@@ -417,15 +417,12 @@ func (c *core) shrink(force bool) {
 		top = min(top, c.pins.lowest()-1)
 	}
 	wanted := c.wanted()
-	to := l.base()
-	for to < top {
-		rest := l.bytes(to+1, l.applied)
-		if !c.lowOnSpace(l.bytes(l.base(), to), to-l.base()) &&
-			(rest < c.cfg.Spare() || to+1 >= wanted && (c.role == smr.Leader || rest < c.cfg.Retain)) {
-			break
-		}
-		to++
-	}
+	// If an entry must be kept, so must all later ones.
+	to := lastWhere(l.base(), top, func(i uint64) bool {
+		rest := l.bytes(i, l.applied)
+		return rest >= c.cfg.Spare() && (i < wanted || c.role != smr.Leader && rest >= c.cfg.Retain) ||
+			c.lowOnSpace(l.bytes(l.base(), i-1), i-1-l.base())
+	})
 	if to <= l.base() {
 		return
 	}

@@ -131,7 +131,7 @@ func (c *core) committed(rd *smr.Ready) (more bool) {
 		}
 		l.delivered++
 		s := l.w.At(l.delivered)
-		rd.Committed = append(rd.Committed, smr.Entry{Index: l.delivered, Tag: s.Tag, Sum: s.Sum, Membership: s.Membership, Data: l.w.Data(l.delivered)})
+		rd.Committed = s.AppendEntry(rd.Committed, l.delivered)
 		budget -= s.Size()
 	}
 	return false

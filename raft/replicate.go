@@ -30,8 +30,10 @@ func (c *core) roomAmong(voters *smr.Set) int {
 		case !voters.Has(i):
 		case i == c.self:
 			needed--
-		default:
+		case p.link.Congested():
 			a.Add(&p.link, c.log.bytes(p.next-1, c.log.last()), !p.nonVoter)
+		default:
+			a.Add(&p.link, 0, !p.nonVoter)
 		}
 	}
 	return a.Room(needed)

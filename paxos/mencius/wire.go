@@ -232,15 +232,17 @@ func (m *message) parseEntries(memory *arena.Arena, body []byte) error {
 		return malformed("a message has %d bytes after its end", len(body))
 	}
 	sp := &m.spans[len(m.spans)-1]
-	for next := sp.lo; len(body) > 0; {
-		e, rest, err := window.DecodeInto(memory, body)
-		if err != nil {
-			return malformed("an entry of a message: %v", err)
-		}
-		if m.entries = append(m.entries, e); e.Index < next || e.Index > sp.hi || e.Membership {
+	var err error
+	if m.entries, err = window.DecodeAll(m.entries, memory, body); err != nil {
+		return malformed("an entry of a message: %v", err)
+	}
+	next := sp.lo
+	for i := range m.entries {
+		e := &m.entries[i]
+		if e.Index < next || e.Index > sp.hi || e.Membership {
 			return malformed("the entry for slot %d does not belong in the slots %d to %d of its message", e.Index, next, sp.hi)
 		}
-		body, next = rest, e.Index+1
+		next = e.Index + 1
 	}
 	return nil
 }

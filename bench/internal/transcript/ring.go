@@ -19,6 +19,7 @@ type Ring struct {
 	peers  []smr.NodeID
 	events []kept
 	count  uint64 // of all events so far
+	at     int    // count % len(events), kept to save a division for each event
 	held   *atomic.Bool
 	left   int // events that are still taken once the rings are held
 
@@ -60,7 +61,10 @@ func (r *Ring) next() *kept {
 		}
 		r.left--
 	}
-	k := &r.events[r.count%uint64(len(r.events))]
+	k := &r.events[r.at]
+	if r.at++; r.at == len(r.events) {
+		r.at = 0
+	}
 	r.count++
 	return k
 }
@@ -75,8 +79,10 @@ func (r *Ring) add(at smr.Time, kind Kind, peer smr.NodeID, a, b uint64, head, b
 	if k.rare != nil {
 		k.rare = nil
 	}
-	n := copy(k.data[:], head)
-	k.head = uint8(n + copy(k.data[n:], body))
+	if k.head = 0; k.size > 0 {
+		n := copy(k.data[:], head)
+		k.head = uint8(n + copy(k.data[n:], body))
+	}
 }
 
 // addRare keeps an event that seldom happens.
@@ -98,7 +104,7 @@ func (r *Ring) Observe(e *watch.Event) {
 	case watch.Received:
 		r.add(e.At, Received, e.Peer, 0, 0, e.Data, e.Body)
 	case watch.Proposed:
-		r.add(e.At, Proposed, smr.None, 0, 0, e.Data, nil)
+		r.add(e.At, Proposed, smr.None, uint64(len(e.Data)), 0, nil, nil)
 	case watch.Persisted:
 		r.add(e.At, Persisted, smr.None, e.Number, 0, nil, nil)
 	case watch.Saved:
@@ -187,7 +193,7 @@ func (k *kept) described(node smr.NodeID, p *smr.Protocol) Event {
 	describe := p.Describe
 	switch k.kind {
 	case Proposed:
-		e.Value = size
+		e.Value = fmt.Sprintf("%d bytes", k.a)
 		return e
 	case Written:
 		describe = p.DescribeRecord

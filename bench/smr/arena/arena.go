@@ -27,6 +27,9 @@ type Block struct {
 	Bytes []byte
 	holds atomic.Int32
 	pool  *Pool
+
+	size   int // the length of Bytes, which is nil if its memory was reused while b was pinned
+	pinned int // guarded by pool.mu
 }
 
 // Hold adds a reference to b. Its bytes do not change until the matching Release.
@@ -34,10 +37,32 @@ func (b *Block) Hold() { b.holds.Add(1) }
 
 // Release drops one reference. The caller must not read b afterwards, unless it holds
 // another reference.
-func (b *Block) Release() {
-	if b.holds.Add(-1) == 0 {
+func (b *Block) Release() { b.ReleaseN(1) }
+
+// ReleaseN drops n references at the cost of one Release. n must be positive.
+func (b *Block) ReleaseN(n int) {
+	if b.holds.Add(int32(-n)) == 0 {
 		b.pool.put(b)
 	}
+}
+
+// Pin delays the return of b to its pool until the matching Unpin, but does not keep its bytes. The
+// pool therefore supplies the same sequence of block sizes as if b were held, without the memory. Block
+// sizes determine where messages end, and so affect the results of a simulation. The caller must hold b
+// during the call.
+func (b *Block) Pin() {
+	b.pool.mu.Lock()
+	b.pinned++
+	b.pool.mu.Unlock()
+}
+
+// Unpin undoes one call of Pin.
+func (b *Block) Unpin() {
+	b.pool.mu.Lock()
+	if b.pinned--; b.pinned == 0 && b.Bytes == nil {
+		b.pool.free = append(b.pool.free, b)
+	}
+	b.pool.mu.Unlock()
 }
 
 // Place locates bytes in a block. Hold the block to keep the bytes without copying them.
@@ -57,6 +82,8 @@ type Pool struct {
 	mu   sync.Mutex
 	free []*Block
 	size int // size of the most recently allocated block
+
+	spare [][]byte // memory of pinned blocks, each of maxBlock bytes
 }
 
 // Get returns a block of at least n bytes with one reference. Its contents are undefined.
@@ -69,16 +96,26 @@ func (p *Pool) get(n, size int) *Block {
 	for last := len(p.free) - 1; last >= 0; last-- {
 		b := p.free[last]
 		p.free[last], p.free = nil, p.free[:last]
-		if len(b.Bytes) >= max(n, p.size/2) {
-			b.holds.Store(1)
-			return b
+		if b.size >= max(n, p.size/2) {
+			return p.issue(b)
 		} // Otherwise the block is too small for the current demand and is dropped.
 	}
 	if size == 0 {
 		size = min(max(2*p.size, minBlock), maxBlock)
 	}
 	p.size = size
-	b := &Block{Bytes: make([]byte, max(n, p.size)), pool: p}
+	return p.issue(&Block{size: max(n, p.size), pool: p})
+}
+
+// issue gives b its first reference, and memory if it has none.
+func (p *Pool) issue(b *Block) *Block {
+	switch last := len(p.spare) - 1; {
+	case b.Bytes != nil:
+	case b.size == maxBlock && last >= 0:
+		b.Bytes, p.spare = p.spare[last], p.spare[:last]
+	default:
+		b.Bytes = make([]byte, b.size)
+	}
 	b.holds.Store(1)
 	return b
 }
@@ -89,7 +126,7 @@ func (p *Pool) Prefault(n int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for p.size = maxBlock; n > 0; n -= p.size {
-		b := &Block{Bytes: make([]byte, p.size), pool: p}
+		b := &Block{Bytes: make([]byte, p.size), size: p.size, pool: p}
 		for i := 0; i < p.size; i += 4096 {
 			b.Bytes[i] = 1
 		}
@@ -100,8 +137,15 @@ func (p *Pool) Prefault(n int) {
 func (p *Pool) put(b *Block) {
 	spoil(b.Bytes)
 	p.mu.Lock()
-	p.free = append(p.free, b)
-	p.mu.Unlock()
+	defer p.mu.Unlock()
+	if b.pinned == 0 {
+		p.free = append(p.free, b)
+		return
+	}
+	if b.size == maxBlock {
+		p.spare = append(p.spare, b.Bytes)
+	}
+	b.Bytes = nil
 }
 
 // Classes keeps one pool for each power-of-two block size. It suits buffers that are held
@@ -126,7 +170,11 @@ type Arena struct {
 	own    Pool
 	block  *Block // the block being filled; nil before the first Take
 	used   int
+	holds  int // the arena's references to block, at least 1; Take hands out all but the last
 }
+
+// holdsAtOnce is the number of references that an arena acquires with one atomic operation.
+const holdsAtOnce = 1024
 
 // Pool returns the pool that supplies the arena's blocks.
 func (a *Arena) Pool() *Pool {
@@ -142,19 +190,23 @@ func (a *Arena) Pool() *Pool {
 func (a *Arena) Take(n int) Place {
 	if a.block == nil || n > len(a.block.Bytes)-a.used {
 		if a.block != nil {
-			a.block.Release()
+			a.block.ReleaseN(a.holds)
 		}
-		a.block, a.used = a.Pool().Get(n), 0
+		a.block, a.used, a.holds = a.Pool().Get(n), 0, 1
+	}
+	if a.holds == 1 {
+		a.block.holds.Add(holdsAtOnce)
+		a.holds += holdsAtOnce
 	}
 	a.used += n
-	a.block.Hold()
+	a.holds--
 	return Place{a.block, a.used - n}
 }
 
 // Rewind restarts allocation at the beginning of the current block if all ranges taken from
 // it have been released. That memory is likely to be in the CPU cache.
 func (a *Arena) Rewind() {
-	if a.block != nil && a.block.holds.Load() == 1 {
+	if a.block != nil && int(a.block.holds.Load()) == a.holds {
 		a.used = 0
 	}
 }

@@ -3,6 +3,7 @@ package arena
 import (
 	"bytes"
 	"math/rand/v2"
+	"slices"
 	"testing"
 )
 
@@ -53,5 +54,47 @@ func TestBlocksAreUsedAgain(t *testing.T) {
 	}
 	if n := testing.AllocsPerRun(1_000, turn); n != 0 {
 		t.Errorf("%v allocations", n)
+	}
+}
+
+func TestRewindWaitsForEveryRange(t *testing.T) {
+	for _, n := range []int{1, holdsAtOnce - 1, holdsAtOnce, holdsAtOnce + 1, 3 * holdsAtOnce} {
+		var a Arena
+		block := a.Take(1).Block
+		for range n {
+			a.Take(1)
+		}
+		block.ReleaseN(n)
+		if a.Rewind(); a.used == 0 {
+			t.Fatalf("%d ranges: the arena reuses memory that is held", n+1)
+		}
+		block.Release()
+		if a.Rewind(); a.used != 0 {
+			t.Fatalf("%d ranges: the arena does not reuse released memory", n+1)
+		}
+	}
+}
+
+func TestPinnedBlocksKeepTheirTurnButNotTheirMemory(t *testing.T) {
+	sizes := func(keep, drop func(*Block)) (all []int, buffers int) {
+		var p Pool
+		var kept []*Block
+		seen := map[*byte]bool{}
+		for i := range 100 {
+			b := p.Get(1)
+			all, kept, seen[&b.Bytes[0]] = append(all, len(b.Bytes)), append(kept, b), true
+			keep(b)
+			if b.Release(); i%30 == 29 {
+				for _, b := range kept {
+					drop(b)
+				}
+				kept = nil
+			}
+		}
+		return all, len(seen)
+	}
+	want, held := sizes((*Block).Hold, (*Block).Release)
+	if got, pinned := sizes((*Block).Pin, (*Block).Unpin); !slices.Equal(got, want) || pinned > held/3 {
+		t.Errorf("with pins: the sizes %v in %d buffers; with holds: %v in %d", got, pinned, want, held)
 	}
 }

@@ -11,9 +11,10 @@ type Admission struct {
 }
 
 // Add adds the link to one peer. unsent is the size of the entries that wait for that link, and
-// votes says whether the peer's acknowledgements can count toward a quorum.
+// matters only if the link is [Link.Congested]. votes says whether the peer's acknowledgements can
+// count toward a quorum.
 func (a *Admission) Add(l *Link, unsent int, votes bool) {
-	if votes && (l.window == l.maxWindow || l.InFlight()+unsent < l.window) {
+	if votes && (!l.Congested() || l.InFlight()+unsent < l.window) {
 		a.open++
 	}
 	a.largest = max(a.largest, l.chunk)

@@ -71,6 +71,9 @@ func (l *Link) InFlight() int { return int(l.sent - l.acked) }
 // Window returns the current limit on the bytes in flight.
 func (l *Link) Window() int { return l.window }
 
+// Congested reports whether the window is below its maximum.
+func (l *Link) Congested() bool { return l.window != l.maxWindow }
+
 // Chunk returns the size that the body of a message should not exceed.
 func (l *Link) Chunk() int { return l.chunk }
 

@@ -9,181 +9,13 @@
 package window
 
 import (
-	"encoding/binary"
-	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/arena"
-	"github.com/consbench/consbench/bench/support/crc32c"
 	"github.com/consbench/consbench/bench/support/mutant"
 )
-
-// HeaderSize is the size of an encoded entry's header. An entry is little endian and is
-// padded with zeros to a multiple of 8 bytes:
-//
-//	0        8        16      20      24      28      32
-//	+--------+--------+-------+-------+-------+-------+---- - -
-//	| ballot | index  | size  | sum   | check | flags | data
-//	+--------+--------+-------+-------+-------+-------+---- - -
-//
-// The size field is the length of data in bytes, sum is the CRC-32C of data, and check is
-// the CRC-32C of the first 24 bytes plus flags. The flags field is 1 if data is an encoded
-// smr.Membership, and otherwise 0.
-const HeaderSize = 32
-
-// flagMembership marks an entry that changes the membership.
-const flagMembership = 1
-
-// MaxData is the maximum size of an entry's data in bytes.
-const MaxData = 64 << 20
-
-// Sum returns the CRC-32C checksum of an entry's data.
-func Sum(data []byte) uint32 { return crc32c.Checksum(data) }
-
-// EncodedSize returns the encoded size of an entry with n bytes of data.
-func EncodedSize(n int) int { return (HeaderSize + n + 7) &^ 7 }
-
-// Errors returned by Decode, DecodeInto and Peek.
-var (
-	ErrShort    = errors.New("window: entry is truncated")
-	ErrChecksum = errors.New("window: entry checksum does not match")
-)
-
-// Encoded is a decoded entry that still refers to its encoded bytes.
-type Encoded struct {
-	Ballot uint64 // the term (Raft) or ballot (Paxos)
-	Index  uint64
-	Sum    uint32 // the CRC-32C of Data; [Window.Keep] computes it if it is 0
-
-	Membership bool   // Data is an encoded smr.Membership
-	Data       []byte // points into the encoded bytes
-
-	// Place locates the encoded entry in an arena block. [DecodeInto] sets it for use by
-	// [Window.Keep]; [Decode] does not.
-	Place arena.Place
-}
-
-// Decode decodes the first entry in run and verifies its checksums. rest holds the bytes
-// that follow the entry.
-func Decode(run []byte) (e Encoded, rest []byte, err error) {
-	if e, rest, err = Peek(run); err == nil && Sum(e.Data) != e.Sum {
-		return Encoded{}, nil, ErrChecksum
-	}
-	return e, rest, err
-}
-
-// DecodeInto is like Decode, but also copies the entry into memory, and e refers to the
-// copy. Copying while computing the checksum is cheap, so use it for entries that will
-// probably be kept. The caller must release the copy with [Drop]. If memory is nil,
-// DecodeInto is the same as Decode.
-func DecodeInto(memory *arena.Arena, run []byte) (e Encoded, rest []byte, err error) {
-	if memory == nil {
-		return Decode(run)
-	}
-	if e, rest, err = Peek(run); err != nil {
-		return e, rest, err
-	}
-	n := len(e.Data)
-	e.Place = memory.Take(EncodedSize(n))
-	to := e.Place.Bytes(EncodedSize(n))
-	copy(to, run[:HeaderSize])
-	if crc32c.Copy(to[HeaderSize:], e.Data) != e.Sum {
-		e.Place.Block.Release()
-		return Encoded{}, nil, ErrChecksum
-	}
-	clear(to[HeaderSize+n:])
-	e.Data = to[HeaderSize : HeaderSize+n : HeaderSize+n]
-	return e, rest, nil
-}
-
-// Drop releases entries returned by DecodeInto. It does not affect those that [Window.Keep]
-// has taken over.
-func Drop(entries []Encoded) {
-	for i := range entries {
-		if b := entries[i].Place.Block; b != nil {
-			b.Release()
-		}
-	}
-	clear(entries)
-}
-
-// Peek is like Decode, but does not verify the checksum of the data. It is meant for
-// observers of entries that a protocol has just written, where a second checksum would slow
-// down the run.
-func Peek(run []byte) (e Encoded, rest []byte, err error) {
-	if len(run) < HeaderSize {
-		return e, nil, ErrShort
-	}
-	size := int(binary.LittleEndian.Uint32(run[16:]))
-	if size > MaxData || EncodedSize(size) > len(run) {
-		return e, nil, ErrShort
-	}
-	flags := binary.LittleEndian.Uint32(run[28:])
-	if binary.LittleEndian.Uint32(run[24:]) != headerCheck(run)+flags || flags > flagMembership {
-		return e, nil, ErrChecksum
-	}
-	end := HeaderSize + size
-	for _, b := range run[end:EncodedSize(size)] {
-		if b != 0 {
-			return e, nil, ErrChecksum
-		}
-	}
-	e = Encoded{
-		Ballot: binary.LittleEndian.Uint64(run),
-		Index:  binary.LittleEndian.Uint64(run[8:]),
-		Sum:    binary.LittleEndian.Uint32(run[20:]),
-		Data:   run[HeaderSize:end:end],
-
-		Membership: flags == flagMembership,
-	}
-	return e, run[EncodedSize(size):], nil
-}
-
-func headerCheck(header []byte) uint32 { return crc32c.Checksum(header[:24]) }
-
-// Append encodes an entry, appends it to dst and returns the result. A protocol that
-// manages its own in-memory log can use it to write records that the invariant checker
-// recognizes.
-func Append(dst []byte, ballot, index uint64, data []byte) []byte {
-	at := len(dst)
-	dst = append(dst, make([]byte, EncodedSize(len(data)))...)
-	encode(dst[at:], &Encoded{Ballot: ballot, Index: index, Data: data})
-	return dst
-}
-
-// AppendMembership is like [Append] for an entry that changes the membership to m.
-func AppendMembership(dst []byte, ballot, index uint64, m smr.Membership) []byte {
-	at := len(dst)
-	dst = append(dst, make([]byte, EncodedSize(smr.MembershipSize))...)
-	encode(dst[at:], &Encoded{Ballot: ballot, Index: index, Membership: true, Data: m.Append(nil)})
-	return dst
-}
-
-// encode writes e to dst, whose length must be the entry's EncodedSize. If e.Sum is 0,
-// encode computes it while copying the data.
-func encode(dst []byte, e *Encoded) {
-	if e.Sum == 0 {
-		e.Sum = crc32c.Copy(dst[HeaderSize:], e.Data)
-	} else {
-		copy(dst[HeaderSize:], e.Data)
-	}
-	clear(dst[HeaderSize+len(e.Data):])
-	encodeHeader(dst, e.Ballot, e.Index, len(e.Data), e.Sum, e.Membership)
-}
-
-func encodeHeader(dst []byte, ballot, index uint64, size int, sum uint32, membership bool) {
-	flags := uint32(0)
-	if membership {
-		flags = flagMembership
-	}
-	binary.LittleEndian.PutUint64(dst, ballot)
-	binary.LittleEndian.PutUint64(dst[8:], index)
-	binary.LittleEndian.PutUint32(dst[16:], uint32(size))
-	binary.LittleEndian.PutUint32(dst[20:], sum)
-	binary.LittleEndian.PutUint32(dst[24:], headerCheck(dst)+flags)
-	binary.LittleEndian.PutUint32(dst[28:], flags)
-}
 
 // Slot describes one entry in a Window. X is the type of the protocol's own per-entry
 // state.
@@ -380,7 +212,9 @@ func (w *Window[X]) Keep(tag smr.Tag, e *Encoded) *Slot[X] {
 	}
 	w.last = max(w.last, e.Index)
 	w.used += size
-	*slot = Slot[X]{Ballot: e.Ballot, Tag: tag, Sum: e.Sum, Membership: e.Membership, size: uint32(len(e.Data)), place: at}
+	// Assigning each field is faster than a struct literal, which is built on the stack and then copied.
+	slot.Ballot, slot.Number, slot.Tag, slot.Sum, slot.Membership = e.Ballot, 0, tag, e.Sum, e.Membership
+	slot.X, slot.size, slot.place = *new(X), uint32(len(e.Data)), at
 	return slot
 }
 
@@ -417,7 +251,21 @@ func (w *Window[X]) Data(i uint64) []byte {
 	if s == nil {
 		panic(fmt.Sprintf("window: slot %d is empty or outside [%d, %d]", i, w.first, w.last))
 	}
-	return s.encoded()[HeaderSize : HeaderSize+s.size : HeaderSize+s.size]
+	return s.data()
+}
+
+func (s *Slot[X]) data() []byte {
+	at := s.place.Offset + HeaderSize
+	return s.place.Block.Bytes[at : at+int(s.size) : at+int(s.size)]
+}
+
+// AppendEntry appends the entry in s, which is the slot of the given index, to the committed entries
+// of a Ready.
+func (s *Slot[X]) AppendEntry(committed []smr.Entry, index uint64) []smr.Entry {
+	committed = slices.Grow(committed, 1)[:len(committed)+1]
+	e := &committed[len(committed)-1]
+	e.Index, e.Instance, e.Tag, e.Sum, e.Membership, e.Data = index, 0, s.Tag, s.Sum, s.Membership, s.data()
+	return committed
 }
 
 // Run returns consecutive encoded entries starting at slot lo, without copying them, and
@@ -471,9 +319,24 @@ func (w *Window[X]) Release(i uint64) {
 	if i < w.first {
 		return
 	}
+	// Consecutive entries usually share a block, so their references are dropped together.
+	var block *arena.Block
+	holds := 0
 	for j := w.first; j <= min(i, w.last); j++ {
-		w.empty(j)
+		s := w.slots.at(j)
+		if s.Ballot != 0 {
+			if s.place.Block != block && holds > 0 {
+				block.ReleaseN(holds)
+				holds = 0
+			}
+			block, holds = s.place.Block, holds+1
+			w.used -= EncodedSize(int(s.size))
+		}
+		*s = Slot[X]{}
 		w.slots.left(j, w.last)
+	}
+	if holds > 0 {
+		block.ReleaseN(holds)
 	}
 	w.first = i + 1
 	w.last = max(w.last, i)

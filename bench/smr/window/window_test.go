@@ -5,6 +5,8 @@ import (
 	"errors"
 	"math/rand/v2"
 	"testing"
+
+	"github.com/consbench/consbench/bench/smr/arena"
 )
 
 type mirror struct {
@@ -205,4 +207,24 @@ func (w *Window[X]) held() (n int) {
 		}
 	}
 	return n
+}
+
+func TestDecodeAllStopsAtDamageAndLeaksNothing(t *testing.T) {
+	run := Append(Append(Append(nil, 1, 1, []byte("first")), 1, 2, nil), 2, 3, []byte("the third entry"))
+	for damaged := range len(run) + 1 {
+		data, want := bytes.Clone(run), 3
+		if damaged < len(run) {
+			data[damaged] ^= 4
+			want = min(damaged/EncodedSize(5), 1) + min(damaged/(EncodedSize(5)+HeaderSize), 1)
+		}
+		var memory arena.Arena
+		entries, err := DecodeAll(nil, &memory, data)
+		if len(entries) != want || (err == nil) != (want == 3) || want > 0 && string(entries[0].Data) != "first" {
+			t.Fatalf("byte %d is damaged: %d entries and the error %v, want %d entries", damaged, len(entries), err, want)
+		}
+		Drop(entries)
+		if memory.Rewind(); memory.Take(1).Offset != 0 {
+			t.Fatalf("byte %d is damaged: a reference to the block is left", damaged)
+		}
+	}
 }

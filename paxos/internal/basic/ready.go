@@ -47,8 +47,7 @@ func (c *replica) deliver(rd *smr.Ready) {
 			return
 		}
 		c.delivered++
-		s := c.log.At(c.delivered)
-		rd.Committed = append(rd.Committed, smr.Entry{Index: c.delivered, Tag: s.Tag, Sum: s.Sum, Data: c.log.Data(c.delivered)})
+		rd.Committed = c.log.At(c.delivered).AppendEntry(rd.Committed, c.delivered)
 	}
 }
 

@@ -143,7 +143,6 @@ func (m *MultiPaxos) deliver(rd *smr.Ready) {
 			return
 		}
 		m.delivered++
-		slot := m.win.At(m.delivered)
-		rd.Committed = append(rd.Committed, smr.Entry{Index: m.delivered, Tag: slot.Tag, Sum: slot.Sum, Membership: slot.Membership, Data: m.win.Data(m.delivered)})
+		rd.Committed = m.win.At(m.delivered).AppendEntry(rd.Committed, m.delivered)
 	}
 }

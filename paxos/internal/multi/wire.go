@@ -256,12 +256,12 @@ func (m *message) parseEntries(run []byte, memory *arena.Arena) error {
 	case len(run) != 0:
 		return codec.Malformed("%d extra bytes after a %v", len(run), m.typ)
 	}
-	for len(run) > 0 {
-		e, rest, err := window.DecodeInto(memory, run)
-		if err != nil {
-			return codec.Malformed("entry of %v: %v", m.typ, err)
-		}
-		m.entries = append(m.entries, e)
+	var err error
+	if m.entries, err = window.DecodeAll(m.entries[:0], memory, run); err != nil {
+		return codec.Malformed("entry of %v: %v", m.typ, err)
+	}
+	for i := range m.entries {
+		e := &m.entries[i]
 		if e.Membership {
 			m.changes = true
 		}
@@ -269,7 +269,7 @@ func (m *message) parseEntries(run []byte, memory *arena.Arena) error {
 		if e.Index == 0 || e.Index < lo || e.Index > hi || !roles.Valid(b) || b > m.ballot || m.typ == msgAccept && b != m.ballot {
 			return codec.Malformed("%v with ballot %v for slots %d..%d has an unexpected entry: slot %d, ballot %v", m.typ, m.ballot, m.slot, m.last, e.Index, b)
 		}
-		run, lo = rest, e.Index+1
+		lo = e.Index + 1
 	}
 	return nil
 }
