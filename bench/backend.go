@@ -63,7 +63,6 @@ func (c plan) checkLibrary(name string) error {
 		{c.Delay > 0 || c.Topology != "", "delay", "uses its own transport, which cannot be delayed: remove --delay and --topology"},
 		{c.Loss > 0, "loss", "uses its own transport, which cannot be made to lose messages: remove this flag"},
 		{c.Bandwidth > 0, "bandwidth", "uses its own transport, whose bandwidth cannot be limited: remove this flag"},
-		{c.Window != Defaults().Window, "window", "uses its own flow control: remove this flag"},
 		{c.Storage == StorageDisk && c.Policy() != wal.Batch, "fsync", "uses its own log, which always syncs in batches: use --fsync batch"},
 		{c.SyncLatency > 0, "sync-latency", "uses its own log, whose syncs cannot be delayed: remove this flag"},
 		{c.ApplyLatency > 0, "apply-latency", "calls the state machine from its own goroutines, which cannot be delayed precisely: remove this flag"},

@@ -38,6 +38,9 @@ func (r *runner) clusterOptions() cluster.Options {
 		Client:   client.Parts{Payloads: cfg.payloads(), Control: new(client.Control), Trace: r.commands},
 		Measured: r.measured, Series: r.series, Lean: r.lean,
 	}
+	if o.Replica.InMemory && !cfg.Processes && len(cfg.Cluster) == 0 { // Snapshots never leave this process.
+		o.Replica.Inflight = cfg.Inflight
+	}
 	if cfg.Keys > 0 {
 		o.Histories = min(histories, allHistories/cfg.workers())
 		o.CheckAll = cfg.Network == NetworkSim

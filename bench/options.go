@@ -113,14 +113,16 @@ func (c plan) payloads() *workload.Payloads {
 // few commands. It is larger if a message costs a system call, and largest if many commands should
 // share one sync.
 func (c plan) burst() int {
+	size := command.Size(c.Size)
+	full := max(config.FullMessage/size, 1) // commands
 	switch {
 	case c.Network == NetworkSim || c.Storage == StorageDisk || c.SyncLatency > 0:
 		return client.DefaultBurst
+	case c.Network == NetworkTCP && c.Rate > 0: // An open loop that has fallen behind fills its last message too.
+		return min((512+full-1)/full*full, client.DefaultBurst)
 	case c.Network == NetworkTCP:
 		return 512
 	}
-	size := command.Size(c.Size)
-	full := max(config.FullMessage/size, 1) // commands
 	frames := max(min(32/full, 8*config.FullMessage/(full*size)), 1)
 	return min(full*frames, client.DefaultBurst)
 }

@@ -270,8 +270,9 @@ func FirstCommands(data []byte, count, size int) (n int) {
 	if len(data) <= min(count, size) { // neither limit can apply, so skip the parsing
 		return len(data)
 	}
+	var c command.Command
 	for ; count > 0 && n < len(data); count-- {
-		_, next, err := command.Next(data[n:])
+		next, err := c.Decode(data[n:])
 		if err != nil {
 			panic("cluster: a client sent a malformed command")
 		}

@@ -13,7 +13,10 @@ import (
 // Highest is the largest latency that a Histogram distinguishes from longer ones.
 const Highest smr.Time = 3600e9
 
-const digits = 3 // significant decimal digits of a bucket
+const (
+	digits     = 3  // significant decimal digits of a bucket
+	bucketBits = 11 // the significant bits that hdrhistogram uses for that many digits
+)
 
 // Histogram is a distribution of latencies: an HDR histogram from 1 ns to an hour with 3
 // significant digits (264 KiB), plus the exact count, sum, minimum and maximum. It is not safe for
@@ -69,8 +72,46 @@ func (h *Histogram) RecordN(v smr.Time, n int) {
 		v = Highest
 		h.over += un
 	}
+	h.addToBucket(v, n)
+}
+
+func (h *Histogram) addToBucket(v smr.Time, n int) {
 	if err := h.counts().RecordValues(int64(v), int64(n)); err != nil {
 		panic("measure: a value in range was refused: " + err.Error())
+	}
+}
+
+// Batch describes N events that have the same start time.
+type Batch struct {
+	Start smr.Time
+	N     int
+}
+
+// RecordSince adds the time from the start of each event until now. It is equivalent to one RecordN
+// per batch, but is faster if consecutive latencies fall into the same bucket. N must be positive.
+func (h *Histogram) RecordSince(now smr.Time, batches []Batch) {
+	for len(batches) > 0 {
+		v := now - batches[0].Start
+		if v < 0 || v > Highest/2 || len(batches) == 1 { // The bucket may need clamping, or there is nothing to gain.
+			h.RecordN(v, batches[0].N)
+			batches = batches[1:]
+			continue
+		}
+		width := uint64(1) << max(bits.Len64(uint64(v))-bucketBits, 0)
+		bucket := v &^ smr.Time(width-1)
+		n, least, most := 0, v, v
+		sumHi, sumLo := h.sumHi, h.sumLo
+		for ; len(batches) > 0 && uint64(now-batches[0].Start-bucket) < width; batches = batches[1:] {
+			v, k := now-batches[0].Start, batches[0].N
+			hi, lo := bits.Mul64(uint64(v), uint64(k))
+			var carry uint64
+			sumLo, carry = bits.Add64(sumLo, lo, 0)
+			sumHi += hi + carry
+			n, least, most = n+k, min(least, v), max(most, v)
+		}
+		h.count, h.sumHi, h.sumLo = h.count+uint64(n), sumHi, sumLo
+		h.min, h.max = min(h.min, least), max(h.max, most)
+		h.addToBucket(bucket, n)
 	}
 }
 

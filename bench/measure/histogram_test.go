@@ -229,3 +229,23 @@ func TestMergeOfEqualValues(t *testing.T) {
 		}
 	}
 }
+
+func TestRecordSinceEqualsRecordN(t *testing.T) {
+	for seed := range uint64(200) {
+		r := rand.New(rand.NewPCG(seed, 0))
+		now, step := smr.Time(1)<<r.IntN(44), int64(1)<<r.IntN(30)
+		var batches []Batch
+		for start := smr.Time(0); len(batches) < 300; start += smr.Time(r.Int64N(step) - step/8) {
+			batches = append(batches, Batch{start, 1 + r.IntN(5)})
+		}
+		got, want := NewHistogram(), NewHistogram()
+		got.RecordSince(now, batches)
+		for _, b := range batches {
+			want.RecordN(now-b.Start, b.N)
+		}
+		sameBuckets := got.hdr.Equals(want.hdr)
+		if got.hdr, want.hdr = nil, nil; !sameBuckets || *got != *want {
+			t.Fatalf("seed %d: got %+v, want %+v; equal buckets: %v", seed, got, want, sameBuckets)
+		}
+	}
+}

@@ -95,14 +95,14 @@ type SeriesWorker struct {
 	done int      // intervals below were handed over; guarded by s.mu
 }
 
-// Acknowledged records n commands that were acknowledged at now with the same response latency. A
-// worker's times must not decrease. Times outside the period are ignored.
-func (w *SeriesWorker) Acknowledged(now, latency smr.Time, n int) {
-	if now >= w.end {
-		w.Advance(now)
+// Acknowledged records the response times of commands that were acknowledged at now. The period begins
+// at from, on the same clock. A worker's times must not decrease. Times outside the period are ignored.
+func (w *SeriesWorker) Acknowledged(from, now smr.Time, due []Batch) {
+	if now-from >= w.end {
+		w.Advance(now - from)
 	}
 	if w.at >= 0 && w.at < len(w.s.rows) {
-		w.hist.RecordN(latency, n)
+		w.hist.RecordSince(now, due)
 	}
 }
 

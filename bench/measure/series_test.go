@@ -12,13 +12,13 @@ import (
 func TestSeries(t *testing.T) {
 	series := NewSeries(950*ms, 100*ms)
 	a, b := series.Worker(), series.Worker()
-	a.Acknowledged(-5*ms, ms, 7) // warm-up
-	a.Acknowledged(0, 2*ms, 3)
-	a.Acknowledged(99*ms, 2*ms, 1)
-	b.Acknowledged(50*ms, 4*ms, 1)
-	a.Acknowledged(100*ms, 3*ms, 2)
-	b.Acknowledged(949*ms, 5*ms, 1)
-	a.Acknowledged(950*ms, 5*ms, 9) // after the period
+	a.acknowledged(-5*ms, ms, 7) // warm-up
+	a.acknowledged(0, 2*ms, 3)
+	a.acknowledged(99*ms, 2*ms, 1)
+	b.acknowledged(50*ms, 4*ms, 1)
+	a.acknowledged(100*ms, 3*ms, 2)
+	b.acknowledged(949*ms, 5*ms, 1)
+	a.acknowledged(950*ms, 5*ms, 9) // after the period
 	rows := series.Rows(950 * ms)
 	if len(rows) != 10 {
 		t.Fatalf("%d rows", len(rows))
@@ -40,8 +40,8 @@ func TestSeriesOfFew(t *testing.T) {
 	for n, known := range map[int][2]bool{19: {}, 20: {true}, 999: {true}, 1000: {true, true}} {
 		series := NewSeries(100*ms, 100*ms)
 		w := series.Worker()
-		w.Acknowledged(ms, 2*ms, n-10)
-		w.Acknowledged(2*ms, 4*ms, 10)
+		w.acknowledged(ms, 2*ms, n-10)
+		w.acknowledged(2*ms, 4*ms, 10)
 		row := series.Rows(100 * ms)[0]
 		if got := [2]bool{row.P50 != nil, row.P99 != nil}; got != known {
 			t.Errorf("%d values: p50 and p99 are known: %v, want %v", n, got, known)
@@ -55,8 +55,8 @@ func TestSeriesOfFew(t *testing.T) {
 func TestSeriesCutShort(t *testing.T) {
 	series := NewSeries(10*s, 100*ms)
 	w := series.Worker()
-	w.Acknowledged(10*ms, ms, 1)
-	w.Acknowledged(310*ms, ms, 2)
+	w.acknowledged(10*ms, ms, 1)
+	w.acknowledged(310*ms, ms, 2)
 	rows := series.Rows(320 * ms)
 	if len(rows) != 4 || rows[0].Acknowledged != 1 || rows[3].Acknowledged != 2 {
 		t.Errorf("%+v", rows)
@@ -82,7 +82,7 @@ func TestSeriesCountsEverything(t *testing.T) {
 				now[i] += 3 * s
 			}
 			n := 1 + r.IntN(5)
-			workers[i].Acknowledged(now[i], ms, n)
+			workers[i].acknowledged(now[i], ms, n)
 			if now[i] < 10*s {
 				want[now[i]/(100*ms)] += uint64(n)
 			}
@@ -119,8 +119,8 @@ func TestRelayedSeries(t *testing.T) {
 	r := rand.New(rand.NewPCG(3, 0))
 	for now := smr.Time(0); now < 10*s; now += smr.Time(r.Int64N(int64(5 * ms))) {
 		i, latency := r.IntN(2), smr.Time(r.Int64N(int64(s)))
-		workers[4*i].Acknowledged(now, latency, 3)
-		workers[4*i+2].Acknowledged(now, latency, 3)
+		workers[4*i].acknowledged(now, latency, 3)
+		workers[4*i+2].acknowledged(now, latency, 3)
 		for _, w := range workers {
 			w.Advance(now)
 		}
@@ -143,7 +143,7 @@ func TestSeriesOfConcurrentWorkers(t *testing.T) {
 		w := series.Worker()
 		wg.Go(func() {
 			for now := smr.Time(0); now < s; now += ms {
-				w.Acknowledged(now, ms, 1)
+				w.acknowledged(now, ms, 1)
 			}
 		})
 	}
@@ -163,7 +163,7 @@ func TestHotPathAllocatesNothing(t *testing.T) {
 	var now smr.Time
 	step := func() {
 		now += 7 * ms
-		w.Acknowledged(now, ms, 3)
+		w.acknowledged(now, ms, 3)
 		idle.Advance(now)
 		a.Asking(now, true)
 		a.Acknowledged(now + ms)
@@ -176,4 +176,9 @@ func TestHotPathAllocatesNothing(t *testing.T) {
 	if n := testing.AllocsPerRun(20_000, step); n != 0 {
 		t.Errorf("%v allocations a turn", n)
 	}
+}
+
+// acknowledged records n commands with the same latency, in a period that begins at one second.
+func (w *SeriesWorker) acknowledged(now, latency smr.Time, n int) {
+	w.Acknowledged(s, s+now, []Batch{{s + now - latency, n}})
 }

@@ -6,13 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"sync"
-	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/driver"
 	"github.com/consbench/consbench/bench/internal/check"
 	"github.com/consbench/consbench/bench/internal/client"
-	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
@@ -101,7 +99,7 @@ func (c *Cluster) start(r *libraryReplica) error {
 	r.box.Swap() // discard the commands sent while it was down
 	ctx, stop := context.WithCancel(context.Background())
 	r.now, r.stop = now, stop
-	r.serving.Go(func() { r.serve(lib, reads, ctx.Done(), c.opts.Replica.Batch) })
+	r.serving.Go(func() { r.serve(ctx, lib, reads, &c.opts.Replica) })
 	if reads != nil {
 		r.serving.Go(func() { reads.run(ctx) })
 	}
@@ -114,7 +112,7 @@ func (i *libraryIncarnation) Apply(data []byte, proposed bool) []byte {
 	defer i.mu.Unlock()
 	e := smr.Entry{Index: i.state.Index + 1, Data: data}
 	_ = i.entries.Verify(0, &e) // e has no checksum, so a difference shows in the digests instead
-	answers, err := i.state.Apply(e, proposed, nil)
+	answers, err := i.state.Apply(&e, proposed, nil)
 	if err != nil {
 		i.failed(err)
 		return nil
@@ -150,60 +148,6 @@ func (i *libraryIncarnation) Restore(snapshot []byte) error {
 		i.mark()
 	}
 	return err
-}
-
-// leaderPoll is how often a library is asked whether it is the leader.
-const leaderPoll = 5 * time.Millisecond
-
-// serve proposes commands to the library, at most most per entry, until stopped is closed. When the
-// library becomes the leader, serve notifies the clients, as the built-in replicas do. If reads is
-// not nil, the Gets go there instead.
-func (r *libraryReplica) serve(lib smr.Library, reads *reader, stopped <-chan struct{}, most int) {
-	poll := time.NewTicker(leaderPoll)
-	defer poll.Stop()
-	led := uint64(0) // the last term announced to the clients
-	for {
-		select {
-		case <-stopped:
-			return
-		case <-poll.C:
-			if s := lib.Status(); s.Role == smr.Leader && s.Term > led {
-				led = s.Term
-				notice := command.Answer{Status: command.Serving, From: uint32(r.id), Term: led}
-				r.clients[0].Send(notice.Append(nil))
-			}
-		case <-r.wake:
-			rest := r.box.Swap()
-			if reads != nil {
-				rest = reads.divert(rest)
-			}
-			for len(rest) > 0 {
-				n := cluster.FirstCommands(rest, most, maxLibraryEntry)
-				lib.Propose(append([]byte(nil), rest[:n]...), func(answers []byte, err error) { r.answer(lib, answers, err) })
-				rest = rest[n:]
-			}
-		}
-	}
-}
-
-// maxLibraryEntry bounds the bytes in an entry of several commands, as the message size does for
-// the built-in replicas. Larger entries do not fit the processor's cache, and hashicorp's transport
-// copies them again for every additional 256 KiB.
-const maxLibraryEntry = 256 << 10
-
-// answer reports the outcome of a proposal to the clients.
-func (r *libraryReplica) answer(lib smr.Library, answers []byte, err error) {
-	notice := command.Answer{From: uint32(r.id)}
-	switch {
-	case err == nil:
-		r.clients[0].Send(answers)
-		return
-	case errors.Is(err, smr.ErrNotLeader):
-		notice.Status, notice.Node = command.NotLeader, uint32(lib.Status().Leader)
-	default:
-		notice.Status = command.Lost
-	}
-	r.clients[0].Send(notice.Append(nil))
 }
 
 // Replicas implements [cluster.System].

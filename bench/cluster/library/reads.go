@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/fifo"
 )
 
 const (
@@ -38,7 +39,6 @@ type reader struct {
 	limit    int // on the number of waiting Gets
 	wake     driver.WakeChannel
 
-	writes  []byte // the last result of divert
 	answers []byte // reused
 
 	mu      sync.Mutex
@@ -64,19 +64,20 @@ func newReader(o *cluster.Options, i *libraryIncarnation, clients replica.Answer
 	return r, nil
 }
 
-// divert queues the Gets in data and returns the other commands. The result is valid until the next
-// call.
-func (r *reader) divert(data []byte) (writes []byte) {
-	r.writes = r.writes[:0]
+// divert queues the Gets in data, and adds the other commands to writes as far as they fit.
+func (r *reader) divert(data []byte, writes *fifo.Queue[byte]) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	var c command.Command
 	for len(data) > 0 {
-		c, size, err := command.Next(data)
+		size, err := c.Decode(data)
 		switch {
 		case err != nil:
 			panic("library: a client sent a malformed command")
 		case c.Op != command.Get:
-			r.writes = append(r.writes, data[:size]...)
+			if writes.Len()+size <= cluster.CommandBound {
+				writes.Push(data[:size]...)
+			}
 		case len(r.waiting) < r.limit:
 			r.waiting = append(r.waiting, get{c.Session, c.Key, c.Seq})
 		}
@@ -85,7 +86,6 @@ func (r *reader) divert(data []byte) (writes []byte) {
 	if len(r.waiting) > 0 {
 		r.wake.Wake()
 	}
-	return r.writes
 }
 
 // run serves Gets until ctx ends.

@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/fifo"
 )
 
 // manualLibrary is a library whose read barriers return what the test sends.
@@ -56,7 +57,8 @@ func TestReadsShareBarriers(t *testing.T) {
 		get := func(seq uint64) {
 			data := make([]byte, command.Size(0))
 			command.PutHead(data, 0, seq, 1, command.Get, 0)
-			if writes := r.divert(data); len(writes) > 0 {
+			var writes fifo.Queue[byte]
+			if r.divert(data, &writes); writes.Len() > 0 {
 				t.Error("a Get was passed on to the log")
 			}
 			synctest.Wait()

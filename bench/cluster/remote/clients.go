@@ -53,9 +53,10 @@ func areCommands(data []byte, o *replica.Options) bool {
 	if len(data) == 0 {
 		return false
 	}
+	var c command.Command
 	for len(data) > 0 {
-		c, n, err := command.Next(data)
-		if err != nil || !o.Accepts(c) {
+		n, err := c.Decode(data)
+		if err != nil || !o.Accepts(&c) {
 			return false
 		}
 		data = data[n:]
@@ -166,7 +167,8 @@ func areAnswers(data []byte, from uint32, nodes int, worker *client.Options) boo
 		if n == 0 {
 			return false
 		}
-		a := command.ReadAnswer(data)
+		var a command.Answer
+		a.Read(data)
 		if a.From != from || a.Node > uint32(nodes) {
 			return false
 		}
@@ -182,7 +184,7 @@ func areAnswers(data []byte, from uint32, nodes int, worker *client.Options) boo
 			}
 			fallthrough
 		case command.Done:
-			if uint64(a.Session) >= uint64(worker.Sessions) || int(a.Session)%worker.Workers != worker.Worker {
+			if uint64(a.Session) >= uint64(worker.Sessions) || worker.Workers > 1 && int(a.Session)%worker.Workers != worker.Worker {
 				return false
 			}
 		default:

@@ -205,7 +205,7 @@ func FuzzClientFrames(f *testing.F) {
 	worker := &client.Options{Sessions: 16, Worker: 1, Workers: 2, Mix: workload.Mix{Reads: 1, Keys: workload.Uniform}}
 	f.Fuzz(func(t *testing.T, data []byte, size int) {
 		if areCommands(data, node) {
-			if _, err := node.NewState().Apply(smr.Entry{Index: 1, Data: data}, true, nil); err != nil {
+			if _, err := node.NewState().Apply(&smr.Entry{Index: 1, Data: data}, true, nil); err != nil {
 				t.Fatalf("the commands were accepted, but cannot be applied: %v", err)
 			}
 			for rest := data; len(rest) > 0; {

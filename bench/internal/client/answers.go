@@ -1,8 +1,6 @@
 package client
 
 import (
-	"cmp"
-
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -78,10 +76,7 @@ func (w *Worker) done(now smr.Time, from uint16, of uint32, seq, result uint64, 
 	if w.Trace != nil {
 		w.traceResponse(now, from, of, seq, known)
 	}
-	i := int(of)
-	if w.Workers > 1 { // a division is slow, even by 1
-		i /= w.Workers
-	}
+	i := w.row(of)
 	if i >= w.own {
 		w.byHand = append(w.byHand, of)
 		return false
@@ -105,21 +100,21 @@ func (w *Worker) done(now smr.Time, from uint16, of uint32, seq, result uint64, 
 	g := &w.groups[s.group]
 	if known {
 		g.usual += (now - o.last - g.usual) / 8
-		if r := &w.alike; r.group != g || r.intended != o.intended || r.first != o.last || r.from != from || o.repeated || r.first != o.first || r.measured != o.measured {
+		if r := &w.alike; r.group != g || r.first != o.last || r.from != from || o.repeated || r.first != o.first || r.measured != o.measured {
 			w.beginAlike(now, from, g, o)
 			if g.nearest != nil {
 				w.tryNearer(now, g, of, seq, o)
 			}
 		}
-		w.alike.n++
+		w.alike.add(o.intended)
 		if o.key != 0 {
-			c := command.Command{Session: of, Seq: seq, Op: o.op, Expect: o.expect}
+			id := command.ID(of, seq)
 			if w.values != nil {
-				w.values[o.key-1] = c.Do(result)
+				w.values[o.key-1] = o.op.Do(result, o.expect, id)
 			}
-			if w.History != nil {
+			if w.History.wants(o.key) {
 				w.History.add(Operation{
-					Session: of, Key: o.key, ID: c.ID(), Op: o.op, Expect: o.expect,
+					Session: of, Key: o.key, ID: id, Op: o.op, Expect: o.expect,
 					Call: o.first, Return: now, Found: result,
 				})
 			}
@@ -150,85 +145,6 @@ func (w *Worker) abandon(now smr.Time, n int, session uint32, seq uint64) {
 	if w.History != nil {
 		w.History.addOpen(w.unanswered(n, session, seq))
 	}
-}
-
-// alike counts consecutive responses from one replica whose commands have the same intended
-// and send times. A closed loop produces many of them, and recording them together saves most of the
-// work.
-type alike struct {
-	intended, first smr.Time
-	n               int
-	group           *group // nil if the next response starts a new series
-	from            uint16 // the replica that responded
-	measured        bool
-	get             bool     // the responses are Values
-	retries         *retries // of the group
-}
-
-// beginAlike starts a series of alike responses with that to the command in o. It records what
-// the response shows about its replica, to which the rest of the series would add nothing.
-func (w *Worker) beginAlike(now smr.Time, from uint16, g *group, o *slot) {
-	w.count(now)
-	w.alike = alike{intended: o.intended, first: o.first, group: g, from: from, measured: o.measured, retries: g.retries}
-	if o.repeated || o.first != o.last {
-		w.alike.group = nil
-	}
-	if from != g.to && w.members.has(from) && !w.Leaderless && (g.nearest == nil || g.to == 0) {
-		g.to = from // This replica is the leader, even if an earlier timeout suggested otherwise.
-	}
-	if g.failover != nil {
-		w.answeredBy(now, g, from)
-	} else if g.to == o.to {
-		g.heard, g.redirects, g.silent, g.probes = now, 0, false, 0
-	}
-	if by := int(cmp.Or(from, o.to)); by < len(w.unserved) {
-		g.retries.acknowledged(now, by, o)
-		if w.unserved[by] != 0 && !g.gets {
-			w.ledger.Terms = append(w.ledger.Terms, FirstCommit{Term: w.unserved[by], Leader: smr.NodeID(by), At: now})
-			w.unserved[by] = 0
-		}
-	}
-}
-
-// count records the responses collected in w.alike.
-func (w *Worker) count(now smr.Time) {
-	r := &w.alike
-	n := r.n
-	if n == 0 {
-		return
-	}
-	r.n, r.group = 0, nil
-	r.retries.budget.earn(n - 1) // beginAlike has accounted for the first one
-	response := now - r.intended
-	if r.measured {
-		w.ledger.Acknowledged += uint64(n)
-		w.ledger.Response.RecordN(response, n)
-		w.ledger.Service.RecordN(now-r.first, n)
-		if w.ledger.Log != nil {
-			w.ledger.Log.Answered(now, r.intended, n)
-		}
-		if response > w.Timeout {
-			w.ledger.Late += uint64(n)
-		}
-	}
-	if now < w.Measured.From() || w.Measured.Has(now) {
-		w.shortest = min(w.shortest, response)
-	}
-	shift, served := w.shortest, r.first
-	if w.kinds != nil {
-		shift, served = w.countKind(now, n), w.proof(r)
-	}
-	if w.Measured.Has(now - shift) {
-		w.ledger.Throughput += uint64(n)
-		w.Progress.Acknowledged.Store(w.ledger.Throughput)
-		if response <= w.Timeout {
-			w.ledger.Goodput += uint64(n)
-		}
-	}
-	if w.Measured.Has(now) {
-		w.Series.Acknowledged(now-w.Measured.From(), response, n)
-	}
-	w.served = max(w.served, served)
 }
 
 // serving handles a new leader's announcement by resending all in-flight commands to it.

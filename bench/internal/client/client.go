@@ -199,9 +199,10 @@ type Worker struct {
 	conflicts *conflicts // nil unless Options.Conflicts is set
 	values    []uint64   // of each key, as last heard: what a compare-and-swap expects
 	arrivals  workload.Arrivals
-	next      smr.Time // next arrival not yet issued
-	blocked   bool     // an arrival found no free client
-	freeSince smr.Time // when one was free again
+	next      smr.Time        // next arrival not yet issued
+	blocked   bool            // an arrival found no free client
+	freeSince smr.Time        // when one was free again
+	issued    []measure.Batch // scratch; when the arrivals of this iteration could first have been sent
 	epoch     uint64
 	scanAt    smr.Time
 	open      int      // commands in slots
@@ -411,6 +412,14 @@ func (w *Worker) issue(now, until smr.Time) (wake smr.Time) {
 		}
 		return smr.Never
 	}
+	wake = w.issueArrivals(now, until)
+	w.ledger.Lateness.RecordSince(now, w.issued)
+	w.issued = w.issued[:0]
+	return wake
+}
+
+// issueArrivals is [Worker.issue] for an open loop. It lists the measured arrivals in w.issued.
+func (w *Worker) issueArrivals(now, until smr.Time) (wake smr.Time) {
 	for n := 0; w.next <= now && w.next < until; n++ {
 		if n == w.Burst {
 			return now
@@ -423,7 +432,7 @@ func (w *Worker) issue(now, until smr.Time) (wake smr.Time) {
 			w.blocked, w.freeSince = false, now
 		}
 		if w.Measured.Has(w.next) {
-			w.ledger.Lateness.Record(now - max(w.next, w.freeSince))
+			w.issued = append(w.issued, measure.Batch{Start: max(w.next, w.freeSince), N: 1})
 		}
 		if i := int(w.ready.take(w.Recent)); w.Keys == 0 {
 			w.open1(i, w.next, now)
@@ -506,11 +515,13 @@ func (w *Worker) openKeyed(i int, intended, now smr.Time) {
 // operation is what the command id does with its key: in 8 commands 3 reads, 3 writes
 // and, if the payload has room for them, 2 compare-and-swaps.
 func (w *Worker) operation(id uint64) command.Op {
-	switch h := id * 0x9e3779b97f4a7c15 >> 61; { // Fibonacci hashing
-	case h < 3:
-		return command.Read
-	case h < 5 && w.Size >= command.ExpectSize:
-		return command.CompareAndSwap
+	op := operations[id*0x9e3779b97f4a7c15>>61] // Fibonacci hashing
+	if w.Size < command.ExpectSize && op == command.CompareAndSwap {
+		return command.Write
 	}
-	return command.Write
+	return op
+}
+
+var operations = [8]command.Op{
+	command.Read, command.Read, command.Read, command.CompareAndSwap, command.CompareAndSwap, command.Write, command.Write, command.Write,
 }

@@ -71,6 +71,14 @@ func (w *Worker) id(row int) uint32 {
 	return uint32(row*w.Workers + w.Worker)
 }
 
+// row returns the row of Worker.sessions for the session with a global number.
+func (w *Worker) row(id uint32) int {
+	if w.Workers == 1 { // A division is slow, even by 1.
+		return int(id)
+	}
+	return int(id) / w.Workers
+}
+
 // sendGet is [Worker.send] for a Get.
 func (w *Worker) sendGet(row, n int, seq uint64, now smr.Time) bool {
 	to, o := w.groups[w.sessions[row].group].to, &w.slots[n]
@@ -106,7 +114,7 @@ func (w *Worker) putGet(to uint16, session uint32, seq uint64, key uint32) bool 
 // Get. The slot is nil if the Get is not in flight, and the row is too if the worker sends no Gets
 // for that session.
 func (w *Worker) getOf(a *command.Answer) (*session, *slot) {
-	row := w.own + int(a.Session)/w.Workers
+	row := w.own + w.row(a.Session)
 	if row >= len(w.sessions) {
 		return nil, nil
 	}
@@ -134,18 +142,18 @@ func (w *Worker) value(now smr.Time, a *command.Answer, value []byte) bool {
 	w.verify(now, a, o.key, value)
 	g := &w.groups[s.group]
 	g.usual += (now - o.last - g.usual) / 8
-	if r := &w.alike; !r.get || r.group != g || r.intended != o.intended || r.first != o.last || r.from != from || o.repeated || r.first != o.first || r.measured != o.measured {
+	if r := &w.alike; !r.get || r.group != g || r.first != o.last || r.from != from || o.repeated || r.first != o.first || r.measured != o.measured {
 		w.beginAlike(now, from, g, o)
 		r.get = true
 	}
-	w.alike.n++
-	if w.History != nil {
+	w.alike.add(o.intended)
+	if w.History.wants(o.key) {
 		w.History.add(Operation{
 			Session: a.Session, Key: o.key, ID: command.ID(a.Session, a.Seq), Op: command.Get,
 			Call: o.first, Return: now, Found: a.Result,
 		})
 	}
-	i := int(a.Session) / w.Workers
+	i := w.row(a.Session)
 	if o.modifies {
 		w.mixer.updatesOf(i).push(o.key)
 	}
@@ -207,7 +215,7 @@ func (w *Worker) refusedGet(now smr.Time, a *command.Answer) {
 	}
 	w.count(now)
 	o.fate = refused
-	w.enqueue((w.own+int(a.Session)/w.Workers)*w.Inflight + int(a.Seq%uint64(w.Inflight)))
+	w.enqueue((w.own+w.row(a.Session))*w.Inflight + int(a.Seq%uint64(w.Inflight)))
 	switch g := &w.groups[s.group]; {
 	case g.to != from:
 	case g.nearest != nil:

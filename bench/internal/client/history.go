@@ -117,6 +117,12 @@ func (w *Worker) called(n int, session uint32, seq uint64) {
 	}
 }
 
+// wants reports whether h may keep an operation on key. It lets the caller skip building most of them.
+// h may be nil.
+func (h *History) wants(key uint32) bool {
+	return h != nil && ((key-1)&h.Sample.Keys == 0 || h.Stale != nil || h.Sample.Hot[0] != 0)
+}
+
 // add adds an operation that got its response.
 func (h *History) add(o Operation) {
 	if h.stream != nil {

@@ -58,28 +58,6 @@ func (w *Worker) askingKinds(at smr.Time, backlog bool) {
 	w.kinds.Write.Gaps.Asking(at, w.open > w.openGets || backlog && w.Mix.HasWrites())
 }
 
-// countKind is the part of [Worker.count] that depends on the kind of the n responses. It
-// returns the shift of that kind's throughput interval.
-func (w *Worker) countKind(now smr.Time, n int) (shift smr.Time) {
-	r := &w.alike
-	k, response := w.kinds.of(r.get), now-r.intended
-	if r.measured {
-		k.Acknowledged += uint64(n)
-		k.Response.RecordN(response, n)
-		k.Service.RecordN(now-r.first, n)
-	}
-	if now < w.Measured.From() || w.Measured.Has(now) {
-		k.Shortest = min(k.Shortest, response)
-	}
-	if w.Measured.Has(now - k.Shortest) {
-		k.Throughput += uint64(n)
-		if response <= w.Timeout {
-			k.Goodput += uint64(n)
-		}
-	}
-	return k.Shortest
-}
-
 // giveUp is [Ledger.giveUp] for one kind. It does nothing if k is nil.
 func (k *Kinds) giveUp(get bool, now, intended, sent smr.Time) {
 	if k == nil {

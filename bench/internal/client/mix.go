@@ -135,8 +135,9 @@ func (w *Worker) slid(i int, before uint64, now smr.Time) {
 // acknowledged for the first time.
 func (w *Worker) mixedAnswers(now smr.Time, data []byte) bool {
 	var read, written bool
+	var a command.Answer
 	for n := command.AnswerLen(data); n > 0; n = command.AnswerLen(data) {
-		switch a := command.ReadAnswer(data); a.Status {
+		switch a.Read(data); a.Status {
 		case command.Value:
 			read = w.value(now, &a, command.ValueOf(data)) || read
 		case command.Refused:
@@ -164,7 +165,7 @@ func (w *Worker) written(now smr.Time, a *command.Answer) bool {
 	if w.alike.get {
 		w.count(now)
 	}
-	i := int(a.Session) / w.Workers
+	i := w.row(a.Session)
 	if i >= w.own {
 		return w.done(now, uint16(a.From), a.Session, a.Seq, a.Result, a.Status == command.Done)
 	}

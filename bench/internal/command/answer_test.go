@@ -17,6 +17,10 @@ func FuzzAnswer(f *testing.F) {
 			return
 		}
 		a := ReadAnswer(data)
+		reused := Answer{Status: Serving, Node: 1, Term: 1, Index: 1}
+		if reused.Read(data); reused != a {
+			t.Errorf("Read returns %+v, but ReadAnswer returns %+v", reused, a)
+		}
 		again := a.Append(nil)
 		if b := ReadAnswer(again); b != a {
 			t.Errorf("%+v is read again as %+v", a, b)

@@ -10,8 +10,6 @@ import (
 	"errors"
 	"math/bits"
 	"strconv"
-
-	"github.com/consbench/consbench/bench/smr"
 )
 
 // HeaderSize is the size of a command's header. A command is padded with zeros to a
@@ -73,10 +71,21 @@ const ExpectSize = 8
 
 // Do returns the key's value after the command is applied to value.
 func (c *Command) Do(value uint64) (next uint64) {
-	if c.Op == Read || c.Op == Get || c.Op == CompareAndSwap && value != c.Expect {
-		return value
+	return c.Op.Do(value, c.Expect, ID(c.Session, c.Seq))
+}
+
+// Do returns a key's value after the command with this operation and the given ID is applied to value.
+// It has no branches, because a workload chooses its operations at random.
+func (o Op) Do(value, expect, id uint64) (next uint64) {
+	writes := bit(o == Write) | bit(o == CompareAndSwap)&bit(value == expect)
+	return value ^ (value^id)&-writes
+}
+
+func bit(b bool) uint64 {
+	if b {
+		return 1
 	}
-	return c.ID()
+	return 0
 }
 
 // ID returns the command's unique, nonzero ID, which is also the value that it writes.
@@ -110,26 +119,31 @@ var ErrMalformed = errors.New("command: malformed")
 
 // Next decodes the first command in data and returns its encoded size.
 func Next(data []byte) (c Command, size int, err error) {
+	if size, err = c.Decode(data); err != nil {
+		return Command{}, 0, err
+	}
+	return c, size, nil
+}
+
+// Decode is [Next] in place, which is faster in loops because the command is not copied. After an
+// error, the fields of c are undefined.
+func (c *Command) Decode(data []byte) (size int, err error) {
 	if len(data) < HeaderSize {
-		return c, 0, ErrMalformed
+		return 0, ErrMalformed
 	}
-	n := binary.LittleEndian.Uint32(data[4:])
+	le := binary.LittleEndian
+	n := le.Uint32(data[4:])
 	if n > MaxPayload || Size(int(n)) > len(data) {
-		return c, 0, ErrMalformed
+		return 0, ErrMalformed
 	}
-	c = Command{
-		Session: binary.LittleEndian.Uint32(data),
-		Seq:     binary.LittleEndian.Uint64(data[8:]),
-		Key:     binary.LittleEndian.Uint32(data[16:]),
-		Op:      Op(binary.LittleEndian.Uint32(data[20:])),
-	}
+	c.Session, c.Seq, c.Key, c.Op, c.Expect = le.Uint32(data), le.Uint64(data[8:]), le.Uint32(data[16:]), Op(le.Uint32(data[20:])), 0
 	if c.Op >= ops || c.Op == CompareAndSwap && n < ExpectSize || c.Op == Get && c.Key == 0 {
-		return Command{}, 0, ErrMalformed
+		return 0, ErrMalformed
 	}
 	if c.Op == CompareAndSwap {
-		c.Expect = binary.LittleEndian.Uint64(data[HeaderSize:])
+		c.Expect = le.Uint64(data[HeaderSize:])
 	}
-	return c, Size(int(n)), nil
+	return Size(int(n)), nil
 }
 
 // Plain is a fast path of [Next] for commands without a key. It reports false for any other
@@ -146,105 +160,19 @@ func Plain(data []byte) (session uint32, seq uint64, size int, ok bool) {
 	return binary.LittleEndian.Uint32(data), binary.LittleEndian.Uint64(data[8:]), size, true
 }
 
-// Status is the type of a response. Done, Unknown, Value and Refused refer to one command. The
-// others are notices about a replica. They apply to everything that the client has sent to it,
-// except for Gets that bypass the log.
-type Status uint8
-
-const (
-	Done      Status = iota // The command was committed and applied, and Result is valid.
-	NotLeader               // From rejected all queued commands. Try Node, unless it is 0.
-	Lost                    // From does not know the outcome of some commands. Resend them.
-	Serving                 // From is the leader of Term.
-	Unknown                 // The command's outcome cannot be determined. Do not resend it.
-	Value                   // The Get was served, and Result is the version of the value that follows.
-	Refused                 // From cannot serve the Get. Try Node, unless it is 0.
-	Members                 // The membership that follows is in force at Index. If From is a learner in it, From has applied Index.
-)
-
-// Answer is a replica's response to a client.
-type Answer struct {
-	Status  Status
-	Session uint32 // of the command, unless the response is a notice
-	Seq     uint64 // likewise
-	Result  uint64 // of Done with a key space: the ID of the command that wrote the key before; of Value: the version
-	From    uint32 // replica, below 1<<24
-	Node    uint32 // replica; of NotLeader and Refused
-	Term    uint64 // of Serving
-	Index   uint64 // of Members: a log index
-}
-
-// AnswerSize is the encoded size of an Answer. A Value response and a Members notice are longer; see [AnswerLen].
-//
-//	        0   1         5      8      16       24
-//	        +---+---------+------+------+--------+
-//	Done    | 0 | session | from | seq  | result |
-//	Unknown | 4 | session | from | seq  | 0      |
-//	Refused | 6 | session | from | seq  | node   |
-//	notices | s | from           | node | term   |
-//	        +---+---------+------+------+--------+
-const AnswerSize = 24
-
-// Append appends a to dst. A Value response gets an empty value, and a Members notice an empty
-// membership; see [AppendValue] and [AppendMembers]. For a Members
-// notice, use [AppendMembers].
-func (a Answer) Append(dst []byte) []byte {
-	switch a.Status {
-	case Done:
-		return AppendDone(dst, a.From, a.Session, a.Seq, a.Result)
-	case Unknown, Refused:
-		at := len(dst)
-		dst = AppendDone(dst, a.From, a.Session, a.Seq, uint64(a.Node))
-		dst[at] = byte(a.Status)
-		return dst
-	case Value:
-		return AppendValue(dst, a.From, a.Session, a.Seq, a.Result, nil)
-	case Members:
-		return AppendMembers(dst, a.From, a.Index, smr.Membership{})
+// Keyed is like [Plain] for commands that have a key and at least ExpectSize bytes of payload, and are
+// not Gets. It returns the size 0 for anything else. expect is meaningful only for a CompareAndSwap.
+func Keyed(data []byte) (session uint32, seq uint64, key uint32, op Op, expect uint64, size int) {
+	if len(data) < HeaderSize+ExpectSize {
+		return
 	}
-	return appendNotice(dst, a.Status, a.From, a.Node, a.Term)
-}
-
-func appendNotice(dst []byte, status Status, from, node uint32, last uint64) []byte {
-	le := binary.LittleEndian
-	dst = le.AppendUint64(dst, uint64(from)<<8|uint64(status))
-	dst = le.AppendUint64(dst, uint64(node))
-	return le.AppendUint64(dst, last)
-}
-
-// AppendDone appends the answer to a command.
-func AppendDone(dst []byte, from, session uint32, seq, result uint64) []byte {
-	le := binary.LittleEndian
-	dst = le.AppendUint64(dst, uint64(from)<<40|uint64(session)<<8)
-	dst = le.AppendUint64(dst, seq)
-	return le.AppendUint64(dst, result)
-}
-
-// ReadDone is a fast path of ReadAnswer. It reports false unless the status is Done.
-func ReadDone(src []byte) (from, session uint32, seq, result uint64, ok bool) {
-	_ = src[AnswerSize-1]
-	le := binary.LittleEndian
-	head := le.Uint64(src)
-	return uint32(head >> 40), uint32(head >> 8), le.Uint64(src[8:]), le.Uint64(src[16:]), Status(head) == Done
-}
-
-// ReadAnswer reads the answer at the start of src, which is at least AnswerSize long.
-func ReadAnswer(src []byte) Answer {
-	from, session, seq, result, _ := ReadDone(src)
-	switch status := Status(src[0]); status {
-	case Done, Value:
-		return Answer{Status: status, From: from, Session: session, Seq: seq, Result: result}
-	case Unknown:
-		return Answer{Status: status, From: from, Session: session, Seq: seq}
-	case Refused:
-		return Answer{Status: status, From: from, Session: session, Seq: seq, Node: uint32(result)}
+	le, head := binary.LittleEndian, (*[HeaderSize + ExpectSize]byte)(data)
+	n := le.Uint32(head[4:])
+	key, op = le.Uint32(head[16:]), Op(le.Uint32(head[20:]))
+	if n-ExpectSize <= MaxPayload-ExpectSize && Size(int(n)) <= len(data) && key != 0 && op < Get {
+		size = Size(int(n))
 	}
-	le := binary.LittleEndian
-	head := le.Uint64(src)
-	if Status(head) == Members {
-		return Answer{Status: Members, From: uint32(head >> 8), Index: result}
-	}
-	return Answer{Status: Status(head), From: uint32(head >> 8), Node: uint32(le.Uint64(src[8:])), Term: le.Uint64(src[16:])}
+	return le.Uint32(head[:]), le.Uint64(head[8:]), key, op, le.Uint64(head[HeaderSize:]), size
 }
 
 // WindowSize is the maximum number of in-flight commands per session.

@@ -80,9 +80,24 @@ func FuzzNext(f *testing.F) {
 	buf := make([]byte, Size(5))
 	Put(buf, Command{Session: 1, Seq: 2, Key: 3}, 5)
 	f.Add(buf)
+	for op := range ops + 1 {
+		buf = make([]byte, Size(ExpectSize))
+		Put(buf, Command{Session: 1, Seq: 2, Key: 3, Op: op}, ExpectSize)
+		PutExpect(buf, 4)
+		f.Add(buf)
+		f.Add(buf[:HeaderSize])
+	}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		for len(data) > 0 {
-			_, size, err := Next(data)
+			c, size, err := Next(data)
+			if session, seq, key, op, expect, n := Keyed(data); n != 0 {
+				if op != CompareAndSwap {
+					expect = 0
+				}
+				if fast := (Command{session, seq, key, op, expect}); err != nil || n != size || fast != c || op == Get {
+					t.Fatalf("Keyed returns %+v of %d bytes, but Next returns %+v of %d bytes and the error %v", fast, n, c, size, err)
+				}
+			}
 			if err != nil {
 				return
 			}

@@ -30,7 +30,7 @@ func BenchmarkApply(b *testing.B) {
 				}
 				at = (at + entry) % len(data)
 				var err error
-				if answers, err = s.Apply(smr.Entry{Index: s.Index + 1, Data: e}, i/batch%3 == 0, answers[:0]); err != nil {
+				if answers, err = s.Apply(&smr.Entry{Index: s.Index + 1, Data: e}, i/batch%3 == 0, answers[:0]); err != nil {
 					b.Fatal(err)
 				}
 			}
@@ -51,7 +51,7 @@ func BenchmarkApplyKeys(b *testing.B) {
 					n := uint64(i + j)
 					command.PutHead(data[j*command.HeaderSize:][:command.HeaderSize], uint32(n%clients), n/clients, uint32(1+n*7919%keys), command.Write, 0)
 				}
-				if _, err := s.Apply(smr.Entry{Index: s.Index + 1, Instance: smr.Instance(s.Index + 1), Data: data}, false, nil); err != nil {
+				if _, err := s.Apply(&smr.Entry{Index: s.Index + 1, Instance: smr.Instance(s.Index + 1), Data: data}, false, nil); err != nil {
 					b.Fatal(err)
 				}
 			}

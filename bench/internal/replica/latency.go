@@ -23,16 +23,45 @@ func (r *Replica) recordDecisions(decided []smr.Decision) {
 
 // recordApplied records the latency of a proposal whose commands have just been applied. That is its
 // execution latency if the core has reported its decision, and otherwise its commit latency.
+//
+// Reading the clock costs more than applying a small entry. Consecutive proposals that left the mailbox
+// together therefore share one reading, until they have [timedTogether] commands. Where applying takes
+// simulated time, every proposal has its own reading.
 func (r *Replica) recordApplied(p proposal, commands int) {
+	a := &r.untimed
+	if a.taken != p.taken || a.decided != p.decided {
+		r.flushApplied()
+		a.taken, a.decided = p.taken, p.decided
+	}
+	if a.commands += int32(commands); a.commands >= timedTogether || r.CPU != nil || r.slow != nil {
+		r.flushApplied()
+	}
+}
+
+// smallEntry is the size in bytes up to which applying an entry is not worth a clock reading.
+const smallEntry = 2 << 10
+
+// timedTogether is the number of commands after which the clock is read. A latency is overstated by
+// the time to apply the later ones, which is about a microsecond at most.
+const timedTogether = 16
+
+// flushApplied reads the clock for the commands in r.untimed. It must be called after the last entry of
+// a Ready, and before any entry that is not small or that another replica proposed.
+func (r *Replica) flushApplied() {
+	a := &r.untimed
+	if a.commands == 0 {
+		return
+	}
 	now := r.Clock()
 	r.board.chose.Store(int64(now))
 	switch {
-	case !r.Measured.Has(p.taken):
-	case p.decided:
-		r.decisions.Execution().RecordN(now-p.taken, commands)
+	case !r.Measured.Has(a.taken):
+	case a.decided:
+		r.decisions.Execution().RecordN(now-a.taken, int(a.commands))
 	default:
-		r.commit.RecordN(now-p.taken, commands)
+		r.commit.RecordN(now-a.taken, int(a.commands))
 	}
+	a.commands = 0
 }
 
 // CommitLatency returns this incarnation's histogram. The same rules apply as for Counters.

@@ -64,3 +64,23 @@ func TestCoreWithoutDecisionsHasOnlyCommitLatency(t *testing.T) {
 		t.Errorf("%d samples of commit latency and the decisions %+v, want 1 and none", n, r.Decisions())
 	}
 }
+
+func TestSmallEntriesShareAClockReading(t *testing.T) {
+	r := newRig(t, smr.ReadLog, func(o *Options) { o.Batch = 1 })
+	r.Measured.Set(0, smr.Never)
+	const entries = 2*timedTogether + 1
+	var commands [][]byte
+	for seq := range uint64(entries) {
+		commands = append(commands, writeOf(0, seq, 1))
+	}
+	r.step(commands...)
+	for i, data := range r.core.proposals {
+		r.core.commit(uint64(i+1), smr.Tag(i+1), data)
+	}
+	r.Clock = func() smr.Time { return smr.Time(r.state.Index) } // Applying an entry takes 1 ns.
+	r.step()
+	const sum = timedTogether*timedTogether + timedTogether*2*timedTogether + entries
+	if h := r.CommitLatency(); h.Count() != entries || h.Min() != timedTogether || h.Max() != entries || h.Mean() != float64(sum)/entries {
+		t.Errorf("commit latency: %d samples from %d to %d, mean %g", h.Count(), h.Min(), h.Max(), h.Mean())
+	}
+}

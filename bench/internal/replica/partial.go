@@ -66,8 +66,9 @@ func (s *State) applyPartial(e *smr.Entry, want bool, answers []byte) ([]byte, e
 	}
 	instance := check.Mix(uint64(e.Instance))
 	content := fold(instance, uint64(e.Sum)|uint64(len(e.Data))<<32) // and each command, even a duplicate
+	var c command.Command
 	for len(data) > 0 {
-		c, size, err := command.Next(data)
+		size, err := c.Decode(data)
 		if err != nil {
 			return answers, fmt.Errorf("instance %d: %w", e.Instance, err)
 		}
@@ -179,7 +180,7 @@ func (s *State) remember(session uint32, o outcome) {
 func (s *State) addToWindow(session uint32, o outcome) {
 	s.Sessions[session].Seen.Add(o.seq)
 	if s.results != nil {
-		s.results[session][o.seq%command.WindowSize] = o.result
+		*s.resultOf(session, o.seq) = o.result
 	}
 }
 
@@ -204,7 +205,7 @@ func (s *State) result(c *command.Command) uint64 {
 			return p.overflow[c.Session][i].result
 		}
 	}
-	return s.results[c.Session][c.Seq%command.WindowSize]
+	return *s.resultOf(c.Session, c.Seq)
 }
 
 // Table returns the record of a session for [check.Sessions].

@@ -37,7 +37,7 @@ func execute(t *testing.T, s *State, entries ...smr.Entry) map[smr.Instance]uint
 	results := make(map[smr.Instance]uint64)
 	for _, e := range entries {
 		e.Index = s.Index + 1
-		raw, err := s.Apply(e, true, nil)
+		raw, err := s.Apply(&e, true, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -188,7 +188,7 @@ func TestInstanceExecutedTwiceIsAnError(t *testing.T) {
 	s, e := o.NewState(), instances(command.Command{}, command.Command{Seq: 1})
 	execute(t, s, e...)
 	e[0].Index = s.Index + 1
-	if _, err := s.Apply(e[0], false, nil); err == nil || !strings.Contains(err.Error(), "twice") {
+	if _, err := s.Apply(&e[0], false, nil); err == nil || !strings.Contains(err.Error(), "twice") {
 		t.Errorf("got %v, want an error about the repeated instance", err)
 	}
 }

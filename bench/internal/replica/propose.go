@@ -91,7 +91,7 @@ func (r *Replica) batch(limit int) (bytes, commands, gets int) {
 	// A client that prefers the nearest replica takes a response as proof that the replica can commit.
 	filtered := r.retries != nil && !r.Protocol.Nearest
 	if !filtered && !mutant.Enabled {
-		bytes, commands = plainPrefix(r.inbound[:min(len(r.inbound), limit)], r.Batch)
+		bytes, commands = prefixWithoutGets(r.inbound[:min(len(r.inbound), limit)], r.Batch)
 	}
 	for bytes < len(r.inbound) && commands < r.Batch {
 		session, seq, size, plain := command.Plain(r.inbound[bytes:])
@@ -130,14 +130,16 @@ func (r *Replica) batch(limit int) (bytes, commands, gets int) {
 	return bytes, commands, gets
 }
 
-// plainPrefix is the fast path of [Replica.batch]. It measures the complete commands without a key at
-// the start of data, up to the given number.
-func plainPrefix(data []byte, most int) (bytes, commands int) {
+// prefixWithoutGets is the fast path of [Replica.batch]. It measures the complete commands at the start
+// of data, up to the given number or the first Get.
+func prefixWithoutGets(data []byte, most int) (bytes, commands int) {
 	rest := data
 	for ; commands < most; commands++ {
 		_, _, size, plain := command.Plain(rest)
 		if !plain {
-			break
+			if _, _, _, _, _, size = command.Keyed(rest); size == 0 {
+				break
+			}
 		}
 		rest = rest[size:]
 	}

@@ -104,8 +104,9 @@ func (rr *reader) split(data []byte) {
 	if rr.indexer == nil {
 		queue, awaits = &rr.confirmed, 0
 	}
+	var c command.Command
 	for len(data) > 0 {
-		c, size, err := command.Next(data)
+		size, err := c.Decode(data)
 		switch {
 		case err != nil:
 			r.counters.Malformed++
@@ -114,7 +115,7 @@ func (rr *reader) split(data []byte) {
 			if len(rr.writes)+size <= maxHeldWrites {
 				rr.writes = append(rr.writes, data[:size]...)
 			}
-		case !r.Accepts(c):
+		case !r.Accepts(&c):
 			r.counters.Malformed++
 		case r.standing.outside:
 			rr.refuse(read{session: c.Session, seq: c.Seq})
@@ -126,7 +127,7 @@ func (rr *reader) split(data []byte) {
 }
 
 // Accepts reports whether a replica with these options can execute c.
-func (o *Options) Accepts(c command.Command) bool {
+func (o *Options) Accepts(c *command.Command) bool {
 	return uint64(c.Session) < uint64(o.Sessions) && uint64(c.Key) <= uint64(o.Keys) && (c.Op != command.Get || o.KeyValue)
 }
 
@@ -189,7 +190,8 @@ func (rr *reader) serve() (more bool) {
 		at := len(r.answers)
 		r.answers = r.state.Serve(r.answers, get.session, get.seq, get.key)
 		if r.Pieces != nil {
-			rr.note(get, command.ReadAnswer(r.answers[at:]).Result)
+			_, _, _, version, _ := command.ReadDone(r.answers[at:])
+			rr.note(get, version)
 		}
 		n++
 	}
@@ -208,11 +210,12 @@ func (rr *reader) serve() (more bool) {
 
 // note adds a Get to the next event.
 func (rr *reader) note(get read, version uint64) {
-	noted := watch.Read{Session: get.session, Seq: get.seq, Key: get.key, Version: version}
+	rr.event.Reads = append(rr.event.Reads, watch.Read{})
+	noted := &rr.event.Reads[len(rr.event.Reads)-1]
+	noted.Session, noted.Seq, noted.Key, noted.Version = get.session, get.seq, get.key, version
 	if version != 0 {
 		noted.Value = rr.r.state.values.get(get.key)
 	}
-	rr.event.Reads = append(rr.event.Reads, noted)
 }
 
 // trace reports the Gets that were noted since the last event.

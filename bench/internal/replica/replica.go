@@ -26,6 +26,10 @@ type Options struct {
 	// InMemory is set if the log is kept in memory. Snapshots are then taken more often,
 	// because they need no disk write and a shorter log fits the CPU cache better.
 	InMemory bool
+	// Inflight is the maximum number of commands in flight per client, or 0 for command.WindowSize.
+	// A session keeps that many results, so a lower value makes snapshots smaller. It changes their
+	// layout, and must therefore be 0 if they are stored on disk.
+	Inflight int
 	// Sample verifies the data of a random sample of the applied entries, instead of all.
 	Sample bool
 	// KeyValue is set if each key holds a value of ValueSize bytes, which a Get returns.
@@ -111,6 +115,7 @@ type Replica struct {
 	counters  Counters
 	commit    *measure.Histogram // commit latency
 	decisions measure.Decisions  // empty unless the core uses Ready.Decided
+	untimed   proposal           // applied commands whose latency is not recorded yet; see recordApplied
 }
 
 // New creates an incarnation of a replica and recovers its state from the log. Incarnations
@@ -245,7 +250,7 @@ func (r *Replica) applyRecovered() error {
 				e.Data = nil
 			}
 			var err error
-			if r.answers, err = r.state.Apply(e, false, r.answers[:0]); err != nil {
+			if r.answers, err = r.state.Apply(&e, false, r.answers[:0]); err != nil {
 				return err
 			}
 			r.mark()

@@ -16,13 +16,13 @@ import (
 //	"CBS1" | crc of the rest u32 | index | digest | commands | duplicates | sessions | keys   (u64 each)
 //	then per session: base, bits, effects;  per key: value;  with keys, per session: WindowSize results
 //
-// A partial order adds to that (see partial_image.go).
+// An image that stays in memory may have fewer results (see Options.Inflight). A partial order adds to that (see partial_image.go).
 // The image of a key-value state is a stream without metadata (see values_stream.go).
 const imageHeader = 8 + 6*8
 
 // imageSize returns the size of an image without the values and without any overflow.
 func (s *State) imageSize() int {
-	return imageHeader + 24*len(s.Sessions) + 8*len(s.Keys) + 8*command.WindowSize*len(s.results) + s.partialSize()
+	return imageHeader + 24*len(s.Sessions) + 8*len(s.Keys) + 8*len(s.results) + s.partialSize()
 }
 
 // AppendImage appends to dst everything that Restore needs.
@@ -64,12 +64,7 @@ func (s *State) appendSessions(dst []byte) []byte {
 	return dst
 }
 
-func (s *State) appendResults(dst []byte) []byte {
-	for _, r := range s.results {
-		dst = appendWords(dst, r...)
-	}
-	return dst
-}
+func (s *State) appendResults(dst []byte) []byte { return appendWords(dst, s.results...) }
 
 // ErrImage is wrapped by the errors of Restore.
 var ErrImage = errors.New("replica: invalid snapshot")
@@ -143,12 +138,10 @@ func (s *State) restoreSessions(image []byte) []byte {
 
 // restoreResults returns the rest of image.
 func (s *State) restoreResults(image []byte) []byte {
-	for i, results := range s.results {
-		for j := range results {
-			results[j] = word(image, i*command.WindowSize+j)
-		}
+	for i := range s.results {
+		s.results[i] = word(image, i)
 	}
-	return image[8*command.WindowSize*len(s.results):]
+	return image[8*len(s.results):]
 }
 
 // AppendSummary appends what the checks at the end of a run need. It is the image, except that

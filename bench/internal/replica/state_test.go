@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"github.com/consbench/consbench/bench/internal/command"
@@ -26,7 +27,7 @@ func entry(index uint64, commands ...command.Command) smr.Entry {
 
 func apply(t *testing.T, s *State, e smr.Entry) []command.Answer {
 	t.Helper()
-	raw, err := s.Apply(e, true, nil)
+	raw, err := s.Apply(&e, true, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -80,7 +81,7 @@ func TestApplyRefusesWhatIsNoCommand(t *testing.T) {
 		"unknown session": entry(1, command.Command{Session: 9}),
 		"unknown key":     entry(1, command.Command{Key: 9}),
 	} {
-		if _, err := NewState(2, 2).Apply(e, true, nil); !errors.Is(err, command.ErrMalformed) {
+		if _, err := NewState(2, 2).Apply(&e, true, nil); !errors.Is(err, command.ErrMalformed) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -98,7 +99,7 @@ func randomState(seed uint64, n int) *State {
 		} else {
 			next[c.Session]++
 		}
-		if _, err := s.Apply(entry(uint64(i+1), c), false, nil); err != nil {
+		if _, err := s.Apply(new(entry(uint64(i+1), c)), false, nil); err != nil {
 			panic(err)
 		}
 	}
@@ -119,8 +120,8 @@ func TestAnImageRestoresEverything(t *testing.T) {
 		// A duplicate gets the answer it had.
 		for i := range s.Sessions {
 			e := entry(s.Index+1, command.Command{Session: uint32(i), Seq: max(s.Sessions[i].Seen.Base, 1) - 1, Key: 1})
-			x, _ := s.Apply(e, true, nil)
-			y, _ := r.Apply(e, true, nil)
+			x, _ := s.Apply(&e, true, nil)
+			y, _ := r.Apply(&e, true, nil)
 			if !bytes.Equal(x, y) || s.Digest != r.Digest {
 				t.Fatalf("seed %d: session %d is answered differently after a restore", seed, i)
 			}
@@ -193,6 +194,41 @@ func TestTagsEndOnceInAnyOrder(t *testing.T) {
 			}
 			delete(open, tag)
 			break
+		}
+	}
+}
+
+// TestFastPathsAndShortSessions sends commands and retries as a client with the given window does. The
+// state with the fast path and few results must respond like the general loop with all results.
+func TestFastPathsAndShortSessions(t *testing.T) {
+	for _, inflight := range []int{1, 3, 4, command.WindowSize} {
+		rng := rand.New(rand.NewPCG(uint64(inflight), 0))
+		o := Options{Sessions: 3, Keys: 2, Inflight: inflight}
+		short, full := o.NewState(), NewState(o.Sessions, o.Keys)
+		sent := map[uint64][]byte{}
+		acked := make([]command.Seen, o.Sessions)
+		for index := uint64(1); index <= 5000; index++ {
+			session := rng.Uint32N(3)
+			seq := acked[session].Base + rng.Uint64N(uint64(inflight))*rng.Uint64N(2)
+			data := sent[command.ID(session, seq)]
+			if data == nil {
+				data = make([]byte, command.Size(command.ExpectSize))
+				command.PutHead(data, session, seq, 1+rng.Uint32N(2), command.Op(rng.IntN(3)), command.ExpectSize)
+				command.PutExpect(data, full.Keys[rng.IntN(2)])
+				sent[command.ID(session, seq)] = data
+			}
+			got, err := short.Apply(&smr.Entry{Index: index, Data: data}, true, nil)
+			full.Digest = fold(fold(full.Digest, index), uint64(len(data))<<32)
+			want, _ := full.applyCommands(index, data, true, nil)
+			if err != nil || !bytes.Equal(got, want) || short.Digest != full.Digest || !slices.Equal(short.Keys, full.Keys) {
+				t.Fatalf("--inflight %d, entry %d: the response is %x, want %x; error %v", inflight, index, got, want, err)
+			}
+			if rng.IntN(2) == 0 { // Otherwise the response is lost.
+				acked[session].Add(seq)
+			}
+		}
+		if short.Duplicates == 0 || !slices.Equal(short.Sessions, full.Sessions) || len(short.results) >= 2*inflight*o.Sessions {
+			t.Errorf("--inflight %d: %d duplicates, %d results, sessions %v, want %v", inflight, short.Duplicates, len(short.results), short.Sessions, full.Sessions)
 		}
 	}
 }

@@ -116,6 +116,7 @@ func (r *Replica) drain(now smr.Time) {
 				r.slow.applyUntil(now)
 			}
 		}
+		r.flushApplied()
 		if len(events) > 0 {
 			r.announce(events)
 		}
@@ -173,11 +174,14 @@ func (r *Replica) announce(events []smr.Event) {
 // apply applies one committed entry and answers the commands in it if they were
 // proposed here.
 func (r *Replica) apply(e *smr.Entry) {
+	if len(e.Data) > smallEntry || e.Tag == 0 && r.untimed.commands > 0 {
+		r.flushApplied()
+	}
 	if err := r.entries.Verify(r.now, e); err != nil {
 		r.Failed(r.id, err)
 	}
 	commands, duplicates, gets := r.state.Commands, r.state.Duplicates, r.state.Gets
-	answers, err := r.state.Apply(*e, e.Tag != 0, r.answers)
+	answers, err := r.state.Apply(e, e.Tag != 0, r.answers)
 	r.answers = answers
 	if err != nil {
 		r.Failed(r.id, err)

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/support/crc32c"
 )
 
@@ -132,7 +131,7 @@ func (s *State) appendStreamHeader(dst []byte) []byte {
 
 // tableSize returns the size of what appendTable appends, without any overflow.
 func (s *State) tableSize() int {
-	return 5*8 + 24*len(s.Sessions) + 8*command.WindowSize*len(s.results) + s.partialSize()
+	return 5*8 + 24*len(s.Sessions) + 8*len(s.results) + s.partialSize()
 }
 
 // appendTable appends the part of a key-value state that does not belong to a key: the index, the

@@ -28,7 +28,7 @@ func (w *writer) write(n int) {
 		c := command.Command{Op: command.Write, Seq: w.Sessions[0].Seen.Base, Key: 1 + w.rng.Uint32N(uint32(len(w.Keys)))}
 		command.Put(data, c, w.values.size)
 		command.PutInitial(data[command.HeaderSize:][:w.values.size], w.rng.Uint32())
-		if _, err := w.Apply(smr.Entry{Index: w.Index + 1, Data: data}, false, nil); err != nil {
+		if _, err := w.Apply(&smr.Entry{Index: w.Index + 1, Data: data}, false, nil); err != nil {
 			panic(err)
 		}
 	}

@@ -78,7 +78,7 @@ func TestAPartialOrderIsComparedPerKey(t *testing.T) {
 			for _, n := range instances {
 				data := make([]byte, command.HeaderSize)
 				command.Put(data, command.Command{Seq: uint64(n - 1), Key: uint32(n+1) / 2}, 0)
-				if _, err := s.Apply(smr.Entry{Index: s.Index + 1, Instance: smr.Instance(n), Data: data}, false, nil); err != nil {
+				if _, err := s.Apply(&smr.Entry{Index: s.Index + 1, Instance: smr.Instance(n), Data: data}, false, nil); err != nil {
 					t.Fatal(err)
 				}
 			}

@@ -1,0 +1,120 @@
+package client
+
+import (
+	"cmp"
+
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// alike collects consecutive responses from one replica whose commands were sent at the same time.
+// Under load there are many of them, and recording them together saves most of the work.
+type alike struct {
+	first    smr.Time        // when the commands were sent
+	last     measure.Batch   // when the latest commands were due
+	earlier  []measure.Batch // likewise for the others; in a closed loop, there are usually none
+	group    *group          // nil if the next response starts a new series
+	from     uint16          // the replica that responded
+	measured bool
+	get      bool     // the responses are Values
+	retries  *retries // of the group
+}
+
+// add adds the response to a command that was due at intended.
+func (r *alike) add(intended smr.Time) {
+	if intended != r.last.Start {
+		r.earlier = append(r.earlier, r.last)
+		r.last.Start, r.last.N = intended, 0
+	}
+	r.last.N++
+}
+
+// beginAlike starts a series of alike responses with that to the command in o. It records what
+// the response shows about its replica, to which the rest of the series would add nothing.
+func (w *Worker) beginAlike(now smr.Time, from uint16, g *group, o *slot) {
+	w.count(now)
+	r := &w.alike
+	r.first, r.last.Start, r.group, r.from = o.first, o.intended, g, from
+	r.measured, r.get, r.retries = o.measured, false, g.retries
+	if o.repeated || o.first != o.last {
+		r.group = nil
+	}
+	if from != g.to && w.members.has(from) && !w.Leaderless && (g.nearest == nil || g.to == 0) {
+		g.to = from // This replica is the leader, even if an earlier timeout suggested otherwise.
+	}
+	if g.failover != nil {
+		w.answeredBy(now, g, from)
+	} else if g.to == o.to {
+		g.heard, g.redirects, g.silent, g.probes = now, 0, false, 0
+	}
+	if by := int(cmp.Or(from, o.to)); by < len(w.unserved) {
+		g.retries.acknowledged(now, by, o)
+		if w.unserved[by] != 0 && !g.gets {
+			w.ledger.Terms = append(w.ledger.Terms, FirstCommit{Term: w.unserved[by], Leader: smr.NodeID(by), At: now})
+			w.unserved[by] = 0
+		}
+	}
+}
+
+// count records the responses collected in w.alike.
+func (w *Worker) count(now smr.Time) {
+	r := &w.alike
+	if r.last.N == 0 {
+		return
+	}
+	due := append(r.earlier, r.last)
+	r.earlier, r.last.N, r.group = due[:0], 0, nil
+	from, measuring := w.Measured.From(), w.Measured.Has(now)
+	shift, served := &w.shortest, r.first
+	var kind *Kind
+	if w.kinds != nil {
+		kind, served = w.kinds.of(r.get), w.proof(r)
+		shift = &kind.Shortest
+	}
+	var n, late, throughput, goodput uint64
+	for _, d := range due {
+		response, k := now-d.Start, uint64(d.N)
+		if now < from || measuring {
+			w.shortest, *shift = min(w.shortest, response), min(*shift, response)
+		}
+		n += k
+		if response > w.Timeout {
+			late += k
+		}
+		if w.Measured.Has(now - *shift) {
+			if throughput += k; response <= w.Timeout {
+				goodput += k
+			}
+		}
+	}
+	r.retries.budget.earn(int(n) - 1) // beginAlike has accounted for the first one
+	if r.measured {
+		w.ledger.Acknowledged += n
+		w.ledger.Late += late
+		w.ledger.Response.RecordSince(now, due)
+		w.ledger.Service.RecordN(now-r.first, int(n))
+		if w.ledger.Log != nil {
+			for _, d := range due {
+				w.ledger.Log.Answered(now, d.Start, d.N)
+			}
+		}
+	}
+	if throughput > 0 {
+		w.ledger.Throughput += throughput
+		w.ledger.Goodput += goodput
+		w.Progress.Acknowledged.Store(w.ledger.Throughput)
+	}
+	if kind != nil {
+		kind.Throughput += throughput
+		kind.Goodput += goodput
+		if r.measured {
+			kind.Acknowledged += n
+			kind.Response.RecordSince(now, due)
+			kind.Service.RecordN(now-r.first, int(n))
+		}
+	}
+	if measuring {
+		w.Series.Acknowledged(from, now, due)
+	}
+	w.served = max(w.served, served)
+}

@@ -1,0 +1,188 @@
+package replica
+
+import (
+	"fmt"
+	"math/bits"
+
+	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/mutant"
+)
+
+// fold mixes v into digest d; order matters. The multiplier is the 64-bit golden
+// ratio's, the finisher the high half of the product.
+func fold(d, v uint64) uint64 {
+	hi, lo := bits.Mul64(d^v, 0x9e3779b97f4a7c15)
+	return hi ^ lo ^ bits.RotateLeft64(v, 29)
+}
+
+// Apply applies the entry after Index and appends to answers, if want, one answer
+// for each command in it.
+func (s *State) Apply(e *smr.Entry, want bool, answers []byte) ([]byte, error) {
+	if e.Index != s.Index+1 {
+		panic(fmt.Sprintf("replica: the core committed entry %d directly after entry %d", e.Index, s.Index))
+	}
+	s.Index = e.Index
+	if s.partial != nil {
+		return s.applyPartial(e, want, answers)
+	}
+	s.Digest = fold(fold(s.Digest, e.Index), uint64(e.Sum)|uint64(len(e.Data))<<32)
+	if e.Membership {
+		return answers, nil
+	}
+	data := e.Data
+	if !mutant.Enabled {
+		if len(s.Keys) == 0 {
+			data, answers = s.applyPlain(data, want, answers)
+		} else if s.values == nil {
+			data, answers = s.applyKeyed(data, want, answers)
+		}
+		if len(data) == 0 {
+			return answers, nil
+		}
+	} else if len(data) > 0 && mutant.Strike(mutant.SessionSwap) {
+		data = swapFirstTwo(data)
+	}
+	return s.applyCommands(e.Index, data, want, answers)
+}
+
+// applyCommands applies any commands of the entry at index.
+func (s *State) applyCommands(index uint64, data []byte, want bool, answers []byte) ([]byte, error) {
+	d := s.Digest
+	var c command.Command // the last one with a key
+	var payload []byte    // of c
+	for len(data) > 0 {
+		key := uint32(0)
+		id, seq, size, plain := command.Plain(data)
+		if !plain {
+			var err error
+			if size, err = c.Decode(data); err != nil {
+				return answers, fmt.Errorf("entry %d: %w", index, err)
+			}
+			id, seq, key = c.Session, c.Seq, c.Key
+			if c.Op == command.Get && s.values != nil && int(id) < len(s.Sessions) && int(key) <= len(s.Keys) {
+				if s.Gets++; want {
+					answers = s.Serve(answers, id, seq, key)
+				}
+				data = data[size:]
+				continue
+			}
+			payload = data[command.HeaderSize:size]
+		}
+		if int(id) >= len(s.Sessions) || int(key) > len(s.Keys) {
+			return answers, fmt.Errorf("entry %d: session %d, key %d: %w", index, id, key, command.ErrMalformed)
+		}
+		data = data[size:]
+		session := &s.Sessions[id]
+		if mutant.Enabled && mutant.Strike(mutant.SessionDrop) {
+			continue
+		}
+		if session.Seen.Add(seq) || mutant.Enabled && mutant.On(mutant.SessionNoDedup) ||
+			mutant.Enabled && mutant.On(mutant.SessionForgetsNewest) && seq+1 == session.Seen.Base {
+			session.Effects++
+			s.Commands++
+			d = fold(d, command.ID(id, seq))
+			if key != 0 {
+				if s.values != nil { // Include the previous version, so that a wrong snapshot shows even if it is overwritten.
+					d = fold(d, s.Keys[key-1])
+				}
+				s.do(&c, payload)
+			}
+			if mutant.Enabled && mutant.Strike(mutant.SessionDouble) {
+				session.Effects++
+			}
+		} else {
+			s.Duplicates++
+			if mutant.Enabled && mutant.On(mutant.SessionAnswersAnew) && key != 0 {
+				*s.resultOf(id, seq) = s.Keys[key-1]
+			}
+		}
+		if want {
+			result := uint64(0)
+			if key != 0 {
+				result = *s.resultOf(id, seq)
+			}
+			answers = command.AppendDone(answers, s.Node, id, seq, result)
+		}
+	}
+	s.Digest = d
+	return answers, nil
+}
+
+// applyPlain is the fast path of [State.Apply]. It applies commands for as long as they have no key
+// and arrive in the order of their sessions, and returns the rest of data. Unlike the general loop,
+// it keeps its variables in registers.
+func (s *State) applyPlain(data []byte, want bool, answers []byte) (rest, newAnswers []byte) {
+	d := s.Digest
+	for {
+		id, seq, size, plain := command.Plain(data)
+		if !plain || int(id) >= len(s.Sessions) {
+			break
+		}
+		session := &s.Sessions[id]
+		if session.Seen != (command.Seen{Base: seq}) {
+			break
+		}
+		session.Seen.Base++
+		session.Effects++
+		s.Commands++
+		d = fold(d, command.ID(id, seq))
+		data = data[size:]
+		if want {
+			answers = command.AppendDone(answers, s.Node, id, seq, 0)
+		}
+	}
+	s.Digest = d
+	return data, answers
+}
+
+// applyKeyed is [State.applyPlain] for commands with a key, in a state without values.
+func (s *State) applyKeyed(data []byte, want bool, answers []byte) (rest, newAnswers []byte) {
+	d := s.Digest
+	for {
+		id, seq, key, op, expect, size := command.Keyed(data)
+		if size == 0 || int(id) >= len(s.Sessions) || int(key) > len(s.Keys) {
+			break
+		}
+		session := &s.Sessions[id]
+		if session.Seen != (command.Seen{Base: seq}) {
+			break
+		}
+		session.Seen.Base++
+		session.Effects++
+		s.Commands++
+		d = fold(d, command.ID(id, seq))
+		previous := s.Keys[key-1]
+		s.Keys[key-1], *s.resultOf(id, seq) = op.Do(previous, expect, command.ID(id, seq)), previous
+		data = data[size:]
+		if want {
+			answers = command.AppendDone(answers, s.Node, id, seq, previous)
+		}
+	}
+	s.Digest = d
+	return data, answers
+}
+
+// do executes a command on its key and stores the result in case the command is retried.
+func (s *State) do(c *command.Command, payload []byte) {
+	value := &s.Keys[c.Key-1]
+	previous := *value
+	*s.resultOf(c.Session, c.Seq) = previous
+	if *value = c.Do(previous); s.values != nil && *value == command.ID(c.Session, c.Seq) {
+		s.values.set(c.Key, previous, payload)
+	}
+}
+
+func swapFirstTwo(data []byte) []byte {
+	_, n, err := command.Next(data)
+	if err != nil || n == len(data) {
+		return data
+	}
+	_, m, err := command.Next(data[n:])
+	if err != nil {
+		return data
+	}
+	swapped := append([]byte{}, data[n:n+m]...)
+	swapped = append(swapped, data[:n]...)
+	return append(swapped, data[n+m:]...)
+}
