@@ -56,7 +56,8 @@ func Exhausted(err error) bool {
 
 func (p *port) dial(q *peer, addr string) (*conn, error) {
 	opt := &p.net.opt
-	d := net.Dialer{Timeout: opt.HandshakeTimeout, KeepAlive: -1}
+	d := Dialer(opt.HandshakeTimeout)
+	d.KeepAlive = -1
 	nc, err := d.DialContext(p.ctx, "tcp", addr)
 	if err != nil {
 		return nil, err

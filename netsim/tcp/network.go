@@ -62,7 +62,7 @@ func New(o Options) (*Network, error) {
 			n.Close()
 			return nil, fmt.Errorf("tcp: node %v has no address", id)
 		}
-		l, err := net.Listen("tcp", addr)
+		l, err := Listen(addr)
 		if err != nil {
 			n.Close()
 			return nil, fmt.Errorf("tcp: node %v cannot listen on %s: %w", id, addr, err)

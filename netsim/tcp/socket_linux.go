@@ -34,3 +34,8 @@ func outcome(n, _ uintptr, errno unix.Errno) (int, error) {
 	}
 	return int(n), nil
 }
+
+// useReno ignores a failure, after which the socket works with the default algorithm.
+func useReno(fd uintptr) {
+	_ = unix.SetsockoptString(int(fd), unix.IPPROTO_TCP, unix.TCP_CONGESTION, "reno")
+}

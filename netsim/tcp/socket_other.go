@@ -12,3 +12,5 @@ type pollSet struct{}
 
 func readNow(uintptr, []byte) (int, error)     { return 0, errors.ErrUnsupported }
 func writeNow(uintptr, ...[]byte) (int, error) { return 0, errors.ErrUnsupported }
+
+func useReno(uintptr) {}

@@ -4,25 +4,29 @@ import (
 	"encoding/binary"
 	"io"
 	"net"
+
+	"github.com/consbench/consbench/netsim/tcp"
 )
 
 const answerSize = 8 // bytes
 
 // loopback makes a connection.
 func loopback() (out, in *net.TCPConn, err error) {
-	listener, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	listener, err := tcp.Listen("127.0.0.1:0")
 	if err != nil {
 		return nil, nil, err
 	}
 	defer listener.Close()
-	if out, err = net.DialTCP("tcp", nil, listener.Addr().(*net.TCPAddr)); err != nil {
+	dialed, err := tcp.Dialer(0).Dial("tcp", listener.Addr().String())
+	if err != nil {
 		return nil, nil, err
 	}
-	if in, err = listener.AcceptTCP(); err != nil {
-		out.Close()
+	accepted, err := listener.Accept()
+	if err != nil {
+		dialed.Close()
 		return nil, nil, err
 	}
-	return out, in, nil
+	return dialed.(*net.TCPConn), accepted.(*net.TCPConn), nil
 }
 
 // connect puts a loopback socket between the leader and r. A message is how many commands

@@ -8,6 +8,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/netsim/tcp"
 )
 
 // transport carries messages to other nodes, or loses them.
@@ -71,7 +72,7 @@ const (
 )
 
 func newSockets(n *node) (*sockets, error) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := tcp.Listen("127.0.0.1:0")
 	if err != nil {
 		return nil, err
 	}
@@ -123,7 +124,7 @@ func (s *sockets) write(p *peer) {
 			addr := s.node.cluster.addrs[p.to]
 			s.node.cluster.mu.Unlock()
 			var err error
-			if conn, err = net.DialTimeout("tcp", addr, time.Second); err != nil {
+			if conn, err = tcp.Dialer(time.Second).Dial("tcp", addr); err != nil {
 				conn = nil
 				time.Sleep(redial) // the peer is down; what is queued is lost
 				continue

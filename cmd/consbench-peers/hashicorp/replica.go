@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"math"
+	"net"
 	"os"
 	"path/filepath"
 	"sync"
@@ -16,6 +17,7 @@ import (
 	"github.com/hashicorp/raft-wal/metadb"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/netsim/tcp"
 )
 
 // Protocol is hashicorp/raft with its own goroutines, transport and log.
@@ -162,13 +164,15 @@ func (c *cluster) connect(id raft.ServerID) (raft.Transport, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.Network == "tcp" {
-		t, err := raft.NewTCPTransportWithConfig("127.0.0.1:0", nil, &raft.NetworkTransportConfig{
-			ServerAddressProvider: c, MaxPool: 3, Timeout: 10 * time.Second, Logger: hclog.NewNullLogger(),
-		})
-		if err == nil {
-			c.addrs[id] = t.LocalAddr()
+		l, err := tcp.Listen("127.0.0.1:0")
+		if err != nil {
+			return nil, err
 		}
-		return t, err
+		t := raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
+			Stream: streamLayer{l}, ServerAddressProvider: c, MaxPool: 3, Timeout: 10 * time.Second, Logger: hclog.NewNullLogger(),
+		})
+		c.addrs[id] = t.LocalAddr()
+		return t, nil
 	}
 	_, t := raft.NewInmemTransport(raft.ServerAddress(id))
 	for peer, other := range c.direct {
@@ -177,6 +181,14 @@ func (c *cluster) connect(id raft.ServerID) (raft.Transport, error) {
 	}
 	c.direct[id] = t
 	return t, nil
+}
+
+// streamLayer gives the library's transport the socket options of consbench's own connections.
+type streamLayer struct{ net.Listener }
+
+// Dial implements [raft.StreamLayer].
+func (streamLayer) Dial(to raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
+	return tcp.Dialer(timeout).Dial("tcp", string(to))
 }
 
 // ServerAddr implements [raft.ServerAddressProvider].
