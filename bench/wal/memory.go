@@ -19,6 +19,7 @@ type Memory struct {
 	records queue  // from the newest durable baseline on
 	heads   holds  // for them
 	bodies  holds  // likewise
+	pins    holds  // the core's blocks that bodies would hold without Shared
 	torn    bool   // the last of them is not whole
 	joined  []byte // head and body of a record that is read again
 
@@ -53,6 +54,8 @@ type Memory struct {
 
 	// Probes counts the code paths reached during simulation testing. It may be nil.
 	Probes *probe.Set
+	// Shared, if not nil, stores the bodies of all records. Set it before the first Append.
+	Shared *Shared
 }
 
 type point struct {
@@ -111,9 +114,16 @@ func (m *Memory) write(r smr.Record) {
 	k := m.records.add()
 	end := m.end + uint64(recordHeader+len(r.Head)+len(r.Body))
 	*k = kept{start: m.end, head: m.copy(r.Head, &m.heads, m.end, end)}
-	if r.Place.Block == nil {
+	switch {
+	case m.Shared != nil && len(r.Body) > 0:
+		k.body = m.Shared.intern(r.Body)
+		m.bodies.add(k.body.Block, m.end, end)
+		if r.Place.Block != nil {
+			m.pins.pin(r.Place.Block, m.end, end)
+		}
+	case r.Place.Block == nil:
 		k.body = m.copy(r.Body, &m.bodies, m.end, end)
-	} else {
+	default:
 		m.bodies.add(r.Place.Block, m.end, end)
 		k.body = placed{r.Place, len(r.Body)}
 	}
@@ -149,6 +159,7 @@ func (m *Memory) copyBodies() {
 		}
 	}
 	before.cut(0)
+	m.records.clearUnused()
 	m.copied = m.end
 }
 
@@ -220,6 +231,7 @@ func (m *Memory) settle() {
 	m.records.drop(m.base)
 	m.heads.drop(m.base)
 	m.bodies.drop(m.base)
+	m.pins.drop(m.base)
 }
 
 // Save implements [Log].
@@ -307,9 +319,13 @@ func (m *Memory) Crash(now smr.Time) {
 	}
 	m.heads.cut(keep)
 	m.bodies.cut(keep)
+	m.pins.cut(0)
 	m.end, m.number, m.wanted, m.pending = keep, m.persists, point{}, m.pending[:0]
 	m.running, m.saving.busy, m.saving.until = false, false, smr.Never
 	m.counted = m.stats
+	if m.Shared == nil {
+		m.copyBodies()
+	}
 }
 
 // fail marks the device as failed until Recover.
@@ -380,7 +396,6 @@ func (m *Memory) Recover(restore func(index uint64, meta, image []byte) error, r
 	rec := Recovery{Bytes: m.end - m.base, Lost: m.lost}
 	m.number, m.persists, m.err, m.lost = 0, 0, nil, false
 	m.saving.held = nil
-	m.copyBodies()
 	if s := &m.saved; s.index != 0 {
 		rec.Snapshot = s.index
 		err := ErrLarge

@@ -1,7 +1,9 @@
 package wal
 
 import (
+	"encoding/binary"
 	"fmt"
+	"hash/crc32"
 	"math/rand/v2"
 	"runtime"
 	"slices"
@@ -10,6 +12,7 @@ import (
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/arena"
+	"github.com/consbench/consbench/bench/support/crc32c"
 )
 
 func record(s string) []smr.Record {
@@ -182,4 +185,59 @@ func TestMemoryIsBoundedAndNothingIsAllocated(t *testing.T) {
 	if n := len(blocks); n > 50 {
 		t.Errorf("%d blocks for a log of 8 MiB", n)
 	}
+}
+
+func TestRemovedRecordsKeepNoMemoryOfCrashedCores(t *testing.T) {
+	m, core := NewMemory(0), new(arena.Arena)
+	for number := range uint64(600) {
+		at := core.Take(8)
+		m.Append(0, number+1, smr.SyncEntries, number == 590, []smr.Record{{Head: []byte("h"), Body: at.Bytes(8), Place: at}})
+	}
+	crashed := weak.Make(core)
+	m.Crash(0)
+	if runtime.GC(); crashed.Value() != nil {
+		t.Error("the records before the checkpoint keep the memory of the crashed core")
+	}
+	runtime.KeepAlive(m)
+}
+
+func TestSharedLogsReturnTheirOwnRecords(t *testing.T) {
+	shared := new(Shared)
+	logs := []*Memory{NewMemory(0), NewMemory(0), NewMemory(0)}
+	want := make([][]string, len(logs))
+	for number := range uint64(600) { // More than twice recentBytes.
+		for i, m := range logs {
+			body := fmt.Sprintf("%060000d", number)
+			if i == 2 && number%3 == 0 { // Different data with the same length and checksum.
+				body = string(withSameChecksum([]byte(body)))
+			}
+			if number%400 == 0 {
+				want[i] = nil
+			}
+			m.Shared, want[i] = shared, append(want[i], "h"+body)
+			m.Append(0, number+1, smr.SyncEntries, number%400 == 0, []smr.Record{{Head: []byte("h"), Body: []byte(body)}})
+		}
+	}
+	for i, m := range logs {
+		m.Crash(0)
+		if _, got := recovered(t, m); !slices.Equal(got, want[i]) {
+			t.Errorf("log %d returns %d records, which are not the %d written", i, len(got), len(want[i]))
+		}
+	}
+	if a, b := logs[0].records, logs[1].records; a.at(a.first).body != b.at(b.first).body {
+		t.Error("two logs have separate copies of the same record")
+	}
+	if shared.bytes > recentBytes+60000 || len(shared.index) > shared.recent.Len() {
+		t.Errorf("the index has %d keys for %d bodies of %d bytes", len(shared.index), shared.recent.Len(), shared.bytes)
+	}
+}
+
+// withSameChecksum adds the generator polynomial of CRC-32C to the start of b.
+func withSameChecksum(b []byte) []byte {
+	before := crc32c.Checksum(b)
+	binary.LittleEndian.PutUint64(b, binary.LittleEndian.Uint64(b)^(crc32.Castagnoli<<1|1))
+	if crc32c.Checksum(b) != before {
+		panic("the checksum has changed")
+	}
+	return b
 }

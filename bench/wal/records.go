@@ -42,23 +42,48 @@ type holds []held
 type held struct {
 	*arena.Block
 	start, end position // of the records in it
+	pinned     bool     // the block is pinned instead of held
+}
+
+func (h *held) release() {
+	if h.pinned {
+		h.Unpin()
+	} else {
+		h.Release()
+	}
 }
 
 // add holds b for a record.
 func (h *holds) add(b *arena.Block, start, end position) {
-	if n := len(*h); n > 0 && (*h)[n-1].Block == b {
-		(*h)[n-1].end = end
-		return
+	if !h.extend(b, end) {
+		b.Hold()
+		*h = append(*h, held{b, start, end, false})
 	}
-	b.Hold()
-	*h = append(*h, held{b, start, end})
+}
+
+// pin is like add, but only pins b.
+func (h *holds) pin(b *arena.Block, start, end position) {
+	if !h.extend(b, end) {
+		b.Pin()
+		*h = append(*h, held{b, start, end, true})
+	}
+}
+
+// extend adds a record to the last block, and reports false if that is not b.
+func (h holds) extend(b *arena.Block, end position) bool {
+	n := len(h)
+	if n == 0 || h[n-1].Block != b {
+		return false
+	}
+	h[n-1].end = end
+	return true
 }
 
 // drop releases the records that end at or before base.
 func (h *holds) drop(base position) {
 	n := 0
 	for n < len(*h) && (*h)[n].end <= base {
-		(*h)[n].Release()
+		(*h)[n].release()
 		n++
 	}
 	*h = slices.Delete(*h, 0, n)
@@ -69,7 +94,7 @@ func (h *holds) cut(end position) {
 	n := len(*h)
 	for n > 0 && (*h)[n-1].start >= end {
 		n--
-		(*h)[n].Release()
+		(*h)[n].release()
 	}
 	*h = slices.Delete(*h, n, len(*h))
 }
@@ -105,5 +130,13 @@ func (q *queue) drop(base position) {
 	}
 	for q.first < q.next && q.at(q.first).end() <= base {
 		q.first++
+	}
+}
+
+// clearUnused makes the queue forget the blocks of removed records.
+func (q *queue) clearUnused() {
+	for p, page := range q.pages {
+		clear(page[:min(max(q.first-256*p, 0), 256)])
+		clear(page[min(max(q.next-256*p, 0), 256):])
 	}
 }

@@ -95,6 +95,7 @@ type Cluster struct {
 	nodes    []*node
 	crashes  [replica.Boundaries]uint64 // crashes at crash points, by boundary
 	furthest cluster.Totals             // the furthest progress of any crashed incarnation
+	replayed uint64                     // see collectAfterRestarts
 	clients  []*cost.CPU                // by worker; nil: see node.cpu
 
 	processor atomic.Int64 // the process's CPU time at the last metered iteration
@@ -300,6 +301,7 @@ func (c *Cluster) Restart(id smr.NodeID) error {
 	if d, ok := c.driver.(*driver.Polling); ok {
 		d.KeepSpare(true)
 	}
+	c.collectAfterRestarts(n.durable)
 	if err := c.open(n); err != nil {
 		c.cannotRecover(n, err)
 		return err

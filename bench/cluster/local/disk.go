@@ -130,11 +130,15 @@ func (o *Options) simulatedLog(id smr.NodeID) wal.LargeLog {
 
 // openLogs opens the log of every replica.
 func (c *Cluster) openLogs() (err error) {
+	var shared *wal.Shared
+	if len(c.nodes) >= largeCluster {
+		shared = new(wal.Shared)
+	}
 	for i, n := range c.nodes {
 		if c.sim != nil {
 			n.log = c.opts.simulatedLog(n.id)
 			if log, ok := n.log.(*wal.Memory); ok {
-				log.Probes = c.opts.Replica.Core.Probes
+				log.Probes, log.Shared = c.opts.Replica.Core.Probes, shared
 			}
 		} else if n.log, err = c.opts.Storage.Log(n.id, c.opts.SyncLatency, c.driver.Waker(i)); err != nil {
 			return err
