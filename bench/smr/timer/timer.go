@@ -4,6 +4,7 @@
 package timer
 
 import (
+	"math"
 	"math/rand/v2"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -111,9 +112,10 @@ func (c *Contacts) LosesQuorum(quorum int, span smr.Time) smr.Time {
 		return smr.Never
 	}
 	// The quorum is lost when the (quorum-1)-th most recent contact with a peer expires.
-	// Clusters are small, so find it by counting, which does not allocate.
+	// Find it by counting, which does not allocate. Each count also narrows the range to search.
+	after, before := smr.Time(math.MinInt64), smr.Never
 	for i, t := range c.last {
-		if i == c.self {
+		if i == c.self || t <= after || t >= before {
 			continue
 		}
 		newer, same := 0, 0
@@ -126,7 +128,12 @@ func (c *Contacts) LosesQuorum(quorum int, span smr.Time) smr.Time {
 				same++
 			}
 		}
-		if newer < quorum-1 && newer+same >= quorum-1 {
+		switch {
+		case newer >= quorum-1:
+			after = t
+		case newer+same < quorum-1:
+			before = t
+		default:
 			return t + span
 		}
 	}
