@@ -26,8 +26,17 @@ type cell struct {
 	load  int // number of closed-loop clients; 0 if rate is set
 	rate  int // commands/s
 
+	unbatched bool   // each entry holds one command
+	mix       string // a YCSB workload, whose reads use ReadIndex
+
 	least time.Duration // minimum run length that gives enough commands for a p99
 }
+
+// overload is a rate in commands/s that is meant to saturate every implementation.
+const overload = 8_000_000
+
+// paced reports whether the offered rate determines the throughput.
+func (c *cell) paced() bool { return c.rate > 0 && c.rate < overload }
 
 // With many clients, the libraries' heaps grow for several seconds. A long warm-up keeps the resulting
 // page faults out of the measured period.
@@ -48,6 +57,12 @@ var cells = []cell{
 	{name: "TCP, 5 nodes", tcp: true, nodes: 5, size: 256, load: 1024},
 	{name: "disk", disk: true, nodes: 3, size: 256, load: 1024},
 	{name: "disk, 1 client", disk: true, nodes: 3, size: 256, load: 1},
+	{name: "in process, unbatched", nodes: 3, size: 256, load: 1024, unbatched: true},
+	{name: "TCP, 8 million commands/s", tcp: true, nodes: 3, size: 256, rate: overload},
+	{name: "TCP, YCSB A", tcp: true, nodes: 3, size: 1000, load: 1024, mix: "ycsb-a"},
+	{name: "TCP, YCSB B", tcp: true, nodes: 3, size: 1000, load: 1024, mix: "ycsb-b"},
+	{name: "disk, YCSB A", disk: true, nodes: 3, size: 1000, load: 1024, mix: "ycsb-a"},
+	{name: "disk, YCSB B", disk: true, nodes: 3, size: 1000, load: 1024, mix: "ycsb-b"},
 	{name: "in process, 100,000 commands/s", nodes: 3, size: 256, rate: 100_000},
 	{name: "in process, 1,000 commands/s", nodes: 3, size: 256, rate: 1000, least: 5 * time.Second},
 }
@@ -103,7 +118,13 @@ func (c *cell) measure(path, dir string, pairs int, length time.Duration) (*resu
 	if c.disk {
 		args = append(args, "--storage", "disk")
 	}
-	if c.load >= manyClients {
+	if c.unbatched {
+		args = append(args, "--batch", "1")
+	}
+	if c.mix != "" {
+		args = append(args, "--mix", c.mix, "--read-mode", "index")
+	}
+	if c.load >= manyClients || c.rate >= overload {
 		args = append(args, "--warmup", longWarmup.String())
 	}
 	if c.rate > 0 {

@@ -34,23 +34,24 @@ func page(done []measured) *doc.Document {
 			setup.Rows = append(setup.Rows, []doc.Cell{doc.Words(s.Name), doc.Words(strings.Join(s.Setup, "; "))})
 		}
 	}
-	closed := slices.DeleteFunc(slices.Clone(done), func(m measured) bool { return m.rate > 0 }) // in an open loop, the rate sets the throughput
+	saturated := slices.DeleteFunc(slices.Clone(done), func(m measured) bool { return m.paced() })
 	top := doc.Section{}
-	if len(closed) > 0 {
-		finding, facts := standing(closed)
+	if len(saturated) > 0 {
+		finding, facts := standing(saturated)
 		top.Add(doc.Finding(finding))
 		if facts != nil {
-			top.Add(append(facts, reason(closed)...))
+			top.Add(append(facts, reason(saturated)...))
 		}
 	}
 	top.Add(doc.Text(fmt.Sprintf("Each configuration has %d interleaved runs per implementation, each lasting %s. "+
-		"Replicas and clients share one process. Unless its name says otherwise, a configuration has 3 nodes, 256 B commands and 1,024 clients. "+
+		"Replicas and clients share one process. Unless its name says otherwise, a configuration has 3 nodes, 256 B commands and 1,024 clients in closed loops, and an entry holds up to 1,024 commands. "+
+		"A configuration with a rate is an open loop. The YCSB workloads have 1,000 keys with values of 1,000 B, and their reads use ReadIndex. "+
 		"etcd-node, hashicorp and dragonboat have their own event loops, transports and logs. etcd is the same library as etcd-node, but it uses consbench's networks and logs, as raft does.",
 		last.Pairs, lengths(done))))
 	d := &doc.Document{Title: "comparison with third-party libraries", Sections: []doc.Section{top}}
-	if len(closed) > 0 {
+	if len(saturated) > 0 {
 		d.Sections = append(d.Sections, doc.Section{Title: "Throughput", Blocks: []doc.Block{
-			leads(closed, "throughput", doc.PerSecond),
+			leads(saturated, "throughput", doc.PerSecond),
 			doc.Note("The raft column is the median number of commands acknowledged per second. The upper bound is the throughput of replicas that only copy, acknowledge and apply commands. " +
 				"Each × column is raft's throughput divided by that implementation's, with a 95% confidence interval. Bold means that raft is significantly slower."),
 		}})
@@ -160,12 +161,13 @@ func (m *measured) median(side, metric string) (float64, bool) {
 	return stat.Summarize(all).Median, true
 }
 
-// times formats a ratio with two significant digits and at most three decimals.
+// times formats a ratio with two significant digits, or three if it is just above 1, and at most three
+// decimals.
 func times(x float64) string {
 	switch {
 	case x < .0995:
 		return strconv.FormatFloat(x, 'f', 3, 64)
-	case x < .995:
+	case x < 1.195: // A small lead would otherwise be shown as none.
 		return strconv.FormatFloat(x, 'f', 2, 64)
 	case x < 9.95:
 		return strconv.FormatFloat(x, 'f', 1, 64)
@@ -258,29 +260,34 @@ func (m *measured) table() *doc.Table {
 }
 
 // standing summarizes the throughput results. The finding counts the cells in which raft is faster than
-// every library. There is one fact per library, which also names the cells in which raft is slower.
+// every library. There is one fact per library, which also names raft's worst cell and those in which it
+// is slower.
 func standing(done []measured) (finding string, facts doc.Facts) {
 	ofAll, told := map[string]int{}, false
 	for _, side := range libraries {
-		var ahead []float64
+		var all []float64
 		var behind []string
+		ahead, worst := 0, ""
 		for _, m := range done {
 			l, known := m.lead(side, "throughput")
 			if !known {
 				continue
 			}
 			told = told || l.low > 0
+			if all = append(all, l.times); l.times == slices.Min(all) {
+				worst = m.name
+			}
 			switch {
 			case l.ahead():
-				ahead = append(ahead, l.times)
+				ahead++
 				ofAll[m.name]++
 			case l.behind():
 				behind = append(behind, fmt.Sprintf("%q (%s times)", m.name, times(l.times)))
 			}
 		}
-		f := doc.Fact{Label: "Compared with " + side, Items: []string{fmt.Sprintf("raft is faster in %d of %s", len(ahead), doc.Plural(len(done), "configuration"))}}
-		if len(ahead) > 0 {
-			f.Items[0] += fmt.Sprintf(", with %s to %s times the throughput", times(slices.Min(ahead)), times(slices.Max(ahead)))
+		f := doc.Fact{Label: "Compared with " + side, Items: []string{fmt.Sprintf("raft is significantly faster in %d of %s", ahead, doc.Plural(len(done), "configuration"))}}
+		if len(all) > 0 {
+			f.Items = append(f.Items, fmt.Sprintf("over all of them, it has %s (in %q) to %s times the throughput", times(slices.Min(all)), worst, times(slices.Max(all))))
 		}
 		if len(behind) > 0 {
 			f.Items = append(f.Items, "raft is slower in "+doc.List(behind...))

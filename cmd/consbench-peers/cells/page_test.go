@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -55,13 +56,13 @@ func written(t *testing.T, done ...measured) string {
 func TestPage(t *testing.T) {
 	slower := map[string]float64{"multipaxos": 1, "etcd-node": .25, "hashicorp": .5, "dragonboat": .1, "etcd": .5}
 	mixed := map[string]float64{"multipaxos": 1, "etcd-node": 2, "hashicorp": 1, "dragonboat": .1, "etcd": 1}
-	text := written(t, invented(t, &cells[0], 6, slower), invented(t, &cells[10], 6, mixed), invented(t, &cells[12], 6, mixed))
+	text := written(t, invented(t, &cells[0], 6, slower), invented(t, &cells[10], 6, mixed), invented(t, &cells[len(cells)-1], 6, mixed))
 	for _, want := range []string{
 		"dragonboat in 1 of 2 configurations.",
-		"Compared with etcd-node: raft is faster in 1 of 2 configurations, with 4.0 to 4.0 times the throughput; raft is slower in \"disk, 1 client\" (0.50 times)",
-		"Compared with hashicorp: raft is faster in 1 of 2 configurations, with 2.0 to 2.0 times",
-		"Compared with dragonboat: raft is faster in 2 of 2 configurations, with 10 to 10 times",
-		"| in process | 1,002/s | 0.25 | 4.0 <sub>4.0-4.0</sub> | 2.0 <sub>2.0-2.0</sub> | 10 <sub>10-10</sub> | 2.0 <sub>2.0-2.0</sub> | 1.0 <sub>1.0-1.0</sub> |",
+		"Compared with etcd-node: raft is significantly faster in 1 of 2 configurations; over all of them, it has 0.50 (in \"disk, 1 client\") to 4.0 times the throughput; raft is slower in \"disk, 1 client\" (0.50 times)",
+		"Compared with hashicorp: raft is significantly faster in 1 of 2 configurations; over all of them, it has 1.00 (in \"disk, 1 client\") to 2.0 times",
+		"Compared with dragonboat: raft is significantly faster in 2 of 2 configurations;",
+		"| in process | 1,002/s | 0.25 | 4.0 <sub>4.0-4.0</sub> | 2.0 <sub>2.0-2.0</sub> | 10 <sub>10-10</sub> | 2.0 <sub>2.0-2.0</sub> | 1.00 <sub>1.00-1.00</sub> |",
 		"| disk, 1 client | 1,002/s | 0.25 | **0.50** <sub>0.50-0.50</sub> |",
 		"| dragonboat | dragonboat v1 |",
 		"Breakdown: on consbench's networks and logs, etcd's library has 1.2 times",
@@ -73,6 +74,14 @@ func TestPage(t *testing.T) {
 	}
 	if n := strings.Count(text, "\n| in process, 1,000 commands/s |"); n != 1 {
 		t.Errorf("where the rate decides the throughput, %d tables have it; want that of response times", n)
+	}
+}
+
+func TestOverloadIsAThroughputCell(t *testing.T) {
+	c := &cells[slices.IndexFunc(cells, func(c cell) bool { return c.rate == overload })]
+	text := written(t, invented(t, c, 6, map[string]float64{"etcd-node": 1 / 1.04}))
+	if want := "| " + c.name + " | 1,002/s | 0.25 | 1.04 <sub>"; !strings.Contains(text, want) {
+		t.Errorf("no %q in\n%s", want, text)
 	}
 }
 
