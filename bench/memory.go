@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/local"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/internal/replica"
@@ -171,12 +172,20 @@ func (c plan) logMemory() int64 {
 	}
 	// Paxos needs two round trips to commit. Four leave room for the clients' links and for retries.
 	rounds := float64(healthy) / float64(max(4*(c.Trip()+c.SyncLatency), time.Microsecond))
-	logged := rounds * min(float64(c.Clients)*float64(c.Inflight)*size, float64(c.Window))
+	round := min(float64(c.Clients)*float64(c.Inflight)*size, float64(c.Window))
+	logged := rounds * round
 	if c.Rate > 0 {
 		logged = min(logged, offered*size)
 	}
 	if c.Bandwidth > 0 {
 		logged = min(logged, float64(c.Bandwidth)*healthy.Seconds()/4)
 	}
-	return int64(min(logged, 2*float64(c.Retain)))
+	held := int64(min(logged, 2*float64(c.Retain)))
+	if c.Replicas() >= local.LargeCluster { // The logs share one copy, and each core holds the entries in flight.
+		if c.Rate > 0 {
+			round = size
+		}
+		return held/int64(c.Replicas()) + min(held, int64(round))
+	}
+	return held
 }

@@ -20,8 +20,8 @@ func TestMemoryEstimate(t *testing.T) {
 	}{
 		{9, 1 << 20, 16, 50 * time.Millisecond, NetworkSim, 437},
 		{3, 1 << 20, 1000, 100 * time.Millisecond, NetworkSim, 261},
-		{17, 64 << 10, 100, 100 * time.Millisecond, NetworkSim, 755},
-		{33, 1 << 20, 1, 4 * time.Millisecond, NetworkSim, 164},
+		{17, 64 << 10, 100, 100 * time.Millisecond, NetworkSim, 538},
+		{33, 1 << 20, 1, 4 * time.Millisecond, NetworkSim, 109},
 		{3, 256, 1_000_000, time.Millisecond, NetworkSim, 847},
 		{9, 256, 200_000, time.Millisecond, NetworkSim, 549},
 		{9, 1 << 20, 1000, 100 * time.Millisecond, NetworkInproc, 111},
@@ -42,13 +42,14 @@ func TestMemoryCheckRefusesOnlyWhatCannotFit(t *testing.T) {
 		fits   bool
 	}{
 		"large":           {func(*Config) {}, false},
-		"few nodes":       {func(c *Config) { c.Nodes = 9 }, true},
-		"little retained": {func(c *Config) { c.Retain = 1 << 20 }, true},
+		"few nodes":       {func(c *Config) { c.Nodes, c.Retain = 9, 16<<20 }, true},
+		"little retained": {func(c *Config) { c.Retain = 16 << 20 }, true},
 		"a low rate":      {func(c *Config) { c.Rate = 1 }, true},
 		"slow links":      {func(c *Config) { c.Bandwidth = 1 << 20 }, true},
 	} {
 		cfg := Defaults()
 		cfg.Protocols, cfg.Nodes, cfg.Size, cfg.Clients = []string{"p"}, 128, 1<<20, 1000
+		cfg.Retain = 1 << 30
 		cfg = cfg.Completed()
 		c.change(&cfg)
 		if err := (plan{&cfg}).checkMemory([]smr.Protocol{{Name: "p"}}, limits); (err == nil) != c.fits {

@@ -144,10 +144,14 @@ func (m *Memory) copy(b []byte, h *holds, start, end position) placed {
 	return p
 }
 
-// copyBodies copies record bodies out of the memory of a crashed core. Otherwise a single
+// ReleaseCore copies record bodies out of the memory of a crashed core. Otherwise a single
 // body would keep all of that memory alive until the next checkpoint, and each restart
-// would add more.
-func (m *Memory) copyBodies() {
+// would add more. Recover calls it. Crash does not, because it may run in an event loop that
+// other replicas share.
+func (m *Memory) ReleaseCore() {
+	if m.Shared != nil {
+		return
+	}
 	before := m.bodies
 	m.bodies = nil
 	for i := m.records.first; i < m.records.next; i++ {
@@ -323,9 +327,6 @@ func (m *Memory) Crash(now smr.Time) {
 	m.end, m.number, m.wanted, m.pending = keep, m.persists, point{}, m.pending[:0]
 	m.running, m.saving.busy, m.saving.until = false, false, smr.Never
 	m.counted = m.stats
-	if m.Shared == nil {
-		m.copyBodies()
-	}
 }
 
 // fail marks the device as failed until Recover.
@@ -396,6 +397,7 @@ func (m *Memory) Recover(restore func(index uint64, meta, image []byte) error, r
 	rec := Recovery{Bytes: m.end - m.base, Lost: m.lost}
 	m.number, m.persists, m.err, m.lost = 0, 0, nil, false
 	m.saving.held = nil
+	m.ReleaseCore()
 	if s := &m.saved; s.index != 0 {
 		rec.Snapshot = s.index
 		err := ErrLarge

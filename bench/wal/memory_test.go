@@ -195,6 +195,7 @@ func TestRemovedRecordsKeepNoMemoryOfCrashedCores(t *testing.T) {
 	}
 	crashed := weak.Make(core)
 	m.Crash(0)
+	m.ReleaseCore()
 	if runtime.GC(); crashed.Value() != nil {
 		t.Error("the records before the checkpoint keep the memory of the crashed core")
 	}

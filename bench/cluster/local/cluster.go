@@ -301,7 +301,7 @@ func (c *Cluster) Restart(id smr.NodeID) error {
 	if d, ok := c.driver.(*driver.Polling); ok {
 		d.KeepSpare(true)
 	}
-	c.collectAfterRestarts(n.durable)
+	c.collectAfterRestarts(n)
 	if err := c.open(n); err != nil {
 		c.cannotRecover(n, err)
 		return err

@@ -131,7 +131,7 @@ func (o *Options) simulatedLog(id smr.NodeID) wal.LargeLog {
 // openLogs opens the log of every replica.
 func (c *Cluster) openLogs() (err error) {
 	var shared *wal.Shared
-	if len(c.nodes) >= largeCluster {
+	if len(c.nodes) >= LargeCluster {
 		shared = new(wal.Shared)
 	}
 	for i, n := range c.nodes {

@@ -15,7 +15,7 @@ import (
 // NewSimulated starts a cluster in simulated time. Two clusters with the same options and seed
 // behave identically, byte for byte.
 func NewSimulated(o Options, seed uint64) (*Cluster, error) {
-	o.Lean = o.Lean || o.Nodes >= largeCluster
+	o.Lean = o.Lean || o.Nodes >= LargeCluster
 	sim := netsim.NewSim()
 	network := netsim.NewVirtual(sim, seed, o.Link)
 	if o.Tell != nil {

@@ -29,7 +29,7 @@ func (r *alike) add(intended smr.Time) {
 	r.last.N++
 }
 
-// beginAlike starts a series of alike responses with that to the command in o. It records what
+// beginAlike starts a new series with the response to the command in o. It records what
 // the response shows about its replica, to which the rest of the series would add nothing.
 func (w *Worker) beginAlike(now smr.Time, from uint16, g *group, o *slot) {
 	w.count(now)

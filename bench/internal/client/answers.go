@@ -100,7 +100,8 @@ func (w *Worker) done(now smr.Time, from uint16, of uint32, seq, result uint64, 
 	g := &w.groups[s.group]
 	if known {
 		g.usual += (now - o.last - g.usual) / 8
-		if r := &w.alike; r.group != g || r.first != o.last || r.from != from || o.repeated || r.first != o.first || r.measured != o.measured {
+		if r := &w.alike; r.group != g || r.first != o.last || r.from != from || o.repeated || r.first != o.first || r.measured != o.measured ||
+			g.nearest != nil && r.last.Start != o.intended {
 			w.beginAlike(now, from, g, o)
 			if g.nearest != nil {
 				w.tryNearer(now, g, of, seq, o)

@@ -46,7 +46,7 @@ const smallEntry = 2 << 10
 const timedTogether = 16
 
 // flushApplied reads the clock for the commands in r.untimed. It must be called after the last entry of
-// a Ready, and before any entry that is not small or that another replica proposed.
+// a Ready, and before any entry that is not small, may copy values or was proposed by another replica.
 func (r *Replica) flushApplied() {
 	a := &r.untimed
 	if a.commands == 0 {

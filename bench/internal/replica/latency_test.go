@@ -66,7 +66,7 @@ func TestCoreWithoutDecisionsHasOnlyCommitLatency(t *testing.T) {
 }
 
 func TestSmallEntriesShareAClockReading(t *testing.T) {
-	r := newRig(t, smr.ReadLog, func(o *Options) { o.Batch = 1 })
+	r := newRig(t, smr.ReadLog, func(o *Options) { o.Batch, o.KeyValue = 1, false })
 	r.Measured.Set(0, smr.Never)
 	const entries = 2*timedTogether + 1
 	var commands [][]byte

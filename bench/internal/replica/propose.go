@@ -130,8 +130,8 @@ func (r *Replica) batch(limit int) (bytes, commands, gets int) {
 	return bytes, commands, gets
 }
 
-// prefixWithoutGets is the fast path of [Replica.batch]. It measures the complete commands at the start
-// of data, up to the given number or the first Get.
+// prefixWithoutGets is the fast path of [Replica.batch]. It measures the commands at the start of data,
+// up to the given number. It stops at any that needs [command.Next], such as a Get.
 func prefixWithoutGets(data []byte, most int) (bytes, commands int) {
 	rest := data
 	for ; commands < most; commands++ {

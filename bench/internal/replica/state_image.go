@@ -16,7 +16,8 @@ import (
 //	"CBS1" | crc of the rest u32 | index | digest | commands | duplicates | sessions | keys   (u64 each)
 //	then per session: base, bits, effects;  per key: value;  with keys, per session: WindowSize results
 //
-// An image that stays in memory may have fewer results (see Options.Inflight). A partial order adds to that (see partial_image.go).
+// An image that stays in memory may have fewer results (see Options.Inflight).
+// A partial order adds to the image (see partial_image.go).
 // The image of a key-value state is a stream without metadata (see values_stream.go).
 const imageHeader = 8 + 6*8
 

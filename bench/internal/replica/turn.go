@@ -174,7 +174,7 @@ func (r *Replica) announce(events []smr.Event) {
 // apply applies one committed entry and answers the commands in it if they were
 // proposed here.
 func (r *Replica) apply(e *smr.Entry) {
-	if len(e.Data) > smallEntry || e.Tag == 0 && r.untimed.commands > 0 {
+	if r.untimed.commands > 0 && (e.Tag == 0 || len(e.Data) > smallEntry || r.KeyValue) {
 		r.flushApplied()
 	}
 	if err := r.entries.Verify(r.now, e); err != nil {

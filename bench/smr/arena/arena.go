@@ -28,7 +28,7 @@ type Block struct {
 	holds atomic.Int32
 	pool  *Pool
 
-	size   int // the length of Bytes, which is nil if its memory was reused while b was pinned
+	size   int // the length of Bytes; a pinned block without references has a size but no Bytes
 	pinned int // guarded by pool.mu
 }
 
@@ -41,7 +41,8 @@ func (b *Block) Release() { b.ReleaseN(1) }
 
 // ReleaseN drops n references at the cost of one Release. n must be positive.
 func (b *Block) ReleaseN(n int) {
-	if b.holds.Add(int32(-n)) == 0 {
+	// A count that passes zero is a caller's bug. Reusing the block makes that bug visible, as n calls of Release would.
+	if left := int(b.holds.Add(int32(-n))); left <= 0 && left+n > 0 {
 		b.pool.put(b)
 	}
 }
@@ -83,7 +84,7 @@ type Pool struct {
 	free []*Block
 	size int // size of the most recently allocated block
 
-	spare [][]byte // memory of pinned blocks, each of maxBlock bytes
+	spare [][]byte // memory that pinned blocks have given up
 }
 
 // Get returns a block of at least n bytes with one reference. Its contents are undefined.
@@ -109,11 +110,13 @@ func (p *Pool) get(n, size int) *Block {
 
 // issue gives b its first reference, and memory if it has none.
 func (p *Pool) issue(b *Block) *Block {
-	switch last := len(p.spare) - 1; {
-	case b.Bytes != nil:
-	case b.size == maxBlock && last >= 0:
-		b.Bytes, p.spare = p.spare[last], p.spare[:last]
-	default:
+	if last := len(p.spare) - 1; b.Bytes == nil && last >= 0 {
+		if len(p.spare[last]) == b.size {
+			b.Bytes = p.spare[last]
+		}
+		p.spare[last], p.spare = nil, p.spare[:last]
+	}
+	if b.Bytes == nil {
 		b.Bytes = make([]byte, b.size)
 	}
 	b.holds.Store(1)
@@ -142,10 +145,7 @@ func (p *Pool) put(b *Block) {
 		p.free = append(p.free, b)
 		return
 	}
-	if b.size == maxBlock {
-		p.spare = append(p.spare, b.Bytes)
-	}
-	b.Bytes = nil
+	p.spare, b.Bytes = append(p.spare, b.Bytes), nil
 }
 
 // Classes keeps one pool for each power-of-two block size. It suits buffers that are held
