@@ -171,8 +171,9 @@ func (l *raftLog) room() (bytes int, slots uint64) {
 // none. Those indexes must be consecutive and start at base+1. The search takes time in the logarithm
 // of their number.
 func lastWhere(base, top uint64, holds func(index uint64) bool) uint64 {
+	// The step is the distance covered so far, so the usual results, base and base+1, need the fewest calls.
 	step := uint64(1)
-	for ; base+step <= top && holds(base+step); step *= 2 {
+	for start := base; base+step <= top && holds(base+step); step = base - start {
 		base += step
 	}
 	for step /= 2; step > 0; step /= 2 {

@@ -60,7 +60,9 @@ func (c *core) Ready(now smr.Time, rd *smr.Ready) {
 
 // send adds a message to rd. Its head is c.heads[at:].
 func (c *core) send(rd *smr.Ready, to smr.NodeID, kind smr.Kind, at int, body []byte) {
-	rd.Frames = append(rd.Frames, smr.Frame{To: to, Kind: kind, Head: c.heads[at:len(c.heads):len(c.heads)], Body: body, Place: c.log.w.Place(body)})
+	rd.Frames = append(rd.Frames, smr.Frame{}) // A full literal would be built on the stack and then copied.
+	f := &rd.Frames[len(rd.Frames)-1]
+	f.To, f.Kind, f.Head, f.Body, f.Place = to, kind, c.heads[at:len(c.heads):len(c.heads)], body, c.log.w.Place(body)
 }
 
 // records adds log records to rd for new entries, a new term or vote, a commit mark or a
@@ -110,7 +112,9 @@ func (c *core) records(rd *smr.Ready) (more bool) {
 		r.commit = min(l.commit, next-1)
 		head := len(c.heads)
 		c.heads = r.encode(c.heads)
-		rd.Records = append(rd.Records, smr.Record{Head: c.heads[head:len(c.heads):len(c.heads)], Body: body, Place: l.w.Place(body)})
+		rd.Records = append(rd.Records, smr.Record{})
+		added := &rd.Records[len(rd.Records)-1]
+		added.Head, added.Body, added.Place = c.heads[head:len(c.heads):len(c.heads)], body, l.w.Place(body)
 		r.baseline = false
 		if next > l.last() || budget <= 0 {
 			break

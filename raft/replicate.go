@@ -127,8 +127,9 @@ func (c *core) sendEntries(now smr.Time, rd *smr.Ready, p *peer, lo, hi uint64, 
 
 func (c *core) sendAppend(now smr.Time, rd *smr.Ready, p *peer, kind smr.Kind, seq, prev uint64, run []byte) {
 	p.sentAt, p.heartbeatDue = now, false
-	m := appendEntries{term: c.term, seq: seq, prevIndex: prev, prevTerm: c.log.term(prev), commit: c.log.commit,
-		again: kind == smr.CatchUp, wanted: min(c.log.commit+1-c.wanted(), allWanted)}
+	var m appendEntries
+	m.term, m.seq, m.prevIndex, m.prevTerm, m.commit = c.term, seq, prev, c.log.term(prev), c.log.commit
+	m.again, m.wanted = kind == smr.CatchUp, min(c.log.commit+1-c.wanted(), allWanted)
 	at := len(c.heads)
 	c.heads = m.encode(c.heads)
 	c.send(rd, p.id, kind, at, run)

@@ -274,9 +274,9 @@ func (m *Memory) save(now smr.Time, index uint64, meta, image []byte, held Held)
 }
 
 // Poll implements [Log].
-func (m *Memory) Poll(now smr.Time) Progress {
+func (m *Memory) Poll(now smr.Time) (p Progress) {
 	m.advance(now)
-	p := Progress{Number: m.persists, Snapshot: m.saved.index, Next: m.saving.until, Err: m.err}
+	p.Number, p.Snapshot, p.Next, p.Err = m.persists, m.saved.index, m.saving.until, m.err
 	if m.running {
 		p.Next = min(p.Next, m.until)
 	}

@@ -60,9 +60,11 @@ func (b *inbox) put(f *frame) bool {
 	at := b.memory.Take(size)
 	data := at.Bytes(size)
 	n := copy(data, f.head)
-	b.frames = append(b.frames, *f)
+	// Copying *f as a whole would stall until the CPU has finished storing its fields.
+	b.frames = append(b.frames, frame{})
 	kept := &b.frames[len(b.frames)-1]
-	kept.own, kept.head = at.Block, data
+	kept.head, kept.body, kept.own, kept.lender = data, f.body, at.Block, f.lender
+	kept.due, kept.from, kept.channel, kept.reordered, kept.stamped = f.due, f.from, f.channel, f.reordered, f.stamped
 	if f.lender == nil {
 		copy(data[n:], f.body)
 		kept.body = nil

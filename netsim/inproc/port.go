@@ -63,7 +63,8 @@ func (p *port) Lend(now smr.Time, to smr.NodeID, channel uint8, head, body []byt
 		p.stats.Dropped[netsim.DropDown]++
 		return
 	}
-	f := frame{from: p.id, channel: channel, head: head, body: body}
+	var f frame // A composite literal would be built separately and copied.
+	f.from, f.channel, f.head, f.body = p.id, channel, head, body
 	if len(body) >= minLentSize {
 		f.lender = at.Block
 	}

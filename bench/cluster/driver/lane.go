@@ -15,8 +15,9 @@ import (
 type loop struct {
 	*park.Parker
 	clock *park.Clock
-	tasks []*task // the tasks that run in this loop or may move to it
-	polls bool    // the loop polls its actors' sockets
+	tasks []*task  // the tasks that run in this loop or may move to it
+	polls bool     // the loop polls its actors' sockets
+	now   smr.Time // the end of the last iteration, which saves a clock reading at the start of the next round
 	ended atomic.Bool
 }
 
@@ -55,9 +56,10 @@ type task struct {
 
 // run runs the actors until the loop is ended.
 func (l *loop) run() {
-	for !l.ended.Load() {
-		if next, worked := l.round(l.clock.Now()); !worked {
+	for l.now = l.clock.Now(); !l.ended.Load(); {
+		if next, worked := l.round(l.now); !worked {
 			l.Park(next)
+			l.now = l.clock.Now()
 		}
 	}
 }
@@ -84,6 +86,7 @@ func (l *loop) round(now smr.Time) (next smr.Time, worked bool) {
 		if t.ready.Load() || now >= t.due {
 			t.turn(now)
 			now, worked = l.clock.Now(), true
+			l.now = now
 		}
 		next = min(next, t.due)
 	}

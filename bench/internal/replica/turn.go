@@ -148,7 +148,8 @@ func (r *Replica) drain(now smr.Time) {
 // poll polls the log and notifies the core of newly durable records. It reports whether
 // there were any.
 func (r *Replica) poll(now smr.Time) bool {
-	r.log = r.Log.Poll(now)
+	p := r.Log.Poll(now) // Copying the fields is faster than copying the struct.
+	r.log.Number, r.log.Snapshot, r.log.Next, r.log.Err = p.Number, p.Snapshot, p.Next, p.Err
 	if r.log.Number <= r.persisted {
 		return false
 	}

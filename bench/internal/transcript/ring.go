@@ -76,10 +76,8 @@ func (r *Ring) add(at smr.Time, kind Kind, peer smr.NodeID, a, b uint64, head, b
 		return
 	}
 	k.at, k.kind, k.peer, k.a, k.b, k.size = at, kind, peer, a, b, uint32(len(head)+len(body))
-	if k.rare != nil {
-		k.rare = nil
-	}
-	if k.head = 0; k.size > 0 {
+	k.rare, k.head = nil, 0
+	if len(head)+len(body) > 0 {
 		n := copy(k.data[:], head)
 		k.head = uint8(n + copy(k.data[n:], body))
 	}
