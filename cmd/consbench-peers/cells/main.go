@@ -71,7 +71,7 @@ func main() {
 	path := flag.String("program", "", "`path` of the consbench-peers binary (required)")
 	out := flag.String("o", "peers.md", "output `file`, rewritten after each configuration")
 	dir := flag.String("dir", "", "`directory` for on-disk logs; its device determines the sync latency")
-	pairs := flag.Int("pairs", 8, "runs per protocol and configuration; confidence intervals need at least 6")
+	pairs := flag.Int("pairs", 6, "runs per protocol and configuration, or twice as many under overload; confidence intervals need at least 6")
 	length := flag.Duration("d", time.Second, "measured period of each run; the copy-only upper bound needs at least 1s")
 	only := flag.String("only", "", "measure only the configurations whose names contain this `text`")
 	flag.Parse()
@@ -109,6 +109,9 @@ func (c *cell) measure(path, dir string, pairs int, length time.Duration) (*resu
 		return nil, err
 	}
 	defer os.RemoveAll(temporary)
+	if c.rate >= overload { // The implementations are close together here.
+		pairs *= 2
+	}
 	args := append([]string{"compare"}, sides...)
 	args = append(args, "--pairs", fmt.Sprint(pairs), "-d", max(length, c.least).String(), "--dir", temporary,
 		"--nodes", fmt.Sprint(c.nodes), "--size", fmt.Sprintf("%dB", c.size), "--network", "inproc")

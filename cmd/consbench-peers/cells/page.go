@@ -43,11 +43,11 @@ func page(done []measured) *doc.Document {
 			top.Add(append(facts, reason(saturated)...))
 		}
 	}
-	top.Add(doc.Text(fmt.Sprintf("Each configuration has %d interleaved runs per implementation, each lasting %s. "+
+	top.Add(doc.Text(fmt.Sprintf("Each configuration has %s interleaved runs per implementation, each lasting %s. "+
 		"Replicas and clients share one process. Unless its name says otherwise, a configuration has 3 nodes, 256 B commands and 1,024 clients in closed loops, and an entry holds up to 1,024 commands. "+
 		"A configuration with a rate is an open loop. The YCSB workloads have 1,000 keys with values of 1,000 B, and their reads use ReadIndex. "+
 		"etcd-node, hashicorp and dragonboat have their own event loops, transports and logs. etcd is the same library as etcd-node, but it uses consbench's networks and logs, as raft does.",
-		last.Pairs, lengths(done))))
+		usually(done, pairsOf), usually(done, lengthOf))))
 	d := &doc.Document{Title: "comparison with third-party libraries", Sections: []doc.Section{top}}
 	if len(saturated) > 0 {
 		d.Sections = append(d.Sections, doc.Section{Title: "Throughput", Blocks: []doc.Block{
@@ -79,17 +79,19 @@ func page(done []measured) *doc.Document {
 	return d
 }
 
-// lengths describes the run length, and names the cells in which it differs from the first.
-func lengths(done []measured) string {
-	usual := lengthOf(done[0].Comparison)
+// usually describes a property of the first cell, and names the cells in which it differs.
+func usually(done []measured, property func(*result.Comparison) string) string {
+	usual := property(done[0].Comparison)
 	text := usual
 	for _, m := range done {
-		if own := lengthOf(m.Comparison); own != usual {
+		if own := property(m.Comparison); own != usual {
 			text += fmt.Sprintf(" (%s in %q)", own, m.name)
 		}
 	}
 	return text
 }
+
+func pairsOf(c *result.Comparison) string { return strconv.Itoa(c.Pairs) }
 
 func lengthOf(c *result.Comparison) string {
 	cfg, err := config.Read(c.Sides[0].Config)
