@@ -248,7 +248,7 @@ func TestCoresAreShared(t *testing.T) {
 // TestBadCosts: what cannot be is refused by the name of its flag.
 func TestBadCosts(t *testing.T) {
 	for want, change := range map[string]func(*bench.Config){
-		`--cost: "exmple" is not none, example`:          func(c *bench.Config) { c.Cost = "exmple" },
+		`--cost: "exmple" is not none, epyc, example`:    func(c *bench.Config) { c.Cost = "exmple" },
 		"--cost: cost models apply only to simulation":   func(c *bench.Config) { c.Cost, c.Network = "example", bench.NetworkTCP },
 		"--cores: -1 is out of range: use 0":             func(c *bench.Config) { c.Cost, c.Cores = "example", -1 },
 		"--cores: shared CPUs need a cost model":         func(c *bench.Config) { c.Cores = 2 },

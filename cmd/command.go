@@ -64,6 +64,17 @@ type invocation struct {
 	scenario *scenario.Scenario // nil: none
 }
 
+// warnOfShadowedCost prints a warning if a built-in cost model hides a file of the same name.
+func (in *invocation) warnOfShadowedCost() {
+	var dir string
+	if in.scenario != nil {
+		dir = in.scenario.Dir
+	}
+	if text := in.ShadowedCost(dir); text != "" {
+		say(in.stderr, "warning: "+text)
+	}
+}
+
 // cobraCommand builds the cobra command for k.
 func (p program) cobraCommand(k command) *cobra.Command {
 	k.examples = withProgramName(k.examples)
@@ -94,6 +105,7 @@ func (p program) cobraCommand(k command) *cobra.Command {
 			if err := in.CheckWritten(in.files()...); err != nil {
 				return err
 			}
+			in.warnOfShadowedCost()
 			if k.run != nil {
 				return k.run(in)
 			}

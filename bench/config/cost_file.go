@@ -41,6 +41,24 @@ func LoadCost(name string) (*cost.Model, error) {
 	return &file.Model, nil
 }
 
+// ShadowedCost returns a warning if the cost setting names a built-in model while a file of that
+// name exists, and "" otherwise. A name from a scenario is looked up in scenarioDir.
+func (in *Input) ShadowedCost(scenarioDir string) string {
+	for _, a := range in.assigned {
+		if a.Name != "cost" || cost.Builtin(a.Value) == nil {
+			continue
+		}
+		path := a.Value
+		if a.Origin.Source == FromFile {
+			path = filepath.Join(scenarioDir, path)
+		}
+		if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() {
+			return fmt.Sprintf("%s: using the built-in cost model %s, not the file %s; write ./%[2]s to use the file", a.Origin.Text, a.Value, path)
+		}
+	}
+	return ""
+}
+
 // ParseCost parses a cost model file. Every coefficient must be present, even if it is 0.
 func ParseCost(data []byte) (*cost.File, error) {
 	if len(data) > maxCostFile {

@@ -147,6 +147,9 @@ func (v costValue) Set(s string) error {
 }
 
 func (v costValue) String() string {
+	if v.c.CostModel != nil && cost.Builtin(v.c.Cost) != nil {
+		return "./" + v.c.Cost // a saved run read this file before a built-in model had its name
+	}
 	return cmp.Or(v.c.Cost, "none")
 }
 func (costValue) Type() string { return "name" }

@@ -192,6 +192,28 @@ func TestBuiltins(t *testing.T) {
 	}
 }
 
+// TestBuiltinsDoNotChange pins the coefficients, because results record only the name of a built-in
+// model. Add a new calibration under a new name.
+func TestBuiltinsDoNotChange(t *testing.T) {
+	for name, want := range map[string]Model{
+		"example": {
+			Receive: 2816.013, ReceiveByte: .501, Send: 2718.294, SendByte: .252, Propose: 30.067,
+			Entry: 216.333, Apply: 19.081, ApplyByte: .418, Client: 140.059, Bandwidth: 1.25e9,
+		},
+		"epyc": {
+			Turn: 4536.517, Receive: 6524.891, Send: 3037.196, SendByte: .029, Propose: 1.817, ProposeByte: .012,
+			Entry: 75.186, Apply: 2.887, ApplyByte: .022, Client: 50.992, Bandwidth: 1.25e9,
+		},
+	} {
+		if got := Builtin(name); got == nil || *got != want {
+			t.Errorf("%s is %+v, want %+v", name, got, want)
+		}
+	}
+	if Builtin(Recommended) == nil {
+		t.Errorf("the recommended model %s is not built in", Recommended)
+	}
+}
+
 // TestChargesDoNotOverflow: the dearest model there may be, on the slowest processor,
 // never takes time back: a sum that overflowed would end before it began.
 func TestChargesDoNotOverflow(t *testing.T) {

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io/fs"
-	"path"
 	"slices"
 	"strings"
 )
@@ -28,6 +27,10 @@ type Comparison struct {
 	Throughput [2]float64 `json:"throughput_per_s"` // measured and predicted commands per second of CPU time
 }
 
+// Recommended is the name of the built-in model that hints suggest and that advise uses by default.
+// Results record only the name of a built-in model, so a new calibration needs a new name.
+const Recommended = "epyc"
+
 //go:embed models/*.json
 var models embed.FS
 
@@ -44,9 +47,10 @@ func Names() (out []string) {
 	return out
 }
 
-// Builtin returns the built-in model with the given name, or nil if there is none.
+// Builtin returns the built-in model with the given name, or nil if there is none. A path such as
+// ./epyc is not the name of a built-in model.
 func Builtin(name string) *Model {
-	data, err := models.ReadFile(path.Join("models", name+".json"))
+	data, err := models.ReadFile("models/" + name + ".json")
 	if err != nil {
 		return nil
 	}

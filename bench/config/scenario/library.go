@@ -106,6 +106,9 @@ func (s *Scenario) Assign(in *config.Input) {
 		value := set.Value
 		if config.NamesFile(set.Option, value) && !filepath.IsAbs(value) {
 			value = filepath.Join(s.Dir, value)
+			if !config.NamesFile(set.Option, value) { // Join turned ./epyc into a built-in name
+				value = "./" + value
+			}
 		}
 		origin := func(path string, line, column int) config.Origin {
 			return config.Origin{Source: config.FromFile, Text: fmt.Sprintf("%s:%d:%d", s.Name, line, column), Path: path}
