@@ -121,7 +121,7 @@ func adviseSettings() config.Settings {
 			s.DefaultHelp = lightRate
 		case "cost":
 			s.Help = "cost model for estimating the maximum load"
-			s.DefaultHelp = "\"example\", which is built in"
+			s.DefaultHelp = "\"epyc\", which is built in"
 		case "seed":
 			s.Group = "Workload"
 		}

@@ -49,7 +49,7 @@ at which the run meets an objective, such as a latency limit.`
 
 const sweepExamples = `  consbench sweep -p raft,multipaxos --over clients=1..1024:log11
   consbench sweep --network inproc --over rate=10k..1M:log8
-  consbench sweep --cost example --over rate=10k..1M:log8
+  consbench sweep --cost epyc --over rate=10k..1M:log8
   consbench sweep --network tcp --over clients=1,4,16 --over size=64B,16KiB
   consbench sweep --over nodes=3,5,7,9 --over delay=1ms,10ms
   consbench sweep --network inproc --find-max 'p99<=5ms' --over rate=10k..2M`

@@ -35,13 +35,13 @@ func (c *Config) validateCost(v *validation) {
 		}
 	}
 	v.refuse(c.Cores < 0 || c.Cores > maxCores, "cores", "%d is out of range: use 0 (one CPU per replica) to %d", c.Cores, maxCores)
-	v.refuse(c.Cores != 0 && c.Cost == "", "cores", "shared CPUs need a cost model; add --cost, such as --cost %s", names[0])
+	v.refuse(c.Cores != 0 && c.Cost == "", "cores", "shared CPUs need a cost model; add --cost, such as --cost %s", cost.Recommended)
 }
 
 // unslowable returns the reason why this run cannot slow down a CPU, or "" if it can.
 func (c *Config) unslowable() string {
 	if c.Cost == "" {
-		return "slowing a CPU needs a cost model; use --network sim with --cost, such as --cost " + cost.Names()[0]
+		return "slowing a CPU needs a cost model; use --network sim with --cost, such as --cost " + cost.Recommended
 	}
 	return ""
 }

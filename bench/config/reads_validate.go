@@ -115,7 +115,7 @@ func (c *Config) validateInstantReads(v *validation) {
 	}
 	*v = append(*v, &FieldError{
 		Flag: "read-mode",
-		Msg: fmt.Sprintf("%s reads take no simulated time here, because %s, so a closed loop with %v reads would not finish; add writes (--read-ratio 95%%), --rate or --cost example, or use --network inproc",
+		Msg: fmt.Sprintf("%s reads take no simulated time here, because %s, so a closed loop with %v reads would not finish; add writes (--read-ratio 95%%), --rate or --cost epyc, or use --network inproc",
 			c.ReadMode, why, percent(c.ReadRatio)),
 		After: []string{"read-ratio", "mix", "delay", "topology", "rate", "network", "cost", "q1", "q2", "nodes"},
 	})

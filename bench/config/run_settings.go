@@ -204,8 +204,8 @@ var RunSettings = slices.Concat(serviceSettings, readSettings, Settings{
 	},
 	{
 		Name: "cost", Group: "Network", Key: "network.cost",
-		Help: "cost model that gives simulated replicas limited CPU and network capacity",
-		Kind: "none|example|file", Example: "example", Default: "none",
+		Help: "cost model that gives simulated replicas limited CPU and network capacity; epyc is built in, and so is the older model example",
+		Kind: "none|epyc|file", Example: "epyc", Default: "none",
 		Field: func(c *Config) any { return costValue{c} },
 	},
 	{

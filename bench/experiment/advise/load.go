@@ -5,6 +5,7 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/cost"
 	"github.com/consbench/consbench/bench/experiment/sweep"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
@@ -35,7 +36,7 @@ func (a *advisor) load() error {
 	own := append(slices.Clone(a.chosen), "duration", "1s", "warmup", "200ms")
 	costs := a.base.Cost
 	if costs == "" {
-		costs = "example"
+		costs = cost.Recommended
 		own = append(own, "cost", costs)
 	}
 	from := sweep.Rate.Round(max(a.base.Rate, leastLoad))

@@ -152,7 +152,7 @@ func foundText(s *result.Sweep, c *result.SweepCurve) (doc.Tone, string, string)
 		}
 		parts = append(parts, fmt.Sprintf("even the lowest %s, %s, missed the objective: %s", axis, f.Above, point(f.Above).Why))
 	case f.Above == "" && axis == "rate" && hasNoLimit(s):
-		return doc.Doubt, "NO LIMIT", fmt.Sprintf("%s %s met the objective, but nothing limits throughput in this simulation; add a limit with --cost example, --bandwidth 100Mbit/s or --network tcp", axis, f.Value)
+		return doc.Doubt, "NO LIMIT", fmt.Sprintf("%s %s met the objective, but nothing limits throughput in this simulation; add a limit with --cost epyc, --bandwidth 100Mbit/s or --network tcp", axis, f.Value)
 	case f.Above == "":
 		parts = append(parts, fmt.Sprintf("%s %s met the objective and is the end of the search range", axis, f.Value))
 	default:
