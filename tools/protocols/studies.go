@@ -103,10 +103,10 @@ func sizes(l *lab) *study {
 	nodes := []int{3, 5, 7, 9, 15}
 	s := &study{
 		title: "Throughput against cluster size", file: "sizes", x: &doc.Axis{Title: "replicas", Unit: doc.Whole},
-		method: "All replicas are in one data centre, and each has one CPU and a 10 Gbit/s interface under the [cost model](../docs/cost-model.md) `example`. " +
+		method: "All replicas are in one data centre, and each has one CPU and a 10 Gbit/s interface under the [cost model](../docs/cost-model.md) `epyc`. " +
 			"1,024 clients send 256-byte writes without conflicts, and each keeps eight in flight to saturate the cluster. The model charges all protocols the same for a message, an entry and a command. " +
 			"It does not include the time that EPaxos spends on dependencies, so its figures are an upper bound. " +
-			"A single leader must send every command to all other replicas through its own interface. The runs of Multi-Paxos last 1 s, and the others 150 ms.",
+			"A single leader must send every command to all other replicas through its own interface, so bandwidth limits Multi-Paxos. The runs of Multi-Paxos last 1 s, and the others 150 ms.",
 	}
 	for _, batch := range []struct{ metric, size string }{{"throughput with batching", "1024"}, {"throughput without batching", "1"}} {
 		flags := func(i, k int) []string {
@@ -114,7 +114,7 @@ func sizes(l *lab) *study {
 			if protocols[k].protocol == "multipaxos" { // Its responses come in larger bursts, and fewer of them.
 				duration = "1s"
 			}
-			return []string{"-p", protocols[k].protocol, "-n", strconv.Itoa(nodes[i]), "--cost", "example", "--delay", "50us", "--jitter", "20us",
+			return []string{"-p", protocols[k].protocol, "-n", strconv.Itoa(nodes[i]), "--cost", "epyc", "--delay", "50us", "--jitter", "20us",
 				"--clients", "1024", "--inflight", "8", "--conflicts", "0%", "--batch", batch.size, "-d", duration, "--warmup", "50ms"}
 		}
 		runs := l.grid(len(nodes), len(protocols), flags)
