@@ -2,7 +2,6 @@ package raft
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/flow"
@@ -92,36 +91,9 @@ func votes(pre bool) string {
 	return "vote"
 }
 
-// describeEntries formats the index, term and data of up to eight encoded entries.
+// describeEntries is [window.Describe] for entries with terms.
 func describeEntries(body []byte) string {
-	var words []string
-	for len(body) > 0 && len(words) < 8 {
-		e, rest, err := window.Decode(body)
-		if err != nil {
-			return "truncated or corrupt entries"
-		}
-		words = append(words, fmt.Sprintf("%d of term %d = %s", e.Index, e.Ballot, describeData(&e)))
-		body = rest
-	}
-	switch {
-	case len(words) == 0:
-		return "no entries"
-	case len(body) > 0:
-		words = append(words, "...")
-	}
-	return "entries " + strings.Join(words, ", ")
-}
-
-// describeData formats the commands or the membership in an entry.
-func describeData(e *window.Encoded) string {
-	if !e.Membership {
-		return smr.Name(e.Data)
-	}
-	m, err := smr.ParseMembership(e.Data, smr.MaxNodes)
-	if err != nil {
-		return "invalid membership"
-	}
-	return "membership (" + m.String() + ")"
+	return window.Describe(body, func(term uint64) string { return fmt.Sprintf("term %d", term) })
 }
 
 // describeRecord formats a log record for a transcript.

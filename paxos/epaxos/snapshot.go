@@ -7,6 +7,7 @@ import (
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/probe"
+	"github.com/consbench/consbench/paxos/internal/codec"
 )
 
 // maxPins is the number of snapshots in progress for which a replica keeps instances.
@@ -53,7 +54,7 @@ func (c *replica) unpin() {
 func (c *replica) appendMeta(dst []byte) []byte {
 	dst = binary.AppendUvarint(dst, c.baseIndex)
 	for _, v := range []vector{c.base, c.marks.sealed, c.marks.settled, c.applied} {
-		dst = appendVector(dst, v)
+		dst = codec.AppendNumbers(dst, v...)
 	}
 	dst = binary.AppendUvarint(dst, c.appliedIndex-c.applied.sum())
 	c.each(c.applied, func(in *instance) {
@@ -76,22 +77,22 @@ func (c *replica) appendMeta(dst []byte) []byte {
 }
 
 func decodeMeta(n int, index uint64, b []byte) (*meta, error) {
-	r, m := reader{data: b}, new(meta)
+	r, m := codec.NewReader(b), new(meta)
 	allocate(n, &m.base, &m.sealed, &m.settled, &m.prefix)
-	m.baseIndex = r.next(index)
+	m.baseIndex = r.Next(index)
 	for _, v := range []vector{m.base, m.sealed, m.settled, m.prefix} {
-		r.vector(v)
+		r.Fill(v, maxSeq)
 	}
 	for _, list := range []*[]smr.Instance{&m.others, &m.remainder} {
-		for range r.next(uint64(len(r.rest()))) {
-			id := smr.Instance(r.next(maxSeq * uint64(n)))
+		for range r.Next(uint64(len(r.Rest()))) {
+			id := smr.Instance(r.Next(maxSeq * uint64(n)))
 			if id == 0 || id.Seq(n) <= m.prefix[id.Owner(n)] || id.Seq(n) > m.prefix[id.Owner(n)]+maxReplaySpan {
 				return nil, malformed("the snapshot lists the invalid instance %d", id)
 			}
 			*list = append(*list, id)
 		}
 	}
-	ok := !r.bad && len(r.rest()) == 0 && m.prefix.sum()+uint64(len(m.others)) == index && m.prefix.covers(m.base) && m.sealed.covers(m.base)
+	ok := !r.Failed() && len(r.Rest()) == 0 && m.prefix.sum()+uint64(len(m.others)) == index && m.prefix.covers(m.base) && m.sealed.covers(m.base)
 	for owner, seq := range m.prefix {
 		ok = ok && seq <= m.base[owner]+maxReplaySpan
 	}

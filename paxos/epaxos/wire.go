@@ -8,6 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/arena"
 	"github.com/consbench/consbench/bench/smr/window"
+	"github.com/consbench/consbench/paxos/internal/codec"
 	"github.com/consbench/consbench/paxos/internal/roles"
 )
 
@@ -147,14 +148,7 @@ func appendItem(dst []byte, it *item, vectors ...vector) []byte {
 	dst = binary.AppendUvarint(dst, uint64(it.ballot))
 	dst = binary.AppendUvarint(dst, uint64(it.other))
 	for _, v := range vectors {
-		dst = appendVector(dst, v)
-	}
-	return dst
-}
-
-func appendVector(dst []byte, v vector) []byte {
-	for _, seq := range v {
-		dst = binary.AppendUvarint(dst, seq)
+		dst = codec.AppendNumbers(dst, v...)
 	}
 	return dst
 }
@@ -177,38 +171,12 @@ type header struct {
 }
 
 func (h *header) append(dst []byte) []byte {
-	return appendVector(dst, vector{h.flags, h.seq, h.echo, h.served, h.committed})
+	return codec.AppendNumbers(dst, h.flags, h.seq, h.echo, h.served, h.committed)
 }
 
 // malformed returns an error that wraps smr.ErrMalformed.
 func malformed(format string, args ...any) error {
 	return fmt.Errorf("epaxos: %w: %s", smr.ErrMalformed, fmt.Sprintf(format, args...))
-}
-
-// reader decodes varints. After an error, it returns zeros.
-type reader struct {
-	data []byte
-	at   int
-	bad  bool
-}
-
-func (r *reader) rest() []byte { return r.data[r.at:] }
-
-// next returns a number that is at most limit and has the shortest encoding.
-func (r *reader) next(limit uint64) uint64 {
-	v, size := binary.Uvarint(r.rest())
-	if size <= 0 || v > limit || size > 1 && r.data[r.at+size-1] == 0 {
-		r.at, r.bad = len(r.data), true
-		return 0
-	}
-	r.at += size
-	return v
-}
-
-func (r *reader) vector(v vector) {
-	for i := range v {
-		v[i] = r.next(maxSeq)
-	}
 }
 
 // message is a decoded message or record. Decoding reuses its memory.
@@ -224,21 +192,21 @@ type message struct {
 // copies the entries there, and the caller must call release.
 func (m *message) decode(head, body []byte, isRecord bool, memory *arena.Arena) error {
 	const unlimited = 1<<64 - 1
-	r := reader{data: head}
-	m.n = int(r.next(smr.MaxNodes))
+	r := codec.NewReader(head)
+	m.n = int(r.Next(smr.MaxNodes))
 	if !isRecord {
-		m.header = header{r.next(headerFlags), r.next(unlimited), r.next(unlimited), r.next(unlimited), r.next(maxSeq)}
+		m.header = header{r.Next(headerFlags), r.Next(unlimited), r.Next(unlimited), r.Next(unlimited), r.Next(maxSeq)}
 	}
-	length := r.next(unlimited)
-	switch rest := uint64(len(r.rest())); {
-	case len(body) > 0 && (r.bad || length != rest): // The parts are not split where the entries begin.
+	length := r.Next(unlimited)
+	switch rest := uint64(len(r.Rest())); {
+	case len(body) > 0 && (r.Failed() || length != rest): // The parts are not split where the entries begin.
 		return m.decode(slices.Concat(head, body), nil, isRecord, memory)
-	case r.bad || m.n == 0 || length > rest:
+	case r.Failed() || m.n == 0 || length > rest:
 		return malformed("invalid header")
 	case len(body) == 0:
-		body = r.rest()[length:]
+		body = r.Rest()[length:]
 	}
-	if err := m.decodeItems(r.rest()[:length]); err != nil {
+	if err := m.decodeItems(r.Rest()[:length]); err != nil {
 		return err
 	}
 	carried := 0
@@ -274,17 +242,17 @@ func (m *message) decode(head, body []byte, isRecord bool, memory *arena.Arena) 
 // decodeItems decodes items for a cluster of m.n, without their entries.
 func (m *message) decodeItems(items []byte) error {
 	m.items, m.numbers = m.items[:0], m.numbers[:0]
-	for r := (reader{data: items}); len(r.rest()) > 0; {
-		it := item{op: op(r.next(uint64(opEnd - 1))), flags: uint8(r.next(127))}
-		it.id = smr.Instance(r.next(maxSeq * uint64(m.n)))
-		b, other := r.next(1<<63), r.next(1<<63)
+	for r := codec.NewReader(items); len(r.Rest()) > 0; {
+		it := item{op: op(r.Next(uint64(opEnd - 1))), flags: uint8(r.Next(127))}
+		it.id = smr.Instance(r.Next(maxSeq * uint64(m.n)))
+		b, other := r.Next(1<<63), r.Next(1<<63)
 		it.ballot, it.other = roles.Ballot(b), roles.Ballot(other)
 		shape := &shapes[it.op]
 		start, end := len(m.numbers), len(m.numbers)+shape.vectors*m.n
 		m.numbers = slices.Grow(m.numbers, end-start)[:end] // Earlier items keep the old memory.
 		it.vectors = m.numbers[start:end]
-		r.vector(it.vectors)
-		if r.bad || it.op == 0 || it.flags&^shape.flags != 0 || shape.global != (it.id == 0) ||
+		r.Fill(it.vectors, maxSeq)
+		if r.Failed() || it.op == 0 || it.flags&^shape.flags != 0 || shape.global != (it.id == 0) ||
 			!shape.ballot.allows(b) || !shape.other.allows(other) {
 			return malformed("item %d is invalid", len(m.items)+1)
 		}

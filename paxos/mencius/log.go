@@ -4,6 +4,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/fifo"
 	"github.com/consbench/consbench/bench/smr/probe"
+	"github.com/consbench/consbench/paxos/internal/codec"
 )
 
 // A record of the write-ahead log is:
@@ -188,7 +189,7 @@ func (c *replica) collectSlot(s uint64) {
 
 func (c *replica) record(rd *smr.Ready, kind byte, commit uint64, spans []span, entries run) {
 	start := len(c.out.heads)
-	c.out.heads = appendSpans(appendNumbers(append(c.out.heads, kind), commit, c.top, c.reserved), spans)
+	c.out.heads = appendSpans(codec.AppendNumbers(append(c.out.heads, kind), commit, c.top, c.reserved), spans)
 	head := c.out.heads[start:len(c.out.heads):len(c.out.heads)]
 	rd.Records = append(rd.Records, smr.Record{Head: head, Body: entries.bytes(), Place: entries.place})
 }
@@ -206,10 +207,10 @@ func parseRecord(b []byte, spans []span) (rec record, err error) {
 	if len(b) == 0 || b[0] != recordVotes && b[0] != recordCheckpoint {
 		return rec, malformed("a record of %d bytes has no valid type", len(b))
 	}
-	r := reader{rest: b[1:]}
+	r := reader{codec.NewReader(b[1:])}
 	rec = record{kind: b[0], commit: r.slot(), top: r.slot(), reserved: r.slot()}
 	rec.spans = r.spans(spans[:0], len(b))
-	if rec.entries = r.rest; r.bad || rec.commit > rec.top {
+	if rec.entries = r.Rest(); r.Failed() || rec.commit > rec.top {
 		return rec, malformed("a record is truncated or has an invalid field")
 	}
 	for i := range rec.spans {

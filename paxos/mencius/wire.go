@@ -3,10 +3,12 @@ package mencius
 import (
 	"encoding/binary"
 	"fmt"
+	"math"
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/arena"
 	"github.com/consbench/consbench/bench/smr/window"
+	"github.com/consbench/consbench/paxos/internal/codec"
 	"github.com/consbench/consbench/paxos/internal/roles"
 )
 
@@ -118,59 +120,35 @@ func appendHeader(dst []byte, h *header) []byte {
 	dst = append(dst, messageType, byte(h.flags))
 	dst = binary.LittleEndian.AppendUint32(dst, h.life)
 	dst = binary.LittleEndian.AppendUint32(dst, h.echoLife)
-	return appendNumbers(dst, h.seq, h.echo, h.released, h.commit, h.top, h.sent, h.voided, h.known,
+	return codec.AppendNumbers(dst, h.seq, h.echo, h.released, h.commit, h.top, h.sent, h.voided, h.known,
 		h.through, h.accepted, h.prompt[0], h.prompt[1], h.vouched[0], h.vouched[1])
-}
-
-func appendNumbers(dst []byte, numbers ...uint64) []byte {
-	for _, v := range numbers {
-		dst = binary.AppendUvarint(dst, v)
-	}
-	return dst
 }
 
 func appendSpans(dst []byte, spans []span) []byte {
 	dst = binary.AppendUvarint(dst, uint64(len(spans)))
 	for i := range spans {
 		sp := &spans[i]
-		dst = appendNumbers(append(dst, byte(sp.op)), sp.lo, sp.hi-sp.lo, uint64(sp.ballot), uint64(sp.other))
+		dst = codec.AppendNumbers(append(dst, byte(sp.op)), sp.lo, sp.hi-sp.lo, uint64(sp.ballot), uint64(sp.other))
 	}
 	return dst
 }
 
-// reader decodes the fields of a message or record. After an invalid field, bad is set.
-type reader struct {
-	rest []byte
-	bad  bool
-}
+// reader decodes the fields of a message or record.
+type reader struct{ codec.Reader }
 
-// number reads a varint, which must be in its shortest form.
-func (r *reader) number() uint64 {
-	v, n := binary.Uvarint(r.rest)
-	if n <= 0 || n > 1 && r.rest[n-1] == 0 {
-		r.bad = true
-		return 0
-	}
-	r.rest = r.rest[n:]
-	return v
-}
+func (r *reader) number() uint64 { return r.Next(math.MaxUint64) }
 
-func (r *reader) slot() uint64 {
-	s := r.number()
-	r.bad = r.bad || s > maxSlot
-	return s
-}
+func (r *reader) slot() uint64 { return r.Next(maxSlot) }
 
 // spans reads a list of at most most spans and appends them to dst.
 func (r *reader) spans(dst []span, most int) []span {
-	count := r.number()
-	r.bad = r.bad || count > uint64(most)
-	for ; count > 0 && !r.bad; count-- {
-		kind := r.number()
-		sp := span{op: op(kind), lo: r.slot()}
+	for count := r.Next(uint64(most)); count > 0 && !r.Failed(); count-- {
+		sp := span{op: op(r.Next(uint64(opWant))), lo: r.slot()}
 		sp.hi = sp.lo + r.slot()
 		sp.ballot, sp.other = roles.Ballot(r.number()), roles.Ballot(r.number())
-		r.bad = r.bad || kind > uint64(opWant) || !sp.valid()
+		if !sp.valid() {
+			r.Fail()
+		}
 		dst = append(dst, sp)
 	}
 	return dst
@@ -200,14 +178,14 @@ func (m *message) parseHead(b []byte) (rest []byte, err error) {
 	if len(b) < fixedSize || b[0] != messageType {
 		return nil, malformed("a message of %d bytes has no valid header", len(b))
 	}
-	r := reader{rest: b[fixedSize:]}
+	r := reader{codec.NewReader(b[fixedSize:])}
 	m.header = header{
 		flags: flags(b[1]), life: binary.LittleEndian.Uint32(b[2:]), echoLife: binary.LittleEndian.Uint32(b[6:]),
 		seq: r.number(), echo: r.number(), released: r.slot(), commit: r.slot(), top: r.slot(),
 		sent: r.slot(), voided: r.slot(), known: r.slot(), through: r.slot(), accepted: r.slot(),
 		prompt: smr.Set{r.number(), r.number()}, vouched: smr.Set{r.number(), r.number()},
 	}
-	if m.spans = r.spans(m.spans[:0], maxSpans); r.bad {
+	if m.spans = r.spans(m.spans[:0], maxSpans); r.Failed() {
 		return nil, malformed("a message is truncated or has an invalid field")
 	}
 	if m.life == 0 || m.released > m.commit || m.commit > m.top {
@@ -218,7 +196,7 @@ func (m *message) parseHead(b []byte) (rest []byte, err error) {
 			return nil, malformed("a span that may have entries is not the last one")
 		}
 	}
-	return r.rest, nil
+	return r.Rest(), nil
 }
 
 // parseEntries decodes the entries of a message whose head has been parsed. If memory is not nil, the

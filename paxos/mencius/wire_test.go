@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/smrtest"
 	"github.com/consbench/consbench/bench/smr/window"
+	"github.com/consbench/consbench/paxos/internal/codec"
 	"github.com/consbench/consbench/paxos/internal/roles"
 )
 
@@ -165,14 +166,14 @@ func FuzzMessage(f *testing.F) {
 
 // FuzzReplay checks that a replica either rejects a record or can start from it.
 func FuzzReplay(f *testing.F) {
-	votes := appendSpans(appendNumbers([]byte{recordVotes}, 2, 5, 96), []span{
+	votes := appendSpans(codec.AppendNumbers([]byte{recordVotes}, 2, 5, 96), []span{
 		{op: opPromise, lo: 3, hi: 9, ballot: ballotOf2}, {op: opAccept, lo: 3, hi: 9, ballot: ballotOf2},
 	})
 	f.Add(append(votes, entryOf(ownerBallot(2), 5, "red")...))
-	f.Add(appendNumbers([]byte{recordCheckpoint}, 0, 0, 0, 0))
-	f.Add(appendNumbers([]byte{recordCheckpoint}, 9, 9, 0, 0))
-	f.Add(appendNumbers([]byte{recordVotes}, maxSlot, maxSlot, 0, 0))
-	f.Add(appendNumbers([]byte{recordVotes}, 0, 0, maxSlot, 0))
+	f.Add(codec.AppendNumbers([]byte{recordCheckpoint}, 0, 0, 0, 0))
+	f.Add(codec.AppendNumbers([]byte{recordCheckpoint}, 9, 9, 0, 0))
+	f.Add(codec.AppendNumbers([]byte{recordVotes}, maxSlot, maxSlot, 0, 0))
+	f.Add(codec.AppendNumbers([]byte{recordVotes}, 0, 0, maxSlot, 0))
 	f.Fuzz(func(t *testing.T, record []byte) {
 		if describeRecord(record) == "" {
 			t.Error("the record has no description")

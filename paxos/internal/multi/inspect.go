@@ -93,7 +93,7 @@ func describe(frame []byte) string {
 		fmt.Fprintf(&out, ", %d..%d of %v", s.lo, s.hi, s.ballot)
 	}
 	for _, e := range m.entries {
-		fmt.Fprintf(&out, ", slot %d = %s", e.Index, codec.DescribeValue(&e))
+		fmt.Fprintf(&out, ", slot %d = %s", e.Index, e.DescribeValue())
 		if b := roles.Ballot(e.Ballot); b != m.ballot {
 			fmt.Fprintf(&out, " of %v", b)
 		}
