@@ -80,23 +80,42 @@ func (p *proof) checkWrites() result.Check {
 	case p.Acknowledged == 0 && p.Shared == 0:
 		return result.Check{Name: name, Undecided: true, Detail: "no write was acknowledged"}
 	}
-	detail := fmt.Sprintf("%s acknowledged writes were read back, each at its acknowledged revision and written only once", workload.Count(p.Acknowledged))
+	detail := counted(p.Acknowledged,
+		"acknowledged write was read back, at its acknowledged revision and written only once",
+		"acknowledged writes were read back, each at its acknowledged revision and written only once")
 	switch {
+	case p.Values && p.Shared == 1:
+		detail += "; all values match, including the final value of 1 shared key"
 	case p.Values && p.Shared > 0:
 		detail += fmt.Sprintf("; all values match, including the final values of %s shared keys", workload.Count(p.Shared))
 	case p.Values:
 		detail += "; all values match"
+	case p.Shared == 1:
+		detail += "; the shared key exists"
 	case p.Shared > 0:
 		detail += fmt.Sprintf("; all %s shared keys exist", workload.Count(p.Shared))
 	}
 	if p.Repeated > 0 {
-		detail += fmt.Sprintf("; as an exception, %s were stored again, because a silent server held them for longer than this system detects duplicates", workload.Count(p.Repeated))
+		stored := counted(p.Repeated, "was stored again, because a silent server held it", "were stored again, because a silent server held them")
+		detail += fmt.Sprintf("; as an exception, %s for longer than this system detects duplicates", stored)
 	}
 	if p.Unheard > 0 {
 		detail += fmt.Sprintf("; %s more took effect without being acknowledged", workload.Count(p.Unheard))
 	}
 	if p.Reads > 0 {
-		detail += fmt.Sprintf("; %s of %s reads were stale", workload.Count(p.Stale), workload.Count(p.Reads))
+		verb := "were"
+		if p.Stale == 1 || p.Reads == 1 {
+			verb = "was"
+		}
+		detail += fmt.Sprintf("; %s of %s %s stale", workload.Count(p.Stale), counted(p.Reads, "read", "reads"), verb)
 	}
 	return result.Check{Name: name, OK: true, Detail: detail}
+}
+
+// counted returns n followed by the singular or the plural form of a phrase.
+func counted(n uint64, singular, plural string) string {
+	if n == 1 {
+		return "1 " + singular
+	}
+	return workload.Count(n) + " " + plural
 }
