@@ -22,6 +22,14 @@ var Version string
 // build caches the build information, which is slow to read.
 var build = sync.OnceValues(debug.ReadBuildInfo)
 
+// recordClientGOGC records the GOGC value that was in effect for the client of an external cluster, if
+// it is lower than the configured value and than that of the earlier runs.
+func recordClientGOGC(env *result.Environment, inEffect int) {
+	if inEffect < cmp.Or(env.ClientGOGC, env.GOGC) {
+		env.ClientGOGC = inEffect
+	}
+}
+
 // Describe returns a description of this program and the machine that it runs on. It leaves out the
 // hardware lower bounds; see [Floors].
 func Describe(cfg *Config) result.Environment {

@@ -118,6 +118,16 @@ func TestEnvironmentHasEffectiveGOGC(t *testing.T) {
 	}
 }
 
+func TestEnvironmentHasLowestClientGOGC(t *testing.T) {
+	cfg := Defaults()
+	env := Describe(&cfg)
+	for _, run := range []struct{ inEffect, want int }{{400, 0}, {50, 50}, {80, 50}, {25, 25}} {
+		if recordClientGOGC(&env, run.inEffect); env.ClientGOGC != run.want {
+			t.Errorf("after a run with GOGC %d, the client's value is %d, want %d", run.inEffect, env.ClientGOGC, run.want)
+		}
+	}
+}
+
 func TestClientGCPercent(t *testing.T) {
 	for _, c := range []struct {
 		gogc int

@@ -64,9 +64,13 @@ func Run(ctx context.Context, cfg Config, known []smr.Protocol, progress Progres
 	var failures []error
 	for i := range len(cfg.Protocols) * cfg.Repetitions() {
 		name, cfg, rep := cfg.Repetition(i)
-		debug.SetGCPercent(plan{&cfg}.gcPercent(config.Find(known, name)))
+		protocol := config.Find(known, name)
+		debug.SetGCPercent(plan{&cfg}.gcPercent(protocol))
 		runtime.GC() // each run starts with an empty heap whose pages are already mapped
-		run, err := runOne(ctx, &cfg, *config.Find(known, name), progress)
+		run, err := runOne(ctx, &cfg, *protocol, progress)
+		if protocol.Service != nil { // startExternal may have lowered the setting
+			recordClientGOGC(&file.Environment, debug.SetGCPercent(cfg.GOGC))
+		}
 		if hasNetworks && cfg.Elsewhere() { // drivers and fault commands may repeat a secret in any text
 			secrets := cfg.Secrets(os.Environ())
 			secrets.RedactFields(run)

@@ -62,6 +62,7 @@ type Environment struct {
 	GOMAXPROCS  int               `json:"gomaxprocs"`
 	GOGC        int               `json:"gogc"`
 	ReplicaGOGC int               `json:"replica_gogc,omitempty"` // in effect where replicas store values, if lower than GOGC
+	ClientGOGC  int               `json:"client_gogc,omitempty"`  // the lowest value in effect for the client of an external cluster, if lower than GOGC
 	Memory      int64             `json:"memory_bytes"`
 	FileSystem  string            `json:"file_system,omitempty"`
 	Modules     map[string]string `json:"modules,omitempty"`

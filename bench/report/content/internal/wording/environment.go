@@ -61,8 +61,13 @@ func Machine(e *result.Environment) doc.Facts {
 
 // GCPercent describes the GOGC value that was in effect.
 func GCPercent(e *result.Environment) string {
-	if e.ReplicaGOGC > 0 {
+	switch {
+	case e.ReplicaGOGC > 0 && e.ClientGOGC > 0:
+		return fmt.Sprintf("%d for the replicas and %d for the client of the external cluster (--gogc %d)", e.ReplicaGOGC, e.ClientGOGC, e.GOGC)
+	case e.ReplicaGOGC > 0:
 		return fmt.Sprintf("%d for the replicas (--gogc %d)", e.ReplicaGOGC, e.GOGC)
+	case e.ClientGOGC > 0:
+		return fmt.Sprintf("%d for the client (--gogc %d)", e.ClientGOGC, e.GOGC)
 	}
 	return fmt.Sprint(e.GOGC)
 }
