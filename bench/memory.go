@@ -111,7 +111,7 @@ func (c plan) memory(p *smr.Protocol) (process, total int64) {
 		if c.Operations().HasReads() {
 			clients += int64(c.Clients) * int64(c.Inflight) * getSlotMemory
 		}
-		clients += c.linkMemory(p != nil && p.Nearest)
+		clients += c.linkMemory(p)
 	}
 	if p != nil && p.Service == nil && p.Library == nil && len(c.Cluster) == 0 {
 		each = replicaMemory + int64(c.Clients)*sessionMemory + int64(c.ClientSessions()-c.Clients)*unusedSessionMemory + c.logMemory()
@@ -130,8 +130,8 @@ func (c plan) memory(p *smr.Protocol) (process, total int64) {
 
 // linkMemory returns a lower bound on the bytes that the links between clients and distant replicas
 // hold. A closed loop puts the payload of every write and the value of every read on a link at once.
-// nearest is the protocol's smr.Protocol.Nearest.
-func (c plan) linkMemory(nearest bool) int64 {
+// p may be nil.
+func (c plan) linkMemory(p *smr.Protocol) int64 {
 	distance := c.distances()
 	if distance == nil || c.Rate > 0 {
 		return 0
@@ -148,6 +148,7 @@ func (c plan) linkMemory(nearest bool) int64 {
 			direct, atLeader = direct+clients, max(atLeader, clients)
 		}
 	}
+	nearest := p != nil && p.Routing() == smr.ToNearest
 	if c.ReadMode != smr.ReadStale && c.ReadMode != smr.ReadFollower && c.Proposers != "all" && !nearest {
 		direct = atLeader
 	}

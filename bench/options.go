@@ -77,7 +77,7 @@ func (c plan) clientOptions(p *smr.Protocol) client.Options {
 		Mix: c.Operations(), ReadMode: c.ReadMode, OneProcess: len(c.Generators) == 0,
 		Timeout:    smr.Time(c.Timeout),
 		RetryAfter: max(smr.Time(c.ElectionMax), 5*smr.Time(c.Trip())+4*smr.Time(c.SyncLatency)) + 2*smr.Time(c.ApplyLatency),
-		Leaderless: p.Leaderless, Nearest: p.Nearest, Spread: c.Proposers == "all" || p.Nearest, First: c.FirstLeader(),
+		Routing:    p.Routing(), Spread: c.Proposers == "all", First: c.FirstLeader(),
 		Burst: c.burst(), Detailed: c.detailed(),
 	}
 }
@@ -85,7 +85,7 @@ func (c plan) clientOptions(p *smr.Protocol) client.Options {
 // firstCandidate returns the replica whose timers expire first, or None. If all replicas have the same
 // role, an early timeout would only make that replica suspect the others.
 func (c plan) firstCandidate(p *smr.Protocol) smr.NodeID {
-	if p.Nearest {
+	if p.Routing() == smr.ToNearest {
 		return smr.None
 	}
 	return c.FirstLeader()

@@ -239,12 +239,12 @@ func (r *runner) ready() bool {
 
 // leader returns the current leader, or None.
 func (r *runner) leader() smr.NodeID {
-	return cluster.Leader(r.system.Replicas(), r.protocol.Leaderless)
+	return cluster.Leader(r.system.Replicas(), r.protocol.Routing())
 }
 
 // reportedLeader returns the leader for the result. It is None if every replica serves its own clients.
 func (r *runner) reportedLeader() smr.NodeID {
-	if r.protocol.Nearest {
+	if r.protocol.Routing() == smr.ToNearest {
 		return smr.None
 	}
 	return r.leader()

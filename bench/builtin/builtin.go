@@ -34,7 +34,7 @@ func Where(has func(smr.Protocol) bool) []smr.Protocol {
 
 // WithLeader returns the built-in protocols that elect a leader.
 func WithLeader() []smr.Protocol {
-	return Where(func(p smr.Protocol) bool { return !p.Leaderless })
+	return Where(func(p smr.Protocol) bool { return p.Routing().HasLeader() })
 }
 
 // Names returns the names of protocols, as --protocol takes them.

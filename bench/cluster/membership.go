@@ -7,7 +7,7 @@ import "github.com/consbench/consbench/bench/smr"
 // down, every replica is a voter.
 func Membership(replicas []ReplicaStatus) (m smr.Membership) {
 	var best *ReplicaStatus
-	leader := Leader(replicas, false)
+	leader := Leader(replicas, smr.ToLeader)
 	for i := range replicas {
 		r := &replicas[i]
 		if r.View.Members.Voters.Len() > 0 && (best == nil || r.ID == leader || best.ID != leader && r.View.Commit > best.View.Commit) {
@@ -26,7 +26,7 @@ func Membership(replicas []ReplicaStatus) (m smr.Membership) {
 // Targets lets a schedule choose among the replicas of a system. It implements fault.View.
 type Targets struct {
 	System     System
-	Leaderless bool     // see [Leader]
+	Leaderless bool     // see [Leader]; it is not an [smr.Routing] because the API of package inject exposes it
 	Regions    []string // by node; nil if the replicas have no regions
 }
 
@@ -44,7 +44,9 @@ func (t Targets) Voters() []smr.NodeID {
 func (t Targets) Live(id smr.NodeID) bool { return t.System.Replicas()[id-1].Live }
 
 // Leader returns the current leader, as defined by [Leader].
-func (t Targets) Leader() smr.NodeID { return Leader(t.System.Replicas(), t.Leaderless) }
+func (t Targets) Leader() smr.NodeID {
+	return Leader(t.System.Replicas(), smr.RoutingOf(t.Leaderless, false))
+}
 
 // Region returns the region of a replica, or "" if it has none.
 func (t Targets) Region(id smr.NodeID) string {

@@ -26,7 +26,7 @@ type ReplicaStatus struct {
 // Leader returns the live leader with the highest term, or None. For a leaderless protocol it
 // returns the replica that most recently had its own value chosen, or else the live replica with
 // the lowest ID.
-func Leader(replicas []ReplicaStatus, leaderless bool) smr.NodeID {
+func Leader(replicas []ReplicaStatus, routing smr.Routing) smr.NodeID {
 	leader, best := smr.None, uint64(0)
 	for i := range replicas {
 		r := &replicas[i]
@@ -34,7 +34,7 @@ func Leader(replicas []ReplicaStatus, leaderless bool) smr.NodeID {
 			continue
 		}
 		rank := r.View.Term + 1
-		if leaderless {
+		if !routing.HasLeader() {
 			rank = uint64(r.View.Chose) + 1
 		} else if r.View.Role != smr.Leader {
 			continue
@@ -64,8 +64,8 @@ func Leader(replicas []ReplicaStatus, leaderless bool) smr.NodeID {
 // If the membership may change, it must be stable, and replicas outside it are ignored unless they
 // are ahead of the leader.
 func Settled(replicas []ReplicaStatus, o *replica.Options) bool {
-	leaderless := o.Protocol.Leaderless
-	leader := Leader(replicas, leaderless)
+	routing := o.Protocol.Routing()
+	leader := Leader(replicas, routing)
 	if leader == smr.None {
 		return false
 	}
@@ -80,7 +80,7 @@ func Settled(replicas []ReplicaStatus, o *replica.Options) bool {
 		if r.Gone || !members.Contains(r.ID) && r.View.Commit <= lead.Applied {
 			continue
 		}
-		open := r.View.Last > r.View.Applied && (r.ID == leader || leaderless || r.View.Term > lead.Term)
+		open := r.View.Last > r.View.Applied && (routing.MayPropose(r.ID, leader) || r.View.Term > lead.Term)
 		if !r.Live || r.View.Applied != lead.Applied || r.View.Executed != lead.Executed || r.View.Commit != r.View.Applied || open {
 			return false
 		}
@@ -91,7 +91,7 @@ func Settled(replicas []ReplicaStatus, o *replica.Options) bool {
 	}
 	q1, q2 := o.Core.QuorumSizes(members.Voters.Len())
 	complete := voters == members.Voters.Len()
-	return complete || voters >= max(q1, q2) && (leaderless || lead.Term == highest)
+	return complete || voters >= max(q1, q2) && (!routing.HasLeader() || lead.Term == highest)
 }
 
 // Describe summarizes the state of each replica for an error message.

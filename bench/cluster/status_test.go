@@ -62,11 +62,11 @@ func TestLeaderIsOfTheHighestTerm(t *testing.T) {
 	nodes := three()
 	nodes[2].View.Role, nodes[2].View.Term, nodes[2].View.Chose = smr.Leader, 5, 8
 	for _, leaderless := range []bool{false, true} {
-		if id := Leader(nodes, leaderless); id != 3 {
+		if id := Leader(nodes, smr.RoutingOf(leaderless, false)); id != 3 {
 			t.Errorf("leaderless %v: %v", leaderless, id)
 		}
 	}
-	if nodes[2].Live = false; Leader(nodes, false) != 2 {
-		t.Errorf("with n3 paused: %v", Leader(nodes, false))
+	if nodes[2].Live = false; Leader(nodes, smr.ToLeader) != 2 {
+		t.Errorf("with n3 paused: %v", Leader(nodes, smr.ToLeader))
 	}
 }

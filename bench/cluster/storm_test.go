@@ -51,7 +51,7 @@ func options(p smr.Protocol) local.Options {
 				MaxFrame: 8 << 10, Inflight: 64 << 10, Retain: 16 << 10, PreVote: true, CheckQuorum: true,
 			},
 		},
-		Clients: client.Options{Workers: 1, Sessions: 16, Inflight: 2, Size: 64, Timeout: 1000 * ms, RetryAfter: 100 * ms, Leaderless: p.Leaderless},
+		Clients: client.Options{Workers: 1, Sessions: 16, Inflight: 2, Size: 64, Timeout: 1000 * ms, RetryAfter: 100 * ms, Routing: p.Routing()},
 		Client:  client.Parts{Payloads: payloads(64), Control: new(client.Control)},
 	}
 	o.Measured.Set(0, 1<<60)

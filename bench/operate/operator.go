@@ -134,7 +134,7 @@ type state struct {
 // observe reads the status of the replicas. It ignores a leader that is known to have been replaced.
 func (o *Operator) observe() *state {
 	s := &state{now: o.now(), replicas: o.targets.System.Replicas()}
-	id := cluster.Leader(s.replicas, false)
+	id := cluster.Leader(s.replicas, smr.ToLeader)
 	if id == smr.None {
 		return s
 	}

@@ -57,7 +57,7 @@ func frameOf(from, to smr.NodeID, data []byte) frame {
 func newRecorder(p *smr.Protocol, nodes int, around smr.Time) *recorder {
 	r := &recorder{
 		trace: &Trace{
-			Protocol: p.Name, Terms: p.LogMatching, Leaderless: p.Leaderless, Layout: layouts[p.Ordering()],
+			Protocol: p.Name, Terms: p.LogMatching, Leaderless: !p.Routing().HasLeader(), Layout: layouts[p.Ordering()],
 			Replicas: nodes, Steps: []Step{}, Messages: []Message{}, Faults: []Condition{},
 		},
 		protocol: p, inFlight: make(map[frame][]int), around: around, begun: around == 0,

@@ -239,7 +239,7 @@ func (c *Cluster) View(id smr.NodeID) replica.View { return c.nodes[id-1].board.
 
 // Leader returns the current leader, as defined by [cluster.Leader].
 func (c *Cluster) Leader() smr.NodeID {
-	return cluster.Leader(c.Replicas(), c.opts.Replica.Protocol.Leaderless)
+	return cluster.Leader(c.Replicas(), c.opts.Replica.Protocol.Routing())
 }
 
 // Crash crashes replica id. It loses its core, the messages in flight to it and the unsynced part

@@ -50,7 +50,7 @@ func startPolling(o Options, clock *park.Clock, network netsim.Network) (*Cluste
 	supervise := c.Supervise
 	c.Supervise = func() error {
 		leader := c.Leader()
-		if o.Clients.Leaderless && o.Clients.Spread {
+		if o.Clients.UsesAllReplicas() {
 			leader = 1 // all replicas receive commands, so any placement will do
 		}
 		if leader != smr.None && o.Pollers > 1 {

@@ -16,7 +16,7 @@ import (
 // TestIntegrationDecisionsOutliveTheirProcesses checks that what replicas have reported is kept after a crash.
 func TestIntegrationDecisionsOutliveTheirProcesses(t *testing.T) {
 	o := options(epaxos.Protocol)
-	o.Clients.Nearest, o.Clients.Spread = true, true
+	o.Clients.Routing = smr.ToNearest
 	r := start(t, o)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()

@@ -71,7 +71,7 @@ func (r *Cluster) connectGenerator(worker int, addr string) (*generator, error) 
 	}
 	o := &r.opts
 	cfg := loadConfig{
-		Clients: g.options, Names: o.Client.Payloads.Names(), Histories: o.Histories, Nodes: o.Nodes,
+		Clients: encodeOptions(g.options), Names: o.Client.Payloads.Names(), Histories: o.Histories, Nodes: o.Nodes,
 		Cluster: r.opts.Cluster, Protocol: o.Replica.Protocol.Name, MaxFrame: o.Replica.Core.MaxFrame,
 		Precise: o.preciseClients(), GOGC: r.opts.GOGC, Clock: r.clock + g.clock.Ahead,
 	}

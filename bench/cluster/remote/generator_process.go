@@ -39,9 +39,9 @@ const (
 
 // loadConfig is the complete configuration of a load generator.
 type loadConfig struct {
-	Clients   client.Options // of its worker
-	Names     bool           // payloads are names
-	Histories int            // see [cluster.Options]
+	Clients   workerOptions // of its worker
+	Names     bool          // payloads are names
+	Histories int           // see [cluster.Options]
 	Nodes     int
 
 	Cluster  string // name for the handshakes
@@ -52,6 +52,23 @@ type loadConfig struct {
 	Period, Step smr.Time // length and interval of the time series
 	GOGC         int
 	Clock        int64 // its machine's clock at cluster time 0
+}
+
+// workerOptions is the JSON form of [client.Options]. The routing travels as two flags, because the
+// other process may run an earlier release.
+type workerOptions struct {
+	client.Options
+	Leaderless, Nearest bool
+}
+
+func encodeOptions(o client.Options) workerOptions {
+	return workerOptions{Options: o, Leaderless: !o.Routing.HasLeader(), Nearest: o.Routing == smr.ToNearest}
+}
+
+func (w *workerOptions) decode() client.Options {
+	o := w.Options
+	o.Routing = smr.RoutingOf(w.Leaderless, w.Nearest)
+	return o
 }
 
 // validate rejects a configuration that no run would send.
@@ -172,7 +189,7 @@ func (p *loadProcess) open() error {
 	p.opts = Options{
 		Options: cluster.Options{
 			Replica:  replica.Options{Protocol: smr.Protocol{Name: cfg.Protocol}, Core: smr.Config{MaxFrame: cfg.MaxFrame}},
-			Clients:  cfg.Clients,
+			Clients:  cfg.Clients.decode(),
 			Client:   client.Parts{Payloads: payloads(), Control: new(client.Control)},
 			Measured: measure.NewPeriod(), Series: measure.NewSeries(cfg.Period, cfg.Step), Histories: cfg.Histories,
 		},

@@ -101,7 +101,7 @@ func (a abilities) check(o *Options) error {
 	switch {
 	case (o.Replica.KeyValue || o.Replica.ApplyLatency > 0) && !a.KeyValue:
 		return errors.New("it runs an older consbench that supports neither key-value workloads nor --apply-latency; upgrade it to this build")
-	case (o.Clients.Conflicts != nil || o.Clients.Nearest) && !a.Conflicts:
+	case (o.Clients.Conflicts != nil || o.Clients.Routing == smr.ToNearest) && !a.Conflicts:
 		return errors.New("it runs an older consbench that supports neither --conflicts nor clients that use the nearest replica; upgrade it to this build")
 	case o.Operations && !a.Operations:
 		return errors.New("it runs an older consbench that supports neither leadership transfers nor membership changes; upgrade it to this build")

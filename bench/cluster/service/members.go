@@ -401,7 +401,7 @@ func (c *Cluster) Settled() bool {
 			return false
 		}
 	}
-	return cluster.Leader(all, false) != smr.None || !complete || !c.members.leaderSeen()
+	return cluster.Leader(all, smr.ToLeader) != smr.None || !complete || !c.members.leaderSeen()
 }
 
 // describe returns the number and, if it is known, the name of a member.

@@ -51,7 +51,7 @@ func (c *Cluster) preload() {
 // cannot be seen from here.
 func (c *Cluster) Ready() bool {
 	at := smr.Time(c.preloadedAt.Load())
-	return at != 0 && (cluster.Leader(c.Replicas(), false) != smr.None || c.Now()-at > leaderLimit)
+	return at != 0 && (cluster.Leader(c.Replicas(), smr.ToLeader) != smr.None || c.Now()-at > leaderLimit)
 }
 
 // fail ends the run with an error. Only the first call has an effect.

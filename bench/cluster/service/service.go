@@ -116,7 +116,7 @@ func New(o Options) (*Cluster, error) {
 	if o.Clients.Workers != 1 {
 		return nil, errors.New("an external cluster supports only one client worker")
 	}
-	o.Clients.Leaderless, o.Clients.Spread, o.Clients.First, o.Clients.RetryAfter = true, false, smr.None, neverAgain
+	o.Clients.Routing, o.Clients.Spread, o.Clients.First, o.Clients.RetryAfter = smr.ToAny, false, smr.None, neverAgain
 	o.Nodes = len(o.Roster.members)
 	o.Clients.Recent = false // each client has its own keys and its own endpoint
 	kv, err := newKeyValue(&o)

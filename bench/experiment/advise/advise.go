@@ -66,7 +66,7 @@ func Run(ctx context.Context, o Options) (*result.Advice, error) {
 		advice: &result.Advice{Schema: result.AdviceSchema, Started: time.Now().UTC().Format(time.RFC3339), Disk: o.Disk, Notes: append([]string{}, o.Notes...)},
 		sides:  map[string]compare.Side{},
 	}
-	a.advice.Protocol, a.advice.Leaderless, a.advice.Rate = o.Main.Name, o.Main.Leaderless, base.Rate
+	a.advice.Protocol, a.advice.Leaderless, a.advice.Rate = o.Main.Name, !o.Main.Routing().HasLeader(), base.Rate
 	a.assumeConflicts()
 	if mix := base.Operations(); mix.HasReads() {
 		a.advice.Reads = &result.AdvisedReads{Share: mix.ReadShare(), Mode: string(cmp.Or(base.ReadMode, smr.ReadLog))}

@@ -183,7 +183,7 @@ func (r *run) options() local.Options {
 			Clients: client.Options{
 				Workers: 1, Sessions: c.Sessions, Inflight: c.Open, Size: c.Size, Keys: c.Keys, Seed: c.Seed,
 				Rate: workload.Rate(c.Rate), Arrival: arrival, Timeout: smr.Time(time.Second), RetryAfter: smr.Time(c.Retry),
-				Leaderless: r.protocol.Leaderless, Nearest: r.protocol.Nearest, Spread: c.Spread,
+				Routing: r.protocol.Routing(), Spread: c.Spread,
 				Mix: c.KeyValue.operations(), ReadMode: c.KeyValue.ReadMode, Sticky: c.KeyValue.Sticky,
 			},
 			Client:   parts,

@@ -147,7 +147,7 @@ func (w *Worker) abandon(now smr.Time, n int, session uint32, seq uint64) {
 
 // serving handles a new leader's announcement.
 func (w *Worker) serving(now smr.Time, from uint16, term uint64) {
-	if w.Leaderless {
+	if !w.Routing.HasLeader() {
 		return
 	}
 	if w.Trace != nil {

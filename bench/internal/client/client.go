@@ -34,16 +34,23 @@ type Options struct {
 	Phases  []workload.Phase // the open-loop phases of the measured period, for all workers together; if empty, Rate applies
 	Recent  bool             // give each arrival to the most recently freed client, which is in the CPU cache, instead of round robin
 
-	Timeout    smr.Time   // a command's deadline, for goodput
-	RetryAfter smr.Time   // the retry timeout, from which all waits of the retry policy are derived
-	Leaderless bool       // any replica accepts commands, so stay with one until it stops responding
-	First      smr.NodeID // leaderless only: the initial replica; None means the first
-	Spread     bool       // leaderless only: distribute the sessions over all replicas
-	Nearest    bool       // leaderless only: use the nearest replica that works, regardless of First and Spread
+	Timeout    smr.Time // a command's deadline, for goodput
+	RetryAfter smr.Time // the retry timeout, from which all waits of the retry policy are derived
+
+	// Routing says where commands go. Without a leader, clients stay with a replica until it stops
+	// responding. Package remote encodes this field itself.
+	Routing smr.Routing `json:"-"`
+	First   smr.NodeID  // the initial replica with smr.ToAny; None means the first
+	Spread  bool        // with smr.ToAny, distribute the sessions over all replicas
 
 	// Detailed is the length of the measured period in a run with transfers or membership changes, and
 	// otherwise 0. The worker then keeps single response times and short gaps.
 	Detailed smr.Time
+}
+
+// UsesAllReplicas reports whether the clients send their commands to all replicas instead of to one.
+func (o *Options) UsesAllReplicas() bool {
+	return o.Routing == smr.ToNearest || o.Routing == smr.ToAny && o.Spread
 }
 
 // sessions returns the number of sessions that this worker owns.
@@ -63,7 +70,7 @@ const DefaultBurst = 1024
 func (o *Options) burst(replicas int) int {
 	const messageBytes, cachedBytes = 64 << 10, 256 << 10
 	burst, size := cmp.Or(o.Burst, DefaultBurst), command.Size(o.Size)
-	if !o.Nearest || burst*size > messageBytes {
+	if o.Routing != smr.ToNearest || burst*size > messageBytes {
 		return burst
 	}
 	return max(burst, min(burst*replicas, DefaultBurst, cachedBytes/size))

@@ -313,7 +313,7 @@ func TestARefusalIsFollowedToTheLeader(t *testing.T) {
 }
 
 func TestSilenceMovesALeaderlessGroupOn(t *testing.T) {
-	b := newBed(t, Options{Sessions: 2, Leaderless: true})
+	b := newBed(t, Options{Sessions: 2, Routing: smr.ToAny})
 	b.Control.Start(0, 10_000)
 	wake := b.turn(0)
 	b.expect(1, 2)
@@ -336,7 +336,7 @@ func TestSilenceMovesALeaderlessGroupOn(t *testing.T) {
 // that a new leader resets them.
 func TestSilenceIsProbedWithBackOff(t *testing.T) {
 	for _, leaderless := range []bool{true, false} {
-		b := newBed(t, Options{Sessions: 1, Leaderless: leaderless})
+		b := newBed(t, Options{Sessions: 1, Routing: smr.RoutingOf(leaderless, false)})
 		if !leaderless {
 			b.serving(1, 1)
 		}
@@ -367,7 +367,7 @@ func TestSilenceIsProbedWithBackOff(t *testing.T) {
 // TestSilenceAfterSlowAnswers checks that the first probe waits for about eight times the usual interval
 // between responses, however short RetryAfter is.
 func TestSilenceAfterSlowAnswers(t *testing.T) {
-	b := newBed(t, Options{Sessions: 3, Leaderless: true})
+	b := newBed(t, Options{Sessions: 3, Routing: smr.ToAny})
 	b.Control.Start(0, 1_000_000)
 	b.turn(0)
 	for range 20 {
@@ -412,7 +412,7 @@ func downForGood(t *testing.T, one, two int, seed uint64) {
 	t.Helper()
 	const retry, patience = 400, 60 * 400
 	rng := rand.New(rand.NewPCG(seed, 0))
-	b := newBedOf(t, 7, Options{Sessions: 1 + rng.IntN(8), Inflight: 1 + rng.IntN(4), RetryAfter: retry, Leaderless: true, Spread: seed%2 == 1})
+	b := newBedOf(t, 7, Options{Sessions: 1 + rng.IntN(8), Inflight: 1 + rng.IntN(4), RetryAfter: retry, Routing: smr.ToAny, Spread: seed%2 == 1})
 	b.Control.Start(0, 1<<40)
 	type answer struct {
 		at   smr.Time
@@ -453,7 +453,7 @@ func downForGood(t *testing.T, one, two int, seed uint64) {
 }
 
 func TestSpreadBeginsEverywhere(t *testing.T) {
-	b := newBed(t, Options{Sessions: 6, Leaderless: true, Spread: true})
+	b := newBed(t, Options{Sessions: 6, Routing: smr.ToAny, Spread: true})
 	b.Control.Start(0, 10_000)
 	b.turn(0)
 	for node := 1; node <= 3; node++ {

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -19,7 +20,7 @@ func TestConflictsKeepClientsApart(t *testing.T) {
 	} {
 		owners, hot, all := map[uint32]uint32{}, 0, 0
 		for worker := range 3 {
-			b := newBed(t, Options{Leaderless: true, RetryAfter: 1 << 40})
+			b := newBed(t, Options{Routing: smr.ToAny, RetryAfter: 1 << 40})
 			o := b.Options
 			o.Worker, o.Workers, o.Weights, o.Sessions, o.Inflight = worker, 3, []int{1, 3, 2}, 120, 4
 			o.Keys, o.Conflicts, o.Mix = 1+120*4, new(.1), mix

@@ -20,7 +20,7 @@ type queueReplica struct {
 	holds   func(command.Command) bool // selects commands that later ones overtake; may be nil
 }
 
-// nearBed is a worker with Options.Nearest and three such replicas. RetryAfter is 40 steps.
+// nearBed is a worker with the routing smr.ToNearest and three such replicas. RetryAfter is 40 steps.
 type nearBed struct {
 	*bed
 	replicas [3]queueReplica
@@ -29,7 +29,7 @@ type nearBed struct {
 const nearStep = 10
 
 func newNearBed(t *testing.T, o Options, distances ...smr.Time) *nearBed {
-	o.Leaderless, o.Nearest = true, true
+	o.Routing = smr.ToNearest
 	b := &nearBed{bed: newBed(t, o)}
 	for i, d := range distances {
 		b.Replicas[i].Distance = d

@@ -19,7 +19,7 @@ type server struct {
 // newServer starts a closed loop of 200 commands.
 func newServer(t *testing.T, leader int) *server {
 	s := &server{leader: leader, accepted: map[uint64]int{}}
-	s.bed = newBed(t, Options{Sessions: 200, Size: 4 << 10, Leaderless: leader == 0})
+	s.bed = newBed(t, Options{Sessions: 200, Size: 4 << 10, Routing: smr.RoutingOf(leader == 0, false)})
 	if leader != 0 {
 		s.serving(uint32(leader), 1)
 	}

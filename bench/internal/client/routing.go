@@ -32,10 +32,10 @@ func newNearest(order []uint16) *nearest { return &nearest{order: order, triedAt
 func (w *Worker) route() {
 	writes := w.sessions[:w.own]
 	switch {
-	case w.Nearest:
+	case w.Routing == smr.ToNearest:
 		w.groupByDistance(group{retries: w.retries}, w.members.Voters)
 		w.spread(writes, 0)
-	case w.Leaderless && w.Spread:
+	case w.Routing == smr.ToAny && w.Spread:
 		for i := range w.Replicas {
 			w.groups = append(w.groups, group{to: uint16(i + 1), retries: w.retries})
 		}
@@ -43,7 +43,7 @@ func (w *Worker) route() {
 			writes[i].group = uint16(i % len(w.groups))
 		}
 		w.Recent = false // Otherwise some replicas would get no arrivals.
-	case w.Leaderless:
+	case w.Routing == smr.ToAny:
 		w.groups = []group{{to: uint16(cmp.Or(w.First, 1)), retries: w.retries}}
 	default: // The group waits for the announcement of a leader.
 		w.groups = []group{{retries: w.retries}}

@@ -129,7 +129,7 @@ func (r *Run) distributions(elections []measure.Election, run *result.Run) *resu
 	var gaps, waits []int64
 	for i, a := range r.Faults {
 		matters := caused[i] || !reported && a.Leader != smr.None
-		if run.Nearest { // Every replica has clients.
+		if run.Routing() == smr.ToNearest { // Every replica has clients.
 			matters = a.Record.Skipped == ""
 		}
 		if !matters {

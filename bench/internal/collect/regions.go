@@ -17,7 +17,7 @@ func (r *Run) region(worker int, l *client.Ledger) result.Region {
 	if r.Leader != smr.None {
 		out.ToLeader = new(roundTrip(r.Leader))
 	}
-	if !r.Protocol.Nearest {
+	if r.Protocol.Routing() != smr.ToNearest {
 		return out
 	}
 	nearest := int64(smr.Never)

@@ -127,7 +127,7 @@ func needless(r *result.Run) (float64, bool) {
 			n++
 		}
 	}
-	return float64(n) / time.Duration(r.Measured).Hours(), r.Measured > 0 && !r.Leaderless && !r.Opaque
+	return float64(n) / time.Duration(r.Measured).Hours(), r.Measured > 0 && r.Routing().HasLeader() && !r.Opaque
 }
 
 func number(read func(*result.Run) float64) exactOfRun {

@@ -31,7 +31,7 @@ var presentations = [...]presentation{
 }
 
 func presentationOf(r *result.Run) *presentation {
-	return &presentations[smr.RoutingOf(r.Leaderless, r.Nearest)]
+	return &presentations[r.Routing()]
 }
 
 // routing says where the clients of a protocol without a leader send their commands, and how many of
