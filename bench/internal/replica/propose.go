@@ -88,17 +88,13 @@ func (g *Group) batch(limit int) (bytes, commands, gets int) {
 		return commands * size, commands, 0
 	}
 	for bytes < len(g.inbound) && commands < g.Batch {
-		session, seq, size, plain := command.Plain(g.inbound[bytes:])
-		if !plain {
-			c, n := g.nextCommand(g.inbound[bytes:])
-			session, seq, size = c.Session, c.Seq, n
-			if c.Op == command.Get { // It is not in the session table.
-				if commands > 0 && (bytes+size > limit || gets*g.ValueSize >= valuesPerEntry) {
-					break
-				}
-				bytes, commands, gets = bytes+size, commands+1, gets+1
-				continue
+		session, seq, op, size := command.Head(g.inbound[bytes:]) // admit has checked the size.
+		if op == command.Get {                                    // It is not in the session table.
+			if commands > 0 && (bytes+size > limit || gets*g.ValueSize >= valuesPerEntry) {
+				break
 			}
+			bytes, commands, gets = bytes+size, commands+1, gets+1
+			continue
 		}
 		if commands > 0 && bytes+size > limit {
 			break

@@ -49,7 +49,10 @@ func (f *retryFilter) isNew(session uint32, seq uint64) bool {
 // already applied, admitRetry repeats the response. If it is still queued, the response is yet to come.
 // The next retry then passes, so that a command which a core drops without notice is only delayed.
 func (g *Group) admitRetry(data []byte) bool {
-	c, _ := g.nextCommand(data)
+	c, _, err := command.Next(data)
+	if err != nil {
+		panic(g.malformed())
+	}
 	if g.state.has(c.Session, c.Seq) {
 		g.answers = command.AppendDone(g.answers, g.state.Node, c.Session, c.Seq, g.state.result(&c))
 		return false
@@ -67,21 +70,14 @@ func (g *Group) admit(data []byte) []byte {
 	f := g.retries
 	kept, stride := f.admitInOrder(data)
 	for at := kept; at < len(data); {
-		session, seq, size, plain := command.Plain(data[at:])
-		get := false
-		if !plain {
-			if session, seq, _, _, _, size = command.Keyed(data[at:]); size == 0 {
-				c, n := g.nextCommand(data[at:])
-				session, seq, size, get = c.Session, c.Seq, n, c.Op == command.Get
-			}
+		session, seq, op, size := command.Head(data[at:])
+		if size == 0 {
+			panic(g.malformed())
 		}
-		if at == 0 {
-			stride = size
-		}
-		if get || size != stride {
+		if op == command.Get || size != stride {
 			stride = 0
 		}
-		if get || f.isNew(session, seq) || g.admitRetry(data[at:]) {
+		if op == command.Get || f.isNew(session, seq) || g.admitRetry(data[at:]) {
 			if kept != at {
 				copy(data[kept:], data[at:at+size])
 			}
@@ -93,34 +89,37 @@ func (g *Group) admit(data []byte) []byte {
 	return data[:kept]
 }
 
-// admitInOrder is the fast path of [Group.admit]. It records the commands at the start of data that have
-// no key, have the size of the first one, and are each the next of their session.
+// admitInOrder is the fast path of [Group.admit]. It records the commands at the start of data that are
+// Gets or the next of their session. It returns their total size and their [retryFilter.stride].
 func (f *retryFilter) admitInOrder(data []byte) (bytes, stride int) {
-	_, _, stride, _ = command.Plain(data)
+	_, _, _, stride = command.Head(data)
 	sessions, epoch, rest := f.sessions, f.epoch, data
 	for {
-		session, seq, size, plain := command.Plain(rest)
-		if !plain || size != stride || int(session) >= len(sessions) {
+		session, seq, op, size := command.Head(rest)
+		if size == 0 || int(session) >= len(sessions) {
 			break
+		}
+		if op == command.Get {
+			rest, stride = rest[size:], 0
+			continue
 		}
 		a := &sessions[session]
 		if a.next != seq {
 			break
 		}
+		if size != stride {
+			stride = 0
+		}
 		if a.epoch != epoch {
 			a.epoch, a.bits = epoch, 0
 		}
 		a.next, a.bits = seq+1, a.bits<<1|1
-		rest = rest[stride:]
+		rest = rest[size:]
 	}
 	return len(data) - len(rest), stride
 }
 
-// nextCommand decodes the first of the commands that a client has sent.
-func (g *Group) nextCommand(data []byte) (command.Command, int) {
-	c, size, err := command.Next(data)
-	if err != nil {
-		panic(fmt.Sprintf("replica: %v: a client sent a malformed command", g.id))
-	}
-	return c, size
+// malformed returns the message of the panic for a command that cannot be decoded.
+func (g *Group) malformed() string {
+	return fmt.Sprintf("replica: %v: a client sent a malformed command", g.id)
 }

@@ -51,31 +51,24 @@ func (s *State) Apply(e *smr.Entry, want bool, answers []byte) ([]byte, error) {
 
 // applyCommands applies any commands of the entry at index.
 func (s *State) applyCommands(index uint64, data []byte, want bool, answers []byte) ([]byte, error) {
-	d := s.Digest
-	var c command.Command // the last one with a key
-	var payload []byte    // of c
+	var c command.Command
 	for len(data) > 0 {
-		key := uint32(0)
-		id, seq, size, plain := command.Plain(data)
-		if !plain {
-			var err error
-			if size, err = c.Decode(data); err != nil {
-				return answers, fmt.Errorf("entry %d: %w", index, err)
-			}
-			id, seq, key = c.Session, c.Seq, c.Key
-			if c.Op == command.Get && s.values != nil && int(id) < len(s.Sessions) && int(key) <= len(s.Keys) {
-				if s.Gets++; want {
-					answers = s.Serve(answers, id, seq, key)
-				}
-				data = data[size:]
-				continue
-			}
-			payload = data[command.HeaderSize:size]
+		size, err := c.Decode(data)
+		if err != nil {
+			return answers, fmt.Errorf("entry %d: %w", index, err)
 		}
+		id, seq, key := c.Session, c.Seq, c.Key
 		if int(id) >= len(s.Sessions) || int(key) > len(s.Keys) {
 			return answers, fmt.Errorf("entry %d: session %d, key %d: %w", index, id, key, command.ErrMalformed)
 		}
+		payload := data[command.HeaderSize:size]
 		data = data[size:]
+		if c.Op == command.Get && s.values != nil {
+			if s.Gets++; want {
+				answers = s.Serve(answers, id, seq, key)
+			}
+			continue
+		}
 		session := &s.Sessions[id]
 		if mutant.Enabled && mutant.Strike(mutant.SessionDrop) {
 			continue
@@ -85,12 +78,14 @@ func (s *State) applyCommands(index uint64, data []byte, want bool, answers []by
 			session.Effects++
 			s.Commands++
 			s.changed(sectionSessions, int(id))
-			d = fold(d, command.ID(id, seq))
+			s.Digest = fold(s.Digest, command.ID(id, seq))
 			if key != 0 {
+				previous := s.do(&c, payload)
 				if s.values != nil { // Include the previous version, so that a wrong snapshot shows even if it is overwritten.
-					d = fold(d, s.Keys[key-1])
+					s.Digest = fold(s.Digest, previous)
 				}
-				s.setResult(id, seq, s.do(&c, payload))
+				*s.resultOf(id, seq) = previous // setResult is not inlined.
+				s.changed(sectionResults, s.resultIndex(id, seq))
 			}
 			if mutant.Enabled && mutant.Strike(mutant.SessionDouble) {
 				session.Effects++
@@ -109,7 +104,6 @@ func (s *State) applyCommands(index uint64, data []byte, want bool, answers []by
 			answers = command.AppendDone(answers, s.Node, id, seq, result)
 		}
 	}
-	s.Digest = d
 	return answers, nil
 }
 
@@ -171,9 +165,10 @@ func (s *State) applyKeyed(data []byte, want bool, answers []byte) (rest, newAns
 // do executes a command on its key and returns the key's previous version.
 func (s *State) do(c *command.Command, payload []byte) (previous uint64) {
 	previous = s.Keys[c.Key-1]
-	version := c.Do(previous)
+	id := command.ID(c.Session, c.Seq)
+	version := c.Op.Do(previous, c.Expect, id)
 	s.Keys[c.Key-1] = version
-	if (s.values != nil || len(s.encoders) > 0) && version == c.ID() { // The last test is hard to predict.
+	if (s.values != nil || len(s.encoders) > 0) && version == id { // The last test is hard to predict.
 		s.changed(sectionKeys, int(c.Key-1))
 		if s.values != nil {
 			s.setValue(c.Key, previous, payload)
