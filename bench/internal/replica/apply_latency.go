@@ -3,7 +3,6 @@ package replica
 import (
 	"time"
 
-	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/fifo"
 )
@@ -48,19 +47,8 @@ func newSlowApplier(g *Group) *slowApplier {
 
 // duration returns the time that it takes to apply the commands in data. Reads take no time, and
 // neither do retries of commands that are already applied.
-func (a *slowApplier) duration(data []byte) (d smr.Time) {
-	state := a.g.state
-	for len(data) > 0 {
-		c, size, err := command.Next(data)
-		if err != nil || int(c.Session) >= len(state.Sessions) {
-			break // State.Apply reports the error.
-		}
-		if c.Op != command.Get && c.Op != command.Read && !state.has(c.Session, c.Seq) {
-			d += a.g.ApplyLatency
-		}
-		data = data[size:]
-	}
-	return d
+func (a *slowApplier) duration(data []byte) smr.Time {
+	return smr.Time(a.g.state.newWrites(data)) * a.g.ApplyLatency
 }
 
 // hold queues a copy of a committed entry.
@@ -91,7 +79,7 @@ func (a *slowApplier) applyUntil(now smr.Time) (applied bool) {
 func (a *slowApplier) skipBacklog() {
 	if a != nil && a.applyUntil(smr.Never) {
 		a.committed = a.g.host.now
-		a.g.core.Applied(a.g.state.Index)
+		a.g.core.Applied(a.g.state.applied())
 	}
 }
 

@@ -93,6 +93,7 @@ func (g *Group) publish() {
 	set(&b.term, s.Term)
 	set(&b.last, s.Last)
 	set(&b.commit, s.Commit)
-	set(&b.applied, g.state.Index)
-	set(&b.executed, g.state.Executed)
+	position := g.state.Position()
+	set(&b.applied, position.Index)
+	set(&b.executed, position.Executed)
 }

@@ -27,6 +27,10 @@
 // measure commit latency and to time leases. The same code therefore runs in live runs and in
 // simulation.
 //
+// # The state machine
+//
+// The group uses its [State] only through the methods that machine.go lists.
+//
 // # Snapshots
 //
 // There is one kind of snapshot: a stream of the state's keys, sessions, results and histories

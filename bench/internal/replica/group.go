@@ -80,7 +80,7 @@ type Group struct {
 	id    smr.NodeID
 	core  smr.Core
 	pacer smr.Pacer // nil if the core has no flow control
-	state *State
+	state *State    // used only through the methods that machine.go lists
 	board *Board
 
 	restarted bool // it is not the first incarnation
@@ -233,13 +233,12 @@ func (g *Group) applyRecovered() error {
 				e.Data = nil
 			}
 			var err error
-			if g.answers, err = g.state.Apply(&e, false, g.answers[:0]); err != nil {
+			if g.answers, _, err = g.state.applyEntry(&e, false, g.answers[:0]); err != nil {
 				return err
 			}
-			g.mark()
 		}
 		if len(g.rd.Committed) > 0 {
-			g.core.Applied(g.state.Index)
+			g.core.Applied(g.state.applied())
 		}
 		if !g.rd.More {
 			return nil

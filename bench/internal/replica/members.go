@@ -27,7 +27,7 @@ func (o *Options) startsAsSpare() bool {
 // lacksValues reports whether the replica is a spare that has not received a key-value state yet. The
 // log does not contain the initial values, so such a replica needs a snapshot even if the leader still
 // has all entries. Until then, it asks for one instead of passing messages to its core.
-func (g *Group) lacksValues() bool { return g.membership.unloaded && g.state.Index == 0 }
+func (g *Group) lacksValues() bool { return g.membership.unloaded && g.state.applied() == 0 }
 
 // askForValues tells a peer whose message was dropped for how long this replica has been asking.
 func (g *Group) askForValues(peer smr.NodeID) {
@@ -43,7 +43,7 @@ func (g *Group) askForValues(peer smr.NodeID) {
 func (g *Group) supplyValues(peer smr.NodeID, waited smr.Time) {
 	switch m, role := &g.admin.members, g.status.Role; {
 	case role == smr.Follower:
-	case role == smr.Leader && g.state.Index > 0 && m.Contains(peer) && !m.Votes(peer):
+	case role == smr.Leader && g.state.applied() > 0 && m.Contains(peer) && !m.Votes(peer):
 		g.snapshot.requested(peer)
 	case m.Votes(peer) || waited >= g.Core.ElectionMin:
 		g.signal(peer, signalLoadState, 0)
@@ -82,7 +82,7 @@ func (g *Group) reviewMembers() {
 		s.told = smr.Membership{}
 	case m != s.told || g.host.now >= s.repeatAt:
 		s.told, s.repeatAt = m, g.host.now+g.Core.ElectionMin
-		index := g.state.Index
+		index := g.state.applied()
 		if stable && g.slow != nil {
 			index += uint64(g.slow.entries.Len()) // They are committed, and m may be among them.
 		}

@@ -71,7 +71,7 @@ func (g *Group) drain(now smr.Time) {
 		g.deadline = rd.Deadline
 		again = rd.More
 		if len(rd.Committed) > 0 {
-			g.core.Applied(g.state.Index) // from here on rd.Committed is invalid
+			g.core.Applied(g.state.applied()) // from here on rd.Committed is invalid
 		}
 		if len(rd.Records) > 0 && g.host.pollLog(now) { // a log in memory has them at once
 			again = true
@@ -102,23 +102,20 @@ func (g *Group) apply(e *smr.Entry) {
 	if err := g.entries.Verify(g.host.now, e); err != nil {
 		g.Failed(g.id, err)
 	}
-	commands, duplicates, gets := g.state.Commands, g.state.Duplicates, g.state.Gets
-	answers, err := g.state.Apply(e, e.Tag != 0, g.answers)
+	answers, done, err := g.state.applyEntry(e, e.Tag != 0, g.answers)
 	g.answers = answers
 	if err != nil {
 		g.Failed(g.id, err)
 		return
 	}
-	if g.state.Duplicates > duplicates {
+	if done.duplicates > 0 {
 		g.Core.Probes.Hit(probe.ReplicaDuplicate)
 	}
-	g.mark()
-	gets = g.state.Gets - gets
-	n := int(g.state.Commands - commands + g.state.Duplicates - duplicates + gets)
+	n, gets := done.commands, done.gets
 	if g.CPU != nil {
 		bytes := len(e.Data)
 		if e.Tag != 0 {
-			bytes += int(gets) * g.ValueSize // Only the proposer copies the values.
+			bytes += gets * g.ValueSize // Only the proposer copies the values.
 		}
 		g.CPU.Applied(n, bytes)
 	}
@@ -132,7 +129,7 @@ func (g *Group) apply(e *smr.Entry) {
 	if !ok {
 		panic("replica: the core committed a proposal that is not pending")
 	}
-	g.gets = max(0, g.gets-int(gets))
+	g.gets = max(0, g.gets-gets)
 	if n > 0 {
 		g.recordApplied(p, n)
 	}
@@ -140,11 +137,5 @@ func (g *Group) apply(e *smr.Entry) {
 		g.flushAnswers() // Send now, so that later work is not charged to these responses.
 	} else if gets > 0 && len(g.answers) >= answersPerTurn {
 		g.flushAnswers()
-	}
-}
-
-func (g *Group) mark() {
-	if g.Digests != nil && g.Digests.Wants(g.state.Index) && !g.state.Unordered() { // An unordered state marks instances and keys.
-		g.Digests.Mark(g.id, g.state.Index, g.state.Digest)
 	}
 }

@@ -27,8 +27,6 @@ type partial struct {
 	// executed again soon. It is not part of the state, and a snapshot empties it.
 	recent [recentInstances]smr.Instance
 
-	digests *check.Digests // compares instances and keys with other replicas; may be nil
-
 	prefetched uint64 // keeps the compiler from removing the loads of prefetch; it is not part of the state
 }
 
@@ -99,8 +97,8 @@ func (s *State) applyPartial(e *smr.Entry, want bool, answers []byte) ([]byte, e
 	}
 	s.Executed += instance
 	s.Digest += check.Mix(content)
-	if at := (check.Point{Instance: e.Instance}); p.digests != nil && p.digests.WantsAt(&at) {
-		p.digests.MarkAt(smr.NodeID(s.Node), at, content)
+	if at := (check.Point{Instance: e.Instance}); s.digests != nil && s.digests.WantsAt(&at) {
+		s.digests.MarkAt(smr.NodeID(s.Node), at, content)
 	}
 	return answers, nil
 }
@@ -168,8 +166,8 @@ func (s *State) observe(c *command.Command) (version uint64) {
 		*h = h.read(seen)
 	} else {
 		*h = h.write(seen)
-		if at := (check.Point{Key: uint64(c.Key), Writes: h.writes()}); p.digests != nil && p.digests.WantsAt(&at) {
-			p.digests.MarkAt(smr.NodeID(s.Node), at, seen+uint64(*h))
+		if at := (check.Point{Key: uint64(c.Key), Writes: h.writes()}); s.digests != nil && s.digests.WantsAt(&at) {
+			s.digests.MarkAt(smr.NodeID(s.Node), at, seen+uint64(*h))
 		}
 	}
 	return version

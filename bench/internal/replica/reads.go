@@ -181,7 +181,7 @@ func (rr *reader) serve() (more bool) {
 	}
 	start := len(g.answers)
 	for _, get := range rr.confirmed.Items() {
-		if get.awaits > g.state.Index && !(mutant.Enabled && mutant.On(mutant.SessionReadsEarly)) {
+		if get.awaits > g.state.applied() && !(mutant.Enabled && mutant.On(mutant.SessionReadsEarly)) {
 			break
 		}
 		if more = len(g.answers)-start >= answersPerTurn; more {
@@ -214,14 +214,14 @@ func (rr *reader) note(get read, version uint64) {
 	noted := &rr.event.Reads[len(rr.event.Reads)-1]
 	noted.Session, noted.Seq, noted.Key, noted.Version = get.session, get.seq, get.key, version
 	if version != 0 {
-		noted.Value = rr.g.state.values.get(get.key)
+		noted.Value = rr.g.state.value(get.key)
 	}
 }
 
 // trace reports the Gets that were noted since the last event.
 func (rr *reader) trace(kind watch.Kind, tag smr.ReadTag) {
 	e := &rr.event
-	e.Kind, e.Node, e.ReadTag, e.Index = kind, rr.g.id, tag, rr.g.state.Index
+	e.Kind, e.Node, e.ReadTag, e.Index = kind, rr.g.id, tag, rr.g.state.applied()
 	rr.g.Pieces(e)
 	e.Reads = e.Reads[:0]
 }

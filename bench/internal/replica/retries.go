@@ -53,8 +53,8 @@ func (g *Group) admitRetry(data []byte) bool {
 	if err != nil {
 		panic(g.malformed())
 	}
-	if g.state.has(c.Session, c.Seq) {
-		g.answers = command.AppendDone(g.answers, g.state.Node, c.Session, c.Seq, g.state.result(&c))
+	if result, applied := g.state.resultIfApplied(&c); applied {
+		g.answers = command.AppendDone(g.answers, uint32(g.id), c.Session, c.Seq, result)
 		return false
 	}
 	a := &g.retries.sessions[c.Session]

@@ -33,9 +33,34 @@ func TestAQueuedCommandIsAdmittedOnce(t *testing.T) {
 	admit([]uint64{200, 200}, 200)
 }
 
+func TestBatchesEndBetweenCommandsOfAnyKind(t *testing.T) {
+	write := func(seq uint64) []byte { return entry(0, command.Command{Seq: seq, Key: 1}).Data }
+	get := entry(0, command.Command{Key: 1, Op: command.Get}).Data
+	long := make([]byte, command.Size(100))
+	command.Put(long, command.Command{Seq: 1, Key: 1}, 100)
+	for name, c := range map[string]struct {
+		sent           [][]byte
+		commands, gets int
+	}{
+		"writes":          {[][]byte{write(0), write(1)}, 2, 0},
+		"different sizes": {[][]byte{write(0), long, write(2)}, 3, 0},
+		"equal Gets":      {[][]byte{get, write(0), get}, 3, 2},
+		"a retry":         {[][]byte{write(0), write(0), long, get}, 3, 1},
+	} {
+		_, g, _, _, _ := pair(t, netsim.Link{}, 0)
+		g.Batch, g.state, g.retries = 10, NewState(1, 1), &retryFilter{sessions: make([]admitted, 1)}
+		g.inbound = g.admit(slices.Concat(c.sent...))
+		if bytes, commands, gets := g.batch(1 << 20); bytes != len(g.inbound) || commands != c.commands || gets != c.gets {
+			t.Errorf("%s: the batch has %d of %d bytes, %d commands and %d Gets; want %d commands and %d Gets",
+				name, bytes, len(g.inbound), commands, gets, c.commands, c.gets)
+		}
+	}
+}
+
 func TestARetryOfAnAppliedCommandGetsItsResponse(t *testing.T) {
 	_, g, _, _, _ := pair(t, netsim.Link{}, 0)
 	g.state, g.retries = NewState(1, 1), &retryFilter{sessions: make([]admitted, 1)}
+	g.state.attach(g.id, nil)
 	write := func(seq uint64) command.Command { return command.Command{Seq: seq, Key: 1, Op: command.Write} }
 	want := apply(t, g.state, entry(1, write(0), write(1), write(2)))[1]
 	// A client that repeats a command on another replica takes the response as proof that it can commit.

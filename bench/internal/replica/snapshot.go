@@ -70,18 +70,6 @@ func (s *snapshotter) prepareRecovery(restored func(index uint64, meta []byte) e
 	})
 }
 
-// load fills s, which must not have been loaded, from the log's snapshot. It returns the metadata.
-func (s *State) load(index uint64, snapshot wal.Large) (meta []byte, err error) {
-	if f, ok := snapshot.Held.(*frozen); ok {
-		return s.thaw(index, f)
-	}
-	d := s.newDecoder()
-	if err := snapshot.Read(d.write); err != nil {
-		return nil, err
-	}
-	return d.meta, d.check(index)
-}
-
 // sharesValues reports whether snapshots share values with the running state; see [frozen].
 func (s *snapshotter) sharesValues() bool { return s.g.KeyValue && s.file == nil }
 
@@ -113,19 +101,10 @@ func (s *snapshotter) prefault() {
 		return
 	}
 	g.Core.Memory.Prefault(min(int(s.threshold()), maxPrefaulted/len(g.Core.Peers)))
-	// The state is still zero, so clearing it only maps its pages.
-	clear(g.state.Keys)
-	clear(g.state.results)
-	if p := g.state.partial; p != nil {
-		clear(p.all)
-	}
+	g.state.prefault()
 	if g.contention != nil {
 		clear(g.contention.keys)
 	}
-	// One snapshot is durable while the next one is taken.
-	g.state.freeze(nil)
-	g.state.freeze(nil)
-	g.state.releaseExcept(nil)
 }
 
 // rebased records that a checkpoint was just written. The checkpoint does not count as log
@@ -154,7 +133,7 @@ func (s *snapshotter) compact(now smr.Time) {
 		return
 	}
 	if s.writing == nil {
-		if s.saving != 0 || g.state.Index <= s.last {
+		if s.saving != 0 || g.state.applied() <= s.last {
 			return
 		}
 		written := g.log.Stats().Bytes
@@ -167,7 +146,7 @@ func (s *snapshotter) compact(now smr.Time) {
 		g.host.pollLog(now)
 		return
 	}
-	s.meta = g.core.Meta(g.state.Index, s.meta[:0])
+	s.meta = g.core.Meta(g.state.applied(), s.meta[:0])
 	g.reachedOutOfOrder()
 	if s.file != nil {
 		s.buffer, s.writing = s.writing.finish(s.buffer[:0], s.meta), nil
@@ -204,10 +183,7 @@ func (g *Group) reachedOutOfOrder() {
 	if g.Core.Probes == nil {
 		return
 	}
-	all := uint64(0)
-	for i := range g.state.Sessions {
-		all |= g.state.Sessions[i].Seen.Bits
-	}
+	all := g.state.outOfOrder()
 	if all != 0 {
 		g.Core.Probes.Hit(probe.ReplicaOutOfOrder)
 	}
@@ -219,7 +195,7 @@ func (g *Group) reachedOutOfOrder() {
 // save makes a snapshot of state, with s.meta, durable. If the log is on disk, the whole stream must
 // have been written.
 func (s *snapshotter) save(now smr.Time, state *State) {
-	s.saving, s.since = state.Index, now
+	s.saving, s.since = state.applied(), now
 	if s.file != nil {
 		s.g.log.SaveLarge(now, s.saving, nil)
 	} else {
@@ -260,7 +236,7 @@ func (s *snapshotter) durable(now smr.Time, index uint64) {
 func (s *snapshotter) install(now smr.Time, state *State) {
 	g := s.g
 	g.slow.skipBacklog()
-	if state.Index <= g.state.Index {
+	if state.applied() <= g.state.applied() {
 		g.Core.Probes.Hit(probe.ReplicaSnapshotOvertaken)
 		s.due = s.sharesValues() // The log now holds a second copy of the values.
 		return
@@ -268,12 +244,11 @@ func (s *snapshotter) install(now smr.Time, state *State) {
 	for i := range s.out {
 		s.out[i].stop() // It is a stream of the previous state.
 	}
-	*g.state = *state
+	g.state.replace(state)
 	if g.state.Unordered() {
 		g.retries.forget() // The snapshot may lack commands that this replica has already answered.
 	}
 	g.counters.Installs++
 	g.Core.Probes.Hit(probe.ReplicaSnapshotInstalled)
-	g.mark()
-	g.core.Installed(now, state.Index, s.meta)
+	g.core.Installed(now, state.applied(), s.meta)
 }

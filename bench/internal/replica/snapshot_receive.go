@@ -87,7 +87,7 @@ func (s *snapshotter) chunk(now smr.Time, from smr.NodeID, data []byte) (ok bool
 		if c.description != in.description {
 			return false
 		}
-	case c.offset != 0 || c.index <= s.g.state.Index:
+	case c.offset != 0 || c.index <= s.g.state.applied():
 		s.acknowledge(now, from, chunkAck{id: c.id})
 		return true
 	case s.saving != 0:
@@ -130,7 +130,7 @@ func (s *snapshotter) acknowledge(now smr.Time, to smr.NodeID, a chunkAck) {
 // startReceiving prepares for the stream of a transfer that has just begun.
 func (s *snapshotter) startReceiving(now smr.Time) {
 	s.writing.close()
-	s.writing, s.in.decoder, s.since = nil, s.g.state.blank().newDecoder(), now
+	s.writing, s.in.decoder, s.since = nil, s.g.state.newReplacement(), now
 	s.in.bytes = make([]byte, 0, s.streamBuffer())
 	if s.file != nil {
 		s.file.Begin(now)
@@ -148,7 +148,7 @@ func (s *snapshotter) stopReceiving(now smr.Time) {
 // that little remains to be done when the stream ends.
 func (s *snapshotter) continueReceiving(now smr.Time) {
 	in := &s.in
-	if s.g.state.Index >= in.index || now > in.contact+16*s.silence()+2*s.pause {
+	if s.g.state.applied() >= in.index || now > in.contact+16*s.silence()+2*s.pause {
 		s.stopReceiving(now) // The log has caught up, or the sender is gone.
 		return
 	}
@@ -161,8 +161,8 @@ func (s *snapshotter) continueReceiving(now smr.Time) {
 	}
 	part, d := in.bytes[in.decoded-in.base:][:n], in.decoder
 	err := d.write(part)
-	if err == nil && d.done() && d.state.Index < in.index {
-		err = fmt.Errorf("%w: it began at index %d and ends at index %d", ErrImage, in.index, d.state.Index)
+	if err == nil && d.done() && d.state.applied() < in.index {
+		err = fmt.Errorf("%w: it began at index %d and ends at index %d", ErrImage, in.index, d.state.applied())
 	}
 	if err != nil {
 		s.g.Failed(s.g.id, err)

@@ -132,7 +132,7 @@ func (s *snapshotter) begin(now smr.Time, o *outgoing) {
 	o.stop()
 	o.began = now
 	o.base, o.received, o.accepted, o.progress, o.probeIn = 0, 0, false, now, s.g.Core.Heartbeat
-	o.description = description{s.ids, s.g.state.Index}
+	o.description = description{s.ids, s.g.state.applied()}
 	o.encoder, o.end = s.g.state.newEncoder(), math.MaxUint64
 	s.produce(o, firstChunk)
 	o.link.Reset(now)
@@ -232,7 +232,7 @@ func (s *snapshotter) ack(now smr.Time, from smr.NodeID, data []byte) (ok bool) 
 			o.stop()
 			o.notBefore = o.began + s.g.Core.Heartbeat
 		case o.link.Acked(now, a.echo):
-			if !o.accepted && o.index < s.g.state.Index && now-o.progress > 8*max(o.link.RoundTrip(), s.silence()) {
+			if !o.accepted && o.index < s.g.state.applied() && now-o.progress > 8*max(o.link.RoundTrip(), s.silence()) {
 				// The peer was down. It would need a second snapshot after this outdated one.
 				o.stop()
 				break
@@ -267,7 +267,7 @@ func (s *snapshotter) produce(o *outgoing, n int) {
 	}
 	if o.bytes = o.encoder.appendRuns(o.bytes, n); o.encoder.complete() {
 		s.g.reachedOutOfOrder()
-		o.bytes, o.encoder = o.encoder.finish(o.bytes, s.g.core.Meta(s.g.state.Index, nil)), nil
+		o.bytes, o.encoder = o.encoder.finish(o.bytes, s.g.core.Meta(s.g.state.applied(), nil)), nil
 		o.end = o.base + uint64(len(o.bytes))
 	}
 }

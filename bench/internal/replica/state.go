@@ -36,8 +36,9 @@ type State struct {
 	valuesSum  uint32   // replaces values in a summary
 	partial    *partial // nil unless the protocol has a partial order
 
-	encoders []*encoder // the streams that are being written, which must repeat a record that changes
-	frozen   []*frozen  // the snapshots for a log in memory, including released ones
+	digests  *check.Digests // compares the state with other replicas; may be nil
+	encoders []*encoder     // the streams that are being written, which must repeat a record that changes
+	frozen   []*frozen      // the snapshots for a log in memory, including released ones
 }
 
 // NewState returns the initial state. Its size is fixed: a command for any other session or
@@ -96,9 +97,7 @@ func (o *Options) stateWithoutValues() *State {
 
 // attach makes s the state of a replica, whose digests are compared by d. d may be nil.
 func (s *State) attach(id smr.NodeID, d *check.Digests) {
-	if s.Node = uint32(id); s.partial != nil {
-		s.partial.digests = d
-	}
+	s.Node, s.digests = uint32(id), d
 }
 
 // preload gives the keys of a key-value state their initial values.
@@ -111,18 +110,12 @@ func (s *State) preload() {
 // blank returns an unloaded state that can replace s.
 func (s *State) blank() *State {
 	b := newState(len(s.Sessions), len(s.Keys), s.depth)
-	b.Node = s.Node
+	b.Node, b.digests = s.Node, s.digests
 	if s.values != nil {
 		b.values = newValues(s.values.keys, s.values.size)
 	}
 	if s.partial != nil {
 		b.partial = newPartial(len(s.Sessions), len(s.Keys))
-		b.partial.digests = s.partial.digests
 	}
 	return b
-}
-
-// Serve appends to answers the response to a Get, from the current state.
-func (s *State) Serve(answers []byte, session uint32, seq uint64, key uint32) []byte {
-	return command.AppendValue(answers, s.Node, session, seq, s.Keys[key-1], s.values.get(key))
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/support/crc32c"
+	"github.com/consbench/consbench/bench/wal"
 )
 
 // ErrImage is wrapped by the errors for a snapshot that cannot be decoded.
@@ -195,6 +196,18 @@ func checkIndex(contained, labelled uint64) error {
 		return fmt.Errorf("%w: it contains index %d, but is labelled as index %d", ErrImage, contained, labelled)
 	}
 	return nil
+}
+
+// load fills s, which must not have been loaded, from the log's snapshot. It returns the metadata.
+func (s *State) load(index uint64, snapshot wal.Large) (meta []byte, err error) {
+	if f, ok := snapshot.Held.(*frozen); ok {
+		return s.thaw(index, f)
+	}
+	d := s.newDecoder()
+	if err := snapshot.Read(d.write); err != nil {
+		return nil, err
+	}
+	return d.meta, d.check(index)
 }
 
 // Restore replaces the state by a snapshot of one at index, with as many sessions and

@@ -57,11 +57,11 @@ func (g *Group) takeReads() (more bool) { return g.reader != nil && g.reader.tak
 
 // advance is the group's work in an iteration, between its input and the flush of its messages.
 func (g *Group) advance(now smr.Time) {
-	applied := g.state.Index
+	applied := g.state.applied()
 	g.stalled = false
 	g.snapshot.durable(now, g.host.durable.Snapshot)
 	if g.slow != nil && g.slow.applyUntil(now) {
-		g.core.Applied(g.state.Index)
+		g.core.Applied(g.state.applied())
 	}
 	if g.admin.pending {
 		g.membership.operated = true
@@ -77,7 +77,7 @@ func (g *Group) advance(now smr.Time) {
 		g.reviewMembers()
 	}
 	g.wake = min(g.send(now), g.deadline)
-	if g.stalled && g.state.Index > applied { // There is room again for queued commands.
+	if g.stalled && g.state.applied() > applied { // There is room again for queued commands.
 		g.wake = now
 	}
 }
