@@ -146,17 +146,18 @@ func (c *Command) Decode(data []byte) (size int, err error) {
 	return Size(int(n)), nil
 }
 
-// Head returns what is needed to queue the first command in data, and keeps it in registers. The size is
-// 0 if data is too short or the payload is too long. Unlike [Next], it does not validate the operation.
-func Head(data []byte) (session uint32, seq uint64, op Op, size int) {
+// Head returns what is needed to queue the first command in data, and keeps it in registers. It reports
+// false if data is too short or the payload is too long. Unlike [Next], it does not validate the operation.
+func Head(data []byte) (session uint32, seq uint64, op Op, size int, ok bool) {
 	if len(data) < HeaderSize {
-		return
+		return 0, 0, 0, 0, false
 	}
-	n := binary.LittleEndian.Uint32(data[4:])
+	le := binary.LittleEndian
+	n := le.Uint32(data[4:])
 	if size = Size(int(n)); n > MaxPayload || size > len(data) {
-		size = 0
+		return 0, 0, 0, 0, false
 	}
-	return binary.LittleEndian.Uint32(data), binary.LittleEndian.Uint64(data[8:]), Op(binary.LittleEndian.Uint32(data[20:])), size
+	return le.Uint32(data), le.Uint64(data[8:]), Op(le.Uint32(data[20:])), size, true
 }
 
 // Plain is a fast path of [Next] for commands without a key. It reports false for any other

@@ -84,8 +84,8 @@ func (s *State) mark() {
 // newWrites counts the commands in data that may write and have not taken effect yet.
 func (s *State) newWrites(data []byte) (n int) {
 	for len(data) > 0 {
-		session, seq, op, size := command.Head(data)
-		if size == 0 || int(session) >= len(s.Sessions) {
+		session, seq, op, size, ok := command.Head(data)
+		if !ok || int(session) >= len(s.Sessions) {
 			break // Apply reports the error.
 		}
 		if op != command.Get && op != command.Read && !s.has(session, seq) {

@@ -88,8 +88,8 @@ func (g *Group) batch(limit int) (bytes, commands, gets int) {
 		return commands * size, commands, 0
 	}
 	for bytes < len(g.inbound) && commands < g.Batch {
-		session, seq, op, size := command.Head(g.inbound[bytes:]) // admit has checked the size.
-		if op == command.Get {                                    // It is not in the session table.
+		session, seq, op, size, _ := command.Head(g.inbound[bytes:]) // admit has checked the size.
+		if op == command.Get {                                       // It is not in the session table.
 			if commands > 0 && (bytes+size > limit || gets*g.ValueSize >= valuesPerEntry) {
 				break
 			}

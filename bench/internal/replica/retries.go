@@ -70,8 +70,8 @@ func (g *Group) admit(data []byte) []byte {
 	f := g.retries
 	kept, stride := f.admitInOrder(data)
 	for at := kept; at < len(data); {
-		session, seq, op, size := command.Head(data[at:])
-		if size == 0 {
+		session, seq, op, size, ok := command.Head(data[at:])
+		if !ok {
 			panic(g.malformed())
 		}
 		if op == command.Get || size != stride {
@@ -90,31 +90,24 @@ func (g *Group) admit(data []byte) []byte {
 }
 
 // admitInOrder is the fast path of [Group.admit]. It records the commands at the start of data that are
-// Gets or the next of their session. It returns their total size and their [retryFilter.stride].
+// not Gets, have the size of the first one, and are each the next of their session.
 func (f *retryFilter) admitInOrder(data []byte) (bytes, stride int) {
-	_, _, _, stride = command.Head(data)
+	_, _, _, stride, _ = command.Head(data)
 	sessions, epoch, rest := f.sessions, f.epoch, data
 	for {
-		session, seq, op, size := command.Head(rest)
-		if size == 0 || int(session) >= len(sessions) {
+		session, seq, op, size, ok := command.Head(rest)
+		if !ok || op == command.Get || size != stride || int(session) >= len(sessions) {
 			break
-		}
-		if op == command.Get {
-			rest, stride = rest[size:], 0
-			continue
 		}
 		a := &sessions[session]
 		if a.next != seq {
 			break
 		}
-		if size != stride {
-			stride = 0
-		}
 		if a.epoch != epoch {
 			a.epoch, a.bits = epoch, 0
 		}
 		a.next, a.bits = seq+1, a.bits<<1|1
-		rest = rest[size:]
+		rest = rest[stride:]
 	}
 	return len(data) - len(rest), stride
 }

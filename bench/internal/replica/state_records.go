@@ -154,9 +154,15 @@ func word(b []byte, i int) uint64 { return binary.LittleEndian.Uint64(b[8*i:]) }
 func appendWords[W ~uint64](dst []byte, words ...W) []byte {
 	start := len(dst)
 	dst = slices.Grow(dst, 8*len(words))[:start+8*len(words)]
-	b := dst[start:]
+	le, b := binary.LittleEndian, dst[start:]
+	for ; len(words) > 4 && len(b) > 32; words, b = words[4:], b[32:] { // This loop has no bounds checks.
+		le.PutUint64(b, uint64(words[0]))
+		le.PutUint64(b[8:], uint64(words[1]))
+		le.PutUint64(b[16:], uint64(words[2]))
+		le.PutUint64(b[24:], uint64(words[3]))
+	}
 	for i, w := range words {
-		binary.LittleEndian.PutUint64(b[8*i:8*i+8], uint64(w))
+		le.PutUint64(b[8*i:], uint64(w))
 	}
 	return dst
 }
