@@ -135,7 +135,7 @@ func (s *State) applyPlain(data []byte, want bool, answers []byte) (rest, newAns
 }
 
 // applyKeyed is [State.applyPlain] for commands with a key, in a state without values.
-// BenchmarkApplyKeys takes about 80% more CPU time without it.
+// BenchmarkApplyKeys takes about 50% more CPU time without it.
 func (s *State) applyKeyed(data []byte, want bool, answers []byte) (rest, newAnswers []byte) {
 	d := s.Digest
 	for {
