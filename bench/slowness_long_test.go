@@ -1,0 +1,238 @@
+//go:build long
+
+package bench_test
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/internal/client"
+	"github.com/consbench/consbench/bench/internal/recovery"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/watch"
+)
+
+// The tests in this file check the bounds in the section "Slow replicas" of docs/faults.md.
+
+var slownessCases = flag.Int("slowness.cases", 30, "cases per protocol for TestLongSlownessNoFault and TestLongSlownessOneReplica")
+
+// closedFormMultiple is how many times its closed form a latency may be in a run without faults.
+const closedFormMultiple = 3
+
+// slownessCase is a randomly drawn run. Its rate follows from its duration, so that every case has a
+// similar, small number of commands.
+type slownessCase struct{ flowCase }
+
+// eachSlownessCase runs test for each protocol and seed. Two syncs and a round trip take at most the
+// given share of the shortest election timeout.
+func eachSlownessCase(t *testing.T, share float64, test func(*slownessCase)) {
+	for _, p := range protocols {
+		for seed := uint64(1); seed <= uint64(*slownessCases); seed++ {
+			t.Run(fmt.Sprintf("%s/%d", p.Name, seed), func(t *testing.T) {
+				c := &slownessCase{flowCase{T: t, Rand: rand.New(rand.NewPCG(seed, 1)), protocol: p}}
+				c.Config = configFromFlags(t, []string{"rate", "1/s", "warmup", "0s", "leader", "1", "clients", "64"})
+				c.Protocols, c.Config.Seed, c.Nodes = []string{p.Name}, seed, pick(c, 3, 3, 3, 4, 5, 5, 6, 7)
+				c.Size = pick(c, 16, 128, 512, 1<<10, 4<<10, 16<<10)
+				c.drawTimes(share)
+				test(c)
+			})
+		}
+	}
+}
+
+func pick[T any](c *slownessCase, of ...T) T { return oneOf(&c.flowCase, of...) }
+
+// between draws from [lo, hi) so that every order of magnitude is equally likely.
+func (c *slownessCase) between(lo, hi float64) float64 { return lo * math.Pow(hi/lo, c.Float64()) }
+
+// times returns factor times d, in whole microseconds.
+func times(factor float64, d time.Duration) time.Duration {
+	return time.Duration(factor * float64(d)).Truncate(time.Microsecond)
+}
+
+func (c *slownessCase) drawTimes(share float64) {
+	c.ElectionMin = pick[time.Duration](c, 50, 150, 150, 500, 1000) * time.Millisecond
+	c.ElectionMax = 2 * c.ElectionMin
+	c.Heartbeat = times(c.between(0.02, 0.5), c.ElectionMin)
+	oneWay := times(share*pick(c, c.between(0.01, 1), 0.5+c.Float64()/2, 1)/2, c.ElectionMin) // a sync and a delay
+	c.SyncLatency = times(pick(c, 0, 0.99*c.Float64(), 0.99), oneWay)
+	c.Jitter = times(pick(c, 0, 0.2), oneWay-c.SyncLatency)
+	c.Delay = oneWay - c.SyncLatency - c.Jitter
+}
+
+// drawLoad sets an open loop of the given duration, and conflicts if they matter to the protocol.
+func (c *slownessCase) drawLoad(duration time.Duration) {
+	commands := min(c.between(200, 1000), float64(8<<20/c.Size))
+	c.Duration = duration.Round(time.Millisecond)
+	c.Rate = math.Ceil(commands / duration.Seconds())
+	if conflicts := pick(c, 0, 0.02, 0.25, 0.5, 1); c.protocol.PartialOrder != nil && c.Mix == "" {
+		c.Conflicts, c.Keys = &conflicts, 1+c.Clients*c.Inflight
+	}
+}
+
+// load returns the bytes per second that the commands and heartbeats put on the busiest link.
+func (c *slownessCase) load() float64 {
+	const heartbeatBytes = 128
+	return c.Rate/recovery.Capacity(1, c.Size) + heartbeatBytes/c.Heartbeat.Seconds()
+}
+
+// drawBandwidth limits the links so that the load uses up to 80% of them. Arrivals become constant,
+// because the longest queue of Poisson arrivals has no bound.
+func (c *slownessCase) drawBandwidth() {
+	c.Size, c.Arrival = max(c.Size, 512), "constant" // For smaller commands, the capacity depends on the protocol's headers.
+	c.Bandwidth = int64(c.load() / min(0.2+0.8*c.Float64(), recovery.MaxUtilisation))
+	// Sending a command is part of a round trip, which must still fit in the election timeout.
+	transmit := time.Duration(float64(time.Second) / recovery.Capacity(c.Bandwidth, c.Size)).Round(time.Microsecond)
+	c.ElectionMin += 2 * transmit
+	c.ElectionMax = 2 * c.ElectionMin
+}
+
+// cluster returns the parameters of the closed forms.
+func (c *slownessCase) cluster() recovery.Cluster {
+	capacity := math.Inf(1)
+	if c.Bandwidth > 0 {
+		capacity = recovery.Capacity(c.Bandwidth, c.Size)
+	}
+	return recovery.Cluster{
+		Capacity: capacity, Rate: c.Rate, Delay: smr.Time(c.Delay + c.Jitter), Sync: smr.Time(c.SyncLatency),
+		ElectionMax: smr.Time(c.ElectionMax), RoundTrips: c.protocol.EntryCost().RoundTrips,
+		Owners: c.protocol.OwnedSlots || c.protocol.PartialOrder != nil,
+	}
+}
+
+// closedForm returns the longest latency that the protocol itself causes in a run without faults.
+func (c *slownessCase) closedForm() time.Duration {
+	form := time.Duration(c.cluster().SteadyLatency())
+	if c.Conflicts != nil && *c.Conflicts > 0 {
+		form *= 2 // A command takes the slow path, and then waits for a dependency that does too.
+	}
+	return form
+}
+
+// detection returns the time that the cluster may take to stop waiting for a slow replica.
+func (c *slownessCase) detection() time.Duration { return time.Duration(c.cluster().Election()) }
+
+// never is the latency of a command that was not answered.
+const never = time.Duration(math.MaxInt64)
+
+// latenciesAfter runs cfg and returns the sorted latencies of the commands that were due at least
+// from after the start of the measured period.
+func latenciesAfter(t *testing.T, cfg bench.Config, from time.Duration) []time.Duration {
+	t.Helper()
+	type id struct {
+		worker  int
+		session uint32
+		seq     uint64
+		get     bool
+	}
+	var all []time.Duration
+	start, due := smr.Time(math.MaxInt64), make(map[id]smr.Time)
+	cfg.Watch = func(e *watch.Event) {
+		if e.Kind == watch.Measured {
+			start = e.At + smr.Time(from)
+		}
+	}
+	runReplayable(client.WithTrace(context.Background(), func(e client.Event) {
+		key := id{e.Worker, e.Session, e.Seq, e.Get}
+		if at, open := due[key]; e.Kind == client.Answered && open {
+			all = append(all, time.Duration(e.At-at))
+			delete(due, key)
+		} else if e.Kind == client.Assigned && e.At >= start {
+			due[key] = e.At
+		}
+	}), t, cfg)
+	all = append(all, slices.Repeat([]time.Duration{never}, len(due))...)
+	if len(all) < 50 {
+		t.Fatalf("only %d commands were due after %v", len(all), from)
+	}
+	slices.Sort(all)
+	return all
+}
+
+func p99(sorted []time.Duration) time.Duration { return sorted[(len(sorted)*99+99)/100-1] }
+
+// TestLongSlownessNoFault checks that uniformly slow disks and links cause no collapse.
+func TestLongSlownessNoFault(t *testing.T) {
+	eachSlownessCase(t, 0.98, func(c *slownessCase) {
+		c.drawLoad(10 * c.ElectionMin)
+		if c.IntN(2) == 0 {
+			c.drawBandwidth()
+		}
+		form := c.closedForm()
+		if got := slices.Max(latenciesAfter(c.T, c.Config, 0)); got > closedFormMultiple*form {
+			c.Errorf("the maximum latency is %v, which is %.1f times the closed form of %v; the limit is %d times",
+				got, float64(got)/float64(form), form, closedFormMultiple)
+		}
+	})
+}
+
+// TestLongSlownessOneReplica checks that a slow replica does no more harm than a crashed one.
+func TestLongSlownessOneReplica(t *testing.T) {
+	eachSlownessCase(t, 0.5, func(c *slownessCase) {
+		kind := pick(c, slowLink, slowLink, longDelay, slowDisk, stalledDisk, slowCPU, catchingUp)
+		if kind == catchingUp {
+			c.Mix, c.ReadRatio, c.Size, c.Retain = "ycsb-a", 0.5, 1<<10, 16<<10
+		}
+		c.drawLoad(8 * c.detection())
+		if c.IntN(2) == 0 || kind == catchingUp {
+			c.drawBandwidth()
+		}
+		victim, at, detection := fmt.Sprint("node ", 2+c.IntN(c.Nodes-1)), c.ElectionMin, c.detection()
+		slowdown, slowFrom := c.drawSlowness(kind, victim, at)
+
+		c.Faults = []string{fmt.Sprintf("crash %s at %v", victim, at)}
+		dead := p99(latenciesAfter(c.T, c.Config, slowFrom+detection))
+		c.Faults = []string{slowdown}
+		slow := p99(latenciesAfter(c.T, c.Config, slowFrom+detection))
+		if dead == never {
+			c.Error("more than 1% of the commands were not answered with the replica crashed")
+		} else if limit := 2*dead + detection; slow > limit {
+			c.Errorf("with %q, p99 after %v is %v; the limit is %v: twice the %v with that replica crashed, plus the detection time of %v",
+				slowdown, slowFrom+detection, slow, limit, dead, detection)
+		}
+	})
+}
+
+// slowness is a way in which a replica can be slow.
+type slowness int
+
+const (
+	slowLink slowness = iota
+	longDelay
+	slowDisk
+	stalledDisk
+	slowCPU
+	catchingUp
+)
+
+// drawSlowness returns a fault, from mild to extreme, and the time from which victim is slow.
+func (c *slownessCase) drawSlowness(kind slowness, victim string, at time.Duration) (text string, from time.Duration) {
+	extra := times(c.between(0.02, 20), c.ElectionMin)
+	switch kind {
+	case slowLink:
+		text = fmt.Sprintf("slow %.0fB/s", math.Ceil(c.load()*c.between(0.005, 1.2)))
+	case longDelay:
+		text = fmt.Sprintf("delay %v", extra)
+	case slowDisk:
+		text = fmt.Sprintf("disk slow %v", extra)
+	case stalledDisk:
+		text = "disk stall"
+	case slowCPU:
+		const commandSeconds = 15e-6 // about what a follower spends on a command in this model
+		c.Cost = "epyc"
+		text = fmt.Sprintf("cpu slow %.0fx", min(max(2, c.between(0.1, 30)/(c.Rate*commandSeconds)), fault.MaxFactor))
+	case catchingUp: // Sending the snapshot takes between half a detection time and eight.
+		down := c.detection()
+		c.Keys = int(c.between(0.5, 8) * down.Seconds() * recovery.Capacity(c.Bandwidth, c.Size))
+		return fmt.Sprintf("crash %s at %v for %v", victim, at, down), at + down
+	}
+	return fmt.Sprintf("%s %s at %v", text, victim, at), at
+}
