@@ -38,7 +38,7 @@ func eachSlownessCase(t *testing.T, share float64, test func(*slownessCase)) {
 		for seed := uint64(1); seed <= uint64(*slownessCases); seed++ {
 			t.Run(fmt.Sprintf("%s/%d", p.Name, seed), func(t *testing.T) {
 				c := &slownessCase{flowCase{T: t, Rand: rand.New(rand.NewPCG(seed, 1)), protocol: p}}
-				c.Config = configFromFlags(t, []string{"rate", "1/s", "warmup", "0s", "leader", "1", "clients", "64"})
+				c.Config = configFromFlags(t, []string{"rate", "1/s", "warmup", "0s", "leader", "1"})
 				c.Protocols, c.Config.Seed, c.Nodes = []string{p.Name}, seed, pick(c, 3, 3, 3, 4, 5, 5, 6, 7)
 				c.Size = pick(c, 16, 128, 512, 1<<10, 4<<10, 16<<10)
 				c.drawTimes(share)
@@ -74,7 +74,7 @@ func (c *slownessCase) drawLoad(duration time.Duration) {
 	c.Duration = duration.Round(time.Millisecond)
 	c.Rate = math.Ceil(commands / duration.Seconds())
 	if conflicts := pick(c, 0, 0.02, 0.25, 0.5, 1); c.protocol.PartialOrder != nil && c.Mix == "" {
-		c.Conflicts, c.Keys = &conflicts, 1+c.Clients*c.Inflight
+		c.Conflicts, c.Keys = &conflicts, configFromFlags(c.T, []string{"rate", fmt.Sprint(c.Rate, "/s"), "conflicts", "1%"}).Keys
 	}
 }
 
