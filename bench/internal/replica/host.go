@@ -70,18 +70,31 @@ func (h *Host) Turn(now smr.Time) (wake smr.Time) {
 // goes, or its peers' send windows close and it never catches up.
 const mailPerTurn = 512 << 10
 
-// receive passes inbound messages to the group, and reports whether more may be queued.
+// mailPerClockRead is how many inbound messages are processed between two readings of the clock.
+// An iteration with fewer messages does not read it.
+const mailPerClockRead = 4
+
+// receive passes inbound messages to the group, and reports whether more may be queued. It stops
+// after about half a heartbeat interval. Replies are sent only at the end of an iteration, so a
+// replica with a slow CPU and a backlog would otherwise be silent for so long that it seems dead.
 func (h *Host) receive() (more bool) {
 	port := h.devices.Port
 	port.PeerChanges(h.peerChanged)
 	port.Poll(h.now)
-	for bytes := 0; bytes < mailPerTurn; {
+	until := smr.Never
+	for n, bytes := 1, 0; bytes < mailPerTurn; n++ {
 		m, ok := port.Next()
 		if !ok {
 			return false
 		}
 		bytes += m.Size()
 		h.Group.deliver(&m)
+		if n%mailPerClockRead == 0 {
+			now := h.Group.Clock()
+			if until = min(until, now+h.Group.Core.Heartbeat/2); now > until {
+				break
+			}
+		}
 	}
 	return true
 }
