@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/internal/client"
+	"github.com/consbench/consbench/bench/internal/collect"
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/smr"
@@ -200,14 +201,14 @@ func (c plan) distances() func(worker int, node smr.NodeID) netsim.Dist {
 	}
 }
 
-// whyUnstable returns a suffix for an error message if round trips or syncs are too long for a
-// leader to stay elected (Raft paper, section 5.6), and "" otherwise.
-func (c plan) whyUnstable() string {
+// whyUnstable returns a suffix for an error message if round trips or syncs are too long for the
+// election timeout (Raft paper, section 5.6), and "" otherwise.
+func (c plan) whyUnstable(p *smr.Protocol) string {
 	if trip := c.Trip(); trip >= c.ElectionMin {
 		return fmt.Sprintf("; a round trip of %v is at least as long as the minimum election timeout: raise --election-timeout from %v-%v", trip, c.ElectionMin, c.ElectionMax)
 	}
-	if took := 2*c.SyncLatency + c.Trip(); took >= c.ElectionMin {
-		return fmt.Sprintf("; an election takes two syncs and a round trip, %v here, which is at least as long as the minimum election timeout: raise --election-timeout from %v-%v", took, c.ElectionMin, c.ElectionMax)
+	if cause := collect.ShortTimeout(c.Config, p, c.SyncLatency); cause != "" {
+		return "; " + cause
 	}
 	return ""
 }

@@ -37,7 +37,7 @@ func (r *runner) stalled(phase result.Stall, text string) error {
 // noLeader describes a first election that did not finish.
 func (r *runner) noLeader(waited smr.Time) error {
 	return r.stalled(result.StalledInElection, fmt.Sprintf("the cluster made no progress: no leader was elected within %v of its start%s",
-		time.Duration(waited).Round(time.Second), r.cfg.whyUnstable()))
+		time.Duration(waited).Round(time.Second), r.cfg.whyUnstable(&r.protocol)))
 }
 
 // clusterProgress is the highest term and the highest applied index of any replica.
@@ -62,16 +62,18 @@ func (r *runner) unsettled(first, unloaded clusterProgress) error {
 	}
 	text := fmt.Sprintf(what, time.Duration(settleLimit), cluster.Describe(replicas))
 	lostLeader := r.protocol.Routing().HasLeader() && (now.term > first.term || r.leader() == smr.None)
+	unstable := r.cfg.whyUnstable(&r.protocol)
 	switch cause, rejection := collect.LongCommand(r.cfg.Config), r.rejection(); {
 	case lostLeader && cause != "":
 		text += "; it could not keep a leader, because " + cause
 	case r.clients.Open() == 0:
 	case rejection != nil:
 		text += "; the warm-up commands fail at every endpoint, and the last error was: " + rejection.Error()
+	case unstable != "": // The load is not the likely cause.
 	case r.cfg.Rate > 0:
 		text += "; warm-up commands are still waiting: if --rate exceeds the cluster's capacity, lower --rate or --warmup"
 	case now.applied > unloaded.applied:
 		text += "; warm-up commands are still waiting: lower --clients, or skip the warm-up with --warmup 0s"
 	}
-	return r.stalled(result.StalledInWarmup, text+r.cfg.whyUnstable())
+	return r.stalled(result.StalledInWarmup, text+unstable)
 }

@@ -53,12 +53,24 @@ func rounded(t smr.Time) time.Duration {
 	return time.Duration(t).Round(scale)
 }
 
-// electionTime returns how long a successful election takes: the candidate's sync, its voters' sync
-// and a round trip. It returns 0 if syncs were not measured.
-func (r *Run) electionTime() smr.Time {
-	if r.Outcome.Recorded == nil {
-		return 0
+// ShortTimeout explains that the election timeout of c is too short for syncs that take the given
+// time, and names a timeout that is long enough. It returns "" if c already has one.
+func ShortTimeout(c *config.Config, p *smr.Protocol, sync time.Duration) string {
+	took := 2*sync + c.Trip()
+	if took < c.ElectionMin {
+		return ""
 	}
+	step, effect := "an election takes", "the cluster may fail to elect a new leader"
+	if !p.Routing().HasLeader() {
+		step, effect = "a command can take", "replicas and clients may give up on commands that are only slow"
+	}
+	enough := rounded(smr.Time(2 * took))
+	return fmt.Sprintf("%s two syncs and a round trip, %v here, which is at least as long as the minimum election timeout: %s; raise --election-timeout from %v-%v to %v-%v",
+		step, rounded(smr.Time(took)), effect, c.ElectionMin, c.ElectionMax, enough, 2*enough)
+}
+
+// syncTime returns the median time of a sync, plus the longest delay that a fault added.
+func (r *Run) syncTime() time.Duration {
 	sync, _ := r.Outcome.Recorded.Histograms[measure.SyncTime].Quantile(.5)
 	slower := smr.Time(0)
 	for _, f := range r.Faults {
@@ -66,7 +78,7 @@ func (r *Run) electionTime() smr.Time {
 			slower = max(slower, f.Action.Fault.Amount.Max)
 		}
 	}
-	return 2*(sync+slower) + smr.Time(r.Config.Trip())
+	return time.Duration(sync + slower)
 }
 
 // warn adds to run the warnings that a reader of the figures needs. They do not make a run incorrect.
@@ -86,9 +98,8 @@ func (r *Run) warn(run *result.Run, l *client.Ledger) {
 	if !r.Config.Durable() {
 		warn(result.WarnNotDurable, "NOT DURABLE: with --fsync off, commands are acknowledged before they reach stable storage")
 	}
-	if took := r.electionTime(); r.Protocol.Routing().HasLeader() && took > smr.Time(r.Config.ElectionMin) {
-		warn(result.WarnTimers, "an election takes two syncs and a round trip, %v here, which is longer than the minimum election timeout: the cluster may fail to elect a new leader; raise --election-timeout from %v-%v",
-			rounded(took), r.Config.ElectionMin, r.Config.ElectionMax)
+	if r.Outcome.Recorded != nil {
+		run.Warn(result.WarnTimers, ShortTimeout(r.Config, r.Protocol, r.syncTime()))
 	}
 	if r.Protocol.Ordering().NeedsKeys() && r.Config.Keys == 0 {
 		run.Warn(result.WarnNoConflicts, result.NoConflictsWarning)
