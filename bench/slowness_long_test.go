@@ -9,10 +9,12 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/internal/recovery"
@@ -32,8 +34,8 @@ const closedFormMultiple = 3
 type slownessCase struct{ flowCase }
 
 // eachSlownessCase runs test for each protocol and seed. Two syncs and a round trip take at most the
-// given share of the shortest election timeout.
-func eachSlownessCase(t *testing.T, share float64, test func(*slownessCase)) {
+// given share of the shortest election timeout, which is at most longest.
+func eachSlownessCase(t *testing.T, share float64, longest time.Duration, test func(*slownessCase)) {
 	for _, p := range protocols {
 		for seed := uint64(1); seed <= uint64(*slownessCases); seed++ {
 			t.Run(fmt.Sprintf("%s/%d", p.Name, seed), func(t *testing.T) {
@@ -41,7 +43,7 @@ func eachSlownessCase(t *testing.T, share float64, test func(*slownessCase)) {
 				c.Config = configFromFlags(t, []string{"rate", "1/s", "warmup", "0s", "leader", "1"})
 				c.Protocols, c.Config.Seed, c.Nodes = []string{p.Name}, seed, pick(c, 3, 3, 3, 4, 5, 5, 6, 7)
 				c.Size = pick(c, 16, 128, 512, 1<<10, 4<<10, 16<<10)
-				c.drawTimes(share)
+				c.drawTimes(share, longest)
 				test(c)
 			})
 		}
@@ -58,8 +60,8 @@ func times(factor float64, d time.Duration) time.Duration {
 	return time.Duration(factor * float64(d)).Truncate(time.Microsecond)
 }
 
-func (c *slownessCase) drawTimes(share float64) {
-	c.ElectionMin = pick[time.Duration](c, 50, 150, 150, 500, 1000) * time.Millisecond
+func (c *slownessCase) drawTimes(share float64, longest time.Duration) {
+	c.ElectionMin = min(pick[time.Duration](c, 50, 150, 150, 500, 1000)*time.Millisecond, longest)
 	c.ElectionMax = 2 * c.ElectionMin
 	c.Heartbeat = times(c.between(0.02, 0.5), c.ElectionMin)
 	oneWay := times(share*pick(c, c.between(0.01, 1), 0.5+c.Float64()/2, 1)/2, c.ElectionMin) // a sync and a delay
@@ -161,22 +163,29 @@ func p99(sorted []time.Duration) time.Duration { return sorted[(len(sorted)*99+9
 
 // TestLongSlownessNoFault checks that uniformly slow disks and links cause no collapse.
 func TestLongSlownessNoFault(t *testing.T) {
-	eachSlownessCase(t, 0.98, func(c *slownessCase) {
+	eachSlownessCase(t, 0.98, time.Second, func(c *slownessCase) {
 		c.drawLoad(10 * c.ElectionMin)
 		if c.IntN(2) == 0 {
 			c.drawBandwidth()
 		}
-		form := c.closedForm()
-		if got := slices.Max(latenciesAfter(c.T, c.Config, 0)); got > closedFormMultiple*form {
-			c.Errorf("the maximum latency is %v, which is %.1f times the closed form of %v; the limit is %d times",
-				got, float64(got)/float64(form), form, closedFormMultiple)
-		}
+		c.checkClosedForm()
 	})
+}
+
+// checkClosedForm runs the case and compares its maximum latency with the closed form.
+func (c *slownessCase) checkClosedForm() {
+	form := c.closedForm()
+	if got := slices.Max(latenciesAfter(c.T, c.Config, 0)); got > closedFormMultiple*form {
+		c.Errorf("the maximum latency is %v, which is %.1f times the closed form of %v; the limit is %d times",
+			got, float64(got)/float64(form), form, closedFormMultiple)
+	}
 }
 
 // TestLongSlownessOneReplica checks that a slow replica does no more harm than a crashed one.
 func TestLongSlownessOneReplica(t *testing.T) {
-	eachSlownessCase(t, 0.5, func(c *slownessCase) {
+	// The timeout limits the length of a run. After it, the replica must fetch everything that it
+	// has missed within the time that a cluster gets to settle, or the verdict is UNDECIDED.
+	eachSlownessCase(t, 0.5, 200*time.Millisecond, func(c *slownessCase) {
 		kind := pick(c, slowLink, slowLink, longDelay, slowDisk, stalledDisk, slowCPU, catchingUp)
 		if kind == catchingUp {
 			c.Mix, c.ReadRatio, c.Size, c.Retain = "ycsb-a", 0.5, 1<<10, 16<<10
@@ -185,20 +194,27 @@ func TestLongSlownessOneReplica(t *testing.T) {
 		if c.IntN(2) == 0 || kind == catchingUp {
 			c.drawBandwidth()
 		}
-		victim, at, detection := fmt.Sprint("node ", 2+c.IntN(c.Nodes-1)), c.ElectionMin, c.detection()
-		slowdown, slowFrom := c.drawSlowness(kind, victim, at)
-
-		c.Faults = []string{fmt.Sprintf("crash %s at %v", victim, at)}
-		dead := p99(latenciesAfter(c.T, c.Config, slowFrom+detection))
-		c.Faults = []string{slowdown}
-		slow := p99(latenciesAfter(c.T, c.Config, slowFrom+detection))
-		if dead == never {
-			c.Error("more than 1% of the commands were not answered with the replica crashed")
-		} else if limit := 2*dead + detection; slow > limit {
-			c.Errorf("with %q, p99 after %v is %v; the limit is %v: twice the %v with that replica crashed, plus the detection time of %v",
-				slowdown, slowFrom+detection, slow, limit, dead, detection)
-		}
+		victim := fmt.Sprint("node ", 2+c.IntN(c.Nodes-1))
+		slowdown, from := c.drawSlowness(kind, victim, c.ElectionMin)
+		c.checkNoWorseThanCrash(slowdown, fmt.Sprintf("crash %s at %v", victim, c.ElectionMin), from)
 	})
+}
+
+// checkNoWorseThanCrash runs the case with each of the two faults and compares p99. The replica is slow
+// from the given time. It returns the sorted latencies that it compared.
+func (c *slownessCase) checkNoWorseThanCrash(slowdown, crash string, from time.Duration) (slow, dead []time.Duration) {
+	detection := c.detection()
+	c.Faults = []string{crash}
+	dead = latenciesAfter(c.T, c.Config, from+detection)
+	c.Faults = []string{slowdown}
+	slow = latenciesAfter(c.T, c.Config, from+detection)
+	if p99(dead) == never {
+		c.Error("more than 1% of the commands were not answered with the replica crashed")
+	} else if limit := 2*p99(dead) + detection; p99(slow) > limit {
+		c.Errorf("with %q, p99 after %v is %v; the limit is %v: twice the %v with that replica crashed, plus the detection time of %v",
+			slowdown, from+detection, p99(slow), limit, p99(dead), detection)
+	}
+	return slow, dead
 }
 
 // slowness is a way in which a replica can be slow.
@@ -235,4 +251,66 @@ func (c *slownessCase) drawSlowness(kind slowness, victim string, at time.Durati
 		return fmt.Sprintf("crash %s at %v for %v", victim, at, down), at + down
 	}
 	return fmt.Sprintf("%s %s at %v", text, victim, at), at
+}
+
+// TestLongSlownessExamples repeats runs in which slowness has caused a collapse.
+func TestLongSlownessExamples(t *testing.T) {
+	example := func(name, flags string, test func(*slownessCase)) {
+		t.Run(name, func(t *testing.T) {
+			c := &slownessCase{flowCase{T: t, Config: configFromFlags(t, strings.Fields(flags))}}
+			c.protocol = *config.Find(protocols, c.Protocols[0])
+			test(c)
+		})
+	}
+	example("mencius/slow syncs", "protocol mencius rate 100/s duration 30s size 4KiB sync-latency 300ms election-timeout 1s-2s seed 2",
+		(*slownessCase).checkClosedForm)
+	example("mencius/short heartbeat", "protocol mencius rate 200/s duration 20s sync-latency 20ms heartbeat 5ms size 16KiB seed 1",
+		(*slownessCase).checkClosedForm)
+	example("mencius/snapshot", "protocol mencius rate 200/s duration 14s mix ycsb-a keys 10000 bandwidth 10Mbit/s retain 64KiB", func(c *slownessCase) {
+		slow, dead := c.checkNoWorseThanCrash("crash node 3 at 100ms for 2s", "crash node 3 at 100ms", 2100*time.Millisecond)
+		if slow, dead := slow[len(slow)/2], dead[len(dead)/2]; slow > 2*dead {
+			c.Errorf("the median is %v, want at most twice the %v with that replica crashed", slow, dead)
+		}
+	})
+	example("epaxos/slow link", "protocol epaxos rate 300/s duration 14s conflicts 50%", func(c *slownessCase) {
+		c.checkNoWorseThanCrash("slow 5kB/s node 2 at 1s", "crash node 2 at 1s", time.Second)
+	})
+	example("epaxos/slow syncs", "protocol epaxos rate 50/s duration 30s sync-latency 400ms", func(c *slownessCase) {
+		c.checkClosedForm()
+		if d := runReplayable(context.Background(), c.T, c.Config).Decisions; d.Fast == 0 || d.Slow != 0 {
+			c.Errorf("the decisions are %+v, want all of them on the fast path", d)
+		}
+	})
+	for _, name := range withLeader {
+		example(name+"/slow quorum", "protocol "+name+" leader 1 rate 5k/s duration 4s cost epyc mix ycsb-a read-mode index seed 1", func(c *slownessCase) {
+			c.Faults = []string{"cpu slow 100x node 2 at 500ms", "crash node 3 at 1s"}
+			elected := 0
+			c.Watch = func(e *watch.Event) {
+				if e.Kind == watch.Output && slices.ContainsFunc(e.Ready.Events, func(step smr.Event) bool { return step.Type == smr.Elected }) {
+					elected++
+				}
+			}
+			if runReplayable(context.Background(), c.T, c.Config); elected != 1 {
+				c.Errorf("%d leaders were elected, want only the first", elected)
+			}
+		})
+	}
+}
+
+// TestLongSlownessShortTimeout checks that an election timeout below two syncs and a round trip is
+// reported with the flag to change, whether or not the run can start.
+func TestLongSlownessShortTimeout(t *testing.T) {
+	for _, p := range protocols {
+		for _, sync := range []string{"80ms", "1s", "30s"} {
+			cfg := configFromFlags(t, []string{"protocol", p.Name, "rate", "50/s", "duration", "2s", "sync-latency", sync})
+			file, err := bench.Run(context.Background(), cfg, protocols, nil)
+			said := fmt.Sprint(err)
+			if err == nil {
+				said = strings.Join(file.Runs[0].Warnings, "\n")
+			}
+			if !strings.Contains(said, "raise --election-timeout") || strings.Contains(said, "an election") != p.Routing().HasLeader() {
+				t.Errorf("%s with --sync-latency %s: the run must name --election-timeout, and blame an election only if there is a leader:\n%s", p.Name, sync, said)
+			}
+		}
+	}
 }
