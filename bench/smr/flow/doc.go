@@ -12,7 +12,8 @@
 // A link is not limited until there is evidence of a queue, so flow control has no effect on
 // a network with spare capacity. The evidence is a round-trip time that keeps rising. A
 // single jump does not count, because a pause or a change of route also causes one. Packet
-// loss does not count either.
+// loss does not count either. A peer that delays its echoes until its log is durable must report
+// that delay ([Link.AckedAfter]), as a QUIC receiver does (RFC 9002), because it varies by a whole sync.
 //
 // While there is a queue, the link is busy and the acknowledgements arrive at its capacity.
 // The window is then set to that delivery rate multiplied by the sum of the round-trip time

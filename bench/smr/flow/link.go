@@ -35,6 +35,7 @@ type Link struct {
 	acked   uint64   // the bytes of all messages up to echo, whether they arrived or were lost
 	ackedAt smr.Time // when acked last grew, or when the link last ceased to be idle
 	echoed  smr.Time // see EchoSentAt
+	held    smr.Time // how long the peer delayed the last echo that was measured
 	history history
 
 	delay delay
@@ -89,7 +90,10 @@ func (l *Link) EchoSentAt() smr.Time { return l.echoed }
 
 // RoundTrip returns the latest round-trip time, including any queueing, or 0 if none has
 // been measured.
-func (l *Link) RoundTrip() smr.Time { return l.delay.latest }
+func (l *Link) RoundTrip() smr.Time { return l.delay.latest + l.held }
+
+// Transit returns RoundTrip without the time for which the peer held the echo; see [Link.AckedAfter].
+func (l *Link) Transit() smr.Time { return l.delay.latest }
 
 // Queued returns the part of RoundTrip that is attributed to queues, in either direction.
 func (l *Link) Queued() smr.Time { return l.delay.queued }
@@ -109,7 +113,11 @@ func (l *Link) Send(now smr.Time, size int) (seq uint64) {
 // Acked handles a reply that echoes the message number seq. All messages up to that one have
 // left the network. Acked returns false if the reply is outdated, because a later message was
 // echoed already or because the link has been reset since.
-func (l *Link) Acked(now smr.Time, seq uint64) (current bool) {
+func (l *Link) Acked(now smr.Time, seq uint64) (current bool) { return l.AckedAfter(now, seq, 0) }
+
+// AckedAfter is like [Link.Acked] for a peer that reports how long it held the echo, for example to
+// wait for its disk. That time does not count as a queue, and the window allows for it.
+func (l *Link) AckedAfter(now smr.Time, seq uint64, held smr.Time) (current bool) {
 	if seq <= l.echo || seq > l.seq {
 		return seq == l.echo && seq > l.resetAt
 	}
@@ -119,7 +127,7 @@ func (l *Link) Acked(now smr.Time, seq uint64) (current bool) {
 		bytes := m.end - l.acked
 		l.acked, l.ackedAt, l.echoed = m.end, now, m.sentAt
 		if m.seq == seq {
-			l.measure(now, m, bytes)
+			l.measure(now, m, bytes, held)
 		}
 	}
 	return true
@@ -149,15 +157,19 @@ func (l *Link) SlowStart() {
 
 // measure adjusts the window and the message size after a reply has acknowledged m. bytes is the
 // size of m and of the earlier messages that had no reply of their own.
-func (l *Link) measure(now smr.Time, m *message, bytes uint64) {
+func (l *Link) measure(now smr.Time, m *message, bytes uint64, held smr.Time) {
 	rtt := max(now-m.sentAt, 1)
+	if held >= rtt { // The clocks of the two replicas run at different rates.
+		held = max(rtt-l.delay.latest, 0)
+	}
 	step := l.target / 2
 	if l.window < l.maxWindow {
 		// A limited link carries about one window per round trip. If it is very slow or loses
 		// replies, the time to send these bytes explains a larger increase.
-		step = max(step, 2*l.delay.latest*smr.Time(min(bytes, uint64(l.window)))/smr.Time(l.window))
+		step = max(step, 2*l.RoundTrip()*smr.Time(min(bytes, uint64(l.window)))/smr.Time(l.window))
 	}
-	queued := l.delay.sample(rtt, step)
+	l.held = held
+	queued := l.delay.sample(max(rtt-held, 1), step)
 	wanted := rtt - queued + l.target // the round-trip time at the target delay
 	if queued <= l.target/4 {
 		l.meter = meter{}
@@ -181,7 +193,7 @@ func (l *Link) measure(now smr.Time, m *message, bytes uint64) {
 	if l.chunk < l.maxChunk {
 		// The transmission of m took no longer than the excess over the shortest round trip.
 		// Jitter can hide a part of that time, so one sample at most quadruples the size.
-		excess := max(rtt-l.delay.least, l.chunkTime/4, 1)
+		excess := max(l.delay.latest-l.delay.least, l.chunkTime/4, 1)
 		l.setChunk(max(l.chunk, scale(int64(m.size), l.chunkTime, excess), scale(delivered, l.chunkTime, max(rtt, l.chunkTime/16))))
 	}
 }

@@ -69,6 +69,31 @@ func (p *path) expectBusy(t *testing.T) {
 	}
 }
 
+// An echo that waits for the disk is held for between one sync and two.
+func TestHeldEchoesAreNoQueue(t *testing.T) {
+	const sync, transit = 300 * ms, 2 * ms
+	for _, reported := range []bool{true, false} {
+		l := NewLink(config())
+		l.Acked(transit, l.Send(0, 40))
+		congested := false
+		for i := range smr.Time(20) {
+			sentAt, held := (i+1)*second, sync+i%5*sync/5
+			seq, now := l.Send(sentAt, 4<<10), sentAt+transit+held
+			if !reported {
+				held = 0
+			}
+			l.AckedAfter(now, seq, held)
+			if l.RoundTrip() != now-sentAt || l.Transit() != now-sentAt-held {
+				t.Fatalf("the round trip is %v and the transit %v after an echo that was held for %v", l.RoundTrip(), l.Transit(), held)
+			}
+			congested = congested || l.Congested()
+		}
+		if congested == reported {
+			t.Errorf("congested is %v if reported is %v", congested, reported)
+		}
+	}
+}
+
 func TestOverload(t *testing.T) {
 	for _, bandwidth := range []int{125_000, 1_250_000, 12_500_000} {
 		for _, roundTrip := range []smr.Time{2 * ms, 40 * ms, 250 * ms} {
