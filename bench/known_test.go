@@ -2,18 +2,10 @@ package bench_test
 
 import "testing"
 
-const (
-	snapshotStall = "a replica that waits for a snapshot still counts as active, so the others wait for it"
-)
-
 // knownFailures lists the subtests in which a slow replica still does more harm than it should, with
 // the cause. Remove an entry together with its cause.
 var knownFailures = map[string]string{
-	"TestLongSlowDisksAndLinks/every_sync_outlasts_the_election_timeout/paxos":    "timeouts ignore the sync time, so clients leave a healthy proposer and the proposers then compete",
-	"TestLongSlowDisksAndLinks/a_large_snapshot_travels_over_a_slow_link/mencius": snapshotStall,
-	"TestLongTransferOutlastsRetainedLog/mencius/memory":                          snapshotStall,
-	"TestLongTransferOutlastsRetainedLog/mencius/disk":                            snapshotStall,
-	"TestLongTransferOutlastsRetainedLog/mencius/without_values":                  snapshotStall,
+	"TestLongSlowDisksAndLinks/every_sync_outlasts_the_election_timeout/paxos": "timeouts ignore the sync time, so clients leave a healthy proposer and the proposers then compete",
 }
 
 // failUnlessKnown fails the test if err is not nil. For a known failure, it fails the test if err is nil.

@@ -39,11 +39,9 @@ func checkCaughtUp(t *testing.T, c bench.Config, installs uint64) {
 	if config.Find(protocols, r.Protocol).Nearest { // The clients of replica 3 must first detect its crash.
 		limit = 2 * c.ElectionMax
 	}
-	var err error
 	if longest := time.Duration(*r.Latency.Response.Max); len(r.Elections) > 0 || r.Totals.Installs == 0 || r.Totals.Installs > installs || longest > limit {
-		err = fmt.Errorf("%d elections, %d snapshots installed (want 1 to %d), and a response took %v", len(r.Elections), r.Totals.Installs, installs, longest)
+		t.Errorf("%d elections, %d snapshots installed (want 1 to %d), and a response took %v", len(r.Elections), r.Totals.Installs, installs, longest)
 	}
-	failUnlessKnown(t, err)
 }
 
 // TestGibibyteSnapshot also checks memory. A run without faults shows what a replica normally

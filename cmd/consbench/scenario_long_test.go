@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/builtin"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/config/scenario"
@@ -48,18 +47,13 @@ func TestLongBuiltinScenarios(t *testing.T) {
 			if err := json.Unmarshal(stdout.Bytes(), &file); err != nil {
 				t.Fatalf("consbench run %s: exit %d: %v\n%s", name, status, err, &stderr)
 			}
-			want := 0
 			for _, e := range file.Expectations {
-				// Where every replica owns slots, all commands wait for any replica until it is suspected.
-				waits := config.Find(protocols(), e.Protocol).OwnedSlots && e.Metric == "unavailable"
-				if !e.Met && waits && e.Value != nil && *e.Value <= float64(bench.Defaults().ElectionMin) && !e.AtLeast {
-					want = 99
-				} else if !e.Met {
+				if !e.Met {
 					t.Errorf("%s: %s is not met", e.Protocol, e.Threshold)
 				}
 			}
-			if status != want {
-				t.Fatalf("consbench run %s: exit %d, want %d\n%s", name, status, want, &stderr)
+			if status != 0 {
+				t.Fatalf("consbench run %s: exit %d\n%s", name, status, &stderr)
 			}
 			if file.Scenario != name || len(file.Expectations) == 0 {
 				t.Errorf("scenario %q with %d expectations", file.Scenario, len(file.Expectations))

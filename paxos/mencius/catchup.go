@@ -88,7 +88,7 @@ func (c *replica) sourceOf(q int) int {
 
 // serves reports whether the owner of lane q keeps this replica up to date.
 func (c *replica) serves(q int) bool {
-	return c.connected(q) && c.peers[q].header.flags&flagActive != 0
+	return c.connected(q) && c.prompt.Has(q) && c.peers[q].header.flags&flagActive != 0
 }
 
 // relayFor returns a peer that hears the owner of lane q and can pass on its slots, or nobody.

@@ -1,6 +1,7 @@
 package mencius
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -81,6 +82,52 @@ func TestReplicaFarBehindStaysRevoked(t *testing.T) {
 	c.expectHit(probe.MenciusSnapshotWanted)
 	c.expectAgreement()
 	c.latency(2)
+}
+
+// lag makes replica 2 fall behind for d. It misses all entries, but answers heartbeats at once.
+func (c *cluster) lag(d smr.Time) {
+	c.t.Helper()
+	c.drop = func(_, to int, text string) bool {
+		return to == 2 && (strings.Contains(text, "suggest") || strings.Contains(text, "learn"))
+	}
+	c.latency(0)
+	c.run(d)
+	c.drop = nil
+}
+
+func TestLaggingReplicaStandsBackWithoutFlapping(t *testing.T) {
+	c := timed(t, 3)
+	returns := 0
+	for range 8 {
+		c.lag(600 * ms)
+		c.expect(!c.cores[2].active && c.cores[0].prompt.Has(2), "the replica must stay prompt and refuse clients")
+		if c.run(second); c.cores[2].active {
+			returns++
+		}
+	}
+	c.expect(returns == 1, "the replica returned %d times, want once, after its first probation", returns)
+	c.run(second)
+	c.latency(2)
+}
+
+func TestProbationEndsIfNoOtherReplicaIsActive(t *testing.T) {
+	c := timed(t, 3)
+	for _, r := range c.cores {
+		r.probation = 10 * second
+	}
+	c.isolate(0)
+	c.isolate(1)
+	c.run(second)
+	c.Heal()
+	c.run(second)
+	first := c.cores[0].designatedRevoker
+	c.expect(first != nobody, "no replica is active")
+	c.latency(first)
+	c.Crash(first, 0)
+	c.run(second)
+	next := c.cores[(first+1)%3].designatedRevoker
+	c.expect(next != nobody && next != first, "no replica has taken over")
+	c.latency(next)
 }
 
 func TestCutLinksCauseNoDuel(t *testing.T) {

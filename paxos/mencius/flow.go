@@ -57,7 +57,7 @@ func (c *replica) admits(p *peer, unsent int) bool {
 
 // window returns the limit on the bytes in flight to p.
 func (c *replica) window(p *peer) int {
-	window, rtt, tolerated := p.link.Window(), p.link.RoundTrip(), p.fastest+2*c.cfg.Heartbeat
+	window, rtt, tolerated := p.link.Window(), p.link.Transit(), p.fastest+2*c.cfg.Heartbeat
 	if c.cfg.Bandwidth > 0 || window == c.cfg.Inflight || rtt <= tolerated {
 		return window
 	}

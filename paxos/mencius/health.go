@@ -32,7 +32,19 @@ type health struct {
 	activeAt  smr.Time // when active last became true
 	reviewAt  smr.Time
 	ages      []smr.Time // scratch space
+
+	// The lag behind the active peers is the time that this replica takes to reach their commit index.
+	goal   uint64   // their commit index at ...
+	goalAt smr.Time // ... this time
+	lags   bool     // it has taken too long to reach the current or the previous goal
+
+	probation smr.Time // how long this replica must keep up before it becomes active again
+	unfitAt   smr.Time // when it last failed to keep up
 }
+
+// maxProbation limits health.probation, in maximum election timeouts. A replica that has kept up for
+// twice that long starts again with the shortest probation.
+const maxProbation = 64
 
 // startHealth assumes that all replicas work, so that a new cluster can serve clients at once.
 func (c *replica) startHealth() {
@@ -44,7 +56,7 @@ func (c *replica) startHealth() {
 		p := &c.peers[i]
 		p.heardAt, p.header.flags, p.header.prompt = c.now, flagActive|flagHears, all
 	}
-	c.startedAt, c.overdueT = c.now, c.now
+	c.startedAt, c.overdueT, c.goalAt = c.now, c.now, c.now
 	c.review()
 }
 
@@ -67,13 +79,20 @@ func (c *replica) connected(i int) bool {
 // peer's disk.
 func (c *replica) age(p *peer) smr.Time { return c.now - max(p.link.EchoSentAt(), c.startedAt) }
 
+// tolerance returns how late a replica may be before the others stop waiting for it. The limit is
+// relative, because revoking helps nobody if all links or disks are slow.
+func (c *replica) tolerance() smr.Time {
+	return c.cfg.ElectionMin + c.cfg.Heartbeat + 2*c.quorumAge + 4*c.transmission(c.largest)
+}
+
 // review updates the failure detector. It runs once per heartbeat interval, when a peer may have
 // become silent, and when a peer's view has changed.
 func (c *replica) review() {
 	c.measureQuorum()
 	c.reviewAt, c.slowest = c.now+c.cfg.Heartbeat, 0
 	var prompt, vouched, trusted smr.Set
-	supporters, seen := 1, 1
+	supporters, seen, reached := 1, 1, 1
+	var goal uint64
 	for i := range c.peers {
 		p := &c.peers[i]
 		if i == c.self || !c.hears(p) {
@@ -83,23 +102,30 @@ func (c *replica) review() {
 		if p.seen {
 			seen++
 		}
+		if c.connected(i) {
+			reached++
+		}
 		if p.header.prompt.Has(c.self) && p.header.flags&(flagNonVoter|flagHung) == 0 {
 			supporters++
 		}
-		// The limit is relative, because revoking helps nobody if all links or disks are slow.
-		if c.age(p) > c.cfg.ElectionMax+c.cfg.Heartbeat+2*c.quorumAge+4*c.transmission(c.largest) {
+		if c.age(p) > c.tolerance() {
 			c.reached(probe.MenciusPeerSlow)
 			continue
 		}
 		if prompt.Add(i); p.header.flags&flagActive != 0 {
 			vouched.Add(i)
+			goal = max(goal, p.header.commit)
 		}
 		trusted = trusted.Union(p.header.vouched)
 		c.slowest = max(c.slowest, p.link.RoundTrip())
 	}
 	c.hung = c.diskAge() >= timer.Hung(&c.cfg)
 	c.behind = c.bestCommit() > c.applied+maxOpen
-	active := supporters >= c.quorum && !c.cfg.NonVoter && !c.behind
+	c.measureLag(goal)
+	able := supporters >= c.quorum && !c.cfg.NonVoter && !c.behind
+	rested := c.keepsUp(able && !c.lags && !c.needsSnapshot, reached >= c.quorum)
+	// A slow replica is better than none, so it stands back only while it knows of an active one.
+	active := able && (rested || vouched == smr.Set{})
 	if active && !c.active {
 		c.activeAt = c.now
 	}
@@ -116,10 +142,36 @@ func (c *replica) review() {
 	c.designatedRevoker, c.relayed = nobody, false
 	for i := len(c.peers) - 1; i >= 0; i-- {
 		if trusted.Has(i) {
-			c.designatedRevoker, c.relayed = i, c.relayed || i != c.self && !c.connected(i)
+			c.designatedRevoker, c.relayed = i, c.relayed || i != c.self && !c.serves(i)
 		}
 	}
 	c.adoptRumor()
+}
+
+// measureLag updates lags. goal is the highest commit index of the active peers.
+func (c *replica) measureLag(goal uint64) {
+	late := c.now-c.goalAt > c.tolerance()
+	if c.commit >= min(c.goal, goal) {
+		c.goal, c.goalAt, c.lags = goal, c.now, false
+	}
+	c.lags = c.lags || late && goal > c.commit
+}
+
+// keepsUp reports whether this replica is fit now, and is active or has served its probation. A slow replica
+// often recovers as soon as it has no clients, and each return would stall the others again. The probation
+// therefore grows each time that it drops out although it is connected to a majority.
+func (c *replica) keepsUp(fit, connected bool) bool {
+	if fit {
+		return c.active || c.now-c.unfitAt >= c.probation
+	}
+	if c.now-c.unfitAt > 2*maxProbation*c.cfg.ElectionMax {
+		c.probation = 0
+	}
+	if c.active && connected && c.now-c.unfitAt >= c.probation {
+		c.probation = min(max(4*c.probation, c.cfg.ElectionMax), maxProbation*c.cfg.ElectionMax)
+	}
+	c.unfitAt = c.now
+	return false
 }
 
 // measureQuorum updates quorumAge.

@@ -40,13 +40,13 @@ func (c *replica) useUpTo(s uint64) {
 func (c *replica) raiseTop(s uint64) { c.useUpTo(min(s, c.limit()-maxOpen)) }
 
 // noteTop handles the highest slot in use that peer i reports. As in the paper, a replica skips when it
-// hears from the owner of a later slot. It takes another peer's word at once only if it cannot hear
-// that owner, and otherwise after a delay (see adoptRumor).
+// hears from the owner of a later slot. It takes another peer's word at once only if that owner
+// is not prompt, and otherwise after a delay (see adoptRumor).
 func (c *replica) noteTop(i int, h *header) {
 	if h.top <= c.top {
 		return
 	}
-	if q := c.ownerOf(h.top); q == i || q == c.self || !c.hears(&c.peers[q]) {
+	if q := c.ownerOf(h.top); q == i || q == c.self || !c.prompt.Has(q) {
 		c.raiseTop(h.top)
 	} else {
 		c.rumor = max(c.rumor, h.top)

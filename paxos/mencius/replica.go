@@ -114,11 +114,11 @@ type peer struct {
 	wants   []span   // the slots that it lacks, according to its newest reply
 	counted uint64   // its acknowledgements of our slots up to here are counted
 	echoes  fifo.Queue[echo]
-	echo    uint64 // the number of its newest message whose effects are durable
+	echo    echo // its newest message whose effects are durable
 
 	// Our messages.
 	link    flow.Link
-	fastest smr.Time // the shortest round trip; 0 if none has been measured
+	fastest smr.Time // the shortest transit time; 0 if none has been measured
 	idleAt  smr.Time // when the configured bandwidth has carried all messages so far
 	unsent  uint64   // the first of our slots that it has not been sent
 	backlog uint64   // the commit index when it last came back; sending it the slots up to there is catch-up
@@ -129,8 +129,12 @@ type peer struct {
 	asked   bool     // it is the source of a lane
 }
 
-// echo is the number of a message, and the Ready that must be durable before it is echoed.
-type echo struct{ seq, number uint64 }
+// echo describes a message that this replica has received and must echo.
+type echo struct {
+	seq     uint64
+	number  uint64 // the Ready that must be durable first
+	arrived smr.Time
+}
 
 // newReplica returns an empty replica, or an error if cfg is invalid.
 func newReplica(cfg smr.Config) (smr.Core, error) {

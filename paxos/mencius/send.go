@@ -95,7 +95,7 @@ func (c *replica) sendMessages(rd *smr.Ready) {
 		p := &c.peers[i]
 		c.out.bytes = 0
 		for p.echoes.Len() > 0 && c.durable(p.echoes.Front().number) {
-			p.echo = p.echoes.Pop().seq
+			p.echo = p.echoes.Pop()
 		}
 		if done := max(c.slots.released, p.header.commit); p.unsent <= done {
 			p.unsent = max(p.unsent, min(c.after(c.self, done), c.hidden))
@@ -299,7 +299,7 @@ func (c *replica) needsReply(i int) bool {
 			p.hurry(smr.Replication) // The peer may not hear of this slot from its owner.
 		}
 	}
-	return p.urgent || c.now >= p.probeAt || p.echo != p.told.echo || c.flagsFor(i) != p.told.flags
+	return p.urgent || c.now >= p.probeAt || p.echo.seq != p.told.echo || c.flagsFor(i) != p.told.flags
 }
 
 // flagsFor returns the flags that describe this replica to peer i.
@@ -340,9 +340,9 @@ func (c *replica) build(rd *smr.Ready, i int, kind smr.Kind, role role, spans ..
 		p.probeAt = c.now + c.cfg.Heartbeat
 	}
 	if role&reply != 0 {
-		h.echoLife, h.echo = p.header.life, p.echo
+		h.echoLife, h.echo, h.held = p.header.life, p.echo.seq, c.now-p.echo.arrived
 		was := p.told
-		p.told = told{flags: h.flags, echo: p.echo, acked: l.acked, hidden: c.hidden, kept: c.lastKept, top: c.top, stored: c.stored}
+		p.told = told{flags: h.flags, echo: p.echo.seq, acked: l.acked, hidden: c.hidden, kept: c.lastKept, top: c.top, stored: c.stored}
 		p.urgent, p.kind = false, smr.Heartbeat
 		h.flags |= flagAck.when(l.acked > was.acked) | flagNotice.when(c.lastKept > was.kept)
 	}

@@ -108,7 +108,7 @@ func (c *replica) step(i int, m *message) {
 		return
 	}
 	if restarted || h.seq < p.header.seq {
-		p.header.seq, p.echo, p.told.echo, p.wants = 0, 0, 0, p.wants[:0]
+		p.header.seq, p.echo, p.told.echo, p.wants = 0, echo{}, 0, p.wants[:0]
 		for p.echoes.Len() > 0 {
 			p.echoes.Pop()
 		}
@@ -124,8 +124,8 @@ func (c *replica) step(i int, m *message) {
 		c.reviewAt = c.now
 	}
 	p.header, p.seen, p.heardAt = *h, true, c.now
-	if h.echoLife == c.out.life && p.link.Acked(c.now, h.echo) {
-		if rtt := p.link.RoundTrip(); p.fastest == 0 || rtt < p.fastest {
+	if h.echoLife == c.out.life && p.link.AckedAfter(c.now, h.echo, h.held) {
+		if rtt := p.link.Transit(); p.fastest == 0 || rtt < p.fastest {
 			p.fastest = rtt
 		}
 		p.wants = p.wants[:0]
@@ -168,16 +168,16 @@ func (c *replica) stepSpan(i int, sp *span, m *message) {
 }
 
 // echoLater echoes message seq of a peer as soon as everything that has been logged so far is durable.
-// The peer's window therefore also covers the queue in front of this replica's disk.
+// The peer therefore notices a slow disk, and knows that the reply to an echoed request has been sent.
 func (c *replica) echoLater(p *peer, seq uint64) {
 	number := c.number
 	if c.mustWrite() {
 		number++
 	}
 	if p.echoes.Len() > 0 && p.echoes.Back().number == number {
-		p.echoes.Back().seq = seq
+		*p.echoes.Back() = echo{seq, number, c.now}
 	} else {
-		p.echoes.Push(echo{seq, number})
+		p.echoes.Push(echo{seq, number, c.now})
 	}
 }
 

@@ -63,9 +63,10 @@ type header struct {
 
 	// Flow control. A life is a random number that identifies an incarnation.
 	life     uint32
-	seq      uint64 // the number of the sender's last numbered message, which may be this one
-	echoLife uint32 // the recipient's life, or 0 if this message echoes nothing and lists no wants
-	echo     uint64 // the number of the recipient's last message whose effects are durable
+	seq      uint64   // the number of the sender's last numbered message, which may be this one
+	echoLife uint32   // the recipient's life, or 0 if this message echoes nothing and lists no wants
+	echo     uint64   // the number of the recipient's last message whose effects are durable
+	held     smr.Time // how long ago that message arrived
 
 	// The sender's log.
 	released, commit, top uint64
@@ -120,7 +121,7 @@ func appendHeader(dst []byte, h *header) []byte {
 	dst = append(dst, messageType, byte(h.flags))
 	dst = binary.LittleEndian.AppendUint32(dst, h.life)
 	dst = binary.LittleEndian.AppendUint32(dst, h.echoLife)
-	return codec.AppendNumbers(dst, h.seq, h.echo, h.released, h.commit, h.top, h.sent, h.voided, h.known,
+	return codec.AppendNumbers(dst, h.seq, h.echo, uint64(h.held), h.released, h.commit, h.top, h.sent, h.voided, h.known,
 		h.through, h.accepted, h.prompt[0], h.prompt[1], h.vouched[0], h.vouched[1])
 }
 
@@ -181,7 +182,8 @@ func (m *message) parseHead(b []byte) (rest []byte, err error) {
 	r := reader{codec.NewReader(b[fixedSize:])}
 	m.header = header{
 		flags: flags(b[1]), life: binary.LittleEndian.Uint32(b[2:]), echoLife: binary.LittleEndian.Uint32(b[6:]),
-		seq: r.number(), echo: r.number(), released: r.slot(), commit: r.slot(), top: r.slot(),
+		seq: r.number(), echo: r.number(), held: smr.Time(r.Next(math.MaxInt64)),
+		released: r.slot(), commit: r.slot(), top: r.slot(),
 		sent: r.slot(), voided: r.slot(), known: r.slot(), through: r.slot(), accepted: r.slot(),
 		prompt: smr.Set{r.number(), r.number()}, vouched: smr.Set{r.number(), r.number()},
 	}

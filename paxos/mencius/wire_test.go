@@ -112,7 +112,7 @@ func TestMalformedMessages(t *testing.T) {
 func TestMessagesFit(t *testing.T) {
 	const all = math.MaxUint64
 	h := appendHeader(nil, &header{
-		seq: all, echo: all, released: maxSlot, commit: maxSlot, top: maxSlot, sent: maxSlot, voided: maxSlot, known: maxSlot,
+		seq: all, echo: all, held: math.MaxInt64, released: maxSlot, commit: maxSlot, top: maxSlot, sent: maxSlot, voided: maxSlot, known: maxSlot,
 		through: maxSlot, accepted: maxSlot, prompt: smr.Set{all, all}, vouched: smr.Set{all, all},
 	})
 	sp := span{op: opPromise, lo: maxSlot / 2, hi: maxSlot, ballot: all, other: all}

@@ -5,4 +5,5 @@ workload: {rate: 2k/s, duration: 8s}
 faults:
   - partition majority with leader at 2s for 3s
 expect:
-  - unavailable<=100ms
+  - raft, multipaxos, paxos, epaxos: unavailable<=100ms
+  - mencius: unavailable<=160ms # the minimum election timeout, and then a revocation

@@ -7,4 +7,5 @@ faults:
 expect:
   - raft, multipaxos: p99<=3ms
   - paxos: p99<=5ms # both phases: two round trips
-  - unavailable<=50ms
+  - raft, multipaxos, paxos, epaxos: unavailable<=50ms
+  - mencius: unavailable<=105ms # every command waits for a round trip to the slow replica
