@@ -101,7 +101,7 @@ func (w *Worker) done(now smr.Time, from uint16, of uint32, seq, result uint64, 
 			g.nearest != nil && r.last.Start != o.intended {
 			w.beginStreak(now, from, g, o)
 			if g.nearest != nil {
-				w.tryNearer(now, g, of, seq, o)
+				w.tryOthers(now, g, of, seq, o)
 			}
 		}
 		w.streak.add(o.intended)
@@ -218,7 +218,7 @@ func (w *Worker) refusedBy(now smr.Time, g *group, from, leader uint16) {
 	if to == from || !w.members.has(to) || g.redirects > 2*len(w.Replicas) {
 		to = 0 // The replicas disagree, so wait for an announcement or a timeout.
 	}
-	g.to, g.tried, g.heard, g.silent = to, from, now, false
+	g.to, g.tried, g.heard, g.silent, g.rival = to, from, now, false, rival{}
 }
 
 // groupOf returns the group of the command in slot n.

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"slices"
 	"testing"
 
@@ -13,7 +14,8 @@ import (
 // queueReplica models a replica of a leaderless cluster as a queue.
 type queueReplica struct {
 	queue   []command.Command
-	perStep int // the commands that it answers in each step
+	perStep int      // the commands that it answers in each step
+	every   smr.Time // if not 0, it answers only once in this many steps
 	down    bool
 	stalled bool
 	refuses bool
@@ -29,7 +31,9 @@ type nearBed struct {
 const nearStep = 10
 
 func newNearBed(t *testing.T, o Options, distances ...smr.Time) *nearBed {
-	o.Routing = smr.ToNearest
+	if !o.Spread {
+		o.Routing = smr.ToNearest
+	}
 	b := &nearBed{bed: newBed(t, o)}
 	for i, d := range distances {
 		b.Replicas[i].Distance = d
@@ -56,7 +60,7 @@ func (b *nearBed) run(d smr.Time) (received [3]int) {
 			case r.refuses && len(r.queue) > 0:
 				r.queue = nil
 				b.say(command.Answer{Status: command.NotLeader, From: from})
-			case !r.stalled:
+			case !r.stalled && b.now/nearStep%max(r.every, 1) == 0:
 				answered := 0
 				r.queue = slices.DeleteFunc(r.queue, func(c command.Command) bool {
 					if answered == r.perStep || r.holds != nil && r.holds(c) {
@@ -154,7 +158,7 @@ func TestOvertakenCommandsWait(t *testing.T) {
 }
 
 // TestLostNoticesUnderOverload checks that a replica whose queue takes five timeouts to drain gets only
-// its lost commands again.
+// its lost commands again. The other replicas get only trials.
 func TestLostNoticesUnderOverload(t *testing.T) {
 	b := newNearBed(t, Options{Sessions: 200}, 0, 5, 9)
 	r := &b.replicas[0]
@@ -166,7 +170,7 @@ func TestLostNoticesUnderOverload(t *testing.T) {
 		b.run(b.RetryAfter / 4)
 	}
 	b.Control.Stop(b.now)
-	if got := b.run(20 * b.RetryAfter); b.ledger.Retried != 10 || got[1]+got[2] > 1 || b.open > 0 {
+	if got := b.run(20 * b.RetryAfter); b.ledger.Retried != 10 || got[1]+got[2] > 4 || b.open > 0 {
 		t.Errorf("%d retries for 10 lost commands, %d are still open, and the replicas received %v", b.ledger.Retried, b.open, got)
 	}
 }
@@ -193,5 +197,52 @@ func TestAFullReplicaBlocksOnlyItsOwnClients(t *testing.T) {
 	b.run(b.RetryAfter)
 	if got := b.run(10 * nearStep); got[2] < 10*6 {
 		t.Errorf("the replicas received %v commands, so the clients of replica 1 did not fail over", got)
+	}
+}
+
+// TestClientsLeaveASlowReplica slows down a replica that keeps answering. Its clients learn that the others
+// are faster from the other clients of their worker, or else from trials.
+func TestClientsLeaveASlowReplica(t *testing.T) {
+	reads := workload.Mix{Reads: 1, Keys: workload.Uniform}
+	for name, c := range map[string]struct {
+		Options
+		distances []smr.Time
+	}{
+		"equally near":   {Options{Sessions: 30}, nil},
+		"nearest":        {Options{Sessions: 10}, []smr.Time{0, 5, 9}},
+		"all propose":    {Options{Sessions: 30, Routing: smr.ToAny, Spread: true}, nil},
+		"follower reads": {Options{Sessions: 30, Keys: 5, Mix: reads, ReadMode: smr.ReadFollower}, nil},
+		"stale reads":    {Options{Sessions: 10, Keys: 5, Mix: reads, ReadMode: smr.ReadStale}, []smr.Time{0, 5, 9}},
+	} {
+		b := newNearBed(t, c.Options, c.distances...)
+		b.run(b.RetryAfter)
+		b.replicas[0].perStep, b.replicas[0].every = 1, 9
+		// Without clients, the replica answers a trial in time, so they return a few times.
+		g, stayed := &b.groups[len(b.groups)-cmp.Or(3-len(c.distances), 1)], 0
+		for range 60 {
+			if b.run(b.RetryAfter); g.to == 1 {
+				stayed++
+			}
+		}
+		if stayed > 20 {
+			t.Errorf("%s: the clients used the slow replica for %d of 60 timeouts", name, stayed)
+		}
+		b.replicas[0].perStep, b.replicas[0].every = 1000, 0
+		b.run(40 * b.RetryAfter)
+		if got := b.run(10 * nearStep); !c.Spread && got[0] != 10*10 {
+			t.Errorf("%s: after the repair, the replicas received %v commands", name, got)
+		}
+	}
+}
+
+func TestOverloadMovesNobody(t *testing.T) {
+	for _, distances := range [][]smr.Time{nil, {0, 5, 9}} {
+		b := newNearBed(t, Options{Sessions: 600}, distances...)
+		for i := range b.replicas {
+			b.replicas[i].perStep = 1 + i
+		}
+		if b.run(50 * b.RetryAfter); b.ledger.Retried > 0 || b.groups[0].to != 1 {
+			t.Errorf("distances %v: %d retries, and the clients of replica 1 use replica %d", distances, b.ledger.Retried, b.groups[0].to)
+		}
 	}
 }

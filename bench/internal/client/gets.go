@@ -168,7 +168,7 @@ func (w *Worker) value(now smr.Time, a *command.Answer, value []byte) bool {
 	g.open--
 	w.shareWindow(i)
 	if g.nearest != nil {
-		w.tryNearer(now, g, a.Session, a.Seq, o)
+		w.tryOthers(now, g, a.Session, a.Seq, o)
 	}
 	return true
 }

@@ -16,6 +16,19 @@ type progress struct {
 	heard  smr.Time // when its last response arrived
 	newest smr.Time // the latest send time of the commands that it has acknowledged
 	lost   smr.Time // it may have lost the commands that were sent before this time
+	latest timing   // of the command that was sent at newest, or of a later trial
+}
+
+// timing says when a command was sent to a replica, and when the response arrived.
+type timing struct{ sent, answered smr.Time }
+
+func (t timing) duration() smr.Time { return t.answered - t.sent }
+
+// rival is a replica that has answered a later command than the one that a group's own replica has reached.
+type rival struct {
+	replica  uint16   // 0 if there is none
+	sent     smr.Time // when that command was sent
+	deadline smr.Time // the group's own replica is too slow if it still answers earlier commands at this time
 }
 
 // retries is the evidence on which retries are based. Gets that bypass the log have their own.
@@ -39,8 +52,8 @@ func (w *Worker) acknowledged(now smr.Time, g *group, by uint16, o *slot) {
 	if by == o.to && now > p.heard {
 		r.interval += (now - max(p.heard, o.last) - r.interval) / 8
 	}
-	if by == o.to && !o.repeated {
-		p.newest = max(p.newest, o.last)
+	if by == o.to && !o.repeated && o.last >= p.newest {
+		p.newest, p.latest = o.last, timing{o.last, now}
 	}
 	p.heard = now
 	switch {
@@ -54,11 +67,11 @@ func (w *Worker) acknowledged(now smr.Time, g *group, by uint16, o *slot) {
 	}
 }
 
-// sampleResponse updates the mean response time. A response from another replica answers a probe, or an
-// attempt at a replica that the command has left, and o.last is not when that was sent. Counting the
-// whole wait for a lost attempt would lengthen the timeouts, and with them the next wait.
+// sampleResponse updates the mean response time of the group's current replica. If the command waits for
+// another one, the response answers a probe or an earlier attempt, and o.last is not when that was sent.
+// Counting the whole wait for a lost attempt would lengthen the timeouts, and with them the next wait.
 func (g *group) sampleResponse(now smr.Time, from uint16, o *slot) {
-	if from == o.to {
+	if from == o.to && from == g.to {
 		g.meanResponse += (now - o.last - g.meanResponse) / 8
 	}
 }
@@ -68,15 +81,56 @@ func (w *Worker) scan(now smr.Time) {
 	w.scanAt = now + w.RetryAfter/4
 	for i := range w.groups {
 		w.watchReplica(now, &w.groups[i])
+		w.groups[i].reached = smr.Never
 	}
 	w.again(func(n int, o *slot) bool {
 		g := w.groupOf(n)
+		if o.to == g.to && o.last >= g.retries.replicas[o.to].newest {
+			g.reached = min(g.reached, o.last)
+		}
 		if !w.overdue(now, g, o) {
 			return false
 		}
 		o.doublings, o.repeated = min(o.doublings+1, maxDoublings), o.to == g.to
 		return true
 	})
+	for i := range w.groups {
+		if g := &w.groups[i]; w.hasChoice(g) {
+			w.watchSpeed(now, g)
+		}
+	}
+}
+
+// watchSpeed moves a group away from a replica that answers, but far more slowly than another one. It
+// compares commands that were in flight together, so a stall or an overload of all replicas moves nobody.
+func (w *Worker) watchSpeed(now smr.Time, g *group) {
+	own := g.retries.replicas[g.to].latest
+	switch r := g.rival; {
+	case r.replica != 0 && own.sent < r.sent && own.answered >= r.deadline && w.members.has(r.replica):
+		g.meanResponse = g.retries.replicas[r.replica].latest.duration()
+		w.failOver(now, g, r.replica)
+	case r.replica == 0 || g.reached > r.sent:
+		g.rival = w.fastestRival(now, g)
+	}
+}
+
+// slowFactor is how many times longer than a rival a replica may take, in addition to half of RetryAfter.
+const slowFactor = 4
+
+// fastestRival returns the best rival of a group's replica. One that takes RetryAfter is itself overloaded.
+func (w *Worker) fastestRival(now smr.Time, g *group) (best rival) {
+	factor, fastest := slowFactor, w.RetryAfter
+	if !w.loadsAllVoters(g) {
+		// An idle rival is faster than any busy replica, so it must win even with one command at a time.
+		factor = max(factor, g.open)
+	}
+	for i := range g.retries.replicas {
+		if t := g.retries.replicas[i].latest; i != int(g.to) && t.sent >= g.reached && t.answered > 0 && t.duration() < fastest {
+			fastest = t.duration()
+			best = rival{uint16(i), t.sent, now + w.RetryAfter/2 + smr.Time(factor)*fastest}
+		}
+	}
+	return best
 }
 
 // watchReplica detects the failure of a group's replica. Silence does not prove a failure, because a

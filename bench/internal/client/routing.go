@@ -13,10 +13,15 @@ import (
 type nearest struct {
 	order []uint16 // all replicas that serve them, starting with the preferred one
 
-	// While the group uses another replica, it repeats an answered request on the nearer ones to find
-	// out whether they are back. No client waits for these trials.
+	// The group repeats an answered request on other replicas to find out whether the nearer ones are
+	// back, or whether any is faster than its own. No client waits for these trials.
 	triedAt smr.Time
 	trial   trial // the latest one
+
+	// A replica may be fast only while it has no clients, so a return that does not last delays the next one.
+	returnedAt smr.Time // when the group last returned; 0 once it has left again
+	stayAway   smr.Time // the length of that delay
+	returnFrom smr.Time // its end
 }
 
 // trial identifies a request. Gets are numbered separately from other commands.
@@ -128,52 +133,87 @@ func preferences(replicas []Target, readers smr.Set) (orders [][]uint16) {
 	return orders
 }
 
-// trialTime returns how long a trial may take. A command that passes through the log also waits for
-// the load on the other replicas.
-func (w *Worker) trialTime(g *group) smr.Time {
+// hasChoice reports whether a group may leave a replica for being slow. A leader has no substitute, and
+// neither has a single proposer, with which a second one would compete.
+func (w *Worker) hasChoice(g *group) bool {
 	if g.gets {
-		return w.RetryAfter
+		return g.nearest != nil && !w.Sticky
 	}
-	return max(w.RetryAfter, 2*g.meanResponse)
+	return w.UsesAllReplicas()
 }
 
-// tryNearer repeats the answered request in o on every replica that is nearer than the group's
-// current one. It does so at most once per [Worker.trialTime].
-func (w *Worker) tryNearer(now smr.Time, g *group, session uint32, seq uint64, o *slot) {
-	n := g.nearest
-	if g.to == n.order[0] || now < n.triedAt+w.trialTime(g) {
+// loadsAllVoters reports whether all workers together have a group like g for each voter.
+func (w *Worker) loadsAllVoters(g *group) bool {
+	groups := 0
+	for i := range w.groups {
+		if w.groups[i].gets == g.gets {
+			groups += w.Workers
+		}
+	}
+	return groups >= w.members.Voters.Len()
+}
+
+// tryOthers repeats the answered request in o on every replica that is nearer than the group's current
+// one. If that one is slow, it also tries the other replicas about which nothing recent is known.
+func (w *Worker) tryOthers(now smr.Time, g *group, session uint32, seq uint64, o *slot) {
+	n, slow := g.nearest, g.meanResponse > w.RetryAfter/2
+	if g.to == n.order[0] && !slow || now < n.triedAt+max(w.RetryAfter, 2*g.meanResponse) {
 		return
 	}
+	current := slices.Index(n.order, g.to)
+	if current > 0 && n.returnedAt != 0 {
+		if n.stayAway = max(2*n.stayAway, lastingReturn*w.RetryAfter); now-n.returnedAt > lastingReturn*w.RetryAfter {
+			n.stayAway = 0
+		}
+		n.returnedAt, n.returnFrom = 0, now+n.stayAway
+	}
 	n.triedAt, n.trial = now, trial{command.ID(session, seq), o.op == command.Get}
-	for _, replica := range n.order[:max(slices.Index(n.order, g.to), 0)] {
-		w.putCopy(replica, session, seq, o)
+	for i, replica := range n.order {
+		unknown := now-g.retries.replicas[replica].heard >= w.RetryAfter
+		if i < current && now >= n.returnFrom || i != current && slow && unknown && w.hasChoice(g) {
+			w.putCopy(replica, session, seq, o)
+		}
 	}
 }
 
-// repeatedAnswer processes a response to a request that is no longer in flight. If it answers the
-// latest trial in time, the group returns to that replica.
+// lastingReturn is how long a group must stay with a replica, in units of RetryAfter, for its return to
+// count as a success.
+const lastingReturn = 8
+
+// repeatedAnswer processes a response to a request that is no longer in flight. If a nearer replica
+// answers the latest trial about as fast as the current one would, the group returns there.
 func (w *Worker) repeatedAnswer(now smr.Time, g *group, from uint16, request trial) {
 	if from == 0 || int(from) > len(w.Replicas) {
 		return
 	}
-	g.retries.replicas[from].heard = now
-	n := g.nearest
-	if n == nil || n.trial != request || now >= n.triedAt+w.trialTime(g) {
+	p, n := &g.retries.replicas[from], g.nearest
+	p.heard = now
+	if n == nil || n.trial != request || from == g.to {
+		return
+	}
+	p.latest = timing{n.triedAt, now}
+	if now < n.returnFrom || p.latest.duration() > max(w.RetryAfter/4, 2*g.meanResponse) {
 		return
 	}
 	if i := slices.Index(n.order, from); i >= 0 && (g.to == 0 || i < slices.Index(n.order, g.to)) {
 		g.moveTo(now, from)
+		if i == 0 {
+			n.returnedAt = now
+		}
 	}
 }
 
 // moveTo makes a replica the group's current one, and restarts the group's timeouts.
 func (g *group) moveTo(now smr.Time, replica uint16) {
+	if replica != g.to {
+		g.rival.replica = 0
+	}
 	g.to, g.heard, g.redirects, g.silent = replica, now, 0, false
 }
 
 // followsLeader reports whether a group moves to a newly announced leader. A group that uses the
 // nearest replica does so only if it is looking for a replica that works, or if its own is the
-// previous leader and needs a quorum to serve reads. It returns through [Worker.tryNearer].
+// previous leader and needs a quorum to serve reads. It returns through [Worker.tryOthers].
 func (w *Worker) followsLeader(g *group) bool {
 	return g.nearest == nil || g.to == 0 || g.redirects > 0 || g.silent || g.to == w.leader && w.ReadMode.NeedsIndex() && !w.Sticky
 }
