@@ -43,11 +43,11 @@ func (c *replica) catchUp() {
 
 // bestOffer returns the responsive peer with the longest committed prefix of an owner, and that prefix.
 // It returns nobody and this replica's own prefix if no peer has a longer one. If orAlive is set, it also
-// considers the peers that are heard but do not respond.
+// considers the peers that are heard but do not respond. It ignores slow peers.
 func (c *replica) bestOffer(owner int, orAlive bool) (from int, seq uint64) {
 	from, seq = nobody, c.committed[owner]
 	for i := range c.peers {
-		if p := &c.peers[i]; i != c.self && (p.responsive || orAlive && p.alive) && p.committed[owner] > seq {
+		if p := &c.peers[i]; i != c.self && (p.responsive || orAlive && p.alive) && !p.slow && p.committed[owner] > seq {
 			from, seq = i, p.committed[owner]
 		}
 	}

@@ -26,6 +26,7 @@ type journal struct {
 	barrier   uint64   // the Ready that has the latest vote; a reply waits until it is durable
 	persisted uint64   // all Readys up to this one are durable
 	syncedAt  smr.Time // when the log last made progress or began to be needed
+	lastSync  smr.Time // how long the last sync took
 
 	// The log has the commits of all applied instances, so a restart recovers them once it is durable.
 	durableIndex  uint64
@@ -116,6 +117,9 @@ func (c *replica) advanceDurableIndex() {
 // Persisted implements smr.Core.
 func (c *replica) Persisted(now smr.Time, number uint64) {
 	if number > c.persisted {
+		if c.barrier > c.persisted {
+			c.lastSync = now - c.syncedAt
+		}
 		c.now, c.persisted, c.syncedAt = now, number, now
 		c.confirmMarks()
 	}

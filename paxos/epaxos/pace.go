@@ -39,13 +39,14 @@ func (r *reverse) measure(now smr.Time, l *flow.Link, longest smr.Time) {
 }
 
 // window returns the limit on the bytes in flight to a peer. It is at least what the peer has in flight
-// to this replica, but no more than the configured bandwidth carries in one election timeout.
+// to this replica, but no more than the configured bandwidth carries in one election timeout and
+// the syncs of a vote.
 func (c *replica) window(p *peer) int {
 	window := min(max(p.link.Window(), p.reverse.window), c.cfg.Inflight)
 	if c.cfg.Bandwidth <= 0 {
 		return window
 	}
-	carried := float64(c.cfg.Bandwidth) * time.Duration(c.cfg.ElectionMin).Seconds()
+	carried := float64(c.cfg.Bandwidth) * time.Duration(c.cfg.ElectionMin+c.voteTime()).Seconds()
 	return int(min(float64(window), max(carried, float64(2*p.link.Chunk()))))
 }
 
@@ -54,7 +55,7 @@ func (c *replica) Room() int {
 	if c.refuses() {
 		return math.MaxInt // Propose redirects the client.
 	}
-	voters, largest := c.countVoters(func(p *peer) bool { return p.responsive }), 0
+	voters, largest := c.countVoters((*peer).votes), 0
 	var a flow.Admission
 	for i := range c.peers {
 		if i == c.self {
@@ -98,7 +99,7 @@ func (c *replica) waits(d smr.Time) bool { return c.now > c.proposedAt && c.now-
 // not a slow minority.
 func (c *replica) saturated(p *peer) bool {
 	carried := float64(c.cfg.Bandwidth) * time.Duration(p.link.RoundTrip()).Seconds()
-	return carried > 0 && p.votes() && c.batchTime(p) > 0 && float64(p.link.InFlight()) >= saturation*carried
+	return carried > 0 && p.responsive && !p.nonVoter && c.batchTime(p) > 0 && float64(p.link.InFlight()) >= saturation*carried
 }
 
 // findStarved marks the peers that could never catch up, because new entries alone fill their links. It

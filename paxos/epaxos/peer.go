@@ -48,6 +48,7 @@ type peer struct {
 	// What the peer has reported.
 	nonVoter, healthy   bool
 	wantsSnapshot       bool
+	findsSlow           bool   // it finds this replica slow
 	index               uint64 // its applied index
 	committed, executed vector
 	floor, sealed       vector
@@ -55,6 +56,7 @@ type peer struct {
 	alive, responsive bool     // heardAt and echoedAt are recent
 	heardAt, echoedAt smr.Time // when a message, and one with a new echo, last arrived
 	late              bool     // it has made a proposal wait for too long, so the fast path does not wait for it
+	lag
 
 	// This replica's requests.
 	link     flow.Link
@@ -79,8 +81,8 @@ type peer struct {
 	report   bool // it should get this replica's progress now
 }
 
-// votes reports whether a vote of the peer can be expected.
-func (p *peer) votes() bool { return p.responsive && !p.nonVoter }
+// votes reports whether a vote of the peer can be expected soon.
+func (p *peer) votes() bool { return p.responsive && !p.nonVoter && !p.slow }
 
 // reply queues a reply, which is sent when all votes so far are durable.
 func (c *replica) reply(to int, it *item, vectors ...vector) {

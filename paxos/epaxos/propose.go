@@ -121,7 +121,7 @@ func (c *replica) preAccepted(from int, in *instance, deps vector) {
 	if from == c.self {
 		c.ownDurable = in.seq
 	}
-	if c.now-c.cfg.ElectionMin/2 < in.quorumAt {
+	if c.now-c.cfg.ElectionMin/2-c.voteTime() < in.quorumAt {
 		c.peers[from].late = false
 	}
 	a := in.attempt
@@ -149,7 +149,7 @@ func (c *replica) choosePath(a *attempt) {
 		return
 	}
 	in.quorumAt = min(in.quorumAt, c.now)
-	possible, overdue := a.unchanged, c.now-in.quorumAt >= c.cfg.ElectionMin
+	possible, overdue := a.unchanged, c.now-in.quorumAt >= c.cfg.ElectionMin+c.voteTime()
 	for i := range c.peers {
 		p := &c.peers[i]
 		if a.Promises.Has(i) {

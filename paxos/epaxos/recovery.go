@@ -185,7 +185,7 @@ func (c *replica) resume(a *attempt) {
 		c.chooseValue(a)
 		stuck = a.stage == preparing && !a.in.fetching
 	}
-	if stuck && c.healthy && c.now-a.since >= c.cfg.ElectionMax {
+	if stuck && c.healthy && c.now-a.since >= c.cfg.ElectionMax+2*c.voteTime() {
 		c.recover(a.in) // Another quorum may respond.
 	}
 }

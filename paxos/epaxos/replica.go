@@ -77,11 +77,13 @@ type replica struct {
 	donorFor smr.Instance // the instance that it has discarded
 
 	// Failure detection.
-	random    timer.Election
-	tickAt    smr.Time
-	ticks     uint64
-	connected bool // a majority of voters was heard recently
-	healthy   bool // a majority of voters responds, and so does the local log
+	random      timer.Election
+	tickAt      smr.Time
+	listeningAt smr.Time // see forgive
+	ticks       uint64
+	connected   bool // a majority of voters was heard recently
+	healthy     bool // a majority of voters responds
+	slow        bool // a majority of voters finds this replica slow
 
 	// The executed instances by index, which Slot computed at the index inspectedAt.
 	inspected   map[uint64]smr.Instance
@@ -90,6 +92,7 @@ type replica struct {
 	// Scratch space.
 	encoded         []byte
 	vec             vector
+	lags            []smr.Time
 	accesses, other []smr.Access
 }
 
@@ -170,7 +173,7 @@ func (c *replica) Ready(now smr.Time, rd *smr.Ready) {
 
 // refuses reports whether clients should use another replica.
 func (c *replica) refuses() bool {
-	return c.cfg.NonVoter || c.cfg.CheckQuorum && c.started && !c.connected
+	return c.cfg.NonVoter || c.slow || c.cfg.CheckQuorum && c.started && !c.connected
 }
 
 // leader returns the owner of the entry that was executed last. A replica that refuses proposals

@@ -170,7 +170,7 @@ func (c *replica) finishMessages(rd *smr.Ready, to int) {
 func (c *replica) send(rd *smr.Ready, to int) {
 	p := &c.peers[to]
 	p.header.seq = p.link.Seq() + 1
-	p.header.flags = uint64(flagIf(c.cfg.NonVoter, fromNonVoter) | flagIf(c.healthy, fromHealthy) | flagIf(c.donor == to, wantsSnapshot))
+	p.header.flags = uint64(flagIf(c.cfg.NonVoter, fromNonVoter) | flagIf(c.healthy, fromHealthy) | flagIf(c.donor == to, wantsSnapshot) | flagIf(p.slow, toSlow))
 	head, body, place := c.out.finish(c.n, &p.header)
 	p.link.Send(c.now, len(head)+len(body))
 	rd.Frames = append(rd.Frames, smr.Frame{To: c.cfg.Peers[to], Kind: c.outKind, Head: head, Body: body, Place: place})

@@ -38,6 +38,7 @@ func (c *replica) StepParts(now smr.Time, sender smr.NodeID, head, body []byte) 
 	}
 	p.nonVoter = p.nonVoter || m.flags&fromNonVoter != 0
 	p.healthy, p.wantsSnapshot = m.flags&fromHealthy != 0, m.flags&wantsSnapshot != 0
+	p.findsSlow = m.flags&toSlow != 0
 	replies := p.replies.Len()
 	for i := range m.items {
 		c.handle(from, &m.items[i])
@@ -107,7 +108,9 @@ func (c *replica) handleRequest(from int, it *item) {
 	}
 	switch it.op {
 	case opPreAccept:
-		c.preAccept(from, in, it.vectors)
+		if !c.peers[from].slow { // A vote would make conflicting entries wait for a slow owner.
+			c.preAccept(from, in, it.vectors)
+		}
 	case opAccept:
 		c.accept(from, in, it.ballot, it.has(flagNoop), it.vectors)
 	case opRecover:

@@ -63,9 +63,10 @@ func (c *replica) patience() smr.Time {
 
 // forgive restarts all timeouts, because this replica has not been listening.
 func (c *replica) forgive() {
-	c.syncedAt = c.now
+	c.syncedAt, c.listeningAt = c.now, c.now
 	for i := range c.peers {
-		c.peers[i].heardAt, c.peers[i].echoedAt = c.now, c.now
+		p := &c.peers[i]
+		p.heardAt, p.echoedAt, p.targetAt = c.now, c.now, c.now
 		c.lanes[i].since, c.lanes[i].laggingSince = c.now, c.now
 	}
 }
@@ -87,11 +88,12 @@ func (c *replica) Tick(now smr.Time) {
 		}
 		p := &c.peers[i]
 		p.alive = p.alive && now-p.heardAt < c.patience()
-		if p.responsive = p.responsive && now-p.echoedAt < c.patience(); !p.responsive {
+		if p.responsive = p.responsive && now-p.echoedAt < c.patience()+c.voteTime(); !p.responsive {
 			c.abandonFetches(p)
 		}
 		c.resendPaused(i)
 	}
+	c.findSlow()
 	c.countPeers()
 	c.findStarved()
 	c.checkDonor()
@@ -109,8 +111,8 @@ func (c *replica) Tick(now smr.Time) {
 
 func (c *replica) countPeers() {
 	c.connected = c.countVoters(func(p *peer) bool { return p.alive }) >= c.majority
-	c.healthy = !c.cfg.NonVoter && c.countVoters(func(p *peer) bool { return p.responsive }) >= c.majority &&
-		(c.barrier <= c.persisted || c.now-c.syncedAt < c.patience())
+	c.healthy = !c.cfg.NonVoter && c.countVoters(func(p *peer) bool { return p.responsive }) >= c.majority
+	c.slow = c.countVoters(func(p *peer) bool { return p.findsSlow }) >= c.majority
 }
 
 // reviewAttempts continues the attempts that may be waiting for a failed peer.
@@ -125,7 +127,7 @@ func (c *replica) reviewAttempts() {
 }
 
 // watch starts the recovery of an owner's instances if the first one that no responsive replica has
-// committed stays the same for too long.
+// committed stays the same for too long. A slow owner must commit all of its known instances in that time.
 func (c *replica) watch(owner int) {
 	l := &c.lanes[owner]
 	from, seq := c.bestOffer(owner, !c.healthy) // A replica that cannot send must not recover what it cannot fetch.
@@ -135,28 +137,30 @@ func (c *replica) watch(owner int) {
 	switch head := seq + 1; {
 	case head > c.known[owner]:
 		l.head, l.backoff, l.preempted = 0, 0, 0
-	case head != l.head:
+	case head > l.head && c.peers[owner].slow:
+		l.head, l.since, l.backoff = c.known[owner], c.now, 0
+	case head != l.head && !c.peers[owner].slow:
 		l.head, l.since, l.backoff = head, c.now, 0
-	case !c.cfg.NonVoter && c.connected && c.now-l.since >= c.recoveryDelay(owner)+l.backoff:
+	case !c.cfg.NonVoter && !c.slow && c.connected && c.now-l.since >= c.recoveryDelay(owner)+l.backoff:
 		l.since = c.now
 		c.recoverFrom(owner, head)
 	}
 }
 
 // recoveryDelay returns how long an instance may be stalled before this replica recovers it. Recovery
-// often replaces the entry with a no-op, so an owner that is merely slow gets much more time. Otherwise
-// the healthy replicas take turns, starting after the owner.
+// often replaces the entry with a no-op, so an owner that keeps up with a majority gets much more time.
+// Otherwise the healthy replicas take turns, starting after the owner.
 func (c *replica) recoveryDelay(owner int) smr.Time {
-	delay := c.cfg.ElectionMin
+	delay := c.cfg.ElectionMin + c.voteTime()
 	if owner == c.self {
 		return delay
 	}
-	if p := &c.peers[owner]; p.alive && !p.nonVoter && (p.healthy || !c.healthy) {
-		return timer.Hung(&c.cfg)
+	if p := &c.peers[owner]; p.alive && !p.nonVoter && !p.slow && (p.healthy || !c.healthy) {
+		return timer.Hung(&c.cfg) + 4*c.voteTime()
 	}
 	for i, before := (owner+1)%c.n, 0; i != c.self && before < 4; i = (i + 1) % c.n {
 		if p := &c.peers[i]; p.votes() && p.healthy {
-			delay += max(c.cfg.ElectionMin/2, 2*c.cfg.Heartbeat)
+			delay += max(c.cfg.ElectionMin/2, 2*c.cfg.Heartbeat) + c.voteTime()
 			before++
 		}
 	}

@@ -158,6 +158,7 @@ const (
 	fromNonVoter  = 1 << iota
 	fromHealthy   // the sender can finish its own instances
 	wantsSnapshot // the sender asks the receiver for a snapshot
+	toSlow        // the sender finds the receiver slow
 	headerFlags   = 1<<iota - 1
 )
 
