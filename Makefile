@@ -104,7 +104,7 @@ bench: ## run the Go benchmarks ten times each, for benchstat
 	$(GO) test -run '^$$' -bench . -benchmem -count 10 ./...
 
 # The parts of the soak are independent, so make -j2 soak runs two at a time.
-SOAK := soak-check soak-compare soak-cores soak-measurements soak-flow soak-slowness soak-storage
+SOAK := soak-check soak-compare soak-cores soak-measurements soak-flow soak-slowness soak-storage soak-operations
 .PHONY: $(SOAK)
 
 soak: $(SOAK) ## run the long randomized tests (100,000 seeds per protocol)
@@ -127,6 +127,9 @@ soak-flow:
 
 soak-slowness:
 	$(GO) test -tags long -count=1 -timeout 2h -run TestLongSlowness ./bench -slowness.cases 2000
+
+soak-operations:
+	$(GO) test -count=1 -timeout 1h -run TestOperationsNeedEvidence ./bench -operations.cases 2000
 
 soak-storage:
 	$(GO) test -tags long -count=1 -timeout 2h -run TestLongPowerLoss ./bench/cluster/local -powerloss.cycles 10000

@@ -33,6 +33,8 @@ func (r *runner) clusterOptions() cluster.Options {
 			KeyValue: cfg.KeyValue(), ValueSize: cfg.Size, ApplyLatency: smr.Time(cfg.ApplyLatency),
 			InMemory: cfg.Network != NetworkSim && cfg.Storage == StorageMemory,
 			Sample:   cfg.Network != NetworkSim && !cfg.VerifyAll,
+
+			Operations: slices.ContainsFunc(r.schedule, func(f fault.Fault) bool { return f.Verb.Operation() }),
 		},
 		Clients:  cfg.clientOptions(p),
 		Client:   client.Parts{Payloads: cfg.payloads(), Control: new(client.Control), Trace: r.commands},

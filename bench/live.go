@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"os"
 	"runtime"
-	"slices"
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/library"
@@ -17,7 +16,6 @@ import (
 	"github.com/consbench/consbench/bench/cluster/remote"
 	"github.com/consbench/consbench/bench/cluster/remote/certs"
 	"github.com/consbench/consbench/bench/cluster/remote/control"
-	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/netsim/inproc"
 	"github.com/consbench/consbench/netsim/tcp"
@@ -44,7 +42,7 @@ func startProcesses(r *runner) (cluster.System, error) {
 	}
 	o.Options, o.Hardware, o.Report = r.clusterOptions(), r.hardware(), r.shortage.report
 	o.Notify, o.Interrupted = r.notify, r.interrupted
-	o.Operations = slices.ContainsFunc(r.schedule, func(f fault.Fault) bool { return f.Verb.Operation() })
+	o.Operations = o.Replica.Operations
 	return system(remote.New(o))
 }
 

@@ -130,7 +130,7 @@ func TestFailoverIsNotAHandover(t *testing.T) {
 }
 
 func TestOperationsThatAreNotDone(t *testing.T) {
-	const schedule = "crash node 3 at 10ms; crash node 4 at 10ms; transfer to node 3 at 50ms; add node 4 at 60ms; remove node 3 at 70ms"
+	const schedule = "crash node 3 at 10ms; transfer to node 3 at 50ms force; crash node 2 at 800ms; add node 4 at 810ms; remove node 3 at 820ms"
 	forOperators(t, schedule, func(t *testing.T, c bench.Config) {
 		r := run(t, c)
 		for i, want := range []result.OperationStatus{result.OperationFailed, result.OperationUnfinished, result.OperationNotStarted} {

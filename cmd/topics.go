@@ -136,6 +136,8 @@ Operations (they run one at a time, and take "at" and "jitter"):
   replace node 2 at 8s          add a new node and remove this one, which may be
                                 down; also "replace leader", "replace follower"
                                 or "replace node 2 with node 4"
+  remove node 2 at 5s force     carry out any operation even if it depends on
+                                unresponsive replicas; otherwise it is refused
   New nodes are numbered after the first --nodes, without gaps. With --topology,
   "in" places one, as in "add node 4 in eu-west-1 at 2s".`,
 	}

@@ -21,7 +21,7 @@ func NewBasic(cfg smr.Config) (smr.Core, error) { return basic.New(cfg) }
 
 // MultiPaxos is one replica of a Multi-Paxos log. It is always an acceptor and a learner, and it is
 // a proposer while it campaigns or leads. It implements [smr.Core], [smr.Inspector], [smr.Reader],
-// [smr.Gatherer], [smr.ReadIndexer], [smr.Reconfigurer] and [smr.Transferer].
+// [smr.Gatherer], [smr.ReadIndexer], [smr.Reconfigurer], [smr.Transferer] and [smr.ProgressReporter].
 type MultiPaxos = multi.MultiPaxos
 
 // NewMulti returns an empty replica of Multi-Paxos, or an error if cfg is invalid. Call Restore,

@@ -86,6 +86,7 @@ func (c *core) handleAppendReply(now smr.Time, from int, m *appendReply) error {
 	if p.status == outsider {
 		return nil
 	}
+	p.replies++
 	if m.nonVoter {
 		p.forget(m)
 	} else {

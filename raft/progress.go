@@ -30,6 +30,8 @@ type progress struct {
 	next  uint64 // probing: next index to try; replicate: first unsent entry; snapshot: first entry in memory
 	sent  uint64 // entries up to this index were already sent or precede this term
 
+	replies uint64 // see smr.ProgressReporter
+
 	// reset is the sequence number of the last append before the last state change. A peer
 	// that has restarted rejects all appends in the pipeline, and only the first rejection
 	// matters, so the leader ignores rejections up to this number.

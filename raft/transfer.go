@@ -29,6 +29,12 @@ func (c *core) TransferLeadership(to smr.NodeID) error {
 	return nil
 }
 
+// Progress implements smr.ProgressReporter.
+func (c *core) Progress(peer smr.NodeID) (acknowledged, replies uint64) {
+	p := &c.peers[c.cfg.Position(peer)]
+	return p.match, p.replies
+}
+
 // resign makes a leader step down whose removal or demotion is committed (dissertation, 4.2.2). It
 // hands over to the most up-to-date voter. The leader has taken no proposals since it appended its
 // removal, so that voter has the whole log.

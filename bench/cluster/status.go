@@ -18,7 +18,8 @@ type ReplicaStatus struct {
 	Gone     bool // it is down permanently, because its log cannot be read
 	NonVoter bool // it has lost its log and must not vote
 	View     replica.View
-	Failed   error // the log failure that stopped it; nil while it is up
+	Acks     []replica.Ack // see [replica.Board.Acks]
+	Failed   error         // the log failure that stopped it; nil while it is up
 
 	Standstill measure.Standstill // the longest stall of its process, if it has its own
 }

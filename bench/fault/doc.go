@@ -41,7 +41,7 @@
 //	Target    = "leader" | "follower" | "any" | "all"
 //	          | ( "minority" | "majority" ) [ ( "with" | "without" ) "leader" ]
 //	          | "node" Number | "{" Number { "," Number } "}" | "region" Name .
-//	Clause    = "at" Time | "every" Time | "for" Time | "until" "healed" | "jitter" Time .
+//	Clause    = "at" Time | "every" Time | "for" Time | "until" "healed" | "jitter" Time | "force" .
 //	Time      = a Go duration with a unit, such as 2s, 150ms or 1m30s .
 //	Percent   = a number and "%", such as 0.5% .
 //	Factor    = a number and "x", such as 4x .
@@ -80,7 +80,8 @@
 // # Operations
 //
 // An operation is a planned change. It takes as long as the cluster needs and is never undone, so it
-// has no "for" or "until healed". Only transfer can repeat.
+// has no "for" or "until healed". Only transfer can repeat. With "force", which only operations take,
+// it is carried out even if it depends on unresponsive replicas.
 //
 //   - transfer: The leader hands over to another voter.
 //   - add node: The replica joins as a learner, catches up and becomes a voter.

@@ -235,6 +235,8 @@ type Fault struct {
 	With smr.NodeID // replace: the new replica; None until [Plan] has numbered it
 	In   string     // add, add learner, replace: the region of the new replica; empty for the default
 
+	Force bool // an operation is carried out even if it depends on unresponsive replicas
+
 	At          smr.Time // start of the first occurrence
 	Every       smr.Time // interval between occurrences; 0 means once
 	For         smr.Time // duration; 0 means until the end of the period, or see UntilHealed
@@ -309,6 +311,9 @@ func (f Fault) when() string {
 	}
 	if f.Jitter != 0 {
 		w = append(w, "jitter "+formatTime(f.Jitter))
+	}
+	if f.Force {
+		w = append(w, "force")
 	}
 	return strings.Join(w, " ")
 }

@@ -128,15 +128,15 @@ func (p *parser) operation(f *Fault) (err error) {
 func clauseWordsOf(v Verb) []string {
 	switch v {
 	case Transfer:
-		return []string{"at", "every", "jitter"}
+		return []string{"at", "every", "jitter", "force"}
 	case Add, AddLearner:
-		return []string{"in", "at", "jitter"}
+		return []string{"in", "at", "jitter", "force"}
 	case Promote, Remove:
-		return []string{"at", "jitter"}
+		return []string{"at", "jitter", "force"}
 	case Replace:
-		return []string{"with", "in", "at", "jitter"}
+		return []string{"with", "in", "at", "jitter", "force"}
 	}
-	return clauseWords
+	return []string{"at", "every", "for", "until", "jitter"}
 }
 
 // joinClause reads a clause that begins with one of joinWords.

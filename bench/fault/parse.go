@@ -406,7 +406,7 @@ func (p *parser) number(expected string) (smr.NodeID, error) {
 	return smr.NodeID(n), nil
 }
 
-var clauseWords = []string{"at", "every", "for", "until", "jitter"}
+var clauseWords = []string{"at", "every", "for", "until", "jitter", "force"}
 
 func (p *parser) clauses(f *Fault) error {
 	given := map[string]token{}
@@ -430,6 +430,10 @@ func (p *parser) clauses(f *Fault) error {
 		}
 		given[word] = t
 		p.next()
+		if word == "force" {
+			f.Force = true
+			continue
+		}
 		if word == "until" {
 			if t := p.peek(); !p.is("healed") {
 				return p.unknown(t, `healed after "until"; to give a duration, use "for", such as for 1s`, []string{"healed"})
@@ -467,6 +471,8 @@ func (p *parser) consistent(f *Fault, given map[string]token) error {
 	switch {
 	case f.Verb.Operation() && (hasFor || hasUntil):
 		return p.fail(later(length, until), "%s takes as long as the cluster needs and is never undone, so it cannot have a duration", f.Verb)
+	case f.Force && !f.Verb.Operation():
+		return p.fail(given["force"], `"force" applies only to operations, as in remove node 2 at 2s force`)
 	case f.Verb.ChangesMembers() && hasEvery:
 		return p.fail(every, `a membership change cannot repeat; write each one with "at", such as at 2s`)
 	case f.Verb.ChangesMembers() && !hasAt:

@@ -196,7 +196,7 @@ var registry = func() []Metric {
 		Metric{"election.rounds", Count, Lower, true, "Mean number of terms or ballots with a campaign per election, over the failovers that faults caused."},
 		Metric{"election.split_votes", Count, Lower, true, "Fraction of the trials of consbench elections in which the first term or ballot did not elect the final leader."},
 		Metric{"needless_elections", Count, Lower, true, "Leaders elected although no fault had removed or impaired the previous leader or its quorum, per hour of the measured period. Planned handovers do not count."},
-		Metric{"operation.not_done", Count, Lower, true, "Transfers and membership changes that failed, did not finish or did not start in the measured period."},
+		Metric{"operation.not_done", Count, Lower, true, "Transfers and membership changes that failed, were refused, did not finish or did not start in the measured period."},
 		Metric{"operation.duration", Nanoseconds, Lower, true, "Time from the start of an operation until the leader saw it complete. An operation that is not done counts with the rest of the measured period." + worst},
 		Metric{"operation.catch_up", Nanoseconds, Lower, true, "Time from the start of an operation until its learner had caught up with the leader." + worst},
 		Metric{"operation.catch_up_bytes", Bytes, Lower, true, "Bytes that a learner received from other replicas until it had caught up." + worst},

@@ -19,7 +19,12 @@
 // A learner catches up in rounds (Ongaro's dissertation, section 4.2.1). In each round it must apply
 // everything that was committed when the round began. It has caught up when a round takes less than
 // the minimum election timeout. After [MaxRounds] longer rounds, the operation fails and the replica
-// remains a learner. A round has no time limit, so a learner that is down delays all later operations.
+// remains a learner. A round has no time limit, but an unresponsive learner is given up as soon as a
+// later operation is due.
+//
+// Unless it is forced, a transfer or a change of the voters waits until the leader has seen the
+// replicas that it depends on acknowledge the log, and is refused if they are unresponsive. The section
+// "Unresponsive replicas" of docs/membership.md has the rules.
 //
 // The caller polls the operator about once per millisecond, and each step starts at such a poll. The
 // end of a transfer or a change is the time at which the leader saw it complete.

@@ -19,8 +19,8 @@ type Options struct {
 	// Actions is the expanded schedule. The operator ignores the faults in it.
 	Actions []fault.Action
 
-	// Grace is how long a transfer may take in addition to twice the maximum election timeout,
-	// before it counts as failed.
+	// Grace is how long a healthy replica may take to acknowledge an entry. A transfer may take that
+	// long in addition to twice the maximum election timeout, before it counts as failed.
 	Grace smr.Time
 
 	// Note receives a description of each operation when it starts and when it ends. It may be nil.
@@ -81,9 +81,10 @@ func (o *Operator) Begin(from smr.Time) { o.from = from }
 func (o *Operator) now() smr.Time { return o.targets.System.Workload().Now() }
 
 // Busy reports whether an operation is in progress or due. The caller must then poll [Operator.Step].
-func (o *Operator) Busy() bool {
-	return o.current != nil || len(o.queue) > 0 && o.from+o.queue[0].At <= o.now()
-}
+func (o *Operator) Busy() bool { return o.current != nil || o.due() }
+
+// due reports whether an operation that has not started is due.
+func (o *Operator) due() bool { return len(o.queue) > 0 && o.from+o.queue[0].At <= o.now() }
 
 // Next returns when the operator becomes busy. It returns Never if it is busy now or has no
 // operation left.
@@ -111,6 +112,8 @@ func (o *Operator) Step() {
 		op := o.current
 		end, err := op.steps[0].poll(o, s)
 		switch {
+		case errors.As(err, new(refusal)):
+			o.finish(s.now, result.OperationRefused, err.Error())
 		case err != nil:
 			o.finish(s.now, result.OperationFailed, err.Error())
 		case end == smr.Never:
@@ -174,7 +177,7 @@ func (o *Operator) start(s *state) {
 }
 
 func newRecord(a *fault.Action) result.Operation {
-	return result.Operation{Action: a.Fault.Verb.String(), Role: a.Fault.Target.String(), Intended: int64(a.At), With: uint32(a.Fault.With)}
+	return result.Operation{Action: a.Fault.Verb.String(), Role: a.Fault.Target.String(), Intended: int64(a.At), With: uint32(a.Fault.With), Forced: a.Fault.Force}
 }
 
 // finish ends the current operation.
@@ -238,7 +241,8 @@ func plan(f *fault.Fault, id smr.NodeID, s *state) ([]step, error) {
 	join := func(id smr.NodeID) []step {
 		return []step{&change{edit: func(m smr.Membership) smr.Membership { return m.WithLearner(id) }}, newCatchUp(id, s)}
 	}
-	promote := &change{edit: func(m smr.Membership) smr.Membership { return m.WithVoter(id) }}
+	promote := &change{voter: id, edit: func(m smr.Membership) smr.Membership { return m.WithVoter(id) }}
+	remove := &change{edit: func(m smr.Membership) smr.Membership { return m.Without(id) }}
 	switch adds := f.Verb == fault.Add || f.Verb == fault.AddLearner; {
 	case adds && m.Contains(id):
 		return nil, fmt.Errorf("%v is already a member", id)
@@ -261,16 +265,14 @@ func plan(f *fault.Fault, id smr.NodeID, s *state) ([]step, error) {
 		}
 		return []step{newCatchUp(id, s), promote}, nil
 	case fault.Remove:
-		return []step{&change{edit: func(m smr.Membership) smr.Membership { return m.Without(id) }}}, nil
+		return []step{remove}, nil
 	}
 	if m.Contains(f.With) {
 		return nil, fmt.Errorf("%v is already a member", f.With)
 	}
-	votes := m.Votes(id)
-	return append(join(f.With), &change{edit: func(m smr.Membership) smr.Membership {
-		if votes {
-			m = m.WithVoter(f.With)
-		}
-		return m.Without(id)
-	}}), nil
+	swap := remove
+	if m.Votes(id) {
+		swap = &change{voter: f.With, edit: func(m smr.Membership) smr.Membership { return m.WithVoter(f.With).Without(id) }}
+	}
+	return append(join(f.With), swap), nil
 }

@@ -124,12 +124,12 @@ func TestSlowLearnerIsNotPromoted(t *testing.T) {
 	f.expect(t, "failed: did not catch up in 10 rounds")
 }
 
-func TestDeadLearnerDelaysLaterOperations(t *testing.T) {
+func TestDeadLearnerIsGivenUpWithoutAcks(t *testing.T) {
 	f := newFake(t, on(fault.Add, 4), on(fault.Transfer, 2))
 	f.replicas[3].Live = false
 	f.pass(1000 * ms)
-	if op := f.expect(t, "unfinished: n4 was still catching up", "not started: an earlier operation")[0]; op.CatchUp.Complete {
-		t.Error("the catch-up is marked as complete")
+	if op := f.expect(t, "refused: remains a learner", "failed: n2 did not take over"); op[0].CatchUp.Complete || !op[1].Unchecked {
+		t.Errorf("the catch-up is marked as complete, or the transfer as checked: %+v", op)
 	}
 }
 

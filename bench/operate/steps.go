@@ -1,6 +1,7 @@
 package operate
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/consbench/consbench/bench/internal/replica"
@@ -23,6 +24,7 @@ type transfer struct {
 	to       smr.NodeID
 	term     uint64   // the term of the leader that was asked
 	deadline smr.Time // when that leader has certainly given up; 0 until it is asked
+	guard    guard
 }
 
 func (t *transfer) poll(o *Operator, s *state) (smr.Time, error) {
@@ -32,6 +34,9 @@ func (t *transfer) poll(o *Operator, s *state) (smr.Time, error) {
 		o.current.Reason = fmt.Sprintf("%v was already the leader", t.to)
 		return s.now, nil
 	case t.deadline == 0:
+		if ok, err := t.guard.passes(o, s, t.to, s.members.Voters); !ok {
+			return smr.Never, err
+		}
 		t.term, t.deadline = l.View.Term, s.now+2*o.opts.Core.ElectionMax+o.opts.Grace
 		return smr.Never, o.admin.Request(l.ID, replica.Request{Transfer: t.to})
 	case l.ID == t.to:
@@ -44,12 +49,16 @@ func (t *transfer) poll(o *Operator, s *state) (smr.Time, error) {
 	return smr.Never, nil
 }
 
-func (t *transfer) waiting() string { return fmt.Sprintf("%v had not taken over", t.to) }
+func (t *transfer) waiting() string {
+	return cmp.Or(t.guard.waiting, fmt.Sprintf("%v had not taken over", t.to))
+}
 
 // change puts a new membership in force.
 type change struct {
-	edit func(smr.Membership) smr.Membership // returns the target; it does not change its own result
+	edit  func(smr.Membership) smr.Membership // returns the target; it does not change its own result
+	voter smr.NodeID                          // the learner that it promotes, or None
 
+	guard   guard
 	target  smr.Membership
 	term    uint64   // the term of the leader that was asked last
 	retryAt smr.Time // when to ask that leader again
@@ -73,6 +82,12 @@ func (c *change) poll(o *Operator, s *state) (smr.Time, error) {
 	if err := o.viable(s, c.target); err != nil {
 		return 0, err
 	}
+	// A leader that has been asked may still carry out the change, so it is too late to refuse.
+	if l.View.Term != c.term && c.target.Voters != s.members.Voters {
+		if ok, err := c.guard.passes(o, s, c.voter, c.target.Voters); !ok {
+			return smr.Never, err
+		}
+	}
 	c.term, c.retryAt = l.View.Term, s.now+o.opts.Core.Heartbeat
 	o.requested[c.target] = true
 	return smr.Never, o.admin.Request(l.ID, replica.Request{From: s.members, To: c.target})
@@ -82,11 +97,11 @@ func (c *change) waiting() string {
 	if c.target.Voters.Len() == 0 {
 		return "no leader was ready for the membership change"
 	}
-	return fmt.Sprintf("the change to %v was not yet in force", c.target)
+	return cmp.Or(c.guard.waiting, fmt.Sprintf("the change to %v was not yet in force", c.target))
 }
 
 // viable returns an error if the target membership could never elect a leader or commit. It allows
-// voters that are only down, because they may return.
+// voters that are only down, because they may return; see [guard].
 func (o *Operator) viable(s *state, target smr.Membership) error {
 	var lost smr.Set
 	voters := target.Voters.IDs()
@@ -126,10 +141,11 @@ type catchUp struct {
 
 	goal    uint64   // the index that ends the current round
 	roundAt smr.Time // when that round began; 0 between rounds
+	liveAt  smr.Time // when the learner was last seen running
 }
 
 func newCatchUp(id smr.NodeID, s *state) *catchUp {
-	return &catchUp{id: id, began: s.now, received: s.replicas[id-1].View.Received}
+	return &catchUp{id: id, began: s.now, liveAt: s.now, received: s.replicas[id-1].View.Received}
 }
 
 func (c *catchUp) poll(o *Operator, s *state) (smr.Time, error) {
@@ -153,6 +169,19 @@ func (c *catchUp) poll(o *Operator, s *state) (smr.Time, error) {
 	if c.roundAt == 0 && s.leader != nil {
 		c.goal, c.roundAt = s.leader.View.Commit, s.now
 		r.Rounds++
+	}
+	if learner.Live {
+		c.liveAt = s.now
+	}
+	switch l, forced := s.leader, o.current.Forced; {
+	case l == nil:
+	case l.Acks != nil && l.Acks[c.id-1].Idle > o.patience():
+		if forced {
+			return s.now, nil
+		}
+		return smr.Never, o.abandon(c.id)
+	case l.Acks == nil && !forced && s.now-c.liveAt > o.patience():
+		return smr.Never, o.abandon(c.id)
 	}
 	return smr.Never, nil
 }

@@ -17,6 +17,9 @@ type Operation struct {
 	Status OperationStatus `json:"status"`
 	Reason string          `json:"reason,omitempty"` // why it is not done, or why it had nothing to do
 
+	Forced    bool `json:"forced,omitempty"`    // the schedule said to skip the check for unresponsive replicas
+	Unchecked bool `json:"unchecked,omitempty"` // that check was impossible, because the system does not report acknowledgements
+
 	CatchUp *CatchUp           `json:"catch_up,omitempty"` // nil unless a learner had to catch up
 	Changes []MembershipChange `json:"changes,omitempty"`  // the memberships that it put in force, in order
 
@@ -51,7 +54,7 @@ func (o *Operation) Start() int64 {
 	return *o.At
 }
 
-// OperationsNotDone returns the number of operations that failed, did not finish or did not start.
+// OperationsNotDone returns the number of operations that failed, were refused, did not finish or did not start.
 func (r *Run) OperationsNotDone() (n int) {
 	for i := range r.Operations {
 		if r.Operations[i].Status != OperationDone {
@@ -81,6 +84,7 @@ type OperationStatus string
 const (
 	OperationDone       OperationStatus = "done"
 	OperationFailed     OperationStatus = "failed"      // it was impossible when its turn came, or was given up
+	OperationRefused    OperationStatus = "refused"     // it depended on replicas that were unresponsive
 	OperationUnfinished OperationStatus = "unfinished"  // it was still in progress when the measured period ended
 	OperationNotStarted OperationStatus = "not started" // it was still waiting for an earlier operation or a leader
 )

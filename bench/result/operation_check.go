@@ -23,8 +23,8 @@ func (r *Run) validateOperations(path string) error {
 func (o *Operation) validate(path string) error {
 	started := o.Status != OperationNotStarted
 	switch {
-	case !slices.Contains([]OperationStatus{OperationDone, OperationFailed, OperationUnfinished, OperationNotStarted}, o.Status):
-		return wrong(path+".status", "%q is not done, failed, unfinished or not started", o.Status)
+	case !slices.Contains([]OperationStatus{OperationDone, OperationFailed, OperationRefused, OperationUnfinished, OperationNotStarted}, o.Status):
+		return wrong(path+".status", "%q is not done, failed, refused, unfinished or not started", o.Status)
 	case (o.At != nil) != started || (o.Until != nil) != started:
 		return wrong(path, "at_ns and until_ns must be null if the operation was not started, and set otherwise")
 	case started && *o.Until < *o.At:

@@ -207,3 +207,13 @@ type Transferer interface {
 	// Ready.Leader, and if the target's Propose returns ErrFull instead of ErrNotLeader.
 	TransferLeadership(to NodeID) error
 }
+
+// ProgressReporter is an optional interface for a Core with a leader. The driver uses it to refuse a
+// transfer or a membership change that depends on unresponsive replicas. Without it, these operations
+// are carried out anyway, and are reported as unchecked.
+type ProgressReporter interface {
+	// Progress returns the index up to which a peer has told this leader that its log is durable, and
+	// a count that grows with each of the peer's replies to entries or heartbeats. The driver calls it
+	// only on a leader. It expects the leader's own progress in Status.Durable.
+	Progress(peer NodeID) (acknowledged, replies uint64)
+}

@@ -52,7 +52,7 @@ type node struct {
 
 func (n *node) status() cluster.ReplicaStatus {
 	up := n.current != nil && !n.disk.stopped.Load()
-	return cluster.ReplicaStatus{ID: n.id, Up: up, Live: up && !n.paused, Gone: n.disk.gone != nil, NonVoter: n.disk.nonVoter, View: n.board.View()}
+	return cluster.ReplicaStatus{ID: n.id, Up: up, Live: up && !n.paused, Gone: n.disk.gone != nil, NonVoter: n.disk.nonVoter, View: n.board.View(), Acks: n.board.Acks()}
 }
 
 // Turn implements [driver.Actor].

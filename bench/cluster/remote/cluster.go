@@ -105,6 +105,7 @@ type member struct {
 	mu       sync.Mutex // guards the following fields, which reports update
 	up       bool       // its process is running, or was until a moment ago
 	view     replica.View
+	acks     []replica.Ack
 	now      cluster.Totals // of the current incarnation
 	spent    measure.Usage
 	past     cluster.Totals // of earlier incarnations; counters only
@@ -121,7 +122,7 @@ type member struct {
 func (m *member) status() cluster.ReplicaStatus {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return cluster.ReplicaStatus{ID: m.id, Up: m.up, Live: m.up && !m.paused, View: m.view, Standstill: m.still}
+	return cluster.ReplicaStatus{ID: m.id, Up: m.up, Live: m.up && !m.paused, View: m.view, Acks: m.acks, Standstill: m.still}
 }
 
 // named prefixes err with the name of m and, if it runs on a node, with the node's address.

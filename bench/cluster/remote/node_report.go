@@ -25,7 +25,7 @@ func (n *remoteNode) writeReport(full bool) error {
 		r.Totals.Reach(cluster.StateTotals(n.replica.Group.State()))
 		v := n.board.View()
 		r.Status, r.Applied, r.Chose, r.Halted = n.replica.Group.Status(), v.Applied, v.Chose, n.halted
-		r.extra.executed = v.Executed
+		r.extra.executed, r.extra.acks = v.Executed, n.board.Acks()
 		if n.cfg.Operations {
 			r.admin = adminStatus{v.Serving, v.Received, v.Members}
 		}

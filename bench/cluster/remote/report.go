@@ -25,15 +25,19 @@ type report struct {
 	extra    extension               // left out of the message if it is empty
 }
 
-// extension is the part of a report that is empty for a protocol with a leader. Builds without version
+// extension is the part of a report that is empty in most runs. Builds without version
 // information accept each other, so the format of the other parts must not change.
 type extension struct {
 	executed uint64 // see [replica.View]
 	marks    []pointMark
 	named    []byte // the counters and the other histograms; see [measure.Set.Drain]
+
+	acks []replica.Ack // left out of the message if it is empty; its memory is not reused
 }
 
-func (e *extension) empty() bool { return e.executed == 0 && len(e.marks)+len(e.named) == 0 }
+func (e *extension) empty() bool {
+	return e.executed == 0 && len(e.marks)+len(e.named)+len(e.acks) == 0
+}
 
 // positional lists the histograms that have a fixed position in a report. All others are sent by name.
 var positional = [...]measure.HistogramID{measure.CommitLatency, measure.SyncTime, measure.SyncRecords, measure.SyncBytes}
@@ -114,6 +118,9 @@ func (r *report) append(dst []byte) []byte {
 		dst = packed.Append(dst, e.executed)
 		dst = packed.AppendList(packed.AppendList(dst, e.marks), e.named)
 	}
+	if len(r.extra.acks) > 0 {
+		dst = packed.AppendList(dst, r.extra.acks)
+	}
 	return dst
 }
 
@@ -133,6 +140,9 @@ func (r *report) read(data []byte) error {
 	if *e = (extension{marks: e.marks[:0], named: e.named[:0]}); in.More() {
 		in.Read(&e.executed)
 		e.marks, e.named = packed.List(in, e.marks), packed.List(in, e.named)
+	}
+	if in.More() {
+		e.acks = packed.List(in, e.acks)
 	}
 	if err := in.End(); err != nil {
 		return fmt.Errorf("%w: a report: %w", control.ErrMessage, err)

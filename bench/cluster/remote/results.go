@@ -16,6 +16,7 @@ func (r *Cluster) handleReport(m *member, rep *report) {
 	m.mu.Lock()
 	m.view, m.now, m.spent = rep.view(), rep.Totals, rep.Usage
 	m.view.Received += m.received
+	m.acks = rep.extra.acks
 	if rep.Still.For > m.still.For {
 		m.still = rep.Still
 	}

@@ -77,13 +77,15 @@ func (m *impact) handedOver(i int, g measure.Gap) (own, other bool) {
 // measure fills in operation i. The earlier operations must have been measured.
 func (m *impact) measure(i int) {
 	op := &m.run.Operations[i]
-	from, end := smr.Time(*op.At), m.end(i)
+	from, end, next := smr.Time(*op.At), m.end(i), m.next(i)
+	if len(op.Changes) > 0 {
+		end = m.extend(i, end, next)
+	}
 	felt := end // when the last command that the operation may have delayed was answered
 	if m.responses != nil {
 		during := m.responses.Overlapping(from, end)
 		op.Before, op.During, felt = m.before(i), stored(from, end, during), max(end, during.End)
 	}
-	next := m.next(i)
 	var pause smr.Time
 	for _, o := range m.outages {
 		pause = max(pause, o.Resolution)
@@ -108,6 +110,27 @@ func (m *impact) end(i int) smr.Time {
 	return smr.Time(end)
 }
 
+// extend moves the end of membership change i into an outage that the first commands after it meet. A
+// leader can complete a change, and only then find that the new voters cannot commit. Responses that are
+// already on their way may still arrive first.
+func (m *impact) extend(i int, end, next smr.Time) smr.Time {
+	drained, extended := end+m.ordinary, end
+	for _, o := range m.outages {
+		for _, g := range o.Overlapping(end, next) {
+			if o.Resolution > 0 && g.From > drained+o.Resolution {
+				break // The first commands met a gap that was too short to be kept.
+			}
+			if g.Length() > m.ordinary && m.share(i, g, next, next) == g.Length() {
+				extended = max(extended, g.From+1)
+			}
+			if g.From >= drained {
+				break
+			}
+		}
+	}
+	return extended
+}
+
 // recovered returns when clients were served again after an election, or when observation ended.
 func recovered(e *result.Election) int64 {
 	if e.FirstCommit != nil {
@@ -116,11 +139,15 @@ func recovered(e *result.Election) int64 {
 	return *e.Until
 }
 
-// next returns the start of the first operation or fault after operation i, or Never.
+// next returns the start of the first operation or fault after operation i, or Never. It ignores
+// operations that were refused without any effect.
 func (m *impact) next(i int) smr.Time {
 	ops, next := m.run.Operations, smr.Never
-	if i+1 < len(ops) && ops[i+1].At != nil {
-		next = smr.Time(*ops[i+1].At)
+	for _, op := range ops[i+1:] {
+		if op.At != nil && (op.Status != result.OperationRefused || len(op.Changes) > 0) {
+			next = smr.Time(*op.At)
+			break
+		}
 	}
 	for _, f := range m.run.Faults {
 		if f.Skipped == "" && f.At >= *ops[i].Until && f.At > *ops[i].At {

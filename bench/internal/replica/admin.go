@@ -27,6 +27,7 @@ type Members struct {
 // admin is the state of a replica's leadership transfers and membership changes.
 type admin struct {
 	reconfigurer smr.Reconfigurer // nil unless the membership may change
+	tracker      *ackTracker      // nil unless the run has operations and the core reports progress
 	request      Request
 	pending      bool    // the next iteration passes request to the core
 	members      Members // as last published
@@ -35,6 +36,10 @@ type admin struct {
 
 func newAdmin(g *Group) (a admin, err error) {
 	a.received = g.board.received.Load()
+	if core, ok := smr.As[smr.ProgressReporter](g.core); ok && g.Operations {
+		n := len(g.Core.Peers)
+		a.tracker = &ackTracker{core: core, acks: make([]Ack, n), replies: make([]uint64, n)}
+	}
 	if g.Core.Reconfigures {
 		var ok bool
 		if a.reconfigurer, ok = smr.As[smr.Reconfigurer](g.core); !ok {

@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"sync"
 	"sync/atomic"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -21,6 +22,9 @@ type Board struct {
 	serving  atomic.Int64
 	received atomic.Uint64
 	members  atomic.Pointer[Members] // nil unless the membership may change
+
+	mu   sync.Mutex // guards acks
+	acks []Ack
 }
 
 // View is a copy of a Board. Its fields may come from consecutive iterations.
@@ -83,6 +87,9 @@ func (g *Group) publish() {
 	g.core.Status(s)
 	if g.admin.reconfigurer != nil {
 		g.publishMembers()
+	}
+	if g.admin.tracker != nil {
+		g.publishAcks()
 	}
 	if x := uint32(s.Role); b.role.Load() != x {
 		b.role.Store(x)

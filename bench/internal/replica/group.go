@@ -36,6 +36,8 @@ type Options struct {
 	ValueSize int
 	// ApplyLatency is how long the state machine takes to apply each write.
 	ApplyLatency smr.Time
+	// Operations is set if the run has leadership transfers or membership changes; see [Board.Acks].
+	Operations bool
 }
 
 // Commands is a replica's queue of client commands. Swap returns the encoded commands that

@@ -240,6 +240,7 @@ func (s *snapshotter) ack(now smr.Time, from smr.NodeID, data []byte) (ok bool) 
 			o.link.Report(a.gaps)
 			if a.received > o.received || !o.accepted {
 				o.progress = now
+				s.g.snapshotAcked(from)
 			}
 			a.received = max(a.received, o.received) // The bytes before that may be gone.
 			o.received, o.accepted, o.probeIn = a.received, true, s.g.Core.Heartbeat

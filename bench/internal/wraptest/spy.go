@@ -136,3 +136,9 @@ func (s *Spy) TransferLeadership(smr.NodeID) error {
 	s.record("TransferLeadership", 0)
 	return smr.ErrBadTarget
 }
+
+// Progress implements [smr.ProgressReporter].
+func (s *Spy) Progress(smr.NodeID) (uint64, uint64) {
+	s.record("Progress", 0)
+	return 17, 19
+}

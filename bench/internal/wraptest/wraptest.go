@@ -13,7 +13,7 @@ import (
 
 // optional lists every optional interface of a core. [Spy] must implement all of them.
 var optional = []capability{
-	of[smr.Gatherer](), of[smr.Inspector](), of[smr.Leaseholder](), of[smr.Pacer](), of[smr.Promiser](),
+	of[smr.Gatherer](), of[smr.Inspector](), of[smr.Leaseholder](), of[smr.Pacer](), of[smr.ProgressReporter](), of[smr.Promiser](),
 	of[smr.Reader](), of[smr.ReadIndexer](), of[smr.Reconfigurer](), of[smr.Transferer](), of[smr.Voter](),
 }
 

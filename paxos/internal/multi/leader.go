@@ -36,6 +36,7 @@ type progress struct {
 	next         uint64 // the next slot to send for the first time
 	sentEnd      uint64 // the end of slot next-1
 	known        uint64 // the peer's commit index
+	replies      uint64 // see smr.ProgressReporter
 	gaps         []span // the gaps that the peer reported last
 	snapshot     bool   // the peer needs slots that have left the in-memory log
 	nonVoter     bool   // the peer has lost its WAL; its acknowledgements only control what is sent
@@ -182,6 +183,7 @@ func (m *MultiPaxos) stepAccepted(now smr.Time, pos int, in *message) {
 		m.contacts.Heard(pos, now)
 		m.confirmed.Add(pos)
 	}
+	p.replies++
 	m.advanceAcked(pos, min(in.slot, m.last))
 	for i := range in.countSpans() {
 		s := in.span(i)

@@ -34,7 +34,7 @@ var Protocol = smr.Protocol{
 
 // MultiPaxos is one replica of a Multi-Paxos log. It is always an acceptor and a learner, and it is
 // a proposer while it campaigns or leads. It implements smr.Core, smr.Pacer, smr.ReadIndexer,
-// smr.Reconfigurer and smr.Transferer.
+// smr.Reconfigurer, smr.Transferer and smr.ProgressReporter.
 type MultiPaxos struct {
 	cfg  smr.Config
 	self int    // this replica's position in cfg.Peers

@@ -37,6 +37,15 @@ func (m *MultiPaxos) TransferLeadership(to smr.NodeID) error {
 	return nil
 }
 
+// Progress implements smr.ProgressReporter.
+func (m *MultiPaxos) Progress(peer smr.NodeID) (acknowledged, replies uint64) {
+	p := &m.peers[m.cfg.Position(peer)]
+	if p.known < m.base { // acked covers only the slots above base
+		return p.known, p.replies
+	}
+	return p.acked, p.replies
+}
+
 // resign makes a leader that is no longer a voter hand over to the most up-to-date voter.
 func (m *MultiPaxos) resign() {
 	var best *peer

@@ -37,6 +37,12 @@ func operationBlocks(r *result.Run) []doc.Block {
 		} else if f := faultDuring(r, o); f != nil {
 			out = append(out, doc.Note(fmt.Sprintf("%s: its figures include the effect of the %s at %s", operationAt(o), f.Action, doc.Seconds(f.At))))
 		}
+		if shown[i].Forced {
+			out = append(out, doc.Note(operationAt(&shown[i])+" was forced, so it was not checked for unresponsive replicas"))
+		}
+	}
+	if slices.ContainsFunc(r.Operations, func(o result.Operation) bool { return o.Unchecked }) {
+		out = append(out, doc.Note("the operations were not checked for unresponsive replicas, because this system does not report what its leader has seen acknowledged"))
 	}
 	if facts := slices.Concat(notDone(r), handovers(r), finalMembers(r)); len(facts) > 0 {
 		out = append(out, facts)
@@ -121,13 +127,17 @@ func howItEnded(o *result.Operation) string {
 	switch o.Status {
 	case result.OperationDone:
 		return "took " + took
-	case result.OperationFailed:
-		if *o.Until == *o.At {
-			return "failed immediately"
-		}
-		return "failed after " + took
+	case result.OperationUnfinished:
+		return "was unfinished after " + took
 	}
-	return "was unfinished after " + took
+	verb := "failed"
+	if o.Status == result.OperationRefused {
+		verb = "was refused"
+	}
+	if *o.Until == *o.At {
+		return verb + " immediately"
+	}
+	return verb + " after " + took
 }
 
 // handovers lists the elections that operations caused.
