@@ -225,10 +225,11 @@ func (s *snapshotter) ack(now smr.Time, from smr.NodeID, data []byte) (ok bool) 
 		case o.peer != from || o.id != a.id || o.id == 0:
 		case a.received > o.sent || len(a.gaps) > 0 && a.gaps[len(a.gaps)-1].Hi >= o.sent:
 			return false
-		case a.echo == 0:
+		case a.echo == 0 || a.echo > o.link.Echo() && a.received < o.received:
 			s.g.Core.Probes.Hit(probe.ReplicaSnapshotRefused)
 			// The receiver has crashed, turned to another sender or caught up. In the last case, it
-			// refuses every transfer until the core has noticed.
+			// refuses every transfer until the core has noticed. In the others, a late first chunk can
+			// make it start this transfer again, although the bytes that it acknowledged are gone.
 			o.stop()
 			o.notBefore = o.began + s.g.Core.Heartbeat
 		case o.link.Acked(now, a.echo):

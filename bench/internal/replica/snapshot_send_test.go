@@ -93,3 +93,22 @@ func TestChunksInAnyOrder(t *testing.T) {
 		t.Errorf("equal: %v, %d gaps at the end, %d at most", bytes.Equal(in.bytes, whole), len(in.gaps), most)
 	}
 }
+
+func TestAReceiverThatStartsTheSameTransferAgainGetsANewOne(t *testing.T) {
+	sim, from, to, cores, turn := pairOf(t, 20000, netsim.Link{Delay: netsim.Uniform(5, 0)}, 0)
+	for len(from.snapshot.out) == 0 || from.snapshot.out[0].base == 0 {
+		turn()
+	}
+	// The receiver forgets the transfer, as in a restart, and then gets a delayed copy of its first probe.
+	o := &from.snapshot.out[0]
+	to.snapshot.stopReceiving(sim.Now())
+	late := chunk{description: o.description, seq: 1}
+	if !to.snapshot.chunk(sim.Now(), from.id, late.appendHeader(nil)) || to.snapshot.in.id != o.id {
+		t.Fatal("the probe did not start the transfer again")
+	}
+	for turns := 0; cores[1].installed == 0; turns++ {
+		if turn(); turns > 1000 {
+			t.Fatal("the snapshot does not arrive")
+		}
+	}
+}
