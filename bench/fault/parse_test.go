@@ -327,6 +327,7 @@ func random(r *rand.Rand) Fault {
 	case f.Verb.Operation():
 		for f.Target = target(); !slices.Contains(operands[f.Verb].roles, f.Target.Role); f.Target = target() {
 		}
+		f.Force = r.IntN(2) == 0
 		if with := smr.NodeID(r.IntN(3)); f.Verb == Replace && with != f.Target.node() {
 			f.With = with
 		}

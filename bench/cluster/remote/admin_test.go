@@ -60,10 +60,15 @@ func TestIntegrationOperations(t *testing.T) {
 
 	r.Load(r.Now(), smr.Never)
 	await("load", func() bool { return r.Acknowledged() > 500 })
-	if op := run("add node 4 at 0s"); op.Status != result.OperationDone || op.CatchUp.Bytes == 0 {
+	if op := run("add node 4 at 0s"); op.Status != result.OperationDone || op.CatchUp.Bytes == 0 || op.Unchecked {
 		t.Fatalf("add: %+v, catch-up %+v", op, op.CatchUp)
 	}
 	r.Crash(4)
+	crashed := r.Acknowledged()
+	await("commits without n4", func() bool { return r.Acknowledged() > crashed+500 })
+	if op := run("transfer to node 4 at 0s"); op.Status != result.OperationRefused {
+		t.Fatalf("transfer to a process that was killed: %+v", op)
+	}
 	before := r.Replicas()[3].View.Received
 	if err := r.Restart(4); err != nil {
 		t.Fatal(err)

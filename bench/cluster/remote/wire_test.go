@@ -121,6 +121,7 @@ func TestReportWithExtension(t *testing.T) {
 	s.Histograms[measure.ExecutionLatency].RecordN(5678, 4)
 	s.Counters[measure.FastCommands] = 3
 	r.extra = extension{executed: 77, marks: []pointMark{{check.Point{Key: 3, Writes: 5}, 4}}, named: s.Drain(nil)}
+	r.extra.acks = []replica.Ack{{Index: 9, Idle: 8, Seen: true}, {}}
 	data := r.append(nil)
 	var got report
 	if err := got.read(data); err != nil || !reflect.DeepEqual(got.extra, r.extra) || got.view().Executed != 77 {
