@@ -281,6 +281,16 @@ func TestLongSlownessExamples(t *testing.T) {
 			c.Errorf("the decisions are %+v, want all of them on the fast path", d)
 		}
 	})
+	for _, p := range protocols {
+		example(p.Name+"/longer route", "protocol "+p.Name+" leader 1 rate 500/s duration 8s seed 1", func(c *slownessCase) {
+			const extra = 60 * time.Millisecond // In both directions together, it exceeds the queueing delay that flow control allows.
+			c.Faults = []string{fmt.Sprintf("delay %v all at 500ms", extra)}
+			got := slices.Max(latenciesAfter(c.T, c.Config, 4*time.Second))
+			if c.Delay += extra; got > closedFormMultiple*c.closedForm() {
+				c.Errorf("the maximum latency is %v, and the closed form is %v", got, c.closedForm())
+			}
+		})
+	}
 	for _, name := range withLeader {
 		example(name+"/slow quorum", "protocol "+name+" leader 1 rate 5k/s duration 4s cost epyc mix ycsb-a read-mode index seed 1", func(c *slownessCase) {
 			c.Faults = []string{"cpu slow 100x node 2 at 500ms", "crash node 3 at 1s"}

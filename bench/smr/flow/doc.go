@@ -19,7 +19,8 @@
 // The window is then set to that delivery rate multiplied by the sum of the round-trip time
 // without queueing and the target delay, which is two heartbeat intervals. When the queue is
 // gone, the window doubles in every round trip that uses it. smr.Config.Inflight is the upper
-// bound.
+// bound. If fewer bytes in flight do not shorten the round trip, the delay belongs to the route
+// after all, and the queue counts as gone.
 //
 // # Message size
 //

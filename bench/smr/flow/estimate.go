@@ -9,6 +9,14 @@ type delay struct {
 	queued smr.Time // the part of latest that is attributed to queueing
 	rising bool     // the last increase was larger than the step that a queue explains
 	jump   smr.Time // the part of the last increase that was attributed to the path
+	steady plateau
+}
+
+// plateau is a series of similar round-trip times.
+type plateau struct {
+	since  smr.Time
+	rtt    smr.Time // the first of the series
+	flight uint64   // the most bytes that were in flight when one of its messages was sent
 }
 
 // sample records a round-trip time and returns the queueing delay. A queue builds up one
@@ -30,6 +38,21 @@ func (d *delay) sample(rtt, maxStep smr.Time) (queued smr.Time) {
 	}
 	d.queued = min(max(d.queued+step, 0), rtt-d.least)
 	d.latest = rtt
+	return d.queued
+}
+
+// verify corrects the estimate after a sample that found a long queue, and returns it. If the sender's
+// messages form that queue, fewer bytes in flight shorten it. If a quarter fewer have had no effect
+// for a round trip, the path has become slower, and a smaller window would only reduce throughput.
+func (d *delay) verify(now smr.Time, m *message) (queued smr.Time) {
+	p, flight := &d.steady, m.end-m.ackedBefore
+	if change := d.latest - p.rtt; max(change, -change) > d.queued/8 {
+		*p = plateau{since: now, rtt: d.latest}
+	}
+	p.flight = max(p.flight, flight)
+	if m.sentAt > p.since && flight < p.flight*3/4 {
+		d.queued, *p = 0, plateau{}
+	}
 	return d.queued
 }
 

@@ -170,6 +170,11 @@ func (l *Link) measure(now smr.Time, m *message, bytes uint64, held smr.Time) {
 	}
 	l.held = held
 	queued := l.delay.sample(max(rtt-held, 1), step)
+	if queued > l.target {
+		queued = l.delay.verify(now, m)
+	} else {
+		l.delay.steady = plateau{}
+	}
 	wanted := rtt - queued + l.target // the round-trip time at the target delay
 	if queued <= l.target/4 {
 		l.meter = meter{}
