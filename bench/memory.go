@@ -90,11 +90,13 @@ func (c plan) gcPercent(p *smr.Protocol) int {
 	return c.localState(p).GCPercent(c.GOGC)
 }
 
-// catchUpTime returns a generous bound on the time to send a key-value state to one replica.
+// catchUpTime returns a generous bound on the time to send a snapshot to one replica.
 func (c plan) catchUpTime(p *smr.Protocol) time.Duration {
 	state := c.state(p)
 	if c.Bandwidth > 0 {
-		return state.LoadTime() + 2*time.Duration(float64(state)/float64(c.Bandwidth)*float64(time.Second))
+		const sessionBytes = 600 // at most, for a client's session and the results of its last commands
+		bytes := int64(state) + int64(c.Clients)*sessionBytes
+		return state.LoadTime() + 2*time.Duration(float64(bytes)/float64(c.Bandwidth)*float64(time.Second))
 	}
 	return state.LoadTime()
 }
