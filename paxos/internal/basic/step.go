@@ -112,8 +112,11 @@ func (c *replica) stepItem(now smr.Time, from int, it Item, sum uint32, data []b
 
 // stepPrepare is phase 1b at the local acceptor.
 func (c *replica) stepPrepare(now smr.Time, from int, it Item) {
-	c.contendedUntil = now + 2*c.cfg.ElectionMax
-	c.peers[from].proposesUntil = c.contendedUntil
+	// A prepare for a committed slot comes from a replica that lags, and does not start a contest.
+	if it.Slot > c.commit || now < c.contendedUntil {
+		c.contendedUntil = now + 2*c.cfg.ElectionMax
+		c.peers[from].proposesUntil = c.contendedUntil
+	}
 	in := c.at(it.Slot)
 	again := in.Promised == it.Ballot
 	if again {
