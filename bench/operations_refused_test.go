@@ -60,6 +60,20 @@ func TestOperationsWithUnresponsiveReplicas(t *testing.T) {
 	}
 }
 
+// TestPauseIncludesOutageAfterChange has so few commands that none is waiting while Multi-Paxos completes
+// the change.
+func TestPauseIncludesOutageAfterChange(t *testing.T) {
+	cfg := configFromFlags(t, append(strings.Fields("nodes 1 rate 10/s duration 3s"),
+		"fault", "add learner 2 at 100ms; disk stall node 2 at 500ms; promote node 2 at 1500ms force"))
+	for _, p := range withOperations {
+		cfg.Protocols = []string{p}
+		r := runReplayable(t.Context(), t, cfg)
+		if pause, outage := time.Duration(*r.Operations[1].Pause), time.Duration(r.Unavailable); pause != outage || outage < time.Second {
+			t.Errorf("%s: the pause is %v, and the outage %v", p, pause, outage)
+		}
+	}
+}
+
 func TestTransferToDistantDeadReplicaIsRefusedAtOnce(t *testing.T) {
 	cfg := configFromFlags(t, append(strings.Fields("topology wan5 leader 1 rate 200/s duration 3s"),
 		"fault", "crash node 3 at 100ms; transfer to node 3 at 2100ms"))
