@@ -8,7 +8,7 @@
 //   - step.go: the acceptor, and the dispatch of incoming messages
 //   - ready.go: replies and other outgoing messages
 //   - flow.go: flow control and the retransmission of requests
-//   - timers.go, alarms.go, rtt.go: new ballots, catch-up and filling gaps
+//   - timers.go, alarms.go, rtt.go: time estimates, new ballots, catch-up and filling gaps
 //   - log.go: WAL records, checkpoints and recovery
 //   - message.go, wire.go: the message format
 //   - inspect.go, guide.go: the text of transcripts and help

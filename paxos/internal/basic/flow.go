@@ -124,12 +124,14 @@ func (c *replica) overestimated(i int) bool {
 }
 
 // patience returns how long a peer may be silent before it counts as failed. It allows for the
-// transmission of a large entry, during which nothing else arrives.
+// transmission of a large entry, during which nothing else arrives, and for the syncs that precede the
+// peer's next request or reply.
 func (c *replica) patience() smr.Time {
+	patience := c.cfg.ElectionMin + 2*c.syncTime()
 	if c.cfg.Bandwidth <= 0 {
-		return c.cfg.ElectionMin
+		return patience
 	}
-	return c.cfg.ElectionMin + 2*smr.Time(int64(c.lastSize)*int64(time.Second)/c.cfg.Bandwidth)
+	return patience + 2*smr.Time(int64(c.lastSize)*int64(time.Second)/c.cfg.Bandwidth)
 }
 
 // responsive reports whether peer i has recently echoed a new message. If so, the link works in

@@ -160,6 +160,7 @@ func (c *replica) prepare(now smr.Time, p *attempt) {
 // Persisted implements smr.Core.
 func (c *replica) Persisted(now smr.Time, number uint64) {
 	c.persisted = max(c.persisted, min(number, c.number))
+	c.syncs.stop(now, c.persisted)
 loop:
 	for c.votes.Len() > 0 {
 		v := *c.votes.Front()
@@ -318,6 +319,10 @@ func (c *replica) mayReachQuorum(now smr.Time, p *attempt) bool {
 	return n >= c.quorum(p)
 }
 
+// rivalSyncs is how many syncs a preempted proposer waits before its backoff. The rival's promises take up
+// to two, and a third leaves time for its accept request to arrive. An earlier ballot would preempt it.
+const rivalSyncs = 3
+
 // abandon gives up the current ballot and schedules the next one after a random backoff.
 func (c *replica) abandon(now smr.Time, p *attempt, higher roles.Ballot) {
 	if !p.Rejected(p.Ballot, higher) {
@@ -326,7 +331,7 @@ func (c *replica) abandon(now smr.Time, p *attempt, higher roles.Ballot) {
 	if p.failures++; p.failures == 3 {
 		c.reached(probe.BasicDuel)
 	}
-	c.schedule(p, now+c.gap.Draw(1, c.rtt.backoff(&c.cfg, p.failures)))
+	c.schedule(p, now+rivalSyncs*c.syncTime()+c.gap.Draw(1, c.rtt.backoff(&c.cfg, p.failures)))
 }
 
 // checkPreempted abandons our ballot in a slot if the local acceptor has moved on to the higher

@@ -26,6 +26,9 @@ func (c *replica) Ready(now smr.Time, rd *smr.Ready) {
 	if len(rd.Records) > 0 {
 		c.number++
 		rd.Number = c.number
+		if rd.Sync != smr.SyncNone {
+			c.syncs.start(now, c.number)
+		}
 	}
 	rd.Lost = append(rd.Lost, c.lost...)
 	c.lost = c.lost[:0]

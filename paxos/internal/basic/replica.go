@@ -101,7 +101,8 @@ type replica struct {
 	loggedCommit uint64             // the last commit mark logged
 	baseline     bool               // the next Ready must write a checkpoint
 	snapshot     uint64             // the index of the newest durable snapshot
-	pins         []pin              // snapshots in progress
+	syncs        syncTimer
+	pins         []pin // snapshots in progress
 
 	// The network.
 	peers    []peer

@@ -27,3 +27,34 @@ func (r *roundTrip) backoff(cfg *smr.Config, failures int) smr.Time {
 	}
 	return mean << min(failures, 7)
 }
+
+// syncTimer measures how long records wait for the local disk, one Ready at a time.
+type syncTimer struct {
+	number uint64 // the Ready that is being timed, or 0
+	since  smr.Time
+	last   smr.Time // the previous measurement
+}
+
+// start is called for each Ready that needs a sync.
+func (s *syncTimer) start(now smr.Time, number uint64) {
+	if s.number == 0 {
+		s.number, s.since = number, now
+	}
+}
+
+// stop is called when the Readys up to persisted are durable.
+func (s *syncTimer) stop(now smr.Time, persisted uint64) {
+	if s.number != 0 && s.number <= persisted {
+		s.number, s.last = 0, now-s.since
+	}
+}
+
+// syncTime estimates how long a peer waits for its disk, assuming that it is like ours. A sync in progress
+// counts too. The estimate is limited, because a single stall says little about later syncs.
+func (c *replica) syncTime() smr.Time {
+	d := c.syncs.last
+	if c.syncs.number != 0 {
+		d = max(d, c.now-c.syncs.since)
+	}
+	return min(d, c.cfg.ElectionMax)
+}

@@ -31,6 +31,7 @@ func (c *replica) Peer(now smr.Time, id smr.NodeID, up bool) {
 
 // Tick implements smr.Core.
 func (c *replica) Tick(now smr.Time) {
+	c.now = now
 	c.countPeers(now)
 	c.requeue(now)
 	c.fireAlarms(now)
