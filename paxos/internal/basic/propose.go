@@ -132,9 +132,9 @@ func (c *replica) propose(now smr.Time, slot, value uint64) {
 	p.size = len(data)
 	c.preparing += p.size
 	c.used = max(c.used, slot)
-	if now < c.crowdedUntil && value != 0 {
+	if value != 0 {
 		// Skip one round for each slot that the value has lost. The replica with the highest ID would
-		// otherwise win every contest, and the others would starve while the links are saturated.
+		// otherwise win every contest, and the others would starve.
 		for range c.values.losses(value) {
 			p.Higher = roles.Next(max(p.Higher, in.Promised), c.cfg.ID)
 		}
