@@ -3,7 +3,6 @@
 package bench_test
 
 import (
-	"fmt"
 	"runtime"
 	"strings"
 	"testing"
@@ -58,14 +57,17 @@ func TestLongSlowDisksAndLinks(t *testing.T) {
 				if protocol.Leaderless && !protocol.OwnedSlots { // The proposer syncs before it sends.
 					longest += s.sync
 				}
+				if protocol.Routing() == smr.ToAny {
+					// Phase 2 waits for the sync of later promises. Clients cannot tell slow disks from a hung
+					// one, so they also probe another replica, whose ballot for the same slot starts a sync later.
+					longest += 2 * s.sync
+				}
 				if protocol.Nearest && s.crash {
 					longest += c.ElectionMax
 				}
-				var err error
 				if got := time.Duration(run(t, c).Unavailable); got > longest {
-					err = fmt.Errorf("seed %d: unavailable for %v, want at most %v", c.Seed, got, longest)
+					t.Errorf("seed %d: unavailable for %v, want at most %v", c.Seed, got, longest)
 				}
-				failUnlessKnown(t, err)
 			})
 		}
 	}

@@ -106,7 +106,7 @@ func (c *slownessCase) cluster() recovery.Cluster {
 	return recovery.Cluster{
 		Capacity: capacity, Rate: c.Rate, Delay: smr.Time(c.Delay + c.Jitter), Sync: smr.Time(c.SyncLatency),
 		ElectionMax: smr.Time(c.ElectionMax), RoundTrips: c.protocol.EntryCost().RoundTrips,
-		Owners: c.protocol.OwnedSlots || c.protocol.PartialOrder != nil,
+		Owners: c.protocol.OwnedSlots || c.protocol.PartialOrder != nil || c.Proposers == "all",
 	}
 }
 
@@ -215,6 +215,25 @@ func (c *slownessCase) checkNoWorseThanCrash(slowdown, crash string, from time.D
 			slowdown, from+detection, p99(slow), limit, p99(dead), detection)
 	}
 	return slow, dead
+}
+
+// TestLongSlownessClients checks the same bound for the clients of the slow replica, if they are
+// spread over all replicas although the protocol does not require it.
+func TestLongSlownessClients(t *testing.T) {
+	eachSlownessCase(t, 0.5, 200*time.Millisecond, func(c *slownessCase) {
+		switch c.protocol.Routing() {
+		case smr.ToNearest:
+			c.Skip("TestLongSlownessOneReplica covers clients of the nearest replica")
+		case smr.ToAny:
+			c.Proposers = "all"
+		default:
+			c.Mix, c.ReadRatio, c.Keys, c.ReadMode = "ycsb-a", 0.5, 100, pick(c, smr.ReadFollower, smr.ReadStale)
+		}
+		c.drawLoad(8 * c.detection())
+		victim := fmt.Sprint("node ", 2+c.IntN(c.Nodes-1))
+		slowdown, from := c.drawSlowness(pick(c, slowLink, longDelay, slowDisk, slowCPU), victim, c.ElectionMin)
+		c.checkNoWorseThanCrash(slowdown, fmt.Sprintf("crash %s at %v", victim, c.ElectionMin), from)
+	})
 }
 
 // slowness is a way in which a replica can be slow.

@@ -134,10 +134,29 @@ func (c *replica) patience() smr.Time {
 	return patience + 2*smr.Time(int64(c.lastSize)*int64(time.Second)/c.cfg.Bandwidth)
 }
 
-// responsive reports whether peer i has recently echoed a new message. If so, the link works in
-// both directions and the peer's disk is not hung.
+// responsive reports whether peer i has recently echoed a new message, and is not lagging. If so, the link
+// works in both directions and the peer's disk is not hung.
 func (c *replica) responsive(now smr.Time, i int) bool {
-	return now-c.peers[i].echoedAt < c.patience()
+	return now-c.peers[i].echoedAt < c.patience() && !c.lagging(now, i)
+}
+
+// lagFactor is how many times later than those of a quorum a peer's echoes may be, in addition to patience.
+const lagFactor = 4
+
+// lagging reports whether the echoes of peer i are far later than those of a quorum. The others then treat
+// it like a failed replica. If all links are overloaded, no peer is lagging.
+func (c *replica) lagging(now smr.Time, i int) bool {
+	excess := now - c.peers[i].link.EchoSentAt() - c.patience()
+	if excess <= 0 {
+		return false
+	}
+	faster := 1 // this replica
+	for j := range c.peers {
+		if j != c.self && lagFactor*(now-c.peers[j].link.EchoSentAt()) < excess {
+			faster++
+		}
+	}
+	return faster >= max(c.q1, c.q2)
 }
 
 // congested reports whether the link to peer i has had a queue that still limits its window.

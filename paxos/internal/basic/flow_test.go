@@ -218,12 +218,14 @@ func TestBasicIdleLoserGivesUp(t *testing.T) {
 		}
 		for _, v := range []string{"b", "c"} {
 			l.take(1, 0) // n2 does not see that the slot is in use
+			n2 := l.core(2)
+			n2.at(n2.used + 1).Promised = l.core(1).promised // n2 takes a higher ballot than n1
 			l.propose(2, v)
 			for len(l.net) > 0 {
 				l.take(1, 0)
 				l.step(l.take(0, 0))
 			}
-			notice := AppendItem(AppendBatchHead(nil, 0), Item{Op: OpChosen, Slot: l.core(2).commit, Ballot: roles.NewBallot(1, 2)})
+			notice := AppendItem(AppendBatchHead(nil, 0), Item{Op: OpChosen, Slot: n2.commit, Ballot: n2.lastBallot})
 			FinishBatch(notice)
 			l.step([]flight{{from: 2, to: 1, data: notice}})
 		}

@@ -247,7 +247,7 @@ func (c *replica) abandoned(now smr.Time, in *instance) bool {
 	for i := range c.peers {
 		p := &c.peers[i]
 		proposer := p.id == in.Promised.Node() || in.Promised == 0 && p.flags&flagRequests != 0
-		if i != c.self && proposer && now-p.heardItems < c.patience() {
+		if i != c.self && proposer && now-p.heardItems < c.patience() && !c.lagging(now, i) {
 			return now-max(in.heard, p.backlogged) >= 8*c.cfg.ElectionMax+p.link.RoundTrip()
 		}
 	}
