@@ -185,7 +185,8 @@ func (c *replica) stepHeader(now smr.Time, i int, h header) {
 	if echo > p.link.Echo() {
 		p.echoedAt = now
 	}
-	if !p.link.Acked(now, echo) || h.flags&flagReplies != 0 {
+	// The echo has waited for up to two syncs, which must not count as a queue on the link.
+	if !p.link.AckedAfter(now, echo, 2*c.syncTime()) || h.flags&flagReplies != 0 {
 		return
 	}
 	for p.asked.Len() > 0 && p.asked.Front().seq <= echo {
