@@ -291,6 +291,8 @@ func TestLongSlownessExamples(t *testing.T) {
 			c.Errorf("the median is %v, want at most twice the %v with that replica crashed", slow, dead)
 		}
 	})
+	example("paxos/slow syncs", "protocol paxos rate 172/s arrival constant size 512B bandwidth 1600kbit/s sync-latency 128ms election-timeout 500ms-1s heartbeat 17ms",
+		(*slownessCase).checkClosedForm)
 	example("epaxos/slow link", "protocol epaxos rate 300/s duration 14s conflicts 50%", func(c *slownessCase) {
 		c.checkNoWorseThanCrash("slow 5kB/s node 2 at 1s", "crash node 2 at 1s", time.Second)
 	})
