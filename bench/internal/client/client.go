@@ -201,7 +201,7 @@ type group struct {
 	leaveAt smr.Time // when the group moves there
 
 	reached smr.Time // when the first command was sent that its replica has neither answered nor passed; set by scan
-	rival   rival
+	rivals  []rival  // those that its replica has not caught up with, oldest first
 
 	retries *retries
 	gets    bool     // the group sends Gets that bypass the log

@@ -1,6 +1,8 @@
 package client
 
 import (
+	"slices"
+
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -105,14 +107,27 @@ func (w *Worker) scan(now smr.Time) {
 // compares commands that were in flight together, so a stall or an overload of all replicas moves nobody.
 func (w *Worker) watchSpeed(now smr.Time, g *group) {
 	own := g.retries.replicas[g.to].latest
-	switch r := g.rival; {
-	case r.replica != 0 && own.sent < r.sent && own.answered >= r.deadline && w.members.has(r.replica):
-		g.meanResponse = g.retries.replicas[r.replica].latest.duration()
-		w.failOver(now, g, r.replica)
-	case r.replica == 0 || g.reached > r.sent:
-		g.rival = w.fastestRival(now, g)
+	for _, r := range g.rivals {
+		other := g.retries.replicas[r.replica].latest
+		// A response after the deadline rules out a stall of the cluster. For Gets, which are cheap to repeat,
+		// it may come from the rival, because the responses of a slow replica can be far apart.
+		late := own.answered >= r.deadline ||
+			g.gets && g.reached <= r.sent && own.answered > r.sent && other.answered >= r.deadline && other.duration() < w.RetryAfter/2
+		if own.sent < r.sent && late && w.members.has(r.replica) {
+			g.meanResponse = other.duration()
+			w.failOver(now, g, r.replica)
+			return
+		}
+	}
+	g.rivals = slices.DeleteFunc(g.rivals, func(r rival) bool { return g.reached > r.sent })
+	if r := w.fastestRival(now, g); r.replica != 0 && (len(g.rivals) == 0 || g.gets && len(g.rivals) < maxRivals) {
+		g.rivals = append(g.rivals, r)
 	}
 }
+
+// maxRivals is how many comparisons a group of Gets has in progress, so that each scan can start one. Other
+// groups have only one, because conflicts delay single writes even at a healthy replica.
+const maxRivals = 8
 
 // slowFactor is how many times longer than a rival a replica may take, in addition to half of RetryAfter.
 const slowFactor = 4

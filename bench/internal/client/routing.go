@@ -160,6 +160,9 @@ func (w *Worker) tryOthers(now smr.Time, g *group, session uint32, seq uint64, o
 	if g.to == n.order[0] && !slow || now < n.triedAt+max(w.RetryAfter, 2*g.meanResponse) {
 		return
 	}
+	if o.first != o.last || o.attempted != o.to {
+		return // A late response to another attempt would look like a fast response to the trial.
+	}
 	current := slices.Index(n.order, g.to)
 	if current > 0 && n.returnedAt != 0 {
 		if n.stayAway = max(2*n.stayAway, lastingReturn*w.RetryAfter); now-n.returnedAt > lastingReturn*w.RetryAfter {
@@ -206,7 +209,7 @@ func (w *Worker) repeatedAnswer(now smr.Time, g *group, from uint16, request tri
 // moveTo makes a replica the group's current one, and restarts the group's timeouts.
 func (g *group) moveTo(now smr.Time, replica uint16) {
 	if replica != g.to {
-		g.rival.replica = 0
+		g.rivals = g.rivals[:0]
 	}
 	g.to, g.heard, g.redirects, g.silent = replica, now, 0, false
 }

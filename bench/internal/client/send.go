@@ -15,6 +15,7 @@ func (w *Worker) makeQueues(first int) {
 	}
 	for i := first; i < len(w.groups); i++ {
 		w.groups[i].unsent = newRing(rows[i] * w.Inflight)
+		w.groups[i].rivals = make([]rival, 0, maxRivals)
 	}
 }
 
