@@ -37,7 +37,7 @@ func (p *peer) ask(r outgoing) {
 
 // Room implements smr.Pacer.
 func (c *replica) Room() int {
-	if c.cfg.NonVoter || c.cutOff {
+	if c.refuses() {
 		return math.MaxInt // Propose redirects the client
 	}
 	if c.now < c.contendedUntil && c.crowded() {
@@ -182,11 +182,14 @@ func (c *replica) stepHeader(now smr.Time, i int, h header) {
 		return
 	}
 	echo := p.link.Seq() - age
-	if echo > p.link.Echo() {
-		p.echoedAt = now
-	}
+	fresh := echo > p.link.Echo()
 	// The echo has waited for up to two syncs, which must not count as a queue on the link.
-	if !p.link.AckedAfter(now, echo, 2*c.syncTime()) || h.flags&flagReplies != 0 {
+	current := p.link.AckedAfter(now, echo, 2*c.syncTime())
+	if fresh {
+		p.echoedAt = now
+		p.echoTime.sample(now - p.link.EchoSentAt())
+	}
+	if !current || h.flags&flagReplies != 0 {
 		return
 	}
 	for p.asked.Len() > 0 && p.asked.Front().seq <= echo {

@@ -50,7 +50,7 @@ type notice struct {
 var errTooLarge = errors.New("paxos: the entry is larger than MaxFrame minus smr.Overhead")
 
 // Propose implements smr.Core. It returns smr.ErrNotLeader only if the replica cannot get a value
-// chosen, because it is a non-voter or is cut off from a quorum.
+// chosen, because it is a non-voter, is cut off from a quorum or is too slow to compete.
 func (c *replica) Propose(now smr.Time, tag smr.Tag, data []byte) error {
 	if tag == 0 {
 		panic("paxos: the tag of a proposal must not be 0")
@@ -58,7 +58,7 @@ func (c *replica) Propose(now smr.Time, tag smr.Tag, data []byte) error {
 	if len(data) > c.cfg.MaxFrame-smr.Overhead {
 		return errTooLarge
 	}
-	if c.cfg.NonVoter || c.cutOff {
+	if c.refuses() {
 		return smr.ErrNotLeader
 	}
 	c.requeue(now)

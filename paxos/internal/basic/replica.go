@@ -123,6 +123,7 @@ type replica struct {
 	stalled     bool     // the gap timer has already expired at this commit index
 	counted     smr.Time // when countPeers last ran
 	cutOff      bool     // too few peers are heard to get a value chosen
+	speed       speedCheck
 	fetchAt     smr.Time // when to fetch next; Never if this replica is not behind
 	fetching    uint64   // the highest slot being fetched; 0 if none
 	fetchPeer   int      // the position of the peer that was asked last
@@ -167,6 +168,7 @@ type peer struct {
 	asked    fifo.Queue[outgoing] // sent once, and not yet echoed
 	missed   []uint64             // the slots whose request was echoed but not answered, in ascending order
 	repair   bool                 // an echo has arrived since missed was last reported to the link
+	echoTime roundTrip            // the time from sending a message to receiving its echo
 	echoedAt smr.Time             // when it last echoed a new message
 
 	// The peer's messages and requests to us.
@@ -418,11 +420,11 @@ func (c *replica) Meta(index uint64, dst []byte) []byte {
 // leader returns the replica to which clients should go. Normally this is the replica whose ballot
 // chose the highest slot known to be chosen.
 //
-// A non-voter or a replica that is cut off names the next peer instead. The last proposer that it
+// A replica that refuses commands names the next peer instead. The last proposer that it
 // knows may be in the same state, and the two would redirect a client to each other forever. By
 // visiting the peers in order, a client eventually reaches one that can serve it.
 func (c *replica) leader() smr.NodeID {
-	if c.cfg.NonVoter || c.cutOff {
+	if c.refuses() {
 		return c.cfg.Peers[(c.self+1)%len(c.peers)]
 	}
 	return c.lastBallot.Node()

@@ -33,6 +33,7 @@ func (c *replica) Step(now smr.Time, from smr.NodeID, frame []byte) error {
 	c.requeue(now)
 	p := &c.peers[sender]
 	p.heard = now
+	c.speed.bytes += int64(len(frame))
 	if b.Len() > 0 {
 		p.heardItems = now
 	}
@@ -140,6 +141,8 @@ func (c *replica) stepAccept(now smr.Time, from int, it Item, sum uint32, data [
 	again := in.Accepted == it.Ballot
 	if again {
 		c.reached(probe.BasicAcceptRepeated)
+	} else if in.Promised == it.Ballot {
+		c.speed.rivals.sample(now - in.heard)
 	}
 	in.heard, c.requested = now, max(c.requested, it.Slot)
 	if !in.chosen && !again && it.Ballot >= in.Promised {

@@ -33,6 +33,7 @@ func (c *replica) Peer(now smr.Time, id smr.NodeID, up bool) {
 func (c *replica) Tick(now smr.Time) {
 	c.now = now
 	c.countPeers(now)
+	c.checkSpeed(now)
 	c.requeue(now)
 	c.fireAlarms(now)
 	if now >= c.fetchAt {

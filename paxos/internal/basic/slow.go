@@ -1,0 +1,49 @@
+package basic
+
+import (
+	"time"
+
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// speedCheck is the state with which a proposer finds out that it is too slow to compete.
+type speedCheck struct {
+	rivals roundTrip // the time from another proposer's prepare to its accept request
+	next   smr.Time  // when the next check is due
+	value  uint64    // our newest value at the last check
+	known  uint64    // the highest commit index of a peer at the last check
+	bytes  int64     // received since the last check
+	slow   bool      // the result of the last check
+
+	overloadedUntil smr.Time
+}
+
+// checkSpeed makes a replica refuse commands while it is too slow to compete with other proposers. Such a
+// replica learns late which slots are taken, so its values lose one slot after another. It wins too often
+// for its clients to notice, and each slot that it wins delays all later ones.
+func (c *replica) checkSpeed(now smr.Time) {
+	s := &c.speed
+	if now < s.next {
+		return
+	}
+	known, echo := uint64(0), smr.Never
+	for i := range c.peers {
+		if p := &c.peers[i]; i != c.self && now-p.heard < c.patience() {
+			known, echo = max(known, p.known), min(echo, p.echoTime.mean)
+		}
+	}
+	waiting := s.slow || c.values.win.First() <= s.value
+	slower := s.rivals.mean > 0 && max(echo, c.syncTime()) > 2*s.rivals.mean
+	// Links that carry much of their configured bandwidth are overloaded, which delays every proposer.
+	if c.cfg.Bandwidth > 0 && 2*s.bytes > c.cfg.Bandwidth/1000*time.Duration(c.patience()).Milliseconds() {
+		s.overloadedUntil = now + 8*c.cfg.ElectionMax
+	}
+	s.slow = now < c.contendedUntil && now >= s.overloadedUntil && known > 0 && (waiting && slower || c.commit < s.known)
+	if s.slow {
+		c.lost = c.values.takeTags(c.lost)
+	}
+	s.next, s.value, s.known, s.bytes = now+c.patience()+2*s.rivals.mean, c.values.win.Last(), known, 0
+}
+
+// refuses reports whether this replica sends its clients to another one.
+func (c *replica) refuses() bool { return c.cfg.NonVoter || c.cutOff || c.speed.slow }
