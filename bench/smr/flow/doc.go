@@ -14,6 +14,7 @@
 // single jump does not count, because a pause or a change of route also causes one. Packet
 // loss does not count either. A peer that delays its echoes until its log is durable must report
 // that delay ([Link.AckedAfter]), as a QUIC receiver does (RFC 9002), because it varies by a whole sync.
+// Jitter grows with the length of a route, so the rise must also exceed half of the shortest round trip.
 //
 // While there is a queue, the link is busy and the acknowledgements arrive at its capacity.
 // The window is then set to that delivery rate multiplied by the sum of the round-trip time

@@ -178,7 +178,7 @@ func (l *Link) measure(now smr.Time, m *message, bytes uint64, held smr.Time) {
 	wanted := rtt - queued + l.target // the round-trip time at the target delay
 	if queued <= l.target/4 {
 		l.meter = meter{}
-	} else if rate, ok := l.meter.sample(now, l.acked, l.target); ok && queued > l.target {
+	} else if rate, ok := l.meter.sample(now, l.acked, l.target); ok && queued > max(l.target, l.delay.least/2) {
 		l.setChunk(rate.bytesIn(l.chunkTime))
 		l.window, l.limited = min(max(rate.bytesIn(wanted), 2*l.chunk), l.maxWindow), true
 	}
