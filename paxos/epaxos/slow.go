@@ -19,6 +19,7 @@ type lag struct {
 	targetAt smr.Time // when this replica had it
 
 	slow      bool
+	grace     smr.Time // the extra time that it gets to commit its own instances
 	slowUntil smr.Time
 	relapses  int // how often it became slow again soon after slowUntil
 }
@@ -72,7 +73,13 @@ func (c *replica) findSlow() {
 // judge decides whether a peer is slow. A peer may keep up only while it has no clients, so each relapse
 // doubles the time for which it must stay within the limit.
 func (c *replica) judge(p *peer, limit smr.Time) {
-	if c.lagOf(p) <= limit {
+	lag := c.lagOf(p)
+	// Near the limit, the other replicas may not find the peer slow. It then keeps its clients, and
+	// recovery would discard their commands unless it leaves time for both rounds.
+	if p.grace = 0; p.alive && lag <= limit+limit/2 {
+		p.grace = 2 * lag
+	}
+	if lag <= limit {
 		p.slow = c.now < p.slowUntil
 		return
 	}

@@ -157,6 +157,8 @@ func (c *replica) recoveryDelay(owner int) smr.Time {
 	}
 	if p := &c.peers[owner]; p.alive && !p.nonVoter && !p.slow && (p.healthy || !c.healthy) {
 		return timer.Hung(&c.cfg) + 4*c.voteTime()
+	} else if p.slow {
+		delay += p.grace
 	}
 	for i, before := (owner+1)%c.n, 0; i != c.self && before < 4; i = (i + 1) % c.n {
 		if p := &c.peers[i]; p.votes() && p.healthy {
