@@ -100,7 +100,9 @@ func TestLaggingReplicaStandsBackWithoutFlapping(t *testing.T) {
 	returns := 0
 	for range 8 {
 		c.lag(600 * ms)
-		c.expect(!c.cores[2].active && c.cores[0].prompt.Has(2), "the replica must stay prompt and refuse clients")
+		first := c.cores[0]
+		c.expect(first.age(&first.peers[2]) <= first.tolerance(), "the replica's echoes must stay within the tolerance")
+		c.expect(!c.cores[2].active && !first.prompt.Has(2), "the replica must count as late and refuse clients")
 		if c.run(second); c.cores[2].active {
 			returns++
 		}

@@ -64,6 +64,19 @@ func (c *replica) window(p *peer) int {
 	return min(window, max(int(float64(window)*float64(tolerated)/float64(rtt)), 2*p.link.Chunk()))
 }
 
+// measureRoute updates p.fastest after an echo. A window that is scaled to less than half can never grow. If
+// that lasts for eight round trips in which the link finds no queue, the route has become longer.
+func (c *replica) measureRoute(p *peer) {
+	switch rtt := p.link.Transit(); {
+	case p.fastest == 0 || rtt < p.fastest:
+		p.fastest, p.routeAt = rtt, c.now
+	case rtt < 2*(p.fastest+2*c.cfg.Heartbeat) || p.link.Queued() > rtt/8:
+		p.routeAt = c.now
+	case c.now-p.routeAt > 8*rtt:
+		p.fastest = rtt
+	}
+}
+
 // transmission returns how long the configured bandwidth takes for size bytes, or 0 if there is none.
 func (c *replica) transmission(size int) smr.Time {
 	if c.cfg.Bandwidth <= 0 {

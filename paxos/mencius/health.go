@@ -14,7 +14,7 @@ import (
 // majority, so any two active replicas have a peer in common. They therefore never suspect each other,
 // even if the link between them is cut, and they agree on the one that revokes.
 type health struct {
-	prompt            smr.Set // the peers that are heard, and that do not reply much later than a majority does
+	prompt            smr.Set // the peers that are heard, and that are not much later than a majority
 	vouched           smr.Set // the prompt peers that are active
 	trusted           smr.Set // the replicas that this replica or a prompt peer vouches for
 	active            bool    // a majority of voters regards this replica as prompt, so it can fill its own slots
@@ -108,7 +108,7 @@ func (c *replica) review() {
 		if p.header.prompt.Has(c.self) && p.header.flags&(flagNonVoter|flagHung) == 0 {
 			supporters++
 		}
-		if c.age(p) > c.tolerance() {
+		if c.late(i) {
 			c.reached(probe.MenciusPeerSlow)
 			continue
 		}
@@ -146,6 +146,25 @@ func (c *replica) review() {
 		}
 	}
 	c.adoptRumor()
+}
+
+// late reports whether the echoes or the commit index of peer i are later than the tolerance allows. The peer
+// also measures its own lag, but its slowness inflates its own tolerance. A peer that ceases to be prompt stays
+// late for a while, because a majority would otherwise rarely agree on one that is near the limit.
+func (c *replica) late(i int) bool {
+	p := &c.peers[i]
+	if p.header.commit >= p.goal || !c.active {
+		p.goal, p.goalAt = c.commit, c.now
+	}
+	age := c.age(p)
+	if c.commit < c.goal && c.ownerOf(c.commit+1) == i && age > 2*c.quorumAge {
+		age += c.now - c.goalAt // This replica lags because the peer's entries wait for a slow link.
+	}
+	late := max(age, c.now-p.goalAt) > c.tolerance()
+	if late && c.prompt.Has(i) {
+		p.lateUntil = c.now + 2*c.cfg.ElectionMax
+	}
+	return late || c.active && c.now < p.lateUntil
 }
 
 // measureLag updates lags. goal is the highest commit index of the active peers.

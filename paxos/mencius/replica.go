@@ -116,9 +116,15 @@ type peer struct {
 	echoes  fifo.Queue[echo]
 	echo    echo // its newest message whose effects are durable
 
+	// How far it is behind; see late.
+	goal      uint64   // a commit index of this replica that it has yet to report
+	goalAt    smr.Time // when this replica had it
+	lateUntil smr.Time
+
 	// Our messages.
 	link    flow.Link
-	fastest smr.Time // the shortest transit time; 0 if none has been measured
+	fastest smr.Time // the shortest transit time on the current route; 0 if none has been measured
+	routeAt smr.Time // when a transit time was last consistent with that route
 	idleAt  smr.Time // when the configured bandwidth has carried all messages so far
 	unsent  uint64   // the first of our slots that it has not been sent
 	backlog uint64   // the commit index when it last came back; sending it the slots up to there is catch-up

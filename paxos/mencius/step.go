@@ -125,9 +125,7 @@ func (c *replica) step(i int, m *message) {
 	}
 	p.header, p.seen, p.heardAt = *h, true, c.now
 	if h.echoLife == c.out.life && p.link.AckedAfter(c.now, h.echo, h.held) {
-		if rtt := p.link.Transit(); p.fastest == 0 || rtt < p.fastest {
-			p.fastest = rtt
-		}
+		c.measureRoute(p)
 		p.wants = p.wants[:0]
 		for k := range m.spans {
 			if m.spans[k].op == opWant {
