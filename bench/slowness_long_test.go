@@ -33,11 +33,28 @@ const closedFormMultiple = 3
 // similar, small number of commands.
 type slownessCase struct{ flowCase }
 
+// slownessRegressions lists the seeds that run regardless of -slowness.cases, by test and protocol.
+var slownessRegressions = map[string][]uint64{
+	"TestLongSlownessNoFault/raft": {1422}, // Jitter on an idle link resembles a queue.
+	"TestLongSlownessOneReplica/mencius": {
+		218, 379, 384, // A slow CPU inflates the replica's own tolerance.
+		604, 996, // The peers find a replica late at different times.
+		846,  // A slow owner makes a healthy replica lag.
+		1541, // The route becomes longer.
+	},
+	"TestLongSlownessOneReplica/epaxos": {1919}, // Only one peer finds the owner slow.
+}
+
 // eachSlownessCase runs test for each protocol and seed. Two syncs and a round trip take at most the
 // given share of the shortest election timeout, which is at most longest.
 func eachSlownessCase(t *testing.T, share float64, longest time.Duration, test func(*slownessCase)) {
 	for _, p := range protocols {
-		for seed := uint64(1); seed <= uint64(*slownessCases); seed++ {
+		seeds := slices.Clone(slownessRegressions[t.Name()+"/"+p.Name])
+		for seed := range uint64(*slownessCases) {
+			seeds = append(seeds, seed+1)
+		}
+		slices.Sort(seeds)
+		for _, seed := range slices.Compact(seeds) {
 			t.Run(fmt.Sprintf("%s/%d", p.Name, seed), func(t *testing.T) {
 				c := &slownessCase{flowCase{T: t, Rand: rand.New(rand.NewPCG(seed, 1)), protocol: p}}
 				c.Config = configFromFlags(t, []string{"rate", "1/s", "warmup", "0s", "leader", "1"})
