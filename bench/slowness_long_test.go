@@ -42,7 +42,7 @@ var slownessRegressions = map[string][]uint64{
 		846,  // A slow owner makes a healthy replica lag.
 		1541, // The route becomes longer.
 	},
-	"TestLongSlownessOneReplica/epaxos": {1919}, // Only one peer finds the owner slow.
+	"TestLongSlownessOneReplica/epaxos": {1496, 1919}, // Only some of the peers find the owner slow.
 }
 
 // eachSlownessCase runs test for each protocol and seed. Two syncs and a round trip take at most the

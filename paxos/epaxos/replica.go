@@ -83,7 +83,7 @@ type replica struct {
 	ticks       uint64
 	connected   bool // a majority of voters was heard recently
 	healthy     bool // a majority of voters responds
-	slow        bool // a majority of voters finds this replica slow
+	slow        bool // at least half of the replicas find this one slow
 
 	// The executed instances by index, which Slot computed at the index inspectedAt.
 	inspected   map[uint64]smr.Instance

@@ -112,7 +112,7 @@ func (c *replica) Tick(now smr.Time) {
 func (c *replica) countPeers() {
 	c.connected = c.countVoters(func(p *peer) bool { return p.alive }) >= c.majority
 	c.healthy = !c.cfg.NonVoter && c.countVoters(func(p *peer) bool { return p.responsive }) >= c.majority
-	c.slow = c.countVoters(func(p *peer) bool { return p.findsSlow }) >= c.majority
+	c.slow = c.countVoters(func(p *peer) bool { return p.findsSlow }) > c.n-c.majority // The rest are no majority.
 }
 
 // reviewAttempts continues the attempts that may be waiting for a failed peer.
