@@ -135,7 +135,7 @@ const slowFactor = 4
 // fastestRival returns the best rival of a group's replica. One that takes RetryAfter is itself overloaded.
 func (w *Worker) fastestRival(now smr.Time, g *group) (best rival) {
 	factor, fastest := slowFactor, w.RetryAfter
-	if !w.loadsAllVoters(g) {
+	if !w.loadsAllVoters(g) || !g.gets && w.othersOverloaded(g) {
 		// An idle rival is faster than any busy replica, so it must win even with one command at a time.
 		factor = max(factor, g.open)
 	}
@@ -146,6 +146,22 @@ func (w *Worker) fastestRival(now smr.Time, g *group) (best rival) {
 		}
 	}
 	return best
+}
+
+// othersOverloaded reports whether at least half of the groups that write to other replicas wait RetryAfter or
+// longer. A fast response then shows no spare capacity: it may come from a session table, or from a replica
+// that has just restarted and has no backlog yet.
+func (w *Worker) othersOverloaded(g *group) bool {
+	others, overloaded := 0, 0
+	for i := range w.groups {
+		if other := &w.groups[i]; !other.gets && other.to != g.to {
+			others++
+			if other.meanResponse >= w.RetryAfter {
+				overloaded++
+			}
+		}
+	}
+	return overloaded > 0 && 2*overloaded >= others
 }
 
 // watchReplica detects the failure of a group's replica. Silence does not prove a failure, because a
