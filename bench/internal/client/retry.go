@@ -134,8 +134,11 @@ const slowFactor = 4
 
 // fastestRival returns the best rival of a group's replica. One that takes RetryAfter is itself overloaded.
 func (w *Worker) fastestRival(now smr.Time, g *group) (best rival) {
+	if !g.gets && w.othersOverloaded(g) {
+		return rival{} // A move would commit all queued writes twice.
+	}
 	factor, fastest := slowFactor, w.RetryAfter
-	if !w.loadsAllVoters(g) || !g.gets && w.othersOverloaded(g) {
+	if !w.loadsAllVoters(g) {
 		// An idle rival is faster than any busy replica, so it must win even with one command at a time.
 		factor = max(factor, g.open)
 	}
