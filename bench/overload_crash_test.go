@@ -34,5 +34,22 @@ func TestFlowOverloadWithACrash(t *testing.T) {
 		if twice := r.Commands.Duplicates; 20*twice >= r.Commands.Acknowledged {
 			c.Errorf("%d of %d commands were committed again, want less than 5%%", twice, r.Commands.Acknowledged)
 		}
+	}, 13, 34, 81, 238) // These have single fast responses, and a restarted replica that cannot keep up.
+}
+
+// TestRestartedReplicaCatchesUpOnFullLinks offers EPaxos more than two of its three replicas can send, so
+// the cluster meets the load again only if they leave bandwidth for the third one to catch up.
+func TestRestartedReplicaCatchesUpOnFullLinks(t *testing.T) {
+	cfg := configFromFlags(t, []string{
+		"protocol", "epaxos", "bandwidth", "4Mbit/s", "size", "4KiB", "delay", "20ms", "rate", "290/s", "inflight", "1",
+		"retain", "64MiB", "warmup", "0s", "duration", "60s", "fault", "crash node 2 at 1s for 1s",
 	})
+	r := runReplayable(context.Background(), t, cfg)
+	var acknowledged uint64
+	for _, interval := range r.Series[len(r.Series)*5/6:] {
+		acknowledged += interval.Acknowledged
+	}
+	if rate := float64(acknowledged) / (cfg.Duration / 6).Seconds(); rate < 0.95*cfg.Rate {
+		t.Errorf("%.0f commands per second committed at the end, want at least 95%% of %.0f", rate, cfg.Rate)
+	}
 }

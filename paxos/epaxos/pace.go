@@ -16,6 +16,10 @@ const (
 	openWindows = 4
 	// saturation is the share of the configured bandwidth from which a link counts as saturated.
 	saturation = 0.75
+	// efficientEntry is the size from which the votes and notices of an entry take only a few percent of a link.
+	efficientEntry = 4 << 10
+	// catchUpShare is how many bytes are sent for each byte of bandwidth that is left to a starved peer.
+	catchUpShare = 16
 )
 
 // reverse measures the traffic from a peer. Echoes wait behind that traffic, and a link cannot tell this
@@ -68,17 +72,45 @@ func (c *replica) Room() int {
 		}
 		if window < c.cfg.Inflight {
 			unsent, batch := p.unsent+c.unannouncedSize, c.batchTime(p)
-			if p.starved && unsent >= p.link.Chunk() || c.waits(min(batch, c.cfg.Heartbeat/10)) && c.saturated(p) {
+			if p.starved && !p.slow && unsent >= p.link.Chunk() || c.waits(min(batch, c.cfg.Heartbeat/10)) && c.saturated(p) {
 				return 0 // This peer delays proposals even if a majority does not need it.
 			}
-			open = open && p.link.InFlight()+unsent < window && !c.waits(batch)
+			open = open && p.link.InFlight()+unsent < window && !c.waits(batch) && !c.backlogged(p, unsent)
 		}
 		a.Add(&p.link, -p.link.InFlight(), open) // Only open counts, because the link's own window may be too small.
 	}
 	if largest > 0 && c.lanes[c.self].open/openWindows >= largest {
 		return 0
 	}
-	return a.Room(c.majority - 1)
+	room := a.Room(c.majority - 1)
+	if room > 0 && room < efficientEntry {
+		room = max(room, min(efficientEntry, largest/3, c.cfg.MaxFrame-smr.Overhead))
+	}
+	return room
+}
+
+// transmitTime returns how long the given bytes occupy a link of the configured bandwidth, or 0 if there is none.
+func (c *replica) transmitTime(bytes int) smr.Time {
+	if c.cfg.Bandwidth <= 0 {
+		return 0
+	}
+	return smr.Time(int64(bytes) * int64(time.Second) / c.cfg.Bandwidth)
+}
+
+// occupy records that a message was sent to a peer. The bytes in flight limit the estimate, in case the
+// link is faster than configured.
+func (c *replica) occupy(p *peer, bytes int) {
+	if c.yielding {
+		bytes += bytes / catchUpShare
+	}
+	p.idleAt = min(max(p.idleAt, c.now)+c.transmitTime(bytes), c.now+c.cfg.Heartbeat+c.transmitTime(p.link.InFlight()))
+}
+
+// backlogged reports whether the link to a peer has enough to send until the next tick. A whole window
+// sent at once would hold back the echoes for the peer, and both directions would be idle in turn.
+// Fetched instances are not paced, so a link that has some to send is exempt. They would take all of it.
+func (c *replica) backlogged(p *peer, unsent int) bool {
+	return p.toServe.Len() == 0 && max(p.idleAt-c.now, 0)+c.transmitTime(unsent) > c.cfg.Heartbeat
 }
 
 // batchTime returns how long commands should be collected for one proposal, because the link to a peer has
@@ -106,8 +138,10 @@ func (c *replica) saturated(p *peer) bool {
 // runs on every tick.
 func (c *replica) findStarved() {
 	full := c.countVoters(func(p *peer) bool { return c.saturated(p) && p.toServe.Len() == 0 })
+	c.yielding = false
 	for i := range c.peers {
 		p := &c.peers[i]
 		p.starved = p.toServe.Len() > 0 && c.saturated(p) && (p.starved || full >= c.majority-1)
+		c.yielding = c.yielding || p.starved
 	}
 }

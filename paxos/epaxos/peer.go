@@ -61,6 +61,7 @@ type peer struct {
 	// This replica's requests.
 	link     flow.Link
 	reverse  reverse
+	idleAt   smr.Time            // when a link of the configured bandwidth has sent all messages so far
 	starved  bool                // see findStarved
 	header   header              // of the last message sent
 	requests fifo.Queue[request] // waiting for the window

@@ -64,6 +64,7 @@ type replica struct {
 	usable          uint64              // the durable part of reserved
 	ownDurable      uint64              // the highest own proposal that is durable
 	proposedAt      smr.Time            // the time of the last proposal
+	yielding        bool                // a peer is starved, so proposals leave some bandwidth unused
 	decided         []smr.Decision
 	lost            []smr.Tag
 

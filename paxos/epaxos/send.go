@@ -173,6 +173,9 @@ func (c *replica) send(rd *smr.Ready, to int) {
 	p.header.flags = uint64(flagIf(c.cfg.NonVoter, fromNonVoter) | flagIf(c.healthy, fromHealthy) | flagIf(c.donor == to, wantsSnapshot) | flagIf(p.slow, toSlow))
 	head, body, place := c.out.finish(c.n, &p.header)
 	p.link.Send(c.now, len(head)+len(body))
+	if c.cfg.Bandwidth > 0 {
+		c.occupy(p, len(head)+len(body))
+	}
 	rd.Frames = append(rd.Frames, smr.Frame{To: c.cfg.Peers[to], Kind: c.outKind, Head: head, Body: body, Place: place})
 	c.outKind = smr.Heartbeat
 }

@@ -1,8 +1,6 @@
 package epaxos
 
 import (
-	"time"
-
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/probe"
 	"github.com/consbench/consbench/bench/smr/timer"
@@ -54,11 +52,7 @@ func (c *replica) Peer(now smr.Time, id smr.NodeID, up bool) {
 // patience returns how long a peer may be silent before it counts as failed. It allows for the
 // transmission of entries, during which nothing else arrives.
 func (c *replica) patience() smr.Time {
-	d := max(c.cfg.ElectionMin, 5*c.cfg.Heartbeat/2)
-	if c.cfg.Bandwidth > 0 {
-		d += 2 * smr.Time(int64(c.meanSize)*int64(time.Second)/c.cfg.Bandwidth)
-	}
-	return d
+	return max(c.cfg.ElectionMin, 5*c.cfg.Heartbeat/2) + 2*c.transmitTime(c.meanSize)
 }
 
 // forgive restarts all timeouts, because this replica has not been listening.
