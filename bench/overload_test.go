@@ -107,7 +107,7 @@ func TestFlowOverload(t *testing.T) {
 		if peak == 0 || peak > c.Bandwidth || r.Totals.Overflowed > 0 {
 			c.Errorf("up to %d bytes were uncommitted, want 1 to %d; full queues dropped %d messages, want none", peak, c.Bandwidth, r.Totals.Overflowed)
 		}
-	})
+	}, 104, 263) // In EPaxos, these need large entries and paced proposals.
 }
 
 // TestFlowOverloadWithCompetingProposers overloads basic Paxos as TestFlowOverload does, but spreads
