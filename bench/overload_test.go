@@ -130,7 +130,7 @@ func TestFlowOverloadWithCompetingProposers(t *testing.T) {
 			missed++
 			c.Logf("missed a limit: %.1f%% of the capacity, %.1f%% of repeated bytes", 100*used, 100*repeated)
 		}
-	})
+	}, 150, 212, 275) // In these, a proposer with small windows starves unless it has a share of the open slots.
 	t.Logf("%.0f of %.0f runs missed a limit; capacity used: mean %.0f%%, least %.0f%%; repeated bytes: mean %.1f%%, most %.1f%%",
 		missed, runs, 100*allUsed/runs, 100*leastUsed, 100*allRepeated/runs, 100*mostRepeated)
 	if missed > runs/100 {

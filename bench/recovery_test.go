@@ -152,7 +152,7 @@ func TestFlowRecovery(t *testing.T) {
 			}
 			return
 		}
-	}, 255, 1059) // In basic Paxos, these have a starved proposer and a slot that a restart left open.
+	}, 255, 437, 1059, 1431) // In basic Paxos, 1059 has a slot that a restart left open, and the others have a starved proposer.
 }
 
 // TestRetriesAfterASlowFailover crashes the leader while the only other follower is far behind, so

@@ -83,7 +83,10 @@ func (c *replica) crowded() bool {
 			widest = max(widest, c.sharedWindow(i))
 		}
 	}
-	open := int(c.used-c.commit) * max(c.meanSize, c.lastSize) // no-ops lower the mean
+	size := max(c.meanSize, c.lastSize) // no-ops lower the mean
+	// A proposer may always use its equal share of the limit. Otherwise a rival with larger windows would
+	// keep it waiting forever, because a window grows only while it is used.
+	open := min(int(c.used-c.commit), c.attempts*len(c.peers)) * size
 	for i := range c.peers {
 		// If no peer is responsive, long queues are the likely cause, so none is ignored.
 		if i == c.self || widest > 0 && !c.responsive(c.now, i) {

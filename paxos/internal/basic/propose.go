@@ -128,6 +128,7 @@ func (c *replica) propose(now smr.Time, slot, value uint64) {
 		panic("paxos: the slot is already chosen or has an attempt in progress")
 	}
 	in.attempt = p
+	c.attempts++
 	_, _, data := c.values.get(value)
 	p.size = len(data)
 	c.preparing += p.size
@@ -397,6 +398,7 @@ func (c *replica) giveUp(seq uint64) {
 
 func (c *replica) freeAttempt(p *attempt) {
 	c.at(p.slot).attempt = nil
+	c.attempts--
 	c.preparing -= p.size
 	if cap(p.adopted) > 16<<10 {
 		p.adopted = nil // adoption is rare, so do not keep a large buffer

@@ -76,6 +76,7 @@ type replica struct {
 	displaced  fifo.Queue[uint64] // displaced values that wait for a new slot
 	lagsUntil  smr.Time           // displaced values wait until this time (see requeue)
 	proposedAt smr.Time           // when Propose last succeeded
+	attempts   int                // the number of slots in which we have an attempt
 	spare      []*attempt         // finished attempts, for reuse
 	prepares   fifo.Queue[uint64] // slots whose prepare must be sent
 	accepts    fifo.Queue[uint64] // slots whose accept must be sent
