@@ -35,6 +35,9 @@ type slownessCase struct{ flowCase }
 
 // slownessRegressions lists the seeds that run regardless of -slowness.cases, by test and protocol.
 var slownessRegressions = map[string][]uint64{
+	"TestLongSlownessClients/paxos": {
+		161, 1598, // A value loses several slots while its client still waits.
+	},
 	"TestLongSlownessNoFault/raft": {1422}, // Jitter on an idle link resembles a queue.
 	"TestLongSlownessOneReplica/mencius": {
 		218, 379, 384, // A slow CPU inflates the replica's own tolerance.

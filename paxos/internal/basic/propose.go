@@ -356,6 +356,10 @@ func (c *replica) checkPreempted(now smr.Time, slot uint64) {
 	c.abandon(now, p, in.Promised)
 }
 
+// idleRoundTrips is how many round trips without a new command, in addition to patience, suggest that the
+// clients have left. Contests for a few slots take that long, and the clients may only be waiting for them.
+const idleRoundTrips = 32
+
 // finishAttempt ends the attempt in a chosen slot. If the slot has a different value from ours, it
 // queues our value for a later slot.
 //
@@ -379,7 +383,7 @@ func (c *replica) finishAttempt(now smr.Time, p *attempt) {
 	c.freeAttempt(p)
 	if seq != 0 && !own {
 		c.reached(probe.BasicValueBeaten)
-		if c.values.displace(seq) && now-c.proposedAt >= c.patience() && c.Room() > 0 && now >= c.crowdedUntil {
+		if c.values.displace(seq) && now-c.proposedAt >= c.patience()+idleRoundTrips*c.rtt.mean && c.Room() > 0 && now >= c.crowdedUntil {
 			c.giveUp(seq)
 			return
 		}
