@@ -7,13 +7,14 @@ import "github.com/consbench/consbench/bench/smr"
 //
 // flow.Link.RoundTrip is not suitable for this, because the echo of a message that needs no reply
 // waits for the peer's next heartbeat.
-type roundTrip struct{ mean smr.Time }
+type roundTrip struct{ mean, least smr.Time }
 
 // sample adds one measurement. Do not call it for a request that was retransmitted.
 func (r *roundTrip) sample(d smr.Time) {
 	if r.mean == 0 {
-		r.mean = d
+		r.mean, r.least = d, d
 	}
+	r.least = min(r.least, d)
 	r.mean = max(r.mean+(d-r.mean)/8, 1)
 }
 

@@ -33,7 +33,7 @@ func (c *replica) checkSpeed(now smr.Time) {
 		}
 	}
 	waiting := s.slow || c.values.win.First() <= s.value
-	slower := s.rivals.mean > 0 && max(echo, c.syncTime()) > 2*s.rivals.mean
+	slower := s.rivals.mean > 0 && (max(echo, c.syncTime()) > 2*s.rivals.mean || echo > s.rivals.mean && c.onlyOwnLinksCongested())
 	// Links that carry much of their configured bandwidth are overloaded, which delays every proposer.
 	if c.cfg.Bandwidth > 0 && 2*s.bytes > c.cfg.Bandwidth/1000*time.Duration(c.patience()).Milliseconds() {
 		s.overloadedUntil = now + 8*c.cfg.ElectionMax
@@ -43,6 +43,18 @@ func (c *replica) checkSpeed(now smr.Time) {
 		c.lost = c.values.takeTags(c.lost)
 	}
 	s.next, s.value, s.known, s.bytes = now+c.patience()+2*s.rivals.mean, c.values.win.Last(), known, 0
+}
+
+// onlyOwnLinksCongested reports whether all links of this replica are congested, while the other proposers
+// finish phase 1 without much queueing. Flow control keeps the queues short, so the round trips of such a
+// replica understate how slow it is.
+func (c *replica) onlyOwnLinksCongested() bool {
+	for i := range c.peers {
+		if i != c.self && (!c.congested(i) || c.speed.rivals.mean >= 2*(c.peers[i].echoTime.least+c.syncTime())) {
+			return false
+		}
+	}
+	return c.cfg.Bandwidth <= 0 // a configured bandwidth limits the windows even without a queue
 }
 
 // refuses reports whether this replica sends its clients to another one.
