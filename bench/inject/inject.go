@@ -113,25 +113,6 @@ func (j *Injector) Leader() smr.NodeID {
 
 func isOperation(a fault.Action) bool { return a.Fault.Verb.Operation() }
 
-// kindOf returns the kind of system fault that implements a verb of the schedule.
-func kindOf(v fault.Verb) cluster.FaultKind {
-	switch v {
-	case fault.Crash:
-		return cluster.ReplicaCrash
-	case fault.Pause:
-		return cluster.ReplicaPause
-	case fault.DiskStall, fault.DiskSlow, fault.DiskFull, fault.DiskFail, fault.DiskCorrupt, fault.DiskLose:
-		return cluster.DiskFailure
-	case fault.ClockDrift:
-		return cluster.ClockDrift
-	case fault.ClockJump:
-		return cluster.ClockJump
-	case fault.CPUSlow:
-		return cluster.SlowProcessor
-	}
-	return cluster.LinkFailure
-}
-
 // Begin sets the start of the measured period, to which the times in the schedule are relative.
 func (j *Injector) Begin(from smr.Time) { j.from = from }
 
@@ -255,25 +236,22 @@ func (j *Injector) EndAll() {
 
 // inject starts a fault on its links and replicas.
 func (j *Injector) inject(a *Applied) {
-	f := a.Action.Fault
-	for _, l := range a.Effect.Links {
-		j.try(a, linkFault(f, l))
-	}
-	for _, id := range a.Effect.Nodes {
-		switch kind := kindOf(f.Verb); kind {
+	verb := a.Action.Fault.Verb
+	for _, f := range Parts(a.Action.Fault, &a.Effect) {
+		switch f.Kind {
 		case cluster.ReplicaCrash, cluster.ReplicaPause:
-			if j.down[f.Verb][id]++; j.down[f.Verb][id] == 1 {
-				j.try(a, cluster.Fault{Kind: kind, Node: id})
+			if j.down[verb][f.Node]++; j.down[verb][f.Node] == 1 {
+				j.try(a, f)
 			}
 		case cluster.DiskFailure:
-			j.injectDisk(a, id)
-		case cluster.ClockDrift:
-			j.try(a, cluster.Fault{Kind: kind, Node: id, Drift: f.Amount.Probability()})
+			j.injectDisk(a, f.Node)
 		case cluster.ClockJump:
-			j.try(a, cluster.Fault{Kind: kind, Node: id, Jump: f.Amount.Min})
-			j.jumped = append(j.jumped, id)
+			j.try(a, f)
+			j.jumped = append(j.jumped, f.Node)
 		case cluster.SlowProcessor:
-			j.setSlowdown(a, id)
+			j.setSlowdown(a, f.Node)
+		default:
+			j.try(a, f)
 		}
 	}
 }
@@ -294,25 +272,21 @@ func (j *Injector) undo(f cluster.Fault) error {
 
 // heal ends a fault on its links and replicas.
 func (j *Injector) heal(a *Applied) {
-	f := a.Action.Fault
 	j.active = slices.DeleteFunc(j.active, func(other *Applied) bool { return other == a })
-	for _, l := range a.Effect.Links {
-		_ = j.undo(linkFault(f, l))
-	}
-	for _, id := range a.Effect.Nodes {
-		switch kind := kindOf(f.Verb); kind {
+	for _, f := range Parts(a.Action.Fault, &a.Effect) {
+		switch f.Kind {
 		case cluster.ReplicaCrash:
-			j.endCrash(id)
+			j.endCrash(f.Node)
 		case cluster.ReplicaPause:
-			if j.down[f.Verb][id]--; j.down[f.Verb][id] == 0 {
-				_ = j.undo(cluster.Fault{Kind: kind, Node: id})
+			if j.down[fault.Pause][f.Node]--; j.down[fault.Pause][f.Node] == 0 {
+				_ = j.undo(f)
 			}
 		case cluster.DiskFailure:
-			j.healDisk(a, id)
-		case cluster.ClockDrift:
-			_ = j.undo(cluster.Fault{Kind: kind, Node: id, Drift: f.Amount.Probability()})
+			j.healDisk(a, f.Node)
 		case cluster.SlowProcessor:
-			j.setSlowdown(a, id)
+			j.setSlowdown(a, f.Node)
+		default:
+			_ = j.undo(f)
 		}
 	}
 }
@@ -346,26 +320,6 @@ func (j *Injector) setSlowdown(a *Applied, id smr.NodeID) {
 		}
 	}
 	j.try(a, cluster.Fault{Kind: cluster.SlowProcessor, Node: id, Slowdown: min(factor, fault.MaxFactor)})
-}
-
-// linkFault returns the effect of f on one link.
-func linkFault(f *fault.Fault, l fault.Link) cluster.Fault {
-	out := cluster.Fault{Kind: cluster.LinkFailure, Node: l.From, To: l.To}
-	switch f.Verb {
-	case fault.Delay:
-		out.Link = cluster.LinkFault{DelayMin: f.Amount.Min, DelayMax: f.Amount.Max}
-	case fault.Loss:
-		out.Link.Loss = f.Amount.Probability()
-	case fault.Duplicate:
-		out.Link.Duplicate = f.Amount.Probability()
-	case fault.Reorder:
-		out.Link.Reorder = f.Amount.Probability()
-	case fault.Slow:
-		out.Link.Bandwidth = f.Amount.Bandwidth
-	default: // isolate, partition, cut
-		out.Link.Cut = true
-	}
-	return out
 }
 
 // String describes the fault in one line.

@@ -1,0 +1,70 @@
+package inject
+
+import (
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/wal"
+)
+
+// Parts returns the system faults that implement f, one for each link or replica that it affects.
+func Parts(f *fault.Fault, e *fault.Effect) (parts []cluster.Fault) {
+	part := cluster.Fault{Kind: kindOf(f.Verb)}
+	switch part.Kind {
+	case cluster.LinkFailure:
+		for _, l := range e.Links {
+			parts = append(parts, linkFault(f, l))
+		}
+		return parts
+	case cluster.DiskFailure:
+		part.Disk = wal.Fault{Kind: diskKinds[f.Verb], Extra: f.Amount.Min}
+	case cluster.ClockDrift:
+		part.Drift = f.Amount.Probability()
+	case cluster.ClockJump:
+		part.Jump = f.Amount.Min
+	case cluster.SlowProcessor:
+		part.Slowdown = f.Amount.Factor
+	}
+	for _, part.Node = range e.Nodes {
+		parts = append(parts, part)
+	}
+	return parts
+}
+
+// kindOf returns the kind of system fault that implements a verb of the schedule.
+func kindOf(v fault.Verb) cluster.FaultKind {
+	switch v {
+	case fault.Crash:
+		return cluster.ReplicaCrash
+	case fault.Pause:
+		return cluster.ReplicaPause
+	case fault.DiskStall, fault.DiskSlow, fault.DiskFull, fault.DiskFail, fault.DiskCorrupt, fault.DiskLose:
+		return cluster.DiskFailure
+	case fault.ClockDrift:
+		return cluster.ClockDrift
+	case fault.ClockJump:
+		return cluster.ClockJump
+	case fault.CPUSlow:
+		return cluster.SlowProcessor
+	}
+	return cluster.LinkFailure
+}
+
+// linkFault returns the effect of f on one link.
+func linkFault(f *fault.Fault, l fault.Link) cluster.Fault {
+	out := cluster.Fault{Kind: cluster.LinkFailure, Node: l.From, To: l.To}
+	switch f.Verb {
+	case fault.Delay:
+		out.Link = cluster.LinkFault{DelayMin: f.Amount.Min, DelayMax: f.Amount.Max}
+	case fault.Loss:
+		out.Link.Loss = f.Amount.Probability()
+	case fault.Duplicate:
+		out.Link.Duplicate = f.Amount.Probability()
+	case fault.Reorder:
+		out.Link.Reorder = f.Amount.Probability()
+	case fault.Slow:
+		out.Link.Bandwidth = f.Amount.Bandwidth
+	default: // isolate, partition, cut
+		out.Link.Cut = true
+	}
+	return out
+}
