@@ -34,6 +34,7 @@ const (
 	Linearizable  Invariant = "linearizable"
 	FreshReads    Invariant = "read index is up to date"
 	ResolvedReads Invariant = "reads are resolved"
+	Leases        Invariant = "leases exclude rivals"
 	Progress      Invariant = "progress after healing"
 	Recovery      Invariant = "recovery in time"
 	Contract      Invariant = "contract"

@@ -57,9 +57,10 @@ type written struct {
 
 // loggedVote is the term and vote that a Ready has logged.
 type loggedVote struct {
-	number uint64
-	term   uint64
-	vote   smr.NodeID
+	number   uint64
+	term     uint64
+	vote     smr.NodeID
+	promises promises // only without a leader
 }
 
 func (n *node) tell(e *watch.Event) {
@@ -89,6 +90,7 @@ func (n *node) tell(e *watch.Event) {
 		}
 	case watch.Received:
 		n.heard.Add(int(e.Peer) - 1)
+		n.hears(e)
 	case watch.Refused:
 		n.fail(Contract, n.id, "rejected a valid message from %v: %v", e.Peer, e.Err)
 	case watch.Proposed:
@@ -119,6 +121,9 @@ func (n *node) begin(life int) {
 
 // at returns the slot for index in s, growing s as needed.
 func at(s *[]slot, index uint64) *slot {
+	if uint64(cap(*s)) < index {
+		*s = slices.Grow(*s, int(2*index)-len(*s))
+	}
 	for uint64(len(*s)) < index {
 		*s = append(*s, slot{})
 	}
@@ -160,6 +165,7 @@ func (n *node) returned(e *watch.Event) {
 	if v := e.Vote; n.votes && v.Term == n.durableVote.term && n.durableVote.vote != smr.None && v.To != n.durableVote.vote {
 		n.fail(Regression, n.id, "voted for %v in %v, but reports a vote for %v after a restart", n.durableVote.vote, ballot(v.Term), v.To)
 	}
+	n.keptPromises(e)
 	// The log may have kept writes that Persisted had not yet confirmed.
 	if st.Term > n.durableVote.term {
 		n.durableVote = loggedVote{term: st.Term}
@@ -322,6 +328,9 @@ func (n *node) logs(e *watch.Event) {
 		if before.term == logged.term && before.vote != smr.None && before.vote != logged.vote {
 			n.fail(Regression, n.id, "voted for %v in %v after voting for %v", logged.vote, ballot(logged.term), before.vote)
 		}
+	}
+	if !n.hasLeader {
+		logged.promises = promisesOf(e)
 	}
 	n.pendingVotes = append(n.pendingVotes, logged)
 	for i := range e.Slots {

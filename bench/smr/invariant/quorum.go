@@ -57,6 +57,14 @@ func (j *Judge) isQuorum(p phase, m smr.Membership, s smr.Set) bool {
 	return true
 }
 
+// BlocksElections reports whether every election in m needs one of the replicas in s.
+func (j *Judge) BlocksElections(m smr.Membership, s smr.Set) bool {
+	for i := range s {
+		s[i] = ^s[i]
+	}
+	return !j.isQuorum(electing, m, s)
+}
+
 // shortfall explains that the replicas in s are not a quorum in m.
 func (j *Judge) shortfall(p phase, m smr.Membership, s smr.Set) string {
 	sizes := fmt.Sprint(j.needs(p, m.Voters.Len()))

@@ -36,6 +36,8 @@ type reads struct {
 	requests []readRequest // unresolved, in the order of their tags
 	dated    int           // how many of them have their clock set
 	newest   smr.ReadTag   // the tag of the last request
+	reached  []smr.Time    // by peer: when it last received a message from this replica, while it had its log and no later vote
+	answered []smr.Time    // by peer: that time, as of the peer's last message to this replica
 	resolved smr.ReadTag   // the tag of the last result
 }
 
@@ -46,7 +48,43 @@ type readRequest struct {
 	clock  smr.Time // the replica's clock at the next Ready
 }
 
+// hears notes a message that may be a part of a confirmation round.
+func (n *node) hears(e *watch.Event) {
+	peer := n.nodes[e.Peer-1]
+	votedLater := n.durableVote.term > peer.status.Term && (!n.votes || n.durableVote.vote != smr.None)
+	if peer.reads.reached != nil && !n.lost && !votedLater {
+		peer.reads.reached[n.pos] = e.At
+	}
+	if r := &n.reads; r.reached != nil {
+		r.answered[peer.pos] = r.reached[peer.pos]
+	}
+}
+
+// confirmed checks that an elected leader without a lease has exchanged messages with enough voters
+// since q was made. Otherwise the read index is up to date only by luck.
+func (n *node) confirmed(e *watch.Event, q *readRequest) {
+	members := watch.Members{Membership: n.cfg.InitialMembership(), Stable: true}
+	if e.Members != nil {
+		members = *e.Members
+	}
+	if n.cfg.ReadMode == smr.ReadLease || n.status.Role != smr.Leader || n.sought == 0 || !members.Stable {
+		return
+	}
+	var confirmers smr.Set
+	for i, at := range n.reads.answered {
+		if i == n.pos || at >= q.at {
+			confirmers.Add(i)
+		}
+	}
+	if !n.BlocksElections(members.Membership, confirmers) {
+		n.fail(FreshReads, n.id, "granted read request %d of %.3f ms, but only %v can have confirmed its leadership since then", q.tag, float64(q.at)/1e6, confirmers.IDs())
+	}
+}
+
 func (n *node) requestsRead(e *watch.Event) {
+	if r := &n.reads; r.reached == nil {
+		r.reached, r.answered = make([]smr.Time, len(n.nodes)), make([]smr.Time, len(n.nodes))
+	}
 	n.reads.newest = e.ReadTag
 	n.reads.requests = append(n.reads.requests, readRequest{tag: e.ReadTag, chosen: n.Chosen(), at: e.At})
 }
@@ -66,6 +104,8 @@ func (n *node) resolvesReads(e *watch.Event) {
 			if q := &r.requests[0]; !result.Refused && result.Index < q.chosen {
 				n.fail(FreshReads, n.id, "gave read index %d to request %d, but index %v was committed before that request was made at %.3f ms",
 					result.Index, q.tag, entry(q.chosen), float64(q.at)/1e6)
+			} else if !result.Refused {
+				n.confirmed(e, q)
 			}
 		}
 		r.dated = len(r.requests)
