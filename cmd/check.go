@@ -20,12 +20,12 @@ import (
 )
 
 const checkAbout = `Find bugs by deterministic simulation testing. Each seed generates a test case:
-a cluster with random options, a workload and faults. Every fifth case adds
-leadership transfers and membership changes if the protocol supports them.
-Safety invariants are checked at every step. The cluster must also commit
-commands after the faults are healed. Up to a quarter of the cases then inject
-further faults, which leave a quorum of replicas healthy. The cluster must
-commit commands while those faults are still active.
+a cluster with random options, a workload and faults, and with leadership
+transfers and membership changes if the protocol supports them. Safety
+invariants are checked at every step. After the faults are healed, the cluster
+must commit commands, and in half of the cases every voter must do so in turn.
+Up to a quarter of the cases also have lasting faults, which leave a quorum of
+replicas healthy. The cluster must commit commands while those are active.
 
 A failing case is reduced to a smaller one and saved. Its transcript lists the
 messages that led to the violation. An HTML page, saved next to the case, replays
@@ -60,7 +60,7 @@ type checking struct {
 }
 
 func (p program) checkCommand() command {
-	k := &checking{seeds: 1000, first: 1, jobs: runtime.GOMAXPROCS(0), shrink: true}
+	k := &checking{first: 1, jobs: runtime.GOMAXPROCS(0), shrink: true}
 	out := &output{isText: true}
 	return command{
 		use: "check [flags]", short: "find bugs by simulating random clusters and faults",
@@ -92,7 +92,7 @@ func (k *checking) settings() config.Settings {
 		{
 			Name: "seeds", Replaces: []string{"seed"},
 			Help:    "number of seeds per protocol; if you give --time without --seeds, there is no limit",
-			Example: "100000", DefaultHelp: "1000",
+			Example: "100000", DefaultHelp: "4000; 2000 for mencius and epaxos",
 			Var: &k.seeds,
 		},
 		{
@@ -145,7 +145,7 @@ func (k *checking) settings() config.Settings {
 		},
 		{
 			Name: "reach", FlagOnly: true,
-			Help: "fail unless every coverage probe is reached by at least one case. A probe is a code path that the protocol's author marked as one that tests must run",
+			Help: "list the pairs of features and faults that no case combined, and fail unless every coverage probe is reached. A probe is a code path that the protocol's author marked as one that tests must run",
 			Var:  &k.reach,
 		},
 	}
@@ -182,7 +182,7 @@ func (k *checking) validate() ([]smr.Protocol, error) {
 	if err != nil {
 		errs = append(errs, err)
 	}
-	errs.addIf(k.seeds < 1, "seeds", "must be positive, such as 1000")
+	errs.addIf(k.seeds < 1 && k.IsSet("seeds"), "seeds", "must be positive, such as 1000")
 	errs.addIf(k.jobs < 1 || k.jobs > 1024, "jobs", "must be between 1 and 1024")
 	errs.addIf(k.time < 0 || k.time == 0 && k.IsSet("time"), "time", "must be positive, such as 10m")
 	errs.addIf(k.IsSet("seed") && k.IsSet("seeds"), "seed", "cannot be combined with --seeds; use one of the two")
@@ -222,8 +222,8 @@ func (k *checking) search(ctx context.Context, chosen []smr.Protocol, progress *
 	start := time.Now()
 	for i, p := range chosen {
 		s := swarm.Search{Protocol: p, First: k.first, Seeds: uint64(k.seeds), Jobs: k.jobs}
-		if k.time > 0 && !k.IsSet("seeds") {
-			s.Seeds = 0
+		if k.time == 0 && !k.IsSet("seeds") {
+			s.Seeds = swarm.DefaultSeeds(p)
 		}
 		if k.time > 0 { // divide the remaining time among the remaining protocols
 			s.Time = max(1, (k.time-time.Since(start))/time.Duration(len(chosen)-i))
@@ -237,7 +237,7 @@ func (k *checking) search(ctx context.Context, chosen []smr.Protocol, progress *
 		if i > 0 {
 			fmt.Fprintln(k.stdout)
 		}
-		if err := write(k.stdout, content.Check(tally.Result())); err != nil {
+		if err := write(k.stdout, content.Check(tally.Result(), k.reach)); err != nil {
 			return err
 		}
 		if missing := tally.Missing(); k.reach && len(missing) > 0 && tally.Failed == nil {

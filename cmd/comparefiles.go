@@ -23,7 +23,10 @@ import (
 // notASide returns an error that names the command that reads a saved file, if the file is of a
 // kind that cannot be compared with runs. Otherwise it returns nil.
 func notASide(path string) error {
-	file := config.Quote(path)
+	file, schema := config.Quote(path), result.SchemaOf(path)
+	if result.IsCaseSchema(schema) {
+		schema = swarm.Schema
+	}
 	what, known := map[string]string{
 		result.SweepSchema:      "a sweep, which can be compared only with one other sweep: consbench compare " + file + " other.json",
 		result.SweepDiffSchema:  "the difference of two sweeps: give the two sweeps to consbench compare",
@@ -32,7 +35,7 @@ func notASide(path string) error {
 		result.AdviceSchema:     "a result of advise, which cannot be compared: show it with consbench report " + file,
 		cost.Schema:             "a cost model: compare runs that use it, as in consbench compare raft multipaxos --cost " + file,
 		swarm.Schema:            "a case of check, which cannot be compared: run it with consbench check --replay " + file,
-	}[result.SchemaOf(path)]
+	}[schema]
 	if !known {
 		return nil
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/play"
 	"github.com/consbench/consbench/bench/play/diagram"
 	"github.com/consbench/consbench/bench/play/page"
+	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/textfile"
 )
@@ -23,7 +24,7 @@ func isCase(path string) bool {
 	}
 	var head struct{ Schema string }
 	data, err := textfile.Read(path, maxCaseFile, "a saved case")
-	return err == nil && json.Unmarshal(textfile.Decode(data), &head) == nil && head.Schema == swarm.Schema
+	return err == nil && json.Unmarshal(textfile.Decode(data), &head) == nil && result.IsCaseSchema(head.Schema)
 }
 
 func (k *playing) ofCase(path string) (*page.Page, error) {

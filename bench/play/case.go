@@ -38,11 +38,7 @@ func Case(ctx context.Context, p smr.Protocol, c *swarm.Case) (t *Trace, step in
 	t = r.trace
 	t.To, t.Verdict = a.Time, "CORRECT"
 	for _, e := range a.Effects {
-		f := Condition{Text: e.Text, From: e.From, To: e.To, Kind: string(e.Kind), Links: e.Links}
-		if e.Node != smr.None {
-			f.Nodes = []smr.NodeID{e.Node}
-		}
-		t.Faults = append(t.Faults, f)
+		t.Faults = append(t.Faults, Condition{Text: e.Text, From: e.From, To: e.To, Kind: string(e.Kind), Nodes: e.Nodes, Links: e.Links})
 	}
 	if a.Violation == nil {
 		return t, 0, nil

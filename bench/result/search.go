@@ -25,6 +25,9 @@ type Search struct {
 	Probes    int           // the number of coverage probes of the protocol
 	Unreached []SearchProbe // the probes that no seed reached
 	Omissions []Omission    // the checks that could not be applied to the protocol
+
+	Pairs          int      // the number of possible pairs of features, limits and kinds of faults
+	UnreachedPairs []string // the pairs that no case combined
 }
 
 // SearchCount is the number of times that something happened in a [Search].

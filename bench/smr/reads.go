@@ -90,8 +90,8 @@ type ReadResult struct {
 	Refused bool
 }
 
-// Leaseholder is an optional interface for a Core that serves reads under a lease. Only the
-// diagrams of consbench play use it.
+// Leaseholder is an optional interface for a Core that serves reads under a lease. With it, consbench
+// check verifies that no rival is elected during a lease, and consbench play shows the lease.
 type Leaseholder interface {
 	// LeaseEnd returns the time on the replica's clock at which its lease ends. It returns 0 if the
 	// replica has had no lease in its current term, and Never if it needs no other voter for one.

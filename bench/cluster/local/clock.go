@@ -127,6 +127,12 @@ func (k *clockedCore) Ready(now smr.Time, rd *smr.Ready) {
 	}
 }
 
+// Clock returns the time on the clock of replica id. It is available only in simulation.
+func (c *Cluster) Clock(id smr.NodeID) smr.Time {
+	k := &c.nodes[id-1].clock
+	return max(k.last, k.raw(c.sim.Now()))
+}
+
 // Drift speeds up the clock of replica id by a fraction, or slows it down if share is negative. It
 // requires Options.Clocks.
 func (c *Cluster) Drift(id smr.NodeID, share float64) { c.adjust(id, 1+share, nil) }

@@ -24,7 +24,7 @@ type Effect struct {
 	Text     string
 	Kind     Kind
 	From, To smr.Time
-	Node     smr.NodeID      // None if the fault does not target one node
+	Nodes    []smr.NodeID    // nil if the fault affects the whole cluster
 	Links    [][2]smr.NodeID // the affected links, as from and to
 }
 
@@ -46,7 +46,7 @@ func (a *Account) begins(e Effect) {
 
 // impairs records a link that the latest fault affects.
 func (a *Account) impairs(from, to smr.NodeID) {
-	if a != nil && len(a.Effects) > 0 { // otherwise the impairment applies to the whole case
+	if a != nil {
 		e := &a.Effects[len(a.Effects)-1]
 		e.Links = append(e.Links, [2]smr.NodeID{from, to})
 	}
@@ -68,8 +68,8 @@ func (a *Account) violated(v *invariant.Violation, e *ends) {
 	}
 	a.Proof, a.Broke = nil, v.At
 	switch {
-	case v.Invariant == invariant.Agreement && e.parted > 0:
-		a.Broke = e.parted
+	case v.Invariant == invariant.Agreement && e.divergedAt > 0:
+		a.Broke = e.divergedAt
 	case v.Invariant == invariant.Linearizable:
 		a.Broke = smr.Time(e.misfit.Operations[e.misfit.At].Return)
 	}

@@ -1,26 +1,14 @@
 package swarm
 
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
-	"io"
-	"slices"
 	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/bench/support/textfile"
 )
-
-// Schema identifies the format of saved cases.
-const Schema = "consbench.case/v1"
-
-// clockSchema replaces Schema in a saved case whose only clock faults are lasting ones. Under
-// Schema such faults have no effect, which keeps the replay of existing files the same.
-const clockSchema = "consbench.case/v2"
 
 // Case describes a cluster, its workload and its faults. It determines a run completely. Times are
 // in nanoseconds, and are saved as text such as "1.5ms".
@@ -71,6 +59,9 @@ type Case struct {
 
 	KeyValue KeyValue `json:"key_value,omitzero"` // zero = the replicas store no values
 
+	ExtraReads Time `json:"extra_reads,omitempty"` // least interval at which each replica is asked for a read index without a client; 0 = never
+	EveryVoter bool `json:"every_voter,omitempty"` // after healing, each voter must serve a command, as the leader if there is one
+
 	Load     Time    `json:"load"`               // when the clients stop sending
 	Span     Time    `json:"span"`               // length of the phase with faults
 	Events   uint64  `json:"events"`             // maximum number of events in that phase
@@ -79,72 +70,6 @@ type Case struct {
 	Lasting  []Fault `json:"lasting,omitempty"` // faults that leave a healthy quorum; At is relative to when Faults are healed
 
 	Operations []Operation `json:"operations,omitempty"` // transfers and membership changes in the phase with faults
-}
-
-// Kind is the type of a fault.
-type Kind string
-
-// The kinds of faults.
-const (
-	Crash      Kind = "crash"       // Node loses what is not durable; it restarts after For
-	CrashPoint Kind = "crash-point" // the same, when Node reaches Point for the Nth time
-	PowerLoss  Kind = "power-loss"  // all nodes crash; each restarts after a random fraction of For
-	Pause      Kind = "pause"       // Node does not run for the duration For
-	Isolate    Kind = "isolate"     // Node is cut off from all other nodes
-	Partition  Kind = "partition"   // nodes in Side and the others are cut off from each other
-	Cut        Kind = "cut"         // the link between Node and Peer is cut
-	Lossy      Kind = "lossy"       // all links drop the fraction P of messages
-	Doubling   Kind = "doubling"    // all links duplicate the fraction P of messages
-	Shuffled   Kind = "shuffled"    // all links reorder the fraction P of messages
-	Slow       Kind = "slow"        // all links of Node are slower by up to Extra
-	SlowDisk   Kind = "slow-disk"   // every sync of Node takes Extra longer
-	Depose     Kind = "depose"      // a leader elected within For is isolated for Extra, before it can announce itself
-
-	StalledDisk Kind = "stalled-disk" // no write of Node completes
-	FullDisk    Kind = "full-disk"    // writes of Node fail: it stops, and restarts after For
-	FailingDisk Kind = "failing-disk" // the same, but its syncs fail
-	TornTail    Kind = "torn-tail"    // a crash of Node keeps a prefix of the unsynced data; with Files only
-	RottenDisk  Kind = "rotten-disk"  // a bit of what Node has synced flips; with Files only
-	LostLog     Kind = "lost-log"     // Node loses its entire log, and restarts as a non-voter after For
-	Drift       Kind = "drift"        // the clock of Node runs faster by the fraction P, slower if it is negative
-	Jump        Kind = "jump"         // the clock of Node jumps ahead by Extra, or stops for that long if it is negative
-)
-
-// Delay makes each message from Node to Peer late by one to two times Extra, and lets later messages
-// overtake it. Generated cases use it only at a step of an operation, so it is not in Kinds.
-const Delay Kind = "delay"
-
-// Interrupt cuts replicas off in the middle of a round of messages, again and again for the duration
-// For. Each peer receives the interrupted round with probability P. The sender then stays away for
-// about Extra, or until more than Nth replicas would be away. Generated cases use it instead of Depose
-// if the instances of a protocol have owners, so it is not in Kinds.
-const Interrupt Kind = "interrupt"
-
-// Kinds lists the kinds of faults that cases of every protocol can have.
-var Kinds = []Kind{
-	Crash, CrashPoint, PowerLoss, Pause, Isolate, Partition, Cut, Lossy, Doubling, Shuffled, Slow, SlowDisk, Depose,
-	StalledDisk, FullDisk, FailingDisk, TornTail, RottenDisk, LostLog, Drift, Jump,
-}
-
-// Fault is one fault of a case.
-type Fault struct {
-	At     Time    `json:"at"`
-	Kind   Kind    `json:"kind"`
-	Node   int     `json:"node,omitempty"` // 0 = the current leader, or node 1 if there is none
-	Peer   int     `json:"peer,omitempty"`
-	Side   uint64  `json:"side,omitempty"`    // bit i is node i+1
-	OneWay bool    `json:"one_way,omitempty"` // cut only the messages sent by Side, Node or the deposed leader
-	For    Time    `json:"for,omitempty"`     // duration; 0 = a crashed node restarts at once
-	Point  string  `json:"point,omitempty"`   // a crash point within an event-loop iteration
-	Nth    int     `json:"nth,omitempty"`
-	P      float64 `json:"p,omitempty"`
-	Extra  Time    `json:"extra,omitempty"`
-	Sync   Time    `json:"sync,omitempty"` // extra sync latency of a deposed leader while it is isolated
-
-	Together bool `json:"together,omitempty"` // interrupted replicas form one side of a partition, and P is ignored
-
-	Trigger       // with a trigger, Node 0 is the leader at that moment
-	Group   Group `json:"group,omitempty"`
 }
 
 // Time is a time or duration that is saved as text.
@@ -163,63 +88,6 @@ func (t *Time) UnmarshalText(text []byte) error {
 	}
 	*t = Time(d)
 	return nil
-}
-
-// JSON writes the case in the form that Parse reads.
-func (c *Case) JSON() []byte {
-	saved := *c
-	if len(c.loneClockFaults()) > 0 {
-		saved.Schema = clockSchema
-	}
-	b, err := json.MarshalIndent(&saved, "", "  ")
-	if err != nil {
-		panic(err) // a Case holds only values that can be marshalled
-	}
-	return append(b, '\n')
-}
-
-// maxCase bounds a saved case, in bytes.
-const maxCase = 1 << 20
-
-// Parse reads a saved case. Unknown fields are an error.
-func Parse(data []byte) (*Case, error) {
-	if len(data) > maxCase {
-		return nil, fmt.Errorf("not a saved case: the file has %d bytes, and the limit is %d", len(data), maxCase)
-	}
-	d := json.NewDecoder(bytes.NewReader(textfile.Decode(data)))
-	d.DisallowUnknownFields()
-	c := new(Case)
-	if err := d.Decode(c); err != nil {
-		return nil, fmt.Errorf("not a saved case: %w", err)
-	}
-	if _, err := d.Token(); err != io.EOF {
-		return nil, fmt.Errorf("not a saved case: unexpected data after the case at byte %d", d.InputOffset())
-	}
-	if c.Schema != Schema && c.Schema != clockSchema {
-		return nil, fmt.Errorf("not a saved case: schema is %q, not %q", c.Schema, Schema)
-	}
-	err := c.Validate()
-	if c.Schema == Schema {
-		for _, f := range c.loneClockFaults() {
-			f.P, f.Extra = 0, 0
-		}
-	}
-	c.Schema = Schema
-	return c, err
-}
-
-// loneClockFaults returns the lasting faults that change a clock, or nil if an ordinary fault
-// affects a clock too.
-func (c *Case) loneClockFaults() (lone []*Fault) {
-	if slices.ContainsFunc(c.Faults, Fault.affectsClock) {
-		return nil
-	}
-	for i := range c.Lasting {
-		if f := &c.Lasting[i]; f.affectsClock() && (f.P != 0 || f.Extra != 0) {
-			lone = append(lone, f)
-		}
-	}
-	return lone
 }
 
 // Limits of a case. Generated cases stay far from them.
@@ -263,8 +131,8 @@ func (c *Case) Validate() error {
 		return bad("rate and retry", "in range: rate from 0 to 1000000, retry above 0 and at most an hour")
 	case c.Load < 0 || c.Load > maxSpan || c.Span < 0 || c.Span > maxSpan:
 		return bad("load and span", "between 0 and an hour")
-	case c.Patience < 0 || c.Patience > maxSpan:
-		return bad("patience", "between 0 and an hour")
+	case c.Patience < 0 || c.Patience > maxSpan || c.ExtraReads < 0 || c.ExtraReads > maxSpan:
+		return bad("patience and extra_reads", "between 0 and an hour")
 	case len(c.Faults) > maxFaults:
 		return bad("faults", "at most 10000")
 	}
@@ -272,7 +140,7 @@ func (c *Case) Validate() error {
 		if err := c.Faults[i].validate(c.Nodes); err != nil {
 			return fmt.Errorf("case: faults[%d]: %w", i, err)
 		}
-		if k := c.Faults[i].Kind; !c.Files && (k == TornTail || k == RottenDisk) {
+		if k := c.Faults[i].Kind; !c.Files && (k == DiskTear || k == DiskCorrupt) {
 			return fmt.Errorf("case: faults[%d]: a %s fault requires \"files\": true", i, k)
 		}
 	}
@@ -312,56 +180,6 @@ func (c *Case) spare() int {
 	core := c.core()
 	q1, q2 := core.Quorums()
 	return c.voters() - max(q1, q2)
-}
-
-// losing reports whether f may exclude its node from all future quorums.
-func (f *Fault) losing() bool { return f.Kind == RottenDisk || f.Kind == LostLog }
-
-// affectsClock reports whether f makes a clock drift or jump.
-func (f Fault) affectsClock() bool { return f.Kind == Drift || f.Kind == Jump }
-
-// onLink reports whether f affects the link between Node and Peer.
-func (f *Fault) onLink() bool { return f.Kind == Cut || f.Kind == Delay }
-
-func share(p float64) bool { return p >= 0 && p <= 1 }
-
-func (f *Fault) validate(nodes int) error {
-	known := slices.Contains(Kinds, f.Kind) || f.Kind == Delay || f.Kind == Interrupt
-	switch {
-	case !known:
-		return fmt.Errorf("unknown fault kind %q", f.Kind)
-	case f.At < 0 || f.At > maxSpan || f.For < 0 || f.For > maxSpan || f.Extra < 0 && f.Kind != Jump || max(f.Extra, -f.Extra) > maxSpan || f.Sync < 0 || f.Sync > maxSpan:
-		return fmt.Errorf("at, for, extra and sync must be between 0 and an hour")
-	case f.Node < 0 || f.Node > nodes || f.Peer < 0 || f.Peer > nodes:
-		return fmt.Errorf("node and peer must be at most %d", nodes)
-	case f.onLink() && f.Group == "" && (f.Peer == 0 || f.Node == 0 || f.Peer == f.Node):
-		return fmt.Errorf("a %s fault needs two different nodes in node and peer", f.Kind)
-	case f.losing() && f.Node == 0:
-		return fmt.Errorf("a %s fault needs a node", f.Kind)
-	case f.Kind == Drift && !(f.P >= -.9 && f.P <= 9):
-		return fmt.Errorf("p of a drift must be between -0.9 and 9")
-	case f.Kind != Drift && !share(f.P):
-		return fmt.Errorf("p must be between 0 and 1")
-	case f.Kind == Interrupt && f.Node != 0:
-		return fmt.Errorf("an interrupt fault chooses its own nodes; remove node")
-	case (f.Kind == CrashPoint || f.Kind == Interrupt) && f.Nth < 1:
-		return fmt.Errorf("nth must be positive")
-	}
-	if f.Kind == CrashPoint {
-		if _, ok := boundary(f.Point); !ok {
-			return fmt.Errorf("unknown crash point %q", f.Point)
-		}
-	}
-	return f.validateTrigger()
-}
-
-func boundary(name string) (replica.Boundary, bool) {
-	for b := replica.Anywhere; b < replica.Boundaries; b++ {
-		if b.String() == name {
-			return b, true
-		}
-	}
-	return 0, false
 }
 
 // core returns the configuration of the case's replicas, without an ID.

@@ -1,10 +1,11 @@
 // Package swarm implements "consbench check", which finds bugs in replicated logs by deterministic
 // simulation testing.
 //
-// [Draw] generates a [Case] from a seed: cluster size, timeouts, buffer and batch sizes, links, a
-// workload with retries, and faults, including crashes at every point within an event-loop
-// iteration. Most seeds disable most features and use extreme values for the rest (Groce et al.,
-// "Swarm testing", ISSTA 2012).
+// [Draw] generates a [Case] from a seed. It draws the cluster, its limits, the workload and the kinds
+// of faults independently, and most cases leave many of them out (Groce et al., "Swarm testing", ISSTA
+// 2012). Faults and operations form random chains, in which a [Trigger] lets each begin at a step
+// of a replica. The generator sees only the inputs and outputs of the cores, so it needs no
+// knowledge of a protocol beyond its [smr.Protocol].
 //
 // [Run] simulates a case with the same replicas, clients and links as a benchmark run. It wraps
 // each core so that package invariant can check every input and output; benchmark runs have no
@@ -14,18 +15,6 @@
 //
 // The checks do not trust the cores. They count a quorum from the acceptances, votes and promises
 // that became durable under one term or ballot.
-//
-// Most cases also target a combination of faults that rarely occurs by chance, such as leaders
-// that are deposed in succession, late responses to old elections, full in-memory logs on stalled
-// disks, or snapshots of sessions with out-of-order commands. These scenarios were designed with
-// knowledge of the deliberate bugs in bench/support/mutant, so finding those bugs is only weak
-// evidence that unknown bugs would be found.
-//
-// If the protocol supports them, every fifth case also has leadership transfers and membership
-// changes; see [Operation]. A [Trigger] lets a fault begin at a step of such an operation.
-//
-// If the instances of a protocol have owners, as in Mencius and EPaxos, all replicas propose, and
-// many cases interrupt owners and recoveries in the middle of a round; see [Interrupt].
 //
 // [Search] runs many seeds, [Shrink] reduces a failing case, and [Transcribe] and [Watch] show the
 // events that led to its violation.

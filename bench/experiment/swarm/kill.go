@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/consbench/consbench/bench/measure/stat"
@@ -65,76 +64,44 @@ func (h *Hunt) Run(ctx context.Context) (*Kill, error) {
 	mutant.Choose(h.Mutant, 0)
 	defer mutant.Choose(mutant.None, 0)
 	k := &Kill{Invariants: make(map[invariant.Invariant]int)}
-	found := make([]*invariant.Violation, max(1, h.Jobs))
-	errs := make([]error, len(found))
-	began := h.First // first seed of the current search
-	for next := h.First; ; next += uint64(len(found)) {
-		var jobs sync.WaitGroup
-		for j := range max(1, h.Jobs) {
-			jobs.Go(func() {
-				for i := j; i < len(found); i += max(1, h.Jobs) {
-					var out *Outcome
-					if out, errs[i] = Run(ctx, h.Protocol, h.draw(next+uint64(i))); errs[i] == nil {
-						found[i] = out.Violation
-					}
-				}
-			})
+	for len(k.Seeds) < h.Kills {
+		search := Search{Protocol: h.Protocol, First: h.First + k.Ran, Seeds: h.Limit, Jobs: h.Jobs, draw: h.draw}
+		t, err := search.Run(ctx)
+		if err != nil {
+			return k, err
 		}
-		jobs.Wait()
-		for i, v := range found { // in seed order, so that the result does not depend on Jobs
-			if errs[i] != nil {
-				return k, errs[i]
-			}
-			seed := next + uint64(i)
-			k.Ran = seed - h.First + 1
-			if v == nil && seed-began+1 < h.Limit {
-				continue
-			}
-			k.Seeds = append(k.Seeds, seed-began+1)
-			began = seed + 1
-			if v == nil {
-				k.Survived = true
-				return k, nil
-			}
-			if err := h.checkWithoutMutant(ctx, seed); err != nil {
-				return k, err
-			}
-			if k.Violation == nil {
-				k.Seed, k.Violation = seed, v
-				if err := h.shrink(ctx, k); err != nil {
-					return k, err
-				}
-			}
-			if k.Invariants[v.Invariant]++; len(k.Seeds) == h.Kills {
-				return k, nil
+		if t.Failed == nil {
+			k.Seeds, k.Ran, k.Survived = append(k.Seeds, h.Limit), k.Ran+h.Limit, true
+			break
+		}
+		k.Seeds, k.Ran = append(k.Seeds, t.Failed.Seed-search.First+1), t.Failed.Seed-h.First+1
+		k.Invariants[t.Violation.Invariant]++
+		if err = h.checkWithoutMutant(ctx, t.Failed); err == nil && k.Violation == nil {
+			if k.Seed, k.Violation = t.Failed.Seed, t.Violation; h.Shrink > 0 {
+				k.Shrunk, err = Shrink(ctx, h.Protocol, t.Failed, h.Shrink)
 			}
 		}
+		if err != nil {
+			return k, err
+		}
 	}
+	return k, nil
 }
 
-// shrink shrinks the first case that detected the mutant.
-func (h *Hunt) shrink(ctx context.Context, k *Kill) (err error) {
-	if h.Shrink > 0 {
-		k.Shrunk, err = Shrink(ctx, h.Protocol, h.draw(k.Seed), h.Shrink)
-	}
-	return err
-}
-
-// checkWithoutMutant returns an error if the seed also violates an invariant without the
-// mutant.
-func (h *Hunt) checkWithoutMutant(ctx context.Context, seed uint64) error {
+// checkWithoutMutant returns an error if the case also violates an invariant without the mutant.
+func (h *Hunt) checkWithoutMutant(ctx context.Context, c *Case) error {
 	mutant.Choose(mutant.None, 0)
 	defer mutant.Choose(h.Mutant, 0)
-	out, err := Run(ctx, h.Protocol, h.draw(seed))
+	out, err := Run(ctx, h.Protocol, c)
 	if err == nil && out.Violation != nil {
-		err = fmt.Errorf("%s seed %d violates an invariant even without a mutant: %w", h.Protocol.Name, seed, out.Violation)
+		err = fmt.Errorf("%s seed %d violates an invariant even without a mutant: %w", h.Protocol.Name, c.Seed, out.Violation)
 	}
 	return err
 }
 
-func (h *Hunt) draw(seed uint64) *Case {
-	c := Draw(h.Protocol, seed)
-	if h.Keyless && c.KeyValue == (KeyValue{}) && !needsKeys(h.Protocol) {
+func (h *Hunt) draw(p smr.Protocol, seed uint64) *Case {
+	c := Draw(p, seed)
+	if h.Keyless && c.KeyValue == (KeyValue{}) && !needsKeys(p) {
 		c.Keys = 0
 	}
 	return c

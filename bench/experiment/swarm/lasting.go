@@ -29,18 +29,18 @@ func (d *drawer) lasting(p smr.Protocol) {
 	}
 	kinds := []Kind{Crash, Pause, Isolate}
 	if c.guarded() {
-		kinds = append(kinds, Isolate, Cut, Cut, Cut, StalledDisk, StalledDisk, SlowDisk, Slow, Drift)
+		kinds = append(kinds, Isolate, Cut, Cut, Cut, DiskStall, DiskStall, DiskSlow, Delay, Drift)
 	}
 	for i := range c.Nodes {
 		if !out.Has(i) {
 			continue
 		}
-		f := Fault{At: d.gap(c.ElectionMax / 2), Kind: pick(d, kinds...), Node: i + 1, For: maxSpan}
+		f := Fault{At: pick(d, 0, d.gap(c.ElectionMax/2)), Kind: pick(d, kinds...), Node: i + 1, For: maxSpan}
 		switch f.Kind {
 		case Isolate:
 			f.OneWay = c.guarded() && d.IntN(2) == 0
-		case SlowDisk, Slow:
-			f.Extra = d.longer(c.ElectionMin)
+		case DiskSlow, Delay:
+			f.Extra = d.gap(pick(d, 4*c.ElectionMin, c.ElectionMax))
 		case Drift:
 			f.P = pick(d, -.5, .5, 1)
 		case Cut:
@@ -90,7 +90,7 @@ func (c *Case) validateLasting() error {
 			return fmt.Errorf("case: lasting[%d]: a lasting fault cannot have a trigger", i)
 		}
 		partial := f.OneWay || f.Kind != Crash && f.Kind != Pause && f.Kind != Isolate
-		if f.Node == 0 || f.losing() || partial && !c.guarded() {
+		if f.Node == 0 || f.Side != 0 && f.Kind != Partition || f.losing() || f.Kind == Replay || partial && !c.guarded() {
 			return fmt.Errorf("case: lasting[%d]: a %s fault on node %d may prevent a healthy quorum from making progress", i, f.Kind, f.Node)
 		}
 	}
@@ -132,16 +132,7 @@ func (c *Case) hasConnectedQuorum() bool {
 	var extend func(from, have int, common smr.Set) bool
 	extend = func(from, have int, common smr.Set) bool {
 		for i := from; i < c.Nodes && have < need; i++ {
-			if !common.Has(i) {
-				continue
-			}
-			var both smr.Set
-			for j := range c.Nodes {
-				if common.Has(j) && reached[i].Has(j) {
-					both.Add(j)
-				}
-			}
-			if extend(i+1, have+1, both) {
+			if common.Has(i) && extend(i+1, have+1, common.Intersection(reached[i])) {
 				return true
 			}
 		}
@@ -153,6 +144,10 @@ func (c *Case) hasConnectedQuorum() bool {
 	}
 	return extend(0, 0, all)
 }
+
+// The number of events after which progress under lasting faults is checked again: in total, and per
+// node if instances have owners.
+const stallEvents, ownerEvents = 12_000, 900
 
 // runLasting injects the lasting faults and requires the remaining quorum to acknowledge commands.
 func (r *run) runLasting() error {
@@ -175,8 +170,8 @@ func (r *run) runLasting() error {
 	}
 	// A stalled disk takes some time to fill its replica's in-memory log, and the instances of a failed
 	// owner have to be recovered again and again, so check again later.
-	events := uint64(safetyEvents)
-	switch stalled := slices.ContainsFunc(r.Lasting, func(f Fault) bool { return f.Kind == StalledDisk }); {
+	events := uint64(stallEvents)
+	switch stalled := slices.ContainsFunc(r.Lasting, func(f Fault) bool { return f.Kind == DiskStall }); {
 	case hasOwners(r.protocol) && stalled:
 		events = ownerEvents * uint64(r.Nodes)
 	case hasOwners(r.protocol):
@@ -209,14 +204,14 @@ func (r *run) drains() error {
 
 // injectLasting injects a lasting fault and records that it is in force.
 func (r *run) injectLasting(f *Fault) {
-	r.inject(f)
+	r.inject(*f)
 	r.inForce = append(r.inForce, f)
 }
 
 // inForceAt returns the lasting faults that have begun and have not ended at now.
-func (w *watched) inForceAt(now smr.Time) (faults []*Fault) {
-	for _, f := range w.inForce {
-		if now < w.lastingFrom+smr.Time(f.At+f.For) {
+func (r *run) inForceAt(now smr.Time) (faults []*Fault) {
+	for _, f := range r.inForce {
+		if now < r.lastingFrom+smr.Time(f.At+f.For) {
 			faults = append(faults, f)
 		}
 	}
@@ -224,10 +219,10 @@ func (w *watched) inForceAt(now smr.Time) (faults []*Fault) {
 }
 
 // describeAll lists faults that each name their node.
-func describeAll(faults []*Fault) string {
+func describeAll(faults []*Fault, nodes int) string {
 	words := make([]string, len(faults))
 	for i, f := range faults {
-		words[i] = f.describe(smr.NodeID(f.Node))
+		words[i] = f.describe(nodes)
 	}
 	return strings.Join(words, "; ")
 }
@@ -237,7 +232,7 @@ func describeAll(faults []*Fault) string {
 // for kinds that have no value of their own.
 func exclusion(k Kind) (smr.Faults, string) {
 	switch k {
-	case StalledDisk:
+	case DiskStall:
 		return smr.HungLogs, "smr.HungLogs"
 	case Crash:
 		return smr.Crashes, "smr.Crashes"
@@ -251,7 +246,7 @@ func exclusion(k Kind) (smr.Faults, string) {
 
 // explainLasting names the lasting faults that were in force when a cluster made no progress, and
 // how a protocol declares that it is not meant to survive them.
-func explainLasting(faults []*Fault) string {
+func explainLasting(faults []*Fault, nodes int) string {
 	var names []string
 	for _, f := range faults {
 		if _, name := exclusion(f.Kind); !slices.Contains(names, name) {
@@ -259,7 +254,7 @@ func explainLasting(faults []*Fault) string {
 		}
 	}
 	return fmt.Sprintf(". Still in force: %s. If the protocol is not meant to survive this, add %s to its CannotSurvive",
-		describeAll(faults), strings.Join(names, " | "))
+		describeAll(faults, nodes), strings.Join(names, " | "))
 }
 
 // serves requires the cluster to acknowledge a command that was sent after since.
@@ -281,5 +276,5 @@ func (r *run) untilServed() smr.Time {
 	if r.protocol.Leaderless && !c.CheckQuorum {
 		elections = 500
 	}
-	return max(leastPatience, elections*smr.Time(c.ElectionMax+8*(c.DelayMax+c.Sync)))
+	return max(leastPatience, elections*smr.Time(c.ElectionMax+8*(c.DelayMax+c.Sync))) + c.longestArrival()
 }

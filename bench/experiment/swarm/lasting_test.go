@@ -2,6 +2,7 @@ package swarm
 
 import (
 	"bytes"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -45,7 +46,7 @@ func TestLastingDrift(t *testing.T) {
 	if replay(drifting.JSON()) != with {
 		t.Error("the saved case replays differently")
 	}
-	if replay(bytes.Replace(drifting.JSON(), []byte(clockSchema), []byte(Schema), 1)) != without {
+	if replay(bytes.Replace(drifting.JSON(), []byte(Schema), []byte(schemaV1), 1)) != without {
 		t.Error("a case in the first schema must replay without the drift")
 	}
 }
@@ -63,7 +64,7 @@ func TestLastingFaultIsNamed(t *testing.T) {
 	}
 	for node := 1; node <= 3; node++ {
 		var text strings.Builder
-		c := lastingCase(Fault{Kind: StalledDisk, Node: node, For: maxSpan})
+		c := lastingCase(Fault{Kind: DiskStall, Node: node, For: maxSpan})
 		c.Size, c.Sessions = maxPayload, 8
 		out, err := Run(t.Context(), p, c)
 		if err != nil {
@@ -75,7 +76,7 @@ func TestLastingFaultIsNamed(t *testing.T) {
 		if err := TranscribeEnd(t.Context(), &text, p, c, 1); err != nil {
 			t.Fatal(err)
 		}
-		fault := "in force: stalled-disk on " + smr.NodeID(node).String()
+		fault := fmt.Sprint("in force: disk stall node ", node)
 		if v := out.Violation.Text; !strings.Contains(v, fault) || !strings.Contains(v, "add smr.HungLogs to its CannotSurvive") {
 			t.Errorf("the violation does not name the fault and its exclusion: %s", v)
 		}

@@ -121,11 +121,11 @@ func (c *Case) supportedBy(p smr.Protocol) error {
 	return nil
 }
 
-// implemented returns p without the operations that it declares but its cores do not implement, and
+// implemented returns p without the operations and read modes that it declares but its cores do not implement, and
 // the checks that are skipped as a result. That happens if a protocol is derived from another one
 // and wraps its cores without [smr.Wrapper].
 func implemented(p smr.Protocol) (_ smr.Protocol, skipped []invariant.Skip) {
-	if p.New == nil || p.Changes == smr.NoChanges && !p.Transfers {
+	if p.New == nil || p.Changes == smr.NoChanges && !p.Transfers && !slices.ContainsFunc(p.ReadModes, smr.ReadMode.NeedsIndex) {
 		return p, nil
 	}
 	sample := Case{Nodes: 3, Reconfigures: p.Changes != smr.NoChanges, ElectionMin: 150 * ms, ElectionMax: 300 * ms, Heartbeat: 50 * ms, MaxFrame: 4 << 10, Inflight: 4 << 10}
@@ -134,6 +134,10 @@ func implemented(p smr.Protocol) (_ smr.Protocol, skipped []invariant.Skip) {
 	core, err := p.New(cfg)
 	if err != nil {
 		return p, nil // Running a case reports the error.
+	}
+	if invariant.HidesReadIndexer(p, cfg) {
+		p.ReadModes = slices.DeleteFunc(slices.Clone(p.ReadModes), smr.ReadMode.NeedsIndex)
+		skipped = append(skipped, invariant.SkipReads)
 	}
 	if _, ok := smr.As[smr.Reconfigurer](core); !ok && p.Changes != smr.NoChanges {
 		p.Changes = smr.NoChanges

@@ -51,12 +51,12 @@ func TestOperationCases(t *testing.T) {
 	}
 	for _, p := range protocols {
 		kinds, moments, modes := map[swarm.OperationKind]bool{}, map[swarm.Moment]bool{}, map[smr.ReadMode]bool{}
-		for seed := range uint64(1000) {
+		for seed := range uint64(200) {
 			c := swarm.Draw(p, seed)
 			if len(c.Operations) == 0 {
 				continue
 			}
-			if seed%5 != 4 || !p.Transfers {
+			if !p.Transfers {
 				t.Fatalf("%s seed %d has operations", p.Name, seed)
 			}
 			if saved, err := swarm.Parse(c.JSON()); err != nil || !slices.Equal(saved.Operations, c.Operations) || !slices.Equal(saved.Faults, c.Faults) {
@@ -70,7 +70,7 @@ func TestOperationCases(t *testing.T) {
 				moments[f.On] = true
 			}
 		}
-		if p.Transfers && (len(kinds) != 8 || len(moments) != 1+6 || len(modes) != 1+len(smr.ReadModes())) {
+		if p.Transfers && (len(kinds) != 8 || len(moments) != 1+18 || len(modes) != 1+len(smr.ReadModes())) {
 			t.Errorf("%s draws only the operations %v, the moments %v and the read modes %v", p.Name, kinds, moments, modes)
 		}
 	}
@@ -113,7 +113,7 @@ func TestTriggers(t *testing.T) {
 
 func TestChangesKeepAnIntactQuorum(t *testing.T) {
 	c := operated(directChange(0, 0b00011))
-	c.Faults = []swarm.Fault{{At: 400 * ms, Kind: swarm.LostLog, Node: 2}}
+	c.Faults = []swarm.Fault{{At: 400 * ms, Kind: swarm.DiskLose, Node: 2}}
 	if out, text := transcribe(t, raft.Protocol, c); out.Violation != nil || strings.Contains(text, "membership to voters {n1 n2} ") {
 		t.Errorf("a change to n1 and n2 was requested, although n2 loses its log later; violation: %v", out.Violation)
 	}

@@ -23,6 +23,7 @@ type operator struct {
 	orderly *operate.Operator
 	queue   []*Operation // due, but not yet passed to orderly
 	waiters waiters
+	steps   *stepDetector
 
 	requested        map[smr.Membership]bool // includes the initial membership
 	change, transfer scene                   // the latest requests; transfer is zero after the next election
@@ -38,7 +39,7 @@ func (r *run) startOperator() (err error) {
 	if o.orderly, err = operate.New(o, operate.Options{Core: o.core, Note: r.record.operation}); err != nil {
 		return err
 	}
-	r.operator, r.onOutput = o, o.observe
+	r.operator, o.steps = o, newStepDetector(r.Nodes)
 	for i := range r.Operations {
 		op := &r.Operations[i]
 		r.at(smr.Time(op.At), func() {
@@ -49,7 +50,7 @@ func (r *run) startOperator() (err error) {
 			o.waiters.add(waiter{op.Trigger, op.At, func(s scene) {
 				op := *op
 				if op.Kind == DirectTransfer && op.Node == 0 {
-					op.Node = int(s.leader)
+					op.Node = int(s.actor)
 				}
 				r.at(r.cluster.Now()+smr.Time(op.After), func() { o.start(op) })
 			}})
@@ -164,7 +165,7 @@ func (o *operator) direct(op *Operation, deadline smr.Time) {
 // Request implements [cluster.Administrator]. It refuses a membership that the case does not tolerate.
 func (o *operator) Request(id smr.NodeID, q replica.Request) error {
 	r := o.run
-	s := scene{leader: id, from: q.From, to: q.To}
+	s := scene{actor: id, from: q.From, to: q.To}
 	if q.Transfer != smr.None {
 		s.from, s.to = o.change.to, o.change.to
 		s.targets.Add(int(q.Transfer) - 1)
@@ -183,17 +184,26 @@ func (o *operator) Request(id smr.NodeID, q replica.Request) error {
 	}
 	o.requested[q.To], o.change = true, s
 	if !q.To.Votes(id) { // A leader that removes itself may hand over to any of the new voters.
-		o.transfer = scene{leader: id, targets: q.To.Voters, from: q.From, to: q.To}
+		o.transfer = scene{actor: id, targets: q.To.Voters, from: q.From, to: q.To}
 	}
 	r.record.operation(r.cluster.Now(), "REQUEST: %v is asked to change the membership to %v", id, q.To)
 	o.waiters.reach(ChangeRequested, s)
 	return r.cluster.Request(id, q)
 }
 
-// observe receives the output of the cores.
+// observe receives every input and output of the cores.
 func (o *operator) observe(e *watch.Event) {
+	if o == nil {
+		return
+	}
+	o.steps.observe(e, func(m Moment, peers smr.Set) {
+		o.waiters.reach(m, scene{actor: e.Node, targets: peers, from: o.change.from, to: o.change.to})
+	})
+	if e.Kind != watch.Output {
+		return
+	}
 	change := o.change
-	change.leader = e.Node
+	change.actor = e.Node
 	for i := range e.Ready.Committed {
 		if c := &e.Ready.Committed[i]; c.Membership && c.Index > o.changed {
 			o.committed(e.Node, c)
@@ -201,7 +211,7 @@ func (o *operator) observe(e *watch.Event) {
 		}
 	}
 	o.pastTargets = o.pastTargets.Union(o.transfer.targets)
-	if e.Node == o.transfer.leader && slices.ContainsFunc(e.Ready.Frames, func(f smr.Frame) bool {
+	if e.Node == o.transfer.actor && slices.ContainsFunc(e.Ready.Frames, func(f smr.Frame) bool {
 		return f.Kind == smr.Election && o.transfer.targets.Has(int(f.To)-1)
 	}) {
 		o.waiters.reach(TimeoutNow, o.transfer)
@@ -209,11 +219,11 @@ func (o *operator) observe(e *watch.Event) {
 	for _, step := range e.Ready.Events {
 		switch position := int(e.Node) - 1; {
 		case step.Type == smr.Campaign && o.pastTargets.Has(position):
-			s := scene{leader: cmp.Or(o.run.led, e.Node), from: change.to, to: change.to}
+			s := scene{actor: cmp.Or(o.run.led, e.Node), from: change.to, to: change.to}
 			s.targets.Add(position)
 			o.waiters.reach(TargetCampaigns, s)
 		case step.Type == smr.Elected:
-			if o.transfer.targets.Has(position) && e.Node != o.transfer.leader && o.transfer.from == o.transfer.to {
+			if o.transfer.targets.Has(position) && e.Node != o.transfer.actor && o.transfer.from == o.transfer.to {
 				o.run.out.Transfers++
 			}
 			o.transfer = scene{}

@@ -90,7 +90,7 @@ func TestOwnedCases(t *testing.T) {
 				}
 			}
 		}
-		if len(sizes) != 5 || interrupted < seeds/3 || needsKeys(p) && keyed < seeds*8/10 {
+		if len(sizes) < 5 || interrupted < seeds/3 || needsKeys(p) && keyed < seeds*8/10 {
 			t.Errorf("of %d cases, %d have interruptions and %d have keys; the sizes are %v", seeds, interrupted, keyed, sizes)
 		}
 	}

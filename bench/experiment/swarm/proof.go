@@ -66,7 +66,7 @@ func (t *caseTranscript) recall(what string, relevant func(*transcript.Event) bo
 			t.print("\nHistory of " + what + ":")
 			printed = true
 		}
-		t.printer.Paragraph(fmt.Sprintf(" %9.3f  %-3s ", float64(e.At)/1e6, e.Node), t.printer.Sentence(*e)+t.fate(i))
+		t.printer.Paragraph(fmt.Sprintf(" %9.3f  %-3s ", float64(e.At)/1e6, e.Node), t.printer.Sentence(*e)+t.durability(i))
 	}
 	return printed
 }
@@ -106,8 +106,8 @@ func (t *caseTranscript) repeated() {
 // noOp is the name of an entry without commands.
 var noOp = smr.Name(nil)
 
-// fate describes whether the log write of event i became durable.
-func (t *caseTranscript) fate(i int) string {
+// durability describes whether the log write of event i became durable.
+func (t *caseTranscript) durability(i int) string {
 	e := &t.past[i]
 	if e.Write == 0 {
 		return ""

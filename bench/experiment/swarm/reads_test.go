@@ -22,7 +22,7 @@ func TestKeyValueCases(t *testing.T) {
 	}
 	for _, p := range protocols {
 		drawn := map[smr.ReadMode]bool{}
-		for seed := uint64(3); seed < 1000; seed += 5 {
+		for seed := range uint64(100) {
 			c := swarm.Draw(p, seed)
 			drawn[c.KeyValue.ReadMode] = true
 			if saved, err := swarm.Parse(c.JSON()); err != nil || saved.KeyValue != c.KeyValue {
@@ -34,7 +34,7 @@ func TestKeyValueCases(t *testing.T) {
 				t.Errorf("%s: mode %s was drawn: %v", p.Name, mode, drawn[mode])
 			}
 		}
-		if saved := string(swarm.Draw(p, 1).JSON()); strings.Contains(saved, "key_value") {
+		if saved := string(swarm.PlainCase().JSON()); strings.Contains(saved, "key_value") {
 			t.Errorf("%s: a case without a key-value workload is saved with one", p.Name)
 		}
 	}
@@ -52,7 +52,7 @@ func TestLeaseCasesStayWithinTheBound(t *testing.T) {
 		"the leader drifts": {[]swarm.Fault{drift(0, .01)}, false},
 		"a jump":            {[]swarm.Fault{{Kind: swarm.Jump, Node: 1, Extra: 1}}, false},
 	} {
-		c := swarm.Draw(raft.Protocol, 1)
+		c := swarm.PlainCase()
 		c.Keys, c.Faults, c.Lasting = 1, test.faults, nil
 		c.KeyValue = swarm.KeyValue{ReadMode: smr.ReadLease, ReadRatio: .5, MaxClockDrift: .1}
 		if err := c.Validate(); (err == nil) != test.valid {
@@ -89,7 +89,7 @@ func TestReadContract(t *testing.T) {
 		invariant.Contract:      func(r []smr.ReadResult) []smr.ReadResult { return append(r, r[0]) },
 	} {
 		p := wrappedRaft(func(core smr.Core) smr.Core { return tamperedReads{smr.Wrapper{Core: core}, change} })
-		c := swarm.Draw(p, 1)
+		c := swarm.PlainCase()
 		c.Keys, c.Faults, c.Lasting = 1, nil, nil
 		c.KeyValue = swarm.KeyValue{ReadMode: smr.ReadIndex, ReadRatio: .5}
 		out, err := swarm.Run(context.Background(), p, c)
@@ -106,7 +106,7 @@ func TestReadContract(t *testing.T) {
 // their optional interfaces still passes, and that the report says what was skipped.
 func TestHiddenReadIndexer(t *testing.T) {
 	p := wrappedRaft(func(core smr.Core) smr.Core { return struct{ smr.Core }{core} })
-	out, err := swarm.Run(context.Background(), p, swarm.Draw(p, 3))
+	out, err := (&swarm.Search{Protocol: p, First: 1, Seeds: 5}).Run(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,7 +15,7 @@ import (
 const recoveryEvery = 29
 
 // recoveryKinds are the faults of a recovery case. Their effects end when they do.
-var recoveryKinds = []Kind{Pause, Crash, PowerLoss, Isolate, Partition, Lossy, Slow, SlowDisk, StalledDisk}
+var recoveryKinds = []Kind{Pause, Crash, PowerLoss, Isolate, Partition, Loss, Delay, DiskSlow, DiskStall}
 
 // hasFlowControl reports whether the cores of p implement [smr.Pacer]. Other cores do not promise
 // to recover in time, so they get no recovery cases.
@@ -52,19 +52,19 @@ func (d *drawer) drawRecovery(p smr.Protocol) *Case {
 	switch f.Kind {
 	case Partition:
 		f.Side = 1 + d.Uint64N(1<<c.Nodes-2)
-	case Lossy:
+	case Loss:
 		f.P = .05 + .6*d.Float64()
-	case Slow, SlowDisk:
+	case Delay, DiskSlow:
 		f.Extra = Time(10+d.IntN(390)) * ms
 	}
 	c.Faults = []Fault{f}
-	if f.Kind != Partition && f.Kind != Lossy && f.Kind != PowerLoss && d.IntN(2) == 0 {
+	if f.Kind != Partition && f.Kind != Loss && f.Kind != PowerLoss && d.IntN(2) == 0 {
 		c.Faults = nil // the fault affects every node instead of the leader
 		for f.Node = 1; f.Node <= c.Nodes; f.Node++ {
 			c.Faults = append(c.Faults, f)
 		}
 	}
-	c.spareFrom(p.CannotSurvive)
+	c.exclude(p.CannotSurvive)
 	return c
 }
 
@@ -77,7 +77,7 @@ func (c *Case) validateRecovery() error {
 	case c.Rate == 0 || c.Rate > recovery.MaxUtilisation*recovery.Capacity(c.Bandwidth, c.Size):
 		return errors.New("case: with bandwidth, rate must be above 0 and at most 80% of the link capacity")
 	case c.Loss > 0 || c.Duplicate > 0 || c.Reorder > 0 || len(c.Lasting) > 0 || slices.ContainsFunc(c.Faults, permanent):
-		return errors.New("case: with bandwidth, the only faults allowed are pause, crash, power-loss, isolate, partition, lossy, slow, slow-disk and stalled-disk")
+		return errors.New("case: with bandwidth, the only faults allowed are pause, crash, power-loss, isolate, partition, loss, delay, disk slow and disk stall")
 	}
 	return nil
 }
@@ -117,7 +117,7 @@ func (r *run) runRecovery() error {
 	began := r.cluster.Now()
 	for i := range r.Faults {
 		f := &r.Faults[i]
-		r.at(began+smr.Time(f.At), func() { r.inject(f) })
+		r.at(began+smr.Time(f.At), func() { r.inject(*f) })
 	}
 	start, _ := r.transient()
 	r.monitor.StartAt(began + start)

@@ -1,6 +1,7 @@
 package swarm
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
@@ -48,16 +49,16 @@ type run struct {
 	ctx      context.Context
 	protocol smr.Protocol
 	watched
-	cluster  *local.Cluster
-	operator *operator // nil unless the case operates
-	rng      *rand.Rand
-	actions  []action        // sorted by time
-	active   []cluster.Fault // link faults and clock drifts that have not been healed
-	rotten   smr.Set         // nodes whose disks have been corrupted
-	revived  smr.Set         // nodes restarted after healing
-	down     smr.Set         // nodes that lasting faults may keep down
-	differed smr.Time        // when digests first differed; 0 if they have not
-	out      Outcome
+	cluster   *local.Cluster
+	operator  *operator // nil unless the case operates
+	rng       *rand.Rand
+	actions   []action        // sorted by time
+	active    []cluster.Fault // link faults and clock drifts that have not been healed
+	corrupted smr.Set         // nodes whose disks have been corrupted
+	revived   smr.Set         // nodes restarted after healing
+	down      smr.Set         // nodes that lasting faults may keep down
+	differed  smr.Time        // when digests first differed; 0 if they have not
+	out       Outcome
 }
 
 // action is a scheduled change to the cluster.
@@ -95,8 +96,8 @@ func perform(ctx context.Context, p smr.Protocol, c *Case, record *caseTranscrip
 	r := &run{Case: c, ctx: ctx, protocol: p, rng: rand.New(rand.NewPCG(c.Seed, streamFaults))}
 	r.out.Faults = make(map[Kind]uint64)
 	r.judge, r.record, r.clock = invariant.New(p, c.core()), record, func() smr.Time { return 0 }
-	if mode := c.KeyValue.ReadMode; mode != "" && !mode.NeedsIndex() && c.hidesReadIndexer(p) {
-		r.out.Skipped = append(r.out.Skipped, invariant.SkipReads)
+	if c.KeyValue.ReadMode == smr.ReadLease {
+		r.leases = newLeases(r)
 	}
 	first := r.safety
 	if c.Bandwidth > 0 {
@@ -126,7 +127,7 @@ func perform(ctx context.Context, p smr.Protocol, c *Case, record *caseTranscrip
 			return r.cluster.Now()
 		}
 	}
-	for _, phase := range []func() error{first, r.runLasting, r.heal, r.readmit, r.settle} {
+	for _, phase := range []func() error{first, r.runLasting, r.heal, r.readmit, r.everyVoter, r.settle} {
 		if err := phase(); err != nil {
 			return nil, err
 		}
@@ -137,11 +138,8 @@ func perform(ctx context.Context, p smr.Protocol, c *Case, record *caseTranscrip
 
 // trimmed returns the top of a stack trace, without the frames that recovered the panic.
 func trimmed(stack []byte) string {
-	_, rest, ok := strings.Cut(string(stack), "panic(")
-	if !ok {
-		return string(stack)
-	}
-	lines := strings.SplitN("panic("+rest, "\n", 14)
+	from := bytes.LastIndex(stack, []byte("\npanic(")) + 1 // Deferred functions may have panicked again.
+	lines := strings.SplitN(string(stack[from:]), "\n", 14)
 	return strings.Join(lines[:len(lines)-1], "\n")
 }
 
@@ -172,11 +170,15 @@ func (r *run) options() local.Options {
 	if r.monitor != nil {
 		arrival, parts.Trace = "constant", r.monitor.Command
 	}
+	sessions := c.Sessions
+	if c.EveryVoter {
+		sessions++
+	}
 	return local.Options{
 		Options: cluster.Options{
 			Nodes: c.Nodes,
 			Replica: replica.Options{
-				Protocol: r.wrap(r.protocol), Core: core, Sessions: c.Sessions, Keys: c.Keys,
+				Protocol: r.wrap(r.protocol), Core: core, Sessions: sessions, Keys: c.Keys,
 				Batch: c.Batch, BatchBytes: max(command.Size(c.Size), c.MaxFrame-smr.Overhead), Compact: c.Compact,
 				KeyValue: c.KeyValue.ReadMode != "", ValueSize: c.Size, ApplyLatency: smr.Time(c.KeyValue.ApplyLatency),
 			},
@@ -193,7 +195,7 @@ func (r *run) options() local.Options {
 			Lean:     true,
 		},
 		Hardware: cluster.Hardware{SyncLatency: smr.Time(c.Sync), Storage: cluster.Storage{Disk: c.Files}, Link: netsim.Link{Delay: delay, Bandwidth: c.Bandwidth}},
-		Clocks:   slices.ContainsFunc(slices.Concat(c.Faults, c.Lasting), Fault.affectsClock), CrashPoints: true,
+		Clocks:   c.EveryVoter || slices.ContainsFunc(slices.Concat(c.Faults, c.Lasting), Fault.affectsClock), CrashPoints: true,
 		Tell: r.record.start(r),
 	}
 }
@@ -224,8 +226,11 @@ func (r *run) safety() error {
 	slices.SortStableFunc(r.Faults, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
 	for i := range r.Faults {
 		f := &r.Faults[i]
+		if f.Kind == Replay && r.archives == nil {
+			r.archives = make([]archive, r.Nodes)
+		}
 		if f.On == "" {
-			r.at(smr.Time(f.At), func() { r.inject(f) })
+			r.at(smr.Time(f.At), func() { r.inject(*f) })
 		} else {
 			r.at(smr.Time(f.At), func() { r.injectOnTrigger(f) })
 		}
@@ -236,7 +241,10 @@ func (r *run) safety() error {
 		}
 	}
 	if c := r.Case; c.Loss > 0 || c.Duplicate > 0 || c.Reorder > 0 {
-		r.impairAll(smr.Never, cluster.LinkFault{Loss: c.Loss, Duplicate: c.Duplicate, Reorder: c.Reorder})
+		for _, part := range r.parts(&Fault{Kind: Loss}) {
+			part.Link = cluster.LinkFault{Loss: c.Loss, Duplicate: c.Duplicate, Reorder: c.Reorder}
+			r.injectUntil(smr.Never, part)
+		}
 	}
 	r.cluster.Load(0, smr.Time(r.Case.Load))
 	full := func() bool { return r.Events > 0 && r.cluster.Simulated() >= r.Events }
@@ -268,7 +276,16 @@ func (r *run) patience() smr.Time {
 	if c.Patience > 0 {
 		return smr.Time(c.Patience)
 	}
-	return max(leastPatience, 1000*smr.Time(c.ElectionMax+8*(c.DelayMax+c.Sync))+100*smr.Time(c.Retry))
+	return max(leastPatience, 1000*smr.Time(c.ElectionMax+8*(c.DelayMax+c.Sync))+100*smr.Time(c.Retry)) + c.longestArrival()
+}
+
+// longestArrival returns how long an open loop may send nothing that would show progress. A longer
+// pause has the probability e^-30.
+func (c *Case) longestArrival() smr.Time {
+	if c.Rate == 0 {
+		return 0
+	}
+	return smr.Time(min(30e9/c.Rate/cmp.Or(1-c.KeyValue.ReadRatio, 1), float64(maxSpan)))
 }
 
 // leastPatience allows for clusters with short timeouts and a backlog of commands. In a livelock,
@@ -298,12 +315,15 @@ func (r *run) revive() {
 }
 
 // settle requires that every command and read gets a response and that all members apply the same entry.
-func (r *run) settle() error {
+func (r *run) settle() error { return r.quiesce(r.cluster.Freeze) }
+
+// quiesce stops the load, and requires that all requests get a response and that settled returns true.
+func (r *run) quiesce(settled func() bool) error {
 	r.cluster.Unload()
 	start := r.cluster.Now()
 	ok, err := r.await(start+r.patience(), func() bool {
 		r.revive()
-		return r.cluster.Open() == 0 && r.cluster.Settled() && r.cluster.Freeze()
+		return r.cluster.Open() == 0 && settled()
 	})
 	if err == nil && !ok {
 		r.fail(invariant.Progress, smr.None, "the cluster did not settle within %v after all faults were healed: %d commands in flight, %s",

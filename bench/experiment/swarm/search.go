@@ -24,6 +24,17 @@ type Search struct {
 	Time     time.Duration // real time after which no new seed starts; 0 means no limit
 	Jobs     int           // seeds to run in parallel
 	Progress func(*Tally)  // called after every seed, one call at a time; may be nil
+
+	draw func(smr.Protocol, uint64) *Case // replaces Draw if it is not nil
+}
+
+// DefaultSeeds returns the number of seeds that a search of p runs by default. A case takes about twice
+// as long if instances have owners.
+func DefaultSeeds(p smr.Protocol) uint64 {
+	if hasOwners(p) {
+		return 2000
+	}
+	return 4000
 }
 
 // Tally summarises the seeds that have finished.
@@ -44,27 +55,33 @@ type Tally struct {
 	Points    map[string]uint64 // crashes at crash points, by boundary
 	Probes    probe.Set         // coverage probes reached
 	Skipped   []invariant.Skip  // checks that could not be applied
+	pairs     pairs
 
 	Failed    *Case // the failing case of the lowest seed
 	Violation *invariant.Violation
 	Cut       bool // the time limit was reached before all seeds had run
 }
 
-// Run runs the search until the first violation. If several of the seeds in progress fail, it
-// reports the lowest, so that the result does not depend on Jobs.
+// Run runs the search until the first violation. It counts the seeds in their order, whichever
+// finishes first, so that the result does not depend on Jobs.
 func (s *Search) Run(ctx context.Context) (*Tally, error) {
 	t := &Tally{Protocol: s.Protocol.Name, First: s.First, Of: s.Seeds, Faults: make(map[Kind]uint64), Points: make(map[string]uint64)}
-	_, t.Skipped = implemented(s.Protocol)
+	t.pairs.protocol, t.Skipped = implemented(s.Protocol)
 	start, usage := time.Now(), measure.ReadUsage()
 	var (
 		mu    sync.Mutex
 		next  = s.First
 		end   = s.First + s.Seeds
 		fault error
+		early = map[uint64]finished{} // seeds that have finished before a lower one
 		jobs  sync.WaitGroup
 	)
 	if s.Seeds == 0 {
 		end = math.MaxUint64
+	}
+	draw := Draw
+	if s.draw != nil {
+		draw = s.draw
 	}
 	take := func() (seed uint64, ok bool) {
 		mu.Lock()
@@ -82,7 +99,7 @@ func (s *Search) Run(ctx context.Context) (*Tally, error) {
 	for range max(1, s.Jobs) {
 		jobs.Go(func() {
 			for seed, ok := take(); ok; seed, ok = take() {
-				c := Draw(s.Protocol, seed)
+				c := draw(s.Protocol, seed)
 				out, err := Run(ctx, s.Protocol, c)
 				mu.Lock()
 				if err != nil {
@@ -92,12 +109,14 @@ func (s *Search) Run(ctx context.Context) (*Tally, error) {
 					mu.Unlock()
 					return
 				}
-				t.add(out)
-				t.Took, t.CPU = time.Since(start), time.Duration(measure.ReadUsage().Sub(usage).CPU)
-				if out.Violation != nil && (t.Failed == nil || c.Seed < t.Failed.Seed) {
-					t.Failed, t.Violation = c, out.Violation
+				if early[seed] = (finished{c, out}); out.Violation != nil {
 					end = min(end, seed)
 				}
+				for f := early[s.First+t.Seeds]; f.c != nil && t.Failed == nil; f = early[s.First+t.Seeds] {
+					delete(early, f.c.Seed)
+					t.add(f.c, f.out)
+				}
+				t.Took, t.CPU = time.Since(start), time.Duration(measure.ReadUsage().Sub(usage).CPU)
 				if s.Progress != nil {
 					s.Progress(t)
 				}
@@ -113,7 +132,17 @@ func (s *Search) Run(ctx context.Context) (*Tally, error) {
 	return t, fault
 }
 
-func (t *Tally) add(o *Outcome) {
+// finished is a case with its outcome.
+type finished struct {
+	c   *Case
+	out *Outcome
+}
+
+func (t *Tally) add(c *Case, o *Outcome) {
+	if t.Violation = o.Violation; o.Violation != nil {
+		t.Failed = c
+	}
+	t.pairs.add(c, o)
 	t.Seeds++
 	t.Events += o.Events
 	t.Chosen += o.Chosen
@@ -140,13 +169,13 @@ func (t *Tally) Result() *result.Search {
 		Events: t.Events, EventsPerSecond: t.EventsPerSecond(), Chosen: t.Chosen, Commands: t.Commands,
 		Elapsed: t.Took, Simulated: time.Duration(t.Virtual), Probes: len(probe.Of(t.Protocol)),
 	}
+	r.Pairs, r.UnreachedPairs = t.pairs.missing()
 	for _, k := range Kinds {
-		if k == Depose && t.Faults[Interrupt] > 0 {
-			k = Interrupt // which takes its place
+		if k.suits(&t.pairs.protocol) {
+			r.Faults = append(r.Faults, result.SearchCount{Name: string(k), Count: t.Faults[k]})
 		}
-		r.Faults = append(r.Faults, result.SearchCount{Name: string(k), Count: t.Faults[k]})
 	}
-	for _, c := range []result.SearchCount{{Name: string(Delay), Count: t.Faults[Delay]}, {Name: "transfer", Count: t.Transfers}, {Name: "membership-change", Count: t.Changes}} {
+	for _, c := range []result.SearchCount{{Name: "transfer", Count: t.Transfers}, {Name: "membership-change", Count: t.Changes}} {
 		if c.Count > 0 { // not every protocol supports operations
 			r.Faults = append(r.Faults, c)
 		}

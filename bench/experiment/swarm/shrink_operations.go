@@ -7,7 +7,7 @@ import (
 
 // operations removes operations one at a time.
 func (s *shrinker) operations() (better bool) {
-	for i := len(s.best.Case.Operations) - 1; i >= 0 && s.going(); i = min(i, len(s.best.Case.Operations)) - 1 {
+	for i := len(s.best.Case.Operations) - 1; i >= 0 && s.hasTime(); i = min(i, len(s.best.Case.Operations)) - 1 {
 		c := s.copy()
 		c.Operations = slices.Delete(c.Operations, i, i+1)
 		better = s.try(s.score, s.reseed(c)...) || better

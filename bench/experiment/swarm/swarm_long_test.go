@@ -5,6 +5,7 @@ package swarm_test
 import (
 	"context"
 	"flag"
+	"fmt"
 	"testing"
 
 	"github.com/consbench/consbench/bench/experiment/swarm"
@@ -13,16 +14,14 @@ import (
 	"github.com/consbench/consbench/raft"
 )
 
-// TestLongShrinkNoProgress: of a cluster that comes to a stand no more is shown than it takes
-// to see that; and it would make no progress either if it had all the time there is.
+// TestLongShrinkNoProgress checks that a case without progress shrinks, and still fails with the full time limit.
 func TestLongShrinkNoProgress(t *testing.T) {
 	p := raft.Protocol
 	p.New = func(cfg smr.Config) (smr.Core, error) {
 		core, err := raft.New(cfg)
 		return deaf{core}, err
 	}
-	c := swarm.Draw(p, 1)
-	c.Nodes, c.Faults = 3, nil
+	c := swarm.PlainCase()
 	small, err := swarm.Shrink(context.Background(), p, c, 1<<40)
 	if err != nil {
 		t.Fatal(err)
@@ -60,3 +59,21 @@ func TestLongSearch(t *testing.T) { search(t, *seeds, true) }
 func TestLongToy(t *testing.T) { toy(t, 60) }
 
 func TestLongTwice(t *testing.T) { twice(t, *seeds/2) }
+
+// TestLongSearchIgnoresJobs checks that the failing seed and the coverage do not depend on Jobs.
+func TestLongSearchIgnoresJobs(t *testing.T) {
+	search := func(jobs int) string {
+		failing, err := (&swarm.Search{Protocol: forgetfulRaft(), First: 1, Seeds: 1000, Jobs: jobs}).Run(t.Context())
+		if err != nil || failing.Failed == nil {
+			t.Fatal("no failure:", err)
+		}
+		clean, err := (&swarm.Search{Protocol: raft.Protocol, First: 1, Seeds: 30, Jobs: jobs}).Run(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		return fmt.Sprint(failing.Failed.Seed, failing.Seeds, failing.Events, clean.Events, clean.Result().UnreachedPairs)
+	}
+	if one, many := search(1), search(5); one != many {
+		t.Errorf("one job gives %s, but five give %s", one, many)
+	}
+}

@@ -40,7 +40,7 @@ func search(t *testing.T, n uint64, complete bool) {
 				t.Fatalf("%v\nreplay: consbench check -p %s --seed %d", tally.Violation, p.Name, tally.Failed.Seed)
 			}
 			for _, k := range swarm.Kinds {
-				if applies := k != swarm.Depose || !p.Nearest; tally.Faults[k] == 0 && complete && applies { // Depose needs a leader or a proposer.
+				if applies := k != swarm.Depose || p.Routing().HasLeader(); tally.Faults[k] == 0 && complete && applies { // Depose needs a leader.
 					t.Errorf("no %s in %d seeds", k, tally.Seeds)
 				}
 			}
@@ -52,8 +52,7 @@ func search(t *testing.T, n uint64, complete bool) {
 	}
 }
 
-// TestToy: what a protocol of one's own begins as survives all that it is meant for, with
-// small windows and lossy links too. It has once filled its log for good.
+// TestToy checks that the example protocol survives all faults that it is meant for.
 func TestToy(t *testing.T) { toy(t, 6) }
 
 func toy(t *testing.T, seeds uint64) {
@@ -69,7 +68,7 @@ func toy(t *testing.T, seeds uint64) {
 	}
 }
 
-// TestFailedOnce: cases that have failed, because of a core or of the judge, pass since.
+// TestFailedOnce replays the cases that have exposed a bug in a core or in the judge.
 func TestFailedOnce(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long in virtual time, which has one goroutine")
@@ -122,7 +121,7 @@ func traces(t *testing.T, jobs int, seeds uint64) string {
 	return strings.Join(all, "")
 }
 
-// TestTwice: a seed decides everything that happens, whatever else the machine does.
+// TestTwice checks that a seed determines its run, however many run in parallel.
 func TestTwice(t *testing.T) { twice(t, 2) }
 
 func twice(t *testing.T, seeds uint64) {
@@ -151,7 +150,7 @@ func (f forgetful) Replay(record []byte) error {
 	return f.Core.Replay(record)
 }
 
-// TestShrink finds a bug that is put in, makes its case small, and tells of it.
+// TestShrink finds a deliberate bug, shrinks its case and writes the transcript.
 func TestShrink(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long in virtual time, which has one goroutine")
@@ -221,7 +220,7 @@ func (l livelock) Step(now smr.Time, from smr.NodeID, frame []byte) error {
 	return l.Core.Step(now, from, frame)
 }
 
-// TestNoProgress: a cluster that stands still after healing is a violation of its own.
+// TestNoProgress checks that a lack of progress after healing is a violation.
 func TestNoProgress(t *testing.T) {
 	p := paxos.Multi
 	steps := 0
@@ -230,7 +229,7 @@ func TestNoProgress(t *testing.T) {
 		return livelock{core, &steps}, err
 	}
 	var told bytes.Buffer
-	c := swarm.Draw(p, 3)
+	c := swarm.PlainCase()
 	c.Patience = swarm.Time(time.Second)
 	out, err := swarm.Transcribe(context.Background(), &told, p, c)
 	if err != nil {
@@ -256,13 +255,13 @@ func TestNoProgress(t *testing.T) {
 	}
 }
 
-// TestLasting: a cluster has to go on while faults last that leave a quorum whole. The toy
-// cannot without its leader. Faults that leave no quorum are refused.
+// TestLasting checks that a cluster must make progress under lasting faults, which the toy
+// cannot do without its leader. Faults that leave no quorum are refused.
 func TestLasting(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a simulation gives the race detector nothing to find")
 	}
-	c := swarm.Draw(raft.Protocol, 1)
+	c := swarm.PlainCase()
 	c.Nodes, c.Faults, c.Q1, c.Q2, c.PreVote, c.CheckQuorum = 5, nil, 0, 0, true, true
 	far := swarm.Time(time.Hour)
 	isolated := func(nodes ...int) (faults []swarm.Fault) {
@@ -304,7 +303,7 @@ func TestLasting(t *testing.T) {
 	}
 }
 
-// FuzzParse: what is read as a case is written as the same case.
+// FuzzParse checks that a case survives being saved and read again.
 func FuzzParse(f *testing.F) {
 	for _, p := range protocols {
 		f.Add(swarm.Draw(p, 1).JSON())

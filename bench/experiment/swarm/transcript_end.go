@@ -15,13 +15,13 @@ import (
 
 // ends holds the evidence for the invariants that are checked over a whole run.
 type ends struct {
-	nodes   int
-	undone  smr.Time // when all faults were healed; Never until then
-	lasting []*Fault // the faults that were in force at the violation
-	names   []string
-	states  []*replica.State
-	parted  smr.Time // when the digests of two replicas first differed; 0 if they have not
-	misfit  *check.Misfit
+	nodes      int
+	undone     smr.Time // when all faults were healed; Never until then
+	lasting    []*Fault // the faults that were in force at the violation
+	names      []string
+	states     []*replica.State
+	divergedAt smr.Time // when the digests of two replicas first differed; 0 if they have not
+	misfit     *check.Misfit
 }
 
 func newEnds() ends { return ends{undone: smr.Never} }
@@ -53,7 +53,7 @@ func (t *caseTranscript) setLasting(faults []*Fault) {
 // diverged records that the digests of two replicas have diverged.
 func (t *caseTranscript) diverged(now smr.Time, d check.Divergence) {
 	if t != nil {
-		t.parted = now
+		t.divergedAt = now
 		t.note(now, d.Node, "DIGEST MISMATCH: %v", d)
 	}
 }
@@ -63,7 +63,7 @@ func (t *caseTranscript) printActivity() {
 	t.print("")
 	since := ""
 	if len(t.lasting) > 0 {
-		since = fmt.Sprintf(" (still in force: %s)", describeAll(t.lasting))
+		since = fmt.Sprintf(" (still in force: %s)", describeAll(t.lasting, t.nodes))
 	} else if t.undone != smr.Never {
 		since = fmt.Sprintf(" (all faults were healed at %.3f)", float64(t.undone)/1e6)
 	}

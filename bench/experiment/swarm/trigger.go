@@ -8,7 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
-// Moment is a step of an operation or an election that can trigger a fault or another operation.
+// Moment is a step of a replica that can trigger a fault or an operation.
 type Moment string
 
 // The moments. A link fault or a crash point without a delay begins before the replica sends the
@@ -20,15 +20,36 @@ const (
 	TimeoutNow        Moment = "timeout-now"        // that leader sends an election message to the target
 	TargetCampaigns   Moment = "target-campaigns"   // the target of this or an earlier transfer starts an election
 	Elected           Moment = "elected"            // a replica wins an election
+	Campaigns         Moment = "campaigns"          // a replica sends election messages to several peers
+	Votes             Moment = "votes"              // a replica sends an election message to one peer
+	Replicates        Moment = "replicates"         // a replica sends entries or acknowledges them
+	Confirms          Moment = "confirms"           // a replica sends a message for reads
+	Retransmits       Moment = "retransmits"        // a replica sends a message for catching up
+	Commits           Moment = "commits"            // a replica commits a proposal of its own
+	SteppedDown       Moment = "stepped-down"       // a leader or a candidate steps down
+	Restarted         Moment = "restarted"          // a replica has recovered from a crash
+	SnapshotWanted    Moment = "snapshot-wanted"    // a replica finds that a peer needs a snapshot
+	SnapshotInstalled Moment = "snapshot-installed" // a replica has installed a peer's snapshot
+	Checkpoints       Moment = "checkpoints"        // a replica writes a checkpoint
+	RareStep          Moment = "rare-step"          // a replica takes a kind of step that has been rare in this run
 )
 
-var moments = []Moment{ChangeRequested, ChangeCommitted, TransferRequested, TimeoutNow, TargetCampaigns, Elected}
+// The moments of membership changes, of transfers, of protocols with a leader, and of all protocols.
+var (
+	changeMoments   = []Moment{ChangeRequested, ChangeCommitted}
+	transferMoments = []Moment{TransferRequested, TimeoutNow, TargetCampaigns}
+	leaderMoments   = []Moment{Elected, SteppedDown}
+	commonMoments   = []Moment{Campaigns, Votes, Replicates, Retransmits, Commits, Restarted, SnapshotWanted, SnapshotInstalled, Checkpoints, RareStep}
 
-// Trigger postpones a fault or an operation until a moment that follows its time At. It is canceled
-// if one with a later time begins to wait for the same moment.
+	moments = slices.Concat(changeMoments, transferMoments, leaderMoments, commonMoments, []Moment{Confirms})
+)
+
+// Trigger postpones a fault or an operation until a moment that follows its time At. Unless it repeats,
+// it is canceled if one with a later time begins to wait for the same moment.
 type Trigger struct {
 	On    Moment `json:"on,omitempty"`    // "" = no trigger
 	Skip  int    `json:"skip,omitempty"`  // how many such moments to let pass
+	Again int    `json:"again,omitempty"` // at how many further moments it happens again
 	After Time   `json:"after,omitempty"` // the delay after the moment
 }
 
@@ -38,20 +59,20 @@ func (t Trigger) validate() error {
 		return nil
 	case !slices.Contains(moments, t.On):
 		return fmt.Errorf("on must be one of %v", moments)
-	case t.Skip < 0 || t.After < 0 || t.After > maxSpan:
-		return errors.New("skip must not be negative, and after must be between 0 and an hour")
+	case t.Skip < 0 || t.Again < 0 || t.Again > maxFaults || t.After < 0 || t.After > maxSpan:
+		return errors.New("skip must not be negative, again must be between 0 and 10000, and after must be between 0 and an hour")
 	}
 	return nil
 }
 
-// Group selects replicas by their part in the operation that triggered a fault. It replaces Side in
-// a partition, Peer in a cut or a delay, and Node in the other faults.
+// Group selects replicas by their part in the step that triggered a fault. It extends Side in
+// a partition, and replaces Peer in a cut or a hold, and Node in the other faults.
 type Group string
 
 // The groups.
 const (
-	Targets          Group = "targets"            // the target of a transfer, or the replicas whose role changes
-	LeaderAndTargets Group = "leader-and-targets" // the same, and the leader
+	Targets          Group = "targets"            // the target of a transfer, the replicas whose role changes, or the recipients of the messages
+	LeaderAndTargets Group = "leader-and-targets" // the same, and the replica that takes the step
 	OldQuorum        Group = "old-quorum"         // the leader and a smallest commit quorum of the old voters, with as few new ones as possible
 	NewQuorum        Group = "new-quorum"         // the leader and a smallest commit quorum of the new voters, with as few old ones as possible
 )
@@ -70,9 +91,9 @@ func (f *Fault) validateTrigger() error {
 	return f.Trigger.validate()
 }
 
-// scene describes the operation to which a moment belongs.
+// scene describes the replicas that take part in a moment.
 type scene struct {
-	leader   smr.NodeID
+	actor    smr.NodeID // the replica that takes the step; in an operation, the leader
 	targets  smr.Set
 	from, to smr.Membership // equal in a transfer
 }
@@ -82,7 +103,7 @@ func (s *scene) group(g Group, core *smr.Config) (set smr.Set) {
 	if g == Targets {
 		return s.targets
 	}
-	set.Add(int(s.leader) - 1)
+	set.Add(int(s.actor) - 1)
 	if g == LeaderAndTargets {
 		return set.Union(s.targets)
 	}
@@ -104,14 +125,14 @@ func (s *scene) group(g Group, core *smr.Config) (set smr.Set) {
 // resolve returns the faults that f stands for in a scene. They name their nodes.
 func (s *scene) resolve(f Fault, core *smr.Config) (faults []Fault) {
 	if f.Node == 0 {
-		f.Node = int(s.leader)
+		f.Node = int(s.actor)
 	}
 	if f.Group == "" {
 		return []Fault{f}
 	}
 	group := s.group(f.Group, core)
 	if f.Kind == Partition {
-		f.Side = group[0]
+		f.Side |= group[0]
 		return []Fault{f}
 	}
 	for _, id := range group.IDs() {
@@ -137,26 +158,31 @@ type waiters []waiter
 
 // add adds w, and cancels the earlier waiters for the same moment.
 func (ws *waiters) add(w waiter) {
-	*ws = append(slices.DeleteFunc(*ws, func(old waiter) bool { return old.On == w.On && old.at < w.at }), w)
+	*ws = append(slices.DeleteFunc(*ws, func(old waiter) bool { return old.On == w.On && old.at < w.at && old.Again == 0 }), w)
 }
 
 // reach triggers the waiters for a moment.
 func (ws *waiters) reach(m Moment, s scene) {
+	if !slices.ContainsFunc(*ws, func(w waiter) bool { return w.On == m }) {
+		return
+	}
 	all := *ws
 	*ws = nil
 	for _, w := range all {
 		if w.On == m {
 			if w.Skip--; w.Skip < 0 {
 				w.do(s)
-				continue
+				w.Again--
 			}
 		}
-		*ws = append(*ws, w)
+		if w.Again >= 0 {
+			*ws = append(*ws, w)
+		}
 	}
 }
 
 // withinIteration lists the faults that can begin while a replica is running.
-var withinIteration = []Kind{CrashPoint, Isolate, Partition, Cut, Delay, Lossy, Doubling, Shuffled, Slow, SlowDisk}
+var withinIteration = []Kind{CrashPoint, Replay, Isolate, Partition, Cut, Hold, Loss, Duplicate, Reorder, Delay, DiskSlow}
 
 // injectOnTrigger makes f wait for its moment.
 func (r *run) injectOnTrigger(f *Fault) {
@@ -164,7 +190,7 @@ func (r *run) injectOnTrigger(f *Fault) {
 	o.waiters.add(waiter{f.Trigger, f.At, func(s scene) {
 		inject := func() {
 			for _, resolved := range s.resolve(*f, &o.core) {
-				r.inject(&resolved)
+				r.inject(resolved)
 			}
 		}
 		if f.After == 0 && slices.Contains(withinIteration, f.Kind) {

@@ -26,65 +26,51 @@ type watched struct {
 	led         smr.NodeID // the last node that reported being the leader
 	trace       trace
 	onElected   func(id smr.NodeID) // called when a leader is elected, before it sends a message; may be nil
-	onOutput    func(*watch.Event)  // called for every output of a core; may be nil
 	interrupter *interrupter        // nil until an Interrupt fault begins
-	hints       map[smr.NodeID]*hinted
+	cores       []*checkedCore      // the latest incarnation of each replica
+	archives    []archive           // by recipient; nil unless Replay faults may occur
+	disconnects []inputFault        // by replica
+	leases      *leases             // nil unless leaders hold leases
+	served      smr.Set             // the replicas that have committed a proposal of their own; see everyVoter
 
 	inForce     []*Fault // lasting faults that have begun
 	lastingFrom smr.Time // the time to which their At is relative
 }
 
-// wrap returns p with every core observed by w.
-func (w *watched) wrap(p smr.Protocol) smr.Protocol {
-	w.hints = make(map[smr.NodeID]*hinted)
-	p = watch.Cores(p, func() smr.Time { return w.clock() }, w.observe)
-	inner := p.New
-	p.New = func(cfg smr.Config) (smr.Core, error) {
-		core, err := inner(cfg)
-		if err != nil {
-			return nil, err
-		}
-		h := &hinted{Wrapper: smr.Wrapper{Core: core}}
-		for id, other := range w.hints {
-			if _, again := w.hints[cfg.ID]; again && id != cfg.ID && other.started {
-				other.back = append(other.back, cfg.ID)
-			}
-		}
-		w.hints[cfg.ID] = h
-		return h, nil
-	}
-	return p
-}
-
 // observe receives every input and output of the cores and checks the invariants.
-func (w *watched) observe(e *watch.Event) {
-	w.now = e.At
-	w.trace.event(e)
-	w.record.observe(e)
-	if w.monitor != nil {
-		w.monitor.Observe(e)
+func (r *run) observe(e *watch.Event) {
+	r.now = e.At
+	r.trace.event(e)
+	r.record.observe(e)
+	if r.monitor != nil {
+		r.monitor.Observe(e)
 	}
 	switch e.Kind {
 	case watch.Received, watch.Ticked, watch.Proposed:
-		if w.inputs++; w.inputs == maxInputs {
-			w.fail(invariant.Progress, smr.None, "livelock: the replicas handled %d messages, timers and commands without finishing the run", w.inputs)
+		if r.inputs++; r.inputs == maxInputs {
+			r.fail(invariant.Progress, smr.None, "livelock: the replicas handled %d messages, timers and commands without finishing the run", r.inputs)
 		}
 	}
-	if v := w.judge.Tell(e); v != nil {
-		w.found(v)
+	if v := r.judge.Tell(e); v != nil {
+		r.found(v)
 		panic(stop{})
 	}
 	if e.Kind == watch.Output && e.Status.Role == smr.Leader {
-		w.led = e.Node
+		r.led = e.Node
 	}
-	w.interrupter.observe(e)
-	if e.Kind == watch.Output && w.onOutput != nil {
-		w.onOutput(e)
+	r.interrupter.observe(e)
+	if e.Kind == watch.Output && r.archives != nil {
+		r.archiveSent(e)
 	}
-	if e.Kind == watch.Output && w.onElected != nil {
+	r.leases.observe(e)
+	r.operator.observe(e)
+	if e.Kind == watch.Output && commitsOwn(e.Ready) {
+		r.served.Add(int(e.Node) - 1)
+	}
+	if e.Kind == watch.Output && r.onElected != nil {
 		for i := range e.Ready.Events {
 			if e.Ready.Events[i].Type == smr.Elected {
-				w.onElected(e.Node)
+				r.onElected(e.Node)
 			}
 		}
 	}
@@ -94,20 +80,20 @@ func (w *watched) observe(e *watch.Event) {
 const maxInputs = 5_000_000
 
 // found records a violation. Only the first one is kept.
-func (w *watched) found(v *invariant.Violation) {
-	if w.broken == nil {
-		w.broken = v
-		if lasting := w.inForceAt(v.At); len(lasting) > 0 && v.Invariant == invariant.Progress {
-			v.Text += explainLasting(lasting)
-			w.record.setLasting(lasting)
+func (r *run) found(v *invariant.Violation) {
+	if r.broken == nil {
+		r.broken = v
+		if lasting := r.inForceAt(v.At); len(lasting) > 0 && v.Invariant == invariant.Progress {
+			v.Text += explainLasting(lasting, r.Nodes)
+			r.record.setLasting(lasting)
 		}
-		w.record.violation(v)
+		r.record.violation(v)
 	}
 }
 
 // fail records a violation that the judge cannot see in the events, and ends the run.
-func (w *watched) fail(what invariant.Invariant, node smr.NodeID, format string, args ...any) {
-	w.found(&invariant.Violation{Invariant: what, At: w.now, Node: node, Text: fmt.Sprintf(format, args...)})
+func (r *run) fail(what invariant.Invariant, node smr.NodeID, format string, args ...any) {
+	r.found(&invariant.Violation{Invariant: what, At: r.now, Node: node, Text: fmt.Sprintf(format, args...)})
 	panic(stop{})
 }
 
@@ -150,32 +136,3 @@ func (t *trace) event(e *watch.Event) {
 		}
 	}
 }
-
-// hinted wraps a core. On its next call it notifies the core of peers that have crashed and
-// restarted, as a live network does.
-type hinted struct {
-	smr.Wrapper
-	started bool
-	back    []smr.NodeID
-}
-
-func (h *hinted) notify(now smr.Time) {
-	for _, id := range h.back {
-		h.Core.Peer(now, id, false)
-		h.Core.Peer(now, id, true)
-	}
-	h.back = h.back[:0]
-}
-
-func (h *hinted) Start(now smr.Time) { h.Core.Start(now); h.started = true }
-
-func (h *hinted) Step(now smr.Time, from smr.NodeID, frame []byte) error {
-	return h.StepParts(now, from, frame, nil)
-}
-
-func (h *hinted) StepParts(now smr.Time, from smr.NodeID, head, body []byte) error {
-	h.notify(now)
-	return smr.Step(h.Core, now, from, head, body)
-}
-
-func (h *hinted) Tick(now smr.Time) { h.notify(now); h.Core.Tick(now) }

@@ -8,7 +8,7 @@ import (
 )
 
 func TestWrapperKeepsOptionalInterfaces(t *testing.T) {
-	wraptest.Check[*hinted](t, func(inner smr.Core) smr.Core {
-		return &hinted{Wrapper: smr.Wrapper{Core: inner}}
+	wraptest.Check[*checkedCore](t, func(inner smr.Core) smr.Core {
+		return &checkedCore{id: 1, run: &run{watched: watched{disconnects: make([]inputFault, 1)}}, Wrapper: smr.Wrapper{Core: inner}}
 	})
 }

@@ -9,8 +9,9 @@ import (
 	"github.com/consbench/consbench/bench/result"
 )
 
-// Check returns the report of "consbench check" for one protocol.
-func Check(t *result.Search) *doc.Document {
+// Check returns the report of "consbench check" for one protocol. If listPairs is set, it names the
+// pairs of features that were not reached, instead of only counting them.
+func Check(t *result.Search, listPairs bool) *doc.Document {
 	verdict := "no violation in"
 	if t.Violation {
 		verdict = "VIOLATION after"
@@ -37,14 +38,14 @@ func Check(t *result.Search) *doc.Document {
 		{Label: "Commands", Items: []string{doc.Count(t.Commands) + " acknowledged", doc.Count(t.Chosen) + " entries chosen"}},
 	}
 	if !t.Violation { // a violation ends the search early, so its coverage is meaningless
-		facts = append(facts, covered(t)...)
+		facts = append(facts, covered(t, listPairs)...)
 		facts = append(facts, wording.Omitted(t.Omissions)...)
 	}
 	return &doc.Document{Kind: "Check", Title: t.Protocol, Sections: []doc.Section{{Title: title, Blocks: []doc.Block{facts}}}}
 }
 
 // covered lists the injected faults and the coverage probes that were not reached.
-func covered(t *result.Search) doc.Facts {
+func covered(t *result.Search, listPairs bool) doc.Facts {
 	var faults, crashes []string
 	for _, f := range t.Faults {
 		faults = append(faults, doc.Keep(f.Name+" "+doc.Count(f.Count)))
@@ -60,6 +61,10 @@ func covered(t *result.Search) doc.Facts {
 	}
 	for _, p := range missing {
 		facts = append(facts, doc.Fact{Label: " never", Tone: doc.Doubt, Items: []string{p.Name + ": " + p.Meaning}})
+	}
+	facts = append(facts, doc.Fact{Label: "Pairs", Items: []string{fmt.Sprintf("%d of %d pairs of features, limits and faults reached", t.Pairs-len(t.UnreachedPairs), t.Pairs)}})
+	if listPairs && len(t.UnreachedPairs) > 0 {
+		facts = append(facts, doc.Fact{Label: " never", Tone: doc.Doubt, Items: []string{doc.List(t.UnreachedPairs...)}})
 	}
 	return facts
 }

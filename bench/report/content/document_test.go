@@ -130,7 +130,8 @@ func documents(t *testing.T) map[string]*doc.Document {
 		Protocol: foreign, Seeds: 1000, Planned: 2000, TimedOut: true, First: 7, Elapsed: time.Second,
 		Faults: []result.SearchCount{{Name: "crash", Count: 12}}, Crashes: []result.SearchCount{{Name: "turn-ends", Count: 3}},
 		Probes: 2, Unreached: []result.SearchProbe{{Name: foreign, Meaning: foreign}},
-	})
+		Pairs: 2, UnreachedPairs: []string{"lease reads + disk lose"},
+	}, true)
 	return all
 }
 

@@ -1,0 +1,129 @@
+package swarm
+
+import (
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/watch"
+)
+
+// wrap returns p with every core observed by r.
+func (r *run) wrap(p smr.Protocol) smr.Protocol {
+	r.cores, r.disconnects = make([]*checkedCore, r.Nodes), make([]inputFault, r.Nodes)
+	p = watch.Cores(p, func() smr.Time { return r.clock() }, r.observe)
+	inner := p.New
+	p.New = func(cfg smr.Config) (smr.Core, error) {
+		core, err := inner(cfg)
+		if err != nil {
+			return nil, err
+		}
+		for _, other := range r.cores {
+			if r.cores[cfg.ID-1] != nil && other.started {
+				other.restarted = append(other.restarted, cfg.ID)
+			}
+		}
+		c := &checkedCore{Wrapper: smr.Wrapper{Core: core}, run: r, id: cfg.ID}
+		r.cores[cfg.ID-1] = c
+		if indexer, ok := smr.As[smr.ReadIndexer](core); ok && r.ExtraReads > 0 && cfg.ReadMode.NeedsIndex() {
+			return &readingCore{checkedCore: c, indexer: indexer, interval: smr.Time(r.ExtraReads)}, nil
+		}
+		return c, nil
+	}
+	return p
+}
+
+// inputFault is a fault that affects some of the inputs of a replica.
+type inputFault struct {
+	until smr.Time
+	share float64
+}
+
+func (f *inputFault) begin(until smr.Time, share float64) {
+	f.until, f.share = max(f.until, until), share
+}
+
+// strikes decides whether the fault affects the current input.
+func (f *inputFault) strikes(r *run) bool { return r.now < f.until && r.rng.Float64() < f.share }
+
+// checkedCore wraps a core. On its next call it notifies the core of peers that have crashed and
+// restarted, as a live network does, and carries out Replay and Disconnect faults.
+type checkedCore struct {
+	smr.Wrapper
+	run       *run
+	id        smr.NodeID
+	started   bool
+	listens   bool       // the driver passes messages on, which that of a spare without a state does not
+	lost      smr.NodeID // the peer whose connection a Disconnect fault has reported as down
+	restarted []smr.NodeID
+}
+
+func (c *checkedCore) notify(now smr.Time) {
+	for _, id := range c.restarted {
+		c.Core.Peer(now, id, false)
+		c.Core.Peer(now, id, true)
+	}
+	c.restarted = c.restarted[:0]
+	if c.lost != smr.None {
+		c.Core.Peer(now, c.lost, true)
+		c.lost = smr.None
+	}
+	if r := c.run; r.disconnects[c.id-1].strikes(r) {
+		c.lost = smr.NodeID(1 + (int(c.id)+r.rng.IntN(r.Nodes-1))%r.Nodes)
+		r.record.operation(r.cluster.Now(), "FAULT: %v is told that its connection to %v is down", c.id, c.lost)
+		c.Core.Peer(now, c.lost, false)
+	}
+	if c.listens {
+		c.run.replayTo(c.id, c.Core, now)
+	}
+}
+
+func (c *checkedCore) Start(now smr.Time) { c.Core.Start(now); c.started = true }
+
+func (c *checkedCore) Step(now smr.Time, from smr.NodeID, frame []byte) error {
+	return c.StepParts(now, from, frame, nil)
+}
+
+func (c *checkedCore) StepParts(now smr.Time, from smr.NodeID, head, body []byte) error {
+	c.listens = true
+	c.notify(now)
+	return smr.Step(c.Core, now, from, head, body)
+}
+
+func (c *checkedCore) Tick(now smr.Time) { c.notify(now); c.Core.Tick(now) }
+
+// readingCore requests read indexes that no client has asked for, and the judge checks them like any
+// others. Clients soon leave a replica that is cut off, although it is the one that can serve a stale read.
+type readingCore struct {
+	*checkedCore
+	indexer  smr.ReadIndexer
+	interval smr.Time
+	next     smr.Time      // the earliest time of the next extra request
+	tag      smr.ReadTag   // the last tag that the core has received
+	waiting  []readRequest // the driver's unresolved requests
+}
+
+// readRequest holds the tags by which the driver and the core know a request.
+type readRequest struct{ driver, core smr.ReadTag }
+
+func (c *readingCore) RequestRead(tag smr.ReadTag) {
+	c.tag++
+	c.waiting = append(c.waiting, readRequest{tag, c.tag})
+	c.indexer.RequestRead(c.tag)
+}
+
+func (c *readingCore) Ready(now smr.Time, rd *smr.Ready) {
+	if c.started && now >= c.next {
+		c.tag, c.next = c.tag+1, now+c.interval
+		c.indexer.RequestRead(c.tag)
+	}
+	c.Core.Ready(now, rd)
+	results := rd.Reads
+	rd.Reads = results[:0]
+	for _, result := range results {
+		var newest smr.ReadTag
+		for ; len(c.waiting) > 0 && c.waiting[0].core <= result.Tag; c.waiting = c.waiting[1:] {
+			newest = c.waiting[0].driver
+		}
+		if result.Tag = newest; newest != 0 {
+			rd.Reads = append(rd.Reads, result)
+		}
+	}
+}

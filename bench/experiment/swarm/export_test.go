@@ -1,0 +1,4 @@
+package swarm
+
+// PlainCase returns a short case of three nodes without faults.
+func PlainCase() *Case { return lastingCase() }

@@ -1,0 +1,74 @@
+package swarm
+
+import (
+	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// feature is an option, a limit or a kind of fault that a case may have.
+type feature struct {
+	name     string
+	mode     smr.ReadMode // set if the feature is a read mode
+	possible bool         // the protocol supports it
+	present  bool         // the case has it
+}
+
+// features returns all features in a fixed order. A fault is present only if it was injected.
+func features(p *smr.Protocol, c *Case, o *Outcome) (all []feature) {
+	add := func(name string, possible, present bool) { all = append(all, feature{name, "", possible, present}) }
+	add("five or more nodes", true, c.Nodes >= 5)
+	add("pre-vote", true, c.PreVote)
+	add("check-quorum", true, c.CheckQuorum)
+	add("flexible quorums", p.Flexible, c.Q1 > 0)
+	add("membership change", p.Changes != smr.NoChanges, o.Changes > 0)
+	add("transfer", p.Transfers, o.Transfers > 0)
+	add("lasting faults", p.CannotSurvive&smr.LeaderCrashes == 0, len(c.Lasting) > 0)
+	add("large entries", true, 2*c.Batch*command.Size(c.Size) > c.MaxFrame)
+	add("smallest window", true, c.Inflight == c.MaxFrame)
+	add("no retained log", true, c.Retain == 0)
+	add("constant snapshots", true, c.Compact <= 256)
+	add("heavy loss", Loss.suits(p), c.Loss >= .1)
+	add("closed loop", true, c.Rate == 0)
+	add("one key", true, c.Keys == 1)
+	add("slow apply", true, c.KeyValue.ApplyLatency > 0)
+	for _, mode := range smr.ReadModes() {
+		all = append(all, feature{string(mode) + " reads", mode, p.ServesReads(mode), c.KeyValue.ReadMode == mode})
+	}
+	for _, k := range Kinds {
+		add(string(k), k.suits(p), o.Faults[k] > 0)
+	}
+	return all
+}
+
+// pairs records which features have occurred in the same case.
+type pairs struct {
+	protocol smr.Protocol
+	met      [64]uint64 // bit j of met[i] is set if features i and j have
+}
+
+func (p *pairs) add(c *Case, o *Outcome) {
+	var earlier uint64
+	for i, f := range features(&p.protocol, c, o) {
+		if f.present {
+			p.met[i] |= earlier
+			earlier |= 1 << i
+		}
+	}
+}
+
+// missing returns the number of possible pairs, and the names of those that have not occurred. A case
+// has only one read mode, and leases assume that no clock jumps.
+func (p *pairs) missing() (possible int, names []string) {
+	all := features(&p.protocol, &Case{}, &Outcome{})
+	for i, b := range all {
+		for j, a := range all[:i] {
+			if !a.possible || !b.possible || a.mode != "" && b.mode != "" || a.mode == smr.ReadLease && b.name == string(Jump) {
+				continue
+			}
+			if possible++; p.met[i]&(1<<j) == 0 {
+				names = append(names, a.name+" + "+b.name)
+			}
+		}
+	}
+	return possible, names
+}
