@@ -111,11 +111,12 @@ func Open(dir string, o Options) (*Disk, error) {
 	return d, nil
 }
 
-// keyOf returns the key for a new segment.
+// keyOf returns the key for a new segment. Its two highest bits are 0, so the last byte of a masked
+// padding keeps two bits set, and a frame that loses this byte does not look like one with a flipped bit.
 func (d *Disk) keyOf(segment uint64) uint64 {
 	var p rand.PCG
 	p.Seed(d.seed, segment)
-	return p.Uint64()
+	return p.Uint64() &^ (3 << 62)
 }
 
 // Append implements [Log].
