@@ -12,6 +12,7 @@ func (c *core) campaign(now smr.Time) {
 	if c.role == smr.Candidate {
 		c.reached(probe.RaftSplitVote)
 	}
+	c.needed = false
 	var alone smr.Set
 	alone.Add(c.self)
 	if c.cfg.PreVote && !c.quorum.Reached(alone) || !c.members.Voters.Has(c.self) {

@@ -49,7 +49,7 @@ func (c *core) handleAppend(now smr.Time, from int, m *appendEntries, entries []
 	if m.term > c.term || c.role != smr.Follower || c.leader != p.id {
 		c.becomeFollower(now, m.term, p.id) // a candidate also steps down here
 	}
-	c.heardAt = now
+	c.heardAt, c.needed = now, false
 	c.election.Restart(now)
 
 	a := &c.acks
@@ -167,6 +167,7 @@ func (c *core) storeEntry(e *window.Encoded) bool {
 // sendReplies. A server votes even if it or the candidate is not a voter in its own membership,
 // which may be out of date (dissertation, 4.1).
 func (c *core) handleVote(now smr.Time, from int, m *requestVote) {
+	c.noteCandidate(from, m)
 	p := &c.peers[from]
 	if m.term >= c.term && c.disruptive(now, from, m) {
 		return
@@ -203,6 +204,7 @@ func (c *core) handleVote(now smr.Time, from int, m *requestVote) {
 // handlePreVote decides whether this server would vote for the sender in the sender's next
 // term. It changes neither the term nor the vote (dissertation, 9.6).
 func (c *core) handlePreVote(now smr.Time, from int, m *requestVote) {
+	c.noteCandidate(from, m)
 	p := &c.peers[from]
 	term := m.term + 1 // the term in which the sender would campaign
 	canVote := term > c.term || term == c.term && (c.vote == smr.None || c.vote == p.id)

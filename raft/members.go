@@ -90,7 +90,14 @@ func (c *core) previousMembers() smr.Membership {
 // uncommitted has to, because the voters may need its vote and have shorter logs (dissertation,
 // 4.2.2).
 func (c *core) mayCampaign() bool {
-	return c.isVoter(c.self) || c.previousMembers().Votes(c.cfg.ID)
+	return c.isVoter(c.self) || c.previousMembers().Votes(c.cfg.ID) || c.needed
+}
+
+// noteCandidate lets a server that is not a voter campaign once if a voter with a less up-to-date log
+// asks for its vote. That voter may hold an uncommitted entry that promotes this server. It then
+// cannot win without this server, and may itself refuse all other voters.
+func (c *core) noteCandidate(from int, m *requestVote) {
+	c.needed = c.needed || !c.mayCampaign() && c.isVoter(from) && !c.log.upToDate(m.lastIndex, m.lastTerm)
 }
 
 // disruptive reports whether a vote request comes from a server that seems to have missed its

@@ -60,6 +60,7 @@ type core struct {
 	role     smr.Role
 	leader   smr.NodeID // leader of the current term, or None if it is unknown
 	heardAt  smr.Time   // when the last message from the leader arrived
+	needed   bool       // since then, it has stood in the way of a candidate; see noteCandidate
 	followed uint64     // last term for which the Following event was emitted
 	election timer.Election
 

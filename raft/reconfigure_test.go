@@ -66,6 +66,25 @@ func TestLearnerVotesBeforeItHearsOfPromotion(t *testing.T) {
 	s.expectLeader(2, 2)
 }
 
+// Server 2 needs the vote of server 1, which needs that of the learner. Both have the shorter log.
+func TestLearnerCampaignsIfItBlocksAllVoters(t *testing.T) {
+	s := newStage(t, 3, 1, unguarded)
+	before := votersOf(1, 2, 3).WithLearner(4)
+	s.change(1, before)
+	s.is(s.reconfigure(1, votersOf(1, 2, 3, 4)), nil)
+	s.deliver(except(everything))
+	s.drop(everything)
+	s.restart(1)
+	s.campaign(3)
+	s.deliver(func(h *held) bool { return saying("vote")(h) || h.To >= 3 })
+	s.w.Crash(position(3), 0)
+	s.drop(everything)
+	s.check(s.core(1).members.Joint() && s.core(4).log.last() > s.core(2).log.last(), "the logs have not diverged")
+	s.run(5000 * ms)
+	s.check(s.w.Leader() == position(1) || s.w.Leader() == position(2), "no voter leads")
+	s.expectMembers(before, 1, 2, 4)
+}
+
 func TestServerVotesForVoterThatItDoesNotKnow(t *testing.T) {
 	s := newStage(t, 3, 1)
 	s.isolate(3)

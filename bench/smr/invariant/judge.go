@@ -112,6 +112,8 @@ type Judge struct {
 	proposers map[value]smr.Set // the replicas that proposed each value; nil unless slots or instances have owners
 	decides   bool              // a replica has used Ready.Decided
 
+	voteRequests map[value]bool // the election messages of candidates; nil unless the membership may change
+
 	reports []uint64 // scratch
 	skipped []Skip
 }
@@ -130,7 +132,7 @@ func New(p smr.Protocol, cfg smr.Config) *Judge {
 		elected: make(map[uint64]uint64), ballots: newBallots(),
 	}
 	if cfg.Reconfigures {
-		j.members = newMemberships(&cfg)
+		j.members, j.voteRequests = newMemberships(&cfg), make(map[value]bool)
 	}
 	switch p.Ordering() {
 	case smr.PerKey:

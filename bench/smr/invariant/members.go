@@ -61,6 +61,7 @@ type view struct {
 	last   change // the last membership in its log
 	commit uint64
 	leads  bool
+	asked  bool // this incarnation was asked for a vote while it was not a voter
 
 	campaign uint64   // its commit index before its last campaign
 	answered smr.Set  // the replicas that have sent it an election message since then
@@ -178,6 +179,22 @@ func (n *node) electing(term uint64) []change {
 	return []change{n.view.last, c}
 }
 
+// solicits records the vote requests that a candidate sends.
+func (n *node) solicits(rd *smr.Ready) {
+	for i := range rd.Frames {
+		if f := &rd.Frames[i]; f.Kind == smr.Election && (n.status.Role == smr.Candidate || n.status.Role == smr.PreCandidate) {
+			n.voteRequests[valueOf(slices.Concat(f.Head, f.Body))] = true
+		}
+	}
+}
+
+// solicited notes whether a replica that is not a voter receives a vote request.
+func (n *node) solicited(e *watch.Event) {
+	if e.Members != nil && !n.view.asked && !e.Members.Votes(n.id) && n.voteRequests[valueOf(slices.Concat(e.Data, e.Body))] {
+		n.view.asked = true
+	}
+}
+
 // mayLead reports whether the replica may win an election in c.
 func (n *node) mayLead(c change) bool {
 	switch {
@@ -187,6 +204,9 @@ func (n *node) mayLead(c change) bool {
 		// A former voter may be the only replica that knows who the voters are now, and it cannot
 		// tell whether they have learned that. A future voter may have to close the gap of α slots.
 		return slices.ContainsFunc(n.members.between(0, n.status.Commit), func(c change) bool { return c.Votes(n.id) })
+	}
+	if n.view.asked {
+		return true // A candidate whose log promotes it may be unable to win without it.
 	}
 	// The replica may be needed to commit its own removal (Ongaro's dissertation, section 4.2.2).
 	return n.protocol.Changes == smr.ChangeOnAppend && c.index > n.view.campaign && n.lastChange(c.index-1).Votes(n.id)

@@ -91,6 +91,7 @@ func (n *node) tell(e *watch.Event) {
 	case watch.Received:
 		n.heard.Add(int(e.Peer) - 1)
 		n.hears(e)
+		n.solicited(e)
 	case watch.Refused:
 		n.fail(Contract, n.id, "rejected a valid message from %v: %v", e.Peer, e.Err)
 	case watch.Proposed:
@@ -297,6 +298,7 @@ func (n *node) says(e *watch.Event) {
 	n.ready(e)
 	if n.members != nil && n.started {
 		n.answers(rd)
+		n.solicits(rd)
 		if !rd.More {
 			n.settlesMembers(e)
 		}

@@ -58,8 +58,9 @@
 //     knows every entry that was chosen before its election.
 //   - Log matching, for protocols that set smr.Protocol.LogMatching.
 //   - Legal membership changes. Quorums are counted in the membership in force, which the checker
-//     derives from the log. Only voters become leaders, or former voters that may be needed to
-//     complete a change. Each replica reports the membership that its log holds. With joint
+//     derives from the log. Only voters become leaders, or replicas that may be needed to
+//     complete a change: former voters, and those that a candidate has asked for a vote.
+//     Each replica reports the membership that its log holds. With joint
 //     consensus, a leader makes one change at a time, and only after it has committed an entry of
 //     its term. With α, it proposes in a slot only after phase 1 in the membership of that slot.
 //   - Owned slots, for protocols that set smr.Protocol.OwnedSlots. Only the owner proposes a value
