@@ -37,7 +37,7 @@ type slownessCase struct{ flowCase }
 var slownessRegressions = map[string][]uint64{
 	"TestLongSlownessClients/paxos": {
 		161, 1598, // A value loses several slots while its client still waits.
-		494, 560, 1110, 1199, // The slow link carries most of the load.
+		494, 560, 1110, 1199, 1402, 1474, 1760, // The slow link carries most of the load.
 	},
 	"TestLongSlownessNoFault/raft": {1422}, // Jitter on an idle link resembles a queue.
 	"TestLongSlownessOneReplica/mencius": {

@@ -75,7 +75,7 @@ const slowLinkRatio = 8
 // on other replicas. To limit this, the open slots of all proposers together may fill only two windows,
 // one for each phase. A proposer also waits for the peers beyond a quorum, which would otherwise fall
 // behind and compete for slots that are already chosen. It does not wait for a peer with a much
-// slower link if that peer proposes nothing, or if another link is not limited at all.
+// slower link if that peer proposes nothing, or for any peer while another link is not limited at all.
 func (c *replica) crowded() bool {
 	widest := 0
 	for i := range c.peers {
@@ -94,7 +94,7 @@ func (c *replica) crowded() bool {
 		}
 		p := &c.peers[i]
 		limit := c.sharedWindow(i)
-		if limit == c.cfg.Inflight || limit < widest/slowLinkRatio && (c.now >= p.proposesUntil || widest == c.cfg.Inflight) {
+		if max(limit, widest) == c.cfg.Inflight || limit < widest/slowLinkRatio && c.now >= p.proposesUntil {
 			continue
 		}
 		if open > 2*limit || p.link.InFlight()+p.unsent+c.preparing >= 2*limit {

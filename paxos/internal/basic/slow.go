@@ -33,7 +33,7 @@ func (c *replica) checkSpeed(now smr.Time) {
 		}
 	}
 	waiting := s.slow || c.values.win.First() <= s.value
-	slower := s.rivals.mean > 0 && (max(echo, c.syncTime()) > 2*s.rivals.mean || echo > s.rivals.mean && c.onlyOwnLinksCongested())
+	slower := s.rivals.mean > 0 && (max(echo, c.syncTime()) > 2*s.rivals.mean || c.onlyOwnLinksCongested())
 	// Links that carry much of their configured bandwidth are overloaded, which delays every proposer.
 	if c.cfg.Bandwidth > 0 && 2*s.bytes > c.cfg.Bandwidth/1000*time.Duration(c.patience()).Milliseconds() {
 		s.overloadedUntil = now + 8*c.cfg.ElectionMax
@@ -50,7 +50,7 @@ func (c *replica) checkSpeed(now smr.Time) {
 // replica understate how slow it is.
 func (c *replica) onlyOwnLinksCongested() bool {
 	for i := range c.peers {
-		if i != c.self && (!c.congested(i) || c.speed.rivals.mean >= 2*(c.peers[i].echoTime.least+c.syncTime())) {
+		if i != c.self && (!c.congested(i) || c.speed.rivals.mean >= 2*(c.peers[i].echoTime.least+2*c.syncTime())) {
 			return false
 		}
 	}
