@@ -72,6 +72,7 @@ func Draw(p smr.Protocol, seed uint64) *Case {
 		d.leaseClocks()
 	}
 	d.churn(&p)
+	d.crashPoints()
 	c.exclude(p.CannotSurvive)
 	slices.SortStableFunc(c.Faults, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
 	slices.SortStableFunc(c.Operations, func(a, b Operation) int { return cmp.Compare(a.At, b.At) })

@@ -106,6 +106,21 @@ func (d *drawer) churn(p *smr.Protocol) {
 	c.Faults = append(c.Faults, f)
 }
 
+// crashPoints adds crashes within event-loop iterations to some cases. Episodes arm only a few of the
+// points, and rarely on a replica that is about to receive a snapshot.
+func (d *drawer) crashPoints() {
+	c := d.c
+	if oneIn(d, 3) {
+		point := pick(d, replica.AfterSave, replica.BeforeInstall, replica.AfterInstall)
+		c.Faults = append(c.Faults, Fault{Kind: CrashPoint, Point: point.String(), Nth: 1, Group: Targets, Trigger: Trigger{On: SnapshotWanted, Again: 30}})
+	}
+	if oneIn(d, 8) {
+		for point := range replica.Boundaries {
+			c.Faults = append(c.Faults, Fault{At: fraction(d.Rand, c.Span), Kind: CrashPoint, Node: d.node(), Point: pointName(point), Nth: 1})
+		}
+	}
+}
+
 // episode draws a chain of faults and operations, and returns roughly how long it lasts. Each link of
 // the chain begins with the previous one, during it, at its end, or at a moment that follows it.
 func (d *drawer) episode(start Time) (length Time) {
