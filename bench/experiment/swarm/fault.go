@@ -81,7 +81,7 @@ var kinds = map[Kind]struct {
 	Replay:      {fault.Pause, smr.Duplicates | smr.Reorders, 4},
 	Disconnect:  {fault.Pause, smr.Losses | smr.Cuts, 0},
 	Depose:      {fault.Isolate, smr.Cuts, 2},
-	Interrupt:   {fault.Isolate, smr.Crashes | smr.Cuts | smr.Reorders, 3},
+	Interrupt:   {fault.Isolate, smr.Crashes | smr.LeaderCrashes | smr.Cuts | smr.Reorders, 3},
 }
 
 // Kinds lists all kinds of faults in alphabetical order.
