@@ -56,7 +56,7 @@ var seeds = flag.Uint64("swarm.seeds", 60, "seeds of each protocol in TestLongSe
 
 func TestLongSearch(t *testing.T) { search(t, *seeds, true) }
 
-func TestLongToy(t *testing.T) { toy(t, 60) }
+func TestLongToy(t *testing.T) { toy(t, 500) }
 
 func TestLongTwice(t *testing.T) { twice(t, *seeds/2) }
 

@@ -96,8 +96,15 @@ func (t *toy) append(run []byte) (err error) {
 	}
 	for len(run) > 0 {
 		var e window.Encoded
-		if e, run, _ = window.Decode(run); e.Index == t.log.Last()+1 {
-			t.log.Put(e.Index, 1, 0, e.Sum, e.Data) // If the log is full, the leader retransmits later.
+		if e, run, _ = window.Decode(run); e.Index != t.log.Last()+1 {
+			continue
+		}
+		// Recovery may place the entries differently and must not drop any, so a running follower leaves
+		// room to spare. The leader retransmits what does not fit.
+		if !t.running || t.log.Bytes() <= t.log.Capacity()*3/4 {
+			for t.log.Put(e.Index, 1, 0, e.Sum, e.Data) == nil && t.log.First() <= min(t.applied, t.durable) {
+				t.log.Release(t.log.First())
+			}
 		}
 	}
 	return nil
