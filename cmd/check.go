@@ -92,7 +92,7 @@ func (k *checking) settings() config.Settings {
 		{
 			Name: "seeds", Replaces: []string{"seed"},
 			Help:    "number of seeds per protocol; if you give --time without --seeds, there is no limit",
-			Example: "100000", DefaultHelp: "4000; 2000 for mencius and epaxos",
+			Example: "100000", DefaultHelp: "4000, or 2000 without a leader",
 			Var: &k.seeds,
 		},
 		{

@@ -28,10 +28,10 @@ type Search struct {
 	draw func(smr.Protocol, uint64) *Case // replaces Draw if it is not nil
 }
 
-// DefaultSeeds returns the number of seeds that a search of p runs by default. A case takes about twice
-// as long if instances have owners.
+// DefaultSeeds returns the number of seeds that a search of p runs by default. A case takes up to twice
+// as long without a leader.
 func DefaultSeeds(p smr.Protocol) uint64 {
-	if hasOwners(p) {
+	if !p.Routing().HasLeader() {
 		return 2000
 	}
 	return 4000
