@@ -13,6 +13,7 @@ const (
 	AspectStorage   Aspect = "storage"   // the logs, which follow the run's storage settings
 	AspectTimers    Aspect = "timers"    // the timeouts, which follow the run's settings
 	AspectProcesses Aspect = "processes" // the processes of the replicas, including their CPU time
+	AspectInternals Aspect = "internals" // what happens within a replica: commit latency, entries, log bytes and allocations
 )
 
 // Aspects is a set of aspects.
@@ -20,7 +21,7 @@ type Aspects []Aspect
 
 // AllAspects returns every aspect.
 func AllAspects() Aspects {
-	return Aspects{AspectCommits, AspectElections, AspectStorage, AspectTimers, AspectProcesses}
+	return Aspects{AspectCommits, AspectElections, AspectStorage, AspectTimers, AspectProcesses, AspectInternals}
 }
 
 // Has reports whether a is in the set.

@@ -189,7 +189,7 @@ func (c *Config) Quorums() (q1, q2 int) {
 }
 
 // Protocol describes an implementation that can be benchmarked. A program passes its
-// protocols to cmd.Main. Exactly one of New, Library and Service must be set.
+// protocols to cmd.Main. Exactly one of New, Library, Service and Command must be set.
 type Protocol struct {
 	// Name is the value of --protocol that selects this protocol.
 	Name string
@@ -209,6 +209,10 @@ type Protocol struct {
 	// in "-server". A user selects the cluster by giving --system that name without the
 	// suffix. For example, --system etcd selects the Protocol named "etcd-server".
 	Service *ServiceType
+
+	// Command is set instead of New if each replica is a process that speaks the protocol of
+	// docs/node-protocol.md. It is the shell command that starts one. See [Exec].
+	Command string
 
 	// Leaderless is true if any replica may propose and there are no elections.
 	Leaderless bool
@@ -282,6 +286,14 @@ type Protocol struct {
 	// Guide is the optional text that "consbench help NAME" prints for this protocol. It
 	// explains how the protocol works and how to observe its mechanisms in a run.
 	Guide string
+}
+
+// ExecName is the name of the protocols that [Exec] returns.
+const ExecName = "exec"
+
+// Exec returns the protocol whose replicas are started by a shell command.
+func Exec(command string) Protocol {
+	return Protocol{Name: ExecName, Doc: "the program that --exec names", Command: command, Describe: func(m []byte) string { return string(m) }}
 }
 
 // IsLive reports whether the protocol can run only in real time, because its replicas use
