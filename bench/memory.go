@@ -59,7 +59,7 @@ func (c plan) checkMemory(known []smr.Protocol, limits machine.Memory) error {
 
 // state returns the size of the key-value state of one replica, or 0 if consbench does not store it.
 func (c plan) state(p *smr.Protocol) replica.Footprint {
-	if p == nil || p.Service != nil {
+	if p == nil || p.Service != nil || p.Command != "" {
 		return 0
 	}
 	return c.footprint()
@@ -115,7 +115,7 @@ func (c plan) memory(p *smr.Protocol) (process, total int64) {
 		}
 		clients += c.linkMemory(p)
 	}
-	if p != nil && p.Service == nil && p.Library == nil && len(c.Cluster) == 0 {
+	if p != nil && p.Service == nil && p.Library == nil && p.Command == "" && len(c.Cluster) == 0 {
 		each = replicaMemory + int64(c.Clients)*sessionMemory + int64(c.ClientSessions()-c.Clients)*unusedSessionMemory + c.logMemory()
 	}
 	state := c.localState(p)

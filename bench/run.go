@@ -10,7 +10,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -45,7 +44,7 @@ func Run(ctx context.Context, cfg Config, known []smr.Protocol, progress Progres
 	}
 	defer debug.SetGCPercent(debug.SetGCPercent(cfg.GOGC))
 	hasReplicas := slices.ContainsFunc(cfg.Protocols, func(name string) bool {
-		return !plan{&cfg}.chooseBackend(config.Find(known, name)).hidden.Has(result.AspectProcesses)
+		return !plan{&cfg}.chooseBackend(cfg.Protocol(known, name)).hidden.Has(result.AspectProcesses)
 	})
 	if cfg.Network != NetworkSim && hasReplicas { // the client of an external cluster has no logs to sync
 		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(plan{&cfg}.processors(machine.Available())))
@@ -64,7 +63,7 @@ func Run(ctx context.Context, cfg Config, known []smr.Protocol, progress Progres
 	var failures []error
 	for i := range len(cfg.Protocols) * cfg.Repetitions() {
 		name, cfg, rep := cfg.Repetition(i)
-		protocol := config.Find(known, name)
+		protocol := cfg.Protocol(known, name)
 		debug.SetGCPercent(plan{&cfg}.gcPercent(protocol))
 		runtime.GC() // each run starts with an empty heap whose pages are already mapped
 		run, err := runOne(ctx, &cfg, *protocol, progress)

@@ -140,7 +140,7 @@ func diskSetting(v *advise.DiskValue) config.Setting {
 
 // adviseSettings returns the settings of consbench run with this command's defaults.
 func adviseSettings() config.Settings {
-	return config.RunSettings.With(func(s *config.Setting) {
+	return withoutExec().With(func(s *config.Setting) {
 		s.Hidden = s.Hidden || !slices.Contains(advised, s.Name)
 		switch s.Name {
 		case "protocol":

@@ -107,6 +107,9 @@ func (p program) cobraCommand(k command) *cobra.Command {
 			if err := in.readLowerSources(&k); err != nil {
 				return err
 			}
+			if err := in.allowProgram(in.Input); err != nil {
+				return err
+			}
 			if err := in.CheckWritten(in.files()...); err != nil {
 				return err
 			}
@@ -212,7 +215,7 @@ type flagValue struct {
 }
 
 func (v flagValue) Set(s string) error {
-	if rest, ok := strings.CutPrefix(s, "~/"); ok { // shells do not expand ~ in --store=~/dir
+	if rest, ok := strings.CutPrefix(s, "~/"); ok && v.setting.Name != "exec" { // shells do not expand ~ in --store=~/dir
 		if home, err := os.UserHomeDir(); err == nil {
 			s = filepath.Join(home, rest)
 		}

@@ -149,6 +149,7 @@ Sides:
   raft                         a protocol
   raft:batch=1,pre-vote=false  a protocol with its own settings (flag=value)
   raft:replica-regions=a,b,c   a setting may be a list
+  exec=./my-node               your own implementation (see --exec)
   leader-crash, mine.yaml      a built-in scenario or a scenario file
   mine.yaml:raft,batch=1       a scenario with another protocol or settings
   result.json                  a result saved with consbench run -o

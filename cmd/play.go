@@ -89,7 +89,7 @@ func (p program) playCommand() command {
 			}
 			return nil
 		},
-		settings: slices.Concat(config.RunSettings, config.Settings{
+		settings: slices.Concat(withoutExec(), config.Settings{
 			{
 				Name: "html", Group: "Output", FlagOnly: true,
 				Help: "write the page to this file; - is standard output",

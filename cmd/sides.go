@@ -33,7 +33,11 @@ type sideArg struct {
 
 // parseSide parses a side and loads the scenario or file that it names.
 func parseSide(arg string, protocols []smr.Protocol) (sideArg, error) {
-	if name, settings := separate(arg); config.Find(protocols, name) != nil {
+	isProtocol := func(name string) bool { return name == smr.ExecName || config.Find(protocols, name) != nil }
+	if strings.HasPrefix(arg, "exec=") { // short for exec:exec=
+		return sideArg{arg: arg, protocol: smr.ExecName, settings: config.SplitSettings(arg)}, nil
+	}
+	if name, settings := separate(arg); isProtocol(name) {
 		return sideArg{arg: arg, protocol: name, settings: settings}, nil
 	}
 	for i := range len(arg) + 1 { // leader-crash:raft,batch=1
@@ -47,8 +51,10 @@ func parseSide(arg string, protocols []smr.Protocol) (sideArg, error) {
 		n := sideArg{arg: arg, scenario: s}
 		if i < len(arg) {
 			n.settings = config.SplitSettings(arg[i+1:])
-			if first := n.settings[0]; config.Find(protocols, first) != nil {
+			if first := n.settings[0]; isProtocol(first) {
 				n.protocol, n.settings = first, n.settings[1:]
+			} else if strings.HasPrefix(first, "exec=") {
+				n.protocol = smr.ExecName
 			}
 		}
 		return n, nil
@@ -99,6 +105,9 @@ func (k *comparing) sides(c *invocation) ([]compare.Side, error) {
 		return nil, errors.Join(c.unreadFlags(), err)
 	}
 	errs = config.Flatten(c.unreadFlags()) // report these even if every side overrides them
+	if c.HasFlag("exec") && !slices.ContainsFunc(all, func(n sideArg) bool { return n.protocol == smr.ExecName }) {
+		errs = append(errs, errors.New("--exec: no side runs the program; add the side exec"))
+	}
 	seed := seedOf(c, all)
 	sides := make([]compare.Side, len(all))
 	own := make([][]error, len(all))
@@ -217,6 +226,8 @@ func (c *invocation) sideInput(n sideArg, seed uint64) (_ *config.Input, errs []
 			errs = append(errs, fmt.Errorf("%q is not a setting%s", name, cmp.Or(suggest.Hint(name, names), ": use the name of a flag of run, such as batch=1")))
 		case slices.Contains(seen, name):
 			errs = append(errs, fmt.Errorf("%s is given twice", name))
+		case name == "exec" && n.protocol != smr.ExecName:
+			errs = append(errs, errors.New("a program is a side of its own, such as exec=./my-node"))
 		case !valued && !s.IsSwitch():
 			errs = append(errs, fmt.Errorf("%s needs a value, such as %s=%s", name, name, s.Example))
 		case !valued:
@@ -226,7 +237,8 @@ func (c *invocation) sideInput(n sideArg, seed uint64) (_ *config.Input, errs []
 		}
 		seen = append(seen, name)
 	}
-	return n.input(c, own...), errs
+	in := n.input(c, own...)
+	return in, append(errs, config.Flatten(c.allowProgram(in))...)
 }
 
 // severalError reports that a side has several protocols and does not select one.

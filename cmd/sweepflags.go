@@ -14,6 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/experiment/sweep"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/suggest"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -21,6 +22,7 @@ import (
 // unswept lists the settings that cannot be swept, with the reason or an alternative.
 var unswept = map[string]string{
 	"protocol": "list protocols with --protocol to get one curve for each",
+	"exec":     "use consbench compare exec=./one exec=./other",
 	"repeat":   "use --repeat to set the number of runs per point",
 	"seed":     "use --repeat to run each point with several seeds",
 	"fault":    "use --fault to inject the same faults at every point",
@@ -181,7 +183,11 @@ func (k *sweeping) curves(over []sweep.Axis) (curves []sweep.Curve) {
 			curves = append(curves, sweep.Curve{Protocol: protocol, At: at.Text, Config: func(v sweep.Value) (bench.Config, error) {
 				// A search does not know its values in advance, so the two ends stand for the other points.
 				in := variant(protocol, v, at)
-				config.ShareWorkload([]*config.Input{variant(base.Protocols[0], first, second[0]), variant(protocol, last, second[len(second)-1]), in}, nil)
+				all := []*config.Input{variant(base.Protocols[0], first, second[0]), variant(protocol, last, second[len(second)-1]), in}
+				if base.RunsProgram() {
+					all = append(all, variant(smr.ExecName, v, at))
+				}
+				config.ShareWorkload(all, nil)
 				return in.Config(k.protocols)
 			}})
 		}

@@ -14,7 +14,7 @@ type Difference struct {
 }
 
 // Differences returns the settings that differ between two configurations. It ignores where a run
-// stores its files and listens.
+// stores its files and listens, and the command of its program.
 func Differences(old, now Config) (all []Difference) {
 	add := func(name, a, b string) {
 		if a != b {
@@ -22,7 +22,7 @@ func Differences(old, now Config) (all []Difference) {
 		}
 	}
 	for i := range RunSettings {
-		if s := &RunSettings[i]; s.Name != "dir" && s.Name != "listen" && s.Value(&old).String() != s.Value(&now).String() {
+		if s := &RunSettings[i]; s.Name != "dir" && s.Name != "listen" && s.Name != "exec" && s.Value(&old).String() != s.Value(&now).String() {
 			add(s.Name, s.InWords(&old), s.InWords(&now))
 		}
 	}
@@ -38,7 +38,7 @@ func (c Config) WithDefaults(named []string) (Config, error) {
 	// These may come from files that no longer exist, so they are copied instead of parsed.
 	d.Topology, d.Matrix, d.Cost, d.CostModel = c.Topology, c.Matrix, c.Cost, c.CostModel
 	isSet := func(name string) bool {
-		return slices.Contains(named, name) || name == "protocol" || name == "network" || name == "seed" || name == "repeat"
+		return slices.Contains(named, name) || name == "protocol" || name == "exec" || name == "network" || name == "seed" || name == "repeat"
 	}
 	for i := range RunSettings {
 		s := &RunSettings[i]

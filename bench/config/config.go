@@ -7,6 +7,7 @@
 //	validate.go       checks a configuration, wherever it came from
 //	members.go        derives the replicas of a run from the membership changes in its schedule
 //	workload.go       gives the variants of an experiment the same workload
+//	exec.go           holds the setting and the limits of runs whose nodes are other programs
 //	json.go           encodes the configuration for result files
 //	rerun.go          builds the command line that reproduces a configuration
 //	secrets.go        knows which settings hold secrets, and how to show their values
@@ -117,6 +118,10 @@ type Config struct {
 	Cores     int         `json:"cores,omitempty"`      // CPUs shared by replicas and clients; with 0, each replica has its own and clients cost nothing
 
 	Faults []string `json:"faults"` // canonical form
+
+	// Exec is the shell command that starts one node of the protocol "exec"; see [Config.Protocol].
+	// It is not part of the fingerprint.
+	Exec string `json:"exec,omitempty"`
 
 	// An external cluster, such as etcd.
 	System    string   `json:"system,omitempty"`    // name of the system; its protocol is called NAME-server

@@ -135,6 +135,9 @@ func defaultSize(c *Config, _ IsSet) {
 	if c.Payload == PayloadName {
 		c.Size = workload.NamedSize
 	}
+	if c.Exec != "" {
+		c.Size = execSize
+	}
 }
 
 func defaultWarmup(c *Config, _ IsSet) {
@@ -143,11 +146,13 @@ func defaultWarmup(c *Config, _ IsSet) {
 	}
 }
 
-// defaultKeys chooses few enough keys that clients contend for them and that each history can be
-// checked quickly.
+// checkedKeys is few enough keys that clients contend for them and that each history can be checked
+// quickly.
+const checkedKeys = 100
+
 func defaultKeys(c *Config, _ IsSet) {
-	if c.Check == CheckLinearizable {
-		c.Keys = 100
+	if c.Check == CheckLinearizable || c.Exec != "" {
+		c.Keys = checkedKeys
 	}
 	if c.KeyValue() {
 		c.Keys = ycsbRecords

@@ -157,7 +157,8 @@ func (in *Input) With(flags ...string) *Input {
 
 // Variant is like [Input.With] for one side of a comparison or one point of a sweep. It drops the
 // read settings that only the other variants can use: --max-clock-drift if flags select a read mode
-// without leases, and --read-mode if they select a workload without reads.
+// without leases, and --read-mode if they select a workload without reads. It also drops --exec if
+// they select another protocol; [ShareWorkload] restores its defaults.
 func (in *Input) Variant(flags ...string) *Input {
 	out := in.With(flags...)
 	own := func(name string) bool {
@@ -166,6 +167,9 @@ func (in *Input) Variant(flags ...string) *Input {
 	}
 	drop := func(name string) {
 		out.assigned = slices.DeleteFunc(out.assigned, func(a Assignment) bool { return a.Name == name })
+	}
+	if own("protocol") && !slices.Contains(flags, smr.ExecName) { // neither the protocol nor the setting
+		drop("exec")
 	}
 	if !own("read-ratio") && !own("read-mode") {
 		return out

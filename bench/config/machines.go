@@ -6,6 +6,9 @@ import (
 
 // defaultNetwork selects TCP for remote nodes and external clusters.
 func defaultNetwork(c *Config, _ IsSet) {
+	if c.Exec != "" {
+		c.Network = NetworkInproc
+	}
 	if len(c.Cluster) > 0 || c.Elsewhere() {
 		c.Network = NetworkTCP
 	}

@@ -31,8 +31,23 @@ func (in *Input) Resolve() (Config, []error) {
 			s.Derive(&c, in.IsSet)
 		}
 	}
-	c.addSystem(in.IsSet)
+	if c.System != "" {
+		c.addProtocol(c.System+suffix, in.IsSet)
+	}
+	if c.Exec != "" {
+		c.addProtocol(smr.ExecName, in.IsSet)
+	}
 	return c, errs
+}
+
+// addProtocol adds a protocol that another setting selects. It replaces the default protocol.
+func (c *Config) addProtocol(name string, isSet IsSet) {
+	if !isSet("protocol") {
+		c.Protocols = nil
+	}
+	if !slices.Contains(c.Protocols, name) {
+		c.Protocols = append(slices.Clip(c.Protocols), name)
+	}
 }
 
 // read resolves the input and starts the list of its errors.

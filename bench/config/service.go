@@ -193,19 +193,6 @@ func (c *Config) servers() int {
 	return len(c.Endpoints)
 }
 
-// addSystem adds the external cluster to the list of protocols.
-func (c *Config) addSystem(isSet IsSet) {
-	if c.System == "" {
-		return
-	}
-	if !isSet("protocol") {
-		c.Protocols = nil
-	}
-	if name := c.System + suffix; !slices.Contains(c.Protocols, name) {
-		c.Protocols = append(slices.Clip(c.Protocols), name)
-	}
-}
-
 // The default timers of etcd. They are the defaults for any run with an external cluster, so that
 // both sides of a comparison use the same timers.
 const (

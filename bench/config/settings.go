@@ -164,7 +164,8 @@ func Canonical(setting, value string) string {
 }
 
 // SplitSettings splits the settings of a side of a comparison, such as batch=1,heartbeat=20ms, at commas. The
-// value of a list goes on until the name of another setting, as in client-regions=paris=3,oslo=1,batch=1.
+// value of a list or of exec goes on until the name of another setting, as in
+// client-regions=paris=3,oslo=1,batch=1.
 func SplitSettings(text string) (settings []string) {
 	inList := false
 	for part := range strings.SplitSeq(text, ",") {
@@ -174,7 +175,7 @@ func SplitSettings(text string) (settings []string) {
 			settings[len(settings)-1] += "," + part
 			continue
 		}
-		settings, inList = append(settings, part), s != nil && valued && s.Value(new(Config)).Type() == "list"
+		settings, inList = append(settings, part), s != nil && valued && (s.Value(new(Config)).Type() == "list" || name == "exec")
 	}
 	return settings
 }

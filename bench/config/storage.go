@@ -34,12 +34,15 @@ func (c *Config) validateStorage(v *validation) {
 		v.refuse(err == nil && !disk, "fsync", "applies only to logs on disk; add --storage disk")
 	}
 	v.refuse(c.SyncLatency > 0 && disk && live, "sync-latency", "simulates a disk, but with --network %s the logs are real files with real latency; remove this setting or use --network sim", c.Network)
-	v.refuse(c.Dir != "" && disk && !live, "dir", "a simulated disk has no files; use --network inproc or tcp")
+	v.refuse(c.Dir != "" && disk && !live && c.Exec == "", "dir", "a simulated disk has no files; use --network inproc or tcp")
 	v.refuse(c.Keep && !(disk && live), "keep", "this run has no log files to keep; use --storage disk with --network inproc or tcp")
 }
 
 // unfit maps each fault verb that this run cannot inject to the reason.
 func (c *Config) unfit() map[fault.Verb]string {
+	if c.RunsProgram() {
+		return c.unfitForProgram()
+	}
 	out := map[fault.Verb]string{fault.CPUSlow: c.unslowable()}
 	if c.Elsewhere() {
 		for _, v := range c.verbs() {

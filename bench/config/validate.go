@@ -25,6 +25,9 @@ func (v *validation) refuse(bad bool, flag, format string, args ...any) {
 // the available protocols.
 func (c *Config) Validate(known []smr.Protocol) error {
 	var v validation
+	if c.validateExec(&v); len(v) > 0 { // the other checks would suggest fixes that do not apply
+		return errors.Join(v...)
+	}
 	if c.validateService(&v, known) {
 		c.validateProtocols(&v, known)
 	}
@@ -67,7 +70,11 @@ func (c *Config) validateProtocols(v *validation, known []smr.Protocol) {
 	}
 	v.refuse(len(c.Protocols) == 0, "protocol", "needs at least one of %s", strings.Join(protocolNames(known), ", "))
 	for _, name := range c.Protocols {
-		p := Find(known, name)
+		p := c.Protocol(known, name)
+		if p == nil && name == smr.ExecName {
+			v.refuse(true, "protocol", "exec needs --exec COMMAND on the command line; consbench never starts a program that only a file names")
+			continue
+		}
 		if p == nil {
 			names := protocolNames(known)
 			v.refuse(true, "protocol", "%q is not one of %s%s", name, strings.Join(names, ", "), suggest.Hint(name, names))

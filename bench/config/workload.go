@@ -53,7 +53,8 @@ func OpenLoopAcrossRegions(variants []*Input) {
 
 // ShareWorkload keeps the defaults of the variants of an experiment from giving them different
 // workloads. The variants get the client regions and the duration of the first one, and all of them
-// send reads if a read mode makes one of them do so. What the user has set stays as it is.
+// send reads if a read mode makes one of them do so. If one runs a program, all get the defaults of
+// --exec. What the user has set stays as it is.
 //
 // stored is the configuration of a saved result that takes part in the experiment, or nil. A variant
 // that sets nothing about its workload gets the workload of that result.
@@ -74,6 +75,7 @@ func ShareWorkload(variants []*Input, stored *Config) {
 			}
 		}
 	}
+	shareExecDefaults(variants, stored)
 	configs := resolved(variants)
 	first := &configs[0]
 	if stored != nil {

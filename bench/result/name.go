@@ -51,7 +51,7 @@ func NameOfRun(protocol, network string, nodes int, config json.RawMessage) Conf
 	if rate, _ := c["rate"].(float64); rate > 0 {
 		reference["clients"], reference["inflight"] = 1024.0, 64.0
 	}
-	c.drop("protocols", "network", "nodes", "system", "seed", "repeat", "dir", "keep", "listen", "certs")
+	c.drop("protocols", "network", "nodes", "system", "exec", "seed", "repeat", "dir", "keep", "listen", "certs")
 	c.drop("check") // a run with keys is checked in either case
 	for _, addresses := range []string{"cluster", "load", "endpoints"} {
 		if list, ok := c[addresses].([]any); ok {
