@@ -83,9 +83,9 @@ func (s *script) elect(t *testing.T, d *datadriven.TestData) {
 		r := s.w.replicas[i]
 		return !s.protocol.Routing().HasLeader() || r.status.Role == smr.Leader && r.status.Commit >= s.w.judge.Before(r.status.Term)
 	}
-	for n := 0; !serves(); n++ {
+	for n := 0; !serves() && s.w.err == nil; n++ {
 		if n == 50 {
-			d.Fatalf(t, "replica %d was not elected:%v", i+1, s.w)
+			d.Fatalf(t, "replica %d was not elected", i+1)
 		}
 		s.w.Tick(i)
 		s.w.Settle(false, false)
@@ -141,8 +141,8 @@ func (s *script) pick(t *testing.T, d *datadriven.TestData) (chosen []*Held, kee
 			keep = true
 		} else if k, err := strconv.Atoi(arg.Key); err == nil && k > 0 {
 			only = k
-		} else {
-			d.Fatalf(t, "%q is neither \"keep\" nor a message number", arg.Key)
+		} else if arg.Key != "optional" {
+			d.Fatalf(t, "%q is not \"keep\", \"optional\" or a message number", arg.Key)
 		}
 	}
 	k := 0
@@ -153,7 +153,7 @@ func (s *script) pick(t *testing.T, d *datadriven.TestData) (chosen []*Held, kee
 			}
 		}
 	}
-	if len(chosen) == 0 {
+	if len(chosen) == 0 && !d.HasArg("optional") {
 		s.printf("nothing under way\n")
 	}
 	return chosen, keep
@@ -193,8 +193,8 @@ func (s *script) deliver(t *testing.T, d *datadriven.TestData) {
 }
 
 func (s *script) settle(t *testing.T, d *datadriven.TestData) {
-	if !s.w.Settle(d.HasArg("twice"), d.HasArg("reverse")) {
-		d.Fatalf(t, "the cluster did not settle: %v", s.w.err)
+	if !s.w.Settle(d.HasArg("twice"), d.HasArg("reverse")) && s.w.err == nil {
+		d.Fatalf(t, "the replicas never stop sending messages or writing records")
 	}
 }
 
@@ -207,8 +207,8 @@ func (s *script) advance(t *testing.T, d *datadriven.TestData) {
 	if err != nil {
 		d.Fatalf(t, "%v", err)
 	}
-	if !s.w.Advance(smr.Time(span), d.Cmd == "run") {
-		d.Fatalf(t, "the cluster did not settle: %v", s.w.err)
+	if !s.w.Advance(smr.Time(span), d.Cmd == "run") && s.w.err == nil {
+		d.Fatalf(t, "the replicas never stop sending messages or writing records")
 	}
 }
 
@@ -285,7 +285,7 @@ func (s *script) agree(t *testing.T, d *datadriven.TestData) {
 			continue
 		}
 		if r.applied != s.w.Chosen() {
-			d.Fatalf(t, "replica %d has applied only %d of %d entries:%v", i+1, r.applied, s.w.Chosen(), s.w)
+			d.Fatalf(t, "replica %d has applied only %d of %d entries", i+1, r.applied, s.w.Chosen())
 		}
 		values, names = len(r.state.values), names+fmt.Sprintf("n%d ", i+1)
 	}

@@ -4,9 +4,10 @@
 //
 //	func TestConformance(t *testing.T) { smrtest.Run(t, raft.Protocol) }
 //
-// [Toy] is a minimal example protocol that passes the suite. Run consists of parts that can
-// also be called separately: [Script], [Random], [Reads], [Members], [NonVoters],
-// [Deterministic], [Allocs], [Messages] and [Latency]. In addition, [FuzzStep] implements a fuzz test.
+// [Toy] is a minimal example protocol that passes the suite, and the directory bench/smr/example
+// has one with elections. Run consists of parts that can also be called separately:
+// [Script], [Random], [Reads], [Members], [NonVoters], [Deterministic], [Allocs], [Messages]
+// and [Latency]. In addition, [FuzzStep] implements a fuzz test.
 //
 // Run assumes that any majority of replicas can make progress. It also expects a command to
 // cost what [smr.Protocol.EntryCost] returns. A protocol with other quorums, or whose cost does not

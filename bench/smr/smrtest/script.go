@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"strings"
 	"testing"
@@ -55,11 +56,15 @@ import (
 //	log                       print the values that each replica has applied
 //	agree                     check that all running members applied every value
 //
+// If there is no such message, deliver, drop and hold print "nothing under way", unless they have the
+// argument "optional". A failure shows the comment at the start of the script, so state its purpose there.
+//
 // With quiet, only the last five commands, errors and read results print details, so that one
 // script can serve every protocol.
 func Script(t *testing.T, p smr.Protocol, path string, opts ...Option) {
 	t.Helper()
 	s := &script{settings: settingsOf(p, opts)}
+	defer s.explainFailure(t, path)
 	datadriven.RunTest(t, path, s.run)
 }
 
@@ -68,12 +73,33 @@ type script struct {
 	w     *World
 	quiet bool
 	out   strings.Builder
-	aside []*Held // see the command hold
+	aside []*Held  // see the command hold
+	steps []string // the commands so far, with their arguments
+}
+
+// hints has one paragraph for each command, which starts with the command's name in quotes.
+//
+//go:embed hints.txt
+var hints string
+
+// explainFailure logs the opening comment of a failed script, its steps, the state of the replicas
+// and the hint for the last step. A violated invariant has its own explanation and needs no hint.
+func (s *script) explainFailure(t *testing.T, path string) {
+	if !t.Failed() || s.w == nil {
+		return
+	}
+	text, _ := os.ReadFile(path) // The script has just been read.
+	purpose := regexp.MustCompile(`^(#.*\n)*`).Find(text)
+	t.Logf("\n%sThe last of these steps failed:\n  %s\nThe replicas are now in this state:%v", purpose, strings.Join(s.steps, "\n  "), s.w)
+	if command, _, _ := strings.Cut(s.steps[len(s.steps)-1], " "); s.w.err == nil {
+		t.Log(regexp.MustCompile(`(?m)^"` + regexp.QuoteMeta(command) + `"(.+\n)+`).FindString(hints))
+	}
 }
 
 // run executes one command.
 func (s *script) run(t *testing.T, d *datadriven.TestData) string {
 	s.out.Reset()
+	s.steps = append(s.steps, d.Cmd+" "+strings.Trim(fmt.Sprint(d.CmdArgs), "[]"))
 	if d.Cmd == "new" {
 		s.create(t, d)
 	} else if s.w == nil {
