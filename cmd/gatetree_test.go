@@ -59,7 +59,9 @@ func newUserModule(t *testing.T) *userModule {
 		m.write(name, string(data))
 	}
 	const own = "github.com/consbench/consbench"
-	m.must("go", "mod", "edit", "-module=example.org/mine", "-require="+own+"@v0.0.0", "-replace="+own+"="+root)
+	// This is the version that go mod tidy picks, so TestIntegrationProtocolSteps shares the compiled packages.
+	const version = "v0.0.0-00010101000000-000000000000"
+	m.must("go", "mod", "edit", "-module=example.org/mine", "-require="+own+"@"+version, "-replace="+own+"="+root)
 	m.change("")
 	m.must("git", "init", "-q")
 	m.must("git", "add", "-A")

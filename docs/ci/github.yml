@@ -1,5 +1,8 @@
 # A GitHub Actions workflow that checks pull requests for regressions with consbench gate.
-# Copy it to .github/workflows/consbench.yml and edit the paths marked "your".
+# Copy it to .github/workflows/consbench.yml and edit the lines marked "your".
+#
+# If your go.mod replaces consbench with a local clone, run go mod vendor and commit vendor/,
+# because the runner has no such clone. See "Steps" in consbench's docs/protocol.md.
 #
 # The "exact" job repeats the simulated runs in committed baseline files. Simulation is
 # deterministic, so a slow or noisy runner cannot make this job fail. To accept a change,

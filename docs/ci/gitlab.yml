@@ -1,6 +1,7 @@
 # GitLab CI jobs that check merge requests for regressions with consbench gate. Add them to
 # .gitlab-ci.yml and edit the paths marked "your". The comments in github.yml explain the
 # jobs. Failed metrics appear in the merge request as failed tests.
+# If your go.mod replaces consbench with a local clone, run go mod vendor and commit vendor/.
 .consbench:
   image: golang:1.26 # use the Go version in go.mod
   rules:

@@ -1,0 +1,95 @@
+//go:build long
+
+package cmd
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"go.yaml.in/yaml/v4"
+)
+
+func (m *userModule) read(path string) string {
+	m.t.Helper()
+	text, err := os.ReadFile(path)
+	if err != nil {
+		m.t.Fatal(err)
+	}
+	return string(text)
+}
+
+// followSteps writes the files and runs the commands of the numbered steps in docs/protocol.md.
+func (m *userModule) followSteps() {
+	_, section, _ := strings.Cut(m.read("../docs/protocol.md"), "\n## Steps\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+	for _, step := range regexp.MustCompile(`(?m)^\d+\. `).Split(section, -1) {
+		code := strings.Join(regexp.MustCompile(`(?m)^ {7}.*\n`).FindAllString(step, -1), "")
+		if file := regexp.MustCompile("^Write `(.+?)`").FindStringSubmatch(step); file != nil {
+			m.write(file[1], code)
+		} else {
+			m.must("sh", "-exc", code)
+		}
+	}
+}
+
+// runTemplate runs the consbench commands of a job in the GitHub template, edited as the steps say.
+func (m *userModule) runTemplate(job string) {
+	var workflow struct {
+		Jobs map[string]struct {
+			Env   map[string]string
+			Steps []struct{ Run string }
+		}
+	}
+	text := strings.ReplaceAll(m.read("../docs/ci/github.yml"), "--protocol raft", "--protocol mine")
+	if err := yaml.Unmarshal([]byte(text), &workflow); err != nil {
+		m.t.Fatal(err)
+	}
+	m.t.Setenv("RUNNER_TEMP", filepath.Dir(m.binary))
+	for name, value := range workflow.Jobs[job].Env {
+		m.t.Setenv(name, value)
+	}
+	for _, step := range workflow.Jobs[job].Steps {
+		if strings.Contains(step.Run, "consbench") {
+			m.must("sh", "-exc", step.Run)
+		}
+	}
+	m.must("rm", "gate.json", "gate.xml") // This fails unless the job has produced a verdict.
+}
+
+// TestIntegrationProtocolSteps follows docs/protocol.md, which includes checking the example core. It then
+// gates the new repository in a clean checkout that has no access to the clone of consbench.
+func TestIntegrationProtocolSteps(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the race detector cannot see into the programs that this test builds")
+	}
+	// The example's own test runs the full conformance suite.
+	t.Setenv("GOFLAGS", os.Getenv("GOFLAGS")+" -trimpath -short -vet=off")
+	root, err := filepath.Abs("..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	author := &userModule{t: t, dir: filepath.Join(t.TempDir(), "mine")}
+	author.write("go.sum", author.read("../go.sum")) // This avoids requests to the checksum database.
+	author.must("ln", "-s", root, "../consbench")
+	author.followSteps()
+	source := author.read("../bench/smr/example/raft_test.go")
+	author.write("mine.go", source+"\n// This change is harmless.\n")
+	author.must("git", "commit", "-qam", "Add a comment")
+	author.must("rm", "../consbench")
+
+	t.Setenv("GOPROXY", "off")
+	ci := &userModule{t, t.TempDir(), filepath.Join(t.TempDir(), "consbench")}
+	ci.must("git", "clone", "-q", "--depth=2", "file://"+author.dir, ".")
+	ci.runTemplate("exact")
+	ci.runTemplate("live")
+
+	// The leader now sends entries only with its heartbeats.
+	ci.write("mine.go", strings.Replace(source, "!due && (f.waiting || f.next > c.last())", "!due", 1))
+	g, report, _ := ci.gate(ci.dir, exitGate, "--against HEAD -p mine --network sim --rate 1k/s --duration 1s")
+	if failedProtocols(g, "response.p50") != "mine" {
+		t.Errorf("a slower protocol:\n%s", report)
+	}
+}
