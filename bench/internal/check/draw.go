@@ -16,10 +16,11 @@ func register(start uint64) porcupine.Model {
 	return porcupine.Model{
 		Init: func() any { return start },
 		Step: func(state, input, output any) (bool, any) {
-			o := input.(Operation)
-			c := command.Named(o.ID)
-			c.Op, c.Expect = o.Op, o.Expect
-			return o.Return < 0 || o.Found == state.(uint64), c.Do(state.(uint64))
+			o, held := input.(Operation), state.(uint64)
+			if o.Mismatched() {
+				return held != o.Expect, held
+			}
+			return o.Return < 0 || o.Found == held || o.Found == Unreported, o.Op.Do(held, o.Expect, o.ID)
 		},
 		DescribeOperation: func(input, output any) string {
 			o := input.(Operation)

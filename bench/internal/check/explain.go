@@ -38,7 +38,7 @@ func (m *Misfit) Seen(value uint64) bool {
 func (m *Misfit) Rival() int {
 	odd := &m.Operations[m.At]
 	return slices.IndexFunc(m.Operations, func(o Operation) bool {
-		return o != *odd && o.Return >= 0 && o.Return <= odd.Return && o.writes() && o.Found == odd.Found && (odd.writes() || o.Return < odd.Call)
+		return o != *odd && o.Found != Unreported && o.Return >= 0 && o.Return <= odd.Return && o.writes() && o.Found == odd.Found && (odd.writes() || o.Return < odd.Call)
 	})
 }
 
@@ -46,6 +46,9 @@ func (m *Misfit) Rival() int {
 // than one other operation.
 func (m *Misfit) Why() string {
 	odd := &m.Operations[m.At]
+	if odd.Mismatched() {
+		return "it failed, but no write can have replaced the expected value by then"
+	}
 	found := "the value " + ValueName(odd.Found)
 	if odd.Found == 0 {
 		found = "the initial empty value"
@@ -55,7 +58,7 @@ func (m *Misfit) Why() string {
 	} else if i >= 0 {
 		return fmt.Sprintf("it returned %s, but %s had overwritten that value before this operation started", found, ValueName(m.Operations[i].ID))
 	}
-	if odd.Found != 0 && !m.part && !slices.ContainsFunc(m.Operations, func(o Operation) bool { return !o.OnlyReads() && o.ID == odd.Found }) {
+	if odd.Found != 0 && odd.Found != Unreported && !m.part && !slices.ContainsFunc(m.Operations, func(o Operation) bool { return !o.OnlyReads() && o.ID == odd.Found }) {
 		return fmt.Sprintf("it returned %s, but no client had tried to write that value yet", found)
 	}
 	return ""
@@ -90,12 +93,21 @@ func (m *Misfit) StaleRead() string {
 		if o.writes() {
 			did, id = "written", o.ID
 		}
-		if o.Return >= 0 && o.Return < odd.Call && newer[id] {
+		if o.Return >= 0 && o.Return < odd.Call && newer[id] && m.follows(&o, odd.Found) {
 			return fmt.Sprintf("%s, but client %d had already %s the newer version %s at %s, %s before the read started",
 				read, o.Client, did, ValueName(id), millis(o.Return), millis(odd.Call-o.Return))
 		}
 	}
 	return ""
+}
+
+// follows reports whether the position of o after a version is certain. Without previous values, the order
+// of concurrent writes is only one of several possible ones.
+func (m *Misfit) follows(o *Operation, version uint64) bool {
+	return version == 0 || !slices.ContainsFunc(m.Operations, func(w Operation) bool { return w.Found == Unreported }) ||
+		slices.ContainsFunc(m.Operations, func(w Operation) bool {
+			return w.Return >= 0 && w.Return < o.Call && (w.Found == version || w.ID == version)
+		})
 }
 
 func millis(ns int64) string { return fmt.Sprintf("%.3fms", float64(ns)/1e6) }
@@ -151,8 +163,13 @@ func (h *History) Explain() (m Misfit, ok bool) {
 
 // String formats the operation and its result. Values are formatted by [ValueName].
 func (o *Operation) String() string {
-	if o.Return < 0 {
+	switch {
+	case o.Return < 0:
 		return o.words() + " -> ?"
+	case o.Mismatched():
+		return o.words() + " -> failed"
+	case o.Found == Unreported:
+		return o.words() + " -> ok"
 	}
 	return o.words() + " -> " + ValueName(o.Found)
 }
@@ -168,10 +185,14 @@ func (o *Operation) words() string {
 	return fmt.Sprintf("%v(k%d, %s)", o.Op, o.Key, ValueName(o.ID))
 }
 
-// ValueName formats a value as "session.sequence" of the command that wrote it.
+// ValueName formats a value as "session.sequence" of the command that wrote it, or as a number if it
+// is not the ID of a command.
 func ValueName(v uint64) string {
 	if v == 0 {
 		return "nothing"
+	}
+	if v>>40 == 0 {
+		return fmt.Sprint(v)
 	}
 	return fmt.Sprintf("%d.%d", v>>40-1, v&(1<<40-1))
 }

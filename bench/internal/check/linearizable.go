@@ -20,6 +20,16 @@ type Operation struct {
 	Found        uint64
 }
 
+// Unreported is the Found of a response that does not name the previous value. The operation is then a
+// write, or a compare-and-swap that failed although an earlier response had shown its expected value.
+// [Stream] does not support it.
+const Unreported = ^uint64(0)
+
+// Mismatched reports whether the operation is a compare-and-swap that failed on an unknown value.
+func (o *Operation) Mismatched() bool {
+	return o.Op == command.CompareAndSwap && o.Found == Unreported && o.Return >= 0
+}
+
 // OnlyReads reports whether the operation is of a kind that never writes. The ID of such an
 // operation is not a version, and the ID of a Get may equal that of a write.
 func (o *Operation) OnlyReads() bool { return o.Op == command.Read || o.Op == command.Get }
@@ -41,7 +51,8 @@ type History struct {
 //
 // In general this check needs an exponential search. Here every value is written only once
 // and every response includes the previous value, so the responses determine the order.
-// Time and memory therefore depend only on the number of operations.
+// Time and memory therefore depend only on the number of operations. That also holds for writes
+// with an [Unreported] value, but see [History.mismatchesFit].
 func (h *History) Linearizable() bool {
 	_, ok := h.order()
 	return ok
@@ -129,6 +140,10 @@ func (h *History) order() (order []value, ok bool) {
 			if !o.OnlyReads() {
 				open[value{o.Key, o.ID}] = o
 			}
+		case o.Mismatched():
+		case o.Found == Unreported:
+			w := v.of(o.Key, o.ID)
+			v.all[w].written, v.all[w].first, v.all[w].write = true, true, span{o.Call, o.Return}
 		case o.writes():
 			if !v.replace(o, o.Found, o.Return) {
 				return nil, false
@@ -153,6 +168,9 @@ func (h *History) order() (order []value, ok bool) {
 		case !v.replace(o, o.Expect, never):
 			return nil, false
 		}
+	}
+	if !h.mismatchesFit(&v) {
+		return nil, false
 	}
 	return v.sort()
 }

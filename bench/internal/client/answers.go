@@ -111,7 +111,7 @@ func (w *Worker) done(now smr.Time, from uint16, of uint32, seq, result uint64, 
 				w.values[o.key-1] = o.op.Do(result, o.expect, id)
 			}
 			if w.History.wants(o.key) {
-				w.History.add(Operation{
+				w.History.Add(Operation{
 					Session: of, Key: o.key, ID: id, Op: o.op, Expect: o.expect,
 					Call: o.first, Return: now, Found: result,
 				})

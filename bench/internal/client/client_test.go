@@ -548,7 +548,7 @@ func TestInFlightIsWhatServiceTimeCounts(t *testing.T) {
 func TestAHistoryForgetsWholeKeysFirst(t *testing.T) {
 	h := NewHistory(&Options{Keys: 16}, 100)
 	for i := range 1000 {
-		h.add(Operation{Key: uint32(i%16) + 1, Call: smr.Time(i), Return: smr.Time(i + 1)})
+		h.Add(Operation{Key: uint32(i%16) + 1, Call: smr.Time(i), Return: smr.Time(i + 1)})
 	}
 	if len(h.Operations) > 100 || h.Sample.Keys == 0 || !h.Sample.Whole() {
 		t.Fatalf("%d operations, %+v", len(h.Operations), h.Sample)
@@ -570,7 +570,7 @@ func TestAHistoryIsOfTheWholeRun(t *testing.T) {
 	const each = 10 // operations in a slice
 	h := NewHistory(&Options{Keys: 1}, 100)
 	for i := range smr.Time(1000) {
-		h.add(Operation{Key: 1, Call: i * Slice / each, Return: i*Slice/each + 1})
+		h.Add(Operation{Key: 1, Call: i * Slice / each, Return: i*Slice/each + 1})
 	}
 	count := map[smr.Time]int{}
 	for _, o := range h.Operations {

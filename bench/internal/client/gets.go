@@ -149,7 +149,7 @@ func (w *Worker) value(now smr.Time, a *command.Answer, value []byte) bool {
 	}
 	w.streak.add(o.intended)
 	if w.History.wants(o.key) {
-		w.History.add(Operation{
+		w.History.Add(Operation{
 			Session: a.Session, Key: o.key, ID: command.ID(a.Session, a.Seq), Op: command.Get,
 			Call: o.first, Return: now, Found: a.Result,
 		})

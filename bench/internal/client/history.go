@@ -123,8 +123,8 @@ func (h *History) wants(key uint32) bool {
 	return h != nil && ((key-1)&h.Sample.Keys == 0 || h.Stale != nil || h.Sample.Hot[0] != 0)
 }
 
-// add adds an operation that got its response.
-func (h *History) add(o Operation) {
+// Add adds an operation. With a stream, it must have got its response.
+func (h *History) Add(o Operation) {
 	if h.stream != nil {
 		h.stream.Return(o.Checked(0))
 		return

@@ -96,7 +96,7 @@ func FuzzRecord(f *testing.F) {
 	o := Options{Workers: 1, Sessions: 2, Inflight: 1, Keys: 5}
 	r := Record{Workers: 1, Sessions: make([]Session, 2), Ledger: newLedger(nil), Gaps: measure.NewAvailability(), History: NewHistory(&Options{Keys: 5}, 10)}
 	f.Add(r.Append(nil), false)
-	r.History.add(Operation{Session: 1, Key: 2, ID: 3, Call: 4, Return: 5})
+	r.History.Add(Operation{Session: 1, Key: 2, ID: 3, Call: 4, Return: 5})
 	r.Gaps.Asking(1, true)
 	r.Gaps.Acknowledged(9)
 	r.Ledger.Response.Record(7)

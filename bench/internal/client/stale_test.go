@@ -27,7 +27,7 @@ func TestSamplesKeepTheHottestKeys(t *testing.T) {
 		} else if op.Key == hot {
 			hotWrites++
 		}
-		h.add(op)
+		h.Add(op)
 	}
 	if h.Sample.Keys == 0 || h.Sample.Whole() || !h.Sample.Has(hot, 0) || len(h.Operations) > limit {
 		t.Errorf("the history has %d operations in %+v", len(h.Operations), h.Sample)
