@@ -30,6 +30,8 @@ func (c plan) chooseBackend(p *smr.Protocol) backend {
 		return backend{start: startExternal, hidden: result.AllAspects()}
 	case p.Library != nil:
 		return backend{start: startLibrary, check: plan.checkLibrary, opaque: true}
+	case p.Command != "":
+		return backend{start: startProgram, hidden: result.Aspects{result.AspectStorage, result.AspectProcesses, result.AspectInternals}}
 	case c.Network == NetworkSim:
 		return backend{start: startSimulation}
 	case c.Processes:

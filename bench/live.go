@@ -41,7 +41,7 @@ func startProcesses(r *runner) (cluster.System, error) {
 		return nil, err
 	}
 	o.Options, o.Hardware, o.Report = r.clusterOptions(), r.hardware(), r.shortage.report
-	o.Notify, o.Interrupted = r.notify, r.interrupted
+	o.Notify, o.Interrupted = r.notify, r.caller.Done()
 	o.Operations = o.Replica.Operations
 	return system(remote.New(o))
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"time"
 
@@ -32,6 +33,7 @@ type runner struct {
 	backend  backend
 	schedule []fault.Fault
 	logs     *logFiles // nil if the run has no log files
+	journal  io.Closer // the record with which a simulation of --exec is compared; otherwise nil
 	system   cluster.System
 	clients  *cluster.Clients // the system's clients
 	faults   *inject.Injector
@@ -39,8 +41,8 @@ type runner struct {
 	report   reporter
 	abort    context.CancelCauseFunc // ends the load, with an abortError
 
-	interrupted <-chan struct{} // closed when the caller ends the run
-	notify      func(string)    // see [WithNotices]; may be nil
+	caller context.Context // ends when the caller ends the run
+	notify func(string)    // see [WithNotices]; may be nil
 
 	tell       func(*watch.Event) // nil if there is no observer
 	commands   client.Trace       // nil except in tests
@@ -119,7 +121,7 @@ func (r *runner) runPhases(ctx context.Context) (err error) {
 	}
 	load, abort := context.WithCancelCause(ctx)
 	defer abort(nil)
-	r.abort, r.interrupted, r.notify = abort, ctx.Done(), noticesOf(ctx)
+	r.abort, r.caller, r.notify = abort, ctx, noticesOf(ctx)
 	for _, phase := range phases {
 		// An aborted run still has a result, even if its measured period is empty.
 		if err := phase(load); err != nil && !isAbort(load, err) {
@@ -167,6 +169,9 @@ func (r *runner) close(run *result.Run) {
 	}
 	if r.system != nil {
 		_ = r.system.Close() // the verdict does not depend on a clean shutdown
+	}
+	if r.journal != nil {
+		_ = r.journal.Close()
 	}
 	if err := r.logs.close(); err != nil && run != nil {
 		run.Warn(result.WarnOther, "could not remove the log files: "+err.Error())
@@ -449,6 +454,7 @@ func (r *runner) judge() result.Verdict {
 	n.Replicas = r.system.Replicas()
 	mismatch := r.operator.Verify()
 	n.Clients, n.Outcome, n.Faults = r.clients, r.system.Stop(), r.faults.Applied()
+	n.Hidden, n.Opaque = slices.Concat(n.Hidden, n.Outcome.Hidden), n.Opaque || n.Outcome.Opaque
 	if mismatch != nil {
 		n.Outcome.Problems = append(n.Outcome.Problems, mismatch.Error())
 	}

@@ -12,6 +12,8 @@ import (
 
 const hasNetworks = false
 
+var startProgram = simulationOnly
+
 var startExternal, startLibrary, startProcesses, startInProcess = simulationOnly, simulationOnly, simulationOnly, simulationOnly
 
 func simulationOnly(*runner) (cluster.System, error) {

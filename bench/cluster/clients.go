@@ -32,6 +32,10 @@ type Clients struct {
 	Supervise func() error  // called periodically by Await; an error ends the run; may be nil
 	Changed   func()        // called by Load and Unload; may be nil
 
+	// Observed is the history of a backend that sends its own values to the replicas. It replaces the
+	// histories of the workers. It may be nil.
+	Observed *client.History
+
 	FindFrozen func() *FrozenError // see [Clients.Frozen]; may be nil
 }
 

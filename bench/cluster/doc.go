@@ -2,7 +2,7 @@
 // and the parts that all implementations share: the clients, replica status, link faults and the
 // final [Outcome].
 //
-// There are four backends, each in its own subpackage. They support different faults, which
+// There are five backends, each in its own subpackage. They support different faults, which
 // [System.Supports] reports:
 //
 //	backend  replicas                          faults
@@ -12,6 +12,8 @@
 //	         machine or on others
 //	library  a third-party library in this     crash
 //	         process
+//	program  one process each, in any          crash, pause and link; clock faults in
+//	         language (--exec)                 simulation
 //	service  the servers of an external        crash, pause and isolation, if a command
 //	         cluster                           or a signal can cause them
 //

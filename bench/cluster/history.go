@@ -32,6 +32,9 @@ func (l *Clients) Stream() *check.Stream { return l.stream }
 func (l *Clients) History() (history check.History, part client.Sample) {
 	n := 0
 	records := l.Records()
+	if l.Observed != nil {
+		records = []*client.Record{{History: l.Observed}}
+	}
 	for _, w := range records {
 		part = part.And(w.History.Sample)
 		n += len(w.History.Operations)

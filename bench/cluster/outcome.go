@@ -38,6 +38,10 @@ type Outcome struct {
 	NoHistory string            // why the clients kept no history of the keys; empty if they did
 	WeakReads string            // names the setting that allows stale reads; empty if that is --read-mode
 
+	// Hidden and Opaque add to what the backend always hides, if that depends on the replicas.
+	Hidden result.Aspects
+	Opaque bool
+
 	Warnings []result.Warning
 	Setup    []string // facts about the deployment, for reports
 	// AddFacts fills in the fields of the result that only this backend knows. It is called when the

@@ -17,6 +17,7 @@ type ReplicaStatus struct {
 	Live     bool // it is running and not paused
 	Gone     bool // it is down permanently, because its log cannot be read
 	NonVoter bool // it has lost its log and must not vote
+	Opaque   bool // its View has only its role and term
 	View     replica.View
 	Acks     []replica.Ack // see [replica.Board.Acks]
 	Failed   error         // the log failure that stopped it; nil while it is up
@@ -114,6 +115,8 @@ func Describe(replicas []ReplicaStatus) string {
 			out = append(out, fmt.Sprintf("%v is down permanently", r.ID))
 		case !r.Up:
 			out = append(out, fmt.Sprintf("%v is down", r.ID))
+		case r.Opaque:
+			out = append(out, fmt.Sprintf("%v is a %s in term %d", r.ID, role, r.View.Term))
 		default:
 			out = append(out, fmt.Sprintf("%v (%s) has applied %d of %d", r.ID, role, r.View.Applied, r.View.Last))
 			if slices.ContainsFunc(replicas[:i], func(o ReplicaStatus) bool {

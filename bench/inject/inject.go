@@ -65,7 +65,7 @@ func New(s cluster.System, o Options) (*Injector, error) {
 	longest := smr.Time(0)
 	for i := range o.Schedule {
 		f := &o.Schedule[i]
-		if !f.Verb.Operation() && !s.Supports(kindOf(f.Verb)) {
+		if !f.Verb.Operation() && !s.Supports(KindOf(f.Verb)) {
 			return nil, fmt.Errorf("the replicas of this run do not support the fault %q: remove it from --fault", f.Verb)
 		}
 		if f.Verb == fault.Delay || f.Verb == fault.DiskSlow {

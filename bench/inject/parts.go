@@ -8,7 +8,7 @@ import (
 
 // Parts returns the system faults that implement f, one for each link or replica that it affects.
 func Parts(f *fault.Fault, e *fault.Effect) (parts []cluster.Fault) {
-	part := cluster.Fault{Kind: kindOf(f.Verb)}
+	part := cluster.Fault{Kind: KindOf(f.Verb)}
 	switch part.Kind {
 	case cluster.LinkFailure:
 		for _, l := range e.Links {
@@ -30,8 +30,8 @@ func Parts(f *fault.Fault, e *fault.Effect) (parts []cluster.Fault) {
 	return parts
 }
 
-// kindOf returns the kind of system fault that implements a verb of the schedule.
-func kindOf(v fault.Verb) cluster.FaultKind {
+// KindOf returns the kind of system fault that implements a verb of the schedule.
+func KindOf(v fault.Verb) cluster.FaultKind {
 	switch v {
 	case fault.Crash:
 		return cluster.ReplicaCrash

@@ -15,7 +15,7 @@ func (j *Injector) Retract(all []cluster.Ineffective) {
 	for _, in := range all {
 		for _, a := range slices.Backward(j.all) {
 			r := &a.Record
-			if smr.Time(r.At) > in.At-j.from || kindOf(a.Action.Fault.Verb) != in.Kind || !slices.Contains(r.Nodes, uint32(in.Node)) {
+			if smr.Time(r.At) > in.At-j.from || KindOf(a.Action.Fault.Verb) != in.Kind || !slices.Contains(r.Nodes, uint32(in.Node)) {
 				continue
 			}
 			r.Nodes = slices.DeleteFunc(r.Nodes, func(id uint32) bool { return id == uint32(in.Node) })

@@ -102,6 +102,7 @@ type Run struct {
 	Leaderless  bool     `json:"leaderless,omitempty"` // any replica may propose, so there are no elections
 	Nearest     bool     `json:"nearest,omitempty"`    // clients use the nearest live replica
 	Setup       []string `json:"setup,omitempty"`      // version and settings of a third-party implementation
+	Router      *Router  `json:"router,omitempty"`     // of nodes that --exec started, in real time
 	Opaque      bool     `json:"opaque,omitempty"`     // messages and log writes could not be counted
 	Service     bool     `json:"service,omitempty"`    // an external cluster, which hides every [Aspect]
 	Hidden      Aspects  `json:"hidden,omitempty"`     // the aspects that any other system hides; see [Run.Covers]

@@ -37,6 +37,7 @@ const (
 	WarnOperation       WarningCode = "operation"        // an operation did not complete
 	WarnExternalCluster WarningCode = "external_cluster" // a problem with an external cluster
 	WarnProbeLoad       WarningCode = "probe_load"       // the probes added more than 5% to the load of an external cluster
+	WarnRouter          WarningCode = "router"           // routing the messages of --exec limited the run
 	WarnOther           WarningCode = "other"            // anything else, such as a file that could not be removed
 )
 

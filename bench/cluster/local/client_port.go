@@ -32,10 +32,10 @@ type clientPort struct {
 	arrival  smr.Time     // when it has received them
 	blocked  bool         // the replica's mailbox had no room for them
 
-	sending delayQueue // responses on the interface
-	backlog delayQueue // responses that wait until sending holds less than window
-	window  int        // in bytes
-	bound   int        // on the bytes of all responses; further ones are dropped, and the clients retry
+	sending cluster.DelayQueue // responses on the interface
+	backlog cluster.DelayQueue // responses that wait until sending holds less than window
+	window  int                // in bytes
+	bound   int                // on the bytes of all responses; further ones are dropped, and the clients retry
 }
 
 func newClientPort(n *node, o *Options, wake netsim.Waker) *clientPort {
@@ -57,12 +57,12 @@ func (n *node) target(wake netsim.Waker) client.Target {
 
 // Turn implements [driver.Actor].
 func (p *clientPort) Turn(now smr.Time) (wake smr.Time) {
-	wake = p.sending.deliver(now)
-	for p.backlog.size() > 0 && p.sending.size() < p.window {
-		c, data := p.backlog.pop()
-		wake = min(wake, p.transmit(max(now, c.due), data, c.to))
+	wake = p.sending.Deliver(now)
+	for p.backlog.Size() > 0 && p.sending.Size() < p.window {
+		due, data, to := p.backlog.Pop()
+		wake = min(wake, p.transmit(max(now, due), data, to))
 	}
-	p.backlog.compact()
+	p.backlog.Compact()
 	if p.requests != nil {
 		wake = min(wake, p.receive(now))
 	}
@@ -102,7 +102,7 @@ func (p *clientPort) resume() {
 // transmit queues responses on the interface, and returns when they have been sent.
 func (p *clientPort) transmit(ready smr.Time, data []byte, to replica.Answers) smr.Time {
 	sent := p.node.cpu.ToClient(ready, len(data), p.period.From(), p.period.To())
-	p.sending.add(sent, data, to)
+	p.sending.Add(sent, data, to)
 	return sent
 }
 
@@ -114,7 +114,7 @@ type portAnswers struct {
 
 // Send implements [replica.Answers].
 func (a portAnswers) Send(data []byte) {
-	if a.sending.size()+a.backlog.size()+len(data) > a.bound {
+	if a.sending.Size()+a.backlog.Size()+len(data) > a.bound {
 		return
 	}
 	for ready := a.node.cpu.Now(); len(data) > 0; {
@@ -124,10 +124,10 @@ func (a portAnswers) Send(data []byte) {
 				n += command.AnswerLen(data[n:])
 			}
 		}
-		if a.backlog.size() == 0 && a.sending.size() < a.window {
+		if a.backlog.Size() == 0 && a.sending.Size() < a.window {
 			a.transmit(ready, data[:n], a.to)
 		} else {
-			a.backlog.add(ready, data[:n], a.to)
+			a.backlog.Add(ready, data[:n], a.to)
 		}
 		data = data[n:]
 	}
@@ -148,9 +148,9 @@ func (n *node) dropAnswers(now smr.Time) {
 		n.cpu.Reset(now)
 	}
 	if p := n.front; p != nil {
-		p.sending.deliver(now)
-		p.sending.clear()
-		p.backlog.clear()
+		p.sending.Deliver(now)
+		p.sending.Clear()
+		p.backlog.Clear()
 	}
 }
 

@@ -34,7 +34,7 @@ type node struct {
 	durable     uint64 // bytes of the log that were durable at the last crash
 	memory      arena.Pool
 	disk        disk
-	clock       clock // the core's clock
+	clock       cluster.Clock // the core's clock
 	clients     []replica.Answers
 
 	past     replica.Counters // counters of earlier incarnations
@@ -109,7 +109,7 @@ func newCluster(o Options, d driver.Driver, sim *netsim.Sim, network netsim.Netw
 	}
 	for i := range o.Nodes {
 		c.nodes = append(c.nodes, &node{
-			id: smr.NodeID(i + 1), clock: newClock(),
+			id: smr.NodeID(i + 1), clock: cluster.NewClock(),
 			recorded: measure.NewSet(o.NewHistogram), events: measure.EventLog{Node: smr.NodeID(i + 1)}, cluster: c,
 		})
 	}
@@ -119,20 +119,16 @@ func newCluster(o Options, d driver.Driver, sim *netsim.Sim, network netsim.Netw
 // start creates and starts all actors.
 func start(o Options, d driver.Driver, sim *netsim.Sim, network netsim.Network) (*Cluster, error) {
 	c := newCluster(o, d, sim, network)
-	distant := newClientLinks(&o, d)
 	targets := make([]client.Target, o.Nodes)
 	c.charge(&o)
 	for i, n := range c.nodes {
 		n.box = o.NewCommandBox()
 		targets[i] = n.target(d.Waker(i))
 	}
-	var workers []*client.Worker
-	for i := range o.Clients.Workers {
-		w, box := c.NewWorker(&o.Options, distant.commands(i, targets))
-		workers = append(workers, w)
-		for _, n := range c.nodes {
-			answers := distant.answers(i, n.id, cluster.BoxSender{Box: box, Wake: d.Waker(o.Nodes + i)})
-			n.clients = append(n.clients, n.chargeAnswers(answers))
+	workers, answers := c.Connect(&o.Options, targets, o.Distance)
+	for i, n := range c.nodes {
+		for _, to := range answers[i] {
+			n.clients = append(n.clients, n.chargeAnswers(to))
 		}
 	}
 	if err := c.openLogs(); err != nil {
@@ -148,10 +144,6 @@ func start(o Options, d driver.Driver, sim *netsim.Sim, network netsim.Network) 
 	}
 	for i, w := range workers {
 		d.Do(o.Nodes+i, func() { d.Set(o.Nodes+i, c.chargeClient(i, w)) })
-	}
-	if distant != nil {
-		i := o.Nodes + o.Clients.Workers
-		d.Do(i, func() { d.Set(i, distant) })
 	}
 	c.startClientPorts()
 	return c, nil
@@ -183,7 +175,7 @@ func (c *Cluster) open(n *node) (err error) {
 	}
 	o.Core.Prefault = o.Core.Prefault && n.incarnation == 0 // prefaulting would delay a restart
 	if first := c.opts.First == n.id; first || c.opts.Clocks {
-		o.Protocol.New = n.clock.wrap(o.Protocol.New, first && n.incarnation == 0)
+		o.Protocol.New = onClock(&n.clock, o.Protocol.New, first && n.incarnation == 0)
 	}
 	at := c.driver.Now()
 	devices := replica.Devices{Log: n.log, Port: c.chargePort(n)}

@@ -96,7 +96,7 @@ func TestADisturbedClockHidesNoDeath(t *testing.T) {
 	leader := c.Leader()
 	c.CrashAt(leader, local.CrashPoint{At: replica.TurnBegins, Nth: 1, Restart: smr.Never})
 	c.Jump(leader, -ms)
-	c.Drift(leader, 0.1)
+	_ = c.Inject(cluster.Fault{Kind: cluster.ClockDrift, Node: leader, Drift: 0.1})
 	c.Await(ctx, c.Now()+1000*ms, func() bool { return !c.Up(leader) && c.Leader() != smr.None })
 	if c.Armed(leader) || c.Up(leader) || c.Leader() == smr.None || c.Leader() == leader {
 		t.Fatalf("%v has come to its crash point: %v; it is up: %v; %v leads", leader, !c.Armed(leader), c.Up(leader), c.Leader())

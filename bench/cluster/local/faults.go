@@ -27,10 +27,8 @@ func (c *Cluster) Inject(f cluster.Fault) error {
 		c.Impair(f.Node, f.To, f.Link)
 	case cluster.DiskFailure:
 		return c.ImpairDisk(f.Node, f.Disk)
-	case cluster.ClockDrift:
-		c.Drift(f.Node, f.Drift)
-	case cluster.ClockJump:
-		c.Jump(f.Node, f.Jump)
+	case cluster.ClockDrift, cluster.ClockJump:
+		c.adjust((*cluster.Clock).Inject, f)
 	case cluster.SlowProcessor:
 		c.nodes[f.Node-1].cpu.Slow(f.Slowdown)
 	}
@@ -48,10 +46,8 @@ func (c *Cluster) Heal(f cluster.Fault) error {
 		c.Repair(f.Node, f.To, f.Link)
 	case cluster.DiskFailure:
 		c.RepairDisk(f.Node, f.Disk.Kind)
-	case cluster.ClockDrift:
-		c.Undrift(f.Node, f.Drift)
-	case cluster.ClockJump:
-		c.endStandstill(f.Node)
+	case cluster.ClockDrift, cluster.ClockJump:
+		c.adjust((*cluster.Clock).Heal, f)
 	case cluster.SlowProcessor:
 		c.nodes[f.Node-1].cpu.Slow(1)
 	}

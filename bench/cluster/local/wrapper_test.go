@@ -4,14 +4,15 @@ import (
 	"reflect"
 	"testing"
 
+	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/internal/wraptest"
 	"github.com/consbench/consbench/bench/smr"
 )
 
 func TestWrapperKeepsOptionalInterfaces(t *testing.T) {
 	wraptest.Check[*clockedCore](t, func(inner smr.Core) smr.Core {
-		c := newClock()
-		return wraptest.New(t, c.wrap(wraptest.Protocol(inner).New, false))
+		c := cluster.NewClock()
+		return wraptest.New(t, onClock(&c, wraptest.Protocol(inner).New, false))
 	})
 }
 
@@ -21,9 +22,9 @@ func TestEveryInputUsesTheClock(t *testing.T) {
 		if !wraptest.TakesTime(m.Type) {
 			continue
 		}
-		c, spy := newClock(), new(wraptest.Spy)
-		c.set(0, 1, 100)
-		wraptest.Invoke(wraptest.New(t, c.wrap(wraptest.Protocol(spy).New, false)), m.Name, 5)
+		c, spy := cluster.NewClock(), new(wraptest.Spy)
+		c.Inject(0, cluster.Fault{Kind: cluster.ClockJump, Jump: 100})
+		wraptest.Invoke(wraptest.New(t, onClock(&c, wraptest.Protocol(spy).New, false)), m.Name, 5)
 		if want := (wraptest.Call{Method: m.Name, Now: 105}); len(spy.Calls) != 1 || spy.Calls[0] != want {
 			t.Errorf("the core received %v, want %v", spy.Calls, want)
 		}

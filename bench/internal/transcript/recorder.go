@@ -102,7 +102,7 @@ func started(e *watch.Event) Event {
 		kind = Started
 	}
 	st := &e.Status
-	return Event{At: e.At, Kind: kind, Node: e.Node, Term: st.Term, First: st.First, Last: st.Last, Commit: st.Commit}
+	return Event{At: e.At, Kind: kind, Node: e.Node, Text: e.Text, Term: st.Term, First: st.First, Last: st.Last, Commit: st.Commit}
 }
 
 // output emits what a Ready says: first the steps of an election, for the rest follows

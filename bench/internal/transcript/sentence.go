@@ -18,6 +18,9 @@ func (p *Printer) Sentence(line ...Event) string {
 	case Started:
 		return "STARTS" + p.state(e, term)
 	case Restarted:
+		if e.Text != "" {
+			return "RESTARTS " + e.Text
+		}
 		return "RESTARTS" + p.state(e, term)
 	case Crashed:
 		if e.Text != "" {

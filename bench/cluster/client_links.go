@@ -1,10 +1,8 @@
-package local
+package cluster
 
 import (
 	"slices"
 
-	"github.com/consbench/consbench/bench/cluster"
-	"github.com/consbench/consbench/bench/cluster/driver"
 	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/smr"
@@ -17,7 +15,7 @@ import (
 // the same on every network. Like a client connection, a line neither loses nor reorders data.
 // Faults affect only the links between replicas.
 type clientLinks struct {
-	distance func(worker int, node smr.NodeID) netsim.Dist
+	distance Distance
 	wake     netsim.Waker
 	seed     uint64
 	links    []*clientLink
@@ -30,18 +28,33 @@ type clientLink struct {
 	line  *netsim.Line
 	from  *mailbox.Box // data sent since the last iteration
 	to    replica.Answers
-	queue delayQueue
+	queue DelayQueue
 }
 
-// newClientLinks returns nil if there is no delay between clients and replicas.
-func newClientLinks(o *Options, d driver.Driver) *clientLinks {
-	if o.Distance == nil {
-		return nil
+// Distance returns the one-way delay between the clients of a worker and a replica.
+type Distance = func(worker int, node smr.NodeID) netsim.Dist
+
+// Connect adds all workers, and connects them to replicas in this process. It returns the workers, which
+// the caller must install, and for each replica the destinations of its responses, by worker. If distance
+// is not nil, Connect installs the actor that follows the workers, which delays their traffic.
+func (l *Clients) Connect(o *Options, targets []client.Target, distance Distance) (workers []*client.Worker, answers [][]replica.Answers) {
+	var distant *clientLinks
+	last := l.first + o.Clients.Workers
+	if distance != nil {
+		distant = &clientLinks{distance: distance, wake: l.driver.Waker(last), seed: o.Clients.Seed, answerBound: max(4*CommandBound, AnswerBound(&o.Clients))}
 	}
-	return &clientLinks{
-		distance: o.Distance, wake: d.Waker(o.Nodes + o.Clients.Workers), seed: o.Clients.Seed,
-		answerBound: max(4*cluster.CommandBound, cluster.AnswerBound(&o.Clients)),
+	answers = make([][]replica.Answers, len(targets))
+	for i := range o.Clients.Workers {
+		w, box := l.NewWorker(o, distant.commands(i, targets))
+		workers = append(workers, w)
+		for n := range targets {
+			answers[n] = append(answers[n], distant.answers(i, smr.NodeID(n+1), BoxSender{Box: box, Wake: l.driver.Waker(l.first + i)}))
+		}
 	}
+	if distant != nil {
+		l.driver.Do(last, func() { l.driver.Set(last, distant) })
+	}
+	return workers, answers
 }
 
 // commands returns the targets to which a worker sends its commands, with a link in front of each
@@ -54,7 +67,7 @@ func (l *clientLinks) commands(worker int, direct []client.Target) []client.Targ
 	for i, t := range direct {
 		node := smr.NodeID(i + 1)
 		if l.distance(worker, node) != (netsim.Dist{}) {
-			out[i] = client.Target{Box: l.add(worker, node, 0, cluster.CommandBound, cluster.BoxSender{Box: t.Box, Wake: t.Wake}), Wake: l.wake}
+			out[i] = client.Target{Box: l.add(worker, node, 0, CommandBound, BoxSender{Box: t.Box, Wake: t.Wake}), Wake: l.wake}
 			out[i].Distance = l.distance(worker, node).Base
 		}
 	}
@@ -62,11 +75,11 @@ func (l *clientLinks) commands(worker int, direct []client.Target) []client.Targ
 }
 
 // answers returns the destination of a replica's responses to a worker.
-func (l *clientLinks) answers(worker int, node smr.NodeID, direct cluster.BoxSender) replica.Answers {
+func (l *clientLinks) answers(worker int, node smr.NodeID, direct BoxSender) replica.Answers {
 	if l == nil || l.distance(worker, node) == (netsim.Dist{}) {
 		return direct
 	}
-	return cluster.BoxSender{Box: l.add(worker, node, 1, l.answerBound, direct), Wake: l.wake}
+	return BoxSender{Box: l.add(worker, node, 1, l.answerBound, direct), Wake: l.wake}
 }
 
 func (l *clientLinks) add(worker int, node smr.NodeID, direction uint32, bound int, to replica.Answers) *mailbox.Box {
@@ -84,9 +97,9 @@ func (l *clientLinks) Turn(now smr.Time) (wake smr.Time) {
 	wake = smr.Never
 	for _, link := range l.links {
 		if sent := link.from.Swap(); len(sent) > 0 {
-			link.queue.add(link.line.Send(now, len(sent)).Due[0], sent, link.to)
+			link.queue.Add(link.line.Send(now, len(sent)).Due[0], sent, link.to)
 		}
-		wake = min(wake, link.queue.deliver(now))
+		wake = min(wake, link.queue.Deliver(now))
 	}
 	return wake
 }

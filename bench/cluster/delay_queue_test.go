@@ -1,4 +1,4 @@
-package local
+package cluster
 
 import (
 	"testing"
@@ -15,20 +15,20 @@ func (s *sink) Send(data []byte) { s.data = append(s.data, data...) }
 // waiting allocates nothing once the queue has grown.
 func TestDelayQueue(t *testing.T) {
 	var (
-		q delayQueue
+		q DelayQueue
 		s sink
 	)
-	if next := q.deliver(0); next != smr.Never {
+	if next := q.Deliver(0); next != smr.Never {
 		t.Errorf("empty, but due at %v", next)
 	}
 	sent, now := byte(0), smr.Time(0)
 	round := func() {
 		for range 3 {
 			sent++
-			q.add(now+10, []byte{sent, sent}, &s)
+			q.Add(now+10, []byte{sent, sent}, &s)
 			now++
 		}
-		q.deliver(now)
+		q.Deliver(now)
 	}
 	for range 100 {
 		round()
@@ -37,15 +37,15 @@ func TestDelayQueue(t *testing.T) {
 	if got := testing.AllocsPerRun(1000, func() { round(); s.data = s.data[:0] }); got != 0 {
 		t.Errorf("%v allocations a round", got)
 	}
-	waiting := q.size() / 2
-	if next := q.deliver(now); next != now+1 || waiting != 9 {
+	waiting := q.Size() / 2
+	if next := q.Deliver(now); next != now+1 || waiting != 9 {
 		t.Errorf("%d wait, the next one until %v at %v", waiting, next, now)
 	}
-	if next := q.deliver(now + 10); next != smr.Never || len(s.data) != 2*waiting || s.data[len(s.data)-1] != sent {
+	if next := q.Deliver(now + 10); next != smr.Never || len(s.data) != 2*waiting || s.data[len(s.data)-1] != sent {
 		t.Errorf("%v arrived, the last one sent was %d; next %v", s.data, sent, next)
 	}
-	q.add(now, []byte{1}, &s)
-	if q.clear(); q.size() != 0 || q.deliver(smr.Never) != smr.Never {
+	q.Add(now, []byte{1}, &s)
+	if q.Clear(); q.Size() != 0 || q.Deliver(smr.Never) != smr.Never {
 		t.Error("something waits in a queue that was cleared")
 	}
 }

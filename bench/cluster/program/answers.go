@@ -1,0 +1,166 @@
+package program
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/consbench/consbench/bench/internal/check"
+	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// The error codes of lin-kv that have their own meaning.
+const (
+	codeUnsupported = 10
+	codeMalformed   = 12
+	codeAbsent      = 20
+	codeMismatch    = 22
+)
+
+// definite lists the other codes that mean that a request had no effect.
+var definite = []uint64{1, 11, 14, 21, 30}
+
+var successes = [...]string{command.Write: "write_ok", command.Read: "read_ok", command.CompareAndSwap: "cas_ok"}
+
+// answered processes a message to a client. Its error describes the message.
+func (n *node) answered(now smr.Time, m *message) error {
+	c := n.cluster
+	n.note("answers ", m.body)
+	id, ok := m.integer("in_reply_to")
+	if !ok || id > c.last || id == initID && !n.initialized {
+		return errors.New("an answer that fits no request")
+	}
+	r, ok := c.pending[id]
+	if !ok {
+		return nil // It has been answered before.
+	}
+	delete(c.pending, id)
+	code, _ := m.integer("code")
+	switch succeeded := m.is(successes[r.Op]); {
+	case succeeded && r.Op == command.Read:
+		if r.Found, ok = m.integer("value"); !ok && m.field("value") != nil {
+			return errors.New("a value that is not a number that consbench could have written")
+		}
+	case succeeded && r.Op == command.CompareAndSwap:
+		r.Found = r.Expect
+	case succeeded:
+		r.Found = check.Unreported
+	case !m.is("error") || code == codeUnsupported || code == codeMalformed:
+		return fmt.Errorf("an answer to a %v that lin-kv does not allow", r.Op)
+	case code == codeAbsent && r.Op != command.Write:
+	case code == codeMismatch && r.Op == command.CompareAndSwap:
+		r.Found = check.Unreported
+	case r.Op == command.Read || slices.Contains(definite, code):
+		n.reject(now, &r)
+		return nil
+	default:
+		n.giveUp(&r)
+		return nil
+	}
+	r.Return = c.tick(now)
+	n.acknowledge(&r)
+	return nil
+}
+
+// reject handles a request that had no effect.
+func (n *node) reject(now smr.Time, r *request) {
+	if r.Key == 0 && n.cluster.Uses(Status) { // A new leader may not be ready yet.
+		r.to.probeAt = now + smr.Time(time.Millisecond)
+	}
+	r.to.rejected = r.to.rejected || n.cluster.sent[r.ticket] == r.ID
+	if r.to != n {
+		r.to.reportRejections()
+	}
+}
+
+// reportRejections makes the clients resend the commands that the node has rejected.
+func (n *node) reportRejections() {
+	if n.rejected && n.status.Role == smr.Leader && n.cluster.Uses(Status) {
+		n.notify(command.Answer{Status: command.Lost}) // They should stay with it.
+	} else if n.rejected {
+		n.notify(command.Answer{Status: command.NotLeader, Node: uint32(n.status.Leader)})
+	}
+	n.rejected = false
+}
+
+// giveUp handles a request whose outcome will never be known. A client resends a read by itself.
+func (n *node) giveUp(r *request) {
+	if r.Op != command.Read && r.Key != 0 {
+		n.cluster.Observed.Add(r.Operation)
+		n.finish(r, command.Unknown)
+	}
+}
+
+// acknowledge handles a request that took effect.
+func (n *node) acknowledge(r *request) {
+	c := n.cluster
+	if c.opts.Answered != nil {
+		c.opts.Answered(n.id)
+	}
+	if r.Key == 0 {
+		c.probed(r.Return, n)
+		return
+	}
+	c.totals.Commits++
+	c.Observed.Add(r.Operation)
+	value := r.Op.Do(r.Found, r.Expect, r.ID)
+	if value != check.Unreported {
+		c.values[r.Key] = value
+	}
+	if r.ticket != (ticket{}) {
+		c.progress = r.Return
+		n.finish(r, command.Done)
+	}
+	if value == r.ID {
+		c.audit(n, r.Key)
+	}
+}
+
+// probed handles a probe that n has acknowledged.
+func (c *Cluster) probed(now smr.Time, n *node) {
+	if c.probing && c.opts.NeedsNetwork && c.bypassed() {
+		c.refuse("%v acknowledged a write before any node had sent a message through consbench; if the nodes use their own transport, "+ownNetwork, n.id)
+	}
+	if c.leader == nil || c.stalled(now) && now-c.announcedAt > c.opts.Clients.RetryAfter { // The traffic shows no better node.
+		c.presume(n)
+	}
+	c.probing = false
+}
+
+// audit counts a write that n has acknowledged, and may read its key at the next other node in turn.
+func (c *Cluster) audit(n *node, key uint32) {
+	if c.writes++; c.writes%c.opts.Audit != 0 || len(c.nodes) == 1 {
+		return
+	}
+	other := c.nodes[(int(n.id)+c.writes/c.opts.Audit%(len(c.nodes)-1))%len(c.nodes)]
+	other.audit = key
+	other.waker.Wake()
+}
+
+// finish gives the client of a request its final response, unless it has one.
+func (n *node) finish(r *request, status command.Status) {
+	c, cmd := n.cluster, command.Named(r.ticket.id)
+	if !c.finished[cmd.Session][r.ticket.get].Add(cmd.Seq) {
+		return
+	}
+	delete(c.sent, r.ticket)
+	if r.ticket.get == 1 { // The client verifies a value that only the history knows, so it gets the initial one.
+		command.PutInitial(c.value, r.Key)
+		c.answer = command.AppendValue(c.answer[:0], uint32(n.id), cmd.Session, cmd.Seq, 0, c.value)
+	} else {
+		c.answer = command.Answer{Status: status, From: uint32(n.id), Session: cmd.Session, Seq: cmd.Seq}.Append(c.answer[:0])
+	}
+	n.clients[int(cmd.Session)%len(n.clients)].Send(c.answer)
+}
+
+// notify sends a notice from the node to all clients.
+func (n *node) notify(notice command.Answer) {
+	c := n.cluster
+	notice.From = uint32(n.id)
+	c.answer = notice.Append(c.answer[:0])
+	for _, to := range n.clients {
+		to.Send(c.answer)
+	}
+}

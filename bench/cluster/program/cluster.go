@@ -1,0 +1,218 @@
+package program
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/driver"
+	"github.com/consbench/consbench/bench/internal/client"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/watch"
+	"github.com/consbench/consbench/bench/wal"
+	"github.com/consbench/consbench/netsim"
+	"github.com/consbench/consbench/netsim/inproc"
+	"github.com/consbench/consbench/netsim/park"
+	"github.com/consbench/consbench/netsim/tcp"
+)
+
+// Options configure a cluster. Replica.Protocol.Command starts a node.
+type Options struct {
+	cluster.Options
+	cluster.Hardware
+	Links    func(from, to smr.NodeID) netsim.Link // the link of each pair of nodes; nil uses Link for all
+	Distance cluster.Distance                      // nil means none
+
+	Simulated bool
+	Dir       string     // the parent of the data directories; empty means the system's temporary directory
+	First     smr.NodeID // the node that gets to campaign before the others start; may be None
+
+	// Audit is the number of acknowledged writes after which the last one's key is read at another node.
+	// Clients use only the leader, so they would not notice stale reads elsewhere.
+	Audit int
+
+	// The cluster fails if the run needs something that its nodes cannot provide.
+	NeedsNetwork  bool // it delays or impairs links
+	NeedsRestarts bool
+	Elections     bool // it measures elections under given timeouts
+
+	// The rest is optional, and applies only to simulations.
+	Journal  *Journal
+	Pool     Pool
+	Tell     func(*watch.Event) // receives the events of the nodes; an output is reported before it is sent
+	Answered func(smr.NodeID)   // is called when a node acknowledges a request
+}
+
+// Cluster is a cluster of nodes that speak the node protocol. It implements [cluster.System]. Node i+1 is
+// actor i of its driver. All actors share one event loop, which owns the state of the cluster.
+type Cluster struct {
+	cluster.Clients
+	cluster.Links
+	opts    Options
+	driver  driver.Driver
+	sim     *netsim.Sim // nil in real time
+	network netsim.Network
+	nodes   []*node
+	failure atomic.Pointer[error] // the first error of a node, which ends the run
+
+	extensions []Extension
+	addresses  map[smr.NodeID]string
+	removeDirs func() error
+
+	gateway
+	leadership
+	totals   cluster.Totals // without the counters of open ports
+	impaired int            // the number of active link faults
+
+	// The load of the router in the measured period.
+	reading, writing, blocked waits
+	busy                      smr.Time
+}
+
+// New starts the nodes and their clients. A node that fails, even at once, makes Await return an error.
+func New(o Options) (*Cluster, error) {
+	var d driver.Driver
+	var network netsim.Network
+	var sim *netsim.Sim
+	actors, seed := o.Nodes+o.Clients.Workers+1, o.Replica.Core.Seed
+	if o.Simulated {
+		sim = netsim.NewSim()
+		d, network = driver.NewSimulated(sim, actors), netsim.NewVirtual(sim, seed, o.Link)
+	} else {
+		d = driver.NewShared(park.NewClock(), actors, o.OpenLoop() || o.NeedsNetwork || o.TakesTime())
+		network = inproc.New(inproc.Options{Seed: seed, Link: o.Link})
+	}
+	c, err := NewManual(o, d, network)
+	if err != nil {
+		d.Stop()
+		return nil, err
+	}
+	c.sim, c.probing = sim, true
+	targets := make([]client.Target, o.Nodes)
+	for i, n := range c.nodes {
+		targets[i] = client.Target{Box: n.commands, Wake: n.waker}
+	}
+	o.CheckAll, o.Histories = false, 0 // The gateway keeps the history.
+	workers, answers := c.Connect(&o.Options, targets, o.Distance)
+	c.do(func() {
+		for i, n := range c.nodes {
+			n.clients = answers[i]
+			n.open()
+		}
+		for _, n := range c.nodes {
+			if n.held = o.First != smr.None && n.id != o.First; !n.held {
+				n.start()
+			}
+		}
+		for i, w := range workers {
+			d.Set(o.Nodes+i, w)
+		}
+	})
+	return c, nil
+}
+
+// NewManual returns a cluster without clients whose nodes are all down, for a caller that decides when
+// each one starts ([Cluster.OpenReplica], [Cluster.StartReplica]) and gets requests ([Cluster.Probe]).
+func NewManual(o Options, d driver.Driver, network netsim.Network) (_ *Cluster, err error) {
+	if !supported {
+		return nil, errors.New("--exec needs a Unix system; on Windows, use WSL")
+	}
+	c := &Cluster{
+		Clients: cluster.NewClients(&o.Options, d, o.Nodes), Links: cluster.NewLinks(o.Nodes, o.Link, o.Links, network),
+		opts: o, driver: d, network: network, gateway: newGateway(&o), leadership: leadership{winners: map[uint64]smr.NodeID{}},
+	}
+	c.Supervise, c.Observed = c.Err, client.NewHistory(&o.Clients, o.Histories)
+	c.reading.cluster, c.writing.cluster, c.blocked.cluster = c, c, c
+	if !o.Simulated {
+		if c.addresses, err = tcp.Addresses(tcp.Loopback(), o.Replica.Core.Peers); err != nil {
+			return nil, err
+		}
+	}
+	dir, remove, err := wal.MakeTemporary(o.Dir, "exec-")
+	if err != nil {
+		return nil, err
+	}
+	c.removeDirs = remove
+	for i, id := range o.Replica.Core.Peers {
+		c.nodes = append(c.nodes, &node{
+			cluster: c, id: id, name: []byte(id.String()), dir: filepath.Join(dir, id.String()), waker: d.Waker(i),
+			commands: o.NewCommandBox(), clock: cluster.NewClock(), events: measure.EventLog{Node: id},
+		})
+	}
+	return c, nil
+}
+
+// do calls f in the event loop.
+func (c *Cluster) do(f func()) { c.driver.Do(0, f) }
+
+// Err returns the error of the first node that failed, or nil.
+func (c *Cluster) Err() error {
+	if err := c.failure.Load(); err != nil {
+		return *err
+	}
+	return nil
+}
+
+// refuse ends the run, unless it has already failed.
+func (c *Cluster) refuse(format string, args ...any) {
+	c.failure.CompareAndSwap(nil, new(fmt.Errorf(format, args...)))
+}
+
+// Uses reports whether the nodes have declared an extension.
+func (c *Cluster) Uses(e Extension) bool { return slices.Contains(c.extensions, e) }
+
+// ownNetwork is the advice for nodes whose messages consbench cannot delay or drop.
+const ownNetwork = "remove --topology, --delay, --loss, --bandwidth and the link faults, and run in real time"
+
+// declare takes the extensions from the body of an init_ok, and checks them against the run.
+func (c *Cluster) declare(body []byte) error {
+	var answer struct{ Extensions []Extension }
+	err := json.Unmarshal(body, &answer)
+	if err != nil || slices.ContainsFunc(answer.Extensions, func(e Extension) bool { return !slices.Contains(allExtensions, e) }) {
+		return fmt.Errorf("extensions that are not a list of some of %q", allExtensions)
+	}
+	c.extensions = answer.Extensions
+	const lacks = "the node does not declare the extension %q (see docs/node-protocol.md), so "
+	switch o := &c.opts; {
+	case o.Simulated && !c.Uses(Simulation):
+		c.refuse(lacks+"it cannot be simulated; without it, use run, compare or gate --against, with --network inproc", Simulation)
+	case o.Elections && !c.Uses(Status):
+		c.refuse(lacks+"its elections cannot be observed; use run --fault 'crash leader at 2s' instead", Status)
+	case o.Elections && !c.Uses(Timers):
+		c.refuse(lacks+"the results would be labelled with timeouts that it does not use", Timers)
+	case o.NeedsRestarts && !c.Uses(DataDir):
+		c.refuse("--fault: "+lacks+"a restart would lose its log; use a pause, such as 'pause leader at 2s for 1s', or a lasting crash, such as 'crash leader at 2s'", DataDir)
+	case (o.NeedsNetwork || o.Simulated) && c.Uses(Transport):
+		c.refuse("the nodes use their own transport, which consbench cannot delay or cut; " + ownNetwork)
+	}
+	return nil
+}
+
+// OpenReplica starts the process of a node that is down. Messages to it wait until StartReplica.
+func (c *Cluster) OpenReplica(id smr.NodeID) error {
+	c.nodes[id-1].open()
+	return c.Err()
+}
+
+// StartReplica sends init to a node that OpenReplica has started.
+func (c *Cluster) StartReplica(id smr.NodeID) { c.nodes[id-1].start() }
+
+// maxHeadStart is how long the other nodes wait for [Options.First] to send its first message, in addition
+// to an election timeout. A node may have timeouts of its own.
+const maxHeadStart = smr.Time(5 * time.Second)
+
+// release starts the nodes that wait for [Options.First].
+func (c *Cluster) release() {
+	for _, n := range c.nodes {
+		if n.held {
+			n.held = false
+			n.start()
+		}
+	}
+}

@@ -1,0 +1,20 @@
+// Package program is the backend for nodes in any language (--exec). Each replica is a process that
+// speaks the protocol of docs/node-protocol.md on its standard input and output.
+//
+// One event loop routes all messages through a network of package netsim. In real time, two goroutines
+// per process move its lines, so that no node can block the loop. In simulation, the loop passes one step
+// of input to a node and waits until the node is idle.
+//
+//	cluster.go   the options, and starting the nodes
+//	system.go    faults and statistics
+//	outcome.go   the checks and facts of a run
+//	node.go      the iteration of one node: delivering its input and routing its output
+//	gateway.go   the requests of clients, and their history
+//	answers.go   the answers of nodes
+//	leader.go    status messages, and inferring the leader without them
+//	watchdog.go  detecting nodes that hang or flood
+//	wire.go      the format of the lines
+//	process.go   starting and ending processes, and the pool of reusable ones
+//	pipes.go     moving lines to and from a process
+//	journal.go   the check for determinism
+package program

@@ -1,0 +1,167 @@
+package program
+
+import (
+	"github.com/consbench/consbench/bench/internal/client"
+	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// gateway turns the commands of clients into requests, and keeps their history. Clients resend commands
+// and rely on the replicas to apply each one once. Nodes do not promise that, so the gateway sends a write
+// again only after a definite error. Each request writes its own msg_id, which makes all values unique.
+type gateway struct {
+	pending      map[uint64]request // by msg_id; a request stays here after its client has given up
+	oldest, last uint64             // the range of those IDs
+	sent         map[ticket]uint64  // the last request of each unfinished command
+	finished     [][2]command.Seen  // by session: its writes and its Gets
+	values       []uint64           // by key: the value that was last seen
+	stamp        smr.Time           // the last time in the history
+	writes       int                // acknowledged
+	retries      uint64             // in the measured period
+
+	probing  bool     // probes are sent until one succeeds
+	progress smr.Time // when a command last succeeded, or the clients began to wait
+
+	name, body, answer, value []byte // buffers
+}
+
+// ticket identifies a command of a client. It is zero for the gateway's own requests.
+type ticket struct {
+	id  uint64
+	get int // 1 for a Get, because those are numbered separately
+}
+
+// request is a request without an answer.
+type request struct {
+	client.Operation
+	ticket ticket
+	to     *node
+	life   int    // of that node
+	term   uint64 // of the cluster, when it was sent
+}
+
+// maxAbandoned is how many requests without a client may wait for a late answer.
+const maxAbandoned = 1 << 16
+
+func newGateway(o *Options) gateway {
+	return gateway{
+		pending: map[uint64]request{}, sent: map[ticket]uint64{}, last: initID,
+		finished: make([][2]command.Seen, o.Replica.Sessions), values: make([]uint64, o.Clients.Keys+1), value: make([]byte, o.Clients.Size),
+	}
+}
+
+// tick returns a time for the history that is later than all before. In a simulation, a request often
+// follows an answer at the same instant, and the checker would take the two for concurrent.
+func (g *gateway) tick(now smr.Time) smr.Time {
+	g.stamp = max(g.stamp+1, now)
+	return g.stamp
+}
+
+// serve sends the node the commands that have arrived, and a probe if one is due. It returns when the next
+// probe is due. A probe writes key 0, which no client uses.
+func (n *node) serve(now smr.Time) smr.Time {
+	c := n.cluster
+	if n.audit != 0 {
+		n.request(now, ticket{}, command.Read, n.audit)
+		n.audit = 0
+	}
+	var cmd command.Command
+	for data := n.commands.Swap(); len(data) > 0; {
+		size, err := cmd.Decode(data)
+		if err != nil {
+			panic("program: a client sent a malformed command")
+		}
+		n.submit(now, &cmd)
+		data = data[size:]
+	}
+	// Clients look for a working node by resending a command, which does not work for writes here.
+	lost := !c.Uses(Status) && c.stalled(now)
+	if !c.probing && !lost || c.Uses(Status) && n.status.Role != smr.Leader {
+		return smr.Never
+	}
+	if now >= n.probeAt {
+		n.probeAt = now + c.opts.Replica.Core.ElectionMin
+		n.request(now, ticket{}, command.Write, 0)
+	}
+	return n.probeAt
+}
+
+// Probe sends writes to the leader, which should be id, until one succeeds.
+func (c *Cluster) Probe(id smr.NodeID) {
+	c.probing, c.nodes[id-1].probeAt = true, 0
+	c.nodes[id-1].waker.Wake()
+}
+
+// submit handles one copy of a command.
+func (n *node) submit(now smr.Time, cmd *command.Command) {
+	c, t := n.cluster, ticket{id: cmd.ID()}
+	if cmd.Op == command.Get {
+		t.get, cmd.Op = 1, command.Read
+	}
+	earlier, repeated := c.sent[t]
+	switch r, open := c.pending[earlier]; {
+	case c.finished[cmd.Session][t.get].Has(cmd.Seq):
+	case !open || r.Op == command.Read:
+		if repeated && c.opts.Measured.Has(now) {
+			c.retries++
+		}
+		if len(c.sent) == 0 {
+			c.progress = now
+		}
+		c.sent[t] = n.request(now, t, cmd.Op, cmd.Key)
+	case c.hopeless(now, &r):
+		n.finish(&r, command.Unknown)
+	}
+}
+
+// stalled reports whether the clients have waited for their retry timeout without any success.
+func (c *Cluster) stalled(now smr.Time) bool {
+	return len(c.sent) > 0 && now-c.progress > c.opts.Clients.RetryAfter
+}
+
+// hopeless reports whether a client that wants to resend a write should give up on it. An inferred change
+// of leader may be a mistake, so it counts only if the clients are stalled.
+func (c *Cluster) hopeless(now smr.Time, r *request) bool {
+	crashed := r.to.life != r.life || r.to.process == nil
+	deposed := r.term < c.term && (c.Uses(Status) || c.stalled(now))
+	return crashed || deposed || now-r.Call > c.opts.Clients.Timeout
+}
+
+// request sends a request to the node, and returns its msg_id.
+func (n *node) request(now smr.Time, t ticket, op command.Op, key uint32) uint64 {
+	c := n.cluster
+	if op == command.CompareAndSwap && c.values[key] == 0 {
+		op = command.Write // lin-kv cannot expect an absent key.
+	}
+	c.last++
+	r := request{ticket: t, to: n, life: n.life, term: c.term}
+	r.Operation = client.Operation{Session: 1, Key: key, ID: c.last, Op: op, Call: c.tick(now), Return: smr.Never}
+	if t != (ticket{}) {
+		r.Session = command.Named(t.id).Session + 2 // c1 is the gateway itself.
+	}
+	b := append(append(c.body[:0], `{"type":"`...), op.String()...)
+	b = appendNumber(appendNumber(b, `","msg_id":`, r.ID), `,"key":`, uint64(key))
+	switch op {
+	case command.Write:
+		b = appendNumber(b, `,"value":`, r.ID)
+	case command.CompareAndSwap:
+		r.Expect = c.values[key]
+		b = appendNumber(appendNumber(b, `,"from":`, r.Expect), `,"to":`, r.ID)
+	}
+	c.body, c.name = append(b, '}'), appendNumber(c.name[:0], "c", uint64(r.Session))
+	n.note("is asked ", c.body)
+	n.write(now, c.name, c.body)
+	c.pending[r.ID], n.asked = r, true
+	c.forget(len(c.sent) + maxAbandoned)
+	return r.ID
+}
+
+// forget stops waiting for the oldest requests, until only the given number is left.
+func (c *Cluster) forget(keep int) {
+	for ; len(c.pending) > keep; c.oldest++ {
+		if r, ok := c.pending[c.oldest]; ok {
+			delete(c.pending, r.ID)
+			r.to.giveUp(&r)
+		}
+	}
+}

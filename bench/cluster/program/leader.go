@@ -1,0 +1,113 @@
+package program
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// leadership is what the cluster knows about its leaders.
+type leadership struct {
+	leader      *node  // the last one that was announced to the clients; nil if there is none
+	term        uint64 // of that announcement
+	announcedAt smr.Time
+	first       smr.NodeID // the leader when the measured period began
+
+	winners map[uint64]smr.NodeID // by term, from status messages
+	rivalry string                // describes the first term with two leaders
+
+	// Without status messages: the node that made the last rounds, and how many it made in a row.
+	talker *node
+	rounds int
+}
+
+// setStatus processes a status message, and derives the events of elections from it.
+func (n *node) setStatus(now smr.Time, m *message) error {
+	c, was := n.cluster, n.status
+	term, ok := m.integer("term")
+	leader := number('n', m.field("leader"))
+	is := smr.Status{Role: named(m.field("role"), smr.Leader+1), Term: term, Leader: smr.NodeID(leader)}
+	switch {
+	case !ok || is.Role > smr.Leader || leader > int64(len(c.nodes)):
+		return errors.New("a status without a valid role, term and leader")
+	case n.initialized && !c.Uses(Status):
+		return fmt.Errorf("a status, but its init_ok did not list the extension %q", Status)
+	}
+	n.status = is
+	event := func(happened bool, t smr.EventType, term uint64) {
+		if happened {
+			n.ready.Events = append(n.ready.Events, smr.Event{Type: t, Time: now, Term: term, Node: is.Leader})
+		}
+	}
+	became := func(r smr.Role) bool { return is.Role == r && (was.Role != r || was.Term != is.Term) }
+	campaigns := became(smr.Candidate) || became(smr.Leader) && (was.Role != smr.Candidate || was.Term != term)
+	event(was.Role == smr.Leader && is.Role != smr.Leader || was.Role == smr.Candidate && is.Role == smr.Follower, smr.SteppedDown, was.Term)
+	event(became(smr.PreCandidate) || campaigns && was.Role != smr.PreCandidate, smr.TimedOut, was.Term)
+	event(campaigns, smr.Campaign, term)
+	event(became(smr.Leader), smr.Elected, term)
+	event(is.Role == smr.Follower && is.Leader != smr.None && is != was, smr.Following, term)
+	if became(smr.Leader) {
+		c.elected(now, n)
+	}
+	return nil
+}
+
+// elected checks that a term has only one leader, and announces it.
+func (c *Cluster) elected(now smr.Time, n *node) {
+	term := n.status.Term
+	if other := c.winners[term]; other != smr.None && other != n.id && c.rivalry == "" {
+		c.rivalry = fmt.Sprintf("%v became the leader of term %d at %.3f ms, but %v had already won that term", n.id, term, float64(now)/1e6, other)
+	}
+	c.winners[term] = n.id
+	if c.leader == nil || term >= c.term {
+		c.announce(n, max(term, 1))
+	}
+}
+
+// Rivalry describes the first term that had two leaders, or returns "".
+func (c *Cluster) Rivalry() string { return c.rivalry }
+
+// announce sends the clients to a node.
+func (c *Cluster) announce(n *node, term uint64) {
+	if c.leader, c.term, c.announcedAt = n, term, c.Now(); c.announcedAt < c.opts.Measured.From() {
+		c.first = n.id
+	}
+	n.notify(command.Answer{Status: command.Serving, Term: term})
+}
+
+// traffic is what the messages of a node say about its role.
+type traffic struct {
+	lastPeer smr.NodeID // the recipient of its last message
+	heard    bool       // it has received a message since its last round
+}
+
+// leaderRounds is how many rounds in a row make a node the leader.
+const leaderRounds = 3
+
+// sentTo infers the leader from a message. A round is a change of recipient by a node that also receives
+// messages. A follower talks only to the leader, and an isolated node receives nothing.
+func (n *node) sentTo(peer smr.NodeID) {
+	c, round := n.cluster, n.heard && peer != n.lastPeer
+	if n.lastPeer = peer; !round {
+		return
+	}
+	if n.heard = false; c.talker != n {
+		c.talker, c.rounds = n, 0
+	}
+	if c.rounds++; c.rounds >= leaderRounds {
+		c.presume(n)
+	}
+}
+
+// presume takes a node for the leader, unless the nodes report their status.
+func (c *Cluster) presume(n *node) {
+	if !c.Uses(Status) && (c.leader != n || n.status.Role != smr.Leader) {
+		if c.leader != nil {
+			c.leader.status.Role = smr.Follower
+		}
+		n.status = smr.Status{Role: smr.Leader, Term: c.term + 1}
+		c.announce(n, c.term+1)
+	}
+}

@@ -1,0 +1,316 @@
+package program
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/internal/replica"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/watch"
+	"github.com/consbench/consbench/bench/wal"
+	"github.com/consbench/consbench/netsim"
+	"github.com/consbench/consbench/netsim/mailbox"
+)
+
+// node is the state of a replica across its incarnations.
+type node struct {
+	cluster  *Cluster
+	id       smr.NodeID
+	name     []byte
+	dir      string
+	waker    netsim.Waker
+	commands *mailbox.Box
+	clients  []replica.Answers // by worker
+	clock    cluster.Clock
+	events   measure.EventLog
+	life     int // the number of incarnations so far
+
+	line, input, output []byte    // buffers
+	ready               smr.Ready // the messages and events that have been parsed but not sent
+	incarnation
+}
+
+// incarnation is the state of a node that a crash discards.
+type incarnation struct {
+	process *process // nil while the node is down
+	pipes   *pipes   // nil in simulation
+	port    netsim.Port
+
+	held        bool // it gets no init until [Cluster.release]
+	initialized bool // it has answered init
+	paused      bool
+	deferred    bool // it could not take input in its last iteration
+	status      smr.Status
+	unrouted    []byte   // the rest of node.output
+	syncedAt    smr.Time // the end of its last sync
+	wake        smr.Time // in simulation: when it wants its next tick, by its own clock
+	probeAt     smr.Time // the earliest time of its next probe
+	audit       uint32   // the key that it is to be asked for; 0 if there is none
+	rejected    bool     // it has rejected a request, and the clients do not know yet
+	traffic
+	watchdog
+}
+
+// open starts the process of the next incarnation.
+func (n *node) open() {
+	c := n.cluster
+	n.life++
+	n.commands.Swap() // Discard the commands that were sent while it was down.
+	port, err := c.network.Open(n.id, n.waker)
+	if err = cmp.Or(err, os.MkdirAll(n.dir, 0o700)); err == nil {
+		n.process, err = c.opts.Pool.get(c.opts.Replica.Protocol.Command)
+	}
+	if n.port = port; err != nil {
+		c.refuse("cannot start %v: %w", n.id, err)
+	} else if !c.opts.Simulated {
+		n.pipes = newPipes(n.process, c, n.waker)
+	}
+}
+
+// start sends init to an open node, and starts its iterations.
+func (n *node) start() {
+	if c := n.cluster; n.process != nil {
+		n.asked = true
+		n.write(c.Now(), []byte("c1"), n.initBody())
+		c.driver.Set(int(n.id-1), n)
+	}
+}
+
+// crash ends the current incarnation, if there is one.
+func (n *node) crash() {
+	c := n.cluster
+	if n.process == nil {
+		return
+	}
+	if c.Uses(Reuse) && c.Err() == nil {
+		c.opts.Pool.put(n.process)
+	} else {
+		n.process.kill()
+	}
+	if n.pipes != nil {
+		n.pipes.running.Wait()
+	}
+	n.addStats(&c.totals)
+	n.port.Close()
+	n.ready.Reset()
+	n.incarnation, n.input = incarnation{}, n.input[:0]
+	c.driver.Set(int(n.id-1), nil)
+}
+
+// addStats adds the counters of the node's port to t.
+func (n *node) addStats(t *cluster.Totals) {
+	if n.process != nil {
+		t.AddReplica(new(replica.Counters), wal.Stats{}, new(n.port.Stats()))
+	}
+}
+
+// Turn implements [driver.Actor].
+func (n *node) Turn(now smr.Time) (wake smr.Time) {
+	c := n.cluster
+	if c.Err() != nil {
+		return smr.Never
+	}
+	turn := n.liveTurn
+	if c.opts.Simulated {
+		turn = n.simulatedTurn
+	}
+	wake, err := turn(now)
+	if err != nil {
+		n.process.kill() // That completes its stderr.
+		c.refuse("%v %w%v", n.id, err, &n.process.stderr)
+	}
+	if now < n.syncedAt {
+		return n.syncedAt
+	}
+	if limit := c.opts.Replica.Core.ElectionMax + maxHeadStart; n.id == c.opts.First && (now >= limit || n.lastPeer != smr.None || n.status.Role != smr.Follower) {
+		c.release()
+	} else if n.id == c.opts.First {
+		wake = min(wake, limit)
+	}
+	return wake
+}
+
+// liveTurn is an iteration in real time.
+func (n *node) liveTurn(now smr.Time) (wake smr.Time, err error) {
+	c := n.cluster
+	var closed error
+	if len(n.unrouted) == 0 {
+		n.output, closed = n.pipes.output.take(n.output, &c.reading)
+		n.unrouted = n.output
+	} else if now >= n.syncedAt {
+		n.waker.Wake() // Newer output may be waiting.
+	}
+	now = c.Now() // No answer may appear to precede the moment at which it was read.
+	if err := cmp.Or(n.route(now), closed, n.supervise(now)); err != nil {
+		return smr.Never, err
+	}
+	wake = n.checkAt
+	accepts := n.initialized && !n.paused && now >= n.syncedAt && n.pipes.input.size() < maxQueued
+	if accepts {
+		wake = min(wake, n.deliver(now), n.port.Due())
+	}
+	n.deferred = !accepts
+	if n.pipes.input.size() > 0 {
+		n.pipes.flush.Wake()
+	}
+	if c.opts.Measured.Has(now) {
+		c.busy += c.Now() - now
+	}
+	return wake, nil
+}
+
+// simulatedTurn is an iteration in simulation. It runs at most one step of the node.
+func (n *node) simulatedTurn(now smr.Time) (wake smr.Time, err error) {
+	if n.paused {
+		return smr.Never, nil
+	}
+	if err := n.route(now); err != nil || now < n.syncedAt {
+		return smr.Never, err
+	}
+	last := "init_ok"
+	if n.initialized {
+		wake = min(n.deliver(now), n.clock.When(n.wake))
+		if len(n.input) == 0 && n.clock.Peek(now) < n.wake {
+			return wake, nil
+		}
+		last = "idle"
+		n.tell(watch.Event{Kind: watch.Ticked})
+		n.write(now, []byte(harness), []byte(`{"type":"tick"}`))
+	}
+	if n.output, err = n.process.exchange(n.input, n.output[:0], last); err != nil {
+		return smr.Never, err
+	}
+	n.input, n.unrouted = n.input[:0], n.output
+	return now, cmp.Or(n.cluster.opts.Journal.add(now, n.output), n.countStep(now), n.route(now))
+}
+
+// deliver passes the messages and commands that have arrived to the node. It returns when a probe is due.
+func (n *node) deliver(now smr.Time) smr.Time {
+	due := now
+	if !n.deferred {
+		due = min(now, n.port.Due()) // A late timer is part of the router's delay.
+	}
+	n.port.Poll(now)
+	for m, ok := n.port.Next(); ok; m, ok = n.port.Next() {
+		n.tell(watch.Event{Kind: watch.Received, Peer: m.From, Data: m.Data})
+		src, body := n.cluster.nodes[m.From-1].name, m.Data
+		if i := bytes.IndexByte(body, '{'); i > 0 { // see [node.forward]
+			src, body = body[:i], body[i:]
+		}
+		n.write(due, src, body)
+		n.heard = true
+	}
+	return n.serve(now)
+}
+
+// write queues a line for the node. due is when the node should get it.
+func (n *node) write(due smr.Time, src, body []byte) {
+	b := append(append(n.line[:0], `{"src":"`...), src...)
+	b = append(append(append(b, `","dest":"`...), n.name...), '"')
+	if n.pipes == nil {
+		b = appendNumber(b, `,"now":`, uint64(n.clock.Read(due)))
+	}
+	n.line = append(append(append(b, `,"body":`...), body...), '}')
+	if n.given++; n.pipes == nil {
+		n.input = append(append(n.input, n.line...), '\n')
+	} else {
+		n.pipes.input.add(due, n.line)
+	}
+}
+
+// route processes the node's output, up to a sync that takes time.
+func (n *node) route(now smr.Time) error {
+	if len(n.unrouted) == 0 || now < n.syncedAt {
+		return nil
+	}
+	for len(n.unrouted) > 0 && now >= n.syncedAt {
+		var line []byte
+		if line, n.unrouted, _ = bytes.Cut(n.unrouted, []byte{'\n'}); len(line) == 0 {
+			continue
+		}
+		if err := n.handle(now, line); err != nil {
+			return fmt.Errorf("printed %w: %s", err, excerpt(line))
+		}
+		n.printed++
+		n.asked = !n.initialized
+	}
+	n.events.Add(n.ready.Events)
+	n.tell(watch.Event{Kind: watch.Output, Ready: &n.ready, Status: n.status})
+	for _, f := range n.ready.Frames {
+		n.cluster.totals.Sent(f.Kind, len(f.Head)+len(f.Body))
+		n.port.Send(now, f.To, 0, f.Head, f.Body)
+		n.sentTo(f.To)
+	}
+	n.port.Flush(now)
+	n.ready.Reset()
+	n.reportRejections()
+	return nil
+}
+
+// handle processes one line. Its error describes the line.
+func (n *node) handle(now smr.Time, line []byte) error {
+	c := n.cluster
+	m, err := parse(line)
+	switch peer := number('n', m.dest); {
+	case err != nil:
+		return err
+	case peer > 0 && peer <= int64(len(c.nodes)):
+		n.forward(now, smr.NodeID(peer), &m)
+	case number('c', m.dest) > 0 && !n.initialized && m.is("init_ok"):
+		n.initialized = true
+		return c.declare(m.body)
+	case number('c', m.dest) > 0:
+		return n.answered(now, &m)
+	case string(m.dest) != harness:
+		return errors.New("a message whose dest is not a node or a client (Maelstrom's services are not provided)")
+	case m.is("status"):
+		return n.setStatus(now, &m)
+	case m.is("sync"):
+		c.totals.Fsyncs++
+		n.syncedAt = now + c.opts.SyncLatency
+	case m.is("idle"):
+		wake, ok := m.integer("wake")
+		if n.wake = smr.Time(wake); m.field("wake") == nil {
+			n.wake = smr.Never
+		} else if !ok {
+			return errors.New("a wake that is neither null nor a whole number of nanoseconds")
+		}
+	default:
+		return errors.New("a message to consbench whose type is not status, sync or idle")
+	}
+	return nil
+}
+
+// forward queues a message to a peer. The network carries only its body, after its src if the node passes
+// on the message of somebody else.
+func (n *node) forward(now smr.Time, to smr.NodeID, m *message) {
+	switch {
+	case to == n.id:
+		n.write(now, m.src, m.body)
+	case bytes.Equal(m.src, n.name):
+		n.ready.Frames = append(n.ready.Frames, smr.Frame{To: to, Kind: m.kind, Head: m.body})
+	default:
+		n.ready.Frames = append(n.ready.Frames, smr.Frame{To: to, Kind: m.kind, Head: m.src, Body: m.body})
+	}
+}
+
+// tell reports an event of the node to the observer, if there is one.
+func (n *node) tell(e watch.Event) {
+	if c := n.cluster; c.opts.Tell != nil {
+		e := e // Only this copy escapes to the heap.
+		e.Node, e.Life, e.Running, e.At, e.Clock = n.id, n.life, true, c.Now(), n.clock.Peek(c.Now())
+		c.opts.Tell(&e)
+	}
+}
+
+// note adds a line to the transcript, if there is one.
+func (n *node) note(what string, text []byte) {
+	if n.cluster.opts.Tell != nil {
+		n.tell(watch.Event{Kind: watch.Noted, Text: what + string(text)})
+	}
+}

@@ -1,0 +1,86 @@
+package program
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/workload"
+)
+
+// Stop implements [cluster.System].
+func (c *Cluster) Stop() *cluster.Outcome {
+	c.end()
+	c.forget(0)
+	o := &cluster.Outcome{Opaque: c.bypassed()}
+	sound := result.Check{Name: "nodes sound", OK: true, Detail: "no node exited, hung or printed an invalid message"}
+	if err := c.Err(); err != nil {
+		sound.OK, sound.Undecided, sound.Detail = false, true, err.Error()
+	}
+	o.Checks = append(o.Checks, sound)
+	o.Skip("logs, sessions and recovery", "the nodes do not expose their logs")
+	if j := c.opts.Journal; j != nil && sound.OK {
+		o.Checks = append(o.Checks, result.Check{Name: "deterministic", OK: true, Detail: "two runs printed the same " + workload.Count(uint64(j.lines)) + " messages"})
+	}
+	c.reportLeaders(o)
+	if !c.Uses(Timers) {
+		o.Hidden, o.Setup = append(o.Hidden, result.AspectTimers), append(o.Setup, "the nodes use their own timeouts")
+	}
+	if o.Opaque {
+		o.Setup = append(o.Setup, "no messages between nodes were counted, because they do not pass through consbench")
+	}
+	if c.opts.SyncLatency > 0 && c.totals.Fsyncs == 0 {
+		o.Warn(result.WarnNotDurable, "--sync-latency had no effect, because the nodes reported no sync")
+	}
+	if c.opts.Storage.Disk && !c.Uses(DataDir) {
+		o.Warn(result.WarnNotDurable, "--storage disk had no effect, because the nodes do not use their data directories")
+	}
+	o.AddFacts = func(run *result.Run) { c.addFacts(o, run) }
+	return o
+}
+
+// reportLeaders adds what is known about the leaders to o.
+func (c *Cluster) reportLeaders(o *cluster.Outcome) {
+	const name = "one leader per term"
+	if first := c.opts.First; first != smr.None && c.first != smr.None && c.first != first {
+		o.Warn(result.WarnTopology, fmt.Sprintf("%v led when the measured period began, although --leader gave %v a head start", c.first, first))
+	}
+	if !c.Uses(Status) {
+		o.Skip(name, "the nodes do not report their status")
+		o.Hidden, o.Setup = append(o.Hidden, result.AspectElections), append(o.Setup, "the leader was inferred from the traffic")
+		return
+	}
+	detail := cmp.Or(c.rivalry, "terms with a leader in the status messages: "+workload.Count(uint64(len(c.winners))))
+	o.Checks = append(o.Checks, result.Check{Name: name, OK: c.rivalry == "", Detail: detail})
+	for _, n := range c.nodes {
+		o.Elections = append(o.Elections, &n.events)
+	}
+}
+
+// The router is taken for the limit of a run if it is busy for this share of the time, or causes this share
+// of the mean response time.
+const maxBusy, maxDelayShare = 0.7, 0.2
+
+// hops is how often a commit in one round trip passes the router: to the leader and back, which counts
+// once, and to a follower and back.
+const hops = 3
+
+// addFacts adds the retries and the load of the router to the result, and its warning to o.
+func (c *Cluster) addFacts(o *cluster.Outcome, run *result.Run) {
+	run.Commands.Retried = c.retries // The clients also count the copies that no node got.
+	if c.opts.Simulated || run.Measured == 0 {
+		return
+	}
+	r := &result.Router{
+		Messages: float64(c.reading.lines.Load()) / time.Duration(run.Measured).Seconds(),
+		Delay:    c.reading.mean() + c.writing.mean(), Busy: float64(c.busy) / float64(run.Measured),
+	}
+	load := fmt.Sprintf("%.0f%% busy, and delayed a message by %.3gms on average", 100*r.Busy, r.Delay/1e6)
+	run.Router, run.Setup = r, append(run.Setup, fmt.Sprintf("the router carried %s messages/s, was %s", workload.Count(uint64(r.Messages)), load))
+	if mean := run.Latency.Service.Mean; r.Busy > maxBusy || mean != nil && hops*r.Delay > maxDelayShare**mean {
+		o.Warn(result.WarnRouter, "the router of consbench limits this run: it was "+load+"; lower the load, or add --delay or --topology")
+	}
+}

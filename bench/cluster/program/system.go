@@ -1,0 +1,145 @@
+package program
+
+import (
+	"errors"
+	"os"
+	"slices"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/internal/replica"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/smr/watch"
+)
+
+// Replicas implements [cluster.System].
+func (c *Cluster) Replicas() (all []cluster.ReplicaStatus) {
+	c.do(func() {
+		for _, n := range c.nodes {
+			up := n.process != nil
+			all = append(all, cluster.ReplicaStatus{ID: n.id, Up: up, Live: up && !n.paused, Opaque: true, View: replica.View{Status: n.status}})
+		}
+	})
+	return all
+}
+
+// Ready implements [cluster.Preparing]. The load starts when a write has succeeded.
+func (c *Cluster) Ready() (ready bool) {
+	c.do(func() { ready = !c.probing })
+	return ready && c.Settled()
+}
+
+// Settled implements [cluster.System]. The logs are not visible, so it only waits for the nodes that may
+// be hanging.
+func (c *Cluster) Settled() (settled bool) {
+	c.do(func() {
+		settled = !slices.ContainsFunc(c.nodes, func(n *node) bool { return n.asked && !c.faulty() || n.unread > 0 || n.excess > 0 })
+	})
+	return settled
+}
+
+// Freeze implements [cluster.System].
+func (c *Cluster) Freeze() bool { return c.Settled() }
+
+// Simulated returns the number of simulator events so far.
+func (c *Cluster) Simulated() uint64 { return c.sim.Fired() }
+
+// Supports implements [cluster.System].
+func (c *Cluster) Supports(kind cluster.FaultKind) bool {
+	clock := kind == cluster.ClockDrift || kind == cluster.ClockJump
+	return kind == cluster.ReplicaCrash || kind == cluster.ReplicaPause || kind == cluster.LinkFailure || clock && c.opts.Simulated
+}
+
+// Inject implements [cluster.System].
+func (c *Cluster) Inject(f cluster.Fault) error {
+	if !c.Supports(f.Kind) {
+		return cluster.ErrUnsupported
+	}
+	c.do(func() {
+		n := c.nodes[f.Node-1]
+		switch f.Kind {
+		case cluster.ReplicaCrash:
+			c.release()
+			n.tell(watch.Event{Kind: watch.Crashed})
+			n.crash()
+		case cluster.ReplicaPause:
+			n.setPaused(true, pauseGroup)
+		case cluster.LinkFailure:
+			c.impaired++
+			c.Impair(f.Node, f.To, f.Link)
+		default:
+			n.clock.Inject(c.Now(), f)
+			n.waker.Wake()
+		}
+	})
+	return nil
+}
+
+// Heal implements [cluster.System]. A node without a data directory stays down.
+func (c *Cluster) Heal(f cluster.Fault) error {
+	c.do(func() {
+		switch n := c.nodes[f.Node-1]; f.Kind {
+		case cluster.ReplicaCrash:
+			if n.process == nil && c.Uses(DataDir) {
+				n.open()
+				n.tell(watch.Event{Kind: watch.Started, Text: "from its data directory"})
+				n.start()
+			}
+		case cluster.ReplicaPause:
+			n.setPaused(false, resumeGroup)
+		case cluster.LinkFailure:
+			c.impaired--
+			c.Repair(f.Node, f.To, f.Link)
+		case cluster.ClockDrift, cluster.ClockJump:
+			n.clock.Heal(c.Now(), f)
+			n.waker.Wake()
+		}
+	})
+	return nil
+}
+
+// setPaused pauses or resumes a node that is up. A simulated node needs no signal.
+func (n *node) setPaused(paused bool, signal func(*os.Process)) {
+	if n.paused = paused && n.process != nil; n.pipes != nil {
+		signal(n.process.cmd.Process)
+	}
+	n.waker.Wake()
+}
+
+// faulty reports whether a crash, a pause or a link fault is active.
+func (c *Cluster) faulty() bool {
+	return c.impaired > 0 || slices.ContainsFunc(c.nodes, func(n *node) bool { return n.paused || n.process == nil })
+}
+
+// bypassed reports whether the nodes appear to reach each other without consbench.
+func (c *Cluster) bypassed() bool {
+	queued := func(n *node) bool { return len(n.ready.Frames) > 0 }
+	return c.Uses(Transport) || len(c.nodes) > 1 && slices.Max(c.totals.Frames[:]) == 0 && !slices.ContainsFunc(c.nodes, queued)
+}
+
+// Stats implements [cluster.System]. Its usage is that of consbench, without the nodes.
+func (c *Cluster) Stats() cluster.Stats {
+	s := cluster.Stats{Usage: measure.ReadUsage()}
+	c.do(func() {
+		s.Totals = c.totals
+		for _, n := range c.nodes {
+			n.addStats(&s.Totals)
+		}
+	})
+	return s
+}
+
+// Close implements [cluster.System].
+func (c *Cluster) Close() error {
+	c.end()
+	return errors.Join(c.network.Close(), c.removeDirs())
+}
+
+// end ends all processes and actors.
+func (c *Cluster) end() {
+	c.do(func() {
+		for _, n := range c.nodes {
+			n.crash()
+		}
+	})
+	c.driver.Stop()
+}

@@ -1,0 +1,75 @@
+package program
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/workload"
+)
+
+// watchdog is the evidence that a node hangs or floods.
+type watchdog struct {
+	// In real time. Counting checks instead of time leaves out the time in which consbench was suspended.
+	checkAt        smr.Time
+	asked          bool   // it has printed nothing since a request, or has not answered init
+	silent, unread int    // the consecutive checks at which it owed output, or was in the same write
+	writes         uint64 // pipes.writes at the last check
+	given, printed int    // lines since the last check
+	excess         int    // lines that its input does not explain
+
+	// In simulation.
+	stepsFrom smr.Time
+	steps     int // since then
+}
+
+const (
+	checks    = 40      // per patience
+	perInput  = 20      // lines that one line of input explains, per node of the cluster
+	perCheck  = 2_500   // lines that timers explain
+	maxExcess = 200_000 // lines
+	maxSteps  = 50_000  // in a simulated millisecond
+)
+
+// supervise returns an error if a node in real time hangs or floods.
+func (n *node) supervise(now smr.Time) error {
+	if now < n.checkAt {
+		return nil
+	}
+	n.checkAt = now + smr.Time(patience)/checks
+	// Under a fault, a correct node may have nothing to say.
+	if n.silent++; n.paused || n.initialized && (!n.asked || n.printed > 0 || n.cluster.faulty()) {
+		n.silent = 0
+	}
+	writes := n.pipes.writes.Load()
+	if n.unread++; n.paused || writes%2 == 0 || writes != n.writes {
+		n.unread = 0
+	}
+	n.excess = max(0, n.excess+n.printed-perCheck-perInput*len(n.cluster.nodes)*n.given)
+	n.writes, n.given, n.printed = writes, 0, 0
+	switch {
+	case n.excess > maxExcess:
+		return fmt.Errorf("floods: it printed %s more messages than its input and timers can explain", workload.Count(uint64(n.excess)))
+	case n.unread > checks:
+		return fmt.Errorf("has not read its stdin for %v", patience)
+	case n.silent > checks && !n.initialized:
+		return errSilent("init_ok")
+	case n.silent > checks:
+		return fmt.Errorf("hangs: it has printed nothing for %v since a request, although no fault is active", patience)
+	}
+	return nil
+}
+
+// countStep returns an error if a simulated node keeps running while time stands still, or nearly so.
+func (n *node) countStep(now smr.Time) error {
+	if n.steps++; now >= n.stepsFrom+smr.Time(time.Millisecond) {
+		n.stepsFrom, n.steps = now, 0
+	}
+	switch {
+	case n.steps < maxSteps:
+		return nil
+	case n.clock.Peek(now) >= n.wake:
+		return fmt.Errorf("keeps waking without time passing, at %v; wake must be the time of its next timer in nanoseconds, and later than now", now)
+	}
+	return fmt.Errorf("keeps getting input without time passing, at %v; if it answers requests without waiting for a peer, use --rate", now)
+}

@@ -1,0 +1,154 @@
+package program
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"github.com/buger/jsonparser"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// harness is the name of consbench in src and dest.
+const harness = "consbench"
+
+// message is a line that a node has printed. Its slices point into that line.
+type message struct {
+	src, dest, body []byte
+	kind            smr.Kind
+}
+
+// parse decodes the envelope of a line. It does not allocate unless it fails.
+func parse(line []byte) (m message, err error) {
+	if !json.Valid(line) {
+		return m, errors.New("a line that is not JSON (logs belong on stderr)")
+	}
+	err = jsonparser.ObjectEach(line, func(key, value []byte, t jsonparser.ValueType, _ int) error {
+		switch {
+		case string(key) == "src" && t == jsonparser.String:
+			m.src = value
+		case string(key) == "dest" && t == jsonparser.String:
+			m.dest = value
+		case string(key) == "body" && t == jsonparser.Object:
+			m.body = value
+		case string(key) == "kind" && t != jsonparser.Null:
+			m.kind = named(value, smr.Kind(smr.Kinds))
+		}
+		return nil
+	})
+	switch {
+	case err != nil || m.dest == nil || m.body == nil || max(number('n', m.src), number('c', m.src)) == 0:
+		return m, errors.New("a line that is not an object with a valid src, dest and body")
+	case m.kind == smr.Kinds:
+		return m, errors.New("a kind other than replication, election, heartbeat or catch-up")
+	}
+	return m, nil
+}
+
+// named returns the value below end that has the given name, or end if there is none.
+func named[T interface {
+	~uint8
+	fmt.Stringer
+}](name []byte, end T) (v T) {
+	for v < end && v.String() != string(name) {
+		v++
+	}
+	return v
+}
+
+// number returns the number in a name such as n3, or 0 if the name does not have that form.
+func number(prefix byte, name []byte) int64 {
+	if len(name) < 2 || name[0] != prefix {
+		return 0
+	}
+	n, _ := jsonparser.ParseInt(name[1:])
+	return max(n, 0)
+}
+
+// field returns a field of the body, without the quotes of a string. It returns nil if the field is
+// absent or null.
+func (m *message) field(name string) []byte {
+	value, t, _, _ := jsonparser.Get(m.body, name)
+	if t == jsonparser.Null {
+		return nil
+	}
+	return value
+}
+
+// integer returns a field of the body, and whether it is a whole number that is not negative. Some
+// languages print all numbers in floating point.
+func (m *message) integer(name string) (uint64, bool) {
+	field := m.field(name)
+	if n, err := jsonparser.ParseInt(field); err == nil || field == nil {
+		return uint64(n), err == nil && n >= 0
+	}
+	x, err := jsonparser.ParseFloat(field)
+	return uint64(x), err == nil && x >= 0 && x < 1<<53 && x == math.Trunc(x)
+}
+
+// is reports whether the body has the given type.
+func (m *message) is(kind string) bool { return string(m.field("type")) == kind }
+
+// appendNumber appends a prefix, such as `,"key":`, and a number.
+func appendNumber(dst []byte, prefix string, n uint64) []byte {
+	return strconv.AppendUint(append(dst, prefix...), n, 10)
+}
+
+// Extension is an optional part of the node protocol.
+type Extension string
+
+// The extensions; see docs/node-protocol.md.
+const (
+	DataDir    Extension = "data_dir"
+	Status     Extension = "status"
+	Timers     Extension = "timers"
+	Transport  Extension = "transport"
+	Simulation Extension = "simulation"
+	Reuse      Extension = "reuse"
+)
+
+var allExtensions = []Extension{DataDir, Status, Timers, Transport, Simulation, Reuse}
+
+// initID is the msg_id of init. Requests are numbered after it.
+const initID = 1
+
+// initBody returns the body of the first message to the current incarnation of n.
+func (n *node) initBody() []byte {
+	o := &n.cluster.opts
+	core := &o.Replica.Core
+	offer := map[string]any{
+		"data_dir": n.dir, "fsync": o.Storage.Disk && !o.Simulated, "simulated": o.Simulated,
+		"seed":         rand.NewPCG(core.Seed, uint64(n.id)<<32|uint64(n.life)).Uint64() >> 11,
+		"election_min": core.ElectionMin, "election_max": core.ElectionMax, "heartbeat": core.Heartbeat,
+		"batch": o.Replica.Batch, "pre_vote": core.PreVote, "check_quorum": core.CheckQuorum,
+	}
+	names, addresses := []string{}, map[string]string{}
+	for _, id := range core.Peers {
+		names, addresses[id.String()] = append(names, id.String()), n.cluster.addresses[id]
+	}
+	if !o.Simulated {
+		offer["addresses"] = addresses
+	}
+	body, _ := json.Marshal(map[string]any{"type": "init", "msg_id": initID, "node_id": n.id.String(), "node_ids": names, harness: offer})
+	return body
+}
+
+// excerpt returns the start of a node's text, without the characters that could control a terminal.
+func excerpt(text []byte) string {
+	const most = 300
+	if text = bytes.TrimRight(text, "\r\n"); len(text) > most {
+		text = append(text[:most:most], "..."...)
+	}
+	return strings.Map(func(r rune) rune {
+		if !unicode.IsPrint(r) {
+			return ' '
+		}
+		return r
+	}, string(text))
+}
