@@ -28,6 +28,7 @@ const figureTrials = 10_000
 type electing struct {
 	config   elections.Config // common to all settings, except for the fields below
 	names    []string
+	exec     string
 	networks []string
 	timeouts rangesValue
 	place    config.Config // the regions of the replicas
@@ -98,6 +99,7 @@ func (k *electing) settings() config.Settings {
 			Example: "raft,multipaxos", DefaultHelp: e.Protocol,
 			Var: &k.names,
 		},
+		simulatedExec(&k.exec, "Cluster"),
 		{
 			Name: "network", Group: "Cluster",
 			Help: "networks to compare, separated by commas; 'inproc' and 'tcp' run in real time",
@@ -192,7 +194,8 @@ const electionsExamples = `  consbench elections
   consbench elections -p raft,multipaxos --logs distinct --trials 10000
   consbench elections --election-timeout 150ms-300ms,50ms-100ms --delay 5ms
   consbench elections --start fresh --delay 30ms-40ms -o elections.json
-  consbench elections --network sim,inproc,tcp`
+  consbench elections --network sim,inproc,tcp
+  consbench elections --exec ./my-node --trials 2000`
 
 const electionsEnding = `
 A trial may elect several leaders in a row. It is timed until all running
@@ -226,7 +229,7 @@ func (k *electing) expand(c *invocation) (settings []elections.Config, published
 	if !k.figure16 {
 		k.settle(c.IsSet)
 	}
-	for _, name := range k.names {
+	for _, name := range c.withExec(k.names) {
 		one := k.config
 		one.Protocol = name
 		if k.figure16 {

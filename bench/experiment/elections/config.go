@@ -57,6 +57,11 @@ func Check(c *Config, p *smr.Protocol) error {
 	d := workload.FormatDuration
 	add(p.IsLive(), "protocol", "%s runs only in real time and does not report election events; choose another protocol", p.Name)
 	add(!p.Routing().HasLeader(), "protocol", "%s has no leader elections, because any replica may propose; choose another protocol", p.Name)
+	if p.Command != "" {
+		add(c.Network != NetworkSim, "network", "trials of --exec are always simulated; for real time, use consbench run --fault 'crash leader every 3s for 1s'")
+		add(c.Logs == result.LogsDistinct, "logs", "the logs of --exec cannot be arranged; use equal")
+		add(c.CandidatePersistMax > 0 || c.VoterPersist > 0, "exec", "a node does not say what a sync is for; remove --candidate-persist and --voter-persist, or use consbench run --sync-latency")
+	}
 	add(c.Start != result.StartCrash && c.Start != result.StartFresh, "start", "%q is not one of crash, fresh", c.Start)
 	add(c.Logs != result.LogsEqual && c.Logs != result.LogsDistinct, "logs", "%q is not one of equal, distinct", c.Logs)
 	add(c.Network != NetworkSim && c.Network != NetworkInproc && c.Network != NetworkTCP, "network", "%q is not one of sim, inproc, tcp", c.Network)

@@ -48,7 +48,7 @@ func (n *node) Ready(now smr.Time, rd *smr.Ready) {
 }
 
 // lastIndex returns the length of the replica's log.
-func (n *node) lastIndex() uint64 { return n.runner.cluster.View(n.id).Last }
+func (n *node) lastIndex() uint64 { return n.runner.cluster.Replicas()[n.id-1].View.Last }
 
 // crash crashes the replica if it is up.
 func (n *node) crash() {

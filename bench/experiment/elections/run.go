@@ -50,6 +50,7 @@ func Run(ctx context.Context, cfg Config, protocol smr.Protocol, progress func(d
 	for range min(workerCount(&cfg), cfg.Trials) {
 		workers.Go(func() {
 			r := newRunner(ctx, cfg, protocol)
+			defer func() { r.pool.Close() }()
 			for ctx.Err() == nil {
 				i := int(next.Add(1)) - 1
 				if i >= cfg.Trials {

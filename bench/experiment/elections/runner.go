@@ -12,6 +12,8 @@ import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/driver"
 	"github.com/consbench/consbench/bench/cluster/local"
+	"github.com/consbench/consbench/bench/cluster/program"
+	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
@@ -37,6 +39,21 @@ const (
 	liveJitter = smr.Time(time.Millisecond)
 )
 
+// system is the cluster of a trial. Its methods are those of [local.Cluster].
+type system interface {
+	Now() smr.Time
+	Await(ctx context.Context, until smr.Time, done func() bool) (bool, error)
+	OpenReplica(smr.NodeID) error
+	StartReplica(smr.NodeID)
+	Connected() bool
+	Submit(smr.NodeID, command.Command, []byte)
+	Crash(smr.NodeID)
+	Impair(from, to smr.NodeID, f cluster.LinkFault)
+	Replicas() []cluster.ReplicaStatus
+	Problems() []string
+	Close() error
+}
+
 // runner runs trials one after another, each on a new cluster.
 type runner struct {
 	ctx      context.Context
@@ -49,8 +66,12 @@ type runner struct {
 	nodes    []*node
 	logs     []wal.LargeLog // the devices of nodes
 
+	// Only for the nodes of --exec.
+	pool    program.Pool
+	journal *program.Journal
+
 	// The state of the current trial.
-	cluster   *local.Cluster
+	cluster   system
 	sim       *netsim.Sim // nil in a live trial
 	rng       *rand.Rand
 	pcg       rand.PCG
@@ -93,21 +114,22 @@ func (r *runner) begin(seed uint64) error {
 		return err
 	}
 	c := &r.cfg
-	r.cluster = local.NewManual(local.Options{
-		Options: cluster.Options{
-			Nodes: c.Nodes, Measured: measure.NewPeriod(), Lean: true,
-			Replica: replica.Options{
-				Protocol: smr.Protocol{Name: r.protocol.Name, New: r.newCore},
-				Core: smr.Config{
-					Peers: r.peers, Seed: seed, PreVote: c.PreVote, CheckQuorum: c.CheckQuorum,
-					ElectionMin: smr.Time(c.ElectionMin), ElectionMax: smr.Time(c.ElectionMax), Heartbeat: smr.Time(c.Heartbeat),
-					MaxFrame: maxFrame, Inflight: maxFrame, Retain: entrySize * (c.Nodes + 8),
-				},
-				Sessions: 1, Batch: 1, BatchBytes: maxFrame,
+	o := cluster.Options{
+		Nodes: c.Nodes, Measured: measure.NewPeriod(), Lean: true,
+		Replica: replica.Options{
+			Protocol: smr.Protocol{Name: r.protocol.Name, New: r.newCore},
+			Core: smr.Config{
+				Peers: r.peers, Seed: seed, PreVote: c.PreVote, CheckQuorum: c.CheckQuorum,
+				ElectionMin: smr.Time(c.ElectionMin), ElectionMax: smr.Time(c.ElectionMax), Heartbeat: smr.Time(c.Heartbeat),
+				MaxFrame: maxFrame, Inflight: maxFrame, Retain: entrySize * (c.Nodes + 8),
 			},
+			Sessions: 1, Batch: 1, BatchBytes: maxFrame,
 		},
-		Hold: func() { r.violated = true },
-	}, d, network, r.logs, r)
+	}
+	if r.protocol.Command != "" {
+		return r.beginProgram(o, d, network)
+	}
+	r.cluster = local.NewManual(local.Options{Options: o, Hold: func() { r.violated = true }}, d, network, r.logs, r)
 	return nil
 }
 

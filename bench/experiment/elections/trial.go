@@ -18,8 +18,12 @@ const maxDisturbed = 1000
 
 // trial runs the trial with the given seed.
 func (r *runner) trial(seed uint64) (s Sample, err error) {
+	attempt := r.attempt
+	if r.protocol.Command != "" {
+		attempt = r.attemptTwice
+	}
 	for disturbed := 0; ; disturbed++ {
-		s, err = r.attempt(seed)
+		s, err = attempt(seed)
 		if !errors.Is(err, errDisturbed) || disturbed == maxDisturbed {
 			s.Disturbed = disturbed
 			break
@@ -118,6 +122,9 @@ func (r *runner) startFresh(longest *node, down []*node) error {
 // With a topology, the crash follows the next heartbeat, which has the real link delays and may
 // still be in flight.
 func (r *runner) crashLeader(leader *node, down []*node) error {
+	if r.protocol.Command != "" {
+		return r.crashProgramLeader(leader, down)
+	}
 	if err := r.install(leader, down); err != nil {
 		return err
 	}

@@ -103,9 +103,16 @@ func (r *runner) follow(n *node, now smr.Time) {
 // Send receives the replicas' responses to the client, and records the first commit.
 func (r *runner) Send(answers []byte) {
 	for ; len(answers) >= command.AnswerSize; answers = answers[command.AnswerSize:] {
-		if command.ReadAnswer(answers).Status == command.Done && r.leader != nil && r.firstCommit == smr.Never {
-			r.firstCommit = r.cluster.Now()
+		if command.ReadAnswer(answers).Status == command.Done {
+			r.committed()
 		}
+	}
+}
+
+// committed records that a command has been acknowledged.
+func (r *runner) committed() {
+	if r.leader != nil && r.firstCommit == smr.Never {
+		r.firstCommit = r.cluster.Now()
 	}
 }
 
