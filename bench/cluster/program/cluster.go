@@ -67,8 +67,9 @@ type Cluster struct {
 
 	gateway
 	leadership
-	totals   cluster.Totals // without the counters of open ports
-	impaired int            // the number of active link faults
+	totals    cluster.Totals // without the counters of open ports
+	finishing bool           // Freeze has been called
+	impaired  int            // the number of active link faults
 
 	// The load of the router in the measured period.
 	reading, writing, blocked waits

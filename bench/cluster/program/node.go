@@ -186,7 +186,7 @@ func (n *node) simulatedTurn(now smr.Time) (wake smr.Time, err error) {
 		return smr.Never, err
 	}
 	n.input, n.unrouted = n.input[:0], n.output
-	return now, cmp.Or(n.cluster.opts.Journal.add(now, n.output), n.countStep(now), n.route(now))
+	return now, cmp.Or(n.cluster.opts.Journal.add(now, n.output), n.route(now), n.countStep(now))
 }
 
 // deliver passes the messages and commands that have arrived to the node. It returns when a probe is due.

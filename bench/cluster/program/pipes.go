@@ -23,7 +23,7 @@ const (
 )
 
 // patience is how long a node may take in real time to answer, or to read its input.
-var patience = 10 * time.Second
+const patience = 10 * time.Second
 
 // smallestPipe is the number of bytes that an empty pipe takes without blocking on any system.
 const smallestPipe = 4096

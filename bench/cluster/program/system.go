@@ -8,6 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/watch"
 )
 
@@ -37,8 +38,20 @@ func (c *Cluster) Settled() (settled bool) {
 	return settled
 }
 
-// Freeze implements [cluster.System].
-func (c *Cluster) Freeze() bool { return c.Settled() }
+// Freeze implements [cluster.System]. Its first call sends one last read to each node, because a node that
+// no client uses could otherwise hang unnoticed.
+func (c *Cluster) Freeze() bool {
+	c.do(func() {
+		for _, n := range c.nodes {
+			if !c.finishing && n.pipes != nil && n.status.Role != smr.Leader {
+				n.audit, n.asked = 1, true
+				n.waker.Wake()
+			}
+		}
+		c.finishing = true
+	})
+	return c.Settled()
+}
 
 // Simulated returns the number of simulator events so far.
 func (c *Cluster) Simulated() uint64 { return c.sim.Fired() }

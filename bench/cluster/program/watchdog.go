@@ -21,14 +21,16 @@ type watchdog struct {
 	// In simulation.
 	stepsFrom smr.Time
 	steps     int // since then
+	overdue   int // the consecutive steps after which its timer was already due
 }
 
 const (
-	checks    = 40      // per patience
-	perInput  = 20      // lines that one line of input explains, per node of the cluster
-	perCheck  = 2_500   // lines that timers explain
-	maxExcess = 200_000 // lines
-	maxSteps  = 50_000  // in a simulated millisecond
+	checks     = 40      // per patience
+	perInput   = 20      // lines that one line of input explains, per node of the cluster
+	perCheck   = 2_500   // lines that timers explain
+	maxExcess  = 200_000 // lines
+	maxOverdue = 1_000
+	maxSteps   = 50_000 // in a simulated millisecond
 )
 
 // supervise returns an error if a node in real time hangs or floods.
@@ -65,11 +67,14 @@ func (n *node) countStep(now smr.Time) error {
 	if n.steps++; now >= n.stepsFrom+smr.Time(time.Millisecond) {
 		n.stepsFrom, n.steps = now, 0
 	}
-	switch {
-	case n.steps < maxSteps:
-		return nil
-	case n.clock.Peek(now) >= n.wake:
-		return fmt.Errorf("keeps waking without time passing, at %v; wake must be the time of its next timer in nanoseconds, and later than now", now)
+	if n.overdue++; n.clock.Peek(now) < n.wake || now < n.syncedAt {
+		n.overdue = 0
 	}
-	return fmt.Errorf("keeps getting input without time passing, at %v; if it answers requests without waiting for a peer, use --rate", now)
+	switch {
+	case n.overdue > maxOverdue:
+		return fmt.Errorf("keeps waking without time passing, at %v; wake must be the time of its next timer in nanoseconds, and later than now", now)
+	case n.steps > maxSteps:
+		return fmt.Errorf("keeps running almost without time passing, at %v; check that wake is in nanoseconds, and use --rate if it answers without waiting for a peer", now)
+	}
+	return nil
 }

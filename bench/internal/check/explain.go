@@ -47,7 +47,7 @@ func (m *Misfit) Rival() int {
 func (m *Misfit) Why() string {
 	odd := &m.Operations[m.At]
 	if odd.Mismatched() {
-		return "it failed, but no write can have replaced the expected value by then"
+		return "it failed, but the key must have had the expected value"
 	}
 	found := "the value " + ValueName(odd.Found)
 	if odd.Found == 0 {
@@ -114,7 +114,7 @@ func millis(ns int64) string { return fmt.Sprintf("%.3fms", float64(ns)/1e6) }
 
 // before returns the history as it was just before the response to the operation at At.
 func (m *Misfit) before() *History {
-	h := &History{slices.Clone(m.Operations), m.part}
+	h := &History{Operations: slices.Clone(m.Operations), Part: m.part}
 	for i := range h.Operations {
 		if m.Open(i) || i == m.At {
 			h.Operations[i].Return = -1
@@ -140,7 +140,7 @@ func (h *History) Explain() (m Misfit, ok bool) {
 	})
 	// Binary search works because a linearizable history stays linearizable without its
 	// last responses.
-	known := History{slices.Clone(h.Operations), h.Part}
+	known := History{Operations: slices.Clone(h.Operations), Part: h.Part}
 	first := sort.Search(len(answers)-1, func(n int) bool {
 		for k, i := range answers {
 			if known.Operations[i].Return = h.Operations[i].Return; k > n {

@@ -43,6 +43,10 @@ func (o *Operation) writes() bool {
 type History struct {
 	Operations []Operation
 	Part       bool // the history is a sample, so a value may come from an omitted operation
+
+	// Unsearched is set by a check. It counts the keys whose failed compare-and-swaps could only be checked
+	// one at a time.
+	Unsearched int
 }
 
 // Linearizable reports whether the history is consistent with a single copy of each key,
@@ -52,10 +56,10 @@ type History struct {
 // In general this check needs an exponential search. Here every value is written only once
 // and every response includes the previous value, so the responses determine the order.
 // Time and memory therefore depend only on the number of operations. That also holds for writes
-// with an [Unreported] value, but see [History.mismatchesFit].
+// with an [Unreported] value. Only failed compare-and-swaps without a value need a search, which is bounded.
 func (h *History) Linearizable() bool {
 	_, ok := h.order()
-	return ok
+	return ok && h.search()
 }
 
 // Bounds of all times. Their sum with any time is an int64.

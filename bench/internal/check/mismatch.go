@@ -8,8 +8,8 @@ import (
 )
 
 // mismatchesFit reports whether, for each [Operation.Mismatched], some write can have replaced the
-// expected value before the response. It does not check that one order satisfies all of them, which would
-// need a search. It never rejects a linearizable history.
+// expected value before the response. It does not check that one order satisfies all of them, which is left to
+// [History.search]. It never rejects a linearizable history.
 func (h *History) mismatchesFit(v *versions) bool {
 	gone := map[value]int64{} // the time by which a value must have been replaced
 	for _, o := range h.Operations {

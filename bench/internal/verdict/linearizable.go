@@ -62,11 +62,10 @@ func (r *Run) checkSample() (c coverage) {
 	if part.Keys > 0 || !part.Whole() {
 		r.sampled(linearizable, "the full history exceeds the memory limit of the check, so it covers %s", c.scope)
 	}
-	if slices.ContainsFunc(history.Operations, func(o check.Operation) bool { return o.Mismatched() }) {
-		r.skipped("a joint order of failed compare-and-swaps", "their answers name no value, so each was checked on its own")
-	}
 	if odd, found := history.Explain(); found {
 		c.misfit = &odd
+	} else if n := history.Unsearched; n > 0 {
+		r.sampled("failed compare-and-swaps", "the search for an order reached its limit on %d of the keys, where each was checked only on its own", n)
 	}
 	return c
 }

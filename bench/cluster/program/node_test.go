@@ -1,0 +1,182 @@
+//go:build unix
+
+package program_test
+
+import (
+	"bufio"
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/buger/jsonparser"
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+	"go.uber.org/goleak"
+)
+
+// TestMain lets the test binary act as a node, and as a run that can be killed.
+func TestMain(m *testing.M) {
+	switch {
+	case len(os.Args) > 1 && os.Args[1] == "node":
+		serve(os.Args[2:])
+	case len(os.Args) > 1 && os.Args[1] == "run":
+		_, err := run(os.Args[2], "duration=1h")
+		fmt.Println(err)
+	default:
+		goleak.VerifyTestMain(m)
+	}
+}
+
+// node returns the command that starts [serve] with the given traits.
+func node(traits string) string { return config.Quote(os.Args[0]) + " node " + traits }
+
+// run runs a command with settings such as "rate=1k/s".
+func run(command string, settings ...string) (*result.Run, error) {
+	in, known := config.NewInput(config.RunSettings), []smr.Protocol{smr.Exec(command)}
+	for _, s := range slices.Concat([]string{"exec=" + command, "warmup=50ms", "duration=300ms"}, settings) {
+		name, value, _ := strings.Cut(s, "=")
+		in.AssignFlag(name, value)
+	}
+	cfg, err := in.Config(known)
+	if err != nil {
+		return nil, err
+	}
+	dir, err := os.MkdirTemp("", "evidence")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir)
+	cfg.Evidence = filepath.Join(dir, "run")
+	file, err := bench.Run(context.Background(), cfg, known, nil)
+	if err != nil {
+		return nil, err
+	}
+	return &file.Runs[0], nil
+}
+
+// serve is a trivial node. n2 holds all values. It sends each answer to its peers, and gives it to the
+// client when the first of them has echoed it. The others forward requests with the client's src. A trait
+// is an extension to declare, such as +simulation, or a misbehaviour.
+func serve(traits []string) {
+	has := func(trait string) bool { return slices.Contains(traits, trait) }
+	out, in := bufio.NewWriterSize(os.Stdout, 1<<16), bufio.NewReaderSize(os.Stdin, 1<<16)
+	send := func(src, dest, body string) {
+		out.WriteString(`{"src":"` + src + `","dest":"` + dest + `","body":` + body + "}\n")
+	}
+	values, waiting, writes := map[string]string{}, map[string]string{}, 0
+	fmt.Fprintln(os.Stderr, "started\x1b[2J")
+	for {
+		if in.Buffered() == 0 {
+			out.Flush()
+		}
+		line, err := in.ReadSlice('\n')
+		if err != nil {
+			return
+		}
+		get := func(path ...string) string { v, _, _, _ := jsonparser.Get(line, path...); return string(v) }
+		src, me, kind := get("src"), get("dest"), get("body", "type")
+		if me == "n3" && kind != "init" {
+			misbehave(has, out)
+		}
+		switch id := get("body", "msg_id"); {
+		case kind == "init" && has("mute"):
+		case kind == "init":
+			var declared []string
+			for _, t := range traits {
+				if name, ok := strings.CutPrefix(t, "+"); ok {
+					declared = append(declared, name)
+				}
+			}
+			list, _ := json.Marshal(declared)
+			send(me, src, fmt.Sprintf(`{"type":"init_ok","in_reply_to":%s,"extensions":%s}`, id, list))
+			if has("+status") && (me == "n2" || has("rivals")) {
+				send(me, "consbench", `{"type":"status","role":"leader","term":1}`)
+			}
+		case kind == "tick" && has("restless"):
+			send(me, "consbench", `{"type":"idle","wake":`+get("now")+`}`)
+		case kind == "tick" && has("random"):
+			send(me, "consbench", fmt.Sprintf(`{"type":"idle","pid":%d}`, os.Getpid()))
+		case kind == "tick":
+			send(me, "consbench", `{"type":"idle","wake":null}`)
+		case src == "n2":
+			send(me, src, get("body"))
+		case src[0] == 'n':
+			if id = get("body", "in_reply_to"); waiting[id] != "" {
+				send(me, waiting[id], get("body"))
+				delete(waiting, id)
+			}
+		case has("alone") || has("stale") && me != "n2" && kind == "read":
+			send(me, src, execute(values, get))
+		case me != "n2":
+			send(src, "n2", get("body"))
+		default:
+			if kind != "read" && src != "c1" {
+				writes++
+			}
+			unlucky := kind != "read" && src != "c1" && writes%10 == 0
+			if !unlucky || !has("rejects") {
+				if answer := execute(values, get); !unlucky || !has("swallows") && !has("lies") {
+					waiting[id] = src
+					send(me, "n1", answer)
+					send(me, "n3", answer)
+				}
+			}
+			if unlucky && (has("rejects") || has("lies")) {
+				send(me, src, `{"type":"error","code":11,"in_reply_to":`+id+`}`)
+			}
+			if kind != "read" && src != "c1" && has("swallows") {
+				send(me, "consbench", `{"type":"sync"}`) // This counts the writes.
+			}
+		}
+	}
+}
+
+func execute(values map[string]string, get func(...string) string) string {
+	kind, key := get("body", "type"), get("body", "key")
+	answer := kind + `_ok"`
+	switch value, ok := values[key]; {
+	case kind == "write":
+		values[key] = get("body", "value")
+	case !ok:
+		answer = `error","code":20`
+	case kind == "read":
+		answer += `,"value":` + value
+	case value != get("body", "from"):
+		answer = `error","code":22`
+	default:
+		values[key] = get("body", "to")
+	}
+	return `{"type":"` + answer + `,"in_reply_to":` + get("body", "msg_id") + "}"
+}
+
+func misbehave(has func(string) bool, out *bufio.Writer) {
+	const sync = `{"src":"n3","dest":"consbench","body":{"type":"sync"}}` + "\n"
+	switch {
+	case has("exits"):
+		os.Exit(7)
+	case has("hangs"):
+		time.Sleep(time.Hour)
+	case has("logs"):
+		out.WriteString("hello\n")
+	case has("service"):
+		out.WriteString(`{"src":"n3","dest":"lin-kv","body":{}}` + "\n")
+	}
+	for has("floods") {
+		out.WriteString(sync)
+	}
+	for has("endless") {
+		out.WriteString("no line ends here, ")
+	}
+	for has("deaf") {
+		os.Stdout.WriteString(sync)
+		time.Sleep(10 * time.Millisecond)
+	}
+}

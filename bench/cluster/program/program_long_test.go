@@ -1,0 +1,17 @@
+//go:build unix && long
+
+package program_test
+
+import "testing"
+
+// TestLongBadNodes covers the nodes that take up to the whole time limit to be noticed.
+func TestLongBadNodes(t *testing.T) {
+	badNodes{
+		{"mute", live, "did not print init_ok within 10s"},
+		{"+status hangs", "rate=100/s", "n3 hangs"},
+		{"deaf", "rate=2k/s;duration=1m", "n3 has not read its stdin"},
+		{"floods", live, "n3 floods"},
+		{"+simulation hangs", sim, "n3 did not print idle within 10s"},
+		{"+simulation floods", sim, "n3 floods"},
+	}.test(t)
+}
