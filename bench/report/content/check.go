@@ -16,10 +16,7 @@ func Check(t *result.Search, listPairs bool) *doc.Document {
 	if t.Violation {
 		verdict = "VIOLATION after"
 	}
-	title := t.Protocol + ": " + verdict + " " + doc.Count(t.Seeds) + " seed"
-	if t.Seeds != 1 {
-		title += "s"
-	}
+	title := t.Protocol + ": " + verdict + " " + doc.Plural(int(t.Seeds), "seed")
 	if t.TimedOut {
 		title += " of " + doc.Count(t.Planned)
 	}

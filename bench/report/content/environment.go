@@ -1,7 +1,7 @@
 package content
 
 import (
-	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
@@ -33,10 +33,9 @@ func Origin(file, started string, e *result.Environment, settings []Setting) doc
 	}
 	if len(e.Modules) > 0 {
 		t := &doc.Table{Columns: []doc.Column{{Name: "module"}, {Name: "version", Words: true}}}
-		for name, version := range e.Modules {
-			t.Rows = append(t.Rows, []doc.Cell{doc.Words(name), doc.Words(version)})
+		for _, name := range slices.Sorted(maps.Keys(e.Modules)) {
+			t.Rows = append(t.Rows, []doc.Cell{doc.Words(name), doc.Words(e.Modules[name])})
 		}
-		slices.SortFunc(t.Rows, func(a, b []doc.Cell) int { return cmp.Compare(a[0].Text, b[0].Text) })
 		s.Add(t)
 	}
 	return s

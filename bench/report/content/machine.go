@@ -1,6 +1,7 @@
 package content
 
 import (
+	"cmp"
 	"os"
 
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
@@ -20,9 +21,6 @@ type Copying struct {
 // Machine returns the report of "consbench machine". dir is the directory in which syncs were
 // measured; "" means the temporary directory.
 func Machine(e *result.Environment, dir string, copies []Copying) *doc.Document {
-	if dir == "" {
-		dir = os.TempDir()
-	}
 	t := &doc.Table{Title: "Floors", Columns: []doc.Column{{}, {Name: "time"}, {Name: "lower bound for", Words: true}}}
 	for _, f := range []struct {
 		name  string
@@ -32,7 +30,7 @@ func Machine(e *result.Environment, dir string, copies []Copying) *doc.Document 
 		{"clock resolution", e.Floors.Clock, "any measurable duration"},
 		{"wake-up", e.Floors.Wake, "a message to a sleeping goroutine"},
 		{"loopback round trip", e.Floors.Loopback, "a request and its response over TCP"},
-		{result.SyncCall(e.OS), e.Floors.Fdatasync, "a commit with its log in " + dir},
+		{result.SyncCall(e.OS), e.Floors.Fdatasync, "a commit with its log in " + cmp.Or(dir, os.TempDir())},
 	} {
 		takes := doc.Words("unknown")
 		if f.takes != nil {

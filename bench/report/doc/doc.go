@@ -54,13 +54,20 @@ type Section struct {
 	Blocks []Block
 }
 
-// Add appends blocks and leaves out those that are nil.
+// Add appends blocks to the section. It ignores nil, empty texts and empty lists of facts.
 func (s *Section) Add(blocks ...Block) {
 	for _, b := range blocks {
-		if b != nil {
+		if !isEmpty(b) {
 			s.Blocks = append(s.Blocks, b)
 		}
 	}
+}
+
+func isEmpty(b Block) bool {
+	if facts, is := b.(Facts); is {
+		return len(facts) == 0
+	}
+	return b == nil || b == Text("") || b == Finding("") || b == Note("")
 }
 
 // Block is one of [Text], [Finding], [Note], [Facts], [*Table] and [*Figure].
@@ -78,6 +85,17 @@ type Note string
 
 // Facts is a list of labeled statements.
 type Facts []Fact
+
+// Labeled returns one fact with the items, or no fact if there are no items.
+func Labeled(label string, items ...string) Facts {
+	if len(items) == 0 {
+		return nil
+	}
+	return Facts{{Label: label, Items: items}}
+}
+
+// Add appends a fact with the items, unless there are none.
+func (f *Facts) Add(label string, items ...string) { *f = append(*f, Labeled(label, items...)...) }
 
 // Fact is a label and a few short statements, such as Throughput: 9,971 commands/s, over 5s.
 type Fact struct {

@@ -180,3 +180,10 @@ func (t *Table) Compact() {
 		}
 	}
 }
+
+// AddKnown appends a row with a name and values, unless all the values are empty.
+func (t *Table) AddKnown(name Cell, values []Cell) {
+	if slices.ContainsFunc(values, func(c Cell) bool { return !c.Empty() }) {
+		t.Rows = append(t.Rows, append([]Cell{name}, values...))
+	}
+}

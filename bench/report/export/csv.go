@@ -4,6 +4,7 @@ import (
 	"encoding/csv"
 	"fmt"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -90,23 +91,15 @@ func csvComparisons(w *csv.Writer, docs []Document) {
 		return []string{strconv.Itoa(m.Count), number(m.Q1), number(m.Median), number(m.Q3)}
 	}
 	for i := range docs {
-		c := docs[i].Comparison
-		for _, a := range c.Against {
-			base, side := comparedNames(c, &a)
-			for _, l := range linesOf(&a) {
-				row := []string{
-					cell(docs[i].Name), cell(c.Sides[a.Base].Name), cell(c.Sides[a.Side].Name), strconv.Itoa(a.Pairs),
-					cell(l.Metric), unit(l.Metric), cell(l.Method),
-				}
-				row = append(row, middle(l.A)...)
-				row = append(row, middle(l.B)...)
-				row = append(row, orBlank(l.Ratio), orBlank(l.Low), orBlank(l.High), orBlank(l.Visible), cell(l.Verdict), cell(l.Lacks))
-				needed := ""
-				if l.Needed > 0 {
-					needed = strconv.Itoa(l.Needed)
-				}
-				w.Write(append(row, needed, cell(a.Setting), strconv.FormatBool(l.A.AtLeast), strconv.FormatBool(l.B.AtLeast), cell(string(base)), cell(string(side))))
+		for _, l := range comparedLines(&docs[i]) {
+			row := []string{cell(l.File), cell(l.Base), cell(l.Side), strconv.Itoa(l.Pairs), cell(l.Metric), l.Unit, cell(l.Method)}
+			row = slices.Concat(row, middle(l.A), middle(l.B))
+			row = append(row, orBlank(l.Ratio), orBlank(l.Low), orBlank(l.High), orBlank(l.Visible), cell(l.Verdict), cell(l.Lacks))
+			needed := ""
+			if l.Needed > 0 {
+				needed = strconv.Itoa(l.Needed)
 			}
+			w.Write(append(row, needed, cell(l.Setting), strconv.FormatBool(l.A.AtLeast), strconv.FormatBool(l.B.AtLeast), cell(string(l.BaseName)), cell(string(l.SideName))))
 		}
 	}
 }

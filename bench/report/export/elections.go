@@ -28,20 +28,15 @@ func csvElections(w *csv.Writer, docs []Document) {
 		"candidate_persist_min_ns", "candidate_persist_max_ns", "voter_persist_ns", "pre_vote", "check_quorum", "trials", "unfinished", "metric", "unit", "value", "at_least", "name",
 	})
 	for i := range docs {
-		for j := range docs[i].Elections.Settings {
-			s := &docs[i].Elections.Settings[j]
-			c := &s.Config
-			head := []string{
+		for _, l := range electionLines(&docs[i]) {
+			c := &l.Config
+			w.Write([]string{
 				cell(docs[i].Name), cell(c.Protocol), cell(orSim(c.Network)), strconv.Itoa(c.Nodes), strconv.Itoa(c.Down), cell(c.Start), cell(c.Logs), strconv.FormatUint(c.Seed, 10),
 				decimal(int64(c.ElectionMin)), decimal(int64(c.ElectionMax)), decimal(int64(c.Heartbeat)), decimal(int64(c.DelayMin)), decimal(int64(c.DelayMax)),
 				decimal(int64(c.CandidatePersistMin)), decimal(int64(c.CandidatePersistMax)), decimal(int64(c.VoterPersist)),
-				strconv.FormatBool(c.PreVote), strconv.FormatBool(c.CheckQuorum), strconv.Itoa(s.Trials), strconv.Itoa(s.Unfinished),
-			}
-			name := string(c.ConfigName())
-			for _, m := range electionMetrics {
-				v := valueFieldsOf(values.OfSetting(s, m.Name))
-				w.Write(append(head[:len(head):len(head)], m.Name, m.Unit, orBlank(v.Value), strconv.FormatBool(v.AtLeast), name))
-			}
+				strconv.FormatBool(c.PreVote), strconv.FormatBool(c.CheckQuorum), strconv.Itoa(l.Trials), strconv.Itoa(l.Unfinished),
+				l.Metric, l.Unit, orBlank(l.Value), strconv.FormatBool(l.AtLeast), string(l.Name),
+			})
 		}
 	}
 }
@@ -62,12 +57,13 @@ type electionLine struct {
 	nameField
 }
 
-func jsonlElections(write func(any), d *Document) {
-	for i := range d.Elections.Settings {
-		s := &d.Elections.Settings[i]
+// electionLines returns a line for each metric of each setting.
+func electionLines(d *Document) (lines []electionLine) {
+	for _, s := range d.Elections.Settings {
 		name := nameField{s.Config.ConfigName()}
 		for _, m := range electionMetrics {
-			write(electionLine{d.Name, s.Config, s.Trials, s.Unfinished, metricFieldsOf(m, m.Exact), valueFieldsOf(values.OfSetting(s, m.Name)), name})
+			lines = append(lines, electionLine{d.Name, s.Config, s.Trials, s.Unfinished, metricFieldsOf(m, m.Exact), valueFieldsOf(values.OfSetting(&s, m.Name)), name})
 		}
 	}
+	return lines
 }

@@ -1,6 +1,7 @@
 package export
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -105,10 +106,7 @@ func appendSummary(path, markdown string) error {
 		room -= info.Size()
 	}
 	_, err = io.WriteString(f, fit(markdown, room))
-	if closed := f.Close(); err == nil {
-		err = closed
-	}
-	if err != nil {
+	if err := cmp.Or(err, f.Close()); err != nil {
 		return fmt.Errorf("GITHUB_STEP_SUMMARY: %w", err)
 	}
 	return nil

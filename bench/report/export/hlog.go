@@ -1,6 +1,7 @@
 package export
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -33,7 +34,7 @@ func writeHlog(o *output, docs []Document, _ Options) error {
 		}
 		all = append(all, some...)
 	}
-	slices.SortStableFunc(all, func(a, b interval) int { return int(min(1, max(-1, a.hist.StartTimeMs()-b.hist.StartTimeMs()))) })
+	slices.SortStableFunc(all, func(a, b interval) int { return cmp.Compare(a.hist.StartTimeMs(), b.hist.StartTimeMs()) })
 
 	log := hdrhistogram.NewHistogramLogWriter(o)
 	var start int64
@@ -42,27 +43,18 @@ func writeHlog(o *output, docs []Document, _ Options) error {
 	}
 	err := errors.Join(log.OutputComment("[Logged with consbench; latencies in nanoseconds]"),
 		log.OutputLogFormatVersion(), log.OutputStartTime(start), log.OutputLegend())
-	if err != nil {
-		return err
-	}
 	about := ""
 	for _, i := range all {
 		if i.about != about {
 			about = i.about
-			if err := log.OutputComment(" " + about); err != nil {
-				return err
-			}
+			err = cmp.Or(err, log.OutputComment(" "+about))
 		}
 		if i.bound != "" {
-			if err := log.OutputComment(" " + i.bound); err != nil {
-				return err
-			}
+			err = cmp.Or(err, log.OutputComment(" "+i.bound))
 		}
-		if err := log.OutputIntervalHistogram(i.hist); err != nil {
-			return err
-		}
+		err = cmp.Or(err, log.OutputIntervalHistogram(i.hist))
 	}
-	return nil
+	return err
 }
 
 // distribution is one kind of latency, of a run or of one of its regions.

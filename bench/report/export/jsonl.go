@@ -111,11 +111,11 @@ func writeJSONL(o *output, docs []Document, opt Options) (err error) {
 	for i := range docs {
 		switch d := &docs[i]; d.Kind() {
 		case Elections:
-			jsonlElections(write, d)
+			writeLines(write, electionLines(d))
 		case Sweep:
 			writeLines(write, sweepLines(d))
 		case Comparison:
-			jsonlComparison(write, d)
+			writeLines(write, comparedLines(d))
 		case Verdict:
 			for _, r := range d.Gate.Rows {
 				write(gateLine{d.Name, r})
@@ -188,22 +188,15 @@ func seriesLines(d *Document) (lines []seriesLine) {
 	return lines
 }
 
-// linesOf returns the lines of a, followed by those of its regions. The name of a regional metric
-// includes the region, so that no reader takes it for the metric of the whole run.
-func linesOf(a *result.Against) []result.Line {
-	lines := slices.Concat(a.Lines, a.Regions)
-	for i := range lines {
-		lines[i].Metric = measure.InRegion(lines[i].Metric, lines[i].Region)
-	}
-	return lines
-}
-
-func jsonlComparison(write func(any), d *Document) {
+// comparedLines returns a line for each metric of each pair of sides. The name of a regional metric includes its region.
+func comparedLines(d *Document) (lines []comparedLine) {
 	c := d.Comparison
 	for _, a := range c.Against {
 		base, side := comparedNames(c, &a)
-		for _, l := range linesOf(&a) {
-			write(comparedLine{d.Name, c.Sides[a.Base].Name, c.Sides[a.Side].Name, a.Pairs, unit(l.Metric), l.Method == "exact", a.Setting, l, base, side})
+		for _, l := range slices.Concat(a.Lines, a.Regions) {
+			l.Metric = measure.InRegion(l.Metric, l.Region)
+			lines = append(lines, comparedLine{d.Name, c.Sides[a.Base].Name, c.Sides[a.Side].Name, a.Pairs, unit(l.Metric), l.Method == "exact", a.Setting, l, base, side})
 		}
 	}
+	return lines
 }

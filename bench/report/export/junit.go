@@ -1,6 +1,7 @@
 package export
 
 import (
+	"cmp"
 	"encoding/xml"
 	"slices"
 	"strconv"
@@ -115,10 +116,7 @@ func (all *junitSuites) add(s junitSuite) {
 // junitText makes text fit for an attribute: one line without control characters,
 // and something where a name must not be empty.
 func junitText(s string) string {
-	if s = strings.TrimSpace(doc.Clean(s)); s == "" {
-		return "-"
-	}
-	return s
+	return cmp.Or(strings.TrimSpace(doc.Clean(s)), "-")
 }
 
 func junitTime(started string) string {

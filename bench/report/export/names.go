@@ -116,8 +116,6 @@ func nameSection(d *Document) doc.Section {
 		}
 	}
 	s := doc.Section{Title: "Configuration names", Folded: true}
-	if len(facts) > 0 {
-		s.Add(facts)
-	}
+	s.Add(facts)
 	return s
 }

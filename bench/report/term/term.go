@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/internal/plot"
 	"github.com/consbench/consbench/bench/support/columns"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Options control the text layout.
@@ -139,10 +140,7 @@ func (p *printer) fact(f *doc.Fact) {
 	if f.Command {
 		lines = command(f.Items, room)
 	} else {
-		items := make([]string, len(f.Items))
-		for i, item := range f.Items {
-			items[i] = p.text(item)
-		}
+		items := lists.Map(f.Items, p.text)
 		if f.Path {
 			lines, items = []string{items[0]}, items[1:]
 		}

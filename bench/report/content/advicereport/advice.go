@@ -61,10 +61,7 @@ func (t *report) conclusion() string {
 		crash = []string{"the runs with a crash"}
 	}
 	where := wording.Unique(slices.Sorted(slices.Values(metrics)))
-	if regions = wording.Unique(regions); len(regions) > 2 {
-		regions = []string{doc.Plural(len(regions), "region")}
-	}
-	if where = slices.Concat(where, regions, crash); len(where) == 0 {
+	if where = slices.Concat(where, wording.FewOrCount(regions, 2, "region"), crash); len(where) == 0 {
 		return text + "."
 	}
 	return text + ". Other options are faster in " + doc.And(where) + "."
@@ -178,10 +175,7 @@ func (t *report) alsoBetter() doc.Facts {
 			items = append(items, optionName(&t.f.Options[i])+": "+strings.Join(aspects, ", "))
 		}
 	}
-	if items == nil {
-		return nil
-	}
-	return doc.Facts{{Label: "Also faster", Items: items}}
+	return doc.Labeled("Also faster", items...)
 }
 
 func timeoutRange(low, high int64) string {

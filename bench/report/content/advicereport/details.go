@@ -80,14 +80,7 @@ func (t *report) options() []doc.Block {
 	if t.f.Options[t.f.Main].Leader() != "" {
 		note += " The time without the leader's region is calculated for the worst-placed new leader."
 	}
-	for c := len(table.Columns) - 1; c > 0; c-- { // Columns that apply to no option are left out.
-		if !slices.ContainsFunc(table.Rows, func(row []doc.Cell) bool { return row[c].Text != "" || row[c].Unit == doc.Nanoseconds }) {
-			table.Columns = slices.Delete(table.Columns, c, c+1)
-			for i, row := range table.Rows {
-				table.Rows[i] = slices.Delete(row, c, c+1)
-			}
-		}
-	}
+	table.Compact() // Columns that apply to no option are left out.
 	blocks := []doc.Block{table, doc.Note(note)}
 	blocks = append(blocks, regions...)
 	for _, alt := range t.Alternatives {

@@ -13,6 +13,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Detail selects how much a report of a comparison shows.
@@ -74,18 +75,18 @@ func comparisonTitle(c *result.Comparison) string {
 
 // comparison returns the answer, whose last block holds its facts, and then the sections with the details.
 func comparison(c *result.Comparison, detail Detail) []doc.Section {
-	var top doc.Section
+	// The first section always ends with facts, even if there are none, because Comparison appends to them.
 	if len(c.Sides) == 0 {
-		top.Add(doc.Finding("Nothing was compared."), doc.Facts{})
-		return []doc.Section{top}
+		return []doc.Section{{Blocks: []doc.Block{doc.Finding("Nothing was compared."), doc.Facts{}}}}
 	}
+	var top doc.Section
 	f := finding.Compare(c)
 	top.Add(doc.Finding(wording.Conclusion(f)))
 	if len(f.Rows) > 0 {
 		top.Add(answerTable(c, f), doc.Note(answerLegend(c, f)))
 	}
 	bottlenecks := wording.Bottlenecks(len(c.Sides), func(i int) (string, *result.Bottleneck) { return finding.SideName(c, i), c.Sides[i].Bottleneck() })
-	top.Add(slices.Concat(wording.AlsoWorse(f), bottlenecks, excluded(c, f), conditionsOfSides(c, f), wording.Remarks(caveatsOfAnswer(c, f))))
+	top.Blocks = append(top.Blocks, slices.Concat(wording.AlsoWorse(f), bottlenecks, excluded(c, f), conditionsOfSides(c, f), wording.Remarks(caveatsOfAnswer(c, f))))
 	if detail == Answer {
 		return []doc.Section{top}
 	}
@@ -94,10 +95,7 @@ func comparison(c *result.Comparison, detail Detail) []doc.Section {
 
 // answerTable returns the table with a column for each side.
 func answerTable(c *result.Comparison, f *finding.Comparison) *doc.Table {
-	t := &doc.Table{ByRow: true, Columns: []doc.Column{{}}}
-	for i, s := range f.Sides {
-		t.Columns = append(t.Columns, doc.Column{Name: s.Name, Style: doc.Style(i + 1), Annotated: true})
-	}
+	t := &doc.Table{ByRow: true, Columns: wording.SideColumns("", f.Sides, true)}
 	setting := ""
 	for _, r := range f.Rows {
 		if r.Setting != setting {
@@ -111,11 +109,8 @@ func answerTable(c *result.Comparison, f *finding.Comparison) *doc.Table {
 			row[0] = doc.Cell{Text: "p90", Nested: true}
 		}
 		for _, figure := range r.Cells {
-			cell := wording.FigureOf(r.Metric, figure, !c.Exact)
-			if figure.Line != nil {
-				cell.Tone, cell.Note = wording.ToneOf(figure.Line), wording.VerdictInShort(figure.Line)
-				cell.Brief = margin.ReplaceAllString(cell.Note, "")
-			}
+			cell := wording.JudgedFigure(r.Metric, figure, !c.Exact)
+			cell.Brief = margin.ReplaceAllString(cell.Note, "")
 			row = append(row, cell)
 		}
 		t.Rows = append(t.Rows, row)
@@ -204,18 +199,9 @@ func conditionsOfSides(c *result.Comparison, f *finding.Comparison) (out doc.Fac
 	named := slices.DeleteFunc(slices.Clone(f.Named), func(d result.Difference) bool {
 		return slices.ContainsFunc(f.Sides, func(s finding.Side) bool { return strings.Contains(s.Name, d.Option+"=") })
 	})
-	for _, list := range []struct {
-		label       string
-		differences []result.Difference
-	}{{"Different", named}, {"Derived", f.Derived}} {
-		var items []string
-		for _, d := range list.differences {
-			items = append(items, "--"+d.Option+" "+strings.Join(d.Values, " vs "))
-		}
-		if items != nil {
-			out = append(out, doc.Fact{Label: list.label, Items: items})
-		}
-	}
+	describe := func(d result.Difference) string { return "--" + d.Option + " " + strings.Join(d.Values, " vs ") }
+	out.Add("Different", lists.Map(named, describe)...)
+	out.Add("Derived", lists.Map(f.Derived, describe)...)
 	if reached := upperBoundShares(c, f); len(reached) > 0 {
 		out = append(out, doc.Fact{Label: "Floor", Items: append(reached, "(throughput as a fraction of the copy-only upper bound; medians)")})
 	}

@@ -52,12 +52,9 @@ func regionCharts(f *finding.Comparison) (out []doc.Block) {
 			continue
 		}
 		if t == nil {
-			t = &doc.Table{Title: r.Metric.Name, Folded: true, Columns: []doc.Column{{}}, Chart: doc.Chart{
+			t = &doc.Table{Title: r.Metric.Name, Folded: true, Columns: wording.SideColumns("", f.Sides, false), Chart: doc.Chart{
 				Kind: doc.ScaledBars, Title: r.Metric.Name + " by region", Caption: "The median latency of the clients in each region.",
 			}}
-			for i, s := range f.Sides {
-				t.Columns = append(t.Columns, doc.Column{Name: s.Name, Style: doc.Style(i + 1)})
-			}
 			out = append(out, t)
 		}
 		row := []doc.Cell{doc.Words(r.Region)}

@@ -32,10 +32,7 @@ func Elections(e *result.Elections, rerun []string) *doc.Document {
 			s.Add(phases(&all[i])...)
 		}
 		if len(all) > 1 {
-			s.Add(settings(all))
-			if f := liveAgainstSimulated(all); f != nil {
-				s.Add(f)
-			}
+			s.Add(settings(all), liveAgainstSimulated(all))
 		}
 	}
 	s.Add(trialsFigure(all), publishedFigure(all))

@@ -26,8 +26,9 @@ func publishedTable(all []result.ElectionSetting) (out []doc.Block) {
 		source = p.Source
 		name := settingName(&s.Config)
 		tone := doc.Plain
-		if held++; !p.OK {
-			held--
+		if p.OK {
+			held++
+		} else {
 			tone, missed = doc.Bad, append(missed, name)
 		}
 		ph := &s.Phases.Announced
@@ -67,13 +68,11 @@ func publishedTable(all []result.ElectionSetting) (out []doc.Block) {
 // no published ones.
 func publishedFigure(all []result.ElectionSetting) doc.Block {
 	p := doc.Panel{Y: doc.Axis{Title: "fraction of trials", Unit: doc.Share, To: 1}}
-	published := false
 	for i := range all {
 		s := &all[i]
 		if s.Published == nil {
 			continue
 		}
-		published = true
 		c := distribution(settingName(&s.Config), s.Trials, &s.Phases.Announced)
 		c.Style = doc.Style(i + 1)
 		other := doc.Curve{Name: c.Name + ", as published", Family: c.Name, Style: c.Style, Faint: true}
@@ -82,7 +81,7 @@ func publishedFigure(all []result.ElectionSetting) doc.Block {
 		}
 		p.Curves = append(p.Curves, c, other)
 	}
-	if !published {
+	if len(p.Curves) == 0 {
 		return nil
 	}
 	return &doc.Figure{

@@ -69,9 +69,7 @@ func gateDocument(g *result.Gate, body []doc.Section, skipped doc.Facts) *doc.Do
 	if cause := finding.ExplainGate(g).Cause; cause != nil {
 		top.Add(doc.Finding("Possible cause: " + describeChange(cause)))
 	}
-	if len(skipped) > 0 {
-		end.Add(skipped)
-	}
+	end.Add(skipped)
 	end.Add(gateAdvice(g)...)
 	end.Add(doc.Finding(Conclusion(g)))
 	d.Sections = slices.Concat([]doc.Section{top}, body, []doc.Section{end})

@@ -90,9 +90,7 @@ func summarize(g *result.Gate, level summaryDetail) *doc.Document {
 		}
 	}
 	runs := doc.Section{Name: "Runs"}
-	if len(overview) > 0 {
-		runs.Add(overview)
-	}
+	runs.Add(overview)
 	if slices.ContainsFunc(sources, isExact) {
 		runs.Add(exactNote)
 	}

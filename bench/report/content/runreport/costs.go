@@ -17,30 +17,25 @@ import (
 
 // costs returns the cost per commit or per operation, the utilization of replicas, and storage statistics.
 func costs(c *config.Config, e *result.Environment, r *result.Run) doc.Facts {
-	setup := doc.Facts{{Label: "Setup", Items: r.Setup}}
 	switch {
 	case !r.Covers(result.AspectCommits):
-		return append(clientCPU(r.ClientCPU), setup...)
+		return append(clientCPU(r.ClientCPU), doc.Fact{Label: "Setup", Items: r.Setup})
 	case r.Totals.Commits == 0 && r.PerOperation == nil:
 		return slices.Concat(doc.Facts{{Label: "Per commit", Items: []string{"nothing was committed"}}}, readMessages(r), catchUp(r))
 	}
 	cost := doc.Fact{Label: "Per commit", Items: perCommit(r)}
 	if r.PerOperation != nil {
-		cost = doc.Fact{Label: "Per op", Items: perOperation(r)}
+		cost = doc.Fact{Label: "Per op", Items: costItems(r, r.PerOperation, doc.Number(r.PerOperation.Messages)+" messages of all kinds")}
 	}
 	if batch, _ := values.OfRun(r, "commands/entry"); batch > 0 {
 		cost.Items = append(cost.Items, doc.Number(batch)+" commands per entry")
 	}
 	out := slices.Concat(doc.Facts{cost}, readMessages(r), catchUp(r))
-	if items := busy(r); len(items) > 0 {
-		out = append(out, doc.Fact{Label: "Busy", Items: items})
-	}
+	out.Add("Busy", busy(r)...)
 	if r.Storage != nil {
 		out = append(out, doc.Fact{Label: "Storage", Items: storage(e, r)})
 	}
-	if len(r.Setup) > 0 {
-		out = append(out, setup...)
-	}
+	out.Add("Setup", r.Setup...)
 	return out
 }
 
@@ -56,16 +51,22 @@ func clientCPU(c *result.ClientCPU) doc.Facts {
 	return doc.Facts{{Label: "Client CPU", Items: items}}
 }
 
-// perCommit lists the costs of a commit.
+// perCommit lists the costs of one committed command.
 func perCommit(r *result.Run) []string {
-	k, n := &r.PerCommit, doc.Number
-	items := []string{n(k.Messages) + " messages"}
+	k := &r.PerCommit
+	messages := doc.Number(k.Messages) + " messages"
 	if k.Heartbeats > 0 || k.CatchUp > 0 {
-		items[0] += " (plus " + n(k.Heartbeats) + " heartbeats and " + n(k.CatchUp) + " catch-up messages)"
+		messages += " (plus " + doc.Number(k.Heartbeats) + " heartbeats and " + doc.Number(k.CatchUp) + " catch-up messages)"
 	}
-	items = append(items, n(k.WireBytes)+"B sent", n(k.LogBytes)+"B logged", n(k.Fsyncs)+" syncs")
-	if r.Opaque {
-		items = nil
+	each := result.PerOperation{WireBytes: k.WireBytes, LogBytes: k.LogBytes, Fsyncs: k.Fsyncs, Allocs: k.Allocs, CPU: k.CPU}
+	return costItems(r, &each, messages)
+}
+
+// costItems lists the costs in k that the run could measure. The caller describes the messages.
+func costItems(r *result.Run, k *result.PerOperation, messages string) (items []string) {
+	n := doc.Number
+	if !r.Opaque {
+		items = []string{messages, n(k.WireBytes) + "B sent", n(k.LogBytes) + "B logged", n(k.Fsyncs) + " syncs"}
 	}
 	items = append(items, n(k.Allocs)+" allocations")
 	if r.Network != config.NetworkSim { // in a simulation, CPU time measures the simulator

@@ -82,19 +82,14 @@ func probes(r *result.Run) []doc.Block {
 
 // operations describes the numbers of reads and writes.
 func operations(o result.Operations) string {
-	count := func(n uint64, noun string) string {
-		if n != 1 {
-			noun += "s"
-		}
-		return doc.Count(n) + " " + noun
-	}
+	reads, writes := doc.Plural(int(o.Reads), "read"), doc.Plural(int(o.Writes), "write")
 	switch {
 	case o.Reads == 0:
-		return count(o.Writes, "write")
+		return writes
 	case o.Writes == 0:
-		return count(o.Reads, "read")
+		return reads
 	}
-	return count(o.Reads, "read") + " and " + count(o.Writes, "write")
+	return reads + " and " + writes
 }
 
 // endpointsOfRuns returns the results for the endpoints of each run that has any.

@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // groupByFamily groups the runs that differ only by seed. Every other run is a group of its own.
@@ -160,20 +161,8 @@ func sideBySide(runs []namedRun) *doc.Table {
 		if reads && strings.HasSuffix(m.Name, "/commit") { // the costs per operation replace them
 			continue
 		}
-		row, some := []doc.Cell{doc.Words(m.Name)}, false
-		for _, g := range groups {
-			cell := groupCell(g, m)
-			some = some || !cell.Empty()
-			row = append(row, cell)
-		}
-		if some {
-			t.Rows = append(t.Rows, row)
-		}
+		t.AddKnown(doc.Words(m.Name), lists.Map(groups, func(g []namedRun) doc.Cell { return groupCell(g, m) }))
 	}
-	row := []doc.Cell{doc.Words("verdict")}
-	for _, g := range groups {
-		row = append(row, groupVerdict(g))
-	}
-	t.Rows = append(t.Rows, row)
+	t.Rows = append(t.Rows, append([]doc.Cell{doc.Words("verdict")}, lists.Map(groups, groupVerdict)...))
 	return t
 }

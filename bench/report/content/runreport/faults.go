@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 const (
@@ -17,15 +18,10 @@ const (
 	few    = 3  // above this many skipped faults, omit their times
 )
 
-// applied returns the number of faults that were injected and not skipped.
-func applied(r *result.Run) (n int) {
-	for _, f := range r.Faults {
-		if f.Skipped == "" {
-			n++
-		}
-	}
-	return n
-}
+// applied returns the number of faults that were not skipped.
+func applied(r *result.Run) int { return lists.Count(r.Faults, wasApplied) }
+
+func wasApplied(f result.Fault) bool { return f.Skipped == "" }
 
 // faults describes the injected faults and how the cluster recovered.
 func faults(r *result.Run) (out []doc.Block) {
@@ -81,10 +77,7 @@ func faults(r *result.Run) (out []doc.Block) {
 	for i := range r.Livelocks {
 		facts = append(facts, doc.Fact{Label: "Livelock", Tone: doc.Bad, Items: []string{livelock(&r.Livelocks[i])}})
 	}
-	if len(facts) > 0 {
-		out = append(out, facts)
-	}
-	return out
+	return append(out, facts)
 }
 
 func livelock(l *result.Livelock) string {
@@ -122,12 +115,7 @@ func list(r *result.Run) []doc.Block {
 		row[0].Text = "election"
 		row[1] = doc.Cell{Value: float64(c.At()), Unit: doc.Instant}
 		if f := c.Fault; f != nil {
-			row[0].Text = f.Action
-			for _, word := range []string{f.Amount, f.Target} {
-				if word != "" {
-					row[0].Text += " " + word
-				}
-			}
+			row[0].Text = wording.Sentences(f.Action, f.Amount, f.Target)
 			if f.Until != nil && !f.Instant() {
 				row[0].Text += " for " + doc.Short(round2(*f.Until-f.At))
 			}
@@ -156,10 +144,7 @@ func list(r *result.Run) []doc.Block {
 	if more > 0 {
 		out = append(out, doc.Note(fmt.Sprintf("%s more not shown; use --output to save them all", doc.Count(uint64(more)))))
 	}
-	if note := presentationOf(r).faultsNote; note != "" {
-		out = append(out, doc.Note(note))
-	}
-	return out
+	return append(out, doc.Note(presentationOf(r).faultsNote))
 }
 
 // unfinishedNote explains the lower bounds in a table of failovers.

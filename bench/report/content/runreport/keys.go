@@ -47,15 +47,14 @@ func keysOfRuns(runs []namedRun) *doc.Table {
 		if err != nil {
 			continue
 		}
-		column := keyColumn(m, groups)
-		if column == nil {
-			continue
-		}
 		k.Columns = append(k.Columns, doc.Column{Name: wording.Spaced(name)})
-		for i := range column {
-			k.Rows[i] = append(k.Rows[i], column[i])
+		for i, g := range groups {
+			cell := groupCell(g, m)
+			cell.Void = !cell.Empty() && !slices.ContainsFunc(g, namedRun.valid)
+			k.Rows[i] = append(k.Rows[i], cell)
 		}
 	}
+	k.Compact()
 	if len(k.Columns) == 1 {
 		return nil
 	}
@@ -66,19 +65,4 @@ func keysOfRuns(runs []namedRun) *doc.Table {
 func keyName(g []namedRun) doc.Cell {
 	word := groupVerdict(g)
 	return doc.Cell{Text: runsName(g), Note: word.Text, Tone: word.Tone, Link: word.Link, Style: g[0].style}
-}
-
-// keyColumn returns the value of a metric for each group, or nil if no group has it.
-func keyColumn(m measure.Metric, groups [][]namedRun) []doc.Cell {
-	column, some := make([]doc.Cell, len(groups)), false
-	for i, g := range groups {
-		if column[i] = groupCell(g, m); !column[i].Empty() {
-			some = true
-			column[i].Void = !slices.ContainsFunc(g, func(r namedRun) bool { return r.valid() })
-		}
-	}
-	if !some {
-		return nil
-	}
-	return column
 }

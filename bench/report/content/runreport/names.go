@@ -85,7 +85,7 @@ func (r *namedRun) outage() string {
 
 // valid reports whether the run finished without an error and passed its checks. An interrupted run
 // can be valid.
-func (r *namedRun) valid() bool { return r.Error == "" && r.Verdict.Correct }
+func (r namedRun) valid() bool { return r.Error == "" && r.Verdict.Correct }
 
 func protocolsOf(runs []namedRun) string {
 	var names []string

@@ -44,10 +44,7 @@ func operationBlocks(r *result.Run) []doc.Block {
 	if slices.ContainsFunc(r.Operations, func(o result.Operation) bool { return o.Unchecked }) {
 		out = append(out, doc.Note("the operations were not checked for unresponsive replicas, because this system does not report what its leader has seen acknowledged"))
 	}
-	if facts := slices.Concat(notDone(r), handovers(r), finalMembers(r)); len(facts) > 0 {
-		out = append(out, facts)
-	}
-	return out
+	return append(out, slices.Concat(notDone(r), handovers(r), finalMembers(r)))
 }
 
 // operationAt names an operation and its start.

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
@@ -44,17 +43,7 @@ func (k *kind) outageCell() doc.Cell {
 
 // findingOfKinds gives the latencies of reads and writes, with a sentence for each.
 func findingOfKinds(r *result.Run) (text string) {
-	for _, k := range []struct{ name, subject string }{{"read", "Reads"}, {"write", "Writes"}} {
-		p50, known := values.Of(r, k.name+".p50")
-		if !known {
-			continue
-		}
-		took := k.subject + " took " + wording.Time(p50) + " at the median"
-		if p99, known := values.Of(r, k.name+".p99"); known {
-			took += " and " + wording.Time(p99) + " at p99"
-		}
-		text = wording.Sentences(text, took+".")
-	}
+	text = wording.Sentences(medianAndTail(r, "read", "Reads took"), medianAndTail(r, "write", "Writes took"))
 	if share, known := values.OfRun(r, "stale_reads"); known {
 		text = wording.Sentences(text, fmt.Sprintf("%s of the reads were stale.", wording.Share(share)))
 	}
@@ -96,10 +85,7 @@ func readsAndWrites(r *result.Run) []doc.Block {
 			doc.Words(rate(r, k.Throughput) + "/s"), doc.Words(rate(r, k.Goodput) + "/s"), k.outageCell(),
 		})
 	}
-	if items := staleness(r); items != nil {
-		return []doc.Block{t, doc.Facts{{Label: "Staleness", Items: items}}}
-	}
-	return []doc.Block{t}
+	return []doc.Block{t, doc.Labeled("Staleness", staleness(r)...)}
 }
 
 // readsAndWritesOfRuns is [readsAndWrites] for each run, with the median and p99 latencies, which a page
@@ -174,17 +160,4 @@ func kindsByRegion(r *result.Run) *doc.Table {
 	}
 	t.Compact()
 	return t
-}
-
-// perOperation lists the costs of an operation in a run with reads.
-func perOperation(r *result.Run) (items []string) {
-	k, n := r.PerOperation, doc.Number
-	if !r.Opaque {
-		items = append(items, n(k.Messages)+" messages of all kinds", n(k.WireBytes)+"B sent", n(k.LogBytes)+"B logged", n(k.Fsyncs)+" syncs")
-	}
-	items = append(items, n(k.Allocs)+" allocations")
-	if r.Network != config.NetworkSim { // in a simulation, CPU time measures the simulator
-		items = append(items, doc.Duration(k.CPU)+" CPU")
-	}
-	return items
 }

@@ -1,6 +1,7 @@
 package runreport
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
@@ -55,10 +56,7 @@ func routing(r *result.Run) (out doc.Facts) {
 
 // distance returns the round trip from a region to the replica that its clients use.
 func distance(g *result.Region) doc.Cell {
-	if g.ToReplica != nil {
-		return doc.Time(g.ToReplica)
-	}
-	return doc.Time(g.ToLeader)
+	return doc.Time(cmp.Or(g.ToReplica, g.ToLeader))
 }
 
 // partialOutages reports whether a fault of the run may have affected only the clients of one replica.

@@ -32,9 +32,7 @@ func Run(f *result.File, rerun []string) (*doc.Document, error) {
 			s.Add(doc.Note("ranges show the minimum and maximum over the runs; use --output to save every run"))
 		}
 		s.Add(caveatsOfRuns(runs)...)
-		if text := seeWarnings(runs); text != "" {
-			s.Add(doc.Text(text))
-		}
+		s.Add(doc.Text(seeWarnings(runs)))
 		d.Sections = append(d.Sections, s)
 	}
 	for i := range runs {
@@ -46,8 +44,8 @@ func Run(f *result.File, rerun []string) (*doc.Document, error) {
 	sum.Add(latencyFigure(runs))
 	sum.Add(wording.Interrupted(f.Interrupted))
 	sum.Add(roundTripsOfRuns(runs)...)
-	if w := warningsOfRuns(runs); repeated && len(w) > 0 {
-		sum.Add(w)
+	if repeated {
+		sum.Add(warningsOfRuns(runs))
 	}
 	sum.Add(expectations(f)...)
 	sum.Add(wording.Environment(&f.Environment, rerun))
@@ -111,9 +109,7 @@ func run(c *config.Config, e *result.Environment, r *result.Run) doc.Section {
 	s := doc.Section{Title: doc.List(wording.Texts(wording.Headline(c, r))...)}
 	if r.Error != "" {
 		s.Add(append(doc.Facts{{Label: "Failed", Tone: doc.Bad, Items: []string{r.Error}}}, append(health(r), warnings(r)...)...))
-		if len(r.Series) > 0 {
-			s.Add(overTime(r))
-		}
+		s.Add(overTime(r))
 		return s
 	}
 	if r.AbortedInWarmup() {
@@ -130,9 +126,7 @@ func run(c *config.Config, e *result.Environment, r *result.Run) doc.Section {
 	s.Add(operationBlocks(r)...)
 	s.Add(faults(r)...)
 	s.Add(endpoints(r)...)
-	if leaders := leaderMoves(c, r); len(leaders) > 0 {
-		s.Add(doc.Facts{{Label: "Leader", Items: leaders}})
-	}
+	s.Add(doc.Labeled("Leader", leaderMoves(c, r)...))
 	s.Add(overTime(r), costs(c, e, r), machines(r), slices.Concat(verdict(c, r), health(r), warnings(r)))
 	return s
 }

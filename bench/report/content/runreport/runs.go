@@ -1,6 +1,7 @@
 package runreport
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -13,6 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // RunFile is a "consbench run" result together with information that the caller adds to it.
@@ -54,29 +56,18 @@ func Runs(files []RunFile) (*doc.Document, error) {
 	}
 	top := doc.Section{Summary: true}
 	alarms := append(invalidRuns(runs), missed(files)...)
-	if len(alarms) > 0 {
-		top.Add(alarms)
-	}
-	if safety := safetyFacts(runs); len(safety) > 0 {
-		top.Add(safety)
-	}
+	top.Add(alarms, safetyFacts(runs))
 	for _, text := range operationAlarms(runs) {
 		top.Add(doc.Finding(text))
 	}
 	top.Add(wording.Opening(findingOfOnlyRun(runs)).Blocks...)
 	top.Add(caveatsOfRuns(runs)...)
 	groups := groupByFamily(runs)
-	if b := wording.Bottlenecks(len(groups), func(i int) (string, *result.Bottleneck) { return groups[i][0].name, groups[i][0].Bottleneck() }); b != nil {
-		top.Add(b)
-	}
+	top.Add(wording.Bottlenecks(len(groups), func(i int) (string, *result.Bottleneck) { return groups[i][0].name, groups[i][0].Bottleneck() }))
 	for i := range files {
-		if text := conditions(&files[i], len(files) > 1); text != "" {
-			top.Add(doc.Note(text))
-		}
+		top.Add(doc.Note(conditions(&files[i], len(files) > 1)))
 	}
-	if w := slices.Concat(differences(files), machineDifferences(files), definitionDifferences(files), warningsOfRuns(runs)); len(w) > 0 {
-		top.Add(w)
-	}
+	top.Add(slices.Concat(differences(files), machineDifferences(files), definitionDifferences(files), warningsOfRuns(runs)))
 	d.Sections = []doc.Section{top}
 	add := func(name string, blocks ...doc.Block) {
 		s := doc.Section{Name: name}
@@ -155,7 +146,7 @@ func findingOfOnlyRun(runs []namedRun) (finding, caveat string) {
 const useCompare = "To test whether a difference is more than chance, use consbench compare."
 
 // caveatsOfRuns returns what limits the meaning of a table of several runs.
-func caveatsOfRuns(runs []namedRun) (out []doc.Block) {
+func caveatsOfRuns(runs []namedRun) []doc.Block {
 	if len(runs) < 2 {
 		return nil
 	}
@@ -168,22 +159,19 @@ func caveatsOfRuns(runs []namedRun) (out []doc.Block) {
 			partial = append(partial, r)
 		}
 	}
-	var cut, excluded, pointer string
+	var cut, excluded string
 	if len(partial) > 0 {
 		cut = "The figures of " + someOf(partial, runs) + " cover only a part of the duration."
 	}
 	if len(groupByFamily(runs)) < len(runs) && len(valid)-len(partial) < len(runs) {
 		excluded = "A median ignores invalid and interrupted runs, unless there are no others."
 	}
+	var s doc.Section
+	s.Add(doc.Text(wording.Sentences(cut, excluded, skippedFaults(runs), winnersOfRuns(runs))))
 	if len(groupByFamily(valid)) > 1 {
-		pointer = useCompare
+		s.Add(doc.Text(useCompare))
 	}
-	for _, text := range []string{wording.Sentences(cut, excluded, skippedFaults(runs), winnersOfRuns(runs)), pointer} {
-		if text != "" {
-			out = append(out, doc.Text(text))
-		}
-	}
-	return out
+	return s.Blocks
 }
 
 // skippedFaults warns if a fault was injected in some complete runs but skipped in others. Otherwise it
@@ -215,39 +203,37 @@ func findingOfRun(r *result.Run) string {
 	if r.Commands.Acknowledged == 0 {
 		return "No command was acknowledged."
 	}
-	text := "Throughput was " + rate(r, r.Throughput) + " commands per second"
+	text := "Throughput was " + rate(r, r.Throughput) + " commands per second."
 	if r.Reads != nil {
-		if text = wording.Sentences(text+".", findingOfKinds(r)); applied(r) > 0 {
+		if text = wording.Sentences(text, findingOfKinds(r)); applied(r) > 0 {
 			text = wording.Sentences(text, outagesOfKinds(r))
 		}
 		return text
 	}
-	if p50, known := values.Of(r, "response.p50"); known {
-		text += ". Response time was " + wording.Time(p50) + " at the median"
-		if p99, known := values.Of(r, "response.p99"); known {
-			text += " and " + wording.Time(p99) + " at p99"
-		}
-	}
-	text += "."
-	var worst *result.Fault
-	n := 0
-	for i := range r.Faults {
-		f := &r.Faults[i]
-		if f.Skipped != "" {
-			continue
-		}
-		if n++; worst == nil || f.Unavailable > worst.Unavailable {
-			worst = f
-		}
-	}
+	text = wording.Sentences(text, medianAndTail(r, "response", "Response time was"))
+	n := applied(r)
 	if n == 0 {
 		return text
 	}
-	what := fmt.Sprintf("(%s at %s), no command was acknowledged for %s.", strings.TrimSpace(worst.Action+" "+worst.Target), doc.Seconds(worst.At), wording.Time(values.Outage(worst)))
+	worst := slices.MaxFunc(lists.Filter(r.Faults, wasApplied), func(a, b result.Fault) int { return cmp.Compare(a.Unavailable, b.Unavailable) })
+	what := fmt.Sprintf("(%s at %s), no command was acknowledged for %s.", strings.TrimSpace(worst.Action+" "+worst.Target), doc.Seconds(worst.At), wording.Time(values.Outage(&worst)))
 	if n > 1 {
 		return text + fmt.Sprintf(" After the worst of %d faults ", n) + what
 	}
 	return text + " Around the fault " + what
+}
+
+// medianAndTail completes a sentence with the median and the p99 of a latency. It returns "" if the median is unknown.
+func medianAndTail(r *result.Run, latency, start string) string {
+	p50, known := values.Of(r, latency+".p50")
+	if !known {
+		return ""
+	}
+	text := start + " " + wording.Time(p50) + " at the median"
+	if p99, known := values.Of(r, latency+".p99"); known {
+		text += " and " + wording.Time(p99) + " at p99"
+	}
+	return text + "."
 }
 
 // failures returns the fault table of each run.

@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/store"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // The spread is computed from at least minEarlier and at most maxEarlier runs. Older runs would add
@@ -33,14 +34,11 @@ func AddSpread(d *doc.Document, f *result.File, earlier []store.Entry) {
 		if len(like) < minEarlier {
 			continue
 		}
-		text := fmt.Sprintf("in the last %[2]d runs of this configuration on this machine, throughput was %[1]s", between("throughput", like, func(h store.Head) *float64 { return &h.Throughput }), len(like))
-		if p99 := between("response.p99", like, func(h store.Head) *float64 {
-			if h.P99 == nil || h.P99AtLeast {
-				return nil
-			}
-			return new(float64(*h.P99))
-		}); p99 != "" {
-			text += " and response.p99 was " + p99
+		rates := lists.Map(like, func(h store.Head) float64 { return doc.FourDigits(h.Throughput) })
+		text := fmt.Sprintf("in the last %d runs of this configuration on this machine, throughput was %s", len(like), doc.PerSecond.Between(slices.Min(rates), slices.Max(rates)))
+		if !slices.ContainsFunc(like, func(h store.Head) bool { return h.P99 == nil || h.P99AtLeast }) {
+			tails := lists.Map(like, func(h store.Head) float64 { return float64(*h.P99) })
+			text += " and response.p99 was " + doc.Nanoseconds.Between(slices.Min(tails), slices.Max(tails))
 		}
 		if len(f.Runs) > 1 {
 			text = r.Protocol + ": " + text
@@ -77,21 +75,4 @@ func matchingRuns(f *result.File, protocol string, earlier []store.Entry) (out [
 		}
 	}
 	return out[max(0, len(out)-maxEarlier):]
-}
-
-// between formats the range of a metric. It returns "" if any run lacks the metric.
-func between(metric string, runs []store.Head, of func(store.Head) *float64) string {
-	m, err := measure.Find(metric)
-	if err != nil {
-		return ""
-	}
-	var all []float64
-	for _, h := range runs {
-		v := of(h)
-		if v == nil {
-			return ""
-		}
-		all = append(all, *v)
-	}
-	return doc.Unit(m.Unit).Between(wording.Cell(m, slices.Min(all), true).Value, wording.Cell(m, slices.Max(all), true).Value)
 }

@@ -149,19 +149,13 @@ func checks(runs []namedRun) []doc.Block {
 			}
 			t.Rows = append(t.Rows, []doc.Cell{doc.Words(runs[i].name), doc.Words(CheckName(k.Name)), word, doc.Words(detail)})
 		}
-		t.Rows = append(t.Rows, omittedRows(&runs[i])...)
+		for _, o := range runs[i].Verdict.Omissions {
+			t.Rows = append(t.Rows, []doc.Cell{doc.Words(runs[i].name), doc.Words(o.Check), doc.Words(o.Extent), doc.Words(o.Reason)})
+		}
 	}
 	if len(t.Rows) == 0 {
 		return []doc.Block{doc.Text("No checks were run.")}
 	}
 	slices.SortStableFunc(t.Rows, func(a, b []doc.Cell) int { return cmp.Compare(b[2].Tone, a[2].Tone) })
 	return []doc.Block{t}
-}
-
-// omittedRows returns the same information as rows of the table of checks.
-func omittedRows(r *namedRun) (rows [][]doc.Cell) {
-	for _, o := range r.Verdict.Omissions {
-		rows = append(rows, []doc.Cell{doc.Words(r.name), doc.Words(o.Check), doc.Words(o.Extent), doc.Words(o.Reason)})
-	}
-	return rows
 }

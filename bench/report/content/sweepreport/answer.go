@@ -79,10 +79,7 @@ func ranking(f *finding.Sweep) string {
 // is the heading of the values, and curve is the name of the column if there is only one. change, if not nil,
 // may amend the last cell of a row.
 func sweepTable(f *finding.Sweep, axis, curve string, live bool, change func(finding.Row, *doc.Cell)) *doc.Table {
-	t := &doc.Table{ByRow: true, Columns: []doc.Column{{Name: axis}}}
-	for i, side := range f.Sides {
-		t.Columns = append(t.Columns, doc.Column{Name: side.Name, Style: doc.Style(i + 1), Annotated: true})
-	}
+	t := &doc.Table{ByRow: true, Columns: wording.SideColumns(axis, f.Sides, true)}
 	if f.Along {
 		t.Columns = []doc.Column{{Name: axis}, {Name: curve, Style: 1, Annotated: true}}
 	}
@@ -112,11 +109,7 @@ func sweepTable(f *finding.Sweep, axis, curve string, live bool, change func(fin
 
 // sweepCell returns the figure of a point with its verdict, or with what is wrong with the point.
 func sweepCell(r finding.Row, side int, p *result.SweepPoint, live bool) doc.Cell {
-	figure := r.Cells[side]
-	cell := wording.FigureOf(r.Metric, figure, live)
-	if figure.Line != nil {
-		cell.Tone, cell.Note = wording.ToneOf(figure.Line), wording.VerdictInShort(figure.Line)
-	}
+	cell := wording.JudgedFigure(r.Metric, r.Cells[side], live)
 	switch {
 	case p == nil:
 	case finding.LacksSamples(p, r.Metric.Name):
@@ -195,9 +188,7 @@ func beyondTable(f *finding.Sweep) doc.Facts {
 			items = append(items, f.Sides[side].Name+": "+wording.Briefly(gains))
 		}
 	}
-	if items != nil {
-		out = append(out, doc.Fact{Label: "Better in", Items: items})
-	}
+	out.Add("Better in", items...)
 	return out
 }
 

@@ -34,10 +34,7 @@ func Diff(d *result.SweepDiff) *doc.Document {
 		notes = append(notes, "The sweeps were recorded with different versions of the metric definitions, so their knees, overloads and search results may differ for that reason alone. Run the older sweep again.")
 	}
 	var s doc.Section
-	s.Add(diffTable(d, f), sweepLegend(f, d.Exact))
-	if facts = append(facts, wording.Remarks(notes)...); facts != nil {
-		s.Add(facts)
-	}
+	s.Add(diffTable(d, f), sweepLegend(f, d.Exact), append(facts, wording.Remarks(notes)...))
 	return &doc.Document{Title: "Sweeps over " + d.Setting, Sections: []doc.Section{wording.Opening(text, ""), s}}
 }
 

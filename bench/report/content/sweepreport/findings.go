@@ -64,9 +64,7 @@ func sweepFindings(s *result.Sweep, verbose bool) (out doc.Facts) {
 		}
 		return s.CurveName(&s.Curves[i]) + " at " + at.Value, b
 	})...)
-	if knees != nil {
-		out = append(out, doc.Fact{Label: "Knee", Items: knees})
-	}
+	out.Add("Knee", knees...)
 	if overloads != nil {
 		out = append(out, doc.Fact{Label: "Overload", Tone: doc.Doubt, Items: append(overloads, "(these latencies grow with the length of the run)")})
 	}

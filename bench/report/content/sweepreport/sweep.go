@@ -139,9 +139,7 @@ func sweepConditions(s *result.Sweep, f *finding.Sweep) doc.Facts {
 		}
 		derived = append(derived, "--"+d.Option+" "+text)
 	}
-	if derived != nil {
-		out = append(out, doc.Fact{Label: "Derived", Items: derived})
-	}
+	out.Add("Derived", derived...)
 	return out
 }
 
@@ -188,7 +186,7 @@ func sweepCurve(s *result.Sweep, c *result.SweepCurve, metrics []measure.Metric,
 				continue
 			}
 			v, known := p.Figure(m.Name)
-			add(known, func() doc.Cell { return middleCell(m, v, !s.Exact) })
+			row = append(row, wording.FigureOf(m, finding.Cell{Value: v.Median, AtLeast: v.AtLeast, Known: known}, !s.Exact))
 		}
 		v := p.Values[noisy]
 		add(v.Count > 1 && v.Median != 0 && !s.Exact, func() doc.Cell { return doc.Words(wording.Share((v.Q3 - v.Q1) / 2 / v.Median)) })
@@ -277,13 +275,6 @@ func sharedHeadline(network string, s *result.Sweep) []wording.Condition {
 	return common
 }
 
-// middleCell returns the cell for the median of a metric over several runs.
-func middleCell(m measure.Metric, v result.Middle, live bool) doc.Cell {
-	c := wording.Cell(m, v.Median, live)
-	c.AtLeast = v.AtLeast
-	return c
-}
-
 // keysOfSweep returns the knee of each curve, or the highest value that a search found. It returns nil
 // unless every curve has one.
 func keysOfSweep(s *result.Sweep) *doc.Table {
@@ -313,11 +304,9 @@ func keysOfSweep(s *result.Sweep) *doc.Table {
 		p := &c.Points[at]
 		row := []doc.Cell{{Text: s.CurveName(c), Style: doc.Style(i + 1)}, {Text: p.Value, Note: note}}
 		for _, name := range metrics {
-			cell := doc.Cell{}
-			if m, err := measure.Find(name); err == nil && p.Values[name].Count > 0 {
-				cell = middleCell(m, p.Values[name], true)
-			}
-			row = append(row, cell)
+			m, _ := measure.Find(name) // these names are in the registry
+			v := p.Values[name]
+			row = append(row, wording.FigureOf(m, finding.Cell{Value: v.Median, AtLeast: v.AtLeast, Known: v.Count > 0}, true))
 		}
 		k.Rows = append(k.Rows, row)
 	}

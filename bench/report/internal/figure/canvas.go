@@ -3,6 +3,7 @@ package figure
 import (
 	"html/template"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -155,15 +156,11 @@ func (c *canvas) dots(style int, points [][2]float64) {
 // marker returns the path of a style's marker, centred on x, y.
 func marker(style int, x, y, r float64) string {
 	p := func(points ...float64) string {
-		var b strings.Builder
-		for i := 0; i < len(points); i += 2 {
-			cmd := "L"
-			if i == 0 {
-				cmd = "M"
-			}
-			b.WriteString(cmd + u(x+points[i]*r) + " " + u(y+points[i+1]*r))
+		var corners []string
+		for at := range slices.Chunk(points, 2) {
+			corners = append(corners, u(x+at[0]*r)+" "+u(y+at[1]*r))
 		}
-		return b.String() + "Z"
+		return "M" + strings.Join(corners, "L") + "Z"
 	}
 	switch style % Styles {
 	case 1:

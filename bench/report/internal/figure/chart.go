@@ -1,6 +1,7 @@
 package figure
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strings"
@@ -83,10 +84,7 @@ var tones = [...]int{doc.Plain: 0, doc.Good: 2, doc.Doubt: 3, doc.Bad: 1}
 
 // titleOf returns the title of a table or, if it has none, the name of its first column.
 func titleOf(t *doc.Table) string {
-	if t.Title == "" {
-		return strings.ReplaceAll(t.Columns[0].Name, "\u00a0", " ")
-	}
-	return t.Title
+	return cmp.Or(t.Title, strings.ReplaceAll(t.Columns[0].Name, "\u00a0", " "))
 }
 
 // changes adds a row for each ratio or relative change. The first text cell after the name is its

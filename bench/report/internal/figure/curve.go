@@ -19,7 +19,7 @@ type end struct {
 // curve draws a curve, with markers if the panel has several curves. ok is false if none of its points
 // can be shown.
 func (p *panel) curve(c *canvas, v *curve, x, y *axis) (e end, ok bool) {
-	var values, places strings.Builder
+	var values, places []string
 	var t trace
 	joined := false
 	for i := range v.X {
@@ -27,18 +27,14 @@ func (p *panel) curve(c *canvas, v *curve, x, y *axis) (e end, ok bool) {
 			joined = false
 			continue
 		}
-		if len(t.points) > 0 {
-			values.WriteByte('|')
-			places.WriteByte('|')
-		}
 		t.to(x.pos(v.X[i]), y.pos(v.Y[i]), joined, v.Step || v.Area)
 		joined = true
 		if v.Texts != nil {
-			values.WriteString(strings.ReplaceAll(v.Texts[i], "|", "/"))
+			values = append(values, strings.ReplaceAll(v.Texts[i], "|", "/"))
 		} else {
-			values.WriteString(y.unit.Format(v.Y[i]))
+			values = append(values, y.unit.Format(v.Y[i]))
 		}
-		places.WriteString(x.unit.Format(v.X[i]))
+		places = append(places, x.unit.Format(v.X[i]))
 	}
 	if len(t.points) == 0 {
 		return e, false
@@ -50,13 +46,13 @@ func (p *panel) curve(c *canvas, v *curve, x, y *axis) (e end, ok bool) {
 	if v.Faint {
 		kind = "curve faint"
 	}
-	where := places.String()
+	where := strings.Join(places, "|")
 	if where == c.places { // the same as for the previous curve, which may be in another panel
 		where = ""
 	} else {
 		c.places = where
 	}
-	c.Items = append(c.Items, item{Kind: "curve", Class: class(kind, v.style), D: t.path(), Text: v.Name, Label: values.String(), XLabel: where})
+	c.Items = append(c.Items, item{Kind: "curve", Class: class(kind, v.style), D: t.path(), Text: v.Name, Label: strings.Join(values, "|"), XLabel: where})
 	switch {
 	case v.Texts != nil:
 		for _, at := range t.points { // enlarge a marker that later markers would cover

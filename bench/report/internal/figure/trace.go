@@ -2,7 +2,6 @@ package figure
 
 import (
 	"math"
-	"strconv"
 	"strings"
 )
 
@@ -45,17 +44,11 @@ func (t *trace) to(px, py float64, joined, step bool) {
 
 // tenths formats n/10 with as few characters as possible.
 func tenths(n int) string {
-	sign := ""
-	if n < 0 {
-		sign, n = "-", -n
+	text := u(float64(n) / 10)
+	if -10 < n && n < 10 {
+		return strings.Replace(text, "0.", ".", 1)
 	}
-	switch {
-	case n%10 == 0:
-		return sign + strconv.Itoa(n/10)
-	case n < 10:
-		return sign + "." + strconv.Itoa(n)
-	}
-	return sign + strconv.Itoa(n/10) + "." + strconv.Itoa(n%10)
+	return text
 }
 
 func (t *trace) path() string {

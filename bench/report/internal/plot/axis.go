@@ -163,9 +163,6 @@ func amount(v float64) string {
 
 // round3 keeps three digits.
 func round3(v float64) float64 {
-	if v == 0 {
-		return 0
-	}
 	s, _ := strconv.ParseFloat(strconv.FormatFloat(v, 'g', 3, 64), 64)
 	return s
 }

@@ -39,14 +39,14 @@ func letter(i int) rune { return 'a' + rune(i) }
 
 // frame is what axes are made of.
 type frame struct {
-	side, tail, corner, bottom, tick, mark rune
+	side, tail, corner, bottom, tick rune
 }
 
 func (o *Options) frame() frame {
 	if o.ASCII {
-		return frame{'|', ':', '+', '-', '+', '+'}
+		return frame{'|', ':', '+', '-', '+'}
 	}
-	return frame{'│', '┊', '└', '─', '┴', '┤'}
+	return frame{'│', '┊', '└', '─', '┴'}
 }
 
 // palette is the colours of curves, in turn.

@@ -26,10 +26,8 @@ func Bottlenecks(n int, of func(i int) (string, *result.Bottleneck)) doc.Facts {
 		items = []string{busiest.String()}
 	case len(idle) > 0:
 		items = append(items, doc.And(idle)+": "+busiest.String())
-	case items == nil:
-		return nil
 	}
-	return doc.Facts{{Label: "Bottleneck", Items: items}}
+	return doc.Labeled("Bottleneck", items...)
 }
 
 // Limit returns the phrase that follows a modelled throughput, such as "bottleneck: n2's CPU (99%; interface 8%)".

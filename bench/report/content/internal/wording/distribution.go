@@ -2,7 +2,6 @@ package wording
 
 import (
 	"math"
-	"slices"
 	"strings"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
@@ -11,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Distribution is the histogram of one latency, with the curve that shows it.
@@ -149,17 +149,8 @@ func quantilesOf(all []Distribution) *doc.Table {
 		t.Columns = append(t.Columns, doc.Column{Name: all[i].Curve.Name})
 	}
 	for _, q := range []float64{0, .01, .05, .1, .25, .5, .75, .9, .95, .99, .995, .999, .9995, .9999, .99999, 1} {
-		row := []doc.Cell{{Value: q, Unit: doc.Quantile}}
-		for i := range all {
-			cell := doc.Cell{}
-			if all[i].known(q) || q == 0 || q == 1 {
-				cell = FigureCell(all[i].figure(q), true)
-			}
-			row = append(row, cell)
-		}
-		if slices.ContainsFunc(row[1:], func(c doc.Cell) bool { return c.Unit != "" }) {
-			t.Rows = append(t.Rows, row)
-		}
+		cell := func(d Distribution) doc.Cell { return FigureCell(d.figure(q), d.known(q) || q == 0 || q == 1) }
+		t.AddKnown(doc.Cell{Value: q, Unit: doc.Quantile}, lists.Map(all, cell))
 	}
 	return t
 }

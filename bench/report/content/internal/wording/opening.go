@@ -10,12 +10,7 @@ import (
 // Opening returns the first section of a report: the finding, followed by the caveat that limits it.
 // Either may be empty.
 func Opening(finding, caveat string) (s doc.Section) {
-	if finding != "" {
-		s.Add(doc.Finding(finding))
-	}
-	if caveat != "" {
-		s.Add(doc.Text(caveat))
-	}
+	s.Add(doc.Finding(finding), doc.Text(caveat))
 	return s
 }
 

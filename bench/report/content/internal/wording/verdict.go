@@ -253,3 +253,21 @@ func CaveatText(f *finding.Comparison, c finding.Caveat) string {
 	}
 	panic(fmt.Sprint("content: no text for the caveat ", c.Kind))
 }
+
+// JudgedFigure is like [FigureOf], and adds the figure's verdict if it has one.
+func JudgedFigure(m measure.Metric, f finding.Cell, live bool) doc.Cell {
+	c := FigureOf(m, f, live)
+	if f.Line != nil {
+		c.Tone, c.Note = ToneOf(f.Line), VerdictInShort(f.Line)
+	}
+	return c
+}
+
+// SideColumns returns a column for the names of the rows, and one column for each side.
+func SideColumns(first string, sides []finding.Side, annotated bool) []doc.Column {
+	columns := []doc.Column{{Name: first}}
+	for i, s := range sides {
+		columns = append(columns, doc.Column{Name: s.Name, Style: doc.Style(i + 1), Annotated: annotated})
+	}
+	return columns
+}

@@ -1,0 +1,38 @@
+package lists
+
+import (
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestOperationsKeepTheOrderAndTheInput(t *testing.T) {
+	words := []string{"ccc", "a", "ddd", "a", "bb"}
+	before := slices.Clone(words)
+	length := func(s string) int { return len(s) }
+	short := func(s string) bool { return len(s) < 3 }
+	none := func(string) bool { return false }
+	for name, c := range map[string]struct{ got, want any }{
+		"Map":            {Map(words, length), []int{3, 1, 3, 1, 2}},
+		"Map of nothing": {Map([]string{}, strings.ToUpper), []string(nil)},
+		"Filter":         {Filter(words, short), []string{"a", "a", "bb"}},
+		"Filter of none": {Filter(words, none), []string(nil)},
+		"Count":          {Count(words, short), 3},
+		"Find":           {Find(words, short) == &words[1], true},
+		"Find of none":   {Find(words, none), (*string)(nil)},
+		"Pointers":       {Pointers(words)[4] == &words[4], true},
+		"Unique":         {Unique(words), []string{"ccc", "a", "ddd", "bb"}},
+		"Distinct":       {Distinct(words, length), []int{3, 1, 2}},
+		"GroupBy": {GroupBy(words, length), Groups[int, string]{
+			{3, []string{"ccc", "ddd"}}, {1, []string{"a", "a"}}, {2, []string{"bb"}},
+		}},
+	} {
+		if !reflect.DeepEqual(c.got, c.want) {
+			t.Errorf("%s: got %#v, want %#v", name, c.got, c.want)
+		}
+	}
+	if !slices.Equal(words, before) {
+		t.Errorf("the input changed to %q", words)
+	}
+}
