@@ -18,6 +18,7 @@ import (
 	"github.com/consbench/consbench/bench/report/export"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/store"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 const (
@@ -191,10 +192,7 @@ func (h *history) completeIDs(*cobra.Command, []string, string) ([]string, cobra
 	if err != nil {
 		return nil, cobra.ShellCompDirectiveDefault
 	}
-	var ids []string
-	for i := range all {
-		ids = append(ids, all[i].Short()+"\t"+doc.Clean(all[i].Path))
-	}
+	ids := lists.Map(all, func(e store.Entry) string { return e.Short() + "\t" + doc.Clean(e.Path) })
 	return ids, cobra.ShellCompDirectiveDefault
 }
 

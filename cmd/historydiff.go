@@ -17,6 +17,7 @@ import (
 	"github.com/consbench/consbench/bench/report/term"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/store"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // diff compares two results of run, elections or sweep.
@@ -70,7 +71,7 @@ func (h *history) diffRuns(s *store.Store, found []*store.Entry) error {
 	if err := h.checkSameMachine(found, live); err != nil {
 		return err
 	}
-	shared := sharedProtocols(files)
+	shared := sharedProtocols(files[0].Runs, files[1].Runs, func(r result.Run) string { return r.Protocol })
 	if len(shared) == 0 {
 		return failed(fmt.Errorf("%s and %s have no protocol in common", found[0].Short(), found[1].Short()))
 	}
@@ -108,14 +109,7 @@ func (h *history) diffElections(s *store.Store, found []*store.Entry) error {
 	if err := h.checkSameMachine(found, live); err != nil {
 		return err
 	}
-	var shared []string
-	for i := range files[0].Settings {
-		p := files[0].Settings[i].Config.Protocol
-		other := slices.ContainsFunc(files[1].Settings, func(o result.ElectionSetting) bool { return o.Config.Protocol == p })
-		if other && !slices.Contains(shared, p) {
-			shared = append(shared, p)
-		}
-	}
+	shared := sharedProtocols(files[0].Settings, files[1].Settings, func(s result.ElectionSetting) string { return s.Config.Protocol })
 	var all []*result.Comparison
 	for _, p := range shared {
 		var sides []compare.Electing
@@ -169,14 +163,8 @@ func (h *history) diffSweeps(s *store.Store, found []*store.Entry) error {
 	return wrote(term.Write(h.stdout, historyreport.WithOrigins(found[0], found[1], sweepreport.Diff(d)), h.out.terminal(h.stdout)))
 }
 
-// sharedProtocols are those that both files have runs of, in the order of the first.
-func sharedProtocols(files [2]*result.File) []string {
-	var out []string
-	for _, r := range files[0].Runs {
-		in := slices.ContainsFunc(files[1].Runs, func(o result.Run) bool { return o.Protocol == r.Protocol })
-		if in && !slices.Contains(out, r.Protocol) {
-			out = append(out, r.Protocol)
-		}
-	}
-	return out
+// sharedProtocols returns the protocols that occur in both lists, in the order of the first.
+func sharedProtocols[T any](a, b []T, protocol func(T) string) []string {
+	inB := lists.Distinct(b, protocol)
+	return lists.Filter(lists.Distinct(a, protocol), func(p string) bool { return slices.Contains(inB, p) })
 }

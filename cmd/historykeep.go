@@ -33,10 +33,7 @@ func (h *history) keep(in *invocation) error {
 			errs = append(errs, fmt.Errorf("%s: %w", name, err))
 		}
 	}
-	if len(errs) > 0 {
-		return failed(errors.Join(errs...))
-	}
-	return nil
+	return failed(errors.Join(errs...))
 }
 
 // readAll reads a file, or standard input if its name is -.
@@ -76,8 +73,5 @@ func (h *history) remove(in *invocation) error {
 		}
 		fmt.Fprintln(h.stdout, doc.Clean(fmt.Sprintf("moved %s to %s", filepath.Join(s.Dir(), filepath.FromSlash(e.Path)), filepath.Join(s.Dir(), filepath.FromSlash(to)))))
 	}
-	if len(errs) > 0 {
-		return failed(errors.Join(errs...))
-	}
-	return nil
+	return failed(errors.Join(errs...))
 }

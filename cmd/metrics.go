@@ -16,6 +16,7 @@ import (
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/columns"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/suggest"
 )
 
@@ -88,10 +89,7 @@ func (p program) checkRegion(m measure.Metric, cfg *config.Config) error {
 	if world == nil {
 		return fmt.Errorf("%s names a region, but the run has no topology; add one, such as --topology wan5", m.Name)
 	}
-	var regions []string
-	for _, at := range cfg.ClientPlaces() {
-		regions = append(regions, world.Regions[at])
-	}
+	regions := lists.Map(cfg.ClientPlaces(), func(at int) string { return world.Regions[at] })
 	valid := "the regions with clients are " + strings.Join(regions, ", ")
 	switch {
 	case !slices.Contains(world.Regions, region):

@@ -116,11 +116,14 @@ func (o *outcome) writePage(w io.Writer, out *output) error {
 }
 
 // openPage checks that the file of --html can be written. It returns nil if path names no file.
-func openPage(path string) (*target, error) {
+func openPage(path string) (*target, error) { return openPageLike(path, "report.html") }
+
+// openPageLike is like openPage, with another example of a file name for its errors.
+func openPageLike(path, example string) (*target, error) {
 	if path == "" || path == "-" {
 		return nil, nil
 	}
-	t, err := openTargetLike(path, "report.html")
+	t, err := openTargetLike(path, example)
 	if err == nil {
 		err = replaceable(t)
 	}

@@ -158,15 +158,9 @@ func (k *playing) show(w played) error {
 
 // write checks that the output file is writable, then builds the page and writes it.
 func (k *playing) write(build func() (*page.Page, error)) error {
-	var t *target
-	var err error
-	if k.html != "-" {
-		if t, err = openTargetLike(k.html, "page.html"); err == nil {
-			err = replaceable(t)
-		}
-		if err != nil {
-			return failed(fmt.Errorf("--html: %w", err))
-		}
+	t, err := openPageLike(k.html, "page.html")
+	if err != nil {
+		return failed(err)
 	}
 	made, err := build()
 	switch {

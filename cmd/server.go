@@ -72,9 +72,7 @@ func (s *server) serve(in *invocation) error {
 		if s.Identity, err = certs.Load(s.Certs); err == nil && !s.Identity.Has(certs.Node) {
 			err = errors.New("the certificate in " + s.Certs + " is not a node certificate: use the node directory that consbench certs creates")
 		}
-		if err != nil {
-			err = &config.FieldError{Flag: "certs", Msg: err.Error()}
-		}
+		err = flagged("certs", err)
 	}
 	if err != nil {
 		return in.Locate(config.Flatten(err)...)

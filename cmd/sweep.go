@@ -195,12 +195,14 @@ func judgeSweep(s *result.Sweep, signalled int) (int, []error) {
 	runs := 0
 	count, first := map[string]int{}, map[string]string{} // by status
 	var none []error
+	p := problems{}
 	for _, c := range s.Curves {
-		for _, p := range c.Points {
-			for _, sample := range p.Samples {
+		for _, point := range c.Points {
+			for _, sample := range point.Samples {
 				runs++
+				p.addSafety(c.Protocol, &sample.Sample)
 				if count[sample.Status]++; count[sample.Status] == 1 {
-					first[sample.Status] = fmt.Sprintf("%s, %s %s, seed %d: %s", c.Protocol, s.Over[0].Setting, p.Value, sample.Seed, sample.Detail)
+					first[sample.Status] = fmt.Sprintf("%s, %s %s, seed %d: %s", c.Protocol, s.Over[0].Setting, point.Value, sample.Seed, sample.Detail)
 				}
 			}
 		}
@@ -210,14 +212,6 @@ func judgeSweep(s *result.Sweep, signalled int) (int, []error) {
 				text = fmt.Sprintf("no tested value of %s meets", s.Over[0].Setting)
 			}
 			none = append(none, fmt.Errorf("%s: %s the objective", c.Protocol, text))
-		}
-	}
-	p := problems{}
-	for _, c := range s.Curves {
-		for _, point := range c.Points {
-			for i := range point.Samples {
-				p.addSafety(c.Protocol, &point.Samples[i].Sample)
-			}
 		}
 	}
 	if n := count[result.Undecided]; n > 0 && (len(s.Objective) == 0 || count[result.Good] == 0) {

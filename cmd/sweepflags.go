@@ -15,6 +15,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/suggest"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -221,16 +222,9 @@ func (k *sweeping) refused(o sweep.Options) (errs []error) {
 	if n := len(values) * len(o.Curves) * o.Repeat; n > sweep.MaxRuns {
 		return []error{fmt.Errorf("--over: too many runs: %s (the maximum is %s)", workload.Count(uint64(n)), workload.Count(sweep.MaxRuns))}
 	}
-	type mistake struct {
-		where string
-		count int
-	}
-	var order []string
-	seen := map[string]*mistake{}
-	points := 0
+	var mistakes lists.Groups[string, string] // the points at which each error occurs
 	for _, c := range o.Curves {
 		for _, v := range values {
-			points++
 			cfg, err := c.Config(v)
 			if err == nil {
 				err = errors.Join(k.checkRegions("find-max", &cfg, o.Objective), k.checkRegions("metrics", &cfg, nil, o.Metrics...))
@@ -238,30 +232,23 @@ func (k *sweeping) refused(o sweep.Options) (errs []error) {
 			if err == nil {
 				continue
 			}
+			where := o.Over[0].Setting + "=" + v.Text
+			if c.At != "" {
+				where += " " + o.Over[1].Setting + "=" + c.At
+			}
 			for _, e := range flatten(err) {
-				m := seen[e.Error()]
-				if m == nil {
-					m = &mistake{where: o.Over[0].Setting + "=" + v.Text}
-					if c.At != "" {
-						m.where += " " + o.Over[1].Setting + "=" + c.At
-					}
-					seen[e.Error()] = m
-					order = append(order, e.Error())
-				}
-				m.count++
+				mistakes.Add(e.Error(), where)
 			}
 		}
 	}
-	for _, e := range flatten(k.Check()) { // the caller reports these anyway
-		delete(seen, e.Error())
-	}
-	for _, text := range order {
-		switch m := seen[text]; {
-		case m == nil:
-		case m.count < points:
-			errs = append(errs, errors.New(m.where+": "+text))
+	reported := lists.Map(flatten(k.Check()), error.Error) // the caller reports these anyway
+	for _, m := range mistakes {
+		switch {
+		case slices.Contains(reported, m.Key):
+		case len(m.Values) < len(o.Curves)*len(values):
+			errs = append(errs, errors.New(m.Values[0]+": "+m.Key))
 		default:
-			errs = append(errs, errors.New(text))
+			errs = append(errs, errors.New(m.Key))
 		}
 	}
 	return errs

@@ -8,6 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/experiment/advise/internal/placement"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 const (
@@ -81,10 +82,7 @@ func (a *advisor) places() error {
 // regions returns the names of the regions with the given indexes.
 func (a *advisor) regions(homes []int) (names []string) {
 	m := a.base.World()
-	for _, home := range homes {
-		names = append(names, m.Regions[home])
-	}
-	return names
+	return lists.Map(homes, func(home int) string { return m.Regions[home] })
 }
 
 // choosePlace takes the best place of the largest cluster that costs nobody a noticeable time.

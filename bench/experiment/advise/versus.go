@@ -6,6 +6,7 @@ import (
 
 	"github.com/consbench/consbench/bench/experiment/compare"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // judge chooses the protocol, and then compares every candidate with the recommended one.
@@ -44,10 +45,7 @@ func (a *advisor) versus(runs []*result.AdvisedRun, base int, metrics []string) 
 		if len(others) == 0 {
 			continue
 		}
-		sides := []compare.Side{side(runs[base])}
-		for _, r := range others {
-			sides = append(sides, side(r))
-		}
+		sides := append([]compare.Side{side(runs[base])}, lists.Map(others, side)...)
 		c, err := compare.Run(a.ctx, sides, compare.Options{})
 		if err != nil {
 			return err

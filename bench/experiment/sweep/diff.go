@@ -7,6 +7,7 @@ import (
 
 	"github.com/consbench/consbench/bench/experiment/compare"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Diff compares two sweeps point by point. It returns an error if they vary different settings or
@@ -53,10 +54,7 @@ func Diff(a, b *result.Sweep, options []result.Difference) (*result.SweepDiff, e
 }
 
 func sweptOver(s *result.Sweep) string {
-	var names []string
-	for _, o := range s.Over {
-		names = append(names, o.Setting)
-	}
+	names := lists.Map(s.Over, func(a result.SweepAxis) string { return a.Setting })
 	return strings.Join(names, " and ")
 }
 
@@ -126,12 +124,9 @@ func redefined(a, b *result.SweepPoint, definitions [2]int) (metrics []string) {
 	if definitions[1] == version {
 		older = b
 	}
-	for _, name := range []string{"throughput", "response.p99", "response.mean"} {
-		if slices.ContainsFunc(older.Samples, func(s result.SweepSample) bool {
+	return lists.Filter([]string{"throughput", "response.p99", "response.mean"}, func(name string) bool {
+		return slices.ContainsFunc(older.Samples, func(s result.SweepSample) bool {
 			return s.Status == result.Good && compare.Redefined(&s.Sample, version, name)
-		}) {
-			metrics = append(metrics, name)
-		}
-	}
-	return metrics
+		})
+	})
 }

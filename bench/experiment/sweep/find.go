@@ -14,6 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -86,10 +87,7 @@ func (r *runner) meets(ctx context.Context, curve int, v Value) (bool, error) {
 	at := func() *result.SweepPoint { // with mu held
 		i := slices.IndexFunc(c.Points, func(p result.SweepPoint) bool { return p.Value == v.Text })
 		if i < 0 {
-			i = 0
-			for i < len(c.Points) && *c.Points[i].Number < v.Number {
-				i++
-			}
+			i = lists.Count(c.Points, func(p result.SweepPoint) bool { return *p.Number < v.Number }) // the points are sorted
 			c.Points = slices.Insert(c.Points, i, newPoint(v))
 		}
 		return &c.Points[i]

@@ -9,6 +9,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // judge compares the points of each group of s with the group's first point. It keeps the verdicts on the key
@@ -16,10 +17,7 @@ import (
 func judge(s *result.Sweep, also []measure.Metric) {
 	groups := s.Groups()
 	for _, group := range groups {
-		var sides []result.Side
-		for _, at := range group {
-			sides = append(sides, s.Point(at).Side())
-		}
+		sides := lists.Map(group, func(at result.SweepPlace) result.Side { return s.Point(at).Side() })
 		c := newComparison(s.Exact, len(groups), sides)
 		compare.Judge(c)
 		for i, at := range group[1:] {

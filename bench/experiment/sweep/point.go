@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/consbench/consbench/bench"
@@ -14,17 +15,12 @@ func sampleOf(run *result.Run, cfg *bench.Config, rep int) result.SweepSample {
 	s := result.SweepSample{Sample: compare.SampleWithRegions(run, rep), Warnings: run.Warnings, WarningCodes: run.WarningCodes}
 	s.Seed = cfg.Seed
 	if s.Status == result.Good && run.Measured > 0 {
-		s.Offered = float64(run.Commands.Offered) / (float64(run.Measured) / 1e9)
+		s.Offered = offeredRate(run)
 		s.Backlog = max(0, (s.Offered-run.Throughput)*float64(run.Measured)/1e9)
 		s.Overload = overload(run, cfg)
 		s.Busy = s.Bottleneck.Utilization()
 		for _, m := range values.Regional(run) {
-			if f, known := values.Of(run, m.Name); known {
-				s.Values[m.Name] = f.Value
-				if f.AtLeast {
-					s.AtLeast = append(s.AtLeast, m.Name)
-				}
-			}
+			addValue(&s.Sample, run, m.Name)
 		}
 	}
 	return s
@@ -39,15 +35,19 @@ func addRegional(s *result.Sample, run *result.Run, o *Options) {
 	}
 	for _, m := range metrics {
 		_, region := measure.SplitRegion(m.Name)
-		if region == "" || s.Status != result.Good {
-			continue
+		if region != "" && s.Status == result.Good {
+			addValue(s, run, m.Name)
+			addValue(s, run, measure.InRegion("acknowledged", region))
 		}
-		for _, name := range []string{m.Name, measure.InRegion("acknowledged", region)} {
-			if f, known := values.Of(run, name); known {
-				if s.Values[name] = f.Value; f.AtLeast && !slices.Contains(s.AtLeast, name) {
-					s.AtLeast = append(s.AtLeast, name)
-				}
-			}
+	}
+}
+
+// addValue copies a metric of the run to its sample, if the run has a value for it.
+func addValue(s *result.Sample, run *result.Run, metric string) {
+	if f, known := values.Of(run, metric); known {
+		s.Values[metric] = f.Value
+		if f.AtLeast && !slices.Contains(s.AtLeast, metric) {
+			s.AtLeast = append(s.AtLeast, metric)
 		}
 	}
 }
@@ -88,8 +88,7 @@ func summarize(p *result.SweepPoint, open bool) {
 		p.Values[name] = compare.MiddleOf(all)
 	}
 	if open && p.Good > 0 {
-		o, b := mean(offered), mean(backlog)
-		p.Offered, p.Backlog = &o, &b
+		p.Offered, p.Backlog = new(mean(offered)), new(mean(backlog))
 	}
 	if p.Good > 0 {
 		p.Busy = mean(busy)
@@ -118,29 +117,21 @@ func knee(points []result.SweepPoint, setting string) *result.SweepKnee {
 	if !slices.Contains(Load, setting) {
 		return nil
 	}
-	best, known := -1, 0
-	first, last := -1, -1
+	var known []int // the points that have a power
 	for i := range points {
-		p := points[i].Power
-		if p == nil {
-			continue
-		}
-		if known++; first < 0 {
-			first = i
-		}
-		last = i
-		if best < 0 || *p > *points[best].Power {
-			best = i
+		if points[i].Power != nil {
+			known = append(known, i)
 		}
 	}
-	if known < 3 {
+	if len(known) < 3 {
 		return nil
 	}
+	best := slices.MaxFunc(known, func(a, b int) int { return cmp.Compare(*points[a].Power, *points[b].Power) })
 	k := &result.SweepKnee{Point: best, Again: again(points, best)}
 	switch best {
-	case first:
+	case known[0]:
 		k.Edge = "first"
-	case last:
+	case known[len(known)-1]:
 		k.Edge = "last"
 	}
 	return k

@@ -12,12 +12,15 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/experiment/compare"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -68,9 +71,7 @@ func Run(ctx context.Context, o Options) (*result.Sweep, error) {
 	r.slots = make(chan struct{}, r.workers())
 	for _, a := range o.Over {
 		axis := result.SweepAxis{Setting: a.Setting, Kind: a.Kind.String(), From: a.From.Text, To: a.To.Text}
-		for _, v := range a.Values {
-			axis.Values = append(axis.Values, v.Text)
-		}
+		axis.Values = lists.Map(a.Values, func(v Value) string { return v.Text })
 		r.file.Over = append(r.file.Over, axis)
 	}
 	for _, c := range o.Curves {
@@ -82,9 +83,7 @@ func Run(ctx context.Context, o Options) (*result.Sweep, error) {
 	}
 	if len(o.Objective) > 0 {
 		r.file.Precision = o.Precision
-		for _, t := range o.Objective {
-			r.file.Objective = append(r.file.Objective, t.String())
-		}
+		r.file.Objective = lists.Map(o.Objective, stat.Threshold.String)
 		err = r.search(ctx)
 	} else {
 		err = r.sweep(ctx)
@@ -232,30 +231,18 @@ func (r *runner) workers() int {
 
 // each calls f for 0 to n-1, in parallel for simulated runs.
 func (r *runner) each(ctx context.Context, n int, f func(int) error) error {
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	next := make(chan int)
-	var group sync.WaitGroup
-	for range min(r.workers(), n) {
-		group.Go(func() {
-			for i := range next {
-				if err := f(i); err != nil {
-					cancel(err)
-				}
+	group, running := errgroup.WithContext(ctx)
+	group.SetLimit(r.workers())
+	for i := range n {
+		group.Go(func() error {
+			if running.Err() != nil {
+				return nil
 			}
+			return f(i)
 		})
 	}
-	for i := range n {
-		select {
-		case next <- i:
-			continue
-		case <-ctx.Done():
-		}
-		break
-	}
-	close(next)
-	group.Wait()
-	return context.Cause(ctx)
+	err := group.Wait()
+	return cmp.Or(context.Cause(ctx), err)
 }
 
 // warmUp is a run that is thrown away.

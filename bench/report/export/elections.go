@@ -9,17 +9,13 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // electionMetrics are those of the registry that trials of elections may have.
-var electionMetrics = func() (list []measure.Metric) {
-	for _, m := range measure.Metrics() {
-		if strings.HasPrefix(m.Name, "election.") && !strings.HasPrefix(m.Name, "election.unavailable") {
-			list = append(list, m)
-		}
-	}
-	return list
-}()
+var electionMetrics = lists.Filter(measure.Metrics(), func(m measure.Metric) bool {
+	return strings.HasPrefix(m.Name, "election.") && !strings.HasPrefix(m.Name, "election.unavailable")
+})
 
 // csvElections writes a row per setting and metric.
 func csvElections(w *csv.Writer, docs []Document) {

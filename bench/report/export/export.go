@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Options of an export.
@@ -43,13 +44,9 @@ var formats = []format{
 }
 
 // Formats returns the names of the formats.
-func Formats() []string {
-	names := make([]string, len(formats))
-	for i, f := range formats {
-		names[i] = f.name
-	}
-	return names
-}
+func Formats() []string { return namesOf(formats) }
+
+func namesOf(some []format) []string { return lists.Map(some, func(f format) string { return f.name }) }
 
 // About returns the help text of the named format.
 func About(name string) string {
@@ -95,13 +92,7 @@ func Check(name string, docs []Document, o Options) error {
 
 // list names the formats for which does returns true.
 func list(does func(format) bool) string {
-	var names []string
-	for _, f := range formats {
-		if does(f) {
-			names = append(names, f.name)
-		}
-	}
-	return strings.Join(names, ", ")
+	return strings.Join(namesOf(lists.Filter(formats, does)), ", ")
 }
 
 // Write writes docs in the named format. The notes explain what was omitted and why. It returns the

@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/report/content/runreport"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // The elements of JUnit XML, as Ant's schema has them: all attributes and the empty
@@ -155,10 +156,7 @@ func runSuite(d *Document, r *result.Run) junitSuite {
 			"seed", strconv.FormatUint(r.Seed, 10), "rep", strconv.Itoa(r.Rep), "fingerprint", r.Fingerprint, "name", string(configName),
 		), environment(&d.Result.Environment)...),
 	}
-	var out []string
-	for _, w := range r.Warnings {
-		out = append(out, doc.Clean(w))
-	}
+	out := lists.Map(r.Warnings, doc.Clean)
 	for _, o := range r.Verdict.Omissions {
 		out = append(out, doc.Clean(o.Extent+": "+o.Check+": "+o.Reason))
 	}

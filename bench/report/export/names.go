@@ -8,6 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // sideName returns the name of the configuration of a side that consists of runs.
@@ -35,10 +36,7 @@ func sideSettings(c *result.Comparison, i int) (shared []string, label string) {
 	if !slices.Contains(typed, s.Protocol) && s.Name != s.Protocol {
 		label += ",protocol=" + result.NameWord(s.Protocol)
 	}
-	var all [][]string
-	for k := range c.Sides {
-		all = append(all, sideName(&c.Sides[k]).Settings())
-	}
+	all := lists.Map(c.Sides, func(s result.Side) []string { return sideName(&s).Settings() })
 	for _, setting := range all[i] {
 		switch {
 		case !slices.ContainsFunc(all, func(other []string) bool { return !slices.Contains(other, setting) }):

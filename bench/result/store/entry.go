@@ -8,12 +8,12 @@ import (
 	"fmt"
 	"math"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Kind identifies the command that wrote a result.
@@ -215,12 +215,10 @@ func (e *Entry) fill(f *file) error {
 		var names []string
 		trials := 0
 		for _, s := range f.Settings {
-			if !slices.Contains(names, s.Config.Protocol) {
-				names = append(names, s.Config.Protocol)
-			}
+			names = append(names, s.Config.Protocol)
 			trials += s.Trials
 		}
-		e.About = fmt.Sprintf("%s, settings: %d, trials: %d", strings.Join(names, " "), len(f.Settings), trials)
+		e.About = fmt.Sprintf("%s, settings: %d, trials: %d", strings.Join(lists.Unique(names), " "), len(f.Settings), trials)
 	case Gate:
 		e.About, e.Verdict = "baselines", strings.ToUpper(textOf(f.Verdict))
 		if revision := textOf(f.Against); revision != "" {
@@ -232,12 +230,10 @@ func (e *Entry) fill(f *file) error {
 		var names []string
 		points := 0
 		for _, c := range f.Curves {
-			if !slices.Contains(names, c.Protocol) {
-				names = append(names, c.Protocol)
-			}
+			names = append(names, c.Protocol)
 			points += len(c.Points)
 		}
-		e.About = strings.Join(names, " ")
+		e.About = strings.Join(lists.Unique(names), " ")
 		for _, o := range f.Over {
 			e.About += " over " + o.Setting
 		}

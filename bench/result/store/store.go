@@ -13,11 +13,13 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/atomicfile"
 	"github.com/consbench/consbench/bench/support/fserr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/textfile"
 )
 
@@ -108,20 +110,15 @@ func (s *Store) List() ([]Entry, []Skipped, error) {
 	}
 
 	entries, errs := make([]Entry, len(paths)), make([]error, len(paths))
-	var work sync.WaitGroup
-	next := make(chan int)
-	for range min(runtime.GOMAXPROCS(0), len(paths)) {
-		work.Go(func() {
-			for i := range next {
-				entries[i], errs[i] = s.head(paths[i])
-			}
+	var work errgroup.Group
+	work.SetLimit(runtime.GOMAXPROCS(0))
+	for i, name := range paths {
+		work.Go(func() error {
+			entries[i], errs[i] = s.head(name)
+			return nil
 		})
 	}
-	for i := range paths {
-		next <- i
-	}
-	close(next)
-	work.Wait()
+	_ = work.Wait() // the errors are in errs
 
 	all := entries[:0]
 	for i := range entries {
@@ -217,12 +214,9 @@ func (s *Store) Find(all []Entry, name string) (*Entry, error) {
 	case len(found) == 1:
 		return found[0], nil
 	case len(found) > 1:
-		var paths []string
-		for _, e := range found[:min(len(found), 4)] {
-			paths = append(paths, e.Path)
-		}
-		if len(found) > 4 {
-			paths = append(paths, "...")
+		paths := lists.Map(found, func(e *Entry) string { return e.Path })
+		if len(paths) > 4 {
+			paths = append(paths[:4], "...")
 		}
 		return nil, fmt.Errorf("%s matches %d results in %s: %s", name, len(found), s.dir, strings.Join(paths, ", "))
 	case name == "":
@@ -271,12 +265,7 @@ func (s *Store) Add(data []byte) (e Entry, known bool, err error) {
 func fileName(e *Entry) string {
 	what := string(e.Kind)
 	if e.Kind == Run {
-		var names []string
-		for _, r := range e.Runs {
-			if !slices.Contains(names, r.Protocol) {
-				names = append(names, r.Protocol)
-			}
-		}
+		names := lists.Distinct(e.Runs, func(r Head) string { return r.Protocol })
 		what = strings.Join(names, "+") + "-" + e.Runs[0].Network
 	}
 	plain := strings.Map(func(r rune) rune {

@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -60,7 +61,7 @@ func (t *report) conclusion() string {
 	if t.f.Failovers != nil && t.f.Main == 0 {
 		crash = []string{"the runs with a crash"}
 	}
-	where := wording.Unique(slices.Sorted(slices.Values(metrics)))
+	where := lists.Unique(slices.Sorted(slices.Values(metrics)))
 	if where = slices.Concat(where, wording.FewOrCount(regions, 2, "region"), crash); len(where) == 0 {
 		return text + "."
 	}

@@ -160,12 +160,7 @@ func excluded(c *result.Comparison, f *finding.Comparison) (out doc.Facts) {
 // leftOut explains how many runs of a side were excluded and why. It returns "" if none were.
 func leftOut(s *result.Side) string {
 	var parts []string
-	aborted := 0 // they are among the failed runs
-	for _, sample := range s.Samples {
-		if sample.Aborted {
-			aborted++
-		}
-	}
+	aborted := lists.Count(s.Samples, func(s result.Sample) bool { return s.Aborted }) // they are among the failed runs
 	for _, k := range []struct {
 		n    int
 		word string
@@ -231,26 +226,20 @@ func loadOfSides(cfg *config.Config, f *finding.Comparison) string {
 
 // leaders names the region of each side's first leader. It returns "" if no side has one.
 func leaders(f *finding.Comparison) string {
-	var regions, parts []string
+	var regions lists.Groups[string, string] // the names of the sides, by the region of their leader
 	for _, s := range f.Sides {
-		regions = append(regions, s.Leader)
+		if s.Leader != "" {
+			regions.Add(s.Leader, s.Name)
+		}
 	}
-	for _, region := range wording.Unique(regions) {
-		var names []string
-		for _, s := range f.Sides {
-			if s.Leader == region {
-				names = append(names, s.Name)
-			}
-		}
-		switch {
-		case region == "":
-		case !slices.ContainsFunc(regions, func(other string) bool { return other != region && other != "" }):
-			parts = append(parts, region)
-		default:
-			parts = append(parts, region+" for "+doc.And(names))
-		}
+	var parts []string
+	for _, g := range regions {
+		parts = append(parts, g.Key+" for "+doc.And(g.Values))
 	}
 	text := strings.Join(parts, "; ")
+	if len(regions) == 1 {
+		text = regions[0].Key
+	}
 	if f.DefaultLeader {
 		text += " (the default; another --leader can change the answer)"
 	}

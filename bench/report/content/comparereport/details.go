@@ -14,6 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Page is like [Comparison] for a page. It has the charts and every level of detail.
@@ -109,7 +110,7 @@ func ratioTables(c *result.Comparison, detail Detail) (out []doc.Block) {
 		a := &c.Against[i]
 		lines := finding.KeyLines(c, a)
 		if detail == AllMetrics {
-			lines = pointers(a.Lines)
+			lines = lists.Pointers(a.Lines)
 		}
 		if a.Setting != "" {
 			out = append(out, doc.Text("Election timeout "+a.Setting+", "+doc.Plural(a.Pairs, "trial")))
@@ -122,13 +123,6 @@ func ratioTables(c *result.Comparison, detail Detail) (out []doc.Block) {
 			}
 			out = append(out, t)
 		}
-	}
-	return out
-}
-
-func pointers(lines []result.Line) (out []*result.Line) {
-	for i := range lines {
-		out = append(out, &lines[i])
 	}
 	return out
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // regionsOfComparison returns the latencies of each region, the winners of elections and the round-trip times
@@ -24,7 +25,7 @@ func regionsOfComparison(c *result.Comparison, f *finding.Comparison) (out []doc
 	for i := range c.Against {
 		a := &c.Against[i]
 		if len(a.Regions) > 0 {
-			out = append(out, ratios(a, pointers(a.Regions)))
+			out = append(out, ratios(a, lists.Pointers(a.Regions)))
 		}
 		out = append(out, electionsByRegion(c, f, a)...)
 	}

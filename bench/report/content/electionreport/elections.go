@@ -14,6 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -24,9 +25,8 @@ func Elections(e *result.Elections, rerun []string) *doc.Document {
 	if len(all) > 0 {
 		top.Add(electionConditions(all))
 	}
-	published := slices.ContainsFunc(all, func(s result.ElectionSetting) bool { return s.Published != nil })
-	if published {
-		s.Add(publishedTable(all)...)
+	if published := lists.Filter(all, isPublished); published != nil {
+		s.Add(publishedTable(published)...)
 	} else {
 		for i := range all {
 			s.Add(phases(&all[i])...)
@@ -49,17 +49,9 @@ func electionsFinding(all []result.ElectionSetting) string {
 	if len(all) == 0 {
 		return "Nothing was measured."
 	}
-	held, published := 0, 0
-	for i := range all {
-		if p := all[i].Published; p != nil {
-			published++
-			if p.OK {
-				held++
-			}
-		}
-	}
-	if published > 0 {
-		return fmt.Sprintf("The results match %d of %s.", held, doc.Plural(published, "published distribution"))
+	if published := lists.Filter(all, isPublished); published != nil {
+		held := lists.Count(published, func(s result.ElectionSetting) bool { return s.Published.OK })
+		return fmt.Sprintf("The results match %d of %s.", held, doc.Plural(len(published), "published distribution"))
 	}
 	var found []string
 	add := func(what, metric string) {
@@ -95,11 +87,7 @@ func listTimes(list []namedTime) string {
 		most.AtLeast = slices.ContainsFunc(list, func(t namedTime) bool { return t.AtLeast })
 		return fmt.Sprintf("from %s (%s) to %s (%s)", wording.Time(least.Figure), least.name, wording.Time(most.Figure), most.name)
 	}
-	var parts []string
-	for _, t := range list {
-		parts = append(parts, wording.Time(t.Figure)+" for "+t.name)
-	}
-	return doc.And(parts)
+	return doc.And(lists.Map(list, func(t namedTime) string { return wording.Time(t.Figure) + " for " + t.name }))
 }
 
 // shortSettingName is like settingName, but omits the timeout range if all settings share it.
@@ -268,7 +256,7 @@ func electionConditions(all []result.ElectionSetting) doc.Facts {
 	if place := c.Place(); c.Topology != "" {
 		regions := wording.ReplicaRegions(place)
 		if parts = append(parts, "in "+c.Topology); len(regions) <= maxRegions {
-			parts = append(parts, wording.Unique(regions)...)
+			parts = append(parts, lists.Unique(regions)...)
 		}
 		if at := int(place.FirstLeader()); at > 0 && at <= len(regions) {
 			parts = append(parts, "leader in "+regions[at-1])
@@ -282,11 +270,7 @@ func electionConditions(all []result.ElectionSetting) doc.Facts {
 	if c.VoterPersist > 0 {
 		parts = append(parts, "a voter's write takes "+doc.Short(int64(c.VoterPersist)))
 	}
-	same := true
-	for i := range all {
-		same = same && all[i].Config.Heartbeat == c.Heartbeat
-	}
-	if same {
+	if !slices.ContainsFunc(all, func(s result.ElectionSetting) bool { return s.Config.Heartbeat != c.Heartbeat }) {
 		parts = append(parts, "heartbeat "+doc.Short(int64(c.Heartbeat)))
 	} else {
 		parts = append(parts, "heartbeat at half the minimum timeout")
@@ -418,9 +402,5 @@ func keysOfElections(e *result.Elections) *doc.Table {
 }
 
 func electionsTitle(e *result.Elections) string {
-	var names []string
-	for i := range e.Settings {
-		names = append(names, e.Settings[i].Config.Protocol)
-	}
-	return doc.And(wording.Unique(names))
+	return doc.And(lists.Distinct(e.Settings, func(s result.ElectionSetting) string { return s.Config.Protocol }))
 }

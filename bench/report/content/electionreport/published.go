@@ -16,19 +16,14 @@ func publishedTable(all []result.ElectionSetting) (out []doc.Block) {
 	t := &doc.Table{Title: "Published", ByRow: true, Columns: []doc.Column{{}, {Name: "p50"}, {Name: "mean", Optional: 2}, {Name: "p90", Optional: 1}, {Name: "p99"}, {Name: "gap"}, {Name: "p50 error"}}}
 	var slow doc.Facts
 	var missed []string
-	source, held := "", 0
+	source := ""
 	for i := range all {
 		s := &all[i]
 		p := s.Published
-		if p == nil {
-			continue
-		}
 		source = p.Source
 		name := settingName(&s.Config)
 		tone := doc.Plain
-		if p.OK {
-			held++
-		} else {
+		if !p.OK {
 			tone, missed = doc.Bad, append(missed, name)
 		}
 		ph := &s.Phases.Announced
@@ -56,7 +51,7 @@ func publishedTable(all []result.ElectionSetting) (out []doc.Block) {
 			slow = append(slow, doc.Fact{Label: "Slow", Items: []string{text}})
 		}
 	}
-	verdict := doc.Fact{Label: "Held", Tone: doc.Good, Items: []string{doc.Plural(held, "timeout range") + " within the limits"}}
+	verdict := doc.Fact{Label: "Held", Tone: doc.Good, Items: []string{doc.Plural(len(all), "timeout range") + " within the limits"}}
 	if len(missed) > 0 {
 		verdict = doc.Fact{Label: "Not held", Tone: doc.Bad, Items: missed}
 	}
@@ -96,7 +91,7 @@ func limits(all []result.ElectionSetting) string {
 	var first *result.Published
 	for i := range all {
 		pub := all[i].Published
-		if pub == nil || pub.GapLimit == nil {
+		if pub.GapLimit == nil {
 			continue
 		}
 		one := fmt.Sprintf("gap at most %.2f, p50 error at most %.0f%%", *pub.GapLimit, 100**pub.MedLimit)
@@ -110,3 +105,6 @@ func limits(all []result.ElectionSetting) string {
 	}
 	return text
 }
+
+// isPublished reports whether the setting has a published distribution, which publishedTable requires.
+func isPublished(s result.ElectionSetting) bool { return s.Published != nil }

@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // outcomes gives the tone of each row outcome, worst first.
@@ -234,8 +235,7 @@ func gateTable(rows []result.GateRow) []doc.Block {
 			remarks = append(remarks, text)
 		}
 	}
-	var texts []string
-	noted := map[string][]string{} // the metrics that have each note
+	var noted lists.Groups[string, string] // the metrics that have each note
 	for i := range rows {
 		r := &rows[i]
 		before, now := Values(r)
@@ -247,12 +247,12 @@ func gateTable(rows []result.GateRow) []doc.Block {
 		t.Rows = append(t.Rows, []doc.Cell{doc.Words(r.Metric), {Text: strings.ToUpper(r.Outcome), Tone: outcomeTone(r.Outcome)},
 			doc.Words(before), doc.Words(now), Change(r), gateLimit(r), sees})
 		for _, n := range gateNotes(r) {
-			texts, noted[n] = append(texts, n), append(noted[n], r.Metric)
+			noted.Add(n, r.Metric)
 		}
 	}
 	var notes []doc.Block
-	for _, n := range wording.Unique(texts) {
-		notes = append(notes, doc.Note(strings.Join(wording.Unique(noted[n]), ", ")+": "+n))
+	for _, g := range noted {
+		notes = append(notes, doc.Note(strings.Join(lists.Unique(g.Values), ", ")+": "+g.Key))
 	}
 	remark(confidenceNote(rows) != "", confidenceNote(rows))
 	remark(slices.ContainsFunc(rows, mediansOppose), "the change is computed within pairs of runs, so the medians can move in the opposite direction")
@@ -341,20 +341,20 @@ func mediansOppose(r result.GateRow) bool {
 // confidenceNote states the confidence level of the intervals in rows, and names the metrics whose level
 // differs from the first.
 func confidenceNote(rows []result.GateRow) string {
-	var order []string
-	metrics := map[string][]string{}
-	for i := range rows {
-		if s := Confidence(&rows[i]); s != "" {
-			order, metrics[s] = append(order, s), append(metrics[s], rows[i].Metric)
+	var levels lists.Groups[string, string] // the metrics at each level
+	for _, r := range rows {
+		if level := Confidence(&r); level != "" {
+			levels.Add(level, r.Metric)
 		}
 	}
-	if order = wording.Unique(order); len(order) == 0 {
+	if levels == nil {
 		return ""
 	}
-	for i, s := range order[1:] {
-		order[i+1] = s + " for " + doc.And(metrics[s])
+	text := "confidence level of the intervals: " + levels[0].Key
+	for _, g := range levels[1:] {
+		text += ", " + g.Key + " for " + doc.And(g.Values)
 	}
-	return "confidence level of the intervals: " + strings.Join(order, ", ")
+	return text
 }
 
 // Confidence formats the confidence level of a row's interval, such as "95%". It returns "" if the
@@ -396,27 +396,22 @@ func gateSkipped(skipped []result.GateSkip) (out doc.Facts) {
 	for _, s := range skipped {
 		runs[result.GateSkip{Metric: s.Metric, Why: s.Why}]++
 	}
-	metrics, order := map[reason][]string{}, []reason{}
+	var metrics lists.Groups[reason, string]
 	add := func(text string) {
 		out = append(out, doc.Fact{Label: "Skipped", Tone: doc.Doubt, Items: []string{text}})
 	}
 	for _, s := range skipped {
-		if s.Reason == result.SkipNoValgrind {
+		switch {
+		case s.Reason == result.SkipNoValgrind:
 			add(s.Why)
-			continue
-		}
-		if s.Metric == "" {
+		case s.Metric == "":
 			add(s.Source + ": " + s.Run + ": " + s.Why)
-			continue
+		default:
+			metrics.Add(reason{s.Why, runs[result.GateSkip{Metric: s.Metric, Why: s.Why}]}, s.Metric)
 		}
-		r := reason{s.Why, runs[result.GateSkip{Metric: s.Metric, Why: s.Why}]}
-		if metrics[r] == nil {
-			order = append(order, r)
-		}
-		metrics[r] = append(metrics[r], s.Metric)
 	}
-	for _, r := range order {
-		add(strings.Join(wording.Unique(metrics[r]), ", ") + " in " + doc.Plural(r.runs, "run") + ": " + r.why)
+	for _, g := range metrics {
+		add(strings.Join(lists.Unique(g.Values), ", ") + " in " + doc.Plural(g.Key.runs, "run") + ": " + g.Key.why)
 	}
 	return out
 }
@@ -424,12 +419,7 @@ func gateSkipped(skipped []result.GateSkip) (out doc.Facts) {
 // Conclusion summarizes a gate in one line, such as "1 metric failed, 41 passed: exit 99".
 func Conclusion(g *result.Gate) string {
 	if len(g.Tests) > 0 {
-		right := 0
-		for _, t := range g.Tests {
-			if t.Caught {
-				right++
-			}
-		}
+		right := lists.Count(g.Tests, func(t result.GateTest) bool { return t.Caught })
 		return fmt.Sprintf("%d of %s passed: exit %d", right, doc.Plural(len(g.Tests), "test"), g.Exit)
 	}
 	passed := "passed"

@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/report/term"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/columns"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // The size of the screen that the summary of a gate fits on.
@@ -135,12 +136,7 @@ func briefSkipped(skipped []result.GateSkip) (out doc.Facts) {
 
 // countSkipped says how many runs and single metrics were not compared.
 func countSkipped(skipped []result.GateSkip) string {
-	runs := 0
-	for _, s := range skipped {
-		if s.Metric == "" {
-			runs++
-		}
-	}
+	runs := lists.Count(skipped, func(s result.GateSkip) bool { return s.Metric == "" })
 	var parts []string
 	if runs > 0 {
 		parts = append(parts, doc.Plural(runs, "run"))

@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result/trend"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // latestChanges is the number of changes that are listed per metric. Earlier changes are only counted.
@@ -21,28 +22,14 @@ const latestChanges = 10
 // sparkline and the detected changes of each metric.
 func Trends(all []trend.Series) *doc.Document {
 	d := &doc.Document{Title: "Trends", Sections: []doc.Section{trendsOpening(all)}}
-	groups := map[string][]*trend.Series{}
-	var order []string
-	for i := range all {
-		name := groupName(&all[i])
-		if groups[name] == nil {
-			order = append(order, name)
-		}
-		groups[name] = append(groups[name], &all[i])
-	}
 	single := 0
-	for _, name := range order {
-		var followed []*trend.Series
-		for _, s := range groups[name] {
-			if len(s.Points) > 1 {
-				followed = append(followed, s)
-			}
-		}
+	for _, g := range lists.GroupBy(lists.Pointers(all), groupName) {
+		followed := lists.Filter(g.Values, func(s *trend.Series) bool { return len(s.Points) > 1 })
 		if len(followed) == 0 {
 			single++
 			continue
 		}
-		d.Sections = append(d.Sections, trends(name, followed))
+		d.Sections = append(d.Sections, trends(g.Key, followed))
 	}
 	if single > 0 {
 		s := doc.Section{}

@@ -39,11 +39,9 @@ func seedsPerProtocol(runs []result.Run) int {
 		}
 		seeds[r.Protocol] = append(seeds[r.Protocol], r.Seed)
 	}
-	for _, list := range seeds {
-		slices.Sort(list)
-	}
 	var most []uint64
 	for _, list := range seeds {
+		slices.Sort(list)
 		if len(list) > len(most) {
 			most = list
 		}
@@ -87,7 +85,7 @@ func someOf(some, all []namedRun) string {
 // groupCell returns the median and range of a metric over a group. It ignores invalid and interrupted
 // runs, unless the group has no others.
 func groupCell(g []namedRun, m measure.Metric) doc.Cell {
-	good := slices.DeleteFunc(slices.Clone(g), func(r namedRun) bool { return !r.valid() || r.Interrupted })
+	good := lists.Filter(g, func(r namedRun) bool { return r.valid() && !r.Interrupted })
 	if len(good) == 0 {
 		good = g
 	}
@@ -127,13 +125,7 @@ func groupVerdict(g []namedRun) doc.Cell {
 	if word.Text == "INCORRECT" {
 		word.Link = g[bad].failure()
 	}
-	n := 0
-	for i := range g {
-		if !g[i].valid() {
-			n++
-		}
-	}
-	if len(g) > 1 && n > 0 {
+	if n := len(g) - lists.Count(g, namedRun.valid); len(g) > 1 && n > 0 {
 		word.Text = fmt.Sprintf("%d of %d %s", n, len(g), word.Text)
 	}
 	return word

@@ -33,8 +33,7 @@ func faults(r *result.Run) (out []doc.Block) {
 			out = list(r)
 		}
 	}
-	skipped := map[string]int{}
-	var order []string
+	var skipped lists.Groups[string, result.Fault] // by their description
 	for _, f := range r.Faults {
 		if f.Skipped == "" {
 			continue
@@ -43,13 +42,11 @@ func faults(r *result.Run) (out []doc.Block) {
 		if len(r.Faults)-injected <= few {
 			text += " at " + doc.Seconds(f.Intended)
 		}
-		text += " skipped: " + f.Skipped
-		if skipped[text]++; skipped[text] == 1 {
-			order = append(order, text)
-		}
+		skipped.Add(text+" skipped: "+f.Skipped, f)
 	}
-	for _, text := range order {
-		if n := skipped[text]; n > 1 {
+	for _, g := range skipped {
+		text := g.Key
+		if n := len(g.Values); n > 1 {
 			text += " (" + strconv.Itoa(n) + " times)"
 		}
 		out = append(out, doc.Note(text))

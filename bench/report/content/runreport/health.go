@@ -2,11 +2,11 @@ package runreport
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // health reports the state of an external cluster after a run, and how to repair it.
@@ -33,16 +33,11 @@ func health(r *result.Run) (out doc.Facts) {
 // safetyAlarms returns a sentence for the first run that left its cluster unhealthy, and one for the
 // first run whose load was stopped.
 func safetyAlarms(runs []namedRun) (alarms []string) {
-	for _, r := range runs {
-		if r.Health.Worse() {
-			alarms = append(alarms, "The run of "+r.name+" left the cluster UNHEALTHY; see the repair steps below.")
-			break
-		}
+	if r := lists.Find(runs, namedRun.unhealthy); r != nil {
+		alarms = append(alarms, "The run of "+r.name+" left the cluster UNHEALTHY; see the repair steps below.")
 	}
-	for _, r := range runs {
-		if r.Aborted != "" {
-			return append(alarms, "The run of "+r.name+" was ABORTED"+whenAborted(r.Run)+".")
-		}
+	if r := lists.Find(runs, namedRun.aborted); r != nil {
+		alarms = append(alarms, "The run of "+r.name+" was ABORTED"+whenAborted(r.Run)+".")
 	}
 	return alarms
 }
@@ -66,12 +61,15 @@ func howCut(r *result.Run) string {
 // safetyFacts returns the alarms of [safetyAlarms] for a report that has no section for each run.
 // They include the repair steps.
 func safetyFacts(runs []namedRun) (out doc.Facts) {
-	if i := slices.IndexFunc(runs, func(r namedRun) bool { return r.Health.Worse() }); i >= 0 {
-		out = health(runs[i].Run)
-		out[0].Alarm, out[0].Items[0] = true, runs[i].name+": "+out[0].Items[0]
+	if r := lists.Find(runs, namedRun.unhealthy); r != nil {
+		out = health(r.Run)
+		out[0].Alarm, out[0].Items[0] = true, r.name+": "+out[0].Items[0]
 	}
-	if i := slices.IndexFunc(runs, func(r namedRun) bool { return r.Aborted != "" }); i >= 0 {
-		out = append(out, doc.Fact{Label: "ABORTED", Tone: doc.Bad, Alarm: true, Items: []string{runs[i].name + ": the load was stopped" + whenAborted(runs[i].Run)}})
+	if r := lists.Find(runs, namedRun.aborted); r != nil {
+		out = append(out, doc.Fact{Label: "ABORTED", Tone: doc.Bad, Alarm: true, Items: []string{r.name + ": the load was stopped" + whenAborted(r.Run)}})
 	}
 	return out
 }
+
+func (r namedRun) unhealthy() bool { return r.Health.Worse() }
+func (r namedRun) aborted() bool   { return r.Aborted != "" }

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // namedRun is a run with the name and style that it has in a document.
@@ -28,12 +28,9 @@ func nameRuns(files []RunFile) []namedRun {
 		}
 	}
 	if len(files) == 1 && seedsPerProtocol(files[0].Runs) > 1 {
-		var protocols []string
+		protocols := lists.Distinct(out, namedRun.protocol)
 		for i := range out {
 			p := out[i].Protocol
-			if !slices.Contains(protocols, p) {
-				protocols = append(protocols, p)
-			}
 			out[i].style, out[i].family = doc.Style(slices.Index(protocols, p)+1), p
 		}
 	}
@@ -88,9 +85,7 @@ func (r *namedRun) outage() string {
 func (r namedRun) valid() bool { return r.Error == "" && r.Verdict.Correct }
 
 func protocolsOf(runs []namedRun) string {
-	var names []string
-	for i := range runs {
-		names = append(names, runs[i].Protocol)
-	}
-	return doc.And(wording.Unique(names))
+	return doc.And(lists.Distinct(runs, namedRun.protocol))
 }
+
+func (r namedRun) protocol() string { return r.Protocol }

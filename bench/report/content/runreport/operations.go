@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // operationBlocks describes the transfers and membership changes of a run.
@@ -97,12 +98,7 @@ func operationLatencies(r *result.Run, shown []result.Operation) *doc.Table {
 
 // faultDuring returns the first fault that was injected during an operation, or nil.
 func faultDuring(r *result.Run, o *result.Operation) *result.Fault {
-	for i := range r.Faults {
-		if f := &r.Faults[i]; f.Skipped == "" && o.At != nil && *o.At <= f.At && f.At < *o.Until {
-			return f
-		}
-	}
-	return nil
+	return lists.Find(r.Faults, func(f result.Fault) bool { return wasApplied(f) && o.At != nil && *o.At <= f.At && f.At < *o.Until })
 }
 
 // notDone returns a fact for each of the first operations that are not done.
@@ -174,10 +170,7 @@ func finalMembers(r *result.Run) doc.Facts {
 		return nil
 	}
 	names := func(ids []uint32) string {
-		var words []string
-		for _, id := range ids {
-			words = append(words, fmt.Sprintf("n%d", id))
-		}
+		words := lists.Map(ids, func(id uint32) string { return fmt.Sprintf("n%d", id) })
 		return "{" + strings.Join(words, " ") + "}"
 	}
 	last := &all[len(all)-1]

@@ -7,6 +7,7 @@ import (
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // winnersOfRuns warns that the valid runs had their leaders in different regions. It returns "" if the
@@ -33,7 +34,7 @@ func winnersOfRuns(runs []namedRun) string {
 				regions, parts = append(regions, won[i][k]), append(parts, won[i][k]+" for "+names[i])
 			}
 		}
-		if len(wording.Unique(regions)) < 2 {
+		if len(lists.Unique(regions)) < 2 {
 			continue
 		}
 		which := "the election"

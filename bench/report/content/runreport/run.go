@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -339,10 +340,7 @@ func conditions(f *RunFile, several bool) string {
 	}
 	all := wording.Headline(&f.config, &f.Runs[0])
 	head := wording.Texts(all, wording.AboutProtocol)
-	seeds := map[uint64]bool{}
-	for i := range f.Runs {
-		seeds[f.Runs[i].Seed] = true
-	}
+	seeds := lists.Distinct(f.Runs, func(r result.Run) uint64 { return r.Seed })
 	if len(seeds) > 1 {
 		head = append(wording.Texts(all, wording.AboutProtocol, wording.AboutSeed), fmt.Sprintf("%d seeds starting at %d", len(seeds), f.Runs[0].Seed))
 	}

@@ -48,10 +48,7 @@ func Runs(files []RunFile) (*doc.Document, error) {
 		d.Kind = "Scenario " + s
 	}
 	if len(files) > 1 && len(files) <= wording.MaxNamed {
-		var names []string
-		for i := range files {
-			names = append(names, files[i].Name)
-		}
+		names := lists.Map(files, func(f RunFile) string { return f.Name })
 		d.Title += ": " + doc.And(names)
 	}
 	top := doc.Section{Summary: true}
@@ -150,15 +147,8 @@ func caveatsOfRuns(runs []namedRun) []doc.Block {
 	if len(runs) < 2 {
 		return nil
 	}
-	var partial, valid []namedRun
-	for _, r := range runs {
-		if r.valid() {
-			valid = append(valid, r)
-		}
-		if r.valid() && r.Interrupted {
-			partial = append(partial, r)
-		}
-	}
+	valid := lists.Filter(runs, namedRun.valid)
+	partial := lists.Filter(valid, func(r namedRun) bool { return r.Interrupted })
 	var cut, excluded string
 	if len(partial) > 0 {
 		cut = "The figures of " + someOf(partial, runs) + " cover only a part of the duration."

@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // CheckName returns the name of a correctness check in reports, given its name in result files.
@@ -109,15 +110,8 @@ func invalidRuns(runs []namedRun) (out doc.Facts) {
 
 // voidRuns returns the runs whose results are not valid, INCORRECT runs first.
 func voidRuns(runs []namedRun) []namedRun {
-	var incorrect, others []namedRun
-	for _, r := range runs {
-		switch {
-		case r.Outcome() == result.OutcomeIncorrect:
-			incorrect = append(incorrect, r)
-		case !r.valid():
-			others = append(others, r)
-		}
-	}
+	incorrect := lists.Filter(runs, func(r namedRun) bool { return r.Outcome() == result.OutcomeIncorrect })
+	others := lists.Filter(runs, func(r namedRun) bool { return r.Outcome() != result.OutcomeIncorrect && !r.valid() })
 	return append(incorrect, others...)
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/store"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 func warnings(r *result.Run) (out doc.Facts) {
@@ -23,28 +24,24 @@ func warnings(r *result.Run) (out doc.Facts) {
 
 // warningsOfRuns returns the warnings of all runs. A warning that several runs share appears once.
 func warningsOfRuns(runs []namedRun) (out doc.Facts) {
-	var order []string
-	of := map[string][]namedRun{}
+	var warned lists.Groups[string, namedRun] // by the text of the warning
 	for i := range runs {
 		for _, warning := range runs[i].CodedWarnings() {
 			w := warning.Text
 			if len(runs) > 1 && warning.Code == result.WarnFewSamples { // the counts differ
 				w = "there were too few responses for some quantiles, which are left blank"
 			}
-			if of[w] == nil {
-				order = append(order, w)
-			}
-			of[w] = append(of[w], runs[i])
+			warned.Add(w, runs[i])
 		}
 	}
-	for _, w := range order {
-		text := w
+	for _, g := range warned {
+		text := g.Key
 		switch {
 		case len(runs) == 1:
-		case len(of[w]) == len(runs):
-			text = "all runs: " + w
+		case len(g.Values) == len(runs):
+			text = "all runs: " + text
 		default:
-			text = someOf(of[w], runs) + ": " + w
+			text = someOf(g.Values, runs) + ": " + text
 		}
 		out = append(out, wording.Warning("Warning", text))
 	}

@@ -3,6 +3,7 @@ package sweepreport
 import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // loadFigure plots latency against throughput for each curve of the sweep.
@@ -69,15 +70,10 @@ func settingFigure(s *result.Sweep) doc.Block {
 // few samples for p99.
 func sweptLatency(s *result.Sweep) (metric, name string) {
 	known, all := 0, 0
-	for i := range s.Curves {
-		for j := range s.Curves[i].Points {
-			if p := &s.Curves[i].Points[j]; p.Good > 0 {
-				all++
-				if p.Values["response.p99"].Count > 0 {
-					known++
-				}
-			}
-		}
+	for _, c := range s.Curves {
+		good := lists.Filter(c.Points, func(p result.SweepPoint) bool { return p.Good > 0 })
+		all += len(good)
+		known += lists.Count(good, func(p result.SweepPoint) bool { return p.Values["response.p99"].Count > 0 })
 	}
 	if 2*known < all {
 		return "response.mean", "mean response time"

@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // swept are the metrics that a sweep shows by default.
@@ -81,7 +82,7 @@ func curveMetrics(s *result.Sweep) (metrics []measure.Metric) {
 		names = sweptWithReads
 	}
 	// A curve without a fast path has no column for it.
-	for _, name := range wording.Unique(slices.Concat(names, []string{"fast_path"}, s.ObjectiveMetrics())) {
+	for _, name := range lists.Unique(slices.Concat(names, []string{"fast_path"}, s.ObjectiveMetrics())) {
 		if m, err := measure.Find(name); err == nil {
 			metrics = append(metrics, m)
 		}
@@ -314,12 +315,7 @@ func keysOfSweep(s *result.Sweep) *doc.Table {
 }
 
 func sweepTitle(s *result.Sweep) string {
-	var names, settings []string
-	for i := range s.Curves {
-		names = append(names, s.Curves[i].Protocol)
-	}
-	for i := range s.Over {
-		settings = append(settings, s.Over[i].Setting)
-	}
-	return doc.And(wording.Unique(names)) + " over " + doc.And(settings)
+	protocols := lists.Distinct(s.Curves, func(c result.SweepCurve) string { return c.Protocol })
+	settings := lists.Map(s.Over, func(a result.SweepAxis) string { return a.Setting })
+	return doc.And(protocols) + " over " + doc.And(settings)
 }

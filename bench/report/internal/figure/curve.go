@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // end is the last point of a curve, with the position and the text of its label.
@@ -90,12 +91,7 @@ func (p *panel) above(v *curve, at [2]float64, x, y *axis) int {
 // spaced selects at least one point of a curve for its markers. Each style has its own offset, so that
 // markers of different styles do not overlap.
 func (p *panel) spaced(style int, points [][2]float64, x *axis) (out [][2]float64) {
-	var styles []int
-	for i := range p.curves {
-		if s := p.curves[i].style; !slices.Contains(styles, s) {
-			styles = append(styles, s)
-		}
-	}
+	styles := lists.Distinct(p.curves, func(v curve) int { return v.style })
 	const room = 22 // the width that a marker needs
 	every := min(max(130, room*float64(len(styles))), x.to-x.at-12)
 	place := slices.Index(styles, style)

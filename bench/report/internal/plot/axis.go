@@ -9,6 +9,7 @@ import (
 
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/internal/scale"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -78,14 +79,11 @@ func (a *axis) level(share float64) float64 {
 }
 
 // ticks returns the values of about room ticks, in ascending order.
-func (a *axis) ticks(room int) (out []float64) {
+func (a *axis) ticks(room int) []float64 {
 	if a.shares != nil {
 		return a.shares[:int(a.Most)+1]
 	}
-	for _, t := range a.Ticks(float64(room)) {
-		out = append(out, t.Value)
-	}
-	return out
+	return lists.Map(a.Ticks(float64(room)), func(t scale.Tick) float64 { return t.Value })
 }
 
 // below returns the two lines of a horizontal axis that is cols wide and indented by indent: the tick

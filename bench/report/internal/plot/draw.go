@@ -8,6 +8,7 @@ import (
 
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/support/columns"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 const (
@@ -25,6 +26,7 @@ func Draw(f *doc.Figure, o Options) []string {
 	for _, p := range f.Panels {
 		all = append(all, p.Curves...)
 	}
+	d.curves = all
 	across, ok := extent(all, func(c *doc.Curve) []float64 { return c.X })
 	across.most = max(across.most, f.X.To)
 	if !ok || across.most <= 0 {
@@ -37,12 +39,7 @@ func Draw(f *doc.Figure, o Options) []string {
 		d.cols = steps * (d.cols / steps) // all steps are equally wide
 	}
 	d.x = newAxis(&f.X, across, false)
-	var names []string
-	for _, c := range all {
-		if !slices.Contains(names, family(&c)) {
-			names = append(names, family(&c))
-		}
-	}
+	names := lists.Distinct(lists.Pointers(all), family)
 	var lines []string
 	drawings := (len(names) + maxCurves - 1) / maxCurves
 	for part := range slices.Chunk(names, (len(names)+drawings-1)/drawings) {
@@ -56,7 +53,7 @@ func Draw(f *doc.Figure, o Options) []string {
 func (d *drawing) draw(f *doc.Figure, first bool) (lines []string) {
 	for i := range f.Panels {
 		p := f.Panels[i]
-		p.Curves = slices.DeleteFunc(slices.Clone(p.Curves), func(c doc.Curve) bool { return !slices.Contains(d.names, family(&c)) })
+		p.Curves = lists.Filter(p.Curves, func(c doc.Curve) bool { return slices.Contains(d.names, family(&c)) })
 		panel := d.panel(f, &p)
 		if panel == nil {
 			continue
@@ -74,7 +71,7 @@ func (d *drawing) draw(f *doc.Figure, first bool) (lines []string) {
 	for _, l := range f.Lanes {
 		lines = append(lines, trim(right(d.o.text(l.Name), gutter-2)+"  "+lane(&l, &d.x, d.cols)))
 	}
-	return slices.Concat(lines, d.signs(f), d.legend(f))
+	return slices.Concat(lines, d.signs(f), d.legend())
 }
 
 // signs returns a line that explains the signs in the bars of a figure, if it has any.
@@ -102,8 +99,9 @@ type drawing struct {
 	frame      frame
 	cols, rows int
 	x          axis
-	names      []string // of curves: the first is drawn with the letter a
-	several    bool     // somewhere stands a star
+	curves     []doc.Curve // of all panels
+	names      []string    // of curves: the first is drawn with the letter a
+	several    bool        // somewhere stands a star
 }
 
 // heading is the title of the figure and what a panel shows.
@@ -239,16 +237,12 @@ func (c *canvas) curve(k *doc.Curve, number int, x, y *axis) {
 }
 
 // legend names curves by their letters, and the points that stand out.
-func (d *drawing) legend(f *doc.Figure) []string {
-	var all []doc.Curve
-	for i := range f.Panels {
-		all = append(all, f.Panels[i].Curves...)
-	}
+func (d *drawing) legend() []string {
 	var entries []entry
 	for i, name := range d.names {
 		mark := ""
-		for j := range all {
-			if c := &all[j]; family(c) == name && marked(c) && len(c.Texts) >= c.Mark && mark == "" {
+		for j := range d.curves {
+			if c := &d.curves[j]; family(c) == name && marked(c) && len(c.Texts) >= c.Mark && mark == "" {
 				mark = strings.ToUpper(string(letter(i))) + " " + c.Texts[c.Mark-1]
 			}
 		}

@@ -2,7 +2,6 @@ package wording
 
 import (
 	"math"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -67,17 +66,6 @@ func Percent(n, of int64) string {
 		return strconv.FormatFloat(math.Min(x, 99.99), 'f', 2, 64) + "%"
 	}
 	return strconv.FormatFloat(x, 'f', 1, 64) + "%"
-}
-
-// Unique returns words without duplicates, in their original order.
-func Unique(words []string) []string {
-	var out []string
-	for _, w := range words {
-		if !slices.Contains(out, w) {
-			out = append(out, w)
-		}
-	}
-	return out
 }
 
 // Remarks returns one fact per note, under a single label.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Opening returns the first section of a report: the finding, followed by the caveat that limits it.
@@ -38,5 +39,5 @@ func AfterOpening(d *doc.Document, s doc.Section) *doc.Document {
 
 // Sentences joins the texts that are not empty into a paragraph.
 func Sentences(texts ...string) string {
-	return strings.Join(slices.DeleteFunc(slices.Clone(texts), func(s string) bool { return s == "" }), " ")
+	return strings.Join(lists.Filter(texts, func(s string) bool { return s != "" }), " ")
 }

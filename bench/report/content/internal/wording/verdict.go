@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Conclusion returns the one or two sentences that open the report of a comparison.
@@ -38,8 +39,7 @@ func Conclusion(f *finding.Comparison) string {
 		finding.Mixed:     {"has both gains and losses", "have both gains and losses"},
 		finding.Unranked:  {"is not ranked", "are not ranked"},
 	}
-	var phrases [][2]string
-	names := map[[2]string][]string{}
+	var phrases lists.Groups[[2]string, string] // the names of the sides, by the singular and plural form of their phrase
 	for _, s := range f.Sides[1:] {
 		phrase, costs := verbs[s.Standing], ""
 		if s.Standing == finding.Identical && s.Costs != finding.Identical && s.Costs != finding.Unranked {
@@ -54,14 +54,11 @@ func Conclusion(f *finding.Comparison) string {
 		case s.Costs == finding.Better && s.Standing != finding.Better:
 			costs = " at a lower cost"
 		}
-		if phrase = [2]string{phrase[0] + costs, phrase[1] + costs}; names[phrase] == nil {
-			phrases = append(phrases, phrase)
-		}
-		names[phrase] = append(names[phrase], s.Name)
+		phrases.Add([2]string{phrase[0] + costs, phrase[1] + costs}, s.Name)
 	}
 	var clauses []string
-	for _, phrase := range phrases {
-		clauses = append(clauses, doc.And(names[phrase])+" "+phrase[min(len(names[phrase])-1, 1)])
+	for _, g := range phrases {
+		clauses = append(clauses, doc.And(g.Values)+" "+g.Key[min(len(g.Values)-1, 1)])
 	}
 	standings := doc.And(clauses)
 	if strings.Count(standings, " and ") > 1 {
@@ -116,7 +113,7 @@ func Briefly(lines []*result.Line) string {
 
 // FewOrCount returns the distinct names if there are no more than most, and otherwise their number.
 func FewOrCount(names []string, most int, noun string) []string {
-	if names = Unique(names); len(names) > most {
+	if names = lists.Unique(names); len(names) > most {
 		return []string{doc.Plural(len(names), noun)}
 	}
 	return names
@@ -166,14 +163,11 @@ func PercentChange(l *result.Line) string {
 func AlsoWorse(f *finding.Comparison) (out doc.Facts) {
 	var items []string
 	for _, s := range f.Sides {
-		var metrics, losses []string
-		for _, l := range s.Hidden {
-			metrics = append(metrics, l.Metric)
-		}
-		for _, metric := range Unique(metrics) {
-			lines := slices.DeleteFunc(slices.Clone(s.Hidden), func(l *result.Line) bool { return l.Metric != metric || l.Region == "" })
-			if len(lines) > 0 {
-				metric += " in " + Briefly(lines)
+		var losses []string
+		for _, g := range lists.GroupBy(s.Hidden, func(l *result.Line) string { return l.Metric }) {
+			metric := g.Key
+			if regional := lists.Filter(g.Values, func(l *result.Line) bool { return l.Region != "" }); regional != nil {
+				metric += " in " + Briefly(regional)
 			}
 			losses = append(losses, metric)
 		}
@@ -202,11 +196,7 @@ func FigureOf(m measure.Metric, f finding.Cell, live bool) doc.Cell {
 
 // CaveatText returns the sentences for a caveat of f.
 func CaveatText(f *finding.Comparison, c finding.Caveat) string {
-	var names []string
-	for _, side := range c.Sides {
-		names = append(names, f.Sides[side].Name)
-	}
-	who := doc.And(names)
+	who := doc.And(lists.Map(c.Sides, func(side int) string { return f.Sides[side].Name }))
 	switch c.Kind {
 	case finding.NoCommonSeed:
 		return "No valid run of " + who + " pairs with one of " + f.Sides[0].Name + ". Simulated runs are paired by their seeds."
