@@ -9,7 +9,7 @@ DIST    ?= # flags of tools/dist, such as -only linux/amd64
 CELLS   ?= # flags of cmd/consbench-peers/cells, such as -only disk
 TRIAL   ?= # arguments of tools/gatetrial, such as -short
 
-.PHONY: accuracy help run build test long integration short race lint api vuln fuzz bench decoders soak figure16 kill conformance overlay mutants gate-trial table docs cluster browser pages peers places protocols pictures everywhere dist clean
+.PHONY: accuracy help run build test long integration examples libraft short race lint api vuln fuzz bench decoders soak figure16 kill conformance overlay mutants gate-trial table docs cluster browser pages peers places protocols pictures everywhere dist clean
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-11s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -38,6 +38,13 @@ long: ## run the long simulations
 
 integration: ## run the tests that use real time, the compiler or other processes
 	$(call tagged,TestIntegration)
+
+examples: ## test the example nodes (needs python3, libraft-dev, libjansson-dev)
+	$(GO) test -vet=off -tags long -count=1 -timeout 20m ./examples
+
+bin/libraft-node: $(wildcard examples/libraft/*.[ch])
+	@mkdir -p bin
+	$(CC) -O2 -Wall -o $@ $(filter %.c,$^) -lraft -ljansson
 
 short: ## run only the quick tests
 	$(GO) test -short -vet=off ./...
@@ -178,6 +185,10 @@ places: ## regenerate results/places.md (7 minutes on a quiet machine)
 protocols: ## regenerate results/protocols.md (4 minutes)
 	$(GO) build -o bin/consbench ./cmd/consbench
 	cd tools/protocols && $(GO) run . -program ../../bin/consbench -root ../..
+
+libraft: bin/libraft-node ## regenerate results/libraft.md (2 minutes)
+	$(GO) build -o bin/consbench ./cmd/consbench
+	python3 examples/libraft/results.py
 
 browser: ## test the HTML pages (skipped without a browser)
 	cd tools/browser && $(GO) test -count=1 .
