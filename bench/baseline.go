@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/internal/strictjson"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -23,10 +24,7 @@ func Stored(file *result.File, known []smr.Protocol) (Config, error) {
 		}
 		return c, err
 	}
-	if err := c.Validate(known); err != nil {
-		return c, fmt.Errorf("config: %w", err)
-	}
-	if _, err := c.Schedule(); err != nil {
+	if err := adopt(&c, known); err != nil {
 		return c, fmt.Errorf("config: %w", err)
 	}
 	for i := range file.Runs {
@@ -65,11 +63,21 @@ func StoredLeniently(raw json.RawMessage, known []smr.Protocol) (Config, error) 
 	if err := json.Unmarshal(raw, &c); err != nil {
 		return c, fmt.Errorf("config: %w", err)
 	}
-	if err := c.Validate(known); err != nil {
-		return c, fmt.Errorf("config: %w", err)
-	}
-	if _, err := c.Schedule(); err != nil {
+	if err := adopt(&c, known); err != nil {
 		return c, fmt.Errorf("config: %w", err)
 	}
 	return c, nil
+}
+
+// adopt validates a stored configuration. It replaces the stored command of a program with the one in
+// known, because a file must not choose what is started.
+func adopt(c *Config, known []smr.Protocol) error {
+	if p := config.Find(known, smr.ExecName); p != nil && c.RunsProgram() {
+		c.Exec = p.Command
+	}
+	if err := c.Validate(known); err != nil {
+		return err
+	}
+	_, err := c.Schedule()
+	return err
 }

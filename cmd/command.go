@@ -215,7 +215,7 @@ type flagValue struct {
 }
 
 func (v flagValue) Set(s string) error {
-	if rest, ok := strings.CutPrefix(s, "~/"); ok && v.setting.Name != "exec" { // shells do not expand ~ in --store=~/dir
+	if rest, ok := strings.CutPrefix(s, "~/"); ok && v.setting.Kind != "command" { // shells do not expand ~ in --store=~/dir
 		if home, err := os.UserHomeDir(); err == nil {
 			s = filepath.Join(home, rest)
 		}

@@ -66,7 +66,7 @@ func (p program) gateCommand() command {
 			if err != nil {
 				return nil, err
 			}
-			k.options.Protocols = k.protocols
+			k.options.Protocols, k.options.Exec = k.protocols, cfg.Exec
 			return func(ctx context.Context, ex *execution) (*outcome, error) { return k.run(ctx, ex, cfg) }, nil
 		},
 	}
@@ -78,6 +78,8 @@ func (k *gating) runSettings() config.Settings {
 		switch s.Name {
 		case "protocol":
 			s.DefaultHelp = "every protocol that exists in both revisions, if --against is set"
+		case "exec":
+			s.Group, s.Help = "Gate", "check the program that this shell command starts as a node, instead of a build of consbench (see docs/exec.md)"
 		case "network":
 			s.Default = bench.NetworkInproc
 		case "duration":
@@ -88,7 +90,7 @@ func (k *gating) runSettings() config.Settings {
 			s.DefaultHelp = "200ms"
 		case "retain":
 			s.DefaultHelp, s.Derive = "1MiB", func(c *config.Config, _ config.IsSet) {
-				if c.Network != bench.NetworkSim {
+				if c.Network != bench.NetworkSim && c.Exec == "" {
 					c.Retain = gateRetain
 				}
 			}
@@ -110,6 +112,12 @@ func (k *gating) settings() config.Settings {
 			Help: "build this git revision and the working tree, and compare them",
 			Kind: "revision", Example: "main",
 			Var: &k.options.Against,
+		},
+		{
+			Name: "build", Group: "Gate", FlagOnly: true,
+			Help: "shell command that builds the program of --exec; it runs in the working tree and in the checkout of --against",
+			Kind: "command", Example: "cargo build --release",
+			Var: &k.options.Build,
 		},
 		{
 			Name: "threshold", Group: "Gate",
@@ -159,7 +167,7 @@ func (k *gating) live() bool { return k.options.Against != "" || k.options.SelfT
 // run runs the gate and builds its report.
 func (k *gating) run(ctx context.Context, ex *execution, cfg bench.Config) (*outcome, error) {
 	o, p := &k.options, ex.progress
-	if !o.SelfTest {
+	if !o.SelfTest && o.Exec == "" {
 		switch status, done, err := k.delegate(ctx, ex); {
 		case err != nil:
 			return k.report(ex, o.Unchecked(err), []error{err}), nil

@@ -11,7 +11,9 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/experiment/gate"
 	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -26,11 +28,20 @@ const (
 // during the warm-up, so the run would measure page faults.
 const gateRetain = 1 << 20
 
+// programDefaults are the defaults of --against with --exec. The load is light enough for a script,
+// and the delay is long enough that round trips, not pipes, determine the response time.
+var programDefaults = [][2]string{{"rate", "200/s"}, {"delay", "10ms"}, {"pairs", "10"}}
+
 // nameSettings records which run settings the user set. If --against has no protocols, it chooses all
-// that can be simulated and that accept the other settings.
+// that can be simulated and that accept the other settings, or else the program and its defaults.
 func (k *gating) nameSettings() {
 	k.options.Named = slices.DeleteFunc(config.RunSettings.Names(), func(name string) bool { return !k.IsSet(name) })
-	if k.options.Against == "" || k.IsSet("protocol") {
+	for _, d := range programDefaults {
+		if k.IsSet("exec") && k.options.Against != "" && k.scenario == nil {
+			k.Assign(config.Assignment{Name: d[0], Value: d[1], Origin: config.Origin{Source: config.FromFile, Text: "the default --" + d[0] + " with --exec"}})
+		}
+	}
+	if k.options.Against == "" || k.IsSet("protocol") || k.IsSet("exec") {
 		return
 	}
 	var all []string
@@ -50,7 +61,7 @@ func (k *gating) check(out *output) (bench.Config, error) {
 	if err == nil && (k.options.Against != "" || k.options.SelfTest) {
 		err = bench.CheckMemory(cfg, k.protocols)
 	}
-	errs := flagErrors{err}
+	errs := append(flagErrors{err}, k.checkProgram(&cfg)...)
 	if err == nil && k.options.Against != "" {
 		errs = append(errs, k.checkRegions("threshold", &cfg, k.options.Thresholds), k.checkExpectedRegions())
 	}
@@ -78,7 +89,9 @@ func (k *gating) check(out *output) (bench.Config, error) {
 	if !k.live() && len(k.baselines) > 0 {
 		var given []string
 		for _, flag := range k.RunFlags() {
-			given = append(given, "--"+flag.Setting.Name)
+			if flag.Setting.Name != "exec" {
+				given = append(given, "--"+flag.Setting.Name)
+			}
 		}
 		if len(given) > 0 {
 			errs = append(errs, fmt.Errorf("%s: a baseline contains its own configuration; the flags of run apply only to --against and --self-test", strings.Join(given, ", ")))
@@ -94,6 +107,23 @@ func (k *gating) check(out *output) (bench.Config, error) {
 		errs.addIf(k.IsSet(flag), flag, "is not supported by gate, because remote processes accept requests only from their own build; save a result with each build (run -o) and use consbench compare")
 	}
 	return cfg, k.Locate(append(errs, k.CheckDir(), out.check(k.Input))...)
+}
+
+// checkProgram validates the flags of a gate for a program, and removes a scenario's other protocols
+// from cfg.
+func (k *gating) checkProgram(cfg *bench.Config) (errs flagErrors) {
+	if cfg.Exec == "" {
+		errs.addIf(k.IsSet("build"), "build", "needs --exec to name the program that it builds")
+		return errs
+	}
+	errs.addIf(k.options.SelfTest, "self-test", "cannot inject regressions into a program; remove --exec")
+	errs.addIf(k.HasFlag("protocol") && len(cfg.Protocols) > 1, "protocol", "with --exec, the gate checks only the program; remove this flag")
+	for _, t := range k.options.Thresholds {
+		errs.addIf(len(k.baselines) == 0 && cfg.Network != bench.NetworkSim && gate.VirtualOnly(t.Metric.Name),
+			"threshold", "live runs cannot reproduce %s; add --network sim", t.Metric.Name)
+	}
+	cfg.Protocols = []string{smr.ExecName}
+	return errs
 }
 
 // simulated returns the configuration for the simulated runs that accompany the live runs of cfg.
@@ -172,6 +202,11 @@ the network that it specifies. Simulated runs must also meet the scenario's
 expectations. If the working tree differs from the revision only in comments,
 the gate passes without running any benchmark.
 
+--exec checks your own program, in any language, and needs no Go. With --against,
+the command starts in each checkout, after --build. The runs are live unless you
+add --network sim. Without a SCENARIO, the defaults are --rate 200/s --delay 10ms
+--pairs 10. The live limits are response.p50<=+10% and messages/commit<=+10%.
+
 --budget limits only the live runs. Builds, simulated runs and instruction
 counts may together take 30 minutes, or as long as --budget if that is longer.
 If they take more time, the exit status is 1.
@@ -186,7 +221,8 @@ const gateExamples = `  consbench run -p raft,multipaxos -o baseline.json
   consbench gate --baseline baseline.json --threshold 'messages/commit<=+2%'
   consbench gate --baseline baseline.json --update
   consbench gate --against main -p raft --network tcp --budget 10m
-  consbench gate --against main leader-crash`
+  consbench gate --against main leader-crash
+  consbench gate --against main --build make --exec ./my-node`
 
 const gateEnding = `
 Without --threshold, the limits for live runs are throughput>=-3%,

@@ -312,6 +312,9 @@ func (f *resultFile) played() (w played, cfg config.Config, err error) {
 	if cfg, err = config.Read(f.Result.Config); err != nil {
 		return w, cfg, fmt.Errorf("%s: %w", f.Name, err)
 	}
+	if cfg.RunsProgram() {
+		return w, cfg, fmt.Errorf("%s is the result of a run with --exec, and a page cannot start programs; use consbench run --transcript to see its messages", f.Name)
+	}
 	if cfg.Network != bench.NetworkSim {
 		return w, cfg, fmt.Errorf("%s is the result of a live run; only simulated runs can be played, because only they are deterministic", f.Name)
 	}

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"errors"
 	"slices"
 	"strconv"
 
@@ -16,6 +17,9 @@ var execSetting = Setting{
 	Kind: "command", Example: "./my-node", DefaultHelp: "-",
 	Field: func(c *Config) any { return &c.Exec },
 }
+
+// ErrNoProgram reports that the protocol "exec" was requested without a command to start.
+var ErrNoProgram = errors.New("exec needs --exec COMMAND on the command line; consbench never starts a program that only a file names")
 
 // execSize is the size in bytes of a value in the node protocol, which is an integer.
 const execSize = 8

@@ -72,7 +72,7 @@ func (c *Config) validateProtocols(v *validation, known []smr.Protocol) {
 	for _, name := range c.Protocols {
 		p := c.Protocol(known, name)
 		if p == nil && name == smr.ExecName {
-			v.refuse(true, "protocol", "exec needs --exec COMMAND on the command line; consbench never starts a program that only a file names")
+			v.refuse(true, "protocol", "%v", ErrNoProgram)
 			continue
 		}
 		if p == nil {

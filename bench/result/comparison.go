@@ -2,6 +2,7 @@ package result
 
 import (
 	"encoding/json"
+	"slices"
 	"strconv"
 )
 
@@ -65,6 +66,11 @@ func (s *Side) Failovers() (n int) {
 		n += s.Samples[i].Caused
 	}
 	return n
+}
+
+// Hides reports whether a run of s has an aspect in [Run.Hidden].
+func (s *Side) Hides(a Aspect) bool {
+	return slices.ContainsFunc(s.Samples, func(s Sample) bool { return s.Hidden.Has(a) })
 }
 
 // GoodPairs returns the pairs in which both a and b have a good run.
@@ -133,6 +139,7 @@ type Sample struct {
 	Faults    int                `json:"faults"`              // faults injected
 	Caused    int                `json:"elections_caused"`    // elections caused by faults
 
+	Hidden     Aspects     `json:"hidden,omitempty"`     // as in [Run]
 	Bottleneck *Bottleneck `json:"bottleneck,omitempty"` // only for a good run with a cost model
 
 	// Only a run with a topology has these fields.
@@ -191,7 +198,7 @@ type Against struct {
 const (
 	OfferedRate   = "offered rate"   // throughput was determined by the offered rate, not by capacity
 	Redefined     = "redefined"      // the sides use different definitions of the metric
-	NotComparable = "not comparable" // the sides' protocols measure the latency over different parts of a command's path
+	NotComparable = "not comparable" // the sides measure different parts of a command's path, or only one uses pipes and JSON
 	OneSided      = "one side"       // only one side has the metric
 	Reweighted    = "reweighted"     // the regions' shares of a closed loop differ, so only the regions' own latencies are ranked
 	OtherWorkload = "other workload" // the sides were given different workloads

@@ -63,7 +63,7 @@ func TestConfigNamesAreFixed(t *testing.T) {
 func TestEverySettingChangesTheName(t *testing.T) {
 	run := config.Defaults()
 	run.Network = config.NetworkTCP
-	eachFieldChanges(t, run, "Protocols Seed Repeat Check System Dir Keep Listen Certs", func(c config.Config) ConfigName {
+	eachFieldChanges(t, run, "Protocols Seed Repeat Check System Exec Dir Keep Listen Certs", func(c config.Config) ConfigName {
 		return NameOfRun("raft", c.Network, c.Nodes, c.JSON())
 	})
 	eachFieldChanges(t, ElectionConfig{}, "Trials Seed", func(c ElectionConfig) ConfigName { return c.ConfigName() })

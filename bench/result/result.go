@@ -334,7 +334,7 @@ type Livelock struct {
 
 // PerCommit holds cluster-wide totals divided by the number of distinct commands committed.
 // Counting starts when the cluster is idle just before the measured period, and stops at the end of
-// the drain.
+// the drain. A cost that the run could not observe is stored as 0; package values reports it as unknown.
 type PerCommit struct {
 	Messages   float64 `json:"messages"`   // replication and election messages
 	Heartbeats float64 `json:"heartbeats"` // heartbeat messages

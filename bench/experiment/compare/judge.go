@@ -127,6 +127,7 @@ func (b *both) qualify(d *draft, reweighted, otherWorkload bool) {
 		allowForDefinitions(l)
 	}
 	b.allowForRouting(l)
+	b.allowForPipes(d)
 }
 
 // growsWithDuration reports whether a metric is a total or an extreme over the measured period.

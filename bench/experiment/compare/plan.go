@@ -28,6 +28,8 @@ const (
 	budget = 12e6
 	// startWork is the work of setting up a run and building its result.
 	startWork = 30e3
+	// programWork is the work of an event or command that another process handles.
+	programWork = 50
 
 	// The samples that a run needs for a median and for a p99; see [measure.Enough].
 	medianSamples, tailSamples = 20, 1000
@@ -48,7 +50,11 @@ type pilot struct {
 // observe adds a good run to the pilot.
 func (p *pilot) observe(run *result.Run, s *result.Sample) {
 	p.runs++
-	p.work += float64(run.Totals.Events + run.Commands.Offered)
+	work := float64(run.Totals.Events + run.Commands.Offered)
+	if !run.Covers(result.AspectInternals) {
+		work *= programWork
+	}
+	p.work += work
 	p.faults = p.faults || s.Faults > 0
 	if s.Caused > 0 && (p.failovers == 0 || s.Caused < p.failovers) {
 		p.failovers = s.Caused

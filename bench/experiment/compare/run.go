@@ -166,7 +166,7 @@ func SampleOf(run *result.Run, pair int) result.Sample {
 	if s.Status != result.Good {
 		return s
 	}
-	s.Bottleneck = run.Bottleneck()
+	s.Bottleneck, s.Hidden = run.Bottleneck(), run.Hidden
 	s.Values, s.Elections, s.Never, s.Waited = map[string]float64{}, map[string][]int64{}, map[string]int{}, map[string][]int64{}
 	for _, f := range run.Faults {
 		if f.Skipped == "" {

@@ -21,8 +21,11 @@ func (o *Options) against(ctx context.Context, g *result.Gate) []error {
 	ctx, cancel := o.preparation(parent)
 	defer cancel()
 	stage := ""
-	// fail records err in the verdict. kind classifies an error that wraps no error of this package.
+	// fail records err, if any, in the verdict. kind classifies an error that wraps no error of this package.
 	fail := func(err error, kind ...error) []error {
+		if err == nil {
+			return nil
+		}
 		if ctx.Err() != nil {
 			err, kind = whyStopped(ctx, stage, err), nil
 		}
@@ -35,18 +38,32 @@ func (o *Options) against(ctx context.Context, g *result.Gate) []error {
 	}
 	enter("comparing the source with " + o.Against)
 	old, err := revision.CheckOut(ctx, o.Against)
-	if usage := (*bench.FieldError)(nil); errors.As(err, &usage) {
-		return fail(err, ErrUsage)
-	} else if err != nil {
-		return fail(err, ErrBuild)
+	if err != nil {
+		return fail(err, usageOrBuild(err))
 	}
 	defer o.remove(old)
+	g.Against, g.Revision = o.Against, old.Commit
+	if o.Expect != nil && o.Config.Network != bench.NetworkSim {
+		g.Skipped = append(g.Skipped, result.GateSkip{Source: o.Scenario, Run: "expectations", Why: "not checked for live runs; use consbench run to check them"})
+	}
+	if o.Exec != "" {
+		enter("building " + o.Against)
+		command, err := old.PrepareProgram(ctx, o.Build, o.Exec)
+		if err != nil {
+			return fail(err, usageOrBuild(err))
+		}
+		if o.Config.Network == bench.NetworkSim {
+			enter("simulating both programs")
+			return fail(o.simulatePrograms(ctx, g, o.program(command)))
+		}
+		ctx = parent
+		return fail(o.compareLive(ctx, g, o.program(command), o.program(o.Exec), mustParse(programLimits...)))
+	}
 	now, err := o.Tree(ctx)
 	if err != nil {
 		return fail(err, errTree)
 	}
 	defer o.remove(now)
-	g.Against, g.Revision = o.Against, old.Commit
 	if o.onlyRelativeLimits() && revision.SameProgram(ctx, now, old) {
 		g.Rows = append(g.Rows, Same(o.Against))
 		return nil
@@ -104,36 +121,11 @@ func (o *Options) against(ctx context.Context, g *result.Gate) []error {
 		}
 	}
 	setInstructions(before, 0)
-	var simulatedOnly []stat.Threshold
-	for _, t := range o.Thresholds {
-		if o.Config.Network == bench.NetworkSim || VirtualOnly(t.Metric.Name) {
-			simulatedOnly = append(simulatedOnly, t)
-		}
-	}
-	if errs := Matches([]Source{*s}, simulatedOnly); len(errs) > 0 {
-		return fail(errors.Join(errs...), ErrUsage)
-	}
-	if o.Expect != nil && o.Config.Network == bench.NetworkSim {
-		before.Expectations = o.Expect(before)
-	} else if o.Expect != nil {
-		g.Skipped = append(g.Skipped, result.GateSkip{Source: o.Scenario, Run: "expectations", Why: "not checked for live runs; use consbench run to check them"})
-	}
-	// compare repeats the simulated runs of the revision in this build.
-	compare := func(s *Source, thresholds []stat.Threshold, complete func(*result.File)) error {
-		fresh, err := Repeat(ctx, s, o.Run, o.Protocols, o.Progress.Run)
-		if err != nil {
-			return err
-		}
-		complete(fresh)
-		rows, skipped := Exact(s, fresh, thresholds)
-		if err := Redraw(ctx, s, rows, o.Run, o.Protocols, o.Progress.Run); err != nil {
-			return err
-		}
-		g.Rows, g.Skipped = append(g.Rows, rows...), append(g.Skipped, skipped...)
-		return nil
+	if err := o.applyLimits(s); err != nil {
+		return fail(err)
 	}
 	enter("simulating this build")
-	if err := compare(s, o.Thresholds, func(fresh *result.File) { setInstructions(fresh, 1) }); err != nil {
+	if err := o.compareSimulated(ctx, g, s, o.Thresholds, func(fresh *result.File) { setInstructions(fresh, 1) }); err != nil {
 		return fail(err)
 	}
 	if len(changed) > 0 {
@@ -142,14 +134,66 @@ func (o *Options) against(ctx context.Context, g *result.Gate) []error {
 		relative := slices.DeleteFunc(slices.Clone(o.Thresholds), func(t stat.Threshold) bool { return !t.Relative })
 		s, err := revisionSource(ctx, o.Against+" (defaults, leader crash)", runOld("protocol", "duration"), failoverRun(o.Config.Protocols))
 		if err == nil {
-			err = compare(s, relative, func(*result.File) {})
+			err = o.compareSimulated(ctx, g, s, relative, func(*result.File) {})
 		}
 		if err != nil {
 			return fail(err)
 		}
 	}
+	ctx = parent // the budget limits the live runs
+	return fail(o.compareLive(ctx, g, runOld(named...), now.Program(named...), Defaults()))
+}
 
-	thresholds := Defaults()
+// usageOrBuild classifies an error from preparing a revision.
+func usageOrBuild(err error) error {
+	if _, usage := errors.AsType[*bench.FieldError](err); usage {
+		return ErrUsage
+	}
+	return ErrBuild
+}
+
+// usageError is an error that counts as [ErrUsage] and keeps its message.
+type usageError struct{ error }
+
+func (usageError) Is(target error) bool { return target == ErrUsage }
+
+// applyLimits checks that the thresholds match the revision's simulated runs, and adds the scenario's
+// expectations to them.
+func (o *Options) applyLimits(s *Source) error {
+	var simulatedOnly []stat.Threshold
+	for _, t := range o.Thresholds {
+		if o.Config.Network == bench.NetworkSim || VirtualOnly(t.Metric.Name) {
+			simulatedOnly = append(simulatedOnly, t)
+		}
+	}
+	if o.Expect != nil && o.Config.Network == bench.NetworkSim {
+		s.File.Expectations = o.Expect(s.File)
+	}
+	errs := Matches([]Source{*s}, simulatedOnly)
+	for i, err := range errs {
+		errs[i] = usageError{err}
+	}
+	return errors.Join(errs...)
+}
+
+// compareSimulated repeats the simulated runs of the revision in this build. complete may add to
+// their result.
+func (o *Options) compareSimulated(ctx context.Context, g *result.Gate, s *Source, thresholds []stat.Threshold, complete func(*result.File)) error {
+	fresh, err := Repeat(ctx, s, o.Run, o.Protocols, o.Progress.Run)
+	if err != nil {
+		return err
+	}
+	complete(fresh)
+	rows, skipped := Exact(s, fresh, thresholds)
+	if err := Redraw(ctx, s, rows, o.Run, o.Protocols, o.Progress.Run); err != nil {
+		return err
+	}
+	g.Rows, g.Skipped = append(g.Rows, rows...), append(g.Skipped, skipped...)
+	return nil
+}
+
+// compareLive compares the two sides in live runs. The thresholds apply unless the user gave any.
+func (o *Options) compareLive(ctx context.Context, g *result.Gate, old, now Program, thresholds []stat.Threshold) error {
 	if len(o.Thresholds) > 0 {
 		thresholds = nil
 	}
@@ -164,9 +208,8 @@ func (o *Options) against(ctx context.Context, g *result.Gate) []error {
 		return nil
 	}
 	bench.Floors(o.Config.Dir) // measure the hardware now, so that it does not delay the first pair
-	ctx = parent               // the budget limits the live runs, and it starts now
 	trial := Trial{
-		Source: o.Against, Config: o.Config, Old: runOld(named...), New: now.Program(named...),
+		Source: o.Against, Config: o.Config, Old: old, New: now,
 		Thresholds: thresholds, Pairs: o.Pairs, Deadline: time.Now().Add(o.Budget), Progress: o.Progress.Pair,
 	}
 	trial.shortenAfterFailure(g)
@@ -175,10 +218,7 @@ func (o *Options) against(ctx context.Context, g *result.Gate) []error {
 		rows = skipRedefined(g, rows)
 	}
 	g.Rows = append(g.Rows, rows...)
-	if err != nil {
-		return fail(err)
-	}
-	return nil
+	return err
 }
 
 // countInstructions returns the instructions per command of the old and the new binary, by protocol. It

@@ -88,13 +88,18 @@ func (o *Options) ReadBaselines(names []string) (all []Baseline, _ error) {
 	if err := errors.Join(errs...); err != nil || len(paths) == 0 {
 		return nil, err
 	}
+	hasProgram := false
 	for i := range sources {
 		all = append(all, o.runsBaseline(&sources[i]))
+		hasProgram = hasProgram || sources[i].Config.RunsProgram() && sources[i].Virtual() > 0
 	}
 	for i := range trials {
 		all = append(all, o.electionsBaseline(&trials[i]))
+		hasProgram = hasProgram || slices.ContainsFunc(trials[i].simulated(), func(s *result.ElectionSetting) bool { return s.Config.Protocol == smr.ExecName })
 	}
 	switch {
+	case o.Exec != "" && !hasProgram:
+		return nil, fmt.Errorf("--exec: no baseline has a simulated run of a program; create one with consbench run --exec %s --network sim -o FILE", config.Quote(o.Exec))
 	case slices.ContainsFunc(all, func(b Baseline) bool { return b.simulated > 0 }):
 	case len(sources) == 0:
 		return nil, fmt.Errorf("%s: the file has no simulated trials, and live trials cannot be repeated exactly; create a baseline with consbench elections --network sim -o FILE", paths[0])

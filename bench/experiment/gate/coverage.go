@@ -7,6 +7,7 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
 )
 
 // cover derives from the rows of g what the gate did and did not check.
@@ -28,7 +29,7 @@ func (o *Options) cover(g *result.Gate) {
 		case r.Outcome != stat.Inconclusive.String(): // live runs that decided nothing cover nothing
 			protocols, decided = append(protocols, protocol), append(decided, protocol)
 			failed = failed || r.Outcome == stat.Fail.String()
-			if showsCPUTime(r.Metric) {
+			if showsCPUTime(r.Metric) && (o.Exec == "" || o.Config.LongestTrip() == 0) {
 				timed = append(timed, protocol)
 			}
 		}
@@ -54,6 +55,10 @@ func (o *Options) cover(g *result.Gate) {
 	}
 	c.Protocols, c.OmittedProtocols = split(known, protocols)
 	c.Networks, c.OmittedNetworks = split([]string{bench.NetworkSim, bench.NetworkInproc, bench.NetworkTCP}, networks)
+	if o.Exec != "" { // the built-in protocols and TCP are no part of the program
+		c.OmittedProtocols = slices.DeleteFunc(c.OmittedProtocols, func(p string) bool { return p != smr.ExecName })
+		c.OmittedNetworks = slices.DeleteFunc(c.OmittedNetworks, func(n string) bool { return n == bench.NetworkTCP })
+	}
 	c.CPUTimeProtocols, _ = split(known, timed)
 	c.CPUTime = len(c.Protocols) > 0 && len(c.CPUTimeProtocols) == len(c.Protocols)
 }

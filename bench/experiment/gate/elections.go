@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/elections"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
@@ -52,7 +53,9 @@ func (t *Trials) Check(known []smr.Protocol) error {
 	for i := range t.File.Settings {
 		c := &t.File.Settings[i].Config
 		at := slices.IndexFunc(known, func(p smr.Protocol) bool { return p.Name == c.Protocol })
-		if at < 0 {
+		if at < 0 && c.Protocol == smr.ExecName {
+			return fmt.Errorf("%s: %w", t.Name, config.ErrNoProgram)
+		} else if at < 0 {
 			errs = append(errs, fmt.Errorf("%s: settings[%d].config.protocol: unknown protocol %q", t.Name, i, c.Protocol))
 		} else if err := elections.Check(c, &known[at]); err != nil {
 			errs = append(errs, fmt.Errorf("%s: settings[%d].config: %w", t.Name, i, err))

@@ -28,6 +28,8 @@ type Options struct {
 	Thresholds []stat.Threshold
 	Progress   Progress
 
+	Exec, Build string // Protocols must include smr.Exec(Exec) if Exec is set
+
 	Update bool
 	// Open checks that a baseline file is writable and returns a function that replaces it.
 	Open func(path string) (save func(file any) error, err error)
@@ -62,6 +64,12 @@ type Progress struct {
 // Check runs the gate on the baselines from [Options.ReadBaselines] and on the revision, or runs
 // the self-test. It returns the verdict and the errors that occurred.
 func (o *Options) Check(ctx context.Context, baselines []Baseline) (g *result.Gate, errs []error) {
+	if o.Build != "" {
+		o.Progress.Stage("building the working tree")
+	}
+	if err := revision.BuildProgram(ctx, "the working tree", "", o.Build); err != nil {
+		return o.Unchecked(err), []error{err}
+	}
 	g = New()
 	if o.SelfTest {
 		errs = o.selfTest(ctx, g)
@@ -75,7 +83,7 @@ func (o *Options) Check(ctx context.Context, baselines []Baseline) (g *result.Ga
 	return g, errs
 }
 
-// Unchecked returns the verdict of a gate that could not start because [revision.Current] failed.
+// Unchecked returns the verdict of a gate that could not start because the working tree did not build.
 func (o *Options) Unchecked(err error) *result.Gate {
 	g := New()
 	Blame(g, errors.Join(err, errTree))

@@ -20,8 +20,11 @@ import (
 // Defaults returns the default limits of the measured layer. Percentiles above p99 are not
 // included, because runs shorter than an hour do not reproduce them.
 func Defaults() []stat.Threshold {
-	var all []stat.Threshold
-	for _, s := range []string{"throughput>=-3%", "response.p50<=+5%", "response.p99<=+5%"} {
+	return mustParse("throughput>=-3%", "response.p50<=+5%", "response.p99<=+5%")
+}
+
+func mustParse(limits ...string) (all []stat.Threshold) {
+	for _, s := range limits {
 		t, err := stat.ParseThreshold(s)
 		if err != nil {
 			panic(err)

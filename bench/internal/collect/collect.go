@@ -103,12 +103,12 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	elections := r.elections(run, ledger.Terms)
 	r.operations(run, outages, ofReads, ofWrites)
 	run.Distributions = r.distributions(elections, run)
-	if run.Reads != nil && !r.Config.ReadMode.OutsideLog() && run.Covers(result.AspectCommits) {
+	if run.Reads != nil && !r.Config.ReadMode.OutsideLog() && run.Covers(result.AspectCommits) && run.Covers(result.AspectInternals) {
 		totals.Commits += run.Reads.Acknowledged // the state machine cannot tell a read from its retries
 	}
 	r.costs(run, &totals.Costs, totals.Commits, totals.Entries)
 	run.PerOperation = r.perOperation(run, &totals.Costs)
-	if !run.Covers(result.AspectProcesses) {
+	if onlySendsLoad(run) {
 		run.ClientCPU = r.clientCPU(ledger.Throughput)
 	}
 	if run.Covers(result.AspectStorage) {
@@ -237,8 +237,17 @@ func (r *Run) intervals(length smr.Time, l *client.Ledger) []result.Interval {
 	return out
 }
 
+// usage returns the allocations and CPU time of the run. They are zero if they would not be those of
+// the replicas.
+func (r *Run) usage(run *result.Run) measure.Usage {
+	if !run.Covers(result.AspectInternals) {
+		return measure.Usage{}
+	}
+	return r.After.Usage.Sub(r.Before.Usage)
+}
+
 func (r *Run) costs(run *result.Run, c *measure.Costs, commits, entries uint64) {
-	per := c.Per(commits, r.After.Usage.Sub(r.Before.Usage))
+	per := c.Per(commits, r.usage(run))
 	run.PerCommit = result.PerCommit(per)
 	t := &run.Totals
 	*t = result.Totals{

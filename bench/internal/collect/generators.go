@@ -38,6 +38,11 @@ func (r *Run) limits(run *result.Run) {
 	}
 }
 
+// onlySendsLoad reports whether this process is nothing but the load generator of the run.
+func onlySendsLoad(run *result.Run) bool {
+	return !run.Covers(result.AspectProcesses) && !run.Covers(result.AspectCommits)
+}
+
 // clientCPU returns the CPU use of the load generator of an external cluster, or nil if it is unknown.
 func (r *Run) clientCPU(operations uint64) *result.ClientCPU {
 	if r.Wall <= 0 || r.CPU <= 0 {

@@ -92,7 +92,7 @@ func (r *Run) perOperation(run *result.Run, c *measure.Costs) *result.PerOperati
 	for k := range c.Frames {
 		messages, bytes = messages+c.Frames[k], bytes+c.FrameBytes[k]
 	}
-	usage := r.After.Usage.Sub(r.Before.Usage)
+	usage := r.usage(run)
 	per := func(n uint64) float64 { return float64(n) / float64(run.Commands.Acknowledged) }
 	return &result.PerOperation{
 		Messages: per(messages), WireBytes: per(bytes), LogBytes: per(c.LogBytes), Fsyncs: per(c.Fsyncs),

@@ -109,7 +109,7 @@ func (r *Run) warn(run *result.Run, l *client.Ledger) {
 		run.Warn(result.WarnTimers, r.Config.LeaseNote())
 	}
 	run.Warn(result.WarnTopology, r.Config.MatrixNote())
-	if r.Config.Transcript != nil {
+	if r.Config.Transcript != nil && run.Covers(result.AspectInternals) {
 		warn(result.WarnTranscript, "allocations and CPU time include the cost of writing the transcript")
 	}
 	for _, w := range r.Outcome.Warnings {
@@ -134,7 +134,12 @@ func (r *Run) warn(run *result.Run, l *client.Ledger) {
 		warn(result.WarnUnsent, "%s commands were never sent to a replica: there were too few clients, or the offered rate exceeded the cluster's capacity", workload.Count(n))
 	}
 	if elsewhere := len(run.Machines) > 0; live && r.Wall > 0 && !elsewhere { // time of other processors is in r.CPU, and their load is unknown
-		if share, processors := r.utilization(); !run.Covers(result.AspectProcesses) {
+		share, processors := r.utilization()
+		if !run.Covers(result.AspectProcesses) && !onlySendsLoad(run) { // the replicas are among the other programs
+			processors = r.Processors.Usable()
+			share = float64(r.CPU-r.Outcome.Spun)/float64(r.Wall)/processors + r.foreign()
+		}
+		if onlySendsLoad(run) {
 			run.Warn(result.WarnLoadGenerator, clientLimit(share, r.foreign(), processors))
 		} else if share > saturated {
 			warn(result.WarnSaturated, "the processors were saturated (%.0f%% of %.3g): the figures depend on this machine as much as on the protocol", 100*min(share, 1), processors)

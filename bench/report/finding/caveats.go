@@ -20,19 +20,22 @@ type CaveatKind uint8
 
 // Kinds of caveats. Those before [Details] can change the reader's conclusion.
 const (
-	NoCommonSeed        CaveatKind = iota // the sides have valid runs, but none that pair with one of the base
-	Disturbed                             // other programs kept the CPUs busy during N of Of runs
-	NotInterleaved                        // the sides' live runs were recorded at another time
-	StaleReads                            // the sides' reads are not linearizable
-	NoConflicts                           // the sides order only conflicting commands, and none conflict
-	ClosedLoop                            // the sides weight their regions differently
-	UnfinishedFailovers                   // no new leader acknowledged a command in N of the side's Of failovers
-	LowerBounds                           // the sides have figures that are only lower bounds
-	FewSeeds                              // a random simulation has too few seeds for verdicts
-	FewPairs                              // a live comparison needs at least N pairs for a verdict on a large difference
-	FewSamples                            // the runs are too short for a percentile
-	FewFailovers                          // there are too few failovers for a percentile
-	Rejudged                              // the file has the verdicts of older rules, which the report does not show
+	NoCommonSeed         CaveatKind = iota // the sides have valid runs, but none that pair with one of the base
+	Disturbed                              // other programs kept the CPUs busy during N of Of runs
+	NotInterleaved                         // the sides' live runs were recorded at another time
+	StaleReads                             // the sides' reads are not linearizable
+	NoConflicts                            // the sides order only conflicting commands, and none conflict
+	Pipes                                  // only these sides use pipes and JSON
+	OwnTimers                              // the sides ignore the run's timeouts
+	UnlabelledHeartbeats                   // the sides' messages per commit include any heartbeats
+	ClosedLoop                             // the sides weight their regions differently
+	UnfinishedFailovers                    // no new leader acknowledged a command in N of the side's Of failovers
+	LowerBounds                            // the sides have figures that are only lower bounds
+	FewSeeds                               // a random simulation has too few seeds for verdicts
+	FewPairs                               // a live comparison needs at least N pairs for a verdict on a large difference
+	FewSamples                             // the runs are too short for a percentile
+	FewFailovers                           // there are too few failovers for a percentile
+	Rejudged                               // the file has the verdicts of older rules, which the report does not show
 
 	Details // not a caveat; the kinds that follow explain the method
 
@@ -82,6 +85,13 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 	sides(NotInterleaved, func(_ int, s *result.Side) bool { return !c.Exact && s.File != "" && len(s.Samples) > 0 })
 	sides(StaleReads, func(_ int, s *result.Side) bool { return has(s, "stale_reads") })
 	sides(NoConflicts, func(_ int, s *result.Side) bool { return s.NoConflicts })
+	builtIn := slices.ContainsFunc(c.Sides, func(s result.Side) bool { return s.Good > 0 && !s.Hides(result.AspectInternals) })
+	sides(Pipes, func(_ int, s *result.Side) bool { return builtIn && s.Hides(result.AspectInternals) })
+	sides(OwnTimers, func(_ int, s *result.Side) bool { return s.Hides(result.AspectTimers) })
+	sides(UnlabelledHeartbeats, func(_ int, s *result.Side) bool {
+		labels := slices.ContainsFunc(s.Samples, func(s result.Sample) bool { return s.Values["heartbeats/commit"] > 0 })
+		return s.Hides(result.AspectInternals) && !labels && has(s, "messages/commit") && !has(s, "messages/op")
+	})
 	add(ClosedLoop, verdict(result.Reweighted) || anyNearest(c) && configs[0].Rate == 0 && len(configs[0].ClientPlaces()) > 1)
 	for i := range c.Sides {
 		never := 0

@@ -338,7 +338,7 @@ func (f *Sweep) keyLines(exact bool, group string) [][]*result.Line {
 	}
 	f.Judged++
 	for _, caveat := range Compare(c).Caveats {
-		relevant := slices.Contains([]CaveatKind{Disturbed, StaleReads, NoConflicts, ClosedLoop, LowerBounds}, caveat.Kind)
+		relevant := slices.Contains([]CaveatKind{Disturbed, StaleReads, NoConflicts, Pipes, OwnTimers, UnlabelledHeartbeats, ClosedLoop, LowerBounds}, caveat.Kind)
 		at := slices.IndexFunc(f.Caveats, func(c Caveat) bool { return c.Kind == caveat.Kind })
 		switch {
 		case !relevant:

@@ -30,25 +30,25 @@ var ofRuns = func() map[string]ofRun {
 		"unknown":      count(func(c *result.Commands) uint64 { return c.Unknown }),
 		"late":         count(func(c *result.Commands) uint64 { return c.Late }),
 		"retried":      count(func(c *result.Commands) uint64 { return c.Retried }),
-		"duplicates":   count(func(c *result.Commands) uint64 { return c.Duplicates }),
+		"duplicates":   internal(count(func(c *result.Commands) uint64 { return c.Duplicates })),
 
 		"messages/commit":   counted(func(p *result.PerCommit) float64 { return p.Messages }),
 		"heartbeats/commit": counted(func(p *result.PerCommit) float64 { return p.Heartbeats }),
 		"catch_up/commit":   counted(func(p *result.PerCommit) float64 { return p.CatchUp }),
 		"wire_bytes/commit": counted(func(p *result.PerCommit) float64 { return p.WireBytes }),
-		"log_bytes/commit":  counted(func(p *result.PerCommit) float64 { return p.LogBytes }),
-		"fsyncs/commit":     counted(func(p *result.PerCommit) float64 { return p.Fsyncs }),
-		"allocs/commit":     perCommit(func(p *result.PerCommit) float64 { return p.Allocs }),
-		"cpu/commit":        perCommit(func(p *result.PerCommit) float64 { return p.CPU }),
+		"log_bytes/commit":  internal(counted(func(p *result.PerCommit) float64 { return p.LogBytes })),
+		"fsyncs/commit":     syncs(perCommit(func(p *result.PerCommit) float64 { return p.Fsyncs })),
+		"allocs/commit":     internal(perCommit(func(p *result.PerCommit) float64 { return p.Allocs })),
+		"cpu/commit":        internal(perCommit(func(p *result.PerCommit) float64 { return p.CPU })),
 		"commands/entry":    commandsPerEntry,
 		"fast_path":         fastPath,
 
 		"messages/op":   observed(perOperation(func(p *result.PerOperation) float64 { return p.Messages })),
 		"wire_bytes/op": observed(perOperation(func(p *result.PerOperation) float64 { return p.WireBytes })),
-		"log_bytes/op":  observed(perOperation(func(p *result.PerOperation) float64 { return p.LogBytes })),
-		"fsyncs/op":     observed(perOperation(func(p *result.PerOperation) float64 { return p.Fsyncs })),
-		"allocs/op":     perOperation(func(p *result.PerOperation) float64 { return p.Allocs }),
-		"cpu/op":        perOperation(func(p *result.PerOperation) float64 { return p.CPU }),
+		"log_bytes/op":  internal(observed(perOperation(func(p *result.PerOperation) float64 { return p.LogBytes }))),
+		"fsyncs/op":     syncs(perOperation(func(p *result.PerOperation) float64 { return p.Fsyncs })),
+		"allocs/op":     internal(perOperation(func(p *result.PerOperation) float64 { return p.Allocs })),
+		"cpu/op":        internal(perOperation(func(p *result.PerOperation) float64 { return p.CPU })),
 		"stale_reads":   staleReads,
 
 		"instructions/commit": func(r *result.Run) (float64, bool) { return r.Instructions, r.Instructions > 0 },
@@ -127,7 +127,7 @@ func needless(r *result.Run) (float64, bool) {
 			n++
 		}
 	}
-	return float64(n) / time.Duration(r.Measured).Hours(), r.Measured > 0 && r.Routing().HasLeader() && !r.Opaque
+	return float64(n) / time.Duration(r.Measured).Hours(), r.Measured > 0 && r.Routing().HasLeader() && !r.Opaque && r.Covers(result.AspectElections)
 }
 
 func number(read func(*result.Run) float64) exactOfRun {
@@ -178,6 +178,24 @@ func observed(cost exactOfRun) exactOfRun {
 	return func(r *result.Run) (float64, bool) {
 		v, known := cost(r)
 		return v, known && !r.Opaque
+	}
+}
+
+// internal is a value that only the inside of a replica shows.
+func internal(read exactOfRun) exactOfRun {
+	return func(r *result.Run) (float64, bool) {
+		v, known := read(r)
+		return v, known && r.Covers(result.AspectInternals)
+	}
+}
+
+// syncs is a number of syncs. A replica that hides its internals may sync without reporting it.
+func syncs(read exactOfRun) exactOfRun {
+	return func(r *result.Run) (float64, bool) {
+		if !r.Covers(result.AspectInternals) && r.Totals.Fsyncs > 0 {
+			return read(r)
+		}
+		return internal(observed(read))(r)
 	}
 }
 

@@ -34,10 +34,8 @@ type Binary struct {
 // caller must call Remove on the result. The error is a [bench.FieldError] if there is no
 // repository or no such revision.
 func CheckOut(ctx context.Context, revision string) (_ *Binary, err error) {
-	for tool, what := range map[string]string{"git": "find the revision", "go": "build the revision"} {
-		if _, err := exec.LookPath(tool); err != nil {
-			return nil, fmt.Errorf("--against: %s is not on the PATH; it is needed to %s", tool, what)
-		}
+	if _, err := exec.LookPath("git"); err != nil {
+		return nil, errors.New("--against: git is not on the PATH; it is needed to find the revision")
 	}
 	if _, err := output(ctx, "", "git", "rev-parse", "--show-toplevel"); err != nil {
 		if errors.Is(err, bench.ErrInterrupted) {
@@ -88,6 +86,9 @@ func ownBuild() *debug.BuildInfo {
 // Build compiles the source that [CheckOut] or [WorkingTree] returned. It uses the same flags for both,
 // because flags such as CGO_ENABLED change the cost of a command.
 func (b *Binary) Build(ctx context.Context) error {
+	if _, err := exec.LookPath("go"); err != nil {
+		return errors.New("--against: go is not on the PATH; it is needed to build the revision")
+	}
 	info := ownBuild()
 	module, main, err := findMain(ctx, b.tree, info)
 	if err != nil {

@@ -25,7 +25,7 @@ func costs(c *config.Config, e *result.Environment, r *result.Run) doc.Facts {
 	}
 	cost := doc.Fact{Label: "Per commit", Items: perCommit(r)}
 	if r.PerOperation != nil {
-		cost = doc.Fact{Label: "Per op", Items: costItems(r, r.PerOperation, doc.Number(r.PerOperation.Messages)+" messages of all kinds")}
+		cost = doc.Fact{Label: "Per op", Items: knownCosts(r, "op", " messages of all kinds")}
 	}
 	if batch, _ := values.OfRun(r, "commands/entry"); batch > 0 {
 		cost.Items = append(cost.Items, doc.Number(batch)+" commands per entry")
@@ -51,28 +51,29 @@ func clientCPU(c *result.ClientCPU) doc.Facts {
 	return doc.Facts{{Label: "Client CPU", Items: items}}
 }
 
-// perCommit lists the costs of one committed command.
-func perCommit(r *result.Run) []string {
-	k := &r.PerCommit
-	messages := doc.Number(k.Messages) + " messages"
-	if k.Heartbeats > 0 || k.CatchUp > 0 {
-		messages += " (plus " + doc.Number(k.Heartbeats) + " heartbeats and " + doc.Number(k.CatchUp) + " catch-up messages)"
+// knownCosts lists the costs that the run has, per commit or per op. messages follows their number.
+func knownCosts(r *result.Run, per, messages string) (items []string) {
+	for _, cost := range [][2]string{{"messages", messages}, {"wire_bytes", "B sent"}, {"log_bytes", "B logged"}, {"fsyncs", " syncs"}, {"allocs", " allocations"}} {
+		if v, known := values.OfRun(r, cost[0]+"/"+per); known {
+			items = append(items, doc.Number(v)+cost[1])
+		}
 	}
-	each := result.PerOperation{WireBytes: k.WireBytes, LogBytes: k.LogBytes, Fsyncs: k.Fsyncs, Allocs: k.Allocs, CPU: k.CPU}
-	return costItems(r, &each, messages)
-}
-
-// costItems lists the costs in k that the run could measure. The caller describes the messages.
-func costItems(r *result.Run, k *result.PerOperation, messages string) (items []string) {
-	n := doc.Number
-	if !r.Opaque {
-		items = []string{messages, n(k.WireBytes) + "B sent", n(k.LogBytes) + "B logged", n(k.Fsyncs) + " syncs"}
+	if v, known := values.OfRun(r, "cpu/"+per); known && r.Network != config.NetworkSim { // in a simulation, CPU time measures the simulator
+		items = append(items, doc.Duration(v)+" CPU")
 	}
-	items = append(items, n(k.Allocs)+" allocations")
-	if r.Network != config.NetworkSim { // in a simulation, CPU time measures the simulator
-		items = append(items, doc.Duration(k.CPU)+" CPU")
+	if items == nil {
+		return []string{"unknown"}
 	}
 	return items
+}
+
+// perCommit lists the costs of a commit.
+func perCommit(r *result.Run) []string {
+	messages := " messages"
+	if k := &r.PerCommit; k.Heartbeats > 0 || k.CatchUp > 0 {
+		messages += " (plus " + doc.Number(k.Heartbeats) + " heartbeats and " + doc.Number(k.CatchUp) + " catch-up messages)"
+	}
+	return knownCosts(r, "commit", messages)
 }
 
 // readMessages returns the traffic that obtained read indexes, or nil if there was none.

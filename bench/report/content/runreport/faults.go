@@ -100,7 +100,7 @@ func list(r *result.Run) []doc.Block {
 		{Name: "rounds", Optional: 2}, {Name: "leader", Optional: doc.WideOnly}},
 		Chart: doc.Chart{Kind: doc.Stages, Title: "Failover by phase", Caption: "Each bar starts at the fault that removed the leader."}}
 	rows, unfinished := values.Changes(r), false
-	if !r.Covers(result.AspectProcesses) { // the verdict explains the faults that were skipped
+	if !r.Covers(result.AspectCommits) { // the verdict of an external cluster explains the faults that were skipped
 		rows = slices.DeleteFunc(rows, func(c values.Change) bool { return c.Fault != nil && c.Fault.Skipped != "" })
 	}
 	if len(rows) == 0 {

@@ -222,7 +222,7 @@ func latency(c *config.Config, r *result.Run) (out []doc.Block) {
 	if r.Latency.Service.Count > 0 && serviceDiffers(r) {
 		add("service", &r.Latency.Service)
 	}
-	if r.Covers(result.AspectCommits) && (r.Reads == nil || r.Latency.Commit.Count > 0) { // reads may commit nothing
+	if r.Covers(result.AspectCommits) && r.Covers(result.AspectInternals) && (r.Reads == nil || r.Latency.Commit.Count > 0) { // reads may commit nothing
 		add("commit", &r.Latency.Commit)
 	}
 	if l := r.Latency.Execution; l != nil {

@@ -208,6 +208,12 @@ func CaveatText(f *finding.Comparison, c finding.Caveat) string {
 		return "The reads of " + who + " are not linearizable."
 	case finding.NoConflicts:
 		return "No commands conflict, which is the best case for " + who + "; see --conflicts and --mix."
+	case finding.Pipes:
+		return "Only the messages of " + who + " pass through pipes as JSON, so throughput, CPU time and bytes are not ranked. Response times are ranked only where network delay dominates, as with --topology or --delay 10ms."
+	case finding.OwnTimers:
+		return "The nodes of " + who + " use their own timeouts, which affect failover times and message counts."
+	case finding.UnlabelledHeartbeats:
+		return "No message of " + who + " was labelled as a heartbeat, so messages/commit includes any heartbeats."
 	case finding.ClosedLoop:
 		return "In a closed loop, faster regions send more of the commands, and clients send in step. Use --rate to compare at equal load."
 	case finding.UnfinishedFailovers:
