@@ -586,7 +586,7 @@ func TestAHistoryIsOfTheWholeRun(t *testing.T) {
 	}
 	at := NewHistory(&Options{Keys: 1}, 100)
 	for range 1000 {
-		at.add(Operation{Key: 1})
+		at.Add(Operation{Key: 1})
 	}
 	if len(at.Operations) != 100 || at.Sample.Whole() {
 		t.Errorf("all at once: %d operations, %+v", len(at.Operations), at.Sample)
