@@ -108,7 +108,7 @@ func TestIntegrationRunFindsBugs(t *testing.T) {
 		{voteNotPersisted, "one leader per term", []string{
 			"--rate=5/s", "--duration=4s", "--leader=1", "--election-timeout=2s-2.1s",
 			"--fault=crash node 1 at 100ms for 1s; cut node 2 <-> node 3 at 1s",
-			"--fault=pause node 3 at 1s for 2200ms; delay 1500ms node 1 -> node 2 at 1s",
+			"--fault=pause node 3 at 1900ms for 1200ms; delay 1500ms node 1 -> node 2 at 1s",
 			"--fault=crash node 1 at 2400ms for 100ms",
 		}},
 	} {

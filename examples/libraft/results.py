@@ -1,0 +1,50 @@
+"""Measures libraft and the built-in Raft, and writes results/libraft.md. Run it with make libraft."""
+
+import json
+import pathlib
+import shlex
+import subprocess
+
+SIDES = {"built-in": "-p raft", "libraft": "--exec bin/libraft-node"}
+ELECTIONS = "elections --trials 1000 --heartbeat 50ms --check-quorum"
+RUN = "run --network sim -n 5 --delay 1ms --keys 100 -d 2s --warmup 200ms"
+LOADS = ["--clients 1", "--clients 1 --sync-latency 1ms", "--rate 500/s", "--rate 1k/s", "--rate 2k/s"]
+
+
+def consbench(arguments):
+    """Return the result of a command. A run that is not CORRECT raises an exception."""
+    return json.loads(subprocess.check_output(["bin/consbench", *shlex.split(arguments), "--format=json", "--quiet"]))
+
+
+def row(*cells):
+    return "| " + " | ".join(cells) + " |"
+
+
+def failover_rows():
+    for pre_vote, flag in (("on", "--pre-vote"), ("off", "")):
+        for name, side in SIDES.items():
+            result = consbench(f"{ELECTIONS} {side} {flag}")["settings"][0]
+            if result["unfinished"]:
+                raise SystemExit(f"{name}: {result['unfinished']} trials did not finish")
+            phases = result["phases"]
+            commit = phases["first_commit"]
+            times = [phases["detected"]["p50_ns"], *(commit[key + "_ns"] for key in ("p50", "p90", "p99", "max", "mean"))]
+            yield row(pre_vote, name, *(f"{ns / 1e6:.0f}ms" for ns in times), f"{result['split_vote_rate']:.1%}")
+
+
+def load_rows():
+    for load in LOADS:
+        for name, side in SIDES.items():
+            run = consbench(f"{RUN} {side} {load}")["runs"][0]
+            times = [run["latency_ns"]["response"][key] for key in ("p50", "p90", "max")]
+            costs = [run["per_commit"][key] for key in ("messages", "fsyncs")]
+            yield row(f"`{load}`", name, *(f"{ns / 1e6:.1f}ms" for ns in times), *(f"{cost:.2f}" for cost in costs))
+
+
+version = subprocess.check_output(["dpkg-query", "-W", "-f=${Version}", "libraft-dev"], text=True)
+if not version.startswith("0.15.0-"):
+    raise SystemExit(f"results.txt explains the results of libraft 0.15.0; revise it for {version}")
+page = pathlib.Path(__file__).with_suffix(".txt").read_text().format(
+    version=version, elections=ELECTIONS, run=RUN,
+    failovers="\n".join(failover_rows()), loads="\n".join(load_rows()))
+pathlib.Path("results/libraft.md").write_text(page)
