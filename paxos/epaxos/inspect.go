@@ -2,6 +2,7 @@ package epaxos
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -218,4 +219,70 @@ func (it *item) describe(n int) string {
 		}
 	}
 	return text
+}
+
+// AuditPeer verifies what this replica believes about another one, in the instances that the last
+// message names. Only "consbench check" calls it.
+func (c *replica) AuditPeer(other smr.Core) error {
+	p := other.(*replica)
+	if told, d := &c.peers[p.self], &p.durable; d.floor.sum() > 0 && !(d.floor.covers(told.floor) && d.sealed.covers(told.sealed)) {
+		return fmt.Errorf("counts a floor or a seal that is not durable on %v", p.cfg.ID)
+	}
+	for i := range c.in.items {
+		id := c.in.items[i].id
+		if id == 0 {
+			continue
+		}
+		switch in := c.lookup(id); {
+		case in == nil:
+		case in.overlooked():
+			return fmt.Errorf("holds instance %s, but its later votes would not depend on it", id.Name(c.cfg.Peers))
+		case in.attempt != nil && !p.executed.has(in) && !in.attempt.supportedBy(p.self, p.lookup(id)):
+			return fmt.Errorf("counts a reply for instance %s in ballot %v that the state of %v does not support", id.Name(c.cfg.Peers), in.attempt.Ballot, p.cfg.ID)
+		}
+	}
+	return nil
+}
+
+// overlooked reports whether the key table lacks an entry that this replica has validated or voted for.
+func (in *instance) overlooked() bool {
+	return !in.indexed && (in.hasInitial && !in.isCommitted() || in.phase != smr.InstanceUnknown && !in.noop)
+}
+
+// supportedBy reports whether the state of the instance on a peer justifies the replies counted from it.
+func (a *attempt) supportedBy(peer int, in *instance) bool {
+	switch {
+	case in == nil || in.isCommitted():
+		return in != nil || !a.Promises.Has(peer)
+	case a.Learner.Acceptors.Has(peer) && in.Accepted < a.Ballot, a.cleared.Has(peer) && !(in.hasInitial && in.logged):
+		return false
+	case !a.Promises.Has(peer):
+		return true
+	case roles.Valid(a.Ballot):
+		return in.Supports(a.Ballot, a.Adopted)
+	}
+	return in.hasInitial && (a.stage == deciding || in.phase != smr.InstancePreAccepted || a.deps.covers(in.deps))
+}
+
+// AuditRestart verifies what this replica has recovered. Only the invariant checker calls it.
+func (c *replica) AuditRestart(previous smr.Core) (err error) {
+	old := previous.(*replica)
+	if m := &c.marks; m.floor[c.self] < old.reserved || !m.floor.covers(old.marks.floor) || !m.sealed.covers(old.marks.sealed) {
+		return fmt.Errorf("restarted with the floor %s and the seal %s, which lack earlier marks or reserved instances", describeVector(m.floor), describeVector(m.sealed))
+	}
+	// The checker does not see calls of Peer, which can cause a vote that no Ready has logged.
+	old.each(old.base, func(was *instance) {
+		if is := c.lookup(was.id); old.barrier <= old.persisted && !c.base.has(was) && (was.phase != smr.InstanceUnknown || was.Promised != 0) && !is.restores(was) {
+			err = fmt.Errorf("recovered another state of instance %s", was.id.Name(c.cfg.Peers))
+		}
+	})
+	return err
+}
+
+// restores reports whether in, which may be nil, has all the durable state of was.
+func (in *instance) restores(was *instance) bool {
+	if in == nil || in.overlooked() || in.phase != was.phase || in.noop != was.noop || !slices.Equal(in.deps, was.deps) {
+		return false
+	}
+	return in.isCommitted() || in.Promised >= was.Promised && in.Accepted == was.Accepted && in.hasInitial == was.hasInitial && slices.Equal(in.initial, was.initial)
 }

@@ -62,6 +62,8 @@ type Case struct {
 	ExtraReads Time `json:"extra_reads,omitempty"` // least interval at which each replica is asked for a read index without a client; 0 = never
 	EveryVoter bool `json:"every_voter,omitempty"` // after healing, each voter must serve a command, as the leader if there is one
 
+	ExtraSnapshots float64 `json:"extra_snapshots,omitempty"` // the fraction of Readys that may send a snapshot that the core has not asked for
+
 	Load     Time    `json:"load"`               // when the clients stop sending
 	Span     Time    `json:"span"`               // length of the phase with faults
 	Events   uint64  `json:"events"`             // maximum number of events in that phase
@@ -117,8 +119,8 @@ func (c *Case) Validate() error {
 		return bad("sync", "at least 10us if q2 is 1, because a command would otherwise take no time")
 	case c.DelayMin < 0 || c.DelayMax < c.DelayMin || c.DelayMax < leastDelay || c.DelayMax > maxSpan:
 		return bad("delay_min and delay_max", "in ascending order, with delay_max between 10us and an hour")
-	case !share(c.Loss) || !share(c.Duplicate) || !share(c.Reorder):
-		return bad("loss, duplicate and reorder", "between 0 and 1")
+	case !share(c.Loss) || !share(c.Duplicate) || !share(c.Reorder) || !share(c.ExtraSnapshots):
+		return bad("loss, duplicate, reorder and extra_snapshots", "between 0 and 1")
 	case c.MaxFrame > maxBytes || c.Inflight > maxBytes || c.Retain > maxBytes || c.Compact < 0:
 		return bad("max_frame, inflight, retain and compact", "at most 64 MiB and not negative")
 	case c.Batch < 1 || c.Batch > 1<<16:

@@ -2,6 +2,7 @@ package swarm
 
 import (
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/invariant"
 	"github.com/consbench/consbench/bench/smr/watch"
 )
 
@@ -22,6 +23,9 @@ func (r *run) wrap(p smr.Protocol) smr.Protocol {
 		}
 		c := &checkedCore{Wrapper: smr.Wrapper{Core: core}, run: r, id: cfg.ID}
 		r.cores[cfg.ID-1] = c
+		if !cfg.NonVoter {
+			c.auditor, _ = smr.As[invariant.PeerAuditor](core)
+		}
 		if indexer, ok := smr.As[smr.ReadIndexer](core); ok && r.ExtraReads > 0 && cfg.ReadMode.NeedsIndex() {
 			return &readingCore{checkedCore: c, indexer: indexer, interval: smr.Time(r.ExtraReads)}, nil
 		}
@@ -49,6 +53,8 @@ type checkedCore struct {
 	smr.Wrapper
 	run       *run
 	id        smr.NodeID
+	auditor   invariant.PeerAuditor // nil if the core has no such audit, or has lost its log
+	applied   uint64                // the last argument of Applied; there is no snapshot at index 0
 	started   bool
 	listens   bool       // the driver passes messages on, which that of a spare without a state does not
 	lost      smr.NodeID // the peer whose connection a Disconnect fault has reported as down
@@ -71,7 +77,7 @@ func (c *checkedCore) notify(now smr.Time) {
 		c.Core.Peer(now, c.lost, false)
 	}
 	if c.listens {
-		c.run.replayTo(c.id, c.Core, now)
+		c.run.replayTo(c, now)
 	}
 }
 
@@ -84,8 +90,35 @@ func (c *checkedCore) Step(now smr.Time, from smr.NodeID, frame []byte) error {
 func (c *checkedCore) StepParts(now smr.Time, from smr.NodeID, head, body []byte) error {
 	c.listens = true
 	c.notify(now)
-	return smr.Step(c.Core, now, from, head, body)
+	err := smr.Step(c.Core, now, from, head, body)
+	c.auditPeer(from)
+	return err
 }
+
+// auditPeer audits the core after a message from a peer.
+func (c *checkedCore) auditPeer(from smr.NodeID) {
+	if c.auditor == nil {
+		return
+	}
+	if peer := c.run.cores[from-1]; peer.auditor != nil && peer.started && c.run.cluster.Up(from) {
+		if err := c.auditor.AuditPeer(peer.auditor); err != nil {
+			c.run.fail(invariant.Beliefs, c.id, "%v", err)
+		}
+	}
+}
+
+// sendExtraSnapshot adds a snapshot for a random member to an output. Cores ask for one only if a peer is far
+// behind, so it would rarely meet a log that reaches beyond it, as a delayed snapshot can. The contract does
+// not say that every replica may send one, so only cores with audits have to cope with that. As with
+// any snapshot, the recipient must have joined the term of the sender.
+func (c *checkedCore) sendExtraSnapshot(e *watch.Event) {
+	to := smr.NodeID(1 + c.run.rng.IntN(c.run.Nodes))
+	if c.auditor != nil && c.applied > 0 && to != c.id && c.run.judge.HasJoined(to, e.Status.Term) && (e.Members == nil || e.Members.Contains(to)) {
+		e.Ready.SnapshotTo = append(e.Ready.SnapshotTo, to)
+	}
+}
+
+func (c *checkedCore) Applied(index uint64) { c.Core.Applied(index); c.applied = index }
 
 func (c *checkedCore) Tick(now smr.Time) { c.notify(now); c.Core.Tick(now) }
 

@@ -143,10 +143,10 @@ func (r *run) healAll() {
 		_ = r.cluster.Heal(f)
 	}
 	r.actions, r.active, r.down, r.onElected, r.inForce = nil, nil, smr.Set{}, nil, nil
-	r.interrupter, r.archives = nil, nil
+	r.interrupter, r.archives, r.snapshots = nil, nil, inputFault{}
 	clear(r.disconnects)
 	if r.operator != nil {
-		r.operator.waiters = nil
+		r.operator.waiters, r.operator.steps = nil, nil
 	}
 	for id := smr.NodeID(1); int(id) <= r.Nodes; id++ {
 		r.cluster.CrashAt(id, local.CrashPoint{})

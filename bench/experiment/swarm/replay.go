@@ -44,17 +44,18 @@ func (r *run) archiveSent(e *watch.Event) {
 	}
 }
 
-// replayTo may pass old messages to the core of replica id. The judge reports it if the core rejects one.
-func (r *run) replayTo(id smr.NodeID, core smr.Core, now smr.Time) {
+// replayTo may pass old messages to a core. The judge reports it if the core rejects one.
+func (r *run) replayTo(c *checkedCore, now smr.Time) {
 	if r.archives == nil {
 		return
 	}
-	a := &r.archives[id-1]
+	a := &r.archives[c.id-1]
 	deliver := func(kept []message) {
 		if len(kept) > 0 {
 			m := pick(r.rng, kept...)
-			r.record.operation(r.cluster.Now(), "FAULT: %v receives a copy of an old message from %v", id, m.from)
-			_ = core.Step(now, m.from, m.data)
+			r.record.operation(r.cluster.Now(), "FAULT: %v receives a copy of an old message from %v", c.id, m.from)
+			_ = c.Core.Step(now, m.from, m.data)
+			c.auditPeer(m.from)
 		}
 	}
 	// An old reply does the most harm while the replica waits for new ones.

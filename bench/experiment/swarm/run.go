@@ -246,6 +246,7 @@ func (r *run) safety() error {
 			r.injectUntil(smr.Never, part)
 		}
 	}
+	r.snapshots.begin(smr.Time(r.Span), r.ExtraSnapshots)
 	r.cluster.Load(0, smr.Time(r.Case.Load))
 	full := func() bool { return r.Events > 0 && r.cluster.Simulated() >= r.Events }
 	_, err := r.act(smr.Time(r.Span), full)
@@ -320,10 +321,12 @@ func (r *run) settle() error { return r.quiesce(r.cluster.Freeze) }
 // quiesce stops the load, and requires that all requests get a response and that settled returns true.
 func (r *run) quiesce(settled func() bool) error {
 	r.cluster.Unload()
-	start := r.cluster.Now()
+	start, events := r.cluster.Now(), uint64(0)
 	ok, err := r.await(start+r.patience(), func() bool {
 		r.revive()
-		return r.cluster.Open() == 0 && settled()
+		before := events
+		events = r.cluster.Simulated() // Asking all replicas is expensive, and only an event can change the result.
+		return events != before && r.cluster.Open() == 0 && settled()
 	})
 	if err == nil && !ok {
 		r.fail(invariant.Progress, smr.None, "the cluster did not settle within %v after all faults were healed: %d commands in flight, %s",

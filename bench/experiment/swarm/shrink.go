@@ -280,6 +280,7 @@ var options = []func(*Case){
 	func(c *Case) { c.KeyValue.ApplyLatency = 0 },
 	func(c *Case) { c.KeyValue.Sticky = false },
 	func(c *Case) { c.ExtraReads = 0 },
+	func(c *Case) { c.ExtraSnapshots = 0 },
 	func(c *Case) { c.EveryVoter = false },
 	func(c *Case) { c.Size = 8 },
 	func(c *Case) { c.Compact, c.Retain = 1<<20, 64<<10 },

@@ -32,6 +32,9 @@ func newStepDetector(nodes int) *stepDetector {
 
 // observe calls reach for each moment in an event, with the peers that the moment concerns.
 func (d *stepDetector) observe(e *watch.Event, reach func(Moment, smr.Set)) {
+	if d == nil { // Nothing waits for a moment after healing.
+		return
+	}
 	i := e.Node - 1
 	if e.Kind != watch.Output || !e.Running {
 		d.inputs[i] |= 1 << e.Kind

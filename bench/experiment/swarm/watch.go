@@ -28,6 +28,7 @@ type watched struct {
 	onElected   func(id smr.NodeID) // called when a leader is elected, before it sends a message; may be nil
 	interrupter *interrupter        // nil until an Interrupt fault begins
 	cores       []*checkedCore      // the latest incarnation of each replica
+	snapshots   inputFault          // see Case.ExtraSnapshots
 	archives    []archive           // by recipient; nil unless Replay faults may occur
 	disconnects []inputFault        // by replica
 	leases      *leases             // nil unless leaders hold leases
@@ -57,6 +58,9 @@ func (r *run) observe(e *watch.Event) {
 	}
 	if e.Kind == watch.Output && e.Status.Role == smr.Leader {
 		r.led = e.Node
+	}
+	if e.Kind == watch.Output && e.Running && r.ExtraSnapshots > 0 && r.snapshots.strikes(r) {
+		r.cores[e.Node-1].sendExtraSnapshot(e)
 	}
 	r.interrupter.observe(e)
 	if e.Kind == watch.Output && r.archives != nil {

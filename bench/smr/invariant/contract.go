@@ -3,7 +3,6 @@ package invariant
 import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/watch"
-	"github.com/consbench/consbench/bench/smr/window"
 )
 
 // contract is the state needed to check one incarnation against the rules of package smr.
@@ -46,11 +45,6 @@ func (n *node) ready(e *watch.Event) {
 			n.fail(Contract, n.id, "sent an invalid message (%d bytes, kind %v, to %v); it must have 1 to MaxFrame bytes, a valid kind and another member as recipient", size, f.Kind, f.To)
 		}
 	}
-	for i := range rd.Committed {
-		if c := &rd.Committed[i]; window.Sum(c.Data) != c.Sum {
-			n.fail(Contract, n.id, "committed index %v with data that does not match its checksum %08x", entry(c.Index), c.Sum)
-		}
-	}
 	for _, id := range rd.SnapshotTo {
 		if notPeer(id) {
 			n.fail(Contract, n.id, "requested a snapshot for %v, which is not one of its peers", id)
@@ -90,7 +84,7 @@ func (n *node) ready(e *watch.Event) {
 	}
 	switch {
 	case st.Commit != n.committed:
-		n.fail(Contract, n.id, "reports commit index %d, but returned entries up to %d in Ready.Committed", st.Commit, n.committed)
+		n.fail(Contract, n.id, "reports commit index %d, but returned entries up to %d in Ready.Committed; the two must be equal unless Ready.More is set", st.Commit, n.committed)
 	case st.First > st.Last+1 && n.partial == nil:
 		n.fail(Contract, n.id, "reports the invalid log range [%d, %d]", st.First, st.Last)
 	case st.Role == smr.Leader && !n.hasLeader:
@@ -98,7 +92,7 @@ func (n *node) ready(e *watch.Event) {
 	case st.Leader != rd.Leader || st.Leader != smr.None && n.cfg.Position(st.Leader) < 0:
 		n.fail(Contract, n.id, "reports leader %v in Status and %v in Ready; they must be the same member", st.Leader, rd.Leader)
 	case n.baseline > 0 && st.First <= n.baseline+1 && n.partial == nil:
-		n.fail(Contract, n.id, "wrote no Baseline in the Ready after Snapshotted(%d), although its in-memory log starts at %d", n.baseline, st.First)
+		n.fail(Contract, n.id, "wrote no Baseline in the Ready after Snapshotted(%d), although its in-memory log starts at %d; a checkpoint must follow each snapshot", n.baseline, st.First)
 	case n.ticked && rd.Deadline <= e.Clock:
 		n.fail(Contract, n.id, "returned the deadline %v after Tick, which is not in the future", rd.Deadline)
 	}

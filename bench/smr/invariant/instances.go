@@ -154,6 +154,9 @@ func (p *instances) get(n *node, id smr.Instance) *instance {
 // grown returns the element of s for an instance, and grows s as needed.
 func grown[T any](s *[]T, id smr.Instance) *T {
 	if missing := int(id) - len(*s); missing > 0 {
+		if int(id) > cap(*s) {
+			*s = append(make([]T, 0, 2*id), *s...)
+		}
 		*s = append(*s, make([]T, missing)...)
 	}
 	return &(*s)[id-1]
@@ -213,6 +216,7 @@ func (p *instances) accepts(n *node, in *instance, b uint64, a *attributes) *rou
 // decision on the fast path precedes all ballots.
 func (p *instances) keepsChosen(n *node, in *instance) {
 	if in.chosen == nil {
+		p.keepsFast(n, in)
 		return
 	}
 	for _, r := range in.rounds {
@@ -227,6 +231,20 @@ func (p *instances) keepsChosen(n *node, in *instance) {
 				}
 			}
 		}
+	}
+}
+
+// keepsFast checks that recovery proposes only the initial value while the owner may still commit that on
+// the fast path: a fast quorum has voted for it, and the owner has neither promised nor taken the slow path.
+// The owner itself may accept anything, because its vote is also a promise.
+func (p *instances) keepsFast(n *node, in *instance) {
+	owner := p.owner(in)
+	if len(in.rounds) == 0 || !p.hasFastQuorum(in) || n == owner || owner.lost || grown(&p.replicas[owner.pos].written, in.id).promised > 0 {
+		return
+	}
+	// The first other value decides, because later ballots may adopt that of the slow path.
+	if i := slices.IndexFunc(in.rounds, func(r *round) bool { return !r.equal(in.initial) }); i >= 0 && in.rounds[i].ballot > 0 {
+		p.fail(ChosenStays, n.id, "shows that instance %v has %v accepted in %v, but its owner may have committed %v on the fast path", in.id, in.rounds[i].attributes, ballot(in.rounds[i].ballot), in.initial)
 	}
 }
 

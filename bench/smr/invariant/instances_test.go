@@ -125,6 +125,19 @@ func TestInstanceQuorums(t *testing.T) {
 			g.log(noop(committed(1, none)), 2)
 			g.apply(2, 1, "")
 		}},
+		{"a no-op although the owner may have committed", ChosenStays, "may have committed", func(g *group) {
+			g.fast()
+			g.log(noop(accepted(1, 2, none)), 2)
+		}},
+		{"a fast quorum that completes after a no-op", ChosenStays, "may have committed", func(g *group) {
+			g.log(noop(accepted(1, 2, none)), 5)
+			g.fast()
+		}},
+		{"a no-op after the owner's promise", "", "", func(g *group) {
+			g.fast()
+			g.keep(promised(1, 2), 1)
+			g.log(noop(accepted(1, 2, none)), 2)
+		}},
 		{"a majority is no fast quorum", Durability, "[n1 n2 n3] durably pre-accepted", func(g *group) {
 			g.sync(1)
 			g.keep(preAccepted(1, none), 2, 3)

@@ -28,6 +28,7 @@ const (
 	Completeness  Invariant = "leader completeness"
 	Durability    Invariant = "committed is durable on a quorum"
 	Regression    Invariant = "nothing regresses"
+	Beliefs       Invariant = "beliefs about peers are true"
 	Members       Invariant = "membership changes are legal"
 	Once          Invariant = "acknowledged once"
 	Agreement     Invariant = "equal digests"
@@ -157,6 +158,11 @@ func (j *Judge) Chosen() uint64 {
 
 // Before returns the number of entries chosen in earlier terms when term was won.
 func (j *Judge) Before(term uint64) uint64 { return j.elected[term] }
+
+// HasJoined reports whether a replica has made term or a later one durable. It is true without a leader.
+func (j *Judge) HasJoined(id smr.NodeID, term uint64) bool {
+	return !j.hasLeader || j.nodes[id-1].durableVote.term >= term
+}
 
 // Tell checks an event and returns the violation that it causes, or nil. After a violation,
 // further results are meaningless.

@@ -146,7 +146,7 @@ func TestAlpha(t *testing.T) {
 	}
 	judgeAll(t, smr.ChangeAfterAlpha, smr.Config{Alpha: 2}, []history{
 		{"a pre-vote before the promise is durable", "", "", func(c *cluster) { closeGap(c); sendEarly(c, smr.PreCandidate) }},
-		{"a promise before it is durable", Durability, "sent a message", func(c *cluster) { closeGap(c); sendEarly(c, smr.Follower) }},
+		{"a promise before it is durable", Contract, "until its current term is durable", func(c *cluster) { closeGap(c); sendEarly(c, smr.Follower) }},
 		{"a complete change", "", "", func(c *cluster) {
 			closeGap(c)
 			c.promise(1, 1, 4, 5)

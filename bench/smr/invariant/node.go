@@ -24,6 +24,8 @@ type node struct {
 	reads reads
 	view  view // only if the membership may change
 
+	incarnation incarnation // the last one that has started
+
 	written      []slot       // written[i-1] is the entry last written to index i
 	durable      []slot       // the same, for writes known to be durable
 	base         uint64       // all entries up to here are durable in a snapshot, or were before a crash
@@ -107,6 +109,9 @@ func (n *node) tell(e *watch.Event) {
 	case watch.Output:
 		n.says(e)
 	}
+	if e.Running {
+		n.auditsRestart(e)
+	}
 }
 
 // begin starts the next incarnation.
@@ -122,13 +127,7 @@ func (n *node) begin(life int) {
 
 // at returns the slot for index in s, growing s as needed.
 func at(s *[]slot, index uint64) *slot {
-	if uint64(cap(*s)) < index {
-		*s = slices.Grow(*s, int(2*index)-len(*s))
-	}
-	for uint64(len(*s)) < index {
-		*s = append(*s, slot{})
-	}
-	return &(*s)[index-1]
+	return grown(s, smr.Instance(index))
 }
 
 // ballotAt is the term or ballot of the entry last written at index, 0 if unknown.
@@ -196,9 +195,11 @@ func (n *node) returned(e *watch.Event) {
 	}
 	for i := max(n.base+1, st.First); i <= uint64(len(n.durable)); i++ {
 		was := n.durable[i-1]
-		is, ok := held(i)
-		switch {
-		case was == slot{} || !ok && n.protocol.LogMatching: // never written, or truncated since
+		if was == (slot{}) {
+			continue
+		}
+		switch is, ok := held(i); {
+		case !ok && n.protocol.LogMatching: // truncated since
 		case n.owned.isNoop(i) && (!ok || is.Sum == 0): // A chosen no-op needs no entry of its own.
 		case !ok:
 			n.fail(Regression, n.id, "lost index %v of %v in a restart, although it was durable", entry(i), ballot(was.ballot))
@@ -312,9 +313,9 @@ func (n *node) monotonic(was *smr.Status) {
 	case st.Term < was.Term:
 		n.fail(Regression, n.id, "went back from %v to %s", ballot(was.Term), n.termed(st.Term))
 	case st.Commit < was.Commit:
-		n.fail(Regression, n.id, "lowered its commit index from %v to %d", entry(was.Commit), st.Commit)
+		n.fail(Contract, n.id, "lowered its commit index from %v to %d; Status.Commit must not decrease within an incarnation", entry(was.Commit), st.Commit)
 	case st.Commit > st.Last && st.Commit > n.base:
-		n.fail(Contract, n.id, "reports commit index %d, but its log ends at index %d", st.Commit, st.Last)
+		n.fail(Contract, n.id, "reports commit index %d, but its log ends at index %d; Status.Commit must not exceed Status.Last", st.Commit, st.Last)
 	}
 }
 
@@ -367,14 +368,14 @@ func (n *node) honest() {
 			continue // A skipped or revoked slot needs no entry.
 		}
 		if i > uint64(len(n.durable)) || n.durable[i-1] != n.written[i-1] {
-			n.fail(Durability, n.id, "reports index %v as durable, but its last write there is not durable yet", entry(i))
+			n.fail(Contract, n.id, "reports index %v as durable, but its last write there is not durable yet; Status.Durable must cover only writes that Persisted has confirmed", entry(i))
 		}
 	}
 	n.checked = n.status.Durable
 }
 
-// checkTermDurable checks that no message is sent in a term or ballot that is not yet durable on
-// the sender. Pre-vote messages are exempt, because they do not carry the sender's term.
+// checkTermDurable checks that a replica sends nothing but pre-votes until its term or ballot is durable.
+// The judge cannot read messages, so this rule also covers a harmless one that carries an earlier term.
 func (n *node) checkTermDurable(rd *smr.Ready) {
 	if !n.hasLeader || n.status.Term <= n.durableVote.term {
 		return // In a leaderless protocol, each slot has its own promise.
@@ -383,14 +384,14 @@ func (n *node) checkTermDurable(rd *smr.Ready) {
 	preVotes := n.cfg.PreVote || n.members != nil && n.status.Role == smr.PreCandidate
 	for i := range rd.Frames {
 		if f := &rd.Frames[i]; !preVotes || f.Kind != smr.Election {
-			n.fail(Durability, n.id, "sent a message to %v in %v, but only %s is durable", f.To, ballot(n.status.Term), n.termed(n.durableVote.term))
+			n.fail(Contract, n.id, "sent a message to %v while its Status reports %v and only %s is durable; a core must send nothing but pre-votes until its current term is durable", f.To, ballot(n.status.Term), n.termed(n.durableVote.term))
 		}
 	}
 }
 
 func (n *node) commits(e *smr.Entry) {
 	if e.Index != n.committed+1 {
-		n.fail(Contract, n.id, "committed index %v directly after index %d", entry(e.Index), n.committed)
+		n.fail(Contract, n.id, "committed index %v directly after index %d; Ready.Committed must have no gaps or repeats", entry(e.Index), n.committed)
 	}
 	n.committed = e.Index
 	if !n.started {

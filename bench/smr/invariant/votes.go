@@ -208,6 +208,7 @@ func (p *instances) keeps(n *node, s *loggedState) {
 	case s.unchanged:
 		in.unchanged.Add(n.pos)
 		in.fixed = true
+		p.keepsFast(n, in)
 	case s.round != nil && s.round.holders.Add(n.pos) && s.round.holders.Len() == p.q2:
 		p.choose(n, in, s.round.attributes)
 		p.keepsChosen(n, in)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/readindex"
 	"github.com/consbench/consbench/bench/smr/window"
 	"github.com/consbench/consbench/paxos/internal/codec"
@@ -142,4 +143,42 @@ func describeRecord(b []byte) string {
 		return fmt.Sprintf("checkpoint at snapshot %d: promised %v", commit, promised)
 	}
 	return fmt.Sprintf("accepted: promised %v, commit=%d, %s", promised, commit, codec.DescribeEntries(b[recordHeadSize:]))
+}
+
+// AuditPeer verifies what this replica believes about another one. Only "consbench check" calls it.
+func (m *MultiPaxos) AuditPeer(other smr.Core) error {
+	p, b, f := other.(*MultiPaxos), m.proposer.Ballot, &m.following
+	promised := m.role >= smr.Candidate && m.proposer.Promises.Has(p.self) && p.promised <= b
+	if promised && (p.promised < b || !p.promiseDurable()) {
+		return fmt.Errorf("counts a promise of ballot %v that %v has not durably given", b, p.cfg.ID)
+	}
+	for s := m.commit + 1; s <= m.commit+roles.AuditedSlots; s++ {
+		switch ours, theirs := m.win.At(s), p.win.At(s); {
+		case f.ballot == m.promised && f.base < s && s <= max(f.received, f.frontier) && m.at(s).Accepted != f.ballot:
+			return fmt.Errorf("assumes that it has accepted slot %d in ballot %v, but has not", s, f.ballot)
+		case s <= p.commit || theirs != nil && (theirs.X.chosen || theirs.Number == replayed): // The peer may have learned it.
+		case promised && s >= m.newest().start && !p.at(s).Supports(b, m.at(s).Accepted):
+			return fmt.Errorf("counts the promise of %v for ballot %v, but has not adopted its proposal in slot %d", p.cfg.ID, b, s)
+		case m.role == smr.Leader && p.promised <= b && s <= m.last && ours.X.learner.Acceptors.Has(p.self) && p.at(s).Accepted < b:
+			return fmt.Errorf("counts an acceptance of slot %d in ballot %v that %v has not given", s, b, p.cfg.ID)
+		}
+	}
+	return nil
+}
+
+// AuditRestart verifies what this replica has recovered. Only the invariant checker calls it.
+func (m *MultiPaxos) AuditRestart(previous smr.Core) error {
+	if was := previous.(*MultiPaxos).inForce(); m.inForce().start < was.start {
+		return fmt.Errorf("forgot in a restart that the membership of slot %d is in force", was.slot)
+	}
+	return nil
+}
+
+// WouldVote reports whether a follower would promise a rival's next ballot at the given time. It passes
+// the prepare to a copy of the replica. Only "consbench check" calls it.
+func (m *MultiPaxos) WouldVote(now smr.Time, rival smr.NodeID) bool {
+	trial := *m
+	trial.cfg.Probes = nil
+	trial.stepPrepare(now, m.cfg.Position(rival), &message{typ: msgPrepare, ballot: roles.Next(m.promised, rival), slot: m.commit + 1})
+	return trial.promised > m.promised
 }
