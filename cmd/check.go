@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	nodes "github.com/consbench/consbench/bench/cluster/program"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/swarm"
 	"github.com/consbench/consbench/bench/report/content"
@@ -35,7 +36,8 @@ const checkExamples = `  consbench check
   consbench check -p raft --seeds 100000 --jobs 4
   consbench check --time 10m --first 1000001
   consbench check -p multipaxos --seed 123 --transcript run.txt
-  consbench check --replay raft-123.json`
+  consbench check --replay raft-123.json
+  consbench check --exec ./my-node`
 
 const checkEnding = `
 Exit status: 0 no violation, 3 violation, 1 error, 2 usage error, 130 interrupted.
@@ -45,6 +47,7 @@ Exit status: 0 no violation, 3 violation, 1 error, 2 usage error, 130 interrupte
 type checking struct {
 	*invocation
 	names      []string
+	exec       string
 	seeds      int
 	first      uint64
 	seed       uint64
@@ -89,10 +92,11 @@ func (k *checking) settings() config.Settings {
 			Kind: "names", Example: "raft,multipaxos", DefaultHelp: "all",
 			Var: &k.names,
 		},
+		simulatedExec(&k.exec, ""),
 		{
 			Name: "seeds", Replaces: []string{"seed"},
 			Help:    "number of seeds per protocol; if you give --time without --seeds, there is no limit",
-			Example: "100000", DefaultHelp: "4000, or 2000 without a leader",
+			Example: "100000", DefaultHelp: "4000, or 2000 without a leader; 300 with --exec",
 			Var: &k.seeds,
 		},
 		{
@@ -153,7 +157,7 @@ func (k *checking) settings() config.Settings {
 
 // chosen returns the protocols selected with --protocol. The default is all that can be simulated.
 func (k *checking) chosen() ([]smr.Protocol, error) {
-	if len(k.names) == 0 || len(k.names) == 1 && k.names[0] == "all" {
+	if k.names = k.withExec(k.names); len(k.names) == 0 || len(k.names) == 1 && k.names[0] == "all" {
 		if chosen := slices.DeleteFunc(slices.Clone(k.protocols), func(p smr.Protocol) bool { return p.IsLive() }); len(chosen) > 0 {
 			for _, p := range k.protocols {
 				if p.IsLive() {
@@ -200,8 +204,19 @@ const maxFirst = 1 << 63
 
 // run replays a case, runs one seed or searches many, depending on the flags.
 func (k *checking) run(ctx context.Context, ex *execution, chosen []smr.Protocol) error {
+	pool := nodes.NewPool()
+	defer pool.Close()
+	for i, p := range chosen {
+		var err error
+		if p.Command == "" {
+			continue
+		}
+		if ctx, chosen[i], err = swarm.Prepare(ctx, p, pool); err != nil {
+			return failed(err)
+		}
+	}
 	if k.replay != "" {
-		return k.replayed(ctx)
+		return k.replayed(ctx, slices.Concat(chosen, k.protocols))
 	}
 	if len(k.omitted) > 0 {
 		say(k.stderr, "not checked, because they cannot be simulated: "+strings.Join(k.omitted, ", "))

@@ -3,6 +3,7 @@
 package cmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -23,15 +24,18 @@ import (
 )
 
 // replayed runs a saved case.
-func (k *checking) replayed(ctx context.Context) error {
-	p, c, err := readCase(k.replay, k.protocols)
+func (k *checking) replayed(ctx context.Context, protocols []smr.Protocol) error {
+	p, c, err := readCase(k.replay, protocols)
 	if _, ok := errors.AsType[*textfile.TooLargeError](err); ok {
 		return fmt.Errorf("--replay: %w", err)
 	}
 	if err != nil {
 		return failed(fmt.Errorf("--replay: %w", err))
 	}
-	return k.one(ctx, *p, c, config.Program()+" check --replay "+config.Quote(k.replay), false)
+	if k.exec != "" && p.Command == "" {
+		return fmt.Errorf("--exec: %s is a case of %s; remove this flag", k.replay, p.Name)
+	}
+	return k.one(ctx, *p, c, replayFile(*p, k.replay), false)
 }
 
 // maxCaseFile is the size limit of a saved case, in bytes.
@@ -48,7 +52,9 @@ func readCase(path string, protocols []smr.Protocol) (*smr.Protocol, *swarm.Case
 		return nil, nil, fmt.Errorf("%s: %w", path, err)
 	}
 	p := config.Find(protocols, c.Protocol)
-	if p == nil {
+	if p == nil && c.Protocol == smr.ExecName {
+		return nil, nil, fmt.Errorf("%s is a case of your own node; run it with check --exec COMMAND --replay", path)
+	} else if p == nil {
 		return nil, nil, fmt.Errorf("%s: unknown protocol %q", path, c.Protocol)
 	}
 	return p, c, nil
@@ -63,8 +69,22 @@ func (k *checking) single(ctx context.Context, chosen []smr.Protocol) error {
 	return worst(errs)
 }
 
+// replayLine returns the command that repeats a seed.
 func replayLine(p smr.Protocol, seed uint64) string {
-	return fmt.Sprintf("%s check -p %s --seed %d", config.Program(), p.Name, seed)
+	return fmt.Sprintf("%s check%s --seed %d", config.Program(), cmp.Or(execFlag(p), " -p "+p.Name), seed)
+}
+
+// replayFile returns the command that repeats a saved case.
+func replayFile(p smr.Protocol, path string) string {
+	return config.Program() + " check" + execFlag(p) + " --replay " + config.Quote(path)
+}
+
+// execFlag returns the flag that p needs, after a space, or "" if it is built in.
+func execFlag(p smr.Protocol) string {
+	if p.Command == "" {
+		return ""
+	}
+	return " --exec " + config.Quote(p.Command)
 }
 
 // one runs one case and prints its outcome. again is the command that repeats it.
@@ -73,8 +93,12 @@ func (k *checking) one(ctx context.Context, p smr.Protocol, c *swarm.Case, again
 	if err != nil && (out == nil || out.Violation == nil) {
 		return failed(err)
 	}
-	fmt.Fprintf(k.stdout, "%s seed %d: %s events, %s entries chosen, %s commands acknowledged, trace %016x\n", p.Name, c.Seed,
-		workload.Count(out.Events), workload.Count(out.Chosen), workload.Count(out.Commands), out.Trace)
+	chosen := workload.Count(out.Chosen) + " entries chosen, "
+	if p.Command != "" {
+		chosen = ""
+	}
+	fmt.Fprintf(k.stdout, "%s seed %d: %s events, %s%s commands acknowledged, trace %016x\n", p.Name, c.Seed,
+		workload.Count(out.Events), chosen, workload.Count(out.Commands), out.Trace)
 	if out.Violation == nil {
 		fmt.Fprintln(k.stdout, "no violation")
 		return nil
@@ -135,9 +159,10 @@ func (k *checking) reportViolation(ctx context.Context, p smr.Protocol, c *swarm
 			return failed(err)
 		}
 		if small != nil {
-			c, whole, name = small, config.Program()+" check --replay "+config.Quote(path), strings.TrimSuffix(path, ".json")
+			c, whole, name = small, replayFile(p, path), strings.TrimSuffix(path, ".json")
 		}
-		if info, err := os.Stat(path); err != nil || info.Mode().IsRegular() { // do not write a page next to /dev/null
+		// The page shows logs, which a program hides. It is not written next to /dev/null either.
+		if info, err := os.Stat(path); p.Command == "" && (err != nil || info.Mode().IsRegular()) {
 			k.play(ctx, p, c, name+".play.html", whole)
 		}
 	} else if k.save != "" {

@@ -96,8 +96,9 @@ func (n *node) giveUp(r *request) {
 // acknowledge handles a request that took effect.
 func (n *node) acknowledge(r *request) {
 	c := n.cluster
-	if c.opts.Answered != nil {
-		c.opts.Answered(n.id)
+	value := r.Op.Do(r.Found, r.Expect, r.ID)
+	if c.opts.Written != nil && value == r.ID {
+		c.opts.Written(n.id, r.term < c.term)
 	}
 	if r.Key == 0 {
 		c.probed(r.Return, n)
@@ -105,7 +106,6 @@ func (n *node) acknowledge(r *request) {
 	}
 	c.totals.Commits++
 	c.Observed.Add(r.Operation)
-	value := r.Op.Do(r.Found, r.Expect, r.ID)
 	if value != check.Unreported {
 		c.values[r.Key] = value
 	}
@@ -131,6 +131,7 @@ func (c *Cluster) probed(now smr.Time, n *node) {
 
 // audit counts a write that n has acknowledged, and may read its key at the next other node in turn.
 func (c *Cluster) audit(n *node, key uint32) {
+	c.written = key
 	if c.writes++; c.writes%c.opts.Audit != 0 || len(c.nodes) == 1 {
 		return
 	}

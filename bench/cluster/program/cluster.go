@@ -34,19 +34,23 @@ type Options struct {
 	First     smr.NodeID // the node that gets to campaign before the others start; may be None
 
 	// Audit is the number of acknowledged writes after which the last one's key is read at another node.
-	// Clients use only the leader, so they would not notice stale reads elsewhere.
+	// Clients use only the leader, so they would not notice stale reads elsewhere. Each new leader is
+	// asked for that key too, because the last write is the most likely one to be lost.
 	Audit int
 
 	// The cluster fails if the run needs something that its nodes cannot provide.
 	NeedsNetwork  bool // it delays or impairs links
 	NeedsRestarts bool
-	Elections     bool // it measures elections under given timeouts
+	NeedsStatus   bool
+	NeedsTimers   bool
 
 	// The rest is optional, and applies only to simulations.
-	Journal  *Journal
-	Pool     Pool
-	Tell     func(*watch.Event) // receives the events of the nodes; an output is reported before it is sent
-	Answered func(smr.NodeID)   // is called when a node acknowledges a request
+	Journal *Journal
+	Pool    Pool
+	Tell    func(*watch.Event) // receives the events of the nodes; an output is reported before it is sent
+
+	// Written is called when a node acknowledges a write. inherited is set if it was sent to an earlier leader.
+	Written func(by smr.NodeID, inherited bool)
 }
 
 // Cluster is a cluster of nodes that speak the node protocol. It implements [cluster.System]. Node i+1 is
@@ -128,7 +132,7 @@ func NewManual(o Options, d driver.Driver, network netsim.Network) (_ *Cluster, 
 		Clients: cluster.NewClients(&o.Options, d, o.Nodes), Links: cluster.NewLinks(o.Nodes, o.Link, o.Links, network),
 		opts: o, driver: d, network: network, gateway: newGateway(&o), leadership: leadership{winners: map[uint64]smr.NodeID{}},
 	}
-	c.Supervise, c.Observed = c.Err, client.NewHistory(&o.Clients, o.Histories)
+	c.Supervise, c.Observed = c.Err, client.NewLazyHistory(&o.Clients, o.Histories)
 	c.reading.cluster, c.writing.cluster, c.blocked.cluster = c, c, c
 	if !o.Simulated {
 		if c.addresses, err = tcp.Addresses(tcp.Loopback(), o.Replica.Core.Peers); err != nil {
@@ -160,6 +164,14 @@ func (c *Cluster) Err() error {
 	return nil
 }
 
+// NodeError reports a node that exited, hung or broke the node protocol.
+type NodeError struct {
+	Node smr.NodeID
+	Text string // what it did, and on further lines the end of its stderr
+}
+
+func (e *NodeError) Error() string { return e.Node.String() + " " + e.Text }
+
 // refuse ends the run, unless it has already failed.
 func (c *Cluster) refuse(format string, args ...any) {
 	c.failure.CompareAndSwap(nil, new(fmt.Errorf(format, args...)))
@@ -183,10 +195,10 @@ func (c *Cluster) declare(body []byte) error {
 	switch o := &c.opts; {
 	case o.Simulated && !c.Uses(Simulation):
 		c.refuse(lacks+"it cannot be simulated; without it, use run, compare or gate --against, with --network inproc", Simulation)
-	case o.Elections && !c.Uses(Status):
+	case o.NeedsStatus && !c.Uses(Status):
 		c.refuse(lacks+"its elections cannot be observed; use run --fault 'crash leader at 2s' instead", Status)
-	case o.Elections && !c.Uses(Timers):
-		c.refuse(lacks+"the results would be labelled with timeouts that it does not use", Timers)
+	case o.NeedsTimers && !c.Uses(Timers):
+		c.refuse(lacks+"it would ignore the timeouts on which this command relies", Timers)
 	case o.NeedsRestarts && !c.Uses(DataDir):
 		c.refuse("--fault: "+lacks+"a restart would lose its log; use a pause, such as 'pause leader at 2s for 1s', or a lasting crash, such as 'crash leader at 2s'", DataDir)
 	case (o.NeedsNetwork || o.Simulated) && c.Uses(Transport):

@@ -17,6 +17,7 @@ type gateway struct {
 	values       []uint64           // by key: the value that was last seen
 	stamp        smr.Time           // the last time in the history
 	writes       int                // acknowledged
+	written      uint32             // the key of the last of them
 	retries      uint64             // in the measured period
 
 	probing  bool     // probes are sent until one succeeds

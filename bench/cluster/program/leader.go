@@ -74,6 +74,7 @@ func (c *Cluster) announce(n *node, term uint64) {
 	if c.leader, c.term, c.announcedAt = n, term, c.Now(); c.announcedAt < c.opts.Measured.From() {
 		c.first = n.id
 	}
+	n.audit = c.written
 	n.notify(command.Answer{Status: command.Serving, Term: term})
 }
 

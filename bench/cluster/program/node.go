@@ -122,7 +122,7 @@ func (n *node) Turn(now smr.Time) (wake smr.Time) {
 	wake, err := turn(now)
 	if err != nil {
 		n.process.kill() // That completes its stderr.
-		c.refuse("%v %w%v", n.id, err, &n.process.stderr)
+		c.refuse("%w", &NodeError{n.id, err.Error() + n.process.stderr.String()})
 	}
 	if now < n.syncedAt {
 		return n.syncedAt
@@ -186,7 +186,10 @@ func (n *node) simulatedTurn(now smr.Time) (wake smr.Time, err error) {
 		return smr.Never, err
 	}
 	n.input, n.unrouted = n.input[:0], n.output
-	return now, cmp.Or(n.cluster.opts.Journal.add(now, n.output), n.route(now), n.countStep(now))
+	if err := n.cluster.opts.Journal.add(now, n.output); err != nil {
+		n.cluster.refuse("%v %w", n.id, err)
+	}
+	return now, cmp.Or(n.route(now), n.countStep(now))
 }
 
 // deliver passes the messages and commands that have arrived to the node. It returns when a probe is due.

@@ -56,6 +56,12 @@ func (c *Cluster) Freeze() bool {
 // Simulated returns the number of simulator events so far.
 func (c *Cluster) Simulated() uint64 { return c.sim.Fired() }
 
+// Up reports whether a node of a simulation is running, possibly paused.
+func (c *Cluster) Up(id smr.NodeID) bool { return c.nodes[id-1].process != nil }
+
+// Leader returns the current leader, as defined by [cluster.Leader].
+func (c *Cluster) Leader() smr.NodeID { return cluster.Leader(c.Replicas(), smr.ToLeader) }
+
 // Supports implements [cluster.System].
 func (c *Cluster) Supports(kind cluster.FaultKind) bool {
 	clock := kind == cluster.ClockDrift || kind == cluster.ClockJump

@@ -36,8 +36,8 @@ func (r *runner) beginProgram(o cluster.Options, d driver.Driver, network netsim
 	o.Replica.Protocol = r.protocol
 	c := programCluster{runner: r}
 	c.Cluster, err = program.NewManual(program.Options{
-		Options: o, Simulated: true, Elections: true, Journal: r.journal, Pool: r.pool,
-		Answered: func(smr.NodeID) { r.committed() },
+		Options: o, Simulated: true, NeedsStatus: true, NeedsTimers: true, Journal: r.journal, Pool: r.pool,
+		Written: func(smr.NodeID, bool) { r.committed() },
 		Tell: func(e *events.Event) {
 			if e.Kind != events.Output {
 				return

@@ -73,7 +73,9 @@ func Draw(p smr.Protocol, seed uint64) *Case {
 	}
 	d.churn(&p)
 	d.crashPoints()
-	if c.ExtraSnapshots = pick(d, 0, 0, 0, 0, 0, 0, .03, .2); c.ExtraSnapshots > 0 {
+	if p.Command != "" {
+		d.fitProgram()
+	} else if c.ExtraSnapshots = pick(d, 0, 0, 0, 0, 0, 0, .03, .2); c.ExtraSnapshots > 0 {
 		c.Events -= c.Events / 3 // A snapshot takes longer than other events.
 	}
 	c.exclude(p.CannotSurvive)
@@ -88,6 +90,8 @@ func (d *drawer) cluster(p *smr.Protocol) {
 	c.Nodes = pick(d, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 5, 5, 5, pick(d, 6, 7), pick(d, 2, 6, 7, 7, 8, 9))
 	if !p.Routing().HasLeader() {
 		c.Nodes = max(c.Nodes, 3)
+	} else if p.Command != "" && !oneIn(d, 4) {
+		c.Nodes = 3 // see fitProgram
 	}
 	if c.Reconfigures = p.Changes != smr.NoChanges && oneIn(d, 3); c.Reconfigures {
 		c.Nodes += d.IntN(2)

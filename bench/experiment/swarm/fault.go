@@ -89,7 +89,7 @@ var Kinds = slices.Sorted(maps.Keys(kinds))
 
 // suits reports whether the cases of p can have faults of kind k.
 func (k Kind) suits(p *smr.Protocol) bool {
-	return kinds[k].needs&p.CannotSurvive == 0 && (k != Depose || p.Routing().HasLeader())
+	return kinds[k].needs&p.CannotSurvive == 0 && (p.Command == "" || slices.Contains(programKinds, k)) && (k != Depose || p.Routing().HasLeader())
 }
 
 // global reports whether faults of kind k affect the whole cluster instead of given nodes.

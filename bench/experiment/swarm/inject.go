@@ -59,7 +59,7 @@ func (r *run) injectPart(f *Fault, part cluster.Fault, end smr.Time) {
 		r.crash(id, end)
 	case CrashPoint:
 		at, _ := boundary(f.Point)
-		r.cluster.CrashAt(id, local.CrashPoint{At: at, Nth: f.Nth, Restart: smr.Time(f.For)})
+		r.local.CrashAt(id, local.CrashPoint{At: at, Nth: f.Nth, Restart: smr.Time(f.For)})
 	case PowerLoss:
 		r.crash(id, r.cluster.Now()+smr.Time(r.rng.Int64N(int64(f.For)+1)))
 	case DiskTear:
@@ -149,7 +149,9 @@ func (r *run) healAll() {
 		r.operator.waiters, r.operator.steps = nil, nil
 	}
 	for id := smr.NodeID(1); int(id) <= r.Nodes; id++ {
-		r.cluster.CrashAt(id, local.CrashPoint{})
+		if r.local != nil {
+			r.local.CrashAt(id, local.CrashPoint{})
+		}
 		_ = r.cluster.Heal(cluster.Fault{Kind: cluster.ReplicaPause, Node: id})
 		for _, kind := range []wal.FaultKind{wal.Slow, wal.Stall, wal.Full, wal.Fail, wal.Torn} {
 			_ = r.cluster.Heal(diskFault(id, wal.Fault{Kind: kind}))

@@ -79,6 +79,11 @@ func (d *drawer) hub() {
 // takes both pre-vote and check-quorum (Raft dissertation, sections 6.2 and 9.6).
 func (c *Case) guarded() bool { return c.PreVote && c.CheckQuorum }
 
+// partial reports whether a lasting fault may leave its node partially connected.
+func (f Fault) partial() bool {
+	return f.OneWay || f.Kind != Crash && f.Kind != Pause && f.Kind != Isolate
+}
+
 // validateLasting returns an error if the lasting faults may leave no working quorum.
 func (c *Case) validateLasting() error {
 	for i := range c.Lasting {
@@ -89,8 +94,7 @@ func (c *Case) validateLasting() error {
 		if f.On != "" {
 			return fmt.Errorf("case: lasting[%d]: a lasting fault cannot have a trigger", i)
 		}
-		partial := f.OneWay || f.Kind != Crash && f.Kind != Pause && f.Kind != Isolate
-		if f.Node == 0 || f.Side != 0 && f.Kind != Partition || f.losing() || f.Kind == Replay || partial && !c.guarded() {
+		if f.Node == 0 || f.Side != 0 && f.Kind != Partition || f.losing() || f.Kind == Replay || f.partial() && !c.guarded() {
 			return fmt.Errorf("case: lasting[%d]: a %s fault on node %d may prevent a healthy quorum from making progress", i, f.Kind, f.Node)
 		}
 	}

@@ -62,7 +62,7 @@ func (l *leases) observe(e *watch.Event) {
 	case e.Kind == watch.Started && !e.Config.NonVoter: // A vote that was lost in a crash has had no effect.
 		s.voted = min(s.voted, votedIn(e))
 	case e.Kind == watch.Received && !e.Config.NonVoter:
-		l.replicas[e.Peer-1].reached[e.Node-1] = l.run.cluster.Clock(e.Peer)
+		l.replicas[e.Peer-1].reached[e.Node-1] = l.run.local.Clock(e.Peer)
 	case e.Kind == watch.Output && e.Running:
 		l.output(s, e)
 	}
@@ -115,7 +115,7 @@ func (l *leases) check(id smr.NodeID, e *watch.Event, rival bool) {
 	if s.holder == nil {
 		return
 	}
-	now, end := r.cluster.Clock(id), s.holder.LeaseEnd()
+	now, end := r.local.Clock(id), s.holder.LeaseEnd()
 	if now >= end {
 		return
 	}
@@ -148,5 +148,5 @@ func (l *leases) wouldVote(i int, holder smr.NodeID, left smr.Time) bool {
 	rival := slices.IndexFunc(l.core.Peers, func(p smr.NodeID) bool { return p != id && p != holder })
 	voter, ok := smr.As[trialVoter](l.run.cores[i])
 	left = smr.Time(float64(min(left, lease))*float64(lease)/float64(l.core.ElectionMin)) - smr.Time(us) // Clocks round.
-	return ok && rival >= 0 && l.replicas[i].follows && l.run.cluster.Up(id) && voter.WouldVote(l.run.cluster.Clock(id)+left, l.core.Peers[rival])
+	return ok && rival >= 0 && l.replicas[i].follows && l.run.cluster.Up(id) && voter.WouldVote(l.run.local.Clock(id)+left, l.core.Peers[rival])
 }

@@ -172,7 +172,7 @@ func (o *operator) Request(id smr.NodeID, q replica.Request) error {
 		o.transfer = s
 		r.record.operation(r.cluster.Now(), "REQUEST: %v is asked to transfer its leadership to %v", id, q.Transfer)
 		o.waiters.reach(TransferRequested, s)
-		return r.cluster.Request(id, q)
+		return r.local.Request(id, q)
 	}
 	if !r.tolerates(q.To) {
 		return fmt.Errorf("the faults of this case could leave %v without a quorum", q.To)
@@ -188,7 +188,7 @@ func (o *operator) Request(id smr.NodeID, q replica.Request) error {
 	}
 	r.record.operation(r.cluster.Now(), "REQUEST: %v is asked to change the membership to %v", id, q.To)
 	o.waiters.reach(ChangeRequested, s)
-	return r.cluster.Request(id, q)
+	return r.local.Request(id, q)
 }
 
 // observe receives every input and output of the cores.

@@ -16,6 +16,7 @@ type feature struct {
 // features returns all features in a fixed order. A fault is present only if it was injected.
 func features(p *smr.Protocol, c *Case, o *Outcome) (all []feature) {
 	add := func(name string, possible, present bool) { all = append(all, feature{name, "", possible, present}) }
+	core := p.Command == ""
 	add("five or more nodes", true, c.Nodes >= 5)
 	add("pre-vote", true, c.PreVote)
 	add("check-quorum", true, c.CheckQuorum)
@@ -23,16 +24,16 @@ func features(p *smr.Protocol, c *Case, o *Outcome) (all []feature) {
 	add("membership change", p.Changes != smr.NoChanges, o.Changes > 0)
 	add("transfer", p.Transfers, o.Transfers > 0)
 	add("lasting faults", p.CannotSurvive&smr.LeaderCrashes == 0, len(c.Lasting) > 0)
-	add("large entries", true, 2*c.Batch*command.Size(c.Size) > c.MaxFrame)
-	add("smallest window", true, c.Inflight == c.MaxFrame)
-	add("no retained log", true, c.Retain == 0)
-	add("constant snapshots", true, c.Compact <= 256)
+	add("large entries", core, 2*c.Batch*command.Size(c.Size) > c.MaxFrame)
+	add("smallest window", core, c.Inflight == c.MaxFrame)
+	add("no retained log", core, c.Retain == 0)
+	add("constant snapshots", core, c.Compact <= 256)
 	add("heavy loss", Loss.suits(p), c.Loss >= .1)
 	add("closed loop", true, c.Rate == 0)
 	add("one key", true, c.Keys == 1)
-	add("slow apply", true, c.KeyValue.ApplyLatency > 0)
+	add("slow apply", core, c.KeyValue.ApplyLatency > 0)
 	for _, mode := range smr.ReadModes() {
-		all = append(all, feature{string(mode) + " reads", mode, p.ServesReads(mode), c.KeyValue.ReadMode == mode})
+		all = append(all, feature{string(mode) + " reads", mode, core && p.ServesReads(mode), c.KeyValue.ReadMode == mode})
 	}
 	for _, k := range Kinds {
 		add(string(k), k.suits(p), o.Faults[k] > 0)

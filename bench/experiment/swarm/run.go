@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"runtime/debug"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/local"
+	"github.com/consbench/consbench/bench/cluster/program"
 	"github.com/consbench/consbench/bench/internal/check"
 	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/internal/command"
@@ -49,8 +51,10 @@ type run struct {
 	ctx      context.Context
 	protocol smr.Protocol
 	watched
-	cluster   *local.Cluster
-	operator  *operator // nil unless the case operates
+	cluster   system
+	local     *local.Cluster   // the same if it runs cores, and otherwise nil
+	program   *program.Cluster // the same if it runs the nodes of --exec, and otherwise nil
+	operator  *operator        // nil unless the case operates
 	rng       *rand.Rand
 	actions   []action        // sorted by time
 	active    []cluster.Fault // link faults and clock drifts that have not been healed
@@ -59,6 +63,20 @@ type run struct {
 	down      smr.Set         // nodes that lasting faults may keep down
 	differed  smr.Time        // when digests first differed; 0 if they have not
 	out       Outcome
+}
+
+// system is what a case needs from both kinds of cluster.
+type system interface {
+	cluster.System
+	Now() smr.Time
+	Await(ctx context.Context, until smr.Time, done func() bool) (bool, error)
+	Simulated() uint64
+	Load(from, until smr.Time)
+	Unload()
+	Served() smr.Time
+	Open() int
+	Leader() smr.NodeID
+	Up(smr.NodeID) bool
 }
 
 // action is a scheduled change to the cluster.
@@ -70,7 +88,11 @@ type action struct {
 // Run runs a case. It returns an error if ctx ends or the case cannot be run. A violation is not
 // an error; it is reported in the Outcome.
 func Run(ctx context.Context, p smr.Protocol, c *Case) (*Outcome, error) {
-	return perform(ctx, p, c, nil, 0)
+	out, err := perform(ctx, p, c, nil, 0)
+	if p.Command != "" && err == nil && (out.Violation != nil || c.Seed%repeatEvery == 1) {
+		return repeat(ctx, p, c, out)
+	}
+	return out, err
 }
 
 // streamFaults selects a separate random stream for the values that faults draw during a run.
@@ -113,12 +135,11 @@ func perform(ctx context.Context, p smr.Protocol, c *Case, record *caseTranscrip
 		}
 		out, err = r.outcome(), nil
 	}()
-	if r.cluster, err = local.NewSimulated(r.options(), c.Seed); err != nil {
+	if err := r.start(); err != nil {
 		return nil, err
 	}
 	defer r.cluster.Close()
 	r.clock = r.cluster.Now
-	r.cluster.Digests().Found = r.differ
 	if maxEvents > 0 {
 		r.clock = func() smr.Time {
 			if r.cluster.Simulated() > maxEvents {
@@ -132,8 +153,23 @@ func perform(ctx context.Context, p smr.Protocol, c *Case, record *caseTranscrip
 			return nil, err
 		}
 	}
-	r.verify()
+	if r.program != nil {
+		r.verifyProgram()
+	} else {
+		r.verify()
+	}
 	return r.outcome(), nil
+}
+
+// start starts the cluster.
+func (r *run) start() (err error) {
+	if r.protocol.Command != "" {
+		return r.startProgram()
+	}
+	if r.local, err = local.NewSimulated(r.options(), r.Seed); err == nil {
+		r.cluster, r.local.Digests().Found = r.local, r.differ
+	}
+	return err
 }
 
 // trimmed returns the top of a stack trace, without the frames that recovered the panic.
@@ -145,14 +181,19 @@ func trimmed(stack []byte) string {
 
 func (r *run) outcome() *Outcome {
 	if r.cluster != nil {
-		r.out.Events, r.out.Time, r.out.Crashes = r.cluster.Simulated(), r.cluster.Now(), r.cluster.Crashes()
-		for _, w := range r.cluster.Records() {
+		r.out.Events, r.out.Time = r.cluster.Simulated(), r.cluster.Now()
+		for _, w := range r.cluster.Workload().Records() {
 			for _, s := range w.Sessions {
 				r.out.Commands += s.Acked.Len()
 			}
 		}
 	}
-	r.out.Skipped = invariant.Merge(r.out.Skipped, r.judge.Skipped()...)
+	if r.local != nil {
+		r.out.Crashes, r.out.Skipped = r.local.Crashes(), invariant.Merge(r.out.Skipped, r.judge.Skipped()...)
+	}
+	if r.program != nil {
+		r.out.Commands = r.program.Stats().Commits // The sessions also count commands with an unknown outcome.
+	}
 	r.trace.note(r.out.Events)
 	r.out.Violation, r.out.Trace, r.out.Chosen = r.broken, uint64(r.trace), r.judge.Chosen()
 	return &r.out
@@ -204,7 +245,11 @@ func (r *run) options() local.Options {
 func (r *run) await(until smr.Time, done func() bool) (bool, error) {
 	ok, err := r.cluster.Await(r.ctx, until, done)
 	r.now = max(r.now, r.cluster.Now())
-	if p := r.cluster.Problems(); len(p) > 0 && err == nil {
+	if r.program != nil {
+		if failure, ok := errors.AsType[*program.NodeError](err); ok {
+			r.fail(invariant.Contract, failure.Node, "%s", failure.Text)
+		}
+	} else if p := r.local.Problems(); len(p) > 0 && err == nil {
 		r.fail(invariant.Contract, smr.None, "%s", p[0])
 	}
 	return ok, err
@@ -337,15 +382,15 @@ func (r *run) quiesce(settled func() bool) error {
 
 // verify compares the replicas with each other and with what the clients observed.
 func (r *run) verify() {
-	if r.cluster.Totals().Unreadable > 0 {
+	if r.local.Totals().Unreadable > 0 {
 		r.out.Skipped = append(r.out.Skipped, invariant.SkipStored)
 	}
 	if p := r.cluster.Stop().Problems; len(p) > 0 { // Stop reads the stored entries again
 		r.fail(invariant.Contract, smr.None, "%s", p[0])
 	}
-	names, states := r.cluster.States()
+	names, states := r.local.States()
 	r.record.setStates(names, states)
-	if d := r.cluster.Digests().Diverged(); len(d) > 0 {
+	if d := r.local.Digests().Diverged(); len(d) > 0 {
 		v := &invariant.Violation{Invariant: invariant.Agreement, At: r.now, Text: fmt.Sprintf("%v, since %.3f ms", d[0], float64(r.differed)/1e6)}
 		if d[0].Index != 0 {
 			v.Entries = []uint64{d[0].Index}
@@ -358,7 +403,7 @@ func (r *run) verify() {
 	}
 	var sessions check.Sessions
 	tables := make([]check.Table, len(states))
-	for _, w := range r.cluster.Records() {
+	for _, w := range r.local.Records() {
 		if v := &w.Wrong; v.Count > 0 {
 			r.fail(invariant.Linearizable, v.Replica, "answered a read of key %d at %.3f ms with bytes that are not those of version %s", v.Key, float64(v.At)/1e6, check.ValueName(v.Version))
 		}
@@ -374,7 +419,7 @@ func (r *run) verify() {
 		r.fail(invariant.Once, smr.None, "%s", p[0])
 	}
 	if r.Keys > 0 {
-		r.linearize()
+		r.checkOrder(r.local.Stream().Misfit, r.local.Stream().Operations)
 	}
 }
 
@@ -387,10 +432,10 @@ func (r *run) differ(d check.Divergence) {
 	}
 }
 
-func (r *run) linearize() {
-	if s := r.cluster.Stream(); s.Misfit != nil {
-		r.out.Misfit = s.Misfit
-		r.record.setMisfit(s.Misfit)
-		r.fail(invariant.Linearizable, smr.None, "no order of the %d operations explains what the clients saw", s.Operations)
+// checkOrder fails if one of the clients' operations cannot be linearized. misfit may be nil.
+func (r *run) checkOrder(misfit *check.Misfit, operations uint64) {
+	if r.out.Misfit = misfit; misfit != nil {
+		r.record.setMisfit(misfit)
+		r.fail(invariant.Linearizable, smr.None, "no order of the %d operations explains what the clients saw", operations)
 	}
 }

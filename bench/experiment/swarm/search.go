@@ -31,6 +31,9 @@ type Search struct {
 // DefaultSeeds returns the number of seeds that a search of p runs by default. A case takes up to twice
 // as long without a leader.
 func DefaultSeeds(p smr.Protocol) uint64 {
+	if p.Command != "" {
+		return programSeeds
+	}
 	if !p.Routing().HasLeader() {
 		return 2000
 	}
@@ -117,6 +120,9 @@ func (s *Search) Run(ctx context.Context) (*Tally, error) {
 					t.add(f.c, f.out)
 				}
 				t.Took, t.CPU = time.Since(start), time.Duration(measure.ReadUsage().Sub(usage).CPU)
+				if s.Protocol.Command != "" { // The nodes do most of the work.
+					t.CPU = t.Took * time.Duration(s.Jobs)
+				}
 				if s.Progress != nil {
 					s.Progress(t)
 				}
@@ -167,7 +173,7 @@ func (t *Tally) Result() *result.Search {
 	r := &result.Search{
 		Protocol: t.Protocol, First: t.First, Seeds: t.Seeds, Planned: t.Of, TimedOut: t.Cut, Violation: t.Failed != nil,
 		Events: t.Events, EventsPerSecond: t.EventsPerSecond(), Chosen: t.Chosen, Commands: t.Commands,
-		Elapsed: t.Took, Simulated: time.Duration(t.Virtual), Probes: len(probe.Of(t.Protocol)),
+		Elapsed: t.Took, Simulated: time.Duration(t.Virtual), Probes: len(t.missing(new(probe.Set))),
 	}
 	r.Pairs, r.UnreachedPairs = t.pairs.missing()
 	for _, k := range Kinds {
@@ -193,7 +199,14 @@ func (t *Tally) Result() *result.Search {
 }
 
 // Missing lists the coverage probes that no seed reached.
-func (t *Tally) Missing() []probe.ID { return t.Probes.Missing(t.Protocol) }
+func (t *Tally) Missing() []probe.ID { return t.missing(&t.Probes) }
+
+func (t *Tally) missing(reached *probe.Set) []probe.ID {
+	if t.pairs.protocol.Command != "" { // A program has no probes.
+		return nil
+	}
+	return reached.Missing(t.Protocol)
+}
 
 // EventsPerSecond returns the number of events simulated per second of CPU time.
 func (t *Tally) EventsPerSecond() float64 {

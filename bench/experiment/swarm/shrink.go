@@ -118,7 +118,7 @@ func (s *shrinker) keep(c *Case, out *Outcome) {
 	c.Faults = slices.DeleteFunc(c.Faults, func(f Fault) bool { return f.At > at })
 	c.Operations = slices.DeleteFunc(c.Operations, func(o Operation) bool { return o.At > at })
 	if s.best.Case.operates() { // A later loss of a log can be the reason why a change was not requested.
-		if again, err := Run(s.ctx, s.protocol, c); err != nil || again.Trace != out.Trace {
+		if again, err := perform(s.ctx, s.protocol, c, nil, 0); err != nil || again.Trace != out.Trace {
 			c = s.best.Case
 		}
 	}
@@ -179,7 +179,7 @@ func (s *shrinker) confirmed(c *Case) bool {
 	patient := *c
 	patient.Patience = 0
 	s.best.Runs++
-	out, err := Run(s.ctx, s.protocol, &patient)
+	out, err := perform(s.ctx, s.protocol, &patient, nil, 0)
 	return err == nil && out.Violation != nil && shape(out.Violation) == s.want
 }
 

@@ -81,9 +81,13 @@ func (t *caseTranscript) start(r *run) func(*watch.Event) {
 
 // header describes the cluster and announces the violation.
 func (t *caseTranscript) header(c *Case) {
+	legend := `; #12ab34 identifies the value of an entry by its checksum, and "write 3" is a replica's third write to its log`
+	if t.protocol.Command != "" {
+		legend = ""
+	}
 	t.printer.Paragraph("", fmt.Sprintf("%s, seed %d: %d nodes, all started at time 0 with empty logs. The election timeout is %v to %v and the heartbeat interval is %v. A message takes %v to %v and a log write takes %v%s. "+
-		"Times are in milliseconds; #12ab34 identifies the value of an entry by its checksum, and \"write 3\" is a replica's third write to its log.",
-		c.Protocol, c.Seed, c.Nodes, c.ElectionMin, c.ElectionMax, c.Heartbeat, c.DelayMin, c.DelayMax, c.Sync, strings.Join(unusual(c), "")))
+		"Times are in milliseconds%s.",
+		c.Protocol, c.Seed, c.Nodes, c.ElectionMin, c.ElectionMax, c.Heartbeat, c.DelayMin, c.DelayMax, c.Sync, strings.Join(unusual(c), ""), legend))
 	if t.outcome != nil {
 		text, _, _ := strings.Cut(t.outcome.Error(), "\n")
 		t.print("")

@@ -70,7 +70,9 @@ func (t *caseTranscript) printActivity() {
 	t.print("Last commit of each replica" + since + ":")
 	for id := smr.NodeID(1); int(id) <= t.nodes; id++ {
 		at, words := "--", []string{"never committed an entry"}
-		if e := t.last(id, transcript.Committed); e != nil {
+		if t.protocol.Command != "" {
+			words[0] = "its commits are not visible"
+		} else if e := t.last(id, transcript.Committed); e != nil {
 			at, words[0] = fmt.Sprintf("%.3f", float64(e.At)/1e6), fmt.Sprintf("entry %d", e.Last)
 		}
 		if e := t.last(id, transcript.Election); e != nil {
@@ -200,7 +202,11 @@ func (t *caseTranscript) printHistory() {
 	found, rival, shown := m.Operations[m.At].Found, m.Rival(), 0
 	t.print("")
 	t.print(fmt.Sprintf("Operations on key %d up to the violation (* = cannot be linearized; a value", m.Key))
-	t.print("is named session.number after the command that wrote it):")
+	if t.protocol.Command != "" {
+		t.print("is the msg_id of the request that wrote it):")
+	} else {
+		t.print("is named session.number after the command that wrote it):")
+	}
 	for i, o := range m.Operations {
 		wrote := !o.OnlyReads() && o.ID == found
 		if unseen := m.Open(i) && (o.OnlyReads() || !m.Seen(o.ID)); i != m.At && i != rival && !wrote &&

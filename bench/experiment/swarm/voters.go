@@ -49,7 +49,7 @@ func (r *run) everyVoter() error {
 				}
 				continue
 			}
-			r.cluster.Submit(id, next, make([]byte, r.Size))
+			r.local.Submit(id, next, make([]byte, r.Size))
 			next.Seq++
 			if _, err := r.await(r.cluster.Now()+smr.Time(r.ElectionMax), served); err != nil {
 				return err
@@ -63,11 +63,11 @@ func (r *run) everyVoter() error {
 // others could. No lease is left that this jump of its clock could break.
 func (r *run) reelect(leader, favorite smr.NodeID) error {
 	r.record.operation(r.cluster.Now(), "%v is restarted, so that %v can lead", leader, favorite)
-	r.cluster.Crash(leader)
+	r.local.Crash(leader)
 	r.restart(leader)
 	_, err := r.await(r.cluster.Now()+smr.Time(r.ElectionMin), nil)
 	if !slices.ContainsFunc(r.cluster.Replicas(), func(s cluster.ReplicaStatus) bool { return s.Up && s.View.Role != smr.Follower }) {
-		r.cluster.Jump(favorite, smr.Time(r.ElectionMax))
+		r.local.Jump(favorite, smr.Time(r.ElectionMax))
 	}
 	return err
 }

@@ -52,7 +52,9 @@ func (r *run) observe(e *watch.Event) {
 			r.fail(invariant.Progress, smr.None, "livelock: the replicas handled %d messages, timers and commands without finishing the run", r.inputs)
 		}
 	}
-	if v := r.judge.Tell(e); v != nil {
+	if r.program != nil {
+		r.observeProgram(e)
+	} else if v := r.judge.Tell(e); v != nil {
 		r.found(v)
 		panic(stop{})
 	}

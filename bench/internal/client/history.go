@@ -99,7 +99,14 @@ type History struct {
 
 // NewHistory returns an empty history of up to limit operations of a worker with options o.
 func NewHistory(o *Options, limit int) *History {
-	h := &History{keys: o.Keys, limit: limit, Operations: make([]Operation, 0, limit), Sample: Sample{Hot: o.hotKeys()}}
+	h := NewLazyHistory(o, limit)
+	h.Operations = make([]Operation, 0, limit)
+	return h
+}
+
+// NewLazyHistory is like [NewHistory], but allocates memory on demand.
+func NewLazyHistory(o *Options, limit int) *History {
+	h := &History{keys: o.Keys, limit: limit, Sample: Sample{Hot: o.hotKeys()}}
 	if o.staleGets() {
 		h.Stale = newStaleLog(o.Keys, limit, h.Sample.Hot)
 	}

@@ -32,7 +32,10 @@ func Check(t *result.Search, listPairs bool) *doc.Document {
 			doc.Count(uint64(t.EventsPerSecond)) + " events/s per core with all checks enabled",
 			fmt.Sprintf("%v simulated in %v", t.Simulated.Round(time.Second), t.Elapsed.Round(100*time.Millisecond)),
 		}},
-		{Label: "Commands", Items: []string{doc.Count(t.Commands) + " acknowledged", doc.Count(t.Chosen) + " entries chosen"}},
+		{Label: "Commands", Items: []string{doc.Count(t.Commands) + " acknowledged"}},
+	}
+	if t.Chosen > 0 { // The logs of a program are not visible.
+		facts[1].Items = append(facts[1].Items, doc.Count(t.Chosen)+" entries chosen")
 	}
 	if !t.Violation { // a violation ends the search early, so its coverage is meaningless
 		facts = append(facts, covered(t, listPairs)...)
@@ -51,10 +54,12 @@ func covered(t *result.Search, listPairs bool) doc.Facts {
 		crashes = append(crashes, doc.Keep(c.Name+" "+doc.Count(c.Count)))
 	}
 	all, missing := t.Probes, t.Unreached
-	facts := doc.Facts{
-		{Label: "Faults", Items: []string{doc.List(faults...)}},
-		{Label: "Crashes", Items: []string{"within an event-loop iteration: " + doc.List(crashes...)}},
-		{Label: "Places", Items: []string{fmt.Sprintf("%d of %d coverage probes reached", all-len(missing), all)}},
+	facts := doc.Facts{{Label: "Faults", Items: []string{doc.List(faults...)}}}
+	if len(crashes) > 0 {
+		facts = append(facts, doc.Fact{Label: "Crashes", Items: []string{"within an event-loop iteration: " + doc.List(crashes...)}})
+	}
+	if all > 0 {
+		facts = append(facts, doc.Fact{Label: "Places", Items: []string{fmt.Sprintf("%d of %d coverage probes reached", all-len(missing), all)}})
 	}
 	for _, p := range missing {
 		facts = append(facts, doc.Fact{Label: " never", Tone: doc.Doubt, Items: []string{p.Name + ": " + p.Meaning}})
