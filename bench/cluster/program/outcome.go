@@ -71,6 +71,9 @@ const hops = 3
 // addFacts adds the retries and the load of the router to the result, and its warning to o.
 func (c *Cluster) addFacts(o *cluster.Outcome, run *result.Run) {
 	run.Commands.Retried = c.retries // The clients also count the copies that no node got.
+	if c.opts.Simulated {
+		run.Totals.Events = c.Simulated()
+	}
 	if c.opts.Simulated || run.Measured == 0 {
 		return
 	}

@@ -185,7 +185,7 @@ func observed(cost exactOfRun) exactOfRun {
 func internal(read exactOfRun) exactOfRun {
 	return func(r *result.Run) (float64, bool) {
 		v, known := read(r)
-		return v, known && r.Covers(result.AspectInternals)
+		return v, known && !r.Hidden.Has(result.AspectInternals) // External clusters have always reported their zeros.
 	}
 }
 
