@@ -13,6 +13,8 @@ import (
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/async"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/netsim"
 	"github.com/consbench/consbench/netsim/tcp"
 )
@@ -179,6 +181,13 @@ func (r *Cluster) send(m *member, kind control.Kind, v any) {
 	wait(m.host.Ask(kind, body))
 }
 
+// sendAll sends a request to each member in turn.
+func (r *Cluster) sendAll(kind control.Kind, v any) {
+	for _, m := range r.members {
+		r.send(m, kind, v)
+	}
+}
+
 // exited returns an error if a replica or load generator has exited unexpectedly or is frozen.
 func (r *Cluster) exited() error {
 	r.reap(nil)
@@ -199,9 +208,7 @@ func (r *Cluster) exited() error {
 func (r *Cluster) sendPeriod() {
 	body := binary.LittleEndian.AppendUint64(nil, uint64(r.opts.Measured.From()))
 	body = binary.LittleEndian.AppendUint64(body, uint64(r.opts.Measured.To()))
-	for _, m := range r.members {
-		r.send(m, msgPeriod, body)
-	}
+	r.sendAll(msgPeriod, body)
 }
 
 func (r *Cluster) member(id smr.NodeID) *member { return r.members[id-1] }
@@ -218,11 +225,7 @@ func (r *Cluster) Replicas() []cluster.ReplicaStatus {
 
 // refresh requests a new report from every replica.
 func (r *Cluster) refresh() {
-	var group sync.WaitGroup
-	for _, m := range r.members {
-		group.Go(func() { r.send(m, msgReport, nil) })
-	}
-	group.Wait()
+	async.Each(r.members, func(_ int, m *member) { r.send(m, msgReport, nil) })
 }
 
 // Settled implements [cluster.System]. If the last reports look settled, it confirms this with new
@@ -240,15 +243,11 @@ func (r *Cluster) Freeze() bool {
 	if !r.Settled() {
 		return false
 	}
-	for _, m := range r.members {
-		r.send(m, msgPause, nil)
-	}
+	r.sendAll(msgPause, nil)
 	r.refresh()
 	same := cluster.Settled(r.Replicas(), &r.opts.Replica)
 	if !same {
-		for _, m := range r.members {
-			r.send(m, msgResume, nil)
-		}
+		r.sendAll(msgResume, nil)
 	}
 	return same
 }
@@ -259,9 +258,7 @@ func (r *Cluster) end() {
 		return
 	}
 	r.stopped = true
-	for _, m := range r.members {
-		r.send(m, msgPause, nil)
-	}
+	r.sendAll(msgPause, nil)
 	r.refresh()
 	final := cluster.Membership(r.Replicas())
 	for _, m := range r.members {
@@ -292,17 +289,10 @@ func (r *Cluster) shut() {
 		r.reap(m)
 	}
 	r.scheduled.Wait()
-	var group sync.WaitGroup
-	for _, m := range r.members {
-		if m.up {
-			group.Go(func() { m.host.end(control.End) })
-		}
-	}
-	group.Wait()
-	for _, m := range r.members {
-		if m.up {
-			r.retire(m)
-		}
+	running := lists.Filter(r.members, func(m *member) bool { return m.up })
+	async.Each(running, func(_ int, m *member) { m.host.end(control.End) })
+	for _, m := range running {
+		r.retire(m)
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // generator is a remote load generator: a process that runs one worker. See [ServeLoad].
@@ -46,11 +47,7 @@ func (r *Cluster) connectGenerators() error {
 		})
 	}
 	err := group.Wait()
-	for _, g := range all {
-		if g != nil {
-			r.generators = append(r.generators, g)
-		}
-	}
+	r.generators = lists.Filter(all, func(g *generator) bool { return g != nil })
 	if len(r.generators) > 0 {
 		r.Remote = r.generators
 	}

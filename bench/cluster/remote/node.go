@@ -173,10 +173,7 @@ func ServeNode(known []smr.Protocol, in io.Reader, out io.Writer) error {
 		_ = n.write(control.Answer(first, nil, err))
 		return err
 	}
-	ready, err := json.Marshal(nodeReady{n.network.Addr(n.id()), n.clients.Addr(n.id()), recovery, ownAbilities})
-	if err != nil {
-		return err
-	}
+	ready := encode(nodeReady{n.network.Addr(n.id()), n.clients.Addr(n.id()), recovery, ownAbilities})
 	if err := n.write(control.Answer(first, ready, nil)); err != nil {
 		return err
 	}

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"time"
 
 	"github.com/consbench/consbench/bench/cluster/remote/control"
+	"github.com/consbench/consbench/bench/support/async"
 )
 
 // readConfig reads the first control request, which carries the process's configuration. It returns
@@ -83,16 +83,9 @@ func encode(v any) []byte {
 // keepReporting calls report periodically until done is closed. It also returns if report fails,
 // which means that the run has ended and this process is about to exit.
 func keepReporting(done <-chan struct{}, report func(full bool) error) {
-	tick := time.NewTicker(reportEvery)
-	defer tick.Stop()
-	for {
-		select {
-		case <-done:
+	for range async.Ticks(done, reportEvery) {
+		if report(false) != nil {
 			return
-		case <-tick.C:
-			if report(false) != nil {
-				return
-			}
 		}
 	}
 }

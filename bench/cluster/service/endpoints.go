@@ -104,10 +104,8 @@ func (c *Cluster) connect() error {
 		}
 	}
 	connecting.Wait()
-	for _, err := range errs {
-		if err != nil {
-			return errors.Join(err, c.closeEndpoints())
-		}
+	if err := cmp.Or(errs...); err != nil {
+		return errors.Join(err, c.closeEndpoints())
 	}
 	return nil
 }

@@ -13,6 +13,8 @@ import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/async"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Intervals and timeouts for the status of the members.
@@ -115,9 +117,7 @@ func survey(ctx context.Context, s smr.Surveyor) (listed []smr.Member, best erro
 		if best == nil || ctx.Err() == nil {
 			best = err
 		}
-		select {
-		case <-time.After(surveyEvery):
-		case <-ctx.Done():
+		if !async.Sleep(ctx, surveyEvery) {
 			return nil, best
 		}
 	}
@@ -143,12 +143,7 @@ func (r *Roster) Size() int { return len(r.members) }
 // CheckTargets returns an error if a fault needs more voters than the cluster has, or would make a
 // non-voter the leader.
 func (r *Roster) CheckTargets(faults []fault.Fault) error {
-	voters := 0
-	for _, who := range r.members {
-		if !who.nonVoter {
-			voters++
-		}
-	}
+	voters := lists.Count(r.members, func(who identity) bool { return !who.nonVoter })
 	for _, f := range faults {
 		for _, t := range append([]fault.Target{f.Target, f.To}, f.Groups...) {
 			if t.Role == fault.Minority && voters < 3 || t.Role == fault.Follower && voters < 2 {

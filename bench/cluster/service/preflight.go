@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/async"
 )
 
 // Safety holds the options with which a [Cluster] protects the external cluster and verifies its data.
@@ -113,9 +114,7 @@ func (c *Cluster) retry(ctx context.Context, limit time.Duration, step func(cont
 		if time.Now().After(end) {
 			return best
 		}
-		select {
-		case <-time.After(preflightPause):
-		case <-ctx.Done():
+		if !async.Sleep(ctx, preflightPause) {
 			return ctx.Err()
 		}
 	}

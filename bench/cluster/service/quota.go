@@ -13,6 +13,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/async"
 )
 
 // The load stops when the estimated use reaches stopPercent of the quota. Commands that were already
@@ -205,15 +206,9 @@ func (c *Cluster) checkQuota(ctx context.Context) error {
 // relies on its count of writes.
 func (c *Cluster) watchSpace() {
 	q, limited := &c.safety.quota, c.opts.Service.(smr.Limited)
-	tick := time.NewTicker(spaceEvery)
-	defer tick.Stop()
 	var sent [spaceLag]uint64 // at the last polls
-	for i := 0; ; i = (i + 1) % spaceLag {
-		select {
-		case <-c.ctx.Done():
-			return
-		case <-tick.C:
-		}
+	for n := range async.Ticks(c.ctx.Done(), spaceEvery) {
+		i := n % spaceLag
 		included := sent[i]
 		sent[i] = q.sent.Load()
 		ctx, cancel := context.WithTimeout(c.ctx, requestLimit)

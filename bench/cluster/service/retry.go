@@ -9,6 +9,7 @@ import (
 
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/async"
 )
 
 // Timeouts and pauses of the attempts of a command.
@@ -93,10 +94,7 @@ func (c *Cluster) execute(run context.Context, one *call) (found uint64, known b
 			}
 			e.abandon(abandoned{one.ID(), began, until})
 		}
-		select {
-		case <-time.After(wait):
-		case <-ctx.Done():
-		}
+		async.Sleep(ctx, wait)
 		if uncertain && c.shared && !one.preload {
 			return 0, false
 		}

@@ -9,12 +9,12 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/async"
 )
 
 // etcdReport is the response of one endpoint to a status request.
@@ -30,11 +30,7 @@ func (r etcdReport) from(id uint64) bool { return r.err == nil && r.status.Heade
 // reports requests the status of several endpoints at once.
 func (e *etcd) reports(ctx context.Context, conns []*etcdConn) []etcdReport {
 	all := make([]etcdReport, len(conns))
-	var group sync.WaitGroup
-	for i, conn := range conns {
-		group.Go(func() { all[i] = e.report(ctx, conn) })
-	}
-	group.Wait()
+	async.Each(conns, func(i int, conn *etcdConn) { all[i] = e.report(ctx, conn) })
 	return all
 }
 
@@ -117,34 +113,23 @@ const etcdStatusLimit = 2 * time.Second
 // survey returns every member once. Each of its three steps takes at most the given time, and at
 // most half of the time that ctx has left, so that a frozen member cannot hide the others.
 func (e *etcd) survey(ctx context.Context, limit time.Duration) ([]etcdMember, error) {
-	step := func(do func(context.Context)) {
-		wait := limit
-		if deadline, ok := ctx.Deadline(); ok {
-			wait = min(wait, time.Until(deadline)/2)
-		}
-		ctx, cancel := context.WithTimeout(ctx, wait)
-		defer cancel()
-		do(ctx)
-	}
-	var given []etcdReport
-	step(func(ctx context.Context) { given = e.reports(ctx, e.conns) })
+	step, cancel := surveyStep(ctx, limit)
+	given := e.reports(step, e.conns)
+	cancel()
 	source, err := etcdListSource(given)
 	if err != nil {
 		return nil, err
 	}
-	var list []*pb.Member
-	step(func(ctx context.Context) { list, err = e.listMembers(ctx, source) })
+	step, cancel = surveyStep(ctx, limit)
+	list, err := e.listMembers(step, source)
+	cancel()
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", source.endpoint, err)
 	}
 	members := make([]etcdMember, len(list))
-	step(func(ctx context.Context) {
-		var group sync.WaitGroup
-		for i, m := range list {
-			group.Go(func() { members[i] = etcdMember{m, e.reach(ctx, m, given)} })
-		}
-		group.Wait()
-	})
+	step, cancel = surveyStep(ctx, limit)
+	defer cancel()
+	async.Each(list, func(i int, m *pb.Member) { members[i] = etcdMember{m, e.reach(step, m, given)} })
 	return members, nil
 }
 

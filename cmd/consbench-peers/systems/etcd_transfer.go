@@ -14,6 +14,7 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/async"
 )
 
 // MoveLeader implements [smr.LeaderMover]. Only the leader accepts the request. It looks for its
@@ -48,10 +49,8 @@ func (e *etcd) MoveLeader(ctx context.Context, leader, target smr.Member) (smr.M
 		if r := e.report(ctx, to); r.from(id) && r.status.Leader == id && r.status.RaftTerm > leader.Term {
 			return r.member(id, target.Name), nil
 		}
-		select {
-		case <-ctx.Done():
+		if !async.Sleep(ctx, max(time.Millisecond, time.Since(began)/50)) {
 			return smr.Member{}, context.Cause(ctx)
-		case <-time.After(max(time.Millisecond, time.Since(began)/50)):
 		}
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/async"
 )
 
 // NATS is the driver for an external NATS JetStream cluster.
@@ -109,13 +110,8 @@ func (c *natsClient) conn(ctx context.Context) (*natsConn, error) {
 				err = state.err
 			}
 		}
-		if !starting {
-			return nil, natsUnsent(err)
-		}
-		select {
-		case <-ctx.Done():
-			return nil, natsUnsent(err)
-		case <-time.After(time.Millisecond):
+		if !starting || !async.Sleep(ctx, time.Millisecond) {
+			return nil, notApplied(err)
 		}
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/async"
 )
 
 // This file manages the connection to one NATS server. It does not use the reconnection and the
@@ -188,10 +189,7 @@ func (l *natsLink) maintain(ctx context.Context, o nats.Options) {
 		}
 		l.state.Store(&natsLinkState{err: fmt.Errorf("%v: %w", l.address, err), server: server})
 		tried()
-		select {
-		case <-ctx.Done():
-		case <-time.After(pause):
-		}
+		async.Sleep(ctx, pause)
 	}
 }
 
@@ -357,19 +355,15 @@ func (c *natsConn) watch() error {
 			time.Sleep(natsPingEvery)
 		}
 	}()
-	tick := time.NewTicker(natsPingEvery)
-	defer tick.Stop()
-	for silent := time.Duration(0); silent < natsSilence; {
-		select {
-		case <-c.ctx.Done():
-			return context.Cause(c.ctx)
-		case <-tick.C:
-		}
+	var silent time.Duration
+	for range async.Ticks(c.ctx.Done(), natsPingEvery) {
 		if silent += natsPingEvery; c.heard.Swap(false) {
 			silent = 0
 		}
+		if silent >= natsSilence {
+			c.end(fmt.Errorf("the server did not respond for %v", natsSilence))
+		}
 	}
-	c.end(fmt.Errorf("the server did not respond for %v", natsSilence))
 	return context.Cause(c.ctx)
 }
 
@@ -404,17 +398,9 @@ func (c *natsConn) request(ctx context.Context, msg *nats.Msg) (*nats.Msg, error
 		err = context.Cause(c.ctx)
 	}
 	if !r.claimed.Swap(true) {
-		err = natsUnsent(err)
+		err = notApplied(err)
 	}
 	return nil, err
-}
-
-// natsUnsent marks the error of a request that was never sent.
-func natsUnsent(err error) error {
-	if errors.Is(err, smr.ErrNotApplied) {
-		return err
-	}
-	return fmt.Errorf("%w: %w", smr.ErrNotApplied, err)
 }
 
 // send publishes the queued requests. It is the only goroutine that a full socket blocks.
@@ -444,7 +430,7 @@ func (c *natsConn) receive(m *nats.Msg) {
 	switch {
 	case r == nil:
 	case len(m.Data) == 0 && m.Header.Get("Status") == "503":
-		r.finish(nil, natsUnsent(nats.ErrNoResponders))
+		r.finish(nil, notApplied(nats.ErrNoResponders))
 	default:
 		r.finish(m, nil)
 	}

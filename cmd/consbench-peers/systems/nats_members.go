@@ -15,6 +15,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/async"
 )
 
 // This file finds the servers of a NATS cluster. A server's identity is its server_name, which
@@ -45,27 +46,23 @@ func (c *natsClient) status(ctx context.Context, links []*natsLink) ([]smr.Membe
 	members := make([]smr.Member, len(links))
 	var info *jetstream.StreamInfo
 	var once sync.Once
-	var group sync.WaitGroup
-	for i, l := range links {
-		group.Go(func() {
-			err := l.ping(ctx)
-			state := l.state.Load()
-			members[i] = smr.Member{Name: cmp.Or(state.server.name, l.address.String()), ID: state.server.name, Endpoint: l.address.String(), Err: err}
-			if err != nil {
-				return
-			}
-			members[i].Version = state.server.version
-			if s := c.stream.Load(); s != nil && state.conn != nil {
-				once.Do(func() {
-					reply, err := state.conn.request(ctx, &nats.Msg{Subject: jetstream.DefaultAPIPrefix + "STREAM.INFO." + s.name})
-					if response := new(jetstream.StreamInfo); err == nil && decodeNATS(reply.Data, response) == nil {
-						info = response
-					}
-				})
-			}
-		})
-	}
-	group.Wait()
+	async.Each(links, func(i int, l *natsLink) {
+		err := l.ping(ctx)
+		state := l.state.Load()
+		members[i] = smr.Member{Name: cmp.Or(state.server.name, l.address.String()), ID: state.server.name, Endpoint: l.address.String(), Err: err}
+		if err != nil {
+			return
+		}
+		members[i].Version = state.server.version
+		if s := c.stream.Load(); s != nil && state.conn != nil {
+			once.Do(func() {
+				reply, err := state.conn.request(ctx, &nats.Msg{Subject: jetstream.DefaultAPIPrefix + "STREAM.INFO." + s.name})
+				if response := new(jetstream.StreamInfo); err == nil && decodeNATS(reply.Data, response) == nil {
+					info = response
+				}
+			})
+		}
+	})
 	if info != nil {
 		c.noteReplicas(info)
 		for i, m := range members {

@@ -12,6 +12,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/async"
 )
 
 // This file reads back the messages of a stream.
@@ -56,10 +57,7 @@ func (c *natsClient) Scan(ctx context.Context, prefix string, visit func(smr.Ite
 			return fmt.Errorf("%w: the stream %s was not found", smr.ErrGone, scan.stream.name)
 		}
 		last = err
-		select {
-		case <-ctx.Done():
-		case <-time.After(100 * time.Millisecond):
-		}
+		async.Sleep(ctx, 100*time.Millisecond)
 	}
 }
 

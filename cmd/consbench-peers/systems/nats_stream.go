@@ -295,18 +295,13 @@ func (c *natsClient) Remove(ctx context.Context, prefix string) error {
 	if err != nil {
 		return err
 	}
-	var refusal error
 	err = persist(ctx, func(ctx context.Context) error {
-		err := c.api(ctx, "STREAM.DELETE."+s.name, nil, nil)
-		switch {
-		case errors.Is(err, smr.ErrRefused):
-			refusal = err
-		case err != nil && !natsStreamMissing(err):
+		if err := c.api(ctx, "STREAM.DELETE."+s.name, nil, nil); !natsStreamMissing(err) {
 			return err
 		}
 		return nil
 	})
-	if err = errors.Join(err, refusal); err != nil {
+	if err != nil {
 		return fmt.Errorf("%w; to delete the stream, run: nats stream rm %s", err, s.name)
 	}
 	c.removed.Store(prefix, true)

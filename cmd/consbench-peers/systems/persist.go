@@ -4,10 +4,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"time"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/async"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // persist calls try until it succeeds, the cluster refuses it, or ctx ends. Each attempt has its own
@@ -25,10 +28,7 @@ func persist(ctx context.Context, try func(context.Context) error) (last error) 
 			return cmp.Or(last, err)
 		}
 		last = err
-		select {
-		case <-ctx.Done():
-		case <-time.After(50 * time.Millisecond):
-		}
+		async.Sleep(ctx, 50*time.Millisecond)
 	}
 }
 
@@ -38,9 +38,22 @@ type joinErrors []error
 func (errs joinErrors) Unwrap() []error { return errs }
 
 func (errs joinErrors) Error() string {
-	texts := make([]string, len(errs))
-	for i, err := range errs {
-		texts[i] = err.Error()
+	return strings.Join(lists.Map(errs, error.Error), "; ")
+}
+
+// notApplied marks the error of an operation that had no effect, such as a request that was never sent.
+func notApplied(err error) error {
+	if errors.Is(err, smr.ErrNotApplied) {
+		return err
 	}
-	return strings.Join(texts, "; ")
+	return fmt.Errorf("%w: %w", smr.ErrNotApplied, err)
+}
+
+// surveyStep limits one step of a survey to at most half of the remaining time, so that a frozen
+// server leaves time for the next step.
+func surveyStep(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
+	if deadline, ok := ctx.Deadline(); ok {
+		limit = min(limit, time.Until(deadline)/2)
+	}
+	return context.WithTimeout(ctx, limit)
 }

@@ -151,7 +151,7 @@ func (e *ensemble) Create(ctx context.Context, key string, value []byte) (uint64
 		if err = s.create(ctx, bucket); errors.Is(err, zk.ErrNoNode) {
 			return 0, fmt.Errorf("%w: %w: the znode %s is missing", smr.ErrNotApplied, smr.ErrGone, path.Dir(bucket))
 		} else if err != nil && !errors.Is(err, zk.ErrNodeExists) {
-			return 0, zkNotApplied(err)
+			return 0, notApplied(err)
 		}
 		results, err = zkSend(ctx, s, create)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/async"
 )
 
 // Timeouts and limits of the connections to ZooKeeper.
@@ -93,10 +94,7 @@ func (c *zkClient) run(ctx context.Context) {
 			refused := errors.Is(err, smr.ErrRefused)
 			c.publish(nil, err, refused)
 			if refused {
-				select {
-				case <-time.After(zkSilence):
-				case <-ctx.Done():
-				}
+				async.Sleep(ctx, zkSilence)
 			}
 			continue
 		}
@@ -113,12 +111,8 @@ func (c *zkClient) run(ctx context.Context) {
 // take to establish a session. That time grows with each round, so that a frozen server is skipped
 // quickly but a slow ensemble is still usable.
 func (c *zkClient) redial(ctx context.Context) (net.Conn, time.Duration, error) {
-	if c.attempts > 0 {
-		select {
-		case <-time.After(zkRedial):
-		case <-ctx.Done():
-			return nil, 0, ctx.Err()
-		}
+	if c.attempts > 0 && !async.Sleep(ctx, zkRedial) {
+		return nil, 0, ctx.Err()
 	}
 	limit := zkSessionTimeout
 	if len(c.addresses) > 1 {
@@ -161,17 +155,17 @@ func (c *zkClient) session(ctx context.Context) (*zkSession, error) {
 		case s != nil && s.ended.Err() == nil:
 			return s, nil
 		case down:
-			return nil, zkNotApplied(failure)
+			return nil, notApplied(failure)
 		case ctx.Err() != nil && failure != nil:
-			return nil, zkNotApplied(fmt.Errorf("%w: %w", failure, ctx.Err()))
+			return nil, notApplied(fmt.Errorf("%w: %w", failure, ctx.Err()))
 		case ctx.Err() != nil:
-			return nil, zkNotApplied(ctx.Err())
+			return nil, notApplied(ctx.Err())
 		}
 		select {
 		case <-changed:
 		case <-ctx.Done():
 		case <-c.stopped:
-			return nil, zkNotApplied(zk.ErrClosing)
+			return nil, notApplied(zk.ErrClosing)
 		}
 	}
 }
@@ -179,25 +173,11 @@ func (c *zkClient) session(ctx context.Context) (*zkSession, error) {
 // retry calls try with the current session until it succeeds, the server refuses it, or the context
 // ends.
 func (c *zkClient) retry(ctx context.Context, try func(context.Context, *zkSession) error) error {
-	var refusal error
-	err := persist(ctx, func(ctx context.Context) error {
+	return persist(ctx, func(ctx context.Context) error {
 		s, err := c.session(ctx)
-		if err == nil {
-			err = try(ctx, s)
+		if err != nil {
+			return err
 		}
-		if errors.Is(err, smr.ErrRefused) {
-			refusal = err
-			return nil
-		}
-		return err
+		return try(ctx, s)
 	})
-	return errors.Join(err, refusal)
-}
-
-// zkNotApplied marks the error of an operation that had no effect.
-func zkNotApplied(err error) error {
-	if errors.Is(err, smr.ErrNotApplied) {
-		return err
-	}
-	return fmt.Errorf("%w: %w", smr.ErrNotApplied, err)
 }

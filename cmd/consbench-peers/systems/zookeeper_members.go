@@ -10,10 +10,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
-	"time"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/async"
 )
 
 // errZKNotServing is the status of a server that is running but is not part of a quorum.
@@ -22,18 +21,14 @@ var errZKNotServing = errors.New("This ZooKeeper instance is not currently servi
 // Members implements [smr.Service].
 func (e *ensemble) Members(ctx context.Context) []smr.Member {
 	all := make([]smr.Member, len(e.addresses))
-	var group sync.WaitGroup
-	for i, address := range e.addresses {
-		group.Go(func() {
-			m := e.status(ctx, address)
-			if id, ok := e.identify(ctx, address, m.Err == nil); ok {
-				m.ID = strconv.FormatUint(id, 10)
-			}
-			m.Name, m.Endpoint = e.endpoints[i], e.endpoints[i]
-			all[i] = m
-		})
-	}
-	group.Wait()
+	async.Each(e.addresses, func(i int, address string) {
+		m := e.status(ctx, address)
+		if id, ok := e.identify(ctx, address, m.Err == nil); ok {
+			m.ID = strconv.FormatUint(id, 10)
+		}
+		m.Name, m.Endpoint = e.endpoints[i], e.endpoints[i]
+		all[i] = m
+	})
 	return all
 }
 
@@ -189,7 +184,7 @@ func (e *ensemble) configuration(ctx context.Context, serving string) ([]zkServe
 
 // Survey implements [smr.Surveyor].
 func (e *ensemble) Survey(ctx context.Context) ([]smr.Member, error) {
-	step, cancel := zkSurveyStep(ctx)
+	step, cancel := surveyStep(ctx, zkStepLimit)
 	given := e.Members(step)
 	cancel()
 	first := slices.IndexFunc(given, func(m smr.Member) bool { return m.Err == nil && m.Problem == "" })
@@ -207,44 +202,34 @@ func (e *ensemble) Survey(ctx context.Context) ([]smr.Member, error) {
 	if len(servers) == 0 {
 		return given[first : first+1], nil
 	}
-	step, cancel = zkSurveyStep(ctx)
+	step, cancel = surveyStep(ctx, zkStepLimit)
 	defer cancel()
 	all := make([]smr.Member, len(servers))
-	var group sync.WaitGroup
-	for i, at := range matchZKServers(servers, given, e.addresses) {
-		group.Go(func() {
-			m, server := &all[i], servers[i]
-			switch {
-			case at >= 0:
-				*m = given[at]
-				e.mu.Lock()
-				e.ids[e.addresses[at]] = server.id
-				e.mu.Unlock()
-			case server.address == "" || e.secure || e.pinned: // the configuration has no TLS ports
-				m.Name = fmt.Sprintf("server.%d", server.id)
-				m.Err = errors.New("its client address is unknown; add it to --endpoints")
-			default:
-				*m = e.status(step, server.address)
-				m.Name, m.Endpoint = server.address, server.address
-			}
-			m.ID, m.NonVoter = strconv.FormatUint(server.id, 10), m.NonVoter || server.observer
-			if errors.Is(m.Err, errZKNotServing) {
-				m.Err, m.Problem = nil, "the server is running but does not serve requests, because it has not joined a quorum"
-			}
-		})
-	}
-	group.Wait()
+	async.Each(matchZKServers(servers, given, e.addresses), func(i, at int) {
+		m, server := &all[i], servers[i]
+		switch {
+		case at >= 0:
+			*m = given[at]
+			e.mu.Lock()
+			e.ids[e.addresses[at]] = server.id
+			e.mu.Unlock()
+		case server.address == "" || e.secure || e.pinned: // the configuration has no TLS ports
+			m.Name = fmt.Sprintf("server.%d", server.id)
+			m.Err = errors.New("its client address is unknown; add it to --endpoints")
+		default:
+			*m = e.status(step, server.address)
+			m.Name, m.Endpoint = server.address, server.address
+		}
+		m.ID, m.NonVoter = strconv.FormatUint(server.id, 10), m.NonVoter || server.observer
+		if errors.Is(m.Err, errZKNotServing) {
+			m.Err, m.Problem = nil, "the server is running but does not serve requests, because it has not joined a quorum"
+		}
+	})
 	return all, nil
 }
 
-// zkSurveyStep limits one step of a survey, so that a frozen server leaves time for the next step.
-func zkSurveyStep(ctx context.Context) (context.Context, context.CancelFunc) {
-	limit := zkSessionTimeout / 2
-	if deadline, ok := ctx.Deadline(); ok {
-		limit = min(limit, time.Until(deadline)/2)
-	}
-	return context.WithTimeout(ctx, limit)
-}
+// zkStepLimit is the timeout of one step of a survey.
+const zkStepLimit = zkSessionTimeout / 2
 
 // matchZKServers returns for each server the index of its endpoint, or -1 if it has none.
 func matchZKServers(servers []zkServer, given []smr.Member, addresses []string) []int {

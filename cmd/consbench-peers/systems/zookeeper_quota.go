@@ -61,7 +61,7 @@ func (e *ensemble) Space(ctx context.Context) (smr.Space, error) {
 func (e *ensemble) heapInUse(ctx context.Context) uint64 {
 	for _, address := range e.addresses {
 		for _, word := range []string{"mntr", "srvr"} {
-			step, cancel := zkSurveyStep(ctx)
+			step, cancel := surveyStep(ctx, zkStepLimit)
 			text, err := e.command(step, address, word)
 			cancel()
 			if used := parseZKHeap(text); used > 0 {

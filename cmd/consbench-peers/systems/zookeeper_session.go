@@ -213,7 +213,7 @@ func zkSend[T any](ctx context.Context, s *zkSession, call func(*zk.Conn) (T, er
 // acquire waits for room in a semaphore.
 func (s *zkSession) acquire(ctx context.Context, semaphore chan<- struct{}) error {
 	if err := ctx.Err(); err != nil {
-		return zkNotApplied(err)
+		return notApplied(err)
 	}
 	if s.ended.Err() == nil {
 		select {
@@ -226,9 +226,9 @@ func (s *zkSession) acquire(ctx context.Context, semaphore chan<- struct{}) erro
 	case semaphore <- struct{}{}:
 		return nil
 	case <-ctx.Done():
-		return zkNotApplied(ctx.Err())
+		return notApplied(ctx.Err())
 	case <-s.ended.Done():
-		return zkNotApplied(zk.ErrConnectionClosed)
+		return notApplied(zk.ErrConnectionClosed)
 	}
 }
 

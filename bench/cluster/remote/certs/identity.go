@@ -22,6 +22,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/textfile"
 )
 
@@ -145,10 +146,7 @@ func enumerate(roles []Role) string {
 	if len(roles) == 0 {
 		return "no role"
 	}
-	var words []string
-	for _, r := range roles {
-		words = append(words, string(r))
-	}
+	words := lists.Map(roles, func(r Role) string { return string(r) })
 	return "the role " + strings.Join(words, " or ")
 }
 

@@ -148,13 +148,11 @@ func (p Pending) Wait() ([]byte, error) { return p.WaitLonger(0) }
 
 // WaitLonger is like Wait, for a request that may take extra time beyond AnswerLimit.
 func (p Pending) WaitLonger(extra time.Duration) ([]byte, error) {
-	limit := time.NewTimer(AnswerLimit + extra)
-	defer limit.Stop()
 	select {
 	case m := <-p.answer:
 		return reply(m)
 	case <-p.conn.gone:
-	case <-limit.C:
+	case <-time.After(AnswerLimit + extra):
 		p.conn.end(fmt.Errorf("no response within %v", (AnswerLimit + extra).Round(time.Second)))
 	}
 	select {

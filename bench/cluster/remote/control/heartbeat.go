@@ -7,6 +7,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/consbench/consbench/bench/support/async"
 )
 
 // Hosts and their processes send heartbeats from a goroutine that does nothing else. Slow requests
@@ -78,15 +80,8 @@ func frozenError(silence time.Duration) error {
 
 // sendHeartbeats calls send periodically until done is closed.
 func sendHeartbeats(done <-chan struct{}, send func(Message)) {
-	tick := time.NewTicker(heartbeatEvery)
-	defer tick.Stop()
-	for {
-		select {
-		case <-done:
-			return
-		case <-tick.C:
-			send(Message{Kind: heartbeat})
-		}
+	for range async.Ticks(done, heartbeatEvery) {
+		send(Message{Kind: heartbeat})
 	}
 }
 
@@ -130,14 +125,8 @@ func (w *watchedReader) Read(b []byte) (int, error) {
 // to measured, which may be nil. Time in which this process is not reading does not count. Nor does
 // time in which it is suspended or starved of CPU, because the sender may have been held up as well.
 func (w *watchedReader) watch(done <-chan struct{}, measured func(before, now time.Duration)) {
-	tick := time.NewTicker(watchEvery)
-	defer tick.Stop()
-	for seen := uint64(0); ; {
-		select {
-		case <-done:
-			return
-		case <-tick.C:
-		}
+	var seen uint64
+	for range async.Ticks(done, watchEvery) {
 		before, now, edges := w.silence(), time.Duration(0), w.edges.Load()
 		if edges == seen && edges%2 == 1 {
 			now = before + watchEvery

@@ -36,10 +36,9 @@ type Host struct {
 
 // session is the host's end of one connection.
 type session struct {
-	host    *Host
-	spawner *spawner
-	tasks   sync.WaitGroup // goroutines that run scheduled requests, stop the process or wait for its exit
-	over    chan struct{}  // closed when the connection has ended
+	host  *Host
+	tasks sync.WaitGroup // goroutines that run scheduled requests, stop the process or wait for its exit
+	over  chan struct{}  // closed when the connection has ended
 
 	writing sync.Mutex
 	stream  io.ReadWriteCloser
@@ -51,7 +50,7 @@ type session struct {
 
 // Serve handles requests from stream until it ends, and then stops the process.
 func (h *Host) Serve(stream io.ReadWriteCloser) {
-	s := &session{host: h, spawner: newSpawner(), stream: stream, over: make(chan struct{}), pending: make(map[uint32]struct{})}
+	s := &session{host: h, stream: stream, over: make(chan struct{}), pending: make(map[uint32]struct{})}
 	go sendHeartbeats(s.over, func(m Message) {
 		if !s.isProcessSilent() {
 			s.write(m)
@@ -69,7 +68,6 @@ func (h *Host) Serve(stream io.ReadWriteCloser) {
 	close(s.over)
 	s.stop(s.isProcessSilent()) // a frozen process would not notice the end of its input
 	s.tasks.Wait()
-	s.spawner.stop()
 }
 
 // isProcessSilent reports whether a process is running but has stopped sending heartbeats.
@@ -97,10 +95,8 @@ func (s *session) handle(m Message) {
 		}
 		instant, request := int64(binary.LittleEndian.Uint64(m.Body)), Message{m.ID, Kind(m.Body[8]), m.Body[9:]}
 		s.tasks.Go(func() {
-			wait := time.NewTimer(time.Duration(instant - Now() - s.host.Skew))
-			defer wait.Stop()
 			select {
-			case <-wait.C:
+			case <-time.After(time.Duration(instant - Now() - s.host.Skew)):
 				s.handle(request)
 			case <-s.over:
 			}
@@ -138,7 +134,7 @@ func (s *session) start(m Message) error {
 		}
 		argv = append([]string{self}, s.host.Arguments...)
 	}
-	p, err := startProcess(s.spawner, argv, append(os.Environ(), s.host.Env...), s.relay)
+	p, err := startProcess(argv, append(os.Environ(), s.host.Env...), s.relay)
 	if err != nil {
 		return fmt.Errorf("cannot start a process: %w", err)
 	}

@@ -54,7 +54,7 @@ const maxQueuedRequests = 1 << 12
 
 // startProcess starts a process that exchanges messages over its standard input and output. onMessage
 // is called for each of its messages except heartbeats. If it returns an error, the process is killed.
-func startProcess(s *spawner, argv, env []string, onMessage func(Message) error) (*process, error) {
+func startProcess(argv, env []string, onMessage func(Message) error) (*process, error) {
 	p := &process{requests: make(chan Message, maxQueuedRequests), gone: make(chan struct{}), reported: make(chan struct{})}
 	p.cmd = exec.Command(argv[0], argv[1:]...)
 	p.cmd.Env, p.cmd.SysProcAttr, p.cmd.Stderr = env, attributes(), &p.stderr
@@ -68,7 +68,7 @@ func startProcess(s *spawner, argv, env []string, onMessage func(Message) error)
 		return nil, err
 	}
 	p.cmd.Stdout = w
-	s.do(func() { err = p.cmd.Start() })
+	err = p.start()
 	w.Close()
 	if err != nil {
 		r.Close()
@@ -141,13 +141,11 @@ const endLimit = time.Minute
 // end waits until the process has exited and all its messages have been handled. It kills the process
 // immediately if kill is set, and otherwise after endLimit.
 func (p *process) end(kill bool) {
-	limit := time.NewTimer(endLimit)
-	defer limit.Stop()
 	if !kill {
 		select {
 		case <-p.gone:
 			return
-		case <-limit.C:
+		case <-time.After(endLimit):
 		}
 	}
 	_ = p.cmd.Process.Kill() // an error means that it has already exited
@@ -184,25 +182,17 @@ func (l *stderrBuffer) String() string {
 	return strings.Join(lines, "\n")
 }
 
-// spawner starts processes from one long-lived thread. Linux sends the parent-death signal when the
+// start starts the process from a thread that outlives it. Linux sends the parent-death signal when the
 // thread that started a process exits, even if the parent process is still running.
-type spawner struct{ jobs chan func() }
-
-func newSpawner() *spawner {
-	s := &spawner{make(chan func())}
+func (p *process) start() error {
+	started := make(chan error)
 	go func() {
 		runtime.LockOSThread() // and never unlock: the thread ends with the goroutine
-		for f := range s.jobs {
-			f()
+		err := p.cmd.Start()
+		started <- err
+		if err == nil {
+			<-p.gone
 		}
 	}()
-	return s
+	return <-started
 }
-
-func (s *spawner) do(f func()) {
-	done := make(chan struct{})
-	s.jobs <- func() { f(); close(done) }
-	<-done
-}
-
-func (s *spawner) stop() { close(s.jobs) }

@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/consbench/consbench/bench/support/async"
 	"github.com/consbench/consbench/bench/support/rejectlog"
 )
 
@@ -76,10 +77,7 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 			return err
 		case err != nil: // probably temporary, such as too many open files
 			s.refused(nil, err)
-			select {
-			case <-ctx.Done():
-			case <-time.After(100 * time.Millisecond):
-			}
+			async.Sleep(ctx, 100*time.Millisecond)
 			continue
 		}
 		conns.Go(func() { s.serveConn(ctx, c) })
@@ -155,15 +153,13 @@ func (s *Server) handshake(ctx context.Context, c net.Conn) (stream net.Conn, h 
 
 // reserve claims the server for a run. It waits up to freeLimit for the previous run to end.
 func (s *Server) reserve(ctx context.Context, h Hello) error {
-	free := time.NewTimer(freeLimit)
-	defer free.Stop()
 	select {
 	case s.busy <- struct{}{}:
 		s.mu.Lock()
 		s.current = h.Run
 		s.mu.Unlock()
 		return nil
-	case <-free.C:
+	case <-time.After(freeLimit):
 	case <-ctx.Done():
 	}
 	s.mu.Lock()

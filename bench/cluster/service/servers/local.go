@@ -10,10 +10,10 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
-	"sync"
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/async"
 	"github.com/consbench/consbench/bench/support/textfile"
 )
 
@@ -208,10 +208,6 @@ func (l *Local) Restore(kind cluster.FaultKind, id smr.NodeID) error {
 
 // Close implements [service.Servers].
 func (l *Local) Close() error {
-	var group sync.WaitGroup
-	for i := range l.all {
-		group.Go(func() { l.kill(smr.NodeID(i + 1)) })
-	}
-	group.Wait()
+	async.Each(l.all, func(i int, _ *server) { l.kill(smr.NodeID(i + 1)) })
 	return l.guard.release()
 }
