@@ -8,7 +8,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -99,12 +98,7 @@ func (p *pageProgram) write(dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
-	put := func(name string, data []byte) error {
-		return atomicfile.Replace(filepath.Join(dir, name), func(w io.Writer) error {
-			_, err := w.Write(data)
-			return err
-		})
-	}
+	put := func(name string, data []byte) error { return atomicfile.WriteFile(filepath.Join(dir, name), data) }
 	return errors.Join(put(supportName, p.support), put(codeName, p.code))
 }
 

@@ -1,6 +1,7 @@
 package play
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -47,11 +48,7 @@ func (h *slotHistory) noop(index uint64) {
 func (l *slotLog) observe(e *watch.Event) {
 	switch {
 	case e.Kind == watch.Crashed:
-		for i, have := range l.entries {
-			if have.write > l.persisted {
-				delete(l.entries, i)
-			}
-		}
+		maps.DeleteFunc(l.entries, func(_ uint64, have entry) bool { return have.write > l.persisted })
 	case e.Kind == watch.Started:
 		l.promiser, _ = smr.As[smr.Promiser](e.Core)
 		l.inspector, _ = smr.As[smr.Inspector](e.Core)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/pairs"
 )
 
@@ -60,12 +61,9 @@ func (c *change) edit(root string) (map[string]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	byFile := map[string][]pairs.Pair{}
-	for _, p := range all {
-		byFile[p.File] = append(byFile[p.File], p)
-	}
 	files := map[string]string{}
-	for name, edits := range byFile {
+	for _, g := range lists.GroupBy(all, func(p pairs.Pair) string { return p.File }) {
+		name, edits := g.Key, g.Values
 		source, err := os.ReadFile(filepath.Join(root, name))
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", edits[0].Origin, err)
@@ -83,16 +81,13 @@ func choose(names []string, short bool) ([]change, error) {
 	for _, name := range names {
 		i := slices.IndexFunc(changes, func(c change) bool { return c.name == name })
 		if i < 0 {
-			var known []string
-			for _, c := range changes {
-				known = append(known, c.name)
-			}
+			known := lists.Map(changes, func(c change) string { return c.name })
 			return nil, fmt.Errorf("unknown change %q; the changes are %s", name, strings.Join(known, ", "))
 		}
 		chosen = append(chosen, changes[i])
 	}
 	if len(names) == 0 {
-		chosen = slices.DeleteFunc(slices.Clone(changes), func(c change) bool { return short && !c.short })
+		chosen = lists.Filter(changes, func(c change) bool { return c.short || !short })
 	}
 	return chosen, nil
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -90,9 +91,7 @@ func (j *job) prepare(global map[string]string) error {
 		action, _, _ := strings.Cut(s.Uses, "@")
 		switch {
 		case action == "actions/checkout":
-			if j.depth = s.With["fetch-depth"]; j.depth == "" {
-				j.depth = "1"
-			}
+			j.depth = cmp.Or(s.With["fetch-depth"], "1")
 		case action == "actions/setup-go", action == "actions/upload-artifact":
 		case action != "":
 			return fmt.Errorf("the trial cannot run the action %s", s.Uses)

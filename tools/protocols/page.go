@@ -61,11 +61,7 @@ func write(studies []*study) error {
 		files["results/protocols/"+s.file+".svg"] = strings.Replace(svg.String(), "</style>", "svg { padding: 0 1%; }\n</style>", 1)
 	}
 	for name, text := range files {
-		err := atomicfile.Replace(name, func(w io.Writer) error {
-			_, err := io.WriteString(w, text)
-			return err
-		})
-		if err != nil {
+		if err := atomicfile.WriteFile(name, []byte(text)); err != nil {
 			return err
 		}
 	}

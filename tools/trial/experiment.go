@@ -13,15 +13,11 @@ import (
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // metrics are the metrics of the gate's default thresholds.
-var metrics = func() (names []string) {
-	for _, t := range gate.Defaults() {
-		names = append(names, t.Metric.Name)
-	}
-	return names
-}()
+var metrics = lists.Map(gate.Defaults(), func(t stat.Threshold) string { return t.Metric.Name })
 
 // Pair holds the measurements of an old and a new run, in the order of Trial.Metrics.
 type Pair struct {

@@ -119,16 +119,10 @@ func save(dir string, t *Trial) error {
 	if err != nil {
 		return err
 	}
-	for name, content := range map[string][]byte{"trial.json": append(compact(data), '\n'), "trial.md": []byte(summary(t))} {
-		err := atomicfile.Replace(filepath.Join(dir, name), func(w io.Writer) error {
-			_, err := w.Write(content)
-			return err
-		})
-		if err != nil {
-			return err
-		}
+	if err := atomicfile.WriteFile(filepath.Join(dir, "trial.json"), append(compact(data), '\n')); err != nil {
+		return err
 	}
-	return nil
+	return atomicfile.WriteFile(filepath.Join(dir, "trial.md"), []byte(summary(t)))
 }
 
 // job is one run.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/play"
+	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -89,10 +90,8 @@ func ownedCommits(r *play.Replica, from uint64) string {
 		parts = append(parts, listed(names))
 	}
 	for i, noun := range []string{"skip", "no-op"} {
-		if n := noops[i == 0]; n == 1 {
-			parts = append(parts, "1 "+noun)
-		} else if n > 1 {
-			parts = append(parts, fmt.Sprintf("%d %ss", n, noun))
+		if n := noops[i == 0]; n > 0 {
+			parts = append(parts, doc.Plural(n, noun))
 		}
 	}
 	return "commits " + strings.Join(parts, " and ")

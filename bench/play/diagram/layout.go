@@ -71,10 +71,8 @@ func New(t *play.Trace, o Options) *Diagram {
 			d.sent[m] = p.step
 		}
 		if !keep[i] {
-			if out == (left{}) {
-				if n := len(d.rows); n > 0 {
-					first = d.rows[n-1].at
-				}
+			if n := len(d.rows); n > 0 && out == (left{}) {
+				first = d.rows[n-1].at
 			}
 			out.messages += len(p.came)
 			out.commits += p.commits

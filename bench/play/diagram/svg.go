@@ -128,9 +128,6 @@ func (s *svg) place() {
 
 // wrap breaks what is said at a replica into lines.
 func (s *svg) wrap(says []string) []string {
-	if len(says) == 0 {
-		return nil
-	}
 	return columns.Wrap(strings.Join(says, ", "), int((s.gap-10)/s.letter))
 }
 

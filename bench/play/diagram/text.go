@@ -358,10 +358,7 @@ func (s *sheet) String() string {
 				}
 				color = c.color
 			}
-			if c.sign == 0 {
-				c.sign = ' '
-			}
-			b.WriteRune(c.sign)
+			b.WriteRune(cmp.Or(c.sign, ' '))
 		}
 		if color != "" {
 			b.WriteString("\x1b[0m")

@@ -48,10 +48,7 @@ func annotate(t *play.Trace, to int) []annotated {
 			continue
 		}
 		before := states[s.Node]
-		after := before
-		if s.After != nil {
-			after = s.After
-		}
+		after := cmp.Or(s.After, before)
 		states[s.Node] = after
 		if after.Commit > highest {
 			p.commits, highest = after.Commit-highest, after.Commit

@@ -1,6 +1,7 @@
 package lessons
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/consbench/consbench/bench/play"
@@ -37,10 +38,8 @@ func (m *Moment) find(t *play.Trace, from int) int {
 	states := make([]*play.Replica, t.Replicas+1)
 	for i := range t.Steps {
 		s := &t.Steps[i]
-		before, after := states[s.Node], s.After
-		if after == nil {
-			after = before
-		}
+		before := states[s.Node]
+		after := cmp.Or(s.After, before)
 		states[s.Node] = after
 		if i >= from && s.Node != smr.None && m.matches(t, s, before, after) {
 			return i

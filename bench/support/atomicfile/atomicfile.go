@@ -83,3 +83,11 @@ func SyncDir(dir string) error {
 	}
 	return fmt.Errorf("sync %s: %w", dir, fserr.Cause(err))
 }
+
+// WriteFile is like [Replace] for content that is already in memory.
+func WriteFile(path string, data []byte) error {
+	return Replace(path, func(w io.Writer) error {
+		_, err := w.Write(data)
+		return err
+	})
+}
