@@ -1,9 +1,11 @@
 package program
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"sync/atomic"
@@ -139,7 +141,11 @@ func NewManual(o Options, d driver.Driver, network netsim.Network) (_ *Cluster, 
 			return nil, err
 		}
 	}
-	dir, remove, err := wal.MakeTemporary(o.Dir, "exec-")
+	parent, err := filepath.Abs(cmp.Or(o.Dir, os.TempDir())) // A node may change its directory.
+	if err != nil {
+		return nil, err
+	}
+	dir, remove, err := wal.MakeTemporary(parent, "exec-")
 	if err != nil {
 		return nil, err
 	}

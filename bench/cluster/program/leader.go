@@ -19,8 +19,9 @@ type leadership struct {
 	rivalry string                // describes the first term with two leaders
 
 	// Without status messages: the node that made the last rounds, and how many it made in a row.
-	talker *node
-	rounds int
+	talker   *node
+	rounds   int
+	inferred bool // those rounds have shown a leader
 }
 
 // setStatus processes a status message, and derives the events of elections from it.
@@ -98,6 +99,7 @@ func (n *node) sentTo(peer smr.NodeID) {
 		c.talker, c.rounds = n, 0
 	}
 	if c.rounds++; c.rounds >= leaderRounds {
+		c.inferred = true
 		c.presume(n)
 	}
 }

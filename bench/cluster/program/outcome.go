@@ -50,7 +50,12 @@ func (c *Cluster) reportLeaders(o *cluster.Outcome) {
 	}
 	if !c.Uses(Status) {
 		o.Skip(name, "the nodes do not report their status")
-		o.Hidden, o.Setup = append(o.Hidden, result.AspectElections), append(o.Setup, "the leader was inferred from the traffic")
+		o.Hidden = append(o.Hidden, result.AspectElections)
+		if c.inferred {
+			o.Setup = append(o.Setup, "the leader was inferred from the traffic")
+		} else if len(c.nodes) > 1 {
+			o.Warn(result.WarnOther, "the traffic showed no leader, so clients and faults took the first node that answered for it; use the extension status to name the leader")
+		}
 		return
 	}
 	detail := cmp.Or(c.rivalry, "terms with a leader in the status messages: "+workload.Count(uint64(len(c.winners))))

@@ -201,7 +201,7 @@ func (j *Judge) termed(v uint64) string { return Term(&j.protocol, v) }
 // Term formats a term or ballot in the protocol's own vocabulary.
 func Term(p *smr.Protocol, v uint64) string {
 	what, name := "ballot ", fmt.Sprint(v)
-	if p.LogMatching {
+	if p.LogMatching || p.Command != "" {
 		what = "term "
 	}
 	if p.DescribeTerm != nil && (v != 0 || p.Ordering() != smr.PerKey) { // Ballot 0 of an instance is its owner's.
