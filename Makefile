@@ -9,7 +9,7 @@ DIST    ?= # flags of tools/dist, such as -only linux/amd64
 CELLS   ?= # flags of cmd/consbench-peers/cells, such as -only disk
 TRIAL   ?= # arguments of tools/gatetrial, such as -short
 
-.PHONY: accuracy help run build test long integration examples libraft short race lint api vuln fuzz bench decoders soak figure16 kill conformance overlay mutants gate-trial table docs cluster browser pages peers places protocols pictures everywhere dist clean
+.PHONY: accuracy help run build test long integration examples libraft short race lint api vuln fuzz bench decoders soak figure16 kill conformance overlay mutants gate-trial exec-trial table docs cluster browser pages peers places protocols pictures everywhere dist clean
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-11s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -69,6 +69,9 @@ mutants: overlay ## check that the deliberate bugs are detected
 
 gate-trial: ## test the CI templates on harmful and harmless changes (slow)
 	cd tools/gatetrial && $(GO) run . $(TRIAL)
+
+exec-trial: ## test the CI template for --exec on changes to the Python example
+	cd tools/gatetrial && $(GO) test -tags long -count=1 -timeout 1h -v -run TestLongExecTemplate . $(TRIAL)
 
 table: overlay ## count the seeds needed to detect each deliberate bug (slow)
 	$(GO) run $(MUTANTS) ./cmd/consbench mutants --keys=false --kills 1 --seeds 5000

@@ -14,7 +14,10 @@ import (
 	"time"
 )
 
-const root = "../.."
+const (
+	root         = "../.."
+	execTemplate = "docs/ci/exec/github.yml"
+)
 
 func write(t *testing.T, path, text string) string {
 	t.Helper()
@@ -99,6 +102,11 @@ func TestCoverage(t *testing.T) {
 // TestTemplatesAgree checks that the other templates run the same gate commands as the one that the
 // trial runs. They may differ only in how they name the revision and the result file.
 func TestTemplatesAgree(t *testing.T) {
+	checkTemplatesAgree(t, template, 3)
+	checkTemplatesAgree(t, execTemplate, 2)
+}
+
+func checkTemplatesAgree(t *testing.T, template string, files int) {
 	gate := regexp.MustCompile(`consbench"? (gate --[^#'\n]*)`)
 	specific := regexp.MustCompile(` -o \S+|( --against) (?:"[^"]*"|\S+)`)
 	commands := func(text string) (all []string) {
@@ -121,7 +129,8 @@ func TestTemplatesAgree(t *testing.T) {
 		t.Fatalf("found the commands %q in %d jobs", want, len(jobs))
 	}
 	paths, _ := filepath.Glob(filepath.Join(root, filepath.Dir(template), "*"))
-	if len(paths) < 3 {
+	paths = slices.DeleteFunc(paths, func(path string) bool { return path == filepath.Join(root, filepath.Dir(execTemplate)) })
+	if len(paths) < files {
 		t.Fatalf("found only the templates %q", paths)
 	}
 	comment := regexp.MustCompile(`(?m)^\s*(#|//).*`)

@@ -28,8 +28,8 @@ const (
 	budget = 12e6
 	// startWork is the work of setting up a run and building its result.
 	startWork = 30e3
-	// programWork is the work of an event or command that another process handles.
-	programWork = 50
+	// The work of starting the processes of a program, and of each command or message that they handle.
+	programStart, programWork = 200e3, 100
 
 	// The samples that a run needs for a median and for a p99; see [measure.Enough].
 	medianSamples, tailSamples = 20, 1000
@@ -52,7 +52,10 @@ func (p *pilot) observe(run *result.Run, s *result.Sample) {
 	p.runs++
 	work := float64(run.Totals.Events + run.Commands.Offered)
 	if !run.Covers(result.AspectInternals) {
-		work *= programWork
+		for _, n := range run.Totals.Frames {
+			work += float64(n)
+		}
+		work = programStart + programWork*work
 	}
 	p.work += work
 	p.faults = p.faults || s.Faults > 0

@@ -14,6 +14,9 @@ import (
 const (
 	// pipeAllowance is the time that pipes, JSON and process scheduling may add to a live response.
 	pipeAllowance = 2 * time.Millisecond
+	// pipeShare is the share of a live response time that they may add, if that is more. A busy machine
+	// delays each hop between processes, but an added round trip usually costs more.
+	pipeShare = 0.2
 	// dominantDelay is the modelled time of a round trip and a sync from which live response times
 	// reflect the protocol more than the pipes.
 	dominantDelay = 10 * time.Millisecond
@@ -41,6 +44,10 @@ func (b *both) pipesExplain(d *draft) bool {
 			return true
 		}
 	}
+	allowance := float64(pipeAllowance)
+	if !isOutage {
+		allowance = max(allowance, pipeShare*min(d.A.Median, d.B.Median))
+	}
 	differs := d.Verdict == stat.Better.String() || d.Verdict == stat.Worse.String()
-	return !b.c.Exact && differs && math.Abs(d.A.Median-d.B.Median) <= float64(pipeAllowance)
+	return !b.c.Exact && differs && math.Abs(d.A.Median-d.B.Median) <= allowance
 }

@@ -29,6 +29,7 @@ func TestPipesAreNotRanked(t *testing.T) {
 		{direct, 1, "unavailable", 200 * ms, 300 * ms, "worse"},
 		{distant, 1, "response.p50", 20 * ms, 21.5 * ms, unranked},
 		{distant, 1, "response.p50", 20 * ms, 20.1 * ms, "same"},
+		{distant, 1, "response.p50", 70 * ms, 80 * ms, unranked},
 		{distant, 1, "response.p50", 20 * ms, 40 * ms, "worse"},
 		{config.Config{Network: "sim"}, 1, "response.p50", 1 * ms, 2 * ms, "worse"},
 		{config.Config{Network: "sim", Bandwidth: 1000}, 1, "response.p50", 1 * ms, 2 * ms, unranked},

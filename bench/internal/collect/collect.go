@@ -230,7 +230,8 @@ func (r *Run) intervals(length smr.Time, l *client.Ledger) []result.Interval {
 	}
 	if n := l.Unanswered(); n > 0 && len(out) > 0 {
 		last, wait := &out[len(out)-1], int64(max(r.To-l.OldestDue, 0))
-		if last.Unanswered = n; last.Longest == nil || *last.Longest < wait {
+		gaveUp := r.Hidden.Has(result.AspectInternals) && wait > int64(l.Response.Max()) // its client had stopped waiting
+		if last.Unanswered = n; !gaveUp && (last.Longest == nil || *last.Longest < wait) {
 			last.Longest = &wait
 		}
 	}

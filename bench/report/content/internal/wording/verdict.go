@@ -209,7 +209,7 @@ func CaveatText(f *finding.Comparison, c finding.Caveat) string {
 	case finding.NoConflicts:
 		return "No commands conflict, which is the best case for " + who + "; see --conflicts and --mix."
 	case finding.Pipes:
-		return "Only the messages of " + who + " pass through pipes as JSON, so throughput, CPU time and bytes are not ranked. Response times are ranked only where network delay dominates, as with --topology or --delay 10ms."
+		return "Only the messages of " + who + " pass through pipes as JSON, so throughput, CPU time and bytes are not ranked. Neither are differences in response time that this could explain. Live runs show round trips only with --topology or --delay 10ms."
 	case finding.OwnTimers:
 		return "The nodes of " + who + " use their own timeouts, which affect failover times and message counts."
 	case finding.UnlabelledHeartbeats:

@@ -1,0 +1,50 @@
+# A GitHub Actions workflow that checks a node in any language for regressions (see docs/exec.md).
+# Copy it to .github/workflows/consbench.yml, edit the lines marked "your", and add the steps that
+# install your compiler. It does not need Go.
+#
+# The "exact" job is for a node with the simulation extension; otherwise delete it. A noisy runner
+# cannot make it fail. Create its baseline with this command, and commit the file:
+#
+#   consbench run --exec "$NODE_COMMAND" --network sim --rate 200/s -d 2s --fault 'crash leader at 1s' -o baseline.json
+#
+# To accept a change, run the job's gate command with --update and commit the file again.
+#
+# The "live" job works with any node. It runs the target branch and the pull request alternately in
+# real time, and fails if the median response time or the messages per commit rise by more than 10%.
+name: consbench
+
+on:
+  pull_request:
+
+permissions:
+  contents: read
+
+env:
+  BINARY_URL: https://example.com/consbench # your copy of bin/consbench, built for Linux
+  BUILD_COMMAND: cargo build --release # your build command, or "" for a script
+  NODE_COMMAND: target/release/my-node # your node, relative to the repository
+
+jobs:
+  exact:
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v7
+      - run: curl -fsSL "$BINARY_URL" -o "$RUNNER_TEMP/consbench" && chmod +x "$RUNNER_TEMP/consbench"
+      - name: Gate
+        run: |
+          "$RUNNER_TEMP/consbench" gate --baseline baseline.json --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" -o gate.json
+
+  live:
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    env:
+      GATE_BUDGET: 10m
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          fetch-depth: 2 # HEAD^1 is the target branch without the pull request
+      - run: curl -fsSL "$BINARY_URL" -o "$RUNNER_TEMP/consbench" && chmod +x "$RUNNER_TEMP/consbench"
+      - name: Gate
+        run: |
+          "$RUNNER_TEMP/consbench" gate --against HEAD^1 --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" --budget "$GATE_BUDGET" -o gate.json
