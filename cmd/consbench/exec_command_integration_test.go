@@ -77,6 +77,10 @@ func TestIntegrationOnlyTheCommandLineStartsPrograms(t *testing.T) {
 	expect(0, "b", "gate --baseline a.json --exec ./b")
 	expect(0, "b", "gate --baseline a.json --exec ./b --update")
 
+	expect(0, "a", "elections --exec ./a --trials 2 -o trials.json")
+	expect(2, "", "gate --baseline trials.json", needsFlag)
+	expect(0, "b", "gate --baseline trials.json --exec ./b")
+
 	t.Setenv("CONSBENCH_EXEC", "./a")
 	expect(2, "", "run", "has no effect")
 }
