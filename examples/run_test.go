@@ -123,6 +123,13 @@ func TestIntegrationRunFindsBugs(t *testing.T) {
 	}
 }
 
+// libraft cannot follow this range of timeouts, so the adapter must not claim to unless it is asked.
+func TestIntegrationLibraftTimers(t *testing.T) {
+	command := libraft(t)
+	consbench(t, 1, "elections", "--trials=1", "--election-timeout=150ms-200ms", "--exec", command)
+	consbench(t, 0, "elections", "--trials=1", "--election-timeout=150ms-200ms", "--exec", command+" --approximate-timers")
+}
+
 // BenchmarkPythonRealTime reports by how much the median response time exceeds the closed form.
 // The target is at most 2 ms.
 func BenchmarkPythonRealTime(b *testing.B) {

@@ -11,7 +11,7 @@
 #define MS 1000000LL /* consbench counts nanoseconds, and libraft counts milliseconds. */
 
 struct raft server;
-static bool started, simulated;
+static bool started, simulated, approximate_timers;
 static json_int_t now, next_tick, tick_interval;
 static const char *last_role;
 static raft_io_tick_cb on_tick;
@@ -81,10 +81,10 @@ static int io_start(struct raft_io *io, unsigned msecs, raft_io_tick_cb tick, ra
 /* Sets the timers, and returns whether libraft can follow the options exactly. */
 static bool set_timers(const json_t *options) {
     json_int_t election = number(options, "election_min"), heartbeat = number(options, "heartbeat");
-    require(heartbeat >= MS && heartbeat / MS < election / MS,
-            "libraft needs a heartbeat of at least 1ms that is shorter than the election timeout");
+    unsigned heartbeat_ms = heartbeat < MS ? 1 : heartbeat / MS;
+    require(heartbeat_ms < election / MS, "libraft needs a heartbeat that is at least 1ms shorter than the election timeout");
     raft_set_election_timeout(&server, election / MS);
-    raft_set_heartbeat_timeout(&server, heartbeat / MS);
+    raft_set_heartbeat_timeout(&server, heartbeat_ms);
     return election % MS == 0 && heartbeat % MS == 0 && number(options, "election_max") == 2 * election;
 }
 
@@ -110,7 +110,7 @@ static void start(const char *client, const json_t *init) {
     require(raft_init(&server, &io, &fsm, id_of(name), name) == 0, "raft_init failed");
     raft_set_pre_vote(&server, json_is_true(json_object_get(options, "pre_vote")));
     raft_set_snapshot_threshold(&server, UINT_MAX); /* The adapter has no snapshots. */
-    const char *timers = set_timers(options) ? "timers" : NULL;
+    const char *timers = set_timers(options) || approximate_timers ? "timers" : NULL;
     emit(client, NULL,
          json_pack("{ss sI s[s s s s s*]}", "type", "init_ok", "in_reply_to", number(init, "msg_id"),
                    "extensions", "data_dir", "status", "simulation", "reuse", timers));
@@ -176,7 +176,9 @@ static void read_input(void) {
     memmove(buffer, line, used);
 }
 
-int main(void) {
+int main(int argc, char **argv) {
+    approximate_timers = argc == 2 && strcmp(argv[1], "--approximate-timers") == 0;
+    require(argc == 1 || approximate_timers, "usage: libraft-node [--approximate-timers]");
     while (!started || simulated)
         read_input();
     for (;;) {
