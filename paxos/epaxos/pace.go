@@ -6,6 +6,7 @@ import (
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/flow"
+	"github.com/consbench/consbench/bench/smr/timer"
 )
 
 // This file decides how much a replica sends and proposes when the bandwidth is limited. DESIGN.md
@@ -100,7 +101,9 @@ func (c *replica) transmitTime(bytes int) smr.Time {
 // occupy records that a message was sent to a peer. The bytes in flight limit the estimate, in case the
 // link is faster than configured.
 func (c *replica) occupy(p *peer, bytes int) {
-	if c.yielding {
+	if c.halving && !p.slow {
+		bytes *= 2
+	} else if c.yielding {
 		bytes += bytes / catchUpShare
 	}
 	p.idleAt = min(max(p.idleAt, c.now)+c.transmitTime(bytes), c.now+c.cfg.Heartbeat+c.transmitTime(p.link.InFlight()))
@@ -135,7 +138,7 @@ func (c *replica) saturated(p *peer) bool {
 }
 
 // findStarved marks the peers that could never catch up, because new entries alone fill their links. It
-// runs on every tick.
+// also decides how much bandwidth is left to them, and runs on every tick.
 func (c *replica) findStarved() {
 	full := c.countVoters(func(p *peer) bool { return c.saturated(p) && p.toServe.Len() == 0 })
 	c.yielding = false
@@ -144,4 +147,10 @@ func (c *replica) findStarved() {
 		p.starved = p.toServe.Len() > 0 && c.saturated(p) && (p.starved || full >= c.majority-1)
 		c.yielding = c.yielding || p.starved
 	}
+	behind := c.countVoters(func(p *peer) bool { return p.idleAt > c.now && p.slow && p.toServe.Len() > 0 })
+	busy := c.countVoters(func(p *peer) bool { return p.idleAt > c.now && p.votes() })
+	if behind == 0 || busy < c.majority-1 {
+		c.headroomAt = c.now
+	}
+	c.halving = c.now-c.headroomAt > timer.Hung(&c.cfg)
 }

@@ -65,6 +65,8 @@ type replica struct {
 	ownDurable      uint64              // the highest own proposal that is durable
 	proposedAt      smr.Time            // the time of the last proposal
 	yielding        bool                // a peer is starved, so proposals leave some bandwidth unused
+	headroomAt      smr.Time            // the last time that every slow peer had the bandwidth to catch up
+	halving         bool                // that is long ago, so proposals get only half of the bandwidth
 	decided         []smr.Decision
 	lost            []smr.Tag
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/flow"
+	"github.com/consbench/consbench/bench/smr/timer"
 )
 
 // Each peer has a flow.Link, as in the other protocols. Here, entries travel in both directions, so an
@@ -83,6 +84,23 @@ func (c *replica) transmission(size int) smr.Time {
 		return 0
 	}
 	return smr.Time(int64(size) * int64(time.Second) / c.cfg.Bandwidth)
+}
+
+// findStarved updates yielding. A peer cannot catch up while new entries alone fill the links, and
+// its clients keep them full for as long as it is behind.
+func (c *replica) findStarved() {
+	starved, full := false, 0
+	for i := range c.peers {
+		if p := &c.peers[i]; p.idleAt > c.now && c.serves(i) {
+			full++
+		} else if p.idleAt > c.now && c.connected(i) {
+			starved = starved || p.unsent <= c.commit || len(p.wants) > 0
+		}
+	}
+	if !starved || full < c.quorum-1 {
+		c.headroomAt = c.now
+	}
+	c.yielding = c.now-c.headroomAt > timer.Hung(&c.cfg)
 }
 
 // maySend reports whether another message with entries may go to p now. If only pacing prevents that, it

@@ -40,6 +40,9 @@ type health struct {
 
 	probation smr.Time // how long this replica must keep up before it becomes active again
 	unfitAt   smr.Time // when it last failed to keep up
+
+	headroomAt smr.Time // the last time that every peer had the bandwidth to catch up
+	yielding   bool     // that is long ago, so new entries get only half of the bandwidth
 }
 
 // maxProbation limits health.probation, in maximum election timeouts. A replica that has kept up for
@@ -145,6 +148,7 @@ func (c *replica) review() {
 			c.designatedRevoker, c.relayed = i, c.relayed || i != c.self && !c.serves(i)
 		}
 	}
+	c.findStarved()
 	c.adoptRumor()
 }
 

@@ -354,5 +354,8 @@ func (c *replica) build(rd *smr.Ready, i int, kind smr.Kind, role role, spans ..
 	c.out.bytes += len(f.Body)
 	size := len(f.Head) + len(f.Body)
 	p.idleAt = max(p.idleAt, c.now) + c.transmission(size)
+	if c.yielding && c.serves(i) {
+		p.idleAt += c.transmission(size)
+	}
 	return size
 }

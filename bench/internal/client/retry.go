@@ -19,6 +19,7 @@ type progress struct {
 	newest smr.Time // the latest send time of the commands that it has acknowledged
 	lost   smr.Time // it may have lost the commands that were sent before this time
 	latest timing   // of the command that was sent at newest, or of a later trial
+	shared bool     // it has served several groups at once, and may still have their backlog
 }
 
 // timing says when a command was sent to a replica, and when the response arrived.
@@ -117,7 +118,9 @@ func (w *Worker) scan(now smr.Time) {
 // watchSpeed moves a group away from a replica that answers, but far more slowly than another one. It
 // compares commands that were in flight together, so a stall or an overload of all replicas moves nobody.
 func (w *Worker) watchSpeed(now smr.Time, g *group) {
-	own := g.retries.replicas[g.to].latest
+	p := &g.retries.replicas[g.to]
+	own := p.latest
+	p.shared = w.sharesReplica(g) || p.shared && g.meanResponse > w.RetryAfter/2
 	for _, r := range g.rivals {
 		other := g.retries.replicas[r.replica].latest
 		// A response after the deadline rules out a stall of the cluster. For Gets, which are cheap to repeat,
@@ -136,6 +139,16 @@ func (w *Worker) watchSpeed(now smr.Time, g *group) {
 	}
 }
 
+// sharesReplica reports whether g is a group of writes to the nearest replica, and another one uses the same replica.
+func (w *Worker) sharesReplica(g *group) bool {
+	for i := range w.groups {
+		if other := &w.groups[i]; other != g && !other.gets && other.to == g.to {
+			return !g.gets && g.nearest != nil
+		}
+	}
+	return false
+}
+
 // maxRivals is how many comparisons a group of Gets has in progress, so that each scan can start one. Other
 // groups have only one, because conflicts delay single writes even at a healthy replica.
 const maxRivals = 8
@@ -149,7 +162,10 @@ func (w *Worker) fastestRival(now smr.Time, g *group) (best rival) {
 		return rival{} // A move would commit all queued writes twice.
 	}
 	factor, fastest := slowFactor, w.RetryAfter
-	if !w.loadsAllVoters(g) {
+	if g.retries.replicas[g.to].shared {
+		// The same load would overload the rival too, unless it is much faster even with one command at a time.
+		factor *= max(g.open, 1)
+	} else if !w.loadsAllVoters(g) {
 		// An idle rival is faster than any busy replica, so it must win even with one command at a time.
 		factor = max(factor, g.open)
 	}

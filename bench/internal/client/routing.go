@@ -157,7 +157,11 @@ func (w *Worker) loadsAllVoters(g *group) bool {
 // one. If that one is slow, it also tries the other replicas about which nothing recent is known.
 func (w *Worker) tryOthers(now smr.Time, g *group, session uint32, seq uint64, o *slot) {
 	n, slow := g.nearest, g.meanResponse > w.RetryAfter/2
-	if g.to == n.order[0] && !slow || now < n.triedAt+max(w.RetryAfter, 2*g.meanResponse) {
+	interval := max(w.RetryAfter, 2*g.meanResponse)
+	if g.retries.replicas[g.to].shared { // Its queue may grow so fast that the next trial would never be due.
+		interval = min(interval, 8*w.RetryAfter)
+	}
+	if g.to == n.order[0] && !slow || now < n.triedAt+interval {
 		return
 	}
 	if o.first != o.last || o.attempted != o.to {
