@@ -37,21 +37,6 @@ func Watch(ctx context.Context, p smr.Protocol, c *Case, observe func(*watch.Eve
 	return a, err
 }
 
-// begins records the start of a fault.
-func (a *Account) begins(e Effect) {
-	if a != nil {
-		a.Effects = append(a.Effects, e)
-	}
-}
-
-// impairs records a link that the latest fault affects.
-func (a *Account) impairs(from, to smr.NodeID) {
-	if a != nil {
-		e := &a.Effects[len(a.Effects)-1]
-		e.Links = append(e.Links, [2]smr.NodeID{from, to})
-	}
-}
-
 // undone ends all faults.
 func (a *Account) undone(now smr.Time) {
 	if a != nil {
@@ -62,16 +47,16 @@ func (a *Account) undone(now smr.Time) {
 }
 
 // violated records when v occurred. Everything printed after this call is evidence for it.
-func (a *Account) violated(v *invariant.Violation, e *ends) {
+func (a *Account) violated(v *invariant.Violation, r *run) {
 	if a == nil {
 		return
 	}
 	a.Proof, a.Broke = nil, v.At
 	switch {
-	case v.Invariant == invariant.Agreement && e.divergedAt > 0:
-		a.Broke = e.divergedAt
+	case v.Invariant == invariant.Agreement && r.differed > 0:
+		a.Broke = r.differed
 	case v.Invariant == invariant.Linearizable:
-		a.Broke = smr.Time(e.misfit.Operations[e.misfit.At].Return)
+		a.Broke = smr.Time(r.out.Misfit.Operations[r.out.Misfit.At].Return)
 	}
 }
 
@@ -80,4 +65,13 @@ func (a *Account) add(text string) {
 	if words := strings.Fields(text); len(words) > 0 {
 		a.Proof = append(a.Proof, strings.Join(words, " "))
 	}
+}
+
+// begins adds an effect and returns its position in Effects.
+func (a *Account) begins(e Effect) int {
+	if a == nil {
+		return 0
+	}
+	a.Effects = append(a.Effects, e)
+	return len(a.Effects) - 1
 }

@@ -146,20 +146,10 @@ func (c *Case) Validate() error {
 			return fmt.Errorf("case: faults[%d]: a %s fault requires \"files\": true", i, k)
 		}
 	}
-	if err := c.validateKeyValue(); err != nil {
-		return err
-	}
-	if err := core.Validate(); err != nil {
-		return err
-	}
-	if err := c.validateRecovery(); err != nil {
-		return err
-	}
-	if err := c.validateLasting(); err != nil {
-		return err
-	}
-	if err := c.validateOperations(); err != nil {
-		return err
+	for _, validate := range []func() error{c.validateKeyValue, core.Validate, c.validateRecovery, c.validateLasting, c.validateOperations} {
+		if err := validate(); err != nil {
+			return err
+		}
 	}
 	if mayLoseLog, most := c.mayLoseLog(), c.spare(); mayLoseLog.Len() > most {
 		return fmt.Errorf("case: %d nodes lose their logs, but a quorum remains only if at most %d do", mayLoseLog.Len(), most)

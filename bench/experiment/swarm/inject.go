@@ -24,7 +24,7 @@ func (r *run) inject(f Fault) {
 	if f.Kind != Interrupt { // Each interruption counts instead.
 		r.out.Faults[f.Kind]++
 	}
-	r.record.fault(r.cluster.Now(), &f)
+	effect := r.record.fault(r.cluster.Now(), &f)
 	switch end := r.cluster.Now() + smr.Time(f.For); f.Kind {
 	case Interrupt:
 		r.interrupt(&f, end)
@@ -37,7 +37,7 @@ func (r *run) inject(f Fault) {
 		}
 	default:
 		for _, part := range r.parts(&f) {
-			r.injectPart(&f, part, end)
+			r.injectPart(&f, part, end, effect)
 		}
 	}
 }
@@ -52,8 +52,8 @@ func (r *run) parts(f *Fault) []cluster.Fault {
 	return inject.Parts(action.Fault, &effect)
 }
 
-// injectPart starts f on one link or replica.
-func (r *run) injectPart(f *Fault, part cluster.Fault, end smr.Time) {
+// injectPart starts f on one link or replica. effect is the position of f in Account.Effects.
+func (r *run) injectPart(f *Fault, part cluster.Fault, end smr.Time, effect int) {
 	switch id := part.Node; f.Kind {
 	case Crash:
 		r.crash(id, end)
@@ -87,8 +87,8 @@ func (r *run) injectPart(f *Fault, part cluster.Fault, end smr.Time) {
 		fallthrough
 	default:
 		r.injectUntil(end, part)
-		if r.record != nil && part.Kind == cluster.LinkFailure {
-			r.record.account.impairs(id, part.To)
+		if part.Kind == cluster.LinkFailure {
+			r.record.impaired(effect, id, part.To)
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // lasting draws permanent faults on nodes that are not needed for a quorum. The timeouts allow for
@@ -213,22 +214,13 @@ func (r *run) injectLasting(f *Fault) {
 }
 
 // inForceAt returns the lasting faults that have begun and have not ended at now.
-func (r *run) inForceAt(now smr.Time) (faults []*Fault) {
-	for _, f := range r.inForce {
-		if now < r.lastingFrom+smr.Time(f.At+f.For) {
-			faults = append(faults, f)
-		}
-	}
-	return faults
+func (r *run) inForceAt(now smr.Time) []*Fault {
+	return lists.Filter(r.inForce, func(f *Fault) bool { return now < r.lastingFrom+smr.Time(f.At+f.For) })
 }
 
 // describeAll lists faults that each name their node.
 func describeAll(faults []*Fault, nodes int) string {
-	words := make([]string, len(faults))
-	for i, f := range faults {
-		words[i] = f.describe(nodes)
-	}
-	return strings.Join(words, "; ")
+	return strings.Join(lists.Map(faults, func(f *Fault) string { return f.describe(nodes) }), "; ")
 }
 
 // exclusion returns the value of [smr.Protocol.CannotSurvive] that keeps a kind of lasting fault out
@@ -251,12 +243,10 @@ func exclusion(k Kind) (smr.Faults, string) {
 // explainLasting names the lasting faults that were in force when a cluster made no progress, and
 // how a protocol declares that it is not meant to survive them.
 func explainLasting(faults []*Fault, nodes int) string {
-	var names []string
-	for _, f := range faults {
-		if _, name := exclusion(f.Kind); !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
+	names := lists.Distinct(faults, func(f *Fault) string {
+		_, name := exclusion(f.Kind)
+		return name
+	})
 	return fmt.Sprintf(". Still in force: %s. If the protocol is not meant to survive this, add %s to its CannotSurvive",
 		describeAll(faults, nodes), strings.Join(names, " | "))
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
 	"github.com/consbench/consbench/bench/smr/watch"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // operator carries out the operations of a case, and detects the moments that triggers wait for.
@@ -130,7 +131,7 @@ func (o *operator) resolve(op *Operation) *fault.Fault {
 
 // choose returns a random replica that suits, or None if there is none.
 func (o *operator) choose(suits func(smr.NodeID) bool) smr.NodeID {
-	ids := slices.DeleteFunc(slices.Clone(o.core.Peers), func(id smr.NodeID) bool { return !suits(id) })
+	ids := lists.Filter(o.core.Peers, suits)
 	if len(ids) == 0 {
 		return smr.None
 	}

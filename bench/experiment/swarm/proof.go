@@ -2,12 +2,12 @@ package swarm
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/consbench/consbench/bench/internal/transcript"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // violation prints the violated invariant and the earlier events that concern its entries and
@@ -20,7 +20,7 @@ func (t *caseTranscript) violation(v *invariant.Violation) {
 	t.release()
 	text, _, _ := strings.Cut(v.Text, "\n")
 	t.note(v.At, v.Node, "VIOLATED %s: %s", v.Invariant, text)
-	t.account.violated(v, &t.ends)
+	t.account.violated(v, t.run)
 	printed := false
 	for _, i := range v.Entries {
 		printed = t.recall(fmt.Sprintf("entry %d", i), func(e *transcript.Event) bool {
@@ -32,12 +32,10 @@ func (t *caseTranscript) violation(v *invariant.Violation) {
 		printed = t.recall("instance "+name, func(e *transcript.Event) bool { return e.Instance == id }) || printed
 	}
 	if !printed || v.Invariant == invariant.OneLeader || v.Invariant == invariant.Completeness {
-		for i, term := range v.Terms {
-			if !slices.Contains(v.Terms[:i], term) {
-				t.recall(invariant.Term(t.protocol, term), func(e *transcript.Event) bool {
-					return e.Term == term && (e.Kind == transcript.Promised || e.Kind == transcript.Election && e.Step == smr.Elected)
-				})
-			}
+		for _, term := range lists.Unique(v.Terms) {
+			t.recall(invariant.Term(t.protocol, term), func(e *transcript.Event) bool {
+				return e.Term == term && (e.Kind == transcript.Promised || e.Kind == transcript.Election && e.Step == smr.Elected)
+			})
 		}
 	}
 	switch v.Invariant {
@@ -49,7 +47,7 @@ func (t *caseTranscript) violation(v *invariant.Violation) {
 	case invariant.Linearizable:
 		t.printHistory()
 	case invariant.Progress, invariant.Recovery:
-		t.printActivity()
+		t.printActivity(v.At)
 	}
 	t.over = true
 }

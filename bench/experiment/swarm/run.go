@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 	"runtime/debug"
 	"slices"
+	"sort"
 	"strings"
 	"sync"
 	"time"
@@ -257,12 +258,7 @@ func (r *run) await(until smr.Time, done func() bool) (bool, error) {
 
 // at schedules do.
 func (r *run) at(t smr.Time, do func()) {
-	i, _ := slices.BinarySearchFunc(r.actions, t, func(a action, t smr.Time) int {
-		if a.at <= t {
-			return -1
-		}
-		return 1
-	})
+	i := sort.Search(len(r.actions), func(i int) bool { return r.actions[i].at > t })
 	r.actions = slices.Insert(r.actions, i, action{t, do})
 }
 
@@ -428,14 +424,13 @@ func (r *run) verify() {
 func (r *run) differ(d check.Divergence) {
 	if r.differed == 0 {
 		r.differed = r.cluster.Now()
-		r.record.diverged(r.differed, d)
+		r.record.note(r.differed, d.Node, "DIGEST MISMATCH: %v", d)
 	}
 }
 
 // checkOrder fails if one of the clients' operations cannot be linearized. misfit may be nil.
 func (r *run) checkOrder(misfit *check.Misfit, operations uint64) {
 	if r.out.Misfit = misfit; misfit != nil {
-		r.record.setMisfit(misfit)
 		r.fail(invariant.Linearizable, smr.None, "no order of the %d operations explains what the clients saw", operations)
 	}
 }

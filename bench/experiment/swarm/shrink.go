@@ -297,10 +297,13 @@ var options = []func(*Case){
 }
 
 // resetOptions resets the options one at a time.
-func (s *shrinker) resetOptions() (better bool) {
-	for _, change := range options {
+func (s *shrinker) resetOptions() bool { return s.tryEach(0, options) }
+
+// tryEach applies the changes one at a time, and keeps those that lower the score by at least gain.
+func (s *shrinker) tryEach(gain uint64, changes []func(*Case)) (better bool) {
+	for _, change := range changes {
 		c := s.copy()
-		if change(c); s.hasTime() && !same(c, s.best.Case) && c.Validate() == nil && s.try(s.score, s.reseed(c)...) {
+		if change(c); s.hasTime() && !same(c, s.best.Case) && c.Validate() == nil && s.try(s.score-gain, s.reseed(c)...) {
 			better = true
 		}
 	}
@@ -310,9 +313,9 @@ func (s *shrinker) resetOptions() (better bool) {
 func same(a, b *Case) bool { return string(a.JSON()) == string(b.JSON()) }
 
 // commands makes the clients send less, and the run shorter.
-func (s *shrinker) commands() (better bool) {
+func (s *shrinker) commands() bool {
 	at := Time(s.best.Outcome.Violation.At)
-	for _, change := range []func(*Case){
+	return s.tryEach(1, []func(*Case){
 		func(c *Case) { c.Sessions = max(1, c.Sessions/2) },
 		func(c *Case) { c.Open = max(1, c.Open/2) },
 		func(c *Case) { c.Rate = 2e9 / float64(c.ElectionMax) },
@@ -322,13 +325,7 @@ func (s *shrinker) commands() (better bool) {
 		func(c *Case) { c.Load = min(c.Load, at/2) },
 		func(c *Case) { c.Load = min(c.Load, at*3/4) },
 		func(c *Case) { c.Span = min(c.Span, at) / 2; c.Load = min(c.Load, c.Span) },
-	} {
-		c := s.copy()
-		if change(c); s.hasTime() && !same(c, s.best.Case) && c.Validate() == nil && s.try(s.score-1, s.reseed(c)...) {
-			better = true
-		}
-	}
-	return better
+	})
 }
 
 // shortenPatience repeatedly halves the time limit for progress, down to a time that is still ample

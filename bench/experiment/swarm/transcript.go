@@ -18,6 +18,7 @@ import (
 type caseTranscript struct {
 	w        io.Writer
 	protocol *smr.Protocol
+	run      *run
 	recorder *transcript.Recorder
 	printer  transcript.Printer
 	past     []transcript.Event
@@ -39,23 +40,19 @@ func Transcribe(ctx context.Context, w io.Writer, p smr.Protocol, c *Case) (*Out
 	if err != nil {
 		return nil, err
 	}
-	return transcribe(ctx, w, p, c, out.Violation, 0)
+	return (&caseTranscript{w: w, outcome: out.Violation}).perform(ctx, p, c)
 }
 
 // TranscribeEnd writes the end of the transcript of a failing case: up to limit lines before the
 // violation, and everything after it.
 func TranscribeEnd(ctx context.Context, w io.Writer, p smr.Protocol, c *Case, limit int) error {
-	_, err := transcribe(ctx, w, p, c, nil, limit)
+	_, err := (&caseTranscript{w: w, limit: limit}).perform(ctx, p, c)
 	return err
-}
-
-func transcribe(ctx context.Context, w io.Writer, p smr.Protocol, c *Case, v *invariant.Violation, limit int) (*Outcome, error) {
-	return (&caseTranscript{w: w, outcome: v, limit: limit}).perform(ctx, p, c)
 }
 
 // perform runs a case and records it in t.
 func (t *caseTranscript) perform(ctx context.Context, p smr.Protocol, c *Case) (*Outcome, error) {
-	t.protocol, t.ends = &p, newEnds()
+	t.protocol, t.undone = &p, smr.Never
 	t.printer = transcript.Printer{Protocol: &p, Print: t.print, Folded: true}
 	t.recorder = transcript.NewRecorder(&p, t.add)
 	out, err := perform(ctx, p, c, t, 0)
@@ -72,7 +69,7 @@ func (t *caseTranscript) start(r *run) func(*watch.Event) {
 	if t == nil {
 		return nil
 	}
-	t.nodes = r.Nodes
+	t.run = r
 	if t.limit == 0 {
 		t.header(r.Case)
 	}

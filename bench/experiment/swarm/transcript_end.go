@@ -11,20 +11,15 @@ import (
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/internal/transcript"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // ends holds the evidence for the invariants that are checked over a whole run.
 type ends struct {
-	nodes      int
-	undone     smr.Time // when all faults were healed; Never until then
-	lasting    []*Fault // the faults that were in force at the violation
-	names      []string
-	states     []*replica.State
-	divergedAt smr.Time // when the digests of two replicas first differed; 0 if they have not
-	misfit     *check.Misfit
+	undone smr.Time // when all faults were healed; Never until then
+	names  []string
+	states []*replica.State
 }
-
-func newEnds() ends { return ends{undone: smr.Never} }
 
 // last returns a replica's latest event of one of the given kinds, or nil if there is none.
 func (t *caseTranscript) last(id smr.NodeID, kinds ...transcript.Kind) *transcript.Event {
@@ -43,32 +38,17 @@ func (t *caseTranscript) setStates(names []string, states []*replica.State) {
 	}
 }
 
-// setLasting records the faults that are in force at the violation.
-func (t *caseTranscript) setLasting(faults []*Fault) {
-	if t != nil {
-		t.lasting = faults
-	}
-}
-
-// diverged records that the digests of two replicas have diverged.
-func (t *caseTranscript) diverged(now smr.Time, d check.Divergence) {
-	if t != nil {
-		t.divergedAt = now
-		t.note(now, d.Node, "DIGEST MISMATCH: %v", d)
-	}
-}
-
 // printActivity prints the last activity of each replica.
-func (t *caseTranscript) printActivity() {
+func (t *caseTranscript) printActivity(now smr.Time) {
 	t.print("")
 	since := ""
-	if len(t.lasting) > 0 {
-		since = fmt.Sprintf(" (still in force: %s)", describeAll(t.lasting, t.nodes))
+	if lasting := t.run.inForceAt(now); len(lasting) > 0 {
+		since = fmt.Sprintf(" (still in force: %s)", describeAll(lasting, t.run.Nodes))
 	} else if t.undone != smr.Never {
 		since = fmt.Sprintf(" (all faults were healed at %.3f)", float64(t.undone)/1e6)
 	}
 	t.print("Last commit of each replica" + since + ":")
-	for id := smr.NodeID(1); int(id) <= t.nodes; id++ {
+	for id := smr.NodeID(1); int(id) <= t.run.Nodes; id++ {
 		at, words := "--", []string{"never committed an entry"}
 		if t.protocol.Command != "" {
 			words[0] = "its commits are not visible"
@@ -150,27 +130,22 @@ func seen(s replica.Session) string {
 // printGroups prints one part of the state, grouping the replicas that agree on it, and reports whether
 // they differ. If all agree, it prints only if always is set.
 func printGroups[T comparable](t *caseTranscript, what string, always bool, of func(*replica.State) T, words func(T) string) bool {
-	var kinds []T // in order of the first replica that holds it
-	who := make(map[T][]string)
+	var holders lists.Groups[T, string]
 	for i, s := range t.states {
-		k := of(s)
-		if who[k] == nil {
-			kinds = append(kinds, k)
-		}
-		who[k] = append(who[k], t.names[i])
+		holders.Add(of(s), t.names[i])
 	}
-	if len(kinds) == 1 && !always {
+	if len(holders) == 1 && !always {
 		return false
 	}
-	most := slices.MaxFunc(kinds, func(a, b T) int { return len(who[a]) - len(who[b]) })
-	for _, k := range kinds {
+	most := slices.MaxFunc(holders, func(a, b lists.Group[T, string]) int { return len(a.Values) - len(b.Values) })
+	for _, g := range holders {
 		mark := ' '
-		if len(who[k]) < len(who[most]) {
+		if len(g.Values) < len(most.Values) {
 			mark = '*'
 		}
-		t.printer.Paragraph(fmt.Sprintf("%c%10s  ", mark, what), strings.Join(who[k], ", ")+": "+words(k))
+		t.printer.Paragraph(fmt.Sprintf("%c%10s  ", mark, what), strings.Join(g.Values, ", ")+": "+words(g.Key))
 	}
-	return len(kinds) > 1
+	return len(holders) > 1
 }
 
 // since prints the last restart or snapshot installation of each replica.
@@ -186,19 +161,12 @@ func (t *caseTranscript) since() {
 	}
 }
 
-// setMisfit records the operation that cannot be linearized, for the violation that follows.
-func (t *caseTranscript) setMisfit(m *check.Misfit) {
-	if t != nil {
-		t.misfit = m
-	}
-}
-
 // maxOperations limits how many operations are printed before the one that cannot be linearized.
 const maxOperations = 12
 
 // printHistory prints the operation that cannot be linearized and the operations before it.
 func (t *caseTranscript) printHistory() {
-	m := t.misfit
+	m := t.run.out.Misfit
 	found, rival, shown := m.Operations[m.At].Found, m.Rival(), 0
 	t.print("")
 	t.print(fmt.Sprintf("Operations on key %d up to the violation (* = cannot be linearized; a value", m.Key))

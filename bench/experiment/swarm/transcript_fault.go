@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // describe returns what f does in a cluster of the given size, in the words of --fault if it has them.
@@ -31,19 +32,19 @@ func (f *Fault) describe(nodes int) string {
 	return strings.TrimSpace(s.Verb.String()+" "+s.Quantity()) + " " + s.Where()
 }
 
-// fault records the start of a fault.
-func (t *caseTranscript) fault(now smr.Time, f *Fault) {
+// fault records the start of a fault, and returns its position in Account.Effects.
+func (t *caseTranscript) fault(now smr.Time, f *Fault) (effect int) {
 	if t == nil {
-		return
+		return 0
 	}
-	words := f.describe(t.nodes)
-	e := Effect{Text: words, Kind: f.Kind, From: now, To: now, Nodes: f.scheduled(t.nodes).Target.Nodes}
+	words := f.describe(t.run.Nodes)
+	e := Effect{Text: words, Kind: f.Kind, From: now, To: now, Nodes: f.scheduled(t.run.Nodes).Target.Nodes}
 	if f.Kind != Jump && f.Kind != DiskCorrupt && f.Kind != CrashPoint {
 		e.To += smr.Time(f.For)
 		words += fmt.Sprintf(", until %.3f", float64(e.To)/1e6)
 	}
-	t.account.begins(e)
 	t.note(now, smr.None, "FAULT: %s", words)
+	return t.account.begins(e)
 }
 
 // operation records a step of an operation.
@@ -54,13 +55,8 @@ func (t *caseTranscript) operation(now smr.Time, format string, args ...any) {
 }
 
 func members(side uint64) string {
-	var names []string
-	for i := range 64 {
-		if side>>i&1 == 1 {
-			names = append(names, smr.NodeID(i+1).String())
-		}
-	}
-	return strings.Join(names, ", ")
+	set := smr.Set{side}
+	return strings.Join(lists.Map(set.IDs(), smr.NodeID.String), ", ")
 }
 
 func (t *caseTranscript) healed(now smr.Time) {
@@ -83,11 +79,7 @@ func (t *caseTranscript) interrupted(now, until smr.Time, id smr.NodeID, what ro
 	}
 	text := fmt.Sprintf("%v %s, but reaches %s; %s", id, rounds[what], whom, how)
 	t.note(now, smr.None, "FAULT: %s, until %.3f at the latest", text, float64(until)/1e6)
-	if t.account == nil {
-		return 0
-	}
-	t.account.begins(Effect{Text: text, Kind: Isolate, From: now, To: until, Nodes: []smr.NodeID{id}})
-	return len(t.account.Effects) - 1
+	return t.account.begins(Effect{Text: text, Kind: Isolate, From: now, To: until, Nodes: []smr.NodeID{id}})
 }
 
 // impaired records a link that an interruption affects.

@@ -91,7 +91,6 @@ func (r *run) found(v *invariant.Violation) {
 		r.broken = v
 		if lasting := r.inForceAt(v.At); len(lasting) > 0 && v.Invariant == invariant.Progress {
 			v.Text += explainLasting(lasting, r.Nodes)
-			r.record.setLasting(lasting)
 		}
 		r.record.violation(v)
 	}

@@ -178,16 +178,10 @@ func (s *script) release(t *testing.T, d *datadriven.TestData) {
 func (s *script) deliver(t *testing.T, d *datadriven.TestData) {
 	chosen, keep := s.pick(t, d)
 	for _, c := range chosen {
-		for k, h := range s.w.held {
-			if h != c {
-				continue
-			}
-			if d.Cmd == "drop" {
-				s.w.Drop(k)
-			} else {
-				s.w.Deliver(k, keep)
-			}
-			break
+		if k := slices.Index(s.w.held, c); d.Cmd == "drop" {
+			s.w.Drop(k)
+		} else {
+			s.w.Deliver(k, keep)
 		}
 	}
 }

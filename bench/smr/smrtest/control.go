@@ -50,10 +50,7 @@ func (w *World) Leader() int {
 // Propose proposes a unique value of the given size on replica i. size must be at least 8.
 func (w *World) Propose(i, size int) (smr.Tag, error) {
 	tag, err := w.offer(i, size)
-	if err == nil {
-		w.replicas[i].input()
-	}
-	return tag, err
+	return tag, w.replicas[i].accepted(err)
 }
 
 // offer is like Propose, but does not process the core's output.
@@ -99,11 +96,9 @@ func (w *World) peers(i int, up bool) {
 		return
 	}
 	for j, r := range w.replicas {
-		if j == i || !r.up || r.paused || w.rng.IntN(3) == 0 {
-			continue
+		if j != i && r.up && !r.paused && w.rng.IntN(3) > 0 {
+			w.Peer(j, w.replicas[i].config.ID, up)
 		}
-		r.core.Peer(w.now, w.replicas[i].config.ID, up)
-		r.input()
 	}
 }
 

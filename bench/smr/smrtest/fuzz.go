@@ -2,9 +2,11 @@ package smrtest
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/watch"
 	"github.com/consbench/consbench/bench/smr/window"
 	"github.com/consbench/consbench/bench/support/crc32c"
 )
@@ -27,23 +29,20 @@ func recordFeeds(p smr.Protocol, opts ...Option) ([]feed, smr.Config, error) {
 	cfg.MaxFrame, cfg.Inflight, cfg.Retain = 4<<10, 4<<10, 4<<10
 	o := Options{Seed: 3, Nodes: 3, Config: cfg, Keys: someKeys(&p), Compact: 1 << 30, Link: Link{Delay: Range{1e6, 3e6}, Loss: 0.05}}
 	var feeds []feed
-	w, err := newWorld(p, o, observer{
-		arrive: func(r *replica, from smr.NodeID, frame []byte) {
-			if r.pos == 0 && r.incarnation == 1 {
-				feeds = append(feeds, feed{now: r.w.now, from: from, frame: append([]byte(nil), frame...)})
-			}
-		},
-		propose: func(r *replica, tag smr.Tag, data []byte) {
-			if r.pos == 0 && r.incarnation == 1 {
-				feeds = append(feeds, feed{now: r.w.now, tag: tag, data: append([]byte(nil), data...)})
-			}
-		},
-		tick: func(r *replica) {
-			if r.pos == 0 && r.incarnation == 1 {
-				feeds = append(feeds, feed{now: r.w.now})
-			}
-		},
-	})
+	o.Watch = func(e *watch.Event) {
+		if e.Node != 1 || e.Life != 1 {
+			return
+		}
+		switch e.Kind {
+		case watch.Received:
+			feeds = append(feeds, feed{now: e.At, from: e.Peer, frame: slices.Concat(e.Data, e.Body)})
+		case watch.Proposed:
+			feeds = append(feeds, feed{now: e.At, tag: e.Tag, data: slices.Clone(e.Data)})
+		case watch.Ticked:
+			feeds = append(feeds, feed{now: e.At})
+		}
+	}
+	w, err := NewWorld(p, o)
 	if err != nil {
 		return nil, cfg, err
 	}

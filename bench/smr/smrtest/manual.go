@@ -23,7 +23,7 @@ func (w *World) Deliver(k int, keep bool) {
 	}
 	switch {
 	case !keep:
-		w.held = append(w.held[:k], w.held[k+1:]...)
+		w.Drop(k)
 	case h.snap == nil:
 		e.buf = append(w.bufs.get(len(h.Frame))[:0], h.Frame...)
 	}
@@ -117,8 +117,4 @@ func (w *World) Advance(d smr.Time, settle bool) bool {
 }
 
 // flush handles all events that are due now.
-func (w *World) flush() {
-	for w.err == nil && w.queue.next() <= w.now {
-		w.Step()
-	}
-}
+func (w *World) flush() { w.Run(w.now) }

@@ -11,10 +11,7 @@ import (
 // identical output.
 func Deterministic(t *testing.T, p smr.Protocol, opts ...Option) {
 	t.Helper()
-	seeds := uint64(10)
-	if testing.Short() {
-		seeds = 3
-	}
+	seeds := uint64(seedCount(10, 3))
 	for seed := uint64(1); seed <= seeds; seed++ {
 		a, err := Schedule(p, seed, opts...)
 		if err != nil {

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Members runs n random schedules like [Random] that also include the membership changes and
@@ -54,12 +55,7 @@ func (s *settings) drawMembers(o *Options) {
 		cfg.Alpha = []int{1, 1, 2, 2, 3, 4, 4, 8, 8, 16, 64, 0}[rng.IntN(12)]
 		o.Nodes += cfg.Spares
 	}
-	modes := []smr.ReadMode{""}
-	for _, mode := range s.protocol.ReadModes {
-		if mode.NeedsIndex() {
-			modes = append(modes, mode)
-		}
-	}
+	modes := append([]smr.ReadMode{""}, lists.Filter(s.protocol.ReadModes, smr.ReadMode.NeedsIndex)...)
 	s.readMode, s.fragile = modes[rng.IntN(len(modes))], smr.None
 	if s.allowed&smr.LostLogs != 0 && !s.needsAll && rng.IntN(4) == 0 {
 		sized := *cfg

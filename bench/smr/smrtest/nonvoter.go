@@ -6,6 +6,7 @@ import (
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/watch"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Wipe erases the log and snapshot of replica i, which must be down. The replica is a
@@ -23,13 +24,8 @@ func (w *World) Wipe(i int) {
 }
 
 // voters is how many replicas have never been wiped.
-func (w *World) voters() (n int) {
-	for _, r := range w.replicas {
-		if !r.config.NonVoter {
-			n++
-		}
-	}
-	return n
+func (w *World) voters() int {
+	return lists.Count(w.replicas, func(r *replica) bool { return !r.config.NonVoter })
 }
 
 // chosenByQuorum is like [World.Chosen], but leaves out final no-ops that may have needed no quorum.

@@ -1,6 +1,11 @@
 package smrtest
 
-import "github.com/consbench/consbench/bench/smr"
+import (
+	"container/heap"
+	"math/bits"
+
+	"github.com/consbench/consbench/bench/smr"
+)
 
 type eventKind uint8
 
@@ -29,45 +34,47 @@ type event struct {
 	fn          func()
 }
 
+// timed is an event in the queue.
 type timed struct {
-	at   smr.Time
-	seq  uint64
-	slot int32
+	event
+	at  smr.Time
+	seq uint64
 }
 
-func (a timed) before(b timed) bool { return a.at < b.at || a.at == b.at && a.seq < b.seq }
+// eventHeap implements [heap.Interface].
+type eventHeap []*timed
+
+func (h eventHeap) Len() int      { return len(h) }
+func (h eventHeap) Swap(i, j int) { h[i], h[j] = h[j], h[i] }
+func (h *eventHeap) Push(t any)   { *h = append(*h, t.(*timed)) }
+func (h *eventHeap) Pop() any     { return removeLast(h) }
+
+func (h eventHeap) Less(i, j int) bool {
+	return h[i].at < h[j].at || h[i].at == h[j].at && h[i].seq < h[j].seq
+}
+
+// removeLast removes the last element of a list and returns it.
+func removeLast[S ~[]T, T any](list *S) T {
+	last := (*list)[len(*list)-1]
+	*list = (*list)[:len(*list)-1]
+	return last
+}
 
 // queue is a heap of events, ordered by time and then by when they were pushed.
 type queue struct {
-	heap  []timed
-	slots []event
-	free  []int32
-	seq   uint64
+	heap eventHeap
+	free []*timed // reused, because [Allocs] also counts the allocations of the world
+	seq  uint64
 }
 
 func (q *queue) push(at smr.Time, e event) {
-	var slot int32
-	if n := len(q.free); n > 0 {
-		slot = q.free[n-1]
-		q.free = q.free[:n-1]
-		q.slots[slot] = e
-	} else {
-		slot = int32(len(q.slots))
-		q.slots = append(q.slots, e)
+	if len(q.free) == 0 {
+		q.free = append(q.free, new(timed))
 	}
 	q.seq++
-	t := timed{at, q.seq, slot}
-	q.heap = append(q.heap, t)
-	i := len(q.heap) - 1
-	for i > 0 {
-		parent := (i - 1) / 4
-		if !t.before(q.heap[parent]) {
-			break
-		}
-		q.heap[i] = q.heap[parent]
-		i = parent
-	}
-	q.heap[i] = t
+	t := removeLast(&q.free)
+	*t = timed{e, at, q.seq}
+	heap.Push(&q.heap, t)
 }
 
 func (q *queue) next() smr.Time {
@@ -78,58 +85,27 @@ func (q *queue) next() smr.Time {
 }
 
 func (q *queue) pop() event {
-	top := q.heap[0]
-	n := len(q.heap) - 1
-	last := q.heap[n]
-	q.heap = q.heap[:n]
-	if n > 0 {
-		i := 0
-		for {
-			child := 4*i + 1
-			if child >= n {
-				break
-			}
-			least := child
-			for c := child + 1; c < min(child+4, n); c++ {
-				if q.heap[c].before(q.heap[least]) {
-					least = c
-				}
-			}
-			if !q.heap[least].before(last) {
-				break
-			}
-			q.heap[i] = q.heap[least]
-			i = least
-		}
-		q.heap[i] = last
-	}
-	e := q.slots[top.slot]
-	q.slots[top.slot] = event{}
-	q.free = append(q.free, top.slot)
-	return e
+	t := heap.Pop(&q.heap).(*timed)
+	q.free = append(q.free, t)
+	return t.event
 }
 
 // buffers recycles message buffers in power-of-two size classes.
 type buffers struct{ free [32][][]byte }
 
+// sizeClass returns the binary logarithm of the capacity of a buffer for n bytes.
+func sizeClass(n int) int { return bits.Len(uint(max(n, 64) - 1)) }
+
 func (b *buffers) get(n int) []byte {
-	class := 0
-	for 64<<class < n {
-		class++
+	class := sizeClass(n)
+	if len(b.free[class]) > 0 {
+		return removeLast(&b.free[class])[:n]
 	}
-	if f := b.free[class]; len(f) > 0 {
-		buf := f[len(f)-1]
-		b.free[class] = f[:len(f)-1]
-		return buf[:n]
-	}
-	return make([]byte, n, 64<<class)
+	return make([]byte, n, 1<<class)
 }
 
 func (b *buffers) put(buf []byte) {
-	class := 0
-	for 64<<class < cap(buf) {
-		class++
-	}
+	class := sizeClass(cap(buf))
 	b.free[class] = append(b.free[class], buf)
 }
 

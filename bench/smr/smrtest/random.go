@@ -134,9 +134,7 @@ func (s *schedule) heal() {
 	for _, i := range s.rng.Perm(n) {
 		r := s.replicas[i]
 		r.crashAt = nowhere
-		if r.paused {
-			s.Resume(i)
-		}
+		s.Resume(i)
 		if !r.up && (r.config.NonVoter || down >= spare || s.rng.IntN(2) == 0) {
 			s.Restart(i)
 		}

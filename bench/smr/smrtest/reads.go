@@ -7,6 +7,7 @@ import (
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // RequestRead asks replica i for a read index and runs its event loop. It does nothing if the
@@ -46,7 +47,8 @@ func (r *replica) takeReads(results []smr.ReadResult) {
 // After the faults are healed, the leader must grant reads, and in follower mode so must all voters.
 func Reads(t *testing.T, p smr.Protocol, first uint64, n int, opts ...Option) {
 	t.Helper()
-	if !slices.ContainsFunc(p.ReadModes, smr.ReadMode.NeedsIndex) {
+	modes := lists.Filter(p.ReadModes, smr.ReadMode.NeedsIndex)
+	if len(modes) == 0 {
 		t.Skip("the protocol has no read mode that needs a read index")
 	}
 	cfg := DefaultConfig()
@@ -54,11 +56,9 @@ func Reads(t *testing.T, p smr.Protocol, first uint64, n int, opts ...Option) {
 	if invariant.HidesReadIndexer(p, cfg) {
 		t.Skip(invariant.SkipReads.Reason)
 	}
-	for _, mode := range p.ReadModes {
-		if mode.NeedsIndex() {
-			withMode := append(slices.Clone(opts), func(s *settings) { s.readMode = mode })
-			t.Run(string(mode), func(t *testing.T) { Random(t, p, first, n, withMode...) })
-		}
+	for _, mode := range modes {
+		withMode := append(slices.Clone(opts), func(s *settings) { s.readMode = mode })
+		t.Run(string(mode), func(t *testing.T) { Random(t, p, first, n, withMode...) })
 	}
 }
 

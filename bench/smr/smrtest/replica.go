@@ -155,9 +155,6 @@ func (r *replica) take(e *event) {
 }
 
 func (r *replica) step(from smr.NodeID, frame []byte, lent int) {
-	if r.w.observe.arrive != nil {
-		r.w.observe.arrive(r, from, frame)
-	}
 	head := len(frame) - lent
 	_ = smr.Step(r.core, r.w.now, from, frame[:head:head], frame[head:]) // The watcher reports errors to the judge.
 	poison(frame)
@@ -175,9 +172,6 @@ func (r *replica) timer() {
 }
 
 func (r *replica) tick() {
-	if r.w.observe.tick != nil {
-		r.w.observe.tick(r)
-	}
 	r.core.Tick(r.w.now)
 	r.turn()
 }
@@ -240,9 +234,6 @@ func (r *replica) resume() {
 func (r *replica) offer(data []byte) (smr.Tag, error) {
 	tag := r.tag + 1
 	err := r.core.Propose(r.w.now, tag, data)
-	if err == nil && r.w.observe.propose != nil {
-		r.w.observe.propose(r, tag, data)
-	}
 	poison(data)
 	if err != nil {
 		if err != smr.ErrNotLeader && err != smr.ErrFull {

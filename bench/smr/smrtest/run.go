@@ -90,34 +90,26 @@ func Run(t *testing.T, p smr.Protocol, opts ...Option) {
 		}
 	})
 	t.Run("Random", func(t *testing.T) {
-		n := 150
-		if testing.Short() {
-			n = 8
-		}
-		Random(t, p, 1, n, opts...)
+		Random(t, p, 1, seedCount(150, 8), opts...)
 	})
 	t.Run("Reads", func(t *testing.T) {
-		n := 10
-		if testing.Short() {
-			n = 2
-		}
-		Reads(t, p, 1, n, opts...)
+		Reads(t, p, 1, seedCount(10, 2), opts...)
 	})
 	t.Run("Members", func(t *testing.T) {
-		n := 30
-		if testing.Short() {
-			n = 4
-		}
-		Members(t, p, 1, n, opts...)
+		Members(t, p, 1, seedCount(30, 4), opts...)
 	})
 	t.Run("NonVoters", func(t *testing.T) {
 		if s.allowed&smr.LostLogs == 0 {
 			t.Skip("the protocol cannot survive lost logs")
 		}
-		n := 40
-		if testing.Short() {
-			n = 4
-		}
-		NonVoters(t, p, 1, n, opts...)
+		NonVoters(t, p, 1, seedCount(40, 4), opts...)
 	})
+}
+
+// seedCount returns the number of seeds to run, which is lower with -short.
+func seedCount(usual, short int) int {
+	if testing.Short() {
+		return short
+	}
+	return usual
 }

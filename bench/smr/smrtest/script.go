@@ -269,9 +269,7 @@ func (s *settings) runScripts(t *testing.T, opts []Option) {
 		}
 	}
 	for _, dir := range append(dirs, s.scripts...) {
-		if _, err := os.Stat(dir); err != nil {
-			continue // There are no such scripts.
-		}
+		// A directory is missing if there are no such scripts.
 		filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
 			if err == nil && !e.IsDir() && filepath.Ext(path) == ".txt" {
 				name := filepath.Base(dir) + "/" + strings.TrimSuffix(e.Name(), ".txt")

@@ -108,9 +108,6 @@ type observer struct {
 	lost     func(at smr.NodeID, tag smr.Tag)
 	records  func(at smr.NodeID, rd *smr.Ready)
 	snapshot func(at, to smr.NodeID, index uint64)
-	arrive   func(r *replica, from smr.NodeID, frame []byte)
-	tick     func(r *replica)
-	propose  func(r *replica, tag smr.Tag, data []byte)
 }
 
 type link struct {
@@ -130,7 +127,7 @@ func newWorld(p smr.Protocol, o Options, watch observer) (*World, error) {
 		Protocol: p,
 		opts:     o,
 		ordering: orderingOf(&p),
-		rng:      rand.New(rand.NewPCG(o.Seed, 0x9e3779b97f4a7c15)),
+		rng:      newRand(o.Seed),
 		links:    make([]link, o.Nodes*o.Nodes),
 	}
 	if o.Compact == 0 {
