@@ -90,62 +90,46 @@ func MachineInWords() string {
 }
 
 func cpuModel() string {
-	data, err := os.ReadFile("/proc/cpuinfo")
-	if err != nil {
-		return "unknown"
-	}
-	for line := range strings.Lines(string(data)) {
-		if name, value, ok := strings.Cut(line, ":"); ok && strings.TrimSpace(name) == "model name" {
-			return strings.TrimSpace(value)
-		}
+	if model, found := procField("cpuinfo", "model name"); found {
+		return model
 	}
 	return "unknown"
 }
 
 // memoryLimit returns the machine's memory in bytes, or 0 if it is unknown.
 func memoryLimit() int64 {
-	data, err := os.ReadFile("/proc/meminfo")
-	if err != nil {
-		return 0
-	}
-	for line := range strings.Lines(string(data)) {
-		if f := strings.Fields(line); len(f) >= 2 && f[0] == "MemTotal:" {
-			kib, _ := strconv.ParseInt(f[1], 10, 64)
-			return kib << 10
-		}
-	}
-	return 0
+	total, _ := procField("meminfo", "MemTotal")
+	kib, _ := strconv.ParseInt(strings.TrimSuffix(total, " kB"), 10, 64)
+	return kib << 10
 }
 
 // floors caches the hardware lower bounds by directory, so that consecutive short runs do not
 // measure the same machine repeatedly.
-var floors struct {
-	sync.Mutex
-	of map[string]result.Floors
-}
+var floors sync.Map // from a directory to its result.Floors
 
 // KnowFloors records hardware lower bounds that another process measured with files in dir, so that
 // runs in this process do not measure them again.
-func KnowFloors(dir string, f result.Floors) {
-	floors.Lock()
-	defer floors.Unlock()
-	if floors.of == nil {
-		floors.of = map[string]result.Floors{}
-	}
-	floors.of[dir] = f
-}
+func KnowFloors(dir string, f result.Floors) { floors.Store(dir, f) }
 
 // Floors returns the machine's hardware lower bounds: clock resolution, goroutine wake-up, loopback
 // round trip, and fdatasync of a file in dir. The first call for a directory measures them, which
 // takes a few tens of milliseconds. A bound that cannot be measured is nil.
 func Floors(dir string) result.Floors {
-	floors.Lock()
-	f, known := floors.of[dir]
-	floors.Unlock()
-	if known {
-		return f
+	if f, known := floors.Load(dir); known {
+		return f.(result.Floors)
 	}
-	f = machineFloors(dir)
+	f := machineFloors(dir)
 	KnowFloors(dir, f)
 	return f
+}
+
+// procField returns the value of the first line "name: value" in a file under /proc.
+func procField(file, name string) (value string, found bool) {
+	data, _ := os.ReadFile("/proc/" + file) // Only Linux has these files.
+	for line := range strings.Lines(string(data)) {
+		if key, value, ok := strings.Cut(line, ":"); ok && strings.TrimSpace(key) == name {
+			return strings.TrimSpace(value), true
+		}
+	}
+	return "", false
 }

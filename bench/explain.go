@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/transcript"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/atomicfile"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // A live run keeps the last traceEvents events of each replica, or fewer if they would not all fit
@@ -60,10 +61,8 @@ func (r *runner) trace(v *result.Verdict) error {
 	}
 	path, err := r.explain("trace.txt", func(w io.Writer) error {
 		fmt.Fprintf(w, "# %s, %s, %s, seed %d: INCORRECT\n", r.protocol.Name, r.cfg.size(), r.cfg.Network, r.cfg.Seed)
-		for _, c := range v.Checks {
-			if !c.OK && !c.Undecided {
-				fmt.Fprintf(w, "# %s: %s\n", c.Name, c.Detail)
-			}
+		for _, c := range lists.Filter(v.Checks, result.Check.Violated) {
+			fmt.Fprintf(w, "# %s: %s\n", c.Name, c.Detail)
 		}
 		fmt.Fprintf(w, "# The last events of each replica, up to %d. Times are relative to the start of the cluster; the measured period is\n", r.cfg.traced())
 		fmt.Fprintf(w, "# %.6fms to %.6fms. Only the first bytes of each message or log record are kept.\n", float64(r.notes.From)/1e6, float64(r.notes.To)/1e6)

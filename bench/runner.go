@@ -22,6 +22,8 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/watch"
+	"github.com/consbench/consbench/bench/support/async"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -351,11 +353,8 @@ func (r *runner) withGracePeriod(ctx context.Context) (context.Context, context.
 		if _, ok := errors.AsType[*machine.MemoryError](context.Cause(ctx)); ok {
 			cancel() // draining would take more memory
 		}
-		select {
-		case <-time.After(grace):
-			cancel()
-		case <-late.Done():
-		}
+		async.Sleep(late, grace)
+		cancel()
 	})
 	return late, func() { stop(); cancel() }
 }
@@ -479,11 +478,9 @@ func (r *runner) judge() result.Verdict {
 		}
 	}
 	v := judged.Decide()
-	for _, c := range v.Checks {
-		if !c.OK && !c.Undecided {
-			r.transcript.MakeRoom()
-			r.note(r.clients.Now(), "INCORRECT: %s: %s", c.Name, c.Detail)
-		}
+	for _, c := range lists.Filter(v.Checks, result.Check.Violated) {
+		r.transcript.MakeRoom()
+		r.note(r.clients.Now(), "INCORRECT: %s: %s", c.Name, c.Detail)
 	}
 	return v
 }

@@ -7,13 +7,13 @@ import (
 	"math"
 	"runtime"
 	"runtime/debug"
-	"slices"
 	"strings"
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/service"
 	"github.com/consbench/consbench/bench/cluster/service/servers"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // startExternal connects the clients to an external cluster. With --start, it starts the cluster's
@@ -21,9 +21,7 @@ import (
 func startExternal(r *runner) (_ cluster.System, err error) {
 	c, p := r.cfg, &r.protocol
 	o := service.Options{Options: r.clusterOptions(), Prefix: c.Service.RunPrefix(), Reads: p.Service.Reads}
-	if i := slices.IndexFunc(o.Reads, func(r smr.Consistency) bool { return r.Name == c.Read }); i >= 0 {
-		o.Read = &o.Reads[i]
-	}
+	o.Read = lists.Find(o.Reads, func(r smr.Consistency) bool { return r.Name == c.Read })
 	consistency := c.Read
 	if c.KeyValue() {
 		o.Gets, _ = p.Service.Consistency(c.ReadMode) // Validate has checked the mode

@@ -73,11 +73,9 @@ func (p program) adviseCommand() command {
 		ignoresVariables: func(name string) bool { return slices.Contains(chosenByAdvise, name) },
 		prepare: func(c *invocation) (action, error) {
 			o := advise.Options{Disk: *disk.Disk, Nodes: []int{3, 5}, Config: c.advisedConfig(disk.Disk, "")}
-			var errs []error
+			var errs flagErrors
 			for _, name := range chosenByAdvise {
-				if c.IsSet(name) {
-					errs = append(errs, &config.FieldError{Flag: name, Msg: "cannot be set, because advise chooses it; remove the flag"})
-				}
+				errs.addIf(c.IsSet(name), name, "cannot be set, because advise chooses it; remove the flag")
 			}
 			if err := c.Check(append(errs, out.check(c.Input))...); err != nil {
 				return nil, err

@@ -17,6 +17,7 @@ import (
 	"github.com/consbench/consbench/bench/experiment/swarm"
 	"github.com/consbench/consbench/bench/report/content"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -158,12 +159,8 @@ func (k *checking) settings() config.Settings {
 // chosen returns the protocols selected with --protocol. The default is all that can be simulated.
 func (k *checking) chosen() ([]smr.Protocol, error) {
 	if k.names = k.withExec(k.names); len(k.names) == 0 || len(k.names) == 1 && k.names[0] == "all" {
-		if chosen := slices.DeleteFunc(slices.Clone(k.protocols), func(p smr.Protocol) bool { return p.IsLive() }); len(chosen) > 0 {
-			for _, p := range k.protocols {
-				if p.IsLive() {
-					k.omitted = append(k.omitted, p.Name)
-				}
-			}
+		if chosen := lists.Filter(k.protocols, func(p smr.Protocol) bool { return !p.IsLive() }); len(chosen) > 0 {
+			k.omitted = config.ProtocolNames(lists.Filter(k.protocols, func(p smr.Protocol) bool { return p.IsLive() }))
 			return chosen, nil
 		}
 		return k.protocols, nil // each reports that it cannot be simulated

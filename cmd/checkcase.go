@@ -16,6 +16,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/swarm"
 	"github.com/consbench/consbench/bench/play/page"
+	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
 	"github.com/consbench/consbench/bench/support/columns"
@@ -210,13 +211,8 @@ func (k *checking) smaller(ctx context.Context, p smr.Protocol, c *swarm.Case, n
 	if err != nil || s == nil {
 		return nil, "", err
 	}
-	if path = k.save; path == "" {
-		path = name + ".json"
-	}
-	if err := writeFile(path, func(w io.Writer) error {
-		_, err := w.Write(s.Case.JSON())
-		return err
-	}); err != nil {
+	path = cmp.Or(k.save, name+".json")
+	if err := writeFile(path, contentOf(s.Case.JSON())); err != nil {
 		say(k.stderr, "--save: "+err.Error())
 		return nil, "", nil
 	}
@@ -231,17 +227,12 @@ func (k *checking) smaller(ctx context.Context, p smr.Protocol, c *swarm.Case, n
 
 // countFaults says how many faults a case has, including those that last, and how many operations.
 func countFaults(c *swarm.Case) string {
-	text := fmt.Sprintf("%d faults", len(c.Faults)+len(c.Lasting))
-	if len(c.Faults)+len(c.Lasting) == 1 {
-		text = "1 fault"
-	}
+	text := doc.Plural(len(c.Faults)+len(c.Lasting), "fault")
 	if len(c.Lasting) > 0 {
 		text += fmt.Sprintf(" (%d lasting)", len(c.Lasting))
 	}
-	if n := len(c.Operations); n == 1 {
-		text += ", 1 operation"
-	} else if n > 1 {
-		text += fmt.Sprintf(", %d operations", n)
+	if n := len(c.Operations); n > 0 {
+		text += ", " + doc.Plural(n, "operation")
 	}
 	return text
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/consbench/consbench/bench/config/scenario"
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/suggest"
 )
 
@@ -201,10 +202,7 @@ func (in *invocation) files() (names []string) {
 
 // commandLine is the command with its arguments and the flags.
 func (in *invocation) commandLine(name string, flags ...[]config.Flag) []string {
-	var args []string
-	for _, a := range in.args {
-		args = append(args, config.RedactPart(config.Quote(a)))
-	}
+	args := lists.Map(in.args, func(arg string) string { return config.RedactPart(config.Quote(arg)) })
 	return slices.Insert(config.Command(name, flags...), 2, args...)
 }
 
@@ -309,10 +307,7 @@ func (p program) protocol(name string) (*smr.Protocol, error) {
 	if found := config.Find(p.protocols, name); found != nil {
 		return found, nil
 	}
-	var names []string
-	for _, known := range p.protocols {
-		names = append(names, known.Name)
-	}
+	names := config.ProtocolNames(p.protocols)
 	return nil, &config.FieldError{Flag: "protocol", Msg: fmt.Sprintf("%q is not one of %s%s", name, strings.Join(names, ", "), suggest.Hint(name, names))}
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/compare"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // electionSides reads the sides that are results of consbench elections, written as file.json or
@@ -34,12 +35,7 @@ func (k *comparing) electionSides(c *invocation) ([]compare.Electing, error) {
 			errs = append(errs, err)
 			continue
 		}
-		var have []string
-		for i := range file.Settings {
-			if p := file.Settings[i].Config.Protocol; !slices.Contains(have, p) {
-				have = append(have, p)
-			}
-		}
+		have := lists.Distinct(file.Settings, func(s result.ElectionSetting) string { return s.Config.Protocol })
 		names := []string{protocol}
 		switch {
 		case protocol == "" && len(have) > 1 && len(c.args) > 1:
@@ -65,10 +61,8 @@ func (k *comparing) electionSides(c *invocation) ([]compare.Electing, error) {
 	if len(others) > 0 {
 		errs = append(errs, fmt.Errorf("%s is not a result of consbench elections; election results can be compared only with each other", others[0]))
 	}
-	for _, name := range config.RunSettings.Names() {
-		if c.HasFlag(name) {
-			errs = append(errs, fmt.Errorf("--%s: does not apply to election results, which contain their own settings", name))
-		}
+	for _, name := range lists.Filter(config.RunSettings.Names(), c.HasFlag) {
+		errs = append(errs, fmt.Errorf("--%s: does not apply to election results, which contain their own settings", name))
 	}
 	return sides, errors.Join(errs...)
 }

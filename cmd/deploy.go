@@ -62,14 +62,11 @@ func (p program) manifestCommand(name, short, about string, write func(io.Writer
 		examples: fmt.Sprintf("  consbench deploy %s --nodes 5 > %s.yaml", name, name),
 		settings: settings.With(func(s *config.Setting) { s.FlagOnly = true }),
 		run: func(in *invocation) error {
-			var nodes, certs error
-			if o.Nodes < 1 || o.Nodes > smr.MaxNodes {
-				nodes = fmt.Errorf("%d is out of range; a cluster has 1 to %d nodes", o.Nodes, smr.MaxNodes)
-			}
-			if o.Certs == "" {
-				certs = fmt.Errorf("needs a directory, such as certs/node")
-			}
-			if err := in.Check(flagged("nodes", nodes), flagged("image", deploy.CheckImage(o.Image)), flagged("name", deploy.CheckName(o.Name)), flagged("certs", certs)); err != nil {
+			var errs flagErrors
+			errs.addIf(o.Nodes < 1 || o.Nodes > smr.MaxNodes, "nodes", "%d is out of range; a cluster has 1 to %d nodes", o.Nodes, smr.MaxNodes)
+			errs = append(errs, flagged("image", deploy.CheckImage(o.Image)), flagged("name", deploy.CheckName(o.Name)))
+			errs.addIf(o.Certs == "", "certs", "needs a directory, such as certs/node")
+			if err := in.Check(errs...); err != nil {
 				return err
 			}
 			return wrote(write(in.stdout, o))

@@ -15,6 +15,7 @@ import (
 	"github.com/consbench/consbench/bench/experiment/elections"
 	"github.com/consbench/consbench/bench/report/content/electionreport"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -215,18 +216,15 @@ var figureFlags = []string{"figure16", "trials", "seed", "protocol", "samples", 
 // expand returns one setting for each combination of protocol, timeout range and network. The error
 // lists all problems with them.
 func (k *electing) expand(c *invocation) (settings []elections.Config, published []result.Published, err error) {
-	var errs []error
+	var errs flagErrors
 	if k.figure16 {
 		for _, s := range c.Settings {
-			if c.HasFlag(s.Name) && !slices.Contains(figureFlags, s.Name) {
-				errs = append(errs, &config.FieldError{Flag: s.Name, Msg: "cannot be combined with --figure16, which sets it; remove one of the two flags"})
-			}
+			errs.addIf(c.HasFlag(s.Name) && !slices.Contains(figureFlags, s.Name), s.Name, "cannot be combined with --figure16, which sets it; remove one of the two flags")
 		}
 		if !c.IsSet("trials") {
 			k.config.Trials = figureTrials
 		}
-	}
-	if !k.figure16 {
+	} else {
 		k.settle(c.IsSet)
 	}
 	for _, name := range c.withExec(k.names) {
@@ -357,10 +355,6 @@ func (v *rangesValue) Set(s string) error {
 }
 
 func (v *rangesValue) String() string {
-	var s []string
-	for _, r := range *v {
-		s = append(s, workload.FormatRange(r[0], r[1]))
-	}
-	return strings.Join(s, ",")
+	return strings.Join(lists.Map(*v, func(r [2]time.Duration) string { return workload.FormatRange(r[0], r[1]) }), ",")
 }
 func (*rangesValue) Type() string { return "ranges" }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/config/scenario"
 	"github.com/consbench/consbench/bench/experiment/gate"
 	"github.com/consbench/consbench/bench/report/content/runreport"
@@ -48,10 +49,7 @@ func unmatched(sc *scenario.Scenario, protocols []smr.Protocol) (errs []error) {
 	if sc == nil {
 		return nil
 	}
-	var names []string
-	for _, p := range protocols {
-		names = append(names, p.Name)
-	}
+	names := config.ProtocolNames(protocols)
 	for _, e := range sc.Expect {
 		for _, name := range e.Protocols {
 			if !slices.Contains(names, name) {

@@ -23,6 +23,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/web"
 	"github.com/consbench/consbench/bench/support/columns"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 const explainAbout = `Explain consensus one topic at a time. Each topic is a simulated run of a real
@@ -90,18 +91,14 @@ func (p program) lessonCommand() command {
 			case k.svg != "" || k.mermaid:
 				return errors.New("explain: --svg and --mermaid need a topic, such as " + lessons.All[0].Name)
 			}
-			_, err := io.WriteString(in.stdout, besides(topicQuestions(lessons.Of(in.protocols)), "", width(in.stdout)))
-			return wrote(err)
+			return printText(in.stdout, besides(topicQuestions(lessons.Of(in.protocols)), "", width(in.stdout)))
 		},
 	}
 }
 
 // topicQuestions pairs the name of each topic with the question that it answers.
-func topicQuestions(topics []*lessons.Lesson) (names [][2]string) {
-	for _, l := range topics {
-		names = append(names, [2]string{l.Name, l.About})
-	}
-	return names
+func topicQuestions(topics []*lessons.Lesson) [][2]string {
+	return lists.Map(topics, func(l *lessons.Lesson) [2]string { return [2]string{l.Name, l.About} })
 }
 
 func (p program) completeTopics(_ *cobra.Command, args []string, _ string) (names []string, _ cobra.ShellCompDirective) {
@@ -162,8 +159,7 @@ func (k *explaining) explain(in *invocation) error {
 		}
 		return nil
 	}
-	_, err = io.WriteString(in.stdout, k.format(in.stdout, lesson, story, traces))
-	return wrote(err)
+	return printText(in.stdout, k.format(in.stdout, lesson, story, traces))
 }
 
 // site writes all topics, with one page that plays them.
@@ -189,10 +185,7 @@ func (k *explaining) site(in *invocation) error {
 func (k *explaining) draw(drawings []*diagram.Diagram) error {
 	t, err := openTargetLike(k.svg, "diagram.svg")
 	if err == nil {
-		err = t.replace(func(w io.Writer) error {
-			_, err := io.WriteString(w, diagram.File(web.Colors, drawings...))
-			return err
-		})
+		err = t.replace(contentOf([]byte(diagram.File(web.Colors, drawings...))))
 	}
 	if err != nil {
 		return failed(fmt.Errorf("--svg: %w", err))

@@ -16,6 +16,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/export"
 	"github.com/consbench/consbench/bench/support/fserr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // exporting holds the flags of the export command.
@@ -77,10 +78,7 @@ const exportExamples = `  consbench export --to csv result.json -o result.csv
   consbench export --to markdown results/*.json >>"$GITHUB_STEP_SUMMARY"`
 
 func listFormats(width int) string {
-	var formats [][2]string
-	for _, name := range export.Formats() {
-		formats = append(formats, [2]string{name, export.About(name)})
-	}
+	formats := lists.Map(export.Formats(), func(name string) [2]string { return [2]string{name, export.About(name)} })
 	return nameList("Formats", formats, width)
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/experiment/gate"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -35,7 +36,7 @@ var programDefaults = [][2]string{{"rate", "200/s"}, {"delay", "10ms"}, {"pairs"
 // nameSettings records which run settings the user set. If --against has no protocols, it chooses all
 // that can be simulated and that accept the other settings, or else the program and its defaults.
 func (k *gating) nameSettings() {
-	k.options.Named = slices.DeleteFunc(config.RunSettings.Names(), func(name string) bool { return !k.IsSet(name) })
+	k.options.Named = lists.Filter(config.RunSettings.Names(), k.IsSet)
 	for _, d := range programDefaults {
 		if k.IsSet("exec") && k.options.Against != "" && k.scenario == nil {
 			k.Assign(config.Assignment{Name: d[0], Value: d[1], Origin: config.Origin{Source: config.FromFile, Text: "the default --" + d[0] + " with --exec"}})
@@ -151,14 +152,9 @@ func (v *thresholdsValue) Set(s string) error {
 	*v = append(*v, t)
 	return nil
 }
-func (v *thresholdsValue) String() string { return "" }
-func (*thresholdsValue) Type() string     { return "metric<=limit" }
-func (v *thresholdsValue) Texts() (all []string) {
-	for _, t := range *v {
-		all = append(all, t.String())
-	}
-	return all
-}
+func (v *thresholdsValue) String() string  { return "" }
+func (*thresholdsValue) Type() string      { return "metric<=limit" }
+func (v *thresholdsValue) Texts() []string { return lists.Map(*v, stat.Threshold.String) }
 
 // pathsValue collects file names.
 type pathsValue []string

@@ -102,9 +102,7 @@ func (h *history) diffElections(s *store.Store, found []*store.Entry) error {
 			return failed(err)
 		}
 		files[i] = file.Elections
-		for k := range files[i].Settings {
-			live = live || files[i].Settings[k].Config.Live()
-		}
+		live = live || slices.ContainsFunc(files[i].Settings, func(s result.ElectionSetting) bool { return s.Config.Live() })
 	}
 	if err := h.checkSameMachine(found, live); err != nil {
 		return err

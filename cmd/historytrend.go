@@ -46,10 +46,7 @@ func (h *history) trend(in *invocation) error {
 	if err != nil {
 		return err
 	}
-	results, leftOut, err := h.results(s, h.matching(all), asked)
-	if err != nil {
-		return err
-	}
+	results, leftOut := h.results(s, h.matching(all), asked)
 	chosen, err := h.selectResults(results)
 	if err != nil {
 		return err
@@ -80,7 +77,7 @@ func (h *history) trend(in *invocation) error {
 }
 
 // results returns the correct runs of entries and a summary of the runs that were left out.
-func (h *history) results(s *store.Store, entries []store.Entry, asked bool) ([]trend.Result, string, error) {
+func (h *history) results(s *store.Store, entries []store.Entry, asked bool) ([]trend.Result, string) {
 	var out []trend.Result
 	bad := map[string]int{}
 	seen := map[string]bool{} // a copy is no second result
@@ -128,7 +125,7 @@ func (h *history) results(s *store.Store, entries []store.Entry, asked bool) ([]
 			parts = append(parts, fmt.Sprintf("%d %s", bad[v], v))
 		}
 	}
-	return out, strings.Join(parts, ", "), nil
+	return out, strings.Join(parts, ", ")
 }
 
 // trendFile returns the JSON form of a trend.

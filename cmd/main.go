@@ -20,6 +20,7 @@ import (
 	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/suggest"
 )
 
@@ -274,10 +275,8 @@ func newHelp(root *cobra.Command, protocols []smr.Protocol) *cobra.Command {
 		RunE: func(_ *cobra.Command, args []string) error {
 			c, rest, err := root.Find(args)
 			if err != nil || len(rest) > 0 {
-				for _, p := range protocols {
-					if p.Name == args[0] {
-						return fmt.Errorf("help: protocol %s has no help page (smr.Protocol.Guide); to see what its replicas do, use consbench run -p %s --transcript -", p.Name, p.Name)
-					}
+				if p := config.Find(protocols, args[0]); p != nil {
+					return fmt.Errorf("help: protocol %s has no help page (smr.Protocol.Guide); to see what its replicas do, use consbench run -p %s --transcript -", p.Name, p.Name)
 				}
 				return fmt.Errorf("help: unknown command %q%s", args[len(args)-1], orHelp(suggest.Hint(args[len(args)-1], commandNames(root)), root))
 			}
@@ -300,13 +299,9 @@ func refuseUnknown(c *cobra.Command, args []string) error {
 
 func showHelp(c *cobra.Command, _ []string) error { return c.Help() }
 
-func commandNames(c *cobra.Command) (names []string) {
-	for _, sub := range c.Commands() {
-		if !sub.Hidden {
-			names = append(names, sub.Name())
-		}
-	}
-	return names
+func commandNames(c *cobra.Command) []string {
+	visible := lists.Filter(c.Commands(), func(sub *cobra.Command) bool { return !sub.Hidden })
+	return lists.Map(visible, (*cobra.Command).Name)
 }
 
 // orHelp returns hint, or a pointer to the help of c if hint is empty.

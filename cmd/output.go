@@ -154,3 +154,9 @@ func wrote(err error) error {
 	}
 	return nil
 }
+
+// printText writes text to standard output.
+func printText(stdout io.Writer, text string) error {
+	_, err := io.WriteString(stdout, text)
+	return wrote(err)
+}

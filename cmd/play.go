@@ -27,6 +27,7 @@ import (
 	inpage "github.com/consbench/consbench/bench/play/program"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 const playAbout = `Write an interactive HTML page that plays a simulated run step by step, forwards
@@ -268,10 +269,7 @@ func isJSON(path string) bool {
 
 // listTopics lists the topics with their titles.
 func (p program) listTopics(width int) string {
-	var list [][2]string
-	for _, l := range lessons.Of(p.protocols) {
-		list = append(list, [2]string{l.Name, l.Title})
-	}
+	list := lists.Map(lessons.Of(p.protocols), func(l *lessons.Lesson) [2]string { return [2]string{l.Name, l.Title} })
 	return nameList("Topics", list, width)
 }
 
@@ -344,10 +342,8 @@ const maxReadySize = 64 << 10
 func compressedSize(text string) (int, error) {
 	var out bytes.Buffer
 	z := gzip.NewWriter(&out)
-	if _, err := io.WriteString(z, text); err != nil {
-		return 0, err
-	}
-	err := z.Close()
+	_, err := io.WriteString(z, text)
+	err = errors.Join(err, z.Close())
 	return out.Len(), err
 }
 
@@ -371,11 +367,7 @@ func (w played) first(protocols []smr.Protocol) (*page.Page, error) {
 	for _, s := range playDefaults {
 		made.Usual = append(made.Usual, s[0]+"="+s[1])
 	}
-	for _, p := range protocols {
-		if !p.IsLive() {
-			made.Protocols = append(made.Protocols, p.Name)
-		}
-	}
+	made.Protocols = config.ProtocolNames(lists.Filter(protocols, func(p smr.Protocol) bool { return !p.IsLive() }))
 	for _, l := range lessons.Of(protocols) {
 		made.Topics = append(made.Topics, page.Topic{Name: l.Name, Title: l.Title, About: l.About, Args: l.Args})
 	}

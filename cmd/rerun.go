@@ -3,6 +3,7 @@
 package cmd
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/experiment/elections"
 	"github.com/consbench/consbench/bench/report/export"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // rerunOf returns the command that reproduces f. Files from the first release do not store the
@@ -60,17 +62,10 @@ func comparisonAgain(c *result.Comparison) []string {
 	for _, d := range c.Differences {
 		own[d.Option] = true
 	}
-	fresh := false
 	for _, s := range c.Sides {
-		name := s.Name
-		if s.File != "" {
-			name = s.File
-		} else {
-			fresh = true
-		}
-		parts = append(parts, config.Quote(name))
+		parts = append(parts, config.Quote(cmp.Or(s.File, s.Name)))
 	}
-	if !fresh {
+	if !slices.ContainsFunc(c.Sides, func(s result.Side) bool { return s.File == "" }) {
 		return parts
 	}
 	cfg, _ := config.Read(c.Sides[0].Config)
@@ -167,24 +162,19 @@ func electionsAgain(e *result.Elections) []string {
 	virtual, live := 0, 0 // trials
 	for i := range e.Settings {
 		s := &e.Settings[i]
-		if !slices.Contains(want.names, s.Config.Protocol) {
-			want.names = append(want.names, s.Config.Protocol)
-		}
+		want.names = append(want.names, s.Config.Protocol)
 		network := s.Config.Network
 		if network == elections.NetworkSim {
 			network, virtual = bench.NetworkSim, max(virtual, s.Config.Trials) // of Figure 16 one range has fewer
 		} else {
 			live = s.Config.Trials
 		}
-		if !slices.Contains(want.networks, network) {
-			want.networks = append(want.networks, network)
-		}
-		if r := [2]time.Duration{s.Config.ElectionMin, s.Config.ElectionMax}; !slices.Contains(want.timeouts, r) {
-			want.timeouts = append(want.timeouts, r)
-		}
+		want.networks = append(want.networks, network)
+		want.timeouts = append(want.timeouts, [2]time.Duration{s.Config.ElectionMin, s.Config.ElectionMax})
 		want.figure16 = want.figure16 || s.Published != nil
 		want.raw = want.raw || s.Samples != nil
 	}
+	want.names, want.networks, want.timeouts = lists.Unique(want.names), lists.Unique(want.networks), lists.Unique(want.timeouts)
 	if want.config.Topology == "" || !slices.Equal(want.timeouts, have.timeouts) {
 		have.config.Heartbeat = want.config.ElectionMin / 2
 	}

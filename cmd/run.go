@@ -18,6 +18,7 @@ import (
 	"github.com/consbench/consbench/bench/report/content/runreport"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/suggest"
 )
 
@@ -95,10 +96,7 @@ func (in *invocation) known() []smr.Protocol {
 
 // listProtocols returns the help section that describes the protocols.
 func (p program) listProtocols(width int) string {
-	var list [][2]string
-	for _, p := range p.protocols {
-		list = append(list, [2]string{p.Name, p.Doc})
-	}
+	list := lists.Map(p.protocols, func(p smr.Protocol) [2]string { return [2]string{p.Name, p.Doc} })
 	return nameList("Protocols", list, width)
 }
 
@@ -177,11 +175,7 @@ func withTranscript(path string, stdout io.Writer, run func(io.Writer)) error {
 	case "-":
 		return follow(stdout)
 	}
-	t, err := openTarget(path)
-	if err != nil {
-		return err
-	}
-	return t.replace(follow)
+	return writeFile(path, follow)
 }
 
 // unexpectedArgument rejects a positional argument and suggests what the user probably meant.
@@ -229,12 +223,8 @@ func judge(file *result.File, interrupted bool, signalled int) (int, []error) {
 		case result.OutcomeUndecided:
 			p.add(r.Outcome(), "%s: UNDECIDED: some correctness checks could not be completed%s", r.Protocol, frozenPeers(r))
 		case result.OutcomeIncorrect:
-			var names []string
-			for _, c := range r.Verdict.Checks {
-				if c.Violated() {
-					names = append(names, runreport.CheckName(c.Name))
-				}
-			}
+			violated := lists.Filter(r.Verdict.Checks, result.Check.Violated)
+			names := lists.Map(violated, func(c result.Check) string { return runreport.CheckName(c.Name) })
 			p.add(r.Outcome(), "%s: INCORRECT: %s", r.Protocol, strings.Join(names, ", "))
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -15,6 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/config/scenario"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 func (p program) scenarioCommand() command {
@@ -29,10 +29,7 @@ func (p program) scenarioCommand() command {
 			},
 			{
 				use: "schema", short: "print the JSON Schema of scenario files, for editors",
-				run: func(in *invocation) error {
-					_, err := in.stdout.Write(scenario.Schema())
-					return wrote(err)
-				},
+				run: func(in *invocation) error { return printText(in.stdout, string(scenario.Schema())) },
 			},
 			{
 				use: "validate FILE ...", short: "check scenario files without running them",
@@ -55,12 +52,8 @@ const scenarioExamples = `  consbench scenario ls
   consbench run mine.yaml`
 
 func listScenarios(in *invocation) error {
-	var list [][2]string
-	for _, name := range scenario.Names() {
-		list = append(list, [2]string{name, scenario.Builtin(name).Doc})
-	}
-	_, err := io.WriteString(in.stdout, besides(list, "", width(in.stdout)))
-	return wrote(err)
+	list := lists.Map(scenario.Names(), func(name string) [2]string { return [2]string{name, scenario.Builtin(name).Doc} })
+	return printText(in.stdout, besides(list, "", width(in.stdout)))
 }
 
 func showScenario(in *invocation) error {
@@ -71,8 +64,7 @@ func showScenario(in *invocation) error {
 	if err != nil {
 		return err
 	}
-	_, err = in.stdout.Write(s.Text)
-	return wrote(err)
+	return printText(in.stdout, string(s.Text))
 }
 
 func validateScenarios(in *invocation) error {
@@ -111,7 +103,7 @@ func (p program) explainCommand() command {
 			if err != nil {
 				return err
 			}
-			return wrote(c.explain(&cfg))
+			return c.explain(&cfg)
 		},
 	}
 }
@@ -168,8 +160,7 @@ func (c *invocation) explain(cfg *config.Config) error {
 			fmt.Fprintf(&out, "%-*s  %-*s  %s:%d:%d (%s)\n", wide[0], "expect", wide[1], e.Threshold, c.scenario.Name, e.Line, e.Column, cmp.Or(strings.Join(e.Protocols, ", "), "every protocol"))
 		}
 	}
-	_, err := io.WriteString(c.stdout, out.String())
-	return err
+	return printText(c.stdout, out.String())
 }
 
 // check validates the combination of settings in a scenario.

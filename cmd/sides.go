@@ -16,6 +16,7 @@ import (
 	"github.com/consbench/consbench/bench/experiment/compare"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/suggest"
 )
 
@@ -123,7 +124,7 @@ func (k *comparing) sides(c *invocation) ([]compare.Side, error) {
 	}
 	fresh := slices.DeleteFunc(slices.Clone(inputs), func(in *config.Input) bool { return in == nil })
 	k.anyDuration = stored == nil && !slices.ContainsFunc(fresh, func(in *config.Input) bool {
-		return slices.ContainsFunc([]string{"duration", "phase", "fault", "propose", "cold-start"}, in.IsSet)
+		return slices.ContainsFunc(scheduleSettings, in.IsSet)
 	})
 	if stored == nil && !k.scenarios { // a stored configuration keeps its closed loop
 		config.OpenLoopAcrossRegions(fresh)
@@ -273,12 +274,7 @@ func readSide(arg string, protocols []smr.Protocol) (compare.Side, error) {
 	if s.Config, err = config.Read(file.Config); err != nil {
 		return compare.Side{}, fmt.Errorf("%s: config: %w", path, err)
 	}
-	var have []string
-	for _, r := range file.Runs {
-		if !slices.Contains(have, r.Protocol) {
-			have = append(have, r.Protocol)
-		}
-	}
+	have := lists.Distinct(file.Runs, func(r result.Run) string { return r.Protocol })
 	switch {
 	case len(have) == 0:
 		return compare.Side{}, fmt.Errorf("%s: the file contains no runs", path)
@@ -295,10 +291,7 @@ func readSide(arg string, protocols []smr.Protocol) (compare.Side, error) {
 
 func unknownSide(arg string, protocols []smr.Protocol) error {
 	name, _ := separate(arg)
-	var names []string
-	for _, p := range protocols {
-		names = append(names, p.Name)
-	}
+	names := config.ProtocolNames(protocols)
 	if strings.HasSuffix(arg, ".json") || strings.ContainsRune(arg, os.PathSeparator) {
 		return fmt.Errorf("%s: no such file", arg)
 	}

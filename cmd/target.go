@@ -89,16 +89,19 @@ func (t *target) replace(content func(io.Writer) error) error {
 
 // deliver writes data to t, which flag named, or to stdout if t is nil.
 func deliver(t *target, flag string, stdout io.Writer, data []byte) error {
-	content := func(w io.Writer) error {
-		_, err := w.Write(data)
-		return err
-	}
 	if t == nil {
-		if err := content(stdout); err != nil {
-			return failed(fmt.Errorf("standard output: %w", err))
-		}
-	} else if err := t.replace(content); err != nil {
+		return printText(stdout, string(data))
+	}
+	if err := t.replace(contentOf(data)); err != nil {
 		return failed(fmt.Errorf("--%s: %w", flag, err))
 	}
 	return nil
+}
+
+// contentOf returns a function that writes data, for [target.replace].
+func contentOf(data []byte) func(io.Writer) error {
+	return func(w io.Writer) error {
+		_, err := w.Write(data)
+		return err
+	}
 }

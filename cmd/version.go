@@ -12,10 +12,7 @@ import (
 func (p program) versionCommand() command {
 	return command{
 		use: "version", short: "print the version of this program",
-		run: func(in *invocation) error {
-			_, err := fmt.Fprintln(in.stdout, versionLine())
-			return wrote(err)
-		},
+		run: func(in *invocation) error { return printText(in.stdout, versionLine()+"\n") },
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -28,12 +29,7 @@ const execSize = 8
 // [Config.Exec] only selects among the commands in known, so a stored configuration cannot start a
 // program by itself.
 func (c *Config) Protocol(known []smr.Protocol, name string) *smr.Protocol {
-	for i := range known {
-		if p := &known[i]; p.Name == name && (p.Command == "" || p.Command == c.Exec) {
-			return p
-		}
-	}
-	return nil
+	return lists.Find(known, func(p smr.Protocol) bool { return p.Name == name && (p.Command == "" || p.Command == c.Exec) })
 }
 
 // RunsProgram reports whether one of the protocols of the run is the program that --exec names.

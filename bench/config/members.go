@@ -8,6 +8,7 @@ import (
 
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/topology"
 )
 
@@ -108,12 +109,7 @@ func lacksOperation(p *smr.Protocol, all []fault.Fault, i int, known []smr.Proto
 	case p.Service != nil:
 		return fixedMembers
 	}
-	var others []string
-	for i := range known {
-		if known[i].Service == nil && unsupported(&known[i], all) < 0 {
-			others = append(others, known[i].Name)
-		}
-	}
+	others := ProtocolNames(lists.Filter(known, func(p smr.Protocol) bool { return p.Service == nil && unsupported(&p, all) < 0 }))
 	if len(others) > 0 && p.Service == nil {
 		msg += "; choose another protocol: " + strings.Join(others, " or ")
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -110,11 +111,8 @@ func (p percent) String() string {
 func (*percent) Type() string { return "percent" }
 
 // words converts a list of named strings for [Setting.Choices].
-func words[T ~string](values []T) (out []string) {
-	for _, v := range values {
-		out = append(out, string(v))
-	}
-	return out
+func words[T ~string](values []T) []string {
+	return lists.Map(values, func(v T) string { return string(v) })
 }
 
 // KeyValue reports whether the run has a key-value workload, in which replicas store real values

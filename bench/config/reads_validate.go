@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -68,12 +69,7 @@ func (c *Config) keyValueFlag() string {
 func lacksMode(p *smr.Protocol, mode smr.ReadMode, known []smr.Protocol) string {
 	has := slices.DeleteFunc(smr.ReadModes(), func(m smr.ReadMode) bool { return !p.ServesReads(m) })
 	msg := fmt.Sprintf("%s has no %s reads, only %s", p.Name, mode, strings.Join(words(has), ", "))
-	var others []string
-	for i := range known {
-		if known[i].ServesReads(mode) {
-			others = append(others, known[i].Name)
-		}
-	}
+	others := ProtocolNames(lists.Filter(known, func(p smr.Protocol) bool { return p.ServesReads(mode) }))
 	if len(others) > 0 {
 		msg += fmt.Sprintf("; for %s reads, use %s", mode, strings.Join(others, " or "))
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // A Flag is a setting and a value to be written on a command line.
@@ -95,20 +96,13 @@ func occurrences(v Value) []string {
 // Command returns a consbench command line as a list of parts. Each flag and its value form one
 // part, quoted for a shell.
 func Command(name string, flags ...[]Flag) []string {
-	parts := []string{Program(), name}
-	for _, f := range slices.Concat(flags...) {
-		parts = append(parts, f.String())
-	}
-	return parts
+	return append([]string{Program(), name}, lists.Map(slices.Concat(flags...), Flag.String)...)
 }
 
 // Arguments returns the unquoted arguments that give another consbench run process the
 // configuration c.
-func Arguments(c Config) (args []string) {
-	for _, f := range RerunFlags(c) {
-		args = append(args, "--"+f.Setting.Name+"="+f.Value)
-	}
-	return args
+func Arguments(c Config) []string {
+	return lists.Map(RerunFlags(c), func(f Flag) string { return "--" + f.Setting.Name + "=" + f.Value })
 }
 
 // Quote quotes s as a single shell word.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/secret"
 	"github.com/consbench/consbench/bench/support/textfile"
 )
@@ -21,11 +22,7 @@ func Redact(name, value string) string {
 	case name == "user" || slices.Contains(commandSettings, name):
 		return secret.Mask
 	case name == "endpoints":
-		endpoints := strings.Split(value, ",")
-		for i, e := range endpoints {
-			endpoints[i] = secret.Endpoint(e)
-		}
-		return strings.Join(endpoints, ",")
+		return strings.Join(lists.Map(strings.Split(value, ","), secret.Endpoint), ",")
 	}
 	return value
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/secret"
 	"github.com/consbench/consbench/bench/support/suggest"
 	"github.com/consbench/consbench/bench/workload"
@@ -287,10 +288,7 @@ func (c *Config) validateRead(v *validation, service *smr.ServiceType) {
 	if c.Read == "" {
 		return
 	}
-	var names []string
-	for _, r := range service.Reads {
-		names = append(names, r.Name)
-	}
+	names := lists.Map(service.Reads, func(r smr.Consistency) string { return r.Name })
 	v.refuse(!slices.Contains(names, c.Read), "read", "%q is not one of %s%s", c.Read, strings.Join(names, ", "), suggest.Hint(c.Read, names))
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/cost"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/topology"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -87,11 +88,8 @@ func (t Settings) With(change func(*Setting)) Settings {
 }
 
 // Names returns the names of the settings.
-func (t Settings) Names() (names []string) {
-	for i := range t {
-		names = append(names, t[i].Name)
-	}
-	return names
+func (t Settings) Names() []string {
+	return lists.Map(t, func(s Setting) string { return s.Name })
 }
 
 // DefaultLive gives a duration setting a different default in live runs, except in those for which

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/suggest"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -68,7 +69,7 @@ func (c *Config) validateProtocols(v *validation, known []smr.Protocol) {
 	if c.Q1 == 0 {
 		quorum = "q2"
 	}
-	v.refuse(len(c.Protocols) == 0, "protocol", "needs at least one of %s", strings.Join(protocolNames(known), ", "))
+	v.refuse(len(c.Protocols) == 0, "protocol", "needs at least one of %s", strings.Join(ProtocolNames(known), ", "))
 	for _, name := range c.Protocols {
 		p := c.Protocol(known, name)
 		if p == nil && name == smr.ExecName {
@@ -76,7 +77,7 @@ func (c *Config) validateProtocols(v *validation, known []smr.Protocol) {
 			continue
 		}
 		if p == nil {
-			names := protocolNames(known)
+			names := ProtocolNames(known)
 			v.refuse(true, "protocol", "%q is not one of %s%s", name, strings.Join(names, ", "), suggest.Hint(name, names))
 			continue
 		}
@@ -237,29 +238,17 @@ func (c *Config) withRouting(known []smr.Protocol, r smr.Routing) (names []strin
 
 // Find returns the protocol in known with the given name, or nil if there is none.
 func Find(known []smr.Protocol, name string) *smr.Protocol {
-	for i := range known {
-		if known[i].Name == name {
-			return &known[i]
-		}
-	}
-	return nil
+	return lists.Find(known, func(p smr.Protocol) bool { return p.Name == name })
 }
 
-func protocolNames(known []smr.Protocol) (names []string) {
-	for _, p := range known {
-		names = append(names, p.Name)
-	}
-	return names
+// ProtocolNames returns the name of each protocol.
+func ProtocolNames(known []smr.Protocol) []string {
+	return lists.Map(known, func(p smr.Protocol) string { return p.Name })
 }
 
 // flexible names the protocols that support flexible quorums.
 func flexible(known []smr.Protocol) string {
-	var names []string
-	for _, p := range known {
-		if p.Flexible {
-			names = append(names, p.Name)
-		}
-	}
+	names := ProtocolNames(lists.Filter(known, func(p smr.Protocol) bool { return p.Flexible }))
 	if len(names) == 0 {
 		return "protocols with flexible quorums, and this binary has none"
 	}

@@ -3,6 +3,8 @@ package config
 import (
 	"os"
 	"path/filepath"
+
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // CheckWritten returns an error if the command would overwrite one of its input files. The inputs
@@ -25,13 +27,8 @@ func (in *Input) CheckWritten(others ...string) error {
 }
 
 // Written returns the assignments that name files the command will write.
-func (in *Input) Written() (all []Assignment) {
-	for _, a := range in.assigned {
-		if in.Settings.Find(a.Name).Writes && a.Value != "" && a.Value != "-" {
-			all = append(all, a)
-		}
-	}
-	return all
+func (in *Input) Written() []Assignment {
+	return lists.Filter(in.assigned, func(a Assignment) bool { return in.Settings.Find(a.Name).Writes && a.Value != "" && a.Value != "-" })
 }
 
 // holds reports whether path is the regular file name, or the directory that contains it.

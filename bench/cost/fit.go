@@ -51,12 +51,13 @@ func Fit(rows []Row) (m, stderr Model, err error) {
 		}
 		n++
 	}
-	terms := 0
+	var known []int
 	for j := range scale {
 		if scale[j] = math.Sqrt(scale[j]); scale[j] > 0 {
-			terms++
+			known = append(known, j)
 		}
 	}
+	terms := len(known)
 	if n <= terms {
 		return m, stderr, fmt.Errorf("cost: %d rows for %d terms are %w", n, terms, ErrTooFew)
 	}
@@ -77,12 +78,6 @@ func Fit(rows []Row) (m, stderr Model, err error) {
 	for j := range a {
 		for k := range j {
 			a[k][j] = a[j][k]
-		}
-	}
-	var known []int
-	for j := range scale {
-		if scale[j] > 0 {
-			known = append(known, j)
 		}
 	}
 	if terms > 1 && proportional(&a, known) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -195,12 +196,8 @@ func (t Target) String() string {
 	case Node:
 		return "node " + strconv.FormatUint(uint64(t.Nodes[0]), 10)
 	case Nodes:
-		var b strings.Builder
-		for i, id := range t.Nodes {
-			b.WriteByte("{,"[min(i, 1)])
-			b.WriteString(strconv.FormatUint(uint64(id), 10))
-		}
-		return b.String() + "}"
+		numbers := lists.Map(t.Nodes, func(id smr.NodeID) string { return strconv.Itoa(int(id)) })
+		return "{" + strings.Join(numbers, ",") + "}"
 	case Region:
 		return "region " + t.Name
 	}
@@ -261,11 +258,7 @@ func (f Fault) String() string {
 // "{1,2} | {3,4,5}".
 func (f Fault) Where() string {
 	if f.Verb == Partition {
-		var s []string
-		for _, g := range f.Groups {
-			s = append(s, g.String())
-		}
-		return strings.Join(s, " | ")
+		return strings.Join(lists.Map(f.Groups, Target.String), " | ")
 	}
 	if f.Arrow != NoLink {
 		return f.Target.String() + " " + f.Arrow.String() + " " + f.To.String()
@@ -338,9 +331,7 @@ type Flag []string
 // Set parses s, which may hold several faults, and appends them.
 func (l *Flag) Set(s string) error {
 	faults, err := Parse(s)
-	for _, f := range faults {
-		*l = append(*l, f.String())
-	}
+	*l = append(*l, lists.Map(faults, Fault.String)...)
 	return err
 }
 

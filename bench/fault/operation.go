@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // operands lists the targets that each operation accepts.
@@ -97,18 +98,14 @@ func (p *parser) operation(f *Fault) (err error) {
 	switch {
 	case f.Verb == AddLearner:
 		p.is("node")
-		id, err := p.number("a node number, as in add learner 4")
-		f.Target = Target{Role: Node, Nodes: []smr.NodeID{id}}
+		f.Target, err = p.node("add learner 4")
 		return err
 	case plain.MatchString(word):
 		return p.fail(t, "expected \"node\" before the number: did you mean %s node %s?", f.Verb.lead(), word)
 	case slices.Contains([]string{"learner", "voter", "member", "replica"}, word) && plain.MatchString(p.tokens[p.i+1].text):
 		return p.fail(t, "expected \"node\" before the number: did you mean %s node %s?", f.Verb.lead(), p.tokens[p.i+1].text)
 	case word != "{" && !slices.Contains(targetWords, word) && !shortNode.MatchString(word):
-		known := []string{}
-		for _, role := range accepts.roles {
-			known = append(known, role.String())
-		}
+		known := lists.Map(accepts.roles, Role.String)
 		if f.Verb == Add {
 			known = append(known, "learner")
 		}

@@ -302,19 +302,10 @@ func (p *parser) target(what string) (g Target, err error) {
 	t := p.next()
 	word := strings.ToLower(t.text)
 	switch word {
-	case "leader":
-		g.Role = Leader
-	case "follower":
-		g.Role = Follower
-	case "any":
-		g.Role = Any
-	case "all":
-		g.Role = All
+	case "leader", "follower", "any", "all":
+		g.Role = roleNamed(word)
 	case "minority", "majority":
-		g.Role = Minority
-		if word == "majority" {
-			g.Role = Majority
-		}
+		g.Role = roleNamed(word)
 		switch {
 		case p.is("with"):
 			g.Side = WithLeader
@@ -327,8 +318,7 @@ func (p *parser) target(what string) (g Target, err error) {
 			return g, p.unknown(t, "leader, as in "+g.String(), []string{"leader"})
 		}
 	case "node":
-		id, err := p.number(`a node number, as in node 3`)
-		return Target{Role: Node, Nodes: []smr.NodeID{id}}, err
+		return p.node("node 3")
 	case "{":
 		return p.set()
 	case "region":
@@ -337,12 +327,19 @@ func (p *parser) target(what string) (g Target, err error) {
 	default:
 		if shortNode.MatchString(word) {
 			p.i--
-			id, err := p.number("a node number, as in node 3")
-			return Target{Role: Node, Nodes: []smr.NodeID{id}}, err
+			return p.node("node 3")
 		}
 		return g, p.unknown(t, what+", such as leader, follower, any, minority, node 3 or {1,2}", targetWords)
 	}
 	return g, nil
+}
+
+func roleNamed(name string) Role { return Role(slices.Index(roleNames[:], name)) }
+
+// node parses a node number as a target. The example is for the error message.
+func (p *parser) node(example string) (Target, error) {
+	id, err := p.number("a node number, as in " + example)
+	return Target{Role: Node, Nodes: []smr.NodeID{id}}, err
 }
 
 // regionName reads the name of a region, which ends before any of the given words.

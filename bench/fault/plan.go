@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Layout describes the replicas that a schedule needs.
@@ -69,12 +70,7 @@ func FewestWithoutPromotions(faults []Fault, voters int) int {
 func InitialVoters(faults []Fault, replicas int) int {
 	changes := changesOf(faults)
 	named := newcomers(changes)
-	spares := len(named)
-	for _, c := range changes {
-		if c.Verb == Replace && c.With == smr.None {
-			spares++
-		}
-	}
+	spares := len(named) + lists.Count(changes, func(c change) bool { return c.Verb == Replace && c.With == smr.None })
 	if len(named) == 0 {
 		return max(replicas-spares, 1)
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // View is the state of the cluster that [Action.Resolve] needs to choose replicas.
@@ -129,12 +130,7 @@ func (c *chooser) operand(t Target) ([]smr.NodeID, error) {
 	if c.view.Leader() == smr.None { // any choice could be the next leader
 		return nil, ErrNoLeader
 	}
-	var elsewhere []smr.NodeID
-	for _, id := range c.view.Members() {
-		if t.Role == Region && c.view.Region(id) != t.Name {
-			elsewhere = append(elsewhere, id)
-		}
-	}
+	elsewhere := lists.Filter(c.view.Members(), func(id smr.NodeID) bool { return t.Role == Region && c.view.Region(id) != t.Name })
 	return c.choose(Target{Role: Follower}, elsewhere)
 }
 
@@ -211,12 +207,7 @@ func (c *chooser) partition(targets []Target, e *Effect) error {
 		e.Groups = append(e.Groups, g)
 	}
 	if len(e.Groups) == 1 {
-		var rest []smr.NodeID
-		for _, id := range c.view.Members() {
-			if !slices.Contains(taken, id) {
-				rest = append(rest, id)
-			}
-		}
+		rest := lists.Filter(c.view.Members(), func(id smr.NodeID) bool { return !slices.Contains(taken, id) })
 		if len(rest) == 0 {
 			return errors.New("no replica is on the other side of the partition")
 		}
@@ -303,9 +294,5 @@ func set(ids []smr.NodeID) string {
 	if len(ids) == 1 {
 		return ids[0].String()
 	}
-	s := make([]string, len(ids))
-	for i, id := range ids {
-		s[i] = id.String()
-	}
-	return "{" + strings.Join(s, " ") + "}"
+	return "{" + strings.Join(lists.Map(ids, smr.NodeID.String), " ") + "}"
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Retract corrects the records of faults that had no effect on a replica. A fault that affected
@@ -25,10 +26,7 @@ func (j *Injector) Retract(all []cluster.Ineffective) {
 			case 1:
 				r.Target = smr.NodeID(r.Nodes[0]).String()
 			default:
-				names := make([]string, len(r.Nodes))
-				for i, id := range r.Nodes {
-					names[i] = smr.NodeID(id).String()
-				}
+				names := lists.Map(r.Nodes, func(id uint32) string { return smr.NodeID(id).String() })
 				r.Target = fmt.Sprintf("{%s}", strings.Join(names, " "))
 			}
 			break

@@ -6,6 +6,7 @@ import (
 	"sort"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // keptQuiet limits the quiet intervals that an Availability stores, and askSpans limits the
@@ -301,11 +302,5 @@ func (o *Outages) During(from, to smr.Time) smr.Time {
 
 // Gaps returns the gaps of at least the given length, sorted by time.
 func (o *Outages) Gaps(atLeast smr.Time) []Gap {
-	var out []Gap
-	for _, g := range o.gaps {
-		if g.Length() >= atLeast {
-			out = append(out, g)
-		}
-	}
-	return out
+	return lists.Filter(o.gaps, func(g Gap) bool { return g.Length() >= atLeast })
 }

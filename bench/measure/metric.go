@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench/support/lists"
 	edits "github.com/consbench/consbench/bench/support/suggest"
 )
 
@@ -269,10 +270,7 @@ func Find(name string) (Metric, error) {
 // nearest returns a suggestion to append to the error for an unknown metric.
 func nearest(name string) string {
 	lower := strings.ToLower(name)
-	known := make([]string, 0, len(registry)+len(aliases))
-	for _, m := range registry {
-		known = append(known, m.Name)
-	}
+	known := lists.Map(registry, func(m Metric) string { return m.Name })
 	for a := range aliases {
 		known = append(known, a)
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // step is one part of an operation.
@@ -123,11 +124,8 @@ func (o *Operator) viable(s *state, target smr.Membership) error {
 	return nil
 }
 
-func numbers(s smr.Set) (all []uint32) {
-	for _, id := range s.IDs() {
-		all = append(all, uint32(id))
-	}
-	return all
+func numbers(s smr.Set) []uint32 {
+	return lists.Map(s.IDs(), func(id smr.NodeID) uint32 { return uint32(id) })
 }
 
 // MaxRounds is the number of rounds after which a learner that has not caught up is given up.

@@ -1,5 +1,7 @@
 package result
 
+import "github.com/consbench/consbench/bench/support/lists"
+
 // AdviceSchema names the format of [Advice].
 const AdviceSchema = "consbench.advice/v1"
 
@@ -40,22 +42,12 @@ const RelevantChange = 0.1
 
 // LeaderCrash returns the first failure case that removes the leader, which is its crash, or nil.
 func (a *Advice) LeaderCrash() *AdvisedCase {
-	for i := range a.Failures {
-		if a.Failures[i].Leader {
-			return &a.Failures[i]
-		}
-	}
-	return nil
+	return lists.Find(a.Failures, func(c AdvisedCase) bool { return c.Leader })
 }
 
 // Recommended returns the alternative that is recommended, or nil if a protocol with a leader is.
 func (a *Advice) Recommended() *AdvisedAlternative {
-	for i := range a.Alternatives {
-		if a.Alternatives[i].Verdict == Recommended {
-			return &a.Alternatives[i]
-		}
-	}
-	return nil
+	return lists.Find(a.Alternatives, func(alt AdvisedAlternative) bool { return alt.Verdict == Recommended })
 }
 
 // AdvisedReads describes the reads of the workload that the advice is for.

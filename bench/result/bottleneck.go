@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Resource is something whose capacity a cost model limits.
@@ -95,12 +97,7 @@ func (c *SweepCurve) Bottleneck() (at *SweepPoint, b *Bottleneck) {
 }
 
 func medianBottleneck[S any](samples []S, of func(S) *Bottleneck) *Bottleneck {
-	var all []*Bottleneck
-	for _, s := range samples {
-		if b := of(s); b != nil {
-			all = append(all, b)
-		}
-	}
+	all := lists.Filter(lists.Map(samples, of), func(b *Bottleneck) bool { return b != nil })
 	if all == nil {
 		return nil
 	}

@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // ConfigName identifies a configuration in exports, such as
@@ -144,10 +146,7 @@ func settingValue(key string, value any) string {
 	case string:
 		text = strings.NewReplacer("_", "%5F", "+", "%2B", "%20", "_").Replace(NameWord(v))
 	case []any:
-		var items []string
-		for _, item := range v {
-			items = append(items, settingValue(key, item))
-		}
+		items := lists.Map(v, func(item any) string { return settingValue(key, item) })
 		text = strings.Join(items, "+")
 	default:
 		raw, _ := json.Marshal(v) // it was decoded from JSON; keys are sorted

@@ -1,6 +1,10 @@
 package result
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/consbench/consbench/bench/support/lists"
+)
 
 // Operation is one occurrence of a scheduled leadership transfer or membership change. Times are in
 // nanoseconds since the start of the measured period.
@@ -55,13 +59,8 @@ func (o *Operation) Start() int64 {
 }
 
 // OperationsNotDone returns the number of operations that failed, were refused, did not finish or did not start.
-func (r *Run) OperationsNotDone() (n int) {
-	for i := range r.Operations {
-		if r.Operations[i].Status != OperationDone {
-			n++
-		}
-	}
-	return n
+func (r *Run) OperationsNotDone() int {
+	return lists.Count(r.Operations, func(o Operation) bool { return o.Status != OperationDone })
 }
 
 // Window summarises the response times of the commands before or during an [Operation].

@@ -14,6 +14,7 @@ package result
 
 import (
 	"encoding/json"
+	"slices"
 
 	"github.com/consbench/consbench/bench/cost"
 )
@@ -452,10 +453,8 @@ func (v *Verdict) Word() string {
 	case len(v.Checks) == 0:
 		return "UNCHECKED"
 	}
-	for _, c := range v.Checks {
-		if !c.OK && !c.Undecided {
-			return "INCORRECT"
-		}
+	if slices.ContainsFunc(v.Checks, Check.Violated) {
+		return "INCORRECT"
 	}
 	return "UNDECIDED"
 }

@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"slices"
 	"strings"
+
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // SweepSchema names the format of [Sweep].
@@ -188,12 +190,7 @@ func (p *SweepPoint) Figure(metric string) (v Middle, known bool) {
 
 // PointAt returns the point with a value, or nil if c has none.
 func (c *SweepCurve) PointAt(value string) *SweepPoint {
-	for i := range c.Points {
-		if c.Points[i].Value == value {
-			return &c.Points[i]
-		}
-	}
-	return nil
+	return lists.Find(c.Points, func(p SweepPoint) bool { return p.Value == value })
 }
 
 // Overloaded describes the values at which the system was overloaded and returns the first such

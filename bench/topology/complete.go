@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/suggest"
 )
 
@@ -86,10 +87,7 @@ func (p *parser) named() (*Matrix, error) {
 	}
 	m, labels := &Matrix{}, []string(nil)
 	for _, name := range []func(string) string{shortName, oneWord} {
-		m.Regions = nil
-		for _, c := range p.regions {
-			m.Regions = append(m.Regions, name(c.text))
-		}
+		m.Regions = lists.Map(p.regions, func(c cell) string { return name(c.text) })
 		if sorted := slices.Sorted(slices.Values(m.Regions)); len(slices.Compact(sorted)) == len(m.Regions) {
 			break // or else several have the same code
 		}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/textfile"
 )
 
@@ -80,32 +81,19 @@ func (p *parser) parse(t *table) error {
 	if err != nil {
 		return err
 	}
-	var all []cell
-	for _, e := range p.entries {
-		all = append(all, e.rtt)
-	}
+	all := lists.Map(p.entries, func(e entry) cell { return e.rtt })
 	return p.marks(all, t.separator)
 }
 
-func filled(row []cell) (n int) {
-	for _, c := range row {
-		if c.text != "" {
-			n++
-		}
-	}
-	return n
+func filled(row []cell) int {
+	return lists.Count(row, func(c cell) bool { return c.text != "" })
 }
 
 // header finds the row that names the columns, nil if there is none, and the rows below it. Rows
 // above it are titles.
 func (t *table) header() (header []cell, body [][]cell) {
-	texts := func(row []cell) (n int) {
-		for _, c := range row {
-			if !missing(c.text) {
-				n++
-			}
-		}
-		return n
+	texts := func(row []cell) int {
+		return lists.Count(row, func(c cell) bool { return !missing(c.text) })
 	}
 	first := slices.IndexFunc(t.rows, func(row []cell) bool {
 		return slices.ContainsFunc(row, func(c cell) bool { return isTime(c.text) })
@@ -258,9 +246,5 @@ func (t *table) fromComment(body [][]cell, from int) []cell {
 	if len(names) != len(body[0]) || from == 1 && !slices.Contains(names, body[0][0].text) {
 		return nil
 	}
-	var out []cell
-	for _, n := range names {
-		out = append(out, cell{strings.TrimSpace(n), body[0][0].line, 1})
-	}
-	return out
+	return lists.Map(names, func(name string) cell { return cell{strings.TrimSpace(name), body[0][0].line, 1} })
 }

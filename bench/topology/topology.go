@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/suggest"
 )
 
@@ -138,10 +139,7 @@ func (m *Matrix) sub(names []string) *Matrix {
 		if m.Labels != nil {
 			s.Labels = append(s.Labels, m.Labels[m.Index(from)])
 		}
-		var row []time.Duration
-		for _, to := range names {
-			row = append(row, m.RTT[m.Index(from)][m.Index(to)])
-		}
+		row := lists.Map(names, func(to string) time.Duration { return m.RTT[m.Index(from)][m.Index(to)] })
 		s.RTT = append(s.RTT, row)
 	}
 	return s

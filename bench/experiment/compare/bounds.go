@@ -7,6 +7,7 @@ import (
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // FigureOf returns the figure of a metric in a sample.
@@ -23,11 +24,7 @@ func MiddleOf(figures []values.Figure) result.Middle {
 }
 
 func numbers(figures []values.Figure) []float64 {
-	out := make([]float64, len(figures))
-	for i, f := range figures {
-		out[i] = f.Value
-	}
-	return out
+	return lists.Map(figures, func(f values.Figure) float64 { return f.Value })
 }
 
 // Redefined reports whether a metric has another meaning in a good sample than it has today.

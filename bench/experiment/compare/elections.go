@@ -5,13 +5,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -23,13 +23,8 @@ type Electing struct {
 }
 
 // settings of the side's protocol.
-func (s *Electing) settings() (list []*result.ElectionSetting) {
-	for i := range s.File.Settings {
-		if c := &s.File.Settings[i]; c.Config.Protocol == s.Protocol {
-			list = append(list, c)
-		}
-	}
-	return list
+func (s *Electing) settings() []*result.ElectionSetting {
+	return lists.Filter(lists.Pointers(s.File.Settings), func(e *result.ElectionSetting) bool { return e.Config.Protocol == s.Protocol })
 }
 
 // Elections compares election trials setting by setting. It pairs settings that have the same
@@ -94,12 +89,7 @@ func Elections(sides []Electing) (*result.Comparison, error) {
 		}
 		d := result.Difference{Option: o.Name}
 		for i := range sides {
-			var values []string
-			for _, s := range sides[i].settings() {
-				if v := o.Of(&s.Config); !slices.Contains(values, v) {
-					values = append(values, v)
-				}
-			}
+			values := lists.Distinct(sides[i].settings(), func(s *result.ElectionSetting) string { return o.Of(&s.Config) })
 			d.Values = append(d.Values, strings.Join(values, ", "))
 		}
 		c.Differences = append(c.Differences, d)
@@ -113,13 +103,8 @@ func Elections(sides []Electing) (*result.Comparison, error) {
 func match(a, b []*result.ElectionSetting) (pairs [][2]*result.ElectionSetting, lone []*result.ElectionSetting) {
 	partner := map[*result.ElectionSetting]*result.ElectionSetting{}
 	taken := map[*result.ElectionSetting]bool{}
-	left := func(list []*result.ElectionSetting) (out []*result.ElectionSetting) {
-		for _, s := range list {
-			if partner[s] == nil && !taken[s] {
-				out = append(out, s)
-			}
-		}
-		return out
+	left := func(list []*result.ElectionSetting) []*result.ElectionSetting {
+		return lists.Filter(list, func(s *result.ElectionSetting) bool { return partner[s] == nil && !taken[s] })
 	}
 	for _, key := range []func(*result.ElectionSetting) string{
 		func(s *result.ElectionSetting) string { return identity(&s.Config, true) },
@@ -161,13 +146,11 @@ func identity(c *result.ElectionConfig, draws bool) string {
 
 // network is that of all settings of a side; "" if they are not of one.
 func network(list []*result.ElectionSetting) string {
-	name := cmp.Or(list[0].Config.Network, "sim")
-	for _, s := range list {
-		if cmp.Or(s.Config.Network, "sim") != name {
-			return ""
-		}
+	names := lists.Distinct(list, func(s *result.ElectionSetting) string { return cmp.Or(s.Config.Network, "sim") })
+	if len(names) > 1 {
+		return ""
 	}
-	return name
+	return names[0]
 }
 
 func live(p [2]*result.ElectionSetting) bool { return p[0].Config.Live() || p[1].Config.Live() }

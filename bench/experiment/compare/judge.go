@@ -265,7 +265,7 @@ func (b *both) values(m measure.Metric, of func(s, other *result.Sample) (values
 		b.estimatePairs(d, paired)
 	}
 	if d.Verdict != result.OneSided && (strings.HasSuffix(m.Name, "throughput") || strings.HasSuffix(m.Name, "goodput")) {
-		if len(b.limited()) == 2 {
+		if b.limited(0) && b.limited(1) {
 			d.Verdict, d.Lacks, d.Needed = result.OfferedRate, "", 0
 		} else if d.Verdict != stat.Same.String() && b.costless() {
 			d.Verdict, d.Lacks, d.Needed = result.NotRanked, "", 0
@@ -345,25 +345,16 @@ func costOf(values map[string]float64, cost string) float64 {
 	return values[cost+"/commit"]
 }
 
-// limited returns the sides whose throughput equals their offered rate.
-func (b *both) limited() []*result.Side {
-	var out []*result.Side
-	for i, s := range b.sides {
-		cfg := &b.configs[i]
-		if cfg.Rate <= 0 {
-			continue
-		}
-		var shares []float64
-		for _, p := range b.pairs {
-			if offered := p[i].Values["offered"]; offered > 0 {
-				shares = append(shares, p[i].Values["throughput"]*cfg.Duration.Seconds()/offered)
-			}
-		}
-		if stat.Summarize(shares).Median >= keepsUp {
-			out = append(out, s)
+// limited reports whether the throughput of a side equals its offered rate.
+func (b *both) limited(side int) bool {
+	cfg := &b.configs[side]
+	var shares []float64
+	for _, p := range b.pairs {
+		if offered := p[side].Values["offered"]; offered > 0 {
+			shares = append(shares, p[side].Values["throughput"]*cfg.Duration.Seconds()/offered)
 		}
 	}
-	return out
+	return cfg.Rate > 0 && stat.Summarize(shares).Median >= keepsUp
 }
 
 // measured stores an estimate with a confidence interval in d. [both.decide] sets the verdict

@@ -8,6 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // SampleWithRegions is like [SampleOf], but for a run with a topology it also stores the response
@@ -45,14 +46,8 @@ func SampleWithRegions(run *result.Run, pair int) result.Sample {
 // regions compares the latencies of each client region. It returns nil unless there are several. With
 // reads, it compares reads and writes apart.
 func (b *both) regions(reads bool) (drafts []*draft) {
-	var names []string
-	for _, s := range b.pairs[0] {
-		for _, g := range s.Regions {
-			if !slices.Contains(names, g.Name) {
-				names = append(names, g.Name)
-			}
-		}
-	}
+	sampled := slices.Concat(b.pairs[0][0].Regions, b.pairs[0][1].Regions)
+	names := lists.Distinct(sampled, func(g result.RegionSample) string { return g.Name })
 	if len(names) < 2 {
 		return nil
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 const maxSides = 26 // verbose reports label the sides with letters
@@ -50,23 +51,15 @@ func Check(sides []Side) error {
 	if len(sides) > maxSides {
 		return fmt.Errorf("too many sides: %d (the maximum is %d)", len(sides), maxSides)
 	}
-	for _, s := range sides[1:] {
-		if simulated(&s) != simulated(&sides[0]) {
-			return fmt.Errorf("%s is simulated and %s is live: simulated and real time cannot be compared",
-				pick(simulated(&s), s.Name, sides[0].Name), pick(simulated(&s), sides[0].Name, s.Name))
-		}
+	sim := lists.Find(sides, simulated)
+	live := lists.Find(sides, func(s Side) bool { return !simulated(s) })
+	if sim != nil && live != nil {
+		return fmt.Errorf("%s is simulated and %s is live: simulated and real time cannot be compared", sim.Name, live.Name)
 	}
 	return nil
 }
 
-func pick(first bool, a, b string) string {
-	if first {
-		return a
-	}
-	return b
-}
-
-func simulated(s *Side) bool { return s.Config.Network == bench.NetworkSim }
+func simulated(s Side) bool { return s.Config.Network == bench.NetworkSim }
 
 // Run compares the first side with each of the others. If ctx is canceled, it compares the
 // completed pairs and also returns [bench.ErrInterrupted].
@@ -76,7 +69,7 @@ func Run(ctx context.Context, sides []Side, o Options) (*result.Comparison, erro
 	}
 	r := &runner{ctx: ctx, sides: slices.Clone(sides), o: o, pooled: map[pool]*hdrhistogram.Histogram{}, c: &result.Comparison{
 		Schema: result.ComparisonSchema, Started: time.Now().UTC().Format(time.RFC3339),
-		Exact: simulated(&sides[0]), Pairs: o.Pairs,
+		Exact: simulated(sides[0]), Pairs: o.Pairs,
 		Confidence: stat.DefaultConfidence, Power: stat.DefaultPower, Tolerance: stat.DefaultTolerance,
 		Differences: o.Differences,
 	}}
@@ -168,16 +161,8 @@ func SampleOf(run *result.Run, pair int) result.Sample {
 	}
 	s.Bottleneck, s.Hidden = run.Bottleneck(), run.Hidden
 	s.Values, s.Elections, s.Never, s.Waited = map[string]float64{}, map[string][]int64{}, map[string]int{}, map[string][]int64{}
-	for _, f := range run.Faults {
-		if f.Skipped == "" {
-			s.Faults++
-		}
-	}
-	for _, e := range run.Elections {
-		if e.Crash != nil {
-			s.Caused++
-		}
-	}
+	s.Faults = lists.Count(run.Faults, func(f result.Fault) bool { return f.Skipped == "" })
+	s.Caused = lists.Count(run.Elections, func(e result.Election) bool { return e.Crash != nil })
 	for _, m := range measure.Metrics() {
 		if values, never, known := values.OfElections(run, m.Name); known {
 			s.Elections[m.Name] = values

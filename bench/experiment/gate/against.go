@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/experiment/gate/revision"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // against builds the revision o.Against and checks this build against it. Simulated runs are
@@ -160,12 +161,9 @@ func (usageError) Is(target error) bool { return target == ErrUsage }
 // applyLimits checks that the thresholds match the revision's simulated runs, and adds the scenario's
 // expectations to them.
 func (o *Options) applyLimits(s *Source) error {
-	var simulatedOnly []stat.Threshold
-	for _, t := range o.Thresholds {
-		if o.Config.Network == bench.NetworkSim || VirtualOnly(t.Metric.Name) {
-			simulatedOnly = append(simulatedOnly, t)
-		}
-	}
+	simulatedOnly := lists.Filter(o.Thresholds, func(t stat.Threshold) bool {
+		return o.Config.Network == bench.NetworkSim || VirtualOnly(t.Metric.Name)
+	})
 	if o.Expect != nil && o.Config.Network == bench.NetworkSim {
 		s.File.Expectations = o.Expect(s.File)
 	}

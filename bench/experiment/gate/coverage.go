@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -38,10 +39,7 @@ func (o *Options) cover(g *result.Gate) {
 	if failed || decided != nil && !undecided {
 		networks = append(networks, o.Config.Network)
 	}
-	var known []string
-	for i := range o.Protocols {
-		known = append(known, o.Protocols[i].Name)
-	}
+	known := config.ProtocolNames(o.Protocols)
 	split := func(all, seen []string) (covered, omitted []string) {
 		covered, omitted = []string{}, []string{}
 		for _, name := range all {

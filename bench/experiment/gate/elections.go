@@ -15,6 +15,7 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Trials is a result file of consbench elections to repeat. Simulated trials with the same seed
@@ -25,13 +26,8 @@ type Trials struct {
 }
 
 // simulated returns the settings that can be repeated exactly.
-func (t *Trials) simulated() (list []*result.ElectionSetting) {
-	for i := range t.File.Settings {
-		if s := &t.File.Settings[i]; !s.Config.Live() {
-			list = append(list, s)
-		}
-	}
-	return list
+func (t *Trials) simulated() []*result.ElectionSetting {
+	return lists.Filter(lists.Pointers(t.File.Settings), func(s *result.ElectionSetting) bool { return !s.Config.Live() })
 }
 
 // Virtual returns the number of simulated settings.

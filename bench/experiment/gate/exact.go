@@ -14,6 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Limits of the exact layer.
@@ -52,13 +53,12 @@ type Source struct {
 
 // simulated returns the runs that can be repeated exactly.
 func (s *Source) simulated() []*result.Run {
-	var runs []*result.Run
-	for i := range s.File.Runs {
-		if r := &s.File.Runs[i]; r.Network == bench.NetworkSim {
-			runs = append(runs, r)
-		}
-	}
-	return runs
+	return lists.Filter(lists.Pointers(s.File.Runs), func(r *result.Run) bool { return r.Network == bench.NetworkSim })
+}
+
+// live returns the runs that cannot be repeated exactly.
+func (s *Source) live() []result.Run {
+	return lists.Filter(s.File.Runs, func(r result.Run) bool { return r.Network != bench.NetworkSim })
 }
 
 // title returns the run's name, followed by its seed if another run has the same name.
@@ -76,13 +76,9 @@ func (s *Source) Virtual() int { return len(s.simulated()) }
 
 // Skipped lists the live runs, which are not repeated.
 func (s *Source) Skipped() []result.GateSkip {
-	var out []result.GateSkip
-	for i := range s.File.Runs {
-		if r := &s.File.Runs[i]; r.Network != bench.NetworkSim {
-			out = append(out, result.GateSkip{Source: s.Name, Run: r.Name(), Why: "a live run cannot be repeated exactly; use --against to check it"})
-		}
-	}
-	return out
+	return lists.Map(s.live(), func(r result.Run) result.GateSkip {
+		return result.GateSkip{Source: s.Name, Run: r.Name(), Why: "a live run cannot be repeated exactly; use --against to check it"}
+	})
 }
 
 // Usable returns an error if the file's simulated runs cannot serve as a baseline. It accepts a
@@ -162,9 +158,7 @@ func matchesRegion(sources []Source, t stat.Threshold) error {
 				if _, known := values.Of(r, t.Metric.Name); name == region && !known {
 					return fmt.Errorf("%s: %s has no value for %s, because the run has too few samples or does not measure it", s.Name, s.title(r), t.Metric.Name)
 				}
-				if !slices.Contains(regions, name) {
-					regions = append(regions, name)
-				}
+				regions = append(regions, name)
 			}
 		}
 	}
@@ -172,7 +166,7 @@ func matchesRegion(sources []Source, t stat.Threshold) error {
 	case len(regions) == 0:
 		return errors.New("no simulated run has regions; create the baseline with consbench run --topology")
 	case !slices.Contains(regions, region):
-		return fmt.Errorf("no simulated run has clients in %q; the regions with clients are %s", region, strings.Join(regions, ", "))
+		return fmt.Errorf("no simulated run has clients in %q; the regions with clients are %s", region, strings.Join(lists.Unique(regions), ", "))
 	}
 	return nil
 }
@@ -219,13 +213,8 @@ func exactRows(s *Source, fresh *result.File, thresholds []stat.Threshold) (rows
 
 // checked returns the metrics of the registry, followed by the regional ones that thresholds name.
 func checked(thresholds []stat.Threshold) []measure.Metric {
-	metrics := measure.Metrics()
-	for _, t := range thresholds {
-		if !slices.Contains(metrics, t.Metric) {
-			metrics = append(metrics, t.Metric)
-		}
-	}
-	return metrics
+	limited := lists.Map(thresholds, func(t stat.Threshold) measure.Metric { return t.Metric })
+	return lists.Unique(append(measure.Metrics(), limited...))
 }
 
 // Changes returns the rows for --update. Any difference counts as a change, however small, except
@@ -255,12 +244,7 @@ func changed(rows []result.GateRow) []result.GateRow {
 func (s *Source) Replacement(fresh *result.File) *result.File {
 	out := *fresh
 	out.Scenario, out.Expectations = s.File.Scenario, reevaluate(s, fresh.Runs)
-	out.Runs, out.Rerun = slices.Clone(fresh.Runs), s.rerun()
-	for _, r := range s.File.Runs {
-		if r.Network != bench.NetworkSim {
-			out.Runs = append(out.Runs, r)
-		}
-	}
+	out.Runs, out.Rerun = append(slices.Clone(fresh.Runs), s.live()...), s.rerun()
 	return &out
 }
 
@@ -306,14 +290,10 @@ func (f figures) store(row *result.GateRow) {
 
 // change returns the relative change, or nil if the value grew from zero.
 func change(before, now float64) *float64 {
-	share := now/before - 1
 	if before == now {
-		share = 0
+		return new(0.0)
 	}
-	if math.IsInf(share, 0) {
-		return nil
-	}
-	return &share
+	return relative(now / before)
 }
 
 // judgeExact completes row with the figures, a limit and an outcome. It returns one row for each

@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Changed is the outcome of a row whose new value --update accepts.
@@ -242,10 +243,8 @@ func checkRuns(name string, file *result.File) error {
 		switch o := r.Outcome(); {
 		case o == result.OutcomeIncorrect:
 			err := fmt.Errorf("%s: %s: %w", name, r.Name(), ErrIncorrect)
-			for _, c := range r.Verdict.Checks {
-				if c.Violated() {
-					err = fmt.Errorf("%w: %s: %s", err, c.Name, c.Detail)
-				}
+			for _, c := range lists.Filter(r.Verdict.Checks, result.Check.Violated) {
+				err = fmt.Errorf("%w: %s: %s", err, c.Name, c.Detail)
 			}
 			errs = append(errs, err)
 		case o == result.OutcomeUndecided:

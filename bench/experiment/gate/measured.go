@@ -286,8 +286,7 @@ func relative(ratio float64) *float64 {
 	if math.IsInf(ratio, 0) || math.IsNaN(ratio) {
 		return nil
 	}
-	ratio--
-	return &ratio
+	return new(ratio - 1)
 }
 
 // confirm combines a failure in the first batch with the outcome of the second. If the second

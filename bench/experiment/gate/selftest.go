@@ -3,6 +3,7 @@ package gate
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/consbench/consbench/bench"
@@ -73,12 +74,8 @@ func (o *Options) selfTest(ctx context.Context, g *result.Gate) []error {
 		}
 	}
 	g.Verdict = result.GateCaught
-	for _, t := range g.Tests {
-		if !t.Caught {
-			g.Verdict = result.GateMissed
-		}
-	}
-	if g.Verdict == result.GateMissed {
+	if slices.ContainsFunc(g.Tests, func(t result.GateTest) bool { return !t.Caught }) {
+		g.Verdict = result.GateMissed
 		return []error{errors.New("--self-test: on this machine, the gate missed an injected regression or raised a false alarm")}
 	}
 	return nil

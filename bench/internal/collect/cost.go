@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // cost returns the work of the processors, or nil if it was not counted.
@@ -18,13 +19,7 @@ func (r *Run) cost(measured int64) *result.Cost {
 	if replicas == nil {
 		return nil
 	}
-	c := &result.Cost{}
-	for _, w := range replicas {
-		c.Replicas = append(c.Replicas, workOf(&w))
-	}
-	for _, w := range clients {
-		c.Clients = append(c.Clients, workOf(&w))
-	}
+	c := &result.Cost{Replicas: lists.Map(replicas, workOf), Clients: lists.Map(clients, workOf)}
 	if r.Config.Network != config.NetworkSim {
 		c.CPU = int64(r.CPU)
 	} else if measured > 0 {
@@ -33,7 +28,7 @@ func (r *Run) cost(measured int64) *result.Cost {
 	return c
 }
 
-func workOf(w *cluster.ProcessorWork) result.Work {
+func workOf(w cluster.ProcessorWork) result.Work {
 	return result.Work{Busy: int64(w.Busy), Sending: int64(w.Sending), Receiving: int64(w.Receiving), Done: w.Work}
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // endless is from how many of the longest election timeouts on an outage is held
@@ -72,11 +73,8 @@ func (r *Run) livelock(gap measure.Gap) result.Livelock {
 				terms[e.Term] = true
 			case smr.Elected:
 				end := smr.Never
-				for _, next := range log.Events[i+1:] {
-					if next.Type == smr.SteppedDown {
-						end = next.Time
-						break
-					}
+				if next := lists.Find(log.Events[i+1:], func(e smr.Event) bool { return e.Type == smr.SteppedDown }); next != nil {
+					end = next.Time
 				}
 				if end >= to && to < r.To {
 					break // it was the one that ended the outage
@@ -120,20 +118,16 @@ func (r *Run) hub(gap measure.Gap, writing bool) smr.NodeID {
 		}
 	}
 	voters := measure.VotersAt(r.memberships(), r.From+at)
-	members := slices.DeleteFunc(cluster.Members(len(r.Replicas)), func(id smr.NodeID) bool { return !voters.Has(id) })
-	i := slices.IndexFunc(members, func(id smr.NodeID) bool {
-		reached := 0
-		for _, other := range members {
-			if !down[id] && !down[other] && !cut[fault.Link{From: id, To: other}] && !cut[fault.Link{From: other, To: id}] {
-				reached++
-			}
+	members := lists.Filter(cluster.Members(len(r.Replicas)), voters.Has)
+	for _, id := range members {
+		reaches := func(other smr.NodeID) bool {
+			return !down[id] && !down[other] && !cut[fault.Link{From: id, To: other}] && !cut[fault.Link{From: other, To: id}]
 		}
-		return reached >= max(voters.Q1, voters.Q2)
-	})
-	if i < 0 {
-		return smr.None
+		if lists.Count(members, reaches) >= max(voters.Q1, voters.Q2) {
+			return id
+		}
 	}
-	return members[i]
+	return smr.None
 }
 
 // restarted reports whether a replica that stopped came back before an instant.

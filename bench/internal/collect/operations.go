@@ -8,6 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // impact derives what the clients saw of the operations of a run. The section "What is measured" of
@@ -30,11 +31,7 @@ func (r *Run) operations(run *result.Run, all, reads, writes *measure.Outages) {
 	if reads != nil && writes != nil {
 		m.outages = []*measure.Outages{reads, writes, all}
 	}
-	for i := range run.Elections {
-		if e := &run.Elections[i]; e.Operation != nil {
-			m.handovers = append(m.handovers, e)
-		}
-	}
+	m.handovers = lists.Filter(lists.Pointers(run.Elections), func(e *result.Election) bool { return e.Operation != nil })
 	if shortest := r.seenBy(r.Clients.Records(), r.To-r.From).shortest; shortest != smr.Never {
 		m.ordinary = 2 * shortest
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr/invariant"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -37,12 +38,7 @@ func (r *Run) listOmissions() {
 		r.sampled("order per key", "during the run, and for replicas that did not settle, only %s of the %s keys were compared",
 			workload.Count(uint64(states[0].Histories())), workload.Count(uint64(len(states[0].Keys))))
 	}
-	torn := 0
-	for _, s := range r.Outcome.Restarts {
-		if s.Unchecked && !s.Lost {
-			torn++
-		}
-	}
+	torn := lists.Count(r.Outcome.Restarts, func(s cluster.Restart) bool { return s.Unchecked && !s.Lost })
 	switch {
 	case torn > 0:
 		r.skipped("exact recovery", "%d of %d restarts followed a torn-write fault, which may preserve unsynced data", torn, len(r.Outcome.Restarts))

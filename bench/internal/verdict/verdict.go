@@ -16,6 +16,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -109,11 +110,7 @@ func (r *Run) checkLogs() result.Check {
 	const name = "logs agree"
 	digests := r.Outcome.Digests
 	if d := digests.Diverged(); len(d) > 0 {
-		var all []string
-		for _, one := range d {
-			all = append(all, one.String())
-		}
-		return failed(name, "%s", strings.Join(all, "; "))
+		return failed(name, "%s", strings.Join(lists.Map(d, check.Divergence.String), "; "))
 	}
 	states := r.Outcome.States
 	if err := replica.Compare(r.Outcome.Names, states, r.Settled); err != nil {
@@ -219,22 +216,10 @@ func (r *Run) checkReplicas() result.Check {
 	if n := r.Counters.Malformed; n > 0 {
 		return failed(name, "%d malformed messages were received", n)
 	}
-	restarts, read, lost := r.Outcome.Restarts, 0, 0
-	for _, s := range restarts {
-		if s.Lost {
-			lost++
-		} else if !s.Unchecked {
-			read++
-		}
-	}
-	stopped, rotten := 0, 0
-	for _, s := range r.Outcome.Stops {
-		if s.Gone {
-			rotten++
-		} else {
-			stopped++
-		}
-	}
+	lost := lists.Count(r.Outcome.Restarts, func(s cluster.Restart) bool { return s.Lost })
+	read := lists.Count(r.Outcome.Restarts, func(s cluster.Restart) bool { return !s.Lost && !s.Unchecked })
+	rotten := lists.Count(r.Outcome.Stops, func(s cluster.Stop) bool { return s.Gone })
+	stopped := len(r.Outcome.Stops) - rotten
 	var said []string
 	say := func(n int, one, many string) {
 		switch {

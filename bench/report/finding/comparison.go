@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Comparison is the answer of a comparison.
@@ -151,10 +152,7 @@ var secondary = []string{
 
 // addRows enters the lines of a into the table. It returns all lines that count towards the side's standing.
 func (f *Comparison) addRows(c *result.Comparison, a *result.Against) (judged []*result.Line) {
-	judged = KeyLines(c, a)
-	for i := range a.Regions {
-		judged = append(judged, &a.Regions[i])
-	}
+	judged = append(KeyLines(c, a), lists.Pointers(a.Regions)...)
 	for _, l := range judged {
 		m, err := measure.Find(l.Metric)
 		repeatsOutage := l.Metric == "election.first_commit" && a.Setting == "" && slices.ContainsFunc(c.Against, hasOutages)
@@ -172,10 +170,7 @@ func (f *Comparison) addRows(c *result.Comparison, a *result.Against) (judged []
 
 // sortRows puts the rows of each setting into the order of the registry, with the regions below their metric.
 func (f *Comparison) sortRows() {
-	var settings []string
-	for _, r := range f.Rows {
-		settings = append(settings, r.Setting)
-	}
+	settings := lists.Distinct(f.Rows, func(r Row) string { return r.Setting })
 	metrics := measure.Metrics()
 	slices.SortStableFunc(f.Rows, func(a, b Row) int {
 		return cmp.Or(

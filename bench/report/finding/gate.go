@@ -8,6 +8,7 @@ import (
 
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Gate explains the verdict of a gate.
@@ -32,18 +33,13 @@ type GateChange struct {
 // ExplainGate returns the findings of g. They point to the rows of g.
 func ExplainGate(g *result.Gate) *Gate {
 	f, most := &Gate{}, redrawn
-	for i := range g.Rows {
-		if r := &g.Rows[i]; moved(r) {
-			most = max(most, weigh(r))
-		}
+	all := lists.Pointers(g.Rows)
+	for _, r := range lists.Filter(all, moved) {
+		most = max(most, weigh(r))
 	}
-	for i := range g.Rows {
-		if r := &g.Rows[i]; r.Outcome != "pass" && (!moved(r) || weigh(r) == most) {
-			f.Decisive = append(f.Decisive, r)
-		}
-	}
-	f.Decisive, f.Leading = byHarm(f.Decisive)
-	switch rows := slices.DeleteFunc(slices.Clone(f.Decisive), func(r *result.GateRow) bool { return !moved(r) }); {
+	decisive := func(r *result.GateRow) bool { return r.Outcome != "pass" && (!moved(r) || weigh(r) == most) }
+	f.Decisive, f.Leading = byHarm(lists.Filter(all, decisive))
+	switch rows := lists.Filter(f.Decisive, moved); {
 	case len(rows) == 0:
 	case most == redrawn:
 		f.Redrawn = true

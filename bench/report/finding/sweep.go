@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Sweep is the answer of a sweep, or of the difference of two sweeps. It is a comparison whose rows are repeated
@@ -115,9 +116,7 @@ func OfSweepDiff(d *result.SweepDiff) *Sweep {
 // addGroup adds points that are compared with each other. The first group names the sides.
 func (f *Sweep) addGroup(name string, sides []string, points []*result.SweepPoint) {
 	if f.Sides == nil {
-		for _, side := range sides {
-			f.Sides = append(f.Sides, Side{Name: side})
-		}
+		f.Sides = lists.Map(sides, func(name string) Side { return Side{Name: name} })
 	}
 	if len(points) == len(f.Sides) && f.Points[name] == nil { // otherwise the file is damaged
 		f.Groups, f.Points[name] = append(f.Groups, name), points
@@ -166,13 +165,8 @@ func (f *Sweep) describe(s *result.Sweep) (configs []config.Config) {
 	f.DefaultLeader = f.Leaders != nil && !swept("leader") && !chosenSettings(configs[:1])["leader"]
 	for i := range config.RunSettings {
 		setting := &config.RunSettings[i]
-		d, implied := result.Difference{Option: setting.Name}, true
-		for j := range configs {
-			if text := setting.InWords(&configs[j]); !slices.Contains(d.Values, text) {
-				d.Values = append(d.Values, text)
-			}
-			implied = implied && setting.Implied(&configs[j])
-		}
+		d := result.Difference{Option: setting.Name, Values: lists.Distinct(lists.Pointers(configs), setting.InWords)}
+		implied := lists.Count(lists.Pointers(configs), setting.Implied) == len(configs)
 		if len(d.Values) > 1 && !implied && !swept(d.Option) && !slices.Contains([]string{"protocol", "dir", "listen", "repeat", "duration"}, d.Option) {
 			f.Derived = append(f.Derived, d)
 		}
@@ -324,10 +318,7 @@ func (f *Sweep) keyLines(exact bool, group string) [][]*result.Line {
 			own := *a // it shares the lines; the indexes of a file are not trusted
 			own.Base, own.Side = 0, side
 			c.Against = append(c.Against, own)
-			lines[side] = KeyLines(c, &own)
-			for i := range a.Regions {
-				lines[side] = append(lines[side], &a.Regions[i])
-			}
+			lines[side] = append(KeyLines(c, &own), lists.Pointers(a.Regions)...)
 		}
 	}
 	if few {

@@ -9,6 +9,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // longest is how many values are searched for changes: the search takes time in their
@@ -103,10 +104,7 @@ func Follow(results []Result, metrics []measure.Metric, place map[string]int, o 
 		seed                      uint64
 		definitions               int
 	}
-	sorted := make([]*Result, len(results))
-	for i := range results {
-		sorted[i] = &results[i]
-	}
+	sorted := lists.Pointers(results)
 	slices.SortStableFunc(sorted, Order(place))
 	var out []Series
 	for _, m := range metrics {
@@ -149,11 +147,7 @@ func Follow(results []Result, metrics []measure.Metric, place map[string]int, o 
 
 // Values are those of the points.
 func (s *Series) Values() []float64 {
-	v := make([]float64, len(s.Points))
-	for i, p := range s.Points {
-		v[i] = p.Value
-	}
-	return v
+	return lists.Map(s.Points, func(p Point) float64 { return p.Value })
 }
 
 // search finds the changes.

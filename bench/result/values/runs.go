@@ -8,6 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // ofRun reads a figure from a run.
@@ -121,12 +122,9 @@ func unavailable(r *result.Run) (Figure, bool) {
 // needless returns the number of elections per hour that replaced a leader without a fault or an
 // operation.
 func needless(r *result.Run) (float64, bool) {
-	n := 0
-	for i := range r.Elections {
-		if e := &r.Elections[i]; e.Crash == nil && e.Operation == nil && !e.Initial && e.Elected != nil && *e.Elected >= 0 {
-			n++
-		}
-	}
+	n := lists.Count(r.Elections, func(e result.Election) bool {
+		return e.Crash == nil && e.Operation == nil && !e.Initial && e.Elected != nil && *e.Elected >= 0
+	})
 	return float64(n) / time.Duration(r.Measured).Hours(), r.Measured > 0 && r.Routing().HasLeader() && !r.Opaque && r.Covers(result.AspectElections)
 }
 
