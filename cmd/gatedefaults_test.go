@@ -23,6 +23,7 @@ func TestEveryProtocolByDefault(t *testing.T) {
 	isNamed := func(p smr.Protocol, name string) bool { return p.Name == name }
 
 	check := checking{invocation: &invocation{program: p}}
+	check.Input = config.NewInput(check.settings())
 	if chosen, err := check.chosen(); err != nil || len(chosen) != len(p.protocols) {
 		t.Errorf("check runs %d of %d protocols: %v", len(chosen), len(p.protocols), err)
 	}
