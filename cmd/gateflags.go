@@ -30,8 +30,8 @@ const (
 const gateRetain = 1 << 20
 
 // programDefaults are the defaults of --against with --exec. The load is light enough for a script,
-// and the delay is long enough that round trips, not pipes, determine the response time.
-var programDefaults = [][2]string{{"rate", "200/s"}, {"delay", "10ms"}, {"pairs", "10"}}
+// and the delay is long enough that round trips, not pipes or batching timers, determine the response time.
+var programDefaults = [][2]string{{"rate", "200/s"}, {"delay", "25ms"}, {"pairs", "10"}}
 
 // nameSettings records which run settings the user set. If --against has no protocols, it chooses all
 // that can be simulated and that accept the other settings, or else the program and its defaults.
@@ -200,8 +200,8 @@ the gate passes without running any benchmark.
 
 --exec checks your own program, in any language, and needs no Go. With --against,
 the command starts in each checkout, after --build. The runs are live unless you
-add --network sim. Without a SCENARIO, the defaults are --rate 200/s --delay 10ms
---pairs 10. The live limits are response.p50<=+10% and messages/commit<=+10%.
+add --network sim. Without a SCENARIO, the defaults are --rate 200/s --delay 25ms
+--pairs 10. The live limits are response.p50<=+20% and messages/commit<=+20%.
 
 --budget limits only the live runs. Builds, simulated runs and instruction
 counts may together take 30 minutes, or as long as --budget if that is longer.

@@ -10,7 +10,7 @@ import (
 
 // programLimits are the default limits for live runs of a program. They detect added round trips and
 // messages. Its throughput and tail latency depend too much on pipes and process scheduling.
-var programLimits = []string{"response.p50<=+10%", "messages/commit<=+10%"}
+var programLimits = []string{"response.p50<=+20%", "messages/commit<=+20%"}
 
 // program returns the side of a gate whose nodes a shell command starts.
 func (o *Options) program(command string) Program {

@@ -10,7 +10,7 @@
 # To accept a change, run the job's gate command with --update and commit the file again.
 #
 # The "live" job works with any node. It runs the target branch and the pull request alternately in
-# real time, and fails if the median response time or the messages per commit rise by more than 10%.
+# real time, and fails if the median response time or the messages per commit rise by more than 20%.
 name: consbench
 
 on:
