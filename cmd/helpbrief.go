@@ -28,7 +28,8 @@ var commonFlags = map[string]string{
 	"compare":          "nodes network topology rate clients duration mix fault pairs output html",
 	"elections":        "protocol nodes network election-timeout heartbeat pre-vote delay topology trials figure16 output html",
 	"sweep":            "over find-max metrics protocol network topology cost duration repeat output html",
-	"gate":             "baseline against threshold update self-test protocol network budget inconclusive output html",
+	"check":            "protocol exec seeds first time replay save",
+	"gate":             "baseline against threshold update exec protocol network budget inconclusive output html",
 	"scenario explain": "protocol nodes network topology delay rate clients duration mix storage fault seed",
 }
 
