@@ -346,3 +346,13 @@ func (e *flagErrors) addIf(bad bool, flag, format string, args ...any) {
 		*e = append(*e, &config.FieldError{Flag: flag, Msg: fmt.Sprintf(format, args...)})
 	}
 }
+
+// atMostOneArg returns a check that refuses a second argument, which takes the place of %q in format.
+func atMostOneArg(format string) func(args []string) error {
+	return func(args []string) error {
+		if len(args) > 1 {
+			return fmt.Errorf(format, args[1])
+		}
+		return nil
+	}
+}

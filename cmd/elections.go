@@ -290,14 +290,12 @@ func (k *electing) settle(isSet config.IsSet) {
 // onNetwork returns the setting for a network. Live networks default to fewer trials, because their
 // trials take real time.
 func onNetwork(c *invocation, one elections.Config, network string) elections.Config {
-	switch {
-	case network == bench.NetworkSim:
+	one.Network = network
+	if network == bench.NetworkSim {
 		one.Network = elections.NetworkSim
-		return one
-	case !c.IsSet("trials"):
+	} else if !c.IsSet("trials") {
 		one.Trials = liveTrials
 	}
-	one.Network = network
 	return one
 }
 

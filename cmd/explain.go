@@ -72,12 +72,7 @@ func (p program) lessonCommand() command {
 			},
 			k.look.colorSetting(), k.look.plotSetting(),
 		},
-		checkArgs: func(args []string) error {
-			if len(args) > 1 {
-				return fmt.Errorf("unexpected argument %q: explain takes one topic at a time", args[1])
-			}
-			return nil
-		},
+		checkArgs: atMostOneArg("unexpected argument %q: explain takes one topic at a time"),
 		run: func(in *invocation) error {
 			switch {
 			case in.IsSet("svg") && k.svg == "":

@@ -5,6 +5,7 @@ package cmd
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -45,13 +46,10 @@ func fit(text string, width int) string {
 	var out []string
 	paragraphs := strings.Split(text, "\n\n")
 	for _, p := range paragraphs {
-		wide, prose := false, true
 		lines := strings.Split(strings.TrimRight(p, "\n"), "\n")
-		for _, line := range lines {
-			wide = wide || utf8.RuneCountInString(line) > width
-			prose = prose && !strings.HasPrefix(line, " ")
-		}
-		if wide && prose {
+		wide := slices.ContainsFunc(lines, func(line string) bool { return utf8.RuneCountInString(line) > width })
+		indented := slices.ContainsFunc(lines, func(line string) bool { return strings.HasPrefix(line, " ") })
+		if wide && !indented {
 			end := p[len(strings.TrimRight(p, "\n")):]
 			p = strings.Join(columns.Wrap(strings.Join(lines, " "), width), "\n") + end
 		}

@@ -42,10 +42,8 @@ func (p program) metricsCommand() command {
 	}
 }
 
-func completeMetrics(*cobra.Command, []string, string) (names []string, _ cobra.ShellCompDirective) {
-	for _, m := range measure.Metrics() {
-		names = append(names, m.Name)
-	}
+func completeMetrics(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+	names := lists.Map(measure.Metrics(), func(m measure.Metric) string { return m.Name })
 	return names, cobra.ShellCompDirectiveNoFileComp
 }
 

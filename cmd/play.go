@@ -84,12 +84,7 @@ func (p program) playCommand() command {
 			topics, _ := p.completeTopics(c, args, typed)
 			return append(list, topics...), cobra.ShellCompDirectiveDefault
 		},
-		checkArgs: func(args []string) error {
-			if len(args) > 1 {
-				return fmt.Errorf("unexpected argument %q: play takes at most one topic, scenario or file", args[1])
-			}
-			return nil
-		},
+		checkArgs: atMostOneArg("unexpected argument %q: play takes at most one topic, scenario or file"),
 		settings: slices.Concat(withoutExec(), config.Settings{
 			{
 				Name: "html", Group: "Output", FlagOnly: true,

@@ -199,10 +199,8 @@ func unexpectedArgument(args []string, protocols []smr.Protocol) error {
 
 // frozenPeers names the processes that froze during a run, as the end of a sentence.
 func frozenPeers(r *result.Run) string {
-	for _, c := range r.Verdict.Checks {
-		if c.Name == result.CheckResponsive {
-			return ": " + c.Detail
-		}
+	if c := lists.Find(r.Verdict.Checks, func(c result.Check) bool { return c.Name == result.CheckResponsive }); c != nil {
+		return ": " + c.Detail
 	}
 	return ""
 }

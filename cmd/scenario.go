@@ -92,12 +92,7 @@ func (p program) explainCommand() command {
 	return command{
 		use: "explain NAME|FILE [flags of run]", short: "show each setting of a run and where it came from",
 		groups: config.Groups, settings: config.RunSettings, takesScenario: true,
-		checkArgs: func(args []string) error {
-			if len(args) > 1 {
-				return fmt.Errorf("explain: unexpected argument %q", args[1])
-			}
-			return nil
-		},
+		checkArgs: atMostOneArg("explain: unexpected argument %q"),
 		run: func(c *invocation) error {
 			cfg, err := c.runConfig()
 			if err != nil {

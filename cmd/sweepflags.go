@@ -56,12 +56,10 @@ func kindOf(setting string) (sweep.Kind, error) {
 
 // options converts the flags to sweep options and reports all errors in them.
 func (k *sweeping) options(out *output) (o sweep.Options, err error) {
-	var errs []error
+	var errs flagErrors
 	base, _ := k.Resolve()
 	wrong := func(bad bool, flag, format string, args ...any) {
-		if bad && !k.Unreadable(flag) {
-			errs = append(errs, &bench.FieldError{Flag: flag, Msg: fmt.Sprintf(format, args...)})
-		}
+		errs.addIf(bad && !k.Unreadable(flag), flag, format, args...)
 	}
 	o = sweep.Options{Jobs: k.jobs, Precision: k.precision}
 	o.Objective, errs = k.thresholds()

@@ -141,10 +141,8 @@ func (r *runner) recorded(i int, f *result.File) {
 
 // firstSeed returns the seed of pair 0.
 func (r *runner) firstSeed() uint64 {
-	for _, s := range r.sides {
-		if s.File == nil {
-			return s.Config.Seed
-		}
+	if fresh := lists.Find(r.sides, func(s Side) bool { return s.File == nil }); fresh != nil {
+		return fresh.Config.Seed
 	}
 	return r.sides[0].Config.Seed
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Summarize computes the statistics of a setting. If raw is set, the result also contains the
@@ -65,10 +66,7 @@ func keep(samples []Sample) *result.ElectionsSamples {
 
 // sorted returns the times of one phase in increasing order, with smr.Never last.
 func sorted(samples []Sample, of func(*Sample) smr.Time) []smr.Time {
-	v := make([]smr.Time, len(samples))
-	for i := range samples {
-		v[i] = of(&samples[i])
-	}
+	v := lists.Map(lists.Pointers(samples), of)
 	slices.Sort(v)
 	return v
 }

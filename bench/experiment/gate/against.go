@@ -168,10 +168,7 @@ func (o *Options) applyLimits(s *Source) error {
 		s.File.Expectations = o.Expect(s.File)
 	}
 	errs := Matches([]Source{*s}, simulatedOnly)
-	for i, err := range errs {
-		errs[i] = usageError{err}
-	}
-	return errors.Join(errs...)
+	return errors.Join(lists.Map(errs, func(err error) error { return usageError{err} })...)
 }
 
 // compareSimulated repeats the simulated runs of the revision in this build. complete may add to

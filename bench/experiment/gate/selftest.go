@@ -9,6 +9,7 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -31,11 +32,9 @@ func (o *Options) selfTest(ctx context.Context, g *result.Gate) []error {
 		return []error{err}
 	}
 	record := func(t result.GateTest, rows []result.GateRow, expected string) {
-		for i := range rows {
-			if r := &rows[i]; r.Outcome == stat.Fail.String() {
-				if t.Row == nil || r.Metric == expected {
-					t.Row = r
-				}
+		for _, r := range lists.Pointers(rows) {
+			if r.Outcome == stat.Fail.String() && (t.Row == nil || r.Metric == expected) {
+				t.Row = r
 			}
 		}
 		t.Caught = (t.Flaw == "") == (t.Row == nil)

@@ -25,6 +25,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
 	"github.com/consbench/consbench/bench/smr/probe"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 	"github.com/consbench/consbench/netsim"
 )
@@ -398,16 +399,13 @@ func (r *run) verify() {
 		r.fail(invariant.Agreement, smr.None, "%v", err)
 	}
 	var sessions check.Sessions
-	tables := make([]check.Table, len(states))
 	for _, w := range r.local.Records() {
 		if v := &w.Wrong; v.Count > 0 {
 			r.fail(invariant.Linearizable, v.Replica, "answered a read of key %d at %.3f ms with bytes that are not those of version %s", v.Key, float64(v.At)/1e6, check.ValueName(v.Version))
 		}
 		for i, s := range w.Sessions {
 			id := w.ID(i)
-			for i, state := range states {
-				tables[i] = state.Table(id)
-			}
+			tables := lists.Map(states, func(state *replica.State) check.Table { return state.Table(id) })
 			sessions.Check(id, s.Acked, s.Next, names, tables)
 		}
 	}
