@@ -28,12 +28,12 @@ func (l *Clients) newHistory(o *Options) *client.History {
 func (l *Clients) Stream() *check.Stream { return l.stream }
 
 // History returns the operations that all clients of a run without a Stream performed on the keys,
-// and which sample of the run they cover. Call it after Stop.
+// and which sample of the run they cover. Call it after Stop, unless Observed is set.
 func (l *Clients) History() (history check.History, part client.Sample) {
 	n := 0
-	records := l.Records()
-	if l.Observed != nil {
-		records = []*client.Record{{History: l.Observed}}
+	records := []*client.Record{{History: l.Observed}}
+	if l.Observed == nil {
+		records = l.Records()
 	}
 	for _, w := range records {
 		part = part.And(w.History.Sample)

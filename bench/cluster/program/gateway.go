@@ -16,6 +16,7 @@ type gateway struct {
 	finished     [][2]command.Seen  // by session: its writes and its Gets
 	values       []uint64           // by key: the value that was last seen
 	stamp        smr.Time           // the last time in the history
+	examined     int                // the length of the history at the last look of Violated
 	writes       int                // acknowledged
 	written      uint32             // the key of the last of them
 	retries      uint64             // in the measured period
@@ -155,6 +156,22 @@ func (n *node) request(now smr.Time, t ticket, op command.Op, key uint32) uint64
 	c.pending[r.ID], n.asked = r, true
 	c.forget(len(c.sent) + maxAbandoned)
 	return r.ID
+}
+
+// Violated reports whether the history so far is known not to be linearizable. It looks again only when
+// the history has grown by 2%, so a simulation can call it after every event.
+func (c *Cluster) Violated() bool {
+	if len(c.Observed.Operations) <= c.examined+c.examined/50 {
+		return false
+	}
+	history, sample := c.History()
+	c.examined = len(history.Operations)
+	for _, r := range c.pending {
+		if sample.Has(r.Key, r.Call) {
+			history.Operations = append(history.Operations, r.Checked(0))
+		}
+	}
+	return !history.Plausible()
 }
 
 // forget stops waiting for the oldest requests, until only the given number is left.

@@ -111,6 +111,9 @@ func (r *run) observeProgram(e *watch.Event) {
 	if text := r.program.Rivalry(); text != "" {
 		r.fail(invariant.OneLeader, smr.None, "%s", text)
 	}
+	if e.Kind == watch.Output && r.program.Violated() {
+		r.verifyProgram() // Ending here keeps the case short, and the violation at the end of the transcript.
+	}
 	if r.inputs == programInputs {
 		r.fail(invariant.Progress, smr.None, "livelock: the nodes handled %d messages and ticks without finishing the run", r.inputs)
 	}

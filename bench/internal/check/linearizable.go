@@ -57,9 +57,12 @@ type History struct {
 // and every response includes the previous value, so the responses determine the order.
 // Time and memory therefore depend only on the number of operations. That also holds for writes
 // with an [Unreported] value. Only failed compare-and-swaps without a value need a search, which is bounded.
-func (h *History) Linearizable() bool {
+func (h *History) Linearizable() bool { return h.Plausible() && h.search() }
+
+// Plausible is like [History.Linearizable] without the search, so it may miss a violation.
+func (h *History) Plausible() bool {
 	_, ok := h.order()
-	return ok && h.search()
+	return ok
 }
 
 // Bounds of all times. Their sum with any time is an int64.
