@@ -55,7 +55,7 @@ func (a *Account) violated(v *invariant.Violation, r *run) {
 	switch {
 	case v.Invariant == invariant.Agreement && r.differed > 0:
 		a.Broke = r.differed
-	case v.Invariant == invariant.Linearizable:
+	case r.out.Misfit != nil:
 		a.Broke = smr.Time(r.out.Misfit.Operations[r.out.Misfit.At].Return)
 	}
 }

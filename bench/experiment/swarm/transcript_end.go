@@ -167,6 +167,9 @@ const maxOperations = 12
 // printHistory prints the operation that cannot be linearized and the operations before it.
 func (t *caseTranscript) printHistory() {
 	m := t.run.out.Misfit
+	if m == nil { // A read returned wrong bytes, which the violation itself describes.
+		return
+	}
 	found, rival, shown := m.Operations[m.At].Found, m.Rival(), 0
 	t.print("")
 	t.print(fmt.Sprintf("Operations on key %d up to the violation (* = cannot be linearized; a value", m.Key))
