@@ -46,7 +46,7 @@ func (c *replica) chooseSources() {
 }
 
 // sourceOf returns the peer to ask for slots of lane q, or nobody. Normally that is the owner, and only
-// if one of its messages was lost.
+// for slots that it would not send otherwise.
 func (c *replica) sourceOf(q int) int {
 	l := &c.lanes[q]
 	if c.diskFull() || c.full(q) && l.open > c.applied+c.n {
@@ -57,7 +57,7 @@ func (c *replica) sourceOf(q int) int {
 	case c.stalled && c.chooseHelper() && l.open <= c.peers[c.helper].header.commit:
 		source = c.helper
 	case c.serves(q):
-		if c.firstMissing(q) > min(c.peers[q].header.sent, c.limit()) {
+		if c.firstMissing(q) > c.requestLimit(q) {
 			return nobody
 		}
 		source = q
@@ -138,6 +138,17 @@ func (c *replica) usefulness(i int) (u int) {
 	return u
 }
 
+// requestLimit returns the slot up to which the owner of lane q may be asked. Slots that it has not sent
+// yet normally arrive without a request. It sends none while the lane is full, however, and the lane may
+// be full of later entries that cannot be applied without them.
+func (c *replica) requestLimit(q int) uint64 {
+	hi := c.peers[q].header.sent
+	if c.full(q) {
+		hi = max(hi, c.lanes[q].known)
+	}
+	return min(hi, c.limit())
+}
+
 // missing reports whether the owner of lane l must send slot s again, given that it has sent it once.
 // It need not if the slot waits for a notice, or if a suggestion would be refused.
 func (c *replica) missing(l *lane, s uint64) bool {
@@ -182,7 +193,7 @@ func (c *replica) appendLaneWants(spans []span, q, most int) []span {
 	lo, hi := l.open, c.limit()
 	fromOwner := l.source == q && c.serves(q)
 	if fromOwner {
-		lo, hi = c.firstMissing(q), min(hi, c.peers[q].header.sent)
+		lo, hi = c.firstMissing(q), c.requestLimit(q)
 	}
 	if c.full(q) {
 		hi = min(hi, l.open)

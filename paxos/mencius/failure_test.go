@@ -6,6 +6,7 @@ import (
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/probe"
+	"github.com/consbench/consbench/bench/smr/smrtest"
 )
 
 // load proposes on the given replicas every millisecond for d. It returns the longest time that a
@@ -219,6 +220,29 @@ func TestStallIsRevokedAsLastResort(t *testing.T) {
 	c.cores[1].hidden += 10 * 3 // Replica 1 looks healthy, but does not skip its first slots.
 	c.latency(2)
 	c.expectHit(probe.MenciusStallRevoked)
+}
+
+// An owner sends no suggestions to a replica that has no room for them. If later entries take up the
+// room, the replica must ask for the earlier ones.
+func TestFullLaneFetchesUnsentSlots(t *testing.T) {
+	cfg := smrtest.DefaultConfig()
+	cfg.Retain = 1 << 20 // A snapshot would close the gap.
+	c := newCluster(t, smrtest.Options{Nodes: 3, Config: cfg, Link: smrtest.Link{Delay: smrtest.Range{Min: ms, Max: ms}}})
+	c.isolate(2)
+	c.run(second)
+	c.load(20*ms, 1)
+	for !c.cores[2].full(1) {
+		tag := c.proposeSized(1, 2<<10)
+		c.run(10 * ms)
+		c.expect(c.applied(1, tag), "a command was not applied")
+		s := c.slotOf[1][tag]
+		c.cores[2].learn(1, s, c.cores[1].Data(s))
+	}
+	c.Cut(2, 1, false) // Only the owner can help.
+	c.Cut(1, 2, false)
+	goal := c.Applied(1)
+	c.run(second)
+	c.expect(c.Applied(2) >= goal, "replica 2 has applied %d of %d slots", c.Applied(2), goal)
 }
 
 func TestMemoryIsBoundedWithReplicaDown(t *testing.T) {
