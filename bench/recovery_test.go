@@ -152,7 +152,7 @@ func TestFlowRecovery(t *testing.T) {
 			}
 			return
 		}
-	}, 255, 437, 1059, 1431) // In basic Paxos, 1059 has a slot that a restart left open, and the others have a starved proposer.
+	}, 255, 437, 1059, 1394, 1431) // In basic Paxos, they have starved proposers, a slot that a restart left open and a backlog at two proposers.
 }
 
 // TestRetriesAfterASlowFailover crashes the leader while the only other follower is far behind, so

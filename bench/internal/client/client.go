@@ -195,11 +195,10 @@ type group struct {
 	unsent       ring     // the slots to be sent
 	tried        uint16   // the replica that got the last probe or sent the last refusal
 
-	silent     bool     // its replica has stopped responding, so the group sends probes
-	firstProbe smr.Time // when the first probe of this silence was sent
-	probeAt    smr.Time // when the next probe is due
-	found      uint16   // while it is silent: the replica that has answered a probe, or 0
-	leaveAt    smr.Time // when the group moves there
+	silent  bool     // its replica has stopped responding, so the group sends probes
+	probeAt smr.Time // when the next probe is due
+	found   uint16   // while it is silent: the replica that has answered a probe, or 0
+	leaveAt smr.Time // when the group moves there
 
 	reached smr.Time // when the first command was sent that its replica has neither answered nor passed; set by scan
 	rivals  []rival  // those that its replica has not caught up with, oldest first

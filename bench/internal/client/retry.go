@@ -63,22 +63,11 @@ func (w *Worker) acknowledged(now smr.Time, g *group, by uint16, o *slot) {
 	case by == g.to || g.to == 0 && w.members.has(by):
 		g.moveTo(now, by)
 	case g.silent && g.found == 0 && w.members.has(by):
-		g.found, g.leaveAt = by, now+w.timeToResume(now, g)
+		// When a stall of the whole cluster ends, the replicas resume up to a message delay apart. Under
+		// overload, that delay includes long queues, and moving all commands would make them longer.
+		g.found, g.leaveAt = by, now+min(max(w.RetryAfter/8, g.meanResponse), 8*w.RetryAfter)
 		w.scanAt = min(w.scanAt, g.leaveAt)
 	}
-}
-
-// timeToResume returns how long a silent group still waits for its replica once another one has answered.
-// When a stall of the whole cluster ends, the replicas resume up to a message delay apart. Under overload,
-// that delay includes long queues, and moving all commands would make them longer.
-func (w *Worker) timeToResume(now smr.Time, g *group) smr.Time {
-	wait := max(w.RetryAfter/8, g.meanResponse)
-	if w.Routing == smr.ToAny && !w.Spread {
-		// A single proposer that is left too early keeps its backlog, and competes with its successor to commit
-		// the same commands. meanResponse predates the stall, so only the probes show how long the queues are.
-		wait = max(wait, min((now-g.firstProbe)/2, 2*w.RetryAfter))
-	}
-	return min(wait, 8*w.RetryAfter)
 }
 
 // sampleResponse updates the mean response time of the group's current replica. If the command waits for
@@ -222,7 +211,7 @@ func (w *Worker) watchReplica(now smr.Time, g *group) {
 		w.scanAt = min(w.scanAt, g.probeAt)
 	default:
 		if !g.silent {
-			g.silent, g.tried, g.found, g.firstProbe = true, g.to, 0, now
+			g.silent, g.tried, g.found = true, g.to, 0
 		}
 		w.probe(now, g)
 		// The wait has no upper limit, so probes cannot overload a replica, however slow it is.

@@ -158,7 +158,7 @@ func newGroup(h *Host, log wal.LargeLog, o Options, p Parts, b *Board, incarnati
 	if g.ApplyLatency > 0 {
 		g.slow = newSlowApplier(g)
 	}
-	g.retries = &retryFilter{sessions: make([]admitted, o.Sessions)}
+	g.retries = &retryFilter{sessions: make([]admitted, o.Sessions), competes: o.Protocol.Routing() == smr.ToAny}
 	if g.Core.ReadMode.OutsideLog() {
 		if g.reader, err = newReader(g); err != nil {
 			return nil, recovery, err

@@ -38,6 +38,9 @@ func (g *Group) propose(now smr.Time) {
 				return
 			}
 		}
+		if g.retries.competes && g.skipApplied() {
+			continue
+		}
 		if g.contention != nil {
 			limit = min(limit, g.contention.room(len(g.inbound)))
 		}

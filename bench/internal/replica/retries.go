@@ -13,6 +13,10 @@ type retryFilter struct {
 	sessions []admitted
 	epoch    uint32
 
+	// competes is set if the replica keeps its backlog when its clients leave, and competes with their new
+	// replica for the same slots; see [Group.skipApplied].
+	competes bool
+
 	// stride is the size of each command in Group.inbound, or 0 if the sizes differ or there are Gets. It
 	// saves [Group.batch] a second pass over the commands.
 	stride int
@@ -49,12 +53,8 @@ func (f *retryFilter) isNew(session uint32, seq uint64) bool {
 // already applied, admitRetry repeats the response. If it is still queued, the response is yet to come.
 // The next retry then passes, so that a command which a core drops without notice is only delayed.
 func (g *Group) admitRetry(data []byte) bool {
-	c, _, err := command.Next(data)
-	if err != nil {
-		panic(g.malformed())
-	}
-	if result, applied := g.state.resultIfApplied(&c); applied {
-		g.answers = command.AppendDone(g.answers, uint32(g.id), c.Session, c.Seq, result)
+	c, _, applied := g.answerIfApplied(data)
+	if applied {
 		return false
 	}
 	a := &g.retries.sessions[c.Session]
@@ -62,6 +62,32 @@ func (g *Group) admitRetry(data []byte) bool {
 	queued := a.bits&bit != 0
 	a.bits ^= bit
 	return !queued
+}
+
+// answerIfApplied decodes the first command in data, and answers it from the session table if it is there.
+func (g *Group) answerIfApplied(data []byte) (c command.Command, size int, applied bool) {
+	c, size, err := command.Next(data)
+	if err != nil {
+		panic(g.malformed())
+	}
+	if c.Op == command.Get {
+		return c, size, false
+	}
+	result, applied := g.state.resultIfApplied(&c)
+	if applied {
+		g.answers = command.AppendDone(g.answers, uint32(g.id), c.Session, c.Seq, result)
+	}
+	return c, size, applied
+}
+
+// skipApplied answers and removes the first queued command if another replica has committed it meanwhile.
+// Otherwise, a failover would commit the whole backlog twice.
+func (g *Group) skipApplied() bool {
+	_, size, applied := g.answerIfApplied(g.inbound)
+	if applied {
+		g.inbound = g.inbound[size:]
+	}
+	return applied
 }
 
 // admit removes from data, in place, the retries that need not be proposed. It keeps all Gets, which
