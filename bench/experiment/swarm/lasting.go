@@ -270,5 +270,17 @@ func (r *run) untilServed() smr.Time {
 	if r.protocol.Leaderless && !c.CheckQuorum {
 		elections = 500
 	}
-	return max(leastPatience, elections*smr.Time(c.ElectionMax+8*(c.DelayMax+c.Sync))) + c.longestArrival()
+	return max(leastPatience, elections*smr.Time(c.ElectionMax+8*(c.DelayMax+c.Sync))) + c.longestArrival() + r.proposerBacklog()
+}
+
+// proposerBacklog returns how long a single proposer with a slow disk or slow links may need for the commands
+// in flight. Its clients stay as long as it answers, so a new command waits behind them. In the worst case, each
+// has its own slot, with two round trips or two syncs that each wait for an earlier one.
+func (r *run) proposerBacklog() (backlog smr.Time) {
+	if r.protocol.Routing() == smr.ToAny && !r.Spread {
+		for _, f := range r.Lasting {
+			backlog = max(backlog, 4*smr.Time(f.Extra)*smr.Time(r.Sessions*r.Open))
+		}
+	}
+	return backlog
 }
