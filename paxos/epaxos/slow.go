@@ -13,12 +13,17 @@ import (
 // maxRelapses limits how often the time doubles for which a peer remains slow.
 const maxRelapses = 5
 
+// maxProbation limits that time itself, in maximum election timeouts. It is a multiple of the lag of the
+// majority, so a short stall of the whole cluster could otherwise exclude a healthy peer for minutes.
+const maxProbation = 100
+
 // lag is how far a peer is behind this replica.
 type lag struct {
 	target   uint64   // an applied index of this replica that the peer has yet to report
 	targetAt smr.Time // when this replica had it
 
 	slow      bool
+	caughtUp  bool     // it has been heard and within the limit since it last exceeded it
 	grace     smr.Time // the extra time that it gets to commit its own instances
 	slowUntil smr.Time
 	relapses  int // how often it became slow again soon after slowUntil
@@ -80,13 +85,14 @@ func (c *replica) judge(p *peer, limit smr.Time) {
 		p.grace = 2 * lag
 	}
 	if lag <= limit {
-		p.slow = c.now < p.slowUntil
+		p.slow, p.caughtUp = c.now < p.slowUntil, p.caughtUp || p.alive
 		return
 	}
 	if p.slowUntil == 0 || c.now >= p.slowUntil+timer.Hung(&c.cfg) {
 		p.relapses = 0
-	} else if !p.slow {
+	} else if !p.slow && p.caughtUp { // A peer also stops being slow when it is needed.
 		p.relapses = min(p.relapses+1, maxRelapses)
 	}
-	p.slow, p.slowUntil = true, c.now+2*limit<<p.relapses
+	p.slow, p.caughtUp = true, false
+	p.slowUntil = c.now + min(2*limit<<p.relapses, maxProbation*c.cfg.ElectionMax)
 }
