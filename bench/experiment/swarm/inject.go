@@ -81,7 +81,10 @@ func (r *run) injectPart(f *Fault, part cluster.Fault, end smr.Time, effect int)
 	case Disconnect:
 		r.disconnects[id-1].begin(end, f.P)
 	case Jump:
-		_ = r.cluster.Inject(part)
+		// Backward jumps add up, and the clock would stand still for their sum even after healAll.
+		if r.cluster.Inject(part) == nil && part.Jump < 0 {
+			r.active = append(r.active, part)
+		}
 	case Hold:
 		part.Link.Reorder = 1
 		fallthrough
