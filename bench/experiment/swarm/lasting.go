@@ -195,11 +195,18 @@ func (r *run) runLasting() error {
 }
 
 // drains requires a response to every command in flight. Without a total order, one acknowledged
-// command does not show that the commands on other keys can make progress.
+// command does not show that the commands on other keys can make progress. An overloaded open loop
+// still sends the commands that were due before it stopped, so the time counts from the last of those.
 func (r *run) drains() error {
 	r.cluster.Unload()
 	limit := r.untilServed()
-	drained, err := r.act(r.cluster.Now()+limit, func() bool { r.revive(); return r.cluster.Open() == 0 })
+	done := func() bool { r.revive(); return r.cluster.Open() == 0 }
+	since := r.cluster.Now()
+	drained, err := r.act(since+limit, done)
+	for err == nil && !drained && r.cluster.Served() > since {
+		since = r.cluster.Served()
+		drained, err = r.act(since+limit, done)
+	}
 	if err == nil && !drained {
 		r.fail(invariant.Progress, smr.None, "not every command was acknowledged within %v, although a quorum was healthy: %d commands in flight, %s",
 			limit, r.cluster.Open(), cluster.Describe(r.cluster.Replicas()))
