@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/probe"
 	"github.com/consbench/consbench/bench/wal"
 )
 
@@ -14,6 +15,8 @@ type Storage struct {
 	Disk   bool
 	Policy wal.Policy
 	Dir    string // in a live run, the parent of each replica's log directory
+	// Separate gives each group its own log. Otherwise the groups of an event loop share one.
+	Separate bool `json:",omitempty"`
 }
 
 // Log opens the log of replica id in a live cluster.
@@ -25,3 +28,54 @@ func (s Storage) Log(id smr.NodeID, latency smr.Time, wake wal.Waker) (wal.Large
 }
 
 func (s Storage) dir(id smr.NodeID) string { return filepath.Join(s.Dir, id.String()) }
+
+// Logs describes the logs of one event loop of a node.
+type Logs struct {
+	Node      smr.NodeID
+	Loop      int
+	Groups    int       // of this loop
+	Latency   smr.Time  // of a sync, unless the log is on real files
+	Wake      wal.Waker // for logs on real files; nil in a simulation
+	Simulated bool      // a disk log runs the real code on a simulated device
+	Seed      uint64    // of the run
+	Probes    *probe.Set
+	Shared    *wal.Shared
+}
+
+// Open opens the logs that l describes.
+func (s Storage) Open(l Logs) (wal.Store, error) {
+	if l.Groups > 1 {
+		return wal.Separate(l.Groups, l.Wake, func(i int, wake wal.Waker) (wal.LargeLog, error) {
+			return s.open(l, i, wal.Options{Wake: wake, Segment: SeparateSegment(l.Groups)})
+		})
+	}
+	log, err := s.open(l, 0, wal.Options{Wake: l.Wake})
+	if err != nil {
+		return nil, err
+	}
+	return wal.Single(log), nil
+}
+
+// SeparateSegment returns the segment size, in bytes, of an event loop's separate logs on disk.
+func SeparateSegment(groups int) int64 { return int64(max(16<<10/groups, 128)) << 10 }
+
+// open opens log i of an event loop. Directories have names such as n1, n1-log2 and n1-loop2-log2.
+func (s Storage) open(l Logs, i int, o wal.Options) (wal.LargeLog, error) {
+	o.Policy, o.Owner = s.Policy, fmt.Sprintf("consbench run, node %d", l.Node)
+	switch {
+	case !s.Disk:
+		log := wal.NewMemory(l.Latency)
+		log.Probes, log.Shared = l.Probes, l.Shared
+		return log, nil
+	case l.Simulated:
+		return wal.NewSimulated(o, wal.Model{Sync: l.Latency, Seed: l.Seed<<8 + uint64(l.Node) + uint64(i)<<16}), nil
+	}
+	dir := filepath.Join(s.Dir, l.Node.String())
+	if l.Loop > 0 {
+		dir += fmt.Sprintf("-loop%d", l.Loop+1)
+	}
+	if i > 0 {
+		dir += fmt.Sprintf("-log%d", i+1)
+	}
+	return wal.Open(dir, o)
+}
