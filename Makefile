@@ -96,7 +96,7 @@ fuzz: ## run every fuzz target for FUZZTIME (default 60s)
 
 # The fuzz targets of parsers and decoders. .ci/run runs each for a few seconds.
 # Those of cmd/consbench-peers run only in make fuzz, because instrumenting the client libraries is slow.
-DECODERS := raft:FuzzFrame raft:FuzzRecord \
+DECODERS := raft:FuzzFrame raft:FuzzRecord bench/wal:FuzzSharedLog \
   paxos/internal/multi:FuzzMultiMessage paxos/internal/multi:FuzzMultiReplay \
   paxos/internal/basic:FuzzParseBatch paxos/internal/basic:FuzzBasicReplay \
   paxos/mencius:FuzzMessage paxos/mencius:FuzzReplay paxos/epaxos:FuzzStep paxos/epaxos:FuzzReplay paxos/epaxos:FuzzRestore \

@@ -38,7 +38,8 @@ func (p program) walCommand() command {
 const walDumpAbout = `List the segments, records and snapshots in a replica's log directory. Each
 record is shown with its offset, length and checksum status. TORN TAIL marks an
 incomplete write that recovery discards. BAD marks an unreadable part of a
-segment, and ROT marks a snapshot file that cannot be read.
+segment, and ROT marks a snapshot file that cannot be read. In a log that
+several groups share, each record is shown with its group.
 
 The command does not modify the log, so you can use it during a run.`
 

@@ -44,16 +44,16 @@ type Logs struct {
 
 // Open opens the logs that l describes.
 func (s Storage) Open(l Logs) (wal.Store, error) {
-	if l.Groups > 1 {
+	if s.Separate && l.Groups > 1 {
 		return wal.Separate(l.Groups, l.Wake, func(i int, wake wal.Waker) (wal.LargeLog, error) {
 			return s.open(l, i, wal.Options{Wake: wake, Segment: SeparateSegment(l.Groups)})
 		})
 	}
-	log, err := s.open(l, 0, wal.Options{Wake: l.Wake})
+	log, err := s.open(l, 0, wal.Options{Wake: l.Wake, Groups: l.Groups})
 	if err != nil {
 		return nil, err
 	}
-	return wal.Single(log), nil
+	return wal.Multiplex(log, l.Groups), nil
 }
 
 // SeparateSegment returns the segment size, in bytes, of an event loop's separate logs on disk.

@@ -124,7 +124,7 @@ func TestShortFilesThatACrashCanLeave(t *testing.T) {
 
 	for _, content := range [][]byte{nil, make([]byte, 4096), appendSegmentHeader(nil, 1, 1, 1)} {
 		dir := t.TempDir()
-		s, err := openDir(dir, "a test")
+		s, err := openDir(dir, "a test", 1)
 		must(t, errors.Join(err, os.WriteFile(filepath.Join(dir, fileName(first)), content, 0o644)))
 		must(t, s.close())
 		expectRot(t, "a crash while the first segment was created", dir, false)

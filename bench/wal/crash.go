@@ -137,6 +137,9 @@ func (d *Disk) erase() error {
 			if before, err = d.before(*e); err == nil {
 				err = keep.apply(d.store, f, *e, before)
 			}
+			if d.opts.Groups > 1 && e.written > e.synced {
+				keep = tear{} // Epochs rely on the fact that a segment is synced before the next one is written.
+			}
 		case f.kind == snapshotFile && d.durableSnapshot(f.n), f.kind == segmentFile && f.n < d.base.segment:
 		default:
 			err = d.store.remove(f)

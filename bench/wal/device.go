@@ -11,6 +11,7 @@ import (
 type Options struct {
 	Policy  Policy // when to sync
 	Segment int64  // the segment size in bytes; 0 means 16 MiB on disk and 1 MiB in simulation
+	Groups  int    // how many groups share the log (see [Multiplex]); 0 means 1
 	Owner   string // for Open: a readable label, such as "consbench run, node 2"
 	Wake    Waker  // for Open: called when Poll has news; may be nil
 }

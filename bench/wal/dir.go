@@ -24,7 +24,22 @@ const (
 	markerName  = "consbench-wal"
 	markerMagic = "consbench log directory, format 2\n"
 	firstMagic  = "consbench log directory, format 1\n" // still readable; see format.go
+	sharedMagic = "consbench log directory, format 3, %d groups\n"
 )
+
+// magic returns the first line of the marker of a log with the given number of groups.
+func magic(groups int) string {
+	if groups > 1 {
+		return fmt.Sprintf(sharedMagic, groups)
+	}
+	return markerMagic
+}
+
+// groupsOf returns the number of groups that a marker states.
+func groupsOf(marker []byte) (groups int) {
+	_, _ = fmt.Sscanf(string(marker), sharedMagic, &groups) // The other formats have one group.
+	return max(groups, 1)
+}
 
 func fileName(f fileID) string {
 	switch f.kind {
@@ -61,6 +76,7 @@ type dirStore struct {
 	lock    *os.File // the marker; nil if only reading
 	reading bool
 
+	groups    int        // in the marker's first line
 	owner     string     // the marker's second line
 	allocated allocation // the marker's third line
 
@@ -74,7 +90,7 @@ type dirStore struct {
 
 // openDir opens and locks a log directory. It also accepts a directory that is empty or
 // does not exist yet.
-func openDir(dir, owner string) (*dirStore, error) {
+func openDir(dir, owner string, groups int) (*dirStore, error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, fmt.Errorf("wal: %w", err)
 	}
@@ -85,12 +101,15 @@ func openDir(dir, owner string) (*dirStore, error) {
 	if err != nil {
 		return nil, fmt.Errorf("wal: %w", err)
 	}
-	s := &dirStore{dir: dir, lock: lock, owner: owner, open: map[fileID]*os.File{}}
+	s := &dirStore{dir: dir, lock: lock, groups: groups, owner: owner, open: map[fileID]*os.File{}}
 	if err := lockFile(lock); err != nil {
 		lock.Close()
 		return nil, fmt.Errorf("wal: %s is in use by another process: %w", dir, err)
 	}
 	marker, err := textfile.ReadAll(lock, maxMarker, "the marker of a log directory")
+	if had := groupsOf(marker); len(marker) > 0 && had != groups {
+		err = fmt.Errorf("the number of groups in the log %s is %d, not %d; use the --groups and the other settings that it was written with, or another --dir", dir, had, groups)
+	}
 	if err == nil {
 		_, a := parseMarker(marker)
 		err = s.writeMarker(a)
@@ -112,7 +131,7 @@ func openDir(dir, owner string) (*dirStore, error) {
 
 // writeMarker rewrites and syncs the marker file.
 func (s *dirStore) writeMarker(a allocation) error {
-	content := markerMagic + s.owner + "\n" + a.line()
+	content := magic(s.groups) + s.owner + "\n" + a.line()
 	if _, err := s.lock.WriteAt([]byte(content), 0); err != nil {
 		return err
 	}
@@ -156,7 +175,7 @@ func checkOurs(dir string, empty bool) error {
 	}
 	marker, err := readMarker(dir)
 	switch {
-	case err == nil && (bytes.HasPrefix(marker, []byte(markerMagic)) || bytes.HasPrefix(marker, []byte(firstMagic))):
+	case err == nil && (bytes.HasPrefix(marker, []byte(magic(groupsOf(marker)))) || bytes.HasPrefix(marker, []byte(firstMagic))):
 		return nil
 	case err == nil && len(marker) == 0 && len(entries) == 1:
 		return nil // A process crashed while creating the marker.

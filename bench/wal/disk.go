@@ -27,7 +27,8 @@ type Disk struct {
 	segments []extent // existing segments from the checkpoint on, in ascending order
 	ready    uint64   // the last segment that records may go to
 	durable  mark
-	base     baseline   // the latest durable checkpoint
+	base     baseline   // where recovery starts: latest, or in a shared log the one before it
+	latest   baseline   // the latest durable checkpoint
 	pending  []baseline // checkpoints that are not durable yet
 
 	house    []op // pending background operations
@@ -102,10 +103,11 @@ func Open(dir string, o Options) (*Disk, error) {
 	if o.Segment == 0 {
 		o.Segment = 16 << 20
 	}
-	s, err := openDir(dir, o.Owner)
+	s, err := openDir(dir, o.Owner, max(o.Groups, 1))
 	if err != nil {
 		return nil, err
 	}
+	s.piece = int(min(pieceSize, o.Segment))
 	d := newDisk(o, s, newLiveDevice(s, o.Wake), rand.Uint32())
 	d.seed = rand.Uint64()
 	return d, nil
@@ -140,22 +142,34 @@ func (d *Disk) Append(now smr.Time, number uint64, sync smr.SyncKind, isBaseline
 		if i == len(records)-1 {
 			flags |= flagLast
 		}
-		d.record(flags, r)
+		d.record(flags, r, d.opts.Policy == Always)
 		if isBaseline {
 			flags = flagRest
 		}
 	}
-	d.number = number
-	if n := len(d.fill.parts); d.opts.Policy == Always && n > 0 {
-		d.fill.parts[n-1].mark.number = number
-	}
+	d.endReady(number)
 	if sync != smr.SyncNone || d.opts.Policy == Off {
 		d.wanted = true
 		d.advance(now)
 	}
 }
 
-func (d *Disk) record(flags byte, r smr.Record) {
+// endReady notes that all records of a Ready have been appended.
+func (d *Disk) endReady(number uint64) {
+	d.number = number
+	if n := len(d.fill.parts); d.opts.Policy == Always && n > 0 {
+		d.fill.parts[n-1].mark.number = number
+	}
+}
+
+// flush requests a sync of everything that has been appended.
+func (d *Disk) flush(now smr.Time) {
+	d.wanted = len(d.fill.parts) > 0
+	d.advance(now)
+}
+
+// record appends r to the current batch. If alone is set, no later record shares its sync.
+func (d *Disk) record(flags byte, r smr.Record, alone bool) {
 	size := int64(frameSize(len(r.Head) + len(r.Body)))
 	if off := d.next.offset(); off != segmentHeader && off+size+int64(frameSize(0)) > d.opts.Segment {
 		d.roll()
@@ -167,7 +181,7 @@ func (d *Disk) record(flags byte, r smr.Record) {
 	p := &d.fill.parts[len(d.fill.parts)-1]
 	p.records++
 	p.bytes += int(size)
-	if d.opts.Policy == Always {
+	if alone {
 		p.mark, p.closed = mark{d.number, d.next, d.linear}, true
 	}
 }
@@ -293,7 +307,9 @@ func (d *Disk) extent(f fileID) *extent {
 func (d *Disk) rebase() {
 	n := 0
 	for n < len(d.pending) && d.pending[n].number <= d.durable.number {
-		d.base = d.pending[n]
+		if d.base, d.latest = d.latest, d.pending[n]; d.opts.Groups <= 1 {
+			d.base = d.latest
+		}
 		n++
 	}
 	d.pending = append(d.pending[:0], d.pending[n:]...)

@@ -91,6 +91,41 @@
 // the free memory. Both calls use the log's [Stream], which writes the header last, when the index
 // and the length are known.
 //
+// # Shared logs
+//
+// A [Store] holds the logs of several consensus groups. [Separate] gives each group a log,
+// and [Multiplex] lets them share one. A shared log on disk has format 3. The first line of
+// its marker file states the number of groups. It has the segments and frames of format 2,
+// but no snapshot files, and each payload starts with a tag:
+//
+//		0       2      3       4
+//		+-------+------+-------+------+
+//		| group | kind | flags | data |
+//		+-------+------+-------+------+
+//
+//	  - group is counted from 0 within the log.
+//	  - kind is 0 for a record, 1 for a record of a group's checkpoint, 2 for a part of a
+//	    snapshot and 3 for the start of an epoch.
+//	  - flags has bit 0 set on the first record of a checkpoint or snapshot, and bit 1 on the
+//	    last. The data of a snapshot's last record is its 8-byte index.
+//
+// A checkpoint or snapshot takes effect at its last record, so recovery ignores an incomplete
+// one. Other records may lie between its records. A checkpoint replaces all earlier records
+// of its group, including those.
+//
+// Space is reclaimed in epochs. The record that starts an epoch is the only one whose frame
+// is marked as a checkpoint, so it starts a segment. Every finished epoch contains all the live
+// data of every group. Recovery therefore starts at the last finished epoch, and earlier
+// segments are removed. When an epoch is larger than a segment and than twice the live data,
+// the log writes again each snapshot and each group's records that began before the epoch,
+// the latter as a checkpoint. Then it starts the next epoch. Busy groups need no copies,
+// because they have replaced their data by then.
+//
+// The log keeps the live data in memory, so copying never reads from the device. Snapshots
+// and copies are written in steps of 1 MiB plus twice what the groups have appended since the
+// previous step, and each step waits until the previous one is durable. The records of a step
+// share a sync even under the policy [Always].
+//
 // # Torn writes and corruption
 //
 // An unreadable record has one of two causes:

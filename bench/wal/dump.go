@@ -36,10 +36,13 @@ func Dump(w io.Writer, dir string, describe func(record []byte) string) error {
 	if err != nil {
 		return fmt.Errorf("wal: %w", err)
 	}
-	out := &dumper{w: w, describe: describe, store: s}
+	out := &dumper{w: w, describe: describe, store: s, groups: groupsOf(marker)}
 	var owner string
 	owner, s.allocated = parseMarker(marker)
 	out.printf("%s: %s", dir, owner)
+	if out.groups > 1 {
+		out.printf("shared by %d groups, which are numbered from 1 within this log\n", out.groups)
+	}
 	err = out.dump()
 	if errors.Is(err, fs.ErrNotExist) {
 		err = fmt.Errorf("a running benchmark removed files from this log while it was being read; try again or wait for the run to end: %w", err)
@@ -50,6 +53,7 @@ func Dump(w io.Writer, dir string, describe func(record []byte) string) error {
 type dumper struct {
 	w        io.Writer
 	store    store
+	groups   int
 	describe func([]byte) string
 	err      error // of w
 }
@@ -115,7 +119,12 @@ func (d *dumper) walk(r *reader) (e end, err error) {
 				return err
 			}
 		}
-		e, err = r.walk(func(frame) error { return nil })
+		e, err = r.walk(func(f frame) (err error) {
+			if r.shared {
+				_, err = parseTagged(f.payload, d.groups)
+			}
+			return err
+		})
 		return err
 	})
 	return e, err
@@ -126,7 +135,7 @@ func (d *dumper) walk(r *reader) (e end, err error) {
 func (d *dumper) survey() (r reader, snapshots, scratch []uint64, err error) {
 	err = twice(func(bool) error {
 		r, snapshots, scratch, err = survey(d.store)
-		r.grows = true
+		r.grows, r.shared = true, d.groups > 1
 		return err
 	})
 	return r, snapshots, scratch, err
@@ -192,7 +201,15 @@ func (d *dumper) words(f frame) string {
 		return "the log was closed here"
 	}
 	s := fmt.Sprintf("%6d B  crc ok", len(f.payload))
-	if f.flags&flagBaseline != 0 {
+	if d.groups > 1 {
+		r, err := parseTagged(f.payload, d.groups)
+		if err != nil {
+			return s + "  BAD     " + err.Error()
+		}
+		if s, f.payload = s+"  "+r.String(), r.data; r.kind > tagCheckpoint {
+			return s
+		}
+	} else if f.flags&flagBaseline != 0 {
 		s += "  baseline"
 	}
 	if d.describe != nil {

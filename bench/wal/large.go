@@ -1,6 +1,8 @@
 package wal
 
 import (
+	"slices"
+
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/crc32c"
 )
@@ -21,6 +23,30 @@ type Large struct {
 	Read func(f func(part []byte) error) error
 }
 
+// image is the content of a Stream, in parts.
+type image [][]byte
+
+func (m image) Size() (n int) {
+	for _, part := range m {
+		n += len(part)
+	}
+	return n
+}
+
+// large returns held in the form in which it was saved.
+func large(held Held) Large {
+	m, streamed := held.(image)
+	if !streamed {
+		return Large{Held: held}
+	}
+	return Large{Read: func(f func([]byte) error) (err error) {
+		for i := 0; i < len(m) && err == nil; i++ {
+			err = f(m[i])
+		}
+		return err
+	}}
+}
+
 const (
 	// streamBuffer is the number of bytes that a Stream accepts while the device is busy.
 	streamBuffer = 4 << 20
@@ -36,7 +62,8 @@ var streamFile = fileID{scratchFile, 0}
 // until [LargeLog.SaveLarge] completes it. A Stream has its own queue on the device, so neither commits
 // nor new segments wait for it.
 type Stream struct {
-	disk *Disk
+	disk  *Disk // nil in a shared log, which only collects parts until SaveLarge
+	parts image
 
 	fill, fly []byte // the bytes that wait for the device, and those that it is writing
 	length    int64  // the bytes passed to Write
@@ -60,15 +87,16 @@ func (d *Disk) Stream() *Stream { return &d.stream }
 
 // Begin starts a snapshot and discards an unfinished one. It may also discard a complete snapshot
 // that is not durable yet.
-func (s *Stream) Begin(now smr.Time) {
-	s.reset(true)
-	s.disk.advance(now)
-}
+func (s *Stream) Begin(now smr.Time) { s.restart(now, true) }
 
 // Discard is like Begin, but it starts no snapshot.
-func (s *Stream) Discard(now smr.Time) {
-	s.reset(false)
-	s.disk.advance(now)
+func (s *Stream) Discard(now smr.Time) { s.restart(now, false) }
+
+func (s *Stream) restart(now smr.Time, create bool) {
+	if s.parts = nil; s.disk != nil {
+		s.reset(create)
+		s.disk.advance(now)
+	}
 }
 
 func (s *Stream) reset(create bool) {
@@ -82,6 +110,10 @@ func (s *Stream) Room() int { return max(0, streamBuffer-len(s.fill)) }
 
 // Write appends a copy of part to the snapshot. It may exceed Room.
 func (s *Stream) Write(now smr.Time, part []byte) {
+	if s.disk == nil {
+		s.parts = slices.AppendSeq(s.parts, slices.Chunk(slices.Clone(part), copyStep))
+		return
+	}
 	s.add(part)
 	s.disk.advance(now)
 }

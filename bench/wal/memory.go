@@ -100,11 +100,15 @@ func (m *Memory) Append(now smr.Time, number uint64, sync smr.SyncKind, baseline
 	for _, r := range records {
 		m.write(r)
 	}
-	if sync == smr.SyncNone {
-		return
+	if sync != smr.SyncNone {
+		m.flush(now)
 	}
-	m.wanted = point{m.end, number}
-	if !m.running {
+}
+
+// flush requests a sync of everything that has been appended.
+func (m *Memory) flush(now smr.Time) {
+	m.wanted = point{m.end, m.number}
+	if !m.running && m.err == nil && m.number > m.persists {
 		m.sync(now)
 		m.advance(now)
 	}
@@ -137,6 +141,7 @@ func (m *Memory) copy(b []byte, h *holds, start, end position) placed {
 	if len(b) == 0 {
 		return placed{}
 	}
+	m.copies.Pool().BlockLimit = 256 + int(min(start, 1<<20)) // An idle group needs only a small block.
 	p := placed{m.copies.Take(len(b)), len(b)}
 	copy(p.view(), b)
 	h.add(p.Block, start, end)
@@ -404,7 +409,7 @@ func (m *Memory) Recover(restore func(index uint64, meta, image []byte) error, r
 		if s.held == nil {
 			err = restore(s.index, s.meta, s.image)
 		} else if m.restoreLarge != nil {
-			err = m.restoreLarge(s.index, Large{Held: s.held})
+			err = m.restoreLarge(s.index, large(s.held))
 		}
 		if err != nil {
 			return rec, err

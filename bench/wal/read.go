@@ -12,6 +12,7 @@ import (
 type reader struct {
 	store    store
 	grows    bool
+	shared   bool // replay starts at the checkpoint before the latest one
 	id       uint32
 	segments []uint64 // ascending
 	heads    []head   // of the segments
@@ -239,11 +240,18 @@ func (r *reader) walk(f func(frame) error) (e end, err error) {
 	defer r.leave()
 	e.base = -1
 	half := uint64(0) // the segment of a baseline that is not whole
+	skip := r.shared
+	found := func(i int) {
+		if !skip {
+			e.base = i
+		}
+		skip = false
+	}
 	for i := len(r.segments) - 1; i >= 0 && e.base < 0; i-- {
 		switch {
 		case r.heads[i].flags&flagBaseline != 0: // else, if it matters, the walk from an earlier one will find out
 			if r.durable(i) {
-				e.base = i
+				found(i)
 				break
 			}
 			if err := r.enter(i); err != nil {
@@ -254,7 +262,7 @@ func (r *reader) walk(f func(frame) error) (e end, err error) {
 				return e, err
 			}
 			if s == nil {
-				e.base = i
+				found(i)
 				break
 			}
 			torn, err := r.verdict(*s)

@@ -99,18 +99,23 @@ func (h *holds) cut(end position) {
 	*h = slices.Delete(*h, n, len(*h))
 }
 
+// pageSize is the number of records in a page. It is small because every idle group has one page.
+const pageSize = 32
+
 // queue stores the records in reusable pages.
 type queue struct {
-	pages       []*[256]kept
+	pages       []*[pageSize]kept
 	first, next int // the records are those in between
 }
 
-func (q *queue) at(i int) *kept { return &q.pages[i/256][i%256] }
+func (q *queue) at(i int) *kept { return &q.pages[i/pageSize][i%pageSize] }
+
+func (q *queue) len() int { return q.next - q.first }
 
 // add makes room for a record behind the last one.
 func (q *queue) add() *kept {
-	if q.next/256 == len(q.pages) {
-		q.pages = append(q.pages, new([256]kept))
+	if q.next/pageSize == len(q.pages) {
+		q.pages = append(q.pages, new([pageSize]kept))
 	}
 	q.next++
 	return q.at(q.next - 1)
@@ -119,14 +124,14 @@ func (q *queue) add() *kept {
 // drop removes the records that end at or before base.
 func (q *queue) drop(base position) {
 	n := 0 // pages without any other
-	for (n+1)*256 <= q.next && q.pages[n][255].end() <= base {
+	for (n+1)*pageSize <= q.next && q.pages[n][pageSize-1].end() <= base {
 		n++
 	}
 	if n > 0 {
 		slices.Reverse(q.pages[:n])
 		slices.Reverse(q.pages[n:])
 		slices.Reverse(q.pages)
-		q.first, q.next = max(q.first-256*n, 0), q.next-256*n
+		q.first, q.next = max(q.first-pageSize*n, 0), q.next-pageSize*n
 	}
 	for q.first < q.next && q.at(q.first).end() <= base {
 		q.first++
@@ -136,7 +141,7 @@ func (q *queue) drop(base position) {
 // clearUnused makes the queue forget the blocks of removed records.
 func (q *queue) clearUnused() {
 	for p, page := range q.pages {
-		clear(page[:min(max(q.first-256*p, 0), 256)])
-		clear(page[min(max(q.next-256*p, 0), 256):])
+		clear(page[:min(max(q.first-pageSize*p, 0), pageSize)])
+		clear(page[min(max(q.next-pageSize*p, 0), pageSize):])
 	}
 }

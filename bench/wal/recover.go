@@ -37,9 +37,14 @@ func (d *Disk) Recover(restore func(index uint64, meta, image []byte) error, rep
 		}
 	}
 	lap(&rec.Spent.Scan)
-	e := end{cut: at(1, 0)}
+	e, linear := end{cut: at(1, 0)}, uint64(0)
+	r.shared, d.latest = d.opts.Groups > 1, baseline{segment: 1}
 	if len(r.segments) > 0 {
 		e, err = r.walk(func(f frame) error {
+			if f.flags&flagBaseline != 0 {
+				d.latest = baseline{segment: r.segment, linear: linear}
+			}
+			linear += uint64(f.size)
 			rec.Records++
 			return replay(f.payload)
 		})
@@ -51,7 +56,7 @@ func (d *Disk) Recover(restore func(index uint64, meta, image []byte) error, rep
 		return rec, d.broken(err)
 	}
 	if err := d.begin(&r, e, snapshots); err != nil {
-		return rec, d.broken(err)
+		return rec, d.broken(fmt.Errorf("wal: %w", err))
 	}
 	lap(&rec.Spent.Sync)
 	return rec, nil
@@ -103,27 +108,25 @@ func (d *Disk) begin(r *reader, e end, snapshots []uint64) error {
 	if len(r.segments) == 0 {
 		f := fileID{segmentFile, segment}
 		if err := d.store.record(allocation{}); err != nil { // A crash may leave the new file short.
-			return fmt.Errorf("wal: %w", err)
+			return err
 		}
 		if err := d.store.create(f, d.opts.Segment); err != nil {
-			return fmt.Errorf("wal: %w", err)
+			return err
 		}
 		d.key = d.keyOf(segment)
 		if err := d.store.write(f, 0, appendSegmentHeader(nil, d.id, d.key, segment)); err != nil {
-			return fmt.Errorf("wal: %w", err)
+			return err
 		}
 		if err := d.store.sync(f); err != nil {
-			return fmt.Errorf("wal: %w", err)
+			return err
 		}
-		if err := d.store.syncDir(); err != nil {
-			return fmt.Errorf("wal: %w", err)
-		}
+		d.segments = append(d.segments, extent{segment: segment, written: segmentHeader, synced: segmentHeader, entry: true})
 		d.next = at(segment, segmentHeader)
 		d.base = baseline{segment: segment}
 	} else {
 		d.base = baseline{segment: r.segments[e.base]}
 	}
-	later := len(snapshots) > 0
+	later := len(snapshots) > 0 || len(r.segments) == 0
 	for i, n := range r.segments {
 		f := fileID{segmentFile, n}
 		switch {
@@ -133,7 +136,7 @@ func (d *Disk) begin(r *reader, e end, snapshots []uint64) error {
 		case n > segment:
 			later = true
 			if err := d.store.remove(f); err != nil {
-				return fmt.Errorf("wal: %w", err)
+				return err
 			}
 			continue
 		}
@@ -141,32 +144,26 @@ func (d *Disk) begin(r *reader, e end, snapshots []uint64) error {
 		if n == segment {
 			d.key = r.heads[i].key // Leftover frames after the cut may have this key too, so erase them.
 			if err := d.store.zero(f, e.cut.offset(), d.opts.Segment); err != nil {
-				return fmt.Errorf("wal: %w", err)
+				return err
 			}
 		} else {
 			x = r.ended[n-d.base.segment]
 		}
 		if n >= r.known.segment() && d.opts.Policy != Off { // A killed process may have left the data in the page cache.
 			if err := d.store.sync(f); err != nil {
-				return fmt.Errorf("wal: %w", err)
+				return err
 			}
 		}
 		d.segments = append(d.segments, x)
 	}
-	if len(r.segments) == 0 {
-		d.segments = append(d.segments, extent{segment: segment, written: segmentHeader, synced: segmentHeader, entry: true})
-	}
-	if later { // A file was removed, or a killed process may have left a directory entry unsynced.
+	if later { // A file was created or removed, or a killed process may have left a directory entry unsynced.
 		if err := d.store.syncDir(); err != nil {
-			return fmt.Errorf("wal: %w", err)
+			return err
 		}
-	}
-	if err := d.store.record(d.allocation(segment)); err != nil {
-		return fmt.Errorf("wal: %w", err)
 	}
 	d.ready = segment
 	d.durable = mark{end: d.next, linear: d.linear}
-	return nil
+	return d.store.record(d.allocation(segment))
 }
 
 // allocation returns what can be promised about the lengths of the segments, once recovery has

@@ -10,6 +10,7 @@
 package arena
 
 import (
+	"cmp"
 	"math/bits"
 	"sync"
 	"sync/atomic"
@@ -80,6 +81,9 @@ func (p Place) Bytes(n int) []byte { return p.Block.Bytes[p.Offset : p.Offset+n 
 // Pool recycles blocks. The zero value is an empty pool. Its methods are safe for
 // concurrent use.
 type Pool struct {
+	// BlockLimit, if not 0, lowers the size up to which the pool lets its blocks grow. Set it before the first Get.
+	BlockLimit int
+
 	mu   sync.Mutex
 	free []*Block
 	size int // size of the most recently allocated block
@@ -102,7 +106,7 @@ func (p *Pool) get(n, size int) *Block {
 		} // Otherwise the block is too small for the current demand and is dropped.
 	}
 	if size == 0 {
-		size = min(max(2*p.size, minBlock), maxBlock)
+		size = min(max(2*p.size, minBlock), maxBlock, cmp.Or(p.BlockLimit, maxBlock))
 	}
 	p.size = size
 	return p.issue(&Block{size: max(n, p.size), pool: p})
