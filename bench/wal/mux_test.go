@@ -440,3 +440,27 @@ func BenchmarkGroupAppend(b *testing.B) {
 		})
 	}
 }
+
+// TestTornStartOfAnEpoch loses power while the last copies and the start of the next epoch are in
+// one batch. Recovery must not rely on an epoch that lacks some of its copies.
+func TestTornStartOfAnEpoch(t *testing.T) {
+	for seed := range uint64(40) {
+		s := simulatedStore(2, true, true, Batch, Model{Sync: 10, Bandwidth: 1e9})
+		mustLoad(t, s)
+		s.Group(1).Append(0, 1, smr.SyncEntries, false, record("idle"))
+		now := smr.Time(0)
+		for n := uint64(1); s.(*mux).disk.epoch < 3; n++ {
+			now += 1e6
+			s.Group(0).Append(now, n, smr.SyncEntries, true, record("busy"))
+			s.Advance(now, ignoreProgress)
+		}
+		for d := s.(*mux).disk.log; !d.flying; s.Advance(now, ignoreProgress) {
+			now++
+		}
+		must(t, s.Impair(now, Fault{Kind: Torn, Seed: seed}))
+		s.Crash(now)
+		if c := mustLoad(t, s)[1]; len(c.records) != 1 {
+			t.Fatalf("seed %d: the idle group recovered %q", seed, c.records)
+		}
+	}
+}
