@@ -15,12 +15,11 @@ func (w *Worker) answers(now smr.Time) smr.Time {
 	}
 	now = w.Clock()
 	var done bool
-	if w.mixer != nil {
-		done = w.mixedAnswers(now, data)
+	if w.agenda != nil {
+		done = w.shardAnswers(now, data)
 	} else {
-		done = w.plainAnswers(now, data)
+		done = w.process(now, data)
 	}
-	w.count(now)
 	if done {
 		w.Progress.Served.Store(int64(w.served))
 	}
@@ -28,6 +27,18 @@ func (w *Worker) answers(now smr.Time) smr.Time {
 		w.Gaps.Acknowledged(now - from)
 	}
 	return now
+}
+
+// process processes responses to the current shard, and reports whether any command was acknowledged
+// for the first time.
+func (w *Worker) process(now smr.Time, data []byte) (done bool) {
+	if w.mixer != nil {
+		done = w.mixedAnswers(now, data)
+	} else {
+		done = w.plainAnswers(now, data)
+	}
+	w.count(now)
+	return done
 }
 
 // plainAnswers processes the responses of a workload that is not a key-value workload. It reports
@@ -111,10 +122,10 @@ func (w *Worker) done(now smr.Time, from uint16, of uint32, seq, result uint64, 
 				w.values[o.key-1] = o.op.Do(result, o.expect, id)
 			}
 			if w.History.wants(o.key) {
-				w.History.Add(Operation{
+				w.History.Add(w.unique(Operation{
 					Session: of, Key: o.key, ID: id, Op: o.op, Expect: o.expect,
 					Call: o.first, Return: now, Found: result,
-				})
+				}))
 			}
 		}
 	} else {
@@ -157,7 +168,7 @@ func (w *Worker) serving(now smr.Time, from uint16, term uint64) {
 	if term != known && int(from) < len(w.unserved) { // a deposed leader can still acknowledge what it committed
 		w.unserved[from] = term
 		if w.ReadMode.OutsideLog() && !w.Mix.HasWrites() { // nothing passes through the log
-			w.ledger.Terms = append(w.ledger.Terms, FirstCommit{Term: term, Leader: smr.NodeID(from), At: now})
+			w.terms = append(w.terms, FirstCommit{Term: term, Leader: smr.NodeID(from), At: now})
 		}
 	}
 	if term <= known {
@@ -215,7 +226,7 @@ func (w *Worker) refusedBy(now smr.Time, g *group, from, leader uint16) {
 		to = w.after(g, from)
 	}
 	g.redirects++
-	if to == from || !w.members.has(to) || g.redirects > 2*len(w.Replicas) {
+	if to == from || !w.members.has(to) || g.redirects > 2*len(w.replicas) {
 		to = 0 // The replicas disagree, so wait for an announcement or a timeout.
 	}
 	g.to, g.tried, g.heard, g.silent, g.rivals = to, from, now, false, g.rivals[:0]

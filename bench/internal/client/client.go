@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"sync/atomic"
 
+	"github.com/consbench/consbench/bench/internal/agenda"
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
@@ -46,6 +47,9 @@ type Options struct {
 	// Detailed is the length of the measured period in a run with transfers or membership changes, and
 	// otherwise 0. The worker then keeps single response times and short gaps.
 	Detailed smr.Time
+
+	Groups  command.Groups `json:",omitzero"`
+	PerLoop bool           `json:",omitzero"` // worker i runs on worker loop i, and prefers the groups of that loop
 }
 
 // UsesAllReplicas reports whether the clients send their commands to all replicas instead of to one.
@@ -53,8 +57,8 @@ func (o *Options) UsesAllReplicas() bool {
 	return o.Routing == smr.ToNearest || o.Routing == smr.ToAny && o.Spread
 }
 
-// sessions returns the number of sessions that this worker owns.
-func (o *Options) sessions() int {
+// clients returns the number of clients that this worker owns.
+func (o *Options) clients() int {
 	if len(o.Weights) > 0 {
 		return workload.Apportion(o.Sessions, o.Weights)[o.Worker]
 	}
@@ -85,7 +89,7 @@ type Target struct {
 
 // Parts holds a worker's dependencies.
 type Parts struct {
-	Replicas []Target // replica n is at n-1
+	Replicas []Target // replica n is at n-1; with several worker loops, one such list follows the other
 	Answers  *mailbox.Box
 	Clock    func() smr.Time
 	Payloads *workload.Payloads
@@ -214,15 +218,20 @@ type Worker struct {
 	Parts
 	Progress Progress
 
-	sessions []session // own ones: session s at s / Workers; then their Gets, if the workload has any
-	own      int       // the number of own sessions
-	foreign  []uint32  // sessions beyond all workers' that were answered: see Record
-	slots    []slot
-	groups   []group
-	ready    ring // own sessions with room in their window
-	touched  []bool
-	unserved []uint64 // by replica number: the term that it announced, until its first acknowledgement
+	*shard           // the one that is being processed
+	shards  []*shard // one for each active consensus group
+	unwoken []bool   // by index in Replicas: it was sent a command in this iteration
+	foreign []uint32 // sessions beyond all workers' that were answered: see Record
 
+	// These fields serve several consensus groups; see dispatch.go.
+	agenda    *agenda.Agenda // nil with a single group
+	perGroup  int            // see [Options.PerGroup]
+	limit     int            // on open plus queued, if requests are dispatched
+	queued    int            // requests in the queues of the shards
+	lastShard int            // the one that got the last request
+	nodes     []nodeHealth   // by replica number
+
+	selfPaced bool // it is a closed loop in which each session is a client
 	keys      *workload.Keys
 	conflicts *conflicts // nil unless Options.Conflicts is set
 	values    []uint64   // of each key, as last heard: what a compare-and-swap expects
@@ -232,7 +241,6 @@ type Worker struct {
 	freeSince smr.Time        // when one was free again
 	issued    []measure.Batch // scratch; when the arrivals of this iteration could first have been sent
 	epoch     uint64
-	scanAt    smr.Time
 	open      int      // commands in slots
 	handed    int      // of these, commands that a replica was given
 	streak    streak   // answers of this turn that are not in the ledger yet
@@ -241,10 +249,6 @@ type Worker struct {
 	held      uint16   // replica whose box is locked for sending, 0 = none
 	batch     int      // commands sent under that lock
 	ledger    Ledger
-	retries   *retries // of the commands that pass through the log
-	leader    uint16   // the replica that announced the highest term
-	term      uint64   // that term
-	staying   *group   // the group that still reads from an earlier leader, or nil; see staysForLease
 	members   members
 
 	mixer    *mixer // nil unless the workload is a key-value workload
@@ -256,35 +260,26 @@ type Worker struct {
 
 // NewWorker returns a worker that waits for Control.Start.
 func NewWorker(o Options, p Parts) *Worker {
-	n := o.sessions()
-	o.Burst = o.burst(len(p.Replicas))
-	rows := n
-	if o.Mix.HasReads() {
-		rows = 2 * n
-	}
+	nodes := len(p.Replicas) / o.Groups.Hosts()
+	o.Burst = o.burst(nodes)
 	w := &Worker{
 		Options: o, Parts: p,
-		sessions: make([]session, rows),
-		own:      n,
-		slots:    make([]slot, rows*o.Inflight),
-		ready:    newRing(n),
-		touched:  make([]bool, len(p.Replicas)),
-		unserved: make([]uint64, len(p.Replicas)+1),
-		next:     smr.Never,
-		scanAt:   smr.Never,
-		shortest: smr.Never,
-		ledger:   newLedger(p.Histogram),
-		retries:  newRetries(&o, len(p.Replicas)),
-		members:  allMembers(len(p.Replicas)),
+		unwoken:   make([]bool, len(p.Replicas)),
+		limit:     o.clients() * o.Inflight,
+		nodes:     make([]nodeHealth, nodes+1),
+		selfPaced: o.Rate == 0 && !o.dispatches(),
+		next:      smr.Never,
+		shortest:  smr.Never,
+		ledger:    newLedger(p.Histogram),
+		members:   allMembers(nodes),
 	}
-	for i := range n {
-		w.sessions[i].window = uint8(o.Inflight)
-		w.list(i)
+	if o.Groups.Many() {
+		w.agenda = agenda.New(o.Groups.Active)
+		w.perGroup, w.Inflight = o.PerGroup()
 	}
-	for i := range w.slots {
-		w.slots[i].first = smr.Never // touches the memory, too
+	for _, sessions := range o.shardSizes() {
+		w.addShard(sessions)
 	}
-	w.route()
 	if o.Mix.HasReads() {
 		w.kinds = newKinds(p.Histogram)
 	}
@@ -305,7 +300,7 @@ func NewWorker(o Options, p Parts) *Worker {
 // Outstanding returns the number of commands without a response, plus one if arrivals are
 // still pending. Only the worker's own goroutine may call it.
 func (w *Worker) Outstanding() int {
-	n := w.open
+	n := w.open + w.queued
 	switch {
 	case w.epoch != w.Control.epoch.Load():
 		n++ // The worker has not run since Control.Start.
@@ -328,25 +323,20 @@ func (w *Worker) Turn(now smr.Time) (wake smr.Time) {
 		w.begin(smr.Time(w.Control.from.Load()))
 	}
 	now = w.answers(now)
-	if w.staying != nil && now >= w.graceEnd() {
-		w.moveToLeader(now, w.staying, w.leader)
-		w.staying = nil
-	}
-	if now >= w.scanAt {
-		w.scan(now)
-	}
-	for i := range w.groups {
-		w.resend(&w.groups[i].unsent, now)
-	}
 	from := w.Measured.From()
 	if w.Rate != 0 && w.next <= now && w.next < until && w.next >= from {
 		w.Gaps.Asking(w.next-from, true) // Count from the arrival, because this iteration may run much later.
 	}
-	wake = w.issue(now, until)
-	w.release()
-	for i, t := range w.touched {
+	if w.agenda != nil {
+		wake = w.runShards(now, until)
+	} else {
+		w.retry(now)
+		wake = min(w.issue(now, until), w.nextRetry(now))
+		w.release()
+	}
+	for i, t := range w.unwoken {
 		if t {
-			w.touched[i] = false
+			w.unwoken[i] = false
 			w.Replicas[i].Wake.Wake()
 		}
 	}
@@ -358,23 +348,15 @@ func (w *Worker) Turn(now smr.Time) (wake smr.Time) {
 		}
 		w.ledger.InFlight.Change(min(now, w.Measured.To())-from, w.handed-w.ledger.InFlight.Open())
 	}
-	if w.open > 0 {
-		if w.scanAt == smr.Never {
-			w.scanAt = now + w.RetryAfter/4
-		}
-		wake = min(wake, w.scanAt)
-		if w.staying != nil {
-			wake = min(wake, w.graceEnd())
-		}
-	} else {
-		w.scanAt = smr.Never
-	}
 	return wake
 }
 
 // begin starts the arrivals anew.
 func (w *Worker) begin(from smr.Time) {
 	w.next = from
+	for i := range w.Groups.Active {
+		w.agenda.Wake(i)
+	}
 	if w.Rate == 0 {
 		return
 	}
@@ -404,6 +386,12 @@ func (w *Worker) issue(now, until smr.Time) (wake smr.Time) {
 			}
 			return smr.Never
 		}
+		if w.dispatches() {
+			for w.hasFreeClient() {
+				w.dispatch(now)
+			}
+			return smr.Never
+		}
 		for n := 0; w.ready.len() > 0; n++ {
 			if n == w.Burst {
 				return now
@@ -428,7 +416,7 @@ func (w *Worker) issueArrivals(now, until smr.Time) (wake smr.Time) {
 		if n == w.Burst {
 			return now
 		}
-		if w.ready.len() == 0 {
+		if !w.hasFreeClient() {
 			w.blocked = true
 			return smr.Never // an answer will come, or a retry
 		}
@@ -438,7 +426,9 @@ func (w *Worker) issueArrivals(now, until smr.Time) (wake smr.Time) {
 		if w.Measured.Has(w.next) {
 			w.issued = append(w.issued, measure.Batch{Start: max(w.next, w.freeSince), N: 1})
 		}
-		if i := int(w.ready.take(w.Recent)); w.Keys == 0 {
+		if w.agenda != nil {
+			w.dispatch(w.next)
+		} else if i := int(w.ready.take(w.Recent)); w.Keys == 0 {
 			w.open1(i, w.next, now)
 		} else {
 			w.openKeyed(i, w.next, now)
@@ -449,6 +439,14 @@ func (w *Worker) issueArrivals(now, until smr.Time) (wake smr.Time) {
 		return smr.Never
 	}
 	return w.next
+}
+
+// hasFreeClient reports whether another arrival or dispatched request may start.
+func (w *Worker) hasFreeClient() bool {
+	if w.agenda != nil {
+		return w.open+w.queued < w.limit
+	}
+	return w.ready.len() > 0
 }
 
 // room reports whether s may send another command.
@@ -469,7 +467,7 @@ func (w *Worker) open1(i int, intended, now smr.Time) {
 	s := &w.sessions[i]
 	s.listed = false
 	n := i*w.Inflight + int(s.at)
-	if w.Rate == 0 {
+	if w.selfPaced {
 		intended = max(intended, s.opened, w.slots[n].intended)
 	}
 	seq := s.next
@@ -501,18 +499,27 @@ func (w *Worker) open1(i int, intended, now smr.Time) {
 
 // openKeyed is [Worker.open1] for a workload with keys.
 func (w *Worker) openKeyed(i int, intended, now smr.Time) {
-	if w.mixer != nil {
+	switch {
+	case w.mixer != nil:
 		w.openMixed(i, intended, now)
+	case w.conflicts != nil:
+		w.openRequest(i, request{key: w.conflicts.Key(i) + 1}, intended, now)
+	default:
+		w.openRequest(i, request{key: uint32(w.keys.Next()) + 1}, intended, now)
+	}
+}
+
+// openRequest sends r as the next request of session i.
+func (w *Worker) openRequest(i int, r request, intended, now smr.Time) {
+	if r.get {
+		w.openGet(i, r, intended, now)
 		return
 	}
 	s := &w.sessions[i]
 	o := &w.slots[i*w.Inflight+int(s.at)]
-	if w.conflicts != nil {
-		o.key = w.conflicts.Key(i) + 1
-	} else {
-		o.key = uint32(w.keys.Next()) + 1
+	if o.key, o.op = r.key, command.Write; w.values != nil {
+		o.op, o.expect = w.operation(command.ID(w.id(i), s.next)), w.values[o.key-1]
 	}
-	o.op, o.expect = w.operation(command.ID(w.id(i), s.next)), w.values[o.key-1]
 	w.open1(i, intended, now)
 }
 

@@ -16,9 +16,9 @@ func newConflicts(o *Options) *conflicts {
 	first := 0 // Session numbers have gaps if the workers have weights, so count the sessions instead.
 	for other := *o; other.Worker > 0; {
 		other.Worker--
-		first += other.sessions()
+		first += other.clients()
 	}
-	c := &conflicts{Conflicts: workload.NewConflicts(*o.Conflicts, o.Keys, o.Sessions, first, o.sessions(), o.Seed+uint64(o.Worker)<<32)}
+	c := &conflicts{Conflicts: workload.NewConflicts(*o.Conflicts, o.Keys, o.Sessions, first, o.clients(), o.Seed+uint64(o.Worker)<<32)}
 	if o.Mix.HasReads() && o.Inflight > 1 {
 		c.users = make([]uint32, o.Keys)
 	}

@@ -106,7 +106,7 @@ func (w *Worker) putGet(to uint16, session uint32, seq uint64, key uint32) bool 
 	if dst == nil {
 		return false
 	}
-	command.PutHead(dst, session, seq, key, command.Get, 0)
+	command.PutHead(dst, session, w.tagged(seq), w.Groups.LocalKey(key), command.Get, 0)
 	w.touched[to-1] = true
 	return true
 }
@@ -149,10 +149,10 @@ func (w *Worker) value(now smr.Time, a *command.Answer, value []byte) bool {
 	}
 	w.streak.add(o.intended)
 	if w.History.wants(o.key) {
-		w.History.Add(Operation{
+		w.History.Add(w.unique(Operation{
 			Session: a.Session, Key: o.key, ID: command.ID(a.Session, a.Seq), Op: command.Get,
 			Call: o.first, Return: now, Found: a.Result,
-		})
+		}))
 	}
 	i := w.row(a.Session)
 	if o.modifies {
@@ -179,7 +179,7 @@ func (w *Worker) verify(now smr.Time, a *command.Answer, key uint32, value []byt
 	w.verified++
 	switch {
 	case len(value) != w.Size:
-	case a.Result == 0 && command.IsInitial(value, key):
+	case a.Result == 0 && command.IsInitial(value, w.Groups.LocalKey(key)):
 		return
 	case a.Result != 0 && bytes.Equal(value, w.Payloads.At(a.Result, w.Size)):
 		return

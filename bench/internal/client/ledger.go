@@ -125,21 +125,8 @@ func (l *Ledger) Add(m *Ledger) {
 // arrivals before until that never found a client. The worker must not be used afterwards.
 func (w *Worker) Ledger(until smr.Time) Ledger {
 	l, end := w.ledger, w.ended()
-	for n := range w.slots {
-		o := &w.slots[n]
-		if o.state == free || !o.measured {
-			continue
-		}
-		l.giveUp(end, o.intended, o.first)
-		w.kinds.giveUp(o.op == command.Get, end, o.intended, o.first)
-		switch {
-		case o.first == smr.Never:
-			l.TimedOut++
-		case o.outcome == rejected:
-			l.Refused++
-		default:
-			l.Unknown++
-		}
+	for _, w.shard = range w.shards {
+		w.giveUpAll(&l, end)
 	}
 	if w.Rate != 0 {
 		if e := w.Control.epoch.Load(); e != w.epoch { // The worker has not run since the period began.
@@ -156,6 +143,34 @@ func (w *Worker) Ledger(until smr.Time) Ledger {
 		}
 	}
 	return l
+}
+
+// giveUpAll adds the unanswered requests of the current shard to l.
+func (w *Worker) giveUpAll(l *Ledger, end smr.Time) {
+	for n := range w.slots {
+		o := &w.slots[n]
+		if o.state == free || !o.measured {
+			continue
+		}
+		l.giveUp(end, o.intended, o.first)
+		w.kinds.giveUp(o.op == command.Get, end, o.intended, o.first)
+		switch {
+		case o.first == smr.Never:
+			l.TimedOut++
+		case o.outcome == rejected:
+			l.Refused++
+		default:
+			l.Unknown++
+		}
+	}
+	for _, a := range w.queue.Items() {
+		if w.Measured.Has(a.intended) {
+			l.giveUp(end, a.intended, smr.Never)
+			w.kinds.giveUp(a.get, end, a.intended, smr.Never)
+			l.Issued++
+			l.TimedOut++
+		}
+	}
 }
 
 // ended returns when the worker stopped waiting for responses: when it was halted, or else now.

@@ -52,9 +52,9 @@ func (m *members) update(index uint64, next smr.Membership) bool {
 
 // learnMembers processes the Members notice a, whose encoding is at the start of data.
 func (w *Worker) learnMembers(now smr.Time, a *command.Answer, data []byte) {
-	next, err := command.MembersOf(data, len(w.Replicas))
+	next, err := command.MembersOf(data, len(w.replicas))
 	from, m := uint16(a.From), &w.members
-	if err != nil || from == 0 || int(from) > len(w.Replicas) {
+	if err != nil || from == 0 || int(from) > len(w.replicas) {
 		return
 	}
 	before := *m

@@ -38,7 +38,7 @@ type request struct {
 }
 
 func newMixer(o *Options, c *Control) *mixer {
-	m := &mixer{inserts: &c.inserts, first: 1, stride: 1, freed: make([]smr.Time, o.sessions()*o.Inflight)}
+	m := &mixer{inserts: &c.inserts, first: 1, stride: 1, freed: make([]smr.Time, o.clients()*o.Inflight)}
 	keys := o.Keys
 	if o.Mix.Writes == workload.Insert && !o.OneProcess {
 		// The workers cannot agree on which record is the oldest, so each has its own keys.
@@ -50,10 +50,10 @@ func newMixer(o *Options, c *Control) *mixer {
 	m.chooser = workload.NewChooser(o.Mix, keys, o.Seed+uint64(o.Worker)<<32)
 	switch {
 	case o.Mix.Writes != workload.ReadModifyWrite:
-	case o.Rate != 0:
-		m.updates = []ring{newRing(o.sessions() * o.Inflight)}
+	case o.Rate != 0 || o.dispatches():
+		m.updates = []ring{newRing(o.clients() * o.Inflight)}
 	default:
-		for range o.sessions() {
+		for range o.clients() {
 			m.updates = append(m.updates, newRing(o.Inflight))
 		}
 	}
@@ -101,13 +101,7 @@ func (w *Worker) openMixed(i int, intended, now smr.Time) {
 	if w.conflicts != nil {
 		w.useKey(i, r)
 	}
-	if r.get {
-		w.openGet(i, r, intended, now)
-		return
-	}
-	o := &w.slots[i*w.Inflight+int(s.at)]
-	o.key, o.op = r.key, command.Write
-	w.open1(i, intended, now)
+	w.openRequest(i, r, intended, now)
 }
 
 // freed returns the element of mixer.freed for a request of session i.
@@ -126,7 +120,7 @@ func (w *Worker) passed(i int) uint64 {
 // slid records that the window of session i has gained its new places at now. before is the value
 // that [Worker.passed] had until then.
 func (w *Worker) slid(i int, before uint64, now smr.Time) {
-	for number, end := before, w.passed(i); number < end; number++ {
+	for number, end := before, w.passed(i); number < end && w.selfPaced; number++ {
 		*w.freed(i, number) = now
 	}
 }

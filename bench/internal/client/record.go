@@ -21,6 +21,23 @@ type Record struct {
 	Wrong           WrongValues
 	History         *History // nil without keys
 	Unsure          smr.Time // the uncertainty of the worker's clock relative to the cluster's
+
+	// Groups has an element for each active group if there are several. It then replaces Sessions and Ledger.Terms.
+	Groups []GroupRecord
+}
+
+// GroupRecord is the part of a [Record] that concerns one consensus group.
+type GroupRecord struct {
+	Sessions []Session
+	Terms    []FirstCommit
+}
+
+// Group returns the record of a group, which may be idle or the only one.
+func (r *Record) Group(number int) GroupRecord {
+	if number < len(r.Groups) {
+		return r.Groups[number]
+	}
+	return GroupRecord{Sessions: r.Sessions, Terms: r.Ledger.Terms}
 }
 
 // Session is a client's view of its session. It leaves out Gets, as the session tables do.
@@ -34,14 +51,22 @@ func (r *Record) ID(i int) uint32 { return uint32(i*r.Workers + r.Worker) }
 
 // Record returns the worker's final output. The worker must not be used afterwards.
 func (w *Worker) Record() *Record {
-	w.openOperations()
 	r := &Record{
-		Worker: w.Worker, Workers: w.Workers, Sessions: make([]Session, w.own), ByHand: w.foreign,
+		Worker: w.Worker, Workers: w.Workers, ByHand: w.foreign,
 		Ledger: w.Ledger(w.Measured.To()), Shortest: w.shortest, Ended: w.ended(), Gaps: w.Gaps, History: w.History,
 		Kinds: w.kinds, Values: w.verified, Wrong: w.wrong,
 	}
-	for i := range r.Sessions {
-		r.Sessions[i] = Session{w.sessions[i].acked, w.sessions[i].next}
+	for _, w.shard = range w.shards {
+		w.openOperations()
+		g := GroupRecord{Sessions: make([]Session, w.own), Terms: w.terms}
+		for i := range g.Sessions {
+			g.Sessions[i] = Session{w.sessions[i].acked, w.sessions[i].next}
+		}
+		if w.Groups.Many() {
+			r.Groups = append(r.Groups, g)
+		} else {
+			r.Sessions, r.Ledger.Terms = g.Sessions, g.Terms
+		}
 	}
 	return r
 }
@@ -65,5 +90,5 @@ func (w *Worker) openOperations() {
 // unanswered is the command in slot n, number seq of a session, as its client saw it.
 func (w *Worker) unanswered(n int, session uint32, seq uint64) Operation {
 	o := &w.slots[n]
-	return Operation{Session: session, Key: o.key, ID: command.ID(session, seq), Op: o.op, Expect: o.expect, Call: o.first, Return: smr.Never}
+	return w.unique(Operation{Session: session, Key: o.key, ID: command.ID(session, seq), Op: o.op, Expect: o.expect, Call: o.first, Return: smr.Never})
 }

@@ -83,7 +83,7 @@ func ReadRecord(data []byte, o *Options) (*Record, error) {
 	}
 	in := packed.NewReader(data)
 	r := &Record{Worker: o.Worker, Workers: o.Workers, Sessions: packed.List[Session](in, nil), ByHand: packed.List[uint32](in, nil)}
-	in.Refuse(len(r.Sessions) != o.sessions())
+	in.Refuse(len(r.Sessions) != o.clients())
 	l := &r.Ledger
 	in.Read(&l.Counts)
 	in.Read(&l.Waits)
@@ -141,6 +141,6 @@ func ReadRecord(data []byte, o *Options) (*Record, error) {
 
 // of reports whether a worker with options p can have seen o.
 func (o *Operation) of(p *Options) bool {
-	return int(o.Session)/p.Workers < p.sessions() && int(o.Session)%p.Workers == p.Worker && o.Key >= 1 && int(o.Key) <= p.Keys &&
+	return int(o.Session)/p.Workers < p.clients() && int(o.Session)%p.Workers == p.Worker && o.Key >= 1 && int(o.Key) <= p.Keys &&
 		(o.Op <= command.CompareAndSwap || o.Op == command.Get && p.Mix.HasReads()) && 0 <= o.Call && o.Call <= o.Return && o.Return <= smr.Never
 }

@@ -58,7 +58,7 @@ func (w *Worker) acknowledged(now smr.Time, g *group, by uint16, o *slot) {
 	if by == o.to && !o.repeated && o.last >= p.newest {
 		p.newest, p.latest = o.last, timing{o.last, now}
 	}
-	p.heard = now
+	p.heard, w.nodes[by] = now, nodeHealth{heard: now}
 	switch {
 	case by == g.to || g.to == 0 && w.members.has(by):
 		g.moveTo(now, by)
@@ -204,6 +204,7 @@ func (w *Worker) watchReplica(now smr.Time, g *group) {
 	case g.silent && g.found != 0 && now < g.leaveAt:
 		w.scanAt = min(w.scanAt, g.leaveAt)
 	case g.silent && g.found != 0:
+		w.nodes[g.to].failed = now-w.nodes[g.to].heard >= w.RetryAfter/2
 		w.failOver(now, g, g.found)
 	case g.open == 0:
 		g.silent = false

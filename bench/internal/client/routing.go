@@ -41,7 +41,7 @@ func (w *Worker) route() {
 		w.groupByDistance(group{retries: w.retries}, w.members.Voters)
 		w.spread(writes, 0)
 	case w.Routing == smr.ToAny && w.Spread:
-		for i := range w.Replicas {
+		for i := range w.replicas {
 			w.groups = append(w.groups, group{to: uint16(i + 1), retries: w.retries})
 		}
 		for i := range writes {
@@ -62,7 +62,7 @@ func (w *Worker) route() {
 // after returns the replica that a group tries after the given one.
 func (w *Worker) after(g *group, replica uint16) uint16 {
 	if g.nearest == nil {
-		return w.members.voterAfter(replica, len(w.Replicas))
+		return w.members.voterAfter(replica, len(w.replicas))
 	}
 	order := g.nearest.order
 	return order[(slices.Index(order, replica)+1)%len(order)]
@@ -87,7 +87,7 @@ func (w *Worker) routeGets() {
 		}
 		return
 	}
-	first, g := len(w.groups), group{retries: newRetries(&w.Options, len(w.Replicas)), gets: true}
+	first, g := len(w.groups), group{retries: newRetries(&w.Options, len(w.replicas)), gets: true}
 	if w.ReadMode.AnyReplica() || w.Sticky {
 		w.groupByDistance(g, w.members.readers)
 	} else {
@@ -98,7 +98,7 @@ func (w *Worker) routeGets() {
 
 // groupByDistance adds a copy of g for each of the nearest replicas among the given ones.
 func (w *Worker) groupByDistance(g group, replicas smr.Set) {
-	for _, order := range preferences(w.Replicas, replicas) {
+	for _, order := range preferences(w.replicas, replicas) {
 		g.to, g.nearest = order[0], newNearest(order)
 		w.groups = append(w.groups, g)
 	}
@@ -110,7 +110,7 @@ func (w *Worker) spread(rows []session, first int) {
 		w.Recent = false // Otherwise a few clients, and so a few replicas, would get all arrivals.
 	}
 	for i := range rows {
-		rows[i].group = uint16(first + (i+w.Worker)%(len(w.groups)-first))
+		rows[i].group = uint16(first + (i+w.Worker+w.number)%(len(w.groups)-first))
 	}
 }
 
@@ -190,11 +190,11 @@ const lastingReturn = 8
 // repeatedAnswer processes a response to a request that is no longer in flight. If a nearer replica
 // answers the latest trial about as fast as the current one would, the group returns there.
 func (w *Worker) repeatedAnswer(now smr.Time, g *group, from uint16, request trial) {
-	if from == 0 || int(from) > len(w.Replicas) {
+	if from == 0 || int(from) > len(w.replicas) {
 		return
 	}
 	p, n := &g.retries.replicas[from], g.nearest
-	p.heard = now
+	p.heard, w.nodes[from] = now, nodeHealth{heard: now}
 	if n == nil || n.trial != request || from == g.to {
 		return
 	}

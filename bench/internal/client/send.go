@@ -41,7 +41,7 @@ func (w *Worker) send(i, n int, seq uint64, now smr.Time) bool {
 	}
 	id := uint32(i*w.Workers + w.Worker)
 	// This repeats [Worker.encode], which is too large to be inlined.
-	command.PutHead(dst, id, seq, o.key, o.op, w.Size)
+	command.PutHead(dst, id, w.tagged(seq), w.Groups.LocalKey(o.key), o.op, w.Size)
 	copy(dst[command.HeaderSize:], w.Payloads.At(command.ID(id, seq), w.Size))
 	if o.op == command.CompareAndSwap {
 		command.PutExpect(dst, o.expect)
@@ -81,7 +81,7 @@ func (w *Worker) putCopy(to uint16, session uint32, seq uint64, o *slot) bool {
 
 // encode writes the command in o, which is not a Get, to dst.
 func (w *Worker) encode(dst []byte, session uint32, seq uint64, o *slot) {
-	command.PutHead(dst, session, seq, o.key, o.op, w.Size)
+	command.PutHead(dst, session, w.tagged(seq), w.Groups.LocalKey(o.key), o.op, w.Size)
 	copy(dst[command.HeaderSize:], w.Payloads.At(command.ID(session, seq), w.Size))
 	if o.op == command.CompareAndSwap {
 		command.PutExpect(dst, o.expect)
@@ -95,17 +95,17 @@ const maxHold = 64
 func (w *Worker) hold(to uint16) *mailbox.Box {
 	if w.held != to || w.batch == maxHold {
 		w.release()
-		w.Replicas[to-1].Box.Begin()
+		w.replicas[to-1].Box.Begin()
 		w.held = to
 	}
 	w.batch++
-	return w.Replicas[to-1].Box
+	return w.replicas[to-1].Box
 }
 
 // release unlocks what hold has locked.
 func (w *Worker) release() {
 	if w.held != 0 {
-		w.Replicas[w.held-1].Box.Commit()
+		w.replicas[w.held-1].Box.Commit()
 	}
 	w.held, w.batch = 0, 0
 }

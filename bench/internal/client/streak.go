@@ -41,7 +41,7 @@ func (w *Worker) beginStreak(now smr.Time, from uint16, g *group, o *slot) {
 	if by := cmp.Or(from, o.to); int(by) < len(w.unserved) {
 		w.acknowledged(now, g, by, o)
 		if w.unserved[by] != 0 && !g.gets {
-			w.ledger.Terms = append(w.ledger.Terms, FirstCommit{Term: w.unserved[by], Leader: smr.NodeID(by), At: now})
+			w.terms = append(w.terms, FirstCommit{Term: w.unserved[by], Leader: smr.NodeID(by), At: now})
 			w.unserved[by] = 0
 		}
 	}
