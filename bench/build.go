@@ -7,6 +7,7 @@ import (
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/local"
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/internal/replica"
@@ -40,7 +41,9 @@ func (r *runner) clusterOptions() cluster.Options {
 		Client:   client.Parts{Payloads: cfg.payloads(), Control: new(client.Control), Trace: r.commands},
 		Measured: r.measured, Series: r.series, Lean: r.lean,
 	}
-	if o.Replica.InMemory && !cfg.Processes && len(cfg.Cluster) == 0 { // Snapshots never leave this process.
+	if o.Replica.Groups = o.Clients.Groups; o.Replica.Groups.Many() {
+		o.Replica.Sessions, _ = o.Clients.PerGroup()
+	} else if o.Replica.InMemory && !cfg.Processes && len(cfg.Cluster) == 0 { // Snapshots never leave this process.
 		o.Replica.Inflight = cfg.Inflight
 	}
 	if cfg.Keys > 0 {
@@ -54,7 +57,7 @@ func (r *runner) clusterOptions() cluster.Options {
 func (r *runner) hardware() cluster.Hardware {
 	return cluster.Hardware{
 		SyncLatency: smr.Time(r.cfg.SyncLatency), Link: r.cfg.link(),
-		Storage: cluster.Storage{Disk: r.cfg.Storage == StorageDisk, Policy: r.cfg.Policy(), Dir: r.logs.path()},
+		Storage: cluster.Storage{Disk: r.cfg.Storage == StorageDisk, Policy: r.cfg.Policy(), Dir: r.logs.path(), Separate: r.cfg.GroupLog == config.GroupLogSeparate},
 	}
 }
 
@@ -67,7 +70,7 @@ func (r *runner) localOptions() local.Options {
 		Cost: cfg.Work(), Cores: cfg.Cores, Meter: cfg.Meter,
 		Together: cfg.together(), Pollers: cfg.pollers(),
 	}
-	if n := r.cfg.traced(); n > 0 {
+	if n := r.cfg.traced(); n > 0 && !o.Replica.Groups.Many() {
 		r.rings, o.Hold = transcript.NewRings(o.Nodes, n)
 		o.Tell = func(e *watch.Event) { r.rings[e.Node-1].Observe(e) }
 		o.Replica.Protocol = watch.Outline(r.protocol, o.Tell)

@@ -17,6 +17,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster/remote/certs"
 	"github.com/consbench/consbench/bench/cluster/remote/control"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/netsim"
 	"github.com/consbench/consbench/netsim/inproc"
 	"github.com/consbench/consbench/netsim/tcp"
 )
@@ -49,10 +50,7 @@ func startProcesses(r *runner) (cluster.System, error) {
 // startInProcess starts a live cluster whose replicas all run in this process.
 func startInProcess(r *runner) (cluster.System, error) {
 	c := r.cfg
-	if c.Network == NetworkInproc {
-		return system(local.NewLive(r.localOptions(), inproc.New(inproc.Options{Seed: c.Seed, Link: c.link()})))
-	}
-	s, err := r.overTCP()
+	s, err := system(local.NewLive(r.localOptions(), r.network))
 	if err != nil && c.Listen != "" {
 		err = fmt.Errorf("--listen %s: %w", c.Listen, err)
 	}
@@ -62,22 +60,18 @@ func startInProcess(r *runner) (cluster.System, error) {
 // isExhausted reports whether a connection failed because the machine ran out of a resource.
 func isExhausted(err error) bool { return tcp.Exhausted(err) }
 
-// overTCP starts a cluster in this process whose replicas communicate over TCP.
-func (r *runner) overTCP() (cluster.System, error) {
+// network returns the network of one worker loop of a live cluster in this process.
+func (r *runner) network(loop int) (netsim.Network, error) {
+	seed := r.cfg.Seed + uint64(loop)<<32
+	if r.cfg.Network == NetworkInproc {
+		return inproc.New(inproc.Options{Seed: seed, Link: r.cfg.link()}), nil
+	}
 	opts, err := r.cfg.tcpOptions(&r.protocol)
 	if err != nil {
 		return nil, err
 	}
-	opts.Report = r.shortage.report
-	network, err := tcp.New(opts)
-	if err != nil {
-		return nil, err
-	}
-	s, err := system(local.NewLive(r.localOptions(), network))
-	if err != nil {
-		network.Close()
-	}
-	return s, err
+	opts.Seed, opts.Report = seed, r.shortage.report
+	return tcp.New(opts)
 }
 
 // listen returns the address of the first replica. The others use the following ports.

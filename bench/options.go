@@ -35,7 +35,7 @@ func (c plan) processors(has machine.Processors) int {
 		return max(1, n/(c.Replicas()+1))
 	}
 	if c.Storage == StorageDisk && c.Network != NetworkSim && !c.Processes && (has.Quota == 0 || n >= has.Allowed) {
-		n += c.Replicas()
+		n += c.Replicas() * c.groups().Hosts()
 	}
 	return n
 }
@@ -65,8 +65,25 @@ func (c plan) size() string {
 	return fmt.Sprintf("%d nodes", c.Nodes)
 }
 
-// workers returns the number of goroutines that generate load: one per region or load generator.
-func (c plan) workers() int { return max(1, len(c.ClientPlaces()), len(c.Generators)) }
+// groups returns the consensus groups of the run.
+func (c plan) groups() command.Groups { return c.Grouping(startupProcessors) }
+
+// startupProcessors is the number of processors before any run has changed GOMAXPROCS.
+var startupProcessors = runtime.GOMAXPROCS(0)
+
+// workers returns the number of goroutines that generate load: one per region, load generator or worker loop.
+func (c plan) workers() int {
+	if c.workerPerLoop() {
+		return c.groups().Loops
+	}
+	return max(1, len(c.ClientPlaces()), len(c.Generators))
+}
+
+// workerPerLoop reports whether each worker loop of the nodes has its own load generator.
+func (c plan) workerPerLoop() bool {
+	loops := c.groups().Loops
+	return loops > 1 && c.Clients >= loops && c.Topology == "" && !c.Processes
+}
 
 // clientOptions returns the options that all workers share. A client gives up on a silent replica
 // when the cluster itself would: after the maximum election timeout, or after a few round trips if
@@ -79,7 +96,7 @@ func (c plan) clientOptions(p *smr.Protocol) client.Options {
 		Timeout:    smr.Time(c.Timeout),
 		RetryAfter: max(smr.Time(c.ElectionMax), 5*smr.Time(c.Trip())+4*smr.Time(c.SyncLatency)) + 2*smr.Time(c.ApplyLatency),
 		Routing:    p.Routing(), Spread: c.Proposers == "all", First: c.FirstLeader(),
-		Burst: c.burst(), Detailed: c.detailed(),
+		Burst: c.burst(), Detailed: c.detailed(), Groups: c.groups(), PerLoop: c.workerPerLoop(),
 	}
 }
 
@@ -141,6 +158,9 @@ func (c plan) together() bool { return c.Network == NetworkInproc && c.Storage =
 func (c plan) pollers() int {
 	if c.Network != NetworkTCP || c.Storage != StorageMemory || runtime.GOOS != "linux" {
 		return 0
+	}
+	if g := c.groups(); g.Loops > 1 {
+		return g.Loops
 	}
 	return c.pollersOn(machine.AtOnce())
 }

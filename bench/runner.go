@@ -241,7 +241,7 @@ func (r *runner) ready() bool {
 	if p, ok := r.system.(cluster.Preparing); ok {
 		return p.Ready()
 	}
-	return r.leader() != smr.None
+	return r.leader() != smr.None && cluster.Led(r.system.Replicas()) >= r.cfg.groups().Count
 }
 
 // leader returns the current leader, or None.

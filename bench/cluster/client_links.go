@@ -18,6 +18,7 @@ type clientLinks struct {
 	distance Distance
 	wake     netsim.Waker
 	seed     uint64
+	nodes    int
 	links    []*clientLink
 
 	answerBound int // bytes of responses that can wait to enter a link
@@ -41,14 +42,14 @@ func (l *Clients) Connect(o *Options, targets []client.Target, distance Distance
 	var distant *clientLinks
 	last := l.first + o.Clients.Workers
 	if distance != nil {
-		distant = &clientLinks{distance: distance, wake: l.driver.Waker(last), seed: o.Clients.Seed, answerBound: max(4*CommandBound, AnswerBound(&o.Clients))}
+		distant = &clientLinks{distance: distance, nodes: o.Nodes, wake: l.driver.Waker(last), seed: o.Clients.Seed, answerBound: max(4*CommandBound, AnswerBound(&o.Clients))}
 	}
 	answers = make([][]replica.Answers, len(targets))
 	for i := range o.Clients.Workers {
 		w, box := l.NewWorker(o, distant.commands(i, targets))
 		workers = append(workers, w)
 		for n := range targets {
-			answers[n] = append(answers[n], distant.answers(i, smr.NodeID(n+1), BoxSender{Box: box, Wake: l.driver.Waker(l.first + i)}))
+			answers[n] = append(answers[n], distant.answers(i, smr.NodeID(n%o.Nodes+1), BoxSender{Box: box, Wake: l.driver.Waker(l.first + i)}))
 		}
 	}
 	if distant != nil {
@@ -65,7 +66,7 @@ func (l *clientLinks) commands(worker int, direct []client.Target) []client.Targ
 	}
 	out := slices.Clone(direct)
 	for i, t := range direct {
-		node := smr.NodeID(i + 1)
+		node := smr.NodeID(i%l.nodes + 1)
 		if l.distance(worker, node) != (netsim.Dist{}) {
 			out[i] = client.Target{Box: l.add(worker, node, 0, CommandBound, BoxSender{Box: t.Box, Wake: t.Wake}), Wake: l.wake}
 			out[i].Distance = l.distance(worker, node).Base

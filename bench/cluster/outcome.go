@@ -15,6 +15,8 @@ import (
 type Outcome struct {
 	Names  []string         // names of the members that are up
 	States []*replica.State // their state machines, in the same order
+	// Groups replaces States and Elections if there are several groups; see [Outcome.SetGroups].
+	Groups []Group
 
 	Digests  *check.Digests // digests of applied entries, compared during the run
 	Problems []string       // correctness violations that replicas reported
@@ -47,6 +49,29 @@ type Outcome struct {
 	// AddFacts fills in the fields of the result that only this backend knows. It is called when the
 	// common figures are complete. It may be nil.
 	AddFacts func(*result.Run)
+}
+
+// Group is the final state of one consensus group. Its fields are like those of an [Outcome].
+type Group struct {
+	States    []*replica.State
+	Elections []*measure.EventLog
+}
+
+// SetGroups stores the final state of one group or of several.
+func (o *Outcome) SetGroups(groups []Group) {
+	if len(groups) == 1 {
+		o.States, o.Elections = groups[0].States, groups[0].Elections
+	} else {
+		o.Groups = groups
+	}
+}
+
+// AllGroups returns the final state of every group, also if there is only one.
+func (o *Outcome) AllGroups() []Group {
+	if o.Groups == nil {
+		return []Group{{o.States, o.Elections}}
+	}
+	return o.Groups
 }
 
 // Warn adds a warning for each text.

@@ -27,7 +27,7 @@ type ReplicaStatus struct {
 
 // Leader returns the live leader with the highest term, or None. For a leaderless protocol it
 // returns the replica that most recently had its own value chosen, or else the live replica with
-// the lowest ID.
+// the lowest ID. With several groups, it returns the live node that leads the most.
 func Leader(replicas []ReplicaStatus, routing smr.Routing) smr.NodeID {
 	leader, best := smr.None, uint64(0)
 	for i := range replicas {
@@ -38,6 +38,8 @@ func Leader(replicas []ReplicaStatus, routing smr.Routing) smr.NodeID {
 		rank := r.View.Term + 1
 		if !routing.HasLeader() {
 			rank = uint64(r.View.Chose) + 1
+		} else if r.View.Leads > 0 {
+			rank = r.View.Leads
 		} else if r.View.Role != smr.Leader {
 			continue
 		}
@@ -46,6 +48,16 @@ func Leader(replicas []ReplicaStatus, routing smr.Routing) smr.NodeID {
 		}
 	}
 	return leader
+}
+
+// Led returns how many of several groups have a live leader. It is 0 for a single group.
+func Led(replicas []ReplicaStatus) (groups int) {
+	for i := range replicas {
+		if replicas[i].Live {
+			groups += int(replicas[i].View.Leads)
+		}
+	}
+	return groups
 }
 
 // Settled reports whether all replicas are up and have applied the leader's last entry. For a
@@ -65,10 +77,12 @@ func Leader(replicas []ReplicaStatus, routing smr.Routing) smr.NodeID {
 //
 // If the membership may change, it must be stable, and replicas outside it are ignored unless they
 // are ahead of the leader.
+//
+// With several groups, each must have a leader, and the same term and applied index on all nodes.
 func Settled(replicas []ReplicaStatus, o *replica.Options) bool {
 	routing := o.Protocol.Routing()
 	leader := Leader(replicas, routing)
-	if leader == smr.None {
+	if leader == smr.None || Led(replicas) != o.Groups.Count {
 		return false
 	}
 	lead := replicas[leader-1].View
@@ -82,7 +96,7 @@ func Settled(replicas []ReplicaStatus, o *replica.Options) bool {
 		if r.Gone || !members.Contains(r.ID) && r.View.Commit <= lead.Applied {
 			continue
 		}
-		open := r.View.Last > r.View.Applied && (routing.MayPropose(r.ID, leader) || r.View.Term > lead.Term)
+		open := r.View.Last > r.View.Applied && (routing.MayPropose(r.ID, leader) || r.View.Term > lead.Term || r.View.Leads > 0)
 		if !r.Live || r.View.Applied != lead.Applied || r.View.Executed != lead.Executed || r.View.Commit != r.View.Applied || open {
 			return false
 		}
@@ -103,7 +117,9 @@ func Describe(replicas []ReplicaStatus) string {
 	for i := range replicas {
 		r := &replicas[i]
 		role := r.View.Role.String()
-		if r.NonVoter {
+		if r.View.Leads > 0 {
+			role = fmt.Sprintf("leader of %d groups", r.View.Leads)
+		} else if r.NonVoter {
 			role = "non-voter"
 		} else if !members.Votes(r.ID) {
 			role = "learner"

@@ -19,16 +19,6 @@ type Storage struct {
 	Separate bool `json:",omitempty"`
 }
 
-// Log opens the log of replica id in a live cluster.
-func (s Storage) Log(id smr.NodeID, latency smr.Time, wake wal.Waker) (wal.LargeLog, error) {
-	if !s.Disk {
-		return wal.NewMemory(latency), nil
-	}
-	return wal.Open(s.dir(id), wal.Options{Policy: s.Policy, Owner: fmt.Sprintf("consbench run, node %d", id), Wake: wake})
-}
-
-func (s Storage) dir(id smr.NodeID) string { return filepath.Join(s.Dir, id.String()) }
-
 // Logs describes the logs of one event loop of a node.
 type Logs struct {
 	Node      smr.NodeID

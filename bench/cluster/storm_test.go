@@ -77,7 +77,7 @@ func live(t *testing.T, p smr.Protocol, over string) *local.Cluster {
 	if over == "polled" {
 		o.Pollers = 2
 	}
-	c, err := local.NewLive(o, network)
+	c, err := local.NewLive(o, func(int) (netsim.Network, error) { return network, nil })
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,7 +7,7 @@ import (
 )
 
 // RecordSyncs records in s the syncs of log that end within period.
-func RecordSyncs(s *measure.Set, log wal.Log, period *measure.Period, clock func() smr.Time) {
+func RecordSyncs(s *measure.Set, log wal.Store, period *measure.Period, clock func() smr.Time) {
 	log.Observe(func(one wal.Sync) {
 		if period.Has(clock()) {
 			s.Histograms[measure.SyncTime].Record(one.Took)

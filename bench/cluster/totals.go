@@ -34,9 +34,14 @@ func (t *Totals) Reach(r Totals) {
 	}
 }
 
-// StateTotals returns the Entries, Commits and Duplicates of a state machine.
-func StateTotals(s *replica.State) Totals {
-	return Totals{Entries: s.Index, Commits: s.Commands, Duplicates: s.Duplicates}
+// StateTotals returns the Entries, Commits and Duplicates of the state machines of one node.
+func StateTotals(states ...*replica.State) (t Totals) {
+	for _, s := range states {
+		t.Entries += s.Index
+		t.Commits += s.Commands
+		t.Duplicates += s.Duplicates
+	}
+	return t
 }
 
 // Sub subtracts u, an earlier value of t.

@@ -49,6 +49,11 @@ type Config struct {
 	Repeat    int      `json:"repeat,omitempty"` // runs per protocol, with consecutive seeds; 0 means 1
 	Leader    string   `json:"leader,omitempty"` // first leader: a node number or a region; empty means any node
 
+	Groups       int    `json:"groups,omitempty"`        // consensus groups on each node; 0 means 1
+	ActiveGroups int    `json:"active_groups,omitempty"` // those that get commands; 0 means all
+	Loops        int    `json:"loops,omitempty"`         // worker loops per node; 0 selects the default, see [Config.Grouping]
+	GroupLog     string `json:"group_log,omitempty"`     // shared or separate; empty means shared
+
 	Generators []string `json:"load,omitempty"` // addresses of remote load generators; if empty, the clients run in this process
 
 	Clients   int      `json:"clients"`          // closed loop: number of clients; open loop: number of sessions that share the arrivals

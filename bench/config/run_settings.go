@@ -112,6 +112,11 @@ var RunSettings = slices.Concat(Settings{execSetting}, serviceSettings, readSett
 		Field: func(c *Config) any { return &c.Batch },
 	},
 	{
+		Name: "groups", Group: "Cluster", Key: "cluster.groups",
+		Help: "number of consensus groups on each node", Min: 0, Max: 65536, Example: "48",
+		Field: func(c *Config) any { return &c.Groups },
+	},
+	{
 		Name: "window", Group: "Cluster", Key: "cluster.window",
 		Help:    "upper bound on the bytes of entries that a leader has in flight. Flow control keeps fewer in flight if a link is congested",
 		Example: "1MiB", Default: "8MiB",

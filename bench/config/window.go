@@ -18,7 +18,11 @@ const maxWindow = 1 << 30
 
 // MaxMessage returns the maximum message size in bytes, which always fits one command.
 func (c *Config) MaxMessage() int {
-	return max(FullMessage, command.Size(c.Size)) + smr.Overhead
+	size := max(FullMessage, command.Size(c.Size)) + smr.Overhead
+	if c.Groups > 1 {
+		size += command.BundleHeader
+	}
+	return size
 }
 
 func (c *Config) validateWindow(v *validation) {

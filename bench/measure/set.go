@@ -28,6 +28,9 @@ const (
 	DecidedCommands
 	FastCommands
 	SlowCommands
+	Bundles      // frames that hosts with several groups have sent
+	IdleMessages // messages of idle groups
+	IdleBytes
 	numCounters
 )
 
@@ -57,6 +60,9 @@ var Counters = [numCounters]Definition{
 	DecidedCommands: {Name: "decided_commands", Dedicated: true},
 	FastCommands:    {Name: "fast_commands", Dedicated: true},
 	SlowCommands:    {Name: "slow_commands", Dedicated: true},
+	Bundles:         {Name: "bundles", Dedicated: true},
+	IdleMessages:    {Name: "idle_messages", Dedicated: true},
+	IdleBytes:       {Name: "idle_bytes", Dedicated: true},
 }
 
 // Set holds the counters and histograms that replicas record in the measured period. It is not safe

@@ -93,7 +93,7 @@ func (l *loop) round(now smr.Time) (next smr.Time, worked bool) {
 	return next, worked
 }
 
-// move asks another loop to take over the task. Both loops must be polling loops.
+// move asks another loop to take over the task. If it has an actor, both must be polling loops.
 func (t *task) move(to *loop) {
 	if t.wanted.Swap(to) != to {
 		t.loop.Load().Wake()

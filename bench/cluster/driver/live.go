@@ -33,14 +33,23 @@ func NewLive(clock *park.Clock, n int, precise func(i int) bool) *Live {
 const early = smr.Time(100 * time.Microsecond)
 
 // NewShared starts n actors in one event loop.
-func NewShared(clock *park.Clock, n int, precise bool) *Live {
+func NewShared(clock *park.Clock, n int, precise bool) *Live { return NewLoops(clock, n, 1, precise) }
+
+// NewLoops starts n actors in the first of several event loops; see [Live.Move].
+func NewLoops(clock *park.Clock, n, loops int, precise bool) *Live {
 	d, o := &Live{clock: clock}, park.Options{Yields: -1}
 	if precise {
 		o.Precise, o.Early = true, early
 	}
-	d.start(n, (*loop).run, d.newLoop(o))
+	for range loops {
+		d.newLoop(o)
+	}
+	d.start(n, (*loop).run, d.loops...)
 	return d
 }
+
+// Move moves actor i to another event loop, before the actor is installed.
+func (d *Live) Move(i, loop int) { d.tasks[i].move(d.loops[loop]) }
 
 func (d *Live) newLoop(o park.Options) *loop {
 	l := &loop{clock: d.clock, Parker: park.New(d.clock, o)}

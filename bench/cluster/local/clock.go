@@ -79,11 +79,11 @@ func (c *Cluster) Jump(id smr.NodeID, by smr.Time) {
 
 // adjust injects or heals a clock fault.
 func (c *Cluster) adjust(change func(*cluster.Clock, smr.Time, cluster.Fault), f cluster.Fault) {
-	n, i := c.nodes[f.Node-1], int(f.Node-1)
-	c.driver.Do(i, func() {
+	c.onHosts(f.Node, func(n *node) {
 		change(&n.clock, c.driver.Now(), f)
 		if n.current != nil && !n.paused {
-			c.driver.Set(i, n) // its deadline has moved
+			n.current.WakeAll()
+			c.driver.Set(n.actor, n) // its deadline has moved
 		}
 	})
 }

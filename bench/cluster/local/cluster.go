@@ -1,6 +1,7 @@
 package local
 
 import (
+	"slices"
 	"sync/atomic"
 
 	"github.com/consbench/consbench/bench/cluster"
@@ -13,6 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/smr/arena"
 	"github.com/consbench/consbench/bench/smr/probe"
 	"github.com/consbench/consbench/bench/smr/watch"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/wal"
 	"github.com/consbench/consbench/netsim"
 	"github.com/consbench/consbench/netsim/mailbox"
@@ -20,11 +22,13 @@ import (
 )
 
 // node is the state of a replica that survives its crashes. An incarnation is the life of a replica
-// from one start to the next crash.
+// from one start to the next crash. A replica with several worker loops has a node for each.
 type node struct {
+	loop  int
+	actor int // its number in the driver, and its index in Cluster.nodes
 	id    smr.NodeID
 	board replica.Board
-	log   wal.LargeLog
+	log   wal.Store
 	box   *mailbox.Box // commands
 
 	current     *replica.Host // nil while it is down
@@ -37,10 +41,11 @@ type node struct {
 	clock       cluster.Clock // the core's clock
 	clients     []replica.Answers
 
-	past     replica.Counters // counters of earlier incarnations
-	network  netsim.Stats     // network counters of earlier incarnations
-	recorded *measure.Set     // of all incarnations
-	events   measure.EventLog // of all incarnations
+	past     replica.Counters   // counters of earlier incarnations
+	network  netsim.Stats       // network counters of earlier incarnations
+	recorded *measure.Set       // of all incarnations
+	events   []measure.EventLog // of all incarnations, by group
+	furthest cluster.Totals     // the furthest progress of any crashed incarnation
 
 	cpu   *cost.CPU   // of all incarnations; nil if work is not counted
 	front *clientPort // nil unless work takes simulated time
@@ -88,10 +93,9 @@ type Cluster struct {
 	opts     Options
 	driver   driver.Driver
 	sim      *netsim.Sim // nil in a live cluster
-	network  netsim.Network
-	nodes    []*node
+	networks networks
+	nodes    []*node                    // in the order of their loops, and then of their IDs
 	crashes  [replica.Boundaries]uint64 // crashes at crash points, by boundary
-	furthest cluster.Totals             // the furthest progress of any crashed incarnation
 	replayed uint64                     // see collectAfterRestarts
 	clients  []*cost.CPU                // by worker; nil: see node.cpu
 
@@ -99,27 +103,40 @@ type Cluster struct {
 }
 
 // newCluster returns a cluster whose replicas are down and have no logs, mailboxes or clients yet.
-func newCluster(o Options, d driver.Driver, sim *netsim.Sim, network netsim.Network) *Cluster {
+func newCluster(o Options, d driver.Driver, sim *netsim.Sim, network networks) *Cluster {
 	c := &Cluster{
-		Clients: cluster.NewClients(&o.Options, d, o.Nodes), Links: cluster.NewLinks(o.Nodes, o.Link, o.Links, network), Findings: cluster.NewFindings(o.Hold),
-		opts: o, driver: d, sim: sim, network: network,
+		Clients: cluster.NewClients(&o.Options, d, o.hosts()), Links: cluster.NewLinks(o.Nodes, o.Link, o.Links, network), Findings: cluster.NewFindings(o.Hold),
+		opts: o, driver: d, sim: sim, networks: network,
 	}
 	if sim == nil {
 		c.Supervise = func() error { c.crashStopped(); return nil }
 	}
-	for i := range o.Nodes {
+	for i := range o.hosts() {
+		id, loop := smr.NodeID(i%o.Nodes+1), i/o.Nodes
 		c.nodes = append(c.nodes, &node{
-			id: smr.NodeID(i + 1), clock: cluster.NewClock(),
-			recorded: measure.NewSet(o.NewHistogram), events: measure.EventLog{Node: smr.NodeID(i + 1)}, cluster: c,
+			id: id, loop: loop, actor: i, clock: cluster.NewClock(), recorded: measure.NewSet(o.NewHistogram), cluster: c,
+			events: slices.Repeat([]measure.EventLog{{Node: id}}, o.Replica.Groups.OnLoop(loop)),
 		})
 	}
 	return c
 }
 
+// hosts returns the worker loops of replica id.
+func (c *Cluster) hosts(id smr.NodeID) []*node {
+	return lists.Filter(c.nodes, func(n *node) bool { return n.id == id })
+}
+
+// onHosts calls f between two iterations of each worker loop of replica id.
+func (c *Cluster) onHosts(id smr.NodeID, f func(*node)) {
+	for _, n := range c.hosts(id) {
+		c.driver.Do(n.actor, func() { f(n) })
+	}
+}
+
 // start creates and starts all actors.
-func start(o Options, d driver.Driver, sim *netsim.Sim, network netsim.Network) (*Cluster, error) {
+func start(o Options, d driver.Driver, sim *netsim.Sim, network networks) (*Cluster, error) {
 	c := newCluster(o, d, sim, network)
-	targets := make([]client.Target, o.Nodes)
+	targets := make([]client.Target, o.hosts())
 	c.charge(&o)
 	for i, n := range c.nodes {
 		n.box = o.NewCommandBox()
@@ -143,7 +160,7 @@ func start(o Options, d driver.Driver, sim *netsim.Sim, network netsim.Network) 
 		c.join(n)
 	}
 	for i, w := range workers {
-		d.Do(o.Nodes+i, func() { d.Set(o.Nodes+i, c.chargeClient(i, w)) })
+		d.Do(o.hosts()+i, func() { d.Set(o.hosts()+i, c.chargeClient(i, w)) })
 	}
 	c.startClientPorts()
 	return c, nil
@@ -164,12 +181,12 @@ func (c *Cluster) openAll() error {
 
 // open creates the next incarnation of n.
 func (c *Cluster) open(n *node) (err error) {
-	n.port, err = c.network.Open(n.id, c.driver.Waker(int(n.id-1)))
+	n.port, err = c.networks[n.loop].Open(n.id, c.driver.Waker(n.actor))
 	if err != nil {
 		return err
 	}
 	o := c.opts.Replica
-	o.Core.ID, o.Core.NonVoter = n.id, n.disk.nonVoter
+	o.Loop, o.Core.ID, o.Core.NonVoter = n.loop, n.id, n.disk.nonVoter
 	if c.sim == nil { // short simulations are faster without a memory pool
 		o.Core.Memory = &n.memory
 	}
@@ -182,7 +199,7 @@ func (c *Cluster) open(n *node) (err error) {
 	parts := replica.Parts{
 		Commands: n.box, Clients: n.clients,
 		Clock: c.clock(n), CPU: n.cpu, Measured: c.opts.Measured, Digests: c.Digests(),
-		Events: &n.events, Recorded: n.recorded, Failed: c.Failed,
+		Events: n.events, Recorded: n.recorded, Failed: c.Failed,
 	}
 	if c.opts.Tell != nil {
 		parts.Pieces = func(e *watch.Event) {
@@ -203,23 +220,32 @@ func (c *Cluster) open(n *node) (err error) {
 		return err
 	}
 	if restart {
-		c.Restarts = append(c.Restarts, cluster.Restart{Node: n.id, At: at, Took: c.driver.Now() - at, Unchecked: n.disk.torn, Recovery: recovery})
+		c.noteRestart(n, at, recovery)
 		if why := n.disk.checkRecovery(n.durable, recovery); why != nil {
 			c.Failed(n.id, why)
 		}
 	}
-	n.disk.nonVoter = h.Group.NonVoter()
+	n.disk.nonVoter = h.Groups[0].NonVoter()
 	n.current = h
 	c.arm(n)
 	return nil
 }
 
+// noteRestart records a recovery that began at the given time. The worker loops of a replica share one record.
+func (c *Cluster) noteRestart(n *node, at smr.Time, recovery wal.Recovery) {
+	if n.loop == 0 {
+		c.Restarts = append(c.Restarts, cluster.Restart{Node: n.id, At: at, Unchecked: n.disk.torn})
+	}
+	r := &c.Restarts[len(c.Restarts)-1]
+	r.Took = c.driver.Now() - r.At
+	r.Add(recovery)
+}
+
 // join starts the timers and iterations of a replica that open has created.
 func (c *Cluster) join(n *node) {
-	i := int(n.id - 1)
-	c.driver.Do(i, func() {
-		n.current.Group.Start(c.driver.Now())
-		c.driver.Set(i, n)
+	c.driver.Do(n.actor, func() {
+		n.current.Start(c.driver.Now())
+		c.driver.Set(n.actor, n)
 	})
 }
 
@@ -237,14 +263,16 @@ func (c *Cluster) Leader() smr.NodeID {
 // Crash crashes replica id. It loses its core, the messages in flight to it and the unsynced part
 // of its log.
 func (c *Cluster) Crash(id smr.NodeID) {
-	n := c.nodes[id-1]
-	if n.current == nil {
+	if c.nodes[id-1].current == nil {
 		return
 	}
 	c.reachedBy(id, probe.FaultCrashLeader)
-	c.noteStop(n)
-	c.driver.Do(int(id-1), func() {
-		c.driver.Set(int(id-1), nil)
+	c.noteStop(id)
+	c.onHosts(id, func(n *node) {
+		if n.current == nil { // An earlier worker loop has recovered, but this one could not.
+			return
+		}
+		c.driver.Set(n.actor, nil)
 		now := c.driver.Now()
 		if c.opts.Tell != nil {
 			e := watch.Event{Kind: watch.Crashed, Node: id, At: now, Clock: now}
@@ -270,8 +298,8 @@ func (c *Cluster) Crash(id smr.NodeID) {
 // retire adds the counters of the current incarnation to those of the node.
 func (c *Cluster) retire(n *node) {
 	c.reachedLinks(n)
-	counters := n.current.Group.Counters()
-	c.furthest.Reach(cluster.StateTotals(n.current.Group.State()))
+	counters := n.current.Counters()
+	n.furthest.Reach(cluster.StateTotals(n.current.States()...))
 	n.past.Add(&counters)
 	n.network.Add(n.port.Stats())
 }
@@ -285,17 +313,22 @@ func (c *Cluster) Restart(id smr.NodeID) error {
 	if n.current != nil || n.disk.gone != nil {
 		return n.disk.gone
 	}
-	n.dropRequests()
 	if d, ok := c.driver.(*driver.Polling); ok {
 		d.KeepSpare(true)
 	}
 	c.collectAfterRestarts(n)
-	if err := c.open(n); err != nil {
-		c.cannotRecover(n, err)
-		return err
+	for _, h := range c.hosts(id) {
+		h.dropRequests()
+		if err := c.open(h); err != nil {
+			c.Crash(id)
+			c.cannotRecover(n, err)
+			return err
+		}
 	}
 	c.reached(probe.FaultRestarted)
-	c.join(n)
+	for _, h := range c.hosts(id) {
+		c.join(h)
+	}
 	return nil
 }
 
@@ -303,16 +336,20 @@ func (c *Cluster) Restart(id smr.NodeID) error {
 func (c *Cluster) Pause(id smr.NodeID) {
 	if n := c.nodes[id-1]; n.current != nil && !n.paused {
 		c.reachedBy(id, probe.FaultPausedLeader)
-		n.paused = true
-		c.driver.Do(int(id-1), func() { c.driver.Set(int(id-1), nil) })
+		c.onHosts(id, func(n *node) {
+			n.paused = true
+			c.driver.Set(n.actor, nil)
+		})
 	}
 }
 
 // Resume ends a pause.
 func (c *Cluster) Resume(id smr.NodeID) {
 	if n := c.nodes[id-1]; n.current != nil && n.paused {
-		n.paused = false
-		c.driver.Do(int(id-1), func() { c.driver.Set(int(id-1), n) })
+		c.onHosts(id, func(n *node) {
+			n.paused = false
+			c.driver.Set(n.actor, n)
+		})
 	}
 }
 
@@ -324,7 +361,7 @@ func (c *Cluster) Freeze() bool {
 		return false
 	}
 	members := cluster.Membership(c.Replicas())
-	same, first, index := true, true, replica.Position{}
+	same, previous := true, make([][]replica.Position, len(c.networks)) // by loop
 	for i, n := range c.nodes {
 		if n.current == nil {
 			continue
@@ -333,9 +370,9 @@ func (c *Cluster) Freeze() bool {
 		if !members.Contains(n.id) {
 			continue
 		}
-		at := n.current.Group.State().Position()
-		same = same && (first || at == index) && !n.current.Stopped()
-		first, index = false, at
+		at := lists.Map(n.current.States(), (*replica.State).Position)
+		same = same && (previous[n.loop] == nil || slices.Equal(at, previous[n.loop])) && !n.current.Stopped()
+		previous[n.loop] = at
 	}
 	if !same {
 		for i, n := range c.nodes {
@@ -358,7 +395,7 @@ func (c *Cluster) end() {
 // Close stops the cluster and releases its ports, sockets and logs.
 func (c *Cluster) Close() error {
 	c.driver.Stop()
-	err := c.network.Close()
+	err := c.networks.close()
 	for _, n := range c.nodes {
 		if n.log != nil {
 			_ = n.log.Close() // its contents are no longer needed

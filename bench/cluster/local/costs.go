@@ -27,7 +27,7 @@ func (c *Cluster) charge(o *Options) {
 			n.front = newClientPort(n, o, c.driver.Waker(o.actors()-o.Nodes+i))
 		}
 	}
-	if v, ok := c.network.(*netsim.Virtual); ok && o.Cost != nil && o.Cost.Bandwidth > 0 {
+	if v, ok := c.networks[0].(*netsim.Virtual); ok && o.Cost != nil && o.Cost.Bandwidth > 0 {
 		v.Receive = func(now smr.Time, to smr.NodeID, size int) smr.Time {
 			return c.nodes[to-1].cpu.Arrives(now, size, o.Measured.From(), o.Measured.To())
 		}

@@ -1,6 +1,7 @@
 package local
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -44,16 +45,19 @@ func (c *Cluster) crashStopped() {
 	}
 }
 
-// noteStop records the log failure that stopped n, if there is one.
-func (c *Cluster) noteStop(n *node) {
-	var why error
-	c.driver.Do(int(n.id-1), func() { why = n.current.Failure() })
-	if why != nil {
-		at := c.driver.Now()
-		if n.disk.stopped.Load() {
-			at = smr.Time(n.disk.stoppedAt.Load())
+// noteStop records the log failure that stopped replica id, if there is one.
+func (c *Cluster) noteStop(id smr.NodeID) {
+	stop := cluster.Stop{Node: id, At: c.driver.Now()}
+	c.onHosts(id, func(n *node) {
+		if n.current != nil {
+			stop.Why = cmp.Or(stop.Why, n.current.Failure())
 		}
-		c.Stops = append(c.Stops, cluster.Stop{Node: n.id, At: at, Why: why})
+		if n.disk.stopped.Load() {
+			stop.At = min(stop.At, smr.Time(n.disk.stoppedAt.Load()))
+		}
+	})
+	if stop.Why != nil {
+		c.Stops = append(c.Stops, stop)
 	}
 }
 
@@ -90,11 +94,14 @@ func (d *disk) checkRecovery(durable uint64, r wal.Recovery) error {
 // ImpairDisk injects a fault into the storage of replica id. It returns an error if that storage
 // does not support the fault.
 func (c *Cluster) ImpairDisk(id smr.NodeID, f wal.Fault) (err error) {
-	n := c.nodes[id-1]
 	if f.Kind == wal.Lose {
 		c.Crash(id)
 	}
-	c.driver.Do(int(id-1), func() {
+	c.onHosts(id, func(n *node) {
+		defer c.driver.Waker(n.actor).Wake()
+		if err != nil || f.Kind == wal.Corrupt && n.loop > 0 {
+			return
+		}
 		if err = n.log.Impair(c.driver.Now(), f); err != nil {
 			return
 		}
@@ -108,39 +115,34 @@ func (c *Cluster) ImpairDisk(id smr.NodeID, f wal.Fault) (err error) {
 			n.disk.torn = true
 		}
 	})
-	c.driver.Waker(int(id - 1)).Wake()
 	return err
 }
 
 // RepairDisk ends a storage fault of replica id. A replica that the fault stopped stays down until
 // Restart.
 func (c *Cluster) RepairDisk(id smr.NodeID, kind wal.FaultKind) {
-	c.driver.Do(int(id-1), func() { c.nodes[id-1].log.Repair(c.driver.Now(), kind) })
-	c.driver.Waker(int(id - 1)).Wake()
-}
-
-// simulatedLog returns the log of replica id in a simulation. A disk log runs the real code on a
-// modelled device.
-func (o *Options) simulatedLog(id smr.NodeID) wal.LargeLog {
-	if !o.Storage.Disk {
-		return wal.NewMemory(o.SyncLatency)
-	}
-	return wal.NewSimulated(wal.Options{Policy: o.Storage.Policy}, wal.Model{Sync: o.SyncLatency, Seed: o.Replica.Core.Seed<<8 + uint64(id)})
+	c.onHosts(id, func(n *node) {
+		n.log.Repair(c.driver.Now(), kind)
+		c.driver.Waker(n.actor).Wake()
+	})
 }
 
 // openLogs opens the log of every replica.
 func (c *Cluster) openLogs() (err error) {
 	var shared *wal.Shared
-	if len(c.nodes) >= LargeCluster {
+	if c.sim != nil && len(c.nodes) >= LargeCluster {
 		shared = new(wal.Shared)
 	}
 	for i, n := range c.nodes {
-		if c.sim != nil {
-			n.log = c.opts.simulatedLog(n.id)
-			if log, ok := n.log.(*wal.Memory); ok {
-				log.Probes, log.Shared = c.opts.Replica.Core.Probes, shared
-			}
-		} else if n.log, err = c.opts.Storage.Log(n.id, c.opts.SyncLatency, c.driver.Waker(i)); err != nil {
+		core := &c.opts.Replica.Core
+		logs := cluster.Logs{
+			Node: n.id, Loop: n.loop, Groups: len(n.events), Latency: c.opts.SyncLatency,
+			Simulated: c.sim != nil, Seed: core.Seed, Probes: core.Probes, Shared: shared,
+		}
+		if c.sim == nil {
+			logs.Wake = c.driver.Waker(i)
+		}
+		if n.log, err = c.opts.Storage.Open(logs); err != nil {
 			return err
 		}
 		cluster.RecordSyncs(n.recorded, n.log, c.opts.Measured, c.driver.Now)

@@ -14,9 +14,9 @@ import (
 // starts ([Cluster.OpenReplica], [Cluster.StartReplica]) and acts as the only client
 // ([Cluster.Submit]). Replica i+1 is actor i of d and writes to logs[i]. All responses go to answers.
 func NewManual(o Options, d driver.Driver, network netsim.Network, logs []wal.LargeLog, answers replica.Answers) *Cluster {
-	c := newCluster(o, d, nil, network)
+	c := newCluster(o, d, nil, networks{network})
 	for i, n := range c.nodes {
-		n.log, n.clients = logs[i], []replica.Answers{answers}
+		n.log, n.clients = wal.Single(logs[i]), []replica.Answers{answers}
 		n.box = mailbox.New(256, cluster.CommandBound) // the caller submits only a few commands
 	}
 	return c

@@ -23,7 +23,7 @@ const garbagePerReplica = 4 << 20
 func (c *Cluster) collectAfterRestarts(n *node) {
 	if c.replayed += n.durable; c.sim != nil && c.replayed > uint64(len(c.nodes))*garbagePerReplica {
 		c.replayed = 0
-		if log, ok := n.log.(*wal.Memory); ok {
+		if log, ok := n.log.Group(0).(*wal.Memory); ok {
 			log.ReleaseCore()
 		}
 		runtime.GC()

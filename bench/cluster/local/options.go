@@ -29,8 +29,8 @@ type Options struct {
 	// events that led to it. It may be nil.
 	Hold func()
 
-	// Together runs all actors of a live cluster on one goroutine. It suits actors that pass
-	// messages through memory and never block.
+	// Together runs all actors of a live cluster on one goroutine for each worker loop. It suits actors
+	// that pass messages through memory and never block.
 	Together bool
 	// Pollers is the number of goroutines that run the actors of a live cluster and poll their
 	// sockets, unless Together is set. Each needs a processor, and actors must not block. With 0,
@@ -38,9 +38,12 @@ type Options struct {
 	Pollers int
 }
 
+// hosts returns the number of worker loops of all nodes together.
+func (o *Options) hosts() int { return o.Nodes * o.Replica.Groups.Hosts() }
+
 // actors is how many actors the cluster has.
 func (o *Options) actors() int {
-	n := o.Nodes + o.Clients.Workers
+	n := o.hosts() + o.Clients.Workers
 	if o.Distance != nil {
 		n++
 	}

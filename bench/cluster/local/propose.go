@@ -15,7 +15,7 @@ func (c *Cluster) Propose(id smr.NodeID, session uint32, payload []byte) {
 // Request implements [cluster.Administrator].
 func (c *Cluster) Request(id smr.NodeID, r replica.Request) error {
 	if n := c.nodes[id-1]; n.current != nil {
-		c.driver.Do(int(id-1), func() { n.current.Group.Request(r) })
+		c.driver.Do(int(id-1), func() { n.current.Groups[0].Request(r) })
 		c.driver.Waker(int(id - 1)).Wake()
 	}
 	return nil

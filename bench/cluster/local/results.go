@@ -1,28 +1,35 @@
 package local
 
 import (
+	"slices"
+
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/driver"
-	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Totals sums the counters of all replicas over all incarnations. Commits, Entries and Duplicates
 // come from the replica that got furthest, even if it is down now.
-func (c *Cluster) Totals() cluster.Totals {
-	t := c.furthest
-	for i, n := range c.nodes {
-		c.driver.Do(i, func() {
-			network, counters := n.network, n.past
-			if n.current != nil {
-				current := n.current.Group.Counters()
-				counters.Add(&current)
-				network.Add(n.port.Stats())
-				t.Reach(cluster.StateTotals(n.current.Group.State()))
-			}
-			t.AddReplica(&counters, n.log.Stats(), &network)
-		})
+func (c *Cluster) Totals() (t cluster.Totals) {
+	for loop := range slices.Chunk(c.nodes, c.opts.Nodes) {
+		var furthest cluster.Totals
+		for _, n := range loop {
+			c.driver.Do(n.actor, func() {
+				network, counters := n.network, n.past
+				if furthest.Reach(n.furthest); n.current != nil {
+					current := n.current.Counters()
+					counters.Add(&current)
+					network.Add(n.port.Stats())
+					furthest.Reach(cluster.StateTotals(n.current.States()...))
+				}
+				t.AddReplica(&counters, n.log.Stats(), &network)
+			})
+		}
+		t.Entries += furthest.Entries
+		t.Commits += furthest.Commits
+		t.Duplicates += furthest.Duplicates
 	}
 	return t
 }
@@ -34,9 +41,9 @@ func (c *Cluster) Stats() cluster.Stats {
 
 // Replicas implements [cluster.System].
 func (c *Cluster) Replicas() []cluster.ReplicaStatus {
-	all := make([]cluster.ReplicaStatus, len(c.nodes))
-	for i, n := range c.nodes {
-		all[i] = n.status()
+	all := lists.Map(c.nodes[:c.opts.Nodes], (*node).status)
+	for _, n := range c.nodes[c.opts.Nodes:] {
+		all[n.id-1].View.Add(n.board.View())
 	}
 	for _, s := range c.Stops {
 		if r := &all[s.Node-1]; !r.Up {
@@ -52,17 +59,14 @@ func (c *Cluster) Settled() bool { return cluster.Settled(c.Replicas(), &c.opts.
 // Stop implements [cluster.System].
 func (c *Cluster) Stop() *cluster.Outcome {
 	c.end()
-	o := &cluster.Outcome{Elections: c.Events(), Recorded: measure.NewSet(measure.NewLazyHistogram)}
+	o := &cluster.Outcome{Recorded: measure.NewSet(measure.NewLazyHistogram)}
 	for _, n := range c.nodes {
 		o.Recorded.Merge(n.recorded)
 		if n.cpu != nil {
 			o.ReplicaWork = append(o.ReplicaWork, workOf(n.cpu))
 		}
-		if n.current == nil {
-			continue
-		}
-		if err := n.current.Group.Reread(); err != nil {
-			c.Failed(n.id, err)
+		if n.current != nil {
+			n.current.Reread()
 		}
 	}
 	events := c.Simulated()
@@ -71,34 +75,33 @@ func (c *Cluster) Stop() *cluster.Outcome {
 	if d, ok := c.driver.(*driver.Polling); ok {
 		c.reportPolling(d, o)
 	}
-	o.Names, o.States = c.States()
+	names, groups := c.Groups()
+	o.Names = names
+	o.SetGroups(groups)
 	for _, cpu := range c.clients {
 		o.ClientWork = append(o.ClientWork, workOf(cpu))
 	}
 	return o
 }
 
-// States and Events read state that belongs to the actors. Call them only after Stop.
-
-// States returns the name and the state machine of each member that is up.
-func (c *Cluster) States() (names []string, states []*replica.State) {
+// Groups returns the names of the members that are up, and the state of every group. It reads state that
+// belongs to the actors, so they must not be running.
+func (c *Cluster) Groups() (names []string, groups []cluster.Group) {
 	members := cluster.Membership(c.Replicas())
+	groups = make([]cluster.Group, max(c.opts.Replica.Groups.Count, 1))
 	for _, n := range c.nodes {
-		if n.current != nil && members.Contains(n.id) {
+		up := n.current != nil && members.Contains(n.id)
+		if up && n.loop == 0 {
 			names = append(names, n.id.String())
-			states = append(states, n.current.Group.State())
+		}
+		for i := range n.events {
+			g := &groups[i*len(c.networks)+n.loop]
+			if g.Elections = append(g.Elections, &n.events[i]); up {
+				g.States = append(g.States, n.current.Groups[i].State())
+			}
 		}
 	}
-	return names, states
-}
-
-// Events returns the election events of each replica.
-func (c *Cluster) Events() []*measure.EventLog {
-	logs := make([]*measure.EventLog, len(c.nodes))
-	for i, n := range c.nodes {
-		logs[i] = &n.events
-	}
-	return logs
+	return names, groups
 }
 
 // Simulated returns the number of simulator events so far, or 0 in a live cluster.

@@ -1,6 +1,7 @@
 package local
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -8,12 +9,13 @@ import (
 	"github.com/consbench/consbench/bench/cluster/driver"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/watch"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/netsim"
 	"github.com/consbench/consbench/netsim/park"
 )
 
 // NewSimulated starts a cluster in simulated time. Two clusters with the same options and seed
-// behave identically, byte for byte.
+// behave identically, byte for byte. Its nodes must have one worker loop.
 func NewSimulated(o Options, seed uint64) (*Cluster, error) {
 	o.Lean = o.Lean || o.Nodes >= LargeCluster
 	sim := netsim.NewSim()
@@ -23,26 +25,60 @@ func NewSimulated(o Options, seed uint64) (*Cluster, error) {
 			o.Tell(&watch.Event{Kind: watch.Dropped, Node: from, Peer: to, At: sim.Now(), Clock: sim.Now(), Data: slices.Concat(head, body), Text: why.String()})
 		}
 	}
-	return start(o, driver.NewSimulated(sim, o.actors()), sim, network)
+	return start(o, driver.NewSimulated(sim, o.actors()), sim, networks{network})
 }
 
-// NewLive starts a cluster in real time on the given network.
-func NewLive(o Options, network netsim.Network) (*Cluster, error) {
+// networks holds the network of each worker loop.
+type networks []netsim.Network
+
+// SetLink changes a link in all of them.
+func (all networks) SetLink(from, to smr.NodeID, l netsim.Link) {
+	for _, n := range all {
+		n.SetLink(from, to, l)
+	}
+}
+
+func (all networks) close() error { return errors.Join(lists.Map(all, netsim.Network.Close)...) }
+
+// NewLive starts a cluster in real time. connect returns the network of a worker loop.
+func NewLive(o Options, connect func(loop int) (netsim.Network, error)) (*Cluster, error) {
+	var network networks
+	for loop := range o.Replica.Groups.Hosts() {
+		n, err := connect(loop)
+		if err != nil {
+			return nil, errors.Join(err, network.close())
+		}
+		network = append(network, n)
+	}
 	clock := park.NewClock()
 	if o.Together {
-		return start(o, driver.NewShared(clock, o.actors(), o.preciseClients()), nil, network)
+		d := driver.NewLoops(clock, o.actors(), len(network), o.preciseClients())
+		o.spread(d)
+		return start(o, d, nil, network)
 	}
 	if o.Pollers > 0 {
 		return startPolling(o, clock, network)
 	}
 	return start(o, driver.NewLive(clock, o.actors(), func(i int) bool {
-		return i < o.Nodes && o.preciseReplicas() || i >= o.Nodes && o.preciseClients()
+		return i < o.hosts() && o.preciseReplicas() || i >= o.hosts() && o.preciseClients()
 	}), nil, network)
 }
 
+// spread puts the same worker loop of all nodes on one event loop, so that a command stays in one
+// processor's cache.
+func (o *Options) spread(d *driver.Live) {
+	for i := range o.hosts() {
+		d.Move(i, i/o.Nodes)
+	}
+	for i := range o.Clients.Workers {
+		d.Move(o.hosts()+i, i%o.Replica.Groups.Hosts())
+	}
+}
+
 // startPolling starts a cluster on polling event loops, and keeps the leader in the clients' loop.
-func startPolling(o Options, clock *park.Clock, network netsim.Network) (*Cluster, error) {
+func startPolling(o Options, clock *park.Clock, network networks) (*Cluster, error) {
 	d := driver.NewPolling(clock, o.actors(), o.Pollers, o.preciseClients(), o.Measured)
+	o.spread(d.Live)
 	c, err := start(o, d, nil, network)
 	if err != nil {
 		return nil, err
@@ -53,7 +89,7 @@ func startPolling(o Options, clock *park.Clock, network netsim.Network) (*Cluste
 		if o.Clients.UsesAllReplicas() {
 			leader = 1 // all replicas receive commands, so any placement will do
 		}
-		if leader != smr.None && o.Pollers > 1 {
+		if leader != smr.None && o.Pollers > 1 && len(network) == 1 {
 			d.Place(o.Nodes, leader)
 		}
 		d.KeepSpare(c.connecting())
@@ -64,9 +100,9 @@ func startPolling(o Options, clock *park.Clock, network netsim.Network) (*Cluste
 
 // connecting reports whether two replicas that are up have no connection.
 func (c *Cluster) connecting() bool {
-	network, ok := c.network.(interface{ Connected(a, b smr.NodeID) bool })
 	for i, a := range c.nodes {
-		for _, b := range c.nodes[:i] {
+		network, ok := c.networks[a.loop].(interface{ Connected(a, b smr.NodeID) bool })
+		for _, b := range c.nodes[a.loop*c.opts.Nodes : i] {
 			if ok && a.current != nil && b.current != nil && !network.Connected(a.id, b.id) {
 				return true
 			}

@@ -26,7 +26,7 @@ func (n *remoteNode) request(body []byte) error {
 	if err := json.Unmarshal(body, &q); err != nil {
 		return err
 	}
-	n.driver.Do(0, func() { n.replica.Group.Request(q) })
+	n.driver.Do(0, func() { n.replica.Groups[0].Request(q) })
 	n.driver.Waker(0).Wake()
 	return nil
 }

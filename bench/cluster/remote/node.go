@@ -86,8 +86,8 @@ type remoteNode struct {
 	port     netsim.Port
 	commands commandReader
 	board    replica.Board
-	log      wal.LargeLog
-	events   measure.EventLog
+	log      wal.Store
+	events   []measure.EventLog
 	period   *measure.Period
 	watch    *measure.Watch
 	replica  *replica.Host
@@ -251,24 +251,24 @@ func (n *remoteNode) open(known []smr.Protocol) (wal.Recovery, error) {
 	for w := range cfg.Workers {
 		answers = append(answers, answerWriter{n.commands.port, workerID(len(cfg.Core.Peers), w), cfg.Core.MaxFrame})
 	}
-	if n.log, err = cfg.Storage.Log(n.id(), cfg.SyncLatency, wake); err != nil {
+	if n.log, err = cfg.Storage.Open(cluster.Logs{Node: n.id(), Latency: cfg.SyncLatency, Wake: wake}); err != nil {
 		return wal.Recovery{}, err
 	}
 	n.period = measure.NewPeriod()
 	n.period.Set(cfg.From, cfg.To)
 	n.watch = measure.WatchStandstill(clock.Now, n.period)
 	cluster.RecordSyncs(n.recorded, n.log, n.period, clock.Now)
-	n.events.Node = n.id()
+	n.events = []measure.EventLog{{Node: n.id()}}
 	var recovery wal.Recovery
 	n.replica, recovery, err = replica.NewHost(replica.Devices{Log: n.log, Port: n.port}, replica.Options{
 		Protocol: known[i], Core: cfg.Core, Sessions: cfg.Sessions, Keys: cfg.Keys, Batch: cfg.Batch, BatchBytes: cfg.BatchBytes, InMemory: cfg.InMemory, Sample: cfg.Sample,
 		KeyValue: cfg.KeyValue, ValueSize: cfg.ValueSize, ApplyLatency: cfg.ApplyLatency, Operations: cfg.Operations,
 	}, replica.Parts{
 		Commands: &n.commands, Clients: answers,
-		Clock: clock.Now, Measured: n.period, Digests: check.NewRelay(cfg.Stride, n.mark), Events: &n.events, Recorded: n.recorded, Failed: n.failed,
+		Clock: clock.Now, Measured: n.period, Digests: check.NewRelay(cfg.Stride, n.mark), Events: n.events, Recorded: n.recorded, Failed: n.failed,
 	}, &n.board, cfg.Incarnation)
 	if err == nil {
-		n.commands.replica = &n.replica.Group.Options
+		n.commands.replica = &n.replica.Groups[0].Options
 	}
 	return recovery, err
 }
@@ -329,7 +329,7 @@ func (n *remoteNode) handle(kind control.Kind, body []byte) (reply []byte, err e
 		if n.cfg.Operations {
 			n.changes = &changeWatch{due: make(chan struct{}, 1)}
 		}
-		n.driver.Do(0, func() { n.replica.Group.Start(n.driver.Now()) })
+		n.driver.Do(0, func() { n.replica.Start(n.driver.Now()) })
 		if err := n.report(true); err != nil { // report the recovered state before the first iteration
 			return nil, err
 		}
@@ -371,12 +371,11 @@ func (n *remoteNode) handle(kind control.Kind, body []byte) (reply []byte, err e
 	case msgReport:
 		return nil, n.report(true)
 	case msgState:
-		var other error
-		n.driver.Do(0, func() { reply, other = n.replica.Group.State().AppendSummary(nil), n.replica.Group.Reread() })
-		if other != nil {
-			n.failed(n.id(), other)
-			return reply, n.report(true)
-		}
+		n.driver.Do(0, func() {
+			n.replica.Reread()
+			reply = n.replica.Groups[0].State().AppendSummary(nil)
+		})
+		return reply, n.report(true)
 	default:
 		return nil, fmt.Errorf("%w: a replica process does not accept messages of kind %d", control.ErrMessage, kind)
 	}

@@ -19,18 +19,18 @@ func (n *remoteNode) writeReport(full bool) error {
 	r := &n.outgoing
 	r.nodeStatus = nodeStatus{}
 	n.driver.Do(0, func() {
-		counters, network := n.replica.Group.Counters(), n.port.Stats()
+		counters, network := n.replica.Counters(), n.port.Stats()
 		r.Totals.AddReplica(&counters, n.log.Stats(), &network)
 		r.Totals.Malformed += n.commands.malformed
-		r.Totals.Reach(cluster.StateTotals(n.replica.Group.State()))
+		r.Totals.Reach(cluster.StateTotals(n.replica.Groups[0].State()))
 		v := n.board.View()
-		r.Status, r.Applied, r.Chose, r.Halted = n.replica.Group.Status(), v.Applied, v.Chose, n.halted
+		r.Status, r.Applied, r.Chose, r.Halted = n.replica.Groups[0].Status(), v.Applied, v.Chose, n.halted
 		r.extra.executed, r.extra.acks = v.Executed, n.board.Acks()
 		if n.cfg.Operations {
 			r.admin = adminStatus{v.Serving, v.Received, v.Members}
 		}
-		r.events = append(r.events[:0], n.events.Events...)
-		n.events.Events = n.events.Events[:0]
+		r.events = append(r.events[:0], n.events[0].Events...)
+		n.events[0].Events = n.events[0].Events[:0]
 		if full {
 			*n.recorded, *n.spare = *n.spare, *n.recorded
 		}

@@ -385,7 +385,8 @@ func (r *run) verify() {
 	if p := r.cluster.Stop().Problems; len(p) > 0 { // Stop reads the stored entries again
 		r.fail(invariant.Contract, smr.None, "%s", p[0])
 	}
-	names, states := r.local.States()
+	names, groups := r.local.Groups()
+	states := groups[0].States
 	r.record.setStates(names, states)
 	if d := r.local.Digests().Diverged(); len(d) > 0 {
 		v := &invariant.Violation{Invariant: invariant.Agreement, At: r.now, Text: fmt.Sprintf("%v, since %.3f ms", d[0], float64(r.differed)/1e6)}

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -35,7 +36,7 @@ type Digests struct {
 // commands, or a write to a key, whose digest covers all commands on that key so far. The other
 // fields are 0.
 type Point struct {
-	Index       uint64
+	Index       uint64 // its bits from command.GroupShift on hold the number of the group
 	Instance    smr.Instance
 	Key, Writes uint64 // Writes counts the writes to Key, including this one
 }
@@ -65,6 +66,10 @@ type Divergence struct {
 }
 
 func (d Divergence) String() string {
+	if group := d.Index >> command.GroupShift; group != 0 {
+		d.Index -= group << command.GroupShift
+		return fmt.Sprintf("group %d: %v", group+1, d)
+	}
 	other := d.First.String()
 	if d.First == d.Node {
 		other = "its own earlier execution"

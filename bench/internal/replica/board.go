@@ -17,6 +17,7 @@ type Board struct {
 	commit   atomic.Uint64
 	applied  atomic.Uint64
 	executed atomic.Uint64
+	leads    atomic.Uint64
 	chose    atomic.Int64 // when it last responded to a command that it proposed
 
 	serving  atomic.Int64
@@ -28,11 +29,15 @@ type Board struct {
 }
 
 // View is a copy of a Board. Its fields may come from consecutive iterations.
+//
+// With several groups, only Leads, Last, Commit, Applied and Executed are set, to their sums over the groups.
+// Executed is then a checksum of the term and the applied index of each group.
 type View struct {
 	smr.Status
 	Applied uint64
 	Chose   smr.Time
 
+	Leads    uint64   `json:",omitzero"` // the groups that it serves as leader; 0 with a single group
 	Executed uint64   `json:",omitzero"` // see [State.Executed]
 	Serving  smr.Time `json:",omitzero"` // when it started to serve as the leader of Term; 0 if it does not
 	Received uint64   `json:",omitzero"` // bytes from peers in all incarnations; 0 unless the membership may change
@@ -52,6 +57,7 @@ func (b *Board) View() View {
 		Applied: b.applied.Load(),
 		Chose:   smr.Time(b.chose.Load()),
 
+		Leads:    b.leads.Load(),
 		Executed: b.executed.Load(),
 		Serving:  smr.Time(b.serving.Load()),
 		Received: b.received.Load(),
@@ -70,6 +76,7 @@ func (b *Board) Down() {
 	b.commit.Store(0)
 	b.applied.Store(0)
 	b.executed.Store(0)
+	b.leads.Store(0)
 	b.serving.Store(0)
 	b.members.Store(nil)
 }
@@ -84,7 +91,10 @@ func set(v *atomic.Uint64, x uint64) {
 
 func (g *Group) publish() {
 	s, b := &g.status, g.board
-	g.core.Status(s)
+	if g.core.Status(s); g.host.mux != nil {
+		g.host.mux.count(g)
+		return
+	}
 	if g.admin.reconfigurer != nil {
 		g.publishMembers()
 	}

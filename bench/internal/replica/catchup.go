@@ -124,7 +124,7 @@ func (c *catchUp) release() {
 func (c *catchUp) sendOldest() (size int) {
 	f, data := c.held.Items()[0], c.data.Items()
 	size = f.head + f.body
-	c.g.host.send(c.g.host.now, f.to, channelCore, data[:f.head], data[f.head:size])
+	c.g.host.devices.Port.Send(c.g.host.now, f.to, channelCore, data[:f.head], data[f.head:size])
 	c.held.Drop(1)
 	c.data.Drop(size)
 	c.count[f.to-1]--

@@ -36,7 +36,7 @@ func (cp *CrashPoints) Wrap(d *Devices, o *Options, p *Parts) {
 		core, err := make(cfg)
 		return crashCore{smr.Wrapper{Core: core}, cp}, err
 	}
-	d.Log, d.Port = crashLog{d.Log, cp}, crashPort{d.Port, cp}
+	d.Log, d.Port = crashStore{d.Log, cp}, crashPort{d.Port, cp}
 	p.Clients = slices.Clone(p.Clients)
 	for i, c := range p.Clients {
 		p.Clients[i] = crashClient{c, cp}
@@ -125,14 +125,21 @@ func (c crashCore) Status(s *smr.Status) {
 	c.cp.passes(TurnEnds)
 }
 
+type crashStore struct {
+	wal.Store
+	cp *CrashPoints
+}
+
+func (s crashStore) Group(i int) wal.GroupLog { return crashLog{s.Store.Group(i), s.cp} }
+
 type crashLog struct {
-	wal.LargeLog
+	wal.GroupLog
 	cp *CrashPoints
 }
 
 func (l crashLog) Append(now smr.Time, number uint64, sync smr.SyncKind, baseline bool, records []smr.Record) {
 	l.cp.passes(BeforeAppend)
-	l.LargeLog.Append(now, number, sync, baseline, records)
+	l.GroupLog.Append(now, number, sync, baseline, records)
 	l.cp.passes(AfterAppend)
 	if l.cp.frames == 0 {
 		l.cp.applies()
@@ -141,7 +148,7 @@ func (l crashLog) Append(now smr.Time, number uint64, sync smr.SyncKind, baselin
 
 func (l crashLog) SaveLarge(now smr.Time, index uint64, held wal.Held) {
 	l.cp.passes(BeforeSave)
-	l.LargeLog.SaveLarge(now, index, held)
+	l.GroupLog.SaveLarge(now, index, held)
 	l.cp.passes(AfterSave)
 }
 

@@ -1,8 +1,6 @@
 package replica
 
 import (
-	"fmt"
-
 	"github.com/consbench/consbench/bench/cost"
 	"github.com/consbench/consbench/bench/internal/check"
 	"github.com/consbench/consbench/bench/internal/command"
@@ -38,6 +36,10 @@ type Options struct {
 	ApplyLatency smr.Time
 	// Operations is set if the run has leadership transfers or membership changes; see [Board.Acks].
 	Operations bool
+
+	// With several Groups, Sessions is the number in each group; see also [Options.ForGroup].
+	Groups command.Groups
+	Loop   int // the host's worker loop
 }
 
 // Commands is a replica's queue of client commands. Swap returns the encoded commands that
@@ -58,8 +60,8 @@ type Parts struct {
 	CPU      *cost.CPU                            // charged for the work done; may be nil
 	Measured *measure.Period                      // the period in which commit latency is recorded
 	Digests  *check.Digests                       // may be nil
-	Events   *measure.EventLog                    // shared by all incarnations
-	Recorded *measure.Set                         // shared by all incarnations; if nil, the group creates one
+	Events   []measure.EventLog                   // one for each group of the host; shared by all incarnations
+	Recorded *measure.Set                         // shared by all incarnations; if nil, the host creates one
 	Failed   func(node smr.NodeID, problem error) // called when an entry or snapshot is corrupted or cannot be applied
 	Pieces   func(*watch.Event)                   // receives the events of snapshot transfers and reads, without times; may be nil
 }
@@ -77,19 +79,24 @@ type Counters struct {
 type Group struct {
 	Options
 	Parts
-	host  *Host
-	log   wal.LargeLog // for the group's records and snapshots; the host polls it
-	id    smr.NodeID
-	core  smr.Core
-	pacer smr.Pacer // nil if the core has no flow control
-	state *State    // used only through the methods that machine.go lists
-	board *Board
+	Number int // in the cluster
+	index  int // in Host.Groups
+	host   *Host
+	log    wal.GroupLog
+	id     smr.NodeID
+	core   smr.Core
+	pacer  smr.Pacer // nil if the core has no flow control
+	state  *State    // used only through the methods that machine.go lists
+	board  *Board
 
 	restarted bool // it is not the first incarnation
 	rd        smr.Ready
 	status    smr.Status
-	deadline  smr.Time // of the core
-	wake      smr.Time // when the group needs an iteration, according to advance
+	deadline  smr.Time     // of the core
+	wake      smr.Time     // when the group needs an iteration, according to advance
+	durable   wal.Progress // as of the last poll of the log
+	yields    smr.Time     // until then, it leaves the first election to another replica; 0 if it does not
+	counted   tally        // see [mux.count]
 
 	inbound    []byte // commands taken and not yet proposed
 	taken      smr.Time
@@ -113,33 +120,28 @@ type Group struct {
 	untimed  proposal // applied commands whose latency is not recorded yet; see recordApplied
 }
 
-// newGroup creates a group on h and recovers its state from the log; see [NewHost].
-func newGroup(h *Host, log wal.LargeLog, o Options, p Parts, b *Board, incarnation int) (*Group, wal.Recovery, error) {
+// open creates the core and the state of a new group, and recovers them from the log; see [NewHost].
+func (g *Group) open(incarnation int) (wal.Recovery, error) {
+	o := &g.Options
 	untold := mutant.Enabled && mutant.On(mutant.LogLossUntold)
 	o.Core.NonVoter = o.Core.NonVoter && !untold
 	o.Core.Seed = incarnationSeed(o.Core.Seed, o.Core.ID, incarnation)
 	o.Core.Accesses = command.Accesses
 	o.Core.Prefault = o.Core.Prefault && !o.startsAsSpare()
-	g := &Group{
-		Options: o, Parts: p, host: h, log: log, id: o.Core.ID, board: b, restarted: incarnation > 0,
-		state:   o.unloadedState(),
-		sorted:  make([][]byte, len(p.Clients)),
-		entries: check.NewEntries(o.Sample, len(o.Core.Peers), o.Core.Seed),
-	}
+	g.id, g.restarted = o.Core.ID, incarnation > 0
+	g.state, g.sorted = o.unloadedState(), make([][]byte, len(g.Clients))
+	g.entries = check.NewEntries(o.Sample, len(o.Core.Peers)*max(o.Groups.Active, 1), o.Core.Seed)
 	var err error
 	if g.core, err = o.Protocol.New(g.Core); err != nil {
-		return nil, wal.Recovery{}, err
-	}
-	if g.Recorded == nil {
-		g.Recorded = measure.NewSet(measure.NewLazyHistogram)
+		return wal.Recovery{}, err
 	}
 	if _, _, ok := g.stored(); !ok {
 		g.counters.Unreadable = 1
 	}
-	g.state.attach(g.id, p.Digests)
+	g.state.attach(g.id, g.Number, g.Digests)
 	g.membership = membership{unloaded: o.KeyValue && o.startsAsSpare(), operated: o.Core.Reconfigures}
 	g.tags.init()
-	g.contention = newContention(&o)
+	g.contention = newContention(o)
 	g.snapshot.init(g, incarnation)
 	recovery, err := g.recover()
 	if err == nil && recovery.Lost && !o.Core.NonVoter && !untold {
@@ -149,27 +151,32 @@ func newGroup(h *Host, log wal.LargeLog, o Options, p Parts, b *Board, incarnati
 		}
 	}
 	if err != nil {
-		return nil, recovery, fmt.Errorf("%v cannot recover: %w", g.id, err)
+		return recovery, err
 	}
 	g.pacer, _ = smr.As[smr.Pacer](g.core)
 	if g.admin, err = newAdmin(g); err != nil {
-		return nil, recovery, err
+		return recovery, err
 	}
 	if g.ApplyLatency > 0 {
 		g.slow = newSlowApplier(g)
 	}
 	g.retries = &retryFilter{sessions: make([]admitted, o.Sessions), competes: o.Protocol.Routing() == smr.ToAny}
 	if g.Core.ReadMode.OutsideLog() {
-		if g.reader, err = newReader(g); err != nil {
-			return nil, recovery, err
-		}
+		g.reader, err = newReader(g)
 	}
-	return g, recovery, nil
+	return recovery, err
 }
 
-// Start ends recovery; timers run from now.
-func (g *Group) Start(now smr.Time) {
+// yieldTimeouts is how many maximum election timeouts a group waits for its designated first leader.
+const yieldTimeouts = 20
+
+// start starts the timers. The first leaders of several groups are designated round robin.
+func (g *Group) start(now smr.Time) {
 	g.core.Start(now)
+	if peers := g.Core.Peers; g.Groups.Many() && !g.restarted && peers[g.Number%len(peers)] != g.id {
+		g.yields = now + yieldTimeouts*g.Core.ElectionMax
+		g.deadline = g.yields
+	}
 	if g.restarted && !g.Protocol.Routing().HasLeader() {
 		// No new leader will prompt the clients to resend the commands that the crash has lost.
 		// A real client would learn of the crash from its connection.
@@ -254,18 +261,10 @@ func (g *Group) State() *State { return g.state }
 // NonVoter reports whether the replica has lost its log, now or in the past.
 func (g *Group) NonVoter() bool { return g.Core.NonVoter }
 
-// Status returns the core's status. The same rules apply as for Counters.
+// Status returns the core's status. The same rules apply as for [Host.Counters].
 func (g *Group) Status() (s smr.Status) {
 	g.core.Status(&s)
 	return s
-}
-
-// Counters returns the statistics of this incarnation. Call it from the replica's goroutine
-// or while the replica is not running.
-func (g *Group) Counters() Counters {
-	c := g.counters
-	c.Verification = g.entries.EntryCounts
-	return c
 }
 
 // Add adds d to c.

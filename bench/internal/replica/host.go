@@ -1,7 +1,11 @@
 package replica
 
 import (
+	"fmt"
+
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/wal"
 	"github.com/consbench/consbench/netsim"
 )
@@ -9,60 +13,96 @@ import (
 // Devices are the network port and the log device of a host.
 type Devices struct {
 	Port netsim.Port
-	Log  wal.LargeLog
+	Log  wal.Store
 }
 
-// Host is one incarnation of a node. It owns the devices and the event loop, and runs one [Group] on
-// them. It is not safe for concurrent use; other goroutines read the group's [Board] instead.
+// Host is one incarnation of a node, or of one of its worker loops. It owns the devices and the event loop,
+// and runs its groups on them. It is not safe for concurrent use; other goroutines read its [Board] instead.
 type Host struct {
-	Group *Group
+	Groups []*Group
 
 	devices     Devices
-	now         smr.Time     // of the iteration
-	durable     wal.Progress // as of the last poll of the log
-	stopped     bool         // the log has failed
+	mux         *mux     // nil if the cluster has a single group
+	heartbeat   smr.Time // the interval
+	now         smr.Time // of the iteration
+	err         error    // of the log
 	peerChanged func(id smr.NodeID, up bool)
 }
 
-// NewHost creates an incarnation of a node and recovers its group from the log. Incarnations are
-// numbered from 0. The caller then calls [Group.Start], followed by [Host.Turn].
+// NewHost creates an incarnation of a node and recovers its groups from the log. Incarnations are
+// numbered from 0. The caller then calls [Host.Start], followed by [Host.Turn].
 //
 // If the entire log was lost, the replica becomes a non-voter. The caller must then set
 // Core.NonVoter for every later incarnation.
-func NewHost(d Devices, o Options, p Parts, b *Board, incarnation int) (h *Host, recovery wal.Recovery, err error) {
-	h = &Host{devices: d}
-	if h.Group, recovery, err = newGroup(h, d.Log, o, p, b, incarnation); err != nil {
-		return nil, recovery, err
+func NewHost(d Devices, o Options, p Parts, b *Board, incarnation int) (*Host, wal.Recovery, error) {
+	h := &Host{devices: d, heartbeat: o.Core.Heartbeat}
+	if p.Recorded == nil {
+		p.Recorded = measure.NewSet(measure.NewLazyHistogram)
 	}
-	h.peerChanged = h.Group.peerChanged // A method value would allocate in every iteration.
+	if o.Groups.Many() {
+		h.mux = newMux(h, &o, p, b)
+	}
+	h.peerChanged = func(id smr.NodeID, up bool) {
+		for _, g := range h.Groups {
+			g.core.Peer(h.now, id, up)
+		}
+		h.WakeAll()
+	}
+	recovery, err := d.Log.Load(func(i int) (wal.Recovery, error) {
+		number := i*o.Groups.Hosts() + o.Loop
+		g := &Group{Options: o.ForGroup(number), Parts: p, Number: number, index: i, host: h, log: d.Log.Group(i), board: b}
+		if h.Groups = append(h.Groups, g); h.mux != nil {
+			h.mux.attach(g)
+		}
+		return g.open(incarnation)
+	})
+	if err != nil {
+		return nil, recovery, fmt.Errorf("%v cannot recover: %w", o.Core.ID, err)
+	}
 	return h, recovery, nil
+}
+
+// Start ends recovery; timers run from now.
+func (h *Host) Start(now smr.Time) {
+	for _, g := range h.Groups {
+		g.start(now)
+	}
+	if h.mux != nil {
+		h.mux.publish()
+	}
+}
+
+// WakeAll makes the next iterations run every group. Call it when their deadlines may have moved.
+func (h *Host) WakeAll() {
+	if h.mux != nil {
+		for i := range h.Groups {
+			h.mux.wake(i)
+		}
+	}
 }
 
 // Turn runs one event-loop iteration, as described in the package documentation. It returns
 // when the next iteration is due if no input arrives. now must not decrease between calls.
 // Turn does nothing once the log has failed.
 func (h *Host) Turn(now smr.Time) (wake smr.Time) {
-	if h.stopped {
+	if h.Stopped() {
 		return smr.Never
 	}
-	g, port := h.Group, h.devices.Port
-	h.now = max(h.now, now)
+	h.now = max(h.now, now) // It may advance further; see refreshLeaseClock.
 	more := h.receive()
-	more = g.takeReads() || more
-	now = h.now // It may have advanced; see refreshLeaseClock.
-	if h.pollLog(now); h.durable.Err != nil {
-		return h.stop()
+	if h.mux != nil {
+		wake = h.mux.turn()
+	} else if g := h.Groups[0]; g.advance() {
+		h.devices.Port.Flush(h.now)
+		wake = g.respond(h.now)
 	}
-	g.advance(now)
-	port.Flush(now)
-	wake = g.respond(now)
 	switch {
-	case h.durable.Err != nil:
-		return h.stop()
-	case more || wake == now:
-		return now
+	case h.Stopped():
+		return smr.Never
+	case more || wake == h.now:
+		return h.now
 	}
-	return min(wake, port.Due(), h.durable.Next)
+	return min(wake, h.devices.Port.Due())
 }
 
 // mailPerTurn limits the bytes of inbound messages processed in one iteration. A replica
@@ -74,11 +114,11 @@ const mailPerTurn = 512 << 10
 // An iteration with fewer messages does not read it.
 const mailPerClockRead = 4
 
-// receive passes inbound messages to the group, and reports whether more may be queued. It stops
+// receive passes inbound messages to their groups, and reports whether more may be queued. It stops
 // after about half a heartbeat interval. Replies are sent only at the end of an iteration, so a
 // replica with a slow CPU and a backlog would otherwise be silent for so long that it seems dead.
 func (h *Host) receive() (more bool) {
-	port := h.devices.Port
+	port, first := h.devices.Port, h.Groups[0]
 	port.PeerChanges(h.peerChanged)
 	port.Poll(h.now)
 	until := smr.Never
@@ -88,10 +128,14 @@ func (h *Host) receive() (more bool) {
 			return false
 		}
 		bytes += m.Size()
-		h.Group.deliver(&m)
+		if h.mux == nil {
+			first.deliver(&m)
+		} else if !h.mux.unbundle(&m) {
+			first.counters.Malformed++
+		}
 		if n%mailPerClockRead == 0 {
-			now := h.Group.Clock()
-			if until = min(until, now+h.Group.Core.Heartbeat/2); now > until {
+			now := first.Clock()
+			if until = min(until, now+h.heartbeat/2); now > until {
 				break
 			}
 		}
@@ -99,37 +143,35 @@ func (h *Host) receive() (more bool) {
 	return true
 }
 
-// send queues a copy of a message until the end of the iteration.
-func (h *Host) send(now smr.Time, to smr.NodeID, channel uint8, head, body []byte) {
-	h.devices.Port.Send(now, to, channel, head, body)
-}
-
-// lend queues a message of a core until the end of the iteration, if possible without copying its body.
-func (h *Host) lend(now smr.Time, f *smr.Frame) {
-	netsim.Lend(h.devices.Port, now, f.To, channelCore, f.Head, f.Body, f.Place)
-}
-
-// pollLog tells the group which records have become durable. It reports whether there were any.
-func (h *Host) pollLog(now smr.Time) bool {
-	p, d := h.devices.Log.Poll(now), &h.durable // Copying the fields is faster than copying the struct.
-	d.Snapshot, d.Next, d.Err = p.Snapshot, p.Next, p.Err
-	if p.Number <= d.Number {
-		return false
+// send queues a message of g until the end of the iteration. The body of a core's message is not copied
+// if that can be avoided.
+func (h *Host) send(now smr.Time, g *Group, channel uint8, f *smr.Frame) {
+	switch {
+	case h.mux != nil:
+		h.mux.bundle(now, g, channel, f)
+	case channel == channelCore:
+		netsim.Lend(h.devices.Port, now, f.To, channel, f.Head, f.Body, f.Place)
+	default:
+		h.devices.Port.Send(now, f.To, channel, f.Head, f.Body)
 	}
-	d.Number = p.Number
-	h.Group.persisted(now, p.Number)
-	return true
 }
 
-// stop stops a host whose log has failed. It must not continue, because it could not
-// remember any further promise or acknowledgement.
-func (h *Host) stop() smr.Time {
-	h.stopped = true
-	return smr.Never
-}
-
-// Stopped reports whether the host has stopped because its log failed.
-func (h *Host) Stopped() bool { return h.stopped }
+// Stopped reports whether the host has stopped because its log failed. It must not continue, because it
+// could not remember any further promise or acknowledgement.
+func (h *Host) Stopped() bool { return h.err != nil }
 
 // Failure returns the log's error, or nil.
-func (h *Host) Failure() error { return h.durable.Err }
+func (h *Host) Failure() error { return h.err }
+
+// Counters returns the statistics of this incarnation. Call it from the host's goroutine
+// or while the host is not running.
+func (h *Host) Counters() (sum Counters) {
+	for _, g := range h.Groups {
+		sum.Add(&g.counters)
+		sum.Verification.Add(g.entries.EntryCounts)
+	}
+	return sum
+}
+
+// States returns the state machine of each group. They must not be read while Turn runs.
+func (h *Host) States() []*State { return lists.Map(h.Groups, (*Group).State) }

@@ -12,7 +12,7 @@ import (
 // type, so that the calls that it makes for each read are direct.
 type stateMachine interface {
 	// Start.
-	attach(id smr.NodeID, d *check.Digests)
+	attach(id smr.NodeID, group int, d *check.Digests)
 	prefault()
 	preload()
 
@@ -77,7 +77,7 @@ func (s *State) applyEntry(e *smr.Entry, want bool, answers []byte) ([]byte, com
 // instances and keys instead.
 func (s *State) mark() {
 	if s.digests != nil && s.digests.Wants(s.Index) && !s.Unordered() {
-		s.digests.Mark(smr.NodeID(s.Node), s.Index, s.Digest)
+		s.digests.Mark(smr.NodeID(s.Node), uint64(s.group)<<command.GroupShift|s.Index, s.Digest)
 	}
 }
 

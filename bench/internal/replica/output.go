@@ -27,7 +27,7 @@ func (g *Group) drain(now smr.Time) {
 		for i := range frames {
 			f := &frames[i]
 			g.counters.Sent(f.Kind, len(f.Head)+len(f.Body))
-			g.host.lend(now, f)
+			g.host.send(now, g, channelCore, f)
 			if mutant.Enabled && f.Place.Block != nil && mutant.On(mutant.LogLendsUnheld) {
 				f.Place.Block.Release()
 			}
@@ -35,7 +35,7 @@ func (g *Group) drain(now smr.Time) {
 		if len(rd.Decided) > 0 {
 			g.recordDecisions(rd.Decided)
 		}
-		g.Events.Add(rd.Events)
+		g.Events[g.index].Add(rd.Events)
 		events := rd.Events
 		for i := range rd.Committed {
 			e := &rd.Committed[i]
@@ -68,12 +68,16 @@ func (g *Group) drain(now smr.Time) {
 		for _, peer := range rd.SnapshotTo {
 			g.snapshot.wanted(peer)
 		}
-		g.deadline = rd.Deadline
+		if g.deadline = rd.Deadline; rd.Leader != smr.None {
+			g.yields = 0
+		} else if g.yields != 0 {
+			g.deadline = max(g.deadline, g.yields)
+		}
 		again = rd.More
 		if len(rd.Committed) > 0 {
 			g.core.Applied(g.state.applied()) // from here on rd.Committed is invalid
 		}
-		if len(rd.Records) > 0 && g.host.pollLog(now) { // a log in memory has them at once
+		if len(rd.Records) > 0 && g.pollLog(now) { // a log in memory has them at once
 			again = true
 		}
 	}

@@ -148,6 +148,7 @@ func (g *Group) notify(a command.Answer) {
 
 // broadcast sends an encoded notice to every client.
 func (g *Group) broadcast(notice []byte) {
+	command.SetGroup(notice, g.Number)
 	for _, c := range g.Clients {
 		c.Send(notice)
 	}
@@ -158,12 +159,13 @@ func (g *Group) flushAnswers() {
 	if len(g.answers) == 0 {
 		return
 	}
-	if len(g.Clients) == 1 {
+	if command.SetGroup(g.answers, g.Number); len(g.Clients) == 1 {
 		g.Clients[0].Send(g.answers)
 	} else {
 		for rest := g.answers; len(rest) > 0; {
 			n := command.AnswerLen(rest)
-			i := int(command.ReadAnswer(rest).Session) % len(g.Clients)
+			_, session, _, _, _ := command.ReadDone(rest)
+			i := session % uint32(len(g.Clients))
 			g.sorted[i] = append(g.sorted[i], rest[:n]...)
 			rest = rest[n:]
 		}

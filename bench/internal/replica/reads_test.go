@@ -90,15 +90,15 @@ func newRig(t testing.TB, mode smr.ReadMode, change func(*Options)) *rig {
 	if change != nil {
 		change(&o)
 	}
-	h, _, err := NewHost(Devices{Log: wal.NewMemory(0), Port: port}, o, Parts{
+	h, _, err := NewHost(Devices{Log: wal.Single(wal.NewMemory(0)), Port: port}, o, Parts{
 		Commands: r.box, Clients: []Answers{boxSender{r.answers}}, Clock: r.sim.Now,
-		Measured: measure.NewPeriod(), Events: new(measure.EventLog),
+		Measured: measure.NewPeriod(), Events: make([]measure.EventLog, 1),
 		Failed: func(_ smr.NodeID, err error) { t.Error(err) },
 	}, new(Board), 0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.Group = h.Group
+	r.Group = h.Groups[0]
 	r.Start(0)
 	r.host.Turn(0)
 	return r

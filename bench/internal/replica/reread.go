@@ -7,11 +7,19 @@ import (
 	"github.com/consbench/consbench/bench/smr/window"
 )
 
-// Reread verifies the data of all committed entries that the core still holds against their
-// checksums. It finds data that changed after it was applied, which the core could still send to
+// Reread verifies the data of all committed entries that the cores still hold against their
+// checksums, and reports to Parts.Failed. It finds data that changed after it was applied, which the core could still send to
 // a peer. Counters.Unreadable reports a core that does not expose its entries. Reread must not be
 // called while Turn runs.
-func (g *Group) Reread() error {
+func (h *Host) Reread() {
+	for _, g := range h.Groups {
+		if err := g.reread(); err != nil {
+			g.Failed(g.id, err)
+		}
+	}
+}
+
+func (g *Group) reread() error {
 	slots, reader, ok := g.stored()
 	if !ok {
 		return nil

@@ -15,7 +15,7 @@ func (g *Group) signal(to smr.NodeID, kind, value uint64) {
 	s := &g.snapshot
 	s.head = appendWords(s.head[:0], kind, value)
 	g.counters.Sent(smr.CatchUp, len(s.head))
-	g.host.send(g.host.now, to, channelSignal, s.head, nil)
+	g.host.devices.Port.Send(g.host.now, to, channelSignal, s.head, nil)
 }
 
 // signalled processes a message on channelSignal and reports whether it was well formed.

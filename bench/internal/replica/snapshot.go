@@ -16,6 +16,8 @@ const (
 	// maxPasses limits a stream that is written to a disk, as a multiple of the size of the state.
 	// A longer stream is started again, so that it cannot fill the disk.
 	maxPasses = 8
+	// defaultCompact is the default of Options.Compact.
+	defaultCompact = 1 << 20
 )
 
 // snapshotter takes, sends and installs snapshots.
@@ -40,11 +42,12 @@ type snapshotter struct {
 	arrived  *State   // its state, if it came from a peer
 	blocking bool     // a peer's snapshot waits for it
 
-	out     []outgoing
-	in      incoming
-	pause   smr.Time // the longest time without progress in an incoming transfer so far
-	head    []byte   // scratch; the header of the frame being sent
-	lastAck chunkAck // scratch
+	out      []outgoing
+	in       incoming
+	deferred deferredChunk
+	pause    smr.Time // the longest time without progress in an incoming transfer so far
+	head     []byte   // scratch; the header of the frame being sent
+	lastAck  chunkAck // scratch
 }
 
 // init gives each incarnation its own range of transfer IDs, because a peer may still hold
@@ -77,7 +80,7 @@ func (s *snapshotter) sharesValues() bool { return s.g.KeyValue && s.file == nil
 // snapshots and checkpoints are a minority of the writes, and on disk it is at least twice
 // Retain. Under overload, a checkpoint repeats all in-flight entries and may exceed that.
 func (s *snapshotter) threshold() uint64 {
-	g, least := s.g, uint64(cmp.Or(s.g.Compact, 1<<20))
+	g, least := s.g, uint64(cmp.Or(s.g.Compact, defaultCompact))
 	switch {
 	case s.sharesValues(): // Both the log and the preserved values grow to this size.
 		return max(least, s.size/32, 4*(s.size-uint64(g.Footprint())), 4*s.kept)
@@ -143,7 +146,7 @@ func (s *snapshotter) compact(now smr.Time) {
 		s.mark, s.due = written, false
 	}
 	if s.file != nil && !s.write(now) {
-		g.host.pollLog(now)
+		g.pollLog(now)
 		return
 	}
 	s.meta = g.core.Meta(g.state.applied(), s.meta[:0])
@@ -202,8 +205,8 @@ func (s *snapshotter) save(now smr.Time, state *State) {
 		s.held = state.freeze(s.meta)
 		s.g.log.SaveLarge(now, s.saving, s.held)
 	}
-	s.g.host.pollLog(now)
-	if s.durable(now, s.g.host.durable.Snapshot); s.saving == 0 {
+	s.g.pollLog(now)
+	if s.durable(now, s.g.durable.Snapshot); s.saving == 0 {
 		s.g.drain(now)
 	}
 }

@@ -95,6 +95,8 @@ func (s *snapshotter) chunk(now smr.Time, from smr.NodeID, data []byte) (ok bool
 		return true
 	case (from != in.from || c.id < in.id) && in.decoder != nil && now < in.heard+max(s.silence(), 2*s.pause):
 		return true // If competing senders or late chunks could restart the transfer, it might never finish.
+	case s.g.host.mux != nil && !s.g.host.mux.admits(s.g, from, data):
+		return true
 	default:
 		*in = incoming{from: from, description: c.description, heard: now}
 		s.startReceiving(now)
@@ -171,7 +173,7 @@ func (s *snapshotter) continueReceiving(now smr.Time) {
 	}
 	if s.file != nil {
 		s.file.Write(now, part)
-		s.g.host.pollLog(now)
+		s.g.pollLog(now)
 	}
 	in.decoded += n
 	if done := in.decoded - in.base; 2*done >= uint64(len(in.bytes)) {

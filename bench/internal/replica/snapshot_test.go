@@ -69,14 +69,14 @@ func pairOf(t testing.TB, sessions int, link netsim.Link, latency smr.Time) (sim
 			Core:     smr.Config{ID: smr.NodeID(i + 1), MaxFrame: 4 << 10, Inflight: 8 << 20, ElectionMin: 100, ElectionMax: 200, Heartbeat: 30},
 			Sessions: sessions, Keys: 10, Batch: 1,
 		}
-		h, _, err := NewHost(Devices{Log: wal.NewMemory(latency), Port: port}, o, Parts{
+		h, _, err := NewHost(Devices{Log: wal.Single(wal.NewMemory(latency)), Port: port}, o, Parts{
 			Commands: nothing{}, Clients: []Answers{nothing{}}, Clock: sim.Now,
-			Measured: measure.NewPeriod(), Events: new(measure.EventLog), Failed: func(_ smr.NodeID, err error) { t.Error(err) },
+			Measured: measure.NewPeriod(), Events: make([]measure.EventLog, 1), Failed: func(_ smr.NodeID, err error) { t.Error(err) },
 		}, new(Board), 0)
 		if err != nil {
 			t.Fatal(err)
 		}
-		replicas[i] = h.Group
+		replicas[i] = h.Groups[0]
 		replicas[i].Start(0)
 	}
 	cores[0].to = []smr.NodeID{2}

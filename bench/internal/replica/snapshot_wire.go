@@ -84,5 +84,5 @@ func (a *chunkAck) decode(b []byte) (ok bool) {
 func (s *snapshotter) frame(now smr.Time, to smr.NodeID, channel uint8, body []byte) {
 	s.g.counters.Sent(smr.CatchUp, len(s.head)+len(body))
 	s.g.tracePiece(watch.PieceSent, to, channel, s.head, body)
-	s.g.host.send(now, to, channel, s.head, body)
+	s.g.host.send(now, s.g, channel, &smr.Frame{To: to, Head: s.head, Body: body})
 }

@@ -36,6 +36,7 @@ type State struct {
 	valuesSum  uint32   // replaces values in a summary
 	partial    *partial // nil unless the protocol has a partial order
 
+	group    int            // its number
 	digests  *check.Digests // compares the state with other replicas; may be nil
 	encoders []*encoder     // the streams that are being written, which must repeat a record that changes
 	frozen   []*frozen      // the snapshots for a log in memory, including released ones
@@ -96,8 +97,8 @@ func (o *Options) stateWithoutValues() *State {
 }
 
 // attach makes s the state of a replica, whose digests are compared by d. d may be nil.
-func (s *State) attach(id smr.NodeID, d *check.Digests) {
-	s.Node, s.digests = uint32(id), d
+func (s *State) attach(id smr.NodeID, group int, d *check.Digests) {
+	s.Node, s.group, s.digests = uint32(id), group, d
 }
 
 // preload gives the keys of a key-value state their initial values.
@@ -110,7 +111,7 @@ func (s *State) preload() {
 // blank returns an unloaded state that can replace s.
 func (s *State) blank() *State {
 	b := newState(len(s.Sessions), len(s.Keys), s.depth)
-	b.Node, b.digests = s.Node, s.digests
+	b.Node, b.group, b.digests = s.Node, s.group, s.digests
 	if s.values != nil {
 		b.values = newValues(s.values.keys, s.values.size)
 	}

@@ -55,13 +55,13 @@ func TestRecoveryFromReleasedSnapshots(t *testing.T) {
 			defer log.Close()
 			o, core := *options, new(restoredCore)
 			o.Protocol.New = func(smr.Config) (smr.Core, error) { return core, nil }
-			h, _, err := NewHost(Devices{Log: log}, o, Parts{}, new(Board), 1)
+			h, _, err := NewHost(Devices{Log: wal.Single(log)}, o, Parts{}, new(Board), 1)
 			if err != nil {
 				t.Fatal(err)
 			}
 			want := releasedState(t, &o)
-			if core.installed != want.Index || core.meta != "meta" || !bytes.Equal(h.Group.State().AppendImage(nil), want.AppendImage(nil)) {
-				t.Errorf("the core has snapshot %d with the metadata %q; the state is %+v, want %+v", core.installed, core.meta, h.Group.State(), want)
+			if core.installed != want.Index || core.meta != "meta" || !bytes.Equal(h.Groups[0].State().AppendImage(nil), want.AppendImage(nil)) {
+				t.Errorf("the core has snapshot %d with the metadata %q; the state is %+v, want %+v", core.installed, core.meta, h.Groups[0].State(), want)
 			}
 		})
 	}

@@ -20,7 +20,7 @@ type tagRing struct {
 
 func (t *tagRing) init() {
 	t.next, t.first = 1, 1
-	t.ring = make([]proposal, 512)
+	t.ring = make([]proposal, 16)
 }
 
 func (t *tagRing) slot(tag smr.Tag) *proposal { return &t.ring[tag&smr.Tag(len(t.ring)-1)] }

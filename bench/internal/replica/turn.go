@@ -13,6 +13,7 @@ const (
 	channelAck   = 2 // how much of a snapshot has come
 
 	channelSignal = 3 // small messages that only membership changes need; see signal.go
+	channelBundle = 4 // messages of several groups; see [bundleHeader]
 )
 
 // deliver processes an inbound message.
@@ -46,20 +47,31 @@ func (g *Group) deliver(m *netsim.Mail) {
 	}
 }
 
-// peerChanged tells the core that the connection to a peer has opened or closed.
-func (g *Group) peerChanged(id smr.NodeID, up bool) { g.core.Peer(g.host.now, id, up) }
+// pollLog tells the core which records have become durable. It reports whether there were any.
+func (g *Group) pollLog(now smr.Time) bool {
+	p, d := g.log.Poll(now), &g.durable // Copying the fields is faster than copying the struct.
+	if d.Snapshot, d.Next = p.Snapshot, p.Next; p.Err != nil {
+		g.host.err = p.Err
+	}
+	if p.Number <= d.Number {
+		return false
+	}
+	d.Number = p.Number
+	g.core.Persisted(now, p.Number)
+	return true
+}
 
-// persisted tells the core that the records of its Ready outputs up to number are durable.
-func (g *Group) persisted(now smr.Time, number uint64) { g.core.Persisted(now, number) }
-
-// takeReads requests a read index for new reads. It reports whether more commands may be queued.
-func (g *Group) takeReads() (more bool) { return g.reader != nil && g.reader.take() }
-
-// advance is the group's work in an iteration, between its input and the flush of its messages.
-func (g *Group) advance(now smr.Time) {
+// advance is the group's work in an iteration, between its input and the flush of its messages. It
+// reports false, and has no output, if the log has already failed.
+func (g *Group) advance() bool {
+	more := g.reader != nil && g.reader.take()
+	now := g.host.now
+	if g.pollLog(now); g.host.Stopped() {
+		return false
+	}
 	applied := g.state.applied()
 	g.stalled = false
-	g.snapshot.durable(now, g.host.durable.Snapshot)
+	g.snapshot.durable(now, g.durable.Snapshot)
 	if g.slow != nil && g.slow.applyUntil(now) {
 		g.core.Applied(g.state.applied())
 	}
@@ -76,10 +88,11 @@ func (g *Group) advance(now smr.Time) {
 	if g.admin.reconfigurer != nil {
 		g.reviewMembers()
 	}
-	g.wake = min(g.send(now), g.deadline)
-	if g.stalled && g.state.applied() > applied { // There is room again for queued commands.
+	g.wake = min(g.send(now), g.deadline, g.durable.Next)
+	if more || g.stalled && g.state.applied() > applied { // There is room again for queued commands.
 		g.wake = now
 	}
+	return true
 }
 
 // respond ends an iteration. It answers the clients, publishes the status, and returns when the

@@ -112,9 +112,15 @@ func (r *Run) checkLogs() result.Check {
 	if d := digests.Diverged(); len(d) > 0 {
 		return failed(name, "%s", strings.Join(lists.Map(d, check.Divergence.String), "; "))
 	}
-	states := r.Outcome.States
-	if err := replica.Compare(r.Outcome.Names, states, r.Settled); err != nil {
-		return failed(name, "%v", err)
+	var states []*replica.State
+	var entries uint64
+	for number, g := range r.Outcome.AllGroups() {
+		if err := replica.Compare(r.Outcome.Names, g.States, r.Settled); err != nil {
+			return failed(name, "%s%v", r.inGroup(number), err)
+		}
+		if states = g.States; len(states) > 0 {
+			entries += states[0].Index
+		}
 	}
 	if !r.Settled {
 		why := fmt.Sprintf("the replicas did not settle within %v", r.Patience)
@@ -132,7 +138,19 @@ func (r *Run) checkLogs() result.Check {
 	if r.unordered() {
 		return passed(name, "%s%s", describeUnordered(states[0], len(states), digests), r.outside())
 	}
-	return passed(name, "%s entries on %s, %s digest comparisons during the run%s", workload.Count(states[0].Index), replicas(len(states)), workload.Count(digests.Compared()), r.outside())
+	where := "on " + replicas(len(states))
+	if n := len(r.Outcome.Groups); n > 0 {
+		where = fmt.Sprintf("in %s groups, each %s", workload.Count(uint64(n)), where)
+	}
+	return passed(name, "%s entries %s, %s digest comparisons during the run%s", workload.Count(entries), where, workload.Count(digests.Compared()), r.outside())
+}
+
+// inGroup returns the prefix for a message about a group, which is empty if there is only one.
+func (r *Run) inGroup(number int) string {
+	if r.Outcome.Groups == nil {
+		return ""
+	}
+	return fmt.Sprintf("group %d: ", number+1)
 }
 
 // unordered reports whether the replicas have a partial order.
@@ -166,30 +184,14 @@ func (r *Run) checkFrozen() []result.Check {
 // checkSessions checks that every acknowledged command took effect exactly once.
 func (r *Run) checkSessions() result.Check {
 	const name = "acknowledged once"
-	names, states := r.Outcome.Names, r.Outcome.States
 	s := check.Sessions{Unsettled: !r.Settled}
-	tables := make([]check.Table, len(states))
-	for _, w := range r.Clients.Records() {
-		for i, c := range w.Sessions {
-			id := w.ID(i)
-			for i, state := range states {
-				tables[i] = state.Table(id)
-			}
-			s.Check(id, c.Acked, c.Next, names, tables)
+	var states []*replica.State
+	for number, g := range r.Outcome.AllGroups() {
+		states = g.States
+		r.compareSessions(&s, number, states)
+		if p := s.Problems(); len(p) > 0 {
+			return failed(name, "%s%s", r.inGroup(number), strings.Join(p, "; "))
 		}
-	}
-	for _, id := range r.Proposed {
-		var acked command.Seen
-		if r.Clients.Answered(id) {
-			acked.Add(0)
-		}
-		for i, state := range states {
-			tables[i] = state.Table(id)
-		}
-		s.Check(id, acked, 1, names, tables)
-	}
-	if p := s.Problems(); len(p) > 0 {
-		return failed(name, "%s", strings.Join(p, "; "))
 	}
 	if !r.Settled {
 		return undecided(name, "no command took effect twice, but lost commands cannot be ruled out because some replicas have not caught up")
@@ -204,6 +206,29 @@ func (r *Run) checkSessions() result.Check {
 		}
 	}
 	return passed(name, "in the whole run, each of the %s acknowledged %s was applied exactly once on %s", workload.Count(s.Acknowledged()), what, replicas(len(states)))
+}
+
+// compareSessions compares what the clients of one group saw with its state machines.
+func (r *Run) compareSessions(s *check.Sessions, group int, states []*replica.State) {
+	tables := make([]check.Table, len(states))
+	compare := func(id uint32, acked command.Seen, next uint64) {
+		for i, state := range states {
+			tables[i] = state.Table(id)
+		}
+		s.Check(id, acked, next, r.Outcome.Names, tables)
+	}
+	for _, w := range r.Clients.Records() {
+		for i, c := range w.Group(group).Sessions {
+			compare(w.ID(i), c.Acked, c.Next)
+		}
+	}
+	for _, id := range r.Proposed {
+		var acked command.Seen
+		if r.Clients.Answered(id) {
+			acked.Add(0)
+		}
+		compare(id, acked, 1)
+	}
 }
 
 // checkReplicas checks that no replica reported a violation, and that each recovered

@@ -1,0 +1,161 @@
+package replica
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/consbench/consbench/bench/internal/agenda"
+	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/arena"
+	"github.com/consbench/consbench/bench/smr/fifo"
+)
+
+// mux is the part of a host that divides its input and its time among several groups.
+type mux struct {
+	*Host
+	parts  Parts // of the host, not of one group
+	board  *Board
+	agenda *agenda.Agenda
+	wake   func(index int) // agenda.Wake
+	ran    []*Group        // scratch; the groups of this iteration
+
+	queues []commandQueue // by index
+	queued int            // the bytes in all of them
+
+	bundles  [][]byte // by node ID
+	maxFrame int
+	pools    map[int]*arena.Pool // by block size
+	beat     smr.Time            // when idle leaders send their next heartbeats
+
+	receiving []*Group           // those that were admitted to receive a snapshot
+	deferred  fifo.Queue[*Group] // those that wait for that
+
+	total tally
+}
+
+func newMux(h *Host, o *Options, p Parts, b *Board) *mux {
+	n := o.Groups.OnLoop(o.Loop)
+	m := &mux{
+		Host: h, parts: p, board: b, agenda: agenda.New(n), queues: make([]commandQueue, n),
+		bundles: make([][]byte, len(o.Core.Peers)+1), maxFrame: o.Core.MaxFrame, pools: make(map[int]*arena.Pool),
+	}
+	m.wake = m.agenda.Wake
+	return m
+}
+
+// attach connects a new group to the mux, before its recovery.
+func (m *mux) attach(g *Group) {
+	m.queues[g.index].total = &m.queued
+	g.Commands, g.board = &m.queues[g.index], new(Board)
+	g.Failed = func(id smr.NodeID, problem error) {
+		m.parts.Failed(id, fmt.Errorf("group %d: %w", g.Number+1, problem))
+	}
+	size := g.Core.Inflight // Each group holds at least one block.
+	if m.pools[size] == nil {
+		m.pools[size] = &arena.Pool{BlockLimit: size}
+	}
+	g.Core.Memory = m.pools[size]
+	m.agenda.Wake(g.index)
+}
+
+// record adds to a counter during the measured period.
+func (m *mux) record(now smr.Time, id measure.CounterID, n int) {
+	if m.parts.Measured.Has(now) {
+		m.parts.Recorded.Counters[id] += uint64(n)
+	}
+}
+
+// turn is the part of an iteration that follows the delivery of messages.
+func (m *mux) turn() (wake smr.Time) {
+	blocked := m.sortCommands()
+	m.advanceLog()
+	if m.now >= m.beat {
+		m.beat = m.now + m.heartbeat
+	}
+	m.runGroups()
+	m.admitDeferred()
+	if wake = m.advanceLog(); m.err != nil {
+		return smr.Never
+	}
+	for to := range m.bundles {
+		m.sendBundle(m.now, smr.NodeID(to), nil, arena.Place{})
+	}
+	m.devices.Port.Flush(m.now)
+	for _, g := range m.ran {
+		m.agenda.Set(g.index, m.align(g, g.respond(m.now)))
+	}
+	m.publish()
+	if blocked && m.queued < maxHeldWrites {
+		return m.now
+	}
+	return min(wake, m.agenda.Next(m.now))
+}
+
+func (m *mux) advanceLog() smr.Time {
+	next, err := m.devices.Log.Advance(m.now, m.wake)
+	m.err = cmp.Or(m.err, err)
+	return next
+}
+
+// runGroups advances the groups that have work, in the order in which they got it. It stops after about an
+// eighth of a heartbeat interval, so that a few expensive groups do not hold back the output of the others.
+func (m *mux) runGroups() {
+	m.ran = m.ran[:0]
+	until := m.parts.Clock() + m.heartbeat/8
+	for n := m.agenda.Expire(m.now); n > 0 && m.err == nil; n-- {
+		g := m.Groups[m.agenda.Pop()]
+		g.advance()
+		if m.ran = append(m.ran, g); len(m.ran)%mailPerClockRead == 0 && m.parts.Clock() > until {
+			break
+		}
+	}
+}
+
+// align delays the timer of an idle leader toward the host's common beat, so that the heartbeats of all
+// groups soon travel together. One delay is at most a quarter of the heartbeat interval, and of its distance
+// from the election timeout. Followers keep their exact timers, because equal timeouts would split votes.
+func (m *mux) align(g *Group, wake smr.Time) smr.Time {
+	if s := &g.status; s.Role != smr.Leader || s.Commit != s.Last || wake != g.deadline || wake <= m.now {
+		return wake
+	}
+	beat, step := m.beat, max(min(m.heartbeat, g.Core.ElectionMin-m.heartbeat)/4, 1)
+	if wake > beat {
+		beat += m.heartbeat
+	}
+	if wake >= beat {
+		return wake
+	}
+	return beat - (beat-wake-1)/step*step
+}
+
+// commandQueue holds the commands of one group.
+type commandQueue struct {
+	in, out []byte
+	total   *int // mux.queued
+}
+
+// Swap implements [Commands].
+func (q *commandQueue) Swap() []byte {
+	*q.total -= len(q.out)
+	q.in, q.out = q.out[:0], q.in
+	return q.out
+}
+
+// sortCommands moves the host's commands to the queues of their groups. It reports whether those are full.
+func (m *mux) sortCommands() (blocked bool) {
+	for m.queued < maxHeldWrites {
+		data := m.parts.Commands.Swap()
+		if len(data) == 0 {
+			return false
+		}
+		for m.queued += len(data); len(data) > 0; {
+			number, commands, rest := command.CutGroup(data, command.Len)
+			index := number / m.Groups[0].Groups.Loops
+			m.queues[index].in, data = append(m.queues[index].in, commands...), rest
+			m.agenda.Wake(index)
+		}
+	}
+	return true
+}
