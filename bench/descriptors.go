@@ -6,29 +6,51 @@ import (
 	"strings"
 	"sync/atomic"
 	"syscall"
+
+	"github.com/consbench/consbench/bench/config"
 )
 
-// descriptors returns a slightly low estimate of the files and connections that the process of a
-// run has open at once. A replica process needs fewer than the process that started it.
+// descriptors returns a slightly low estimate of the files and connections that one process of a
+// run has open at once.
 func (c plan) descriptors() int {
 	n, replicas := 10, c.Replicas() // the program itself has 10
 	if c.Network == NetworkTCP && !c.Processes {
-		n += replicas * replicas // one listener per replica, and both ends of each pair's connection
+		n += c.groups().Hosts() * replicas * replicas // one listener per replica, and both ends of each pair's connection
 	}
 	if c.Processes {
 		n += 5 * replicas // three pipes, a handle and the clients' connection
 	}
-	if c.Storage == StorageDisk && c.Network != NetworkSim && !c.Processes {
-		n += 4 * replicas // the lock, two segments and a snapshot
+	if c.Storage == StorageDisk && c.Network != NetworkSim && len(c.Cluster) == 0 {
+		files := 4 * c.logs() // the lock, two segments and a snapshot
+		if c.Processes {
+			return max(n, files)
+		}
+		n += files * replicas
 	}
 	return n
+}
+
+// logs returns the number of logs on each node.
+func (c plan) logs() int {
+	if c.GroupLog == config.GroupLogSeparate {
+		return max(c.Groups, 1)
+	}
+	return c.groups().Hosts()
+}
+
+// fewerDescriptors names the settings with which the run needs fewer descriptors.
+func (c plan) fewerDescriptors() string {
+	if c.Groups > 1 {
+		return "--group-log shared, fewer --loops or fewer nodes"
+	}
+	return "fewer nodes"
 }
 
 // checkDescriptors rejects a run that needs more file descriptors than limit; 0 means no limit.
 // Without this check, some replicas would silently fail to connect.
 func (c plan) checkDescriptors(limit uint64) error {
 	if need := uint64(c.descriptors()); limit > 0 && need > limit {
-		return fmt.Errorf("too many open files: %d nodes need %d, and the limit is %d: raise it with ulimit -n, or use fewer nodes", c.Replicas(), need, limit)
+		return fmt.Errorf("too many open files: %d nodes need %d, and the limit is %d: raise it with ulimit -n, or use %s", c.Replicas(), need, limit, c.fewerDescriptors())
 	}
 	return nil
 }
@@ -70,7 +92,7 @@ func (s *shortage) err(c plan) error {
 		return nil
 	}
 	if errors.Is(*err, syscall.EMFILE) {
-		return fmt.Errorf("%w: the limit is %d, and %d nodes need %d: raise it with ulimit -n, or use fewer nodes", *err, descriptorLimit(), c.Replicas(), c.descriptors())
+		return fmt.Errorf("%w: the limit is %d, and %d nodes need %d: raise it with ulimit -n, or use %s", *err, descriptorLimit(), c.Replicas(), c.descriptors(), c.fewerDescriptors())
 	}
 	return *err
 }

@@ -19,13 +19,14 @@ import (
 // Lower bounds in bytes on the memory that the parts of a run take. Each is about half of the
 // measured growth of the resident set.
 const (
-	replicaMemory       = 1 << 20 // a replica without log entries
-	liveReplicaMemory   = 3 << 20 // the log memory that a live replica touches when it starts
-	sessionMemory       = 100     // one client's session in one replica
-	unusedSessionMemory = 24      // a session number that region weights leave unused, in one replica
-	clientMemory        = 200     // a client in the load generator
-	commandMemory       = 100     // a command in flight in the load generator
-	getSlotMemory       = 40      // the place for a Get in the load generator, which exists even if it is unused
+	replicaMemory       = 1 << 20  // a replica without log entries
+	liveReplicaMemory   = 3 << 20  // the log memory that a live replica touches when it starts
+	sessionMemory       = 100      // one client's session in one replica
+	unusedSessionMemory = 24       // a session number that region weights leave unused, in one replica
+	clientMemory        = 200      // a client in the load generator
+	commandMemory       = 100      // a command in flight in the load generator
+	getSlotMemory       = 40       // the place for a Get in the load generator, which exists even if it is unused
+	groupMemory         = 16 << 10 // one replica of one of several groups
 )
 
 // CheckMemory returns a [machine.MemoryError] if a run of cfg, which must be valid, cannot fit into
@@ -44,12 +45,22 @@ func (c plan) checkMemory(known []smr.Protocol, limits machine.Memory) error {
 		if int64(c.Replicas())*int64(state) > total/4 {
 			fix = fmt.Sprintf("%v, and %d replicas run here; lower --keys, --size or --nodes", state, c.Replicas())
 		}
+		if c.Groups > 1 {
+			fix += ", or use fewer --groups"
+		}
 		if err := limits.Check(process, total, fix); err != nil {
 			return err
 		}
 		if c.Storage == StorageDisk && c.Network != NetworkSim {
 			fix = fmt.Sprintf("%v, and each of the %d replicas keeps two snapshots and a log of that size; lower --keys, --size or --nodes, or choose another --dir", state, c.Replicas())
-			if err := machine.CheckSpace(c.Dir, int64(c.Replicas())*state.Disk(), fix); err != nil {
+			var segments int64
+			if g := c.groups(); c.logs() > g.Hosts() && len(c.Cluster) == 0 {
+				segments = int64(g.Count) * cluster.SeparateSegment(g.OnLoop(0))
+			}
+			if segments > state.Disk() {
+				fix = "each group has its own log files; use --group-log shared or fewer --groups, or choose another --dir"
+			}
+			if err := machine.CheckSpace(c.Dir, int64(c.Replicas())*max(state.Disk(), segments), fix); err != nil {
 				return err
 			}
 		}
@@ -105,6 +116,7 @@ func (c plan) catchUpTime(p *smr.Protocol) time.Duration {
 // this machine, and that of all of them.
 func (c plan) memory(p *smr.Protocol) (process, total int64) {
 	var clients, each, incoming int64
+	slots, sessions := c.sessionsMemory(p)
 	if len(c.Generators) == 0 {
 		clients = int64(c.Clients) * clientMemory
 		if c.Rate == 0 {
@@ -113,10 +125,10 @@ func (c plan) memory(p *smr.Protocol) (process, total int64) {
 		if c.Operations().HasReads() {
 			clients += int64(c.Clients) * int64(c.Inflight) * getSlotMemory
 		}
-		clients += c.linkMemory(p)
+		clients = max(clients, slots) + c.linkMemory(p)
 	}
 	if p != nil && p.Service == nil && p.Library == nil && p.Command == "" && len(c.Cluster) == 0 {
-		each = replicaMemory + int64(c.Clients)*sessionMemory + int64(c.ClientSessions()-c.Clients)*unusedSessionMemory + c.logMemory()
+		each = replicaMemory + int64(c.groups().Count)*groupMemory + sessions + c.logMemory()
 	}
 	state := c.localState(p)
 	each += state.Memory()
@@ -130,12 +142,23 @@ func (c plan) memory(p *smr.Protocol) (process, total int64) {
 	return total, total
 }
 
+// sessionsMemory returns lower bounds in bytes on the slots that the load generator reserves for several
+// groups, and on the session tables of one node. p may be nil.
+func (c plan) sessionsMemory(p *smr.Protocol) (slots, tables int64) {
+	if c.Groups <= 1 || p == nil || c.Rate == 0 && c.Keys == 0 { // Each client is one session.
+		return 0, int64(c.Clients)*sessionMemory + int64(c.ClientSessions()-c.Clients)*unusedSessionMemory
+	}
+	perGroup, window := c.clientOptions(p).PerGroup()
+	sessions := int64(perGroup) * int64(c.groups().Active)
+	return sessions * int64(window) * getSlotMemory, sessions * sessionMemory
+}
+
 // linkMemory returns a lower bound on the bytes that the links between clients and distant replicas
 // hold. A closed loop puts the payload of every write and the value of every read on a link at once.
 // p may be nil.
 func (c plan) linkMemory(p *smr.Protocol) int64 {
 	distance := c.distances()
-	if distance == nil || c.Rate > 0 {
+	if distance == nil || c.Rate > 0 || c.Groups > 1 {
 		return 0
 	}
 	weights := c.ClientWeights()
@@ -165,7 +188,7 @@ func (c plan) logMemory() int64 {
 	switch {
 	case c.Network != NetworkSim:
 		return liveReplicaMemory
-	case c.Storage != StorageMemory || c.Loss > 0 || c.Cost != "" || c.Proposers == "all": // the throughput is unknown
+	case c.Storage != StorageMemory || c.Loss > 0 || c.Cost != "" || c.Proposers == "all" || c.Groups > 1: // the throughput of a group is unknown
 		return 0
 	}
 	size := float64(command.Size(c.Size))

@@ -36,6 +36,10 @@ func (r *runner) stalled(phase result.Stall, text string) error {
 
 // noLeader describes a first election that did not finish.
 func (r *runner) noLeader(waited smr.Time) error {
+	if led := cluster.Led(r.system.Replicas()); led > 0 {
+		return r.stalled(result.StalledInElection, fmt.Sprintf("only %d of %d groups had a leader after %v; use fewer --groups, or raise --heartbeat and --election-timeout",
+			led, r.cfg.Groups, time.Duration(waited).Round(time.Second)))
+	}
 	return r.stalled(result.StalledInElection, fmt.Sprintf("the cluster made no progress: no leader was elected within %v of its start%s",
 		time.Duration(waited).Round(time.Second), r.cfg.whyUnstable(&r.protocol)))
 }
@@ -61,11 +65,14 @@ func (r *runner) unsettled(first, unloaded clusterProgress) error {
 		what = "the cluster made no progress for %v after the warm-up: %s"
 	}
 	text := fmt.Sprintf(what, time.Duration(settleLimit), cluster.Describe(replicas))
-	lostLeader := r.protocol.Routing().HasLeader() && (now.term > first.term || r.leader() == smr.None)
+	leaderless := r.cfg.groups().Count - cluster.Led(replicas)
+	lostLeader := r.protocol.Routing().HasLeader() && (now.term > first.term || r.leader() == smr.None || leaderless > 0)
 	unstable := r.cfg.whyUnstable(&r.protocol)
 	switch cause, rejection := collect.LongCommand(r.cfg.Config), r.rejection(); {
 	case lostLeader && cause != "":
 		text += "; it could not keep a leader, because " + cause
+	case leaderless > 0:
+		text += fmt.Sprintf("; %d of %d groups have no leader", leaderless, r.cfg.Groups)
 	case r.clients.Open() == 0:
 	case rejection != nil:
 		text += "; the warm-up commands fail at every endpoint, and the last error was: " + rejection.Error()

@@ -77,6 +77,8 @@ func (p program) adviseCommand() command {
 			for _, name := range chosenByAdvise {
 				errs.addIf(c.IsSet(name), name, "cannot be set, because advise chooses it; remove the flag")
 			}
+			given, _ := c.Resolve()
+			errs.addIf(given.Groups > 1, "groups", "advise places a single group; remove the flag")
 			if err := c.Check(append(errs, out.check(c.Input))...); err != nil {
 				return nil, err
 			}

@@ -6,6 +6,7 @@
 //	resolve.go        turns those values and the defaults into a [Config] or a list of errors
 //	validate.go       checks a configuration, wherever it came from
 //	members.go        derives the replicas of a run from the membership changes in its schedule
+//	groups.go         holds the limits of runs with several consensus groups
 //	workload.go       gives the variants of an experiment the same workload
 //	exec.go           holds the setting and the limits of runs whose nodes are other programs
 //	json.go           encodes the configuration for result files

@@ -68,7 +68,7 @@ func defaultNodes(c *Config, _ IsSet) {
 // defaultLeader makes node 1 the first leader in a topology. With a random leader, two protocols
 // could be led from different regions, and their latencies would not be comparable.
 func defaultLeader(c *Config, _ IsSet) {
-	if c.Regions() > 0 && !c.Processes {
+	if c.Regions() > 0 && !c.Processes && c.Groups <= 1 {
 		c.Leader = "1"
 	}
 }

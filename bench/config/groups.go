@@ -6,6 +6,7 @@ import (
 
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/smr"
 )
 
 // The values of [Config.GroupLog].
@@ -14,12 +15,15 @@ const (
 	GroupLogSeparate = "separate"
 )
 
+// maxLoops is the highest value of [Config.Loops].
+const maxLoops = 256
+
 // Grouping returns the consensus groups of a run on nodes with the given number of processors.
 func (c *Config) Grouping(processors int) command.Groups {
 	if c.Groups <= 1 {
 		return command.Groups{}
 	}
-	if c.Network == NetworkSim || c.needsOneLoop() != "" {
+	if c.needsOneLoop() != "" {
 		processors = 1
 	}
 	return command.Groups{Count: c.Groups, Active: min(cmp.Or(c.ActiveGroups, c.Groups), c.Groups), Loops: min(cmp.Or(c.Loops, processors), c.Groups)}
@@ -29,6 +33,8 @@ func (c *Config) Grouping(processors int) command.Groups {
 func (c *Config) needsOneLoop() string {
 	schedule, _ := c.Schedule() // Validate reports its errors.
 	switch {
+	case c.Network == NetworkSim:
+		return "--network sim"
 	case c.Bandwidth > 0 || slices.ContainsFunc(schedule, func(f fault.Fault) bool { return f.Verb == fault.Slow && f.Amount.Bandwidth > 0 }):
 		return "a bandwidth limit"
 	case c.Listen != "":
@@ -37,4 +43,37 @@ func (c *Config) needsOneLoop() string {
 		return "--processes or --cluster"
 	}
 	return ""
+}
+
+// validateGroups checks the settings of groups, and refuses everything that works only with a single group.
+// With one group, the other settings are accepted and have no effect, so that a sweep can start there.
+func (c *Config) validateGroups(v *validation, known []smr.Protocol) {
+	const outOfRange = "%d is out of range: use 1 to %d"
+	v.refuse(c.Groups < 0 || c.Groups > command.MaxGroups, "groups", outOfRange, c.Groups, command.MaxGroups)
+	v.refuse(c.ActiveGroups < 0 || c.ActiveGroups > command.MaxGroups, "active-groups", outOfRange, c.ActiveGroups, command.MaxGroups)
+	v.refuse(c.Loops < 0 || c.Loops > maxLoops, "loops", outOfRange, c.Loops, maxLoops)
+	v.refuse(c.GroupLog != "" && c.GroupLog != GroupLogShared && c.GroupLog != GroupLogSeparate, "group-log", "%q is not shared or separate", c.GroupLog)
+	if c.Groups <= 1 {
+		return
+	}
+	exclude := func(used bool, what string) {
+		v.refuse(used, "groups", "several groups cannot be combined with %s; remove one of the two", what)
+	}
+	for _, name := range c.Protocols {
+		if p := Find(known, name); p != nil {
+			exclude(p.Leaderless, name+", which has no leader")
+			exclude(p.Library != nil, name+", which is a third-party library")
+		}
+	}
+	exclude(c.RunsProgram(), "--exec")
+	exclude(c.Elsewhere(), "an external cluster")
+	exclude(len(c.operations()) > 0, "a transfer or a membership change in --fault")
+	exclude(c.Cost != "" || c.Meter, "--cost, because cost models are calibrated for one group")
+	exclude(c.Conflicts != nil, "--conflicts")
+	exclude(len(c.Propose) > 0, "--propose")
+	exclude(c.Leader != "", "--leader, because the first leaders are spread over all nodes")
+	exclude(c.Cold, "--cold-start")
+	exclude(c.Transcript != nil || c.Watch != nil, "--transcript or play, which show a single group")
+	limit := c.needsOneLoop()
+	v.refuse(c.Loops > 1 && limit != "", "loops", "several loops cannot be combined with %s; use --loops 1", limit)
 }

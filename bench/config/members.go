@@ -1,9 +1,7 @@
 package config
 
 import (
-	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/consbench/consbench/bench/fault"
@@ -135,30 +133,3 @@ func (c *Config) validateAlpha(v *validation, known []smr.Protocol) {
 		*v = append(*v, &FieldError{Flag: "alpha", Msg: "has no effect without a membership change; add one, such as --fault 'replace node 2 at 2s'", After: []string{"fault"}})
 	}
 }
-
-// alphaValue is the [Value] of --alpha. It stores the default as 0, so that stored configurations
-// omit it.
-type alphaValue int
-
-func (v *alphaValue) Set(s string) error {
-	var n int
-	switch err := valueOf(&n).Set(s); {
-	case err != nil:
-		return err
-	case n == 0:
-		return fmt.Errorf("0 is out of range: use 1 to %d", maxAlpha)
-	case n == smr.DefaultAlpha:
-		n = 0
-	}
-	*v = alphaValue(n)
-	return nil
-}
-
-func (v *alphaValue) String() string {
-	if *v == 0 {
-		return strconv.Itoa(smr.DefaultAlpha)
-	}
-	return strconv.Itoa(int(*v))
-}
-
-func (*alphaValue) Type() string { return "number" }

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -97,7 +98,7 @@ var RunSettings = slices.Concat(Settings{execSetting}, serviceSettings, readSett
 		Name: "alpha", Group: "Cluster", Key: "cluster.alpha",
 		Help: "number of log slots after which a membership change takes effect in Multi-Paxos. In a run with a membership change, it also limits the entries in flight",
 		Min:  1, Max: maxAlpha, Example: "256", Default: strconv.Itoa(smr.DefaultAlpha),
-		Field: func(c *Config) any { return (*alphaValue)(&c.Alpha) },
+		Field: func(c *Config) any { return positive{&c.Alpha, smr.DefaultAlpha, maxAlpha} },
 	},
 	{
 		Name: "proposers", Group: "Cluster", Key: "cluster.proposers",
@@ -113,18 +114,37 @@ var RunSettings = slices.Concat(Settings{execSetting}, serviceSettings, readSett
 	},
 	{
 		Name: "groups", Group: "Cluster", Key: "cluster.groups",
-		Help: "number of consensus groups on each node", Min: 0, Max: 65536, Example: "48",
-		Field: func(c *Config) any { return &c.Groups },
+		Help: "number of consensus groups, 1 to 65536. Each node runs one replica of every group, and the keys or the clients are divided among the groups",
+		Min:  1, Max: command.MaxGroups, Example: "48", Default: "1",
+		Field: func(c *Config) any { return positive{&c.Groups, 1, command.MaxGroups} },
+	},
+	{
+		Name: "active-groups", Group: "Cluster", Key: "cluster.active-groups",
+		Help: "maximum number of groups that get commands; the others are idle",
+		Min:  1, Max: command.MaxGroups, Example: "16", DefaultHelp: "all",
+		Field: func(c *Config) any { return positive{&c.ActiveGroups, 0, command.MaxGroups} },
+	},
+	{
+		Name: "loops", Group: "Cluster", Key: "cluster.loops",
+		Help: "number of worker loops that run the groups of each node; there is at most one per group",
+		Min:  1, Max: maxLoops, Example: "2", DefaultHelp: "one per CPU; 1 in simulation",
+		Field: func(c *Config) any { return positive{&c.Loops, 0, maxLoops} },
+	},
+	{
+		Name: "group-log", Group: "Cluster", Key: "storage.group-log",
+		Help: "whether the groups of a worker loop share one log and its syncs, or each group has its own log",
+		Kind: "shared|separate", Example: GroupLogSeparate, Default: GroupLogShared, Choices: []string{GroupLogShared, GroupLogSeparate},
+		Field: func(c *Config) any { return &c.GroupLog },
 	},
 	{
 		Name: "window", Group: "Cluster", Key: "cluster.window",
-		Help:    "upper bound on the bytes of entries that a leader has in flight. Flow control keeps fewer in flight if a link is congested",
+		Help:    "upper bound on the bytes of entries that a leader has in flight. Flow control keeps fewer in flight if a link is congested. With --groups, it is the budget of a node, which the active groups share equally",
 		Example: "1MiB", Default: "8MiB",
 		Field: func(c *Config) any { return (*workload.Size)(&c.Window) },
 	},
 	{
 		Name: "retain", Group: "Cluster", Key: "cluster.retain",
-		Help:    "total size of the committed entries that a leader keeps for lagging followers",
+		Help:    "total size of the committed entries that a leader keeps for lagging followers. With --groups, it is the budget of a node, which the active groups share equally",
 		Example: "16MiB", Default: "16MiB",
 		Field: func(c *Config) any { return (*workload.Size)(&c.Retain) },
 	},

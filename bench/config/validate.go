@@ -26,6 +26,7 @@ func (v *validation) refuse(bad bool, flag, format string, args ...any) {
 // the available protocols.
 func (c *Config) Validate(known []smr.Protocol) error {
 	var v validation
+	c.validateGroups(&v, known)
 	if c.validateExec(&v); len(v) > 0 { // the other checks would suggest fixes that do not apply
 		return errors.Join(v...)
 	}

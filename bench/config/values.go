@@ -68,6 +68,29 @@ func (v plain[T]) Refuse(s string) error { return fmt.Errorf("%q %s", s, v.refus
 func (v plain[T]) String() string        { return v.format(*v.p) }
 func (v plain[T]) Type() string          { return v.kind }
 
+// positive is a number from 1 to most. It stores the default as 0, so that stored configurations omit it.
+// A default of 0 stands for one that is not a fixed number. [Config.Validate] checks the range.
+type positive struct {
+	p           *int
+	usual, most int
+}
+
+func (v positive) Set(s string) error {
+	var n int
+	switch err := valueOf(&n).Set(s); {
+	case err != nil:
+		return err
+	case n == 0:
+		return fmt.Errorf("0 is out of range: use 1 to %d", v.most)
+	case n == v.usual:
+		n = 0
+	}
+	*v.p = n
+	return nil
+}
+func (v positive) String() string { return strconv.Itoa(cmp.Or(*v.p, v.usual)) }
+func (positive) Type() string     { return "number" }
+
 type word string
 
 func (v *word) Set(s string) error { *v = word(s); return nil }
