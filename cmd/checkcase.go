@@ -65,7 +65,7 @@ func readCase(path string, protocols []smr.Protocol) (*smr.Protocol, *swarm.Case
 func (k *checking) single(ctx context.Context, chosen []smr.Protocol) error {
 	var errs []error
 	for _, p := range chosen {
-		errs = append(errs, k.one(ctx, p, swarm.Draw(p, k.seed), replayLine(p, k.seed), k.shrink))
+		errs = append(errs, k.one(ctx, p, swarm.CaseOf(ctx, p, k.seed), replayLine(p, k.seed), k.shrink))
 	}
 	return worst(errs)
 }

@@ -3,6 +3,8 @@ package cluster
 import (
 	"github.com/consbench/consbench/bench/internal/check"
 	"github.com/consbench/consbench/bench/internal/client"
+	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -48,4 +50,28 @@ func (l *Clients) History() (history check.History, part client.Sample) {
 		}
 	}
 	return history, part
+}
+
+// CheckSessions compares what the clients of one group saw with the state machines of the named replicas.
+// proposed lists the sessions of the --propose values. Call it after Stop.
+func (l *Clients) CheckSessions(s *check.Sessions, group int, names []string, states []*replica.State, proposed []uint32) {
+	tables := make([]check.Table, len(states))
+	compare := func(id uint32, acked command.Seen, next uint64) {
+		for i, state := range states {
+			tables[i] = state.Table(id)
+		}
+		s.Check(id, acked, next, names, tables)
+	}
+	for _, w := range l.Records() {
+		for i, c := range w.Group(group).Sessions {
+			compare(w.ID(i), c.Acked, c.Next)
+		}
+	}
+	for _, id := range proposed {
+		var acked command.Seen
+		if l.Answered(id) {
+			acked.Add(0)
+		}
+		compare(id, acked, 1)
+	}
 }

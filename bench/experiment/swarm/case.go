@@ -18,6 +18,7 @@ type Case struct {
 	Seed     uint64 `json:"seed"` // seeds the timers, delays and losses
 
 	Nodes       int  `json:"nodes"`
+	Groups      int  `json:"groups,omitempty"` // consensus groups on each node; 0 = 1
 	ElectionMin Time `json:"election_min"`
 	ElectionMax Time `json:"election_max"`
 	Heartbeat   Time `json:"heartbeat"`
@@ -146,7 +147,7 @@ func (c *Case) Validate() error {
 			return fmt.Errorf("case: faults[%d]: a %s fault requires \"files\": true", i, k)
 		}
 	}
-	for _, validate := range []func() error{c.validateKeyValue, core.Validate, c.validateRecovery, c.validateLasting, c.validateOperations} {
+	for _, validate := range []func() error{c.validateKeyValue, core.Validate, c.validateRecovery, c.validateLasting, c.validateOperations, c.validateGroups} {
 		if err := validate(); err != nil {
 			return err
 		}

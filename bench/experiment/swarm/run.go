@@ -25,7 +25,6 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
 	"github.com/consbench/consbench/bench/smr/probe"
-	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 	"github.com/consbench/consbench/netsim"
 )
@@ -114,6 +113,9 @@ func perform(ctx context.Context, p smr.Protocol, c *Case, record *caseTranscrip
 	if err := c.supportedBy(p); err != nil {
 		return nil, err
 	}
+	if c.Groups > 1 && (!p.Routing().HasLeader() || p.New == nil) {
+		return nil, fmt.Errorf("case: %s does not support several groups", p.Name)
+	}
 	if p.IsLive() {
 		return nil, fmt.Errorf("%s runs only in real time and cannot be simulated", p.Name)
 	}
@@ -168,7 +170,7 @@ func (r *run) start() (err error) {
 	if r.protocol.Command != "" {
 		return r.startProgram()
 	}
-	if r.local, err = local.NewSimulated(r.options(), r.Seed); err == nil {
+	if r.local, err = local.NewSimulated(r.withGroups(r.options()), r.Seed); err == nil {
 		r.cluster, r.local.Digests().Found = r.local, r.differ
 	}
 	return err
@@ -185,8 +187,10 @@ func (r *run) outcome() *Outcome {
 	if r.cluster != nil {
 		r.out.Events, r.out.Time = r.cluster.Simulated(), r.cluster.Now()
 		for _, w := range r.cluster.Workload().Records() {
-			for _, s := range w.Sessions {
-				r.out.Commands += s.Acked.Len()
+			for group := range max(r.Groups, 1) {
+				for _, s := range w.Group(group).Sessions {
+					r.out.Commands += s.Acked.Len()
+				}
 			}
 		}
 	}
@@ -386,8 +390,7 @@ func (r *run) verify() {
 		r.fail(invariant.Contract, smr.None, "%s", p[0])
 	}
 	names, groups := r.local.Groups()
-	states := groups[0].States
-	r.record.setStates(names, states)
+	r.record.setStates(names, groups[0].States)
 	if d := r.local.Digests().Diverged(); len(d) > 0 {
 		v := &invariant.Violation{Invariant: invariant.Agreement, At: r.now, Text: fmt.Sprintf("%v, since %.3f ms", d[0], float64(r.differed)/1e6)}
 		if d[0].Index != 0 {
@@ -396,18 +399,16 @@ func (r *run) verify() {
 		r.found(v)
 		panic(stop{})
 	}
-	if err := replica.Compare(names, states, true); err != nil {
-		r.fail(invariant.Agreement, smr.None, "%v", err)
-	}
 	var sessions check.Sessions
+	for number, g := range groups {
+		if err := replica.Compare(names, g.States, true); err != nil {
+			r.fail(invariant.Agreement, smr.None, "%v", err)
+		}
+		r.local.CheckSessions(&sessions, number, names, g.States, nil)
+	}
 	for _, w := range r.local.Records() {
 		if v := &w.Wrong; v.Count > 0 {
 			r.fail(invariant.Linearizable, v.Replica, "answered a read of key %d at %.3f ms with bytes that are not those of version %s", v.Key, float64(v.At)/1e6, check.ValueName(v.Version))
-		}
-		for i, s := range w.Sessions {
-			id := w.ID(i)
-			tables := lists.Map(states, func(state *replica.State) check.Table { return state.Table(id) })
-			sessions.Check(id, s.Acked, s.Next, names, tables)
 		}
 	}
 	if p := sessions.Problems(); len(p) > 0 {

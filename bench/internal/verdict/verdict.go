@@ -12,7 +12,6 @@ import (
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/internal/check"
-	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -188,7 +187,7 @@ func (r *Run) checkSessions() result.Check {
 	var states []*replica.State
 	for number, g := range r.Outcome.AllGroups() {
 		states = g.States
-		r.compareSessions(&s, number, states)
+		r.Clients.CheckSessions(&s, number, r.Outcome.Names, states, r.Proposed)
 		if p := s.Problems(); len(p) > 0 {
 			return failed(name, "%s%s", r.inGroup(number), strings.Join(p, "; "))
 		}
@@ -206,29 +205,6 @@ func (r *Run) checkSessions() result.Check {
 		}
 	}
 	return passed(name, "in the whole run, each of the %s acknowledged %s was applied exactly once on %s", workload.Count(s.Acknowledged()), what, replicas(len(states)))
-}
-
-// compareSessions compares what the clients of one group saw with its state machines.
-func (r *Run) compareSessions(s *check.Sessions, group int, states []*replica.State) {
-	tables := make([]check.Table, len(states))
-	compare := func(id uint32, acked command.Seen, next uint64) {
-		for i, state := range states {
-			tables[i] = state.Table(id)
-		}
-		s.Check(id, acked, next, r.Outcome.Names, tables)
-	}
-	for _, w := range r.Clients.Records() {
-		for i, c := range w.Group(group).Sessions {
-			compare(w.ID(i), c.Acked, c.Next)
-		}
-	}
-	for _, id := range r.Proposed {
-		var acked command.Seen
-		if r.Clients.Answered(id) {
-			acked.Add(0)
-		}
-		compare(id, acked, 1)
-	}
 }
 
 // checkReplicas checks that no replica reported a violation, and that each recovered
