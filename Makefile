@@ -100,7 +100,7 @@ DECODERS := raft:FuzzFrame raft:FuzzRecord bench/wal:FuzzSharedLog \
   paxos/internal/multi:FuzzMultiMessage paxos/internal/multi:FuzzMultiReplay \
   paxos/internal/basic:FuzzParseBatch paxos/internal/basic:FuzzBasicReplay \
   paxos/mencius:FuzzMessage paxos/mencius:FuzzReplay paxos/epaxos:FuzzStep paxos/epaxos:FuzzReplay paxos/epaxos:FuzzRestore \
-  bench/smr/window:FuzzDecode bench/smr/readindex:FuzzStep bench/internal/command:FuzzNext bench/internal/command:FuzzAnswer bench/internal/replica:FuzzRestore bench/internal/replica:FuzzChunk \
+  bench/smr/window:FuzzDecode bench/smr/readindex:FuzzStep bench/internal/command:FuzzNext bench/internal/command:FuzzAnswer bench/internal/replica:FuzzRestore bench/internal/replica:FuzzChunk bench/internal/replica:FuzzBundle \
   bench/result:FuzzParse bench:FuzzCost bench/fault:FuzzParse bench/config/scenario:FuzzParse bench/result/store:FuzzParse bench/experiment/swarm:FuzzParse bench/topology:FuzzParse \
   bench/report/content/runreport:FuzzHistogram bench/measure:FuzzSparse bench/internal/client:FuzzRecord \
   bench/cluster/remote:FuzzReport bench/cluster/remote:FuzzLoadStatus bench/cluster/remote/control:FuzzMessage bench/cluster/remote:FuzzClientFrames \

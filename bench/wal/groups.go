@@ -56,12 +56,17 @@ func recoverGroups(n int, recoverGroup func(i int) (Recovery, error)) (sum Recov
 	for i := 0; i < n && err == nil; i++ {
 		var r Recovery
 		r, err = recoverGroup(i)
-		sum.Records += r.Records
-		sum.Bytes += r.Bytes
-		sum.Torn += r.Torn
-		sum.Snapshot, sum.Lost = max(sum.Snapshot, r.Snapshot), sum.Lost || r.Lost
-		a, b := sum.Spent, r.Spent
-		sum.Spent = Spent{a.Scan + b.Scan, a.Wait + b.Wait, a.Replay + b.Replay, a.Sync + b.Sync}
+		sum.Add(r)
 	}
 	return sum, err
+}
+
+// Add adds the recovery of another log of the same node.
+func (r *Recovery) Add(other Recovery) {
+	r.Records += other.Records
+	r.Bytes += other.Bytes
+	r.Torn += other.Torn
+	r.Snapshot, r.Lost = max(r.Snapshot, other.Snapshot), r.Lost || other.Lost
+	a, b := r.Spent, other.Spent
+	r.Spent = Spent{a.Scan + b.Scan, a.Wait + b.Wait, a.Replay + b.Replay, a.Sync + b.Sync}
 }

@@ -15,7 +15,7 @@ func TestRejectionAppliesToAttemptsWithoutAResponse(t *testing.T) {
 		{"never sent", 0, waiting, waiting},
 	}
 	for _, test := range tests {
-		w := &Worker{groups: make([]group, 1), sessions: []session{{next: 1}}, slots: []slot{{to: test.to, state: test.state, queued: true}}}
+		w := &Worker{shard: &shard{groups: make([]group, 1), sessions: []session{{next: 1}}, slots: []slot{{to: test.to, state: test.state, queued: true}}}}
 		w.Inflight = 1
 		if w.redirect(0, 1, 2); w.slots[0].state != test.want {
 			t.Errorf("%s: the state after a rejection by replica 1 is %d, want %d", test.name, w.slots[0].state, test.want)

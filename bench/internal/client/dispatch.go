@@ -118,7 +118,7 @@ func (w *Worker) shardAnswers(now smr.Time, data []byte) (done bool) {
 // nodeHealth is what all shards of a worker know about a node.
 type nodeHealth struct {
 	heard  smr.Time // when any group on it last acknowledged a command
-	failed bool     // since then, some clients have left it because it was silent
+	failed bool     // since then, it has stayed silent while another node answered a probe
 }
 
 // leaveFailed moves the clients of the current shard away from a node that another shard has found to be dead,

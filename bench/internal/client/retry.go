@@ -67,6 +67,7 @@ func (w *Worker) acknowledged(now smr.Time, g *group, by uint16, o *slot) {
 		// overload, that delay includes long queues, and moving all commands would make them longer.
 		g.found, g.leaveAt = by, now+min(max(w.RetryAfter/8, g.meanResponse), 8*w.RetryAfter)
 		w.scanAt = min(w.scanAt, g.leaveAt)
+		w.nodes[g.to].failed = now-w.nodes[g.to].heard >= w.RetryAfter/2
 	}
 }
 
@@ -204,7 +205,6 @@ func (w *Worker) watchReplica(now smr.Time, g *group) {
 	case g.silent && g.found != 0 && now < g.leaveAt:
 		w.scanAt = min(w.scanAt, g.leaveAt)
 	case g.silent && g.found != 0:
-		w.nodes[g.to].failed = now-w.nodes[g.to].heard >= w.RetryAfter/2
 		w.failOver(now, g, g.found)
 	case g.open == 0:
 		g.silent = false

@@ -46,7 +46,7 @@ func BenchmarkApplyKeys(b *testing.B) {
 			o := Options{Protocol: smr.Protocol{PartialOrder: order}, Sessions: clients, Keys: keys}
 			size := command.Size(command.ExpectSize) // Shorter commands do not take the fast path.
 			s, data := o.NewState(), make([]byte, batch*size)
-			s.attach(1, check.NewDigests())
+			s.attach(1, 0, check.NewDigests())
 			for i := 0; i < b.N; i += batch {
 				for j := range batch {
 					n := uint64(i + j)

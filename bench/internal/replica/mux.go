@@ -52,6 +52,9 @@ func (m *mux) attach(g *Group) {
 	g.Failed = func(id smr.NodeID, problem error) {
 		m.parts.Failed(id, fmt.Errorf("group %d: %w", g.Number+1, problem))
 	}
+	if g.Number > 0 { // An observer follows only the first group.
+		g.Pieces = nil
+	}
 	size := g.Core.Inflight // Each group holds at least one block.
 	if m.pools[size] == nil {
 		m.pools[size] = &arena.Pool{BlockLimit: size}
@@ -70,7 +73,9 @@ func (m *mux) record(now smr.Time, id measure.CounterID, n int) {
 // turn is the part of an iteration that follows the delivery of messages.
 func (m *mux) turn() (wake smr.Time) {
 	blocked := m.sortCommands()
-	m.advanceLog()
+	if m.advanceLog(); len(m.Groups) == 1 { // A log that is not shared does not report its progress.
+		m.wake(0)
+	}
 	if m.now >= m.beat {
 		m.beat = m.now + m.heartbeat
 	}

@@ -94,7 +94,7 @@ func TestAllowedOrdersGiveTheSameState(t *testing.T) {
 			rng, o := rand.New(rand.NewPCG(seed, 0)), unordered([]int{0, 5, 40}[seed%3], seed%3 > 0 && seed%2 == 0)
 			entries, digests, names := workload(rng, o, 1200), check.NewDigests(), []string{"n1", "n2"}
 			a, b := o.NewState(), o.NewState()
-			a.attach(1, digests)
+			a.attach(1, 0, digests)
 			want := execute(t, a, entries...)
 
 			other := reorder(rng, entries)
@@ -117,7 +117,7 @@ func TestAllowedOrdersGiveTheSameState(t *testing.T) {
 			if err := b.Restore(600, image); err != nil {
 				t.Fatal(err)
 			}
-			b.attach(2, digests)
+			b.attach(2, 0, digests)
 			for instance, result := range execute(t, b, other[600:]...) {
 				if result != want[instance] && !outdated(b, entries[instance-1]) {
 					t.Fatalf("instance %d returned %#x and %#x", instance, want[instance], result)
@@ -161,8 +161,8 @@ func TestForbiddenExecutionsAreFound(t *testing.T) {
 	} {
 		o, digests := unordered(2, false), check.NewDigests()
 		states := []*State{o.NewState(), o.NewState()}
-		states[0].attach(1, digests)
-		states[1].attach(2, digests)
+		states[0].attach(1, 0, digests)
+		states[1].attach(2, 0, digests)
 		execute(t, states[0], entries[:7]...)
 		for _, i := range c.order {
 			execute(t, states[1], entries[i])
@@ -251,7 +251,7 @@ func TestASnapshotReplacesInstancesThatItLacks(t *testing.T) {
 	execute(t, to.state, e[2])
 	for turns := 0; cores[1].installed == 0; turns++ {
 		if turn(); turns > 100 {
-			t.Fatalf("the snapshot does not arrive; %d malformed messages", to.Counters().Malformed)
+			t.Fatalf("the snapshot does not arrive; %d malformed messages", to.host.Counters().Malformed)
 		}
 	}
 	if to.state.has(0, 0) || !to.state.has(0, 101) || to.board.View().Executed != from.state.Executed {

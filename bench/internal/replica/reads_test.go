@@ -99,7 +99,7 @@ func newRig(t testing.TB, mode smr.ReadMode, change func(*Options)) *rig {
 		t.Fatal(err)
 	}
 	r.Group = h.Groups[0]
-	r.Start(0)
+	r.start(0)
 	r.host.Turn(0)
 	return r
 }
@@ -195,7 +195,7 @@ func TestLargeValuesTakeSeveralIterations(t *testing.T) {
 func TestMalformedGetsAreCounted(t *testing.T) {
 	r := newRig(t, smr.ReadStale, nil)
 	wantAnswers(t, "among invalid reads", r.step(getOf(4, 0, 1), getOf(0, 0, 9), getOf(0, 1, 8), getOf(0, 2, 0)), valueAnswer(0, 1, 0))
-	if got := r.Counters().Malformed; got != 3 {
+	if got := r.host.Counters().Malformed; got != 3 {
 		t.Errorf("%d malformed commands, want 3", got)
 	}
 }

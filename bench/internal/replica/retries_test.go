@@ -60,7 +60,7 @@ func TestBatchesEndBetweenCommandsOfAnyKind(t *testing.T) {
 func TestARetryOfAnAppliedCommandGetsItsResponse(t *testing.T) {
 	_, g, _, _, _ := pair(t, netsim.Link{}, 0)
 	g.state, g.retries = NewState(1, 1), &retryFilter{sessions: make([]admitted, 1)}
-	g.state.attach(g.id, nil)
+	g.state.attach(g.id, 0, nil)
 	write := func(seq uint64) command.Command { return command.Command{Seq: seq, Key: 1, Op: command.Write} }
 	want := apply(t, g.state, entry(1, write(0), write(1), write(2)))[1]
 	// A client that repeats a command on another replica takes the response as proof that it can commit.

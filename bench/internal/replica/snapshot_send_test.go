@@ -34,15 +34,15 @@ func TestTransferOnSlowAndLossyLinks(t *testing.T) {
 			var drained, heartbeat, longest smr.Time // when the link is free and when the last heartbeat left it
 			for cores[1].installed == 0 && sim.Now() < 20_000*ms {
 				sim.Run(sim.Now() + ms)
-				before := from.Counters().FrameBytes[smr.CatchUp]
+				before := from.host.Counters().FrameBytes[smr.CatchUp]
 				from.host.Turn(sim.Now())
 				to.host.Turn(sim.Now())
-				drained = max(drained, sim.Now()) + smr.Time(from.Counters().FrameBytes[smr.CatchUp]-before)*1000*ms/smr.Time(c.bandwidth)
+				drained = max(drained, sim.Now()) + smr.Time(from.host.Counters().FrameBytes[smr.CatchUp]-before)*1000*ms/smr.Time(c.bandwidth)
 				if sim.Now()%(50*ms) == 0 {
 					longest, heartbeat = max(longest, drained-heartbeat), drained
 				}
 			}
-			sent := float64(from.Counters().FrameBytes[smr.CatchUp]) * (1 - c.loss) / float64(from.snapshot.out[0].end)
+			sent := float64(from.host.Counters().FrameBytes[smr.CatchUp]) * (1 - c.loss) / float64(from.snapshot.out[0].end)
 			took := time.Duration(sim.Now()).Seconds() * (1 - c.loss)
 			if sent > 1.1 || took > 5.5 || longest >= c.apart || from.snapshot.ids != 1 || to.State().Digest != from.State().Digest {
 				t.Errorf("%+v, configured bandwidth %d: %d transfers sent %.2f times the necessary bytes in %.1f s; heartbeats were up to %v apart",

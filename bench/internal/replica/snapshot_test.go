@@ -77,7 +77,7 @@ func pairOf(t testing.TB, sessions int, link netsim.Link, latency smr.Time) (sim
 			t.Fatal(err)
 		}
 		replicas[i] = h.Groups[0]
-		replicas[i].Start(0)
+		replicas[i].start(0)
 	}
 	cores[0].to = []smr.NodeID{2}
 	state := replicas[0].State()
@@ -120,11 +120,11 @@ func TestASnapshotArrives(t *testing.T) {
 	for range 100 {
 		turn()
 	}
-	before := from.Counters().Frames[smr.CatchUp]
+	before := from.host.Counters().Frames[smr.CatchUp]
 	for range 100 {
 		turn()
 	}
-	if n := from.Counters().Frames[smr.CatchUp] - before; n != 0 {
+	if n := from.host.Counters().Frames[smr.CatchUp] - before; n != 0 {
 		t.Fatalf("%d chunks are sent to nobody", n)
 	}
 }
@@ -134,7 +134,7 @@ func TestASnapshotArrives(t *testing.T) {
 func TestAHungSnapshotSilencesItsReplica(t *testing.T) {
 	sim, _, to, cores, turn := pair(t, netsim.Link{Delay: netsim.Constant(5)}, 5000)
 	cores[1].says = []smr.Frame{{To: 1, Kind: smr.Heartbeat, Head: []byte("I live")}}
-	said := func() uint64 { return to.Counters().Frames[smr.Heartbeat] }
+	said := func() uint64 { return to.host.Counters().Frames[smr.Heartbeat] }
 	for to.snapshot.saving == 0 {
 		turn()
 	}
@@ -206,7 +206,7 @@ func TestASilentPeerGetsOneChunkAtATime(t *testing.T) {
 	for range 1000 { // 10,000 ns
 		turn()
 	}
-	if n := from.Counters().Frames[smr.CatchUp]; n < 50 || n > 110 {
+	if n := from.host.Counters().Frames[smr.CatchUp]; n < 50 || n > 110 {
 		t.Fatalf("%d chunks in 100 time-outs", n)
 	}
 }

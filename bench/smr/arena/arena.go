@@ -81,7 +81,7 @@ func (p Place) Bytes(n int) []byte { return p.Block.Bytes[p.Offset : p.Offset+n 
 // Pool recycles blocks. The zero value is an empty pool. Its methods are safe for
 // concurrent use.
 type Pool struct {
-	// BlockLimit, if not 0, lowers the size up to which the pool lets its blocks grow. Set it before the first Get.
+	// BlockLimit, if not 0, lowers the size up to which the pool lets its blocks grow. It is not guarded by mu.
 	BlockLimit int
 
 	mu   sync.Mutex
