@@ -19,14 +19,14 @@ const (
 
 // copying returns the options for measuring the copy-only upper bound, and whether the bound
 // applies. It does not apply if the offered load or the links determine the throughput, or to
-// reads, which do not copy a payload to every replica. It is no bound for several worker loops or logs, which
-// work in parallel.
+// reads, which do not copy a payload to every replica. It is no bound for several groups, whose
+// leaders work in parallel.
 func (r *runner) copying() (o copyonly.Options, ok bool) {
 	c := r.cfg
 	o = copyonly.Options{Nodes: c.Nodes, Size: c.Size, Clients: c.Clients, TCP: c.Network == NetworkTCP, For: copyFor, Dir: r.logs.path()}
 	return o, !r.backend.hidden.Has(result.AspectStorage) && c.Network != NetworkSim && len(c.Cluster) == 0 && c.Rate == 0 && len(c.Faults) == 0 &&
 		c.Delay == 0 && c.Jitter == 0 && c.Loss == 0 && c.Bandwidth == 0 && c.Topology == "" && c.SyncLatency == 0 && c.Durable() &&
-		!c.Operations().HasReads() && c.logs() == 1 && c.Duration >= copyLeast && o.Memory() <= copyMemory
+		!c.Operations().HasReads() && c.Groups <= 1 && c.Duration >= copyLeast && o.Memory() <= copyMemory
 }
 
 // measureFloors measures the bounds of the run. It is called before and after the run, because

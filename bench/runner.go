@@ -249,12 +249,23 @@ func (r *runner) leader() smr.NodeID {
 	return cluster.Leader(r.system.Replicas(), r.protocol.Routing())
 }
 
-// reportedLeader returns the leader for the result. It is None if every replica serves its own clients.
+// reportedLeader returns the leader for the result. It is None if every replica serves its own clients, or
+// if there are several groups.
 func (r *runner) reportedLeader() smr.NodeID {
-	if r.protocol.Routing() == smr.ToNearest {
+	if r.protocol.Routing() == smr.ToNearest || r.cfg.Groups > 1 {
 		return smr.None
 	}
 	return r.leader()
+}
+
+// groupsLed returns how many groups each node leads, or nil if there is only one group.
+func (r *runner) groupsLed() (led []int) {
+	if r.cfg.Groups > 1 {
+		for node := range slices.Chunk(r.system.Replicas(), 1) {
+			led = append(led, cluster.Led(node))
+		}
+	}
+	return led
 }
 
 // warmUp sends commands for a while and then lets the cluster settle, so that no warm-up work is
@@ -290,7 +301,7 @@ func (r *runner) measure(ctx context.Context) error {
 	}
 	r.faults.Begin(from)
 	r.operator.Begin(from)
-	n.Leader = r.reportedLeader()
+	n.Leader, n.Groups, n.LedAtStart = r.reportedLeader(), r.cfg.groups(), r.groupsLed()
 	if r.tell != nil {
 		r.tell(&watch.Event{Kind: watch.Measured, At: from, Clock: from, Text: "the measured period begins"})
 	}
@@ -328,7 +339,7 @@ func (r *runner) measure(ctx context.Context) error {
 	if reason := abortOf(ctx); reason != nil && (n.Interrupted || to == from) {
 		n.Interrupted, n.Aborted = true, reason.Error()
 	}
-	n.From, n.To = from, to
+	n.From, n.To, n.LedAtEnd = from, to, r.groupsLed()
 	n.Leaders = append(n.Leaders, r.reportedLeader())
 	r.operator.End()
 	n.Operations = r.operator.Records()

@@ -216,7 +216,7 @@ func (k *playing) what() (w played, err error) {
 		w.around = faults[0].At
 	}
 	w.args = config.Arguments(cfg)
-	return w, nil
+	return w, cfg.CheckWatchable()
 }
 
 // defaults returns the playDefaults to apply. A default must never be the reason why a command line

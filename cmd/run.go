@@ -118,7 +118,7 @@ func checkTranscript(in *invocation, path string, out *output) error {
 	case path != "-" && path == out.path:
 		wrong = "is the same file as --output; choose another name, such as run.txt"
 	default:
-		return nil
+		return cfg.CheckWatchable()
 	}
 	return &config.FieldError{Flag: "transcript", Msg: wrong}
 }

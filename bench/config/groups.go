@@ -73,7 +73,17 @@ func (c *Config) validateGroups(v *validation, known []smr.Protocol) {
 	exclude(len(c.Propose) > 0, "--propose")
 	exclude(c.Leader != "", "--leader, because the first leaders are spread over all nodes")
 	exclude(c.Cold, "--cold-start")
-	exclude(c.Transcript != nil || c.Watch != nil, "--transcript or play, which show a single group")
+	if c.Transcript != nil || c.Watch != nil {
+		*v = append(*v, c.CheckWatchable())
+	}
 	limit := c.needsOneLoop()
 	v.refuse(c.Loops > 1 && limit != "", "loops", "several loops cannot be combined with %s; use --loops 1", limit)
+}
+
+// CheckWatchable returns an error if c has too many groups for a transcript or for play.
+func (c *Config) CheckWatchable() error {
+	if c.Groups > 1 {
+		return wrong("groups", "several groups cannot be combined with --transcript or play, which show a single group; remove --groups")
+	}
+	return nil
 }

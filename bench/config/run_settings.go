@@ -76,6 +76,30 @@ var RunSettings = slices.Concat(Settings{execSetting}, serviceSettings, readSett
 		Derive: defaultNodes,
 	},
 	{
+		Name: "groups", Group: "Cluster", Key: "cluster.groups",
+		Help: "number of consensus groups, 1 to 65536. Each node runs one replica of every group, and the keys or the clients are divided among the groups",
+		Min:  1, Max: command.MaxGroups, Example: "48", Default: "1",
+		Field: func(c *Config) any { return positive{&c.Groups, 1, command.MaxGroups} },
+	},
+	{
+		Name: "active-groups", Group: "Cluster", Key: "cluster.active-groups",
+		Help: "maximum number of groups that get commands; the others are idle",
+		Min:  1, Max: command.MaxGroups, Example: "16", DefaultHelp: "all",
+		Field: func(c *Config) any { return positive{&c.ActiveGroups, 0, command.MaxGroups} },
+	},
+	{
+		Name: "loops", Group: "Cluster", Key: "cluster.loops",
+		Help: "number of worker loops that run the groups of each node; there is at most one per group",
+		Min:  1, Max: maxLoops, Example: "2", DefaultHelp: "one per CPU; 1 in simulation",
+		Field: func(c *Config) any { return positive{&c.Loops, 0, maxLoops} },
+	},
+	{
+		Name: "group-log", Group: "Cluster", Key: "storage.group-log",
+		Help: "whether the groups of a worker loop share one log and its syncs, or each group has its own log",
+		Kind: "shared|separate", Example: GroupLogSeparate, Default: GroupLogShared, Choices: []string{GroupLogShared, GroupLogSeparate},
+		Field: func(c *Config) any { return &c.GroupLog },
+	},
+	{
 		Name: "leader", Group: "Cluster", Key: "cluster.leader",
 		Help: "initial leader, as a node number or a region. If clients use the nearest replica, as in mencius and epaxos, it only selects the replica that the fault target 'leader' names",
 		Kind: "node|region", Example: "2", DefaultHelp: "random; with --topology, node 1",
@@ -111,30 +135,6 @@ var RunSettings = slices.Concat(Settings{execSetting}, serviceSettings, readSett
 		Help: "maximum number of commands per log entry; 1 disables batching. epaxos may use smaller entries to keep conflicting commands apart",
 		Min:  1, Max: 65536, Example: "1", Default: "1024",
 		Field: func(c *Config) any { return &c.Batch },
-	},
-	{
-		Name: "groups", Group: "Cluster", Key: "cluster.groups",
-		Help: "number of consensus groups, 1 to 65536. Each node runs one replica of every group, and the keys or the clients are divided among the groups",
-		Min:  1, Max: command.MaxGroups, Example: "48", Default: "1",
-		Field: func(c *Config) any { return positive{&c.Groups, 1, command.MaxGroups} },
-	},
-	{
-		Name: "active-groups", Group: "Cluster", Key: "cluster.active-groups",
-		Help: "maximum number of groups that get commands; the others are idle",
-		Min:  1, Max: command.MaxGroups, Example: "16", DefaultHelp: "all",
-		Field: func(c *Config) any { return positive{&c.ActiveGroups, 0, command.MaxGroups} },
-	},
-	{
-		Name: "loops", Group: "Cluster", Key: "cluster.loops",
-		Help: "number of worker loops that run the groups of each node; there is at most one per group",
-		Min:  1, Max: maxLoops, Example: "2", DefaultHelp: "one per CPU; 1 in simulation",
-		Field: func(c *Config) any { return positive{&c.Loops, 0, maxLoops} },
-	},
-	{
-		Name: "group-log", Group: "Cluster", Key: "storage.group-log",
-		Help: "whether the groups of a worker loop share one log and its syncs, or each group has its own log",
-		Kind: "shared|separate", Example: GroupLogSeparate, Default: GroupLogShared, Choices: []string{GroupLogShared, GroupLogSeparate},
-		Field: func(c *Config) any { return &c.GroupLog },
 	},
 	{
 		Name: "window", Group: "Cluster", Key: "cluster.window",

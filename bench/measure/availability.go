@@ -47,6 +47,9 @@ type Availability struct {
 
 	settled [][]quiet // earlier contents of kept, which are not pruned any more
 	stretch smr.Time  // kept is settled once it is full and covers this much time; 0 means never
+
+	OfGroups []Gap    // see [Availability.AddGroupGap]; Append leaves them out
+	stepEnd  smr.Time // until then, a new gap competes with the last of them
 }
 
 // NewAvailability returns the record of a worker that has no commands in flight.
@@ -229,21 +232,21 @@ func union(spans []Gap) []Gap {
 // clip returns the part of g inside frame. Its length is negative if they do not overlap.
 func clip(g, frame Gap) Gap { return Gap{max(g.From, frame.From), min(g.To, frame.To)} }
 
-// At returns the gap that was open just before t, if there is one.
-func (o *Outages) At(t smr.Time) (Gap, bool) {
+// At returns the longest gap that was open just before t, if there is one.
+func (o *Outages) At(t smr.Time) (longest Gap, open bool) {
 	for _, g := range o.gaps {
-		if g.From < t && g.To >= t {
-			return g, true
+		if g.From < t && g.To >= t && g.Length() > longest.Length() {
+			longest, open = g, true
 		}
 	}
-	return Gap{}, false
+	return longest, open
 }
 
 // End drops everything after t.
 func (o *Outages) End(t smr.Time) {
 	o.gaps = slices.DeleteFunc(o.gaps, func(g Gap) bool { return g.From >= t })
-	if n := len(o.gaps); n > 0 {
-		o.gaps[n-1].To = min(o.gaps[n-1].To, t)
+	for i := range o.gaps {
+		o.gaps[i].To = min(o.gaps[i].To, t)
 	}
 }
 

@@ -93,7 +93,7 @@ func IsKey(name string) bool { return IsKeyFor(name, false) || IsKeyFor(name, tr
 
 // IsKeyFor is like [IsKey] for a workload with or without reads.
 func IsKeyFor(name string, reads bool) bool {
-	if slices.Contains(operationKeys, name) || slices.Contains(decisionKeys, name) {
+	if slices.Contains(operationKeys, name) || slices.Contains(decisionKeys, name) || name == "groups.recovery.last" {
 		return true
 	}
 	if reads {
@@ -109,6 +109,7 @@ var sideBySide = []string{
 	"unavailable", "election.detected", "election.elected", "election.first_commit", "messages/commit", "wire_bytes/commit",
 	"read.p50", "read.p99", "write.p50", "write.p99", "read.unavailable", "write.unavailable", "stale_reads", "staleness.max", "messages/op",
 	"operation.not_done", "operation.duration", "operation.pause", "operation.p99_during",
+	"groups.recovery.median", "groups.recovery.last", "groups.slowest", "groups.frames",
 }
 
 // SideBySide returns the metrics shown in the table that compares the runs of one file, in registry
@@ -126,7 +127,7 @@ var registry = func() []Metric {
 	m := []Metric{
 		{"throughput", PerSecond, Higher, true, "Commands acknowledged to clients per second. They are counted in a window as long as the measured period, shifted later by the shortest response time."},
 		{"goodput", PerSecond, Higher, true, "Like throughput, but counts only the commands that were acknowledged within their deadline."},
-		{"floor", PerSecond, Neither, false, "Copy-only upper bound: the throughput of replicas that only copy, acknowledge and apply commands, with the same network, disk, replica count, clients and payloads as the live run. It is the faster of two short measurements, one before and one after the run. It is not measured with --rate, faults or delays, or for runs shorter than a second."},
+		{"floor", PerSecond, Neither, false, "Copy-only upper bound: the throughput of replicas that only copy, acknowledge and apply commands, with the same network, disk, replica count, clients and payloads as the live run. It is the faster of two short measurements, one before and one after the run. It is not measured with --rate, faults, delays or several groups, or for runs shorter than a second."},
 		{"throughput/floor", Count, Higher, false, "Throughput as a fraction of the copy-only upper bound. It shows how much of the machine's capacity remains after the overhead of the protocol and its implementation."},
 		{"offered", Count, Neither, true, "Commands that were due in the measured period: acknowledged + refused + timed out + unknown."},
 		{"acknowledged", Count, Higher, true, "Offered commands that were acknowledged by the end of the drain."},
@@ -172,7 +173,7 @@ var registry = func() []Metric {
 			m = append(m, Metric{name + s.suffix, Nanoseconds, Lower, true, s.doc + " of the " + doc + ", over election trials or the failovers that faults caused. An unfinished one counts with the time it had waited, as a lower bound." + s.after})
 		}
 	}
-	m = append(m, Metric{"unavailable", Nanoseconds, Lower, true, "Longest interval in which clients were waiting but no command was acknowledged, in the measured period. A late response also ends the interval, because it counts towards throughput. An outage that had not ended makes it a lower bound."})
+	m = append(m, Metric{"unavailable", Nanoseconds, Lower, true, "Longest interval in which clients were waiting but no command was acknowledged, in the measured period. A late response also ends the interval, because it counts towards throughput. An outage that had not ended makes it a lower bound. With several groups, it is the longest such interval of any one group."})
 	for _, k := range []struct{ name, where string }{{"read", ""}, {"write", ", in a workload that also has reads"}} {
 		only := ", but counts only " + k.name + "s" + k.where + "."
 		m = append(m,
@@ -190,13 +191,23 @@ var registry = func() []Metric {
 	spread("election.announced", "time from the fault until every live replica had heard from the final leader or a later one")
 	spread("election.first_commit", "time from the fault to the first acknowledgement of a command in the final leader's term or ballot, or a later one")
 	spread("election.unavailable", "longest interval around the fault in which clients were waiting but no command was acknowledged")
+	for _, rank := range []string{"first", "median", "last"} {
+		m = append(m, Metric{"groups.recovery." + rank, Nanoseconds, Lower, true, "Time until the " + rank + " of the groups that lost their leader to a fault had a serving leader again, in a run with several groups. It is the highest value over the faults. A group that did not recover counts with the time it had waited, as a lower bound."})
+	}
+	m = append(m,
+		Metric{"groups.slowest", Nanoseconds, Lower, true, "Highest mean response time of any one of several groups. An unanswered command counts with the time it had waited, as a lower bound."},
+		Metric{"groups.messages", PerSecond, Neither, true, "Protocol messages of all kinds that all nodes sent per second, in a run with several groups."},
+		Metric{"groups.frames", PerSecond, Neither, true, "Network frames per second that carried the messages of several groups. Messages to the same peer can share a frame."},
+		Metric{"groups.idle_messages", PerSecond, Lower, true, "Messages that the replicas of one idle group sent per second, on average."},
+		Metric{"groups.idle_bytes", Bytes, Lower, true, "Bytes that the replicas of one idle group sent per second, on average, including the 8 bytes that name the group of each message."},
+	)
 	perCommit := ", summed over all replicas, per distinct command committed."
 	perOperation := " per acknowledged read or write, in a workload with reads."
 	worst := " It is the highest value over the transfers and membership changes of the run that have one, and a lower bound if any of them is not done."
 	return append(m,
 		Metric{"election.rounds", Count, Lower, true, "Mean number of terms or ballots with a campaign per election, over the failovers that faults caused."},
 		Metric{"election.split_votes", Count, Lower, true, "Fraction of the trials of consbench elections in which the first term or ballot did not elect the final leader."},
-		Metric{"needless_elections", Count, Lower, true, "Leaders elected although no fault had removed or impaired the previous leader or its quorum, per hour of the measured period. Planned handovers do not count."},
+		Metric{"needless_elections", Count, Lower, true, "Leaders elected although no fault had removed or impaired the previous leader or its quorum, per hour of the measured period. Planned handovers do not count. With several groups, it is the sum over all of them."},
 		Metric{"operation.not_done", Count, Lower, true, "Transfers and membership changes that failed, were refused, did not finish or did not start in the measured period."},
 		Metric{"operation.duration", Nanoseconds, Lower, true, "Time from the start of an operation until the leader saw it complete. An operation that is not done counts with the rest of the measured period." + worst},
 		Metric{"operation.catch_up", Nanoseconds, Lower, true, "Time from the start of an operation until its learner had caught up with the leader." + worst},

@@ -31,6 +31,7 @@ const (
 	Bundles      // frames that hosts with several groups have sent
 	IdleMessages // messages of idle groups
 	IdleBytes
+	BundledMessages // messages of all groups
 	numCounters
 )
 
@@ -63,6 +64,7 @@ var Counters = [numCounters]Definition{
 	Bundles:         {Name: "bundles", Dedicated: true},
 	IdleMessages:    {Name: "idle_messages", Dedicated: true},
 	IdleBytes:       {Name: "idle_bytes", Dedicated: true},
+	BundledMessages: {Name: "bundled_messages", Dedicated: true},
 }
 
 // Set holds the counters and histograms that replicas record in the measured period. It is not safe

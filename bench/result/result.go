@@ -144,6 +144,10 @@ type Run struct {
 	Histograms map[string]*Latency `json:"histograms_ns,omitempty"`
 	Counters   map[string]uint64   `json:"counters,omitempty"`
 
+	// Groups is present if the run had several groups. Elections is then empty, the series names no leader,
+	// and every unavailability is the longest of any one group.
+	Groups *Groups `json:"groups,omitempty"`
+
 	Faults        []Fault        `json:"faults"`
 	Operations    []Operation    `json:"operations,omitempty"`
 	Elections     []Election     `json:"elections"`
@@ -304,6 +308,10 @@ type Fault struct {
 	Unavailable int64    `json:"unavailable_ns"`    // longest gap in acknowledgements between this fault and the next
 	Skipped     string   `json:"skipped,omitempty"` // why it could not be injected
 	Stopped     []Stop   `json:"stopped,omitempty"` // replicas that stopped because the fault made their logs fail
+
+	// GroupRecovery has one case for each of several groups that lost its leader to this fault: the time until
+	// it had a serving leader again.
+	GroupRecovery Spread `json:"group_recovery,omitzero"`
 
 	// UnavailableAtLeast marks Unavailable as a lower bound, because an outage had not ended.
 	UnavailableAtLeast bool `json:"unavailable_at_least,omitempty"`

@@ -150,7 +150,9 @@ func (w *Worker) abandon(now smr.Time, n int, session uint32, seq uint64) {
 		w.ledger.Unknown++
 		w.ledger.giveUp(now, o.intended, o.first)
 		w.kinds.giveUp(false, now, o.intended, o.first)
+		w.stats.giveUp(now, o.intended)
 	}
+	w.answered(now, false, 1, false)
 	if w.History != nil {
 		w.History.addOpen(w.unanswered(n, session, seq))
 	}

@@ -224,12 +224,13 @@ type Worker struct {
 	foreign []uint32 // sessions beyond all workers' that were answered: see Record
 
 	// These fields serve several consensus groups; see dispatch.go.
-	agenda    *agenda.Agenda // nil with a single group
-	perGroup  int            // see [Options.PerGroup]
-	limit     int            // on open plus queued, if requests are dispatched
-	queued    int            // requests in the queues of the shards
-	lastShard int            // the one that got the last request
-	nodes     []nodeHealth   // by replica number
+	agenda    *agenda.Agenda          // nil with a single group
+	perGroup  int                     // see [Options.PerGroup]
+	limit     int                     // on open plus queued, if requests are dispatched
+	queued    int                     // requests in the queues of the shards
+	lastShard int                     // the one that got the last request
+	nodes     []nodeHealth            // by replica number
+	classGaps []*measure.Availability // see [availabilities]
 
 	selfPaced bool // it is a closed loop in which each session is a client
 	keys      *workload.Keys
@@ -273,15 +274,16 @@ func NewWorker(o Options, p Parts) *Worker {
 		ledger:    newLedger(p.Histogram),
 		members:   allMembers(nodes),
 	}
+	if o.Mix.HasReads() {
+		w.kinds = newKinds(p.Histogram)
+	}
 	if o.Groups.Many() {
+		w.classGaps = availabilities(w.Gaps, w.kinds)
 		w.agenda = agenda.New(o.Groups.Active)
 		w.perGroup, w.Inflight = o.PerGroup()
 	}
 	for _, sessions := range o.shardSizes() {
 		w.addShard(sessions)
-	}
-	if o.Mix.HasReads() {
-		w.kinds = newKinds(p.Histogram)
 	}
 	if o.Detailed > 0 {
 		w.keepDetails()

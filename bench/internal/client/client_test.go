@@ -264,7 +264,7 @@ func TestANewLeaderGetsEverythingThatIsOpen(t *testing.T) {
 	b.serving(2, 1)
 	b.turn(20)
 	b.expect(2, 0) // an old term
-	if l := b.Ledger(10_000); l.Retried != 2 || len(l.Terms) != 1 {
+	if l := b.Record().Ledger; l.Retried != 2 || len(l.Terms) != 1 {
 		t.Fatalf("%+v", l)
 	}
 }
@@ -282,7 +282,7 @@ func TestTheFirstCommitOfATermIsOfACommandSentToItsLeader(t *testing.T) {
 	b.turn(60)
 	b.done(old[1])
 	b.turn(70)
-	l := b.Ledger(10_000)
+	l := b.Record().Ledger
 	want := []FirstCommit{{7, 2, 60}}
 	if len(l.Terms) != 1 || l.Terms[0] != want[0] {
 		t.Fatalf("%+v, want %+v", l.Terms, want)

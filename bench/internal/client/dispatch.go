@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/consbench/consbench/bench/internal/command"
@@ -72,6 +73,7 @@ func (w *Worker) dispatch(intended smr.Time) {
 		w.lastShard = w.Groups.OfKey(a.key)
 	}
 	w.shards[w.lastShard].queue.Push(a)
+	w.shards[w.lastShard].asked(a.get, 1, intended)
 	w.queued++
 	w.agenda.Wake(w.lastShard)
 }
@@ -88,11 +90,16 @@ func (w *Worker) runShards(now, until smr.Time) (wake smr.Time) {
 		w.retry(now)
 		due := smr.Never
 		if !w.dispatches() {
+			before := w.open
 			due = w.issue(now, until)
+			w.asked(false, w.open-before, w.next)
 		}
 		for ; w.queue.Len() > 0 && w.ready.len() > 0; w.queued-- {
 			a := w.queue.Pop()
 			w.openRequest(int(w.ready.take(w.Recent)), a.request, a.intended, now)
+		}
+		if w.queue.Len() > 0 && w.Measured.Has(now) {
+			w.stats.FirstFull, w.stats.LastFull = cmp.Or(w.stats.FirstFull, now), now
 		}
 		w.release()
 		w.agenda.Set(w.number, min(due, w.nextRetry(now)))

@@ -147,12 +147,18 @@ func (w *Worker) Ledger(until smr.Time) Ledger {
 
 // giveUpAll adds the unanswered requests of the current shard to l.
 func (w *Worker) giveUpAll(l *Ledger, end smr.Time) {
+	for class, g := range w.gaps {
+		if g.requests > 0 {
+			w.endGap(class, smr.Never/2) // Half leaves room for arithmetic.
+		}
+	}
 	for n := range w.slots {
 		o := &w.slots[n]
 		if o.state == free || !o.measured {
 			continue
 		}
 		l.giveUp(end, o.intended, o.first)
+		w.stats.giveUp(end, o.intended)
 		w.kinds.giveUp(o.op == command.Get, end, o.intended, o.first)
 		switch {
 		case o.first == smr.Never:
@@ -166,6 +172,7 @@ func (w *Worker) giveUpAll(l *Ledger, end smr.Time) {
 	for _, a := range w.queue.Items() {
 		if w.Measured.Has(a.intended) {
 			l.giveUp(end, a.intended, smr.Never)
+			w.stats.giveUp(end, a.intended)
 			w.kinds.giveUp(a.get, end, a.intended, smr.Never)
 			l.Issued++
 			l.TimedOut++

@@ -10,6 +10,7 @@ import (
 // plain data and has the same form for local and remote workers.
 type Record struct {
 	Worker, Workers int       // see [Options]
+	Clients         int       // this worker's share of Options.Sessions
 	Sessions        []Session // this worker's sessions; session s is at index s / Workers
 	ByHand          []uint32  // the sessions of acknowledged manual proposals, which belong to no worker
 	Ledger          Ledger
@@ -30,6 +31,7 @@ type Record struct {
 type GroupRecord struct {
 	Sessions []Session
 	Terms    []FirstCommit
+	Stats    GroupStats
 }
 
 // Group returns the record of a group, which may be idle or the only one.
@@ -52,13 +54,13 @@ func (r *Record) ID(i int) uint32 { return uint32(i*r.Workers + r.Worker) }
 // Record returns the worker's final output. The worker must not be used afterwards.
 func (w *Worker) Record() *Record {
 	r := &Record{
-		Worker: w.Worker, Workers: w.Workers, ByHand: w.foreign,
+		Worker: w.Worker, Workers: w.Workers, Clients: w.clients(), ByHand: w.foreign,
 		Ledger: w.Ledger(w.Measured.To()), Shortest: w.shortest, Ended: w.ended(), Gaps: w.Gaps, History: w.History,
 		Kinds: w.kinds, Values: w.verified, Wrong: w.wrong,
 	}
 	for _, w.shard = range w.shards {
 		w.openOperations()
-		g := GroupRecord{Sessions: make([]Session, w.own), Terms: w.terms}
+		g := GroupRecord{Sessions: make([]Session, w.own), Terms: w.terms, Stats: w.stats}
 		for i := range g.Sessions {
 			g.Sessions[i] = Session{w.sessions[i].acked, w.sessions[i].next}
 		}

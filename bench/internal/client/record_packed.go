@@ -42,7 +42,32 @@ func (r *Record) Append(dst []byte) []byte {
 			dst = packed.AppendList(packed.AppendList(packed.Append(dst, l.Sample), l.Gets), l.Writes)
 		}
 	}
+	if r.Groups != nil {
+		dst = r.appendGroups(dst)
+	}
 	return dst
+}
+
+func (r *Record) appendGroups(dst []byte) []byte {
+	for _, g := range r.Groups {
+		dst = packed.Append(packed.AppendList(packed.AppendList(dst, g.Sessions), g.Terms), g.Stats)
+	}
+	for _, a := range availabilities(r.Gaps, r.Kinds) {
+		dst = packed.AppendList(dst, a.OfGroups)
+	}
+	return dst
+}
+
+func (r *Record) readGroups(in *packed.Reader, o *Options) {
+	for _, sessions := range o.shardSizes() {
+		g := GroupRecord{Sessions: packed.List[Session](in, nil), Terms: packed.List[FirstCommit](in, nil)}
+		in.Read(&g.Stats)
+		in.Refuse(len(g.Sessions) != sessions)
+		r.Groups = append(r.Groups, g)
+	}
+	for _, a := range availabilities(r.Gaps, r.Kinds) {
+		a.OfGroups = packed.List[measure.Gap](in, nil)
+	}
 }
 
 func (l *Ledger) histograms() [3]**measure.Histogram {
@@ -82,8 +107,13 @@ func ReadRecord(data []byte, o *Options) (*Record, error) {
 		return nil, fmt.Errorf("cannot decode the results of load generator worker %d: %w", o.Worker, err)
 	}
 	in := packed.NewReader(data)
-	r := &Record{Worker: o.Worker, Workers: o.Workers, Sessions: packed.List[Session](in, nil), ByHand: packed.List[uint32](in, nil)}
-	in.Refuse(len(r.Sessions) != o.clients())
+	r := &Record{Worker: o.Worker, Workers: o.Workers, Clients: o.clients(), Sessions: packed.List[Session](in, nil), ByHand: packed.List[uint32](in, nil)}
+	ungrouped, sessions := r.Clients, r.Clients // The history has session numbers below sessions*o.Workers.
+	if o.Groups.Many() {
+		perGroup, _ := o.PerGroup()
+		ungrouped, sessions = 0, o.Groups.Active*perGroup/o.Workers
+	}
+	in.Refuse(len(r.Sessions) != ungrouped)
 	l := &r.Ledger
 	in.Read(&l.Counts)
 	in.Read(&l.Waits)
@@ -122,7 +152,7 @@ func ReadRecord(data []byte, o *Options) (*Record, error) {
 		in.Refuse(s.Keys&(s.Keys+1) != 0 || int(s.Keys) >= 2*o.Keys || s.Slices < 0 || s.Slices&(s.Slices+1) != 0 || s.Slices > 2*mostSlices)
 		r.History.Operations = packed.List[Operation](in, nil)
 		for i := range r.History.Operations {
-			in.Refuse(!r.History.Operations[i].of(o))
+			in.Refuse(!r.History.Operations[i].of(o, sessions))
 		}
 		in.Refuse(s.Hot != o.hotKeys())
 		if o.staleGets() {
@@ -133,14 +163,17 @@ func ReadRecord(data []byte, o *Options) (*Record, error) {
 			r.History.Stale = l
 		}
 	}
+	if o.Groups.Many() {
+		r.readGroups(in, o)
+	}
 	if err := in.End(); err != nil {
 		return bad(err)
 	}
 	return r, nil
 }
 
-// of reports whether a worker with options p can have seen o.
-func (o *Operation) of(p *Options) bool {
-	return int(o.Session)/p.Workers < p.clients() && int(o.Session)%p.Workers == p.Worker && o.Key >= 1 && int(o.Key) <= p.Keys &&
+// of reports whether a worker with options p and that many sessions can have seen o.
+func (o *Operation) of(p *Options, sessions int) bool {
+	return int(o.Session)/p.Workers < sessions && int(o.Session)%p.Workers == p.Worker && o.Key >= 1 && int(o.Key) <= p.Keys &&
 		(o.Op <= command.CompareAndSwap || o.Op == command.Get && p.Mix.HasReads()) && 0 <= o.Call && o.Call <= o.Return && o.Return <= smr.Never
 }

@@ -26,6 +26,10 @@ type shard struct {
 	unserved []uint64      // by replica number: the term that it announced, until its first acknowledgement
 	terms    []FirstCommit // in the order of time
 	staying  *group        // the group that still reads from an earlier leader, or nil; see staysForLease
+
+	// These fields are used only with several groups.
+	stats GroupStats
+	gaps  [requestClasses]openGap
 }
 
 // addShard adds the shard of the next consensus group, with n sessions, and makes it the current one.

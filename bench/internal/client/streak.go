@@ -103,6 +103,9 @@ func (w *Worker) count(now smr.Time) {
 			kind.Service.RecordN(now-r.first, int(n))
 		}
 	}
+	if w.agenda != nil {
+		w.countInShard(now, due)
+	}
 	if measuring {
 		w.Series.Acknowledged(from, now, due)
 	}

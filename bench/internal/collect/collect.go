@@ -13,6 +13,7 @@ import (
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/inject"
 	"github.com/consbench/consbench/bench/internal/client"
+	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
@@ -42,6 +43,9 @@ type Run struct {
 	Leaders     []smr.NodeID  // at its start, and after each step of the series
 	Interrupted bool
 	Aborted     string // why the system ended the load early; Interrupted is then set too
+
+	Groups               command.Groups
+	LedAtStart, LedAtEnd []int // by node: how many of several groups it led
 
 	Wall       time.Duration // of the measured period, by the machine's clock
 	CPU        smr.Time      // of all processes of the run within it
@@ -129,6 +133,9 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	run.Warn(result.WarnStalledDisks, r.hungDisks(stalls)...)
 	run.Warn(result.WarnElectionsCut, r.droppedEvents()...)
 	run.Warn(result.WarnOperation, operationWarnings(run)...)
+	if r.Groups.Many() {
+		r.addGroups(run)
+	}
 	run.Wall = int64(time.Since(r.Started))
 	return run
 }

@@ -39,7 +39,10 @@ func (r *Run) elections(run *result.Run, terms []client.FirstCommit) (elections 
 
 // droppedEvents returns a warning if the run had more election events than are recorded.
 func (r *Run) droppedEvents() []string {
-	log := measure.ElectionLog{Logs: r.Outcome.Elections}
+	var log measure.ElectionLog
+	for _, g := range r.Outcome.AllGroups() {
+		log.Logs = append(log.Logs, g.Elections...)
+	}
 	if until := log.Complete(); until < r.To {
 		return []string{fmt.Sprintf("elections after %v are not reported, because a replica had more than %d election events: use a shorter --duration", rounded(until-r.From), measure.MaxEvents)}
 	}
@@ -141,7 +144,7 @@ func (r *Run) distributions(elections []measure.Election, run *result.Run) *resu
 			gaps = append(gaps, f.Unavailable)
 		}
 	}
-	if max(failovers, len(gaps)+len(waits)) < 2 {
+	if max(failovers, len(gaps)+len(waits)) < 2 || r.Groups.Many() {
 		return nil
 	}
 	p := measure.NewPhases(elections)

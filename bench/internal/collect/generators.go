@@ -17,7 +17,7 @@ func (r *Run) generator(worker int, record *client.Record, l *client.Ledger) res
 			g.Address, rounded(p99), rounded(l.Lateness.Max())))
 	}
 	return result.Generator{
-		Address: g.Address, Machine: g.Machine, Clients: len(record.Sessions), Offered: l.Issued, Acknowledged: l.Acknowledged,
+		Address: g.Address, Machine: g.Machine, Clients: record.Clients, Offered: l.Issued, Acknowledged: l.Acknowledged,
 		Response: response(l), Clock: int64(record.Unsure), Busy: g.Busy,
 	}
 }

@@ -21,7 +21,7 @@ const endless = 10
 // livelocks returns the outages in which no stable leader was elected, although some replica could
 // reach a quorum the whole time.
 func (r *Run) livelocks(o *measure.Outages) (out []result.Livelock) {
-	if !r.Protocol.Routing().HasLeader() || r.Hidden.Has(result.AspectElections) {
+	if !r.Protocol.Routing().HasLeader() || r.Hidden.Has(result.AspectElections) || r.Groups.Many() {
 		return nil
 	}
 	for _, gap := range r.endless(o) {
@@ -39,7 +39,8 @@ func (r *Run) endless(o *measure.Outages) (out []measure.Gap) {
 	from := r.Standstill.At - r.From
 	for _, gap := range o.Gaps(least) {
 		still := min(gap.To, from+r.Standstill.For) - max(gap.From, from)
-		if gap.Length()-max(still, 0) >= least {
+		overlaps := len(out) > 0 && gap.From < out[len(out)-1].To // It is the same outage in another group.
+		if gap.Length()-max(still, 0) >= least && !overlaps {
 			out = append(out, gap)
 		}
 	}

@@ -15,6 +15,16 @@ type observation struct {
 	gaps     []*measure.Availability
 	shortest smr.Time // the shortest response time, or Never
 	ended    smr.Time // when the last worker stopped waiting, since the start of the period
+	together bool     // several groups count as one, so an acknowledgement from any of them ends a gap
+}
+
+// within returns the gaps in a period.
+func (seen observation) within(period measure.Gap) *measure.Outages {
+	o := measure.NewOutages(period, seen.gaps...)
+	if !seen.together {
+		o.AddGroups(period, seen.gaps...)
+	}
+	return o
 }
 
 // outages returns the gaps in the acknowledgements of all commands, in a measured period of the given
@@ -46,7 +56,7 @@ func (r *Run) outagesIn(seen observation, length smr.Time) *measure.Outages {
 		first = min(first, a.FirstAcknowledged())
 	}
 	if first >= length { // nothing was acknowledged in the period
-		o := measure.NewOutages(measure.Gap{To: length}, all...)
+		o := seen.within(measure.Gap{To: length})
 		o.MarkUnfinished(length)
 		return o
 	}
@@ -58,7 +68,7 @@ func (r *Run) outagesIn(seen observation, length smr.Time) *measure.Outages {
 	if r.startedNormally(first) {
 		observed.From = shortest
 	}
-	o := measure.NewOutages(observed, all...)
+	o := seen.within(observed)
 	end := min(length+shortest, ended)
 	last, open := o.At(length)
 	if open && (last.To > ended || r.endedByHealing(o, last, shortest)) {

@@ -79,7 +79,9 @@ func (r *Run) kind(workers []*client.Record, of func(*client.Record) *client.Kin
 // find out whether this one was available. A wait of up to one heartbeat interval is no outage.
 func (r *Run) blockedLonger(workers []*client.Record, outage smr.Time) bool {
 	length := r.To - r.From
-	return r.Config.Rate == 0 && r.outagesIn(r.seenBy(workers, length), length).Longest() > max(outage, smr.Time(r.Config.Heartbeat))
+	seen := r.seenBy(workers, length)
+	seen.together = true
+	return r.Config.Rate == 0 && r.outagesIn(seen, length).Longest() > max(outage, smr.Time(r.Config.Heartbeat))
 }
 
 // perOperation divides the costs of a run with reads by its acknowledged operations. It returns nil

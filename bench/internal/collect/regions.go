@@ -10,7 +10,7 @@ import (
 func (r *Run) region(worker int, l *client.Ledger) result.Region {
 	m, at, records := r.Config.World(), r.Config.ClientPlaces()[worker], r.Clients.Records()[worker:worker+1]
 	out := result.Region{
-		Name: m.Regions[at], Clients: len(records[0].Sessions), Offered: l.Issued, Acknowledged: l.Acknowledged,
+		Name: m.Regions[at], Clients: records[0].Clients, Offered: l.Issued, Acknowledged: l.Acknowledged,
 		Response: response(l), Service: service(l),
 	}
 	roundTrip := func(to smr.NodeID) int64 { return int64(m.OneWay(at, m.Of(to)) + m.OneWay(m.Of(to), at)) }

@@ -31,7 +31,7 @@ func (r *Run) coarseThroughput(run *result.Run, l *client.Ledger) string {
 // after the end of the period can explain it.
 func (r *Run) aboveCapacity(run *result.Run) string {
 	capacity := float64(r.Config.Bandwidth) / float64(r.Config.Size)
-	if r.Config.Bandwidth == 0 || r.Config.Nodes == 1 || r.changesMembers() || writeThroughput(run) <= (1+throughputTolerance)*capacity {
+	if r.Config.Bandwidth == 0 || r.Config.Nodes == 1 || r.changesMembers() || r.Groups.Many() || writeThroughput(run) <= (1+throughputTolerance)*capacity {
 		return ""
 	}
 	var shift smr.Time
@@ -54,7 +54,7 @@ func (r *Run) fewBatches(run *result.Run, l *client.Ledger) string {
 	// answered a batch at a time.
 	behind := float64(l.Throughput) < (1-throughputTolerance)*float64(l.Issued)
 	share := float64(run.Unavailable) / float64(run.Measured)
-	if !behind || share <= throughputTolerance || len(r.injected())+len(r.Operations) > 0 {
+	if !behind || share <= throughputTolerance || len(r.injected())+len(r.Operations) > 0 || r.Groups.Many() {
 		return ""
 	}
 	return fmt.Sprintf("throughput may be off by %.0f%%, because responses arrived in batches up to %v apart: raise --duration",

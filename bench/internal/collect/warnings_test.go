@@ -51,7 +51,7 @@ func TestLimits(t *testing.T) {
 	l := client.Ledger{Response: measure.NewHistogram(), Lateness: measure.NewHistogram()}
 	l.Lateness.RecordN(5*smr.Time(time.Millisecond), 10_000)
 	r := Run{generators: []cluster.GeneratorStatus{{Address: "l1:7100", Busy: .97}}}
-	record := &client.Record{Sessions: make([]client.Session, 3), Unsure: smr.Time(20 * time.Millisecond)}
+	record := &client.Record{Clients: 3, Unsure: smr.Time(20 * time.Millisecond)}
 	r.load = append(r.load, r.generator(0, record, &l))
 	want := []string{
 		"load generator l1:7100 sent commands late by 5ms at p99 (5ms at most): response times include this delay",

@@ -38,6 +38,7 @@ func (m *mux) bundle(now smr.Time, g *Group, channel uint8, f *smr.Frame) {
 	} else {
 		m.bundles[f.To] = append(m.bundles[f.To], f.Body...)
 	}
+	m.record(now, measure.BundledMessages, 1)
 	if g.Number >= g.Groups.Active {
 		m.record(now, measure.IdleMessages, 1)
 		m.record(now, measure.IdleBytes, bundleHeader+size)

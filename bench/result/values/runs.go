@@ -98,6 +98,7 @@ var ofRuns = func() map[string]ofRun {
 		m[name] = worstOperation(read)
 	}
 	m["election.rounds"] = summary("election.rounds", mean)
+	addGroups(m)
 	return m
 }()
 
@@ -125,6 +126,9 @@ func needless(r *result.Run) (float64, bool) {
 	n := lists.Count(r.Elections, func(e result.Election) bool {
 		return e.Crash == nil && e.Operation == nil && !e.Initial && e.Elected != nil && *e.Elected >= 0
 	})
+	if r.Groups != nil {
+		n = r.Groups.NeedlessElections
+	}
 	return float64(n) / time.Duration(r.Measured).Hours(), r.Measured > 0 && r.Routing().HasLeader() && !r.Opaque && r.Covers(result.AspectElections)
 }
 

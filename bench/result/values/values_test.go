@@ -110,6 +110,8 @@ func TestRunsHaveEachMetric(t *testing.T) {
 	for _, d := range measure.Counters {
 		r.Counters[d.Name] = u()
 	}
+	r.Groups = &result.Groups{Count: 9, Active: 2, NeedlessElections: 3, Messages: u(), Frames: u(), IdleMessages: u(), IdleBytes: u(), Slowest: result.SlowestGroup{Offered: 1, Mean: float64(u())}}
+	r.Faults[0].GroupRecovery = result.Spread{Count: 3, Min: int64(u()), P50: int64(u()), Max: int64(u())}
 	seen := map[float64]string{}
 	for _, m := range measure.Metrics() {
 		v, known := OfRun(&r, m.Name)
@@ -127,6 +129,7 @@ func TestRunsHaveEachMetric(t *testing.T) {
 	if v, _ := OfRun(&r, "election.rounds"); v != 3.5 {
 		t.Errorf("election.rounds = %v", v)
 	}
+	r.Groups = nil
 	if v, _ := OfRun(&r, "needless_elections"); v != .5 { // one in two hours had no fault
 		t.Errorf("needless_elections = %v", v)
 	}

@@ -26,7 +26,9 @@ func wasApplied(f result.Fault) bool { return f.Skipped == "" }
 // faults describes the injected faults and how the cluster recovered.
 func faults(r *result.Run) (out []doc.Block) {
 	injected := applied(r)
-	if len(r.Faults)+len(r.Elections) > 0 {
+	if r.Groups != nil && injected > 0 {
+		out = groupFaults(r)
+	} else if len(r.Faults)+len(r.Elections) > 0 {
 		if injected > listed && r.Distributions != nil {
 			out = distributions(r, injected)
 		} else {
@@ -62,7 +64,7 @@ func faults(r *result.Run) (out []doc.Block) {
 	}
 	facts := doc.Facts{}
 	if f, known := values.Of(r, "unavailable"); known && (f.Value > 0 || len(out) > 0) {
-		text := wording.Time(f) + ": the longest time without an acknowledgement"
+		text := wording.Time(f) + ": the longest time without an acknowledgement" + inOneGroup(r)
 		if f.AtLeast {
 			text += "; an outage had not ended"
 		}
@@ -112,10 +114,7 @@ func list(r *result.Run) []doc.Block {
 		row[0].Text = "election"
 		row[1] = doc.Cell{Value: float64(c.At()), Unit: doc.Instant}
 		if f := c.Fault; f != nil {
-			row[0].Text = wording.Sentences(f.Action, f.Amount, f.Target)
-			if f.Until != nil && !f.Instant() {
-				row[0].Text += " for " + doc.Short(round2(*f.Until-f.At))
-			}
+			row[0].Text = faultName(f)
 			if f.Skipped == "" && r.Commands.Offered > 0 {
 				row[6] = wording.FigureCell(values.Outage(f), true)
 			}
@@ -142,6 +141,15 @@ func list(r *result.Run) []doc.Block {
 		out = append(out, doc.Note(fmt.Sprintf("%s more not shown; use --output to save them all", doc.Count(uint64(more)))))
 	}
 	return append(out, doc.Note(presentationOf(r).faultsNote))
+}
+
+// faultName describes a fault in a row of a table.
+func faultName(f *result.Fault) string {
+	name := wording.Sentences(f.Action, f.Amount, f.Target)
+	if f.Until != nil && !f.Instant() {
+		name += " for " + doc.Short(round2(*f.Until-f.At))
+	}
+	return name
 }
 
 // unfinishedNote explains the lower bounds in a table of failovers.

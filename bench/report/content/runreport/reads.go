@@ -61,7 +61,7 @@ func outagesOfKinds(r *result.Run) string {
 	if parts == nil {
 		return ""
 	}
-	text := "The longest outage was " + doc.And(parts) + "."
+	text := "The longest outage" + inOneGroup(r) + " was " + doc.And(parts) + "."
 	for _, k := range kindsOfRun(r) {
 		if k.UnavailableAtLeast && k.Unavailable < r.Unavailable {
 			text = wording.Sentences(text, "All clients were blocked during the outage and sent no more "+k.name+"s; use --rate to keep sending.")

@@ -124,6 +124,7 @@ func run(c *config.Config, e *result.Environment, r *result.Run) doc.Section {
 		s.Add(histogram(&r.Latency.Response))
 	}
 	s.Add(regions(r), generators(r))
+	s.Add(groupTables(r)...)
 	s.Add(operationBlocks(r)...)
 	s.Add(faults(r)...)
 	s.Add(endpoints(r)...)
@@ -289,6 +290,9 @@ func regions(r *result.Run) doc.Block {
 			row = append(row, outage)
 		}
 		t.Rows = append(t.Rows, row)
+	}
+	if r.Groups != nil { // There is no single leader to give the distance to.
+		t.Compact()
 	}
 	return t
 }

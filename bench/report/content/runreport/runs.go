@@ -206,7 +206,7 @@ func findingOfRun(r *result.Run) string {
 		return text
 	}
 	worst := slices.MaxFunc(lists.Filter(r.Faults, wasApplied), func(a, b result.Fault) int { return cmp.Compare(a.Unavailable, b.Unavailable) })
-	what := fmt.Sprintf("(%s at %s), no command was acknowledged for %s.", strings.TrimSpace(worst.Action+" "+worst.Target), doc.Seconds(worst.At), wording.Time(values.Outage(&worst)))
+	what := fmt.Sprintf("(%s at %s), no command was acknowledged for %s%s.", strings.TrimSpace(worst.Action+" "+worst.Target), doc.Seconds(worst.At), wording.Time(values.Outage(&worst)), inOneGroup(r))
 	if n > 1 {
 		return text + fmt.Sprintf(" After the worst of %d faults ", n) + what
 	}
@@ -291,6 +291,7 @@ func runDetails(r *namedRun) doc.Section {
 	}
 	s.Add(load(c, r.Run))
 	s.Add(latency(c, r.Run)...)
+	s.Add(groupTables(r.Run)...)
 	for _, b := range faults(r.Run) {
 		if f, ok := b.(doc.Facts); ok {
 			s.Add(f)

@@ -105,7 +105,7 @@ func timeline(r *result.Run) *doc.Figure {
 		if x.Until != nil {
 			until = *x.Until
 		}
-		happened(x.Action, x.At, until, strings.TrimSpace(x.Action+" "+x.Target), when+"; no acknowledgement for "+wording.Time(values.Outage(&x)))
+		happened(x.Action, x.At, until, strings.TrimSpace(x.Action+" "+x.Target), when+"; no acknowledgement for "+wording.Time(values.Outage(&x))+inOneGroup(r))
 	}
 	for i := range r.Operations {
 		if o := &r.Operations[i]; o.At != nil {
@@ -122,7 +122,7 @@ func timeline(r *result.Run) *doc.Figure {
 		}
 	}
 	f.Extra = len(f.Lanes) == 0 // no faults, operations or elections
-	if presentationOf(r).elections {
+	if presentationOf(r).elections && r.Groups == nil {
 		f.Lanes = append(f.Lanes, leader)
 	}
 	f.Lanes = append(f.Lanes, memberLanes(r)...)
@@ -144,7 +144,7 @@ func timeFigures(runs []namedRun) (out []doc.Block) {
 			continue
 		}
 		events = events || len(r.Faults)+len(r.Elections)+len(r.Operations) > 0
-		elections = elections || presentationOf(r.Run).electionLegend
+		elections = elections || presentationOf(r.Run).electionLegend && r.Groups == nil
 		bars = bars || slices.ContainsFunc(f.Lanes, func(l doc.Lane) bool { return l.Bar })
 		if len(r.Operations) > 0 {
 			shaded = "faults and operations"

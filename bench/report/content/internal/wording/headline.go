@@ -25,6 +25,9 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 	} else {
 		add(aboutOther, doc.Plural(r.Nodes, "node"))
 	}
+	if c.Groups > 1 {
+		add(aboutOther, groupsOf(c, r))
+	}
 	if q1, q2 := c.Quorums(); c.Q1 != 0 || c.Q2 != 0 {
 		add(aboutOther, fmt.Sprintf("q1 %d q2 %d", q1, q2))
 	}

@@ -1,0 +1,113 @@
+package collect
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/inject"
+	"github.com/consbench/consbench/bench/internal/client"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// addGroups adds the figures and the warnings of a run with several groups.
+func (r *Run) addGroups(run *result.Run) {
+	g := &result.Groups{Count: r.Groups.Count, Active: r.Groups.Active, Loops: r.Groups.Loops, Slowest: r.slowestGroup()}
+	for i := range r.LedAtStart {
+		g.Leaders = append(g.Leaders, result.GroupsLed{Start: r.LedAtStart[i], End: r.LedAtEnd[i]})
+	}
+	if s := r.Outcome.Recorded; s != nil {
+		g.Messages, g.Frames = s.Counters[measure.BundledMessages], s.Counters[measure.Bundles]
+		g.IdleMessages, g.IdleBytes = s.Counters[measure.IdleMessages], s.Counters[measure.IdleBytes]
+	}
+	run.Groups = g
+	if r.addGroupElections(run); g.NeedlessElections > 0 {
+		run.Warn(result.WarnTimers, LongCommand(r.Config))
+	}
+	if c := r.Config; c.Rate == 0 && c.Keys == 0 && c.Clients < g.Active {
+		run.Warn(result.WarnGroupLoad, fmt.Sprintf("at most %d of the %d active groups got commands, because each client uses one group: raise --clients, or use --rate", c.Clients, g.Active))
+	}
+	if slices.ContainsFunc(r.Clients.Records(), r.lackedSessions) {
+		run.Warn(result.WarnGroupLoad, "requests waited for a free session of a hot or slow group although no fault was active, and response times include this wait: spread the keys more evenly, lower the load, or use fewer --active-groups")
+	}
+}
+
+// addGroupElections adds the recovery from each fault, and counts the elections without one.
+func (r *Run) addGroupElections(run *result.Run) {
+	log, byFault := r.electionLog(nil), make([][]measure.Election, len(run.Faults))
+	for _, g := range r.Outcome.Groups {
+		log.Logs, log.FirstAcks = g.Elections, servingSince(g)
+		worst := map[int]measure.Election{} // A group can lose several leaders to one fault.
+		for _, e := range log.Elections() {
+			switch {
+			case e.Fault == nil && e.Elected != nil && !e.Initial:
+				run.Groups.NeedlessElections++
+			case e.Fault != nil && e.Fault.ID != notInjected:
+				if other, ok := worst[e.Fault.ID]; !ok || recoveryTime(e) > recoveryTime(other) {
+					worst[e.Fault.ID] = e
+				}
+			}
+		}
+		for id, e := range worst {
+			byFault[id] = append(byFault[id], e)
+		}
+	}
+	for id, elections := range byFault {
+		run.Faults[id].GroupRecovery = spread(measure.NewPhases(elections).FirstCommit)
+	}
+}
+
+// servingSince returns when the leader of each term began to serve. This takes the place of the first
+// acknowledgement, which an idle group never has, and a lightly loaded one has late.
+func servingSince(g cluster.Group) map[uint64]smr.Time {
+	since := map[uint64]smr.Time{}
+	for _, log := range g.Elections {
+		for _, e := range slices.Backward(log.Events) {
+			if e.Type == smr.Serving {
+				since[e.Term] = e.Time
+			}
+		}
+	}
+	return since
+}
+
+// recoveryTime returns the length of a failover, or Never if it did not finish.
+func recoveryTime(e measure.Election) smr.Time {
+	if e.FirstCommit == nil {
+		return smr.Never
+	}
+	return smr.Time(*e.FirstCommit - *e.Crash)
+}
+
+func (r *Run) slowestGroup() (slowest result.SlowestGroup) {
+	records := r.Clients.Records()
+	for number := range r.Groups.Active {
+		g, total := result.SlowestGroup{Group: number + 1}, 0.0
+		for _, w := range records {
+			s := w.Group(number).Stats
+			g.Offered += s.Commands
+			g.Unanswered += s.Unanswered
+			g.Max, total = max(g.Max, int64(s.Longest)), total+s.Total
+		}
+		if g.Mean = total / float64(g.Offered); g.Offered > 0 && g.Mean >= slowest.Mean {
+			slowest = g
+		}
+	}
+	return slowest
+}
+
+// lackedSessions reports whether a request of w waited for a session, and neither a fault nor the elections
+// after one explain that.
+func (r *Run) lackedSessions(w *client.Record) bool {
+	faults := r.injected()
+	unexplained := func(t smr.Time) bool {
+		return t != 0 && !slices.ContainsFunc(faults, func(f *inject.Applied) bool {
+			return smr.Time(f.Record.At) <= t-r.From && t-r.From-2*smr.Time(r.Config.ElectionMax) <= f.Until
+		})
+	}
+	return slices.ContainsFunc(w.Groups, func(g client.GroupRecord) bool {
+		return unexplained(g.Stats.FirstFull) || unexplained(g.Stats.LastFull)
+	})
+}

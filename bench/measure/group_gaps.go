@@ -1,0 +1,34 @@
+package measure
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// AddGroupGap records a gap in the acknowledgements of one of several groups. Gaps must be added in the
+// order of their ends. Of those that end within one step, only the longest is kept, because it nearly
+// contains the others. Memory therefore depends on neither the groups nor the rate. A step is a millisecond
+// plus a 65,536th of the time so far.
+func (a *Availability) AddGroupGap(g Gap) {
+	if g.To >= a.stepEnd {
+		a.OfGroups, a.stepEnd = append(a.OfGroups, g), g.To+smr.Time(time.Millisecond)+g.To>>16
+	} else if last := &a.OfGroups[len(a.OfGroups)-1]; g.Length() > last.Length() {
+		*last = g
+	}
+}
+
+// AddGroups adds the gaps that the workers saw in single groups, clipped to a period. The gaps of o may
+// then overlap, which [Outages.Overlapping] does not support.
+func (o *Outages) AddGroups(period Gap, workers ...*Availability) {
+	for _, a := range workers {
+		for _, g := range a.OfGroups {
+			if g = clip(g, period); g.Length() > 0 {
+				o.gaps = append(o.gaps, g)
+			}
+		}
+	}
+	slices.SortStableFunc(o.gaps, func(a, b Gap) int { return cmp.Compare(a.From, b.From) })
+}
