@@ -131,7 +131,9 @@ func (c plan) memory(p *smr.Protocol) (process, total int64) {
 		each = replicaMemory + int64(c.groups().Count)*groupMemory + sessions + c.logMemory()
 	}
 	state := c.localState(p)
-	each += state.Memory()
+	if each += state.Memory(); c.Groups > c.logs() && c.Storage == StorageDisk {
+		each += int64(state) // A shared log keeps the latest snapshots in memory.
+	}
 	if len(c.Faults) > 0 { // A replica may need a snapshot, and keeps its own state until that is complete.
 		incoming = int64(state)
 	}

@@ -159,15 +159,13 @@ func (g *Group) flushAnswers() {
 	if len(g.answers) == 0 {
 		return
 	}
-	if command.SetGroup(g.answers, g.Number); len(g.Clients) == 1 {
-		g.Clients[0].Send(g.answers)
+	command.SetGroup(g.answers, g.Number)
+	if i, n := g.firstClient(g.answers); n == len(g.answers) {
+		g.Clients[i].Send(g.answers)
 	} else {
-		for rest := g.answers; len(rest) > 0; {
-			n := command.AnswerLen(rest)
-			_, session, _, _, _ := command.ReadDone(rest)
-			i := session % uint32(len(g.Clients))
+		for rest := g.answers; len(rest) > 0; rest = rest[n:] {
+			i, n = g.firstClient(rest)
 			g.sorted[i] = append(g.sorted[i], rest[:n]...)
-			rest = rest[n:]
 		}
 		for i, a := range g.sorted {
 			if len(a) > 0 {
@@ -177,4 +175,20 @@ func (g *Group) flushAnswers() {
 		}
 	}
 	g.answers = g.answers[:0]
+}
+
+// firstClient returns the client of the first answer, and the size of its consecutive answers.
+func (g *Group) firstClient(answers []byte) (client uint32, size int) {
+	if len(g.Clients) == 1 {
+		return 0, len(answers)
+	}
+	for ; size < len(answers); size += command.AnswerLen(answers[size:]) {
+		_, session, _, _, _ := command.ReadDone(answers[size:])
+		next := session % uint32(len(g.Clients))
+		if size > 0 && next != client {
+			break
+		}
+		client = next
+	}
+	return client, size
 }
