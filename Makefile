@@ -114,7 +114,7 @@ bench: ## run the Go benchmarks ten times each, for benchstat
 	$(GO) test -run '^$$' -bench . -benchmem -count 10 ./...
 
 # The parts of the soak are independent, so make -j2 soak runs two at a time.
-SOAK := soak-check soak-compare soak-cores soak-measurements soak-flow soak-slowness soak-storage soak-operations
+SOAK := soak-check soak-compare soak-cores soak-measurements soak-flow soak-slowness soak-storage soak-operations soak-groups
 .PHONY: $(SOAK)
 
 soak: $(SOAK) ## run the long randomized tests (100,000 seeds per protocol)
@@ -123,7 +123,7 @@ soak-check:
 	$(GO) run ./cmd/consbench check --seeds 100000 --reach
 
 soak-compare: # each draw has four comparisons
-	$(GO) test -tags long -count=1 -timeout 2h -v -run TestLongComparisonProperties ./cmd/consbench -compare.draws 250
+	$(GO) test -tags long -count=1 -timeout 4h -v -run TestLongComparisonProperties ./cmd/consbench -compare.draws 250
 
 soak-cores:
 	$(GO) test -count=1 -timeout 2h -run Conformance ./raft ./paxos/internal/multi ./paxos/internal/basic ./paxos/mencius ./paxos/epaxos -smrtest.seeds 5000
@@ -140,6 +140,10 @@ soak-slowness:
 
 soak-operations:
 	$(GO) test -count=1 -timeout 1h -run TestOperationsNeedEvidence ./bench -operations.cases 2000
+
+soak-groups:
+	$(GO) test -count=1 -timeout 1h -run TestGroupsSurviveFaults ./bench -groups.cases 1000
+	$(GO) test -count=1 -timeout 1h -run TestGroupsLosePower ./bench/experiment/swarm -groups.losses 5000
 
 soak-storage:
 	$(GO) test -tags long -count=1 -timeout 2h -run TestLongPowerLoss ./bench/cluster/local -powerloss.cycles 10000

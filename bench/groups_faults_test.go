@@ -2,6 +2,7 @@ package bench_test
 
 import (
 	"flag"
+	"math"
 	"slices"
 	"testing"
 	"time"
@@ -60,5 +61,13 @@ func TestGroupsLive(t *testing.T) {
 		cfg := configFromFlags(t, append(flags, "duration", "200ms", "warmup", "0s", "clients", "12", "dir", t.TempDir()))
 		cfg.Groups, cfg.Loops, cfg.Faults = 3, 2, []string{"crash node 1 at 50ms for 50ms"}
 		runReplayable(t.Context(), t, cfg)
+	}
+}
+
+// TestThroughputOfDistantGroups checks that responses from distant leaders are not cut off at the end of the period.
+func TestThroughputOfDistantGroups(t *testing.T) {
+	cfg := configFromFlags(t, []string{"groups", "30", "rate", "1k/s", "duration", "1s", "topology", "a b 10ms; a c 100ms; b c 100ms"})
+	if r := runReplayable(t.Context(), t, cfg); math.Abs(r.Throughput/float64(r.Commands.Offered)-1) > .002 {
+		t.Errorf("the throughput is %v/s, but %d commands were offered", r.Throughput, r.Commands.Offered)
 	}
 }

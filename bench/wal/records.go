@@ -115,7 +115,10 @@ func (q *queue) len() int { return q.next - q.first }
 // add makes room for a record behind the last one.
 func (q *queue) add() *kept {
 	if q.next/pageSize == len(q.pages) {
-		q.pages = append(q.pages, new([pageSize]kept))
+		more := make([][pageSize]kept, min(len(q.pages)+1, 16)) // A busy log allocates several at once.
+		for i := range more {
+			q.pages = append(q.pages, &more[i])
+		}
 	}
 	q.next++
 	return q.at(q.next - 1)

@@ -2,6 +2,7 @@ package client
 
 import (
 	"cmp"
+	"slices"
 	"sync/atomic"
 
 	"github.com/consbench/consbench/bench/internal/agenda"
@@ -224,13 +225,14 @@ type Worker struct {
 	foreign []uint32 // sessions beyond all workers' that were answered: see Record
 
 	// These fields serve several consensus groups; see dispatch.go.
-	agenda    *agenda.Agenda          // nil with a single group
-	perGroup  int                     // see [Options.PerGroup]
-	limit     int                     // on open plus queued, if requests are dispatched
-	queued    int                     // requests in the queues of the shards
-	lastShard int                     // the one that got the last request
-	nodes     []nodeHealth            // by replica number
-	classGaps []*measure.Availability // see [availabilities]
+	agenda    *agenda.Agenda             // nil with a single group
+	perGroup  int                        // see [Options.PerGroup]
+	limit     int                        // on open plus queued, if requests are dispatched
+	queued    int                        // requests in the queues of the shards
+	lastShard int                        // the one that got the last request
+	nodes     []nodeHealth               // by replica number
+	shifts    [][requestClasses]smr.Time // by replica number: the shortest response times; see [Ledger]
+	classGaps []*measure.Availability    // see [availabilities]
 
 	selfPaced bool // it is a closed loop in which each session is a client
 	keys      *workload.Keys
@@ -279,6 +281,7 @@ func NewWorker(o Options, p Parts) *Worker {
 	}
 	if o.Groups.Many() {
 		w.classGaps = availabilities(w.Gaps, w.kinds)
+		w.shifts = slices.Repeat([][requestClasses]smr.Time{{smr.Never, smr.Never, smr.Never}}, nodes+1)
 		w.agenda = agenda.New(o.Groups.Active)
 		w.perGroup, w.Inflight = o.PerGroup()
 	}

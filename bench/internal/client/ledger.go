@@ -12,7 +12,7 @@ import (
 // Throughput and Goodput count commands by the time of their response instead. The measured
 // period starts with nothing in flight, so their interval has the same length but is
 // shifted by the shortest response time, which is when the first responses can arrive. In a
-// workload with Gets, reads and writes each have their own shift.
+// workload with Gets, reads and writes each have their own shift. With several groups, so has each node.
 //
 // Response holds every issued command, and Service every command that was sent. A command
 // that was never acknowledged counts with the time that it had waited.

@@ -62,11 +62,16 @@ func (w *Worker) count(now smr.Time) {
 		kind, served = w.kinds.of(r.get), w.proof(r)
 		shift = &kind.Shortest
 	}
+	shortest := shift
+	if w.agenda != nil { // The leaders of several groups may be at different distances.
+		shift = &w.shifts[r.from][classesOf(r.get)[1]]
+	}
 	var n, late, throughput, goodput uint64
 	for _, d := range due {
 		response, k := now-d.Start, uint64(d.N)
 		if now < from || measuring {
-			w.shortest, *shift = min(w.shortest, response), min(*shift, response)
+			w.shortest, *shortest = min(w.shortest, response), min(*shortest, response)
+			*shift = min(*shift, response)
 		}
 		n += k
 		if response > w.Timeout {

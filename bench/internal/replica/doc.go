@@ -1,6 +1,6 @@
 // Package replica implements the driver of one replica. A [Host] owns the network port, the log device
-// and the event loop. It runs a [Group], which owns the protocol core, the proposals, the reads and the
-// state machine.
+// and the event loop. It runs one [Group] or many. Each owns a protocol core, its proposals, its reads and
+// its state machine.
 //
 // # The event loop
 //
@@ -26,6 +26,13 @@
 // An iteration never blocks. Its start time is an argument, and it reads the clock only to
 // measure commit latency and to time leases. The same code therefore runs in live runs and in
 // simulation.
+//
+// # Several groups
+//
+// With several groups, steps 2 to 7 run only for those that have input or an expired timer (mux.go).
+// Their messages travel in bundles (bundle.go), and the log is asked for one sync per iteration. The host
+// divides its budgets among them (share.go), limits how many receive a snapshot at once (mux_recovery.go)
+// and publishes the sum of their statuses (mux_status.go).
 //
 // # The state machine
 //
