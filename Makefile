@@ -151,8 +151,8 @@ soak-storage:
 	$(GO) test -count=1 -timeout 1h -run TestValuesSurviveFaults ./bench -values.cases 1000
 	$(GO) test -count=1 -timeout 20m -v -run TestGibibyteCatchUp ./bench -catchup.large
 
-kill: ## kill and restart replica processes 1,000 times for each protocol (50 minutes)
-	$(GO) test -tags long -count=1 -timeout 2h -v -run 'TestIntegrationKill$$' ./bench/cluster/remote -kill.cycles 1000
+kill: ## kill and restart replica processes 1,000 times for each protocol (70 minutes)
+	$(GO) test -tags long -count=1 -timeout 3h -v -run 'TestIntegrationKill(Groups)?$$' ./bench/cluster/remote -kill.cycles 1000
 
 # TEST_SERVERS may name a directory that already has etcd and nats-server.
 SERVERS := $(abspath $(or $(TEST_SERVERS),bin/servers))

@@ -69,7 +69,7 @@ func (n *remoteNode) reportChanges() {
 		case <-n.changes.due:
 		}
 		n.out.Lock()
-		err := n.writeReport(false)
+		err := n.writeReport(false, true)
 		n.out.Unlock()
 		if err != nil {
 			return

@@ -1,8 +1,6 @@
 package remote
 
 import (
-	"maps"
-
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/driver"
 	"github.com/consbench/consbench/bench/internal/client"
@@ -25,7 +23,7 @@ const channelClient = 0
 // commandReader reads a replica's commands from the client network, without copying them.
 type commandReader struct {
 	port      netsim.Port
-	replica   *replica.Options // defines the valid commands
+	replica   *replica.Options // of an active group; defines the valid commands
 	now       smr.Time         // time of the current iteration
 	malformed uint64           // frames that did not hold valid commands
 }
@@ -48,7 +46,7 @@ func (in *commandReader) Swap() []byte {
 }
 
 // areCommands reports whether data consists of one or more whole commands that a replica with
-// the given options can execute.
+// the given options can execute. All active groups have the same limits.
 func areCommands(data []byte, o *replica.Options) bool {
 	if len(data) == 0 {
 		return false
@@ -56,7 +54,7 @@ func areCommands(data []byte, o *replica.Options) bool {
 	var c command.Command
 	for len(data) > 0 {
 		n, err := c.Decode(data)
-		if err != nil || !o.Accepts(&c) {
+		if err != nil || !o.Accepts(&c) || n > o.Core.MaxFrame-smr.Overhead || command.GroupOf(data) >= max(o.Groups.Active, 1) {
 			return false
 		}
 		data = data[n:]
@@ -97,6 +95,7 @@ func firstAnswers(answers []byte, size int) int {
 // so that commands go straight from the worker into the sockets.
 type connectedWorker struct {
 	worker    *client.Worker
+	valid     client.Options // those of the worker, but with the sessions of one group
 	answers   *mailbox.Box
 	boxes     []*mailbox.Box // commands for replica n are at index n-1
 	network   *tcp.Network
@@ -107,15 +106,17 @@ type connectedWorker struct {
 }
 
 // connectWorker adds a worker to l, connects it to the replicas over its own network and installs
-// it as actor i of d. The replicas' addresses can be changed later.
-func connectWorker(o *Options, l *cluster.Clients, d *driver.Live, i int, replicas map[smr.NodeID]string) (*connectedWorker, error) {
-	boxes, targets := make([]*mailbox.Box, len(replicas)), make([]client.Target, len(replicas))
+// it as actor i of d. Each replica has the placeholder address until its own is announced.
+func connectWorker(o *Options, l *cluster.Clients, d *driver.Live, i int, placeholder string) (*connectedWorker, error) {
+	boxes, targets := make([]*mailbox.Box, o.Nodes), make([]client.Target, o.Nodes)
+	addrs := make(map[smr.NodeID]string)
 	for i := range boxes {
+		addrs[smr.NodeID(i+1)] = placeholder
 		boxes[i] = mailbox.New(1<<16, cluster.CommandBound)
 		targets[i] = client.Target{Box: boxes[i], Wake: noopWaker{}}
 	}
 	w, answers := l.NewWorker(&o.Options, targets)
-	addrs, id := maps.Clone(replicas), workerID(len(replicas), w.Worker)
+	id := workerID(o.Nodes, w.Worker)
 	addrs[id] = tcp.Loopback() // never dialled
 	options := clientNetwork(o.Cluster, o.Replica.Protocol.Name, addrs, id, o.Replica.Core.MaxFrame)
 	options.Report, options.TLS = o.Report, o.TLS
@@ -128,7 +129,10 @@ func connectWorker(o *Options, l *cluster.Clients, d *driver.Live, i int, replic
 		network.Close()
 		return nil, err
 	}
-	s := &connectedWorker{worker: w, answers: answers, boxes: boxes, network: network, port: port, max: o.Replica.Core.MaxFrame}
+	s := &connectedWorker{worker: w, valid: w.Options, answers: answers, boxes: boxes, network: network, port: port, max: o.Replica.Core.MaxFrame}
+	if w.Groups.Many() {
+		s.valid.Sessions, _ = o.Clients.PerGroup()
+	}
 	d.Do(i, func() { d.Set(i, s) })
 	return s, nil
 }
@@ -138,7 +142,7 @@ func (s *connectedWorker) Turn(now smr.Time) (wake smr.Time) {
 	s.port.PeerChanges(func(id smr.NodeID, up bool) { s.connected.Put(id, up) })
 	s.port.Poll(now)
 	for m, ok := s.port.Next(); ok; m, ok = s.port.Next() {
-		if m.Channel == channelClient && areAnswers(m.Data, uint32(m.From), len(s.boxes), &s.worker.Options) {
+		if m.Channel == channelClient && areAnswers(m.Data, uint32(m.From), len(s.boxes), &s.valid) {
 			s.answers.Append(m.Data, nil) // if the mailbox is full, the client retries
 		} else {
 			s.malformed++
@@ -157,7 +161,7 @@ func (s *connectedWorker) Turn(now smr.Time) (wake smr.Time) {
 }
 
 // areAnswers reports whether data consists of whole, valid responses from replica from to the given
-// worker.
+// worker. An idle group may send only notices.
 func areAnswers(data []byte, from uint32, nodes int, worker *client.Options) bool {
 	if from == 0 || from > uint32(nodes) {
 		return false
@@ -169,13 +173,14 @@ func areAnswers(data []byte, from uint32, nodes int, worker *client.Options) boo
 		}
 		var a command.Answer
 		a.Read(data)
-		if a.From != from || a.Node > uint32(nodes) {
+		group := command.GroupOf(data)
+		if a.From != from || a.Node > uint32(nodes) || group >= max(worker.Groups.Count, 1) {
 			return false
 		}
 		switch a.Status {
 		case command.NotLeader, command.Lost, command.Serving:
 		case command.Members:
-			if _, err := command.MembersOf(data, nodes); err != nil {
+			if _, err := command.MembersOf(data, nodes); err != nil || worker.Groups.Many() {
 				return false
 			}
 		case command.Value, command.Refused:
@@ -184,7 +189,8 @@ func areAnswers(data []byte, from uint32, nodes int, worker *client.Options) boo
 			}
 			fallthrough
 		case command.Done:
-			if uint64(a.Session) >= uint64(worker.Sessions) || worker.Workers > 1 && int(a.Session)%worker.Workers != worker.Worker {
+			if group >= max(worker.Groups.Active, 1) || uint64(a.Session) >= uint64(worker.Sessions) ||
+				worker.Workers > 1 && int(a.Session)%worker.Workers != worker.Worker {
 				return false
 			}
 		default:

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"sync"
 
 	"github.com/consbench/consbench/bench/cluster"
@@ -102,7 +103,7 @@ type member struct {
 	incarnation int
 	paused      bool
 	dying       *control.Pending // a scheduled kill; nil if there is none
-	state       *replica.State   // set by Stop, unless it is not in the final membership
+	states      []*replica.State // by group; set by Stop, unless it is not in the final membership
 
 	mu       sync.Mutex // guards the following fields, which reports update
 	up       bool       // its process is running, or was until a moment ago
@@ -112,11 +113,10 @@ type member struct {
 	spent    measure.Usage
 	past     cluster.Totals // of earlier incarnations; counters only
 	before   measure.Usage
-	kept     uint64 // entries that must survive a restart
-	fresh    bool   // the current incarnation has not reported yet
+	fresh    bool // the current incarnation has not reported yet
 	still    measure.Standstill
 	recorded *measure.Set
-	events   measure.EventLog
+	groups   []memberGroup
 
 	received uint64 // the bytes that earlier incarnations reported in View.Received
 }
@@ -153,7 +153,8 @@ func New(o Options) (*Cluster, error) {
 	r.Supervise, r.Changed = r.exited, r.sendPeriod
 	r.FindFrozen = r.frozen
 	for _, id := range o.Replica.Core.Peers {
-		r.members = append(r.members, &member{id: id, recorded: measure.NewSet(measure.NewHistogram), events: measure.EventLog{Node: id}})
+		groups := slices.Repeat([]memberGroup{{events: measure.EventLog{Node: id}}}, max(o.Replica.Groups.Count, 1))
+		r.members = append(r.members, &member{id: id, recorded: measure.NewSet(measure.NewHistogram), groups: groups})
 	}
 	if err := r.start(); err != nil {
 		r.Close()
@@ -216,11 +217,7 @@ func (r *Cluster) member(id smr.NodeID) *member { return r.members[id-1] }
 // Replicas implements [cluster.System], based on the replicas' last reports.
 func (r *Cluster) Replicas() []cluster.ReplicaStatus {
 	r.reap(nil)
-	all := make([]cluster.ReplicaStatus, len(r.members))
-	for i, m := range r.members {
-		all[i] = m.status()
-	}
-	return all
+	return lists.Map(r.members, (*member).status)
 }
 
 // refresh requests a new report from every replica.
@@ -265,17 +262,10 @@ func (r *Cluster) end() {
 		if !m.up {
 			continue
 		}
-		summary, err := m.host.Call(msgState, nil)
-		var state *replica.State
-		if err == nil {
-			state, err = r.opts.Replica.ReadSummary(m.status().View.Applied, summary)
-		}
-		if err != nil {
-			r.Failed(m.id, fmt.Errorf("could not read its state machine: %w", err))
-			continue
-		}
-		if final.Contains(m.id) {
-			m.state = state
+		if states, err := m.fetchStates(&r.opts.Replica); err != nil {
+			r.Failed(m.id, err)
+		} else if final.Contains(m.id) {
+			m.states = states
 		}
 	}
 	r.shut()

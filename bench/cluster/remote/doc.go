@@ -21,6 +21,10 @@
 // starts or stops serving and when its membership changes. A learner reports every millisecond while
 // it applies entries.
 //
+// A process runs all its groups on one worker loop. It reports their counters and log positions less
+// often if there are many: every 10 ms, plus 10 ms for each 256 groups. The run requests exact values
+// where it needs them.
+//
 // # Crashes
 //
 // A crash is a SIGKILL. The replica loses its memory, the bytes in its sockets and its counts since
@@ -28,7 +32,7 @@
 // because they are in the kernel's page cache. This backend therefore cannot detect a missing sync;
 // the power failures of package local can. It does exercise a real restart, in which a new process
 // reads the log from disk. The verdict fails if a replica recovers fewer committed entries than it
-// had reported as durable.
+// had reported as durable, in any group.
 //
 // A process exits when its standard input is closed, so none outlives the run. On Linux it is killed
 // even if it hangs. If a process exits unexpectedly, the run fails with an error that includes the

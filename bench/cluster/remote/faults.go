@@ -132,22 +132,18 @@ func (r *Cluster) Restart(id smr.NodeID) error {
 }
 
 // Pause stops running replica id. Its clock keeps running, and its inbound messages queue up.
-func (r *Cluster) Pause(id smr.NodeID) {
-	if m := r.member(id); m.up && !m.paused {
-		r.send(m, msgPause, nil)
-		m.mu.Lock()
-		m.paused = true
-		m.mu.Unlock()
-	}
-}
+func (r *Cluster) Pause(id smr.NodeID) { r.setPaused(r.member(id), msgPause) }
 
 // Resume ends a pause.
-func (r *Cluster) Resume(id smr.NodeID) {
-	if m := r.member(id); m.up && m.paused {
+func (r *Cluster) Resume(id smr.NodeID) { r.setPaused(r.member(id), msgResume) }
+
+// setPaused sends msgPause or msgResume to m, unless that would change nothing.
+func (r *Cluster) setPaused(m *member, kind control.Kind) {
+	if paused := kind == msgPause; m.up && m.paused != paused {
+		r.send(m, kind, nil)
 		m.mu.Lock()
-		m.paused = false
+		m.paused = paused
 		m.mu.Unlock()
-		r.send(m, msgResume, nil)
 	}
 }
 

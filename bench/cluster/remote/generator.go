@@ -1,7 +1,6 @@
 package remote
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"sync"
@@ -21,7 +20,6 @@ import (
 type generator struct {
 	host
 	addr     string
-	machine  string          // description of its machine
 	options  client.Options  // of its worker
 	measured *measure.Period // sent to it with each load request
 
@@ -61,7 +59,7 @@ func (r *Cluster) connectGenerator(worker int, addr string) (*generator, error) 
 	if err != nil {
 		return nil, err
 	}
-	g.Conn, g.machine = conn, w.Machine
+	g.Conn, g.description = conn, w.Machine
 	r.tolerateSilence(conn, "load generator "+addr)
 	if g.clock, err = conn.Offset(); err != nil {
 		return g, err
@@ -73,17 +71,7 @@ func (r *Cluster) connectGenerator(worker int, addr string) (*generator, error) 
 		Precise: o.preciseClients(), GOGC: r.opts.GOGC, Clock: r.clock + g.clock.Ahead,
 	}
 	cfg.Period, cfg.Step = o.Series.Span()
-	body, err := json.Marshal(&cfg)
-	if err == nil {
-		body, err = g.start(body, 0)
-	}
-	var able abilities
-	if err == nil && len(body) > 0 { // older builds send an empty reply
-		err = json.Unmarshal(body, &able)
-	}
-	if err == nil {
-		err = able.check(o)
-	}
+	_, err = g.start(o, &cfg, 0)
 	return g, err
 }
 
@@ -101,7 +89,7 @@ func (g *generator) handleStatus(r *Cluster, body []byte) error {
 func (all generators) List() (list []cluster.GeneratorStatus) {
 	for _, g := range all {
 		s := g.latest()
-		list = append(list, cluster.GeneratorStatus{Address: g.addr, Machine: g.machine, Busy: s.Busy, Standstill: s.Still})
+		list = append(list, cluster.GeneratorStatus{Address: g.addr, Machine: g.description, Busy: s.Busy, Standstill: s.Still})
 	}
 	return list
 }

@@ -1,9 +1,7 @@
 package remote
 
 import (
-	"bufio"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"runtime/debug"
@@ -78,7 +76,7 @@ func (c *loadConfig) validate() error {
 		o.Keys < 0 || o.Conflicts != nil && *o.Conflicts < 1 && o.Keys <= o.Sessions || o.Rate < 0 || c.Histories < 0 || c.Nodes < 1 || c.Nodes > smr.MaxNodes || c.Period <= 0 || c.Step <= 0 {
 		return fmt.Errorf("%w: invalid load generator configuration", control.ErrMessage)
 	}
-	return nil
+	return checkGroups(o.Groups)
 }
 
 // loadRequest says when to send commands and which period is measured.
@@ -123,61 +121,31 @@ func readLoadStatus(body []byte, series *measure.Series) (s loadStatus, err erro
 // loadProcess is the state of a load generator process.
 type loadProcess struct {
 	cluster.Clients
+	process
 	cfg    loadConfig
-	place  Place
 	opts   Options
-	driver *driver.Live
 	client *connectedWorker
-	watch  *measure.Watch
-	ended  bool          // the worker has stopped
-	over   chan struct{} // closed on shutdown
-	denied chan error    // receives an error if the machine runs out of connections
+	ended  bool              // the worker has stopped; guarded by out
+	work   driver.Occupation // of the worker; guarded by out
 
 	mu        sync.Mutex // guards intervals and samples, which the series appends to
 	intervals []loadInterval
 	samples   []byte
-
-	out   sync.Mutex        // serializes outgoing messages and guards the following fields
-	work  driver.Occupation // of the worker
-	w     io.Writer
-	usage measure.Usage
-	buf   []byte
 }
 
 // ServeLoad runs a load generator process. It reads control requests from a [Cluster] on in, writes
 // replies to out, and returns when in is closed.
 func ServeLoad(in io.Reader, out io.Writer) error {
-	out, stop := control.WithHeartbeats(out)
-	defer stop()
-	r := bufio.NewReader(in)
-	p := &loadProcess{w: out, over: make(chan struct{}), denied: make(chan error, 1)}
-	first, err := readConfig(r, &p.cfg)
-	if err != nil {
-		return err
-	}
-	if p.place, err = placeOf(LoadEnv); err != nil {
-		return err
-	}
-	if err := p.cfg.validate(); err != nil {
-		return errors.Join(err, p.write(control.Answer(first, nil, err)))
-	}
-	err = p.open()
-	defer p.close()
-	if err := errors.Join(err, p.write(control.Answer(first, encode(ownAbilities), err))); err != nil {
-		return err
-	}
-	return serveRequests(r, p.denied, p.handle, p.write)
-}
-
-func (p *loadProcess) write(m control.Message) error {
-	p.out.Lock()
-	defer p.out.Unlock()
-	return control.Write(p.w, m)
+	p := new(loadProcess)
+	return p.serve(p, &p.cfg, LoadEnv, in, out)
 }
 
 // open creates the worker and starts connecting it to the replicas.
-func (p *loadProcess) open() error {
+func (p *loadProcess) open() (reply any, err error) {
 	cfg := &p.cfg
+	if err := cfg.validate(); err != nil {
+		return nil, err
+	}
 	if cfg.GOGC > 0 {
 		debug.SetGCPercent(cfg.GOGC)
 	}
@@ -188,6 +156,7 @@ func (p *loadProcess) open() error {
 	}
 	p.opts = Options{
 		Options: cluster.Options{
+			Nodes:    cfg.Nodes,
 			Replica:  replica.Options{Protocol: smr.Protocol{Name: cfg.Protocol}, Core: smr.Config{MaxFrame: cfg.MaxFrame}},
 			Clients:  cfg.Clients.decode(),
 			Client:   client.Parts{Payloads: payloads(), Control: new(client.Control)},
@@ -196,42 +165,24 @@ func (p *loadProcess) open() error {
 		Cluster: cfg.Cluster, TLS: p.place.tls,
 		Report: func(err error) {
 			if tcp.Exhausted(err) {
-				select {
-				case p.denied <- err:
-				default: // an error is already pending
-				}
+				p.die(err)
 			}
 		},
 	}
 	p.opts.Series.Relay(p.interval)
 	p.driver = driver.NewLive(clock, 1, func(int) bool { return cfg.Precise })
 	p.Clients = cluster.NewClients(&p.opts.Options, p.driver, 0)
-	replicas := make(map[smr.NodeID]string)
-	for i := range cfg.Nodes {
-		replicas[smr.NodeID(i+1)] = unknownAddr
+	if p.client, err = connectWorker(&p.opts, &p.Clients, p.driver, 0, unknownAddr); err != nil {
+		return nil, err
 	}
-	var err error
-	if p.client, err = connectWorker(&p.opts, &p.Clients, p.driver, 0, replicas); err != nil {
-		return err
-	}
+	p.devices = append(p.devices, p.client.network)
 	p.watch = measure.WatchStandstill(clock.Now, p.opts.Measured)
-	go keepReporting(p.over, p.send)
-	return nil
+	go keepReporting(p.finished, p.send)
+	return ownAbilities(cfg.Clients.Groups), nil
 }
 
 // unknownAddr is the placeholder for a replica's address until it is announced.
 const unknownAddr = "127.0.0.1:0"
-
-func (p *loadProcess) close() {
-	close(p.over)
-	if p.watch != nil {
-		p.watch.End()
-	}
-	p.driver.Stop()
-	if p.client != nil {
-		p.client.network.Close()
-	}
-}
 
 // interval buffers a completed interval of the series until the next status.
 func (p *loadProcess) interval(i int, h *measure.Histogram) {

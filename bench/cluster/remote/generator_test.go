@@ -9,6 +9,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -18,6 +19,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster/remote"
 	"github.com/consbench/consbench/bench/cluster/remote/control"
 	"github.com/consbench/consbench/bench/internal/check"
+	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/raft"
 )
@@ -210,5 +212,60 @@ func TestIntegrationLoadGeneratorDies(t *testing.T) {
 	}
 	if _, err := loaded(options(raft.Protocol), "127.0.0.1:1"); err == nil || !strings.Contains(err.Error(), "load generator 127.0.0.1:1") {
 		t.Errorf("%v", err)
+	}
+}
+
+// TestIntegrationGroups runs active and idle groups on nodes, with clients at load generators. In the end,
+// it restarts a replica whose log is in memory, which must be noticed.
+func TestIntegrationGroups(t *testing.T) {
+	o := options(raft.Protocol)
+	for range o.Nodes {
+		addr, _ := machine(t, remote.ForReplica, 0)
+		o.Hosts = append(o.Hosts, addr)
+	}
+	one, _ := machine(t, remote.ForLoad, 0)
+	two, _ := machine(t, remote.ForLoad, 0)
+	o.Call, o.Load = call, []string{one, two}
+	groups, core := command.Groups{Count: 300, Active: 5, Loops: 1}, &o.Replica.Core
+	core.Heartbeat, core.ElectionMin, core.ElectionMax = 50*ms, 400*ms, 600*ms
+	o.Replica.Groups, o.Clients.Groups, o.Clients.Workers = groups, groups, 2
+	o.Replica.Keys, o.Clients.Keys, o.Histories = 100, 100, 1_000_000
+	o.Replica.Sessions, _ = o.Clients.PerGroup()
+	r := start(t, o)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
+	r.Load(r.Soonest(), smr.Never)
+	for _, done := range []func() bool{
+		func() bool { return r.Acknowledged() > 500 },
+		func() bool { r.Unload(); return r.Open() == 0 && r.Freeze() },
+	} {
+		if _, err := r.Await(ctx, smr.Never, done); err != nil {
+			t.Fatalf("%v: %s", err, cluster.Describe(r.Replicas()))
+		}
+	}
+	r.Silence()
+	if err := r.Gather(); err != nil {
+		t.Fatal(err)
+	}
+	totals := r.Totals()
+	if history, _ := r.History(); len(history.Operations) != int(totals.Commits) || !history.Linearizable() || totals.Malformed > 0 {
+		t.Errorf("%d operations, linearizable: %v; %+v", len(history.Operations), history.Linearizable(), totals)
+	}
+	r.Crash(3)
+	if err := r.Restart(3); err != nil {
+		t.Fatal(err)
+	}
+	out := r.Stop()
+	if p := out.Problems; len(p) != 1 || !strings.HasPrefix(p[0], "n3: group 1: recovered entries up to 0") || len(out.Groups) != groups.Count {
+		t.Fatalf("%d groups with the problems %q", len(out.Groups), p)
+	}
+	for i, g := range out.Groups {
+		served := false
+		for _, log := range g.Elections {
+			served = served || slices.ContainsFunc(log.Events, func(e smr.Event) bool { return e.Type == smr.Serving })
+		}
+		if a, b := g.States[0], g.States[1]; !served || a.Digest != b.Digest || (a.Commands > 0) != (i < groups.Active) {
+			t.Errorf("group %d: had a leader: %v; %d commands; digests %x and %x", i+1, served, a.Commands, a.Digest, b.Digest)
+		}
 	}
 }

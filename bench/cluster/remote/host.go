@@ -1,6 +1,7 @@
 package remote
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net"
@@ -107,11 +108,15 @@ func portOf(addr string) int {
 	return port
 }
 
-// start starts a process and returns its reply. The process may take the given extra time to load
-// its state.
-func (h *host) start(configuration []byte, loading time.Duration) ([]byte, error) {
+// start starts a process, and checks that it can take part in the run. The process may take the given
+// extra time to load its state. A load generator replies only with its abilities.
+func (h *host) start(o *Options, configuration any, loading time.Duration) (ready nodeReady, err error) {
 	h.exit.Store(nil)
-	return h.Ask(control.Start, configuration).WaitLonger(loading)
+	body, err := h.Ask(control.Start, encode(configuration)).WaitLonger(loading)
+	if err == nil && len(body) > 0 { // older load generators send an empty reply
+		err = json.Unmarshal(body, &ready)
+	}
+	return ready, cmp.Or(err, ready.check(o))
 }
 
 // alive reports whether the process is running, as far as is known.

@@ -37,7 +37,13 @@ func processes(t *testing.T, protocol, tmp string) bench.Config {
 // TestIntegrationKill repeatedly kills (SIGKILL) and restarts replicas. Every second kill targets the
 // leader, if there is one. No acknowledged command may be lost or duplicated, and the replicas must
 // agree at the end. If a slow machine completes too few kills, the test adds runs.
-func TestIntegrationKill(t *testing.T) {
+func TestIntegrationKill(t *testing.T) { killEach(t, 0) }
+
+// TestIntegrationKillGroups is like TestIntegrationKill, with 100 groups on a shared log.
+func TestIntegrationKillGroups(t *testing.T) { killEach(t, 100) }
+
+// killEach runs a subtest for each selected protocol that supports the given value of Config.Groups.
+func killEach(t *testing.T, groups int) {
 	cycles := *killCycles
 	if testing.Short() {
 		cycles = 1
@@ -54,13 +60,16 @@ func TestIntegrationKill(t *testing.T) {
 		}
 	}
 	for _, p := range selected {
+		if groups > 0 && !p.Routing().HasLeader() {
+			continue
+		}
 		t.Run(p.Name, func(t *testing.T) {
 			killed := 0
 			for try := 1; killed < cycles && !t.Failed(); try++ {
 				if try > 20 {
 					t.Fatalf("only %d kills in %d runs", killed, try-1)
 				}
-				killed += kill(t, p, cycles-killed)
+				killed += kill(t, p, groups, cycles-killed)
 			}
 			t.Logf("%s: %d kills", p.Name, killed)
 		})
@@ -68,13 +77,16 @@ func TestIntegrationKill(t *testing.T) {
 }
 
 // kill performs one run that schedules the given number of kills, and returns how many happened.
-func kill(t *testing.T, p smr.Protocol, cycles int) (killed int) {
+func kill(t *testing.T, p smr.Protocol, groups, cycles int) (killed int) {
 	t.Helper()
 	const cycle = 500 * time.Millisecond
 	tmp := t.TempDir()
 	c := processes(t, p.Name, tmp)
 	if p.Nearest { // All replicas propose, so their commands on the hot key conflict.
 		c.Keys, c.Conflicts = 1000, new(0.25)
+	}
+	if groups > 0 { // The keys make the commands of the groups differ. Their size makes the log reclaim space.
+		c.Groups, c.ActiveGroups, c.Keys, c.Size, c.Clients, c.Rate = groups, groups*9/10, 1000, 2<<10, 256, 500
 	}
 	c.Duration = time.Duration(cycles) * cycle
 	c.Faults = []string{

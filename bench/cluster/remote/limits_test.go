@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/machine"
 )
 
@@ -17,5 +18,16 @@ func TestNodeRefusesAStateThatDoesNotFit(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("the error %v does not mention %q", err, want)
 		}
+	}
+}
+
+func TestNodeRefusesGroupsThatDoNotFit(t *testing.T) {
+	c := nodeConfig{Groups: command.Groups{Count: 60_000, Active: 1000, Loops: 1}}
+	if err := c.checkLimits(machine.Memory{Shared: 256 << 20}); err == nil || !strings.Contains(err.Error(), "--groups") {
+		t.Errorf("60,000 groups in 256 MiB: %v", err)
+	}
+	c.Groups.Count, c.KeyValue, c.Keys, c.ValueSize = 1000, true, 1<<20, 1016
+	if err := c.checkLimits(machine.Memory{Shared: 2 << 30}); err != nil {
+		t.Errorf("only a few groups receive a snapshot at once, but: %v", err)
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/remote/control"
+	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/wal"
 	"github.com/consbench/consbench/netsim"
@@ -21,7 +22,7 @@ const (
 	msgPause                                      // stop running the replica
 	msgResume                                     // continue running the replica
 	msgReport                                     // send a report before replying
-	msgState                                      // reply with the image of the state machine
+	msgState                                      // reply with the summary of a group's state; the body is its number as a uvarint, or empty for 0
 	msgReported                                   // sent by the process: a report; see report.go
 )
 
@@ -48,6 +49,8 @@ type nodeConfig struct {
 	ApplyLatency smr.Time `json:",omitempty"`
 	AnswerBound  int      `json:",omitempty"` // bytes of responses that may wait for one worker's socket
 	Operations   bool     `json:",omitempty"` // see [Options]
+
+	Groups command.Groups `json:",omitzero"`
 
 	Cluster string                // name for the handshakes
 	Addrs   map[smr.NodeID]string // where the replicas listen, or should listen
@@ -91,10 +94,13 @@ type abilities struct {
 	KeyValue   bool // key-value workloads, read modes and apply latency
 	Operations bool // leadership transfers and membership changes
 	Conflicts  bool // a conflict rate, and clients that use the nearest replica
+	Groups     bool `json:",omitempty"` // it runs the several groups that the configuration asks for
 }
 
-// ownAbilities are the abilities of this build.
-var ownAbilities = abilities{KeyValue: true, Operations: true, Conflicts: true}
+// ownAbilities returns the abilities of a process of this build that runs the given groups.
+func ownAbilities(g command.Groups) abilities {
+	return abilities{KeyValue: true, Operations: true, Conflicts: true, Groups: g.Many()}
+}
 
 // check returns an error if a process with these abilities cannot take part in a run.
 func (a abilities) check(o *Options) error {
@@ -103,6 +109,8 @@ func (a abilities) check(o *Options) error {
 		return errors.New("it runs an older consbench that supports neither key-value workloads nor --apply-latency; upgrade it to this build")
 	case (o.Clients.Conflicts != nil || o.Clients.Routing == smr.ToNearest) && !a.Conflicts:
 		return errors.New("it runs an older consbench that supports neither --conflicts nor clients that use the nearest replica; upgrade it to this build")
+	case o.Replica.Groups.Many() && !a.Groups:
+		return errors.New("it runs an older consbench that does not support --groups; upgrade it to this build")
 	case o.Operations && !a.Operations:
 		return errors.New("it runs an older consbench that supports neither leadership transfers nor membership changes; upgrade it to this build")
 	}

@@ -1,7 +1,6 @@
 package remote
 
 import (
-	"bufio"
 	"cmp"
 	"crypto/tls"
 	"encoding/binary"
@@ -78,24 +77,21 @@ func TLS(id *certs.Identity) *tcp.TLS {
 
 // remoteNode is one incarnation of a replica in its own process.
 type remoteNode struct {
+	process
+	known    []smr.Protocol
 	cfg      nodeConfig
-	tls      *tcp.TLS
-	driver   *driver.Live // runs one actor
 	network  *tcp.Network
 	clients  *tcp.Network
 	port     netsim.Port
 	commands commandReader
 	board    replica.Board
 	log      wal.Store
-	events   []measure.EventLog
+	events   []measure.EventLog // by group; since the last report
 	period   *measure.Period
-	watch    *measure.Watch
 	replica  *replica.Host
 	changes  *changeWatch // nil unless the run has operations
 
 	recorded *measure.Set // since the last full report
-	spare    *measure.Set // swapped with recorded, and empty between reports; guarded by out, like reports and usage
-	usage    measure.Usage
 
 	mu       sync.Mutex // guards the following fields, which the replica appends to
 	marks    []digestMark
@@ -103,16 +99,14 @@ type remoteNode struct {
 	problems []string
 	refusals []string
 
-	out      sync.Mutex // serializes outgoing messages
-	w        io.Writer
-	reports  uint64
+	// These fields are guarded by out.
+	spare    *measure.Set // swapped with recorded, and empty between reports
+	reports  int
 	outgoing report
-	buf      []byte
+	reported []groupProgress // by group, if there are several
 
-	halted   bool // the replica is not being run; belongs to the event loop
-	started  bool
-	finished chan struct{}
-	died     chan error // receives the error that stopped the replica
+	halted  bool // the replica is not being run; belongs to the event loop
+	started bool
 }
 
 // Turn implements [driver.Actor]. It runs the replica and flushes the responses to its clients.
@@ -122,7 +116,7 @@ func (n *remoteNode) Turn(now smr.Time) (wake smr.Time) {
 	wake = n.replica.Turn(now)
 	n.commands.port.Flush(now)
 	if n.replica.Stopped() {
-		n.die(n.replica.Failure())
+		n.stop(n.replica.Failure())
 	}
 	if n.changes != nil {
 		wake = min(wake, n.changes.check(now, n.id(), n.board.View()))
@@ -130,104 +124,76 @@ func (n *remoteNode) Turn(now smr.Time) (wake smr.Time) {
 	return min(wake, n.commands.port.Due())
 }
 
-// die ends the process.
-func (n *remoteNode) die(why error) {
-	select {
-	case n.died <- fmt.Errorf("%v stopped: %w", n.id(), why):
-	default: // it is already exiting
-	}
-}
+// stop ends the process with an error that names the replica.
+func (n *remoteNode) stop(why error) { n.die(fmt.Errorf("%v stopped: %w", n.id(), why)) }
 
 // networkError receives the errors of the node's networks. It ends the process if the machine has
 // run out of connections, because the replica could not take part in the cluster.
 func (n *remoteNode) networkError(err error) {
 	if tcp.Exhausted(err) {
-		n.die(err)
+		n.stop(err)
 		return
 	}
+	n.note(&n.refusals, err)
+}
+
+// note adds err to n.problems or n.refusals.
+func (n *remoteNode) note(list *[]string, err error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if len(n.refusals) < cluster.MaxProblems {
-		n.refusals = append(n.refusals, err.Error())
+	if len(*list) < cluster.MaxProblems {
+		*list = append(*list, err.Error())
 	}
 }
 
 // ServeNode runs a replica process. It reads control requests from a [Cluster] on in, writes
 // replies to out, and returns when in is closed. known lists the protocols that it can run.
 func ServeNode(known []smr.Protocol, in io.Reader, out io.Writer) error {
-	out, stop := control.WithHeartbeats(out)
-	defer stop()
-	r := bufio.NewReader(in)
-	n := &remoteNode{w: out, finished: make(chan struct{}), halted: true, died: make(chan error, 1)}
+	n := &remoteNode{known: known, halted: true}
 	n.recorded, n.spare = measure.NewSet(measure.NewHistogram), measure.NewSet(measure.NewHistogram)
-	first, err := readConfig(r, &n.cfg)
-	if err != nil {
-		return err
-	}
-	if err := n.configure(); err != nil {
-		return err
-	}
-	recovery, err := n.open(known)
-	defer n.close()
-	if err != nil {
-		_ = n.write(control.Answer(first, nil, err))
-		return err
-	}
-	ready := encode(nodeReady{n.network.Addr(n.id()), n.clients.Addr(n.id()), recovery, ownAbilities})
-	if err := n.write(control.Answer(first, ready, nil)); err != nil {
-		return err
-	}
-	return serveRequests(r, n.died, n.handle, n.write)
+	return n.serve(n, &n.cfg, NodeEnv, in, out)
 }
 
 // configure applies the machine's [Place] on top of the run's configuration, and configures the Go
 // runtime.
-func (n *remoteNode) configure() error {
-	place, err := placeOf(NodeEnv)
-	if err != nil {
-		return err
+func (n *remoteNode) configure() {
+	if n.place.Replicas != "" {
+		n.cfg.Addrs[n.id()], n.cfg.Client = n.place.Replicas, n.place.Clients
 	}
-	if place.Replicas != "" {
-		n.cfg.Addrs[n.id()], n.cfg.Client = place.Replicas, place.Clients
-	}
-	n.cfg.Storage.Dir = cmp.Or(place.Dir, n.cfg.Storage.Dir)
-	n.tls = place.tls
+	n.cfg.Storage.Dir = cmp.Or(n.place.Dir, n.cfg.Storage.Dir)
 	if n.cfg.GOGC > 0 {
 		debug.SetGCPercent(n.cfg.state().GCPercent(n.cfg.GOGC))
 	}
 	if n.cfg.Processors > 0 {
 		runtime.GOMAXPROCS(n.cfg.Processors)
 	}
-	return nil
 }
 
 func (n *remoteNode) id() smr.NodeID { return n.cfg.Core.ID }
 
-func (n *remoteNode) write(m control.Message) error {
-	n.out.Lock()
-	defer n.out.Unlock()
-	return control.Write(n.w, m)
-}
-
 // open creates the replica and recovers it from its log.
-func (n *remoteNode) open(known []smr.Protocol) (wal.Recovery, error) {
+func (n *remoteNode) open() (reply any, err error) {
+	n.configure()
 	cfg := &n.cfg
-	i := slices.IndexFunc(known, func(p smr.Protocol) bool { return p.Name == cfg.Protocol })
+	i := slices.IndexFunc(n.known, func(p smr.Protocol) bool { return p.Name == cfg.Protocol })
 	if i < 0 {
-		return wal.Recovery{}, fmt.Errorf("this program has no protocol %q", cfg.Protocol)
+		return nil, fmt.Errorf("this program has no protocol %q", cfg.Protocol)
+	}
+	if err := checkGroups(cfg.Groups); err != nil {
+		return nil, err
 	}
 	if err := cfg.checkLimits(machine.MemoryLimits()); err != nil {
-		return wal.Recovery{}, err
+		return nil, err
 	}
 	clock := clusterClock(cfg.Clock, control.Now)
 	n.driver = driver.NewLive(clock, 1, func(int) bool { return cfg.Link.TakesTime() || cfg.SyncLatency > 0 || cfg.ApplyLatency > 0 })
-	var err error
 	if n.network, err = tcp.New(tcp.Options{
 		Cluster: cfg.Cluster, Protocol: cfg.Protocol, Addrs: cfg.Addrs, Local: []smr.NodeID{n.id()},
-		Seed: cfg.Seed, Link: cfg.Link, MaxFrame: cfg.Core.MaxFrame, Report: n.networkError, TLS: n.tls,
+		Seed: cfg.Seed, Link: cfg.Link, MaxFrame: cfg.Core.MaxFrame, Report: n.networkError, TLS: n.place.tls,
 	}); err != nil {
-		return wal.Recovery{}, err
+		return nil, err
 	}
+	n.devices = append(n.devices, n.network)
 	for _, l := range cfg.Links {
 		n.network.SetLink(l.From, l.To, l.Link)
 	}
@@ -236,67 +202,50 @@ func (n *remoteNode) open(known []smr.Protocol) (wal.Recovery, error) {
 		addrs[workerID(len(cfg.Core.Peers), w)] = cfg.Client // workers dial, and are never dialled
 	}
 	clients := clientNetwork(cfg.Cluster, cfg.Protocol, addrs, n.id(), cfg.Core.MaxFrame)
-	clients.Report, clients.TLS, clients.QueueBound = n.networkError, n.tls, cfg.AnswerBound
+	clients.Report, clients.TLS, clients.QueueBound = n.networkError, n.place.tls, cfg.AnswerBound
 	if n.clients, err = tcp.New(clients); err != nil {
-		return wal.Recovery{}, err
+		return nil, err
 	}
+	n.devices = append(n.devices, n.clients)
 	wake := n.driver.Waker(0)
 	if n.port, err = n.network.Open(n.id(), wake); err != nil {
-		return wal.Recovery{}, err
+		return nil, err
 	}
 	if n.commands.port, err = n.clients.Open(n.id(), wake); err != nil {
-		return wal.Recovery{}, err
+		return nil, err
 	}
 	var answers []replica.Answers
 	for w := range cfg.Workers {
 		answers = append(answers, answerWriter{n.commands.port, workerID(len(cfg.Core.Peers), w), cfg.Core.MaxFrame})
 	}
-	if n.log, err = cfg.Storage.Open(cluster.Logs{Node: n.id(), Latency: cfg.SyncLatency, Wake: wake}); err != nil {
-		return wal.Recovery{}, err
+	n.events, n.reported = make([]measure.EventLog, cfg.Groups.OnLoop(0)), make([]groupProgress, cfg.Groups.Count)
+	if n.log, err = cfg.Storage.Open(cluster.Logs{Node: n.id(), Groups: len(n.events), Latency: cfg.SyncLatency, Wake: wake}); err != nil {
+		return nil, err
 	}
+	n.devices = append(n.devices, n.log)
 	n.period = measure.NewPeriod()
 	n.period.Set(cfg.From, cfg.To)
 	n.watch = measure.WatchStandstill(clock.Now, n.period)
 	cluster.RecordSyncs(n.recorded, n.log, n.period, clock.Now)
-	n.events = []measure.EventLog{{Node: n.id()}}
 	var recovery wal.Recovery
 	n.replica, recovery, err = replica.NewHost(replica.Devices{Log: n.log, Port: n.port}, replica.Options{
-		Protocol: known[i], Core: cfg.Core, Sessions: cfg.Sessions, Keys: cfg.Keys, Batch: cfg.Batch, BatchBytes: cfg.BatchBytes, InMemory: cfg.InMemory, Sample: cfg.Sample,
-		KeyValue: cfg.KeyValue, ValueSize: cfg.ValueSize, ApplyLatency: cfg.ApplyLatency, Operations: cfg.Operations,
+		Protocol: n.known[i], Core: cfg.Core, Sessions: cfg.Sessions, Keys: cfg.Keys, Batch: cfg.Batch, BatchBytes: cfg.BatchBytes, InMemory: cfg.InMemory, Sample: cfg.Sample,
+		KeyValue: cfg.KeyValue, ValueSize: cfg.ValueSize, ApplyLatency: cfg.ApplyLatency, Operations: cfg.Operations, Groups: cfg.Groups,
 	}, replica.Parts{
 		Commands: &n.commands, Clients: answers,
 		Clock: clock.Now, Measured: n.period, Digests: check.NewRelay(cfg.Stride, n.mark), Events: n.events, Recorded: n.recorded, Failed: n.failed,
 	}, &n.board, cfg.Incarnation)
-	if err == nil {
-		n.commands.replica = &n.replica.Groups[0].Options
+	if err != nil {
+		return nil, err
 	}
-	return recovery, err
+	n.commands.replica = &n.replica.Groups[0].Options
+	return nodeReady{n.network.Addr(n.id()), n.clients.Addr(n.id()), recovery, ownAbilities(cfg.Groups)}, nil
 }
 
 // clientNetwork returns the options of the network between clients and replicas.
 func clientNetwork(name, protocol string, addrs map[smr.NodeID]string, local smr.NodeID, maxFrame int) tcp.Options {
 	return tcp.Options{
 		Cluster: name + "/clients", Protocol: protocol, Addrs: addrs, Local: []smr.NodeID{local}, MaxFrame: maxFrame,
-	}
-}
-
-func (n *remoteNode) close() {
-	if n.started {
-		close(n.finished)
-	}
-	if n.watch != nil {
-		n.watch.End()
-	}
-	if n.driver != nil {
-		n.driver.Stop()
-	}
-	for _, network := range []*tcp.Network{n.network, n.clients} {
-		if network != nil {
-			network.Close()
-		}
-	}
-	if n.log != nil {
-		_ = n.log.Close() // the run is over
 	}
 }
 
@@ -310,13 +259,7 @@ func (n *remoteNode) mark(_ smr.NodeID, at check.Point, digest uint64) {
 	n.mu.Unlock()
 }
 
-func (n *remoteNode) failed(_ smr.NodeID, problem error) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if len(n.problems) < cluster.MaxProblems {
-		n.problems = append(n.problems, problem.Error())
-	}
-}
+func (n *remoteNode) failed(_ smr.NodeID, problem error) { n.note(&n.problems, problem) }
 
 // handle executes a control request.
 func (n *remoteNode) handle(kind control.Kind, body []byte) (reply []byte, err error) {
@@ -371,15 +314,25 @@ func (n *remoteNode) handle(kind control.Kind, body []byte) (reply []byte, err e
 	case msgReport:
 		return nil, n.report(true)
 	case msgState:
-		n.driver.Do(0, func() {
-			n.replica.Reread()
-			reply = n.replica.Groups[0].State().AppendSummary(nil)
-		})
-		return reply, n.report(true)
+		return n.summary(body)
 	default:
 		return nil, fmt.Errorf("%w: a replica process does not accept messages of kind %d", control.ErrMessage, kind)
 	}
-	return reply, nil
+	return nil, nil
+}
+
+// summary answers a msgState.
+func (n *remoteNode) summary(body []byte) (reply []byte, err error) {
+	group, size := binary.Uvarint(body)
+	if size != len(body) || group >= uint64(len(n.replica.Groups)) {
+		return nil, control.ErrMessage
+	}
+	n.driver.Do(0, func() { reply = n.replica.Groups[group].State().AppendSummary(nil) })
+	if group == 0 {
+		n.driver.Do(0, n.replica.Reread)
+		err = n.report(true)
+	}
+	return reply, err
 }
 
 // halt stops or resumes running the replica.

@@ -23,6 +23,27 @@ type report struct {
 	samples  [len(positional)][]byte // sparse histograms
 	admin    adminStatus             // left out of the message if it is zero, as in a run without operations
 	extra    extension               // left out of the message if it is empty
+	groups   groupsPart              // likewise
+}
+
+// groupsPart is the part of a report that is empty unless there are several groups.
+type groupsPart struct {
+	leads    uint64   // see [replica.View]
+	ofEvent  []uint16 // the group of each of the report's events
+	progress []groupProgress
+}
+
+// groupProgress is the position of one group's replica in its log.
+type groupProgress struct {
+	Group         uint16
+	Last, Applied uint64
+	// Kept is the last entry that must survive a restart. Only committed entries must: another leader
+	// may overwrite durable ones that are not.
+	Kept uint64
+}
+
+func progressOf(group int, s smr.Status, applied uint64) groupProgress {
+	return groupProgress{Group: uint16(group), Last: s.Last, Applied: applied, Kept: min(s.Commit, s.Durable)}
 }
 
 // extension is the part of a report that is empty in most runs. Builds without version
@@ -87,7 +108,7 @@ type adminStatus struct {
 // view returns the reported status of the replica.
 func (r *report) view() replica.View {
 	return replica.View{
-		Status: r.Status, Applied: r.Applied, Executed: r.extra.executed, Chose: r.Chose,
+		Status: r.Status, Applied: r.Applied, Executed: r.extra.executed, Chose: r.Chose, Leads: r.groups.leads,
 		Serving: r.admin.Serving, Received: r.admin.Received, Members: r.admin.Members,
 	}
 }
@@ -111,15 +132,20 @@ func (r *report) append(dst []byte) []byte {
 	for _, h := range r.samples {
 		dst = packed.AppendList(dst, h)
 	}
-	if r.admin != (adminStatus{}) || !r.extra.empty() {
+	g := &r.groups
+	groups := g.leads != 0 || len(g.ofEvent)+len(g.progress) > 0 // A part needs all those before it.
+	if groups || r.admin != (adminStatus{}) || !r.extra.empty() {
 		dst = packed.Append(dst, &r.admin)
 	}
-	if e := &r.extra; !e.empty() {
+	if e := &r.extra; groups || !e.empty() {
 		dst = packed.Append(dst, e.executed)
 		dst = packed.AppendList(packed.AppendList(dst, e.marks), e.named)
 	}
-	if len(r.extra.acks) > 0 {
+	if groups || len(r.extra.acks) > 0 {
 		dst = packed.AppendList(dst, r.extra.acks)
+	}
+	if groups {
+		dst = packed.AppendList(packed.AppendList(packed.Append(dst, g.leads), g.ofEvent), g.progress)
 	}
 	return dst
 }
@@ -143,6 +169,11 @@ func (r *report) read(data []byte) error {
 	}
 	if in.More() {
 		e.acks = packed.List(in, e.acks)
+	}
+	g := &r.groups
+	if *g = (groupsPart{ofEvent: g.ofEvent[:0], progress: g.progress[:0]}); in.More() {
+		in.Read(&g.leads)
+		g.ofEvent, g.progress = packed.List(in, g.ofEvent), packed.List(in, g.progress)
 	}
 	if err := in.End(); err != nil {
 		return fmt.Errorf("%w: a report: %w", control.ErrMessage, err)

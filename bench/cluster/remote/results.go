@@ -20,13 +20,7 @@ func (r *Cluster) handleReport(m *member, rep *report) {
 	if rep.Still.For > m.still.For {
 		m.still = rep.Still
 	}
-	m.events.Add(rep.events)
-	err := rep.merge(m.recorded)
-	if err == nil && m.fresh && rep.Status.Last < m.kept {
-		err = fmt.Errorf("recovered entries up to %d, but entries up to %d were committed and on its disk", rep.Status.Last, m.kept)
-	}
-	// Only committed entries must survive: another leader may overwrite durable ones that are not.
-	m.fresh, m.kept = false, max(m.kept, min(rep.Status.Commit, rep.Status.Durable))
+	err := errors.Join(m.recordGroups(rep), rep.merge(m.recorded))
 	m.mu.Unlock()
 	if err != nil {
 		r.Failed(m.id, err)
@@ -113,16 +107,23 @@ func (r *Cluster) Stop() *cluster.Outcome {
 	}
 	o.Warn(result.WarnSuspended, r.silences.list()...)
 	var machines []result.Machine
+	groups := make([]cluster.Group, len(r.members[0].groups))
 	for _, m := range r.members {
-		if m.state != nil {
-			o.Names, o.States = append(o.Names, m.id.String()), append(o.States, m.state)
+		if m.states != nil {
+			o.Names = append(o.Names, m.id.String())
+		}
+		for i, s := range m.states {
+			groups[i].States = append(groups[i].States, s)
+		}
+		for i := range groups {
+			groups[i].Elections = append(groups[i].Elections, &m.groups[i].events)
 		}
 		if m.host.addr != "" {
 			machines = append(machines, m.host.machine(m.id))
 		}
-		o.Elections = append(o.Elections, &m.events)
 		o.Recorded.Merge(m.recorded)
 	}
+	o.SetGroups(groups)
 	o.AddFacts = func(run *result.Run) { run.Machines = machines }
 	return o
 }

@@ -2,7 +2,6 @@ package remote
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"net"
 	"time"
@@ -19,10 +18,12 @@ func (r *Cluster) start() error {
 	if err := r.connectGenerators(); err != nil {
 		return err
 	}
-	for range r.opts.Clients.Workers - len(r.generators) {
-		if err := r.connect(); err != nil {
+	for i := range r.opts.Clients.Workers - len(r.generators) {
+		s, err := connectWorker(&r.opts, &r.Clients, r.driver, i, r.anyPort())
+		if err != nil {
 			return err
 		}
+		r.workers = append(r.workers, s)
 	}
 	ready := make([]nodeReady, len(r.members))
 	var group errgroup.Group
@@ -49,19 +50,6 @@ func (r *Cluster) start() error {
 	return nil
 }
 
-// connect adds a worker in this process.
-func (r *Cluster) connect() error {
-	replicas := make(map[smr.NodeID]string)
-	for _, m := range r.members {
-		replicas[m.id] = r.anyPort()
-	}
-	s, err := connectWorker(&r.opts, &r.Clients, r.driver, len(r.workers), replicas)
-	if err == nil {
-		r.workers = append(r.workers, s)
-	}
-	return err
-}
-
 // anyPort returns the replicas' listen address with port 0.
 func (r *Cluster) anyPort() string {
 	host, _, err := net.SplitHostPort(r.opts.Listen)
@@ -81,9 +69,9 @@ func (r *Cluster) spawn(m *member) (ready nodeReady, err error) {
 		Seed: o.Core.Seed, Link: r.opts.Link,
 		GOGC: r.opts.GOGC, Processors: r.opts.Processors, Clock: r.clock + m.host.clock.Ahead, From: r.opts.Measured.From(), To: r.opts.Measured.To(), Stride: r.Digests().Stride(),
 	}
-	cfg.ApplyLatency, cfg.Operations = o.ApplyLatency, r.opts.Operations
-	if o.KeyValue {
-		cfg.KeyValue, cfg.ValueSize = true, o.ValueSize
+	cfg.ApplyLatency, cfg.Operations, cfg.KeyValue, cfg.Groups = o.ApplyLatency, r.opts.Operations, o.KeyValue, o.Groups
+	if o.KeyValue || o.Groups.Many() { // The frame size of a group depends on ValueSize.
+		cfg.ValueSize = o.ValueSize
 		cfg.AnswerBound = max(cluster.CommandBound, cluster.AnswerBound(&r.opts.Clients))
 	}
 	cfg.Core.ID, cfg.Core.Probes = m.id, nil
@@ -91,18 +79,7 @@ func (r *Cluster) spawn(m *member) (ready nodeReady, err error) {
 	for k, l := range r.changed {
 		cfg.Links = append(cfg.Links, nodeLink{k.from, k.to, l})
 	}
-	body, err := json.Marshal(&cfg)
-	if err != nil {
-		return ready, err
-	}
-	body, err = m.host.start(body, o.Footprint().LoadTime())
-	if err == nil {
-		err = json.Unmarshal(body, &ready)
-	}
-	if err == nil {
-		err = ready.check(&r.opts)
-	}
-	if err != nil {
+	if ready, err = m.host.start(&r.opts, &cfg, o.Footprint().LoadTime()); err != nil {
 		return ready, m.named(err)
 	}
 	m.mu.Lock()

@@ -162,6 +162,7 @@ func TestMonitor(t *testing.T) {
 // encoding survives a round trip unchanged.
 func FuzzReport(f *testing.F) {
 	f.Add(fullReport().append(nil))
+	f.Add(groupsReport().append(nil))
 	f.Add(new(report).append(nil))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		var r, again report
@@ -200,7 +201,7 @@ func FuzzClientFrames(f *testing.F) {
 	get := make([]byte, command.Size(0))
 	command.Put(get, command.Command{Key: 4, Op: command.Get}, 0)
 	f.Add(get, 24)
-	node := &replica.Options{Sessions: 16, Keys: 4, KeyValue: true, ValueSize: 16}
+	node := &replica.Options{Core: smr.Config{MaxFrame: 4 << 10}, Sessions: 16, Keys: 4, KeyValue: true, ValueSize: 16}
 	worker := &client.Options{Sessions: 16, Worker: 1, Workers: 2, Mix: workload.Mix{Reads: 1, Keys: workload.Uniform}}
 	f.Fuzz(func(t *testing.T, data []byte, size int) {
 		if areCommands(data, node) {
@@ -238,7 +239,7 @@ func FuzzClientFrames(f *testing.F) {
 }
 
 func TestNodeRejectsInvalidGets(t *testing.T) {
-	store := &replica.Options{Sessions: 2, Keys: 4, KeyValue: true}
+	store := &replica.Options{Core: smr.Config{MaxFrame: 4 << 10}, Sessions: 2, Keys: 4, KeyValue: true}
 	for _, c := range []struct {
 		name         string
 		options      *replica.Options
@@ -249,7 +250,7 @@ func TestNodeRejectsInvalidGets(t *testing.T) {
 		{"no key", store, 1, 0, false},
 		{"unknown key", store, 1, 5, false},
 		{"unknown session", store, 2, 4, false},
-		{"no key-value store", &replica.Options{Sessions: 2, Keys: 4}, 1, 4, false},
+		{"no key-value store", &replica.Options{Core: smr.Config{MaxFrame: 4 << 10}, Sessions: 2, Keys: 4}, 1, 4, false},
 	} {
 		get := make([]byte, command.Size(0))
 		command.Put(get, command.Command{Session: c.session, Key: c.key, Op: command.Get}, 0)
@@ -268,9 +269,10 @@ func TestOlderProcessesAreRefused(t *testing.T) {
 		t.Errorf("a run without new settings: %v", err)
 	}
 	with := func(o replica.Options) *Options { return &Options{Options: cluster.Options{Replica: o}} }
-	for _, o := range []*Options{with(replica.Options{KeyValue: true}), with(replica.Options{ApplyLatency: 1}), {Operations: true}} {
-		if old.check(o) == nil || ownAbilities.check(o) != nil {
-			t.Errorf("%+v: an older process gives %v, and this build gives %v", o, old.check(o), ownAbilities.check(o))
+	for _, o := range []*Options{with(replica.Options{KeyValue: true}), with(replica.Options{ApplyLatency: 1}), {Operations: true}, with(replica.Options{Groups: someGroups})} {
+		own := ownAbilities(o.Replica.Groups)
+		if old.check(o) == nil || own.check(o) != nil {
+			t.Errorf("%+v: an older process gives %v, and this build gives %v", o, old.check(o), own.check(o))
 		}
 	}
 }
