@@ -30,7 +30,7 @@ func TestGroupsSurviveFaults(t *testing.T) {
 		}
 		cfg := configFromFlags(c.T, flags)
 		cfg.Protocols, cfg.Seed, cfg.Leader = c.Protocols, c.Config.Seed, ""
-		cfg.Groups, cfg.ActiveGroups, cfg.GroupLog = oneOf(c, 2, 7, 60), oneOf(c, 0, 0, 1, 2), oneOf(c, "", config.GroupLogSeparate)
+		cfg.Groups, cfg.ActiveGroups, cfg.GroupLog = oneOf(c, 2, 7, 60), oneOf(c, 0, 0, 1, 2), oneOf(c, config.GroupLogShared, config.GroupLogSeparate)
 		cfg.Faults = []string{
 			oneOf(c, "crash leader", "crash all", "pause node 2", "isolate leader", "disk stall leader", "disk fail node 1", "crash follower") + " at 200ms for 600ms",
 			oneOf(c, "crash node 3 at 1.2s", "disk lose node 2 at 1.5s", "loss 20% all at 1s for 500ms", "slow 1Mbit/s node 1 at 1s"),
@@ -38,7 +38,7 @@ func TestGroupsSurviveFaults(t *testing.T) {
 		if n := runReplayable(c.Context(), c.T, cfg).Commands; n.Offered == 0 || n.Acknowledged != n.Offered {
 			c.Errorf("%+v", n)
 		}
-	})
+	}, 43, 171, 370) // In these, followers refuse reads while a node counts as dead.
 }
 
 // TestGroupsShareWhatTheyLearn crashes a node that serves stale reads. Most groups are first read long after

@@ -130,9 +130,10 @@ type nodeHealth struct {
 
 // leaveFailed moves the clients of the current shard away from a node that another shard has found to be dead,
 // if any replica can serve them. The clients of a leader need no such rule, because its successor announces itself.
+// Clients that a refusal has sent there stay, because they would be refused again at once.
 func (w *Worker) leaveFailed(now smr.Time) {
 	for i := range w.groups {
-		if g := &w.groups[i]; w.nodes[g.to].failed && w.hasChoice(g) {
+		if g := &w.groups[i]; w.nodes[g.to].failed && w.hasChoice(g) && g.redirects == 0 {
 			if k := slices.IndexFunc(g.nearest.order, func(id uint16) bool { return !w.nodes[id].failed }); k >= 0 {
 				w.failOver(now, g, g.nearest.order[k])
 			}

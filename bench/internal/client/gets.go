@@ -181,7 +181,7 @@ func (w *Worker) verify(now smr.Time, a *command.Answer, key uint32, value []byt
 	case len(value) != w.Size:
 	case a.Result == 0 && command.IsInitial(value, w.Groups.LocalKey(key)):
 		return
-	case a.Result != 0 && bytes.Equal(value, w.Payloads.At(a.Result, w.Size)):
+	case a.Result != 0 && bytes.Equal(value, w.Payloads.At(w.uniqueID(a.Result), w.Size)):
 		return
 	}
 	if w.wrong.Count == 0 {

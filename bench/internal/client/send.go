@@ -42,7 +42,7 @@ func (w *Worker) send(i, n int, seq uint64, now smr.Time) bool {
 	id := uint32(i*w.Workers + w.Worker)
 	// This repeats [Worker.encode], which is too large to be inlined.
 	command.PutHead(dst, id, w.tagged(seq), w.Groups.LocalKey(o.key), o.op, w.Size)
-	copy(dst[command.HeaderSize:], w.Payloads.At(command.ID(id, seq), w.Size))
+	copy(dst[command.HeaderSize:], w.Payloads.At(command.ID(w.firstSession()+id, seq), w.Size))
 	if o.op == command.CompareAndSwap {
 		command.PutExpect(dst, o.expect)
 	}
@@ -82,7 +82,7 @@ func (w *Worker) putCopy(to uint16, session uint32, seq uint64, o *slot) bool {
 // encode writes the command in o, which is not a Get, to dst.
 func (w *Worker) encode(dst []byte, session uint32, seq uint64, o *slot) {
 	command.PutHead(dst, session, w.tagged(seq), w.Groups.LocalKey(o.key), o.op, w.Size)
-	copy(dst[command.HeaderSize:], w.Payloads.At(command.ID(session, seq), w.Size))
+	copy(dst[command.HeaderSize:], w.Payloads.At(command.ID(w.firstSession()+session, seq), w.Size))
 	if o.op == command.CompareAndSwap {
 		command.PutExpect(dst, o.expect)
 	}

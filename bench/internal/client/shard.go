@@ -110,10 +110,16 @@ func (w *Worker) firstSession() uint32 { return uint32(w.number * w.perGroup) }
 // unique renumbers an operation of the current shard, so that its IDs differ from those of other shards.
 func (w *Worker) unique(o Operation) Operation {
 	o.Session += w.firstSession()
-	for _, id := range [...]*uint64{&o.ID, &o.Expect, &o.Found} {
-		if c := command.Named(*id); *id != 0 {
-			*id = command.ID(c.Session+w.firstSession(), c.Seq)
-		}
-	}
+	o.ID, o.Expect, o.Found = w.uniqueID(o.ID), w.uniqueID(o.Expect), w.uniqueID(o.Found)
 	return o
+}
+
+// uniqueID is [Worker.unique] for one ID, which may be 0. It also selects the command's payload, so that
+// the digests differ if an entry reaches the wrong group.
+func (w *Worker) uniqueID(id uint64) uint64 {
+	if id == 0 {
+		return 0
+	}
+	c := command.Named(id)
+	return command.ID(c.Session+w.firstSession(), c.Seq)
 }
