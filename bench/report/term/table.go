@@ -1,20 +1,17 @@
 package term
 
 import (
-	"bytes"
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
 	"strings"
 
-	"github.com/olekukonko/tablewriter"
-	"github.com/olekukonko/tablewriter/renderer"
-	"github.com/olekukonko/tablewriter/tw"
-
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/internal/plot"
 	"github.com/consbench/consbench/bench/support/columns"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // between is how many blanks separate columns.
@@ -32,13 +29,13 @@ type column struct {
 // table writes t within the line width. If t is too wide, it first moves small print below the values,
 // then drops optional columns, and finally splits the table.
 func (p *printer) table(t *doc.Table) {
-	cols := p.columns(t, false)
+	cols := p.columns(t, false, false)
 	if total(cols) > p.Width {
-		cols = p.columns(t, true)
+		cols = p.columns(t, true, false)
 	}
 	var omitted []string
-	if brief := abridged(t); total(cols) > p.Width && brief != nil {
-		cols, omitted = p.columns(brief, true), []string{"intervals"}
+	if total(cols) > p.Width && slices.ContainsFunc(slices.Concat(t.Rows...), hasBriefNote) {
+		cols, omitted = p.columns(t, true, true), []string{"intervals"}
 	}
 	omit := func(least int) { // columns from this value of Optional on
 		for total(cols) > p.Width {
@@ -65,26 +62,12 @@ func (p *printer) table(t *doc.Table) {
 	}
 }
 
-// abridged returns a copy of t with the brief notes of its cells, or nil if none is shorter than the full note.
-func abridged(t *doc.Table) *doc.Table {
-	brief, shorter := *t, false
-	brief.Rows = make([][]doc.Cell, len(t.Rows))
-	for r, row := range t.Rows {
-		for _, cell := range row {
-			if cell.Brief != "" && cell.Brief != cell.Note {
-				cell.Note, shorter = cell.Brief, true
-			}
-			brief.Rows[r] = append(brief.Rows[r], cell)
-		}
-	}
-	if !shorter {
-		return nil
-	}
-	return &brief
-}
+// hasBriefNote reports whether c has a shorter form of its note.
+func hasBriefNote(c doc.Cell) bool { return c.Brief != "" && c.Brief != c.Note }
 
-// columns turns t into text, with the small print of cells beside them or below.
-func (p *printer) columns(t *doc.Table, below bool) []column {
+// columns turns t into text, with the small print of cells beside them or below. brief selects their
+// brief notes.
+func (p *printer) columns(t *doc.Table, below, brief bool) []column {
 	var cols []column
 	texts := t.Texts()
 	for c, head := range t.Columns {
@@ -103,7 +86,11 @@ func (p *printer) columns(t *doc.Table, below bool) []column {
 			if row[c].Nested {
 				text = " " + text
 			}
-			switch note := p.text(row[c].SmallPrint()); {
+			note := p.text(row[c].SmallPrint())
+			if brief && hasBriefNote(row[c]) {
+				note = p.text(row[c].Brief)
+			}
+			switch {
 			case head.Annotated:
 				text = strings.Repeat(" ", widest-columns.Width(text)) + text + " " + note
 				text = strings.TrimRight(text, " ")
@@ -115,7 +102,9 @@ func (p *printer) columns(t *doc.Table, below bool) []column {
 			default:
 				text = strings.TrimSpace(text + " " + note)
 			}
-			col.add(text, row[c])
+			col.texts = append(col.texts, text)
+			col.cells = append(col.cells, row[c])
+			col.width = max(col.width, columns.Width(text))
 		}
 		if name := p.text(head.Name); head.Annotated {
 			col.heading, col.Words = name, true
@@ -133,12 +122,6 @@ func (p *printer) columns(t *doc.Table, below bool) []column {
 	return cols
 }
 
-func (c *column) add(text string, cell doc.Cell) {
-	c.texts = append(c.texts, text)
-	c.cells = append(c.cells, cell)
-	c.width = max(c.width, columns.Width(text))
-}
-
 // heading breaks the name of a column so that it is hardly wider than its cells.
 func heading(name string, cells int) string {
 	if columns.Width(name) <= cells {
@@ -150,17 +133,8 @@ func heading(name string, cells int) string {
 // breakName breaks a name such as raft:batch=1,heartbeat=20ms after : , = and / into lines that
 // are as wide as its longest part or the given width.
 func breakName(name string, width int) string {
-	parts := strings.Split(strings.NewReplacer(":", ":\n", ",", ",\n", "=", "=\n", "/", "/\n").Replace(name), "\n")
-	for _, part := range parts {
-		width = max(width, columns.Width(part))
-	}
-	lines := []string{""}
-	for _, part := range parts {
-		if columns.Width(lines[len(lines)-1]+part) > width {
-			lines = append(lines, "")
-		}
-		lines[len(lines)-1] += part
-	}
+	broken := strings.NewReplacer(":", ":\n", ",", ",\n", "=", "=\n", "/", "/\n").Replace(name)
+	lines := columns.Pack(strings.Split(broken, "\n"), "", max(width, columns.Width(broken)))
 	return strings.Join(lines, "\n")
 }
 
@@ -191,10 +165,7 @@ func (p *printer) draw(c *column, room int) (each int) {
 		case doc.Sparkline:
 			c.texts[i] = plot.Spark(stat.Means(cell.Series, each), !p.Unicode)
 		case doc.Bar:
-			c.texts[i] = strings.Repeat("#", int(math.Round(cell.Value*float64(room))))
-			if c.texts[i] == "" {
-				c.texts[i] = "."
-			}
+			c.texts[i] = cmp.Or(strings.Repeat("#", int(math.Round(cell.Value*float64(room)))), ".")
 		}
 	}
 	return each
@@ -220,8 +191,8 @@ func mostOptional(cols []column) int {
 	return most
 }
 
-// split writes cols as one table or, where that is too wide, half of them and the others
-// below. Every part begins with the first column. notes stand below the rows of the first part.
+// split writes cols as one table or, if that is too wide, as several. Every part begins with the first
+// column. The notes go below the rows of the first part.
 func (p *printer) split(cols []column, notes []string) {
 	if n := len(cols); n > 2 && total(cols) > p.Width {
 		half := (n + 1) / 2
@@ -244,34 +215,17 @@ func (p *printer) split(cols []column, notes []string) {
 	each := 1
 	last := &cols[len(cols)-1]
 	if last.drawn() {
+		last.Words = true
 		each = p.draw(last, max(1, p.Width-total(cols)+last.width))
 	}
 
-	headings := make([]string, len(cols))
-	height := 0
-	for i, c := range cols {
-		headings[i] = c.heading
-		if c.heading != "" {
-			height = max(height, 1+strings.Count(c.heading, "\n"))
-		}
-	}
-	if height > 0 {
+	if slices.ContainsFunc(cols, func(c column) bool { return c.heading != "" }) {
+		cols[0].Words = true
 		p.gap()
+		p.row(bold, cols, func(c column) doc.Cell { return doc.Words(c.heading) })
 	}
-	lines := p.grid(cols, headings, height > 0)
-	for _, l := range lines[:height] {
-		p.line(bold, l)
-	}
-	lines = lines[height:]
 	for r := range cols[0].texts {
-		n := 1
-		for _, c := range cols {
-			n = max(n, 1+strings.Count(c.texts[r], "\n"))
-		}
-		for _, l := range lines[:n] {
-			p.line("", l)
-		}
-		lines = lines[n:]
+		p.row("", cols, func(c column) doc.Cell { return doc.Cell{Text: c.texts[r], Tone: c.cells[r].Tone} })
 		if r < len(notes) && notes[r] != "" {
 			indent := strings.Repeat(" ", cols[0].width+between)
 			p.line("", indent+p.paint(dim, columns.Clip(p.text(notes[r]), p.Width-len(indent))))
@@ -282,57 +236,27 @@ func (p *printer) split(cols []column, notes []string) {
 	}
 }
 
-// grid lays cols out as lines, without borders.
-func (p *printer) grid(cols []column, headings []string, headed bool) []string {
-	align := make(tw.Alignment, len(cols))
-	for i, c := range cols {
-		align[i] = tw.AlignRight
-		if c.Words || c.drawn() || i == 0 && headed {
-			align[i] = tw.AlignLeft
-		}
-	}
-	var out bytes.Buffer
-	table := tablewriter.NewTable(&out,
-		tablewriter.WithRenderer(renderer.NewBlueprint(tw.Rendition{
-			Borders:  tw.BorderNone,
-			Settings: tw.Settings{Separators: tw.SeparatorsNone, Lines: tw.LinesNone},
-		})),
-		tablewriter.WithHeaderAutoFormat(tw.Off), // it would turn p99 into P 99
-		tablewriter.WithHeaderAutoWrap(tw.WrapNone),
-		tablewriter.WithRowAutoWrap(tw.WrapNone),
-		tablewriter.WithTrimSpace(tw.Off),
-		tablewriter.WithEastAsian(tw.Off),
-		tablewriter.WithPadding(tw.Padding{Right: strings.Repeat(" ", between), Overwrite: true}),
-		tablewriter.WithAlignment(align),
-	)
-	if headed {
-		table.Header(headings)
-	}
-	for r := range cols[0].texts {
-		row := make([]string, len(cols))
-		for i, c := range cols {
-			value, note, below := strings.Cut(c.texts[r], "\n")
-			if tone := c.cells[r].Tone; tone != doc.Plain {
-				value = p.paint(tones[tone], value)
+// row writes one cell of each column, on as many lines as their texts have. The tone of a cell applies to
+// its first line.
+func (p *printer) row(weight code, cols []column, cellOf func(column) doc.Cell) {
+	cells := lists.Map(cols, cellOf)
+	for more := true; more; {
+		more = false
+		var line []string
+		for i, cell := range cells {
+			text, rest, continued := strings.Cut(cell.Text, "\n")
+			pad := strings.Repeat(" ", max(0, cols[i].width-columns.Width(text)))
+			if cell.Tone != doc.Plain {
+				text = p.paint(tones[cell.Tone], text)
 			}
-			row[i] = value
-			if below {
-				row[i] += "\n" + note
+			if cols[i].Words {
+				line = append(line, text+pad)
+			} else {
+				line = append(line, pad+text)
 			}
+			cells[i] = doc.Words(rest)
+			more = more || continued
 		}
-		if err := table.Append(row); err != nil {
-			panic("term: " + err.Error()) // only cells of another type can fail
-		}
+		p.line(weight, strings.Join(line, strings.Repeat(" ", between)))
 	}
-	if err := table.Render(); err != nil {
-		panic("term: " + err.Error()) // writes go to memory
-	}
-	lines := strings.Split(strings.TrimRight(out.String(), "\n"), "\n")
-	for i := range lines {
-		lines[i] = strings.TrimRight(lines[i], " ")
-		for strings.HasSuffix(lines[i], " "+plain) { // tablewriter ends colours once more in an empty cell
-			lines[i] = strings.TrimRight(strings.TrimSuffix(lines[i], plain), " ")
-		}
-	}
-	return lines
 }

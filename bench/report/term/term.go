@@ -84,36 +84,31 @@ func (p *printer) section(s *doc.Section) {
 		p.line(bold, l)
 	}
 	for i, b := range s.Blocks {
-		if text, is := b.(doc.Text); is && i == 0 && s.Title != "" {
-			p.lines(string(text)) // right below the title
-			continue
-		}
-		if text, is := b.(doc.Finding); is && s.Unwrapped {
+		switch b := b.(type) {
+		case doc.Text:
+			if i > 0 { // the first text follows the title directly
+				p.gap()
+			}
+			p.lines(string(b))
+		case doc.Finding:
 			p.gap()
-			p.line("", p.text(string(text)))
-			continue
+			if s.Unwrapped {
+				p.line("", p.text(string(b)))
+			} else {
+				p.lines(string(b))
+			}
+		case doc.Note:
+			p.note(p.text(string(b)))
+		case doc.Facts:
+			p.gap()
+			for i := range b {
+				p.fact(&b[i])
+			}
+		case *doc.Table:
+			p.table(b)
+		case *doc.Figure:
+			p.figure(b)
 		}
-		p.block(b)
-	}
-}
-
-func (p *printer) block(b doc.Block) {
-	switch b := b.(type) {
-	case doc.Text:
-		p.paragraph(string(b))
-	case doc.Finding:
-		p.paragraph(string(b))
-	case doc.Note:
-		p.note(p.text(string(b)))
-	case doc.Facts:
-		p.gap()
-		for i := range b {
-			p.fact(&b[i])
-		}
-	case *doc.Table:
-		p.table(b)
-	case *doc.Figure:
-		p.figure(b)
 	}
 }
 
@@ -121,11 +116,6 @@ func (p *printer) note(text string) {
 	for _, l := range columns.Wrap("("+text+")", p.Width-1) {
 		p.line(dim, " "+l)
 	}
-}
-
-func (p *printer) paragraph(text string) {
-	p.gap()
-	p.lines(text)
 }
 
 func (p *printer) lines(text string) {
@@ -177,9 +167,6 @@ const (
 	dim  code = "2"
 )
 
-// plain ends a colour.
-const plain = "\x1b[0m"
-
 var tones = [...]code{doc.Plain: bold, doc.Good: "1;32", doc.Doubt: "1;33", doc.Bad: "1;31"}
 
 // paint colors s if colors are enabled.
@@ -187,5 +174,5 @@ func (p *printer) paint(c code, s string) string {
 	if !p.Color || c == "" || s == "" {
 		return s
 	}
-	return "\x1b[" + string(c) + "m" + s + plain
+	return "\x1b[" + string(c) + "m" + s + "\x1b[0m"
 }

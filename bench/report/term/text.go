@@ -3,31 +3,17 @@ package term
 import "github.com/consbench/consbench/bench/support/columns"
 
 // fill puts as many parts on a line as fit, with a gap between them.
-func fill(parts []string, room int) []string {
+func fill(parts []string, room int) (lines []string) {
 	const gap = "   "
 	if len(parts) == 1 { // a sentence
 		return columns.Wrap(parts[0], room)
 	}
-	var lines []string
-	var line string
 	for _, part := range parts {
-		if line != "" && columns.Width(line)+columns.Width(gap)+columns.Width(part) <= room {
-			line += gap + part
-			continue
+		if n := len(lines); n > 0 && columns.Width(lines[n-1]+gap+part) <= room {
+			lines[n-1] += gap + part
+		} else {
+			lines = append(lines, columns.Wrap(part, room-2)...)
 		}
-		if line != "" {
-			lines = append(lines, line)
-		}
-		broken := columns.Wrap(part, room-2)
-		if len(broken) == 0 {
-			line = ""
-			continue
-		}
-		lines = append(lines, broken[:len(broken)-1]...)
-		line = broken[len(broken)-1]
-	}
-	if line != "" {
-		lines = append(lines, line)
 	}
 	return lines
 }

@@ -48,29 +48,28 @@ func start(s string, room int) string {
 // Wrap breaks text at spaces into lines of at most room columns. It splits words that are
 // longer than a line.
 func Wrap(text string, room int) []string {
-	var lines []string
-	var line string
-	for _, word := range strings.FieldsFunc(text, func(r rune) bool { return r == ' ' }) {
-		for {
-			if line != "" && Width(line)+1+Width(word) <= room {
-				line += " " + word
-				break
-			}
-			if line != "" {
-				lines = append(lines, line)
-				line = ""
-			}
-			if Width(word) <= room {
-				line = word
-				break
-			}
+	var parts []string
+	for word := range strings.SplitSeq(text, " ") {
+		for word != "" && Width(word) > room {
 			head := start(word, max(room, 2)) // one character at least
-			lines = append(lines, head)
+			parts = append(parts, head)
 			word = word[len(head):]
 		}
+		if word != "" {
+			parts = append(parts, word)
+		}
 	}
-	if line != "" {
-		lines = append(lines, line)
+	return Pack(parts, " ", room)
+}
+
+// Pack joins parts with gap into lines of at most room columns. It never breaks a part.
+func Pack(parts []string, gap string, room int) (lines []string) {
+	for _, part := range parts {
+		if n := len(lines); n > 0 && Width(lines[n-1])+Width(gap)+Width(part) <= room {
+			lines[n-1] += gap + part
+		} else {
+			lines = append(lines, part)
+		}
 	}
 	return lines
 }

@@ -17,8 +17,8 @@ import (
 // its own row: its scale is linear in the index of the tick.
 type axis struct {
 	scale.Scale
-	shares []float64            // the ticks of a tail axis; nil for other axes
-	name   func(float64) string // formats a tick
+	shares []float64 // the ticks of a tail axis; nil for other axes
+	unit   doc.Unit
 }
 
 // logRatio is the ratio of the largest to the smallest value above which an axis can be logarithmic.
@@ -27,7 +27,7 @@ const logRatio = 5
 
 // newAxis returns an axis that contains values.
 func newAxis(a *doc.Axis, values span, vertical bool) axis {
-	x := axis{name: tick(a.Unit)}
+	x := axis{unit: a.Unit}
 	if a.Scale != doc.Tail {
 		x.Scale = scale.Fit(*a, vertical, logRatio, values.least, values.positive, values.most)
 		return x
@@ -119,22 +119,20 @@ func (a *axis) beside(rows int) []string {
 	return names
 }
 
-// tick returns a function that formats tick values compactly.
-func tick(u doc.Unit) func(float64) string {
-	switch u {
+// name formats the value of a tick compactly.
+func (a *axis) name(v float64) string {
+	switch a.unit {
 	case doc.Share, doc.Quantile:
-		return func(v float64) string { return strconv.FormatFloat(math.Round(1e8*v)/1e6, 'f', -1, 64) + "%" }
+		return strconv.FormatFloat(math.Round(1e8*v)/1e6, 'f', -1, 64) + "%"
 	case doc.Nanoseconds:
-		return duration
+		return duration(v)
 	case doc.PerSecond:
-		return func(v float64) string {
-			if v == 0 {
-				return "0"
-			}
-			return amount(v) + "/s"
+		if v == 0 {
+			return "0"
 		}
+		return amount(v) + "/s"
 	}
-	return u.Format
+	return a.unit.Format(v)
 }
 
 // duration names a time in ns.
@@ -148,12 +146,9 @@ func duration(ns float64) string {
 // amount names a count or rate: 950, 12k, 1.5M.
 func amount(v float64) string {
 	size, unit := 1.0, ""
-	for _, u := range []struct {
-		of   float64
-		name string
-	}{{1e3, "k"}, {1e6, "M"}, {1e9, "G"}, {1e12, "T"}} {
-		if v >= u.of*(1-1e-9) {
-			size, unit = u.of, u.name
+	for i, prefix := range []string{"k", "M", "G", "T"} {
+		if power := math.Pow10(3 * (i + 1)); v >= power*(1-1e-9) {
+			size, unit = power, prefix
 		}
 	}
 	return strconv.FormatFloat(round3(v/size), 'f', -1, 64) + unit

@@ -136,12 +136,7 @@ func (c *canvas) row(i int) string {
 		b.WriteString(c.o.paint(curve, run.String()))
 		run.Reset()
 	}
-	cells := c.cells[i*c.cols : (i+1)*c.cols]
-	last := len(cells)
-	for last > 0 && cells[last-1].char == 0 && cells[last-1].dots == 0 {
-		last--
-	}
-	for _, at := range cells[:last] {
+	for _, at := range c.cells[i*c.cols : (i+1)*c.cols] {
 		r, whose := c.show(at)
 		if whose != curve {
 			flush()
@@ -150,7 +145,7 @@ func (c *canvas) row(i int) string {
 		run.WriteRune(r)
 	}
 	flush()
-	return b.String()
+	return trim(b.String())
 }
 
 func (c *canvas) show(at cell) (rune, int) {

@@ -236,9 +236,13 @@ func (c *canvas) curve(k *doc.Curve, number int, x, y *axis) {
 	}
 }
 
-// legend names curves by their letters, and the points that stand out.
+// legend names curves by their letters, and their emphasized points.
 func (d *drawing) legend() []string {
-	var entries []entry
+	room := d.o.Width - gutter
+	var entries []string
+	add := func(curve int, text string) {
+		entries = append(entries, d.o.paint(curve, columns.Clip(d.o.text(text), room)))
+	}
 	for i, name := range d.names {
 		mark := ""
 		for j := range d.curves {
@@ -248,17 +252,17 @@ func (d *drawing) legend() []string {
 		}
 		switch {
 		case len(d.names) > 1 && mark != "":
-			entries = append(entries, entry{i, string(letter(i)) + " " + name + ", " + mark})
+			add(i, string(letter(i))+" "+name+", "+mark)
 		case len(d.names) > 1:
-			entries = append(entries, entry{i, string(letter(i)) + " " + name})
+			add(i, string(letter(i))+" "+name)
 		case mark != "":
-			entries = append(entries, entry{i, mark})
+			add(i, mark)
 		}
 	}
 	if d.several {
-		entries = append(entries, entry{nobody, "* overlapping curves"})
+		add(nobody, "* overlapping curves")
 	}
-	return legend(entries, gutter, d.o)
+	return lists.Map(columns.Pack(entries, "   ", room), func(line string) string { return strings.Repeat(" ", gutter) + line })
 }
 
 // span is from where to where values go.

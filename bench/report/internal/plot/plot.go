@@ -79,42 +79,6 @@ func (o *Options) bold(text string) string {
 // drawable reports whether a value has a place on an axis.
 func drawable(v float64) bool { return v >= 0 && !math.IsInf(v, 0) }
 
-// legend puts entries on as few lines as they need, each line set in by indent.
-func legend(entries []entry, indent int, o *Options) []string {
-	const gap = 3
-	var lines []string
-	var line strings.Builder
-	used := 0
-	flush := func() {
-		if used > 0 {
-			lines = append(lines, strings.Repeat(" ", indent)+line.String())
-			line.Reset()
-			used = 0
-		}
-	}
-	for _, e := range entries {
-		text := columns.Clip(o.text(e.text), o.Width-indent)
-		n := columns.Width(text)
-		if used > 0 && indent+used+gap+n > o.Width {
-			flush()
-		}
-		if used > 0 {
-			line.WriteString(strings.Repeat(" ", gap))
-			used += gap
-		}
-		line.WriteString(o.paint(e.curve, text))
-		used += n
-	}
-	flush()
-	return lines
-}
-
-// entry is one word of a legend.
-type entry struct {
-	curve int // whose colour it has; -1 = none
-	text  string
-}
-
 // right sets text to the right in n columns.
 func right(text string, n int) string {
 	text = columns.Clip(text, n)
