@@ -51,7 +51,7 @@ func (h *history) trend(in *invocation) error {
 	if err != nil {
 		return err
 	}
-	series := trend.Follow(chosen.results, metrics, chosen.place, trend.DefaultOptions())
+	series := trend.Follow(chosen.results, metrics, chosen.place)
 	switch {
 	case h.out.format == "json":
 		err = result.Write(h.stdout, trendFile(series, &chosen))

@@ -87,7 +87,7 @@ func followed(t testing.TB) []trend.Series {
 			metrics = append(metrics, m)
 		}
 	}
-	return trend.Follow(results, metrics, nil, trend.DefaultOptions())
+	return trend.Follow(results, metrics, nil)
 }
 
 func histories(t testing.TB) map[string]*doc.Document {

@@ -89,7 +89,8 @@ func (s *Store) List() ([]Entry, []Skipped, error) {
 		root = real // the store itself may be a link, but links inside it are not followed
 	}
 	err := filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
-		name := s.relative(root, path)
+		name, _ := filepath.Rel(root, path) // path starts with root
+		name = filepath.ToSlash(name)
 		switch {
 		case err != nil && path == root:
 			return err
@@ -114,7 +115,7 @@ func (s *Store) List() ([]Entry, []Skipped, error) {
 	work.SetLimit(runtime.GOMAXPROCS(0))
 	for i, name := range paths {
 		work.Go(func() error {
-			entries[i], errs[i] = s.head(name)
+			entries[i], errs[i] = head(s.path(name), name)
 			return nil
 		})
 	}
@@ -136,17 +137,9 @@ func (s *Store) List() ([]Entry, []Skipped, error) {
 	return all, skipped, nil
 }
 
-func (s *Store) relative(root, path string) string {
-	name, err := filepath.Rel(root, path)
-	if err != nil {
-		name = path
-	}
-	return filepath.ToSlash(name)
-}
-
-// head reads the entry for a file in the store.
-func (s *Store) head(name string) (Entry, error) {
-	data, err := read(s.path(name))
+// head reads the entry for the file at path, and gives it name as its Path.
+func head(path, name string) (Entry, error) {
+	data, err := read(path)
 	if err != nil {
 		return Entry{}, err
 	}
@@ -163,15 +156,11 @@ func read(path string) ([]byte, error) {
 
 // File returns the entry of a file that need not be in any store. It cannot be removed.
 func File(name string) (*Entry, error) {
-	data, err := read(name)
+	e, err := head(name, name)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
-	e, err := parse(data)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", name, err)
-	}
-	e.Path, e.outside = name, true
+	e.outside = true
 	return &e, nil
 }
 
@@ -303,7 +292,7 @@ func (s *Store) Remove(e *Entry) (string, error) {
 	case !info.Mode().IsRegular():
 		return "", fmt.Errorf("%s: is no longer a regular file", s.path(e.Path))
 	}
-	if now, err := s.head(e.Path); err != nil || now.ID != e.ID {
+	if now, err := head(s.path(e.Path), e.Path); err != nil || now.ID != e.ID {
 		return "", fmt.Errorf("%s: has changed since it was read", s.path(e.Path))
 	}
 	if err := os.MkdirAll(s.path(removed), 0o777); err != nil {

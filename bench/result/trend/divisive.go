@@ -1,24 +1,20 @@
 package trend
 
 import (
+	"cmp"
 	"math"
 	"math/rand/v2"
 	"slices"
+
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// Options of [Divisive]. The zero value is not of use: see [DefaultOptions].
-type Options struct {
-	Level        float64 // a split counts if its p is at most this
-	Permutations int     // per test: the smallest p is 1/(Permutations+1)
-	Least        int     // values on each side of a split, at least 1
-	Seed         uint64  // of the permutations
-}
-
-// DefaultOptions find nothing in 99 of 100 series that did not change, and need at
-// least three values on each side.
-func DefaultOptions() Options {
-	return Options{Level: 0.01, Permutations: 999, Least: 3, Seed: 1}
-}
+// With these parameters, the search finds nothing in 99 of 100 series that did not change.
+const (
+	level        = 0.01 // the highest p-value of a change point
+	permutations = 999  // per test; the smallest p-value is 1/(permutations+1)
+	leastPerSide = 3    // values on each side of a split
+)
 
 // FewestValues is how long a series must be for a clean step in its middle to be
 // found at level 0.01: of the 252 ways to choose five values of ten, two are as good.
@@ -41,39 +37,26 @@ type Split struct {
 // that does not count. A segment is split with all that follows in it on one side, as
 // Daly et al. do; the paper lets the far side end earlier too, which takes time in the
 // cube of the length.
-func Divisive(values []float64, o Options) []Split {
-	o.Least = max(o.Least, 1)
-	rng := rand.New(rand.NewPCG(o.Seed, uint64(len(values))))
-	segments := []*segment{newSegment(values, 0, o.Least)}
+func Divisive(values []float64) []Split {
+	rng := rand.New(rand.NewPCG(1, uint64(len(values))))
+	segments := []*segment{newSegment(values, 0)}
 	var splits []Split
 	for {
-		best := slices.MaxFunc(segments, func(a, b *segment) int {
-			return compare(a.q, b.q)
-		})
+		best := slices.MaxFunc(segments, func(a, b *segment) int { return cmp.Compare(a.q, b.q) })
 		if best.q <= 0 {
 			break
 		}
-		p := test(segments, best.q, o, rng)
-		if p > o.Level {
+		p := test(segments, best.q, rng)
+		if p > level {
 			break
 		}
 		splits = append(splits, Split{best.from + best.at, p})
 		i := slices.Index(segments, best)
 		segments = slices.Replace(segments, i, i+1,
-			newSegment(best.values[:best.at], best.from, o.Least), newSegment(best.values[best.at:], best.from+best.at, o.Least))
+			newSegment(best.values[:best.at], best.from), newSegment(best.values[best.at:], best.from+best.at))
 	}
 	slices.SortFunc(splits, func(a, b Split) int { return a.At - b.At })
 	return splits
-}
-
-func compare(a, b float64) int {
-	switch {
-	case a < b:
-		return -1
-	case a > b:
-		return 1
-	}
-	return 0
 }
 
 // segment is a stretch of the series with its best split.
@@ -84,32 +67,29 @@ type segment struct {
 	q      float64 // of the split; 0 = there is none
 }
 
-func newSegment(values []float64, from, least int) *segment {
+func newSegment(values []float64, from int) *segment {
 	s := &segment{values: values, from: from}
-	s.at, s.q = bestSplit(values, least)
+	s.at, s.q = bestSplit(values, leastPerSide)
 	return s
 }
 
 // test is the share of permutations within the segments whose best split is at least
 // as good as q. It stops early where it is clear that the level is not met.
-func test(segments []*segment, q float64, o Options, rng *rand.Rand) float64 {
+func test(segments []*segment, q float64, rng *rand.Rand) float64 {
 	as := 1 // the series itself
-	total := o.Permutations + 1
-	shuffled := make([][]float64, len(segments))
-	for i, s := range segments {
-		shuffled[i] = slices.Clone(s.values)
-	}
-	for range o.Permutations {
+	total := permutations + 1
+	shuffled := lists.Map(segments, func(s *segment) []float64 { return slices.Clone(s.values) })
+	for range permutations {
 		most := 0.0
 		for _, v := range shuffled {
 			rng.Shuffle(len(v), func(i, j int) { v[i], v[j] = v[j], v[i] })
-			_, one := bestSplit(v, o.Least)
+			_, one := bestSplit(v, leastPerSide)
 			most = max(most, one)
 		}
 		if most >= q*(1-1e-12) { // equal but for rounding is equal
 			as++
 		}
-		if float64(as) > o.Level*float64(total) {
+		if float64(as) > level*float64(total) {
 			return float64(as) / float64(total)
 		}
 	}

@@ -57,9 +57,8 @@ type Series struct {
 
 // Point is one value.
 type Point struct {
-	Result  *Result
-	Value   float64
-	AtLeast bool // Value is only a lower bound
+	Result *Result
+	values.Figure
 }
 
 // Change is where a series changed.
@@ -98,7 +97,7 @@ func Order(place map[string]int) func(a, b *Result) int {
 // Follow returns the series of metrics over results, the longest first. place is the
 // position of every revision in history, or empty: then time decides. Values with different
 // definitions of a metric form different series.
-func Follow(results []Result, metrics []measure.Metric, place map[string]int, o Options) []Series {
+func Follow(results []Result, metrics []measure.Metric, place map[string]int) []Series {
 	type key struct {
 		run, fingerprint, machine string
 		seed                      uint64
@@ -133,14 +132,14 @@ func Follow(results []Result, metrics []measure.Metric, place map[string]int, o 
 					Redefined: redefined, Definitions: k.definitions,
 				})
 			}
-			out[at].Points, out[at].Settings = append(out[at].Points, Point{r, f.Value, f.AtLeast}), r.Settings
+			out[at].Points, out[at].Settings = append(out[at].Points, Point{r, f}), r.Settings
 		}
 		slices.SortStableFunc(out[first:], func(a, b Series) int {
 			return cmp.Or(cmp.Compare(len(b.Points), len(a.Points)), cmp.Compare(a.Run, b.Run))
 		})
 	}
 	for i := range out {
-		out[i].search(o)
+		out[i].search()
 	}
 	return out
 }
@@ -151,19 +150,19 @@ func (s *Series) Values() []float64 {
 }
 
 // search finds the changes.
-func (s *Series) search(o Options) {
+func (s *Series) search() {
 	values := s.Values()
 	s.Step = 1
 	if s.Exact {
 		for i := 1; i < len(values); i++ {
-			if before, after := s.median(i-1, i), s.median(i, i+1); before != after {
+			if before, after := s.Points[i-1].Figure, s.Points[i].Figure; before.Value != after.Value || before.AtLeast != after.AtLeast {
 				s.add(i, before, after, 0)
 			}
 		}
 		return
 	}
 	s.Step = max(1, (len(values)+longest-1)/longest)
-	splits := Divisive(stat.Means(values, s.Step), o)
+	splits := Divisive(stat.Means(values, s.Step))
 	if s.Step > 1 {
 		for i := range splits {
 			splits[i].At = place(values, splits, i, s.Step)
@@ -221,9 +220,5 @@ func (s *Series) add(at int, before, after values.Figure, p float64) {
 
 // median returns the median of s.Points[from:to].
 func (s *Series) median(from, to int) values.Figure {
-	var figures []values.Figure
-	for _, p := range s.Points[from:to] {
-		figures = append(figures, values.Figure{Value: p.Value, AtLeast: p.AtLeast})
-	}
-	return values.Median(figures)
+	return values.Median(lists.Map(s.Points[from:to], func(p Point) values.Figure { return p.Figure }))
 }

@@ -37,7 +37,7 @@ func TestNile(t *testing.T) {
 	if a, b := mean(nile[:28]), mean(nile[28:]); math.Abs(a-1097.75) > .01 || math.Abs(b-849.97) > .01 {
 		t.Fatalf("the data is not Cobb's: means %v and %v", a, b)
 	}
-	splits := Divisive(nile, DefaultOptions())
+	splits := Divisive(nile)
 	if len(splits) != 1 || splits[0].At != 1899-1871 || splits[0].P > 0.001 {
 		t.Errorf("changes %+v, want one at %d", splits, 1899-1871)
 	}
@@ -106,18 +106,18 @@ func TestNoise(t *testing.T) {
 	}
 	found := 0
 	for seed := range uint64(500) {
-		if len(Divisive(series(seed, .05, 20, 100), DefaultOptions())) > 0 {
+		if len(Divisive(series(seed, .05, 20, 100))) > 0 {
 			found++
 		}
 	}
 	if found > 14 {
 		t.Errorf("changes in %d of 500 series without one", found)
 	}
-	if got := Divisive(make([]float64, 50), DefaultOptions()); len(got) > 0 {
+	if got := Divisive(make([]float64, 50)); len(got) > 0 {
 		t.Errorf("changes in a constant series: %v", got)
 	}
-	for n := range 2 * DefaultOptions().Least {
-		if got := Divisive(series(1, 0, 1, []float64{1, 1, 1, 9, 9, 9}[:n]...), DefaultOptions()); len(got) > 0 {
+	for n := range 2 * leastPerSide {
+		if got := Divisive(series(1, 0, 1, []float64{1, 1, 1, 9, 9, 9}[:n]...)); len(got) > 0 {
 			t.Errorf("changes in %d values: %v", n, got)
 		}
 	}
@@ -130,7 +130,7 @@ func TestSteps(t *testing.T) {
 	}
 	exact, all := 0, 0
 	for seed := range uint64(60) {
-		splits := Divisive(series(seed, .02, 12, 100, 110, 95), DefaultOptions())
+		splits := Divisive(series(seed, .02, 12, 100, 110, 95))
 		all += len(splits)
 		for _, s := range splits {
 			if s.At == 12 || s.At == 24 {
@@ -141,10 +141,10 @@ func TestSteps(t *testing.T) {
 	if all < 118 || all > 124 || exact < 112 {
 		t.Errorf("%d changes in 60 series with two each, %d of them in their places", all, exact)
 	}
-	if got := Divisive(series(3, 0, 5, 100, 101), DefaultOptions()); len(got) != 1 || got[0].At != 5 {
+	if got := Divisive(series(3, 0, 5, 100, 101)); len(got) != 1 || got[0].At != 5 {
 		t.Errorf("the shortest series with a clean step: %+v", got)
 	}
-	a, b := Divisive(series(5, .1, 30, 100, 110), DefaultOptions()), Divisive(series(5, .1, 30, 100, 110), DefaultOptions())
+	a, b := Divisive(series(5, .1, 30, 100, 110)), Divisive(series(5, .1, 30, 100, 110))
 	if !slices.Equal(a, b) {
 		t.Errorf("equal series, %v and %v", a, b)
 	}
@@ -196,7 +196,7 @@ func TestFollowExact(t *testing.T) {
 		}
 		return map[string]float64{"throughput": v, "response.p99": v}
 	})
-	s := Follow(all, metrics(t, "throughput", "response.p99"), nil, DefaultOptions())
+	s := Follow(all, metrics(t, "throughput", "response.p99"), nil)
 	if len(s) != 8 {
 		t.Fatalf("%d series, want 4 of each metric", len(s))
 	}
@@ -226,7 +226,7 @@ func TestFollowMeasured(t *testing.T) {
 		return map[string]float64{"throughput": values[i]}
 	})
 	all[3].Value = unknown // it has no such figure
-	s := Follow(all, metrics(t, "throughput"), nil, DefaultOptions())
+	s := Follow(all, metrics(t, "throughput"), nil)
 	if len(s) != 2 || len(s[0].Points) != 29 || len(s[1].Points) != 2 || len(s[1].Changes) != 0 || s[0].Exact {
 		t.Fatalf("%d series", len(s))
 	}
@@ -260,8 +260,6 @@ func TestOrder(t *testing.T) {
 // the value where it is.
 func TestSeriesOfManyResults(t *testing.T) {
 	rng := rand.New(rand.NewPCG(7, 7))
-	o := DefaultOptions()
-	o.Permutations = 199
 	for _, n := range []int{longest + 50, 3 * longest} {
 		for _, at := range []int{100, n - 40} {
 			if testing.Short() && n > longest+50 {
@@ -275,7 +273,7 @@ func TestSeriesOfManyResults(t *testing.T) {
 				}
 				return map[string]float64{"throughput": v}
 			})
-			s := Follow(all, metrics(t, "throughput"), nil, o)
+			s := Follow(all, metrics(t, "throughput"), nil)
 			if len(s[0].Changes) != 1 || s[0].Changes[0].At < at-3 || s[0].Changes[0].At > at+3 || !s[0].Changes[0].Worse || s[0].Step != (n+longest-1)/longest {
 				t.Errorf("%d values that change at %d: step %d, changes %+v", n, at, s[0].Step, s[0].Changes)
 			}
@@ -295,7 +293,7 @@ func TestLowerBoundsAndDefinitions(t *testing.T) {
 		all[i].Value = func(string) (values.Figure, bool) { return figures[i], true }
 	}
 	all[0].Definitions, all[0].Redefined = 2, func(string) bool { return true }
-	series := Follow(all, metrics(t, "unavailable"), nil, DefaultOptions())
+	series := Follow(all, metrics(t, "unavailable"), nil)
 	if len(series) != 2 || series[0].Redefined || !series[1].Redefined || len(series[1].Points) != 1 {
 		t.Fatalf("%+v", series)
 	}

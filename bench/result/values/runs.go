@@ -20,8 +20,8 @@ type exactOfRun func(*result.Run) (value float64, known bool)
 // ofRuns says how a run has each metric.
 var ofRuns = func() map[string]ofRun {
 	exactly := map[string]exactOfRun{
-		"throughput": number(func(r *result.Run) float64 { return r.Throughput }),
-		"goodput":    number(func(r *result.Run) float64 { return r.Goodput }),
+		"throughput": func(r *result.Run) (float64, bool) { return r.Throughput, true },
+		"goodput":    func(r *result.Run) (float64, bool) { return r.Goodput, true },
 		"floor":      func(r *result.Run) (float64, bool) { return r.Copying, r.Copying > 0 },
 
 		"offered":      count(func(c *result.Commands) uint64 { return c.Offered }),
@@ -97,7 +97,7 @@ var ofRuns = func() map[string]ofRun {
 	for name, read := range ofOperations {
 		m[name] = worstOperation(read)
 	}
-	m["election.rounds"] = summary("election.rounds", mean)
+	m["election.rounds"] = summary("election.rounds", 0, mean)
 	return m
 }()
 
@@ -126,10 +126,6 @@ func needless(r *result.Run) (float64, bool) {
 		return e.Crash == nil && e.Operation == nil && !e.Initial && e.Elected != nil && *e.Elected >= 0
 	})
 	return float64(n) / time.Duration(r.Measured).Hours(), r.Measured > 0 && r.Routing().HasLeader() && !r.Opaque && r.Covers(result.AspectElections)
-}
-
-func number(read func(*result.Run) float64) exactOfRun {
-	return func(r *result.Run) (float64, bool) { return read(r), true }
 }
 
 func count(read func(*result.Commands) uint64) exactOfRun {
@@ -290,18 +286,11 @@ func OfLatency(l *result.Latency, statistic string) (f Figure, known bool) {
 		f, known = exact(orUnknown(l.Mean))
 	case "max":
 		f, known = exact(orUnknown(l.Max))
-	case "p50":
-		f.Value, known = orUnknown(l.P50)
-	case "p90":
-		f.Value, known = orUnknown(l.P90)
 	case "p95":
 		f.Value, known = quantile(l, .95)
-	case "p99":
-		f.Value, known = orUnknown(l.P99)
-	case "p99.9":
-		f.Value, known = orUnknown(l.P999)
-	case "p99.99":
-		f.Value, known = orUnknown(l.P9999)
+	default:
+		stored := map[string]*int64{"p50": l.P50, "p90": l.P90, "p99": l.P99, "p99.9": l.P999, "p99.99": l.P9999}
+		f.Value, known = orUnknown(stored[statistic])
 	}
 	if !known {
 		return Figure{}, false
@@ -323,11 +312,11 @@ func quantile(l *result.Latency, q float64) (float64, bool) {
 }
 
 // summary reads a statistic of a metric over the failovers of a run. The statistic is called only
-// with at least one figure.
-func summary(metric string, statistic func([]Figure) Figure) ofRun {
+// with at least one figure, and only if there are enough for the quantile needs, which may be 0.
+func summary(metric string, needs float64, statistic func([]Figure) Figure) ofRun {
 	return func(r *result.Run) (Figure, bool) {
 		all := OfFailovers(r, metric)
-		if len(all) == 0 {
+		if len(all) == 0 || needs > 0 && !measure.Enough(len(all), needs) {
 			return Figure{}, false
 		}
 		return statistic(all), true
@@ -336,18 +325,12 @@ func summary(metric string, statistic func([]Figure) Figure) ofRun {
 
 // spread adds the metrics of a time that each election has.
 func spread(m map[string]ofRun, name string) {
-	m[name] = summary(name, nearestRank(500))
-	m[name+".min"] = summary(name, nearestRank(0))
-	m[name+".mean"] = summary(name, mean)
-	m[name+".max"] = summary(name, nearestRank(1000))
+	m[name] = summary(name, 0, nearestRank(500))
+	m[name+".min"] = summary(name, 0, nearestRank(0))
+	m[name+".mean"] = summary(name, 0, mean)
+	m[name+".max"] = summary(name, 0, nearestRank(1000))
 	for suffix, thousandths := range map[string]int{".p90": 900, ".p99": 990, ".p99.9": 999} {
-		m[name+suffix] = func(r *result.Run) (Figure, bool) {
-			all := OfFailovers(r, name)
-			if !measure.Enough(len(all), float64(thousandths)/1000) {
-				return Figure{}, false
-			}
-			return nearestRank(thousandths)(all), true
-		}
+		m[name+suffix] = summary(name, float64(thousandths)/1000, nearestRank(thousandths))
 	}
 }
 

@@ -37,15 +37,6 @@ func OfSetting(s *result.ElectionSetting, metric string) (f Figure, known bool) 
 	return read(s)
 }
 
-// OfTrials is like [OfSetting], but known is also false if the value is only a lower bound.
-func OfTrials(s *result.ElectionSetting, metric string) (value float64, known bool) {
-	f, known := OfSetting(s, metric)
-	if f.AtLeast {
-		return 0, false
-	}
-	return f.Value, known
-}
-
 // OfFailovers returns the figure for a metric such as election.elected for each election that a
 // fault caused. A failover that did not reach the phase counts with the time for which it was
 // observed, as a lower bound. The result is empty if the metric is not defined per election.

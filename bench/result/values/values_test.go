@@ -177,7 +177,8 @@ func TestTrialsHaveEachMetric(t *testing.T) {
 	}
 	seen := map[float64]string{}
 	for _, m := range measure.Metrics() {
-		v, known := OfTrials(&s, m.Name)
+		f, known := OfSetting(&s, m.Name)
+		v, known := f.Value, known && !f.AtLeast
 		if ofTrial := strings.HasPrefix(m.Name, "election.") && !strings.HasPrefix(m.Name, "election.unavailable"); known != ofTrial {
 			t.Errorf("%s: known %v, want %v", m.Name, known, ofTrial)
 		}
@@ -189,11 +190,11 @@ func TestTrialsHaveEachMetric(t *testing.T) {
 		}
 		seen[v] = m.Name
 	}
-	if v, _ := OfTrials(&s, "election.announced"); v != float64(*s.Phases.Announced.P50) {
+	if v, _ := OfSetting(&s, "election.announced"); v.Value != float64(*s.Phases.Announced.P50) {
 		t.Errorf("election.announced = %v, want the median", v)
 	}
 	for name := range ofTrials {
-		if v, known := OfTrials(&result.ElectionSetting{}, name); known {
+		if v, known := OfSetting(&result.ElectionSetting{}, name); known {
 			t.Errorf("no trials have %s %v", name, v)
 		}
 	}
