@@ -7,6 +7,7 @@ import (
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Check returns the report of "consbench check" for one protocol. If listPairs is set, it names the
@@ -46,13 +47,8 @@ func Check(t *result.Search, listPairs bool) *doc.Document {
 
 // covered lists the injected faults and the coverage probes that were not reached.
 func covered(t *result.Search, listPairs bool) doc.Facts {
-	var faults, crashes []string
-	for _, f := range t.Faults {
-		faults = append(faults, doc.Keep(f.Name+" "+doc.Count(f.Count)))
-	}
-	for _, c := range t.Crashes {
-		crashes = append(crashes, doc.Keep(c.Name+" "+doc.Count(c.Count)))
-	}
+	count := func(c result.SearchCount) string { return c.Name + " " + doc.Count(c.Count) }
+	faults, crashes := lists.Map(t.Faults, count), lists.Map(t.Crashes, count)
 	all, missing := t.Probes, t.Unreached
 	facts := doc.Facts{{Label: "Faults", Items: []string{doc.List(faults...)}}}
 	if len(crashes) > 0 {

@@ -20,24 +20,19 @@ func MeasuredOn(e *result.Environment, rerun []string) doc.Section {
 func Origin(file, started string, e *result.Environment, settings []Setting) doc.Section {
 	s := doc.Section{Title: file, Name: "Configuration", Folded: true}
 	s.Add(doc.Text("Started at " + started + "."))
-	if len(settings) > 0 {
-		t := &doc.Table{Columns: []doc.Column{{Name: "setting"}, {Name: "value", Words: true}, {Name: "source", Words: true}}}
-		for _, one := range settings {
-			from := "set"
-			if one.Default {
-				from = "default"
-			}
-			t.Rows = append(t.Rows, []doc.Cell{doc.Words(one.Name), doc.Words(one.Value), doc.Words(from)})
+	t := &doc.Table{Columns: []doc.Column{{Name: "setting"}, {Name: "value", Words: true}, {Name: "source", Words: true}}}
+	for _, one := range settings {
+		from := "set"
+		if one.Default {
+			from = "default"
 		}
-		s.Add(t)
+		t.Rows = append(t.Rows, []doc.Cell{doc.Words(one.Name), doc.Words(one.Value), doc.Words(from)})
 	}
-	if len(e.Modules) > 0 {
-		t := &doc.Table{Columns: []doc.Column{{Name: "module"}, {Name: "version", Words: true}}}
-		for _, name := range slices.Sorted(maps.Keys(e.Modules)) {
-			t.Rows = append(t.Rows, []doc.Cell{doc.Words(name), doc.Words(e.Modules[name])})
-		}
-		s.Add(t)
+	modules := &doc.Table{Columns: []doc.Column{{Name: "module"}, {Name: "version", Words: true}}}
+	for _, name := range slices.Sorted(maps.Keys(e.Modules)) {
+		modules.Rows = append(modules.Rows, []doc.Cell{doc.Words(name), doc.Words(e.Modules[name])})
 	}
+	s.Add(t, modules)
 	return s
 }
 

@@ -9,6 +9,13 @@
 // (U+00AD) marks where a column name may be broken.
 package doc
 
+import (
+	"cmp"
+	"slices"
+
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
 // Document is the report of one result.
 type Document struct {
 	Kind     string // the type of report, such as "Comparison"; may be empty
@@ -23,12 +30,22 @@ type Document struct {
 
 // Ordered returns the sections with the summary first or last.
 func (d *Document) Ordered(summaryFirst bool) []*Section {
-	var out []*Section
-	for _, summary := range []bool{summaryFirst, !summaryFirst} {
-		for i := range d.Sections {
-			if d.Sections[i].Summary == summary {
-				out = append(out, &d.Sections[i])
-			}
+	sections := func(summary bool) []*Section {
+		return lists.Filter(lists.Pointers(d.Sections), func(s *Section) bool { return s.Summary == summary })
+	}
+	return append(sections(summaryFirst), sections(!summaryFirst)...)
+}
+
+// Blocks returns the blocks of all sections.
+func (d *Document) Blocks() []Block {
+	return slices.Concat(lists.Map(d.Sections, func(s Section) []Block { return s.Blocks })...)
+}
+
+// Only returns the blocks of type T.
+func Only[T Block](blocks []Block) (out []T) {
+	for _, b := range blocks {
+		if b, is := b.(T); is {
+			out = append(out, b)
 		}
 	}
 	return out
@@ -54,20 +71,19 @@ type Section struct {
 	Blocks []Block
 }
 
-// Add appends blocks to the section. It ignores nil, empty texts and empty lists of facts.
+// Add appends blocks to the section. It ignores nil, empty texts, empty lists of facts and tables without rows.
 func (s *Section) Add(blocks ...Block) {
-	for _, b := range blocks {
-		if !isEmpty(b) {
-			s.Blocks = append(s.Blocks, b)
-		}
-	}
+	s.Blocks = append(s.Blocks, lists.Filter(blocks, hasContent)...)
 }
 
-func isEmpty(b Block) bool {
-	if facts, is := b.(Facts); is {
-		return len(facts) == 0
+func hasContent(b Block) bool {
+	switch b := b.(type) {
+	case Facts:
+		return len(b) > 0
+	case *Table:
+		return len(b.Rows) > 0
 	}
-	return b == nil || b == Text("") || b == Finding("") || b == Note("")
+	return b != nil && b != Text("") && b != Finding("") && b != Note("")
 }
 
 // Block is one of [Text], [Finding], [Note], [Facts], [*Table] and [*Figure].
@@ -86,15 +102,18 @@ type Note string
 // Facts is a list of labeled statements.
 type Facts []Fact
 
-// Labeled returns one fact with the items, or no fact if there are no items.
-func Labeled(label string, items ...string) Facts {
-	if len(items) == 0 {
+// Labeled returns one fact with the items, or no fact if they have no text.
+func Labeled(label string, items ...string) Facts { return Plain.Labeled(label, items...) }
+
+// Labeled is like the function [Labeled] for a fact in tone t.
+func (t Tone) Labeled(label string, items ...string) Facts {
+	if cmp.Or(items...) == "" {
 		return nil
 	}
-	return Facts{{Label: label, Items: items}}
+	return Facts{{Label: label, Tone: t, Items: items}}
 }
 
-// Add appends a fact with the items, unless there are none.
+// Add appends a fact with the items, unless they have no text.
 func (f *Facts) Add(label string, items ...string) { *f = append(*f, Labeled(label, items...)...) }
 
 // Fact is a label and a few short statements, such as Throughput: 9,971 commands/s, over 5s.

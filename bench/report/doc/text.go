@@ -6,6 +6,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -23,13 +24,7 @@ func Plural(n int, noun string) string {
 func Keep(s string) string { return strings.ReplaceAll(s, " ", "\u00a0") }
 
 // List joins parts with commas. Lines are broken between parts, not within.
-func List(parts ...string) string {
-	kept := make([]string, len(parts))
-	for i, p := range parts {
-		kept[i] = Keep(p)
-	}
-	return strings.Join(kept, ", ")
-}
+func List(parts ...string) string { return strings.Join(lists.Map(parts, Keep), ", ") }
 
 // And joins words as in "a", "a and b" or "a, b and c".
 func And(words []string) string {
@@ -53,13 +48,9 @@ func Clean(s string) string {
 	var b strings.Builder
 	for i := 0; i < len(s); {
 		r, n := utf8.DecodeRuneInString(s[i:])
-		switch {
-		case r == utf8.RuneError && n == 1:
-			b.WriteString(`\x` + strconv.FormatUint(uint64(s[i])|0x100, 16)[1:])
-		case unprintable(r):
-			q := strconv.QuoteRuneToASCII(r)
-			b.WriteString(q[1 : len(q)-1])
-		default:
+		if r == utf8.RuneError && n == 1 || unprintable(r) {
+			b.WriteString(strings.Trim(strconv.QuoteToASCII(s[i:i+n]), `"`))
+		} else {
 			b.WriteRune(r)
 		}
 		i += n
@@ -67,10 +58,6 @@ func Clean(s string) string {
 	return b.String()
 }
 
-func unprintable(r rune) bool {
-	switch r {
-	case ' ', '\u00a0', '\u00ad': // those that documents use to control where lines break
-		return false
-	}
-	return !unicode.IsPrint(r) || unicode.In(r, unicode.Bidi_Control)
-}
+// unprintable reports whether r must be escaped, which includes the characters that reorder text. Documents
+// use no-break spaces and soft hyphens to control line breaks.
+func unprintable(r rune) bool { return !unicode.IsPrint(r) && r != '\u00a0' && r != '\u00ad' }

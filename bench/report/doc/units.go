@@ -159,6 +159,9 @@ const (
 	Sparkline   Unit = "~"   // several values, drawn as a small curve and not written
 )
 
+// suffixes follow the numbers of the units that are not scaled.
+var suffixes = map[Unit]string{PerSecond: "/s", Bytes: "B"}
+
 // Drawn reports whether values are drawn and not written.
 func (u Unit) Drawn() bool { return u == Bar || u == Sparkline }
 
@@ -167,10 +170,6 @@ func (u Unit) Format(v float64) string {
 	switch u {
 	case Nanoseconds:
 		return Duration(v)
-	case PerSecond:
-		return Number(v) + "/s"
-	case Bytes:
-		return Number(v) + "B"
 	case Ratio:
 		return ratio(v)
 	case Change:
@@ -184,7 +183,7 @@ func (u Unit) Format(v float64) string {
 	case Instant:
 		return Seconds(int64(v))
 	}
-	return Number(v)
+	return Number(v) + suffixes[u]
 }
 
 // Between formats a range and writes the unit once: 33,493-33,920/s.
@@ -230,15 +229,9 @@ func UnitOf(ns ...float64) (name string, scale float64) {
 
 // Alike formats two values in the same unit, with enough digits to distinguish them.
 func (u Unit) Alike(a, b float64) (string, string) {
-	suffix, scale := "", 1.0
-	switch u {
-	case Nanoseconds:
-		t := unitFor([]float64{a, b})
-		suffix, scale = t.name, t.ns
-	case PerSecond:
-		suffix = "/s"
-	case Bytes:
-		suffix = "B"
+	suffix, scale := suffixes[u], 1.0
+	if u == Nanoseconds {
+		suffix, scale = UnitOf(a, b)
 	}
 	counts := u == One && a == math.Trunc(a) && b == math.Trunc(b)
 	show := func(x float64, digits int) string {
@@ -279,19 +272,18 @@ func ratio(x float64) string {
 func change(x float64) string {
 	decimals := 1
 	switch a := math.Abs(100 * x); {
+	case a == 0:
+		return "0%"
 	case a >= 99.95:
 		decimals = 0
 	case a >= 0.1 && a < 0.995:
 		decimals = 2
-	case a > 0 && a < 0.1:
+	case a < 0.1:
 		decimals = min(2-int(math.Ceil(math.Log10(a))), 9)
 	}
 	s := Grouped(strconv.FormatFloat(100*x, 'f', decimals, 64))
 	if x > 0 {
 		s = "+" + s
-	}
-	if x == 0 {
-		s = "0"
 	}
 	return s + "%"
 }

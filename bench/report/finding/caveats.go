@@ -55,7 +55,7 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 			out = append(out, Caveat{Kind: kind})
 		}
 	}
-	sides := func(kind CaveatKind, applies func(int, *result.Side) bool) (n int) {
+	sides := func(kind CaveatKind, applies func(int, *result.Side) bool) {
 		caveat := Caveat{Kind: kind}
 		for i := range c.Sides {
 			if applies(i, &c.Sides[i]) {
@@ -65,7 +65,6 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 		if caveat.Sides != nil {
 			out = append(out, caveat)
 		}
-		return len(caveat.Sides)
 	}
 	cell := func(is func(*result.Line) bool) bool {
 		return slices.ContainsFunc(f.Rows, func(r Row) bool {

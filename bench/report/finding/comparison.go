@@ -123,10 +123,8 @@ func Compare(c *result.Comparison) *Comparison {
 // SideName returns the name of a side, with its letter if another side has the same name.
 func SideName(c *result.Comparison, i int) string {
 	name := c.Sides[i].Name
-	for j := range c.Sides {
-		if j != i && c.Sides[j].Name == name {
-			return name + " (" + result.Letter(i) + ")"
-		}
+	if lists.Count(c.Sides, func(s result.Side) bool { return s.Name == name }) > 1 {
+		name += " (" + result.Letter(i) + ")"
 	}
 	return name
 }

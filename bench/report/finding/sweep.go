@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -76,7 +77,7 @@ func OfSweep(s *result.Sweep, metrics []measure.Metric) *Sweep {
 		})
 		metrics = f.usualMetrics(s, limited || configs == nil)
 		if slices.ContainsFunc(configs, func(c config.Config) bool { return len(c.Faults) > 0 }) && len(s.Objective) == 0 {
-			metrics = append(metrics, metricsNamed("response.max")...) // an outage may affect too few commands for the p99
+			metrics = append(metrics, MetricsNamed("response.max")...) // an outage may affect too few commands for the p99
 		}
 	}
 	f.fill(s.Exact, metrics)
@@ -109,7 +110,7 @@ func OfSweepDiff(d *result.SweepDiff) *Sweep {
 		}
 	}
 	f.Workload = slices.Compact(slices.Sorted(slices.Values(f.Workload)))
-	f.fill(d.Exact, metricsNamed("throughput", "response.p99"))
+	f.fill(d.Exact, MetricsNamed("throughput", "response.p99"))
 	return f
 }
 
@@ -209,11 +210,11 @@ func (f *Sweep) usualMetrics(s *result.Sweep, throughput bool) []measure.Metric 
 			names, f.Omitted = append(names, tail), append(f.Omitted, median)
 		}
 	}
-	return metricsNamed(append(names, s.ObjectiveMetrics()...)...)
+	return MetricsNamed(append(names, s.ObjectiveMetrics()...)...)
 }
 
-// metricsNamed returns the distinct metrics with the given names, without those that this version does not know.
-func metricsNamed(names ...string) (metrics []measure.Metric) {
+// MetricsNamed returns the distinct metrics with the given names, without those that this version does not know.
+func MetricsNamed(names ...string) (metrics []measure.Metric) {
 	for _, name := range names {
 		if m, err := measure.Find(name); err == nil && !slices.Contains(metrics, m) {
 			metrics = append(metrics, m)
@@ -256,14 +257,10 @@ func (f *Sweep) fill(exact bool, metrics []measure.Metric) {
 				if side == 0 || p == nil || p.Against == nil {
 					continue
 				}
-				lines := p.Against.Lines
-				metric, region := measure.SplitRegion(m.Name)
-				if region != "" {
-					lines = p.Against.Regions
-				}
-				if i := slices.IndexFunc(lines, func(l result.Line) bool { return l.Metric == metric && l.Region == region }); i >= 0 {
-					row.Cells[side].Line = &lines[i]
-					count(side, group, &lines[i])
+				is := func(l result.Line) bool { return measure.InRegion(l.Metric, l.Region) == m.Name }
+				if l := cmp.Or(lists.Find(p.Against.Lines, is), lists.Find(p.Against.Regions, is)); l != nil {
+					row.Cells[side].Line = l
+					count(side, group, l)
 				}
 			}
 			row.setValues()

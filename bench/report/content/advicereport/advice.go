@@ -190,9 +190,7 @@ const maxMultiplier = 10
 // deployment returns the regions of the recommended option, and its timers in the syntax of each program.
 func (t *report) deployment() (out doc.Facts) {
 	best, timers := &t.f.Options[0], t.Timers[t.Timer]
-	if len(best.Regions) > 0 {
-		out = append(out, doc.Fact{Label: "Replicas", Items: []string{strings.Join(best.Regions, ", ")}})
-	}
+	out.Add("Replicas", strings.Join(best.Regions, ", "))
 	if alt := best.Alternative; alt != nil {
 		timers = result.AdvisedTimers{Heartbeat: alt.Heartbeat, ElectionMin: alt.ElectionMin, ElectionMax: alt.ElectionMax}
 	}
@@ -269,9 +267,7 @@ func (t *report) estimates() (out doc.Facts) {
 	if t.Conflicts > 0 {
 		load = append(load, assumedConflicts(t.Conflicts))
 	}
-	if load != nil {
-		out = append(out, doc.Fact{Label: "Load", Items: []string{strings.Join(load, ", ")}})
-	}
+	out.Add("Load", strings.Join(load, ", "))
 	return out
 }
 

@@ -86,7 +86,7 @@ func comparison(c *result.Comparison, detail Detail) []doc.Section {
 		top.Add(answerTable(c, f), doc.Note(answerLegend(c, f)))
 	}
 	bottlenecks := wording.Bottlenecks(len(c.Sides), func(i int) (string, *result.Bottleneck) { return finding.SideName(c, i), c.Sides[i].Bottleneck() })
-	top.Blocks = append(top.Blocks, slices.Concat(wording.AlsoWorse(f), bottlenecks, excluded(c, f), conditionsOfSides(c, f), wording.Remarks(caveatsOfAnswer(c, f))))
+	top.Blocks = append(top.Blocks, slices.Concat(wording.AlsoWorse(f), bottlenecks, excluded(c, f), conditionsOfSides(c, f), wording.Remarks(caveats(c, f, false))))
 	if detail == Answer {
 		return []doc.Section{top}
 	}
@@ -188,9 +188,7 @@ func conditionsOfSides(c *result.Comparison, f *finding.Comparison) (out doc.Fac
 	if cfg, err := config.Read(c.Sides[0].Config); err == nil && cfg.Nodes > 0 && c.Sides[0].Trials == 0 {
 		out = append(out, doc.Fact{Label: "Load", Items: []string{loadOfSides(&cfg, f)}})
 	}
-	if text := leaders(f); text != "" {
-		out = append(out, doc.Fact{Label: "Leader", Items: []string{text}})
-	}
+	out.Add("Leader", leaders(f))
 	named := slices.DeleteFunc(slices.Clone(f.Named), func(d result.Difference) bool {
 		return slices.ContainsFunc(f.Sides, func(s finding.Side) bool { return strings.Contains(s.Name, d.Option+"=") })
 	})
@@ -205,12 +203,8 @@ func conditionsOfSides(c *result.Comparison, f *finding.Comparison) (out doc.Fac
 
 // loadOfSides describes the workload of the first side, which is that of all sides unless the user said otherwise.
 func loadOfSides(cfg *config.Config, f *finding.Comparison) string {
-	var parts []string
-	for _, condition := range wording.Headline(cfg, &result.Run{}) {
-		if condition.Topic == wording.AboutLoad {
-			parts = append(parts, condition.Text)
-		}
-	}
+	isLoad := func(c wording.Condition) bool { return c.Topic == wording.AboutLoad }
+	parts := wording.Texts(lists.Filter(wording.Headline(cfg, &result.Run{}), isLoad))
 	parts = append(parts, doc.Short(int64(cfg.Duration))+" per run")
 	if cfg.KeyValue() {
 		parts = append(parts, config.RunSettings.Find("read-ratio").Value(cfg).String()+" reads")
@@ -232,10 +226,7 @@ func leaders(f *finding.Comparison) string {
 			regions.Add(s.Leader, s.Name)
 		}
 	}
-	var parts []string
-	for _, g := range regions {
-		parts = append(parts, g.Key+" for "+doc.And(g.Values))
-	}
+	parts := lists.Map(regions, func(g lists.Group[string, string]) string { return g.Key + " for " + doc.And(g.Values) })
 	text := strings.Join(parts, "; ")
 	if len(regions) == 1 {
 		text = regions[0].Key

@@ -98,10 +98,7 @@ func sides(c *result.Comparison) (out doc.Facts) {
 		}
 		out = append(out, doc.Fact{Label: result.Letter(i), Items: append([]string{doc.List(parts...)}, s.Setup...)})
 	}
-	for _, d := range c.Differences {
-		out = append(out, wording.Different(d))
-	}
-	return out
+	return append(out, lists.Map(c.Differences, wording.Different)...)
 }
 
 // ratioTables returns a table for each comparison of two sides.

@@ -2,40 +2,31 @@ package comparereport
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 )
 
-// caveatsOfAnswer returns the notes that can change the reader's conclusion.
-func caveatsOfAnswer(c *result.Comparison, f *finding.Comparison) (notes []string) {
+// caveats returns the notes that can change the reader's conclusion or, if ofMethod is set, the others. The
+// notes of the file are among the others if older rules produced them.
+func caveats(c *result.Comparison, f *finding.Comparison, ofMethod bool) (notes []string) {
+	rejudged := false
 	for _, caveat := range f.Caveats {
-		if caveat.Kind < finding.Details {
+		rejudged = rejudged || caveat.Kind == finding.Rejudged
+		if (caveat.Kind > finding.Details) == ofMethod {
 			notes = append(notes, wording.CaveatText(f, caveat))
 		}
 	}
-	if !isRejudged(f) {
+	if rejudged == ofMethod {
 		notes = append(notes, c.Notes...)
 	}
 	return notes
 }
 
-func isRejudged(f *finding.Comparison) bool {
-	return slices.ContainsFunc(f.Caveats, func(c finding.Caveat) bool { return c.Kind == finding.Rejudged })
-}
-
 // notesOnMethod explains the method and the columns of the detailed tables.
-func notesOnMethod(c *result.Comparison, f *finding.Comparison) (notes []string) {
-	for _, caveat := range f.Caveats {
-		if caveat.Kind > finding.Details {
-			notes = append(notes, wording.CaveatText(f, caveat))
-		}
-	}
-	if isRejudged(f) {
-		notes = append(notes, c.Notes...)
-	}
+func notesOnMethod(c *result.Comparison, f *finding.Comparison) []string {
+	notes := caveats(c, f, true)
 	switch {
 	case len(f.Rows) == 0:
 		return notes

@@ -37,8 +37,9 @@ func Elections(e *result.Elections, rerun []string) *doc.Document {
 	}
 	s.Add(trialsFigure(all), publishedFigure(all))
 	s.Add(wording.Interrupted(e.Interrupted))
+	protocols := lists.Distinct(all, func(s result.ElectionSetting) string { return s.Config.Protocol })
 	return &doc.Document{
-		Kind: "Elections", Title: electionsTitle(e), Keys: keysOfElections(e),
+		Kind: "Elections", Title: doc.And(protocols), Keys: keysOfElections(e),
 		Sections: []doc.Section{wording.Opening(electionsFinding(all), electionsCaveat(e)), top, s, content.MeasuredOn(&e.Environment, rerun)},
 	}
 }
@@ -247,7 +248,9 @@ func electionConditions(all []result.ElectionSetting) doc.Facts {
 	if c.Down > 0 {
 		parts = append(parts, fmt.Sprintf("%d down from the start", c.Down))
 	}
+	from := "measured from the start"
 	if c.Start == result.StartCrash {
+		from = "measured from the crash"
 		parts = append(parts, "the leader crashes between two heartbeats")
 	} else {
 		parts = append(parts, "all timers start at 0 without a leader")
@@ -282,10 +285,6 @@ func electionConditions(all []result.ElectionSetting) doc.Facts {
 		parts = append(parts, "check-quorum")
 	}
 	out := doc.Facts{{Label: "Elections", Items: []string{doc.List(parts...)}}}
-	from := "measured from the crash"
-	if c.Start != result.StartCrash {
-		from = "measured from the start"
-	}
 	kind := "simulated time "
 	switch simulated, live := mostTrials(all); {
 	case simulated == 0:
@@ -325,11 +324,7 @@ func mostTrials(all []result.ElectionSetting) (simulated, live int) {
 
 // settingName identifies a setting by its protocol, its network if it is live, and its timeout range.
 func settingName(c *result.ElectionConfig) string {
-	name := c.Protocol + " "
-	if c.Network != "" {
-		name += c.Network + " "
-	}
-	return name + workload.FormatRange(c.ElectionMin, c.ElectionMax)
+	return wording.Sentences(c.Protocol, c.Network, workload.FormatRange(c.ElectionMin, c.ElectionMax))
 }
 
 func phasesOf(s *result.ElectionSetting) [4]*result.Phase {
@@ -399,8 +394,4 @@ func keysOfElections(e *result.Elections) *doc.Table {
 		k.Rows = append(k.Rows, []doc.Cell{name, trialsCell(s, "announced", ""), trialsCell(s, "announced", ".p99"), trialsCount(s, "split_votes", doc.Share)})
 	}
 	return k
-}
-
-func electionsTitle(e *result.Elections) string {
-	return doc.And(lists.Distinct(e.Settings, func(s result.ElectionSetting) string { return s.Config.Protocol }))
 }

@@ -15,20 +15,10 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// outcomes gives the tone of each row outcome, worst first.
-var outcomes = []struct {
-	name string
-	tone doc.Tone
-}{{"fail", doc.Bad}, {"inconclusive", doc.Doubt}, {"changed", doc.Doubt}, {"pass", doc.Good}}
+// outcomes lists the outcomes of a row, worst first.
+var outcomes = []string{"fail", "inconclusive", "changed", "pass"}
 
-func outcomeTone(outcome string) doc.Tone {
-	for _, o := range outcomes {
-		if o.name == outcome {
-			return o.tone
-		}
-	}
-	return doc.Plain
-}
+var outcomeTones = map[string]doc.Tone{"fail": doc.Bad, "inconclusive": doc.Doubt, "changed": doc.Doubt, "pass": doc.Good}
 
 // Gate returns the report of a gate: its finding, the metrics that failed or were inconclusive, and the
 // number that passed. If that does not fit on one screen, the report is a summary of the greatest harms.
@@ -70,9 +60,7 @@ func gateDocument(g *result.Gate, body []doc.Section, skipped doc.Facts) *doc.Do
 	if cause := finding.ExplainGate(g).Cause; cause != nil {
 		top.Add(doc.Finding("Possible cause: " + describeChange(cause)))
 	}
-	end.Add(skipped)
-	end.Add(gateAdvice(g)...)
-	end.Add(doc.Finding(Conclusion(g)))
+	end.Add(skipped, gateAdvice(g), doc.Finding(Conclusion(g)))
 	d.Sections = slices.Concat([]doc.Section{top}, body, []doc.Section{end})
 	return d
 }
@@ -156,7 +144,7 @@ func consecutive[T any](list []T, same func(a, b *T) bool) (parts [][]T) {
 func gateSource(g *result.Gate, rows []result.GateRow, all bool) doc.Section {
 	first, s := &rows[0], doc.Section{Name: rows[0].Source}
 	if first.Layer == result.LayerSource {
-		s.Add(doc.Facts{{Label: "Source", Tone: outcomeTone(first.Outcome), Items: []string{first.Source + " is " + first.Note}}})
+		s.Add(doc.Facts{{Label: "Source", Tone: outcomeTones[first.Outcome], Items: []string{first.Source + " is " + first.Note}}})
 		return s
 	}
 	runs := consecutive(rows, func(a, b *result.GateRow) bool { return a.Run == b.Run })
@@ -201,12 +189,12 @@ func gateSource(g *result.Gate, rows []result.GateRow, all bool) doc.Section {
 // of those are only side effects.
 func gateRun(rows []result.GateRow, f *finding.Gate) doc.Fact {
 	metrics := doc.Plural(len(rows), "metric")
-	for _, o := range outcomes {
-		n, notWorse, withinSeeds := f.Count(rows, o.name)
+	for _, outcome := range outcomes {
+		n, notWorse, withinSeeds := f.Count(rows, outcome)
 		if n == 0 {
 			continue
 		}
-		if o.name != "pass" {
+		if outcome != "pass" {
 			metrics = strconv.Itoa(n) + " of " + metrics
 		}
 		items := []string{rows[0].Run + ": " + metrics}
@@ -216,7 +204,7 @@ func gateRun(rows []result.GateRow, f *finding.Gate) doc.Fact {
 		if withinSeeds > 0 {
 			items = append(items, strconv.Itoa(withinSeeds)+" within the variation between seeds")
 		}
-		return doc.Fact{Label: " " + o.name, Tone: o.tone, Items: items}
+		return doc.Fact{Label: " " + outcome, Tone: outcomeTones[outcome], Items: items}
 	}
 	return doc.Fact{Label: " other", Items: []string{rows[0].Run + ": " + metrics}} // written by a newer version
 }
@@ -230,11 +218,6 @@ func gateTable(rows []result.GateRow) []doc.Block {
 		Chart:   changesChart,
 	}
 	var remarks []string
-	remark := func(is bool, text string) {
-		if is && !slices.Contains(remarks, text) {
-			remarks = append(remarks, text)
-		}
-	}
 	var noted lists.Groups[string, string] // the metrics that have each note
 	for i := range rows {
 		r := &rows[i]
@@ -242,25 +225,26 @@ func gateTable(rows []result.GateRow) []doc.Block {
 		sees := doc.Cell{}
 		if r.Visible != nil {
 			sees.Text = wording.Share(*r.Visible)
-			remark(true, "MDE is the minimum detectable effect, the smallest regression that would fail the gate 95% of the time")
+			remarks = append(remarks, "MDE is the minimum detectable effect, the smallest regression that would fail the gate 95% of the time")
 		}
-		t.Rows = append(t.Rows, []doc.Cell{doc.Words(r.Metric), {Text: strings.ToUpper(r.Outcome), Tone: outcomeTone(r.Outcome)},
+		t.Rows = append(t.Rows, []doc.Cell{doc.Words(r.Metric), {Text: strings.ToUpper(r.Outcome), Tone: outcomeTones[r.Outcome]},
 			doc.Words(before), doc.Words(now), Change(r), gateLimit(r), sees})
 		for _, n := range gateNotes(r) {
 			noted.Add(n, r.Metric)
 		}
 	}
-	var notes []doc.Block
-	for _, g := range noted {
-		notes = append(notes, doc.Note(strings.Join(lists.Unique(g.Values), ", ")+": "+g.Key))
+	if note := confidenceNote(rows); note != "" {
+		remarks = append(remarks, note)
 	}
-	remark(confidenceNote(rows) != "", confidenceNote(rows))
-	remark(slices.ContainsFunc(rows, mediansOppose), "the change is computed within pairs of runs, so the medians can move in the opposite direction")
-	if len(remarks) > 0 {
-		notes = slices.Insert(notes, 0, doc.Block(doc.Note(strings.Join(remarks, "; "))))
+	if slices.ContainsFunc(rows, mediansOppose) {
+		remarks = append(remarks, "the change is computed within pairs of runs, so the medians can move in the opposite direction")
 	}
 	t.Compact()
-	return append([]doc.Block{t}, notes...)
+	blocks := []doc.Block{t, doc.Note(strings.Join(lists.Unique(remarks), "; "))}
+	for _, g := range noted {
+		blocks = append(blocks, doc.Note(strings.Join(lists.Unique(g.Values), ", ")+": "+g.Key))
+	}
+	return blocks
 }
 
 // Values formats the old and new values of a row in the same unit, with enough digits to
@@ -397,9 +381,7 @@ func gateSkipped(skipped []result.GateSkip) (out doc.Facts) {
 		runs[result.GateSkip{Metric: s.Metric, Why: s.Why}]++
 	}
 	var metrics lists.Groups[reason, string]
-	add := func(text string) {
-		out = append(out, doc.Fact{Label: "Skipped", Tone: doc.Doubt, Items: []string{text}})
-	}
+	add := func(text string) { out = append(out, wording.Warning("Skipped", text)) }
 	for _, s := range skipped {
 		switch {
 		case s.Reason == result.SkipNoValgrind:

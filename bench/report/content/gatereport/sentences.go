@@ -76,24 +76,22 @@ func Harm(g *result.Gate) string {
 func describeChange(c *finding.GateChange) string {
 	first, least, largest := c.Row, c.Least, c.Largest
 	who := doc.And(c.Protocols)
+	before, now := Values(first)
 	switch {
 	case first.Metric == "run":
 		return who + " is in the baseline but did not run."
 	case first.Redefined:
 		return who + ": " + first.Metric + " has a new definition."
 	case first.New != nil && first.Old != nil && (first.OldAtLeast || first.NewAtLeast):
-		before, now := Values(first)
 		return who + ": " + first.Metric + " was " + before + " and is " + now + "."
 	case first.New == nil:
 		return who + ": " + first.Metric + " is no longer measured."
 	case strings.IndexAny(first.Limit, "<>") == 0 && !strings.HasSuffix(first.Limit, "%"): // a limit on the value, not on its change
-		_, now := Values(first)
 		return who + ": " + first.Metric + " is " + now + ", which misses the limit " + first.Limit + "."
 	case lostCommands[first.Metric] != "" && first.Old != nil:
 		before, now := Values(largest)
 		return "With " + finding.ProtocolOf(largest) + ", the number of " + lostCommands[first.Metric] + " went from " + before + " to " + now + "."
 	case first.Change == nil || first.Old == nil:
-		_, now := Values(first)
 		return who + ": " + first.Metric + " is " + now + ", but was zero or missing before."
 	}
 	fell := *first.Change < 0
@@ -171,9 +169,7 @@ func gateDefaults(g *result.Gate) []doc.Section {
 		measured = ""
 	}
 	for _, d := range g.Defaults {
-		facts = append(facts, doc.Fact{Label: "Default", Tone: doc.Doubt, Items: []string{
-			d.Setting + " changed from " + d.Old + " to " + d.New + measured,
-		}})
+		facts = append(facts, wording.Warning("Default", d.Setting+" changed from "+d.Old+" to "+d.New+measured))
 	}
 	if facts == nil {
 		return nil
@@ -182,12 +178,12 @@ func gateDefaults(g *result.Gate) []doc.Section {
 }
 
 // gateAdvice says what to do about an inconclusive verdict.
-func gateAdvice(g *result.Gate) []doc.Block {
+func gateAdvice(g *result.Gate) doc.Block {
 	if g.Verdict != result.GateInconclusive || g.Exit == 0 {
 		return nil
 	}
 	if len(g.Unmeasured) > 0 {
-		return []doc.Block{doc.Note("no live runs were compared for " + doc.And(g.Unmeasured) + ", which " + doc.Keep("--inconclusive warn") + " does not excuse; use a larger --budget")}
+		return doc.Note("no live runs were compared for " + doc.And(g.Unmeasured) + ", which " + doc.Keep("--inconclusive warn") + " does not excuse; use a larger --budget")
 	}
-	return []doc.Block{doc.Note("a larger --budget or a quieter machine may give a verdict; " + doc.Keep("--inconclusive warn") + " makes an inconclusive gate exit with status 0")}
+	return doc.Note("a larger --budget or a quieter machine may give a verdict; " + doc.Keep("--inconclusive warn") + " makes an inconclusive gate exit with status 0")
 }

@@ -65,10 +65,7 @@ func gateSummary(g *result.Gate) (d *doc.Document) {
 func summarize(g *result.Gate, level summaryDetail) *doc.Document {
 	body := gateDefaults(g)
 	if len(g.Defaults) > maxDefaults {
-		var names []string
-		for _, d := range g.Defaults {
-			names = append(names, d.Setting)
-		}
+		names := lists.Map(g.Defaults, func(d result.GateDefault) string { return d.Setting })
 		body[0].Blocks = []doc.Block{doc.Facts{{Label: "Default", Tone: doc.Doubt, Items: []string{doc.And(names) + " changed, and the gate measured the effect"}}}}
 	}
 	found := finding.ExplainGate(g)
@@ -115,7 +112,7 @@ func harmTable(rows []*result.GateRow) *doc.Table {
 		if source, isFile := strings.CutSuffix(path.Base(r.Source), ".json"); isFile {
 			run += " " + source
 		}
-		t.Rows = append(t.Rows, []doc.Cell{doc.Words(r.Metric), {Text: strings.ToUpper(r.Outcome), Tone: outcomeTone(r.Outcome)},
+		t.Rows = append(t.Rows, []doc.Cell{doc.Words(r.Metric), {Text: strings.ToUpper(r.Outcome), Tone: outcomeTones[r.Outcome]},
 			doc.Words(run), doc.Words(before), doc.Words(now), Change(r), gateLimit(r)})
 	}
 	t.Compact()

@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/store"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // minute is the layout of timestamps.
@@ -62,71 +63,50 @@ func History(entries []store.Entry) *doc.Document {
 			if j == len(runs)-1 {
 				note = e.About
 			}
-			add(note, slices.Concat(lead, runs[j].cells(), []doc.Cell{path})...)
+			add(note, slices.Concat(lead, medians(runs[j].Values), []doc.Cell{path})...)
 			lead, path = make([]doc.Cell, len(lead)), doc.Cell{}
 		}
 	}
-	s := doc.Section{}
-	s.Add(t)
-	return &doc.Document{Title: "History", Sections: []doc.Section{s}}
+	return &doc.Document{Title: "History", Sections: []doc.Section{{Blocks: []doc.Block{t}}}}
 }
 
-// historyRow is one run, or several that differ only by seed.
-type historyRow struct {
-	store.Head
-	name string
-}
-
-// cells returns the name and values of a run. For a run that is not correct, the verdict replaces the
-// values.
-func (l *historyRow) cells() []doc.Cell {
-	if l.Verdict != wording.Correct {
-		return []doc.Cell{doc.Words(l.name), {Text: l.Verdict, Tone: doc.Bad}, {}, {}}
+// medians returns the name and the median values of runs that share a row. For a run that is not correct, the
+// verdict replaces the values.
+func medians(runs []store.Head) []doc.Cell {
+	name := runs[0].Name()
+	if verdict := runs[0].Verdict; verdict != wording.Correct {
+		return []doc.Cell{doc.Words(name), {Text: verdict, Tone: doc.Bad}, {}, {}}
 	}
-	rate := l.Throughput
-	if l.Network != config.NetworkSim {
+	if len(runs) > 1 {
+		name += fmt.Sprintf(" ×%d", len(runs))
+	}
+	rate := stat.Summarize(lists.Map(runs, func(r store.Head) float64 { return r.Throughput })).Median
+	if runs[0].Network != config.NetworkSim {
 		rate = doc.FourDigits(rate)
 	}
-	p99, outage := doc.Time(l.P99), doc.Time(&l.Unavailable)
-	p99.AtLeast, outage.AtLeast = l.P99AtLeast, l.UnavailableAtLeast
-	return []doc.Cell{doc.Words(l.name), {Value: rate, Unit: doc.One}, p99, outage}
+	var outages, tails []values.Figure
+	for _, r := range runs {
+		outages = append(outages, values.Figure{Value: float64(r.Unavailable), AtLeast: r.UnavailableAtLeast})
+		if r.P99 != nil {
+			tails = append(tails, values.Figure{Value: float64(*r.P99), AtLeast: r.P99AtLeast})
+		}
+	}
+	var p99 doc.Cell
+	if tails != nil {
+		p99 = wording.FigureCell(values.Median(tails), true)
+	}
+	return []doc.Cell{doc.Words(name), {Value: rate, Unit: doc.One}, p99, wording.FigureCell(values.Median(outages), true)}
 }
 
-// mergeSeeds merges the correct runs with the same name into one row of medians.
-func mergeSeeds(runs []store.Head) (out []historyRow) {
-	good := map[string][]store.Head{}
-	for _, r := range runs {
-		name := r.Name()
-		if r.Verdict != wording.Correct || good[name] == nil {
-			out = append(out, historyRow{r, name})
-		}
+// mergeSeeds groups the correct runs with the same name. The key of a group is the index of its first run.
+func mergeSeeds(runs []store.Head) (rows lists.Groups[int, store.Head]) {
+	for i, r := range runs {
 		if r.Verdict == wording.Correct {
-			good[name] = append(good[name], r)
+			i = slices.IndexFunc(runs, func(o store.Head) bool { return o.Verdict == r.Verdict && o.Name() == r.Name() })
 		}
+		rows.Add(i, r)
 	}
-	for i := range out {
-		l := &out[i]
-		g := good[l.name]
-		if len(g) < 2 || l.Verdict != wording.Correct {
-			continue
-		}
-		var rates []float64
-		var outages, known []values.Figure
-		for _, r := range g {
-			rates, outages = append(rates, r.Throughput), append(outages, values.Figure{Value: float64(r.Unavailable), AtLeast: r.UnavailableAtLeast})
-			if r.P99 != nil {
-				known = append(known, values.Figure{Value: float64(*r.P99), AtLeast: r.P99AtLeast})
-			}
-		}
-		l.name += fmt.Sprintf(" ×%d", len(g))
-		outage := values.Median(outages)
-		l.Throughput, l.Unavailable, l.UnavailableAtLeast = stat.Summarize(rates).Median, int64(outage.Value), outage.AtLeast
-		if len(known) > 0 {
-			p99 := values.Median(known)
-			l.P99, l.P99AtLeast = new(int64(p99.Value)), p99.AtLeast
-		}
-	}
-	return out
+	return rows
 }
 
 // WithOrigins adds a section below the finding of d, a comparison of a and b. The section identifies both
@@ -155,10 +135,7 @@ func WithOrigins(a, b *store.Entry, d *doc.Document) *doc.Document {
 	differ("Go", x.Go, y.Go)
 	differ("GOGC", wording.GCPercent(x), wording.GCPercent(y))
 	parts = append(parts, store.Unlike(x, y)...)
-	if len(parts) == 0 {
-		parts = []string{"identical"}
-	}
-	facts = append(facts, doc.Fact{Label: "Environment", Items: []string{doc.List(parts...)}})
+	facts.Add("Environment", cmp.Or(doc.List(parts...), "identical"))
 	if x.Definitions != y.Definitions {
 		facts = append(facts, wording.OtherDefinitions("A", "B", x.Definitions, y.Definitions))
 	}

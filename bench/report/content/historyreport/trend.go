@@ -112,21 +112,14 @@ func groupName(s *trend.Series) string {
 }
 
 func trends(name string, group []*trend.Series) doc.Section {
-	longest, step := group[0], 1
-	for _, s := range group {
-		if len(s.Points) > len(longest.Points) {
-			longest = s
-		}
-		step = max(step, s.Step)
-	}
+	longest := slices.MaxFunc(group, func(a, b *trend.Series) int { return len(a.Points) - len(b.Points) })
+	step := slices.Max(lists.Map(group, func(s *trend.Series) int { return s.Step }))
 	s := doc.Section{Title: name}
-	var facts doc.Facts
-	if longest.Settings != "" {
-		facts = append(facts, doc.Fact{Label: "Settings", Items: []string{longest.Settings}})
-	}
+	facts := doc.Labeled("Settings", longest.Settings)
 	points := longest.Points
 	results := doc.Count(uint64(len(points)))
-	if n := revisions(points); n > 0 {
+	revisions := lists.Distinct(points, func(p trend.Point) string { return p.Result.Revision })
+	if n := lists.Count(revisions, func(r string) bool { return r != "" }); n > 0 {
 		results += " from " + doc.Plural(n, "revision")
 	}
 	facts = append(facts, doc.Fact{Label: "Results", Items: []string{results + ", " + points[0].Result.Started.Format(minute) + " to " + points[len(points)-1].Result.Started.Format(minute) + " UTC"}})
@@ -152,16 +145,6 @@ func trends(name string, group []*trend.Series) doc.Section {
 		s.Add(doc.Note(fmt.Sprintf("change detection used the means of groups of %d results, so a single outlier is not reported", step)))
 	}
 	return s
-}
-
-func revisions(points []trend.Point) int {
-	seen := map[string]bool{}
-	for _, p := range points {
-		if r := p.Result.Revision; r != "" {
-			seen[r] = true
-		}
-	}
-	return len(seen)
 }
 
 // changes lists the detected changes of each series, latest first.
@@ -192,9 +175,6 @@ func changes(group []*trend.Series) (out []doc.Block) {
 		if earlier > 0 {
 			notes = append(notes, doc.Note(s.Metric.Name+": "+doc.Plural(earlier, "earlier change")+" not shown"))
 		}
-	}
-	if len(t.Rows) == 0 {
-		return nil
 	}
 	t.Compact()
 	return append([]doc.Block{t}, notes...)

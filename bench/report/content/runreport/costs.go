@@ -205,7 +205,7 @@ func recoveryDetails(q *result.Reading) (parts []string) {
 	return parts
 }
 
-// costsOfRuns returns the table of costs per commit, or nil if there are none.
+// costsOfRuns returns the table of costs per commit.
 func costsOfRuns(runs []namedRun) doc.Block {
 	groups := groupByFamily(runs)
 	t := &doc.Table{Folded: true, Columns: columnsOfGroups(groups), ByRow: true,
@@ -232,9 +232,6 @@ func costsOfRuns(runs []namedRun) doc.Block {
 		if some {
 			t.Rows = append(t.Rows, row)
 		}
-	}
-	if len(t.Rows) == 0 {
-		return nil
 	}
 	return t
 }

@@ -1,6 +1,7 @@
 package runreport
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,48 +11,28 @@ import (
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
-	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // groupByFamily groups the runs that differ only by seed. Every other run is a group of its own.
-func groupByFamily(runs []namedRun) (groups [][]namedRun) {
-	for _, r := range runs {
-		at := slices.IndexFunc(groups, func(g []namedRun) bool { return r.family != "" && g[0].family == r.family })
-		if at < 0 {
-			at = len(groups)
-			groups = append(groups, nil)
-		}
-		groups[at] = append(groups[at], r)
-	}
-	return groups
+func groupByFamily(runs []namedRun) [][]namedRun {
+	groups := lists.GroupBy(runs, func(r namedRun) string { return cmp.Or(r.family, r.name) })
+	return lists.Map(groups, func(g lists.Group[string, namedRun]) []namedRun { return g.Values })
 }
 
-// seedsPerProtocol returns the number of runs per protocol if all protocols ran with the same seeds (--repeat),
-// and 1 otherwise.
-func seedsPerProtocol(runs []result.Run) int {
-	seeds := map[string][]uint64{}
-	for i := range runs {
-		r := &runs[i]
-		if slices.Contains(seeds[r.Protocol], r.Seed) {
-			return 1
-		}
-		seeds[r.Protocol] = append(seeds[r.Protocol], r.Seed)
+// repeatsSeeds reports whether all protocols ran with the same seeds, and with more than one (--repeat).
+func repeatsSeeds(runs []namedRun) bool {
+	seeds := func(runs []namedRun) []uint64 {
+		return slices.Sorted(slices.Values(lists.Map(runs, func(r namedRun) uint64 { return r.Seed })))
 	}
-	var most []uint64
-	for _, list := range seeds {
-		slices.Sort(list)
-		if len(list) > len(most) {
-			most = list
+	all := slices.Compact(seeds(runs))
+	for _, g := range lists.GroupBy(runs, namedRun.protocol) { // after an interruption, the last protocol has fewer seeds
+		if own := seeds(g.Values); len(own) > len(all) || !slices.Equal(own, all[:len(own)]) {
+			return false
 		}
 	}
-	for _, list := range seeds { // after an interruption, the last protocol has fewer seeds
-		if !slices.Equal(list, most[:len(list)]) {
-			return 1
-		}
-	}
-	return len(most)
+	return len(all) > 1
 }
 
 // runsName returns the name of a group.

@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -26,12 +27,10 @@ func wasApplied(f result.Fault) bool { return f.Skipped == "" }
 // faults describes the injected faults and how the cluster recovered.
 func faults(r *result.Run) (out []doc.Block) {
 	injected := applied(r)
-	if len(r.Faults)+len(r.Elections) > 0 {
-		if injected > listed && r.Distributions != nil {
-			out = distributions(r, injected)
-		} else {
-			out = list(r)
-		}
+	if injected > listed && r.Distributions != nil {
+		out = distributions(r, injected)
+	} else {
+		out = list(r)
 	}
 	var skipped lists.Groups[string, result.Fault] // by their description
 	for _, f := range r.Faults {
@@ -138,10 +137,19 @@ func list(r *result.Run) []doc.Block {
 	if unfinished {
 		out = append(out, unfinishedNote)
 	}
-	if more > 0 {
-		out = append(out, doc.Note(fmt.Sprintf("%s more not shown; use --output to save them all", doc.Count(uint64(more)))))
+	out = append(out, notShown(more))
+	if r.Routing() == smr.ToAny {
+		out = append(out, doc.Note("this protocol has no leader to elect; any replica can propose"))
 	}
-	return append(out, doc.Note(presentationOf(r).faultsNote))
+	return out
+}
+
+// notShown returns the note that n rows of a table are left out, which is empty if none is.
+func notShown(n int) doc.Note {
+	if n == 0 {
+		return ""
+	}
+	return doc.Note(doc.Count(uint64(n)) + " more not shown; use --output to save them all")
 }
 
 // unfinishedNote explains the lower bounds in a table of failovers.
@@ -164,7 +172,7 @@ func distributions(r *result.Run, injected int) []doc.Block {
 		name string
 		s    *result.Spread
 	}{{"detected", &d.Detected}, {"elected", &d.Elected}, {"announced", &d.Announced}, {"first commit", &d.FirstCommit}, {"unavailable", &d.Unavailable}}
-	if !presentationOf(r).elections {
+	if !r.Routing().HasLeader() {
 		rows = rows[4:]
 	}
 	unfinished := false

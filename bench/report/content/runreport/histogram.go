@@ -8,6 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // series lists candidate bucket edges within a decade, finest first. They are preferred numbers, which
@@ -38,14 +39,11 @@ func buckets(l *result.Latency) ([]bucket, error) {
 	if err != nil {
 		return nil, err
 	}
-	bars := h.Distribution()
+	bars := lists.Filter(h.Distribution(), func(b hdrhistogram.Bar) bool { return b.Count != 0 })
 	var out []bucket
 	for _, edges := range series {
 		out = out[:0]
 		for _, b := range bars {
-			if b.Count == 0 {
-				continue
-			}
 			// An HDR bin is 0.1% wide. As for quantiles, its upper end decides the
 			// bucket, so that 20 ms is not counted in 18-20 ms.
 			v := float64(b.To)
@@ -77,16 +75,13 @@ func enclose(v float64, edges []float64) (from, to float64) {
 	} else if v >= 10*scale {
 		scale *= 10
 	}
-	from, to = scale, 10*scale
 	for _, e := range edges {
-		if e*scale <= v {
-			from = e * scale
-		} else {
-			to = e * scale
-			break
+		if e*scale > v {
+			return from, e * scale
 		}
+		from = e * scale
 	}
-	return from, to
+	return from, 10 * scale
 }
 
 // histogram returns the distribution as a table of bars.

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
 )
 
 // keysOfRuns returns the key figures of each run, or nil if there are too many runs. Runs that differ
@@ -17,19 +17,17 @@ func keysOfRuns(runs []namedRun) *doc.Table {
 		return nil
 	}
 	k := &doc.Table{Columns: []doc.Column{{Name: "run"}}}
-	last := "response.max" // replaced by the longest outage if there are faults or operations
 	for _, g := range groups {
-		k.Rows = append(k.Rows, []doc.Cell{keyName(g)})
+		word := groupVerdict(g)
+		k.Rows = append(k.Rows, []doc.Cell{{Text: runsName(g), Note: word.Text, Tone: word.Tone, Link: word.Link, Style: g[0].style}})
 		if len(g) > 1 {
 			k.Title = fmt.Sprintf("Medians of %d seeds. The small numbers are the minimum and maximum.", len(g))
 		}
-		for _, r := range g {
-			if applied(r.Run) > 0 {
-				last = "unavailable"
-			}
-		}
 	}
-	if last != "unavailable" && slices.ContainsFunc(runs, func(r namedRun) bool { return len(r.Operations) > 0 }) {
+	last := "response.max"
+	if slices.ContainsFunc(runs, func(r namedRun) bool { return applied(r.Run) > 0 }) {
+		last = "unavailable"
+	} else if slices.ContainsFunc(runs, func(r namedRun) bool { return len(r.Operations) > 0 }) {
 		last = "operation.pause"
 	}
 	names := []string{"throughput", "response.p50", "response.p99", last}
@@ -39,15 +37,11 @@ func keysOfRuns(runs []namedRun) *doc.Table {
 			names = []string{"throughput", "read.p50", "write.p50", "read.unavailable", "write.unavailable"}
 		}
 	}
-	if anyPartialOutages(runs) {
+	if slices.ContainsFunc(runs, func(r namedRun) bool { return partialOutages(r.Run) }) {
 		names = append(names, "response.max")
 	}
-	for _, name := range names {
-		m, err := measure.Find(name)
-		if err != nil {
-			continue
-		}
-		k.Columns = append(k.Columns, doc.Column{Name: wording.Spaced(name)})
+	for _, m := range finding.MetricsNamed(names...) {
+		k.Columns = append(k.Columns, doc.Column{Name: wording.Spaced(m.Name)})
 		for i, g := range groups {
 			cell := groupCell(g, m)
 			cell.Void = !cell.Empty() && !slices.ContainsFunc(g, namedRun.valid)
@@ -59,10 +53,4 @@ func keysOfRuns(runs []namedRun) *doc.Table {
 		return nil
 	}
 	return k
-}
-
-// keyName returns the name of a group with its verdict.
-func keyName(g []namedRun) doc.Cell {
-	word := groupVerdict(g)
-	return doc.Cell{Text: runsName(g), Note: word.Text, Tone: word.Tone, Link: word.Link, Style: g[0].style}
 }

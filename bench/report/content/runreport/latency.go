@@ -7,15 +7,14 @@ import (
 
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
-	"github.com/consbench/consbench/bench/result"
 )
 
-// readDistributions decodes one histogram of each run, and returns a warning for each that is
-// unreadable.
-func readDistributions(runs []namedRun, of func(*result.Run) *result.Latency) (out []wording.Distribution, unread doc.Facts) {
+// readDistributions decodes the named histogram of each run, and returns a warning for each that is
+// unreadable. It omits a service time that equals the response time.
+func readDistributions(runs []namedRun, name string) (out []wording.Distribution, unread doc.Facts) {
 	for i := range runs {
-		l := of(runs[i].Run)
-		if runs[i].Error != "" || l == nil || l.Count == 0 || l.HDR == "" {
+		l := runs[i].NamedLatency(name)
+		if runs[i].Error != "" || l == nil || l.Count == 0 || l.HDR == "" || name == "service" && l.HDR == runs[i].Latency.Response.HDR {
 			continue
 		}
 		h, err := hdrhistogram.Decode([]byte(l.HDR))
@@ -31,7 +30,7 @@ func readDistributions(runs []namedRun, of func(*result.Run) *result.Latency) (o
 // latencyFigure plots response time by percentile for a terminal. It omits the uncertain tail, which
 // characters could not distinguish from the rest.
 func latencyFigure(runs []namedRun) doc.Block {
-	all, _ := readDistributions(runs, response)
+	all, _ := readDistributions(runs, "response")
 	if len(all) == 0 {
 		return nil
 	}
@@ -40,34 +39,19 @@ func latencyFigure(runs []namedRun) doc.Block {
 	return f
 }
 
-func response(r *result.Run) *result.Latency { return &r.Latency.Response }
-
 // latencyFigures plots the distributions of the response time and of the other latencies that differ
 // from it.
 func latencyFigures(runs []namedRun) (out []doc.Block) {
-	for _, kind := range []struct {
-		title, from string
-		of          func(*result.Run) *result.Latency
-	}{
-		{"Response time", "Time from a command's scheduled send until the client receives the acknowledgement.", response},
-		{"Read latency", "Time from a read's scheduled send until the client receives the value.", func(r *result.Run) *result.Latency { return r.Latency.Read }},
-		{"Write latency", "Time from a write's scheduled send until the client receives the acknowledgement.", func(r *result.Run) *result.Latency { return r.Latency.Write }},
-		{"Service time", "Time from a command's first actual send until the client receives the acknowledgement. Runs in which this equals the response time are omitted.", func(r *result.Run) *result.Latency {
-			if r.Latency.Service.HDR == r.Latency.Response.HDR {
-				return nil
-			}
-			return &r.Latency.Service
-		}},
-		{"Commit", "Time from when a replica takes a command until it learns that the command is chosen.", func(r *result.Run) *result.Latency { return &r.Latency.Commit }},
-		{"Execution", "Time from when a replica takes a command until it applies the command. Protocols that apply a command as soon as it is chosen are omitted.", func(r *result.Run) *result.Latency { return r.Latency.Execution }},
-		{"Log sync time", "Time from the first write that a sync covers until the sync completes.", func(r *result.Run) *result.Latency {
-			if r.Storage == nil {
-				return nil
-			}
-			return &r.Storage.Sync
-		}},
+	for _, kind := range []struct{ name, title, from string }{
+		{"response", "Response time", "Time from a command's scheduled send until the client receives the acknowledgement."},
+		{"read", "Read latency", "Time from a read's scheduled send until the client receives the value."},
+		{"write", "Write latency", "Time from a write's scheduled send until the client receives the acknowledgement."},
+		{"service", "Service time", "Time from a command's first actual send until the client receives the acknowledgement. Runs in which this equals the response time are omitted."},
+		{"commit", "Commit", "Time from when a replica takes a command until it learns that the command is chosen."},
+		{"execution", "Execution", "Time from when a replica takes a command until it applies the command. Protocols that apply a command as soon as it is chosen are omitted."},
+		{"sync", "Log sync time", "Time from the first write that a sync covers until the sync completes."},
 	} {
-		all, unread := readDistributions(runs, kind.of)
+		all, unread := readDistributions(runs, kind.name)
 		if len(unread) > 0 {
 			out = append(out, unread)
 		}

@@ -27,7 +27,7 @@ func nameRuns(files []RunFile) []namedRun {
 			out = append(out, namedRun{Run: &files[i].Runs[k], file: &files[i], style: doc.Style(len(out) + 1)})
 		}
 	}
-	if len(files) == 1 && seedsPerProtocol(files[0].Runs) > 1 {
+	if len(files) == 1 && repeatsSeeds(out) {
 		protocols := lists.Distinct(out, namedRun.protocol)
 		for i := range out {
 			p := out[i].Protocol
@@ -63,6 +63,15 @@ func (r *namedRun) link(at int64) string {
 		return ""
 	}
 	return r.file.Play(r.Run) + time.Duration(at).String()
+}
+
+// linkRows links the name of each row of t to the instant that the row shows, if it has one.
+func (r *namedRun) linkRows(t *doc.Table) {
+	for _, row := range t.Rows {
+		if at := lists.Find(row, func(c doc.Cell) bool { return c.Unit == doc.Instant }); at != nil {
+			row[0].Link = r.link(int64(at.Value))
+		}
+	}
 }
 
 // failure returns the link to the moment when a check failed. If the failure was only detected at the

@@ -20,11 +20,8 @@ func operationBlocks(r *result.Run) []doc.Block {
 		return nil
 	}
 	shown := r.Operations[:min(len(r.Operations), 2*listed)]
-	out := []doc.Block{operationsTable(r, shown)}
-	if more := len(r.Operations) - len(shown); more > 0 {
-		out = append(out, doc.Note(fmt.Sprintf("%s more not shown; use --output to save them all", doc.Count(uint64(more)))))
-	}
-	if t := operationLatencies(r, shown); t != nil {
+	out := []doc.Block{operationsTable(r, shown), notShown(len(r.Operations) - len(shown))}
+	if t := operationLatencies(r, shown); len(t.Rows) > 0 {
 		out = append(out, t, doc.Note("before: since the last fault, election or operation; during: the commands that waited at any time in the operation; a p99 needs 1,000 samples"))
 	}
 	if slices.ContainsFunc(shown, func(o result.Operation) bool {
@@ -79,7 +76,7 @@ func operationsTable(r *result.Run, shown []result.Operation) *doc.Table {
 	return t
 }
 
-// operationLatencies returns the response times around each operation, or nil if there are none.
+// operationLatencies returns the response times around each operation.
 func operationLatencies(r *result.Run, shown []result.Operation) *doc.Table {
 	t := &doc.Table{Title: "Response time", Columns: []doc.Column{{}, {Name: "p99 before"}, {Name: "samples", Optional: 1},
 		{Name: "p99 during"}, {Name: "samples"}, {Name: "ratio", Optional: 2}, {Name: "max during"}}}
@@ -89,9 +86,6 @@ func operationLatencies(r *result.Run, shown []result.Operation) *doc.Table {
 			t.Rows = append(t.Rows, []doc.Cell{doc.Words(o.Name()), operationCell(r, o, "operation.p99_before"), samples(o.Before),
 				operationCell(r, o, "operation.p99_during"), samples(o.During), operationCell(r, o, "operation.p99_ratio"), operationCell(r, o, "operation.max_during")})
 		}
-	}
-	if len(t.Rows) == 0 {
-		return nil
 	}
 	return t
 }
@@ -215,8 +209,7 @@ func memberLanes(r *result.Run) (lanes []doc.Lane) {
 // findingOfOperations summarizes the operations of a run in one sentence, or returns "".
 func findingOfOperations(r *result.Run) string {
 	n := len(r.Operations)
-	if i := slices.IndexFunc(r.Operations, func(o result.Operation) bool { return o.Status != result.OperationDone }); i >= 0 {
-		o := &r.Operations[i]
+	if o := lists.Find(r.Operations, func(o result.Operation) bool { return o.Status != result.OperationDone }); o != nil {
 		if n == 1 {
 			return fmt.Sprintf("The operation did not complete: %s %s.", operationAt(o), howItEnded(o))
 		}
@@ -250,19 +243,15 @@ func operationAlarms(runs []namedRun) (alarms []string) {
 
 // operationsOfRuns returns the operations of each run.
 func operationsOfRuns(runs []namedRun) (out []doc.Block) {
-	for i := range runs {
-		r := &runs[i]
-		for k, b := range operationBlocks(r.Run) {
-			if t, ok := b.(*doc.Table); ok {
-				if len(runs) > 1 {
-					t.Title, t.Folded = r.name+": "+strings.ToLower(t.Title), len(runs) > wording.MaxNamed
-				}
-				for row := 0; k == 0 && row < len(t.Rows); row++ {
-					t.Rows[row][0].Link = r.link(r.Operations[row].Start())
-				}
+	for _, r := range runs {
+		blocks := operationBlocks(r.Run)
+		for _, t := range doc.Only[*doc.Table](blocks) {
+			if len(runs) > 1 {
+				t.Title, t.Folded = r.name+": "+strings.ToLower(t.Title), len(runs) > wording.MaxNamed
 			}
-			out = append(out, b)
+			r.linkRows(t)
 		}
+		out = append(out, blocks...)
 	}
 	return out
 }

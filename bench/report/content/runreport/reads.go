@@ -135,7 +135,7 @@ func staleness(r *result.Run) []string {
 // kindsByRegion returns the latencies of reads and writes in each region, and their unavailability
 // if the run had faults.
 func kindsByRegion(r *result.Run) *doc.Table {
-	t := &doc.Table{Title: "Regions", Columns: []doc.Column{{}, {Name: "clients", Optional: 4}, {Name: presentationOf(r).distanceColumn, Optional: 3}}}
+	t := &doc.Table{Title: "Regions", Columns: []doc.Column{{}, {Name: "clients", Optional: 4}, {Name: distanceHeading(r), Optional: 3}}}
 	faults := applied(r) > 0
 	for _, k := range kindsOfRun(r) {
 		t.Columns = append(t.Columns, doc.Column{Name: k.name + "s", Optional: doc.WideOnly}, doc.Column{Name: k.name + " p50"},

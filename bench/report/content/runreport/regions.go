@@ -1,6 +1,7 @@
 package runreport
 
 import (
+	"slices"
 	"strconv"
 
 	"github.com/consbench/consbench/bench/config"
@@ -13,25 +14,17 @@ import (
 // winnersOfRuns warns that the valid runs had their leaders in different regions. It returns "" if the
 // winners are the same, or if there are too many runs to name.
 func winnersOfRuns(runs []namedRun) string {
-	var names []string
-	var won [][]string // the winning regions of each run, in order
-	for i := range runs {
-		if r := &runs[i]; r.valid() {
-			names, won = append(names, r.name), append(won, finding.RegionsOfNodes(&r.file.config, r.Winners()))
-		}
-	}
-	if len(names) > wording.MaxNamed {
+	valid := lists.Filter(runs, namedRun.valid)
+	if len(valid) == 0 || len(valid) > wording.MaxNamed {
 		return ""
 	}
-	most := 0
-	for _, regions := range won {
-		most = max(most, len(regions))
-	}
+	won := lists.Map(valid, func(r namedRun) []string { return finding.RegionsOfNodes(&r.file.config, r.Winners()) })
+	most := slices.Max(lists.Map(won, func(regions []string) int { return len(regions) }))
 	for k := range most {
 		var regions, parts []string
 		for i := range won {
 			if k < len(won[i]) {
-				regions, parts = append(regions, won[i][k]), append(parts, won[i][k]+" for "+names[i])
+				regions, parts = append(regions, won[i][k]), append(parts, won[i][k]+" for "+valid[i].name)
 			}
 		}
 		if len(lists.Unique(regions)) < 2 {
@@ -52,11 +45,6 @@ func roundTripsOfRuns(runs []namedRun) []doc.Block {
 	if len(runs) < 2 {
 		return nil
 	}
-	var configs []*config.Config
-	for i := range runs {
-		if len(runs[i].Regions) > 0 {
-			configs = append(configs, &runs[i].file.config)
-		}
-	}
-	return wording.RoundTrips(configs)
+	regional := lists.Filter(runs, func(r namedRun) bool { return len(r.Regions) > 0 })
+	return wording.RoundTrips(lists.Map(regional, func(r namedRun) *config.Config { return &r.file.config }))
 }

@@ -2,7 +2,6 @@ package runreport
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
@@ -11,34 +10,21 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
-// presentation holds the parts of a report that depend on the routing of the protocol.
-type presentation struct {
-	distanceColumn string // the heading of the column of [distance]
-	faultsNote     string // follows the list of faults
-	elections      bool   // show the election timers, the phases of a failover and who led when
-	electionLegend bool   // explain how a timeline marks elections
-	ownClients     bool   // each replica has its own clients, which fail over to the next replica
-}
+// hasOwnClients reports whether each replica has its own clients, which fail over to the next replica.
+func hasOwnClients(r *result.Run) bool { return r.Routing() == smr.ToNearest }
 
-const (
-	toLeader  = "round\u00a0trip to\u00a0leader"
-	toReplica = "round\u00a0trip to\u00a0replica"
-)
-
-var presentations = [...]presentation{
-	smr.ToLeader:  {distanceColumn: toLeader, elections: true, electionLegend: true},
-	smr.ToAny:     {distanceColumn: toLeader, electionLegend: true, faultsNote: "this protocol has no leader to elect; any replica can propose"},
-	smr.ToNearest: {distanceColumn: toReplica, ownClients: true},
-}
-
-func presentationOf(r *result.Run) *presentation {
-	return &presentations[r.Routing()]
+// distanceHeading returns the heading of the column of [distance].
+func distanceHeading(r *result.Run) string {
+	if hasOwnClients(r) {
+		return "round\u00a0trip to\u00a0replica"
+	}
+	return "round\u00a0trip to\u00a0leader"
 }
 
 // routing says where the clients of a protocol without a leader send their commands, and how many of
 // the commands took the fast path.
 func routing(r *result.Run) (out doc.Facts) {
-	if presentationOf(r).ownClients {
+	if hasOwnClients(r) {
 		where := "clients are spread evenly over the replicas"
 		if len(r.Regions) > 0 {
 			where = "clients use the nearest replica"
@@ -61,25 +47,12 @@ func distance(g *result.Region) doc.Cell {
 
 // partialOutages reports whether a fault of the run may have affected only the clients of one replica.
 // The cluster is then never unavailable, and only the longest response shows how long they waited.
-func partialOutages(r *result.Run) bool { return presentationOf(r).ownClients && applied(r) > 0 }
-
-// anyPartialOutages reports whether [partialOutages] is true for any of the runs.
-func anyPartialOutages(runs []namedRun) bool {
-	return slices.ContainsFunc(runs, func(r namedRun) bool { return partialOutages(r.Run) })
-}
+func partialOutages(r *result.Run) bool { return hasOwnClients(r) && applied(r) > 0 }
 
 // longestWait returns the longest response time of a run with [partialOutages], and otherwise "".
 func longestWait(r *result.Run) string {
 	if f, known := values.Of(r, "response.max"); known && partialOutages(r) {
 		return wording.Time(f)
-	}
-	return ""
-}
-
-// findingOfLongestWait returns a sentence about [longestWait], or "".
-func findingOfLongestWait(r *result.Run) string {
-	if wait := longestWait(r); wait != "" {
-		return "The longest response time was " + wait + "."
 	}
 	return ""
 }

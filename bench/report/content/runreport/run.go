@@ -161,7 +161,7 @@ func load(c *config.Config, r *result.Run) doc.Facts {
 			counted(k.Refused, "refused", k.TimedOut, "never sent", k.Unknown, "with unknown outcome", k.Late, "late", k.Retried, "retries",
 				k.Duplicates, "duplicates ignored", r.Totals.Overflowed, "messages dropped by full queues")...)},
 	}
-	if presentationOf(r).elections && r.Covers(result.AspectTimers) {
+	if r.Routing().HasLeader() && r.Covers(result.AspectTimers) {
 		out = append(out, doc.Fact{Label: "Timers", Items: timers(c)})
 	}
 	return append(out, routing(r)...)
@@ -266,14 +266,11 @@ func serviceDiffers(r *result.Run) bool {
 	})
 }
 
-func regions(r *result.Run) doc.Block {
-	if len(r.Regions) == 0 {
-		return nil
-	}
+func regions(r *result.Run) *doc.Table {
 	if r.Reads != nil {
 		return kindsByRegion(r)
 	}
-	t := &doc.Table{Title: "Regions", Columns: []doc.Column{{}, {Name: "clients"}, {Name: "acknow\u00adledged", Optional: 1}, {Name: presentationOf(r).distanceColumn},
+	t := &doc.Table{Title: "Regions", Columns: []doc.Column{{}, {Name: "clients"}, {Name: "acknow\u00adledged", Optional: 1}, {Name: distanceHeading(r)},
 		{Name: "response min"}, {Name: "p50"}, {Name: "p99", Optional: 3}, {Name: "max"}, {Name: "mean", Optional: 2}}}
 	if partialOutages(r) {
 		t.Columns = append(t.Columns, doc.Column{Name: "outage"})
@@ -293,11 +290,8 @@ func regions(r *result.Run) doc.Block {
 	return t
 }
 
-// generators returns the table of remote load generators, or nil if there were none.
-func generators(r *result.Run) doc.Block {
-	if len(r.Generators) == 0 {
-		return nil
-	}
+// generators returns the table of remote load generators.
+func generators(r *result.Run) *doc.Table {
 	t := &doc.Table{Title: "Load generators", Columns: []doc.Column{{}, {Name: "clients"}, {Name: "acknow\u00adledged"},
 		{Name: "response p50"}, {Name: "p99"}, {Name: "max", Optional: 1}, {Name: "busy"}, {Name: "max\u00a0clock error", Optional: 2}}}
 	for i := range r.Generators {

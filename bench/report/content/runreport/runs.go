@@ -102,15 +102,13 @@ func Runs(files []RunFile) (*doc.Document, error) {
 	for i := range runs {
 		d.Sections = append(d.Sections, runDetails(&runs[i]))
 	}
-	for i := range files {
-		f := &files[i]
+	for _, f := range files {
 		if len(files) > 1 {
 			add("Measured on", doc.Text(f.Name))
 		}
 		add("Measured on", wording.Environment(&f.Environment, f.Rerun))
 	}
-	for i := range files {
-		f := &files[i]
+	for _, f := range files {
 		d.Sections = append(d.Sections, content.Origin(f.Name, f.Started, &f.Environment, f.Settings))
 	}
 	return d, nil
@@ -136,7 +134,11 @@ func findingOfOnlyRun(runs []namedRun) (finding, caveat string) {
 	if r.Interrupted && !r.AbortedInWarmup() {
 		caveat = "The run was " + howCut(r) + ", so these figures cover only a part of it."
 	}
-	return wording.Sentences(findingOfRun(r), findingOfLongestWait(r), findingOfOperations(r)), caveat
+	finding = findingOfRun(r)
+	if wait := longestWait(r); wait != "" {
+		finding += " The longest response time was " + wait + "."
+	}
+	return wording.Sentences(finding, findingOfOperations(r)), caveat
 }
 
 // useCompare follows every table of runs that a reader might take for a comparison.
@@ -237,11 +239,7 @@ func failures(runs []namedRun) (out []doc.Block) {
 				if len(runs) > 1 {
 					t.Title, t.Folded = runs[i].name, len(runs) > wording.MaxNamed
 				}
-				for _, row := range t.Rows {
-					if when := slices.IndexFunc(row, func(c doc.Cell) bool { return c.Unit == doc.Instant }); when >= 0 {
-						row[0].Link = runs[i].link(int64(row[when].Value))
-					}
-				}
+				runs[i].linkRows(t)
 			}
 			if _, ok := b.(doc.Facts); ok || slices.Contains(out, b) { // facts appear in the run details
 				continue
@@ -254,12 +252,11 @@ func failures(runs []namedRun) (out []doc.Block) {
 
 func regionsOfRuns(runs []namedRun) (out []doc.Block) {
 	for i := range runs {
-		if runs[i].Error != "" || len(runs[i].Regions) == 0 {
-			continue
+		if runs[i].Error == "" {
+			t := regions(runs[i].Run)
+			t.Title = runs[i].name
+			out = append(out, t)
 		}
-		t := regions(runs[i].Run).(*doc.Table)
-		t.Title = runs[i].name
-		out = append(out, t)
 	}
 	return out
 }
@@ -281,21 +278,13 @@ func metricsOfRuns(runs []namedRun) []doc.Block {
 func runDetails(r *namedRun) doc.Section {
 	c := &r.file.config
 	s := doc.Section{Title: doc.List(wording.Texts(wording.Headline(c, r.Run))...), Name: "Run details", Folded: true}
-	if r.Error != "" {
-		s.Add(doc.Text(r.Error))
-		return s
-	}
-	if r.AbortedInWarmup() {
-		s.Add(doc.Text(r.Aborted))
+	if r.Error != "" || r.AbortedInWarmup() {
+		s.Add(doc.Text(cmp.Or(r.Error, r.Aborted)))
 		return s
 	}
 	s.Add(load(c, r.Run))
 	s.Add(latency(c, r.Run)...)
-	for _, b := range faults(r.Run) {
-		if f, ok := b.(doc.Facts); ok {
-			s.Add(f)
-		}
-	}
+	s.Add(slices.Concat(doc.Only[doc.Facts](faults(r.Run))...))
 	s.Add(costs(c, &r.file.Environment, r.Run))
 	return s
 }

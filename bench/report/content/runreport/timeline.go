@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // timelinePanels is the number of panels in the timeline of a run.
@@ -79,22 +80,13 @@ func timeline(r *result.Run) *doc.Figure {
 		{Y: doc.Axis{Title: "longest response", Unit: doc.Nanoseconds, Scale: doc.Log}, Curves: []doc.Curve{longest}},
 		{Y: doc.Axis{Title: "p99 response time", Unit: doc.Nanoseconds, Scale: doc.Log}, Curves: []doc.Curve{tail}},
 	}
-	lanes := map[string]int{}
+	var lanes lists.Groups[string, doc.Span]
 	happened := func(name string, from, to int64, what, more string) {
-		if from < 0 || from >= r.Measured {
-			return
+		if from >= 0 && from < r.Measured {
+			lanes.Add(name, doc.Span{From: float64(from), To: float64(min(to, r.Measured)), Name: what, Text: more})
 		}
-		if _, known := lanes[name]; !known {
-			lanes[name] = len(f.Lanes)
-			f.Lanes = append(f.Lanes, doc.Lane{Name: name})
-		}
-		l := &f.Lanes[lanes[name]]
-		l.Spans = append(l.Spans, doc.Span{From: float64(from), To: float64(min(to, r.Measured)), Name: what, Text: more})
 	}
-	for _, x := range r.Faults {
-		if x.Skipped != "" {
-			continue
-		}
+	for _, x := range lists.Filter(r.Faults, wasApplied) {
 		until, when := r.Measured, "from "+doc.Seconds(x.At)+" to the end"
 		switch {
 		case x.Instant():
@@ -121,8 +113,9 @@ func timeline(r *result.Run) *doc.Figure {
 			happened(lane, *e.Elected, *e.Elected, fmt.Sprintf("n%d elected at %s", e.Leader, doc.Seconds(*e.Elected)), fmt.Sprintf("term or ballot %d", e.Term))
 		}
 	}
+	f.Lanes = lists.Map(lanes, func(g lists.Group[string, doc.Span]) doc.Lane { return doc.Lane{Name: g.Key, Spans: g.Values} })
 	f.Extra = len(f.Lanes) == 0 // no faults, operations or elections
-	if presentationOf(r).elections {
+	if r.Routing().HasLeader() {
 		f.Lanes = append(f.Lanes, leader)
 	}
 	f.Lanes = append(f.Lanes, memberLanes(r)...)
@@ -144,7 +137,7 @@ func timeFigures(runs []namedRun) (out []doc.Block) {
 			continue
 		}
 		events = events || len(r.Faults)+len(r.Elections)+len(r.Operations) > 0
-		elections = elections || presentationOf(r.Run).electionLegend
+		elections = elections || !hasOwnClients(r.Run)
 		bars = bars || slices.ContainsFunc(f.Lanes, func(l doc.Lane) bool { return l.Bar })
 		if len(r.Operations) > 0 {
 			shaded = "faults and operations"

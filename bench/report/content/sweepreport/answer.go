@@ -192,16 +192,13 @@ func beyondTable(f *finding.Sweep) doc.Facts {
 	return out
 }
 
-// hiddenLosses returns the table of the significant losses that the answer only names, or nil if there are none.
+// hiddenLosses returns the table of the significant losses that the answer only names.
 func hiddenLosses(f *finding.Sweep, axis string) doc.Block {
 	t := &doc.Table{ByRow: true, Title: "Also worse", Columns: []doc.Column{{}, {Name: axis, Words: true}, {Name: "metric", Words: true}, {Name: "region", Words: true}, {Name: "change"}}}
 	for _, side := range f.Sides {
 		for _, l := range side.Hidden {
 			t.Rows = append(t.Rows, []doc.Cell{doc.Words(side.Name), doc.Words(f.GroupOf[l]), doc.Words(l.Metric), doc.Words(l.Region), doc.Words(wording.PercentChange(l))})
 		}
-	}
-	if t.Rows == nil {
-		return nil
 	}
 	t.Compact()
 	return t

@@ -9,6 +9,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Diff returns a report that compares two sweeps point by point.
@@ -19,16 +20,12 @@ func Diff(d *result.SweepDiff) *doc.Document {
 		text = "These live sweeps ran at different times, so nothing is ranked. To test a difference, give consbench compare two configurations."
 	}
 	facts, notes := beyondTable(f), sweepCaveats(f)
-	for _, o := range d.Options {
-		facts = append(facts, wording.Different(o))
-	}
+	facts = append(facts, lists.Map(d.Options, wording.Different)...)
 	for i := range d.Curves {
 		facts = append(facts, curveRemarks(&d.Curves[i])...)
 	}
 	for k, names := range d.OnlyCurve {
-		if len(names) > 0 {
-			facts = append(facts, doc.Fact{Label: "Only in " + result.Letter(k), Items: []string{doc.List(names...)}})
-		}
+		facts.Add("Only in "+result.Letter(k), doc.List(names...))
 	}
 	if d.Redefined {
 		notes = append(notes, "The sweeps were recorded with different versions of the metric definitions, so their knees, overloads and search results may differ for that reason alone. Run the older sweep again.")

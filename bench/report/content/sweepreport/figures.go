@@ -1,6 +1,8 @@
 package sweepreport
 
 import (
+	"slices"
+
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -17,15 +19,10 @@ func loadFigure(s *result.Sweep) doc.Block {
 		X: doc.Axis{Title: "throughput", Unit: doc.PerSecond},
 	}
 	p := doc.Panel{Y: doc.Axis{Title: name, Unit: doc.Nanoseconds, Scale: doc.Log}}
-	points := 0
 	for i := range s.Curves {
-		curves := sweptCurves(s, i, median("throughput"), median(latency))
-		for _, c := range curves {
-			points = max(points, len(c.X))
-		}
-		p.Curves = append(p.Curves, curves...)
+		p.Curves = append(p.Curves, sweptCurves(s, i, median("throughput"), median(latency))...)
 	}
-	if points < 3 {
+	if !slices.ContainsFunc(p.Curves, func(c doc.Curve) bool { return len(c.X) >= 3 }) {
 		return nil
 	}
 	f.Panels = []doc.Panel{p}
@@ -51,16 +48,12 @@ func settingFigure(s *result.Sweep) doc.Block {
 		}
 		return *p.Number, true
 	}
-	points := 0
 	for i := range s.Curves {
 		for k, metric := range []string{"throughput", latency} {
-			for _, c := range sweptCurves(s, i, number, median(metric)) {
-				points = max(points, len(c.X))
-				f.Panels[k].Curves = append(f.Panels[k].Curves, c)
-			}
+			f.Panels[k].Curves = append(f.Panels[k].Curves, sweptCurves(s, i, number, median(metric))...)
 		}
 	}
-	if points < 2 {
+	if !slices.ContainsFunc(slices.Concat(f.Panels[0].Curves, f.Panels[1].Curves), func(c doc.Curve) bool { return len(c.X) >= 2 }) {
 		return nil
 	}
 	return f
@@ -69,13 +62,9 @@ func settingFigure(s *result.Sweep) doc.Block {
 // sweptLatency chooses the latency metric to plot: response.p99, or the mean if most points have too
 // few samples for p99.
 func sweptLatency(s *result.Sweep) (metric, name string) {
-	known, all := 0, 0
-	for _, c := range s.Curves {
-		good := lists.Filter(c.Points, func(p result.SweepPoint) bool { return p.Good > 0 })
-		all += len(good)
-		known += lists.Count(good, func(p result.SweepPoint) bool { return p.Values["response.p99"].Count > 0 })
-	}
-	if 2*known < all {
+	good := lists.Filter(allPoints(s), func(p *result.SweepPoint) bool { return p.Good > 0 })
+	known := lists.Count(good, func(p *result.SweepPoint) bool { return p.Values["response.p99"].Count > 0 })
+	if 2*known < len(good) {
 		return "response.mean", "mean response time"
 	}
 	return "response.p99", "p99 response time"

@@ -74,20 +74,18 @@ func Sweep(s *result.Sweep, metrics []measure.Metric, verbose bool, rerun []stri
 }
 
 // curveMetrics returns the default columns of the table of a curve.
-func curveMetrics(s *result.Sweep) (metrics []measure.Metric) {
+func curveMetrics(s *result.Sweep) []measure.Metric {
 	names := swept
-	if slices.ContainsFunc(s.Curves, func(c result.SweepCurve) bool {
-		return slices.ContainsFunc(c.Points, func(p result.SweepPoint) bool { return p.HasReads() })
-	}) {
+	if slices.ContainsFunc(allPoints(s), (*result.SweepPoint).HasReads) {
 		names = sweptWithReads
 	}
 	// A curve without a fast path has no column for it.
-	for _, name := range lists.Unique(slices.Concat(names, []string{"fast_path"}, s.ObjectiveMetrics())) {
-		if m, err := measure.Find(name); err == nil {
-			metrics = append(metrics, m)
-		}
-	}
-	return metrics
+	return finding.MetricsNamed(slices.Concat(names, []string{"fast_path"}, s.ObjectiveMetrics())...)
+}
+
+// allPoints returns the points of all curves.
+func allPoints(s *result.Sweep) []*result.SweepPoint {
+	return slices.Concat(lists.Map(s.Curves, func(c result.SweepCurve) []*result.SweepPoint { return lists.Pointers(c.Points) })...)
 }
 
 // sweepConditions describes the swept settings, the settings that all points share, the leaders, and what
@@ -257,18 +255,16 @@ func sweepMark(c *result.SweepCurve, i int) string {
 func sharedHeadline(network string, s *result.Sweep) []wording.Condition {
 	var common []wording.Condition
 	first := true
-	for i := range s.Curves {
-		for j := range s.Curves[i].Points {
-			c, err := config.Read(s.Curves[i].Points[j].Config)
-			if err != nil || c.Nodes == 0 { // unknown
-				continue
-			}
-			parts := wording.Headline(&c, &result.Run{Network: c.Network, Nodes: c.Nodes, Seed: c.Seed})
-			if first {
-				common, first = parts, false
-			}
-			common = slices.DeleteFunc(common, func(part wording.Condition) bool { return !slices.Contains(parts, part) })
+	for _, p := range allPoints(s) {
+		c, err := config.Read(p.Config)
+		if err != nil || c.Nodes == 0 { // unknown
+			continue
 		}
+		parts := wording.Headline(&c, &result.Run{Network: c.Network, Nodes: c.Nodes, Seed: c.Seed})
+		if first {
+			common, first = parts, false
+		}
+		common = slices.DeleteFunc(common, func(part wording.Condition) bool { return !slices.Contains(parts, part) })
 	}
 	if !slices.ContainsFunc(common, func(part wording.Condition) bool { return part.Topic == wording.AboutNetwork }) {
 		common = append([]wording.Condition{{Topic: wording.AboutNetwork, Text: network}}, common...) // the delay differs between points
@@ -304,9 +300,8 @@ func keysOfSweep(s *result.Sweep) *doc.Table {
 		}
 		p := &c.Points[at]
 		row := []doc.Cell{{Text: s.CurveName(c), Style: doc.Style(i + 1)}, {Text: p.Value, Note: note}}
-		for _, name := range metrics {
-			m, _ := measure.Find(name) // these names are in the registry
-			v := p.Values[name]
+		for _, m := range finding.MetricsNamed(metrics...) {
+			v := p.Values[m.Name]
 			row = append(row, wording.FigureOf(m, finding.Cell{Value: v.Median, AtLeast: v.AtLeast, Known: v.Count > 0}, true))
 		}
 		k.Rows = append(k.Rows, row)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/term"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")
@@ -32,15 +33,7 @@ func Show(t *testing.T, d *doc.Document, o term.Options) string {
 }
 
 // Facts returns the facts of all sections of d.
-func Facts(d *doc.Document) (out doc.Facts) {
-	for _, s := range d.Sections {
-		for _, b := range s.Blocks {
-			facts, _ := b.(doc.Facts)
-			out = append(out, facts...)
-		}
-	}
-	return out
-}
+func Facts(d *doc.Document) doc.Facts { return slices.Concat(doc.Only[doc.Facts](d.Blocks())...) }
 
 // Labeled returns the facts of d that have the given label.
 func Labeled(d *doc.Document, label string) doc.Facts {
@@ -67,9 +60,6 @@ func Golden(t *testing.T, name, got string) {
 
 // FactLines returns facts as text, one on each line.
 func FactLines(facts doc.Facts) string {
-	var out []string
-	for _, f := range facts {
-		out = append(out, f.Label+": "+strings.Join(f.Items, "; "))
-	}
+	out := lists.Map(facts, func(f doc.Fact) string { return f.Label + ": " + strings.Join(f.Items, "; ") })
 	return strings.Join(out, "\n")
 }
