@@ -9,15 +9,16 @@ import (
 
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/internal/figure"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// section is a heading with what stands below it.
+// section is a heading and its blocks.
 type section struct {
 	ID, Title string
 	Blocks    []block
 }
 
-// block is one of its fields.
+// block has exactly one of its fields set.
 type block struct {
 	Text, Note string
 	Facts      []fact
@@ -26,7 +27,7 @@ type block struct {
 	Fold       *fold
 }
 
-// fact is a label with what is said about it: a text, or a command.
+// fact is a label with a text or a command.
 type fact struct{ Label, Class, Text, Command string }
 
 // drawing is a figure, and its values for readers who cannot see it.
@@ -64,58 +65,48 @@ func (m *maker) section(a *article, s *doc.Section) {
 	a.Sections = append(a.Sections, &section{m.id("s"), name, blocks})
 }
 
-// blocks are those of a section. Its figures stand before its tables: on a terminal what sums up comes
-// last, on a page first.
-func (m *maker) blocks(a *article, s *doc.Section) (out []block) {
+// blocks converts the blocks of a section. It moves figures in front of the first table, because a page shows
+// the overview first.
+func (m *maker) blocks(a *article, s *doc.Section) []block {
 	charted := map[string]bool{}
-	tables := -1 // where they begin
-	draw := func(figures ...block) {
-		if tables < 0 {
-			out = append(out, figures...)
-			return
-		}
-		out = slices.Insert(out, tables, figures...)
-		tables += len(figures)
-	}
+	var front, back []block // back starts with the first table
+	out := &front
 	for _, b := range s.Blocks {
 		switch b := b.(type) {
 		case doc.Text:
-			out = append(out, block{Text: string(b)})
+			*out = append(*out, block{Text: string(b)})
 		case doc.Note:
-			out = append(out, block{Note: string(b)})
+			*out = append(*out, block{Note: string(b)})
 		case doc.Facts:
 			if list := facts(a, b); len(list) > 0 {
-				out = append(out, block{Facts: list})
+				*out = append(*out, block{Facts: list})
 			}
 		case *doc.Figure:
-			draw(m.figure(b))
+			front = append(front, m.figure(b))
 		case *doc.Table:
 			if title := b.Chart.Title; b.Chart.Kind != 0 && !s.Folded && !charted[title] {
 				charted[title] = true
 				if f := m.chart(s, title); f != nil {
-					draw(block{Figure: f})
-					if f.Values != nil { // the table stands with its chart
+					front = append(front, block{Figure: f})
+					if f.Values != nil { // the chart includes the table
 						continue
 					}
 				}
 			}
-			if tables < 0 {
-				tables = len(out)
-			}
-			t := newTable(b, "")
-			t.Label = cmp.Or(b.Title, b.Chart.Title, s.Name, s.Title, "result")
+			out = &back
+			t := newTable(b, "", cmp.Or(b.Title, b.Chart.Title, s.Name, s.Title, "result"))
 			if !b.Folded {
-				out = append(out, block{Table: t})
+				*out = append(*out, block{Table: t})
 				continue
 			}
 			t.Caption = ""
-			out = append(out, block{Fold: &fold{t.Label, []block{{Table: t}}}})
+			*out = append(*out, block{Fold: &fold{t.Label, []block{{Table: t}}}})
 		}
 	}
-	return out
+	return append(front, back...)
 }
 
-// facts are those that stand where they are: alarms go to the top.
+// facts converts a list of facts, and moves its alarms to the top of the article.
 func facts(a *article, list doc.Facts) (out []fact) {
 	for _, f := range list {
 		label := capital(f.Label)
@@ -143,37 +134,27 @@ func capital(s string) string {
 
 func (m *maker) figure(f *doc.Figure) block {
 	id := m.id("f")
-	d, err := figure.Draw(f, id)
-	m.err = cmp.Or(m.err, err)
+	d := figure.Draw(f, id)
 	m.links = m.links || slices.ContainsFunc(f.Panels, func(p doc.Panel) bool { return p.Link != "" })
 	values := f.Values
 	if values == nil {
 		values = points(f)
 	}
-	t := newTable(values, "")
-	t.Label = f.Title
-	return block{Figure: &drawing{id, f.Title, strings.TrimSpace(f.Caption + " " + d.Note), d, t}}
+	return block{Figure: &drawing{id, f.Title, strings.TrimSpace(f.Caption + " " + d.Note), d, newTable(values, "", f.Title)}}
 }
 
 // chart draws the tables of a section that share a chart, nil if they have no values for it. If there is
 // one table, and folded, it has the values of the drawing.
 func (m *maker) chart(s *doc.Section, title string) *drawing {
-	var tables []*doc.Table
-	for _, b := range s.Blocks {
-		if t, ok := b.(*doc.Table); ok && t.Chart.Kind != 0 && t.Chart.Title == title {
-			tables = append(tables, t)
-		}
-	}
+	tables := lists.Filter(doc.Only[*doc.Table](s.Blocks), func(t *doc.Table) bool { return t.Chart.Kind != 0 && t.Chart.Title == title })
 	id := m.id("f")
-	d, err := figure.Chart(tables, id)
-	m.err = cmp.Or(m.err, err)
+	d := figure.Chart(tables, id)
 	if d.Wide == "" {
 		return nil
 	}
 	out := &drawing{ID: id, Title: title, Caption: strings.TrimSpace(tables[0].Chart.Caption + " " + d.Note), Drawing: d}
 	if len(tables) == 1 && tables[0].Folded {
-		out.Values = newTable(tables[0], "")
-		out.Values.Label = title
+		out.Values = newTable(tables[0], "", title)
 	}
 	return out
 }

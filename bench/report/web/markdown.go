@@ -16,9 +16,7 @@ func Markdown(w io.Writer, name string, d *doc.Document) error {
 	m := &markdown{}
 	m.line("### %s", escape(doc.Clean(name)+": "+d.Title))
 	m.gap()
-	for i := range d.Sections {
-		m.top(&d.Sections[i])
-	}
+	m.top(d)
 	if d.Keys != nil {
 		m.table(d.Keys)
 	}
@@ -43,9 +41,9 @@ func (m *markdown) gap() {
 	}
 }
 
-// top writes the alarms and findings of s, which stand above all sections.
-func (m *markdown) top(s *doc.Section) {
-	for _, b := range s.Blocks {
+// top writes the alarms and findings of d, which come before all sections.
+func (m *markdown) top(d *doc.Document) {
+	for _, b := range d.Blocks() {
 		switch b := b.(type) {
 		case doc.Facts:
 			for _, f := range b {

@@ -10,21 +10,11 @@ import (
 
 // FigureSVG writes f as an SVG file that looks like the figure on a page. A Markdown document can
 // show it as an image.
-func FigureSVG(w io.Writer, f *doc.Figure) error {
-	d, err := figure.Draw(f, "figure")
-	if err != nil {
-		return err
-	}
-	return writeSVG(w, d)
-}
+func FigureSVG(w io.Writer, f *doc.Figure) error { return writeSVG(w, figure.Draw(f, "figure")) }
 
 // ChartSVG is like [FigureSVG] for the chart of a table.
 func ChartSVG(w io.Writer, t *doc.Table) error {
-	d, err := figure.Chart([]*doc.Table{t}, "chart")
-	if err != nil {
-		return err
-	}
-	return writeSVG(w, d)
+	return writeSVG(w, figure.Chart([]*doc.Table{t}, "chart"))
 }
 
 // writeSVG adds the namespace and the styles that the drawing would otherwise get from its page.

@@ -9,12 +9,13 @@ import (
 
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/internal/figure"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // table has one row of headings; the first column heads its rows.
 type table struct {
 	Caption, Class string
-	Label          string // for readers who cannot see where it stands
+	Label          string // for screen readers
 	Head           []cell
 	Rows           [][]cell
 }
@@ -27,8 +28,8 @@ type cell struct {
 	Marker             template.HTML // of the curves of what it names, or a bar
 }
 
-func newTable(d *doc.Table, class string) *table {
-	t := &table{Caption: d.Title, Class: class, Label: d.Title}
+func newTable(d *doc.Table, class, label string) *table {
+	t := &table{Caption: d.Title, Class: class, Label: label}
 	for i := range d.Columns {
 		c := &d.Columns[i]
 		head := cell{Text: c.Name}
@@ -76,31 +77,25 @@ func newTable(d *doc.Table, class string) *table {
 	return t
 }
 
-// points is the table of a figure that has none of its own: a row for each of a few places along
-// its horizontal axis, a column for each curve.
+// points returns the table of a figure that has none of its own. It has a column for each curve, and a row for
+// each of a few positions on the horizontal axis.
 func points(f *doc.Figure) *doc.Table {
 	const rows = 60
 	t := &doc.Table{Columns: []doc.Column{{Name: f.X.Title}}}
+	curves := slices.Concat(lists.Map(f.Panels, func(p doc.Panel) []doc.Curve { return p.Curves })...)
 	for _, p := range f.Panels {
 		for _, c := range p.Curves {
 			t.Columns = append(t.Columns, doc.Column{Name: cmp.Or(c.Name, p.Title, p.Y.Title)})
 			figure.Reduce(&c, rows)
 			for i := range c.X {
 				if i == len(t.Rows) {
-					t.Rows = append(t.Rows, []doc.Cell{{Value: c.X[i], Unit: cmp.Or(f.X.Unit, doc.One)}})
-				}
-				for len(t.Rows[i]) < len(t.Columns) {
-					t.Rows[i] = append(t.Rows[i], doc.Cell{})
+					t.Rows = append(t.Rows, make([]doc.Cell, 1+len(curves)))
+					t.Rows[i][0] = doc.Cell{Value: c.X[i], Unit: cmp.Or(f.X.Unit, doc.One)}
 				}
 				if !math.IsNaN(c.Y[i]) {
 					t.Rows[i][len(t.Columns)-1] = doc.Cell{Value: c.Y[i], Unit: cmp.Or(p.Y.Unit, doc.One)}
 				}
 			}
-		}
-	}
-	for i := range t.Rows {
-		for len(t.Rows[i]) < len(t.Columns) {
-			t.Rows[i] = append(t.Rows[i], doc.Cell{})
 		}
 	}
 	return t

@@ -68,7 +68,8 @@ type page struct {
 // article is one document.
 type article struct {
 	ID, Kind, Title, Class string
-	Alarms, Findings       []string
+	Alarms                 []string
+	Findings               []doc.Finding
 	Keys                   *table
 	Blocks                 []block // below the key figures
 	Sections               []*section
@@ -97,9 +98,6 @@ func Write(w io.Writer, documents ...*doc.Document) error {
 		code += links
 	}
 	p.Policy, p.Script = policy(code), template.JS(code)
-	if m.err != nil {
-		return fmt.Errorf("cannot render the HTML page: %w", m.err)
-	}
 	var out bytes.Buffer
 	if err := pageTemplate.Execute(&out, p); err != nil {
 		return fmt.Errorf("cannot render the HTML page: %w", err)
@@ -108,11 +106,10 @@ func Write(w io.Writer, documents ...*doc.Document) error {
 	return err
 }
 
-// maker converts documents to template data and records the first error.
+// maker converts documents to template data.
 type maker struct {
 	ids   int
 	links bool // some figure has one
-	err   error
 }
 
 // id returns a new element ID with the given prefix.
@@ -126,16 +123,10 @@ var classes = [...]string{doc.Plain: "", doc.Good: "good", doc.Doubt: "doubt", d
 
 func (m *maker) article(d *doc.Document) *article {
 	a := &article{ID: m.id("a"), Kind: d.Kind, Title: d.Title, Class: classes[d.Tone]}
-	for _, s := range d.Sections {
-		for _, b := range s.Blocks {
-			if f, ok := b.(doc.Finding); ok {
-				a.Findings = append(a.Findings, string(f))
-			}
-		}
-	}
+	a.Findings = doc.Only[doc.Finding](d.Blocks())
 	if d.Keys != nil {
-		a.Keys = newTable(d.Keys, "keys")
-		a.Keys.Label, a.Keys.Caption = "Key figures", ""
+		a.Keys = newTable(d.Keys, "keys", "Key figures")
+		a.Keys.Caption = ""
 		if d.Keys.Title != "" {
 			a.Blocks = append(a.Blocks, block{Note: d.Keys.Title})
 		}

@@ -11,12 +11,13 @@ import (
 
 // canvas collects the elements of a drawing. Lengths are in SVG user units, and y grows downwards.
 type canvas struct {
-	ID, Size    string
+	size
+	ID          string
 	Title, Desc string
-	W, H        float64
+	H           float64
 	Items       []item
-	narrow      bool
 	places      string // the formatted x values of the last curve
+	note        string // see Drawing.Note
 }
 
 // item is one element of the drawing.
@@ -92,8 +93,11 @@ func (c *canvas) text(class, anchor string, x, y float64, s string) {
 	c.Items = append(c.Items, item{Kind: "text", Class: class, Anchor: anchor, X: u(x), Y: u(y), Text: s})
 }
 
+// path adds a path, unless it is empty.
 func (c *canvas) path(class, d string) {
-	c.Items = append(c.Items, item{Kind: "path", Class: class, D: d})
+	if d != "" {
+		c.Items = append(c.Items, item{Kind: "path", Class: class, D: d})
+	}
 }
 
 // marks adds a path of bands or events. Each subpath has one of labels as its tooltip.
@@ -137,20 +141,7 @@ func (c *canvas) markers(style int, points [][2]float64, size float64) {
 		}
 		dots.WriteString(marker(style, p[0], p[1], size))
 	}
-	if dots.Len() > 0 {
-		c.path(class("dot", style), dots.String())
-	}
-}
-
-// dots draws isolated points, which would be invisible as part of a line.
-func (c *canvas) dots(style int, points [][2]float64) {
-	var d strings.Builder
-	for _, p := range points {
-		d.WriteString(marker(0, p[0], p[1], 2.5))
-	}
-	if d.Len() > 0 {
-		c.path(class("dot", style), d.String())
-	}
+	c.path(class("dot", style), dots.String())
 }
 
 // marker returns the path of a style's marker, centred on x, y.
@@ -192,10 +183,10 @@ var svg = template.Must(template.New("svg").Parse(`<svg class="{{.Size}}" viewBo
 func (c *canvas) Width() string  { return u(c.W) }
 func (c *canvas) Height() string { return u(c.H) }
 
-func (c *canvas) html() (template.HTML, error) {
+func (c *canvas) html() template.HTML {
 	var b strings.Builder
 	if err := svg.Execute(&b, c); err != nil {
-		return "", err
+		panic("figure: " + err.Error()) // the template is fixed, and it writes strings to memory
 	}
-	return template.HTML(b.String()), nil
+	return template.HTML(b.String())
 }

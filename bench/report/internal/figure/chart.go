@@ -7,14 +7,13 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 const (
-	rowHeight     = 22
-	barHeight     = 11
-	maxNameNarrow = 24 // maximum letters in a row's name on a narrow page
-	maxNameWide   = 34 // the same on a wide page
-	maxStageRows  = 36 // maximum rows in a chart of stages, over all its tables
+	rowHeight    = 22
+	barHeight    = 11
+	maxStageRows = 36 // maximum rows in a chart of stages, over all its tables
 )
 
 // partOfBar is the CSS class of a bar's segments. They have their own shades, because the colours of
@@ -55,7 +54,7 @@ type part struct {
 
 // Chart draws one chart for tables whose charts are of the same kind. The caption is its accessible
 // description, because the tables already contain the figures.
-func Chart(tables []*doc.Table, id string) (Drawing, error) {
+func Chart(tables []*doc.Table, id string) Drawing {
 	c := &chart{kind: tables[0].Chart.Kind}
 	for _, t := range tables {
 		switch c.kind {
@@ -69,14 +68,12 @@ func Chart(tables []*doc.Table, id string) (Drawing, error) {
 	}
 	c.groups = slices.DeleteFunc(c.groups, func(g group) bool { return len(g.rows) == 0 })
 	if len(c.groups) == 0 {
-		return Drawing{}, nil
+		return Drawing{}
 	}
 	if len(c.groups) == 1 && !c.isBars() {
 		c.groups[0].title = ""
 	}
-	d, err := draw(id, tables[0].Chart.Title, tables[0].Chart.Caption, c.draw)
-	d.Note = c.note
-	return d, err
+	return draw(id, tables[0].Chart.Title, tables[0].Chart.Caption, c.draw)
 }
 
 // tones maps the tone of a verdict to a style: a circle, a triangle, a diamond or a square.
@@ -124,13 +121,9 @@ func (c *chart) changes(t *doc.Table) {
 func (c *chart) phases(t *doc.Table, most int) {
 	g := group{title: titleOf(t)}
 	c.axis = doc.Axis{Title: "time", Unit: doc.Nanoseconds}
-	stages := 0
-	for i := range t.Columns {
-		if !t.Columns[i].Stage {
-			continue
-		}
-		if stages++; stages > len(c.stages) {
-			c.stages = append(c.stages, strings.ReplaceAll(t.Columns[i].Name, "\u00ad", ""))
+	for i, column := range lists.Filter(t.Columns, func(c doc.Column) bool { return c.Stage }) {
+		if i == len(c.stages) {
+			c.stages = append(c.stages, strings.ReplaceAll(column.Name, "\u00ad", ""))
 		}
 	}
 	for _, cells := range t.Rows {
@@ -187,13 +180,9 @@ func (c *chart) bars(t *doc.Table) {
 			if x.Unit == "" {
 				continue
 			}
-			style := k
-			if column.Style > 0 {
-				style = int(column.Style) - 1
-			}
 			c.axis.Unit = x.Unit
 			name := strings.ReplaceAll(column.Name, "\u00a0", " ")
-			g.rows = append(g.rows, bar{name: name, value: texts[i][k+1], label: g.title + ", " + name + ": " + texts[i][k+1], style: style, at: x.Value})
+			g.rows = append(g.rows, bar{name: name, value: texts[i][k+1], label: g.title + ", " + name + ": " + texts[i][k+1], style: styleOf(column.Style, k), at: x.Value})
 		}
 		c.groups = append(c.groups, g)
 	}
@@ -216,14 +205,11 @@ func values(groups []group) []float64 {
 }
 
 func (k *chart) draw(c *canvas) {
-	most := maxNameWide
-	if c.narrow {
-		most = maxNameNarrow
-	}
+	c.note = k.note
 	left, value := 40.0, 0.0
 	for _, g := range k.groups {
 		for _, r := range g.rows {
-			left = max(left, textWidth(clip(r.name, most))+8)
+			left = max(left, textWidth(clip(r.name, c.letters))+8)
 			value = max(value, textWidth(r.value))
 		}
 	}
@@ -234,32 +220,25 @@ func (k *chart) draw(c *canvas) {
 		y = c.parts(k.stages, y)
 	}
 	var shared *axis
+	var grid []int // indexes of the vertical lines, whose lower ends are set after the rows are drawn
 	if k.kind != doc.Bars {
-		all := values(k.groups)
+		all, padding := values(k.groups), 0.0
 		if k.kind == doc.Changes {
-			all = append(all, k.neutral())
+			all, padding = append(all, k.neutral()), .02
+		}
+		if k.axis.Scale == doc.Log { // a minimum range keeps ratios near 1 from looking large
+			all = append(all, .98, 1.02)
 		}
 		shared = newAxis(k.axis, false, all)
-		if k.axis.Scale == doc.Log { // a minimum range keeps ratios near 1 from looking large
-			shared = newAxis(k.axis, false, append(all, .98, 1.02))
-		}
-		if k.kind != doc.Changes {
-			shared.lay(left, right, 0, .02)
-		} else {
-			shared.lay(left, right, .02, .02)
-		}
+		shared.lay(left, right, padding, .02)
 		y += row
 		c.text("axis", "start", left, y, shared.title)
 		y += 4
-	}
-	top := y
-	var grid []int // indexes of the vertical lines, whose lower ends are set after the rows are drawn
-	if shared != nil {
 		vertical := func(class string, x float64) {
 			grid = append(grid, len(c.Items))
-			c.line(class, x, top, x, top)
+			c.line(class, x, y, x, y)
 		}
-		for _, t := range shared.ticks(c.maxTicks()) {
+		for _, t := range shared.ticks(c.ticks) {
 			vertical("grid", t.pos)
 		}
 		if k.kind == doc.Changes {
@@ -289,7 +268,7 @@ func (k *chart) draw(c *canvas) {
 	if shared != nil {
 		c.line("frame", shared.at, y, shared.to, y)
 		free := math.Inf(-1)
-		for _, t := range shared.ticks(c.maxTicks()) {
+		for _, t := range shared.ticks(c.ticks) {
 			half := textWidth(t.text) / 2
 			if t.pos-half >= free {
 				c.text("tick", "middle", t.pos, y+row+1, t.text)
@@ -307,14 +286,6 @@ func (k *chart) neutral() float64 {
 		return 1
 	}
 	return 0
-}
-
-// maxTicks returns how many ticks fit on the horizontal axis of a chart.
-func (c *canvas) maxTicks() int {
-	if c.narrow {
-		return 4
-	}
-	return 7
 }
 
 // row draws one row around height y.

@@ -1,9 +1,9 @@
 package figure
 
 import (
+	"cmp"
 	"math"
 	"slices"
-	"sort"
 	"strings"
 
 	"github.com/consbench/consbench/bench/report/doc"
@@ -17,19 +17,20 @@ type end struct {
 	style       int
 }
 
-// curve draws a curve, with markers if the panel has several curves. ok is false if none of its points
+// curve draws curve k, with markers if the panel has several curves. ok is false if none of its points
 // can be shown.
-func (p *panel) curve(c *canvas, v *curve, x, y *axis) (e end, ok bool) {
+func (p *panel) curve(c *canvas, k int, x, y *axis) (e end, ok bool) {
+	v := &p.curves[k]
 	var values, places []string
-	var t trace
-	joined := false
+	var points [][2]float64
+	var pieces lists.Groups[int, [2]float64] // connected points, by the number of points omitted before them
 	for i := range v.X {
 		if !x.Shows(v.X[i]) || !y.Shows(v.Y[i]) {
-			joined = false
 			continue
 		}
-		t.to(x.pos(v.X[i]), y.pos(v.Y[i]), joined, v.Step || v.Area)
-		joined = true
+		at := [2]float64{x.pos(v.X[i]), y.pos(v.Y[i])}
+		pieces.Add(i-len(points), at)
+		points = append(points, at)
 		if v.Texts != nil {
 			values = append(values, strings.ReplaceAll(v.Texts[i], "|", "/"))
 		} else {
@@ -37,11 +38,20 @@ func (p *panel) curve(c *canvas, v *curve, x, y *axis) (e end, ok bool) {
 		}
 		places = append(places, x.unit.Format(v.X[i]))
 	}
-	if len(t.points) == 0 {
+	if len(points) == 0 {
 		return e, false
 	}
+	var line, area, dots string
+	for _, piece := range pieces {
+		d, first := trace(piece.Values, v.Step || v.Area), piece.Values[0]
+		line += d
+		area += d + "V" + u(y.at) + "H" + u(first[0]) + "Z"
+		if len(piece.Values) == 1 && v.Texts == nil { // an isolated point would be invisible
+			dots += marker(0, first[0], first[1], 2.5)
+		}
+	}
 	if v.Area {
-		c.path(class("area", v.style), t.area(y.at))
+		c.path(class("area", v.style), area)
 	}
 	kind := "curve"
 	if v.Faint {
@@ -53,34 +63,27 @@ func (p *panel) curve(c *canvas, v *curve, x, y *axis) (e end, ok bool) {
 	} else {
 		c.places = where
 	}
-	c.Items = append(c.Items, item{Kind: "curve", Class: class(kind, v.style), D: t.path(), Text: v.Name, Label: strings.Join(values, "|"), XLabel: where})
+	c.Items = append(c.Items, item{Kind: "curve", Class: class(kind, v.style), D: line, Text: v.Name, Label: strings.Join(values, "|"), XLabel: where})
 	switch {
 	case v.Texts != nil:
-		for _, at := range t.points { // enlarge a marker that later markers would cover
-			c.markers(v.style, [][2]float64{at}, 3.5+1.5*float64(p.above(v, at, x, y)))
+		for _, at := range points { // enlarge a marker that later markers would cover
+			c.markers(v.style, [][2]float64{at}, 3.5+1.5*float64(p.above(k, at, x, y)))
 		}
 	case !v.Faint && !v.Area && len(p.curves) > 1:
-		c.markers(v.style, p.spaced(v.style, t.points, x), 3)
+		c.markers(v.style, p.spaced(v.style, points, x), 3)
 	}
-	if v.Texts == nil {
-		c.dots(v.style, t.isolated())
-	}
-	last := t.points[len(t.points)-1]
+	c.path(class("dot", v.style), dots)
+	last := points[len(points)-1]
 	return end{last[0], last[1], last[1], v.family(), v.Name, v.style}, true
 }
 
-// above counts the other styles that are drawn after v and have a point near at.
-func (p *panel) above(v *curve, at [2]float64, x, y *axis) int {
+// above counts the other styles that are drawn after curve k and have a point near at.
+func (p *panel) above(k int, at [2]float64, x, y *axis) int {
 	const near = 3
 	styles := map[int]bool{}
-	after := false
-	for i := range p.curves {
-		o := &p.curves[i]
-		if o == v {
-			after = true
-		}
-		for k := range o.X {
-			if after && o.style != v.style && math.Abs(x.pos(o.X[k])-at[0]) < near && math.Abs(y.pos(o.Y[k])-at[1]) < near {
+	for _, o := range p.curves[k+1:] {
+		for i := range o.X {
+			if o.style != p.curves[k].style && math.Abs(x.pos(o.X[i])-at[0]) < near && math.Abs(y.pos(o.Y[i])-at[1]) < near {
 				styles[o.style] = true
 			}
 		}
@@ -110,7 +113,7 @@ func (p *panel) spaced(style int, points [][2]float64, x *axis) (out [][2]float6
 
 // labels writes the names of curves at their ends, without overlaps.
 func (c *canvas) labels(ends []end, right, top, bottom float64) {
-	sort.SliceStable(ends, func(i, j int) bool { return ends[i].y < ends[j].y })
+	slices.SortStableFunc(ends, func(a, b end) int { return cmp.Compare(a.y, b.y) })
 	const gap = row - 1
 	for i := range ends { // push down, then back up from the bottom
 		ends[i].label = max(ends[i].label, top+4)
@@ -150,7 +153,7 @@ func (c *canvas) legend(names []name, y float64) float64 {
 }
 
 // xAxis draws the horizontal axis at height y.
-func (c *canvas) xAxis(x *axis, y float64, title string) {
+func (c *canvas) xAxis(x *axis, y float64) {
 	from := x.at
 	if x.Shows(0) && x.Kind == doc.Log { // draw an axis break between 0 and the other values
 		gap := (x.pos(0) + x.pos(x.Least)) / 2
@@ -161,12 +164,8 @@ func (c *canvas) xAxis(x *axis, y float64, title string) {
 		}
 	}
 	c.line("frame", from, y, x.to, y)
-	most := 8
-	if c.narrow {
-		most = 5
-	}
 	free := math.Inf(-1)
-	for _, t := range x.ticks(most) {
+	for _, t := range x.ticks(c.ticks + 1) {
 		half := textWidth(t.text) / 2
 		c.line("frame", t.pos, y, t.pos, y+4)
 		at := min(t.pos, c.W-half)
@@ -175,7 +174,7 @@ func (c *canvas) xAxis(x *axis, y float64, title string) {
 			free = at + half + 6
 		}
 	}
-	c.text("axis", "start", x.at, y+2*row+2, title)
+	c.text("axis", "start", x.at, y+2*row+2, x.title)
 }
 
 // extend adds a final point to an area, so that its last value continues up to x = to.

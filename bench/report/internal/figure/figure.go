@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Styles is the number of distinct colours for curves. The next Styles curves reuse them with thinner
@@ -21,41 +22,34 @@ type Drawing struct {
 	Note         string // explains any omitted or downsampled data; may be empty
 }
 
-// Widths of the two sizes, in SVG user units. Text is 12 units high.
-const (
-	wide   = 800
-	narrow = 400
-)
+// size has the properties that differ between the two drawings of a figure.
+type size struct {
+	Size    string  // its CSS class
+	W       float64 // the width in SVG user units; text is 12 units high
+	narrow  bool
+	ticks   int // how many fit on the horizontal axis of a chart
+	letters int // the maximum in the name of a chart's row
+}
 
 // Draw draws f. id must be unique on the page and consist of letters, digits and dashes.
-func Draw(f *doc.Figure, id string) (Drawing, error) {
-	note := ""
-	d, err := draw(id, f.Title, cmp.Or(f.Description, f.Caption, f.Title), func(c *canvas) {
-		p := newPlot(f, c.narrow)
-		if !c.narrow {
-			note = p.note
-		}
-		p.draw(c)
-	})
-	d.Note = note
-	return d, err
+func Draw(f *doc.Figure, id string) Drawing {
+	return draw(id, f.Title, cmp.Or(f.Description, f.Caption, f.Title), func(c *canvas) { newPlot(f, c).draw(c) })
 }
 
 // draw makes both sizes of a drawing.
-func draw(id, title, description string, onto func(*canvas)) (d Drawing, err error) {
-	for _, size := range []struct {
-		width int
-		name  string
-		to    *template.HTML
-	}{{wide, "wide", &d.Wide}, {narrow, "narrow", &d.Narrow}} {
-		c := &canvas{ID: id + "-" + size.name, Size: size.name, Title: title, Desc: description, W: float64(size.width), narrow: size.width == narrow}
+func draw(id, title, description string, onto func(*canvas)) Drawing {
+	in := func(s size) *canvas {
+		c := &canvas{size: s, ID: id + "-" + s.Size, Title: title, Desc: description}
 		onto(c)
-		if *size.to, err = c.html(); err != nil {
-			return Drawing{}, err
-		}
+		return c
 	}
-	return d, nil
+	wide := in(size{Size: "wide", W: 800, ticks: 7, letters: 34})
+	narrow := in(size{Size: "narrow", W: 400, narrow: true, ticks: 4, letters: 24})
+	return Drawing{wide.html(), narrow.html(), wide.note}
 }
+
+// styleOf returns s as a zero-based style. Without one, the kth curve or bar gets style k.
+func styleOf(s doc.Style, k int) int { return cmp.Or(int(s), k+1) - 1 }
 
 // Marker draws the marker of a style, for use next to a name outside a figure.
 func Marker(s doc.Style) template.HTML {
@@ -78,17 +72,17 @@ func Sparkline(values []float64) template.HTML {
 	for _, v := range values {
 		least, most = min(least, v), max(most, v)
 	}
-	var t trace
+	var points [][2]float64
 	for i, v := range values {
 		height := .5 // used if all values are equal
 		if most > least {
 			height = (v - least) / (most - least)
 		}
 		if !math.IsNaN(height) {
-			t.to(1+98*float64(i)/float64(max(len(values)-1, 1)), 7-6*height, len(t.points) > 0, false)
+			points = append(points, [2]float64{1 + 98*float64(i)/float64(max(len(values)-1, 1)), 7 - 6*height})
 		}
 	}
-	return inline(`<path class="curve s0" d="` + t.path() + `"/>`)
+	return inline(`<path class="curve s0" d="` + trace(points, false) + `"/>`)
 }
 
 func inline(drawing string) template.HTML {
@@ -100,7 +94,6 @@ type plot struct {
 	*doc.Figure
 	panels []panel
 	legend bool // curves are named in a legend above the panels
-	note   string
 }
 
 // panel is a panel of a plot, with downsampled curves.
@@ -129,35 +122,29 @@ func maxPoints(panels int, narrow bool) int {
 	return most
 }
 
-func newPlot(f *doc.Figure, narrow bool) *plot {
+// newPlot prepares f for c, and notes there if it downsamples a curve.
+func newPlot(f *doc.Figure, c *canvas) *plot {
 	p := &plot{Figure: f}
-	most := maxPoints(len(f.Panels), narrow)
+	most := maxPoints(len(f.Panels), c.narrow)
 	for i := range f.Panels {
 		d := &f.Panels[i]
 		n := panel{Panel: d, height: panelHeight(f), lanes: slices.Concat(f.Lanes, d.Lanes)}
 		for k, v := range d.Curves {
-			style := k
-			if v.Style > 0 {
-				style = int(v.Style) - 1
-			}
 			extend(&v, f.X.To)
 			if step := Reduce(&v, most); step > 0 {
 				unit := f.X.Unit
 				if unit == doc.Instant {
 					unit = doc.Nanoseconds
 				}
-				p.note = "The data is downsampled to one point every " + unit.Format(step) + ". Areas show the mean and lines show the maximum."
+				c.note = "The data is downsampled to one point every " + unit.Format(step) + ". Areas show the mean and lines show the maximum."
 			}
-			n.curves = append(n.curves, curve{v, style})
+			n.curves = append(n.curves, curve{v, styleOf(v.Style, k)})
 		}
 		// Curves of shares all end at the same height, so labels at their ends would overlap.
 		p.legend = p.legend || len(d.Curves) > 1 && (d.Y.Unit == doc.Share || d.Y.Unit == doc.Quantile)
 		p.panels = append(p.panels, n)
 	}
-	names := p.names()
-	for i := range p.panels {
-		p.legend = p.legend || float64(len(names))*row > p.panels[i].height+row
-	}
+	p.legend = p.legend || float64(len(p.names()))*row > panelHeight(f)+row
 	return p
 }
 
@@ -179,15 +166,13 @@ type name struct {
 
 // names returns the distinct names and styles of the curves, in legend order.
 func (p *plot) names() []name {
-	var out []name
-	for _, panel := range p.panels {
-		for _, v := range panel.curves {
-			if n := (name{v.family(), v.style}); n.text != "" && !slices.Contains(out, n) {
-				out = append(out, n)
-			}
-		}
-	}
-	return out
+	all := lists.Distinct(curvesOf(p.panels), func(v curve) name { return name{v.family(), v.style} })
+	return lists.Filter(all, func(n name) bool { return n.text != "" })
+}
+
+// curvesOf returns the curves of all panels.
+func curvesOf(panels []panel) []curve {
+	return slices.Concat(lists.Map(panels, func(p panel) []curve { return p.curves })...)
 }
 
 // longestName is the maximum number of letters in the label of a curve.
@@ -218,13 +203,7 @@ func (p *plot) draw(c *canvas) {
 	if (c.narrow || p.legend) && len(names) > 0 {
 		y = c.legend(names, y)
 	}
-	var xs [][]float64
-	for _, panel := range p.panels {
-		for _, v := range panel.curves {
-			xs = append(xs, v.X)
-		}
-	}
-	x := newAxis(p.X, false, xs...)
+	x := newAxis(p.X, false, lists.Map(curvesOf(p.panels), func(v curve) []float64 { return v.X })...)
 	x.lay(left, c.W-right, 0, 0)
 	for i := range p.panels {
 		panel := &p.panels[i]
@@ -247,23 +226,16 @@ func (p *plot) draw(c *canvas) {
 		panel.draw(c, x, ys[i], len(names) > 0 && !p.legend, noted)
 		y += panel.height + panel.bars(c, x, y+panel.height) + panelGap
 	}
-	c.xAxis(x, y-panelGap, x.title)
+	c.xAxis(x, y-panelGap)
 	c.H = y - panelGap + 2*row + 12
 }
 
 // verticals returns the vertical axes. Axes with the same title have the same scale.
 func (p *plot) verticals() []*axis {
 	var out []*axis
-	for i := range p.panels {
-		var values [][]float64
-		for k := range p.panels {
-			if p.panels[k].Y.Title == p.panels[i].Y.Title {
-				for _, v := range p.panels[k].curves {
-					values = append(values, v.Y)
-				}
-			}
-		}
-		y := newAxis(p.panels[i].Y, true, values...)
+	for _, one := range p.panels {
+		sharing := lists.Filter(p.panels, func(other panel) bool { return other.Y.Title == one.Y.Title })
+		y := newAxis(one.Y, true, lists.Map(curvesOf(sharing), func(v curve) []float64 { return v.Y })...)
 		low := 0.0
 		if y.Kind == doc.Log {
 			low = .04
@@ -293,9 +265,8 @@ func (p *panel) draw(c *canvas, x, y *axis, named, noted bool) {
 	c.Items[len(c.Items)-1].Link = p.Link
 	p.background(c, x, y, noted)
 	var ends []end
-	for i := range p.curves {
-		v := &p.curves[i]
-		e, ok := p.curve(c, v, x, y)
+	for i, v := range p.curves {
+		e, ok := p.curve(c, i, x, y)
 		if !ok || v.Name == "" {
 			continue
 		}
@@ -378,7 +349,5 @@ func (p *panel) background(c *canvas, x, y *axis, noted bool) {
 	}
 	c.path("grid", grid)
 	c.marks("event", lines.String(), instants)
-	if len(instants) > 0 {
-		c.path("flag", feet.String())
-	}
+	c.path("flag", feet.String())
 }

@@ -13,11 +13,8 @@ import (
 )
 
 // wellFormed fails the test if a drawing is not valid XML, or contains NaN or Inf.
-func wellFormed(t *testing.T, d Drawing, err error) (wide, narrow string) {
+func wellFormed(t *testing.T, d Drawing) (wide, narrow string) {
 	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 	for _, s := range []string{string(d.Wide), string(d.Narrow)} {
 		dec := xml.NewDecoder(strings.NewReader(s))
 		for {
@@ -36,8 +33,8 @@ func wellFormed(t *testing.T, d Drawing, err error) (wide, narrow string) {
 
 func drawn(t *testing.T, f *doc.Figure) (wide, narrow string) {
 	t.Helper()
-	d, err := Draw(f, "f")
-	return wellFormed(t, d, err)
+	d := Draw(f, "f")
+	return wellFormed(t, d)
 }
 
 var label = regexp.MustCompile(`<text class="name[^"]*" x="[^"]*" y="([^"]*)"`)
@@ -93,8 +90,8 @@ func TestOddValues(t *testing.T) {
 		{doc.Words("zero"), {Unit: doc.Ratio}},
 	}
 	for _, kind := range []doc.ChartKind{doc.Changes, doc.Stages, doc.Bars, doc.ScaledBars} {
-		d, err := Chart([]*doc.Table{{Chart: doc.Chart{Kind: kind}, Columns: []doc.Column{{}, {Stage: true}}, Rows: cells}}, "c")
-		wellFormed(t, d, err)
+		d := Chart([]*doc.Table{{Chart: doc.Chart{Kind: kind}, Columns: []doc.Column{{}, {Stage: true}}, Rows: cells}}, "c")
+		wellFormed(t, d)
 	}
 }
 
@@ -193,8 +190,8 @@ func TestStages(t *testing.T) {
 			{doc.Words("pause"), ms(80), {}, {}},
 		},
 	}
-	d, err := Chart([]*doc.Table{table}, "c")
-	w, _ := wellFormed(t, d, err)
+	d := Chart([]*doc.Table{table}, "c")
+	w, _ := wellFormed(t, d)
 	parts := bars.FindAllStringSubmatch(w, -1)[2:] // the first two are the legend
 	if len(parts) != 3 {
 		t.Fatalf("%d parts in\n%s", len(parts), w)
@@ -230,10 +227,10 @@ func TestZero(t *testing.T) {
 			t.Errorf("not all points in\n%s", s)
 		}
 	}
-	d, err := Chart([]*doc.Table{{Chart: doc.Chart{Kind: doc.Changes}, Columns: make([]doc.Column, 2), Rows: [][]doc.Cell{
+	d := Chart([]*doc.Table{{Chart: doc.Chart{Kind: doc.Changes}, Columns: make([]doc.Column, 2), Rows: [][]doc.Cell{
 		{doc.Words("retried"), {Unit: doc.Ratio}}, {doc.Words("refused"), {Value: 30, Unit: doc.Ratio}},
 	}}}, "c")
-	if w, _ := wellFormed(t, d, err); strings.Count(w, `class="dot`) != 2 {
+	if w, _ := wellFormed(t, d); strings.Count(w, `class="dot`) != 2 {
 		t.Errorf("a ratio of 0 is missing in\n%s", w)
 	}
 }
