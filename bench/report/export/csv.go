@@ -1,114 +1,90 @@
 package export
 
 import (
+	"cmp"
 	"encoding/csv"
 	"fmt"
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 
-	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// writeCSV writes RFC 4180: a header, lines that end in CR LF. Text goes through
-// cell, numbers stand in full, what is unknown is blank.
+// writeCSV writes a header and the lines of docs, as RFC 4180 specifies.
 func writeCSV(o *output, docs []Document, opt Options) error {
+	zero, lines := linesOf(docs, opt)
+	records := [][]string{lists.Map(fields(zero), func(f field) string { return f.name })}
+	for _, line := range lines {
+		records = append(records, lists.Map(fields(line), field.text))
+	}
 	w := csv.NewWriter(o)
 	w.UseCRLF = true
-	kind := Result
-	if len(docs) > 0 { // they are of one kind
-		kind = docs[0].Kind()
-	}
-	switch {
-	case kind == Comparison:
-		csvComparisons(w, docs)
-	case kind == Elections:
-		csvElections(w, docs)
-	case kind == Sweep:
-		csvLines(w, docs, sweepLines)
-	case opt.Series:
-		csvLines(w, docs, seriesLines)
-	default:
-		csvLines(w, docs, metricLines)
-	}
-	w.Flush()
-	return w.Error()
+	return w.WriteAll(records)
 }
 
-// csvLines writes lines of JSON as a table: a column for each field. An error of w stays with it.
-func csvLines[T any](w *csv.Writer, docs []Document, lines func(*Document) []T) {
-	names, _ := flatten(reflect.ValueOf(*new(T)))
-	w.Write(names)
-	for i := range docs {
-		for _, l := range lines(&docs[i]) {
-			_, cells := flatten(reflect.ValueOf(l))
-			w.Write(cells)
-		}
-	}
+// field is a CSV column with its value in one line.
+type field struct {
+	name  string
+	value any
 }
 
-// flatten returns the names of the fields of a line and their values as cells. It leaves out fields
-// tagged csv:"-"; a pointer that is nil is a blank cell.
-func flatten(line reflect.Value) (names, cells []string) {
-	for i := range line.NumField() {
-		field, v := line.Type().Field(i), reflect.Indirect(line.Field(i))
-		text := ""
-		switch {
-		case field.Tag.Get("csv") == "-":
-			continue
-		case field.Anonymous:
-			inner, values := flatten(v)
-			names, cells = append(names, inner...), append(cells, values...)
-			continue
-		case !v.IsValid():
-		case v.Kind() == reflect.String:
-			text = cell(v.String())
-		case v.Kind() == reflect.Float64:
-			text = number(v.Float())
-		default:
-			text = fmt.Sprint(v)
-		}
-		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
-		names, cells = append(names, name), append(cells, text)
-	}
-	return names, cells
-}
-
-// csvComparisons writes a row per pair of sides and metric.
-func csvComparisons(w *csv.Writer, docs []Document) {
-	w.Write([]string{
-		"file", "base", "side", "pairs", "metric", "unit", "method",
-		"base_count", "base_q1", "base_median", "base_q3", "side_count", "side_q1", "side_median", "side_q3",
-		"ratio", "low", "high", "visible", "verdict", "lacks", "needed", "setting", "base_at_least", "side_at_least",
-		"base_name", "side_name",
-	})
-	middle := func(m result.Middle) []string {
-		if m.Count == 0 {
-			return []string{"0", "", "", ""}
-		}
-		return []string{strconv.Itoa(m.Count), number(m.Q1), number(m.Median), number(m.Q3)}
-	}
-	for i := range docs {
-		for _, l := range comparedLines(&docs[i]) {
-			row := []string{cell(l.File), cell(l.Base), cell(l.Side), strconv.Itoa(l.Pairs), cell(l.Metric), l.Unit, cell(l.Method)}
-			row = slices.Concat(row, middle(l.A), middle(l.B))
-			row = append(row, orBlank(l.Ratio), orBlank(l.Low), orBlank(l.High), orBlank(l.Visible), cell(l.Verdict), cell(l.Lacks))
-			needed := ""
-			if l.Needed > 0 {
-				needed = strconv.Itoa(l.Needed)
-			}
-			w.Write(append(row, needed, cell(l.Setting), strconv.FormatBool(l.A.AtLeast), strconv.FormatBool(l.B.AtLeast), cell(string(l.BaseName)), cell(string(l.SideName))))
-		}
-	}
-}
-
-// unit of a metric; blank if the registry does not know it.
-func unit(metric string) string {
-	m, err := measure.Find(metric)
-	if err != nil {
+// text formats the value of f. Numbers have all their digits, and a nil pointer is blank.
+func (f field) text() string {
+	switch v := reflect.Indirect(reflect.ValueOf(f.value)); v.Kind() {
+	case reflect.Invalid:
 		return ""
+	case reflect.String:
+		return cell(v.String())
+	case reflect.Float64:
+		return number(v.Float())
+	case reflect.Int64: // it may be a time.Duration
+		return fmt.Sprint(v.Int())
+	default:
+		return fmt.Sprint(v)
 	}
-	return m.Unit
+}
+
+// fields returns the columns of a line. They equal its JSON fields, unless the JSON is nested.
+func fields(line any) (all []field) {
+	switch l := line.(type) {
+	case comparedLine:
+		return l.fields()
+	case electionLine:
+		return l.fields()
+	}
+	v := reflect.ValueOf(line)
+	for _, f := range reflect.VisibleFields(v.Type()) {
+		if name, _, _ := strings.Cut(f.Tag.Get("json"), ","); !f.Anonymous && f.Tag.Get("csv") != "-" {
+			all = append(all, field{name, v.FieldByIndex(f.Index).Interface()})
+		}
+	}
+	return all
+}
+
+func (l comparedLine) fields() []field {
+	middle := func(side string, m result.Middle) []field {
+		quartile := func(name string, v float64) field { return field{side + name, orNull(v, m.Count != 0)} }
+		return []field{{side + "_count", m.Count}, quartile("_q1", m.Q1), quartile("_median", m.Median), quartile("_q3", m.Q3)}
+	}
+	head := []field{{"file", l.File}, {"base", l.Base}, {"side", l.Side}, {"pairs", l.Pairs}, {"metric", l.Metric}, {"unit", l.Unit}, {"method", l.Method}}
+	return slices.Concat(head, middle("base", l.A), middle("side", l.B), []field{
+		{"ratio", l.Ratio}, {"low", l.Low}, {"high", l.High}, {"visible", l.Visible},
+		{"verdict", l.Verdict}, {"lacks", l.Lacks}, {"needed", orNull(l.Needed, l.Needed > 0)}, {"setting", l.Setting},
+		{"base_at_least", l.A.AtLeast}, {"side_at_least", l.B.AtLeast}, {"base_name", l.BaseName}, {"side_name", l.SideName},
+	})
+}
+
+func (l electionLine) fields() []field {
+	c := &l.Config
+	return []field{
+		{"file", l.File}, {"protocol", c.Protocol}, {"network", cmp.Or(c.Network, "sim")},
+		{"nodes", c.Nodes}, {"down", c.Down}, {"start", c.Start}, {"logs", c.Logs}, {"seed", c.Seed},
+		{"election_min_ns", c.ElectionMin}, {"election_max_ns", c.ElectionMax}, {"heartbeat_ns", c.Heartbeat},
+		{"delay_min_ns", c.DelayMin}, {"delay_max_ns", c.DelayMax},
+		{"candidate_persist_min_ns", c.CandidatePersistMin}, {"candidate_persist_max_ns", c.CandidatePersistMax}, {"voter_persist_ns", c.VoterPersist},
+		{"pre_vote", c.PreVote}, {"check_quorum", c.CheckQuorum}, {"trials", l.Trials}, {"unfinished", l.Unfinished},
+		{"metric", l.Metric}, {"unit", l.Unit}, {"value", l.Value}, {"at_least", l.AtLeast}, {"name", l.Name},
+	}
 }

@@ -122,16 +122,15 @@ func (o *output) note(format string, args ...any) {
 
 func (o *output) print(format string, args ...any) { fmt.Fprintf(o, format, args...) }
 
-// Values of the status field of a run.
+// The statuses of a run that some formats treat specially.
 const (
 	correct     = "correct"
-	incorrect   = "incorrect"
-	failed      = "failed"      // the run has no results
 	interrupted = "interrupted" // the run is shorter than requested
 	undecided   = "undecided"   // no check found a violation, but not all could finish
 	unchecked   = "unchecked"
 )
 
+// status returns the outcome of a run as a word in lower case, such as "correct".
 func status(r *result.Run) string { return strings.ToLower(r.OutcomeWord()) }
 
 // comparable reports whether a run is correct and complete. If not, it adds a note that the run was
@@ -159,20 +158,10 @@ func repetition(r *result.Run) string {
 // number is a value in full, without an exponent.
 func number(v float64) string { return strconv.FormatFloat(v, 'f', -1, 64) }
 
-func decimal(v int64) string { return strconv.FormatInt(v, 10) }
-
-// orNull is a value as JSON has it: null where it is unknown.
-func orNull(v float64, known bool) *float64 {
+// orNull returns a pointer to v, or nil if v is not known.
+func orNull[T any](v T, known bool) *T {
 	if !known {
 		return nil
 	}
 	return &v
-}
-
-// orBlank is a number in full, blank where it is unknown.
-func orBlank[T int64 | float64](v *T) string {
-	if v == nil {
-		return ""
-	}
-	return number(float64(*v))
 }

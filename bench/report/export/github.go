@@ -138,15 +138,6 @@ func intended(g *result.Gate) bool {
 	return g.Exit == 0 && (g.Verdict == result.GateUpdated || g.Verdict == result.GateCaught)
 }
 
-// gateNote returns the note of a row, with the number of pairs that a verdict needs.
-func gateNote(r *result.GateRow) string {
-	note := r.Note
-	if r.Needs > 0 {
-		note = strings.TrimPrefix(note+"; needs about "+strconv.Itoa(stat.TwoDigits(r.Needs))+" pairs", "; ")
-	}
-	return note
-}
-
 // gateSentence describes a row in one line.
 func gateSentence(r *result.GateRow) string {
 	before, now := gatereport.Values(r)
@@ -166,8 +157,11 @@ func gateSentence(r *result.GateRow) string {
 	if r.Limit != "" {
 		s += ", limit " + r.Limit
 	}
-	if note := gateNote(r); note != "" {
-		s += "; " + note
+	if r.Note != "" {
+		s += "; " + r.Note
+	}
+	if r.Needs > 0 {
+		s += "; needs about " + strconv.Itoa(stat.TwoDigits(r.Needs)) + " pairs"
 	}
 	return doc.ASCII(s)
 }

@@ -2,16 +2,14 @@ package export
 
 import (
 	"encoding/json"
-	"fmt"
-	"io"
 	"slices"
 	"unicode"
 	"unicode/utf16"
-	"unicode/utf8"
 
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // runFields tell which run a line is about.
@@ -98,69 +96,56 @@ type gateLine struct {
 	result.GateRow
 }
 
-// writeJSONL writes a line of JSON per run and metric, or per run and interval; of a
-// comparison one per pair of sides and metric, of a gate one per row, of a sweep one
-// per point and metric.
-func writeJSONL(o *output, docs []Document, opt Options) (err error) {
-	enc := json.NewEncoder(printable{o})
-	write := func(line any) {
-		if err == nil {
-			err = enc.Encode(line)
-		}
+// linesOf returns the lines that the csv and jsonl formats have for docs, which are all of one kind. zero is an
+// empty line of their type.
+func linesOf(docs []Document, o Options) (zero any, lines []any) {
+	zero, of := metricLine{}, metricLines
+	switch {
+	case o.Series:
+		zero, of = seriesLine{}, seriesLines
+	case len(docs) == 0:
+	case docs[0].Kind() == Comparison:
+		zero, of = comparedLine{}, comparedLines
+	case docs[0].Kind() == Verdict:
+		zero, of = gateLine{}, gateLines
+	case docs[0].Kind() == Elections:
+		zero, of = electionLine{}, electionLines
+	case docs[0].Kind() == Sweep:
+		zero, of = sweepLine{}, sweepLines
 	}
-	for i := range docs {
-		switch d := &docs[i]; d.Kind() {
-		case Elections:
-			writeLines(write, electionLines(d))
-		case Sweep:
-			writeLines(write, sweepLines(d))
-		case Comparison:
-			writeLines(write, comparedLines(d))
-		case Verdict:
-			for _, r := range d.Gate.Rows {
-				write(gateLine{d.Name, r})
+	return zero, slices.Concat(lists.Map(lists.Pointers(docs), of)...)
+}
+
+// writeJSONL writes each line as JSON. It also escapes the non-ASCII characters that could control a terminal
+// or reorder text, which encoding/json does not. They occur only in strings.
+func writeJSONL(o *output, docs []Document, opt Options) error {
+	_, lines := linesOf(docs, opt)
+	for _, line := range lines {
+		text, err := json.Marshal(line)
+		if err != nil {
+			return err
+		}
+		for _, r := range string(text) {
+			if unicode.IsPrint(r) {
+				o.WriteRune(r)
+				continue
 			}
-		default:
-			if opt.Series {
-				writeLines(write, seriesLines(d))
-			} else {
-				writeLines(write, metricLines(d))
+			for _, unit := range utf16.AppendRune(nil, r) {
+				o.print(`\u%04x`, unit)
 			}
 		}
+		o.WriteByte('\n')
 	}
-	return err
+	return nil
 }
 
-func writeLines[T any](write func(any), lines []T) {
-	for _, l := range lines {
-		write(l)
-	}
+// gateLines returns a line for each row of a gate.
+func gateLines(d *Document) []any {
+	return lists.Map(d.Gate.Rows, func(r result.GateRow) any { return gateLine{d.Name, r} })
 }
 
-// printable escapes what encoding/json leaves as it is and a terminal does not: the
-// control characters beyond ASCII's and those that reorder text. In JSON they stand
-// in strings only. Each call writes a whole line.
-type printable struct{ w io.Writer }
-
-func (p printable) Write(line []byte) (int, error) {
-	var b []byte
-	for _, r := range string(line) {
-		if r == '\n' || unicode.IsPrint(r) && !unicode.In(r, unicode.Bidi_Control) {
-			b = utf8.AppendRune(b, r)
-			continue
-		}
-		for _, unit := range utf16.AppendRune(nil, r) {
-			b = fmt.Appendf(b, `\u%04x`, unit)
-		}
-	}
-	if _, err := p.w.Write(b); err != nil {
-		return 0, err
-	}
-	return len(line), nil
-}
-
-// metricLines are a line for each run and metric, including the metrics of each region.
-func metricLines(d *Document) (lines []metricLine) {
+// metricLines returns a line for each run and metric, including the metrics of each region.
+func metricLines(d *Document) (lines []any) {
 	for i := range d.Result.Runs {
 		r := &d.Result.Runs[i]
 		name := nameField{d.Result.ConfigName(r)}
@@ -171,31 +156,30 @@ func metricLines(d *Document) (lines []metricLine) {
 	return lines
 }
 
-// seriesLines are a line for each run and interval.
-func seriesLines(d *Document) (lines []seriesLine) {
+// seriesLines returns a line for each run and interval.
+func seriesLines(d *Document) (lines []any) {
 	for i := range d.Result.Runs {
 		r := &d.Result.Runs[i]
 		name := nameField{d.Result.ConfigName(r)}
-		for k := range r.Series {
-			s := &r.Series[k]
-			line := seriesLine{runFields: fieldsOf(d.Name, r), T: s.T, Acknowledged: s.Acknowledged, P50: s.P50, P99: s.P99, Longest: s.Longest, AtLeast: s.Unanswered > 0, nameField: name}
-			if s.Leader != 0 {
-				line.Leader = &s.Leader
-			}
-			lines = append(lines, line)
+		for _, s := range r.Series {
+			lines = append(lines, seriesLine{
+				runFields: fieldsOf(d.Name, r), T: s.T, Acknowledged: s.Acknowledged, P50: s.P50, P99: s.P99,
+				Leader: orNull(s.Leader, s.Leader != 0), Longest: s.Longest, AtLeast: s.Unanswered > 0, nameField: name,
+			})
 		}
 	}
 	return lines
 }
 
 // comparedLines returns a line for each metric of each pair of sides. The name of a regional metric includes its region.
-func comparedLines(d *Document) (lines []comparedLine) {
+func comparedLines(d *Document) (lines []any) {
 	c := d.Comparison
 	for _, a := range c.Against {
 		base, side := comparedNames(c, &a)
 		for _, l := range slices.Concat(a.Lines, a.Regions) {
 			l.Metric = measure.InRegion(l.Metric, l.Region)
-			lines = append(lines, comparedLine{d.Name, c.Sides[a.Base].Name, c.Sides[a.Side].Name, a.Pairs, unit(l.Metric), l.Method == "exact", a.Setting, l, base, side})
+			m, _ := measure.Find(l.Metric) // an unknown metric has no unit
+			lines = append(lines, comparedLine{d.Name, c.Sides[a.Base].Name, c.Sides[a.Side].Name, a.Pairs, m.Unit, l.Method == "exact", a.Setting, l, base, side})
 		}
 	}
 	return lines

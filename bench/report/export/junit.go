@@ -69,7 +69,7 @@ type junitSkipped struct {
 // writeJUnit writes a suite per run, a case per check of its verdict and per
 // expectation of its scenario; of a gate, a case per metric.
 func writeJUnit(o *output, docs []Document, _ Options) error {
-	var all junitSuites
+	all := junitSuites{names: map[[2]string]bool{}}
 	for i := range docs {
 		d := &docs[i]
 		if d.Kind() == Verdict {
@@ -91,9 +91,6 @@ func writeJUnit(o *output, docs []Document, _ Options) error {
 // whatever suites they are, so those that several files have are numbered.
 func (all *junitSuites) add(s junitSuite) {
 	s.Package, s.Hostname, s.ID = "consbench", "localhost", len(all.Suites)
-	if all.names == nil {
-		all.names = map[[2]string]bool{}
-	}
 	for i := range s.Cases {
 		c := &s.Cases[i]
 		name := c.Name
@@ -112,6 +109,12 @@ func (all *junitSuites) add(s junitSuite) {
 		}
 	}
 	all.Suites = append(all.Suites, s)
+}
+
+// addCase appends a case that passes, and returns it.
+func (s *junitSuite) addCase(class, name string) *junitCase {
+	s.Cases = append(s.Cases, junitCase{Name: junitText(name), Class: junitText(class), Time: "0"})
+	return &s.Cases[len(s.Cases)-1]
 }
 
 // junitText makes text fit for an attribute: one line without control characters,
@@ -164,10 +167,7 @@ func runSuite(d *Document, r *result.Run) junitSuite {
 		out = append(out, "interrupted: the run is shorter than requested")
 	}
 	s.Out = strings.Join(out, "\n")
-	one := func(name string) *junitCase {
-		s.Cases = append(s.Cases, junitCase{Name: junitText(name), Class: junitText(class), Time: "0"})
-		return &s.Cases[len(s.Cases)-1]
-	}
+	one := func(name string) *junitCase { return s.addCase(class, name) }
 	if r.Health.Worse() {
 		message, steps := result.SplitAdvice(r.Health.Advice())
 		p := problem("unhealthy", message)

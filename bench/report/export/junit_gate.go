@@ -23,9 +23,7 @@ func gateSuites(d *Document) (suites []junitSuite) {
 				Properties: append(properties("file", d.Name, "verdict", g.Verdict, "against", g.Against, "against.revision", g.Revision), environment(&g.Environment)...),
 			})
 		}
-		s := &suites[len(suites)-1]
-		s.Cases = append(s.Cases, junitCase{Name: junitText(metric), Class: junitText(run), Time: "0"})
-		return &s.Cases[len(s.Cases)-1]
+		return suites[len(suites)-1].addCase(run, metric)
 	}
 	failed, decisive := false, finding.ExplainGate(g).Decisive
 	for i := range g.Rows {

@@ -36,19 +36,19 @@ func (d *Document) Tell(rerun []string, verbose bool) (*doc.Document, error) {
 }
 
 // TellInFull is like [Document.Tell], but adds folded sections with the details that terminal reports
-// omit.
+// omit, and shows runs side by side.
 func (d *Document) TellInFull(rerun []string) (*doc.Document, error) {
-	if d.Kind() == Comparison {
+	switch d.Kind() {
+	case Comparison:
 		return comparereport.Page(cmp.Or(d.Judged, d.Comparison), rerun), nil
-	}
-	report, err := d.Tell(rerun, d.Kind() == Advice || d.Kind() == Sweep)
-	if err != nil {
-		return nil, err
-	}
-	if d.Kind() == Verdict {
+	case Result:
+		return runreport.Runs([]runreport.RunFile{{Name: d.Name, File: d.Result, Rerun: rerun}})
+	case Verdict:
+		report := gatereport.Gate(d.Gate, false)
 		report.Sections = append(append(report.Sections, gatereport.InFull(d.Gate)...), content.MeasuredOn(&d.Gate.Environment, rerun))
+		return report, nil
 	}
-	return report, nil
+	return d.Tell(rerun, true)
 }
 
 // writeMarkdown writes documents that GitHub renders.
@@ -65,13 +65,7 @@ func writeMarkdown(o *output, docs []Document, _ Options) error {
 }
 
 func markdown(w io.Writer, d *Document) error {
-	var report *doc.Document
-	var err error
-	if d.Result != nil { // use the side-by-side layout of HTML pages
-		report, err = runreport.Runs([]runreport.RunFile{{Name: d.Name, File: d.Result}})
-	} else {
-		report, err = d.TellInFull(nil)
-	}
+	report, err := d.TellInFull(nil)
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package export
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -56,7 +57,7 @@ func TestBaselinesHaveDistinctNames(t *testing.T) {
 
 // configured returns a document of the given kind in which one setting has the value n.
 func configured(kind Kind, n int) Document {
-	d, config := files()[kind], []byte(`{"network":"sim","nodes":3,"keys":`+decimal(int64(n))+`}`)
+	d, config := files()[kind], []byte(`{"network":"sim","nodes":3,"keys":`+fmt.Sprint(n)+`}`)
 	switch kind {
 	case Result:
 		d.Result.Config = config

@@ -41,55 +41,40 @@ type Document struct {
 	Judged *result.Comparison
 }
 
-// Kind says what the document holds.
-func (d *Document) Kind() Kind {
-	switch {
-	case d.Comparison != nil:
-		return Comparison
-	case d.Gate != nil:
-		return Verdict
-	case d.Elections != nil:
-		return Elections
-	case d.Sweep != nil:
-		return Sweep
-	case d.Advice != nil:
-		return Advice
-	}
-	return Result
+// header has the properties that files of all kinds share.
+type header struct {
+	kind        Kind
+	content     any
+	started     string
+	environment *result.Environment
 }
 
-// Content is the pointer that is set.
-func (d *Document) Content() any {
-	switch d.Kind() {
-	case Comparison:
-		return d.Comparison
-	case Verdict:
-		return d.Gate
-	case Elections:
-		return d.Elections
-	case Sweep:
-		return d.Sweep
-	case Advice:
-		return d.Advice
+func (d *Document) header() header {
+	switch {
+	case d.Comparison != nil:
+		return header{Comparison, d.Comparison, d.Comparison.Started, &d.Comparison.Environment}
+	case d.Gate != nil:
+		return header{Verdict, d.Gate, d.Gate.Started, &d.Gate.Environment}
+	case d.Elections != nil:
+		return header{Elections, d.Elections, d.Elections.Started, &d.Elections.Environment}
+	case d.Sweep != nil:
+		return header{Sweep, d.Sweep, d.Sweep.Started, &d.Sweep.Environment}
+	case d.Advice != nil:
+		return header{Advice, d.Advice, d.Advice.Started, &d.Advice.Environment}
 	}
-	return d.Result
+	return header{Result, d.Result, d.Result.Started, &d.Result.Environment}
 }
+
+// Kind says what the document holds.
+func (d *Document) Kind() Kind { return d.header().kind }
+
+// Content returns the pointer that is set.
+func (d *Document) Content() any { return d.header().content }
 
 // Origin says when (RFC 3339) and where the document was made.
 func (d *Document) Origin() (started string, e *result.Environment) {
-	switch d.Kind() {
-	case Comparison:
-		return d.Comparison.Started, &d.Comparison.Environment
-	case Verdict:
-		return d.Gate.Started, &d.Gate.Environment
-	case Elections:
-		return d.Elections.Started, &d.Elections.Environment
-	case Sweep:
-		return d.Sweep.Started, &d.Sweep.Environment
-	case Advice:
-		return d.Advice.Started, &d.Advice.Environment
-	}
-	return d.Result.Started, &d.Result.Environment
+	h := d.header()
+	return h.started, h.environment
 }
 
 // MaxFile is the size in bytes that [Read] accepts.
@@ -119,25 +104,16 @@ func (d *Document) parse(data []byte) (err error) {
 	case result.Schema, "":
 		d.Result, err = result.Parse(data)
 	case result.ComparisonSchema:
-		d.Comparison = new(result.Comparison)
-		if err = result.Unmarshal(data, d.Comparison); err == nil {
-			err = checkComparison(d.Comparison)
-		}
+		d.Comparison, err = decode(data, checkComparison)
 	case result.GateSchema:
 		d.Gate = new(result.Gate)
 		err = result.Unmarshal(data, d.Gate)
 	case result.ElectionsSchema:
 		d.Elections, err = result.ParseElections(data)
 	case result.SweepSchema:
-		d.Sweep = new(result.Sweep)
-		if err = result.Unmarshal(data, d.Sweep); err == nil {
-			err = checkSweep(d.Sweep)
-		}
+		d.Sweep, err = decode(data, checkSweep)
 	case result.AdviceSchema:
-		d.Advice = new(result.Advice)
-		if err = result.Unmarshal(data, d.Advice); err == nil {
-			err = checkAdvice(d.Advice)
-		}
+		d.Advice, err = decode(data, checkAdvice)
 	default:
 		if other := result.OtherFile(head.Schema); other != nil {
 			return other
@@ -148,17 +124,24 @@ func (d *Document) parse(data []byte) (err error) {
 	return err
 }
 
+// decode decodes a file and validates it with check.
+func decode[T any](data []byte, check func(*T) error) (*T, error) {
+	file := new(T)
+	if err := result.Unmarshal(data, file); err != nil {
+		return nil, err
+	}
+	return file, check(file)
+}
+
 // checkComparison validates the indexes that exports rely on, and converts the verdict "no cost" of
 // older files to its current name.
 func checkComparison(c *result.Comparison) error {
-	for i := range c.Against {
-		for j := range c.Against[i].Lines {
-			if l := &c.Against[i].Lines[j]; l.Verdict == "no cost" {
+	for i, a := range c.Against {
+		for j := range a.Lines {
+			if l := &a.Lines[j]; l.Verdict == "no cost" {
 				l.Verdict = result.NotRanked
 			}
 		}
-	}
-	for i, a := range c.Against {
 		for _, side := range []int{a.Base, a.Side} {
 			if side < 0 || side >= len(c.Sides) {
 				return fmt.Errorf("against[%d]: there is no side %d", i, side)

@@ -5,20 +5,14 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
-
-// sweptAt are the setting of an axis and its value at a point; blank: there is no such
-// axis.
-func sweptAt(s *result.Sweep, axis int, value string) (setting, at string) {
-	if axis >= len(s.Over) {
-		return "", ""
-	}
-	return s.Over[axis].Setting, value
-}
 
 // sweepLine is a metric of a point.
 type sweepLine struct {
@@ -43,8 +37,8 @@ type sweepLine struct {
 	nameField
 }
 
-// sweepLines are a line for each point that was run, and each metric that it has.
-func sweepLines(d *Document) (lines []sweepLine) {
+// sweepLines returns a line for each point that was run, and each metric that it has.
+func sweepLines(d *Document) (lines []any) {
 	s := d.Sweep
 	cfg, _ := config.Read(s.Config) // its network is blank if it does not say
 	for i := range s.Curves {
@@ -55,8 +49,10 @@ func sweepLines(d *Document) (lines []sweepLine) {
 				File: d.Name, Protocol: c.Protocol, Network: cfg.Network, Number: p.Number, Good: p.Good, Failed: p.Failed, Incorrect: p.Incorrect,
 				Offered: p.Offered, Backlog: p.Backlog, Overload: p.Overload, Met: p.Met, Undecided: p.Undecided, nameField: nameField{pointName(c, p)},
 			}
-			line.Setting, line.Value = sweptAt(s, 0, p.Value)
-			line.Setting2, line.Value2 = sweptAt(s, 1, c.At)
+			line.Setting, line.Value = s.Over[0].Setting, p.Value
+			if len(s.Over) > 1 {
+				line.Setting2, line.Value2 = s.Over[1].Setting, c.At
+			}
 			for _, m := range append(measure.Metrics(), regionalMetrics(p)...) {
 				if v, known := p.Values[m.Name]; known {
 					line.metricFields, line.Middle = metricFieldsOf(m, s.Exact && m.Exact), v
@@ -69,14 +65,9 @@ func sweepLines(d *Document) (lines []sweepLine) {
 }
 
 // regionalMetrics returns the metrics of single regions that a point has, ordered by name.
-func regionalMetrics(p *result.SweepPoint) (all []measure.Metric) {
-	for _, name := range slices.Sorted(maps.Keys(p.Values)) {
-		if _, region := measure.SplitRegion(name); region != "" {
-			m, _ := measure.Find(name) // checkSweep has accepted the name
-			all = append(all, m)
-		}
-	}
-	return all
+func regionalMetrics(p *result.SweepPoint) []measure.Metric {
+	isRegional := func(name string) bool { return strings.Contains(name, "@") }
+	return finding.MetricsNamed(lists.Filter(slices.Sorted(maps.Keys(p.Values)), isRegional)...)
 }
 
 // checkSweep validates the indexes and metric names that reports rely on.
