@@ -363,9 +363,7 @@ func (w played) first(protocols []smr.Protocol) (*page.Page, error) {
 		made.Usual = append(made.Usual, s[0]+"="+s[1])
 	}
 	made.Protocols = config.ProtocolNames(lists.Filter(protocols, func(p smr.Protocol) bool { return !p.IsLive() }))
-	for _, l := range lessons.Of(protocols) {
-		made.Topics = append(made.Topics, page.Topic{Name: l.Name, Title: l.Title, About: l.About, Args: l.Args})
-	}
+	made.Topics = lessons.Of(protocols)
 	for {
 		var first struct {
 			Traces []play.Trace

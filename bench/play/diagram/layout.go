@@ -8,6 +8,7 @@ import (
 
 	"github.com/consbench/consbench/bench/play"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Options select the part of a trace to draw.
@@ -98,6 +99,11 @@ func New(t *play.Trace, o Options) *Diagram {
 
 // Empty reports whether nothing happens in d.
 func (d *Diagram) Empty() bool { return len(d.rows) == 0 }
+
+// allPoints returns the steps that are drawn, row by row.
+func (d *Diagram) allPoints() []point {
+	return slices.Concat(lists.Map(d.rows, func(r row) []point { return r.points })...)
+}
 
 // add puts a step into the last row, if that is of the same instant and the replica is free
 // there, or else into a new one.

@@ -57,22 +57,16 @@ func (d *Diagram) message(line func(string, ...any), i int, arrow string) {
 // end closes a block of a diagram, wherever it stands.
 var end = regexp.MustCompile(`(?i)\b(e)(nd)\b`)
 
-// literal is s as Mermaid shows it: signs that may mean something to it are given by their numbers.
-func literal(s string) string {
-	var b strings.Builder
-	for _, r := range s {
-		switch {
-		case r < ' ' || r == 0x7f:
-			b.WriteByte(' ')
-		case r < 0x80 && !isWord(r) && !strings.ContainsRune(" .,:?()=+-/'", r):
-			fmt.Fprintf(&b, "#%d;", r)
-		default:
-			b.WriteRune(r)
-		}
-	}
-	return end.ReplaceAllString(b.String(), "#101;$2")
-}
+// special matches the ASCII characters that may have a meaning in Mermaid.
+var special = regexp.MustCompile(`[^[:alnum:][:^ascii:] .,:?()=+/'-]`)
 
-func isWord(r rune) bool {
-	return r >= '0' && r <= '9' || r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z'
+// literal escapes s for Mermaid. Special characters become numeric references, and control characters spaces.
+func literal(s string) string {
+	s = special.ReplaceAllStringFunc(strings.ToValidUTF8(s, "\ufffd"), func(c string) string {
+		if c < " " || c == "\x7f" {
+			return " "
+		}
+		return fmt.Sprintf("#%d;", c[0])
+	})
+	return end.ReplaceAllString(s, "#101;$2")
 }

@@ -66,15 +66,12 @@ func (d *Diagram) svg(narrow bool) (string, float64) {
 	for i := range d.rows {
 		s.news(i, width)
 	}
-	for i := range d.rows {
-		for k := range d.rows[i].points {
-			p := &d.rows[i].points[k]
-			for _, m := range p.came {
-				s.message(m, p.step, s.y[i], false)
-			}
-			for _, m := range p.lost {
-				s.message(m, p.step, s.y[i], true)
-			}
+	for _, p := range d.allPoints() {
+		for _, m := range p.came {
+			s.message(m, p.step, s.y[s.rowOf[p.step]], false)
+		}
+		for _, m := range p.lost {
+			s.message(m, p.step, s.y[s.rowOf[p.step]], true)
 		}
 	}
 	for i := range d.rows {
@@ -90,10 +87,8 @@ func (d *Diagram) svg(narrow bool) (string, float64) {
 // summary is the diagram's text alternative for screen readers.
 func (d *Diagram) summary() string {
 	messages := 0
-	for i := range d.rows {
-		for _, p := range d.rows[i].points {
-			messages += len(p.came)
-		}
+	for _, p := range d.allPoints() {
+		messages += len(p.came)
 	}
 	return fmt.Sprintf("Space-time diagram of %s: %s between %s", d.trace.Protocol, doc.Plural(messages, "message"), doc.Plural(d.trace.Replicas, "replica"))
 }
@@ -142,12 +137,10 @@ func (s *svg) lane(id smr.NodeID) {
 		fmt.Fprintf(s, `<line class="%s" data-node="%d" x1="%s" y1="%s" x2="%s" y2="%s"/>`, class, id, u(s.x(id)), u(from), u(s.x(id)), u(to))
 		from = to
 	}
-	for i := range s.rows {
-		for _, p := range s.rows[i].points {
-			if p.node == id && p.isDown != down {
-				stretch(s.y[i])
-				down = p.isDown
-			}
+	for _, p := range s.allPoints() {
+		if p.node == id && p.isDown != down {
+			stretch(s.y[s.rowOf[p.step]])
+			down = p.isDown
 		}
 	}
 	stretch(s.end)
@@ -216,10 +209,8 @@ func (s *svg) sentAt(i int, y float64) float64 {
 // and say the same, the one that goes furthest.
 func (s *svg) label() {
 	var all []int
-	for i := range s.rows {
-		for _, p := range s.rows[i].points {
-			all = append(append(all, p.came...), p.lost...)
-		}
+	for _, p := range s.allPoints() {
+		all = append(append(all, p.came...), p.lost...)
 	}
 	far := func(i int) int {
 		m := &s.trace.Messages[i]

@@ -87,12 +87,10 @@ func (d *Diagram) Text(o Terminal) string {
 // replicas are those to be drawn, at most so many: first of all who takes part.
 func (d *Diagram) replicas(most int) (list []smr.NodeID, hidden int) {
 	active := make(map[smr.NodeID]int)
-	for i := range d.rows {
-		for _, p := range d.rows[i].points {
-			active[p.node]++
-			for _, m := range p.came {
-				active[d.trace.Messages[m].From]++
-			}
+	for _, p := range d.allPoints() {
+		active[p.node]++
+		for _, m := range p.came {
+			active[d.trace.Messages[m].From]++
 		}
 	}
 	for i := range d.trace.Replicas {

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/play"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/suggest"
@@ -66,13 +67,10 @@ func With(protocols []smr.Protocol) []smr.Protocol { return append(slices.Clip(p
 
 // Of returns the topics that can run with the given protocols.
 func Of(protocols []smr.Protocol) (list []*Lesson) {
-	known := make(map[string]bool)
-	for _, p := range With(protocols) {
-		known[p.Name] = true
-	}
+	known := config.ProtocolNames(With(protocols))
 	for i := range All {
 		name, _ := strings.CutPrefix(All[i].Args[0], "--protocol=")
-		if !slices.ContainsFunc(strings.Split(name, ","), func(name string) bool { return !known[name] }) {
+		if !slices.ContainsFunc(strings.Split(name, ","), func(name string) bool { return !slices.Contains(known, name) }) {
 			list = append(list, &All[i])
 		}
 	}

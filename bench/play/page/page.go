@@ -36,6 +36,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/consbench/consbench/bench/play/lessons"
 	"github.com/consbench/consbench/bench/report/web"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/wasmpack"
@@ -55,24 +56,16 @@ var loose = regexp.MustCompile(`;\s(})\s|\s?([{};:,])\s`)
 
 // Page is the input of [Write].
 type Page struct {
-	Title     string   `json:"-"`
-	Start     string   `json:"start"`     // the [Link] to show first
-	Protocols []string `json:"protocols"` // the protocols in Program
-	Usual     []string `json:"usual"`     // default settings of a custom run, each as name=value
-	Topics    []Topic  `json:"topics"`
-	Ready     []Ready  `json:"ready"`              // precomputed runs, shown before Program has loaded
-	Diagrams  []string `json:"diagrams,omitempty"` // wide and narrow SVG of Ready[0], for a page without Program
+	Title     string            `json:"-"`
+	Start     string            `json:"start"`     // the [Link] to show first
+	Protocols []string          `json:"protocols"` // the protocols in Program
+	Usual     []string          `json:"usual"`     // default settings of a custom run, each as name=value
+	Topics    []*lessons.Lesson `json:"topics"`
+	Ready     []Ready           `json:"ready"`              // precomputed runs, shown before Program has loaded
+	Diagrams  []string          `json:"diagrams,omitempty"` // wide and narrow SVG of Ready[0], for a page without Program
 
 	Program []byte `json:"-"` // WebAssembly, compressed by package wasmpack; without it nothing can be changed on the page
 	Support string `json:"-"` // wasm_exec.js of the Go that built Program
-}
-
-// Topic is a story to choose from.
-type Topic struct {
-	Name  string   `json:"name"`
-	Title string   `json:"title"`
-	About string   `json:"about"`
-	Args  []string `json:"args"` // flags of consbench run, each as --name=value
 }
 
 // Ready is the precomputed result of Program for some flags.
@@ -165,18 +158,10 @@ func text(data []byte) string {
 	return out.String()
 }
 
-// pack is v as compressed JSON.
+// pack returns v as compressed JSON.
 func pack(v any) (string, error) {
 	var out bytes.Buffer
-	z, err := gzip.NewWriterLevel(&out, gzip.BestCompression)
-	if err != nil {
-		return "", err
-	}
-	if err := json.NewEncoder(z).Encode(v); err != nil {
-		return "", err
-	}
-	if err := z.Close(); err != nil {
-		return "", err
-	}
-	return text(out.Bytes()), nil
+	z, _ := gzip.NewWriterLevel(&out, gzip.BestCompression) // the level is valid
+	err := errors.Join(json.NewEncoder(z).Encode(v), z.Close())
+	return text(out.Bytes()), err
 }

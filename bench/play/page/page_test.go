@@ -58,7 +58,7 @@ func TestPolicy(t *testing.T) {
 // TestNames: whatever a page and its topics are called stays text.
 func TestNames(t *testing.T) {
 	for _, name := range webtest.Names {
-		text := written(t, &Page{Title: name, Protocols: []string{name}, Topics: []Topic{{Name: name, Title: name}}, Ready: []Ready{{Result: json.RawMessage(`{}`)}}})
+		text := written(t, &Page{Title: name, Protocols: []string{name}, Topics: []*lessons.Lesson{{Name: name, Title: name}}, Ready: []Ready{{Result: json.RawMessage(`{}`)}}})
 		if n := strings.Count(text, "<script"); n != 5 {
 			t.Errorf("%q: %d scripts", name, n)
 		}

@@ -11,14 +11,11 @@ import (
 func Serve(protocols []smr.Protocol) {
 	debug.SetGCPercent(400) // there is one thread, and a run leaves little behind
 	p := New(protocols)
-	function := func(f func(argument func(int) js.Value) any) js.Func {
-		return js.FuncOf(func(_ js.Value, args []js.Value) any {
-			return f(func(i int) js.Value {
-				if i < len(args) {
-					return args[i]
-				}
-				return js.Undefined()
-			})
+	function := func(f func(args [4]js.Value) any) js.Func {
+		return js.FuncOf(func(_ js.Value, given []js.Value) any {
+			var args [4]js.Value // missing arguments are undefined
+			copy(args[:], given)
+			return f(args)
 		})
 	}
 	number := func(v js.Value) int {
@@ -33,11 +30,10 @@ func Serve(protocols []smr.Protocol) {
 		}
 		return v.String()
 	}
-	type argument = func(int) js.Value
 	js.Global().Set("consbench", map[string]any{
-		"run":        function(func(a argument) any { return p.Run(text(a(0)), text(a(1))) }),
-		"transcript": function(func(argument) any { return p.Transcript() }),
-		"diagram":    function(func(a argument) any { return p.Diagram(number(a(0)), number(a(1)), number(a(2)), a(3).Truthy()) }),
+		"run":        function(func(a [4]js.Value) any { return p.Run(text(a[0]), text(a[1])) }),
+		"transcript": function(func([4]js.Value) any { return p.Transcript() }),
+		"diagram":    function(func(a [4]js.Value) any { return p.Diagram(number(a[0]), number(a[1]), number(a[2]), a[3].Truthy()) }),
 	})
 	select {}
 }
