@@ -2,7 +2,6 @@ package config
 
 import (
 	"errors"
-	"slices"
 
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/smr"
@@ -33,10 +32,7 @@ func (c *Config) Schedule() ([]fault.Fault, error) {
 
 // ValidateFaults checks a schedule for a cluster with the given number of initial voters.
 func (c *Config) ValidateFaults(all []fault.Fault, nodes int) error {
-	limits := fault.Limits{
-		Nodes: nodes, Period: smr.Time(c.Duration), UntilHealed: true, Regions: c.NodeRegions(),
-		Verbs: c.verbs(), Refused: c.unfit(),
-	}
+	limits := fault.Limits{Nodes: nodes, Period: smr.Time(c.Duration), Regions: c.NodeRegions(), Refused: c.unfit()}
 	if m := c.homes(); m != nil {
 		limits.Topology = m.Regions
 	}
@@ -70,12 +66,6 @@ func (c *Config) survives(all []fault.Fault) error {
 		}
 	}
 	return nil
-}
-
-// verbs returns the fault verbs that this program implements. unfit lists those that this run
-// cannot use.
-func (c *Config) verbs() []fault.Verb {
-	return slices.Concat(fault.Basic, fault.Disk, []fault.Verb{fault.ClockDrift, fault.ClockJump, fault.CPUSlow}, fault.Operations)
 }
 
 // Repetitions returns the number of runs per protocol.

@@ -45,7 +45,7 @@ func (c *Config) unfit() map[fault.Verb]string {
 	}
 	out := map[fault.Verb]string{fault.CPUSlow: c.unslowable()}
 	if c.Elsewhere() {
-		for _, v := range c.verbs() {
+		for _, v := range fault.Verbs() {
 			out[v] = c.unreachable(v)
 		}
 		return out

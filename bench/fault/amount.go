@@ -1,7 +1,6 @@
 package fault
 
 import (
-	"cmp"
 	"strconv"
 	"strings"
 	"time"
@@ -11,24 +10,47 @@ import (
 )
 
 // time parses the token t as a duration. where and example are used in the error message.
-func (p *parser) time(t token, where, example string) (smr.Time, error) {
-	example = cmp.Or(example, "2s")
+func (p *parser) time(t token, where, example string) smr.Time {
 	abs, negative := strings.CutPrefix(t.text, "-")
 	d, err := time.ParseDuration(abs)
 	switch {
 	case isNumber(abs) && abs != "":
-		return 0, p.fail(t, "%s: a time needs a unit, such as %ss or %sms", t.text, abs, abs)
+		panic(p.errorAt(t, "%s: a time needs a unit, such as %ss or %sms", t.text, abs, abs))
 	case err != nil && strings.Trim(abs, "0123456789.nuµmsh") == "" && abs != "" && abs[0] >= '0' && abs[0] <= '9' &&
 		strings.Contains(err.Error(), "invalid duration"): // an overflow, not a missing or unknown unit
-		return 0, p.fail(t, "%s: the time is too long", t.text)
+		panic(p.errorAt(t, "%s: the time is too long", t.text))
 	case err != nil || abs != "" && abs[0] == '+':
-		return 0, p.fail(t, "expected a time %s, such as %s", where, example)
+		panic(p.errorAt(t, "expected a time %s, such as %s", where, example))
 	case negative || d < 0:
-		return 0, p.fail(t, "%s: a time cannot be negative", t.text)
+		panic(p.errorAt(t, "%s: a time cannot be negative", t.text))
 	case d == 0 && strings.ContainsAny(abs, "123456789"):
-		return 0, p.fail(t, "%s: the time is shorter than a nanosecond", t.text)
+		panic(p.errorAt(t, "%s: the time is shorter than a nanosecond", t.text))
 	}
-	return smr.Time(d), nil
+	return smr.Time(d)
+}
+
+// timeRange parses a duration, or a range such as 40ms-60ms.
+func (p *parser) timeRange(t token, where string) (lowest, highest smr.Time) {
+	lo, hi := t.text, t.text
+	if i := strings.LastIndexByte(t.text, '-'); i > 0 { // a leading hyphen is a sign
+		lo, hi = t.text[:i], t.text[i+1:]
+	}
+	lowest = p.time(token{lo, t.pos, t.pos + len(lo)}, where, "50ms or 40ms-60ms")
+	highest = p.time(token{hi, t.end - len(hi), t.end}, "as the upper end", "60ms")
+	if highest < lowest {
+		panic(p.errorAt(t, "the lower end of a range comes first, as in %s-%s", hi, lo))
+	}
+	return lowest, highest
+}
+
+// unsigned returns t without a leading minus sign, and its sign, which is 1 or -1.
+func (t token) unsigned() (abs token, sign int) {
+	text, negative := strings.CutPrefix(t.text, "-")
+	abs = token{text, t.end - len(text), t.end}
+	if negative {
+		return abs, -1
+	}
+	return abs, 1
 }
 
 // Limits of amounts.
@@ -38,50 +60,50 @@ const (
 )
 
 // percent reads a number above 0 with a percent sign.
-func (p *parser) percent(t token, where, example string) (float64, error) {
+func (p *parser) percent(t token, where, example string) float64 {
 	num, found := strings.CutSuffix(t.text, "%")
 	v, err := strconv.ParseFloat(num, 64)
 	switch {
 	case !isNumber(num) || err != nil:
-		return 0, p.fail(t, "expected a percentage %s, such as %s", where, example)
+		panic(p.errorAt(t, "expected a percentage %s, such as %s", where, example))
 	case v <= 0 || v > 1e6:
-		return 0, p.fail(t, "%s: a percentage must be above zero", t.text)
+		panic(p.errorAt(t, "%s: a percentage must be above zero", t.text))
 	case !found && v < 1:
-		return 0, p.fail(t, "%s: a percentage needs a %% sign; write %.4g%% if you mean the fraction %s, or else %s%%", num, 100*v, num, num)
+		panic(p.errorAt(t, "%s: a percentage needs a %% sign; write %.4g%% if you mean the fraction %s, or else %s%%", num, 100*v, num, num))
 	case !found:
-		return 0, p.fail(t, "%s: a percentage needs a %% sign, such as %s%%", num, num)
+		panic(p.errorAt(t, "%s: a percentage needs a %% sign, such as %s%%", num, num))
 	}
-	return v, nil
+	return v
 }
 
 // bandwidth parses a rate in bytes or bits per second.
-func (p *parser) bandwidth(t token) (a Amount, err error) {
+func (p *parser) bandwidth(t token) Amount {
 	if t.text == "" || t.text[0] != '.' && (t.text[0] < '0' || t.text[0] > '9') {
-		return a, p.fail(t, `expected a bandwidth after "slow", such as 1MB/s`)
+		panic(p.errorAt(t, `expected a bandwidth after "slow", such as 1MB/s`))
 	}
 	b, inBits, err := workload.ParseBandwidth(t.text)
 	switch {
 	case err != nil:
-		return a, p.fail(t, "%v", err)
+		panic(p.errorAt(t, "%v", err))
 	case b == 0:
-		return a, p.fail(t, "%s: the bandwidth must be above zero; use cut to block a link", t.text)
+		panic(p.errorAt(t, "%s: the bandwidth must be above zero; use cut to block a link", t.text))
 	}
-	return Amount{Bandwidth: int64(b), InBits: inBits}, nil
+	return Amount{Bandwidth: int64(b), InBits: inBits}
 }
 
 // factor parses a slowdown factor such as 4x.
-func (p *parser) factor(t token) (float64, error) {
+func (p *parser) factor(t token) float64 {
 	num, found := strings.CutSuffix(strings.ToLower(t.text), "x")
 	v, err := strconv.ParseFloat(num, 64)
 	switch {
 	case !isNumber(num) || err != nil:
-		return 0, p.fail(t, "expected a slowdown factor, such as 4x")
+		panic(p.errorAt(t, "expected a slowdown factor, such as 4x"))
 	case v <= 1 || v > MaxFactor:
-		return 0, p.fail(t, "%s: the factor must be above 1x and at most %.0fx", t.text, float64(MaxFactor))
+		panic(p.errorAt(t, "%s: the factor must be above 1x and at most %.0fx", t.text, float64(MaxFactor)))
 	case !found:
-		return 0, p.fail(t, "%s: a slowdown factor needs an x, such as %sx", num, num)
+		panic(p.errorAt(t, "%s: a slowdown factor needs an x, such as %sx", num, num))
 	}
-	return v, nil
+	return v
 }
 
 // isNumber reports whether s is digits with at most one point among them.

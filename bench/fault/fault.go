@@ -104,6 +104,14 @@ var verbs = [...]verbInfo{
 	Replace:     {name: "replace", instant: true},
 }
 
+// Verbs returns all verbs.
+func Verbs() (all []Verb) {
+	for v := range Verb(len(verbs)) {
+		all = append(all, v)
+	}
+	return all
+}
+
 // Operation reports whether the verb is a planned operation instead of a fault: a leadership
 // transfer or a membership change.
 func (v Verb) Operation() bool { return v >= Transfer }

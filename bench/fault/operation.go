@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -10,17 +11,18 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// operands lists the targets that each operation accepts.
+// operands lists the targets and the clauses that each operation accepts.
 var operands = map[Verb]struct {
 	roles   []Role
-	example string // the same in words
+	example string // the roles in words
+	clauses string // the words that can begin a clause
 }{
-	Transfer:   {[]Role{Node, Follower, Region}, "node 2, follower or region eu-west-1"},
-	Add:        {[]Role{Node}, "node 4 or learner 4"},
-	AddLearner: {[]Role{Node}, "4"},
-	Promote:    {[]Role{Node}, "node 4"},
-	Remove:     {[]Role{Node, Leader, Follower}, "node 2, leader or follower"},
-	Replace:    {[]Role{Node, Leader, Follower}, "node 2, leader or follower"},
+	Transfer:   {[]Role{Node, Follower, Region}, "node 2, follower or region eu-west-1", "at every jitter force"},
+	Add:        {[]Role{Node}, "node 4 or learner 4", "in at jitter force"},
+	AddLearner: {[]Role{Node}, "4", "in at jitter force"},
+	Promote:    {[]Role{Node}, "node 4", "at jitter force"},
+	Remove:     {[]Role{Node, Leader, Follower}, "node 2, leader or follower", "at jitter force"},
+	Replace:    {[]Role{Node, Leader, Follower}, "node 2, leader or follower", "with in at jitter force"},
 }
 
 // otherWords maps the names that other systems have for operations to advice.
@@ -87,87 +89,76 @@ func (f Fault) operation() string {
 }
 
 // operation reads the target of an operation.
-func (p *parser) operation(f *Fault) (err error) {
+func (p *parser) operation(f *Fault) {
 	accepts := operands[f.Verb]
 	expected := fmt.Sprintf("a target such as %s after %q", accepts.example, f.Verb.lead())
 	if t := p.peek(); f.Verb == Transfer && !p.is("to") {
-		return p.fail(t, `expected "to" after "transfer", as in transfer to node 2`)
+		panic(p.errorAt(t, `expected "to" after "transfer", as in transfer to node 2`))
 	}
 	t := p.peek()
 	word := strings.ToLower(t.text)
 	switch {
 	case f.Verb == AddLearner:
 		p.is("node")
-		f.Target, err = p.node("add learner 4")
-		return err
+		f.Target = p.node("add learner 4")
+		return
 	case plain.MatchString(word):
-		return p.fail(t, "expected \"node\" before the number: did you mean %s node %s?", f.Verb.lead(), word)
+		panic(p.errorAt(t, "expected \"node\" before the number: did you mean %s node %s?", f.Verb.lead(), word))
 	case slices.Contains([]string{"learner", "voter", "member", "replica"}, word) && plain.MatchString(p.tokens[p.i+1].text):
-		return p.fail(t, "expected \"node\" before the number: did you mean %s node %s?", f.Verb.lead(), p.tokens[p.i+1].text)
+		panic(p.errorAt(t, "expected \"node\" before the number: did you mean %s node %s?", f.Verb.lead(), p.tokens[p.i+1].text))
 	case word != "{" && !slices.Contains(targetWords, word) && !shortNode.MatchString(word):
 		known := lists.Map(accepts.roles, Role.String)
 		if f.Verb == Add {
 			known = append(known, "learner")
 		}
-		return p.unknown(t, expected, known)
+		panic(p.unknown(t, expected, known))
 	}
-	if f.Target, err = p.target(expected); err != nil || slices.Contains(accepts.roles, f.Target.Role) {
-		return err
+	if f.Target = p.target(expected); slices.Contains(accepts.roles, f.Target.Role) {
+		return
 	}
 	t.end = p.tokens[p.i-1].end
 	if f.Verb != Transfer && (f.Target.Role == Nodes || f.Target.Role == Region) {
-		return p.fail(t, "expected %s; write one operation for each replica", expected)
+		panic(p.errorAt(t, "expected %s; write one operation for each replica", expected))
 	}
-	return p.fail(t, "expected %s", expected)
+	panic(p.errorAt(t, "expected %s", expected))
 }
 
 // clauseWordsOf returns the words that can begin a clause of v.
 func clauseWordsOf(v Verb) []string {
-	switch v {
-	case Transfer:
-		return []string{"at", "every", "jitter", "force"}
-	case Add, AddLearner:
-		return []string{"in", "at", "jitter", "force"}
-	case Promote, Remove:
-		return []string{"at", "jitter", "force"}
-	case Replace:
-		return []string{"with", "in", "at", "jitter", "force"}
-	}
-	return []string{"at", "every", "for", "until", "jitter"}
+	return strings.Fields(cmp.Or(operands[v].clauses, "at every for until jitter"))
 }
 
 // joinClause reads a clause that begins with one of joinWords.
-func (p *parser) joinClause(f *Fault) (err error) {
+func (p *parser) joinClause(f *Fault) {
 	t := p.next()
 	with := strings.EqualFold(t.text, "with")
 	switch {
 	case with && f.Verb != Replace:
-		return p.fail(t, `"with" applies only to replace, as in replace node 2 with node 4`)
+		panic(p.errorAt(t, `"with" applies only to replace, as in replace node 2 with node 4`))
 	case f.Verb != Add && f.Verb != AddLearner && f.Verb != Replace:
-		return p.fail(t, `"in" gives the region of a new replica, so it applies only to add and replace`)
+		panic(p.errorAt(t, `"in" gives the region of a new replica, so it applies only to add and replace`))
 	case with && f.With != smr.None || !with && f.In != "":
-		return p.fail(t, "%q is given twice", strings.ToLower(t.text))
+		panic(p.errorAt(t, "%q is given twice", strings.ToLower(t.text)))
 	case !with:
-		f.In, err = p.regionOfNew()
-		return err
+		f.In = p.regionOfNew()
+		return
 	}
 	if t = p.peek(); !p.is("node") && !shortNode.MatchString(t.text) {
-		return p.fail(t, `expected a node after "with", as in with node 4`)
+		panic(p.errorAt(t, `expected a node after "with", as in with node 4`))
 	}
-	if f.With, err = p.number("a node number, as in with node 4"); err == nil && f.With == f.Target.node() {
-		return p.fail(p.tokens[p.i-1], "node %d cannot replace itself", f.With)
+	if f.With = p.number("a node number, as in with node 4"); f.With == f.Target.node() {
+		panic(p.errorAt(p.tokens[p.i-1], "node %d cannot replace itself", f.With))
 	}
-	return err
 }
 
 // regionOfNew reads the name after "in". The word "region" may come before it.
-func (p *parser) regionOfNew() (string, error) {
+func (p *parser) regionOfNew() string {
 	keywords := slices.Concat(clauseWords, joinWords)
 	if p.is("region") && !p.atName(keywords) {
-		return "region", nil
+		return "region"
 	}
 	if !p.atName(keywords) {
-		return "", p.fail(p.peek(), "expected the name of a region, as in add node 4 in eu-west-1")
+		panic(p.errorAt(p.peek(), "expected the name of a region, as in add node 4 in eu-west-1"))
 	}
 	return p.regionName("add node 4 in eu-west-1", keywords)
 }

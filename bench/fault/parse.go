@@ -22,7 +22,7 @@ func Parse(s string) ([]Fault, error) {
 		f, err := p.fault()
 		if err != nil {
 			errs = append(errs, err)
-			p.skip(err.(*ParseError).Pos)
+			p.skip(err.Pos)
 		}
 		out = append(out, f)
 		for range p.between() {
@@ -41,6 +41,8 @@ func Parse(s string) ([]Fault, error) {
 	return nil, errors.Join(errs...)
 }
 
+// parser is a recursive-descent parser. As in go/parser, its methods abandon the input by panicking:
+// they panic with a *ParseError, which [parser.fault] recovers.
 type parser struct {
 	text   string
 	tokens []token
@@ -86,89 +88,81 @@ func (p *parser) is(word string) bool {
 	return false
 }
 
-func (p *parser) fail(t token, format string, args ...any) error {
+func (p *parser) errorAt(t token, format string, args ...any) *ParseError {
 	return &ParseError{p.text, t.pos, t.end, fmt.Sprintf(format, args...)}
 }
 
 // unknown reports that t is not one of the known words.
-func (p *parser) unknown(t token, expected string, known []string) error {
-	return p.fail(t, "expected %s%s", expected, didYouMean(t.text, known))
+func (p *parser) unknown(t token, expected string, known []string) *ParseError {
+	return p.errorAt(t, "expected %s%s", expected, didYouMean(t.text, known))
 }
 
-func (p *parser) fault() (f Fault, err error) {
-	if f.Verb, err = p.verb(); err != nil {
-		return f, err
-	}
+// fault parses one fault, up to its first error.
+func (p *parser) fault() (f Fault, err *ParseError) {
+	defer func() {
+		r := recover()
+		if err, _ = r.(*ParseError); r != nil && err == nil {
+			panic(r)
+		}
+	}()
+	f.Verb = p.verb()
 	info := verbs[f.Verb]
-	if f.Amount, err = p.amount(info); err != nil {
-		return f, err
-	}
+	f.Amount = p.amount(info)
 	switch {
 	case f.Verb.Operation():
-		err = p.operation(&f)
+		p.operation(&f)
 	case info.shape == groups:
-		err = p.groups(&f)
+		p.groups(&f)
 	default:
-		err = p.ends(&f, info)
+		p.ends(&f, info)
 	}
-	if err != nil {
-		return f, err
-	}
-	return f, p.clauses(&f)
+	p.clauses(&f)
+	return f, nil
 }
 
-var firstWords, diskWords, clockWords, cpuWords = func() (first, disk, clock, cpu []string) {
+// devices maps the first word of each two-word action to an example.
+var devices = map[string]string{
+	"disk":  "disk stall leader at 2s",
+	"clock": "clock drift 1% node 2 at 1s",
+	"cpu":   "cpu slow 4x node 3 at 2s",
+}
+
+// firstWords are the words with which a fault can begin.
+var firstWords = append(wordsAfter(""), "disk", "clock", "cpu")
+
+// wordsAfter returns the single words that complete prefix to the name of a verb.
+func wordsAfter(prefix string) (words []string) {
 	for _, v := range verbs {
-		head, tail, _ := strings.Cut(v.name, " ")
-		switch head {
-		case "disk":
-			disk = append(disk, tail)
-		case "clock":
-			clock = append(clock, tail)
-		case "cpu":
-			cpu = append(cpu, tail)
-		default:
-			if tail == "" { // not add learner
-				first = append(first, head)
-			}
+		if word, ok := strings.CutPrefix(v.name, prefix); ok && !strings.Contains(word, " ") {
+			words = append(words, word)
 		}
 	}
-	return append(first, "disk", "clock", "cpu"), disk, clock, cpu
-}()
+	return words
+}
 
-func (p *parser) verb() (Verb, error) {
+func (p *parser) verb() Verb {
 	t := p.next()
 	name := strings.ToLower(t.text)
-	switch name {
-	case "", ";":
-		return 0, p.fail(t, "expected a fault, such as crash leader at 2s")
-	case "disk", "clock", "cpu":
-		words, example := diskWords, "disk stall leader at 2s"
-		switch name {
-		case "clock":
-			words, example = clockWords, "clock drift 1% node 2 at 1s"
-		case "cpu":
-			words, example = cpuWords, "cpu slow 4x node 3 at 2s"
-		}
+	switch example := devices[name]; {
+	case name == "" || name == ";":
+		panic(p.errorAt(t, "expected a fault, such as crash leader at 2s"))
+	case example != "":
+		words := wordsAfter(name + " ")
 		t = p.next()
 		if !slices.Contains(words, strings.ToLower(t.text)) {
-			return 0, p.unknown(t, or(words)+fmt.Sprintf(" after %q, such as %s", name, example), words)
+			panic(p.unknown(t, or(words)+fmt.Sprintf(" after %q, such as %s", name, example), words))
 		}
 		name += " " + strings.ToLower(t.text)
-	case "add":
-		if p.is("learner") {
-			return AddLearner, nil
-		}
+	case name == "add" && p.is("learner"):
+		return AddLearner
 	}
-	for v, info := range verbs {
-		if info.name == name {
-			return Verb(v), nil
-		}
+	if v := slices.IndexFunc(verbs[:], func(info verbInfo) bool { return info.name == name }); v >= 0 {
+		return Verb(v)
 	}
 	if advice := otherWords[name]; advice != "" {
-		return 0, p.fail(t, "%q is not an action; %s", name, advice)
+		panic(p.errorAt(t, "%q is not an action; %s", name, advice))
 	}
-	return 0, p.unknown(t, "an action ("+or(firstWords)+")", firstWords)
+	panic(p.unknown(t, "an action ("+or(firstWords)+")", firstWords))
 }
 
 func or(words []string) string {
@@ -178,79 +172,59 @@ func or(words []string) string {
 	return strings.Join(words[:len(words)-1], ", ") + " or " + words[len(words)-1]
 }
 
-func (p *parser) amount(info verbInfo) (a Amount, err error) {
+func (p *parser) amount(info verbInfo) (a Amount) {
 	if info.amount == nothing {
-		return a, nil
+		return a
 	}
 	t := p.next()
 	after := fmt.Sprintf("after %q", info.name)
 	switch info.amount {
 	case aTime:
-		a.Min, err = p.time(t, after, "10ms")
+		a.Min = p.time(t, after, "10ms")
 		a.Max = a.Min
 	case aTimeRange:
-		lo, hi, isRange := t.text, "", false
-		if i := strings.LastIndexByte(t.text, '-'); i > 0 { // a leading one is a sign
-			lo, hi, isRange = t.text[:i], t.text[i+1:], true
-		}
-		if a.Min, err = p.time(token{lo, t.pos, t.pos + len(lo)}, after, "50ms or 40ms-60ms"); err != nil || !isRange {
-			a.Max = a.Min
-			break
-		}
-		if a.Max, err = p.time(token{hi, t.end - len(hi), t.end}, "as the upper end", "60ms"); err == nil && a.Max < a.Min {
-			err = p.fail(t, "the lower end of a range comes first, as in %s-%s", hi, lo)
-		}
+		a.Min, a.Max = p.timeRange(t, after)
 	case aSignedTime:
-		abs, negative := strings.CutPrefix(t.text, "-")
-		a.Min, err = p.time(token{abs, t.end - len(abs), t.end}, after, "50ms or -50ms")
-		if negative {
-			a.Min = -a.Min
-		}
+		abs, sign := t.unsigned()
+		a.Min = smr.Time(sign) * p.time(abs, after, "50ms or -50ms")
 		a.Max = a.Min
 	case aPercent:
-		a.Percent, err = p.percent(t, after, "1%")
-		if err == nil && a.Percent > 100 {
-			err = p.fail(t, "a probability cannot exceed 100%%")
+		a.Percent = p.percent(t, after, "1%")
+		if a.Percent > 100 {
+			panic(p.errorAt(t, "a probability cannot exceed 100%%"))
 		}
 	case aSignedPercent:
-		abs, negative := strings.CutPrefix(t.text, "-")
-		a.Percent, err = p.percent(token{abs, t.end - len(abs), t.end}, after, "1% or -1%")
-		if err == nil && a.Percent >= 100 {
-			err = p.fail(t, "clock drift must be less than 100%%")
-		}
-		if negative {
-			a.Percent = -a.Percent
+		abs, sign := t.unsigned()
+		a.Percent = float64(sign) * p.percent(abs, after, "1% or -1%")
+		if math.Abs(a.Percent) >= 100 {
+			panic(p.errorAt(t, "clock drift must be less than 100%%"))
 		}
 	case aBandwidth:
-		a, err = p.bandwidth(t)
+		a = p.bandwidth(t)
 	case aFactor:
-		a.Factor, err = p.factor(t)
+		a.Factor = p.factor(t)
 	}
 	switch {
-	case err != nil:
 	case (info.amount == aTime || info.amount == aTimeRange) && a.Max > maxDelay:
-		err = p.fail(t, "%s: a delay cannot exceed %s", t.text, formatTime(maxDelay))
+		panic(p.errorAt(t, "%s: a delay cannot exceed %s", t.text, formatTime(maxDelay)))
 	case info.amount == aSignedTime && max(a.Min, -a.Min) > maxJump:
-		err = p.fail(t, "%s: a clock jump cannot exceed %s", t.text, formatTime(maxJump))
+		panic(p.errorAt(t, "%s: a clock jump cannot exceed %s", t.text, formatTime(maxJump)))
 	}
-	return a, err
+	return a
 }
 
-func (p *parser) groups(f *Fault) error {
+func (p *parser) groups(f *Fault) {
 	seen := map[uint64]bool{}
 	for {
 		from := p.i
-		g, err := p.target("a target")
-		if err != nil {
-			return err
-		}
+		g := p.target("a target")
 		for _, t := range p.tokens[from:p.i] {
 			id, err := strconv.ParseUint(nodeNumber(t.text), 10, 32)
 			if err != nil || g.Role == Region {
 				continue
 			}
 			if seen[id] {
-				return p.fail(t, "node %d is in two groups", id)
+				panic(p.errorAt(t, "node %d is in two groups", id))
 			}
 			seen[id] = true
 		}
@@ -260,45 +234,34 @@ func (p *parser) groups(f *Fault) error {
 		}
 	}
 	if f.Groups[0].Role == All && len(f.Groups) == 1 {
-		return p.fail(p.tokens[p.i-1], "\"partition all\" leaves no replica on the other side; use isolate all, or groups such as {1,2} | {3,4,5}")
+		panic(p.errorAt(p.tokens[p.i-1], "\"partition all\" leaves no replica on the other side; use isolate all, or groups such as {1,2} | {3,4,5}"))
 	}
-	return nil
 }
 
 // ends reads a target, or the two ends of a link.
-func (p *parser) ends(f *Fault, info verbInfo) (err error) {
-	if f.Target, err = p.target("a target"); err != nil {
-		return err
-	}
+func (p *parser) ends(f *Fault, info verbInfo) {
+	f.Target = p.target("a target")
 	t := p.peek()
-	switch t.text {
-	case "->":
-		f.Arrow = OneWay
-	case "<->":
-		f.Arrow = BothWays
-	default:
-		if info.shape == link {
-			return p.fail(t, "%q needs a link, such as leader -> node 3; to cut all links of a replica, use isolate %s", info.name, f.Target)
-		}
-		return nil
-	}
-	if info.shape == nodes {
-		return p.fail(t, "%q applies to replicas, not to a link", info.name)
+	f.Arrow = Arrow(max(slices.Index(arrows[:], t.text), int(NoLink)))
+	switch {
+	case f.Arrow == NoLink && info.shape == link:
+		panic(p.errorAt(t, "%q needs a link, such as leader -> node 3; to cut all links of a replica, use isolate %s", info.name, f.Target))
+	case f.Arrow == NoLink:
+		return
+	case info.shape == nodes:
+		panic(p.errorAt(t, "%q applies to replicas, not to a link", info.name))
 	}
 	p.next()
 	far := p.peek()
-	if f.To, err = p.target("the other end of the link"); err != nil {
-		return err
-	}
+	f.To = p.target("the other end of the link")
 	if f.To.Role == f.Target.Role && (f.To.Role == Leader || f.To.Role == Node && f.To.Nodes[0] == f.Target.Nodes[0]) {
-		return p.fail(far, "both ends of the link are %s", f.To)
+		panic(p.errorAt(far, "both ends of the link are %s", f.To))
 	}
-	return nil
 }
 
 var targetWords = []string{"leader", "follower", "any", "all", "minority", "majority", "node", "region"}
 
-func (p *parser) target(what string) (g Target, err error) {
+func (p *parser) target(what string) (g Target) {
 	t := p.next()
 	word := strings.ToLower(t.text)
 	switch word {
@@ -312,47 +275,47 @@ func (p *parser) target(what string) (g Target, err error) {
 		case p.is("without"):
 			g.Side = WithoutLeader
 		default:
-			return g, nil
+			return g
 		}
 		if t := p.peek(); !p.is("leader") {
-			return g, p.unknown(t, "leader, as in "+g.String(), []string{"leader"})
+			panic(p.unknown(t, "leader, as in "+g.String(), []string{"leader"}))
 		}
 	case "node":
 		return p.node("node 3")
 	case "{":
 		return p.set()
 	case "region":
-		name, err := p.regionName("region eu-west-1", clauseWords)
-		return Target{Role: Region, Name: name}, err
+		name := p.regionName("region eu-west-1", clauseWords)
+		return Target{Role: Region, Name: name}
 	default:
 		if shortNode.MatchString(word) {
 			p.i--
 			return p.node("node 3")
 		}
-		return g, p.unknown(t, what+", such as leader, follower, any, minority, node 3 or {1,2}", targetWords)
+		panic(p.unknown(t, what+", such as leader, follower, any, minority, node 3 or {1,2}", targetWords))
 	}
-	return g, nil
+	return g
 }
 
 func roleNamed(name string) Role { return Role(slices.Index(roleNames[:], name)) }
 
 // node parses a node number as a target. The example is for the error message.
-func (p *parser) node(example string) (Target, error) {
-	id, err := p.number("a node number, as in " + example)
-	return Target{Role: Node, Nodes: []smr.NodeID{id}}, err
+func (p *parser) node(example string) Target {
+	id := p.number("a node number, as in " + example)
+	return Target{Role: Node, Nodes: []smr.NodeID{id}}
 }
 
 // regionName reads the name of a region, which ends before any of the given words.
-func (p *parser) regionName(example string, before []string) (string, error) {
+func (p *parser) regionName(example string, before []string) string {
 	t := p.next()
 	if t.text == "" || mark(t.text) > 0 {
-		return "", p.fail(t, "expected the name of a region, as in %s", example)
+		panic(p.errorAt(t, "expected the name of a region, as in %s", example))
 	}
 	name := t.text
 	for p.atName(before) {
 		name += "-" + p.next().text // West Europe is West-Europe
 	}
-	return name, nil
+	return name
 }
 
 // atName reports whether the next token is a word of the current fault and none of the keywords.
@@ -361,24 +324,21 @@ func (p *parser) atName(keywords []string) bool {
 	return t.text != "" && mark(t.text) == 0 && !slices.Contains(keywords, strings.ToLower(t.text)) && p.between() == 0
 }
 
-func (p *parser) set() (Target, error) {
+func (p *parser) set() Target {
 	var ids []smr.NodeID
 	for {
 		at := p.peek()
-		id, err := p.number("a node number, as in {1,2}")
-		if err != nil {
-			return Target{}, err
-		}
+		id := p.number("a node number, as in {1,2}")
 		if slices.Contains(ids, id) {
-			return Target{}, p.fail(at, "node %d is named twice", id)
+			panic(p.errorAt(at, "node %d is named twice", id))
 		}
 		ids = append(ids, id)
 		if p.is("}") {
 			slices.Sort(ids)
-			return Target{Role: Nodes, Nodes: ids}, nil
+			return Target{Role: Nodes, Nodes: ids}
 		}
 		if t := p.peek(); !p.is(",") {
-			return Target{}, p.fail(t, `expected "," or "}", as in {1,2}`)
+			panic(p.errorAt(t, `expected "," or "}", as in {1,2}`))
 		}
 	}
 }
@@ -394,105 +354,96 @@ func nodeNumber(s string) string {
 	return s
 }
 
-func (p *parser) number(expected string) (smr.NodeID, error) {
+func (p *parser) number(expected string) smr.NodeID {
 	t := p.next()
 	n, err := strconv.ParseUint(nodeNumber(t.text), 10, 32)
 	if err != nil || n == 0 || n > smr.MaxNodes {
-		return 0, p.fail(t, "expected %s: a number from 1 to %d", expected, smr.MaxNodes)
+		panic(p.errorAt(t, "expected %s: a number from 1 to %d", expected, smr.MaxNodes))
 	}
-	return smr.NodeID(n), nil
+	return smr.NodeID(n)
 }
 
 var clauseWords = []string{"at", "every", "for", "until", "jitter", "force"}
 
-func (p *parser) clauses(f *Fault) error {
+func (p *parser) clauses(f *Fault) {
 	given := map[string]token{}
-	for {
+	for p.peek().text != "" && p.between() == 0 {
 		t := p.peek()
 		word := strings.ToLower(t.text)
-		if word == "" || p.between() > 0 {
-			break
-		}
 		if f.Verb.Operation() && slices.Contains(joinWords, word) {
-			if err := p.joinClause(f); err != nil {
-				return err
-			}
+			p.joinClause(f)
 			continue
 		}
 		if !slices.Contains(clauseWords, word) {
-			return p.unknown(t, or(clauseWordsOf(f.Verb)), clauseWordsOf(f.Verb))
+			panic(p.unknown(t, or(clauseWordsOf(f.Verb)), clauseWordsOf(f.Verb)))
 		}
 		if _, twice := given[word]; twice {
-			return p.fail(t, "%q is given twice", word)
+			panic(p.errorAt(t, "%q is given twice", word))
 		}
 		given[word] = t
 		p.next()
-		if word == "force" {
-			f.Force = true
-			continue
-		}
-		if word == "until" {
-			if t := p.peek(); !p.is("healed") {
-				return p.unknown(t, `healed after "until"; to give a duration, use "for", such as for 1s`, []string{"healed"})
-			}
-			f.UntilHealed = true
-			continue
-		}
-		v, err := p.time(p.next(), fmt.Sprintf("after %q", word), map[string]string{"for": "1s", "jitter": "100ms"}[word])
-		if err != nil {
-			return err
-		}
-		switch word {
-		case "at":
-			f.At = v
-		case "every":
-			f.Every = v
-		case "for":
-			f.For = v
-		case "jitter":
-			f.Jitter = v
-		}
-		if v == 0 && word != "at" && word != "jitter" {
-			return p.fail(p.tokens[p.i-1], "%q needs a time above zero", word)
-		}
+		p.clause(f, word)
 	}
-	return p.consistent(f, given)
+	p.consistent(f, given)
+}
+
+// clause reads the rest of a clause that begins with one of clauseWords.
+func (p *parser) clause(f *Fault, word string) {
+	t, after := p.peek(), fmt.Sprintf("after %q", word)
+	switch word {
+	case "force":
+		f.Force = true
+	case "until":
+		if f.UntilHealed = p.is("healed"); !f.UntilHealed {
+			panic(p.unknown(t, `healed after "until"; to give a duration, use "for", such as for 1s`, []string{"healed"}))
+		}
+	case "at":
+		f.At = p.time(p.next(), after, "2s")
+	case "every":
+		f.Every = p.time(p.next(), after, "2s")
+	case "for":
+		f.For = p.time(p.next(), after, "1s")
+	case "jitter":
+		f.Jitter = p.time(p.next(), after, "100ms")
+	}
+	if word == "every" && f.Every == 0 || word == "for" && f.For == 0 {
+		panic(p.errorAt(t, "%q needs a time above zero", word))
+	}
 }
 
 // consistent checks that the clauses of one fault work together.
-func (p *parser) consistent(f *Fault, given map[string]token) error {
+func (p *parser) consistent(f *Fault, given map[string]token) {
 	at, hasAt := given["at"]
 	every, hasEvery := given["every"]
 	length, hasFor := given["for"]
 	until, hasUntil := given["until"]
 	switch {
 	case f.Verb.Operation() && (hasFor || hasUntil):
-		return p.fail(later(length, until), "%s takes as long as the cluster needs and is never undone, so it cannot have a duration", f.Verb)
+		panic(p.errorAt(later(length, until), "%s takes as long as the cluster needs and is never undone, so it cannot have a duration", f.Verb))
 	case f.Force && !f.Verb.Operation():
-		return p.fail(given["force"], `"force" applies only to operations, as in remove node 2 at 2s force`)
+		panic(p.errorAt(given["force"], `"force" applies only to operations, as in remove node 2 at 2s force`))
 	case f.Verb.ChangesMembers() && hasEvery:
-		return p.fail(every, `a membership change cannot repeat; write each one with "at", such as at 2s`)
+		panic(p.errorAt(every, `a membership change cannot repeat; write each one with "at", such as at 2s`))
 	case f.Verb.ChangesMembers() && !hasAt:
-		return p.fail(p.peek(), `expected a start time: "at" with a time, such as at 2s`)
+		panic(p.errorAt(p.peek(), `expected a start time: "at" with a time, such as at 2s`))
 	case !hasAt && !hasEvery:
-		return p.fail(p.peek(), "expected a start time: %q with a time, such as at 2s, or %q, such as every 3s", "at", "every")
+		panic(p.errorAt(p.peek(), "expected a start time: %q with a time, such as at 2s, or %q, such as every 3s", "at", "every"))
 	case hasFor && hasUntil:
-		return p.fail(later(length, until), "use either \"for\" or \"until healed\", not both")
+		panic(p.errorAt(later(length, until), "use either \"for\" or \"until healed\", not both"))
 	case f.Verb.Instant() && (hasFor || hasUntil):
-		return p.fail(later(length, until), "%s is a one-time event and cannot have a duration", f.Verb)
+		panic(p.errorAt(later(length, until), "%s is a one-time event and cannot have a duration", f.Verb))
 	case hasEvery && !hasFor && !hasUntil && !f.Verb.Instant():
-		return p.fail(every, `a fault that repeats needs an end: add "for" and a time shorter than %s, or "until healed"`, formatTime(f.Every))
+		panic(p.errorAt(every, `a fault that repeats needs an end: add "for" and a time shorter than %s, or "until healed"`, formatTime(f.Every)))
 	case hasEvery && f.For >= f.Every:
-		return p.fail(length, "the fault would repeat before it ends: %q must be shorter than %q", "for", "every")
+		panic(p.errorAt(length, "the fault would repeat before it ends: %q must be shorter than %q", "for", "every"))
 	case hasEvery && f.Jitter >= f.Every-f.For:
-		return p.fail(given["jitter"], "the fault would repeat before it ends: for + jitter must be less than %s", formatTime(f.Every))
+		panic(p.errorAt(given["jitter"], "the fault would repeat before it ends: for + jitter must be less than %s", formatTime(f.Every)))
 	case f.At > math.MaxInt64/4 || f.For > math.MaxInt64/4 || f.Jitter > math.MaxInt64/4:
-		return p.fail(later(later(at, length), given["jitter"]), "the time is too long")
+		panic(p.errorAt(later(later(at, length), given["jitter"]), "the time is too long"))
 	}
 	if !hasAt {
 		f.At = f.Every
 	}
-	return nil
 }
 
 func later(a, b token) token {

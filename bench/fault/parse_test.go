@@ -422,8 +422,7 @@ func FuzzParse(f *testing.F) {
 			t.Errorf("%q printed as %q, read as %+v, %v", text, printed(got), again, err)
 		}
 		regions := Plan(got, 5, func(smr.NodeID) string { return "eu" }).Regions
-		verbs := append([]Verb{Crash, Partition}, Operations...)
-		if Validate(got, Limits{Nodes: 5, Period: 10 * s, Regions: regions, Topology: []string{"eu", "us"}, UntilHealed: true, Verbs: verbs}) == nil {
+		if Validate(got, Limits{Nodes: 5, Period: 10 * s, Regions: regions, Topology: []string{"eu", "us"}}) == nil {
 			Expand(got, 10*s, 1)
 		}
 	})

@@ -73,7 +73,8 @@ func (a *Action) Resolve(v View) (Effect, error) {
 		if e.Nodes, err = c.choose(f.Target, nil); err == nil {
 			e.Text = set(e.Nodes)
 			if f.Verb == Isolate || verbs[f.Verb].shape == linkOrNodes {
-				e.Links = around(e.Nodes, v.Members())
+				touches := func(l Link) bool { return slices.Contains(e.Nodes, l.From) || slices.Contains(e.Nodes, l.To) }
+				e.Links = lists.Filter(links(v.Members(), v.Members()), touches)
 			}
 		}
 	}
@@ -99,19 +100,10 @@ func (e *Effect) Out(verb Verb, members []smr.NodeID) []smr.NodeID {
 	if voters == nil {
 		voters = members
 	}
-	var out []smr.NodeID
-	for _, id := range members {
-		hears := 0
-		for _, other := range voters {
-			if !silent[[2]smr.NodeID{min(id, other), max(id, other)}] {
-				hears++
-			}
-		}
-		if hears <= len(voters)/2 {
-			out = append(out, id)
-		}
-	}
-	return out
+	return lists.Filter(members, func(id smr.NodeID) bool {
+		hears := func(other smr.NodeID) bool { return !silent[[2]smr.NodeID{min(id, other), max(id, other)}] }
+		return lists.Count(voters, hears) <= len(voters)/2
+	})
 }
 
 // chooser picks the targets of one action. Each target has its own random stream.
@@ -214,21 +206,12 @@ func (c *chooser) partition(targets []Target, e *Effect) error {
 		e.Groups = append(e.Groups, rest)
 	}
 	e.Nodes = e.Groups[0]
-	var text []string
 	for i, g := range e.Groups {
-		text = append(text, set(g))
-		for j, h := range e.Groups {
-			if i == j {
-				continue
-			}
-			for _, from := range g {
-				for _, to := range h {
-					e.Links = append(e.Links, Link{from, to})
-				}
-			}
+		for _, other := range slices.Concat(e.Groups[:i], e.Groups[i+1:]) {
+			e.Links = append(e.Links, links(g, other)...)
 		}
 	}
-	e.Text = strings.Join(text, " | ")
+	e.Text = strings.Join(lists.Map(e.Groups, set), " | ")
 	return nil
 }
 
@@ -238,12 +221,10 @@ func (c *chooser) link(f *Fault, e *Effect) error {
 	if err != nil {
 		return err
 	}
-	for _, a := range near {
-		for _, b := range far {
-			for _, l := range []Link{{a, b}, {b, a}}[:f.Arrow] { // one way or both
-				if a != b && !slices.Contains(e.Links, l) {
-					e.Links = append(e.Links, l)
-				}
+	for _, forward := range links(near, far) {
+		for _, l := range []Link{forward, {forward.To, forward.From}}[:f.Arrow] { // one way or both
+			if !slices.Contains(e.Links, l) {
+				e.Links = append(e.Links, l)
 			}
 		}
 	}
@@ -277,17 +258,16 @@ func (c *chooser) ends(from, to Target) (near, far []smr.NodeID, err error) {
 	return near, far, err
 }
 
-// around returns every link to or from one of nodes.
-func around(nodes, members []smr.NodeID) []Link {
-	var out []Link
-	for _, from := range members {
-		for _, to := range members {
-			if from != to && (slices.Contains(nodes, from) || slices.Contains(nodes, to)) {
-				out = append(out, Link{from, to})
+// links returns the links from each source to each destination other than itself.
+func links(sources, destinations []smr.NodeID) (all []Link) {
+	for _, from := range sources {
+		for _, to := range destinations {
+			if from != to {
+				all = append(all, Link{from, to})
 			}
 		}
 	}
-	return out
+	return all
 }
 
 func set(ids []smr.NodeID) string {

@@ -68,24 +68,17 @@ func Expand(faults []Fault, period smr.Time, seed uint64) []Action {
 			}
 		}
 	}
-	slices.SortStableFunc(starts, func(a, b Action) int { return cmp.Compare(a.At, b.At) })
-	all := make([]Action, 0, 2*len(starts))
+	byTime := func(a, b Action) int { return cmp.Compare(a.At, b.At) }
+	slices.SortStableFunc(starts, byTime)
+	var undos []Action
 	for id, a := range starts {
-		a.ID = id
-		all = append(all, a)
+		starts[id].ID = id
 		if a.Until != smr.Never {
-			a.At, a.Undo = a.Until, true
-			all = append(all, a)
+			a.ID, a.At, a.Undo = id, a.Until, true
+			undos = append(undos, a)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b Action) int {
-		if c := cmp.Compare(a.At, b.At); c != 0 || a.Undo == b.Undo {
-			return c
-		}
-		if a.Undo {
-			return -1
-		}
-		return 1
-	})
+	all := append(undos, starts...)
+	slices.SortStableFunc(all, byTime)
 	return all
 }

@@ -4,16 +4,12 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/suggest"
 )
 
 // Openings returns the words with which each action and operation begins, for shell completion.
-func Openings() (all []string) {
-	for v := range Verb(len(verbs)) {
-		all = append(all, v.lead())
-	}
-	return all
-}
+func Openings() []string { return lists.Map(Verbs(), Verb.lead) }
 
 // didYouMean returns a suggestion for the known word closest to word, or "" if none is close. It
 // allows an edit distance of two, or less for short words.
