@@ -11,6 +11,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/textfile"
 )
 
@@ -73,15 +74,11 @@ func cells(data []byte) (*table, error) {
 	t.firstOfPage(lines)
 	for i, line := range lines {
 		switch line = strings.TrimSpace(line); {
-		case line == "":
+		case line == "" || rule.MatchString(line):
 		case strings.HasPrefix(line, "#"):
 			comment = strings.TrimLeft(line, "# ")
 		case strings.HasPrefix(line, "sep=") && len(line) == len("sep=;"):
 			t.separator, lines[i] = rune(line[4]), "\n"
-			continue
-		case rule.MatchString(line):
-			lines[i] = "\n"
-			continue
 		default:
 			if t.separator == 0 {
 				t.separator = separator(lines[i:])
@@ -133,25 +130,14 @@ func reader(s string, separator rune) *csv.Reader {
 // separator returns the separator that occurs in the most lines. A space is the fallback, because
 // names can also contain spaces.
 func separator(lines []string) rune {
-	best, most, all := ' ', 0, 0
-	count := map[rune]int{}
-	for _, line := range lines {
-		if line = strings.TrimSpace(line); line == "" || line[0] == '#' || rule.MatchString(line) {
-			continue
-		}
-		all++
-		for _, c := range "|;\t," {
-			if strings.ContainsRune(line, c) {
-				count[c]++
-			}
-		}
+	rows := lists.Filter(lists.Map(lines, strings.TrimSpace), func(line string) bool {
+		return line != "" && line[0] != '#' && !rule.MatchString(line)
+	})
+	count := func(c rune) int {
+		return lists.Count(rows, func(row string) bool { return strings.ContainsRune(row, c) })
 	}
-	for _, c := range "|;\t," {
-		if count[c] > most {
-			best, most = c, count[c]
-		}
-	}
-	if 2*most < all {
+	best := slices.MaxFunc([]rune("|;\t,"), func(a, b rune) int { return count(a) - count(b) })
+	if len(rows) == 0 || 2*count(best) < len(rows) {
 		return ' '
 	}
 	return best

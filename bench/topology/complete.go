@@ -188,23 +188,15 @@ func (m *Matrix) gaps() (worst string, most int, other string) {
 // dropHalfOfZeros marks the upper or lower triangle as unknown if it holds only zeros, as in the
 // output of numpy.triu.
 func (m *Matrix) dropHalfOfZeros() {
-	var sum [2]time.Duration // below, above
-	half := func(i, j int) int {
-		if i < j {
-			return 1
-		}
-		return 0
-	}
+	hasTime := map[bool]bool{} // by whether the triangle is the upper one
 	for i, row := range m.RTT {
 		for j, rtt := range row {
-			if i != j && rtt != unknown {
-				sum[half(i, j)] += rtt
-			}
+			hasTime[i < j] = hasTime[i < j] || i != j && rtt > 0
 		}
 	}
 	for i, row := range m.RTT {
 		for j := range row {
-			if k := half(i, j); i != j && sum[k] == 0 && sum[1-k] > 0 {
+			if upper := i < j; !hasTime[upper] && hasTime[!upper] && i != j {
 				row[j] = unknown
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"regexp"
 	"slices"
 	"strconv"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/suggest"
 	"github.com/consbench/consbench/bench/support/textfile"
 	"github.com/consbench/consbench/bench/workload"
@@ -101,7 +103,7 @@ type decoder struct {
 // problem, in file order.
 func Parse(name string, file []byte) (*Scenario, error) {
 	d := &decoder{Scenario: Scenario{Name: name, Text: joinSurrogates(textfile.Decode(file))}}
-	if root := d.document(d.Text); root != nil {
+	if root := d.document(); root != nil {
 		d.object(root, "")
 	}
 	slices.SortStableFunc(d.errs, func(a, b error) int {
@@ -145,18 +147,17 @@ func joinSurrogates(text []byte) []byte {
 	})
 }
 
-// document parses text as YAML and returns the root node, or nil after an error.
-func (d *decoder) document(text []byte) *yaml.Node {
-	if len(text) > MaxSize {
+// document parses the file as YAML and returns the root node, or nil after an error.
+func (d *decoder) document() *yaml.Node {
+	if len(d.Text) > MaxSize {
 		d.wrong(1, 1, "", "the file is larger than %s, the limit for a scenario", workload.Size(MaxSize))
 		return nil
 	}
-	line, column := 1, 1
-	for i := 0; i < len(text); {
-		r, n := utf8.DecodeRune(text[i:])
-		switch {
+	for in := d.start(); len(in.rest) > 0; in.next() {
+		line, column := in.line, in.column
+		switch r, n := utf8.DecodeRune(in.rest); {
 		case r == utf8.RuneError && n == 1 || r < ' ' && r != '\n' && r != '\t' && r != '\r' || r == 0x7f:
-			d.wrong(line, column, "", "the file is not UTF-8 text: it contains the byte 0x%02x", text[i])
+			d.wrong(line, column, "", "the file is not UTF-8 text: it contains the byte 0x%02x", in.rest[0])
 			return nil
 		case r == 0x85 || r == 0x2028 || r == 0x2029: // YAML 1.1 treats these as line breaks, but editors do not
 			d.wrong(line, column, "", "found the Unicode line separator U+%04X; remove it or use an ordinary line break", r)
@@ -165,64 +166,41 @@ func (d *decoder) document(text []byte) *yaml.Node {
 			d.wrong(line, column, "", "found a no-break space (U+00A0); use an ordinary space")
 			return nil
 		}
-		if column++; r == '\n' {
-			line, column = line+1, 1
-		}
-		i += n
 	}
-	loader, err := yaml.NewLoader(bytes.NewReader(text))
-	if err != nil {
-		d.wrong(1, 1, "", "%v", err)
-		return nil
+	var first, second yaml.Node
+	loader, err := yaml.NewLoader(bytes.NewReader(d.Text))
+	if err == nil {
+		err = loader.Load(&first)
 	}
-	var doc yaml.Node
-	err = loader.Load(&doc)
-	if doc.Kind == 0 && (err == nil || strings.Contains(err.Error(), "no documents") || strings.Contains(err.Error(), "EOF")) {
-		d.wrong(1, 1, "", "the scenario is empty; it needs at least one key, such as doc: the leader crashes")
-		return nil
+	if err == nil {
+		err = loader.Load(&second)
 	}
-	if err != nil {
-		d.syntax(err)
-		return nil
+	root := &first
+	if first.Kind == yaml.DocumentNode && len(first.Content) > 0 {
+		root = first.Content[0]
 	}
-	var second yaml.Node
-	if err := loader.Load(&second); err == nil || second.Kind != 0 {
-		d.at(&second, "", "a second YAML document begins here; a file can contain only one scenario")
-		return nil
-	} else if second.Kind == 0 && !strings.Contains(err.Error(), "EOF") && !strings.Contains(err.Error(), "no documents") {
-		d.syntax(err)
-		return nil
-	}
-	root := &doc
-	if doc.Kind == yaml.DocumentNode && len(doc.Content) > 0 {
-		root = doc.Content[0]
-	}
-	if root.Kind == yaml.ScalarNode && root.ShortTag() == "!!null" {
-		d.at(root, "", "the scenario is empty; it needs at least one key, such as doc: the leader crashes")
-		return nil
-	}
-	return root
-}
-
-// syntax records the errors of the YAML parser.
-func (d *decoder) syntax(err error) {
-	var one *yaml.LoadError
-	var several *yaml.LoadErrors
 	switch {
-	case errors.As(err, &several):
-		for _, e := range several.Errors {
-			d.malformed(e.Mark.Line, e.Mark.Column, e.Message)
-		}
-	case errors.As(err, &one):
-		d.malformed(one.Mark.Line, one.Mark.Column, one.Message)
+	case err == nil:
+		d.at(&second, "", "a second YAML document begins here; a file can contain only one scenario")
+	case !errors.Is(err, io.EOF):
+		d.syntax(err)
+	case root.Kind == 0 || root.Kind == yaml.ScalarNode && root.ShortTag() == "!!null":
+		d.at(root, "", "the scenario is empty; it needs at least one key, such as doc: the leader crashes")
 	default:
-		d.wrong(1, 1, "", "invalid YAML: %v", err)
+		return root
 	}
+	return nil
 }
 
-// malformed reports a YAML syntax error. It replaces parser messages that do not name the offending
+// syntax records an error of the YAML parser. It replaces messages that do not name the offending
 // character.
-func (d *decoder) malformed(line, column int, msg string) {
+func (d *decoder) syntax(err error) {
+	e, ok := errors.AsType[*yaml.LoadError](err)
+	if !ok {
+		d.wrong(1, 1, "", "invalid YAML: %v", err)
+		return
+	}
+	line, column, msg := e.Mark.Line, e.Mark.Column, e.Message
 	if r := d.start(); r.to(line, column) {
 		switch c := r.next(); {
 		case c == '\t':
@@ -287,10 +265,7 @@ func keysOf(section string) (keys []string) {
 
 // settingAt returns the setting with the given key path, or nil if there is none.
 func settingAt(path string) *config.Setting {
-	if i := slices.IndexFunc(config.RunSettings, func(s config.Setting) bool { return s.Key == path }); i >= 0 {
-		return &config.RunSettings[i]
-	}
-	return nil
+	return lists.Find(config.RunSettings, func(s config.Setting) bool { return s.Key == path })
 }
 
 // object reads a section.
@@ -421,15 +396,10 @@ func (d *decoder) expectation(n *yaml.Node, path string) {
 	}
 	var err error
 	if e.Threshold, err = stat.ParseLimit(text); err != nil {
-		d.at(n, path, "%s", clipLines(err))
+		d.refused(n, err, path)
 		return
 	}
 	d.Expect = append(d.Expect, e)
-}
-
-func clipLines(err error) string {
-	first, _, _ := strings.Cut(err.Error(), "\n")
-	return first
 }
 
 // value reads the value of setting s, or a string if s is nil, and returns it in flag syntax.

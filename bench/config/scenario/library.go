@@ -62,7 +62,8 @@ func Load(arg string) (*Scenario, error) {
 	}
 	f, err := os.Open(arg)
 	if errors.Is(err, os.ErrNotExist) {
-		return nil, fmt.Errorf("%q is neither a built-in scenario nor a file%s", arg, orLook(suggest.Hint(arg, Names())))
+		hint := cmp.Or(suggest.Hint(arg, Names()), "; consbench scenario ls lists the built-in ones")
+		return nil, fmt.Errorf("%q is neither a built-in scenario nor a file%s", arg, hint)
 	}
 	if err != nil {
 		return nil, err
@@ -94,10 +95,6 @@ func Load(arg string) (*Scenario, error) {
 
 // ofResult matches the start of a result file.
 var ofResult = regexp.MustCompile(`^\s*\{\s*"schema":\s*"consbench\.`)
-
-func orLook(hint string) string {
-	return cmp.Or(hint, "; consbench scenario ls lists the built-in ones")
-}
 
 // Assign adds the settings of the scenario to in. Relative file names are resolved against the
 // directory of the scenario, so that the files can be kept together and run from anywhere.

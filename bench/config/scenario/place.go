@@ -8,7 +8,9 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // within returns the position in the file of byte pos of a scalar's value. Quotes, escapes,
@@ -71,28 +73,20 @@ func (d *decoder) faults(n *yaml.Node, option, text, path string) {
 // refused records why a value is invalid. For faults, it records each error with its position
 // within the text.
 func (d *decoder) refused(n *yaml.Node, err error, path string) {
-	if several, ok := err.(interface{ Unwrap() []error }); ok {
-		for _, one := range several.Unwrap() {
-			d.refused(n, one, path)
+	for _, one := range config.Flatten(err) {
+		if p, ok := one.(*fault.ParseError); ok {
+			line, column := d.within(n, p.Pos)
+			d.wrong(line, column, path, "%q: %s", clip(n.Value), p.Msg)
+			continue
 		}
-		return
+		firstLine, _, _ := strings.Cut(one.Error(), "\n")
+		d.at(n, path, "%s", firstLine)
 	}
-	if p, ok := err.(*fault.ParseError); ok {
-		line, column := d.within(n, p.Pos)
-		d.wrong(line, column, path, "%q: %s", clip(n.Value), p.Msg)
-		return
-	}
-	d.at(n, path, "%s", clipLines(err))
 }
 
 // marks counts the non-space characters in s.
-func marks(s string) (n int) {
-	for _, c := range s {
-		if !unicode.IsSpace(c) {
-			n++
-		}
-	}
-	return n
+func marks(s string) int {
+	return lists.Count([]rune(s), func(c rune) bool { return !unicode.IsSpace(c) })
 }
 
 // reader iterates over the text of a file and tracks the position.
@@ -141,25 +135,16 @@ func (r *reader) escaped() rune {
 	if c != '\\' {
 		return c
 	}
-	digits := 0
 	switch c = r.next(); c {
 	case 't', 'n', 'v', 'f', 'r', 'N', '_', 'L', 'P':
 		return ' '
-	case 'x':
-		digits = 2
-	case 'u':
-		digits = 4
-	case 'U':
-		digits = 8
-	default: // a literal character, a control character or an escaped line break
-		return c
+	case 'x', 'u', 'U':
+		var digits []rune
+		for range map[rune]int{'x': 2, 'u': 4, 'U': 8}[c] {
+			digits = append(digits, r.next())
+		}
+		code, _ := strconv.ParseUint(string(digits), 16, 32) // the YAML parser has validated them
+		return rune(code)
 	}
-	code, err := strconv.ParseUint(string(r.rest[:min(digits, len(r.rest))]), 16, 32)
-	for range digits {
-		r.next()
-	}
-	if err != nil {
-		return utf8.RuneError
-	}
-	return rune(code)
+	return c // a literal character, a control character or an escaped line break
 }

@@ -7,10 +7,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"math/big"
 	"reflect"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -25,12 +25,10 @@ type FormatError struct {
 }
 
 func (e *FormatError) Error() string {
-	var parts []string
+	s := e.Msg
 	if e.Field != "" {
-		parts = append(parts, e.Field)
+		s = e.Field + ": " + s
 	}
-	parts = append(parts, e.Msg)
-	s := strings.Join(parts, ": ")
 	if e.Offset >= 0 {
 		s += fmt.Sprintf(" (line %d, byte %d)", e.Line, e.Offset)
 	}
@@ -61,14 +59,12 @@ func Unmarshal(data []byte, v any) error {
 
 // WellFormed returns an error unless data is exactly one valid JSON value.
 func WellFormed(data []byte) error {
-	at := func(offset int, format string, args ...any) error {
-		return &FormatError{"", offset, 1 + bytes.Count(data[:offset], []byte("\n")), fmt.Sprintf(format, args...)}
-	}
+	w := &walker{data: data}
 	if len(bytes.TrimSpace(data)) == 0 {
 		return &FormatError{"", -1, 0, "empty"}
 	}
 	if i := invalidUTF8(data); i >= 0 {
-		return at(i, "not UTF-8 text: it contains the byte 0x%02x", data[i])
+		return w.wrong("", i, "not UTF-8 text: it contains the byte 0x%02x", data[i])
 	}
 	var raw json.RawMessage
 	err := json.Unmarshal(data, &raw)
@@ -81,33 +77,25 @@ func WellFormed(data []byte) error {
 	}
 	offset := min(max(int(syntax.Offset)-1, 0), len(data))
 	if int(syntax.Offset) >= len(data) && strings.Contains(err.Error(), "unexpected end") {
-		return at(len(data), "truncated: it ends in the middle of a value")
+		return w.wrong("", len(data), "truncated: it ends in the middle of a value")
 	}
 	if word := wordAt(data, offset); notNumbers[strings.ToLower(strings.TrimLeft(word, "+-"))] {
-		e := at(offset, "%s is not a valid JSON number", word).(*FormatError)
-		e.Field = keyBefore(data[:offset])
-		return e
+		return w.wrong(keyBefore(data[:offset]), offset, "%s is not a valid JSON number", word)
 	}
 	if strings.HasSuffix(err.Error(), "after top-level value") {
-		return at(offset, "unexpected data after the end of the JSON value")
+		return w.wrong("", offset, "unexpected data after the end of the JSON value")
 	}
-	return at(offset, "not JSON: %v", err)
+	return w.wrong("", offset, "not JSON: %v", err)
 }
 
 // notNumbers lists the special float values that other languages write but JSON does not allow.
 var notNumbers = map[string]bool{"nan": true, "inf": true, "infinity": true}
 
-// wordAt is the word that data[i] is part of.
+// wordAt returns the word that contains data[i].
 func wordAt(data []byte, i int) string {
-	part := func(b byte) bool { return b == '+' || b == '-' || b|0x20 >= 'a' && b|0x20 <= 'z' }
-	from, to := i, i
-	for from > 0 && part(data[from-1]) {
-		from--
-	}
-	for to < len(data) && part(data[to]) {
-		to++
-	}
-	return string(data[from:to])
+	inWord := func(r rune) bool { return r == '+' || r == '-' || r|0x20 >= 'a' && r|0x20 <= 'z' }
+	before, after := bytes.TrimRightFunc(data[:i], inWord), bytes.TrimLeftFunc(data[i:], inWord)
+	return string(data[len(before) : len(data)-len(after)])
 }
 
 var lastKey = regexp.MustCompile(`"([^"]*)"\s*:[^,"]*$`)
@@ -143,13 +131,9 @@ type walker struct {
 
 var rawType = reflect.TypeFor[json.RawMessage]()
 
-// start is where the next token begins.
+// start returns the offset of the next token.
 func (w *walker) start() int {
-	i := int(w.dec.InputOffset())
-	for i < len(w.data) && strings.IndexByte(" \t\r\n,:", w.data[i]) >= 0 {
-		i++
-	}
-	return i
+	return len(w.data) - len(bytes.TrimLeft(w.data[w.dec.InputOffset():], " \t\r\n,:"))
 }
 
 func (w *walker) wrong(path string, offset int, format string, args ...any) error {
@@ -159,101 +143,57 @@ func (w *walker) wrong(path string, offset int, format string, args ...any) erro
 // value reads one value that must be of type t.
 func (w *walker) value(path string, t reflect.Type) error {
 	at := w.start()
-	if t == rawType {
-		var raw json.RawMessage
-		if err := w.dec.Decode(&raw); err != nil {
-			return w.wrong(path, at, "%v", err)
-		}
-		if raw[0] != '{' {
-			return w.wrong(path, at, "found %s but expected an object", kindOf(raw[0]))
-		}
-		return nil
+	found, kind := kindOf(w.data[at]), t.Kind()
+	switch {
+	case found == "null" && t != rawType && (kind == reflect.Pointer || kind == reflect.Map || kind == reflect.Slice):
+		return w.skip()
+	case kind == reflect.Pointer:
+		return w.value(path, t.Elem())
+	case found != kindFor(t):
+		return w.wrong(path, at, "found %s but expected %s", found, kindFor(t))
+	case t == rawType || kind == reflect.String || kind == reflect.Bool:
+		return w.skip()
 	}
 	token, err := w.dec.Token()
 	if err != nil {
-		if errors.Is(err, io.EOF) {
-			err = io.ErrUnexpectedEOF
-		}
 		return w.wrong(path, at, "%v", err)
 	}
-	return w.token(path, at, token, t)
-}
-
-func (w *walker) token(path string, at int, token json.Token, t reflect.Type) error {
-	must := func(what string) error {
-		return w.wrong(path, at, "found %s but expected %s", kindOf(w.data[at]), what)
-	}
-	switch t.Kind() {
-	case reflect.Pointer:
-		if token == nil {
-			return nil
-		}
-		return w.token(path, at, token, t.Elem())
+	switch kind {
 	case reflect.Struct:
-		if token != json.Delim('{') {
-			return must("an object")
-		}
 		return w.object(path, at, t)
 	case reflect.Map:
-		if token == nil {
-			return nil
-		}
-		if token != json.Delim('{') {
-			return must("an object")
-		}
 		return w.keys(path, func(key string, _ int) error { return w.value(join(path, key), t.Elem()) })
-	case reflect.Slice:
-		if token == nil {
-			return nil
-		}
-		if token != json.Delim('[') {
-			return must("a list")
-		}
-		for i := 0; w.dec.More(); i++ {
-			if err := w.value(path+"["+strconv.Itoa(i)+"]", t.Elem()); err != nil {
-				return err
-			}
-		}
-		_, err := w.dec.Token()
-		return err
-	case reflect.Array:
-		if token != json.Delim('[') {
-			return must("a list")
-		}
-		n := 0
-		for ; w.dec.More(); n++ {
-			if err := w.value(path+"["+strconv.Itoa(n)+"]", t.Elem()); err != nil {
-				return err
-			}
-		}
-		if n != t.Len() {
-			return w.wrong(path, at, "found a list of %d values but expected %d", n, t.Len())
-		}
-		_, err := w.dec.Token()
-		return err
-	case reflect.String:
-		if _, ok := token.(string); !ok {
-			return must("a string")
-		}
-	case reflect.Bool:
-		if _, ok := token.(bool); !ok {
-			return must("true or false")
-		}
-	default:
-		n, ok := token.(json.Number)
-		if !ok {
-			return must("a number")
-		}
-		plain, msg := number(string(n), t)
-		if msg != "" {
-			return w.wrong(path, at, "%s", msg)
-		}
-		if plain != string(n) {
-			w.plain = append(append(w.plain, w.data[w.copied:at]...), plain...)
-			w.copied = at + len(n)
-		}
+	case reflect.Slice, reflect.Array:
+		return w.list(path, at, t)
+	}
+	text := string(token.(json.Number))
+	plain, msg := number(text, t)
+	if msg != "" {
+		return w.wrong(path, at, "%s", msg)
+	}
+	if plain != text {
+		w.plain = append(append(w.plain, w.data[w.copied:at]...), plain...)
+		w.copied = at + len(text)
 	}
 	return nil
+}
+
+// skip reads a value that needs no further checks.
+func (w *walker) skip() error { return w.dec.Decode(new(json.RawMessage)) }
+
+// list reads a slice or an array after its opening bracket.
+func (w *walker) list(path string, at int, t reflect.Type) error {
+	n := 0
+	for ; w.dec.More(); n++ {
+		if err := w.value(path+"["+strconv.Itoa(n)+"]", t.Elem()); err != nil {
+			return err
+		}
+	}
+	if t.Kind() == reflect.Array && n != t.Len() {
+		return w.wrong(path, at, "found a list of %d values but expected %d", n, t.Len())
+	}
+	_, err := w.dec.Token()
+	return err
 }
 
 // maxExponent limits the exponent and the length of a number that is converted exactly, because the
@@ -299,11 +239,10 @@ func (w *walker) object(path string, at int, t reflect.Type) error {
 	var required []string
 	var collect func(t reflect.Type)
 	collect = func(t reflect.Type) {
-		for i := range t.NumField() {
-			f := t.Field(i)
+		for f := range t.Fields() {
 			name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
 			switch {
-			case f.Anonymous && name == "" && f.Type.Kind() == reflect.Struct: // its fields stand beside the others
+			case f.Anonymous && name == "" && f.Type.Kind() == reflect.Struct: // its fields are promoted
 				collect(f.Type)
 				continue
 			case name == "" || name == "-":
@@ -316,24 +255,18 @@ func (w *walker) object(path string, at int, t reflect.Type) error {
 		}
 	}
 	collect(t)
-	seen := make(map[string]bool, len(fields))
 	err := w.keys(path, func(key string, at int) error {
 		field, ok := fields[key]
 		if !ok {
 			return w.wrong(join(path, key), at, "unknown field")
 		}
-		seen[key] = true
+		required = slices.DeleteFunc(required, func(name string) bool { return name == key })
 		return w.value(join(path, key), field)
 	})
-	if err != nil {
-		return err
+	if err == nil && len(required) > 0 {
+		return w.wrong(join(path, required[0]), at, "missing")
 	}
-	for _, name := range required {
-		if !seen[name] {
-			return w.wrong(join(path, name), at, "missing")
-		}
-	}
-	return nil
+	return err
 }
 
 // keys reads an object after its opening brace and rejects duplicate keys.
@@ -363,6 +296,21 @@ func join(path, key string) string {
 		return key
 	}
 	return path + "." + key
+}
+
+// kindFor names the value that encodes t, in the words of [kindOf].
+func kindFor(t reflect.Type) string {
+	switch kind := t.Kind(); {
+	case kind == reflect.Struct || kind == reflect.Map || t == rawType:
+		return "an object"
+	case kind == reflect.Slice || kind == reflect.Array:
+		return "a list"
+	case kind == reflect.String:
+		return "a string"
+	case kind == reflect.Bool:
+		return "true or false"
+	}
+	return "a number"
 }
 
 // kindOf names the value that begins with b.
