@@ -71,18 +71,12 @@ func Run(ctx context.Context, o Options) (*result.Advice, error) {
 	if mix := base.Operations(); mix.HasReads() {
 		a.advice.Reads = &result.AdvisedReads{Share: mix.ReadShare(), Mode: string(cmp.Or(base.ReadMode, smr.ReadLog))}
 	}
-	var cancel context.CancelCauseFunc
-	a.ctx, cancel = context.WithCancelCause(ctx)
-	defer cancel(nil)
-	a.cancel = cancel
-	for _, step := range []func() error{
-		a.places,
-		a.timers,
-		a.planAlternatives,
-		func() error { return a.all(a.cases, a.load, a.rival, a.alternatives) },
-		a.judge,
-	} {
+	a.ctx, a.cancel = context.WithCancelCause(ctx)
+	defer a.cancel(nil)
+	for _, step := range []func() error{a.places, a.timers, a.candidates, a.judge} {
 		if err := step(); err != nil {
+			a.cancel(err)
+			a.running.Wait()
 			if ctx.Err() != nil {
 				return nil, bench.ErrInterrupted
 			}
@@ -99,18 +93,18 @@ func Run(ctx context.Context, o Options) (*result.Advice, error) {
 
 type advisor struct {
 	Options
-	base   bench.Config
-	ctx    context.Context
-	cancel context.CancelCauseFunc
-	slots  chan struct{} // limits the number of parallel runs
-	advice *result.Advice
+	base    bench.Config
+	ctx     context.Context
+	cancel  context.CancelCauseFunc
+	running sync.WaitGroup // the work that [advisor.start] has begun
+	slots   chan struct{}  // limits the number of parallel runs
+	advice  *result.Advice
 
 	world   *placement.World // nil without a topology
 	skipped []string         // why alternatives were not compared
 
 	assumed []string   // settings that complete the workload of all candidates
 	layouts [][]string // settings of each place, without timers
-	planned [][]string // settings of each alternative, without timers
 	place   []string   // settings of the place that was chosen
 	chosen  []string   // likewise, with the timers
 	factor  int        // index in factors of the election timeout that was chosen
@@ -119,17 +113,31 @@ type advisor struct {
 	sides map[string]compare.Side // the runs so far, by the command that repeats them
 }
 
-// all runs parts in parallel. The first error cancels the others.
-func (a *advisor) all(parts ...func() error) error {
-	var group sync.WaitGroup
-	for _, part := range parts {
-		group.Go(func() {
-			if err := part(); err != nil {
-				a.cancel(err)
-			}
-		})
+// candidates measures the failures, the maximum load and the other protocols, all in parallel.
+func (a *advisor) candidates() error {
+	a.alternatives() // this comes first, because their timers affect the duration of every run with a failure
+	a.rival()
+	a.start(a.load)
+	a.start(a.cases)
+	if err := a.wait(); err != nil {
+		return err
 	}
-	group.Wait()
+	*a.advice.Places[a.advice.Place].Crash = a.advice.LeaderCrash().AdvisedRun
+	return nil
+}
+
+// start begins work in the background. An error cancels all other work.
+func (a *advisor) start(work func() error) {
+	a.running.Go(func() {
+		if err := work(); err != nil {
+			a.cancel(err)
+		}
+	})
+}
+
+// wait waits for all background work, and returns the first error.
+func (a *advisor) wait() error {
+	a.running.Wait()
 	return context.Cause(a.ctx)
 }
 
@@ -144,35 +152,38 @@ func (a *advisor) carryOut(ctx context.Context, cfg bench.Config, p bench.Progre
 	return a.Run(ctx, cfg, p)
 }
 
-// run simulates the workload of all candidates with further settings, and summarizes some metrics.
-func (a *advisor) run(now string, metrics []string, settings ...string) (result.AdvisedRun, error) {
-	cfg, err := a.Config(slices.Concat(a.assumed, settings)...)
-	if err != nil {
-		return result.AdvisedRun{}, err
-	}
-	a.Progress(now)
-	file, err := a.carryOut(a.ctx, cfg, nil)
-	if err != nil {
-		return result.AdvisedRun{}, err
-	}
-	more := config.Command("run", config.RerunFlags(cfg))
-	a.mu.Lock()
-	a.sides[strings.Join(more, " ")] = compare.Side{Name: cfg.Protocols[0], Config: cfg, File: file}
-	a.mu.Unlock()
-	found, err := measured(file, cfg.Protocols[0], metrics)
-	return result.AdvisedRun{Values: found, More: more}, err
+// run starts to simulate the workload of all candidates with further settings. After [advisor.wait], into
+// holds a summary of the metrics.
+func (a *advisor) run(into *result.AdvisedRun, now string, metrics []string, settings ...string) {
+	a.start(func() error {
+		cfg, err := a.Config(slices.Concat(a.assumed, settings)...)
+		if err != nil {
+			return err
+		}
+		a.Progress(now)
+		file, err := a.carryOut(a.ctx, cfg, nil)
+		if err != nil {
+			return err
+		}
+		into.More = config.Command("run", config.RerunFlags(cfg))
+		a.mu.Lock()
+		a.sides[strings.Join(into.More, " ")] = compare.Side{Name: cfg.Protocols[0], Config: cfg, File: file}
+		a.mu.Unlock()
+		into.Values, err = measured(file, cfg.Protocols[0], metrics)
+		return err
+	})
 }
 
-// respond measures the response times of a candidate without faults.
-func (a *advisor) respond(now string, settings ...string) (result.AdvisedRun, error) {
+// respond starts to measure the response times of a candidate without faults.
+func (a *advisor) respond(into *result.AdvisedRun, now string, settings ...string) {
 	commands := float64(samples)
 	if r := a.advice.Reads; r != nil && r.Share < 1 {
 		commands = min(max(commands, tailSamples/min(r.Share, 1-r.Share)), mostSamples)
 	}
-	return a.run(now, latencies, slices.Concat(settings, []string{"duration", a.atLeast(commands, shortest), "repeat", strconv.Itoa(seeds)})...)
+	a.run(into, now, latencies, slices.Concat(settings, []string{"duration", a.atLeast(commands, shortest), "repeat", strconv.Itoa(seeds)})...)
 }
 
-// measured is metrics over the runs of a protocol.
+// measured summarizes metrics over the runs of a protocol.
 func measured(file *result.File, protocol string, metrics []string) (map[string]result.Seeds, error) {
 	found := map[string]result.Seeds{}
 	for _, name := range metrics {

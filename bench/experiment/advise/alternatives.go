@@ -31,33 +31,23 @@ func (a *advisor) assumeConflicts() {
 	}
 }
 
-// planAlternatives places each protocol without a leader.
-func (a *advisor) planAlternatives() error {
+// alternatives places each protocol without a leader, and starts to simulate it.
+func (a *advisor) alternatives() {
+	var planned [][]string // the settings of each alternative, without timers
 	for i := range a.Alternatives {
 		alt, own, err := a.plan(&a.Alternatives[i])
 		if err != nil {
 			a.skipped = append(a.skipped, fmt.Sprintf("%s was not compared, because it cannot run with these settings: %v", alt.Protocol, err))
 			continue
 		}
-		a.advice.Alternatives, a.planned = append(a.advice.Alternatives, alt), append(a.planned, own)
+		a.advice.Alternatives, planned = append(a.advice.Alternatives, alt), append(planned, own)
 	}
-	return nil
-}
-
-// alternatives simulates each protocol without a leader.
-func (a *advisor) alternatives() error {
-	var runs []func() error
-	for i, own := range a.planned {
+	for i, own := range planned {
 		alt := &a.advice.Alternatives[i]
-		runs = append(runs, func() (err error) {
-			alt.AdvisedRun, err = a.respond("simulating "+alt.Protocol, withTimers(own, time.Duration(alt.Heartbeat), defaultFactor)...)
-			return err
-		}, func() (err error) {
-			alt.Crash, err = a.failure("simulating a crash with "+alt.Protocol, withTimers(own, time.Duration(alt.Heartbeat), a.factor), withoutLeader.crash(), seeds)
-			return err
-		})
+		heartbeat := time.Duration(alt.Heartbeat)
+		a.respond(&alt.AdvisedRun, "simulating "+alt.Protocol, withTimers(own, heartbeat, defaultFactor)...)
+		a.failure(&alt.Crash, "simulating a crash with "+alt.Protocol, withTimers(own, heartbeat, a.factor), withoutLeader.crash(), seeds)
 	}
-	return a.all(runs...)
 }
 
 // plan chooses the cluster size, the regions and the timers for p, and returns the settings of its

@@ -9,6 +9,7 @@ import (
 	"github.com/consbench/consbench/bench/experiment/sweep"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 const (
@@ -30,17 +31,10 @@ var (
 	withoutLeader = targets{selector: "node 1", first: "first replica", other: "its neighbor"}
 )
 
-func targetsOf(p *smr.Protocol) targets {
-	if p.Routing().HasLeader() {
-		return withLeader
-	}
-	return withoutLeader
-}
-
 // crash returns the fault with which the candidates of a protocol are compared.
 func (t targets) crash() string { return "crash " + t.selector + " at 5s" }
 
-// cases measures what one failure of each kind costs.
+// cases starts to measure what one failure of each kind costs.
 func (a *advisor) cases() error {
 	cfg, err := a.Config(a.chosen...)
 	if err != nil {
@@ -48,7 +42,10 @@ func (a *advisor) cases() error {
 	}
 	follower := "node " + strconv.Itoa(closest(&cfg))
 	slower := duration(max(10*a.base.SyncLatency, 10*time.Millisecond))
-	t := targetsOf(&a.Main)
+	t := withoutLeader
+	if a.Main.Routing().HasLeader() {
+		t = withLeader
+	}
 	a.advice.Failures = []result.AdvisedCase{
 		{Name: "nothing fails"},
 		{Name: t.first + " crashes", Fault: t.crash(), Leader: true},
@@ -57,42 +54,28 @@ func (a *advisor) cases() error {
 		{Name: t.other + " crashes", Fault: "crash " + follower + " at 0s", Follower: true},
 		{Name: t.other + " 100ms slower", Fault: "delay 50ms " + follower + " at 0s", Follower: true},
 	}
-	var runs []func() error
-	for i := range a.advice.Failures {
-		runs = append(runs, func() (err error) {
-			c := &a.advice.Failures[i]
-			runs := steadySeeds
-			if c.Leader {
-				runs = seeds
-			}
-			c.AdvisedRun, err = a.failure("simulating: "+c.Name, a.chosen, c.Fault, runs)
-			return err
-		})
+	for _, c := range lists.Pointers(a.advice.Failures) {
+		runs := steadySeeds
+		if c.Leader {
+			runs = seeds
+		}
+		a.failure(&c.AdvisedRun, "simulating: "+c.Name, a.chosen, c.Fault, runs)
 	}
-	for i := range a.advice.Places {
-		p := &a.advice.Places[i]
+	for i, p := range lists.Pointers(a.advice.Places) {
 		if p.Crash = new(result.AdvisedRun); i != a.advice.Place {
-			runs = append(runs, func() (err error) {
-				*p.Crash, err = a.failure("simulating a crash in each placement", withTimers(a.layouts[i], time.Duration(p.Heartbeat), a.factor), t.crash(), seeds)
-				return err
-			})
+			a.failure(p.Crash, "simulating a crash in each placement", withTimers(a.layouts[i], time.Duration(p.Heartbeat), a.factor), t.crash(), seeds)
 		}
 	}
 	if a.advice.Disk.P50 > 0 {
 		a.advice.NoDisk = new(result.AdvisedRun)
-		runs = append(runs, func() (err error) {
-			*a.advice.NoDisk, err = a.respond("measuring the effect of the disk", append(slices.Clone(a.chosen), "sync-latency", "0s")...)
-			return err
-		})
+		a.respond(a.advice.NoDisk, "measuring the effect of the disk", append(slices.Clone(a.chosen), "sync-latency", "0s")...)
 	}
-	err = a.all(runs...)
-	*a.advice.Places[a.advice.Place].Crash = a.advice.LeaderCrash().AdvisedRun
-	return err
+	return nil
 }
 
-// failure runs a cluster with the given settings and one fault, which may be empty. All candidates get
-// the same duration, which lets the one with the longest timeout recover.
-func (a *advisor) failure(now string, settings []string, fault string, runs int) (result.AdvisedRun, error) {
+// failure starts to run a cluster with the given settings and one fault, which may be empty. All candidates
+// get the same duration, which lets the one with the longest timeout recover.
+func (a *advisor) failure(into *result.AdvisedRun, now string, settings []string, fault string, runs int) {
 	var heartbeat int64
 	for i := range a.advice.Places {
 		heartbeat = max(heartbeat, a.advice.Places[i].Heartbeat)
@@ -109,7 +92,7 @@ func (a *advisor) failure(now string, settings []string, fault string, runs int)
 	if fault != "" {
 		own = append(own, "fault", fault)
 	}
-	return a.run(now, caseMetrics, own...)
+	a.run(into, now, caseMetrics, own...)
 }
 
 // closest is the follower closest to node 1, which leads.
@@ -139,19 +122,15 @@ func (a *advisor) names() []string {
 	return []string{a.Main.Name, a.Rival.Name}
 }
 
-// rival simulates the second protocol with a leader in the place that was chosen.
-func (a *advisor) rival() error {
+// rival starts to simulate the second protocol with a leader in the place that was chosen.
+func (a *advisor) rival() {
 	if a.Rival == nil {
-		return nil
+		return
 	}
 	place := &a.advice.Places[a.advice.Place]
 	r := &result.AdvisedRival{Names: [2]string(a.names()), Response: [2]result.AdvisedRun{place.AdvisedRun}, Crash: new(result.AdvisedRun)}
 	a.advice.Rival = r
-	return a.all(func() (err error) {
-		r.Response[1], err = a.respond("simulating "+a.Rival.Name, append(withTimers(a.place, time.Duration(place.Heartbeat), defaultFactor), "protocol", a.Rival.Name)...)
-		return err
-	}, func() (err error) {
-		*r.Crash, err = a.failure("simulating a crash with "+a.Rival.Name, append(slices.Clone(a.chosen), "protocol", a.Rival.Name), withLeader.crash(), seeds)
-		return err
-	})
+	own, heartbeat := append(slices.Clone(a.place), "protocol", a.Rival.Name), time.Duration(place.Heartbeat)
+	a.respond(&r.Response[1], "simulating "+a.Rival.Name, withTimers(own, heartbeat, defaultFactor)...)
+	a.failure(r.Crash, "simulating a crash with "+a.Rival.Name, withTimers(own, heartbeat, a.factor), withLeader.crash(), seeds)
 }

@@ -1,8 +1,6 @@
 package advise
 
 import (
-	"bufio"
-	"bytes"
 	"cmp"
 	"fmt"
 	"math"
@@ -10,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/consbench/consbench/bench/result"
@@ -66,26 +65,23 @@ type bucket struct{ le, count float64 }
 // are interpolated linearly within a bucket. Errors start with a line number.
 func ParseDisk(page []byte) (result.Disk, error) {
 	var all []bucket
-	lines := bufio.NewScanner(bytes.NewReader(textfile.Decode(page)))
-	lines.Buffer(nil, maxPage)
-	for n := 1; lines.Scan(); n++ {
-		m := bucketLine.FindStringSubmatch(lines.Text())
+	n := 0
+	for line := range strings.Lines(string(textfile.Decode(page))) {
+		n++
+		m := bucketLine.FindStringSubmatch(line)
 		if m == nil {
 			continue
 		}
 		le, err := strconv.ParseFloat(m[1], 64)
 		count, err2 := strconv.ParseFloat(m[2], 64)
 		if err != nil || err2 != nil || !(le > 0) || !(count >= 0) || math.IsInf(count, 0) {
-			return result.Disk{}, fmt.Errorf("%d: %q is not a histogram bucket with a bound and a count, such as %s_bucket{le=\"0.002\"} 17", n, lines.Text(), fsyncs)
+			return result.Disk{}, fmt.Errorf("%d: %q is not a histogram bucket with a bound and a count, such as %s_bucket{le=\"0.002\"} 17", n, strings.TrimRight(line, "\r\n"), fsyncs)
 		}
 		if i := slices.IndexFunc(all, func(b bucket) bool { return b.le == le }); i >= 0 {
 			all[i].count += count
 		} else {
 			all = append(all, bucket{le, count})
 		}
-	}
-	if err := lines.Err(); err != nil {
-		return result.Disk{}, fmt.Errorf("1: %w", err)
 	}
 	slices.SortFunc(all, func(a, b bucket) int { return cmp.Compare(a.le, b.le) })
 	if len(all) == 0 || all[len(all)-1].count == 0 {

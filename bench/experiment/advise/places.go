@@ -58,7 +58,6 @@ func (a *advisor) places() error {
 			}
 		}
 	}
-	var runs []func() error
 	for i := range a.advice.Places {
 		cfg, err := a.Config(a.layouts[i]...)
 		if err != nil {
@@ -66,12 +65,9 @@ func (a *advisor) places() error {
 		}
 		p, heartbeat := &a.advice.Places[i], heartbeatFor(&cfg)
 		p.Heartbeat = int64(heartbeat)
-		runs = append(runs, func() (err error) {
-			p.AdvisedRun, err = a.respond("comparing placements", withTimers(a.layouts[i], heartbeat, defaultFactor)...)
-			return err
-		})
+		a.respond(&p.AdvisedRun, "comparing placements", withTimers(a.layouts[i], heartbeat, defaultFactor)...)
 	}
-	if err := a.all(runs...); err != nil {
+	if err := a.wait(); err != nil {
 		return err
 	}
 	a.choosePlace()

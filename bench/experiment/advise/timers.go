@@ -8,6 +8,7 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -47,17 +48,14 @@ func (a *advisor) timers() error {
 		return nil
 	}
 	a.advice.Timers = make([]result.AdvisedTimers, len(factors))
-	var runs []func() error
 	for i, f := range factors {
 		t := &a.advice.Timers[i]
 		shortest := time.Duration(f) * heartbeat
 		*t = result.AdvisedTimers{Heartbeat: int64(heartbeat), ElectionMin: int64(shortest), ElectionMax: int64(2 * shortest), Hours: quiet.Hours()}
-		runs = append(runs, func() (err error) {
-			t.AdvisedRun, err = a.run("counting needless elections", []string{"needless_elections"}, a.quiet(i)...)
-			return err
-		})
+		a.run(&t.AdvisedRun, "counting needless elections", []string{"needless_elections"}, a.quiet(i)...)
 	}
-	if err := a.all(append(runs, func() error { return a.outages(&cfg) })...); err != nil {
+	a.start(func() error { return a.outages(&cfg) })
+	if err := a.wait(); err != nil {
 		return err
 	}
 	a.chooseTimers()
@@ -96,7 +94,7 @@ func (a *advisor) outages(cfg *bench.Config) error {
 	}
 	var settings []result.ElectionConfig
 	for _, name := range a.names() {
-		for _, t := range a.advice.Timers {
+		for _, t := range lists.Pointers(a.advice.Timers) { // a copy would race with the runs that fill in t
 			one.Protocol, one.ElectionMin, one.ElectionMax = name, time.Duration(t.ElectionMin), time.Duration(t.ElectionMax)
 			settings = append(settings, one)
 		}

@@ -114,11 +114,8 @@ func match(a, b []*result.ElectionSetting) (pairs [][2]*result.ElectionSetting, 
 		},
 	} {
 		for _, x := range left(a) {
-			for _, y := range left(b) {
-				if key(x) == key(y) {
-					partner[x], taken[y] = y, true
-					break
-				}
+			if y := lists.Find(left(b), func(y *result.ElectionSetting) bool { return key(x) == key(y) }); y != nil {
+				partner[x], taken[*y] = *y, true
 			}
 		}
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/machine"
-	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 )
@@ -197,10 +196,8 @@ func (r *runner) record(j *job) {
 		run := &j.file.Runs[0]
 		r.unhealthy = run.Health.Worse()
 		s := SampleWithRegions(run, j.pair)
-		for _, m := range measure.Metrics() {
-			if j.shared && !m.Exact { // process-wide metrics cannot be attributed to one of several parallel runs
-				delete(s.Values, m.Name)
-			}
+		if j.shared {
+			DropProcessWide(&s)
 		}
 		r.add(j.side, s, run)
 	case j.err != nil && !errors.Is(j.err, bench.ErrInterrupted):

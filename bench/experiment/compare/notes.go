@@ -2,20 +2,16 @@ package compare
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // notes returns the facts about the runs that their samples do not hold. Reports derive all other caveats
 // from the samples.
 func (r *runner) notes() []string {
-	out := []string{}
-	note := func(format string, args ...any) {
-		if text := fmt.Sprintf(format, args...); !slices.Contains(out, text) {
-			out = append(out, text)
-		}
-	}
+	var out []string
+	note := func(format string, args ...any) { out = append(out, fmt.Sprintf(format, args...)) }
 	for i, s := range r.sides {
 		if g := s.Config.MatrixNote(); g != "" {
 			note("%s.", g)
@@ -31,7 +27,7 @@ func (r *runner) notes() []string {
 			note("%s was recorded on %s, %d CPUs, GOMAXPROCS %d, %s.", s.Name, e.CPU, e.CPUs, e.GOMAXPROCS, e.Go)
 		}
 	}
-	return out
+	return append([]string{}, lists.Unique(out)...)
 }
 
 func unlike(a, b *result.Environment) bool {

@@ -71,13 +71,10 @@ func Run(ctx context.Context, sides []Side, o Options) (*result.Comparison, erro
 		Schema: result.ComparisonSchema, Started: time.Now().UTC().Format(time.RFC3339),
 		Exact: simulated(sides[0]), Pairs: o.Pairs,
 		Confidence: stat.DefaultConfidence, Power: stat.DefaultPower, Tolerance: stat.DefaultTolerance,
-		Differences: o.Differences,
+		Differences: append([]result.Difference{}, o.Differences...),
 	}}
 	if r.o.Progress == nil {
 		r.o.Progress = func(bench.Update) {}
-	}
-	if r.c.Differences == nil {
-		r.c.Differences = []result.Difference{}
 	}
 	for _, s := range sides {
 		definitions := measure.Definitions
@@ -173,14 +170,28 @@ func SampleOf(run *result.Run, pair int) result.Sample {
 				s.Waited[m.Name] = append(s.Waited[m.Name], int64(f.Value))
 			}
 		}
-		if f, known := values.Of(run, m.Name); known {
-			s.Values[m.Name] = f.Value
-			if f.AtLeast {
-				s.AtLeast = append(s.AtLeast, m.Name)
-			}
-		}
+		AddValue(&s, run, m.Name)
 	}
 	return s
+}
+
+// AddValue copies a metric of a run to its sample, if the run has a value for it.
+func AddValue(s *result.Sample, run *result.Run, metric string) {
+	if f, known := values.Of(run, metric); known {
+		s.Values[metric] = f.Value
+		if f.AtLeast && !slices.Contains(s.AtLeast, metric) {
+			s.AtLeast = append(s.AtLeast, metric)
+		}
+	}
+}
+
+// DropProcessWide removes the metrics that cannot be attributed to one of several parallel runs.
+func DropProcessWide(s *result.Sample) {
+	for _, m := range measure.Metrics() {
+		if !m.Exact {
+			delete(s.Values, m.Name)
+		}
+	}
 }
 
 // add records a sample of run, which is nil if the run has no result. A good sample from the warm-up is

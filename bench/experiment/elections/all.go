@@ -3,10 +3,10 @@ package elections
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -28,29 +28,26 @@ func All(ctx context.Context, settings []Config, o Options) (*result.Elections, 
 		Environment: bench.Describe(&bench.Config{GOGC: gcPercent}), Settings: []result.ElectionSetting{},
 	}
 	for i, c := range settings {
-		at := slices.IndexFunc(o.Protocols, func(p smr.Protocol) bool { return p.Name == c.Protocol })
-		if at < 0 {
+		protocol := config.Find(o.Protocols, c.Protocol)
+		if protocol == nil {
 			return nil, fmt.Errorf("unknown protocol %q", c.Protocol)
 		}
-		samples, err := Run(ctx, c, o.Protocols[at], func(done int) {
+		samples, err := Run(ctx, c, *protocol, func(done int) {
 			if o.Progress != nil {
 				o.Progress(i, done)
 			}
 		})
-		interrupted := err != nil && ctx.Err() != nil
-		switch {
-		case interrupted && len(samples) == 0:
-			file.Interrupted = true
-			return file, bench.ErrInterrupted
-		case err != nil && !interrupted:
+		if err != nil && ctx.Err() == nil {
 			return nil, err
 		}
-		s := Summarize(c, samples, o.Raw)
-		if o.Published != nil {
-			s.Published = new(Hold(o.Published[i], samples))
+		if len(samples) > 0 {
+			s := Summarize(c, samples, o.Raw)
+			if o.Published != nil {
+				s.Published = new(Hold(o.Published[i], samples))
+			}
+			file.Settings = append(file.Settings, s)
 		}
-		file.Settings = append(file.Settings, s)
-		if interrupted {
+		if err != nil {
 			file.Interrupted = true
 			return file, bench.ErrInterrupted
 		}

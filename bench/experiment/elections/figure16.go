@@ -10,6 +10,7 @@ import (
 
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // figure16 holds the data of Figure 16 of the extended Raft paper (Figure 9.4 of the dissertation):
@@ -31,7 +32,7 @@ const (
 )
 
 // ranges are the distinct election timeout ranges of the figure, in ms.
-var ranges = []string{"150-150", "150-151", "150-155", "150-175", "150-200", "150-300", "100-200", "50-100", "25-50", "12-24"}
+var ranges = [][2]int{{150, 150}, {150, 151}, {150, 155}, {150, 175}, {150, 200}, {150, 300}, {100, 200}, {50, 100}, {25, 50}, {12, 24}}
 
 type curve struct {
 	N int       `json:"n"`
@@ -54,12 +55,10 @@ func Figure16(base Config) ([]Config, []result.Published, error) {
 	}
 	var settings []Config
 	var published []result.Published
-	for _, name := range ranges {
+	for _, r := range ranges {
 		c := base
-		var lo, hi int
-		if _, err := fmt.Sscanf(name, "%d-%d", &lo, &hi); err != nil {
-			return nil, nil, fmt.Errorf("figure 16: %q: %w", name, err)
-		}
+		lo, hi := r[0], r[1]
+		name := fmt.Sprintf("%d-%d", lo, hi)
 		c.Nodes, c.Down, c.Start, c.Logs = 5, 0, result.StartCrash, result.LogsDistinct
 		c.ElectionMin, c.ElectionMax = time.Duration(lo)*time.Millisecond, time.Duration(hi)*time.Millisecond
 		c.Heartbeat = c.ElectionMin / 2
@@ -79,16 +78,14 @@ func Figure16(base Config) ([]Config, []result.Published, error) {
 				p.Mean += (ms + v.Q[i-1]) / 2 * 1e6 / 100
 			}
 		}
-		limit, median, share := gapLimit, medianLimit, fixedShare
 		switch {
 		case lo == hi:
 			c.Trials = min(c.Trials, fixedTrials)
-			p.SlowLeast, p.Slower = &share, int64(fixedSlower)
+			p.SlowLeast, p.Slower = new(fixedShare), int64(fixedSlower)
 		case hi == lo+1:
-			median = medianLimit151
-			fallthrough
+			p.GapLimit, p.MedLimit = new(gapLimit), new(medianLimit151)
 		default:
-			p.GapLimit, p.MedLimit = &limit, &median
+			p.GapLimit, p.MedLimit = new(gapLimit), new(medianLimit)
 		}
 		settings, published = append(settings, c), append(published, p)
 	}
@@ -98,7 +95,8 @@ func Figure16(base Config) ([]Config, []result.Published, error) {
 // Hold compares the time without a leader in samples with a published distribution, and returns p
 // with the outcome filled in.
 func Hold(p result.Published, samples []Sample) result.Published {
-	v := sorted(samples, func(s *Sample) smr.Time { return s.Announced })
+	v := lists.Map(samples, func(s Sample) smr.Time { return s.Announced })
+	slices.Sort(v)
 	if len(v) == 0 {
 		return p
 	}

@@ -70,11 +70,8 @@ func Run(ctx context.Context, cfg Config, protocol smr.Protocol, progress func(d
 		})
 	}
 	workers.Wait()
-	if err := context.Cause(ctx); err != nil {
-		if i := slices.Index(ended, false); i >= 0 {
-			samples = samples[:i]
-		}
-		return samples, err
+	if i := slices.Index(ended, false); i >= 0 {
+		samples = samples[:i]
 	}
-	return samples, nil
+	return samples, context.Cause(ctx)
 }

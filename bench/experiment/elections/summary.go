@@ -7,7 +7,6 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Summarize computes the statistics of a setting. If raw is set, the result also contains the
@@ -62,13 +61,6 @@ func keep(samples []Sample) *result.ElectionsSamples {
 		k.Rounds = append(k.Rounds, v.Rounds)
 	}
 	return k
-}
-
-// sorted returns the times of one phase in increasing order, with smr.Never last.
-func sorted(samples []Sample, of func(*Sample) smr.Time) []smr.Time {
-	v := lists.Map(lists.Pointers(samples), of)
-	slices.Sort(v)
-	return v
 }
 
 // rank returns the nearest-rank quantile of the sorted values v. Quantile 0 is the minimum.

@@ -110,23 +110,13 @@ func (o *Options) against(ctx context.Context, g *result.Gate) []error {
 	if err != nil {
 		return fail(err)
 	}
-	before := s.File
 	enter("counting instructions")
 	perCommand, err := o.countInstructions(ctx, g, named, old, now)
 	if err != nil {
 		return fail(err)
 	}
-	setInstructions := func(f *result.File, side int) {
-		for i := range f.Runs {
-			f.Runs[i].Instructions = perCommand[f.Runs[i].Protocol][side]
-		}
-	}
-	setInstructions(before, 0)
-	if err := o.applyLimits(s); err != nil {
-		return fail(err)
-	}
 	enter("simulating this build")
-	if err := o.compareSimulated(ctx, g, s, o.Thresholds, func(fresh *result.File) { setInstructions(fresh, 1) }); err != nil {
+	if err := o.compareRevision(ctx, g, s, perCommand); err != nil {
 		return fail(err)
 	}
 	if len(changed) > 0 {
@@ -135,7 +125,7 @@ func (o *Options) against(ctx context.Context, g *result.Gate) []error {
 		relative := slices.DeleteFunc(slices.Clone(o.Thresholds), func(t stat.Threshold) bool { return !t.Relative })
 		s, err := revisionSource(ctx, o.Against+" (defaults, leader crash)", runOld("protocol", "duration"), failoverRun(o.Config.Protocols))
 		if err == nil {
-			err = o.compareSimulated(ctx, g, s, relative, func(*result.File) {})
+			_, err = o.compareSimulated(ctx, g, s, relative, nil)
 		}
 		if err != nil {
 			return fail(err)
@@ -158,33 +148,47 @@ type usageError struct{ error }
 
 func (usageError) Is(target error) bool { return target == ErrUsage }
 
-// applyLimits checks that the thresholds match the revision's simulated runs, and adds the scenario's
-// expectations to them.
-func (o *Options) applyLimits(s *Source) error {
+// compareRevision checks this build against the revision's simulated runs, the thresholds and the scenario's
+// expectations. A threshold that matches none of the runs is a usage error.
+func (o *Options) compareRevision(ctx context.Context, g *result.Gate, s *Source, counts map[string][2]float64) error {
+	setInstructions(s.File, counts, 0)
 	simulatedOnly := lists.Filter(o.Thresholds, func(t stat.Threshold) bool {
 		return o.Config.Network == bench.NetworkSim || VirtualOnly(t.Metric.Name)
 	})
 	if o.Expect != nil && o.Config.Network == bench.NetworkSim {
 		s.File.Expectations = o.Expect(s.File)
 	}
-	errs := Matches([]Source{*s}, simulatedOnly)
-	return errors.Join(lists.Map(errs, func(err error) error { return usageError{err} })...)
+	if errs := Matches([]Source{*s}, simulatedOnly); len(errs) > 0 {
+		return errors.Join(lists.Map(errs, func(err error) error { return usageError{err} })...)
+	}
+	_, err := o.compareSimulated(ctx, g, s, o.Thresholds, counts)
+	return err
 }
 
-// compareSimulated repeats the simulated runs of the revision in this build. complete may add to
-// their result.
-func (o *Options) compareSimulated(ctx context.Context, g *result.Gate, s *Source, thresholds []stat.Threshold, complete func(*result.File)) error {
+// compareSimulated repeats the simulated runs of s in this build, adds the comparisons to g and returns the
+// new runs. counts is the result of [Options.countInstructions], or nil.
+func (o *Options) compareSimulated(ctx context.Context, g *result.Gate, s *Source, thresholds []stat.Threshold, counts map[string][2]float64) (*result.File, error) {
 	fresh, err := Repeat(ctx, s, o.Run, o.Protocols, o.Progress.Run)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	complete(fresh)
+	setInstructions(fresh, counts, 1)
 	rows, skipped := Exact(s, fresh, thresholds)
+	if o.Update {
+		rows, skipped = Changes(s, fresh), nil
+	}
 	if err := Redraw(ctx, s, rows, o.Run, o.Protocols, o.Progress.Run); err != nil {
-		return err
+		return nil, err
 	}
 	g.Rows, g.Skipped = append(g.Rows, rows...), append(g.Skipped, skipped...)
-	return nil
+	return fresh, nil
+}
+
+// setInstructions stores the counts of the old (0) or the new (1) side in the runs of f.
+func setInstructions(f *result.File, counts map[string][2]float64, side int) {
+	for i := range f.Runs {
+		f.Runs[i].Instructions = counts[f.Runs[i].Protocol][side]
+	}
 }
 
 // compareLive compares the two sides in live runs. The thresholds apply unless the user gave any.

@@ -24,44 +24,34 @@ type Baseline struct {
 	followsDefaults bool // see [Source]
 	changedDefaults []config.Difference
 
-	repeat func(context.Context) (*repetition, error)
-}
-
-// repetition is the outcome of repeating a baseline. With --update, the rows list the changes and
-// replacement is the new content of the file.
-type repetition struct {
-	rows        []result.GateRow
-	skipped     []result.GateSkip
-	replacement any
+	// repeat runs the baseline again and adds the comparisons to the gate. With --update, these list the
+	// changes, and replacement is the new content of the file.
+	repeat func(context.Context, *result.Gate) (replacement any, err error)
 }
 
 func (o *Options) runsBaseline(s *Source) Baseline {
-	return Baseline{s.Name, s.Virtual(), s.Skipped(), s.followsDefaults, s.changedDefaults, func(ctx context.Context) (*repetition, error) {
-		fresh, err := Repeat(ctx, s, o.Run, o.Protocols, o.Progress.Run)
-		r := new(repetition)
-		switch {
-		case err != nil:
+	return Baseline{s.Name, s.Virtual(), s.Skipped(), s.followsDefaults, s.changedDefaults, func(ctx context.Context, g *result.Gate) (any, error) {
+		fresh, err := o.compareSimulated(ctx, g, s, o.Thresholds, nil)
+		if err != nil || !o.Update {
 			return nil, err
-		case o.Update:
-			r.rows, r.replacement = Changes(s, fresh), s.Replacement(fresh)
-		default:
-			r.rows, r.skipped = Exact(s, fresh, o.Thresholds)
 		}
-		return r, Redraw(ctx, s, r.rows, o.Run, o.Protocols, o.Progress.Run)
+		return s.Replacement(fresh), nil
 	}}
 }
 
 func (o *Options) electionsBaseline(t *Trials) Baseline {
-	return Baseline{t.Name, t.Virtual(), t.Skipped(), false, nil, func(ctx context.Context) (*repetition, error) {
+	return Baseline{t.Name, t.Virtual(), t.Skipped(), false, nil, func(ctx context.Context, g *result.Gate) (any, error) {
 		fresh, err := t.Repeat(ctx, o.Protocols, o.Progress.Trials)
 		switch {
 		case err != nil:
 			return nil, err
 		case o.Update:
-			return &repetition{rows: t.Changes(fresh), replacement: t.Replacement(fresh)}, nil
+			g.Rows = append(g.Rows, t.Changes(fresh)...)
+			return t.Replacement(fresh), nil
 		}
 		rows, skipped := t.Exact(fresh, o.Thresholds)
-		return &repetition{rows: rows, skipped: skipped}, nil
+		g.Rows, g.Skipped = append(g.Rows, rows...), append(g.Skipped, skipped...)
+		return nil, nil
 	}}
 }
 
@@ -195,7 +185,7 @@ func (o *Options) repeat(ctx context.Context, g *result.Gate, baselines []Baseli
 				continue
 			}
 		}
-		r, err := b.repeat(ctx)
+		replacement, err := b.repeat(ctx, g)
 		if err != nil {
 			errs = append(errs, err)
 			if Blame(g, err); g.Interrupted {
@@ -203,8 +193,7 @@ func (o *Options) repeat(ctx context.Context, g *result.Gate, baselines []Baseli
 			}
 			continue
 		}
-		g.Rows, g.Skipped = append(g.Rows, r.rows...), append(g.Skipped, r.skipped...)
-		replace = append(replace, func() error { return save(r.replacement) })
+		replace = append(replace, func() error { return save(replacement) })
 	}
 	switch {
 	case !o.Update:

@@ -1,7 +1,6 @@
 package gate
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -304,7 +303,7 @@ func judgeExact(row result.GateRow, f figures, allocated float64, thresholds []s
 		return nil
 	}
 	f.store(&row)
-	row.Note = cmp.Or(missing(row), boundNote(&row))
+	row.Note = valueNote(&row)
 	var rows []result.GateRow
 	for _, t := range thresholds {
 		if t.Metric.Name == row.Metric {
@@ -347,16 +346,6 @@ func judgeThreshold(row result.GateRow, f figures, t stat.Threshold) result.Gate
 
 // limit formats a threshold without its metric, such as <=+5%.
 func limit(t stat.Threshold) string { return strings.TrimPrefix(t.String(), t.Metric.Name) }
-
-func missing(row result.GateRow) string {
-	switch {
-	case row.Old == nil:
-		return "the baseline has no value for this metric"
-	case row.New == nil:
-		return "this build has no value for this metric"
-	}
-	return ""
-}
 
 func outcome(ok bool) string {
 	if ok {

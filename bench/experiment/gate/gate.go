@@ -72,10 +72,11 @@ func (o *Options) Check(ctx context.Context, baselines []Baseline) (g *result.Ga
 		return o.Unchecked(err), []error{err}
 	}
 	g = New()
-	if o.SelfTest {
-		errs = o.selfTest(ctx, g)
-	} else {
+	if !o.SelfTest {
 		errs = o.repeat(ctx, g, baselines)
+	} else if err := o.selfTest(ctx, g); err != nil {
+		Blame(g, err)
+		errs = append(errs, err)
 	}
 	if o.Against != "" && g.Verdict != result.GateInterrupted {
 		errs = append(errs, o.against(ctx, g)...)
@@ -170,38 +171,34 @@ func Blame(g *result.Gate, err error) {
 
 // briefReason summarizes the error that prevented a verdict, for the last line of the report.
 func briefReason(err error) string {
-	switch {
-	case errors.Is(err, ErrBudget):
-		return "--budget was too short for the live runs"
-	case errors.Is(err, errPreparation):
-		return "the builds and simulated runs took too long"
-	case errors.Is(err, errUndecided):
-		return "a run was UNDECIDED"
-	case errors.Is(err, revision.ErrForeign):
-		return revision.ErrForeign.Error()
-	case errors.Is(err, errTree):
-		return "the working tree could not be built"
-	case errors.Is(err, ErrBuild):
-		return "the revision could not be built"
-	case errors.Is(err, ErrReplace):
-		return "a baseline could not be replaced"
+	for _, kind := range []error{ErrBudget, errPreparation, errUndecided, revision.ErrForeign, errTree, ErrBuild, ErrReplace} {
+		if errors.Is(err, kind) {
+			return cmp.Or(briefReasons[kind], kind.Error())
+		}
 	}
 	return "a run failed"
 }
 
+// briefReasons describes the errors whose own text is only a part of a longer message.
+var briefReasons = map[error]string{
+	ErrBudget:      "--budget was too short for the live runs",
+	errPreparation: "the builds and simulated runs took too long",
+	errUndecided:   "a run was UNDECIDED",
+}
+
 // Errors that [Blame] maps to verdicts.
 var (
-	ErrBuild     = errors.New("build failed")       // the revision could not be checked out or built
-	ErrReplace   = errors.New("replacement failed") // a baseline file could not be written
-	ErrIncorrect = errors.New("INCORRECT")          // a run failed a correctness check
-	ErrUsage     = errors.New("usage")              // the arguments are invalid
-	ErrBroken    = errors.New("the run failed")     // a run could not be completed
-	ErrNothing   = errors.New("matches nothing")    // no run has the metric of a threshold
-	ErrBudget    = errors.New("not enough time")    // the time limit does not allow enough runs
+	ErrBuild     = errors.New("the revision could not be built")
+	ErrReplace   = errors.New("a baseline could not be replaced")
+	ErrIncorrect = errors.New("INCORRECT")       // a run failed a correctness check
+	ErrUsage     = errors.New("usage")           // the arguments are invalid
+	ErrBroken    = errors.New("the run failed")  // a run could not be completed
+	ErrNothing   = errors.New("matches nothing") // no run has the metric of a threshold
+	ErrBudget    = errors.New("not enough time") // the time limit does not allow enough runs
 )
 
 // errTree marks an error that occurred while building the working tree.
-var errTree = errors.New("no build of the working tree")
+var errTree = errors.New("the working tree could not be built")
 
 // errUndecided accompanies [ErrBroken] if the correctness checks of a run could not finish.
 var errUndecided = errors.New("UNDECIDED")

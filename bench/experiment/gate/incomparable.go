@@ -21,9 +21,13 @@ func renew(path string) string {
 	return result.DefinitionCorrected + "; renew it with " + config.Program() + " gate --baseline " + config.Quote(path) + " --update"
 }
 
-// boundNote returns the note for a row with a lower bound, or "" if it has none.
-func boundNote(r *result.GateRow) string {
+// valueNote returns the note for a row with a missing value or a lower bound, or "" if it has neither.
+func valueNote(r *result.GateRow) string {
 	switch {
+	case r.Old == nil:
+		return "the baseline has no value for this metric"
+	case r.New == nil:
+		return "this build has no value for this metric"
 	case r.NewAtLeast:
 		return newIsBound
 	case r.OldAtLeast:
@@ -41,25 +45,21 @@ func equalBounds(r *result.GateRow) bool {
 // setAside removes the rows of the exact layer that the default tolerance cannot judge, and returns
 // them as skipped. A relative threshold on a redefined metric is inconclusive instead, because the
 // user asked for that check. redefined is the explanation for a redefined metric.
-func setAside(rows []result.GateRow, redefined string) ([]result.GateRow, []result.GateSkip) {
-	var skipped []result.GateSkip
-	rows = slices.DeleteFunc(rows, func(r result.GateRow) bool {
+func setAside(rows []result.GateRow, redefined string) (kept []result.GateRow, skipped []result.GateSkip) {
+	for _, r := range rows {
+		if r.Redefined && r.Outcome == stat.Inconclusive.String() {
+			r.Note = redefined
+		}
 		switch {
 		case r.Redefined && r.Limit == tolerance:
 			skipped = append(skipped, skip(&r, result.SkipRedefined, redefined))
 		case equalBounds(&r):
 			skipped = append(skipped, skip(&r, result.SkipLowerBounds, bothAreBounds))
 		default:
-			return false
-		}
-		return true
-	})
-	for i := range rows {
-		if r := &rows[i]; r.Redefined && r.Outcome == stat.Inconclusive.String() {
-			r.Note = redefined
+			kept = append(kept, r)
 		}
 	}
-	return rows, skipped
+	return kept, skipped
 }
 
 // skipRedefined moves the live rows of redefined metrics from rows to g.Skipped. It is for the

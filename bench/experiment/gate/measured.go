@@ -238,7 +238,7 @@ func (t *Trial) judge(protocol string, l stat.Threshold, s series, confidence fl
 		row.Change = relative(ratio.Value)
 	}
 	if s.oldAtLeast || s.newAtLeast {
-		row.Outcome, row.Note = s.despiteBounds(l, l.Evaluate(estimate, stat.DefaultPower)).String(), boundNote(&row)
+		row.Outcome, row.Note = s.despiteBounds(l, l.Evaluate(estimate, stat.DefaultPower)).String(), valueNote(&row)
 		return row
 	}
 	if ratio.Bounded() && !s.redefined {

@@ -26,8 +26,5 @@ func (o *Options) simulatePrograms(ctx context.Context, g *result.Gate, old Prog
 	if err != nil {
 		return err
 	}
-	if err := o.applyLimits(s); err != nil {
-		return err
-	}
-	return o.compareSimulated(ctx, g, s, o.Thresholds, func(*result.File) {})
+	return o.compareRevision(ctx, g, s, nil)
 }

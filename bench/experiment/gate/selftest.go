@@ -15,21 +15,18 @@ import (
 
 // selfTest injects each [Flaw] and checks that the gate fails, and checks that the gate does not
 // fail without a flaw.
-func (o *Options) selfTest(ctx context.Context, g *result.Gate) []error {
+func (o *Options) selfTest(ctx context.Context, g *result.Gate) error {
 	const stage = "running the self-test in simulation"
 	o.Progress.Stage(stage)
 	limited, cancel := o.preparation(ctx)
 	defer cancel()
 	file, err := o.Run(limited, o.Simulated, o.Protocols, o.Progress.Run)
 	if err != nil {
-		err = whyStopped(limited, stage, err)
-		Blame(g, brokenRun("", err))
-		return []error{err}
+		return whyStopped(limited, stage, err)
 	}
 	s := &Source{Name: "self-test", File: file, Config: o.Simulated}
 	if err := s.Usable(); err != nil {
-		Blame(g, ErrBroken)
-		return []error{err}
+		return err
 	}
 	record := func(t result.GateTest, rows []result.GateRow, expected string) {
 		for _, r := range lists.Pointers(rows) {
@@ -48,9 +45,7 @@ func (o *Options) selfTest(ctx context.Context, g *result.Gate) []error {
 	} {
 		fresh, err := Repeat(limited, s, o.Run, c.flaw.With(o.Protocols), o.Progress.Run)
 		if err != nil {
-			err = whyStopped(limited, stage, err)
-			Blame(g, err)
-			return []error{err}
+			return whyStopped(limited, stage, err)
 		}
 		rows, _ := Exact(s, fresh, nil)
 		record(result.GateTest{Layer: result.LayerExact, Flaw: c.what}, rows, c.metric)
@@ -66,8 +61,7 @@ func (o *Options) selfTest(ctx context.Context, g *result.Gate) []error {
 				Pairs: o.Pairs, Deadline: time.Now().Add(time.Until(deadline) / time.Duration(2-i)), Progress: o.Progress.Pair,
 			})
 			if err != nil {
-				Blame(g, err)
-				return []error{err}
+				return err
 			}
 			record(result.GateTest{Layer: result.LayerMeasured, Flaw: c.what}, rows, "throughput")
 		}
@@ -75,7 +69,7 @@ func (o *Options) selfTest(ctx context.Context, g *result.Gate) []error {
 	g.Verdict = result.GateCaught
 	if slices.ContainsFunc(g.Tests, func(t result.GateTest) bool { return !t.Caught }) {
 		g.Verdict = result.GateMissed
-		return []error{errors.New("--self-test: on this machine, the gate missed an injected regression or raised a false alarm")}
+		return errors.New("--self-test: on this machine, the gate missed an injected regression or raised a false alarm")
 	}
 	return nil
 }

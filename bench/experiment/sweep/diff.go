@@ -20,18 +20,12 @@ func Diff(a, b *result.Sweep, options []result.Difference) (*result.SweepDiff, e
 	both := [2]*result.Sweep{a, b}
 	definitions := [2]int{a.Environment.Definitions, b.Environment.Definitions}
 	d.Redefined = definitions[0] != definitions[1]
-	byName := [2]map[string]*result.SweepCurve{{}, {}}
-	for k, s := range both {
-		for i := range s.Curves {
-			byName[k][curveKey(&s.Curves[i])] = &s.Curves[i]
-		}
-	}
 	points := 0
 	var pairs [][2]*result.SweepCurve
 	for k, s := range both {
 		for i := range s.Curves {
 			c := &s.Curves[i]
-			other := byName[1-k][curveKey(c)]
+			other := lists.Find(both[1-k].Curves, func(o result.SweepCurve) bool { return o.Protocol == c.Protocol && o.At == c.At })
 			switch {
 			case other == nil:
 				d.OnlyCurve[k] = append(d.OnlyCurve[k], s.CurveName(c))
@@ -57,8 +51,6 @@ func sweptOver(s *result.Sweep) string {
 	names := lists.Map(s.Over, func(a result.SweepAxis) string { return a.Setting })
 	return strings.Join(names, " and ")
 }
-
-func curveKey(c *result.SweepCurve) string { return c.Protocol + "\x00" + c.At }
 
 func diffCurves(name string, a, b *result.SweepCurve, definitions [2]int) result.SweepCurveDiff {
 	d := result.SweepCurveDiff{Curve: name, Points: []result.SweepPointDiff{}}

@@ -21,10 +21,8 @@ import (
 // search looks for the highest value of every curve.
 func (r *runner) search(ctx context.Context) error {
 	axis := &r.o.Over[0]
-	if !r.virtual {
-		if err := r.warmUp(ctx, axis.From); err != nil {
-			return err
-		}
+	if err := r.warmUp(ctx, axis.From); err != nil {
+		return err
 	}
 	var incorrect error
 	err := r.each(ctx, len(r.o.Curves), func(i int) error {

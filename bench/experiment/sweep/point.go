@@ -20,7 +20,7 @@ func sampleOf(run *result.Run, cfg *bench.Config, rep int) result.SweepSample {
 		s.Overload = overload(run, cfg)
 		s.Busy = s.Bottleneck.Utilization()
 		for _, m := range values.Regional(run) {
-			addValue(&s.Sample, run, m.Name)
+			compare.AddValue(&s.Sample, run, m.Name)
 		}
 	}
 	return s
@@ -36,18 +36,8 @@ func addRegional(s *result.Sample, run *result.Run, o *Options) {
 	for _, m := range metrics {
 		_, region := measure.SplitRegion(m.Name)
 		if region != "" && s.Status == result.Good {
-			addValue(s, run, m.Name)
-			addValue(s, run, measure.InRegion("acknowledged", region))
-		}
-	}
-}
-
-// addValue copies a metric of the run to its sample, if the run has a value for it.
-func addValue(s *result.Sample, run *result.Run, metric string) {
-	if f, known := values.Of(run, metric); known {
-		s.Values[metric] = f.Value
-		if f.AtLeast && !slices.Contains(s.AtLeast, metric) {
-			s.AtLeast = append(s.AtLeast, metric)
+			compare.AddValue(s, run, m.Name)
+			compare.AddValue(s, run, measure.InRegion("acknowledged", region))
 		}
 	}
 }

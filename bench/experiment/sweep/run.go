@@ -87,17 +87,15 @@ func Run(ctx context.Context, o Options) (*result.Sweep, error) {
 		err = r.search(ctx)
 	} else {
 		err = r.sweep(ctx)
+		for _, c := range lists.Pointers(r.file.Curves) {
+			c.Knee = knee(c.Points, o.Over[0].Setting)
+		}
 	}
 	if ctx.Err() != nil {
 		r.file.Interrupted, err = true, bench.ErrInterrupted
 	}
 	if r.file.Environment.Go == "" {
 		r.file.Environment = bench.Describe(&o.Base)
-	}
-	if len(o.Objective) == 0 {
-		for i := range r.file.Curves {
-			r.file.Curves[i].Knee = knee(r.file.Curves[i].Points, o.Over[0].Setting)
-		}
 	}
 	judge(r.file, o.Metrics)
 	r.file.Notes = append(r.file.Notes, notes(&o)...)
@@ -181,10 +179,8 @@ func (r *runner) sweep(ctx context.Context) error {
 		}
 	}
 	r.of = len(points) * r.o.Repeat
-	if !r.virtual {
-		if err := r.warmUp(ctx, r.o.Over[0].Values[0]); err != nil {
-			return err
-		}
+	if err := r.warmUp(ctx, r.o.Over[0].Values[0]); err != nil {
+		return err
 	}
 	if err := r.all(ctx, jobs); err != nil || r.file.Chosen == nil {
 		return err
@@ -245,8 +241,11 @@ func (r *runner) each(ctx context.Context, n int, f func(int) error) error {
 	return cmp.Or(context.Cause(ctx), err)
 }
 
-// warmUp is a run that is thrown away.
+// warmUp precedes live runs with one whose result is discarded.
 func (r *runner) warmUp(ctx context.Context, v Value) error {
+	if r.virtual {
+		return nil
+	}
 	cfg, err := r.o.Curves[0].Config(v)
 	if err != nil {
 		return err
@@ -306,12 +305,8 @@ func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.S
 	case err != nil:
 		s.Sample = result.Sample{Pair: rep, Seed: cfg.Seed, Status: result.Failed, Detail: err.Error()}
 	}
-	if r.virtual { // process-wide metrics cannot be attributed to one of several parallel runs
-		for _, m := range measure.Metrics() {
-			if !m.Exact {
-				delete(s.Values, m.Name)
-			}
-		}
+	if r.virtual {
+		compare.DropProcessWide(&s.Sample)
 	}
 	r.mu.Lock()
 	if r.file.Environment.Go != "" && errors.Is(err, cluster.ErrUnhealthy) { // The problem appeared after an earlier run.

@@ -79,17 +79,14 @@ func (s *search) run() (o outcome, err error) {
 	}
 }
 
-// holds tries both bounds again and reports whether they are what they were.
+// holds tries both bounds again, and reports whether the lower one still meets the objective and the upper
+// one still misses it.
 func (s *search) holds(o outcome) (bool, error) {
-	for _, b := range []struct {
-		v   Value
-		met bool
-	}{{o.best, true}, {o.above, false}} {
-		if b.v.Text == "" {
+	for _, v := range []Value{o.best, o.above} {
+		if v.Text == "" {
 			continue
 		}
-		met, err := s.try(b.v)
-		if err != nil || met != b.met {
+		if met, err := s.try(v); err != nil || met != (v == o.best) {
 			return false, err
 		}
 	}
@@ -106,18 +103,13 @@ func (s *search) narrow() error {
 	for len(s.tried) <= maxTries {
 		o := s.bounds()
 		var next Value
-		switch {
-		case o.best.Text == "" && o.below.Text == "": // the lowest fails
-			return nil
-		case o.best.Text == "" && o.above.Text == "":
-			next = s.further(o.below.Number)
-		case o.best.Text == "":
-			next = s.between(o.below.Number, o.above.Number)
+		switch lower := cmp.Or(o.best, o.below); {
+		case lower.Text == "": // even the lowest value fails
 		case o.above.Text == "":
-			next = s.further(o.best.Number)
+			next = s.further(lower.Number)
 		default:
-			next = s.between(o.best.Number, o.above.Number)
-			if next.Text == "" {
+			next = s.between(lower.Number, o.above.Number)
+			if next.Text == "" && o.best.Text != "" {
 				next = s.beyond(o.above.Number)
 			}
 		}

@@ -18,6 +18,7 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/textfile"
 )
 
@@ -37,10 +38,7 @@ func CheckOut(ctx context.Context, revision string) (_ *Binary, err error) {
 	if _, err := exec.LookPath("git"); err != nil {
 		return nil, errors.New("--against: git is not on the PATH; it is needed to find the revision")
 	}
-	if _, err := output(ctx, "", "git", "rev-parse", "--show-toplevel"); err != nil {
-		if errors.Is(err, bench.ErrInterrupted) {
-			return nil, err
-		}
+	if _, err := output(ctx, "", "git", "rev-parse", "--show-toplevel"); err != nil && ctx.Err() == nil {
 		msg := "git: " + err.Error()
 		if strings.Contains(msg, "not a git repository") {
 			msg += "; run the gate inside a git checkout of the source"
@@ -51,10 +49,10 @@ func CheckOut(ctx context.Context, revision string) (_ *Binary, err error) {
 	if exit := (*exec.ExitError)(nil); errors.As(err, &exit) { // git failed without a message
 		err = fmt.Errorf("%q is not a revision of this repository; in a shallow clone, run git fetch --unshallow first", revision)
 	}
+	if ctx.Err() != nil {
+		return nil, bench.ErrInterrupted
+	}
 	if err != nil {
-		if errors.Is(err, bench.ErrInterrupted) {
-			return nil, err
-		}
 		return nil, &bench.FieldError{Flag: "against", Msg: err.Error()}
 	}
 	b, err := newBinary(revision)
@@ -164,38 +162,31 @@ func output(ctx context.Context, dir, name string, args ...string) (string, erro
 func outputWithEnv(ctx context.Context, env []string, dir, name string, args ...string) (string, error) {
 	c := exec.CommandContext(ctx, name, args...)
 	c.Dir, c.Env = dir, append(os.Environ(), env...)
-	interruptOnCancel(c)
-	var stdout, stderr bytes.Buffer
-	c.Stdout, c.Stderr = &stdout, &stderr
-	if err := c.Run(); err != nil {
-		if ctx.Err() != nil {
-			return "", bench.ErrInterrupted
-		}
-		if msg := lastLines(stderr.String()); msg != "" {
-			err = errors.New(msg)
-		}
-		return "", err
+	stdout, stderr, err := capture(c)
+	switch {
+	case err == nil:
+		return strings.TrimSpace(string(stdout)), nil
+	case ctx.Err() != nil:
+		return "", bench.ErrInterrupted
+	case stderr != "":
+		return "", errors.New(stderr)
 	}
-	return strings.TrimSpace(stdout.String()), nil
+	return "", err
 }
 
-// interruptOnCancel makes cancellation send an interrupt, so that git, go and consbench can remove
-// their temporary files. The process is killed if it has not exited after five seconds.
-func interruptOnCancel(c *exec.Cmd) {
+// capture runs c. It returns the standard output, and the last five non-empty lines of standard error joined
+// into one. Cancellation sends an interrupt, so that git, go and consbench can remove their temporary
+// files. The process is killed if it has not exited after five seconds.
+func capture(c *exec.Cmd) (stdout []byte, lastLines string, err error) {
 	c.Cancel = func() error { return c.Process.Signal(os.Interrupt) }
 	c.WaitDelay = 5 * time.Second
-}
-
-// lastLines joins the last five non-empty lines of s into one line.
-func lastLines(s string) string {
-	var lines []string
-	for line := range strings.Lines(s) {
-		if line = strings.TrimSpace(line); line != "" {
-			lines = append(lines, line)
-		}
-	}
+	var stderr strings.Builder
+	c.Stderr = &stderr
+	stdout, err = c.Output()
+	lines := lists.Map(strings.Split(stderr.String(), "\n"), strings.TrimSpace)
+	lines = lists.Filter(lines, func(line string) bool { return line != "" })
 	lines = lines[max(0, len(lines)-5):]
-	return strings.ReplaceAll(strings.Join(lines, "; "), ":; ", ": ")
+	return stdout, strings.ReplaceAll(strings.Join(lines, "; "), ":; ", ": "), err
 }
 
 // FloorsEnv is the environment variable that passes the machine's hardware lower bounds to a child
@@ -238,10 +229,7 @@ func (b *Binary) runUnder(ctx context.Context, command, env, named []string, cfg
 	command = slices.Concat(command, []string{b.Path, "run", "--format=json", "--quiet"}, args)
 	c := exec.CommandContext(ctx, command[0], command[1:]...)
 	c.Env = append(append(slices.DeleteFunc(os.Environ(), config.IsVariable), FloorsEnv+"="+string(floors)), env...)
-	interruptOnCancel(c)
-	var stdout, stderr bytes.Buffer
-	c.Stdout, c.Stderr = &stdout, &stderr
-	err = c.Run()
+	stdout, stderr, err := capture(c)
 	if ctx.Err() != nil {
 		return nil, bench.ErrInterrupted
 	}
@@ -250,10 +238,10 @@ func (b *Binary) runUnder(ctx context.Context, command, env, named []string, cfg
 	}
 	var exit *exec.ExitError
 	if err != nil && (!errors.As(err, &exit) || exit.ExitCode() != exitIncorrect) {
-		return nil, fmt.Errorf("%w: %s", err, strings.ReplaceAll(lastLines(stderr.String()), "consbench: ", ""))
+		return nil, fmt.Errorf("%w: %s", err, strings.ReplaceAll(stderr, "consbench: ", ""))
 	}
 	file := new(result.File)
-	if err := json.Unmarshal(stdout.Bytes(), file); err != nil { // not strict, because another version wrote it
+	if err := json.Unmarshal(stdout, file); err != nil { // not strict, because another version wrote it
 		return nil, fmt.Errorf("cannot read its result: %w", err)
 	}
 	if file.Schema != result.Schema {

@@ -29,6 +29,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/topology"
 )
 
@@ -166,10 +167,7 @@ func (w *World) Best(nodes int) []Place {
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Place) int { return cmp.Compare(a.Median, b.Median) })
-	tied := 0
-	for tied < len(all) && all[tied].Median <= Nearly(all[0].Median) {
-		tied++
-	}
+	tied := lists.Count(all, func(p Place) bool { return p.Median <= Nearly(all[0].Median) })
 	slices.SortStableFunc(all[:tied], func(a, b Place) int { return cmp.Compare(a.P99, b.P99) })
 	return all
 }
@@ -189,7 +187,8 @@ func (w *World) bestWith(leader, nodes int) Place {
 			best = p
 		}
 	}
-	others := w.byDistance(leader)
+	others := lists.Filter(w.sites, func(site int) bool { return site != leader })
+	slices.SortStableFunc(others, func(a, b int) int { return cmp.Compare(w.trips[leader][a], w.trips[leader][b]) })
 	if len(w.sites) < nodes {
 		all := shared(leader, others, nodes)
 		fastest = w.commit(slices.MinFunc(all, func(a, b []int) int { return cmp.Compare(w.commit(a, 0, -1), w.commit(b, 0, -1)) }), 0, -1)
@@ -203,10 +202,7 @@ func (w *World) bestWith(leader, nodes int) Place {
 	if last > 0 {
 		fastest = w.trips[leader][others[last-1]]
 	}
-	near := 0
-	for near < len(others) && w.trips[leader][others[near]] <= Nearly(fastest) {
-		near++
-	}
+	near := lists.Count(others, func(site int) bool { return w.trips[leader][site] <= Nearly(fastest) })
 	homes := make([]int, 1, nodes)
 	homes[0] = leader
 	var choose func(from int)
@@ -227,17 +223,6 @@ func (w *World) bestWith(leader, nodes int) Place {
 	}
 	choose(0)
 	return best
-}
-
-// byDistance is the other sites, the closest first.
-func (w *World) byDistance(region int) (others []int) {
-	for _, i := range w.sites {
-		if i != region {
-			others = append(others, i)
-		}
-	}
-	slices.SortStableFunc(others, func(a, b int) int { return cmp.Compare(w.trips[region][a], w.trips[region][b]) })
-	return others
 }
 
 // shared is the ways to put more nodes than there are regions into all of them as evenly as can
