@@ -64,11 +64,9 @@ func (p program) adviseCommand() command {
 		use: "advise [flags]", short: "recommend replica placement, cluster size and timeouts",
 		about: adviseAbout, examples: adviseExamples, ending: adviseEnding,
 		groups: []string{"Cluster", "Network", "Workload", config.GroupReads, "Output"},
-		settings: slices.Concat(config.Settings{diskSetting(disk)}, adviseSettings(), out.settings(), config.Settings{{
-			Name: "verbose", Short: "v", Group: "Output", FlagOnly: true, Aside: true,
-			Help: "add all placements, timeouts and failures, the commands that reproduce them, and the machine",
-			Var:  verbose,
-		}}),
+		settings: slices.Concat(config.Settings{diskSetting(disk)}, adviseSettings(), out.settings(), grouped("Output", config.Settings{
+			verboseSetting(verbose, "add all placements, timeouts and failures, the commands that reproduce them, and the machine"),
+		})),
 		output:           out,
 		ignoresVariables: func(name string) bool { return slices.Contains(chosenByAdvise, name) },
 		prepare: func(c *invocation) (action, error) {
@@ -164,22 +162,14 @@ func adviseSettings() config.Settings {
 // list of --protocol.
 func (in *invocation) advisedConfig(disk *result.Disk, protocol string) func(own ...string) (bench.Config, error) {
 	return func(own ...string) (bench.Config, error) {
-		own = slices.Clone(own)
-		replace := func(name, value string) {
-			for i := 0; i < len(own); i += 2 {
-				if own[i] == name {
-					return
-				}
-			}
-			own = append(own, name, value)
-		}
+		var defaults []string
 		add := func(name, value string) {
 			if !in.IsSet(name) {
-				replace(name, value)
+				defaults = append(defaults, name, value)
 			}
 		}
 		if protocol != "" {
-			replace("protocol", protocol)
+			defaults = []string{"protocol", protocol}
 		}
 		add("rate", lightRate)
 		if in.IsSet("topology") {
@@ -189,7 +179,7 @@ func (in *invocation) advisedConfig(disk *result.Disk, protocol string) func(own
 		if disk.P50 > 0 {
 			add("sync-latency", workload.FormatDuration(time.Duration(disk.P50)))
 		}
-		return in.With(own...).Config(in.protocols)
+		return in.With(defaults...).With(own...).Config(in.protocols)
 	}
 }
 
@@ -197,9 +187,7 @@ func (in *invocation) advise(ctx context.Context, ex *execution, o advise.Option
 	adoptFloors("")
 	bench.Floors("") // measure the hardware before parallel runs start
 	o.Progress = ex.progress.tell
-	o.Run = func(ctx context.Context, cfg bench.Config, p bench.Progress) (*result.File, error) {
-		return ex.refusals.run(ctx, cfg, in.protocols, p)
-	}
+	o.Run = ex.refusals.runner(in.protocols)
 	o.Elections = func(ctx context.Context, settings []result.ElectionConfig) (*result.Elections, error) {
 		for i := range settings {
 			if err := in.checkTrials(&settings[i]); err != nil {

@@ -136,23 +136,11 @@ func (k *checking) settings() config.Settings {
 			Kind: "file", Example: "raft-123.json",
 			Var: &k.replay,
 		},
-		{
-			Name: "transcript", FlagOnly: true,
-			Help: "write a transcript of the run to this file; '-' means standard output",
-			Kind: "file", Example: "run.txt", Writes: true,
-			Var: &k.transcript,
-		},
-		{
-			Name: "save", FlagOnly: true,
-			Help: "save the shrunk case to this file instead of PROTOCOL-SEED.json",
-			Kind: "file", Example: "case.json", Writes: true,
-			Var: &k.save,
-		},
-		{
-			Name: "reach", FlagOnly: true,
-			Help: "list the pairs of features and faults that no case combined, and fail unless every coverage probe is reached. A probe is a code path that the protocol's author marked as one that tests must run",
-			Var:  &k.reach,
-		},
+		fileSetting(&k.transcript, "transcript", "run.txt",
+			"write a transcript of the run to this file; '-' means standard output"),
+		fileSetting(&k.save, "save", "case.json", "save the shrunk case to this file instead of PROTOCOL-SEED.json"),
+		switchSetting(&k.reach, "reach",
+			"list the pairs of features and faults that no case combined, and fail unless every coverage probe is reached. A probe is a code path that the protocol's author marked as one that tests must run"),
 	}
 }
 
@@ -178,11 +166,8 @@ func (k *checking) chosen() ([]smr.Protocol, error) {
 
 // validate returns the protocols to check, or all errors in the command line.
 func (k *checking) validate() ([]smr.Protocol, error) {
-	var errs flagErrors
 	chosen, err := k.chosen()
-	if err != nil {
-		errs = append(errs, err)
-	}
+	errs := flagErrors{err}
 	errs.addIf(k.seeds < 1 && k.IsSet("seeds"), "seeds", "must be positive, such as 1000")
 	errs.addIf(k.jobs < 1 || k.jobs > 1024, "jobs", "must be between 1 and 1024")
 	errs.addIf(k.time < 0 || k.time == 0 && k.IsSet("time"), "time", "must be positive, such as 10m")

@@ -122,19 +122,14 @@ func (k *checking) draw(p smr.Protocol, c *swarm.Case, out *swarm.Outcome) {
 }
 
 // runCase runs a case and writes its transcript if --transcript is set.
-func (k *checking) runCase(ctx context.Context, p smr.Protocol, c *swarm.Case) (*swarm.Outcome, error) {
+func (k *checking) runCase(ctx context.Context, p smr.Protocol, c *swarm.Case) (out *swarm.Outcome, err error) {
 	switch k.transcript {
 	case "":
 		return swarm.Run(ctx, p, c)
 	case "-":
 		return swarm.Transcribe(ctx, k.stdout, p, c)
 	}
-	target, err := openTarget(k.transcript)
-	if err != nil {
-		return nil, fmt.Errorf("--transcript: %w", err)
-	}
-	var out *swarm.Outcome
-	err = target.replace(func(w io.Writer) (err error) {
+	err = writeFile(k.transcript, func(w io.Writer) (err error) {
 		out, err = swarm.Transcribe(ctx, w, p, c)
 		return err
 	})

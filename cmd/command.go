@@ -36,7 +36,6 @@ type command struct {
 	about, examples, ending string                 // sections of the help
 	intro                   func(width int) string // help text above the flags; may be nil
 	groups                  []string               // headings under which the help groups the flags; nil for a single list
-	hidden                  bool                   // omits the command from the list of commands
 
 	commands []command // subcommands; a command with subcommands sets none of the fields below
 
@@ -100,7 +99,7 @@ func (p program) cobraCommand(k command) *cobra.Command {
 	}
 	in := &invocation{program: p, Input: config.NewInput(settings)}
 	c := &cobra.Command{
-		Use: k.use, Short: k.short, Hidden: k.hidden, Long: k.about, Example: k.examples, // for manual pages; the help is writeHelp
+		Use: k.use, Short: k.short, Long: k.about, Example: k.examples, // for manual pages; the help is writeHelp
 		ValidArgsFunction: cobra.NoFileCompletions,
 		Args:              k.refuseArgs,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -176,7 +175,7 @@ func (in *invocation) readLowerSources(k *command) (err error) {
 		}
 	}
 	if slices.ContainsFunc(in.Settings, func(s config.Setting) bool { return !s.FlagOnly }) {
-		in.AssignVariables(os.Environ(), allSettings(), k.ignoresVariables)
+		in.AssignVariables(os.Environ(), variableSettings(in.commands()), k.ignoresVariables)
 	}
 	if in.scenario != nil {
 		in.scenario.Assign(in.Input)
@@ -231,12 +230,6 @@ func (v flagValue) Type() string {
 	return v.setting.Value(new(config.Config)).Type()
 }
 
-// Annotations of flags.
-const (
-	exampleAnnotation = "example" // a value that works
-	settingAnnotation = "setting" // the environment may set it, too
-)
-
 // addFlags makes flags of the settings of a group, or of all if group is empty.
 func addFlags(flags *pflag.FlagSet, in *config.Input, group string) {
 	for i := range in.Settings {
@@ -246,14 +239,7 @@ func addFlags(flags *pflag.FlagSet, in *config.Input, group string) {
 		}
 		f := flags.VarPF(flagValue{s, in}, s.Name, s.Short, s.Help)
 		f.Hidden = s.Hidden
-		f.DefValue = s.Default
-		if s.DefaultHelp != "" {
-			f.DefValue = strings.TrimPrefix(s.DefaultHelp, "-")
-		}
-		f.Annotations = map[string][]string{exampleAnnotation: {s.Example}}
-		if !s.FlagOnly {
-			f.Annotations[settingAnnotation] = []string{config.Variable(s.Name)}
-		}
+		f.DefValue = strings.TrimPrefix(cmp.Or(s.DefaultHelp, s.Default), "-")
 		if s.IsSwitch() {
 			f.NoOptDefVal = "true"
 		}
@@ -311,21 +297,13 @@ func (p program) protocol(name string) (*smr.Protocol, error) {
 	return nil, &config.FieldError{Flag: "protocol", Msg: fmt.Sprintf("%q is not one of %s%s", name, strings.Join(names, ", "), suggest.Hint(name, names))}
 }
 
-// allSettings names the settings of all commands that variables can set.
-func allSettings() (names []string) {
-	var visit func(*cobra.Command)
-	visit = func(c *cobra.Command) {
-		c.Flags().VisitAll(func(f *pflag.Flag) {
-			if f.Annotations[settingAnnotation] != nil && !slices.Contains(names, f.Name) {
-				names = append(names, f.Name)
-			}
-		})
-		for _, sub := range c.Commands() {
-			visit(sub)
-		}
+// variableSettings names the settings of the commands that environment variables can set.
+func variableSettings(commands []command) (names []string) {
+	for _, k := range commands {
+		var own config.Settings = lists.Filter(k.settings, func(s config.Setting) bool { return !s.FlagOnly })
+		names = slices.Concat(names, own.Names(), variableSettings(k.commands))
 	}
-	visit(Command(nil, io.Discard, io.Discard))
-	return names
+	return lists.Unique(names)
 }
 
 // defaultProtocol returns the protocol to run when none is named: Raft, or the first protocol of a

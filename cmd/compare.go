@@ -97,24 +97,17 @@ func (k *comparing) runSettings() config.Settings {
 
 // settings returns the settings that only this command has.
 func (k *comparing) settings() config.Settings {
-	return config.Settings{
+	return grouped("Comparison", config.Settings{
 		{
-			Name: "pairs", Group: "Comparison",
+			Name:    "pairs",
 			Help:    "number of runs of each side. Live runs alternate between the sides; simulated runs use a different seed for each pair, and add pairs if needed to reach 30 failovers",
 			Example: "40", DefaultHelp: "6 to 12 in simulation, or up to 100 with faults; 20 in live runs",
 			Var: &k.pairs,
 		},
-		{
-			Name: "verbose", Short: "v", Group: "Comparison", FlagOnly: true, Aside: true,
-			Help: "add the ratios with their intervals, the other latencies of each region, the method and the machine",
-			Var:  &k.verbose,
-		},
-		{
-			Name: "all", Group: "Comparison", FlagOnly: true,
-			Help: "like --verbose, with all metrics instead of the key ones",
-			Var:  &k.all,
-		},
-	}
+		verboseSetting(&k.verbose,
+			"add the ratios with their intervals, the other latencies of each region, the method and the machine"),
+		switchSetting(&k.all, "all", "like --verbose, with all metrics instead of the key ones"),
+	})
 }
 
 // completeSides completes the name of a side in a shell.
@@ -193,9 +186,7 @@ func (k *comparing) run(ctx context.Context, ex *execution, c *invocation, sides
 	file, err := compare.Run(ctx, sides, compare.Options{
 		Pairs: k.pairs, ChooseSeeds: !c.IsSet("pairs"), ChooseDuration: k.anyDuration, Jobs: jobs,
 		Differences: differences(sides), Progress: ex.progress.update,
-		Run: func(ctx context.Context, cfg bench.Config, p bench.Progress) (*result.File, error) {
-			return ex.refusals.run(ctx, cfg, c.protocols, p)
-		},
+		Run: ex.refusals.runner(c.protocols),
 	})
 	if file == nil {
 		return nil, failed(err)

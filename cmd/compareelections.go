@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/consbench/consbench/bench/config"
@@ -36,16 +35,10 @@ func (k *comparing) electionSides(c *invocation) ([]compare.Electing, error) {
 			continue
 		}
 		have := lists.Distinct(file.Settings, func(s result.ElectionSetting) string { return s.Config.Protocol })
-		names := []string{protocol}
-		switch {
-		case protocol == "" && len(have) > 1 && len(c.args) > 1:
-			errs = append(errs, &severalError{path, have})
-			continue
-		case protocol == "":
-			names = have
-		case !slices.Contains(have, protocol):
-			errs = append(errs, fmt.Errorf("%s: the file has no results for %q, only for %s", path, protocol, strings.Join(have, ", ")))
-			continue
+		names := have
+		if protocol != "" || len(c.args) > 1 {
+			protocol, err = selectProtocol(path, protocol, have)
+			names, errs = []string{protocol}, append(errs, err)
 		}
 		for _, p := range names {
 			name := arg

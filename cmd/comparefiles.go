@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 
@@ -16,7 +15,6 @@ import (
 	"github.com/consbench/consbench/bench/experiment/swarm"
 	"github.com/consbench/consbench/bench/experiment/sweep"
 	"github.com/consbench/consbench/bench/report/content/sweepreport"
-	"github.com/consbench/consbench/bench/report/export"
 	"github.com/consbench/consbench/bench/result"
 )
 
@@ -55,33 +53,15 @@ func (k *comparing) sweeps(c *invocation, out *output) (action, error) {
 	}
 	errs.addIf(out.path != "" && out.path != "-", "output", "cannot save the difference of two sweeps; use --format json to print it as JSON")
 	errs.addIf(c.HasFlag("store"), "store", "cannot store the difference of two sweeps; store the sweeps and use consbench history diff")
-	var files [2]*result.Sweep
-	for i, path := range c.args {
-		var err error
-		files[i], err = readSweep(path)
-		errs = append(errs, err)
-	}
-	if err := errors.Join(append(errs, out.check(c.Input))...); err != nil {
+	files, err := readDocuments(c.args, c.stdin)
+	if err := errors.Join(append(errs, err, out.check(c.Input))...); err != nil {
 		return nil, err
 	}
-	d, err := diffOfSweeps(files, [2]string(c.args))
+	d, err := diffOfSweeps([2]*result.Sweep{files[0].Sweep, files[1].Sweep}, [2]string(c.args))
 	return func(_ context.Context, ex *execution) (*outcome, error) {
 		o := &outcome{file: d, document: sweepreport.DiffOfFiles(d, [2]string(c.args))}
-		if err := errors.Join(c.show(o, out), ex.savePage(o, out)); err != nil {
-			return nil, failed(err)
-		}
-		return nil, nil
+		return nil, failed(errors.Join(c.show(o, out), ex.savePage(o, out)))
 	}, err
-}
-
-func readSweep(path string) (*result.Sweep, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	d, err := export.Read(path, f)
-	return d.Sweep, err
 }
 
 // diffOfSweeps compares two sweeps at the values that both contain. Errors use the given names.

@@ -249,13 +249,10 @@ func (k *electing) expand(c *invocation) (settings []elections.Config, published
 		}
 	}
 	for i := range settings {
-		for _, e := range config.Flatten(c.checkTrials(&settings[i])) {
-			if !slices.ContainsFunc(errs, func(have error) bool { return have.Error() == e.Error() }) {
-				errs = append(errs, e)
-			}
-		}
+		errs = append(errs, config.Flatten(c.checkTrials(&settings[i]))...)
 	}
-	return settings, published, errors.Join(errs...)
+	distinct := lists.Map(lists.GroupBy(errs, error.Error), func(same lists.Group[string, error]) error { return same.Values[0] })
+	return settings, published, errors.Join(distinct...)
 }
 
 // settle applies the topology, if there is one. The number of replicas, the leader and the timers

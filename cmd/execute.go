@@ -16,7 +16,6 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/report/doc"
-	"github.com/consbench/consbench/bench/report/term"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/store"
 )
@@ -50,16 +49,16 @@ type execution struct {
 func (o *output) begin(parent context.Context, stderr io.Writer) (context.Context, *execution, error) {
 	ex := &execution{stderr: stderr}
 	var err error
-	if o.path != "" && o.path != "-" {
-		if ex.target, err = openTarget(o.path); err != nil {
-			return nil, nil, failed(fmt.Errorf("--output: %w", err))
+	if ex.target, err = openOutput("output", o.path, "result.json"); err != nil {
+		return nil, nil, err
+	}
+	if ex.page, err = openOutput("html", o.html, "report.html"); err != nil {
+		return nil, nil, err
+	}
+	if dir := cmp.Or(o.store, os.Getenv(storeEnv)); dir != "" && !o.isModel {
+		if ex.store, err = store.Create(dir); err != nil {
+			return nil, nil, failedFlag("store", err)
 		}
-	}
-	if ex.page, err = openPage(o.html); err != nil {
-		return nil, nil, failed(err)
-	}
-	if ex.store, err = o.openStore(); err != nil {
-		return nil, nil, failed(fmt.Errorf("--store: %w", err))
 	}
 	if ex.stopProfiles, err = startProfiles(o.cpuProfile, o.memProfile); err != nil {
 		return nil, nil, failed(err)
@@ -68,15 +67,6 @@ func (o *output) begin(parent context.Context, stderr io.Writer) (context.Contex
 	ex.interruption = interrupt
 	ex.progress = newProgress(stderr, o.quiet, interrupt.came)
 	return bench.WithNotices(ctx, ex.progress.notice), ex, nil
-}
-
-// openStore opens the result store. It returns nil if no store was requested.
-func (o *output) openStore() (*store.Store, error) {
-	dir := cmp.Or(o.store, os.Getenv(storeEnv))
-	if dir == "" || o.isModel {
-		return nil, nil
-	}
-	return store.Create(dir)
 }
 
 // execute performs an action, then saves, stores and prints its outcome. It returns an error if
@@ -95,7 +85,8 @@ func (p program) execute(parent context.Context, do action, out *output) error {
 	if o == nil || err != nil {
 		return err
 	}
-	unwritten := errors.Join(ex.save(o.file), ex.keep(o.file), p.show(o, out), ex.savePage(o, out))
+	unsaved := o.save(ex.target, func(w io.Writer) error { return result.Write(w, o.file) })
+	unwritten := errors.Join(unsaved, ex.keep(o.file), p.show(o, out), ex.savePage(o, out))
 	if unwritten != nil && o.status == exitGood {
 		o.status = exitFailed
 	}
@@ -132,40 +123,24 @@ func (ex *execution) finish() {
 	}
 }
 
-// save writes a result to the file of --output.
-func (ex *execution) save(file any) error {
-	if ex.target == nil {
+// save writes one form of an outcome to t, unless t is nil.
+func (o *outcome) save(t *target, content func(io.Writer) error) error {
+	if t == nil {
 		return nil
 	}
-	if measuredNothing(file) && ex.target.hasContent() {
-		return fmt.Errorf("--output: nothing was measured, so %s was left unchanged", ex.target.path)
+	if measuredNothing(o.file) && t.hasContent() {
+		return fmt.Errorf("--%s: nothing was measured, so %s was left unchanged", t.flag, t.path)
 	}
-	err := ex.target.replace(func(w io.Writer) error { return result.Write(w, file) })
-	if err != nil {
-		return fmt.Errorf("--output: %w", err)
-	}
-	return nil
+	return deliver(t, nil, content)
 }
 
 // savePage writes the HTML report of an outcome to the file of --html.
 func (ex *execution) savePage(o *outcome, out *output) error {
-	if ex.page == nil {
-		return nil
-	}
-	if measuredNothing(o.file) && ex.page.hasContent() {
-		return fmt.Errorf("--html: nothing was measured, so %s was left unchanged", ex.page.path)
-	}
-	err := replaceable(ex.page) // the file may have appeared while the command ran
-	if err == nil {
-		err = ex.page.replace(func(w io.Writer) error { return o.writePage(w, out) })
-	}
-	if err != nil {
-		return fmt.Errorf("--html: %w", err)
-	}
-	if !out.quiet {
+	err := o.save(ex.page, func(w io.Writer) error { return o.writePage(w, out) })
+	if err == nil && ex.page != nil && !out.quiet {
 		say(ex.stderr, "wrote "+out.html)
 	}
-	return nil
+	return err
 }
 
 // keep adds a result to the store.
@@ -178,27 +153,15 @@ func (ex *execution) keep(file any) error {
 	if err == nil {
 		err = addTo(ex.store, data.Bytes(), ex.stderr)
 	}
-	if err != nil {
-		return fmt.Errorf("--store: %w", err)
-	}
-	return nil
+	return flagged("store", err)
 }
 
 // show writes an outcome to standard output.
 func (p program) show(o *outcome, out *output) error {
-	var err error
-	switch {
-	case out.html == "-":
-		err = o.writePage(p.stdout, out)
-	case out.format == "json":
-		err = result.Write(p.stdout, o.file)
-	default:
-		err = term.Write(p.stdout, o.document, out.terminal(p.stdout))
+	if out.html == "-" {
+		return wrote(o.writePage(p.stdout, out))
 	}
-	if err != nil {
-		return fmt.Errorf("standard output: %w", err)
-	}
-	return nil
+	return out.print(p.stdout, o.file, o.document)
 }
 
 // evidence returns the path prefix for files that explain a failed verdict. They are written next

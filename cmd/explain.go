@@ -58,14 +58,8 @@ func (p program) lessonCommand() command {
 		intro:        func(width int) string { return nameList("Topics", topicQuestions(lessons.Of(p.protocols)), width) },
 		completeArgs: p.completeTopics,
 		settings: config.Settings{
-			{
-				Name: "svg", FlagOnly: true, Writes: true, Help: "write the topic's diagram to this SVG file",
-				Kind: "file", Example: "paxos.svg", Var: &k.svg,
-			},
-			{
-				Name: "mermaid", FlagOnly: true, Help: "print the topic's diagram in Mermaid syntax, for Markdown",
-				Var: &k.mermaid,
-			},
+			fileSetting(&k.svg, "svg", "paxos.svg", "write the topic's diagram to this SVG file"),
+			switchSetting(&k.mermaid, "mermaid", "print the topic's diagram in Mermaid syntax, for Markdown"),
 			{
 				Name: "pages", FlagOnly: true, Help: "write all topics to this directory as a static site",
 				Kind: "dir", Example: "pages", Var: &k.pages,
@@ -144,15 +138,11 @@ func (k *explaining) explain(in *invocation) error {
 		drawings[scene.Trace] = diagram.New(t, diagram.Options{To: scene.To})
 	}
 	if k.svg != "" {
-		return k.draw(drawings)
+		return failedFlag("svg", writeFile(k.svg, contentOf([]byte(diagram.File(web.Colors, drawings...)))))
 	}
 	if k.mermaid {
-		for _, d := range drawings {
-			if _, err := fmt.Fprintf(in.stdout, "```mermaid\n%s```\n", d.Mermaid()); err != nil {
-				return wrote(err)
-			}
-		}
-		return nil
+		blocks := lists.Map(drawings, func(d *diagram.Diagram) string { return "```mermaid\n" + d.Mermaid() + "```\n" })
+		return printText(in.stdout, strings.Join(blocks, ""))
 	}
 	return printText(in.stdout, k.format(in.stdout, lesson, story, traces))
 }
@@ -177,23 +167,12 @@ func (k *explaining) site(in *invocation) error {
 	return nil
 }
 
-func (k *explaining) draw(drawings []*diagram.Diagram) error {
-	t, err := openTargetLike(k.svg, "diagram.svg")
-	if err == nil {
-		err = t.replace(contentOf([]byte(diagram.File(web.Colors, drawings...))))
-	}
-	if err != nil {
-		return failed(fmt.Errorf("--svg: %w", err))
-	}
-	return nil
-}
-
 // format renders a story for a terminal: the text of each step, followed by a diagram of what has
 // happened since the previous step.
 func (k *explaining) format(w io.Writer, lesson *lessons.Lesson, s *lessons.Story, traces []*play.Trace) string {
 	wide := width(w)
-	look := diagram.Terminal{Width: min(wide, 120), Color: colored(k.look.color, w, os.LookupEnv)}
-	_, look.Unicode = plots(k.look.plot, w, os.LookupEnv)
+	look := diagram.Terminal{Width: min(wide, 120), Color: colored(k.look.color, w, os.Getenv)}
+	_, look.Unicode = plots(k.look.plot, w, os.Getenv)
 	var b strings.Builder
 	strong := func(text string) string {
 		if look.Color {

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -41,11 +42,7 @@ func (p program) exportCommand() command {
 				Kind: "format", Example: "csv", Choices: export.Formats(),
 				Var: &k.format,
 			},
-			{
-				Name: "series", FlagOnly: true,
-				Help: "export the time series of each run instead of its metrics (csv and jsonl only)",
-				Var:  &k.series,
-			},
+			switchSetting(&k.series, "series", "export the time series of each run instead of its metrics (csv and jsonl only)"),
 			{
 				Name: "output", Short: "o", FlagOnly: true,
 				Help: "write to this file (- for standard output)",
@@ -58,7 +55,7 @@ func (p program) exportCommand() command {
 			if err := k.check(); err != nil {
 				return err
 			}
-			return k.run(c.args, c.stdin, c.stdout, c.stderr)
+			return k.run()
 		},
 	}
 }
@@ -102,15 +99,13 @@ func readable(command string, args []string) (errs []error) {
 	if len(args) == 0 {
 		errs = append(errs, fmt.Errorf("%s: needs a result file; create one with consbench run -o result.json", command))
 	}
-	seen := map[string]bool{}
-	for _, a := range args {
+	for i, a := range args {
 		switch {
 		case a == "":
 			errs = append(errs, fmt.Errorf("%s: a file name is empty", command))
-		case seen[a]:
+		case slices.Contains(args[:i], a):
 			errs = append(errs, fmt.Errorf("%s: %s is given twice", command, a))
 		}
-		seen[a] = true
 	}
 	return errs
 }
@@ -128,27 +123,17 @@ func sameFile(a, b string) bool {
 var extensions = map[string]string{"gobench": "txt", "junit": "xml", "markdown": "md"}
 
 // run reads all files, then writes all of the export or nothing.
-func (k *exporting) run(args []string, stdin io.Reader, stdout, stderr io.Writer) error {
-	var target *target
-	if k.path != "" && k.path != "-" {
-		var err error
-		if target, err = openTargetLike(k.path, "result."+cmp.Or(extensions[k.format], k.format)); err != nil {
-			return failed(fmt.Errorf("--output: %w", err))
-		}
+func (k *exporting) run() error {
+	target, err := openOutput("output", k.path, "result."+cmp.Or(extensions[k.format], k.format))
+	if err != nil {
+		return err
 	}
-	var docs []export.Document
-	var errs []error
-	for _, a := range args {
-		d, err := readDocument(a, stdin)
-		if err != nil {
-			errs = append(errs, err)
-			continue
-		}
-		rejudge(&d)
-		docs = append(docs, d)
+	docs, err := readDocuments(k.args, k.stdin)
+	if err != nil {
+		return failed(err)
 	}
-	if len(errs) > 0 {
-		return failed(errors.Join(errs...))
+	for i := range docs {
+		rejudge(&docs[i])
 	}
 	opt := export.Options{Series: k.series}
 	if err := export.Check(k.format, docs, opt); err != nil {
@@ -160,9 +145,18 @@ func (k *exporting) run(args []string, stdin io.Reader, stdout, stderr io.Writer
 		return failed(err)
 	}
 	for _, n := range notes {
-		say(stderr, n)
+		say(k.stderr, n)
 	}
-	return deliver(target, "output", stdout, out.Bytes())
+	return deliver(target, k.stdout, contentOf(out.Bytes()))
+}
+
+// readDocuments calls [readDocument] for each name, and reports the errors of all of them.
+func readDocuments(names []string, stdin io.Reader) ([]export.Document, error) {
+	docs, errs := make([]export.Document, len(names)), make([]error, len(names))
+	for i, name := range names {
+		docs[i], errs[i] = readDocument(name, stdin)
+	}
+	return docs, errors.Join(errs...)
 }
 
 // readDocument reads a file, or standard input if its name is -.

@@ -100,65 +100,58 @@ func (k *gating) runSettings() config.Settings {
 
 // settings returns the settings that only this command has.
 func (k *gating) settings() config.Settings {
-	return config.Settings{
+	return grouped("Gate", config.Settings{
 		{
-			Name: "baseline", Group: "Gate", FlagOnly: true,
+			Name: "baseline", FlagOnly: true,
 			Help: "repeat the simulated runs in this result file, or in each file of this directory, and compare the results (repeatable)",
 			Kind: "file", Example: "results/baseline",
 			Var: &k.baselines,
 		},
 		{
-			Name: "against", Group: "Gate", FlagOnly: true,
+			Name: "against", FlagOnly: true,
 			Help: "build this git revision and the working tree, and compare them",
 			Kind: "revision", Example: "main",
 			Var: &k.options.Against,
 		},
 		{
-			Name: "build", Group: "Gate", FlagOnly: true,
+			Name: "build", FlagOnly: true,
 			Help: "shell command that builds the program of --exec; it runs in the working tree and in the checkout of --against",
 			Kind: "command", Example: "cargo build --release",
 			Var: &k.options.Build,
 		},
 		{
-			Name: "threshold", Group: "Gate",
+			Name:    "threshold",
 			Help:    "limit on a metric, such as 'p99<=+5%' or 'p99<=2ms' (repeatable). Without this flag, the gate applies default limits. In live runs, your thresholds replace all of those limits. In simulation, a threshold replaces only the default limit of its own metric",
 			Example: "p99<=+5%",
 			Var:     (*thresholdsValue)(&k.options.Thresholds),
 		},
+		switchSetting(&k.options.Update, "update", "rerun the baselines, show the changes and overwrite the files"),
+		switchSetting(&k.options.SelfTest, "self-test",
+			"inject regressions and check that the gate detects them on this machine"),
 		{
-			Name: "update", Group: "Gate", FlagOnly: true,
-			Help: "rerun the baselines, show the changes and overwrite the files",
-			Var:  &k.options.Update,
-		},
-		{
-			Name: "self-test", Group: "Gate", FlagOnly: true,
-			Help: "inject regressions and check that the gate detects them on this machine",
-			Var:  &k.options.SelfTest,
-		},
-		{
-			Name: "inconclusive", Group: "Gate",
+			Name: "inconclusive",
 			Help: "how to treat an inconclusive result: 'fail' exits with status 4, and 'warn' exits with status 0. If --budget was too short to compare the live runs of a protocol, the status is always 4",
 			Kind: "fail|warn", Example: "warn", Default: "fail", Choices: []string{"fail", "warn"},
 			Var: &k.inconclusive,
 		},
 		{
-			Name: "pairs", Group: "Gate",
+			Name:    "pairs",
 			Help:    "number of pairs of live runs in a batch. While the result is inconclusive and --budget allows, the gate keeps doubling the batch",
 			Example: "40", Default: "20",
 			Var: &k.options.Pairs,
 		},
 		{
-			Name: "budget", Group: "Gate",
+			Name:    "budget",
 			Help:    "time limit for the live runs, shared by all protocols; builds, simulated runs and instruction counts do not count against it",
 			Example: "10m", Default: "5m",
 			Var: &k.options.Budget,
 		},
 		{
-			Name: "verbose", Short: "v", Group: "Gate", FlagOnly: true,
+			Name: "verbose", Short: "v", FlagOnly: true,
 			Help: "list every run and every metric, not only a summary that fits on one screen",
 			Var:  &k.verbose,
 		},
-	}
+	})
 }
 
 // live reports whether the gate runs the configuration given by flags, not only baselines.

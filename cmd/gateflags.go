@@ -88,13 +88,8 @@ func (k *gating) check(out *output) (bench.Config, error) {
 		"%v is too short: two batches of %d pairs, at %v per run including the warm-up, take %v plus startup time",
 		workload.Duration(k.options.Budget), stat.MinPairs, workload.Duration(cfg.Duration+cfg.Warmup), workload.Duration(least))
 	if !k.live() && len(k.baselines) > 0 {
-		var given []string
-		for _, flag := range k.RunFlags() {
-			if flag.Setting.Name != "exec" {
-				given = append(given, "--"+flag.Setting.Name)
-			}
-		}
-		if len(given) > 0 {
+		given := lists.Map(k.RunFlags(), func(f config.Flag) string { return "--" + f.Setting.Name })
+		if given = slices.DeleteFunc(given, func(flag string) bool { return flag == "--exec" }); len(given) > 0 {
 			errs = append(errs, fmt.Errorf("%s: a baseline contains its own configuration; the flags of run apply only to --against and --self-test", strings.Join(given, ", ")))
 		}
 	}

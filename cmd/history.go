@@ -83,8 +83,8 @@ func (p program) historyCommand() command {
 			use: "diff ID ID", short: "compare the environment, settings and metrics of two results", about: historyDiffAbout,
 			settings: config.Settings{
 				dir,
-				{Name: "unlike-machines", FlagOnly: true, Help: "compare live results even if they come from different machines", Var: &h.unlike},
-				{Name: "all", FlagOnly: true, Help: "show all metrics instead of only the key metrics", Var: &h.all},
+				switchSetting(&h.unlike, "unlike-machines", "compare live results even if they come from different machines"),
+				switchSetting(&h.all, "all", "show all metrics instead of only the key metrics"),
 				format, color,
 			},
 			completeArgs: h.completeIDs,
@@ -103,8 +103,9 @@ func (p program) historyCommand() command {
 					Name: "branch", FlagOnly: true, Help: "follow the first parents of this branch, tag or commit",
 					Kind: "revision", Example: "main", DefaultHelp: "the current branch", Var: &h.branch,
 				},
-				{Name: "dirty", FlagOnly: true, Help: "include results from builds with uncommitted changes, even if the build was not based on the latest commit", Var: &h.dirty},
-				{Name: "all", FlagOnly: true, Help: "include all results, whatever their branch or revision", Var: &h.all},
+				switchSetting(&h.dirty, "dirty",
+					"include results from builds with uncommitted changes, even if the build was not based on the latest commit"),
+				switchSetting(&h.all, "all", "include all results, whatever their branch or revision"),
 				format, color, plot,
 			},
 			completeArgs: completeMetrics,
@@ -184,13 +185,9 @@ at a significance level of 0.01. This needs at least 10 results.`
 
 // completeIDs offers the IDs of the store.
 func (h *history) completeIDs(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-	s, err := store.Open(h.where())
-	if err != nil {
-		return nil, cobra.ShellCompDirectiveDefault
-	}
-	all, _, err := s.List()
-	if err != nil {
-		return nil, cobra.ShellCompDirectiveDefault
+	var all []store.Entry
+	if s, err := store.Open(h.where()); err == nil {
+		all, _, _ = s.List() // completion cannot report an error
 	}
 	ids := lists.Map(all, func(e store.Entry) string { return e.Short() + "\t" + doc.Clean(e.Path) })
 	return ids, cobra.ShellCompDirectiveDefault
@@ -253,9 +250,9 @@ func (h *history) matching(all []store.Entry) []store.Entry {
 
 // find resolves names to entries and reports all names that cannot be resolved. The store is not
 // opened if every name is a file.
-func (h *history) find(what string, names []string, least, most int) (*store.Store, []store.Entry, []*store.Entry, error) {
+func (h *history) find(what string, names []string, least, most int) (*store.Store, []*store.Entry, error) {
 	if len(names) < least || len(names) > most {
-		return nil, nil, nil, fmt.Errorf("history %s: needs %s; consbench history ls lists them", what, map[int]string{1: "the ID of a result", 2: "the IDs of two results"}[least])
+		return nil, nil, fmt.Errorf("history %s: needs %s; consbench history ls lists them", what, map[int]string{1: "the ID of a result", 2: "the IDs of two results"}[least])
 	}
 	outside := func(name string) bool { // rm moves within the store only
 		info, err := os.Stat(name)
@@ -265,10 +262,10 @@ func (h *history) find(what string, names []string, least, most int) (*store.Sto
 	if i := slices.IndexFunc(names, func(n string) bool { return !outside(n) }); i >= 0 {
 		var err error
 		if _, there := os.Stat(h.where()); what != "rm" && h.dir == "" && errors.Is(there, fs.ErrNotExist) {
-			return nil, nil, nil, failed(fmt.Errorf("history %s: %s: no such file, and the store %s does not exist; use --store to name another directory", what, names[i], config.Quote(h.where())))
+			return nil, nil, failed(fmt.Errorf("history %s: %s: no such file, and the store %s does not exist; use --store to name another directory", what, names[i], config.Quote(h.where())))
 		}
 		if s, all, err = h.entries(); err != nil {
-			return nil, nil, nil, err
+			return nil, nil, err
 		}
 	}
 	var found []*store.Entry
@@ -290,24 +287,20 @@ func (h *history) find(what string, names []string, least, most int) (*store.Sto
 			found = append(found, e)
 		}
 	}
-	return s, all, found, errors.Join(errs...)
+	return s, found, errors.Join(errs...)
 }
 
-// document loads a result. Unknown fields are tolerated in runs from other versions, but other
-// results are read strictly.
-func (h *history) document(s *store.Store, e *store.Entry) (*resultFile, error) {
+// loadStored reads a result. Unknown fields are tolerated in runs from other versions, but other results
+// are read strictly.
+func loadStored(s *store.Store, e *store.Entry) (export.Document, error) {
 	path := s.Where(e)
 	if e.Kind == store.Run {
-		f := &resultFile{Document: export.Document{Name: path, Result: new(result.File)}}
-		if err := s.Load(e, f.Result); err != nil {
-			return nil, err
-		}
-		f.complement()
-		return f, nil
+		d := export.Document{Name: path, Result: new(result.File)}
+		return d, failed(s.Load(e, d.Result))
 	}
-	f, err := readReport(path, nil)
-	if err == nil && (e.Kind == store.Elections && f.Elections == nil || e.Kind == store.Sweep && f.Sweep == nil) {
+	d, err := readDocument(path, nil)
+	if err == nil && (e.Kind == store.Elections && d.Elections == nil || e.Kind == store.Sweep && d.Sweep == nil) {
 		err = fmt.Errorf("%s: the file changed while it was being read", path)
 	}
-	return f, err
+	return d, failed(err)
 }

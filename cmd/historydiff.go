@@ -14,7 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/report/content/comparereport"
 	"github.com/consbench/consbench/bench/report/content/historyreport"
 	"github.com/consbench/consbench/bench/report/content/sweepreport"
-	"github.com/consbench/consbench/bench/report/term"
+	"github.com/consbench/consbench/bench/report/export"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/store"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -22,7 +22,7 @@ import (
 
 // diff compares two results of run, elections or sweep.
 func (h *history) diff(in *invocation) error {
-	s, _, found, err := h.find("diff", in.args, 2, 2)
+	s, found, err := h.find("diff", in.args, 2, 2)
 	if err != nil {
 		return err
 	}
@@ -35,130 +35,89 @@ func (h *history) diff(in *invocation) error {
 				found[0].Short(), found[0].Kind, e.Short(), e.Kind)
 		}
 	}
-	switch found[0].Kind {
-	case store.Elections:
-		return h.diffElections(s, found)
-	case store.Sweep:
-		return h.diffSweeps(s, found)
+	var files [2]export.Document
+	for i, e := range found {
+		if files[i], err = loadStored(s, e); err != nil {
+			return err
+		}
 	}
-	return h.diffRuns(s, found)
-}
-
-// checkSameMachine rejects results from different machines if either was measured live.
-func (h *history) checkSameMachine(found []*store.Entry, live bool) error {
-	if unlike := store.Unlike(&found[0].Environment, &found[1].Environment); live && len(unlike) > 0 && !h.unlike {
+	unlike := store.Unlike(&found[0].Environment, &found[1].Environment)
+	if len(unlike) > 0 && !h.unlike && slices.ContainsFunc(files[:], isLive) {
 		return failed(fmt.Errorf("%s and %s were measured on different machines (%s), which may explain any difference; use --unlike-machines to compare them anyway",
 			found[0].Short(), found[1].Short(), strings.Join(unlike, ", ")))
 	}
-	return nil
-}
-
-func (h *history) diffRuns(s *store.Store, found []*store.Entry) error {
-	var files [2]*result.File
-	var configs [2]bench.Config
-	live := false
-	for i, e := range found {
-		files[i] = new(result.File)
-		if err := s.Load(e, files[i]); err != nil {
+	if found[0].Kind == store.Sweep {
+		d, err := diffOfSweeps([2]*result.Sweep{files[0].Sweep, files[1].Sweep}, [2]string{found[0].Short(), found[1].Short()})
+		if err != nil {
 			return failed(err)
 		}
-		var err error
-		if configs[i], err = config.Read(files[i].Config); err != nil {
-			return failed(fmt.Errorf("%s: config: %w", e.Path, err))
-		}
-		live = live || configs[i].Network != bench.NetworkSim
+		return h.out.print(h.stdout, d, historyreport.WithOrigins(found[0], found[1], sweepreport.Diff(d)))
 	}
-	if err := h.checkSameMachine(found, live); err != nil {
-		return err
+	diff, part := diffRuns, "protocol"
+	if found[0].Kind == store.Elections {
+		diff, part = diffElections, "setting"
 	}
-	shared := sharedProtocols(files[0].Runs, files[1].Runs, func(r result.Run) string { return r.Protocol })
-	if len(shared) == 0 {
-		return failed(fmt.Errorf("%s and %s have no protocol in common", found[0].Short(), found[1].Short()))
+	all, err := diff(found, files)
+	if err != nil {
+		return failed(err)
 	}
-	var all []*result.Comparison
-	for _, p := range shared {
+	if len(all) == 0 {
+		return failed(fmt.Errorf("%s and %s have no %s in common", found[0].Short(), found[1].Short(), part))
+	}
+	report := comparereport.Comparisons(all, comparereport.DetailOf(false, h.all))
+	return h.out.print(h.stdout, all, historyreport.WithOrigins(found[0], found[1], report))
+}
+
+// isLive reports whether any part of a result of run, elections or sweep was measured in real time.
+func isLive(d export.Document) bool {
+	switch {
+	case d.Sweep != nil:
+		return !d.Sweep.Exact
+	case d.Elections != nil:
+		return slices.ContainsFunc(d.Elections.Settings, func(s result.ElectionSetting) bool { return s.Config.Live() })
+	}
+	cfg, err := config.Read(d.Result.Config) // diffRuns reports the error
+	return err == nil && cfg.Network != bench.NetworkSim
+}
+
+// diffRuns compares the runs of each protocol that both files have.
+func diffRuns(found []*store.Entry, files [2]export.Document) (all []*result.Comparison, _ error) {
+	for _, p := range sharedProtocols(files[0].Result.Runs, files[1].Result.Runs, func(r result.Run) string { return r.Protocol }) {
 		var sides []compare.Side
 		for i, e := range found {
-			cfg := configs[i]
+			cfg, err := config.Read(files[i].Result.Config)
+			if err != nil {
+				return nil, fmt.Errorf("%s: config: %w", e.Path, err)
+			}
 			cfg.Protocols = []string{p}
-			sides = append(sides, compare.Side{Name: e.Short() + ":" + p, Path: e.Path, File: files[i], Config: cfg})
+			sides = append(sides, compare.Side{Name: e.Short() + ":" + p, Path: e.Path, File: files[i].Result, Config: cfg})
 		}
 		c, err := compare.Run(context.Background(), sides, compare.Options{Differences: differences(sides)})
 		if err != nil {
-			return failed(err)
+			return nil, err
 		}
 		all = append(all, c)
 	}
-	return h.compared(found, all)
+	return all, nil
 }
 
 // diffElections compares the settings that both files have, protocol by protocol.
-func (h *history) diffElections(s *store.Store, found []*store.Entry) error {
-	var files [2]*result.Elections
-	live := false
-	for i, e := range found {
-		file, err := h.document(s, e)
-		if err != nil {
-			return failed(err)
-		}
-		files[i] = file.Elections
-		live = live || slices.ContainsFunc(files[i].Settings, func(s result.ElectionSetting) bool { return s.Config.Live() })
-	}
-	if err := h.checkSameMachine(found, live); err != nil {
-		return err
-	}
-	shared := sharedProtocols(files[0].Settings, files[1].Settings, func(s result.ElectionSetting) string { return s.Config.Protocol })
-	var all []*result.Comparison
-	for _, p := range shared {
+func diffElections(found []*store.Entry, files [2]export.Document) (all []*result.Comparison, _ error) {
+	protocol := func(s result.ElectionSetting) string { return s.Config.Protocol }
+	for _, p := range sharedProtocols(files[0].Elections.Settings, files[1].Elections.Settings, protocol) {
 		var sides []compare.Electing
 		for i, e := range found {
-			sides = append(sides, compare.Electing{Name: e.Short() + ":" + p, Path: e.Path, Protocol: p, File: files[i]})
+			sides = append(sides, compare.Electing{Name: e.Short() + ":" + p, Path: e.Path, Protocol: p, File: files[i].Elections})
 		}
 		c, err := compare.Elections(sides)
 		if err != nil {
-			return failed(err)
+			return nil, err
 		}
 		if len(c.Against) > 0 && len(c.Against[0].Lines) > 0 {
 			all = append(all, c)
 		}
 	}
-	if len(all) == 0 {
-		return failed(fmt.Errorf("%s and %s have no setting in common", found[0].Short(), found[1].Short()))
-	}
-	return h.compared(found, all)
-}
-
-// compared prints the comparisons of two results.
-func (h *history) compared(found []*store.Entry, all []*result.Comparison) error {
-	if h.out.format == "json" {
-		return wrote(result.Write(h.stdout, all))
-	}
-	return wrote(term.Write(h.stdout, historyreport.WithOrigins(found[0], found[1], comparereport.Comparisons(all, comparereport.DetailOf(false, h.all))), h.out.terminal(h.stdout)))
-}
-
-// diffSweeps compares two sweeps at the values that both contain.
-func (h *history) diffSweeps(s *store.Store, found []*store.Entry) error {
-	var files [2]*result.Sweep
-	live := false
-	for i, e := range found {
-		file, err := h.document(s, e)
-		if err != nil {
-			return failed(err)
-		}
-		files[i] = file.Sweep
-		live = live || !files[i].Exact
-	}
-	if err := h.checkSameMachine(found, live); err != nil {
-		return err
-	}
-	d, err := diffOfSweeps(files, [2]string{found[0].Short(), found[1].Short()})
-	if err != nil {
-		return failed(err)
-	}
-	if h.out.format == "json" {
-		return wrote(result.Write(h.stdout, d))
-	}
-	return wrote(term.Write(h.stdout, historyreport.WithOrigins(found[0], found[1], sweepreport.Diff(d)), h.out.terminal(h.stdout)))
+	return all, nil
 }
 
 // sharedProtocols returns the protocols that occur in both lists, in the order of the first.

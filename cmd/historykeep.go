@@ -60,7 +60,7 @@ func addTo(s *store.Store, data []byte, w io.Writer) error {
 
 // remove moves results out of the store.
 func (h *history) remove(in *invocation) error {
-	s, _, found, err := h.find("rm", in.args, 1, 1<<30)
+	s, found, err := h.find("rm", in.args, 1, 1<<30)
 	if err != nil {
 		return err
 	}

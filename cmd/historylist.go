@@ -30,21 +30,15 @@ func (h *history) list(*invocation) error {
 			some[i].About = settingsOf(&some[i])
 		}
 	}
-	if h.out.format == "json" {
-		if some == nil {
-			some = []store.Entry{}
-		}
-		return wrote(result.Write(h.stdout, some))
-	}
-	if len(some) == 0 {
-		if len(all) > 0 {
-			say(h.stderr, fmt.Sprintf("no result in %s matches the filter", s.Dir()))
-			return nil
-		}
+	switch {
+	case len(some) > 0 || h.out.format == "json":
+		return h.out.print(h.stdout, append([]store.Entry{}, some...), historyreport.History(some))
+	case len(all) > 0:
+		say(h.stderr, fmt.Sprintf("no result in %s matches the filter", s.Dir()))
+	default:
 		say(h.stderr, fmt.Sprintf("there are no results in %s yet; add one with consbench run --store %s", s.Dir(), config.Quote(s.Dir())))
-		return nil
 	}
-	return wrote(term.Write(h.stdout, historyreport.History(some), h.out.terminal(h.stdout)))
+	return nil
 }
 
 // settingsOf describes a run by its scenario, or by the flags that differ from their defaults. It
@@ -71,14 +65,15 @@ func settingsOf(e *store.Entry, leave ...string) string {
 
 // show prints the report of a result again.
 func (h *history) show(in *invocation) error {
-	s, _, found, err := h.find("show", in.args, 1, 1)
+	s, found, err := h.find("show", in.args, 1, 1)
 	if err != nil {
 		return err
 	}
-	f, err := h.document(s, found[0])
+	stored, err := loadStored(s, found[0])
 	if err != nil {
-		return failed(err)
+		return err
 	}
+	f := newResultFile(stored)
 	if h.out.format == "json" {
 		return wrote(result.Write(h.stdout, f.Content()))
 	}

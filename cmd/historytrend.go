@@ -138,30 +138,12 @@ func trendFile(all []trend.Series, chosen *selection) any {
 		Value    float64   `json:"value"`
 		AtLeast  bool      `json:"at_least,omitempty"` // the value is only a lower bound
 	}
-	type change struct {
-		At     int     `json:"at"` // index of the first point after it
-		Before float64 `json:"before"`
-		After  float64 `json:"after"`
-		P      float64 `json:"p"`
-		Better bool    `json:"better"`
-		Worse  bool    `json:"worse"`
-
-		BeforeAtLeast bool `json:"before_at_least,omitempty"`
-		AfterAtLeast  bool `json:"after_at_least,omitempty"`
-	}
 	type series struct {
-		Metric      string   `json:"metric"`
-		Unit        string   `json:"unit"`
-		Run         string   `json:"run"`
-		Seed        uint64   `json:"seed"`
-		Fingerprint string   `json:"fingerprint"`
-		Settings    string   `json:"settings,omitempty"`
-		Machine     string   `json:"machine"`
-		Exact       bool     `json:"exact"`
-		Definitions int      `json:"definitions"` // version of the metric definitions that the values follow
-		Step        int      `json:"step"`        // points to each value that was searched for changes
-		Points      []point  `json:"points"`
-		Changes     []change `json:"changes"`
+		Metric string `json:"metric"`
+		Unit   string `json:"unit"`
+		trend.Series
+		Points  []point        `json:"points"`
+		Changes []trend.Change `json:"changes"`
 	}
 	file := struct {
 		Schema  string        `json:"schema"`
@@ -170,15 +152,9 @@ func trendFile(all []trend.Series, chosen *selection) any {
 		Series  []series      `json:"series"`
 	}{Schema: "consbench.trend/v1", Branch: chosen.branch, LeftOut: chosen.left, Series: []series{}}
 	for _, s := range all {
-		out := series{
-			Metric: s.Metric.Name, Unit: s.Metric.Unit, Run: s.Run, Seed: s.Seed, Fingerprint: s.Fingerprint, Settings: s.Settings,
-			Machine: s.Machine, Exact: s.Exact, Definitions: s.Definitions, Step: s.Step, Changes: []change{},
-		}
+		out := series{Metric: s.Metric.Name, Unit: s.Metric.Unit, Series: s, Changes: append([]trend.Change{}, s.Changes...)}
 		for _, p := range s.Points {
 			out.Points = append(out.Points, point{p.Result.ID, p.Result.Revision, p.Result.Modified, p.Result.Started, p.Value, p.AtLeast})
-		}
-		for _, c := range s.Changes {
-			out.Changes = append(out.Changes, change{c.At, c.Before, c.After, c.P, c.Better, c.Worse, c.BeforeAtLeast, c.AfterAtLeast})
 		}
 		file.Series = append(file.Series, out)
 	}

@@ -58,6 +58,9 @@ func failed(err error) error {
 	return &failure{exitFailed, err}
 }
 
+// failedFlag is like failed for an error about the file or directory that a flag names.
+func failedFlag(flag string, err error) error { return failed(flagged(flag, err)) }
+
 func init() { cobra.EnableCommandSorting = false } // the help lists commands in the order that users need them
 
 // Main runs consbench with the given protocols and command-line arguments (without the program
@@ -166,7 +169,28 @@ func Command(protocols []smr.Protocol, stdout, stderr io.Writer) *cobra.Command 
 	root.SetVersionTemplate("{{.Version}}\n")
 	root.SetFlagErrorFunc(flagError)
 	p := program{protocols, stdout, stderr}
-	commands := []command{ // in the order of the help
+	for _, k := range p.commands() {
+		root.AddCommand(p.cobraCommand(k))
+	}
+	root.AddCommand(newWordsTopic(), newFaultsTopic(), newScenariosTopic(), newVariablesTopic())
+	root.AddCommand(newGuides(protocols)...)
+	root.SetHelpCommand(newHelp(root, protocols))
+	root.InitDefaultCompletionCmd()
+	for _, c := range root.Commands() {
+		if c.Name() == "completion" { // by default, cobra prints the help and exits 0 for an unknown shell
+			c.Short = "generate a shell completion script"
+			c.Args, c.RunE = refuseUnknown, showHelp
+		}
+	}
+	group(root)
+	root.SetHelpTemplate(rootHelp)
+	fitHelp(root, stdout)
+	return root
+}
+
+// commands returns all commands, in the order of the help.
+func (p program) commands() []command {
+	return append([]command{
 		p.runCommand(),
 		p.playCommand(),
 		p.adviseCommand(),
@@ -189,24 +213,7 @@ func Command(protocols []smr.Protocol, stdout, stderr io.Writer) *cobra.Command 
 		p.loadCommand(),
 		p.certsCommand(),
 		p.deployCommand(),
-	}
-	for _, k := range append(commands, p.testCommands()...) {
-		root.AddCommand(p.cobraCommand(k))
-	}
-	root.AddCommand(newWordsTopic(), newFaultsTopic(), newScenariosTopic(), newVariablesTopic())
-	root.AddCommand(newGuides(protocols)...)
-	root.SetHelpCommand(newHelp(root, protocols))
-	root.InitDefaultCompletionCmd()
-	for _, c := range root.Commands() {
-		if c.Name() == "completion" { // by default, cobra prints the help and exits 0 for an unknown shell
-			c.Short = "generate a shell completion script"
-			c.Args, c.RunE = refuseUnknown, showHelp
-		}
-	}
-	group(root)
-	root.SetHelpTemplate(rootHelp)
-	fitHelp(root, stdout)
-	return root
+	}, p.testCommands()...)
 }
 
 // commandGroups are the sections of the command list in the help. Commands that are in no group
@@ -325,8 +332,8 @@ func flagError(c *cobra.Command, err error) error {
 		return fmt.Errorf("unknown flag --%s%s", name, orHelp(hint, c))
 	case errors.As(err, &noValue):
 		flag := noValue.GetFlag()
-		if example := flag.Annotations[exampleAnnotation]; len(example) > 0 {
-			return fmt.Errorf("--%s: needs a value, such as --%s %s", flag.Name, flag.Name, config.Quote(example[0]))
+		if v, ok := flag.Value.(flagValue); ok {
+			return fmt.Errorf("--%s: needs a value, such as --%s %s", flag.Name, flag.Name, config.Quote(v.setting.Example))
 		}
 		return fmt.Errorf("--%s: needs a value", flag.Name)
 	}

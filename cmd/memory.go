@@ -39,15 +39,20 @@ type refusals struct {
 	started atomic.Bool
 }
 
-// run calls runBench and records whether the run was refused.
-func (r *refusals) run(ctx context.Context, cfg bench.Config, known []smr.Protocol, p bench.Progress) (*result.File, error) {
-	file, err := runBench(ctx, cfg, known, p)
-	if short, ok := errors.AsType[*machine.MemoryError](err); ok {
-		r.last.Store(short)
-	} else {
-		r.started.Store(true)
+// runFunc executes one run of an experiment.
+type runFunc = func(context.Context, bench.Config, bench.Progress) (*result.File, error)
+
+// runner returns a function that calls runBench and records whether the run was refused.
+func (r *refusals) runner(known []smr.Protocol) runFunc {
+	return func(ctx context.Context, cfg bench.Config, p bench.Progress) (*result.File, error) {
+		file, err := runBench(ctx, cfg, known, p)
+		if short, ok := errors.AsType[*machine.MemoryError](err); ok {
+			r.last.Store(short)
+		} else {
+			r.started.Store(true)
+		}
+		return file, err
 	}
-	return file, err
 }
 
 // err returns the reason if all runs were refused, and nil otherwise.

@@ -37,7 +37,7 @@ func (p program) metricsCommand() command {
 			if err != nil {
 				return err
 			}
-			return wrote(writeMetrics(in.stdout, some))
+			return writeMetrics(in.stdout, some)
 		},
 	}
 }
@@ -132,6 +132,5 @@ func writeMetrics(w io.Writer, metrics []measure.Metric) error {
 			fmt.Fprintf(&text, "    %s\n", line)
 		}
 	}
-	_, err := io.WriteString(w, text.String())
-	return err
+	return printText(w, text.String())
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/term"
+	"github.com/consbench/consbench/bench/result"
 )
 
 // output is where and how the result of a command is shown.
@@ -137,15 +138,21 @@ func samePath(a, b string) bool {
 
 // terminal returns the options for rendering a document on w.
 func (o *output) terminal(w io.Writer) term.Options {
-	t := term.Options{Width: width(w), Color: colored(o.color, w, os.LookupEnv)}
-	t.Plots, t.Unicode = plots(o.plot, w, os.LookupEnv)
+	t := term.Options{Width: width(w), Color: colored(o.color, w, os.Getenv)}
+	t.Plots, t.Unicode = plots(o.plot, w, os.Getenv)
 	return t
 }
 
-// write prints a document with the default appearance.
-func write(w io.Writer, d *doc.Document) error {
-	return wrote(term.Write(w, d, new(output).terminal(w)))
+// print writes a result to standard output, as JSON or as its report.
+func (o *output) print(stdout io.Writer, file any, report *doc.Document) error {
+	if o.format == "json" {
+		return wrote(result.Write(stdout, file))
+	}
+	return wrote(term.Write(stdout, report, o.terminal(stdout)))
 }
+
+// write prints a document with the default appearance.
+func write(w io.Writer, d *doc.Document) error { return new(output).print(w, nil, d) }
 
 // wrote wraps an error from writing to standard output.
 func wrote(err error) error {

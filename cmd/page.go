@@ -3,13 +3,8 @@
 package cmd
 
 import (
-	"errors"
-	"fmt"
 	"io"
-	"io/fs"
-	"os"
 	"slices"
-	"strings"
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/compare"
@@ -19,7 +14,6 @@ import (
 	"github.com/consbench/consbench/bench/report/export"
 	"github.com/consbench/consbench/bench/report/web"
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/support/fserr"
 )
 
 // resultFile is a loaded result with the command and settings that produced it.
@@ -30,12 +24,12 @@ type resultFile struct {
 	Play     func(*result.Run) string // see runreport.RunFile
 }
 
-// complement fills in the rerun command and, for the result of a run, the settings.
-func (f *resultFile) complement() {
-	f.Rerun = rerunOf(&f.Document)
-	rejudge(&f.Document)
+// newResultFile adds to d its rerun command and, for the result of a run, its settings.
+func newResultFile(d export.Document) *resultFile {
+	rejudge(&d)
+	f := &resultFile{Document: d, Rerun: rerunOf(&d)}
 	if f.Result == nil {
-		return
+		return f
 	}
 	cfg, _ := config.Read(f.Result.Config)
 	changed := config.RerunFlags(cfg)
@@ -46,6 +40,7 @@ func (f *resultFile) complement() {
 			Default: !slices.ContainsFunc(changed, func(a config.Flag) bool { return a.Setting == s && !(s.Name == "seed" && a.Value == s.Default) }),
 		})
 	}
+	return f
 }
 
 // rejudge makes the reports of a comparison show the verdicts of the current rules, even if an older version
@@ -91,7 +86,7 @@ func writePage(w io.Writer, files []*resultFile) error {
 // writePage writes the page that "consbench report --html" would write for the saved outcome. For an
 // outcome that report cannot read, such as a cost model, the page shows the text report.
 func (o *outcome) writePage(w io.Writer, out *output) error {
-	f := &resultFile{Document: export.Document{Name: "this result"}}
+	f := export.Document{Name: "this result"}
 	if out.path != "" && out.path != "-" {
 		f.Name = out.path
 	}
@@ -111,50 +106,5 @@ func (o *outcome) writePage(w io.Writer, out *output) error {
 	default:
 		return web.Write(w, o.document)
 	}
-	f.complement()
-	return writePage(w, []*resultFile{f})
-}
-
-// openPage checks that the file of --html can be written. It returns nil if path names no file.
-func openPage(path string) (*target, error) { return openPageLike(path, "report.html") }
-
-// openPageLike is like openPage, with another example of a file name for its errors.
-func openPageLike(path, example string) (*target, error) {
-	if path == "" || path == "-" {
-		return nil, nil
-	}
-	t, err := openTargetLike(path, example)
-	if err == nil {
-		err = replaceable(t)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("--html: %w", err)
-	}
-	return t, nil
-}
-
-// replaceable rejects an existing file that is not an HTML page, so that a mistyped name cannot
-// destroy data.
-func replaceable(t *target) error {
-	if t.direct {
-		return nil
-	}
-	f, err := os.Open(t.path)
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
-		return nil
-	case err != nil:
-		return fserr.Cause(err)
-	}
-	defer f.Close()
-	head := make([]byte, 64)
-	n, err := io.ReadFull(f, head)
-	if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
-		return fserr.Cause(err)
-	}
-	text := strings.ToLower(strings.TrimSpace(string(head[:n])))
-	if text == "" || strings.HasPrefix(text, "<!doctype html") || strings.HasPrefix(text, "<html") {
-		return nil
-	}
-	return fmt.Errorf("%s exists and is not an HTML page; choose another name or remove the file", t.path)
+	return writePage(w, []*resultFile{newResultFile(f)})
 }

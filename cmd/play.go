@@ -85,30 +85,17 @@ func (p program) playCommand() command {
 			return append(list, topics...), cobra.ShellCompDirectiveDefault
 		},
 		checkArgs: atMostOneArg("unexpected argument %q: play takes at most one topic, scenario or file"),
-		settings: slices.Concat(withoutExec(), config.Settings{
+		settings: slices.Concat(withoutExec(), grouped("Output", config.Settings{
+			fileSetting(&k.html, "html", "page.html", "write the page to this file; - is standard output"),
+			switchSetting(&k.open, "open", "open the page in a browser"),
 			{
-				Name: "html", Group: "Output", FlagOnly: true,
-				Help: "write the page to this file; - is standard output",
-				Kind: "file", Example: "page.html", Writes: true,
-				Var: &k.html,
-			},
-			{
-				Name: "open", Group: "Output", FlagOnly: true,
-				Help: "open the page in a browser",
-				Var:  &k.open,
-			},
-			{
-				Name: "build-wasm", Group: "Output", FlagOnly: true,
+				Name: "build-wasm", FlagOnly: true,
 				Help: "build the WebAssembly simulator into this directory instead of writing a page. If you choose the directory of the consbench executable, consbench play finds the simulator there from then on",
 				Kind: "dir", Example: "bin",
 				Var: &k.wasm,
 			},
-			{
-				Name: "quiet", Group: "Output", FlagOnly: true,
-				Help: "do not print progress messages",
-				Var:  &k.out.quiet,
-			},
-		}),
+			switchSetting(&k.out.quiet, "quiet", "do not print progress messages"),
+		})),
 		run: func(in *invocation) error {
 			k.invocation = in
 			return k.run()
@@ -154,21 +141,17 @@ func (k *playing) show(w played) error {
 
 // write checks that the output file is writable, then builds the page and writes it.
 func (k *playing) write(build func() (*page.Page, error)) error {
-	t, err := openPageLike(k.html, "page.html")
+	t, err := openOutput("html", k.html, "page.html")
 	if err != nil {
-		return failed(err)
+		return err
 	}
 	made, err := build()
-	switch {
-	case err != nil:
-		return err
-	case t == nil:
-		return failed(page.Write(k.stdout, made))
+	if err == nil {
+		err = deliver(t, k.stdout, func(w io.Writer) error { return page.Write(w, made) })
 	}
-	err = t.replace(func(w io.Writer) error { return page.Write(w, made) })
 	switch {
-	case err != nil:
-		return failed(fmt.Errorf("--html: %w", err))
+	case err != nil || t == nil:
+		return err
 	case k.open:
 		return browse(k.html, k.stderr)
 	case !k.out.quiet:
@@ -252,14 +235,8 @@ func (k *playing) defaults() (best []config.Assignment) {
 
 // isJSON reports whether a file starts like a JSON object, which results do and scenarios do not.
 func isJSON(path string) bool {
-	f, err := os.Open(path)
-	if err != nil {
-		return false
-	}
-	defer f.Close()
-	head := make([]byte, 64)
-	n, _ := f.Read(head) // the caller reports read errors when it opens the file
-	return strings.HasPrefix(strings.TrimSpace(string(head[:n])), "{")
+	head, _ := headOf(path) // the caller reports errors when it reads the file
+	return strings.HasPrefix(head, "{")
 }
 
 // listTopics lists the topics with their titles.

@@ -14,18 +14,10 @@ import (
 	"github.com/consbench/consbench/bench/play/page"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/bench/support/textfile"
 )
 
 // isCase reports whether a file is a case that consbench check has saved.
-func isCase(path string) bool {
-	if !isJSON(path) {
-		return false
-	}
-	var head struct{ Schema string }
-	data, err := textfile.Read(path, maxCaseFile, "a saved case")
-	return err == nil && json.Unmarshal(textfile.Decode(data), &head) == nil && result.IsCaseSchema(head.Schema)
-}
+func isCase(path string) bool { return isJSON(path) && result.IsCaseSchema(result.SchemaOf(path)) }
 
 func (k *playing) ofCase(path string) (*page.Page, error) {
 	if err := k.rejectRunFlags(path); err != nil {

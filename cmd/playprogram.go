@@ -79,10 +79,7 @@ func installPageProgram(dir string) error {
 	if err != nil {
 		return err
 	}
-	if err := p.write(dir); err != nil {
-		return fmt.Errorf("--build-wasm: %w", err)
-	}
-	return nil
+	return flagged("build-wasm", p.write(dir))
 }
 
 func readPageProgram(dir string) (*pageProgram, error) {
@@ -154,11 +151,8 @@ func buildPageProgram(info *debug.BuildInfo) (*pageProgram, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &pageProgram{code: wasmpack.Compress(code)}
-	if p.support, err = os.ReadFile(filepath.Join(strings.TrimSpace(root), "lib", "wasm", "wasm_exec.js")); err != nil {
-		return nil, err
-	}
-	return p, nil
+	support, err := os.ReadFile(filepath.Join(strings.TrimSpace(root), "lib", "wasm", "wasm_exec.js"))
+	return &pageProgram{wasmpack.Compress(code), support}, err
 }
 
 // runGo runs the Go tool. An error includes its standard error.

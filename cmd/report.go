@@ -24,6 +24,7 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/store"
 	"github.com/consbench/consbench/bench/support/fserr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // reporting holds the flags of the report command.
@@ -46,47 +47,27 @@ func (p program) reportCommand() command {
 			return []string{"json"}, cobra.ShellCompDirectiveFilterFileExt
 		},
 		settings: config.Settings{
-			{
-				Name: "html", FlagOnly: true,
-				Help: "write an HTML report to this file (- for standard output)",
-				Kind: "file", Example: "report.html", Writes: true,
-				Var: &k.html,
-			},
+			fileSetting(&k.html, "html", "report.html", "write an HTML report to this file (- for standard output)"),
 			{
 				Name: "store", FlagOnly: true,
 				Help: "directory in which to look up result IDs",
 				Kind: "dir", Example: "results", DefaultHelp: defaultStore,
 				Var: &k.store,
 			},
-			{
-				Name: "open", FlagOnly: true,
-				Help: "open the HTML report in a browser",
-				Var:  &k.open,
-			},
-			{
-				Name: "play", FlagOnly: true,
-				Help: "also write an HTML page that replays the run step by step (such as report.play.html). In the report, each outage, slow response and failed check then has a link to that page",
-				Var:  &k.play,
-			},
-			{
-				Name: "verbose", Short: "v", FlagOnly: true,
-				Help: "show the details that the command which wrote the file shows with --verbose",
-				Var:  &k.verbose,
-			},
+			switchSetting(&k.open, "open", "open the HTML report in a browser"),
+			switchSetting(&k.play, "play",
+				"also write an HTML page that replays the run step by step (such as report.play.html). In the report, each outage, slow response and failed check then has a link to that page"),
+			verboseSetting(&k.verbose, "show the details that the command which wrote the file shows with --verbose"),
 			k.out.colorSetting(),
 			k.out.plotSetting(),
-			{
-				Name: "quiet", FlagOnly: true,
-				Help: "do not print the names of written files",
-				Var:  &k.out.quiet,
-			},
+			switchSetting(&k.out.quiet, "quiet", "do not print the names of written files"),
 		},
 		run: func(c *invocation) error {
 			k.invocation = c
 			if err := k.check(c.args); err != nil {
 				return err
 			}
-			return k.run(c.args, c.stdin, c.stdout, c.stderr)
+			return k.run()
 		},
 	}
 }
@@ -129,24 +110,17 @@ func (k *reporting) check(args []string) error {
 }
 
 // run reads all files, then writes all of the report or nothing.
-func (k *reporting) run(args []string, stdin io.Reader, stdout, stderr io.Writer) error {
-	target, err := openPage(k.html)
+func (k *reporting) run() error {
+	target, err := openOutput("html", k.html, "report.html")
 	if err != nil {
+		return err
+	}
+	paths, errs := k.paths(k.args)
+	docs, err := readDocuments(paths, k.stdin)
+	if err := errors.Join(append(errs, err)...); err != nil {
 		return failed(err)
 	}
-	paths, errs := k.paths(args)
-	var files []*resultFile
-	for _, a := range paths {
-		f, err := readReport(a, stdin)
-		if err != nil {
-			errs = append(errs, err)
-			continue
-		}
-		files = append(files, f)
-	}
-	if len(errs) > 0 {
-		return failed(errors.Join(errs...))
-	}
+	files := lists.Map(docs, newResultFile)
 	if k.play {
 		if err := k.writePlayed(files); err != nil {
 			return err
@@ -165,21 +139,21 @@ func (k *reporting) run(args []string, stdin io.Reader, stdout, stderr io.Writer
 			if err != nil {
 				return failed(fmt.Errorf("%s: %w", f.Name, err))
 			}
-			if err := term.Write(&out, d, k.out.terminal(stdout)); err != nil {
+			if err := term.Write(&out, d, k.out.terminal(k.stdout)); err != nil {
 				return failed(err)
 			}
 		}
 	} else if err := writePage(&out, files); err != nil {
 		return failed(err)
 	}
-	if err := deliver(target, "html", stdout, out.Bytes()); err != nil || target == nil {
+	if err := deliver(target, k.stdout, contentOf(out.Bytes())); err != nil || target == nil {
 		return err
 	}
 	if !k.out.quiet {
-		say(stderr, fmt.Sprintf("wrote %s (%d KiB)", k.html, (out.Len()+1023)/1024))
+		say(k.stderr, fmt.Sprintf("wrote %s (%d KiB)", k.html, (out.Len()+1023)/1024))
 	}
 	if k.open {
-		return browse(target.path, stderr)
+		return browse(target.path, k.stderr)
 	}
 	return nil
 }
@@ -271,9 +245,7 @@ func readReport(name string, stdin io.Reader) (*resultFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &resultFile{Document: d}
-	f.complement()
-	return f, nil
+	return newResultFile(d), nil
 }
 
 // openers are the commands that show a file in a browser, by system.

@@ -275,18 +275,23 @@ func readSide(arg string, protocols []smr.Protocol) (compare.Side, error) {
 		return compare.Side{}, fmt.Errorf("%s: config: %w", path, err)
 	}
 	have := lists.Distinct(file.Runs, func(r result.Run) string { return r.Protocol })
+	protocol, err = selectProtocol(path, protocol, have)
+	s.Config.Protocols = []string{protocol}
+	return s, err
+}
+
+// selectProtocol returns the protocol that a side selects from those of a file. wanted may be empty if the file
+// has only one.
+func selectProtocol(path, wanted string, have []string) (string, error) {
 	switch {
 	case len(have) == 0:
-		return compare.Side{}, fmt.Errorf("%s: the file contains no runs", path)
-	case protocol == "" && len(have) > 1:
-		return compare.Side{}, &severalError{path, have}
-	case protocol == "":
-		protocol = have[0]
-	case !slices.Contains(have, protocol):
-		return compare.Side{}, fmt.Errorf("%s: the file has no results for %q, only for %s", path, protocol, strings.Join(have, ", "))
+		return "", fmt.Errorf("%s: the file contains no runs", path)
+	case wanted == "" && len(have) > 1:
+		return "", &severalError{path, have}
+	case wanted != "" && !slices.Contains(have, wanted):
+		return "", fmt.Errorf("%s: the file has no results for %q, only for %s", path, wanted, strings.Join(have, ", "))
 	}
-	s.Config.Protocols = []string{protocol}
-	return s, nil
+	return cmp.Or(wanted, have[0]), nil
 }
 
 func unknownSide(arg string, protocols []smr.Protocol) error {

@@ -128,43 +128,39 @@ func (k *sweeping) runSettings() config.Settings {
 
 // settings returns the settings that only this command has.
 func (k *sweeping) settings() config.Settings {
-	return config.Settings{
+	return grouped("Sweep", config.Settings{
 		{
-			Name: "over", Group: "Sweep", FlagOnly: true,
+			Name: "over", FlagOnly: true,
 			Help: "the setting to vary and its values; can be given twice",
 			Kind: "setting=values", Example: "rate=1k..100k:log8",
 			Var: &k.over,
 		},
 		{
-			Name: "find-max", Group: "Sweep", FlagOnly: true,
+			Name: "find-max", FlagOnly: true,
 			Help: "find the highest value in the --over range that meets this objective, such as 'p99<=5ms' (repeat the flag to require several objectives)",
 			Kind: "metric<=limit", Example: "p99<=5ms",
 			Var: &k.objective,
 		},
 		{
-			Name: "precision", Group: "Sweep",
+			Name: "precision",
 			Help: "stop the search when the highest passing value and the lowest failing value are this close",
 			Kind: "percent", Example: "2%", DefaultHelp: "2% in simulation, 5% in live runs",
 			Var: (*workload.Probability)(&k.precision),
 		},
 		{
-			Name: "metrics", Group: "Sweep", FlagOnly: true,
+			Name: "metrics", FlagOnly: true,
 			Help: "metrics to show in the tables instead of throughput and latency",
 			Kind: "names", Example: "throughput,p99,messages/commit",
 			Var: &k.metrics,
 		},
+		verboseSetting(&k.verbose, "also show plots, a table for each curve, and the machine"),
 		{
-			Name: "verbose", Short: "v", Group: "Sweep", FlagOnly: true, Aside: true,
-			Help: "also show plots, a table for each curve, and the machine",
-			Var:  &k.verbose,
-		},
-		{
-			Name: "jobs", Group: "Sweep", Aside: true,
+			Name: "jobs", Aside: true,
 			Help:    "number of simulated runs to execute in parallel",
 			Example: "2", DefaultHelp: "number of CPUs",
 			Var: &k.jobs,
 		},
-	}
+	})
 }
 
 // run runs the sweep and builds its report.
@@ -172,9 +168,7 @@ func (k *sweeping) run(ctx context.Context, ex *execution, o sweep.Options) (*ou
 	adoptFloors(o.Base.Dir)
 	bench.Floors(o.Base.Dir) // measure the hardware before parallel runs start
 	o.Progress = ex.progress.sweep
-	o.Run = func(ctx context.Context, cfg bench.Config, p bench.Progress) (*result.File, error) {
-		return ex.refusals.run(ctx, cfg, k.protocols, p)
-	}
+	o.Run = ex.refusals.runner(k.protocols)
 	file, err := sweep.Run(ctx, o)
 	if file == nil {
 		return nil, failed(err)

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/consbench/consbench/bench/support/atomicfile"
 	"github.com/consbench/consbench/bench/support/fserr"
@@ -17,7 +18,8 @@ import (
 // target is an output file. A regular file is replaced atomically.
 type target struct {
 	path   string
-	direct bool // a device or pipe, which is written in place
+	direct bool   // a device or pipe, which is written in place
+	flag   string // the flag that names the file, if it comes from [openOutput]
 }
 
 // openTarget checks that path is writable without changing anything, so that a bad path is
@@ -50,11 +52,49 @@ func openTargetLike(path, example string) (*target, error) {
 	return t, os.Remove(f.Name())
 }
 
+// openOutput is like openTargetLike for the value of a flag. It returns nil if path is empty or stands for
+// standard output.
+func openOutput(flag, path, example string) (*target, error) {
+	if path == "" || path == "-" {
+		return nil, nil
+	}
+	t, err := openTargetLike(path, example)
+	if err != nil {
+		return nil, failedFlag(flag, err)
+	}
+	t.flag = flag
+	return t, t.checkPage()
+}
+
+// checkPage keeps --html from replacing a file that is not an HTML page, so that a mistyped name cannot
+// destroy data.
+func (t *target) checkPage() error {
+	if t.flag != "html" || !t.hasContent() {
+		return nil
+	}
+	text, err := headOf(t.path)
+	if text = strings.ToLower(text); text != "" && !strings.HasPrefix(text, "<!doctype html") && !strings.HasPrefix(text, "<html") {
+		err = fmt.Errorf("%s exists and is not an HTML page; choose another name or remove the file", t.path)
+	}
+	return failedFlag(t.flag, err)
+}
+
+// headOf returns the first few bytes of a file, without surrounding white space.
+func headOf(path string) (string, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return "", fserr.Cause(err)
+	}
+	defer f.Close()
+	head, err := io.ReadAll(io.LimitReader(f, 64))
+	return strings.TrimSpace(string(head)), fserr.Cause(err)
+}
+
 // checkTargets checks that every output file on the command line is writable.
 func (in *invocation) checkTargets() error {
 	for _, a := range in.Written() {
 		if _, err := openTargetLike(a.Value, in.Settings.Find(a.Name).Example); err != nil {
-			return failed(fmt.Errorf("--%s: %w", a.Name, err))
+			return failedFlag(a.Name, err)
 		}
 	}
 	return nil
@@ -87,15 +127,15 @@ func (t *target) replace(content func(io.Writer) error) error {
 	return atomicfile.Replace(t.path, content)
 }
 
-// deliver writes data to t, which flag named, or to stdout if t is nil.
-func deliver(t *target, flag string, stdout io.Writer, data []byte) error {
+// deliver writes content to a target from [openOutput], or to stdout if that is nil.
+func deliver(t *target, stdout io.Writer, content func(io.Writer) error) error {
 	if t == nil {
-		return printText(stdout, string(data))
+		return wrote(content(stdout))
 	}
-	if err := t.replace(contentOf(data)); err != nil {
-		return failed(fmt.Errorf("--%s: %w", flag, err))
+	if err := t.checkPage(); err != nil { // the file may have appeared since it was opened
+		return err
 	}
-	return nil
+	return failedFlag(t.flag, t.replace(content))
 }
 
 // contentOf returns a function that writes data, for [target.replace].

@@ -3,6 +3,7 @@
 package cmd
 
 import (
+	"cmp"
 	"io"
 	"os"
 	"runtime"
@@ -57,33 +58,23 @@ func width(w io.Writer) int {
 
 // colored reports whether output to w uses color. With --color auto, the order of precedence is
 // NO_COLOR, CLICOLOR_FORCE, CLICOLOR, and whether w is a color terminal.
-func colored(flag string, w io.Writer, env func(string) (string, bool)) bool {
+func colored(flag string, w io.Writer, env func(string) string) bool {
 	obeys := obeysEscapes(w)
-	switch flag {
-	case "always":
+	switch force := env("CLICOLOR_FORCE"); {
+	case flag == "always":
 		return true
-	case "never":
+	case flag == "never" || env("NO_COLOR") != "":
 		return false
-	}
-	if v, _ := env("NO_COLOR"); v != "" {
-		return false
-	}
-	if v, _ := env("CLICOLOR_FORCE"); v != "" && v != "0" {
+	case force != "" && force != "0":
 		return true
 	}
-	if v, _ := env("CLICOLOR"); v == "0" {
-		return false
-	}
-	if v, _ := env("TERM"); v == "dumb" {
-		return false
-	}
-	return obeys
+	return obeys && env("CLICOLOR") != "0" && env("TERM") != "dumb"
 }
 
 // plots selects the plots of a report on w and their character set. With --plot auto it uses
 // Unicode on a terminal with a UTF-8 locale, except on the Linux console and dumb terminals, which
 // lack the glyphs. Files and pipes get ASCII.
-func plots(flag string, w io.Writer, env func(string) (string, bool)) (which term.Plots, unicode bool) {
+func plots(flag string, w io.Writer, env func(string) string) (which term.Plots, unicode bool) {
 	switch flag {
 	case "unicode":
 		return term.All, true
@@ -96,20 +87,13 @@ func plots(flag string, w io.Writer, env func(string) (string, bool)) (which ter
 	return term.Telling, ok && unicodeTerminal(runtime.GOOS, env)
 }
 
-func unicodeTerminal(system string, env func(string) (string, bool)) bool {
-	switch kind, _ := env("TERM"); kind {
-	case "dumb", "linux":
+func unicodeTerminal(system string, env func(string) string) bool {
+	if kind := env("TERM"); kind == "dumb" || kind == "linux" {
 		return false
 	}
 	if system == "windows" {
-		_, ok := env("WT_SESSION") // Windows Terminal; older consoles lack the fonts
-		return ok
+		return env("WT_SESSION") != "" // Windows Terminal; older consoles lack the fonts
 	}
-	for _, name := range []string{"LC_ALL", "LC_CTYPE", "LANG"} {
-		if v, _ := env(name); v != "" {
-			v = strings.ToLower(v)
-			return strings.Contains(v, "utf-8") || strings.Contains(v, "utf8")
-		}
-	}
-	return false
+	locale := strings.ToLower(cmp.Or(env("LC_ALL"), env("LC_CTYPE"), env("LANG")))
+	return strings.Contains(locale, "utf-8") || strings.Contains(locale, "utf8")
 }

@@ -49,7 +49,7 @@ func TestPlots(t *testing.T) {
 		{"ascii", term.All, false},
 		{"none", term.None, false},
 	} {
-		if which, unicode := plots(c.flag, &bytes.Buffer{}, os.LookupEnv); which != c.which || unicode != c.unicode {
+		if which, unicode := plots(c.flag, &bytes.Buffer{}, os.Getenv); which != c.which || unicode != c.unicode {
 			t.Errorf("--plot %s: %v, %v", c.flag, which, unicode)
 		}
 	}
@@ -90,13 +90,13 @@ func TestPlotsAgain(t *testing.T) {
 }
 
 // environment looks up variables in text such as A=1 B=2.
-func environment(text string) func(string) (string, bool) {
+func environment(text string) func(string) string {
 	env := map[string]string{}
 	for _, pair := range strings.Fields(text) {
 		k, v, _ := strings.Cut(pair, "=")
 		env[k] = v
 	}
-	return func(k string) (string, bool) { v, ok := env[k]; return v, ok }
+	return func(k string) string { return env[k] }
 }
 
 var update = bench.Update{Protocol: "raft", Phase: bench.Measuring, Elapsed: 2340 * time.Millisecond, Of: 5 * time.Second, Acknowledged: 23456, RatePerSecond: 10023.4}

@@ -36,23 +36,21 @@ type Result struct {
 	Redefined func(metric string) bool
 }
 
-// Series is one metric of results that measured the same.
+// Series is one metric of results that measured the same thing. The JSON names are those of
+// consbench history trend.
 type Series struct {
-	Metric      measure.Metric
-	Run         string
-	Seed        uint64
-	Fingerprint string
-	Settings    string // of its latest result
-	Machine     string // Arch where it is exact
-	Exact       bool
-	Points      []Point
-	Changes     []Change
-	Step        int // points to each value that was searched for changes
-
-	// Redefined marks a series of values with an older definition of the metric. They all have the
-	// version in Definitions.
-	Redefined   bool
-	Definitions int
+	Metric      measure.Metric `json:"-"`
+	Run         string         `json:"run"`
+	Seed        uint64         `json:"seed"`
+	Fingerprint string         `json:"fingerprint"`
+	Settings    string         `json:"settings,omitempty"` // of its latest result
+	Machine     string         `json:"machine"`            // Arch if the metric is exact
+	Exact       bool           `json:"exact"`
+	Definitions int            `json:"definitions"` // version of the metric definitions that all values follow
+	Redefined   bool           `json:"-"`           // the metric has another definition today
+	Step        int            `json:"step"`        // points per value that was searched for changes
+	Points      []Point        `json:"-"`
+	Changes     []Change       `json:"-"`
 }
 
 // Point is one value.
@@ -63,13 +61,15 @@ type Point struct {
 
 // Change is where a series changed.
 type Change struct {
-	At            int // index of the first point after it
-	Before, After float64
-	P             float64 // 0 where it is exact
-	Better        bool
-	Worse         bool
+	At     int     `json:"at"` // index of the first point after it
+	Before float64 `json:"before"`
+	After  float64 `json:"after"`
+	P      float64 `json:"p"` // 0 if the metric is exact
+	Better bool    `json:"better"`
+	Worse  bool    `json:"worse"`
 
-	BeforeAtLeast, AfterAtLeast bool // that value is only a lower bound
+	BeforeAtLeast bool `json:"before_at_least,omitempty"` // Before is only a lower bound
+	AfterAtLeast  bool `json:"after_at_least,omitempty"`  // After is only a lower bound
 }
 
 // Ratio is after over before; not finite where before is 0.
