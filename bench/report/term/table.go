@@ -1,17 +1,21 @@
 package term
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"math"
 	"slices"
 	"strings"
 
+	"github.com/olekukonko/tablewriter"
+	"github.com/olekukonko/tablewriter/renderer"
+	"github.com/olekukonko/tablewriter/tw"
+
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/internal/plot"
 	"github.com/consbench/consbench/bench/support/columns"
-	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // between is how many blanks separate columns.
@@ -215,17 +219,34 @@ func (p *printer) split(cols []column, notes []string) {
 	each := 1
 	last := &cols[len(cols)-1]
 	if last.drawn() {
-		last.Words = true
 		each = p.draw(last, max(1, p.Width-total(cols)+last.width))
 	}
 
-	if slices.ContainsFunc(cols, func(c column) bool { return c.heading != "" }) {
-		cols[0].Words = true
-		p.gap()
-		p.row(bold, cols, func(c column) doc.Cell { return doc.Words(c.heading) })
+	headings := make([]string, len(cols))
+	height := 0
+	for i, c := range cols {
+		headings[i] = c.heading
+		if c.heading != "" {
+			height = max(height, 1+strings.Count(c.heading, "\n"))
+		}
 	}
+	if height > 0 {
+		p.gap()
+	}
+	lines := p.grid(cols, headings, height > 0)
+	for _, l := range lines[:height] {
+		p.line(bold, l)
+	}
+	lines = lines[height:]
 	for r := range cols[0].texts {
-		p.row("", cols, func(c column) doc.Cell { return doc.Cell{Text: c.texts[r], Tone: c.cells[r].Tone} })
+		n := 1
+		for _, c := range cols {
+			n = max(n, 1+strings.Count(c.texts[r], "\n"))
+		}
+		for _, l := range lines[:n] {
+			p.line("", l)
+		}
+		lines = lines[n:]
 		if r < len(notes) && notes[r] != "" {
 			indent := strings.Repeat(" ", cols[0].width+between)
 			p.line("", indent+p.paint(dim, columns.Clip(p.text(notes[r]), p.Width-len(indent))))
@@ -236,27 +257,58 @@ func (p *printer) split(cols []column, notes []string) {
 	}
 }
 
-// row writes one cell of each column, on as many lines as their texts have. The tone of a cell applies to
-// its first line.
-func (p *printer) row(weight code, cols []column, cellOf func(column) doc.Cell) {
-	cells := lists.Map(cols, cellOf)
-	for more := true; more; {
-		more = false
-		var line []string
-		for i, cell := range cells {
-			text, rest, continued := strings.Cut(cell.Text, "\n")
-			pad := strings.Repeat(" ", max(0, cols[i].width-columns.Width(text)))
-			if cell.Tone != doc.Plain {
-				text = p.paint(tones[cell.Tone], text)
-			}
-			if cols[i].Words {
-				line = append(line, text+pad)
-			} else {
-				line = append(line, pad+text)
-			}
-			cells[i] = doc.Words(rest)
-			more = more || continued
+// grid lays cols out as lines, without borders.
+func (p *printer) grid(cols []column, headings []string, headed bool) []string {
+	align := make(tw.Alignment, len(cols))
+	for i, c := range cols {
+		align[i] = tw.AlignRight
+		if c.Words || c.drawn() || i == 0 && headed {
+			align[i] = tw.AlignLeft
 		}
-		p.line(weight, strings.Join(line, strings.Repeat(" ", between)))
 	}
+	var out bytes.Buffer
+	table := tablewriter.NewTable(&out,
+		tablewriter.WithRenderer(renderer.NewBlueprint(tw.Rendition{
+			Borders:  tw.BorderNone,
+			Settings: tw.Settings{Separators: tw.SeparatorsNone, Lines: tw.LinesNone},
+		})),
+		tablewriter.WithHeaderAutoFormat(tw.Off), // it would turn p99 into P 99
+		tablewriter.WithHeaderAutoWrap(tw.WrapNone),
+		tablewriter.WithRowAutoWrap(tw.WrapNone),
+		tablewriter.WithTrimSpace(tw.Off),
+		tablewriter.WithEastAsian(tw.Off),
+		tablewriter.WithPadding(tw.Padding{Right: strings.Repeat(" ", between), Overwrite: true}),
+		tablewriter.WithAlignment(align),
+	)
+	if headed {
+		table.Header(headings)
+	}
+	for r := range cols[0].texts {
+		row := make([]string, len(cols))
+		for i, c := range cols {
+			value, note, below := strings.Cut(c.texts[r], "\n")
+			if tone := c.cells[r].Tone; tone != doc.Plain {
+				value = p.paint(tones[tone], value)
+			}
+			row[i] = value
+			if below {
+				row[i] += "\n" + note
+			}
+		}
+		if err := table.Append(row); err != nil {
+			panic("term: " + err.Error()) // only cells of another type can fail
+		}
+	}
+	if err := table.Render(); err != nil {
+		panic("term: " + err.Error()) // writes go to memory
+	}
+	lines := strings.Split(strings.TrimRight(out.String(), "\n"), "\n")
+	const plain = "\x1b[0m"
+	for i := range lines {
+		lines[i] = strings.TrimRight(lines[i], " ")
+		for strings.HasSuffix(lines[i], " "+plain) { // tablewriter ends colours once more in an empty cell
+			lines[i] = strings.TrimRight(strings.TrimSuffix(lines[i], plain), " ")
+		}
+	}
+	return lines
 }
