@@ -17,6 +17,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/watch"
+	"github.com/consbench/consbench/bench/support/child"
 	"github.com/consbench/consbench/bench/wal"
 	"github.com/consbench/consbench/netsim"
 	"github.com/consbench/consbench/netsim/inproc"
@@ -127,7 +128,7 @@ func New(o Options) (*Cluster, error) {
 // NewManual returns a cluster without clients whose nodes are all down, for a caller that decides when
 // each one starts ([Cluster.OpenReplica], [Cluster.StartReplica]) and gets requests ([Cluster.Probe]).
 func NewManual(o Options, d driver.Driver, network netsim.Network) (_ *Cluster, err error) {
-	if !supported {
+	if !child.HasJobControl {
 		return nil, errors.New("--exec needs a Unix system; on Windows, use WSL")
 	}
 	c := &Cluster{

@@ -8,11 +8,11 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"runtime"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/consbench/consbench/bench/support/child"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -24,7 +24,7 @@ type process struct {
 	lifeline      *os.File       // see [tie]
 	stderr        tail
 	killed        sync.Once
-	exited        chan struct{} // closed when cmd.ProcessState is set
+	exited        <-chan struct{} // closed when cmd.ProcessState is set
 }
 
 // maxLine is the longest line that a node may print, in bytes.
@@ -32,7 +32,7 @@ const maxLine = 16 << 20
 
 // startProcess starts a shell command.
 func startProcess(command string) (*process, error) {
-	p := &process{cmd: exec.Command("/bin/sh", "-c", "exec "+command), exited: make(chan struct{})}
+	p := &process{cmd: exec.Command("/bin/sh", "-c", "exec "+command)}
 	var stdin, stdout, lifeline *os.File // the ends that the process gets
 	var errs [3]error
 	stdin, p.stdin, errs[0] = os.Pipe()
@@ -40,21 +40,12 @@ func startProcess(command string) (*process, error) {
 	lifeline, p.lifeline, errs[2] = os.Pipe()
 	defer closeAll(stdin, stdout, lifeline)
 	p.cmd.Stdin, p.cmd.Stdout, p.cmd.Stderr, p.cmd.ExtraFiles = stdin, stdout, &p.stderr, []*os.File{lifeline}
-	p.cmd.SysProcAttr, p.cmd.WaitDelay = attributes(), time.Second
-	if err := cmp.Or(errs[:]...); err != nil {
-		closeAll(p.stdin, p.stdout, p.lifeline)
-		return nil, err
+	p.cmd.WaitDelay = time.Second
+	err := cmp.Or(errs[:]...)
+	if err == nil {
+		p.exited, err = child.Start(p.cmd)
 	}
-	started := make(chan error)
-	go func() {
-		// Linux sends the parent-death signal when the thread that started a process ends.
-		runtime.LockOSThread()
-		defer runtime.UnlockOSThread()
-		started <- p.cmd.Start()
-		_ = p.cmd.Wait()
-		close(p.exited)
-	}()
-	if err := <-started; err != nil {
+	if err != nil {
 		closeAll(p.stdin, p.stdout, p.lifeline)
 		return nil, err
 	}
@@ -75,7 +66,7 @@ func closeAll(files ...*os.File) {
 
 // kill ends the process group, and waits for the process.
 func (p *process) kill() {
-	p.killed.Do(func() { killGroup(p.cmd.Process) }) // Its ID may be reused afterwards.
+	p.killed.Do(func() { _ = child.KillGroup(p.cmd.Process) }) // Its ID may be reused afterwards.
 	<-p.exited
 	closeAll(p.stdin, p.stdout, p.lifeline)
 }

@@ -2,14 +2,9 @@ package program
 
 import (
 	"os"
-	"syscall"
 
 	"golang.org/x/sys/unix"
 )
-
-func attributes() *syscall.SysProcAttr {
-	return &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
-}
 
 // tie makes the kernel kill a process group when this process ends, however it ends. The parent-death
 // signal alone would miss the children of a wrapper script. lifeline is the read end of a pipe that the

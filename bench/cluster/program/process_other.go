@@ -1,17 +1,8 @@
-//go:build !unix
+//go:build !linux
 
 package program
 
-import (
-	"os"
-	"syscall"
-)
+import "os"
 
-// supported is false, because nodes need a shell and process groups.
-const supported = false
-
-func attributes() *syscall.SysProcAttr { return nil }
-func tie(*os.File, int) error          { return nil }
-func killGroup(*os.Process)            {}
-func pauseGroup(*os.Process)           {}
-func resumeGroup(*os.Process)          {}
+// tie does nothing. If consbench is killed, a node must exit at the end of its input.
+func tie(*os.File, int) error { return nil }

@@ -2,14 +2,15 @@ package program
 
 import (
 	"errors"
-	"os"
 	"slices"
+	"syscall"
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/watch"
+	"github.com/consbench/consbench/bench/support/child"
 )
 
 // Replicas implements [cluster.System].
@@ -81,7 +82,7 @@ func (c *Cluster) Inject(f cluster.Fault) error {
 			n.tell(watch.Event{Kind: watch.Crashed})
 			n.crash()
 		case cluster.ReplicaPause:
-			n.setPaused(true, pauseGroup)
+			n.setPaused(true, child.Pause)
 		case cluster.LinkFailure:
 			c.impaired++
 			c.Impair(f.Node, f.To, f.Link)
@@ -104,7 +105,7 @@ func (c *Cluster) Heal(f cluster.Fault) error {
 				n.start()
 			}
 		case cluster.ReplicaPause:
-			n.setPaused(false, resumeGroup)
+			n.setPaused(false, child.Resume)
 		case cluster.LinkFailure:
 			c.impaired--
 			c.Repair(f.Node, f.To, f.Link)
@@ -117,9 +118,9 @@ func (c *Cluster) Heal(f cluster.Fault) error {
 }
 
 // setPaused pauses or resumes a node that is up. A simulated node needs no signal.
-func (n *node) setPaused(paused bool, signal func(*os.Process)) {
+func (n *node) setPaused(paused bool, signal syscall.Signal) {
 	if n.paused = paused && n.process != nil; n.pipes != nil {
-		signal(n.process.cmd.Process)
+		_ = child.SignalGroup(n.process.cmd.Process, signal) // The reader reports a process that has exited.
 	}
 	n.waker.Wake()
 }

@@ -1,8 +1,6 @@
 package service
 
 import (
-	"bytes"
-	"context"
 	"encoding/binary"
 	"errors"
 	"slices"
@@ -51,43 +49,18 @@ func writerOf(value []byte) uint64 {
 	return binary.LittleEndian.Uint64(value)
 }
 
-// write calls [smr.Register.Write] and records its outcome.
-func (f *finals) write(ctx context.Context, r smr.Register, key string, value []byte) ([]byte, error) {
-	start := f.begin(key, value)
-	before, err := r.Write(ctx, key, value)
-	f.end(key, value, start, before, true, err)
-	return before, err
-}
-
-// swap calls [smr.Register.Swap] and records its outcome.
-func (f *finals) swap(ctx context.Context, r smr.Register, key string, expected, value []byte) ([]byte, error) {
-	start := f.begin(key, value)
-	before, err := r.Swap(ctx, key, expected, value)
-	f.end(key, value, start, before, bytes.Equal(before, expected), err)
-	return before, err
-}
-
-// update calls [smr.Updater.Update] and records its outcome.
-func (f *finals) update(ctx context.Context, u smr.Updater, key string, value []byte) error {
-	start := f.begin(key, value)
-	revision, err := u.Update(ctx, key, value)
-	f.end(key, value, start, []byte{}, true, err) // the previous value is unknown, not missing
-	if err == nil {
-		f.mu.Lock()
-		defer f.mu.Unlock()
-		k := f.keys[key]
-		k.revision = max(k.revision, revision)
-	}
-	return err
+// updated records the revision at which a write to a key was acknowledged.
+func (f *finals) updated(key string, revision uint64) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	k := f.keys[key]
+	k.revision = max(k.revision, revision)
 }
 
 // preloaded records that a key was created with its initial value, whose ID is 0.
 func (f *finals) preloaded(key string, revision uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.keys == nil {
-		f.keys = map[string]*final{}
-	}
 	f.clock++
 	f.count++
 	f.keys[key] = &final{candidates: []candidate{{acknowledged: f.clock}}, since: f.clock, revision: revision}
@@ -100,12 +73,10 @@ func (f *finals) revision(key string) uint64 {
 	return f.keys[key].revision
 }
 
+// begin records that a write is about to be sent.
 func (f *finals) begin(key string, value []byte) (start uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.keys == nil {
-		f.keys = map[string]*final{}
-	}
 	k := f.keys[key]
 	if k == nil {
 		k = new(final)
@@ -116,6 +87,8 @@ func (f *finals) begin(key string, value []byte) (start uint64) {
 	return f.clock
 }
 
+// end records the outcome of a write. before is the value that it found, and stored is false for a
+// compare-and-swap that did not match.
 func (f *finals) end(key string, value []byte, start uint64, before []byte, stored bool, err error) {
 	if err != nil && !errors.Is(err, smr.ErrNotApplied) {
 		return // the write may take effect at any time, so it remains a candidate

@@ -10,6 +10,7 @@ import (
 
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/async"
 )
 
 // Timeouts and intervals of the health check.
@@ -55,14 +56,10 @@ func checkHealth(survey func(context.Context) ([]smr.Member, error), before []sm
 // because the warm-up could never finish. It asks the members only once a command has failed. A
 // problem that begins later is measured as an outage.
 func (c *Cluster) watchWarmUp() {
-	tick := time.NewTicker(healthPause)
-	defer tick.Stop()
 	warmingUp := func() bool { return c.opts.Measured.From() == smr.Never }
-	for warmingUp() {
-		select {
-		case <-c.ctx.Done():
+	for range async.Ticks(c.ctx.Done(), healthPause) {
+		if !warmingUp() {
 			return
-		case <-tick.C:
 		}
 		if c.failure.Load() == nil {
 			continue

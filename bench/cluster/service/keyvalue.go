@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -169,32 +168,22 @@ func (c *Cluster) preloadKeys(ctx context.Context) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	stalled := time.AfterFunc(electionLimit, func() {
-		err := fmt.Errorf("no write was acknowledged for %v", electionLimit)
-		if last := c.failure.Load(); last != nil {
-			err = fmt.Errorf("%w; the last error was: %w", err, *last)
-		}
-		cancel(err)
+		cancel(c.withLastFailure(fmt.Errorf("no write was acknowledged for %v", electionLimit)))
 	})
 	defer stalled.Stop()
-	var next atomic.Uint32
-	var writers sync.WaitGroup
-	for session := range uint32(preloaders) {
-		writers.Go(func() {
-			for key := next.Add(1); int(key) <= c.opts.Clients.Keys && ctx.Err() == nil; key = next.Add(1) {
-				if !c.safety.quota.admit() {
-					cancel(errors.New("the cluster is close to its storage quota"))
-					return
-				}
-				one := call{Command: command.Command{Session: session, Seq: preloadSeq + uint64(key), Key: key}, preload: true}
-				if _, known := c.execute(ctx, &one); !known {
-					cancel(fmt.Errorf("the outcome of writing %s is unknown", c.sharedKey(key)))
-					return
-				}
-				stalled.Reset(electionLimit)
-			}
-		})
-	}
-	writers.Wait()
+	preloadEach(ctx, uint32(c.opts.Clients.Keys), func(session, i uint32) {
+		key := i + 1
+		if !c.safety.quota.admit() {
+			cancel(errors.New("the cluster is close to its storage quota"))
+			return
+		}
+		one := call{Command: command.Command{Session: session, Seq: preloadSeq + uint64(key), Key: key}, preload: true}
+		if _, known := c.execute(ctx, &one); !known {
+			cancel(fmt.Errorf("the outcome of writing %s is unknown", c.sharedKey(key)))
+			return
+		}
+		stalled.Reset(electionLimit)
+	})
 	if err := context.Cause(ctx); err != nil {
 		return fmt.Errorf("cannot preload the %d keys: %w", c.opts.Clients.Keys, err)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/async"
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/secret"
 )
 
 // Intervals and timeouts for the status of the members.
@@ -29,10 +30,9 @@ const (
 // Roster lists the members of a cluster and tells which member each endpoint leads to. Members are
 // numbered from 1 in the order of their endpoints, followed by those that have no endpoint.
 type Roster struct {
-	members  []identity
-	of       []smr.NodeID // by endpoint; None if it is unknown
-	silent   []bool       // by endpoint: it did not respond
-	surveyed bool         // the cluster listed its members
+	members []identity
+	of      []smr.NodeID // by endpoint; None if it is unknown
+	silent  []bool       // by endpoint: it did not respond
 }
 
 // identity is what is known about a member before the run.
@@ -64,8 +64,8 @@ func Discover(s smr.Service, endpoints []string) (Roster, error) {
 		err          error
 	)
 	asking.Go(func() { seen = s.Members(ctx) })
-	surveyor, ok := s.(smr.Surveyor)
-	if r.surveyed = ok; ok {
+	surveyor, surveyed := s.(smr.Surveyor)
+	if surveyed {
 		listed, err = survey(ctx, surveyor)
 	}
 	asking.Wait()
@@ -77,7 +77,7 @@ func Discover(s smr.Service, endpoints []string) (Roster, error) {
 		if r.silent = append(r.silent, m.Err != nil); m.Err == nil {
 			who.id, who.name, who.nonVoter = m.ID, m.Name, m.NonVoter
 		}
-		if r.surveyed {
+		if surveyed {
 			at := slices.IndexFunc(listed, func(l smr.Member) bool {
 				return who.id != "" && l.ID == who.id || who.id == "" && sameAddress(l.Endpoint, endpoint)
 			})
@@ -161,22 +161,14 @@ func (r *Roster) CheckTargets(faults []fault.Fault) error {
 
 // Addresses returns the client address of each member. An unknown address is empty.
 func (r *Roster) Addresses() []string {
-	all := make([]string, len(r.members))
-	for i, who := range r.members {
-		all[i] = who.address
-	}
-	return all
+	return lists.Map(r.members, func(who identity) string { return who.address })
 }
 
 // sameAddress reports whether two endpoints are equal apart from their schemes and credentials.
 func sameAddress(a, b string) bool {
-	bare := func(s string) string {
-		if _, rest, ok := strings.Cut(s, "://"); ok {
-			s = rest
-		}
-		return strings.TrimSuffix(s[strings.LastIndex(s, "@")+1:], "/")
-	}
-	return strings.EqualFold(bare(a), bare(b))
+	_, _, a = secret.Split(a)
+	_, _, b = secret.Split(b)
+	return strings.EqualFold(strings.TrimSuffix(a, "/"), strings.TrimSuffix(b, "/"))
 }
 
 // member is the latest status of a member. Its name remains known while it is silent.

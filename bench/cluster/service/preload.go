@@ -1,6 +1,7 @@
 package service
 
 import (
+	"context"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -32,19 +33,24 @@ func (c *Cluster) preload() {
 	}
 	write(c.probeSession())
 	if c.opts.Read != nil && c.kv == nil {
-		var next atomic.Uint32
-		var writers sync.WaitGroup
-		for range preloaders {
-			writers.Go(func() {
-				for s := next.Add(1) - 1; s < c.probeSession() && c.ctx.Err() == nil; s = next.Add(1) - 1 {
-					write(s)
-				}
-			})
-		}
-		writers.Wait()
+		preloadEach(c.ctx, c.probeSession(), func(_, session uint32) { write(session) })
 	}
 	c.preloadedAt.Store(int64(max(c.Now(), 1)))
 	close(c.preloaded)
+}
+
+// preloadEach calls write for each i below n from several concurrent writers, until ctx ends.
+func preloadEach(ctx context.Context, n uint32, write func(writer, i uint32)) {
+	var next atomic.Uint32
+	var writers sync.WaitGroup
+	for writer := range uint32(preloaders) {
+		writers.Go(func() {
+			for i := next.Add(1) - 1; i < n && ctx.Err() == nil; i = next.Add(1) - 1 {
+				write(writer, i)
+			}
+		})
+	}
+	writers.Wait()
 }
 
 // Ready implements [cluster.Preparing]. A cluster that accepts writes is ready even if its leader
@@ -69,8 +75,13 @@ func (c *Cluster) unusable() error {
 	if c.written.acknowledged() > 0 || c.Now()-c.checkedAt < startLimit {
 		return nil
 	}
-	if err := c.failure.Load(); err != nil {
-		return fmt.Errorf("no write was acknowledged within %v; the last error was: %w", time.Duration(startLimit), *err)
+	return c.withLastFailure(fmt.Errorf("no write was acknowledged within %v", time.Duration(startLimit)))
+}
+
+// withLastFailure adds the last error of a command to err, if there is one.
+func (c *Cluster) withLastFailure(err error) error {
+	if last := c.failure.Load(); last != nil {
+		return fmt.Errorf("%w; the last error was: %w", err, *last)
 	}
-	return fmt.Errorf("no write was acknowledged within %v", time.Duration(startLimit))
+	return err
 }

@@ -19,7 +19,7 @@ import (
 
 // writes records the revision at which each write was acknowledged.
 type writes struct {
-	mu     *sync.Mutex
+	mu     sync.Mutex
 	of     [][]uint64 // by session and sequence number; 0 if not acknowledged
 	count  uint64
 	reads  uint64
@@ -29,10 +29,6 @@ type writes struct {
 
 // readBack is the bit that marks a revision whose key was read back.
 const readBack = 1 << 63
-
-func newWrites(sessions int) writes {
-	return writes{mu: new(sync.Mutex), of: make([][]uint64, sessions)}
-}
 
 // acknowledge records the response to a write. A retried write may get several.
 func (w *writes) acknowledge(session uint32, seq, revision uint64) {

@@ -21,7 +21,7 @@ func TestFinals(t *testing.T) {
 		}
 		return binary.LittleEndian.AppendUint64(nil, id)
 	}
-	var f finals
+	f := finals{keys: map[string]*final{}}
 	starts := map[uint64]uint64{}
 	begin := func(id uint64) { starts[id] = f.begin("k", value(id)) }
 	end := func(id, before uint64, stored bool, err error) {

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"bytes"
 	"context"
 	"encoding/binary"
 	"encoding/hex"
@@ -127,7 +128,8 @@ func New(o Options) (*Cluster, error) {
 		opts: o, kv: kv, probe: prober{available: measure.NewAvailability()}, stopProbe: make(chan struct{}),
 		down: map[downKey]span{}, restored: map[smr.NodeID]smr.Time{}, unverified: map[downKey]bool{},
 		invitations: make(chan *endpoint), preloaded: make(chan struct{}), shared: o.Clients.Keys > 0,
-		cut: map[[2]smr.NodeID]int{}, written: newWrites(o.Clients.Sessions + 1),
+		cut: map[[2]smr.NodeID]int{}, written: writes{of: make([][]uint64, o.Clients.Sessions+1)},
+		safety: safety{finals: finals{keys: map[string]*final{}}},
 	}
 	if c.shared && kv == nil {
 		if _, ok := o.Service.(smr.Register); !ok {
@@ -231,24 +233,15 @@ func (c *Cluster) read(ctx context.Context, to connection, session uint32) error
 // operate executes a command on a shared key. A key's value starts with the ID of the command that
 // wrote it.
 func (c *Cluster) operate(ctx context.Context, to connection, one *call) (found uint64, err error) {
-	key, value := c.sharedKey(one.Key), c.value(one.ID(), one.size)
-	if c.kv != nil && c.kv.unordered {
-		err = c.safety.finals.update(ctx, to.Service.(smr.Updater), key, value)
-		to.sent.write(err)
-		return 0, err
-	}
+	key := c.sharedKey(one.Key)
 	var before []byte
-	switch one.Op {
-	case command.Read:
+	if one.Op == command.Read {
 		var item smr.Item
 		item, err = to.Read(ctx, key, c.readLevel().Name)
 		to.sent.read(err)
 		before = item.Value
-	case command.CompareAndSwap:
-		before, err = c.safety.finals.swap(ctx, to.Service.(smr.Register), key, c.value(one.Expect, one.size), value)
-		to.sent.write(err)
-	default:
-		before, err = c.safety.finals.write(ctx, to.Service.(smr.Register), key, value)
+	} else {
+		before, err = c.overwrite(ctx, to.Service, key, one)
 		to.sent.write(err)
 	}
 	if err != nil || before == nil {
@@ -258,6 +251,29 @@ func (c *Cluster) operate(ctx context.Context, to connection, one *call) (found 
 		return 0, fmt.Errorf("%w: %s holds a value that no client wrote", smr.ErrNotApplied, key)
 	}
 	return binary.LittleEndian.Uint64(before), nil
+}
+
+// overwrite writes a shared key and records the outcome. It returns the previous value, or nil if there
+// is none or the system does not report it.
+func (c *Cluster) overwrite(ctx context.Context, s smr.Service, key string, one *call) (before []byte, err error) {
+	f, value := &c.safety.finals, c.value(one.ID(), one.size)
+	start := f.begin(key, value)
+	switch {
+	case c.kv != nil && c.kv.unordered:
+		var revision uint64
+		if revision, err = s.(smr.Updater).Update(ctx, key, value); err == nil {
+			f.updated(key, revision)
+		}
+		f.end(key, value, start, []byte{}, true, err) // the previous value is unknown, not missing
+	case one.Op == command.CompareAndSwap:
+		expected := c.value(one.Expect, one.size)
+		before, err = s.(smr.Register).Swap(ctx, key, expected, value)
+		f.end(key, value, start, before, bytes.Equal(before, expected), err)
+	default:
+		before, err = s.(smr.Register).Write(ctx, key, value)
+		f.end(key, value, start, before, true, err)
+	}
+	return before, err
 }
 
 // readLevel returns the consistency of the run's reads. Unless the flags choose one, it is the first

@@ -43,3 +43,13 @@ func Each[T any](list []T, f func(i int, v T)) {
 	}
 	group.Wait()
 }
+
+// IsClosed reports whether done is closed, without waiting.
+func IsClosed(done <-chan struct{}) bool {
+	select {
+	case <-done:
+		return true
+	default:
+		return false
+	}
+}

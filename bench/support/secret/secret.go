@@ -98,7 +98,7 @@ func (s *Set) AddLogin(login string) {
 
 // AddEndpoint adds the user information of a server address.
 func (s *Set) AddEndpoint(endpoint string) {
-	_, login, _ := split(endpoint)
+	_, login, _ := Split(endpoint)
 	if login == "" {
 		return
 	}
@@ -227,7 +227,7 @@ func (e *redactedError) Unwrap() error { return e.err }
 
 // Endpoint returns a server address with its user information and tokens replaced by [Mask].
 func Endpoint(endpoint string) string {
-	if scheme, login, address := split(endpoint); login != "" {
+	if scheme, login, address := Split(endpoint); login != "" {
 		endpoint = scheme + Mask + "@" + address
 	}
 	return new(Set).Redact(endpoint)
@@ -235,14 +235,14 @@ func Endpoint(endpoint string) string {
 
 // WithoutLogin returns a server address without its user information and query.
 func WithoutLogin(endpoint string) string {
-	scheme, _, address := split(endpoint)
+	scheme, _, address := Split(endpoint)
 	address, _, _ = strings.Cut(address, "?")
 	return scheme + address
 }
 
-// split divides an endpoint of the form [scheme://][login@]address. Unlike url.Parse, it accepts any
+// Split divides an endpoint of the form [scheme://][login@]address. Unlike url.Parse, it accepts any
 // character in the login, because an invalid endpoint appears in error messages.
-func split(endpoint string) (scheme, login, address string) {
+func Split(endpoint string) (scheme, login, address string) {
 	if i := strings.Index(endpoint, "://"); i >= 0 && !strings.Contains(endpoint[:i], ":") {
 		scheme, endpoint = endpoint[:i+3], endpoint[i+3:]
 	}

@@ -1,7 +1,7 @@
 package control
 
 import (
-	"bufio"
+	"context"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
@@ -34,18 +34,19 @@ type Conn struct {
 
 	mu      sync.Mutex
 	pending map[uint32]chan Message
-	err     error // why the connection ended
 
-	gone chan struct{} // closed when the connection has ended
+	open   context.Context // ends with the connection, and its cause says why
+	cancel context.CancelCauseFunc
 }
 
 // NewConn returns a connection over stream. The reading goroutine calls onMessage for every message
 // that is not a response. The body is valid only during the call. An error from onMessage ends the
 // connection.
 func NewConn(stream io.ReadWriteCloser, onMessage func(Kind, []byte) error) *Conn {
-	c := &Conn{stream: stream, onMessage: onMessage, pending: make(map[uint32]chan Message), gone: make(chan struct{})}
+	c := &Conn{stream: stream, onMessage: onMessage, pending: make(map[uint32]chan Message)}
+	c.open, c.cancel = context.WithCancelCause(context.Background())
 	c.watched.r = stream
-	go c.read()
+	go func() { c.end(receive(&c.watched, c.dispatch)) }()
 	go c.watchHost()
 	return c
 }
@@ -57,49 +58,31 @@ func Local(h *Host, onMessage func(Kind, []byte) error) *Conn {
 	return NewConn(ours, onMessage)
 }
 
-func (c *Conn) read() {
-	r := bufio.NewReaderSize(&c.watched, 64<<10)
-	var buf []byte // reused, except after a response, whose body belongs to the caller
-	for {
-		m, err := Read(r, buf)
-		if err == nil && m.Kind == heartbeat {
-			continue
-		}
-		if err == nil && m.ID == 0 {
-			buf = m.Body
-			err = c.onMessage(m.Kind, m.Body)
-		} else if err == nil {
-			buf = nil
-			c.mu.Lock()
-			asked := c.pending[m.ID]
-			delete(c.pending, m.ID)
-			c.mu.Unlock()
-			if asked == nil {
-				err = fmt.Errorf("%w: the response matches no pending request", ErrMessage)
-			} else {
-				asked <- m
-			}
-		}
-		if err != nil {
-			c.end(err)
-			return
-		}
+// dispatch passes a notification to onMessage, and a response to the request that waits for it.
+func (c *Conn) dispatch(m Message) error {
+	if m.ID == 0 {
+		return c.onMessage(m.Kind, m.Body)
 	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	asked := c.pending[m.ID]
+	if asked == nil {
+		return fmt.Errorf("%w: the response matches no pending request", ErrMessage)
+	}
+	delete(c.pending, m.ID)
+	asked <- m // it has room for one response
+	return nil
 }
 
 // end closes the connection. Only the reason of the first call is kept.
 func (c *Conn) end(why error) {
 	if silence := c.watched.silence(); silence >= SilenceLimit && !errors.Is(why, ErrFrozen) && !errors.Is(why, ErrClosed) {
 		why = fmt.Errorf("%w (%v)", frozenError(silence), why) // for example, TCP gave up first
+	} else if why == io.EOF {
+		why = errHangUp
 	}
-	c.mu.Lock()
-	first := c.err == nil
-	if first {
-		c.err = why
-	}
-	c.mu.Unlock()
-	if first {
-		close(c.gone) // first, because closing a TLS connection can block
+	if c.Err() == nil {
+		c.cancel(why) // first, because closing a TLS connection can block
 		c.stream.Close()
 	}
 }
@@ -108,14 +91,7 @@ func (c *Conn) end(why error) {
 func (c *Conn) Close() { c.end(ErrClosed) }
 
 // Err returns the reason why the connection ended, or nil if it is still open.
-func (c *Conn) Err() error {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.err == io.EOF {
-		return errHangUp
-	}
-	return c.err
-}
+func (c *Conn) Err() error { return context.Cause(c.open) }
 
 // Pending is a request that was sent and may still be waiting for its response.
 type Pending struct {
@@ -151,7 +127,7 @@ func (p Pending) WaitLonger(extra time.Duration) ([]byte, error) {
 	select {
 	case m := <-p.answer:
 		return reply(m)
-	case <-p.conn.gone:
+	case <-p.conn.open.Done():
 	case <-time.After(AnswerLimit + extra):
 		p.conn.end(fmt.Errorf("no response within %v", (AnswerLimit + extra).Round(time.Second)))
 	}

@@ -48,20 +48,18 @@ func (c *Conn) SetPatience(p Patience) { c.patience.Store(&p) }
 
 // limit returns how long a silence may last.
 func (p *Patience) limit() time.Duration {
-	if p == nil {
+	switch {
+	case p == nil:
 		return SilenceLimit
-	}
-	select {
-	case <-p.Interrupted:
+	case async.IsClosed(p.Interrupted):
 		return interruptedLimit
-	default:
-		return AnswerLimit
 	}
+	return AnswerLimit
 }
 
 // watchHost reports the silences of the host, and ends the connection if one lasts too long.
 func (c *Conn) watchHost() {
-	c.watched.watch(c.gone, func(before, now time.Duration) {
+	c.watched.watch(c.open.Done(), func(before, now time.Duration) {
 		switch p := c.patience.Load(); {
 		case now >= p.limit():
 			c.end(frozenError(now))

@@ -10,6 +10,8 @@ import (
 	"os"
 	"sync"
 	"time"
+
+	"github.com/consbench/consbench/bench/support/async"
 )
 
 // Skew is how far [Now] is ahead of the machine's clock, in nanoseconds. Tests that simulate several
@@ -40,8 +42,7 @@ type session struct {
 	tasks sync.WaitGroup // goroutines that run scheduled requests, stop the process or wait for its exit
 	over  chan struct{}  // closed when the connection has ended
 
-	writing sync.Mutex
-	stream  io.ReadWriteCloser
+	out lockedWriter
 
 	mu      sync.Mutex
 	process *process            // the most recent process, or nil
@@ -50,7 +51,7 @@ type session struct {
 
 // Serve handles requests from stream until it ends, and then stops the process.
 func (h *Host) Serve(stream io.ReadWriteCloser) {
-	s := &session{host: h, stream: stream, over: make(chan struct{}), pending: make(map[uint32]struct{})}
+	s := &session{host: h, out: lockedWriter{w: stream}, over: make(chan struct{}), pending: make(map[uint32]struct{})}
 	go sendHeartbeats(s.over, func(m Message) {
 		if !s.isProcessSilent() {
 			s.write(m)
@@ -107,11 +108,7 @@ func (s *session) handle(m Message) {
 }
 
 // write sends a message to the run. If the run is gone, the session ends anyway.
-func (s *session) write(m Message) {
-	s.writing.Lock()
-	defer s.writing.Unlock()
-	_ = Write(s.stream, m)
-}
+func (s *session) write(m Message) { _ = Write(&s.out, m) }
 
 func (s *session) fail(id uint32, why error) { s.write(Answer(id, nil, why)) }
 
@@ -146,14 +143,7 @@ func (s *session) start(m Message) error {
 	return nil
 }
 
-func (p *process) isGone() bool {
-	select {
-	case <-p.gone:
-		return true
-	default:
-		return false
-	}
-}
+func (p *process) isGone() bool { return async.IsClosed(p.gone) }
 
 var errNone = errors.New("no process is running")
 

@@ -1,6 +1,7 @@
 package control
 
 import (
+	"bufio"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -114,4 +115,24 @@ func readUpTo(r io.Reader, buf []byte, most int) (m Message, err error) {
 	}
 	m.Body = body
 	return m, nil
+}
+
+// receive calls handle for each message from r except heartbeats, and returns the first error of
+// either. The body of a notification is valid only during the call.
+func receive(r io.Reader, handle func(Message) error) error {
+	r = bufio.NewReaderSize(r, 64<<10)
+	var buf []byte
+	for {
+		m, err := Read(r, buf)
+		if err == nil && m.Kind != heartbeat {
+			err = handle(m)
+		}
+		if err != nil {
+			return err
+		}
+		buf = m.Body
+		if m.ID != 0 {
+			buf = nil // handle may keep the body of a request or a response
+		}
+	}
 }

@@ -1,16 +1,15 @@
 package control
 
 import (
-	"bufio"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
-	"runtime"
 	"strings"
-	"sync"
 	"time"
+
+	"github.com/consbench/consbench/bench/support/child"
 )
 
 // Exit describes how a process ended.
@@ -57,7 +56,7 @@ const maxQueuedRequests = 1 << 12
 func startProcess(argv, env []string, onMessage func(Message) error) (*process, error) {
 	p := &process{requests: make(chan Message, maxQueuedRequests), gone: make(chan struct{}), reported: make(chan struct{})}
 	p.cmd = exec.Command(argv[0], argv[1:]...)
-	p.cmd.Env, p.cmd.SysProcAttr, p.cmd.Stderr = env, attributes(), &p.stderr
+	p.cmd.Env, p.cmd.Stderr = env, &p.stderr
 	var err error
 	if p.stdin, err = p.cmd.StdinPipe(); err != nil {
 		return nil, err
@@ -68,14 +67,14 @@ func startProcess(argv, env []string, onMessage func(Message) error) (*process, 
 		return nil, err
 	}
 	p.cmd.Stdout = w
-	err = p.start()
+	exited, err := child.Start(p.cmd)
 	w.Close()
 	if err != nil {
 		r.Close()
 		return nil, err
 	}
 	go p.write()
-	go p.read(r, onMessage)
+	go p.read(r, exited, onMessage)
 	return p, nil
 }
 
@@ -83,48 +82,26 @@ func startProcess(argv, env []string, onMessage func(Message) error) (*process, 
 func (p *process) write() {
 	defer p.stdin.Close()
 	for m := range p.requests {
-		if Write(p.stdin, m) != nil {
-			break // the process has exited
-		}
-	}
-	for range p.requests { // discard the remaining requests
+		_ = Write(p.stdin, m) // after an exit, the remaining requests are discarded
 	}
 }
 
 // read handles the output of the process until it ends, and then records the exit.
-func (p *process) read(r *os.File, onMessage func(Message) error) {
+func (p *process) read(r *os.File, exited <-chan struct{}, onMessage func(Message) error) {
 	p.stdout.r = r
 	go p.stdout.watch(p.gone, nil)
-	err := listen(&p.stdout, onMessage)
-	if err != nil {
+	// The process may be killed in the middle of a message.
+	if err := receive(&p.stdout, onMessage); !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
 		_ = p.cmd.Process.Kill()
 		_, _ = io.Copy(io.Discard, r)
 		p.exit.Why = err.Error()
 	}
 	r.Close()
-	_ = p.cmd.Wait() // ProcessState has the outcome
+	<-exited
 	state := p.cmd.ProcessState
 	p.exit.PID, p.exit.State, p.exit.CPU = state.Pid(), state.String(), state.UserTime()+state.SystemTime()
 	p.exit.Words = p.stderr.String()
 	close(p.gone)
-}
-
-func listen(r io.Reader, onMessage func(Message) error) error {
-	r = bufio.NewReaderSize(r, 64<<10)
-	var buf []byte
-	for {
-		m, err := Read(r, buf)
-		switch {
-		case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF): // the process may be killed in the middle of a message
-			return nil
-		case err == nil && m.Kind != heartbeat:
-			err = onMessage(m)
-		}
-		if err != nil {
-			return err
-		}
-		buf = m.Body
-	}
 }
 
 // close closes the process's input after the queued requests, which makes the process exit.
@@ -153,9 +130,8 @@ func (p *process) end(kill bool) {
 }
 
 // stderrBuffer keeps the start of a process's standard error output. For a panic, that is the message
-// rather than the stacks of all goroutines.
+// rather than the stacks of all goroutines. It may be read only after the process has exited.
 type stderrBuffer struct {
-	mu   sync.Mutex
 	text []byte
 }
 
@@ -165,34 +141,15 @@ const (
 )
 
 func (l *stderrBuffer) Write(b []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
 	l.text = append(l.text, b[:min(len(b), maxStderr-len(l.text))]...)
 	return len(b), nil
 }
 
 func (l *stderrBuffer) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
 	text := strings.ReplaceAll(strings.TrimSpace(string(l.text)), "\t", "  ")
 	lines := strings.Split(text, "\n")
 	if len(lines) > maxLines {
 		lines = append(lines[:maxLines], "...")
 	}
 	return strings.Join(lines, "\n")
-}
-
-// start starts the process from a thread that outlives it. Linux sends the parent-death signal when the
-// thread that started a process exits, even if the parent process is still running.
-func (p *process) start() error {
-	started := make(chan error)
-	go func() {
-		runtime.LockOSThread() // and never unlock: the thread ends with the goroutine
-		err := p.cmd.Start()
-		started <- err
-		if err == nil {
-			<-p.gone
-		}
-	}()
-	return <-started
 }

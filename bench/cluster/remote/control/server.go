@@ -9,6 +9,7 @@ import (
 	"io"
 	"net"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -53,8 +54,7 @@ type Server struct {
 	Refused func(from net.Addr, why error)
 
 	busy    chan struct{} // has an element while a run is served
-	mu      sync.Mutex
-	current string // the name of the current run
+	current atomic.Value  // the name of the current run
 }
 
 // Serve accepts connections until ctx is done, and then disconnects the current run.
@@ -155,19 +155,15 @@ func (s *Server) handshake(ctx context.Context, c net.Conn) (stream net.Conn, h 
 func (s *Server) reserve(ctx context.Context, h Hello) error {
 	select {
 	case s.busy <- struct{}{}:
-		s.mu.Lock()
-		s.current = h.Run
-		s.mu.Unlock()
+		s.current.Store(h.Run)
 		return nil
 	case <-time.After(freeLimit):
 	case <-ctx.Done():
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return fmt.Errorf("busy with another run: %s", s.current)
+	return fmt.Errorf("busy with another run: %v", s.current.Load())
 }
 
-// Dial connects to a server. It uses TLS unless secure is nil.
+// Dial connects to a server. It uses TLS unless secure is nil. secure must name the server.
 func Dial(ctx context.Context, addr string, secure *tls.Config, h Hello, onMessage func(Kind, []byte) error) (*Conn, Welcome, error) {
 	var w Welcome
 	d := net.Dialer{Timeout: helloLimit, KeepAliveConfig: keepAlive}
@@ -176,10 +172,6 @@ func Dial(ctx context.Context, addr string, secure *tls.Config, h Hello, onMessa
 		return nil, w, err
 	}
 	if secure != nil {
-		if secure.ServerName == "" {
-			secure = secure.Clone()
-			secure.ServerName, _, _ = net.SplitHostPort(addr)
-		}
 		stream = tls.Client(stream, secure)
 	}
 	if err := stream.SetDeadline(time.Now().Add(helloLimit + freeLimit)); err != nil {

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
+
+	"github.com/consbench/consbench/bench/support/child"
 )
 
 // guard is a shell that runs a cleanup command when it is released or when this process ends for
@@ -44,8 +46,8 @@ func (g *guard) run(command string) error {
 	if err != nil {
 		return err
 	}
-	err = s.wait(killGroup)      // no part of the command may take effect after the cleanup
-	_, _ = fmt.Fprintln(g.input) // if the guard has ended, release reports it
+	err = s.wait(child.KillGroup) // no part of the command may take effect after the cleanup
+	_, _ = fmt.Fprintln(g.input)  // if the guard has ended, release reports it
 	return err
 }
 

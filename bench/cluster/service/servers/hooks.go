@@ -104,10 +104,7 @@ func (h *Hooks) Close() error {
 
 // host returns the host of an endpoint such as https://a.example:2379, a:2379 or a.
 func host(endpoint string) string {
-	endpoint = secret.WithoutLogin(endpoint)
-	if _, rest, ok := strings.Cut(endpoint, "://"); ok {
-		endpoint = rest
-	}
+	_, _, endpoint = secret.Split(secret.WithoutLogin(endpoint))
 	endpoint, _, _ = strings.Cut(endpoint, "/")
 	if name, _, err := net.SplitHostPort(endpoint); err == nil {
 		return name

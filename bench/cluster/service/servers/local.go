@@ -8,12 +8,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"strings"
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/async"
+	"github.com/consbench/consbench/bench/support/child"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/textfile"
 )
 
@@ -27,9 +28,9 @@ type Local struct {
 // server is one server across its restarts.
 type server struct {
 	smr.Server
-	log  string        // path of the file that receives its output
-	cmd  *exec.Cmd     // nil while it is down
-	gone chan struct{} // closed when cmd has ended
+	log  string          // path of the file that receives its output
+	cmd  *exec.Cmd       // nil while it is down
+	gone <-chan struct{} // closed when cmd has ended
 }
 
 // Options configure the servers that [Start] starts.
@@ -113,11 +114,8 @@ func freePorts(n int) (addrs []string, err error) {
 }
 
 // Endpoints returns the servers' client endpoints.
-func (l *Local) Endpoints() (all []string) {
-	for _, s := range l.all {
-		all = append(all, s.Endpoint)
-	}
-	return all
+func (l *Local) Endpoints() []string {
+	return lists.Map(l.all, func(s *server) string { return s.Endpoint })
 }
 
 // Setup returns the description of the servers for reports.
@@ -131,18 +129,10 @@ func (l *Local) launch(id smr.NodeID) error {
 		return err
 	}
 	defer out.Close()
-	cmd, gone, started := exec.Command(s.Program, s.Args...), make(chan struct{}), make(chan error)
-	cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = l.dir, out, out, boundToThread()
-	go func() {
-		runtime.LockOSThread() // Linux kills the server when the thread that started it ends
-		err := cmd.Start()
-		started <- err
-		if err == nil {
-			_ = cmd.Wait() // Err reports the exit status and the log
-		}
-		close(gone)
-	}()
-	if err := <-started; err != nil {
+	cmd := exec.Command(s.Program, s.Args...)
+	cmd.Dir, cmd.Stdout, cmd.Stderr = l.dir, out, out
+	gone, err := child.Start(cmd)
+	if err != nil {
 		return fmt.Errorf("%v: %w", id, err)
 	}
 	s.cmd, s.gone = cmd, gone
@@ -164,13 +154,8 @@ func (l *Local) kill(id smr.NodeID) {
 // Err implements [service.Servers].
 func (l *Local) Err() error {
 	for i, s := range l.all {
-		if s.cmd == nil {
-			continue
-		}
-		select {
-		case <-s.gone:
+		if s.cmd != nil && async.IsClosed(s.gone) {
 			return fmt.Errorf("%s of n%d exited unexpectedly (%v); its last output was:\n%s", s.Program, i+1, s.cmd.ProcessState, lastLines(s.log))
-		default:
 		}
 	}
 	return nil
@@ -186,13 +171,13 @@ func lastLines(path string) string {
 
 // Supports implements [service.Servers].
 func (l *Local) Supports(kind cluster.FaultKind) bool {
-	return kind == cluster.ReplicaCrash || kind == cluster.ReplicaPause && pause != 0
+	return kind == cluster.ReplicaCrash || kind == cluster.ReplicaPause && child.HasJobControl
 }
 
 // Strike implements [service.Servers].
 func (l *Local) Strike(kind cluster.FaultKind, id smr.NodeID, _ string) error {
 	if kind == cluster.ReplicaPause {
-		return l.all[id-1].cmd.Process.Signal(pause)
+		return l.all[id-1].cmd.Process.Signal(child.Pause)
 	}
 	l.kill(id)
 	return nil
@@ -201,7 +186,7 @@ func (l *Local) Strike(kind cluster.FaultKind, id smr.NodeID, _ string) error {
 // Restore implements [service.Servers].
 func (l *Local) Restore(kind cluster.FaultKind, id smr.NodeID) error {
 	if kind == cluster.ReplicaPause {
-		return l.all[id-1].cmd.Process.Signal(resume)
+		return l.all[id-1].cmd.Process.Signal(child.Resume)
 	}
 	return l.launch(id)
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/child"
 )
 
 // victim has a process of this test be a run that is killed: it strikes, says so, and waits.
@@ -147,14 +148,14 @@ func TestIntegrationUndoAfterKill(t *testing.T) {
 		t.Fatal(err)
 	}
 	run := exec.Command(self)
-	run.SysProcAttr = ownSession()
+	run.SysProcAttr = child.OwnSession()
 	run.Env = append(os.Environ(), victimHook+"=touch begun; until [ -e killed ]; do sleep 0.01; done; sleep 0.1; echo a && echo b && touch down\n"+
 		"echo c && echo d >&2 && mv down up; "+chattyServer)
 	if err := run.Start(); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, "the fault command starts", func() bool { return exists("begun") })
-	if err := killGroup(run.Process); err != nil {
+	if err := child.KillGroup(run.Process); err != nil {
 		t.Fatal(err)
 	}
 	_ = run.Wait() // it was killed

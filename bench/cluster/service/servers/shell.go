@@ -9,6 +9,8 @@ import (
 	"os/exec"
 	"strings"
 	"time"
+
+	"github.com/consbench/consbench/bench/support/child"
 )
 
 const (
@@ -42,7 +44,7 @@ func startShell(prelude, command string, stdin *os.File) (*shell, error) {
 	defer output.Close()
 	cmd := exec.Command("sh", "-c", prelude+"\n"+`exec </dev/null; eval "unset FAULT_COMMAND; $FAULT_COMMAND"`)
 	cmd.Env = append(os.Environ(), "FAULT_COMMAND="+command)
-	cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = stdin, output, output, ownGroup()
+	cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = stdin, output, output, child.OwnGroup()
 	if err := cmd.Start(); err != nil {
 		return nil, errors.Join(err, relayed.Close())
 	}
@@ -65,7 +67,7 @@ func startRelay() (in, out *os.File, err error) {
 	}
 	defer stdout.Close()
 	relay := exec.Command("sh", "-c", "cd /; cat; exec cat >/dev/null")
-	relay.Stdin, relay.Stdout, relay.SysProcAttr = stdin, stdout, ownSession()
+	relay.Stdin, relay.Stdout, relay.SysProcAttr = stdin, stdout, child.OwnSession()
 	if err := relay.Start(); err != nil {
 		return nil, nil, errors.Join(err, in.Close(), out.Close())
 	}
