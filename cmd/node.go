@@ -3,7 +3,6 @@
 package cmd
 
 import (
-	"context"
 	"os"
 	"os/signal"
 	"slices"
@@ -93,7 +92,7 @@ func (in *invocation) checkNode(o *agent.Options, wait time.Duration) error {
 		return in.Locate(&config.FieldError{Flag: "check", Msg: "needs the node's HTTP address, but --http is none: set --http HOST:PORT"})
 	}
 	for limit := time.Now().Add(wait); ; time.Sleep(200 * time.Millisecond) {
-		if err := agent.Check(context.Background(), o.HTTP); err == nil || time.Now().After(limit) {
+		if err := agent.Check(o.HTTP); err == nil || time.Now().After(limit) {
 			return failed(err)
 		}
 	}

@@ -9,7 +9,6 @@ import (
 	"net"
 	"net/http"
 	"net/http/pprof"
-	"strings"
 	"time"
 
 	"github.com/consbench/consbench/bench/support/rejectlog"
@@ -66,15 +65,17 @@ func (s *Server) health(w http.ResponseWriter, _ *http.Request) {
 	fmt.Fprintln(w, "ok: free")
 }
 
-// get fetches url and returns an error unless the status is 200.
-func get(ctx context.Context, url string) error {
-	ctx, cancel := context.WithTimeout(ctx, httpLimit)
-	defer cancel()
-	ask, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
+// Check queries the health endpoint of a node whose Options.HTTP is addr.
+func Check(addr string) error {
+	host, port, err := net.SplitHostPort(addr)
 	if err != nil {
 		return err
 	}
-	answer, err := http.DefaultClient.Do(ask)
+	if host == "" || net.ParseIP(host).IsUnspecified() {
+		host = "localhost"
+	}
+	client := http.Client{Timeout: httpLimit}
+	answer, err := client.Get("http://" + net.JoinHostPort(host, port) + "/healthz")
 	if err != nil {
 		return err
 	}
@@ -85,6 +86,3 @@ func get(ctx context.Context, url string) error {
 	}
 	return nil
 }
-
-// escape escapes a Prometheus label value.
-var escape = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`)

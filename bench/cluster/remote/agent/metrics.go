@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
+	"strings"
 
 	"github.com/consbench/consbench/bench/cluster/remote"
 	"github.com/consbench/consbench/bench/measure"
@@ -18,20 +19,17 @@ func (e *exposition) family(name, kind, help string) {
 	*e = fmt.Appendf(*e, "# HELP consbench_%s %s\n# TYPE consbench_%s %s\n", name, help, name, kind)
 }
 
-// sample adds a value; labels alternate between names and values.
-func (e *exposition) sample(name string, value float64, labels ...string) {
-	*e = append(append(*e, "consbench_"...), name...)
-	for i := 0; i < len(labels); i += 2 {
-		opening := ","
-		if i == 0 {
-			opening = "{"
-		}
-		*e = fmt.Appendf(*e, `%s%s="%s"`, opening, labels[i], escape.Replace(labels[i+1]))
-	}
-	if len(labels) > 0 {
-		*e = append(*e, '}')
-	}
-	*e = append(strconv.AppendFloat(append(*e, ' '), value, 'g', -1, 64), '\n')
+// sample adds a value.
+func (e *exposition) sample(name string, value float64) {
+	*e = fmt.Appendf(*e, "consbench_%s %s\n", name, strconv.FormatFloat(value, 'g', -1, 64))
+}
+
+// escape escapes a label value.
+var escape = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`)
+
+// labelled adds a value with one label.
+func (e *exposition) labelled(name string, value float64, label, text string) {
+	e.sample(fmt.Sprintf(`%s{%s="%s"}`, name, label, escape.Replace(text)), value)
 }
 
 // single adds a metric with one value.
@@ -54,9 +52,9 @@ func (e *exposition) distribution(name, help string, h *measure.Histogram) {
 			sum += buckets[0].Count
 			buckets = buckets[1:]
 		}
-		e.sample(name+"_bucket", float64(sum), "le", strconv.FormatFloat(float64(edge)/1e9, 'g', -1, 64))
+		e.labelled(name+"_bucket", float64(sum), "le", strconv.FormatFloat(float64(edge)/1e9, 'g', -1, 64))
 	}
-	e.sample(name+"_bucket", float64(h.Count()), "le", "+Inf")
+	e.labelled(name+"_bucket", float64(h.Count()), "le", "+Inf")
 	e.sample(name+"_sum", h.Mean()*float64(h.Count())/1e9)
 	e.sample(name+"_count", float64(h.Count()))
 }
@@ -64,14 +62,14 @@ func (e *exposition) distribution(name, help string, h *measure.Histogram) {
 func (s *Server) metrics(w http.ResponseWriter, _ *http.Request) {
 	var e exposition
 	e.family("node_info", "gauge", "Version of the program on this node. The value is always 1.")
-	e.sample("node_info", 1, "version", s.Version)
+	e.labelled("node_info", 1, "version", s.Version)
 	e.single("node_runs_total", "counter", "Runs that this node has served, including the current one.", float64(s.served.Load()))
 	e.single("node_refused_total", "counter", "Connections to the control port and the HTTP port that were rejected.", float64(s.refused.Count()))
 	if s.Identity != nil {
 		e.single("node_certificate_expires_seconds", "gauge", "Expiry time of this node's certificate, in seconds since the Unix epoch.", float64(s.Identity.Expires().Unix()))
 	}
 	if s.Purpose == Replica {
-		s.monitor.Look(func(up bool, r *remote.Reported) { e.replica(up, r) })
+		s.monitor.Look(e.replica)
 	}
 	w.Header().Set("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
 	_, _ = w.Write(e)
@@ -94,31 +92,24 @@ func (e *exposition) replica(up bool, r *remote.Reported) {
 		if v.Role == role {
 			has = 1
 		}
-		e.sample("replica_role", has, "role", role.String())
+		e.labelled("replica_role", has, "role", role.String())
 	}
-	for _, m := range []struct {
-		name, kind, help string
-		value            float64
-	}{
-		{"replica_term", "gauge", "Current term, or the round of the current ballot.", float64(v.Term)},
-		{"replica_last_index", "gauge", "Index of the last log entry.", float64(v.Last)},
-		{"replica_commit_index", "gauge", "Index of the last entry known to be committed.", float64(v.Commit)},
-		{"replica_applied_index", "gauge", "Index of the last entry applied to the state machine.", float64(v.Applied)},
-		{"replica_commands_total", "counter", "Commands that took effect on the state machine.", float64(t.Commits)},
-		{"replica_log_bytes_total", "counter", "Bytes written to the log.", float64(t.LogBytes)},
-		{"replica_syncs_total", "counter", "Syncs of the log.", float64(t.Fsyncs)},
-		{"replica_snapshots_total", "counter", "Snapshots taken.", float64(t.Snapshots)},
-		{"replica_frames_overflowed_total", "counter", "Messages dropped because a queue was full.", float64(t.Overflowed)},
-		{"replica_frames_dropped_total", "counter", "Messages that the network dropped for any other reason.", float64(t.Dropped)},
-		{"replica_refused_total", "counter", "Handshakes with other replicas and with clients that either end rejected.", float64(r.Refused)},
-		{"replica_cpu_seconds_total", "counter", "CPU time of the replica process.", float64(r.Usage.CPU) / 1e9},
-	} {
-		e.single(m.name, m.kind, m.help, m.value)
-	}
+	e.single("replica_term", "gauge", "Current term, or the round of the current ballot.", float64(v.Term))
+	e.single("replica_last_index", "gauge", "Index of the last log entry.", float64(v.Last))
+	e.single("replica_commit_index", "gauge", "Index of the last entry known to be committed.", float64(v.Commit))
+	e.single("replica_applied_index", "gauge", "Index of the last entry applied to the state machine.", float64(v.Applied))
+	e.single("replica_commands_total", "counter", "Commands that took effect on the state machine.", float64(t.Commits))
+	e.single("replica_log_bytes_total", "counter", "Bytes written to the log.", float64(t.LogBytes))
+	e.single("replica_syncs_total", "counter", "Syncs of the log.", float64(t.Fsyncs))
+	e.single("replica_snapshots_total", "counter", "Snapshots taken.", float64(t.Snapshots))
+	e.single("replica_frames_overflowed_total", "counter", "Messages dropped because a queue was full.", float64(t.Overflowed))
+	e.single("replica_frames_dropped_total", "counter", "Messages that the network dropped for any other reason.", float64(t.Dropped))
+	e.single("replica_refused_total", "counter", "Handshakes with other replicas and with clients that either end rejected.", float64(r.Refused))
+	e.single("replica_cpu_seconds_total", "counter", "CPU time of the replica process.", float64(r.Usage.CPU)/1e9)
 	e.family("replica_frames_total", "counter", "Messages sent to other replicas, by kind.")
 	for kind, n := range t.Frames {
 		if smr.Kind(kind) != smr.Read || n > 0 {
-			e.sample("replica_frames_total", float64(n), "kind", smr.Kind(kind).String())
+			e.labelled("replica_frames_total", float64(n), "kind", smr.Kind(kind).String())
 		}
 	}
 	e.recorded(r.Recorded)
@@ -132,8 +123,8 @@ func (e *exposition) recorded(s *measure.Set) {
 	}
 	if fast, slow := s.Counters[measure.FastCommands], s.Counters[measure.SlowCommands]; fast+slow > 0 {
 		e.family("replica_decided_commands_total", "counter", "Commands that this replica proposed during measured periods, by the path on which they were chosen.")
-		e.sample("replica_decided_commands_total", float64(fast), "path", "fast")
-		e.sample("replica_decided_commands_total", float64(slow), "path", "slow")
+		e.labelled("replica_decided_commands_total", float64(fast), "path", "fast")
+		e.labelled("replica_decided_commands_total", float64(slow), "path", "slow")
 	}
 	e.distribution("replica_sync_seconds", "Duration of log syncs during measured periods.", s.Histograms[measure.SyncTime])
 	for id, d := range measure.Histograms {

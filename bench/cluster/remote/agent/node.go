@@ -15,7 +15,6 @@ import (
 	"io"
 	"log/slog"
 	"net"
-	"strconv"
 	"sync"
 	"sync/atomic"
 
@@ -104,14 +103,10 @@ func (s *Server) HTTPAddr() string {
 
 // Serve accepts runs until ctx ends, and then ends any running process.
 func (s *Server) Serve(ctx context.Context) error {
-	host, port, err := net.SplitHostPort(s.Addr())
-	if err != nil {
-		return err
-	}
-	number, _ := strconv.Atoi(port) // the operating system's address is well formed
+	addr := s.orders.Addr().(*net.TCPAddr)
 	place := remote.Place{Certs: s.Certs}
 	if s.Purpose == Replica {
-		place.Replicas, place.Clients = beside(host, s.Listen, number, 1), beside(host, s.Listen, number, 2)
+		place.Replicas, place.Clients = s.beside(*addr, 1), s.beside(*addr, 2)
 	}
 	var secure *tls.Config
 	if s.Identity != nil {
@@ -119,7 +114,7 @@ func (s *Server) Serve(ctx context.Context) error {
 	}
 	server := &control.Server{
 		Version: s.Version, Purpose: string(s.Purpose), TLS: secure,
-		Welcome: control.Welcome{Advertise: s.Advertise, Port: number, Machine: s.Machine},
+		Welcome: control.Welcome{Advertise: s.Advertise, Port: addr.Port, Machine: s.Machine},
 		Session: func(h control.Hello, stream io.ReadWriteCloser) { s.session(h, stream, place) },
 		Refused: s.refuse,
 	}
@@ -133,17 +128,18 @@ func (s *Server) Serve(ctx context.Context) error {
 		log = log.With("replicas", place.Replicas, "clients", place.Clients)
 	}
 	log.Info("ready", "http", s.HTTPAddr(), "tls", secure != nil)
-	err = server.Serve(ctx, s.orders)
+	err := server.Serve(ctx, s.orders)
 	s.Log.Info("ended")
 	return err
 }
 
-// beside returns the address n ports after the control port, or port 0 if listen has port 0.
-func beside(host, listen string, port, n int) string {
-	if _, asked, _ := net.SplitHostPort(listen); asked == "0" {
-		return net.JoinHostPort(host, "0")
+// beside returns the address n ports after addr, or port 0 if Listen has port 0.
+func (s *Server) beside(addr net.TCPAddr, n int) string {
+	addr.Port += n
+	if _, asked, _ := net.SplitHostPort(s.Listen); asked == "0" {
+		addr.Port = 0
 	}
-	return net.JoinHostPort(host, strconv.Itoa(port+n))
+	return addr.String()
 }
 
 // session serves one run.
@@ -188,16 +184,4 @@ func (s *Server) refuse(from net.Addr, why error) {
 	if s.refused.Add(host, why) {
 		s.Log.Warn("rejected a connection; further rejections of this kind are only counted", "from", host, "reason", why)
 	}
-}
-
-// Check queries the health endpoint of a node whose Options.HTTP is addr.
-func Check(ctx context.Context, addr string) error {
-	host, port, err := net.SplitHostPort(addr)
-	if err != nil {
-		return err
-	}
-	if ip := net.ParseIP(host); host == "" || ip != nil && ip.IsUnspecified() {
-		host = "localhost"
-	}
-	return get(ctx, fmt.Sprintf("http://%s/healthz", net.JoinHostPort(host, port)))
 }

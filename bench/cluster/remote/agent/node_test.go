@@ -211,7 +211,7 @@ func TestIntegrationRuns(t *testing.T) {
 	if page := get(t, one, "/metrics"); !strings.Contains(page, "consbench_node_runs_total 2") || strings.Contains(page, "replica") {
 		t.Errorf("a load generator shows\n%s", page)
 	}
-	if err := agent.Check(context.Background(), servers[0].HTTPAddr()); err != nil {
+	if err := agent.Check(servers[0].HTTPAddr()); err != nil {
 		t.Error(err)
 	}
 }

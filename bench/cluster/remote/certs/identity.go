@@ -8,6 +8,7 @@
 package certs
 
 import (
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
@@ -34,8 +35,10 @@ const (
 	Control Role = "control" // send control requests to nodes: start runs, generate load and inject faults
 )
 
+const roleScheme = "consbench"
+
 // URI is how a certificate names the role.
-func (r Role) URI() string { return "consbench:" + string(r) }
+func (r Role) URI() string { return roleScheme + ":" + string(r) }
 
 // The files of an identity.
 const (
@@ -70,10 +73,7 @@ type stamp struct {
 // Load reads an identity from dir. An error names the file and what is wrong with it.
 func Load(dir string) (*Identity, error) {
 	id := &Identity{dir: dir}
-	id.seen = id.stamps()
-	var err error
-	id.now, err = read(dir)
-	return id, err
+	return id, id.Err()
 }
 
 // Err reports why replaced files cannot be used. It returns nil if the files on disk are in use.
@@ -166,7 +166,7 @@ func rolesOf(c *x509.Certificate) (roles []Role) {
 func (id *Identity) current() *material {
 	id.mu.Lock()
 	defer id.mu.Unlock()
-	if seen := id.stamps(); seen != id.seen || id.err != nil {
+	if seen := id.stamps(); id.now == nil || seen != id.seen || id.err != nil {
 		id.seen = seen
 		m, err := read(id.dir)
 		if id.err = err; err == nil {
@@ -187,16 +187,10 @@ func (id *Identity) stamps() (all [3]stamp) {
 
 // read reads the files and checks that they are valid and consistent.
 func read(dir string) (*material, error) {
-	ca, err := readFile(dir, caFile)
-	if err != nil {
-		return nil, err
-	}
-	cert, err := readFile(dir, certFile)
-	if err != nil {
-		return nil, err
-	}
-	key, err := readFile(dir, keyFile)
-	if err != nil {
+	ca, caErr := readFile(dir, caFile)
+	cert, certErr := readFile(dir, certFile)
+	key, keyErr := readFile(dir, keyFile)
+	if err := cmp.Or(caErr, certErr, keyErr); err != nil {
 		return nil, err
 	}
 	wrong := func(name, format string, args ...any) error {

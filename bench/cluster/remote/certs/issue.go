@@ -1,6 +1,7 @@
 package certs
 
 import (
+	"cmp"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
@@ -15,8 +16,8 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 )
@@ -44,10 +45,7 @@ type Issued struct {
 // exists. The control certificate goes into control unless that exists. Both are signed by the CA
 // in ca, which is created if necessary. No file is overwritten.
 func Issue(dir string, hosts []string, days int) ([]Issued, error) {
-	if err := CheckHosts(hosts); err != nil {
-		return nil, err
-	}
-	if err := CheckDays(days); err != nil {
+	if err := cmp.Or(CheckHosts(hosts), CheckDays(days)); err != nil {
 		return nil, err
 	}
 	var made []Issued
@@ -65,22 +63,15 @@ func Issue(dir string, hosts []string, days int) ([]Issued, error) {
 			hosts = append(slices.Clip(hosts), h)
 		}
 	}
-	for try := 1; ; try++ {
-		to := filepath.Join(dir, string(Node))
-		if try > 1 {
-			to += "-" + strconv.Itoa(try)
-		}
-		one, err := ca.issue(to, Node, hosts, days)
-		if errors.Is(err, fs.ErrExist) {
-			continue
-		}
-		if err != nil {
-			return made, err
-		}
-		made = append(made, one)
-		break
+	one, err := ca.issue(filepath.Join(dir, string(Node)), Node, hosts, days)
+	for n := 2; errors.Is(err, fs.ErrExist); n++ {
+		one, err = ca.issue(filepath.Join(dir, fmt.Sprintf("%s-%d", Node, n)), Node, hosts, days)
 	}
-	one, err := ca.issue(filepath.Join(dir, string(Control)), Control, nil, days)
+	if err != nil {
+		return made, err
+	}
+	made = append(made, one)
+	one, err = ca.issue(filepath.Join(dir, string(Control)), Control, nil, days)
 	if errors.Is(err, fs.ErrExist) {
 		return made, nil
 	}
@@ -117,19 +108,10 @@ func CheckHosts(hosts []string) error {
 	return nil
 }
 
-// isName reports whether h is a name as DNS has them. The first label may be * for any.
+// isName reports whether h is a DNS name. Its first label may be the wildcard *.
 func isName(h string) bool {
-	rest, wild := strings.CutPrefix(h, "*.")
-	if len(h) > 253 || wild && rest == "" {
-		return false
-	}
-	for label := range strings.SplitSeq(rest, ".") {
-		if label == "" || len(label) > 63 || label[0] == '-' || label[len(label)-1] == '-' ||
-			strings.Trim(label, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_") != "" {
-			return false
-		}
-	}
-	return true
+	const label = `\w([\w-]{0,61}\w)?`
+	return len(h) <= 253 && regexp.MustCompile(`^(\*\.)?(`+label+`\.)*`+label+`$`).MatchString(h)
 }
 
 // authority signs certificates.
@@ -139,7 +121,7 @@ type authority struct {
 	key  any
 }
 
-// newAuthority makes one with its directory.
+// newAuthority creates a CA in a new directory.
 func newAuthority(dir string, days int) (*authority, error) {
 	if err := os.MkdirAll(filepath.Dir(dir), 0o777); err != nil {
 		return nil, err
@@ -148,18 +130,17 @@ func newAuthority(dir string, days int) (*authority, error) {
 	template.Subject = pkix.Name{CommonName: "consbench test CA " + template.NotBefore.Format(time.DateTime)}
 	template.IsCA, template.BasicConstraintsValid, template.MaxPathLenZero = true, true, true
 	template.KeyUsage = x509.KeyUsageCertSign
-	key, certPEM, keyPEM, err := sign(template, template, nil)
+	certPEM, keyPEM, err := sign(template, template, nil)
 	if err != nil {
 		return nil, err
 	}
 	if err := writeAll(dir, map[string][]byte{caFile: certPEM, caKeyFile: keyPEM}); err != nil {
 		return nil, err
 	}
-	cert, err := parse(certPEM)
-	return &authority{dir, cert, key}, err
+	return openAuthority(dir)
 }
 
-// openAuthority reads one. The error is fs.ErrNotExist if there is no directory.
+// openAuthority loads the CA in dir. The error is fs.ErrNotExist if there is no directory.
 func openAuthority(dir string) (*authority, error) {
 	if _, err := os.Stat(dir); err != nil {
 		return nil, err
@@ -175,7 +156,7 @@ func openAuthority(dir string) (*authority, error) {
 	return &authority{dir, pair.Leaf, pair.PrivateKey}, nil
 }
 
-// issue makes a certificate with its directory. The error is fs.ErrExist if that is there.
+// issue creates a certificate in a new directory. The error is fs.ErrExist if dir exists.
 func (ca *authority) issue(dir string, r Role, hosts []string, days int) (Issued, error) {
 	template := validFor(days)
 	if template.NotAfter.After(ca.cert.NotAfter) {
@@ -188,11 +169,7 @@ func (ca *authority) issue(dir string, r Role, hosts []string, days int) (Issued
 	if len(hosts) > 0 {
 		template.ExtKeyUsage = append(template.ExtKeyUsage, x509.ExtKeyUsageServerAuth)
 	}
-	uri, err := url.Parse(r.URI())
-	if err != nil {
-		return Issued{}, err
-	}
-	template.URIs = []*url.URL{uri}
+	template.URIs = []*url.URL{{Scheme: roleScheme, Opaque: string(r)}}
 	for _, h := range hosts {
 		if ip := net.ParseIP(h); ip != nil {
 			template.IPAddresses = append(template.IPAddresses, ip)
@@ -200,7 +177,7 @@ func (ca *authority) issue(dir string, r Role, hosts []string, days int) (Issued
 			template.DNSNames = append(template.DNSNames, h)
 		}
 	}
-	_, certPEM, keyPEM, err := sign(template, ca.cert, ca.key)
+	certPEM, keyPEM, err := sign(template, ca.cert, ca.key)
 	if err != nil {
 		return Issued{}, err
 	}
@@ -215,20 +192,20 @@ func validFor(days int) *x509.Certificate {
 }
 
 // sign makes a key and its certificate, signed by the parent's key, or by itself if that is nil.
-func sign(template, parent *x509.Certificate, parentKey any) (key *ecdsa.PrivateKey, certPEM, keyPEM []byte, err error) {
-	key, err = ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+func sign(template, parent *x509.Certificate, parentKey any) (certPEM, keyPEM []byte, err error) {
+	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return nil, nil, nil, err
+		return nil, nil, err
 	}
 	if parentKey == nil {
 		parentKey = key
 	}
 	cert, err := x509.CreateCertificate(rand.Reader, template, parent, key.Public(), parentKey)
 	if err != nil {
-		return nil, nil, nil, err
+		return nil, nil, err
 	}
 	der, err := x509.MarshalPKCS8PrivateKey(key)
-	return key, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert}), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}), err
+	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert}), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}), err
 }
 
 // writeAll makes a directory with files that only their owner can read if they are keys. It leaves
