@@ -40,17 +40,8 @@ func runtimeMemory() int64 {
 
 // sharedMemory reads the physical memory and the cgroup limits from the system files below root.
 func sharedMemory(root string) Memory {
-	var physical, swap int64
-	for line := range strings.Lines(read(root, "proc/meminfo")) {
-		if f := strings.Fields(line); len(f) >= 2 {
-			switch kib, _ := strconv.ParseInt(f[1], 10, 64); f[0] {
-			case "MemTotal:":
-				physical = kib << 10
-			case "SwapTotal:":
-				swap = kib << 10
-			}
-		}
-	}
+	kib := counters(read(root, "proc/meminfo"))
+	physical, swap := kib["MemTotal:"]<<10, kib["SwapTotal:"]<<10
 	if physical == 0 {
 		return Memory{}
 	}

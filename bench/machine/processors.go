@@ -65,7 +65,10 @@ func loadNow(root string, runsOn func(id int) bool) Load {
 			l.Busy = max(l.Busy, 0) + t
 		}
 	}
-	l.Periods, l.Throttled = tightest(root).throttled()
+	if g := tightest(root); g.dir != "" {
+		stat := counters(read(g.dir, "cpu.stat"))
+		l.Periods, l.Throttled = uint64(stat["nr_periods"]), uint64(stat["nr_throttled"])
+	}
 	return l
 }
 

@@ -77,23 +77,15 @@ func quota(dir string) float64 {
 	return granted / period
 }
 
-// throttled returns the number of periods in which the group was runnable, and in how many of them it
-// was throttled.
-func (g group) throttled() (periods, stopped uint64) {
-	if g.dir == "" {
-		return 0, 0
-	}
-	for line := range strings.Lines(read(g.dir, "cpu.stat")) {
-		name, value, _ := strings.Cut(strings.TrimSpace(line), " ")
-		n, _ := strconv.ParseUint(value, 10, 64)
-		switch name {
-		case "nr_periods":
-			periods = n
-		case "nr_throttled":
-			stopped = n
+// counters parses lines that begin with a name and a number.
+func counters(text string) map[string]int64 {
+	all := map[string]int64{}
+	for line := range strings.Lines(text) {
+		if f := strings.Fields(line); len(f) >= 2 {
+			all[f[0]], _ = strconv.ParseInt(f[1], 10, 64)
 		}
 	}
-	return periods, stopped
+	return all
 }
 
 // read returns the contents of a file, or "" if it cannot be read.

@@ -77,14 +77,14 @@ func Copy(o Options) (Result, error) {
 func (o Options) measure(s schedule) (Result, error) {
 	o.For = max(o.For, s.least)
 	size := command.Size(o.Size)
-	c := &cluster{Options: o, burst: s.burst, size: size, slots: uint64(o.slots()), replicas: make([]*replica, o.Nodes), clients: newBell()}
+	c := &cluster{Options: o, burst: s.burst, size: size, slots: uint64(o.slots()), clients: newBell()}
 	defer c.close()
-	for i := range c.replicas {
+	for range o.Nodes {
 		r := &replica{cluster: c, bell: newBell(), disk: newBell(), log: make([]byte, c.slots*uint64(size)), last: make([]uint64, o.Clients)}
 		for at := 0; at < len(r.log); at += pageSize {
 			r.log[at] = 1 // fault the page in now, because that takes as long as many commands
 		}
-		c.replicas[i] = r
+		c.replicas = append(c.replicas, r)
 		if o.Dir != "" {
 			if err := r.openFile(); err != nil {
 				return Result{}, err
@@ -124,9 +124,6 @@ func (c *cluster) stop(err error) {
 		c.err = err
 		c.stopped.Store(true)
 		for _, r := range c.replicas {
-			if r == nil {
-				continue
-			}
 			for _, conn := range r.conns {
 				conn.Close()
 			}
@@ -144,7 +141,7 @@ func (c *cluster) close() {
 		s.Close()
 	}
 	for _, r := range c.replicas {
-		if r != nil && r.file != nil {
+		if r.file != nil {
 			r.file.Close()
 			os.Remove(r.file.Name())
 		}

@@ -1,11 +1,13 @@
 package stat
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
 	"math/bits"
 	"slices"
+	"sort"
 )
 
 // Default confidence level and statistical power.
@@ -46,28 +48,46 @@ var ErrSample = errors.New("stat: unusable sample")
 // Paired estimates the ratio of b to a from paired, non-negative values. A pair of zeros counts as
 // no change. confidence is the level of the interval, such as [DefaultConfidence].
 func Paired(a, b []float64, confidence float64) (Estimate, error) {
-	logs, err := logRatios(a, b)
+	logs, err := logRatios(a, b, confidence)
 	if err != nil {
 		return Estimate{}, err
 	}
-	return estimate(logs, confidence)
+	return estimate(logs, confidence), nil
 }
 
-// logRatios returns the logarithm of b/a for each pair.
-func logRatios(a, b []float64) ([]float64, error) {
+// logarithms returns the logarithm of each value. It returns an error if the sample or the confidence
+// level cannot be used.
+func logarithms(values []float64, confidence float64) ([]float64, error) {
+	if len(values) == 0 {
+		return nil, fmt.Errorf("%w: empty", ErrSample)
+	}
+	if !(confidence > 0 && confidence < 1) {
+		return nil, fmt.Errorf("stat: confidence level %g is not between 0 and 1", confidence)
+	}
+	logs := make([]float64, len(values))
+	for i, v := range values {
+		if err := usable(v); err != nil {
+			return nil, err
+		}
+		logs[i] = log(v)
+	}
+	return logs, nil
+}
+
+// logRatios is like logarithms for the ratio b/a of each pair.
+func logRatios(a, b []float64, confidence float64) ([]float64, error) {
 	if len(a) != len(b) {
 		return nil, fmt.Errorf("%w: the sides have %d and %d values", ErrSample, len(a), len(b))
 	}
-	logs := make([]float64, len(a))
-	for i := range a {
-		if err := errors.Join(usable(a[i]), usable(b[i])); err != nil {
-			return nil, err
-		}
-		if a[i] != b[i] {
-			logs[i] = log(b[i]) - log(a[i])
-		}
+	la, errA := logarithms(a, confidence)
+	lb, errB := logarithms(b, confidence)
+	if err := cmp.Or(errA, errB); err != nil {
+		return nil, err
 	}
-	return logs, nil
+	for i := range lb {
+		lb[i] -= la[i]
+	}
+	return lb, nil
 }
 
 // Unpaired estimates the ratio of two independent samples, such as the election times of two
@@ -76,21 +96,10 @@ func logRatios(a, b []float64) ([]float64, error) {
 // sections 4.2 and 4.3), which needs at least ten values per side; smaller samples get no
 // interval. Pairs is the size of the smaller sample.
 func Unpaired(a, b []float64, confidence float64) (Estimate, error) {
-	if err := checkSample(min(len(a), len(b)), confidence); err != nil {
+	la, errA := logarithms(a, confidence)
+	lb, errB := logarithms(b, confidence)
+	if err := cmp.Or(errA, errB); err != nil {
 		return Estimate{}, err
-	}
-	la, lb := make([]float64, len(a)), make([]float64, len(b))
-	for i, v := range a {
-		if err := usable(v); err != nil {
-			return Estimate{}, err
-		}
-		la[i] = log(v)
-	}
-	for j, v := range b {
-		if err := usable(v); err != nil {
-			return Estimate{}, err
-		}
-		lb[j] = log(v)
 	}
 	slices.Sort(la)
 	slices.Sort(lb)
@@ -117,14 +126,11 @@ func Unpaired(a, b []float64, confidence float64) (Estimate, error) {
 
 // Single estimates the value of one side from its values, which are not negative.
 func Single(values []float64, confidence float64) (Estimate, error) {
-	logs := make([]float64, len(values))
-	for i, v := range values {
-		if err := usable(v); err != nil {
-			return Estimate{}, err
-		}
-		logs[i] = log(v)
+	logs, err := logarithms(values, confidence)
+	if err != nil {
+		return Estimate{}, err
 	}
-	return estimate(logs, confidence)
+	return estimate(logs, confidence), nil
 }
 
 // Exact is the ratio of b to a where neither is subject to chance.
@@ -145,16 +151,14 @@ func ExactOver(a, b []float64) Estimate {
 		ratios[i] = Exact(a[i], b[i]).Value
 	}
 	s := Summarize(ratios)
-	e := Estimate{Value: s.Median, Low: s.Min, High: s.Max, Confidence: 1, Pairs: len(a), Exact: true, P: 1}
-	if e.Changed() {
-		e.P = 0
-	}
-	return e
+	return exact(s.Median, s.Min, s.Max, len(a))
 }
 
 // ExactValue is a value that is not subject to chance.
-func ExactValue(v float64) Estimate {
-	e := Estimate{Value: v, Low: v, High: v, Confidence: 1, Pairs: 1, Exact: true, P: 1}
+func ExactValue(v float64) Estimate { return exact(v, v, v, 1) }
+
+func exact(value, low, high float64, pairs int) Estimate {
+	e := Estimate{Value: value, Low: low, High: high, Confidence: 1, Pairs: pairs, Exact: true, P: 1}
 	if e.Changed() {
 		e.P = 0
 	}
@@ -179,26 +183,12 @@ func log(v float64) float64 {
 	return math.Log(v)
 }
 
-// checkSample returns an error if a sample of n values or the confidence level cannot be used.
-func checkSample(n int, confidence float64) error {
-	if n == 0 {
-		return fmt.Errorf("%w: empty", ErrSample)
-	}
-	if !(confidence > 0 && confidence < 1) {
-		return fmt.Errorf("stat: confidence level %g is not between 0 and 1", confidence)
-	}
-	return nil
-}
-
-func estimate(logs []float64, confidence float64) (Estimate, error) {
-	if err := checkSample(len(logs), confidence); err != nil {
-		return Estimate{}, err
-	}
+func estimate(logs []float64, confidence float64) Estimate {
 	l := SignedRank(logs, confidence)
 	return Estimate{
 		Value: math.Exp(l.Center), Low: math.Exp(l.Low), High: math.Exp(l.High),
 		Confidence: confidence, Pairs: len(logs), Spread: deviation(logs), P: l.P,
-	}, nil
+	}
 }
 
 // deviation is the standard deviation of a sample, 0 of a single value.
@@ -206,10 +196,7 @@ func deviation(x []float64) float64 {
 	if len(x) < 2 {
 		return 0
 	}
-	mean := 0.0
-	for _, v := range x {
-		mean += v / float64(len(x))
-	}
+	mean := average(x)
 	sum := 0.0
 	for _, v := range x {
 		sum += (v - mean) * (v - mean)
@@ -283,15 +270,7 @@ func (e Estimate) PairsFor(change, power float64) int {
 	if !(change > 0) || !enough(maxPairs) {
 		return 0
 	}
-	low, high := MinPairs-1, maxPairs // low is not enough, high is
-	for low+1 < high {
-		if mid := (low + high) / 2; enough(mid) {
-			high = mid
-		} else {
-			low = mid
-		}
-	}
-	return high
+	return sort.Search(maxPairs, enough)
 }
 
 // Summary is what a table shows of one side.
@@ -314,9 +293,6 @@ func Summarize[T ~int64 | ~uint64 | ~float64](values []T) Summary {
 	at := func(q float64) float64 {
 		pos := q * float64(len(x)-1)
 		i := int(pos)
-		if i+1 == len(x) {
-			return x[i]
-		}
 		if f := pos - float64(i); f > 0 && x[i] != x[i+1] { // infinities have no difference
 			return x[i] + f*(x[i+1]-x[i])
 		}
@@ -334,16 +310,11 @@ func (s Summary) Relative() float64 {
 	return (s.Q3 - s.Q1) / 2 / s.Median
 }
 
-// Means returns the means of consecutive groups of values. The last group may be smaller. The mean
-// of equal values is exactly that value.
+// Means returns the means of consecutive groups of values. The last group may be smaller.
 func Means(values []float64, step int) []float64 {
 	var out []float64
 	for part := range slices.Chunk(values, step) {
-		sum := 0.0
-		for _, v := range part {
-			sum += v / float64(len(part))
-		}
-		out = append(out, min(max(sum, slices.Min(part)), slices.Max(part)))
+		out = append(out, Mean(part))
 	}
 	return out
 }

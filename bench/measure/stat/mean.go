@@ -1,23 +1,20 @@
 package stat
 
-import "math"
+import (
+	"math"
+	"slices"
+)
 
 // PairedMean is like [Paired], but estimates the geometric mean of the ratios, with the interval
 // of Student's t-test. It suits simulated pairs, which have no outliers from noise but are often
 // exactly equal. If most pairs are equal, [Paired] reports exactly 1 however much the rest differ.
 // Fewer than [MinPairs] pairs get no interval.
 func PairedMean(a, b []float64, confidence float64) (Estimate, error) {
-	logs, err := logRatios(a, b)
-	if err == nil {
-		err = checkSample(len(logs), confidence)
-	}
+	logs, err := logRatios(a, b, confidence)
 	if err != nil {
 		return Estimate{}, err
 	}
-	n, mean := len(logs), 0.0
-	for _, v := range logs {
-		mean += v / float64(n)
-	}
+	n, mean := len(logs), average(logs)
 	e := Estimate{Value: math.Exp(mean), High: math.Inf(1), Confidence: confidence, Pairs: n, Spread: deviation(logs), P: 1}
 	if n < MinPairs {
 		return e, nil
@@ -49,14 +46,11 @@ func studentP(t float64, v int) float64 {
 // ratio of the arithmetic means. The p-value is that of the t-test on the differences, and the interval
 // comes from the variance of a ratio estimator (Cochran, Sampling Techniques, 3rd ed., section 6.4).
 func MeanRatio(a, b []float64, confidence float64) (Estimate, error) {
-	logs, err := logRatios(a, b)
-	if err == nil {
-		err = checkSample(len(logs), confidence)
-	}
+	logs, err := logRatios(a, b, confidence)
 	if err != nil {
 		return Estimate{}, err
 	}
-	n, meanA, meanB := len(a), Mean(a), Mean(b)
+	n, meanA, meanB := len(logs), Mean(a), Mean(b)
 	e := Estimate{Value: Exact(meanA, meanB).Value, High: math.Inf(1), Confidence: confidence, Pairs: n, P: 1}
 	if n < MinPairs {
 		return e, nil
@@ -85,8 +79,19 @@ func MeanRatio(a, b []float64, confidence float64) (Estimate, error) {
 	return e, nil
 }
 
-// Mean returns the arithmetic mean of values, which must not be empty.
-func Mean(values []float64) float64 { return Means(values, len(values))[0] }
+// Mean returns the arithmetic mean of values, which must not be empty. The mean of equal values is
+// exactly that value.
+func Mean(values []float64) float64 {
+	return min(max(average(values), slices.Min(values)), slices.Max(values))
+}
+
+// average is like Mean, but rounding may move it slightly outside the range of the values.
+func average(values []float64) (mean float64) {
+	for _, v := range values {
+		mean += v / float64(len(values))
+	}
+	return mean
+}
 
 // GeometricMean returns the geometric mean of positive values, which must not be empty.
 func GeometricMean(values []float64) float64 {

@@ -3,6 +3,7 @@ package stat
 import (
 	"math"
 	"slices"
+	"sort"
 	"sync"
 )
 
@@ -24,10 +25,7 @@ type Location struct {
 func SignedRank(x []float64, confidence float64) Location {
 	w := walsh(x)
 	m := len(w)
-	center := w[m/2]
-	if m%2 == 0 {
-		center = (w[m/2-1] + w[m/2]) / 2
-	}
+	center := (w[(m-1)/2] + w[m/2]) / 2
 	l := Location{Center: center, Low: math.Inf(-1), High: math.Inf(1), Confidence: 1}
 	// As many averages on one side of 0 are what the statistic is, at least: so
 	// bounds and test say the same, ties and zeros included.
@@ -38,19 +36,11 @@ func SignedRank(x []float64, confidence float64) Location {
 	return l
 }
 
-// sideOf is how many of the sorted values lie on the emptier side of 0, zeros
-// counted on either.
+// sideOf counts the sorted values on each side of 0, and returns the smaller count. A zero counts for
+// both sides.
 func sideOf(sorted []float64) int {
-	below, above := 0, 0
-	for _, v := range sorted {
-		if v <= 0 {
-			below++
-		}
-		if v >= 0 {
-			above++
-		}
-	}
-	return min(below, above)
+	notPositive := sort.Search(len(sorted), func(i int) bool { return sorted[i] > 0 })
+	return min(notPositive, len(sorted)-sort.SearchFloat64s(sorted, 0))
 }
 
 // lowerTail is P(T <= t), T being the signed-rank statistic of n values.

@@ -1,6 +1,7 @@
 package stat
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"strconv"
@@ -104,17 +105,10 @@ func parseValue(m measure.Metric, s string) (float64, error) {
 	return v, nil
 }
 
-func example(m measure.Metric) string {
-	switch m.Unit {
-	case measure.Nanoseconds:
-		return "2ms"
-	case measure.PerSecond:
-		return "10k/s"
-	case measure.Bytes:
-		return "1KiB"
-	}
-	return "4"
-}
+// examples holds a valid limit for each unit that is not a plain number.
+var examples = map[string]string{measure.Nanoseconds: "2ms", measure.PerSecond: "10k/s", measure.Bytes: "1KiB"}
+
+func example(m measure.Metric) string { return cmp.Or(examples[m.Unit], "4") }
 
 // String is the canonical form; it parses to an equal threshold.
 func (t Threshold) String() string {

@@ -23,3 +23,13 @@ func freeSpace(dir string) (free int64, known bool) {
 	}
 	return int64(fs.Bavail) * int64(fs.Bsize), true
 }
+
+// affinity reports which processors this process may run on. It allows all of them if there are too
+// many for the system call.
+func affinity() (runsOn func(id int) bool) {
+	var set unix.CPUSet
+	if unix.SchedGetaffinity(0, &set) != nil {
+		return func(int) bool { return true }
+	}
+	return set.IsSet
+}
