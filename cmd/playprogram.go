@@ -106,8 +106,7 @@ func isReleased(info *debug.BuildInfo) bool {
 	return v != "" && v != "(devel)" && !strings.Contains(v, "+dirty") && info.Main.Replace == nil && info.Main.Sum != ""
 }
 
-// wasmFlags keep the simulator small by disabling inlining outside the runtime. tools/dist uses the
-// same flags for releases.
+// wasmFlags keep the simulator small by disabling inlining outside the runtime.
 var wasmFlags = []string{"-trimpath", "-ldflags=-s -w", "-gcflags=all=-l", "-gcflags=runtime=", "-gcflags=internal/runtime/...="}
 
 // buildPageProgram builds the simulator with the installed Go. It uses the main package and module

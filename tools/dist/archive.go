@@ -6,57 +6,63 @@ import (
 	"bytes"
 	"compress/gzip"
 	"fmt"
-	"path"
 	"slices"
 	"time"
+
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// file is one in an archive.
+// file is an entry of an archive.
 type file struct {
 	name string // with slashes; one that ends in a slash is a directory
 	mode int64
 	data []byte
 }
 
-// tarOf is a tar of files, each below directories of its own; compressed for gz.
-func tarOf(files []file, when time.Time, gz bool) ([]byte, error) {
-	var out bytes.Buffer
-	packed := gzip.NewWriter(&out)
-	t := tar.NewWriter(packed)
-	if !gz {
-		t = tar.NewWriter(&out)
-	}
-	var known []string
-	var add func(f file) error
-	add = func(f file) error {
-		if slices.Contains(known, f.name) {
-			return nil
-		}
-		known = append(known, f.name)
-		if parent := path.Dir(path.Clean(f.name)); parent != "." {
-			if err := add(file{parent + "/", 0o755, nil}); err != nil {
-				return err
+// under returns files with a directory in front of their names.
+func under(dir string, files ...file) []file {
+	return lists.Map(files, func(f file) file { return file{dir + "/" + f.name, f.mode, f.data} })
+}
+
+// withParents returns files with each of their directories listed before its first file.
+func withParents(files []file) (all []file) {
+	known := map[string]bool{}
+	for _, f := range files {
+		known[f.name] = true
+		for i, c := range f.name {
+			if dir := f.name[:i+1]; c == '/' && !known[dir] {
+				known[dir] = true
+				all = append(all, file{dir, 0o755, nil})
 			}
 		}
-		if err := t.WriteHeader(&tar.Header{Name: f.name, Mode: f.mode, Size: int64(len(f.data)), ModTime: when, Format: tar.FormatUSTAR}); err != nil {
-			return err
-		}
-		_, err := t.Write(f.data)
-		return err
+		all = append(all, f)
 	}
-	for _, f := range files {
-		if err := add(f); err != nil {
+	return all
+}
+
+// tarOf returns a tar archive of files and their directories.
+func tarOf(files []file, when time.Time) ([]byte, error) {
+	var out bytes.Buffer
+	t := tar.NewWriter(&out)
+	for _, f := range withParents(files) {
+		if err := t.WriteHeader(&tar.Header{Name: f.name, Mode: f.mode, Size: int64(len(f.data)), ModTime: when, Format: tar.FormatUSTAR}); err != nil {
+			return nil, err
+		}
+		if _, err := t.Write(f.data); err != nil {
 			return nil, err
 		}
 	}
-	if err := t.Close(); err != nil || !gz {
-		return out.Bytes(), err
-	}
-	err := packed.Close()
+	err := t.Close()
 	return out.Bytes(), err
 }
 
-// zipped is a zip of files.
+// tarGzip is like tarOf, but compresses the archive.
+func tarGzip(files []file, when time.Time) ([]byte, error) {
+	data, err := tarOf(files, when)
+	return compressed(data, gzip.DefaultCompression), err
+}
+
+// zipped returns a zip archive of files.
 func zipped(files []file, when time.Time) ([]byte, error) {
 	var out bytes.Buffer
 	z := zip.NewWriter(&out)
@@ -73,36 +79,26 @@ func zipped(files []file, when time.Time) ([]byte, error) {
 	return out.Bytes(), err
 }
 
-// compressed is data as gzip -n has it.
-func compressed(data []byte) []byte {
+// compressed returns data in the gzip format, without a name or a time.
+func compressed(data []byte, level int) []byte {
 	var out bytes.Buffer
-	z, _ := gzip.NewWriterLevel(&out, gzip.BestCompression) // there is such a level
-	z.Write(data)                                           // into memory: it cannot fail
+	z, _ := gzip.NewWriterLevel(&out, level) // callers pass a valid level
+	z.Write(data)                            // writing to memory cannot fail
 	z.Close()
 	return out.Bytes()
 }
 
-// archive makes the file that people unpack, with all in a directory.
-func (r *release) archive(t target, program, notices []byte) error {
+// archive creates the archive for a platform, which unpacks into one directory.
+func (r *release) archive(t target, program file, notices []byte) error {
 	name := fmt.Sprintf("consbench_%s_%s_%s", r.version, t.system, t.processor)
-	suffix := ""
+	files := slices.Concat([]file{program, {"NOTICES", 0o644, notices}}, r.page, under("completions", r.completions...), under("man", r.manual...))
+	pack, suffix := tarGzip, ".tar.gz"
 	if t.system == "windows" {
-		suffix = ".exe"
+		pack, suffix = zipped, ".zip"
 	}
-	files := slices.Concat([]file{{"consbench" + suffix, 0o755, program}, {"NOTICES", 0o644, notices}}, r.page, r.manual)
-	for i := range files {
-		files[i].name = name + "/" + files[i].name
-	}
-	if t.system == "windows" {
-		data, err := zipped(files, r.when)
-		if err != nil {
-			return err
-		}
-		return r.save(name+".zip", data)
-	}
-	data, err := tarOf(files, r.when, true)
+	data, err := pack(under(name, files...), r.when)
 	if err != nil {
 		return err
 	}
-	return r.save(name+".tar.gz", data)
+	return r.save(name+suffix, data)
 }

@@ -2,35 +2,33 @@ package main
 
 import (
 	"bytes"
+	"compress/gzip"
 	"crypto/md5" // required by dpkg, which uses it only to detect corruption
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 )
 
-// deb makes a package for Debian: deb(5), two tars in an archive of ar.
-func (r *release) deb(t target, program, notices []byte) error {
-	const share = "usr/share/"
-	files := []file{{"usr/bin/consbench", 0o755, program}, {share + "doc/consbench/copyright", 0o644, notices}}
-	for _, f := range r.page {
-		f.name = "usr/lib/consbench/" + f.name
-		files = append(files, f)
+// debCompletions maps each completion script that Debian has a place for to its path in /usr/share.
+var debCompletions = map[string]string{
+	"consbench.bash": "bash-completion/completions/consbench",
+	"_consbench":     "zsh/vendor-completions/_consbench",
+	"consbench.fish": "fish/vendor_completions.d/consbench.fish",
+}
+
+// deb creates a Debian package, which is an ar archive of two tar archives; see deb(5).
+func (r *release) deb(t target, program file, notices []byte) error {
+	share := []file{{"doc/consbench/copyright", 0o644, notices}}
+	for _, f := range r.completions {
+		if name, ok := debCompletions[f.name]; ok {
+			share = append(share, file{name, f.mode, f.data})
+		}
 	}
 	for _, f := range r.manual {
-		switch _, name, _ := strings.Cut(f.name, "/"); name {
-		case "consbench.bash":
-			f.name = share + "bash-completion/completions/consbench"
-		case "_consbench":
-			f.name = share + "zsh/vendor-completions/_consbench"
-		case "consbench.fish":
-			f.name = share + "fish/vendor_completions.d/consbench.fish"
-		case "consbench.ps1":
-			continue
-		default:
-			f.name, f.data = share+"man/man1/"+name+".gz", compressed(f.data)
-		}
-		files = append(files, f)
+		share = append(share, file{"man/man1/" + f.name + ".gz", f.mode, compressed(f.data, gzip.BestCompression)})
 	}
+	files := slices.Concat(under("usr/bin", program), under("usr/lib/consbench", r.page...), under("usr/share", share...))
 	size, sums := 0, ""
 	for _, f := range files {
 		size += len(f.data)
@@ -50,11 +48,11 @@ Description: benchmark for replicated logs
  faults, in simulation, in process or over TCP. It reports latency, throughput
  and failover times.
 `, version, t.processor, (size+1023)/1024)
-	about, err := tarOf([]file{{"control", 0o644, []byte(control)}, {"md5sums", 0o644, []byte(sums)}}, r.when, true)
+	about, err := tarGzip([]file{{"control", 0o644, []byte(control)}, {"md5sums", 0o644, []byte(sums)}}, r.when)
 	if err != nil {
 		return err
 	}
-	data, err := tarOf(files, r.when, true)
+	data, err := tarGzip(files, r.when)
 	if err != nil {
 		return err
 	}

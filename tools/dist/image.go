@@ -9,15 +9,12 @@ import (
 // image makes an image FROM scratch, with nothing but the program, what belongs to it, and a
 // place for temporary files, as docker load and podman load take it: a layer, its configuration
 // (docker's Image Specification v1.2), and a manifest that names both.
-func (r *release) image(t target, program, notices []byte) error {
+func (r *release) image(t target, program file, notices []byte) error {
 	files := []file{
-		{"consbench", 0o755, program}, {"tmp/", 0o1777, nil}, {"work/", 0o1777, nil}, {"usr/share/doc/consbench/copyright", 0o644, notices},
+		program, {"tmp/", 0o1777, nil}, {"work/", 0o1777, nil}, {"usr/share/doc/consbench/copyright", 0o644, notices},
 	}
-	for _, f := range r.page {
-		f.name = "lib/consbench/" + f.name
-		files = append(files, f)
-	}
-	layer, err := tarOf(files, r.when, false)
+	files = append(files, under("lib/consbench", r.page...)...)
+	layer, err := tarOf(files, r.when)
 	if err != nil {
 		return err
 	}
@@ -36,7 +33,7 @@ func (r *release) image(t target, program, notices []byte) error {
 	if err != nil {
 		return err
 	}
-	data, err := tarOf([]file{{"manifest.json", 0o644, manifest}, {name, 0o644, config}, {"layer.tar", 0o644, layer}}, r.when, false)
+	data, err := tarOf([]file{{"manifest.json", 0o644, manifest}, {name, 0o644, config}, {"layer.tar", 0o644, layer}}, r.when)
 	if err != nil {
 		return err
 	}

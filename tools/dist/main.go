@@ -17,9 +17,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/consbench/consbench/bench/support/child"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // target is a system and a processor, by the names of Go.
@@ -27,6 +31,11 @@ type target struct{ system, processor string }
 
 // String returns the target in the form that -only accepts.
 func (t target) String() string { return t.system + "/" + t.processor }
+
+// env returns the variables with which Go builds a static binary for the target.
+func (t target) env() []string {
+	return []string{"CGO_ENABLED=0", "GOOS=" + t.system, "GOARCH=" + t.processor}
+}
 
 var targets = []target{
 	{"linux", "amd64"}, {"linux", "arm64"},
@@ -36,13 +45,14 @@ var targets = []target{
 
 // release is what all files have in common.
 type release struct {
-	source  string // the root of the repository
-	out     string
-	version string
-	when    time.Time // of every file in an archive
-	manual  []file
-	page    []file // the WebAssembly files for consbench play
-	sums    strings.Builder
+	source      string // the root of the repository
+	out         string
+	version     string
+	when        time.Time // of every file in an archive
+	manual      []file
+	completions []file
+	page        []file // the WebAssembly files for consbench play
+	sums        strings.Builder
 }
 
 func main() {
@@ -61,35 +71,25 @@ func main() {
 }
 
 func run(out, version, only string) error {
-	r := &release{source: "../..", version: strings.TrimPrefix(version, "v")}
-	var err error
-	if r.out, err = filepath.Abs(out); err != nil {
-		return err
+	chosen := lists.Filter(targets, func(t target) bool { return only == "" || slices.Contains(strings.Split(only, ","), t.String()) })
+	if len(chosen) == 0 {
+		return fmt.Errorf("-only: %q matches no platform; choose from %v", only, targets)
 	}
+	r := &release{source: "../..", out: out, version: strings.TrimPrefix(version, "v")}
+	var err error
 	if r.when, err = committed(r.source); err != nil {
 		return err
 	}
-	if r.manual, err = manual(r.when); err != nil {
-		return err
-	}
-	if r.page, err = page(r.source); err != nil {
+	if err := r.generateCommon(); err != nil {
 		return err
 	}
 	if err := os.MkdirAll(r.out, 0o755); err != nil {
 		return err
 	}
-	made := 0
-	for _, t := range targets {
-		if only != "" && !strings.Contains(","+only+",", ","+t.String()+",") {
-			continue
-		}
+	for _, t := range chosen {
 		if err := r.target(t, version); err != nil {
 			return fmt.Errorf("%v: %w", t, err)
 		}
-		made++
-	}
-	if made == 0 {
-		return fmt.Errorf("-only: %q matches no platform; choose from %v", only, targets)
 	}
 	return os.WriteFile(filepath.Join(r.out, "checksums.txt"), []byte(r.sums.String()), 0o644)
 }
@@ -111,13 +111,18 @@ func committed(source string) (time.Time, error) {
 	return time.Unix(seconds, 0).UTC(), nil
 }
 
-// target makes everything for one system.
+// target creates the files for one platform. Its binary has no symbols and no paths of this machine.
 func (r *release) target(t target, version string) error {
-	program, err := r.build(t, version)
+	built, err := generate(func(dir string) error {
+		_, err := output(r.source, t.env(), "go", "build", "-trimpath", "-o", dir,
+			"-ldflags", "-s -w -buildid= -X github.com/consbench/consbench/bench.Version="+version, "./cmd/consbench")
+		return err
+	})
 	if err != nil {
 		return err
 	}
-	notices, err := r.notices(program)
+	program := file{built[0].name, 0o755, built[0].data}
+	notices, err := r.notices(t)
 	if err != nil {
 		return err
 	}
@@ -130,22 +135,6 @@ func (r *release) target(t target, version string) error {
 	return r.image(t, program, notices)
 }
 
-// build compiles the program: static, without symbols, and without the paths of this machine.
-func (r *release) build(t target, version string) ([]byte, error) {
-	dir, err := os.MkdirTemp("", "consbench-dist-")
-	if err != nil {
-		return nil, err
-	}
-	defer os.RemoveAll(dir)
-	path := filepath.Join(dir, "consbench")
-	_, err = output(r.source, []string{"CGO_ENABLED=0", "GOOS=" + t.system, "GOARCH=" + t.processor},
-		"go", "build", "-trimpath", "-o", path, "-ldflags", "-s -w -buildid= -X github.com/consbench/consbench/bench.Version="+version, "./cmd/consbench")
-	if err != nil {
-		return nil, err
-	}
-	return os.ReadFile(path)
-}
-
 // save writes a file of the release and notes its checksum.
 func (r *release) save(name string, data []byte) error {
 	fmt.Fprintf(&r.sums, "%x  %s\n", sha256.Sum256(data), name)
@@ -153,15 +142,9 @@ func (r *release) save(name string, data []byte) error {
 	return os.WriteFile(filepath.Join(r.out, name), data, 0o644)
 }
 
-// output is what a command prints; an error has what it complains of.
+// output runs a command in dir with additional variables, and returns its standard output.
 func output(dir string, env []string, name string, args ...string) ([]byte, error) {
 	c := exec.Command(name, args...)
 	c.Dir, c.Env = dir, append(os.Environ(), env...)
-	var complaint strings.Builder
-	c.Stderr = &complaint
-	out, err := c.Output()
-	if err != nil {
-		return nil, fmt.Errorf("%s %s: %w\n%s", name, args[0], err, complaint.String())
-	}
-	return out, nil
+	return child.Output(c)
 }

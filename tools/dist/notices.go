@@ -2,76 +2,40 @@ package main
 
 import (
 	"bytes"
-	"debug/buildinfo"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
-	"os"
-	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 )
 
-// notice is how the files are called in which licences and notices stand.
+// notice matches the names of licence and notice files.
 var notice = regexp.MustCompile(`(?i)^(licen[cs]e|notice|copying|copyright|patents)`)
 
-// notices are the licences of Go's library and of each module that is in a program: they ask to
-// go with it.
-func (r *release) notices(program []byte) ([]byte, error) {
-	info, err := buildinfo.Read(bytes.NewReader(program))
+// notices returns the licences of Go and of each module in the binary for t, which must be distributed
+// with it.
+func (r *release) notices(t target) ([]byte, error) {
+	toolchain, err := output(r.source, nil, "go", "env", "GOVERSION", "GOROOT")
 	if err != nil {
 		return nil, err
 	}
-	root, err := output(r.source, nil, "go", "env", "GOROOT")
+	const format = "{{with .Module}}{{if not .Main}}{{.Path}} {{.Version}}\t{{.Dir}}{{end}}{{end}}"
+	packages, err := output(r.source, t.env(), "go", "list", "-deps", "-f", format, "./cmd/consbench")
 	if err != nil {
 		return nil, err
 	}
-	out := bytes.NewBufferString("consbench includes the following third-party software, each under its own licence.\n")
-	if err := appendNotices(out, "Go "+info.GoVersion, strings.TrimSpace(string(root))); err != nil {
-		return nil, err
-	}
-	args := []string{"mod", "download", "-json"}
-	for _, m := range info.Deps {
-		args = append(args, m.Path+"@"+m.Version)
-	}
-	said, err := output(r.source, nil, "go", args...)
-	if err != nil {
-		return nil, err
-	}
-	for modules := json.NewDecoder(bytes.NewReader(said)); ; {
-		var m struct{ Path, Version, Dir string }
-		switch err := modules.Decode(&m); {
-		case errors.Is(err, io.EOF):
-			return out.Bytes(), nil
-		case err != nil:
-			return nil, err
-		}
-		if err := appendNotices(out, m.Path+" "+m.Version, m.Dir); err != nil {
-			return nil, err
-		}
-	}
-}
-
-func appendNotices(out *bytes.Buffer, name, dir string) error {
-	entries, err := os.ReadDir(dir)
-	if err != nil {
-		return err
-	}
-	found := false
-	for _, e := range entries {
-		if e.IsDir() || !notice.MatchString(e.Name()) {
-			continue
-		}
-		text, err := os.ReadFile(filepath.Join(dir, e.Name()))
+	// Each component is a line with its name, a tab and its directory.
+	components := slices.Compact(slices.Sorted(strings.Lines(string(packages))))
+	components = slices.Insert(components, 0, "Go "+strings.Replace(string(toolchain), "\n", "\t", 1))
+	out := []byte("consbench includes the following third-party software, each under its own licence.\n")
+	for _, line := range components {
+		name, dir, _ := strings.Cut(strings.TrimSpace(line), "\t")
+		files, err := readFiles(dir, notice.MatchString)
 		if err != nil {
-			return err
+			return nil, fmt.Errorf("cannot read the licence of %s: %w", name, err)
 		}
-		found = true
-		fmt.Fprintf(out, "\n%s\n%s: %s\n\n%s\n", strings.Repeat("=", 80), name, e.Name(), bytes.TrimSpace(text))
+		for _, f := range files {
+			out = fmt.Appendf(out, "\n%s\n%s: %s\n\n%s\n", strings.Repeat("=", 80), name, f.name, bytes.TrimSpace(f.data))
+		}
 	}
-	if !found {
-		return fmt.Errorf("cannot find a licence file for %s in %s", name, dir)
-	}
-	return nil
+	return out, nil
 }

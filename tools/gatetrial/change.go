@@ -2,8 +2,6 @@ package main
 
 import (
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -61,18 +59,7 @@ func (c *change) edit(root string) (map[string]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	files := map[string]string{}
-	for _, g := range lists.GroupBy(all, func(p pairs.Pair) string { return p.File }) {
-		name, edits := g.Key, g.Values
-		source, err := os.ReadFile(filepath.Join(root, name))
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", edits[0].Origin, err)
-		}
-		if files[name], err = pairs.Apply(string(source), edits); err != nil {
-			return nil, err
-		}
-	}
-	return files, nil
+	return pairs.Edit(root, all)
 }
 
 // choose returns the named changes. Without names, it returns all changes or those of the short trial.

@@ -6,13 +6,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/consbench/consbench/bench/support/child"
 )
 
 // scratch is a temporary directory that stands in for GitHub: it holds a repository with a pull request,
@@ -27,34 +28,20 @@ type scratch struct {
 // repository in dir.
 func newScratch(ctx context.Context, root, dir string) (*scratch, error) {
 	s := &scratch{filepath.Join(dir, "origin"), filepath.Join(dir, "workspace"), filepath.Join(dir, "temp")}
-	list := command(ctx, root, "git", "ls-files", "-z", "--cached", "--others", "--exclude-standard")
-	list.Stderr = os.Stderr
-	names, err := list.Output()
+	names, err := child.Output(command(ctx, root, "git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"))
 	if err != nil {
 		return nil, fmt.Errorf("listing the files of %s with git: %w", root, err)
 	}
-	for name := range strings.SplitSeq(strings.TrimSuffix(string(names), "\x00"), "\x00") {
-		err := copyFile(filepath.Join(root, name), filepath.Join(s.origin, name))
-		if err != nil && !errors.Is(err, fs.ErrNotExist) { // git also lists deleted files
-			return nil, err
-		}
+	if err := git(ctx, dir, "init -b main origin"); err != nil {
+		return nil, err
 	}
-	return s, git(ctx, s.origin, "init -b main", "add --all --force", "commit -m main")
-}
-
-func copyFile(from, to string) error {
-	info, err := os.Stat(from)
-	if err != nil {
-		return err
+	// The list includes deleted files, which --remove skips.
+	add := gitCommand(ctx, root, "--git-dir", filepath.Join(s.origin, ".git"), "update-index", "--add", "--remove", "-z", "--stdin")
+	add.Stdin = bytes.NewReader(names)
+	if _, err := child.Output(add); err != nil {
+		return nil, err
 	}
-	data, err := os.ReadFile(from)
-	if err != nil {
-		return err
-	}
-	if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
-		return err
-	}
-	return os.WriteFile(to, data, info.Mode().Perm())
+	return s, git(ctx, s.origin, "commit -m main", "reset --hard")
 }
 
 // propose commits a change on a branch from main, and merges it on the branch "merge", as GitHub does
@@ -162,17 +149,22 @@ func (r *gateResult) read(path string) {
 	}
 }
 
-// git runs git commands in dir, without the user's configuration. Spaces separate the arguments.
+// git runs git commands in dir. Spaces separate the arguments.
 func git(ctx context.Context, dir string, commands ...string) error {
-	options := strings.Fields("-c user.name=gatetrial -c user.email=gatetrial@example.com -c maintenance.auto=false")
 	for _, args := range commands {
-		cmd := command(ctx, dir, "git", slices.Concat(options, strings.Fields(args))...)
-		cmd.Env = append(cmd.Env, "GIT_CONFIG_GLOBAL="+os.DevNull, "GIT_CONFIG_NOSYSTEM=1")
-		if out, err := cmd.CombinedOutput(); err != nil {
-			return fmt.Errorf("git %s: %w\n%s", args, err, out)
+		if _, err := child.Output(gitCommand(ctx, dir, strings.Fields(args)...)); err != nil {
+			return err
 		}
 	}
 	return nil
+}
+
+// gitCommand prepares a git command that ignores the user's configuration.
+func gitCommand(ctx context.Context, dir string, args ...string) *exec.Cmd {
+	options := strings.Fields("-c user.name=gatetrial -c user.email=gatetrial@example.com -c maintenance.auto=false")
+	cmd := command(ctx, dir, "git", append(options, args...)...)
+	cmd.Env = append(cmd.Env, "GIT_CONFIG_GLOBAL="+os.DevNull, "GIT_CONFIG_NOSYSTEM=1")
+	return cmd
 }
 
 // command prepares a process in dir. It does not inherit variables that would change the gate's settings

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"os"
@@ -13,6 +12,8 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/child"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // runner executes "consbench run" with the given flags and returns its runs.
@@ -22,12 +23,9 @@ type runner func(flags []string) ([]result.Run, error)
 func binary(path string) runner {
 	return func(flags []string) ([]result.Run, error) {
 		fmt.Fprintln(os.Stderr, commandLine(flags))
-		c := exec.Command(path, append([]string{"run", "--quiet", "--format", "json"}, flags...)...)
-		var stderr bytes.Buffer
-		c.Stderr = &stderr
-		out, err := c.Output()
+		out, err := child.Output(exec.Command(path, append([]string{"run", "--quiet", "--format", "json"}, flags...)...))
 		if err != nil {
-			return nil, fmt.Errorf("%w\n%s", err, &stderr)
+			return nil, err
 		}
 		file, err := result.Parse(out)
 		if err != nil {
@@ -63,10 +61,7 @@ type lab struct {
 
 // samples returns a sample for each contender, from one command. Each run must be CORRECT.
 func (l *lab) samples(contenders []contender, flags ...string) []sample {
-	var names []string
-	for _, c := range contenders {
-		names = append(names, c.protocol)
-	}
+	names := lists.Map(contenders, func(c contender) string { return c.protocol })
 	flags = append([]string{"-p", strings.Join(names, ",")}, flags...)
 	command := commandLine(flags)
 	l.commands = append(l.commands, command)

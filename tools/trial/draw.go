@@ -24,11 +24,11 @@ func (e *experiment) resample(ctx context.Context, pool []Pair, blockSize, looks
 			Source: "itself", Config: e.Config, Old: d.program(0), New: d.program(1),
 			Thresholds: gate.Defaults(), Pairs: e.Settings.Pairs, Looks: cmp.Or(looks, 3), Deadline: time.Now().Add(24 * time.Hour),
 		})
-		v := verdict(rows)
+		one := conclude(rows)
 		if err != nil {
-			v = stat.Fail.String()
+			one.Verdict = stat.Fail.String()
 		}
-		c.add(v, twice(rows))
+		c.add(one)
 	}
 	return c
 }
@@ -40,26 +40,19 @@ type sampler struct {
 	blockSize int
 	metrics   []string
 	calls     int
-	drawn     int // pairs
 	at        int
 }
 
 func (d *sampler) program(side int) gate.Program {
 	return func(_ context.Context, c bench.Config) (*result.File, error) {
-		if d.calls%2 == 0 {
-			if d.drawn%d.blockSize == 0 {
-				d.at = d.rng.IntN(len(d.pool))
-			} else {
-				d.at = (d.at + 1) % len(d.pool)
-			}
-			d.drawn++
+		switch {
+		case d.calls%(2*d.blockSize) == 0: // a block begins
+			d.at = d.rng.IntN(len(d.pool))
+		case d.calls%2 == 0: // a pair begins
+			d.at = (d.at + 1) % len(d.pool)
 		}
 		d.calls++
-		values := d.pool[d.at].Old
-		if side == 1 {
-			values = d.pool[d.at].New
-		}
-		return played(c, d.metrics, values), nil
+		return played(c, d.metrics, *d.pool[d.at].side(side)), nil
 	}
 }
 

@@ -26,6 +26,9 @@ type Pair struct {
 	Swapped bool      `json:"swapped,omitempty"` // the new program ran first
 }
 
+// side returns Old for 0 and New for 1.
+func (p *Pair) side(i int) *[]float64 { return [...]*[]float64{&p.Old, &p.New}[i] }
+
 // Counts counts comparisons by verdict. A comparison with an incorrect run counts as failed.
 type Counts struct {
 	Comparisons  int `json:"comparisons"`
@@ -82,6 +85,14 @@ type Trial struct {
 	Pairs           []Pair `json:"pairs"`            // the protocol against itself
 	Changed         []Pair `json:"injected_pairs"`   // the protocol against its slowed version
 	CalibratedPairs int    `json:"calibrated_pairs"` // pairs run during calibration
+}
+
+// liveRows returns the rows of a metric in the live comparisons of the protocol with itself.
+func (t *Trial) liveRows(metric string) (rows []result.GateRow) {
+	for _, c := range t.Comparisons {
+		rows = append(rows, c.Rows...)
+	}
+	return lists.Filter(rows, func(r result.GateRow) bool { return r.Metric == metric })
 }
 
 // Bounds is an estimate with its 95% confidence interval.
@@ -156,7 +167,7 @@ func (e *experiment) all(ctx context.Context) error {
 			continue
 		}
 		e.Comparisons, e.Pairs = append(e.Comparisons, c), append(e.Pairs, pairs...)
-		e.Live.add(c.Verdict, c.Second)
+		e.Live.add(c)
 		e.say("comparison %d of %d: %s; %v of %v left", len(e.Comparisons), e.Settings.Comparisons, c.Verdict, e.until.Sub(e.now()).Round(time.Second), e.Settings.Budget)
 		if err := keep(); err != nil {
 			return err
@@ -219,8 +230,8 @@ func (e *experiment) compare(ctx context.Context, burn time.Duration) (Compariso
 	case errors.Is(err, gate.ErrBudget):
 		return Comparison{}, nil, fmt.Errorf("%w: %w", errTime, err)
 	}
-	r.runs = r.runs[min(2, len(r.runs)):] // without the warm-up
-	c := Comparison{Verdict: verdict(rows), Second: twice(rows), Rows: rows}
+	r.all = r.all[min(1, len(r.all)):] // without the warm-up
+	c := conclude(rows)
 	if err != nil {
 		c.Verdict, c.Error = result.GateBroken, err.Error()
 	}
@@ -230,28 +241,17 @@ func (e *experiment) compare(ctx context.Context, burn time.Duration) (Compariso
 	return c, r.pairs(), nil
 }
 
-// twice reports whether a second batch was run.
-func twice(rows []result.GateRow) bool {
-	return slices.ContainsFunc(rows, func(r result.GateRow) bool { return r.Batches > 1 })
+// conclude returns the comparison that rows make up, with the gate's verdict.
+func conclude(rows []result.GateRow) Comparison {
+	g := result.Gate{Rows: rows}
+	gate.Conclude(&g)
+	second := slices.ContainsFunc(rows, func(r result.GateRow) bool { return r.Batches > 1 })
+	return Comparison{Verdict: g.Verdict, Second: second, Rows: rows}
 }
 
-// verdict returns the gate's verdict for rows.
-func verdict(rows []result.GateRow) string {
-	v := stat.Pass.String()
-	for _, r := range rows {
-		switch r.Outcome {
-		case stat.Fail.String():
-			return r.Outcome
-		case stat.Inconclusive.String():
-			v = r.Outcome
-		}
-	}
-	return v
-}
-
-func (c *Counts) add(verdict string, second bool) {
+func (c *Counts) add(one Comparison) {
 	c.Comparisons++
-	switch verdict {
+	switch one.Verdict {
 	case stat.Pass.String():
 		c.Passed++
 	case stat.Inconclusive.String():
@@ -259,20 +259,16 @@ func (c *Counts) add(verdict string, second bool) {
 	default:
 		c.Failed++
 	}
-	if second {
+	if one.Second {
 		c.Seconds++
 	}
 }
 
-// recorder collects the measurements of runs in the order in which they ran.
+// recorder collects the measurements of consecutive runs as pairs.
 type recorder struct {
 	e    *experiment
-	runs []measured
-}
-
-type measured struct {
-	side   int
-	values []float64
+	runs int
+	all  []Pair
 }
 
 func (r *recorder) program(side int, burn time.Duration) gate.Program {
@@ -281,35 +277,29 @@ func (r *recorder) program(side int, burn time.Duration) gate.Program {
 		if err != nil {
 			return nil, err
 		}
-		m := measured{side: side}
+		var measured []float64
 		for i := range file.Runs {
 			run := &file.Runs[i]
 			for _, name := range r.e.Metrics {
 				if v, known := values.OfRun(run, name); known { // pairs discards a pair with a missing metric
-					m.values = append(m.values, v)
+					measured = append(measured, v)
 				}
 			}
 			if burn == 0 && run.Measured > 0 {
 				r.e.entries = float64(run.Totals.Entries) / time.Duration(run.Measured).Seconds()
 			}
 		}
-		r.runs = append(r.runs, m)
+		if r.runs%2 == 0 {
+			r.all = append(r.all, Pair{Swapped: side == 1})
+		}
+		r.runs++
+		*r.all[len(r.all)-1].side(side) = measured
 		return file, nil
 	}
 }
 
-// pairs groups consecutive runs into pairs.
+// pairs returns the pairs in which both runs measured every metric.
 func (r *recorder) pairs() []Pair {
-	var out []Pair
-	for i := 0; i+1 < len(r.runs); i += 2 {
-		a, b := r.runs[i], r.runs[i+1]
-		swapped := a.side == 1
-		if swapped {
-			a, b = b, a
-		}
-		if n := len(r.e.Metrics); len(a.values) == n && len(b.values) == n {
-			out = append(out, Pair{a.values, b.values, swapped})
-		}
-	}
-	return out
+	n := len(r.e.Metrics)
+	return lists.Filter(r.all, func(p Pair) bool { return len(p.Old) == n && len(p.New) == n })
 }

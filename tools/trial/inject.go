@@ -38,7 +38,7 @@ func (e *experiment) inject(ctx context.Context, keep func() error) error {
 			return err
 		}
 		e.LiveInjected = append(e.LiveInjected, c)
-		e.LiveCaught.add(c.Verdict, c.Second)
+		e.LiveCaught.add(c)
 		e.say("injected: live comparison %d of %d: %s", len(e.LiveInjected), e.Settings.LiveInjected, c.Verdict)
 		if err := keep(); err != nil {
 			return err
@@ -61,7 +61,7 @@ func (e *experiment) calibrate(ctx context.Context, keep func() error) error {
 	start := want * 1e9 / max(e.entries, 1)
 	best, finals := math.Inf(1), 0
 	var injected Effect
-	var changed []Pair
+	changed := []Pair{}
 	for len(e.Calibration) < maxTries && finals < maxFinals {
 		burn, sure := next(e.Calibration, want, start, 2*e.Settings.Pairs)
 		if burn > maxBurn {
@@ -101,9 +101,7 @@ func (e *experiment) calibrate(ctx context.Context, keep func() error) error {
 			return err
 		}
 	}
-	if e.Injected, e.Changed = injected, changed; changed == nil {
-		e.Changed = []Pair{}
-	}
+	e.Injected, e.Changed = injected, changed
 	return keep()
 }
 
@@ -179,7 +177,7 @@ func (e *experiment) record(ctx context.Context, burn time.Duration, n int) ([]P
 
 // effect estimates the drop in throughput from pairs.
 func effect(burn time.Duration, pairs []Pair) Effect {
-	old, new := throughputs(pairs)
+	old, new := column(pairs, 0) // the first metric is throughput
 	b, err := stat.Paired(old, new, stat.DefaultConfidence)
 	if err != nil {
 		return Effect{Burn: burn, Pairs: len(pairs)}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -8,31 +9,29 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"os/signal"
 	"path/filepath"
+	"regexp"
 	"syscall"
 	"time"
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/builtin"
 	"github.com/consbench/consbench/bench/experiment/gate"
+	"github.com/consbench/consbench/bench/experiment/gate/revision"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/atomicfile"
+	"github.com/consbench/consbench/cmd"
 )
 
 var protocols = builtin.Protocols()
 
-// jobEnv is set for a child process that executes one job from its standard input.
-const jobEnv = "CONSBENCH_TRIAL_JOB"
+// delayEnv is set for a child process, which acts as consbench with that delay in every proposal.
+const delayEnv = "GATE_TRIAL_DELAY"
 
 func main() {
-	if os.Getenv(jobEnv) != "" {
-		if err := serveJob(os.Stdin, os.Stdout); err != nil {
-			fmt.Fprintln(os.Stderr, err)
-			os.Exit(1)
-		}
-		return
+	if burn, err := time.ParseDuration(os.Getenv(delayEnv)); err == nil {
+		os.Exit(cmd.Main(gate.Slower(protocols, burn), os.Args[1:], os.Stdout, os.Stderr))
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	defer stop()
@@ -125,36 +124,22 @@ func save(dir string, t *Trial) error {
 	return atomicfile.WriteFile(filepath.Join(dir, "trial.md"), []byte(summary(t)))
 }
 
-// job is one run.
-type job struct {
-	Config bench.Config  `json:"config"`
-	Burn   time.Duration `json:"burn_ns"`
-	Floors result.Floors `json:"floors"`
-}
-
-// serveJob is the child's side of process. It reads a job, runs it and writes the result.
-func serveJob(in io.Reader, out io.Writer) error {
-	var j job
-	if err := json.NewDecoder(in).Decode(&j); err != nil {
-		return err
-	}
-	bench.KnowFloors(j.Config.Dir, j.Floors)
-	file, err := bench.Run(context.Background(), j.Config, gate.Slower(protocols, j.Burn), nil)
-	if err != nil {
-		return err
-	}
-	return json.NewEncoder(out).Encode(file)
-}
-
-// process executes a run in a child process.
+// process executes a run in a child process, in the same way as gate --against. Calls must not overlap.
 func process(ctx context.Context, c bench.Config, burn time.Duration) (*result.File, error) {
 	self, err := os.Executable()
-	if err != nil {
+	if err := cmp.Or(err, os.Setenv(delayEnv, burn.String())); err != nil {
 		return nil, err
 	}
-	in, err := json.Marshal(job{c, burn, bench.Floors(c.Dir)})
-	if err != nil {
-		return nil, err
-	}
-	return child(ctx, exec.CommandContext(ctx, self), in)
+	binary := revision.Binary{Path: self}
+	return binary.Program()(ctx, c)
+}
+
+var (
+	inner = regexp.MustCompile(`\[[^\[\]{}"]*\]`)
+	blank = regexp.MustCompile(`\s+`)
+)
+
+// compact puts each JSON array of numbers on one line.
+func compact(data []byte) []byte {
+	return inner.ReplaceAllFunc(data, func(list []byte) []byte { return blank.ReplaceAll(list, nil) })
 }

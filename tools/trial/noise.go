@@ -6,9 +6,6 @@ import (
 	"github.com/consbench/consbench/bench/measure/stat"
 )
 
-// throughputs returns the values of the first metric, which is throughput.
-func throughputs(pairs []Pair) (old, new []float64) { return column(pairs, 0) }
-
 func column(pairs []Pair, metric int) (old, new []float64) {
 	for _, p := range pairs {
 		old, new = append(old, p.Old[metric]), append(new, p.New[metric])
@@ -24,23 +21,19 @@ func (e *experiment) describe() {
 		logs := make([]float64, len(old))
 		for i := range old {
 			logs[i] = math.Log(new[i]) - math.Log(old[i])
-		}
-		e.Follows[name] = correlation(logs)
-		for i := range old {
 			if e.Pairs[i].Swapped {
 				old[i], new[i] = new[i], old[i]
 			}
 		}
+		e.Follows[name] = correlation(logs)
 		if b, err := stat.Paired(old, new, stat.DefaultConfidence); err == nil && b.Bounded() {
 			e.Second[name] = Bounds{b.Value, b.Low, b.High}
 		}
 	}
 	var sees []float64
-	for _, c := range e.Comparisons {
-		for _, r := range c.Rows {
-			if r.Metric == "throughput" && r.Visible != nil {
-				sees = append(sees, *r.Visible)
-			}
+	for _, r := range e.liveRows("throughput") {
+		if r.Visible != nil {
+			sees = append(sees, *r.Visible)
 		}
 	}
 	e.Sees = stat.Summarize(sees).Median
@@ -48,10 +41,7 @@ func (e *experiment) describe() {
 
 // correlation returns the autocorrelation of x at lag 1.
 func correlation(x []float64) float64 {
-	mean := 0.0
-	for _, v := range x {
-		mean += v / float64(len(x))
-	}
+	mean := stat.Mean(x)
 	var with, all float64
 	for i, v := range x {
 		all += (v - mean) * (v - mean)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/consbench/consbench/bench/experiment/gate"
 	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // summary formats the trial as Markdown.
@@ -46,10 +47,7 @@ func summary(t *Trial) string {
 	p("| | the same, with up to three looks | | %.1f of 100 (%d of %d) |", 100*share(t.CaughtLooking), t.CaughtLooking.Failed, t.CaughtLooking.Comparisons)
 	p("| | live comparisons that detect the drop | | %d of %d |", t.LiveCaught.Failed, t.LiveCaught.Comparisons)
 	p("")
-	var limits []string
-	for _, l := range gate.Defaults() {
-		limits = append(limits, "`"+l.String()+"`")
-	}
+	limits := lists.Map(gate.Defaults(), func(l stat.Threshold) string { return "`" + l.String() + "`" })
 	p("A comparison fails if any of the thresholds %s fails. A threshold fails if, in each of two batches of %d pairs, the estimated change exceeds it and the %g %% confidence interval excludes zero change.\n\nA look is one evaluation of the pairs measured so far. Live comparisons take one look, and use fewer pairs if time is short. With three looks, an inconclusive batch is extended to twice and then four times as many pairs. The looks share the 5 %% error rate, so each uses a 98.3 %% confidence interval.\n",
 		strings.Join(limits, ", "), s.Pairs, 100*stat.DefaultConfidence)
 	p("## Noise\n")
@@ -85,18 +83,12 @@ func figure(metric string, v float64) string {
 // outcomes formats a metric's counts of outcomes and its range of pairs per batch in the live
 // comparisons.
 func outcomes(t *Trial, metric string) string {
-	count, fewest, most := map[string]int{}, 0, 0
-	for _, c := range t.Comparisons {
-		for _, r := range c.Rows {
-			if r.Metric != metric {
-				continue
-			}
-			count[r.Outcome]++
-			if n := r.Pairs / max(r.Batches, 1); fewest == 0 || n < fewest {
-				fewest = n
-			}
-			most = max(most, r.Pairs/max(r.Batches, 1))
-		}
+	count := map[string]int{}
+	var sizes []int64
+	for _, r := range t.liveRows(metric) {
+		count[r.Outcome]++
+		sizes = append(sizes, int64(r.Pairs/max(r.Batches, 1)))
 	}
-	return fmt.Sprintf("%d, %d, %d; %d to %d", count["pass"], count["inconclusive"], count["fail"], fewest, most)
+	pairs := stat.Summarize(sizes)
+	return fmt.Sprintf("%d, %d, %d; %g to %g", count["pass"], count["inconclusive"], count["fail"], pairs.Min, pairs.Max)
 }

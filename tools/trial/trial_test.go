@@ -22,9 +22,9 @@ import (
 
 var update = flag.Bool("update", false, "regenerate results/trial/trial.md from trial.json")
 
-// TestMain lets this binary serve as the child process that executes jobs.
+// TestMain lets this binary serve as the child process that executes runs.
 func TestMain(m *testing.M) {
-	if os.Getenv(jobEnv) != "" {
+	if os.Getenv(delayEnv) != "" {
 		main()
 		return
 	}

@@ -21,9 +21,13 @@ package pairs
 import (
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Pair is one search-and-replace edit of a source file.
@@ -60,6 +64,22 @@ func Parse(name, text string) ([]Pair, error) {
 		}
 	}
 	return pairs, nil
+}
+
+// Edit applies pairs to the repository at root. It returns the new text of each affected file by its
+// relative path, and writes nothing.
+func Edit(root string, pairs []Pair) (map[string]string, error) {
+	files := map[string]string{}
+	var errs []error
+	for _, g := range lists.GroupBy(pairs, func(p Pair) string { return p.File }) {
+		source, err := os.ReadFile(filepath.Join(root, g.Key))
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", g.Values[0].Origin, err)
+		}
+		files[g.Key], err = Apply(string(source), g.Values)
+		errs = append(errs, err)
+	}
+	return files, errors.Join(errs...)
 }
 
 // Apply makes the edits. All pairs are matched against the original source, so their

@@ -35,7 +35,7 @@ import (
 )
 
 func main() {
-	path, err := write(".", filepath.Join("bin", "overlay"))
+	path, err := write()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "overlay:", err)
 		os.Exit(1)
@@ -43,19 +43,17 @@ func main() {
 	fmt.Println(path)
 }
 
-// write stores the mutated files of the repository at root in dir, and returns the path
-// of the overlay file that lists them.
-func write(root, dir string) (string, error) {
+// write stores the mutated files in bin/overlay, and returns the path of the overlay file that lists them.
+func write() (string, error) {
+	root, err := os.Getwd()
+	if err != nil {
+		return "", err
+	}
 	files, err := mutate(root)
 	if err != nil {
 		return "", err
 	}
-	if root, err = filepath.Abs(root); err != nil {
-		return "", err
-	}
-	if dir, err = filepath.Abs(dir); err != nil {
-		return "", err
-	}
+	dir := filepath.Join(root, "bin", "overlay")
 	overlay := struct{ Replace map[string]string }{map[string]string{}}
 	for name, text := range files {
 		// The suffix keeps "go build ./..." from treating the copies as packages.

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -26,7 +25,7 @@ func mutate(root string) (map[string]string, error) {
 	if err != nil || len(lists) == 0 {
 		return nil, fmt.Errorf("no *.pairs files in %s/overlay; run this command from the root of the repository", mutantDir)
 	}
-	byFile := map[string][]pairs.Pair{marker.File: {marker}}
+	all := []pairs.Pair{marker}
 	for _, list := range lists {
 		text, err := os.ReadFile(list)
 		if err != nil {
@@ -36,25 +35,15 @@ func mutate(root string) (map[string]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		for _, p := range edits {
-			byFile[p.File] = append(byFile[p.File], p)
+		all = append(all, edits...)
+	}
+	files, err := pairs.Edit(root, all)
+	for name, text := range files {
+		if name != marker.File { // The import shares the line of the package clause, to keep the line numbers.
+			files[name] = packageClause.ReplaceAllString(text, "$0; import "+mutantImport)
 		}
 	}
-	files := map[string]string{}
-	var errs []error
-	for name, edits := range byFile {
-		source, err := os.ReadFile(filepath.Join(root, name))
-		if err != nil {
-			errs = append(errs, fmt.Errorf("%s: %w", edits[0].Origin, err))
-			continue
-		}
-		text, err := pairs.Apply(string(source), edits)
-		if name != marker.File {
-			text = addImport(text)
-		}
-		files[name], errs = text, append(errs, err)
-	}
-	return files, errors.Join(errs...)
+	return files, err
 }
 
 // parse reads the pairs in the text of the file called name, and checks that each guards its bug.
@@ -69,12 +58,3 @@ func parse(name, text string) ([]pairs.Pair, error) {
 }
 
 var packageClause = regexp.MustCompile(`(?m)^package \w+`)
-
-// addImport imports package mutant on the line of the package clause.
-func addImport(source string) string {
-	at := packageClause.FindStringIndex(source)
-	if at == nil {
-		return source
-	}
-	return source[:at[1]] + "; import " + mutantImport + source[at[1]:]
-}
