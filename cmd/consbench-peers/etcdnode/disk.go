@@ -3,9 +3,9 @@ package etcdnode
 import (
 	"errors"
 	"log"
+	"math"
 	"os"
 	"path/filepath"
-	"sync"
 	"time"
 
 	"go.etcd.io/etcd/client/pkg/v3/fileutil"
@@ -25,10 +25,7 @@ type disk struct {
 	snaps *snap.Snapshotter
 	purge chan struct{} // ends the goroutines that remove old files
 
-	mu       sync.Mutex
-	more     sync.Cond
-	queue    []write
-	closed   bool
+	queue    *queue[write]
 	finished chan struct{}
 }
 
@@ -53,7 +50,7 @@ func (c *cluster) open(n *node) (*disk, *raft.MemoryStorage, error) {
 		return nil, nil, err
 	}
 	d := &disk{node: n, snaps: snap.New(quiet, snaps), purge: make(chan struct{}), finished: make(chan struct{})}
-	d.more.L = &d.mu
+	d.queue = newQueue[write](math.MaxInt)
 	memory := raft.NewMemoryStorage()
 	var err error
 	if !wal.Exist(logs) {
@@ -102,30 +99,12 @@ func (d *disk) saveSnapshot(s *pb.Snapshot) error {
 	return d.log.ReleaseLockTo(at.Index)
 }
 
-func (d *disk) append(m pb.Message) { d.put(write{message: m}) }
-func (d *disk) save(s pb.Snapshot)  { d.put(write{snapshot: &s}) }
-
-func (d *disk) put(w write) {
-	d.mu.Lock()
-	d.queue = append(d.queue, w)
-	d.mu.Unlock()
-	d.more.Signal()
-}
+func (d *disk) append(m pb.Message) { d.queue.put(write{message: m}) }
+func (d *disk) save(s pb.Snapshot)  { d.queue.put(write{snapshot: &s}) }
 
 func (d *disk) run() {
 	defer close(d.finished)
-	for {
-		d.mu.Lock()
-		for len(d.queue) == 0 && !d.closed {
-			d.more.Wait()
-		}
-		queue := d.queue
-		d.queue = nil
-		closed := d.closed
-		d.mu.Unlock()
-		if closed {
-			return
-		}
+	for queue := range d.queue.batches {
 		if err := d.write(queue); err != nil {
 			log.Printf("etcd-node: n%d stopped writing its log: %v", d.node.id, err)
 			return
@@ -174,10 +153,7 @@ func (d *disk) write(queue []write) error {
 }
 
 func (d *disk) close() {
-	d.mu.Lock()
-	d.closed = true
-	d.mu.Unlock()
-	d.more.Signal()
+	d.queue.close()
 	<-d.finished
 	close(d.purge)
 	_ = d.log.Close() // a crash would also lose unwritten data

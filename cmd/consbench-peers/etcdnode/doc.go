@@ -5,5 +5,6 @@
 //   - reads.go serves reads with the library's ReadIndex.
 //   - disk.go writes etcd's write-ahead log and snapshot files from a separate goroutine.
 //   - transport.go sends messages by reference in process, or over TCP.
+//   - queue.go passes batches to the goroutines that write to the disk and to connections.
 //   - stream.go encodes and decodes the messages on a connection.
 package etcdnode

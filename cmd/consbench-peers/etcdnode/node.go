@@ -31,18 +31,19 @@ var Protocol = smr.Protocol{
 type cluster struct {
 	smr.LibraryConfig
 	members pb.ConfState
-	reads   atomic.Uint64 // the ID of the last read request
+	kept    map[smr.NodeID]*raft.MemoryStorage // in-memory logs, which survive a crash
+	reads   atomic.Uint64                      // the ID of the last read request
 
 	mu    sync.Mutex
-	nodes map[smr.NodeID]*node               // the running replicas
-	addrs map[smr.NodeID]string              // their TCP addresses
-	kept  map[smr.NodeID]*raft.MemoryStorage // in-memory logs, which survive a crash
+	nodes map[smr.NodeID]*node  // the running replicas
+	addrs map[smr.NodeID]string // their TCP addresses
 }
 
 func newCluster(c smr.LibraryConfig) (smr.StartReplica, error) {
 	all := &cluster{LibraryConfig: c, nodes: map[smr.NodeID]*node{}, addrs: map[smr.NodeID]string{}, kept: map[smr.NodeID]*raft.MemoryStorage{}}
 	for _, id := range c.Peers {
 		all.members.Voters = append(all.members.Voters, uint64(id))
+		all.kept[id] = raft.NewMemoryStorage()
 	}
 	return all.start, nil
 }
@@ -129,22 +130,14 @@ func (c *cluster) start(id smr.NodeID, machine smr.StateMachine) (smr.Library, e
 // recover loads the in-memory log and restores the state machine from the newest snapshot.
 func (n *node) recover() (err error) {
 	c := n.cluster
-	c.mu.Lock()
 	n.memory = c.kept[n.id]
-	c.mu.Unlock()
-	switch {
-	case c.Dir != "":
-		if n.disk, n.memory, err = c.open(n); err != nil {
-			return err
-		}
-	case n.memory == nil:
-		n.memory = raft.NewMemoryStorage()
-		if err := n.memory.ApplySnapshot(c.beginning()); err != nil {
-			return err
-		}
-		c.mu.Lock()
-		c.kept[n.id] = n.memory
-		c.mu.Unlock()
+	if c.Dir != "" {
+		n.disk, n.memory, err = c.open(n)
+	} else if last, _ := n.memory.LastIndex(); last == 0 { // the first start
+		err = n.memory.ApplySnapshot(c.beginning())
+	}
+	if err != nil {
+		return err
 	}
 	snapshot, err := n.memory.Snapshot()
 	if err != nil {

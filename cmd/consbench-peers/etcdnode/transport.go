@@ -1,6 +1,7 @@
 package etcdnode
 
 import (
+	"context"
 	"net"
 	"sync"
 	"time"
@@ -49,21 +50,9 @@ func (d direct) send(messages []pb.Message) {
 type sockets struct {
 	node     *node
 	listener net.Listener
-	peers    map[uint64]*peer
+	peers    map[uint64]*queue[pb.Message] // outbound messages by receiver
 	running  sync.WaitGroup
-
-	mu    sync.Mutex
-	conns map[net.Conn]struct{} // inbound connections; nil after close
-}
-
-// peer is the outbound queue for another node. A goroutine writes it to the connection.
-type peer struct {
-	to smr.NodeID
-
-	mu     sync.Mutex
-	more   sync.Cond
-	queue  []pb.Message
-	closed bool
+	stop     context.CancelFunc // closes the inbound connections
 }
 
 const (
@@ -76,17 +65,17 @@ func newSockets(n *node) (*sockets, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &sockets{node: n, listener: l, peers: map[uint64]*peer{}, conns: map[net.Conn]struct{}{}}
+	ctx, stop := context.WithCancel(context.Background())
+	s := &sockets{node: n, listener: l, peers: map[uint64]*queue[pb.Message]{}, stop: stop}
 	n.cluster.mu.Lock()
 	n.cluster.addrs[n.id] = l.Addr().String()
 	n.cluster.mu.Unlock()
-	s.running.Go(s.accept)
+	s.running.Go(func() { s.accept(ctx) })
 	for _, id := range n.cluster.Peers {
 		if id != n.id {
-			p := &peer{to: id}
-			p.more.L = &p.mu
-			s.peers[uint64(id)] = p
-			s.running.Go(func() { s.write(p) })
+			outbound := newQueue[pb.Message](maxQueue)
+			s.peers[uint64(id)] = outbound
+			s.running.Go(func() { s.write(id, outbound) })
 		}
 	}
 	return s, nil
@@ -94,34 +83,18 @@ func newSockets(n *node) (*sockets, error) {
 
 func (s *sockets) send(messages []pb.Message) {
 	for i := range messages {
-		p := s.peers[messages[i].To]
-		p.mu.Lock()
-		if len(p.queue) < maxQueue {
-			p.queue = append(p.queue, messages[i])
-		}
-		p.mu.Unlock()
-		p.more.Signal()
+		s.peers[messages[i].To].put(messages[i])
 	}
 }
 
 // write sends a peer what is queued for it.
-func (s *sockets) write(p *peer) {
+func (s *sockets) write(to smr.NodeID, outbound *queue[pb.Message]) {
 	var conn net.Conn
 	var stream encoder
-	for {
-		p.mu.Lock()
-		for len(p.queue) == 0 && !p.closed {
-			p.more.Wait()
-		}
-		queue, closed := p.queue, p.closed
-		p.queue = nil
-		p.mu.Unlock()
-		if closed {
-			break
-		}
+	for messages := range outbound.batches {
 		if conn == nil {
 			s.node.cluster.mu.Lock()
-			addr := s.node.cluster.addrs[p.to]
+			addr := s.node.cluster.addrs[to]
 			s.node.cluster.mu.Unlock()
 			var err error
 			if conn, err = tcp.Dialer(time.Second).Dial("tcp", addr); err != nil {
@@ -130,7 +103,7 @@ func (s *sockets) write(p *peer) {
 				continue
 			}
 		}
-		if err := stream.write(conn, queue); err != nil {
+		if err := stream.write(conn, messages); err != nil {
 			conn.Close()
 			conn = nil
 		}
@@ -140,22 +113,14 @@ func (s *sockets) write(p *peer) {
 	}
 }
 
-func (s *sockets) accept() {
+func (s *sockets) accept(ctx context.Context) {
 	for {
 		conn, err := s.listener.Accept()
 		if err != nil {
 			return // closed
 		}
-		s.mu.Lock()
-		open := s.conns != nil
-		if open {
-			s.conns[conn] = struct{}{}
-			s.running.Go(func() { s.read(conn) })
-		}
-		s.mu.Unlock()
-		if !open {
-			conn.Close()
-		}
+		context.AfterFunc(ctx, func() { conn.Close() })
+		s.running.Go(func() { s.read(conn) })
 	}
 }
 
@@ -169,17 +134,9 @@ func (s *sockets) read(conn net.Conn) {
 
 func (s *sockets) close() {
 	s.listener.Close()
-	for _, p := range s.peers {
-		p.mu.Lock()
-		p.closed = true
-		p.mu.Unlock()
-		p.more.Signal()
+	for _, outbound := range s.peers {
+		outbound.close()
 	}
-	s.mu.Lock()
-	for conn := range s.conns {
-		conn.Close()
-	}
-	s.conns = nil
-	s.mu.Unlock()
+	s.stop()
 	s.running.Wait()
 }

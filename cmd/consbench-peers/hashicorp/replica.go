@@ -17,6 +17,7 @@ import (
 	"github.com/hashicorp/raft-wal/metadb"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/async"
 	"github.com/consbench/consbench/netsim/tcp"
 )
 
@@ -247,12 +248,9 @@ func (r *replica) wait() {
 			return
 		case f := <-r.futures:
 			err := f.Error()
-			select {
-			case <-r.stopped:
-				return
-			default:
-			}
 			switch {
+			case async.IsClosed(r.stopped):
+				return
 			case errors.Is(err, raft.ErrNotLeader):
 				f.done(nil, smr.ErrNotLeader)
 			case err != nil:

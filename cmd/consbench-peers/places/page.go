@@ -13,34 +13,33 @@ import (
 // stage is a step of a failover. Its times are in nanoseconds since the leader was killed.
 type stage struct {
 	name, until string // until names the interval that ends with this stage
-	of          func(*result.Run) []*int64
+	of          func(*result.Run) []float64
 }
 
 var stages = []stage{
 	{"detected", "failure detection", electing(func(e *result.Election) *int64 { return e.Detected })},
 	{"elected", "the election", electing(func(e *result.Election) *int64 { return e.Elected })},
 	{"first commit", "the first commit", electing(func(e *result.Election) *int64 { return e.FirstCommit })},
-	{"unavailable", "the recovery of the clients", func(r *result.Run) (all []*int64) {
+	{"unavailable", "the recovery of the clients", func(r *result.Run) (all []float64) {
 		for i := range r.Faults {
 			if r.Faults[i].Skipped == "" {
-				all = append(all, &r.Faults[i].Unavailable)
+				all = append(all, float64(r.Faults[i].Unavailable))
 			}
 		}
 		return all
 	}},
 }
 
-func electing(of func(*result.Election) *int64) func(*result.Run) []*int64 {
-	return func(r *result.Run) (all []*int64) {
+func electing(of func(*result.Election) *int64) func(*result.Run) []float64 {
+	return func(r *result.Run) (all []float64) {
 		for i := range r.Elections {
 			e := &r.Elections[i]
 			switch at := of(e); {
 			case e.Crash == nil:
 			case at == nil:
-				all = append(all, nil)
+				all = append(all, math.Inf(1))
 			default:
-				took := *at - *e.Crash
-				all = append(all, &took)
+				all = append(all, float64(*at-*e.Crash))
 			}
 		}
 		return all
@@ -53,14 +52,7 @@ func (o *outcome) median(s *stage) (median, low, high float64, n int) {
 	if o.run == nil {
 		return
 	}
-	var x []float64
-	for _, v := range s.of(o.run) {
-		if v == nil {
-			x = append(x, math.Inf(1))
-		} else {
-			x = append(x, float64(*v))
-		}
-	}
+	x := s.of(o.run)
 	if len(x) == 0 {
 		return
 	}

@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -21,6 +23,9 @@ import (
 	"google.golang.org/grpc/peer"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/async"
+	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/secret"
 )
 
 // The gRPC methods that the driver calls. It does not use the methods of clientv3.Client, because
@@ -121,16 +126,11 @@ func (e *etcd) dial(endpoint string) (*etcdConn, error) {
 // withoutEtcdUserinfo removes "user:password@" from an endpoint. etcd ignores that part, and gRPC
 // would repeat it in errors.
 func withoutEtcdUserinfo(endpoint string) string {
-	at := strings.LastIndex(endpoint, "@")
-	if at < 0 || strings.HasPrefix(endpoint, "unix:") || strings.HasPrefix(endpoint, "unixs:") {
+	if strings.HasPrefix(endpoint, "unix:") || strings.HasPrefix(endpoint, "unixs:") {
 		return endpoint
 	}
-	for _, scheme := range []string{"http://", "https://"} {
-		if strings.HasPrefix(endpoint, scheme) {
-			return scheme + endpoint[at+1:]
-		}
-	}
-	return endpoint[at+1:]
+	scheme, _, address := secret.Split(endpoint)
+	return scheme + address
 }
 
 // usesTLS reports whether the connection to an endpoint is encrypted.
@@ -141,16 +141,14 @@ func (e *etcd) usesTLS(endpoint string) bool {
 
 // Close implements [smr.Service].
 func (e *etcd) Close() error {
+	return errors.Join(lists.Map(e.allConns(), func(c *etcdConn) error { return c.client.Close() })...)
+}
+
+// allConns returns the connections to the endpoints, followed by those to advertised addresses.
+func (e *etcd) allConns() []*etcdConn {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	var errs []error
-	for _, conn := range e.conns {
-		errs = append(errs, conn.client.Close())
-	}
-	for _, conn := range e.advertised {
-		errs = append(errs, conn.client.Close())
-	}
-	return errors.Join(errs...)
+	return slices.AppendSeq(slices.Clone(e.conns), maps.Values(e.advertised))
 }
 
 // request makes one attempt of a request that any voting member can serve.
@@ -269,12 +267,8 @@ func (e *etcd) authenticated(ctx context.Context, send func(context.Context) err
 		return send(ctx)
 	}
 	login := e.login.Load()
-	select {
-	case <-login.done:
-		if login.err != nil && !errors.Is(login.err, rpctypes.ErrAuthFailed) {
-			login = e.renewLogin(login)
-		}
-	default:
+	if async.IsClosed(login.done) && login.err != nil && !errors.Is(login.err, rpctypes.ErrAuthFailed) {
+		login = e.renewLogin(login)
 	}
 	for renewed := false; ; renewed = true {
 		select {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"sync"
@@ -57,9 +56,7 @@ func (e *etcd) MoveLeader(ctx context.Context, leader, target smr.Member) (smr.M
 
 // connTo returns a connection over which a member has reported its status, and the member's ID.
 func (e *etcd) connTo(m smr.Member) (*etcdConn, uint64, error) {
-	e.mu.Lock()
-	conns := slices.AppendSeq(slices.Clone(e.conns), maps.Values(e.advertised))
-	e.mu.Unlock()
+	conns := e.allConns()
 	id, err := strconv.ParseUint(m.ID, 16, 64)
 	i := slices.IndexFunc(conns, func(c *etcdConn) bool { return c.member.Load() == id })
 	if err != nil || i < 0 {

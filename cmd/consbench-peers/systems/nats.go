@@ -97,11 +97,7 @@ func (c *natsClient) conn(ctx context.Context) (*natsConn, error) {
 		var err error
 		for i := range links {
 			l := links[(turn+i)%len(links)]
-			select {
-			case <-l.tried:
-			default:
-				starting = true
-			}
+			starting = starting || !async.IsClosed(l.tried)
 			state := l.state.Load()
 			if state.conn != nil {
 				return state.conn, nil
@@ -207,8 +203,7 @@ func decodeNATS(data []byte, result any) error {
 
 // natsError returns the JetStream error that err wraps, or the zero value.
 func natsError(err error) jetstream.APIError {
-	var e *jetstream.APIError
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*jetstream.APIError](err); ok {
 		return *e
 	}
 	return jetstream.APIError{}
