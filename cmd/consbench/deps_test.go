@@ -94,7 +94,7 @@ var pureImports = []string{
 // I/O, read no clock and use only seeded randomness. It covers every package under raft and paxos.
 func TestCoresArePure(t *testing.T) {
 	list := exec.Command("go", "list", "-f", `{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}`,
-		"./raft/...", "./paxos/...", "./bench/smr", "./bench/smr/flow", "./bench/smr/probe", "./bench/smr/readindex", "./bench/smr/timer", "./bench/smr/window", "./bench/smr/fifo")
+		"./raft/...", "./paxos/...", "./bench/smr", "./bench/smr/flow", "./bench/smr/probe", "./bench/smr/readindex", "./bench/smr/timer", "./bench/smr/window", "./bench/smr/fifo", "./bench/smr/minheap")
 	list.Dir = "../.."
 	out, err := list.Output()
 	if err != nil || !strings.Contains(filepath.ToSlash(string(out)), "paxos/internal/") {

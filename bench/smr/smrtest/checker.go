@@ -32,6 +32,9 @@ func (w *World) tell(e *watch.Event) {
 			w.err = v
 		}
 	}
+	if w.err == nil && e.Kind == watch.Output && w.opts.script != nil {
+		w.opts.script.transcribe(e.Node, e.Ready)
+	}
 }
 
 func mix(h, v uint64) uint64 {

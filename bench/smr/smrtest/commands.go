@@ -14,7 +14,7 @@ import (
 )
 
 var commands = map[string]func(*script, *testing.T, *datadriven.TestData){
-	"new":         func(*script, *testing.T, *datadriven.TestData) {},
+	"new":         (*script).create,
 	"elect":       (*script).elect,
 	"propose":     (*script).propose,
 	"fill":        (*script).fill,
@@ -233,14 +233,7 @@ func (s *script) cut(t *testing.T, d *datadriven.TestData) {
 
 func (s *script) messages(_ *testing.T, _ *datadriven.TestData) {
 	for _, h := range s.w.held {
-		switch {
-		case h.snap != nil:
-			s.printf("%d->%d snapshot at %d\n", h.From, h.To, h.snap.index)
-		case s.describeFn != nil:
-			s.printf("%d->%d %v, %d bytes: %s\n", h.From, h.To, h.Kind, len(h.Frame), s.describeFn(h.Frame))
-		default:
-			s.printf("%d->%d %v, %d bytes\n", h.From, h.To, h.Kind, len(h.Frame))
-		}
+		s.printf("%s\n", s.describeMessage(h))
 	}
 	if len(s.w.held) == 0 {
 		s.printf("none\n")

@@ -111,7 +111,7 @@ func (w *World) Resume(i int) { w.replicas[i].resume() }
 
 // Cut cuts or restores the link from one replica to another, in that direction only.
 // Messages in flight on a cut link are lost.
-func (w *World) Cut(from, to int, cut bool) { w.links[from*w.opts.Nodes+to].cut = cut }
+func (w *World) Cut(from, to int, cut bool) { w.link(from, to).cut = cut }
 
 // Heal restores all links and turns off loss, duplication and reordering. Delays remain.
 func (w *World) Heal() {

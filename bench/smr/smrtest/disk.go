@@ -73,11 +73,8 @@ func (d *disk) crash(kept int) {
 			n--
 		}
 	}
-	d.records = d.records[:n]
-	if n > 0 {
-		d.data = d.data[:d.records[n-1].end]
-	} else {
-		d.data = d.data[:0]
+	if n < len(d.records) {
+		d.data, d.records = d.data[:d.records[n].off], d.records[:n]
 	}
 	for i := range d.records {
 		d.records[i].number = 0

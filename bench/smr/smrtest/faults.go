@@ -9,7 +9,7 @@ import (
 // drawOptions derives a cluster from the seed. Some seeds produce an election storm:
 // frequent elections, with crashes immediately after votes.
 func (s *settings) drawOptions(seed uint64) Options {
-	o := Options{Seed: seed, LogMatching: s.logMatching}
+	o := Options{Seed: seed}
 	rng := newRand(seed ^ 0x5ca1ab1e)
 	pick := func(times ...smr.Time) smr.Time { return times[rng.IntN(len(times))] }
 	o.Nodes = []int{1, 2, 3, 3, 3, 3, 4, 5, 5, 5, 6, 7}[rng.IntN(12)]
@@ -100,7 +100,7 @@ func (s *schedule) inject() {
 		case 3:
 			need, do = LeaderCrashes, s.powerFailure
 		case 4:
-			need, do = Cuts, func() { s.isolate(i) }
+			need, do = Cuts, func() { s.separate(smr.Set{1 << i}, false) }
 		case 5:
 			need, do = Cuts, s.partition
 		case 6:
@@ -203,11 +203,15 @@ func (s *schedule) powerFailure() {
 	}
 }
 
-func (s *schedule) isolate(i int) {
-	for j := range s.Nodes() {
-		if j != i {
-			s.Cut(i, j, true)
-			s.Cut(j, i, true)
+// separate cuts the links between the replicas in side and the others. If oneWay is set, messages from
+// side still arrive.
+func (s *schedule) separate(side smr.Set, oneWay bool) {
+	for i := range s.Nodes() {
+		for j := range s.Nodes() {
+			if side.Has(i) && !side.Has(j) {
+				s.Cut(j, i, true)
+				s.Cut(i, j, !oneWay)
+			}
 		}
 	}
 }
@@ -215,15 +219,7 @@ func (s *schedule) isolate(i int) {
 // partition cuts the cluster in two, sometimes in one direction only.
 func (s *schedule) partition() {
 	oneWay := s.rng.IntN(3) == 0
-	side := s.rng.Uint64()
-	for i := range s.Nodes() {
-		for j := range s.Nodes() {
-			if side>>i&1 == 0 && side>>j&1 == 1 {
-				s.Cut(i, j, true)
-				s.Cut(j, i, !oneWay)
-			}
-		}
-	}
+	s.separate(smr.Set{s.rng.Uint64()}, oneWay)
 }
 
 func (s *schedule) pause(i int) {

@@ -1,7 +1,6 @@
 package smrtest
 
 import (
-	"fmt"
 	"slices"
 	"testing"
 
@@ -73,45 +72,54 @@ func recordFeeds(p smr.Protocol, opts ...Option) ([]feed, smr.Config, error) {
 // bare is a single core without a World. Its writes are durable immediately, and its
 // messages are discarded.
 type bare struct {
+	t    *testing.T
+	now  smr.Time // of the last input
 	core smr.Core
 	rd   smr.Ready
 	hash uint64
 }
 
-func newBare(p smr.Protocol, cfg smr.Config) (*bare, error) {
+// newBare starts a core and gives it the feeds.
+func newBare(t *testing.T, p smr.Protocol, cfg smr.Config, feeds []feed) *bare {
 	core, err := p.New(cfg)
 	if err != nil {
-		return nil, err
+		t.Fatal(err)
 	}
 	if err := core.Restore(0, nil); err != nil {
-		return nil, err
+		t.Fatal(err)
 	}
 	core.Start(0)
-	b := &bare{core: core}
-	return b, b.drain(0)
+	b := &bare{t: t, core: core}
+	b.drain()
+	b.give(feeds)
+	return b
 }
 
-func (b *bare) give(f *feed) error {
-	switch {
-	case f.tag != 0:
-		if err := b.core.Propose(f.now, f.tag, append([]byte(nil), f.data...)); err != nil {
-			return err
+// give passes recorded inputs to the core, which must accept them.
+func (b *bare) give(feeds []feed) {
+	for _, f := range feeds {
+		var err error
+		switch {
+		case f.tag != 0:
+			err = b.core.Propose(f.now, f.tag, slices.Clone(f.data))
+		case f.from == smr.None:
+			b.core.Tick(f.now)
+		default:
+			err = b.core.Step(f.now, f.from, slices.Clone(f.frame))
 		}
-	case f.from == smr.None:
-		b.core.Tick(f.now)
-	default:
-		if err := b.core.Step(f.now, f.from, append([]byte(nil), f.frame...)); err != nil {
-			return err
+		if err != nil {
+			b.t.Fatalf("replaying a valid input failed: %v", err)
 		}
+		b.now = f.now
+		b.drain()
 	}
-	return b.drain(f.now)
 }
 
 // drain consumes all output and adds it to the hash.
-func (b *bare) drain(now smr.Time) error {
+func (b *bare) drain() {
 	for range 10_000 {
 		rd := &b.rd
-		b.core.Ready(now, rd)
+		b.core.Ready(b.now, rd)
 		number, records, more := rd.Number, len(rd.Records), rd.More
 		for _, r := range rd.Records {
 			b.note(r.Head, r.Body)
@@ -129,12 +137,12 @@ func (b *bare) drain(now smr.Time) error {
 			b.core.Applied(last)
 		}
 		if records > 0 {
-			b.core.Persisted(now, number)
+			b.core.Persisted(b.now, number)
 		} else if !more {
-			return nil
+			return
 		}
 	}
-	return fmt.Errorf("the core keeps setting Ready.More and never finishes its output")
+	b.t.Fatal("the core keeps setting Ready.More and never finishes its output")
 }
 
 func (b *bare) note(head, body []byte) {
@@ -159,44 +167,22 @@ func FuzzStep(f *testing.F, p smr.Protocol, opts ...Option) {
 	f.Add(uint16(0), uint8(2), []byte{})
 	f.Fuzz(func(t *testing.T, prefix uint16, from uint8, frame []byte) {
 		n := int(prefix) % (len(feeds) + 1)
-		var cores [2]*bare
-		for i := range cores {
-			b, err := newBare(p, cfg)
-			if err != nil {
-				t.Fatal(err)
-			}
-			for k := range feeds[:n] {
-				if err := b.give(&feeds[k]); err != nil {
-					t.Fatalf("replaying a valid input failed: %v", err)
-				}
-			}
-			cores[i] = b
-		}
-		now := smr.Time(0)
-		if n > 0 {
-			now = feeds[n-1].now
-		}
+		fuzzed, control := newBare(t, p, cfg, feeds[:n]), newBare(t, p, cfg, feeds[:n])
 		var before, after smr.Status
-		cores[0].core.Status(&before)
-		err := cores[0].core.Step(now, smr.NodeID(from), append([]byte(nil), frame...))
+		fuzzed.core.Status(&before)
+		err := fuzzed.core.Step(fuzzed.now, smr.NodeID(from), append([]byte(nil), frame...))
 		if err == nil {
-			if err := cores[0].drain(now); err != nil {
-				t.Fatal(err)
-			}
+			fuzzed.drain()
 			return
 		}
-		cores[0].core.Status(&after)
+		fuzzed.core.Status(&after)
 		if before != after {
 			t.Fatalf("Step rejected a message (%v), but the core's status changed from %+v to %+v", err, before, after)
 		}
-		for _, b := range cores {
-			for k := n; k < min(n+20, len(feeds)); k++ {
-				if err := b.give(&feeds[k]); err != nil {
-					t.Fatalf("replaying a valid input failed: %v", err)
-				}
-			}
-		}
-		if cores[0].hash != cores[1].hash {
+		next := feeds[n:min(n+20, len(feeds))]
+		fuzzed.give(next)
+		control.give(next)
+		if fuzzed.hash != control.hash {
 			t.Fatalf("Step rejected a message (%v), but the core behaves differently afterwards", err)
 		}
 	})

@@ -14,7 +14,7 @@ func TestCompareStates(t *testing.T) {
 	for order, same := range map[string]bool{"02314": true, "40321": true, "12304": false, "02134": false, "20314": false} {
 		w := &World{ordering: keyOrdering{}}
 		for i, order := range []string{"02314", order} {
-			r := &replica{w: w, up: true, config: smr.Config{ID: smr.NodeID(i + 1), Accesses: namedAccesses}}
+			r := &replica{w: w, volatile: volatile{up: true}, config: smr.Config{ID: smr.NodeID(i + 1), Accesses: namedAccesses}}
 			for _, digit := range order {
 				data := []byte(values[digit-'0'])
 				r.execute(&smr.Entry{Instance: smr.Instance(digit), Sum: window.Sum(data), Data: data})

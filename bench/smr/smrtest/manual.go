@@ -1,6 +1,10 @@
 package smrtest
 
-import "github.com/consbench/consbench/bench/smr"
+import (
+	"slices"
+
+	"github.com/consbench/consbench/bench/smr"
+)
 
 // Held is a message or snapshot that is waiting for delivery in a World with Options.Manual
 // set.
@@ -17,15 +21,12 @@ func (w *World) Held() []*Held { return w.held }
 // Deliver delivers element k of Held. If keep is set, a copy remains in the list.
 func (w *World) Deliver(k int, keep bool) {
 	h := w.held[k]
-	e := event{kind: evDeliver, from: int16(h.From - 1), to: int16(h.To - 1), buf: h.Frame, snap: h.snap}
+	e := event{kind: evDeliver, from: int16(h.From - 1), to: int16(h.To - 1), buf: slices.Clone(h.Frame), snap: h.snap}
 	if h.snap != nil {
 		e.kind = evTransfer
 	}
-	switch {
-	case !keep:
+	if !keep {
 		w.Drop(k)
-	case h.snap == nil:
-		e.buf = append(w.bufs.get(len(h.Frame))[:0], h.Frame...)
 	}
 	w.arrive(w.replicas[e.to], &e)
 	w.flush()

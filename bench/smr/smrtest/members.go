@@ -1,6 +1,7 @@
 package smrtest
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
@@ -131,16 +132,8 @@ func (s *schedule) strand(leader int) {
 		side = m.Voters
 	}
 	side.Add(leader)
-	oneWay := s.rng.IntN(2) == 0 // What the leader sends still arrives.
 	s.Heal()
-	for i := range s.Nodes() {
-		for j := range s.Nodes() {
-			if side.Has(i) && !side.Has(j) {
-				s.Cut(j, i, true)
-				s.Cut(i, j, !oneWay)
-			}
-		}
-	}
+	s.separate(side, s.rng.IntN(2) == 0)
 	span := s.draw(Range{s.opts.Config.ElectionMin / 2, 3 * s.opts.Config.ElectionMax})
 	for at := span; s.readMode != "" && at > s.opts.Link.Delay.Max; at = at * 2 / 3 {
 		s.After(at, func() { s.RequestRead(leader) })
@@ -267,12 +260,5 @@ func (s *schedule) bareQuorum(patience smr.Time, voters []int) error {
 			s.Crash(i, 0)
 		}
 	}
-	acked := s.acked + 10
-	if !s.RunUntil(s.now+patience, func() bool { return s.acked >= acked }) {
-		return s.stuck("at %v: no progress with a quorum of the %v running", s.now, s.members)
-	}
-	for i := range s.replicas {
-		s.Restart(i)
-	}
-	return s.err
+	return s.progress(patience, fmt.Sprintf("with a quorum of the %v running", s.members))
 }

@@ -1,10 +1,9 @@
 package smrtest
 
 import (
-	"container/heap"
-	"math/bits"
-
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/fifo"
+	"github.com/consbench/consbench/bench/smr/minheap"
 )
 
 type eventKind uint8
@@ -34,79 +33,31 @@ type event struct {
 	fn          func()
 }
 
-// timed is an event in the queue.
-type timed struct {
-	event
-	at  smr.Time
-	seq uint64
-}
-
-// eventHeap implements [heap.Interface].
-type eventHeap []*timed
-
-func (h eventHeap) Len() int      { return len(h) }
-func (h eventHeap) Swap(i, j int) { h[i], h[j] = h[j], h[i] }
-func (h *eventHeap) Push(t any)   { *h = append(*h, t.(*timed)) }
-func (h *eventHeap) Pop() any     { return removeLast(h) }
-
-func (h eventHeap) Less(i, j int) bool {
-	return h[i].at < h[j].at || h[i].at == h[j].at && h[i].seq < h[j].seq
-}
-
-// removeLast removes the last element of a list and returns it.
-func removeLast[S ~[]T, T any](list *S) T {
-	last := (*list)[len(*list)-1]
-	*list = (*list)[:len(*list)-1]
-	return last
-}
-
-// queue is a heap of events, ordered by time and then by when they were pushed.
+// queue holds events, ordered by time and then by when they were pushed.
 type queue struct {
-	heap eventHeap
-	free []*timed // reused, because [Allocs] also counts the allocations of the world
+	heap minheap.Heap[smr.Time, *event]
+	free fifo.Queue[*event] // reused with their buffers, because [Allocs] also counts the allocations of the world
 	seq  uint64
 }
 
+// push adds a copy of e and of its message.
 func (q *queue) push(at smr.Time, e event) {
-	if len(q.free) == 0 {
-		q.free = append(q.free, new(timed))
+	if q.free.Len() == 0 {
+		q.free.Push(new(event))
 	}
+	queued := q.free.Pop()
+	e.buf = append(queued.buf[:0], e.buf...)
+	*queued = e
 	q.seq++
-	t := removeLast(&q.free)
-	*t = timed{e, at, q.seq}
-	heap.Push(&q.heap, t)
+	q.heap.Push(minheap.Item[smr.Time, *event]{Key: at, Tie: q.seq, Value: queued})
 }
 
+// next returns the time of the first event, or Never if there is none.
 func (q *queue) next() smr.Time {
 	if len(q.heap) == 0 {
 		return smr.Never
 	}
-	return q.heap[0].at
-}
-
-func (q *queue) pop() event {
-	t := heap.Pop(&q.heap).(*timed)
-	q.free = append(q.free, t)
-	return t.event
-}
-
-// buffers recycles message buffers in power-of-two size classes.
-type buffers struct{ free [32][][]byte }
-
-// sizeClass returns the binary logarithm of the capacity of a buffer for n bytes.
-func sizeClass(n int) int { return bits.Len(uint(max(n, 64) - 1)) }
-
-func (b *buffers) get(n int) []byte {
-	class := sizeClass(n)
-	if len(b.free[class]) > 0 {
-		return removeLast(&b.free[class])[:n]
-	}
-	return make([]byte, n, 1<<class)
-}
-
-func (b *buffers) put(buf []byte) {
-	class := sizeClass(cap(buf))
-	b.free[class] = append(b.free[class], buf)
+	return q.heap[0].Key
 }
 
 // poison overwrites a buffer after a core has returned, to detect a core that retained it.

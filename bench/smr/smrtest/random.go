@@ -160,16 +160,8 @@ func (s *schedule) converge() error {
 		patience = max(50*patience, splitVotes(&s.opts)*s.opts.Config.ElectionMax)
 	}
 	for range 2 {
-		if s.err != nil {
-			return s.err
-		}
-		limit := s.now + patience
-		goal := s.acked + 10
-		if !s.RunUntil(limit, func() bool { return s.acked >= goal }) && s.err == nil {
-			return fmt.Errorf("at %v: no progress after all faults were healed: %s", s.now, s.World)
-		}
-		for i := range s.replicas {
-			s.Restart(i)
+		if err := s.progress(patience, "after all faults were healed"); err != nil {
+			return err
 		}
 	}
 	if s.operates {
@@ -183,14 +175,30 @@ func (s *schedule) converge() error {
 		}
 	}
 	s.rate = smr.Never // no more proposals or reads
-	limit := s.now + patience
-	if !s.RunUntil(limit, s.agreed) && s.err == nil {
-		return fmt.Errorf("at %v: the replicas did not converge: %s", s.now, s.World)
-	}
-	if s.err != nil {
-		return s.err
+	if err := s.await(patience, s.agreed, "the replicas did not converge"); err != nil {
+		return err
 	}
 	return s.compareStates()
+}
+
+// await runs until done returns true. It returns a violation, or the given failure if the time runs out.
+func (s *schedule) await(patience smr.Time, done func() bool, failure string) error {
+	if !s.RunUntil(s.now+patience, done) && s.err == nil {
+		return s.stuck("at %v: %s", s.now, failure)
+	}
+	return s.err
+}
+
+// progress requires the running replicas to commit proposals, and then restarts the others.
+func (s *schedule) progress(patience smr.Time, when string) error {
+	goal := s.acked + 10
+	if err := s.await(patience, func() bool { return s.acked >= goal }, "no progress "+when); err != nil {
+		return err
+	}
+	for i := range s.replicas {
+		s.Restart(i)
+	}
+	return s.err
 }
 
 // splitVotes returns how many consecutive split votes are still plausible if the election timeouts

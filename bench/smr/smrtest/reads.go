@@ -1,7 +1,6 @@
 package smrtest
 
 import (
-	"fmt"
 	"slices"
 	"testing"
 
@@ -32,9 +31,6 @@ func (r *replica) takeReads(results []smr.ReadResult) {
 	for _, result := range results {
 		r.w.note(mix(uint64(result.Tag), result.Index))
 		r.readResolved = result.Tag
-		if r.w.observe.read != nil {
-			r.w.observe.read(r.config.ID, result)
-		}
 		if !result.Refused {
 			r.readsGranted++
 		}
@@ -82,8 +78,5 @@ func (s *schedule) grantReads(patience smr.Time) error {
 		}
 		return !slices.ContainsFunc(s.replicas, func(r *replica) bool { return !granted(r) && !r.config.NonVoter && s.members.Votes(r.config.ID) })
 	}
-	if !s.RunUntil(s.now+patience, done) && s.err == nil {
-		return fmt.Errorf("at %v: reads were not granted after all faults were healed: %s", s.now, s.World)
-	}
-	return s.err
+	return s.await(patience, done, "reads were not granted after all faults were healed")
 }

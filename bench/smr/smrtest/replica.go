@@ -15,28 +15,38 @@ type replica struct {
 	w      *World
 	pos    int
 	config smr.Config
-	core   smr.Core
 	rd     smr.Ready
+	disk   disk
+	volatile
+
+	incarnation  uint32
+	highest      uint64 // the last index that any incarnation has applied
+	readsGranted int
+	keep         int // how many unsynced records survive the crash at crashAt
+
+	accesses []smr.Access // scratch
+	scratch  []byte
+}
+
+// volatile is the part of a replica that a restart replaces.
+type volatile struct {
+	core   smr.Core
 	status smr.Status
 
-	up, paused  bool
-	incarnation uint32
-	scheduled   bool // an evTurn is queued
-	deadline    smr.Time
-	tickAt      smr.Time // the time of the earliest queued evTick
-	mail        []event  // messages queued while paused
+	up, paused bool
+	scheduled  bool // an evTurn is queued
+	deadline   smr.Time
+	tickAt     smr.Time // the time of the earliest queued evTick
+	mail       []event  // messages queued while paused
 
-	disk      disk
 	number    uint64 // of the last Ready with records
 	confirmed uint64 // the last number passed to Persisted
 	synced    uint64 // what is durable
 	syncAt    smr.Time
 
 	state      state
-	accesses   []smr.Access // scratch
-	applied    uint64       // by the state machine
-	highest    uint64       // likewise, in any incarnation
-	told       uint64       // what Applied was called with
+	applied    uint64 // by the state machine
+	told       uint64 // what Applied was called with
 	snapping   bool
 	sending    []smr.Time // by peer: no other snapshot before then
 	wanted     smr.Set    // peers that need a snapshot now
@@ -46,11 +56,8 @@ type replica struct {
 	tag  smr.Tag
 
 	readTag, readResolved smr.ReadTag // the last read request, and the last one with a result
-	readsGranted          int
 
 	crashAt boundary // where the replica crashes in its next iteration with output
-	keep    int      // how many unsynced records survive that crash
-	scratch []byte
 }
 
 // boundary is a point in an event-loop iteration where a crash can occur.
@@ -77,15 +84,11 @@ func (r *replica) start() error {
 		return fmt.Errorf("creating the core: %w", err)
 	}
 	d := &r.disk
-	r.core, r.open, r.tag = core, make(map[smr.Tag]bool), 0
-	r.number, r.confirmed, r.synced, r.syncAt = 0, 0, 0, 0
-	r.readTag, r.readResolved = 0, 0
-	r.applied, r.told, r.state = d.snap.index, d.snap.index, d.snap.state.clone()
-	r.snapping, r.installing, r.wanted = false, 0, smr.Set{}
-	r.scheduled, r.tickAt, r.deadline = false, smr.Never, smr.Never
-	r.crashAt, r.paused, r.mail = nowhere, false, r.mail[:0]
-	clear(r.sending)
-	r.status = smr.Status{}
+	r.volatile = volatile{
+		core: core, open: make(map[smr.Tag]bool), sending: make([]smr.Time, r.w.opts.Nodes),
+		applied: d.snap.index, told: d.snap.index, state: d.snap.state.clone(),
+		tickAt: smr.Never, deadline: smr.Never,
+	}
 
 	meta := append([]byte(nil), d.snap.meta...)
 	if err := core.Restore(d.snap.index, meta); err != nil {
@@ -116,10 +119,6 @@ func (r *replica) crash(keep int) {
 	r.keep = min(keep, r.disk.unsynced())
 	r.disk.crash(keep)
 	r.up, r.core = false, nil
-	for i := range r.mail {
-		r.w.drop(&r.mail[i])
-	}
-	r.mail = r.mail[:0]
 }
 
 // input is called after every call on the core that may have changed it.
@@ -149,15 +148,10 @@ func (r *replica) take(e *event) {
 		return
 	}
 	r.w.note(uint64(r.pos)<<16 | uint64(e.from)<<8)
-	r.step(r.w.replicas[e.from].config.ID, e.buf, e.lent)
-	r.w.bufs.put(e.buf)
+	from, head := r.w.replicas[e.from].config.ID, len(e.buf)-e.lent
+	_ = smr.Step(r.core, r.w.now, from, e.buf[:head:head], e.buf[head:]) // The watcher reports errors to the judge.
+	poison(e.buf)
 	r.input()
-}
-
-func (r *replica) step(from smr.NodeID, frame []byte, lent int) {
-	head := len(frame) - lent
-	_ = smr.Step(r.core, r.w.now, from, frame[:head:head], frame[head:]) // The watcher reports errors to the judge.
-	poison(frame)
 }
 
 func (r *replica) timer() {
@@ -217,8 +211,6 @@ func (r *replica) resume() {
 	for i := range mail {
 		if alive() {
 			r.take(&mail[i])
-		} else {
-			r.w.drop(&mail[i])
 		}
 	}
 	if alive() {

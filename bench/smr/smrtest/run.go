@@ -9,19 +9,18 @@ import (
 
 // settings holds a protocol and the options that it is tested with.
 type settings struct {
-	protocol    smr.Protocol
-	allowed     Faults
-	logMatching bool
-	scripts     []string
-	describeFn  func([]byte) string
-	needsAll    bool
-	anyAllocs   bool
-	anyCost     bool
-	stormy      bool // of the seed drawn last
-	wipes       bool
-	operates    bool         // whether schedules include membership changes and transfers
-	fragile     smr.NodeID   // if operates is set, the only replica that may lose its log
-	readMode    smr.ReadMode // "" = no reads
+	protocol   smr.Protocol
+	allowed    Faults
+	scripts    []string
+	describeFn func([]byte) string
+	needsAll   bool
+	anyAllocs  bool
+	anyCost    bool
+	stormy     bool // of the seed drawn last
+	wipes      bool
+	operates   bool         // whether schedules include membership changes and transfers
+	fragile    smr.NodeID   // if operates is set, the only replica that may lose its log
+	readMode   smr.ReadMode // "" = no reads
 }
 
 // Option adapts the suite to a protocol.
@@ -43,7 +42,7 @@ func AnyCost() Option { return func(s *settings) { s.anyCost = true } }
 
 // LogMatching has no effect. The suite checks log matching if the protocol sets
 // [smr.Protocol.LogMatching].
-func LogMatching() Option { return func(s *settings) { s.logMatching = true } }
+func LogMatching() Option { return func(*settings) {} }
 
 // Scripts adds directories of scripts, given relative to the test's directory.
 func Scripts(dirs ...string) Option {

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -100,9 +101,7 @@ func (s *script) explainFailure(t *testing.T, path string) {
 func (s *script) run(t *testing.T, d *datadriven.TestData) string {
 	s.out.Reset()
 	s.steps = append(s.steps, d.Cmd+" "+strings.Trim(fmt.Sprint(d.CmdArgs), "[]"))
-	if d.Cmd == "new" {
-		s.create(t, d)
-	} else if s.w == nil {
+	if s.w == nil && d.Cmd != "new" {
 		d.Fatalf(t, "a script must start with the command \"new\"")
 	}
 	command, ok := commands[d.Cmd]
@@ -130,7 +129,7 @@ func (s *script) say(format string, args ...any) {
 }
 
 func (s *script) create(t *testing.T, d *datadriven.TestData) {
-	o := Options{Seed: 1, Nodes: 3, Config: DefaultConfig(), Manual: true, LogMatching: s.logMatching}
+	o := Options{Seed: 1, Nodes: 3, Config: DefaultConfig(), Manual: true, script: s}
 	c := &o.Config
 	d.MaybeScanArgs(t, "n", &o.Nodes)
 	d.MaybeScanArgs(t, "seed", &o.Seed)
@@ -148,7 +147,8 @@ func (s *script) create(t *testing.T, d *datadriven.TestData) {
 	if d.HasArg("keys") {
 		c.Accesses = namedAccesses
 	}
-	w, err := newWorld(s.protocol, o, s.observer())
+	s.w = nil // The replicas may have output before NewWorld returns.
+	w, err := NewWorld(s.protocol, o)
 	if err != nil {
 		d.Fatalf(t, "%v", err)
 	}
@@ -159,75 +159,88 @@ var pathNames = [...]string{smr.OnlyPath: "", smr.FastPath: " on the fast path",
 
 var syncNames = [...]string{"no one", "entries", "a vote", "a candidacy"}
 
-// observer returns callbacks that write the transcript. Users keep this output in their own
-// scripts, so its format must stay stable.
-func (s *script) observer() observer {
-	return observer{
-		frame: func(from, to smr.NodeID, f *smr.Frame, size int, dropped bool) {
-			text := ""
-			if s.describeFn != nil {
-				text = ": " + s.describeFn(append(append([]byte(nil), f.Head...), f.Body...))
-			}
-			if dropped {
-				text += " (cut)"
-			}
-			s.say("%d->%d %v, %d bytes%s", from, to, f.Kind, size, text)
-		},
-		event: func(at smr.NodeID, e *smr.Event) {
-			if e.Node != smr.None && e.Node != at {
-				s.say("%v %v %v in term %d", at, e.Type, e.Node, e.Term)
-			} else {
-				s.say("%v %v in term %d", at, e.Type, e.Term)
-			}
-		},
-		commit: func(at smr.NodeID, e *smr.Entry) {
-			if e.Membership {
-				m, _ := smr.ParseMembership(e.Data, smr.MaxNodes) // The judge reports an invalid one.
-				s.say("%v commits %d: %v", at, e.Index, m)
-				return
-			}
-			value := string(e.Data)
-			switch {
-			case len(e.Data) == 0:
-				value = "no-op"
-			case e.Data[0] < ' ':
-				value = fmt.Sprintf("%d bytes", len(e.Data))
-			}
-			if state := &s.w.replicas[at-1].state; len(e.Data) > 0 {
-				state.values = append(state.values, value)
-			}
-			if e.Instance != 0 {
-				s.say("%v executes %s: %s", at, e.Instance.Name(s.w.replicas[0].config.Peers), value)
-			} else {
-				s.say("%v commits %d: %s", at, e.Index, value)
-			}
-		},
-		decided: func(at smr.NodeID, d smr.Decision) {
-			s.say("%v decides its proposal %d%s", at, d.Tag, pathNames[d.Path])
-		},
-		read: func(at smr.NodeID, result smr.ReadResult) {
-			switch {
-			case result.Refused:
-				s.printf("%v refuses read %d\n", at, result.Tag)
-			case s.quiet: // Indexes differ between protocols.
-				s.printf("%v grants read %d\n", at, result.Tag)
-			default:
-				s.printf("%v grants read %d at index %d\n", at, result.Tag, result.Index)
-			}
-		},
-		lost: func(at smr.NodeID, tag smr.Tag) { s.say("%v loses its proposal %d", at, tag) },
-		records: func(at smr.NodeID, rd *smr.Ready) {
-			what := "records"
-			if len(rd.Records) == 1 {
-				what = "record"
-			}
-			if rd.Baseline {
-				what = "of a baseline"
-			}
-			s.say("%v writes %d %s for %s", at, len(rd.Records), what, syncNames[rd.Sync])
-		},
-		snapshot: func(at, to smr.NodeID, index uint64) { s.say("%d->%d snapshot at %d", at, to, index) },
+// transcribe prints the output of a core. Users keep this text in their own scripts, so its format must
+// stay stable.
+func (s *script) transcribe(at smr.NodeID, rd *smr.Ready) {
+	if len(rd.Records) > 0 {
+		what := "records"
+		if len(rd.Records) == 1 {
+			what = "record"
+		}
+		if rd.Baseline {
+			what = "of a baseline"
+		}
+		s.say("%v writes %d %s for %s", at, len(rd.Records), what, syncNames[rd.Sync])
 	}
+	for _, e := range rd.Events {
+		if e.Node != smr.None && e.Node != at {
+			s.say("%v %v %v in term %d", at, e.Type, e.Node, e.Term)
+		} else {
+			s.say("%v %v in term %d", at, e.Type, e.Term)
+		}
+	}
+	for _, f := range rd.Frames {
+		text := s.describeMessage(&Held{From: at, To: f.To, Kind: f.Kind, Frame: slices.Concat(f.Head, f.Body)})
+		if s.w != nil && s.w.link(int(at-1), int(f.To-1)).cut {
+			text += " (cut)"
+		}
+		s.say("%s", text)
+	}
+	for _, tag := range rd.Lost {
+		s.say("%v loses its proposal %d", at, tag)
+	}
+	for _, d := range rd.Decided {
+		s.say("%v decides its proposal %d%s", at, d.Tag, pathNames[d.Path])
+	}
+	for i := range rd.Committed {
+		s.committed(at, &rd.Committed[i])
+	}
+	for _, result := range rd.Reads {
+		switch {
+		case result.Refused:
+			s.printf("%v refuses read %d\n", at, result.Tag)
+		case s.quiet: // Indexes differ between protocols.
+			s.printf("%v grants read %d\n", at, result.Tag)
+		default:
+			s.printf("%v grants read %d at index %d\n", at, result.Tag, result.Index)
+		}
+	}
+}
+
+// committed prints an entry, and records its value for the commands log and agree.
+func (s *script) committed(at smr.NodeID, e *smr.Entry) {
+	if e.Membership {
+		m, _ := smr.ParseMembership(e.Data, smr.MaxNodes) // The judge reports an invalid one.
+		s.say("%v commits %d: %v", at, e.Index, m)
+		return
+	}
+	value := string(e.Data)
+	switch {
+	case len(e.Data) == 0:
+		value = "no-op"
+	case e.Data[0] < ' ':
+		value = fmt.Sprintf("%d bytes", len(e.Data))
+	}
+	if state := &s.w.replicas[at-1].state; len(e.Data) > 0 {
+		state.values = append(state.values, value)
+	}
+	if e.Instance != 0 {
+		s.say("%v executes %s: %s", at, e.Instance.Name(s.w.replicas[0].config.Peers), value)
+	} else {
+		s.say("%v commits %d: %s", at, e.Index, value)
+	}
+}
+
+// describeMessage formats a message or a snapshot in flight.
+func (s *script) describeMessage(h *Held) string {
+	if h.snap != nil {
+		return fmt.Sprintf("%d->%d snapshot at %d", h.From, h.To, h.snap.index)
+	}
+	text := fmt.Sprintf("%d->%d %v, %d bytes", h.From, h.To, h.Kind, len(h.Frame))
+	if s.describeFn != nil {
+		text += ": " + s.describeFn(h.Frame)
+	}
+	return text
 }
 
 //go:generate go test . -run Scripts -rewrite

@@ -40,25 +40,24 @@ func (r *replica) transfer() {
 		if !r.wanted.Has(to) || r.sending[to] > w.now {
 			continue
 		}
-		s := &r.disk.snap
+		s := new(r.disk.snap)
 		if w.ordering.tooOld(r, w.replicas[to]) || w.rng.IntN(2) == 0 {
 			s = r.capture()
-		} else {
-			s = &snapshot{s.index, s.meta, s.state}
 		}
 		if s.index == 0 {
 			r.fail("requested a snapshot for %v before applying any entry", r.config.Peers[to])
 			break
 		}
 		r.sending[to] = w.now + 8*w.opts.Link.Delay.Max + w.opts.Sync.Max + r.config.Heartbeat
-		if w.observe.snapshot != nil {
-			w.observe.snapshot(r.config.ID, r.config.Peers[to], s.index)
+		held := &Held{From: r.config.ID, To: r.config.Peers[to], snap: s}
+		if script := w.opts.script; script != nil {
+			script.say("%s", script.describeMessage(held))
 		}
-		l := &w.links[r.pos*w.opts.Nodes+to]
+		l := w.link(r.pos, to)
 		switch {
 		case l.cut || w.chance(w.opts.Link.Loss):
 		case w.opts.Manual:
-			w.held = append(w.held, &Held{From: r.config.ID, To: r.config.Peers[to], snap: s})
+			w.held = append(w.held, held)
 		default:
 			w.queue.push(w.transit(l), event{kind: evTransfer, from: int16(r.pos), to: int16(to), snap: s})
 		}

@@ -71,9 +71,6 @@ func (r *replica) consume(rd *smr.Ready) bool {
 	for i := range rd.Events {
 		e := &rd.Events[i]
 		w.note(uint64(e.Type)<<48 ^ e.Term)
-		if w.observe.event != nil {
-			w.observe.event(r.config.ID, e)
-		}
 	}
 	if output && r.crashAt == afterAppend {
 		r.crash(r.keep)
@@ -93,15 +90,9 @@ func (r *replica) consume(rd *smr.Ready) bool {
 	for _, tag := range rd.Lost {
 		delete(r.open, tag)
 		w.note(uint64(tag))
-		if w.observe.lost != nil {
-			w.observe.lost(r.config.ID, tag)
-		}
 	}
 	for _, d := range rd.Decided {
 		w.note(uint64(d.Tag)<<8 | uint64(d.Path))
-		if w.observe.decided != nil {
-			w.observe.decided(r.config.ID, d)
-		}
 	}
 	for i := range rd.Committed {
 		r.apply(&rd.Committed[i])
@@ -127,9 +118,6 @@ func (r *replica) write(rd *smr.Ready) {
 		w.noteBytes(rec.Body)
 	}
 	w.note(rd.Number<<8 | uint64(rd.Sync))
-	if w.observe.records != nil {
-		w.observe.records(r.config.ID, rd)
-	}
 	if w.opts.Manual {
 		return
 	}
@@ -162,7 +150,4 @@ func (r *replica) apply(e *smr.Entry) {
 		r.w.changed = e.Index
 	}
 	r.w.note(mix(e.Index, uint64(e.Sum)) ^ uint64(e.Tag))
-	if r.w.observe.commit != nil {
-		r.w.observe.commit(r.config.ID, e)
-	}
 }

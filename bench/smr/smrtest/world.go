@@ -3,6 +3,7 @@ package smrtest
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
@@ -38,6 +39,9 @@ type Options struct {
 
 	// unjudged turns off the invariant checker, for tests that count allocations.
 	unjudged bool
+
+	// script, if not nil, prints the output of the replicas.
+	script *script
 
 	// Watch, if not nil, receives every input and output of every core.
 	Watch func(*watch.Event)
@@ -80,7 +84,7 @@ type World struct {
 	now      smr.Time
 	rng      *rand.Rand
 	queue    queue
-	bufs     buffers
+	message  []byte // scratch space for send
 	replicas []*replica
 	links    []link // [from*Nodes+to]
 	held     []*Held
@@ -94,20 +98,7 @@ type World struct {
 	payload  []byte
 	serial   uint64
 
-	observe observer
-	storm   func(r *replica, rd *smr.Ready) bool // whether r crashes after sending rd
-}
-
-// observer holds callbacks for transcripts. Any of them may be nil.
-type observer struct {
-	frame    func(from, to smr.NodeID, f *smr.Frame, size int, dropped bool)
-	event    func(at smr.NodeID, e *smr.Event)
-	commit   func(at smr.NodeID, e *smr.Entry)
-	read     func(at smr.NodeID, result smr.ReadResult)
-	decided  func(at smr.NodeID, d smr.Decision)
-	lost     func(at smr.NodeID, tag smr.Tag)
-	records  func(at smr.NodeID, rd *smr.Ready)
-	snapshot func(at, to smr.NodeID, index uint64)
+	storm func(r *replica, rd *smr.Ready) bool // whether r crashes after sending rd
 }
 
 type link struct {
@@ -115,15 +106,14 @@ type link struct {
 	arrival smr.Time // of the latest frame in order
 }
 
+func (w *World) link(from, to int) *link { return &w.links[from*w.opts.Nodes+to] }
+
 // maxEvents is the limit that stops a world with an endless chain of events.
 const maxEvents = 50e6
 
 // NewWorld starts a cluster at time 0.
-func NewWorld(p smr.Protocol, o Options) (*World, error) { return newWorld(p, o, observer{}) }
-
-func newWorld(p smr.Protocol, o Options, watch observer) (*World, error) {
+func NewWorld(p smr.Protocol, o Options) (*World, error) {
 	w := &World{
-		observe:  watch,
 		Protocol: p,
 		opts:     o,
 		ordering: orderingOf(&p),
@@ -141,7 +131,7 @@ func newWorld(p smr.Protocol, o Options, watch observer) (*World, error) {
 		peers[i] = smr.NodeID(i + 1)
 	}
 	for i := range peers {
-		r := &replica{w: w, pos: i, config: o.Config, sending: make([]smr.Time, o.Nodes), tickAt: smr.Never}
+		r := &replica{w: w, pos: i, config: o.Config}
 		r.config.ID, r.config.Peers = peers[i], peers
 		w.replicas = append(w.replicas, r)
 	}
@@ -216,7 +206,8 @@ func (w *World) RunUntil(limit smr.Time, done func() bool) bool {
 // Step handles the next event.
 func (w *World) Step() {
 	w.now = w.queue.next()
-	e := w.queue.pop()
+	e := w.queue.heap.Pop().Value
+	defer w.queue.free.Push(e)
 	if w.Events++; w.Events == maxEvents {
 		w.fail(nil, "stopped after %d events; the replicas may be exchanging messages in an endless loop:%v", w.Events, w)
 	}
@@ -226,7 +217,7 @@ func (w *World) Step() {
 	}
 	r := w.replicas[e.to]
 	if e.kind == evDeliver || e.kind == evTransfer {
-		w.arrive(r, &e)
+		w.arrive(r, e)
 		return
 	}
 	if !r.up || e.incarnation != r.incarnation {
@@ -262,37 +253,30 @@ func (w *World) noteBytes(b []byte) {
 // send puts one frame on its link.
 func (w *World) send(r *replica, f *smr.Frame) {
 	to := r.config.Position(f.To)
-	size := len(f.Head) + len(f.Body)
 	w.note(uint64(to)<<8 | uint64(f.Kind))
 	w.noteBytes(f.Head)
 	w.noteBytes(f.Body)
 	if f.Kind < smr.Kinds {
 		w.Frames[f.Kind]++
 	}
-	l := &w.links[r.pos*w.opts.Nodes+to]
-	dropped := l.cut || w.chance(w.opts.Link.Loss)
-	if w.opts.Filter != nil {
-		dropped = dropped || !w.opts.Filter(r.config.ID, f.To, f.Kind, append(append([]byte(nil), f.Head...), f.Body...))
-	}
-	if w.observe.frame != nil {
-		w.observe.frame(r.config.ID, f.To, f, size, dropped)
-	}
-	if dropped {
+	l := w.link(r.pos, to)
+	if l.cut || w.chance(w.opts.Link.Loss) {
 		return
 	}
-	buf := w.bufs.get(size)
-	copy(buf[copy(buf, f.Head):], f.Body)
+	if w.opts.Filter != nil && !w.opts.Filter(r.config.ID, f.To, f.Kind, slices.Concat(f.Head, f.Body)) {
+		return
+	}
+	w.message = append(append(w.message[:0], f.Head...), f.Body...)
 	if w.opts.Manual {
-		w.held = append(w.held, &Held{From: r.config.ID, To: f.To, Kind: f.Kind, Frame: buf})
+		w.held = append(w.held, &Held{From: r.config.ID, To: f.To, Kind: f.Kind, Frame: slices.Clone(w.message)})
 		return
 	}
-	e := event{kind: evDeliver, from: int16(r.pos), to: int16(to), buf: buf}
+	e := event{kind: evDeliver, from: int16(r.pos), to: int16(to), buf: w.message}
 	if f.Place.Block != nil { // The in-process network would pass the body without copying it.
 		e.lent = len(f.Body)
 	}
 	w.queue.push(w.transit(l), e)
 	if w.chance(w.opts.Link.Dup) {
-		e.buf = append(w.bufs.get(size)[:0], buf...)
 		w.queue.push(w.transit(l), e)
 	}
 }
@@ -310,19 +294,11 @@ func (w *World) transit(l *link) smr.Time {
 // arrive hands a frame or a snapshot to its replica, or to its mailbox.
 func (w *World) arrive(r *replica, e *event) {
 	switch {
-	case !r.up || w.links[int(e.from)*w.opts.Nodes+int(e.to)].cut:
-		w.drop(e)
-	case r.paused && len(r.mail) < maxMail:
-		r.mail = append(r.mail, *e)
-	case r.paused:
-		w.drop(e)
-	default:
+	case !r.up || w.link(int(e.from), int(e.to)).cut:
+	case !r.paused:
 		r.take(e)
-	}
-}
-
-func (w *World) drop(e *event) {
-	if e.buf != nil {
-		w.bufs.put(e.buf)
+	case len(r.mail) < maxMail:
+		r.mail = append(r.mail, *e)
+		e.buf = nil // The queue must not reuse it.
 	}
 }
