@@ -82,62 +82,9 @@ func (b *ballots) addSupporter(p support, by int) {
 	}
 }
 
-// quorum checks that a newly chosen value was accepted by a quorum under a single ballot.
-// Acceptances of the same value under different ballots do not add up (Lamport, "Paxos Made
-// Simple", section 2.3). It also checks that a quorum still holds the value, counting
-// replicas that held it before they lost their logs.
-func (j *Judge) quorum(n *node, index uint64, v value) {
-	if len(j.all) == 1 {
-		j.skip(skipQuorums)
-		return
-	}
-	if j.members != nil {
-		j.quorumIn(n.committing(index), n, index, v)
-		return
-	}
-	most := 0
-	chosen := j.of(index, func(p *proposal) bool {
-		if p.sum == v.sum {
-			most = max(most, p.holders.Len())
-		}
-		return most >= j.q2
-	})
-	if !chosen {
-		j.fail(Durability, n.id, "committed index %v, but at most %d replicas durably accepted it in a single term or ballot (the quorum is %d)", entry(index), most, j.q2)
-	}
-	durable := 0
-	for _, m := range j.nodes {
-		if m.keeps(index, v.sum) || m.lost && j.held(m, index, v.sum) {
-			durable++
-		}
-	}
-	if durable < j.q2 {
-		j.fail(Durability, n.id, "committed index %v, but it is durable on only %d replicas (the quorum is %d)", entry(index), durable, j.q2)
-	}
-}
-
 // held reports whether m has ever held a value durably, as a voter.
 func (j *Judge) held(m *node, index uint64, sum uint32) bool {
 	return j.of(index, func(p *proposal) bool { return p.sum == sum && p.holders.Has(m.pos) })
-}
-
-// elects checks that a new leader has a quorum of votes or promises.
-func (j *Judge) elects(n *node, term uint64) {
-	p := support{term: term}
-	if n.votes {
-		p.to = n.id
-	}
-	by := n.heardFrom(j.supporters[p])
-	if j.members != nil {
-		j.electsIn(n.electing(term), n, term, by)
-		return // Rule P2c is checked for each proposal, because phase 1 continues in later memberships.
-	}
-	if by.Len() < j.q1 {
-		j.fail(OneLeader, n.id, "became leader of %v, but heard from only %d replicas with a durable vote or promise for it (the quorum is %d)", ballot(term), by.Len(), j.q1)
-	}
-	if !j.protocol.LogMatching {
-		j.adopts(n, term, by)
-	}
 }
 
 // heardFrom returns the replicas in s that n has received a message from since it campaigned, and n

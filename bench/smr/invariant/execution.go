@@ -1,7 +1,8 @@
 package invariant
 
 import (
-	"math/bits"
+	"cmp"
+	"math/big"
 	"slices"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -18,31 +19,10 @@ type executor struct {
 	recent []smr.Instance // the instances executed since the last snapshot was restored, in order
 }
 
-// instanceSet is a bit set. Its last word is not zero.
-type instanceSet []uint64
+func (x *executor) hasExecuted(id smr.Instance) bool { return x.state.Bit(int(id)) == 1 }
 
-func (s instanceSet) word(i int) uint64 {
-	if i < len(s) {
-		return s[i]
-	}
-	return 0
-}
-
-func (s instanceSet) has(id smr.Instance) bool { return s.word(int(id>>6))&(1<<(id&63)) != 0 }
-
-func (s *instanceSet) add(id smr.Instance) {
-	for len(*s) <= int(id>>6) {
-		*s = append(*s, 0)
-	}
-	(*s)[id>>6] |= 1 << (id & 63)
-}
-
-func (s *instanceSet) remove(id smr.Instance) {
-	(*s)[id>>6] &^= 1 << (id & 63)
-	for len(*s) > 0 && (*s)[len(*s)-1] == 0 {
-		*s = (*s)[:len(*s)-1]
-	}
-}
+// instanceSet has one bit for each instance.
+type instanceSet = big.Int
 
 // snapshotID is all that a core learns about a snapshot.
 type snapshotID struct {
@@ -83,7 +63,7 @@ func (p *instances) executes(n *node, e *smr.Entry) {
 	switch v := (value{e.Sum, uint32(len(e.Data))}); {
 	case v != want:
 		p.fail(OneInstanceValue, n.id, "executed instance %v as %v, but it is chosen as %v", in.id, v, want)
-	case r.state.has(in.id):
+	case r.hasExecuted(in.id):
 		p.fail(ExecutedOnce, n.id, "executed instance %v, which its state already includes", in.id)
 	case e.Tag != 0 && n != p.owner(in):
 		p.fail(Contract, n.id, "executed instance %v with tag %d, but does not own it", in.id, e.Tag)
@@ -101,22 +81,22 @@ func (p *instances) executes(n *node, e *smr.Entry) {
 		}
 		here := &u.key.states[n.pos]
 		if here.writes != u.before.writes || u.write && here.reads != u.before.reads {
-			p.fail(ExecutionOrder, n.id, "executed instance %v before instance %v, but they conflict on key %d and the opposite order was executed first", in.id, p.overtaken(r.state, in, u), u.key.name)
+			p.fail(ExecutionOrder, n.id, "executed instance %v before instance %v, but they conflict on key %d and the opposite order was executed first", in.id, p.overtaken(&r.executor, in, u), u.key.name)
 		}
 		here.count(u, 1)
 	}
-	r.state.add(in.id)
+	r.state.SetBit(&r.state, int(in.id), 1)
 	r.recent = append(r.recent, in.id)
 }
 
-// overtaken returns an instance that conflicts with a use of in and precedes it, but is not in state.
-func (p *instances) overtaken(state instanceSet, in *instance, u *use) smr.Instance {
+// overtaken returns an instance that conflicts with a use of in and precedes it, but that x lacks.
+func (p *instances) overtaken(x *executor, in *instance, u *use) smr.Instance {
 	others := slices.Concat(u.key.writers...)
 	if u.write {
 		others = append(others, slices.Concat(u.key.readers...)...)
 	}
 	for _, id := range others {
-		if rank := p.find(id).rank; rank > 0 && rank < in.rank && !state.has(id) {
+		if rank := p.find(id).rank; rank > 0 && rank < in.rank && !x.hasExecuted(id) {
 			return id
 		}
 	}
@@ -129,12 +109,12 @@ func (p *instances) captures(n *node, index uint64, meta []byte) {
 	if index > n.committed || n.committed-index > uint64(len(r.recent)) {
 		p.fail(Contract, n.id, "took a snapshot at index %d, but has executed %d instances, %d of them since it restored one", index, n.committed, len(r.recent))
 	}
-	state := slices.Clone(r.state)
+	state := new(instanceSet).Set(&r.state)
 	for _, id := range r.recent[len(r.recent)-int(n.committed-index):] { // The driver has not applied these yet.
-		state.remove(id)
+		state.SetBit(state, int(id), 0)
 	}
 	id := snapshotID{index, string(meta)}
-	if other, ok := p.snapshots[id]; ok && !slices.Equal(other, state) {
+	if other, ok := p.snapshots[id]; ok && other.Cmp(state) != 0 {
 		p.fail(Contract, n.id, "returned the same Meta for two snapshots at index %d that include different instances", index)
 	}
 	p.snapshots[id] = state
@@ -147,16 +127,14 @@ func (p *instances) restores(n *node, index uint64, meta []byte) {
 	if !ok && index > 0 {
 		p.fail(Contract, n.id, "restored a snapshot at index %d with metadata that no replica returned from Meta at that index", index)
 	}
-	for i := range max(len(state), len(r.state)) {
-		for changed := state.word(i) ^ r.state.word(i); changed != 0; changed &= changed - 1 {
-			id, d := smr.Instance(i<<6+bits.TrailingZeros64(changed)), int32(-1)
-			if state.has(id) {
-				d = 1
-			}
-			for _, u := range p.find(id).effects() {
+	state = cmp.Or(state, new(instanceSet))
+	for id := range max(state.BitLen(), r.state.BitLen()) {
+		if d := int32(state.Bit(id)) - int32(r.state.Bit(id)); d != 0 {
+			for _, u := range p.find(smr.Instance(id)).effects() {
 				u.key.states[n.pos].count(&u, d)
 			}
 		}
 	}
-	r.state, r.recent = append(r.state[:0], state...), r.recent[:0]
+	r.state.Set(state)
+	r.recent = r.recent[:0]
 }

@@ -97,6 +97,7 @@ type Judge struct {
 	protocol  smr.Protocol
 	cfg       smr.Config
 	q1, q2    int          // in the initial membership
+	initial   []change     // only the initial membership
 	members   *memberships // nil unless the membership may change
 	owned     *ownedSlots  // nil unless the replicas own the slots
 	partial   *instances   // nil unless the protocol has a partial order
@@ -130,10 +131,10 @@ func New(p smr.Protocol, cfg smr.Config) *Judge {
 	j := &Judge{
 		protocol: p, cfg: cfg, q1: q1, q2: q2, hasLeader: p.Routing().HasLeader(),
 		proposed: make(map[value]int), leader: make(map[uint64]smr.NodeID),
-		elected: make(map[uint64]uint64), ballots: newBallots(),
+		elected: make(map[uint64]uint64), ballots: newBallots(), initial: initialMembership(&cfg),
 	}
 	if cfg.Reconfigures {
-		j.members, j.voteRequests = newMemberships(&cfg), make(map[value]bool)
+		j.members, j.voteRequests = &memberships{history: j.initial}, make(map[value]bool)
 	}
 	switch p.Ordering() {
 	case smr.PerKey:
@@ -259,7 +260,10 @@ func (j *Judge) event(n *node, e *smr.Event) {
 			j.fail(Regression, n.id, "campaigned in %s, but had already made %v durable", j.termed(e.Term), ballot(n.durableVote.term))
 		}
 	case smr.Elected:
-		j.elects(n, e.Term)
+		// If the membership may change, phase 1 continues later, so rule P2c is checked for each proposal.
+		if by := j.elects(n, e.Term); j.members == nil && !j.protocol.LogMatching {
+			j.adopts(n, e.Term, by)
+		}
 		last := uint64(len(j.chosen))
 		for last > 0 && j.terms[last-1] >= e.Term {
 			last--

@@ -21,12 +21,12 @@ type memberships struct {
 	logged  []change // every entry that any replica has written, in the order of their indexes
 }
 
-func newMemberships(cfg *smr.Config) *memberships {
+func initialMembership(cfg *smr.Config) []change {
 	var initial change
 	for i := range len(cfg.Peers) - cfg.Spares {
 		initial.Voters.Add(i)
 	}
-	return &memberships{history: []change{initial}}
+	return []change{initial}
 }
 
 // position returns the position in history of the last membership that was chosen at or before index.
@@ -149,10 +149,12 @@ func (n *node) commitsMembers(e *smr.Entry) {
 // committing returns the memberships in which the replica may have counted the quorum for an entry
 // that has just been chosen.
 func (n *node) committing(index uint64) []change {
-	switch n.protocol.Changes {
-	case smr.ChangeAfterAlpha:
+	switch rule := n.protocol.Changes; {
+	case n.members == nil:
+		return n.initial
+	case rule == smr.ChangeAfterAlpha:
 		return []change{n.governing(index)}
-	case smr.ChangeOnApply:
+	case rule == smr.ChangeOnApply:
 		from := n.view.commit
 		if n.status.Role != smr.Leader {
 			// A leader with a slow disk counts in the previous membership until it applies the last one,
@@ -166,10 +168,12 @@ func (n *node) committing(index uint64) []change {
 
 // electing returns the memberships in which the replica may have counted the votes for term.
 func (n *node) electing(term uint64) []change {
-	switch n.protocol.Changes {
-	case smr.ChangeAfterAlpha:
+	switch rule := n.protocol.Changes; {
+	case n.members == nil:
+		return n.initial
+	case rule == smr.ChangeAfterAlpha:
 		return n.members.between(n.horizon(n.view.commit+1), n.horizon(n.status.Commit+1))
-	case smr.ChangeOnApply:
+	case rule == smr.ChangeOnApply:
 		return n.members.between(n.view.commit, n.committed)
 	}
 	c := n.lastChange(n.status.Last)

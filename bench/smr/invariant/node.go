@@ -1,8 +1,6 @@
 package invariant
 
 import (
-	"slices"
-
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/watch"
 	"github.com/consbench/consbench/bench/smr/window"
@@ -125,11 +123,6 @@ func (n *node) begin(life int) {
 	n.status = smr.Status{}
 }
 
-// at returns the slot for index in s, growing s as needed.
-func at(s *[]slot, index uint64) *slot {
-	return grown(s, smr.Instance(index))
-}
-
 // ballotAt is the term or ballot of the entry last written at index, 0 if unknown.
 func (n *node) ballotAt(index uint64) uint64 {
 	if index == 0 || index <= n.base || index > uint64(len(n.written)) {
@@ -178,7 +171,7 @@ func (n *node) returned(e *watch.Event) {
 		n.skip(skipEntries)
 		for _, w := range n.unsure {
 			if w.index <= st.Durable {
-				*at(&n.durable, w.index) = w.slot
+				*grown(&n.durable, w.index) = w.slot
 				n.accepted(w.proposal)
 			}
 		}
@@ -186,27 +179,24 @@ func (n *node) returned(e *watch.Event) {
 		n.written = append(n.written[:0], n.durable...)
 		return
 	}
-	held := func(index uint64) (watch.Slot, bool) {
-		i, ok := slices.BinarySearchFunc(e.Slots, index, func(s watch.Slot, i uint64) int { return int(s.Index) - int(i) })
-		if !ok {
-			return watch.Slot{}, false
-		}
-		return e.Slots[i], true
+	held := make(map[uint64]slot, len(e.Slots))
+	for _, s := range e.Slots {
+		held[s.Index] = slot{s.Ballot, s.Sum}
 	}
 	for i := max(n.base+1, st.First); i <= uint64(len(n.durable)); i++ {
 		was := n.durable[i-1]
 		if was == (slot{}) {
 			continue
 		}
-		switch is, ok := held(i); {
+		switch is, ok := held[i]; {
 		case !ok && n.protocol.LogMatching: // truncated since
-		case n.owned.isNoop(i) && (!ok || is.Sum == 0): // A chosen no-op needs no entry of its own.
+		case n.owned.isNoop(i) && (!ok || is.sum == 0): // A chosen no-op needs no entry of its own.
 		case !ok:
 			n.fail(Regression, n.id, "lost index %v of %v in a restart, although it was durable", entry(i), ballot(was.ballot))
-		case is.Ballot < was.ballot && !n.protocol.LogMatching:
-			n.fail(Regression, n.id, "had index %v durable under %v, but recovered it under %v", entry(i), ballot(was.ballot), ballot(is.Ballot))
-		case is.Ballot == was.ballot && is.Sum != was.sum:
-			n.fail(Regression, n.id, "recovered a different entry at index %v of %v", entry(i), ballot(is.Ballot))
+		case is.ballot < was.ballot && !n.protocol.LogMatching:
+			n.fail(Regression, n.id, "had index %v durable under %v, but recovered it under %v", entry(i), ballot(was.ballot), ballot(is.ballot))
+		case is.ballot == was.ballot && is.sum != was.sum:
+			n.fail(Regression, n.id, "recovered a different entry at index %v of %v", entry(i), ballot(is.ballot))
 		}
 	}
 	// Unconfirmed writes that survived the crash are now durable too. Entries below First
@@ -215,7 +205,7 @@ func (n *node) returned(e *watch.Event) {
 	n.durable = n.durable[:min(uint64(len(n.durable)), max(st.Last, n.base))]
 	for _, s := range e.Slots {
 		if s.Index > n.base {
-			*at(&n.durable, s.Index) = slot{s.Ballot, s.Sum}
+			*grown(&n.durable, s.Index) = slot{s.Ballot, s.Sum}
 			if id := n.places[place{s.Index, s.Ballot}]; n.owned == nil || n.all[id].sum == s.Sum {
 				n.accepted(id)
 			}
@@ -228,7 +218,7 @@ func (n *node) persisted(number uint64) {
 	done := 0
 	for ; done < len(n.pending) && n.pending[done].number <= number; done++ {
 		w := &n.pending[done]
-		*at(&n.durable, w.index) = w.slot
+		*grown(&n.durable, w.index) = w.slot
 		n.accepted(w.proposal)
 	}
 	n.pending = append(n.pending[:0], n.pending[done:]...)
@@ -344,17 +334,17 @@ func (n *node) logs(e *watch.Event) {
 		if window.Sum(s.Data) != s.Sum {
 			n.fail(Contract, n.id, "logged index %v with data that does not match its checksum %08x", entry(s.Index), s.Sum)
 		}
-		if was := at(&n.written, s.Index).ballot; s.Ballot < was && !n.protocol.LogMatching {
+		if was := grown(&n.written, s.Index).ballot; s.Ballot < was && !n.protocol.LogMatching {
 			n.fail(Regression, n.id, "accepted slot %v under %v after accepting it under the higher %v", entry(s.Index), ballot(s.Ballot), ballot(was))
 		}
 		id := n.write(n, s)
-		if !n.protocol.LogMatching && s.Ballot < logged.term && s.Ballot != at(&n.written, s.Index).ballot {
+		if !n.protocol.LogMatching && s.Ballot < logged.term && s.Ballot != grown(&n.written, s.Index).ballot {
 			if n.adopted == nil {
 				n.adopted = map[uint64]uint64{}
 			}
 			n.adopted[s.Index] = logged.term
 		}
-		*at(&n.written, s.Index) = slot{s.Ballot, s.Sum}
+		*grown(&n.written, s.Index) = slot{s.Ballot, s.Sum}
 		n.checked = min(n.checked, s.Index-1)
 		n.pending = append(n.pending, written{e.Ready.Number, s.Index, id, slot{s.Ballot, s.Sum}})
 	}
@@ -419,7 +409,7 @@ func (n *node) commits(e *smr.Entry) {
 func (n *node) recovered(e *smr.Entry) {
 	for _, w := range n.unsure {
 		if w.index == e.Index && w.sum == e.Sum {
-			*at(&n.durable, w.index) = w.slot
+			*grown(&n.durable, w.index) = w.slot
 			n.accepted(w.proposal)
 		}
 	}

@@ -57,7 +57,7 @@ func (o *ownedSlots) writes(n *node, s *watch.Slot) {
 
 // offered checks that a value other than a no-op comes from the owner of its slot.
 func (o *ownedSlots) offered(n *node, s *watch.Slot, v value) {
-	was, owner := grown(&o.offers, smr.Instance(s.Index)), o.owner(s.Index)
+	was, owner := grown(&o.offers, s.Index), o.owner(s.Index)
 	if n == owner && was.size > 0 && was.life < n.life && !was.shared && !n.lost && !o.held(n, s.Index, was.sum) {
 		// The owner lost its write in a crash. It may use the slot again if it had not sent the value.
 		// If it had, the next write of that value is a violation.

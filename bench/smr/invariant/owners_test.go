@@ -196,12 +196,12 @@ func TestOwnedSlots(t *testing.T) {
 				g.apply(1, 0, data)
 			}
 		}},
-		{"a value without a quorum", Durability, "at most 1 replicas", func(g *group) {
+		{"a value without a quorum", Durability, "durably accepted by only [n1] (the quorum is 2", func(g *group) {
 			g.store(1, 1, "a", 1)
 			g.write(1, 1, "a", 2)
 			g.apply(1, 0, "a")
 		}},
-		{"a quorum across ballots", Durability, "at most 1 replicas", func(g *group) {
+		{"a quorum across ballots", Durability, "durably accepted by only [n2] (the quorum is 2", func(g *group) {
 			g.store(1, 1, "a", 1)
 			g.store(1, 2, "a", 2)
 			g.apply(1, 0, "a")

@@ -74,9 +74,19 @@ func (j *Judge) shortfall(p phase, m smr.Membership, s smr.Set) string {
 	return fmt.Sprintf("only %v (the quorum is %s of the %v)", s.IDs(), sizes, m)
 }
 
-// quorumIn is [Judge.quorum] for a membership that may change. One of the candidates must have a
-// quorum. There are several if the membership changed between two Readys.
-func (j *Judge) quorumIn(candidates []change, n *node, index uint64, v value) {
+// quorum checks that a newly chosen value was accepted by a quorum under a single ballot.
+// Acceptances of the same value under different ballots do not add up (Lamport, "Paxos Made
+// Simple", section 2.3). It also checks that a quorum still holds the value, counting
+// replicas that held it before they lost their logs.
+//
+// One of the candidate memberships must have that quorum. There are several if the membership changed
+// between two Readys.
+func (j *Judge) quorum(n *node, index uint64, v value) {
+	if len(j.all) == 1 {
+		j.skip(skipQuorums)
+		return
+	}
+	candidates := n.committing(index)
 	var accepted, durable smr.Set
 	for i, m := range j.nodes {
 		if m.keeps(index, v.sum) || m.lost && j.held(m, index, v.sum) {
@@ -101,13 +111,19 @@ func (j *Judge) quorumIn(candidates []change, n *node, index uint64, v value) {
 	j.fail(Durability, n.id, "committed index %v, but in a single term or ballot it was durably accepted by %s", entry(index), j.shortfall(replicating, m, accepted))
 }
 
-// electsIn is [Judge.elects] for a membership that may change.
-func (j *Judge) electsIn(candidates []change, n *node, term uint64, by smr.Set) {
+// elects checks that a new leader has a quorum of votes or promises, and returns their senders.
+func (j *Judge) elects(n *node, term uint64) smr.Set {
+	p := support{term: term}
+	if n.votes {
+		p.to = n.id
+	}
+	by := n.heardFrom(j.supporters[p])
+	candidates := n.electing(term)
 	won := false
 	for _, c := range candidates {
 		if j.isQuorum(electing, c.Membership, by) {
 			if won = true; n.mayLead(c) {
-				return
+				return by
 			}
 		}
 	}
@@ -116,4 +132,5 @@ func (j *Judge) electsIn(candidates []change, n *node, term uint64, by smr.Set) 
 		j.fail(Members, n.id, "became leader of %v, but is not one of the %v", ballot(term), m)
 	}
 	j.fail(OneLeader, n.id, "became leader of %v, but heard of a durable vote or promise from %s", ballot(term), j.shortfall(electing, m, by))
+	return by
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/fifo"
 )
 
 // participant is the judge's view of one replica of an [smr.PartialOrder] protocol.
@@ -16,10 +17,10 @@ type participant struct {
 
 // acceptor is what a replica has logged.
 type acceptor struct {
-	written []vote        // written[i-1] is for instance i
-	durable []vote        // the same, for writes known to be durable
-	pending []loggedState // not yet known to be durable, in the order of their Readys
-	unsure  []loggedState // what was pending when the last incarnation ended; the log may have kept it
+	written []vote                  // written[i-1] is for instance i
+	durable []vote                  // the same, for writes known to be durable
+	pending fifo.Queue[loggedState] // not yet known to be durable, in the order of their Readys
+	unsure  []loggedState           // what was pending when the last incarnation ended; the log may have kept it
 }
 
 // vote is the state of an instance on one replica.
@@ -57,24 +58,25 @@ type loggedState struct {
 
 // restart forgets the writes that may have been lost in a crash.
 func (r *participant) restart() {
-	for _, s := range r.pending {
+	for _, s := range r.pending.Items() {
 		*grown(&r.written, s.in.id) = *grown(&r.durable, s.in.id)
 	}
-	r.unsure, r.pending = append(r.unsure, r.pending...), r.pending[:0]
+	r.unsure = append(r.unsure, r.pending.Items()...)
+	r.pending.Clear()
 	r.attempts = make(map[value]attempts)
 }
 
 // logs records and checks what a Ready writes to the log.
 func (p *instances) logs(n *node, rd *smr.Ready) {
 	r := &p.replicas[n.pos]
-	first := len(r.pending)
+	first := r.pending.Len()
 	var hash maphash.Hash
 	hash.SetSeed(p.seed)
 	var record uint64
 	visit := func(s *smr.InstanceState) {
 		logged := p.states(n, s)
 		logged.number, logged.record = rd.Number, record
-		r.pending = append(r.pending, logged)
+		r.pending.Push(logged)
 		if !rd.Baseline {
 			p.advances(n, logged.in, &logged.vote)
 		}
@@ -90,7 +92,7 @@ func (p *instances) logs(n *node, rd *smr.Ready) {
 		}
 	}
 	if rd.Baseline {
-		p.checkpoints(n, r.pending[first:])
+		p.checkpoints(n, r.pending.Items()[first:])
 	}
 }
 
@@ -173,12 +175,9 @@ func (p *instances) checkpoints(n *node, states []loggedState) {
 
 // persisted handles the records up to a Ready, which are now durable.
 func (p *instances) persisted(n *node, number uint64) {
-	r := &p.replicas[n.pos]
-	done := 0
-	for ; done < len(r.pending) && r.pending[done].number <= number; done++ {
-		p.keeps(n, &r.pending[done])
+	for q := &p.replicas[n.pos].pending; q.Len() > 0 && q.Front().number <= number; q.Drop(1) {
+		p.keeps(n, q.Front())
 	}
-	r.pending = append(r.pending[:0], r.pending[done:]...)
 }
 
 // replays handles a record that has survived a crash, perhaps without a call of Persisted.
