@@ -2,7 +2,6 @@ package transcript
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
@@ -104,20 +103,16 @@ func (r *Recorder) decisions(e *watch.Event) {
 }
 
 // named returns the name of an event's instance and its value, or the one of them that is known.
-func named(e *Event) string {
+func named(e Event) string {
 	if e.Name == "" || e.Value == "" {
 		return e.Name + e.Value
 	}
 	return e.Name + " (" + e.Value + ")"
 }
 
-func listNamed(line []Event) string {
-	return list(len(line), func(i int) string { return named(&line[i]) })
-}
-
 // decides describes a line of decisions that took the same path.
 func decides(line []Event) string {
-	text := "decides " + listNamed(line)
+	text := "decides " + list(line, named)
 	switch line[0].Path {
 	case smr.FastPath:
 		text += " on the fast path"
@@ -143,9 +138,5 @@ func slots(line []Event) string {
 		}
 		names, line = append(names, name), line[run:]
 	}
-	text := strings.Join(names, ", ")
-	if len(line) > 0 {
-		text += fmt.Sprintf(" and %d more", len(line))
-	}
-	return text
+	return join(names, len(line))
 }

@@ -26,12 +26,11 @@ func readResult(at smr.Time, node smr.NodeID, r smr.ReadResult) Event {
 
 // listReads describes the first reads of e.
 func listReads(e *watch.Event) string {
-	return list(len(e.Reads), func(i int) string {
-		r := &e.Reads[i]
+	return list(e.Reads, func(r watch.Read) string {
 		if e.Kind == watch.ReadsRequested {
 			return fmt.Sprintf("k%d for client %d", r.Key, r.Session)
 		}
-		return fmt.Sprintf("k%d = %s for client %d", r.Key, ValueName(r), r.Session)
+		return fmt.Sprintf("k%d = %s for client %d", r.Key, ValueName(&r), r.Session)
 	})
 }
 

@@ -3,6 +3,7 @@ package transcript
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"strings"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -50,7 +51,7 @@ func (r *Recorder) Observe(e *watch.Event) {
 		r.snapshots[e.Node] = e.Index
 		return
 	case watch.Started:
-		r.forget(func(l link) bool { return l.from == e.Node })
+		maps.DeleteFunc(r.leftBehind, func(l link, _ bool) bool { return l.from == e.Node })
 		r.votes[e.Node] = vote(e)
 		delete(r.members, e.Node)
 		delete(r.owned, e.Node)
@@ -73,7 +74,7 @@ func (r *Recorder) Observe(e *watch.Event) {
 		r.snapshots[e.Node] = max(r.snapshots[e.Node], e.Index)
 		made.Kind, made.Snapshot = Saved, e.Index
 	case watch.Installed:
-		r.forget(func(l link) bool { return l.to == e.Node })
+		maps.DeleteFunc(r.leftBehind, func(l link, _ bool) bool { return l.to == e.Node })
 		made.Kind, made.Snapshot = Installed, e.Index
 	case watch.Output:
 		r.output(e)
@@ -187,15 +188,6 @@ func vote(e *watch.Event) watch.Vote {
 		return *e.Vote
 	}
 	return watch.Vote{Term: e.Status.Term}
-}
-
-// forget drops the snapshots that are due on some links.
-func (r *Recorder) forget(which func(link) bool) {
-	for l := range r.leftBehind {
-		if which(l) {
-			delete(r.leftBehind, l)
-		}
-	}
 }
 
 // describe puts a frame or record in words, by its size if the protocol has none for it.

@@ -12,8 +12,8 @@ import (
 )
 
 // Ring keeps the last events of one replica over all its restarts, and allocates nothing.
-// The rings of a cluster are held together when something is found to be wrong: each
-// goes on for a quarter of its length, so that what led there is not overwritten.
+// When a check fails, all rings of the cluster are held. Each then records only another quarter of its
+// length, so that the events before the failure are not overwritten.
 type Ring struct {
 	node   smr.NodeID
 	peers  []smr.NodeID
@@ -26,23 +26,23 @@ type Ring struct {
 	members smr.Membership // as last kept in this incarnation
 }
 
-// kept is an event whose frame or record is put in words when it is printed. Millions are
-// overwritten in a run, so it is small and, but for rare ones, without pointers to keep.
+// kept is a stored event, whose message or record is formatted only when it is printed. A run
+// overwrites millions of them, so only rare events allocate.
 type kept struct {
 	at   smr.Time
 	a, b uint64 // what the event counts: see event
-	rare *Event // of those that seldom happen; nil: the other fields have all of it
+	rare *Event // if not nil, it replaces the other fields
 	peer smr.NodeID
 	kind Kind
-	head uint8  // how much of the frame or record stands in data
-	size uint32 // of all of it
+	head uint8  // the number of bytes in data
+	size uint32 // of the whole message or record
 	data [128]byte
 }
 
 // executed is how a ring keeps a [Committed] event that has an instance.
 const executed Kind = "executed"
 
-// NewRings returns rings of the last events of n replicas, and what holds them.
+// NewRings returns rings of the last events of n replicas, and a function that holds them.
 func NewRings(n, events int) (rings []*Ring, hold func()) {
 	held := new(atomic.Bool)
 	peers := make([]smr.NodeID, n)
@@ -53,7 +53,7 @@ func NewRings(n, events int) (rings []*Ring, hold func()) {
 	return rings, func() { held.Store(true) }
 }
 
-// next is where the next event is kept, nil if none is any more.
+// next returns the place for the next event, or nil if the ring has stopped recording.
 func (r *Ring) next() *kept {
 	if r.held.Load() {
 		if r.left == 0 {
@@ -91,7 +91,7 @@ func (r *Ring) addRare(e Event) {
 	}
 }
 
-// Observe keeps what e amounts to.
+// Observe stores the transcript events for e.
 func (r *Ring) Observe(e *watch.Event) {
 	switch e.Kind {
 	case watch.Started:
@@ -156,19 +156,26 @@ func (r *Ring) output(at smr.Time, rd *smr.Ready) {
 	}
 }
 
-// event is what was kept, without its frame or record.
-func (k *kept) event(node smr.NodeID) Event {
+// event expands a stored event.
+func (r *Ring) event(k *kept, p *smr.Protocol) Event {
 	if k.rare != nil {
 		return *k.rare
 	}
-	e := Event{At: k.at, Kind: k.kind, Node: node, Peer: k.peer}
+	e := Event{At: k.at, Kind: k.kind, Node: r.node, Peer: k.peer}
 	switch k.kind {
-	case Persisted, Written:
+	case Sent, Received:
+		e.Text = k.describe(p.Describe)
+	case Proposed:
+		e.Value = fmt.Sprintf("%d bytes", k.a)
+	case Written:
+		e.Write, e.Text = k.a, k.describe(p.DescribeRecord)
+	case Persisted:
 		e.Write = k.a
 	case Committed:
 		e.First, e.Last = k.a, k.b
 	case executed:
 		e.Kind, e.First, e.Last, e.Instance = Committed, k.a, k.a, smr.Instance(k.b)
+		e.Name = e.Instance.Name(r.peers)
 	case Decided:
 		e.Value, e.Path = fmt.Sprint("proposal ", k.a), smr.Path(k.b)
 	case ReadRequested:
@@ -181,33 +188,16 @@ func (k *kept) event(node smr.NodeID) Event {
 	return e
 }
 
-// described is the event with its frame or record in words.
-func (k *kept) described(node smr.NodeID, p *smr.Protocol) Event {
-	e := k.event(node)
-	if k.rare != nil {
-		return e
+// describe formats the message or record with the protocol's function, which may be nil.
+func (k *kept) describe(format func([]byte) string) string {
+	if format == nil {
+		return fmt.Sprintf("%d bytes", k.size)
 	}
-	size := fmt.Sprintf("%d bytes", k.size)
-	describe := p.Describe
-	switch k.kind {
-	case Proposed:
-		e.Value = fmt.Sprintf("%d bytes", k.a)
-		return e
-	case Written:
-		describe = p.DescribeRecord
-	case Sent, Received:
-	default:
-		return e
-	}
-	if describe == nil {
-		e.Text = size
-		return e
-	}
-	e.Text = describe(k.data[:k.head])
+	text := format(k.data[:k.head])
 	if k.size > uint32(k.head) {
-		e.Text += fmt.Sprintf(" [%d bytes, first %d recorded]", k.size, k.head)
+		text += fmt.Sprintf(" [%d bytes, first %d recorded]", k.size, k.head)
 	}
-	return e
+	return text
 }
 
 // WriteRings writes what rings hold, in the order of time. The replicas must have stopped.
@@ -215,11 +205,7 @@ func WriteRings(w io.Writer, p *smr.Protocol, rings []*Ring) (err error) {
 	var all []Event
 	for _, r := range rings {
 		for i := r.count - min(r.count, uint64(len(r.events))); i < r.count; i++ {
-			e := r.events[i%uint64(len(r.events))].described(r.node, p)
-			if e.Instance != 0 {
-				e.Name = e.Instance.Name(r.peers)
-			}
-			all = append(all, e)
+			all = append(all, r.event(&r.events[i%uint64(len(r.events))], p))
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Event) int { return cmp.Compare(a.At, b.At) })

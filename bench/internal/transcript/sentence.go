@@ -6,6 +6,7 @@ import (
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Sentence describes the events of one line, without the time and the replica.
@@ -30,9 +31,10 @@ func (p *Printer) Sentence(line ...Event) string {
 	case Received:
 		return fmt.Sprintf("<- %v  %s", e.Peer, e.Text)
 	case Sent:
-		return fmt.Sprintf("-> %s  %s", peers(line), e.Text)
+		peers := lists.Map(line, func(e Event) string { return e.Peer.String() })
+		return fmt.Sprintf("-> %s  %s", strings.Join(peers, ", "), e.Text)
 	case Proposed:
-		return fmt.Sprintf("proposes %s for its clients", values(line))
+		return fmt.Sprintf("proposes %s for its clients", list(line, named))
 	case Declined:
 		if p.Protocol.Routing() == smr.ToNearest {
 			return "cannot propose now, so it rejects " + e.Value
@@ -42,7 +44,7 @@ func (p *Printer) Sentence(line ...Event) string {
 		return fmt.Sprintf("writes %d: %s", e.Write, e.Text)
 	case Accepted:
 		if e.Instance != 0 {
-			return strings.Replace(e.Text, e.Name, named(e), 1)
+			return strings.Replace(e.Text, e.Name, named(*e), 1)
 		}
 		return fmt.Sprintf("accepts %s in %s", e.Value, term)
 	case Promised:
@@ -81,13 +83,13 @@ func (p *Printer) commits(line []Event) string {
 	text := "commits " + Range(e.First, line[len(line)-1].Last)
 	switch {
 	case e.Instance != 0:
-		return "executes " + listNamed(line)
+		return "executes " + list(line, named)
 	case e.Value == "":
 		return text
 	case p.Protocol.OwnedSlots:
 		return text + ": " + slots(line)
 	}
-	return text + ": " + values(line)
+	return text + ": " + list(line, named)
 }
 
 // state describes the state in which a replica starts.
@@ -132,29 +134,19 @@ func Range(first, last uint64) string {
 	return fmt.Sprintf("%d to %d", first, last)
 }
 
-func peers(line []Event) string {
-	names := make([]string, len(line))
-	for i := range line {
-		names[i] = line[i].Peer.String()
-	}
-	return strings.Join(names, ", ")
-}
-
 // maxValues is the number of values that a line lists by name.
 const maxValues = 4
 
-func values(line []Event) string {
-	return list(len(line), func(i int) string { return line[i].Value })
+// list joins the names of the first items, and counts the rest.
+func list[T any](items []T, name func(T) string) string {
+	shown := min(len(items), maxValues)
+	return join(lists.Map(items[:shown], name), len(items)-shown)
 }
 
-// list joins the names of the first of n items, and counts the rest.
-func list(n int, name func(i int) string) string {
-	var names []string
-	for i := range min(n, maxValues) {
-		names = append(names, name(i))
-	}
+// join lists names, and says how many more were left out.
+func join(names []string, more int) string {
 	text := strings.Join(names, ", ")
-	if more := n - maxValues; more > 0 {
+	if more > 0 {
 		text += fmt.Sprintf(" and %d more", more)
 	}
 	return text

@@ -2,7 +2,8 @@ package wraptest
 
 import "github.com/consbench/consbench/bench/smr"
 
-// Spy is a core that implements every optional interface and records its calls.
+// Spy is a core that implements every optional interface and records the calls of their methods, and of
+// all methods that take a time.
 type Spy struct {
 	Calls   []Call
 	message []byte // the argument of the last Step
@@ -17,16 +18,10 @@ type Call struct {
 func (s *Spy) record(method string, now smr.Time) { s.Calls = append(s.Calls, Call{method, now}) }
 
 // Restore implements [smr.Core].
-func (s *Spy) Restore(uint64, []byte) error {
-	s.record("Restore", 0)
-	return nil
-}
+func (s *Spy) Restore(uint64, []byte) error { return nil }
 
 // Replay implements [smr.Core].
-func (s *Spy) Replay([]byte) error {
-	s.record("Replay", 0)
-	return nil
-}
+func (s *Spy) Replay([]byte) error { return nil }
 
 // Start implements [smr.Core].
 func (s *Spy) Start(now smr.Time) { s.record("Start", now) }
@@ -54,16 +49,13 @@ func (s *Spy) Peer(now smr.Time, _ smr.NodeID, _ bool) { s.record("Peer", now) }
 func (s *Spy) Persisted(now smr.Time, _ uint64) { s.record("Persisted", now) }
 
 // Applied implements [smr.Core].
-func (s *Spy) Applied(uint64) { s.record("Applied", 0) }
+func (s *Spy) Applied(uint64) {}
 
 // Meta implements [smr.Core].
-func (s *Spy) Meta(_ uint64, dst []byte) []byte {
-	s.record("Meta", 0)
-	return dst
-}
+func (s *Spy) Meta(_ uint64, dst []byte) []byte { return dst }
 
 // Snapshotted implements [smr.Core].
-func (s *Spy) Snapshotted(uint64) { s.record("Snapshotted", 0) }
+func (s *Spy) Snapshotted(uint64) {}
 
 // Installed implements [smr.Core].
 func (s *Spy) Installed(now smr.Time, _ uint64, _ []byte) { s.record("Installed", now) }
@@ -72,7 +64,7 @@ func (s *Spy) Installed(now smr.Time, _ uint64, _ []byte) { s.record("Installed"
 func (s *Spy) Ready(now smr.Time, _ *smr.Ready) { s.record("Ready", now) }
 
 // Status implements [smr.Core].
-func (s *Spy) Status(*smr.Status) { s.record("Status", 0) }
+func (s *Spy) Status(*smr.Status) {}
 
 // StepParts implements [smr.Gatherer].
 func (s *Spy) StepParts(now smr.Time, _ smr.NodeID, _, _ []byte) error {
