@@ -51,15 +51,9 @@ func (q *queue) push(at smr.Time, slot uint32) {
 	q.keys[i] = k
 }
 
-// restore reorders the keys after their times were changed.
+// restore reorders the keys after their times were changed. A sorted slice is a valid heap.
 func (q *queue) restore() {
-	for i, k := range q.keys {
-		for i > 0 && before(k, q.keys[(i-1)/4]) {
-			q.keys[i] = q.keys[(i-1)/4]
-			i = (i - 1) / 4
-		}
-		q.keys[i] = k
-	}
+	slices.SortFunc(q.keys, func(a, b key) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.rank, b.rank)) })
 }
 
 // matching returns the keys whose slots match, in the order in which they were pushed. The

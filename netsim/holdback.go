@@ -14,8 +14,7 @@ type HoldBack struct {
 	bound   int
 	bytes   int
 	queue   queue
-	frames  []heldFrame
-	idle    []uint32
+	frames  slab[heldFrame]
 	senders Table[*heldSender]
 	memory  arena.Classes
 	out     []*arena.Block // returned by Next since the last Release
@@ -86,7 +85,7 @@ func (h *HoldBack) Retime(now smr.Time) {
 		s.last = 0
 	}
 	for _, k := range h.queue.matching(func(uint32) bool { return true }) {
-		f := &h.frames[k.slot()]
+		f := &h.frames.items[k.slot()]
 		f.retime(now)
 		k.at = f.due
 		if !f.reordered {
@@ -119,15 +118,8 @@ func (h *HoldBack) add(f *heldFrame) bool {
 		s.n++
 		s.last = due
 	}
-	var slot uint32
-	if n := len(h.idle); n > 0 {
-		slot = h.idle[n-1]
-		h.idle = h.idle[:n-1]
-	} else {
-		slot = uint32(len(h.frames))
-		h.frames = append(h.frames, heldFrame{})
-	}
-	h.frames[slot] = *f
+	slot := h.frames.reserve()
+	h.frames.items[slot] = *f
 	h.queue.push(due, slot)
 	return true
 }
@@ -147,9 +139,8 @@ func (h *HoldBack) Next(now smr.Time) (Mail, bool) {
 		return Mail{}, false
 	}
 	slot := h.queue.pop().slot()
-	f := h.frames[slot]
-	h.frames[slot] = heldFrame{}
-	h.idle = append(h.idle, slot)
+	f := h.frames.items[slot]
+	h.frames.free(slot)
 	if !f.reordered {
 		h.senders.Get(f.mail.From).n--
 	}

@@ -21,8 +21,7 @@ type event struct {
 type Sim struct {
 	now   smr.Time
 	queue queue
-	slots []event // the events in queue, by slot number
-	idle  []uint32
+	slots slab[event] // the events in queue, by slot number
 
 	instant []event // events for the current time that bypassed the heap
 	next    int     // index of the next event in instant
@@ -51,15 +50,8 @@ func (s *Sim) At(t smr.Time, h Handler, arg uint64) {
 	if t == smr.Never {
 		return
 	}
-	var slot uint32
-	if n := len(s.idle); n > 0 {
-		slot = s.idle[n-1]
-		s.idle = s.idle[:n-1]
-		s.slots[slot] = event{h, arg}
-	} else {
-		slot = uint32(len(s.slots))
-		s.slots = append(s.slots, event{h, arg})
-	}
+	slot := s.slots.reserve()
+	s.slots.items[slot] = event{h, arg}
 	s.queue.push(t, slot)
 }
 
@@ -82,10 +74,8 @@ func (s *Sim) Step() bool {
 	case len(s.queue.keys) > 0 && (s.queue.keys[0].at == s.now || s.next == len(s.instant)):
 		k := s.queue.pop()
 		s.now = k.at
-		slot := k.slot()
-		e = s.slots[slot]
-		s.slots[slot] = event{}
-		s.idle = append(s.idle, slot)
+		e = s.slots.items[k.slot()]
+		s.slots.free(k.slot())
 	case s.next < len(s.instant):
 		e = s.instant[s.next]
 		s.next++

@@ -8,7 +8,7 @@ import (
 )
 
 // DefaultMailBound is the default limit on the bytes that are in flight to, or waiting in,
-// one port of a Virtual network.
+// one port of a Virtual network. A port of a live network holds back at most that many.
 const DefaultMailBound = 256 << 20
 
 // frameCost is added to the size of each frame when it is counted against a limit, so that
@@ -33,8 +33,7 @@ type Virtual struct {
 	memory arena.Classes
 	ports  Table[*virtualPort]
 	lines  Table[*Table[*Line]] // by sender, by receiver
-	flight []virtualFrame
-	idle   []uint32
+	flight slab[virtualFrame]
 
 	tracing bool
 	trace   trace
@@ -102,10 +101,14 @@ func (v *Virtual) retime(from, to smr.NodeID, line *Line, was int64) {
 	}
 	line.free, line.last = now, 0
 	for _, k := range s.queue.matching(func(slot uint32) bool {
-		e := s.slots[slot]
-		return e.handler == Handler(v) && !v.flight[e.arg].received && v.flight[e.arg].from.id == from && v.flight[e.arg].to.id == to
+		e := s.slots.items[slot]
+		if e.handler != Handler(v) {
+			return false
+		}
+		f := &v.flight.items[e.arg]
+		return !f.received && f.from.id == from && f.to.id == to
 	}) {
-		f := &v.flight[s.slots[k.slot()].arg]
+		f := &v.flight.items[s.slots.items[k.slot()].arg]
 		if f.sent > now {
 			if !f.duplicate {
 				line.free = max(line.free, f.left) + f.remaining(now, was, line.link.Bandwidth)
@@ -161,11 +164,10 @@ func (v *Virtual) line(from, to smr.NodeID) *Line {
 	return l
 }
 
-// Fire implements Handler; only the Sim calls it. It delivers the frame v.flight[n].
+// Fire implements Handler; only the Sim calls it. It delivers the frame v.flight.items[n].
 func (v *Virtual) Fire(now smr.Time, n uint64) {
-	f := v.flight[n]
-	v.flight[n] = virtualFrame{}
-	v.idle = append(v.idle, uint32(n))
+	f := v.flight.items[n]
+	v.flight.free(uint32(n))
 	p, from := f.to, f.from.id
 	switch {
 	case p.closed || f.from.closed && f.from.closedAt < f.left:
@@ -303,15 +305,8 @@ func (p *virtualPort) Drop(to smr.NodeID) {
 }
 
 func (v *Virtual) launch(due smr.Time, f virtualFrame) {
-	var n uint32
-	if k := len(v.idle); k > 0 {
-		n = v.idle[k-1]
-		v.idle = v.idle[:k-1]
-		v.flight[n] = f
-	} else {
-		n = uint32(len(v.flight))
-		v.flight = append(v.flight, f)
-	}
+	n := v.flight.reserve()
+	v.flight.items[n] = f
 	v.sim.At(due, v, uint64(n))
 }
 

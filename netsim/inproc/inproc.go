@@ -11,7 +11,10 @@
 package inproc
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -25,7 +28,6 @@ type Options struct {
 	Seed      uint64
 	Link      netsim.Link // initial state of all links
 	MailBound int         // bytes that may wait in a mailbox; default 64 MiB
-	HoldBound int         // bytes that a receiver may hold back; default 256 MiB
 }
 
 // Network is a netsim.Network between goroutines.
@@ -50,12 +52,7 @@ func New(o Options) *Network {
 	if err := o.Link.Validate(); err != nil {
 		panic(err)
 	}
-	if o.MailBound == 0 {
-		o.MailBound = 64 << 20
-	}
-	if o.HoldBound == 0 {
-		o.HoldBound = 256 << 20
-	}
+	o.MailBound = cmp.Or(o.MailBound, 64<<20)
 	return &Network{opt: o, ports: make(map[smr.NodeID]*port), routes: make(map[ends]*route)}
 }
 
@@ -74,7 +71,7 @@ func (n *Network) Open(id smr.NodeID, w netsim.Waker) (netsim.Port, error) {
 		memory = old.box.memory // reuse it, because page faults would add to the measured restart time
 	}
 	box := &inbox{memory: memory, bound: n.opt.MailBound}
-	p := &port{net: n, id: id, waker: w, box: box, held: netsim.NewHoldBack(n.opt.HoldBound)}
+	p := &port{net: n, id: id, waker: w, box: box, held: netsim.NewHoldBack(netsim.DefaultMailBound)}
 	n.ports[id] = p
 	for e, r := range n.routes {
 		if e.to == id {
@@ -106,10 +103,7 @@ func (n *Network) SetLink(from, to smr.NodeID, l netsim.Link) {
 // Close implements netsim.Network.
 func (n *Network) Close() error {
 	n.mu.Lock()
-	open := make([]*port, 0, len(n.ports))
-	for _, p := range n.ports {
-		open = append(open, p)
-	}
+	open := slices.Collect(maps.Values(n.ports))
 	n.mu.Unlock()
 	for _, p := range open {
 		p.Close()

@@ -14,7 +14,7 @@
 //	...                             // at the end of the writer's iteration:
 //	waker.Wake()                    // once, not for each message
 //
-// The capacity is limited. A write that does not fit is refused and counted. The buffers
+// The capacity is limited. A write that does not fit is refused. The buffers
 // double in size up to the limit and never shrink.
 package mailbox
 
@@ -25,11 +25,9 @@ import (
 
 // Box is a bounded queue of bytes with many writers and one reader.
 type Box struct {
-	mu      sync.Mutex
-	in      []byte // being filled; guarded by mu
-	bound   int
-	closed  bool
-	dropped uint64
+	mu    sync.Mutex
+	in    []byte // being filled; guarded by mu
+	bound int
 
 	full atomic.Bool // in is not empty; the reader can check this without the lock
 	_    [64]byte    // keeps out off the writers' cache line
@@ -59,11 +57,10 @@ func (b *Box) Begin() { b.mu.Lock() }
 
 // Reserve appends n bytes to the queue and returns them. It must be called between Begin
 // and Commit, and the caller must write all n bytes before it calls Reserve again. If there
-// is no room, Reserve counts a drop and returns nil.
+// is no room, Reserve returns nil.
 func (b *Box) Reserve(n int) []byte {
 	used := len(b.in)
 	if n > cap(b.in)-used && !b.grow(n) {
-		b.dropped++
 		return nil
 	}
 	b.in = b.in[:used+n]
@@ -72,7 +69,7 @@ func (b *Box) Reserve(n int) []byte {
 
 func (b *Box) grow(n int) bool {
 	need := len(b.in) + n
-	if n > b.bound-len(b.in) || b.closed {
+	if n > b.bound-len(b.in) {
 		return false
 	}
 	in := make([]byte, len(b.in), min(max(2*cap(b.in), need), b.bound))
@@ -101,9 +98,6 @@ func (b *Box) Append(x, y []byte) bool {
 	return dst != nil
 }
 
-// Waiting reports whether the queue has unread bytes.
-func (b *Box) Waiting() bool { return b.full.Load() }
-
 // Len returns the number of unread bytes.
 func (b *Box) Len() int {
 	b.mu.Lock()
@@ -129,31 +123,4 @@ func (b *Box) Swap() []byte {
 	b.full.Store(false)
 	b.mu.Unlock()
 	return b.out
-}
-
-// Dropped returns the number of refused reservations.
-func (b *Box) Dropped() uint64 {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.dropped
-}
-
-// Close empties the box and makes it refuse all writes. No batch may be in use.
-func (b *Box) Close() { b.shut() }
-
-// Recycle closes b and returns an empty box that reuses its memory and limit, for a replica
-// that restarts. A writer that still holds b cannot write to the new box.
-func (b *Box) Recycle() *Box {
-	in, out := b.shut()
-	return &Box{in: in[:0], out: out[:0], bound: b.bound}
-}
-
-func (b *Box) shut() (in, out []byte) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	in, out = b.in, b.out
-	b.closed = true
-	b.in, b.out = nil, nil
-	b.full.Store(false)
-	return in, out
 }

@@ -56,7 +56,7 @@ func TestManyWriters(t *testing.T) {
 		}
 	}
 	wg.Wait()
-	if b.Waiting() || b.Swap() != nil {
+	if b.Len() > 0 || b.Swap() != nil {
 		t.Fatal("something is left")
 	}
 }
@@ -68,8 +68,8 @@ func TestBound(t *testing.T) {
 			t.Fatalf("record %d of 40 bytes in 100: taken %v", i, got)
 		}
 	}
-	if !b.Append(make([]byte, 20), nil) || b.Append([]byte{1}, nil) || b.Dropped() != 2 {
-		t.Fatalf("the bound is exact; %d dropped", b.Dropped())
+	if !b.Append(make([]byte, 20), nil) || b.Append([]byte{1}, nil) {
+		t.Fatal("the bound is not exact")
 	}
 	if n := len(b.Swap()); n != 100 {
 		t.Fatalf("took %d bytes", n)
@@ -82,14 +82,6 @@ func TestBound(t *testing.T) {
 		t.Fatal("an absurd reservation was granted")
 	}
 	b.Commit()
-	b.Swap()
-	again := b.Recycle()
-	if b.Append([]byte{1}, nil) || b.Waiting() || again.Waiting() {
-		t.Fatal("a closed box takes bytes")
-	}
-	if !again.Append(make([]byte, 100), nil) || again.Append([]byte{1}, nil) {
-		t.Fatal("a recycled box has another bound")
-	}
 }
 
 func TestSteadyStateAllocatesNothing(t *testing.T) {

@@ -130,6 +130,13 @@ func (w *World) cluster(t testing.TB, n int) []*node {
 	return nodes
 }
 
+// pair opens the connected nodes 1 and 2.
+func (w *World) pair(t testing.TB) (a, b *node) {
+	t.Helper()
+	nodes := w.cluster(t, 2)
+	return nodes[0], nodes[1]
+}
+
 // turn runs one event-loop iteration, which receives all pending frames.
 func (n *node) turn() {
 	now := n.w.Now()

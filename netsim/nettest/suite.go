@@ -114,23 +114,31 @@ func check(t *testing.T, n *node, next map[smr.NodeID]int) {
 	n.got = n.got[:0]
 }
 
+// checkAscending verifies that n's frames are intact and in order. Some may be missing.
+func checkAscending(t *testing.T, n *node, size int) {
+	t.Helper()
+	last := -1
+	for _, m := range n.got {
+		i := int(binary.LittleEndian.Uint64([]byte(m.data)))
+		if i <= last || m.data != string(numbered(i, size)) {
+			t.Fatalf("frame %d after %d: out of order or corrupt", i, last)
+		}
+		last = i
+	}
+}
+
 // testBorrows checks that a sender may overwrite its buffers after Send, and that received
 // data stays valid until the next Poll.
 func testBorrows(t *testing.T, w *World) {
-	nodes := w.cluster(t, 2)
-	a, b := nodes[0], nodes[1]
+	a, b := w.pair(t)
 	for _, link := range []netsim.Link{{}, {Delay: netsim.Constant(ms)}} {
 		w.Net.SetLink(1, 2, link)
 		b.got = nil
 		for i := range 40 {
 			head, body := []byte("head"), []byte(strings.Repeat("b", 1000*i))
 			a.port.Send(w.Now(), 2, 0, head, body)
-			for j := range head {
-				head[j] = 'x'
-			}
-			for j := range body {
-				body[j] = 'x'
-			}
+			clear(head)
+			clear(body)
 		}
 		a.port.Flush(w.Now())
 		for got := 0; got < 40; {
@@ -155,8 +163,7 @@ func testBorrows(t *testing.T, w *World) {
 // testPartialRead reads three frames per iteration and polls before it has read all, like a
 // replica with a work limit. An iteration that finds no frames waits for a Wake.
 func testPartialRead(t *testing.T, w *World) {
-	nodes := w.cluster(t, 2)
-	a, b := nodes[0], nodes[1]
+	a, b := w.pair(t)
 	const count = 600
 	sent, got, idle := 0, 0, true
 	for got < count {
@@ -186,8 +193,7 @@ func testPartialRead(t *testing.T, w *World) {
 }
 
 func testBounded(t *testing.T, w *World) {
-	nodes := w.cluster(t, 2)
-	a, b := nodes[0], nodes[1]
+	a, b := w.pair(t)
 	const size = 16 << 10
 	for i := range w.Room / size {
 		frame := numbered(i, size)
@@ -199,21 +205,13 @@ func testBounded(t *testing.T, w *World) {
 		t.Fatalf("%d bytes were accepted without a drop, although the receiver read nothing", w.Room)
 	}
 	b.awaitFrames(w.Room/size - int(dropped))
-	last := -1
-	for _, m := range b.got {
-		i := int(binary.LittleEndian.Uint64([]byte(m.data)))
-		if i <= last || m.data != string(numbered(i, size)) {
-			t.Fatalf("frame %d after %d: out of order or corrupt", i, last)
-		}
-		last = i
-	}
+	checkAscending(t, b, size)
 	b.got = nil
 	a.fence(b) // there is room again
 }
 
 func testCut(t *testing.T, w *World) {
-	nodes := w.cluster(t, 2)
-	a, b := nodes[0], nodes[1]
+	a, b := w.pair(t)
 	w.Net.SetLink(1, 2, netsim.Link{Cut: true})
 	a.send(2, "lost")
 	b.send(1, "passes")
@@ -227,8 +225,7 @@ func testCut(t *testing.T, w *World) {
 }
 
 func testCutHeld(t *testing.T, w *World) {
-	nodes := w.cluster(t, 2)
-	a, b := nodes[0], nodes[1]
+	a, b := w.pair(t)
 	w.Net.SetLink(1, 2, netsim.Link{Delay: netsim.Constant(20 * ms)})
 	a.send(2, "on its way")
 	w.Net.SetLink(1, 2, netsim.Link{Cut: true})
@@ -239,8 +236,7 @@ func testCutHeld(t *testing.T, w *World) {
 }
 
 func testLoss(t *testing.T, w *World) {
-	nodes := w.cluster(t, 2)
-	a, b := nodes[0], nodes[1]
+	a, b := w.pair(t)
 	w.Net.SetLink(1, 2, netsim.Link{Loss: 0.2})
 	const count = 5_000
 	for i := range count {
@@ -253,19 +249,11 @@ func testLoss(t *testing.T, w *World) {
 	if math.Abs(float64(lost)-0.2*count) > 5*math.Sqrt(count*0.2*0.8) || uint64(lost) != a.port.Stats().Dropped[netsim.DropLost] {
 		t.Fatalf("%d of %d lost, want about a fifth; %+v", lost, count, a.port.Stats())
 	}
-	last := -1
-	for _, m := range b.got {
-		i := int(binary.LittleEndian.Uint64([]byte(m.data)))
-		if i <= last {
-			t.Fatalf("frame %d after %d", i, last)
-		}
-		last = i
-	}
+	checkAscending(t, b, 0)
 }
 
 func testDuplicates(t *testing.T, w *World) {
-	nodes := w.cluster(t, 2)
-	a, b := nodes[0], nodes[1]
+	a, b := w.pair(t)
 	w.Net.SetLink(1, 2, netsim.Link{Duplicate: 1})
 	a.send(2, "x")
 	a.send(2, "y")
@@ -276,8 +264,7 @@ func testDuplicates(t *testing.T, w *World) {
 }
 
 func testReorder(t *testing.T, w *World) {
-	nodes := w.cluster(t, 2)
-	a, b := nodes[0], nodes[1]
+	a, b := w.pair(t)
 	w.Net.SetLink(1, 2, netsim.Link{Delay: netsim.Constant(ms), Reorder: 0.3})
 	const count = 500
 	sent := w.Now()
@@ -306,8 +293,7 @@ func testReorder(t *testing.T, w *World) {
 }
 
 func testDelay(t *testing.T, w *World) {
-	nodes := w.cluster(t, 2)
-	a, b := nodes[0], nodes[1]
+	a, b := w.pair(t)
 	w.Net.SetLink(1, 2, netsim.Link{Delay: netsim.Constant(5 * ms)})
 	for range 5 {
 		b.got = nil
@@ -324,8 +310,7 @@ func testDelay(t *testing.T, w *World) {
 // testDelayOrder changes a link from slow to perfect. New frames must wait for the earlier
 // ones.
 func testDelayOrder(t *testing.T, w *World) {
-	nodes := w.cluster(t, 2)
-	a, b := nodes[0], nodes[1]
+	a, b := w.pair(t)
 	next := map[smr.NodeID]int{}
 	i := 0
 	send := func(n int) {
@@ -351,8 +336,7 @@ func testDelayOrder(t *testing.T, w *World) {
 // bandwidth and keep their delay and order, and a later frame must follow them directly.
 func testBandwidthChange(t *testing.T, w *World) {
 	const count, size, delay = 4, 1000, 2 * ms
-	nodes := w.cluster(t, 2)
-	a, b := nodes[0], nodes[1]
+	a, b := w.pair(t)
 	for _, c := range []struct{ from, to int64 }{{1000, 0}, {1000, 1e6}, {10_000, 5000}} {
 		for _, held := range []bool{false, true} { // the receiver already holds the frames, or not yet
 			b.got = nil
@@ -447,8 +431,7 @@ func testUnknown(t *testing.T, w *World) {
 
 // testAllocs counts allocations of both ends in steady state.
 func testAllocs(t *testing.T, w *World) {
-	nodes := w.cluster(t, 2)
-	a, b := nodes[0], nodes[1]
+	a, b := w.pair(t)
 	head, body := make([]byte, 100), make([]byte, 1000)
 	large := make([]byte, 40_000)
 	got, want := 0, 0

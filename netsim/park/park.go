@@ -1,6 +1,7 @@
 package park
 
 import (
+	"cmp"
 	"runtime"
 	"sync/atomic"
 	"time"
@@ -65,13 +66,7 @@ type Parker struct {
 
 // New returns a Parker on clock. Close it when its goroutine ends.
 func New(clock *Clock, o Options) *Parker {
-	p := &Parker{sleep: make(chan struct{}, 1), clock: clock, yields: o.Yields, early: o.Early, armed: smr.Never}
-	switch {
-	case o.Yields == 0:
-		p.yields = DefaultYields
-	case o.Yields < 0:
-		p.yields = 0
-	}
+	p := &Parker{sleep: make(chan struct{}, 1), clock: clock, yields: max(cmp.Or(o.Yields, DefaultYields), 0), early: o.Early, armed: smr.Never}
 	p.timer = time.AfterFunc(time.Hour, p.ring)
 	p.timer.Stop()
 	if o.Precise {

@@ -151,10 +151,6 @@ func (p *port) exchange(sock *net.TCPConn, talk func() error) error {
 // stream.
 func (p *port) join(q *peer, sock *net.TCPConn, stream net.Conn) (*conn, error) {
 	_ = sock.SetNoDelay(true)
-	if size := p.net.opt.SocketSize; size > 0 {
-		_ = sock.SetReadBuffer(size)
-		_ = sock.SetWriteBuffer(size)
-	}
 	if s, ok := stream.(*tlsConn); ok {
 		s.enableBatching()
 	}

@@ -54,9 +54,7 @@ func New(o Options) (*Network, error) {
 		lines:     make(map[ends]*netsim.LiveLine),
 		moved:     make(chan struct{}),
 	}
-	local := slices.Clone(o.Local)
-	slices.Sort(local)
-	for _, id := range local {
+	for _, id := range slices.Sorted(slices.Values(o.Local)) {
 		addr, ok := o.Addrs[id]
 		if !ok {
 			n.Close()

@@ -1,9 +1,12 @@
 package tcp
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
+	"slices"
 	"strconv"
 	"time"
 
@@ -22,10 +25,8 @@ type Options struct {
 
 	MaxFrame   int // maximum size of a frame, head and body together; default 16 MiB
 	QueueBound int // bytes that may wait for one peer's socket; default 32 MiB; at least MaxFrame
-	HoldBound  int // bytes that a receiver may hold back for the link model; default 256 MiB
 	ChunkSize  int // size of a read buffer; default 256 KiB
 	Chunks     int // read buffers per connection; default 16, at least 2
-	SocketSize int // size of the kernel's buffers (SO_SNDBUF and SO_RCVBUF); default: chosen by the kernel
 
 	TLS *TLS // applies to all connections; nil disables TLS
 
@@ -46,24 +47,19 @@ func (o *Options) complete() error {
 	if len(o.Addrs) == 0 {
 		return errors.New("tcp: Addrs must contain at least one member")
 	}
-	for id := range o.Addrs {
-		if id == smr.None {
-			return errors.New("tcp: 0 is not a valid node id")
-		}
+	if _, ok := o.Addrs[smr.None]; ok {
+		return errors.New("tcp: 0 is not a valid node id")
 	}
 	if o.Local == nil {
-		for id := range o.Addrs {
-			o.Local = append(o.Local, id)
-		}
+		o.Local = slices.Collect(maps.Keys(o.Addrs))
 	}
-	setDefault(&o.MaxFrame, 16<<20)
-	setDefault(&o.QueueBound, 32<<20)
-	setDefault(&o.HoldBound, 256<<20)
-	setDefault(&o.ChunkSize, 256<<10)
-	setDefault(&o.Chunks, 16)
-	setDefault(&o.HandshakeTimeout, 2*time.Second)
-	setDefault(&o.BackoffMin, time.Millisecond)
-	setDefault(&o.BackoffMax, 100*time.Millisecond)
+	o.MaxFrame = cmp.Or(o.MaxFrame, 16<<20)
+	o.QueueBound = cmp.Or(o.QueueBound, 32<<20)
+	o.ChunkSize = cmp.Or(o.ChunkSize, 256<<10)
+	o.Chunks = cmp.Or(o.Chunks, 16)
+	o.HandshakeTimeout = cmp.Or(o.HandshakeTimeout, 2*time.Second)
+	o.BackoffMin = cmp.Or(o.BackoffMin, time.Millisecond)
+	o.BackoffMax = cmp.Or(o.BackoffMax, 100*time.Millisecond)
 	if o.Report == nil {
 		o.Report = func(error) {}
 	}
@@ -80,12 +76,6 @@ func (o *Options) complete() error {
 		return errors.New("tcp: BackoffMin must be positive and must not exceed BackoffMax")
 	}
 	return o.Link.Validate()
-}
-
-func setDefault[T comparable](v *T, d T) {
-	if *v == *new(T) {
-		*v = d
-	}
 }
 
 // Loopback returns a listen address that selects any free port on the loopback interface.

@@ -64,7 +64,7 @@ type peer struct {
 func newPort(n *Network, id smr.NodeID, w netsim.Waker) *port {
 	p := &port{
 		net: n, id: id, waker: w,
-		held:  netsim.NewHoldBack(n.opt.HoldBound),
+		held:  netsim.NewHoldBack(netsim.DefaultMailBound),
 		socks: make(map[*net.TCPConn]uint64),
 	}
 	p.ctx, p.cancel = context.WithCancel(context.Background())
