@@ -99,9 +99,7 @@ func (c *core) sendVoteRequests(now smr.Time, rd *smr.Ready) {
 		p := &c.peers[i]
 		if p.ask {
 			p.ask, p.sentAt = false, now
-			at := len(c.heads)
-			c.heads = m.encode(c.heads)
-			c.send(rd, p.id, smr.Election, at, nil)
+			c.send(rd, p.id, smr.Election, m.encode(c.heads), nil)
 		}
 	}
 }

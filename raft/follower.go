@@ -227,16 +227,12 @@ func (c *core) sendReplies(now smr.Time, rd *smr.Ready) {
 		if p.voteReplyDue && (c.vote != p.id || c.voteDurable()) {
 			p.voteReplyDue = false
 			m := voteReply{term: c.term, round: p.voteRound, granted: c.vote == p.id}
-			at := len(c.heads)
-			c.heads = m.encode(c.heads)
-			c.send(rd, p.id, smr.Election, at, nil)
+			c.send(rd, p.id, smr.Election, m.encode(c.heads), nil)
 		}
 		if p.preReplyDue {
 			p.preReplyDue = false
 			m := voteReply{term: c.term, round: p.preRound, granted: p.preGranted, pre: true}
-			at := len(c.heads)
-			c.heads = m.encode(c.heads)
-			c.send(rd, p.id, smr.Election, at, nil)
+			c.send(rd, p.id, smr.Election, m.encode(c.heads), nil)
 		}
 		if p.staleReplyDue {
 			p.staleReplyDue = false
@@ -245,9 +241,7 @@ func (c *core) sendReplies(now smr.Time, rd *smr.Ready) {
 			// term. If the reply had a sequence number from the earlier term, the recipient would
 			// mistake it for a current one.
 			m := appendReply{term: c.term, nonVoter: c.cfg.NonVoter}
-			at := len(c.heads)
-			c.heads = m.encode(c.heads)
-			c.send(rd, p.id, smr.Heartbeat, at, nil)
+			c.send(rd, p.id, smr.Heartbeat, m.encode(c.heads), nil)
 		}
 	}
 	c.acknowledge(now, rd)
@@ -292,9 +286,7 @@ func (c *core) acknowledge(now smr.Time, rd *smr.Ready) {
 	if match == a.matched {
 		a.waiting, a.fresh = false, false
 	}
-	at := len(c.heads)
-	c.heads = m.encode(c.heads)
-	c.send(rd, c.leader, kind, at, nil)
+	c.send(rd, c.leader, kind, m.encode(c.heads), nil)
 }
 
 // keepaliveAt returns when the follower must reply to the leader even if no more entries have

@@ -14,61 +14,85 @@ func (c *core) Vote() (term uint64, to smr.NodeID) { return c.term, c.vote }
 
 // describe formats a message for a transcript.
 func describe(frame []byte) string {
+	text, _, err := format(frame)
+	if err != nil {
+		return err.Error()
+	}
+	return text
+}
+
+// label returns a short caption for a message in a diagram.
+func label(frame []byte) string {
+	_, caption, err := format(frame)
+	if err != nil {
+		return "malformed"
+	}
+	return caption
+}
+
+// format returns the description and the caption of a message. They are meaningless after an error.
+func format(frame []byte) (text, caption string, err error) {
 	if readindex.IsMessage(frame) {
-		return readindex.Describe(frame, func(term uint64) string { return fmt.Sprint("term=", term) })
+		text, caption = readindex.Describe(frame, func(term uint64) string { return fmt.Sprint("term=", term) })
+		return text, caption, nil
 	}
 	typ, flags, err := decodeHeader(frame)
 	if err != nil {
-		return err.Error()
+		return "", "", err
 	}
 	switch typ {
 	case typeAppend:
 		var m appendEntries
-		if err := m.decode(flags, frame); err != nil {
-			return err.Error()
+		if err = m.decode(flags, frame); err != nil {
+			break
 		}
 		what := describeEntries(frame[appendSize:])
 		if m.again {
 			what += ", resent"
 		}
-		return fmt.Sprintf("append term=%d seq=%d after %d of term %d: %s; commit=%d", m.term, m.seq, m.prevIndex, m.prevTerm, what, m.commit)
+		text = fmt.Sprintf("append term=%d seq=%d after %d of term %d: %s; commit=%d", m.term, m.seq, m.prevIndex, m.prevTerm, what, m.commit)
+		caption = "heartbeat"
+		if values := window.Names(frame[appendSize:]); values != "" {
+			caption = "append " + values
+		}
 	case typeAppendReply:
 		var m appendReply
-		if err := m.decode(flags, frame); err != nil {
-			return err.Error()
-		}
+		err = m.decode(flags, frame)
+		text = fmt.Sprintf("append accepted term=%d seq=%d durable=%d last=%d", m.term, m.seq, m.match, m.last)
+		caption = fmt.Sprintf("has up to %d", m.match)
 		if m.rejected {
-			return fmt.Sprintf("append rejected term=%d seq=%d last=%d; its term %d starts at %d", m.term, m.seq, m.last, m.conflictTerm, m.conflictIndex)
+			text = fmt.Sprintf("append rejected term=%d seq=%d last=%d; its term %d starts at %d", m.term, m.seq, m.last, m.conflictTerm, m.conflictIndex)
+			caption = fmt.Sprintf("reject, last is %d", m.last)
+		} else if len(m.gaps) > 0 {
+			text += describeGaps(m.gaps)
+			caption = fmt.Sprintf("missing %d", m.gaps[0].Lo)
 		}
-		return fmt.Sprintf("append accepted term=%d seq=%d durable=%d last=%d%s", m.term, m.seq, m.match, m.last, describeGaps(m.gaps))
 	case typeVote:
 		var m requestVote
-		if err := m.decode(flags, frame); err != nil {
-			return err.Error()
-		}
-		text := fmt.Sprintf("%s? term=%d round=%d, log ends at %d of term %d", votes(m.pre), m.term, m.round, m.lastIndex, m.lastTerm)
+		err = m.decode(flags, frame)
+		text = fmt.Sprintf("%s? term=%d round=%d, log ends at %d of term %d", votes(m.pre), m.term, m.round, m.lastIndex, m.lastTerm)
 		if m.transfer {
 			text += "; leadership transfer"
 		}
-		return text
+		caption = fmt.Sprintf("%s? term %d", votes(m.pre), m.term)
 	case typeTimeoutNow:
 		var m timeoutNow
-		if err := m.decode(flags, frame); err != nil {
-			return err.Error()
-		}
-		return fmt.Sprintf("timeout now term=%d", m.term)
+		err = m.decode(flags, frame)
+		text = fmt.Sprintf("timeout now term=%d", m.term)
+		caption = "timeout now"
 	case typeVoteReply:
 		var m voteReply
-		if err := m.decode(flags, frame); err != nil {
-			return err.Error()
-		}
-		answer := "refused"
+		err = m.decode(flags, frame)
+		answer, short := "refused", "no"
 		if m.granted {
-			answer = "GRANTED"
+			answer, short = "GRANTED", "yes"
 		}
-		return fmt.Sprintf("%s %s term=%d round=%d", votes(m.pre), answer, m.term, m.round)
+		text = fmt.Sprintf("%s %s term=%d round=%d", votes(m.pre), answer, m.term, m.round)
+		caption = votes(m.pre) + ": " + short
+	default:
+		err = errType
 	}
-	return errType.Error()
+	return text, caption, err
 }
 
 // describeGaps formats the gaps of a reply, or returns "" if there are none.

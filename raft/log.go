@@ -2,6 +2,7 @@ package raft
 
 import (
 	"fmt"
+	"sort"
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/window"
@@ -144,15 +145,8 @@ func (l *raftLog) reset(index, term uint64) {
 // firstFrom returns the lowest index in [base, last+1] whose term is at least t. Terms
 // never decrease along the log, so it uses binary search.
 func (l *raftLog) firstFrom(t uint64) uint64 {
-	lo, hi := l.base(), l.last()+1
-	for lo < hi {
-		if mid := lo + (hi-lo)/2; l.term(mid) < t {
-			lo = mid + 1
-		} else {
-			hi = mid
-		}
-	}
-	return lo
+	base := l.base()
+	return base + uint64(sort.Search(int(l.last()+1-base), func(i int) bool { return l.term(base+uint64(i)) >= t }))
 }
 
 // halfFull reports whether uncommitted entries occupy half of the log's slots. The other

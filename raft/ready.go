@@ -1,6 +1,8 @@
 package raft
 
 import (
+	"slices"
+
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/probe"
 )
@@ -58,11 +60,12 @@ func (c *core) Ready(now smr.Time, rd *smr.Ready) {
 	}
 }
 
-// send adds a message to rd. Its head is c.heads[at:].
-func (c *core) send(rd *smr.Ready, to smr.NodeID, kind smr.Kind, at int, body []byte) {
+// send adds a message to rd. heads must be c.heads with the head of the message appended.
+func (c *core) send(rd *smr.Ready, to smr.NodeID, kind smr.Kind, heads, body []byte) {
 	rd.Frames = append(rd.Frames, smr.Frame{}) // A full literal would be built on the stack and then copied.
 	f := &rd.Frames[len(rd.Frames)-1]
-	f.To, f.Kind, f.Head, f.Body, f.Place = to, kind, c.heads[at:len(c.heads):len(c.heads)], body, c.log.w.Place(body)
+	f.To, f.Kind, f.Head, f.Body, f.Place = to, kind, slices.Clip(heads[len(c.heads):]), body, c.log.w.Place(body)
+	c.heads = heads
 }
 
 // records adds log records to rd for new entries, a new term or vote, a commit mark or a

@@ -3,6 +3,7 @@ package raft
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/probe"
@@ -242,27 +243,14 @@ type pins [4]uint64
 
 // add records a snapshot. It does nothing if all elements are in use.
 func (p *pins) add(index uint64) {
-	for i := range p {
-		if p[i] == index {
-			return
-		}
-		if p[i] == 0 {
-			p[i] = index
-			return
-		}
+	if i := slices.Index(p[:], 0); i >= 0 && !slices.Contains(p[:], index) {
+		p[i] = index
 	}
 }
 
 // drop removes the snapshots up to index.
 func (p *pins) drop(index uint64) {
-	n := 0
-	for _, v := range p {
-		if v > index {
-			p[n] = v
-			n++
-		}
-	}
-	clear(p[n:])
+	_ = slices.DeleteFunc(p[:], func(v uint64) bool { return v <= index }) // It zeroes the rest.
 }
 
 // lowest returns the first index that must be kept.

@@ -130,7 +130,5 @@ func (c *core) sendAppend(now smr.Time, rd *smr.Ready, p *peer, kind smr.Kind, s
 	var m appendEntries
 	m.term, m.seq, m.prevIndex, m.prevTerm, m.commit = c.term, seq, prev, c.log.term(prev), c.log.commit
 	m.again, m.wanted = kind == smr.CatchUp, min(c.log.commit+1-c.wanted(), allWanted)
-	at := len(c.heads)
-	c.heads = m.encode(c.heads)
-	c.send(rd, p.id, kind, at, run)
+	c.send(rd, p.id, kind, m.encode(c.heads), run)
 }

@@ -66,9 +66,7 @@ func (c *core) advanceHandover(now smr.Time, rd *smr.Ready) {
 	c.reads.EndLease(c.term)
 	h.sendAt = now + c.cfg.Heartbeat
 	m := timeoutNow{term: c.term}
-	at := len(c.heads)
-	c.heads = m.encode(c.heads)
-	c.send(rd, h.to, smr.Election, at, nil)
+	c.send(rd, h.to, smr.Election, m.encode(c.heads), nil)
 }
 
 // timeoutNowAt returns when the active handover must next send TimeoutNow, or Never.

@@ -183,14 +183,9 @@ func describeRecord(b []byte) string {
 			parts = append(parts, fmt.Sprintf("accepted: no-ops of %v in %s", sp.ballot, describeSlots(sp.lo, sp.hi)))
 		}
 	}
-	var entries []window.Encoded
-	for rest := rec.entries; len(rest) > 0 && len(entries) <= maxDescribed; {
-		var e window.Encoded
-		if e, rest, err = window.Decode(rest); err != nil {
-			parts = append(parts, "truncated or corrupt entries")
-			break
-		}
-		entries = append(entries, e)
+	entries, err := window.DecodeAll(nil, nil, rec.entries)
+	if err != nil && len(entries) <= maxDescribed {
+		parts = append(parts, "truncated or corrupt entries")
 	}
 	if len(entries) > 0 {
 		parts = append(parts, "accepted: "+describeEntries(entries, true))

@@ -2,11 +2,11 @@ package mencius
 
 import (
 	"math"
-	"time"
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/flow"
 	"github.com/consbench/consbench/bench/smr/timer"
+	"github.com/consbench/consbench/paxos/internal/leaderless"
 )
 
 // Each peer has a flow.Link, as in the other protocols. Here, entries travel in both directions, so an
@@ -27,12 +27,11 @@ func (c *replica) Room() int {
 		return math.MaxInt // Propose redirects the client.
 	}
 	var a flow.Admission
-	for i := range c.peers {
-		if p := &c.peers[i]; i != c.self {
-			unsent := c.unsentBytes(p)
-			votes := p.header.flags&(flagNonVoter|flagHung) == 0 && c.hears(p)
-			a.Add(&p.link, unsent, votes && c.admits(p, unsent))
-		}
+	for _, i := range c.others {
+		p := &c.peers[i]
+		unsent := c.unsentBytes(p)
+		votes := p.header.flags&(flagNonVoter|flagHung) == 0 && c.hears(p)
+		a.Add(&p.link, unsent, votes && c.admits(p, unsent))
 	}
 	return a.Room(c.quorum - 1)
 }
@@ -79,12 +78,7 @@ func (c *replica) measureRoute(p *peer) {
 }
 
 // transmission returns how long the configured bandwidth takes for size bytes, or 0 if there is none.
-func (c *replica) transmission(size int) smr.Time {
-	if c.cfg.Bandwidth <= 0 {
-		return 0
-	}
-	return smr.Time(int64(size) * int64(time.Second) / c.cfg.Bandwidth)
-}
+func (c *replica) transmission(size int) smr.Time { return leaderless.TransmitTime(&c.cfg, size) }
 
 // findStarved updates yielding. A peer cannot catch up while new entries alone fill the links, and
 // its clients keep them full for as long as it is behind.

@@ -203,8 +203,8 @@ func (c *replica) measureQuorum() {
 	if !c.cfg.NonVoter {
 		c.ages = append(c.ages, c.diskAge())
 	}
-	for i := range c.peers {
-		if p := &c.peers[i]; i != c.self && p.header.flags&flagNonVoter == 0 {
+	for _, i := range c.others {
+		if p := &c.peers[i]; p.header.flags&flagNonVoter == 0 {
 			c.ages = append(c.ages, c.age(p))
 		}
 	}

@@ -204,11 +204,10 @@ func (c *replica) trim() {
 		return
 	}
 	wanted, needed := c.applied, c.pinned()
-	for i := range c.peers {
-		if p := &c.peers[i]; i != c.self {
-			if wanted = min(wanted, p.header.commit); c.prompt.Has(i) {
-				needed = min(needed, p.header.commit)
-			}
+	for _, i := range c.others {
+		p := &c.peers[i]
+		if wanted = min(wanted, p.header.commit); c.prompt.Has(i) {
+			needed = min(needed, p.header.commit)
 		}
 	}
 	s := c.slots.released

@@ -2,7 +2,6 @@ package mencius
 
 import (
 	"errors"
-	"fmt"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -11,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/smr/fifo"
 	"github.com/consbench/consbench/bench/smr/flow"
 	"github.com/consbench/consbench/bench/smr/probe"
+	"github.com/consbench/consbench/paxos/internal/leaderless"
 	"github.com/consbench/consbench/paxos/internal/roles"
 )
 
@@ -57,6 +57,7 @@ type replica struct {
 	cfg    smr.Config
 	self   int    // this replica's position in cfg.Peers
 	n      uint64 // the number of replicas, which is the distance between two slots of a lane
+	others []int  // the positions of its peers
 	quorum int
 	rng    *rand.Rand
 
@@ -144,24 +145,16 @@ type echo struct {
 
 // newReplica returns an empty replica, or an error if cfg is invalid.
 func newReplica(cfg smr.Config) (smr.Core, error) {
-	if err := cfg.Validate(); err != nil {
+	if err := leaderless.Validate("mencius", &cfg); err != nil {
 		return nil, err
-	}
-	if cfg.Reconfigures {
-		return nil, errors.New("mencius: the membership cannot change; use multipaxos, or unset Config.Reconfigures")
 	}
 	n := len(cfg.Peers)
 	if q1, q2 := cfg.Quorums(); q1 != n/2+1 || q2 != n/2+1 {
 		return nil, errors.New("mencius: all quorums are majorities; use multipaxos, or unset Config.Q1 and Config.Q2")
 	}
-	for _, id := range cfg.Peers {
-		if id == smr.None || id > roles.MaxNode {
-			return nil, fmt.Errorf("mencius: replica ID %d is out of range; use 1 to %d", id, roles.MaxNode)
-		}
-	}
 	cfg.Peers = slices.Clone(cfg.Peers)
 	c := &replica{
-		cfg: cfg, self: cfg.Position(cfg.ID), n: uint64(n), quorum: n/2 + 1,
+		cfg: cfg, self: cfg.Position(cfg.ID), others: leaderless.Others(&cfg), n: uint64(n), quorum: n/2 + 1,
 		rng:   rand.New(rand.NewPCG(cfg.Seed, uint64(cfg.ID))),
 		lanes: make([]lane, n), peers: make([]peer, n),
 	}

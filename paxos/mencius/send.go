@@ -88,10 +88,7 @@ func (c *replica) hurryAll(kind smr.Kind) {
 
 // sendMessages builds all outgoing messages.
 func (c *replica) sendMessages(rd *smr.Ready) {
-	for i := range c.peers {
-		if i == c.self {
-			continue
-		}
+	for _, i := range c.others {
 		p := &c.peers[i]
 		c.out.bytes = 0
 		for p.echoes.Len() > 0 && c.durable(p.echoes.Front().number) {

@@ -109,9 +109,7 @@ func (c *replica) step(i int, m *message) {
 	}
 	if restarted || h.seq < p.header.seq {
 		p.header.seq, p.echo, p.told.echo, p.wants = 0, echo{}, 0, p.wants[:0]
-		for p.echoes.Len() > 0 {
-			p.echoes.Pop()
-		}
+		p.echoes.Clear()
 	}
 	if h.seq > p.header.seq {
 		c.echoLater(p, h.seq)
@@ -168,10 +166,7 @@ func (c *replica) stepSpan(i int, sp *span, m *message) {
 // echoLater echoes message seq of a peer as soon as everything that has been logged so far is durable.
 // The peer therefore notices a slow disk, and knows that the reply to an echoed request has been sent.
 func (c *replica) echoLater(p *peer, seq uint64) {
-	number := c.number
-	if c.mustWrite() {
-		number++
-	}
+	number := c.lastNumber()
 	if p.echoes.Len() > 0 && p.echoes.Back().number == number {
 		*p.echoes.Back() = echo{seq, number, c.now}
 	} else {

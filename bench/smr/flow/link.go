@@ -138,10 +138,10 @@ func (l *Link) AckedAfter(now smr.Time, seq uint64, held smr.Time) (current bool
 func (l *Link) Reset(now smr.Time) {
 	// A message that is long overdue may have been too large for the link, and may thereby
 	// have caused the election. No reply will reveal that, so try smaller messages.
-	if m := l.history.oldest(); m != nil && m.size > minChunk && now-m.sentAt > l.delay.least+l.target {
-		l.setChunk(min(l.chunk, m.size/4))
+	if h := &l.history; h.Len() > 0 && h.Front().size > minChunk && now-h.Front().sentAt > l.delay.least+l.target {
+		l.setChunk(min(l.chunk, h.Front().size/4))
 	}
-	l.history.clear()
+	l.history.Clear()
 	l.echo, l.acked = l.seq, l.sent
 	l.meter = meter{}
 	l.repairs.reset(l.seq)

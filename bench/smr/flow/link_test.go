@@ -139,8 +139,8 @@ func TestSilentPeerUsesBoundedMemory(t *testing.T) {
 	for i := range 3 * maxHistory {
 		l.Send(smr.Time(i), 10)
 	}
-	if len(l.history.ring) > maxHistory || l.InFlight() != 30*maxHistory {
-		t.Fatalf("%d messages are stored and %d bytes are in flight", len(l.history.ring), l.InFlight())
+	if l.history.Len() > maxHistory || l.InFlight() != 30*maxHistory {
+		t.Fatalf("%d messages are stored and %d bytes are in flight", l.history.Len(), l.InFlight())
 	}
 	if !l.Acked(second, l.Seq()) || l.InFlight() != 0 {
 		t.Errorf("%d bytes remain in flight", l.InFlight())

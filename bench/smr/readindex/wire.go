@@ -65,42 +65,23 @@ func decode(frame []byte) (message, error) {
 	return m, nil
 }
 
-// Describe formats a message for a transcript. The function term formats a term or ballot.
-func Describe(frame []byte, term func(uint64) string) string {
+// Describe formats a message for a transcript, and in at most three words for a diagram. The function
+// term formats a term or ballot.
+func Describe(frame []byte, term func(uint64) string) (text, label string) {
 	m, err := decode(frame)
 	if err != nil {
-		return err.Error()
+		return err.Error(), "malformed"
 	}
 	switch m.typ {
 	case msgConfirm:
-		return fmt.Sprintf("still leader? %s round=%d", term(m.term), m.number)
+		return fmt.Sprintf("still leader? %s round=%d", term(m.term), m.number), "still leader?"
 	case msgConfirmed:
-		return fmt.Sprintf("still leader: yes, %s round=%d", term(m.term), m.number)
+		return fmt.Sprintf("still leader: yes, %s round=%d", term(m.term), m.number), "still leader: yes"
 	case msgRequest:
-		return fmt.Sprintf("read index? request=%d", m.number)
+		return fmt.Sprintf("read index? request=%d", m.number), "read index?"
 	case msgGrant:
-		return fmt.Sprintf("read index is %d, %s request=%d", m.index, term(m.term), m.number)
+		return fmt.Sprintf("read index is %d, %s request=%d", m.index, term(m.term), m.number), fmt.Sprintf("read index %d", m.index)
 	default:
-		return fmt.Sprintf("read index refused, request=%d", m.number)
-	}
-}
-
-// Label formats a message in at most three words for a diagram.
-func Label(frame []byte) string {
-	m, err := decode(frame)
-	if err != nil {
-		return "malformed"
-	}
-	switch m.typ {
-	case msgConfirm:
-		return "still leader?"
-	case msgConfirmed:
-		return "still leader: yes"
-	case msgRequest:
-		return "read index?"
-	case msgGrant:
-		return fmt.Sprintf("read index %d", m.index)
-	default:
-		return "read refused"
+		return fmt.Sprintf("read index refused, request=%d", m.number), "read refused"
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/consbench/consbench/bench/smr/flow"
 	"github.com/consbench/consbench/bench/smr/probe"
 	"github.com/consbench/consbench/bench/smr/window"
+	"github.com/consbench/consbench/paxos/internal/leaderless"
 	"github.com/consbench/consbench/paxos/internal/roles"
 )
 
@@ -45,19 +46,18 @@ func (c *replica) Room() int {
 		return 0
 	}
 	needed, responsive := max(c.q1, c.q2)-1, 0
-	for i := range c.peers {
-		if i != c.self && c.responsive(c.now, i) {
+	for _, i := range c.others {
+		if c.responsive(c.now, i) {
 			responsive++
 		}
 	}
 	var a flow.Admission
-	for i := range c.peers {
-		if p := &c.peers[i]; i != c.self {
-			// Phase 1 takes a round trip too, so both phases together may hold two windows. With a
-			// limit for each phase they would take turns, and the link would be idle in between.
-			unsent := p.unsent + c.preparing - p.link.Window()
-			a.Add(&p.link, unsent, (responsive < needed || c.responsive(c.now, i)) && !c.overestimated(i))
-		}
+	for _, i := range c.others {
+		p := &c.peers[i]
+		// Phase 1 takes a round trip too, so both phases together may hold two windows. With a
+		// limit for each phase they would take turns, and the link would be idle in between.
+		unsent := p.unsent + c.preparing - p.link.Window()
+		a.Add(&p.link, unsent, (responsive < needed || c.responsive(c.now, i)) && !c.overestimated(i))
 	}
 	return a.Room(needed)
 }
@@ -78,8 +78,8 @@ const slowLinkRatio = 8
 // slower link if that peer proposes nothing, or for any peer while another link is not limited at all.
 func (c *replica) crowded() bool {
 	widest := 0
-	for i := range c.peers {
-		if i != c.self && c.responsive(c.now, i) {
+	for _, i := range c.others {
+		if c.responsive(c.now, i) {
 			widest = max(widest, c.sharedWindow(i))
 		}
 	}
@@ -130,11 +130,7 @@ func (c *replica) overestimated(i int) bool {
 // transmission of a large entry, during which nothing else arrives, and for the syncs that precede the
 // peer's next request or reply.
 func (c *replica) patience() smr.Time {
-	patience := c.cfg.ElectionMin + 2*c.syncTime()
-	if c.cfg.Bandwidth <= 0 {
-		return patience
-	}
-	return patience + 2*smr.Time(int64(c.lastSize)*int64(time.Second)/c.cfg.Bandwidth)
+	return c.cfg.ElectionMin + 2*c.syncTime() + 2*leaderless.TransmitTime(&c.cfg, c.lastSize)
 }
 
 // responsive reports whether peer i has recently echoed a new message, and is not lagging. If so, the link
@@ -238,19 +234,15 @@ func (c *replica) queueRequests() {
 	for c.prepares.Len() > 0 {
 		if slot := c.prepares.Pop(); c.inPhase(slot, roles.Preparing) {
 			r := outgoing{op: OpPrepare, slot: slot, ballot: c.at(slot).attempt.Ballot}
-			for i := range c.peers {
-				if i != c.self {
-					c.peers[i].prepares.Push(r)
-				}
+			for _, i := range c.others {
+				c.peers[i].prepares.Push(r)
 			}
 		}
 	}
 	for c.accepts.Len() > 0 {
 		if slot := c.accepts.Pop(); c.inPhase(slot, roles.Accepting) {
-			for i := range c.peers {
-				if i != c.self {
-					c.queueAccept(i, slot)
-				}
+			for _, i := range c.others {
+				c.queueAccept(i, slot)
 			}
 		}
 	}

@@ -95,18 +95,25 @@ func (c *replica) writePromises(rd *smr.Ready, n int) {
 			in.logged, in.dirtyPromise = c.number+1, false
 		}
 	}
-	c.record(rd, start, recordHeadSize)
+	c.record(rd, start)
 }
 
 func appendPromise(dst []byte, slot uint64, b roles.Ballot) []byte {
 	return binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(dst, slot), uint64(b))
 }
 
-// record adds c.buf[start:] to rd as a record, provided that it is longer than empty bytes.
-func (c *replica) record(rd *smr.Ready, start, empty int) {
-	if head := c.buf[start:len(c.buf):len(c.buf)]; len(head) > empty {
+// record adds c.buf[start:] to rd as a record, unless it has only a header.
+func (c *replica) record(rd *smr.Ready, start int) {
+	if head := c.buf[start:len(c.buf):len(c.buf)]; len(head) > recordHeadSize {
 		rd.Records = append(rd.Records, smr.Record{Head: head})
 	}
+}
+
+// recordSlot adds a record that consists of one slot number.
+func (c *replica) recordSlot(rd *smr.Ready, kind byte, slot uint64) {
+	start := len(c.buf)
+	c.buf = binary.LittleEndian.AppendUint64(appendRecordHead(c.buf, kind), slot)
+	c.record(rd, start)
 }
 
 // writeEntries logs the entries of the first n dirty slots. Consecutive slots share a record.
@@ -155,22 +162,16 @@ func (c *replica) writeCommit(rd *smr.Ready) {
 		return
 	}
 	c.loggedCommit = c.commit
-	start := len(c.buf)
-	c.buf = appendRecordHead(c.buf, recordCommit)
-	c.buf = binary.LittleEndian.AppendUint64(c.buf, c.commit)
-	c.record(rd, start, 0)
+	c.recordSlot(rd, recordCommit, c.commit)
 }
 
 // writeBaseline writes a checkpoint, which holds all state that is not in the snapshot. No durable
 // state is at risk, because the WAL discards older records only after the checkpoint is durable.
 func (c *replica) writeBaseline(rd *smr.Ready) {
 	rd.Baseline, rd.Sync = true, smr.SyncEntries
-	start := len(c.buf)
-	c.buf = appendRecordHead(c.buf, recordBaseline)
-	c.buf = binary.LittleEndian.AppendUint64(c.buf, c.snapshot)
-	c.record(rd, start, 0)
+	c.recordSlot(rd, recordBaseline, c.snapshot)
 
-	start = len(c.buf)
+	start := len(c.buf)
 	c.buf = appendRecordHead(c.buf, recordPromises)
 	for slot := max(c.snapshot, c.commit) + 1; slot <= c.used && c.holds(slot); slot++ {
 		in := c.at(slot)
@@ -181,7 +182,7 @@ func (c *replica) writeBaseline(rd *smr.Ready) {
 			c.buf = appendPromise(c.buf, slot, in.Promised)
 		}
 	}
-	c.record(rd, start, recordHeadSize)
+	c.record(rd, start)
 	for slot := c.snapshot + 1; slot <= c.log.Last(); {
 		if !c.log.Has(slot) {
 			slot++
@@ -198,11 +199,9 @@ func (c *replica) writeBaseline(rd *smr.Ready) {
 			in.queued, in.dirtyPromise = false, false
 		}
 	}
-	c.loggedCommit = 0
+	c.loggedCommit = c.commit
 	if c.commit > c.snapshot {
-		c.writeCommit(rd)
-	} else {
-		c.loggedCommit = c.commit
+		c.recordSlot(rd, recordCommit, c.commit)
 	}
 }
 

@@ -165,10 +165,7 @@ func (c *replica) Persisted(now smr.Time, number uint64) {
 loop:
 	for c.votes.Len() > 0 {
 		v := *c.votes.Front()
-		var p *attempt
-		if c.holds(v.slot) {
-			p = c.at(v.slot).attempt
-		}
+		p := c.attemptAt(v.slot)
 		if p == nil || p.Ballot != v.ballot {
 			c.reached(probe.BasicVoteOvertaken)
 			c.votes.Pop() // the ballot is no longer current

@@ -58,10 +58,7 @@ func (c *replica) deliver(rd *smr.Ready) {
 func (c *replica) sendMessages(now smr.Time, rd *smr.Ready) {
 	c.sendReplies()
 	c.queueRequests()
-	for i := range c.peers {
-		if i == c.self {
-			continue
-		}
+	for _, i := range c.others {
 		c.retransmit(now, rd, i)
 		c.sendBlocked(now, rd, i)
 		c.sendPrepares(i)
@@ -262,12 +259,8 @@ func (c *replica) pack(i int, op Op, lo, hi uint64) (body []byte, next uint64) {
 // inPhase reports whether our attempt in a slot is in the given phase and its request can be built.
 // For phase 2, the log must still hold the value under the attempt's ballot.
 func (c *replica) inPhase(slot uint64, phase roles.Phase) bool {
-	if !c.holds(slot) {
-		return false
-	}
-	in := c.at(slot)
-	p := in.attempt
-	return p != nil && p.Phase == phase && (phase != roles.Accepting || in.Accepted == p.Ballot)
+	p := c.attemptAt(slot)
+	return p != nil && p.Phase == phase && (phase != roles.Accepting || c.at(slot).Accepted == p.Ballot)
 }
 
 // sendEntries sends the packed items with their entries. The peer's other fresh items go in the

@@ -2,7 +2,6 @@ package basic
 
 import (
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -12,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/smr/probe"
 	"github.com/consbench/consbench/bench/smr/timer"
 	"github.com/consbench/consbench/bench/smr/window"
+	"github.com/consbench/consbench/paxos/internal/leaderless"
 	"github.com/consbench/consbench/paxos/internal/roles"
 )
 
@@ -27,7 +27,7 @@ var Protocol = smr.Protocol{
 	Describe:   describe,
 	Label:      label,
 
-	DescribeTerm:   func(ballot uint64) string { return roles.Ballot(ballot).String() },
+	DescribeTerm:   roles.DescribeBallot,
 	DescribeRecord: describeRecord,
 	Guide:          guide,
 	Rules:          rules,
@@ -49,7 +49,8 @@ var Protocol = smr.Protocol{
 // There are no elections and therefore no Events. See leader for what is reported as the leader.
 type replica struct {
 	cfg    smr.Config
-	self   int // this replica's position in cfg.Peers
+	self   int   // this replica's position in cfg.Peers
+	others []int // the positions of its peers
 	q1, q2 int
 
 	// The in-memory log. Each slot from log.First to log.Limit has an instance.
@@ -185,20 +186,13 @@ type peer struct {
 
 // New returns an empty replica of basic Paxos, or an error if cfg is invalid.
 func New(cfg smr.Config) (smr.Core, error) {
-	if err := cfg.Validate(); err != nil {
+	if err := leaderless.Validate("paxos", &cfg); err != nil {
 		return nil, err
-	}
-	if cfg.Reconfigures {
-		return nil, errors.New("paxos: basic Paxos cannot change its membership; use multipaxos, or unset Config.Reconfigures")
-	}
-	for _, id := range cfg.Peers {
-		if id == smr.None || id > roles.MaxNode {
-			return nil, fmt.Errorf("paxos: replica ID %d is out of range; use 1 to %d", id, roles.MaxNode)
-		}
 	}
 	c := &replica{
 		cfg:       cfg,
 		self:      cfg.Position(cfg.ID),
+		others:    leaderless.Others(&cfg),
 		log:       window.New[struct{}](window.Size(&cfg), 0),
 		values:    newValueStore(&cfg),
 		notices:   make([]notice, maxNotices),
@@ -254,6 +248,14 @@ func (c *replica) at(slot uint64) *instance {
 
 // holds reports whether a slot is within the range of the in-memory log, even if it is empty.
 func (c *replica) holds(slot uint64) bool { return slot >= c.log.First() && slot <= c.log.Limit() }
+
+// attemptAt returns our attempt in any slot, or nil if there is none.
+func (c *replica) attemptAt(slot uint64) *attempt {
+	if !c.holds(slot) {
+		return nil
+	}
+	return c.at(slot).attempt
+}
 
 // Applied implements smr.Core.
 func (c *replica) Applied(index uint64) {
@@ -390,12 +392,7 @@ func (c *replica) pinned(slot uint64, short bool) bool {
 	if short {
 		c.pins = slices.DeleteFunc(c.pins, func(p pin) bool { return c.now-p.at >= c.cfg.ElectionMin })
 	}
-	for _, p := range c.pins {
-		if p.index < slot {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(c.pins, func(p pin) bool { return p.index < slot })
 }
 
 // unpin drops the pins of the snapshots up to index, after the snapshot at index has become

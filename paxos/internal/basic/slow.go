@@ -27,8 +27,8 @@ func (c *replica) checkSpeed(now smr.Time) {
 		return
 	}
 	known, echo := uint64(0), smr.Never
-	for i := range c.peers {
-		if p := &c.peers[i]; i != c.self && now-p.heard < c.patience() {
+	for _, i := range c.others {
+		if p := &c.peers[i]; now-p.heard < c.patience() {
 			known, echo = max(known, p.known), min(echo, p.echoTime.mean)
 		}
 	}
@@ -49,8 +49,8 @@ func (c *replica) checkSpeed(now smr.Time) {
 // finish phase 1 without much queueing. Flow control keeps the queues short, so the round trips of such a
 // replica understate how slow it is.
 func (c *replica) onlyOwnLinksCongested() bool {
-	for i := range c.peers {
-		if i != c.self && (!c.congested(i) || c.speed.rivals.mean >= 2*(c.peers[i].echoTime.least+2*c.syncTime())) {
+	for _, i := range c.others {
+		if !c.congested(i) || c.speed.rivals.mean >= 2*(c.peers[i].echoTime.least+2*c.syncTime()) {
 			return false
 		}
 	}

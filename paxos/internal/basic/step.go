@@ -173,9 +173,7 @@ func (c *replica) stepLearn(now smr.Time, it Item, sum uint32, data []byte) {
 			return
 		}
 		in.Accepted = it.Ballot
-		if in.Promised < it.Ballot {
-			in.Promised = it.Ballot
-		}
+		in.Promised = max(in.Promised, it.Ballot)
 		c.logEntry(it.Slot, smr.SyncEntries)
 	}
 	c.choose(now, it.Slot, it.Ballot)

@@ -220,8 +220,8 @@ func (c *replica) fillGaps(now smr.Time) {
 		return
 	}
 	settled := c.commit // slots up to here are chosen and can be fetched
-	for i := range c.peers {
-		if i != c.self && c.responsive(now, i) {
+	for _, i := range c.others {
+		if c.responsive(now, i) {
 			settled = max(settled, c.peers[i].known)
 		}
 	}
@@ -261,10 +261,8 @@ func (c *replica) deadline() smr.Time {
 	if len(c.peers) > 1 { // a busy proposer needs no heartbeats, but must still notice that it is cut off
 		d = min(d, c.counted+c.cfg.Heartbeat)
 	}
-	for i := range c.peers {
-		if i != c.self {
-			d = min(d, c.peers[i].sent+c.cfg.Heartbeat)
-		}
+	for _, i := range c.others {
+		d = min(d, c.peers[i].sent+c.cfg.Heartbeat)
 	}
 	return d
 }

@@ -20,5 +20,5 @@ func Malformed(format string, args ...any) error {
 
 // DescribeEntries is [window.Describe] for entries with Paxos ballots.
 func DescribeEntries(run []byte) string {
-	return window.Describe(run, func(ballot uint64) string { return fmt.Sprint(roles.Ballot(ballot)) })
+	return window.Describe(run, roles.DescribeBallot)
 }

@@ -138,10 +138,8 @@ func (m *MultiPaxos) stepPrepare(now smr.Time, pos int, in *message) {
 		b.size = min(2*b.size, p.link.Window())
 	}
 	b.seq, b.end = max(b.seq, in.other), 0 // after a restart, the numbers continue from the echo
-	m.promiseReply = promiseReply{to: pos, ballot: in.ballot, next: in.slot, n: in.countSpans(), due: true, behind: behind, burst: b}
-	for i := range m.promiseReply.n {
-		m.promiseReply.have[i] = in.span(i)
-	}
+	m.promiseReply = promiseReply{to: pos, ballot: in.ballot, next: in.slot, n: len(in.spans), due: true, behind: behind, burst: b}
+	copy(m.promiseReply.have[:], in.spans)
 }
 
 // mustReport reports whether the promise must include slot s. It must if the slot holds a proposal
@@ -306,8 +304,7 @@ func (m *MultiPaxos) heardLeader(now smr.Time) {
 // acceptHeld accepts proposals that the leader has sent by reference. The leader proposes the value
 // that the span's ballot proposed, and equal ballots in the same slot imply equal values.
 func (m *MultiPaxos) acceptHeld(in *message) {
-	for i := range in.countSpans() {
-		sp := in.span(i)
+	for _, sp := range in.spans {
 		for s := max(sp.lo, m.commit+1); s <= min(sp.hi, m.win.Last()); s++ {
 			if m.at(s).Accepted == sp.ballot {
 				m.reaccept(s, in.ballot)
@@ -411,7 +408,9 @@ func (m *MultiPaxos) sendAccepted(now smr.Time, rd *smr.Ready) {
 	moved := m.advanceFrontier()
 	spans := m.spanBuf[:0]
 	if f.frontier < f.outOfOrder {
-		spans = m.spansAbove(f.frontier)
+		spans = m.spansWhere(f.frontier+1, m.win.Last(), func(slot *window.Slot[slotState]) bool {
+			return roles.Ballot(slot.Ballot) == f.ballot && m.isDurable(slot.Number)
+		})
 		moved = moved || f.newlyDurable && len(spans) > 0
 	}
 	f.newlyDurable = false
@@ -462,24 +461,4 @@ func (m *MultiPaxos) hangsAt() smr.Time {
 		return smr.Never
 	}
 	return m.wroteAt + timer.Hung(&m.cfg)
-}
-
-// spansAbove lists the durable acceptances above slot lo, lowest first, in at most maxSpans spans.
-func (m *MultiPaxos) spansAbove(lo uint64) []span {
-	f := &m.following
-	spans := m.spanBuf[:0]
-	for s := lo + 1; s <= m.win.Last(); s++ {
-		slot := m.win.At(s)
-		if slot == nil || roles.Ballot(slot.Ballot) != f.ballot || !m.isDurable(slot.Number) {
-			continue
-		}
-		if n := len(spans); n > 0 && spans[n-1].hi == s-1 {
-			spans[n-1].hi = s
-		} else if n < maxSpans {
-			spans = append(spans, span{s, s, f.ballot})
-		} else {
-			break
-		}
-	}
-	return spans
 }

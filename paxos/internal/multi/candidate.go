@@ -179,10 +179,15 @@ func (m *MultiPaxos) sendPrepares(now smr.Time, rd *smr.Ready) {
 // holdings lists the ballots of the local entries in lo..hi, lowest slots first, in at most
 // maxSpans spans. The receiver then need not send entries that this replica already has.
 func (m *MultiPaxos) holdings(lo, hi uint64) []span {
+	return m.spansWhere(lo, hi, func(*window.Slot[slotState]) bool { return true })
+}
+
+// spansWhere is like holdings, but lists only the entries that match.
+func (m *MultiPaxos) spansWhere(lo, hi uint64, match func(*window.Slot[slotState]) bool) []span {
 	spans := m.spanBuf[:0]
 	for s := max(lo, m.win.First()); s <= min(hi, m.win.Last()); s++ {
 		slot := m.win.At(s)
-		if slot == nil {
+		if slot == nil || !match(slot) {
 			continue
 		}
 		b := roles.Ballot(slot.Ballot)

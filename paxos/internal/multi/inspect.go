@@ -28,7 +28,8 @@ func (m *MultiPaxos) Data(slot uint64) []byte { return m.win.Data(slot) }
 // shows the part that is present.
 func describe(frame []byte) string {
 	if readindex.IsMessage(frame) {
-		return readindex.Describe(frame, func(ballot uint64) string { return roles.Ballot(ballot).String() })
+		text, _ := readindex.Describe(frame, roles.DescribeBallot)
+		return text
 	}
 	var m message
 	err := m.parse(frame, nil, nil)
@@ -76,8 +77,7 @@ func describe(frame []byte) string {
 		fmt.Fprintf(&out, " base %d, sent up to %d, chosen up to %d", m.slot, m.last, m.known)
 	case msgAccepted:
 		fmt.Fprintf(&out, " up to %d", m.slot)
-		for i := range m.countGaps() {
-			g := m.gap(i)
+		for _, g := range m.gaps {
 			fmt.Fprintf(&out, ", missing %d", g.lo)
 			if g.hi > g.lo {
 				fmt.Fprintf(&out, "..%d", g.hi)
@@ -89,8 +89,7 @@ func describe(frame []byte) string {
 	case msgLearn:
 		fmt.Fprintf(&out, " slots %d..%d", m.slot, m.last)
 	}
-	for i := range m.countSpans() {
-		s := m.span(i)
+	for _, s := range m.spans {
 		fmt.Fprintf(&out, ", %d..%d of %v", s.lo, s.hi, s.ballot)
 	}
 	for _, e := range m.entries {
@@ -108,14 +107,15 @@ func describe(frame []byte) string {
 // label formats a message in a few words for a diagram.
 func label(frame []byte) string {
 	if readindex.IsMessage(frame) {
-		return readindex.Label(frame)
+		_, caption := readindex.Describe(frame, roles.DescribeBallot)
+		return caption
 	}
 	var m message
 	if err := m.parse(frame, nil, nil); err != nil {
 		return "malformed"
 	}
 	switch {
-	case m.typ == msgAccept && len(m.entries) == 0 && m.countSpans() == 0:
+	case m.typ == msgAccept && len(m.entries) == 0 && len(m.spans) == 0:
 		return "heartbeat"
 	case m.typ == msgPreVoteReply && m.flags&flagGranted != 0:
 		return "pre-vote: yes"
@@ -125,12 +125,12 @@ func label(frame []byte) string {
 		return fmt.Sprintf("reject, has %v", roles.Ballot(m.other))
 	case m.typ == msgAccept && m.changes:
 		return fmt.Sprintf("accept %v membership", m.ballot)
-	case m.typ == msgAccepted && m.countSpans() > 0:
-		return fmt.Sprintf("accepted up to %d, %d", m.slot, m.span(0).lo)
+	case m.typ == msgAccepted && len(m.spans) > 0:
+		return fmt.Sprintf("accepted up to %d, %d", m.slot, m.spans[0].lo)
 	case m.typ == msgAccepted:
 		return fmt.Sprintf("accepted up to %d", m.slot)
 	}
-	return strings.TrimSpace(fmt.Sprintf("%v %v %s", m.typ, m.ballot, window.Names(frame[headSize+len(m.spans):])))
+	return strings.TrimSpace(fmt.Sprintf("%v %v %s", m.typ, m.ballot, window.Names(frame[headSize+len(m.spans)*spanSize:])))
 }
 
 // describeRecord formats a WAL record for a transcript.

@@ -185,8 +185,7 @@ func (m *MultiPaxos) stepAccepted(now smr.Time, pos int, in *message) {
 	}
 	p.replies++
 	m.advanceAcked(pos, min(in.slot, m.last))
-	for i := range in.countSpans() {
-		s := in.span(i)
+	for _, s := range in.spans {
 		m.acceptedBy(pos, max(s.lo, m.base+1), s.hi)
 	}
 	if p.link.Acked(now, in.other) {

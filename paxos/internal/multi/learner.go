@@ -115,8 +115,7 @@ func (m *MultiPaxos) stepLearn(now smr.Time, from smr.NodeID, in *message) error
 			break // no room: the rest will be fetched again
 		}
 	}
-	for i := range in.countSpans() {
-		sp := in.span(i)
+	for _, sp := range in.spans {
 		for s := max(sp.lo, m.commit+1); s <= min(sp.hi, m.win.Last()); s++ {
 			if slot := m.win.At(s); slot != nil && roles.Confirms(roles.Ballot(slot.Ballot), sp.ballot) {
 				slot.X.chosen = true

@@ -26,7 +26,7 @@ var Protocol = smr.Protocol{
 	Transfers: true,
 
 	ReadModes:      []smr.ReadMode{smr.ReadIndex, smr.ReadLease, smr.ReadFollower, smr.ReadStale},
-	DescribeTerm:   func(ballot uint64) string { return roles.Ballot(ballot).String() },
+	DescribeTerm:   roles.DescribeBallot,
 	DescribeRecord: describeRecord,
 	Guide:          guide,
 	Rules:          rules,

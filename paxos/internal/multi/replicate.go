@@ -88,8 +88,7 @@ func (m *MultiPaxos) sendNew(now smr.Time, rd *smr.Ready, p *peer) {
 func (m *MultiPaxos) noteGaps(p *peer, in *message) {
 	p.gaps = p.gaps[:0]
 	ranges := m.rangeBuf[:0]
-	for i := range in.countGaps() {
-		g := in.gap(i)
+	for _, g := range in.gaps {
 		if g.hi = min(g.hi, p.next-1); g.lo > g.hi {
 			break
 		}

@@ -143,8 +143,8 @@ type message struct {
 	other  uint64
 	wanted uint32 // accept: how many of the slots ending at known some replica may still ask for
 
-	spans   []byte           // encoded
-	gaps    []byte           // encoded
+	spans   []span
+	gaps    []span
 	entries []window.Encoded // decoded and verified
 	changes bool             // some of the entries are membership entries
 }
@@ -163,22 +163,19 @@ func appendMessage(dst []byte, m *message, spans []span) []byte {
 	return dst
 }
 
-func (m *message) countSpans() int { return len(m.spans) / spanSize }
-
-func (m *message) countGaps() int { return len(m.gaps) / spanSize }
-
-func (m *message) span(i int) span { return decodeSpan(m.spans[i*spanSize:]) }
-func (m *message) gap(i int) span  { return decodeSpan(m.gaps[i*spanSize:]) }
-
-func decodeSpan(p []byte) span {
-	return span{
-		lo:     binary.LittleEndian.Uint64(p),
-		hi:     binary.LittleEndian.Uint64(p[8:]),
-		ballot: roles.Ballot(binary.LittleEndian.Uint64(p[16:])),
+// decodeSpans appends the encoded spans in p to dst.
+func decodeSpans(dst []span, p []byte) []span {
+	for ; len(p) > 0; p = p[spanSize:] {
+		dst = append(dst, span{
+			lo:     binary.LittleEndian.Uint64(p),
+			hi:     binary.LittleEndian.Uint64(p[8:]),
+			ballot: roles.Ballot(binary.LittleEndian.Uint64(p[16:])),
+		})
 	}
+	return dst
 }
 
-// parse parses and verifies a whole message, reusing m.entries. If body is not empty, frame holds
+// parse parses and verifies a whole message, reusing its slices. If body is not empty, frame holds
 // only the header. After an error, m is not a valid message. If memory is not nil, the entries are
 // copied into it and the caller must call drop. Otherwise they refer to the input.
 func (m *message) parse(frame, body []byte, memory *arena.Arena) error {
@@ -206,7 +203,7 @@ func (m *message) parse(frame, body []byte, memory *arena.Arena) error {
 		return codec.Malformed("%v has an invalid count of spans: %d, of which %d are gaps", m.typ, count, gaps)
 	}
 	split := end - int(gaps)*spanSize
-	m.spans, m.gaps = frame[headSize:split], frame[split:end]
+	m.spans, m.gaps = decodeSpans(m.spans[:0], frame[headSize:split]), decodeSpans(m.gaps[:0], frame[split:end])
 	if m.wanted != 0 && (m.typ != msgAccept || m.wanted != allWanted && uint64(m.wanted) > m.known) {
 		return codec.Malformed("%v has an invalid count of wanted slots: %d of %d", m.typ, m.wanted, m.known)
 	}
@@ -219,15 +216,14 @@ func (m *message) parse(frame, body []byte, memory *arena.Arena) error {
 	if by := roles.Ballot(m.last); m.typ == msgPrepare && by != 0 && (!roles.Valid(by) || by >= m.ballot) {
 		return codec.Malformed("%v with ballot %v names the invalid authority %v", m.typ, m.ballot, by)
 	}
-	for i := range m.countSpans() {
-		if s := m.span(i); s.lo == 0 || s.lo > s.hi || s.hi > codec.MaxSlot || !roles.Valid(s.ballot) ||
+	for i, s := range m.spans {
+		if s.lo == 0 || s.lo > s.hi || s.hi > codec.MaxSlot || !roles.Valid(s.ballot) ||
 			m.typ == msgAccept && (s.lo <= m.slot || s.hi > m.last || s.ballot >= m.ballot) {
 			return codec.Malformed("span %d of %v is invalid: slots %d..%d, ballot %v", i, m.typ, s.lo, s.hi, s.ballot)
 		}
 	}
 	previous := uint64(0)
-	for i := range m.countGaps() {
-		g := m.gap(i)
+	for i, g := range m.gaps {
 		if g.lo <= previous || g.lo > g.hi || g.hi > codec.MaxSlot || g.ballot != 0 && !roles.Valid(g.ballot) {
 			return codec.Malformed("gap %d of %v is invalid: slots %d..%d, ballot %v", i, m.typ, g.lo, g.hi, g.ballot)
 		}

@@ -94,12 +94,7 @@ func TestMessagesRefused(t *testing.T) {
 func reencode(t *testing.T, m *message, frame []byte) {
 	t.Helper()
 	var spans []span
-	for i := range m.countSpans() {
-		spans = append(spans, m.span(i))
-	}
-	for i := range m.countGaps() {
-		spans = append(spans, m.gap(i))
-	}
+	spans = append(append(spans, m.spans...), m.gaps...)
 	again := appendMessage(nil, m, spans)
 	for _, e := range m.entries {
 		w := window.New[struct{}](2*window.EncodedSize(len(e.Data)), e.Index-1)

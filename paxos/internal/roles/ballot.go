@@ -48,3 +48,6 @@ func (b Ballot) String() string {
 	}
 	return strconv.FormatUint(b.Round(), 10) + "." + b.Node().String()
 }
+
+// DescribeBallot is [Ballot.String] in the form of smr.Protocol.DescribeTerm.
+func DescribeBallot(b uint64) string { return Ballot(b).String() }
