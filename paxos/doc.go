@@ -29,6 +29,7 @@
 //   - internal/basic is the protocol "paxos".
 //   - internal/multi is the protocol "multipaxos".
 //   - internal/codec has what the message and record formats of both protocols share.
+//   - internal/leaderless interprets the configuration of the protocols without a leader.
 //
 // DESIGN.md maps the papers to the code and explains where the code deviates from them.
 package paxos

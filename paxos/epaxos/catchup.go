@@ -46,8 +46,8 @@ func (c *replica) catchUp() {
 // considers the peers that are heard but do not respond. It ignores slow peers.
 func (c *replica) bestOffer(owner int, orAlive bool) (from int, seq uint64) {
 	from, seq = nobody, c.committed[owner]
-	for i := range c.peers {
-		if p := &c.peers[i]; i != c.self && (p.responsive || orAlive && p.alive) && !p.slow && p.committed[owner] > seq {
+	for _, i := range c.others {
+		if p := &c.peers[i]; (p.responsive || orAlive && p.alive) && !p.slow && p.committed[owner] > seq {
 			from, seq = i, p.committed[owner]
 		}
 	}

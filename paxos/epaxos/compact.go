@@ -86,8 +86,8 @@ func (c *replica) compact() {
 func (c *replica) stepFloor() {
 	tolerated := uint64((c.cfg.Retain + 2*c.n*c.cfg.Inflight) / (c.meanSize + instanceSize))
 	copy(c.vec, c.executed)
-	for i := range c.peers {
-		if p := &c.peers[i]; i != c.self && p.votes() && p.index+tolerated >= c.count {
+	for _, i := range c.others {
+		if p := &c.peers[i]; p.votes() && p.index+tolerated >= c.count {
 			c.vec.lower(p.executed)
 		}
 	}
@@ -190,12 +190,7 @@ func (c *replica) trim() {
 }
 
 func (c *replica) peerLacks(in *instance) bool {
-	for i := range c.peers {
-		if i != c.self && !c.peers[i].committed.has(in) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(c.others, func(i int) bool { return !c.peers[i].committed.has(in) })
 }
 
 func (c *replica) logMarks(sync smr.SyncKind, base vector, index uint64) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/fifo"
+	"github.com/consbench/consbench/bench/smr/minheap"
 	"github.com/consbench/consbench/bench/smr/probe"
 )
 
@@ -117,7 +118,7 @@ func (c *replica) enter(in *instance) {
 func (c *replica) awaitCommits(in *instance) {
 	for ; in.lane < c.n; in.lane++ {
 		if seq := in.deps[in.lane]; seq > c.resolved[in.lane] {
-			c.lanes[in.lane].blocked.push(waiter{seq, in})
+			c.lanes[in.lane].blocked.Push(waiter{Key: seq, Value: in})
 			return
 		}
 	}
@@ -131,8 +132,8 @@ func (c *replica) extendResolved(owner int) {
 		seq++
 	}
 	c.resolved[owner] = seq
-	for h := &c.lanes[owner].blocked; len(*h) > 0 && (*h)[0].seq <= seq; {
-		c.awaitCommits(h.pop())
+	for h := &c.lanes[owner].blocked; len(*h) > 0 && (*h)[0].Key <= seq; {
+		c.awaitCommits(h.Pop().Value)
 	}
 }
 
@@ -258,34 +259,5 @@ func (c *replica) Applied(index uint64) {
 	}
 }
 
-// waiter is an instance that waits until the instances of one owner are resolved up to seq.
-type waiter struct {
-	seq uint64
-	in  *instance
-}
-
-// waitHeap is a binary heap with the lowest seq first.
-type waitHeap []waiter
-
-func (h *waitHeap) push(w waiter) {
-	*h = append(*h, w)
-	for s, i := *h, len(*h)-1; i > 0 && s[i].seq < s[(i-1)/2].seq; i = (i - 1) / 2 {
-		s[i], s[(i-1)/2] = s[(i-1)/2], s[i]
-	}
-}
-
-func (h *waitHeap) pop() *instance {
-	s, last := *h, len(*h)-1
-	first := s[0].in
-	s[0], *h = s[last], s[:last]
-	for i, child := 0, 1; child < last; i, child = child, 2*child+1 {
-		if child+1 < last && s[child+1].seq < s[child].seq {
-			child++
-		}
-		if s[i].seq <= s[child].seq {
-			break
-		}
-		s[i], s[child] = s[child], s[i]
-	}
-	return first
-}
+// waiter holds an instance as its value, and the number of the dependency that it waits for as its key.
+type waiter = minheap.Item[uint64, *instance]

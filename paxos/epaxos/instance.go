@@ -5,6 +5,7 @@ import (
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/arena"
+	"github.com/consbench/consbench/bench/smr/minheap"
 	"github.com/consbench/consbench/bench/smr/probe"
 	"github.com/consbench/consbench/bench/smr/window"
 	"github.com/consbench/consbench/paxos/internal/roles"
@@ -84,7 +85,7 @@ type lane struct {
 	horizon     uint64 // see fits
 	horizonFrom uint64 // the first unexecuted instance when horizon was computed
 
-	blocked waitHeap // see executor
+	blocked minheap.Heap[uint64, *instance] // see executor
 
 	fetched  uint64 // all instances up to here are committed or being fetched
 	fetching int    // the number of fetches in flight

@@ -7,6 +7,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/flow"
 	"github.com/consbench/consbench/bench/smr/timer"
+	"github.com/consbench/consbench/paxos/internal/leaderless"
 )
 
 // This file decides how much a replica sends and proposes when the bandwidth is limited. DESIGN.md
@@ -62,10 +63,7 @@ func (c *replica) Room() int {
 	}
 	voters, largest := c.countVoters((*peer).votes), 0
 	var a flow.Admission
-	for i := range c.peers {
-		if i == c.self {
-			continue
-		}
+	for _, i := range c.others {
 		p := &c.peers[i]
 		window, open := c.window(p), p.votes() || voters < c.majority
 		if open {
@@ -91,12 +89,7 @@ func (c *replica) Room() int {
 }
 
 // transmitTime returns how long the given bytes occupy a link of the configured bandwidth, or 0 if there is none.
-func (c *replica) transmitTime(bytes int) smr.Time {
-	if c.cfg.Bandwidth <= 0 {
-		return 0
-	}
-	return smr.Time(int64(bytes) * int64(time.Second) / c.cfg.Bandwidth)
-}
+func (c *replica) transmitTime(bytes int) smr.Time { return leaderless.TransmitTime(&c.cfg, bytes) }
 
 // occupy records that a message was sent to a peer. The bytes in flight limit the estimate, in case the
 // link is faster than configured.

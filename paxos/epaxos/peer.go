@@ -109,10 +109,8 @@ func (c *replica) nextReply(p *peer) []byte {
 
 // broadcast queues a request of the attempt in an instance for all peers.
 func (c *replica) broadcast(o op, in *instance) {
-	for i := range c.peers {
-		if i != c.self {
-			c.request(i, o, in)
-		}
+	for _, i := range c.others {
+		c.request(i, o, in)
 	}
 }
 

@@ -194,8 +194,8 @@ func (c *replica) accepted(from int, in *instance, b roles.Ballot) {
 func (c *replica) announce(in *instance, noop bool, deps vector, path smr.Path) {
 	recovered := roles.Valid(in.attempt.Ballot)
 	c.commit(in, noop, deps, path)
-	for i := range c.peers {
-		if i != c.self && (recovered || in.holders.Has(i)) {
+	for _, i := range c.others {
+		if recovered || in.holders.Has(i) {
 			c.peers[i].notices.Push(in.id)
 		}
 	}

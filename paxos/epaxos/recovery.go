@@ -109,8 +109,8 @@ func (c *replica) isStrong(a *attempt) bool {
 // askVerdicts asks the quorum to validate the entry. A recovery that waits repeats this.
 func (c *replica) askVerdicts(a *attempt) {
 	a.replied = smr.Set{}
-	for i := range c.peers {
-		if i != c.self && a.quorum.Has(i) {
+	for _, i := range c.others {
+		if a.quorum.Has(i) {
 			c.request(i, opValidate, a.in)
 		}
 	}

@@ -2,7 +2,6 @@ package epaxos
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -11,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/smr/flow"
 	"github.com/consbench/consbench/bench/smr/probe"
 	"github.com/consbench/consbench/bench/smr/timer"
+	"github.com/consbench/consbench/paxos/internal/leaderless"
 	"github.com/consbench/consbench/paxos/internal/roles"
 )
 
@@ -28,7 +28,7 @@ var Protocol = smr.Protocol{
 	Describe:     describe,
 	Label:        label,
 
-	DescribeTerm:   func(ballot uint64) string { return roles.Ballot(ballot).String() },
+	DescribeTerm:   roles.DescribeBallot,
 	DescribeRecord: describeRecord,
 	Guide:          guide,
 	Rules:          rules,
@@ -45,7 +45,8 @@ func fastQuorum(n int) int {
 type replica struct {
 	cfg            smr.Config
 	n, self        int
-	majority, fast int // the quorum sizes
+	others         []int // the positions of the peers
+	majority, fast int   // the quorum sizes
 	started        bool
 	now            smr.Time // the time of the last input
 
@@ -104,20 +105,12 @@ const nobody = -1
 
 // New returns an empty replica, or an error if cfg is invalid. Call Restore, Replay and Start next.
 func New(cfg smr.Config) (smr.Core, error) {
-	if err := cfg.Validate(); err != nil {
+	if err := leaderless.Validate("epaxos", &cfg); err != nil {
 		return nil, err
 	}
 	n := len(cfg.Peers)
-	if cfg.Reconfigures {
-		return nil, errors.New("epaxos: EPaxos cannot change its membership; use multipaxos, or unset Config.Reconfigures")
-	}
 	if q1, q2 := cfg.Quorums(); q1 != n/2+1 || q2 != n/2+1 {
 		return nil, errors.New("epaxos: EPaxos has no flexible quorums; use multipaxos, or unset Config.Q1 and Config.Q2")
-	}
-	for _, id := range cfg.Peers {
-		if id == smr.None || id > roles.MaxNode {
-			return nil, fmt.Errorf("epaxos: replica ID %d is out of range; use 1 to %d", id, roles.MaxNode)
-		}
 	}
 	cfg.Peers = slices.Clone(cfg.Peers)
 	if cfg.Memory == nil {
@@ -127,6 +120,7 @@ func New(cfg smr.Config) (smr.Core, error) {
 		cfg: cfg, n: n, self: cfg.Position(cfg.ID), majority: n/2 + 1, fast: fastQuorum(n),
 		keys:   keyTable{n: n},
 		peers:  make([]peer, n),
+		others: leaderless.Others(&cfg),
 		donor:  nobody,
 		random: timer.NewElection(&cfg),
 	}

@@ -10,10 +10,7 @@ import (
 // follows from one that did wait.
 func (c *replica) sendMessages(rd *smr.Ready) {
 	c.out.rewind()
-	for to := range c.peers {
-		if to == c.self {
-			continue
-		}
+	for _, to := range c.others {
 		p := &c.peers[to]
 		c.outKind = smr.Heartbeat
 		for encoded := c.nextReply(p); encoded != nil; encoded = c.nextReply(p) {

@@ -76,10 +76,7 @@ func (c *replica) Tick(now smr.Time) {
 	}
 	c.tickAt = now + c.cfg.Heartbeat
 	c.ticks++
-	for i := range c.peers {
-		if i == c.self {
-			continue
-		}
+	for _, i := range c.others {
 		p := &c.peers[i]
 		p.alive = p.alive && now-p.heardAt < c.patience()
 		if p.responsive = p.responsive && now-p.echoedAt < c.patience()+c.voteTime(); !p.responsive {
