@@ -2,6 +2,7 @@ package term
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -32,13 +33,13 @@ type column struct {
 // table writes t within the line width. If t is too wide, it first moves small print below the values,
 // then drops optional columns, and finally splits the table.
 func (p *printer) table(t *doc.Table) {
-	cols := p.columns(t, false)
+	cols := p.columns(t, false, false)
 	if total(cols) > p.Width {
-		cols = p.columns(t, true)
+		cols = p.columns(t, true, false)
 	}
 	var omitted []string
-	if brief := abridged(t); total(cols) > p.Width && brief != nil {
-		cols, omitted = p.columns(brief, true), []string{"intervals"}
+	if total(cols) > p.Width && slices.ContainsFunc(slices.Concat(t.Rows...), hasBriefNote) {
+		cols, omitted = p.columns(t, true, true), []string{"intervals"}
 	}
 	omit := func(least int) { // columns from this value of Optional on
 		for total(cols) > p.Width {
@@ -65,26 +66,12 @@ func (p *printer) table(t *doc.Table) {
 	}
 }
 
-// abridged returns a copy of t with the brief notes of its cells, or nil if none is shorter than the full note.
-func abridged(t *doc.Table) *doc.Table {
-	brief, shorter := *t, false
-	brief.Rows = make([][]doc.Cell, len(t.Rows))
-	for r, row := range t.Rows {
-		for _, cell := range row {
-			if cell.Brief != "" && cell.Brief != cell.Note {
-				cell.Note, shorter = cell.Brief, true
-			}
-			brief.Rows[r] = append(brief.Rows[r], cell)
-		}
-	}
-	if !shorter {
-		return nil
-	}
-	return &brief
-}
+// hasBriefNote reports whether c has a shorter form of its note.
+func hasBriefNote(c doc.Cell) bool { return c.Brief != "" && c.Brief != c.Note }
 
-// columns turns t into text, with the small print of cells beside them or below.
-func (p *printer) columns(t *doc.Table, below bool) []column {
+// columns turns t into text, with the small print of cells beside them or below. brief selects their
+// brief notes.
+func (p *printer) columns(t *doc.Table, below, brief bool) []column {
 	var cols []column
 	texts := t.Texts()
 	for c, head := range t.Columns {
@@ -103,7 +90,11 @@ func (p *printer) columns(t *doc.Table, below bool) []column {
 			if row[c].Nested {
 				text = " " + text
 			}
-			switch note := p.text(row[c].SmallPrint()); {
+			note := p.text(row[c].SmallPrint())
+			if brief && hasBriefNote(row[c]) {
+				note = p.text(row[c].Brief)
+			}
+			switch {
 			case head.Annotated:
 				text = strings.Repeat(" ", widest-columns.Width(text)) + text + " " + note
 				text = strings.TrimRight(text, " ")
@@ -115,7 +106,9 @@ func (p *printer) columns(t *doc.Table, below bool) []column {
 			default:
 				text = strings.TrimSpace(text + " " + note)
 			}
-			col.add(text, row[c])
+			col.texts = append(col.texts, text)
+			col.cells = append(col.cells, row[c])
+			col.width = max(col.width, columns.Width(text))
 		}
 		if name := p.text(head.Name); head.Annotated {
 			col.heading, col.Words = name, true
@@ -133,12 +126,6 @@ func (p *printer) columns(t *doc.Table, below bool) []column {
 	return cols
 }
 
-func (c *column) add(text string, cell doc.Cell) {
-	c.texts = append(c.texts, text)
-	c.cells = append(c.cells, cell)
-	c.width = max(c.width, columns.Width(text))
-}
-
 // heading breaks the name of a column so that it is hardly wider than its cells.
 func heading(name string, cells int) string {
 	if columns.Width(name) <= cells {
@@ -150,17 +137,8 @@ func heading(name string, cells int) string {
 // breakName breaks a name such as raft:batch=1,heartbeat=20ms after : , = and / into lines that
 // are as wide as its longest part or the given width.
 func breakName(name string, width int) string {
-	parts := strings.Split(strings.NewReplacer(":", ":\n", ",", ",\n", "=", "=\n", "/", "/\n").Replace(name), "\n")
-	for _, part := range parts {
-		width = max(width, columns.Width(part))
-	}
-	lines := []string{""}
-	for _, part := range parts {
-		if columns.Width(lines[len(lines)-1]+part) > width {
-			lines = append(lines, "")
-		}
-		lines[len(lines)-1] += part
-	}
+	broken := strings.NewReplacer(":", ":\n", ",", ",\n", "=", "=\n", "/", "/\n").Replace(name)
+	lines := columns.Pack(strings.Split(broken, "\n"), "", max(width, columns.Width(broken)))
 	return strings.Join(lines, "\n")
 }
 
@@ -191,10 +169,7 @@ func (p *printer) draw(c *column, room int) (each int) {
 		case doc.Sparkline:
 			c.texts[i] = plot.Spark(stat.Means(cell.Series, each), !p.Unicode)
 		case doc.Bar:
-			c.texts[i] = strings.Repeat("#", int(math.Round(cell.Value*float64(room))))
-			if c.texts[i] == "" {
-				c.texts[i] = "."
-			}
+			c.texts[i] = cmp.Or(strings.Repeat("#", int(math.Round(cell.Value*float64(room)))), ".")
 		}
 	}
 	return each
@@ -220,8 +195,8 @@ func mostOptional(cols []column) int {
 	return most
 }
 
-// split writes cols as one table or, where that is too wide, half of them and the others
-// below. Every part begins with the first column. notes stand below the rows of the first part.
+// split writes cols as one table or, if that is too wide, as several. Every part begins with the first
+// column. The notes go below the rows of the first part.
 func (p *printer) split(cols []column, notes []string) {
 	if n := len(cols); n > 2 && total(cols) > p.Width {
 		half := (n + 1) / 2
@@ -328,6 +303,7 @@ func (p *printer) grid(cols []column, headings []string, headed bool) []string {
 		panic("term: " + err.Error()) // writes go to memory
 	}
 	lines := strings.Split(strings.TrimRight(out.String(), "\n"), "\n")
+	const plain = "\x1b[0m"
 	for i := range lines {
 		lines[i] = strings.TrimRight(lines[i], " ")
 		for strings.HasSuffix(lines[i], " "+plain) { // tablewriter ends colours once more in an empty cell

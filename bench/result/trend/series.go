@@ -36,41 +36,40 @@ type Result struct {
 	Redefined func(metric string) bool
 }
 
-// Series is one metric of results that measured the same.
+// Series is one metric of results that measured the same thing. The JSON names are those of
+// consbench history trend.
 type Series struct {
-	Metric      measure.Metric
-	Run         string
-	Seed        uint64
-	Fingerprint string
-	Settings    string // of its latest result
-	Machine     string // Arch where it is exact
-	Exact       bool
-	Points      []Point
-	Changes     []Change
-	Step        int // points to each value that was searched for changes
-
-	// Redefined marks a series of values with an older definition of the metric. They all have the
-	// version in Definitions.
-	Redefined   bool
-	Definitions int
+	Metric      measure.Metric `json:"-"`
+	Run         string         `json:"run"`
+	Seed        uint64         `json:"seed"`
+	Fingerprint string         `json:"fingerprint"`
+	Settings    string         `json:"settings,omitempty"` // of its latest result
+	Machine     string         `json:"machine"`            // Arch if the metric is exact
+	Exact       bool           `json:"exact"`
+	Definitions int            `json:"definitions"` // version of the metric definitions that all values follow
+	Redefined   bool           `json:"-"`           // the metric has another definition today
+	Step        int            `json:"step"`        // points per value that was searched for changes
+	Points      []Point        `json:"-"`
+	Changes     []Change       `json:"-"`
 }
 
 // Point is one value.
 type Point struct {
-	Result  *Result
-	Value   float64
-	AtLeast bool // Value is only a lower bound
+	Result *Result
+	values.Figure
 }
 
 // Change is where a series changed.
 type Change struct {
-	At            int // index of the first point after it
-	Before, After float64
-	P             float64 // 0 where it is exact
-	Better        bool
-	Worse         bool
+	At     int     `json:"at"` // index of the first point after it
+	Before float64 `json:"before"`
+	After  float64 `json:"after"`
+	P      float64 `json:"p"` // 0 if the metric is exact
+	Better bool    `json:"better"`
+	Worse  bool    `json:"worse"`
 
-	BeforeAtLeast, AfterAtLeast bool // that value is only a lower bound
+	BeforeAtLeast bool `json:"before_at_least,omitempty"` // Before is only a lower bound
+	AfterAtLeast  bool `json:"after_at_least,omitempty"`  // After is only a lower bound
 }
 
 // Ratio is after over before; not finite where before is 0.
@@ -98,7 +97,7 @@ func Order(place map[string]int) func(a, b *Result) int {
 // Follow returns the series of metrics over results, the longest first. place is the
 // position of every revision in history, or empty: then time decides. Values with different
 // definitions of a metric form different series.
-func Follow(results []Result, metrics []measure.Metric, place map[string]int, o Options) []Series {
+func Follow(results []Result, metrics []measure.Metric, place map[string]int) []Series {
 	type key struct {
 		run, fingerprint, machine string
 		seed                      uint64
@@ -133,14 +132,14 @@ func Follow(results []Result, metrics []measure.Metric, place map[string]int, o 
 					Redefined: redefined, Definitions: k.definitions,
 				})
 			}
-			out[at].Points, out[at].Settings = append(out[at].Points, Point{r, f.Value, f.AtLeast}), r.Settings
+			out[at].Points, out[at].Settings = append(out[at].Points, Point{r, f}), r.Settings
 		}
 		slices.SortStableFunc(out[first:], func(a, b Series) int {
 			return cmp.Or(cmp.Compare(len(b.Points), len(a.Points)), cmp.Compare(a.Run, b.Run))
 		})
 	}
 	for i := range out {
-		out[i].search(o)
+		out[i].search()
 	}
 	return out
 }
@@ -151,19 +150,19 @@ func (s *Series) Values() []float64 {
 }
 
 // search finds the changes.
-func (s *Series) search(o Options) {
+func (s *Series) search() {
 	values := s.Values()
 	s.Step = 1
 	if s.Exact {
 		for i := 1; i < len(values); i++ {
-			if before, after := s.median(i-1, i), s.median(i, i+1); before != after {
+			if before, after := s.Points[i-1].Figure, s.Points[i].Figure; before.Value != after.Value || before.AtLeast != after.AtLeast {
 				s.add(i, before, after, 0)
 			}
 		}
 		return
 	}
 	s.Step = max(1, (len(values)+longest-1)/longest)
-	splits := Divisive(stat.Means(values, s.Step), o)
+	splits := Divisive(stat.Means(values, s.Step))
 	if s.Step > 1 {
 		for i := range splits {
 			splits[i].At = place(values, splits, i, s.Step)
@@ -221,9 +220,5 @@ func (s *Series) add(at int, before, after values.Figure, p float64) {
 
 // median returns the median of s.Points[from:to].
 func (s *Series) median(from, to int) values.Figure {
-	var figures []values.Figure
-	for _, p := range s.Points[from:to] {
-		figures = append(figures, values.Figure{Value: p.Value, AtLeast: p.AtLeast})
-	}
-	return values.Median(figures)
+	return values.Median(lists.Map(s.Points[from:to], func(p Point) values.Figure { return p.Figure }))
 }
