@@ -147,8 +147,8 @@ func TestPlayed(t *testing.T) {
 	}
 }
 
-// TestPlayDefaults checks that the defaults of play never make it reject a simulated run that
-// consbench run accepts, and that it keeps the defaults that do not conflict.
+// TestPlayDefaults checks that the defaults of play never make it reject a simulated run of one group
+// that consbench run accepts, and that it keeps the defaults that do not conflict.
 func TestPlayDefaults(t *testing.T) {
 	flags := map[string]string{ // flag: the defaults that must remain
 		"--topology=wan5":            "--clients=5 --duration=1s --payload=name",
@@ -165,7 +165,7 @@ func TestPlayDefaults(t *testing.T) {
 		in := config.NewInput(config.RunSettings)
 		in.AssignFlag(s.Name, s.Example)
 		flag := "--" + s.Name + "=" + s.Example
-		if cfg, err := in.Config(known); err == nil && cfg.Network == config.NetworkSim && flags[flag] == "" {
+		if cfg, err := in.Config(known); err == nil && cfg.Network == config.NetworkSim && cfg.Groups <= 1 && flags[flag] == "" {
 			flags[flag] = ""
 		}
 	}

@@ -104,9 +104,12 @@ func TestMemoryOfAnIdleGroup(t *testing.T) {
 	}
 	for _, p := range builtin.WithLeader() {
 		for _, active := range []int{1, 300} {
-			before := heap()
-			idleGroups(t, p, 300, active, measure.NewPeriod())
-			each := (heap() - before) / 900
+			size := func(groups int) int64 {
+				before := heap()
+				idleGroups(t, p, groups, min(active, groups), measure.NewPeriod())
+				return heap() - before
+			}
+			each := (size(303) - size(3)) / 900 // The difference leaves out the fixed memory of a cluster.
 			if t.Logf("%s, %d active groups without load: %d bytes per replica", p.Name, active, each); each > 64<<10 {
 				t.Error("that is more than 64 KiB")
 			}

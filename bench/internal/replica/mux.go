@@ -26,8 +26,7 @@ type mux struct {
 
 	bundles  [][]byte // by node ID
 	maxFrame int
-	pools    map[int]*arena.Pool // by block size
-	beat     smr.Time            // when idle leaders send their next heartbeats
+	beat     smr.Time // when idle leaders send their next heartbeats
 
 	receiving []*Group           // those that were admitted to receive a snapshot
 	deferred  fifo.Queue[*Group] // those that wait for that
@@ -39,7 +38,7 @@ func newMux(h *Host, o *Options, p Parts, b *Board) *mux {
 	n := o.Groups.OnLoop(o.Loop)
 	m := &mux{
 		Host: h, parts: p, board: b, agenda: agenda.New(n), queues: make([]commandQueue, n),
-		bundles: make([][]byte, len(o.Core.Peers)+1), maxFrame: o.Core.MaxFrame, pools: make(map[int]*arena.Pool),
+		bundles: make([][]byte, len(o.Core.Peers)+1), maxFrame: o.Core.MaxFrame,
 	}
 	m.wake = m.agenda.Wake
 	return m
@@ -55,11 +54,7 @@ func (m *mux) attach(g *Group) {
 	if g.Number > 0 { // An observer follows only the first group.
 		g.Pieces = nil
 	}
-	size := g.Core.Inflight // Each group holds at least one block.
-	if m.pools[size] == nil {
-		m.pools[size] = &arena.Pool{BlockLimit: size}
-	}
-	g.Core.Memory = m.pools[size]
+	g.Core.Memory = &arena.Pool{BlockLimit: g.Core.Inflight} // Its blocks grow only with its own load.
 	m.agenda.Wake(g.index)
 }
 

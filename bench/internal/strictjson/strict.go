@@ -36,7 +36,7 @@ func (e *FormatError) Error() string {
 }
 
 // Unmarshal is a strict version of [json.Unmarshal]. Every field must be known, spelled exactly and
-// present once, although fields tagged omitempty may be absent. null is allowed only for pointers,
+// present once, although fields tagged omitempty or omitzero may be absent. null is allowed only for pointers,
 // slices and maps, and no data may follow the value. A whole number may be written in any notation,
 // such as 1.25e9 or 3.0. Errors are of type [FormatError].
 func Unmarshal(data []byte, v any) error {
@@ -249,7 +249,7 @@ func (w *walker) object(path string, at int, t reflect.Type) error {
 				continue
 			}
 			fields[name] = f.Type
-			if options != "omitempty" {
+			if options != "omitempty" && options != "omitzero" {
 				required = append(required, name)
 			}
 		}
