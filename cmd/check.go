@@ -210,7 +210,7 @@ func (k *checking) run(ctx context.Context, ex *execution, chosen []smr.Protocol
 }
 
 // searchGOGC is the GOGC value during a search. It can be high because the live heap is small.
-const searchGOGC = 400
+const searchGOGC = 800
 
 // search runs many seeds of each protocol.
 func (k *checking) search(ctx context.Context, chosen []smr.Protocol, progress *progress) error {

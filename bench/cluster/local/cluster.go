@@ -55,8 +55,10 @@ type node struct {
 	crasher *replica.CrashPoints // of the current incarnation; nil without crash points
 }
 
+func (n *node) up() bool { return n.current != nil && !n.disk.stopped.Load() }
+
 func (n *node) status() cluster.ReplicaStatus {
-	up := n.current != nil && !n.disk.stopped.Load()
+	up := n.up()
 	return cluster.ReplicaStatus{ID: n.id, Up: up, Live: up && !n.paused, Gone: n.disk.gone != nil, NonVoter: n.disk.nonVoter, View: n.board.View(), Acks: n.board.Acks()}
 }
 
@@ -250,7 +252,7 @@ func (c *Cluster) join(n *node) {
 }
 
 // Up reports whether replica id is running, possibly paused.
-func (c *Cluster) Up(id smr.NodeID) bool { return c.nodes[id-1].status().Up }
+func (c *Cluster) Up(id smr.NodeID) bool { return c.nodes[id-1].up() }
 
 // View returns the published status of replica id.
 func (c *Cluster) View(id smr.NodeID) replica.View { return c.nodes[id-1].board.View() }

@@ -7,7 +7,6 @@ import (
 	"github.com/consbench/consbench/bench/cluster/driver"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Totals sums the counters of all replicas over all incarnations. Commits, Entries and Duplicates
@@ -41,7 +40,10 @@ func (c *Cluster) Stats() cluster.Stats {
 
 // Replicas implements [cluster.System].
 func (c *Cluster) Replicas() []cluster.ReplicaStatus {
-	all := lists.Map(c.nodes[:c.opts.Nodes], (*node).status)
+	all := make([]cluster.ReplicaStatus, c.opts.Nodes)
+	for i := range all {
+		all[i] = c.nodes[i].status()
+	}
 	for _, n := range c.nodes[c.opts.Nodes:] {
 		all[n.id-1].View.Add(n.board.View())
 	}
