@@ -32,7 +32,10 @@ func (c *Config) Schedule() ([]fault.Fault, error) {
 
 // ValidateFaults checks a schedule for a cluster with the given number of initial voters.
 func (c *Config) ValidateFaults(all []fault.Fault, nodes int) error {
-	limits := fault.Limits{Nodes: nodes, Period: smr.Time(c.Duration), Regions: c.NodeRegions(), Refused: c.unfit()}
+	limits := fault.Limits{
+		Nodes: nodes, Period: smr.Time(c.Duration), UntilHealed: true, Regions: c.NodeRegions(),
+		Verbs: fault.Verbs(), Refused: c.unfit(),
+	}
 	if m := c.homes(); m != nil {
 		limits.Topology = m.Regions
 	}

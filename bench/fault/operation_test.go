@@ -142,13 +142,14 @@ func TestValidateFollowsTheMembership(t *testing.T) {
 	} {
 		faults := mustParse(t, text)
 		err := Validate(faults, Limits{
-			Nodes: 3, Period: 10 * s, Regions: Plan(slices.Clone(faults), 3, roundRobin).Regions, Topology: threeRegions,
+			Nodes: 3, Period: 10 * s, Verbs: slices.Concat(Basic, Operations),
+			Regions: Plan(slices.Clone(faults), 3, roundRobin).Regions, Topology: threeRegions,
 		})
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%.100s: got %v, want %q", text, err, want)
 		}
 	}
-	err := Validate(mustParse(t, "add node 4 in a at 1s"), Limits{Nodes: 3, Period: 10 * s})
+	err := Validate(mustParse(t, "add node 4 in a at 1s"), Limits{Nodes: 3, Period: 10 * s, Verbs: Operations})
 	if err == nil || !strings.Contains(err.Error(), "add --topology") {
 		t.Errorf("a region without a topology: %v", err)
 	}

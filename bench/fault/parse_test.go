@@ -422,7 +422,8 @@ func FuzzParse(f *testing.F) {
 			t.Errorf("%q printed as %q, read as %+v, %v", text, printed(got), again, err)
 		}
 		regions := Plan(got, 5, func(smr.NodeID) string { return "eu" }).Regions
-		if Validate(got, Limits{Nodes: 5, Period: 10 * s, Regions: regions, Topology: []string{"eu", "us"}}) == nil {
+		verbs := append([]Verb{Crash, Partition}, Operations...)
+		if Validate(got, Limits{Nodes: 5, Period: 10 * s, Regions: regions, Topology: []string{"eu", "us"}, UntilHealed: true, Verbs: verbs}) == nil {
 			Expand(got, 10*s, 1)
 		}
 	})

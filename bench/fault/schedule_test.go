@@ -157,13 +157,16 @@ func TestValidate(t *testing.T) {
 	limits := Limits{Nodes: 5, Period: 10 * s}
 	for in, want := range map[string]string{
 		"crash leader at 2s; partition {1,2} | {3,4,5} at 9s": "",
-		"crash leader at 10s":         "crash leader at 10s: starts at 10s, but the measured period ends at 10s",
-		"crash any at 9s jitter 1s":   "with its jitter, it could start after the measured period, which ends at 10s",
-		"crash node 6 at 1s":          "there is no node 6: the cluster has nodes 1 to 5",
-		"cut leader -> node 9 at 1s":  "there is no node 9",
-		"partition {1,7} at 1s":       "there is no node 7",
-		"crash region eu at 1s":       "this run has no regions",
-		"crash any every 2ns for 1ns": "would inject more than 100000 faults in 10s",
+		"crash leader at 10s":             "crash leader at 10s: starts at 10s, but the measured period ends at 10s",
+		"crash any at 9s jitter 1s":       "with its jitter, it could start after the measured period, which ends at 10s",
+		"crash node 6 at 1s":              "there is no node 6: the cluster has nodes 1 to 5",
+		"cut leader -> node 9 at 1s":      "there is no node 9",
+		"partition {1,7} at 1s":           "there is no node 7",
+		"disk stall leader at 2s":         "disk stall is not supported here; use crash, pause, isolate, partition, cut, delay, loss, duplicate, reorder or slow",
+		"clock drift 1% any at 2s":        "clock drift is not supported here",
+		"crash leader at 1s until healed": `"until healed" is not supported here`,
+		"crash region eu at 1s":           "this run has no regions",
+		"crash any every 2ns for 1ns":     "would inject more than 100000 faults in 10s",
 	} {
 		err := Validate(parse(t, in), limits)
 		if want == "" && err == nil {
@@ -181,7 +184,7 @@ func TestValidate(t *testing.T) {
 			t.Errorf("%s was accepted for %d nodes", in, nodes)
 		}
 	}
-	if err := Validate(parse(t, "disk stall region eu at 1s until healed"), Limits{Nodes: 3, Period: 10 * s, Regions: []string{"eu"}}); err != nil {
+	if err := Validate(parse(t, "disk stall region eu at 1s until healed"), Limits{Nodes: 3, Period: 10 * s, Verbs: []Verb{DiskStall}, Regions: []string{"eu"}, UntilHealed: true}); err != nil {
 		t.Error(err)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Limits describes the cluster and the run that [Validate] checks a schedule against.
@@ -14,10 +15,15 @@ type Limits struct {
 	Nodes  int      // the initial voters are numbered 1 to Nodes
 	Period smr.Time // length of the measured period
 
-	Refused  map[Verb]string // the verbs that this run cannot use, with the reason
-	Regions  []string        // region of each replica; nil or empty names mean that there are no regions
-	Topology []string        // all regions, including those without a replica
+	Verbs       []Verb          // supported verbs; nil means [Basic]
+	Refused     map[Verb]string // supported verbs that this run cannot use, with the reason
+	UntilHealed bool            // whether "until healed" is supported
+	Regions     []string        // region of each replica; nil or empty names mean that there are no regions
+	Topology    []string        // all regions, including those without a replica
 }
+
+// Basic lists the verbs that need only the cluster and its links.
+var Basic = []Verb{Crash, Pause, Isolate, Partition, Cut, Delay, Loss, Duplicate, Reorder, Slow}
 
 // Disk lists the verbs that affect a replica's storage.
 var Disk = []Verb{DiskStall, DiskSlow, DiskFull, DiskFail, DiskCorrupt, DiskLose}
@@ -35,6 +41,9 @@ const MaxInstances = 100_000
 // to be impossible. After an operation on the leader or on a follower, it is not known which
 // replicas are members, so a later operation may pass here and fail in the run.
 func Validate(faults []Fault, l Limits) error {
+	if l.Verbs == nil {
+		l.Verbs = Basic
+	}
 	faults = slices.Clone(faults)
 	layout := Plan(faults, l.Nodes, nil)
 	var errs []error
@@ -57,8 +66,12 @@ func Validate(faults []Fault, l Limits) error {
 
 func (f Fault) wrong(l Limits, layout Layout) string {
 	switch {
+	case !slices.Contains(l.Verbs, f.Verb):
+		return fmt.Sprintf("%s is not supported here; use %s", f.Verb, or(lists.Map(l.Verbs, Verb.String)))
 	case l.Refused[f.Verb] != "":
 		return l.Refused[f.Verb]
+	case f.UntilHealed && !l.UntilHealed:
+		return `"until healed" is not supported here; use "for" and a time`
 	case f.At >= l.Period:
 		return fmt.Sprintf("starts at %s, but the measured period ends at %s", formatTime(f.At), formatTime(l.Period))
 	case f.Every == 0 && f.Jitter >= l.Period-f.At:
