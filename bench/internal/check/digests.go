@@ -68,7 +68,7 @@ type Divergence struct {
 func (d Divergence) String() string {
 	if group := d.Index >> command.GroupShift; group != 0 {
 		d.Index -= group << command.GroupShift
-		return fmt.Sprintf("group %d: %v", group+1, d)
+		return fmt.Sprintf("group %d: %s", group+1, d.String())
 	}
 	other := d.First.String()
 	if d.First == d.Node {
