@@ -187,11 +187,11 @@ var changes = []change{
 		what: "the client builds each payload in a new buffer",
 		pairs: `
 @@ bench/internal/client/send.go
--copy(dst[command.HeaderSize:], w.Payloads.At(command.ID(id, seq), w.Size))
-+w.payload = append([]byte(nil), w.Payloads.At(command.ID(id, seq), w.Size)...)
+-copy(dst[command.HeaderSize:], w.Payloads.At(command.ID(w.firstSession()+id, seq), w.Size))
++w.payload = append([]byte(nil), w.Payloads.At(command.ID(w.firstSession()+id, seq), w.Size)...)
 +copy(dst[command.HeaderSize:], w.payload)
 @@ bench/internal/client/client.go
- touched []bool
+ unwoken []bool
 +payload []byte
 `,
 	},
