@@ -41,7 +41,7 @@ func (r *runner) clusterOptions() cluster.Options {
 		Client:   client.Parts{Payloads: cfg.payloads(), Control: new(client.Control), Trace: r.commands},
 		Measured: r.measured, Series: r.series, Lean: r.lean,
 	}
-	if o.Replica.Groups = o.Clients.Groups; o.Replica.Groups.Many() {
+	if o.Replica.Groups = cfg.groups(); o.Replica.Groups.Many() {
 		o.Replica.Sessions, _ = o.Clients.PerGroup()
 	} else if o.Replica.InMemory && !cfg.Processes && len(cfg.Cluster) == 0 { // Snapshots never leave this process.
 		o.Replica.Inflight = cfg.Inflight

@@ -28,7 +28,10 @@ const hasNetworks = true
 // startLibrary starts the replicas of a third-party library.
 func startLibrary(r *runner) (cluster.System, error) {
 	o := r.clusterOptions()
-	launch, err := r.protocol.Library(smr.LibraryConfig{Config: o.Replica.Core, Network: r.cfg.Network, Dir: r.logs.path()})
+	launch, err := r.protocol.Library(smr.LibraryConfig{
+		Config: o.Replica.Core, Network: r.cfg.Network, Dir: r.logs.path(),
+		Groups: o.Replica.Groups.Count, ActiveGroups: o.Replica.Groups.Active, Loops: o.Replica.Groups.Loops, SeparateLogs: r.hardware().Storage.Separate,
+	})
 	if err != nil {
 		return nil, err
 	}

@@ -89,7 +89,7 @@ func (c plan) workerPerLoop() bool {
 // when the cluster itself would: after the maximum election timeout, or after a few round trips if
 // those take longer.
 func (c plan) clientOptions(p *smr.Protocol) client.Options {
-	return client.Options{
+	o := client.Options{
 		Workers: c.workers(), Weights: c.ClientWeights(), Sessions: c.Clients, Inflight: c.Inflight, Size: c.Size, Keys: c.Keys, Conflicts: c.Conflicts, Seed: c.Seed,
 		Rate: c.OpeningRate(), Arrival: c.Arrival, Phases: c.Load(), Recent: c.Network != NetworkSim,
 		Mix: c.Operations(), ReadMode: c.ReadMode, OneProcess: len(c.Generators) == 0,
@@ -98,6 +98,10 @@ func (c plan) clientOptions(p *smr.Protocol) client.Options {
 		Routing:    p.Routing(), Spread: c.Proposers == "all", First: c.FirstLeader(),
 		Burst: c.burst(), Detailed: c.detailed(), Groups: c.groups(), PerLoop: c.workerPerLoop(),
 	}
+	if p.Library != nil { // Its loops are not visible, so each group has its own command queues.
+		o.Workers, o.PerLoop, o.Groups.Loops = 1, false, o.Groups.Active
+	}
+	return o
 }
 
 // firstCandidate returns the replica whose timers expire first, or None. If all replicas have the same

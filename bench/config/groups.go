@@ -62,7 +62,7 @@ func (c *Config) validateGroups(v *validation, known []smr.Protocol) {
 	for _, name := range c.Protocols {
 		if p := Find(known, name); p != nil {
 			exclude(p.Leaderless, name+", which has no leader")
-			exclude(p.Library != nil, name+", which is a third-party library")
+			exclude(p.Library != nil && !p.HostsGroups, name+", which runs only one group per node")
 		}
 	}
 	exclude(c.RunsProgram(), "--exec")

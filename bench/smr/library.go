@@ -41,6 +41,18 @@ type ReadBarrier interface {
 	AwaitReadable(ctx context.Context) error
 }
 
+// GroupHost is an optional interface for a [Library] that runs several consensus groups on each node.
+// The Library that [StartReplica] returns is the node's replica of group 0. Only its Stop method is
+// called, and must stop all groups of the node.
+//
+// The first leader of group g should be Peers[g % len(Peers)]. The load starts as soon as each group
+// has a replica whose Status shows it as the leader.
+type GroupHost interface {
+	// StartGroup is like [StartReplica] for another group of the same node. After each start of the
+	// node, it is called for the numbers 1 to LibraryConfig.Groups-1, in that order.
+	StartGroup(number int, machine StateMachine) (Library, error)
+}
+
 // StateMachine is the application state that a Library replicates. The Library must call
 // only one StateMachine method at a time.
 type StateMachine interface {
@@ -72,6 +84,12 @@ type LibraryConfig struct {
 	// stable storage before it counts as committed. If it is empty, logs are kept in memory
 	// and must survive a Stop and restart of the replica.
 	Dir string
+
+	// The remaining fields are for a [GroupHost]. With a single group, Groups, ActiveGroups and Loops are 0.
+	Groups       int
+	ActiveGroups int  // the groups with lower numbers get commands
+	Loops        int  // the number of workers that should run the groups of a node
+	SeparateLogs bool // each group should have its own log in Dir
 }
 
 // SnapshotAfter returns the total size, in bytes, of the entries that a Library should

@@ -205,6 +205,9 @@ type Protocol struct {
 	// configuration, such as the requested network.
 	Library func(LibraryConfig) (StartReplica, error)
 
+	// HostsGroups is true if the Library supports --groups. Its replicas must then implement [GroupHost].
+	HostsGroups bool
+
 	// Service is set instead of New for an external cluster. The Name of such a Protocol ends
 	// in "-server". A user selects the cluster by giving --system that name without the
 	// suffix. For example, --system etcd selects the Protocol named "etcd-server".

@@ -101,3 +101,22 @@ func TestLive(t *testing.T) {
 		})
 	}
 }
+
+// TestDragonboatGroups crashes a node with several groups, on each kind of network and log.
+func TestDragonboatGroups(t *testing.T) {
+	for _, flags := range []string{
+		"--network inproc --active-groups 4",
+		"--network tcp --mix ycsb-a --read-mode follower",
+		"--network tcp --storage disk --keys 100",
+		"--network inproc --storage disk --group-log separate --mix ycsb-a --read-mode index",
+	} {
+		t.Run(flags, func(t *testing.T) {
+			out := consbench(t, append([]string{"run", "-p", "dragonboat", "--groups", "6", "--clients", "12", "--size", "4KiB", "--retain", "64KiB",
+				"--warmup", "10ms", "-d", "600ms", "--dir", t.TempDir(), "--fault", "crash leader at 50ms for 400ms", "--quiet"}, strings.Fields(flags)...)...)
+			// The library does not report elections, so a count of 0 lost leaders would be wrong.
+			if !strings.Contains(out, "\nCORRECT") || !strings.Contains(out, "in 6 groups") || strings.Contains(out, "recovered") {
+				t.Error(out)
+			}
+		})
+	}
+}

@@ -2,10 +2,10 @@ package library
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/driver"
@@ -14,7 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/netsim/mailbox"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/netsim/park"
 )
 
@@ -25,51 +25,40 @@ type Cluster struct {
 	opts     cluster.Options
 	driver   *driver.Live
 	launch   smr.StartReplica
-	replicas []*libraryReplica
+	nodes    []*node
 	furthest cluster.Totals // the furthest progress of any crashed incarnation, and the entries that they all verified
 }
 
-// libraryReplica is the state of one replica across all its incarnations.
-type libraryReplica struct {
-	id      smr.NodeID
-	box     *mailbox.Box // commands
-	wake    driver.WakeChannel
-	clients []replica.Answers
+// node is the state of one node across all its incarnations.
+type node struct {
+	id        smr.NodeID
+	endpoints []endpoint // by group
 
-	now     *libraryIncarnation // nil while it is down
-	stop    context.CancelFunc  // ends the goroutines of serving
+	groups  []*group           // nil while it is down
+	stop    context.CancelFunc // ends the goroutines of serving
 	serving sync.WaitGroup
 }
 
-// libraryIncarnation is one running instance of the library, with its state machine.
-type libraryIncarnation struct {
-	id      smr.NodeID
-	lib     smr.Library
-	digests *check.Digests
-	failed  func(error)
-
-	mu      sync.Mutex
-	state   *replica.State
-	entries check.Entries
-}
-
-// New starts a cluster whose replicas are created by launch.
+// New starts a cluster whose replicas are created by launch. The clients must have one worker, and
+// must treat each active group as a worker loop.
 func New(o cluster.Options, launch smr.StartReplica) (*Cluster, error) {
-	if o.Clients.Workers != 1 {
-		return nil, errors.New("a third-party library supports only one client worker")
-	}
 	d := driver.NewLive(park.NewClock(), 1, func(int) bool { return o.OpenLoop() })
 	c := &Cluster{Clients: cluster.NewClients(&o, d, 0), Findings: cluster.NewFindings(nil), opts: o, driver: d, launch: launch}
-	targets := make([]client.Target, o.Nodes)
-	for i := range targets {
-		r := &libraryReplica{id: smr.NodeID(i + 1), box: o.NewCommandBox(), wake: make(driver.WakeChannel, 1)}
-		targets[i] = client.Target{Box: r.box, Wake: r.wake}
-		c.replicas = append(c.replicas, r)
+	c.opts.Lean = o.Lean || o.Replica.Groups.Many()
+	c.nodes = lists.Map(cluster.Members(o.Nodes), func(id smr.NodeID) *node { return &node{id: id} })
+	var targets []client.Target
+	toClients := &cluster.BoxSender{Wake: d.Waker(0)}
+	for number := range max(o.Replica.Groups.Count, 1) {
+		for _, n := range c.nodes {
+			e := endpoint{id: n.id, number: number, box: c.opts.NewCommandBox(), wake: make(driver.WakeChannel, 1), clients: toClients}
+			n.endpoints = append(n.endpoints, e)
+			targets = append(targets, client.Target{Box: e.box, Wake: e.wake})
+		}
 	}
-	worker, answers := c.NewWorker(&o, targets)
-	for _, r := range c.replicas {
-		r.clients = []replica.Answers{cluster.BoxSender{Box: answers, Wake: d.Waker(0)}}
-		if err := c.start(r); err != nil {
+	worker, answers := c.NewWorker(&o, targets[:o.Nodes*o.Clients.Groups.Hosts()])
+	toClients.Box = answers
+	for _, n := range c.nodes {
+		if err := c.start(n); err != nil {
 			c.Close()
 			return nil, err
 		}
@@ -78,94 +67,87 @@ func New(o cluster.Options, launch smr.StartReplica) (*Cluster, error) {
 	return c, nil
 }
 
-// start starts the next incarnation of r.
-func (c *Cluster) start(r *libraryReplica) error {
-	now := &libraryIncarnation{
-		id: r.id, state: c.opts.Replica.NewState(), digests: c.Digests(),
-		failed:  func(err error) { c.Failed(r.id, err) },
-		entries: check.NewEntries(c.opts.Replica.Sample, c.opts.Nodes, c.opts.Replica.Core.Seed),
+// start starts the next incarnation of n.
+func (c *Cluster) start(n *node) error {
+	var ctx context.Context
+	ctx, n.stop = context.WithCancel(context.Background())
+	for _, e := range n.endpoints {
+		if err := c.startGroup(ctx, n, e); err != nil {
+			c.crash(n)
+			return fmt.Errorf("%v: %w", n.id, err)
+		}
 	}
-	now.state.Node = uint32(r.id)
-	lib, err := c.launch(r.id, now)
-	if err != nil {
-		return fmt.Errorf("%v: %w", r.id, err)
+	n.serving.Go(func() { watchLeaders(ctx, n.groups[:c.opts.Clients.Groups.Hosts()]) })
+	return nil
+}
+
+// startGroup adds the next group to a node that is starting.
+func (c *Cluster) startGroup(ctx context.Context, n *node, e endpoint) (err error) {
+	o := c.opts.Replica.ForGroup(e.number)
+	g := &group{
+		endpoint: e, state: o.NewState(), digests: c.Digests(), batch: o.Batch, window: int64(o.Core.Inflight),
+		failed:  func(err error) { c.Failed(n.id, err) },
+		entries: check.NewEntries(o.Sample, c.opts.Nodes*max(o.Groups.Active, 1), o.Core.Seed),
 	}
-	now.lib = lib
-	reads, err := newReader(&c.opts, now, r.clients[0])
+	g.inFlight.Store(new(atomic.Int64))
+	g.state.Node = uint32(n.id)
+	if e.number == 0 {
+		g.lib, err = c.launch(n.id, g)
+	} else if host, ok := n.groups[0].lib.(smr.GroupHost); ok {
+		g.lib, err = host.StartGroup(e.number, g)
+	} else {
+		err = errors.New("the library cannot run several groups, because it is not an smr.GroupHost")
+	}
 	if err != nil {
-		lib.Stop()
 		return err
 	}
-	r.box.Swap() // discard the commands sent while it was down
-	ctx, stop := context.WithCancel(context.Background())
-	r.now, r.stop = now, stop
-	r.serving.Go(func() { r.serve(ctx, lib, reads, &c.opts.Replica) })
+	n.groups = append(n.groups, g)
+	reads, err := newReader(&o, g)
+	if err != nil {
+		return err
+	}
+	e.box.Swap() // discard the commands sent while it was down
+	n.serving.Go(func() { g.serve(ctx, reads) })
 	if reads != nil {
-		r.serving.Go(func() { reads.run(ctx) })
+		n.serving.Go(func() { reads.run(ctx) })
 	}
 	return nil
 }
 
-// Apply implements [smr.StateMachine].
-func (i *libraryIncarnation) Apply(data []byte, proposed bool) []byte {
-	i.mu.Lock()
-	defer i.mu.Unlock()
-	e := smr.Entry{Index: i.state.Index + 1, Data: data}
-	_ = i.entries.Verify(0, &e) // e has no checksum, so a difference shows in the digests instead
-	answers, err := i.state.Apply(&e, proposed, nil)
-	if err != nil {
-		i.failed(err)
-		return nil
-	}
-	i.mark()
-	return answers
-}
-
-// mark records the digest of the state for comparison with the other replicas.
-func (i *libraryIncarnation) mark() {
-	if i.digests.Wants(i.state.Index) {
-		i.digests.Mark(i.id, i.state.Index, i.state.Digest)
+// crash stops n if it is up.
+func (c *Cluster) crash(n *node) {
+	if n.groups != nil {
+		n.stop()
+		n.groups[0].lib.Stop()
+		n.serving.Wait()
+		n.addTo(&c.furthest)
+		n.groups = nil
 	}
 }
 
-// Snapshot implements [smr.StateMachine]. A snapshot is the index of the last entry, followed by
-// the state.
-func (i *libraryIncarnation) Snapshot() []byte {
-	i.mu.Lock()
-	defer i.mu.Unlock()
-	return i.state.AppendImage(binary.LittleEndian.AppendUint64(nil, i.state.Index))
-}
-
-// Restore implements [smr.StateMachine].
-func (i *libraryIncarnation) Restore(snapshot []byte) error {
-	i.mu.Lock()
-	defer i.mu.Unlock()
-	if len(snapshot) < 8 {
-		return replica.ErrImage
+// addTo adds the progress of the node's current incarnation to t.
+func (n *node) addTo(t *cluster.Totals) {
+	for _, g := range n.groups {
+		g.mu.Lock()
+		defer g.mu.Unlock()
+		t.Verification.Add(g.entries.EntryCounts)
 	}
-	err := i.state.Restore(binary.LittleEndian.Uint64(snapshot), snapshot[8:])
-	if err == nil {
-		i.mark()
-	}
-	return err
+	t.Reach(cluster.StateTotals(lists.Map(n.groups, func(g *group) *replica.State { return g.state })...))
 }
 
 // Replicas implements [cluster.System].
 func (c *Cluster) Replicas() []cluster.ReplicaStatus {
-	all := make([]cluster.ReplicaStatus, len(c.replicas))
-	for i, r := range c.replicas {
-		all[i] = cluster.ReplicaStatus{ID: r.id, Up: r.now != nil, Live: r.now != nil}
-		if r.now == nil {
-			continue
+	return lists.Map(c.nodes, func(n *node) cluster.ReplicaStatus {
+		s := cluster.ReplicaStatus{ID: n.id, Up: n.groups != nil, Live: n.groups != nil}
+		for _, g := range n.groups {
+			if v := g.view(); len(n.groups) > 1 {
+				s.View.Add(v)
+			} else {
+				s.View = replica.View{Status: v.Status, Applied: v.Applied}
+			}
 		}
-		r.now.mu.Lock()
-		applied := r.now.state.Index
-		r.now.mu.Unlock()
-		view := replica.View{Status: r.now.lib.Status(), Applied: applied}
-		view.Last, view.Commit = applied, applied
-		all[i].View = view
-	}
-	return all
+		return s
+	})
 }
 
 // Settled implements [cluster.System].
@@ -183,26 +165,19 @@ func (c *Cluster) Inject(f cluster.Fault) error {
 	if !c.Supports(f.Kind) {
 		return cluster.ErrUnsupported
 	}
-	if r := c.replicas[f.Node-1]; r.now != nil {
-		r.stop()
-		r.now.lib.Stop()
-		r.serving.Wait()
-		c.furthest.Reach(cluster.StateTotals(r.now.state))
-		c.furthest.Verification.Add(r.now.entries.EntryCounts)
-		r.now = nil
-	}
+	c.crash(c.nodes[f.Node-1])
 	return nil
 }
 
 // Heal implements [cluster.System].
 func (c *Cluster) Heal(f cluster.Fault) error {
-	r := c.replicas[f.Node-1]
-	if f.Kind != cluster.ReplicaCrash || r.now != nil {
+	n := c.nodes[f.Node-1]
+	if f.Kind != cluster.ReplicaCrash || n.groups != nil {
 		return nil
 	}
-	err := c.start(r)
+	err := c.start(n)
 	if err != nil {
-		c.Failed(r.id, err)
+		c.Failed(n.id, err)
 	}
 	return err
 }
@@ -210,13 +185,8 @@ func (c *Cluster) Heal(f cluster.Fault) error {
 // Stats implements [cluster.System].
 func (c *Cluster) Stats() cluster.Stats {
 	s := cluster.Stats{Totals: c.furthest, Usage: measure.ReadUsage()}
-	for _, r := range c.replicas {
-		if r.now != nil {
-			r.now.mu.Lock()
-			s.Reach(cluster.StateTotals(r.now.state))
-			s.Verification.Add(r.now.entries.EntryCounts)
-			r.now.mu.Unlock()
-		}
+	for _, n := range c.nodes {
+		n.addTo(&s.Totals)
 	}
 	return s
 }
@@ -227,13 +197,17 @@ func (c *Cluster) Stop() *cluster.Outcome {
 	o := new(cluster.Outcome)
 	o.Skip("stored entries and recovery", "a third-party library does not expose its log")
 	c.Report(o)
-	for _, r := range c.replicas {
-		if r.now == nil {
-			continue
+	groups := make([]cluster.Group, len(c.nodes[0].endpoints))
+	for _, n := range c.nodes {
+		if n.groups != nil {
+			o.Names = append(o.Names, n.id.String())
 		}
-		o.Names, o.States = append(o.Names, r.id.String()), append(o.States, r.now.state)
-		_ = c.Inject(cluster.Fault{Kind: cluster.ReplicaCrash, Node: r.id}) // a crash cannot fail
+		for i, g := range n.groups {
+			groups[i].States = append(groups[i].States, g.state)
+		}
+		c.crash(n)
 	}
+	o.SetGroups(groups)
 	return o
 }
 

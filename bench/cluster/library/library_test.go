@@ -8,7 +8,6 @@ import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/driver"
 	"github.com/consbench/consbench/bench/internal/command"
-	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -52,8 +51,9 @@ func TestProposalsStayWithinTheWindow(t *testing.T) {
 	for i := range 10 {
 		command.Put(data[i*size:], command.Command{Seq: uint64(i)}, 8)
 	}
-	lib, r := new(holding), &libraryReplica{wake: make(driver.WakeChannel, 1), clients: []replica.Answers{discard{}}}
-	p := proposer{replica: r, lib: lib, batch: 2, window: int64(3 * size), inFlight: new(atomic.Int64)}
+	lib, r := new(holding), endpoint{wake: make(driver.WakeChannel, 1), clients: discard{}}
+	p := &group{endpoint: r, lib: lib, batch: 2, window: int64(3 * size)}
+	p.inFlight.Store(new(atomic.Int64))
 	if n := p.propose(data); n != 4*size || p.propose(data[n:]) != 0 || len(r.wake) != 0 {
 		t.Fatalf("it proposed entries of %v bytes, want two of %d", lib.sizes, 2*size)
 	}

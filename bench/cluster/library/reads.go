@@ -31,12 +31,11 @@ type get struct {
 //
 // Like a mailbox, it drops the Gets that do not fit, and clients retry them.
 type reader struct {
-	replica  *libraryIncarnation
+	replica  *group
 	barrier  smr.ReadBarrier // nil in stale mode
 	mode     smr.ReadMode
 	patience time.Duration // how long a barrier may take
-	clients  replica.Answers
-	limit    int // on the number of waiting Gets
+	limit    int           // on the number of waiting Gets
 	wake     driver.WakeChannel
 
 	answers []byte // reused
@@ -46,18 +45,18 @@ type reader struct {
 }
 
 // newReader returns the reader of an incarnation, or nil if reads go through the log.
-func newReader(o *cluster.Options, i *libraryIncarnation, clients replica.Answers) (*reader, error) {
-	core := &o.Replica.Core
+func newReader(o *replica.Options, g *group) (*reader, error) {
+	core := &o.Core
 	if !core.ReadMode.OutsideLog() {
 		return nil, nil
 	}
 	r := &reader{
-		replica: i, mode: core.ReadMode, patience: time.Duration(core.ElectionMax), clients: clients,
-		limit: o.Replica.ReadLimit(), wake: make(driver.WakeChannel, 1),
+		replica: g, mode: core.ReadMode, patience: time.Duration(core.ElectionMax),
+		limit: o.ReadLimit(), wake: make(driver.WakeChannel, 1),
 	}
 	if r.mode.NeedsIndex() {
 		var ok bool
-		if r.barrier, ok = i.lib.(smr.ReadBarrier); !ok {
+		if r.barrier, ok = g.lib.(smr.ReadBarrier); !ok {
 			return nil, fmt.Errorf("the library cannot serve reads in %s mode, because it is not an smr.ReadBarrier", r.mode)
 		}
 	}
@@ -137,7 +136,7 @@ func (r *reader) serve(batch []get) {
 			r.answers = r.replica.state.Serve(r.answers, batch[0].session, batch[0].seq, batch[0].key)
 		}
 		r.replica.mu.Unlock()
-		r.clients.Send(r.answers)
+		r.replica.send(r.answers)
 	}
 }
 
@@ -149,5 +148,5 @@ func (r *reader) refuse(batch []get) {
 		refusal.Session, refusal.Seq = g.session, g.seq
 		r.answers = refusal.Append(r.answers)
 	}
-	r.clients.Send(r.answers)
+	r.replica.send(r.answers)
 }

@@ -49,7 +49,7 @@ func TestReadsShareBarriers(t *testing.T) {
 			Core: smr.Config{ReadMode: smr.ReadIndex, ElectionMax: 1e9}, Sessions: 1, Keys: 1, KeyValue: true, ValueSize: 8,
 		}}
 		lib, got := &manualLibrary{role: smr.Leader, results: make(chan error)}, new(responses)
-		r, err := newReader(o, &libraryIncarnation{id: 1, lib: lib, state: o.Replica.NewState()}, got)
+		r, err := newReader(&o.Replica, &group{endpoint: endpoint{id: 1, clients: got}, lib: lib, state: o.Replica.NewState()})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -17,13 +17,18 @@ func (m *mux) count(g *Group) {
 	if s.Role == smr.Leader && g.board.serving.Load() != 0 {
 		t.leads, t.last = 1, s.Last
 	}
-	t.executed = check.Mix(check.Mix(uint64(g.Number)<<command.GroupShift|t.applied) + s.Term)
+	t.executed = GroupChecksum(g.Number, s.Term, t.applied)
 	g.counted = t
 	sum.leads += t.leads - old.leads
 	sum.last += t.last - old.last
 	sum.commit += t.commit - old.commit
 	sum.applied += t.applied - old.applied
 	sum.executed += t.executed - old.executed
+}
+
+// GroupChecksum returns what one of several groups adds to [View.Executed].
+func GroupChecksum(number int, term, applied uint64) uint64 {
+	return check.Mix(check.Mix(uint64(number)<<command.GroupShift|applied) + term)
 }
 
 func (m *mux) publish() {

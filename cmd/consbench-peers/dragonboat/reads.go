@@ -24,7 +24,7 @@ func (r *replica) AwaitReadable(ctx context.Context) error {
 	r.mu.Lock()
 	changed := r.changed
 	if !r.closed {
-		request, err = r.host.ReadIndex(shard, timeout)
+		request, err = r.host.ReadIndex(r.shard, timeout)
 	}
 	r.mu.Unlock()
 	if err != nil {

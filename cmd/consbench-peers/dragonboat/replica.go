@@ -2,115 +2,24 @@ package dragonboat
 
 import (
 	"errors"
-	"fmt"
 	"io"
-	"math/rand/v2"
-	"net"
-	"path/filepath"
 	"sync"
 	"time"
 
 	"github.com/lni/dragonboat/v4"
 	"github.com/lni/dragonboat/v4/client"
-	"github.com/lni/dragonboat/v4/config"
-	"github.com/lni/dragonboat/v4/logger"
-	"github.com/lni/dragonboat/v4/plugin/tan"
 	"github.com/lni/dragonboat/v4/raftio"
 	"github.com/lni/dragonboat/v4/statemachine"
-	"github.com/lni/vfs"
 
 	"github.com/consbench/consbench/bench/smr"
 )
 
-// Protocol is dragonboat with its own goroutines, transport and log.
-var Protocol = smr.Protocol{
-	Name:    "dragonboat",
-	Doc:     "github.com/lni/dragonboat v4.0.0-20221229082114",
-	Library: newCluster,
-
-	ReadModes: []smr.ReadMode{smr.ReadIndex, smr.ReadFollower, smr.ReadStale},
-	Setup: []string{
-		"github.com/lni/dragonboat v4.0.0-20221229082114", "no-op sessions", "a concurrent state machine", "the in-memory log is a slice",
-		"in-process replicas share entry data", "the on-disk log is dragonboat's Tan",
-	},
-}
-
-const (
-	shard    = 1    // the Raft group: the library has many on a host
-	ticks    = 10   // in a heartbeat interval, where that is a whole number of milliseconds
-	queue    = 1024 // proposals that are not applied; the library refuses more than 2048
-	patience = time.Minute
-)
-
-// cluster is what all replicas know.
-type cluster struct {
-	smr.LibraryConfig
-	members map[uint64]dragonboat.Target // their addresses stay the same after a crash
-	direct  *direct                      // nil: over TCP
-	kept    map[smr.NodeID]*memory       // in place of a disk
-}
-
-// memory is what a replica has in memory that outlives a crash.
-type memory struct {
-	log   *store
-	files *vfs.MemFS // snapshots
-}
-
-var silence = sync.OnceFunc(func() {
-	for _, name := range []string{"config", "dragonboat", "raft", "raftpb", "rsm", "server", "settings", "transport", "logdb", "tan", "fileutil"} {
-		logger.GetLogger(name).SetLevel(logger.CRITICAL)
-	}
-})
-
-func newCluster(c smr.LibraryConfig) (smr.StartReplica, error) {
-	if time.Duration(c.Heartbeat) < time.Millisecond {
-		return nil, fmt.Errorf("--heartbeat %v is shorter than dragonboat's clock tick; use 1ms or more", time.Duration(c.Heartbeat))
-	}
-	silence()
-	all := &cluster{LibraryConfig: c, members: map[uint64]dragonboat.Target{}, kept: map[smr.NodeID]*memory{}}
-	if c.Network != "tcp" {
-		all.direct = &direct{ports: map[string]*port{}}
-	}
-	for _, id := range c.Peers {
-		all.members[uint64(id)] = id.String()
-		if c.Network == "tcp" {
-			address, err := freeAddress()
-			if err != nil {
-				return nil, err
-			}
-			all.members[uint64(id)] = address
-		}
-		if c.Dir == "" {
-			all.kept[id] = &memory{log: new(store), files: vfs.NewMem()}
-		}
-	}
-	return all.start, nil
-}
-
-// freeAddress finds a port for a replica, which opens it again after a crash. Systems do not give
-// ports of this range to outgoing connections, which could take it meanwhile.
-func freeAddress() (string, error) {
-	for try := 0; ; try++ {
-		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", 10_000+rand.IntN(20_000)))
-		if err == nil {
-			return l.Addr().String(), l.Close()
-		}
-		if try == 100 {
-			return "", err
-		}
-	}
-}
-
-// replica is one incarnation. It is the library's listener for elections, too.
+// replica is a node's replica of one group, which the library calls a shard.
 type replica struct {
-	cluster *cluster
-	id      smr.NodeID
-	host    *dragonboat.NodeHost
+	*node
+	shard   uint64 // the number of the group, counted from 1
 	session *client.Session
-
 	futures chan future // in the order in which they were proposed
-	stopped chan struct{}
-	waiting sync.WaitGroup
 
 	mu      sync.Mutex
 	closed  bool          // host is not to be called any more
@@ -125,44 +34,8 @@ type future struct {
 	done    func(answers []byte, err error)
 }
 
-func (c *cluster) start(id smr.NodeID, machine smr.StateMachine) (smr.Library, error) {
-	r := &replica{cluster: c, id: id, futures: make(chan future, queue), stopped: make(chan struct{}), changed: make(chan struct{})}
-	tick := max(1, time.Duration(c.Heartbeat).Milliseconds()/ticks)
-	host := config.NodeHostConfig{
-		NodeHostDir: filepath.Join(c.Dir, id.String()), RaftAddress: c.members[uint64(id)],
-		RTTMillisecond: uint64(tick), RaftEventListener: r, Expert: config.GetDefaultExpertConfig(),
-	}
-	host.Expert.LogDB = config.GetTinyMemLogDBConfig()
-	host.Expert.LogDBFactory = tan.Factory
-	if memory := c.kept[id]; memory != nil {
-		host.Expert.LogDBFactory, host.Expert.FS = memory.log, memory.files
-	}
-	if c.direct != nil {
-		host.Expert.TransportFactory = c.direct
-	}
-	var err error
-	if r.host, err = dragonboat.NewNodeHost(host); err != nil {
-		return nil, err
-	}
-	r.session = r.host.GetNoOPSession(shard)
-	members := c.members
-	if r.host.HasNodeInfo(shard, uint64(id)) {
-		members = nil // a restart
-	}
-	create := func(uint64, uint64) statemachine.IConcurrentStateMachine { return &fsm{replica: r, machine: machine} }
-	if err := r.host.StartConcurrentReplica(members, false, create, config.Config{
-		ShardID: shard, ReplicaID: uint64(id), PreVote: c.PreVote, CheckQuorum: c.CheckQuorum,
-		HeartbeatRTT: uint64(time.Duration(c.Heartbeat).Milliseconds() / tick), ElectionRTT: uint64(time.Duration(c.ElectionMin).Milliseconds() / tick),
-	}); err != nil {
-		r.host.Close()
-		return nil, err
-	}
-	r.waiting.Go(r.wait)
-	return r, nil
-}
-
-// LeaderUpdated implements [raftio.IRaftEventListener].
-func (r *replica) LeaderUpdated(info raftio.LeaderInfo) {
+// update records a change of the leader or of the term.
+func (r *replica) update(info raftio.LeaderInfo) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if info.Term != r.status.Term || smr.NodeID(info.LeaderID) != r.status.Leader {
@@ -171,7 +44,7 @@ func (r *replica) LeaderUpdated(info raftio.LeaderInfo) {
 	}
 	was := r.status.Role
 	r.status = smr.Status{Term: info.Term, Leader: smr.NodeID(info.LeaderID)}
-	if info.LeaderID == uint64(r.id) {
+	if info.LeaderID == uint64(r.id) && r.mayLead() {
 		r.status.Role = smr.Leader
 	}
 	switch {
@@ -179,6 +52,32 @@ func (r *replica) LeaderUpdated(info raftio.LeaderInfo) {
 		r.deposed = make(chan struct{})
 	case was == smr.Leader && r.status.Role != smr.Leader:
 		close(r.deposed)
+	}
+}
+
+// mayLead reports whether a replica that has been elected should serve. If it is not the designated first
+// leader of one of several groups, it transfers the leadership instead. r.mu must be held.
+func (r *replica) mayLead() bool {
+	number := int(r.shard - 1)
+	if r.Groups <= 1 || r.placed[number].Load() {
+		return true
+	}
+	first := r.Peers[number%len(r.Peers)]
+	if first == r.id {
+		r.placed[number].Store(true)
+		return true
+	}
+	go r.transfer(r.status.Term, first)
+	return false
+}
+
+// transfer repeats a request to transfer the leadership until the term has ended.
+func (r *replica) transfer(term uint64, to smr.NodeID) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !r.closed && r.status.Term == term {
+		_ = r.host.RequestLeaderTransfer(r.shard, uint64(to)) // It fails if an earlier request is pending.
+		time.AfterFunc(time.Duration(r.Heartbeat), func() { r.transfer(term, to) })
 	}
 }
 
@@ -241,16 +140,6 @@ func (r *replica) wait() {
 	}
 }
 
-// Stop implements [smr.Library].
-func (r *replica) Stop() {
-	r.mu.Lock()
-	r.closed = true
-	r.mu.Unlock()
-	r.host.Close()
-	close(r.stopped)
-	r.waiting.Wait()
-}
-
 // fsm is the state machine in the library's terms.
 type fsm struct {
 	replica *replica
@@ -269,8 +158,8 @@ func (f *fsm) Update(entries []statemachine.Entry) ([]statemachine.Entry, error)
 		f.grown += len(e.Cmd)
 		e.Result.Data = f.machine.Apply(e.Cmd, leads)
 	}
-	if last := entries[len(entries)-1].Index; f.grown > f.replica.cluster.SnapshotAfter() {
-		_, err := f.replica.host.RequestSnapshot(shard, dragonboat.SnapshotOption{OverrideCompactionOverhead: true, CompactionOverhead: last - f.saved}, patience)
+	if last := entries[len(entries)-1].Index; f.grown > f.replica.SnapshotAfter() {
+		_, err := f.replica.host.RequestSnapshot(f.replica.shard, dragonboat.SnapshotOption{OverrideCompactionOverhead: true, CompactionOverhead: last - f.saved}, patience)
 		if err == nil { // else one is being written
 			f.grown, f.saved = 0, last
 		}

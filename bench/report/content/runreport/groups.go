@@ -69,13 +69,17 @@ func groupFaults(r *result.Run) []doc.Block {
 	for _, f := range shown {
 		s := f.GroupRecovery
 		row := []doc.Cell{doc.Words(faultName(&f)), {Value: float64(f.At), Unit: doc.Instant}, {}, {}}
-		if r.Covers(result.AspectElections) {
+		if !r.Opaque {
 			row[2], row[3] = whole(s.Count+s.Never), whole(s.Never)
 		}
 		for _, v := range []int64{s.Min, s.P50, s.Max} {
 			row = append(row, wording.FigureCell(values.Figure{Value: float64(v), AtLeast: s.AtLeast(v)}, s.Count+s.Never > 0))
 		}
 		t.Rows = append(t.Rows, append(row, wording.FigureCell(values.Outage(&f), r.Commands.Offered > 0)))
+	}
+	if r.Opaque { // A library does not report its elections.
+		t.Compact()
+		return out
 	}
 	out = append(out, doc.Note("first, median and last are the times until those groups had a serving leader again"))
 	if last, _ := values.Of(r, "groups.recovery.last"); last.AtLeast {
