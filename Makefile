@@ -9,7 +9,7 @@ DIST    ?= # flags of tools/dist, such as -only linux/amd64
 CELLS   ?= # flags of cmd/consbench-peers/cells, such as -only disk
 TRIAL   ?= # arguments of tools/gatetrial, such as -short
 
-.PHONY: accuracy help run build test long integration examples libraft short race lint api vuln fuzz bench decoders soak figure16 kill conformance overlay mutants gate-trial exec-trial table docs cluster browser pages peers places protocols pictures everywhere dist clean
+.PHONY: accuracy help run build test long integration examples libraft short race lint api vuln fuzz bench decoders soak figure16 kill conformance overlay mutants gate-trial exec-trial table docs cluster browser pages peers places protocols groups pictures everywhere dist clean
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-11s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -192,6 +192,10 @@ places: ## regenerate results/places.md (7 minutes on a quiet machine)
 protocols: ## regenerate results/protocols.md (4 minutes)
 	$(GO) build -o bin/consbench ./cmd/consbench
 	cd tools/protocols && $(GO) run . -program ../../bin/consbench -root ../..
+
+groups: ## regenerate the figures of docs/groups.md (10 minutes on a quiet machine)
+	$(GO) build -o bin/consbench ./cmd/consbench
+	cd tools/protocols && $(GO) run . -program ../../bin/consbench -root ../.. -groups
 
 libraft: bin/libraft-node ## regenerate results/libraft.md (2 minutes)
 	$(GO) build -o bin/consbench ./cmd/consbench

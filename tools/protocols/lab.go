@@ -59,6 +59,8 @@ type lab struct {
 	err      error
 }
 
+func newLab(run runner) *lab { return &lab{run: run, done: map[string][]result.Run{}} }
+
 // samples returns a sample for each contender, from one command. Each run must be CORRECT.
 func (l *lab) samples(contenders []contender, flags ...string) []sample {
 	names := lists.Map(contenders, func(c contender) string { return c.protocol })

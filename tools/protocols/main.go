@@ -1,6 +1,6 @@
 // Command protocols compares Multi-Paxos, Mencius and EPaxos in simulation, and writes
 // results/protocols.md with its plots. It also updates the summary in the README. Run it with
-// "make protocols".
+// "make protocols". With -groups, it instead regenerates the figures of docs/groups.md.
 //
 // Every figure comes from a command of the consbench binary, which the page lists.
 package main
@@ -10,32 +10,34 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-
-	"github.com/consbench/consbench/bench/result"
 )
 
 func main() {
 	program := flag.String("program", "", "`path` of the consbench binary (required)")
 	root := flag.String("root", ".", "`directory` that has README.md and results/")
+	groups := flag.Bool("groups", false, "regenerate the figures of "+groupsPage+" instead")
 	flag.Parse()
 	if flag.NArg() > 0 || *program == "" {
 		fmt.Fprintln(os.Stderr, "protocols: -program PATH is required, and positional arguments are not accepted")
 		os.Exit(2)
 	}
-	if err := generate(*program, *root); err != nil {
+	if err := generate(*program, *root, *groups); err != nil {
 		fmt.Fprintln(os.Stderr, "protocols:", err)
 		os.Exit(1)
 	}
 }
 
 // generate works in root, so that the commands on the page can be run there as they are shown.
-func generate(program, root string) error {
+func generate(program, root string, groups bool) error {
 	program, err := filepath.Abs(program)
 	if err != nil {
 		return err
 	}
 	if err := os.Chdir(root); err != nil {
 		return err
+	}
+	if groups {
+		return writeGroups(binary(program))
 	}
 	if err := writeFastModel(); err != nil {
 		return err
@@ -49,7 +51,7 @@ func generate(program, root string) error {
 
 // runStudies runs all studies, in the order in which the page shows them.
 func runStudies(run runner) (studies []*study, err error) {
-	l := &lab{run: run, done: map[string][]result.Run{}}
+	l := newLab(run)
 	for _, f := range []func(*lab) *study{regions, load, conflicts, faults, reads, throughput} {
 		s := f(l)
 		s.commands, l.commands = l.commands, nil

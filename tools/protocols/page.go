@@ -1,9 +1,9 @@
 package main
 
 import (
-	"bytes"
 	_ "embed"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -39,33 +39,36 @@ func writeFastModel() error {
 
 // write writes the page and its plots, and updates the README.
 func write(studies []*study) error {
-	readme, err := os.ReadFile("README.md")
+	for _, s := range studies {
+		if err := s.writePlot("results/protocols"); err != nil {
+			return err
+		}
+	}
+	return errors.Join(atomicfile.WriteFile("results/protocols.md", []byte(page(studies))), replaceBetween("README.md", summaryStart, summaryEnd, summary(studies)))
+}
+
+// replaceBetween replaces the text between two lines of a file.
+func replaceBetween(file, start, end, text string) error {
+	old, err := os.ReadFile(file)
 	if err != nil {
 		return err
 	}
-	before, rest, started := strings.Cut(string(readme), summaryStart)
-	_, after, ended := strings.Cut(rest, summaryEnd)
-	if !started || !ended {
-		return fmt.Errorf("README.md has no place for the summary; add the lines %q and %q", summaryStart, summaryEnd)
+	before, rest, _ := strings.Cut(string(old), start)
+	_, after, found := strings.Cut(rest, end)
+	if !found {
+		return fmt.Errorf("%s has no place for the figures; add the lines %q and %q", file, start, end)
 	}
-	files := map[string]string{
-		"README.md":            before + summaryStart + summary(studies) + summaryEnd + after,
-		"results/protocols.md": page(studies),
+	return atomicfile.WriteFile(file, []byte(before+start+text+end+after))
+}
+
+// writePlot writes the plot of the study to its file in dir.
+func (s *study) writePlot(dir string) error {
+	var svg strings.Builder
+	if err := s.plot(&svg); err != nil {
+		return err
 	}
-	for _, s := range studies {
-		var svg bytes.Buffer
-		if err := s.plot(&svg); err != nil {
-			return err
-		}
-		// In an image, vertical padding would push the lowest labels over the edge.
-		files["results/protocols/"+s.file+".svg"] = strings.Replace(svg.String(), "</style>", "svg { padding: 0 1%; }\n</style>", 1)
-	}
-	for name, text := range files {
-		if err := atomicfile.WriteFile(name, []byte(text)); err != nil {
-			return err
-		}
-	}
-	return nil
+	// In an image, vertical padding would push the lowest labels over the edge.
+	return atomicfile.WriteFile(dir+"/"+s.file+".svg", []byte(strings.Replace(svg.String(), "</style>", "svg { padding: 0 1%; }\n</style>", 1)))
 }
 
 // summary returns the table that the page and the README share.
@@ -81,16 +84,22 @@ func page(studies []*study) string {
 	var b strings.Builder
 	b.WriteString(introduction + strings.TrimSuffix(summary(studies), "\n"))
 	for _, s := range studies {
-		fmt.Fprintf(&b, "\n## %s\n\n%s\n", s.title, s.method)
-		for i, t := range s.tables {
-			fmt.Fprintf(&b, "\n%s:\n\n", t.metric)
-			if i == 0 {
-				fmt.Fprintf(&b, "![%s](protocols/%s.svg)\n\n", s.title, s.file)
-			}
-			b.WriteString(t.markdown())
-		}
-		fmt.Fprintf(&b, "\n<details><summary>Commands</summary>\n\n    %s\n\n</details>\n", strings.Join(s.commands, "\n    "))
+		fmt.Fprintf(&b, "\n## %s\n\n%s\n%s", s.title, s.method, s.figures("protocols"))
 	}
+	return b.String()
+}
+
+// figures returns the tables and the commands of the study, and a link to its plot in dir.
+func (s *study) figures(dir string) string {
+	var b strings.Builder
+	for i, t := range s.tables {
+		fmt.Fprintf(&b, "\n%s:\n\n", t.metric)
+		if i == 0 {
+			fmt.Fprintf(&b, "![%s](%s/%s.svg)\n\n", s.title, dir, s.file)
+		}
+		b.WriteString(t.markdown())
+	}
+	fmt.Fprintf(&b, "\n<details><summary>Commands</summary>\n\n    %s\n\n</details>\n", strings.Join(s.commands, "\n    "))
 	return b.String()
 }
 

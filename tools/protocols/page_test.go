@@ -8,6 +8,7 @@ import (
 	"math"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -65,7 +66,7 @@ func TestBadRunWritesNoPage(t *testing.T) {
 		"no runs":    func([]string) ([]result.Run, error) { return nil, nil },
 		"no figures": func([]string) ([]result.Run, error) { return []result.Run{{Protocol: "epaxos"}}, nil },
 	} {
-		if _, err := runStudies(run); err == nil {
+		if _, err := runStudies(run); err == nil || writeGroups(run) == nil {
 			t.Errorf("%s: no error", name)
 		}
 	}
@@ -99,5 +100,18 @@ func TestReadmeHasTheSummaryOfThePage(t *testing.T) {
 	lines, _, _ := strings.Cut(rest, summaryEnd)
 	if !strings.Contains(lines, "| EPaxos |") || !strings.HasPrefix(string(page), introduction+lines) {
 		t.Errorf("results/protocols.md does not start with introduction.txt and the table of README.md; run make protocols. The table is:\n%s", lines)
+	}
+}
+
+func TestGroupSweepPutsEachRunInItsCell(t *testing.T) {
+	g := groupSweep{counts: []int{1, 2}, rounds: 3, curves: []curve{{"a", "1"}, {"b", "3"}}, metrics: []metric{{"", "throughput", doc.One}}}
+	s := g.run(newLab(func(flags []string) ([]result.Run, error) {
+		// The digits are the number of groups, the flag of the curve and the seed.
+		throughput, err := strconv.ParseFloat(flags[3]+flags[6]+flags[5], 64)
+		return []result.Run{{Protocol: "raft", Measured: 1e9, Throughput: throughput, Verdict: result.Verdict{Correct: true}}}, err
+	}))
+	want := "| 1 | 112 (111-113) | 132 (131-133) |\n| 2 | 212 (211-213) | 232 (231-233) |\n"
+	if got := s.tables[0].markdown(); !strings.HasSuffix(got, want) {
+		t.Errorf("got\n%swant it to end in\n%s", got, want)
 	}
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -26,6 +27,7 @@ type table struct {
 	heading    string // of the column of situations
 	contenders []contender
 	rows       []row
+	unranked   bool // no cell is bold
 }
 
 // row holds one metric in one situation.
@@ -42,8 +44,8 @@ type cell struct {
 	bottleneck string // of a modelled throughput
 }
 
-// text returns the median and, if its ends differ as shown, the range. All throughput on the page
-// is modelled, so it has two significant digits.
+// text returns the median and, if its ends differ as shown, the range. Throughput is modelled or
+// varies between live runs, so it has two significant digits.
 func (c cell) text(unit doc.Unit) string {
 	format, between := unit.Format, unit.Between
 	if unit == doc.PerSecond {
@@ -78,7 +80,7 @@ func (t *table) markdown() string {
 		b.WriteString("| " + r.name + " |")
 		for _, c := range r.cells {
 			text := c.text(r.unit)
-			if len(r.cells) > 1 && !slices.ContainsFunc(r.cells, func(other cell) bool { return r.beats(other, c) }) {
+			if len(r.cells) > 1 && !t.unranked && !slices.ContainsFunc(r.cells, func(other cell) bool { return r.beats(other, c) }) {
 				text = "**" + text + "**"
 			}
 			if c.bottleneck != "" {
@@ -111,7 +113,7 @@ func (t *table) chart() *doc.Table {
 func (t *table) panel() doc.Panel {
 	p := doc.Panel{Y: doc.Axis{Title: t.metric, Unit: t.rows[0].unit}}
 	for k, c := range t.contenders {
-		curve := doc.Curve{Name: c.name, Style: c.style()}
+		curve := doc.Curve{Name: c.name, Style: cmp.Or(c.style(), doc.Style(k+1))}
 		for _, r := range t.rows {
 			curve.X, curve.Y, curve.Texts = append(curve.X, r.x), append(curve.Y, r.cells[k].Median), append(curve.Texts, r.name)
 		}

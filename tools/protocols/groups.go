@@ -1,0 +1,103 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/consbench/consbench/bench/report/doc"
+)
+
+// groupsPage is the page whose plots and tables "make groups" regenerates.
+const groupsPage = "docs/groups.md"
+
+// groupSweep is a study of Raft against the number of groups.
+type groupSweep struct {
+	file, title string
+	flags       string // of all runs
+	fault       string
+	counts      []int
+	rounds      int
+	curves      []curve
+	metrics     []metric // the first two are plotted
+}
+
+// curve is a column of a groupSweep, and the flags that distinguish it.
+type curve struct{ name, flags string }
+
+// metric is the subject of one table of a groupSweep.
+type metric struct {
+	title, name string
+	unit        doc.Unit
+}
+
+var groupSweeps = []groupSweep{
+	{
+		file: "active", title: "Active groups", flags: "--clients 4096 -d 800ms", counts: []int{1, 2, 16, 256, 4096}, rounds: 5,
+		curves:  []curve{{"in process", "--network inproc"}, {"TCP", "--network tcp"}, {"TCP and disk", "--network tcp --storage disk"}},
+		metrics: []metric{{"Throughput", "throughput", doc.PerSecond}, {"P99 response time", "response.p99", doc.Nanoseconds}},
+	},
+	{
+		file: "idle", title: "Idle groups", flags: "--active-groups 2 --clients 4096 -d 800ms", counts: []int{2, 100, 1000, 10000}, rounds: 5,
+		curves:  []curve{{"TCP", "--network tcp"}},
+		metrics: []metric{{"Throughput", "throughput", doc.PerSecond}, {"P99 response time", "response.p99", doc.Nanoseconds}},
+	},
+	{
+		file: "logs", title: "Shared and separate logs", flags: "--network tcp --storage disk --clients 4096 -d 800ms", counts: []int{2, 4, 16, 64, 256}, rounds: 5,
+		curves:  []curve{{"shared", "--group-log shared"}, {"separate", "--group-log separate"}},
+		metrics: []metric{{"Throughput", "throughput", doc.PerSecond}, {"Commands per sync", "commands/sync", doc.One}},
+	},
+	{
+		file: "recovery", title: "Recovery", flags: "--rate 1k/s --warmup 100ms -d 2s", fault: "crash node 1 at 200ms", counts: []int{3, 30, 300, 3000}, rounds: 15,
+		curves:  []curve{{"1 ms delay", "--delay 1ms"}, {"10 ms delay", "--delay 10ms"}},
+		metrics: []metric{{"Recovery of the last group", "groups.recovery.last", doc.Nanoseconds}, {"Recovery of the median group", "groups.recovery.median", doc.Nanoseconds}},
+	},
+}
+
+// run measures every point once in each round, so that a change in the machine's speed affects all of them.
+func (g *groupSweep) run(l *lab) *study {
+	s := &study{title: g.title, file: g.file, x: &doc.Axis{Title: "groups", Unit: doc.Whole, Scale: doc.Log}}
+	flags := func(c curve, groups, seed any) []string {
+		all := strings.Fields(fmt.Sprintf("--groups %v --seed %v %s %s", groups, seed, g.flags, c.flags))
+		if g.fault != "" {
+			all = append(all, "--fault", g.fault)
+		}
+		return all
+	}
+	samples := make([]sample, len(g.counts)*len(g.curves)) // by count, and then by curve
+	for round := range g.rounds {
+		for i := range samples {
+			runs := l.samples([]contender{{protocol: "raft"}}, flags(g.curves[i%len(g.curves)], g.counts[i/len(g.curves)], round+1)...)
+			samples[i] = append(samples[i], runs[0]...)
+		}
+	}
+	var columns []contender
+	for _, c := range g.curves {
+		columns, s.commands = append(columns, contender{name: c.name}), append(s.commands, commandLine(flags(c, "N", "S")))
+	}
+	for _, m := range g.metrics {
+		t := &table{metric: m.title, heading: "groups", contenders: columns, unranked: true}
+		for i, n := range g.counts {
+			t.rows = append(t.rows, l.row(doc.Count(uint64(n)), m.name, m.unit, samples[i*len(columns):][:len(columns)]))
+			t.rows[i].x = float64(n)
+		}
+		s.tables = append(s.tables, t)
+	}
+	return s
+}
+
+// writeGroups runs the sweeps, and writes their plots and their parts of groupsPage.
+func writeGroups(run runner) error {
+	for _, g := range groupSweeps {
+		l := newLab(run)
+		s := g.run(l)
+		if l.err != nil {
+			return l.err
+		}
+		err := replaceBetween(groupsPage, "<!-- make groups writes the figures: "+s.file+" -->\n", "<!-- end of the figures -->\n", s.figures("../results/groups")+"\n")
+		if err := errors.Join(err, s.writePlot("results/groups")); err != nil {
+			return err
+		}
+	}
+	return nil
+}
