@@ -27,6 +27,7 @@ type cell struct {
 	rate  int // commands/s
 
 	unbatched bool   // each entry holds one command
+	groups    int    // 0 means one
 	mix       string // a YCSB workload, whose reads use ReadIndex
 
 	least time.Duration // minimum run length that gives enough commands for a p99
@@ -37,6 +38,19 @@ const overload = 8_000_000
 
 // paced reports whether the offered rate determines the throughput.
 func (c *cell) paced() bool { return c.rate > 0 && c.rate < overload }
+
+// sides returns the arguments of the comparison. With several groups, dragonboat is the only library, and
+// runs with each of the settings that can be its best.
+func (c *cell) sides() []string {
+	if c.groups == 0 {
+		return sides
+	}
+	all := []string{"raft", "multipaxos", "dragonboat:loops=1", "dragonboat:loops=2"}
+	if c.disk {
+		return append(all, "dragonboat:loops=2,group-log=separate", "dragonboat:loops=16,group-log=separate")
+	}
+	return append(all, "dragonboat:loops=16")
+}
 
 // With many clients, the libraries' heaps grow for several seconds. A long warm-up keeps the resulting
 // page faults out of the measured period.
@@ -63,6 +77,11 @@ var cells = []cell{
 	{name: "TCP, YCSB B", tcp: true, nodes: 3, size: 1000, load: 1024, mix: "ycsb-b"},
 	{name: "disk, YCSB A", disk: true, nodes: 3, size: 1000, load: 1024, mix: "ycsb-a"},
 	{name: "disk, YCSB B", disk: true, nodes: 3, size: 1000, load: 1024, mix: "ycsb-b"},
+	{name: "in process, 48 groups", nodes: 3, size: 256, load: 1024, groups: 48},
+	{name: "TCP, 48 groups", tcp: true, nodes: 3, size: 256, load: 1024, groups: 48},
+	{name: "TCP, 48 groups, 16,384 clients", tcp: true, nodes: 3, size: 256, load: 16384, groups: 48},
+	{name: "disk, 48 groups", disk: true, nodes: 3, size: 256, load: 1024, groups: 48},
+	{name: "disk, 48 groups, 16,384 clients", disk: true, nodes: 3, size: 256, load: 16384, groups: 48},
 	{name: "in process, 100,000 commands/s", nodes: 3, size: 256, rate: 100_000},
 	{name: "in process, 1,000 commands/s", nodes: 3, size: 256, rate: 1000, least: 5 * time.Second},
 }
@@ -112,7 +131,7 @@ func (c *cell) measure(path, dir string, pairs int, length time.Duration) (*resu
 	if c.rate >= overload { // The implementations are close together here.
 		pairs *= 2
 	}
-	args := append([]string{"compare"}, sides...)
+	args := append([]string{"compare"}, c.sides()...)
 	args = append(args, "--pairs", fmt.Sprint(pairs), "-d", max(length, c.least).String(), "--dir", temporary,
 		"--nodes", fmt.Sprint(c.nodes), "--size", fmt.Sprintf("%dB", c.size), "--network", "inproc")
 	if c.tcp {
@@ -120,6 +139,9 @@ func (c *cell) measure(path, dir string, pairs int, length time.Duration) (*resu
 	}
 	if c.disk {
 		args = append(args, "--storage", "disk")
+	}
+	if c.groups > 0 {
+		args = append(args, "--groups", fmt.Sprint(c.groups))
 	}
 	if c.unbatched {
 		args = append(args, "--batch", "1")

@@ -36,16 +36,17 @@ func page(done []measured) *doc.Document {
 	}
 	saturated := slices.DeleteFunc(slices.Clone(done), func(m measured) bool { return m.paced() })
 	top := doc.Section{}
-	if len(saturated) > 0 {
-		finding, facts := summarizeThroughput(saturated)
+	if single := slices.DeleteFunc(slices.Clone(saturated), func(m measured) bool { return m.groups > 0 }); len(single) > 0 {
+		finding, facts := summarizeThroughput(single)
 		top.Add(doc.Finding(finding))
 		if facts != nil {
-			top.Add(append(facts, reason(saturated)...))
+			top.Add(append(facts, reason(single)...))
 		}
 	}
 	top.Add(doc.Text(fmt.Sprintf("Each configuration has %s interleaved runs per implementation, each lasting %s. "+
-		"Replicas and clients share one process. Unless its name says otherwise, a configuration has 3 nodes, 256 B commands and 1,024 clients in closed loops, and an entry holds up to 1,024 commands. "+
+		"Replicas and clients share one process. Unless its name says otherwise, a configuration has 3 nodes, one group, 256 B commands and 1,024 clients in closed loops, and an entry holds up to 1,024 commands. "+
 		"A configuration with a rate is an open loop. The YCSB workloads have 1,000 keys with values of 1,000 B, and their reads use ReadIndex. "+
+		"With 48 groups, raft and multipaxos use their default settings. Dragonboat runs with several settings, and the tables use the one with the highest throughput. "+
 		"etcd-node, hashicorp and dragonboat have their own event loops, transports and logs. etcd is the same library as etcd-node, but it uses consbench's networks and logs, as raft does.",
 		usually(done, pairsOf), usually(done, lengthOf))))
 	d := &doc.Document{Title: "comparison with third-party libraries", Sections: []doc.Section{top}}
@@ -106,7 +107,7 @@ func lengthOf(c *result.Comparison) string {
 type lead struct{ times, low, high float64 }
 
 func (m *measured) lead(side, metric string) (l lead, known bool) {
-	line := m.line(side, metric)
+	line := m.line(m.best(side), metric)
 	if line == nil || line.Ratio == nil || *line.Ratio == 0 {
 		return l, false
 	}
@@ -121,6 +122,17 @@ func (m *measured) lead(side, metric string) (l lead, known bool) {
 		}
 	}
 	return l, true
+}
+
+// best returns the side that runs a protocol with the highest throughput.
+func (m *measured) best(protocol string) (side string) {
+	highest := -1.0
+	for _, name := range m.sides() {
+		if v, _ := m.median(name, "throughput"); strings.HasPrefix(name+":", protocol+":") && v > highest {
+			side, highest = name, v
+		}
+	}
+	return side
 }
 
 // behind reports whether raft is significantly worse, and ahead whether it is significantly better.
@@ -246,7 +258,7 @@ func (m *measured) table() *doc.Table {
 	for _, f := range figures {
 		t.Columns = append(t.Columns, doc.Column{Name: f.name})
 	}
-	for i, side := range sides {
+	for i, side := range m.sides() {
 		row := []doc.Cell{doc.Words(side)}
 		for _, f := range figures {
 			row = append(row, m.cellOf(side, f.metric, f.unit))
@@ -309,7 +321,7 @@ func summarizeThroughput(done []measured) (finding string, facts doc.Facts) {
 			all++
 		}
 	}
-	return fmt.Sprintf("raft has higher throughput than each of etcd's Raft library, hashicorp/raft and dragonboat in %d of %s.", all, doc.Plural(len(done), "configuration")), facts
+	return fmt.Sprintf("With one group, raft has higher throughput than each of etcd's Raft library, hashicorp/raft and dragonboat in %d of %s.", all, doc.Plural(len(done), "configuration")), facts
 }
 
 // reason splits raft's lead over etcd-node into two factors: the networks and logs, and the protocol

@@ -26,7 +26,7 @@ func invented(t *testing.T, c *cell, pairs int, multiples map[string]float64) me
 		t.Fatal(err)
 	}
 	all := &result.Comparison{Pairs: pairs, Confidence: stat.DefaultConfidence, Power: stat.DefaultPower, Tolerance: stat.DefaultTolerance}
-	for _, name := range sides {
+	for _, name := range c.sides() {
 		s := result.Side{Name: name, Network: bench.NetworkInproc, Config: raw, Good: pairs, Setup: []string{name + " v1"}}
 		for i := range pairs {
 			x := 1 + float64(i)/1000
@@ -108,6 +108,16 @@ func TestPageOfFewRuns(t *testing.T) {
 	for _, b := range page([]measured{m}).Sections[0].Blocks {
 		if facts, ok := b.(doc.Facts); ok {
 			t.Errorf("the summary draws conclusions from two runs: %+v", facts)
+		}
+	}
+}
+
+func TestGroupsAreComparedWithTheBestSetting(t *testing.T) {
+	c := &cells[slices.IndexFunc(cells, func(c cell) bool { return c.groups > 0 })]
+	text := written(t, invented(t, &cells[0], 6, nil), invented(t, c, 6, map[string]float64{"dragonboat:loops=1": .1, "dragonboat:loops=2": .25, "dragonboat:loops=16": .2}))
+	for _, want := range []string{"| " + c.name + " | 1,002/s | 0.25 | | | 4.0 <sub>4.0-4.0</sub> | | 1.00", "in 0 of 1 configuration."} {
+		if !strings.Contains(text, want) {
+			t.Errorf("no %q in\n%s", want, text)
 		}
 	}
 }
