@@ -19,14 +19,13 @@ import (
 // Lower bounds in bytes on the memory that the parts of a run take. Each is about half of the
 // measured growth of the resident set.
 const (
-	replicaMemory       = 1 << 20  // a replica without log entries
-	liveReplicaMemory   = 3 << 20  // the log memory that a live replica touches when it starts
-	sessionMemory       = 100      // one client's session in one replica
-	unusedSessionMemory = 24       // a session number that region weights leave unused, in one replica
-	clientMemory        = 200      // a client in the load generator
-	commandMemory       = 100      // a command in flight in the load generator
-	getSlotMemory       = 40       // the place for a Get in the load generator, which exists even if it is unused
-	groupMemory         = 16 << 10 // one replica of one of several groups
+	replicaMemory       = 1 << 20 // a replica without log entries
+	liveReplicaMemory   = 3 << 20 // the log memory that a live replica touches when it starts
+	sessionMemory       = 100     // one client's session in one replica
+	unusedSessionMemory = 24      // a session number that region weights leave unused, in one replica
+	clientMemory        = 200     // a client in the load generator
+	commandMemory       = 100     // a command in flight in the load generator
+	getSlotMemory       = 40      // the place for a Get in the load generator, which exists even if it is unused
 )
 
 // CheckMemory returns a [machine.MemoryError] if a run of cfg, which must be valid, cannot fit into
@@ -128,7 +127,7 @@ func (c plan) memory(p *smr.Protocol) (process, total int64) {
 		clients = max(clients, slots) + c.linkMemory(p)
 	}
 	if p != nil && p.Service == nil && p.Library == nil && p.Command == "" && len(c.Cluster) == 0 {
-		each = replicaMemory + int64(c.groups().Count)*groupMemory + sessions + c.logMemory()
+		each = replicaMemory + int64(c.groups().Count)*replica.GroupMemory + sessions + c.logMemory()
 	}
 	state := c.localState(p)
 	if each += state.Memory(); c.Groups > c.logs() && c.Storage == StorageDisk {

@@ -16,11 +16,8 @@ func (c *nodeConfig) state() replica.Footprint {
 	return replica.FootprintOf(c.Keys, c.ValueSize)
 }
 
-// Lower bounds in bytes on the memory of an idle group, and on that of a session in an active one.
-const (
-	groupMemory   = 8 << 10
-	sessionMemory = 50
-)
+// sessionMemory is a lower bound in bytes on the memory of a session in an active group.
+const sessionMemory = 50
 
 // checkLimits returns a [machine.MemoryError] if the replica's groups and key-value state do not fit into
 // the memory or onto the disk of this machine. A node does not know the faults of the run, so it
@@ -32,7 +29,7 @@ func (c *nodeConfig) checkLimits(limits machine.Memory) error {
 	}
 	need, fix := state.Memory()+int64(state), fmt.Sprintf("%v, and as much again while it receives a snapshot; lower --keys or --size", state)
 	if count, active := int64(c.Groups.Count), int64(c.Groups.Active); c.Groups.Many() {
-		need = state.Memory() + int64(state)*min(replica.MaxRecoveries, active)/active + count*groupMemory + active*int64(c.Sessions)*sessionMemory
+		need = state.Memory() + int64(state)*min(replica.MaxRecoveries, active)/active + count*replica.GroupMemory + active*int64(c.Sessions)*sessionMemory
 		fix = "lower --groups, --clients, --keys or --size"
 	}
 	if err := limits.Check(need, need, fix); err != nil || !c.Storage.Disk {

@@ -47,3 +47,6 @@ func (f Footprint) GCPercent(gogc int) int {
 func (f Footprint) String() string {
 	return fmt.Sprintf("each replica stores %.2f GiB (--keys times --size)", float64(f)/(1<<30))
 }
+
+// GroupMemory is a lower bound in bytes on the memory of one replica of one of several groups.
+const GroupMemory = 16 << 10
