@@ -111,3 +111,15 @@ func TestAnswersMustFitTheirGroup(t *testing.T) {
 		}
 	}
 }
+
+func TestMonitorKnowsTheGroupsOfEachProcess(t *testing.T) {
+	var m Monitor
+	m.Hear(msgReported, groupsReport().append(nil))
+	if m.Hear(msgReported, fullReport().append(nil)); m.known.Groups != 3 {
+		t.Errorf("%d groups after a report without progress, want 3", m.known.Groups)
+	}
+	m.Down()
+	if m.Hear(msgReported, fullReport().append(nil)); m.known.Groups != 0 {
+		t.Errorf("the next process has a single group, but Groups is %d", m.known.Groups)
+	}
+}

@@ -23,6 +23,7 @@ type Monitor struct {
 // Reported is what a replica process has reported so far. Usage and Totals cover only the latest
 // incarnation.
 type Reported struct {
+	Groups  int // 0 for a single group
 	View    replica.View
 	Totals  cluster.Totals
 	Usage   measure.Usage
@@ -42,7 +43,9 @@ func (m *Monitor) Hear(kind control.Kind, body []byte) {
 	if k.Recorded == nil {
 		k.Recorded = measure.NewSet(measure.NewLazyHistogram)
 	}
-	m.up = true
+	if !m.up { // The first report of a process lists all its groups.
+		m.up, k.Groups = true, len(r.groups.progress)
+	}
 	k.View, k.Totals, k.Usage, k.Refused = r.view(), r.Totals, r.Usage, r.Refused
 	for _, why := range r.refusals {
 		if m.Refused != nil {

@@ -86,15 +86,7 @@ func (e *exposition) replica(up bool, r *remote.Reported) {
 		return
 	}
 	v, t := &r.View, &r.Totals
-	e.family("replica_role", "gauge", "Role of the replica: 1 for its current role and 0 for the others.")
-	for role := smr.Follower; role <= smr.Leader; role++ {
-		has := 0.0
-		if v.Role == role {
-			has = 1
-		}
-		e.labelled("replica_role", has, "role", role.String())
-	}
-	e.single("replica_term", "gauge", "Current term, or the round of the current ballot.", float64(v.Term))
+	e.leadership(r)
 	e.single("replica_last_index", "gauge", "Index of the last log entry.", float64(v.Last))
 	e.single("replica_commit_index", "gauge", "Index of the last entry known to be committed.", float64(v.Commit))
 	e.single("replica_applied_index", "gauge", "Index of the last entry applied to the state machine.", float64(v.Applied))
@@ -113,6 +105,24 @@ func (e *exposition) replica(up bool, r *remote.Reported) {
 		}
 	}
 	e.recorded(r.Recorded)
+}
+
+// leadership adds the role and the term of a single group, or the number of groups that the node leads.
+func (e *exposition) leadership(r *remote.Reported) {
+	v := &r.View
+	if r.Groups > 0 {
+		e.single("replica_groups_led", "gauge", "Number of groups that this node leads.", float64(v.Leads))
+		return
+	}
+	e.family("replica_role", "gauge", "Role of the replica: 1 for its current role and 0 for the others.")
+	for role := smr.Follower; role <= smr.Leader; role++ {
+		has := 0.0
+		if v.Role == role {
+			has = 1
+		}
+		e.labelled("replica_role", has, "role", role.String())
+	}
+	e.single("replica_term", "gauge", "Current term, or the round of the current ballot.", float64(v.Term))
 }
 
 // recorded writes the counters and histograms of the measured periods.
