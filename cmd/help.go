@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/consbench/consbench/bench/support/columns"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // helpText buffers help so that it can be wrapped for a terminal.
@@ -65,10 +66,7 @@ func nameList(title string, names [][2]string, width int) string {
 
 // besides formats names in one column and their wrapped descriptions in a second.
 func besides(names [][2]string, indent string, width int) string {
-	longest := 0
-	for _, n := range names {
-		longest = max(longest, len(n[0]))
-	}
+	longest := lists.MaxOf(names, func(n [2]string) int { return len(n[0]) })
 	var list strings.Builder
 	for _, n := range names {
 		name, about := n[0], n[1]

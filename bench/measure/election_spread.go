@@ -1,6 +1,10 @@
 package measure
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/consbench/consbench/bench/support/lists"
+)
 
 // Phases are the distributions of the phases over all elections that a fault caused, each measured
 // from [Election.Crash].
@@ -54,10 +58,7 @@ func SpreadOf(finished, waits []int64) Spread {
 	if len(v) == 0 {
 		return s
 	}
-	for _, t := range v {
-		s.Mean += float64(t)
-	}
-	s.Mean /= float64(len(v))
+	s.Mean = lists.SumOf(v, func(t int64) float64 { return float64(t) }) / float64(len(v))
 	slices.Sort(v)
 	rank := func(percent int) int64 { return v[(percent*len(v)+99)/100-1] }
 	s.Min, s.P50, s.Max = v[0], rank(50), v[len(v)-1]

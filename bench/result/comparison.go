@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"slices"
 	"strconv"
+
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // ComparisonSchema names the format of [Comparison].
@@ -61,11 +63,8 @@ type Side struct {
 }
 
 // Failovers returns the number of elections that faults caused in the good runs of s.
-func (s *Side) Failovers() (n int) {
-	for i := range s.Samples {
-		n += s.Samples[i].Caused
-	}
-	return n
+func (s *Side) Failovers() int {
+	return lists.SumOf(s.Samples, func(s Sample) int { return s.Caused })
 }
 
 // Hides reports whether a run of s has an aspect in [Run.Hidden].

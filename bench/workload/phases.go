@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/suggest"
 )
 
@@ -220,11 +221,8 @@ func (p Phase) within(x float64) float64 {
 }
 
 // Length returns the total duration of the phases.
-func Length(phases []Phase) (sum time.Duration) {
-	for _, p := range phases {
-		sum += p.For
-	}
-	return sum
+func Length(phases []Phase) time.Duration {
+	return lists.SumOf(phases, func(p Phase) time.Duration { return p.For })
 }
 
 // MeanRate returns the expected arrival rate averaged over all phases.

@@ -3,6 +3,8 @@ package workload
 import (
 	"cmp"
 	"slices"
+
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Share is one worker's part of a load. The workers take the arrivals in turns that repeat after a
@@ -20,10 +22,7 @@ func NewShare(worker, workers int, weights []int) Share {
 	}
 	// Turn j of a worker with weight w is due at (j + 1/2) / w of the cycle, which spaces its turns
 	// evenly. Its position is the number of turns that are due earlier.
-	var s Share
-	for _, w := range weights {
-		s.cycle += uint64(w)
-	}
+	s := Share{cycle: lists.SumOf(weights, func(w int) uint64 { return uint64(w) })}
 	for j := range weights[worker] {
 		var position uint64
 		for other, w := range weights {
@@ -54,10 +53,7 @@ func (s Share) stride() float64 { return float64(s.cycle) / float64(len(s.turns)
 // Apportion divides n in proportion to the positive weights. Each part is its exact share rounded
 // down or up, and the parts with the largest remainders are rounded up.
 func Apportion(n int, weights []int) []int {
-	var total int64
-	for _, w := range weights {
-		total += int64(w)
-	}
+	total := lists.SumOf(weights, func(w int) int64 { return int64(w) })
 	parts, order, left := make([]int, len(weights)), make([]int, len(weights)), n
 	for i, w := range weights {
 		parts[i], order[i] = int(int64(n)*int64(w)/total), i

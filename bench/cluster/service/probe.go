@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Probes are small requests that show whether an endpoint works while the load does not show it.
@@ -237,10 +238,7 @@ func (c *Cluster) probeResults() *result.Probes {
 		c.stopWaiting(false) // an outage is unfinished only if every endpoint failed its probe
 	}
 	out := &result.Probes{Count: p.sent, Reads: c.opts.Read != nil, ValueSize: c.valueSize(c.probeSession()), Resolution: int64(p.resolution)}
-	var load uint64 // the clients' attempts of the same kind
-	for _, e := range c.endpoints {
-		load += e.seen.requests
-	}
+	load := lists.SumOf(c.endpoints, func(e *endpoint) uint64 { return e.seen.requests }) // the clients' attempts of the same kind
 	if load > 0 {
 		added, keySize := float64(p.sent)/float64(load), len(c.key(0))
 		out.AddedRequests, out.AddedBytes = &added, new(added*float64(keySize+out.ValueSize)/float64(keySize+c.opts.Clients.Size))

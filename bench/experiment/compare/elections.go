@@ -50,9 +50,7 @@ func Elections(sides []Electing) (*result.Comparison, error) {
 			return nil, err
 		}
 		side := result.Side{Name: s.Name, File: s.Path, Protocol: s.Protocol, Network: network(list), Config: raw, Good: len(list), Definitions: s.File.Environment.Definitions, Samples: []result.Sample{}}
-		for _, setting := range list {
-			side.Trials += setting.Trials
-		}
+		side.Trials = lists.SumOf(list, func(s *result.ElectionSetting) int { return s.Trials })
 		c.Sides = append(c.Sides, side)
 		if s.File.Interrupted {
 			c.Notes = append(c.Notes, s.Name+" was interrupted, so some settings or trials are missing.")

@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // tails are the quantiles of failover times that are compared, by the suffix of the metric.
@@ -146,10 +147,7 @@ func of(statistic string, figures []values.Figure) result.Middle {
 	case "max":
 		v = x[len(x)-1]
 	default:
-		for _, one := range x {
-			v += one
-		}
-		v /= float64(len(x))
+		v = lists.Sum(x) / float64(len(x))
 	}
 	bounded := slices.ContainsFunc(figures, func(f values.Figure) bool { return f.AtLeast && f.Value <= upTo })
 	return result.Middle{Count: len(x), Q1: v, Median: v, Q3: v, AtLeast: bounded}

@@ -7,25 +7,18 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Summarize computes the statistics of a setting. If raw is set, the result also contains the
 // samples.
 func Summarize(cfg Config, samples []Sample, raw bool) result.ElectionSetting {
 	s := result.ElectionSetting{Config: cfg, Trials: len(samples)}
-	split, rounds := 0, 0
-	for i := range samples {
-		v := &samples[i]
-		if !v.Finished() {
-			s.Unfinished++
-		}
-		if v.Split {
-			split++
-		}
-		rounds += v.Rounds
-		s.Disturbed += v.Disturbed
-		s.Rounds.Max = max(s.Rounds.Max, v.Rounds)
-	}
+	s.Unfinished = lists.Count(samples, func(v Sample) bool { return !v.Finished() })
+	s.Disturbed = lists.SumOf(samples, func(v Sample) int { return v.Disturbed })
+	s.Rounds.Max = lists.MaxOf(samples, func(v Sample) int { return v.Rounds })
+	rounds := lists.SumOf(samples, func(v Sample) int { return v.Rounds })
+	split := lists.Count(samples, func(v Sample) bool { return v.Split })
 	if n := float64(len(samples)); n > 0 {
 		s.SplitVoteRate, s.Rounds.Mean = float64(split)/n, float64(rounds)/n
 	}
@@ -77,7 +70,7 @@ func phase(samples []Sample, of func(*Sample) (t, waited smr.Time)) result.Phase
 		return p
 	}
 	v := make([]smr.Time, n)
-	shortestWait, sum := smr.Never, 0.0
+	shortestWait := smr.Never
 	for i := range samples {
 		t, waited := of(&samples[i])
 		if t == smr.Never {
@@ -86,9 +79,7 @@ func phase(samples []Sample, of func(*Sample) (t, waited smr.Time)) result.Phase
 		v[i] = t
 	}
 	slices.Sort(v)
-	for _, t := range v {
-		sum += float64(t)
-	}
+	sum := lists.SumOf(v, func(t smr.Time) float64 { return float64(t) })
 	quantile := func(thousandths int) (exact, atLeast *int64) {
 		if t := rank(v, thousandths); t >= shortestWait {
 			return nil, known(t)

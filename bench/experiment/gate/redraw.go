@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 const (
@@ -71,12 +72,7 @@ func Redraw(ctx context.Context, s *Source, rows []result.GateRow, run Runner, k
 
 // withinSpread reports whether x could come from the same distribution as values.
 func withinSpread(x float64, values []float64) bool {
-	mean, squares := 0.0, 0.0
-	for _, v := range values {
-		mean += v / float64(len(values))
-	}
-	for _, v := range values {
-		squares += (v - mean) * (v - mean) / float64(len(values)-1)
-	}
+	mean := lists.SumOf(values, func(v float64) float64 { return v / float64(len(values)) })
+	squares := lists.SumOf(values, func(v float64) float64 { return (v - mean) * (v - mean) / float64(len(values)-1) })
 	return math.Abs(x-mean) <= maxDeviations*math.Sqrt(squares)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 func sampleOf(run *result.Run, cfg *bench.Config, rep int) result.SweepSample {
@@ -92,11 +93,7 @@ func summarize(p *result.SweepPoint, open bool) {
 }
 
 func mean(all []float64) float64 {
-	sum := 0.0
-	for _, v := range all {
-		sum += v
-	}
-	return sum / float64(len(all))
+	return lists.Sum(all) / float64(len(all))
 }
 
 // Load lists the settings that increase the load. Only sweeps over these have a knee.

@@ -57,10 +57,7 @@ func (r *Run) bottleneck(c *result.Cost, period float64) *result.Bottleneck {
 	b.Bypassed = i
 	b.Leader = r.Protocol.Routing().HasLeader() && r.Leader == smr.NodeID(b.Node) && !slices.ContainsFunc(r.Leaders, func(id smr.NodeID) bool { return id != r.Leader })
 	if cores := int64(r.Config.Cores); cores > 0 {
-		var busy int64
-		for _, w := range slices.Concat(c.Replicas, c.Clients) {
-			busy += w.Busy
-		}
+		busy := lists.SumOf(slices.Concat(c.Replicas, c.Clients), func(w result.Work) int64 { return w.Busy })
 		if share(busy/cores) > b.Utilization() {
 			b = result.Bottleneck{Resource: result.ResourceSharedCPUs, CPU: share(busy / cores), Interface: anyInterface}
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // readsAndWrites adds the separate results for reads and writes to run and to its regions, if the
@@ -90,14 +91,10 @@ func (r *Run) perOperation(run *result.Run, c *measure.Costs) *result.PerOperati
 	if run.Reads == nil || run.Commands.Acknowledged == 0 || !run.Covers(result.AspectCommits) {
 		return nil
 	}
-	var messages, bytes uint64
-	for k := range c.Frames {
-		messages, bytes = messages+c.Frames[k], bytes+c.FrameBytes[k]
-	}
 	usage := r.usage(run)
 	per := func(n uint64) float64 { return float64(n) / float64(run.Commands.Acknowledged) }
 	return &result.PerOperation{
-		Messages: per(messages), WireBytes: per(bytes), LogBytes: per(c.LogBytes), Fsyncs: per(c.Fsyncs),
+		Messages: per(lists.Sum(c.Frames[:])), WireBytes: per(lists.Sum(c.FrameBytes[:])), LogBytes: per(c.LogBytes), Fsyncs: per(c.Fsyncs),
 		Allocs: per(usage.Allocs), CPU: per(uint64(usage.CPU)),
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"sort"
 	"sync"
+
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // exactLimit is the largest sample for which the signed-rank distribution is
@@ -49,11 +51,7 @@ func lowerTail(n, t int) float64 {
 		mean, sd := signedRankNormal(n)
 		return normalCDF((float64(t) + 0.5 - mean) / sd)
 	}
-	sum := 0.0
-	for _, q := range signedRankPMF(n)[:t+1] {
-		sum += q
-	}
-	return min(sum, 1)
+	return min(lists.Sum(signedRankPMF(n)[:t+1]), 1)
 }
 
 // signedRankNormal is the normal distribution that stands for the statistic of

@@ -127,11 +127,8 @@ func (d *Diagram) add(at smr.Time, out left, p point) {
 }
 
 // longest returns the longest time that a message was in flight.
-func longest(messages []play.Message) (most smr.Time) {
-	for i := range messages {
-		most = max(most, messages[i].Came-messages[i].Sent)
-	}
-	return most
+func longest(messages []play.Message) smr.Time {
+	return lists.MaxOf(messages, func(m play.Message) smr.Time { return m.Came - m.Sent })
 }
 
 // chosen selects the steps to draw. It omits idle steps, and if more than most remain, it keeps

@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/columns"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Lengths of a drawing in user units. A letter is 12 of them high.
@@ -86,10 +87,7 @@ func (d *Diagram) svg(narrow bool) (string, float64) {
 
 // summary is the diagram's text alternative for screen readers.
 func (d *Diagram) summary() string {
-	messages := 0
-	for _, p := range d.allPoints() {
-		messages += len(p.came)
-	}
+	messages := lists.SumOf(d.allPoints(), func(p point) int { return len(p.came) })
 	return fmt.Sprintf("Space-time diagram of %s: %s between %s", d.trace.Protocol, doc.Plural(messages, "message"), doc.Plural(d.trace.Replicas, "replica"))
 }
 
@@ -113,10 +111,7 @@ func (s *svg) place() {
 		}
 		y += max(step, room) + lineSVG*float64(max(len(r.news)-1, 0))
 		s.y = append(s.y, y)
-		room = 0
-		for _, p := range r.points {
-			room = max(room, float64(len(s.wrap(p.says))+1)*lineSVG)
-		}
+		room = lists.MaxOf(r.points, func(p point) float64 { return float64(len(s.wrap(p.says))+1) * lineSVG })
 	}
 	s.end = y + max(room, rowSVG)
 }

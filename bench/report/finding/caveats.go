@@ -6,6 +6,7 @@ import (
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Caveat is something that limits the answer of a comparison, or explains a cell of its table.
@@ -93,10 +94,7 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 	})
 	add(ClosedLoop, verdict(result.Reweighted) || anyNearest(c) && configs[0].Rate == 0 && len(configs[0].ClientPlaces()) > 1)
 	for i := range c.Sides {
-		never := 0
-		for _, s := range c.Sides[i].Samples {
-			never += s.Never["election.first_commit"]
-		}
+		never := lists.SumOf(c.Sides[i].Samples, func(s result.Sample) int { return s.Never["election.first_commit"] })
 		if never > 0 {
 			out = append(out, Caveat{UnfinishedFailovers, []int{i}, never, c.Sides[i].Failovers()})
 		}

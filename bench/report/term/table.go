@@ -16,6 +16,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/internal/plot"
 	"github.com/consbench/consbench/bench/support/columns"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // between is how many blanks separate columns.
@@ -159,10 +160,7 @@ func (c *column) drawn() bool {
 // draw draws the values of c in at most room columns. It returns how many values of a sparkline
 // share a column.
 func (p *printer) draw(c *column, room int) (each int) {
-	longest := 0
-	for _, cell := range c.cells {
-		longest = max(longest, len(cell.Series))
-	}
+	longest := lists.MaxOf(c.cells, func(cell doc.Cell) int { return len(cell.Series) })
 	each = max(1, (longest+room-1)/room)
 	for i, cell := range c.cells {
 		switch cell.Unit {
@@ -177,11 +175,7 @@ func (p *printer) draw(c *column, room int) (each int) {
 
 // total is how wide a table is.
 func total(cols []column) int {
-	n := -between
-	for i := range cols {
-		n += cols[i].width + between
-	}
-	return n
+	return lists.SumOf(cols, func(c column) int { return c.width + between }) - between
 }
 
 // mostOptional is the index of the column to leave out first.
@@ -239,10 +233,7 @@ func (p *printer) split(cols []column, notes []string) {
 	}
 	lines = lines[height:]
 	for r := range cols[0].texts {
-		n := 1
-		for _, c := range cols {
-			n = max(n, 1+strings.Count(c.texts[r], "\n"))
-		}
+		n := 1 + lists.MaxOf(cols, func(c column) int { return strings.Count(c.texts[r], "\n") })
 		for _, l := range lines[:n] {
 			p.line("", l)
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // HistogramPrecision is the relative error of a quantile that is read from a latency histogram.
@@ -69,10 +70,7 @@ func rank(figures []Figure, k int) Figure {
 
 // mean returns the mean of figures, which must not be empty.
 func mean(figures []Figure) Figure {
-	sum := 0.0
-	for _, f := range figures {
-		sum += f.Value
-	}
+	sum := lists.SumOf(figures, func(f Figure) float64 { return f.Value })
 	return Figure{Value: sum / float64(len(figures)), AtLeast: AnyAtLeast(figures)}
 }
 

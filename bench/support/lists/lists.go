@@ -23,7 +23,14 @@ func Filter[T any](list []T, match func(T) bool) (out []T) {
 }
 
 // Count returns the number of elements that match.
-func Count[T any](list []T, match func(T) bool) int { return len(Filter(list, match)) }
+func Count[T any](list []T, match func(T) bool) (n int) {
+	for _, v := range list {
+		if match(v) {
+			n++
+		}
+	}
+	return n
+}
 
 // Find returns a pointer to the first element that matches, or nil if none does.
 func Find[T any](list []T, match func(T) bool) *T {
@@ -74,4 +81,27 @@ func GroupBy[T any, K comparable](list []T, key func(T) K) (groups Groups[K, T])
 		groups.Add(key(v), v)
 	}
 	return groups
+}
+
+type number interface {
+	~int | ~int64 | ~uint64 | ~float64
+}
+
+// Sum adds the elements in order.
+func Sum[N number](list []N) N { return SumOf(list, func(n N) N { return n }) }
+
+// SumOf adds the results of f in order.
+func SumOf[T any, N number](list []T, f func(T) N) (sum N) {
+	for _, v := range list {
+		sum += f(v)
+	}
+	return sum
+}
+
+// MaxOf returns the largest result of f, or 0 if no result is positive.
+func MaxOf[T any, N number](list []T, f func(T) N) (largest N) {
+	for _, v := range list {
+		largest = max(largest, f(v))
+	}
+	return largest
 }

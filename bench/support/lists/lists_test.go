@@ -36,3 +36,19 @@ func TestOperationsKeepTheOrderAndTheInput(t *testing.T) {
 		t.Errorf("the input changed to %q", words)
 	}
 }
+
+func TestSumAndMax(t *testing.T) {
+	double := func(n int) int { return 2 * n }
+	for _, c := range []struct {
+		list []int
+		want [3]int
+	}{
+		{nil, [3]int{}},
+		{[]int{1, 5, 2}, [3]int{8, 16, 10}},
+		{[]int{-1, -2}, [3]int{-3, -6, 0}},
+	} {
+		if got := [3]int{Sum(c.list), SumOf(c.list, double), MaxOf(c.list, double)}; got != c.want {
+			t.Errorf("Sum, SumOf and MaxOf of %v are %v, want %v", c.list, got, c.want)
+		}
+	}
+}

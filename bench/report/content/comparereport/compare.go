@@ -123,10 +123,7 @@ var margin = regexp.MustCompile(`±\d+`)
 
 // answerLegend says what the figures of the table are.
 func answerLegend(c *result.Comparison, f *finding.Comparison) string {
-	pairs := 0
-	for _, a := range c.Against {
-		pairs = max(pairs, a.Pairs)
-	}
+	pairs := lists.MaxOf(c.Against, func(a result.Against) int { return a.Pairs })
 	what := "geometric means of " + doc.Plural(pairs, "seed")
 	switch {
 	case f.Rows[0].Setting != "":

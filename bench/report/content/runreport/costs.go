@@ -13,6 +13,7 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // costs returns the cost per commit or per operation, the utilization of replicas, and storage statistics.
@@ -135,10 +136,7 @@ func busy(r *result.Run) (items []string) {
 		}
 		items = append(items, item)
 	}
-	var clients int64
-	for _, w := range r.Cost.Clients {
-		clients += w.Busy
-	}
+	clients := lists.SumOf(r.Cost.Clients, func(w result.Work) int64 { return w.Busy })
 	if len(r.Cost.Clients) > 0 {
 		items = append(items, "clients "+share(clients))
 	}

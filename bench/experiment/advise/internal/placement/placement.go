@@ -70,10 +70,7 @@ func NewWorld(m *topology.Matrix, sites, clients, weights []int) *World {
 	if weights == nil {
 		weights = slices.Repeat([]int{1}, len(clients))
 	}
-	total := 0
-	for _, weight := range weights {
-		total += weight
-	}
+	total := lists.Sum(weights)
 	for i, c := range clients {
 		w.clients = append(w.clients, client{c, float64(weights[i]) / float64(total)})
 	}
