@@ -105,10 +105,7 @@ func (p program) checkRegion(m measure.Metric, cfg *config.Config) error {
 
 // checkRegions applies [program.checkRegion] to the thresholds and metrics that a flag gives.
 func (p program) checkRegions(flag string, cfg *config.Config, thresholds []stat.Threshold, metrics ...measure.Metric) error {
-	var errs []error
-	for _, t := range thresholds {
-		errs = append(errs, flagged(flag, p.checkRegion(t.Metric, cfg)))
-	}
+	errs := lists.Map(thresholds, func(t stat.Threshold) error { return flagged(flag, p.checkRegion(t.Metric, cfg)) })
 	for _, m := range metrics {
 		errs = append(errs, flagged(flag, p.checkRegion(m, cfg)))
 	}

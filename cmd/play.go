@@ -336,9 +336,7 @@ func (w played) page(protocols []smr.Protocol, progress func(string)) (*page.Pag
 // first simulates the run, so that the page can show it before the simulator has loaded.
 func (w played) first(protocols []smr.Protocol) (*page.Page, error) {
 	made := &page.Page{Title: "consbench play"}
-	for _, s := range playDefaults {
-		made.Usual = append(made.Usual, s[0]+"="+s[1])
-	}
+	made.Usual = lists.Map(playDefaults, func(s [2]string) string { return s[0] + "=" + s[1] })
 	made.Protocols = config.ProtocolNames(lists.Filter(protocols, func(p smr.Protocol) bool { return !p.IsLive() }))
 	made.Topics = lessons.Of(protocols)
 	for {

@@ -167,9 +167,6 @@ func check(s *scenario.Scenario, protocols []smr.Protocol) error {
 }
 
 func completeScenarios(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-	var list []string
-	for _, name := range scenario.Names() {
-		list = append(list, name+"\t"+strings.TrimSuffix(scenario.Builtin(name).Doc, "."))
-	}
+	list := lists.Map(scenario.Names(), func(name string) string { return name + "\t" + strings.TrimSuffix(scenario.Builtin(name).Doc, ".") })
 	return list, cobra.ShellCompDirectiveDefault // files too
 }

@@ -6,6 +6,7 @@ package builtin
 
 import (
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/paxos"
 	"github.com/consbench/consbench/paxos/epaxos"
 	"github.com/consbench/consbench/paxos/mencius"
@@ -20,12 +21,7 @@ func Protocols() []smr.Protocol {
 // Where returns the built-in protocols that have a property. It panics if there are none, because a
 // test would then pass without checking anything.
 func Where(has func(smr.Protocol) bool) []smr.Protocol {
-	var found []smr.Protocol
-	for _, p := range Protocols() {
-		if has(p) {
-			found = append(found, p)
-		}
-	}
+	found := lists.Filter(Protocols(), has)
 	if len(found) == 0 {
 		panic("builtin: no protocol has the requested property")
 	}
@@ -39,9 +35,5 @@ func WithLeader() []smr.Protocol {
 
 // Names returns the names of protocols, as --protocol takes them.
 func Names(protocols []smr.Protocol) []string {
-	names := make([]string, len(protocols))
-	for i, p := range protocols {
-		names[i] = p.Name
-	}
-	return names
+	return lists.Map(protocols, func(p smr.Protocol) string { return p.Name })
 }

@@ -119,11 +119,8 @@ func (s *Sweep) CurveName(c *SweepCurve) string {
 }
 
 // ObjectiveMetrics returns the names of the metrics that the objective limits.
-func (s *Sweep) ObjectiveMetrics() (names []string) {
-	for _, t := range s.Objective {
-		names = append(names, t[:strings.IndexAny(t+"<", "<>")])
-	}
-	return names
+func (s *Sweep) ObjectiveMetrics() []string {
+	return lists.Map(s.Objective, func(t string) string { return t[:strings.IndexAny(t+"<", "<>")] })
 }
 
 // SweepPlace identifies a point of a sweep by its indexes.

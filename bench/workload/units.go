@@ -347,13 +347,8 @@ func split(s, what, example string) (num *big.Rat, rest string, err error) {
 
 // isNumber reports whether s is digits with at most one point among them.
 func isNumber(s string) bool {
-	digits := 0
-	for i := range len(s) {
-		if s[i] >= '0' && s[i] <= '9' {
-			digits++
-		}
-	}
-	return digits > 0 && digits >= len(s)-1 && strings.Count(s, ".") == len(s)-digits
+	digits := strings.Replace(s, ".", "", 1)
+	return digits != "" && strings.Trim(digits, "0123456789") == ""
 }
 
 // Count formats n with commas as thousands separators.

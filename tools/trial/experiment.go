@@ -88,10 +88,8 @@ type Trial struct {
 }
 
 // liveRows returns the rows of a metric in the live comparisons of the protocol with itself.
-func (t *Trial) liveRows(metric string) (rows []result.GateRow) {
-	for _, c := range t.Comparisons {
-		rows = append(rows, c.Rows...)
-	}
+func (t *Trial) liveRows(metric string) []result.GateRow {
+	rows := lists.FlatMap(t.Comparisons, func(c Comparison) []result.GateRow { return c.Rows })
 	return lists.Filter(rows, func(r result.GateRow) bool { return r.Metric == metric })
 }
 

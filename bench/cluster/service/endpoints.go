@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // trialEvery is how often one waiting command is sent while all endpoints are failing.
@@ -140,12 +141,7 @@ func (c *Cluster) route(ctx context.Context, session uint32, failures int) *endp
 			return own
 		}
 		recovered := *c.recovered.Load()
-		var working []*endpoint
-		for _, e := range c.endpoints {
-			if !e.failing.Load() {
-				working = append(working, e)
-			}
-		}
+		working := lists.Filter(c.endpoints, func(e *endpoint) bool { return !e.failing.Load() })
 		if len(working) > 0 {
 			return working[turn/n%len(working)]
 		}

@@ -62,10 +62,8 @@ func (s *Source) live() []result.Run {
 
 // title returns the run's name, followed by its seed if another run has the same name.
 func (s *Source) title(r *result.Run) string {
-	for _, other := range s.simulated() {
-		if other != r && other.Name() == r.Name() {
-			return fmt.Sprintf("%s seed %d", r.Name(), r.Seed)
-		}
+	if slices.ContainsFunc(s.simulated(), func(other *result.Run) bool { return other != r && other.Name() == r.Name() }) {
+		return fmt.Sprintf("%s seed %d", r.Name(), r.Seed)
 	}
 	return r.Name()
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Defaults returns the default limits of the measured layer. Percentiles above p99 are not
@@ -120,9 +121,7 @@ func Measured(ctx context.Context, t Trial) ([]result.GateRow, error) {
 	}
 	for _, p := range t.Config.Protocols {
 		s := &stream{protocol: p, values: batch{}, next: x.first, looks: x.looks, last: each}
-		for _, l := range t.Thresholds {
-			s.checks = append(s.checks, &limitCheck{limit: l})
-		}
+		s.checks = lists.Map(t.Thresholds, func(l stat.Threshold) *limitCheck { return &limitCheck{limit: l} })
 		x.streams = append(x.streams, s)
 	}
 	err := x.run(ctx)

@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // notInjected is the measure.Fault.ID of a replica's stop, which has no entry among the faults.
@@ -40,9 +41,7 @@ func (r *Run) elections(run *result.Run, terms []client.FirstCommit) (elections 
 // droppedEvents returns a warning if the run had more election events than are recorded.
 func (r *Run) droppedEvents() []string {
 	var log measure.ElectionLog
-	for _, g := range r.Outcome.AllGroups() {
-		log.Logs = append(log.Logs, g.Elections...)
-	}
+	log.Logs = lists.FlatMap(r.Outcome.AllGroups(), func(g cluster.Group) []*measure.EventLog { return g.Elections })
 	if until := log.Complete(); until < r.To {
 		return []string{fmt.Sprintf("elections after %v are not reported, because a replica had more than %d election events: use a shorter --duration", rounded(until-r.From), measure.MaxEvents)}
 	}
@@ -106,9 +105,7 @@ func (r *Run) electionFault(a *inject.Applied) (f measure.Fault, matters bool) {
 	case fault.ClockJump: // a clock that is set back stands still for that long
 		f.Until = min(f.At+max(0, -scheduled.Amount.Min), r.To)
 	}
-	for _, l := range a.Effect.Links {
-		f.Links = append(f.Links, [2]smr.NodeID{l.From, l.To})
-	}
+	f.Links = lists.Map(a.Effect.Links, func(l fault.Link) [2]smr.NodeID { return [2]smr.NodeID{l.From, l.To} })
 	if len(f.Links) == 0 {
 		f.Nodes = a.Effect.Nodes
 	}
@@ -120,11 +117,9 @@ func (r *Run) electionFault(a *inject.Applied) (f measure.Fault, matters bool) {
 // after every fault if clients use the nearest replica.
 func (r *Run) distributions(elections []measure.Election, run *result.Run) *result.Distributions {
 	reported := slices.ContainsFunc(r.Outcome.Elections, func(l *measure.EventLog) bool { return len(l.Events) > 0 })
-	caused, failovers := make([]bool, len(r.Faults)), 0
+	failovers := lists.Count(run.Elections, func(e result.Election) bool { return e.Crash != nil })
+	caused := make([]bool, len(r.Faults))
 	for _, e := range run.Elections {
-		if e.Crash != nil {
-			failovers++
-		}
 		if e.Fault != nil {
 			caused[*e.Fault] = true
 		}

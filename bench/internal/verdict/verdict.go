@@ -50,7 +50,7 @@ type Run struct {
 
 // Decide returns the verdict with all of its checks, and what they skipped or sampled.
 func (r *Run) Decide() result.Verdict {
-	v := result.Verdict{Correct: true}
+	var v result.Verdict
 	r.omissions = nil
 	if r.Frozen != nil {
 		return result.Verdict{Checks: r.checkFrozen()}
@@ -71,9 +71,7 @@ func (r *Run) Decide() result.Verdict {
 		v.Checks = append(v.Checks, r.checkFaults())
 	}
 	v.Omissions = r.omissions
-	for _, c := range v.Checks {
-		v.Correct = v.Correct && c.OK
-	}
+	v.Correct = !slices.ContainsFunc(v.Checks, func(c result.Check) bool { return !c.OK })
 	if !v.Correct && r.Found != 0 {
 		v.At = new(int64(r.Found - r.From))
 	}

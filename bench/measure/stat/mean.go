@@ -3,6 +3,8 @@ package stat
 import (
 	"math"
 	"slices"
+
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // PairedMean is like [Paired], but estimates the geometric mean of the ratios, with the interval
@@ -86,18 +88,12 @@ func Mean(values []float64) float64 {
 }
 
 // average is like Mean, but rounding may move it slightly outside the range of the values.
-func average(values []float64) (mean float64) {
-	for _, v := range values {
-		mean += v / float64(len(values))
-	}
-	return mean
+func average(values []float64) float64 {
+	return lists.SumOf(values, func(v float64) float64 { return v / float64(len(values)) })
 }
 
 // GeometricMean returns the geometric mean of positive values, which must not be empty.
 func GeometricMean(values []float64) float64 {
-	logs := make([]float64, len(values))
-	for i, v := range values {
-		logs[i] = math.Log(v / values[0]) // equal values give exactly that value
-	}
+	logs := lists.Map(values, func(v float64) float64 { return math.Log(v / values[0]) }) // equal values give exactly that value
 	return values[0] * math.Exp(Mean(logs))
 }

@@ -102,7 +102,7 @@ func (d *Diagram) Empty() bool { return len(d.rows) == 0 }
 
 // allPoints returns the steps that are drawn, row by row.
 func (d *Diagram) allPoints() []point {
-	return slices.Concat(lists.Map(d.rows, func(r row) []point { return r.points })...)
+	return lists.FlatMap(d.rows, func(r row) []point { return r.points })
 }
 
 // add puts a step into the last row, if that is of the same instant and the replica is free
@@ -157,8 +157,7 @@ func chosen(all []annotated, most int) []bool {
 		}
 		far[k] = min(far[k], 2*(next-k))
 	}
-	order := slices.Clone(far)
-	slices.Sort(order)
+	order := slices.Sorted(slices.Values(far))
 	for k, i := range kept {
 		keep[i] = far[k] < order[most] || far[k] == 0
 	}

@@ -203,10 +203,7 @@ func (s *svg) sentAt(i int, y float64) float64 {
 // label chooses the messages that are named: of those that leave together, or arrive together,
 // and say the same, the one that goes furthest.
 func (s *svg) label() {
-	var all []int
-	for _, p := range s.allPoints() {
-		all = append(append(all, p.came...), p.lost...)
-	}
+	all := lists.FlatMap(s.allPoints(), func(p point) []int { return slices.Concat(p.came, p.lost) })
 	far := func(i int) int {
 		m := &s.trace.Messages[i]
 		return max(int(m.To)-int(m.From), int(m.From)-int(m.To))

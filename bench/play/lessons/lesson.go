@@ -15,6 +15,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/play"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/suggest"
 )
 
@@ -79,12 +80,9 @@ func Of(protocols []smr.Protocol) (list []*Lesson) {
 
 // Find returns the lesson with the given name. The error suggests a similar name.
 func Find(name string) (*Lesson, error) {
-	var names []string
-	for i := range All {
-		if All[i].Name == name {
-			return &All[i], nil
-		}
-		names = append(names, All[i].Name)
+	names := lists.Map(All, func(l Lesson) string { return l.Name })
+	if i := slices.Index(names, name); i >= 0 {
+		return &All[i], nil
 	}
 	return nil, fmt.Errorf("there is no topic %q%s", name, suggest.Hint(name, names))
 }

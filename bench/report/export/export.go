@@ -55,10 +55,8 @@ func About(name string) string {
 }
 
 func find(name string) (format, error) {
-	for _, f := range formats {
-		if f.name == name {
-			return f, nil
-		}
+	if f := lists.Find(formats, func(f format) bool { return f.name == name }); f != nil {
+		return *f, nil
 	}
 	return format{}, fmt.Errorf("%q is not one of %s", name, strings.Join(Formats(), ", "))
 }

@@ -178,10 +178,8 @@ func (f *Sweep) describe(s *result.Sweep) (configs []config.Config) {
 // usualMetrics returns the metrics of the default table. Throughput is one of them if throughput is set or a
 // point is overloaded.
 func (f *Sweep) usualMetrics(s *result.Sweep, throughput bool) []measure.Metric {
-	var all []*result.SweepPoint
-	for _, group := range f.Groups {
-		all = append(all, slices.DeleteFunc(slices.Clone(f.Points[group]), func(p *result.SweepPoint) bool { return p == nil })...)
-	}
+	all := lists.FlatMap(f.Groups, func(group string) []*result.SweepPoint { return f.Points[group] })
+	all = lists.Filter(all, func(p *result.SweepPoint) bool { return p != nil })
 	var names []string
 	if throughput || slices.ContainsFunc(all, func(p *result.SweepPoint) bool { return p.Overload != "" }) {
 		names = append(names, "throughput")

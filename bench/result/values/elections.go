@@ -19,12 +19,7 @@ func (c Change) At() int64 {
 		return c.Fault.At
 	}
 	e := c.Election
-	for _, t := range []*int64{e.Crash, e.Detected, e.Elected, e.Announced, e.FirstCommit} {
-		if t != nil {
-			return *t
-		}
-	}
-	return 0
+	return *cmp.Or(e.Crash, e.Detected, e.Elected, e.Announced, e.FirstCommit, new(int64))
 }
 
 // Changes pairs each fault with the election that it caused, in the order of time.

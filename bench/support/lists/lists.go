@@ -12,6 +12,9 @@ func Map[T, U any](list []T, f func(T) U) (out []U) {
 	return out
 }
 
+// FlatMap concatenates the results of f.
+func FlatMap[T, U any](list []T, f func(T) []U) []U { return slices.Concat(Map(list, f)...) }
+
 // Filter returns the elements that match.
 func Filter[T any](list []T, match func(T) bool) (out []T) {
 	for _, v := range list {

@@ -52,3 +52,13 @@ func TestSumAndMax(t *testing.T) {
 		}
 	}
 }
+
+func TestFlatMap(t *testing.T) {
+	repeat := func(n int) []int { return slices.Repeat([]int{n}, n) }
+	if got := FlatMap([]int{2, 0, 1}, repeat); !slices.Equal(got, []int{2, 2, 1}) {
+		t.Errorf("got %v, want [2 2 1]", got)
+	}
+	if got := FlatMap([]int{0}, repeat); got != nil {
+		t.Errorf("got %#v, want nil", got)
+	}
+}

@@ -19,6 +19,7 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/wal"
 )
 
@@ -243,10 +244,8 @@ func tags(info *debug.BuildInfo) []string {
 }
 
 func setting(info *debug.BuildInfo, key string) string {
-	for _, s := range info.Settings {
-		if s.Key == key {
-			return s.Value
-		}
+	if s := lists.Find(info.Settings, func(s debug.BuildSetting) bool { return s.Key == key }); s != nil {
+		return s.Value
 	}
 	return ""
 }

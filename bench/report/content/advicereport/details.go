@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // details returns the sections of the verbose report that follow the answer.
@@ -27,10 +28,8 @@ func (t *report) details() []doc.Section {
 
 // refer returns the reference to a command, such as "[1]". Equal commands share a number.
 func (t *report) refer(command []string) string {
-	for _, f := range t.commands {
-		if slices.Equal(f.Items, command) {
-			return f.Label
-		}
+	if f := lists.Find(t.commands, func(f doc.Fact) bool { return slices.Equal(f.Items, command) }); f != nil {
+		return f.Label
 	}
 	n := "[" + strconv.Itoa(len(t.commands)+1) + "]"
 	t.commands = append(t.commands, doc.Fact{Label: n, Items: command, Command: true})

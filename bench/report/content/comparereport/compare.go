@@ -52,9 +52,7 @@ func Comparison(c *result.Comparison, detail Detail, rerun []string) *doc.Docume
 // Comparisons is like [Comparison] for several comparisons that ran on the same machine.
 func Comparisons(list []*result.Comparison, detail Detail) *doc.Document {
 	d := &doc.Document{Title: "Comparisons"}
-	for _, c := range list {
-		d.Sections = append(d.Sections, comparison(c, detail)...)
-	}
+	d.Sections = lists.FlatMap(list, func(c *result.Comparison) []doc.Section { return comparison(c, detail) })
 	if n := len(list); n > 0 {
 		d.Sections = append(d.Sections, doc.Section{Blocks: []doc.Block{wording.Machine(&list[n-1].Environment)}})
 	}

@@ -22,10 +22,7 @@ const (
 func Draw(f *doc.Figure, o Options) []string {
 	o = o.complete()
 	d := drawing{o: &o, frame: o.frame(), cols: o.Width - gutter - 1, rows: highRows}
-	var all []doc.Curve
-	for _, p := range f.Panels {
-		all = append(all, p.Curves...)
-	}
+	all := lists.FlatMap(f.Panels, func(p doc.Panel) []doc.Curve { return p.Curves })
 	d.curves = all
 	across, ok := extent(all, func(c *doc.Curve) []float64 { return c.X })
 	across.most = max(across.most, f.X.To)

@@ -8,6 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Cell returns the table cell for a metric value. Live rates are rounded to four digits.
@@ -69,10 +70,8 @@ func Percent(n, of int64) string {
 }
 
 // Remarks returns one fact per note, under a single label.
-func Remarks(notes []string) (out doc.Facts) {
-	for _, n := range notes {
-		out = append(out, doc.Fact{Items: []string{n}})
-	}
+func Remarks(notes []string) doc.Facts {
+	out := lists.Map(notes, func(n string) doc.Fact { return doc.Fact{Items: []string{n}} })
 	if len(out) > 0 {
 		out[0].Label = "Notes"
 	}

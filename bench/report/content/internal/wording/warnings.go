@@ -6,14 +6,12 @@ import (
 
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Repairs returns one line for each step, so that it can be copied.
-func Repairs(steps []string) (out doc.Facts) {
-	for _, step := range steps {
-		out = append(out, doc.Fact{Label: " repair", Items: []string{step}, Path: true})
-	}
-	return out
+func Repairs(steps []string) doc.Facts {
+	return lists.Map(steps, func(step string) doc.Fact { return doc.Fact{Label: " repair", Items: []string{step}, Path: true} })
 }
 
 // UnhealthySample returns an alarm with the repair steps if a run of an experiment left the cluster
