@@ -22,8 +22,7 @@ func isFailover(metric string) bool { return strings.HasPrefix(metric, "election
 // failovers holds the values of one metric for the failovers of two sides.
 type failovers struct {
 	figures [2][]values.Figure
-	caused  [2]int  // includes the failovers without a value
-	bounded [2]bool // a failover did not finish
+	caused  [2]int // includes the failovers without a value
 
 	// groups holds the values that belong together. If both runs of a pair had equally many
 	// failovers and all of them finished, the nth failovers form a group. Otherwise the whole pair
@@ -42,9 +41,7 @@ func (b *both) collect(metric string) (f failovers) {
 				f.figures[i] = append(f.figures[i], values.Figure{Value: float64(v), AtLeast: k >= len(finished)})
 				run[i] = append(run[i], float64(v))
 			}
-			if len(waited) > 0 {
-				f.bounded[i], complete = true, false
-			}
+			complete = complete && len(waited) == 0
 		}
 		switch {
 		case complete && len(run[0]) == len(run[1]):
@@ -92,7 +89,6 @@ func (b *both) elections(m measure.Metric) *draft {
 		return d
 	}
 	d := newDraft(m, f.figures)
-	d.bounded = f.bounded
 	all := [2][]float64{numbers(f.figures[0]), numbers(f.figures[1])}
 	if len(all[0]) == 0 || len(all[1]) == 0 {
 		d.Verdict = result.OneSided

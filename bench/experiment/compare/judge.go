@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // keepsUp is the fraction of the offered commands above which the offered rate, not the side,
@@ -183,13 +184,8 @@ func (b *both) confidence() float64 {
 func (b *both) decide(drafts []*draft, isKey func(*draft) bool) {
 	tables := max(len(b.c.Sides)-1, 1)
 	for _, key := range []bool{true, false} {
-		var family []*draft
-		var p []float64
-		for _, d := range drafts {
-			if d.estimate != nil && (!key || isKey(d)) {
-				family, p = append(family, d), append(p, d.estimate.P)
-			}
-		}
+		family := lists.Filter(drafts, func(d *draft) bool { return d.estimate != nil && (!key || isKey(d)) })
+		p := lists.Map(family, func(d *draft) float64 { return d.estimate.P })
 		for i, adjusted := range stat.Holm(p) {
 			if d := family[i]; key == isKey(d) {
 				b.judge(d, min(1, adjusted*float64(tables*max(b.c.Looks, 1))), stat.Simultaneous(b.confidence(), tables*len(family)))
@@ -253,7 +249,6 @@ func (b *both) values(m measure.Metric, of func(s, other *result.Sample) (values
 		}
 	}
 	d := newDraft(m, all)
-	d.bounded = [2]bool{values.AnyAtLeast(all[0]), values.AnyAtLeast(all[1])}
 	switch n := len(paired[0]); {
 	case n < min(len(b.pairs), stat.MinPairs) && b.measures(0, m.Name) && b.measures(1, m.Name):
 		d.Verdict, d.Lacks = stat.CannotTell.String(), result.LacksSamples
@@ -369,7 +364,8 @@ func (d *draft) measured(method string, e stat.Estimate, err error) {
 }
 
 func newDraft(m measure.Metric, figures [2][]values.Figure) *draft {
-	return &draft{metric: m, Line: result.Line{Metric: m.Name, A: MiddleOf(figures[0]), B: MiddleOf(figures[1])}}
+	bounded := [2]bool{values.AnyAtLeast(figures[0]), values.AnyAtLeast(figures[1])}
+	return &draft{metric: m, bounded: bounded, Line: result.Line{Metric: m.Name, A: MiddleOf(figures[0]), B: MiddleOf(figures[1])}}
 }
 
 func fill(l *result.Line, method string, e stat.Estimate) {

@@ -132,8 +132,7 @@ func sampled(l *result.Line, m measure.Metric, p [2]*result.ElectionSetting, c *
 		return e, false
 	}
 	own := *l // keep the medians that consbench elections reported
-	all := newDraft(m, figures)
-	l.A, l.B = all.A, all.B
+	l.A, l.B = MiddleOf(figures[0]), MiddleOf(figures[1])
 	l.A.Median, l.B.Median = own.A.Median, own.B.Median
 	l.A.AtLeast, l.B.AtLeast = own.A.AtLeast, own.B.AtLeast
 	fill(l, mannWhitney, e)

@@ -92,11 +92,7 @@ func Check(c *Config, p *smr.Protocol) error {
 		crashed = " and a crashed leader"
 	}
 	most := c.Nodes - c.Nodes/2 - 1 - (c.Nodes - c.Down - survivors(c))
-	switch {
-	case most < 0:
-		add(true, "nodes", "a cluster of %d has no majority after its leader crashes; use at least 3 nodes", c.Nodes)
-	case c.Down > most:
-		add(true, "down", "with %d replicas down%s, a cluster of %d has no majority; use at most %d", c.Down, crashed, c.Nodes, most)
-	}
+	add(most < 0, "nodes", "a cluster of %d has no majority after its leader crashes; use at least 3 nodes", c.Nodes)
+	add(most >= 0 && c.Down > most, "down", "with %d replicas down%s, a cluster of %d has no majority; use at most %d", c.Down, crashed, c.Nodes, most)
 	return errors.Join(errs...)
 }

@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"slices"
 	"time"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -27,19 +28,15 @@ func (f Flaw) With(known []smr.Protocol) []smr.Protocol { return withFlaw(known,
 // Slower returns copies of the protocols in which every proposal uses burn more CPU time. It
 // serves to measure the gate's sensitivity.
 func Slower(known []smr.Protocol, burn time.Duration) []smr.Protocol {
-	if burn <= 0 {
-		return known
-	}
 	return withFlaw(known, Slow, burn)
 }
 
 func withFlaw(known []smr.Protocol, f Flaw, burn time.Duration) []smr.Protocol {
-	if f == None {
+	if f == None || burn <= 0 {
 		return known
 	}
-	out := make([]smr.Protocol, len(known))
+	out := slices.Clone(known)
 	for i, p := range known {
-		out[i] = p
 		out[i].New = func(c smr.Config) (smr.Core, error) {
 			core, err := p.New(c)
 			if err != nil {

@@ -121,19 +121,11 @@ func Same(revision string) result.GateRow {
 
 // Conclude counts the rows and derives the verdict from them.
 func Conclude(g *result.Gate) {
-	g.Passed, g.Failed, g.Inconclusive, g.Changed = 0, 0, 0, 0
-	for _, r := range g.Rows {
-		switch r.Outcome {
-		case stat.Pass.String():
-			g.Passed++
-		case stat.Fail.String():
-			g.Failed++
-		case Changed:
-			g.Changed++
-		default:
-			g.Inconclusive++
-		}
+	count := func(outcome string) int {
+		return lists.Count(g.Rows, func(r result.GateRow) bool { return r.Outcome == outcome })
 	}
+	g.Passed, g.Failed, g.Changed = count(stat.Pass.String()), count(stat.Fail.String()), count(Changed)
+	g.Inconclusive = len(g.Rows) - g.Passed - g.Failed - g.Changed
 	switch {
 	case g.Verdict != "" && g.Verdict != result.GateBroken && g.Verdict != result.GateInconclusive: // already decided
 	case g.Failed > 0:

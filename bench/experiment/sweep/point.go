@@ -45,26 +45,17 @@ func addRegional(s *result.Sample, run *result.Run, o *Options) {
 
 // summarize forms the figures of a point from its samples.
 func summarize(p *result.SweepPoint, open bool) {
-	p.Good, p.Failed, p.Incorrect, p.Undecided = 0, 0, 0, 0
+	withStatus := func(status string) []result.SweepSample {
+		return lists.Filter(p.Samples, func(s result.SweepSample) bool { return s.Status == status })
+	}
+	good := withStatus(result.Good)
+	p.Good, p.Incorrect, p.Undecided = len(good), len(withStatus(result.Incorrect)), len(withStatus(result.Undecided))
+	p.Failed = len(p.Samples) - p.Good - p.Incorrect - p.Undecided
 	p.Overload, p.Offered, p.Backlog, p.Power, p.Busy = "", nil, nil, nil, 0
 	figures := map[string][]values.Figure{}
 	var offered, backlog, busy []float64
 	var overloaded []string
-	for i := range p.Samples {
-		s := &p.Samples[i]
-		switch s.Status {
-		case result.Good:
-			p.Good++
-		case result.Incorrect:
-			p.Incorrect++
-			continue
-		case result.Undecided:
-			p.Undecided++
-			continue
-		default:
-			p.Failed++
-			continue
-		}
+	for _, s := range good {
 		for name := range s.Values {
 			f, _ := compare.FigureOf(&s.Sample, name)
 			figures[name] = append(figures[name], f)
