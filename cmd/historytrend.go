@@ -98,7 +98,7 @@ func (h *history) results(s *store.Store, entries []store.Entry, asked bool) ([]
 			if h.protocol != "" && r.Protocol != h.protocol || h.network != "" && r.Network != h.network {
 				continue
 			}
-			if v := store.Verdict(r); v != "CORRECT" {
+			if v := r.OutcomeWord(); v != "CORRECT" {
 				bad[v]++
 				continue
 			}

@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
 )
@@ -9,9 +10,7 @@ import (
 // file system of dir, which need not exist yet. An empty dir means the temporary directory. The
 // free space is known only on Linux.
 func CheckSpace(dir string, need int64, fix string) error {
-	if dir == "" {
-		dir = os.TempDir()
-	}
+	dir = cmp.Or(dir, os.TempDir())
 	for at := filepath.Clean(dir); need > 0; at = filepath.Dir(at) {
 		free, known := freeSpace(at)
 		if known && free < need {

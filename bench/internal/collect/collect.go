@@ -187,8 +187,7 @@ func service(l *client.Ledger) result.Latency {
 // withUnanswered notes that n samples of l are waits of at least shortest that did not end.
 func withUnanswered(l result.Latency, n uint64, shortest smr.Time) result.Latency {
 	if n > 0 {
-		wait := int64(shortest)
-		l.Unanswered, l.ShortestWait = n, &wait
+		l.Unanswered, l.ShortestWait = n, new(int64(shortest))
 	}
 	return l
 }
@@ -198,8 +197,7 @@ func latency(h *measure.Histogram) result.Latency {
 	if h.Count() == 0 {
 		return l
 	}
-	lowest, highest, mean := int64(h.Min()), int64(h.Max()), h.Mean()
-	l.Min, l.Max, l.Mean = &lowest, &highest, &mean
+	l.Min, l.Max, l.Mean = new(int64(h.Min())), new(int64(h.Max())), new(h.Mean())
 	quantile := func(q float64) *int64 {
 		v, enough := h.Quantile(q)
 		if !enough {

@@ -1,6 +1,7 @@
 package collect
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -130,10 +131,7 @@ func (m *impact) extend(i int, end, next smr.Time) smr.Time {
 
 // recovered returns when clients were served again after an election, or when observation ended.
 func recovered(e *result.Election) int64 {
-	if e.FirstCommit != nil {
-		return *e.FirstCommit
-	}
-	return *e.Until
+	return *cmp.Or(e.FirstCommit, e.Until)
 }
 
 // next returns the start of the first operation or fault after operation i, or Never. It ignores

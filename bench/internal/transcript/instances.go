@@ -138,5 +138,5 @@ func slots(line []Event) string {
 		}
 		names, line = append(names, name), line[run:]
 	}
-	return join(names, len(line))
+	return Join(names, len(line))
 }

@@ -140,11 +140,11 @@ const maxValues = 4
 // list joins the names of the first items, and counts the rest.
 func list[T any](items []T, name func(T) string) string {
 	shown := min(len(items), maxValues)
-	return join(lists.Map(items[:shown], name), len(items)-shown)
+	return Join(lists.Map(items[:shown], name), len(items)-shown)
 }
 
-// join lists names, and says how many more were left out.
-func join(names []string, more int) string {
+// Join lists the names. If more is positive, it adds that this many names were omitted.
+func Join(names []string, more int) string {
 	text := strings.Join(names, ", ")
 	if more > 0 {
 		text += fmt.Sprintf(" and %d more", more)

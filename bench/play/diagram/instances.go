@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench/internal/transcript"
 	"github.com/consbench/consbench/bench/play"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/smr"
@@ -97,11 +98,7 @@ func ownedCommits(r *play.Replica, from uint64) string {
 	return "commits " + strings.Join(parts, " and ")
 }
 
-// listed joins the first names, and counts the others.
+// listed joins the first few names, and counts the others.
 func listed(names []string) string {
-	text := strings.Join(names[:min(len(names), mostNamed)], ", ")
-	if more := len(names) - mostNamed; more > 0 {
-		text += fmt.Sprintf(" and %d more", more)
-	}
-	return text
+	return transcript.Join(names[:min(len(names), mostNamed)], len(names)-mostNamed)
 }

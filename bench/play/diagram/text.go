@@ -297,9 +297,8 @@ func (s *sheet) arrow(first int, a arrow) {
 
 // point writes beside a replica what changes there.
 func (s *sheet) point(first int, p *point) {
-	was := s.down[p.node]
-	s.down[p.node] = p.isDown
 	if len(p.says) == 0 || !slices.Contains(s.nodes, p.node) {
+		s.down[p.node] = p.isDown
 		return
 	}
 	color := bold
@@ -307,7 +306,6 @@ func (s *sheet) point(first int, p *point) {
 		color = red
 	}
 	x := s.x(p.node)
-	s.down[p.node] = was
 	text := columns.Wrap(doc.Clean(strings.Join(p.says, ", ")), min(s.gap, s.Width-x)-3)
 	line := first
 	for k := 0; k < len(text) && line+k < len(s.lines); k++ {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/consbench/consbench/bench/internal/transcript"
 	"github.com/consbench/consbench/bench/play"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -220,8 +221,5 @@ func values(r *play.Replica, first, last uint64) string {
 	if s, ok := slot(r, first); ok && first == last && s.Value != "" {
 		return smr.Unquoted(s.Value)
 	}
-	if first == last {
-		return fmt.Sprint(first)
-	}
-	return fmt.Sprintf("%d to %d", first, last)
+	return transcript.Range(first, last)
 }

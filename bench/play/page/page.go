@@ -95,10 +95,9 @@ func Write(w io.Writer, p *Page) error {
 		}
 		return string(text)
 	}
-	var script strings.Builder
-	script.WriteString("\"use strict\";\n")
+	script := "\"use strict\";\n"
 	for _, name := range scripts {
-		script.WriteString(compact(read(name)))
+		script += compact(read(name))
 	}
 	if strings.Contains(strings.ToLower(p.Support), "</script") {
 		return errors.New("page: wasm_exec.js contains </script and cannot be embedded")
@@ -109,9 +108,9 @@ func Write(w io.Writer, p *Page) error {
 	}
 	style := loose.ReplaceAllString(unread.ReplaceAllString(web.Colors+read("style.css"), ""), "$1$2")
 	// A policy allows the worker by where it comes from, for its text differs with the Go that built the program.
-	policy := "default-src 'none'; style-src " + web.Hash(style) + "; script-src " + web.Hash(script.String()) + " 'wasm-unsafe-eval'; worker-src blob:; img-src data:; base-uri 'none'; form-action 'none'"
+	policy := "default-src 'none'; style-src " + web.Hash(style) + "; script-src " + web.Hash(script) + " 'wasm-unsafe-eval'; worker-src blob:; img-src data:; base-uri 'none'; form-action 'none'"
 	err = template.Must(template.New("page").Parse(web.Head+read("page.html"))).Execute(w, map[string]any{
-		"Title": p.Title, "Policy": policy, "Style": template.CSS(style), "Script": template.JS(script.String()),
+		"Title": p.Title, "Policy": policy, "Style": template.CSS(style), "Script": template.JS(script),
 		"Data": template.HTML(data), "Worker": template.HTML(compact(wasmpack.Script + read("worker.js"))), "Support": template.HTML(p.Support),
 		"Program": template.HTML(text(p.Program)), "Fixed": p.Program == nil,
 	})

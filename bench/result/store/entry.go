@@ -83,9 +83,6 @@ type Head struct {
 // Name returns the protocol, cluster size and network, such as raft/3/sim.
 func (h *Head) Name() string { return fmt.Sprintf("%s/%d/%s", h.Protocol, h.Nodes, h.Network) }
 
-// Verdict returns a run's outcome in one word, including for runs that did not finish.
-func Verdict(r *result.Run) string { return r.OutcomeWord() }
-
 // file has the fields of a result file that a listing needs.
 type file struct {
 	Schema      string
@@ -199,7 +196,7 @@ func (e *Entry) fill(f *file) error {
 				Protocol: r.Protocol, Network: r.Network, Nodes: r.Nodes, Seed: r.Seed, Fingerprint: r.Fingerprint,
 				Throughput: r.Throughput, P99: p99, Unavailable: r.Unavailable,
 				P99AtLeast: p99 != nil && response.AtLeast(float64(*p99)), UnavailableAtLeast: r.UnavailableAtLeast,
-				Verdict: Verdict(&result.Run{Error: r.Error, Interrupted: r.Interrupted, Aborted: r.Aborted, Health: r.Health, Verdict: r.Verdict}),
+				Verdict: (&result.Run{Error: r.Error, Interrupted: r.Interrupted, Aborted: r.Aborted, Health: r.Health, Verdict: r.Verdict}).OutcomeWord(),
 			})
 		}
 		if len(e.Runs) == 0 {
@@ -245,9 +242,7 @@ func (e *Entry) fill(f *file) error {
 // textOf returns the value of a JSON string, or "" if raw is not a string.
 func textOf(raw json.RawMessage) string {
 	var s string
-	if json.Unmarshal(raw, &s) != nil {
-		return ""
-	}
+	_ = json.Unmarshal(raw, &s) // Any other value leaves s empty.
 	return s
 }
 

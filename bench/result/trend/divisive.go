@@ -90,7 +90,7 @@ func test(segments []*segment, q float64, rng *rand.Rand) float64 {
 			as++
 		}
 		if float64(as) > level*float64(total) {
-			return float64(as) / float64(total)
+			break
 		}
 	}
 	return float64(as) / float64(total)
