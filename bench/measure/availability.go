@@ -162,11 +162,7 @@ func NewOutages(period Gap, workers ...*Availability) *Outages {
 		}
 	}
 	for _, q := range all {
-		for _, g := range union(append([]Gap{q.first}, q.more...)) {
-			if g = clip(g, q.Gap); g.Length() > 0 {
-				o.gaps = append(o.gaps, g)
-			}
-		}
+		o.gaps = appendClipped(o.gaps, union(append([]Gap{q.first}, q.more...)), q.Gap)
 	}
 	return o
 }
@@ -197,14 +193,8 @@ func intersect(a, b []quiet) []quiet {
 	for i, j := 0, 0; i < len(a) && j < len(b); {
 		both := clip(a[i].Gap, b[j].Gap)
 		if both.Length() > 0 {
-			q := quiet{Gap: both}
-			for _, g := range append(append([]Gap{a[i].first, b[j].first}, a[i].more...), b[j].more...) {
-				if g = clip(g, both); g.Length() > 0 {
-					q.more = append(q.more, g)
-				}
-			}
-			q.more = union(q.more)
-			out = append(out, q)
+			spans := slices.Concat([]Gap{a[i].first, b[j].first}, a[i].more, b[j].more)
+			out = append(out, quiet{Gap: both, more: union(appendClipped(nil, spans, both))})
 		}
 		if a[i].To < b[j].To {
 			i++
@@ -231,6 +221,16 @@ func union(spans []Gap) []Gap {
 
 // clip returns the part of g inside frame. Its length is negative if they do not overlap.
 func clip(g, frame Gap) Gap { return Gap{max(g.From, frame.From), min(g.To, frame.To)} }
+
+// appendClipped appends the parts of the gaps that lie within the frame.
+func appendClipped(dst, gaps []Gap, frame Gap) []Gap {
+	for _, g := range gaps {
+		if g = clip(g, frame); g.Length() > 0 {
+			dst = append(dst, g)
+		}
+	}
+	return dst
+}
 
 // At returns the longest gap that was open just before t, if there is one.
 func (o *Outages) At(t smr.Time) (longest Gap, open bool) {

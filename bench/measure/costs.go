@@ -1,6 +1,10 @@
 package measure
 
-import "github.com/consbench/consbench/bench/smr"
+import (
+	"runtime"
+
+	"github.com/consbench/consbench/bench/smr"
+)
 
 // Costs are the cumulative counters of one replica, across restarts. The costs of a period are the
 // difference between two readings.
@@ -57,6 +61,14 @@ type Usage struct {
 // Sub returns the usage since before.
 func (u Usage) Sub(before Usage) Usage {
 	return Usage{u.Allocs - before.Allocs, u.CPU - before.CPU}
+}
+
+// ReadUsage returns what the process has used so far. It stops the world briefly, so call it only
+// at the boundaries of the measured period.
+func ReadUsage() Usage {
+	var m runtime.MemStats
+	runtime.ReadMemStats(&m) // stops the world and counts exactly; runtime/metrics lags by a span of objects per processor
+	return Usage{Allocs: m.Mallocs, CPU: ProcessorTime()}
 }
 
 // PerCommit is the cost of one distinct command committed, by the whole cluster.

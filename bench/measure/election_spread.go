@@ -51,8 +51,7 @@ type Spread struct {
 func SpreadOf(finished, waits []int64) Spread {
 	s := Spread{Count: len(finished), Never: len(waits)}
 	if len(waits) > 0 {
-		shortest := slices.Min(waits)
-		s.ShortestWait = &shortest
+		s.ShortestWait = new(slices.Min(waits))
 	}
 	v := slices.Concat(finished, waits)
 	if len(v) == 0 {
@@ -65,19 +64,5 @@ func SpreadOf(finished, waits []int64) Spread {
 	if Enough(len(v), .9) {
 		s.P90 = rank(90)
 	}
-	return s
-}
-
-// NewSpread summarises values, in which nil is an unfinished case whose wait is not known. Never
-// counts those cases, and the statistics exclude them.
-func NewSpread(values []*int64) Spread {
-	var finished []int64
-	for _, p := range values {
-		if p != nil {
-			finished = append(finished, *p)
-		}
-	}
-	s := SpreadOf(finished, nil)
-	s.Never = len(values) - len(finished)
 	return s
 }

@@ -368,19 +368,18 @@ func TestEventLogIsBounded(t *testing.T) {
 }
 
 func TestSpread(t *testing.T) {
-	var v []*int64
-	for i := range int64(10) {
-		x := 10 - i
-		v = append(v, &x)
-	}
-	got := NewSpread(append(v, nil, nil))
-	if want := (Spread{Count: 10, Never: 2, Min: 1, P50: 5, Max: 10, Mean: 5.5}); got != want {
+	v := []int64{10, 9, 8, 7, 6, 5, 4, 3, 2, 1}
+	got := SpreadOf(v, nil)
+	if want := (Spread{Count: 10, Min: 1, P50: 5, Max: 10, Mean: 5.5}); got != want {
 		t.Errorf("%+v, want %+v", got, want)
 	}
-	if got := NewSpread(v[:1]); got.P50 != 10 || got.P90 != 0 || got.Min != 10 {
+	if got := SpreadOf(v[:1], nil); got.P50 != 10 || got.P90 != 0 || got.Min != 10 {
 		t.Errorf("%+v", got)
 	}
-	if got := NewSpread([]*int64{nil}); got != (Spread{Never: 1}) {
+	if got := SpreadOf(v, []int64{20, 30}); got.Count != 10 || got.Never != 2 || got.Max != 30 || *got.ShortestWait != 20 {
+		t.Errorf("%+v", got)
+	}
+	if got := SpreadOf(nil, nil); got != (Spread{}) {
 		t.Errorf("%+v", got)
 	}
 }

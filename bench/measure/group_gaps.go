@@ -24,11 +24,7 @@ func (a *Availability) AddGroupGap(g Gap) {
 // then overlap, which [Outages.Overlapping] does not support.
 func (o *Outages) AddGroups(period Gap, workers ...*Availability) {
 	for _, a := range workers {
-		for _, g := range a.OfGroups {
-			if g = clip(g, period); g.Length() > 0 {
-				o.gaps = append(o.gaps, g)
-			}
-		}
+		o.gaps = appendClipped(o.gaps, a.OfGroups, period)
 	}
 	slices.SortStableFunc(o.gaps, func(a, b Gap) int { return cmp.Compare(a.From, b.From) })
 }

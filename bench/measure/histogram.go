@@ -176,9 +176,6 @@ func (h *Histogram) Mean() float64 {
 	if h.count == 0 {
 		return 0
 	}
-	if h.sumHi == 0 {
-		return float64(h.sumLo) / float64(h.count)
-	}
 	return (float64(float64(h.sumHi)*0x1p64) + float64(h.sumLo)) / float64(h.count)
 }
 
@@ -244,14 +241,12 @@ func (h *Histogram) Buckets(unit smr.Time) []Bucket {
 		}
 		v := min(max(smr.Time(bar.To), h.min), h.max)
 		for v >= to { // the first value finds its bucket, later ones add empty ones between
-			var b Bucket
 			if len(out) == 0 {
-				b.From, b.To = edges(v, unit)
-			} else {
-				b.From, b.To = edges(to, unit)
+				to = v
 			}
-			to = b.To
-			out = append(out, b)
+			var from smr.Time
+			from, to = edges(to, unit)
+			out = append(out, Bucket{From: from, To: to})
 		}
 		out[len(out)-1].Count += uint64(bar.Count)
 	}

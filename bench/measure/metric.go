@@ -1,7 +1,9 @@
 package measure
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -262,10 +264,7 @@ var aliases = func() map[string]string {
 // unknown name suggests the closest known one.
 func Find(name string) (Metric, error) {
 	name, region, regional := strings.Cut(name, "@")
-	full := name
-	if a, ok := aliases[name]; ok {
-		full = a
-	}
+	full := cmp.Or(aliases[name], name)
 	for _, m := range registry {
 		switch {
 		case m.Name != full:
@@ -282,10 +281,7 @@ func Find(name string) (Metric, error) {
 func nearest(name string) string {
 	lower := strings.ToLower(name)
 	known := lists.Map(registry, func(m Metric) string { return m.Name })
-	for a := range aliases {
-		known = append(known, a)
-	}
-	slices.Sort(known[len(registry):]) // make the suggestion independent of map order
+	known = append(known, slices.Sorted(maps.Keys(aliases))...) // make the suggestion independent of map order
 	best, least := "", len(name)/3+2
 	for _, k := range known {
 		d := edits.Distance(lower, k)

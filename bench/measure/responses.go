@@ -7,6 +7,7 @@ import (
 
 	"github.com/consbench/consbench/bench/internal/packed"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // A [ResponseLog] stores its entries in blocks, so that a worker never pauses to copy many of them.
@@ -105,10 +106,7 @@ type Responses struct {
 
 // NewResponses merges the logs of the workers, and makes their times relative to start.
 func NewResponses(start smr.Time, workers ...*ResponseLog) *Responses {
-	r := &Responses{}
-	for _, l := range workers {
-		r.all = append(r.all, l.entries()...)
-	}
+	r := &Responses{all: lists.FlatMap(workers, (*ResponseLog).entries)}
 	for i := range r.all {
 		r.all[i].Due -= start
 		r.slowest = max(r.slowest, r.all[i].Time)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/async"
 )
 
 // Standstill is an interval in which this process was runnable but did not run: it was stopped
@@ -33,15 +34,8 @@ type Watch struct {
 func WatchStandstill(clock func() smr.Time, period *Period) *Watch {
 	w := &Watch{clock: clock, period: period, end: make(chan struct{}), last: clock()}
 	w.ended.Go(func() {
-		tick := time.NewTicker(time.Duration(lookEvery))
-		defer tick.Stop()
-		for {
-			select {
-			case <-w.end:
-				return
-			case <-tick.C:
-				w.Longest()
-			}
+		for range async.Ticks(w.end, time.Duration(lookEvery)) {
+			w.Longest()
 		}
 	})
 	return w

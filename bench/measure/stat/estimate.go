@@ -8,6 +8,8 @@ import (
 	"math/bits"
 	"slices"
 	"sort"
+
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Default confidence level and statistical power.
@@ -312,9 +314,5 @@ func (s Summary) Relative() float64 {
 
 // Means returns the means of consecutive groups of values. The last group may be smaller.
 func Means(values []float64, step int) []float64 {
-	var out []float64
-	for part := range slices.Chunk(values, step) {
-		out = append(out, Mean(part))
-	}
-	return out
+	return lists.Map(slices.Collect(slices.Chunk(values, step)), Mean)
 }

@@ -10,8 +10,7 @@ import (
 // least the given confidence, and is infinite if the sample is too small. Median panics if x is
 // empty.
 func Median(x []float64, confidence float64) (median, low, high float64) {
-	x = slices.Clone(x)
-	slices.Sort(x)
+	x = slices.Sorted(slices.Values(x))
 	n := len(x)
 	median = Summarize(x).Median
 	low, high = math.Inf(-1), math.Inf(1)
