@@ -2,6 +2,7 @@ package cost
 
 import (
 	"math/bits"
+	"slices"
 
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -235,21 +236,12 @@ func NewHost(n int) *Host { return &Host{make([]smr.Time, n)} }
 
 // next is when the first processor is free.
 func (h *Host) next() smr.Time {
-	at := h.free[0]
-	for _, t := range h.free[1:] {
-		at = min(at, t)
-	}
-	return at
+	return slices.Min(h.free)
 }
 
 // take keeps the processor that was free first busy until t, and returns which it is.
 func (h *Host) take(t smr.Time) int {
-	first := 0
-	for i := range h.free {
-		if h.free[i] < h.free[first] {
-			first = i
-		}
-	}
+	first := slices.Index(h.free, h.next())
 	h.free[first] = t
 	return first
 }

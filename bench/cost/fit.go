@@ -33,7 +33,6 @@ const maxInflation = 1e6
 func Fit(rows []Row) (m, stderr Model, err error) {
 	var a [Terms][Terms]float64
 	var b, scale [Terms]float64
-	n := 0
 	scaled := make([][Terms]float64, 0, len(rows))
 	for i := range rows {
 		if t := rows[i].Time; math.IsNaN(t) || math.IsInf(t, 0) || t < 0 {
@@ -49,8 +48,8 @@ func Fit(rows []Row) (m, stderr Model, err error) {
 		for j := range x {
 			scale[j] += x[j] * x[j]
 		}
-		n++
 	}
+	n := len(scaled)
 	var known []int
 	for j := range scale {
 		if scale[j] = math.Sqrt(scale[j]); scale[j] > 0 {
