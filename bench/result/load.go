@@ -1,6 +1,7 @@
 package result
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/internal/strictjson"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/textfile"
 )
 
@@ -229,12 +231,7 @@ func (r *Run) validate(path string) error {
 	if r.Fingerprint == "" {
 		return wrong(path+".fingerprint", "empty")
 	}
-	for _, f := range r.unsigned() {
-		if f.value < 0 {
-			return wrong(path+"."+f.name, "%g must not be negative", f.value)
-		}
-	}
-	return r.validateOperations(path)
+	return cmp.Or(r.unsigned().validate(path), r.validateOperations(path))
 }
 
 type field struct {
@@ -242,25 +239,35 @@ type field struct {
 	value float64
 }
 
+// unsignedFields lists fields that must not be negative.
+type unsignedFields []field
+
+// add appends an optional field if it is set.
+func (u *unsignedFields) add(name string, v *int64) {
+	if v != nil {
+		*u = append(*u, field{name, float64(*v)})
+	}
+}
+
+// validate reports the first field that is negative.
+func (u unsignedFields) validate(path string) error {
+	if f := lists.Find(u, func(f field) bool { return f.value < 0 }); f != nil {
+		return wrong(path+"."+f.name, "%g must not be negative", f.value)
+	}
+	return nil
+}
+
 // unsigned returns the values that must not be negative although their types are signed.
-func (r *Run) unsigned() []field {
+func (r *Run) unsigned() unsignedFields {
 	p := &r.PerCommit
-	fields := []field{
+	fields := unsignedFields{
 		{"rep", float64(r.Rep)}, {"measured_ns", float64(r.Measured)}, {"wall_ns", float64(r.Wall)},
 		{"throughput_per_s", r.Throughput}, {"goodput_per_s", r.Goodput}, {"unavailable_ns", float64(r.Unavailable)},
 		{"per_commit.messages", p.Messages}, {"per_commit.heartbeats", p.Heartbeats}, {"per_commit.catch_up", p.CatchUp},
 		{"per_commit.wire_bytes", p.WireBytes}, {"per_commit.log_bytes", p.LogBytes}, {"per_commit.fsyncs", p.Fsyncs},
 		{"per_commit.allocs", p.Allocs}, {"per_commit.cpu_ns", p.CPU}, {"instructions_per_commit", r.Instructions},
 	}
-	whole := func(name string, v *int64) {
-		if v != nil {
-			fields = append(fields, field{name, float64(*v)})
-		}
-	}
-	var paths []string
-	for _, name := range []string{"response", "service", "commit", "execution", "read", "write"} {
-		paths = append(paths, "latency_ns."+name)
-	}
+	paths := []string{"latency_ns.response", "latency_ns.service", "latency_ns.commit", "latency_ns.execution", "latency_ns.read", "latency_ns.write"}
 	for _, name := range slices.Sorted(maps.Keys(r.Histograms)) {
 		paths = append(paths, "histograms_ns."+name)
 	}
@@ -277,7 +284,7 @@ func (r *Run) unsigned() []field {
 			{"min", l.Min}, {"p50", l.P50}, {"p90", l.P90}, {"p99", l.P99}, {"p99.9", l.P999}, {"p99.99", l.P9999}, {"max", l.Max},
 			{"shortest_wait", l.ShortestWait},
 		} {
-			whole(at+q.name, q.v)
+			fields.add(at+q.name, q.v)
 		}
 		if l.Mean != nil {
 			fields = append(fields, field{at + "mean", *l.Mean})

@@ -30,27 +30,17 @@ func (o *Operation) validate(path string) error {
 	case started && *o.Until < *o.At:
 		return wrong(path+".until_ns", "%d is before at_ns", *o.Until)
 	}
-	unsigned := []field{{"intended_ns", float64(o.Intended)}}
-	add := func(name string, v *int64) {
-		if v != nil {
-			unsigned = append(unsigned, field{name, float64(*v)})
-		}
-	}
-	add("at_ns", o.At)
-	add("pause_ns", o.Pause)
+	unsigned := unsignedFields{{"intended_ns", float64(o.Intended)}}
+	unsigned.add("at_ns", o.At)
+	unsigned.add("pause_ns", o.Pause)
 	if o.CatchUp != nil {
-		add("catch_up.time_ns", &o.CatchUp.Time)
+		unsigned.add("catch_up.time_ns", &o.CatchUp.Time)
 	}
 	for i, w := range []*Window{o.Before, o.During} {
 		if name := [...]string{"before", "during"}[i]; w != nil {
-			add(name+".p99_ns", w.P99)
-			add(name+".max_ns", w.Max)
+			unsigned.add(name+".p99_ns", w.P99)
+			unsigned.add(name+".max_ns", w.Max)
 		}
 	}
-	for _, f := range unsigned {
-		if f.value < 0 {
-			return wrong(path+"."+f.name, "%g must not be negative", f.value)
-		}
-	}
-	return nil
+	return unsigned.validate(path)
 }
