@@ -222,15 +222,10 @@ func (o *Operator) Verify() error {
 
 // String describes the operation in one line.
 func (op *operation) String() string {
-	switch {
-	case op.Node == 0:
+	if op.Node == 0 {
 		return op.Action + " " + op.Role
-	case op.Action == fault.Transfer.String():
-		return fmt.Sprintf("transfer to %v", smr.NodeID(op.Node))
-	case op.With != 0:
-		return fmt.Sprintf("replace %v with %v", smr.NodeID(op.Node), smr.NodeID(op.With))
 	}
-	return fmt.Sprintf("%s %v", op.Action, smr.NodeID(op.Node))
+	return op.Name()
 }
 
 var errLastVoter = errors.New("the cluster would have no voter left")

@@ -111,12 +111,8 @@ const (
 // runs on all sides.
 func (c *Comparison) Disturbed() (disturbed, runs int) {
 	for i := range c.Sides {
-		for _, s := range c.Sides[i].Samples {
-			runs++
-			if s.Disturbed {
-				disturbed++
-			}
-		}
+		runs += len(c.Sides[i].Samples)
+		disturbed += lists.Count(c.Sides[i].Samples, func(s Sample) bool { return s.Disturbed })
 	}
 	return disturbed, runs
 }

@@ -3,6 +3,8 @@ package result
 import (
 	"slices"
 	"strings"
+
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Health is the state of the members of an external cluster after a run and its clean-up.
@@ -24,25 +26,14 @@ func (h Health) Worse() bool { return slices.ContainsFunc(h, MemberHealth.Worse)
 
 // Problems describes the problems that the members did not have before the run.
 func (h Health) Problems() string {
-	var all []string
-	for _, m := range h {
-		if m.Worse() {
-			all = append(all, m.Name+": "+m.Problem)
-		}
-	}
+	all := lists.Map(lists.Filter(h, MemberHealth.Worse), func(m MemberHealth) string { return m.Name + ": " + m.Problem })
 	return strings.Join(all, "; ")
 }
 
 // Repairs returns the steps that correct those problems, each once.
-func (h Health) Repairs() (steps []string) {
-	for _, m := range h {
-		for _, step := range m.Repair {
-			if m.Worse() && !slices.Contains(steps, step) {
-				steps = append(steps, step)
-			}
-		}
-	}
-	return steps
+func (h Health) Repairs() []string {
+	worse := lists.Filter(h, MemberHealth.Worse)
+	return lists.Unique(lists.FlatMap(worse, func(m MemberHealth) []string { return m.Repair }))
 }
 
 // Advice says that the run left the cluster unhealthy, and lists the repairs on lines of their own.

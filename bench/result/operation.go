@@ -1,6 +1,7 @@
 package result
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/consbench/consbench/bench/support/lists"
@@ -52,10 +53,7 @@ func (o *Operation) Name() string {
 
 // Start returns when the operation started or, if it never did, when it was due.
 func (o *Operation) Start() int64 {
-	if o.At == nil {
-		return o.Intended
-	}
-	return *o.At
+	return *cmp.Or(o.At, &o.Intended)
 }
 
 // OperationsNotDone returns the number of operations that failed, were refused, did not finish or did not start.

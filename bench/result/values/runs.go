@@ -71,11 +71,11 @@ var ofRuns = func() map[string]ofRun {
 	for name, read := range exactly {
 		m[name] = func(r *result.Run) (Figure, bool) { return exact(read(r)) }
 	}
-	latency(m, "response", func(r *result.Run) *result.Latency { return &r.Latency.Response })
-	latency(m, "service", func(r *result.Run) *result.Latency { return &r.Latency.Service })
+	latency(m, "response")
+	latency(m, "service")
 	for _, h := range measure.Histograms {
 		if h.Doc != "" {
-			latency(m, h.Name, func(r *result.Run) *result.Latency { return cmp.Or(r.NamedLatency(h.Name), new(result.Latency)) })
+			latency(m, h.Name)
 		}
 	}
 	for _, c := range measure.Counters {
@@ -86,8 +86,8 @@ var ofRuns = func() map[string]ofRun {
 			}
 		}
 	}
-	operations(m, "read", func(r *result.Run) (*result.Kind, *result.Latency) { return r.Reads, r.Latency.Read })
-	operations(m, "write", func(r *result.Run) (*result.Kind, *result.Latency) { return r.Writes, r.Latency.Write })
+	operations(m, "read", func(r *result.Run) *result.Kind { return r.Reads })
+	operations(m, "write", func(r *result.Run) *result.Kind { return r.Writes })
 	for _, statistic := range statistics {
 		m["staleness."+statistic] = staleness(statistic)
 	}
@@ -249,18 +249,17 @@ func Recoveries(r *result.Run) (took stat.Summary, bytes uint64) {
 var statistics = []string{"min", "mean", "p50", "p90", "p95", "p99", "p99.9", "p99.99", "max"}
 
 // latency adds the metrics of a distribution of latencies.
-func latency(m map[string]ofRun, name string, of func(*result.Run) *result.Latency) {
+func latency(m map[string]ofRun, name string) {
 	for _, statistic := range statistics {
-		m[name+"."+statistic] = func(r *result.Run) (Figure, bool) { return OfLatency(of(r), statistic) }
+		m[name+"."+statistic] = func(r *result.Run) (Figure, bool) {
+			return OfLatency(cmp.Or(r.NamedLatency(name), new(result.Latency)), statistic)
+		}
 	}
 }
 
 // operations adds the metrics of reads or writes. of returns nil if a run does not have them.
-func operations(m map[string]ofRun, name string, of func(*result.Run) (*result.Kind, *result.Latency)) {
-	latency(m, name, func(r *result.Run) *result.Latency {
-		_, l := of(r)
-		return cmp.Or(l, new(result.Latency))
-	})
+func operations(m map[string]ofRun, name string, of func(*result.Run) *result.Kind) {
+	latency(m, name)
 	for suffix, read := range map[string]func(*result.Kind) (Figure, bool){
 		"throughput":   func(o *result.Kind) (Figure, bool) { return exact(o.Throughput, true) },
 		"goodput":      func(o *result.Kind) (Figure, bool) { return exact(o.Goodput, true) },
@@ -271,7 +270,7 @@ func operations(m map[string]ofRun, name string, of func(*result.Run) (*result.K
 		},
 	} {
 		m[name+"."+suffix] = func(r *result.Run) (Figure, bool) {
-			if o, _ := of(r); o != nil {
+			if o := of(r); o != nil {
 				return read(o)
 			}
 			return Figure{}, false
