@@ -41,10 +41,12 @@ func (r *runner) clusterOptions() cluster.Options {
 		Client:   client.Parts{Payloads: cfg.payloads(), Control: new(client.Control), Trace: r.commands},
 		Measured: r.measured, Series: r.series, Lean: r.lean,
 	}
+	window := cfg.Inflight
 	if o.Replica.Groups = cfg.groups(); o.Replica.Groups.Many() {
-		o.Replica.Sessions, _ = o.Clients.PerGroup()
-	} else if o.Replica.InMemory && !cfg.Processes && len(cfg.Cluster) == 0 { // Snapshots never leave this process.
-		o.Replica.Inflight = cfg.Inflight
+		o.Replica.Sessions, window = o.Clients.PerGroup()
+	}
+	if o.Replica.InMemory && !cfg.Processes && len(cfg.Cluster) == 0 { // Snapshots never leave this process.
+		o.Replica.Inflight = window
 	}
 	if cfg.Keys > 0 {
 		o.Histories = min(histories, allHistories/cfg.workers())

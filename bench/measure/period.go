@@ -8,7 +8,10 @@ import (
 
 // Period is the measured period of a run, [from, to). The run sets it when the period begins. It
 // is safe to read at any time.
-type Period struct{ from, to atomic.Int64 }
+type Period struct {
+	from, to atomic.Int64
+	_        [112]byte // All event loops read a Period for each command, so it gets its own cache lines.
+}
 
 // NewPeriod returns a period that has not begun.
 func NewPeriod() *Period {

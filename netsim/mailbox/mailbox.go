@@ -32,6 +32,7 @@ type Box struct {
 	full atomic.Bool // in is not empty; the reader can check this without the lock
 	_    [64]byte    // keeps out off the writers' cache line
 	out  []byte      // being read; only the reader uses it
+	_    [64]byte    // and off that of the next Box
 }
 
 // pageSize is the distance between the bytes that New touches.

@@ -19,6 +19,7 @@ type loop struct {
 	polls bool     // the loop polls its actors' sockets
 	now   smr.Time // the end of the last iteration, which saves a clock reading at the start of the next round
 	ended atomic.Bool
+	_     [64]byte // keeps the loops out of each other's cache lines
 }
 
 // Occupation estimates by sampling how busy an event loop is in the measured period.
@@ -42,6 +43,7 @@ func (o *Occupation) Share() float64 { return float64(o.busy) / float64(max(o.Sa
 type task struct {
 	loop   atomic.Pointer[loop] // the loop that runs it; only that loop changes this field
 	wanted atomic.Pointer[loop] // the loop that should run it
+	_      [112]byte            // All loops read the fields above, so they get their own pair of cache lines.
 	ready  atomic.Bool          // Wake was called since the last iteration started
 
 	actor Actor          // nil while none is installed; actor, mail and due belong to the loop
@@ -52,6 +54,7 @@ type task struct {
 	asked   atomic.Bool // jobs is not empty
 	jobs    []func()
 	stopped bool // the loop no longer runs the actor or its jobs
+	_       [32]byte
 }
 
 // run runs the actors until the loop is ended.

@@ -22,15 +22,6 @@ type endpoint struct {
 	clients replica.Answers
 }
 
-// commands returns the commands that have arrived. They are valid until the next call.
-func (e *endpoint) commands() []byte {
-	data := e.box.Swap()
-	if e.number > 0 && len(data) > 0 {
-		_, data, _ = command.CutGroup(data, command.Len)
-	}
-	return data
-}
-
 // send passes responses to the clients.
 func (e *endpoint) send(answers []byte) {
 	command.SetGroup(answers, e.number)

@@ -59,10 +59,10 @@ func (g *group) serve(ctx context.Context, reads *reader) {
 		case <-g.wake:
 		}
 		if reads != nil {
-			reads.divert(g.commands(), &writes)
+			reads.divert(g.box.Swap(), &writes)
 			writes.Drop(g.propose(writes.Items()))
 		} else if rest = rest[g.propose(rest):]; len(rest) == 0 {
-			rest = g.commands()
+			rest = g.box.Swap()
 			rest = rest[g.propose(rest):]
 		}
 	}

@@ -22,7 +22,8 @@ type timer struct {
 
 // New returns an agenda for n tasks that are not ready and whose timers are not set. n must be positive.
 func New(n int) *Agenda {
-	a := &Agenda{queued: make([]bool, n), timers: make([]timer, n), places: make([]int, n)}
+	room := max(n, 128) // Smaller slices would share cache lines with those of other event loops.
+	a := &Agenda{queued: make([]bool, n, room), timers: make([]timer, n, room), places: make([]int, n, room)}
 	for task := range n {
 		a.put(task, timer{smr.Never, task})
 	}

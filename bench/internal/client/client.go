@@ -267,7 +267,7 @@ func NewWorker(o Options, p Parts) *Worker {
 	o.Burst = o.burst(nodes)
 	w := &Worker{
 		Options: o, Parts: p,
-		unwoken:   make([]bool, len(p.Replicas)),
+		unwoken:   make([]bool, len(p.Replicas), max(len(p.Replicas), 128)), // Every command writes it, so it gets its own cache lines.
 		limit:     o.clients() * o.Inflight,
 		nodes:     make([]nodeHealth, nodes+1),
 		selfPaced: o.Rate == 0 && !o.dispatches(),

@@ -9,6 +9,7 @@ import (
 // shard is a worker's state for one consensus group. Its sessions exist only in that group.
 type shard struct {
 	number   int      // of the consensus group
+	tag      uint64   // its index among the groups of its worker loop, shifted by command.GroupShift
 	replicas []Target // replica n is at n-1
 	touched  []bool   // by replica: its part of Worker.unwoken
 
@@ -41,6 +42,7 @@ func (w *Worker) addShard(n int) {
 	first := len(w.shards) % w.Groups.Hosts() * nodes
 	w.shard = &shard{
 		number:   len(w.shards),
+		tag:      uint64(len(w.shards)/w.Groups.Hosts()) << command.GroupShift,
 		replicas: w.Replicas[first:][:nodes],
 		touched:  w.unwoken[first:][:nodes],
 		sessions: make([]session, rows),
@@ -101,8 +103,8 @@ func (s *shard) waits() bool {
 	return false
 }
 
-// tagged returns a sequence number as it is sent, with the number of the consensus group.
-func (s *shard) tagged(seq uint64) uint64 { return seq | uint64(s.number)<<command.GroupShift }
+// tagged returns a sequence number as it is sent, with the index of the consensus group.
+func (s *shard) tagged(seq uint64) uint64 { return seq | s.tag }
 
 // firstSession returns the number that histories and traces give to session 0 of the current shard.
 func (w *Worker) firstSession() uint32 { return uint32(w.number * w.perGroup) }

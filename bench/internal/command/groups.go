@@ -6,8 +6,8 @@ import "encoding/binary"
 // single group.
 //
 // Each group numbers its own sessions and keys. Between a client and a host, bytes 14 and 15 of every
-// command and response hold the number of its group. They are the highest bytes of the sequence number,
-// and are zero in the log.
+// response hold the number of its group, and those of every command hold its index among the groups of
+// that host. They are the highest bytes of the sequence number, and are zero in the log.
 type Groups struct {
 	Count  int
 	Active int // the groups with lower numbers get commands

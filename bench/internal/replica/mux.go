@@ -47,7 +47,9 @@ func newMux(h *Host, o *Options, p Parts, b *Board) *mux {
 // attach connects a new group to the mux, before its recovery.
 func (m *mux) attach(g *Group) {
 	m.queues[g.index].total = &m.queued
-	g.Commands, g.board = &m.queues[g.index], new(Board)
+	if g.board = new(Board); len(m.queues) > 1 {
+		g.Commands = &m.queues[g.index]
+	}
 	g.Failed = func(id smr.NodeID, problem error) {
 		m.parts.Failed(id, fmt.Errorf("group %d: %w", g.Number+1, problem))
 	}
@@ -67,10 +69,13 @@ func (m *mux) record(now smr.Time, id measure.CounterID, n int) {
 
 // turn is the part of an iteration that follows the delivery of messages.
 func (m *mux) turn() (wake smr.Time) {
-	blocked := m.sortCommands()
-	if m.advanceLog(); len(m.Groups) == 1 { // A log that is not shared does not report its progress.
-		m.wake(0)
+	blocked := false
+	if len(m.Groups) > 1 {
+		blocked = m.sortCommands()
+	} else {
+		m.wake(0) // It reads the host's commands and polls the log itself.
 	}
+	m.advanceLog()
 	if m.now >= m.beat {
 		m.beat = m.now + m.heartbeat
 	}
@@ -151,8 +156,7 @@ func (m *mux) sortCommands() (blocked bool) {
 			return false
 		}
 		for m.queued += len(data); len(data) > 0; {
-			number, commands, rest := command.CutGroup(data, command.Len)
-			index := number / m.Groups[0].Groups.Loops
+			index, commands, rest := command.CutGroup(data, command.Len)
 			m.queues[index].in, data = append(m.queues[index].in, commands...), rest
 			m.agenda.Wake(index)
 		}
