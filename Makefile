@@ -177,7 +177,7 @@ docs: pictures ## regenerate the output and pictures shown in the docs
 pages: ## build the lessons as a static site in pages/
 	$(GO) run ./cmd/consbench explain --pages pages
 
-peers: ## regenerate results/peers.md (70 minutes on a quiet machine)
+peers: ## regenerate results/peers.md (110 minutes on a quiet machine)
 	cd cmd/consbench-peers && $(GO) build -ldflags '$(LDFLAGS)' -o ../../bin/consbench-peers . && \
 	$(GO) run ./cells -program ../../bin/consbench-peers -o ../../results/peers.md $(CELLS)
 
@@ -193,7 +193,7 @@ protocols: ## regenerate results/protocols.md (4 minutes)
 	$(GO) build -o bin/consbench ./cmd/consbench
 	cd tools/protocols && $(GO) run . -program ../../bin/consbench -root ../..
 
-groups: ## regenerate the figures of docs/groups.md (10 minutes on a quiet machine)
+groups: ## regenerate the figures of docs/groups.md (15 minutes on a quiet machine)
 	$(GO) build -o bin/consbench ./cmd/consbench
 	cd tools/protocols && $(GO) run . -program ../../bin/consbench -root ../.. -groups
 

@@ -128,6 +128,8 @@ func (c plan) memory(p *smr.Protocol) (process, total int64) {
 	}
 	if p != nil && p.Service == nil && p.Library == nil && p.Command == "" && len(c.Cluster) == 0 {
 		each = replicaMemory + int64(c.groups().Count)*replica.GroupMemory + sessions + c.logMemory()
+	} else if p != nil {
+		each = int64(c.groups().Count) * p.GroupMemory
 	}
 	state := c.localState(p)
 	if each += state.Memory(); c.Groups > c.logs() && c.Storage == StorageDisk {

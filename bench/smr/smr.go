@@ -208,6 +208,10 @@ type Protocol struct {
 	// HostsGroups is true if the Library supports --groups. Its replicas must then implement [GroupHost].
 	HostsGroups bool
 
+	// GroupMemory is a lower bound in bytes on the memory that a [GroupHost] needs for each group of a node.
+	// A run whose groups cannot fit is refused.
+	GroupMemory int64
+
 	// Service is set instead of New for an external cluster. The Name of such a Protocol ends
 	// in "-server". A user selects the cluster by giving --system that name without the
 	// suffix. For example, --system etcd selects the Protocol named "etcd-server".

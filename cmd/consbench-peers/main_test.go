@@ -120,3 +120,13 @@ func TestDragonboatGroups(t *testing.T) {
 		})
 	}
 }
+
+func TestRefusedGroups(t *testing.T) {
+	for protocol, want := range map[string]string{"hashicorp": "only one group per node", "dragonboat": "fewer --groups"} {
+		var out bytes.Buffer
+		args := []string{"run", "-p", protocol, "--groups", "65536", "--nodes", "128", "--network", "inproc"}
+		if status := cmd.Main(protocols(), args, &out, &out); status == 0 || !strings.Contains(out.String(), want) {
+			t.Errorf("%s: status %d\n%s", protocol, status, &out)
+		}
+	}
+}

@@ -33,17 +33,17 @@ type metric struct {
 
 var groupSweeps = []groupSweep{
 	{
-		file: "active", title: "Active groups", flags: "--clients 4096 -d 800ms", counts: []int{1, 2, 16, 256, 4096}, rounds: 5,
+		file: "active", title: "Active groups", flags: "--clients 4096 --warmup 2s -d 800ms", counts: []int{1, 2, 16, 256, 4096}, rounds: 5,
 		curves:  []curve{{"in process", "--network inproc"}, {"TCP", "--network tcp"}, {"TCP and disk", "--network tcp --storage disk"}},
 		metrics: []metric{{"Throughput", "throughput", doc.PerSecond}, {"P99 response time", "response.p99", doc.Nanoseconds}},
 	},
 	{
-		file: "idle", title: "Idle groups", flags: "--active-groups 2 --clients 4096 -d 800ms", counts: []int{2, 100, 1000, 10000}, rounds: 5,
+		file: "idle", title: "Idle groups", flags: "--active-groups 2 --clients 4096 --warmup 2s -d 800ms", counts: []int{2, 100, 1000, 3000, 10000}, rounds: 5,
 		curves:  []curve{{"TCP", "--network tcp"}},
 		metrics: []metric{{"Throughput", "throughput", doc.PerSecond}, {"P99 response time", "response.p99", doc.Nanoseconds}},
 	},
 	{
-		file: "logs", title: "Shared and separate logs", flags: "--network tcp --storage disk --clients 4096 -d 800ms", counts: []int{2, 4, 16, 64, 256}, rounds: 5,
+		file: "logs", title: "Shared and separate logs", flags: "--network tcp --storage disk --clients 4096 --warmup 2s -d 800ms", counts: []int{2, 4, 16, 64, 256}, rounds: 5,
 		curves:  []curve{{"shared", "--group-log shared"}, {"separate", "--group-log separate"}},
 		metrics: []metric{{"Throughput", "throughput", doc.PerSecond}, {"Commands per sync", "commands/sync", doc.One}},
 	},

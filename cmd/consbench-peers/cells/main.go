@@ -6,13 +6,21 @@
 package main
 
 import (
+	_ "embed"
+	"errors"
 	"flag"
 	"fmt"
+	"io/fs"
 	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
+	"github.com/consbench/consbench/bench/report/web"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/atomicfile"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/cmd/consbench-peers/program"
 )
 
@@ -47,16 +55,17 @@ func (c *cell) sides() []string {
 	}
 	all := []string{"raft", "multipaxos", "dragonboat:loops=1", "dragonboat:loops=2"}
 	if c.disk {
-		return append(all, "dragonboat:loops=2,group-log=separate", "dragonboat:loops=16,group-log=separate")
+		return append(all, "dragonboat:loops=2,group-log=separate")
 	}
-	return append(all, "dragonboat:loops=16")
+	return all
 }
 
 // With many clients, the libraries' heaps grow for several seconds. A long warm-up keeps the resulting
 // page faults out of the measured period.
 const (
-	manyClients = 1024
-	longWarmup  = 4 * time.Second
+	manyClients  = 1024
+	longWarmup   = 4 * time.Second
+	groupsWarmup = 12 * time.Second
 )
 
 var cells = []cell{
@@ -77,14 +86,23 @@ var cells = []cell{
 	{name: "TCP, YCSB B", tcp: true, nodes: 3, size: 1000, load: 1024, mix: "ycsb-b"},
 	{name: "disk, YCSB A", disk: true, nodes: 3, size: 1000, load: 1024, mix: "ycsb-a"},
 	{name: "disk, YCSB B", disk: true, nodes: 3, size: 1000, load: 1024, mix: "ycsb-b"},
+	{name: "in process, 100,000 commands/s", nodes: 3, size: 256, rate: 100_000},
+	{name: "in process, 1,000 commands/s", nodes: 3, size: 256, rate: 1000, least: 5 * time.Second},
+}
+
+// groupCells make up the second part of the page.
+var groupCells = []cell{
 	{name: "in process, 48 groups", nodes: 3, size: 256, load: 1024, groups: 48},
 	{name: "TCP, 48 groups", tcp: true, nodes: 3, size: 256, load: 1024, groups: 48},
 	{name: "TCP, 48 groups, 16,384 clients", tcp: true, nodes: 3, size: 256, load: 16384, groups: 48},
 	{name: "disk, 48 groups", disk: true, nodes: 3, size: 256, load: 1024, groups: 48},
 	{name: "disk, 48 groups, 16,384 clients", disk: true, nodes: 3, size: 256, load: 16384, groups: 48},
-	{name: "in process, 100,000 commands/s", nodes: 3, size: 256, rate: 100_000},
-	{name: "in process, 1,000 commands/s", nodes: 3, size: 256, rate: 1000, least: 5 * time.Second},
 }
+
+// softSettings tunes dragonboat for many groups. The library reads it from the working directory.
+//
+//go:embed dragonboat-soft-settings.json
+var softSettings []byte
 
 func main() {
 	path := flag.String("program", "", "`path` of the consbench-peers binary (required)")
@@ -99,16 +117,15 @@ func main() {
 		os.Exit(2)
 	}
 	var done []measured
-	for i := range cells {
-		c := &cells[i]
+	for _, c := range slices.Concat(cells, groupCells) {
 		if !strings.Contains(c.name, *only) {
 			continue
 		}
 		fmt.Fprintf(os.Stderr, "%s  %s\n", time.Now().Format(time.TimeOnly), c.name)
 		comparison, err := c.measure(*path, *dir, *pairs, *length)
 		if err == nil {
-			done = append(done, measured{c, comparison})
-			err = program.Write(*out, "Raft and Multi-Paxos", page(done))
+			done = append(done, measured{&c, comparison})
+			err = write(*out, done)
 		}
 		if err != nil {
 			fmt.Fprintf(os.Stderr, "cells: %s: %v\n", c.name, err)
@@ -119,6 +136,29 @@ func main() {
 		fmt.Fprintf(os.Stderr, "cells: -only: no configuration has %q in its name\n", *only)
 		os.Exit(2)
 	}
+}
+
+// groupsMarker separates the two parts of the page. Each names its own machine and version.
+const groupsMarker = "\n<!-- many groups -->\n\n"
+
+// write replaces the part of the page to which the last cell belongs, and keeps the other part.
+func write(path string, done []measured) error {
+	old, err := os.ReadFile(path)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	groups := done[len(done)-1].groups
+	var part strings.Builder
+	if err := web.Markdown(&part, "Raft and Multi-Paxos", page(lists.Filter(done, func(m measured) bool { return m.groups == groups }))); err != nil {
+		return err
+	}
+	one, many, _ := strings.Cut(string(old), groupsMarker)
+	if groups == 0 {
+		one = part.String()
+	} else {
+		many = part.String()
+	}
+	return atomicfile.WriteFile(path, []byte(one+groupsMarker+many))
 }
 
 // measure compares all sides in a cell.
@@ -132,7 +172,7 @@ func (c *cell) measure(path, dir string, pairs int, length time.Duration) (*resu
 		pairs *= 2
 	}
 	args := append([]string{"compare"}, c.sides()...)
-	args = append(args, "--pairs", fmt.Sprint(pairs), "-d", max(length, c.least).String(), "--dir", temporary,
+	args = append(args, "--pairs", fmt.Sprint(pairs), "-d", max(length, c.least).String(), "--dir", ".",
 		"--nodes", fmt.Sprint(c.nodes), "--size", fmt.Sprintf("%dB", c.size), "--network", "inproc")
 	if c.tcp {
 		args[len(args)-1] = "tcp"
@@ -140,16 +180,18 @@ func (c *cell) measure(path, dir string, pairs int, length time.Duration) (*resu
 	if c.disk {
 		args = append(args, "--storage", "disk")
 	}
-	if c.groups > 0 {
-		args = append(args, "--groups", fmt.Sprint(c.groups))
-	}
 	if c.unbatched {
 		args = append(args, "--batch", "1")
 	}
 	if c.mix != "" {
 		args = append(args, "--mix", c.mix, "--read-mode", "index")
 	}
-	if c.load >= manyClients || c.rate >= overload {
+	if c.groups > 0 {
+		args = append(args, "--groups", fmt.Sprint(c.groups), "--warmup", groupsWarmup.String())
+		if err := os.WriteFile(filepath.Join(temporary, "dragonboat-soft-settings.json"), softSettings, 0o644); err != nil {
+			return nil, err
+		}
+	} else if c.load >= manyClients || c.rate >= overload {
 		args = append(args, "--warmup", longWarmup.String())
 	}
 	if c.rate > 0 {

@@ -19,6 +19,14 @@ var sides = []string{"raft", "etcd-node", "hashicorp", "dragonboat", "etcd", "mu
 // libraries lists the sides that have their own event loops, transports and logs.
 var libraries = []string{"etcd-node", "hashicorp", "dragonboat"}
 
+// The method of each part of the page.
+const (
+	oneGroupMethod = "A configuration with a rate is an open loop. The YCSB workloads have 1,000 keys with values of 1,000 B, and their reads use ReadIndex. " +
+		"etcd-node, hashicorp and dragonboat have their own event loops, transports and logs. etcd is the same library as etcd-node, but it uses consbench's networks and logs, as raft does."
+	groupsMethod = "raft and multipaxos use their default settings. Dragonboat is tuned as cmd/consbench-peers/README.md describes, and runs in several variants. " +
+		"Its column shows the variant with the highest throughput in each configuration. Its authors measure it on three servers with 22 cores each, where the ratios may be very different."
+)
+
 // measured is a cell and its result.
 type measured struct {
 	*cell
@@ -30,30 +38,30 @@ func page(done []measured) *doc.Document {
 	last := done[len(done)-1]
 	setup := &doc.Table{Columns: []doc.Column{{}, {Name: "version and settings", Words: true}}}
 	for _, s := range last.Sides {
-		if len(s.Setup) > 0 {
-			setup.Rows = append(setup.Rows, []doc.Cell{doc.Words(s.Name), doc.Words(strings.Join(s.Setup, "; "))})
+		if len(s.Setup) > 0 && s.Name == last.best(s.Protocol) {
+			setup.Rows = append(setup.Rows, []doc.Cell{doc.Words(s.Protocol), doc.Words(strings.Join(s.Setup, "; "))})
 		}
 	}
 	saturated := slices.DeleteFunc(slices.Clone(done), func(m measured) bool { return m.paced() })
 	top := doc.Section{}
-	if single := slices.DeleteFunc(slices.Clone(saturated), func(m measured) bool { return m.groups > 0 }); len(single) > 0 {
-		finding, facts := summarizeThroughput(single)
+	title, method, bound := "comparison with third-party libraries", oneGroupMethod, "The upper bound is the throughput of replicas that only copy, acknowledge and apply commands. "
+	if last.groups > 0 {
+		title, method, bound = "many groups, compared with dragonboat", groupsMethod, ""
+	} else if len(saturated) > 0 {
+		finding, facts := summarizeThroughput(saturated)
 		top.Add(doc.Finding(finding))
 		if facts != nil {
-			top.Add(append(facts, reason(single)...))
+			top.Add(append(facts, reason(saturated)...))
 		}
 	}
 	top.Add(doc.Text(fmt.Sprintf("Each configuration has %s interleaved runs per implementation, each lasting %s. "+
-		"Replicas and clients share one process. Unless its name says otherwise, a configuration has 3 nodes, one group, 256 B commands and 1,024 clients in closed loops, and an entry holds up to 1,024 commands. "+
-		"A configuration with a rate is an open loop. The YCSB workloads have 1,000 keys with values of 1,000 B, and their reads use ReadIndex. "+
-		"With 48 groups, raft and multipaxos use their default settings. Dragonboat runs with several settings, and the tables use the one with the highest throughput. "+
-		"etcd-node, hashicorp and dragonboat have their own event loops, transports and logs. etcd is the same library as etcd-node, but it uses consbench's networks and logs, as raft does.",
-		usually(done, pairsOf), usually(done, lengthOf))))
-	d := &doc.Document{Title: "comparison with third-party libraries", Sections: []doc.Section{top}}
+		"Replicas and clients share one process. Unless its name says otherwise, a configuration has 3 nodes, 256 B commands and 1,024 clients in closed loops, and an entry holds up to 1,024 commands. %s",
+		usually(done, pairsOf), usually(done, lengthOf), method)))
+	d := &doc.Document{Title: title, Sections: []doc.Section{top}}
 	if len(saturated) > 0 {
 		d.Sections = append(d.Sections, doc.Section{Title: "Throughput", Blocks: []doc.Block{
 			leads(saturated, "throughput", doc.PerSecond),
-			doc.Note("The raft column is the median number of commands acknowledged per second. The upper bound is the throughput of replicas that only copy, acknowledge and apply commands. " +
+			doc.Note("The raft column is the median number of commands acknowledged per second. " + bound +
 				"Each × column is raft's throughput divided by that implementation's, with a 95% confidence interval. Bold means that raft is significantly slower."),
 		}})
 	}
@@ -223,6 +231,7 @@ func leads(done []measured, metric string, unit doc.Unit) *doc.Table {
 		}
 		t.Rows = append(t.Rows, row)
 	}
+	t.Compact()
 	return t
 }
 
@@ -274,6 +283,7 @@ func (m *measured) table() *doc.Table {
 		row[0], row[1] = doc.Words("upper bound"), m.cellOf("", "floor", doc.PerSecond)
 		t.Rows = append(t.Rows, row)
 	}
+	t.Compact()
 	return t
 }
 
@@ -321,7 +331,7 @@ func summarizeThroughput(done []measured) (finding string, facts doc.Facts) {
 			all++
 		}
 	}
-	return fmt.Sprintf("With one group, raft has higher throughput than each of etcd's Raft library, hashicorp/raft and dragonboat in %d of %s.", all, doc.Plural(len(done), "configuration")), facts
+	return fmt.Sprintf("raft has higher throughput than each of etcd's Raft library, hashicorp/raft and dragonboat in %d of %s.", all, doc.Plural(len(done), "configuration")), facts
 }
 
 // reason splits raft's lead over etcd-node into two factors: the networks and logs, and the protocol

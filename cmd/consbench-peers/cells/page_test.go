@@ -3,6 +3,8 @@ package main
 import (
 	"bytes"
 	"encoding/json"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -27,7 +29,7 @@ func invented(t *testing.T, c *cell, pairs int, multiples map[string]float64) me
 	}
 	all := &result.Comparison{Pairs: pairs, Confidence: stat.DefaultConfidence, Power: stat.DefaultPower, Tolerance: stat.DefaultTolerance}
 	for _, name := range c.sides() {
-		s := result.Side{Name: name, Network: bench.NetworkInproc, Config: raw, Good: pairs, Setup: []string{name + " v1"}}
+		s := result.Side{Name: name, Protocol: strings.Split(name, ":")[0], Network: bench.NetworkInproc, Config: raw, Good: pairs, Setup: []string{name + " v1"}}
 		for i := range pairs {
 			x := 1 + float64(i)/1000
 			if m, ok := multiples[name]; ok {
@@ -112,12 +114,20 @@ func TestPageOfFewRuns(t *testing.T) {
 	}
 }
 
-func TestGroupsAreComparedWithTheBestSetting(t *testing.T) {
-	c := &cells[slices.IndexFunc(cells, func(c cell) bool { return c.groups > 0 })]
-	text := written(t, invented(t, &cells[0], 6, nil), invented(t, c, 6, map[string]float64{"dragonboat:loops=1": .1, "dragonboat:loops=2": .25, "dragonboat:loops=16": .2}))
-	for _, want := range []string{"| " + c.name + " | 1,002/s | 0.25 | | | 4.0 <sub>4.0-4.0</sub> | | 1.00", "in 0 of 1 configuration."} {
-		if !strings.Contains(text, want) {
-			t.Errorf("no %q in\n%s", want, text)
+// TestPartsOfThePage checks that each part survives a measurement of the other, and that dragonboat's best
+// variant counts.
+func TestPartsOfThePage(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "peers.md")
+	one, many := invented(t, &cells[0], 6, nil), invented(t, &groupCells[0], 6, map[string]float64{"dragonboat:loops=1": .1, "dragonboat:loops=2": .25})
+	for _, done := range [][]measured{{one}, {one, many}, {many}, {one}} {
+		if err := write(path, done); err != nil {
+			t.Fatal(err)
+		}
+	}
+	text, err := os.ReadFile(path)
+	for _, want := range []string{"| in process, 48 groups | 1,002/s | 0.25 | 4.0 <sub>4.0-4.0</sub> | 1.00", "| in process | 1,002/s", "in 0 of 1 configuration."} {
+		if n := strings.Count(strings.ReplaceAll(string(text), "\u00a0", " "), want); n != 1 {
+			t.Errorf("%q occurs %d times (%v) in\n%s", want, n, err, text)
 		}
 	}
 }

@@ -27,6 +27,7 @@ var Protocol = smr.Protocol{
 	Library: newCluster,
 
 	HostsGroups: true,
+	GroupMemory: 400 << 10, // mostly queues
 	ReadModes:   []smr.ReadMode{smr.ReadIndex, smr.ReadFollower, smr.ReadStale},
 	Setup: []string{
 		"github.com/lni/dragonboat v4.0.0-20221229082114", "no-op sessions", "a concurrent state machine", "the in-memory log is a slice",
@@ -114,6 +115,13 @@ type node struct {
 // tick returns the library's unit of time in milliseconds.
 func (c *cluster) tick() int64 { return max(1, time.Duration(c.Heartbeat).Milliseconds()/ticks) }
 
+// snapshotAfter returns how many bytes a group applies between snapshots. A snapshot allocates several MiB
+// even for a small state, so the groups get much more than equal shares of the interval of a single one.
+func (c *cluster) snapshotAfter() int {
+	const whole, least = 24, 256 << 10 // Up to this many groups get the whole interval, and none gets fewer bytes.
+	return max(c.SnapshotAfter()/max(c.ActiveGroups/whole, 1), least)
+}
+
 func (c *cluster) start(id smr.NodeID, machine smr.StateMachine) (first smr.Library, err error) {
 	n := &node{cluster: c, id: id, replicas: make([]replica, max(c.Groups, 1)), stopped: make(chan struct{})}
 	host := config.NodeHostConfig{
@@ -125,7 +133,7 @@ func (c *cluster) start(id smr.NodeID, machine smr.StateMachine) (first smr.Libr
 	if loops := uint64(c.Loops); c.Groups > 1 {
 		expert.Engine.ExecShards, expert.Engine.ApplyShards = loops, loops
 		if !c.SeparateLogs { // Tan's shared mode is not public, so only the default store, Pebble, shares syncs.
-			expert.LogDB, expert.LogDBFactory = config.GetMediumMemLogDBConfig(), nil
+			expert.LogDB, expert.LogDBFactory = config.GetLargeMemLogDBConfig(), nil
 			expert.LogDB.Shards = loops
 		}
 	}

@@ -158,7 +158,7 @@ func (f *fsm) Update(entries []statemachine.Entry) ([]statemachine.Entry, error)
 		f.grown += len(e.Cmd)
 		e.Result.Data = f.machine.Apply(e.Cmd, leads)
 	}
-	if last := entries[len(entries)-1].Index; f.grown > f.replica.SnapshotAfter() {
+	if last := entries[len(entries)-1].Index; f.grown > f.replica.snapshotAfter() {
 		_, err := f.replica.host.RequestSnapshot(f.replica.shard, dragonboat.SnapshotOption{OverrideCompactionOverhead: true, CompactionOverhead: last - f.saved}, patience)
 		if err == nil { // else one is being written
 			f.grown, f.saved = 0, last

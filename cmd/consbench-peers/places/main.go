@@ -138,7 +138,7 @@ func (p *place) measure(path, dir string, elections int) (o outcome, err error) 
 		}
 		args = append(args, "--cluster", strings.Join(addrs, ","))
 	} else if p.name != simulation.name {
-		args = append(args, "--dir", dir)
+		args = append(args, "--dir", ".")
 	}
 	var f result.File
 	if err := program.Result(path, dir, &f, args...); err != nil {

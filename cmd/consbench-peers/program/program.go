@@ -15,8 +15,8 @@ import (
 	"github.com/consbench/consbench/bench/support/atomicfile"
 )
 
-// Result runs the binary at path with args, and decodes its JSON result into v. The result passes
-// through a temporary file in dir. If the command fails, the error includes its output.
+// Result runs the binary at path with args in dir, and decodes its JSON result into v. The result passes
+// through a temporary file there. If the command fails, the error includes its output.
 func Result(path, dir string, v any, args ...string) error {
 	file, err := os.CreateTemp(dir, "result-*.json")
 	if err != nil {
@@ -24,7 +24,12 @@ func Result(path, dir string, v any, args ...string) error {
 	}
 	file.Close()
 	defer os.Remove(file.Name())
-	output, err := exec.Command(path, append(args, "--quiet", "--output", file.Name())...).CombinedOutput()
+	command := exec.Command(path, append(args, "--quiet", "--output", filepath.Base(file.Name()))...)
+	command.Dir = filepath.Dir(file.Name())
+	if command.Path, err = filepath.Abs(command.Path); err != nil {
+		return err
+	}
+	output, err := command.CombinedOutput()
 	if err != nil {
 		return fmt.Errorf("%s %s: %w\n%s", filepath.Base(path), args[0], err, output)
 	}
