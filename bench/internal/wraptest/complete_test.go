@@ -45,7 +45,7 @@ func inspect(t *testing.T, dir string, visit func(pkg string, test bool, n ast.N
 }
 
 // notOptional lists the interfaces of package smr that are not optional interfaces of a core.
-var notOptional = []string{"Core", "Library", "StateMachine", "Service", "Register", "Auditor", "Surveyor", "Preparer", "Limited", "Scanner", "ReadBarrier", "Updater", "LeaderMover"}
+var notOptional = []string{"Core", "Library", "StateMachine", "Service", "Register", "Auditor", "Surveyor", "Preparer", "Limited", "Scanner", "ReadBarrier", "GroupHost", "Updater", "LeaderMover"}
 
 // TestEveryInterfaceIsListed fails when package smr gains an interface that Check does not know.
 func TestEveryInterfaceIsListed(t *testing.T) {
