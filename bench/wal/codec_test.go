@@ -46,9 +46,13 @@ func FuzzSnapshot(f *testing.F) {
 	f.Add(whole[:len(whole)-1], uint64(9))
 	f.Add(whole, uint64(8))
 	f.Add(appendSnapshot(nil, 1, 1, nil, nil), uint64(1))
+	f.Add(snapshotHead{streamed: true, index: 1}.append(nil), uint64(1))
 	try := func(t *testing.T, data []byte, index uint64) {
 		id, meta, image, _, reason := readSnapshot(data, index)
-		if reason == "" && !bytes.Equal(data, appendSnapshot(nil, id, index, meta, image)) {
+		h, _, _ := readSnapshotHead(data, index)
+		body := slices.Concat(meta, image)
+		h = snapshotHead{h.streamed, index, uint64(len(meta)), uint64(len(image)), id, crc32c.Checksum(body)}
+		if reason == "" && !bytes.Equal(data, append(h.append(nil), body...)) {
 			t.Fatal("an accepted snapshot encodes to different bytes")
 		}
 	}
