@@ -233,7 +233,7 @@ func testNATSDelayedWrite(t *testing.T, shortened bool) {
 	time.Sleep(100 * time.Millisecond)
 	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 	defer cancel()
-	if _, err := paused.Create(ctx, natsTestPrefix+"late", []byte("late")); err == nil || errors.Is(err, smr.ErrNotApplied) {
+	if _, err := paused.Create(ctx, natsTestPrefix+"late", fmt.Appendf(nil, "%1000s", "late")); err == nil || errors.Is(err, smr.ErrNotApplied) {
 		t.Errorf("a write to a paused server returned %v", err)
 	}
 	f.must(f.create(other, "late"))
