@@ -53,8 +53,8 @@ type task struct {
 	mu      sync.Mutex
 	asked   atomic.Bool // jobs is not empty
 	jobs    []func()
-	stopped bool // the loop no longer runs the actor or its jobs
-	_       [32]byte
+	stopped bool     // the loop no longer runs the actor or its jobs
+	_       [32]byte // keeps the next task out of these cache lines
 }
 
 // run runs the actors until the loop is ended.
