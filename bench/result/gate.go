@@ -8,9 +8,10 @@ type Gate struct {
 	Schema      string      `json:"schema"`
 	Started     string      `json:"started"` // RFC 3339
 	Environment Environment `json:"environment"`
-	Baselines   []string    `json:"baselines"`         // baseline files of the exact layer
-	Against     string      `json:"against,omitempty"` // revision as given by the user
-	Revision    string      `json:"revision,omitempty"`
+	Baselines   []string    `json:"baselines"`             // baseline files of the exact layer
+	Against     string      `json:"against,omitempty"`     // revision as given by the user
+	Revision    string      `json:"revision,omitempty"`    // hash of the commit that was compared
+	MergeBase   bool        `json:"merge_base,omitempty"`  // Revision is the merge base with Against, which has moved on
 	Interrupted bool        `json:"interrupted,omitempty"` // ended early by a signal: rows are missing
 
 	Coverage *GateCoverage `json:"coverage,omitempty"`         // nil in a self-test and in older files
@@ -19,6 +20,9 @@ type Gate struct {
 	// Unmeasured lists the protocols whose live runs were not compared, because the budget was too
 	// short. Such a gate does not exit with status 0, even with --inconclusive warn.
 	Unmeasured []string `json:"unmeasured_protocols,omitempty"`
+
+	// Warnings are complete sentences about problems that do not change the verdict.
+	Warnings []string `json:"warnings,omitempty"`
 
 	Rows         []GateRow  `json:"rows"`
 	Skipped      []GateSkip `json:"skipped"`         // what was not compared
@@ -45,6 +49,23 @@ type GateCoverage struct {
 	// OmittedDefaults lists the baselines that cannot show a changed default, because they do not
 	// record which of their settings were defaults.
 	OmittedDefaults []string `json:"omitted_defaults,omitempty"`
+	// OmittedFeatures lists the features that a covered protocol has and that none of its runs used.
+	OmittedFeatures []GateFeature `json:"omitted_features,omitempty"`
+	// NotRun lists the functions that differ from the revision and that no workload executed.
+	NotRun []GateFunction `json:"not_run,omitempty"`
+}
+
+// GateFeature is a feature, such as "lease reads", and the protocols for which it was not covered.
+type GateFeature struct {
+	Name      string   `json:"name"`
+	Protocols []string `json:"protocols"`
+}
+
+// GateFunction is a function in the working tree.
+type GateFunction struct {
+	File string `json:"file"` // relative to the top of the repository, with forward slashes
+	Line int    `json:"line"`
+	Name string `json:"name"`
 }
 
 // GateDefault is a default that differs between the baseline or revision and this build.
@@ -86,7 +107,8 @@ type GateRow struct {
 	Redrawn    bool     `json:"redrawn,omitempty"` // failed, but is no further from the baseline than runs with other seeds
 	Note       string   `json:"note,omitempty"`
 
-	Name ConfigName `json:"name,omitempty"` // the configuration; absent in older files
+	Name     ConfigName `json:"name,omitempty"`     // the configuration; absent in older files
+	Workload string     `json:"workload,omitempty"` // the name of the run in the standard suite, if Source is a revision
 
 	OldAtLeast bool `json:"old_at_least,omitempty"` // Old is only a lower bound
 	NewAtLeast bool `json:"new_at_least,omitempty"` // New is only a lower bound
