@@ -11,9 +11,7 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
-	"github.com/consbench/consbench/bench/experiment/gate"
 	"github.com/consbench/consbench/bench/measure/stat"
-	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -29,19 +27,11 @@ const (
 // during the warm-up, so the run would measure page faults.
 const gateRetain = 1 << 20
 
-// programDefaults are the defaults of --against with --exec. The load is light enough for a script,
-// and the delay is long enough that round trips, not pipes or batching timers, determine the response time.
-var programDefaults = [][2]string{{"rate", "200/s"}, {"delay", "25ms"}, {"pairs", "10"}}
-
 // nameSettings records which run settings the user set. If --against has no protocols, it chooses all
 // that can be simulated and that accept the other settings, or else the program and its defaults.
 func (k *gating) nameSettings() {
 	k.options.Named = lists.Filter(config.RunSettings.Names(), k.IsSet)
-	for _, d := range programDefaults {
-		if k.IsSet("exec") && k.options.Against != "" && k.scenario == nil {
-			k.Assign(config.Assignment{Name: d[0], Value: d[1], Origin: config.Origin{Source: config.FromFile, Text: "the default --" + d[0] + " with --exec"}})
-		}
-	}
+	k.assignProgramDefaults()
 	if k.options.Against == "" || k.IsSet("protocol") || k.IsSet("exec") {
 		return
 	}
@@ -103,23 +93,6 @@ func (k *gating) check(out *output) (bench.Config, error) {
 		errs.addIf(k.IsSet(flag), flag, "is not supported by gate, because remote processes accept requests only from their own build; save a result with each build (run -o) and use consbench compare")
 	}
 	return cfg, k.Locate(append(errs, k.CheckDir(), out.check(k.Input))...)
-}
-
-// checkProgram validates the flags of a gate for a program, and removes a scenario's other protocols
-// from cfg.
-func (k *gating) checkProgram(cfg *bench.Config) (errs flagErrors) {
-	if cfg.Exec == "" {
-		errs.addIf(k.IsSet("build"), "build", "needs --exec to name the program that it builds")
-		return errs
-	}
-	errs.addIf(k.options.SelfTest, "self-test", "cannot inject regressions into a program; remove --exec")
-	errs.addIf(k.HasFlag("protocol") && len(cfg.Protocols) > 1, "protocol", "with --exec, the gate checks only the program; remove this flag")
-	for _, t := range k.options.Thresholds {
-		errs.addIf(len(k.baselines) == 0 && cfg.Network != bench.NetworkSim && gate.VirtualOnly(t.Metric.Name),
-			"threshold", "live runs cannot reproduce %s; add --network sim", t.Metric.Name)
-	}
-	cfg.Protocols = []string{smr.ExecName}
-	return errs
 }
 
 // simulated returns the configuration for the simulated runs that accompany the live runs of cfg.

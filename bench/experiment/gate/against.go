@@ -48,17 +48,12 @@ func (o *Options) against(ctx context.Context, g *result.Gate) []error {
 		g.Skipped = append(g.Skipped, result.GateSkip{Source: o.Scenario, Run: "expectations", Why: "not checked for live runs; use consbench run to check them"})
 	}
 	if o.Exec != "" {
-		enter("building " + o.Against)
-		command, err := old.PrepareProgram(ctx, o.Build, o.Exec)
+		sides, err := o.preparePrograms(ctx, g, old, enter)
 		if err != nil {
-			return fail(err, usageOrBuild(err))
+			return fail(err)
 		}
-		if o.Config.Network == bench.NetworkSim {
-			enter("simulating both programs")
-			return fail(o.simulatePrograms(ctx, g, o.program(command)))
-		}
-		ctx = parent
-		return fail(o.compareLive(ctx, g, o.program(command), o.program(o.Exec), mustParse(programLimits...)))
+		ctx = parent // the budget limits the live runs
+		return fail(o.compareProgramsLive(ctx, g, sides))
 	}
 	now, err := o.Tree(ctx)
 	if err != nil {

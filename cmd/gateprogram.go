@@ -1,0 +1,40 @@
+//go:build !js
+
+package cmd
+
+import (
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/experiment/gate"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// programDefaults are the defaults of --against with --exec. The load is light enough for a script,
+// and the delay is long enough that round trips, not pipes or batching timers, determine the response time.
+var programDefaults = [][2]string{{"rate", "200/s"}, {"delay", "25ms"}, {"pairs", "10"}}
+
+// assignProgramDefaults applies [programDefaults] to the settings that the user left out.
+func (k *gating) assignProgramDefaults() {
+	for _, d := range programDefaults {
+		if k.IsSet("exec") && k.options.Against != "" && k.scenario == nil {
+			k.Assign(config.Assignment{Name: d[0], Value: d[1], Origin: config.Origin{Source: config.FromFile, Text: "the default --" + d[0] + " with --exec"}})
+		}
+	}
+}
+
+// checkProgram validates the flags of a gate for a program, and removes a scenario's other protocols
+// from cfg.
+func (k *gating) checkProgram(cfg *bench.Config) (errs flagErrors) {
+	if cfg.Exec == "" {
+		errs.addIf(k.IsSet("build"), "build", "needs --exec to name the program that it builds")
+		return errs
+	}
+	errs.addIf(k.options.SelfTest, "self-test", "cannot inject regressions into a program; remove --exec")
+	errs.addIf(k.HasFlag("protocol") && len(cfg.Protocols) > 1, "protocol", "with --exec, the gate checks only the program; remove this flag")
+	for _, t := range k.options.Thresholds {
+		errs.addIf(len(k.baselines) == 0 && cfg.Network != bench.NetworkSim && gate.VirtualOnly(t.Metric.Name),
+			"threshold", "live runs cannot reproduce %s; add --network sim", t.Metric.Name)
+	}
+	cfg.Protocols = []string{smr.ExecName}
+	return errs
+}
