@@ -346,7 +346,9 @@ func (r *runner) measure(ctx context.Context) error {
 	r.note(to, "the measured period ends, and all faults are healed")
 	r.clients.Unload()
 	n.Wall = time.Since(wall)
-	n.CPU = r.system.Stats().Usage.Sub(n.Before.Usage).CPU
+	end := r.system.Stats()
+	n.CPU = end.Usage.Sub(n.Before.Usage).CPU
+	n.NodesAtEnd = end.Nodes
 	n.Processors, n.Load = machine.Available(), machine.LoadNow().Since(load)
 	return nil
 }

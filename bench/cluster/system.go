@@ -43,6 +43,14 @@ type System interface {
 type Stats struct {
 	Totals
 	measure.Usage
+	Nodes *NodeUsage // nil unless the operating system reports it for the nodes of --exec
+}
+
+// NodeUsage is the resource usage of the processes that --exec started, including their children and the
+// incarnations that have crashed.
+type NodeUsage struct {
+	CPU     smr.Time // user and system time of all nodes
+	PeakRSS int64    // the highest peak resident set size of any one node, in bytes
 }
 
 // FaultKind is a kind of replica or link fault.

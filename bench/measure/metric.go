@@ -241,6 +241,11 @@ var registry = func() []Metric {
 		Metric{"fsyncs/op", Count, Lower, true, "Log writes made durable, summed over all replicas," + perOperation},
 		Metric{"allocs/op", Count, Lower, false, "Heap objects allocated by the whole process" + perOperation},
 		Metric{"cpu/op", Nanoseconds, Lower, false, "User and system CPU time of the whole process" + perOperation},
+		Metric{"node_cpu/op", Nanoseconds, Lower, false, "User and system CPU time of all nodes of --exec and their " +
+			"child processes in the measured period, per acknowledged read or write. Only live runs on Linux have it."},
+		Metric{"node_peak_rss", Bytes, Lower, false, "Highest peak resident set size of any one node of --exec, from " +
+			"its start to the end of the drain. The peaks of a node's processes are added up. Only live runs on " +
+			"Linux have it."},
 	)
 }()
 

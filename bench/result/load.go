@@ -295,6 +295,12 @@ func (r *Run) unsigned() unsignedFields {
 			fields = append(fields, field{at + ".throughput_per_s", o.Throughput}, field{at + ".goodput_per_s", o.Goodput}, field{at + ".unavailable_ns", float64(o.Unavailable)})
 		}
 	}
+	if u := r.NodeUsage; u != nil {
+		fields.add("node_usage.peak_rss_bytes", &u.PeakRSS)
+		if u.CPUPerOperation != nil {
+			fields = append(fields, field{"node_usage.cpu_per_operation_ns", *u.CPUPerOperation})
+		}
+	}
 	operations("reads", r.Reads)
 	operations("writes", r.Writes)
 	for i, e := range r.Elections {

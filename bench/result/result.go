@@ -139,6 +139,7 @@ type Run struct {
 	Sent         *Sent       `json:"sent,omitempty"`       // operations sent to an external cluster
 	Probes       *Probes     `json:"probes,omitempty"`     // load that the probes added to an external cluster
 	ClientCPU    *ClientCPU  `json:"client_cpu,omitempty"` // CPU use of the load generator of an external cluster
+	NodeUsage    *NodeUsage  `json:"node_usage,omitempty"` // CPU time and memory of the nodes of --exec
 
 	// Histograms and Counters hold, by name, the replicas' measurements that have no field of their own.
 	Histograms map[string]*Latency `json:"histograms_ns,omitempty"`
@@ -361,6 +362,15 @@ type ClientCPU struct {
 	Used         float64 `json:"used"`             // the mean number of busy processors
 	Available    float64 `json:"available"`        // the number of processors that it could use
 	PerOperation float64 `json:"per_operation_ns"` // user and system time per operation of the throughput; 0 if there was none
+}
+
+// NodeUsage is the resource usage of the processes that --exec started, as the operating system reports
+// it. Only live runs on Linux have it.
+type NodeUsage struct {
+	// CPUPerOperation is the user and system time of all nodes in the measured period, per operation of
+	// the throughput. It is null if there was no operation.
+	CPUPerOperation *float64 `json:"cpu_per_operation_ns"`
+	PeakRSS         int64    `json:"peak_rss_bytes"` // the highest peak resident set size of any one node
 }
 
 // Totals holds the counts from which [PerCommit] is computed, and the other counters of a run.

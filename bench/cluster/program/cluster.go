@@ -75,6 +75,7 @@ type Cluster struct {
 	gateway
 	leadership
 	totals    cluster.Totals // without the counters of open ports
+	crashed   usageMeter     // the usage of the incarnations that have crashed
 	finishing bool           // Freeze has been called
 	impaired  int            // the number of active link faults
 

@@ -80,6 +80,7 @@ func (c *Cluster) Inject(f cluster.Fault) error {
 		case cluster.ReplicaCrash:
 			c.release()
 			n.tell(watch.Event{Kind: watch.Crashed})
+			n.recordUsage()
 			n.crash()
 		case cluster.ReplicaPause:
 			n.setPaused(true, child.Pause)
@@ -136,9 +137,9 @@ func (c *Cluster) bypassed() bool {
 	return c.Uses(Transport) || len(c.nodes) > 1 && slices.Max(c.totals.Frames[:]) == 0 && !slices.ContainsFunc(c.nodes, queued)
 }
 
-// Stats implements [cluster.System]. Its usage is that of consbench, without the nodes.
+// Stats implements [cluster.System]. Its Usage is that of consbench, without the nodes.
 func (c *Cluster) Stats() cluster.Stats {
-	s := cluster.Stats{Usage: measure.ReadUsage()}
+	s := cluster.Stats{Usage: measure.ReadUsage(), Nodes: c.nodeUsage()}
 	c.do(func() {
 		s.Totals = c.totals
 		for _, n := range c.nodes {

@@ -47,8 +47,9 @@ type Run struct {
 	Groups               command.Groups
 	LedAtStart, LedAtEnd []int // by node: how many of several groups it led
 
-	Wall       time.Duration // of the measured period, by the machine's clock
-	CPU        smr.Time      // of all processes of the run within it
+	Wall       time.Duration      // of the measured period, by the machine's clock
+	CPU        smr.Time           // of all processes of the run within it
+	NodesAtEnd *cluster.NodeUsage // the usage of the nodes of --exec at its end; nil if it is unknown
 	Processors machine.Processors
 	Load       machine.Load       // of all programs within it
 	Standstill measure.Standstill // the longest time in which this program did not run, up to the end of the drain
@@ -112,6 +113,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	}
 	r.costs(run, &totals.Costs, totals.Commits, totals.Entries)
 	run.PerOperation = r.perOperation(run, &totals.Costs)
+	run.NodeUsage = r.nodeUsage(ledger.Throughput)
 	if onlySendsLoad(run) {
 		run.ClientCPU = r.clientCPU(ledger.Throughput)
 	}
@@ -250,6 +252,20 @@ func (r *Run) usage(run *result.Run) measure.Usage {
 		return measure.Usage{}
 	}
 	return r.After.Usage.Sub(r.Before.Usage)
+}
+
+// nodeUsage returns the usage of the nodes of --exec, or nil if it is unknown. operations is the number
+// from which the throughput is computed.
+func (r *Run) nodeUsage(operations uint64) *result.NodeUsage {
+	if r.Before.Nodes == nil || r.NodesAtEnd == nil || r.After.Nodes == nil {
+		return nil
+	}
+	usage := &result.NodeUsage{PeakRSS: max(r.NodesAtEnd.PeakRSS, r.After.Nodes.PeakRSS)}
+	cpu := r.NodesAtEnd.CPU - r.Before.Nodes.CPU
+	if cpu > 0 && operations > 0 {
+		usage.CPUPerOperation = new(float64(cpu) / float64(operations))
+	}
+	return usage
 }
 
 func (r *Run) costs(run *result.Run, c *measure.Costs, commits, entries uint64) {

@@ -52,6 +52,9 @@ var ofRuns = func() map[string]ofRun {
 		"cpu/op":        internal(perOperation(func(p *result.PerOperation) float64 { return p.CPU })),
 		"stale_reads":   staleReads,
 
+		"node_cpu/op":   nodeCPU,
+		"node_peak_rss": nodePeakRSS,
+
 		"instructions/commit": func(r *result.Run) (float64, bool) { return r.Instructions, r.Instructions > 0 },
 
 		"throughput/floor": func(r *result.Run) (float64, bool) { return r.Throughput / r.Copying, r.Copying > 0 },
@@ -147,6 +150,20 @@ func perOperation(read func(*result.PerOperation) float64) exactOfRun {
 		}
 		return read(r.PerOperation), true
 	}
+}
+
+func nodeCPU(r *result.Run) (float64, bool) {
+	if r.NodeUsage == nil {
+		return 0, false
+	}
+	return orUnknown(r.NodeUsage.CPUPerOperation)
+}
+
+func nodePeakRSS(r *result.Run) (float64, bool) {
+	if r.NodeUsage == nil {
+		return 0, false
+	}
+	return float64(r.NodeUsage.PeakRSS), true
 }
 
 func staleReads(r *result.Run) (float64, bool) {

@@ -32,6 +32,7 @@ func costs(c *config.Config, e *result.Environment, r *result.Run) doc.Facts {
 		cost.Items = append(cost.Items, doc.Number(batch)+" commands per entry")
 	}
 	out := slices.Concat(doc.Facts{cost}, readMessages(r), catchUp(r))
+	out.Add("Node usage", nodeUsage(r)...)
 	out.Add("Busy", busy(r)...)
 	if r.Storage != nil {
 		out = append(out, doc.Fact{Label: "Storage", Items: storage(e, r)})
@@ -50,6 +51,17 @@ func clientCPU(c *result.ClientCPU) doc.Facts {
 		items = append(items, doc.Duration(c.PerOperation)+" per operation")
 	}
 	return doc.Facts{{Label: "Client CPU", Items: items}}
+}
+
+// nodeUsage lists the CPU time and the memory of the nodes of --exec, as far as they are known.
+func nodeUsage(r *result.Run) (items []string) {
+	if cpu, known := values.OfRun(r, "node_cpu/op"); known {
+		items = append(items, doc.Duration(cpu)+" CPU per operation (all nodes)")
+	}
+	if rss, known := values.OfRun(r, "node_peak_rss"); known {
+		items = append(items, formatBytes(rss)+" peak RSS (largest node)")
+	}
+	return items
 }
 
 // knownCosts lists the costs that the run has, per commit or per op. messages follows their number.

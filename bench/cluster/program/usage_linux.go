@@ -1,0 +1,118 @@
+package program
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// readUsage returns the usage of the process group that leader leads, and of all its descendants.
+func readUsage(leader int) (cluster.NodeUsage, error) {
+	var sum cluster.NodeUsage
+	pids, err := processTree(leader)
+	if err != nil {
+		return sum, err
+	}
+	for _, pid := range pids {
+		cpu, err := cpuTime(pid)
+		if err != nil && pid == leader {
+			return sum, err
+		}
+		sum.CPU += cpu // Any other process may just have exited, and then counts for its parent.
+		sum.PeakRSS += peakRSS(pid)
+	}
+	if sum.PeakRSS == 0 {
+		return sum, fmt.Errorf("/proc/%d/status has no peak resident set size", leader)
+	}
+	return sum, nil
+}
+
+// processTree returns leader, the other members of its process group and their descendants. The group
+// includes orphans, and the descendants include processes that have started a group of their own.
+func processTree(leader int) ([]int, error) {
+	entries, err := os.ReadDir("/proc")
+	if err != nil {
+		return nil, err
+	}
+	pids := []int{leader}
+	for _, entry := range entries {
+		pid, err := strconv.Atoi(entry.Name())
+		if err != nil || pid == leader {
+			continue
+		}
+		group, err := unix.Getpgid(pid)
+		if err == nil && group == leader {
+			pids = append(pids, pid)
+		}
+	}
+	for i := 0; i < len(pids); i++ {
+		for _, pid := range children(pids[i]) {
+			if !slices.Contains(pids, pid) {
+				pids = append(pids, pid)
+			}
+		}
+	}
+	return pids, nil
+}
+
+// children returns the children of a process, or none if the kernel does not list them.
+func children(parent int) (pids []int) {
+	files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", parent))
+	for _, file := range files {
+		text, _ := os.ReadFile(file) // The thread may have exited.
+		for field := range strings.FieldsSeq(string(text)) {
+			if pid, err := strconv.Atoi(field); err == nil {
+				pids = append(pids, pid)
+			}
+		}
+	}
+	return pids
+}
+
+// clockTick is the unit of the times in /proc/PID/stat, which is USER_HZ.
+const clockTick = smr.Time(10 * time.Millisecond)
+
+// cpuTime returns the user and system time of a process and of the children that it has waited for.
+func cpuTime(pid int) (smr.Time, error) {
+	// The CPU clock of the process is exact, unlike its times in /proc. This is the ID that
+	// clock_getcpuclockid(3) returns.
+	const schedulerClock = 2
+	clock := int32(^pid<<3 | schedulerClock)
+	var own unix.Timespec
+	if err := unix.ClockGettime(clock, &own); err != nil {
+		return 0, os.NewSyscallError("clock_gettime", err)
+	}
+	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
+	if err != nil {
+		return 0, err
+	}
+	// proc_pid_stat(5) numbers the fields from 1. The second is a name in parentheses, which may
+	// contain any character.
+	const firstAfterName, childUserTime = 3, 16
+	fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
+	fields = fields[min(childUserTime-firstAfterName, len(fields)):]
+	var user, system int64
+	if _, err := fmt.Sscan(strings.Join(fields, " "), &user, &system); err != nil {
+		return 0, fmt.Errorf("/proc/%d/stat: %w", pid, err)
+	}
+	return smr.Time(own.Nano()) + smr.Time(user+system)*clockTick, nil
+}
+
+// peakRSS returns the peak resident set size of a process in bytes, or 0 if it has exited.
+func peakRSS(pid int) int64 {
+	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
+	_, value, _ := strings.Cut(string(status), "\nVmHWM:")
+	var kibibytes int64
+	_, _ = fmt.Sscan(value, &kibibytes)
+	return kibibytes << 10
+}

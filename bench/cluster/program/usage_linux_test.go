@@ -1,0 +1,66 @@
+package program
+
+import (
+	"os/exec"
+	"testing"
+	"time"
+
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// TestUsageIncludesChildren runs a shell that holds 8 MB and has used CPU time behind several wrappers.
+func TestUsageIncludesChildren(t *testing.T) {
+	const size = 8_000_000
+	t.Setenv("WORK", `x=$(head -c 8000000 /dev/zero | tr '\0' x); echo ready; read line <&4`)
+	t.Setenv("BURN", `while read -r _ _ _ _ _ _ _ _ _ _ _ _ _ user system _ </proc/$$/stat &&
+		[ $((user+system)) -lt 5 ]; do :; done`)
+	for _, c := range []struct {
+		name, script string
+		cpu          time.Duration
+		rss          int64
+	}{
+		{"itself", `eval "$BURN; $WORK"`, 50 * time.Millisecond, size},
+		{"child", `sh -c "$BURN; $WORK"; true`, 50 * time.Millisecond, size},
+		{"orphan", `(sh -c "$BURN; $WORK" &); read line`, 50 * time.Millisecond, size},
+		{"child that has exited", `sh -c "$BURN"; echo ready; read line`, 40 * time.Millisecond, 1},
+		{"child in another group", `setsid sh -c "$BURN; $WORK"; true`, 50 * time.Millisecond, size},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			if _, err := exec.LookPath("setsid"); err != nil {
+				t.Skip(err)
+			}
+			p, err := startProcess("sh -c 'exec 4<&0; " + c.script + "'")
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer p.kill()
+			defer p.stdin.Close()
+			if !p.lines.Scan() {
+				t.Fatal(p.whyClosed())
+			}
+			usage, err := readUsage(p.cmd.Process.Pid)
+			if err != nil || usage.CPU < smr.Time(c.cpu) || usage.PeakRSS < c.rss {
+				t.Errorf("got %+v and %v, want at least %v and %d bytes", usage, err, c.cpu, c.rss)
+			}
+		})
+	}
+}
+
+func TestUsageSurvivesCrash(t *testing.T) {
+	p, err := startProcess("sh -c 'echo ready; read line'")
+	if err != nil {
+		t.Fatal(err)
+	}
+	p.lines.Scan()
+	c := new(Cluster)
+	n := &node{cluster: c, incarnation: incarnation{process: p}}
+	n.recordUsage()
+	p.kill()
+	if m := c.crashed; m.incomplete || m.sum.CPU <= 0 || m.sum.PeakRSS <= 0 {
+		t.Errorf("the crashed incarnation used %+v", m)
+	}
+	n.recordUsage()
+	if !c.crashed.incomplete {
+		t.Error("the usage of a process that no longer exists is known")
+	}
+}
