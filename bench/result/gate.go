@@ -129,6 +129,7 @@ const (
 	SkipRedefined   = "redefined"    // the baseline has an older definition of the metric
 	SkipLowerBounds = "lower bounds" // both values are the same lower bound
 	SkipNoValgrind  = "no valgrind"  // instructions were not counted, because valgrind is not installed
+	SkipNoHeap      = "no heap"      // one side did not measure retained memory; listed once for all runs
 )
 
 // DefinitionCorrected begins the [GateSkip.Why] of a metric that differs from a baseline file with an
