@@ -58,6 +58,7 @@ type runner struct {
 
 	measured *measure.Period
 	watch    *measure.Watch // detects stalls of this process in a live run
+	heap     *heapMeter     // nil unless the retained memory is measured
 	series   *measure.Series
 	notes    collect.Run
 	found    smr.Time  // when a simulation first showed a violation; 0 if it did not
@@ -77,6 +78,8 @@ const (
 // runOne executes all phases. After an interruption it returns the partial result together with the
 // context's error.
 func runOne(ctx context.Context, cfg *Config, p smr.Protocol, progress Progress) (run *result.Run, err error) {
+	runsStarted.Add(1)
+	defer runsEnded.Add(1)
 	r := newRunner(cfg, p, progress)
 	defer func() { r.close(run) }()
 	if err := r.runPhases(ctx); err != nil {
@@ -148,6 +151,7 @@ func (r *runner) start(ctx context.Context) (err error) {
 		return err
 	}
 	r.observe()
+	r.heap = r.newHeapMeter(ctx)
 	if r.system, err = r.backend.start(r); err != nil {
 		return err
 	}
@@ -315,6 +319,7 @@ func (r *runner) measure(ctx context.Context) error {
 	}
 	for now := from; now < to; now = r.clients.Now() {
 		r.report.measuring(now-from, to-from, r.clients.Acknowledged())
+		r.sampleHeap(now-from, to-from)
 		if err := r.shortage.err(r.cfg); err != nil {
 			return err
 		}
@@ -338,6 +343,9 @@ func (r *runner) measure(ctx context.Context) error {
 	}
 	if reason := abortOf(ctx); reason != nil && (n.Interrupted || to == from) {
 		n.Interrupted, n.Aborted = true, reason.Error()
+	}
+	if !n.Interrupted {
+		r.sampleHeap(to-from, to-from)
 	}
 	n.From, n.To, n.LedAtEnd = from, to, r.groupsLed()
 	n.Leaders = append(n.Leaders, r.reportedLeader())
@@ -517,6 +525,7 @@ func (r *runner) finish() (*result.Run, error) {
 	r.notes.ClockStep = Floors(r.cfg.Dir).Clock
 	r.notes.Logs = r.logs.path()
 	run := r.notes.Result(v)
+	run.Heap = r.heap.result()
 	run.Warn(result.WarnOther, warnings...)
 	if f := r.clients.Frozen(); f != nil {
 		run.Warn(result.WarnSuspended, "a process froze, and the figures may include the time in which it was silent: "+f.Error())

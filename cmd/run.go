@@ -131,7 +131,7 @@ func (in *invocation) executeRun(ctx context.Context, ex *execution, cfg config.
 	var runErr error
 	err := withTranscript(transcript, in.stdout, func(w io.Writer) {
 		cfg.Transcript = w
-		file, runErr = runBench(ctx, cfg, in.known(), ex.progress.update)
+		file, runErr = runBench(bench.WithHeap(ctx), cfg, in.known(), ex.progress.update)
 	})
 	if err != nil && runErr == nil {
 		runErr = fmt.Errorf("--transcript: %w", err)

@@ -29,6 +29,18 @@ func (l *Clients) newHistory(o *Options) *client.History {
 // Stream returns the checker of a run with [Options.CheckAll], or nil.
 func (l *Clients) Stream() *check.Stream { return l.stream }
 
+// RecordedBytes returns the memory of the statistics and the checker's records that grow during a
+// simulation.
+func (l *Clients) RecordedBytes() (bytes int64) {
+	if l.stream != nil {
+		bytes = l.stream.Bytes()
+	}
+	for _, w := range l.workers {
+		bytes += w.RecordedBytes()
+	}
+	return bytes
+}
+
 // History returns the operations that all clients of a run without a Stream performed on the keys,
 // and which sample of the run they cover. Call it after Stop, unless Observed is set.
 func (l *Clients) History() (history check.History, part client.Sample) {

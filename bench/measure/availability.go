@@ -307,3 +307,8 @@ func (o *Outages) During(from, to smr.Time) smr.Time {
 func (o *Outages) Gaps(atLeast smr.Time) []Gap {
 	return lists.Filter(o.gaps, func(g Gap) bool { return g.Length() >= atLeast })
 }
+
+// Bytes returns the memory of the stored intervals.
+func (a *Availability) Bytes() int64 {
+	return SliceBytes(a.kept) + lists.SumOf(a.settled, SliceBytes) + SliceBytes(a.OfGroups)
+}

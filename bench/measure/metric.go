@@ -241,6 +241,11 @@ var registry = func() []Metric {
 		Metric{"fsyncs/op", Count, Lower, true, "Log writes made durable, summed over all replicas," + perOperation},
 		Metric{"allocs/op", Count, Lower, false, "Heap objects allocated by the whole process" + perOperation},
 		Metric{"cpu/op", Nanoseconds, Lower, false, "User and system CPU time of the whole process" + perOperation},
+		Metric{"heap.live", Bytes, Lower, false, "Live heap of the replicas and clients of a simulated run at the " +
+			"end of the measured period, after a forced garbage collection. Only run and gate measure it."},
+		Metric{"heap.growth", Bytes, Lower, false, "Growth of heap.live in the second half of the measured period, " +
+			"per read or write acknowledged in that half. It is about 0 once the logs and buffers have reached " +
+			"their bounds, unless memory leaks."},
 		Metric{"node_cpu/op", Nanoseconds, Lower, false, "User and system CPU time of all nodes of --exec and their " +
 			"child processes in the measured period, per acknowledged read or write. Only live runs on Linux have it."},
 		Metric{"node_peak_rss", Bytes, Lower, false, "Highest peak resident set size of any one node of --exec, from " +

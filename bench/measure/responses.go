@@ -163,3 +163,11 @@ func (r *Responses) window(from, to smr.Time, chosen func(*response) bool) (w Wi
 	}
 	return w
 }
+
+// Bytes returns the memory of the entries. l may be nil.
+func (l *ResponseLog) Bytes() int64 {
+	if l == nil {
+		return 0
+	}
+	return SliceBytes(l.block) + lists.SumOf(l.full, SliceBytes)
+}

@@ -161,6 +161,7 @@ type Run struct {
 
 	PerCommit    PerCommit     `json:"per_commit"`
 	PerOperation *PerOperation `json:"per_operation,omitempty"` // only if the workload has reads and something was acknowledged
+	Heap         *Heap         `json:"heap,omitempty"`          // retained memory; nil if it was not measured
 	Machines     []Machine     `json:"machines,omitempty"`      // remote machines that ran the replicas; nil for a local run
 	Storage      *Storage      `json:"storage,omitempty"`       // disk activity; nil for logs in memory
 	Cost         *Cost         `json:"cost,omitempty"`          // CPU activity; nil if it was not counted
@@ -371,6 +372,13 @@ type NodeUsage struct {
 	// the throughput. It is null if there was no operation.
 	CPUPerOperation *float64 `json:"cpu_per_operation_ns"`
 	PeakRSS         int64    `json:"peak_rss_bytes"` // the highest peak resident set size of any one node
+}
+
+// Heap is the memory that a simulated run retained, measured after forced garbage collections.
+type Heap struct {
+	Live       int64  `json:"live_bytes"`   // at the end of the measured period
+	Growth     int64  `json:"growth_bytes"` // in the second half of the measured period; negative if the heap shrank
+	Operations uint64 `json:"operations"`   // acknowledged in that half; if it is 0, Growth has no meaning
 }
 
 // Totals holds the counts from which [PerCommit] is computed, and the other counters of a run.

@@ -34,7 +34,7 @@ const (
 
 // counted reports whether a metric is checked in simulation although the seed does not fully
 // determine it. Such metrics are counts that vary very little.
-func counted(metric string) bool { return isAllocs(metric) || metric == instructions }
+func counted(metric string) bool { return isAllocs(metric) || isHeap(metric) || metric == instructions }
 
 func isAllocs(metric string) bool { return metric == allocs || metric == allocsPerOp }
 
@@ -200,6 +200,7 @@ func exactRows(s *Source, fresh *result.File, thresholds []stat.Threshold) (rows
 			f := figures{
 				old: ifKnown(values.Of(old, m.Name)), new: ifKnown(values.Of(&fresh.Runs[i], m.Name)),
 				redefined: values.Redefined(old, s.File.Environment.Definitions, m.Name),
+				oldHeap:   old.Heap, newHeap: fresh.Runs[i].Heap,
 			}
 			rows = append(rows, judgeExact(row, f, allocLimit(old, m.Name), thresholds)...)
 		}
@@ -215,7 +216,7 @@ func checked(thresholds []stat.Threshold) []measure.Metric {
 }
 
 // Changes returns the rows for --update. Any difference counts as a change, however small, except
-// that allocations must differ by more than their tolerance in either direction.
+// that allocations and retained memory must differ by more than their tolerance in either direction.
 func Changes(s *Source, fresh *result.File) []result.GateRow {
 	return changed(exactRows(s, fresh, nil))
 }
@@ -229,6 +230,9 @@ func changed(rows []result.GateRow) []result.GateRow {
 		same := r.Change != nil && *r.Change == 0 && r.OldAtLeast == r.NewAtLeast
 		if isAllocs(r.Metric) && r.Old != nil && r.New != nil {
 			same = r.Outcome == stat.Pass.String() && *r.New >= *r.Old-AllocTolerance
+		}
+		if isHeap(r.Metric) {
+			same = r.Outcome == stat.Pass.String() && r.Note != heapFell
 		}
 		if r.Outcome = stat.Pass.String(); !same {
 			r.Outcome = Changed
@@ -258,6 +262,8 @@ func allocLimit(r *result.Run, metric string) float64 {
 type figures struct {
 	old, new  *values.Figure
 	redefined bool // old has an older definition of the metric
+
+	oldHeap, newHeap *result.Heap // of the two runs; nil if it was not measured
 }
 
 func ifKnown(f values.Figure, known bool) *values.Figure {
@@ -282,6 +288,9 @@ func (f figures) store(row *result.GateRow) {
 	}
 	if row.Redefined = f.redefined && !f.equal(); f.old != nil && f.new != nil && !row.Redefined {
 		row.Change = change(f.old.Value, f.new.Value)
+	}
+	if row.Metric == heapGrowth && f.old != nil && f.new != nil && f.old.Value != 0 {
+		row.Change = new((f.new.Value - f.old.Value) / math.Abs(f.old.Value)) // Either value may be negative.
 	}
 }
 
@@ -316,6 +325,8 @@ func judgeExact(row result.GateRow, f figures, allocated float64, thresholds []s
 	case allocs, allocsPerOp:
 		row.Limit = fmt.Sprintf("+%g/cmd", allocated)
 		ok = ok && *row.New <= *row.Old+allocated
+	case heapLive, heapGrowth:
+		row.Limit, ok = judgeHeap(&row, f.oldHeap, f.newHeap)
 	case instructions:
 		row.Limit = fmt.Sprintf("+%g%%", 100*WorkTolerance)
 		ok = ok && *row.New <= *row.Old*(1+WorkTolerance)

@@ -37,7 +37,10 @@ func expectations(s *Source, old, fresh *result.Run) (rows []result.GateRow) {
 		if !now.Met {
 			row.Note = "an expectation of the scenario was not met"
 		}
-		figures{found(&was), found(&now), values.Redefined(old, s.File.Environment.Definitions, was.Metric)}.store(&row)
+		figures{
+			old: found(&was), new: found(&now),
+			redefined: values.Redefined(old, s.File.Environment.Definitions, was.Metric),
+		}.store(&row)
 		rows = append(rows, row)
 	}
 	return rows

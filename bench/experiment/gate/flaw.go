@@ -17,6 +17,7 @@ const (
 	Chatty        // every event-loop iteration that replicates sends one message twice
 	Wasteful      // every proposal allocates once more
 	Slow          // every proposal uses an additional [Burn] of CPU time
+	Leaky         // every proposal is kept forever
 )
 
 // Burn is the CPU time that [Slow] adds to a proposal.
@@ -54,12 +55,15 @@ type flawed struct {
 	flaw  Flaw
 	burn  time.Duration
 	waste *[32]byte
+	kept  [][]byte
 }
 
 func (c *flawed) Propose(now smr.Time, tag smr.Tag, data []byte) error {
 	switch c.flaw {
 	case Wasteful:
 		c.waste = new([32]byte)
+	case Leaky:
+		c.kept = append(c.kept, slices.Clone(data))
 	case Slow:
 		for start := time.Now(); time.Since(start) < c.burn; {
 		}

@@ -53,6 +53,8 @@ func setAside(rows []result.GateRow, redefined string) (kept []result.GateRow, s
 		switch {
 		case r.Redefined && r.Limit == tolerance:
 			skipped = append(skipped, skip(&r, result.SkipRedefined, redefined))
+		case hasDefaultHeapLimit(&r) && (r.Old == nil || r.New == nil):
+			skipped = addSkipped(skipped, skipHeap(&r))
 		case equalBounds(&r):
 			skipped = append(skipped, skip(&r, result.SkipLowerBounds, bothAreBounds))
 		default:

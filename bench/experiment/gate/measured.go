@@ -39,6 +39,9 @@ func mustParse(limits ...string) (all []stat.Threshold) {
 // latencies, which live runs do not reproduce, and the instruction count.
 func VirtualOnly(metric string) bool {
 	metric, _ = measure.SplitRegion(metric)
+	if isHeap(metric) {
+		return true
+	}
 	return metric == instructions || strings.HasSuffix(metric, ".p99.9") || strings.HasSuffix(metric, ".p99.99") || strings.HasSuffix(metric, ".max")
 }
 

@@ -25,7 +25,7 @@ const (
 // message more or less shifts all later random numbers, which changes nearly every metric slightly
 // and hides the real cause. Redraw therefore repeats the failed runs with other seeds to measure
 // that variation. It ignores rows with explicit thresholds, lower bounds, redefined metrics,
-// allocations and instructions.
+// allocations and instructions. It considers retained memory only if other metrics of the run changed too.
 func Redraw(ctx context.Context, s *Source, rows []result.GateRow, run Runner, known []smr.Protocol, progress bench.Progress) error {
 	undecided := func(r *result.GateRow) bool {
 		return r.Outcome != stat.Pass.String() && r.Limit == tolerance && r.Old != nil && r.New != nil &&
@@ -53,9 +53,12 @@ func Redraw(ctx context.Context, s *Source, rows []result.GateRow, run Runner, k
 		}
 	}
 	for _, was := range s.simulated() {
+		reordered := slices.ContainsFunc(rows, func(r result.GateRow) bool { return r.Run == s.title(was) && undecided(&r) })
 		for i := range rows {
 			r := &rows[i]
-			if r.Run != s.title(was) || !undecided(r) {
+			heapFailed := hasDefaultHeapLimit(r) && r.Outcome == stat.Fail.String() && r.Old != nil && r.New != nil
+			mayBeVariation := undecided(r) || reordered && heapFailed
+			if r.Run != s.title(was) || !mayBeVariation {
 				continue
 			}
 			all := []float64{*r.New}

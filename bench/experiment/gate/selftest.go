@@ -30,7 +30,9 @@ func (o *Options) selfTest(ctx context.Context, g *result.Gate) error {
 	}
 	record := func(t result.GateTest, rows []result.GateRow, expected string) {
 		for _, r := range lists.Pointers(rows) {
-			if r.Outcome == stat.Fail.String() && (t.Row == nil || r.Metric == expected) {
+			// The leak also allocates, which must not count as detecting it.
+			shows := r.Metric == expected || t.Row == nil && expected != heapGrowth
+			if r.Outcome == stat.Fail.String() && shows {
 				t.Row = r
 			}
 		}
@@ -42,6 +44,7 @@ func (o *Options) selfTest(ctx context.Context, g *result.Gate) error {
 		what, metric string
 	}{
 		{None, "", ""}, {Chatty, "one more message", "messages/commit"}, {Wasteful, "one more allocation", "allocs/commit"},
+		{Leaky, "a memory leak", heapGrowth},
 	} {
 		fresh, err := Repeat(limited, s, o.Run, c.flaw.With(o.Protocols), o.Progress.Run)
 		if err != nil {

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -186,4 +187,11 @@ func (d *Digests) Diverged() []Divergence {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return slices.Clone(d.diverged)
+}
+
+// Bytes returns the memory of the sampled digests; see [measure.MapBytes].
+func (d *Digests) Bytes() int64 {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return measure.MapBytes(d.marks)
 }

@@ -76,6 +76,13 @@ func NewStream(keys, inFlight int) *Stream {
 	}
 }
 
+// Bytes returns the memory of the records that grow during a run; see [measure.MapBytes].
+func (s *Stream) Bytes() int64 {
+	archived := measure.SliceBytes(s.replaced.all) + measure.MapBytes(s.replaced.at)
+	pending := measure.MapBytes(s.open) + measure.MapBytes(s.chains)
+	return archived + pending + measure.SliceBytes(s.recent)
+}
+
 // AllowStale exempts Gets from linearizability. They must still return a version that a client
 // wrote. s.Staleness describes those that start in the measured period.
 func (s *Stream) AllowStale(measured *measure.Period) {

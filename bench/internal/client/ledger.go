@@ -100,6 +100,15 @@ func (w *Worker) keepDetails() {
 	}
 }
 
+// RecordedBytes returns the memory of the statistics that grow during a run.
+func (w *Worker) RecordedBytes() int64 {
+	bytes := w.ledger.Log.Bytes() + w.Gaps.Bytes()
+	if w.kinds != nil {
+		bytes += w.kinds.Read.Gaps.Bytes() + w.kinds.Write.Gaps.Bytes()
+	}
+	return bytes
+}
+
 // Add adds another worker's ledger.
 func (l *Ledger) Add(m *Ledger) {
 	for _, f := range []struct {

@@ -52,6 +52,8 @@ var ofRuns = func() map[string]ofRun {
 		"cpu/op":        internal(perOperation(func(p *result.PerOperation) float64 { return p.CPU })),
 		"stale_reads":   staleReads,
 
+		"heap.live":     heapLive,
+		"heap.growth":   heapGrowth,
 		"node_cpu/op":   nodeCPU,
 		"node_peak_rss": nodePeakRSS,
 
@@ -150,6 +152,20 @@ func perOperation(read func(*result.PerOperation) float64) exactOfRun {
 		}
 		return read(r.PerOperation), true
 	}
+}
+
+func heapLive(r *result.Run) (float64, bool) {
+	if r.Heap == nil {
+		return 0, false
+	}
+	return float64(r.Heap.Live), true
+}
+
+func heapGrowth(r *result.Run) (float64, bool) {
+	if r.Heap == nil || r.Heap.Operations == 0 {
+		return 0, false
+	}
+	return float64(r.Heap.Growth) / float64(r.Heap.Operations), true
 }
 
 func nodeCPU(r *result.Run) (float64, bool) {

@@ -1,0 +1,95 @@
+package gate
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/consbench/consbench/bench/result"
+)
+
+const (
+	heapLive   = "heap.live"
+	heapGrowth = "heap.growth"
+)
+
+// Limits on the retained memory of a simulated run. The larger of each pair applies.
+const (
+	liveTolerance   = 0.1      // relative increase of the live heap
+	liveSlack       = 2 << 20  // bytes; leaves room for another histogram in each replica
+	growthTolerance = 0.05     // relative increase of the growth in the second half of the run
+	growthSlack     = 32 << 10 // bytes
+)
+
+func isHeap(metric string) bool { return metric == heapLive || metric == heapGrowth }
+
+// heapSlack returns by how much a heap metric may exceed that of old, in the unit of the metric.
+func heapSlack(old *result.Heap, metric string) float64 {
+	switch {
+	case old == nil:
+		return 0
+	case metric == heapLive:
+		return max(liveSlack, liveTolerance*float64(old.Live))
+	}
+	return allowedGrowth(old) / float64(max(old.Operations, 1))
+}
+
+// allowedGrowth returns the additional bytes by which the heap may grow in the second half of a run.
+func allowedGrowth(old *result.Heap) float64 {
+	return max(growthSlack, growthTolerance*math.Abs(float64(old.Growth)))
+}
+
+// heapFell is the note of a row whose value fell by more than it may rise.
+const heapFell = "this build retains less memory"
+
+// judgeHeap returns the default limit of a row of a heap metric, and whether the row meets it. Faster
+// growth passes if the heap ends up no larger, because the build then only allocates its buffers later.
+func judgeHeap(row *result.GateRow, old, fresh *result.Heap) (limit string, ok bool) {
+	slack := heapSlack(old, row.Metric)
+	limit = fmt.Sprintf("+%.3gB/op", slack)
+	if row.Metric == heapLive {
+		limit = fmt.Sprintf("+%.1fMB", slack/1e6)
+	} else if slack >= 100 {
+		limit = fmt.Sprintf("+%.0fB/op", slack)
+	}
+	if row.Old == nil || row.New == nil {
+		return limit, false
+	}
+	if *row.New < *row.Old-slack {
+		row.Note = heapFell
+	}
+	endsNoLarger := float64(fresh.Live-old.Live) <= allowedGrowth(old)
+	return limit, *row.New <= *row.Old+slack || row.Metric == heapGrowth && endsNoLarger
+}
+
+// hasDefaultHeapLimit reports whether [judgeHeap] judged a row. The limit of a threshold begins with < or >.
+func hasDefaultHeapLimit(r *result.GateRow) bool {
+	return isHeap(r.Metric) && len(r.Limit) > 0 && r.Limit[0] == '+'
+}
+
+// Why retained memory was not compared.
+const (
+	noOldHeap = "retained memory was not compared, because the baseline or revision did not measure it"
+	noNewHeap = "retained memory was not compared, because this build did not measure it; is GOGC=off set?"
+)
+
+// skipHeap returns the entry for a row that lacks a value of a heap metric. It names no run, because one
+// entry stands for all of them.
+func skipHeap(r *result.GateRow) result.GateSkip {
+	skip := result.GateSkip{Source: r.Source, Run: "memory", Why: noOldHeap, Reason: result.SkipNoHeap}
+	if r.New == nil {
+		skip.Why = noNewHeap
+	}
+	return skip
+}
+
+// addSkipped appends more to skipped, but gives each reason for not comparing retained memory only once.
+func addSkipped(skipped []result.GateSkip, more ...result.GateSkip) []result.GateSkip {
+	for _, skip := range more {
+		sameReason := func(s result.GateSkip) bool { return s.Why == skip.Why }
+		if skip.Reason != result.SkipNoHeap || !slices.ContainsFunc(skipped, sameReason) {
+			skipped = append(skipped, skip)
+		}
+	}
+	return skipped
+}
