@@ -175,7 +175,7 @@ func (o *Options) compareSimulated(ctx context.Context, g *result.Gate, s *Sourc
 	if err := Redraw(ctx, s, rows, o.Run, o.Protocols, o.Progress.Run); err != nil {
 		return nil, err
 	}
-	g.Rows, g.Skipped = append(g.Rows, rows...), append(g.Skipped, skipped...)
+	g.Rows, g.Skipped = append(g.Rows, rows...), addSkipped(g.Skipped, skipped...)
 	return fresh, nil
 }
 

@@ -72,6 +72,7 @@ func (o *Options) Check(ctx context.Context, baselines []Baseline) (g *result.Ga
 		return o.Unchecked(err), []error{err}
 	}
 	g = New()
+	ctx = bench.WithHeap(ctx)
 	if !o.SelfTest {
 		errs = o.repeat(ctx, g, baselines)
 	} else if err := o.selfTest(ctx, g); err != nil {
