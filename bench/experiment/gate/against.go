@@ -44,6 +44,8 @@ func (o *Options) against(ctx context.Context, g *result.Gate) []error {
 	}
 	defer o.remove(old)
 	g.Against, g.Revision = o.Against, old.Commit
+	g.MergeBase = old.MergeBase
+	g.Warnings = append(g.Warnings, old.Warnings...)
 	if o.Expect != nil && o.Config.Network != bench.NetworkSim {
 		g.Skipped = append(g.Skipped, result.GateSkip{Source: o.Scenario, Run: "expectations", Why: "not checked for live runs; use consbench run to check them"})
 	}

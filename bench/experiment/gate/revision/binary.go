@@ -26,7 +26,7 @@ import (
 type Binary struct {
 	Path   string
 	name   string       // names the binary in messages
-	Commit string       // hash of the commit it is built from; empty for the working tree
+	Choice              // the commit it is built from
 	tree   string       // directory of the source
 	Remove func() error // deletes the checkout and the binary
 }

@@ -11,9 +11,9 @@ import (
 	"github.com/consbench/consbench/bench"
 )
 
-// CheckOut checks out a revision of the current git repository into a temporary directory. The
-// caller must call Remove on the result. The error is a [bench.FieldError] if there is no
-// repository or no such revision.
+// CheckOut checks out a revision of the current git repository into a temporary directory. For a
+// branch, that is its merge base with HEAD. The caller must call Remove on the result. The error is a
+// [bench.FieldError] if there is no repository or no such revision.
 func CheckOut(ctx context.Context, revision string) (_ *Binary, err error) {
 	if _, err := exec.LookPath("git"); err != nil {
 		return nil, errors.New("--against: git is not on the PATH; it is needed to find the revision")
@@ -25,7 +25,7 @@ func CheckOut(ctx context.Context, revision string) (_ *Binary, err error) {
 		}
 		return nil, &bench.FieldError{Flag: "against", Msg: msg}
 	}
-	commit, err := output(ctx, "", "git", "rev-parse", "--verify", "--quiet", "--end-of-options", revision+"^{commit}")
+	commit, err := commitOf(ctx, revision)
 	if exit := (*exec.ExitError)(nil); errors.As(err, &exit) { // git failed without a message
 		err = fmt.Errorf("%q is not a revision of this repository; in a shallow clone, run git fetch --unshallow first", revision)
 	}
@@ -40,14 +40,15 @@ func CheckOut(ctx context.Context, revision string) (_ *Binary, err error) {
 		return nil, err
 	}
 	tree, remove := filepath.Join(filepath.Dir(b.Path), "tree"), b.Remove
-	b.Commit, b.tree = commit, tree
+	b.tree = tree
+	b.Choice = choose(ctx, revision, commit)
 	b.Remove = func() error {
 		// This must also work after Ctrl-C, when the worktree may be missing or still locked.
 		_, _ = output(context.Background(), "", "git", "worktree", "unlock", tree)
 		_, _ = output(context.Background(), "", "git", "worktree", "remove", "--force", tree)
 		return remove()
 	}
-	if _, err := output(ctx, "", "git", "worktree", "add", "--detach", tree, commit); err != nil {
+	if _, err := output(ctx, "", "git", "worktree", "add", "--detach", tree, b.Commit); err != nil {
 		return nil, errors.Join(fmt.Errorf("--against: git worktree add: %w", err), b.Remove())
 	}
 	return b, nil
