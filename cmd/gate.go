@@ -10,6 +10,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
@@ -27,6 +28,7 @@ type gating struct {
 	*invocation
 	options      gate.Options
 	baselines    pathsValue
+	save         string
 	verbose      bool
 	inconclusive string
 }
@@ -34,7 +36,7 @@ type gating struct {
 func (p program) gateCommand() command {
 	k, out := &gating{inconclusive: "fail", options: gate.Options{Budget: gate.DefaultBudget, Pairs: livePairs}}, &output{saves: "the verdict"}
 	return command{
-		use: "gate --baseline FILE | --against REV [SCENARIO] | --self-test", short: "check for regressions against a baseline or a git revision",
+		use: "gate --against REV [SCENARIO] | --baseline FILE | --self-test", short: "check for regressions against a baseline or a git revision",
 		about: gateAbout, examples: gateExamples, ending: gateEnding,
 		groups:        append([]string{"Gate", "Output"}, config.Groups...),
 		output:        out,
@@ -45,6 +47,8 @@ func (p program) gateCommand() command {
 				return nil
 			case len(args) > 1 && isScenario(args[0]):
 				return fmt.Errorf("unexpected argument %q: gate takes at most one scenario", args[1])
+			case isScenario(args[0]) && k.save != "":
+				return fmt.Errorf("%s: --save runs only the standard suite; to create a baseline from a scenario, use consbench run %s -o baseline.json", args[0], config.Quote(args[0]))
 			case isScenario(args[0]) && !k.live():
 				return fmt.Errorf("%s: a scenario needs --against, because a baseline contains its own configuration; to create a baseline from it, use consbench run %s -o baseline.json", args[0], config.Quote(args[0]))
 			case isScenario(args[0]):
@@ -114,6 +118,12 @@ func (k *gating) settings() config.Settings {
 			Var: &k.options.Against,
 		},
 		{
+			Name: "save", FlagOnly: true,
+			Help: "run the standard suite and save it in this directory as baselines, one file for each workload",
+			Kind: "directory", Example: "results/baseline",
+			Var: &k.save,
+		},
+		{
 			Name: "build", FlagOnly: true,
 			Help: "shell command that builds the program of --exec; it runs in the working tree and in the checkout of --against",
 			Kind: "command", Example: "cargo build --release",
@@ -175,15 +185,46 @@ func (k *gating) run(ctx context.Context, ex *execution, cfg bench.Config) (*out
 		return nil, err
 	}
 	o.Run, o.Tree, o.Open, o.Config, o.Simulated = runBench, workingTree, openBaseline, cfg, k.simulated(cfg)
-	o.Progress = gate.Progress{Stage: p.note, Run: p.update, Trials: p.setting, Pair: p.pairs, Warn: func(text string) { say(k.stderr, text) }}
+	o.Progress = gate.Progress{Stage: p.note, Step: p.tell, Run: p.update, Trials: p.setting, Pair: p.pairs, Warn: func(text string) { say(k.stderr, text) }}
 	if s := k.scenario; s != nil && len(s.Expect) > 0 {
 		o.Scenario, o.Expect = s.Name, func(file *result.File) []result.Expectation { return evaluate(s, file) }
+	}
+	if k.save != "" {
+		return nil, k.saveSuite(ctx, ex)
 	}
 	g, errs := o.Check(ctx, baselines)
 	if g.Verdict == result.GateMisused {
 		return nil, errors.Join(errs...) // a usage error has no report
 	}
 	return k.report(ex, g, errs), nil
+}
+
+// saveSuite saves the standard suite as baselines.
+func (k *gating) saveSuite(ctx context.Context, ex *execution) error {
+	paths, err := k.options.Save(ctx, k.save)
+	ex.progress.done()
+	if err == nil {
+		_, err = fmt.Fprintf(k.stdout, "Saved %d baselines in %s. Commit them, and check a change with:\n  %s gate --baseline %s\n",
+			len(paths), k.save, config.Program(), strings.Join(k.baselineArguments(), " "))
+		return err
+	}
+	g := k.options.Unchecked(err)
+	if g.Verdict == result.GateMisused {
+		return err
+	}
+	return &failure{k.status(g, ex.status()), err}
+}
+
+// baselineArguments returns the quoted arguments after --baseline that check the baselines of --save.
+func (k *gating) baselineArguments() []string {
+	arguments := []string{config.Quote(k.save)}
+	if k.options.Build != "" {
+		arguments = append(arguments, "--build", config.Quote(k.options.Build))
+	}
+	if k.options.Exec != "" {
+		arguments = append(arguments, "--exec", config.Quote(k.options.Exec))
+	}
+	return arguments
 }
 
 // delegate runs the command with a new build of the working tree if this binary is not such a build.

@@ -127,6 +127,7 @@ func TestIntegrationAgainst(t *testing.T) {
 		stderr  string
 	}{
 		{"good", 0, result.GatePass, "exact measured", ""},
+		{"good --network sim --storage disk", 0, result.GatePass, "exact", ""},
 		{"good --network sim", 0, result.GatePass, "exact", ""},
 		{"good --network sim --budget 1ns", 0, result.GatePass, "exact", ""}, // the budget limits only live runs
 		{"good --network sim --threshold cpu/commit<=+5%", 2, "", "", "cpu/commit is measured in wall-clock time"},
@@ -140,9 +141,16 @@ func TestIntegrationAgainst(t *testing.T) {
 	} {
 		against, flags, _ := strings.Cut(c.args, " ")
 		args := append([]string{"--against=" + against, "--pairs=6", "--protocol=raft"}, strings.Fields(flags)...)
+		suite := strings.Contains(flags, "--storage") // It takes longer, so the other cases have their own workload.
+		if !suite {
+			args = append(args, "--clients=64")
+		}
 		status, g, errs := gateJSON(t, here, args...)
 		var layers []string
 		for _, r := range g.Rows {
+			if (r.Workload != "") != suite {
+				t.Errorf("%s: %s has the workload %q", c.args, r.Metric, r.Workload)
+			}
 			layers = append(layers, r.Layer)
 			if r.Layer == result.LayerMeasured && r.Pairs != 9 { // fewer pairs cannot be significant at the first look
 				t.Errorf("%s: %s has %d pairs, want 9", c.args, r.Metric, r.Pairs)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/experiment/gate"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
@@ -27,12 +28,14 @@ const (
 // during the warm-up, so the run would measure page faults.
 const gateRetain = 1 << 20
 
-// nameSettings records which run settings the user set. If --against has no protocols, it chooses all
+// nameSettings records which run settings the user set. If --against or --save has no protocols, it chooses all
 // that can be simulated and that accept the other settings, or else the program and its defaults.
 func (k *gating) nameSettings() {
 	k.options.Named = lists.Filter(config.RunSettings.Names(), k.IsSet)
+	k.options.Suite = k.scenario == nil && len(k.ownWorkload()) == 0
 	k.assignProgramDefaults()
-	if k.options.Against == "" || k.IsSet("protocol") || k.IsSet("exec") {
+	choosesProtocols := k.options.Against != "" || k.save != ""
+	if !choosesProtocols || k.IsSet("protocol") || k.IsSet("exec") {
 		return
 	}
 	var all []string
@@ -46,6 +49,27 @@ func (k *gating) nameSettings() {
 	}
 }
 
+// ownWorkload returns the flags that replace the standard suite with a workload of the user's own.
+func (k *gating) ownWorkload() []string {
+	names := slices.DeleteFunc(slices.Clone(k.options.Named), gate.KeepsSuite)
+	return lists.Map(names, func(name string) string { return "--" + name })
+}
+
+// checkSave validates the flags that accompany --save.
+func (k *gating) checkSave() (errs flagErrors) {
+	if !k.IsSet("save") {
+		return nil
+	}
+	errs.addIf(k.save == "", "save", "needs a directory, such as results/baseline")
+	for _, flag := range []string{"baseline", "against", "self-test", "threshold", "output", "html", "store", "format"} {
+		errs.addIf(k.HasFlag(flag), "save", "cannot be combined with --%s, because it compares nothing", flag)
+	}
+	own := k.ownWorkload()
+	errs.addIf(len(own) > 0, "save", "runs only the standard suite; remove %s, or save that workload with consbench run -o FILE",
+		strings.Join(own, ", "))
+	return errs
+}
+
 // check validates the flags and returns the configuration for --against and --self-test.
 func (k *gating) check(out *output) (bench.Config, error) {
 	cfg, err := k.Config(k.protocols)
@@ -53,14 +77,15 @@ func (k *gating) check(out *output) (bench.Config, error) {
 		err = bench.CheckMemory(cfg, k.protocols)
 	}
 	errs := append(flagErrors{err}, k.checkProgram(&cfg)...)
+	errs = append(errs, k.checkSave()...)
 	if err == nil && k.options.Against != "" {
 		errs = append(errs, k.checkRegions("threshold", &cfg, k.options.Thresholds), k.checkExpectedRegions())
 	}
-	if len(k.baselines) == 0 && !k.IsSet("against") && !k.options.SelfTest {
+	if len(k.baselines) == 0 && !k.IsSet("against") && !k.options.SelfTest && !k.IsSet("save") {
 		errs = append(errs, errors.New("nothing to check against: use --baseline FILE, --against REV or --self-test"))
 	}
 	errs.addIf(k.IsSet("against") && k.options.Against == "", "against", "needs a git revision, such as main or HEAD~1")
-	errs.addIf(k.options.Update && len(k.baselines) == 0, "update", "needs --baseline to name the files to update")
+	errs.addIf(k.options.Update && len(k.baselines) == 0 && k.save == "", "update", "needs --baseline to name the files to update")
 	errs.addIf(k.options.Update && k.options.Against != "", "update", "cannot be combined with --against, because it only updates baseline files")
 	errs.addIf(k.options.Update && len(k.options.Thresholds) > 0, "update", "cannot be combined with --threshold, because it accepts every change")
 	errs.addIf(k.options.SelfTest && (len(k.baselines) > 0 || k.options.Against != "" || k.options.Update), "self-test", "cannot be combined with --baseline, --against or --update")
@@ -85,7 +110,7 @@ func (k *gating) check(out *output) (bench.Config, error) {
 	}
 	for _, name := range cfg.Protocols {
 		p := config.Find(k.protocols, name)
-		errs.addIf(k.live() && p != nil && p.IsLive(), "protocol",
+		errs.addIf((k.live() || k.save != "") && p != nil && p.IsLive(), "protocol",
 			"%s cannot be simulated, and the gate needs simulated runs; save a result with each build (run -o) and use consbench compare", name)
 	}
 	errs.addIf(k.IsSet("listen"), "listen", "is not supported by gate, because each run picks free ports")
@@ -141,22 +166,31 @@ func (*pathsValue) Type() string      { return "file" }
 func (v *pathsValue) Texts() []string { return *v }
 
 const gateAbout = `Check the working tree for regressions. The exit status is 99 if there is one.
-The report starts with the most serious regression. Its last line lists the
-protocols and networks that were tested and those that were not. If the running
-consbench binary was not built from the working tree, the gate builds the tree
-and checks that build.
+The report starts with the most serious regression. It ends with the protocols,
+networks and features that were not tested. If the running consbench binary was
+not built from the working tree, the gate builds the tree and checks that build.
+
+The standard suite is a set of short simulations that together use every feature
+of a protocol, such as reads, groups, failover and snapshots. --against runs it
+by default, and --save writes it to a directory of baselines. --protocol and
+--storage narrow the suite, and --network selects the network of the live runs.
+A SCENARIO or a flag that describes the load or the cluster replaces the suite.
 
 --baseline repeats the simulated runs in a result file, using the settings that
 were chosen for those runs. Most simulated metrics depend only on the code and
 the seed, and each of these must stay within 0.1% of the baseline. Allocations
-are an exception: their limit is an increase of 0.01 allocations per command.
+and retained memory vary slightly, and have wider limits for an increase.
 Use --update to accept a change. Outside a source tree, there is nothing to
 build, so the gate checks the running binary against the baseline.
 
 --against builds a git revision and compares it with the working tree, for every
 protocol unless you name some. It leaves out a protocol that the revision lacks,
 that cannot be simulated or that does not accept your other flags, and the
-report's last line then names it. Simulated runs are checked as with --baseline.
+report then names it. For a branch that has moved on, it uses the merge base.
+Simulated runs are checked as with --baseline, and their CPU instructions are
+counted if valgrind is installed. The report warns about changed functions that
+no run executed.
+
 For live runs, the two builds run alternately, and one run of each makes a pair.
 A metric from these runs fails if the difference between the builds is
 statistically significant and exceeds the limit (see --threshold). Before the
@@ -180,10 +214,10 @@ Unless that setting was given explicitly, the working tree runs with the new
 default. A new default that makes a metric worse can therefore fail the gate.
 The flags of consbench run apply only to --against and --self-test.`
 
-const gateExamples = `  consbench run -p raft,multipaxos -o baseline.json
-  consbench gate --baseline baseline.json
-  consbench gate --baseline baseline.json --threshold 'messages/commit<=+2%'
-  consbench gate --baseline baseline.json --update
+const gateExamples = `  consbench gate --against main
+  consbench gate --save baselines
+  consbench gate --baseline baselines
+  consbench gate --baseline baselines --update
   consbench gate --against main -p raft --network tcp --budget 10m
   consbench gate --against main leader-crash
   consbench gate --against main --build make --exec ./my-node`

@@ -29,7 +29,7 @@ var commonFlags = map[string]string{
 	"elections":        "protocol nodes network election-timeout heartbeat pre-vote delay topology trials figure16 output html",
 	"sweep":            "over find-max metrics protocol network topology cost duration repeat output html",
 	"check":            "protocol exec seeds first time replay save",
-	"gate":             "baseline against threshold update exec protocol network budget inconclusive output html",
+	"gate":             "against baseline save threshold update exec protocol network budget inconclusive output",
 	"scenario explain": "protocol nodes network topology delay rate clients duration mix storage fault seed",
 }
 

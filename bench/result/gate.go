@@ -66,6 +66,9 @@ type GateFunction struct {
 	File string `json:"file"` // relative to the top of the repository, with forward slashes
 	Line int    `json:"line"`
 	Name string `json:"name"`
+	// Partly is true if the function ran, but some of its changed statements did not. Line is then the
+	// first of those.
+	Partly bool `json:"partly,omitempty"`
 }
 
 // GateDefault is a default that differs between the baseline or revision and this build.

@@ -12,7 +12,6 @@ import (
 	"github.com/consbench/consbench/bench/experiment/gate/revision"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // against builds the revision o.Against and checks this build against it. Simulated runs are
@@ -91,45 +90,31 @@ func (o *Options) against(ctx context.Context, g *result.Gate) []error {
 		o.Config.Protocols, o.Simulated.Protocols = shared, shared
 	}
 	named := append([]string{"protocol", "network", "duration", "warmup", "retain"}, o.Named...) // the gate sets these itself
-	// runOld runs the revision with its own defaults and records those that differ.
-	runOld := func(named ...string) Program {
-		return func(ctx context.Context, c bench.Config) (*result.File, error) {
-			file, err := old.Program(named...)(ctx, c)
-			if err != nil {
-				return nil, err
-			}
-			differences, err := revision.Differences(file, c)
-			noteDefaults(g, differences)
-			return file, err
-		}
+	simulations := o.simulations(o.Simulated, named)
+	if len(changed) > 0 && !o.Suite { // the suite has failovers of its own
+		failover := failoverRun(o.Config.Protocols)
+		simulations = append(simulations, perProtocol("defaults", failover, []string{"protocol", "duration"})...)
 	}
-	s, err := revisionSource(ctx, o.Against, runOld(named...), o.Simulated)
+	runOld := notingDefaults(g, old)
+	runNew := func(named ...string) Program { return now.Program(named...) }
+	enter("simulating both builds")
+	if err := o.simulate(ctx, simulations, runOld, runNew); err != nil {
+		return fail(err)
+	}
+	enter("tracing the changed code")
+	affected, err := o.traceChanges(ctx, g, compared(simulations), named, old, now)
 	if err != nil {
 		return fail(err)
 	}
 	enter("counting instructions")
-	perCommand, err := o.countInstructions(ctx, g, named, old, now)
-	if err != nil {
+	if err := o.countInstructions(ctx, g, affected, old, now); err != nil {
 		return fail(err)
 	}
-	enter("simulating this build")
-	if err := o.compareRevision(ctx, g, s, perCommand); err != nil {
+	if err := o.judge(ctx, g, simulations); err != nil {
 		return fail(err)
-	}
-	if len(changed) > 0 {
-		enter("simulating a failover with the changed defaults")
-		// Absolute limits are meant for the user's workload, which this is not.
-		relative := slices.DeleteFunc(slices.Clone(o.Thresholds), func(t stat.Threshold) bool { return !t.Relative })
-		s, err := revisionSource(ctx, o.Against+" (defaults, leader crash)", runOld("protocol", "duration"), failoverRun(o.Config.Protocols))
-		if err == nil {
-			_, err = o.compareSimulated(ctx, g, s, relative, nil)
-		}
-		if err != nil {
-			return fail(err)
-		}
 	}
 	ctx = parent // the budget limits the live runs
-	return fail(o.compareLive(ctx, g, runOld(named...), now.Program(named...), Defaults()))
+	return fail(o.compareLive(ctx, g, runOld(named...), runNew(named...), Defaults()))
 }
 
 // usageOrBuild classifies an error from preparing a revision.
@@ -145,47 +130,22 @@ type usageError struct{ error }
 
 func (usageError) Is(target error) bool { return target == ErrUsage }
 
-// compareRevision checks this build against the revision's simulated runs, the thresholds and the scenario's
-// expectations. A threshold that matches none of the runs is a usage error.
-func (o *Options) compareRevision(ctx context.Context, g *result.Gate, s *Source, counts map[string][2]float64) error {
-	setInstructions(s.File, counts, 0)
-	simulatedOnly := lists.Filter(o.Thresholds, func(t stat.Threshold) bool {
-		return o.Config.Network == bench.NetworkSim || VirtualOnly(t.Metric.Name)
-	})
-	if o.Expect != nil && o.Config.Network == bench.NetworkSim {
-		s.File.Expectations = o.Expect(s.File)
-	}
-	if errs := Matches([]Source{*s}, simulatedOnly); len(errs) > 0 {
-		return errors.Join(lists.Map(errs, func(err error) error { return usageError{err} })...)
-	}
-	_, err := o.compareSimulated(ctx, g, s, o.Thresholds, counts)
-	return err
-}
-
-// compareSimulated repeats the simulated runs of s in this build, adds the comparisons to g and returns the
-// new runs. counts is the result of [Options.countInstructions], or nil.
-func (o *Options) compareSimulated(ctx context.Context, g *result.Gate, s *Source, thresholds []stat.Threshold, counts map[string][2]float64) (*result.File, error) {
-	fresh, err := Repeat(ctx, s, o.Run, o.Protocols, o.Progress.Run)
-	if err != nil {
-		return nil, err
-	}
-	setInstructions(fresh, counts, 1)
+// compareRuns adds the comparisons of the runs of s with those of fresh to g.
+func (o *Options) compareRuns(ctx context.Context, g *result.Gate, s *Source, fresh *result.File, thresholds []stat.Threshold) error {
 	rows, skipped := Exact(s, fresh, thresholds)
 	if o.Update {
 		rows, skipped = Changes(s, fresh), nil
 	}
+	for i := range rows {
+		rows[i].Workload = s.workload
+	}
 	if err := Redraw(ctx, s, rows, o.Run, o.Protocols, o.Progress.Run); err != nil {
-		return nil, err
+		return err
 	}
-	g.Rows, g.Skipped = append(g.Rows, rows...), addSkipped(g.Skipped, skipped...)
-	return fresh, nil
-}
-
-// setInstructions stores the counts of the old (0) or the new (1) side in the runs of f.
-func setInstructions(f *result.File, counts map[string][2]float64, side int) {
-	for i := range f.Runs {
-		f.Runs[i].Instructions = counts[f.Runs[i].Protocol][side]
-	}
+	g.Rows = append(g.Rows, rows...)
+	g.Skipped = addSkipped(g.Skipped, skipped...)
+	o.noteFeatures(&s.Config, fresh.Runs)
+	return nil
 }
 
 // compareLive compares the two sides in live runs. The thresholds apply unless the user gave any.
@@ -215,36 +175,6 @@ func (o *Options) compareLive(ctx context.Context, g *result.Gate, old, now Prog
 	}
 	g.Rows = append(g.Rows, rows...)
 	return err
-}
-
-// countInstructions returns the instructions per command of the old and the new binary, by protocol. It
-// records in g what it could not count. The only error is [bench.ErrInterrupted].
-func (o *Options) countInstructions(ctx context.Context, g *result.Gate, named []string, old, now *revision.Binary) (map[string][2]float64, error) {
-	counts := map[string][2]float64{}
-	for _, p := range o.Simulated.Protocols {
-		sides, err := revision.Instructions(ctx, o.Simulated, p, named, old, now)
-		skip := result.GateSkip{Source: o.Against, Run: "instructions"}
-		switch {
-		case err == nil:
-			counts[p] = sides
-			continue
-		case errors.Is(err, bench.ErrInterrupted):
-			return nil, err
-		case errors.Is(err, revision.ErrNoValgrind):
-			skip.Reason, skip.Why = result.SkipNoValgrind, err.Error()+", so CPU time rests on live runs alone"
-			if o.Config.Network == bench.NetworkSim {
-				skip.Why = err.Error() + ", so CPU time was not checked"
-			}
-		case errors.Is(err, revision.ErrSchedule):
-			skip.Why = "not counted: " + err.Error()
-		default:
-			skip.Why = "not counted for " + p + ": " + err.Error()
-		}
-		if !slices.Contains(g.Skipped, skip) {
-			g.Skipped = append(g.Skipped, skip)
-		}
-	}
-	return counts, nil
 }
 
 // shortenAfterFailure reduces the trial to the fewest pairs if a simulated run has already failed. The
@@ -280,19 +210,6 @@ func (o *Options) remove(b *revision.Binary) {
 	if err := b.Remove(); err != nil {
 		o.Progress.Warn("--against: " + err.Error())
 	}
-}
-
-// revisionSource runs a simulation in the revision and returns its result as a baseline.
-func revisionSource(ctx context.Context, name string, run Program, c bench.Config) (*Source, error) {
-	file, err := run(ctx, c)
-	if err != nil {
-		return nil, brokenRun(name, err)
-	}
-	s := &Source{Name: name, File: file, Config: c, revision: true}
-	if err := s.Usable(); err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrBroken, err)
-	}
-	return s, nil
 }
 
 // onlyRelativeLimits reports whether all limits are relative to the revision. An identical program

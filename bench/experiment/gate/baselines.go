@@ -31,7 +31,10 @@ type Baseline struct {
 
 func (o *Options) runsBaseline(s *Source) Baseline {
 	return Baseline{s.Name, s.Virtual(), s.Skipped(), s.followsDefaults, s.changedDefaults, func(ctx context.Context, g *result.Gate) (any, error) {
-		fresh, err := o.compareSimulated(ctx, g, s, o.Thresholds, nil)
+		fresh, err := Repeat(ctx, s, o.Run, o.Protocols, o.Progress.Run)
+		if err == nil {
+			err = o.compareRuns(ctx, g, s, fresh, o.Thresholds)
+		}
 		if err != nil || !o.Update {
 			return nil, err
 		}

@@ -57,6 +57,9 @@ func (o *Options) cover(g *result.Gate) {
 		c.OmittedProtocols = slices.DeleteFunc(c.OmittedProtocols, func(p string) bool { return p != smr.ExecName })
 		c.OmittedNetworks = slices.DeleteFunc(c.OmittedNetworks, func(n string) bool { return n == bench.NetworkTCP })
 	}
+	if !same {
+		c.OmittedFeatures = o.omittedFeatures(c.Protocols)
+	}
 	c.CPUTimeProtocols, _ = split(known, timed)
 	c.CPUTime = len(c.Protocols) > 0 && len(c.CPUTimeProtocols) == len(c.Protocols)
 }

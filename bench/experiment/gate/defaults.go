@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
@@ -49,11 +50,30 @@ func (s *Source) rerun() []string {
 	return config.Command("run", config.RerunFlags(s.Config))
 }
 
-// noteDefaults records changed defaults in g, each only once.
+// noteDefaults records changed defaults in g. It records a setting once, although a default that follows
+// other settings has different values in different workloads.
 func noteDefaults(g *result.Gate, changed []config.Difference) {
 	for _, d := range changed {
-		if entry := (result.GateDefault{Setting: d.Name, Old: d.Old, New: d.New}); !slices.Contains(g.Defaults, entry) {
-			g.Defaults = append(g.Defaults, entry)
+		if !slices.ContainsFunc(g.Defaults, func(noted result.GateDefault) bool { return noted.Setting == d.Name }) {
+			g.Defaults = append(g.Defaults, result.GateDefault{Setting: d.Name, Old: d.Old, New: d.New})
+		}
+	}
+}
+
+// notingDefaults returns the side of a revision. Its runs record in g the defaults that differ from this build's.
+func notingDefaults(g *result.Gate, old *revision.Binary) side {
+	var mutex sync.Mutex
+	return func(named ...string) Program {
+		return func(ctx context.Context, c bench.Config) (*result.File, error) {
+			file, err := old.Program(named...)(ctx, c)
+			if err != nil {
+				return nil, err
+			}
+			differences, err := revision.Differences(file, c)
+			mutex.Lock()
+			defer mutex.Unlock()
+			noteDefaults(g, differences)
+			return file, err
 		}
 	}
 }

@@ -13,6 +13,11 @@
 // from the replicas' event loops. They may grow by 0.01 per command. A run of fewer than 100,000
 // commands may make 1,000 more in total, which covers the Go runtime's own allocations.
 //
+// Against a revision, the exact layer runs the standard [Suite] unless the user describes a workload. Each
+// build simulates each workload and protocol in a process of its own. A third build with coverage counters
+// then shows which runs execute the changed functions. Their instructions are counted, and the changed
+// functions that no run executes are listed in the result.
+//
 // # Measured layer
 //
 // The measured layer runs the old and the new binary in interleaved pairs of live runs and
@@ -25,8 +30,8 @@
 // # Defaults and coverage
 //
 // Each side uses its own defaults for the settings that the user did not set, so a changed default is
-// judged like any other change. The result names the changed defaults, and the protocols and networks
-// that the gate did and did not cover.
+// judged like any other change. The result names the changed defaults, and the protocols, networks
+// and features that the gate did and did not cover.
 //
 // # Self-test
 //

@@ -44,7 +44,8 @@ type Source struct {
 	File   *result.File
 	Config bench.Config
 
-	revision bool // a revision produced File, so there is no file to renew
+	revision bool   // a revision produced File, so there is no file to renew
+	workload string // the name of the revision's workload in the standard suite
 
 	followsDefaults bool                // Config has this build's defaults for the settings that File did not set
 	changedDefaults []config.Difference // from the stored configuration to Config

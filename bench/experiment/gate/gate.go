@@ -46,16 +46,20 @@ type Options struct {
 	// Unless it includes "protocol", the protocols that the revision lacks are omitted.
 	Named []string
 
+	Suite     bool         // Against simulates the standard suite instead of Simulated
 	Config    bench.Config // what Against and SelfTest run
 	Simulated bench.Config // Config, adapted for simulation
 	Scenario  string       // name of the scenario that Expect belongs to
 	// Expect evaluates the scenario's expectations on a result. It is nil if there are none.
 	Expect func(*result.File) []result.Expectation
+
+	used []featureUse // by the runs that have been compared
 }
 
 // Progress holds the callbacks through which a gate reports what it is doing. All must be set.
 type Progress struct {
 	Stage  func(text string)                        // a new stage begins, such as the build
+	Step   func(text string)                        // the stage advances
 	Warn   func(text string)                        // a problem that does not affect the verdict
 	Run    bench.Progress                           // progress of a simulated run
 	Trials func(c *result.ElectionConfig, done int) // progress of election trials
@@ -65,10 +69,7 @@ type Progress struct {
 // Check runs the gate on the baselines from [Options.ReadBaselines] and on the revision, or runs
 // the self-test. It returns the verdict and the errors that occurred.
 func (o *Options) Check(ctx context.Context, baselines []Baseline) (g *result.Gate, errs []error) {
-	if o.Build != "" {
-		o.Progress.Stage("building the working tree")
-	}
-	if err := revision.BuildProgram(ctx, "the working tree", "", o.Build); err != nil {
+	if err := o.buildProgram(ctx); err != nil {
 		return o.Unchecked(err), []error{err}
 	}
 	g = New()
@@ -84,6 +85,14 @@ func (o *Options) Check(ctx context.Context, baselines []Baseline) (g *result.Ga
 	}
 	o.conclude(g)
 	return g, errs
+}
+
+// buildProgram runs the command of --build in the working tree, if there is one.
+func (o *Options) buildProgram(ctx context.Context) error {
+	if o.Build != "" {
+		o.Progress.Stage("building the working tree")
+	}
+	return revision.BuildProgram(ctx, "the working tree", "", o.Build)
 }
 
 // Unchecked returns the verdict of a gate that could not start because the working tree did not build.

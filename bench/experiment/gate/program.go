@@ -60,9 +60,12 @@ func (o *Options) program(command string) Program {
 
 // simulatePrograms compares the simulated runs of the revision's program and of the working tree's.
 func (o *Options) simulatePrograms(ctx context.Context, g *result.Gate, old Program) error {
-	s, err := revisionSource(ctx, o.Against, old, o.Config)
-	if err != nil {
+	anySettings := func(p Program) side {
+		return func(...string) Program { return p }
+	}
+	simulations := o.simulations(o.Config, nil)
+	if err := o.simulate(ctx, simulations, anySettings(old), anySettings(o.program(o.Exec))); err != nil {
 		return err
 	}
-	return o.compareRevision(ctx, g, s, nil)
+	return o.judge(ctx, g, simulations)
 }

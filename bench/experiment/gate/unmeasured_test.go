@@ -91,12 +91,13 @@ func TestWhyStopped(t *testing.T) {
 func TestNoValgrind(t *testing.T) {
 	t.Setenv("PATH", t.TempDir())
 	for network, says := range map[string]string{bench.NetworkTCP: "rests on live runs alone", bench.NetworkSim: "was not checked"} {
-		var o Options
-		o.Config.Network, o.Simulated.Protocols = network, []string{"raft", "epaxos"}
+		o := Options{Progress: Progress{Step: func(string) {}}}
+		o.Config.Network = network
+		all := perProtocol("", bench.Config{Protocols: []string{"raft", "epaxos"}}, nil)
 		g := New()
-		counts, err := o.countInstructions(t.Context(), g, nil, nil, nil)
-		if err != nil || len(counts) > 0 || len(g.Skipped) != 1 || g.Skipped[0].Reason != result.SkipNoValgrind || !strings.HasSuffix(g.Skipped[0].Why, says) {
-			t.Errorf("%s: counts %v, skipped %+v, error %v", network, counts, g.Skipped, err)
+		err := o.countInstructions(t.Context(), g, all, nil, nil)
+		if err != nil || len(g.Skipped) != 1 || g.Skipped[0].Reason != result.SkipNoValgrind || !strings.HasSuffix(g.Skipped[0].Why, says) {
+			t.Errorf("%s: skipped %+v, error %v", network, g.Skipped, err)
 		}
 	}
 }

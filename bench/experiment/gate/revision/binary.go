@@ -41,7 +41,7 @@ func ownBuild() *debug.BuildInfo {
 
 // Build compiles the source that [CheckOut] or [WorkingTree] returned. It uses the same flags for both,
 // because flags such as CGO_ENABLED change the cost of a command.
-func (b *Binary) Build(ctx context.Context) error {
+func (b *Binary) Build(ctx context.Context, flags ...string) error {
 	if _, err := exec.LookPath("go"); err != nil {
 		return errors.New("--against: go is not on the PATH; it is needed to build the revision")
 	}
@@ -50,7 +50,9 @@ func (b *Binary) Build(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("--against: %s: %w", b.name, err)
 	}
-	args := slices.Concat([]string{"build", "-trimpath", "-buildvcs=false", "-o", b.Path}, tags(info), []string{main})
+	// Without debugging information, the binary links faster and starts faster under valgrind.
+	args := []string{"build", "-trimpath", "-buildvcs=false", "-ldflags=-w", "-o", b.Path}
+	args = slices.Concat(args, tags(info), flags, []string{main})
 	if _, err := output(ctx, module, "go", args...); err != nil {
 		return fmt.Errorf("--against: %s does not build: %w", b.name, err)
 	}

@@ -46,16 +46,16 @@ exec "$@"
 	cfg := bench.Defaults()
 	t.Setenv("PATH", dir+string(os.PathListSeparator)+os.Getenv("PATH"))
 	t.Setenv("GOGC", "100")
-	got, err := Instructions(context.Background(), cfg, "raft", nil, old, now)
+	got, err := Instructions(context.Background(), cfg, nil, old, now)
 	if err != nil || got != [2]float64{10_000, 20_000} {
 		t.Errorf("%v, %v", got, err)
 	}
-	got, err = Instructions(context.Background(), cfg, "raft", nil, old, &Binary{Path: write("noisy", program)})
+	got, err = Instructions(context.Background(), cfg, nil, old, &Binary{Path: write("noisy", program)})
 	if err != nil || got != [2]float64{10_000, 10_000} {
 		t.Errorf("a small increase was not counted again: %v, %v", got, err)
 	}
 	t.Setenv("PATH", t.TempDir())
-	if _, err := Instructions(context.Background(), cfg, "raft", nil, old, now); !errors.Is(err, ErrNoValgrind) {
+	if _, err := Instructions(context.Background(), cfg, nil, old, now); !errors.Is(err, ErrNoValgrind) {
 		t.Error(err)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -43,6 +44,14 @@ var directive = regexp.MustCompile(`^(//[a-z0-9]+:[a-z0-9]|//(line|extern|export
 // version and all files, including embedded and non-Go files. Comments and blank lines in Go files
 // are ignored, except for directives and in cgo files, where comments are code.
 func sourceChecksum(ctx context.Context, dir, main string, flags ...string) (string, error) {
+	return checksumWith(ctx, addCode, dir, main, flags)
+}
+
+// addGoFile adds a Go file of the package with import path pkg to a checksum.
+type addGoFile func(sum hash.Hash, pkg, dir, name string) error
+
+// checksumWith is [sourceChecksum] with another function for Go files.
+func checksumWith(ctx context.Context, add addGoFile, dir, main string, flags []string) (string, error) {
 	sum := sha256.New()
 	compiler, err := output(ctx, dir, "go", "env", "GOVERSION")
 	if err != nil {
@@ -72,7 +81,7 @@ func sourceChecksum(ctx context.Context, dir, main string, flags ...string) (str
 		}
 		fmt.Fprintln(sum, p.ImportPath, p.Module.GoVersion, p.DefaultGODEBUG)
 		for _, name := range p.GoFiles {
-			if err := addCode(sum, p.Dir, name); err != nil {
+			if err := add(sum, p.ImportPath, p.Dir, name); err != nil {
 				return "", err
 			}
 		}
@@ -98,24 +107,31 @@ func addFile(sum hash.Hash, dir, name string) error {
 }
 
 // addCode adds the tokens of a Go file to sum.
-func addCode(sum hash.Hash, dir, name string) error {
+func addCode(sum hash.Hash, _, dir, name string) error {
 	data, err := os.ReadFile(filepath.Join(dir, name))
-	if err != nil {
-		return err
+	if err == nil {
+		fmt.Fprintf(sum, "%q\n%s", name, tokens(data))
 	}
-	fmt.Fprintf(sum, "%q\n", name)
+	return err
+}
+
+// semicolon stands for an explicit or an automatic semicolon in the result of [tokens].
+const semicolon = ";\n"
+
+// tokens returns the tokens of Go code, one on each line. It omits the comments, except for directives.
+func tokens(code []byte) string {
+	var out strings.Builder
 	var s scanner.Scanner
-	s.Init(token.NewFileSet().AddFile(name, -1, len(data)), data, nil, scanner.ScanComments)
+	s.Init(token.NewFileSet().AddFile("", -1, len(code)), code, nil, scanner.ScanComments)
 	for {
 		_, kind, text := s.Scan()
 		switch {
 		case kind == token.EOF:
-			return nil
-		case kind == token.SEMICOLON: // explicit and automatic semicolons are equivalent
-			text = ""
-		case kind == token.COMMENT && !directive.MatchString(text):
-			continue
+			return out.String()
+		case kind == token.SEMICOLON:
+			out.WriteString(semicolon)
+		case kind != token.COMMENT || directive.MatchString(text):
+			out.WriteString(kind.String() + " " + strconv.Quote(text) + "\n")
 		}
-		fmt.Fprintf(sum, "%d %q\n", kind, text)
 	}
 }

@@ -1,0 +1,142 @@
+package revision
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"hash"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/consbench/consbench/bench/result"
+)
+
+// Changes describes how the code of the working tree differs from that of a revision. Comments and the
+// place of a function within its package do not count.
+type Changes struct {
+	functions []*function // those that are new or whose code differs
+
+	// Widespread is true if something else differs that can affect unchanged functions, such as a
+	// type, a constant, a dependency or the compiler.
+	Widespread bool
+}
+
+// function is a function or method in a source tree.
+type function struct {
+	result.GateFunction
+	pkg      string // import path
+	cover    string // the name of its file in a coverage profile
+	lastLine int
+	source   [][]byte // the lines of its file
+	code     string   // its tokens; see [tokens]
+	oldCode  string   // the tokens of the revision's function of the same name, if there is one
+}
+
+// Compare returns the changes from the source of old to that of now.
+func Compare(ctx context.Context, old, now *Binary) (*Changes, error) {
+	before, oldRest, err := old.readFunctions(ctx)
+	if err != nil {
+		return nil, err
+	}
+	after, newRest, err := now.readFunctions(ctx)
+	if err != nil {
+		return nil, err
+	}
+	type key struct{ pkg, name string }
+	oldCode := map[key]string{}
+	for _, f := range before {
+		oldCode[key{f.pkg, f.Name}] += f.code // a package can have several functions named init
+	}
+	changes := &Changes{}
+	kept := map[key]bool{}
+	for _, f := range after {
+		f.oldCode = oldCode[key{f.pkg, f.Name}]
+		if !strings.Contains(f.oldCode, f.code) {
+			changes.functions = append(changes.functions, f)
+		}
+		if f.oldCode != "" {
+			kept[key{f.pkg, f.Name}] = true
+		}
+	}
+	removed := len(kept) < len(oldCode) // without a method, a type may no longer implement an optional interface
+	changes.Widespread = removed || oldRest != newRest
+	return changes, nil
+}
+
+// readFunctions returns the functions that the program has in b's tree, and a checksum of its other inputs.
+func (b *Binary) readFunctions(ctx context.Context) (functions []*function, rest string, _ error) {
+	info := ownBuild()
+	module, main, err := findMain(ctx, b.tree, info)
+	if err != nil {
+		return nil, "", err
+	}
+	top, err := filepath.EvalSymlinks(b.tree)
+	if err != nil {
+		return nil, "", err
+	}
+	add := func(sum hash.Hash, pkg, dir, name string) error {
+		path, err := filepath.Rel(top, filepath.Join(dir, name))
+		path = filepath.ToSlash(path)
+		isDependency := err != nil || !filepath.IsLocal(path) || strings.Contains("/"+path, "/vendor/")
+		if isDependency {
+			return addCode(sum, pkg, dir, name)
+		}
+		found, err := parseFunctions(sum, filepath.Join(dir, name))
+		for _, f := range found {
+			f.File = path
+			f.pkg = pkg
+			f.cover = pkg + "/" + name
+		}
+		functions = append(functions, found...)
+		return err
+	}
+	rest, err = checksumWith(ctx, add, module, main, tags(info))
+	return functions, rest, err
+}
+
+// parseFunctions returns the functions of a Go file. It writes the other declarations, except imports, to rest.
+func parseFunctions(rest io.Writer, path string) (functions []*function, _ error) {
+	data, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	files := token.NewFileSet()
+	file, err := parser.ParseFile(files, path, data, parser.SkipObjectResolution)
+	if err != nil {
+		return nil, err
+	}
+	lines := bytes.SplitAfter(data, []byte("\n"))
+	for _, declaration := range file.Decls {
+		start := files.PositionFor(declaration.Pos(), false)
+		end := files.PositionFor(declaration.End(), false)
+		code := tokens(data[start.Offset:end.Offset])
+		switch d := declaration.(type) {
+		case *ast.FuncDecl:
+			f := &function{lastLine: end.Line, source: lines, code: code}
+			f.Name = functionName(d)
+			f.Line = start.Line
+			functions = append(functions, f)
+		case *ast.GenDecl:
+			if d.Tok != token.IMPORT {
+				fmt.Fprint(rest, code)
+			}
+		}
+	}
+	return functions, nil
+}
+
+// functionName returns the name of a function, or TYPE.NAME for a method.
+func functionName(d *ast.FuncDecl) string {
+	if d.Recv == nil || len(d.Recv.List) == 0 {
+		return d.Name.Name
+	}
+	receiver := strings.TrimPrefix(types.ExprString(d.Recv.List[0].Type), "*")
+	receiver, _, _ = strings.Cut(receiver, "[")
+	return receiver + "." + d.Name.Name
+}

@@ -1,0 +1,171 @@
+package gate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"runtime"
+	"slices"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// simulation is one workload of one protocol, which both sides of --against simulate.
+type simulation struct {
+	workload string       // empty for the user's own workload
+	config   bench.Config // has one protocol
+	named    []string     // the settings for which each side must not use its own default
+
+	source *Source      // the revision's runs; nil until they exist, or if they are skipped
+	fresh  *result.File // the working tree's runs
+	skip   string       // why the revision has no usable run
+}
+
+// primary reports whether s has the load of the live runs. Absolute limits are meant for that load.
+func (s *simulation) primary() bool { return s.workload == "" || s.workload == steady }
+
+func (s *simulation) protocol() string { return s.config.Protocols[0] }
+
+// title names s in messages.
+func (s *simulation) title() string {
+	if s.workload == "" {
+		return s.protocol()
+	}
+	return s.protocol() + " " + s.workload
+}
+
+// perProtocol returns one simulation for each protocol of c.
+func perProtocol(workload string, c bench.Config, named []string) []*simulation {
+	return lists.Map(c.Protocols, func(protocol string) *simulation {
+		s := &simulation{workload: workload, config: c, named: named}
+		s.config.Protocols = []string{protocol}
+		return s
+	})
+}
+
+// simulations returns the runs of the standard suite, or else those of the user's workload c.
+func (o *Options) simulations(c bench.Config, named []string) []*simulation {
+	if !o.Suite {
+		return perProtocol("", c, named)
+	}
+	return lists.FlatMap(o.suiteRuns(), func(run suiteRun) []*simulation {
+		return perProtocol(run.workload, run.config, lists.Filter(config.RunSettings.Names(), run.input.IsSet))
+	})
+}
+
+// forEach calls do for the simulations, one on each CPU at a time, and stops at the first error.
+func (o *Options) forEach(
+	ctx context.Context, stage string, all []*simulation, do func(context.Context, *simulation) error,
+) error {
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(runtime.GOMAXPROCS(0))
+	var progress sync.Mutex
+	for i, s := range all {
+		group.Go(func() error {
+			if ctx.Err() != nil {
+				return bench.ErrInterrupted
+			}
+			progress.Lock()
+			o.Progress.Step(fmt.Sprintf("%s: %s (%d of %d)", stage, s.title(), i+1, len(all)))
+			progress.Unlock()
+			return do(ctx, s)
+		})
+	}
+	return group.Wait()
+}
+
+// side returns the program of one side of a gate, which uses its own defaults for the settings that are not named.
+type side func(named ...string) Program
+
+// simulate runs the simulations on both sides.
+//
+// A revision may lack a feature, or have a bug in it that the working tree fixes. If it has no usable run
+// of a workload other than the primary one, that workload is skipped, but the working tree must still be correct.
+func (o *Options) simulate(ctx context.Context, all []*simulation, old, now side) error {
+	return o.forEach(ctx, "simulating", all, func(ctx context.Context, s *simulation) error {
+		var err error
+		s.source, err = revisionSource(ctx, o.Against, old(s.named...), s.config)
+		switch {
+		case err == nil:
+			s.source.workload = s.workload
+		case s.primary() || errors.Is(err, bench.ErrInterrupted):
+			return err
+		default:
+			s.skip = err.Error()
+		}
+		name := "the working tree"
+		if s.workload != "" {
+			name += ", workload " + s.workload
+		}
+		s.fresh, err = now(s.named...)(ctx, s.config)
+		if err != nil {
+			return brokenRun(name, err)
+		}
+		return checkRuns(name, s.fresh)
+	})
+}
+
+// compared returns the simulations that have runs of both sides.
+func compared(all []*simulation) []*simulation {
+	return lists.Filter(all, func(s *simulation) bool { return s.source != nil })
+}
+
+// judge adds the comparisons of the simulations to g. It checks the working tree against the revision's runs,
+// the thresholds and the scenario's expectations. A threshold that matches none of its runs is a usage error.
+func (o *Options) judge(ctx context.Context, g *result.Gate, all []*simulation) error {
+	if err := o.matchThresholds(compared(all)); err != nil {
+		return err
+	}
+	for _, s := range all {
+		if s.source == nil {
+			g.Skipped = append(g.Skipped, result.GateSkip{Source: o.Against, Run: s.title(), Why: s.skip})
+			continue
+		}
+		if o.Expect != nil && o.Config.Network == bench.NetworkSim && s.primary() {
+			s.source.File.Expectations = o.Expect(s.source.File)
+		}
+		if err := o.compareRuns(ctx, g, s.source, s.fresh, lists.Filter(o.Thresholds, s.applies)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// applies reports whether a threshold applies to s.
+func (s *simulation) applies(t stat.Threshold) bool { return t.Relative || s.primary() }
+
+// matchThresholds returns a usage error for each threshold that neither a simulation nor a live run can check.
+func (o *Options) matchThresholds(all []*simulation) error {
+	var errs []error
+	for _, t := range o.Thresholds {
+		if o.Config.Network != bench.NetworkSim && !VirtualOnly(t.Metric.Name) {
+			continue
+		}
+		limited := slices.DeleteFunc(slices.Clone(all), func(s *simulation) bool { return !s.applies(t) })
+		sources := lists.Map(limited, func(s *simulation) Source { return *s.source })
+		for _, err := range Matches(sources, []stat.Threshold{t}) {
+			errs = append(errs, usageError{err})
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// revisionSource runs a simulation in the revision and returns its result as a baseline.
+func revisionSource(ctx context.Context, name string, run Program, c bench.Config) (*Source, error) {
+	file, err := run(ctx, c)
+	if err != nil {
+		return nil, brokenRun(name, err)
+	}
+	s := &Source{Name: name, File: file, Config: c, revision: true}
+	if err := s.Usable(); err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrBroken, err)
+	}
+	return s, nil
+}

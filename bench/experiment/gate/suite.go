@@ -1,0 +1,206 @@
+package gate
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// Workload is one short simulation of a suite.
+type Workload struct {
+	Name   string
+	flags  string     // of consbench run, without quotes; a value ends at the next flag
+	faults smr.Faults // the faults that a protocol must survive to run the workload
+}
+
+// steady is the name of the first workload of a suite. It has the load of the live runs, so it is the only
+// one to which absolute thresholds apply.
+const steady = "steady"
+
+// commonFlags apply to every workload that does not set them.
+const commonFlags = "--network sim --warmup 200ms"
+
+// smallLog lets the log of a core reach its bound within a short run, so that any further growth is a leak.
+const smallLog = "1MiB"
+
+// Parts of several workloads.
+const (
+	onDisk      = " --storage disk --sync-latency 200us"
+	mostlyReads = " --mix ycsb-b --size 100B --retain 64KiB"
+	anyCrash    = smr.Crashes | smr.LeaderCrashes
+)
+
+// Suite is the standard suite. A protocol runs the workloads whose settings it accepts.
+//
+// TestIntegrationSuiteCoverage checks that the suite runs every function on the ordinary path of a feature. Faults
+// and operations repeat where they can, so that slower code on their paths shows in the instruction count.
+var Suite = []Workload{
+	// 64 clients send over 100,000 commands, which is enough for the strict limit on allocations.
+	{Name: steady, flags: "--duration 4s"},
+	{Name: "disk", flags: "--duration 1s" + onDisk},
+	{
+		Name: "loss", faults: smr.Losses,
+		flags: "--nodes 5 --clients 8 --batch 1 --loss 1% --sync-latency 500us --retain 64KiB --duration 2s",
+	},
+	{Name: "values", flags: "--mix ycsb-a --duration 2s"},
+	{Name: "slow-apply", flags: "--mix ycsb-f --conflicts 10% --apply-latency 100us --duration 1s"},
+	{Name: "regions", flags: "--topology wan5 --mix ycsb-d --rate 1k/s --duration 3s"},
+	{Name: "proposers", flags: "--proposers all --clients 16 --loss 2% --duration 3s", faults: smr.Losses},
+	{
+		Name: "overload",
+		flags: "--size 4KiB --bandwidth 10Mbit/s " +
+			"--phase steady 100/s for 500ms --phase steady 2k/s for 1s --phase steady 100/s for 12s",
+	},
+
+	{Name: "index-reads", flags: "--read-mode index --duration 2s" + mostlyReads},
+	{Name: "lease-reads", flags: "--read-mode lease --topology wan5 --rate 10k/s --duration 2s" + mostlyReads},
+	{Name: "follower-reads", flags: "--read-mode follower --duration 2s" + mostlyReads},
+	{Name: "stale-reads", flags: "--read-mode stale --duration 200ms" + mostlyReads},
+	{
+		Name: "read-failover", faults: smr.Cuts,
+		flags: "--read-mode lease --rate 5k/s --duration 2s --fault isolate leader at 300ms for 700ms" + mostlyReads,
+	},
+
+	{Name: "groups", flags: "--groups 8 --duration 1s" + onDisk},
+	{Name: "idle-groups", flags: "--groups 100 --active-groups 2 --rate 200/s --retain 64KiB --duration 10s"},
+	{
+		Name: "group-recovery", faults: anyCrash,
+		flags: "--groups 24 --read-ratio 10% --size 8KiB --keys 200 --retain 256KiB --rate 1500/s --duration 2s " +
+			"--fault crash node 1 at 1200ms for 400ms" + onDisk,
+	},
+	{
+		Name: "separate-logs", faults: anyCrash,
+		flags: "--groups 4 --group-log separate --rate 2k/s --duration 1s --fault crash node 1 at 200ms for 300ms" + onDisk,
+	},
+
+	{Name: "transfer", flags: "--rate 2k/s --duration 2s --fault transfer to follower every 200ms"},
+	{
+		Name:  "membership",
+		flags: "--rate 2k/s --duration 2s --fault add node 4 at 100ms; replace follower at 500ms; remove leader at 1s",
+	},
+	{
+		Name: "absent-member", faults: smr.Cuts,
+		flags: "--leader 1 --read-mode follower --mix ycsb-a --rate 2k/s --duration 3s " +
+			"--fault isolate node 3 at 100ms for 1500ms; remove node 3 at 200ms; add learner 4 at 1s; promote node 4 at 2s",
+	},
+
+	{
+		Name: "crash", faults: anyCrash,
+		flags: "--nodes 5 --clients 8 --conflicts 10% --duration 4s --fault crash leader every 800ms for 400ms",
+	},
+	{
+		Name: "two-crashes", faults: anyCrash | smr.Losses,
+		flags: "--nodes 5 --rate 2k/s --conflicts 50% --loss 2% --duration 3s " +
+			"--fault crash minority with leader every 800ms for 400ms",
+	},
+	{
+		Name: "partition", faults: smr.Cuts,
+		flags: "--rate 2k/s --keys 500 --duration 2s --fault partition leader at 500ms for 500ms",
+	},
+	{
+		Name: "full-window", faults: anyCrash,
+		flags: "--batch 1 --delay 20ms --rate 20k/s --duration 1s --fault crash leader at 300ms for 300ms",
+	},
+	{Name: "slow-replica", flags: "--rate 1k/s --duration 3s --fault delay 500ms follower at 500ms for 1500ms"},
+	{
+		Name: "log-catch-up", faults: smr.Crashes,
+		flags: "--rate 2k/s --duration 3s --fault crash follower every 600ms for 400ms",
+	},
+	{
+		Name: "snapshot", faults: smr.Crashes | smr.Losses,
+		flags: "--read-ratio 10% --size 16KiB --keys 400 --retain 256KiB --rate 500/s --bandwidth 400Mbit/s --loss 1% " +
+			"--duration 3s --fault crash follower at 500ms for 1s",
+	},
+	{
+		Name: "lost-log", faults: smr.LostLogs,
+		flags: "--mix ycsb-a --rate 2k/s --duration 2s --fault disk lose follower at 500ms for 300ms" + onDisk,
+	},
+	{
+		Name: "restart", faults: anyCrash,
+		flags: "--read-ratio 10% --size 32KiB --keys 20 --rate 500/s --duration 2s " +
+			"--fault crash all at 1300ms for 100ms" + onDisk,
+	},
+}
+
+// programSuite is the standard suite for a program of --exec. Its load is light enough for a script.
+var programSuite = []Workload{
+	{Name: steady, flags: "--rate 200/s --delay 25ms --duration 5s"},
+	{Name: "crash", flags: "--rate 200/s --duration 3s --fault crash leader at 500ms"},
+	{Name: "partition", flags: "--rate 200/s --duration 4s --fault isolate leader at 500ms for 2s"},
+	{Name: "log-catch-up", flags: "--rate 200/s --duration 2s --fault isolate follower at 200ms for 500ms"},
+	{Name: "loss", flags: "--rate 200/s --loss 1% --duration 2s"},
+	{Name: "regions", flags: "--topology wan5 --rate 100/s --duration 2s"},
+}
+
+// suiteSettings are the run settings that keep the suite. Any other one describes a workload of the user's own.
+var suiteSettings = []string{"protocol", "exec", "network", "storage", "seed", "processes", "dir", "keep"}
+
+// KeepsSuite reports whether a gate that is given the named run setting still runs the standard suite.
+func KeepsSuite(setting string) bool { return slices.Contains(suiteSettings, setting) }
+
+// input returns the settings of a workload for the protocols.
+func (o *Options) input(w *Workload, protocols []string) *config.Input {
+	common := append(splitFlags(commonFlags), "protocol", strings.Join(protocols, ","))
+	if o.Exec != "" {
+		common = append(common, "exec", o.Exec)
+	} else {
+		common = append(common, "retain", smallLog)
+	}
+	return config.NewInput(config.RunSettings).With(common...).With(splitFlags(w.flags)...)
+}
+
+// splitFlags returns the flags of a workload as alternating names and values.
+func splitFlags(text string) (flags []string) {
+	for _, flag := range strings.Split(" "+text, " --")[1:] {
+		name, value, _ := strings.Cut(flag, " ")
+		flags = append(flags, name, value)
+	}
+	return flags
+}
+
+// accepts reports whether a protocol has the features that w uses, and is meant to survive its faults.
+func (o *Options) accepts(protocol string, w *Workload) bool {
+	p := config.Find(o.Protocols, protocol)
+	if p == nil || p.CannotSurvive&w.faults != 0 {
+		return false
+	}
+	_, err := o.input(w, []string{protocol}).Config(o.Protocols)
+	return err == nil
+}
+
+// suiteRun is a workload with the settings under which a gate runs it.
+type suiteRun struct {
+	workload string
+	input    *config.Input
+	config   bench.Config
+}
+
+// suiteRuns returns the workloads of the suite that at least one of the gate's protocols accepts. If the user set
+// --storage, it leaves out those that use the other storage, and applies the setting to the steady workload.
+func (o *Options) suiteRuns() (runs []suiteRun) {
+	suite := Suite
+	if o.Exec != "" {
+		suite = programSuite
+	}
+	narrowed := slices.Contains(o.Named, "storage")
+	for i := range suite {
+		w := &suite[i]
+		protocols := slices.DeleteFunc(slices.Clone(o.Config.Protocols), func(p string) bool { return !o.accepts(p, w) })
+		if len(protocols) == 0 {
+			continue
+		}
+		in := o.input(w, protocols).With("seed", strconv.FormatUint(o.Config.Seed, 10))
+		if narrowed && w.Name == steady {
+			in = in.With("storage", o.Config.Storage)
+		}
+		c, _ := in.Resolve() // accepts has validated it
+		if !narrowed || c.Storage == o.Config.Storage {
+			runs = append(runs, suiteRun{workload: w.Name, input: in, config: c})
+		}
+	}
+	return runs
+}

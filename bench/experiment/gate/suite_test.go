@@ -1,0 +1,130 @@
+package gate
+
+import (
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/builtin"
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/raft"
+)
+
+const savedSuite = "../../../results/baseline"
+
+func suiteOptions(protocols ...smr.Protocol) *Options {
+	o := &Options{Protocols: protocols, Config: bench.Defaults(), Suite: true}
+	o.Config.Protocols = config.ProtocolNames(protocols)
+	return o
+}
+
+func workloadNames(o *Options) []string {
+	return lists.Map(o.suiteRuns(), func(run suiteRun) string { return run.workload })
+}
+
+func featureNames(omitted []result.GateFeature) []string {
+	return lists.Map(omitted, func(f result.GateFeature) string { return f.Name })
+}
+
+// noteSaved records the features of the saved workloads, as a gate does when it has repeated them.
+func noteSaved(t *testing.T, o *Options, workloads ...string) {
+	t.Helper()
+	for _, name := range workloads {
+		s, err := o.readRuns(filepath.Join(savedSuite, name+".json"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		o.noteFeatures(&s.Config, s.File.Runs)
+	}
+}
+
+// A workload with an invalid flag would be left out silently, as if no protocol had its feature.
+func TestEveryWorkloadIsAccepted(t *testing.T) {
+	name := func(w Workload) string { return w.Name }
+	if got := workloadNames(suiteOptions(builtin.Protocols()...)); !slices.Equal(got, lists.Map(Suite, name)) {
+		t.Errorf("the built-in protocols run only %v", got)
+	}
+	o := suiteOptions(smr.Exec("./node"))
+	o.Exec = "./node"
+	if got := workloadNames(o); !slices.Equal(got, lists.Map(programSuite, name)) {
+		t.Errorf("a program runs only %v", got)
+	}
+}
+
+// The baselines of this repository are the suite, and it uses every feature of every protocol.
+func TestSavedSuite(t *testing.T) {
+	o := suiteOptions(builtin.Protocols()...)
+	for _, run := range o.suiteRuns() {
+		file, err := result.Load(filepath.Join(savedSuite, run.workload+".json"))
+		if err != nil || !slices.Equal(file.Rerun, config.Command("run", run.input.RunFlags())) {
+			t.Fatalf("%s is outdated (%v); run consbench gate --save results/baseline --update", run.workload, err)
+		}
+	}
+	noteSaved(t, o, workloadNames(o)...)
+	if omitted := o.omittedFeatures(o.Config.Protocols); omitted != nil {
+		t.Errorf("the suite omits %v", omitted)
+	}
+}
+
+func TestOmittedFeatures(t *testing.T) {
+	o := suiteOptions(builtin.Protocols()...)
+	noteSaved(t, o, steady)
+	if got := o.omittedFeatures([]string{"raft"}); len(got) != len(features) {
+		t.Errorf("a steady load omits only %v", featureNames(got))
+	}
+	noteSaved(t, o, "log-catch-up", "regions", "disk")
+	want := []string{"stale reads", "failover", "snapshot catch-up", "overload"}
+	if got := featureNames(o.omittedFeatures([]string{"epaxos"})); !slices.Equal(got, want) {
+		t.Errorf("omitted for epaxos: %v, want %v", got, want)
+	}
+}
+
+func TestSuiteFollowsTheProtocol(t *testing.T) {
+	plain := raft.Protocol
+	plain.ReadModes = nil
+	plain.Transfers = false
+	plain.CannotSurvive = smr.LeaderCrashes
+	got := workloadNames(suiteOptions(plain))
+	for name, want := range map[string]bool{"log-catch-up": true, "lease-reads": false, "transfer": false, "crash": false} {
+		if slices.Contains(got, name) != want {
+			t.Errorf("runs %s: %t", name, !want)
+		}
+	}
+}
+
+func TestStorageNarrowsTheSuite(t *testing.T) {
+	total := 0
+	for _, storage := range []string{"disk", "memory"} {
+		o := suiteOptions(raft.Protocol)
+		o.Named = []string{"storage"}
+		o.Config.Storage = storage
+		for _, run := range o.suiteRuns() {
+			total++
+			if run.config.Storage != storage {
+				t.Errorf("--storage %s runs %s with %s", storage, run.workload, run.config.Storage)
+			}
+		}
+	}
+	if want := len(workloadNames(suiteOptions(raft.Protocol))) + 1; total != want { // steady runs with both
+		t.Errorf("%d workloads in total, want %d", total, want)
+	}
+}
+
+func TestAbsoluteThresholdsApplyToTheSteadyLoad(t *testing.T) {
+	limits := mustParse("response.p99<=5ms", "response.p99<=+5%")
+	for _, s := range suiteOptions(raft.Protocol).simulations(bench.Config{}, nil) {
+		want := limits[1:]
+		if s.workload == steady {
+			want = limits
+		}
+		same := func(a, b stat.Threshold) bool { return a.String() == b.String() }
+		if got := lists.Filter(limits, s.applies); !slices.EqualFunc(got, want, same) {
+			t.Errorf("%s has the thresholds %v", s.workload, got)
+		}
+	}
+}
