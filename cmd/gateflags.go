@@ -217,9 +217,7 @@ The flags of consbench run apply only to --against and --self-test.`
 const gateExamples = `  consbench gate --against main
   consbench gate --save baselines
   consbench gate --baseline baselines
-  consbench gate --baseline baselines --update
-  consbench gate --against main -p raft --network tcp --budget 10m
-  consbench gate --against main leader-crash
+  consbench gate --against main leader-crash -p raft --network tcp
   consbench gate --against main --build make --exec ./my-node`
 
 const gateEnding = `
