@@ -118,6 +118,10 @@ type GateRow struct {
 	Redefined  bool `json:"redefined,omitempty"`    // Old has an older definition of the metric, so Change is null
 }
 
+// FailedShare is the metric of a row that compares the shares of commands that a program did not acknowledge
+// in runs without faults. Only a gate has this metric.
+const FailedShare = "failed_share"
+
 // GateSkip is something that was not compared, and why.
 type GateSkip struct {
 	Source string `json:"source"`

@@ -139,9 +139,7 @@ func (o *Options) compareRuns(ctx context.Context, g *result.Gate, s *Source, fr
 	for i := range rows {
 		rows[i].Workload = s.workload
 	}
-	if err := Redraw(ctx, s, rows, o.Run, o.Protocols, o.Progress.Run); err != nil {
-		return err
-	}
+	o.compared = append(o.compared, s)
 	g.Rows = append(g.Rows, rows...)
 	g.Skipped = addSkipped(g.Skipped, skipped...)
 	o.noteFeatures(&s.Config, fresh.Runs)
@@ -151,6 +149,9 @@ func (o *Options) compareRuns(ctx context.Context, g *result.Gate, s *Source, fr
 // compareLive compares the two sides in live runs. The thresholds apply unless the user gave any.
 func (o *Options) compareLive(ctx context.Context, g *result.Gate, old, now Program, thresholds []stat.Threshold) error {
 	if len(o.Thresholds) > 0 {
+		if o.Config.Network != bench.NetworkSim {
+			g.Warnings = append(g.Warnings, replacedLiveLimits(thresholds))
+		}
 		thresholds = nil
 	}
 	for _, t := range o.Thresholds {

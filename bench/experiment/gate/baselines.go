@@ -198,6 +198,7 @@ func (o *Options) repeat(ctx context.Context, g *result.Gate, baselines []Baseli
 		}
 		replace = append(replace, func() error { return save(replacement) })
 	}
+	errs = append(errs, o.redrawWorst(ctx, g)...)
 	switch {
 	case !o.Update:
 		return errs

@@ -53,7 +53,8 @@ type Options struct {
 	// Expect evaluates the scenario's expectations on a result. It is nil if there are none.
 	Expect func(*result.File) []result.Expectation
 
-	used []featureUse // by the runs that have been compared
+	used     []featureUse // by the runs that have been compared
+	compared []*Source    // the sources that [Options.redrawWorst] has yet to see
 }
 
 // Progress holds the callbacks through which a gate reports what it is doing. All must be set.
@@ -82,7 +83,9 @@ func (o *Options) Check(ctx context.Context, baselines []Baseline) (g *result.Ga
 	}
 	if o.Against != "" && g.Verdict != result.GateInterrupted {
 		errs = append(errs, o.against(ctx, g)...)
+		errs = append(errs, o.redrawWorst(ctx, g)...)
 	}
+	g.Warnings = append(g.Warnings, thresholdWarnings(o.Thresholds, g.Rows)...)
 	o.conclude(g)
 	return g, errs
 }

@@ -61,7 +61,7 @@ type Trial struct {
 	Deadline   time.Time // shared by all protocols
 	Progress   func(done, of int, protocol string)
 
-	Looks int              // maximum number of evaluations per batch; 0 means the default
+	Looks int              // evaluations after which a batch ends; with 0, it can last until Deadline
 	Now   func() time.Time // nil means time.Now
 }
 
@@ -295,8 +295,7 @@ func relative(ratio float64) *float64 {
 // batch does not fail, the pooled pairs can pass or be inconclusive.
 // stopped says that another failure ended the trial.
 func (t *Trial) confirm(h, second *limitCheck, s *stream, stopped bool) {
-	a, b := s.first.values[h.limit.Metric.Name], s.values[h.limit.Metric.Name]
-	if second.row.Metric == "" || len(b.new) < stat.MinPairs {
+	if second.row.Metric == "" || len(s.values[h.limit.Metric.Name].new) < stat.MinPairs {
 		h.row.Outcome, h.row.Note = stat.Inconclusive.String(), "failed in the first batch of pairs, but --budget left no time for a second"
 		if stopped {
 			h.row.Note = "failed in the first batch of pairs; the gate confirmed another failure and stopped before the second"
@@ -308,12 +307,17 @@ func (t *Trial) confirm(h, second *limitCheck, s *stream, stopped bool) {
 		h.row.Note, h.row.Batches = "failed in two batches of pairs", batches
 		return
 	}
-	var pooled series
-	pooled.add(a)
-	pooled.add(b)
-	h.row = t.judge(s.protocol, h.limit, pooled, stat.DefaultConfidence)
+	h.row = t.pooled(s, h.limit)
 	if h.is(stat.Fail) {
 		h.row.Outcome = stat.Inconclusive.String()
 	}
 	h.row.Note, h.row.Batches = "failed in the first batch of pairs but not in the second", batches
+}
+
+// pooled judges a limit on the pairs of the second batch s and of its first batch together.
+func (t *Trial) pooled(s *stream, l stat.Threshold) result.GateRow {
+	var both series
+	both.add(s.first.values[l.Metric.Name])
+	both.add(s.values[l.Metric.Name])
+	return t.judge(s.protocol, l, both, stat.DefaultConfidence)
 }

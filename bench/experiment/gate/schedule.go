@@ -9,8 +9,8 @@ import (
 	"github.com/consbench/consbench/bench/measure/stat"
 )
 
-// maxLooks limits the evaluations of a batch. With the default of 20 pairs, the last one comes after
-// 2,560 pairs, which take about an hour.
+// maxLooks limits the evaluations of a batch. With the default of 20 pairs, they come after 20, 40 and so on up
+// to 640 pairs, before the reserve and at the deadline.
 const maxLooks = 8
 
 // A schedule says when a batch is evaluated. Each evaluation is called a look.
@@ -128,12 +128,27 @@ func (x *session) run(ctx context.Context) error {
 			return err
 		}
 		s.last = x.Now().Sub(start)
-		if s.pairs++; s.pairs == s.next {
+		s.pairs++
+		if s.pairs == s.next {
 			s.next *= 2
-			x.look(s)
+			if s.judged == 0 || s.looks > x.timedLooks(s) {
+				x.look(s)
+			}
 		}
 	}
 	return nil
+}
+
+// timedLooks returns the number of looks that s must keep for the start of the reserve and for the deadline.
+// Without them, a stream whose pairs are faster than planned would give up while there is time left.
+func (x *session) timedLooks(s *stream) int {
+	switch {
+	case x.Looks > 0: // the caller wants the trial to end after that many looks
+		return 0
+	case x.late || s.first != nil:
+		return 1
+	}
+	return 2
 }
 
 // pick returns the stream that gets the next pair, or nil if none is open. A second batch has priority
@@ -178,6 +193,9 @@ func (x *session) look(s *stream) {
 		h.row = x.judge(s.protocol, h.limit, *values, 1-x.level)
 		if x.late && earlier != nil && h.row.Visible != nil { // there is no time for an equally long second batch
 			h.row.Visible = earlier
+		}
+		if h.is(stat.Pass) && s.first != nil && x.pooled(s, h.limit).Outcome != stat.Pass.String() {
+			h.row.Outcome = stat.Inconclusive.String() // the batches disagree, so the second one continues
 		}
 		if h.is(stat.Fail) && s.first == nil {
 			failed, retries = append(failed, h), append(retries, &limitCheck{limit: h.limit})

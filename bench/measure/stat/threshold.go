@@ -139,6 +139,26 @@ func (t Threshold) LimitString() string {
 	return strconv.FormatFloat(t.Limit, 'g', -1, 64)
 }
 
+// NeedsChange reports whether t is a relative limit that an unchanged metric does not meet.
+func (t Threshold) NeedsChange() bool { return t.Relative && !t.within(1) }
+
+// Likely returns the threshold of the same size as t that limits a regression of the metric. It differs
+// from t if the operator or the sign is reversed, as in throughput<=-10% for throughput>=-10%.
+func (t Threshold) Likely() Threshold {
+	if t.Metric.Better != measure.Neither {
+		t.AtLeast = t.Metric.Better == measure.Higher
+	}
+	if !t.NeedsChange() {
+		return t
+	}
+	if t.Limit >= 2 { // the opposite sign would be a decrease by 100% or more
+		t.Limit = 1 / t.Limit
+	} else {
+		t.Limit = 2 - t.Limit
+	}
+	return t
+}
+
 // round removes the floating-point error of percentage arithmetic.
 func round(x float64) float64 { return math.Round(x*1e9) / 1e9 }
 
@@ -187,7 +207,7 @@ func (t Threshold) Evaluate(e Estimate, power float64) Outcome {
 		return Inconclusive
 	case t.within(worst):
 		return Pass
-	case !t.Relative || !t.within(1):
+	case !t.Relative || t.NeedsChange():
 		if !t.within(best) {
 			return Fail
 		}
@@ -213,7 +233,7 @@ func (t Threshold) Evaluate(e Estimate, power float64) Outcome {
 // improvement.
 func (t Threshold) Catches(e Estimate, batches int, power float64) float64 {
 	switch {
-	case !t.Relative || !t.within(1):
+	case !t.Relative || t.NeedsChange():
 		return math.NaN()
 	case e.Exact:
 		return 0

@@ -65,9 +65,6 @@ type Section struct {
 	// on a terminal, where the last lines stay visible.
 	Summary bool
 
-	// Unwrapped keeps each finding on one line on a terminal, for scripts that read the last line.
-	Unwrapped bool
-
 	Blocks []Block
 }
 

@@ -228,7 +228,10 @@ func UnitOf(ns ...float64) (name string, scale float64) {
 }
 
 // Alike formats two values in the same unit, with enough digits to distinguish them.
-func (u Unit) Alike(a, b float64) (string, string) {
+func (u Unit) Alike(a, b float64) (string, string) { return u.AlikeFrom(a, b, 3) }
+
+// AlikeFrom is like [Unit.Alike], but shows at least the given number of significant digits.
+func (u Unit) AlikeFrom(a, b float64, least int) (string, string) {
 	suffix, scale := suffixes[u], 1.0
 	if u == Nanoseconds {
 		suffix, scale = UnitOf(a, b)
@@ -247,9 +250,9 @@ func (u Unit) Alike(a, b float64) (string, string) {
 		}
 		return Grouped(strconv.FormatFloat(x/scale, 'f', digits, 64)) + suffix
 	}
-	for digits := 3; ; digits++ {
+	for digits := least; ; digits++ {
 		x, y := show(a, digits), show(b, digits)
-		if x != y || a == b || digits == 17 {
+		if x != y || a == b || digits >= 17 {
 			return x, y
 		}
 	}

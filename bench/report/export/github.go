@@ -43,12 +43,30 @@ func GitHub(w io.Writer, getenv func(string) string, g *result.Gate) error {
 // annotations per level, so the tenth counts the rest.
 func writeAnnotations(w io.Writer, g *result.Gate) error {
 	byLevel := map[string][]annotation{}
+	add := func(level, title, message string) {
+		byLevel[level] = append(byLevel[level], annotation{title: "consbench gate: " + title, message: message})
+	}
 	if cause := gatereport.Harm(g); cause != "" {
 		level := "error"
 		if intended(g) {
 			level = "notice"
 		}
-		byLevel[level] = []annotation{{"consbench gate: " + cause, gatereport.Conclusion(g)}}
+		add(level, cause, gatereport.Conclusion(g))
+	}
+	if commit := gatereport.MergeBase(g); commit != "" {
+		add("notice", "merge base", commit)
+	}
+	if omitted := gatereport.NotCovered(g); omitted != "" {
+		add("notice", "not covered", omitted)
+	}
+	for _, text := range g.Warnings {
+		add("warning", "warning", text)
+	}
+	for _, f := range gatereport.NotRun(g) {
+		byLevel["warning"] = append(byLevel["warning"], annotation{
+			title: "consbench gate: no workload executed this changed code", message: gatereport.NotRunText(f),
+			location: fmt.Sprintf("file=%s,line=%d,", property(f.File), f.Line),
+		})
 	}
 	for _, r := range finding.ExplainGate(g).Decisive {
 		level := "error"
@@ -58,23 +76,21 @@ func writeAnnotations(w io.Writer, g *result.Gate) error {
 		case r.Outcome == inconclusive && !(g.Verdict == inconclusive && g.Exit != 0):
 			level = "warning"
 		}
-		byLevel[level] = append(byLevel[level], annotation{
-			"consbench gate: " + r.Run + " " + r.Metric + ": " + r.Outcome,
-			gateSentence(r) + " (" + r.Layer + ", " + r.Source + ")",
-		})
+		add(level, gatereport.RunName(r)+" "+r.Metric+": "+r.Outcome, gateSentence(r)+" ("+r.Layer+", "+r.Source+")")
 	}
 	if g.Exit != 0 && len(byLevel["error"]) == 0 {
-		byLevel["error"] = []annotation{{"consbench gate: " + g.Verdict, gatereport.Conclusion(g)}}
+		add("error", g.Verdict, gatereport.Conclusion(g))
 	}
 	for _, level := range []string{"error", "warning", "notice"} {
 		list := byLevel[level]
 		if more := len(list) - maxAnnotations; more > 0 {
 			list = append(list[:maxAnnotations-1:maxAnnotations-1], annotation{
-				"consbench gate", fmt.Sprintf("%d more are listed in the job summary", more+1),
+				title: "consbench gate", message: fmt.Sprintf("%d more are listed in the job summary", more+1),
 			})
 		}
 		for _, a := range list {
-			if _, err := fmt.Fprintf(w, "::%s title=%s::%s\n", level, property(a.title), data(a.message)); err != nil {
+			_, err := fmt.Fprintf(w, "::%s %stitle=%s::%s\n", level, a.location, property(a.title), data(a.message))
+			if err != nil {
 				return err
 			}
 		}
@@ -82,7 +98,10 @@ func writeAnnotations(w io.Writer, g *result.Gate) error {
 	return nil
 }
 
-type annotation struct{ title, message string }
+type annotation struct {
+	title, message string
+	location       string // the escaped properties file and line, each followed by a comma; may be empty
+}
 
 // data escapes the message of a workflow command.
 func data(s string) string {
@@ -159,6 +178,9 @@ func gateSentence(r *result.GateRow) string {
 	}
 	if r.Note != "" {
 		s += "; " + r.Note
+	}
+	if r.Redrawn {
+		s += "; " + gatereport.WithinSeeds
 	}
 	if r.Needs > 0 {
 		s += "; needs about " + strconv.Itoa(stat.TwoDigits(r.Needs)) + " pairs"

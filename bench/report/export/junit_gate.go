@@ -2,38 +2,45 @@ package export
 
 import (
 	"cmp"
-	"slices"
+	"fmt"
 	"strings"
 
 	"github.com/consbench/consbench/bench/report/content/gatereport"
 	"github.com/consbench/consbench/bench/report/finding"
 )
 
-// gateSuites returns a suite for each layer and source, with a case for each metric of a run. An
-// inconclusive metric fails if it made the gate fail. Otherwise it is skipped, as are intended
-// changes. A gate with a nonzero exit status always has a failure or an error.
+// gateSuites returns a suite for each layer, source and workload, with a case for each metric of a run. An
+// inconclusive metric fails if it made the gate fail. Otherwise it is skipped, as are intended changes,
+// warnings and what was not covered. A gate with a nonzero exit status always has a failure or an error.
 func gateSuites(d *Document) (suites []junitSuite) {
 	g := d.Gate
 	strict := g.Verdict == inconclusive && g.Exit != 0
+	about := properties("file", d.Name, "verdict", g.Verdict, "against", g.Against, "against.revision", g.Revision)
+	if g.MergeBase {
+		about = append(about, properties("against.merge_base", "true")...)
+	}
+	about = append(about, environment(&g.Environment)...)
 	one := func(suite, run, metric string) *junitCase {
 		name := junitText(d.Name + ": " + suite)
 		if n := len(suites); n == 0 || suites[n-1].Name != name {
 			suites = append(suites, junitSuite{
-				Name: name, Timestamp: junitTime(g.Started), Time: "0",
-				Properties: append(properties("file", d.Name, "verdict", g.Verdict, "against", g.Against, "against.revision", g.Revision), environment(&g.Environment)...),
+				Name: name, Timestamp: junitTime(g.Started), Time: "0", Properties: about,
 			})
 		}
 		return suites[len(suites)-1].addCase(run, metric)
 	}
-	failed, decisive := false, finding.ExplainGate(g).Decisive
+	failed := false
+	found := finding.ExplainGate(g)
 	for i := range g.Rows {
 		r := &g.Rows[i]
-		c := one(r.Layer+": "+r.Source, junitSource(r.Source)+r.Run+junitSettings(r.Name), strings.TrimSpace(r.Metric+" "+r.Limit))
+		suite := strings.TrimSuffix(r.Layer+": "+r.Source+": "+r.Workload, ": ")
+		class := junitSource(r.Source) + gatereport.RunName(r) + junitSettings(r.Name)
+		c := one(suite, class, strings.TrimSpace(r.Metric+" "+r.Limit))
 		switch {
 		case r.Outcome == passed:
 		case intended(g):
 			c.Skipped = &junitSkipped{junitText(g.Verdict + ": " + gateSentence(r))}
-		case !slices.Contains(decisive, r):
+		case !found.Decides(r):
 			c.Skipped = &junitSkipped{junitText("not the cause: " + gateSentence(r))}
 		case r.Outcome == inconclusive && !strict:
 			c.Skipped = &junitSkipped{junitText("inconclusive: " + gateSentence(r))}
@@ -45,6 +52,18 @@ func gateSuites(d *Document) (suites []junitSuite) {
 	for _, skip := range g.Skipped {
 		name := cmp.Or(skip.Metric, "run")
 		one("skipped: "+skip.Source, junitSource(skip.Source)+skip.Run, name).Skipped = &junitSkipped{junitText(skip.Why)}
+	}
+	remark := func(name, message string) {
+		one("warnings", "gate", name).Skipped = &junitSkipped{junitText(message)}
+	}
+	for _, text := range g.Warnings {
+		remark("warning", text)
+	}
+	for _, f := range gatereport.NotRun(g) {
+		remark(gatereport.NotRunText(f), fmt.Sprintf("%s:%d: no workload executed this changed code", f.File, f.Line))
+	}
+	if omitted := gatereport.NotCovered(g); omitted != "" {
+		remark("not covered", omitted)
 	}
 	if !failed && (g.Exit != 0 || len(g.Rows) == 0) {
 		c := one("verdict", "gate", "verdict")

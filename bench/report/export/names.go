@@ -110,7 +110,8 @@ func nameSection(d *Document) doc.Section {
 		}
 	case Verdict:
 		for i := range d.Gate.Rows {
-			add("Against "+cmp.Or(d.Gate.Rows[i].Source, "baseline"), d.Gate.Rows[i].Name)
+			r := &d.Gate.Rows[i]
+			add(strings.TrimSpace("Against "+cmp.Or(r.Source, "baseline")+" "+r.Workload), r.Name)
 		}
 	}
 	s := doc.Section{Title: "Configuration names", Folded: true}

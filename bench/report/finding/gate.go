@@ -15,12 +15,29 @@ import (
 type Gate struct {
 	// Decisive holds the rows that explain why the gate did not pass, the greatest harm to users first. It
 	// omits side effects: if any metric got worse, those that improved or stayed within the variation between seeds.
+	// A longer outage is never a side effect.
 	Decisive []*result.GateRow
 	Leading  int // the number of decisive rows in front of those that repeat a concern of their run
 
 	Harm    *GateChange // the greatest harm; nil if Redrawn is set or if no row failed or changed
 	Cause   *GateChange // the cost per commit that may explain Harm, or nil
 	Redrawn bool        // metrics changed, but all stayed within the variation between seeds
+
+	decisive map[*result.GateRow]bool
+}
+
+// Decides reports whether r is one of the decisive rows.
+func (f *Gate) Decides(r *result.GateRow) bool { return f.decisive[r] }
+
+// GateRun identifies the run to which a row of a gate belongs.
+type GateRun struct{ Layer, Source, Workload, Run string }
+
+// RunOf returns the run of a row.
+func RunOf(r *result.GateRow) GateRun { return GateRun{r.Layer, r.Source, r.Workload, r.Run} }
+
+// sameWorkload reports whether two rows belong to runs that differ at most in their protocol.
+func sameWorkload(a, b *result.GateRow) bool {
+	return a.Layer == b.Layer && a.Source == b.Source && a.Workload == b.Workload
 }
 
 // GateChange is a change in one metric, which may appear in several rows.
@@ -32,40 +49,56 @@ type GateChange struct {
 
 // ExplainGate returns the findings of g. They point to the rows of g.
 func ExplainGate(g *result.Gate) *Gate {
-	f, most := &Gate{}, redrawn
+	f := &Gate{decisive: map[*result.GateRow]bool{}}
+	most := redrawn
 	all := lists.Pointers(g.Rows)
 	for _, r := range lists.Filter(all, moved) {
-		most = max(most, weigh(r))
+		w := weigh(r)
+		if r.Redrawn { // an outage that may be due to the seed does not hide the improvements
+			w = min(w, improved)
+		}
+		most = max(most, w)
 	}
-	decisive := func(r *result.GateRow) bool { return r.Outcome != "pass" && (!moved(r) || weigh(r) == most) }
+	decisive := func(r *result.GateRow) bool { return r.Outcome != "pass" && (!moved(r) || weigh(r) >= most) }
 	f.Decisive, f.Leading = byHarm(lists.Filter(all, decisive))
+	for _, r := range f.Decisive {
+		f.decisive[r] = true
+	}
 	switch rows := lists.Filter(f.Decisive, moved); {
 	case len(rows) == 0:
 	case most == redrawn:
 		f.Redrawn = true
 	case rowHarm(rows[0]).concern == costPerCommit:
-		f.Harm = similarRows(rootCause(rows), rows)
+		costs := lists.Filter(rows, func(r *result.GateRow) bool { return sameWorkload(r, rows[0]) })
+		f.Harm = similarRows(rootCause(costs), rows)
 	default:
 		f.Harm = similarRows(rows[0], rows)
-		rows = slices.DeleteFunc(rows, func(r *result.GateRow) bool {
-			return ProtocolOf(r) != ProtocolOf(f.Harm.Row) || rowHarm(r).severity != costlier
-		})
-		if len(rows) > 0 {
-			f.Cause = similarRows(rootCause(rows), rows)
+		costs := lists.Filter(rows, func(r *result.GateRow) bool { return mayCause(r, f.Harm.Row) })
+		if len(costs) > 0 {
+			f.Cause = similarRows(rootCause(costs), costs)
 		}
 	}
 	return f
 }
 
+// mayCause reports whether r is a higher cost that may explain the row harm. A simulated run is explained
+// only by the costs of its own workload.
+func mayCause(r, harm *result.GateRow) bool {
+	related := harm.Layer == result.LayerMeasured || sameWorkload(r, harm)
+	return related && ProtocolOf(r) == ProtocolOf(harm) && rowHarm(r).severity == costlier
+}
+
 // Count returns the number of rows with the given outcome. Of these, it also counts the side effects:
 // those that are not worse, and those within the variation between seeds.
-func (f *Gate) Count(rows []result.GateRow, outcome string) (all, notWorse, withinSeeds int) {
+func (f *Gate) Count(rows []*result.GateRow, outcome string) (all, notWorse, withinSeeds int) {
 	var sideEffects [broken + 1]int
-	for i := range rows {
-		if r := &rows[i]; r.Outcome == outcome {
-			if all++; moved(r) && !slices.Contains(f.Decisive, r) {
-				sideEffects[weigh(r)]++
-			}
+	for _, r := range rows {
+		if r.Outcome != outcome {
+			continue
+		}
+		all++
+		if moved(r) && !f.Decides(r) {
+			sideEffects[weigh(r)]++
 		}
 	}
 	return all, sideEffects[improved], sideEffects[redrawn]
@@ -83,7 +116,7 @@ const (
 func weigh(r *result.GateRow) weight {
 	m, known := metricsByName[r.Metric]
 	switch {
-	case r.Redrawn:
+	case r.Redrawn && !longerOutage(r):
 		return redrawn
 	case !known || r.Old == nil || r.New == nil || !strings.HasPrefix(r.Limit, "+"):
 		return broken
@@ -107,7 +140,8 @@ func ProtocolOf(r *result.GateRow) string {
 // causes lists the costs from the closest to the root cause of a change to the most indirect.
 var causes = []string{
 	"messages/commit", "fsyncs/commit", "allocs/commit", "log_bytes/commit", "wire_bytes/commit", "catch_up/commit", "instructions/commit", "cpu/commit",
-	"messages/op", "fsyncs/op", "allocs/op", "log_bytes/op", "wire_bytes/op", "cpu/op",
+	"messages/op", "fsyncs/op", "allocs/op", "log_bytes/op", "wire_bytes/op", "cpu/op", "node_cpu/op",
+	"heap.growth", "heap.live", "node_peak_rss",
 }
 
 // rootCause returns the most severe cost per commit that is closest to the root cause of a change. rows
@@ -120,12 +154,12 @@ func rootCause(rows []*result.GateRow) *result.GateRow {
 	})
 }
 
-// similarRows returns the change in the row first and in the rows with a similar change in the same metric.
+// similarRows returns the change in the row first and in the rows of its workload with a similar change in the
+// same metric.
 func similarRows(first *result.GateRow, rows []*result.GateRow) *GateChange {
 	c := &GateChange{Row: first, Least: first, Largest: first}
 	for _, r := range rows {
-		if r.Metric != first.Metric || rowHarm(r).severity != rowHarm(first).severity || r.Limit != first.Limit || r.OldAtLeast != first.OldAtLeast || r.NewAtLeast != first.NewAtLeast ||
-			r.Change == nil != (first.Change == nil) || r.Change != nil && *r.Change**first.Change < 0 {
+		if !similar(r, first) {
 			continue
 		}
 		if p := ProtocolOf(r); !slices.Contains(c.Protocols, p) {
@@ -139,4 +173,15 @@ func similarRows(first *result.GateRow, rows []*result.GateRow) *GateChange {
 		}
 	}
 	return c
+}
+
+// similar reports whether one sentence can describe the changes in both rows.
+func similar(a, b *result.GateRow) bool {
+	sameCheck := sameWorkload(a, b) && a.Metric == b.Metric && a.Limit == b.Limit
+	sameKind := a.OldAtLeast == b.OldAtLeast && a.NewAtLeast == b.NewAtLeast && (a.Change == nil) == (b.Change == nil)
+	if !sameCheck || !sameKind {
+		return false
+	}
+	sameDirection := a.Change == nil || *a.Change**b.Change >= 0
+	return sameDirection && a.Redrawn == b.Redrawn && rowHarm(a).severity == rowHarm(b).severity
 }

@@ -31,6 +31,7 @@ const (
 	doubled    severity = iota // users see a figure that is at least twice as bad
 	noticeable                 // users see a figure that is at least 5% worse
 	costlier                   // a commit costs at least 5% more
+	minor                      // a detail is at least 25% worse, or a longer outage may be due to the seed
 	slight
 )
 
@@ -70,12 +71,14 @@ func concernOf(metric string, value float64) concern {
 		}
 	case "election.first_commit", "election.first_commit.p99":
 		return failover
-	case "operation.not_done":
+	case "operation.not_done", result.FailedShare:
 		return outage
 	case "operation.duration":
 		return failover
 	case "unknown", "refused", "timed_out":
 		return failedCommands
+	case "heap.live", "heap.growth", "node_peak_rss":
+		return costPerCommit
 	case "throughput":
 		return throughputLoss
 	case "response.p50", "response.p90", "response.p99", "read.p50", "read.p99", "write.p50", "write.p99", "operation.p99_during":
@@ -123,11 +126,33 @@ func rowHarm(r *result.GateRow) Harm {
 	case r.Old != nil && value > *r.Old:
 		ratio = value / *r.Old
 	}
-	return HarmOf(r.Metric, value, ratio)
+	h := HarmOf(r.Metric, value, ratio)
+	switch {
+	case r.Redrawn && h.severity == doubled:
+		h.severity = noticeable
+	case r.Redrawn && h.severity == noticeable:
+		h.severity = minor
+	case !r.Redrawn && h.concern == detail && h.factor >= 1.25 && hasDirection(r.Metric):
+		h.severity = minor
+	}
+	return h
+}
+
+// hasDirection reports whether a metric is better when it is higher or when it is lower.
+func hasDirection(metric string) bool {
+	metric, _ = measure.SplitRegion(metric)
+	return metricsByName[metric].Better != measure.Neither
+}
+
+// longerOutage reports whether r shows an outage or a failover that is noticeably longer. A run has only a few
+// of those, so other seeds cannot show that the change is harmless.
+func longerOutage(r *result.GateRow) bool {
+	h := rowHarm(r)
+	return (h.concern == outage || h.concern == failover) && h.severity != slight
 }
 
 // CompareGateRows orders rows by their outcome, worst first, and then by their harm.
-func CompareGateRows(a, b result.GateRow) int {
+func CompareGateRows(a, b *result.GateRow) int {
 	rank := func(r *result.GateRow) int {
 		switch {
 		case moved(r):
@@ -137,22 +162,23 @@ func CompareGateRows(a, b result.GateRow) int {
 		}
 		return 2
 	}
-	return cmp.Or(cmp.Compare(rank(&a), rank(&b)), rowHarm(&a).Compare(rowHarm(&b)))
+	return cmp.Or(cmp.Compare(rank(a), rank(b)), rowHarm(a).Compare(rowHarm(b)))
 }
 
 // byHarm sorts rows as CompareGateRows does. One change moves many related metrics, so a row goes to the back
 // if a more harmful row of its run has the same concern. leading is the number of rows in front of those.
 func byHarm(rows []*result.GateRow) (sorted []*result.GateRow, leading int) {
 	rows = slices.Clone(rows)
-	slices.SortStableFunc(rows, func(a, b *result.GateRow) int { return CompareGateRows(*a, *b) })
+	slices.SortStableFunc(rows, CompareGateRows)
 	type group struct {
-		layer, source, run, metric string
-		concern                    concern
+		run     GateRun
+		metric  string
+		concern concern
 	}
 	seen := map[group]bool{}
 	var related []*result.GateRow
 	for _, r := range rows {
-		g := group{r.Layer, r.Source, r.Run, "", rowHarm(r).concern}
+		g := group{RunOf(r), "", rowHarm(r).concern}
 		if g.concern == costPerCommit {
 			g.metric = r.Metric
 		}
@@ -160,7 +186,8 @@ func byHarm(rows []*result.GateRow) (sorted []*result.GateRow, leading int) {
 			related = append(related, r)
 			continue
 		}
-		seen[g], seen[group{r.Layer, r.Source, r.Run, "", detail}] = true, true
+		seen[g] = true
+		seen[group{RunOf(r), "", detail}] = true
 		sorted = append(sorted, r)
 	}
 	return append(sorted, related...), len(sorted)

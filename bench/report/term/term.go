@@ -92,11 +92,7 @@ func (p *printer) section(s *doc.Section) {
 			p.lines(string(b))
 		case doc.Finding:
 			p.gap()
-			if s.Unwrapped {
-				p.line("", p.text(string(b)))
-			} else {
-				p.lines(string(b))
-			}
+			p.lines(string(b))
 		case doc.Note:
 			p.note(p.text(string(b)))
 		case doc.Facts:

@@ -3,6 +3,7 @@ package gatereport
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,85 +21,142 @@ var outcomes = []string{"fail", "inconclusive", "changed", "pass"}
 
 var outcomeTones = map[string]doc.Tone{"fail": doc.Bad, "inconclusive": doc.Doubt, "changed": doc.Doubt, "pass": doc.Good}
 
+// report holds a gate with its findings, and its rows grouped by source and run.
+type report struct {
+	*result.Gate
+	found     *finding.Gate
+	sources   []source
+	positions map[finding.GateRun]int // of the first decisive row of each run
+}
+
+// source holds the runs that were compared with one baseline or revision in one layer.
+type source []run
+
+// run holds the rows of one run. It is never empty.
+type run []*result.GateRow
+
+func (s source) first() *result.GateRow { return s[0][0] }
+
+func (s source) isExact() bool { return s.first().Layer == result.LayerExact }
+
+func newReport(g *result.Gate) *report {
+	var sources lists.Groups[[2]string, run]
+	for _, rows := range lists.GroupBy(lists.Pointers(g.Rows), finding.RunOf) {
+		sources.Add([2]string{rows.Key.Layer, rows.Key.Source}, rows.Values)
+	}
+	r := &report{Gate: g, found: finding.ExplainGate(g), positions: map[finding.GateRun]int{}}
+	for i, row := range slices.Backward(r.found.Decisive) {
+		r.positions[finding.RunOf(row)] = i
+	}
+	for _, s := range sources {
+		r.sources = append(r.sources, s.Values)
+	}
+	return r
+}
+
 // Gate returns the report of a gate: its finding, the metrics that failed or were inconclusive, and the
 // number that passed. If that does not fit on one screen, the report is a summary of the greatest harms.
 // If all is set, it lists every run and every metric, however long that is.
 func Gate(g *result.Gate, all bool) *doc.Document {
-	if d := gateReport(g, all); all || len(g.Tests) > 0 || fitsScreen(d) {
-		return d
+	r := newReport(g)
+	if !all && r.needsSummary() {
+		return r.summary()
 	}
-	return gateSummary(g)
+	return r.bySource(all)
 }
 
-// gateReport returns a report with a section for each baseline and revision.
-func gateReport(g *result.Gate, all bool) *doc.Document {
-	body := gateDefaults(g)
+// needsSummary reports whether a report with a section for each source would not fit on one screen.
+func (g *report) needsSummary() bool {
+	if len(g.Tests) > 0 {
+		return false
+	}
+	runs := lists.SumOf(g.sources, func(s source) int { return len(s) })
+	return runs > screenLines || !fitsScreen(g.bySource(false))
+}
+
+// bySource returns a report with a section for each baseline and revision.
+func (g *report) bySource(all bool) *doc.Document {
+	body := gateDefaults(g.Gate)
 	defined := false
-	for _, rows := range consecutive(g.Rows, sameSource) {
-		s := gateSource(g, rows, all)
-		if isExact(rows) && !defined {
-			s.Blocks, defined = slices.Insert(s.Blocks, 1, doc.Block(exactNote)), true
+	for _, runs := range g.sources {
+		s := g.section(runs, all)
+		if runs.isExact() && !defined {
+			s.Blocks = slices.Insert(s.Blocks, 1, doc.Block(exactNote))
+			defined = true
 		}
 		body = append(body, s)
 	}
 	if len(g.Tests) > 0 {
 		body = append(body, selfTest(g.Tests))
 	}
-	return gateDocument(g, body, gateSkipped(g.Skipped))
+	return g.document(body, g.allRemarks())
+}
+
+// allRemarks returns every warning of a gate, all that it skipped and its coverage.
+func (g *report) allRemarks() doc.Facts {
+	return slices.Concat(warnings(g.Gate, math.MaxInt), gateSkipped(g.Skipped), coverage(g.Coverage, true))
 }
 
 // exactNote defines the label of simulated runs.
 const exactNote = doc.Note("an exact comparison uses simulated runs, which have no measurement noise")
 
-func isExact(rows []result.GateRow) bool { return rows[0].Layer == result.LayerExact }
-
-// gateDocument puts the sections of body between the finding and the conclusion of a gate.
-func gateDocument(g *result.Gate, body []doc.Section, skipped doc.Facts) *doc.Document {
+// document puts the sections of body between the finding and the conclusion of a gate. The remarks precede
+// the conclusion.
+func (g *report) document(body []doc.Section, remarks doc.Facts) *doc.Document {
 	d := &doc.Document{Kind: "Gate"}
-	d.Title, d.Tone = gateTitle(g)
-	top, end := wording.Opening(gateFinding(g), ""), doc.Section{Summary: true, Unwrapped: g.Coverage != nil}
-	if cause := finding.ExplainGate(g).Cause; cause != nil {
-		top.Add(doc.Finding("Possible cause: " + describeChange(cause)))
+	d.Title, d.Tone = gateTitle(g.Gate)
+	top := wording.Opening(g.opening(), "")
+	if cause := g.found.Cause; cause != nil {
+		top.Add(doc.Finding("Possible cause: " + describeChange(cause) + "."))
 	}
-	end.Add(skipped, gateAdvice(g), doc.Finding(Conclusion(g)))
+	end := doc.Section{Summary: true}
+	end.Add(slices.Concat(doc.Labeled("Revision", MergeBase(g.Gate)), remarks), gateAdvice(g.Gate))
+	status := fmt.Sprintf("exit %d", g.Exit)
+	end.Add(doc.Finding(strings.TrimSuffix(Conclusion(g.Gate), status) + doc.Keep(status)))
 	d.Sections = slices.Concat([]doc.Section{top}, body, []doc.Section{end})
 	return d
 }
 
-// gateFinding returns the first sentence of the report of a gate.
-func gateFinding(g *result.Gate) string {
-	if harm := Harm(g); harm != "" && len(g.Tests) == 0 {
+// opening returns the first paragraph of the report of a gate.
+func (g *report) opening() string {
+	if harm := g.harm(); harm != "" && len(g.Tests) == 0 {
 		return harm
 	}
-	title, _ := gateTitle(g)
-	switch rows := finding.ExplainGate(g).Decisive; {
+	title, _ := gateTitle(g.Gate)
+	switch rows := g.found.Decisive; {
 	case g.Verdict == result.GatePass:
 		return title + ": no compared metric is outside its limit."
 	case g.Verdict == result.GateInconclusive && len(rows) > 0:
-		return "The gate could not decide whether " + rows[0].Metric + " of " + rows[0].Run + " is within its limit."
+		return "The gate could not decide whether " + rows[0].Metric + " of " + RunName(rows[0]) + " is within its limit."
 	}
 	return title + "."
 }
 
-func sameSource(a, b *result.GateRow) bool { return a.Layer == b.Layer && a.Source == b.Source }
+// RunName returns the name of the run of a row, followed by its workload if it has one.
+func RunName(r *result.GateRow) string { return strings.TrimSpace(r.Run + " " + r.Workload) }
 
-// InFull returns what [Gate] omits, in folded sections.
+// InFull returns what [Gate] omits, in folded sections. The long tables come last, because GitHub truncates a
+// job summary.
 func InFull(g *result.Gate) []doc.Section {
 	var out []doc.Section
 	add := func(title string, blocks ...doc.Block) {
 		out = append(out, doc.Section{Title: title, Name: "All compared metrics", Folded: true, Blocks: blocks})
 	}
-	summarized := !fitsScreen(gateReport(g, false))
-	for _, rows := range consecutive(g.Rows, sameSource) {
-		if summarized || rows[0].Layer != result.LayerMeasured { // a short report lists every measured metric
-			add(rows[0].Source, gateSource(g, rows, true).Blocks...)
-		}
+	r := newReport(g)
+	summarized := r.needsSummary()
+	if remarks := r.allRemarks(); summarized && len(remarks) > 0 {
+		add("Warnings and coverage", remarks)
 	}
 	if summarized && len(g.Defaults) > maxDefaults {
 		add("Changed defaults", gateDefaults(g)[0].Blocks...)
 	}
-	if summarized && len(g.Skipped) > 0 {
-		add("Skipped", gateSkipped(g.Skipped))
+	for _, s := range r.sources {
+		if !summarized && s.first().Layer == result.LayerMeasured { // a short report lists every measured metric
+			continue
+		}
+		for _, w := range lists.GroupBy(s, func(rows run) string { return rows[0].Workload }) {
+			add(strings.TrimSuffix(s.first().Source+": "+w.Key, ": "), r.section(w.Values, true).Blocks...)
+		}
 	}
 	return out
 }
@@ -127,100 +185,95 @@ func gateTitle(g *result.Gate) (string, doc.Tone) {
 	return "Gate verdict: " + g.Verdict, doc.Doubt
 }
 
-// consecutive splits list into groups of adjacent elements for which same is true.
-func consecutive[T any](list []T, same func(a, b *T) bool) (parts [][]T) {
-	for len(list) > 0 {
-		n := 1
-		for n < len(list) && same(&list[n-1], &list[n]) {
-			n++
-		}
-		parts, list = append(parts, list[:n]), list[n:]
-	}
-	return parts
-}
-
-// gateSource returns the section for one baseline or revision: a line for each run, then a table of
+// section returns the section for one baseline or revision: a line for each run, then a table of
 // each run's relevant metrics.
-func gateSource(g *result.Gate, rows []result.GateRow, all bool) doc.Section {
-	first, s := &rows[0], doc.Section{Name: rows[0].Source}
-	if first.Layer == result.LayerSource {
-		s.Add(doc.Facts{{Label: "Source", Tone: outcomeTones[first.Outcome], Items: []string{first.Source + " is " + first.Note}}})
+func (g *report) section(runs source, all bool) doc.Section {
+	s := doc.Section{Name: runs.first().Source}
+	s.Add(g.overview(runs))
+	if runs.first().Layer == result.LayerSource {
 		return s
 	}
-	runs := consecutive(rows, func(a, b *result.GateRow) bool { return a.Run == b.Run })
-	measured := first.Layer == result.LayerMeasured
-	what := doc.Plural(len(runs), "simulated run")
-	if strings.Contains(first.Run, "/elections ") {
-		what = doc.Plural(len(runs), "election setting")
-	}
-	label, title := "Exact", first.Source+": the gate repeated "+what
-	switch {
-	case measured:
-		label, title = "Measured", "against "+first.Source+": "+doc.Plural(first.Pairs, "pair")+" of interleaved live runs"
-	case g.Against != "" && first.Source == g.Against:
-		title = "against " + first.Source + ": " + what + " on both revisions"
-	case g.Verdict == "updated":
-		title += " and updated the file"
-	}
-	overview := doc.Facts{{Label: label, Items: []string{title}}}
-	var tables []doc.Block
-	f := finding.ExplainGate(g)
-	for _, run := range runs {
-		overview = append(overview, gateRun(run, f))
-		var shown []result.GateRow
-		for i := range run {
-			if all || measured || slices.Contains(f.Decisive, &run[i]) {
-				shown = append(shown, run[i])
-			}
-		}
+	for _, rows := range runs {
+		shown := lists.Filter(rows, func(r *result.GateRow) bool {
+			return all || r.Layer == result.LayerMeasured || g.found.Decides(r)
+		})
 		if !all {
 			slices.SortStableFunc(shown, finding.CompareGateRows)
 		}
 		if len(shown) > 0 {
-			tables = append(tables, gateTable(shown)...)
+			s.Add(gateTable(shown)...)
 		}
 	}
-	s.Add(overview)
-	s.Add(tables...)
 	return s
+}
+
+// overview returns a line about a baseline or revision, followed by a line for each of its runs.
+func (g *report) overview(runs source) doc.Facts {
+	first := runs.first()
+	if first.Layer == result.LayerSource {
+		return outcomeTones[first.Outcome].Labeled("Source", first.Source+" is "+first.Note)
+	}
+	what := doc.Plural(len(runs), "simulated run")
+	if strings.Contains(first.Run, "/elections ") {
+		what = doc.Plural(len(runs), "election setting")
+	}
+	label := "Exact"
+	title := first.Source + ": the gate repeated " + what
+	switch {
+	case first.Layer == result.LayerMeasured:
+		label = "Measured"
+		title = "against " + first.Source + ": " + doc.Plural(first.Pairs, "pair") + " of interleaved live runs"
+	case g.Against != "" && first.Source == g.Against:
+		title = "against " + first.Source + ": " + what + " on both revisions"
+	case g.Verdict == result.GateUpdated:
+		title += " and updated the file"
+	}
+	facts := doc.Labeled(label, title)
+	for _, rows := range runs {
+		facts = append(facts, gateRun(rows, g.found))
+	}
+	return facts
 }
 
 // gateRun summarizes a run: its worst outcome, the number of metrics with that outcome, and how many
 // of those are only side effects.
-func gateRun(rows []result.GateRow, f *finding.Gate) doc.Fact {
+func gateRun(rows run, f *finding.Gate) doc.Fact {
 	metrics := doc.Plural(len(rows), "metric")
 	for _, outcome := range outcomes {
-		n, notWorse, withinSeeds := f.Count(rows, outcome)
+		n, notWorse, redrawn := f.Count(rows, outcome)
 		if n == 0 {
 			continue
 		}
 		if outcome != "pass" {
 			metrics = strconv.Itoa(n) + " of " + metrics
 		}
-		items := []string{rows[0].Run + ": " + metrics}
+		items := []string{RunName(rows[0]) + ": " + metrics}
 		if notWorse > 0 {
 			items = append(items, strconv.Itoa(notWorse)+" of them not worse")
 		}
-		if withinSeeds > 0 {
-			items = append(items, strconv.Itoa(withinSeeds)+" within the variation between seeds")
+		if redrawn > 0 {
+			items = append(items, strconv.Itoa(redrawn)+" "+WithinSeeds)
 		}
 		return doc.Fact{Label: " " + outcome, Tone: outcomeTones[outcome], Items: items}
 	}
-	return doc.Fact{Label: " other", Items: []string{rows[0].Run + ": " + metrics}} // written by a newer version
+	return doc.Fact{Label: " other", Items: []string{RunName(rows[0]) + ": " + metrics}} // written by a newer version
 }
 
 var changesChart = doc.Chart{Kind: doc.Changes, Title: "Changes", Caption: "Points show changes and lines show their confidence intervals. Squares failed, triangles passed and diamonds are inconclusive."}
 
 // gateTable returns the table of a run's metrics, followed by its notes.
-func gateTable(rows []result.GateRow) []doc.Block {
+func gateTable(rows run) []doc.Block {
+	heading := strings.TrimSpace(doc.Keep(rows[0].Run) + " " + doc.Keep(rows[0].Workload))
 	t := &doc.Table{
-		Columns: []doc.Column{{Name: doc.Keep(rows[0].Run)}, {Words: true}, {Name: "before", Optional: 3}, {Name: "now", Optional: 2}, {Name: "change"}, {Name: "limit"}, {Name: "MDE", Optional: 1}},
-		Chart:   changesChart,
+		Columns: []doc.Column{
+			{Name: heading}, {Words: true}, {Name: "before"}, {Name: "now"}, {Name: "change"},
+			{Name: "limit", Optional: 1}, {Name: "MDE", Optional: 2},
+		},
+		Chart: changesChart,
 	}
 	var remarks []string
 	var noted lists.Groups[string, string] // the metrics that have each note
-	for i := range rows {
-		r := &rows[i]
+	for _, r := range rows {
 		before, now := Values(r)
 		sees := doc.Cell{}
 		if r.Visible != nil {
@@ -236,8 +289,8 @@ func gateTable(rows []result.GateRow) []doc.Block {
 	if note := confidenceNote(rows); note != "" {
 		remarks = append(remarks, note)
 	}
-	if slices.ContainsFunc(rows, mediansOppose) {
-		remarks = append(remarks, "the change is computed within pairs of runs, so the medians can move in the opposite direction")
+	if slices.ContainsFunc(rows, isPaired) {
+		remarks = append(remarks, pairedNote)
 	}
 	t.Compact()
 	blocks := []doc.Block{t, doc.Note(strings.Join(lists.Unique(remarks), "; "))}
@@ -247,64 +300,21 @@ func gateTable(rows []result.GateRow) []doc.Block {
 	return blocks
 }
 
-// Values formats the old and new values of a row in the same unit, with enough digits to
-// distinguish them. It marks lower bounds.
-func Values(r *result.GateRow) (before, now string) {
-	unit := doc.Unit(r.Unit)
-	value := func(v *float64) float64 {
-		if r.Layer == result.LayerMeasured && unit == doc.PerSecond {
-			return doc.FourDigits(*v)
-		}
-		return *v
-	}
-	if r.Old != nil || r.New != nil {
-		before, now = unit.Alike(value(cmp.Or(r.Old, r.New)), value(cmp.Or(r.New, r.Old)))
-	}
-	if r.Old == nil {
-		before = "-"
-	}
-	if r.New == nil {
-		now = "-"
-	}
-	return doc.Bound(before, r.OldAtLeast), doc.Bound(now, r.NewAtLeast)
-}
-
-// Change returns the relative change of a row with its confidence interval. If a value is missing,
-// redefined or a lower bound, or if the old one is zero, the cell has a word instead.
-func Change(r *result.GateRow) doc.Cell {
-	switch {
-	case r.Old == nil && r.New == nil:
-		return doc.Cell{}
-	case r.Redefined:
-		return doc.Words("redefined")
-	case r.Old == nil:
-		return doc.Words("new")
-	case r.New == nil:
-		return doc.Words("gone")
-	case r.OldAtLeast || r.NewAtLeast:
-		return doc.Words("unknown")
-	case r.Change == nil:
-		return doc.Words("from 0")
-	}
-	c := doc.Cell{Value: *r.Change, Unit: doc.Change}
-	switch {
-	case r.Low != nil && r.High != nil:
-		c.Low, c.High = *r.Low, *r.High
-	case r.Layer == result.LayerMeasured:
-		c.Note = "no interval"
-	}
-	return c
-}
-
 func gateLimit(r *result.GateRow) doc.Cell {
 	return doc.Words(strings.ReplaceAll(r.Limit, "+-", "±"))
 }
+
+// WithinSeeds describes a row that failed, but that differs as much between runs with other seeds.
+const WithinSeeds = "within the variation between seeds"
 
 // gateNotes returns the notes for a row.
 func gateNotes(r *result.GateRow) []string {
 	var notes []string
 	if r.Note != "" {
 		notes = append(notes, r.Note)
+	}
+	if r.Redrawn {
+		notes = append(notes, WithinSeeds)
 	}
 	if r.Outcome == "inconclusive" && (r.Note == "" || r.Visible != nil) {
 		s := "the measured pairs are not enough to decide"
@@ -316,18 +326,12 @@ func gateNotes(r *result.GateRow) []string {
 	return notes
 }
 
-// mediansOppose reports whether the paired change of a row and the difference of its medians have
-// opposite signs.
-func mediansOppose(r result.GateRow) bool {
-	return r.Layer == result.LayerMeasured && r.Old != nil && r.New != nil && r.Change != nil && !r.OldAtLeast && !r.NewAtLeast && (*r.New-*r.Old)**r.Change < 0
-}
-
 // confidenceNote states the confidence level of the intervals in rows, and names the metrics whose level
 // differs from the first.
-func confidenceNote(rows []result.GateRow) string {
+func confidenceNote(rows run) string {
 	var levels lists.Groups[string, string] // the metrics at each level
 	for _, r := range rows {
-		if level := Confidence(&r); level != "" {
+		if level := Confidence(r); level != "" {
 			levels.Add(level, r.Metric)
 		}
 	}
@@ -433,5 +437,5 @@ func Conclusion(g *result.Gate) string {
 	if g.Why != "" {
 		parts = append(parts, g.Why)
 	}
-	return fmt.Sprintf("%s%s: exit %d", strings.Join(parts, ", "), gateCoverage(g.Coverage), g.Exit)
+	return fmt.Sprintf("%s: exit %d", strings.Join(parts, ", "), g.Exit)
 }

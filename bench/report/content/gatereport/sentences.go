@@ -2,9 +2,11 @@ package gatereport
 
 import (
 	"math"
+	"path"
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
@@ -28,6 +30,9 @@ var phrases = map[string]struct{ words, less string }{
 	"log_bytes/op":        {"write{s} % log bytes per operation", "fewer"},
 	"wire_bytes/op":       {"send{s} % bytes per operation", "fewer"},
 	"cpu/op":              {"use{s} % CPU time per operation", "less"},
+	"node_cpu/op":         {"use{s} % CPU time per operation", "less"},
+	"node_peak_rss":       {"need{s} % resident memory", "less"},
+	"heap.live":           {"retain{s} % memory", "less"},
 	"fast_path":           {"commit{s} % commands on the fast path", "fewer"},
 	"throughput":          {"acknowledge{s} % commands per second", "fewer"},
 	"commit.p50":          {"take{s} % time to commit (median)", "less"},
@@ -58,107 +63,133 @@ var waits = map[string]string{
 var lostCommands = map[string]string{"unknown": "commands with an unknown outcome", "refused": "refused commands", "timed_out": "commands that were never sent",
 	"operation.not_done": "operations that did not complete"}
 
-// Harm returns one sentence about the greatest harm to users that a gate found or an update accepted.
-// It returns "" if every run was correct and no row failed or changed.
-func Harm(g *result.Gate) string {
-	switch f := finding.ExplainGate(g); {
+// Harm describes the greatest harm to users that a gate found or an update accepted, and says where it
+// occurred. It returns "" if every run was correct and no row failed or changed.
+func Harm(g *result.Gate) string { return newReport(g).harm() }
+
+func (g *report) harm() string {
+	switch c := g.found.Harm; {
 	case g.Verdict == result.GateIncorrect:
 		return "A run was INCORRECT: it failed a correctness check."
-	case f.Redrawn:
-		return "The order of events changed, but every metric stayed within the variation between seeds."
-	case f.Harm != nil:
-		return describeChange(f.Harm)
+	case g.found.Redrawn:
+		return "The order of events changed, but every metric stayed " + WithinSeeds + "."
+	case c == nil:
+		return ""
+	case c.Row.Redrawn:
+		return describeChange(c) + g.place(c.Row) + ". Runs with other seeds vary as much, so this may be a side effect."
+	default:
+		return describeChange(c) + g.place(c.Row) + "."
+	}
+}
+
+// place names the workload or the baseline of a row in parentheses. It returns "" if the gate has only one.
+func (g *report) place(r *result.GateRow) string {
+	switch {
+	case r.Workload != "":
+		return " (workload " + r.Workload + ")"
+	case len(g.sources) > 1 && workloadOf(r) != "":
+		return " (baseline " + workloadOf(r) + ")"
 	}
 	return ""
 }
 
-// describeChange returns a sentence about a change.
+// workloadOf returns the workload of a row, or else the name of its baseline file without the directory and
+// the extension. It returns "" if the row has neither.
+func workloadOf(r *result.GateRow) string {
+	name, isFile := strings.CutSuffix(path.Base(r.Source), ".json")
+	if r.Workload != "" || !isFile {
+		return r.Workload
+	}
+	return name
+}
+
+// describeChange returns a sentence about a change, without its full stop.
 func describeChange(c *finding.GateChange) string {
-	first, least, largest := c.Row, c.Least, c.Largest
+	first := c.Row
 	who := doc.And(c.Protocols)
+	metric := who + ": " + first.Metric
 	before, now := Values(first)
 	switch {
 	case first.Metric == "run":
-		return who + " is in the baseline but did not run."
+		return who + " is in the baseline but did not run"
 	case first.Redefined:
-		return who + ": " + first.Metric + " has a new definition."
+		return metric + " has a new definition"
 	case first.New != nil && first.Old != nil && (first.OldAtLeast || first.NewAtLeast):
-		return who + ": " + first.Metric + " was " + before + " and is " + now + "."
+		return metric + " was " + before + " and is " + now
 	case first.New == nil:
-		return who + ": " + first.Metric + " is no longer measured."
-	case strings.IndexAny(first.Limit, "<>") == 0 && !strings.HasSuffix(first.Limit, "%"): // a limit on the value, not on its change
-		return who + ": " + first.Metric + " is " + now + ", which misses the limit " + first.Limit + "."
+		return metric + " is no longer measured"
+	case limitsValue(first):
+		return metric + " is " + now + ", which misses the limit " + first.Limit
+	case first.Change != nil && missesUnusualLimit(first):
+		return metric + " changed by " + doc.Change.Format(*first.Change) + ", which misses the limit " + first.Limit
 	case lostCommands[first.Metric] != "" && first.Old != nil:
-		before, now := Values(largest)
-		return "With " + finding.ProtocolOf(largest) + ", the number of " + lostCommands[first.Metric] + " went from " + before + " to " + now + "."
+		before, now := Values(c.Largest)
+		return "With " + finding.ProtocolOf(c.Largest) + ", the number of " + lostCommands[first.Metric] +
+			" went from " + before + " to " + now
+	case first.Metric == result.FailedShare:
+		return "With " + who + ", the share of commands that fail without a fault rose from " + before + " to " + now
+	case first.Metric == "heap.growth" && first.Old != nil: // a percentage of almost zero is meaningless
+		return "The heap of " + who + " grows by " + now + " per operation, instead of " + before
 	case first.Change == nil || first.Old == nil:
-		return who + ": " + first.Metric + " is " + now + ", but was zero or missing before."
+		return metric + " is " + now + ", but was zero or missing before"
 	}
-	fell := *first.Change < 0
-	amount := func(r *result.GateRow) string { return wording.Share(math.Abs(*r.Change)) }
-	if strings.HasPrefix(first.Metric, "allocs/") { // a percentage of almost zero is meaningless
-		amount = func(r *result.GateRow) string { return doc.Number(math.Abs(*r.New - *r.Old)) }
-	}
-	by := amount(least)
-	if most := amount(largest); most != by {
-		by = strings.TrimSuffix(by, "%") + " to " + most
+	return describeRatio(c)
+}
+
+// missesUnusualLimit reports whether the limit of a row is a threshold that demands a change or that limits an
+// improvement. Such a row can fail although nothing got worse.
+func missesUnusualLimit(r *result.GateRow) bool {
+	t, err := stat.ParseThreshold(r.Metric + r.Limit)
+	return err == nil && t.Likely() != t
+}
+
+// describeRatio is like describeChange for rows whose relative change is known.
+func describeRatio(c *finding.GateChange) string {
+	metric := c.Row.Metric
+	who := doc.And(c.Protocols)
+	fell := *c.Row.Change < 0
+	by := amount(c.Least)
+	varies := by != amount(c.Largest)
+	if varies {
+		by = strings.TrimSuffix(by, "%") + " to " + amount(c.Largest)
 	}
 	verb := " rose by "
 	if fell {
 		verb = " fell by "
 	}
-	if wait := waits[first.Metric]; wait != "" {
+	if wait := waits[metric]; wait != "" {
 		from := ", from "
-		if amount(least) != amount(largest) {
+		if varies {
 			from = ", at most from "
 		}
-		before, now := Values(largest)
-		return "The " + wait + " of " + who + verb + by + from + before + " to " + now + "."
+		before, now := Values(c.Largest)
+		return "The " + wait + " of " + who + verb + by + from + before + " to " + now
 	}
-	if n, ok := phrases[first.Metric]; ok {
-		more := "more"
-		if fell {
-			more = n.less
-		}
-		s := ""
-		if len(c.Protocols) == 1 {
-			s = "s"
-		}
-		return who + " " + strings.NewReplacer("{s}", s, "%", by+" "+more).Replace(n.words) + "."
+	phrase, known := phrases[metric]
+	if !known {
+		return who + ": " + metric + verb + by
 	}
-	return who + ": " + first.Metric + verb + by + "."
+	more := "more"
+	if fell {
+		more = phrase.less
+	}
+	ending := ""
+	if len(c.Protocols) == 1 {
+		ending = "s"
+	}
+	return who + " " + strings.NewReplacer("{s}", ending, "%", by+" "+more).Replace(phrase.words)
 }
 
-// gateCoverage returns the part of a gate's last line that says what was and was not covered. It is
-// empty for a result that does not record this.
-func gateCoverage(c *result.GateCoverage) string {
-	if c == nil {
-		return ""
-	}
-	covered, omitted := slices.Concat(c.Protocols, c.Networks), slices.Concat(c.OmittedProtocols, c.OmittedNetworks)
-	if len(c.Protocols) > 0 && len(c.Networks) > 0 {
-		covered = []string{doc.And(c.Protocols) + " on " + doc.And(c.Networks)}
-	}
+// amount returns the size of the change in a row, without a sign.
+func amount(r *result.GateRow) string {
+	change := math.Abs(*r.Change)
 	switch {
-	case c.CPUTime:
-		covered = append(covered, "CPU time")
-	case len(c.CPUTimeProtocols) == 0:
-		omitted = append(omitted, "CPU time")
-	default:
-		rest := slices.DeleteFunc(slices.Clone(c.Protocols), func(p string) bool { return slices.Contains(c.CPUTimeProtocols, p) })
-		covered, omitted = append(covered, "CPU time of "+doc.And(c.CPUTimeProtocols)), append(omitted, "CPU time of "+doc.And(rest))
+	case strings.HasPrefix(r.Metric, "allocs/"): // a percentage of almost zero is meaningless
+		return doc.Number(math.Abs(*r.New - *r.Old))
+	case change >= 1: // wording.Share stops at 999%
+		return strings.TrimPrefix(doc.Change.Format(change), "+")
 	}
-	if len(c.OmittedDefaults) > 0 {
-		omitted = append(omitted, "defaults")
-	}
-	text := ""
-	if len(covered) > 0 {
-		text += "; covered " + strings.Join(covered, ", and ")
-	}
-	if len(omitted) > 0 {
-		text += "; did not cover " + strings.Join(omitted, ", ")
-	}
-	return text
+	return wording.Share(change)
 }
 
 // gateDefaults returns the section that names the changed defaults, if there are any.
@@ -185,5 +216,14 @@ func gateAdvice(g *result.Gate) doc.Block {
 	if len(g.Unmeasured) > 0 {
 		return doc.Note("no live runs were compared for " + doc.And(g.Unmeasured) + ", which " + doc.Keep("--inconclusive warn") + " does not excuse; use a larger --budget")
 	}
-	return doc.Note("a larger --budget or a quieter machine may give a verdict; " + doc.Keep("--inconclusive warn") + " makes an inconclusive gate exit with status 0")
+	advice := "a larger --budget or a quieter machine may give a verdict"
+	if slices.ContainsFunc(g.Rows, isIncomparable) {
+		advice = "lower bounds and redefined metrics stay inconclusive with any --budget"
+	}
+	return doc.Note(advice + "; " + doc.Keep("--inconclusive warn") + " makes an inconclusive gate exit with status 0")
+}
+
+// isIncomparable reports whether a row is inconclusive for a reason that more pairs of runs cannot remove.
+func isIncomparable(r result.GateRow) bool {
+	return r.Outcome == stat.Inconclusive.String() && (r.Redefined || r.OldAtLeast || r.NewAtLeast)
 }

@@ -1,7 +1,7 @@
 package gatereport
 
 import (
-	"path"
+	"cmp"
 	"slices"
 	"strings"
 
@@ -9,7 +9,6 @@ import (
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/report/term"
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/support/columns"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -27,96 +26,213 @@ const maxDefaults = 2
 func fitsScreen(d *doc.Document) bool {
 	var text strings.Builder
 	err := term.Write(&text, d, term.Options{Width: screenColumns})
-	lines := 0
-	for line := range strings.Lines(text.String()) { // the terminal wraps the last line if it is long
-		lines += 1 + max(0, columns.Width(strings.TrimSuffix(line, "\n"))-1)/screenColumns
-	}
-	return err == nil && lines <= screenLines
+	return err == nil && strings.Count(text.String(), "\n") <= screenLines
 }
 
-// summaryDetail is how much the summary of a gate shows.
+// runDetail is how much the summary of a gate says about its runs.
+type runDetail uint8
+
+const (
+	noRuns     runDetail = iota
+	countRuns            // the number of runs, and the workloads that did not pass
+	failedRuns           // each source, and each run that did not pass
+	allRuns              // each source and each run
+)
+
+// summaryDetail is how much the summary of a gate shows. It always shows all warnings, and the names of all
+// features that were not covered.
 type summaryDetail struct {
-	rows    int  // metrics in the table
-	passed  bool // the runs that passed
-	skipped bool // the reasons for skipping
-	runs    bool // the runs that did not pass
-	sources int  // baselines and revisions
+	rows       int // metrics in the table
+	runs       runDetail
+	notRun     int  // lines for the changed functions that did not run
+	skipped    bool // the reasons for skipping
+	byProtocol bool // the protocols for which each feature was not covered
 }
 
-// gateSummary returns the most detailed summary of a gate that fits on one screen.
-func gateSummary(g *result.Gate) (d *doc.Document) {
-	for _, level := range []summaryDetail{
-		{6, true, true, true, screenLines},
-		{6, false, true, true, screenLines},
-		{6, false, false, true, screenLines},
-		{4, false, false, true, screenLines},
-		{6, false, false, false, screenLines},
-		{4, false, false, false, 6},
-		{3, false, false, false, 3},
-		{1, false, false, false, 1},
-	} {
-		if d = summarize(g, level); fitsScreen(d) {
+// summaryLevels lists the summaries from the most detailed to the least detailed.
+var summaryLevels = []summaryDetail{
+	{rows: 6, runs: allRuns, notRun: 10, skipped: true, byProtocol: true},
+	{rows: 6, runs: failedRuns, notRun: 10, skipped: true, byProtocol: true},
+	{rows: 6, runs: failedRuns, notRun: 10, byProtocol: true},
+	{rows: 4, runs: failedRuns, notRun: 10, byProtocol: true},
+	{rows: 6, runs: countRuns, notRun: 10, skipped: true, byProtocol: true},
+	{rows: 6, runs: countRuns, notRun: 10, byProtocol: true},
+	{rows: 6, runs: countRuns, notRun: 6, byProtocol: true},
+	{rows: 4, runs: countRuns, notRun: 4, byProtocol: true},
+	{rows: 4, runs: countRuns, notRun: 4},
+	{rows: 3, runs: countRuns, notRun: 2},
+	{rows: 3, runs: noRuns, notRun: 2},
+	{rows: 1, runs: noRuns, notRun: 2},
+	{rows: 1, runs: noRuns, notRun: 1},
+	{rows: 0, runs: noRuns, notRun: 1},
+}
+
+// summary returns the most detailed summary of a gate that fits on one screen. If the warnings leave no room
+// for any, it returns the shortest.
+func (g *report) summary() (d *doc.Document) {
+	for _, level := range summaryLevels {
+		d = g.summarize(level)
+		if fitsScreen(d) {
 			break
 		}
 	}
 	return d
 }
 
-func summarize(g *result.Gate, level summaryDetail) *doc.Document {
-	body := gateDefaults(g)
+func (g *report) summarize(level summaryDetail) *doc.Document {
+	body := gateDefaults(g.Gate)
 	if len(g.Defaults) > maxDefaults {
 		names := lists.Map(g.Defaults, func(d result.GateDefault) string { return d.Setting })
-		body[0].Blocks = []doc.Block{doc.Facts{{Label: "Default", Tone: doc.Doubt, Items: []string{doc.And(names) + " changed, and the gate measured the effect"}}}}
+		body[0].Blocks = []doc.Block{doc.Doubt.Labeled("Default", doc.And(names)+" changed, and the gate measured the effect")}
 	}
-	found := finding.ExplainGate(g)
-	if shown := found.Decisive[:min(found.Leading, level.rows)]; len(shown) > 0 {
-		body = append(body, doc.Section{Name: "Most harmful changes", Blocks: []doc.Block{harmTable(shown)}})
-	}
-	var overview doc.Facts
-	sources := consecutive(g.Rows, sameSource)
-	rank := func(source []result.GateRow) int { // the position of its most harmful row
-		return slices.IndexFunc(append(slices.Clip(found.Decisive), &source[0]), func(r *result.GateRow) bool { return sameSource(r, &source[0]) })
-	}
-	slices.SortStableFunc(sources, func(a, b []result.GateRow) int { return rank(a) - rank(b) })
-	sources = sources[:min(len(sources), level.sources)]
-	for _, rows := range sources {
-		for i, f := range gateSource(g, rows, false).Blocks[0].(doc.Facts) {
-			if i == 0 || level.passed || level.runs && f.Tone != doc.Good {
-				f.Items = f.Items[:1]
-				overview = append(overview, f)
-			}
-		}
+	if shown := g.found.Decisive[:min(g.found.Leading, level.rows)]; len(shown) > 0 {
+		body = append(body, doc.Section{Name: "Most harmful changes", Blocks: harmTable(shown)})
 	}
 	runs := doc.Section{Name: "Runs"}
-	runs.Add(overview)
-	if slices.ContainsFunc(sources, isExact) {
+	switch level.runs {
+	case countRuns:
+		runs.Add(g.runCounts())
+	case failedRuns, allRuns:
+		runs.Add(g.runList(level.runs == allRuns))
+	}
+	if level.runs != noRuns && slices.ContainsFunc(g.sources, source.isExact) {
 		runs.Add(exactNote)
 	}
 	runs.Add(doc.Note("this is a summary; --verbose lists every run and every metric"))
-	skipped := gateSkipped(g.Skipped)
-	if !level.skipped {
-		skipped = briefSkipped(g.Skipped)
+	skipped := briefSkipped(g.Skipped)
+	if level.skipped {
+		skipped = gateSkipped(g.Skipped)
 	}
-	return gateDocument(g, append(body, runs), skipped)
+	remarks := slices.Concat(warnings(g.Gate, level.notRun), skipped, coverage(g.Coverage, level.byProtocol))
+	return g.document(append(body, runs), remarks)
 }
 
-// harmTable returns a table of rows from any run and source.
-func harmTable(rows []*result.GateRow) *doc.Table {
-	t := &doc.Table{
-		Columns: []doc.Column{{Name: doc.Keep("worst first")}, {Words: true}, {Name: "run", Words: true, Least: 16}, {Name: "before", Optional: 2}, {Name: "now", Optional: 1}, {Name: "change"}, {Name: "limit", Optional: doc.WideOnly}},
-		Chart:   changesChart,
-	}
-	for _, r := range rows {
-		before, now := Values(r)
-		run := r.Run
-		if source, isFile := strings.CutSuffix(path.Base(r.Source), ".json"); isFile {
-			run += " " + source
+// rank returns the position of the most harmful row of the runs among the decisive rows. Runs without such a
+// row rank last.
+func (g *report) rank(runs ...run) int {
+	best := len(g.found.Decisive)
+	for _, rows := range runs {
+		if position, decisive := g.positions[finding.RunOf(rows[0])]; decisive {
+			best = min(best, position)
 		}
-		t.Rows = append(t.Rows, []doc.Cell{doc.Words(r.Metric), {Text: strings.ToUpper(r.Outcome), Tone: outcomeTones[r.Outcome]},
-			doc.Words(run), doc.Words(before), doc.Words(now), Change(r), gateLimit(r)})
+	}
+	return best
+}
+
+// runList returns a line for each source and for its runs, the source with the greatest harm first. It omits
+// the runs that passed unless withPassed is set.
+func (g *report) runList(withPassed bool) (facts doc.Facts) {
+	sources := slices.Clone(g.sources)
+	slices.SortStableFunc(sources, func(a, b source) int { return cmp.Compare(g.rank(a...), g.rank(b...)) })
+	for _, s := range sources {
+		for i, f := range g.overview(s) {
+			if i == 0 || withPassed || f.Tone != doc.Good {
+				f.Items = f.Items[:1]
+				facts = append(facts, f)
+			}
+		}
+	}
+	return facts
+}
+
+// runCounts counts the simulated runs of all sources and those that did not pass. The other sources keep their
+// own lines.
+func (g *report) runCounts() doc.Facts {
+	var exact []source
+	var others doc.Facts
+	for _, s := range g.sources {
+		if s.isExact() {
+			exact = append(exact, s)
+		} else {
+			others = append(others, g.overview(s)[0])
+		}
+	}
+	if len(exact) == 0 {
+		return others
+	}
+	runs := slices.Concat(exact...)
+	facts := g.overview(exact[0])[:1]
+	if len(exact) > 1 {
+		facts = doc.Labeled("Exact", doc.Plural(len(runs), "simulated run")+" of "+doc.Plural(len(exact), "workload"))
+		if g.Verdict == result.GateUpdated {
+			facts[0].Items[0] += "; the gate updated the files"
+		}
+	}
+	for _, group := range lists.GroupBy(runs, worstOutcome) {
+		if group.Key != "pass" {
+			text := doc.Plural(len(group.Values), "run") + g.workloadsOf(group.Values)
+			facts = append(facts, outcomeTones[group.Key].Labeled(" "+group.Key, text)...)
+		}
+	}
+	return append(facts, others...)
+}
+
+// worstOutcome returns the worst outcome among the rows of a run.
+func worstOutcome(rows run) string {
+	for _, outcome := range outcomes {
+		if slices.ContainsFunc(rows, func(r *result.GateRow) bool { return r.Outcome == outcome }) {
+			return outcome
+		}
+	}
+	return "other" // written by a newer version
+}
+
+// workloadsOf names the workloads of runs in a phrase such as " in failover, disk and 3 more workloads". Those
+// with the greatest harm come first. It returns "" if the runs have no named workload.
+func (g *report) workloadsOf(runs []run) string {
+	const named = 2
+	runs = slices.Clone(runs)
+	slices.SortStableFunc(runs, func(a, b run) int { return cmp.Compare(g.rank(a), g.rank(b)) })
+	names := lists.Distinct(runs, func(rows run) string { return workloadOf(rows[0]) })
+	names = slices.DeleteFunc(names, func(name string) bool { return name == "" })
+	if len(names) == 0 {
+		return ""
+	}
+	if len(names) > named+1 {
+		names = append(names[:named], doc.Plural(len(names)-named, "more workload"))
+	}
+	return " in " + doc.And(names)
+}
+
+// harmTable returns a table of rows from any run and source, followed by its notes.
+func harmTable(rows []*result.GateRow) []doc.Block {
+	t := &doc.Table{
+		Columns: []doc.Column{
+			{Name: doc.Keep("worst first")}, {Words: true}, {Name: "run", Words: true, Least: 16},
+			{Name: "before"}, {Name: "now"}, {Name: "change"}, {Name: "limit", Optional: doc.WideOnly},
+		},
+		Chart: changesChart,
+	}
+	var notes []string
+	for _, r := range rows {
+		outcome := doc.Cell{Text: strings.ToUpper(r.Outcome), Tone: outcomeTones[r.Outcome]}
+		if r.Redrawn {
+			outcome.Text += "*"
+			notes = append(notes, "* "+WithinSeeds)
+		}
+		if isPaired(r) {
+			notes = append(notes, pairedNote)
+		}
+		before, now := Values(r)
+		t.Rows = append(t.Rows, []doc.Cell{
+			doc.Words(r.Metric), outcome, doc.Words(shortRunName(r)),
+			doc.Words(before), doc.Words(now), Change(r), gateLimit(r),
+		})
 	}
 	t.Compact()
-	return t
+	var s doc.Section
+	s.Add(t, doc.Note(strings.Join(lists.Unique(notes), "; ")))
+	return s.Blocks
+}
+
+// shortRunName returns the protocol and the workload of a row. Without a workload, or if the run's name has a
+// seed or settings that distinguish it from the other runs of the workload, it keeps that whole name.
+func shortRunName(r *result.GateRow) string {
+	workload := workloadOf(r)
+	if workload == "" || strings.Contains(r.Run, " ") {
+		return strings.TrimSpace(r.Run + " " + workload)
+	}
+	return finding.ProtocolOf(r) + " " + workload
 }
 
 // briefSkipped counts what was not compared. Only a missing valgrind keeps its own line, because it

@@ -1,0 +1,123 @@
+package gatereport
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/consbench/consbench/bench/report/content/internal/wording"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// shortHash is the number of characters that a report shows of a commit's hash.
+const shortHash = 10
+
+// MergeBase says which commit a gate used instead of a branch that has moved on. It returns "" if the gate
+// used the revision itself.
+func MergeBase(g *result.Gate) string {
+	if !g.MergeBase {
+		return ""
+	}
+	return "compared with " + g.Revision[:min(len(g.Revision), shortHash)] + ", the merge base with " + g.Against
+}
+
+// NotRun returns the changed functions that no workload of a gate executed.
+func NotRun(g *result.Gate) []result.GateFunction {
+	if g.Coverage == nil {
+		return nil
+	}
+	return g.Coverage.NotRun
+}
+
+// NotRunText returns the warning about one of the functions of [NotRun].
+func NotRunText(f result.GateFunction) string {
+	if f.Partly {
+		return fmt.Sprintf("not run: %s:%d in %s", f.File, f.Line, f.Name)
+	}
+	return "not run: " + f.File + " " + f.Name
+}
+
+// warnings returns all warnings of a gate, followed by the functions that did not run. If there are more than
+// lines of those, the last line counts the rest. lines must be positive.
+func warnings(g *result.Gate, lines int) (facts doc.Facts) {
+	texts := slices.Concat(g.Warnings, lists.Map(NotRun(g), NotRunText))
+	if hidden := len(NotRun(g)) - lines + 1; hidden > 1 {
+		noun := "more changed function"
+		if lines == 1 {
+			noun = "changed function"
+		}
+		texts = append(texts[:len(texts)-hidden], "not run: "+doc.Plural(hidden, noun)+"; --verbose lists them")
+	}
+	for _, text := range texts {
+		facts = append(facts, wording.Warning("Warning", text))
+	}
+	return facts
+}
+
+// NotCovered lists what a gate did not check in one line. It returns "" if there is nothing to list.
+func NotCovered(g *result.Gate) string {
+	if g.Coverage == nil {
+		return ""
+	}
+	return strings.ReplaceAll(strings.Join(omitted(g.Coverage, true), "; "), "\u00a0", " ")
+}
+
+// coverage says what a gate did and did not check. If byProtocol is false, it does not say for which
+// protocols a feature was not covered.
+func coverage(c *result.GateCoverage, byProtocol bool) doc.Facts {
+	if c == nil {
+		return nil
+	}
+	return slices.Concat(
+		doc.Labeled("Covered", covered(c)),
+		doc.Doubt.Labeled("Not covered", strings.Join(omitted(c, byProtocol), "; ")))
+}
+
+// covered lists the protocols and networks that a gate checked, and says whether it checked CPU time.
+func covered(c *result.GateCoverage) string {
+	parts := slices.Concat(c.Protocols, c.Networks)
+	if len(c.Protocols) > 0 && len(c.Networks) > 0 {
+		parts = []string{doc.And(c.Protocols) + " on " + doc.And(c.Networks)}
+	}
+	switch {
+	case c.CPUTime:
+		parts = append(parts, doc.Keep("CPU time"))
+	case len(c.CPUTimeProtocols) > 0:
+		parts = append(parts, doc.Keep("CPU time")+" of "+doc.And(c.CPUTimeProtocols))
+	}
+	return strings.Join(parts, ", and ")
+}
+
+// omitted returns lists of what a gate did not check. The first applies to all covered protocols, and each
+// of the others begins with the protocols to which it applies.
+func omitted(c *result.GateCoverage, byProtocol bool) (parts []string) {
+	general := slices.Concat(c.OmittedProtocols, c.OmittedNetworks)
+	if len(c.OmittedDefaults) > 0 {
+		general = append(general, "defaults")
+	}
+	features := c.OmittedFeatures
+	if !c.CPUTime {
+		untimed := lists.Filter(c.Protocols, func(p string) bool { return !slices.Contains(c.CPUTimeProtocols, p) })
+		features = slices.Concat([]result.GateFeature{{Name: "CPU time", Protocols: untimed}}, features)
+	}
+	var specific lists.Groups[string, string] // the features that were omitted for each set of protocols
+	for _, f := range features {
+		switch {
+		case len(f.Protocols) == 0 || len(f.Protocols) >= len(c.Protocols):
+			general = append(general, f.Name)
+		case byProtocol:
+			specific.Add(doc.And(f.Protocols), f.Name)
+		default:
+			specific.Add("some protocols", f.Name)
+		}
+	}
+	if len(general) > 0 {
+		parts = append(parts, doc.List(general...))
+	}
+	for _, group := range specific {
+		parts = append(parts, "for "+group.Key+": "+doc.List(group.Values...))
+	}
+	return parts
+}

@@ -1,0 +1,106 @@
+package gatereport
+
+import (
+	"cmp"
+	"math"
+	"strconv"
+	"strings"
+
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/result"
+)
+
+// pairedNote defines the values of the rows for which [isPaired] is true.
+const pairedNote = "in live runs, before is a median, and now is that median with the change within pairs applied"
+
+// limitsValue reports whether the limit of a row applies to its new value, such as <=2ms, and not to its change.
+func limitsValue(r *result.GateRow) bool {
+	return strings.IndexAny(r.Limit, "<>") == 0 && !strings.HasSuffix(r.Limit, "%")
+}
+
+// hasRatio reports whether both values of a row are known exactly and can be compared.
+func hasRatio(r *result.GateRow) bool {
+	return r.Old != nil && r.New != nil && r.Change != nil && !r.OldAtLeast && !r.NewAtLeast
+}
+
+// isPaired reports whether a row was judged by the change within pairs of live runs. That change can differ
+// from the ratio of the two medians, even in its sign.
+func isPaired(r *result.GateRow) bool {
+	return r.Layer == result.LayerMeasured && hasRatio(r) && !limitsValue(r)
+}
+
+// Values formats the old and new values of a row in the same unit, so that their ratio agrees with [Change].
+// It marks lower bounds.
+func Values(r *result.GateRow) (before, now string) {
+	if r.Old == nil && r.New == nil {
+		return "-", "-"
+	}
+	unit := doc.Unit(r.Unit)
+	a := *cmp.Or(r.Old, r.New)
+	b := *cmp.Or(r.New, r.Old)
+	if isPaired(r) {
+		b = a * (1 + *r.Change)
+	}
+	digits := digitsFor(a, b)
+	if r.Layer == result.LayerMeasured && unit == doc.PerSecond { // further digits are noise
+		a = significant(a, max(digits, 4))
+		b = significant(b, max(digits, 4))
+	}
+	before, now = unit.AlikeFrom(a, b, digits)
+	if r.Old == nil {
+		before = "-"
+	}
+	if r.New == nil {
+		now = "-"
+	}
+	return doc.Bound(before, r.OldAtLeast), doc.Bound(now, r.NewAtLeast)
+}
+
+// digitsFor returns the number of significant digits at which rounding a and b changes their difference by at
+// most a tenth. It is at least 3.
+func digitsFor(a, b float64) int {
+	const most = 15 // the precision of a float64
+	for digits := 3; digits < most; digits++ {
+		rounded := significant(b, digits) - significant(a, digits)
+		if math.Abs(rounded-(b-a)) <= math.Abs(b-a)/10 {
+			return digits
+		}
+	}
+	return most
+}
+
+// significant rounds x to a number of significant digits.
+func significant(x float64, digits int) float64 {
+	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(x, 'g', digits, 64), 64) // it parses all formatted values
+	return rounded
+}
+
+// Change returns the relative change of a row with its confidence interval. If a value is missing,
+// redefined or a lower bound, or if the old one is zero, the cell has a word instead.
+func Change(r *result.GateRow) doc.Cell {
+	switch {
+	case r.Old == nil && r.New == nil:
+		return doc.Cell{}
+	case r.Redefined:
+		return doc.Words("redefined")
+	case r.Old == nil:
+		return doc.Words("new")
+	case r.New == nil:
+		return doc.Words("gone")
+	case r.OldAtLeast || r.NewAtLeast:
+		return doc.Words("unknown")
+	case r.Change == nil, *r.Old == 0 && *r.New != 0:
+		return doc.Words("from 0")
+	}
+	c := doc.Cell{Value: *r.Change, Unit: doc.Change}
+	switch {
+	case r.Layer != result.LayerMeasured:
+	case limitsValue(r) && *r.Old != 0: // the limit applies to the new median, so the row shows both medians
+		c.Value = *r.New / *r.Old - 1
+	case r.Low != nil && r.High != nil:
+		c.Low, c.High = *r.Low, *r.High
+	default:
+		c.Note = "no interval"
+	}
+	return c
+}
