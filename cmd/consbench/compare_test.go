@@ -52,7 +52,7 @@ func TestCompare(t *testing.T) {
 		{[]string{"elections", "-p", "raft,multipaxos", "--trials", "100", "-o", voted}, 0, nil},
 		{[]string{"gate", "--baseline", voted}, 0, []string{"EXACT +.*voted.json: the gate repeated 2 election settings"}},
 		{[]string{"gate", "--baseline", voted, "--threshold", "failover<=1ms"}, 99, []string{" election.first_commit +FAIL .* <=1ms"}},
-		{[]string{"gate", "--baseline", voted, "--update"}, 0, []string{"[0-9]+ metrics unchanged; covered .*: exit 0"}},
+		{[]string{"gate", "--baseline", voted, "--update"}, 0, []string{"[0-9]+ metrics unchanged: exit 0"}},
 		{[]string{"compare", voted, "-v"}, 0, []string{`A +.*voted.json:raft \(raft, recorded\), 1 election setting, 100 trials`, "Election timeout 150ms-300ms, 100 trials", " election.detected +same .* 1.000"}},
 		{[]string{"compare", voted + ":raft", voted + ":raft"}, 0, []string{"has identical figures"}},
 		{[]string{"compare", voted + ":raft", "raft"}, 2, []string{"consbench: raft is not a result of consbench elections; election results can be compared only with each other"}},

@@ -120,7 +120,7 @@ func TestStoredScenario(t *testing.T) {
 			t.Errorf("%s has %s, but the new run does not", was[0], line)
 		}
 	}
-	if verdict := succeeds(t, "gate", "--quiet", "--baseline", was[0], "--threshold", "heartbeats/commit<=+30%"); !strings.Contains(verdict, "\n129 metrics passed; covered ") {
+	if verdict := succeeds(t, "gate", "--quiet", "--baseline", was[0], "--threshold", "heartbeats/commit<=+30%"); !strings.Contains(verdict, "\n129 metrics passed: exit 0") {
 		t.Errorf("the gate passed 129 metrics of %s:\n%s", was[0], verdict)
 	}
 }

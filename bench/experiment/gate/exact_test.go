@@ -17,6 +17,7 @@ import (
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 var protocols = builtin.Protocols()
@@ -151,8 +152,10 @@ func TestRedraw(t *testing.T) {
 	s := source(t, c)
 	known := gate.Chatty.With(protocols)
 	rows := held(t, s, known)
-	if err := gate.Redraw(context.Background(), s, rows, bench.Run, known, nil); err != nil {
-		t.Fatal(err)
+	for _, run := range lists.GroupBy(lists.Pointers(rows), func(r *result.GateRow) string { return r.Run }) {
+		if err := gate.Redraw(context.Background(), s, run.Values, bench.Run, known, nil); err != nil {
+			t.Fatal(err)
+		}
 	}
 	marked := 0
 	for _, r := range rows {

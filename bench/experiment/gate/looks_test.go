@@ -82,6 +82,49 @@ func TestSharedBudget(t *testing.T) {
 	}
 }
 
+// TestInconclusiveUsesBudget checks the cases in which a gate could run out of looks or batches while there is
+// time left.
+func TestInconclusiveUsesBudget(t *testing.T) {
+	const budget = 10 * time.Minute
+	for name, c := range map[string]struct {
+		noise  float64
+		before func(r *rig) // called before each run of the new program
+	}{
+		"the first pair is slow": {.5, func(r *rig) {
+			if r.runs < 2 {
+				r.now = r.now.Add(20 * time.Second)
+			}
+		}},
+		"only the first batch fails": {.005, func(r *rig) {
+			r.change = 1
+			if r.runs < 42 {
+				r.change = .9
+			}
+		}},
+	} {
+		r := newRig(1, c.noise, 1)
+		start := r.now
+		cfg := bench.Defaults()
+		cfg.Network = bench.NetworkInproc
+		rows, err := Measured(context.Background(), Trial{
+			Source: "main", Config: cfg, Old: r.program(0), Thresholds: Defaults()[:1], Pairs: 20,
+			New: func(ctx context.Context, cfg bench.Config) (*result.File, error) {
+				c.before(r)
+				return r.program(1)(ctx, cfg)
+			},
+			Deadline: start.Add(budget), Now: func() time.Time { return r.now },
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		spent := r.now.Sub(start)
+		gaveUp := rows[0].Outcome == stat.Inconclusive.String() && spent < budget-5*time.Second
+		if gaveUp || rows[0].Outcome == stat.Fail.String() || spent > budget {
+			t.Errorf("%s: %s after %v of %v", name, rows[0].Outcome, spent, budget)
+		}
+	}
+}
+
 // rig measures pairs of a clock, noise and a change of its own.
 type rig struct {
 	rng           *rand.Rand

@@ -104,7 +104,7 @@ func TestSecondBatch(t *testing.T) {
 		t.Errorf("%+v, %v", rows, err)
 	}
 	for _, r := range rows {
-		if r.Note == "" || r.Pairs != 40 {
+		if r.Note == "" || r.Pairs < 40 {
 			t.Errorf("%+v", r)
 		}
 	}

@@ -2,6 +2,7 @@ package content_test
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -90,25 +91,45 @@ func TestGateGolden(t *testing.T) {
 	}
 }
 
-// TestMediansOppose checks that the legend appears only if a change has the opposite sign to the
-// difference of the medians.
-func TestMediansOppose(t *testing.T) {
-	const legend = "(the change is computed within pairs of runs, so the medians can move in the opposite direction)"
+// TestValuesAgreeWithChange checks that the two printed values of a row have the ratio that it prints.
+func TestValuesAgreeWithChange(t *testing.T) {
+	const live, exact = result.LayerMeasured, result.LayerExact
 	for _, c := range []struct {
-		layer            string
-		old, now, change float64
-		parted           bool
+		layer, unit, limit string
+		old, now, change   float64
+		want               string
 	}{
-		{result.LayerMeasured, 1000, 1200, -.1, true}, {result.LayerMeasured, 1200, 1000, .1, true},
-		{result.LayerMeasured, 1000, 900, -.1, false}, {result.LayerMeasured, 1000, 1000, -.1, false},
-		{result.LayerExact, 1000, 1200, -.1, false},
+		{live, "1/s", ">=-3%", 294_312, 288_790, .092, "294,300/s 321,400/s +9.2%"},
+		{live, "1/s", ">=-3%", 1_383_296, 1_390_000, -.0001, "1,383,300/s 1,383,160/s -0.0100%"},
+		{live, "ns", "<=+5%", 2e6, 2e6, -.1, "2.00ms 1.80ms -10.0%"},
+		{live, "ns", "<=2ms", 2e6, 2.5e6, -.1, "2.00ms 2.50ms +25.0%"},
+		{exact, "ns", "+-0.1%", 1_004_000, 1_006_000, .002, "1.004ms 1.006ms +0.20%"},
+		{exact, "1", "+-0.1%", 4, 5, .25, "4 5 +25.0%"},
 	} {
-		g := &result.Gate{Rows: []result.GateRow{{
-			Layer: c.layer, Source: "main", Run: "raft/3/tcp", Metric: "throughput", Unit: "1/s",
-			Old: &c.old, New: &c.now, Change: &c.change, Limit: ">=-3%", Outcome: "fail",
-		}}, Verdict: "fail"}
-		if out := contenttest.Show(t, gatereport.Gate(g, true), term.Options{Width: 120}); strings.Contains(out, legend) != c.parted {
-			t.Errorf("%+v:\n%s", c, out)
+		r := &result.GateRow{Layer: c.layer, Unit: c.unit, Limit: c.limit, Old: &c.old, New: &c.now, Change: &c.change}
+		before, now := gatereport.Values(r)
+		change := gatereport.Change(r)
+		if got := before + " " + now + " " + change.Unit.Format(change.Value); got != c.want {
+			t.Errorf("got %s, want %s", got, c.want)
+		}
+	}
+}
+
+// TestBeforeSurvives checks that the widest tables keep both values at 80 columns.
+func TestBeforeSurvives(t *testing.T) {
+	g := &result.Gate{Verdict: result.GateInconclusive}
+	for _, run := range []string{"multipaxos/3/inproc", "raft/3/inproc"} {
+		g.Rows = append(g.Rows, result.GateRow{
+			Layer: result.LayerMeasured, Source: "main", Run: run, Metric: "throughput", Unit: "1/s", Limit: ">=-3%",
+			Old: figure(1_500_000), New: figure(1_350_000), Change: figure(-.1), Low: figure(-.25), High: figure(.15),
+			Visible: figure(.3), Outcome: "inconclusive",
+		})
+	}
+	both := regexp.MustCompile(`1,500,000/s +1,350,000/s +-10.0%`)
+	for _, verbose := range []bool{false, true} {
+		out := contenttest.Show(t, gatereport.Gate(g, verbose), term.Options{Width: 80})
+		if len(both.FindAllString(out, -1)) != len(g.Rows) {
+			t.Errorf("verbose %t:\n%s", verbose, out)
 		}
 	}
 }
@@ -157,20 +178,41 @@ func TestGateTitle(t *testing.T) {
 	}
 }
 
-// TestGateCoverage checks the last line of a gate that judged the CPU time of only some protocols.
+// TestGateCoverage checks the end of a gate that covered CPU time and a feature for only some protocols.
 func TestGateCoverage(t *testing.T) {
-	g := &result.Gate{Verdict: result.GateInconclusive, Passed: 2, Inconclusive: 1, Exit: 4, Coverage: &result.GateCoverage{
+	g := &result.Gate{Verdict: result.GateInconclusive, Passed: 2, Inconclusive: 1, Coverage: &result.GateCoverage{
 		Protocols: []string{"a", "b"}, OmittedProtocols: []string{"c"}, Networks: []string{"sim"}, OmittedNetworks: []string{"tcp"},
 		CPUTimeProtocols: []string{"a"}, OmittedDefaults: []string{"old.json"},
+		OmittedFeatures: []result.GateFeature{
+			{Name: "lease reads", Protocols: []string{"b"}}, {Name: "regions", Protocols: []string{"a", "b"}},
+		},
 	}}
-	want := "2 metrics passed, 1 inconclusive; covered a and b on sim, and CPU time of a; did not cover c, tcp, CPU time of b, defaults: exit 4"
-	if got := gatereport.Conclusion(g); got != want {
-		t.Errorf("got  %s\nwant %s", got, want)
+	const want = `
+COVERED     a and b on sim, and CPU time of a
+NOT COVERED c, tcp, defaults, regions; for b: CPU time, lease reads
+
+2 metrics passed, 1 inconclusive: exit 0
+`
+	if got := contenttest.Show(t, gatereport.Gate(g, false), term.Options{Width: 80}); !strings.HasSuffix(got, want) {
+		t.Errorf("got\n%s\nwant the end%s", got, want)
 	}
 	for exit, advised := range map[int]bool{4: true, 0: false} {
 		g.Exit = exit
 		if text := fmt.Sprint(gatereport.Gate(g, false).Sections); strings.Contains(text, "--inconclusive\u00a0warn") != advised {
 			t.Errorf("exit %d: %s", exit, text)
+		}
+	}
+}
+
+// TestGateAdvice checks that the report advises a larger budget only if more pairs could give a verdict.
+func TestGateAdvice(t *testing.T) {
+	for _, bounded := range []bool{false, true} {
+		row := gates()["gate-fail"].Rows[9]
+		row.NewAtLeast = bounded
+		g := &result.Gate{Rows: []result.GateRow{row}, Verdict: result.GateInconclusive, Exit: 4}
+		out := contenttest.Show(t, gatereport.Gate(g, false), term.Options{Width: 80})
+		if strings.Contains(out, "a larger --budget") == bounded {
+			t.Errorf("lower bound %t:\n%s", bounded, out)
 		}
 	}
 }

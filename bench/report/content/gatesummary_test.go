@@ -36,8 +36,15 @@ func TestGateOpensWithGreatestHarm(t *testing.T) {
 	outage, slower, messages := row("unavailable", 189e6, 540e6), row("throughput", 33_554, 30_546), row("messages/commit", 4, 5)
 	endless := row("unavailable", 900e6, 1e9)
 	endless.NewAtLeast = true
-	byChance := outage
-	byChance.Redrawn = true
+	redrawn := func(r result.GateRow) result.GateRow {
+		r.Redrawn = true
+		return r
+	}
+	longer := redrawn(row("unavailable", 200e6, 260e6))
+	failing := row("unknown", 0, .05)
+	failing.Metric, failing.Limit = result.FailedShare, "no rise"
+	reversed := row("throughput", 1000, 1000)
+	reversed.Limit = "<=-10%"
 	limited := row("response.p99", 3e6, 3e6)
 	limited.Limit = "<=2ms"
 	for name, c := range map[string]struct {
@@ -55,9 +62,26 @@ func TestGateOpensWithGreatestHarm(t *testing.T) {
 		"a gap between acknowledgements is no outage": {[]result.GateRow{row("unavailable", 1e6, 3e6), slower}, "raft acknowledges 9.0% fewer"},
 		"failed commands before throughput":           {[]result.GateRow{slower, row("unknown", 0, 3)}, "With raft, the number of commands with an unknown outcome went from 0 to 3."},
 		"an outage that never ended":                  {[]result.GateRow{row("throughput", 1000, 100), endless}, "raft: unavailable was 0.900s and is >1.00s."},
-		"no change within the variation of seeds":     {[]result.GateRow{byChance, slower}, "raft acknowledges 9.0% fewer"},
-		"no improvement":                              {[]result.GateRow{row("unavailable", 540e6, 189e6), messages}, "raft sends 25% more"},
-		"a limit on the value":                        {[]result.GateRow{limited}, "raft: response.p99 is 3.00ms, which misses the limit <=2ms."},
+		"no change within the variation of seeds": {[]result.GateRow{redrawn(row("response.p99", 2e6, 9e6)), longer, slower},
+			"raft acknowledges 9.0% fewer"},
+		"a tripled outage, although seeds vary as much": {[]result.GateRow{redrawn(outage), row("response.mean", 15e6, 107e6), slower},
+			"The longest outage of raft rose by 186%, from 189ms to 540ms. Runs with other\nseeds vary as much"},
+		"a longer outage before a detail": {[]result.GateRow{longer, row("response.mean", 15e6, 25e6)},
+			"The longest outage of raft rose by 30%"},
+		"a large change in a detail before a slight one": {[]result.GateRow{row("response.p99", 2e6, 2.01e6), row("recovery", 1e6, 3e6)},
+			"raft: recovery rose by 200%."},
+		"a pause that is twenty times as long": {[]result.GateRow{row("operation.pause", 5e6, 103e6)},
+			"The longest pause during an operation of raft rose by 1,960%"},
+		"a leak before its allocations": {[]result.GateRow{row("allocs/commit", .1, 1.1), row("heap.growth", 0, 192)},
+			"The heap of raft grows by 192B per operation"},
+		"memory before a slight change": {[]result.GateRow{row("response.p99", 2e6, 2.01e6), row("heap.live", 1e6, 1.2e6)},
+			"raft retains 20% more memory."},
+		"a share of failed commands before throughput": {[]result.GateRow{slower, failing},
+			"With raft, the share of commands that fail without a fault rose"},
+		"a reversed threshold": {[]result.GateRow{reversed},
+			"raft: throughput changed by 0%, which misses the limit <=-10%."},
+		"no improvement":       {[]result.GateRow{row("unavailable", 540e6, 189e6), messages}, "raft sends 25% more"},
+		"a limit on the value": {[]result.GateRow{limited}, "raft: response.p99 is 3.00ms, which misses the limit <=2ms."},
 	} {
 		for range 2 { // the order of the rows must not matter
 			slices.Reverse(c.rows)
@@ -107,17 +131,13 @@ func largeGate(t *testing.T, sources, skipped int, outcome string) *result.Gate 
 	return g
 }
 
-// gateText returns the text report of a gate, whose last line may be longer than width.
+// gateText returns the text report of a gate.
 func gateText(t *testing.T, g *result.Gate, all bool, width int) string {
 	t.Helper()
-	var text strings.Builder
-	if err := term.Write(&text, gatereport.Gate(g, all), term.Options{Width: width}); err != nil {
-		t.Fatal(err)
-	}
-	return text.String()
+	return contenttest.Show(t, gatereport.Gate(g, all), term.Options{Width: width})
 }
 
-const largeGateHarm = "The longest outage of multipaxos rose by 200%, from 100ms to 300ms."
+const largeGateHarm = "The longest outage of multipaxos rose by 200%, from 100ms to 300ms"
 
 // TestGateFitsScreen checks that a report has at most 24 lines however much changed, that it still
 // mentions what was skipped, and that --verbose has the rest.
@@ -129,8 +149,7 @@ func TestGateFitsScreen(t *testing.T) {
 				for _, width := range []int{80, 120} {
 					got := gateText(t, g, false, width)
 					lines := strings.Split(strings.TrimSuffix(got, "\n"), "\n")
-					height := len(lines) + (len(lines[len(lines)-1])-1)/width // the terminal wraps the last line
-					if height > 24 || strings.Contains(got, "\nDEFAULT ") != (skipped > 1) || (outcome == "fail") != (lines[0] == largeGateHarm) || !strings.Contains(got, "\nEXACT ") ||
+					if len(lines) > 24 || strings.Contains(got, "\nDEFAULT ") != (skipped > 1) || (outcome == "fail") != strings.HasPrefix(got, largeGateHarm) || !strings.Contains(got, "\nEXACT ") ||
 						strings.Contains(got, "\nSKIPPED ") != (skipped > 0) || !strings.Contains(got, fmt.Sprintf("exit %d", g.Exit)) {
 						t.Errorf("%s, %d sources, %d skipped, %d columns: %d lines:\n%s", outcome, sources, skipped, width, len(lines), got)
 					}
@@ -158,7 +177,7 @@ func TestGateSummaryInCI(t *testing.T) {
 	}
 	visible, folded, _ := strings.Cut(export.Markdown(g), "<details>")
 	lines = slices.DeleteFunc(strings.Split(visible, "\n"), func(l string) bool { return l == "" })
-	if len(lines) > 24 || lines[1] != largeGateHarm {
+	if len(lines) > 24 || lines[1] != largeGateHarm+" (baseline case3)." {
 		t.Errorf("Markdown has %d visible lines:\n%s", len(lines), visible)
 	}
 	if rows := strings.Count(folded, "FAIL"); rows < len(g.Rows) || !strings.Contains(folded, "live29.json") {

@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/consbench/consbench/bench/result"
 )
 
 var escapes = regexp.MustCompile(`%(25|0A|0D|3A|2C)`)
@@ -116,6 +118,40 @@ func TestSummaryFits(t *testing.T) {
 		for l := range strings.Lines(string(got)) {
 			if l != "| a line of a table |\n" && !strings.Contains(cutOff, l) {
 				t.Fatalf("a line cut in two: %q", l)
+			}
+		}
+	}
+}
+
+// TestGateRemarks checks that the annotations and JUnit have the warnings, the coverage and the workloads.
+func TestGateRemarks(t *testing.T) {
+	g := gateFile()
+	g.Against, g.Revision, g.MergeBase = "main", "0123456789abcdef", true
+	g.Warnings = []string{"The program is older than its sources."}
+	g.Coverage = &result.GateCoverage{
+		Protocols: []string{"raft"}, CPUTime: true,
+		OmittedFeatures: []result.GateFeature{{Name: "lease reads", Protocols: []string{"raft"}}},
+		NotRun:          []result.GateFunction{{File: "raft/a,b.go", Line: 42, Name: "timeoutNowAt"}},
+	}
+	g.Rows = []result.GateRow{g.Rows[0], g.Rows[0]}
+	g.Rows[0].Workload, g.Rows[1].Workload = "failover", "disk"
+	annotations := strings.Join(annotate(t, Document{Gate: g}), "\n")
+	junit, _ := write(t, "junit", Options{}, Document{Gate: g})
+	for text, wanted := range map[string][]string{
+		annotations: {
+			"(workload failover).::", "raft/3/sim disk messages/commit",
+			"::warning title=consbench gate%3A warning::The program is older than its sources.",
+			"::warning file=raft/a%2Cb.go,line=42,title=", "::not run: raft/a,b.go timeoutNowAt",
+			"::notice title=consbench gate%3A not covered::lease reads", "0123456789, the merge base with main",
+		},
+		junit: {
+			`: raft/3/sim failover`, `: raft/3/sim disk`, `name="not run: raft/a,b.go timeoutNowAt"`,
+			"The program is older", `message="lease reads"`, "against.merge_base",
+		},
+	} {
+		for _, want := range wanted {
+			if !strings.Contains(text, want) {
+				t.Errorf("%q is missing from\n%s", want, text)
 			}
 		}
 	}

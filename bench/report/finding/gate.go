@@ -139,9 +139,10 @@ func ProtocolOf(r *result.GateRow) string {
 
 // causes lists the costs from the closest to the root cause of a change to the most indirect.
 var causes = []string{
+	"heap.growth", // a leak also allocates, but the allocations do not explain it
 	"messages/commit", "fsyncs/commit", "allocs/commit", "log_bytes/commit", "wire_bytes/commit", "catch_up/commit", "instructions/commit", "cpu/commit",
 	"messages/op", "fsyncs/op", "allocs/op", "log_bytes/op", "wire_bytes/op", "cpu/op", "node_cpu/op",
-	"heap.growth", "heap.live", "node_peak_rss",
+	"heap.live", "node_peak_rss",
 }
 
 // rootCause returns the most severe cost per commit that is closest to the root cause of a change. rows

@@ -111,8 +111,11 @@ func (g *report) document(body []doc.Section, remarks doc.Facts) *doc.Document {
 	}
 	end := doc.Section{Summary: true}
 	end.Add(slices.Concat(doc.Labeled("Revision", MergeBase(g.Gate)), remarks), gateAdvice(g.Gate))
-	status := fmt.Sprintf("exit %d", g.Exit)
-	end.Add(doc.Finding(strings.TrimSuffix(Conclusion(g.Gate), status) + doc.Keep(status)))
+	conclusion := Conclusion(g.Gate)
+	if g.Why != "" { // the conclusion may wrap, and its last line must have the whole exit status
+		conclusion = strings.Replace(conclusion, ": exit ", ": "+doc.Keep("exit "), 1)
+	}
+	end.Add(doc.Finding(conclusion))
 	d.Sections = slices.Concat([]doc.Section{top}, body, []doc.Section{end})
 	return d
 }

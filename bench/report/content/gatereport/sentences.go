@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // phrases describe the change in a metric. In words, {s} is the verb ending and % is the size of the
@@ -87,7 +88,7 @@ func (g *report) place(r *result.GateRow) string {
 	switch {
 	case r.Workload != "":
 		return " (workload " + r.Workload + ")"
-	case len(g.sources) > 1 && workloadOf(r) != "":
+	case lists.Count(g.sources, source.isExact) > 1 && workloadOf(r) != "":
 		return " (baseline " + workloadOf(r) + ")"
 	}
 	return ""

@@ -86,7 +86,7 @@ func (g *report) summarize(level summaryDetail) *doc.Document {
 		body[0].Blocks = []doc.Block{doc.Doubt.Labeled("Default", doc.And(names)+" changed, and the gate measured the effect")}
 	}
 	if shown := g.found.Decisive[:min(g.found.Leading, level.rows)]; len(shown) > 0 {
-		body = append(body, doc.Section{Name: "Most harmful changes", Blocks: harmTable(shown)})
+		body = append(body, doc.Section{Name: "Most harmful changes", Blocks: g.harmTable(shown)})
 	}
 	runs := doc.Section{Name: "Runs"}
 	switch level.runs {
@@ -195,7 +195,7 @@ func (g *report) workloadsOf(runs []run) string {
 }
 
 // harmTable returns a table of rows from any run and source, followed by its notes.
-func harmTable(rows []*result.GateRow) []doc.Block {
+func (g *report) harmTable(rows []*result.GateRow) []doc.Block {
 	t := &doc.Table{
 		Columns: []doc.Column{
 			{Name: doc.Keep("worst first")}, {Words: true}, {Name: "run", Words: true, Least: 16},
@@ -215,7 +215,7 @@ func harmTable(rows []*result.GateRow) []doc.Block {
 		}
 		before, now := Values(r)
 		t.Rows = append(t.Rows, []doc.Cell{
-			doc.Words(r.Metric), outcome, doc.Words(shortRunName(r)),
+			doc.Words(r.Metric), outcome, doc.Words(g.shortRunName(r)),
 			doc.Words(before), doc.Words(now), Change(r), gateLimit(r),
 		})
 	}
@@ -225,14 +225,16 @@ func harmTable(rows []*result.GateRow) []doc.Block {
 	return s.Blocks
 }
 
-// shortRunName returns the protocol and the workload of a row. Without a workload, or if the run's name has a
-// seed or settings that distinguish it from the other runs of the workload, it keeps that whole name.
-func shortRunName(r *result.GateRow) string {
-	workload := workloadOf(r)
-	if workload == "" || strings.Contains(r.Run, " ") {
-		return strings.TrimSpace(r.Run + " " + workload)
+// shortRunName returns the name of a row's run for the summary. If the gate has several workloads, the workload
+// replaces the number of nodes and the network.
+func (g *report) shortRunName(r *result.GateRow) string {
+	switch {
+	case g.place(r) == "":
+		return r.Run
+	case strings.Contains(r.Run, " "): // a seed or settings distinguish it from the workload's other runs
+		return r.Run + " " + workloadOf(r)
 	}
-	return finding.ProtocolOf(r) + " " + workload
+	return finding.ProtocolOf(r) + " " + workloadOf(r)
 }
 
 // briefSkipped counts what was not compared. Only a missing valgrind keeps its own line, because it

@@ -26,7 +26,8 @@ func hasRatio(r *result.GateRow) bool {
 // isPaired reports whether a row was judged by the change within pairs of live runs. That change can differ
 // from the ratio of the two medians, even in its sign.
 func isPaired(r *result.GateRow) bool {
-	return r.Layer == result.LayerMeasured && hasRatio(r) && !limitsValue(r)
+	pooled := r.Metric == result.FailedShare // its values are shares of the commands of all pairs
+	return r.Layer == result.LayerMeasured && hasRatio(r) && !limitsValue(r) && !pooled
 }
 
 // Values formats the old and new values of a row in the same unit, so that their ratio agrees with [Change].
