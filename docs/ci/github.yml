@@ -4,11 +4,13 @@
 # If your go.mod replaces consbench with a local clone, run go mod vendor and commit vendor/,
 # because the runner has no such clone. See "Steps" in consbench's docs/protocol.md.
 #
-# The "exact" job repeats the simulated runs in committed baseline files. Simulation is
-# deterministic, so a slow or noisy runner cannot make this job fail. To accept a change,
-# run consbench gate --baseline PATH --update and commit the files.
+# The "exact" job repeats the simulated runs in committed baseline files, which
+# consbench gate --save PATH creates. Simulation is deterministic, so a slow or noisy runner
+# cannot make this job fail. To accept a change, run consbench gate --baseline PATH --update
+# and commit the files.
 #
-# The "live" job builds the target branch without the pull request and runs both builds in
+# The "live" job builds the target branch without the pull request. It simulates the standard
+# suite in both builds and names the changed code that did not run. Then it runs both builds in
 # interleaved pairs: every protocol over TCP, then one protocol with its log on disk. The live
 # runs of each command take at most GATE_BUDGET, and stop earlier once there is a verdict.
 # Builds and simulated runs take additional time. Shared runners are often too noisy for a
