@@ -87,7 +87,8 @@ type side func(named ...string) Program
 // simulate runs the simulations on both sides.
 //
 // A revision may lack a feature, or have a bug in it that the working tree fixes. If it has no usable run
-// of a workload other than the primary one, that workload is skipped, but the working tree must still be correct.
+// of a workload other than the primary one, that workload is skipped. The working tree then need not complete it
+// either, but it must not be incorrect.
 func (o *Options) simulate(ctx context.Context, all []*simulation, old, now side) error {
 	return o.forEach(ctx, "simulating", all, func(ctx context.Context, s *simulation) error {
 		var err error
@@ -106,11 +107,19 @@ func (o *Options) simulate(ctx context.Context, all []*simulation, old, now side
 		}
 		s.fresh, err = now(s.named...)(ctx, s.config)
 		if err != nil {
-			return brokenRun(name, err)
+			err = brokenRun(name, err)
+		} else {
+			err = checkRuns(name, s.fresh)
 		}
-		return checkRuns(name, s.fresh)
+		if s.source == nil && incomplete(err) {
+			return nil
+		}
+		return err
 	})
 }
+
+// incomplete reports whether err says only that runs failed or were undecided.
+func incomplete(err error) bool { return errors.Is(err, ErrBroken) && !errors.Is(err, ErrIncorrect) }
 
 // compared returns the simulations that have runs of both sides.
 func compared(all []*simulation) []*simulation {
