@@ -107,8 +107,8 @@ var Suite = []Workload{
 	},
 	{Name: "slow-replica", flags: "--rate 1k/s --duration 3s --fault delay 500ms follower at 500ms for 1500ms"},
 	{
-		Name: "log-catch-up", faults: smr.Crashes,
-		flags: "--rate 2k/s --duration 3s --fault crash follower every 600ms for 400ms",
+		Name: "log-catch-up", faults: smr.Cuts,
+		flags: "--rate 2k/s --duration 3s --fault isolate follower every 600ms for 400ms",
 	},
 	{
 		Name: "snapshot", faults: smr.Crashes | smr.Losses,
