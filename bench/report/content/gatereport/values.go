@@ -2,6 +2,7 @@ package gatereport
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"strconv"
 	"strings"
@@ -77,7 +78,8 @@ func significant(x float64, digits int) float64 {
 }
 
 // Change returns the relative change of a row with its confidence interval. If a value is missing,
-// redefined or a lower bound, or if the old one is zero, the cell has a word instead.
+// redefined or a lower bound, or if the old one is zero, the cell has a word instead. For the growth of the
+// heap, it has the difference.
 func Change(r *result.GateRow) doc.Cell {
 	switch {
 	case r.Old == nil && r.New == nil:
@@ -90,6 +92,8 @@ func Change(r *result.GateRow) doc.Cell {
 		return doc.Words("gone")
 	case r.OldAtLeast || r.NewAtLeast:
 		return doc.Words("unknown")
+	case r.Metric == "heap.growth": // a percentage of almost zero is meaningless
+		return doc.Words(fmt.Sprintf("%+.1fB", *r.New-*r.Old))
 	case r.Change == nil, *r.Old == 0 && *r.New != 0:
 		return doc.Words("from 0")
 	}
