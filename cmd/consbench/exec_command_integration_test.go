@@ -94,10 +94,10 @@ func TestIntegrationGateBuildsEachCheckout(t *testing.T) {
 		expectOutput(t, status, append(words("gate --against HEAD"+briefSimulation), "--build", build, "--exec", command), want)
 	}
 	const build, node = "cp raft.py built.py", "python3 built.py"
-	gate(0, build, node, "covered exec on sim")
+	gate(0, build, node, "exec on sim")
 	gate(1, "echo syntax error; false", node, "the working tree does not build: syntax error")
 	gate(2, "", node, "does not name a program in the checkout")
-	gate(2, "", "python3 "+os.Getenv("EXAMPLE"), "does not name a program in the checkout")
+	gate(2, "", "python3 "+os.Getenv("EXAMPLE"), "use a relative path")
 	runShell(t, `sed 's/"prev_term"/"previous_term"/' "$EXAMPLE" >raft.py`)
 	gate(99, build, node, "wire_bytes/commit")
 }

@@ -35,6 +35,11 @@ var nodeChanges = []struct {
 	{"failover slower by 10%", []string{"exact"}, "election.first_commit",
 		"        self.deadline = self.now + self.random.randint(*self.timeouts)",
 		"        self.deadline = self.now + self.random.randint(*self.timeouts) * 11 // 10"},
+	{"election timeout doubled", []string{"live"}, "unavailable",
+		"        self.deadline = self.now + self.random.randint(*self.timeouts)",
+		"        self.deadline = self.now + self.random.randint(*self.timeouts) * 2"},
+	{"doubled memory", []string{"live"}, "node_peak_rss", "class Storage:", `BALLAST = b"x" * 15_000_000
+class Storage:`},
 	{"doubled messages", []string{"live"}, "messages/commit",
 		"        self.send(peer, body, kind)", "        self.send(peer, body, kind)\n        self.send(peer, body, kind)"},
 	// The extra messages are labelled as heartbeats, so that only the response time can fail.

@@ -114,7 +114,7 @@ func (o *Options) against(ctx context.Context, g *result.Gate) []error {
 		return fail(err)
 	}
 	ctx = parent // the budget limits the live runs
-	return fail(o.compareLive(ctx, g, runOld(named...), runNew(named...), Defaults()))
+	return fail(o.compareLive(ctx, g, runOld(named...), runNew(named...), Defaults(), o.Budget))
 }
 
 // usageOrBuild classifies an error from preparing a revision.
@@ -136,6 +136,11 @@ func (o *Options) compareRuns(ctx context.Context, g *result.Gate, s *Source, fr
 	if o.Update {
 		rows, skipped = Changes(s, fresh), nil
 	}
+	failing, err := o.simulatedFailures(ctx, s, fresh)
+	if err != nil {
+		return err
+	}
+	rows = append(rows, failing...)
 	for i := range rows {
 		rows[i].Workload = s.workload
 	}
@@ -146,8 +151,10 @@ func (o *Options) compareRuns(ctx context.Context, g *result.Gate, s *Source, fr
 	return nil
 }
 
-// compareLive compares the two sides in live runs. The thresholds apply unless the user gave any.
-func (o *Options) compareLive(ctx context.Context, g *result.Gate, old, now Program, thresholds []stat.Threshold) error {
+// compareLive compares the two sides in live runs that fit in budget. The thresholds apply unless the user gave any.
+func (o *Options) compareLive(
+	ctx context.Context, g *result.Gate, old, now Program, thresholds []stat.Threshold, budget time.Duration,
+) error {
 	if len(o.Thresholds) > 0 {
 		if o.Config.Network != bench.NetworkSim {
 			g.Warnings = append(g.Warnings, replacedLiveLimits(thresholds))
@@ -167,7 +174,7 @@ func (o *Options) compareLive(ctx context.Context, g *result.Gate, old, now Prog
 	bench.Floors(o.Config.Dir) // measure the hardware now, so that it does not delay the first pair
 	trial := Trial{
 		Source: o.Against, Config: o.Config, Old: old, New: now,
-		Thresholds: thresholds, Pairs: o.Pairs, Deadline: time.Now().Add(o.Budget), Progress: o.Progress.Pair,
+		Thresholds: thresholds, Pairs: o.Pairs, Deadline: time.Now().Add(budget), Progress: o.Progress.Pair,
 	}
 	trial.shortenAfterFailure(g)
 	rows, err := o.measure(ctx, g, trial)

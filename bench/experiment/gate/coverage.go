@@ -30,7 +30,8 @@ func (o *Options) cover(g *result.Gate) {
 		case r.Outcome != stat.Inconclusive.String(): // live runs that decided nothing cover nothing
 			protocols, decided = append(protocols, protocol), append(decided, protocol)
 			failed = failed || r.Outcome == stat.Fail.String()
-			if showsCPUTime(r.Metric) && (o.Exec == "" || o.Config.LongestTrip() == 0) {
+			limitedByCPU := o.Exec == "" || o.Config.LongestTrip() == 0
+			if r.Metric == "node_cpu/op" || limitedByCPU && showsCPUTime(r.Metric) {
 				timed = append(timed, protocol)
 			}
 		}

@@ -74,6 +74,7 @@ func (o *Options) Check(ctx context.Context, baselines []Baseline) (g *result.Ga
 		return o.Unchecked(err), []error{err}
 	}
 	g = New()
+	o.warnIfStale(ctx, g)
 	ctx = bench.WithHeap(ctx)
 	if !o.SelfTest {
 		errs = o.repeat(ctx, g, baselines)

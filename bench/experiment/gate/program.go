@@ -9,24 +9,28 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
-// programLimits are the default limits for live runs of a program. They detect added round trips and
-// messages. Its throughput and tail latency depend too much on pipes and process scheduling.
-var programLimits = []string{"response.p50<=+20%", "messages/commit<=+20%"}
-
 // programs are the two sides of a gate for a program.
-type programs struct{ old, now Program }
+type programs struct {
+	old, now Program
+	hasUsage bool // the operating system reports the CPU time and the memory of the nodes
+}
 
-// preparePrograms builds the revision's program. On the simulated network, it also compares the two programs.
-// It calls enter at the start of each stage.
+// preparePrograms builds the revision's program, and checks that it is not the working tree's. On the simulated
+// network, it also compares the two programs. It calls enter at the start of each stage.
 func (o *Options) preparePrograms(
 	ctx context.Context, g *result.Gate, old *revision.Binary, enter func(stage string),
 ) (programs, error) {
 	enter("building " + o.Against)
-	command, err := old.PrepareProgram(ctx, o.Build, o.Exec)
+	prepared, err := old.PrepareProgram(ctx, o.Build, o.Exec)
 	if err != nil {
 		return programs{}, classified{err, usageOrBuild(err)}
 	}
-	sides := programs{old: o.program(command), now: o.program(o.Exec)}
+	enter("starting both programs")
+	sides := programs{old: o.program(prepared.Command), now: o.program(o.Exec)}
+	sides.hasUsage, err = o.checkDistinct(ctx, g, prepared)
+	if err != nil {
+		return programs{}, usageError{err}
+	}
 	if o.Config.Network != bench.NetworkSim {
 		return sides, nil
 	}
@@ -41,14 +45,6 @@ type classified struct {
 }
 
 func (c classified) Unwrap() []error { return []error{c.error, c.kind} }
-
-// compareProgramsLive compares the two programs in live runs, unless the network is simulated.
-func (o *Options) compareProgramsLive(ctx context.Context, g *result.Gate, sides programs) error {
-	if o.Config.Network == bench.NetworkSim {
-		return nil
-	}
-	return o.compareLive(ctx, g, sides.old, sides.now, mustParse(programLimits...))
-}
 
 // program returns the side of a gate whose nodes a shell command starts.
 func (o *Options) program(command string) Program {

@@ -49,7 +49,7 @@ func TestReplacedLimits(t *testing.T) {
 	o := Options{Thresholds: mustParse("p99.9<=+5%")} // it leaves the live runs without any limit
 	o.Config.Network = bench.NetworkInproc
 	g := New()
-	err := o.compareLive(context.Background(), g, nil, nil, Defaults())
+	err := o.compareLive(context.Background(), g, nil, nil, Defaults(), o.Budget)
 	if err != nil || len(g.Warnings) != 1 || !strings.Contains(g.Warnings[0], "all default limits: throughput>=-3%") {
 		t.Errorf("live runs: %q, %v", g.Warnings, err)
 	}

@@ -10,7 +10,8 @@
 # To accept a change, run the job's gate command with --update and commit the file again.
 #
 # The "live" job works with any node. It runs the target branch and the pull request alternately in
-# real time, and fails if the median response time or the messages per commit rise by more than 20%.
+# real time. It limits the median response time, the messages per commit, the CPU time, the memory, the
+# share of failed commands and the outage after a crash of the leader.
 name: consbench
 
 on:

@@ -3,8 +3,8 @@ package revision
 import (
 	"context"
 	"fmt"
-	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/consbench/consbench/bench"
@@ -23,32 +23,62 @@ func BuildProgram(ctx context.Context, name, dir, command string) error {
 	return nil
 }
 
-// PrepareProgram builds the program of a revision from [CheckOut]. It returns a shell command that
-// runs command in the directory of the checkout that corresponds to the current one.
-//
-// A command that starts the same program from both directories would always pass the gate. The error
-// is therefore a [bench.FieldError] unless a word of the command is a relative path in the checkout.
-func (b *Binary) PrepareProgram(ctx context.Context, build, command string) (string, error) {
+// Prepared is the program of --exec in the checkout of a revision.
+type Prepared struct {
+	Command string // a shell command that starts a node in the checkout
+
+	original string // the command as the user gave it
+	revision string
+	// namesOwnFile is set if a word of the command is a relative path in the checkout, and none is an
+	// absolute path in the working tree.
+	namesOwnFile bool
+}
+
+// PrepareProgram builds the program of a revision from [CheckOut]. The result runs command in the directory
+// of the checkout that corresponds to the current one.
+func (b *Binary) PrepareProgram(ctx context.Context, build, command string) (*Prepared, error) {
 	paths, err := output(ctx, "", "git", "rev-parse", "--show-toplevel", "--show-prefix")
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	top, prefix, _ := strings.Cut(paths, "\n")
 	dir := filepath.Join(b.tree, prefix)
 	if err := BuildProgram(ctx, b.name, dir, build); err != nil {
-		return "", err
+		return nil, err
 	}
-	inCheckout, inWorkingTree := false, false
-	for word := range strings.FieldsFuncSeq(command, func(r rune) bool { return strings.ContainsRune(" \t\n'\"=:;&", r) }) {
-		_, err := os.Stat(filepath.Join(dir, word))
-		inCheckout = inCheckout || err == nil && !filepath.IsAbs(word) && filepath.IsLocal(filepath.Join(prefix, word))
-		inWorkingTree = inWorkingTree || strings.HasPrefix(word+"/", top+"/")
+	inCheckout := slices.ContainsFunc(words(command), func(word string) bool {
+		return !filepath.IsAbs(word) && filepath.IsLocal(filepath.Join(prefix, word)) && resolve(dir, word) != ""
+	})
+	inWorkingTree := slices.ContainsFunc(words(command), func(word string) bool { return within(top, word) })
+	return &Prepared{
+		Command:  "/bin/sh -c " + quote("cd "+quote(dir)+" && exec "+command),
+		original: command, revision: b.name, namesOwnFile: inCheckout && !inWorkingTree,
+	}, nil
+}
+
+// CheckDistinct returns a [bench.FieldError] unless each side ran code that the other did not run, because a
+// gate that compares a program with itself always passes. If the code of a side is unknown, it checks the
+// words of the command instead.
+func (p *Prepared) CheckDistinct(old, now Code) error {
+	const advice = "use a relative path, such as ./my-node, to a file that is committed or that --build creates"
+	known := len(old) > 0 && len(now) > 0
+	var msg string
+	switch {
+	case !known && !p.namesOwnFile:
+		msg = fmt.Sprintf("%q does not name a program in the checkout of %s; %s", p.original, p.revision, advice)
+	case known && (old.without(now) == nil || now.without(old) == nil):
+		shared := old.without(old.without(now))
+		msg = fmt.Sprintf("%q runs the same program for %s and for the working tree: %s; %s, and start a script "+
+			"for an uncommon interpreter with a #! line", p.original, p.revision, strings.Join(shared, ", "), advice)
+	default:
+		return nil
 	}
-	if !inCheckout || inWorkingTree {
-		return "", &bench.FieldError{Flag: "exec", Msg: fmt.Sprintf(
-			"%q does not name a program in the checkout of %s; use a relative path, such as ./my-node, to a file that is committed or that --build creates", command, b.name)}
-	}
-	return "/bin/sh -c " + quote("cd "+quote(dir)+" && exec "+command), nil
+	return &bench.FieldError{Flag: "exec", Msg: msg}
+}
+
+// words returns the parts of a shell command that may be paths.
+func words(command string) []string {
+	return strings.FieldsFunc(command, func(r rune) bool { return strings.ContainsRune(" \t\n'\"=:;&", r) })
 }
 
 // quote quotes a word for any POSIX shell.

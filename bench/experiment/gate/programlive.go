@@ -1,0 +1,130 @@
+package gate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/result"
+)
+
+// The default limits for live runs of a program. Its throughput and tail latency have none, because they
+// depend too much on pipes and process scheduling.
+var (
+	// programLimits detect added round trips and messages.
+	programLimits = []string{"response.p50<=+20%", "messages/commit<=+20%"}
+	// usageLimits apply if the operating system reports the usage of the nodes.
+	usageLimits = []string{"node_cpu/op<=+40%", "node_peak_rss<=+25%"}
+	// failoverLimits apply to the runs with a crash. They limit the outage, which is known even if the
+	// nodes do not report their elections. The limit is wide because election timeouts are random.
+	failoverLimits = []string{"unavailable<=+50%"}
+)
+
+// compareProgramsLive compares the two programs in live runs, unless the network is simulated. With the standard
+// suite and the default limits, the steady load gets half of the budget, and failovers get the rest.
+func (o *Options) compareProgramsLive(ctx context.Context, g *result.Gate, sides programs) error {
+	if o.Config.Network == bench.NetworkSim {
+		return nil
+	}
+	limits := programLimits
+	if sides.hasUsage {
+		limits = slices.Concat(programLimits, usageLimits)
+	} else if len(o.Thresholds) == 0 {
+		g.Skipped = append(g.Skipped, result.GateSkip{
+			Source: o.Against, Run: "CPU time and memory", Why: "the operating system did not report them for the nodes",
+		})
+	}
+	var test failureTest
+	trial := Trial{
+		Source: o.Against, Config: o.Config, Old: test.observe(0, sides.old), New: test.observe(1, sides.now),
+		Pairs: o.Pairs, Deadline: time.Now().Add(o.Budget), Progress: o.Progress.Pair,
+	}
+	withFailover := o.Suite && len(o.Thresholds) == 0
+	budget := o.Budget
+	if withFailover {
+		budget /= 2
+	}
+	steadyErr := o.compareLive(ctx, g, trial.Old, trial.New, mustParse(limits...), budget)
+	if steadyErr != nil && !errors.Is(steadyErr, ErrBudget) {
+		return steadyErr
+	}
+	rows, err := liveFailures(ctx, trial, &test)
+	g.Rows = append(g.Rows, rows...)
+	if err != nil {
+		return err
+	}
+	failed := slices.ContainsFunc(g.Rows, func(r result.GateRow) bool { return r.Outcome == stat.Fail.String() })
+	if steadyErr != nil || failed || !withFailover {
+		return steadyErr
+	}
+	return o.compareFailovers(ctx, g, trial, sides)
+}
+
+// The live failover runs last from shortestFailover to longestFailover. A node may have timeouts of its own.
+const (
+	shortestFailover = time.Second
+	longestFailover  = 16 * time.Second
+)
+
+// failovers runs the failovers of one program.
+type failovers struct {
+	run      Program
+	duration time.Duration // of the next run
+}
+
+// measure runs c. An outage that outlasts a run is only a lower bound, so it doubles the duration and tries
+// again, up to limit. Later runs keep the longer duration.
+func (f *failovers) measure(ctx context.Context, c bench.Config, limit time.Duration) (*result.File, error) {
+	for {
+		c.Duration = f.duration
+		file, err := f.run(ctx, c)
+		if err != nil || !file.Runs[0].UnavailableAtLeast || f.duration >= limit {
+			return file, err
+		}
+		f.duration *= 2
+	}
+}
+
+// compareFailovers repeats a trial with a crash of the leader, and compares the outages. It skips them if the
+// revision's program does not recover from such a crash.
+func (o *Options) compareFailovers(ctx context.Context, g *result.Gate, t Trial, sides programs) error {
+	t.Thresholds = mustParse(failoverLimits...)
+	t.Config.Faults = []string{"crash leader at 100ms"}
+	t.Config.Duration = shortestFailover
+	t.Config.Warmup = 0
+	t.Config.Delay = time.Millisecond // A long delay causes split votes, which add noise.
+	old := failovers{run: sides.old, duration: shortestFailover}
+	now := failovers{run: sides.now, duration: shortestFailover}
+	t.Old = func(ctx context.Context, c bench.Config) (*result.File, error) {
+		return old.measure(ctx, c, longestFailover)
+	}
+	t.New = func(ctx context.Context, c bench.Config) (*result.File, error) {
+		return now.measure(ctx, c, 4*old.duration) // A lower bound of this size already exceeds the limit.
+	}
+	file, err := t.one(ctx, t.Config, 0)
+	if errors.Is(err, bench.ErrInterrupted) {
+		return err
+	}
+	if err != nil || file.Runs[0].UnavailableAtLeast {
+		why := fmt.Sprintf("the revision's program did not recover from a crash of its leader within %v", old.duration)
+		if err != nil {
+			why = "a crash of the leader did not work with the revision's program: " + err.Error()
+		}
+		g.Skipped = append(g.Skipped, result.GateSkip{Source: o.Against, Run: "failover", Why: why})
+		return nil
+	}
+	now.duration = old.duration
+	rows, err := o.measure(ctx, g, t)
+	for _, row := range rows {
+		row.Workload = "crash"
+		g.Rows = append(g.Rows, row)
+		if row.Outcome != stat.Inconclusive.String() {
+			o.noteFeatures(&t.Config, file.Runs)
+		}
+	}
+	return err
+}

@@ -1,0 +1,68 @@
+package gate
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// fakeNode describes the figures of a program's live runs.
+type fakeNode struct {
+	outage      time.Duration
+	cpu, memory int64
+	failed      uint64
+}
+
+func (n fakeNode) run(ctx context.Context, c bench.Config) (*result.File, error) {
+	file, err := failing(n.failed, 0)(ctx, c)
+	r := &file.Runs[0]
+	r.Latency.Response = result.Latency{Count: 1000, P50: new(int64(50e6))}
+	r.Totals.Commits = 1000
+	r.PerCommit.Messages = 4
+	r.NodeUsage = &result.NodeUsage{CPUPerOperation: new(float64(n.cpu)), PeakRSS: n.memory}
+	if len(c.Faults) > 0 {
+		r.Unavailable = int64(min(n.outage, c.Duration))
+		r.UnavailableAtLeast = n.outage > c.Duration
+	}
+	return file, err
+}
+
+func TestDefaultLiveGateOfProgram(t *testing.T) {
+	const outage, never = 200 * time.Millisecond, time.Hour
+	usual := fakeNode{outage, 1, 1, 0}
+	for _, c := range []struct {
+		name     string
+		old, now fakeNode
+		fails    []string
+		skipped  int
+	}{
+		{"unchanged", usual, usual, nil, 0},
+		{"doubled outage", usual, fakeNode{2 * outage, 1, 1, 0}, []string{"unavailable"}, 0},
+		{"long outages", fakeNode{15 * outage, 1, 1, 0}, fakeNode{30 * outage, 1, 1, 0}, []string{"unavailable"}, 0},
+		{"no longer recovers", usual, fakeNode{never, 1, 1, 0}, []string{"unavailable"}, 0},
+		{"never recovered", fakeNode{never, 1, 1, 0}, fakeNode{never, 1, 1, 0}, nil, 1},
+		{"doubled CPU time", usual, fakeNode{outage, 2, 1, 0}, []string{"node_cpu/op"}, 0},
+		{"doubled memory", usual, fakeNode{outage, 1, 2, 0}, []string{"node_peak_rss"}, 0},
+		{"errors", usual, fakeNode{outage, 1, 1, 50}, []string{result.FailedShare}, 0},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			o := Options{Suite: true, Pairs: 10, Budget: time.Hour}
+			o.Config = bench.Config{Protocols: []string{smr.ExecName}, Network: bench.NetworkInproc}
+			g := new(result.Gate)
+			err := o.compareProgramsLive(t.Context(), g, programs{old: c.old.run, now: c.now.run, hasUsage: true})
+			open := lists.Filter(g.Rows, func(r result.GateRow) bool { return r.Outcome != stat.Pass.String() })
+			metrics := lists.Map(open, func(r result.GateRow) string { return r.Metric })
+			Conclude(g)
+			if err != nil || !slices.Equal(metrics, c.fails) || g.Inconclusive > 0 || len(g.Skipped) != c.skipped {
+				t.Errorf("got %+v, skipped %+v, and the error %v", open, g.Skipped, err)
+			}
+		})
+	}
+}

@@ -1,0 +1,65 @@
+package gate
+
+import (
+	"context"
+	"strconv"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/cluster/program"
+	"github.com/consbench/consbench/bench/experiment/gate/revision"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// probed is what a brief run shows about a program.
+type probed struct {
+	code     revision.Code
+	hasUsage bool // the operating system reports the CPU time and the memory of the nodes
+}
+
+// probeProgram runs a program briefly, and looks at its processes once they serve requests. It learns nothing
+// from a run that fails earlier, and leaves the error to the runs that are compared.
+func (o *Options) probeProgram(ctx context.Context, command, network string) (p probed) {
+	c := plainRun([]string{smr.ExecName}, "exec", command, "network", network, "nodes", strconv.Itoa(o.Config.Nodes),
+		"rate", "200/s", "warmup", "0s", "duration", "50ms")
+	c.Dir = o.Config.Dir
+	file, err := o.Run(ctx, c, []smr.Protocol{smr.Exec(command)}, func(u bench.Update) {
+		if u.Phase == bench.Measuring && p.code == nil {
+			p.code = revision.CodeOf(program.RunningNodes())
+		}
+	})
+	p.hasUsage = err == nil && file.Runs[0].NodeUsage != nil
+	return p
+}
+
+// checkDistinct returns an error if the revision and the working tree run the same program. It also reports
+// whether the usage of the nodes is known on both sides.
+func (o *Options) checkDistinct(
+	ctx context.Context, g *result.Gate, prepared *revision.Prepared,
+) (hasUsage bool, _ error) {
+	old := o.probeProgram(ctx, prepared.Command, o.Config.Network)
+	now := o.probeProgram(ctx, o.Exec, o.Config.Network)
+	if err := prepared.CheckDistinct(old.code, now.code); err != nil {
+		return false, err
+	}
+	if old.code == nil || now.code == nil {
+		g.Warnings = append(g.Warnings, "The gate could not see which files the nodes ran. "+
+			"Make sure that --exec starts the program of each checkout, and not an installed copy.")
+	}
+	return old.hasUsage && now.hasUsage, nil
+}
+
+// warnIfStale adds a warning to g if the gate does not build the program, and a source file is newer.
+func (o *Options) warnIfStale(ctx context.Context, g *result.Gate) {
+	if o.Exec == "" || o.Build != "" {
+		return
+	}
+	network := bench.NetworkSim // as in every baseline
+	if o.Against != "" {
+		network = o.Config.Network
+	}
+	warning := revision.StaleWarning(ctx, o.probeProgram(ctx, o.Exec, network).code, o.Exec)
+	if warning != "" {
+		g.Warnings = append(g.Warnings, warning)
+	}
+}
