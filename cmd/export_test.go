@@ -39,7 +39,10 @@ func TestGateOnGitHub(t *testing.T) {
 	if status != exitGate || out != want {
 		t.Errorf("status %d, stdout\n%s\nwant\n%s", status, out, want)
 	}
-	if n := strings.Count(errs, "\n"); n != 2 || !strings.HasPrefix(errs, "::error title=consbench gate%3A raft sends 25%25 more messages per commit.::") {
+	if !strings.Contains(errs, "\n::notice title=consbench gate%3A not covered::") {
+		t.Errorf("no notice of what was not covered in %q", errs)
+	}
+	if n := strings.Count(errs, "\n"); n != 3 || !strings.HasPrefix(errs, "::error title=consbench gate%3A raft sends 25%25 more messages per commit.::") {
 		t.Errorf("stderr %q", errs)
 	}
 	if text, err := os.ReadFile(summary); err != nil || !strings.HasPrefix(string(text), "### consbench: The gate failed\n") {

@@ -205,7 +205,7 @@ the command starts in each checkout, after --build. The runs are live unless you
 add --network sim. By default they have --rate 200/s --delay 25ms --pairs 10, and
 further runs crash the leader. The live limits cover the response time, messages,
 CPU time, memory and the outage (see docs/exec.md). A significant rise in the
-share of failed commands always fails the gate.
+share of commands that fail without a fault always fails the gate.
 
 --budget limits only the live runs. Builds, simulated runs and instruction
 counts may together take 30 minutes, or as long as --budget if that is longer.

@@ -115,7 +115,8 @@ func TestStoredScenario(t *testing.T) {
 	}
 	now := exported(t, path)
 	for _, line := range exported(t, was[0]) {
-		other := strings.Contains(line, ",allocs/") || strings.Contains(line, ",cpu/") || strings.Contains(line, ",heartbeats/")
+		mayDiffer := []string{",allocs/", ",cpu/", ",heap.", ",heartbeats/"}
+		other := slices.ContainsFunc(mayDiffer, func(metric string) bool { return strings.Contains(line, metric) })
 		if !other && !slices.Contains(now, line) {
 			t.Errorf("%s has %s, but the new run does not", was[0], line)
 		}
