@@ -38,6 +38,7 @@ const (
 	sync       kind = "sync"
 	roundTrip  kind = "round trip"
 	failover   kind = "slower failover"
+	memory     kind = "memory"
 )
 
 // The harmless kinds.
@@ -47,7 +48,7 @@ const (
 	newCheck    kind = "new check"
 )
 
-var harmfulKinds = []kind{cpuTime, allocation, message, sync, roundTrip, failover}
+var harmfulKinds = []kind{cpuTime, allocation, message, sync, roundTrip, failover, memory}
 
 // harmful reports whether the gate must fail the change.
 func (c *change) harmful() bool { return slices.Contains(harmfulKinds, c.kind) }

@@ -207,6 +207,39 @@ var changes = []change{
 `,
 	},
 	{
+		name: "lease-term", area: "reads", kind: roundTrip,
+		what: "a leader never holds a lease, because a comparison of terms is reversed",
+		pairs: `
+@@ bench/smr/readindex/lease.go
+-if !t.Leases() || t.leaseless == t.term {
+-	return false
++if !t.Leases() || t.leaseless != t.term {
++	return false
+`,
+	},
+	{
+		name: "state-leak", area: "replica", kind: memory,
+		what: "the state machine keeps 64 bytes of every entry",
+		pairs: `
+@@ bench/internal/replica/state_apply.go
++s.kept = append(s.kept, [64]byte{})
+ if s.partial != nil {
+ 	return s.applyPartial(e, want, answers)
+@@ bench/internal/replica/state.go
+ type State struct {
++kept [][64]byte
+`,
+	},
+	{
+		name: "slow-transfer", area: "Raft", kind: failover,
+		what: "a leader waits two heartbeat intervals before it sends TimeoutNow",
+		pairs: `
+@@ raft/transfer.go
+ h.endAt = now + c.cfg.ElectionMax
++h.sendAt = now + 2*c.cfg.Heartbeat
+`,
+	},
+	{
 		name: "default-batch", area: "defaults", kind: message,
 		what: "the default `--batch` is 8 instead of 1,024",
 		pairs: `
