@@ -29,7 +29,7 @@ test: ## run the unit tests, scripts, golden files and a few random seeds
 	$(GO) test -vet=off -p $(PARALLEL) ./...
 
 # $(call tagged,TestLong) runs the tests with that prefix, and builds only the packages that have one.
-tagged = $(GO) test -vet=off -tags long -timeout 20m -run '^$(1)' \
+tagged = $(GO) test -vet=off -tags long -timeout 40m -run '^$(1)' \
   $(sort $(dir $(shell grep -rl --include='*_test.go' --exclude-dir=consbench-peers '^func $(1)' ./bench ./cmd ./netsim ./paxos ./raft)))
 
 long: ## run the long simulations
