@@ -237,12 +237,12 @@ func (g *report) shortRunName(r *result.GateRow) string {
 	return finding.ProtocolOf(r) + " " + workloadOf(r)
 }
 
-// briefSkipped counts what was not compared. Only a missing valgrind keeps its own line, because it
-// weakens the whole gate.
-func briefSkipped(skipped []result.GateSkip) (out doc.Facts) {
-	if i := slices.IndexFunc(skipped, func(s result.GateSkip) bool { return s.Reason == result.SkipNoValgrind }); i >= 0 {
-		out, skipped = gateSkipped(skipped[i:i+1]), slices.Concat(skipped[:i], skipped[i+1:])
-	}
+// briefSkipped counts what was not compared. Only a missing valgrind and missing figures of retained memory keep
+// their own lines, because they weaken the whole gate.
+func briefSkipped(skipped []result.GateSkip) doc.Facts {
+	affectsAll := func(s result.GateSkip) bool { return s.Reason == result.SkipNoValgrind || s.Reason == result.SkipNoHeap }
+	out := gateSkipped(lists.Filter(skipped, affectsAll))
+	skipped = slices.DeleteFunc(slices.Clone(skipped), affectsAll)
 	if len(skipped) > 0 {
 		out = append(out, doc.Fact{Label: "Skipped", Tone: doc.Doubt, Items: []string{countSkipped(skipped)}})
 	}
