@@ -240,7 +240,9 @@ func (g *report) shortRunName(r *result.GateRow) string {
 // briefSkipped counts what was not compared. Only a missing valgrind and missing figures of retained memory keep
 // their own lines, because they weaken the whole gate.
 func briefSkipped(skipped []result.GateSkip) doc.Facts {
-	affectsAll := func(s result.GateSkip) bool { return s.Reason == result.SkipNoValgrind || s.Reason == result.SkipNoHeap }
+	affectsAll := func(s result.GateSkip) bool {
+		return s.Reason == result.SkipNoValgrind || s.Reason == result.SkipNoHeap
+	}
 	out := gateSkipped(lists.Filter(skipped, affectsAll))
 	skipped = slices.DeleteFunc(slices.Clone(skipped), affectsAll)
 	if len(skipped) > 0 {
