@@ -191,45 +191,6 @@ func FigureOf(m measure.Metric, f finding.Cell, live bool) doc.Cell {
 	return c
 }
 
-// caveats has the text of each kind of caveat. [CaveatText] replaces the words in braces.
-var caveats = map[finding.CaveatKind]string{
-	finding.NoCommonSeed:         "No valid run of {sides} pairs with one of {base}. Simulated runs are paired by their seeds.",
-	finding.Disturbed:            "Other programs kept the CPUs busy during {n} of {all} runs.",
-	finding.NotInterleaved:       "The runs of {sides} were not interleaved with the others, so changes in the machine's speed may look like differences.",
-	finding.StaleReads:           "The reads of {sides} are not linearizable.",
-	finding.NoConflicts:          "No commands conflict, which is the best case for {sides}; see --conflicts and --mix.",
-	finding.Pipes:                "Only the messages of {sides} pass through pipes as JSON, so throughput, CPU time and bytes are not ranked. Neither are differences in response time that this could explain. Live runs show round trips only with --topology or --delay 10ms.",
-	finding.OwnTimers:            "The nodes of {sides} use their own timeouts, which affect failover times and message counts.",
-	finding.UnlabelledHeartbeats: "No message of {sides} was labelled as a heartbeat, so messages/commit includes any heartbeats.",
-	finding.ClosedLoop:           "In a closed loop, faster regions send more of the commands, and clients send in step. Use --rate to compare at equal load.",
-	finding.UnfinishedFailovers:  "In {n} of {all} failovers of {sides}, no new leader acknowledged a command.",
-	finding.LowerBounds:          "A command, outage or failover of {sides} did not finish. A lower bound (>) can be worse, but never better or the same.",
-	finding.FewSeeds:             fmt.Sprintf("A verdict needs %d seeds: see --pairs, or --repeat of run.", stat.MinPairs),
-	finding.FewPairs:             "A verdict needs about {rounded} pairs or more; raise --pairs.",
-	finding.FewSamples:           "Percentiles with few samples need a longer --duration.",
-	finding.FewFailovers:         "The p90 of the outages needs 100 failovers; raise --pairs.",
-	finding.Rejudged:             "The saved runs were judged again, by the rules of this version.",
-	finding.OfferedRate:          "\"offered rate\" means that both sides kept up with the load, so throughput does not show their capacity.",
-	finding.NoCostModel:          "Throughput is not ranked, because a simulation without --cost does not model CPU time.",
-	finding.ZeroLatency:          "A latency of 0 means that the clients are next to the replica. Work takes no time in a simulation without --cost.",
-	finding.Redefined:            "\"redefined\" means that a side was recorded with an older definition of the metric.",
-	finding.Nearest:              "The clients of {sides} use the nearest replica and fail over to the next one. Their commit latency is not comparable with a leader's, which leaves out the clients' trip to the leader.",
-	finding.PartialOutages:       "An outage counts only the time in which no client was served. See response.max for how long the clients of a failed replica waited.",
-	finding.Executes:             "In {sides}, a committed command may wait for others before it is executed. The commit latency of the other sides includes execution, and is also shown as their execution latency.",
-	finding.UnlikeElections:      "\"consbench elections\" can give another ranking, because it measures an idle cluster, without pre-vote, whose client has no delay to the new leader.",
-}
-
-// CaveatText returns the sentences for a caveat of f.
-func CaveatText(f *finding.Comparison, c finding.Caveat) string {
-	text, known := caveats[c.Kind]
-	if !known {
-		panic(fmt.Sprint("content: no text for the caveat ", c.Kind))
-	}
-	sides := doc.And(lists.Map(c.Sides, func(side int) string { return f.Sides[side].Name }))
-	return strings.NewReplacer("{sides}", sides, "{base}", f.Sides[0].Name,
-		"{n}", strconv.Itoa(c.N), "{rounded}", strconv.Itoa(stat.TwoDigits(c.N)), "{all}", strconv.Itoa(c.Of)).Replace(text)
-}
-
 // JudgedFigure is like [FigureOf], and adds the figure's verdict if it has one.
 func JudgedFigure(m measure.Metric, f finding.Cell, live bool) doc.Cell {
 	c := FigureOf(m, f, live)
