@@ -67,6 +67,11 @@ func (s *Side) Failovers() int {
 	return lists.SumOf(s.Samples, func(s Sample) int { return s.Caused })
 }
 
+// Overloaded returns the number of good runs of s that were not in a steady state.
+func (s *Side) Overloaded() int {
+	return lists.Count(s.Samples, func(s Sample) bool { return s.Status == Good && s.Overload != "" })
+}
+
 // Hides reports whether a run of s has an aspect in [Run.Hidden].
 func (s *Side) Hides(a Aspect) bool {
 	return slices.ContainsFunc(s.Samples, func(s Sample) bool { return s.Hidden.Has(a) })
@@ -134,6 +139,8 @@ type Sample struct {
 	Faults    int                `json:"faults"`              // faults injected
 	Caused    int                `json:"elections_caused"`    // elections caused by faults
 
+	Overload string `json:"overload,omitempty"` // the evidence that the run was overloaded or never recovered from a fault
+
 	Hidden     Aspects     `json:"hidden,omitempty"`     // as in [Run]
 	Bottleneck *Bottleneck `json:"bottleneck,omitempty"` // only for a good run with a cost model
 
@@ -197,6 +204,7 @@ const (
 	OneSided      = "one side"       // only one side has the metric
 	Reweighted    = "reweighted"     // the regions' shares of a closed loop differ, so only the regions' own latencies are ranked
 	OtherWorkload = "other workload" // the sides were given different workloads
+	Overloaded    = "overloaded"     // a side was not in a steady state, so the figure depends on the length of its runs
 	NotRanked     = "not ranked"     // throughput in a simulation where work takes no time
 )
 

@@ -81,7 +81,6 @@ type SweepSample struct {
 	Offered  float64  `json:"offered_per_s"`
 	Backlog  float64  `json:"backlog"`
 	Busy     float64  `json:"busy,omitempty"`
-	Overload string   `json:"overload,omitempty"`
 	Warnings []string `json:"warnings,omitempty"`
 
 	WarningCodes []WarningCode `json:"warning_codes,omitempty"` // the code of each warning

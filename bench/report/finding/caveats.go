@@ -50,6 +50,10 @@ const (
 	UnlikeElections // the failovers differ from those of consbench elections
 )
 
+// LimitsModel reports whether the caveat says that the answer rests on a model that does not apply to what the
+// sides differ in.
+func (k CaveatKind) LimitsModel() bool { return k == NoConflicts }
+
 func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out []Caveat) {
 	add := func(kind CaveatKind, applies bool) {
 		if applies {

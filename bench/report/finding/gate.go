@@ -68,7 +68,7 @@ func ExplainGate(g *result.Gate) *Gate {
 	case len(rows) == 0:
 	case most == redrawn:
 		f.Redrawn = true
-	case rowHarm(rows[0]).concern == costPerCommit:
+	case rowHarm(rows[0]).concern == measure.ResourceUse:
 		costs := lists.Filter(rows, func(r *result.GateRow) bool { return sameWorkload(r, rows[0]) })
 		f.Harm = similarRows(rootCause(costs), rows)
 	default:
@@ -114,7 +114,8 @@ const (
 )
 
 func weigh(r *result.GateRow) weight {
-	m, known := metricsByName[r.Metric]
+	m := measure.Lookup(r.Metric)
+	known := m.Name == r.Metric && m.Unit != ""
 	switch {
 	case r.Redrawn && !longerOutage(r):
 		return redrawn
@@ -149,7 +150,7 @@ var causes = []string{
 // must contain a cost.
 func rootCause(rows []*result.GateRow) *result.GateRow {
 	place := func(r *result.GateRow) uint { return uint(slices.Index(causes, r.Metric)) } // unlisted costs come last
-	costs := slices.DeleteFunc(slices.Clone(rows), func(r *result.GateRow) bool { return rowHarm(r).concern != costPerCommit })
+	costs := slices.DeleteFunc(slices.Clone(rows), func(r *result.GateRow) bool { return rowHarm(r).concern != measure.ResourceUse })
 	return slices.MinFunc(costs, func(a, b *result.GateRow) int {
 		return cmp.Or(cmp.Compare(rowHarm(a).severity, rowHarm(b).severity), cmp.Compare(place(a), place(b)))
 	})

@@ -4,24 +4,9 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
-)
-
-// concern is what a metric means to the users of a cluster. The most serious comes first.
-type concern uint8
-
-const (
-	missingRun concern = iota
-	outage
-	failover
-	failedCommands
-	throughputLoss
-	responseTime
-	costPerCommit
-	detail // a part or a variant of another metric, such as a phase of an election
 )
 
 // severity classifies a change by its concern and its size. The most severe comes first.
@@ -39,20 +24,10 @@ const (
 // outage. Every healthy run has shorter gaps between its acknowledgements.
 const shortestOutage = 20e6
 
-// metricsByName serves sorting, for which measure.Find is too slow: it searches for a suggestion whenever
-// a name is unknown.
-var metricsByName = func() map[string]measure.Metric {
-	all := map[string]measure.Metric{}
-	for _, m := range measure.Metrics() {
-		all[m.Name] = m
-	}
-	return all
-}()
-
 // Harm is how much a change in a metric affects users.
 type Harm struct {
 	severity severity
-	concern  concern
+	concern  measure.Concern
 	factor   float64 // how many times worse the metric is; below 1 for an improvement
 }
 
@@ -61,49 +36,33 @@ func (h Harm) Compare(o Harm) int {
 	return cmp.Or(cmp.Compare(h.severity, o.severity), cmp.Compare(h.concern, o.concern), cmp.Compare(o.factor, h.factor))
 }
 
-func concernOf(metric string, value float64) concern {
-	switch metric {
-	case "run":
-		return missingRun
-	case "unavailable", "read.unavailable", "write.unavailable", "operation.pause":
-		if value >= shortestOutage {
-			return outage
-		}
-	case "election.first_commit", "election.first_commit.p99":
-		return failover
-	case "operation.not_done", result.FailedShare:
-		return outage
-	case "operation.duration":
-		return failover
-	case "unknown", "refused", "timed_out":
-		return failedCommands
-	case "heap.live", "heap.growth", "node_peak_rss":
-		return costPerCommit
-	case "throughput":
-		return throughputLoss
-	case "response.p50", "response.p90", "response.p99", "read.p50", "read.p99", "write.p50", "write.p99", "operation.p99_during":
-		return responseTime
+// concernOf returns the concern of a row of a gate. Two kinds of rows have no metric in the registry.
+func concernOf(m measure.Metric, value float64) measure.Concern {
+	switch {
+	case m.Name == "run":
+		return measure.MissingRun
+	case m.Name == result.FailedShare:
+		return measure.Outage
+	case m.Concern == measure.Outage && m.Unit == measure.Nanoseconds && value < shortestOutage:
+		return measure.Detail
 	}
-	if strings.HasSuffix(metric, "/op") || strings.HasSuffix(metric, "/commit") && metric != "heartbeats/commit" { // heartbeats follow the clock, not the commits
-		return costPerCommit
-	}
-	return detail
+	return m.Concern
 }
 
 // HarmOf rates the change of a metric to a new value, which is ratio times the old one.
 func HarmOf(metric string, value, ratio float64) Harm {
-	metric, _ = measure.SplitRegion(metric)
-	h := Harm{slight, concernOf(metric, value), ratio}
-	if metricsByName[metric].Better == measure.Higher {
+	m := measure.Lookup(metric)
+	h := Harm{slight, concernOf(m, value), ratio}
+	if m.Better == measure.Higher {
 		h.factor = 1 / ratio
 	}
 	switch {
-	case h.concern == missingRun:
+	case h.concern == measure.MissingRun:
 		h.severity = doubled
-	case h.concern == detail || !(h.factor >= 1.05):
-	case h.concern == costPerCommit:
+	case h.concern == measure.Detail || !(h.factor >= 1.05):
+	case h.concern == measure.ResourceUse:
 		h.severity = costlier
-	case h.factor >= 2 && h.concern != failedCommands: // doubling a small count harms only a few commands
+	case h.factor >= 2 && h.concern != measure.FailedCommands: // doubling a small count harms only a few commands
 		h.severity = doubled
 	default:
 		h.severity = noticeable
@@ -132,23 +91,17 @@ func rowHarm(r *result.GateRow) Harm {
 		h.severity = noticeable
 	case r.Redrawn && h.severity == noticeable:
 		h.severity = minor
-	case !r.Redrawn && h.concern == detail && h.factor >= 1.25 && hasDirection(r.Metric):
+	case !r.Redrawn && h.concern == measure.Detail && h.factor >= 1.25 && measure.Lookup(r.Metric).Better != measure.Neither:
 		h.severity = minor
 	}
 	return h
-}
-
-// hasDirection reports whether a metric is better when it is higher or when it is lower.
-func hasDirection(metric string) bool {
-	metric, _ = measure.SplitRegion(metric)
-	return metricsByName[metric].Better != measure.Neither
 }
 
 // longerOutage reports whether r shows an outage or a failover that is noticeably longer. A run has only a few
 // of those, so other seeds cannot show that the change is harmless.
 func longerOutage(r *result.GateRow) bool {
 	h := rowHarm(r)
-	return (h.concern == outage || h.concern == failover) && h.severity != slight
+	return (h.concern == measure.Outage || h.concern == measure.FailoverTime) && h.severity != slight
 }
 
 // CompareGateRows orders rows by their outcome, worst first, and then by their harm.
@@ -173,13 +126,13 @@ func byHarm(rows []*result.GateRow) (sorted []*result.GateRow, leading int) {
 	type group struct {
 		run     GateRun
 		metric  string
-		concern concern
+		concern measure.Concern
 	}
 	seen := map[group]bool{}
 	var related []*result.GateRow
 	for _, r := range rows {
 		g := group{RunOf(r), "", rowHarm(r).concern}
-		if g.concern == costPerCommit {
+		if g.concern == measure.ResourceUse {
 			g.metric = r.Metric
 		}
 		if seen[g] {
@@ -187,7 +140,7 @@ func byHarm(rows []*result.GateRow) (sorted []*result.GateRow, leading int) {
 			continue
 		}
 		seen[g] = true
-		seen[group{RunOf(r), "", detail}] = true
+		seen[group{RunOf(r), "", measure.Detail}] = true
 		sorted = append(sorted, r)
 	}
 	return append(sorted, related...), len(sorted)

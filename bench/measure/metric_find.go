@@ -1,0 +1,80 @@
+package measure
+
+import (
+	"cmp"
+	"fmt"
+	"github.com/consbench/consbench/bench/support/lists"
+	edits "github.com/consbench/consbench/bench/support/suggest"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// aliases are other names of a metric. A bare quantile is one of response latency.
+var aliases = func() map[string]string {
+	a := map[string]string{
+		"min": "response.min", "mean": "response.mean", "max": "response.max",
+		"commits/s": "throughput", "failover": "election.first_commit",
+	}
+	for _, q := range quantiles {
+		a[q.name] = "response." + q.name
+	}
+	for _, phase := range []string{"detected", "elected", "announced", "first_commit", "unavailable"} {
+		a["election."+phase+".p50"] = "election." + phase
+	}
+	return a
+}()
+
+// Find returns the metric with the given name or alias. A region may follow it, as in p99@eu-west-1,
+// and is then part of the metric's name. Find does not check that the region exists. The error for an
+// unknown name suggests the closest known one.
+func Find(name string) (Metric, error) {
+	name, region, regional := strings.Cut(name, "@")
+	m, known := byName[cmp.Or(aliases[name], name)]
+	switch {
+	case !known:
+		return Metric{}, fmt.Errorf("unknown metric %q%s", name, nearest(name))
+	case regional:
+		return m.in(region)
+	}
+	return m, nil
+}
+
+// nearest returns a suggestion to append to the error for an unknown metric.
+func nearest(name string) string {
+	lower := strings.ToLower(name)
+	known := lists.Map(registry, func(m Metric) string { return m.Name })
+	known = append(known, slices.Sorted(maps.Keys(aliases))...) // make the suggestion independent of map order
+	best, least := "", len(name)/3+2
+	for _, k := range known {
+		d := edits.Distance(lower, k)
+		if _, short, found := strings.Cut(k, "."); found && d > 1 { // first_commit for election.first_commit
+			d = min(d, 1+edits.Distance(lower, short))
+		}
+		if d < least {
+			best, least = k, d
+		}
+	}
+	if best == "" {
+		return "; consbench metrics lists them"
+	}
+	return fmt.Sprintf(": did you mean %s?", best)
+}
+
+var byName = func() map[string]Metric {
+	all := map[string]Metric{}
+	for _, m := range registry {
+		all[m.Name] = m
+	}
+	return all
+}()
+
+// Lookup returns the registry's entry for a name in a result file, without any region. An unknown name, which a
+// newer version may have written, gives a [Detail] without other properties. Use [Find] for a user's input.
+func Lookup(name string) Metric {
+	name, _ = SplitRegion(name)
+	if m, known := byName[name]; known {
+		return m
+	}
+	return Metric{Name: name, Concern: Detail}
+}
