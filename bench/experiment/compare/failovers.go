@@ -17,7 +17,7 @@ import (
 var tails = map[string]float64{"p90": .9, "p99": .99}
 
 // isFailover reports whether a metric has one value per failover instead of one per run.
-func isFailover(metric string) bool { return strings.HasPrefix(metric, "election.") }
+func isFailover(metric string) bool { return measure.Lookup(metric).Kind == measure.PerFailover }
 
 // failovers holds the values of one metric for the failovers of two sides.
 type failovers struct {

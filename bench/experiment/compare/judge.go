@@ -79,7 +79,7 @@ func against(c *result.Comparison, base, side int) result.Against {
 	for _, m := range measure.Metrics() {
 		var d *draft
 		switch {
-		case c.Exact && strings.HasPrefix(m.Name, "cpu/"):
+		case c.Exact && m.Kind == measure.ProcessCPU:
 			continue // this measures the simulator, not the sides
 		case isFailover(m.Name):
 			d = b.elections(m)
@@ -108,15 +108,16 @@ func against(c *result.Comparison, base, side int) result.Against {
 func (b *both) qualify(d *draft, reweighted, otherWorkload bool) {
 	l := &d.Line
 	allowForBounds(l, d.metric.Better, d.bounded)
+	dependsOnShares := d.metric.Statistic == measure.Percentile || d.metric.Statistic == measure.Mean
 	unranked := ""
 	switch {
 	case l.Verdict == result.OneSided:
 	case otherWorkload:
 		unranked = result.OtherWorkload
 	case l.Lacks == result.LacksSamples:
-	case b.configs[0].Duration != b.configs[1].Duration && growsWithDuration(l.Metric):
+	case b.configs[0].Duration != b.configs[1].Duration && d.metric.DependsOnDuration():
 		unranked = result.OtherWorkload
-	case reweighted && l.Region == "" && isResponseTime(d.metric):
+	case reweighted && l.Region == "" && d.metric.Kind == measure.ClientLatency && dependsOnShares:
 		unranked = result.Reweighted
 	}
 	if unranked != "" {
@@ -127,14 +128,8 @@ func (b *both) qualify(d *draft, reweighted, otherWorkload bool) {
 	if b.redefined(l.Metric) {
 		allowForDefinitions(l)
 	}
-	b.allowForRouting(l)
+	b.allowForRouting(d)
 	b.allowForPipes(d)
-}
-
-// growsWithDuration reports whether a metric is a total or an extreme over the measured period.
-func growsWithDuration(metric string) bool {
-	last := metric[strings.LastIndexByte(metric, '.')+1:]
-	return slices.Contains([]string{"offered", "acknowledged", "refused", "timed_out", "unknown", "late", "retried", "duplicates", "unavailable", "min", "max"}, last)
 }
 
 // offers reports whether side 0 or 1 was offered operations of a kind, which is read or write.
@@ -147,8 +142,8 @@ func (b *both) offers(side int, kind string) bool {
 func (b *both) measures(side int, metric string) bool {
 	witness := "operation.max_during"
 	if metric != "operation.p99_during" {
-		family, statistic, _ := strings.Cut(metric, ".")
-		if witness = family + ".max"; !strings.HasPrefix(statistic, "p") {
+		family, _, _ := strings.Cut(metric, ".")
+		if witness = family + ".max"; measure.Lookup(metric).Statistic != measure.Percentile {
 			return false
 		}
 	}
@@ -259,7 +254,7 @@ func (b *both) values(m measure.Metric, of func(s, other *result.Sample) (values
 	default:
 		b.estimatePairs(d, paired)
 	}
-	if d.Verdict != result.OneSided && (strings.HasSuffix(m.Name, "throughput") || strings.HasSuffix(m.Name, "goodput")) {
+	if d.Verdict != result.OneSided && m.Kind == measure.CommandRate {
 		if b.limited(0) && b.limited(1) {
 			d.Verdict, d.Lacks, d.Needed = result.OfferedRate, "", 0
 		} else if d.Verdict != stat.Same.String() && b.costless() {

@@ -3,6 +3,7 @@ package compare
 import (
 	"strings"
 
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 )
@@ -21,10 +22,9 @@ func comparedFigure(s, other *result.Sample, metric string) (f values.Figure, kn
 // allowForRouting withdraws the verdict on commit and execution latency if only one side's clients use
 // the nearest replica. Both latencies start at the proposing replica, so they omit the trip to a leader,
 // and could favour the side whose clients wait longer.
-func (b *both) allowForRouting(l *result.Line) {
-	family, _, _ := strings.Cut(l.Metric, ".")
-	if (family == "commit" || family == "execution") && b.sides[0].Nearest != b.sides[1].Nearest && l.Verdict != result.OneSided {
-		dropRatio(l)
-		l.Verdict = result.NotComparable
+func (b *both) allowForRouting(d *draft) {
+	if d.metric.Kind == measure.ReplicaLatency && b.sides[0].Nearest != b.sides[1].Nearest && d.Verdict != result.OneSided {
+		dropRatio(&d.Line)
+		d.Verdict = result.NotComparable
 	}
 }

@@ -3,7 +3,6 @@ package compare
 import (
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/consbench/consbench/bench/measure"
@@ -33,11 +32,10 @@ func (b *both) allowForPipes(d *draft) {
 
 // pipesExplain reports whether pipes and JSON alone could cause the difference in a line.
 func (b *both) pipesExplain(d *draft) bool {
-	last := d.Metric[strings.LastIndexByte(d.Metric, '.')+1:]
 	if d.metric.Unit != measure.Nanoseconds {
-		return d.metric.Unit != measure.Count || last == "offered" || last == "acknowledged"
+		return d.metric.Unit != measure.Count || d.metric.Kind == measure.CommandCount
 	}
-	isOutage := last == "unavailable" || strings.HasPrefix(d.Metric, "election.")
+	isOutage := d.metric.Kind == measure.LongestGap || d.metric.Kind == measure.PerFailover
 	for _, cfg := range b.configs {
 		delayDominates := b.c.Exact || cfg.LongestTrip()+cfg.SyncLatency >= dominantDelay
 		if !isOutage && (!delayDominates || cfg.Bandwidth > 0 || cfg.Cost != "") {

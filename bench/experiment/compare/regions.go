@@ -112,10 +112,3 @@ func (b *both) reweighted() bool {
 	}
 	return slices.Max(ratios) > slices.Min(ratios)*shareTolerance
 }
-
-// isResponseTime reports whether m is a statistic of the latency that clients see. The extremes are not
-// included, because they do not depend on how many commands each region sends.
-func isResponseTime(m measure.Metric) bool {
-	family, statistic, _ := strings.Cut(m.Name, ".")
-	return slices.Contains([]string{"response", "service", "read", "write"}, family) && (statistic == "mean" || strings.HasPrefix(statistic, "p"))
-}

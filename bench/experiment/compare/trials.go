@@ -64,7 +64,7 @@ func trialLines(c *result.Comparison, p [2]*result.ElectionSetting, know *facts)
 	manner := how(p)
 	know.manners[manner] = true
 	for _, m := range measure.Metrics() {
-		if !strings.HasPrefix(m.Name, "election.") {
+		if m.Kind != measure.PerFailover {
 			continue
 		}
 		var figures [2][]values.Figure

@@ -6,6 +6,7 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -67,6 +68,7 @@ func (o *Options) cover(g *result.Gate) {
 
 // showsCPUTime reports whether slower code changes a metric of a live run.
 func showsCPUTime(metric string) bool {
-	family, _, _ := strings.Cut(metric, ".")
-	return slices.Contains([]string{"throughput", "goodput", "cpu/commit", "cpu/op", "response", "service", "commit", "execution", "read", "write"}, family)
+	m := measure.Lookup(metric)
+	isThroughput := m.Kind == measure.CommandRate && m.Better == measure.Higher
+	return isThroughput || m.IsLatency() || m.Kind == measure.ProcessCPU
 }

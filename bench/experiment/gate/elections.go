@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
@@ -116,7 +115,7 @@ func (t *Trials) rows(fresh *result.Elections, thresholds []stat.Threshold) []re
 	var rows []result.GateRow
 	for i, old := range t.simulated() {
 		for _, m := range measure.Metrics() {
-			if !strings.HasPrefix(m.Name, "election.") {
+			if m.Kind != measure.PerFailover {
 				continue
 			}
 			row := result.GateRow{Layer: result.LayerExact, Source: t.Name, Run: old.Config.Name(), Name: old.Config.ConfigName(), Metric: m.Name, Unit: m.Unit}

@@ -42,7 +42,8 @@ func VirtualOnly(metric string) bool {
 	if isHeap(metric) {
 		return true
 	}
-	return metric == instructions || strings.HasSuffix(metric, ".p99.9") || strings.HasSuffix(metric, ".p99.99") || strings.HasSuffix(metric, ".max")
+	m := measure.Lookup(metric)
+	return metric == instructions || m.Quantile > 0.99 || m.Statistic == measure.Maximum
 }
 
 // Program is one side of a pair. It runs a configuration with one protocol.

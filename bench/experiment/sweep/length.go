@@ -3,7 +3,6 @@ package sweep
 import (
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -72,10 +71,9 @@ func sampledDuration(run *result.Run, cfg *bench.Config, objective []stat.Thresh
 
 // percentile splits a latency metric such as response.p99 into its family and its quantile.
 func percentile(m measure.Metric) (family string, q float64, is bool) {
-	name, _ := measure.SplitRegion(m.Name)
-	family, digits, found := strings.Cut(name, ".p")
-	percent, err := strconv.ParseFloat(digits, 64)
-	return family, percent / 100, found && err == nil && !strings.HasPrefix(family, "election.")
+	family, _, _ = strings.Cut(m.Name, ".")
+	ofCommands := m.Kind != measure.PerFailover && family != "operation"
+	return family, m.Quantile, m.Statistic == measure.Percentile && ofCommands
 }
 
 // samples returns the number of values in a family of latencies. run may be nil.

@@ -11,7 +11,7 @@ import (
 
 // electionMetrics are those of the registry that trials of elections may have.
 var electionMetrics = lists.Filter(measure.Metrics(), func(m measure.Metric) bool {
-	return strings.HasPrefix(m.Name, "election.") && !strings.HasPrefix(m.Name, "election.unavailable")
+	return m.Kind == measure.PerFailover && !strings.HasPrefix(m.Name, "election.unavailable")
 })
 
 // electionLine is a metric of the trials of a setting.

@@ -214,8 +214,10 @@ func benchUnit(m measure.Metric) string {
 	switch {
 	case m.Name == "throughput":
 		return "commits/s"
-	case m.Unit == measure.PerSecond:
+	case m.Kind == measure.CommandRate:
 		return name + "-commits/s"
+	case m.Unit == measure.PerSecond:
+		return name + "/s"
 	case m.Unit == measure.Nanoseconds:
 		return name + "-ns" + per
 	case m.Unit == measure.Bytes:

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
@@ -184,7 +185,7 @@ func (f *Advice) addLosses(option int, run *result.AdvisedRun, crash bool) {
 	better := func(c Cell) bool { return c.Line != nil && c.Line.Verdict == stat.Better.String() }
 	for _, l := range run.Versus {
 		kind, _, _ := strings.Cut(l.Metric, ".")
-		isLatency := strings.HasSuffix(l.Metric, ".p50") || strings.HasSuffix(l.Metric, ".p99")
+		isLatency := measure.Lookup(l.Metric).IsLatency()
 		// With reads, the rows of each kind replace the response time over both kinds.
 		replaced := kind == "response" && !crash && f.Rows[0].Metric != "response.p50"
 		if !better(Cell{Line: &l}) || replaced || !isLatency && l.Metric != f.Outage {

@@ -2,9 +2,9 @@ package finding
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -77,7 +77,7 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 		})
 	}
 	verdict := func(v string) bool { return cell(func(l *result.Line) bool { return l.Verdict == v }) }
-	isFailover := func(l *result.Line) bool { return strings.HasPrefix(l.Metric, "election.") }
+	isFailover := func(l *result.Line) bool { return measure.Lookup(l.Metric).Kind == measure.PerFailover }
 	sampled := slices.ContainsFunc(c.Sides, func(s result.Side) bool { return len(s.Samples) > 0 })
 
 	sides(NoCommonSeed, func(i int, s *result.Side) bool {

@@ -223,13 +223,13 @@ func MetricsNamed(names ...string) (metrics []measure.Metric) {
 
 // LacksSamples reports whether metric is a percentile of a latency that p has, but with too few samples.
 func LacksSamples(p *result.SweepPoint, metric string) bool {
-	family, _, isPercentile := strings.Cut(metric, ".p")
+	family, _, _ := strings.Cut(metric, ".p")
 	_, known := p.Figure(metric)
 	_, measured := p.Figure(family + ".max")
 	if _, region := measure.SplitRegion(metric); region != "" {
 		measured = p.Values[measure.InRegion("acknowledged", region)].Count > 0
 	}
-	return isPercentile && measured && !known
+	return measure.Lookup(metric).Statistic == measure.Percentile && measured && !known
 }
 
 // fill adds a row for each metric and group, and summarizes the verdicts of each side over all groups.
@@ -275,7 +275,7 @@ func (f *Sweep) fill(exact bool, metrics []measure.Metric) {
 	for side := range f.Sides {
 		f.summarize(side, judged[side])
 		gains := slices.DeleteFunc(judged[side], func(l *result.Line) bool {
-			return l.Verdict != stat.Better.String() || strings.Contains(l.Metric, "/") // costs are not part of the standing
+			return l.Verdict != stat.Better.String() || measure.Lookup(l.Metric).IsCost() // costs are not part of the standing
 		})
 		if slices.ContainsFunc(f.Rows, func(r Row) bool { return slices.Contains(gains, r.Cells[side].Line) }) {
 			gains = nil

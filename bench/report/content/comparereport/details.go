@@ -154,7 +154,7 @@ func ratios(a *result.Against, lines []*result.Line) *doc.Table {
 func verdictOf(l *result.Line) doc.Cell {
 	c := doc.Cell{Text: l.Verdict, Tone: wording.ToneOf(l)}
 	switch {
-	case l.Needed > 0 && strings.HasPrefix(l.Metric, "election."):
+	case l.Needed > 0 && measure.Lookup(l.Metric).Kind == measure.PerFailover:
 		c.Text, c.Note = l.Verdict+":", fmt.Sprintf("needs ~%d failovers", stat.TwoDigits(l.Needed))
 	case l.Needed > 0:
 		c.Text, c.Note = l.Verdict+":", fmt.Sprintf("needs ~%d pairs", stat.TwoDigits(l.Needed))

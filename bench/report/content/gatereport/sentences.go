@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
@@ -185,7 +186,7 @@ func describeRatio(c *finding.GateChange) string {
 func amount(r *result.GateRow) string {
 	change := math.Abs(*r.Change)
 	switch {
-	case strings.HasPrefix(r.Metric, "allocs/"): // a percentage of almost zero is meaningless
+	case measure.Lookup(r.Metric).Kind == measure.Allocations: // a percentage of almost zero is meaningless
 		return doc.Number(math.Abs(*r.New - *r.Old))
 	case change >= 1: // wording.Share stops at 999%
 		return strings.TrimPrefix(doc.Change.Format(change), "+")

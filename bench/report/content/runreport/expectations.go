@@ -71,17 +71,19 @@ func unjudged(file *result.File, x *result.Expectation) bool {
 
 // Found formats the measured value of an expectation, or explains why there is none.
 func Found(x *result.Expectation) string {
+	m := measure.Lookup(x.Metric)
+	medianFailover := m.Kind == measure.PerFailover && m.Quantile == 0.5 // one failover is enough
+	needsSamples := m.Statistic == measure.Percentile && !medianFailover
 	switch {
 	case x.Value == nil && strings.HasPrefix(x.Metric, "operation.p99"):
 		return "no operation had 1,000 samples"
 	case x.Value == nil && strings.HasPrefix(x.Metric, "execution.p"):
 		return "too few samples, or the protocol has only commit latency"
-	case x.Value == nil && strings.Contains(x.Metric, ".p") && x.Metric != "operation.pause": // a quantile
+	case x.Value == nil && needsSamples:
 		return "too few samples; run longer"
 	case x.Value == nil:
 		return "not measured in this run"
 	}
-	m, _ := measure.Find(x.Metric) // an unknown metric is formatted as a plain number
 	return doc.Bound(doc.Unit(m.Unit).Format(*x.Value), x.AtLeast)
 }
 
