@@ -72,6 +72,19 @@ func (s *Side) Overloaded() int {
 	return lists.Count(s.Samples, func(s Sample) bool { return s.Status == Good && s.Overload != "" })
 }
 
+// LeaderHits returns the number of runs of s in which a fault hit the leader, and the number of runs for which
+// that is known.
+func (s *Side) LeaderHits() (hits, runs int) {
+	known := lists.Filter(s.Samples, func(s Sample) bool { return s.HitLeader != nil })
+	return lists.Count(known, func(s Sample) bool { return *s.HitLeader }), len(known)
+}
+
+// Clustered reports whether a fault hit the leader in some runs of s but not in others.
+func (s *Side) Clustered() bool {
+	hits, runs := s.LeaderHits()
+	return hits > 0 && hits < runs
+}
+
 // Hides reports whether a run of s has an aspect in [Run.Hidden].
 func (s *Side) Hides(a Aspect) bool {
 	return slices.ContainsFunc(s.Samples, func(s Sample) bool { return s.Hidden.Has(a) })
@@ -140,6 +153,10 @@ type Sample struct {
 	Caused    int                `json:"elections_caused"`    // elections caused by faults
 
 	Overload string `json:"overload,omitempty"` // the evidence that the run was overloaded or never recovered from a fault
+
+	// HitLeader says whether a fault targeted a leader or caused an election. It is nil if the run had no
+	// fault or no known leader, and in older files.
+	HitLeader *bool `json:"hit_leader,omitempty"`
 
 	Hidden     Aspects     `json:"hidden,omitempty"`     // as in [Run]
 	Bottleneck *Bottleneck `json:"bottleneck,omitempty"` // only for a good run with a cost model
@@ -234,11 +251,19 @@ type Line struct {
 	Lacks    string   `json:"lacks,omitempty"`      // what is missing to reach a verdict
 	Needed   int      `json:"needed,omitempty"`     // estimated number of pairs needed for a verdict
 
-	// MeanA and MeanB are set if Ratio is the ratio of the sides' means. These are geometric means, or
-	// arithmetic means if a value is 0.
-	MeanA *float64 `json:"mean_a,omitempty"`
-	MeanB *float64 `json:"mean_b,omitempty"`
+	// MeanA and MeanB are set if Ratio is the ratio of the sides' means. Older files lack Arithmetic. They have
+	// geometric means, or arithmetic means if a value is 0.
+	MeanA      *float64 `json:"mean_a,omitempty"`
+	MeanB      *float64 `json:"mean_b,omitempty"`
+	Arithmetic bool     `json:"arithmetic,omitempty"`
+
+	// AllMessages is the ratio by which this difference alone changes the messages of all kinds. It is set for
+	// heartbeats and catch-up messages, if their difference is significant and changes that total by 5% or more.
+	AllMessages *float64 `json:"all_messages_ratio,omitempty"`
 }
+
+// Ranked reports whether the verdict of l is "better" or "worse".
+func (l *Line) Ranked() bool { return l.Verdict == "better" || l.Verdict == "worse" }
 
 // Middle holds the median and quartiles of one side's values over its runs or elections.
 type Middle struct {
@@ -247,5 +272,5 @@ type Middle struct {
 	Median float64 `json:"median"`
 	Q3     float64 `json:"q3"`
 
-	AtLeast bool `json:"at_least,omitempty"` // Median is only a lower bound
+	AtLeast bool `json:"at_least,omitempty"` // Median, or the mean if the line has one, is only a lower bound
 }

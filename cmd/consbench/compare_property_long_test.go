@@ -100,8 +100,8 @@ func TestLongComparisonProperties(t *testing.T) {
 				falseVerdicts++
 				t.Logf("verdicts between identical sides: %v", found)
 			}
-			slower := finding.Compare(withVariant(t, c, slowDown)).Sides[1]
-			if !slices.ContainsFunc(slower.Losses, func(l *result.Line) bool { return regexp.MustCompile(`^(response|read|write)\.`).MatchString(l.Metric) }) {
+			slower := finding.Compare(withVariant(t, c, slowDown))
+			if !losesResponseTime(slower) {
 				missed++
 				t.Log("delays that are 10% longer were not found")
 			}
@@ -118,6 +118,16 @@ func TestLongComparisonProperties(t *testing.T) {
 	if reversed*100 >= max(verdicts, 1) {
 		t.Error("fresh seeds reversed 1% of the verdicts or more")
 	}
+}
+
+// losesResponseTime reports whether the report of two sides shows a significant loss in a response time.
+func losesResponseTime(f *finding.Comparison) bool {
+	lines := slices.Clone(f.Sides[1].Hidden)
+	for _, r := range f.Rows {
+		lines = append(lines, r.Cells[1].Line)
+	}
+	responseTime := regexp.MustCompile(`^(response|read|write)\.`)
+	return slices.ContainsFunc(lines, func(l *result.Line) bool { return l.Verdict == "worse" && responseTime.MatchString(l.Metric) })
 }
 
 // binomialTail returns the probability of at least k successes in n trials.

@@ -41,6 +41,9 @@ func allowForBounds(l *result.Line, better measure.Direction, bounded [2]bool) {
 	if bounded == [2]bool{} || l.A.Count == 0 || l.B.Count == 0 {
 		return
 	}
+	if l.Arithmetic { // one lower bound makes the mean a lower bound
+		l.A.AtLeast, l.B.AtLeast = bounded[0], bounded[1]
+	}
 	higher, lower := stat.Worse.String(), stat.Better.String() // the verdicts on B
 	if better == measure.Higher {
 		higher, lower = lower, higher
@@ -64,5 +67,8 @@ func allowForDefinitions(l *result.Line) {
 
 // dropRatio removes the ratio of l and everything that was derived from it, except the verdict.
 func dropRatio(l *result.Line) {
-	*l = result.Line{Metric: l.Metric, Region: l.Region, Method: l.Method, A: l.A, B: l.B, Verdict: l.Verdict}
+	*l = result.Line{
+		Metric: l.Metric, Region: l.Region, Method: l.Method, Verdict: l.Verdict,
+		A: l.A, B: l.B, MeanA: l.MeanA, MeanB: l.MeanB, Arithmetic: l.Arithmetic,
+	}
 }

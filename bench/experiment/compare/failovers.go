@@ -55,18 +55,26 @@ func (b *both) collect(metric string) (f failovers) {
 	return f
 }
 
-// paired returns the median of each group for each side. ok is false if there are too few groups
-// or a group lacks one side.
-func (f *failovers) paired() (sides [2][]float64, ok bool) {
-	for _, g := range f.groups {
-		for i := range g {
-			if len(g[i]) == 0 {
-				return sides, false
-			}
-			sides[i] = append(sides[i], stat.Summarize(g[i]).Median)
-		}
+// hitLeader returns the value of [result.Sample.HitLeader] for a run with faults.
+func hitLeader(run *result.Run) *bool {
+	first := lists.Find(run.Series, func(i result.Interval) bool { return i.Leader != 0 })
+	if run.Leaderless || first == nil {
+		return nil
 	}
-	return sides, len(f.groups) >= stat.MinPairs
+	leaderAt := func(at int64) uint32 {
+		leader := first.Leader
+		for _, e := range run.Elections {
+			if e.Elected != nil && *e.Elected <= at {
+				leader = e.Leader
+			}
+		}
+		return leader
+	}
+	targeted := slices.ContainsFunc(run.Faults, func(f result.Fault) bool {
+		return f.Skipped == "" && slices.Contains(f.Nodes, leaderAt(f.At))
+	})
+	deposed := slices.ContainsFunc(run.Elections, func(e result.Election) bool { return e.Crash != nil })
+	return new(targeted || deposed)
 }
 
 // elections compares a metric over all failovers that faults caused. In simulation, both sides of
@@ -112,8 +120,10 @@ func (b *both) elections(m measure.Metric) *draft {
 		e, err := stat.QuantileRatio(f.groups, q, b.confidence())
 		d.measured("bootstrap", e, err)
 	case isMedian:
-		if sides, ok := f.paired(); ok && b.c.Exact {
-			b.estimatePairs(d, sides)
+		if b.usesMeans() && len(f.groups) >= stat.MinPairs {
+			d.average(all)
+			e, err := stat.PooledMeanRatio(f.groups, b.confidence())
+			d.measured(pairedT, e, err)
 		} else {
 			e, err := stat.Unpaired(all[0], all[1], b.confidence())
 			d.measured(mannWhitney, e, err)

@@ -101,6 +101,9 @@ func against(c *result.Comparison, base, side int) result.Against {
 			a.Regions = append(a.Regions, d.Line)
 		}
 	}
+	if !reads { // messages/op counts all kinds already
+		weighBackgroundMessages(a.Lines)
+	}
 	return a
 }
 
@@ -278,29 +281,31 @@ func (b *both) exactly(d *draft, paired [2][]float64) {
 	}
 }
 
-// estimatePairs stores the ratio of paired values in d. Live pairs need a test that tolerates
-// outliers. Simulated pairs use the mean, so that a difference in a minority of the seeds counts.
+// usesMeans reports whether the figures are means, so that an outcome in a minority of the runs counts in full.
+// Live runs usually need a statistic that ignores outliers, but not if only some of them lost their leader.
+func (b *both) usesMeans() bool {
+	return b.c.Exact || slices.ContainsFunc(lists.Pointers(b.c.Sides), (*result.Side).Clustered)
+}
+
+// estimatePairs stores the ratio of paired values in d.
 func (b *both) estimatePairs(d *draft, paired [2][]float64) {
 	method, estimate := signedRank, stat.Paired
-	if b.c.Exact {
-		if method, estimate = pairedT, stat.PairedMean; !d.average(paired) {
-			estimate = stat.MeanRatio
-		}
+	if b.usesMeans() {
+		method, estimate = pairedT, stat.MeanRatio
+		d.average(paired)
 	}
 	e, err := estimate(paired[0], paired[1], b.confidence())
-	if d.measured(method, e, err); b.c.Exact && e.Pairs < stat.MinPairs {
-		d.estimate, d.Verdict, d.Lacks, d.Needed = nil, stat.CannotTell.String(), result.LacksSeeds, stat.MinPairs
+	d.measured(method, e, err)
+	if b.c.Exact && e.Pairs < stat.MinPairs {
+		d.estimate = nil
+		d.Verdict, d.Lacks, d.Needed = stat.CannotTell.String(), result.LacksSeeds, stat.MinPairs
 	}
 }
 
-// average sets the means of both sides, and reports whether they are geometric means.
-func (d *draft) average(paired [2][]float64) (geometric bool) {
-	mean := stat.Mean
-	if geometric = min(slices.Min(paired[0]), slices.Min(paired[1])) > 0; geometric {
-		mean = stat.GeometricMean
-	}
-	d.MeanA, d.MeanB = new(mean(paired[0])), new(mean(paired[1]))
-	return geometric
+// average sets the means of both sides.
+func (d *draft) average(sides [2][]float64) {
+	d.MeanA, d.MeanB = new(stat.Mean(sides[0])), new(stat.Mean(sides[1]))
+	d.Arithmetic = true
 }
 
 // diskBusy is the disk utilization above which the disks, not the number of clients, determine the

@@ -158,6 +158,9 @@ func SampleOf(run *result.Run, pair int) result.Sample {
 	s.Values, s.Elections, s.Never, s.Waited = map[string]float64{}, map[string][]int64{}, map[string]int{}, map[string][]int64{}
 	s.Faults = lists.Count(run.Faults, func(f result.Fault) bool { return f.Skipped == "" })
 	s.Caused = lists.Count(run.Elections, func(e result.Election) bool { return e.Crash != nil })
+	if s.Faults > 0 {
+		s.HitLeader = hitLeader(run)
+	}
 	for _, m := range measure.Metrics() {
 		if values, never, known := values.OfElections(run, m.Name); known {
 			s.Elections[m.Name] = values

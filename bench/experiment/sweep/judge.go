@@ -50,7 +50,7 @@ func verdicts(c *result.Comparison, a *result.Against, base, p *result.SweepPoin
 	}
 	a.Lines = slices.DeleteFunc(a.Lines, func(l result.Line) bool {
 		return !measure.IsKeyFor(l.Metric, true) && !measure.IsKeyFor(l.Metric, false) && !strings.HasPrefix(l.Metric, "election.unavailable") &&
-			l.Metric != "response.max" && l.Metric != "read.offered" && !slices.ContainsFunc(also, func(m measure.Metric) bool { return m.Name == l.Metric })
+			l.AllMessages == nil && l.Metric != "response.max" && l.Metric != "read.offered" && !slices.ContainsFunc(also, func(m measure.Metric) bool { return m.Name == l.Metric })
 	})
 	return a
 }

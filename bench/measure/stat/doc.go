@@ -5,7 +5,7 @@
 // disturbances affect both. Each pair contributes the logarithm of the ratio B/A. [Paired]
 // estimates the ratio with the Hodges-Lehmann estimator and derives its confidence interval from
 // the Wilcoxon signed-rank test. Both assume only a symmetric distribution, not a normal one, and
-// tolerate a few outliers. Simulated results have no noise and use [Exact], or [PairedMean] over many
+// tolerate a few outliers. Simulated results have no noise and use [Exact], or [MeanRatio] over many
 // seeds. [QuantileRatio] compares the tails of two distributions.
 //
 // An [Estimate] answers three questions:

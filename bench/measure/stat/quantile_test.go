@@ -29,7 +29,7 @@ func TestCoverageWithEqualPairs(t *testing.T) {
 	var missed [2]int
 	for range samples {
 		a, b, groups := failoverPairs(rng, 100, ratio)
-		mean, err := PairedMean(a, b, .95)
+		mean, err := MeanRatio(a, b, .95)
 		tail, err2 := QuantileRatio(groups, .9, .95)
 		if err != nil || err2 != nil {
 			t.Fatal(err, err2)
@@ -49,11 +49,57 @@ func TestCoverageWithEqualPairs(t *testing.T) {
 	}
 }
 
-func TestPairedMeanSeesAMinorityOfPairs(t *testing.T) {
+func TestMeanRatioSeesAMinorityOfPairs(t *testing.T) {
 	a := slices.Repeat([]float64{1}, 100)
 	b := slices.Repeat([]float64{1, 1, 1, 1, 2}, 20)
-	e, err := PairedMean(a, b, .95)
-	if err != nil || math.Abs(e.Value-math.Pow(2, .2)) > 1e-9 || e.Verdict(measure.Lower, DefaultTolerance) != Worse {
+	e, err := MeanRatio(a, b, .95)
+	if err != nil || math.Abs(e.Value-1.2) > 1e-9 || e.Verdict(measure.Lower, DefaultTolerance) != Worse {
+		t.Errorf("%+v, %v", e, err)
+	}
+}
+
+// A fault that hits the leader in 40% of the runs gives two clusters of outages.
+func TestMeanRatioOfClusters(t *testing.T) {
+	const samples, truth = 400, 12 / (.4*210 + .6*4)
+	rng := rand.New(rand.NewPCG(5, 6))
+	missed := 0
+	for range samples {
+		var a, b []float64
+		for range 80 {
+			outage := 4.0
+			if rng.Float64() < .4 {
+				outage = 160 + 100*rng.Float64()
+			}
+			a = append(a, outage)
+			b = append(b, 10+4*rng.Float64())
+		}
+		e, _ := MeanRatio(a, b, .95)
+		swapped, _ := MeanRatio(b, a, .95)
+		if e.Verdict(measure.Lower, DefaultTolerance) != Better || math.Abs(e.Low*swapped.High-1) > 1e-9 {
+			t.Fatalf("%+v, and with the sides swapped %+v", e, swapped)
+		}
+		if e.Low > truth || e.High < truth {
+			missed++
+		}
+	}
+	if missed > 30 {
+		t.Errorf("%d of %d intervals miss the ratio of the expected outages", missed, samples)
+	}
+}
+
+func TestOneOutlierIsNoVerdict(t *testing.T) {
+	a := append(slices.Repeat([]float64{1}, 11), 1000)
+	b := slices.Repeat([]float64{1}, 12)
+	for _, sides := range [][2][]float64{{a, b}, {b, a}} {
+		if e, _ := MeanRatio(sides[0], sides[1], .95); e.Verdict(measure.Lower, DefaultTolerance) != CannotTell {
+			t.Errorf("%+v", e)
+		}
+	}
+}
+
+func TestPooledMeanRatioWeighsEveryValue(t *testing.T) {
+	groups := slices.Repeat([][2][]float64{{{1, 1, 1}, nil}, {{5}, {6}}}, 20)
+	if e, err := PooledMeanRatio(groups, .95); err != nil || math.Abs(e.Value-3) > 1e-9 || !e.Changed() {
 		t.Errorf("%+v, %v", e, err)
 	}
 }

@@ -18,6 +18,9 @@ type Comparison struct {
 	Sides []Side // in the order of the file; the first is the base
 	Rows  []Row  // the table of the answer
 
+	// GroupOf gives, in a sweep, the [Row.Setting] of every line that was judged.
+	GroupOf map[*result.Line]string
+
 	// The settings that differ between the sides.
 	Workload []string            // names of those that give the sides different workloads
 	Named    []result.Difference // the user chose them
@@ -38,10 +41,20 @@ type Side struct {
 
 	Incorrect bool // a run failed a correctness check, which outweighs any standing
 
+	Guarantees Guarantees
+	Overloaded int // the number of its runs that were overloaded
+	Runs       int // the number of its valid runs
+	LeaderHits LeaderHits
+
 	Standing Standing // in everything that clients notice
 	Costs    Standing // in messages, bytes, allocations and CPU time
 
-	Losses []*result.Line // the significant losses in what clients notice: those of the rows or, if there are none, the hidden ones
+	// The largest significant changes in what clients notice, and in the costs. Each is nil if there is none.
+	Gain, Loss   *Change
+	Saving, Cost *Change
+	// Doubt is the largest change without a verdict, if it is large.
+	Doubt *Change
+
 	Hidden []*result.Line // the significant losses that no row shows, in a region or metric that no row marks worse
 	Open   []*result.Line // the rows without a verdict
 }
@@ -82,12 +95,8 @@ func Compare(c *result.Comparison) *Comparison {
 	f := &Comparison{Sides: make([]Side, len(c.Sides))}
 	configs := make([]config.Config, len(c.Sides))
 	for i := range c.Sides {
-		configs[i], _ = config.Read(c.Sides[i].Config)
-		f.Sides[i].Name, f.Sides[i].Incorrect = SideName(c, i), c.Sides[i].Incorrect > 0
-		if c.Sides[i].Trials > 0 || configs[i].Nodes > smr.MaxNodes { // election trials have another configuration, or the file is damaged
-			configs[i] = config.Config{}
-		}
-		f.Sides[i].Leader, _ = leaderRegion(&configs[i], c.Sides[i].Nearest)
+		configs[i] = configOf(&c.Sides[i])
+		f.Sides[i] = SideOf(c, i)
 	}
 	judged := make([][]*result.Line, len(c.Sides))
 	for i := range c.Against {
@@ -118,6 +127,37 @@ func Compare(c *result.Comparison) *Comparison {
 		slices.ContainsFunc(f.Sides, func(s Side) bool { return s.Standing > Same })
 	f.Caveats = caveats(c, f, configs)
 	return f
+}
+
+// configOf returns the configuration of a side. It is empty for election trials and in a damaged file.
+func configOf(s *result.Side) config.Config {
+	cfg, _ := config.Read(s.Config)
+	if s.Trials > 0 || cfg.Nodes > smr.MaxNodes {
+		return config.Config{}
+	}
+	return cfg
+}
+
+// SideOf returns what is known about side i without comparing it with the base.
+func SideOf(c *result.Comparison, i int) Side {
+	s := &c.Sides[i]
+	cfg := configOf(s)
+	side := Side{
+		Name:       SideName(c, i),
+		Incorrect:  s.Incorrect > 0,
+		Guarantees: GuaranteesOf(&cfg),
+		Overloaded: s.Overloaded(),
+		Runs:       s.Good,
+		LeaderHits: leaderHitsOf(s),
+	}
+	side.Leader, _ = leaderRegion(&cfg, s.Nearest)
+	if s.Hides(result.AspectStorage) {
+		side.Guarantees.Durability = ""
+	}
+	if has(s, "stale_reads") { // the default of some external systems
+		side.Guarantees.Reads = Stale
+	}
+	return side
 }
 
 // SideName returns the name of a side, with its letter if another side has the same name.
@@ -222,38 +262,36 @@ func scaled(base Cell, l *result.Line) Cell {
 	return c
 }
 
-// summarize derives the standing, the losses and the open rows of a side from its judged lines.
+// summarize derives the standing and the largest changes of a side from its judged lines.
 func (f *Comparison) summarize(side int, judged []*result.Line) {
 	s := &f.Sides[side]
 	var outcomes, costs []*result.Line
 	for _, l := range judged {
-		isCost := strings.Contains(l.Metric, "/")
 		shown := slices.ContainsFunc(f.Rows, func(r Row) bool { return r.Cells[side].Line == l })
-		switch undecided := l.Verdict == stat.CannotTell.String(); {
-		case undecided && !shown:
+		if isOpen(l) && !shown {
 			continue
-		case isCost:
+		}
+		if m, _ := measure.Find(l.Metric); m.IsCost() {
 			costs = append(costs, l)
-		case undecided:
-			s.Open = append(s.Open, l)
-			fallthrough
-		default:
+		} else {
 			outcomes = append(outcomes, l)
 		}
-		if l.Verdict != stat.Worse.String() {
-			continue
-		}
-		if shown && !isCost {
-			s.Losses = append(s.Losses, l)
-		} else if !shown && !f.marksRegion(side, l) {
+		if l.Verdict == stat.Worse.String() && !shown && !f.marksRegion(side, l) {
 			s.Hidden = append(s.Hidden, l)
 		}
 	}
-	if s.Losses == nil {
-		s.Losses = slices.DeleteFunc(slices.Clone(s.Hidden), func(l *result.Line) bool { return slices.Contains(costs, l) })
-	}
-	s.Standing, s.Costs = combineVerdicts(outcomes), combineVerdicts(costs)
+	s.Open = lists.Filter(outcomes, isOpen)
+	s.Standing = combineVerdicts(outcomes)
+	s.Costs = combineVerdicts(costs)
+	s.Gain = f.largest(outcomes, stat.Better)
+	s.Loss = f.largest(outcomes, stat.Worse)
+	s.Saving = f.largest(costs, stat.Better)
+	s.Cost = f.largest(costs, stat.Worse)
+	s.Doubt = f.largest(lists.Filter(outcomes, mayBeLarge), stat.CannotTell)
 }
+
+// isOpen reports whether the data of a line is inconclusive.
+func isOpen(l *result.Line) bool { return l.Verdict == stat.CannotTell.String() }
 
 // marksRegion reports whether a row says that a side is worse in the region and the kind of operation of l.
 func (f *Comparison) marksRegion(side int, l *result.Line) bool {
@@ -291,8 +329,10 @@ func combineVerdicts(lines []*result.Line) Standing {
 
 // mayBeLarge reports whether a line has no verdict although its estimated change is more than 10%.
 func mayBeLarge(l *result.Line) bool {
-	const large = 1.1
-	return l.Verdict == stat.CannotTell.String() && l.Lacks != result.LacksSamples && (l.Ratio == nil || *l.Ratio > large || *l.Ratio < 1/large)
+	if !isOpen(l) || l.Lacks == result.LacksSamples {
+		return false
+	}
+	return l.Ratio == nil || *l.Ratio > largeChange || *l.Ratio < 1/largeChange
 }
 
 // keyTrialMetrics are the key metrics of a comparison of election trials.
@@ -306,6 +346,7 @@ func KeyLines(c *result.Comparison, a *result.Against) (key []*result.Line) {
 	// These hold for all sides alike, so that no side lacks a row.
 	faults := slices.ContainsFunc(c.Sides, hadFaults)
 	nearest := anyNearest(c)
+	clustered := slices.ContainsFunc(lists.Pointers(c.Sides), (*result.Side).Clustered)
 	lacksOutages := slices.ContainsFunc(c.Against, func(a result.Against) bool { return len(a.Lines) > 0 && !hasOutages(a) })
 	for i := range a.Lines {
 		l := &a.Lines[i]
@@ -321,7 +362,10 @@ func KeyLines(c *result.Comparison, a *result.Against) (key []*result.Line) {
 		case l.Metric == "election.unavailable":
 			is = hasOutages(*a)
 		case l.Metric == "unavailable":
-			is = is && faults && lacksOutages
+			// The outages of elections leave out the runs in which the leader was not hit.
+			is = is && faults && (lacksOutages || clustered)
+		case changesAllMessages(c, l.Metric):
+			is = true
 		case l.Metric == "read.unavailable", l.Metric == "write.unavailable": // without faults, these are ordinary pauses
 			is = is && faults
 		case c.Exact && !m.Exact && l.Low == nil: // measured in too few simulated runs
@@ -332,6 +376,12 @@ func KeyLines(c *result.Comparison, a *result.Against) (key []*result.Line) {
 		}
 	}
 	return key
+}
+
+// changesAllMessages reports whether a metric changes the total of all messages notably on some side.
+func changesAllMessages(c *result.Comparison, metric string) bool {
+	isNotable := func(l result.Line) bool { return l.AllMessages != nil && l.Metric == metric }
+	return slices.ContainsFunc(c.Against, func(a result.Against) bool { return slices.ContainsFunc(a.Lines, isNotable) })
 }
 
 // hasOutages reports whether both sides have an outage for each election. These replace the longest outage of

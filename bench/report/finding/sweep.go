@@ -26,12 +26,11 @@ type Sweep struct {
 	// Along says that the sides are the values of the only curve. There is then one group, without a name.
 	Along bool
 
-	Judged     int                     // the number of groups with verdicts
-	FewRuns    []string                // the groups whose runs are too few for verdicts
-	NotStored  bool                    // the file is from a version without verdicts
-	FewSamples bool                    // the runs are too short for a percentile that has a row
-	Omitted    []string                // the usual metrics that have no rows, to keep the table short
-	GroupOf    map[*result.Line]string // for every line that was judged
+	Judged     int      // the number of groups with verdicts
+	FewRuns    []string // the groups whose runs are too few for verdicts
+	NotStored  bool     // the file is from a version without verdicts
+	FewSamples bool     // the runs are too short for a percentile that has a row
+	Omitted    []string // the usual metrics that have no rows, to keep the table short
 
 	// Gains holds, by side, the significant gains that its standing rests on if no row shows one.
 	Gains [][]*result.Line

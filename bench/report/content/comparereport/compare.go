@@ -79,7 +79,7 @@ func comparison(c *result.Comparison, detail Detail) []doc.Section {
 	}
 	var top doc.Section
 	f := finding.Compare(c)
-	top.Add(doc.Finding(wording.Conclusion(f)))
+	top.Add(wording.Conclusion(f)...)
 	if len(f.Rows) > 0 {
 		top.Add(answerTable(c, f), doc.Note(answerLegend(c, f)))
 	}

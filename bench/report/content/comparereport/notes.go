@@ -2,10 +2,12 @@ package comparereport
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // caveats returns the notes that can change the reader's conclusion or, if ofMethod is set, the others. The
@@ -14,7 +16,8 @@ func caveats(c *result.Comparison, f *finding.Comparison, ofMethod bool) (notes 
 	rejudged := false
 	for _, caveat := range f.Caveats {
 		rejudged = rejudged || caveat.Kind == finding.Rejudged
-		if (caveat.Kind > finding.Details) == ofMethod {
+		inHeadline := caveat.Kind.LimitsModel()
+		if !inHeadline && (caveat.Kind > finding.Details) == ofMethod {
 			notes = append(notes, wording.CaveatText(f, caveat))
 		}
 	}
@@ -32,7 +35,9 @@ func notesOnMethod(c *result.Comparison, f *finding.Comparison) []string {
 		return notes
 	case f.Rows[0].Setting != "":
 	case c.Exact:
-		notes = append(notes, "Each side ran once for each seed, and the same seeds always give the same figures. A figure is the geometric mean over the seeds, or the arithmetic mean if a value is 0. Allocations are compared only with --all or --pairs, and CPU time only in live runs.")
+		notes = append(notes, "Each side ran once for each seed, and the same seeds always give the same figures. Allocations are compared only with --all or --pairs, and CPU time only in live runs.")
+	case slices.ContainsFunc(lists.Pointers(c.Sides), (*result.Side).Clustered):
+		notes = append(notes, "A pair is one run of each side. The figures are means, because a fault hit the leader in only some of the runs.")
 	default:
 		notes = append(notes, "A pair is one run of each side. The ratios are estimated within the pairs, which removes drift in the machine's speed. The figure of the first side is its median, and the others are that median times their ratio.")
 	}

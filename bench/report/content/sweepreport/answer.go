@@ -62,9 +62,9 @@ func searchConclusion(s *result.Sweep, f *finding.Sweep) string {
 func ranking(f *finding.Sweep) string {
 	switch {
 	case f.Judged > 0 && f.Judged < len(f.Groups):
-		return strings.Replace(wording.Conclusion(&f.Comparison), "Compared with", fmt.Sprintf("At %d of %d values, compared with", f.Judged, len(f.Groups)), 1)
+		return strings.Replace(string(wording.Conclusion(&f.Comparison)[0].(doc.Finding)), "Compared with", fmt.Sprintf("At %d of %d values, compared with", f.Judged, len(f.Groups)), 1)
 	case f.Judged > 0:
-		return wording.Conclusion(&f.Comparison)
+		return string(wording.Conclusion(&f.Comparison)[0].(doc.Finding))
 	case f.Workload != nil:
 		return "The workloads differ (--" + strings.Join(f.Workload, ", --") + "), so nothing is ranked."
 	case f.FewRuns != nil:

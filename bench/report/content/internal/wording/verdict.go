@@ -2,9 +2,7 @@ package wording
 
 import (
 	"fmt"
-	"math"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/consbench/consbench/bench/measure"
@@ -14,89 +12,6 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
-
-// Conclusion returns the one or two sentences that open the report of a comparison.
-func Conclusion(f *finding.Comparison) string {
-	var incorrect []string
-	for _, s := range f.Sides {
-		if s.Incorrect {
-			incorrect = append(incorrect, s.Name)
-		}
-	}
-	if incorrect != nil {
-		return "At least one run of " + doc.And(incorrect) + " was INCORRECT. Only the other runs are compared."
-	}
-	if len(f.Rows) == 0 {
-		return "Nothing was compared, because no pair has a valid run on both sides."
-	}
-	verbs := map[finding.Standing][2]string{
-		finding.Identical: {"has identical figures", "have identical figures"},
-		finding.Same:      {"performs the same", "perform the same"},
-		finding.Unclear:   {"shows no significant difference", "show no significant difference"},
-		finding.Undecided: {"cannot be judged from these runs", "cannot be judged from these runs"},
-		finding.Better:    {"is better", "are better"},
-		finding.Worse:     {"is worse", "are worse"},
-		finding.Mixed:     {"has both gains and losses", "have both gains and losses"},
-		finding.Unranked:  {"is not ranked", "are not ranked"},
-	}
-	var phrases lists.Groups[[2]string, string] // the names of the sides, by the singular and plural form of their phrase
-	for _, s := range f.Sides[1:] {
-		phrase, costs := verbs[s.Standing], ""
-		if s.Standing == finding.Identical && s.Costs != finding.Identical && s.Costs != finding.Unranked {
-			phrase = verbs[finding.Same]
-		}
-		switch {
-		case s.Standing == finding.Worse || s.Standing == finding.Mixed || s.Standing == finding.Unranked:
-		case s.Costs == finding.Worse:
-			costs = " at a higher cost"
-		case s.Costs == finding.Mixed:
-			costs = " at a partly higher cost"
-		case s.Costs == finding.Better && s.Standing != finding.Better:
-			costs = " at a lower cost"
-		}
-		phrases.Add([2]string{phrase[0] + costs, phrase[1] + costs}, s.Name)
-	}
-	var clauses []string
-	for _, g := range phrases {
-		clauses = append(clauses, doc.And(g.Values)+" "+g.Key[min(len(g.Values)-1, 1)])
-	}
-	standings := doc.And(clauses)
-	if strings.Count(standings, " and ") > 1 {
-		standings = strings.Join(clauses, "; ")
-	}
-	first := "Compared with " + f.Sides[0].Name + ", " + standings + "."
-	if len(f.Workload) > 0 {
-		return "The sides have different workloads (--" + strings.Join(f.Workload, ", --") + "). " + first
-	}
-	return Sentences(first, reservation(f))
-}
-
-// reservation returns the sentence that keeps a reader from taking a side for a clear winner. It names the
-// losses of the sides that also have gains, or else the open rows of the sides that have only gains.
-func reservation(f *finding.Comparison) string {
-	var losers, unproven []string
-	for _, s := range f.Sides[1:] {
-		switch {
-		case s.Standing == finding.Mixed && len(f.Sides) == 2:
-			return "It is worse in " + Briefly(s.Losses) + "."
-		case s.Standing == finding.Mixed:
-			losers = append(losers, s.Name+" is worse in "+Briefly(s.Losses))
-		case s.Standing == finding.Better && len(s.Open) > 0:
-			unproven = append(unproven, Briefly(s.Open)+" for "+s.Name)
-		}
-	}
-	switch {
-	case len(losers) > 2:
-		return "The table marks every loss."
-	case len(losers) > 0:
-		return strings.Join(losers, "; ") + "."
-	case len(unproven) > 2:
-		return "Some rows have no verdict."
-	case len(unproven) > 0:
-		return "There is no verdict on " + strings.Join(unproven, ", or on ") + "."
-	}
-	return ""
-}
 
 // Briefly names the metrics and the regions of lines. It only counts them if there are many.
 func Briefly(lines []*result.Line) string {
@@ -135,28 +50,44 @@ func VerdictInShort(l *result.Line) string {
 		return ""
 	case l.Verdict == result.OtherWorkload:
 		return PercentChange(l)
-	case ToneOf(l) != doc.Plain || l.Verdict == stat.Different.String():
+	case l.Ranked() && l.Ratio != nil:
+		size, _ := sizeOfChange(*l.Ratio) // the verdict gives the direction
+		return l.Verdict + " " + size
+	case l.Verdict == stat.Different.String():
 		return strings.TrimSpace(l.Verdict + " " + PercentChange(l))
 	}
 	return l.Verdict
 }
 
-// PercentChange formats the ratio of a line as a change in whole percent, such as +46±3%. The margin is the distance to
-// the farther end of the interval, and is left out if it rounds to 0. Large ratios are factors, such as 12±1×.
+// PercentChange formats the ratio of a line as [RatioInWords] does. It returns "" if the line has none.
 func PercentChange(l *result.Line) string {
 	if l.Ratio == nil {
 		return ""
 	}
-	text, scale, unit := fmt.Sprintf("%+.0f", 100*(*l.Ratio-1)), 100., "%"
-	if *l.Ratio >= 10 {
-		text, scale, unit = fmt.Sprintf("%.0f", *l.Ratio), 1, "×"
+	return RatioInWords(*l.Ratio)
+}
+
+// RatioInWords formats a ratio as a change, such as +46% or "2.5× lower".
+func RatioInWords(ratio float64) string {
+	size, direction := sizeOfChange(ratio)
+	return strings.TrimSpace(size + " " + direction)
+}
+
+// sizeOfChange returns a signed percentage, or for large changes a factor and its direction.
+func sizeOfChange(ratio float64) (size, direction string) {
+	factor, direction := ratio, "higher"
+	if ratio < 1 {
+		factor, direction = 1/ratio, "lower"
 	}
-	if l.Low != nil && l.High != nil && l.Method != "exact" { // the range of a few seeds is not a confidence interval
-		if reach := math.Round(scale * max(*l.High-*l.Ratio, *l.Ratio-*l.Low)); reach > 0 {
-			text += "±" + strconv.FormatFloat(reach, 'f', 0, 64)
-		}
+	switch {
+	case ratio == 0:
+		return "to 0", ""
+	case factor < 1.95:
+		return fmt.Sprintf("%+.0f%%", 100*(ratio-1)), ""
+	case factor < 9.95:
+		return fmt.Sprintf("%.1f×", factor), direction
 	}
-	return text + unit
+	return fmt.Sprintf("%.0f×", factor), direction
 }
 
 // AlsoWorse names the significant losses that the table does not show.

@@ -1,0 +1,176 @@
+package wording
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// Conclusion returns the headline of a comparison: one sentence, whatever limits the ranking, and the largest
+// changes of each side. Its first block is a [doc.Finding].
+func Conclusion(f *finding.Comparison) []doc.Block {
+	incorrect := lists.Filter(f.Sides, func(s finding.Side) bool { return s.Incorrect })
+	others := f.Sides[1:]
+	names := doc.And(FewOrCount(sideNames(others), MaxNamed, "other side"))
+	limits := Limits(f)
+	headline := func(sentence string, changes doc.Facts) []doc.Block {
+		return []doc.Block{doc.Finding(sentence), slices.Concat(limits, changes, LeaderHits(f.Sides))}
+	}
+	switch {
+	case incorrect != nil:
+		return headline("At least one run of "+doc.And(sideNames(incorrect))+" was INCORRECT. Only the other runs are compared.", nil)
+	case len(f.Rows) == 0:
+		return headline("Nothing was compared, because no pair has a valid run on both sides.", nil)
+	case len(f.Workload) > 0 && lists.Count(others, isRanked) == 0:
+		return headline("The sides have different workloads (--"+strings.Join(f.Workload, ", --")+"), so they are not ranked.", nil)
+	case lists.Count(others, isIdentical) == len(others) && len(limits) == 0:
+		return headline("Compared with "+f.Sides[0].Name+", the figures of "+names+" are identical.", nil)
+	case len(f.Workload) > 0:
+		limits = append(limits, Warning("Workload", "A side with another workload (--"+strings.Join(f.Workload, ", --")+") is not ranked."))
+	}
+	return headline("Compared with "+f.Sides[0].Name+", the largest differences of "+names+" are:", largestChanges(others))
+}
+
+func sideNames(sides []finding.Side) []string {
+	return lists.Map(sides, func(s finding.Side) string { return s.Name })
+}
+
+func isRanked(s finding.Side) bool { return s.Standing != finding.Unranked }
+
+func isIdentical(s finding.Side) bool {
+	return s.Standing == finding.Identical && (s.Costs == finding.Identical || s.Costs == finding.Unranked)
+}
+
+// largestChanges returns the facts that name the largest changes of each side.
+func largestChanges(sides []finding.Side) doc.Facts {
+	orNone := func(s finding.Side, c *finding.Change) string {
+		switch {
+		case c != nil:
+			return ChangeText(c)
+		case !isRanked(s):
+			return "not ranked"
+		}
+		return "none found"
+	}
+	return slices.Concat(
+		perSide("Gain", sides, func(s finding.Side) string { return orNone(s, s.Gain) }),
+		perSide("Loss", sides, func(s finding.Side) string { return orNone(s, s.Loss) }),
+		perSide("Added cost", sides, func(s finding.Side) string { return ChangeText(s.Cost) }),
+		perSide("Saved cost", sides, func(s finding.Side) string { return ChangeText(s.Saving) }),
+		perSide("No verdict", sides, func(s finding.Side) string { return cmp.Or(ChangeText(s.Doubt), Briefly(s.Open)) }),
+	)
+}
+
+// perSide returns one line for each distinct text of the sides, under one label. Empty texts are left out.
+func perSide(label string, sides []finding.Side, text func(finding.Side) string) doc.Facts {
+	var lines []string
+	for _, g := range lists.GroupBy(sides, text) {
+		switch {
+		case g.Key == "":
+		case len(g.Values) == len(sides):
+			lines = append(lines, g.Key)
+		default:
+			lines = append(lines, doc.And(sideNames(g.Values))+": "+g.Key)
+		}
+	}
+	return labeledLines(label, doc.Plain, lines)
+}
+
+// ChangeText describes a change, as in "response.p99 +8% (132ms to 143ms)". It returns "" for nil.
+func ChangeText(c *finding.Change) string {
+	if c == nil {
+		return ""
+	}
+	text := c.Line.Metric
+	if c.Line.Region != "" {
+		text += " in " + c.Line.Region
+	}
+	if c.Setting != "" {
+		text += " at " + c.Setting
+	}
+	figure := func(f finding.Cell) string {
+		cell := Cell(c.Metric, f.Value, c.Line.MeanA == nil)
+		return doc.Bound(cell.Unit.Format(cell.Value), f.AtLeast)
+	}
+	figures := figure(c.Base) + " to " + figure(c.Side)
+	switch {
+	case c.Line.AllMessages != nil:
+		return "all messages " + RatioInWords(*c.Line.AllMessages) + " (" + text + " " + doc.Keep(figures) + ")"
+	case c.Line.Ratio == nil || *c.Line.Ratio == 0:
+		return text + " from " + figures
+	}
+	return text + " " + doc.Keep(PercentChange(c.Line)) + " (" + doc.Keep(figures) + ")"
+}
+
+// Limits returns what a reader must know before any ranking: the guarantees that differ, the sides that were
+// overloaded, and the models that do not apply.
+func Limits(f *finding.Comparison) doc.Facts {
+	var overloaded, models []string
+	for _, s := range f.Sides {
+		if s.Overloaded > 0 {
+			overloaded = append(overloaded, fmt.Sprintf("%s in %d of %s", s.Name, s.Overloaded, doc.Plural(s.Runs, "run")))
+		}
+	}
+	for _, c := range f.Caveats {
+		if c.Kind.LimitsModel() {
+			models = append(models, CaveatText(f, c))
+		}
+	}
+	out := DifferentGuarantees(f.Sides)
+	if overloaded != nil {
+		out = append(out, Warning("Overloaded", doc.And(overloaded)+". Such a run does not keep up with the load, so its latency grows with its length."))
+	}
+	return append(out, labeledLines("Model", doc.Doubt, models)...)
+}
+
+// DifferentGuarantees returns a line for each guarantee that is known to differ between the sides.
+func DifferentGuarantees(sides []finding.Side) doc.Facts {
+	var lines []string
+	add := func(name string, value func(finding.Guarantees) string) {
+		var parts []string
+		for _, g := range lists.GroupBy(sides, func(s finding.Side) string { return value(s.Guarantees) }) {
+			if g.Key != "" {
+				parts = append(parts, g.Key+" for "+doc.And(sideNames(g.Values)))
+			}
+		}
+		if len(parts) > 1 {
+			lines = append(lines, name+": "+strings.Join(parts, "; "))
+		}
+	}
+	count := func(n int) string {
+		if n == finding.Unknown {
+			return ""
+		}
+		return strconv.Itoa(n)
+	}
+	add("log", func(g finding.Guarantees) string { return string(g.Durability) })
+	add("failures tolerated", func(g finding.Guarantees) string { return count(g.Failures) })
+	if slices.ContainsFunc(sides, func(s finding.Side) bool { return s.Guarantees.Regions != s.Guarantees.Failures }) {
+		add("region failures tolerated", func(g finding.Guarantees) string { return count(g.Regions) })
+	}
+	add("reads", func(g finding.Guarantees) string { return string(g.Reads) })
+	return labeledLines("Guarantees", doc.Doubt, lines)
+}
+
+// LeaderHits says in how many runs of each side a fault hit the leader. If it did so only in some, the outage of
+// each kind of run follows.
+func LeaderHits(sides []finding.Side) doc.Facts {
+	outage := func(c finding.Cell) string { return doc.Bound(doc.Duration(c.Value), c.AtLeast) }
+	return perSide("Leader hit", sides, func(s finding.Side) string {
+		h := s.LeaderHits
+		if h.Runs == 0 {
+			return ""
+		}
+		text := fmt.Sprintf("in %d of %s", h.Hits, doc.Plural(h.Runs, "run"))
+		if h.HitOutage.Known && h.OtherOutage.Known {
+			text += fmt.Sprintf(" (mean outage %s, otherwise %s)", outage(h.HitOutage), outage(h.OtherOutage))
+		}
+		return text
+	})
+}

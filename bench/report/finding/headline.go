@@ -1,0 +1,93 @@
+package finding
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// largeChange is the factor from which a change counts as large.
+const largeChange = 1.1
+
+// Change is a difference from the base that a headline names.
+type Change struct {
+	Line       *result.Line
+	Metric     measure.Metric
+	Setting    string // as in [Row]
+	Base, Side Cell
+}
+
+// Factor returns the larger figure divided by the smaller one. Heartbeats and catch-up messages count with their
+// effect on all messages.
+func (c *Change) Factor() float64 {
+	ratio := stat.Exact(c.Base.Value, c.Side.Value).Value
+	if c.Line.AllMessages != nil {
+		ratio = *c.Line.AllMessages
+	}
+	return math.Max(ratio, 1/ratio)
+}
+
+// isPartial reports whether the change concerns only one region, or only a part of what clients wait for.
+func (c *Change) isPartial() bool {
+	return c.Line.Region != "" || c.Line.Metric == "commit.p50" || slices.Contains(secondary, c.Line.Metric)
+}
+
+// ChangeOf returns the change of a line. If a row shows the line, the change has the figures of that row.
+func (f *Comparison) ChangeOf(l *result.Line) *Change {
+	c := &Change{Line: l, Setting: f.GroupOf[l]}
+	c.Metric, _ = measure.Find(l.Metric) // a metric of a newer version has no unit
+	c.Base, c.Side = Values(l)
+	for _, r := range f.Rows {
+		if cell := lists.Find(r.Cells, func(cell Cell) bool { return cell.Line == l }); cell != nil {
+			c.Setting = r.Setting
+			c.Base, c.Side = r.Cells[0], *cell
+		}
+	}
+	return c
+}
+
+// largest returns the largest change among the lines with a verdict, or nil if there is none. A large change
+// that concerns all clients takes precedence over partial ones.
+func (f *Comparison) largest(lines []*result.Line, verdict stat.Verdict) *Change {
+	lines = lists.Filter(lines, func(l *result.Line) bool { return l.Verdict == verdict.String() })
+	changes := lists.Map(lines, f.ChangeOf)
+	if len(changes) == 0 {
+		return nil
+	}
+	overall := lists.Filter(changes, func(c *Change) bool { return !c.isPartial() && c.Factor() >= largeChange })
+	if len(overall) > 0 {
+		changes = overall
+	}
+	return slices.MaxFunc(changes, func(a, b *Change) int { return cmp.Compare(a.Factor(), b.Factor()) })
+}
+
+// LeaderHits divides the runs of a side by whether a fault hit the leader.
+type LeaderHits struct {
+	Hits, Runs int // Runs is 0 if the side had no faults or no leader
+	// HitOutage and OtherOutage are the means of the longest outage in the runs with a hit, and in the others.
+	HitOutage, OtherOutage Cell
+}
+
+func leaderHitsOf(s *result.Side) LeaderHits {
+	meanOutage := func(hit bool) (mean Cell) {
+		var outages []float64
+		for _, sample := range s.Samples {
+			outage, known := sample.Values["unavailable"]
+			if known && sample.HitLeader != nil && *sample.HitLeader == hit {
+				outages = append(outages, outage)
+				mean.AtLeast = mean.AtLeast || slices.Contains(sample.AtLeast, "unavailable")
+			}
+		}
+		if len(outages) > 0 {
+			mean.Value, mean.Known = stat.Mean(outages), true
+		}
+		return mean
+	}
+	hits, runs := s.LeaderHits()
+	return LeaderHits{Hits: hits, Runs: runs, HitOutage: meanOutage(true), OtherOutage: meanOutage(false)}
+}
