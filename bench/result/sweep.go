@@ -70,9 +70,19 @@ type SweepPoint struct {
 
 	Nearest bool `json:"nearest,omitempty"` // as in [Run]
 
+	// Means holds the arithmetic mean of each metric in Values, if the point has several simulated runs. Older
+	// files lack it.
+	Means map[string]Average `json:"means,omitempty"`
+
 	// Against compares the point with the first one of its group; see [Sweep.Groups]. It has no lines if the
 	// workloads differ or the runs are too few for verdicts.
 	Against *Against `json:"against,omitempty"`
+}
+
+// Average is the mean or the median of a metric over several runs.
+type Average struct {
+	Value   float64 `json:"value"`
+	AtLeast bool    `json:"at_least,omitempty"` // Value is only a lower bound
 }
 
 // SweepSample is one run of a point. Its Pair field is the repetition number, counted from 0.
@@ -133,6 +143,13 @@ func (s *Sweep) HasProtocols() bool {
 	return slices.ContainsFunc(s.Curves, func(c SweepCurve) bool { return c.Protocol != s.Curves[0].Protocol })
 }
 
+// HasMeans reports whether the runs of the points are summarized by means, and not by medians.
+func (s *Sweep) HasMeans() bool {
+	return slices.ContainsFunc(s.Curves, func(c SweepCurve) bool {
+		return slices.ContainsFunc(c.Points, func(p SweepPoint) bool { return p.Means != nil })
+	})
+}
+
 // Groups returns the sets of points that are compared, each with the first of its set. With several
 // protocols, a group holds the protocols at the same values. With one protocol, it holds the curves at the
 // same value of the first setting. The points of a single curve form one group. A search has no groups.
@@ -172,16 +189,31 @@ func (p *SweepPoint) Side() Side {
 // HasReads reports whether the workload of p had reads.
 func (p *SweepPoint) HasReads() bool { return p.Values["read.offered"].Count > 0 }
 
-// Figure returns a metric of p. A point without reads stores its writes as all of its commands.
+// Figure returns the median and the quartiles of a metric of p.
 func (p *SweepPoint) Figure(metric string) (v Middle, known bool) {
-	if statistic, isWrite := strings.CutPrefix(metric, "write."); isWrite && !p.HasReads() {
-		if v, known = p.Values["response."+statistic]; known {
-			return v, true
-		}
-		metric = statistic
-	}
-	v, known = p.Values[metric]
+	v, known = p.Values[p.storedName(metric)]
 	return v, known
+}
+
+// Average returns the mean of a metric over the runs of p or, if p has no means, the median.
+func (p *SweepPoint) Average(metric string) (v Average, known bool) {
+	if mean, known := p.Means[p.storedName(metric)]; known {
+		return mean, true
+	}
+	middle, known := p.Figure(metric)
+	return Average{middle.Median, middle.AtLeast}, known
+}
+
+// storedName returns the key of a metric in Values. A point without reads stores its writes as all of its commands.
+func (p *SweepPoint) storedName(metric string) string {
+	statistic, isWrite := strings.CutPrefix(metric, "write.")
+	if !isWrite || p.HasReads() {
+		return metric
+	}
+	if _, isLatency := p.Values["response."+statistic]; isLatency {
+		return "response." + statistic
+	}
+	return statistic
 }
 
 // PointAt returns the point with a value, or nil if c has none.

@@ -10,6 +10,7 @@ type SweepDiff struct {
 	Setting   string           `json:"setting"`
 	Exact     bool             `json:"exact"`               // both sweeps are simulated
 	Redefined bool             `json:"redefined,omitempty"` // the sweeps were recorded with different versions of the metric definitions
+	Means     bool             `json:"means,omitempty"`     // both sweeps have means, so the averages of the points are means and not medians
 	Options   []Difference     `json:"options"`
 	Curves    []SweepCurveDiff `json:"curves"`
 	OnlyCurve [2][]string      `json:"only_curves"` // curves that are only in A and only in B
@@ -28,9 +29,9 @@ type SweepCurveDiff struct {
 // SweepPointDiff compares the two sweeps at one value of the setting. Unknown figures are null.
 type SweepPointDiff struct {
 	Value       string      `json:"value"`
-	Throughput  [2]*float64 `json:"throughput_per_s"`                // medians
-	P99         [2]*float64 `json:"response_p99_ns"`                 // medians
-	Mean        [2]*float64 `json:"response_mean_ns"`                // medians
+	Throughput  [2]*float64 `json:"throughput_per_s"`                // averages over the runs
+	P99         [2]*float64 `json:"response_p99_ns"`                 // averages over the runs
+	Mean        [2]*float64 `json:"response_mean_ns"`                // averages over the runs
 	P99AtLeast  [2]bool     `json:"response_p99_at_least,omitzero"`  // P99 is only a lower bound
 	MeanAtLeast [2]bool     `json:"response_mean_at_least,omitzero"` // Mean is only a lower bound
 	Redefined   string      `json:"redefined,omitempty"`             // the metrics that the two sweeps define differently, separated by commas

@@ -33,7 +33,7 @@ func TestCompare(t *testing.T) {
 	}{
 		{append([]string{"run", "-p", "raft,paxos", "-o", both}, short...), 0, nil},
 		{append([]string{"run", "-p", "raft", "--seed", "9", "-o", nine}, short...), 0, nil},
-		{append([]string{"compare", "raft", "raft"}, short...), 0, []string{`Compared with raft \(A\), raft \(B\) has identical figures\.`, ` \(geometric means of 12 seeds; .*`}},
+		{append([]string{"compare", "raft", "raft"}, short...), 0, []string{`Compared with raft \(A\), raft \(B\) has identical figures\.`, ` \(geometric means of 12 seeds\)`}},
 		{append([]string{"compare", "raft", "raft", "--all", "--pairs", "1"}, short...), 0, []string{` allocs/commit +cannot tell: .*`, ` throughput +same .*  1\.000`}},
 		{append([]string{"compare", "raft", "paxos", "--pairs", "6"}, short...), 0, []string{` commit\.p50 .* worse \+\d+.*`, ` messages/commit .* worse .*`, `Compared with raft, paxos is worse\.`}},
 		{append([]string{"compare", "raft", "raft:batch=1", "--pairs", "6", "-v"}, short...), 0, []string{"DIFFERENT +--batch:   A 1024   B 1", "ALSO WORSE +wire_bytes/commit.*"}},

@@ -20,6 +20,7 @@ func Diff(a, b *result.Sweep, options []result.Difference) (*result.SweepDiff, e
 	both := [2]*result.Sweep{a, b}
 	definitions := [2]int{a.Environment.Definitions, b.Environment.Definitions}
 	d.Redefined = definitions[0] != definitions[1]
+	d.Means = a.HasMeans() && b.HasMeans()
 	points := 0
 	var pairs [][2]*result.SweepCurve
 	for k, s := range both {
@@ -30,7 +31,7 @@ func Diff(a, b *result.Sweep, options []result.Difference) (*result.SweepDiff, e
 			case other == nil:
 				d.OnlyCurve[k] = append(d.OnlyCurve[k], s.CurveName(c))
 			case k == 0:
-				one := diffCurves(s.CurveName(c), c, other, definitions)
+				one := diffCurves(s.CurveName(c), c, other, definitions, d.Means)
 				points += len(one.Points)
 				d.Curves, pairs = append(d.Curves, one), append(pairs, [2]*result.SweepCurve{c, other})
 			}
@@ -52,7 +53,7 @@ func sweptOver(s *result.Sweep) string {
 	return strings.Join(names, " and ")
 }
 
-func diffCurves(name string, a, b *result.SweepCurve, definitions [2]int) result.SweepCurveDiff {
+func diffCurves(name string, a, b *result.SweepCurve, definitions [2]int, means bool) result.SweepCurveDiff {
 	d := result.SweepCurveDiff{Curve: name, Points: []result.SweepPointDiff{}}
 	both := [2]*result.SweepCurve{a, b}
 	for k, c := range both {
@@ -68,12 +69,11 @@ func diffCurves(name string, a, b *result.SweepCurve, definitions [2]int) result
 			case other == nil || other.Good == 0:
 				d.Only[k] = append(d.Only[k], p.Value)
 			case k == 0 && p.Good > 0:
-				d.Points = append(d.Points, result.SweepPointDiff{
-					Value: p.Value, Runs: [2]int{p.Good, other.Good},
-					Throughput: medians("throughput", p, other), P99: medians("response.p99", p, other), Mean: medians("response.mean", p, other),
-					P99AtLeast: bounds("response.p99", p, other), MeanAtLeast: bounds("response.mean", p, other),
-					Redefined: strings.Join(redefined(p, other, definitions), ","),
-				})
+				point := result.SweepPointDiff{Value: p.Value, Runs: [2]int{p.Good, other.Good}, Redefined: strings.Join(redefined(p, other, definitions), ",")}
+				point.Throughput, _ = averages("throughput", p, other, means)
+				point.P99, point.P99AtLeast = averages("response.p99", p, other, means)
+				point.Mean, point.MeanAtLeast = averages("response.mean", p, other, means)
+				d.Points = append(d.Points, point)
 			}
 		}
 	}
@@ -94,17 +94,16 @@ func judgeDiff(d *result.SweepCurveDiff, a, b *result.SweepCurve, definitions [2
 	}
 }
 
-func medians(metric string, a, b *result.SweepPoint) (out [2]*float64) {
+// averages returns the means or the medians of a metric at two points, and whether each is only a lower bound.
+func averages(metric string, a, b *result.SweepPoint, means bool) (out [2]*float64, atLeast [2]bool) {
 	for k, p := range []*result.SweepPoint{a, b} {
-		if m, known := p.Values[metric]; known && m.Count > 0 {
-			out[k] = &m.Median
+		if mean, known := p.Means[metric]; known && means {
+			out[k], atLeast[k] = &mean.Value, mean.AtLeast
+		} else if m := p.Values[metric]; m.Count > 0 {
+			out[k], atLeast[k] = &m.Median, m.AtLeast
 		}
 	}
-	return out
-}
-
-func bounds(metric string, a, b *result.SweepPoint) [2]bool {
-	return [2]bool{a.Values[metric].AtLeast, b.Values[metric].AtLeast}
+	return out, atLeast
 }
 
 // redefined returns the metrics of a diff that have different meanings in a and b.

@@ -172,9 +172,9 @@ func missed(p *result.SweepPoint, objective []stat.Threshold) string {
 		return strings.Join(why, "; ")
 	}
 	for _, t := range objective {
-		m, known := p.Values[t.Metric.Name]
+		m, known := p.Average(t.Metric.Name)
 		switch {
-		case !known || m.Count < p.Good:
+		case !known || p.Values[t.Metric.Name].Count < p.Good:
 			why = append(why, t.Metric.Name+" has no value"+tooFew(t.Metric, p))
 		case !figure(t.Metric, m).Meets(t):
 			why = append(why, t.Metric.Name+" "+show(t.Metric, m))
@@ -196,20 +196,20 @@ func tooFew(m measure.Metric, p *result.SweepPoint) string {
 	return ""
 }
 
-// figure returns the median of a point as a figure.
-func figure(m measure.Metric, v result.Middle) values.Figure {
-	f := values.Figure{Value: v.Median, AtLeast: v.AtLeast}
+// figure returns the average of a point as a figure.
+func figure(m measure.Metric, v result.Average) values.Figure {
+	f := values.Figure{Value: v.Value, AtLeast: v.AtLeast}
 	if _, _, is := percentile(m); is {
 		f.Precision = values.HistogramPrecision
 	}
 	return f
 }
 
-// show formats a median with three digits in the unit of its metric.
-func show(m measure.Metric, v result.Middle) string {
-	text := strconv.FormatFloat(v.Median, 'g', 4, 64)
+// show formats an average with three digits in the unit of its metric.
+func show(m measure.Metric, v result.Average) string {
+	text := strconv.FormatFloat(v.Value, 'g', 4, 64)
 	if kind := (map[string]Kind{measure.Nanoseconds: Duration, measure.PerSecond: Rate, measure.Bytes: Size})[m.Unit]; kind != Word {
-		rounded, _ := strconv.ParseFloat(strconv.FormatFloat(v.Median, 'g', 3, 64), 64)
+		rounded, _ := strconv.ParseFloat(strconv.FormatFloat(v.Value, 'g', 3, 64), 64)
 		text = kind.at(rounded).Text
 	}
 	if v.AtLeast {

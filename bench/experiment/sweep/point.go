@@ -44,14 +44,14 @@ func addRegional(s *result.Sample, run *result.Run, o *Options) {
 }
 
 // summarize forms the figures of a point from its samples.
-func summarize(p *result.SweepPoint, open bool) {
+func summarize(p *result.SweepPoint, cfg *bench.Config) {
 	withStatus := func(status string) []result.SweepSample {
 		return lists.Filter(p.Samples, func(s result.SweepSample) bool { return s.Status == status })
 	}
 	good := withStatus(result.Good)
 	p.Good, p.Incorrect, p.Undecided = len(good), len(withStatus(result.Incorrect)), len(withStatus(result.Undecided))
 	p.Failed = len(p.Samples) - p.Good - p.Incorrect - p.Undecided
-	p.Overload, p.Offered, p.Backlog, p.Power, p.Busy = "", nil, nil, nil, 0
+	p.Overload, p.Offered, p.Backlog, p.Power, p.Means, p.Busy = "", nil, nil, nil, nil, 0
 	figures := map[string][]values.Figure{}
 	var offered, backlog, busy []float64
 	var overloaded []string
@@ -69,7 +69,15 @@ func summarize(p *result.SweepPoint, open bool) {
 	for name, all := range figures {
 		p.Values[name] = compare.MiddleOf(all)
 	}
-	if open && p.Good > 0 {
+	// A median resists the noise of live runs. It would also hide an outage that only some seeds have.
+	if p.Good > 1 && (cfg.Network == bench.NetworkSim || len(cfg.Faults) > 0) {
+		p.Means = map[string]result.Average{}
+		for name, all := range figures {
+			sum := lists.SumOf(all, func(f values.Figure) float64 { return f.Value })
+			p.Means[name] = result.Average{Value: sum / float64(len(all)), AtLeast: values.AnyAtLeast(all)}
+		}
+	}
+	if cfg.Rate > 0 && p.Good > 0 {
 		p.Offered, p.Backlog = new(mean(offered)), new(mean(backlog))
 	}
 	if p.Good > 0 {
@@ -78,8 +86,9 @@ func summarize(p *result.SweepPoint, open bool) {
 	if 2*len(overloaded) > p.Good {
 		p.Overload = overloaded[0]
 	}
-	if x, response := p.Values["throughput"], p.Values["response.mean"]; response.Count > 0 && response.Median > 0 && !response.AtLeast {
-		p.Power = new(x.Median / (response.Median / 1e9))
+	throughput, _ := p.Average("throughput")
+	if response, _ := p.Average("response.mean"); response.Value > 0 && !response.AtLeast {
+		p.Power = new(throughput.Value / (response.Value / 1e9))
 	}
 }
 

@@ -326,7 +326,7 @@ func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.S
 	}
 	p.Samples = append(p.Samples, s)
 	slices.SortFunc(p.Samples, func(a, b result.SweepSample) int { return a.Pair - b.Pair })
-	summarize(p, cfg.Rate > 0)
+	summarize(p, &cfg)
 	r.done++
 	r.mu.Unlock()
 	r.report(name)

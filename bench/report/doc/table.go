@@ -74,7 +74,6 @@ type Cell struct {
 	Unit  Unit
 	Tone  Tone
 	Note  string // small print, such as the spread of the value
-	Brief string // replaces Note in an annotated column if the table is too wide
 	Void  bool   // the value is not valid
 	Link  string // the URL that replays the event behind the value
 	Style Style  // the style of the run or curve that the cell names

@@ -36,6 +36,7 @@ type Sweep struct {
 	Gains [][]*result.Line
 
 	Runs      [2]int           // the lowest and highest number of runs of a point
+	Means     bool             // the figures without a verdict are means, not medians
 	Durations [2]time.Duration // the shortest and longest run; 0 if unknown
 
 	Leaders []string // the regions of the first leaders of all points
@@ -46,7 +47,7 @@ const maxSweepRows = 20
 
 // OfSweep returns the answer of s. metrics selects its rows; nil selects the usual ones.
 func OfSweep(s *result.Sweep, metrics []measure.Metric) *Sweep {
-	f := &Sweep{Points: map[string][]*result.SweepPoint{}, Along: len(s.Curves) == 1 && len(s.Objective) == 0}
+	f := &Sweep{Points: map[string][]*result.SweepPoint{}, Along: len(s.Curves) == 1 && len(s.Objective) == 0, Means: s.HasMeans()}
 	for _, group := range s.Groups() {
 		var names []string
 		var points []*result.SweepPoint
@@ -85,7 +86,7 @@ func OfSweep(s *result.Sweep, metrics []measure.Metric) *Sweep {
 
 // OfSweepDiff returns the answer of the difference of two sweeps.
 func OfSweepDiff(d *result.SweepDiff) *Sweep {
-	f := &Sweep{Points: map[string][]*result.SweepPoint{}}
+	f := &Sweep{Points: map[string][]*result.SweepPoint{}, Means: d.Means}
 	names := d.Names
 	if names[0] == names[1] {
 		names = [2]string{result.Letter(0), result.Letter(1)}
@@ -220,6 +221,11 @@ func MetricsNamed(names ...string) (metrics []measure.Metric) {
 	return metrics
 }
 
+// CellOf returns the cell for an average that was not compared with another one.
+func CellOf(v result.Average, known bool) Cell {
+	return Cell{Value: v.Value, Known: known, AtLeast: v.AtLeast}
+}
+
 // LacksSamples reports whether metric is a percentile of a latency that p has, but with too few samples.
 func LacksSamples(p *result.SweepPoint, metric string) bool {
 	family, _, _ := strings.Cut(metric, ".p")
@@ -263,8 +269,8 @@ func (f *Sweep) fill(exact bool, metrics []measure.Metric) {
 			row.setValues()
 			for side, p := range f.Points[group] {
 				if c := &row.Cells[side]; p != nil && !c.Known {
-					v, known := p.Figure(m.Name)
-					c.Value, c.Known, c.AtLeast = v.Median, known, v.AtLeast
+					v, known := p.Average(m.Name)
+					c.Value, c.Known, c.AtLeast = v.Value, known, v.AtLeast
 					f.FewSamples = f.FewSamples || LacksSamples(p, m.Name)
 				}
 			}

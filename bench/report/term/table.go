@@ -34,14 +34,11 @@ type column struct {
 // table writes t within the line width. If t is too wide, it first moves small print below the values,
 // then drops optional columns, and finally splits the table.
 func (p *printer) table(t *doc.Table) {
-	cols := p.columns(t, false, false)
+	cols := p.columns(t, false)
 	if total(cols) > p.Width {
-		cols = p.columns(t, true, false)
+		cols = p.columns(t, true)
 	}
 	var omitted []string
-	if total(cols) > p.Width && slices.ContainsFunc(slices.Concat(t.Rows...), hasBriefNote) {
-		cols, omitted = p.columns(t, true, true), []string{"intervals"}
-	}
 	omit := func(least int) { // columns from this value of Optional on
 		for total(cols) > p.Width {
 			i := mostOptional(cols)
@@ -67,12 +64,8 @@ func (p *printer) table(t *doc.Table) {
 	}
 }
 
-// hasBriefNote reports whether c has a shorter form of its note.
-func hasBriefNote(c doc.Cell) bool { return c.Brief != "" && c.Brief != c.Note }
-
-// columns turns t into text, with the small print of cells beside them or below. brief selects their
-// brief notes.
-func (p *printer) columns(t *doc.Table, below, brief bool) []column {
+// columns turns t into text, with the small print of cells beside them or below.
+func (p *printer) columns(t *doc.Table, below bool) []column {
 	var cols []column
 	texts := t.Texts()
 	for c, head := range t.Columns {
@@ -92,9 +85,6 @@ func (p *printer) columns(t *doc.Table, below, brief bool) []column {
 				text = " " + text
 			}
 			note := p.text(row[c].SmallPrint())
-			if brief && hasBriefNote(row[c]) {
-				note = p.text(row[c].Brief)
-			}
 			switch {
 			case head.Annotated:
 				text = strings.Repeat(" ", widest-columns.Width(text)) + text + " " + note

@@ -2,7 +2,6 @@ package comparereport
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -81,7 +80,8 @@ func comparison(c *result.Comparison, detail Detail) []doc.Section {
 	f := finding.Compare(c)
 	top.Add(wording.Conclusion(f)...)
 	if len(f.Rows) > 0 {
-		top.Add(answerTable(c, f), doc.Note(answerLegend(c, f)))
+		layout := wording.Layout{Live: !c.Exact, Name: rowName}
+		top.Add(layout.Table(f.Sides, f.Rows), doc.Note(answerLegend(c, f)))
 	}
 	bottlenecks := wording.Bottlenecks(len(c.Sides), func(i int) (string, *result.Bottleneck) { return finding.SideName(c, i), c.Sides[i].Bottleneck() })
 	top.Blocks = append(top.Blocks, slices.Concat(wording.AlsoWorse(f), bottlenecks, excluded(c, f), conditionsOfSides(c, f), wording.Remarks(caveats(c, f, false))))
@@ -91,47 +91,24 @@ func comparison(c *result.Comparison, detail Detail) []doc.Section {
 	return append([]doc.Section{top}, comparisonDetails(c, f, detail)...)
 }
 
-// answerTable returns the table with a column for each side.
-func answerTable(c *result.Comparison, f *finding.Comparison) *doc.Table {
-	t := &doc.Table{ByRow: true, Columns: wording.SideColumns("", f.Sides, true)}
-	setting := ""
-	for _, r := range f.Rows {
-		if r.Setting != setting {
-			setting = r.Setting
-			t.Rows = append(t.Rows, append([]doc.Cell{doc.Words("timeout " + setting)}, make([]doc.Cell, len(f.Sides))...))
-		}
-		row := []doc.Cell{{Text: r.Metric.Name, Nested: setting != ""}}
-		if r.Region != "" {
-			row[0] = doc.Cell{Text: r.Region, Nested: true}
-		} else if r.Metric.Name == result.OutageTails[0] { // it follows the median, and its full name is too wide
-			row[0] = doc.Cell{Text: "p90", Nested: true}
-		}
-		for _, figure := range r.Cells {
-			cell := wording.JudgedFigure(r.Metric, figure, !c.Exact)
-			cell.Brief = margin.ReplaceAllString(cell.Note, "")
-			row = append(row, cell)
-		}
-		t.Rows = append(t.Rows, row)
+// rowName returns the heading and the name of a row of the main table.
+func rowName(r finding.Row) (heading, name string) {
+	switch {
+	case r.Setting != "":
+		return "timeout " + r.Setting, r.Metric.Name
+	case r.Metric.Name == result.OutageTails[0]: // its full name is too wide
+		return "election.unavailable", "p90"
 	}
-	return t
+	return "", r.Metric.Name
 }
-
-// margin matches the margin of a change, which a narrow table leaves out.
-var margin = regexp.MustCompile(`±\d+`)
 
 // answerLegend says what the figures of the table are.
 func answerLegend(c *result.Comparison, f *finding.Comparison) string {
 	pairs := lists.MaxOf(c.Against, func(a result.Against) int { return a.Pairs })
-	what := "geometric means of " + doc.Plural(pairs, "seed")
-	switch {
-	case f.Rows[0].Setting != "":
-		what = "up to " + doc.Plural(pairs, "trial") + " per side"
-	case !c.Exact:
-		what = "medians of " + doc.Plural(pairs, "pair") + " of runs, adjusted for drift"
-	case pairs == 1:
-		return "one seed"
+	if f.Rows[0].Setting != "" {
+		return "up to " + doc.Plural(pairs, "trial") + " per side"
 	}
-	return what + "; ± is the " + wording.Share(c.Confidence) + " confidence interval"
+	return wording.Legend(f.Rows, wording.Runs{Most: pairs, Live: !c.Exact})
 }
 
 // excluded reports the runs that were left out, and an external cluster that was left unhealthy.

@@ -75,54 +75,48 @@ func ranking(f *finding.Sweep) string {
 	return "Nothing is ranked, because no two curves have valid runs with the same workload."
 }
 
-// sweepTable returns the table with a column for each curve, and below each metric a row for each value. axis
-// is the heading of the values, and curve is the name of the column if there is only one. change, if not nil,
-// may amend the last cell of a row.
-func sweepTable(f *finding.Sweep, axis, curve string, live bool, change func(finding.Row, *doc.Cell)) *doc.Table {
-	t := &doc.Table{ByRow: true, Columns: wording.SideColumns(axis, f.Sides, true)}
-	if f.Along {
-		t.Columns = []doc.Column{{Name: axis}, {Name: curve, Style: 1, Annotated: true}}
+// sweepLayout returns the layout with a column for each curve, and below each metric a row for each value. axis
+// is the heading of the values.
+func sweepLayout(f *finding.Sweep, axis string, live bool) wording.Layout {
+	name := func(r finding.Row) (heading, name string) {
+		if r.Setting == "" { // there is only one group
+			return "", r.Metric.Name
+		}
+		return r.Metric.Name, r.Setting
 	}
-	for i, r := range f.Rows {
-		label := doc.Cell{Text: r.Setting, Nested: true}
-		switch {
-		case r.Setting == "" && !f.Along: // a search has one row per metric
-			label = doc.Words(r.Metric.Name)
-		case i == 0 || f.Rows[i-1].Metric != r.Metric:
-			t.Rows = append(t.Rows, append([]doc.Cell{doc.Words(r.Metric.Name)}, make([]doc.Cell, len(t.Columns)-1)...))
+	markProblems := func(r finding.Row, side int, cell *doc.Cell) {
+		switch p := f.Points[r.Setting][side]; {
+		case p == nil:
+		case finding.LacksSamples(p, r.Metric.Name):
+			cell.Note = result.LacksSamples
+		case p.Incorrect > 0 || cell.Tone == doc.Plain:
+			cell.Note = cmp.Or(strings.Join(pointProblems(p), ", "), cell.Note)
 		}
-		row := []doc.Cell{label}
-		for side, p := range f.Points[r.Setting] {
-			if row = append(row, sweepCell(r, side, p, live)); f.Along {
-				t.Rows = append(t.Rows, []doc.Cell{{Text: p.Value, Nested: true}, row[side+1]})
-			}
-		}
-		if change != nil {
-			change(r, &row[len(row)-1])
-		}
-		if !f.Along {
-			t.Rows = append(t.Rows, row)
+	}
+	return wording.Layout{Heading: axis, Live: live, Name: name, Amend: markProblems}
+}
+
+// sweepTable returns the main table of a sweep. The values of a single curve are listed below each other,
+// because there may be too many for a column each.
+func sweepTable(s *result.Sweep, f *finding.Sweep) *doc.Table {
+	wide := sweepLayout(f, s.Over[0].Setting, !s.Exact).Table(f.Sides, f.Rows)
+	if !f.Along {
+		return wide
+	}
+	t := &doc.Table{ByRow: true, Columns: wide.Columns[:2]}
+	t.Columns[1].Name = s.CurveName(&s.Curves[0])
+	for _, row := range wide.Rows {
+		t.Rows = append(t.Rows, []doc.Cell{row[0], {}})
+		for side, p := range f.Points[""] {
+			t.Rows = append(t.Rows, []doc.Cell{{Text: p.Value, Nested: true}, row[side+1]})
 		}
 	}
 	return t
 }
 
-// sweepCell returns the figure of a point with its verdict, or with what is wrong with the point.
-func sweepCell(r finding.Row, side int, p *result.SweepPoint, live bool) doc.Cell {
-	cell := wording.JudgedFigure(r.Metric, r.Cells[side], live)
-	switch {
-	case p == nil:
-	case finding.LacksSamples(p, r.Metric.Name):
-		cell.Note = result.LacksSamples
-	case p.Incorrect > 0 || cell.Tone == doc.Plain:
-		cell.Note = cmp.Or(strings.Join(pointProblems(p), ", "), cell.Note)
-	}
-	return cell
-}
-
 // searchTable returns the table of the values that the searches found, with the figures at those values.
 func searchTable(s *result.Sweep, f *finding.Sweep) *doc.Table {
-	t := sweepTable(f, "", "", !s.Exact, nil)
+	t := sweepLayout(f, "", !s.Exact).Table(f.Sides, f.Rows)
 	row := []doc.Cell{doc.Words("highest " + s.Over[0].Setting)}
 	for _, p := range f.Points[""] {
 		if p == nil {
@@ -139,21 +133,10 @@ func searchTable(s *result.Sweep, f *finding.Sweep) *doc.Table {
 
 // sweepLegend says what the figures of the table are.
 func sweepLegend(f *finding.Sweep, exact bool) doc.Block {
-	runs := doc.Plural(f.Runs[1], "run")
-	if f.Runs[0] < f.Runs[1] {
-		runs = fmt.Sprint(f.Runs[0], " to ", runs)
-	}
-	text, margin := "medians of "+runs, "; ± has at least "+wording.Share(stat.DefaultConfidence)+" confidence"
-	switch {
-	case f.Runs[1] == 0:
+	if f.Runs[1] == 0 {
 		return nil
-	case f.Runs[1] == 1:
-		text = "one run per point"
-	case f.Judged > 0 && exact:
-		text = "geometric means of " + runs + margin
-	case f.Judged > 0:
-		text += ", adjusted for drift" + margin
 	}
+	text := wording.Legend(f.Rows, wording.Runs{Fewest: f.Runs[0], Most: f.Runs[1], Live: !exact, Means: f.Means})
 	if f.Omitted != nil {
 		text += "; --verbose adds " + doc.And(f.Omitted)
 	}

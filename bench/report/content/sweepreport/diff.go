@@ -43,9 +43,10 @@ func diffTable(d *result.SweepDiff, f *finding.Sweep) *doc.Table {
 			redefined[c.Curve+" "+p.Value] = p.Redefined
 		}
 	}
-	return sweepTable(f, d.Setting, "", !d.Exact, func(r finding.Row, cell *doc.Cell) {
+	layout := sweepLayout(f, d.Setting, !d.Exact)
+	layout.Amend = func(r finding.Row, side int, cell *doc.Cell) {
 		switch a, b := r.Cells[0], r.Cells[1]; {
-		case b.Line != nil:
+		case side == 0 || b.Line != nil:
 		case slices.Contains(strings.Split(redefined[r.Setting], ","), r.Metric.Name):
 			cell.Note = result.Redefined
 		case !a.Known || !b.Known:
@@ -53,7 +54,8 @@ func diffTable(d *result.SweepDiff, f *finding.Sweep) *doc.Table {
 		case a.Value > 0 && !a.AtLeast && !b.AtLeast:
 			cell.Note = doc.Change.Format(b.Value/a.Value - 1)
 		}
-	})
+	}
+	return layout.Table(f.Sides, f.Rows)
 }
 
 // DiffOfFiles is like [Diff], and also names the files of the two sweeps.

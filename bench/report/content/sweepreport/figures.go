@@ -15,12 +15,12 @@ func loadFigure(s *result.Sweep) doc.Block {
 	}
 	latency, name := sweptLatency(s)
 	f := &doc.Figure{
-		Title: "Load", Caption: "Each point is one value of " + s.Over[0].Setting + ", and the line joins the values in order. A point with several runs shows their median.",
+		Title: "Load", Caption: "Each point is one value of " + s.Over[0].Setting + ", and the line joins the values in order. A point with several runs shows their " + statistic(s) + ".",
 		X: doc.Axis{Title: "throughput", Unit: doc.PerSecond},
 	}
 	p := doc.Panel{Y: doc.Axis{Title: name, Unit: doc.Nanoseconds, Scale: doc.Log}}
 	for i := range s.Curves {
-		p.Curves = append(p.Curves, sweptCurves(s, i, median("throughput"), median(latency))...)
+		p.Curves = append(p.Curves, sweptCurves(s, i, plotted("throughput"), plotted(latency))...)
 	}
 	if !slices.ContainsFunc(p.Curves, func(c doc.Curve) bool { return len(c.X) >= 3 }) {
 		return nil
@@ -29,18 +29,15 @@ func loadFigure(s *result.Sweep) doc.Block {
 	return f
 }
 
-// settingFigure plots throughput and latency against the swept setting, if it is numeric.
+// settingFigure plots latency against the swept setting, if it is numeric. It adds the throughput unless that
+// only repeats the offered rate.
 func settingFigure(s *result.Sweep) doc.Block {
 	kinds := map[string]doc.Unit{"duration": doc.Nanoseconds, "rate": doc.PerSecond, "size": doc.Bytes, "share": doc.Share, "whole": doc.Whole, "bandwidth": doc.PerSecond}
 	axis := &s.Over[0]
 	latency, name := sweptLatency(s)
 	f := &doc.Figure{
-		Title: "Over " + axis.Setting, Extra: true, Caption: "A point with several runs shows their median.",
+		Title: "Over " + axis.Setting, Extra: true, Caption: "A point with several runs shows their " + statistic(s) + ".",
 		X: doc.Axis{Title: axis.Setting, Unit: kinds[axis.Kind], Scale: doc.Log},
-		Panels: []doc.Panel{
-			{Y: doc.Axis{Title: "throughput", Unit: doc.PerSecond}},
-			{Y: doc.Axis{Title: name, Unit: doc.Nanoseconds, Scale: doc.Log}},
-		},
 	}
 	number := func(p *result.SweepPoint) (float64, bool) {
 		if p.Number == nil {
@@ -48,15 +45,36 @@ func settingFigure(s *result.Sweep) doc.Block {
 		}
 		return *p.Number, true
 	}
-	for i := range s.Curves {
-		for k, metric := range []string{"throughput", latency} {
-			f.Panels[k].Curves = append(f.Panels[k].Curves, sweptCurves(s, i, number, median(metric))...)
+	addPanel := func(metric string, y doc.Axis) {
+		panel := doc.Panel{Y: y}
+		for i := range s.Curves {
+			panel.Curves = append(panel.Curves, sweptCurves(s, i, number, plotted(metric))...)
+		}
+		if slices.ContainsFunc(panel.Curves, func(c doc.Curve) bool { return len(c.X) >= 2 }) {
+			f.Panels = append(f.Panels, panel)
 		}
 	}
-	if !slices.ContainsFunc(slices.Concat(f.Panels[0].Curves, f.Panels[1].Curves), func(c doc.Curve) bool { return len(c.X) >= 2 }) {
+	addPanel(latency, doc.Axis{Title: name, Unit: doc.Nanoseconds, Scale: doc.Log})
+	if slices.ContainsFunc(allPoints(s), limitsThroughput) {
+		addPanel("throughput", doc.Axis{Title: "throughput", Unit: doc.PerSecond})
+	}
+	if f.Panels == nil {
 		return nil
 	}
 	return f
+}
+
+// limitsThroughput reports whether the cluster, and not the offered rate, determined the throughput of p.
+func limitsThroughput(p *result.SweepPoint) bool {
+	closedLoop := p.Good > 0 && p.Offered == nil
+	unanswered := average(p, "acknowledged") < average(p, "offered")
+	return closedLoop || unanswered || p.Overload != ""
+}
+
+// average returns the average of a metric over the runs of p, or 0 if they have no value for it.
+func average(p *result.SweepPoint, metric string) float64 {
+	v, _ := p.Average(metric)
+	return v.Value
 }
 
 // sweptLatency chooses the latency metric to plot: response.p99, or the mean if most points have too
@@ -70,12 +88,12 @@ func sweptLatency(s *result.Sweep) (metric, name string) {
 	return "response.p99", "p99 response time"
 }
 
-// median returns a function that reads the median of a metric at a point. A lower bound is not
+// plotted returns a function that reads the average of a metric at a point. A lower bound is not
 // plotted, because it would look like a measurement.
-func median(metric string) func(*result.SweepPoint) (float64, bool) {
+func plotted(metric string) func(*result.SweepPoint) (float64, bool) {
 	return func(p *result.SweepPoint) (float64, bool) {
-		v, known := p.Values[metric]
-		return v.Median, known && !v.AtLeast
+		v, known := p.Average(metric)
+		return v.Value, known && !v.AtLeast
 	}
 }
 
@@ -123,10 +141,10 @@ func sweptCurves(s *result.Sweep, i int, x, y func(*result.SweepPoint) (float64,
 // pointText returns the tooltip of a point.
 func pointText(s *result.Sweep, p *result.SweepPoint) string {
 	text := s.Over[0].Setting + " " + p.Value
-	if v, known := median("throughput")(p); known {
+	if v, known := plotted("throughput")(p); known {
 		text += ": " + doc.Number(doc.FourDigits(v)) + "/s"
 	}
-	if v, known := median("response.p99")(p); known {
+	if v, known := plotted("response.p99")(p); known {
 		text += ", p99 " + doc.Duration(v)
 	}
 	if p.Overload != "" {

@@ -115,10 +115,10 @@ func kneeText(s *result.Sweep, c *result.SweepCurve) string {
 	}
 	text := fmt.Sprintf("%s%s (between %s and %s): %s/s with a mean response time of %s; power (throughput / mean response time) peaks here",
 		axis, pt.Value, c.Points[k.Point-1].Value, c.Points[k.Point+1].Value,
-		doc.Number(doc.FourDigits(pt.Values["throughput"].Median)), doc.Duration(pt.Values["response.mean"].Median))
+		doc.Number(doc.FourDigits(average(pt, "throughput"))), doc.Duration(average(pt, "response.mean")))
 	if most := beyondKnee(c); most != nil {
 		text += fmt.Sprintf("; throughput rises further, to %s/s at %s%s, but with a mean response time of %s",
-			doc.Number(doc.FourDigits(most.Values["throughput"].Median)), axis, most.Value, doc.Duration(most.Values["response.mean"].Median))
+			doc.Number(doc.FourDigits(average(most, "throughput"))), axis, most.Value, doc.Duration(average(most, "response.mean")))
 	}
 	if k.Again > 0 {
 		other := &c.Points[k.Again]
@@ -131,12 +131,12 @@ func kneeText(s *result.Sweep, c *result.SweepCurve) string {
 // its response time are much higher than at the knee. Otherwise it returns nil.
 func beyondKnee(c *result.SweepCurve) *result.SweepPoint {
 	const more, longer = 1.25, 2
-	knee := c.Points[c.Knee.Point].Values
+	knee := &c.Points[c.Knee.Point]
 	var best *result.SweepPoint
 	for i := c.Knee.Point + 1; i < len(c.Points); i++ {
 		pt := &c.Points[i]
-		x, response := pt.Values["throughput"].Median, pt.Values["response.mean"].Median
-		if x > more*knee["throughput"].Median && response > longer*knee["response.mean"].Median && (best == nil || x > best.Values["throughput"].Median) {
+		x, response := average(pt, "throughput"), average(pt, "response.mean")
+		if x > more*average(knee, "throughput") && response > longer*average(knee, "response.mean") && (best == nil || x > average(best, "throughput")) {
 			best = pt
 		}
 	}

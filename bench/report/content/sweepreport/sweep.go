@@ -48,7 +48,7 @@ func Sweep(s *result.Sweep, metrics []measure.Metric, verbose bool, rerun []stri
 	case len(s.Objective) > 0:
 		top.Add(searchTable(s, f))
 	default:
-		top.Add(sweepTable(f, axis, s.CurveName(&s.Curves[0]), !s.Exact, nil))
+		top.Add(sweepTable(s, f))
 	}
 	top.Add(sweepLegend(f, s.Exact))
 	facts := slices.Concat(beyondTable(f), sweepFindings(s, verbose), sweepConditions(s, f), wording.Remarks(append(sweepCaveats(f), sweepNotes(s, verbose)...)))
@@ -184,8 +184,7 @@ func sweepCurve(s *result.Sweep, c *result.SweepCurve, metrics []measure.Metric,
 				row = append(row, doc.Words(fewSamplesMark))
 				continue
 			}
-			v, known := p.Figure(m.Name)
-			row = append(row, wording.FigureOf(m, finding.Cell{Value: v.Median, AtLeast: v.AtLeast, Known: known}, !s.Exact))
+			row = append(row, wording.FigureOf(m, finding.CellOf(p.Average(m.Name)), !s.Exact))
 		}
 		v := p.Values[noisy]
 		add(v.Count > 1 && v.Median != 0 && !s.Exact, func() doc.Cell { return doc.Words(wording.Share((v.Q3 - v.Q1) / 2 / v.Median)) })
@@ -200,11 +199,19 @@ func sweepCurve(s *result.Sweep, c *result.SweepCurve, metrics []measure.Metric,
 
 // curvesNote explains the tables of the curves.
 func curvesNote(s *result.Sweep) doc.Block {
-	text := "the table of a curve shows medians"
+	text := "the table of a curve shows the " + statistic(s) + " of each point's runs"
 	if isLoad(s.Over[0].Setting) && len(s.Objective) == 0 {
 		text += "; power is throughput divided by mean response time, as a percentage of the highest value in its table"
 	}
 	return doc.Note(text)
+}
+
+// statistic names the average that summarizes the runs of a point.
+func statistic(s *result.Sweep) string {
+	if s.HasMeans() {
+		return "mean"
+	}
+	return "median"
 }
 
 func isLoad(setting string) bool {
@@ -301,8 +308,7 @@ func keysOfSweep(s *result.Sweep) *doc.Table {
 		p := &c.Points[at]
 		row := []doc.Cell{{Text: s.CurveName(c), Style: doc.Style(i + 1)}, {Text: p.Value, Note: note}}
 		for _, m := range finding.MetricsNamed(metrics...) {
-			v := p.Values[m.Name]
-			row = append(row, wording.FigureOf(m, finding.Cell{Value: v.Median, AtLeast: v.AtLeast, Known: v.Count > 0}, true))
+			row = append(row, wording.FigureOf(m, finding.CellOf(p.Average(m.Name)), true))
 		}
 		k.Rows = append(k.Rows, row)
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/report/content/internal/contenttest"
+	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/term"
 	"github.com/consbench/consbench/bench/result"
 )
@@ -108,6 +109,23 @@ func TestKneeText(t *testing.T) {
 	} {
 		if got := kneeText(s, c); got != want {
 			t.Errorf("%s\nwant %s", got, want)
+		}
+	}
+}
+
+// TestChartsLeaveOutOfferedRate checks that throughput is plotted over a setting only if the cluster limits it.
+func TestChartsLeaveOutOfferedRate(t *testing.T) {
+	closedLoop := sweptPoint(t, 5000, 1)
+	closedLoop.Offered = nil
+	for _, c := range []struct {
+		name   string
+		last   result.SweepPoint
+		panels int
+	}{{"steady", sweptPoint(t, 5000, 1), 1}, {"overloaded", sweptPoint(t, 12_000, 1), 2}, {"closed loop", closedLoop, 2}} {
+		curve := result.SweepCurve{Points: []result.SweepPoint{sweptPoint(t, 1000, 1), c.last}}
+		f := settingFigure(&result.Sweep{Over: []result.SweepAxis{{Setting: "delay"}}, Curves: []result.SweepCurve{curve}}).(*doc.Figure)
+		if first := f.Panels[0].Y; len(f.Panels) != c.panels || first.Unit != doc.Nanoseconds {
+			t.Errorf("%s: %d panels that start with %s, want %d that start with a latency", c.name, len(f.Panels), first.Title, c.panels)
 		}
 	}
 }
