@@ -77,7 +77,7 @@ func (h *history) show(in *invocation) error {
 	if h.out.format == "json" {
 		return wrote(result.Write(h.stdout, f.Content()))
 	}
-	d, err := f.Tell(f.Rerun, false)
+	d, err := f.Tell(f.Rerun, h.verbose)
 	if err != nil {
 		return failed(err)
 	}

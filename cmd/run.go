@@ -33,8 +33,8 @@ var runBench = func(ctx context.Context, cfg bench.Config, known []smr.Protocol,
 }
 
 const runAbout = `Run one or more protocols, one after another, with the same workload, seed and
-faults. The report shows latency, throughput, failover times, the cost of each
-commit and the result of the correctness checks.`
+faults. The report shows latency, throughput, failover times and the result of
+the correctness checks. --verbose adds a timeline and the cost of each commit.`
 
 const runExamples = `  consbench run
   consbench run -p raft,paxos -n 5 -d 30s --fault 'crash leader every 3s for 1s'
@@ -50,12 +50,15 @@ missed, 130 interrupted.
 
 func (p program) runCommand() command {
 	var transcript string
+	var verbose bool
+	verboseFlag := verboseSetting(&verbose, "print the full report of each run, with its timeline, its costs and the machine")
+	verboseFlag.Group = "Output"
 	out := &output{hasPlots: true}
 	return command{
 		use: "run [SCENARIO] [flags]", short: "run a benchmark with a workload and optional faults",
 		about: runAbout, examples: runExamples, intro: p.listProtocols, ending: runEnding,
 		groups: append(slices.Clone(config.Groups), "Output"),
-		settings: slices.Concat(config.RunSettings, out.settings(), config.Settings{{
+		settings: slices.Concat(config.RunSettings, out.settings(), config.Settings{verboseFlag, {
 			Name: "transcript", Group: "Output", FlagOnly: true, Aside: true,
 			Help: "write every message and event of a simulated run to this file (- for standard output)",
 			Kind: "file", Example: "run.txt", Writes: true,
@@ -72,7 +75,7 @@ func (p program) runCommand() command {
 		prepare: func(in *invocation) (action, error) {
 			cfg, err := in.runConfig(in.CheckDir(), out.check(in.Input), checkTranscript(in, transcript, out))
 			return func(ctx context.Context, ex *execution) (*outcome, error) {
-				return in.executeRun(ctx, ex, cfg, transcript)
+				return in.executeRun(ctx, ex, cfg, transcript, verbose)
 			}, err
 		},
 	}
@@ -124,7 +127,7 @@ func checkTranscript(in *invocation, path string, out *output) error {
 }
 
 // executeRun runs cfg. Its errors are run failures, never usage errors.
-func (in *invocation) executeRun(ctx context.Context, ex *execution, cfg config.Config, transcript string) (*outcome, error) {
+func (in *invocation) executeRun(ctx context.Context, ex *execution, cfg config.Config, transcript string, verbose bool) (*outcome, error) {
 	adoptFloors(cfg.Dir)
 	cfg.Evidence = ex.evidence()
 	var file *result.File
@@ -149,7 +152,11 @@ func (in *invocation) executeRun(ctx context.Context, ex *execution, cfg config.
 		file.Rerun = in.commandLine("run", in.RunFlags())
 	}
 	o := &outcome{file: file}
-	if o.document, err = runreport.Run(file, file.Rerun); err != nil {
+	report := runreport.Brief
+	if verbose {
+		report = runreport.Run
+	}
+	if o.document, err = report(file, file.Rerun); err != nil {
 		return nil, failed(err)
 	}
 	if ex.store != nil && cfg.Network != bench.NetworkSim {

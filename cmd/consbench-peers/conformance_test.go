@@ -159,7 +159,7 @@ type report struct {
 func (t *trial) start(args ...string) (*os.Process, func() report) {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "result.json")
-	args = append([]string{"run", "--system", t.name, "--endpoints", strings.Join(t.at, ","), "--warmup", "0s", "--quiet", "-o", file}, args...)
+	args = append([]string{"run", "--system", t.name, "--endpoints", strings.Join(t.at, ","), "--warmup", "0s", "--quiet", "--verbose", "-o", file}, args...)
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	var out bytes.Buffer
 	process := exec.CommandContext(ctx, os.Args[0], args...)

@@ -112,9 +112,9 @@ func TestDragonboatGroups(t *testing.T) {
 	} {
 		t.Run(flags, func(t *testing.T) {
 			out := consbench(t, append([]string{"run", "-p", "dragonboat", "--groups", "6", "--clients", "12", "--size", "4KiB", "--retain", "64KiB",
-				"--warmup", "10ms", "-d", "600ms", "--dir", t.TempDir(), "--fault", "crash leader at 50ms for 400ms", "--quiet"}, strings.Fields(flags)...)...)
+				"--warmup", "10ms", "-d", "600ms", "--dir", t.TempDir(), "--fault", "crash leader at 50ms for 400ms", "--quiet", "--verbose"}, strings.Fields(flags)...)...)
 			// The library does not report elections, so a count of 0 lost leaders would be wrong.
-			if !strings.Contains(out, "\nCORRECT") || !strings.Contains(out, "in 6 groups") || strings.Contains(out, "recovered") {
+			if !strings.Contains(out, "\nCORRECT") || !strings.Contains(out, "in 6 groups") || strings.Contains(out, "lost  recovered") {
 				t.Error(out)
 			}
 		})

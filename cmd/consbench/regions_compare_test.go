@@ -52,7 +52,8 @@ func TestDifferentWinners(t *testing.T) {
 		if got := strings.Contains(compared, "the sides elected different regions in 1 pair"); got != differ {
 			t.Errorf("seed %s: different winners are reported: %v\n%s", seed, got, compared)
 		}
-		mustMatch(t, run, `ROUND TRIP \(MS\)`)
+		mustMatch(t, run, `REGIONS \(P50\)`)
+		mustMatch(t, reportOf(t, "report", file, "--verbose"), `ROUND TRIP \(MS\)`)
 		mustMatch(t, compared, `ROUND TRIP \(MS\)`)
 	}
 }

@@ -12,6 +12,7 @@ package doc
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -26,6 +27,10 @@ type Document struct {
 	// Keys is an optional table of key figures, for formats that show it below the findings. It only
 	// repeats information from the sections.
 	Keys *Table
+
+	// Height is the number of lines that the document should have on a terminal, or 0 for any number.
+	// Only blank lines are removed to reach it.
+	Height int
 }
 
 // Ordered returns the sections with the summary first or last.
@@ -129,6 +134,22 @@ type Fact struct {
 	// Alarm marks a fact that invalidates results, such as an incorrect run. Pages show it at
 	// the top.
 	Alarm bool
+}
+
+// Text joins the items with semicolons. An item that ends in a colon introduces the next one.
+func (f *Fact) Text() string {
+	var text strings.Builder
+	for i, item := range f.Items {
+		switch {
+		case i == 0:
+		case strings.HasSuffix(f.Items[i-1], ":"):
+			text.WriteString(" ")
+		default:
+			text.WriteString("; ")
+		}
+		text.WriteString(item)
+	}
+	return text.String()
 }
 
 // Tone classifies text as good, doubtful or bad. Each format maps tones to its own colors.

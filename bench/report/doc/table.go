@@ -12,8 +12,8 @@ type Table struct {
 	// tools such as cut can read the first column.
 	List bool
 
-	// ByRow makes the cells of each row share a time unit, for example for one metric in several
-	// runs. By default, the cells of each column share one.
+	// ByRow makes the cells of each row share a time unit on a terminal, for example for one metric in
+	// several runs. By default, the cells of each column share one.
 	ByRow bool
 
 	// Notes is empty or has one entry per row, which is shown in small print below that row. Long
@@ -124,10 +124,16 @@ func (c *Cell) SmallPrint() string {
 	return c.Unit.Between(c.Low, c.High)
 }
 
-// Texts returns the cells as text, without their small print. To make times easy to compare, the whole
+// Texts returns the cells as text, without their small print. Each time has the unit that suits it, so
+// a figure reads the same in every table, chart and sentence.
+func (t *Table) Texts() [][]string {
+	return t.texts(func(row, column int) string { return Duration(t.Rows[row][column].Value) })
+}
+
+// TextsInSharedUnits is like [Table.Texts], but makes times easy to compare without a chart. The whole
 // table uses one unit if that suits all of them. Otherwise each column has its own unit, or each row
 // if ByRow is set.
-func (t *Table) Texts() [][]string {
+func (t *Table) TextsInSharedUnits() [][]string {
 	group := func(row, column int) int {
 		if t.ByRow {
 			return row
@@ -145,6 +151,16 @@ func (t *Table) Texts() [][]string {
 		}
 	}
 	common, hasCommon := oneUnit(all)
+	return t.texts(func(row, column int) string {
+		ns := t.Rows[row][column].Value
+		if hasCommon && !t.ByRow {
+			return common.format(ns)
+		}
+		return sharedUnit(grouped[group(row, column)]).format(ns)
+	})
+}
+
+func (t *Table) texts(formatTime func(row, column int) string) [][]string {
 	out := make([][]string, len(t.Rows))
 	for r, row := range t.Rows {
 		out[r] = make([]string, len(row))
@@ -154,10 +170,8 @@ func (t *Table) Texts() [][]string {
 				out[r][c] = cell.Text
 			case cell.Unit != Nanoseconds:
 				out[r][c] = cell.Unit.Format(cell.Value)
-			case hasCommon && !t.ByRow:
-				out[r][c] = common.format(cell.Value)
 			default:
-				out[r][c] = sharedUnit(grouped[group(r, c)]).format(cell.Value)
+				out[r][c] = formatTime(r, c)
 			}
 			if cell.Text == "" {
 				out[r][c] = Bound(out[r][c], cell.AtLeast)

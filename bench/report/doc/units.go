@@ -186,15 +186,13 @@ func (u Unit) Format(v float64) string {
 	return Number(v) + suffixes[u]
 }
 
-// Between formats a range and writes the unit once: 33,493-33,920/s.
+// Between formats a range and writes the unit once if it suits both ends: 33,493-33,920/s.
 func (u Unit) Between(low, high float64) string {
 	switch u {
 	case Nanoseconds:
-		t := units[suits(high)]
-		if low < t.ns/10 {
-			t = sharedUnit([]float64{low, high})
+		if t := units[suits(high)]; low >= t.ns {
+			return Number(low/t.ns) + "-" + t.format(high)
 		}
-		return Number(low/t.ns) + "-" + t.format(high)
 	case PerSecond, Bytes:
 		return Number(low) + "-" + u.Format(high)
 	}

@@ -80,7 +80,7 @@ func TestTimes(t *testing.T) {
 			table.Rows = append(table.Rows, []Cell{{Value: c.ns[i], Unit: Nanoseconds}, {Value: c.ns[i+1], Unit: Nanoseconds}})
 		}
 		var got []string
-		for _, row := range table.Texts() {
+		for _, row := range table.TextsInSharedUnits() {
 			got = append(got, row...)
 		}
 		if text := strings.Join(got, " "); text != c.want {
@@ -116,14 +116,28 @@ func TestClean(t *testing.T) {
 	}
 }
 
-// TestBetween: a range has one unit, that of its upper end unless it hides the lower one.
+// TestBetween: each end of a range has the unit that it would have on its own.
 func TestBetween(t *testing.T) {
 	for _, c := range []struct {
 		low, high float64
 		want      string
-	}{{1.08e6, 9.46e6, "1.08-9.46ms"}, {804e3, 7.52e6, "0.804-7.52ms"}, {20e3, 1.5e6, "20.0-1,500µs"}, {0, 3e6, "0-3.00ms"}} {
+	}{{1.08e6, 9.46e6, "1.08-9.46ms"}, {804e3, 7.52e6, "804µs-7.52ms"}, {20e3, 1.5e6, "20.0µs-1.50ms"}, {0, 3e6, "0-3.00ms"}} {
 		if got := Nanoseconds.Between(c.low, c.high); got != c.want {
 			t.Errorf("%v to %v: %s, want %s", c.low, c.high, got, c.want)
 		}
+	}
+}
+
+func TestTimesOnPagesDoNotDependOnTheirTable(t *testing.T) {
+	table := Table{Columns: make([]Column, 2), Rows: [][]Cell{{{Value: 95_300, Unit: Nanoseconds}, {Value: 92e6, Unit: Nanoseconds}}}}
+	if got := strings.Join(table.Texts()[0], " "); got != "95.3µs 92.0ms" {
+		t.Error(got)
+	}
+}
+
+func TestFactText(t *testing.T) {
+	f := Fact{Items: []string{"lower bounds:", "clock 1ns", "sync 2ms"}}
+	if got := f.Text(); got != "lower bounds: clock 1ns; sync 2ms" {
+		t.Error(got)
 	}
 }

@@ -32,7 +32,10 @@ func (d *Document) Tell(rerun []string, verbose bool) (*doc.Document, error) {
 	case Advice:
 		return advicereport.Advice(d.Advice, verbose), nil
 	}
-	return runreport.Run(d.Result, rerun)
+	if verbose {
+		return runreport.Run(d.Result, rerun)
+	}
+	return runreport.Brief(d.Result, rerun)
 }
 
 // TellInFull is like [Document.Tell], but adds folded sections with the details that terminal reports

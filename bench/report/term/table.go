@@ -67,7 +67,7 @@ func (p *printer) table(t *doc.Table) {
 // columns turns t into text, with the small print of cells beside them or below.
 func (p *printer) columns(t *doc.Table, below bool) []column {
 	var cols []column
-	texts := t.Texts()
+	texts := t.TextsInSharedUnits()
 	for c, head := range t.Columns {
 		if head.Optional >= doc.WideOnly && p.Width < wide || p.Plots == None && len(t.Rows) > 0 && t.Rows[0][c].Unit == doc.Sparkline {
 			continue
@@ -144,7 +144,7 @@ func (c *column) cut(width int) {
 
 // drawn reports whether the values of c are drawn.
 func (c *column) drawn() bool {
-	return len(c.cells) > 0 && c.cells[0].Unit.Drawn()
+	return slices.ContainsFunc(c.cells, func(cell doc.Cell) bool { return cell.Unit.Drawn() })
 }
 
 // draw draws the values of c in at most room columns. It returns how many values of a sparkline
@@ -202,8 +202,9 @@ func (p *printer) split(cols []column, notes []string) {
 	}
 	each := 1
 	last := &cols[len(cols)-1]
-	if last.drawn() {
-		each = p.draw(last, max(1, p.Width-total(cols)+last.width))
+	drawn := lists.Filter(lists.Pointers(cols), (*column).drawn)
+	for _, c := range drawn { // they share the rest of the line
+		each = p.draw(c, max(1, c.width+(p.Width-total(cols))/len(drawn)))
 	}
 
 	headings := make([]string, len(cols))

@@ -110,7 +110,7 @@ func (m *maker) blocks(a *article, s *doc.Section) []block {
 func facts(a *article, list doc.Facts) (out []fact) {
 	for _, f := range list {
 		label := capital(f.Label)
-		text := strings.Join(f.Items, "; ")
+		text := f.Text()
 		switch {
 		case f.Alarm:
 			a.Alarms = append(a.Alarms, label+": "+text+".")

@@ -48,7 +48,7 @@ func (m *markdown) top(d *doc.Document) {
 		case doc.Facts:
 			for _, f := range b {
 				if f.Alarm {
-					m.line("**%s: %s**\n", escape(capital(f.Label)), escape(strings.Join(f.Items, "; ")))
+					m.line("**%s: %s**\n", escape(capital(f.Label)), escape(f.Text()))
 				}
 			}
 		case doc.Finding:
@@ -117,9 +117,9 @@ func (m *markdown) facts(list doc.Facts) {
 			m.gap()
 			m.line("%s:\n\n    %s\n", label, strings.Join(f.Items, " "))
 		case label == "":
-			m.line("- %s", escape(strings.Join(f.Items, "; ")))
+			m.line("- %s", escape(f.Text()))
 		default:
-			m.line("- %s: %s", strong(f.Tone, label), escape(strings.Join(f.Items, "; ")))
+			m.line("- %s: %s", strong(f.Tone, label), escape(f.Text()))
 		}
 	}
 }

@@ -128,13 +128,19 @@ func unavailable(r *result.Run) (Figure, bool) {
 // needless returns the number of elections per hour that replaced a leader without a fault or an
 // operation.
 func needless(r *result.Run) (float64, bool) {
-	n := lists.Count(r.Elections, func(e result.Election) bool {
+	n, known := NeedlessElections(r)
+	return float64(n) / time.Duration(r.Measured).Hours(), known
+}
+
+// NeedlessElections counts the elections that replaced a leader without a fault or an operation.
+func NeedlessElections(r *result.Run) (n int, known bool) {
+	n = lists.Count(r.Elections, func(e result.Election) bool {
 		return e.Crash == nil && e.Operation == nil && !e.Initial && e.Elected != nil && *e.Elected >= 0
 	})
 	if r.Groups != nil {
 		n = r.Groups.NeedlessElections
 	}
-	return float64(n) / time.Duration(r.Measured).Hours(), r.Measured > 0 && r.Routing().HasLeader() && !r.Opaque && r.Covers(result.AspectElections)
+	return n, r.Measured > 0 && r.Routing().HasLeader() && !r.Opaque && r.Covers(result.AspectElections)
 }
 
 func count(read func(*result.Commands) uint64) exactOfRun {

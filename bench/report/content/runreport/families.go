@@ -21,6 +21,9 @@ func groupByFamily(runs []namedRun) [][]namedRun {
 	return lists.Map(groups, func(g lists.Group[string, namedRun]) []namedRun { return g.Values })
 }
 
+// isRepeated reports whether some runs differ only by seed.
+func isRepeated(runs []namedRun) bool { return len(groupByFamily(runs)) < len(runs) }
+
 // repeatsSeeds reports whether all protocols ran with the same seeds, and with more than one (--repeat).
 func repeatsSeeds(runs []namedRun) bool {
 	seeds := func(runs []namedRun) []uint64 {

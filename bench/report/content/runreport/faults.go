@@ -25,15 +25,30 @@ func applied(r *result.Run) int { return lists.Count(r.Faults, wasApplied) }
 func wasApplied(f result.Fault) bool { return f.Skipped == "" }
 
 // faults describes the injected faults and how the cluster recovered.
-func faults(r *result.Run) (out []doc.Block) {
-	injected := applied(r)
-	if r.Groups != nil && injected > 0 {
-		out = groupFaults(r)
-	} else if injected > listed && r.Distributions != nil {
-		out = distributions(r, injected)
-	} else {
-		out = list(r)
+func faults(r *result.Run) []doc.Block {
+	out := append(faultTable(r, listed), faultNotes(r)...)
+	facts := unavailable(r)
+	if wait := longestWait(r); wait != "" {
+		facts.Add("Worst wait", wait+": the longest response time; the clients of a failed replica can wait while others are served")
 	}
+	return append(out, append(facts, livelocks(r)...))
+}
+
+// faultTable lists the faults and elections, or summarizes them if there are more than limit faults.
+func faultTable(r *result.Run, limit int) []doc.Block {
+	injected := applied(r)
+	switch {
+	case r.Groups != nil && injected > 0:
+		return groupFaults(r, limit)
+	case injected > limit && r.Distributions != nil:
+		return distributions(r, injected)
+	}
+	return list(r, 2*limit) // each fault can have an election row
+}
+
+// faultNotes names the faults that were skipped and the replicas that a fault stopped.
+func faultNotes(r *result.Run) (out []doc.Block) {
+	injected := applied(r)
 	var skipped lists.Groups[string, result.Fault] // by their description
 	for _, f := range r.Faults {
 		if f.Skipped == "" {
@@ -61,21 +76,27 @@ func faults(r *result.Run) (out []doc.Block) {
 			out = append(out, doc.Note(fmt.Sprintf("n%d %s at %s because of the injected fault \"%s\": %s", s.Node, what, doc.Seconds(s.At), f.Action, s.Why)))
 		}
 	}
-	facts := doc.Facts{}
-	if f, known := values.Of(r, "unavailable"); known && (f.Value > 0 || len(out) > 0) {
-		text := wording.Time(f) + ": the longest time without an acknowledgement" + inOneGroup(r)
-		if f.AtLeast {
-			text += "; an outage had not ended"
-		}
-		facts = doc.Facts{{Label: "Unavailable", Items: []string{text}}}
-		if wait := longestWait(r); wait != "" {
-			facts = append(facts, doc.Fact{Label: "Worst wait", Items: []string{wait + ": the longest response time; the clients of a failed replica can wait while others are served"}})
-		}
+	return out
+}
+
+// unavailable returns the longest outage, or nil if there was neither an outage nor a reason for one.
+func unavailable(r *result.Run) doc.Facts {
+	f, known := values.Of(r, "unavailable")
+	if !known || f.Value == 0 && len(values.Changes(r)) == 0 {
+		return nil
 	}
+	text := wording.Time(f) + ": the longest time without an acknowledgement" + inOneGroup(r)
+	if f.AtLeast {
+		text += "; an outage had not ended"
+	}
+	return doc.Labeled("Unavailable", text)
+}
+
+func livelocks(r *result.Run) (facts doc.Facts) {
 	for i := range r.Livelocks {
 		facts = append(facts, doc.Fact{Label: "Livelock", Tone: doc.Bad, Items: []string{livelock(&r.Livelocks[i])}})
 	}
-	return append(out, facts)
+	return facts
 }
 
 func livelock(l *result.Livelock) string {
@@ -93,9 +114,9 @@ func livelock(l *result.Livelock) string {
 	return text + doc.Plural(l.Timeouts, "timeout") + ", " + doc.Plural(l.Campaigns, "campaign") + ", " + doc.Plural(l.Elected, "election")
 }
 
-// list returns a table with a row for each fault and election. Phase times are measured from the
-// fault.
-func list(r *result.Run) []doc.Block {
+// list returns a table with a row for each fault and election, up to limit. Phase times are measured
+// from the fault.
+func list(r *result.Run, limit int) []doc.Block {
 	t := &doc.Table{Title: "Faults", Columns: []doc.Column{{}, {Name: "at"}, {Name: "detected", Stage: true}, {Name: "elected", Stage: true},
 		{Name: "announced", Optional: 1, Stage: true}, {Name: "first commit", Stage: true}, {Name: "unavail\u00adable"},
 		{Name: "rounds", Optional: 2}, {Name: "leader", Optional: doc.WideOnly}},
@@ -107,7 +128,7 @@ func list(r *result.Run) []doc.Block {
 	if len(rows) == 0 {
 		return nil
 	}
-	more := max(0, len(rows)-2*listed) // each fault can have an election row
+	more := max(0, len(rows)-limit)
 	for _, c := range rows[:len(rows)-more] {
 		row := make([]doc.Cell, len(t.Columns))
 		row[0].Text = "election"

@@ -38,13 +38,13 @@ func TestBuckets(t *testing.T) {
 				values[i] = min(v, 50e9)
 			}
 			l := drawn(t, values)
-			bars, err := buckets(&l)
+			bars, err := buckets(maxBars, &l)
 			if err != nil {
 				t.Fatal(err)
 			}
 			var sum int64
 			for _, b := range bars {
-				sum += b.count
+				sum += b.counts[0]
 			}
 			if sum != int64(n) || len(bars) > maxBars {
 				t.Errorf("n %d, spread %g: %d bars hold %d values", n, spread, len(bars), sum)
@@ -64,12 +64,12 @@ func FuzzHistogram(f *testing.F) {
 	f.Add("")
 	f.Add(drawn(f, contenttest.Lognormal(100, 1e6, 1, 3)).HDR)
 	f.Fuzz(func(t *testing.T, hdr string) {
-		bars, err := buckets(&result.Latency{HDR: hdr})
+		bars, err := buckets(maxBars, &result.Latency{HDR: hdr})
 		if err != nil {
 			return
 		}
 		for i, b := range bars {
-			if b.from >= b.to || b.count <= 0 || i > 0 && b.from < bars[i-1].to*0.999 {
+			if b.from >= b.to || b.counts[0] <= 0 || i > 0 && b.from < bars[i-1].to*0.999 {
 				t.Fatalf("bucket %d of %v", i, bars)
 			}
 		}

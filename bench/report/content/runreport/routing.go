@@ -21,8 +21,7 @@ func distanceHeading(r *result.Run) string {
 	return "round\u00a0trip to\u00a0leader"
 }
 
-// routing says where the clients of a protocol without a leader send their commands, and how many of
-// the commands took the fast path.
+// routing says where the clients of a protocol without a leader send their commands.
 func routing(r *result.Run) (out doc.Facts) {
 	if hasOwnClients(r) {
 		where := "clients are spread evenly over the replicas"
@@ -31,6 +30,11 @@ func routing(r *result.Run) (out doc.Facts) {
 		}
 		out = append(out, doc.Fact{Label: "Routing", Items: []string{where + " and fail over to the next one"}})
 	}
+	return out
+}
+
+// fastPath says how many commands took the fast path, if the protocol has one.
+func fastPath(r *result.Run) (out doc.Facts) {
 	if _, known := values.OfRun(r, "fast_path"); known {
 		d := r.Decisions
 		out = append(out, doc.Fact{Label: "Fast path", Items: []string{

@@ -15,30 +15,23 @@ import (
 	"github.com/consbench/consbench/bench/workload"
 )
 
-// Run returns the terminal report of a "consbench run" result. Several runs are first shown side by
+// Run returns the terminal report of "consbench run --verbose". Several runs are first shown side by
 // side, and then each has a section. rerun is the command that repeats the runs.
 func Run(f *result.File, rerun []string) (*doc.Document, error) {
-	c, err := config.Read(f.Config)
+	d, runs, err := beginReport(f)
 	if err != nil {
-		return nil, fmt.Errorf("cannot read the configuration in the result: %w", err)
+		return nil, err
 	}
-	files := []RunFile{{File: f, config: c}}
-	runs := nameRuns(files)
-	repeated := len(groupByFamily(runs)) < len(runs)
-	d := &doc.Document{Title: protocolsOf(runs), Sections: []doc.Section{runsOpening(files, runs)}}
+	repeated := isRepeated(runs)
 	if len(runs) > 1 {
-		s := doc.Section{Title: d.Title + ", " + conditions(&files[0], false)}
-		s.Add(sideBySide(runs), executionNote(runs))
-		if repeated {
-			s.Add(doc.Note("ranges show the minimum and maximum over the runs; use --output to save every run"))
-		}
+		s := overview(runs)
 		s.Add(caveatsOfRuns(runs)...)
 		s.Add(doc.Text(seeWarnings(runs)))
 		d.Sections = append(d.Sections, s)
 	}
-	for i := range runs {
-		if !repeated || !runs[i].valid() || runs[i].Interrupted || runs[i].Health.Worse() {
-			d.Sections = append(d.Sections, run(&c, &f.Environment, runs[i].Run))
+	for _, r := range runs {
+		if !repeated || r.needsSection() {
+			d.Sections = append(d.Sections, run(&r.file.config, &f.Environment, r.Run))
 		}
 	}
 	sum := doc.Section{Summary: true}
@@ -46,7 +39,7 @@ func Run(f *result.File, rerun []string) (*doc.Document, error) {
 	sum.Add(wording.Interrupted(f.Interrupted))
 	sum.Add(roundTripsOfRuns(runs)...)
 	if repeated {
-		sum.Add(warningsOfRuns(runs))
+		sum.Add(warningsOfRuns(runs, anyWarning))
 	}
 	sum.Add(expectations(f)...)
 	sum.Add(wording.Environment(&f.Environment, rerun))
@@ -54,8 +47,32 @@ func Run(f *result.File, rerun []string) (*doc.Document, error) {
 	return d, nil
 }
 
-// runsOpening returns the first section of a text report. Invalid runs and missed expectations come
-// before any figure.
+// beginReport returns a terminal report that has only its opening, and the runs of f.
+func beginReport(f *result.File) (*doc.Document, []namedRun, error) {
+	c, err := config.Read(f.Config)
+	if err != nil {
+		return nil, nil, fmt.Errorf("cannot read the configuration in the result: %w", err)
+	}
+	files := []RunFile{{File: f, config: c}}
+	runs := nameRuns(files)
+	return &doc.Document{Title: protocolsOf(runs), Sections: []doc.Section{runsOpening(files, runs)}}, runs, nil
+}
+
+// overview returns a section with the conditions of several runs and their side-by-side table.
+func overview(runs []namedRun) doc.Section {
+	s := doc.Section{Title: protocolsOf(runs) + ", " + conditions(runs[0].file, false)}
+	s.Add(sideBySide(runs), executionNote(runs))
+	if isRepeated(runs) {
+		s.Add(doc.Note("ranges show the minimum and maximum over the runs; use --output to save every run"))
+	}
+	return s
+}
+
+// needsSection reports whether something happened to the run that a table of several runs cannot explain.
+func (r namedRun) needsSection() bool { return !r.valid() || r.Interrupted || r.unhealthy() }
+
+// runsOpening returns the first section of a text report. Invalid runs, unstable clusters and missed
+// expectations come before any figure.
 func runsOpening(files []RunFile, runs []namedRun) doc.Section {
 	if len(runs) == 0 {
 		return wording.Opening("Nothing was measured.", "")
@@ -69,13 +86,14 @@ func runsOpening(files []RunFile, runs []namedRun) doc.Section {
 		alarms = append(alarms, "The results of "+someOf(void[1:], runs)+" are not valid either.")
 	}
 	alarms = append(alarms, safetyAlarms(runs)...)
+	alarms = append(alarms, stabilityAlarms(runs)...)
 	alarms = append(alarms, operationAlarms(runs)...)
 	for _, f := range missed(files) {
 		alarms = append(alarms, "The scenario missed "+f.Items[0]+".")
 	}
 	finding, caveat := findingOfOnlyRun(runs)
 	if finding != "" {
-		caveat = wording.Sentences(caveat, seeWarnings(runs))
+		finding = wording.Sentences(finding, seeWarnings(runs))
 	}
 	if len(alarms) > 0 {
 		return wording.Opening(wording.Sentences(alarms...), wording.Sentences(finding, caveat))
@@ -83,9 +101,9 @@ func runsOpening(files []RunFile, runs []namedRun) doc.Section {
 	return wording.Opening(finding, caveat)
 }
 
-// seeWarnings refers the reader to the warnings of the runs. It returns "" if there are none.
+// seeWarnings refers the reader to the warnings that affect the figures. It returns "" if there are none.
 func seeWarnings(runs []namedRun) string {
-	switch len(warningsOfRuns(runs)) {
+	switch len(warningsOfRuns(runs, affectsFigures)) {
 	case 0:
 		return ""
 	case 1:
@@ -121,7 +139,7 @@ func run(c *config.Config, e *result.Environment, r *result.Run) doc.Section {
 	s.Add(readsAndWrites(r)...)
 	s.Add(latency(c, r)...)
 	if r.Latency.Response.Count > 0 {
-		s.Add(histogram(&r.Latency.Response))
+		s.Add(histogram(maxBars, namedRun{Run: r}))
 	}
 	s.Add(regions(r), generators(r))
 	s.Add(groupTables(r)...)
@@ -133,7 +151,8 @@ func run(c *config.Config, e *result.Environment, r *result.Run) doc.Section {
 	return s
 }
 
-func load(c *config.Config, r *result.Run) doc.Facts {
+// throughput returns the rate of acknowledgements and what limited it.
+func throughput(c *config.Config, r *result.Run) doc.Fact {
 	k := &r.Commands
 	got := rate(r, r.Throughput) + " commands/s"
 	if c.Rate > 0 && r.Measured > 0 {
@@ -149,15 +168,20 @@ func load(c *config.Config, r *result.Run) doc.Facts {
 	} else if r.Outcome() == result.OutcomeUndecided && r.Measured > 0 && r.Measured < int64(c.Duration) {
 		over = "over " + doc.Short(r.Measured/1e7*1e7) + " of " + doc.Short(int64(c.Duration)) + ": ended early"
 	}
-	throughput := []string{got, over, "goodput " + rate(r, r.Goodput) + "/s (answered within " + doc.Short(int64(c.Timeout)) + ")"}
+	items := []string{got, over, "goodput " + rate(r, r.Goodput) + "/s (answered within " + doc.Short(int64(c.Timeout)) + ")"}
 	if b := r.Bottleneck(); b != nil {
-		throughput = append(throughput, wording.Limit(b))
+		items = append(items, wording.Limit(b))
 	}
 	if share, known := values.OfRun(r, "throughput/floor"); known {
-		throughput = append(throughput, fmt.Sprintf("%s × the copy-only upper bound of %s/s (measured with this run)", wording.Ratio(share), rate(r, r.Copying)))
+		items = append(items, fmt.Sprintf("%s × the copy-only upper bound of %s/s (measured with this run)", wording.Ratio(share), rate(r, r.Copying)))
 	}
+	return doc.Fact{Label: "Throughput", Items: items}
+}
+
+func load(c *config.Config, r *result.Run) doc.Facts {
+	k := &r.Commands
 	out := doc.Facts{
-		{Label: "Throughput", Items: throughput},
+		throughput(c, r),
 		{Label: "Commands", Items: append([]string{doc.Count(k.Offered) + " offered", doc.Count(k.Acknowledged) + " acknowledged"},
 			counted(k.Refused, "refused", k.TimedOut, "never sent", k.Unknown, "with unknown outcome", k.Late, "late", k.Retried, "retries",
 				k.Duplicates, "duplicates ignored", r.Totals.Overflowed, "messages dropped by full queues")...)},
@@ -165,7 +189,7 @@ func load(c *config.Config, r *result.Run) doc.Facts {
 	if r.Routing().HasLeader() && r.Covers(result.AspectTimers) {
 		out = append(out, doc.Fact{Label: "Timers", Items: timers(c)})
 	}
-	return append(out, routing(r)...)
+	return slices.Concat(out, routing(r), fastPath(r))
 }
 
 // timers lists the settings that determine when elections start.
@@ -193,6 +217,8 @@ var latencyColumns = []doc.Column{
 	{Name: "max"},
 	{Name: "mean", Optional: 1},
 }
+
+const blankNote = doc.Note("blank cells have too few samples")
 
 func latency(c *config.Config, r *result.Run) (out []doc.Block) {
 	if r.Latency.Response.Count == 0 {
@@ -234,7 +260,7 @@ func latency(c *config.Config, r *result.Run) (out []doc.Block) {
 	}
 	out = append(out, t)
 	if blank {
-		out = append(out, doc.Note("blank cells have too few samples"))
+		out = append(out, blankNote)
 	}
 	if l := r.Latency.Read; l != nil && l.Min != nil && *l.Min == 0 && r.Network == config.NetworkSim && c.Cost == "" && l.Unanswered == 0 {
 		out = append(out, doc.Note("a latency of 0 means that the clients are next to the replica; work takes no time in a simulation without --cost"))

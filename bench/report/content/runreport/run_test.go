@@ -160,3 +160,34 @@ func TestConditionsNameChosenReadMode(t *testing.T) {
 		t.Errorf("the conditions are %q", got)
 	}
 }
+
+// TestBrief checks the default reports, and that they keep every warning and every failed check.
+func TestBrief(t *testing.T) {
+	for name, f := range contenttest.Files(t) {
+		d, err := Brief(f, contenttest.RerunWords)
+		if err != nil {
+			t.Fatal(err)
+		}
+		text := contenttest.Show(t, d, term.Options{Width: 80})
+		contenttest.Golden(t, "brief-"+name+".txt", text)
+		text = strings.Join(strings.Fields(text), " ")
+		for _, r := range f.Runs {
+			required := []string{r.Error}
+			for _, w := range r.CodedWarnings() {
+				if len(f.Runs) == 1 || affectsFigures(w) {
+					required = append(required, w.Text)
+				}
+			}
+			for _, c := range r.Verdict.Checks {
+				if !c.OK {
+					required = append(required, c.Detail)
+				}
+			}
+			for _, want := range required {
+				if !strings.Contains(text, doc.Clean(want)) {
+					t.Errorf("%s lacks %q", name, want)
+				}
+			}
+		}
+	}
+}

@@ -54,7 +54,7 @@ func Runs(files []RunFile) (*doc.Document, error) {
 	top := doc.Section{Summary: true}
 	alarms := append(invalidRuns(runs), missed(files)...)
 	top.Add(alarms, safetyFacts(runs))
-	for _, text := range operationAlarms(runs) {
+	for _, text := range append(stabilityAlarms(runs), operationAlarms(runs)...) {
 		top.Add(doc.Finding(text))
 	}
 	top.Add(wording.Opening(findingOfOnlyRun(runs)).Blocks...)
@@ -64,7 +64,7 @@ func Runs(files []RunFile) (*doc.Document, error) {
 	for i := range files {
 		top.Add(doc.Note(conditions(&files[i], len(files) > 1)))
 	}
-	top.Add(slices.Concat(differences(files), machineDifferences(files), definitionDifferences(files), warningsOfRuns(runs)))
+	top.Add(slices.Concat(differences(files), machineDifferences(files), definitionDifferences(files), warningsOfRuns(runs, affectsFigures)))
 	d.Sections = []doc.Section{top}
 	add := func(name string, blocks ...doc.Block) {
 		s := doc.Section{Name: name}
@@ -85,7 +85,7 @@ func Runs(files []RunFile) (*doc.Document, error) {
 		addEvents()
 	}
 	add("Reads and writes", readsAndWritesOfRuns(runs)...)
-	add("Latency", latencyFigures(runs)...)
+	add("Latency", append(latencyFigures(runs), warningsOfRuns(runs, lacksSamples))...)
 	if !eventful {
 		addEvents()
 	}
@@ -155,7 +155,7 @@ func caveatsOfRuns(runs []namedRun) []doc.Block {
 	if len(partial) > 0 {
 		cut = "The figures of " + someOf(partial, runs) + " cover only a part of the duration."
 	}
-	if len(groupByFamily(runs)) < len(runs) && len(valid)-len(partial) < len(runs) {
+	if isRepeated(runs) && len(valid)-len(partial) < len(runs) {
 		excluded = "A median ignores invalid and interrupted runs, unless there are no others."
 	}
 	var s doc.Section

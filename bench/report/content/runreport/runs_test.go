@@ -213,7 +213,7 @@ func TestFewSamplesWarning(t *testing.T) {
 	b.Warn(result.WarnUnsent, "13 commands were never sent")
 	b.Warn(result.WarnFewSamples, "too few responses (13)")
 	const want = "Warning: all runs: there were too few responses for some quantiles, which are left blank\nWarning: paxos: 13 commands were never sent"
-	if got := contenttest.FactLines(warningsOfRuns(nameRuns(fileOf(a, b)))); got != want {
+	if got := contenttest.FactLines(warningsOfRuns(nameRuns(fileOf(a, b)), anyWarning)); got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 }

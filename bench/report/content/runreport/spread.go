@@ -49,7 +49,7 @@ func AddSpread(d *doc.Document, f *result.File, earlier []store.Entry) {
 		return
 	}
 	s := &d.Sections[len(d.Sections)-1]
-	s.Blocks = slices.Insert(s.Blocks, max(0, len(s.Blocks)-1), doc.Block(doc.Facts{{Label: "Spread", Items: items}})) // above the machine
+	s.Blocks = slices.Insert(s.Blocks, max(0, len(s.Blocks)-1), doc.Block(doc.Facts{{Label: "Spread", Items: items}})) // above the machine and the rerun command
 }
 
 // matchingRuns returns the latest correct runs of a protocol that have the configuration and machine of f.

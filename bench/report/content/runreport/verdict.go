@@ -75,6 +75,34 @@ func verdict(c *config.Config, r *result.Run) doc.Facts {
 	return out
 }
 
+// briefVerdict omits the details of the checks of a correct run. Other verdicts are given in full.
+func briefVerdict(r namedRun) doc.Facts {
+	if !r.valid() {
+		return verdict(&r.file.config, r.Run)
+	}
+	names := lists.Map(r.Verdict.Checks, func(c result.Check) string { return CheckName(c.Name) })
+	return append(correct(r, doc.List(names...)), omissions([]namedRun{r})...)
+}
+
+// correct returns the verdict of a valid run, with a text about its checks.
+func correct(r namedRun, text string) doc.Facts {
+	if !r.file.config.Durable() {
+		text += ", " + doc.Keep("but NOT DURABLE")
+	}
+	return doc.Good.Labeled(r.Verdict.Word(), text)
+}
+
+// omissions names the checks that were skipped or sampled.
+func omissions(runs []namedRun) (out doc.Facts) {
+	for _, extent := range []string{result.OmissionSkipped, result.OmissionSampled} {
+		out.Add(" "+extent, mergeTexts(runs, func(r namedRun) []string {
+			omitted := lists.Filter(r.Verdict.Omissions, func(o result.Omission) bool { return o.Extent == extent })
+			return lists.Map(omitted, func(o result.Omission) string { return o.Check })
+		})...)
+	}
+	return out
+}
+
 // verdictWord returns the verdict of a run as one word.
 func verdictWord(r *result.Run) doc.Cell {
 	c := doc.Cell{Text: r.OutcomeWord(), Tone: doc.Bad}

@@ -22,19 +22,35 @@ func warnings(r *result.Run) (out doc.Facts) {
 	return out
 }
 
-// warningsOfRuns returns the warnings of all runs. A warning that several runs share appears once.
-func warningsOfRuns(runs []namedRun) (out doc.Facts) {
-	var warned lists.Groups[string, namedRun] // by the text of the warning
-	for i := range runs {
-		for _, warning := range runs[i].CodedWarnings() {
-			w := warning.Text
-			if len(runs) > 1 && warning.Code == result.WarnFewSamples { // the counts differ
-				w = "there were too few responses for some quantiles, which are left blank"
+// Filters for [warningsOfRuns]. Too few samples only leave a quantile blank, and do not affect the
+// figures that are shown.
+func anyWarning(result.Warning) bool       { return true }
+func lacksSamples(w result.Warning) bool   { return w.Code == result.WarnFewSamples }
+func affectsFigures(w result.Warning) bool { return !lacksSamples(w) }
+
+// warningsOfRuns returns the selected warnings of all runs. A warning that several runs share appears once.
+func warningsOfRuns(runs []namedRun, selected func(result.Warning) bool) doc.Facts {
+	texts := mergeTexts(runs, func(r namedRun) []string {
+		return lists.Map(lists.Filter(r.CodedWarnings(), selected), func(w result.Warning) string {
+			if len(runs) > 1 && lacksSamples(w) { // the counts differ
+				return "there were too few responses for some quantiles, which are left blank"
 			}
-			warned.Add(w, runs[i])
+			return w.Text
+		})
+	})
+	return lists.Map(texts, func(text string) doc.Fact { return wording.Warning("Warning", text) })
+}
+
+// mergeTexts returns each distinct text of the runs once. If there are several runs, a text starts with
+// the names of those that it applies to.
+func mergeTexts(runs []namedRun, textsOf func(namedRun) []string) (out []string) {
+	var byText lists.Groups[string, namedRun]
+	for _, r := range runs {
+		for _, text := range lists.Unique(textsOf(r)) {
+			byText.Add(text, r)
 		}
 	}
-	for _, g := range warned {
+	for _, g := range byText {
 		text := g.Key
 		switch {
 		case len(runs) == 1:
@@ -43,7 +59,7 @@ func warningsOfRuns(runs []namedRun) (out doc.Facts) {
 		default:
 			text = someOf(g.Values, runs) + ": " + text
 		}
-		out = append(out, wording.Warning("Warning", text))
+		out = append(out, text)
 	}
 	return out
 }

@@ -1,0 +1,164 @@
+package runreport
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/consbench/consbench/bench/report/content/internal/wording"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// The size of the brief report.
+const (
+	heightOfOne     = 40 // lines for one run
+	heightOfSeveral = 49 // leaves one of 50 lines for the command
+	briefFaults     = 4  // more faults are summarized
+)
+
+// Brief returns the default terminal report of "consbench run". It is designed to fit on one screen,
+// but it includes every warning and the full explanation of a run that is not valid.
+func Brief(f *result.File, rerun []string) (*doc.Document, error) {
+	d, runs, err := beginReport(f)
+	if err != nil {
+		return nil, err
+	}
+	d.Height = heightOfOne
+	if len(runs) > 1 {
+		d.Height = heightOfSeveral
+		d.Sections = append(d.Sections, briefOverview(runs))
+	}
+	for _, r := range runs {
+		if len(runs) == 1 || r.needsSection() {
+			d.Sections = append(d.Sections, briefRun(r))
+		}
+	}
+	end := doc.Section{Summary: true}
+	end.Add(latencyFigure(runs), wording.Interrupted(f.Interrupted))
+	end.Add(expectations(f)...)
+	last := doc.Labeled("More", "--verbose adds the timeline, the costs and the machine")
+	if len(rerun) > 0 {
+		last = append(last, doc.Fact{Label: "Rerun", Items: rerun, Command: true})
+	}
+	end.Add(last)
+	d.Sections = append(d.Sections, end)
+	return d, nil
+}
+
+// briefRun returns the section of one run.
+func briefRun(named namedRun) doc.Section {
+	c, r := &named.file.config, named.Run
+	if r.Error != "" || r.AbortedInWarmup() { // There are no figures to leave out.
+		return run(c, &named.file.Environment, r)
+	}
+	s := doc.Section{Title: doc.List(wording.Texts(wording.Headline(c, r))...)}
+	s.Add(slices.Concat(doc.Facts{throughput(c, r)}, unavailable(r), fastPath(r), slowestGroup(r), doc.Labeled("Staleness", staleness(r)...)))
+	s.Add(briefLatency(named)...)
+	s.Add(histogram(briefBars, named), briefRegions(r), generators(r))
+	s.Add(operationBlocks(r)...)
+	s.Add(faultTable(r, briefFaults)...)
+	s.Add(faultNotes(r)...)
+	s.Add(endpoints(r)...)
+	if !r.Covers(result.AspectCommits) { // The setup names the assumptions made about an external cluster.
+		s.Add(doc.Labeled("Setup", r.Setup...))
+	}
+	s.Add(timelineOnRequest(named))
+	s.Add(slices.Concat(livelocks(r), keptLogs(r), briefVerdict(named), health(r), warnings(r)))
+	return s
+}
+
+// briefLatency is like [latency], but omits the quantiles for which there are too few samples.
+func briefLatency(r namedRun) []doc.Block {
+	blocks := latency(&r.file.config, r.Run)
+	for _, t := range doc.Only[*doc.Table](blocks) {
+		t.Compact()
+	}
+	return slices.DeleteFunc(blocks, func(b doc.Block) bool { return b == blankNote })
+}
+
+// briefRegions is like [regions], but a narrow terminal omits the less important columns without a note.
+func briefRegions(r *result.Run) *doc.Table {
+	t := regions(r)
+	t.Compact()
+	for i := range t.Columns {
+		if c := &t.Columns[i]; c.Optional > 0 && !strings.HasSuffix(c.Name, "p99") {
+			c.Optional += doc.WideOnly
+		}
+	}
+	return t
+}
+
+// timelineOnRequest returns the timeline as a figure that is drawn only if all plots are requested.
+func timelineOnRequest(r namedRun) doc.Block {
+	f, exists := overTime(r.Run).(*doc.Figure)
+	if !exists {
+		return nil
+	}
+	f.Extra = true
+	f.Panels[0].Y.Title += " by " + r.name
+	return f
+}
+
+// keptLogs says where the logs of a run were kept, if they were.
+func keptLogs(r *result.Run) doc.Facts {
+	if r.Storage == nil || r.Storage.Files == "" {
+		return nil
+	}
+	return doc.Labeled("Storage", "logs kept in "+r.Storage.Files)
+}
+
+// briefOverview shows several runs side by side. It also has the remarks and the verdicts of the runs
+// that get no section of their own.
+func briefOverview(runs []namedRun) doc.Section {
+	s := overview(runs)
+	ordinary := slices.DeleteFunc(slices.Clone(runs), namedRun.needsSection)
+	var facts doc.Facts
+	if !isRepeated(runs) {
+		for _, text := range mergeTexts(runs, notesOfRun) {
+			s.Add(doc.Note(text))
+		}
+		s.Add(histogram(briefBars, runs...), mediansByRegion(runs))
+		for _, r := range ordinary {
+			s.Add(timelineOnRequest(r))
+			for _, f := range slices.Concat(notDone(r.Run), livelocks(r.Run), keptLogs(r.Run)) {
+				f.Items[0] = r.name + ": " + f.Items[0]
+				facts = append(facts, f)
+			}
+		}
+	}
+	s.Add(caveatsOfRuns(runs)...)
+	for _, g := range groupByFamily(runs) {
+		switch {
+		case slices.ContainsFunc(g, namedRun.needsSection):
+		case len(g) > 1:
+			facts = append(facts, correct(g[0], runsName(g)+" passed its checks in all "+doc.Plural(len(g), "run"))...)
+		default:
+			facts = append(facts, correct(g[0], g[0].name+" passed "+doc.Plural(len(g[0].Verdict.Checks), "check"))...)
+		}
+	}
+	s.Add(slices.Concat(facts, omissions(runs), warningsOfRuns(runs, anyWarning)))
+	return s
+}
+
+// notesOfRun returns the remarks that limit the meaning of a run's figures.
+func notesOfRun(r namedRun) []string {
+	notes := doc.Only[doc.Note](append(briefLatency(r), faultNotes(r.Run)...))
+	return lists.Map(notes, func(n doc.Note) string { return string(n) })
+}
+
+// mediansByRegion returns the median response time of each region in each run.
+func mediansByRegion(runs []namedRun) *doc.Table {
+	t := &doc.Table{Title: "Regions (p50)", Columns: columnsOfGroups(groupByFamily(runs))}
+	all := lists.FlatMap(runs, func(r namedRun) []result.Region { return r.Regions })
+	for _, name := range lists.Distinct(all, func(g result.Region) string { return g.Name }) {
+		t.AddKnown(doc.Words(name), lists.Map(runs, func(r namedRun) doc.Cell {
+			g := lists.Find(r.Regions, func(g result.Region) bool { return g.Name == name })
+			if g == nil {
+				return doc.Cell{}
+			}
+			return latencyCell(&g.Response, "p50")
+		}))
+	}
+	return t
+}

@@ -1,0 +1,51 @@
+package runreport
+
+import (
+	"fmt"
+
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
+	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+var endStates = map[finding.EndState]string{
+	finding.EndInOutage:      "an outage had not ended",
+	finding.EndPartialOutage: "some clients were still not being served",
+	finding.EndInFailover:    "a failover had not finished",
+	finding.EndSlow:          fmt.Sprintf("the slowest responses still took more than %d times as long as before the first fault", finding.SlowFactor),
+}
+
+// stabilityAlarms returns sentences about the valid runs whose cluster had not recovered at the end, or
+// held elections without a fault.
+func stabilityAlarms(runs []namedRun) (alarms []string) {
+	var unrecovered lists.Groups[finding.EndState, namedRun]
+	var electing []namedRun
+	elections := 0
+	for _, r := range lists.Filter(runs, namedRun.valid) {
+		if state := finding.EndStateOf(&r.file.config, r.Run); state != finding.EndRecovered && !r.Interrupted {
+			unrecovered.Add(state, r)
+		}
+		if n, known := values.NeedlessElections(r.Run); known && n > 0 {
+			electing = append(electing, r)
+			elections += n
+		}
+	}
+	subject := func(some []namedRun) string {
+		if len(runs) == 1 {
+			return "The cluster"
+		}
+		return "With " + someOf(some, runs) + ", the cluster"
+	}
+	for _, g := range unrecovered {
+		alarms = append(alarms, subject(g.Values)+" had not recovered at the end of the run: "+endStates[g.Key]+".")
+	}
+	if elections > 0 {
+		count := doc.Plural(elections, "election")
+		if len(electing) > 1 {
+			count = "a total of " + count
+		}
+		alarms = append(alarms, subject(electing)+" held "+count+" that no injected fault caused.")
+	}
+	return alarms
+}
