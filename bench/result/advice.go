@@ -68,6 +68,8 @@ type AdvisedRun struct {
 	Values map[string]Seeds `json:"values"` // by metric, in its unit
 	More   []string         `json:"more"`   // command that repeats these runs, split into parts that must not be wrapped
 
+	Overloaded bool `json:"overloaded,omitempty"` // see [Side.Unsteady]; only runs with Versus are tested
+
 	// Versus compares the runs of a candidate (B) with those of the recommended one (A), seed by seed. It has
 	// the latencies, also by region, or the effects of a crash. The recommended candidate is compared with itself.
 	Versus []Line `json:"versus,omitempty"`

@@ -85,6 +85,14 @@ func (s *Side) Clustered() bool {
 	return hits > 0 && hits < runs
 }
 
+// Unsteady reports whether so many runs of s were overloaded that its latencies are not ranked. Live figures are
+// medians, so that takes most runs. Simulated figures are means, so several seeds are enough if they are more
+// than a tenth.
+func (s *Side) Unsteady(simulated bool) bool {
+	n := s.Overloaded()
+	return 2*n > s.Good || simulated && n > 1 && 10*n > s.Good
+}
+
 // Hides reports whether a run of s has an aspect in [Run.Hidden].
 func (s *Side) Hides(a Aspect) bool {
 	return slices.ContainsFunc(s.Samples, func(s Sample) bool { return s.Hidden.Has(a) })

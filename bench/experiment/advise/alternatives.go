@@ -115,12 +115,15 @@ func verdict(alt *result.AdvisedAlternative, faultFree, crash *result.AdvisedRun
 	longest := crash.Values[outage]
 	longest.Median = longest.High // Outages vary widely, so only one beyond the leader's whole range counts.
 	gains := func(metric string) bool {
+		if faultFree.Overloaded { // its latencies have no verdicts, but they grow without limit
+			return !alt.Overloaded
+		}
 		return lower(alt.Values[metric], faultFree.Values[metric]) && slices.ContainsFunc(alt.Versus, func(l result.Line) bool {
 			return l.Metric == metric && l.Region == "" && l.Verdict == stat.Better.String()
 		})
 	}
 	switch {
-	case worse(alt.Values[median], faultFree.Values[median]):
+	case alt.Overloaded && !faultFree.Overloaded, worse(alt.Values[median], faultFree.Values[median]):
 		return result.HigherMedian
 	case worse(alt.Values[tail], faultFree.Values[tail]):
 		return result.HigherTail
@@ -128,7 +131,7 @@ func verdict(alt *result.AdvisedAlternative, faultFree, crash *result.AdvisedRun
 		return result.Similar
 	case worse(alt.Crash.Values[outage], longest):
 		return result.LongerOutage
-	case worse(alt.Crash.Values[median], crash.Values[median]):
+	case alt.Crash.Overloaded && !crash.Overloaded, worse(alt.Crash.Values[median], crash.Values[median]):
 		return result.SlowerAfterCrash
 	case alt.AssumedConflicts > 0:
 		return result.BetterIfAssumed

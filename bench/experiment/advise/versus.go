@@ -51,6 +51,7 @@ func (a *advisor) versus(runs []*result.AdvisedRun, base int, metrics []string) 
 			return err
 		}
 		for i, against := range c.Against {
+			others[i].Overloaded = c.Sides[against.Side].Unsteady(c.Exact)
 			lines := against.Lines
 			if slices.Equal(metrics, latencies) {
 				lines = append(lines, against.Regions...)

@@ -71,7 +71,7 @@ func (r *runner) simulate() error {
 	var p pilot
 	for _, j := range first {
 		if j.file != nil && len(j.file.Runs) > 0 {
-			if s := SampleOf(&j.file.Runs[0], 0); s.Status == result.Good {
+			if s := SampleOf(&j.file.Runs[0], &r.sides[j.side].Config, 0); s.Status == result.Good {
 				p.observe(&j.file.Runs[0], &s)
 			}
 		}
@@ -195,7 +195,7 @@ func (r *runner) record(j *job) {
 		}
 		run := &j.file.Runs[0]
 		r.unhealthy = run.Health.Worse()
-		s := SampleWithRegions(run, j.pair)
+		s := SampleWithRegions(run, &r.sides[j.side].Config, j.pair)
 		if j.shared {
 			DropProcessWide(&s)
 		}

@@ -8,16 +8,13 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/experiment/internal/overload"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
 )
-
-// keepsUp is the fraction of the offered commands above which the offered rate, not the side,
-// determines the throughput.
-const keepsUp = 0.98
 
 // Judge recomputes the comparisons in c from its samples.
 func Judge(c *result.Comparison) {
@@ -133,6 +130,7 @@ func (b *both) qualify(d *draft, reweighted, otherWorkload bool) {
 	}
 	b.allowForRouting(d)
 	b.allowForPipes(d)
+	b.allowForOverload(d)
 }
 
 // offers reports whether side 0 or 1 was offered operations of a kind, which is read or write.
@@ -257,7 +255,7 @@ func (b *both) values(m measure.Metric, of func(s, other *result.Sample) (values
 	default:
 		b.estimatePairs(d, paired)
 	}
-	if d.Verdict != result.OneSided && m.Kind == measure.CommandRate {
+	if d.Verdict != result.OneSided && m.Kind == measure.CommandRate && !b.fellBehind() {
 		if b.limited(0) && b.limited(1) {
 			d.Verdict, d.Lacks, d.Needed = result.OfferedRate, "", 0
 		} else if d.Verdict != stat.Same.String() && b.costless() {
@@ -349,7 +347,7 @@ func (b *both) limited(side int) bool {
 			shares = append(shares, p[side].Values["throughput"]*cfg.Duration.Seconds()/offered)
 		}
 	}
-	return cfg.Rate > 0 && stat.Summarize(shares).Median >= keepsUp
+	return cfg.Rate > 0 && stat.Summarize(shares).Median >= overload.KeepsUp
 }
 
 // measured stores an estimate with a confidence interval in d. [both.decide] sets the verdict

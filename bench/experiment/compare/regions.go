@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
@@ -13,8 +14,8 @@ import (
 
 // SampleWithRegions is like [SampleOf], but for a run with a topology it also stores the response
 // times of each region and the winners of the elections.
-func SampleWithRegions(run *result.Run, pair int) result.Sample {
-	s := SampleOf(run, pair)
+func SampleWithRegions(run *result.Run, cfg *config.Config, pair int) result.Sample {
+	s := SampleOf(run, cfg, pair)
 	if s.Status != result.Good || len(run.Regions) == 0 {
 		return s
 	}

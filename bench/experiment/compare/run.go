@@ -10,6 +10,7 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/experiment/internal/overload"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
@@ -127,7 +128,7 @@ func (r *runner) recorded(i int, f *result.File) {
 		if run.Protocol != r.sides[i].Config.Protocols[0] {
 			continue
 		}
-		s := SampleWithRegions(run, pair)
+		s := SampleWithRegions(run, &r.sides[i].Config, pair)
 		if r.c.Exact {
 			s.Pair = int(run.Seed - r.firstSeed())
 		}
@@ -144,8 +145,8 @@ func (r *runner) firstSeed() uint64 {
 	return r.sides[0].Config.Seed
 }
 
-// SampleOf extracts the values that a comparison stores for a run.
-func SampleOf(run *result.Run, pair int) result.Sample {
+// SampleOf extracts the values that a comparison stores for a run of cfg.
+func SampleOf(run *result.Run, cfg *bench.Config, pair int) result.Sample {
 	s := result.Sample{Pair: pair, Seed: run.Seed, Status: run.Outcome().Status(), Detail: run.Reason(), Disturbed: bench.Disturbed(run)}
 	s.Aborted = run.Outcome() == result.OutcomeAborted
 	if run.Health.Worse() {
@@ -154,6 +155,7 @@ func SampleOf(run *result.Run, pair int) result.Sample {
 	if s.Status != result.Good {
 		return s
 	}
+	s.Overload = overload.Evidence(run, cfg)
 	s.Bottleneck, s.Hidden = run.Bottleneck(), run.Hidden
 	s.Values, s.Elections, s.Never, s.Waited = map[string]float64{}, map[string][]int64{}, map[string]int{}, map[string][]int64{}
 	s.Faults = lists.Count(run.Faults, func(f result.Fault) bool { return f.Skipped == "" })

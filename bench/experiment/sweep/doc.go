@@ -33,21 +33,7 @@
 //
 // # Overload
 //
-// An open loop is overloaded if it acknowledges fewer commands than are offered, so that its
-// backlog grows. Over the whole measured period the acknowledged rate is always slightly too low,
-// because commands that are due just before the end complete after it. The second half of the
-// period has no such bias, because it also completes commands from the first half.
-//
-// A run is therefore overloaded if its second half acknowledges less than 98% of the offered rate,
-// by a margin of three standard deviations of Poisson arrivals, or if more than one command in a
-// thousand never gets a response. Runs with faults or phases are not stationary and are not
-// classified in this way. A closed loop cannot be overloaded, because it waits for responses.
-//
-// Counting responses is unreliable just above the capacity, because they then come in large
-// batches. The growth of the response time remains reliable. If the offered rate is L and the
-// capacity X, the response time grows by 1 - X/L seconds per second. A run is also overloaded if
-// that growth exceeds 2% by the same margin.
-//
+// The package overload defines when a run is overloaded, with a margin for the noise of its arrivals.
 // The margin is wide for a run with few commands: 8% for 1,500 of them. In simulation, an extra
 // run, called a probe, decides the cases that fall within the margin. The probe has the same rate,
 // constant arrivals and no faults, so it needs no margin, and a growth of 0.5% counts as overload.

@@ -45,9 +45,6 @@ func verdicts(c *result.Comparison, a *result.Against, base, p *result.SweepPoin
 		a.Lines, a.Regions = []result.Line{}, nil
 		return a
 	}
-	if base.Overload != "" && p.Overload != "" { // their latencies depend on the length of the runs
-		a.Lines, a.Regions = slices.DeleteFunc(a.Lines, func(l result.Line) bool { return l.Metric != "throughput" }), nil
-	}
 	a.Lines = slices.DeleteFunc(a.Lines, func(l result.Line) bool {
 		return !measure.IsKeyFor(l.Metric, true) && !measure.IsKeyFor(l.Metric, false) && !strings.HasPrefix(l.Metric, "election.unavailable") &&
 			l.AllMessages == nil && l.Metric != "response.max" && l.Metric != "read.offered" && !slices.ContainsFunc(also, func(m measure.Metric) bool { return m.Name == l.Metric })

@@ -6,6 +6,7 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/experiment/compare"
+	"github.com/consbench/consbench/bench/experiment/internal/overload"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
@@ -13,12 +14,11 @@ import (
 )
 
 func sampleOf(run *result.Run, cfg *bench.Config, rep int) result.SweepSample {
-	s := result.SweepSample{Sample: compare.SampleWithRegions(run, rep), Warnings: run.Warnings, WarningCodes: run.WarningCodes}
+	s := result.SweepSample{Sample: compare.SampleWithRegions(run, cfg, rep), Warnings: run.Warnings, WarningCodes: run.WarningCodes}
 	s.Seed = cfg.Seed
 	if s.Status == result.Good && run.Measured > 0 {
-		s.Offered = offeredRate(run)
+		s.Offered = overload.OfferedRate(run)
 		s.Backlog = max(0, (s.Offered-run.Throughput)*float64(run.Measured)/1e9)
-		s.Overload = overload(run, cfg)
 		s.Busy = s.Bottleneck.Utilization()
 		for _, m := range values.Regional(run) {
 			compare.AddValue(&s.Sample, run, m.Name)

@@ -17,6 +17,7 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/experiment/compare"
+	"github.com/consbench/consbench/bench/experiment/internal/overload"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
@@ -111,14 +112,9 @@ func notes(o *Options) (out []string) {
 	if !o.Base.RanksThroughput() && !slices.ContainsFunc(o.Over, func(a Axis) bool { return a.Setting == "cost" || a.Setting == "bandwidth" }) && slices.Contains(Load, o.Over[0].Setting) {
 		out = append(out, "This simulation has no cost model, so load adds no latency and throughput has no limit. Use --cost or a live network.")
 	}
-	if o.Base.Rate > 0 || o.Over[0].Setting == "rate" {
-		switch {
-		case len(o.Base.Faults) == 0:
-		case len(o.Objective) > 0 && o.Base.Network == bench.NetworkSim:
-			out = append(out, "Overload is tested in separate runs without faults, because an outage also causes a backlog.")
-		default:
-			out = append(out, "Overload is not detected in runs with faults, because an outage also causes a backlog.")
-		}
+	openLoop := o.Base.Rate > 0 || o.Over[0].Setting == "rate"
+	if openLoop && len(o.Base.Faults) > 0 && len(o.Objective) > 0 && o.Base.Network == bench.NetworkSim {
+		out = append(out, "Overload is also tested in separate runs without faults, because an outage can hide a small shortfall.")
 	}
 	if o.Base.Network != bench.NetworkSim && o.Repeat == 1 && len(o.Objective) == 0 {
 		out = append(out, "Each point is a single live run, so its noise is unknown. Use --repeat to measure the variation.")
@@ -345,7 +341,7 @@ func (r *runner) sample(ctx context.Context, name string, cfg *bench.Config, rep
 	}
 	run, err := r.execute(ctx, name, *cfg)
 	const retries = 2 // the first estimate may rest on very few samples
-	for try := 0; try < retries && stretch && err == nil && run.Err() == nil && overload(run, cfg) == ""; try++ {
+	for try := 0; try < retries && stretch && err == nil && run.Err() == nil && overload.Evidence(run, cfg) == ""; try++ {
 		longer := sampledDuration(run, cfg, r.o.Objective)
 		if longer == cfg.Duration {
 			break
@@ -378,10 +374,12 @@ func (r *runner) settleOverload(ctx context.Context, name string, s *result.Swee
 	switch search := len(r.o.Objective) > 0; {
 	case s.Overload != "" && time.Duration(run.Measured) >= settling(run):
 		return nil
-	case conclusive(run, cfg):
-		s.Overload = probed(run)
+	case s.Overload != "" && len(cfg.Faults) > 0: // a probe has no faults, so it cannot refute this
 		return nil
-	case !search && (!stationary(cfg) || s.Overload == "" && !queued(run)):
+	case conclusive(run, cfg):
+		s.Overload = overload.Probed(run)
+		return nil
+	case !search && (!overload.Stationary(cfg) || s.Overload == "" && !queued(run) && !overload.Suspected(run, cfg)):
 		return nil
 	}
 	c := probeFor(run, *cfg)
@@ -391,7 +389,7 @@ func (r *runner) settleOverload(ctx context.Context, name string, s *result.Swee
 	}
 	switch probe.Outcome() {
 	case result.OutcomeCorrect:
-		s.Overload = probed(probe)
+		s.Overload = overload.Probed(probe)
 	case result.OutcomeIncorrect:
 		*s = sampleOf(probe, &c, s.Pair)
 		s.Detail += fmt.Sprintf(" (in the test for overload, which runs with --arrival constant --duration %s and no faults)", workload.FormatDuration(c.Duration))

@@ -22,6 +22,11 @@ type CaveatKind uint8
 // Kinds of caveats. Those before [Details] can change the reader's conclusion.
 const (
 	NoCommonSeed         CaveatKind = iota // the sides have valid runs, but none that pair with one of the base
+	FreeSyncs                              // simulated syncs take no time
+	IndependentSyncs                       // the simulated syncs of separate logs do not compete for a device
+	FreeWork                               // the sides differ in how much work they do, which takes no time
+	OneLoop                                // the sides differ in their groups, which share one CPU in simulation
+	LiveOnlySetting                        // the sides differ in a setting that affects only live runs
 	Disturbed                              // other programs kept the CPUs busy during N of Of runs
 	NotInterleaved                         // the sides' live runs were recorded at another time
 	StaleReads                             // the sides' reads are not linearizable
@@ -49,10 +54,6 @@ const (
 	Executes        // the sides' committed commands may wait to be executed, unlike those of the others
 	UnlikeElections // the failovers differ from those of consbench elections
 )
-
-// LimitsModel reports whether the caveat says that the answer rests on a model that does not apply to what the
-// sides differ in.
-func (k CaveatKind) LimitsModel() bool { return k == NoConflicts }
 
 func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out []Caveat) {
 	add := func(kind CaveatKind, applies bool) {
@@ -83,6 +84,9 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 	sides(NoCommonSeed, func(i int, s *result.Side) bool {
 		return sampled && s.Good > 0 && c.Sides[0].Good > 0 && slices.ContainsFunc(c.Against, func(a result.Against) bool { return a.Side == i && a.Pairs == 0 })
 	})
+	if c.Exact && sampled {
+		out = append(out, modelLimits(configs)...)
+	}
 	if n, of := c.Disturbed(); n > 0 {
 		out = append(out, Caveat{Kind: Disturbed, N: n, Of: of})
 	}

@@ -14,6 +14,11 @@ import (
 // caveats has the text of each kind of caveat. [CaveatText] replaces the words in braces.
 var caveats = map[finding.CaveatKind]string{
 	finding.NoCommonSeed:         "No valid run of {sides} pairs with one of {base}. Simulated runs are paired by their seeds.",
+	finding.FreeSyncs:            "Simulated disk writes and syncs take no time here, so their cost is missing. Set --sync-latency, or use --network tcp.",
+	finding.IndependentSyncs:     "Simulated logs do not compete for a disk, so separate logs can be far slower than shown. Use --network tcp --storage disk.",
+	finding.FreeWork:             "CPU time is not simulated here, so the cost of more or larger messages is missing. Add --cost epyc, or use --network tcp.",
+	finding.OneLoop:              "A simulated node runs all groups on one CPU, so more groups cannot use more CPUs. Use --network tcp.",
+	finding.LiveOnlySetting:      "--gogc and --verify-all do not affect simulated time. Use --network tcp to see what they cost.",
 	finding.Disturbed:            "Other programs kept the CPUs busy during {n} of {all} runs.",
 	finding.NotInterleaved:       "The runs of {sides} were not interleaved with the others, so changes in the machine's speed may look like differences.",
 	finding.StaleReads:           "The reads of {sides} are not linearizable.",

@@ -1,0 +1,25 @@
+package compare
+
+import "github.com/consbench/consbench/bench/result"
+
+// unsteady reports whether side 0 or 1 was not in a steady state.
+func (b *both) unsteady(side int) bool { return b.sides[side].Unsteady(b.c.Exact) }
+
+// allowForOverload withdraws the ratio and the verdict of a latency if a side was not in a steady state.
+// Longer runs would give that side any higher latency.
+func (b *both) allowForOverload(d *draft) {
+	if d.metric.IsLatency() && d.Verdict != result.OneSided && (b.unsteady(0) || b.unsteady(1)) {
+		dropRatio(&d.Line)
+		d.Verdict = result.Overloaded
+		d.A.Overloaded, d.B.Overloaded = b.unsteady(0), b.unsteady(1)
+	}
+}
+
+// fellBehind reports whether a side failed to serve its load, so that throughput ranks the sides even if work
+// takes no time. That does not hold for two closed loops that both stopped.
+func (b *both) fellBehind() bool {
+	if b.configs[0].Rate == 0 {
+		return b.unsteady(0) != b.unsteady(1)
+	}
+	return b.unsteady(0) || b.unsteady(1)
+}

@@ -1,0 +1,245 @@
+// Package overload decides whether a run was in a steady state. If it was not, its latencies depend on
+// its length.
+//
+// An open loop is overloaded if it acknowledges fewer commands than are offered, so that its
+// backlog grows. Over the whole measured period the acknowledged rate is always slightly too low,
+// because commands that are due just before the end complete after it. The second half of the
+// period has no such bias, because it also completes commands from the first half.
+//
+// A run is therefore overloaded if its second half acknowledges less than 98% of the offered rate,
+// by a margin of three standard deviations of Poisson arrivals, or if more than one command in a
+// thousand never gets a response. A load with phases is not stationary and is not
+// classified in this way. A closed loop cannot be overloaded, because it waits for responses.
+//
+// Counting responses is unreliable just above the capacity, because they then come in large
+// batches. The growth of the response time remains reliable. If the offered rate is L and the
+// capacity X, the response time grows by 1 - X/L seconds per second. A run is also overloaded if
+// that growth exceeds 2% by the same margin.
+//
+// An outage also causes a backlog. In a run with faults, the tests of the rate and of the growth therefore
+// apply to the time after the last fault began or ended, if that is long enough for a failover. Such a run
+// is also overloaded if its response time grew from each quarter to the next. With any kind of load, it
+// never recovered if it ended in an outage that is too long for a failover.
+package overload
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/workload"
+)
+
+// Thresholds of overload. The package documentation explains them.
+const (
+	KeepsUp    = 0.98  // the share of the offered rate that a run must acknowledge
+	unanswered = 0.001 // the share of commands that may get no response
+	noise      = 3     // standard deviations of Poisson arrivals that are attributed to chance
+	steady     = 0.005 // the highest growth of a run whose arrivals have no noise
+
+	responseTrips = 3                      // the round trips that a response may take without any queue
+	longestPause  = 200 * time.Millisecond // for which a busy machine may stop a healthy live run
+)
+
+// Stationary reports whether cfg offers the same open-loop load under the same conditions throughout.
+func Stationary(cfg *config.Config) bool {
+	return cfg.Rate > 0 && len(cfg.Phases) == 0 && len(cfg.Faults) == 0
+}
+
+// Evidence describes how a run of cfg was overloaded or failed to recover. It returns "" if there is no
+// evidence beyond the noise of the arrivals.
+func Evidence(run *result.Run, cfg *config.Config) string {
+	switch {
+	case run.Commands.Offered == 0 || run.Measured <= 0:
+		return ""
+	case Stationary(cfg):
+		return cmp.Or(fallsBehind(run, cfg, 0), lost(&run.Commands))
+	case len(cfg.Faults) > 0:
+		return withFaults(run, cfg)
+	}
+	return ""
+}
+
+// Probed is like [Evidence] for a stationary simulation that is so long and smooth that it needs no margin.
+func Probed(run *result.Run) string {
+	switch g, known := growth(run, 0, 1, 3); {
+	case !known: // a quarter of the run had no response at all
+		return shortfall(run.Throughput, OfferedRate(run))
+	case g > steady:
+		return shortfall((1-g)*OfferedRate(run), OfferedRate(run))
+	}
+	return lost(&run.Commands)
+}
+
+// Suspected reports whether the response time of a stationary run grew faster than its arrivals explain.
+// In a short run with long round trips, that is not yet evidence of overload.
+func Suspected(run *result.Run, cfg *config.Config) bool {
+	g, known := growth(run, 0, 1, 3)
+	return known && g > growthMargin(run, cfg, run.Measured/2)
+}
+
+func withFaults(run *result.Run, cfg *config.Config) string {
+	// A failover may need a second election. An outage of half the run counts whatever the timeouts are.
+	failover := 2*int64(cfg.ElectionMax) + responseTrips*roundTrip(run, cfg)
+	if outage := finalOutage(run); outage >= min(failover, run.Measured/2) {
+		return "no response in the last " + workload.FormatDuration(time.Duration(outage).Round(time.Millisecond))
+	}
+	if cfg.Rate == 0 || len(cfg.Phases) > 0 {
+		return ""
+	}
+	if from := lastChange(run); run.Measured-from >= failover {
+		if evidence := fallsBehind(run, cfg, from); evidence != "" {
+			return evidence
+		}
+	}
+	// A fault that adds a delay raises the response time once, but overload raises it in every quarter.
+	for quarter := range 3 {
+		g, known := growth(run, 0, quarter, quarter+1)
+		if !known || g <= growthMargin(run, cfg, run.Measured/4) || g*float64(run.Measured/4) <= float64(roundTrip(run, cfg)) {
+			return ""
+		}
+	}
+	return shortfall(run.Throughput, OfferedRate(run))
+}
+
+// roundTrip returns the nanoseconds of the longest round trip with a sync, including any delay of a fault.
+func roundTrip(run *result.Run, cfg *config.Config) int64 {
+	trip := int64(cfg.Trip() + cfg.SyncLatency + cfg.ApplyLatency)
+	for i := range run.Regions { // clients may be farther away than any replica
+		if l := &run.Regions[i].Response; l.Min != nil && !l.AtLeast(float64(*l.Min)) {
+			trip = max(trip, *l.Min/2) // a response takes about two round trips
+		}
+	}
+	var added int64
+	schedule, _ := cfg.Schedule() // the run has validated it
+	for _, f := range schedule {
+		if f.Verb == fault.Delay || f.Verb == fault.DiskSlow {
+			added = max(added, int64(f.Amount.Max))
+		}
+	}
+	return trip + 2*added
+}
+
+// finalOutage returns for how many nanoseconds clients had been waiting in vain at the end of a run.
+func finalOutage(run *result.Run) int64 {
+	since := run.Measured
+	for _, i := range slices.Backward(run.Series) {
+		if i.Acknowledged > 0 {
+			break
+		}
+		since = i.T
+	}
+	if run.Measured-since > run.Unavailable && !run.UnavailableAtLeast { // nobody was waiting
+		return 0
+	}
+	return min(run.Measured-since, run.Unavailable)
+}
+
+// lastChange returns the last time in the measured period at which a fault began or ended.
+func lastChange(run *result.Run) (last int64) {
+	for _, f := range run.Faults {
+		if f.Skipped != "" {
+			continue
+		}
+		last = max(last, f.At)
+		if f.Until != nil && *f.Until < run.Measured {
+			last = max(last, *f.Until)
+		}
+	}
+	return last
+}
+
+// fallsBehind tests the rate and the growth of the part of a run that starts at from.
+func fallsBehind(run *result.Run, cfg *config.Config, from int64) string {
+	offered, half, trip := OfferedRate(run), (run.Measured-from)/2, roundTrip(run, cfg)
+	// Until the first commands of the farthest clients are answered, even a healthy run seems to fall behind.
+	startup := responseTrips * trip
+
+	acknowledged, counted := uint64(0), int64(0)
+	for _, i := range run.Series {
+		if i.T >= from+max(half, startup) {
+			acknowledged += i.Acknowledged
+			counted = max(counted, run.Measured-i.T)
+		}
+	}
+	if counted > trip { // responses can come in one batch per round trip
+		// The number of commands that were due in a share of the run has a binomial distribution.
+		share := float64(counted) / float64(run.Measured)
+		chance := noise * math.Sqrt((1-share)/(share*float64(run.Commands.Offered)))
+		rate := float64(acknowledged) / (float64(counted) / 1e9)
+		if rate < (KeepsUp-chance)*offered && !mayBePause(run, cfg, (1-rate/offered)*float64(counted)) {
+			return shortfall(rate, offered)
+		}
+	}
+
+	harmlessRise := max(trip, startup-half/2) // the response times of the regions differ by about a round trip
+	g, known := growth(run, from, 1, 3)
+	rise := g * float64(half)
+	if known && g > growthMargin(run, cfg, half) && rise > float64(harmlessRise) && !mayBePause(run, cfg, rise) {
+		return shortfall((1-g)*offered, offered)
+	}
+	return ""
+}
+
+// mayBePause reports whether a pause of the machine explains why a live run fell lag nanoseconds behind in its
+// second half. Overload would have delayed the median command by at least as much.
+func mayBePause(run *result.Run, cfg *config.Config, lag float64) bool {
+	median, known := values.Of(run, "response.p50")
+	return cfg.Network != config.NetworkSim && lag < float64(longestPause) && known && median.Value < lag/2
+}
+
+// growthMargin returns the highest growth over span nanoseconds that does not count as overload.
+func growthMargin(run *result.Run, cfg *config.Config, span int64) float64 {
+	if cfg.Arrival == workload.ArrivalConstant {
+		return 1 - KeepsUp
+	}
+	return 1 - KeepsUp + noise/math.Sqrt(OfferedRate(run)*float64(span)/1e9)
+}
+
+// growth returns the seconds by which the response time grew per second between two quarters, counted
+// from 0, of the part of a run that starts at from. A cluster that is offered the rate L and can acknowledge
+// only X has a growth of 1 - X/L. Each quarter is represented by its best interval, so that a pause is not
+// mistaken for growth. known is false if one of the quarters has no response.
+func growth(run *result.Run, from int64, first, last int) (g float64, known bool) {
+	var best [4]*int64
+	length := max(run.Measured-from, 1)
+	for _, i := range run.Series {
+		if i.T < from || i.Longest == nil {
+			continue
+		}
+		if q := min(4*(i.T-from)/length, 3); best[q] == nil || *i.Longest < *best[q] {
+			best[q] = i.Longest
+		}
+	}
+	if best[first] == nil || best[last] == nil {
+		return 0, false
+	}
+	elapsed := float64(last-first) * float64(length) / 4
+	return min(1, float64(*best[last]-*best[first])/elapsed), true
+}
+
+// OfferedRate returns the commands per second that were due in the measured period.
+func OfferedRate(run *result.Run) float64 {
+	return float64(run.Commands.Offered) / (float64(run.Measured) / 1e9)
+}
+
+func shortfall(acknowledged, offered float64) string {
+	if offered < 100 {
+		return fmt.Sprintf("%.1f/s of %.1f/s", acknowledged, offered)
+	}
+	return fmt.Sprintf("%s/s of %s/s", workload.Count(uint64(acknowledged+.5)), workload.Count(uint64(offered+.5)))
+}
+
+// lost describes the commands without a response, if there are too many.
+func lost(c *result.Commands) string {
+	if n := c.Refused + c.TimedOut + c.Unknown; float64(n) > unanswered*float64(c.Offered) {
+		return fmt.Sprintf("%s of %s commands got no response", workload.Count(n), workload.Count(c.Offered))
+	}
+	return ""
+}
