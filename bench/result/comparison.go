@@ -281,4 +281,6 @@ type Middle struct {
 	Q3     float64 `json:"q3"`
 
 	AtLeast bool `json:"at_least,omitempty"` // Median, or the mean if the line has one, is only a lower bound
+
+	Overloaded bool `json:"overloaded,omitempty"` // this side is a reason for the verdict [Overloaded]
 }

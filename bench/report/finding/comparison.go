@@ -88,6 +88,8 @@ type Cell struct {
 	Known   bool
 	AtLeast bool         // Value is only a lower bound
 	Line    *result.Line // the comparison with the base; nil for the base and for a side without one
+
+	Overloaded bool // Value is a latency of a side that was not in a steady state
 }
 
 // Compare returns the answer of c.
@@ -244,7 +246,7 @@ func Values(l *result.Line) (base, side Cell) {
 
 // typical returns the mean of a side's values if the ratio is one of means, and otherwise their median.
 func typical(m result.Middle, mean *float64) Cell {
-	c := Cell{Value: m.Median, Known: m.Count > 0, AtLeast: m.AtLeast}
+	c := Cell{Value: m.Median, Known: m.Count > 0, AtLeast: m.AtLeast, Overloaded: m.Overloaded}
 	if mean != nil {
 		c.Value = *mean
 	}

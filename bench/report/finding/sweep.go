@@ -329,7 +329,7 @@ func (f *Sweep) keyLines(exact bool, group string) [][]*result.Line {
 	}
 	f.Judged++
 	for _, caveat := range Compare(c).Caveats {
-		relevant := slices.Contains([]CaveatKind{Disturbed, StaleReads, NoConflicts, Pipes, OwnTimers, UnlabelledHeartbeats, ClosedLoop, LowerBounds}, caveat.Kind)
+		relevant := caveat.Kind.LimitsModel() || slices.Contains([]CaveatKind{Disturbed, StaleReads, Pipes, OwnTimers, UnlabelledHeartbeats, ClosedLoop, LowerBounds}, caveat.Kind)
 		at := slices.IndexFunc(f.Caveats, func(c Caveat) bool { return c.Kind == caveat.Kind })
 		switch {
 		case !relevant:

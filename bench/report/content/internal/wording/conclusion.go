@@ -124,7 +124,7 @@ func Limits(f *finding.Comparison) doc.Facts {
 	}
 	out := DifferentGuarantees(f.Sides)
 	if overloaded != nil {
-		out = append(out, Warning("Overloaded", doc.And(overloaded)+". Such a run does not keep up with the load, so its latency grows with its length."))
+		out = append(out, Warning("Overloaded", doc.And(overloaded)+". Such a run falls behind the load or never recovers, so its latency grows with its length."))
 	}
 	return append(out, labeledLines("Model", doc.Doubt, models)...)
 }

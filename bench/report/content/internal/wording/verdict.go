@@ -46,7 +46,7 @@ func VerdictInShort(l *result.Line) string {
 		return l.Lacks
 	case l.Lacks == result.LacksSeeds:
 		return strings.TrimSpace(l.Lacks + " " + PercentChange(l))
-	case l.Verdict == result.OneSided:
+	case l.Verdict == result.OneSided, l.Verdict == result.Overloaded && !l.B.Overloaded:
 		return ""
 	case l.Verdict == result.OtherWorkload:
 		return PercentChange(l)
@@ -127,6 +127,9 @@ func JudgedFigure(m measure.Metric, f finding.Cell, live bool) doc.Cell {
 	c := FigureOf(m, f, live)
 	if f.Line != nil {
 		c.Tone, c.Note = ToneOf(f.Line), VerdictInShort(f.Line)
+	}
+	if f.Overloaded {
+		c.Tone, c.Note = doc.Doubt, result.Overloaded
 	}
 	return c
 }
