@@ -20,11 +20,11 @@ func TestLongMisleadingComparisons(t *testing.T) {
 		},
 		"a read mode does not bring another mix": {
 			"multipaxos multipaxos:read-mode=lease --rate 500/s",
-			[]string{"read.p50 141ms 70.5ms better -50%", "100% reads"},
+			[]string{"read.p50 141ms 70.5ms better 2.0x", "100% reads"},
 		},
 		"the default load is equal": {
 			"raft:read-mode=index raft:read-mode=lease --mix ycsb-b -d 20s",
-			[]string{"read.p50 14.ms 70.5ms better -50%", "open loop 500/s", "no verdict on write.p99", "write.p99 few samples"},
+			[]string{"read.p50 14.ms 70.5ms better 2.0x", "open loop 500/s", "NO VERDICT write.p99", "write.p99 few samples"},
 		},
 		"a closed loop is ranked only by region": {
 			"raft:read-mode=index raft:read-mode=lease --mix ycsb-a --clients 64 -d 5s",
@@ -32,15 +32,15 @@ func TestLongMisleadingComparisons(t *testing.T) {
 		},
 		"regions lose": {
 			"raft:leader=us-east-1 raft:leader=us-west-1 --rate 500/s -d 12s",
-			[]string{"It is worse in us-east-1 and eu-west-1", `us-east-1 70.5ms 120ms worse \+70%`, `eu-west-1 141ms 201ms worse \+43%`},
+			[]string{`LOSS response.\S+ in us-east-1 \+70%`, `us-east-1 70.5ms 120ms worse \+70%`, `eu-west-1 141ms 201ms worse \+43%`},
 		},
 		"a rare kind of operation loses": {
 			"raft:read-mode=lease multipaxos epaxos --mix ycsb-b --rate 1k/s",
-			[]string{"epaxos has both gains and losses", `write.p99 223ms 223ms same \S+ worse \+7\d`},
+			[]string{`LOSS .*epaxos: `, `write.p99 223ms 223ms same \S+ worse \+7\d`},
 		},
 		"the tail loses": {
 			"multipaxos mencius epaxos --mix ycsb-a --rate 500/s",
-			[]string{"epaxos is worse in read.p99", "12 seeds", `read.p99 223ms \S+ worse \S+ \S+ worse \+4\d\+-\d%`, `LEADER us-east-1 \(the default`},
+			[]string{`epaxos: read.p50 -49% \(141ms to 72.5ms\) LOSS mencius: .* epaxos: \w+.p99`, "12 seeds", `read.p99 223ms \S+ worse \S+ \S+ worse \+4\d%`, `LEADER us-east-1 \(the default`},
 		},
 		"failovers": {
 			"raft multipaxos --fault crash_leader_at_2s_for_1s",
@@ -56,14 +56,11 @@ func TestLongMisleadingComparisons(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			args := []string{"--topology", "wan5"}
-			for word := range strings.FieldsSeq(k.args) {
-				args = append(args, strings.ReplaceAll(word, "_", " "))
-			}
-			c, text := comparisonOf(t, args...)
+			c, text := comparisonOf(t, argumentsOf("--topology wan5 "+k.args)...)
 			mustMatch(t, strings.Join(strings.Fields(text), " "), k.want...)
 			checkFirstScreen(t, c, text)
 			checkRatios(t, text)
+			checkHeadlineRules(t, c, text)
 			if n := strings.Count(text, "\n"); n > 40 {
 				t.Errorf("the report has %d lines:\n%s", n, text)
 			}

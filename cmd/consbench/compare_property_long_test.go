@@ -52,10 +52,16 @@ func drawComparison(rng *rand.Rand) (args []string) {
 	if mix != "" {
 		args = append(args, "--mix", mix, "--size", "64B")
 	}
-	if rng.IntN(4) == 0 {
-		args = append(args, "--fault", []string{"crash follower at 500ms for 500ms", "crash leader at 1s for 500ms"}[rng.IntN(2)], "--pairs", "12")
+	if rng.IntN(3) == 0 {
+		faults := []string{"crash follower at 500ms for 500ms", "crash leader at 1s for 500ms", "crash node 1 at 1s for 500ms", "pause node 2 at 1s for 500ms"}
+		args = append(args, "--fault", faults[rng.IntN(len(faults))], "--pairs", "12")
 	}
-	for range 2 + rng.IntN(2) {
+	rate := 100 + rng.IntN(400)
+	disk := rng.IntN(3) == 0
+	if disk {
+		args = append(args, "--storage", "disk", "--sync-latency", "1ms")
+	}
+	for i := range 2 + rng.IntN(2) {
 		all := protocols()
 		p := all[rng.IntN(len(all))]
 		side := p.Name + ":nodes=" + []string{"3", "5"}[rng.IntN(2)]
@@ -65,9 +71,16 @@ func drawComparison(rng *rand.Rand) (args []string) {
 		if mix != "" && p.ServesReads(smr.ReadLease) && rng.IntN(2) == 0 {
 			side += ",read-mode=lease"
 		}
+		if disk && rng.IntN(2) == 0 {
+			side += ",fsync=off"
+		}
+		// The first side stays healthy, because the planted difference is in its latency.
+		if i > 0 && mix == "" && rng.IntN(2) == 0 {
+			side += fmt.Sprintf(",apply-latency=%dus", 2_000_000/rate) // it can apply half of the load
+		}
 		args = append(args, side)
 	}
-	return append(args, "--rate", fmt.Sprint(100+rng.IntN(400), "/s"), "-d", "3s", "--warmup", "200ms")
+	return append(args, "--rate", fmt.Sprint(rate, "/s"), "-d", "3s", "--warmup", "200ms")
 }
 
 // TestLongComparisonProperties checks the conclusions of random comparisons.
@@ -86,6 +99,7 @@ func TestLongComparisonProperties(t *testing.T) {
 			checkSameCommands(t, c)
 			checkFirstScreen(t, c, text)
 			checkRatios(t, text)
+			checkHeadlineRules(t, c, text)
 
 			again, _ := comparisonOf(t, append(args, "--seed", fmt.Sprint(1000*seed+500))...)
 			before, after := verdictsOf(c), verdictsOf(again)
@@ -245,8 +259,8 @@ type tableRow struct {
 func answerRows(t *testing.T, text string) (rows []tableRow) {
 	for _, block := range strings.Split(text, "\n\n")[1:] {
 		lines := strings.Split(block, "\n")
-		if !strings.HasPrefix(block, "  ") { // the facts follow the table, which may be split
-			break
+		if !strings.HasPrefix(block, "  ") { // facts surround the table, which may be split
+			continue
 		}
 		starts := regexp.MustCompile(`  \S+( \([A-Z]\))?`).FindAllStringIndex(lines[0], -1)
 		metric, at := "", 0
@@ -324,20 +338,23 @@ func printed(text string) (low, high float64) {
 
 // checkRatios checks that each printed change agrees with the printed values.
 func checkRatios(t *testing.T, text string) {
-	change := regexp.MustCompile(`^(\S+) (?:better|worse) ([+-]?\d+)(?:\+-\d+)?([%x])$`)
+	change := regexp.MustCompile(`^(\S+) (?:better|worse) ([+-]?[\d.]+)([%x])$`)
 	for _, r := range answerRows(t, text) {
 		for _, cell := range r.cells[1:] {
 			m := change.FindStringSubmatch(cell)
 			if m == nil {
 				continue
 			}
-			ratio, _ := strconv.ParseFloat(m[2], 64)
-			slack := .5
-			if m[3] == "%" {
-				ratio, slack = 1+ratio/100, .005
-			}
 			baseLow, baseHigh := printed(r.cells[0])
-			if low, high := printed(m[1]); ratio+slack < low/baseHigh || ratio-slack > high/baseLow {
+			low, high := printed(m[1])
+			least, most := printed(m[2])
+			if m[3] == "%" {
+				percent, _ := strconv.ParseFloat(m[2], 64)
+				least, most = 1+(percent-.5)/100, 1+(percent+.5)/100
+			} else if high < baseHigh {
+				least, most = 1/most, 1/least
+			}
+			if most < low/baseHigh || least > high/baseLow {
 				t.Errorf("%s %s: %q does not agree with %q", r.metric, r.region, cell, r.cells[0])
 			}
 		}

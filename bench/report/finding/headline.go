@@ -11,8 +11,11 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// largeChange is the factor from which a change counts as large.
-const largeChange = 1.1
+// The factors from which a change counts as noticeable, and as large.
+const (
+	noticeableChange = 1.05
+	largeChange      = 1.1
+)
 
 // Change is a difference from the base that a headline names.
 type Change struct {
@@ -51,7 +54,7 @@ func (f *Comparison) ChangeOf(l *result.Line) *Change {
 	return c
 }
 
-// largest returns the largest change among the lines with a verdict, or nil if there is none. A large change
+// largest returns the largest change among the lines with a verdict, or nil if there is none. A noticeable change
 // that concerns all clients takes precedence over partial ones.
 func (f *Comparison) largest(lines []*result.Line, verdict stat.Verdict) *Change {
 	lines = lists.Filter(lines, func(l *result.Line) bool { return l.Verdict == verdict.String() })
@@ -59,7 +62,7 @@ func (f *Comparison) largest(lines []*result.Line, verdict stat.Verdict) *Change
 	if len(changes) == 0 {
 		return nil
 	}
-	overall := lists.Filter(changes, func(c *Change) bool { return !c.isPartial() && c.Factor() >= largeChange })
+	overall := lists.Filter(changes, func(c *Change) bool { return !c.isPartial() && c.Factor() >= noticeableChange })
 	if len(overall) > 0 {
 		changes = overall
 	}
