@@ -28,8 +28,6 @@ type Comparison struct {
 
 	// DefaultLeader says that the leader's region was not chosen, and that the answer may change with it.
 	DefaultLeader bool
-	// OtherWinners is the highest number of pairs in which a side and the base elected leaders in different regions.
-	OtherWinners int
 
 	Caveats []Caveat
 }
@@ -45,6 +43,7 @@ type Side struct {
 	Overloaded int // the number of its runs that were overloaded
 	Runs       int // the number of its valid runs
 	LeaderHits LeaderHits
+	Winners    Winners // zero unless its first leader is in the same region as that of the base
 
 	Standing Standing // in everything that clients notice
 	Costs    Standing // in messages, bytes, allocations and CPU time
@@ -93,7 +92,12 @@ type Cell struct {
 }
 
 // Compare returns the answer of c.
-func Compare(c *result.Comparison) *Comparison {
+func Compare(c *result.Comparison) *Comparison { return compare(c, false) }
+
+// CompareBriefly is like [Compare], but leaves out rows that would make the answer longer than a screen.
+func CompareBriefly(c *result.Comparison) *Comparison { return compare(c, true) }
+
+func compare(c *result.Comparison, brief bool) *Comparison {
 	f := &Comparison{Sides: make([]Side, len(c.Sides))}
 	configs := make([]config.Config, len(c.Sides))
 	for i := range c.Sides {
@@ -106,11 +110,14 @@ func Compare(c *result.Comparison) *Comparison {
 		judged[a.Side] = append(judged[a.Side], f.addRows(c, a)...)
 		f.Workload = append(f.Workload, a.Workload...)
 		if f.Sides[a.Base].Leader == f.Sides[a.Side].Leader {
-			f.OtherWinners = max(f.OtherWinners, ElectionsWon(c, a).Different)
+			f.Sides[a.Side].Winners = ElectionsWon(c, a)
 		}
 	}
 	f.Workload = slices.Compact(slices.Sorted(slices.Values(f.Workload)))
 	f.sortRows()
+	if brief {
+		f.shorten()
+	}
 	for i := range f.Rows {
 		f.Rows[i].setValues()
 	}
@@ -208,6 +215,19 @@ func (f *Comparison) addRows(c *result.Comparison, a *result.Against) (judged []
 	return judged
 }
 
+// shorten removes the rows of the regions, and an empty tail of the outages, from a table that has reads, writes
+// and outages. Their losses are then among the hidden ones.
+func (f *Comparison) shorten() {
+	if !slices.ContainsFunc(f.Rows, func(r Row) bool { return r.Metric.Name == "write.unavailable" }) {
+		return
+	}
+	hasFigure := func(c Cell) bool { return c.Line != nil && c.Line.Lacks != result.LacksSamples }
+	f.Rows = slices.DeleteFunc(f.Rows, func(r Row) bool {
+		isEmptyTail := slices.Contains(result.OutageTails, r.Metric.Name) && !slices.ContainsFunc(r.Cells, hasFigure)
+		return r.Region != "" || isEmptyTail
+	})
+}
+
 // sortRows puts the rows of each setting into the order of the registry, with the regions below their metric.
 func (f *Comparison) sortRows() {
 	settings := lists.Distinct(f.Rows, func(r Row) string { return r.Setting })
@@ -287,6 +307,8 @@ func (f *Comparison) summarize(side int, judged []*result.Line) {
 	s.Costs = combineVerdicts(costs)
 	s.Gain = f.largest(outcomes, stat.Better)
 	s.Loss = f.largest(outcomes, stat.Worse)
+	f.addLongestWait(s.Gain, outcomes)
+	f.addLongestWait(s.Loss, outcomes)
 	s.Saving = f.largest(costs, stat.Better)
 	s.Cost = f.largest(costs, stat.Worse)
 	s.Doubt = f.largest(lists.Filter(outcomes, mayBeLarge), stat.CannotTell)

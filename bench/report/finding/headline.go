@@ -23,6 +23,10 @@ type Change struct {
 	Metric     measure.Metric
 	Setting    string // as in [Row]
 	Base, Side Cell
+
+	// Wait is the change in response.max that goes with a change in an outage. If clients use several replicas,
+	// some of them can wait much longer than the outage of the cluster.
+	Wait *Change
 }
 
 // Factor returns the larger figure divided by the smaller one. Heartbeats and catch-up messages count with their
@@ -67,6 +71,18 @@ func (f *Comparison) largest(lines []*result.Line, verdict stat.Verdict) *Change
 		changes = overall
 	}
 	return slices.MaxFunc(changes, func(a, b *Change) int { return cmp.Compare(a.Factor(), b.Factor()) })
+}
+
+// addLongestWait sets [Change.Wait] if c is a change in an outage and lines has the longest wait.
+func (f *Comparison) addLongestWait(c *Change, lines []*result.Line) {
+	if c == nil || c.Metric.Kind != measure.LongestGap {
+		return
+	}
+	for _, l := range lines {
+		if l.Metric == "response.max" && f.GroupOf[l] == f.GroupOf[c.Line] {
+			c.Wait = f.ChangeOf(l)
+		}
+	}
 }
 
 // LeaderHits divides the runs of a side by whether a fault hit the leader.

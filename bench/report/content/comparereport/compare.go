@@ -77,7 +77,11 @@ func comparison(c *result.Comparison, detail Detail) []doc.Section {
 		return []doc.Section{{Blocks: []doc.Block{doc.Finding("Nothing was compared."), doc.Facts{}}}}
 	}
 	var top doc.Section
-	f := finding.Compare(c)
+	compare := finding.Compare
+	if detail == Answer {
+		compare = finding.CompareBriefly
+	}
+	f := compare(c)
 	top.Add(wording.Conclusion(f)...)
 	if len(f.Rows) > 0 {
 		layout := wording.Layout{Live: !c.Exact, Name: rowName}
@@ -206,8 +210,8 @@ func leaders(f *finding.Comparison) string {
 	if f.DefaultLeader {
 		text += " (the default; another --leader can change the answer)"
 	}
-	if f.OtherWinners > 0 {
-		text += "; the sides elected different regions in " + doc.Plural(f.OtherWinners, "pair")
+	if pairs := lists.MaxOf(f.Sides, func(s finding.Side) int { return s.Winners.Different }); pairs > 0 {
+		text += "; the sides elected different regions in " + doc.Plural(pairs, "pair")
 	}
 	return text
 }

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -51,6 +52,8 @@ func isIdentical(s finding.Side) bool {
 func largestChanges(sides []finding.Side) doc.Facts {
 	orNone := func(s finding.Side, c *finding.Change) string {
 		switch {
+		case c != nil && c.Wait != nil:
+			return ChangeText(c) + ", with " + ChangeText(c.Wait)
 		case c != nil:
 			return ChangeText(c)
 		case !isRanked(s):
@@ -61,10 +64,20 @@ func largestChanges(sides []finding.Side) doc.Facts {
 	return slices.Concat(
 		perSide("Gain", sides, func(s finding.Side) string { return orNone(s, s.Gain) }),
 		perSide("Loss", sides, func(s finding.Side) string { return orNone(s, s.Loss) }),
+		perSide("Cause", sides, decisiveWinners),
 		perSide("Added cost", sides, func(s finding.Side) string { return ChangeText(s.Cost) }),
 		perSide("Saved cost", sides, func(s finding.Side) string { return ChangeText(s.Saving) }),
 		perSide("No verdict", sides, func(s finding.Side) string { return cmp.Or(ChangeText(s.Doubt), Briefly(s.Open)) }),
 	)
+}
+
+// decisiveWinners says so if the latency of a side differs only where it elected a leader in another region.
+func decisiveWinners(s finding.Side) string {
+	isLatency := func(c *finding.Change) bool { return c != nil && c.Metric.Kind == measure.ClientLatency }
+	if !s.Winners.Decisive || !isLatency(s.Gain) && !isLatency(s.Loss) {
+		return ""
+	}
+	return fmt.Sprintf("Another region won the election in %d of %d pairs. In the other pairs, response.p50 is the same.", s.Winners.Different, s.Winners.Pairs)
 }
 
 // perSide returns one line for each distinct text of the sides, under one label. Empty texts are left out.

@@ -94,19 +94,20 @@ func sizeOfChange(ratio float64) (size, direction string) {
 func AlsoWorse(f *finding.Comparison) (out doc.Facts) {
 	var items []string
 	for _, s := range f.Sides {
-		var losses []string
+		var places lists.Groups[string, string] // the metrics, by the regions in which they are worse
 		for _, g := range lists.GroupBy(s.Hidden, func(l *result.Line) string { return l.Metric }) {
-			metric := g.Key
+			place := ""
 			if regional := lists.Filter(g.Values, func(l *result.Line) bool { return l.Region != "" }); regional != nil {
-				metric += " in " + Briefly(regional)
+				place = " in " + Briefly(regional)
 			}
-			losses = append(losses, metric)
+			places.Add(place, g.Key)
 		}
+		losses := lists.Map(places, func(g lists.Group[string, string]) string { return strings.Join(g.Values, ", ") + g.Key })
 		if len(losses) > 0 && len(f.Sides) > 2 {
 			losses[0] = s.Name + ": " + losses[0]
 		}
 		if len(losses) > 0 {
-			items = append(items, strings.Join(losses, ", "))
+			items = append(items, strings.Join(losses, "; "))
 		}
 	}
 	return doc.Bad.Labeled("Also worse", items...)
