@@ -39,4 +39,7 @@ type SweepPointDiff struct {
 
 	// Against holds the verdicts on B, as in [SweepPoint]. Live sweeps have none, because their runs were not interleaved.
 	Against *Against `json:"against,omitempty"`
+
+	// Sources are the points of A and B, for the report.
+	Sources [2]*SweepPoint `json:"-"`
 }

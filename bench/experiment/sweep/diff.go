@@ -70,6 +70,7 @@ func diffCurves(name string, a, b *result.SweepCurve, definitions [2]int, means 
 				d.Only[k] = append(d.Only[k], p.Value)
 			case k == 0 && p.Good > 0:
 				point := result.SweepPointDiff{Value: p.Value, Runs: [2]int{p.Good, other.Good}, Redefined: strings.Join(redefined(p, other, definitions), ",")}
+				point.Sources = [2]*result.SweepPoint{p, other}
 				point.Throughput, _ = averages("throughput", p, other, means)
 				point.P99, point.P99AtLeast = averages("response.p99", p, other, means)
 				point.Mean, point.MeanAtLeast = averages("response.mean", p, other, means)

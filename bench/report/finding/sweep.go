@@ -32,14 +32,18 @@ type Sweep struct {
 	FewSamples bool     // the runs are too short for a percentile that has a row
 	Omitted    []string // the usual metrics that have no rows, to keep the table short
 
-	// Gains holds, by side, the significant gains that its standing rests on if no row shows one.
-	Gains [][]*result.Line
+	// Headline is the comparison that the report opens with. Its sides have no guarantees, because those can
+	// change along a curve. Guaranteed has them instead, under the names of the values that determine them.
+	Headline   *Comparison
+	Guaranteed []Side
 
 	Runs      [2]int           // the lowest and highest number of runs of a point
 	Means     bool             // the figures without a verdict are means, not medians
 	Durations [2]time.Duration // the shortest and longest run; 0 if unknown
 
 	Leaders []string // the regions of the first leaders of all points
+
+	protocols bool // the sides are different protocols
 }
 
 // maxSweepRows is the number of rows above which reads and writes show one percentile each.
@@ -48,6 +52,8 @@ const maxSweepRows = 20
 // OfSweep returns the answer of s. metrics selects its rows; nil selects the usual ones.
 func OfSweep(s *result.Sweep, metrics []measure.Metric) *Sweep {
 	f := &Sweep{Points: map[string][]*result.SweepPoint{}, Along: len(s.Curves) == 1 && len(s.Objective) == 0, Means: s.HasMeans()}
+	f.protocols = s.HasProtocols()
+	f.Guaranteed = guaranteesOfPoints(namedPoints(s))
 	for _, group := range s.Groups() {
 		var names []string
 		var points []*result.SweepPoint
@@ -55,11 +61,11 @@ func OfSweep(s *result.Sweep, metrics []measure.Metric) *Sweep {
 		for _, at := range group {
 			c, p := &s.Curves[at.Curve], s.Point(at)
 			side := s.CurveName(c)
-			switch name = p.Value; {
+			switch name = s.Over[0].Setting + "=" + p.Value; {
 			case f.Along:
-				name, side = "", s.Over[0].Setting+"="+p.Value
+				name, side = "", name
 			case c.At != "" && len(s.Over) > 1 && s.HasProtocols():
-				name, side = p.Value+" "+s.Over[1].Setting+"="+c.At, c.Protocol
+				name, side = name+" "+s.Over[1].Setting+"="+c.At, c.Protocol
 			}
 			names, points = append(names, side), append(points, p)
 		}
@@ -69,6 +75,9 @@ func OfSweep(s *result.Sweep, metrics []measure.Metric) *Sweep {
 		f.addFound(s)
 	}
 	configs := f.describe(s)
+	if s.Exact {
+		f.Caveats = modelLimits(configs)
+	}
 	if len(metrics) == 0 {
 		// Without a limit, the throughput of an open loop is its rate. That of a closed loop follows from the latency,
 		// so its row gives way to the details of regions and faults.
@@ -91,11 +100,16 @@ func OfSweepDiff(d *result.SweepDiff) *Sweep {
 	if names[0] == names[1] {
 		names = [2]string{result.Letter(0), result.Letter(1)}
 	}
+	var named []namedPoint
 	for _, c := range d.Curves {
 		for _, p := range c.Points {
 			points := []*result.SweepPoint{{}, {Against: p.Against}}
 			for k, point := range points {
 				point.Good, point.Values = p.Runs[k], map[string]result.Middle{}
+				if source := p.Sources[k]; source != nil {
+					point.Config, point.Samples, point.Nearest = source.Config, source.Samples, source.Nearest
+				}
+				named = append(named, namedPoint{point, []string{names[k], c.Curve, d.Setting + "=" + p.Value}})
 				if v := p.Throughput[k]; v != nil {
 					point.Values["throughput"] = result.Middle{Count: 1, Median: *v}
 				}
@@ -110,6 +124,7 @@ func OfSweepDiff(d *result.SweepDiff) *Sweep {
 		}
 	}
 	f.Workload = slices.Compact(slices.Sorted(slices.Values(f.Workload)))
+	f.Guaranteed = guaranteesOfPoints(named)
 	f.fill(d.Exact, MetricsNamed("throughput", "response.p99"))
 	return f
 }
@@ -278,15 +293,10 @@ func (f *Sweep) fill(exact bool, metrics []measure.Metric) {
 		}
 	}
 	for side := range f.Sides {
+		f.Sides[side] = pooledSide(f.Sides[side].Name, f.pointsOf(side))
 		f.summarize(side, judged[side])
-		gains := slices.DeleteFunc(judged[side], func(l *result.Line) bool {
-			return l.Verdict != stat.Better.String() || measure.Lookup(l.Metric).IsCost() // costs are not part of the standing
-		})
-		if slices.ContainsFunc(f.Rows, func(r Row) bool { return slices.Contains(gains, r.Cells[side].Line) }) {
-			gains = nil
-		}
-		f.Gains = append(f.Gains, gains)
 	}
+	f.Headline = f.headline(judged)
 	f.DefaultLeader = f.DefaultLeader && slices.ContainsFunc(f.Sides, func(s Side) bool { return s.Standing > Same })
 }
 
@@ -324,12 +334,20 @@ func (f *Sweep) keyLines(exact bool, group string) [][]*result.Line {
 	if few {
 		f.FewRuns = append(f.FewRuns, group)
 	}
-	if !judged {
-		return lines
+	if judged {
+		f.Judged++
 	}
-	f.Judged++
+	if !slices.Contains(points, nil) { // a side without a configuration would differ in every setting
+		f.addCaveats(c, judged)
+	}
+	return lines
+}
+
+// addCaveats adds the caveats of the comparison of one group. Without verdicts, only the limits of the model matter.
+func (f *Sweep) addCaveats(c *result.Comparison, judged bool) {
 	for _, caveat := range Compare(c).Caveats {
-		relevant := caveat.Kind.LimitsModel() || slices.Contains([]CaveatKind{Disturbed, StaleReads, Pipes, OwnTimers, UnlabelledHeartbeats, ClosedLoop, LowerBounds}, caveat.Kind)
+		limitsVerdicts := slices.Contains([]CaveatKind{Disturbed, StaleReads, Pipes, OwnTimers, UnlabelledHeartbeats, ClosedLoop, LowerBounds}, caveat.Kind)
+		relevant := caveat.Kind.LimitsModel() || judged && limitsVerdicts
 		at := slices.IndexFunc(f.Caveats, func(c Caveat) bool { return c.Kind == caveat.Kind })
 		switch {
 		case !relevant:
@@ -341,5 +359,4 @@ func (f *Sweep) keyLines(exact bool, group string) [][]*result.Line {
 			sum.Sides = slices.Compact(slices.Sorted(slices.Values(append(sum.Sides, caveat.Sides...))))
 		}
 	}
-	return lines
 }

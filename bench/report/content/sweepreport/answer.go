@@ -13,7 +13,20 @@ import (
 	"github.com/consbench/consbench/bench/result"
 )
 
-// sweepConclusion returns the one or two sentences that open the report of a sweep.
+// headline returns the blocks that open a report: a sentence, whatever limits the ranking, and the largest
+// changes. If unranked is not empty, it is the sentence, and no changes follow.
+func headline(f *finding.Sweep, unranked string, overloads doc.Facts) []doc.Block {
+	limits := append(wording.DifferentGuarantees(f.Guaranteed), overloads...)
+	if unranked != "" {
+		return []doc.Block{doc.Finding(unranked), slices.Concat(limits, wording.Limits(f.Headline), wording.LeaderHits(f.Headline.Sides))}
+	}
+	if f.Judged < len(f.Groups) {
+		limits = append(limits, wording.Warning("Partial", fmt.Sprintf("Only %d of the %d values have verdicts.", f.Judged, len(f.Groups))))
+	}
+	return wording.Conclusion(f.Headline, limits...)
+}
+
+// sweepConclusion returns the one or two sentences that open the report of a sweep, or "" if a ranking opens it.
 func sweepConclusion(s *result.Sweep, f *finding.Sweep) string {
 	incorrect, good, first := 0, 0, ""
 	for _, c := range s.Curves {
@@ -31,7 +44,7 @@ func sweepConclusion(s *result.Sweep, f *finding.Sweep) string {
 	case len(s.Objective) > 0:
 		return searchConclusion(s, f)
 	case !f.Along || f.Judged > 0 || f.FewRuns != nil || f.Workload != nil:
-		return ranking(f)
+		return whyUnranked(f)
 	}
 	c, text := &s.Curves[0], ""
 	if k := c.Knee; k != nil && k.Edge == "" {
@@ -58,13 +71,11 @@ func searchConclusion(s *result.Sweep, f *finding.Sweep) string {
 	return fmt.Sprintf("The search did not find the highest %s at which %s meets %s.", axis, f.Sides[0].Name, objective)
 }
 
-// ranking states how the sides compare with the first, or why they are not ranked.
-func ranking(f *finding.Sweep) string {
+// whyUnranked says why the sides are not ranked. It returns "" if they are.
+func whyUnranked(f *finding.Sweep) string {
 	switch {
-	case f.Judged > 0 && f.Judged < len(f.Groups):
-		return strings.Replace(string(wording.Conclusion(&f.Comparison)[0].(doc.Finding)), "Compared with", fmt.Sprintf("At %d of %d values, compared with", f.Judged, len(f.Groups)), 1)
 	case f.Judged > 0:
-		return string(wording.Conclusion(&f.Comparison)[0].(doc.Finding))
+		return ""
 	case f.Workload != nil:
 		return "The workloads differ (--" + strings.Join(f.Workload, ", --") + "), so nothing is ranked."
 	case f.FewRuns != nil:
@@ -82,7 +93,7 @@ func sweepLayout(f *finding.Sweep, axis string, live bool) wording.Layout {
 		if r.Setting == "" { // there is only one group
 			return "", r.Metric.Name
 		}
-		return r.Metric.Name, r.Setting
+		return r.Metric.Name, strings.TrimPrefix(r.Setting, axis+"=")
 	}
 	markProblems := func(r finding.Row, side int, cell *doc.Cell) {
 		switch p := f.Points[r.Setting][side]; {
@@ -156,23 +167,11 @@ func sweepCaveats(f *finding.Sweep) (notes []string) {
 		notes = append(notes, wording.CaveatText(&f.Comparison, finding.Caveat{Kind: finding.FewSamples}))
 	}
 	for _, c := range f.Caveats {
-		notes = append(notes, wording.CaveatText(&f.Comparison, c))
-	}
-	return notes
-}
-
-// beyondTable names the significant losses that the table does not show, and the gains of a side for which it
-// shows none.
-func beyondTable(f *finding.Sweep) doc.Facts {
-	out := wording.AlsoWorse(&f.Comparison)
-	var items []string
-	for side, gains := range f.Gains {
-		if len(gains) > 0 {
-			items = append(items, f.Sides[side].Name+": "+wording.Briefly(gains))
+		if !c.Kind.LimitsModel() { // those are in the headline
+			notes = append(notes, wording.CaveatText(&f.Comparison, c))
 		}
 	}
-	out.Add("Better in", items...)
-	return out
+	return notes
 }
 
 // hiddenLosses returns the table of the significant losses that the answer only names.
@@ -180,7 +179,7 @@ func hiddenLosses(f *finding.Sweep, axis string) doc.Block {
 	t := &doc.Table{ByRow: true, Title: "Also worse", Columns: []doc.Column{{}, {Name: axis, Words: true}, {Name: "metric", Words: true}, {Name: "region", Words: true}, {Name: "change"}}}
 	for _, side := range f.Sides {
 		for _, l := range side.Hidden {
-			t.Rows = append(t.Rows, []doc.Cell{doc.Words(side.Name), doc.Words(f.GroupOf[l]), doc.Words(l.Metric), doc.Words(l.Region), doc.Words(wording.PercentChange(l))})
+			t.Rows = append(t.Rows, []doc.Cell{doc.Words(side.Name), doc.Words(strings.TrimPrefix(f.GroupOf[l], axis+"=")), doc.Words(l.Metric), doc.Words(l.Region), doc.Words(wording.PercentChange(l))})
 		}
 	}
 	t.Compact()

@@ -15,11 +15,11 @@ import (
 // Diff returns a report that compares two sweeps point by point.
 func Diff(d *result.SweepDiff) *doc.Document {
 	f := finding.OfSweepDiff(d)
-	text := ranking(f)
+	text := whyUnranked(f)
 	if !d.Exact {
 		text = "These live sweeps ran at different times, so nothing is ranked. To test a difference, give consbench compare two configurations."
 	}
-	facts, notes := beyondTable(f), sweepCaveats(f)
+	facts, notes := wording.AlsoWorse(f.Headline), sweepCaveats(f)
 	facts = append(facts, lists.Map(d.Options, wording.Different)...)
 	for i := range d.Curves {
 		facts = append(facts, curveRemarks(&d.Curves[i])...)
@@ -30,9 +30,10 @@ func Diff(d *result.SweepDiff) *doc.Document {
 	if d.Redefined {
 		notes = append(notes, "The sweeps were recorded with different versions of the metric definitions, so their knees, overloads and search results may differ for that reason alone. Run the older sweep again.")
 	}
-	var s doc.Section
+	var top, s doc.Section
+	top.Add(headline(f, text, nil)...)
 	s.Add(diffTable(d, f), sweepLegend(f, d.Exact), append(facts, wording.Remarks(notes)...))
-	return &doc.Document{Title: "Sweeps over " + d.Setting, Sections: []doc.Section{wording.Opening(text, ""), s}}
+	return &doc.Document{Title: "Sweeps over " + d.Setting, Sections: []doc.Section{top, s}}
 }
 
 // diffTable returns the table of both sweeps. A figure without a verdict shows its change.
@@ -62,7 +63,9 @@ func diffTable(d *result.SweepDiff, f *finding.Sweep) *doc.Table {
 func DiffOfFiles(d *result.SweepDiff, paths [2]string) *doc.Document {
 	var files doc.Section
 	files.Add(doc.Facts{{Label: "A", Items: paths[:1], Path: true}, {Label: "B", Items: paths[1:], Path: true}})
-	return wording.AfterOpening(Diff(d), files)
+	report := Diff(d)
+	report.Sections = slices.Insert(report.Sections, 1, files)
+	return report
 }
 
 // curveRemarks gives the knee or search result of a curve in both sweeps, and the values that only one

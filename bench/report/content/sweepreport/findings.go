@@ -12,10 +12,28 @@ import (
 	"github.com/consbench/consbench/bench/result"
 )
 
-// sweepFindings reports search results, knees, overload and runs that are not valid. Without verbose, it
-// only names the knees and the overload, and gives the reasons for the first few invalid points.
+// overloads names the values at which each curve is overloaded. verbose adds the evidence.
+func overloads(s *result.Sweep, verbose bool) doc.Facts {
+	var items []string
+	for i := range s.Curves {
+		c := &s.Curves[i]
+		if where, first := c.Overloaded(); first != nil && len(s.Objective) == 0 {
+			if verbose {
+				where += ": " + first.Overload
+			}
+			items = append(items, s.CurveName(c)+" "+where)
+		}
+	}
+	if items == nil {
+		return nil
+	}
+	return doc.Doubt.Labeled("Overload", append(items, "(these latencies grow with the length of the run)")...)
+}
+
+// sweepFindings reports search results, knees and runs that are not valid. Without verbose, it
+// only names the knees, and gives the reasons for the first few invalid points.
 func sweepFindings(s *result.Sweep, verbose bool) (out doc.Facts) {
-	var knees, overloads []string
+	var knees []string
 	var invalid, unhealthy doc.Facts
 	for i := range s.Curves {
 		c := &s.Curves[i]
@@ -34,12 +52,6 @@ func sweepFindings(s *result.Sweep, verbose bool) (out doc.Facts) {
 			knees = append(knees, name+": uncertain, "+c.Points[k.Point].Value+" or "+c.Points[k.Again].Value)
 		case len(s.Curves) > 1:
 			knees = append(knees, name+": "+c.Points[k.Point].Value)
-		}
-		if where, first := c.Overloaded(); first != nil && len(s.Objective) == 0 {
-			if verbose {
-				where += ": " + first.Overload
-			}
-			overloads = append(overloads, name+" "+where)
 		}
 		for _, p := range c.Points {
 			if k := slices.IndexFunc(p.Samples, func(s result.SweepSample) bool { return s.Status != result.Good }); k >= 0 {
@@ -65,9 +77,6 @@ func sweepFindings(s *result.Sweep, verbose bool) (out doc.Facts) {
 		return s.CurveName(&s.Curves[i]) + " at " + at.Value, b
 	})...)
 	out.Add("Knee", knees...)
-	if overloads != nil {
-		out = append(out, doc.Fact{Label: "Overload", Tone: doc.Doubt, Items: append(overloads, "(these latencies grow with the length of the run)")})
-	}
 	if more := len(invalid) - wording.MaxNamed; more > 0 && !verbose {
 		invalid = append(invalid[:wording.MaxNamed], doc.Fact{Items: []string{"--verbose lists " + doc.Plural(more, "more point") + " with runs that are left out"}})
 	}

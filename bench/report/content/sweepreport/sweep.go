@@ -32,7 +32,7 @@ func Sweep(s *result.Sweep, metrics []measure.Metric, verbose bool, rerun []stri
 	}
 	f, axis := finding.OfSweep(s, metrics), s.Over[0].Setting
 	top, details := doc.Section{}, doc.Section{Name: "Curves"}
-	top.Add(doc.Finding(sweepConclusion(s, f)))
+	top.Add(headline(f, sweepConclusion(s, f), overloads(s, verbose))...)
 	if len(metrics) == 0 {
 		metrics = curveMetrics(s)
 	}
@@ -51,7 +51,7 @@ func Sweep(s *result.Sweep, metrics []measure.Metric, verbose bool, rerun []stri
 		top.Add(sweepTable(s, f))
 	}
 	top.Add(sweepLegend(f, s.Exact))
-	facts := slices.Concat(beyondTable(f), sweepFindings(s, verbose), sweepConditions(s, f), wording.Remarks(append(sweepCaveats(f), sweepNotes(s, verbose)...)))
+	facts := slices.Concat(wording.AlsoWorse(f.Headline), sweepFindings(s, verbose), sweepConditions(s, f), wording.Remarks(append(sweepCaveats(f), sweepNotes(s, verbose)...)))
 	d := &doc.Document{Kind: "Sweep", Title: sweepTitle(s), Keys: keysOfSweep(s)}
 	if !verbose && s.Exact && rerun != nil { // the machine does not affect a simulation
 		facts = append(facts, doc.Fact{Label: "Rerun", Items: rerun, Command: true})

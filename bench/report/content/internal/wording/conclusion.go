@@ -14,12 +14,12 @@ import (
 )
 
 // Conclusion returns the headline of a comparison: one sentence, whatever limits the ranking, and the largest
-// changes of each side. Its first block is a [doc.Finding].
-func Conclusion(f *finding.Comparison) []doc.Block {
+// changes of each side. Its first block is a [doc.Finding]. The caller may add limits of its own.
+func Conclusion(f *finding.Comparison, ownLimits ...doc.Fact) []doc.Block {
 	incorrect := lists.Filter(f.Sides, func(s finding.Side) bool { return s.Incorrect })
 	others := f.Sides[1:]
 	names := doc.And(FewOrCount(sideNames(others), MaxNamed, "other side"))
-	limits := Limits(f)
+	limits := slices.Concat(doc.Facts(ownLimits), Limits(f))
 	headline := func(sentence string, changes doc.Facts) []doc.Block {
 		return []doc.Block{doc.Finding(sentence), slices.Concat(limits, changes, LeaderHits(f.Sides))}
 	}

@@ -2,9 +2,12 @@ package wording
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Layout holds what differs between the main tables of compare, sweep and advise.
@@ -57,24 +60,23 @@ type Runs struct {
 
 // Legend says what the figures of rows are, such as "means of 6 seeds".
 func Legend(rows []finding.Row, runs Runs) string {
-	statistic, compared := "medians", false
-	if runs.Means {
-		statistic = "means"
+	hasLine := func(is func(*result.Line) bool) bool {
+		cells := lists.FlatMap(rows, func(r finding.Row) []finding.Cell { return r.Cells })
+		return slices.ContainsFunc(cells, func(c finding.Cell) bool { return c.Line != nil && is(c.Line) })
 	}
-	for _, r := range rows {
-		for _, c := range r.Cells {
-			compared = compared || c.Line != nil
-			if c.Line != nil && !runs.Live {
-				statistic = "geometric means"
-			}
-		}
-	}
-	noun, suffix := "seed", ""
-	switch {
-	case runs.Live && compared:
-		noun, suffix = "pair", " of runs, adjusted for drift"
-	case runs.Live:
+	statistic, noun, suffix := "medians", "seed", ""
+	if runs.Live {
 		noun = "run"
+	}
+	switch {
+	case hasLine(func(l *result.Line) bool { return l.Arithmetic }):
+		statistic = "means"
+	case runs.Live && hasLine(func(*result.Line) bool { return true }):
+		noun, suffix = "pair", " of runs, adjusted for drift"
+	case hasLine(func(l *result.Line) bool { return l.MeanA != nil }): // an older file
+		statistic = "geometric means"
+	case runs.Means:
+		statistic = "means"
 	}
 	if runs.Most == 1 {
 		return "one " + noun

@@ -1,0 +1,131 @@
+package finding
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// mostHeadlineSides is the number of sides, with the base, above which the headline of a sweep merges them.
+const mostHeadlineSides = 3
+
+// headline returns the comparison that the report opens with. judged holds the judged lines of each side. Many
+// values or curves of one protocol are merged into one side, whose changes name where they occur.
+func (f *Sweep) headline(judged [][]*result.Line) *Comparison {
+	if len(f.Sides) <= mostHeadlineSides || f.protocols {
+		return &f.Comparison
+	}
+	merged := &Comparison{GroupOf: map[*result.Line]string{}, Workload: f.Workload}
+	var points []*result.SweepPoint
+	for side := 1; side < len(f.Sides); side++ {
+		where := func(group string) string { return strings.TrimSpace(f.Sides[side].Name + " " + group) }
+		for _, r := range f.Rows {
+			r.Setting, r.Cells = where(r.Setting), []Cell{r.Cells[0], r.Cells[side]}
+			merged.Rows = append(merged.Rows, r)
+		}
+		for _, l := range judged[side] {
+			merged.GroupOf[l] = where(f.GroupOf[l])
+		}
+		points = append(points, f.pointsOf(side)...)
+	}
+	merged.Sides = []Side{f.Sides[0], pooledSide("the other values", points)}
+	for _, c := range f.Caveats {
+		c.Sides = lists.Distinct(c.Sides, func(side int) int { return min(side, 1) })
+		merged.Caveats = append(merged.Caveats, c)
+	}
+	merged.summarize(1, slices.Concat(judged...))
+	return merged
+}
+
+// pointsOf returns the points of a side in all groups.
+func (f *Sweep) pointsOf(side int) []*result.SweepPoint {
+	points := lists.Map(f.Groups, func(group string) *result.SweepPoint { return f.Points[group][side] })
+	return lists.Filter(points, func(p *result.SweepPoint) bool { return p != nil })
+}
+
+// pooledSide returns a side with the runs of several points. It has no configuration, and so no guarantees.
+func pooledSide(name string, points []*result.SweepPoint) Side {
+	pooled := result.Side{Name: name}
+	for _, p := range points {
+		pooled.Samples = append(pooled.Samples, p.Side().Samples...)
+		pooled.Good += p.Good
+	}
+	side := sideAlone(pooled)
+	side.Guarantees = Guarantees{Failures: Unknown, Regions: Unknown}
+	if slices.ContainsFunc(points, func(p *result.SweepPoint) bool { return p.Overload != "" }) {
+		side.Overloaded = 0 // the report names the overloaded points instead
+	}
+	return side
+}
+
+func sideAlone(s result.Side) Side {
+	return SideOf(&result.Comparison{Sides: []result.Side{s}}, 0)
+}
+
+// namedPoint is a point with a name for each of its coordinates, such as "nodes=3" and "raft".
+type namedPoint struct {
+	*result.SweepPoint
+	names []string
+}
+
+// guaranteesOfPoints lists each guarantee under the values of the coordinate that determines it. If no single
+// coordinate does, it lists the guarantee for each point.
+func guaranteesOfPoints(points []namedPoint) (out []Side) {
+	points = lists.Filter(points, func(p namedPoint) bool { return p.Good > 0 })
+	if len(points) == 0 {
+		return nil
+	}
+	var durability, failures, reads []Guarantees // by point; each holds only one kind of guarantee
+	for _, p := range points {
+		g := sideAlone(p.Side()).Guarantees
+		durability = append(durability, Guarantees{Durability: g.Durability, Failures: Unknown, Regions: Unknown})
+		failures = append(failures, Guarantees{Failures: g.Failures, Regions: g.Regions})
+		reads = append(reads, Guarantees{Reads: g.Reads, Failures: Unknown, Regions: Unknown})
+	}
+	for _, guarantees := range [][]Guarantees{durability, failures, reads} {
+		sides, _ := guaranteesBy(points, guarantees, 0, len(points[0].names))
+		for i := range points[0].names {
+			if fewer, determined := guaranteesBy(points, guarantees, i, i+1); determined {
+				sides = fewer
+				break
+			}
+		}
+		out = append(out, sides...)
+	}
+	return out
+}
+
+// guaranteesBy returns one side for each distinct value of the coordinates in [from, to). It reports whether
+// those coordinates determine the guarantees of the points.
+func guaranteesBy(points []namedPoint, guarantees []Guarantees, from, to int) (sides []Side, determined bool) {
+	seen := map[string]Guarantees{}
+	for i, p := range points {
+		name := strings.Join(p.names[from:to], " ")
+		if g, known := seen[name]; !known {
+			seen[name] = guarantees[i]
+			sides = append(sides, Side{Name: name, Guarantees: guarantees[i]})
+		} else if g != guarantees[i] {
+			return nil, false
+		}
+	}
+	return sides, true
+}
+
+// namedPoints returns all points of s.
+func namedPoints(s *result.Sweep) (points []namedPoint) {
+	for _, c := range s.Curves {
+		for _, p := range lists.Pointers(c.Points) {
+			names := []string{s.Over[0].Setting + "=" + p.Value}
+			if len(s.Over) > 1 {
+				names = append(names, s.Over[1].Setting+"="+c.At)
+			}
+			if s.HasProtocols() {
+				names = append(names, c.Protocol)
+			}
+			points = append(points, namedPoint{p, names})
+		}
+	}
+	return points
+}
