@@ -1,6 +1,10 @@
 package result
 
-import "github.com/consbench/consbench/bench/support/lists"
+import (
+	"encoding/json"
+
+	"github.com/consbench/consbench/bench/support/lists"
+)
 
 // AdviceSchema names the format of [Advice].
 const AdviceSchema = "consbench.advice/v1"
@@ -68,7 +72,10 @@ type AdvisedRun struct {
 	Values map[string]Seeds `json:"values"` // by metric, in its unit
 	More   []string         `json:"more"`   // command that repeats these runs, split into parts that must not be wrapped
 
-	Overloaded bool `json:"overloaded,omitempty"` // see [Side.Unsteady]; only runs with Versus are tested
+	Overloaded bool `json:"overloaded,omitempty"` // see [Side.Unsteady]
+
+	// Config is the bench.Config of the runs. Only the runs of a candidate without faults have it, and not in older files.
+	Config json.RawMessage `json:"config,omitempty"`
 
 	// Versus compares the runs of a candidate (B) with those of the recommended one (A), seed by seed. It has
 	// the latencies, also by region, or the effects of a crash. The recommended candidate is compared with itself.
@@ -77,13 +84,22 @@ type AdvisedRun struct {
 
 // Seeds summarises one metric over several seeds.
 type Seeds struct {
-	Count  int     `json:"count"`
-	Low    float64 `json:"low"`
-	Median float64 `json:"median"`
-	High   float64 `json:"high"`
+	Count  int      `json:"count"`
+	Low    float64  `json:"low"`
+	Median float64  `json:"median"`
+	High   float64  `json:"high"`
+	Mean   *float64 `json:"mean,omitempty"` // older files lack it
 
 	AtLeast     bool `json:"at_least,omitempty"`      // Median is only a lower bound
-	HighAtLeast bool `json:"high_at_least,omitempty"` // High is only a lower bound
+	HighAtLeast bool `json:"high_at_least,omitempty"` // High and Mean are only lower bounds
+}
+
+// Average returns the mean or, in an older file, the median.
+func (s Seeds) Average() Average {
+	if s.Mean == nil {
+		return Average{s.Median, s.AtLeast}
+	}
+	return Average{*s.Mean, s.HighAtLeast}
 }
 
 // AdvisedPlace is a candidate placement of the replicas.
@@ -157,6 +173,7 @@ type AdvisedVerdict string
 
 // The verdicts. An alternative gets the first one that applies.
 const (
+	FallsBehind      AdvisedVerdict = "overloaded"         // it does not keep up with the load
 	HigherMedian     AdvisedVerdict = "higher-median"      // its median response time is higher
 	HigherTail       AdvisedVerdict = "higher-p99"         // its p99 response time is higher
 	Similar          AdvisedVerdict = "similar"            // neither of the two is significantly lower

@@ -169,6 +169,7 @@ func (a *advisor) run(into *result.AdvisedRun, now string, metrics []string, set
 		a.mu.Lock()
 		a.sides[strings.Join(into.More, " ")] = compare.Side{Name: cfg.Protocols[0], Config: cfg, File: file}
 		a.mu.Unlock()
+		into.Overloaded = overloaded(file, &cfg)
 		into.Values, err = measured(file, cfg.Protocols[0], metrics)
 		return err
 	})
@@ -181,6 +182,15 @@ func (a *advisor) respond(into *result.AdvisedRun, now string, settings ...strin
 		commands = min(max(commands, tailSamples/min(r.Share, 1-r.Share)), mostSamples)
 	}
 	a.run(into, now, latencies, slices.Concat(settings, []string{"duration", a.atLeast(commands, shortest), "repeat", strconv.Itoa(seeds)})...)
+}
+
+// overloaded reports whether the runs of cfg were not in a steady state.
+func overloaded(file *result.File, cfg *bench.Config) bool {
+	side := result.Side{Good: len(file.Runs)}
+	for i := range file.Runs {
+		side.Samples = append(side.Samples, compare.SampleOf(&file.Runs[i], cfg, i))
+	}
+	return side.Unsteady(true)
 }
 
 // measured summarizes metrics over the runs of a protocol.
@@ -204,7 +214,7 @@ func measured(file *result.File, protocol string, metrics []string) (map[string]
 		if len(known) > 0 {
 			s := stat.Summarize(known)
 			found[name] = result.Seeds{
-				Count: s.Count, Low: s.Min, Median: s.Median, High: s.Max,
+				Count: s.Count, Low: s.Min, Median: s.Median, High: s.Max, Mean: new(stat.Mean(known)),
 				AtLeast: values.Median(figures).AtLeast, HighAtLeast: values.AnyAtLeast(figures),
 			}
 		}

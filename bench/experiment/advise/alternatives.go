@@ -99,7 +99,7 @@ func chooseProtocol(advice *result.Advice) {
 	for i := range advice.Alternatives {
 		alt := &advice.Alternatives[i]
 		alt.Verdict = verdict(alt, &advice.Places[advice.Place].AdvisedRun, &advice.LeaderCrash().AdvisedRun)
-		if alt.Verdict == result.Better && (best == nil || alt.Values["response.p50"].Median < best.Values["response.p50"].Median) {
+		if alt.Verdict == result.Better && (best == nil || alt.Values["response.p50"].Average().Value < best.Values["response.p50"].Average().Value) {
 			best = alt
 		}
 	}
@@ -112,18 +112,19 @@ func chooseProtocol(advice *result.Advice) {
 // of that leader. A gain counts only if alt.Versus, its comparison with faultFree, finds it significant.
 func verdict(alt *result.AdvisedAlternative, faultFree, crash *result.AdvisedRun) result.AdvisedVerdict {
 	const median, tail, outage = "response.p50", "response.p99", "unavailable"
+	// Outages vary widely, so only one beyond the leader's whole range counts.
 	longest := crash.Values[outage]
-	longest.Median = longest.High // Outages vary widely, so only one beyond the leader's whole range counts.
+	longest.Mean = &longest.High
 	gains := func(metric string) bool {
-		if faultFree.Overloaded { // its latencies have no verdicts, but they grow without limit
-			return !alt.Overloaded
-		}
 		return lower(alt.Values[metric], faultFree.Values[metric]) && slices.ContainsFunc(alt.Versus, func(l result.Line) bool {
 			return l.Metric == metric && l.Region == "" && l.Verdict == stat.Better.String()
 		})
 	}
 	switch {
-	case alt.Overloaded && !faultFree.Overloaded, worse(alt.Values[median], faultFree.Values[median]):
+	case alt.Overloaded:
+		return result.FallsBehind
+	case faultFree.Overloaded: // its times grow without limit, so any steady ones are better
+	case worse(alt.Values[median], faultFree.Values[median]):
 		return result.HigherMedian
 	case worse(alt.Values[tail], faultFree.Values[tail]):
 		return result.HigherTail
@@ -133,7 +134,8 @@ func verdict(alt *result.AdvisedAlternative, faultFree, crash *result.AdvisedRun
 		return result.LongerOutage
 	case alt.Crash.Overloaded && !crash.Overloaded, worse(alt.Crash.Values[median], crash.Values[median]):
 		return result.SlowerAfterCrash
-	case alt.AssumedConflicts > 0:
+	}
+	if alt.AssumedConflicts > 0 {
 		return result.BetterIfAssumed
 	}
 	return result.Better
@@ -141,9 +143,10 @@ func verdict(alt *result.AdvisedAlternative, faultFree, crash *result.AdvisedRun
 
 // lower reports whether the time a is known to be lower than b by a relevant amount.
 func lower(a, b result.Seeds) bool {
-	return a.Count > 0 && !a.AtLeast && b.Median > max((1+result.RelevantChange)*a.Median, a.Median+float64(time.Millisecond))
+	x, y := a.Average(), b.Average()
+	return a.Count > 0 && !x.AtLeast && y.Value > max((1+result.RelevantChange)*x.Value, x.Value+float64(time.Millisecond))
 }
 
 // worse reports whether the time a is higher than b by a relevant amount, or may be because it is only
 // a lower bound and b is not.
-func worse(a, b result.Seeds) bool { return lower(b, a) || a.AtLeast && !b.AtLeast }
+func worse(a, b result.Seeds) bool { return lower(b, a) || a.Average().AtLeast && !b.Average().AtLeast }

@@ -20,16 +20,17 @@ const (
 
 // load searches for the load at which the 99th percentile is twice that of the placement.
 func (a *advisor) load() error {
-	p99 := a.advice.Places[a.advice.Place].Values["response.p99"]
-	if p99.AtLeast {
-		a.advice.Notes = append(a.advice.Notes, "The maximum load was not measured, because commands went unanswered even at the requested --rate.")
+	place := &a.advice.Places[a.advice.Place]
+	p99 := place.Values["response.p99"].Average()
+	if p99.AtLeast || place.Overloaded {
+		a.advice.Notes = append(a.advice.Notes, "The maximum load was not measured, because "+a.Main.Name+" does not keep up even with the requested --rate.")
 		return nil
 	}
-	if p99.Median == 0 {
+	if p99.Value == 0 {
 		a.advice.Notes = append(a.advice.Notes, "The maximum load was not measured, because responses take no time under light load, so there is no p99 to double. Add --cost.")
 		return nil
 	}
-	limit, err := stat.ParseLimit("response.p99<=" + sweep.Duration.Round(2*p99.Median).Text)
+	limit, err := stat.ParseLimit("response.p99<=" + sweep.Duration.Round(2*p99.Value).Text)
 	if err != nil {
 		return err
 	}

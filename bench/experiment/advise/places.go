@@ -1,6 +1,7 @@
 package advise
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -83,15 +84,18 @@ func (a *advisor) regions(homes []int) (names []string) {
 
 // choosePlace takes the best place of the largest cluster that costs nobody a noticeable time.
 // Replicas that share a region do not outlive it, so more of them than regions gain little.
+// An overloaded place is chosen only if all are overloaded.
 func (a *advisor) choosePlace() {
-	median := func(i int) time.Duration {
-		return time.Duration(a.advice.Places[i].Values["response.p50"].Median)
-	}
-	for i, p := range a.advice.Places {
-		if a.advice.Regions > 0 && p.Nodes > a.advice.Regions || p.Values["response.p50"].AtLeast {
+	places := a.advice.Places
+	median := func(i int) result.Average { return places[i].Values["response.p50"].Average() }
+	a.advice.Place = max(0, slices.IndexFunc(places, func(p result.AdvisedPlace) bool { return !p.Overloaded }))
+	limit := placement.Nearly(time.Duration(median(a.advice.Place).Value))
+	for i, p := range places {
+		sharesRegions := a.advice.Regions > 0 && p.Nodes > a.advice.Regions
+		if sharesRegions || p.Overloaded || median(i).AtLeast {
 			continue
 		}
-		if first := a.advice.Places[a.advice.Place]; p.Nodes > first.Nodes && median(i) <= placement.Nearly(median(0)) {
+		if p.Nodes > places[a.advice.Place].Nodes && time.Duration(median(i).Value) <= limit {
 			a.advice.Place = i
 		}
 	}

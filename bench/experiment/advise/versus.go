@@ -37,7 +37,7 @@ func (a *advisor) judge() error {
 }
 
 // versus compares each of runs with runs[base], and stores the lines of the given metrics. For the
-// latencies, it also stores those of the regions.
+// latencies, it also stores those of the regions, and the configuration.
 func (a *advisor) versus(runs []*result.AdvisedRun, base int, metrics []string) error {
 	side := func(r *result.AdvisedRun) compare.Side { return a.sides[strings.Join(r.More, " ")] }
 	// The base is compared with itself separately, because that must not take a share of the significance level.
@@ -51,10 +51,10 @@ func (a *advisor) versus(runs []*result.AdvisedRun, base int, metrics []string) 
 			return err
 		}
 		for i, against := range c.Against {
-			others[i].Overloaded = c.Sides[against.Side].Unsteady(c.Exact)
 			lines := against.Lines
 			if slices.Equal(metrics, latencies) {
 				lines = append(lines, against.Regions...)
+				others[i].Config = c.Sides[against.Side].Config
 			}
 			others[i].Versus = slices.DeleteFunc(lines, func(l result.Line) bool { return !slices.Contains(metrics, l.Metric) })
 		}

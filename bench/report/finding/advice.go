@@ -1,30 +1,36 @@
 package finding
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Advice is the answer of consbench advise.
 type Advice struct {
-	// Options holds all candidates, starting with the recommended one. The first Shown are the columns of Rows.
+	Comparison // the table, whose sides are the first options
+
+	// Options holds all candidates, starting with the recommended one.
 	Options []Option
-	Shown   int
 	Main    int // index of the option that the timers, the failover trials and the maximum load describe
-	Rows    []AdviceRow
+
+	Reasons []Reason // for the other options in the table, and for all alternatives
 
 	// Tested is false for an older file, which has only medians over all clients, and no verdicts.
 	Tested bool
 
 	// Losses lists where another option is significantly better than the recommended one.
-	Losses []AdviceLoss
+	Losses      []AdviceLoss
+	LargestLoss *AdviceLoss // nil if there is none
 	// Failovers lists the percentiles of the failover time in which the rival is significantly faster than
 	// the main option.
 	Failovers []FasterFailover
@@ -38,10 +44,16 @@ type Option struct {
 	Nodes      int
 	Regions    []string // of each node, starting with the leader; empty without a topology
 	Leaderless bool
-	Heartbeat  int64 // 0 if it is not known
+	Heartbeat  int64      // 0 if it is not known
+	Guarantees Guarantees // unknown in an older file
 
 	Usual, Crash *result.AdvisedRun         // Crash is nil if it was not simulated
 	Alternative  *result.AdvisedAlternative // nil for the main protocol and its rival
+}
+
+// Name returns a name such as "raft ×3, us-west-1", with the number of replicas and the leader's region.
+func (o *Option) Name() string {
+	return strings.TrimSuffix(fmt.Sprintf("%s ×%d, %s", o.Protocol, o.Nodes, o.Leader()), ", ")
 }
 
 // Leader returns the leader's region, or "" if there is none.
@@ -59,10 +71,28 @@ type Aspect struct {
 	Crash  bool   // it is measured in the runs with a crash
 }
 
-// AdviceRow is one aspect of the options that are shown.
-type AdviceRow struct {
-	Aspect
-	Cells []Cell
+// withCrash is the [Row.Setting] of the runs with a crash.
+const withCrash = "crash"
+
+// AspectOf returns the aspect that a row of the advice shows.
+func AspectOf(r Row) Aspect { return Aspect{r.Metric.Name, r.Region, r.Setting == withCrash} }
+
+// Cell returns a figure of the option, with its comparison with the recommended option if there is one.
+func (o *Option) Cell(of Aspect) Cell {
+	run := o.Usual
+	if of.Crash {
+		run = o.Crash
+	}
+	if run == nil {
+		return Cell{}
+	}
+	if l := lists.Find(run.Versus, func(l result.Line) bool { return l.Metric == of.Metric && l.Region == of.Region }); l != nil {
+		cell := typical(l.B, l.MeanB)
+		cell.Line = l
+		return cell
+	}
+	seeds, known := run.Values[measure.InRegion(of.Metric, of.Region)]
+	return CellOf(seeds.Average(), known)
 }
 
 // AdviceLoss is an aspect in which an option is significantly better than the recommended one.
@@ -84,7 +114,13 @@ const mostOptions = 5
 // Advise returns the answer of a.
 func Advise(a *result.Advice) *Advice {
 	f := &Advice{Options: options(a), Outage: "unavailable", Failovers: fasterFailovers(a)}
-	f.Shown, f.Tested = min(len(f.Options), mostOptions), f.Options[0].Usual.Versus != nil
+	f.Tested = f.Options[0].Usual.Versus != nil
+	for i, o := range lists.Pointers(f.Options) {
+		o.Guarantees = sideAlone(result.Side{Config: o.Usual.Config}).Guarantees
+		if i < mostOptions {
+			f.Sides = append(f.Sides, Side{Name: o.Name()})
+		}
+	}
 	f.Main = slices.IndexFunc(f.Options, func(o Option) bool { return o.Usual == &a.Places[a.Place].AdvisedRun })
 	kinds := []string{"response"}
 	switch r := a.Reads; {
@@ -111,7 +147,12 @@ func Advise(a *result.Advice) *Advice {
 	for i := 1; i < len(f.Options); i++ {
 		f.addLosses(i, f.Options[i].Usual, false)
 		f.addLosses(i, f.Options[i].Crash, true)
+		if i < len(f.Sides) || f.Options[i].Alternative != nil {
+			f.Reasons = append(f.Reasons, f.reason(a, i))
+		}
 	}
+	f.Caveats = modelLimits([]config.Config{configOf(&result.Side{Config: f.Options[0].Usual.Config})})
+	f.LargestLoss = f.largestLoss(f.Losses)
 	return f
 }
 
@@ -142,7 +183,10 @@ func options(a *result.Advice) []Option {
 	}
 	for i := range a.Alternatives {
 		alt := &a.Alternatives[i]
-		alternatives = append(alternatives, Option{alt.Protocol, alt.Nodes, alt.Regions, true, alt.Heartbeat, &alt.AdvisedRun, &alt.Crash, alt})
+		alternatives = append(alternatives, Option{
+			Protocol: alt.Protocol, Nodes: alt.Nodes, Regions: alt.Regions, Leaderless: true, Heartbeat: alt.Heartbeat,
+			Usual: &alt.AdvisedRun, Crash: &alt.Crash, Alternative: alt,
+		})
 	}
 	if r := a.Rival; r != nil {
 		rival := main
@@ -158,21 +202,12 @@ func options(a *result.Advice) []Option {
 }
 
 func (f *Advice) addRow(of Aspect) {
-	row := AdviceRow{of, make([]Cell, f.Shown)}
-	for i, o := range f.Options[:f.Shown] {
-		run := o.Usual
-		if of.Crash {
-			run = o.Crash
-		}
-		if run == nil {
-			continue
-		}
-		if at := slices.IndexFunc(run.Versus, func(l result.Line) bool { return l.Metric == of.Metric && l.Region == of.Region }); at >= 0 {
-			row.Cells[i] = typical(run.Versus[at].B, run.Versus[at].MeanB)
-			row.Cells[i].Line = &run.Versus[at]
-		} else if s, known := run.Values[of.Metric]; known && of.Region == "" {
-			row.Cells[i] = Cell{Value: s.Median, Known: true, AtLeast: s.AtLeast}
-		}
+	row := Row{Metric: measure.Lookup(of.Metric), Region: of.Region}
+	if of.Crash {
+		row.Setting = withCrash
+	}
+	for side := range f.Sides {
+		row.Cells = append(row.Cells, f.Options[side].Cell(of))
 	}
 	f.Rows = append(f.Rows, row)
 }
@@ -187,13 +222,13 @@ func (f *Advice) addLosses(option int, run *result.AdvisedRun, crash bool) {
 		kind, _, _ := strings.Cut(l.Metric, ".")
 		isLatency := measure.Lookup(l.Metric).IsLatency()
 		// With reads, the rows of each kind replace the response time over both kinds.
-		replaced := kind == "response" && !crash && f.Rows[0].Metric != "response.p50"
+		replaced := kind == "response" && !crash && f.Rows[0].Metric.Name != "response.p50"
 		if !better(Cell{Line: &l}) || replaced || !isLatency && l.Metric != f.Outage {
 			continue
 		}
 		of := Aspect{l.Metric, l.Region, crash}
-		marked := slices.ContainsFunc(f.Rows, func(r AdviceRow) bool {
-			return (r.Aspect == of || l.Region != "" && r.Aspect == Aspect{kind + ".p50", l.Region, crash}) && slices.ContainsFunc(r.Cells, better)
+		marked := slices.ContainsFunc(f.Rows, func(r Row) bool {
+			return (AspectOf(r) == of || l.Region != "" && AspectOf(r) == Aspect{kind + ".p50", l.Region, crash}) && slices.ContainsFunc(r.Cells, better)
 		})
 		f.Losses = append(f.Losses, AdviceLoss{of, option, !marked})
 	}

@@ -34,11 +34,11 @@ func TestAdviceHidesNoLoss(t *testing.T) {
 				a.Places = append(a.Places, p)
 			}
 			f := Advise(a)
-			hasRow := slices.ContainsFunc(f.Rows, func(r AdviceRow) bool { return r.Aspect == loss })
+			hasRow := slices.ContainsFunc(f.Rows, func(r Row) bool { return AspectOf(r) == loss })
 			if regionTail := loss.Region != "" && loss.Metric == "write.p99"; hasRow == regionTail {
 				t.Errorf("%+v: the table has a row for it: %v", loss, hasRow)
 			}
-			want := []AdviceLoss{{loss, winner, !hasRow || winner >= f.Shown}}
+			want := []AdviceLoss{{loss, winner, !hasRow || winner >= len(f.Sides)}}
 			if !slices.Equal(f.Losses, want) {
 				t.Errorf("the losses are %+v, want %+v", f.Losses, want)
 			}

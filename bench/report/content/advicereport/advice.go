@@ -12,7 +12,6 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -29,7 +28,9 @@ func Advice(a *result.Advice, verbose bool) *doc.Document {
 		facts = append(facts, doc.Fact{Label: "Rerun", Items: a.Rerun, Command: true})
 	}
 	answer := doc.Section{Name: "Answer"}
-	answer.Add(doc.Finding(t.conclusion()), t.table(), doc.Note(t.legend()), facts)
+	table := t.table()
+	answer.Add(t.headline()...)
+	answer.Add(table, doc.Note(t.legend(table)), facts)
 	return &doc.Document{Kind: "Advice", Title: "Replica placement and settings", Sections: append([]doc.Section{answer}, details...)}
 }
 
@@ -40,42 +41,11 @@ type report struct {
 	commands doc.Facts
 }
 
-// conclusion returns the recommendation, and a sentence that says where it loses.
-func (t *report) conclusion() string {
-	best := &t.f.Options[0]
-	text := fmt.Sprintf("Run %s on %d replicas", best.Protocol, best.Nodes)
-	if leader := best.Leader(); leader != "" {
-		text += " with the leader in " + leader
-	}
-	var metrics, regions, crash []string
-	for _, l := range t.f.Losses {
-		switch {
-		case l.Crash:
-			crash = []string{"the runs with a crash"}
-		case l.Region != "":
-			regions = append(regions, l.Region)
-		default:
-			metrics = append(metrics, l.Metric)
-		}
-	}
-	if t.f.Failovers != nil && t.f.Main == 0 {
-		crash = []string{"the runs with a crash"}
-	}
-	where := lists.Unique(slices.Sorted(slices.Values(metrics)))
-	if where = slices.Concat(where, wording.FewOrCount(regions, 2, "region"), crash); len(where) == 0 {
-		return text + "."
-	}
-	return text + ". Other options are faster in " + doc.And(where) + "."
-}
-
-// optionName returns a name such as "raft ×3, us-west-1", with the number of replicas and the leader's region.
-func optionName(o *finding.Option) string {
-	return strings.TrimSuffix(fmt.Sprintf("%s ×%d, %s", o.Protocol, o.Nodes, o.Leader()), ", ")
-}
-
-// aspectName names an aspect without its region.
+// aspectName names an aspect.
 func aspectName(a finding.Aspect) string {
 	switch {
+	case a.Region != "":
+		return a.Metric + " in " + a.Region
 	case !a.Crash:
 		return a.Metric
 	case a.Metric == "unavailable":
@@ -88,77 +58,79 @@ func aspectName(a finding.Aspect) string {
 
 // table returns the table with a column for each option that is shown.
 func (t *report) table() *doc.Table {
-	table := &doc.Table{ByRow: true, Columns: []doc.Column{{}}}
-	heartbeats := []doc.Cell{doc.Words("heartbeat")}
-	for i, o := range t.f.Options[:t.f.Shown] {
-		table.Columns = append(table.Columns, doc.Column{Name: optionName(&o), Style: doc.Style(i + 1), Annotated: true})
-		if heartbeats = append(heartbeats, doc.Cell{}); o.Heartbeat > 0 {
+	name := func(r finding.Row) (heading, name string) { return "", aspectName(finding.AspectOf(r)) }
+	table := wording.Layout{Name: name, Amend: shorten}.Table(t.f.Sides, t.f.Rows)
+	heartbeats := make([]doc.Cell, len(table.Columns))
+	heartbeats[0] = doc.Words("heartbeat")
+	for i, o := range t.f.Options[:len(t.f.Sides)] {
+		if o.Heartbeat > 0 {
 			heartbeats[i+1] = doc.Time(&o.Heartbeat)
 		}
-	}
-	for _, r := range t.f.Rows {
-		row := []doc.Cell{doc.Words(aspectName(r.Aspect))}
-		if r.Region != "" {
-			row[0] = doc.Cell{Text: r.Region, Nested: true}
-		}
-		for i, c := range r.Cells {
-			row = append(row, optionCell(c, r.Cells[0], i == 0))
-		}
-		table.Rows = append(table.Rows, row)
 	}
 	table.Rows = append(table.Rows, heartbeats)
 	return table
 }
 
-// optionCell returns the figure of an option, with its verdict against the figure of the recommended one.
-// The verdict has at most four characters, so that five options fit in 80 columns.
-func optionCell(c, best finding.Cell, isBest bool) doc.Cell {
-	l := c.Line
-	if l != nil && l.Lacks == result.LacksSamples {
-		return doc.Cell{Note: "few"}
+// The marks that can follow a figure of the table.
+const (
+	markFraction   = "/"
+	markNoVerdict  = "?"
+	markFewSamples = "few"
+	markOverloaded = "over"
+)
+
+// shorten replaces the verdict of a cell by at most four characters, so that five options fit in 80 columns.
+func shorten(r finding.Row, side int, cell *doc.Cell) {
+	figure := r.Cells[side]
+	if figure.Known {
+		cell.Text = timeOf(figure) // a unit for the whole row would need more digits
 	}
-	if !c.Known {
-		return doc.Cell{}
-	}
-	cell := doc.Cell{Text: doc.Bound(doc.Duration(c.Value), c.AtLeast), Value: c.Value, Unit: doc.Nanoseconds}
-	switch {
-	case l == nil || isBest || l.Verdict == stat.Same.String():
-	case l.Verdict == stat.Better.String():
-		cell.Tone, cell.Note = doc.Good, "less"
-	case l.Verdict == stat.Worse.String():
-		cell.Tone, cell.Note = doc.Bad, "more"
+	switch l := figure.Line; {
+	case l == nil:
+	case l.Lacks == result.LacksSamples:
+		*cell = doc.Cell{Note: markFewSamples}
+	case figure.Overloaded:
+		cell.Note = markOverloaded
+	case side == 0 || !figure.Known || l.Verdict == stat.Same.String():
+		cell.Note = ""
+	case l.Ranked():
+		cell.Note = shortChange(l)
 	default:
-		cell.Note = "?"
+		cell.Note = markNoVerdict
 	}
-	if cell.Tone != doc.Plain && best.Value > 0 && c.Value > best.Value/200 && !best.AtLeast && !c.AtLeast {
-		switch ratio := c.Value / best.Value; {
-		case ratio < 1.995:
-			cell.Note = fmt.Sprintf("%+.0f%%", 100*(ratio-1))
-		case ratio < 9.95:
-			cell.Note = fmt.Sprintf("%.1f×", ratio)
-		default:
-			cell.Note = fmt.Sprintf("%.0f×", ratio)
-		}
-	}
-	return cell
 }
 
-// legend says what the figures of the table are.
-func (t *report) legend() string {
-	best := &t.f.Options[0]
-	seeds := best.Usual.Values["response.p50"].Count
+// shortChange returns the size of a significant change in a time, such as +16%, 2.5× or /46.
+func shortChange(l *result.Line) string {
+	const largest = 999 // a larger factor would be too wide
+	if l.Ratio == nil || max(*l.Ratio, 1 / *l.Ratio) > largest {
+		if l.Verdict == stat.Better.String() {
+			return "less"
+		}
+		return "more"
+	}
+	size, direction := wording.SizeOfChange(*l.Ratio)
+	if direction != "" && *l.Ratio < 1 {
+		return markFraction + strings.TrimSuffix(size, "×")
+	}
+	return size
+}
+
+// legend says what the figures of the table are, and explains the marks that it has.
+func (t *report) legend(table *doc.Table) string {
+	text := wording.Legend(t.f.Rows, wording.Runs{Most: t.f.Options[0].Usual.Values["response.p50"].Count})
 	if !t.f.Tested {
-		return fmt.Sprintf("medians of %s; rerun this older result for regions and verdicts", doc.Plural(seeds, "seed"))
+		return text + "; rerun this older result for regions and verdicts"
 	}
-	text := "geometric means of " + doc.Plural(seeds, "seed")
-	if t.f.Shown > 1 {
-		text += "; a significant difference from the first column follows the value, and ? means no verdict"
+	explain := func(mark, meaning string) {
+		if slices.ContainsFunc(slices.Concat(table.Rows...), func(c doc.Cell) bool { return strings.HasPrefix(c.Note, mark) }) {
+			text += "; " + meaning
+		}
 	}
-	if slices.ContainsFunc(t.f.Rows, func(r finding.AdviceRow) bool {
-		return slices.ContainsFunc(r.Cells, func(c finding.Cell) bool { return c.Line != nil && c.Line.Lacks == result.LacksSamples })
-	}) {
-		text += "; few means too few samples"
-	}
+	explain(markFraction, "/2: half of column 1")
+	explain(markNoVerdict, "?: no verdict")
+	explain(markFewSamples, "few: too few samples")
+	explain(markOverloaded, "over: overloaded")
 	return text
 }
 
@@ -169,11 +141,11 @@ func (t *report) alsoBetter() doc.Facts {
 		var aspects []string
 		for _, l := range t.f.Losses {
 			if l.Hidden && l.Option == i {
-				aspects = append(aspects, strings.TrimSuffix(aspectName(l.Aspect)+" in "+l.Region, " in "))
+				aspects = append(aspects, aspectName(l.Aspect))
 			}
 		}
 		if aspects != nil {
-			items = append(items, optionName(&t.f.Options[i])+": "+strings.Join(aspects, ", "))
+			items = append(items, t.f.Options[i].Name()+": "+strings.Join(aspects, ", "))
 		}
 	}
 	return doc.Labeled("Also faster", items...)
@@ -262,7 +234,7 @@ func (t *report) estimates() (out doc.Facts) {
 		load = append(load, wording.Share(r.Share)+" reads in "+r.Mode+" mode")
 	}
 	if stale, known := t.f.Options[0].Usual.Values["stale_reads"]; known {
-		load = append(load, wording.Share(stale.Median)+" of them stale")
+		load = append(load, wording.Share(stale.Average().Value)+" of them stale")
 	}
 	if t.Conflicts > 0 {
 		load = append(load, assumedConflicts(t.Conflicts))
@@ -275,36 +247,15 @@ func assumedConflicts(rate float64) string {
 	return strconv.FormatFloat(100*rate, 'g', 3, 64) + "% conflicts assumed"
 }
 
-// objections says why an alternative with each verdict is not recommended.
-var objections = map[result.AdvisedVerdict]string{
-	result.HigherMedian:     "has a higher median",
-	result.HigherTail:       "has a higher p99",
-	result.Similar:          "is not clearly 10% faster",
-	result.LongerOutage:     "has a longer outage",
-	result.SlowerAfterCrash: "is slower after a crash",
-	result.BetterIfAssumed:  "is faster only if conflicts are rare (set --conflicts or --mix)",
-	result.Better:           "has a higher median",
-}
-
-// notes says why the alternatives are not recommended, and what else can change the reader's conclusion.
+// notes returns what else can change the reader's conclusion.
 func (t *report) notes() (notes []string) {
-	var reasons, inLog []string
-	for _, alt := range t.Alternatives {
-		if reason, rejected := objections[alt.Verdict]; rejected {
-			reasons = append(reasons, alt.Protocol+" "+reason)
-		}
-		if alt.ReadsInLog {
-			inLog = append(inLog, alt.Protocol)
-		}
-		if alt.Verdict == result.Recommended && alt.WaitsFor == alt.Nodes {
+	if alt := t.Recommended(); alt != nil {
+		if alt.WaitsFor == alt.Nodes {
 			notes = append(notes, "With "+alt.Protocol+", a crash of any replica stops all clients.")
 		}
-	}
-	if reasons != nil {
-		notes = append(notes, strings.Join(reasons, "; ")+".")
-	}
-	if inLog != nil {
-		notes = append(notes, "The reads of "+doc.And(inLog)+" go through the log.")
+		if alt.ReadsInLog {
+			notes = append(notes, "The reads of "+alt.Protocol+" go through the log.")
+		}
 	}
 	return append(notes, t.Notes...)
 }

@@ -36,14 +36,15 @@ func (t *report) refer(command []string) string {
 	return n
 }
 
-// overSeeds returns the median of a time metric over seeds, with its range if the seeds differ noticeably.
+// overSeeds returns the average of a time metric over seeds, with its range if the seeds differ noticeably.
 func overSeeds(r *result.AdvisedRun, metric string) doc.Cell {
 	s, known := r.Values[metric]
 	if !known {
 		return doc.Cell{}
 	}
-	c := doc.Cell{Value: s.Median, Unit: doc.Nanoseconds, AtLeast: s.AtLeast}
-	if s.High-s.Low > result.RelevantChange/2*s.Median {
+	average := s.Average()
+	c := doc.Cell{Value: average.Value, Unit: doc.Nanoseconds, AtLeast: average.AtLeast}
+	if s.High-s.Low > result.RelevantChange/2*average.Value {
 		c.Low, c.High, c.HighAtLeast = s.Low, s.High, s.HighAtLeast
 	}
 	return c
@@ -57,7 +58,7 @@ func (t *report) options() []doc.Block {
 	for _, o := range t.f.Options {
 		var fast, lost doc.Cell
 		if share, known := o.Usual.Values["fast_path"]; known {
-			fast = doc.Words(wording.Share(share.Median))
+			fast = doc.Words(wording.Share(share.Average().Value))
 		}
 		for i := range t.Places {
 			if p := &t.Places[i]; o.Usual == &p.AdvisedRun && o.Leader() != "" {
@@ -66,16 +67,17 @@ func (t *report) options() []doc.Block {
 				}
 			}
 		}
-		name := doc.Words(optionName(&o))
+		name := runName(o.Name(), o.Usual)
 		table.Rows = append(table.Rows, []doc.Cell{name, overSeeds(o.Usual, "response.p50"), overSeeds(o.Usual, "response.p99"), fast, lost, doc.Words(t.refer(o.Usual.More))})
 		if len(o.Regions) > 0 {
-			regions = append(regions, doc.Note(optionName(&o)+": "+strings.Join(o.Regions, ", ")))
+			regions = append(regions, doc.Note(o.Name()+": "+strings.Join(o.Regions, ", ")))
 		}
 		if o.Crash != nil {
-			crash.Rows = append(crash.Rows, t.failureRow(optionName(&o), o.Crash))
+			crash.Rows = append(crash.Rows, t.failureRow(o.Name(), o.Crash))
 		}
 	}
-	note := "Response times are medians over the seeds, with the range if the seeds differ."
+	seeds := t.f.Options[0].Usual.Values["response.p50"]
+	note := "The times are " + wording.Legend(nil, wording.Runs{Most: seeds.Count, Means: seeds.Mean != nil}) + ", with the range if the seeds differ."
 	if t.f.Options[t.f.Main].Leader() != "" {
 		note += " The time without the leader's region is calculated for the worst-placed new leader."
 	}
@@ -87,13 +89,24 @@ func (t *report) options() []doc.Block {
 		if alt.AssumedConflicts > 0 {
 			text += " and " + assumedConflicts(alt.AssumedConflicts)
 		}
+		if alt.ReadsInLog {
+			text += ". Its reads go through the log"
+		}
 		blocks = append(blocks, doc.Note(text+"."))
 	}
-	return append(blocks, crash, doc.Note("The leader crashes, or else the first replica. The outage is the longest time in which no client gets a response; the clients of the crashed replica may wait longer. The percentiles cover the whole run."))
+	return append(blocks, crash, doc.Note("In every seed, the leader crashes, or else the first replica. The outage is the longest time in which no client gets a response; the clients of the crashed replica may wait longer. The percentiles cover the whole run."))
+}
+
+// runName returns the first cell of a row, which marks runs that were overloaded.
+func runName(name string, r *result.AdvisedRun) doc.Cell {
+	if r.Overloaded {
+		return doc.Cell{Text: name, Tone: doc.Doubt, Note: "(overloaded)"}
+	}
+	return doc.Words(name)
 }
 
 func (t *report) failureRow(name string, r *result.AdvisedRun) []doc.Cell {
-	return []doc.Cell{doc.Words(name), overSeeds(r, t.f.Outage), overSeeds(r, "response.p50"), overSeeds(r, "response.p99"), doc.Words(t.refer(r.More))}
+	return []doc.Cell{runName(name, r), overSeeds(r, t.f.Outage), overSeeds(r, "response.p50"), overSeeds(r, "response.p99"), doc.Words(t.refer(r.More))}
 }
 
 // timers returns the failover times and the needless elections with each timeout.
@@ -131,7 +144,7 @@ func (t *report) failures() []doc.Block {
 	for i := range t.Failures {
 		c := &t.Failures[i]
 		row := t.failureRow(c.Name, &c.AdvisedRun)
-		if v := c.Values[t.f.Outage]; v.Median <= 2*normalGap && !v.AtLeast {
+		if v := c.Values[t.f.Outage].Average(); v.Value <= 2*normalGap && !v.AtLeast {
 			row[1] = doc.Cell{}
 		}
 		table.Rows = append(table.Rows, row)
@@ -139,5 +152,5 @@ func (t *report) failures() []doc.Block {
 	if t.NoDisk != nil {
 		table.Rows = append(table.Rows, t.failureRow("disk takes 0s, not "+doc.Short(t.Disk.P50), t.NoDisk))
 	}
-	return []doc.Block{table, doc.Note("These runs are for " + optionName(&t.f.Options[t.f.Main]) + ".")}
+	return []doc.Block{table, doc.Note("These runs are for " + t.f.Options[t.f.Main].Name() + ".")}
 }

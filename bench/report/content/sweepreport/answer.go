@@ -100,7 +100,7 @@ func sweepLayout(f *finding.Sweep, axis string, live bool) wording.Layout {
 		case p == nil:
 		case finding.LacksSamples(p, r.Metric.Name):
 			cell.Note = result.LacksSamples
-		case p.Incorrect > 0 || cell.Tone == doc.Plain:
+		case p.Incorrect > 0 || cell.Tone == doc.Plain || r.Cells[side].Overloaded:
 			cell.Note = cmp.Or(strings.Join(pointProblems(p), ", "), cell.Note)
 		}
 	}

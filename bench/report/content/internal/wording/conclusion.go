@@ -92,7 +92,7 @@ func perSide(label string, sides []finding.Side, text func(finding.Side) string)
 			lines = append(lines, doc.And(sideNames(g.Values))+": "+g.Key)
 		}
 	}
-	return labeledLines(label, doc.Plain, lines)
+	return LabeledLines(label, doc.Plain, lines)
 }
 
 // ChangeText describes a change, as in "response.p99 +8% (132ms to 143ms)". It returns "" for nil.
@@ -139,7 +139,7 @@ func Limits(f *finding.Comparison) doc.Facts {
 	if overloaded != nil {
 		out = append(out, Warning("Overloaded", doc.And(overloaded)+". Such a run falls behind the load or never recovers, so its latency grows with its length."))
 	}
-	return append(out, labeledLines("Model", doc.Doubt, models)...)
+	return append(out, LabeledLines("Model", doc.Doubt, models)...)
 }
 
 // DifferentGuarantees returns a line for each guarantee that is known to differ between the sides.
@@ -168,7 +168,7 @@ func DifferentGuarantees(sides []finding.Side) doc.Facts {
 		add("region failures tolerated", func(g finding.Guarantees) string { return count(g.Regions) })
 	}
 	add("reads", func(g finding.Guarantees) string { return string(g.Reads) })
-	return labeledLines("Guarantees", doc.Doubt, lines)
+	return LabeledLines("Guarantees", doc.Doubt, lines)
 }
 
 // LeaderHits says in how many runs of each side a fault hit the leader. If it did so only in some, the outage of

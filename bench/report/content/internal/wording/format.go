@@ -70,10 +70,10 @@ func Percent(n, of int64) string {
 }
 
 // Remarks returns one fact per note, under a single label.
-func Remarks(notes []string) doc.Facts { return labeledLines("Notes", doc.Plain, notes) }
+func Remarks(notes []string) doc.Facts { return LabeledLines("Notes", doc.Plain, notes) }
 
-// labeledLines returns one fact per line. Only the first has the label.
-func labeledLines(label string, tone doc.Tone, lines []string) doc.Facts {
+// LabeledLines returns one fact per line. Only the first has the label.
+func LabeledLines(label string, tone doc.Tone, lines []string) doc.Facts {
 	out := lists.Map(lines, func(line string) doc.Fact { return doc.Fact{Items: []string{line}} })
 	if len(out) > 0 {
 		out[0].Label, out[0].Tone = label, tone

@@ -51,7 +51,7 @@ func VerdictInShort(l *result.Line) string {
 	case l.Verdict == result.OtherWorkload:
 		return PercentChange(l)
 	case l.Ranked() && l.Ratio != nil:
-		size, _ := sizeOfChange(*l.Ratio) // the verdict gives the direction
+		size, _ := SizeOfChange(*l.Ratio) // the verdict gives the direction
 		return l.Verdict + " " + size
 	case l.Verdict == stat.Different.String():
 		return strings.TrimSpace(l.Verdict + " " + PercentChange(l))
@@ -69,12 +69,12 @@ func PercentChange(l *result.Line) string {
 
 // RatioInWords formats a ratio as a change, such as +46% or "2.5× lower".
 func RatioInWords(ratio float64) string {
-	size, direction := sizeOfChange(ratio)
+	size, direction := SizeOfChange(ratio)
 	return strings.TrimSpace(size + " " + direction)
 }
 
-// sizeOfChange returns a signed percentage, or for large changes a factor and its direction.
-func sizeOfChange(ratio float64) (size, direction string) {
+// SizeOfChange returns a signed percentage, or for large changes a factor and its direction.
+func SizeOfChange(ratio float64) (size, direction string) {
 	factor, direction := ratio, "higher"
 	if ratio < 1 {
 		factor, direction = 1/ratio, "lower"

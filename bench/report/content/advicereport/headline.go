@@ -1,0 +1,92 @@
+package advicereport
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/consbench/consbench/bench/report/content/internal/wording"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// headline returns the recommendation, its guarantees, the reason against each other option, and its largest loss.
+func (t *report) headline() []doc.Block {
+	best := &t.f.Options[0]
+	text := fmt.Sprintf("Run %s on %d replicas.", best.Protocol, best.Nodes)
+	if leader := best.Leader(); leader != "" {
+		text = fmt.Sprintf("Run %s on %d replicas with the leader in %s.", best.Protocol, best.Nodes, leader)
+	}
+	if best.Usual.Overloaded {
+		text = fmt.Sprintf("Nothing is recommended, because %s is overloaded. Its latencies grow with the length of the run. Lower --rate or --size.", best.Protocol)
+	}
+	facts := doc.Labeled("Guarantees", doc.List(guarantees(best.Guarantees)...))
+	facts = append(facts, wording.LabeledLines("Why", doc.Plain, lists.Map(t.f.Reasons, t.reason))...)
+	if l := t.f.LargestLoss; l != nil {
+		other := &t.f.Options[l.Option]
+		facts.Add("Loss", figures(l.Aspect, best.Cell(l.Aspect), other.Cell(l.Aspect))+" for "+other.Name())
+	}
+	return []doc.Block{doc.Finding(text), append(facts, wording.Limits(&t.f.Comparison)...)}
+}
+
+// guarantees returns a phrase for each guarantee that is known.
+func guarantees(g finding.Guarantees) (phrases []string) {
+	if g.Failures != finding.Unknown {
+		phrases = append(phrases, "tolerates "+doc.Plural(g.Failures, "failure"))
+	}
+	if g.Regions != finding.Unknown && g.Regions != g.Failures {
+		phrases = append(phrases, "tolerates the loss of "+doc.Plural(g.Regions, "region"))
+	}
+	if g.Reads != "" {
+		phrases = append(phrases, string(g.Reads)+" reads")
+	}
+	switch g.Durability {
+	case finding.InMemory:
+		phrases = append(phrases, "no disk (see --disk)")
+	case finding.Synced, finding.Unsynced:
+		phrases = append(phrases, "the log is "+string(g.Durability))
+	}
+	return phrases
+}
+
+var objections = map[finding.Objection]string{
+	finding.Slower:           "is slower",
+	finding.NotMuchFaster:    "is not clearly 10% faster",
+	finding.AssumesConflicts: "is faster only if conflicts are rare (set --conflicts or --mix)",
+	finding.FallsBehind:      "is overloaded",
+	finding.FewerReplicas:    "is smaller",
+	finding.SharesRegions:    "has more replicas than regions",
+	finding.RanksLower:       "is no better by its round-trip times",
+	finding.OnlyCompared:     "is shown only for comparison",
+}
+
+// reason fills in the template "OPTION (GUARANTEES THAT DIFFER) OBJECTION: METRIC ITS FIGURE vs THE OTHER FIGURE".
+func (t *report) reason(r finding.Reason) string {
+	o, best := t.f.Options[r.Option], &t.f.Options[0]
+	if o.Leader() == best.Leader() {
+		o.Regions = nil // the name needs no leader
+	}
+	text := o.Name()
+	shared := guarantees(best.Guarantees)
+	if own := lists.Filter(guarantees(o.Guarantees), func(g string) bool { return !slices.Contains(shared, g) }); len(own) > 0 {
+		text += " (" + strings.Join(own, ", ") + ")"
+	}
+	text += " " + objections[r.Objection]
+	against := &t.f.Options[r.Against]
+	if !r.Own.Known || !r.Other.Known || against.Usual.Overloaded {
+		return text
+	}
+	text += ": " + figures(r.Aspect, r.Own, r.Other)
+	if against != best {
+		text += " for " + against.Name()
+	}
+	return text
+}
+
+// figures returns a text such as "p50 120ms vs 81.0ms".
+func figures(of finding.Aspect, a, b finding.Cell) string {
+	return strings.TrimPrefix(aspectName(of), "response.") + " " + doc.Keep(timeOf(a)+" vs "+timeOf(b))
+}
+
+func timeOf(c finding.Cell) string { return doc.Bound(doc.Duration(c.Value), c.AtLeast) }
