@@ -39,7 +39,7 @@ func TestLimitWithinHistogramPrecision(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const scenario = "network: {delay: 1ms}\nfaults: [crash leader at 2s for 1s]\n"
 	writeScenario(t, scenario+"expect: [p50<=2ms, p50>=2ms, p50<=1.99ms, p50>=2.01ms]\n")
-	prints(t, 99, "run s.yaml --quiet -d 3s", `met +raft +response.p50<=2ms +2.00ms`, `met +raft +response.p50>=2ms`,
+	prints(t, 99, "run s.yaml --quiet --verbose -d 3s", `met +raft +response.p50<=2ms +2.00ms`, `met +raft +response.p50>=2ms`,
 		`MISSED +raft +response.p50<=1.99ms`, `MISSED +raft +response.p50>=2.01ms`)
 }
 

@@ -16,7 +16,7 @@ expect: [p50@paris <= 30ms, p50@oslo<=45ms, p99@rome<=1s, epaxos: unavailable@os
 	if err := os.WriteFile("regions.csv", []byte("paris oslo 30ms\nparis rome 20ms\noslo rome 45ms\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	prints(t, 99, "run s.yaml -p raft,epaxos",
+	prints(t, 99, "run s.yaml --verbose -p raft,epaxos",
 		`met +raft +response.p50@paris<=30ms +20.0ms`, `MISSED +raft +response.p50@oslo<=45ms +50.0ms`,
 		`MISSED +raft +response.p99@rome<=1s +too few samples`, `met +epaxos +unavailable@oslo<=1s`)
 

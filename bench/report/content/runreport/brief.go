@@ -36,7 +36,7 @@ func Brief(f *result.File, rerun []string) (*doc.Document, error) {
 	}
 	end := doc.Section{Summary: true}
 	end.Add(latencyFigure(runs), wording.Interrupted(f.Interrupted))
-	end.Add(expectations(f)...)
+	end.Add(briefExpectations(f)...)
 	last := doc.Labeled("More", "--verbose adds the timeline, the costs and the machine")
 	if len(rerun) > 0 {
 		last = append(last, doc.Fact{Label: "Rerun", Items: rerun, Command: true})
@@ -66,6 +66,15 @@ func briefRun(named namedRun) doc.Section {
 	s.Add(timelineOnRequest(named))
 	s.Add(slices.Concat(livelocks(r), keptLogs(r), briefVerdict(named), health(r), warnings(r)))
 	return s
+}
+
+// briefExpectations is like [expectations], but lists only those that were not met.
+func briefExpectations(f *result.File) []doc.Block {
+	blocks := expectations(f)
+	for _, t := range doc.Only[*doc.Table](blocks) {
+		t.Rows = lists.Filter(t.Rows, func(row []doc.Cell) bool { return row[0].Tone != doc.Good })
+	}
+	return blocks
 }
 
 // briefLatency is like [latency], but omits the quantiles for which there are too few samples.
