@@ -20,7 +20,7 @@ type acks struct {
 	due       bool     // a reply is due even if it acknowledges nothing new
 	kind      smr.Kind // the category under which the next reply is counted in statistics
 	waiting   bool     // some accepted entries have not been acknowledged as durable yet
-	fresh     bool     // some of those entries are not retransmissions
+	fresh     bool     // some of those entries did not arrive as catch-up
 
 	rejected bool        // at least one append was rejected since the last reply
 	reject   appendReply // the latest rejection

@@ -86,6 +86,10 @@ func (c *core) handleAppendReply(now smr.Time, from int, m *appendReply) error {
 	if p.status == outsider {
 		return nil
 	}
+	if m.rejected || p.state == snapshot || now-p.repliedAt >= c.cfg.ElectionMin {
+		p.backlog = c.log.commit
+	}
+	p.repliedAt = now
 	p.replies++
 	if m.nonVoter {
 		p.forget(m)

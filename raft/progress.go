@@ -30,7 +30,12 @@ type progress struct {
 	next  uint64 // probing: next index to try; replicate: first unsent entry; snapshot: first entry in memory
 	sent  uint64 // entries up to this index were already sent or precede this term
 
-	replies uint64 // see smr.ProgressReporter
+	replies   uint64   // see smr.ProgressReporter
+	repliedAt smr.Time // when the peer last replied, or when this server was elected
+
+	// backlog is the commit index when the peer was last found to have missed something. Sending
+	// it the entries up to there counts as catch-up. It affects only the statistics.
+	backlog uint64
 
 	// reset is the sequence number of the last append before the last state change. A peer
 	// that has restarted rejects all appends in the pipeline, and only the first rejection

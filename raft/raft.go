@@ -286,6 +286,7 @@ func (c *core) becomeLeader(now smr.Time) {
 			c.reached(probe.RaftLeadsShorterLog)
 		}
 		c.peers[i].lead(c.log.last())
+		c.peers[i].repliedAt = now
 	}
 	c.election.Stop()
 	c.regroup(now)
@@ -374,6 +375,7 @@ func (c *core) Peer(now smr.Time, id smr.NodeID, up bool) {
 	if p := &c.peers[i]; p.state == replicate && p.next > p.match+1 {
 		c.reached(probe.RaftLinkLost)
 	}
+	c.peers[i].backlog = c.log.commit
 	c.peers[i].linkChanged(now, up)
 	c.peers[i].released(c.log.w.First())
 }

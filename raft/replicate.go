@@ -117,9 +117,14 @@ func (c *core) sendEntries(now smr.Time, rd *smr.Ready, p *peer, lo, hi uint64, 
 	run, next := c.log.w.Run(lo, hi, min(limit, p.link.Chunk()))
 	if lo <= p.sent {
 		c.reached(probe.RaftRetransmitted)
+		p.backlog = c.log.commit
 		c.sendAppend(now, rd, p, smr.CatchUp, p.link.Resend(now, len(run), flow.Range{Lo: lo, Hi: next - 1}), lo-1, run)
 	} else {
-		c.sendAppend(now, rd, p, smr.Replication, p.link.Send(now, len(run)), lo-1, run)
+		kind := smr.Replication
+		if lo <= p.backlog {
+			kind = smr.CatchUp
+		}
+		c.sendAppend(now, rd, p, kind, p.link.Send(now, len(run)), lo-1, run)
 	}
 	p.sent = max(p.sent, next-1)
 	return len(run), next

@@ -104,7 +104,8 @@ func (m Metric) DependsOnDuration() bool {
 //	2  takes the first commit after an election from the earliest region
 //	3  counts commands, outages and failovers that did not finish, as lower bounds, and attributes
 //	   each election to the fault that caused it
-const Definitions = 3
+//	4  counts the entries that a replica has missed, and their acknowledgements, as catch-up
+const Definitions = 4
 
 // Corrected reports whether the definition of a metric has changed since the given version of
 // [Definitions].
@@ -112,6 +113,8 @@ func Corrected(name string, since int) bool {
 	name, _ = SplitRegion(name)
 	family, statistic, _ := strings.Cut(name, ".")
 	switch family {
+	case "messages/commit", "wire_bytes/commit", "catch_up/commit":
+		return since < 4
 	case "response", "service", "unavailable", "needless_elections":
 		return since < 3
 	case "election":

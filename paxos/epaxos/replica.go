@@ -73,9 +73,9 @@ type replica struct {
 
 	// The network.
 	peers    []peer
-	in       message // the message or record being processed
-	out      packet  // the message being built
-	outKind  smr.Kind
+	in       message      // the message or record being processed
+	out      packet       // the message being built
+	contents contents     // of that message
 	behind   bool         // there may be instances to fetch
 	donor    int          // the peer that is asked for a snapshot, or nobody
 	donorFor smr.Instance // the instance that it has discarded

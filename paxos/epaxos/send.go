@@ -12,7 +12,6 @@ func (c *replica) sendMessages(rd *smr.Ready) {
 	c.out.rewind()
 	for _, to := range c.others {
 		p := &c.peers[to]
-		c.outKind = smr.Heartbeat
 		for encoded := c.nextReply(p); encoded != nil; encoded = c.nextReply(p) {
 			c.put(rd, to, kindOf(op(encoded[0])), encoded, nil)
 		}
@@ -41,6 +40,26 @@ func kindOf(o op) smr.Kind {
 		return smr.Replication
 	}
 	return smr.CatchUp
+}
+
+// contents sums up the items of one message by their kinds.
+type contents struct {
+	has        [smr.Kinds]bool
+	entryBytes [smr.Kinds]int
+}
+
+// kind returns the kind of the whole message. Its entries take precedence over the small items that
+// travel with them.
+func (c *contents) kind() smr.Kind {
+	switch {
+	case c.entryBytes[smr.CatchUp] > c.entryBytes[smr.Replication]:
+		return smr.CatchUp
+	case c.has[smr.Replication]:
+		return smr.Replication
+	case c.has[smr.Heartbeat] && !c.has[smr.CatchUp]:
+		return smr.Heartbeat
+	}
+	return smr.CatchUp // This includes a message without items, which echoes lost messages or fetched entries.
 }
 
 // sendWindow sends requests and fetched instances while the window has room. If both kinds wait, each
@@ -78,6 +97,9 @@ func (c *replica) sendRequest(rd *smr.Ready, to int, r request, in *instance) {
 	if carries(to, r.op, in) {
 		carried = in
 		in.holders.Add(to)
+		if r.op != opPreAccept { // The peer has missed the request that first carried the entry.
+			kind = smr.CatchUp
+		}
 	}
 	it := item{op: r.op, id: r.id, ballot: r.ballot}
 	switch r.op {
@@ -139,10 +161,9 @@ func (c *replica) put(rd *smr.Ready, to int, kind smr.Kind, encoded []byte, in *
 	c.out.items = append(c.out.items, encoded...)
 	if in != nil {
 		c.out.addEntry(in)
+		c.contents.entryBytes[kind] += in.size()
 	}
-	if c.outKind != smr.Replication && kind != smr.Heartbeat {
-		c.outKind = kind
-	}
+	c.contents.has[kind] = true
 }
 
 // finishMessages sends the last message of this Ready to a peer. Only that one has the new echoes and
@@ -157,9 +178,6 @@ func (c *replica) finishMessages(rd *smr.Ready, to int) {
 	if p.toServe.Len() > 0 {
 		h.served = p.toServe.Front().after
 	}
-	if c.out.size() == 0 {
-		c.outKind = smr.CatchUp
-	}
 	c.send(rd, to)
 	p.owed = false
 }
@@ -173,6 +191,6 @@ func (c *replica) send(rd *smr.Ready, to int) {
 	if c.cfg.Bandwidth > 0 {
 		c.occupy(p, len(head)+len(body))
 	}
-	rd.Frames = append(rd.Frames, smr.Frame{To: c.cfg.Peers[to], Kind: c.outKind, Head: head, Body: body, Place: place})
-	c.outKind = smr.Heartbeat
+	rd.Frames = append(rd.Frames, smr.Frame{To: c.cfg.Peers[to], Kind: c.contents.kind(), Head: head, Body: body, Place: place})
+	c.contents = contents{}
 }

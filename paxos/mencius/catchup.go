@@ -255,6 +255,7 @@ func (c *replica) sendWanted(rd *smr.Ready, i int) {
 			return
 		}
 		c.reached(probe.MenciusRetransmitted)
+		p.backlog = c.commit
 		p.link.Resend(c.now, c.build(rd, i, smr.CatchUp, numbered, sp), rangeOf(q, sp.lo, sp.hi+c.n-1))
 	}
 }

@@ -128,7 +128,7 @@ type peer struct {
 	routeAt smr.Time // when a transit time was last consistent with that route
 	idleAt  smr.Time // when the configured bandwidth has carried all messages so far
 	unsent  uint64   // the first of our slots that it has not been sent
-	backlog uint64   // the commit index when it last came back; sending it the slots up to there is catch-up
+	backlog uint64   // the commit index when it last came back or fetched slots; sending it the slots up to there is catch-up
 	probeAt smr.Time // when to send it a numbered message at the latest
 	told    told
 	urgent  bool     // the next Ready must send it a message ...

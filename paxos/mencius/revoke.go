@@ -41,10 +41,11 @@ type choice struct {
 
 // progress is how far one peer has come in the current phase.
 type progress struct {
-	unanswered uint64   // the first slot for which its reply is missing
-	unsent     uint64   // the first slot that it has not been sent in phase 2
-	seq        uint64   // the number of the last request
-	retryAt    smr.Time // a request is not repeated before this time
+	unanswered  uint64   // the first slot for which its reply is missing
+	unsent      uint64   // the first slot that it has not been sent in phase 2
+	seq         uint64   // the number of the last request
+	repeatBelow uint64   // the accepts for lower slots were sent before, so they count as catch-up
+	retryAt     smr.Time // a request is not repeated before this time
 }
 
 func (c *replica) planned(r *revocation, s uint64) *choice {

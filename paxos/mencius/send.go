@@ -163,7 +163,7 @@ func (c *replica) sendSuggestions(rd *smr.Ready, i int) {
 			return
 		}
 		kind, role := smr.Replication, numbered
-		if sp.hi <= p.backlog {
+		if sp.lo <= p.backlog {
 			kind = smr.CatchUp
 		}
 		if !p.asked { // Otherwise a reply must list wants, for which there may be no room.
@@ -202,10 +202,11 @@ func (c *replica) sendAccepts(rd *smr.Ready, i, q int) {
 	if r.Phase != roles.Accepting {
 		return
 	}
-	at, kind := &r.peers[i], smr.Replication
+	at := &r.peers[i]
 	if at.unsent > at.unanswered && p.link.Echo() >= at.seq && c.now >= at.retryAt {
 		c.reached(probe.MenciusRequestRepeated)
-		at.unsent, kind = at.unanswered, smr.CatchUp
+		at.repeatBelow = max(at.repeatBelow, at.unsent)
+		at.unsent = at.unanswered
 	}
 	for at.unsent <= r.hi && c.maySend(rd, p) {
 		sp := span{op: opAccept, lo: at.unsent, ballot: r.Ballot}
@@ -215,6 +216,10 @@ func (c *replica) sendAccepts(rd *smr.Ready, i, q int) {
 			}
 		}
 		sp.hi = at.unsent - c.n
+		kind := smr.Replication
+		if sp.lo < at.repeatBelow {
+			kind = smr.CatchUp
+		}
 		at.seq, at.retryAt = p.link.Send(c.now, c.build(rd, i, kind, numbered, sp)), c.now+c.cfg.Heartbeat
 	}
 }

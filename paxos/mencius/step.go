@@ -115,7 +115,10 @@ func (c *replica) step(i int, m *message) {
 		c.echoLater(p, h.seq)
 	}
 	if silent {
-		p.probeAt, p.backlog = c.now, c.commit
+		p.probeAt = c.now
+	}
+	if silent || restarted {
+		p.backlog = c.commit
 	}
 	const watched = flagActive | flagNonVoter | flagHung
 	if silent || !p.seen || (h.flags^p.header.flags)&watched != 0 || h.prompt != p.header.prompt || h.vouched != p.header.vouched {

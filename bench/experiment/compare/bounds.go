@@ -31,7 +31,8 @@ func numbers(figures []values.Figure) []float64 {
 // definitions is the version of [measure.Definitions] with which the sample was recorded.
 func Redefined(s *result.Sample, definitions int, metric string) bool {
 	counts := result.Commands{Offered: uint64(s.Values["offered"]), Acknowledged: uint64(s.Values["acknowledged"])}
-	return values.Redefined(&result.Run{Commands: counts}, definitions, metric)
+	run := result.Run{Commands: counts, Faults: make([]result.Fault, s.Faults), PerCommit: result.PerCommit{CatchUp: s.Values["catch_up/commit"]}}
+	return values.Redefined(&run, definitions, metric)
 }
 
 // allowForBounds withdraws from l whatever lower bounds cannot show. bounded says which of the two

@@ -96,6 +96,7 @@ var situations = []string{
 	noResult, noResponse, unansweredCommands, unsentCommands, finishedFailover, unfinishedFailover, harmlessFault, needlessElection, undecided,
 	unansweredReads, readOnlyFailover, weightedRegions,
 	exactCommits, lateExecution, neverExecuted, bothPaths, regionalOutage,
+	string(newEntry), string(repeatedEntry), string(missedEntry),
 	readsIn(smr.ReadLog), readsIn(smr.ReadIndex), readsIn(smr.ReadLease), readsIn(smr.ReadFollower), readsIn(smr.ReadStale),
 }
 
@@ -146,6 +147,7 @@ func check(t *testing.T, flags []string, withCommands bool, changes ...func(*con
 		c.compare(figures{"unavailable": c.unavailable()})
 		c.compare(c.kindFigures())
 		c.checkProposals()
+		c.checkTraffic()
 		c.checkRegionOutages()
 		c.checkFaults()
 		c.checkElections()

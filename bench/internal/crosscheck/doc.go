@@ -5,7 +5,8 @@
 // proposal and change of role, and recomputes the figures of the run from the definitions in
 // docs/metrics.md and docs/elections.md. This reference is deliberately naive: it keeps every event,
 // sorts lists instead of filling histograms, and calls none of the code that it checks. The same
-// events show that no link, network interface or CPU exceeds its capacity.
+// events show that no link, network interface or CPU exceeds its capacity, and that messages are
+// counted as replication or catch-up according to the entries that they carry.
 //
 // For some seeds, the test also checks that run, compare, sweep, gate and export agree on the
 // verdict and the exit status.

@@ -98,9 +98,10 @@ type recording struct {
 	steps         []step           // in order of time
 	faults        []fault          // those that were injected, in order of their start
 
-	log   proposalLog // with times since the cluster started
-	work  workLog     // likewise
-	start int64       // of the measured period, as such a time
+	log     proposalLog // with times since the cluster started
+	work    workLog     // likewise
+	traffic trafficLog  // likewise
+	start   int64       // of the measured period, as such a time
 
 	hasReads, hasWrites bool // of a key-value workload
 	bypass              bool // its reads bypass the log
@@ -124,7 +125,9 @@ func record(cfg config.Config) (*recording, error) {
 	warmUp := 0 // the number of events before the measured period
 	r.log.open = map[proposalID]*proposal{}
 	r.work = workLog{map[[2]smr.NodeID]*flow{}, map[[2]int][]iteration{}}
+	r.traffic = newTrafficLog(cfg.Protocols[0])
 	cfg.Watch = func(e *watch.Event) {
+		r.traffic.observe(e)
 		r.log.observe(e)
 		if cfg.Cost != "" || cfg.Bandwidth > 0 {
 			r.work.observe(e)

@@ -11,6 +11,10 @@ import (
 // that were never answered.
 const answeredOnly = 2
 
+// missedAsCatchUp is the first version of [measure.Definitions] in which all entries that a replica has
+// missed count as catch-up.
+const missedAsCatchUp = 4
+
 // Redefined reports whether a metric of r, which was recorded with the given version of
 // [measure.Definitions], has another meaning than it has today. Such a value must not be compared
 // with a current one.
@@ -19,5 +23,13 @@ func Redefined(r *result.Run, definitions int, metric string) bool {
 	if latency && definitions == answeredOnly && r.Commands.Acknowledged == r.Commands.Offered {
 		definitions++ // no command was left out, so the next version gives the same value
 	}
+	if strings.HasSuffix(metric, "/commit") && !mayHaveLagged(r) {
+		definitions = max(definitions, missedAsCatchUp) // the earlier versions give the same value
+	}
 	return measure.Corrected(metric, definitions)
+}
+
+// mayHaveLagged reports whether a replica of r may have had to catch up.
+func mayHaveLagged(r *result.Run) bool {
+	return len(r.Faults) > 0 || len(r.Operations) > 0 || r.PerCommit.CatchUp > 0
 }

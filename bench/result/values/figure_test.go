@@ -109,6 +109,8 @@ func TestLowerBoundsOfOlderTrials(t *testing.T) {
 func TestRedefined(t *testing.T) {
 	answered := &result.Run{Commands: result.Commands{Offered: 10, Acknowledged: 10}}
 	unanswered := &result.Run{Commands: result.Commands{Offered: 10, Acknowledged: 9, Unknown: 1}}
+	faulty := &result.Run{Faults: []result.Fault{{Action: "crash"}}}
+	lossy := &result.Run{PerCommit: result.PerCommit{CatchUp: 0.1}}
 	for _, c := range []struct {
 		r           *result.Run
 		definitions int
@@ -120,6 +122,10 @@ func TestRedefined(t *testing.T) {
 		{answered, 0, "response.p99", true},
 		{answered, 2, "unavailable", true},
 		{unanswered, 2, "messages/commit", false},
+		{faulty, 3, "messages/commit", true},
+		{faulty, 3, "log_bytes/commit", false},
+		{faulty, measure.Definitions, "messages/commit", false},
+		{lossy, 3, "wire_bytes/commit", true},
 		{unanswered, measure.Definitions, "response.p99", false},
 	} {
 		if got := Redefined(c.r, c.definitions, c.metric); got != c.want {

@@ -55,6 +55,7 @@ type following struct {
 	received   uint64   // like frontier, but the slots need not be durable
 	top        uint64   // the highest slot accepted in ballot
 	outOfOrder uint64   // slots in (frontier, outOfOrder] may have arrived out of order
+	replicated uint64   // the highest slot accepted from a message that counts as replication
 	sent       uint64   // the highest slot that the leader reports having sent
 	notice     uint64   // the highest commit index that the leader has announced
 	echo       uint64   // the highest sequence number received from the leader
@@ -255,7 +256,7 @@ func (m *MultiPaxos) stepAccept(now smr.Time, p *peer, in *message) error {
 			break // no room: drop the remaining entries
 		}
 		fresh = true
-		m.noteAccepted(e.Index)
+		m.noteAccepted(e.Index, in)
 	}
 	m.advanceReceived()
 	f.notice = max(f.notice, in.known)
@@ -308,20 +309,23 @@ func (m *MultiPaxos) acceptHeld(in *message) {
 		for s := max(sp.lo, m.commit+1); s <= min(sp.hi, m.win.Last()); s++ {
 			if m.at(s).Accepted == sp.ballot {
 				m.reaccept(s, in.ballot)
-				m.noteAccepted(s)
+				m.noteAccepted(s, in)
 			}
 		}
 	}
 }
 
-// noteAccepted records that slot s was accepted in the leader's ballot.
-func (m *MultiPaxos) noteAccepted(s uint64) {
+// noteAccepted records that slot s of a message was accepted in the leader's ballot.
+func (m *MultiPaxos) noteAccepted(s uint64, in *message) {
 	f := &m.following
 	if s != f.top+1 {
 		m.reached(probe.MultiAcceptOutOfOrder)
 		f.outOfOrder = max(f.outOfOrder, f.top, s)
 	}
 	f.top = max(f.top, s)
+	if in.flags&flagBehind == 0 {
+		f.replicated = max(f.replicated, s)
+	}
 }
 
 // accept stores an entry in the in-memory log under the entry's ballot. It returns false if there
@@ -405,6 +409,7 @@ func (m *MultiPaxos) sendAccepted(now smr.Time, rd *smr.Ready) {
 		f.repliedAt = now
 		return
 	}
+	replicating := f.replicated > f.frontier
 	moved := m.advanceFrontier()
 	spans := m.spanBuf[:0]
 	if f.frontier < f.outOfOrder {
@@ -416,9 +421,9 @@ func (m *MultiPaxos) sendAccepted(now smr.Time, rd *smr.Ready) {
 	f.newlyDurable = false
 	var kind smr.Kind
 	switch {
-	case moved:
+	case moved && replicating:
 		kind = smr.Replication
-	case f.replyDue:
+	case moved, f.replyDue:
 		kind = smr.CatchUp
 	case f.heartbeatDue, now >= m.keepAliveAt():
 		kind = smr.Heartbeat

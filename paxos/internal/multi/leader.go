@@ -42,9 +42,13 @@ type progress struct {
 	nonVoter     bool   // the peer has lost its WAL; its acknowledgements only control what is sent
 	heartbeatDue bool   // a heartbeat is due
 	sentAt       smr.Time
+	repliedAt    smr.Time // when the peer last replied, or when this replica was elected
+
+	// backlog is the commit index when the peer was last found to have missed something. Sending
+	// it the slots up to there counts as catch-up. It affects only the statistics.
+	backlog uint64
 
 	status  peerStatus
-	backlog uint64   // the commit index when the peer joined; sending it the slots up to there is catch-up
 	logged  uint64   // the peer's last commit index whose epoch it durably knew to be in force
 	leaveAt smr.Time // when a leaving peer is dismissed even if it has not replied
 }
@@ -65,7 +69,7 @@ func (m *MultiPaxos) becomeLeader(now smr.Time) {
 		}
 	}
 	for i := range m.peers {
-		m.peers[i].progress = progress{acked: m.base, next: m.base + 1, heartbeatDue: true, sentAt: now,
+		m.peers[i].progress = progress{acked: m.base, next: m.base + 1, heartbeatDue: true, sentAt: now, repliedAt: now,
 			status: m.initialStatus(i), leaveAt: now + m.cfg.ElectionMax}
 	}
 	m.event(now, smr.Elected, b, m.cfg.ID)
@@ -183,6 +187,10 @@ func (m *MultiPaxos) stepAccepted(now smr.Time, pos int, in *message) {
 		m.contacts.Heard(pos, now)
 		m.confirmed.Add(pos)
 	}
+	if p.snapshot || now-p.repliedAt >= m.cfg.ElectionMin {
+		p.backlog = m.commit
+	}
+	p.repliedAt = now
 	p.replies++
 	m.advanceAcked(pos, min(in.slot, m.last))
 	for _, s := range in.spans {

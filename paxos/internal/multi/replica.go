@@ -234,6 +234,7 @@ func (m *MultiPaxos) Peer(now smr.Time, id smr.NodeID, up bool) {
 	case smr.Leader:
 		p.link.Reset(now)
 		p.heartbeatDue = true // the reply lists what was lost
+		p.backlog = m.commit
 	case smr.PreCandidate, smr.Candidate:
 		p.ask = !p.complete
 	}

@@ -71,13 +71,13 @@ func (m *MultiPaxos) sendNew(now smr.Time, rd *smr.Ready, p *peer) {
 		if !p.link.Open() || unacked >= uint64(m.cfg.Inflight) || p.next-p.acked > m.ring/4 {
 			return
 		}
+		kind := smr.Replication
+		if p.next <= p.backlog {
+			kind = smr.CatchUp
+		}
 		run, next := m.win.Run(p.next, m.last, min(p.link.Chunk(), m.cfg.Inflight-int(unacked)))
 		p.next = next
 		p.sentEnd = m.win.At(next - 1).X.end
-		kind := smr.Replication
-		if next-1 <= p.backlog {
-			kind = smr.CatchUp
-		}
 		m.sendAccept(now, rd, p, kind, nil, run)
 	}
 }
@@ -107,9 +107,11 @@ func (m *MultiPaxos) noteGaps(p *peer, in *message) {
 func (m *MultiPaxos) fillGaps(now smr.Time, rd *smr.Ready, p *peer) {
 	for {
 		r, ok := p.link.NextRepair(now)
-		switch {
-		case !ok:
+		if !ok {
 			return
+		}
+		p.backlog = m.commit
+		switch {
 		case r.Lo < m.win.First():
 			p.snapshot = true
 			return
@@ -119,7 +121,7 @@ func (m *MultiPaxos) fillGaps(now smr.Time, rd *smr.Ready, p *peer) {
 			m.reached(probe.MultiRetransmitted)
 			run, next := m.win.Run(r.Lo, r.Hi, p.link.Chunk())
 			seq := p.link.Resend(now, headSize+len(run), flow.Range{Lo: r.Lo, Hi: next - 1})
-			head := m.acceptHead(now, p, seq)
+			head := m.acceptHead(now, p, smr.CatchUp, seq)
 			m.send(rd, p.id, smr.CatchUp, &head, nil, run)
 		}
 	}
@@ -151,17 +153,20 @@ func (m *MultiPaxos) sendChosen(now smr.Time, rd *smr.Ready, p *peer, lo, hi uin
 
 // sendAccept sends one accept or heartbeat that is not a retransmission.
 func (m *MultiPaxos) sendAccept(now smr.Time, rd *smr.Ready, p *peer, kind smr.Kind, spans []span, run []byte) {
-	head := m.acceptHead(now, p, p.link.Send(now, headSize+len(spans)*spanSize+len(run)))
+	head := m.acceptHead(now, p, kind, p.link.Send(now, headSize+len(spans)*spanSize+len(run)))
 	m.send(rd, p.id, kind, &head, spans, run)
 }
 
 // acceptHead returns the header of an accept, which carries the commit index as a notice. Every
 // accept serves as a heartbeat, so the next heartbeat is postponed.
-func (m *MultiPaxos) acceptHead(now smr.Time, p *peer, seq uint64) message {
+func (m *MultiPaxos) acceptHead(now smr.Time, p *peer, kind smr.Kind, seq uint64) message {
 	p.heartbeatDue, p.sentAt = false, now
 	var flags uint8
 	if m.cfg.Reconfigures && m.isSettled() {
 		flags = flagSettled
+	}
+	if kind == smr.CatchUp {
+		flags |= flagBehind
 	}
 	return message{typ: msgAccept, flags: flags, ballot: m.proposer.Ballot, slot: m.base, last: p.next - 1, known: m.commit, other: seq,
 		wanted: uint32(min(m.commit+1-m.wanted(), allWanted))}

@@ -58,7 +58,7 @@ const (
 	//   - other: the higher ballot that the sender has promised
 	msgReject
 
-	// msgAccept is phase 2a, or a heartbeat if the body is empty. It may have flagSettled.
+	// msgAccept is phase 2a, or a heartbeat if the body is empty. It may have flagSettled and flagBehind.
 	//   - slot: the leader's base, its commit index when it was elected
 	//   - last: the highest slot sent to this peer
 	//   - known: the leader's commit index
@@ -106,7 +106,7 @@ const (
 	flagGranted  = 1 << iota // pre-vote reply: the sender would promise
 	flagFinal                // promise: nothing is accepted above last
 	flagMore                 // promise: ask again for the slots after last
-	flagBehind               // promise: slot has left the acceptor's in-memory log, which starts at last
+	flagBehind               // promise: slot has left the acceptor's in-memory log, which starts at last; accept: it counts as catch-up
 	flagNonVoter             // accepted: the sender is in no quorum (smr.Config.NonVoter)
 	flagUnlogged             // accepted: the sender may forget in a restart which epoch is in force at known
 	flagSettled              // accept, dismiss: the newest membership chosen up to known is settled
