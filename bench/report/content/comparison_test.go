@@ -128,5 +128,5 @@ func TestComparisonGolden(t *testing.T) {
 func TestValuesAgreeWithTheirRatio(t *testing.T) {
 	c := comparisons(t)["live"]
 	c.Against[0].Lines[1].B.Median = 50e3
-	wantPhrases(t, oneLine(t, comparereport.Comparison(c, comparereport.Verbose, nil)), []string{"response.p50 54.0us 121us worse +124+-4%", "response.p50 worse 54.0us 121us 2.24"}, nil)
+	wantPhrases(t, oneLine(t, comparereport.Comparison(c, comparereport.Verbose, nil)), []string{"response.p50 54.0us 121us worse 2.2x", "response.p50 worse 54.0us 121us 2.24"}, nil)
 }

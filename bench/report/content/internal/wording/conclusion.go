@@ -23,19 +23,21 @@ func Conclusion(f *finding.Comparison, ownLimits ...doc.Fact) []doc.Block {
 	headline := func(sentence string, changes doc.Facts) []doc.Block {
 		return []doc.Block{doc.Finding(sentence), slices.Concat(limits, changes, LeaderHits(f.Sides))}
 	}
+	workloads := ""
+	if len(f.Workload) > 0 {
+		workloads = "The sides have different workloads (--" + strings.Join(f.Workload, ", --") + ")."
+	}
 	switch {
 	case incorrect != nil:
 		return headline("At least one run of "+doc.And(sideNames(incorrect))+" was INCORRECT. Only the other runs are compared.", nil)
 	case len(f.Rows) == 0:
 		return headline("Nothing was compared, because no pair has a valid run on both sides.", nil)
 	case len(f.Workload) > 0 && lists.Count(others, isRanked) == 0:
-		return headline("The sides have different workloads (--"+strings.Join(f.Workload, ", --")+"), so they are not ranked.", nil)
+		return headline(workloads+" They are not ranked.", nil)
 	case lists.Count(others, isIdentical) == len(others) && len(limits) == 0:
 		return headline("Compared with "+f.Sides[0].Name+", the figures of "+names+" are identical.", nil)
-	case len(f.Workload) > 0:
-		limits = append(limits, Warning("Workload", "A side with another workload (--"+strings.Join(f.Workload, ", --")+") is not ranked."))
 	}
-	return headline("Compared with "+f.Sides[0].Name+", the largest differences of "+names+" are:", largestChanges(others))
+	return headline(Sentences(workloads, "Compared with "+f.Sides[0].Name+", the largest differences of "+names+" are:"), largestChanges(others))
 }
 
 func sideNames(sides []finding.Side) []string {
