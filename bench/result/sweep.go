@@ -31,6 +31,9 @@ type Sweep struct {
 	Rerun       []string        `json:"rerun,omitempty"` // command that repeats it, split into parts that must not be wrapped
 }
 
+// NoteNoCostModel is among the notes of a sweep over the load if nothing limits the throughput.
+const NoteNoCostModel = "This simulation has no cost model, so load adds no latency and throughput has no limit. Use --cost or a live network."
+
 // SweepAxis is a setting that is swept.
 type SweepAxis struct {
 	Setting string   `json:"setting"` // name of the flag
@@ -225,6 +228,7 @@ func (c *SweepCurve) PointAt(value string) *SweepPoint {
 // point. It returns "" and nil if there was no overload.
 func (c *SweepCurve) Overloaded() (where string, first *SweepPoint) {
 	var in, out []string
+	explanation := ""
 	for i := range c.Points {
 		p := &c.Points[i]
 		switch {
@@ -235,6 +239,9 @@ func (c *SweepCurve) Overloaded() (where string, first *SweepPoint) {
 			in = append(in, p.Value)
 		case first != nil && p.Good > 0:
 			out = append(out, p.Value)
+			if p.Offered != nil && first.Offered != nil && *p.Offered > *first.Offered {
+				explanation = " (where larger batches raise the capacity)"
+			}
 		}
 	}
 	switch {
@@ -243,5 +250,5 @@ func (c *SweepCurve) Overloaded() (where string, first *SweepPoint) {
 	case len(out) == 0:
 		return "from " + in[0] + " on", first
 	}
-	return "at " + strings.Join(in, ", ") + ", but not at " + strings.Join(out, ", ") + " (where larger batches raise the capacity)", first
+	return "at " + strings.Join(in, ", ") + ", but not at " + strings.Join(out, ", ") + explanation, first
 }

@@ -54,3 +54,29 @@ func TestChooseProtocol(t *testing.T) {
 		t.Errorf("with a gain that is not significant, the verdict is %s, want %s", best.Verdict, result.Similar)
 	}
 }
+
+func TestOverloadedCandidatesLose(t *testing.T) {
+	steady, overloaded, crash := measuredAs(100, 200, 0), measuredAs(50, 60, 0), measuredAs(150, 1000, 100)
+	overloaded.Overloaded = true // its runs were too short for the latency to grow
+	if got := verdict(&result.AdvisedAlternative{AdvisedRun: overloaded, Crash: crash}, &steady, &crash); got != result.FallsBehind {
+		t.Errorf("an overloaded alternative has the verdict %s", got)
+	}
+	if got := verdict(&result.AdvisedAlternative{AdvisedRun: steady, Crash: crash}, &overloaded, &crash); got != result.Better {
+		t.Errorf("the only protocol that keeps up has the verdict %s", got)
+	}
+	places := []result.AdvisedPlace{{Nodes: 3, AdvisedRun: overloaded}, {Nodes: 3, AdvisedRun: steady}, {Nodes: 5, AdvisedRun: overloaded}}
+	a := advisor{advice: &result.Advice{Places: places}}
+	if a.choosePlace(); a.advice.Place != 1 {
+		t.Errorf("chose the overloaded place %d", a.advice.Place)
+	}
+}
+
+// A long outage in a minority of the seeds leaves the median unchanged, but must count.
+func TestVerdictUsesMeanOutage(t *testing.T) {
+	alt := result.AdvisedAlternative{AdvisedRun: measuredAs(50, 100, 0), Crash: measuredAs(150, 1000, 100)}
+	alt.Versus = []result.Line{{Metric: "response.p50", Verdict: "better"}}
+	alt.Crash.Values["unavailable"] = result.Seeds{Count: seeds, Low: 1e8, Median: 1e8, High: 9e9, Mean: new(3e9)}
+	if got := verdict(&alt, new(measuredAs(100, 200, 0)), new(measuredAs(150, 1500, 1500))); got != result.LongerOutage {
+		t.Errorf("the verdict is %s, want %s", got, result.LongerOutage)
+	}
+}

@@ -110,7 +110,7 @@ func notes(o *Options) (out []string) {
 		out = append(out, g+".")
 	}
 	if !o.Base.RanksThroughput() && !slices.ContainsFunc(o.Over, func(a Axis) bool { return a.Setting == "cost" || a.Setting == "bandwidth" }) && slices.Contains(Load, o.Over[0].Setting) {
-		out = append(out, "This simulation has no cost model, so load adds no latency and throughput has no limit. Use --cost or a live network.")
+		out = append(out, result.NoteNoCostModel)
 	}
 	openLoop := o.Base.Rate > 0 || o.Over[0].Setting == "rate"
 	if openLoop && len(o.Base.Faults) > 0 && len(o.Objective) > 0 && o.Base.Network == bench.NetworkSim {

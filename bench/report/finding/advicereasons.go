@@ -62,9 +62,11 @@ func (f *Advice) reason(a *result.Advice, i int) Reason {
 		case result.Similar:
 			return because(NotMuchFaster, overallMedian, f.Main)
 		case result.BetterIfAssumed:
-			return because(AssumesConflicts, f.weakerLatency(f.Main, i), f.Main)
+			if f.Main == 0 || o.Cell(overallMedian).Value <= best.Cell(overallMedian).Value {
+				return because(AssumesConflicts, f.weakerLatency(0, i), 0)
+			}
 		}
-		return because(Slower, overallMedian, 0)
+		return because(Slower, overallMedian, 0) // than the alternative that is recommended
 	}
 	slower := because(Slower, f.weakerLatency(i, 0), 0)
 	switch {

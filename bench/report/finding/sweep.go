@@ -29,7 +29,8 @@ type Sweep struct {
 	Judged     int      // the number of groups with verdicts
 	FewRuns    []string // the groups whose runs are too few for verdicts
 	NotStored  bool     // the file is from a version without verdicts
-	FewSamples bool     // the runs are too short for a percentile that has a row
+	FewSamples bool     // the runs are too short for a percentile at some point
+	Unsampled  []string // the percentiles that have no rows, because no point has enough samples
 	Omitted    []string // the usual metrics that have no rows, to keep the table short
 
 	// Headline is the comparison that the report opens with. Its sides have no guarantees, because those can
@@ -86,11 +87,25 @@ func OfSweep(s *result.Sweep, metrics []measure.Metric) *Sweep {
 		})
 		metrics = f.usualMetrics(s, limited || configs == nil)
 		if slices.ContainsFunc(configs, func(c config.Config) bool { return len(c.Faults) > 0 }) && len(s.Objective) == 0 {
-			metrics = append(metrics, MetricsNamed("response.max")...) // an outage may affect too few commands for the p99
+			metrics = append(metrics, MetricsNamed("response.max", "unavailable")...) // an outage may affect too few commands for the p99
 		}
 	}
 	f.fill(s.Exact, metrics)
+	f.dropUnsampled(metrics)
 	return f
+}
+
+// dropUnsampled removes the rows of the percentiles that no point has enough samples for, unless no rows would remain.
+func (f *Sweep) dropUnsampled(metrics []measure.Metric) {
+	points := lists.FlatMap(f.Groups, func(group string) []*result.SweepPoint { return f.Points[group] })
+	for _, m := range metrics {
+		lacking := lists.Count(points, func(p *result.SweepPoint) bool { return p != nil && LacksSamples(p, m.Name) })
+		others := lists.Filter(f.Rows, func(r Row) bool { return r.Metric != m })
+		if lacking == len(points) && len(others) > 0 {
+			f.Rows = others
+			f.Unsampled = append(f.Unsampled, m.Name)
+		}
+	}
 }
 
 // OfSweepDiff returns the answer of the difference of two sweeps.

@@ -20,7 +20,7 @@ import (
 // reproduce them follow.
 func Advice(a *result.Advice, verbose bool) *doc.Document {
 	t := report{Advice: a, f: finding.Advise(a)}
-	facts := slices.Concat(t.alsoBetter(), t.deployment(), t.estimates(), wording.Remarks(t.notes()))
+	facts := slices.Concat(t.alsoBetter(), t.deployment(), t.estimates(verbose), wording.Remarks(t.notes()))
 	var details []doc.Section
 	if verbose {
 		details = t.details()
@@ -189,7 +189,7 @@ func raftSettings(timers *result.AdvisedTimers) doc.Facts {
 }
 
 // estimates returns the failover time and the maximum load of the main option, and the workload.
-func (t *report) estimates() (out doc.Facts) {
+func (t *report) estimates(verbose bool) (out doc.Facts) {
 	whose := ""
 	if t.f.Main != 0 {
 		whose = t.f.Options[t.f.Main].Protocol + ": "
@@ -216,7 +216,7 @@ func (t *report) estimates() (out doc.Facts) {
 			rate = "no rate"
 		}
 		items := []string{fmt.Sprintf("%s%s with p99 under %s (--cost %s, one seed)", whose, rate, doc.Duration(float64(l.Limit)), l.Cost)}
-		if b := l.Bottleneck; b != nil {
+		if b := l.Bottleneck; b != nil && (l.Found || verbose) {
 			items = append(items, wording.Limit(b))
 		}
 		out = append(out, doc.Fact{Label: "Max load", Items: items})

@@ -164,7 +164,11 @@ func sweepCaveats(f *finding.Sweep) (notes []string) {
 		notes = append(notes, text)
 	}
 	if f.FewSamples {
-		notes = append(notes, wording.CaveatText(&f.Comparison, finding.Caveat{Kind: finding.FewSamples}))
+		text := wording.CaveatText(&f.Comparison, finding.Caveat{Kind: finding.FewSamples})
+		if f.Unsampled != nil {
+			text = "There are too few samples for " + doc.And(f.Unsampled) + "; raise --duration."
+		}
+		notes = append(notes, text)
 	}
 	for _, c := range f.Caveats {
 		if !c.Kind.LimitsModel() { // those are in the headline

@@ -51,7 +51,11 @@ func Sweep(s *result.Sweep, metrics []measure.Metric, verbose bool, rerun []stri
 		top.Add(sweepTable(s, f))
 	}
 	top.Add(sweepLegend(f, s.Exact))
-	facts := slices.Concat(wording.AlsoWorse(f.Headline), sweepFindings(s, verbose), sweepConditions(s, f), wording.Remarks(append(sweepCaveats(f), sweepNotes(s, verbose)...)))
+	notes := append(sweepCaveats(f), sweepNotes(s, verbose)...)
+	if slices.ContainsFunc(f.Caveats, func(c finding.Caveat) bool { return c.Kind == finding.FreeWork }) { // the headline says it
+		notes = slices.DeleteFunc(notes, func(note string) bool { return note == result.NoteNoCostModel })
+	}
+	facts := slices.Concat(wording.AlsoWorse(f.Headline), sweepFindings(s, verbose), sweepConditions(s, f), wording.Remarks(notes))
 	d := &doc.Document{Kind: "Sweep", Title: sweepTitle(s), Keys: keysOfSweep(s)}
 	if !verbose && s.Exact && rerun != nil { // the machine does not affect a simulation
 		facts = append(facts, doc.Fact{Label: "Rerun", Items: rerun, Command: true})

@@ -107,7 +107,7 @@ func ChangeText(c *finding.Change) string {
 		text += " in " + c.Line.Region
 	}
 	if c.Setting != "" {
-		text += " at " + c.Setting
+		text += " at " + c.Setting + ":" // it may end with a number
 	}
 	figure := func(f finding.Cell) string {
 		cell := Cell(c.Metric, f.Value, c.Line.MeanA == nil)
