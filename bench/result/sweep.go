@@ -239,7 +239,8 @@ func (c *SweepCurve) Overloaded() (where string, first *SweepPoint) {
 			in = append(in, p.Value)
 		case first != nil && p.Good > 0:
 			out = append(out, p.Value)
-			if p.Offered != nil && first.Offered != nil && *p.Offered > *first.Offered {
+			const higher = 1.05 // more than random arrivals explain
+			if p.Offered != nil && first.Offered != nil && *p.Offered > *first.Offered*higher {
 				explanation = " (where larger batches raise the capacity)"
 			}
 		}

@@ -32,8 +32,12 @@ type sweepLine struct {
 	Overload  string   `json:"overload,omitempty"`
 	Met       *bool    `json:"met,omitempty"` // of a search
 	metricFields
-	result.Middle
-	Undecided int `json:"undecided,omitempty"`
+	Count     int     `json:"count"`
+	Q1        float64 `json:"q1"`
+	Median    float64 `json:"median"`
+	Q3        float64 `json:"q3"`
+	AtLeast   bool    `json:"at_least,omitempty"` // Median is only a lower bound
+	Undecided int     `json:"undecided,omitempty"`
 	nameField
 }
 
@@ -55,7 +59,9 @@ func sweepLines(d *Document) (lines []any) {
 			}
 			for _, m := range append(measure.Metrics(), regionalMetrics(p)...) {
 				if v, known := p.Values[m.Name]; known {
-					line.metricFields, line.Middle = metricFieldsOf(m, s.Exact && m.Exact), v
+					line.metricFields = metricFieldsOf(m, s.Exact && m.Exact)
+					line.Count, line.AtLeast = v.Count, v.AtLeast
+					line.Q1, line.Median, line.Q3 = v.Q1, v.Median, v.Q3
 					lines = append(lines, line)
 				}
 			}

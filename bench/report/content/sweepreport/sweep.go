@@ -37,9 +37,11 @@ func Sweep(s *result.Sweep, metrics []measure.Metric, verbose bool, rerun []stri
 		metrics = curveMetrics(s)
 	}
 	alone := f.Along && f.Judged == 0 // without verdicts, there is room for a column per metric
+	if alone || verbose {
+		f.Omitted = nil
+	}
 	switch {
 	case alone:
-		f.Omitted = nil
 		t := sweepCurve(s, &s.Curves[0], metrics, verbose)
 		top.Add(t)
 		if slices.ContainsFunc(slices.Concat(t.Rows...), func(c doc.Cell) bool { return c.Text == fewSamplesMark }) {
@@ -56,7 +58,10 @@ func Sweep(s *result.Sweep, metrics []measure.Metric, verbose bool, rerun []stri
 		notes = slices.DeleteFunc(notes, func(note string) bool { return note == result.NoteNoCostModel })
 	}
 	facts := slices.Concat(wording.AlsoWorse(f.Headline), sweepFindings(s, verbose), sweepConditions(s, f), wording.Remarks(notes))
-	d := &doc.Document{Kind: "Sweep", Title: sweepTitle(s), Keys: keysOfSweep(s)}
+	d := &doc.Document{Kind: "Sweep", Title: sweepTitle(s)}
+	if f.Judged == 0 { // otherwise the largest changes must follow the first sentence
+		d.Keys = keysOfSweep(s)
+	}
 	if !verbose && s.Exact && rerun != nil { // the machine does not affect a simulation
 		facts = append(facts, doc.Fact{Label: "Rerun", Items: rerun, Command: true})
 	}
