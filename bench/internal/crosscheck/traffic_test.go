@@ -51,6 +51,7 @@ type sentMessage struct {
 type sender struct {
 	startedAt   smr.Time
 	electedAt   smr.Time                // on its own clock
+	inherited   uint64                  // the last index of its log when it was elected
 	silence     smr.Time                // a peer is away if it sends nothing for this long
 	proposed    map[uint32]bool         // the checksums of the entries that it proposed since its last Ready
 	sent        map[sentEntry]bool      // the entries that it has sent
@@ -111,7 +112,7 @@ func (l *trafficLog) observe(e *watch.Event) {
 	case watch.Output:
 		for _, step := range e.Ready.Events {
 			if step.Type == smr.Elected {
-				s.electedAt = e.Clock
+				s.electedAt, s.inherited = e.Clock, e.Status.Last
 			}
 		}
 		for _, entry := range e.Ready.Committed {
@@ -201,7 +202,7 @@ func (l *trafficLog) purposeOfEntry(s *sender, to smr.NodeID, request string, en
 		return repeatedEntry
 	case committed && committedAt < awayUntil:
 		return missedEntry
-	case !committed && s.proposed[entry.Sum]:
+	case !committed && s.proposed[entry.Sum] && entry.Index > s.inherited: // a retry has the checksum of the original
 		return newEntry
 	}
 	return unknownPurpose
