@@ -46,6 +46,10 @@ func TestLongHeadlines(t *testing.T) {
 			"raft mencius --bandwidth 10Mbit/s --rate 8k/s -d 2s --pairs 6",
 			[]string{"OVERLOADED raft in 6 of 6 runs", "GAIN throughput"},
 		},
+		"short timeouts are not free": {
+			"raft raft:election-timeout=30ms-60ms,heartbeat=10ms --rate 500/s --pairs 6",
+			[]string{"MODEL Real machines pause"},
+		},
 		"heartbeats are a cost": {
 			"raft raft:heartbeat=2ms --rate 500/s",
 			[]string{`GAIN none found LOSS none found ADDED COST all messages \+61%`},

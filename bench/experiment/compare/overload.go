@@ -6,9 +6,11 @@ import "github.com/consbench/consbench/bench/result"
 func (b *both) unsteady(side int) bool { return b.sides[side].Unsteady(b.c.Exact) }
 
 // allowForOverload withdraws the ratio and the verdict of a latency if a side was not in a steady state.
-// Longer runs would give that side any higher latency.
+// Longer runs would give that side any higher latency. The same goes for a cost, which a backlog lowers through
+// larger batches.
 func (b *both) allowForOverload(d *draft) {
-	if d.metric.IsLatency() && d.Verdict != result.OneSided && (b.unsteady(0) || b.unsteady(1)) {
+	distorted := d.metric.IsLatency() || d.metric.IsCost()
+	if distorted && d.Verdict != result.OneSided && (b.unsteady(0) || b.unsteady(1)) {
 		dropRatio(&d.Line)
 		d.Verdict = result.Overloaded
 		d.A.Overloaded, d.B.Overloaded = b.unsteady(0), b.unsteady(1)

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench"
-	"github.com/consbench/consbench/bench/experiment/internal/overload"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/workload"
 )
 

@@ -27,6 +27,7 @@ const (
 	FreeWork                               // the sides differ in how much work they do, which takes no time
 	OneLoop                                // the sides differ in their groups, which share one CPU in simulation
 	LiveOnlySetting                        // the sides differ in a setting that affects only live runs
+	NoPauses                               // the sides differ in their election timeouts, which simulated replicas never miss by accident
 	Disturbed                              // other programs kept the CPUs busy during N of Of runs
 	NotInterleaved                         // the sides' live runs were recorded at another time
 	StaleReads                             // the sides' reads are not linearizable

@@ -40,8 +40,9 @@ type Side struct {
 	Incorrect bool // a run failed a correctness check, which outweighs any standing
 
 	Guarantees Guarantees
-	Overloaded int // the number of its runs that were overloaded
-	Runs       int // the number of its valid runs
+	Overloaded int    // the number of its runs that were overloaded
+	Evidence   string // of the first overloaded run
+	Runs       int    // the number of its valid runs
 	LeaderHits LeaderHits
 	Winners    Winners // zero unless its first leader is in the same region as that of the base
 
@@ -158,6 +159,9 @@ func SideOf(c *result.Comparison, i int) Side {
 		Overloaded: s.Overloaded(),
 		Runs:       s.Good,
 		LeaderHits: leaderHitsOf(s),
+	}
+	if first := lists.Find(s.Samples, func(s result.Sample) bool { return s.Overload != "" }); first != nil {
+		side.Evidence = first.Overload
 	}
 	side.Leader, _ = leaderRegion(&cfg, s.Nearest)
 	if s.Hides(result.AspectStorage) {
@@ -290,10 +294,12 @@ func (f *Comparison) summarize(side int, judged []*result.Line) {
 	var outcomes, costs []*result.Line
 	for _, l := range judged {
 		shown := slices.ContainsFunc(f.Rows, func(r Row) bool { return r.Cells[side].Line == l })
-		if isOpen(l) && !shown {
+		m, _ := measure.Find(l.Metric)
+		mayHideOutage := m.Kind == measure.LongestGap && mayBeLarge(l)
+		if isOpen(l) && !shown && !mayHideOutage {
 			continue
 		}
-		if m, _ := measure.Find(l.Metric); m.IsCost() {
+		if m.IsCost() {
 			costs = append(costs, l)
 		} else {
 			outcomes = append(outcomes, l)

@@ -59,8 +59,9 @@ func (f *Comparison) ChangeOf(l *result.Line) *Change {
 }
 
 // largest returns the largest change among the lines with a verdict, or nil if there is none. A noticeable change
-// that concerns all clients takes precedence over partial ones.
+// that concerns all clients takes precedence over partial ones. If a side was overloaded, throughput comes first.
 func (f *Comparison) largest(lines []*result.Line, verdict stat.Verdict) *Change {
+	overloaded := slices.ContainsFunc(lines, func(l *result.Line) bool { return l.Verdict == result.Overloaded })
 	lines = lists.Filter(lines, func(l *result.Line) bool { return l.Verdict == verdict.String() })
 	changes := lists.Map(lines, f.ChangeOf)
 	if len(changes) == 0 {
@@ -69,6 +70,10 @@ func (f *Comparison) largest(lines []*result.Line, verdict stat.Verdict) *Change
 	overall := lists.Filter(changes, func(c *Change) bool { return !c.isPartial() && c.Factor() >= noticeableChange })
 	if len(overall) > 0 {
 		changes = overall
+	}
+	rates := lists.Filter(overall, func(c *Change) bool { return c.Metric.Kind == measure.CommandRate })
+	if overloaded && len(rates) > 0 {
+		changes = rates
 	}
 	return slices.MaxFunc(changes, func(a, b *Change) int { return cmp.Compare(a.Factor(), b.Factor()) })
 }
@@ -91,6 +96,9 @@ type LeaderHits struct {
 	// HitOutage and OtherOutage are the means of the longest outage in the runs with a hit, and in the others.
 	HitOutage, OtherOutage Cell
 }
+
+// Mixed reports whether there are runs of both kinds.
+func (h LeaderHits) Mixed() bool { return h.HitOutage.Known && h.OtherOutage.Known }
 
 func leaderHitsOf(s *result.Side) LeaderHits {
 	meanOutage := func(hit bool) (mean Cell) {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -18,6 +19,7 @@ const (
 	EndInOutage                      // an outage had not ended
 	EndPartialOutage                 // an outage of one region, or of reads or writes alone, had not ended
 	EndInFailover                    // a failover of the cluster, or of one of its groups, had not finished
+	EndOverloaded                    // the cluster was falling behind its load
 	EndSlow                          // responses took more than [SlowFactor] times as long as before the first fault
 )
 
@@ -33,6 +35,8 @@ func EndStateOf(c *config.Config, r *result.Run) EndState {
 		return EndPartialOutage
 	case endsInFailover(r):
 		return EndInFailover
+	case c.Rate > 0 && overload.Evidence(r, c) != "":
+		return EndOverloaded
 	case endsSlow(c, r):
 		return EndSlow
 	}

@@ -25,7 +25,13 @@ func (t *report) headline() []doc.Block {
 	facts = append(facts, wording.LabeledLines("Why", doc.Plain, lists.Map(t.f.Reasons, t.reason))...)
 	if l := t.f.LargestLoss; l != nil {
 		other := &t.f.Options[l.Option]
-		facts.Add("Loss", figures(l.Aspect, best.Cell(l.Aspect), other.Cell(l.Aspect))+" for "+other.Name())
+		loss := figures(l.Aspect, best.Cell(l.Aspect), other.Cell(l.Aspect)) + " for " + other.Name()
+		// The clients of a crashed replica can wait much longer than the outage of a leaderless cluster.
+		tail := other.Cell(finding.Aspect{Metric: "response.p99", Crash: true})
+		if l.Aspect.Metric == t.f.Outage && other.Leaderless && tail.Known {
+			loss += ", whose p99 is " + timeOf(tail)
+		}
+		facts.Add("Loss", loss)
 	}
 	return []doc.Block{doc.Finding(text), append(facts, wording.Limits(&t.f.Comparison)...)}
 }
@@ -36,7 +42,7 @@ func guarantees(g finding.Guarantees) (phrases []string) {
 		phrases = append(phrases, "tolerates "+doc.Plural(g.Failures, "failure"))
 	}
 	if g.Regions != finding.Unknown && g.Regions != g.Failures {
-		phrases = append(phrases, "tolerates the loss of "+doc.Plural(g.Regions, "region"))
+		phrases = append(phrases, "tolerates only "+doc.Plural(g.Regions, "lost region"))
 	}
 	if g.Reads != "" {
 		phrases = append(phrases, string(g.Reads)+" reads")
@@ -53,7 +59,7 @@ func guarantees(g finding.Guarantees) (phrases []string) {
 var objections = map[finding.Objection]string{
 	finding.Slower:           "is slower",
 	finding.NotMuchFaster:    "is not clearly 10% faster",
-	finding.AssumesConflicts: "is faster only if conflicts are rare (set --conflicts or --mix)",
+	finding.AssumesConflicts: "is faster at an assumed conflict rate (set --conflicts or --mix)",
 	finding.FallsBehind:      "is overloaded",
 	finding.FewerReplicas:    "is smaller",
 	finding.SharesRegions:    "has more replicas than regions",

@@ -38,6 +38,10 @@ func stabilityAlarms(runs []namedRun) (alarms []string) {
 		return "With " + someOf(some, runs) + ", the cluster"
 	}
 	for _, g := range unrecovered {
+		if g.Key == finding.EndOverloaded {
+			alarms = append(alarms, subject(g.Values)+" did not keep up with the load, so its latencies grow with the length of the run.")
+			continue
+		}
 		alarms = append(alarms, subject(g.Values)+" had not recovered at the end of the run: "+endStates[g.Key]+".")
 	}
 	if elections > 0 {
@@ -45,7 +49,7 @@ func stabilityAlarms(runs []namedRun) (alarms []string) {
 		if len(electing) > 1 {
 			count = "a total of " + count
 		}
-		alarms = append(alarms, subject(electing)+" held "+count+" that no injected fault caused.")
+		alarms = append(alarms, subject(electing)+" held "+count+" that no scheduled fault caused.")
 	}
 	return alarms
 }

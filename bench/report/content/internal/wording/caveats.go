@@ -19,6 +19,7 @@ var caveats = map[finding.CaveatKind]string{
 	finding.FreeWork:             "CPU time is not simulated here, so the cost of more or larger messages is missing. Add --cost epyc, or use --network tcp.",
 	finding.OneLoop:              "A simulated node runs all groups on one CPU, so more groups cannot use more CPUs. Use --network tcp.",
 	finding.LiveOnlySetting:      "--gogc and --verify-all do not affect simulated time. Use --network tcp to see what they cost.",
+	finding.NoPauses:             "Real machines pause, so a short election timeout causes needless elections that are missing here. See consbench advise.",
 	finding.Disturbed:            "Other programs kept the CPUs busy during {n} of {all} runs.",
 	finding.NotInterleaved:       "The runs of {sides} were not interleaved with the others, so changes in the machine's speed may look like differences.",
 	finding.StaleReads:           "The reads of {sides} are not linearizable.",

@@ -37,7 +37,7 @@ func Conclusion(f *finding.Comparison, ownLimits ...doc.Fact) []doc.Block {
 	case lists.Count(others, isIdentical) == len(others) && len(limits) == 0:
 		return headline("Compared with "+f.Sides[0].Name+", the figures of "+names+" are identical.", nil)
 	}
-	return headline(Sentences(workloads, "Compared with "+f.Sides[0].Name+", the largest differences of "+names+" are:"), largestChanges(others))
+	return headline(Sentences(workloads, "Compared with "+f.Sides[0].Name+", the largest differences of "+names+" are:"), largestChanges(f.Sides[0], others))
 }
 
 func sideNames(sides []finding.Side) []string {
@@ -51,7 +51,7 @@ func isIdentical(s finding.Side) bool {
 }
 
 // largestChanges returns the facts that name the largest changes of each side.
-func largestChanges(sides []finding.Side) doc.Facts {
+func largestChanges(base finding.Side, sides []finding.Side) doc.Facts {
 	orNone := func(s finding.Side, c *finding.Change) string {
 		switch {
 		case c != nil && c.Wait != nil:
@@ -60,6 +60,10 @@ func largestChanges(sides []finding.Side) doc.Facts {
 			return ChangeText(c)
 		case !isRanked(s):
 			return "not ranked"
+		case s.Standing == finding.Undecided:
+			return "these runs cannot tell"
+		case s.Guarantees != base.Guarantees:
+			return "none found in performance"
 		}
 		return "none found"
 	}
@@ -129,7 +133,7 @@ func Limits(f *finding.Comparison) doc.Facts {
 	var overloaded, models []string
 	for _, s := range f.Sides {
 		if s.Overloaded > 0 {
-			overloaded = append(overloaded, fmt.Sprintf("%s in %d of %s", s.Name, s.Overloaded, doc.Plural(s.Runs, "run")))
+			overloaded = append(overloaded, fmt.Sprintf("%s in %d of %s (the first: %s)", s.Name, s.Overloaded, doc.Plural(s.Runs, "run"), s.Evidence))
 		}
 	}
 	for _, c := range f.Caveats {
@@ -177,15 +181,19 @@ func DifferentGuarantees(sides []finding.Side) doc.Facts {
 // each kind of run follows.
 func LeaderHits(sides []finding.Side) doc.Facts {
 	outage := func(c finding.Cell) string { return doc.Bound(doc.Duration(c.Value), c.AtLeast) }
-	return perSide("Leader hit", sides, func(s finding.Side) string {
+	facts := perSide("Leader hit", sides, func(s finding.Side) string {
 		h := s.LeaderHits
 		if h.Runs == 0 {
 			return ""
 		}
 		text := fmt.Sprintf("in %d of %s", h.Hits, doc.Plural(h.Runs, "run"))
-		if h.HitOutage.Known && h.OtherOutage.Known {
+		if h.Mixed() {
 			text += fmt.Sprintf(" (mean outage %s, otherwise %s)", outage(h.HitOutage), outage(h.OtherOutage))
 		}
 		return text
 	})
+	if slices.ContainsFunc(sides, func(s finding.Side) bool { return s.LeaderHits.Mixed() }) {
+		facts.Add("", "Every figure, even a maximum, is a mean over both kinds of run.")
+	}
+	return facts
 }
