@@ -15,7 +15,7 @@ func Opening(finding, caveat string) (s doc.Section) {
 	return s
 }
 
-// AfterOpening moves the findings of d to its start, each with the caveats that follow it, and inserts s
+// AfterOpening moves the findings of d to its start, each with the caveats and facts that follow it, and inserts s
 // below them.
 func AfterOpening(d *doc.Document, s doc.Section) *doc.Document {
 	var top doc.Section
@@ -25,7 +25,9 @@ func AfterOpening(d *doc.Document, s doc.Section) *doc.Document {
 		for _, b := range d.Sections[i].Blocks {
 			_, isFinding := b.(doc.Finding)
 			_, isText := b.(doc.Text)
-			if moving = isFinding || moving && isText; moving {
+			_, isFacts := b.(doc.Facts)
+			moving = isFinding || (moving && (isText || isFacts))
+			if moving {
 				top.Add(b)
 			} else {
 				rest = append(rest, b)

@@ -98,11 +98,11 @@ func AlsoWorse(f *finding.Comparison) (out doc.Facts) {
 		for _, g := range lists.GroupBy(s.Hidden, func(l *result.Line) string { return l.Metric }) {
 			place := ""
 			if regional := lists.Filter(g.Values, func(l *result.Line) bool { return l.Region != "" }); regional != nil {
-				place = " in " + Briefly(regional)
+				place = "in " + Briefly(regional) + ", "
 			}
 			places.Add(place, g.Key)
 		}
-		losses := lists.Map(places, func(g lists.Group[string, string]) string { return strings.Join(g.Values, ", ") + g.Key })
+		losses := lists.Map(places, func(g lists.Group[string, string]) string { return g.Key + strings.Join(g.Values, ", ") })
 		if len(losses) > 0 && len(f.Sides) > 2 {
 			losses[0] = s.Name + ": " + losses[0]
 		}
