@@ -87,9 +87,11 @@ type mark struct{ index, term uint64 }
 
 // peer is the replication state for one other replica.
 type peer struct {
-	sent   uint64 // the last entry sent to it
+	sent   uint64 // the last entry that was sent to it, or that it has missed
 	behind bool   // it needs a snapshot
 	acked  uint64 // the last entry that this replica acknowledged to it as the leader
+
+	heardAt smr.Time // when its last message arrived
 }
 
 // write is a Ready that is not durable yet, with the last of its entries that has not been
@@ -162,6 +164,7 @@ func (c *core) Step(now smr.Time, from smr.NodeID, frame []byte) error {
 		return errFrame
 	}
 	m.From, m.To = uint64(from), uint64(c.cfg.ID)
+	c.noteMissedEntries(now, &c.peers[i], &m)
 	c.endLease(now)
 	if c.cfg.Reconfigures && c.intercept(now, &m) {
 		return nil

@@ -221,6 +221,16 @@ func (c *core) send(rd *smr.Ready) {
 	c.log.reuse()
 }
 
+// noteMissedEntries makes the committed entries count as catch-up for a peer that rejects an append, or that
+// was silent for an election timeout. m is a message from that peer.
+func (c *core) noteMissedEntries(now smr.Time, p *peer, m *pb.Message) {
+	rejected := m.Type == pb.MsgAppResp && m.Reject
+	if rejected || now-p.heardAt >= c.cfg.ElectionMin {
+		p.sent = max(p.sent, c.hard.Commit)
+	}
+	p.heardAt = now
+}
+
 // kind classifies a message for the statistics. An append that only carries a commit index counts as a
 // heartbeat, as does its response.
 func (c *core) kind(to int, m *pb.Message) smr.Kind {
