@@ -132,11 +132,14 @@ soak-measurements:
 	$(GO) test -count=1 -timeout 1h -v -run TestMeasurements ./bench/internal/crosscheck -crosscheck.configs 20000
 	$(GO) test -count=1 -timeout 1h -v -run 'TestQueue$$' ./bench -cost.samples 4000000
 
+# Every case must meet its loose bound, and 99% their tight bound. The output lists the others.
+BOUNDS ?= -bounds.first 1 -bounds.cases 2000
+
 soak-flow:
-	$(GO) test -count=1 -timeout 1h -run TestFlow ./bench -flow.cases 2000
+	$(GO) test -count=1 -timeout 2h -v -run TestFlow ./bench $(BOUNDS)
 
 soak-slowness:
-	$(GO) test -tags long -count=1 -timeout 2h -run TestLongSlowness ./bench -slowness.cases 2000
+	$(GO) test -tags long -count=1 -timeout 2h -v -run TestLongSlowness ./bench $(BOUNDS)
 
 soak-operations:
 	$(GO) test -count=1 -timeout 1h -run TestOperationsNeedEvidence ./bench -operations.cases 2000

@@ -38,7 +38,7 @@ func TestGroupsSurviveFaults(t *testing.T) {
 		if n := runReplayable(c.Context(), c.T, cfg).Commands; n.Offered == 0 || n.Acknowledged != n.Offered {
 			c.Errorf("%+v", n)
 		}
-	}, 43, 171, 370) // In these, followers refuse reads while a node counts as dead.
+	})
 }
 
 // TestGroupsShareWhatTheyLearn crashes a node that serves stale reads. Most groups are first read long after

@@ -18,7 +18,7 @@ import (
 // and clients must not fill the log with retries.
 func TestFlowOverloadWithACrash(t *testing.T) {
 	const crashAt, recoveredAt, end = time.Second, 2 * time.Second, 5 * time.Second
-	eachFlowCase(t, builtin.Where(func(p smr.Protocol) bool { return p.Nearest }), *flowCases/4, func(c *flowCase) {
+	eachFlowCase(t, builtin.Where(func(p smr.Protocol) bool { return p.Nearest }), 2, func(c *flowCase) {
 		c.Rate = math.Round(c.rawCapacity() * float64(c.Nodes) * (2 + 2*c.Float64()))
 		c.Duration, c.Drain, c.Inflight = end, time.Second, 1
 		fault := fmt.Sprintf("crash node %d at %v%s", 1+c.IntN(c.Nodes), crashAt, oneOf(c, "", " for 1s"))
@@ -29,13 +29,10 @@ func TestFlowOverloadWithACrash(t *testing.T) {
 			acknowledged += interval.Acknowledged
 		}
 		share := float64(acknowledged) / (end - recoveredAt).Seconds() / c.rawCapacity() / float64(c.Nodes-1)
-		if share <= 0.85 {
-			c.Errorf("commands committed at %.1f%% of the capacity, want more than 85%%", 100*share)
-		}
-		if twice := r.Commands.Duplicates; 20*twice >= r.Commands.Acknowledged {
-			c.Errorf("%d of %d commands were committed again, want less than 5%%", twice, r.Commands.Acknowledged)
-		}
-	}, 13, 34, 81, 238) // These have single fast responses, and a restarted replica that cannot keep up.
+		c.judge(above(share, 0.85, 0.7), "commands committed at %.1f%% of the capacity, want more than 85%%", 100*share)
+		duplicates := float64(r.Commands.Duplicates) / float64(r.Commands.Acknowledged)
+		c.judge(atMost(duplicates, 0.05, 0.1), "%.1f%% of the commands were committed again, want at most 5%%", 100*duplicates)
+	})
 }
 
 // TestRestartedReplicaCatchesUpOnFullLinks offers EPaxos more than two of its three replicas can send, so

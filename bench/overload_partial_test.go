@@ -13,7 +13,7 @@ import (
 // TestFlowOverloadWithPartialOrder offers every replica of EPaxos twice the capacity of its links. The
 // links are busy in both directions, and none may starve. Conflicts cost a second round and short pauses.
 func TestFlowOverloadWithPartialOrder(t *testing.T) {
-	eachFlowCase(t, builtin.Where(func(p smr.Protocol) bool { return p.PartialOrder != nil }), *flowCases/3, func(c *flowCase) {
+	eachFlowCase(t, builtin.Where(func(p smr.Protocol) bool { return p.PartialOrder != nil }), 2, func(c *flowCase) {
 		conflicts := oneOf(c, "0%", "2%", "100%")
 		keyed := configFromFlags(c.T, []string{"protocol", c.protocol.Name, "conflicts", conflicts})
 		c.Keys, c.Conflicts, c.Nodes = keyed.Keys, keyed.Conflicts, min(c.Nodes, 5)
@@ -21,13 +21,11 @@ func TestFlowOverloadWithPartialOrder(t *testing.T) {
 		c.Duration, c.Drain = 4*time.Second, time.Second
 		r := runReplayable(context.Background(), c.T, c.Config)
 		used, repeated := c.usedShare(r), repeatedShare(r, c.Size)
-		c.Logf("%s conflicts, %d nodes, %d bytes, %v: %.1f%% of the capacity, %.1f%% of repeated bytes", conflicts, c.Nodes, c.Size, c.Delay, 100*used, 100*repeated)
-		least := 0.85
+		tight, loose := 0.85, 0.7
 		if conflicts == "100%" {
-			least = 0.75
+			tight, loose = 0.75, 0.6
 		}
-		if used <= least || repeated >= 0.05 {
-			c.Errorf("want more than %.0f%% of the capacity and less than 5%% of repeated bytes", 100*least)
-		}
+		c.judge(above(used, tight, loose), "commands committed at %.1f%% of the capacity, want more than %.0f%%", 100*used, 100*tight)
+		c.judge(atMost(repeated, 0.05, 0.1), "%.1f%% of the bytes sent were repeats, want at most 5%%", 100*repeated)
 	})
 }

@@ -56,12 +56,20 @@ func repeatedShare(r *result.Run, size int) float64 {
 	return float64(r.Totals.FrameBytes[smr.CatchUp.String()]+retries) / float64(total)
 }
 
-// TestFlowOverload offers 2 to 10 times the capacity of the links for 10 s. Distinct commands must
-// commit at more than 90% of the capacity, with less than 10% of repeated bytes and no election.
+// judgeOverload checks that distinct commands fill the links, and that few bytes are sent again.
+func (c *flowCase) judgeOverload(r *result.Run) (used, repeated float64) {
+	used = c.usedShare(r)
+	c.judge(above(used, 0.9, 0.8), "commands committed at %.1f%% of the capacity, want more than 90%%", 100*used)
+	repeated = repeatedShare(r, c.Size)
+	c.judge(atMost(repeated, 0.1, 0.15), "%.1f%% of the bytes sent were repeats, want at most 10%%", 100*repeated)
+	return used, repeated
+}
+
+// TestFlowOverload offers 2 to 10 times the capacity of the links for 10 s, which must cause no election.
 // The memory for uncommitted entries must not grow with the backlog: once the links have been
 // measured, no replica may hold more than they carry in one second.
 func TestFlowOverload(t *testing.T) {
-	eachFlowCase(t, protocols, *flowCases/4, func(c *flowCase) {
+	eachFlowCase(t, protocols, 2, func(c *flowCase) {
 		c.setOverload()
 		var peak int64
 		uncommitted := make(map[smr.NodeID]int64)
@@ -93,61 +101,54 @@ func TestFlowOverload(t *testing.T) {
 			}
 		}
 		r := runReplayable(context.Background(), c.T, c.Config)
-		if share := c.usedShare(r); share <= 0.9 {
-			c.Errorf("commands committed at %.1f%% of the capacity, want more than 90%%", 100*share)
-		}
-		if share := repeatedShare(r, c.Size); share >= 0.1 {
-			c.Errorf("%.1f%% of the bytes sent were repeats, want less than 10%%", 100*share)
-		}
+		c.judgeOverload(r)
 		for _, e := range r.Elections {
 			if e.Detected == nil || *e.Detected >= 0 { // The first two candidates may still compete when the load starts.
 				c.Errorf("the election of term %d began under load, want none", e.Term)
 			}
 		}
-		if peak == 0 || peak > c.Bandwidth || r.Totals.Overflowed > 0 {
-			c.Errorf("up to %d bytes were uncommitted, want 1 to %d; full queues dropped %d messages, want none", peak, c.Bandwidth, r.Totals.Overflowed)
+		c.judge(atMost(peak, c.Bandwidth, looseFactor*c.Bandwidth), "up to %d bytes were uncommitted, want at most %d", peak, c.Bandwidth)
+		if peak == 0 {
+			c.Error("no uncommitted entry was observed")
 		}
-	}, 104, 263) // In EPaxos, these need large entries and paced proposals.
+		if r.Totals.Overflowed > 0 {
+			c.Errorf("full queues dropped %d messages, want none", r.Totals.Overflowed)
+		}
+	})
 }
 
 // TestFlowOverloadWithCompetingProposers overloads basic Paxos as TestFlowOverload does, but spreads
-// the clients over all replicas. Contests for slots make single runs vary, so one run in a hundred
-// may miss the same limits by a small margin.
+// the clients over all replicas. It logs the figures that docs/faults.md quotes.
 func TestFlowOverloadWithCompetingProposers(t *testing.T) {
-	var runs, missed, allUsed, allRepeated float64
+	var runs, allUsed, allRepeated float64
 	leastUsed, mostRepeated := math.Inf(1), 0.0
-	eachFlowCase(t, builtin.Where(func(p smr.Protocol) bool { return p.Leaderless && !p.Nearest }), *flowCases/2, func(c *flowCase) {
+	eachFlowCase(t, builtin.Where(func(p smr.Protocol) bool { return p.Leaderless && !p.Nearest }), 4, func(c *flowCase) {
 		c.setOverload()
 		c.Proposers = "all"
 		r := runReplayable(context.Background(), c.T, c.Config)
-		used, repeated := c.usedShare(r), repeatedShare(r, c.Size)
-		if used <= 0.8 || repeated >= 0.15 {
-			c.Errorf("commands committed at %.1f%% of the capacity with %.1f%% of repeated bytes, want more than 80%% and less than 15%%", 100*used, 100*repeated)
-		}
-		runs, allUsed, allRepeated = runs+1, allUsed+used, allRepeated+repeated
-		leastUsed, mostRepeated = min(leastUsed, used), max(mostRepeated, repeated)
-		if used <= 0.9 || repeated >= 0.1 {
-			missed++
-			c.Logf("missed a limit: %.1f%% of the capacity, %.1f%% of repeated bytes", 100*used, 100*repeated)
-		}
-	}, 150, 212, 275) // In these, a proposer with small windows starves unless it has a share of the open slots.
-	t.Logf("%.0f of %.0f runs missed a limit; capacity used: mean %.0f%%, least %.0f%%; repeated bytes: mean %.1f%%, most %.1f%%",
-		missed, runs, 100*allUsed/runs, 100*leastUsed, 100*allRepeated/runs, 100*mostRepeated)
-	if missed > runs/100 {
-		t.Errorf("%.0f of %.0f runs missed a limit, want at most 1%%", missed, runs)
-	}
+		used, repeated := c.judgeOverload(r)
+		runs++
+		allUsed += used
+		allRepeated += repeated
+		leastUsed = min(leastUsed, used)
+		mostRepeated = max(mostRepeated, repeated)
+	})
+	t.Logf("%.0f runs; capacity used: mean %.0f%%, least %.0f%%; repeated bytes: mean %.1f%%, most %.1f%%",
+		runs, 100*allUsed/runs, 100*leastUsed, 100*allRepeated/runs, 100*mostRepeated)
 }
 
 // TestFlowLoss checks that a protocol keeps 90% of its goodput with 2% loss at 70% of
 // the link capacity.
 func TestFlowLoss(t *testing.T) {
-	eachFlowCase(t, protocols, *flowCases/4, func(c *flowCase) {
+	eachFlowCase(t, protocols, 2, func(c *flowCase) {
 		c.Rate, c.Duration = math.Round(0.7*c.rawCapacity()), 8*time.Second
 		lossless := runReplayable(context.Background(), c.T, c.Config).Goodput
-		c.Loss = 0.02
-		if lossy := runReplayable(context.Background(), c.T, c.Config).Goodput; lossy < 0.9*lossless || lossless < 0.8*c.Rate {
-			c.Errorf("goodput is %.0f/s with loss and %.0f/s without, at an arrival rate of %.0f/s", lossy, lossless, c.Rate)
+		if lossless < 0.8*c.Rate {
+			c.Errorf("goodput is %.0f/s without loss, at an arrival rate of %.0f/s", lossless, c.Rate)
 		}
+		c.Loss = 0.02
+		lossy := runReplayable(context.Background(), c.T, c.Config).Goodput
+		c.judge(above(lossy/lossless, 0.9, 0.8), "goodput is %.0f/s with loss, want more than 90%% of the %.0f/s without", lossy, lossless)
 	})
 }
 

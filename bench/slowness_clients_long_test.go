@@ -43,7 +43,7 @@ func TestLongSlownessClientExamples(t *testing.T) {
 		},
 	} {
 		t.Run(e.name, func(t *testing.T) {
-			c := &slownessCase{flowCase{T: t, Config: configFromFlags(t, strings.Fields("leader 1 warmup 0s "+e.flags))}}
+			c := &slownessCase{&flowCase{T: t, Config: configFromFlags(t, strings.Fields("leader 1 warmup 0s "+e.flags))}}
 			c.protocol = *config.Find(protocols, c.Protocols[0])
 			target := fmt.Sprintf(" node %d at %v", e.node, c.ElectionMin)
 			c.checkNoWorseThanCrash(e.slowdown+target, "crash"+target, c.ElectionMin)

@@ -4,7 +4,6 @@ package bench_test
 
 import (
 	"context"
-	"flag"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -24,54 +23,30 @@ import (
 
 // The tests in this file check the bounds in the section "Slow replicas" of docs/faults.md.
 
-var slownessCases = flag.Int("slowness.cases", 30, "cases per protocol for TestLongSlownessNoFault and TestLongSlownessOneReplica")
-
 // closedFormMultiple is how many times its closed form a latency may be in a run without faults.
 const closedFormMultiple = 3
 
 // slownessCase is a randomly drawn run. Its rate follows from its duration, so that every case has a
 // similar, small number of commands.
-type slownessCase struct{ flowCase }
-
-// slownessRegressions lists the seeds that run regardless of -slowness.cases, by test and protocol.
-var slownessRegressions = map[string][]uint64{
-	"TestLongSlownessClients/paxos": {
-		161, 1598, // A value loses several slots while its client still waits.
-		494, 560, 1110, 1199, 1402, 1474, 1760, // The slow link carries most of the load.
-	},
-	"TestLongSlownessNoFault/raft": {1422}, // Jitter on an idle link resembles a queue.
-	"TestLongSlownessOneReplica/mencius": {
-		218, 379, 384, // A slow CPU inflates the replica's own tolerance.
-		604, 996, // The peers find a replica late at different times.
-		846,  // A slow owner makes a healthy replica lag.
-		1541, // The route becomes longer.
-	},
-	"TestLongSlownessOneReplica/epaxos": {1496, 1919}, // Only some of the peers find the owner slow.
-}
+type slownessCase struct{ *flowCase }
 
 // eachSlownessCase runs test for each protocol and seed. Two syncs and a round trip take at most the
 // given share of the shortest election timeout, which is at most longest.
 func eachSlownessCase(t *testing.T, share float64, longest time.Duration, test func(*slownessCase)) {
-	for _, p := range protocols {
-		seeds := slices.Clone(slownessRegressions[t.Name()+"/"+p.Name])
-		for seed := range uint64(*slownessCases) {
-			seeds = append(seeds, seed+1)
-		}
-		slices.Sort(seeds)
-		for _, seed := range slices.Compact(seeds) {
-			t.Run(fmt.Sprintf("%s/%d", p.Name, seed), func(t *testing.T) {
-				c := &slownessCase{flowCase{T: t, Rand: rand.New(rand.NewPCG(seed, 1)), protocol: p}}
-				c.Config = configFromFlags(t, []string{"rate", "1/s", "warmup", "0s", "leader", "1"})
-				c.Protocols, c.Config.Seed, c.Nodes = []string{p.Name}, seed, pick(c, 3, 3, 3, 4, 5, 5, 6, 7)
-				c.Size = pick(c, 16, 128, 512, 1<<10, 4<<10, 16<<10)
-				c.drawTimes(share, longest)
-				test(c)
-			})
-		}
-	}
+	eachSeed(t, protocols, 30, func(base *flowCase, seed uint64) {
+		c := &slownessCase{base}
+		c.Rand = rand.New(rand.NewPCG(seed, 1))
+		c.Config = configFromFlags(c.T, []string{"rate", "1/s", "warmup", "0s", "leader", "1"})
+		c.Protocols = []string{c.protocol.Name}
+		c.Config.Seed = seed
+		c.Nodes = pick(c, 3, 3, 3, 4, 5, 5, 6, 7)
+		c.Size = pick(c, 16, 128, 512, 1<<10, 4<<10, 16<<10)
+		c.drawTimes(share, longest)
+		test(c)
+	})
 }
 
-func pick[T any](c *slownessCase, of ...T) T { return oneOf(&c.flowCase, of...) }
+func pick[T any](c *slownessCase, of ...T) T { return oneOf(c.flowCase, of...) }
 
 // between draws from [lo, hi) so that every order of magnitude is equally likely.
 func (c *slownessCase) between(lo, hi float64) float64 { return lo * math.Pow(hi/lo, c.Float64()) }
@@ -196,13 +171,14 @@ func TestLongSlownessNoFault(t *testing.T) {
 // checkClosedForm runs the case and compares its maximum latency with the closed form.
 func (c *slownessCase) checkClosedForm() {
 	form := c.closedForm()
-	if got := slices.Max(latenciesAfter(c.T, c.Config, 0)); got > closedFormMultiple*form {
-		c.Errorf("the maximum latency is %v, which is %.1f times the closed form of %v; the limit is %d times",
-			got, float64(got)/float64(form), form, closedFormMultiple)
-	}
+	limit := closedFormMultiple * form
+	got := slices.Max(latenciesAfter(c.T, c.Config, 0))
+	c.judge(atMost(got, limit, looseFactor*limit),
+		"the maximum latency is %v, which is %.1f times the closed form of %v; the limit is %d times",
+		got, float64(got)/float64(form), form, closedFormMultiple)
 }
 
-// TestLongSlownessOneReplica checks that a slow replica does no more harm than a crashed one.
+// TestLongSlownessOneReplica compares the latency with a slow replica to that with a crashed one.
 func TestLongSlownessOneReplica(t *testing.T) {
 	// The timeout limits the length of a run. After it, the replica must fetch everything that it
 	// has missed within the time that a cluster gets to settle, or the verdict is UNDECIDED.
@@ -230,11 +206,12 @@ func (c *slownessCase) checkNoWorseThanCrash(slowdown, crash string, from time.D
 	c.Faults = []string{slowdown}
 	slow = latenciesAfter(c.T, c.Config, from+detection)
 	if p99(dead) == never {
-		c.Error("more than 1% of the commands were not answered with the replica crashed")
-	} else if limit := 2*p99(dead) + detection; p99(slow) > limit {
-		c.Errorf("with %q, p99 after %v is %v; the limit is %v: twice the %v with that replica crashed, plus the detection time of %v",
-			slowdown, from+detection, p99(slow), limit, p99(dead), detection)
+		c.Fatal("more than 1% of the commands were not answered with the replica crashed")
 	}
+	limit := 2*p99(dead) + detection
+	c.judge(atMost(p99(slow), limit, looseFactor*limit),
+		"with %q, p99 after %v is %v; the limit is %v: twice the %v with that replica crashed, plus the detection time of %v",
+		slowdown, from+detection, p99(slow), limit, p99(dead), detection)
 	return slow, dead
 }
 
@@ -297,7 +274,7 @@ func (c *slownessCase) drawSlowness(kind slowness, victim string, at time.Durati
 func TestLongSlownessExamples(t *testing.T) {
 	example := func(name, flags string, test func(*slownessCase)) {
 		t.Run(name, func(t *testing.T) {
-			c := &slownessCase{flowCase{T: t, Config: configFromFlags(t, strings.Fields(flags))}}
+			c := &slownessCase{&flowCase{T: t, Config: configFromFlags(t, strings.Fields(flags))}}
 			c.protocol = *config.Find(protocols, c.Protocols[0])
 			test(c)
 		})

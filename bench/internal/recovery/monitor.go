@@ -76,11 +76,14 @@ func (m *Monitor) election() smr.Time {
 
 // Deadline returns the time by which the cluster must have recovered. It may move once, when the
 // first election ends.
-func (m *Monitor) Deadline() smr.Time { return m.end() + m.cluster.Limit(m.transient, m.election()) }
+func (m *Monitor) Deadline() smr.Time { return m.end() + m.Limit() }
 
-// took returns how long after the end of the transient a command had last been waiting for longer
+// Limit returns the time from the end of the transient to the deadline.
+func (m *Monitor) Limit() smr.Time { return m.cluster.Limit(m.transient, m.election()) }
+
+// Took returns how long after the end of the transient a command had last been waiting for longer
 // than the steady-state latency.
-func (m *Monitor) took(now smr.Time) smr.Time {
+func (m *Monitor) Took(now smr.Time) smr.Time {
 	for _, due := range m.open {
 		if now-due > m.cluster.SteadyLatency() {
 			return now - m.end()
@@ -91,7 +94,7 @@ func (m *Monitor) took(now smr.Time) smr.Time {
 
 // Check returns an error if the cluster missed the deadline. Call it at least [Hold] after that.
 func (m *Monitor) Check(now smr.Time) error {
-	took := m.took(now)
+	took := m.Took(now)
 	c, election := m.cluster, m.election()
 	limit, backlog := c.Limit(m.transient, election), c.Backlog(m.transient, election)
 	if took <= limit {
