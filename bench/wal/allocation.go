@@ -41,7 +41,8 @@ func (a allocation) covers(segment uint64) bool { return a.size > 0 && segment >
 // checkLength returns a *RotError if a segment that has been used is shorter than it was
 // allocated.
 func checkLength(st store, segment uint64) error {
-	a, f := st.allocation(), fileID{segmentFile, segment}
+	a := st.allocation()
+	f := fileID{segmentFile, segment}
 	if !a.covers(segment) {
 		return nil
 	}

@@ -73,7 +73,8 @@ func (d *Disk) corrupt(seed uint64) error {
 		return ErrNothing
 	}
 	rng := rand.New(rand.NewPCG(seed, 0xb17))
-	n, bit := rng.Int64N(total), uint8(rng.UintN(8))
+	n := rng.Int64N(total)
+	bit := uint8(rng.UintN(8))
 	for _, e := range d.segments {
 		if !sound(e) {
 			continue
@@ -82,7 +83,8 @@ func (d *Disk) corrupt(seed uint64) error {
 			n -= size
 			continue
 		}
-		f, off := fileID{segmentFile, e.segment}, segmentHeader+n
+		f := fileID{segmentFile, e.segment}
+		off := segmentHeader + n
 		d.rotten = append(d.rotten, e.segment)
 		return d.store.flip(f, off, bit)
 	}
@@ -134,7 +136,8 @@ func (d *Disk) erase() error {
 		switch {
 		case f.kind == segmentFile && e != nil && (e.entry || keep.name()):
 			var before []byte
-			if before, err = d.before(*e); err == nil {
+			before, err = d.before(*e)
+			if err == nil {
 				err = keep.apply(d.store, f, *e, before)
 			}
 			if d.opts.Groups > 1 && e.written > e.synced {

@@ -173,7 +173,8 @@ func (d *simDevice) begin(l *simLane, now smr.Time) {
 		}
 	}
 	if l.fresh && (o.kind == opWrite || o.kind == opSync) {
-		l.first, l.fresh = now, false
+		l.first = now
+		l.fresh = false
 	}
 	l.until = smr.Never
 	if !d.fault.stalled {
@@ -184,14 +185,17 @@ func (d *simDevice) begin(l *simLane, now smr.Time) {
 func (d *simDevice) advance(l *simLane, now smr.Time) {
 	for l.err == nil && l.done < len(l.ops) && l.until <= now {
 		o := &l.ops[l.done]
-		if l.err = d.fault.refuse(o); l.err != nil {
+		l.err = d.fault.refuse(o)
+		if l.err != nil {
 			return
 		}
-		if l.err = perform(d.store, o); l.err != nil {
+		l.err = perform(d.store, o)
+		if l.err != nil {
 			return
 		}
 		if o.kind == opSync {
-			o.took, l.fresh = l.until-l.first, true
+			o.took = l.until - l.first
+			l.fresh = true
 		}
 		l.done++
 		d.begin(l, l.until)

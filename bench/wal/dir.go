@@ -122,7 +122,8 @@ func openDir(dir, owner string, groups int) (*dirStore, error) {
 		return nil, fmt.Errorf("wal: %w", err)
 	}
 	for err == nil { // Count the spare files that an earlier process left.
-		if _, err = os.Stat(s.spare(s.spares)); err == nil {
+		_, err = os.Stat(s.spare(s.spares))
+		if err == nil {
 			s.spares++
 		}
 	}

@@ -182,7 +182,8 @@ func (d *Disk) record(flags byte, r smr.Record, alone bool) {
 	p.records++
 	p.bytes += int(size)
 	if alone {
-		p.mark, p.closed = mark{d.number, d.next, d.linear}, true
+		p.mark = mark{d.number, d.next, d.linear}
+		p.closed = true
 	}
 }
 
@@ -231,7 +232,8 @@ func (d *Disk) kick(now smr.Time) bool {
 		return false
 	}
 	f.parts[len(f.parts)-1].mark = mark{d.number, d.next, d.linear}
-	f.ops, f.settled = f.ops[:0], 0
+	f.ops = f.ops[:0]
+	f.settled = 0
 	for i := range f.parts {
 		p := &f.parts[i]
 		file := fileID{segmentFile, p.at.segment()}
@@ -244,7 +246,8 @@ func (d *Disk) kick(now smr.Time) bool {
 		f.ops = append(f.ops, write, op{kind: opSync, file: file, mark: p.mark, records: p.records, bytes: p.bytes})
 	}
 	d.fill, d.fly, d.flying, d.wanted = d.fly, f, true, false
-	d.fill.buf, d.fill.parts = d.fill.buf[:0], d.fill.parts[:0]
+	d.fill.buf = d.fill.buf[:0]
+	d.fill.parts = d.fill.parts[:0]
 	d.dev.submit(now, laneLog, f.ops)
 	return true
 }
@@ -307,7 +310,9 @@ func (d *Disk) extent(f fileID) *extent {
 func (d *Disk) rebase() {
 	n := 0
 	for n < len(d.pending) && d.pending[n].number <= d.durable.number {
-		if d.base, d.latest = d.latest, d.pending[n]; d.opts.Groups <= 1 {
+		d.base = d.latest
+		d.latest = d.pending[n]
+		if d.opts.Groups <= 1 {
 			d.base = d.latest
 		}
 		n++
@@ -326,7 +331,8 @@ func (d *Disk) keepHouse(now smr.Time) bool {
 	if len(d.house) > 0 {
 		return false
 	}
-	segment, off := d.next.segment(), d.next.offset()
+	segment := d.next.segment()
+	off := d.next.offset()
 	first := 0
 	for first < len(d.segments) && d.segments[first].segment < d.base.segment {
 		first++

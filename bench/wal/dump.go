@@ -115,7 +115,8 @@ func (d *dumper) dump() error {
 func (d *dumper) walk(r *reader) (e end, err error) {
 	err = twice(func(again bool) error {
 		if again {
-			if *r, _, _, err = d.survey(); err != nil {
+			*r, _, _, err = d.survey()
+			if err != nil {
 				return err
 			}
 		}
@@ -135,7 +136,8 @@ func (d *dumper) walk(r *reader) (e end, err error) {
 func (d *dumper) survey() (r reader, snapshots, scratch []uint64, err error) {
 	err = twice(func(bool) error {
 		r, snapshots, scratch, err = survey(d.store)
-		r.grows, r.shared = true, d.groups > 1
+		r.grows = true
+		r.shared = d.groups > 1
 		return err
 	})
 	return r, snapshots, scratch, err
@@ -206,7 +208,9 @@ func (d *dumper) words(f frame) string {
 		if err != nil {
 			return s + "  BAD     " + err.Error()
 		}
-		if s, f.payload = s+"  "+r.String(), r.data; r.kind > tagCheckpoint {
+		s = s + "  " + r.String()
+		f.payload = r.data
+		if r.kind > tagCheckpoint {
 			return s
 		}
 	} else if f.flags&flagBaseline != 0 {

@@ -66,7 +66,8 @@ func failed(call string, f *os.File, err error) error {
 // dataEnd returns how many of the first size bytes of f may contain data. The rest is a
 // hole or consists of blocks that the file system knows to be zero.
 func dataEnd(f *os.File, size int64) int64 {
-	fd, end := int(f.Fd()), int64(0)
+	fd := int(f.Fd())
+	end := int64(0)
 	for end < size {
 		data, err := unix.Seek(fd, end, unix.SEEK_DATA)
 		if err == unix.ENXIO {
@@ -75,7 +76,8 @@ func dataEnd(f *os.File, size int64) int64 {
 		if err != nil {
 			return size
 		}
-		if end, err = unix.Seek(fd, data, unix.SEEK_HOLE); err != nil {
+		end, err = unix.Seek(fd, data, unix.SEEK_HOLE)
+		if err != nil {
 			return size
 		}
 	}

@@ -67,7 +67,8 @@ var padding = [8]byte{0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff}
 
 // appendFrame appends a frame that will be stored at p.
 func appendFrame(dst []byte, id uint32, key uint64, p place, kind, flags byte, durable place, head, body []byte) []byte {
-	start, n := len(dst), len(head)+len(body)
+	start := len(dst)
+	n := len(head) + len(body)
 	le := binary.LittleEndian
 	dst = le.AppendUint32(dst, uint32(n))
 	dst = append(dst, kind, flags, 0, 0)
@@ -76,7 +77,8 @@ func appendFrame(dst []byte, id uint32, key uint64, p place, kind, flags byte, d
 	dst = append(dst, head...)
 	dst = append(dst, body...)
 	dst = append(dst, padding[:frameSize(n)-frameHeader-n]...)
-	h, rest := dst[start:start+frameHeader], dst[start+frameHeader:]
+	h := dst[start : start+frameHeader]
+	rest := dst[start+frameHeader:]
 	mask(rest, p.offset()+frameHeader, key)
 	le.PutUint32(h[16:], crc32c.Checksum(rest))
 	le.PutUint32(h[20:], crc32c.Update(tie(id, p), h[:20]))
@@ -94,7 +96,8 @@ type frame struct {
 }
 
 func appendSegmentHeader(dst []byte, id uint32, key, segment uint64) []byte {
-	start, le := len(dst), binary.LittleEndian
+	start := len(dst)
+	le := binary.LittleEndian
 	dst = append(dst, segmentMagic...)
 	dst = le.AppendUint64(dst, segment)
 	dst = le.AppendUint32(dst, id)

@@ -93,15 +93,22 @@ func (s *Stream) Begin(now smr.Time) { s.restart(now, true) }
 func (s *Stream) Discard(now smr.Time) { s.restart(now, false) }
 
 func (s *Stream) restart(now smr.Time, create bool) {
-	if s.parts = nil; s.disk != nil {
+	s.parts = nil
+	if s.disk != nil {
 		s.reset(create)
 		s.disk.advance(now)
 	}
 }
 
 func (s *Stream) reset(create bool) {
-	s.fill, s.length, s.sum, s.offset, s.unsynced = s.fill[:0], 0, 0, snapshotHeader, 0
-	s.create, s.remove, s.head = create, s.exists && !create, snapshotHead{}
+	s.fill = s.fill[:0]
+	s.length = 0
+	s.sum = 0
+	s.offset = snapshotHeader
+	s.unsynced = 0
+	s.create = create
+	s.remove = s.exists && !create
+	s.head = snapshotHead{}
 }
 
 // Room returns how many more bytes should be written for now. When it is 0, the device is busy,
@@ -145,7 +152,9 @@ func (s *Stream) complete(now smr.Time, h snapshotHead) {
 	if d.err != nil {
 		return
 	}
-	h.image, h.id, h.sum = uint64(s.length)-h.meta, d.id, s.sum
+	h.image = uint64(s.length) - h.meta
+	h.id = d.id
+	h.sum = s.sum
 	s.head = h
 	d.stats.Snapshots++
 	d.stats.SnapshotBytes += uint64(snapshotHeader + s.length)
@@ -170,9 +179,11 @@ func (s *Stream) advance(now smr.Time) bool {
 		if d.saved != 0 && d.saved != s.completing {
 			s.ops = append(s.ops, op{kind: opRemove, file: fileID{snapshotFile, d.saved}})
 		}
-		d.saved, s.completing = s.completing, 0
+		d.saved = s.completing
+		s.completing = 0
 	}
-	if s.plan(); len(s.ops) == 0 {
+	s.plan()
+	if len(s.ops) == 0 {
 		return false
 	}
 	s.settled = 0
@@ -189,7 +200,8 @@ func (s *Stream) settle(now smr.Time) bool {
 			d.stats.Syncs++
 		}
 	}
-	if d.fail(err); s.settled < len(s.ops) {
+	d.fail(err)
+	if s.settled < len(s.ops) {
 		return false
 	}
 	s.ops = s.ops[:0]
@@ -200,9 +212,11 @@ func (s *Stream) settle(now smr.Time) bool {
 func (s *Stream) plan() {
 	switch {
 	case s.create:
-		s.ops, s.exists = append(s.ops, op{kind: opCreate, file: streamFile}), true
+		s.ops = append(s.ops, op{kind: opCreate, file: streamFile})
+		s.exists = true
 	case s.remove:
-		s.ops, s.exists = append(s.ops, op{kind: opRemove, file: streamFile}), false
+		s.ops = append(s.ops, op{kind: opRemove, file: streamFile})
+		s.exists = false
 	}
 	s.create, s.remove = false, false
 	if len(s.fill) > 0 {
@@ -214,16 +228,19 @@ func (s *Stream) plan() {
 	// A durable snapshot leads to a checkpoint, which needs a new segment. If snapshots did not wait
 	// for the segments that the log already lacks, its unwritten records could grow without limit.
 	if d := s.disk; s.head.index != 0 && d.ready >= d.next.segment() {
-		s.completing, s.header = s.head.index, s.head.append(s.header[:0])
+		s.completing = s.head.index
+		s.header = s.head.append(s.header[:0])
 		s.head = snapshotHead{}
 		s.ops = append(s.ops, op{kind: opWrite, file: streamFile, data: s.header})
 	}
 	syncs := s.disk.opts.Policy != Off
 	if syncs && (s.completing != 0 || s.unsynced >= streamSync) {
-		s.ops, s.unsynced = append(s.ops, op{kind: opSync, file: streamFile}), 0
+		s.ops = append(s.ops, op{kind: opSync, file: streamFile})
+		s.unsynced = 0
 	}
 	if s.completing != 0 {
-		s.ops, s.exists = append(s.ops, op{kind: opRename, file: streamFile, to: fileID{snapshotFile, s.completing}}), false
+		s.ops = append(s.ops, op{kind: opRename, file: streamFile, to: fileID{snapshotFile, s.completing}})
+		s.exists = false
 		if syncs {
 			s.ops = append(s.ops, op{kind: opSyncDir})
 		}

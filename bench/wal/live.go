@@ -71,7 +71,8 @@ func (d *liveDevice) run(l *liveLane) {
 			d.mu.Unlock()
 			return
 		}
-		ops, given := l.ops, l.given
+		ops := l.ops
+		given := l.given
 		d.mu.Unlock()
 		d.work(l, ops)
 		d.mu.Lock()

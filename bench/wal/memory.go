@@ -174,8 +174,11 @@ func (m *Memory) ReleaseCore() {
 
 // sync starts a sync at now of all that is wanted.
 func (m *Memory) sync(now smr.Time) {
-	m.running, m.until, m.covers = true, m.ends(now), point{m.end, m.number}
-	m.began, m.before = now, m.stats
+	m.running = true
+	m.until = m.ends(now)
+	m.covers = point{m.end, m.number}
+	m.began = now
+	m.before = m.stats
 	m.stats.Syncs++
 }
 
@@ -205,7 +208,8 @@ func (m *Memory) advance(now smr.Time) {
 		if m.covers.number > m.persists+1 {
 			m.Probes.Hit(probe.LogGroupCommit)
 		}
-		m.durable, m.persists = m.covers.at, m.covers.number
+		m.durable = m.covers.at
+		m.persists = m.covers.number
 		if mutant.Enabled && mutant.On(mutant.LogSyncCoversLater) {
 			m.persists = m.number
 		}
@@ -221,7 +225,9 @@ func (m *Memory) advance(now smr.Time) {
 			return
 		}
 		m.saved, m.saving = m.saving, m.saved
-		m.saved.busy, m.saving.busy, m.saving.until = false, false, smr.Never
+		m.saved.busy = false
+		m.saving.busy = false
+		m.saving.until = smr.Never
 		m.saving.held = nil
 	}
 }
@@ -266,13 +272,16 @@ func (m *Memory) save(now smr.Time, index uint64, meta, image []byte, held Held)
 		return
 	}
 	s := &m.saving
-	s.index, s.busy, s.until = index, true, m.ends(now)
+	s.index = index
+	s.busy = true
+	s.until = m.ends(now)
 	s.meta = append(s.meta[:0], meta...)
 	s.image = append(s.image[:0], image...)
 	m.stats.Syncs++
 	m.stats.Snapshots++
 	m.stats.SnapshotBytes += uint64(len(meta) + len(image))
-	if s.held = held; held != nil {
+	s.held = held
+	if held != nil {
 		m.stats.SnapshotBytes += uint64(held.Size())
 	}
 	m.advance(now)
@@ -281,7 +290,10 @@ func (m *Memory) save(now smr.Time, index uint64, meta, image []byte, held Held)
 // Poll implements [Log].
 func (m *Memory) Poll(now smr.Time) (p Progress) {
 	m.advance(now)
-	p.Number, p.Snapshot, p.Next, p.Err = m.persists, m.saved.index, m.saving.until, m.err
+	p.Number = m.persists
+	p.Snapshot = m.saved.index
+	p.Next = m.saving.until
+	p.Err = m.err
 	if m.running {
 		p.Next = min(p.Next, m.until)
 	}
@@ -329,15 +341,22 @@ func (m *Memory) Crash(now smr.Time) {
 	m.heads.cut(keep)
 	m.bodies.cut(keep)
 	m.pins.cut(0)
-	m.end, m.number, m.wanted, m.pending = keep, m.persists, point{}, m.pending[:0]
-	m.running, m.saving.busy, m.saving.until = false, false, smr.Never
+	m.end = keep
+	m.number = m.persists
+	m.wanted = point{}
+	m.pending = m.pending[:0]
+	m.running = false
+	m.saving.busy = false
+	m.saving.until = smr.Never
 	m.counted = m.stats
 }
 
 // fail marks the device as failed until Recover.
 func (m *Memory) fail(err error) {
 	m.err = err
-	m.running, m.saving.busy, m.saving.until = false, false, smr.Never
+	m.running = false
+	m.saving.busy = false
+	m.saving.until = smr.Never
 }
 
 // Impair implements [Log].
@@ -357,8 +376,10 @@ func (m *Memory) Impair(now smr.Time, f Fault) error {
 	case Fail:
 		m.failing = true
 	case Lose:
-		m.durable, m.persists = m.base, 0
-		m.saved.index, m.saved.held = 0, nil
+		m.durable = m.base
+		m.persists = 0
+		m.saved.index = 0
+		m.saved.held = nil
 		m.fail(ErrLost)
 		m.lost = true
 	default:
@@ -400,7 +421,10 @@ var ErrTorn = errors.New("wal: the last record is truncated")
 // Recover implements [Log]. The new incarnation numbers its Readys from 1 again.
 func (m *Memory) Recover(restore func(index uint64, meta, image []byte) error, replay func(record []byte) error) (Recovery, error) {
 	rec := Recovery{Bytes: m.end - m.base, Lost: m.lost}
-	m.number, m.persists, m.err, m.lost = 0, 0, nil, false
+	m.number = 0
+	m.persists = 0
+	m.err = nil
+	m.lost = false
 	m.saving.held = nil
 	m.ReleaseCore()
 	if s := &m.saved; s.index != 0 {

@@ -54,7 +54,8 @@ type unit struct {
 }
 
 func (d *diskMux) resize(u *unit, bytes uint64) {
-	d.live, u.bytes = d.live+bytes-u.bytes, bytes
+	d.live = d.live + bytes - u.bytes
+	u.bytes = bytes
 }
 
 // keep adds a Ready to the group's records in memory.
@@ -62,13 +63,15 @@ func (d *diskMux) keep(g *muxGroup, number uint64, baseline bool, records []smr.
 	g.Memory.Append(0, number, smr.SyncEntries, baseline, records)
 	d.resize(&g.checkpoint, g.end-g.base+uint64(g.records.len()*frameSize(0)))
 	if baseline {
-		g.checkpoint.epoch, g.checkpoint.written = d.epoch, 0
+		g.checkpoint.epoch = d.epoch
+		g.checkpoint.written = 0
 	}
 }
 
 // write appends r, followed by body, to the log as a Ready of its own.
 func (d *diskMux) write(r tagged, body []byte, alone bool) {
-	if d.mux.number++; d.log.err == nil {
+	d.mux.number++
+	if d.log.err == nil {
 		d.head = r.append(d.head[:0])
 		d.log.record(flagLast, smr.Record{Head: d.head, Body: body}, alone)
 		d.log.endReady(d.mux.number)
@@ -80,7 +83,8 @@ func (d *diskMux) appendReady(g *muxGroup, number uint64, baseline bool, records
 	for i, record := range records {
 		r := tagged{group: g.id, data: record.Head}
 		if baseline {
-			r.kind, r.flags = tagCheckpoint, tagFlags(i, len(records))
+			r.kind = tagCheckpoint
+			r.flags = tagFlags(i, len(records))
 		}
 		d.write(r, record.Body, d.log.opts.Policy == Always)
 	}
@@ -95,7 +99,10 @@ func (d *diskMux) save(g *muxGroup, index uint64) {
 }
 
 func (d *diskMux) setSnapshot(g *muxGroup, index uint64, parts image, epoch uint64) {
-	g.index, g.image, g.snapshot.epoch, g.snapshot.written = index, parts, epoch, 0
+	g.index = index
+	g.image = parts
+	g.snapshot.epoch = epoch
+	g.snapshot.written = 0
 	g.saved.held = nil // Only recovery needs it.
 	d.resize(&g.snapshot, uint64(parts.Size()+(len(parts)+1)*frameSize(tagSize)))
 }
@@ -124,7 +131,8 @@ func (d *diskMux) work(now smr.Time) {
 				d.jobs.Drop(1)
 			}
 		}
-		d.stepped, d.mux.wanted = mark{number: log.number, linear: log.linear}, true
+		d.stepped = mark{number: log.number, linear: log.linear}
+		d.mux.wanted = true
 	} else if d.jobs.Len() == 0 {
 		d.stepped.linear = log.linear
 	}
@@ -136,7 +144,8 @@ func (d *diskMux) do(now smr.Time, j job) (done bool) {
 	case j.kind == tagEpoch:
 		d.mux.number++
 		d.log.Append(now, d.mux.number, smr.SyncNone, true, []smr.Record{{Head: tagged{kind: tagEpoch}.append(d.head[:0])}})
-		d.epoch, d.reclaiming = d.epoch+1, false
+		d.epoch = d.epoch + 1
+		d.reclaiming = false
 	case j.kind == tagCheckpoint && g.checkpoint.epoch != d.epoch && g.records.len() > 0:
 		k := g.records.at(g.records.first + g.checkpoint.written)
 		return d.writeNext(&g.checkpoint, g.records.len(), j, k.head.view(), k.body.view())
@@ -160,8 +169,10 @@ func (d *diskMux) writeNext(u *unit, n int, j job, head, body []byte) (last bool
 		before.SnapshotBytes += d.log.stats.Bytes - before.Bytes
 		d.log.stats = before
 	}
-	if u.written++; u.written == n {
-		u.epoch, u.written = d.epoch, 0
+	u.written++
+	if u.written == n {
+		u.epoch = d.epoch
+		u.written = 0
 	}
 	return u.written == 0
 }
@@ -172,7 +183,8 @@ func (d *diskMux) load(recoverGroup func(int) (Recovery, error)) (Recovery, erro
 	groups := d.mux.groups
 	for i := range groups {
 		g := &groups[i]
-		g.Memory, g.diskGroup = *NewMemory(0), diskGroup{stream: new(Stream)}
+		g.Memory = *NewMemory(0)
+		g.diskGroup = diskGroup{stream: new(Stream)}
 		g.lost = d.log.lost
 	}
 	rec, err := d.log.Recover(func(uint64, []byte, []byte) error { return ErrLarge }, d.replay)
@@ -207,9 +219,11 @@ func (d *diskMux) replay(record []byte) error {
 			d.keep(g, g.number+1, i == 0, []smr.Record{{Head: part}})
 		}
 	case tagSnapshot:
-		if parts, err = g.snapshot.collect(r); parts != nil {
+		parts, err = g.snapshot.collect(r)
+		if parts != nil {
 			d.setSnapshot(g, r.index(), parts[:len(parts)-1], d.epoch)
-			g.saved.index, g.saved.held = g.index, g.image
+			g.saved.index = g.index
+			g.saved.held = g.image
 		}
 	}
 	return err
@@ -222,8 +236,10 @@ func (u *unit) collect(r tagged) (whole image, err error) {
 	} else if u.read == nil {
 		return nil, fmt.Errorf("wal: a checkpoint or snapshot of group %d lacks its first record", r.group+1)
 	}
-	if u.read = append(u.read, slices.Clone(r.data)); r.flags&tagLast != 0 {
-		whole, u.read = u.read, nil
+	u.read = append(u.read, slices.Clone(r.data))
+	if r.flags&tagLast != 0 {
+		whole = u.read
+		u.read = nil
 	}
 	return whole, nil
 }

@@ -27,7 +27,8 @@ func ReadCold(dir string, limit int64) (bytes int64, took time.Duration, err err
 		if err != nil {
 			return 0, 0, fmt.Errorf("wal: %w", err)
 		}
-		bytes, took = bytes+n, took+t
+		bytes = bytes + n
+		took = took + t
 	}
 	return bytes, took, nil
 }
@@ -46,7 +47,8 @@ func readCold(name string, buf []byte) (bytes int64, took time.Duration, err err
 	if err != nil {
 		return 0, 0, err
 	}
-	began, end := time.Now(), dataEnd(f, info.Size())
+	began := time.Now()
+	end := dataEnd(f, info.Size())
 	for bytes < end {
 		n, err := f.ReadAt(buf[:min(end-bytes, int64(len(buf)))], bytes)
 		if err != nil {

@@ -54,7 +54,10 @@ func (r *reader) leave() {
 	if r.stream != nil {
 		r.stream.stop()
 	}
-	r.stream, r.buf, r.last, r.data = nil, nil, true, nil
+	r.stream = nil
+	r.buf = nil
+	r.last = true
+	r.data = nil
 }
 
 // begin goes to the beginning of segment i, which is the next one in the stream.
@@ -69,7 +72,10 @@ func (r *reader) begin(i int) (*stop, error) {
 	if err := checkLength(r.store, segment); err != nil {
 		return nil, err
 	}
-	r.i, r.span, r.off, r.last = i, span{id: r.id, segment: segment}, 0, false
+	r.i = i
+	r.span = span{id: r.id, segment: segment}
+	r.off = 0
+	r.last = false
 	if err := r.want(segmentHeader); err != nil {
 		return nil, err
 	}
@@ -80,7 +86,8 @@ func (r *reader) begin(i int) (*stop, error) {
 	if reason != "" {
 		return &stop{segment, 0, reason}, nil
 	}
-	r.off, r.key = segmentHeader, key
+	r.off = segmentHeader
+	r.key = key
 	return nil, nil
 }
 
@@ -105,18 +112,22 @@ func (r *reader) more() error {
 		return fmt.Errorf("wal: %w", err)
 	}
 	left := r.bytes(r.off, r.end()-r.off)
-	from, buf := r.end()-int64(len(left)), r.buf
+	from := r.end() - int64(len(left))
+	buf := r.buf
 	r.last = p.last
 	switch {
 	case len(left) <= p.front:
 		copy(p.buf[p.front-len(left):], left)
-		r.data, r.buf = p.buf[p.front-len(left):], p.buf
+		r.data = p.buf[p.front-len(left):]
+		r.buf = p.buf
 	case r.buf == nil && len(r.scratch) > 0 && &left[0] == &r.scratch[0]:
 		r.scratch = append(r.scratch, p.buf[p.front:]...)
-		r.data, buf = r.scratch, p.buf
+		r.data = r.scratch
+		buf = p.buf
 	default:
 		r.scratch = append(append(r.scratch[:0], left...), p.buf[p.front:]...)
-		r.data, r.buf = r.scratch, nil
+		r.data = r.scratch
+		r.buf = nil
 		r.stream.free(p.buf)
 	}
 	r.from = from
@@ -269,7 +280,8 @@ func (r *reader) walk(f func(frame) error) (e end, err error) {
 			if err != nil {
 				return e, err
 			}
-			half, e.torn = r.segments[i], torn+uint64(s.off-segmentHeader)
+			half = r.segments[i]
+			e.torn = torn + uint64(s.off-segmentHeader)
 			switch {
 			case i == 0 && half == 1:
 				e.base = 0 // the log began with it

@@ -134,7 +134,8 @@ func (q *queue) drop(base position) {
 		slices.Reverse(q.pages[:n])
 		slices.Reverse(q.pages[n:])
 		slices.Reverse(q.pages)
-		q.first, q.next = max(q.first-pageSize*n, 0), q.next-pageSize*n
+		q.first = max(q.first-pageSize*n, 0)
+		q.next = q.next - pageSize*n
 	}
 	for q.first < q.next && q.at(q.first).end() <= base {
 		q.first++

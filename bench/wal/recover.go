@@ -37,8 +37,10 @@ func (d *Disk) Recover(restore func(index uint64, meta, image []byte) error, rep
 		}
 	}
 	lap(&rec.Spent.Scan)
-	e, linear := end{cut: at(1, 0)}, uint64(0)
-	r.shared, d.latest = d.opts.Groups > 1, baseline{segment: 1}
+	e := end{cut: at(1, 0)}
+	linear := uint64(0)
+	r.shared = d.opts.Groups > 1
+	d.latest = baseline{segment: 1}
 	if len(r.segments) > 0 {
 		e, err = r.walk(func(f frame) error {
 			if f.flags&flagBaseline != 0 {
@@ -49,9 +51,11 @@ func (d *Disk) Recover(restore func(index uint64, meta, image []byte) error, rep
 			return replay(f.payload)
 		})
 	}
-	rec.Bytes, rec.Torn = e.read, e.torn
+	rec.Bytes = e.read
+	rec.Torn = e.torn
 	lap(&rec.Spent.Replay)
-	rec.Spent.Wait, rec.Spent.Replay = r.waited, rec.Spent.Replay-r.waited
+	rec.Spent.Wait = r.waited
+	rec.Spent.Replay = rec.Spent.Replay - r.waited
 	if err != nil {
 		return rec, d.broken(err)
 	}
@@ -93,11 +97,22 @@ func (d *Disk) broken(err error) error {
 
 // begin prepares the log for appending after its recovered end.
 func (d *Disk) begin(r *reader, e end, snapshots []uint64) error {
-	d.number, d.linear, d.next, d.wanted, d.flying = 0, e.read, e.cut, false, false
-	d.fill.buf, d.fill.parts = d.fill.buf[:0], d.fill.parts[:0]
-	d.segments, d.pending, d.house, d.old = d.segments[:0], d.pending[:0], d.house[:0], d.old[:0]
-	d.creating, d.saved = false, 0
-	d.err, d.lost, d.rotten = nil, false, nil
+	d.number = 0
+	d.linear = e.read
+	d.next = e.cut
+	d.wanted = false
+	d.flying = false
+	d.fill.buf = d.fill.buf[:0]
+	d.fill.parts = d.fill.parts[:0]
+	d.segments = d.segments[:0]
+	d.pending = d.pending[:0]
+	d.house = d.house[:0]
+	d.old = d.old[:0]
+	d.creating = false
+	d.saved = 0
+	d.err = nil
+	d.lost = false
+	d.rotten = nil
 	d.seed++
 	d.stream = Stream{disk: d}
 	if n := len(snapshots); n > 0 {

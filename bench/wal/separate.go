@@ -28,7 +28,8 @@ func Separate(groups int, wake Waker, open func(i int, wake Waker) (LargeLog, er
 	s := &separate{woken: make(chan *ownLog, groups), wake: wake}
 	for i := range groups {
 		l := &ownLog{store: s, group: i}
-		if l.LargeLog, err = open(i, l); err != nil {
+		l.LargeLog, err = open(i, l)
+		if err != nil {
 			return nil, cmp.Or(err, s.Close())
 		}
 		s.logs = append(s.logs, l)

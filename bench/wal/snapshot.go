@@ -20,7 +20,8 @@ type snapshotHead struct {
 }
 
 func (h snapshotHead) append(dst []byte) []byte {
-	start, le := len(dst), binary.LittleEndian
+	start := len(dst)
+	le := binary.LittleEndian
 	if h.streamed {
 		dst = append(dst, streamedMagic...)
 	} else {
@@ -126,11 +127,14 @@ func (s storedSnapshot) read(f func(part []byte) error) error {
 		}
 		data := p.buf[p.front:]
 		n := min(skip, len(data))
-		data, skip, last = data[n:], skip-n, p.last
+		data = data[n:]
+		skip = skip - n
+		last = p.last
 		if refused == nil {
 			refused = f(data)
 		}
-		length, sum = length+uint64(len(data)), crc32c.Update(sum, data)
+		length = length + uint64(len(data))
+		sum = crc32c.Update(sum, data)
 		pieces.free(p.buf)
 	}
 	return cmp.Or(s.rot(s.check(length, sum)), refused)

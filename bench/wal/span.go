@@ -60,7 +60,8 @@ func (s *span) header(off int64) bool {
 
 // peek reads the header at off, the size of the whole frame included.
 func (s *span) peek(off int64) frame {
-	h, le := s.plain(off), binary.LittleEndian
+	h := s.plain(off)
+	le := binary.LittleEndian
 	return frame{off: off, kind: h[4], flags: h[5], durable: place(le.Uint64(h[8:])), size: int64(frameSize(int(le.Uint32(h[:]))))}
 }
 
@@ -106,7 +107,9 @@ func (s *span) unwritten(off, i int64) bool {
 // an unwritten sector cannot explain the difference.
 func (s *span) oneBit(off int64) bool {
 	if s.header(off) {
-		h, f, le := s.plain(off), s.peek(off), binary.LittleEndian
+		h := s.plain(off)
+		f := s.peek(off)
+		le := binary.LittleEndian
 		if le.Uint32(h[:]) > maxPayload || off+f.size > s.end() {
 			return false
 		}

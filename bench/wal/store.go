@@ -89,7 +89,8 @@ func newMemStore() *memStore { return &memStore{files: map[fileID][]byte{}} }
 func (s *memStore) create(f fileID, _ int64) error {
 	var b []byte
 	if n := len(s.spare); n > 0 && f.kind == segmentFile {
-		b, s.spare = s.spare[n-1], s.spare[:n-1]
+		b = s.spare[n-1]
+		s.spare = s.spare[:n-1]
 	}
 	s.files[f] = b
 	return nil
@@ -168,7 +169,8 @@ func (m *memStream) next() (piece, error) {
 		m.off += n
 		return piece{buf: data[:n:n]}, err
 	}
-	m.numbers, m.off = m.numbers[1:], 0
+	m.numbers = m.numbers[1:]
+	m.off = 0
 	return piece{buf: data[:len(data):len(data)], last: true}, err
 }
 

@@ -22,7 +22,9 @@ func readHead(st store, n uint64) (h head, err error) {
 	h.id, h.key, h.reason = readSegmentHeader(data, n)
 	if first := (span{h.id, h.key, n, 0, data}); h.reason == "" && first.header(segmentHeader) {
 		f := first.peek(segmentHeader)
-		h.frame, h.flags, h.durable = true, f.flags, f.durable
+		h.frame = true
+		h.flags = f.flags
+		h.durable = f.durable
 	}
 	return h, nil
 }
@@ -42,7 +44,8 @@ func survey(st store) (r reader, snapshots, other []uint64, err error) {
 			if err != nil {
 				return r, nil, nil, err
 			}
-			r.segments, r.heads = append(r.segments, f.n), append(r.heads, h)
+			r.segments = append(r.segments, f.n)
+			r.heads = append(r.heads, h)
 		case snapshotFile:
 			snapshots = append(snapshots, f.n)
 		default:

@@ -25,7 +25,8 @@ func MakeTemporary(parent, name string) (dir string, remove func() error, err er
 	if canLock {
 		removeAbandoned(parent)
 	}
-	if dir, err = os.MkdirTemp(parent, temporaryPrefix+name); err != nil {
+	dir, err = os.MkdirTemp(parent, temporaryPrefix+name)
+	if err != nil {
 		return "", nil, err
 	}
 	if !canLock {
@@ -38,7 +39,8 @@ func MakeTemporary(parent, name string) (dir string, remove func() error, err er
 		return "", nil, errors.Join(err, os.RemoveAll(dir))
 	}
 	remove = func() error { return errors.Join(os.RemoveAll(dir), lock.Close()) }
-	if err = errors.Join(lockFile(lock), os.Rename(lock.Name(), filepath.Join(dir, temporaryName))); err != nil {
+	err = errors.Join(lockFile(lock), os.Rename(lock.Name(), filepath.Join(dir, temporaryName)))
+	if err != nil {
 		return "", nil, errors.Join(err, remove())
 	}
 	return dir, remove, nil

@@ -30,24 +30,31 @@ type ackTracker struct {
 // publishAcks updates and publishes what the replica has seen as the leader. A replica that was itself
 // stalled could not see any progress, so each iteration adds at most a heartbeat interval to Idle.
 func (g *Group) publishAcks() {
-	t, s := g.admin.tracker, &g.status
+	t := g.admin.tracker
+	s := &g.status
 	elapsed := min(g.host.now-t.at, g.Core.Heartbeat)
 	for i, id := range g.Core.Peers {
 		a := &t.acks[i]
 		if s.Role != smr.Leader || s.Term != t.term || g.Core.Reconfigures && !g.admin.members.Contains(id) {
-			*a, t.replies[i] = Ack{}, 0
+			*a = Ack{}
+			t.replies[i] = 0
 			continue
 		}
-		index, replies := s.Durable, t.replies[i]+1
+		index := s.Durable
+		replies := t.replies[i] + 1
 		if id != g.id {
 			index, replies = t.core.Progress(id)
 		}
-		if a.Idle += elapsed; replies > t.replies[i] && (index > a.Index || index >= s.Commit) {
-			a.Idle, a.Seen = 0, true
+		a.Idle += elapsed
+		if replies > t.replies[i] && (index > a.Index || index >= s.Commit) {
+			a.Idle = 0
+			a.Seen = true
 		}
-		a.Index, t.replies[i] = index, replies
+		a.Index = index
+		t.replies[i] = replies
 	}
-	t.term, t.at = s.Term, g.host.now
+	t.term = s.Term
+	t.at = g.host.now
 	g.board.mu.Lock()
 	defer g.board.mu.Unlock()
 	g.board.acks = append(g.board.acks[:0], t.acks...)

@@ -42,7 +42,8 @@ func newAdmin(g *Group) (a admin, err error) {
 	}
 	if g.Core.Reconfigures {
 		var ok bool
-		if a.reconfigurer, ok = smr.As[smr.Reconfigurer](g.core); !ok {
+		a.reconfigurer, ok = smr.As[smr.Reconfigurer](g.core)
+		if !ok {
 			err = fmt.Errorf("%s cannot change its membership, because its core does not implement smr.Reconfigurer", g.Protocol.Name)
 		}
 	}

@@ -90,8 +90,10 @@ func set(v *atomic.Uint64, x uint64) {
 }
 
 func (g *Group) publish() {
-	s, b := &g.status, g.board
-	if g.core.Status(s); g.host.mux != nil {
+	s := &g.status
+	b := g.board
+	g.core.Status(s)
+	if g.host.mux != nil {
 		g.host.mux.count(g)
 		return
 	}

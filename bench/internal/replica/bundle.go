@@ -33,7 +33,8 @@ func (m *mux) bundle(now smr.Time, g *Group, channel uint8, f *smr.Frame) {
 		m.sendBundle(now, f.To, nil, arena.Place{})
 	}
 	b := binary.LittleEndian.AppendUint64(m.bundles[f.To], uint64(g.index)|uint64(channel)<<16|uint64(size)<<32)
-	if m.bundles[f.To] = append(b, f.Head...); len(f.Body) >= lendFrom && f.Place.Block != nil {
+	m.bundles[f.To] = append(b, f.Head...)
+	if len(f.Body) >= lendFrom && f.Place.Block != nil {
 		m.sendBundle(now, f.To, f.Body, f.Place)
 	} else {
 		m.bundles[f.To] = append(m.bundles[f.To], f.Body...)
@@ -56,17 +57,23 @@ func (m *mux) sendBundle(now smr.Time, to smr.NodeID, body []byte, at arena.Plac
 
 // unbundle passes the messages in a frame to their groups, and reports whether it was well formed.
 func (m *mux) unbundle(frame *netsim.Mail) bool {
-	data, mail := frame.Data, netsim.Mail{From: frame.From}
+	data := frame.Data
+	mail := netsim.Mail{From: frame.From}
 	for frame.Channel == channelBundle && len(data) >= bundleHeader {
 		header := binary.LittleEndian.Uint64(data)
-		index, size := int(uint16(header)), header>>32
-		if data = data[bundleHeader:]; size == uint64(len(data)+len(frame.Body)) {
-			size, mail.Body = uint64(len(data)), frame.Body
+		index := int(uint16(header))
+		size := header >> 32
+		data = data[bundleHeader:]
+		if size == uint64(len(data)+len(frame.Body)) {
+			size = uint64(len(data))
+			mail.Body = frame.Body
 		}
 		if index >= len(m.Groups) || size > uint64(len(data)) {
 			return false
 		}
-		mail.Channel, mail.Data, data = uint8(header>>16), data[:size], data[size:]
+		mail.Channel = uint8(header >> 16)
+		mail.Data = data[:size]
+		data = data[size:]
 		m.Groups[index].deliver(&mail)
 		m.agenda.Wake(index)
 	}

@@ -72,8 +72,10 @@ func (c *catchUp) hold(rd *smr.Ready) (others []smr.Frame) {
 	urgent, steady := 0, 0
 	for _, f := range rd.Frames {
 		size := len(f.Head) + len(f.Body)
-		if bytes[f.To-1] += size; !c.covers(f.To) {
-			urgent, steady = urgent+size, max(steady, bytes[f.To-1])
+		bytes[f.To-1] += size
+		if !c.covers(f.To) {
+			urgent = urgent + size
+			steady = max(steady, bytes[f.To-1])
 		}
 	}
 	// A learner that gets a third more than the log grows catches up at any load.
@@ -87,7 +89,8 @@ func (c *catchUp) hold(rd *smr.Ready) (others []smr.Frame) {
 		switch {
 		case !c.covers(f.To):
 		case bytes[f.To-1] <= steady+steadyExcess && c.count[f.To-1] == 0: // The learner has caught up.
-			urgent, share = urgent+size, share-size
+			urgent = urgent + size
+			share = share - size
 		default:
 			c.g.counters.Sent(f.Kind, size)
 			c.held.Push(heldFrame{f.To, len(f.Head), len(f.Body)})
@@ -110,7 +113,8 @@ func (c *catchUp) open() bool {
 		c.schedule = flow.NewBackground(&c.g.Core, c.g.host.now)
 	}
 	open := c.schedule.Open(c.g.host.now)
-	c.active, c.refused = true, !open
+	c.active = true
+	c.refused = !open
 	return open
 }
 
@@ -122,7 +126,8 @@ func (c *catchUp) release() {
 }
 
 func (c *catchUp) sendOldest() (size int) {
-	f, data := c.held.Items()[0], c.data.Items()
+	f := c.held.Items()[0]
+	data := c.data.Items()
 	size = f.head + f.body
 	c.g.host.devices.Port.Send(c.g.host.now, f.to, channelCore, data[:f.head], data[f.head:size])
 	c.held.Drop(1)

@@ -66,7 +66,8 @@ func Compare(names []string, states []*State, settled bool) error {
 func compareUnordered(a, b *State, settled bool) error {
 	same := a.Position() == b.Position()
 	for i, va := range a.Keys {
-		key, vb := uint32(i+1), b.Keys[i]
+		key := uint32(i + 1)
+		vb := b.Keys[i]
 		var ha, hb history
 		if h := a.partial.history(key); h != nil {
 			ha, hb = *h, *b.partial.history(key)

@@ -63,9 +63,11 @@ func (c *contention) advance(now smr.Time) {
 	}
 	if c.period >= math.MaxUint16-2 {
 		clear(c.keys)
-		c.period, c.spread = firstPeriod, 0
+		c.period = firstPeriod
+		c.spread = 0
 	}
-	if c.period++; now >= c.periodEnd+c.length {
+	c.period++
+	if now >= c.periodEnd+c.length {
 		c.period++
 	}
 	c.periodEnd = now + c.length
@@ -77,11 +79,13 @@ func (c *contention) recent(period uint16) bool { return c.period-period <= 1 }
 func (c *contention) observe(now smr.Time, data []byte) {
 	c.advance(now)
 	for a, size := command.NextAccess(data); size > 0; a, size = command.NextAccess(data) {
-		if data = data[size:]; a.Key == 0 || int(a.Key) >= len(c.keys) {
+		data = data[size:]
+		if a.Key == 0 || int(a.Key) >= len(c.keys) {
 			continue
 		}
 		k := &c.keys[a.Key]
-		if k.accessed = c.period; a.Write {
+		k.accessed = c.period
+		if a.Write {
 			k.written = c.period
 		}
 	}
@@ -106,7 +110,8 @@ func (c *contention) isContended(a smr.Access) bool {
 // arrange moves the contended commands to the end of queue, in place, and decides where entries end.
 func (c *contention) arrange(now smr.Time, queue []byte) {
 	c.advance(now)
-	c.contended, c.ends = c.contended[:0], c.ends[:0]
+	c.contended = c.contended[:0]
+	c.ends = c.ends[:0]
 	kept, others, contended := 0, 0, 0
 	for rest := queue; len(rest) > 0; {
 		a, size := command.NextAccess(rest)
@@ -118,16 +123,19 @@ func (c *contention) arrange(now smr.Time, queue []byte) {
 			if contended > 0 {
 				copy(queue[kept:], rest[:size])
 			}
-			kept, others = kept+size, others+1
+			kept = kept + size
+			others = others + 1
 		default:
-			c.contended, contended = append(c.contended, rest[:size]...), contended+1
+			c.contended = append(c.contended, rest[:size]...)
+			contended = contended + 1
 		}
 		rest = rest[size:]
 	}
 	copy(queue[kept:], c.contended)
 
 	c.earned = max(c.earned, now-maxSplits*splitInterval)
-	tokens, forOthers := int((now-c.earned)/splitInterval), 0
+	tokens := int((now - c.earned) / splitInterval)
+	forOthers := 0
 	if c.recent(c.spread) {
 		forOthers = tokens - min(contended, tokens/2)
 	}
@@ -145,13 +153,18 @@ func (c *contention) split(part []byte, n, tokens, after int) (spent int) {
 	if tokens == 0 {
 		return 0
 	}
-	perEntry, commands, previous := (n+tokens)/(tokens+1), 0, uint32(0)
+	perEntry := (n + tokens) / (tokens + 1)
+	commands := 0
+	previous := uint32(0)
 	for a, size := command.NextAccess(part); size > 0; a, size = command.NextAccess(part) {
 		if commands >= perEntry && a.Key != previous {
 			c.ends = append(c.ends, len(part)+after)
-			commands, spent = 0, spent+1
+			commands = 0
+			spent = spent + 1
 		}
-		part, commands, previous = part[size:], commands+1, a.Key
+		part = part[size:]
+		commands = commands + 1
+		previous = a.Key
 	}
 	return spent
 }
@@ -167,7 +180,8 @@ func (c *contention) congested(now smr.Time) {
 // room returns the maximum size of the next entry, given the number of bytes that are still queued.
 func (c *contention) room(queued int) int {
 	for n := len(c.ends); n > 0; n-- {
-		if c.ends = c.ends[:n]; c.ends[n-1] < queued {
+		c.ends = c.ends[:n]
+		if c.ends[n-1] < queued {
 			return queued - c.ends[n-1]
 		}
 	}

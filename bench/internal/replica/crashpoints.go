@@ -36,7 +36,8 @@ func (cp *CrashPoints) Wrap(d *Devices, o *Options, p *Parts) {
 		core, err := make(cfg)
 		return crashCore{smr.Wrapper{Core: core}, cp}, err
 	}
-	d.Log, d.Port = crashStore{d.Log, cp}, crashPort{d.Port, cp}
+	d.Log = crashStore{d.Log, cp}
+	d.Port = crashPort{d.Port, cp}
 	p.Clients = slices.Clone(p.Clients)
 	for i, c := range p.Clients {
 		p.Clients[i] = crashClient{c, cp}
@@ -48,7 +49,9 @@ func (cp *CrashPoints) Turn(now smr.Time, h *Host) (wake smr.Time) {
 	if cp.Crashed {
 		return smr.Never
 	}
-	cp.turning, cp.mail, cp.flushed = true, false, false
+	cp.turning = true
+	cp.mail = false
+	cp.flushed = false
 	defer func() {
 		cp.turning = false
 		if p := recover(); p != nil {
@@ -88,7 +91,9 @@ type crashCore struct {
 
 func (c crashCore) Ready(now smr.Time, rd *smr.Ready) {
 	c.Core.Ready(now, rd)
-	c.cp.frames, c.cp.sent, c.cp.entries = len(rd.Frames), 0, len(rd.Committed)
+	c.cp.frames = len(rd.Frames)
+	c.cp.sent = 0
+	c.cp.entries = len(rd.Committed)
 	c.cp.votes = slices.ContainsFunc(rd.Frames, func(f smr.Frame) bool { return f.Kind == smr.Election })
 	if len(rd.Records)+len(rd.Frames) == 0 {
 		c.cp.applies()
@@ -177,7 +182,8 @@ func (p crashPort) Lend(now smr.Time, to smr.NodeID, channel uint8, head, body [
 		p.cp.passes(BetweenFrames)
 	}
 	netsim.Lend(p.Port, now, to, channel, head, body, at)
-	if p.cp.sent++; p.cp.sent == p.cp.frames {
+	p.cp.sent++
+	if p.cp.sent == p.cp.frames {
 		p.cp.passes(AfterFrames)
 		if p.cp.votes {
 			p.cp.passes(AfterVote)

@@ -128,11 +128,14 @@ func (g *Group) open(incarnation int) (wal.Recovery, error) {
 	o.Core.Seed = incarnationSeed(o.Core.Seed, o.Core.ID, incarnation)
 	o.Core.Accesses = command.Accesses
 	o.Core.Prefault = o.Core.Prefault && !o.startsAsSpare()
-	g.id, g.restarted = o.Core.ID, incarnation > 0
-	g.state, g.sorted = o.unloadedState(), make([][]byte, len(g.Clients))
+	g.id = o.Core.ID
+	g.restarted = incarnation > 0
+	g.state = o.unloadedState()
+	g.sorted = make([][]byte, len(g.Clients))
 	g.entries = check.NewEntries(o.Sample, len(o.Core.Peers)*max(o.Groups.Active, 1), o.Core.Seed)
 	var err error
-	if g.core, err = o.Protocol.New(g.Core); err != nil {
+	g.core, err = o.Protocol.New(g.Core)
+	if err != nil {
 		return wal.Recovery{}, err
 	}
 	if _, _, ok := g.stored(); !ok {
@@ -146,7 +149,8 @@ func (g *Group) open(incarnation int) (wal.Recovery, error) {
 	recovery, err := g.recover()
 	if err == nil && recovery.Lost && !o.Core.NonVoter && !untold {
 		g.Core.NonVoter = true
-		if g.core, err = o.Protocol.New(g.Core); err == nil {
+		g.core, err = o.Protocol.New(g.Core)
+		if err == nil {
 			err = g.core.Restore(0, nil) // there is nothing else to recover
 		}
 	}
@@ -154,7 +158,8 @@ func (g *Group) open(incarnation int) (wal.Recovery, error) {
 		return recovery, err
 	}
 	g.pacer, _ = smr.As[smr.Pacer](g.core)
-	if g.admin, err = newAdmin(g); err != nil {
+	g.admin, err = newAdmin(g)
+	if err != nil {
 		return recovery, err
 	}
 	if g.ApplyLatency > 0 {
@@ -196,7 +201,8 @@ func incarnationSeed(seed uint64, id smr.NodeID, incarnation int) uint64 {
 func (g *Group) recover() (wal.Recovery, error) {
 	restored := false
 	restoreCore := func(index uint64, meta []byte) error {
-		restored, g.snapshot.last = true, index
+		restored = true
+		g.snapshot.last = index
 		return g.core.Restore(index, meta)
 	}
 	restore := func(index uint64, meta, image []byte) error {
@@ -242,7 +248,8 @@ func (g *Group) applyRecovered() error {
 				e.Data = nil
 			}
 			var err error
-			if g.answers, _, err = g.state.applyEntry(&e, false, g.answers[:0]); err != nil {
+			g.answers, _, err = g.state.applyEntry(&e, false, g.answers[:0])
+			if err != nil {
 				return err
 			}
 		}

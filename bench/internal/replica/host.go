@@ -51,7 +51,8 @@ func NewHost(d Devices, o Options, p Parts, b *Board, incarnation int) (*Host, w
 	recovery, err := d.Log.Load(func(i int) (wal.Recovery, error) {
 		number := i*o.Groups.Hosts() + o.Loop
 		g := &Group{Options: o.ForGroup(number), Parts: p, Number: number, index: i, host: h, log: d.Log.Group(i), board: b}
-		if h.Groups = append(h.Groups, g); h.mux != nil {
+		h.Groups = append(h.Groups, g)
+		if h.mux != nil {
 			h.mux.attach(g)
 		}
 		return g.open(incarnation)
@@ -118,7 +119,8 @@ const mailPerClockRead = 4
 // after about half a heartbeat interval. Replies are sent only at the end of an iteration, so a
 // replica with a slow CPU and a backlog would otherwise be silent for so long that it seems dead.
 func (h *Host) receive() (more bool) {
-	port, first := h.devices.Port, h.Groups[0]
+	port := h.devices.Port
+	first := h.Groups[0]
 	port.PeerChanges(h.peerChanged)
 	port.Poll(h.now)
 	until := smr.Never
@@ -135,7 +137,8 @@ func (h *Host) receive() (more bool) {
 		}
 		if n%mailPerClockRead == 0 {
 			now := first.Clock()
-			if until = min(until, now+h.heartbeat/2); now > until {
+			until = min(until, now+h.heartbeat/2)
+			if now > until {
 				break
 			}
 		}

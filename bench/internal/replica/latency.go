@@ -44,9 +44,11 @@ func (g *Group) recordApplied(p proposal, commands int) {
 	a := &g.untimed
 	if a.taken != p.taken || a.decided != p.decided {
 		g.flushApplied()
-		a.taken, a.decided = p.taken, p.decided
+		a.taken = p.taken
+		a.decided = p.decided
 	}
-	if a.commands += int32(commands); a.commands >= timedTogether || g.CPU != nil || g.slow != nil {
+	a.commands += int32(commands)
+	if a.commands >= timedTogether || g.CPU != nil || g.slow != nil {
 		g.flushApplied()
 	}
 }

@@ -69,7 +69,9 @@ func (s *State) applyEntry(e *smr.Entry, want bool, answers []byte) ([]byte, com
 	if err == nil {
 		s.mark()
 	}
-	effects, duplicates, gets = s.Commands-effects, s.Duplicates-duplicates, s.Gets-gets
+	effects = s.Commands - effects
+	duplicates = s.Duplicates - duplicates
+	gets = s.Gets - gets
 	return answers, commandCounts{int(effects + duplicates + gets), int(duplicates), int(gets)}, err
 }
 

@@ -81,7 +81,8 @@ func (g *Group) reviewMembers() {
 	case !stable && !learns:
 		s.told = smr.Membership{}
 	case m != s.told || g.host.now >= s.repeatAt:
-		s.told, s.repeatAt = m, g.host.now+g.Core.ElectionMin
+		s.told = m
+		s.repeatAt = g.host.now + g.Core.ElectionMin
 		index := g.state.applied()
 		if stable && g.slow != nil {
 			index += uint64(g.slow.entries.Len()) // They are committed, and m may be among them.
@@ -98,7 +99,8 @@ func (g *Group) notifyMembers(index uint64, m smr.Membership) {
 // redirectQueued rejects the commands that were waiting for a leader that has just stepped down.
 // Otherwise they would stay until its next input, which a removed replica may never receive.
 func (g *Group) redirectQueued() {
-	if g.membership.deposed = false; len(g.inbound) > 0 && g.rd.Leader != g.id {
+	g.membership.deposed = false
+	if len(g.inbound) > 0 && g.rd.Leader != g.id {
 		g.refuse()
 	}
 }

@@ -47,7 +47,8 @@ func newMux(h *Host, o *Options, p Parts, b *Board) *mux {
 // attach connects a new group to the mux, before its recovery.
 func (m *mux) attach(g *Group) {
 	m.queues[g.index].total = &m.queued
-	if g.board = new(Board); len(m.queues) > 1 {
+	g.board = new(Board)
+	if len(m.queues) > 1 {
 		g.Commands = &m.queues[g.index]
 	}
 	g.Failed = func(id smr.NodeID, problem error) {
@@ -81,7 +82,8 @@ func (m *mux) turn() (wake smr.Time) {
 	}
 	m.runGroups()
 	m.admitDeferred()
-	if wake = m.advanceLog(); m.err != nil {
+	wake = m.advanceLog()
+	if m.err != nil {
 		return smr.Never
 	}
 	for to := range m.bundles {
@@ -112,7 +114,8 @@ func (m *mux) runGroups() {
 	for n := m.agenda.Expire(m.now); n > 0 && m.err == nil; n-- {
 		g := m.Groups[m.agenda.Pop()]
 		g.advance()
-		if m.ran = append(m.ran, g); len(m.ran)%mailPerClockRead == 0 && m.parts.Clock() > until {
+		m.ran = append(m.ran, g)
+		if len(m.ran)%mailPerClockRead == 0 && m.parts.Clock() > until {
 			break
 		}
 	}
@@ -125,7 +128,8 @@ func (m *mux) align(g *Group, wake smr.Time) smr.Time {
 	if s := &g.status; s.Role != smr.Leader || s.Commit != s.Last || wake != g.deadline || wake <= m.now {
 		return wake
 	}
-	beat, step := m.beat, max(min(m.heartbeat, g.Core.ElectionMin-m.heartbeat)/4, 1)
+	beat := m.beat
+	step := max(min(m.heartbeat, g.Core.ElectionMin-m.heartbeat)/4, 1)
 	if wake > beat {
 		beat += m.heartbeat
 	}
@@ -157,7 +161,8 @@ func (m *mux) sortCommands() (blocked bool) {
 		}
 		for m.queued += len(data); len(data) > 0; {
 			index, commands, rest := command.CutGroup(data, command.Len)
-			m.queues[index].in, data = append(m.queues[index].in, commands...), rest
+			m.queues[index].in = append(m.queues[index].in, commands...)
+			data = rest
 			m.agenda.Wake(index)
 		}
 	}

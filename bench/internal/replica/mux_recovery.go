@@ -36,7 +36,8 @@ func (m *mux) admitDeferred() {
 	for m.deferred.Len() > 0 && len(m.receiving) < max(MaxRecoveries/m.Groups[0].Groups.Loops, 1) {
 		g := m.deferred.Pop()
 		d := g.snapshot.deferred
-		if g.snapshot.deferred = (deferredChunk{}); m.now-d.at <= 2*g.snapshot.silence() { // Otherwise the sender has given up.
+		g.snapshot.deferred = (deferredChunk{})
+		if m.now-d.at <= 2*g.snapshot.silence() { // Otherwise the sender has given up.
 			m.receiving = append(m.receiving, g)
 			g.snapshot.chunk(m.now, d.from, d.data)
 			m.agenda.Wake(g.index)

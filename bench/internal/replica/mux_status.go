@@ -11,11 +11,14 @@ type tally struct{ leads, last, commit, applied, executed uint64 }
 
 // count updates the contribution of g to the host's view.
 func (m *mux) count(g *Group) {
-	s, old, sum := &g.status, g.counted, &m.total
+	s := &g.status
+	old := g.counted
+	sum := &m.total
 	// A follower may keep entries that are never chosen, so only a leader's last entry counts.
 	t := tally{last: s.Commit, commit: s.Commit, applied: g.state.applied()}
 	if s.Role == smr.Leader && g.board.serving.Load() != 0 {
-		t.leads, t.last = 1, s.Last
+		t.leads = 1
+		t.last = s.Last
 	}
 	t.executed = GroupChecksum(g.Number, s.Term, t.applied)
 	g.counted = t

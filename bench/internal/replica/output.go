@@ -9,7 +9,8 @@ import (
 
 // drain processes the core's output until there is none left.
 func (g *Group) drain(now smr.Time) {
-	rd, silent := &g.rd, g.snapshot.hangs(now)
+	rd := &g.rd
+	silent := g.snapshot.hangs(now)
 	for again := true; again; {
 		g.core.Ready(now, rd)
 		if len(rd.Records) > 0 {
@@ -68,7 +69,8 @@ func (g *Group) drain(now smr.Time) {
 		for _, peer := range rd.SnapshotTo {
 			g.snapshot.wanted(peer)
 		}
-		if g.deadline = rd.Deadline; rd.Leader != smr.None {
+		g.deadline = rd.Deadline
+		if rd.Leader != smr.None {
 			g.yields = 0
 		} else if g.yields != 0 {
 			g.deadline = max(g.deadline, g.yields)
@@ -115,7 +117,8 @@ func (g *Group) apply(e *smr.Entry) {
 	if done.duplicates > 0 {
 		g.Core.Probes.Hit(probe.ReplicaDuplicate)
 	}
-	n, gets := done.commands, done.gets
+	n := done.commands
+	gets := done.gets
 	if g.CPU != nil {
 		bytes := len(e.Data)
 		if e.Tag != 0 {

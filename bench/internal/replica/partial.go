@@ -55,7 +55,8 @@ func (s *State) applyPartial(e *smr.Entry, want bool, answers []byte) ([]byte, e
 	if e.Instance == 0 {
 		return answers, fmt.Errorf("entry %d has no instance, although the protocol has a partial order", e.Index)
 	}
-	p, data := s.partial, e.Data
+	p := s.partial
+	data := e.Data
 	recent := &p.recent[e.Instance%recentInstances]
 	if *recent == e.Instance {
 		return answers, fmt.Errorf("instance %d was executed twice", e.Instance)
@@ -81,7 +82,8 @@ func (s *State) applyPartial(e *smr.Entry, want bool, answers []byte) ([]byte, e
 		if c.Op == command.Get && s.values != nil {
 			content = fold(content, c.ID())
 			s.observe(&c)
-			if s.Gets++; want {
+			s.Gets++
+			if want {
 				answers = s.Serve(answers, c.Session, c.Seq, c.Key)
 			}
 			continue
@@ -106,12 +108,14 @@ func (s *State) applyPartial(e *smr.Entry, want bool, answers []byte) ([]byte, e
 // prefetch loads the versions and histories of the keys in an entry into the processor's cache. In this
 // short loop the cache misses overlap, whereas executing the commands would wait for each in turn.
 func (s *State) prefetch(data []byte) {
-	p, sum := s.partial, uint64(0)
+	p := s.partial
+	sum := uint64(0)
 	if len(s.Keys) == 0 {
 		return
 	}
 	for a, size := command.NextAccess(data); size > 0; a, size = command.NextAccess(data) {
-		if data = data[size:]; a.Key == 0 || int(a.Key) > len(s.Keys) {
+		data = data[size:]
+		if a.Key == 0 || int(a.Key) > len(s.Keys) {
 			continue
 		}
 		sum += s.Keys[a.Key-1]
@@ -139,7 +143,8 @@ func (s *State) execute(c *command.Command, payload []byte) (result uint64) {
 	if mutant.Enabled && mutant.Strike(mutant.SessionDouble) {
 		session.Effects++
 	}
-	if result = s.observe(c); c.Key != 0 {
+	result = s.observe(c)
+	if c.Key != 0 {
 		s.do(c, payload)
 	}
 	s.remember(c.Session, outcome{c.Seq, result})
@@ -176,7 +181,8 @@ func (s *State) observe(c *command.Command) (version uint64) {
 // remember adds a command to its session, and moves the commands that then fit in the window out
 // of the overflow. A place in the ring of results therefore always belongs to the latest command.
 func (s *State) remember(session uint32, o outcome) {
-	p, seen := s.partial, &s.Sessions[session].Seen
+	p := s.partial
+	seen := &s.Sessions[session].Seen
 	if o.seq >= seen.Base+command.WindowSize {
 		if i, found := p.find(session, o.seq); !found {
 			p.overflow[session] = slices.Insert(p.overflow[session], i, o)
@@ -188,11 +194,13 @@ func (s *State) remember(session uint32, o outcome) {
 	if p.overflowed == 0 {
 		return
 	}
-	all, n := p.overflow[session], 0
+	all := p.overflow[session]
+	n := 0
 	for ; n < len(all) && all[n].seq < seen.Base+command.WindowSize; n++ {
 		s.addToWindow(session, all[n])
 	}
-	if p.overflowed -= n; n == len(all) {
+	p.overflowed -= n
+	if n == len(all) {
 		p.overflow[session] = all[:0]
 	} else {
 		p.overflow[session] = all[n:]
@@ -235,7 +243,8 @@ func (s *State) Table(session uint32) check.Table {
 	t := check.Table{Seen: s.Sessions[session].Seen, Effects: s.Sessions[session].Effects}
 	if s.partial != nil {
 		if all := s.partial.overflow[session]; len(all) > 0 {
-			t.Overflow, t.Highest = uint64(len(all)), all[len(all)-1].seq
+			t.Overflow = uint64(len(all))
+			t.Highest = all[len(all)-1].seq
 		}
 	}
 	return t

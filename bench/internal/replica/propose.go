@@ -15,11 +15,13 @@ import (
 func (g *Group) propose(now smr.Time) {
 	for {
 		if len(g.inbound) == 0 {
-			if g.inbound = g.Commands.Swap(); len(g.inbound) == 0 {
+			g.inbound = g.Commands.Swap()
+			if len(g.inbound) == 0 {
 				return
 			}
 			g.taken = g.Clock() // Some commands may have arrived after the iteration began.
-			if g.inbound = g.admit(g.inbound); len(g.inbound) == 0 {
+			g.inbound = g.admit(g.inbound)
+			if len(g.inbound) == 0 {
 				continue
 			}
 			if g.contention != nil {
@@ -32,7 +34,8 @@ func (g *Group) propose(now smr.Time) {
 		}
 		limit := g.BatchBytes
 		if g.pacer != nil {
-			if limit = min(limit, g.pacer.Room()); limit == 0 {
+			limit = min(limit, g.pacer.Room())
+			if limit == 0 {
 				g.stalled = true
 				g.contention.congested(now)
 				return
@@ -56,7 +59,8 @@ func (g *Group) propose(now smr.Time) {
 			if g.slow != nil {
 				g.slow.admit(now, g.inbound[:n])
 			}
-			g.inbound, g.gets = g.inbound[n:], g.gets+gets
+			g.inbound = g.inbound[n:]
+			g.gets = g.gets + gets
 			if g.CPU != nil {
 				g.CPU.Proposed(commands, n)
 			}
@@ -96,7 +100,9 @@ func (g *Group) batch(limit int) (bytes, commands, gets int) {
 			if commands > 0 && (bytes+size > limit || gets*g.ValueSize >= valuesPerEntry) {
 				break
 			}
-			bytes, commands, gets = bytes+size, commands+1, gets+1
+			bytes = bytes + size
+			commands = commands + 1
+			gets = gets + 1
 			continue
 		}
 		if commands > 0 && bytes+size > limit {

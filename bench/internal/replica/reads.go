@@ -58,7 +58,8 @@ func newReader(g *Group) (*reader, error) {
 	rr := &reader{g: g, mailbox: g.Commands, limit: g.ReadLimit()}
 	if mode := g.Core.ReadMode; mode.NeedsIndex() {
 		var ok bool
-		if rr.indexer, ok = smr.As[smr.ReadIndexer](g.core); !ok {
+		rr.indexer, ok = smr.As[smr.ReadIndexer](g.core)
+		if !ok {
 			return nil, fmt.Errorf("%s cannot serve reads in %s mode, because its core is not an smr.ReadIndexer", g.Protocol.Name, mode)
 		}
 	}
@@ -75,7 +76,8 @@ func (rr *reader) Swap() []byte {
 // take empties the mailbox and requests one read index for all new Gets. It reports whether more
 // commands may be queued.
 func (rr *reader) take() (more bool) {
-	g, before := rr.g, rr.requested.Len()
+	g := rr.g
+	before := rr.requested.Len()
 	for bytes := 0; !more; more = bytes >= mailPerTurn {
 		data := rr.mailbox.Swap()
 		if len(data) == 0 {
@@ -100,9 +102,12 @@ func (rr *reader) take() (more bool) {
 
 // split queues the Gets in data and sets the other commands aside.
 func (rr *reader) split(data []byte) {
-	g, queue, awaits := rr.g, &rr.requested, uint64(rr.tag+1)
+	g := rr.g
+	queue := &rr.requested
+	awaits := uint64(rr.tag + 1)
 	if rr.indexer == nil {
-		queue, awaits = &rr.confirmed, 0
+		queue = &rr.confirmed
+		awaits = 0
 	}
 	var c command.Command
 	for len(data) > 0 {
@@ -171,7 +176,8 @@ func (rr *reader) refuse(get read) {
 // serve responds to the Gets whose read index has been applied. It reports whether it has left
 // some of them for the next iteration.
 func (rr *reader) serve() (more bool) {
-	g, n := rr.g, 0
+	g := rr.g
+	n := 0
 	if g.membership.outside { // It may never apply another entry.
 		for _, get := range rr.confirmed.Items() {
 			rr.refuse(get)
@@ -184,7 +190,8 @@ func (rr *reader) serve() (more bool) {
 		if get.awaits > g.state.applied() && !(mutant.Enabled && mutant.On(mutant.SessionReadsEarly)) {
 			break
 		}
-		if more = len(g.answers)-start >= answersPerTurn; more {
+		more = len(g.answers)-start >= answersPerTurn
+		if more {
 			break
 		}
 		at := len(g.answers)
@@ -212,7 +219,10 @@ func (rr *reader) serve() (more bool) {
 func (rr *reader) note(get read, version uint64) {
 	rr.event.Reads = append(rr.event.Reads, watch.Read{})
 	noted := &rr.event.Reads[len(rr.event.Reads)-1]
-	noted.Session, noted.Seq, noted.Key, noted.Version = get.session, get.seq, get.key, version
+	noted.Session = get.session
+	noted.Seq = get.seq
+	noted.Key = get.key
+	noted.Version = version
 	if version != 0 {
 		noted.Value = rr.g.state.value(get.key)
 	}
@@ -221,7 +231,10 @@ func (rr *reader) note(get read, version uint64) {
 // trace reports the Gets that were noted since the last event.
 func (rr *reader) trace(kind watch.Kind, tag smr.ReadTag) {
 	e := &rr.event
-	e.Kind, e.Node, e.ReadTag, e.Index = kind, rr.g.id, tag, rr.g.state.applied()
+	e.Kind = kind
+	e.Node = rr.g.id
+	e.ReadTag = tag
+	e.Index = rr.g.state.applied()
 	rr.g.Pieces(e)
 	e.Reads = e.Reads[:0]
 }

@@ -40,7 +40,8 @@ func (f *retryFilter) isNew(session uint32, seq uint64) bool {
 	}
 	a := &f.sessions[session]
 	if a.epoch != f.epoch {
-		a.epoch, a.bits = f.epoch, 0
+		a.epoch = f.epoch
+		a.bits = 0
 	}
 	if seq < a.next {
 		return false
@@ -119,7 +120,9 @@ func (g *Group) admit(data []byte) []byte {
 // not Gets, have the size of the first one, and are each the next of their session.
 func (f *retryFilter) admitInOrder(data []byte) (bytes, stride int) {
 	_, _, _, stride, _ = command.Head(data)
-	sessions, epoch, rest := f.sessions, f.epoch, data
+	sessions := f.sessions
+	epoch := f.epoch
+	rest := data
 	for {
 		session, seq, op, size, ok := command.Head(rest)
 		if !ok || op == command.Get || size != stride || int(session) >= len(sessions) {
@@ -130,9 +133,11 @@ func (f *retryFilter) admitInOrder(data []byte) (bytes, stride int) {
 			break
 		}
 		if a.epoch != epoch {
-			a.epoch, a.bits = epoch, 0
+			a.epoch = epoch
+			a.bits = 0
 		}
-		a.next, a.bits = seq+1, a.bits<<1|1
+		a.next = seq + 1
+		a.bits = a.bits<<1 | 1
 		rest = rest[stride:]
 	}
 	return len(data) - len(rest), stride

@@ -19,12 +19,18 @@ func (o Options) ForGroup(number int) Options {
 	if !o.Groups.Many() {
 		return o
 	}
-	core, active := &o.Core, o.Groups.Active
+	core := &o.Core
+	active := o.Groups.Active
 	if number >= active {
-		o.Sessions, o.Keys, o.KeyValue, o.ValueSize, core.Inflight = 0, 0, false, 0, 0
+		o.Sessions = 0
+		o.Keys = 0
+		o.KeyValue = false
+		o.ValueSize = 0
+		core.Inflight = 0
 	}
 	o.Keys = int(o.Groups.LocalKey(uint32(o.Keys)))
-	core.Seed, core.Prefault = fold(core.Seed, uint64(number)), false
+	core.Seed = fold(core.Seed, uint64(number))
+	core.Prefault = false
 	core.MaxFrame = min(core.MaxFrame-bundleHeader, max(core.Inflight/active, command.Size(o.ValueSize)+smr.Overhead, leastFrame))
 	core.Inflight = max(core.Inflight/active, core.MaxFrame)
 	core.Retain /= active

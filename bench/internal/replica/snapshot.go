@@ -53,7 +53,8 @@ type snapshotter struct {
 // init gives each incarnation its own range of transfer IDs, because a peer may still hold
 // part of a transfer from before the crash.
 func (s *snapshotter) init(g *Group, incarnation int) {
-	s.g, s.ids = g, uint64(incarnation)<<32
+	s.g = g
+	s.ids = uint64(incarnation) << 32
 	s.size = uint64(g.state.streamSize(sectionKeys))
 	s.prefault()
 }
@@ -80,7 +81,8 @@ func (s *snapshotter) sharesValues() bool { return s.g.KeyValue && s.file == nil
 // snapshots and checkpoints are a minority of the writes, and on disk it is at least twice
 // Retain. Under overload, a checkpoint repeats all in-flight entries and may exceed that.
 func (s *snapshotter) threshold() uint64 {
-	g, least := s.g, uint64(cmp.Or(s.g.Compact, defaultCompact))
+	g := s.g
+	least := uint64(cmp.Or(s.g.Compact, defaultCompact))
 	switch {
 	case s.sharesValues(): // Both the log and the preserved values grow to this size.
 		return max(least, s.size/32, 4*(s.size-uint64(g.Footprint())), 4*s.kept)
@@ -113,7 +115,8 @@ func (s *snapshotter) prefault() {
 // rebased records that a checkpoint was just written. The checkpoint does not count as log
 // growth; otherwise one larger than the threshold would trigger another in every iteration.
 func (s *snapshotter) rebased(records []smr.Record) {
-	s.mark, s.kept = s.g.log.Stats().Bytes, 0
+	s.mark = s.g.log.Stats().Bytes
+	s.kept = 0
 	for _, r := range records {
 		s.kept += uint64(len(r.Head) + len(r.Body))
 	}
@@ -143,7 +146,8 @@ func (s *snapshotter) compact(now smr.Time) {
 		if written-s.mark <= s.threshold() && !s.due {
 			return
 		}
-		s.mark, s.due = written, false
+		s.mark = written
+		s.due = false
 	}
 	if s.file != nil && !s.write(now) {
 		g.pollLog(now)
@@ -152,7 +156,8 @@ func (s *snapshotter) compact(now smr.Time) {
 	s.meta = g.core.Meta(g.state.applied(), s.meta[:0])
 	g.reachedOutOfOrder()
 	if s.file != nil {
-		s.buffer, s.writing = s.writing.finish(s.buffer[:0], s.meta), nil
+		s.buffer = s.writing.finish(s.buffer[:0], s.meta)
+		s.writing = nil
 		s.file.Write(now, s.buffer)
 	}
 	s.save(now, g.state)
@@ -198,7 +203,8 @@ func (g *Group) reachedOutOfOrder() {
 // save makes a snapshot of state, with s.meta, durable. If the log is on disk, the whole stream must
 // have been written.
 func (s *snapshotter) save(now smr.Time, state *State) {
-	s.saving, s.since = state.applied(), now
+	s.saving = state.applied()
+	s.since = now
 	if s.file != nil {
 		s.g.log.SaveLarge(now, s.saving, nil)
 	} else {
@@ -206,7 +212,8 @@ func (s *snapshotter) save(now smr.Time, state *State) {
 		s.g.log.SaveLarge(now, s.saving, s.held)
 	}
 	s.g.pollLog(now)
-	if s.durable(now, s.g.durable.Snapshot); s.saving == 0 {
+	s.durable(now, s.g.durable.Snapshot)
+	if s.saving == 0 {
 		s.g.drain(now)
 	}
 }
@@ -225,7 +232,11 @@ func (s *snapshotter) durable(now smr.Time, index uint64) {
 	}
 	s.g.state.releaseExcept(s.held)
 	arrived := s.arrived
-	s.last, s.saving, s.held, s.arrived, s.blocking = index, 0, nil, nil, false
+	s.last = index
+	s.saving = 0
+	s.held = nil
+	s.arrived = nil
+	s.blocking = false
 	if arrived == nil {
 		s.g.core.Snapshotted(index)
 		return

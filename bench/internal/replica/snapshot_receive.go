@@ -107,8 +107,10 @@ func (s *snapshotter) chunk(now smr.Time, from smr.NodeID, data []byte) (ok bool
 	}
 	in.contact = now
 	before := in.received
-	if in.add(&c); in.received > before {
-		s.pause, in.heard = max(s.pause, now-in.heard), now
+	in.add(&c)
+	if in.received > before {
+		s.pause = max(s.pause, now-in.heard)
+		in.heard = now
 	}
 	s.acknowledgeIncoming(now)
 	return true
@@ -116,7 +118,8 @@ func (s *snapshotter) chunk(now smr.Time, from smr.NodeID, data []byte) (ok bool
 
 // acknowledgeIncoming reports the progress of the incoming transfer to its sender.
 func (s *snapshotter) acknowledgeIncoming(now smr.Time) {
-	in, received := &s.in, s.in.decoded
+	in := &s.in
+	received := s.in.decoded
 	if s.arrived != nil {
 		received-- // The sender would start another transfer while this one is being saved.
 	}
@@ -132,7 +135,9 @@ func (s *snapshotter) acknowledge(now smr.Time, to smr.NodeID, a chunkAck) {
 // startReceiving prepares for the stream of a transfer that has just begun.
 func (s *snapshotter) startReceiving(now smr.Time) {
 	s.writing.close()
-	s.writing, s.in.decoder, s.since = nil, s.g.state.newReplacement(), now
+	s.writing = nil
+	s.in.decoder = s.g.state.newReplacement()
+	s.since = now
 	s.in.bytes = make([]byte, 0, s.streamBuffer())
 	if s.file != nil {
 		s.file.Begin(now)
@@ -141,7 +146,8 @@ func (s *snapshotter) startReceiving(now smr.Time) {
 
 // stopReceiving forgets the incoming stream. If its sender continues, it is told to start again.
 func (s *snapshotter) stopReceiving(now smr.Time) {
-	if s.in = (incoming{}); s.file != nil {
+	s.in = (incoming{})
+	if s.file != nil {
 		s.file.Discard(now)
 	}
 }
@@ -158,10 +164,12 @@ func (s *snapshotter) continueReceiving(now smr.Time) {
 	if s.file != nil && s.file.Room() == 0 {
 		return
 	}
-	if s.since = now; n == 0 {
+	s.since = now
+	if n == 0 {
 		return
 	}
-	part, d := in.bytes[in.decoded-in.base:][:n], in.decoder
+	part := in.bytes[in.decoded-in.base:][:n]
+	d := in.decoder
 	err := d.write(part)
 	if err == nil && d.done() && d.state.applied() < in.index {
 		err = fmt.Errorf("%w: it began at index %d and ends at index %d", ErrImage, in.index, d.state.applied())
@@ -177,13 +185,16 @@ func (s *snapshotter) continueReceiving(now smr.Time) {
 	}
 	in.decoded += n
 	if done := in.decoded - in.base; 2*done >= uint64(len(in.bytes)) {
-		in.bytes, in.base = append(in.bytes[:0], in.bytes[done:]...), in.decoded
+		in.bytes = append(in.bytes[:0], in.bytes[done:]...)
+		in.base = in.decoded
 	}
 	if !d.done() {
 		s.acknowledgeIncoming(now)
 		return
 	}
-	in.decoder, in.bytes = nil, nil
-	s.meta, s.arrived = append(s.meta[:0], d.meta...), d.state
+	in.decoder = nil
+	in.bytes = nil
+	s.meta = append(s.meta[:0], d.meta...)
+	s.arrived = d.state
 	s.save(now, d.state)
 }

@@ -41,7 +41,9 @@ type outgoing struct {
 // stop ends the transfer.
 func (o *outgoing) stop() {
 	o.encoder.close()
-	o.id, o.encoder, o.bytes = 0, nil, nil
+	o.id = 0
+	o.encoder = nil
+	o.bytes = nil
 }
 
 // wanted records that the core has requested a snapshot for peer.
@@ -76,13 +78,16 @@ func (g *Group) send(now smr.Time) smr.Time {
 	}
 	for i := range s.out {
 		o := &s.out[i]
-		arrived, idle := o.received == o.end, now >= s.idleAt(o)
+		arrived := o.received == o.end
+		idle := now >= s.idleAt(o)
 		removed := g.Core.Reconfigures && !g.admin.members.Contains(o.peer)
 		if arrived && o.id != 0 || removed || g.rd.Leader != g.id {
 			o.requested = 0
 		}
 		wanted := o.wanted || now < o.requested
-		if o.wanted, o.yieldsTo = false, nil; g.catchUp.covers(o.peer) {
+		o.wanted = false
+		o.yieldsTo = nil
+		if g.catchUp.covers(o.peer) {
 			o.yieldsTo = g.catchUp
 		}
 		switch {
@@ -131,9 +136,14 @@ func (s *snapshotter) begin(now smr.Time, o *outgoing) {
 	s.ids++
 	o.stop()
 	o.began = now
-	o.base, o.received, o.accepted, o.progress, o.probeIn = 0, 0, false, now, s.g.Core.Heartbeat
+	o.base = 0
+	o.received = 0
+	o.accepted = false
+	o.progress = now
+	o.probeIn = s.g.Core.Heartbeat
 	o.description = description{s.ids, s.g.state.applied()}
-	o.encoder, o.end = s.g.state.newEncoder(), math.MaxUint64
+	o.encoder = s.g.state.newEncoder()
+	o.end = math.MaxUint64
 	s.produce(o, firstChunk)
 	o.link.Reset(now)
 	o.link.SlowStart()
@@ -155,13 +165,15 @@ func (s *snapshotter) transmit(now smr.Time, o *outgoing) (more bool) {
 		from := min(max(gap.Lo, o.base), end) // A report can be older than the peer's progress.
 		s.sendChunk(now, o, from, end, o.link.Resend(now, chunkHeader+int(end-from), flow.Range{Lo: gap.Lo, Hi: end - 1}))
 	}
-	step, limit := 0, o.received+s.streamWindow()
+	step := 0
+	limit := o.received + s.streamWindow()
 	if o.encoder != nil {
 		step = o.encoder.step(s.stepSize())
 	}
 	for o.accepted && o.sent < min(o.end, limit) && o.link.Open() && o.mayUseInterface() {
 		if o.encoder != nil && o.sent == o.base+uint64(len(o.bytes)) {
-			if more = step <= 0; more {
+			more = step <= 0
+			if more {
 				break
 			}
 			s.produce(o, o.chunk()-o.chunk()/8) // The last value may exceed this size.
@@ -244,7 +256,9 @@ func (s *snapshotter) ack(now smr.Time, from smr.NodeID, data []byte) (ok bool) 
 				s.g.snapshotAcked(from)
 			}
 			a.received = max(a.received, o.received) // The bytes before that may be gone.
-			o.received, o.accepted, o.probeIn = a.received, true, s.g.Core.Heartbeat
+			o.received = a.received
+			o.accepted = true
+			o.probeIn = s.g.Core.Heartbeat
 		}
 	}
 	return true
@@ -265,11 +279,14 @@ func (s *snapshotter) produce(o *outgoing, n int) {
 		o.bytes = append(make([]byte, 0, s.streamBuffer()), o.bytes...)
 	}
 	if done := o.received - o.base; 2*done >= uint64(len(o.bytes)) {
-		o.bytes, o.base = append(o.bytes[:0], o.bytes[done:]...), o.received
+		o.bytes = append(o.bytes[:0], o.bytes[done:]...)
+		o.base = o.received
 	}
-	if o.bytes = o.encoder.appendRuns(o.bytes, n); o.encoder.complete() {
+	o.bytes = o.encoder.appendRuns(o.bytes, n)
+	if o.encoder.complete() {
 		s.g.reachedOutOfOrder()
-		o.bytes, o.encoder = o.encoder.finish(o.bytes, s.g.core.Meta(s.g.state.applied(), nil)), nil
+		o.bytes = o.encoder.finish(o.bytes, s.g.core.Meta(s.g.state.applied(), nil))
+		o.encoder = nil
 		o.end = o.base + uint64(len(o.bytes))
 	}
 }

@@ -98,7 +98,9 @@ func (o *Options) stateWithoutValues() *State {
 
 // attach makes s the state of a replica, whose digests are compared by d. d may be nil.
 func (s *State) attach(id smr.NodeID, group int, d *check.Digests) {
-	s.Node, s.group, s.digests = uint32(id), group, d
+	s.Node = uint32(id)
+	s.group = group
+	s.digests = d
 }
 
 // preload gives the keys of a key-value state their initial values.
@@ -111,7 +113,9 @@ func (s *State) preload() {
 // blank returns an unloaded state that can replace s.
 func (s *State) blank() *State {
 	b := newState(len(s.Sessions), len(s.Keys), s.depth)
-	b.Node, b.group, b.digests = s.Node, s.group, s.digests
+	b.Node = s.Node
+	b.group = s.group
+	b.digests = s.digests
 	if s.values != nil {
 		b.values = newValues(s.values.keys, s.values.size)
 	}

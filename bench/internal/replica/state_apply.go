@@ -64,7 +64,8 @@ func (s *State) applyCommands(index uint64, data []byte, want bool, answers []by
 		payload := data[command.HeaderSize:size]
 		data = data[size:]
 		if c.Op == command.Get && s.values != nil {
-			if s.Gets++; want {
+			s.Gets++
+			if want {
 				answers = s.Serve(answers, id, seq, key)
 			}
 			continue
@@ -152,7 +153,8 @@ func (s *State) applyKeyed(data []byte, want bool, answers []byte) (rest, newAns
 		s.Commands++
 		d = fold(d, command.ID(id, seq))
 		previous := s.Keys[key-1]
-		s.Keys[key-1], *s.resultOf(id, seq) = op.Do(previous, expect, command.ID(id, seq)), previous
+		s.Keys[key-1] = op.Do(previous, expect, command.ID(id, seq))
+		*s.resultOf(id, seq) = previous
 		data = data[size:]
 		if want {
 			answers = command.AppendDone(answers, s.Node, id, seq, previous)

@@ -100,7 +100,8 @@ func (s *State) appendRecords(dst []byte, sec section, from, to int) []byte {
 }
 
 func appendSessions(dst []byte, sessions []Session) []byte {
-	le, start := binary.LittleEndian, len(dst)
+	le := binary.LittleEndian
+	start := len(dst)
 	dst = slices.Grow(dst, sessionSize*len(sessions))[:start+sessionSize*len(sessions)]
 	for i := range sessions {
 		bits := sessions[i].Seen.Bits
@@ -154,7 +155,8 @@ func word(b []byte, i int) uint64 { return binary.LittleEndian.Uint64(b[8*i:]) }
 func appendWords[W ~uint64](dst []byte, words ...W) []byte {
 	start := len(dst)
 	dst = slices.Grow(dst, 8*len(words))[:start+8*len(words)]
-	le, b := binary.LittleEndian, dst[start:]
+	le := binary.LittleEndian
+	b := dst[start:]
 	for ; len(words) > 4 && len(b) > 32; words, b = words[4:], b[32:] { // This loop has no bounds checks.
 		le.PutUint64(b, uint64(words[0]))
 		le.PutUint64(b[8:], uint64(words[1]))

@@ -104,7 +104,8 @@ func (e *encoder) complete() bool { return e.count == 0 }
 
 // appendRuns appends about n bytes of the stream to dst.
 func (e *encoder) appendRuns(dst []byte, n int) []byte {
-	l, start := &e.layout, len(dst)
+	l := &e.layout
+	start := len(dst)
 	if e.length == 0 {
 		dst = e.state.appendStreamHeader(dst, streamMagic)
 	}
@@ -114,11 +115,13 @@ func (e *encoder) appendRuns(dst []byte, n int) []byte {
 			if e.count >= e.before && e.keys*e.state.valueSize() <= finalBytes {
 				n = math.MaxInt
 			}
-			e.cursor, e.before = 1, e.count
+			e.cursor = 1
+			e.before = e.count
 			continue
 		}
 		sec, i := l.locate(first)
-		count, most := 0, min(l.count(sec)-i, (n-(len(dst)-start)-1)/l.size[sec]+1)
+		count := 0
+		most := min(l.count(sec)-i, (n-(len(dst)-start)-1)/l.size[sec]+1)
 		for e.cursor = first; count < most && e.pending.remove(e.cursor); e.cursor++ {
 			count++
 		}
@@ -128,7 +131,8 @@ func (e *encoder) appendRuns(dst []byte, n int) []byte {
 			e.keys -= count
 		}
 	}
-	e.length, e.sum = e.length+uint64(len(dst)-start), crc32c.Update(e.sum, dst[start:])
+	e.length = e.length + uint64(len(dst)-start)
+	e.sum = crc32c.Update(e.sum, dst[start:])
 	return dst
 }
 
@@ -141,7 +145,8 @@ func (e *encoder) finish(dst, meta []byte) []byte {
 // appendStream appends a whole stream in one step, without the sections before from. It needs no
 // encoder, because the state cannot change in the meantime.
 func (s *State) appendStream(dst, meta []byte, from section) []byte {
-	l, start := s.layout(), len(dst)
+	l := s.layout()
+	start := len(dst)
 	dst = s.appendStreamHeader(slices.Grow(dst, s.streamSize(from)+len(meta)), streamMagic)
 	for sec := from; sec < sections; sec++ {
 		if n := l.count(sec); n > 0 {
@@ -153,7 +158,8 @@ func (s *State) appendStream(dst, meta []byte, from section) []byte {
 
 // streamSize returns about how many bytes appendStream appends, without metadata and overflow.
 func (s *State) streamSize(from section) int {
-	l, size := s.layout(), streamHeader+runHeader+countersSize+4
+	l := s.layout()
+	size := streamHeader + runHeader + countersSize + 4
 	for sec := from; sec < sections; sec++ {
 		size += runHeader + l.bytes(sec)
 	}
@@ -204,7 +210,8 @@ func (s *State) AppendImage(dst []byte) []byte { return s.appendStream(dst, nil,
 func (s *State) AppendSummary(dst []byte) []byte {
 	withoutValues := *s
 	withoutValues.values = nil
-	if dst = withoutValues.AppendImage(dst); s.values != nil {
+	dst = withoutValues.AppendImage(dst)
+	if s.values != nil {
 		dst = appendWords(dst, s.Gets, uint64(s.ValuesSum()))
 	}
 	return dst

@@ -71,11 +71,14 @@ func (d *decoder) write(part []byte) error {
 			n *= min(len(part)/d.size, d.left) // Whole records are decoded together.
 		}
 		element := part[:n]
-		if part = part[n:]; n < d.size {
-			if d.partial = append(d.partial, element...); len(d.partial) < d.size {
+		part = part[n:]
+		if n < d.size {
+			d.partial = append(d.partial, element...)
+			if len(d.partial) < d.size {
 				break
 			}
-			element, d.partial = d.partial, d.partial[:0]
+			element = d.partial
+			d.partial = d.partial[:0]
 		}
 		if err := d.decode(element); err != nil {
 			return err
@@ -87,12 +90,16 @@ func (d *decoder) write(part []byte) error {
 
 // decode processes one whole element, or several records.
 func (d *decoder) decode(b []byte) error {
-	le, s := binary.LittleEndian, d.state
+	le := binary.LittleEndian
+	s := d.state
 	switch d.unit {
 	case unitHeader:
 		magic := streamMagic
-		if d.legacy = string(b[:4]) == legacyStreamMagic; d.legacy {
-			magic, d.required, d.endSize = legacyStreamMagic, len(s.Keys), s.legacyTableSize()
+		d.legacy = string(b[:4]) == legacyStreamMagic
+		if d.legacy {
+			magic = legacyStreamMagic
+			d.required = len(s.Keys)
+			d.endSize = s.legacyTableSize()
 		}
 		if string(b) != string(s.appendStreamHeader(nil, magic)) {
 			return fmt.Errorf("%w: it is not a state of %d sessions and %d values of %d bytes", ErrImage, len(s.Sessions), len(s.Keys), s.valueSize())
@@ -104,8 +111,10 @@ func (d *decoder) decode(b []byte) error {
 		sec, i := d.layout.locate(d.next)
 		n := len(b) / d.size
 		s.loadRecords(b, sec, i, i+n)
-		d.next, d.left = d.next+uint32(n), d.left-n
-		if d.loaded = max(d.loaded, d.next-1); d.left == 0 {
+		d.next = d.next + uint32(n)
+		d.left = d.left - n
+		d.loaded = max(d.loaded, d.next-1)
+		if d.left == 0 {
 			d.unit, d.size = unitRun, runHeader
 		}
 	case unitEnd:
@@ -130,7 +139,10 @@ func (d *decoder) beginRun(first, count uint32) error {
 	}
 	if first != 0 && first <= d.loaded+1 && int(first) <= d.required && count != 0 {
 		if sec, i := d.layout.locate(first); uint64(count) <= uint64(d.layout.count(sec)-i) {
-			d.unit, d.size, d.next, d.left = unitRecord, d.layout.size[sec], first, int(count)
+			d.unit = unitRecord
+			d.size = d.layout.size[sec]
+			d.next = first
+			d.left = int(count)
 			return nil
 		}
 	}
@@ -139,14 +151,21 @@ func (d *decoder) beginRun(first, count uint32) error {
 
 // end processes the metadata and the counters.
 func (d *decoder) end(b []byte) error {
-	s, meta := d.state, len(b)-d.endSize
-	d.meta, b = slices.Clone(b[:meta]), b[meta:]
-	s.Index, s.Digest, s.Commands, s.Duplicates, s.Gets = word(b, 0), word(b, 1), word(b, 2), word(b, 3), word(b, 4)
+	s := d.state
+	meta := len(b) - d.endSize
+	d.meta = slices.Clone(b[:meta])
+	b = b[meta:]
+	s.Index = word(b, 0)
+	s.Digest = word(b, 1)
+	s.Commands = word(b, 2)
+	s.Duplicates = word(b, 3)
+	s.Gets = word(b, 4)
 	var overflow uint64
 	if d.legacy {
 		overflow = s.loadLegacyTail(s.loadRecords(b[5*8:], sectionSessions, 0, len(s.Sessions)))
 	} else {
-		s.Executed, overflow = word(b, 5), word(b, 6)
+		s.Executed = word(b, 5)
+		overflow = word(b, 6)
 	}
 	switch {
 	case overflow == 0:
@@ -163,7 +182,8 @@ func (d *decoder) end(b []byte) error {
 // ascending order.
 func (s *State) loadOverflow(b []byte) error {
 	for previous := uint64(0); len(b) > 0; b = b[outcomeSize:] {
-		id, p := word(b, 0), s.partial
+		id := word(b, 0)
+		p := s.partial
 		c := command.Named(id)
 		if id <= previous || uint64(c.Session) >= uint64(len(s.Sessions)) {
 			return fmt.Errorf("%w: command %#x is out of order or belongs to no session", ErrImage, id)
@@ -228,11 +248,13 @@ func (s *State) Restore(index uint64, image []byte) (err error) {
 // ReadSummary decodes the summary of a state at index. The result can be compared with other
 // states, but it cannot serve reads.
 func (o *Options) ReadSummary(index uint64, summary []byte) (*State, error) {
-	s, n := o.stateWithoutValues(), len(summary)-16
+	s := o.stateWithoutValues()
+	n := len(summary) - 16
 	if !o.KeyValue || n < 0 {
 		return s, s.Restore(index, summary)
 	}
 	err := s.Restore(index, summary[:n])
-	s.Gets, s.valuesSum = word(summary[n:], 0), uint32(word(summary[n:], 1))
+	s.Gets = word(summary[n:], 0)
+	s.valuesSum = uint32(word(summary[n:], 1))
 	return s, err
 }

@@ -27,14 +27,17 @@ type frozen struct {
 func (s *State) freeze(meta []byte) *frozen {
 	i := slices.IndexFunc(s.frozen, func(f *frozen) bool { return f.released })
 	if i < 0 {
-		i, s.frozen = len(s.frozen), append(s.frozen, s.newFrozen())
+		i = len(s.frozen)
+		s.frozen = append(s.frozen, s.newFrozen())
 	}
-	f, from := s.frozen[i], sectionKeys
+	f := s.frozen[i]
+	from := sectionKeys
 	if f.values != nil {
 		from = sectionSessions
 		f.forget()
 	}
-	f.stream, f.released = s.appendStream(f.stream[:0], meta, from), false
+	f.stream = s.appendStream(f.stream[:0], meta, from)
+	f.released = false
 	return f
 }
 
@@ -58,7 +61,8 @@ func (f *frozen) preserve(key uint32, version uint64, value []byte) {
 	if f.released || !f.preserved.add(key) {
 		return
 	}
-	n, size := len(f.undo), 12+len(value)
+	n := len(f.undo)
+	size := 12 + len(value)
 	if n == 0 || len(f.undo[n-1])+size > cap(f.undo[n-1]) {
 		f.undo = slices.Grow(f.undo, 1)[:n+1] // This finds the blocks of an earlier snapshot.
 		f.undo[n] = slices.Grow(f.undo[n][:0], min(max(undoBlock/size, 1), f.values.keys)*size)
@@ -90,7 +94,10 @@ func (s *State) thaw(index uint64, f *frozen) (meta []byte, err error) {
 	d := s.newDecoder()
 	if f.values != nil {
 		f.revertValues()
-		s.values, s.Keys, s.frozen, d.loaded = f.values, f.versions, nil, uint32(len(f.versions))
+		s.values = f.values
+		s.Keys = f.versions
+		s.frozen = nil
+		d.loaded = uint32(len(f.versions))
 	}
 	s.frozen = append(s.frozen, f)
 	err = d.readAll(index, f.stream)
@@ -99,7 +106,8 @@ func (s *State) thaw(index uint64, f *frozen) (meta []byte, err error) {
 
 // revertValues undoes the writes since the snapshot was taken.
 func (f *frozen) revertValues() {
-	le, v := binary.LittleEndian, f.values
+	le := binary.LittleEndian
+	v := f.values
 	for _, block := range f.undo {
 		for ; len(block) > 0; block = block[12+v.size:] {
 			key := le.Uint32(block)

@@ -41,7 +41,10 @@ func (s *State) loadLegacyImage(index uint64, image []byte) error {
 	if sessions != uint64(len(s.Sessions)) || keys != uint64(len(s.Keys)) || len(image) < fixed {
 		return fmt.Errorf("%w: %d sessions, %d keys, %d bytes; want %d, %d, %d", ErrImage, sessions, keys, len(image), len(s.Sessions), len(s.Keys), fixed)
 	}
-	s.Index, s.Digest, s.Commands, s.Duplicates = word(image, 1), word(image, 2), word(image, 3), word(image, 4)
+	s.Index = word(image, 1)
+	s.Digest = word(image, 2)
+	s.Commands = word(image, 3)
+	s.Duplicates = word(image, 4)
 	b := s.loadRecords(image[legacyImageHeader:], sectionSessions, 0, len(s.Sessions))
 	commands := s.loadLegacyTail(s.loadRecords(b, sectionKeys, 0, len(s.Keys)))
 	overflow := image[fixed:]
@@ -65,7 +68,8 @@ func (s *State) legacyTailSize() int {
 
 // loadLegacyTail returns the number of commands in the overflow.
 func (s *State) loadLegacyTail(b []byte) (overflow uint64) {
-	if b = loadWords(b, s.results); s.partial == nil {
+	b = loadWords(b, s.results)
+	if s.partial == nil {
 		return 0
 	}
 	s.Executed = word(b, 0)

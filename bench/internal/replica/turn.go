@@ -25,7 +25,8 @@ func (g *Group) deliver(m *netsim.Mail) {
 	if m.Channel != channelCore {
 		g.tracePiece(watch.PieceReceived, m.From, m.Channel, m.Data, nil)
 	}
-	now, ok := g.host.now, true
+	now := g.host.now
+	ok := true
 	switch m.Channel {
 	case channelCore:
 		if g.lacksValues() {
@@ -49,8 +50,11 @@ func (g *Group) deliver(m *netsim.Mail) {
 
 // pollLog tells the core which records have become durable. It reports whether there were any.
 func (g *Group) pollLog(now smr.Time) bool {
-	p, d := g.log.Poll(now), &g.durable // Copying the fields is faster than copying the struct.
-	if d.Snapshot, d.Next = p.Snapshot, p.Next; p.Err != nil {
+	p := g.log.Poll(now)
+	d := &g.durable // Copying the fields is faster than copying the struct.
+	d.Snapshot = p.Snapshot
+	d.Next = p.Next
+	if p.Err != nil {
 		g.host.err = p.Err
 	}
 	if p.Number <= d.Number {
@@ -66,7 +70,8 @@ func (g *Group) pollLog(now smr.Time) bool {
 func (g *Group) advance() bool {
 	more := g.reader != nil && g.reader.take()
 	now := g.host.now
-	if g.pollLog(now); g.host.Stopped() {
+	g.pollLog(now)
+	if g.host.Stopped() {
 		return false
 	}
 	applied := g.state.applied()

@@ -68,8 +68,10 @@ func (s *State) ValuesSum() uint32 {
 	}
 	versions := make([]byte, 0, 4<<10)
 	for _, version := range s.Keys {
-		if versions = binary.LittleEndian.AppendUint64(versions, version); len(versions) == cap(versions) {
-			sum, versions = crc32c.Update(sum, versions), versions[:0]
+		versions = binary.LittleEndian.AppendUint64(versions, version)
+		if len(versions) == cap(versions) {
+			sum = crc32c.Update(sum, versions)
+			versions = versions[:0]
 		}
 	}
 	return crc32c.Update(sum, versions)
