@@ -16,13 +16,14 @@ const (
 	copyInterval smr.Time = 100_000
 )
 
-// diskMux writes the records and snapshots of a mux to a Disk, and reclaims its space. The package
-// documentation describes the method.
+// diskMux is a [Store] whose groups share a log on disk. Each group also keeps its records in memory,
+// from where they are copied forward to reclaim space. The package documentation describes the method.
 type diskMux struct {
-	mux  *mux
-	log  *Disk
-	step uint64
-	head []byte // scratch
+	mux
+	log    *Disk // the same as mux.Log
+	groups []diskGroup
+	step   uint64 // copyStep, except in tests
+	head   []byte // scratch
 
 	epoch      uint64 // counted from 1 at each recovery
 	reclaiming bool   // jobs contains the end of the epoch
@@ -34,11 +35,13 @@ type diskMux struct {
 // job makes sure that the current epoch has a group's checkpoint or snapshot, or ends the epoch.
 type job struct {
 	kind  byte
-	group *muxGroup
+	group *diskGroup
 }
 
-// diskGroup is the state of a group that only a shared log on disk needs.
+// diskGroup is the [GroupLog] of a diskMux.
 type diskGroup struct {
+	muxGroup
+	store                *diskMux
 	stream               *Stream
 	index                uint64 // of the latest complete snapshot, which may not be durable yet
 	image                image
@@ -53,13 +56,42 @@ type unit struct {
 	read    image  // during recovery, its records so far
 }
 
+func newDiskMux(log *Disk, groups int) *diskMux {
+	d := &diskMux{mux: mux{Log: log}, log: log, groups: make([]diskGroup, groups), step: copyStep}
+	for i := range d.groups {
+		d.groups[i] = diskGroup{muxGroup: d.newGroup(i), store: d}
+	}
+	return d
+}
+
+func (d *diskMux) Group(i int) GroupLog { return &d.groups[i] }
+
+func (d *diskMux) Advance(now smr.Time, progressed func(int)) (smr.Time, error) {
+	d.work(now)
+	if d.wanted {
+		d.log.flush(now)
+		d.wanted = false
+	}
+	next := d.poll(now)
+	d.notify(progressed)
+	if d.canWork() {
+		next = min(next, now+copyInterval)
+	}
+	return next, d.err
+}
+
+func (d *diskMux) Durable(now smr.Time) uint64 {
+	d.poll(now)
+	return d.log.Durable(now)
+}
+
 func (d *diskMux) resize(u *unit, bytes uint64) {
 	d.live = d.live + bytes - u.bytes
 	u.bytes = bytes
 }
 
 // keep adds a Ready to the group's records in memory.
-func (d *diskMux) keep(g *muxGroup, number uint64, baseline bool, records []smr.Record) {
+func (d *diskMux) keep(g *diskGroup, number uint64, baseline bool, records []smr.Record) {
 	g.Memory.Append(0, number, smr.SyncEntries, baseline, records)
 	d.resize(&g.checkpoint, g.end-g.base+uint64(g.records.len()*frameSize(0)))
 	if baseline {
@@ -70,15 +102,16 @@ func (d *diskMux) keep(g *muxGroup, number uint64, baseline bool, records []smr.
 
 // write appends r, followed by body, to the log as a Ready of its own.
 func (d *diskMux) write(r tagged, body []byte, alone bool) {
-	d.mux.number++
+	d.number++
 	if d.log.err == nil {
 		d.head = r.append(d.head[:0])
 		d.log.record(flagLast, smr.Record{Head: d.head, Body: body}, alone)
-		d.log.endReady(d.mux.number)
+		d.log.endReady(d.number)
 	}
 }
 
-func (d *diskMux) appendReady(g *muxGroup, number uint64, baseline bool, records []smr.Record) {
+func (g *diskGroup) Append(_ smr.Time, number uint64, sync smr.SyncKind, baseline bool, records []smr.Record) {
+	d := g.store
 	d.keep(g, number, baseline, records)
 	for i, record := range records {
 		r := tagged{group: g.id, data: record.Head}
@@ -88,17 +121,20 @@ func (d *diskMux) appendReady(g *muxGroup, number uint64, baseline bool, records
 		}
 		d.write(r, record.Body, d.log.opts.Policy == Always)
 	}
-	d.mux.wanted = d.mux.wanted || d.log.opts.Policy == Off
+	d.await(waiter{group: g, ready: point{g.end, number}}, sync != smr.SyncNone || d.log.opts.Policy == Off)
 }
 
-// save queues the snapshot in the group's Stream.
-func (d *diskMux) save(g *muxGroup, index uint64) {
+func (g *diskGroup) Stream() *Stream { return g.stream }
+
+// SaveLarge queues the snapshot in the group's Stream.
+func (g *diskGroup) SaveLarge(_ smr.Time, index uint64, _ Held) {
+	d := g.store
 	d.setSnapshot(g, index, g.stream.parts, 0)
 	d.log.stats.Snapshots++
 	d.jobs.Push(job{tagSnapshot, g})
 }
 
-func (d *diskMux) setSnapshot(g *muxGroup, index uint64, parts image, epoch uint64) {
+func (d *diskMux) setSnapshot(g *diskGroup, index uint64, parts image, epoch uint64) {
 	g.index = index
 	g.image = parts
 	g.snapshot.epoch = epoch
@@ -117,10 +153,11 @@ func (d *diskMux) canWork() bool {
 func (d *diskMux) work(now smr.Time) {
 	log := d.log
 	log.advance(now)
-	if !d.reclaiming && len(log.pending) == 0 && log.linear-log.latest.linear > max(2*d.live, uint64(log.opts.Segment)) {
+	epochFull := log.linear-log.latest.linear > max(2*d.live, uint64(log.opts.Segment))
+	if epochFull && !d.reclaiming && len(log.pending) == 0 {
 		d.reclaiming = true
-		for i := range d.mux.groups {
-			d.jobs.Push(job{tagSnapshot, &d.mux.groups[i]}, job{tagCheckpoint, &d.mux.groups[i]})
+		for i := range d.groups {
+			d.jobs.Push(job{tagSnapshot, &d.groups[i]}, job{tagCheckpoint, &d.groups[i]})
 		}
 		d.jobs.Push(job{kind: tagEpoch})
 	}
@@ -132,7 +169,7 @@ func (d *diskMux) work(now smr.Time) {
 			}
 		}
 		d.stepped = mark{number: log.number, linear: log.linear}
-		d.mux.wanted = true
+		d.wanted = true
 	} else if d.jobs.Len() == 0 {
 		d.stepped.linear = log.linear
 	}
@@ -142,8 +179,8 @@ func (d *diskMux) work(now smr.Time) {
 func (d *diskMux) do(now smr.Time, j job) (done bool) {
 	switch g := j.group; {
 	case j.kind == tagEpoch:
-		d.mux.number++
-		d.log.Append(now, d.mux.number, smr.SyncNone, true, []smr.Record{{Head: tagged{kind: tagEpoch}.append(d.head[:0])}})
+		d.number++
+		d.log.Append(now, d.number, smr.SyncNone, true, []smr.Record{{Head: tagged{kind: tagEpoch}.append(d.head[:0])}})
 		d.epoch = d.epoch + 1
 		d.reclaiming = false
 	case j.kind == tagCheckpoint && g.checkpoint.epoch != d.epoch && g.records.len() > 0:
@@ -155,7 +192,7 @@ func (d *diskMux) do(now smr.Time, j job) (done bool) {
 		}
 		d.writeNext(&g.snapshot, len(g.image)+1, j, binary.LittleEndian.AppendUint64(nil, g.index), nil)
 		if g.index != g.saved.index {
-			d.mux.await(now, waiter{group: g, index: g.index}, true)
+			d.await(waiter{group: g, index: g.index}, true)
 		}
 	}
 	return true
@@ -177,14 +214,16 @@ func (d *diskMux) writeNext(u *unit, n int, j job, head, body []byte) (last bool
 	return u.written == 0
 }
 
-// load reads the log into the memory of the groups, and then recovers each group from there.
-func (d *diskMux) load(recoverGroup func(int) (Recovery, error)) (Recovery, error) {
-	*d = diskMux{mux: d.mux, log: d.log, step: d.step, epoch: 1}
-	groups := d.mux.groups
+// Load reads the log into the memory of the groups, and then recovers each group from there.
+func (d *diskMux) Load(recoverGroup func(int) (Recovery, error)) (Recovery, error) {
+	d.reset()
+	*d = diskMux{mux: d.mux, log: d.log, groups: d.groups, step: d.step, epoch: 1}
+	groups := d.groups
 	for i := range groups {
 		g := &groups[i]
+		*g = diskGroup{muxGroup: g.muxGroup, store: d, stream: new(Stream)}
 		g.Memory = *NewMemory(0)
-		g.diskGroup = diskGroup{stream: new(Stream)}
+		g.reported = 0
 		g.lost = d.log.lost
 	}
 	rec, err := d.log.Recover(func(uint64, []byte, []byte) error { return ErrLarge }, d.replay)
@@ -203,12 +242,12 @@ func (d *diskMux) load(recoverGroup func(int) (Recovery, error)) (Recovery, erro
 }
 
 func (d *diskMux) replay(record []byte) error {
-	r, err := parseTagged(record, len(d.mux.groups))
+	r, err := parseTagged(record, len(d.groups))
 	if err != nil {
 		return err
 	}
 	var parts image
-	switch g := &d.mux.groups[r.group]; r.kind {
+	switch g := &d.groups[r.group]; r.kind {
 	case tagEpoch:
 		d.epoch++
 	case tagRecord:

@@ -79,7 +79,7 @@ func simulatedStore(groups int, shared, disk bool, p Policy, m Model) Store {
 	}
 	s := Multiplex(open(groups), groups)
 	if disk {
-		s.(*mux).disk.step = 300
+		s.(*diskMux).step = 300
 	}
 	return s
 }
@@ -161,7 +161,7 @@ func runGroupModel(t *testing.T, seed uint64, shared, disk bool) {
 		durable, exact := s.Durable(now), false
 		switch how := rng.IntN(3); {
 		case how == 0 && disk && shared: // A killed process loses nothing that it has written.
-			s.(*mux).disk.log.dev.halt()
+			s.(*diskMux).log.dev.halt()
 		case how == 1 && disk:
 			must(t, s.Impair(now, Fault{Kind: Torn, Seed: rng.Uint64()}))
 			s.Crash(now)
@@ -220,7 +220,7 @@ func TestIdleGroupDoesNotKeepSegments(t *testing.T) {
 	for _, policy := range []Policy{Batch, Always, Off} {
 		s := simulatedStore(2, true, true, policy, Model{})
 		mustLoad(t, s)
-		d, text := s.(*mux).disk.log, strings.Repeat("s", 10_000)
+		d, text := s.(*diskMux).log, strings.Repeat("s", 10_000)
 		for n := range uint64(200) {
 			s.Group(1).Append(0, n+1, smr.SyncEntries, false, record("idle"))
 		}
@@ -406,7 +406,7 @@ func FuzzSharedLog(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		s := simulatedStore(3, true, true, Batch, Model{})
 		mustLoad(t, s)
-		d := s.(*mux).disk
+		d := s.(*diskMux)
 		for i, b := range bytes.Split(data, []byte("|")) {
 			if r, err := parseTagged(b, 3); err == nil && (r.String() == "" || !bytes.Equal(r.append(nil), b)) {
 				t.Fatalf("%x is decoded as %v", b, r)
@@ -449,12 +449,12 @@ func TestTornStartOfAnEpoch(t *testing.T) {
 		mustLoad(t, s)
 		s.Group(1).Append(0, 1, smr.SyncEntries, false, record("idle"))
 		now := smr.Time(0)
-		for n := uint64(1); s.(*mux).disk.epoch < 3; n++ {
+		for n := uint64(1); s.(*diskMux).epoch < 3; n++ {
 			now += 1e6
 			s.Group(0).Append(now, n, smr.SyncEntries, true, record("busy"))
 			s.Advance(now, ignoreProgress)
 		}
-		for d := s.(*mux).disk.log; !d.flying; s.Advance(now, ignoreProgress) {
+		for d := s.(*diskMux).log; !d.flying; s.Advance(now, ignoreProgress) {
 			now++
 		}
 		must(t, s.Impair(now, Fault{Kind: Torn, Seed: seed}))
