@@ -74,7 +74,9 @@ func checkEnd(st store, s *span, off int64) error {
 	if s.header(off) {
 		g := s.peek(off)
 		synced := g.durable != 0 // under the policy Off, the file's length was never synced
-		cut = synced && off+g.size > length && (odd || g.kind == kindRecord && off > segmentHeader)
+		laterRecord := g.kind == kindRecord && off > segmentHeader
+		unexplained := odd || laterRecord
+		cut = synced && off+g.size > length && unexplained
 	}
 	if cut {
 		return &RotError{st.name(f), off, fmt.Sprintf("the file was truncated: it ends inside a record after %d bytes, which a crash cannot cause", length)}

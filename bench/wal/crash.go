@@ -133,8 +133,9 @@ func (d *Disk) erase() error {
 	}
 	for _, f := range files {
 		e := d.extent(f)
+		segmentSurvives := e != nil && (e.entry || keep.name())
 		switch {
-		case f.kind == segmentFile && e != nil && (e.entry || keep.name()):
+		case segmentSurvives:
 			var before []byte
 			before, err = d.before(*e)
 			if err == nil {
@@ -175,14 +176,16 @@ func (d *Disk) durableSnapshot(index uint64) bool {
 // seal prepares a clean shutdown. It syncs all records and then writes a frame that marks
 // them as durable.
 func (d *Disk) seal() {
-	if d.err != nil || d.fault.stalled || d.next == 0 || d.dev.virtual() {
+	writable := d.err == nil && !d.fault.stalled && d.next != 0
+	if !writable || d.dev.virtual() {
 		return
 	}
+	busy := func() bool { return d.flying || len(d.house) > 0 || d.stream.saving() }
 	wait := func() bool {
 		d.wanted = d.wanted || len(d.fill.parts) > 0
-		for d.err == nil && (d.flying || d.wanted || len(d.house) > 0 || d.stream.saving()) {
+		for d.err == nil && (d.wanted || busy()) {
 			d.advance(0)
-			if d.err == nil && (d.flying || len(d.house) > 0 || d.stream.saving()) {
+			if d.err == nil && busy() {
 				d.dev.wait()
 			}
 		}

@@ -48,6 +48,9 @@ type op struct {
 	took     smr.Time
 }
 
+// syncs reports whether o syncs a file or the directory.
+func (o *op) syncs() bool { return o.kind == opSync || o.kind == opSyncDir }
+
 // mark is a state of the log.
 type mark struct {
 	number uint64 // the last complete Ready
@@ -95,7 +98,7 @@ func (f *impairment) refuse(o *op) error {
 	switch {
 	case f.full && (o.kind == opWrite || o.kind == opCreate):
 		return ErrFull
-	case f.failing && (o.kind == opSync || o.kind == opSyncDir):
+	case f.failing && o.syncs():
 		return ErrSync
 	}
 	return nil
@@ -131,9 +134,9 @@ type simDevice struct {
 }
 
 type simLane struct {
-	ops   []op
-	done  int
-	err   error
+	ops   []op     // the latest submission
+	done  int      // how many of ops have succeeded
+	err   error    // the error of ops[done], which stops the lane
 	until smr.Time // when ops[done] ends; Never if stalled
 	first smr.Time // when the first write of the sync to come began
 	cost  smr.Time // of ops[done]

@@ -175,8 +175,9 @@ func checkOurs(dir string, empty bool) error {
 		return err
 	}
 	marker, err := readMarker(dir)
+	knownFormat := bytes.HasPrefix(marker, []byte(magic(groupsOf(marker)))) || bytes.HasPrefix(marker, []byte(firstMagic))
 	switch {
-	case err == nil && (bytes.HasPrefix(marker, []byte(magic(groupsOf(marker)))) || bytes.HasPrefix(marker, []byte(firstMagic))):
+	case err == nil && knownFormat:
 		return nil
 	case err == nil && len(marker) == 0 && len(entries) == 1:
 		return nil // A process crashed while creating the marker.

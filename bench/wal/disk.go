@@ -10,8 +10,8 @@ import (
 // Disk is a [Log] stored in segment files, on a real or a simulated device.
 type Disk struct {
 	opts  Options
-	store store
-	dev   device
+	store store  // the files; only recovery and faults bypass dev
+	dev   device // executes the operations on store
 	id    uint32 // the log's ID, stored in each of its files
 	seed  uint64 // seeds the segment keys; changes with each recovery
 
@@ -22,55 +22,55 @@ type Disk struct {
 	wanted bool   // fill must be synced
 	fill   *batch // the batch that collects new records
 	fly    *batch // the batch that the device is writing
-	flying bool
+	flying bool   // the device owns fly, which must not change
 
-	segments []extent // existing segments from the checkpoint on, in ascending order
-	ready    uint64   // the last segment that records may go to
-	durable  mark
+	segments []extent   // existing segments from the checkpoint on, in ascending order
+	ready    uint64     // the last segment that records may go to
+	durable  mark       // the end of the synced records, or of the written ones under the policy Off
 	base     baseline   // where recovery starts: latest, or in a shared log the one before it
 	latest   baseline   // the latest durable checkpoint
 	pending  []baseline // checkpoints that are not durable yet
 
-	house    []op // pending background operations
-	settled  int  // how many of house are done
-	creating bool // house is creating a segment
-	header   []byte
+	house    []op     // pending background operations
+	settled  int      // how many of house are done
+	creating bool     // house is creating a segment
+	header   []byte   // the encoded header of the segment that is being created
 	saved    uint64   // index of the newest durable snapshot
 	old      []uint64 // earlier snapshots that recovery has found, to be removed
 
 	stream       Stream // writes all snapshots
 	restoreLarge func(index uint64, snapshot Large) error
 
-	fault   impairment
-	tear    *Fault   // the Torn fault, if it is active
-	rotten  []uint64 // segments in which a bit was flipped
-	lost    bool
-	closed  bool
-	err     error
-	observe func(Sync)
-	stats   Stats
+	fault   impairment // the active faults, which dev has a copy of
+	tear    *Fault     // the Torn fault, if it is active
+	rotten  []uint64   // segments in which a bit was flipped
+	lost    bool       // the Lose fault has removed the files; Recover reports and clears it
+	closed  bool       // Close was called, so the log cannot be recovered
+	err     error      // the first failure; nothing is appended until Recover clears it
+	observe func(Sync) // called after each sync of records; may be nil
+	stats   Stats      // the totals of all incarnations
 }
 
 type baseline struct {
 	number  uint64 // its Ready
 	segment uint64 // the segment that it starts
-	linear  uint64
+	linear  uint64 // Disk.linear before its first record
 }
 
 // extent tracks how much of a segment is written and synced.
 type extent struct {
 	segment uint64
-	written int64 // by writes that are done
-	synced  int64
-	entry   bool // its directory entry is durable
+	written int64 // the end of the completed writes
+	synced  int64 // the end of the synced data; at most written
+	entry   bool  // its directory entry is durable
 }
 
 // batch is a group of writes that is submitted to the device together.
 type batch struct {
-	buf     []byte
-	parts   []part
-	ops     []op
-	settled int
+	buf     []byte // the encoded frames
+	parts   []part // consecutive ranges that cover buf
+	ops     []op   // the operations for parts, once the batch is submitted
+	settled int    // how many of ops are done and processed
 }
 
 // part is a range of a batch that is written with one call.
@@ -228,10 +228,14 @@ func (d *Disk) advance(now smr.Time) {
 // kick submits the current batch if the device is idle.
 func (d *Disk) kick(now smr.Time) bool {
 	f := d.fill
-	if d.flying || !d.wanted || len(f.parts) == 0 || f.parts[len(f.parts)-1].at.segment() > d.ready {
+	if d.flying || !d.wanted || len(f.parts) == 0 {
 		return false
 	}
-	f.parts[len(f.parts)-1].mark = mark{d.number, d.next, d.linear}
+	last := &f.parts[len(f.parts)-1]
+	if last.at.segment() > d.ready { // Its segment has not been created yet.
+		return false
+	}
+	last.mark = mark{d.number, d.next, d.linear}
 	f.ops = f.ops[:0]
 	f.settled = 0
 	for i := range f.parts {
@@ -245,7 +249,9 @@ func (d *Disk) kick(now smr.Time) bool {
 		}
 		f.ops = append(f.ops, write, op{kind: opSync, file: file, mark: p.mark, records: p.records, bytes: p.bytes})
 	}
-	d.fill, d.fly, d.flying, d.wanted = d.fly, f, true, false
+	d.fill, d.fly = d.fly, d.fill
+	d.flying = true
+	d.wanted = false
 	d.fill.buf = d.fill.buf[:0]
 	d.fill.parts = d.fill.parts[:0]
 	d.dev.submit(now, laneLog, f.ops)
@@ -337,8 +343,10 @@ func (d *Disk) keepHouse(now smr.Time) bool {
 	for first < len(d.segments) && d.segments[first].segment < d.base.segment {
 		first++
 	}
+	// The next segment is created early, so that appends need not wait for it.
+	nextDue := d.ready == segment && off > d.opts.Segment/8
 	switch {
-	case d.ready < segment || d.ready == segment && off > d.opts.Segment/8:
+	case d.ready < segment || nextDue:
 		d.create(fileID{segmentFile, d.ready + 1})
 	case first > 0:
 		for _, e := range d.segments[:first] {

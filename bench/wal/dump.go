@@ -149,7 +149,10 @@ func twice(try func(again bool) error) (err error) {
 	for i := range 8 {
 		var rot *RotError
 		err = try(i > 0)
-		if !errors.As(err, &rot) || last != nil && *rot == *last {
+		if !errors.As(err, &rot) {
+			break
+		}
+		if last != nil && *rot == *last {
 			break
 		}
 		last = rot
@@ -208,7 +211,7 @@ func (d *dumper) words(f frame) string {
 		if err != nil {
 			return s + "  BAD     " + err.Error()
 		}
-		s = s + "  " + r.String()
+		s += "  " + r.String()
 		f.payload = r.data
 		if r.kind > tagCheckpoint {
 			return s

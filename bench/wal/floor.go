@@ -15,14 +15,14 @@ const floorWrite = 256
 // files concurrently, syncs each file the given number of times, and returns all durations.
 func SyncFloor(dir string, files, syncs int) ([]time.Duration, error) {
 	var (
-		group sync.WaitGroup
-		times = make([][]time.Duration, files)
-		errs  = make([]error, files)
+		writers sync.WaitGroup
+		times   = make([][]time.Duration, files)
+		errs    = make([]error, files)
 	)
 	for i := range files {
-		group.Go(func() { times[i], errs[i] = syncFloor(dir, syncs) })
+		writers.Go(func() { times[i], errs[i] = syncFloor(dir, syncs) })
 	}
-	group.Wait()
+	writers.Wait()
 	for _, err := range errs {
 		if err != nil {
 			return nil, err // The other files most likely failed in the same way.

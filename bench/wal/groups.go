@@ -68,6 +68,8 @@ func (r *Recovery) Add(other Recovery) {
 	r.Torn += other.Torn
 	r.Snapshot = max(r.Snapshot, other.Snapshot)
 	r.Lost = r.Lost || other.Lost
-	a, b := r.Spent, other.Spent
-	r.Spent = Spent{a.Scan + b.Scan, a.Wait + b.Wait, a.Replay + b.Replay, a.Sync + b.Sync}
+	r.Spent.Scan += other.Spent.Scan
+	r.Spent.Wait += other.Spent.Wait
+	r.Spent.Replay += other.Spent.Replay
+	r.Spent.Sync += other.Spent.Sync
 }

@@ -63,13 +63,13 @@ var streamFile = fileID{scratchFile, 0}
 // nor new segments wait for it.
 type Stream struct {
 	disk  *Disk // nil in a shared log, which only collects parts until SaveLarge
-	parts image
+	parts image // what was written since Begin, if disk is nil
 
 	fill, fly []byte // the bytes that wait for the device, and those that it is writing
 	length    int64  // the bytes passed to Write
 	sum       uint32 // their checksum
 	offset    int64  // the position of fill in the file
-	unsynced  int
+	unsynced  int    // the bytes submitted since the last sync
 
 	create, remove bool // the file must be created or removed first
 	exists         bool // the file exists once the submitted operations are done
@@ -78,8 +78,8 @@ type Stream struct {
 	header     []byte       // the encoded header that the device is writing
 	completing uint64       // the index of the snapshot that ops make durable, or 0
 
-	ops     []op
-	settled int
+	ops     []op // the submitted operations; empty while the lane is idle
+	settled int  // how many of ops are done and processed
 }
 
 // Stream implements [LargeLog].
@@ -196,7 +196,7 @@ func (s *Stream) settle(now smr.Time) bool {
 	d := s.disk
 	done, err := d.dev.poll(now, laneStream)
 	for ; s.settled < done; s.settled++ {
-		if kind := s.ops[s.settled].kind; kind == opSync || kind == opSyncDir {
+		if s.ops[s.settled].syncs() {
 			d.stats.Syncs++
 		}
 	}
@@ -234,7 +234,8 @@ func (s *Stream) plan() {
 		s.ops = append(s.ops, op{kind: opWrite, file: streamFile, data: s.header})
 	}
 	syncs := s.disk.opts.Policy != Off
-	if syncs && (s.completing != 0 || s.unsynced >= streamSync) {
+	syncDue := s.completing != 0 || s.unsynced >= streamSync
+	if syncs && syncDue {
 		s.ops = append(s.ops, op{kind: opSync, file: streamFile})
 		s.unsynced = 0
 	}

@@ -23,11 +23,11 @@ type liveDevice struct {
 }
 
 type liveLane struct {
-	ops    []op   // guarded by mu
-	given  uint64 // how often ops were submitted; likewise
-	taken  uint64 // how many of them are over; likewise
-	done   atomic.Int64
-	failed atomic.Pointer[error]
+	ops    []op                  // the latest submission; guarded by mu
+	given  uint64                // the number of submissions; guarded by mu
+	taken  uint64                // how many of them have ended, so it equals given in an idle lane; guarded by mu
+	done   atomic.Int64          // how many of ops have succeeded
+	failed atomic.Pointer[error] // the error of the next one, or nil
 }
 
 func newLiveDevice(s store, wake Waker) *liveDevice {
@@ -107,7 +107,8 @@ func (d *liveDevice) work(l *liveLane, ops []op) {
 		} else {
 			l.done.Store(int64(i + 1))
 		}
-		if d.wake != nil && (err != nil || i+1 == len(ops) || o.mark.number != 0) {
+		hasNews := err != nil || i+1 == len(ops) || o.mark.number != 0
+		if hasNews && d.wake != nil {
 			d.wake.Wake()
 		}
 		if err != nil {
@@ -124,7 +125,7 @@ func (d *liveDevice) gate(o *op) (goOn bool, err error) {
 	for d.fault.stalled && !d.halted {
 		d.change.Wait()
 	}
-	if extra := d.fault.slow; extra > 0 && (o.kind == opSync || o.kind == opSyncDir) {
+	if extra := d.fault.slow; extra > 0 && o.syncs() {
 		over := false
 		timer := time.AfterFunc(time.Duration(extra), func() {
 			d.mu.Lock()

@@ -14,43 +14,43 @@ import (
 // sync runs at a time, and it covers everything appended before it began. Memory reuses its
 // blocks, so it holds only the records since the last durable checkpoint.
 type Memory struct {
-	latency smr.Time
-	copies  arena.Arena
-	records queue  // from the newest durable baseline on
-	heads   holds  // for them
-	bodies  holds  // likewise
-	pins    holds  // the core's blocks that bodies would hold without Shared
-	torn    bool   // the last of them is not whole
-	joined  []byte // head and body of a record that is read again
+	latency smr.Time    // the duration of a sync without faults
+	copies  arena.Arena // the memory for the heads and bodies that the log copies
+	records queue       // the records from base to end
+	heads   holds       // the blocks that contain their heads
+	bodies  holds       // the blocks that contain their bodies
+	pins    holds       // the core's blocks that bodies would hold without Shared
+	torn    bool        // the last record is incomplete; only a deliberate bug causes that
+	joined  []byte      // scratch; the head and the body of the record that is being replayed
 
-	base     position // start of the newest durable baseline
-	end      position // behind the last record
-	durable  position // end of what is synced
+	base     position // the start of the latest durable checkpoint; at most durable
+	end      position // the end of the last record
+	durable  position // the end of the synced records; at most end
 	copied   position // the bodies before it are the log's own copies
-	number   uint64   // last Ready appended
-	persists uint64   // last Ready that is durable
+	number   uint64   // the last Ready that was appended
+	persists uint64   // the last Ready that is durable; at most number
 
 	running bool     // a sync is under way
 	until   smr.Time // when it ends
 	covers  point    // what it covers
 	wanted  point    // what the next one must cover; nothing if not beyond covers
 
-	pending []point // baselines that are not durable yet: where each starts, its Ready
+	pending []point // the start and the Ready of each checkpoint that is not durable yet, in order
 
-	saved, saving snapshot
+	saved, saving snapshot // the latest durable snapshot, and the one that will replace it
 	restoreLarge  func(index uint64, snapshot Large) error
-	stats         Stats
+	stats         Stats // the totals of all incarnations
 
-	began   smr.Time // when the sync under way began
-	before  Stats    // what was appended when it began
-	counted Stats    // what earlier syncs cover
-	observe func(Sync)
-	stalled bool
-	slow    smr.Time
-	full    bool
-	failing bool
-	lost    bool
-	err     error
+	began   smr.Time   // when the sync under way began
+	before  Stats      // what was appended when it began
+	counted Stats      // what earlier syncs cover
+	observe func(Sync) // called after each sync of records; may be nil
+	stalled bool       // the Stall fault is active, so no sync ends
+	slow    smr.Time   // what the Slow fault adds to each sync
+	full    bool       // the Full fault is active, so the next write fails
+	failing bool       // the Fail fault is active, so the next sync fails
+	lost    bool       // the Lose fault has struck; Recover reports and clears it
+	err     error      // the log's failure; nothing is appended until Recover clears it
 
 	// Probes counts the code paths reached during simulation testing. It may be nil.
 	Probes *probe.Set

@@ -25,11 +25,11 @@ type diskMux struct {
 	step   uint64 // copyStep, except in tests
 	head   []byte // scratch
 
-	epoch      uint64 // counted from 1 at each recovery
-	reclaiming bool   // jobs contains the end of the epoch
-	live       uint64 // about how many bytes a copy of all groups takes
-	jobs       fifo.Queue[job]
-	stepped    mark // the end of the log after the last step
+	epoch      uint64          // counted from 1 at each recovery
+	reclaiming bool            // jobs contains the end of the epoch
+	live       uint64          // about how many bytes a copy of all groups takes
+	jobs       fifo.Queue[job] // only the first one can be partly done
+	stepped    mark            // the end of the log after the last step
 }
 
 // job makes sure that the current epoch has a group's checkpoint or snapshot, or ends the epoch.
@@ -42,9 +42,9 @@ type job struct {
 type diskGroup struct {
 	muxGroup
 	store                *diskMux
-	stream               *Stream
-	index                uint64 // of the latest complete snapshot, which may not be durable yet
-	image                image
+	stream               *Stream // collects the parts of the next snapshot
+	index                uint64  // of the latest complete snapshot, which may not be durable yet
+	image                image   // the content of that snapshot
 	checkpoint, snapshot unit
 }
 
@@ -86,7 +86,7 @@ func (d *diskMux) Durable(now smr.Time) uint64 {
 }
 
 func (d *diskMux) resize(u *unit, bytes uint64) {
-	d.live = d.live + bytes - u.bytes
+	d.live += bytes - u.bytes
 	u.bytes = bytes
 }
 
@@ -181,7 +181,7 @@ func (d *diskMux) do(now smr.Time, j job) (done bool) {
 	case j.kind == tagEpoch:
 		d.number++
 		d.log.Append(now, d.number, smr.SyncNone, true, []smr.Record{{Head: tagged{kind: tagEpoch}.append(d.head[:0])}})
-		d.epoch = d.epoch + 1
+		d.epoch++
 		d.reclaiming = false
 	case j.kind == tagCheckpoint && g.checkpoint.epoch != d.epoch && g.records.len() > 0:
 		k := g.records.at(g.records.first + g.checkpoint.written)

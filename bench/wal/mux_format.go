@@ -45,12 +45,16 @@ func parseTagged(b []byte, groups int) (r tagged, err error) {
 	if len(b) >= tagSize {
 		r = tagged{int(binary.LittleEndian.Uint16(b)), b[2], b[3], b[tagSize:]}
 	}
-	badIndex := r.kind == tagSnapshot && r.flags&tagLast != 0 && (len(r.data) != 8 || r.index() == 0)
-	if len(b) < tagSize || r.group >= groups || r.kind > tagEpoch || r.flags > tagFirst|tagLast || badIndex {
+	badTag := r.group >= groups || r.kind > tagEpoch || r.flags > tagFirst|tagLast
+	badIndex := r.endsSnapshot() && (len(r.data) != 8 || r.index() == 0)
+	if len(b) < tagSize || badTag || badIndex {
 		err = fmt.Errorf("wal: the record that starts with %.12x is invalid in a log of %d groups", b, groups)
 	}
 	return r, err
 }
+
+// endsSnapshot reports whether r is the last record of a snapshot.
+func (r tagged) endsSnapshot() bool { return r.kind == tagSnapshot && r.flags&tagLast != 0 }
 
 // index returns the index in the last record of a snapshot.
 func (r tagged) index() uint64 { return binary.LittleEndian.Uint64(r.data) }
@@ -59,7 +63,7 @@ func (r tagged) String() string {
 	switch {
 	case r.kind == tagEpoch:
 		return "start of an epoch"
-	case r.kind == tagSnapshot && r.flags&tagLast != 0:
+	case r.endsSnapshot():
 		return fmt.Sprintf("group %d  end of the snapshot up to entry %d", r.group+1, r.index())
 	}
 	kinds := [...]string{"", "  checkpoint", "  part of a snapshot"}

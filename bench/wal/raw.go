@@ -27,8 +27,8 @@ func ReadCold(dir string, limit int64) (bytes int64, took time.Duration, err err
 		if err != nil {
 			return 0, 0, fmt.Errorf("wal: %w", err)
 		}
-		bytes = bytes + n
-		took = took + t
+		bytes += n
+		took += t
 	}
 	return bytes, took, nil
 }

@@ -17,15 +17,15 @@ type reader struct {
 	segments []uint64 // ascending
 	heads    []head   // of the segments
 
-	stream  stream // of segments[i:]
-	i       int    // of the segment that is read
-	span           // what is in memory of it, from off on at least
-	buf     []byte // in which span lies; nil if it is not the stream's
-	last    bool   // span goes to the end of what the segment holds
-	off     int64  // of the next frame
+	stream  stream // reads segments[i:] ahead; nil after leave
+	i       int    // the position of the current segment in segments
+	span           // the part of that segment that is in memory
+	buf     []byte // the stream's buffer that contains span; nil if span is in scratch
+	last    bool   // span reaches the end of the segment's data
+	off     int64  // the offset of the next frame
 	scratch []byte // for a frame that is in several pieces
 
-	waited smr.Time // for the stream
+	waited smr.Time // the total time spent waiting for stream
 
 	known place    // records say that the log was synced up to here
 	ended []extent // segments that next has gone through, as far as they are used
@@ -211,12 +211,13 @@ func (r *reader) verdict(s stop) (torn uint64, err error) {
 				return 0, nil // it was written after its place was read
 			}
 		}
-		if i == r.i && s.reason != "" {
+		startsInvalid := i == r.i && s.reason != "" // rest starts with the frame that could not be read.
+		if startsInvalid {
 			if err := checkEnd(r.store, &rest, s.off); err != nil {
 				return 0, err
 			}
 		}
-		if i == r.i && s.off > 0 && s.reason != "" && rest.oneBit(s.off) {
+		if startsInvalid && s.off > 0 && rest.oneBit(s.off) {
 			return 0, &RotError{name(s.segment), s.off, s.reason + " (a single bit is flipped)"}
 		}
 		last := from

@@ -126,16 +126,17 @@ func (q *queue) add() *kept {
 
 // drop removes the records that end at or before base.
 func (q *queue) drop(base position) {
-	n := 0 // pages without any other
+	n := 0 // the number of pages that hold only such records
 	for (n+1)*pageSize <= q.next && q.pages[n][pageSize-1].end() <= base {
 		n++
 	}
 	if n > 0 {
+		// Three reversals rotate the emptied pages to the end, where they are reused.
 		slices.Reverse(q.pages[:n])
 		slices.Reverse(q.pages[n:])
 		slices.Reverse(q.pages)
 		q.first = max(q.first-pageSize*n, 0)
-		q.next = q.next - pageSize*n
+		q.next -= pageSize * n
 	}
 	for q.first < q.next && q.at(q.first).end() <= base {
 		q.first++

@@ -55,7 +55,7 @@ func (d *Disk) Recover(restore func(index uint64, meta, image []byte) error, rep
 	rec.Torn = e.torn
 	lap(&rec.Spent.Replay)
 	rec.Spent.Wait = r.waited
-	rec.Spent.Replay = rec.Spent.Replay - r.waited
+	rec.Spent.Replay -= r.waited
 	if err != nil {
 		return rec, d.broken(err)
 	}

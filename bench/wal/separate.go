@@ -105,7 +105,11 @@ func (s *separate) Observe(f func(Sync)) {
 func (s *separate) Stats() (sum Stats) {
 	for _, l := range s.logs {
 		a := l.Stats()
-		sum = Stats{sum.Records + a.Records, sum.Bytes + a.Bytes, sum.Syncs + a.Syncs, sum.Snapshots + a.Snapshots, sum.SnapshotBytes + a.SnapshotBytes}
+		sum.Records += a.Records
+		sum.Bytes += a.Bytes
+		sum.Syncs += a.Syncs
+		sum.Snapshots += a.Snapshots
+		sum.SnapshotBytes += a.SnapshotBytes
 	}
 	return sum
 }

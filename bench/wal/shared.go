@@ -53,7 +53,7 @@ func (s *Shared) intern(body []byte) placed {
 	p := placed{s.memory.Take(len(body)), len(body)}
 	copy(p.view(), body)
 	s.index[key] = p
-	s.bytes = s.bytes + len(body)
+	s.bytes += len(body)
 	s.recent.Push(sharedBody{key, p})
 	return p
 }

@@ -39,15 +39,24 @@ func (h snapshotHead) append(dst []byte) []byte {
 // invalid.
 func readSnapshotHead(data []byte, index uint64) (h snapshotHead, off int64, reason string) {
 	le := binary.LittleEndian
+	magic := string(data[:min(len(data), len(snapshotMagic))])
+	knownFormat := magic == snapshotMagic || magic == streamedMagic
 	switch {
-	case len(data) < snapshotHeader || string(data[:8]) != snapshotMagic && string(data[:8]) != streamedMagic:
+	case len(data) < snapshotHeader || !knownFormat:
 		return h, 0, "invalid snapshot header"
 	case crc32c.Checksum(data[:40]) != le.Uint32(data[40:]):
 		return h, 0, "checksum mismatch in the snapshot header"
 	case le.Uint64(data[8:]) != index:
 		return h, 8, fmt.Sprintf("the header says index %d, but the file name says index %d", le.Uint64(data[8:]), index)
 	}
-	return snapshotHead{string(data[:8]) == streamedMagic, index, le.Uint64(data[16:]), le.Uint64(data[24:]), le.Uint32(data[32:]), le.Uint32(data[36:])}, 0, ""
+	return snapshotHead{
+		streamed: magic == streamedMagic,
+		index:    index,
+		meta:     le.Uint64(data[16:]),
+		image:    le.Uint64(data[24:]),
+		id:       le.Uint32(data[32:]),
+		sum:      le.Uint32(data[36:]),
+	}, 0, ""
 }
 
 // check returns where and why a file is damaged, given the length and the checksum of what
@@ -120,7 +129,8 @@ func (s storedSnapshot) read(f func(part []byte) error) error {
 	var length uint64
 	var sum uint32
 	var refused error
-	for skip, last := snapshotHeader, false; !last; {
+	skip := snapshotHeader
+	for last := false; !last; {
 		p, err := pieces.next()
 		if err != nil {
 			return fmt.Errorf("wal: %w", err)
@@ -128,12 +138,12 @@ func (s storedSnapshot) read(f func(part []byte) error) error {
 		data := p.buf[p.front:]
 		n := min(skip, len(data))
 		data = data[n:]
-		skip = skip - n
+		skip -= n
 		last = p.last
 		if refused == nil {
 			refused = f(data)
 		}
-		length = length + uint64(len(data))
+		length += uint64(len(data))
 		sum = crc32c.Update(sum, data)
 		pieces.free(p.buf)
 	}

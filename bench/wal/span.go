@@ -54,8 +54,12 @@ func (s *span) header(off int64) bool {
 		return false
 	}
 	h := s.plain(off)
-	return h[4] != 0 && h[4] <= kindSeal && h[6]|h[7] == 0 &&
-		crc32c.Update(tie(s.id, at(s.segment, off)), h[:20]) == binary.LittleEndian.Uint32(h[20:])
+	kind := h[4]
+	reserved := h[6] | h[7]
+	if kind < kindRecord || kind > kindSeal || reserved != 0 {
+		return false
+	}
+	return crc32c.Update(tie(s.id, at(s.segment, off)), h[:20]) == binary.LittleEndian.Uint32(h[20:])
 }
 
 // peek reads the header at off, the size of the whole frame included.
@@ -73,7 +77,9 @@ func (s *span) frame(off int64) (f frame, reason string) {
 	h := s.plain(off)
 	n := binary.LittleEndian.Uint32(h[:])
 	f = s.peek(off)
-	if n > maxPayload || f.flags > flagBaseline|flagLast|flagRest || f.kind != kindRecord && n|uint32(f.flags) != 0 {
+	unknownFlags := f.flags > flagBaseline|flagLast|flagRest
+	strayContent := f.kind != kindRecord && (n != 0 || f.flags != 0) // Only records have a payload and flags.
+	if n > maxPayload || unknownFlags || strayContent {
 		return f, "invalid record header"
 	}
 	if off+f.size > s.end() {

@@ -80,7 +80,9 @@ func survey(st store) (r reader, snapshots, other []uint64, err error) {
 		if err != nil {
 			return r, nil, nil, fmt.Errorf("wal: %w", err)
 		}
-		if f.n != 1 || st.allocation().covers(1) || len(snapshots) > 0 || !(&span{data: data}).blank(0, int64(len(data))) {
+		newLog := f.n == 1 && !st.allocation().covers(1) && len(snapshots) == 0
+		content := span{data: data}
+		if !newLog || !content.blank(0, content.end()) {
 			return r, nil, nil, &RotError{st.name(f), 0, r.heads[0].reason}
 		}
 		r.segments, r.heads = nil, nil // The process that created it crashed before writing to it.

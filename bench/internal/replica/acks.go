@@ -33,9 +33,10 @@ func (g *Group) publishAcks() {
 	t := g.admin.tracker
 	s := &g.status
 	elapsed := min(g.host.now-t.at, g.Core.Heartbeat)
+	stillLeads := s.Role == smr.Leader && s.Term == t.term
 	for i, id := range g.Core.Peers {
 		a := &t.acks[i]
-		if s.Role != smr.Leader || s.Term != t.term || g.Core.Reconfigures && !g.admin.members.Contains(id) {
+		if !stillLeads || g.isNonMember(id) {
 			*a = Ack{}
 			t.replies[i] = 0
 			continue
@@ -46,7 +47,9 @@ func (g *Group) publishAcks() {
 			index, replies = t.core.Progress(id)
 		}
 		a.Idle += elapsed
-		if replies > t.replies[i] && (index > a.Index || index >= s.Commit) {
+		replied := replies > t.replies[i]
+		keepsUp := index > a.Index || index >= s.Commit
+		if replied && keepsUp {
 			a.Idle = 0
 			a.Seen = true
 		}

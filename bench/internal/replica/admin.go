@@ -52,7 +52,15 @@ func newAdmin(g *Group) (a admin, err error) {
 
 // Request queues a request for the next iteration, in place of any that is still waiting. It must
 // not be called while Turn runs.
-func (g *Group) Request(q Request) { g.admin.request, g.admin.pending = q, true }
+func (g *Group) Request(q Request) {
+	g.admin.request = q
+	g.admin.pending = true
+}
+
+// isNonMember reports whether a replica is outside the membership that was last published.
+func (g *Group) isNonMember(id smr.NodeID) bool {
+	return g.Core.Reconfigures && !g.admin.members.Contains(id)
+}
 
 // administer passes the waiting request to the core. A refusal needs no handling, because the
 // sender sees that nothing has changed. A change that only lacks room stays pending, so that it gets

@@ -15,16 +15,16 @@ const steadyExcess = 4 << 10
 // back the core's messages to them, and tells the snapshotter when it may send a chunk.
 type catchUp struct {
 	g        *Group
-	learners smr.Set // including those that were promoted while messages to them were held
-	voters   smr.Set // the other members, except for this replica
-	schedule *flow.Background
-	probed   smr.NodeID // the voter that replied first, or None if all are probed
-	refused  bool       // something had to wait in this iteration
-	active   bool       // something was ready to be sent in this iteration
+	learners smr.Set          // including those that were promoted while messages to them were held
+	voters   smr.Set          // the other members, except for this replica
+	schedule *flow.Background // nil until something is ready to be sent to a learner
+	probed   smr.NodeID       // the voter that replied first, or None if all are probed
+	refused  bool             // something had to wait in this iteration
+	active   bool             // something was ready to be sent in this iteration
 
-	held  fifo.Queue[heldFrame]
-	data  fifo.Queue[byte]    // the held messages, one after the other
-	count [smr.MaxNodes]int32 // the held messages by recipient
+	held  fifo.Queue[heldFrame] // in the order in which the core sent them
+	data  fifo.Queue[byte]      // the held messages, one after the other
+	count [smr.MaxNodes]int32   // the held messages by recipient
 }
 
 // heldFrame is a message of the core that waits for the interface to be idle.
@@ -37,14 +37,16 @@ type heldFrame struct {
 // other voters. Without other voters, clients do not depend on the traffic between replicas.
 func (g *Group) reviewCatchUp(m smr.Membership) {
 	c := g.catchUp
-	if c == nil && (g.rd.Leader != g.id || m.Learners == smr.Set{}) {
+	leadsLearners := g.rd.Leader == g.id && m.Learners != smr.Set{}
+	if c == nil && !leadsLearners {
 		return
 	}
 	var learners, voters smr.Set
 	for i, id := range g.Core.Peers {
+		hasBacklog := c != nil && c.count[i] > 0
 		switch {
 		case id == g.id || !m.Contains(id):
-		case !m.Votes(id) || c != nil && c.count[i] > 0: // A promotion must not release the backlog at once.
+		case !m.Votes(id) || hasBacklog: // A promotion must not release the backlog at once.
 			learners.Add(i)
 		default:
 			voters.Add(i)
@@ -74,7 +76,7 @@ func (c *catchUp) hold(rd *smr.Ready) (others []smr.Frame) {
 		size := len(f.Head) + len(f.Body)
 		bytes[f.To-1] += size
 		if !c.covers(f.To) {
-			urgent = urgent + size
+			urgent += size
 			steady = max(steady, bytes[f.To-1])
 		}
 	}
@@ -89,8 +91,8 @@ func (c *catchUp) hold(rd *smr.Ready) (others []smr.Frame) {
 		switch {
 		case !c.covers(f.To):
 		case bytes[f.To-1] <= steady+steadyExcess && c.count[f.To-1] == 0: // The learner has caught up.
-			urgent = urgent + size
-			share = share - size
+			urgent += size
+			share -= size
 		default:
 			c.g.counters.Sent(f.Kind, size)
 			c.held.Push(heldFrame{f.To, len(f.Head), len(f.Body)})
@@ -152,7 +154,8 @@ func (c *catchUp) probe() (wake smr.Time) {
 	}
 	if send {
 		for i, id := range c.g.Core.Peers {
-			if c.probed == id || c.probed == smr.None && c.voters.Has(i) {
+			candidate := c.probed == smr.None && c.voters.Has(i)
+			if c.probed == id || candidate {
 				c.g.signal(id, signalProbe, uint64(c.g.host.now))
 			}
 		}
@@ -165,7 +168,10 @@ func (c *catchUp) probe() (wake smr.Time) {
 
 // echo processes a voter's reply to a probe. c may be nil.
 func (c *catchUp) echo(from smr.NodeID, sentAt smr.Time) {
-	if c != nil && c.schedule != nil && (c.probed == smr.None || c.probed == from) {
+	if c == nil || c.schedule == nil {
+		return
+	}
+	if c.probed == smr.None || c.probed == from {
 		c.probed = from
 		c.schedule.Echo(c.g.host.now, sentAt)
 	}

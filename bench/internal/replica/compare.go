@@ -32,7 +32,10 @@ func (s *State) Histories() int {
 // unordered states are compared: in full if they are at the same position, and else on each key to
 // which they have executed the same number of writes.
 func Compare(names []string, states []*State, settled bool) error {
-	if len(states) == 0 || !settled && !states[0].Unordered() {
+	if len(states) == 0 {
+		return nil
+	}
+	if !settled && !states[0].Unordered() {
 		return nil
 	}
 	sums := make([]uint32, len(states))

@@ -26,15 +26,15 @@ type contention struct {
 	keys []keyUse // by key, counted from 1
 
 	// Time is counted in periods. "Recently" means in the current period or the previous one.
-	period    uint16
-	length    smr.Time
-	periodEnd smr.Time
-	spread    uint16 // the last period in which a key became contended
+	period    uint16   // the current period; at least firstPeriod
+	length    smr.Time // the duration of a period
+	periodEnd smr.Time // when the current period ends
+	spread    uint16   // the last period in which a key became contended
 
 	earned smr.Time // the time up to which tokens have been spent
 
-	contended []byte
-	ends      []int // where entries must end, as the number of queued bytes that follow, in ascending order
+	contended []byte // scratch; the contended commands of the queue
+	ends      []int  // where entries must end, as the number of queued bytes that follow, in ascending order
 }
 
 // keyUse holds the last period in which each of these events happened to a key.
@@ -97,7 +97,8 @@ func (c *contention) isContended(a smr.Access) bool {
 		return false
 	}
 	k := &c.keys[a.Key]
-	if !c.recent(k.accessed) || !a.Write && !c.recent(k.written) {
+	conflicts := c.recent(k.accessed) && (a.Write || c.recent(k.written))
+	if !conflicts {
 		return false
 	}
 	if !c.recent(k.contended) {
@@ -123,11 +124,11 @@ func (c *contention) arrange(now smr.Time, queue []byte) {
 			if contended > 0 {
 				copy(queue[kept:], rest[:size])
 			}
-			kept = kept + size
-			others = others + 1
+			kept += size
+			others++
 		default:
 			c.contended = append(c.contended, rest[:size]...)
-			contended = contended + 1
+			contended++
 		}
 		rest = rest[size:]
 	}
@@ -160,10 +161,10 @@ func (c *contention) split(part []byte, n, tokens, after int) (spent int) {
 		if commands >= perEntry && a.Key != previous {
 			c.ends = append(c.ends, len(part)+after)
 			commands = 0
-			spent = spent + 1
+			spent++
 		}
 		part = part[size:]
-		commands = commands + 1
+		commands++
 		previous = a.Key
 	}
 	return spent

@@ -34,6 +34,10 @@
 // divides its budgets among them (share.go), limits how many receive a snapshot at once (mux_recovery.go)
 // and publishes the sum of their statuses (mux_status.go).
 //
+// A cluster with one group runs the same steps of [Group] without the mux. Its messages have no bundle
+// header, its leader's heartbeats are not delayed to a common time, and it publishes its whole status.
+// Its results therefore show the protocol without the effects of multiplexing.
+//
 // # The state machine
 //
 // The group uses its [State] only through the methods that machine.go lists.

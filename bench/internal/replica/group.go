@@ -79,35 +79,35 @@ type Counters struct {
 type Group struct {
 	Options
 	Parts
-	Number int // in the cluster
-	index  int // in Host.Groups
+	Number int // the group's number in the cluster, counted from 0
+	index  int // its position in Host.Groups
 	host   *Host
 	log    wal.GroupLog
-	id     smr.NodeID
+	id     smr.NodeID // the same as Core.ID
 	core   smr.Core
 	pacer  smr.Pacer // nil if the core has no flow control
 	state  *State    // used only through the methods that machine.go lists
-	board  *Board
+	board  *Board    // the host's board, or a private one if the cluster has several groups
 
-	restarted bool // it is not the first incarnation
-	rd        smr.Ready
-	status    smr.Status
-	deadline  smr.Time     // of the core
+	restarted bool         // it is not the first incarnation
+	rd        smr.Ready    // the core's latest output; each call of Ready overwrites it
+	status    smr.Status   // the core's status at the last call of publish
+	deadline  smr.Time     // when to call the core's Tick; not before yields
 	wake      smr.Time     // when the group needs an iteration, according to advance
 	durable   wal.Progress // as of the last poll of the log
 	yields    smr.Time     // until then, it leaves the first election to another replica; 0 if it does not
 	counted   tally        // see [mux.count]
 
-	inbound    []byte // commands taken and not yet proposed
-	taken      smr.Time
-	stalled    bool // the core's window was full at the last Propose
-	gets       int  // the Gets in pending proposals; an underestimate after a proposal was lost
-	tags       tagRing
-	retries    *retryFilter
+	inbound    []byte       // commands taken and not yet proposed
+	taken      smr.Time     // when inbound left the mailbox
+	stalled    bool         // the core or the state machine had no room for inbound in this iteration
+	gets       int          // the Gets in pending proposals; an underestimate after a proposal was lost
+	tags       tagRing      // the proposals that are neither applied nor lost
+	retries    *retryFilter // the commands that were queued, so that their retries are not proposed
 	reader     *reader      // nil unless Gets bypass the log
 	slow       *slowApplier // nil unless ApplyLatency is set
-	answers    []byte
-	sorted     [][]byte // answers by client, if there are several
+	answers    []byte       // the encoded responses that are not sent yet
+	sorted     [][]byte     // scratch; the answers by client, if there are several
 	snapshot   snapshotter
 	admin      admin
 	membership membership
@@ -115,9 +115,9 @@ type Group struct {
 
 	contention *contention // nil unless the protocol has a partial order
 
-	entries  check.Entries
-	counters Counters
-	untimed  proposal // applied commands whose latency is not recorded yet; see recordApplied
+	entries  check.Entries // verifies the data of the applied entries
+	counters Counters      // the statistics of this incarnation
+	untimed  proposal      // applied commands whose latency is not recorded yet; see recordApplied
 }
 
 // open creates the core and the state of a new group, and recovers them from the log; see [NewHost].
@@ -147,7 +147,8 @@ func (g *Group) open(incarnation int) (wal.Recovery, error) {
 	g.contention = newContention(o)
 	g.snapshot.init(g, incarnation)
 	recovery, err := g.recover()
-	if err == nil && recovery.Lost && !o.Core.NonVoter && !untold {
+	losesVote := recovery.Lost && !o.Core.NonVoter && !untold
+	if err == nil && losesVote {
 		g.Core.NonVoter = true
 		g.core, err = o.Protocol.New(g.Core)
 		if err == nil {
@@ -178,9 +179,12 @@ const yieldTimeouts = 20
 // start starts the timers. The first leaders of several groups are designated round robin.
 func (g *Group) start(now smr.Time) {
 	g.core.Start(now)
-	if peers := g.Core.Peers; g.Groups.Many() && !g.restarted && peers[g.Number%len(peers)] != g.id {
-		g.yields = now + yieldTimeouts*g.Core.ElectionMax
-		g.deadline = g.yields
+	if g.Groups.Many() && !g.restarted {
+		firstLeader := g.Core.Peers[g.Number%len(g.Core.Peers)]
+		if firstLeader != g.id {
+			g.yields = now + yieldTimeouts*g.Core.ElectionMax
+			g.deadline = g.yields
+		}
 	}
 	if g.restarted && !g.Protocol.Routing().HasLeader() {
 		// No new leader will prompt the clients to resend the commands that the crash has lost.

@@ -19,14 +19,14 @@ type Devices struct {
 // Host is one incarnation of a node, or of one of its worker loops. It owns the devices and the event loop,
 // and runs its groups on them. It is not safe for concurrent use; other goroutines read its [Board] instead.
 type Host struct {
-	Groups []*Group
+	Groups []*Group // in ascending order of their numbers; never empty
 
 	devices     Devices
-	mux         *mux     // nil if the cluster has a single group
-	heartbeat   smr.Time // the interval
-	now         smr.Time // of the iteration
-	err         error    // of the log
-	peerChanged func(id smr.NodeID, up bool)
+	mux         *mux                         // nil if the cluster has a single group
+	heartbeat   smr.Time                     // the heartbeat interval of all groups
+	now         smr.Time                     // the time of the current iteration; it never decreases
+	err         error                        // the log's failure; once it is set, the host stays stopped
+	peerChanged func(id smr.NodeID, up bool) // the port's callback; it is stored so that iterations do not allocate
 }
 
 // NewHost creates an incarnation of a node and recovers its groups from the log. Incarnations are
@@ -93,9 +93,13 @@ func (h *Host) Turn(now smr.Time) (wake smr.Time) {
 	more := h.receive()
 	if h.mux != nil {
 		wake = h.mux.turn()
-	} else if g := h.Groups[0]; g.advance() {
-		h.devices.Port.Flush(h.now)
-		wake = g.respond(h.now)
+	} else {
+		g := h.Groups[0]
+		running := g.advance()
+		if running {
+			h.devices.Port.Flush(h.now)
+			wake = g.respond(h.now)
+		}
 	}
 	switch {
 	case h.Stopped():
@@ -124,7 +128,8 @@ func (h *Host) receive() (more bool) {
 	port.PeerChanges(h.peerChanged)
 	port.Poll(h.now)
 	until := smr.Never
-	for n, bytes := 1, 0; bytes < mailPerTurn; n++ {
+	bytes := 0
+	for n := 1; bytes < mailPerTurn; n++ {
 		m, ok := port.Next()
 		if !ok {
 			return false

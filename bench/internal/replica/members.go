@@ -41,9 +41,12 @@ func (g *Group) askForValues(peer smr.NodeID) {
 // voter before it had one cannot wait, because there may be no leader without its vote. Any other peer is
 // either about to become a learner or, if it keeps asking, a voter of another membership that still counts.
 func (g *Group) supplyValues(peer smr.NodeID, waited smr.Time) {
-	switch m, role := &g.admin.members, g.status.Role; {
+	m := &g.admin.members
+	role := g.status.Role
+	isLearner := m.Contains(peer) && !m.Votes(peer)
+	switch {
 	case role == smr.Follower:
-	case role == smr.Leader && g.state.applied() > 0 && m.Contains(peer) && !m.Votes(peer):
+	case role == smr.Leader && g.state.applied() > 0 && isLearner:
 		g.snapshot.requested(peer)
 	case m.Votes(peer) || waited >= g.Core.ElectionMin:
 		g.signal(peer, signalLoadState, 0)
@@ -75,7 +78,8 @@ func (g *Group) reviewMembers() {
 	m, stable := g.admin.reconfigurer.Membership()
 	g.reviewCatchUp(g.admin.withJoining(m, stable))
 	// A leader that removes itself serves its clients until it steps down.
-	s.outside = !m.Contains(g.id) && g.rd.Leader != g.id || g.lacksValues()
+	serves := m.Contains(g.id) || g.rd.Leader == g.id
+	s.outside = !serves || g.lacksValues()
 	learns := m.Learners.Has(int(g.id)-1) && g.Core.ReadMode.AnyReplica()
 	switch {
 	case !stable && !learns:

@@ -15,23 +15,23 @@ import (
 // mux is the part of a host that divides its input and its time among several groups.
 type mux struct {
 	*Host
-	parts  Parts // of the host, not of one group
-	board  *Board
-	agenda *agenda.Agenda
+	parts  Parts           // of the host, not of one group
+	board  *Board          // the host's board, which shows total
+	agenda *agenda.Agenda  // when each group must run next, by index
 	wake   func(index int) // agenda.Wake
 	ran    []*Group        // scratch; the groups of this iteration
 
-	queues []commandQueue // by index
-	queued int            // the bytes in all of them
+	queues []commandQueue // the commands that each group has not taken yet, by index
+	queued int            // the bytes in all queues, including each group's last Swap
 
-	bundles  [][]byte // by node ID
-	maxFrame int
+	bundles  [][]byte // the unsent messages, by the ID of their recipient
+	maxFrame int      // the size limit of a bundle
 	beat     smr.Time // when idle leaders send their next heartbeats
 
 	receiving []*Group           // those that were admitted to receive a snapshot
 	deferred  fifo.Queue[*Group] // those that wait for that
 
-	total tally
+	total tally // the sum of Group.counted over all groups
 }
 
 func newMux(h *Host, o *Options, p Parts, b *Board) *mux {
@@ -125,7 +125,9 @@ func (m *mux) runGroups() {
 // groups soon travel together. One delay is at most a quarter of the heartbeat interval, and of its distance
 // from the election timeout. Followers keep their exact timers, because equal timeouts would split votes.
 func (m *mux) align(g *Group, wake smr.Time) smr.Time {
-	if s := &g.status; s.Role != smr.Leader || s.Commit != s.Last || wake != g.deadline || wake <= m.now {
+	idleLeader := g.status.Role == smr.Leader && g.status.Commit == g.status.Last
+	awaitsTimer := wake == g.deadline && wake > m.now
+	if !idleLeader || !awaitsTimer {
 		return wake
 	}
 	beat := m.beat
@@ -159,7 +161,8 @@ func (m *mux) sortCommands() (blocked bool) {
 		if len(data) == 0 {
 			return false
 		}
-		for m.queued += len(data); len(data) > 0; {
+		m.queued += len(data)
+		for len(data) > 0 {
 			index, commands, rest := command.CutGroup(data, command.Len)
 			m.queues[index].in = append(m.queues[index].in, commands...)
 			data = rest

@@ -32,11 +32,13 @@ func (m *mux) admits(g *Group, from smr.NodeID, chunk []byte) bool {
 
 // admitDeferred starts waiting transfers in the order of their arrival, as far as others have ended.
 func (m *mux) admitDeferred() {
-	m.receiving = slices.DeleteFunc(m.receiving, func(g *Group) bool { return g.snapshot.in.decoder == nil && g.snapshot.arrived == nil })
+	m.receiving = slices.DeleteFunc(m.receiving, func(g *Group) bool {
+		return g.snapshot.in.decoder == nil && g.snapshot.arrived == nil
+	})
 	for m.deferred.Len() > 0 && len(m.receiving) < max(MaxRecoveries/m.Groups[0].Groups.Loops, 1) {
 		g := m.deferred.Pop()
 		d := g.snapshot.deferred
-		g.snapshot.deferred = (deferredChunk{})
+		g.snapshot.deferred = deferredChunk{}
 		if m.now-d.at <= 2*g.snapshot.silence() { // Otherwise the sender has given up.
 			m.receiving = append(m.receiving, g)
 			g.snapshot.chunk(m.now, d.from, d.data)

@@ -102,8 +102,11 @@ func (g *Group) announce(events []smr.Event) {
 // apply applies one committed entry and answers the commands in it if they were
 // proposed here.
 func (g *Group) apply(e *smr.Entry) {
-	if g.untimed.commands > 0 && (e.Tag == 0 || len(e.Data) > smallEntry || g.KeyValue) {
-		g.flushApplied()
+	if g.untimed.commands > 0 {
+		sharesClockReading := e.Tag != 0 && len(e.Data) <= smallEntry && !g.KeyValue
+		if !sharesClockReading {
+			g.flushApplied()
+		}
 	}
 	if err := g.entries.Verify(g.host.now, e); err != nil {
 		g.Failed(g.id, err)

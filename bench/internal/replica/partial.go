@@ -129,8 +129,7 @@ func (s *State) prefetch(data []byte) {
 // execute lets a command take effect unless it is a duplicate, and returns its result.
 func (s *State) execute(c *command.Command, payload []byte) (result uint64) {
 	session := &s.Sessions[c.Session]
-	if s.has(c.Session, c.Seq) && !(mutant.Enabled && (mutant.On(mutant.SessionNoDedup) ||
-		mutant.On(mutant.SessionForgetsNewest) && c.Seq+1 == session.Seen.Base)) {
+	if s.has(c.Session, c.Seq) && !(mutant.Enabled && missesDuplicate(session, c.Seq)) {
 		s.Duplicates++
 		if mutant.Enabled && mutant.On(mutant.SessionAnswersAnew) && c.Key != 0 {
 			return s.Keys[c.Key-1]
@@ -159,7 +158,8 @@ func (s *State) observe(c *command.Command) (version uint64) {
 		s.Digest += id
 		return 0
 	}
-	p, version := s.partial, s.Keys[c.Key-1]
+	p := s.partial
+	version = s.Keys[c.Key-1]
 	seen := check.Mix(id + version)
 	s.Digest += seen
 	h := p.history(c.Key)
@@ -216,7 +216,10 @@ func (s *State) addToWindow(session uint32, o outcome) {
 
 // has reports whether a command has taken effect.
 func (s *State) has(session uint32, seq uint64) bool {
-	return s.Sessions[session].Seen.Has(seq) || s.partial != nil && s.partial.overflowed > 0 && s.partial.has(session, seq)
+	if s.Sessions[session].Seen.Has(seq) {
+		return true
+	}
+	return s.partial != nil && s.partial.overflowed > 0 && s.partial.has(session, seq)
 }
 
 func (p *partial) has(session uint32, seq uint64) bool {

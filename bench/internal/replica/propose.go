@@ -28,7 +28,8 @@ func (g *Group) propose(now smr.Time) {
 				g.contention.arrange(now, g.inbound)
 			}
 		}
-		if g.slow != nil && g.slow.full(now) || g.gets*g.ValueSize >= valuesInFlight {
+		backlogged := g.slow != nil && g.slow.full(now)
+		if backlogged || g.gets*g.ValueSize >= valuesInFlight {
 			g.stalled = true
 			return
 		}
@@ -50,7 +51,8 @@ func (g *Group) propose(now smr.Time) {
 		n, commands, gets := g.batch(limit)
 		// Commit latency runs from when the commands left the mailbox, also if the
 		// core had no room for them then.
-		err := g.core.Propose(now, g.tags.add(g.taken, commands), g.inbound[:n])
+		tag := g.tags.add(g.taken, commands)
+		err := g.core.Propose(now, tag, g.inbound[:n])
 		switch {
 		case err == nil:
 			if mutant.Enabled && mutant.On(mutant.SessionAnswersEarly) {
@@ -60,7 +62,7 @@ func (g *Group) propose(now smr.Time) {
 				g.slow.admit(now, g.inbound[:n])
 			}
 			g.inbound = g.inbound[n:]
-			g.gets = g.gets + gets
+			g.gets += gets
 			if g.CPU != nil {
 				g.CPU.Proposed(commands, n)
 			}
@@ -97,12 +99,13 @@ func (g *Group) batch(limit int) (bytes, commands, gets int) {
 	for bytes < len(g.inbound) && commands < g.Batch {
 		session, seq, op, size, _ := command.Head(g.inbound[bytes:]) // admit has checked the size.
 		if op == command.Get {                                       // It is not in the session table.
-			if commands > 0 && (bytes+size > limit || gets*g.ValueSize >= valuesPerEntry) {
+			full := bytes+size > limit || gets*g.ValueSize >= valuesPerEntry
+			if commands > 0 && full {
 				break
 			}
-			bytes = bytes + size
-			commands = commands + 1
-			gets = gets + 1
+			bytes += size
+			commands++
+			gets++
 			continue
 		}
 		if commands > 0 && bytes+size > limit {

@@ -78,7 +78,8 @@ func (rr *reader) Swap() []byte {
 func (rr *reader) take() (more bool) {
 	g := rr.g
 	before := rr.requested.Len()
-	for bytes := 0; !more; more = bytes >= mailPerTurn {
+	bytes := 0
+	for bytes < mailPerTurn {
 		data := rr.mailbox.Swap()
 		if len(data) == 0 {
 			break
@@ -97,7 +98,7 @@ func (rr *reader) take() (more bool) {
 		}
 		rr.indexer.RequestRead(rr.tag)
 	}
-	return more
+	return bytes >= mailPerTurn
 }
 
 // split queues the Gets in data and sets the other commands aside.
@@ -133,7 +134,10 @@ func (rr *reader) split(data []byte) {
 
 // Accepts reports whether a replica with these options can execute c.
 func (o *Options) Accepts(c *command.Command) bool {
-	return uint64(c.Session) < uint64(o.Sessions) && uint64(c.Key) <= uint64(o.Keys) && (c.Op != command.Get || o.KeyValue)
+	if uint64(c.Session) >= uint64(o.Sessions) || uint64(c.Key) > uint64(o.Keys) {
+		return false
+	}
+	return c.Op != command.Get || o.KeyValue
 }
 
 // refreshLeaseClock advances g.host.now to the current time if the core uses leases. A live process can
@@ -141,8 +145,11 @@ func (o *Options) Accepts(c *command.Command) bool {
 // the old time, a leader would serve a new read under an expired lease, and a follower would
 // support a lease for less time than the leader expects.
 func (g *Group) refreshLeaseClock() {
+	if g.Core.ReadMode != smr.ReadLease {
+		return
+	}
 	// A modelled processor has all its input when the iteration begins.
-	if g.Core.ReadMode == smr.ReadLease && (g.CPU == nil || !g.CPU.Charges()) {
+	if g.CPU == nil || !g.CPU.Charges() {
 		g.host.now = max(g.host.now, g.Clock())
 	}
 }

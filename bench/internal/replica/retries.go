@@ -10,8 +10,8 @@ import (
 // resend commands that are still queued here, and replicating them again would add to the backlog.
 // The filter only saves work: the session table ignores any duplicate that it lets through.
 type retryFilter struct {
-	sessions []admitted
-	epoch    uint32
+	sessions []admitted // by session number
+	epoch    uint32     // the number of calls of forget; the bits of earlier epochs count as zero
 
 	// competes is set if the replica keeps its backlog when its clients leave, and competes with their new
 	// replica for the same slots; see [Group.skipApplied].
@@ -46,7 +46,8 @@ func (f *retryFilter) isNew(session uint32, seq uint64) bool {
 	if seq < a.next {
 		return false
 	}
-	a.next, a.bits = seq+1, a.bits<<(seq+1-a.next)|1
+	a.bits = a.bits<<(seq+1-a.next) | 1
+	a.next = seq + 1
 	return true
 }
 

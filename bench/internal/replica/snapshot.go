@@ -42,12 +42,12 @@ type snapshotter struct {
 	arrived  *State   // its state, if it came from a peer
 	blocking bool     // a peer's snapshot waits for it
 
-	out      []outgoing
-	in       incoming
-	deferred deferredChunk
-	pause    smr.Time // the longest time without progress in an incoming transfer so far
-	head     []byte   // scratch; the header of the frame being sent
-	lastAck  chunkAck // scratch
+	out      []outgoing    // one for each peer that has ever needed a snapshot
+	in       incoming      // the latest transfer from a peer; writing is nil while it has a decoder
+	deferred deferredChunk // a transfer that waits for admission; see [mux.admits]
+	pause    smr.Time      // the longest time without progress in an incoming transfer so far
+	head     []byte        // scratch; the header of the frame being sent
+	lastAck  chunkAck      // scratch
 }
 
 // init gives each incarnation its own range of transfer IDs, because a peer may still hold
@@ -102,7 +102,8 @@ const maxPrefaulted = 512 << 20
 // would otherwise multiply the cost of the first commands. Call it before recovery.
 func (s *snapshotter) prefault() {
 	g := s.g
-	if !g.Core.Prefault || !g.InMemory || g.Core.Memory == nil || g.KeyValue {
+	logsInPool := g.InMemory && g.Core.Memory != nil
+	if !g.Core.Prefault || !logsInPool || g.KeyValue {
 		return
 	}
 	g.Core.Memory.Prefault(min(int(s.threshold()), maxPrefaulted/len(g.Core.Peers)))
@@ -177,10 +178,14 @@ func (s *snapshotter) write(now smr.Time) bool {
 	return s.writing.complete()
 }
 
+// fileFull reports whether a stream has to wait for the disk.
+func (s *snapshotter) fileFull() bool { return s.file != nil && s.file.Room() == 0 }
+
 // wake returns when compact has more work without any input.
 func (s *snapshotter) wake(now smr.Time) smr.Time {
-	busy := s.writing != nil || s.in.decoder != nil && s.in.decoded < s.in.contiguous()
-	if busy && (s.file == nil || s.file.Room() > 0) {
+	canDecode := s.in.decoder != nil && s.in.decoded < s.in.contiguous()
+	busy := s.writing != nil || canDecode
+	if busy && !s.fileFull() {
 		return now + stepInterval
 	}
 	return smr.Never
@@ -221,7 +226,8 @@ func (s *snapshotter) save(now smr.Time, state *State) {
 // hangs reports whether a stalled write holds up a peer's snapshot. The core cannot see
 // this and would keep responding to a leader that it cannot follow (see [timer.Hung]).
 func (s *snapshotter) hangs(now smr.Time) bool {
-	waits := s.arrived != nil || s.blocking || s.in.decoder != nil && s.file != nil && s.file.Room() == 0
+	streamWaits := s.in.decoder != nil && s.fileFull()
+	waits := s.arrived != nil || s.blocking || streamWaits
 	return waits && now-s.since >= timer.Hung(&s.g.Core)
 }
 

@@ -25,7 +25,7 @@ type incoming struct {
 
 	decoder *decoder // nil once the stream has ended
 	decoded uint64   // the number of bytes that were passed to decoder
-	base    uint64
+	base    uint64   // the offset of bytes in the snapshot; at most decoded
 	contact smr.Time // when the last chunk or probe arrived
 }
 
@@ -82,6 +82,8 @@ func (s *snapshotter) chunk(now smr.Time, from smr.NodeID, data []byte) (ok bool
 		return false
 	}
 	in := &s.in
+	competes := from != in.from || c.id < in.id
+	progressing := in.decoder != nil && now < in.heard+max(s.silence(), 2*s.pause)
 	switch {
 	case from == in.from && c.id == in.id:
 		if c.description != in.description {
@@ -93,7 +95,7 @@ func (s *snapshotter) chunk(now smr.Time, from smr.NodeID, data []byte) (ok bool
 	case s.saving != 0:
 		s.blocking = true // The previous snapshot is still being saved.
 		return true
-	case (from != in.from || c.id < in.id) && in.decoder != nil && now < in.heard+max(s.silence(), 2*s.pause):
+	case competes && progressing:
 		return true // If competing senders or late chunks could restart the transfer, it might never finish.
 	case s.g.host.mux != nil && !s.g.host.mux.admits(s.g, from, data):
 		return true
@@ -102,7 +104,9 @@ func (s *snapshotter) chunk(now smr.Time, from smr.NodeID, data []byte) (ok bool
 		s.startReceiving(now)
 	}
 	end := c.offset + uint64(len(c.data))
-	if end > in.decoded+s.streamWindow() || in.decoder == nil && end > in.decoded {
+	beyondWindow := end > in.decoded+s.streamWindow()
+	beyondStream := in.decoder == nil && end > in.decoded
+	if beyondWindow || beyondStream {
 		return false
 	}
 	in.contact = now
@@ -146,7 +150,7 @@ func (s *snapshotter) startReceiving(now smr.Time) {
 
 // stopReceiving forgets the incoming stream. If its sender continues, it is told to start again.
 func (s *snapshotter) stopReceiving(now smr.Time) {
-	s.in = (incoming{})
+	s.in = incoming{}
 	if s.file != nil {
 		s.file.Discard(now)
 	}
@@ -156,12 +160,14 @@ func (s *snapshotter) stopReceiving(now smr.Time) {
 // that little remains to be done when the stream ends.
 func (s *snapshotter) continueReceiving(now smr.Time) {
 	in := &s.in
-	if s.g.state.applied() >= in.index || now > in.contact+16*s.silence()+2*s.pause {
-		s.stopReceiving(now) // The log has caught up, or the sender is gone.
+	caughtUp := s.g.state.applied() >= in.index
+	senderGone := now > in.contact+16*s.silence()+2*s.pause
+	if caughtUp || senderGone {
+		s.stopReceiving(now)
 		return
 	}
 	n := min(in.contiguous()-in.decoded, 2*mailPerTurn)
-	if s.file != nil && s.file.Room() == 0 {
+	if s.fileFull() {
 		return
 	}
 	s.since = now

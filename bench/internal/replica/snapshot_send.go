@@ -31,10 +31,10 @@ type outgoing struct {
 	received    uint64   // the number of bytes that the peer has
 	accepted    bool     // the peer has acknowledged a chunk of this transfer
 
-	began     smr.Time
+	began     smr.Time // when the latest transfer began
 	notBefore smr.Time // the earliest start of the transfer after one that the peer has refused
 	progress  smr.Time // when the transfer began or received last grew
-	lastSent  smr.Time
+	lastSent  smr.Time // when the last chunk or probe was sent
 	probeIn   smr.Time // the time from lastSent to the next probe
 }
 
@@ -80,8 +80,9 @@ func (g *Group) send(now smr.Time) smr.Time {
 		o := &s.out[i]
 		arrived := o.received == o.end
 		idle := now >= s.idleAt(o)
-		removed := g.Core.Reconfigures && !g.admin.members.Contains(o.peer)
-		if arrived && o.id != 0 || removed || g.rd.Leader != g.id {
+		removed := g.isNonMember(o.peer)
+		answered := arrived && o.id != 0
+		if answered || removed || g.rd.Leader != g.id {
 			o.requested = 0
 		}
 		wanted := o.wanted || now < o.requested
@@ -90,10 +91,11 @@ func (g *Group) send(now smr.Time) smr.Time {
 		if g.catchUp.covers(o.peer) {
 			o.yieldsTo = g.catchUp
 		}
+		over := arrived || idle || removed
 		switch {
 		case o.id == 0 && !wanted:
 			continue
-		case !wanted && (arrived || idle || removed):
+		case !wanted && over:
 			if !arrived {
 				g.Core.Probes.Hit(probe.ReplicaSnapshotAbandoned)
 			}
@@ -102,8 +104,10 @@ func (g *Group) send(now smr.Time) smr.Time {
 		case o.id == 0 && now < o.notBefore:
 			wake = min(wake, o.notBefore)
 			continue
-		case o.id == 0 || arrived && idle:
-			s.begin(now, o) // This is the first snapshot, or the previous one was not enough.
+		case o.id == 0:
+			s.begin(now, o)
+		case arrived && idle:
+			s.begin(now, o) // The previous snapshot was not enough.
 		case o.encoder != nil && s.tooLong(o.encoder):
 			s.begin(now, o)
 		case arrived:
@@ -170,7 +174,7 @@ func (s *snapshotter) transmit(now smr.Time, o *outgoing) (more bool) {
 	if o.encoder != nil {
 		step = o.encoder.step(s.stepSize())
 	}
-	for o.accepted && o.sent < min(o.end, limit) && o.link.Open() && o.mayUseInterface() {
+	for o.maySendUpTo(limit) && o.mayUseInterface() {
 		if o.encoder != nil && o.sent == o.base+uint64(len(o.bytes)) {
 			more = step <= 0
 			if more {
@@ -208,6 +212,11 @@ func (o *outgoing) chunk() int {
 	return o.link.Chunk()
 }
 
+// maySendUpTo reports whether there is new data before limit, and the peer and the link are ready for it.
+func (o *outgoing) maySendUpTo(limit uint64) bool {
+	return o.accepted && o.sent < min(o.end, limit) && o.link.Open()
+}
+
 // mayUseInterface reports whether the other traffic of the replica leaves room for a chunk.
 func (o *outgoing) mayUseInterface() bool { return o.yieldsTo == nil || o.yieldsTo.open() }
 
@@ -233,11 +242,15 @@ func (s *snapshotter) ack(now smr.Time, from smr.NodeID, data []byte) (ok bool) 
 	}
 	for i := range s.out {
 		o := &s.out[i]
+		if o.peer != from || o.id != a.id || o.id == 0 {
+			continue
+		}
+		missesUnsent := len(a.gaps) > 0 && a.gaps[len(a.gaps)-1].Hi >= o.sent
+		startedAgain := a.echo > o.link.Echo() && a.received < o.received
 		switch {
-		case o.peer != from || o.id != a.id || o.id == 0:
-		case a.received > o.sent || len(a.gaps) > 0 && a.gaps[len(a.gaps)-1].Hi >= o.sent:
+		case a.received > o.sent || missesUnsent:
 			return false
-		case a.echo == 0 || a.echo > o.link.Echo() && a.received < o.received:
+		case a.echo == 0 || startedAgain:
 			s.g.Core.Probes.Hit(probe.ReplicaSnapshotRefused)
 			// The receiver has crashed, turned to another sender or caught up. In the last case, it
 			// refuses every transfer until the core has noticed. In the others, a late first chunk can
@@ -245,7 +258,9 @@ func (s *snapshotter) ack(now smr.Time, from smr.NodeID, data []byte) (ok bool) 
 			o.stop()
 			o.notBefore = o.began + s.g.Core.Heartbeat
 		case o.link.Acked(now, a.echo):
-			if !o.accepted && o.index < s.g.state.applied() && now-o.progress > 8*max(o.link.RoundTrip(), s.silence()) {
+			outdated := o.index < s.g.state.applied()
+			late := now-o.progress > 8*max(o.link.RoundTrip(), s.silence())
+			if !o.accepted && outdated && late {
 				// The peer was down. It would need a second snapshot after this outdated one.
 				o.stop()
 				break

@@ -72,7 +72,8 @@ func (a *chunkAck) decode(b []byte) (ok bool) {
 	*a = chunkAck{word(b, 0), word(b, 1), word(b, 2), a.gaps[:0]}
 	for b = b[ackHeader:]; len(b) > 0; b = b[gapSize:] {
 		g := flow.Range{Lo: word(b, 0), Hi: word(b, 1)}
-		if g.Lo > g.Hi || len(a.gaps) > 0 && g.Lo <= a.gaps[len(a.gaps)-1].Hi {
+		outOfOrder := len(a.gaps) > 0 && g.Lo <= a.gaps[len(a.gaps)-1].Hi
+		if g.Lo > g.Hi || outOfOrder {
 			return false
 		}
 		a.gaps = append(a.gaps, g)

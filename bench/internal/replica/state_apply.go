@@ -36,7 +36,8 @@ func (s *State) Apply(e *smr.Entry, want bool, answers []byte) ([]byte, error) {
 	}
 	// Only the general loop reports changes to streams, and contains the two mutants that act on
 	// commands that arrive in order.
-	if len(s.encoders) == 0 && !(mutant.Enabled && (mutant.On(mutant.SessionDrop) || mutant.On(mutant.SessionDouble))) {
+	mutated := mutant.Enabled && (mutant.On(mutant.SessionDrop) || mutant.On(mutant.SessionDouble))
+	if len(s.encoders) == 0 && !mutated {
 		if len(s.Keys) == 0 {
 			data, answers = s.applyPlain(data, want, answers)
 		} else if s.values == nil {
@@ -74,8 +75,8 @@ func (s *State) applyCommands(index uint64, data []byte, want bool, answers []by
 		if mutant.Enabled && mutant.Strike(mutant.SessionDrop) {
 			continue
 		}
-		if session.Seen.Add(seq) || mutant.Enabled && mutant.On(mutant.SessionNoDedup) ||
-			mutant.Enabled && mutant.On(mutant.SessionForgetsNewest) && seq+1 == session.Seen.Base {
+		isNew := session.Seen.Add(seq)
+		if isNew || (mutant.Enabled && missesDuplicate(session, seq)) {
 			session.Effects++
 			s.Commands++
 			s.changed(sectionSessions, int(id))
@@ -170,7 +171,8 @@ func (s *State) do(c *command.Command, payload []byte) (previous uint64) {
 	id := command.ID(c.Session, c.Seq)
 	version := c.Op.Do(previous, c.Expect, id)
 	s.Keys[c.Key-1] = version
-	if (s.values != nil || len(s.encoders) > 0) && version == id { // The last test is hard to predict.
+	tracksWrites := s.values != nil || len(s.encoders) > 0
+	if tracksWrites && version == id { // The last test is hard to predict.
 		s.changed(sectionKeys, int(c.Key-1))
 		if s.values != nil {
 			s.setValue(c.Key, previous, payload)
@@ -186,6 +188,15 @@ func (s *State) setResult(session uint32, seq, result uint64) {
 	s.changed(sectionResults, i)
 }
 
+// missesDuplicate reports whether a deliberate bug for mutation testing treats a duplicate as a new command.
+func missesDuplicate(session *Session, seq uint64) bool {
+	if mutant.On(mutant.SessionNoDedup) {
+		return true
+	}
+	return mutant.On(mutant.SessionForgetsNewest) && seq+1 == session.Seen.Base
+}
+
+// swapFirstTwo exchanges the first two commands. It is a deliberate bug for mutation testing.
 func swapFirstTwo(data []byte) []byte {
 	_, n, err := command.Next(data)
 	if err != nil || n == len(data) {

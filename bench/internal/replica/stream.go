@@ -121,8 +121,11 @@ func (e *encoder) appendRuns(dst []byte, n int) []byte {
 		}
 		sec, i := l.locate(first)
 		count := 0
-		most := min(l.count(sec)-i, (n-(len(dst)-start)-1)/l.size[sec]+1)
-		for e.cursor = first; count < most && e.pending.remove(e.cursor); e.cursor++ {
+		room := n - (len(dst) - start)
+		most := min(l.count(sec)-i, (room-1)/l.size[sec]+1)
+		e.cursor = first
+		for count < most && e.pending.remove(e.cursor) {
+			e.cursor++
 			count++
 		}
 		dst = e.state.appendRecords(appendRunHeader(dst, first, count), sec, i, i+count)
@@ -131,7 +134,7 @@ func (e *encoder) appendRuns(dst []byte, n int) []byte {
 			e.keys -= count
 		}
 	}
-	e.length = e.length + uint64(len(dst)-start)
+	e.length += uint64(len(dst) - start)
 	e.sum = crc32c.Update(e.sum, dst[start:])
 	return dst
 }

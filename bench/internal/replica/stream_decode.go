@@ -111,8 +111,8 @@ func (d *decoder) decode(b []byte) error {
 		sec, i := d.layout.locate(d.next)
 		n := len(b) / d.size
 		s.loadRecords(b, sec, i, i+n)
-		d.next = d.next + uint32(n)
-		d.left = d.left - n
+		d.next += uint32(n)
+		d.left -= n
 		d.loaded = max(d.loaded, d.next-1)
 		if d.left == 0 {
 			d.unit, d.size = unitRun, runHeader
@@ -137,7 +137,9 @@ func (d *decoder) beginRun(first, count uint32) error {
 		d.unit, d.size = unitEnd, int(count)+d.endSize
 		return nil
 	}
-	if first != 0 && first <= d.loaded+1 && int(first) <= d.required && count != 0 {
+	exists := first != 0 && int(first) <= d.required
+	leavesGap := first > d.loaded+1
+	if exists && !leavesGap && count != 0 {
 		if sec, i := d.layout.locate(first); uint64(count) <= uint64(d.layout.count(sec)-i) {
 			d.unit = unitRecord
 			d.size = d.layout.size[sec]

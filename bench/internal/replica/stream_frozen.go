@@ -15,11 +15,11 @@ const undoBlock = 64 << 10
 // version and value before the first write to that key. It therefore grows no faster than the log.
 type frozen struct {
 	stream   []byte
-	released bool
+	released bool // the log no longer needs it, so its memory may be reused
 
-	values    *values // nil unless the state is a key-value state
-	versions  []uint64
-	preserved keySet
+	values    *values  // nil unless the state is a key-value state
+	versions  []uint64 // shared with State.Keys
+	preserved keySet   // the keys that have a record in undo
 	undo      [][]byte // blocks of records: key u32, version u64, value
 }
 

@@ -13,7 +13,7 @@ type proposal struct {
 // tagRing holds the proposals that are in flight. Tags are consecutive and complete almost in
 // order, so a ring can replace a map.
 type tagRing struct {
-	next  smr.Tag
+	next  smr.Tag    // the tag of the next proposal; next-first is at most len(ring)
 	first smr.Tag    // the oldest tag that may be in flight
 	ring  []proposal // its length is a power of two
 }

@@ -94,7 +94,8 @@ func (g *Group) advance() bool {
 		g.reviewMembers()
 	}
 	g.wake = min(g.send(now), g.deadline, g.durable.Next)
-	if more || g.stalled && g.state.applied() > applied { // There is room again for queued commands.
+	hasRoomAgain := g.stalled && g.state.applied() > applied // for the queued commands
+	if more || hasRoomAgain {
 		g.wake = now
 	}
 	return true

@@ -100,10 +100,12 @@ func (s keySet) remove(key uint32) bool {
 
 // next returns the lowest key in the set that is at least from, or 0 if there is none.
 func (s keySet) next(from uint32) uint32 {
-	for i, mask := from/64, ^uint64(0)<<(from%64); int(i) < len(s); i, mask = i+1, ^uint64(0) {
+	mask := ^uint64(0) << (from % 64) // It hides the lower keys of the first word.
+	for i := from / 64; int(i) < len(s); i++ {
 		if w := s[i] & mask; w != 0 {
 			return i*64 + uint32(bits.TrailingZeros64(w))
 		}
+		mask = ^uint64(0)
 	}
 	return 0
 }
