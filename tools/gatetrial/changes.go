@@ -169,8 +169,8 @@ var changes = []change{
 		what: "the log on disk allocates a buffer for every batch",
 		pairs: `
 @@ bench/wal/disk.go
--d.fill.buf, d.fill.parts = d.fill.buf[:0], d.fill.parts[:0]
-+d.fill.buf, d.fill.parts = nil, d.fill.parts[:0]
+-d.fill.buf = d.fill.buf[:0]
++d.fill.buf = nil
 `,
 	},
 	{
