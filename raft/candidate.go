@@ -15,7 +15,9 @@ func (c *core) campaign(now smr.Time) {
 	c.needed = false
 	var alone smr.Set
 	alone.Add(c.self)
-	if c.cfg.PreVote && !c.quorum.Reached(alone) || !c.members.Voters.Has(c.self) {
+	needsPreVote := c.cfg.PreVote && !c.quorum.Reached(alone)
+	beingRemoved := !c.members.Voters.Has(c.self)
+	if needsPreVote || beingRemoved {
 		c.becomePreCandidate(now)
 		return
 	}
@@ -56,7 +58,11 @@ func (c *core) elected() bool { return c.quorum.Reached(c.votes) }
 
 // countOwnVote counts the candidate's vote for itself once it is durable.
 func (c *core) countOwnVote(now smr.Time) {
-	if c.role == smr.Candidate && c.voteDurable() && c.votes.Add(c.self) && c.elected() {
+	if c.role != smr.Candidate || !c.voteDurable() {
+		return
+	}
+	added := c.votes.Add(c.self)
+	if added && c.elected() {
 		c.becomeLeader(now)
 	}
 }
@@ -69,14 +75,21 @@ func (c *core) handleVoteReply(now smr.Time, from int, m *voteReply) {
 	}
 	// A pre-vote may come from a server in an earlier term. A real vote must be for the
 	// candidate's term.
-	expected := c.role == smr.PreCandidate && m.pre || c.role == smr.Candidate && !m.pre && m.term == c.term
+	answersPreVote := c.role == smr.PreCandidate && m.pre
+	answersElection := c.role == smr.Candidate && !m.pre && m.term == c.term
+	expected := answersPreVote || answersElection
 	if !expected || m.round != c.round {
 		c.reached(probe.RaftVoteReplyStale)
 		return
 	}
 	p := &c.peers[from]
-	p.answered, p.ask = true, false
-	if !m.granted || !c.votes.Add(from) || !c.elected() {
+	p.answered = true
+	p.ask = false
+	if !m.granted {
+		return
+	}
+	added := c.votes.Add(from)
+	if !added || !c.elected() {
 		return
 	}
 	if c.role == smr.PreCandidate {
@@ -90,7 +103,8 @@ func (c *core) handleVoteReply(now smr.Time, from int, m *voteReply) {
 // and the candidate's own vote are durable. A pre-vote request contains the current term,
 // so it waits as well.
 func (c *core) sendVoteRequests(now smr.Time, rd *smr.Ready) {
-	if c.role != smr.Candidate && c.role != smr.PreCandidate || !c.voteDurable() {
+	campaigning := c.role == smr.Candidate || c.role == smr.PreCandidate
+	if !campaigning || !c.voteDurable() {
 		return
 	}
 	m := requestVote{term: c.term, round: c.round, pre: c.role == smr.PreCandidate, transfer: c.takingOver(),
@@ -98,7 +112,8 @@ func (c *core) sendVoteRequests(now smr.Time, rd *smr.Ready) {
 	for i := range c.peers {
 		p := &c.peers[i]
 		if p.ask {
-			p.ask, p.sentAt = false, now
+			p.ask = false
+			p.sentAt = now
 			c.send(rd, p.id, smr.Election, m.encode(c.heads), nil)
 		}
 	}

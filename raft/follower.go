@@ -35,7 +35,8 @@ func (c *core) handleAppend(now smr.Time, from int, m *appendEntries, entries []
 		p.staleReplyDue = true
 		return nil
 	}
-	if m.term == c.term && (c.role == smr.Leader || c.leader != smr.None && c.leader != p.id) {
+	followsAnother := c.leader != smr.None && c.leader != p.id
+	if m.term == c.term && (c.role == smr.Leader || followsAnother) {
 		return errTwoLeaders
 	}
 	if c.contradicts(m, entries) {
@@ -49,21 +50,25 @@ func (c *core) handleAppend(now smr.Time, from int, m *appendEntries, entries []
 	if m.term > c.term || c.role != smr.Follower || c.leader != p.id {
 		c.becomeFollower(now, m.term, p.id) // a candidate also steps down here
 	}
-	c.heardAt, c.needed = now, false
+	c.heardAt = now
+	c.needed = false
 	c.election.Restart(now)
 
 	a := &c.acks
 	conflict, ok := c.checkConsistency(m)
 	if !ok && a.seq == 0 { // the leader has not found out yet how far the logs match
 		c.reached(probe.RaftAppendRejected)
-		a.rejected, a.reject = true, conflict
+		a.rejected = true
+		a.reject = conflict
 		return nil
 	}
-	a.seq, a.sent = max(a.seq, m.seq), max(a.sent, m.prevIndex+uint64(len(entries)))
+	a.seq = max(a.seq, m.seq)
+	a.sent = max(a.sent, m.prevIndex+uint64(len(entries)))
 	if !ok { // an earlier append was lost or is late
 		c.reached(probe.RaftAppendEarly)
 		c.early.add(m.prevTerm, entries, c.cfg.Inflight)
-		a.due, a.kind = true, smr.CatchUp
+		a.due = true
+		a.kind = smr.CatchUp
 		return nil
 	}
 	a.matched = max(a.matched, c.storeEntries(m.prevIndex, entries))
@@ -84,10 +89,12 @@ func (c *core) handleAppend(now smr.Time, from int, m *appendEntries, entries []
 	case len(entries) == 0:
 		a.due = true
 	case min(a.matched, c.log.durable) > a.acked || a.matched > c.log.durable:
-		a.waiting, a.fresh = true, a.fresh || !m.again
+		a.waiting = true
+		a.fresh = a.fresh || !m.again
 	default: // all these entries were already acknowledged; the acknowledgement must have been lost
 		c.reached(probe.RaftAppendRepeated)
-		a.due, a.kind = true, smr.CatchUp
+		a.due = true
+		a.kind = smr.CatchUp
 	}
 	return nil
 }
@@ -96,7 +103,8 @@ func (c *core) handleAppend(now smr.Time, from int, m *appendEntries, entries []
 // that the same leader sent earlier. A correct leader never sends such an append (sections
 // 5.3 and 5.4.3 of the Raft paper).
 func (c *core) contradicts(m *appendEntries, entries []window.Encoded) bool {
-	known, base := c.log.commit, c.log.base()
+	known := c.log.commit
+	base := c.log.base()
 	if m.term == c.term && c.role == smr.Follower {
 		known = max(known, c.acks.matched)
 	}
@@ -121,7 +129,10 @@ func (c *core) contradicts(m *appendEntries, entries []window.Encoded) bool {
 // end of section 5.3 of the Raft paper).
 func (c *core) checkConsistency(m *appendEntries) (appendReply, bool) {
 	l := &c.log
-	if m.prevIndex < l.base() || m.prevIndex <= l.last() && l.term(m.prevIndex) == m.prevTerm {
+	if m.prevIndex < l.base() { // The entry is committed, so it matches.
+		return appendReply{}, true
+	}
+	if m.prevIndex <= l.last() && l.term(m.prevIndex) == m.prevTerm {
 		return appendReply{}, true
 	}
 	k := min(m.prevIndex, l.last())
@@ -172,17 +183,19 @@ func (c *core) handleVote(now smr.Time, from int, m *requestVote) {
 	if m.term >= c.term && c.disruptive(now, from, m) {
 		return
 	}
-	if m.term >= c.term && !m.transfer && c.cfg.CheckQuorum && c.inLease(now) {
+	challengesLeader := m.term >= c.term && !m.transfer
+	if challengesLeader && c.cfg.CheckQuorum && c.inLease(now) {
 		c.reached(probe.RaftVoteRefusedLease)
 		return // the leader is alive, so ignore both the request and its term (dissertation, 4.2.3)
 	}
-	if m.term >= c.term && !m.transfer && c.reads.Withholds(now, c.heardAt) {
+	if challengesLeader && c.reads.Withholds(now, c.heardAt) {
 		return // a leader may be serving reads under a lease; the candidate will ask again
 	}
 	if m.term > c.term {
 		c.becomeFollower(now, m.term, smr.None)
 	}
-	p.voteReplyDue, p.voteRound = true, m.round
+	p.voteReplyDue = true
+	p.voteRound = m.round
 	switch {
 	case m.term < c.term || c.cfg.NonVoter: // refuse: the request is stale, or this server may not vote
 	case c.vote == p.id: // grant the same vote again
@@ -196,7 +209,8 @@ func (c *core) handleVote(now smr.Time, from int, m *requestVote) {
 			c.reached(probe.RaftPreCandidateVotes)
 			c.becomeFollower(now, c.term, smr.None)
 		}
-		c.vote, c.voteReady = p.id, unlogged
+		c.vote = p.id
+		c.voteReady = unlogged
 		c.election.Restart(now)
 	}
 }
@@ -207,10 +221,13 @@ func (c *core) handlePreVote(now smr.Time, from int, m *requestVote) {
 	c.noteCandidate(from, m)
 	p := &c.peers[from]
 	term := m.term + 1 // the term in which the sender would campaign
-	canVote := term > c.term || term == c.term && (c.vote == smr.None || c.vote == p.id)
-	p.preReplyDue, p.preRound = true, m.round
-	p.preGranted = !c.cfg.NonVoter && canVote && !c.inLease(now) && c.log.upToDate(m.lastIndex, m.lastTerm)
-	p.preGranted = p.preGranted && !c.reads.Withholds(now, c.heardAt)
+	voteAvailable := c.vote == smr.None || c.vote == p.id
+	canVote := term > c.term || (term == c.term && voteAvailable)
+	p.preReplyDue = true
+	p.preRound = m.round
+	protectsLeader := c.inLease(now) || c.reads.Withholds(now, c.heardAt)
+	willing := !c.cfg.NonVoter && canVote && !protectsLeader
+	p.preGranted = willing && c.log.upToDate(m.lastIndex, m.lastTerm)
 	if !p.preGranted {
 		c.reached(probe.RaftPreVoteRefused)
 	}
@@ -261,16 +278,17 @@ func (c *core) acknowledge(now smr.Time, rd *smr.Ready) {
 		return
 	}
 	match := min(a.matched, c.log.durable)
-	advanced := match > a.acked
-	if !a.due && !a.rejected && !(a.waiting && advanced) && now < c.keepaliveAt() {
+	newlyDurable := a.waiting && match > a.acked
+	hasNews := a.due || a.rejected || newlyDurable
+	if !hasNews && now < c.keepaliveAt() {
 		return
 	}
 	m := appendReply{seq: a.seq, last: a.matched}
 	kind := smr.Heartbeat
 	switch {
-	case a.waiting && advanced && a.fresh:
+	case newlyDurable && a.fresh:
 		kind = smr.Replication
-	case a.waiting && advanced || a.rejected:
+	case newlyDurable || a.rejected:
 		kind = smr.CatchUp
 	case a.kind != 0:
 		kind = a.kind
@@ -280,11 +298,17 @@ func (c *core) acknowledge(now smr.Time, rd *smr.Ready) {
 	} else if a.sent > a.matched {
 		m.gaps = c.early.gaps(c.gaps[:0], a.matched, a.sent)
 	}
-	m.term, m.match, m.nonVoter = c.term, match, c.cfg.NonVoter
-	a.due, a.kind, a.rejected, a.repliedAt = false, 0, false, now
+	m.term = c.term
+	m.match = match
+	m.nonVoter = c.cfg.NonVoter
+	a.due = false
+	a.kind = 0
+	a.rejected = false
+	a.repliedAt = now
 	a.acked = max(a.acked, match)
 	if match == a.matched {
-		a.waiting, a.fresh = false, false
+		a.waiting = false
+		a.fresh = false
 	}
 	c.send(rd, c.leader, kind, m.encode(c.heads), nil)
 }
@@ -295,7 +319,8 @@ func (c *core) acknowledge(now smr.Time, rd *smr.Ready) {
 // (see diskHungAt), so keepaliveAt also returns Never if the reply would not be due before
 // that time.
 func (c *core) keepaliveAt() smr.Time {
-	if c.role != smr.Follower || c.leader == smr.None || !c.acks.waiting || !c.termDurable() {
+	following := c.role == smr.Follower && c.leader != smr.None
+	if !following || !c.acks.waiting || !c.termDurable() {
 		return smr.Never
 	}
 	if at := c.acks.repliedAt + c.cfg.Heartbeat; at < c.diskHungAt() {

@@ -43,7 +43,8 @@ func format(frame []byte) (text, caption string, err error) {
 	switch typ {
 	case typeAppend:
 		var m appendEntries
-		if err = m.decode(flags, frame); err != nil {
+		err = m.decode(flags, frame)
+		if err != nil {
 			break
 		}
 		what := describeEntries(frame[appendSize:])
@@ -97,7 +98,8 @@ func format(frame []byte) (text, caption string, err error) {
 
 // describeGaps formats the gaps of a reply, or returns "" if there are none.
 func describeGaps(gaps []flow.Range) string {
-	text, separator := "", "; missing "
+	text := ""
+	separator := "; missing "
 	for _, g := range gaps {
 		text += fmt.Sprint(separator, g.Lo)
 		if g.Hi > g.Lo {
@@ -136,15 +138,22 @@ func describeRecord(b []byte) string {
 // AuditPeer verifies what this server believes about another one. Only "consbench check" calls it.
 func (c *core) AuditPeer(other smr.Core) error {
 	p := other.(*core)
-	switch match, a := c.peers[p.self].match, &c.acks; {
+	match := c.peers[p.self].match
+	a := &c.acks
+	countsVote := c.role == smr.Candidate && c.votes.Has(p.self)
+	gaveVote := p.term >= c.term && p.vote == c.cfg.ID && p.voteDurable()
+	countsMatch := c.role == smr.Leader && match > 0
+	reachesMatch := p.term >= c.term && match <= p.log.durable
+	ledByPeer := c.leader == p.cfg.ID && p.role == smr.Leader
+	switch {
 	case p.term > c.term:
-	case c.role == smr.Candidate && c.votes.Has(p.self) && (p.term < c.term || p.vote != c.cfg.ID || !p.voteDurable()):
+	case countsVote && !gaveVote:
 		return fmt.Errorf("counts a vote in term %d that %v has not durably given", c.term, p.cfg.ID)
-	case c.role == smr.Leader && match > 0 && (p.term < c.term || match > p.log.durable || !c.matches(p, match)):
+	case countsMatch && (!reachesMatch || !c.matches(p, match)):
 		return fmt.Errorf("counts an acknowledgement of index %d in term %d that the durable log of %v does not support", match, c.term, p.cfg.ID)
 	case c.role == smr.Follower && c.leader == p.cfg.ID && a.matched > max(a.sent, c.log.commit):
 		return fmt.Errorf("assumes that its log matches that of %v up to index %d, which that leader has not shown in term %d", p.cfg.ID, a.matched, c.term)
-	case c.leader == p.cfg.ID && p.role == smr.Leader && a.matched > c.log.commit && !c.matches(p, a.matched):
+	case ledByPeer && a.matched > c.log.commit && !c.matches(p, a.matched):
 		return fmt.Errorf("assumes that its log matches that of %v up to index %d, but they differ", p.cfg.ID, a.matched)
 	}
 	return nil
@@ -153,14 +162,21 @@ func (c *core) AuditPeer(other smr.Core) error {
 // matches reports whether both logs reach index, and have the same term there unless one has released it.
 func (c *core) matches(p *core, index uint64) bool {
 	a, b := &c.log, &p.log
-	return index <= min(a.last(), b.last()) && (index < max(a.base(), b.base()) || a.term(index) == b.term(index))
+	if index > min(a.last(), b.last()) {
+		return false
+	}
+	released := index < max(a.base(), b.base())
+	return released || a.term(index) == b.term(index)
 }
 
 // WouldVote reports whether a follower would vote for an up-to-date rival at the given time. It passes
 // the request to a copy of the server. Only "consbench check" calls it.
 func (c *core) WouldVote(now smr.Time, rival smr.NodeID) bool {
-	trial, from := *c, c.cfg.Position(rival)
-	trial.peers, trial.early, trial.cfg.Probes = make([]peer, len(c.peers)), reorderBuffer{}, nil
+	trial := *c
+	from := c.cfg.Position(rival)
+	trial.peers = make([]peer, len(c.peers))
+	trial.early = reorderBuffer{}
+	trial.cfg.Probes = nil
 	trial.peers[from].id = rival
 	trial.handleVote(now, from, &requestVote{term: c.term + 1, lastIndex: maxIndex, lastTerm: c.term})
 	return trial.term > c.term && trial.vote == rival

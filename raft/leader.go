@@ -59,9 +59,10 @@ func (c *core) blockedByDisk(now smr.Time) bool {
 // 8). If the log is full, the next Ready tries again. That happens only after a long series
 // of leaders that commit nothing; see raftLog.halfFull.
 func (c *core) proposeNoop() {
-	switch {
-	case c.role != smr.Leader || c.noop != 0:
-	case c.appendEntry(0, &window.Encoded{Ballot: c.term}):
+	if c.role != smr.Leader || c.noop != 0 {
+		return
+	}
+	if c.appendEntry(0, &window.Encoded{Ballot: c.term}) {
 		c.noop = c.log.last()
 	}
 }
@@ -76,8 +77,10 @@ func (c *core) handleAppendReply(now smr.Time, from int, m *appendReply) error {
 		c.reached(probe.RaftReplyStale)
 		return nil
 	}
-	p, last := &c.peers[from], c.log.last()
-	if m.match > last || !m.rejected && m.last > last || m.seq > p.link.Seq() {
+	p := &c.peers[from]
+	last := c.log.last()
+	beyondLog := m.match > last || (!m.rejected && m.last > last)
+	if beyondLog || m.seq > p.link.Seq() {
 		return errNeverSent
 	}
 	if p.status == leaving && p.removal.heardBy(m) {
@@ -103,7 +106,8 @@ func (c *core) handleAppendReply(now smr.Time, from int, m *appendReply) error {
 	current := m.seq > p.reset // the append was sent after the last state change
 	switch base := c.log.base(); {
 	case p.state == snapshot:
-		if p.match >= base || current && !m.rejected && m.last >= base {
+		reachedBase := current && !m.rejected && m.last >= base
+		if p.match >= base || reachedBase {
 			p.become(replicate, c.resumeAt(p, m))
 		}
 	case m.rejected:

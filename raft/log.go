@@ -21,16 +21,16 @@ type mark struct {
 //
 // At a leader whose disk is slower than those of a quorum, commit may exceed durable.
 type raftLog struct {
-	w        *window.Window[mark]
-	baseTerm uint64 // term of the entry at the base, the index just before the first entry
-	baseEnd  uint64 // mark.end of that entry
-	lastEnd  uint64 // mark.end of the last entry, or baseEnd if the log is empty
+	w        *window.Window[mark] // the entries in (base, last]; their terms never decrease
+	baseTerm uint64               // term of the entry at the base, the index just before the first entry
+	baseEnd  uint64               // mark.end of that entry
+	lastEnd  uint64               // mark.end of the last entry, or baseEnd if the log is empty
 
 	submitted uint64 // returned in Ready.Records
 	durable   uint64 // confirmed by Persisted, without gaps
-	commit    uint64
+	commit    uint64 // known to be committed; it never decreases after Start
 	delivered uint64 // returned in Ready.Committed
-	applied   uint64
+	applied   uint64 // confirmed by Applied, or covered by a snapshot
 
 	overwritten uint64 // last Ready that logged an entry which was later truncated; used only for a probe
 }
@@ -78,7 +78,7 @@ func (l *raftLog) lastTerm() uint64 { return l.term(l.last()) }
 // as this one (5.4.1).
 func (l *raftLog) upToDate(index, term uint64) bool {
 	t := l.lastTerm()
-	return term > t || term == t && index >= l.last()
+	return term > t || (term == t && index >= l.last())
 }
 
 // append adds e after the last entry. It returns false if the log is full.
@@ -129,7 +129,8 @@ func (l *raftLog) stamp(lo, next, number uint64) {
 
 // release frees the entries up to i, which must be applied and durable.
 func (l *raftLog) release(i uint64) {
-	l.baseTerm, l.baseEnd = l.term(i), l.end(i)
+	l.baseTerm = l.term(i)
+	l.baseEnd = l.end(i)
 	l.w.Release(i)
 }
 
@@ -139,7 +140,11 @@ func (l *raftLog) reset(index, term uint64) {
 	l.w.Truncate(l.w.First())
 	l.w.Release(index)
 	l.baseTerm = term
-	l.submitted, l.durable, l.commit, l.delivered, l.applied = index, index, index, index, index
+	l.submitted = index
+	l.durable = index
+	l.commit = index
+	l.delivered = index
+	l.applied = index
 }
 
 // firstFrom returns the lowest index in [base, last+1] whose term is at least t. Terms

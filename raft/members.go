@@ -97,14 +97,21 @@ func (c *core) mayCampaign() bool {
 // asks for its vote. That voter may hold an uncommitted entry that promotes this server. It then
 // cannot win without this server, and may itself refuse all other voters.
 func (c *core) noteCandidate(from int, m *requestVote) {
-	c.needed = c.needed || !c.mayCampaign() && c.isVoter(from) && !c.log.upToDate(m.lastIndex, m.lastTerm)
+	if c.needed || c.mayCampaign() {
+		return
+	}
+	c.needed = c.isVoter(from) && !c.log.upToDate(m.lastIndex, m.lastTerm)
 }
 
 // disruptive reports whether a vote request comes from a server that seems to have missed its
 // removal or demotion. The request and its term are then ignored. A voter whose promotion this
 // server has missed has a more up-to-date log, and campaigns only when the leader is gone.
 func (c *core) disruptive(now smr.Time, from int, m *requestVote) bool {
-	return !c.isVoter(from) && (!c.log.upToDate(m.lastIndex, m.lastTerm) || c.inLease(now) && !m.transfer)
+	if c.isVoter(from) {
+		return false
+	}
+	challengesLeader := c.inLease(now) && !m.transfer
+	return challengesLeader || !c.log.upToDate(m.lastIndex, m.lastTerm)
 }
 
 // learnTerm handles a reply with a higher term. It ignores the term of a server that is not a

@@ -74,10 +74,12 @@ func (m *appendEntries) entriesOf(body []byte, memory *arena.Arena, buffer []win
 	if err != nil {
 		return entries, errEntry
 	}
-	index, term := m.prevIndex, max(m.prevTerm, 1)
+	index := m.prevIndex
+	term := max(m.prevTerm, 1)
 	for i := range entries {
 		e := &entries[i]
-		if index++; e.Index != index || e.Ballot < term || e.Ballot > m.term {
+		index++
+		if e.Index != index || e.Ballot < term || e.Ballot > m.term {
 			return entries, errSequence
 		}
 		term = e.Ballot

@@ -23,12 +23,12 @@ func (s progressState) String() string { return [...]string{"probing", "replicat
 // progress is a leader's view of one peer. The entries up to match are durable at the peer,
 // and match is always less than next.
 type progress struct {
-	status peerStatus
+	status peerStatus // whether the leader sends to the peer at all
 
-	state progressState
-	match uint64
-	next  uint64 // probing: next index to try; replicate: first unsent entry; snapshot: first entry in memory
-	sent  uint64 // entries up to this index were already sent or precede this term
+	state progressState // how it sends; only replicate pipelines appends
+	match uint64        // it only grows while the leader sends to the peer, unless nonVoter is set
+	next  uint64        // probing: next index to try; replicate: first unsent entry; snapshot: first entry in memory
+	sent  uint64        // entries up to this index were already sent or precede this term
 
 	replies   uint64   // see smr.ProgressReporter
 	repliedAt smr.Time // when the peer last replied, or when this server was elected
@@ -51,22 +51,22 @@ type progress struct {
 
 // peer is the state that a server keeps about another server.
 type peer struct {
-	id smr.NodeID
-	progress
-	link    flow.Link     // numbers the appends and limits those in flight; it outlives the term
-	removal removalNotice // valid while the peer is leaving
+	id       smr.NodeID    // constant after New
+	progress               // reset when this server is elected or the peer is added
+	link     flow.Link     // numbers the appends and limits those in flight; it outlives the term
+	removal  removalNotice // valid while the peer is leaving
 
 	// Replies to send as soon as the state that they depend on is durable.
-	voteReplyDue  bool // reply to its RequestVote of the current or an earlier term
-	voteRound     uint64
-	preReplyDue   bool // reply to its pre-vote request
-	preRound      uint64
-	preGranted    bool
-	staleReplyDue bool // reply to its append from an earlier term
+	voteReplyDue  bool   // reply to its RequestVote of the current or an earlier term
+	voteRound     uint64 // the round of that request; valid while voteReplyDue is set
+	preReplyDue   bool   // reply to its pre-vote request
+	preRound      uint64 // the round of that request; valid while preReplyDue is set
+	preGranted    bool   // the answer to it, decided when it arrived
+	staleReplyDue bool   // reply to its append from an earlier term
 
 	// State of this server's own election or pre-vote round.
 	ask      bool // a vote request must be sent
-	answered bool
+	answered bool // the peer has replied or need not be asked; never set together with ask
 }
 
 // lead resets the progress for a new leader or a new member. The leader's last entry has index last.
@@ -75,8 +75,10 @@ func (p *peer) lead(last uint64) {
 }
 
 func (p *peer) become(s progressState, next uint64) {
-	p.state, p.next = s, max(next, p.match+1)
-	p.reset, p.probed = p.link.Seq(), false
+	p.state = s
+	p.next = max(next, p.match+1)
+	p.reset = p.link.Seq()
+	p.probed = false
 	p.link.Report(nil)
 }
 
@@ -103,7 +105,9 @@ func (p *peer) released(first uint64) {
 func (p *progress) outstanding(gaps []flow.Range) []flow.Range {
 	kept := gaps[:0]
 	for _, g := range gaps {
-		if g.Lo, g.Hi = max(g.Lo, p.match+1), min(g.Hi, p.next-1); g.Lo <= g.Hi {
+		g.Lo = max(g.Lo, p.match+1)
+		g.Hi = min(g.Hi, p.next-1)
+		if g.Lo <= g.Hi {
 			kept = append(kept, g)
 		}
 	}

@@ -34,22 +34,22 @@ const unlogged = ^uint64(0)
 
 // core is one Raft server.
 type core struct {
-	cfg     smr.Config
-	self    int    // position of ID in cfg.Peers
-	peers   []peer // indexed like cfg.Peers; the element at self is unused
-	started bool
+	cfg     smr.Config // constant after New; Q1 and Q2 are 0
+	self    int        // position of ID in cfg.Peers
+	peers   []peer     // indexed like cfg.Peers; the element at self is unused
+	started bool       // Start has ended recovery; until then, Ready only delivers committed entries
 
 	// Persistent state (Figure 2), and the numbers of the Readys that logged it.
-	term      uint64
-	vote      smr.NodeID
-	log       raftLog
-	termReady uint64 // Ready that logged term; unlogged if none has yet
-	voteReady uint64 // Ready that logged vote
-	persisted uint64 // highest Ready whose records are durable
-	number    uint64 // last Ready that carried records
+	term      uint64     // never decreases; no message carries it before it is durable
+	vote      smr.NodeID // the candidate voted for in term, or None; set at most once per term
+	log       raftLog    // no entry has a term above term
+	termReady uint64     // Ready that logged term; unlogged if none has yet
+	voteReady uint64     // Ready that logged vote
+	persisted uint64     // highest Ready whose records are durable; at most number
+	number    uint64     // last Ready that carried records
 
 	// Membership. It is a function of the log; see setChanges.
-	changes    changes
+	changes    changes        // never empty
 	members    smr.Membership // the latest of changes
 	quorum     smr.Quorum     // a majority of each set of voters in members, for elections and commits
 	regroupDue bool           // leader: members has changed since the last Ready
@@ -57,44 +57,44 @@ type core struct {
 	handover handover // the transfer that this server has started, if any
 	inherits uint64   // the last term in which this server campaigned because of TimeoutNow
 
-	role     smr.Role
-	leader   smr.NodeID // leader of the current term, or None if it is unknown
-	heardAt  smr.Time   // when the last message from the leader arrived
-	needed   bool       // since then, it has stood in the way of a candidate; see noteCandidate
-	followed uint64     // last term for which the Following event was emitted
-	election timer.Election
+	role     smr.Role       // Leader exactly if leader is this server
+	leader   smr.NodeID     // leader of the current term, or None if it is unknown
+	heardAt  smr.Time       // when the last message from the leader arrived
+	needed   bool           // since then, it has stood in the way of a candidate; see noteCandidate
+	followed uint64         // last term for which the Following event was emitted
+	election timer.Election // stopped while this server leads
 
 	acks  acks          // follower: state of the next reply to the leader
 	early reorderBuffer // follower: entries that wait for their predecessors
 
-	votes     smr.Set // candidate, pre-candidate: servers that granted their vote
-	round     uint64  // number of elections and pre-vote rounds that this server has started
-	contacts  timer.Contacts
-	noop      uint64   // leader: index of its term's first entry, a no-op; 0 while the log has no room for it
-	serving   bool     // leader: the no-op is committed
-	checkAt   smr.Time // leader: earliest time at which the quorum can be lost
-	wroteAt   smr.Time // last time the disk completed a write or had no entries waiting
-	unwanted  uint64   // no server needs the entries up to this index, unless it loses its disk
-	blockedAt smr.Time // when a proposal first found the log full because the disk lagged behind the commit index; else Never
+	votes     smr.Set        // candidate, pre-candidate: servers that granted their vote
+	round     uint64         // number of elections and pre-vote rounds that this server has started
+	contacts  timer.Contacts // leader: when each peer last replied, for CheckQuorum
+	noop      uint64         // leader: index of its term's first entry, a no-op; 0 while the log has no room for it
+	serving   bool           // leader: the no-op is committed
+	checkAt   smr.Time       // leader: earliest time at which the quorum can be lost
+	wroteAt   smr.Time       // last time the disk completed a write or had no entries waiting
+	unwanted  uint64         // no server needs the entries up to this index, unless it loses its disk
+	blockedAt smr.Time       // when a proposal first found the log full because the disk lagged behind the commit index; else Never
 
 	reads *readindex.Tracker // nil unless cfg.ReadMode needs a read index
 
 	// Commit marks and snapshots. A commit mark is a log record that holds the commit index
 	// but no entries.
 	markAt        smr.Time // when to write a commit mark, unless another record stores the commit index first
-	markDue       bool
-	snapIndex     uint64 // newest durable snapshot
-	snapTerm      uint64
-	pins          pins // snapshots in progress
-	checkpointDue bool // the next Ready must write a checkpoint (smr.Ready.Baseline)
-	staleTail     bool // during Replay: the log and the snapshot disagree at snapIndex, so later entries are invalid
+	markDue       bool     // the next Ready must write a record; markAt is Never meanwhile
+	snapIndex     uint64   // newest durable snapshot
+	snapTerm      uint64   // term of the entry at snapIndex
+	pins          pins     // snapshots in progress
+	checkpointDue bool     // the next Ready must write a checkpoint (smr.Ready.Baseline)
+	staleTail     bool     // during Replay: the log and the snapshot disagree at snapIndex, so later entries are invalid
 
 	// Output for the next Ready, and scratch memory.
-	events  []smr.Event
-	lost    []smr.Tag
-	heads   []byte
-	scratch []window.Encoded
-	gaps    [flow.MaxGaps]flow.Range
+	events  []smr.Event              // events since the last Ready, oldest first
+	lost    []smr.Tag                // proposals to report as lost; each tag is reported once
+	heads   []byte                   // heads of the records and messages of the last Ready; valid until the next one
+	scratch []window.Encoded         // entries of the append being handled; holds no references between calls
+	gaps    [flow.MaxGaps]flow.Range // gaps of the reply being decoded or encoded
 }
 
 // New returns a Raft server. It supports PreVote and CheckQuorum. Quorums are always
@@ -115,7 +115,8 @@ func New(cfg smr.Config) (smr.Core, error) {
 		scratch: make([]window.Encoded, 0, 64),
 	}
 	for i, id := range cfg.Peers {
-		c.peers[i].id, c.peers[i].link = id, flow.NewLink(&cfg)
+		c.peers[i].id = id
+		c.peers[i].link = flow.NewLink(&cfg)
 	}
 	c.setChanges(changes{{Membership: cfg.InitialMembership()}})
 	c.log = newLog(window.Size(&cfg), 0, 0)
@@ -151,7 +152,8 @@ func (c *core) StepParts(now smr.Time, from smr.NodeID, frame, body []byte) erro
 		if len(body) == 0 {
 			body = frame[appendSize:]
 		}
-		if c.scratch, err = m.entriesOf(body, c.log.w.Memory(), c.scratch); err == nil {
+		c.scratch, err = m.entriesOf(body, c.log.w.Memory(), c.scratch)
+		if err == nil {
 			err = c.handleAppend(now, i, &m, c.scratch)
 		}
 		window.Drop(c.scratch)
@@ -200,7 +202,8 @@ func (c *core) Tick(now smr.Time) {
 		return
 	}
 	if now >= c.markAt {
-		c.markAt, c.markDue = smr.Never, true
+		c.markAt = smr.Never
+		c.markDue = true
 	}
 	c.tickHandover(now)
 	switch {
@@ -247,7 +250,8 @@ func (c *core) becomeFollower(now smr.Time, term uint64, leader smr.NodeID) {
 	if term > c.term {
 		c.enterTerm(term, smr.None)
 	}
-	c.role, c.leader = smr.Follower, leader
+	c.role = smr.Follower
+	c.leader = leader
 	c.reviewHandover()
 	c.acks = acks{matched: c.log.commit, repliedAt: now}
 	c.early.clear()
@@ -260,7 +264,8 @@ func (c *core) becomeFollower(now smr.Time, term uint64, leader smr.NodeID) {
 // becomePreCandidate starts a pre-vote round, which asks whether this server could win an
 // election. The term does not change.
 func (c *core) becomePreCandidate(now smr.Time) {
-	c.role, c.leader = smr.PreCandidate, smr.None
+	c.role = smr.PreCandidate
+	c.leader = smr.None
 	c.startRound(now)
 }
 
@@ -268,7 +273,8 @@ func (c *core) becomePreCandidate(now smr.Time) {
 // votes from all voters (5.2).
 func (c *core) becomeCandidate(now smr.Time) {
 	c.enterTerm(c.term+1, c.cfg.ID)
-	c.role, c.leader = smr.Candidate, smr.None
+	c.role = smr.Candidate
+	c.leader = smr.None
 	c.startRound(now)
 	c.event(smr.Campaign, now, smr.None)
 }
@@ -279,8 +285,10 @@ func (c *core) becomeLeader(now smr.Time) {
 	if c.role != smr.Candidate {
 		panic("raft: a " + c.role.String() + " wins an election")
 	}
-	c.role, c.leader = smr.Leader, c.cfg.ID
-	c.noop, c.serving = 0, false
+	c.role = smr.Leader
+	c.leader = c.cfg.ID
+	c.noop = 0
+	c.serving = false
 	for i := range c.peers {
 		if c.peers[i].match > c.log.last() {
 			c.reached(probe.RaftLeadsShorterLog)
@@ -296,8 +304,10 @@ func (c *core) becomeLeader(now smr.Time) {
 
 // enterTerm moves to a higher term with the given vote, which may be None.
 func (c *core) enterTerm(term uint64, vote smr.NodeID) {
-	c.term, c.vote = term, vote
-	c.termReady, c.voteReady = unlogged, unlogged
+	c.term = term
+	c.vote = vote
+	c.termReady = unlogged
+	c.voteReady = unlogged
 	if vote == smr.None {
 		c.voteReady = 0 // nothing to log
 	}
@@ -313,7 +323,7 @@ func (c *core) voteDurable() bool { return c.voteReady <= c.persisted && c.termD
 // term within the minimum election timeout (dissertation, 4.2.3 and 9.6). It only keeps elections
 // from disrupting a leader. Reads rely on the stricter lease of package readindex.
 func (c *core) inLease(now smr.Time) bool {
-	return c.role == smr.Leader || c.leader != smr.None && now < c.heardAt+c.cfg.ElectionMin
+	return c.role == smr.Leader || (c.leader != smr.None && now < c.heardAt+c.cfg.ElectionMin)
 }
 
 // commitTo raises the commit index. It schedules a commit mark for one heartbeat interval
@@ -343,11 +353,15 @@ func (c *core) Persisted(now smr.Time, number uint64) {
 	if c.log.overwritten > c.persisted && c.log.overwritten <= number {
 		c.reached(probe.RaftOverwrittenPersisted)
 	}
-	c.persisted, c.wroteAt, c.blockedAt = number, now, smr.Never
+	c.persisted = number
+	c.wroteAt = now
+	c.blockedAt = smr.Never
 	c.log.confirm(number)
 	switch c.role {
 	case smr.Leader:
-		if before := c.log.commit; c.advanceCommit(now) > before {
+		before := c.log.commit
+		after := c.advanceCommit(now)
+		if after > before {
 			c.reached(probe.RaftCommitOwnDiskLast)
 		}
 	case smr.Candidate:
@@ -423,8 +437,12 @@ func (c *core) shrink(force bool) {
 	// If an entry must be kept, so must all later ones.
 	to := lastWhere(l.base(), top, func(i uint64) bool {
 		rest := l.bytes(i, l.applied)
-		return rest >= c.cfg.Spare() && (i < wanted || c.role != smr.Leader && rest >= c.cfg.Retain) ||
-			c.lowOnSpace(l.bytes(l.base(), i-1), i-1-l.base())
+		beyondRetention := c.role != smr.Leader && rest >= c.cfg.Retain
+		unneeded := i < wanted || beyondRetention
+		if unneeded && rest >= c.cfg.Spare() {
+			return true
+		}
+		return c.lowOnSpace(l.bytes(l.base(), i-1), i-1-l.base())
 	})
 	if to <= l.base() {
 		return

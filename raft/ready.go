@@ -52,7 +52,8 @@ func (c *core) Ready(now smr.Time, rd *smr.Ready) {
 
 	rd.Lost = append(rd.Lost, c.lost...)
 	rd.Events = append(rd.Events, c.events...)
-	c.lost, c.events = c.lost[:0], c.events[:0]
+	c.lost = c.lost[:0]
+	c.events = c.events[:0]
 	rd.Leader = c.leaderHint()
 	rd.Deadline = c.deadline()
 	if c.reads != nil {
@@ -64,7 +65,11 @@ func (c *core) Ready(now smr.Time, rd *smr.Ready) {
 func (c *core) send(rd *smr.Ready, to smr.NodeID, kind smr.Kind, heads, body []byte) {
 	rd.Frames = append(rd.Frames, smr.Frame{}) // A full literal would be built on the stack and then copied.
 	f := &rd.Frames[len(rd.Frames)-1]
-	f.To, f.Kind, f.Head, f.Body, f.Place = to, kind, slices.Clip(heads[len(c.heads):]), body, c.log.w.Place(body)
+	f.To = to
+	f.Kind = kind
+	f.Head = slices.Clip(heads[len(c.heads):])
+	f.Body = body
+	f.Place = c.log.w.Place(body)
 	c.heads = heads
 }
 
@@ -77,7 +82,9 @@ func (c *core) records(rd *smr.Ready) (more bool) {
 		c.checkpointDue = false // the entries it needs were released; the next snapshot triggers another checkpoint
 	}
 	hardStateChanged := c.termReady == unlogged || c.voteReady == unlogged
-	if !hardStateChanged && !c.checkpointDue && !c.markDue && l.submitted == l.last() {
+	entriesChanged := l.submitted != l.last()
+	recordDue := c.checkpointDue || c.markDue
+	if !hardStateChanged && !entriesChanged && !recordDue {
 		return false
 	}
 	c.number++
@@ -98,11 +105,16 @@ func (c *core) records(rd *smr.Ready) (more bool) {
 		}
 	}
 	r := record{vote: c.vote, term: c.term}
-	next, budget := l.submitted+1, maxReady
+	next := l.submitted + 1
+	budget := maxReady
 	if c.checkpointDue {
-		c.checkpointDue, rd.Baseline = false, true
-		r.baseline, r.snapIndex, r.snapTerm = true, c.snapIndex, c.snapTerm
-		next, budget = c.snapIndex+1, l.w.Capacity()
+		c.checkpointDue = false
+		rd.Baseline = true
+		r.baseline = true
+		r.snapIndex = c.snapIndex
+		r.snapTerm = c.snapTerm
+		next = c.snapIndex + 1
+		budget = l.w.Capacity()
 	}
 	for {
 		var body []byte
@@ -117,7 +129,9 @@ func (c *core) records(rd *smr.Ready) (more bool) {
 		c.heads = r.encode(c.heads)
 		rd.Records = append(rd.Records, smr.Record{})
 		added := &rd.Records[len(rd.Records)-1]
-		added.Head, added.Body, added.Place = c.heads[head:len(c.heads):len(c.heads)], body, l.w.Place(body)
+		added.Head = c.heads[head:len(c.heads):len(c.heads)]
+		added.Body = body
+		added.Place = l.w.Place(body)
 		r.baseline = false
 		if next > l.last() || budget <= 0 {
 			break

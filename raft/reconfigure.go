@@ -80,7 +80,8 @@ func (c *core) appendChange(m smr.Membership) bool {
 	if !c.appendEntry(0, &window.Encoded{Ballot: c.term, Membership: true, Data: m.Append(nil)}) {
 		return false
 	}
-	c.regroupDue, c.checkAt = true, smr.Never
+	c.regroupDue = true
+	c.checkAt = smr.Never
 	return true
 }
 
@@ -91,13 +92,19 @@ func (c *core) mustLeaveJoint() bool { return c.members.Joint() && c.mayChange()
 // holdsProposals reports whether the leader's log must not grow: it is handing over, it has appended
 // its own removal, or it needs the next free space to leave a joint membership.
 func (c *core) holdsProposals() bool {
-	return c.handover.active() || c.cfg.Reconfigures && (!c.isVoter(c.self) || c.mustLeaveJoint())
+	if c.handover.active() {
+		return true
+	}
+	return c.cfg.Reconfigures && (!c.isVoter(c.self) || c.mustLeaveJoint())
 }
 
 // advanceChange takes the leader's next steps in a membership change, at the start of a Ready.
 func (c *core) advanceChange(now smr.Time) {
-	if c.mustLeaveJoint() && !c.appendChange(smr.Membership{Voters: c.members.Voters, Learners: c.members.Learners}) {
-		c.logFull(now)
+	if c.mustLeaveJoint() {
+		final := smr.Membership{Voters: c.members.Voters, Learners: c.members.Learners}
+		if !c.appendChange(final) {
+			c.logFull(now)
+		}
 	}
 	if c.regroupDue {
 		c.regroup(now)
@@ -109,7 +116,9 @@ func (c *core) advanceChange(now smr.Time) {
 		case p.state == snapshot || now >= n.endAt:
 			p.dismiss(now)
 		case n.endAt == smr.Never && n.index <= c.log.commit:
-			n.seq, n.endAt, p.heartbeatDue = p.link.Seq(), now+c.cfg.ElectionMax, true
+			n.seq = p.link.Seq()
+			n.endAt = now + c.cfg.ElectionMax
+			p.heartbeatDue = true
 		}
 	}
 }
@@ -127,8 +136,9 @@ func (c *core) regroup(now smr.Time) {
 				p.lead(c.log.last())
 			}
 			p.status = member
-		case p.status == member || c.cfg.Reconfigures && previous.Contains(p.id):
-			p.status, p.removal = leaving, removalNotice{index: c.changes.latest().index, endAt: smr.Never}
+		case p.status == member, c.cfg.Reconfigures && previous.Contains(p.id):
+			p.status = leaving
+			p.removal = removalNotice{index: c.changes.latest().index, endAt: smr.Never}
 		}
 	}
 	c.contacts.Reset(now)
@@ -140,7 +150,8 @@ func (c *core) regroup(now smr.Time) {
 
 // heardBy reports whether a reply shows that the peer knows that its removal is committed.
 func (n *removalNotice) heardBy(m *appendReply) bool {
-	return n.endAt != smr.Never && m.seq > n.seq && !m.rejected && m.match >= n.index
+	answersNotice := n.endAt != smr.Never && m.seq > n.seq
+	return answersNotice && !m.rejected && m.match >= n.index
 }
 
 // dismiss stops all messages to a leaving peer.

@@ -46,7 +46,8 @@ func (c *core) decodeMeta(index uint64, meta []byte) (s snapshotMeta, err error)
 		return s, errMeta
 	}
 	if rest := meta[termSize:]; len(rest) > 0 {
-		if s.members, err = smr.ParseMembership(rest, len(c.peers)); err != nil || !c.cfg.Reconfigures {
+		s.members, err = smr.ParseMembership(rest, len(c.peers))
+		if err != nil || !c.cfg.Reconfigures {
 			return s, errMembership
 		}
 	}
@@ -88,11 +89,14 @@ func (c *core) Replay(b []byte) error {
 	prev := uint64(0)
 	for len(body) > 0 {
 		var e window.Encoded
-		if e, body, err = window.Decode(body); err != nil {
+		e, body, err = window.Decode(body)
+		if err != nil {
 			return errEntry
 		}
-		if e.Ballot == 0 || e.Ballot > r.term || !inRange(e.Index) || prev != 0 && e.Index != prev+1 ||
-			r.baseline && prev == 0 && e.Index != r.snapIndex+1 {
+		validTerm := e.Ballot != 0 && e.Ballot <= r.term
+		gapAfterEntry := prev != 0 && e.Index != prev+1
+		gapAfterSnapshot := r.baseline && prev == 0 && e.Index != r.snapIndex+1
+		if !validTerm || !inRange(e.Index) || gapAfterEntry || gapAfterSnapshot {
 			return errRecord
 		}
 		if e.Membership && !c.validChange(&e) {
@@ -143,7 +147,8 @@ func (c *core) replayEntry(e *window.Encoded) error {
 		}
 		l.w.Grow()
 	}
-	l.submitted, l.durable = l.last(), l.last()
+	l.submitted = l.last()
+	l.durable = l.last()
 	return nil
 }
 
@@ -179,8 +184,11 @@ func (c *core) Snapshotted(index uint64) {
 // a checkpoint.
 func (c *core) snapshotDurable(index, term uint64) {
 	l := &c.log
-	c.snapIndex, c.snapTerm, c.checkpointDue = index, term, true
-	l.submitted, l.durable = max(l.submitted, index), max(l.durable, index)
+	c.snapIndex = index
+	c.snapTerm = term
+	c.checkpointDue = true
+	l.submitted = max(l.submitted, index)
+	l.durable = max(l.durable, index)
 	l.confirm(c.persisted)
 }
 
@@ -193,7 +201,8 @@ func (c *core) Installed(now smr.Time, index uint64, meta []byte) {
 	if err != nil {
 		panic(err.Error())
 	}
-	l, term := &c.log, s.term
+	l := &c.log
+	term := s.term
 	if index > l.delivered {
 		switch c.role {
 		case smr.Leader:
@@ -214,7 +223,8 @@ func (c *core) Installed(now smr.Time, index uint64, meta []byte) {
 				}
 			}
 			c.commitTo(now, index)
-			l.delivered, l.applied = index, index
+			l.delivered = index
+			l.applied = index
 		} else {
 			if c.role == smr.Leader || index <= l.commit {
 				panic(fmt.Sprintf("raft: a snapshot at %d contradicts the committed log", index))
@@ -231,8 +241,11 @@ func (c *core) Installed(now smr.Time, index uint64, meta []byte) {
 		}
 	}
 	c.acks.matched = max(c.acks.matched, min(index, l.commit))
-	c.acks.due, c.acks.kind = true, smr.CatchUp
-	c.acks.waiting = c.storeEarly() || c.acks.waiting
+	c.acks.due = true
+	c.acks.kind = smr.CatchUp
+	if c.storeEarly() {
+		c.acks.waiting = true
+	}
 	c.shrink(false)
 }
 

@@ -27,9 +27,11 @@ type earlyEntry struct {
 // that would make the buffer larger than limit bytes.
 func (b *reorderBuffer) add(prevTerm uint64, entries []window.Encoded, limit int) {
 	for i := range entries {
-		e, size := &entries[i], window.EncodedSize(len(entries[i].Data))
+		e := &entries[i]
+		size := window.EncodedSize(len(e.Data))
 		at := sort.Search(len(b.entries), func(j int) bool { return b.entries[j].Index >= e.Index })
-		if (at == len(b.entries) || b.entries[at].Index != e.Index) && b.bytes+size <= limit {
+		duplicate := at < len(b.entries) && b.entries[at].Index == e.Index
+		if !duplicate && b.bytes+size <= limit {
 			b.entries = slices.Insert(b.entries, at, earlyEntry{*e, prevTerm})
 			b.bytes += size
 			e.Place = arena.Place{}
@@ -55,14 +57,16 @@ func (b *reorderBuffer) clear() { b.drop(len(b.entries)) }
 
 // gaps appends to dst the first flow.MaxGaps ranges in (matched, sent] that the buffer lacks.
 func (b *reorderBuffer) gaps(dst []flow.Range, matched, sent uint64) []flow.Range {
-	next, rest := matched+1, b.entries
+	next := matched + 1
+	rest := b.entries
 	for len(rest) > 0 && len(dst) < flow.MaxGaps {
 		first := rest[0].Index
 		if first > next {
 			dst = append(dst, flow.Range{Lo: next, Hi: first - 1})
 		}
 		run := sort.Search(len(rest), func(i int) bool { return rest[i].Index != first+uint64(i) })
-		next, rest = max(next, first+uint64(run)), rest[run:]
+		next = max(next, first+uint64(run))
+		rest = rest[run:]
 	}
 	if next <= sent && len(dst) < flow.MaxGaps {
 		dst = append(dst, flow.Range{Lo: next, Hi: sent})
@@ -74,7 +78,8 @@ func (b *reorderBuffer) gaps(dst []flow.Range, matched, sent uint64) []flow.Rang
 // log. Each passes the consistency check, as if its append had arrived only now. It reports
 // whether it stored any.
 func (c *core) storeEarly() (stored bool) {
-	a, b := &c.acks, &c.early
+	a := &c.acks
+	b := &c.early
 	n := 0
 	for ; n < len(b.entries) && b.entries[n].Index <= a.matched+1; n++ {
 		e := &b.entries[n]
@@ -82,7 +87,8 @@ func (c *core) storeEarly() (stored bool) {
 			continue
 		}
 		if c.storeEntry(&e.Encoded) {
-			a.matched, stored = e.Index, true
+			a.matched = e.Index
+			stored = true
 		}
 	}
 	b.drop(n)

@@ -50,7 +50,8 @@ func (c *core) sendAppends(now smr.Time, rd *smr.Ready) (more bool) {
 		switch {
 		case p.state == replicate:
 			budget := c.sendMissing(now, rd, p, maxReady)
-			more = c.sendNew(now, rd, p, budget) <= 0 || more
+			budget = c.sendNew(now, rd, p, budget)
+			more = more || budget <= 0
 		case p.state == probing && !p.probed:
 			p.probed = true
 			if p.next <= c.log.last() {
@@ -93,7 +94,10 @@ func (c *core) sendMissing(now smr.Time, rd *smr.Ready, p *peer, budget int) int
 func (c *core) sendNew(now smr.Time, rd *smr.Ready, p *peer, budget int) int {
 	// A peer that has not acknowledged entries that are already released is far behind or
 	// down. It is sent no more entries until it replies.
-	for budget > 0 && p.state == replicate && p.match >= c.log.base() && p.next <= c.log.last() {
+	if p.state != replicate || p.match < c.log.base() {
+		return budget
+	}
+	for budget > 0 && p.next <= c.log.last() {
 		inFlight := c.log.bytes(p.match, p.next-1) // includes entries that wait for the peer's disk
 		if inFlight >= c.cfg.Inflight {
 			c.reached(probe.RaftFlightFull)
@@ -118,22 +122,30 @@ func (c *core) sendEntries(now smr.Time, rd *smr.Ready, p *peer, lo, hi uint64, 
 	if lo <= p.sent {
 		c.reached(probe.RaftRetransmitted)
 		p.backlog = c.log.commit
-		c.sendAppend(now, rd, p, smr.CatchUp, p.link.Resend(now, len(run), flow.Range{Lo: lo, Hi: next - 1}), lo-1, run)
+		seq := p.link.Resend(now, len(run), flow.Range{Lo: lo, Hi: next - 1})
+		c.sendAppend(now, rd, p, smr.CatchUp, seq, lo-1, run)
 	} else {
 		kind := smr.Replication
 		if lo <= p.backlog {
 			kind = smr.CatchUp
 		}
-		c.sendAppend(now, rd, p, kind, p.link.Send(now, len(run)), lo-1, run)
+		seq := p.link.Send(now, len(run))
+		c.sendAppend(now, rd, p, kind, seq, lo-1, run)
 	}
 	p.sent = max(p.sent, next-1)
 	return len(run), next
 }
 
 func (c *core) sendAppend(now smr.Time, rd *smr.Ready, p *peer, kind smr.Kind, seq, prev uint64, run []byte) {
-	p.sentAt, p.heartbeatDue = now, false
+	p.sentAt = now
+	p.heartbeatDue = false
 	var m appendEntries
-	m.term, m.seq, m.prevIndex, m.prevTerm, m.commit = c.term, seq, prev, c.log.term(prev), c.log.commit
-	m.again, m.wanted = kind == smr.CatchUp, min(c.log.commit+1-c.wanted(), allWanted)
+	m.term = c.term
+	m.seq = seq
+	m.prevIndex = prev
+	m.prevTerm = c.log.term(prev)
+	m.commit = c.log.commit
+	m.again = kind == smr.CatchUp
+	m.wanted = min(c.log.commit+1-c.wanted(), allWanted)
 	c.send(rd, p.id, kind, m.encode(c.heads), run)
 }

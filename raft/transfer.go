@@ -54,12 +54,15 @@ func (c *core) resign(now smr.Time) {
 // advanceHandover sends TimeoutNow once the target can win and no proposal would be lost. It repeats
 // the message every heartbeat interval until the term changes.
 func (c *core) advanceHandover(now smr.Time, rd *smr.Ready) {
-	h, last := &c.handover, c.log.last()
+	h := &c.handover
+	last := c.log.last()
 	if h.endAt == 0 {
 		h.endAt = now + c.cfg.ElectionMax
 	}
 	h.named = c.role != smr.Leader
-	h.caughtUp = h.caughtUp || c.log.commit == last && c.matchOf(c.cfg.Position(h.to)) == last
+	if !h.caughtUp {
+		h.caughtUp = c.log.commit == last && c.matchOf(c.cfg.Position(h.to)) == last
+	}
 	if now < c.timeoutNowAt() {
 		return
 	}
@@ -87,7 +90,9 @@ func (c *core) tickHandover(now smr.Time) {
 // reviewHandover ends the transfer after a change of role or term, unless the target's election may
 // still be in progress.
 func (c *core) reviewHandover() {
-	if h := &c.handover; !h.caughtUp || c.role != smr.Follower || c.leader != smr.None || c.term > h.term+1 {
+	h := &c.handover
+	awaitsLeader := c.role == smr.Follower && c.leader == smr.None
+	if !h.caughtUp || !awaitsLeader || c.term > h.term+1 {
 		*h = handover{}
 	}
 }
@@ -105,7 +110,8 @@ func (c *core) leaderHint() smr.NodeID {
 // refusing them. The old leader does so until its driver knows where to redirect them, and the target
 // until its election is decided.
 func (c *core) keepsCommands() bool {
-	return c.handover.active() && !c.handover.named || c.takingOver()
+	successorUnnamed := c.handover.active() && !c.handover.named
+	return successorUnnamed || c.takingOver()
 }
 
 // handleTimeoutNow starts an election at once and without a pre-vote. Only the leader of the current

@@ -126,10 +126,19 @@ func (m *appendEntries) decode(flags byte, b []byte) error {
 	}
 	// Assigning each field is faster than a struct literal, which is built on the stack and
 	// then copied.
-	m.term, m.seq, m.prevIndex, m.prevTerm, m.commit = get(b, 8), get(b, 16), get(b, 24), get(b, 32), get(b, 40)
-	m.again, m.wanted = flags&flagAgain != 0, get(b, 0)>>16
-	if flags&^flagAgain != 0 || m.term == 0 || m.prevTerm > m.term || !inRange(m.term, m.prevIndex, m.commit) ||
-		(m.prevIndex == 0) != (m.prevTerm == 0) || m.wanted > m.commit && m.wanted != allWanted {
+	m.term = get(b, 8)
+	m.seq = get(b, 16)
+	m.prevIndex = get(b, 24)
+	m.prevTerm = get(b, 32)
+	m.commit = get(b, 40)
+	m.again = flags&flagAgain != 0
+	m.wanted = get(b, 0) >> 16
+	if flags&^flagAgain != 0 || m.term == 0 || !inRange(m.term, m.prevIndex, m.commit) {
+		return errFields
+	}
+	validPrev := m.prevTerm <= m.term && (m.prevIndex == 0) == (m.prevTerm == 0)
+	validWanted := m.wanted <= m.commit || m.wanted == allWanted
+	if !validPrev || !validWanted {
 		return errFields
 	}
 	return nil
@@ -148,20 +157,32 @@ func (m *appendReply) decode(flags byte, b []byte) error {
 	if n := len(b) - appendReplySize; n < 0 || n%gapSize != 0 || n > flow.MaxGaps*gapSize {
 		return errLength
 	}
-	m.term, m.seq, m.match, m.last = get(b, 8), get(b, 16), get(b, 24), get(b, 32)
-	m.conflictTerm, m.conflictIndex = get(b, 40), get(b, 48)
-	m.rejected, m.nonVoter = flags&flagRejected != 0, flags&flagNonVoter != 0
-	if flags&^(flagRejected|flagNonVoter) != 0 || m.term == 0 || !inRange(m.term, m.match, m.last, m.conflictTerm, m.conflictIndex) ||
-		!m.rejected && (m.conflictTerm != 0 || m.conflictIndex != 0) {
+	m.term = get(b, 8)
+	m.seq = get(b, 16)
+	m.match = get(b, 24)
+	m.last = get(b, 32)
+	m.conflictTerm = get(b, 40)
+	m.conflictIndex = get(b, 48)
+	m.rejected = flags&flagRejected != 0
+	m.nonVoter = flags&flagNonVoter != 0
+	unknownFlags := flags&^(flagRejected|flagNonVoter) != 0
+	if unknownFlags || m.term == 0 || !inRange(m.term, m.match, m.last, m.conflictTerm, m.conflictIndex) {
+		return errFields
+	}
+	hasHints := m.conflictTerm != 0 || m.conflictIndex != 0
+	if hasHints && !m.rejected {
 		return errFields
 	}
 	m.gaps = m.gaps[:0]
-	for at, after := appendReplySize, m.last; at < len(b); at += gapSize {
+	after := m.last
+	for at := appendReplySize; at < len(b); at += gapSize {
 		g := flow.Range{Lo: get(b, at), Hi: get(b, at+8)}
-		if m.rejected || g.Lo <= after || g.Hi < g.Lo || !inRange(g.Hi) {
+		ascending := after < g.Lo && g.Lo <= g.Hi
+		if m.rejected || !ascending || !inRange(g.Hi) {
 			return errFields
 		}
-		m.gaps, after = append(m.gaps, g), g.Hi
+		m.gaps = append(m.gaps, g)
+		after = g.Hi
 	}
 	return nil
 }
@@ -176,7 +197,9 @@ func (m *requestVote) decode(flags byte, b []byte) error {
 	}
 	*m = requestVote{term: get(b, 8), round: get(b, 16), lastIndex: get(b, 24), lastTerm: get(b, 32),
 		pre: flags&flagPre != 0, transfer: flags&flagTransfer != 0}
-	if flags&^(flagPre|flagTransfer) != 0 || m.pre && m.transfer || m.term == 0 && !m.pre || !inRange(m.term, m.lastIndex, m.lastTerm) {
+	validFlags := flags == 0 || flags == flagPre || flags == flagTransfer
+	validTerm := m.term != 0 || m.pre
+	if !validFlags || !validTerm || !inRange(m.term, m.lastIndex, m.lastTerm) {
 		return errFields
 	}
 	return nil
@@ -191,7 +214,9 @@ func (m *voteReply) decode(flags byte, b []byte) error {
 		return errLength
 	}
 	*m = voteReply{term: get(b, 8), round: get(b, 16), pre: flags&flagPre != 0, granted: flags&flagGranted != 0}
-	if flags&^(flagPre|flagGranted) != 0 || m.term == 0 && !m.pre || !inRange(m.term) {
+	validFlags := flags&^(flagPre|flagGranted) == 0
+	validTerm := m.term != 0 || m.pre
+	if !validFlags || !validTerm || !inRange(m.term) {
 		return errFields
 	}
 	return nil
@@ -259,12 +284,15 @@ func decodeRecord(b []byte) (r record, entries []byte, err error) {
 		if len(b) < baselineSize {
 			return r, nil, errRecord
 		}
-		r.baseline, r.snapIndex, r.snapTerm = true, get(b, 24), get(b, 32)
+		r.baseline = true
+		r.snapIndex = get(b, 24)
+		r.snapTerm = get(b, 32)
 		entries = b[baselineSize:]
 	default:
 		return r, nil, errRecord
 	}
-	if !inRange(r.term, r.commit, r.snapIndex, r.snapTerm) || r.snapTerm > r.term || r.baseline && r.commit < r.snapIndex {
+	snapshotAhead := r.snapTerm > r.term || (r.baseline && r.snapIndex > r.commit)
+	if snapshotAhead || !inRange(r.term, r.commit, r.snapIndex, r.snapTerm) {
 		return r, nil, errRecord
 	}
 	return r, entries, nil
