@@ -25,24 +25,24 @@ type acceptor struct {
 // promiseReply is the reply to a candidate's prepare. It is sent in pages, because the accepted
 // entries may not fit in one message.
 type promiseReply struct {
-	to     int // the candidate's position in cfg.Peers
-	ballot roles.Ballot
-	next   uint64 // the lowest slot not yet reported
-	have   [maxSpans]span
-	n      int  // the number of spans in have, which lists what the candidate already holds
-	due    bool // pages are waiting to be sent
-	behind bool // the candidate needs a snapshot first
-	burst  burst
+	to     int            // the candidate's position in cfg.Peers
+	ballot roles.Ballot   // pages are sent only while this is the promised ballot
+	next   uint64         // the lowest slot not yet reported
+	have   [maxSpans]span // the first n elements list what the candidate already holds
+	n      int            // at most maxSpans
+	due    bool           // pages are waiting to be sent
+	behind bool           // the candidate needs a snapshot first
+	burst  burst          // kept across the prepares of one ballot
 }
 
 // burst describes the pages of a promise that were last sent together. Pages are numbered, and a
 // prepare echoes the highest number that has arrived. The next burst waits for that echo, so no
 // entry is sent again while it is merely queued.
 type burst struct {
-	seq      uint64 // the number of the last page sent in this ballot
-	end      uint64 // the number of the last page of the burst; 0 if it has left the network or had no entries
-	size     int    // the limit on the bytes of a burst; 0 before the first one
-	sentAt   smr.Time
+	seq      uint64   // the number of the last page sent in this ballot
+	end      uint64   // the number of the last page of the burst; 0 if it has left the network or had no entries
+	size     int      // the limit on the bytes of a burst; 0 before the first one
+	sentAt   smr.Time // when the burst was sent
 	probedAt smr.Time // when the burst or the last probe was sent
 }
 
@@ -50,16 +50,16 @@ type burst struct {
 // before the leader's ballot, so they need no acknowledgement.
 type following struct {
 	ballot     roles.Ballot // the leader's ballot; 0 if no leader was heard since the start
-	base       uint64
-	frontier   uint64   // each slot in (base, frontier] is durable, and is accepted in ballot or known to be chosen
-	received   uint64   // like frontier, but the slots need not be durable
-	top        uint64   // the highest slot accepted in ballot
-	outOfOrder uint64   // slots in (frontier, outOfOrder] may have arrived out of order
-	replicated uint64   // the highest slot accepted from a message that counts as replication
-	sent       uint64   // the highest slot that the leader reports having sent
-	notice     uint64   // the highest commit index that the leader has announced
-	echo       uint64   // the highest sequence number received from the leader
-	repliedAt  smr.Time // when we last replied to the leader
+	base       uint64       // the leader's commit index when it was elected; constant within ballot
+	frontier   uint64       // each slot in (base, frontier] is durable, and is accepted in ballot or known to be chosen
+	received   uint64       // like frontier, but the slots need not be durable
+	top        uint64       // the highest slot accepted in ballot
+	outOfOrder uint64       // slots in (frontier, outOfOrder] may have arrived out of order
+	replicated uint64       // the highest slot accepted from a message that counts as replication
+	sent       uint64       // the highest slot that the leader reports having sent
+	notice     uint64       // the highest commit index that the leader has announced
+	echo       uint64       // the highest sequence number received from the leader
+	repliedAt  smr.Time     // when we last replied to the leader
 
 	newlyDurable bool // entries have become durable since the last acknowledgement
 	heartbeatDue bool // a heartbeat needs a reply
@@ -80,7 +80,8 @@ func (m *MultiPaxos) at(s uint64) roles.Acceptor {
 func (m *MultiPaxos) promise(b roles.Ballot) {
 	if b > m.promised {
 		m.earlier = support{m.promised, m.heardAt}
-		m.promised, m.promiseNumber = b, 0
+		m.promised = b
+		m.promiseNumber = 0
 	}
 }
 
@@ -138,7 +139,8 @@ func (m *MultiPaxos) stepPrepare(now smr.Time, pos int, in *message) {
 	if b.end != 0 && now-b.sentAt < m.cfg.ElectionMin/2 {
 		b.size = min(2*b.size, p.link.Window())
 	}
-	b.seq, b.end = max(b.seq, in.other), 0 // after a restart, the numbers continue from the echo
+	b.seq = max(b.seq, in.other) // after a restart, the numbers continue from the echo
+	b.end = 0
 	m.promiseReply = promiseReply{to: pos, ballot: in.ballot, next: in.slot, n: len(in.spans), due: true, behind: behind, burst: b}
 	copy(m.promiseReply.have[:], in.spans)
 }
@@ -166,24 +168,32 @@ func (m *MultiPaxos) sendPromise(now smr.Time, rd *smr.Ready) {
 		return
 	}
 	pl.due = false
-	to, link, b := m.peers[pl.to].id, &m.peers[pl.to].link, &pl.burst
+	to := m.peers[pl.to].id
+	link := &m.peers[pl.to].link
+	b := &pl.burst
 	head := message{typ: msgPromise, ballot: pl.ballot, known: m.commit}
 	b.probedAt = now
 	if b.end != 0 {
 		b.seq++
-		head.flags, head.slot, head.last, head.other = flagMore, pl.next, pl.next-1, b.seq
+		head.flags = flagMore
+		head.slot = pl.next
+		head.last = pl.next - 1
+		head.other = b.seq
 		m.send(rd, to, smr.Election, &head, nil, nil)
 		return
 	}
 	if pl.next < m.win.First() {
 		m.reached(probe.MultiPromiseBehind)
 		pl.behind = true
-		head.flags, head.slot, head.last = flagBehind, pl.next, m.win.First()
+		head.flags = flagBehind
+		head.slot = pl.next
+		head.last = m.win.First()
 		m.send(rd, to, smr.Election, &head, nil, nil)
 		return
 	}
 	pl.behind = false
-	b.size, b.sentAt = max(b.size, min(firstBurst*link.Chunk(), link.Window())), now
+	b.size = max(b.size, min(firstBurst*link.Chunk(), link.Window()))
+	b.sentAt = now
 	for sent := 0; ; {
 		b.seq++
 		head.other = b.seq
@@ -193,7 +203,8 @@ func (m *MultiPaxos) sendPromise(now smr.Time, rd *smr.Ready) {
 		}
 		head.slot = pl.next
 		if lo > m.win.Last() {
-			head.flags, head.last = flagFinal, max(m.win.Last(), pl.next-1)
+			head.flags = flagFinal
+			head.last = max(m.win.Last(), pl.next-1)
 			m.send(rd, to, smr.Election, &head, nil, nil)
 			return
 		}
@@ -204,7 +215,8 @@ func (m *MultiPaxos) sendPromise(now smr.Time, rd *smr.Ready) {
 		run, next := m.win.Run(lo, hi, link.Chunk())
 		sent += len(run)
 		b.end = b.seq
-		head.last, pl.next = next-1, next
+		head.last = next - 1
+		pl.next = next
 		switch {
 		case next > m.win.Last():
 			head.flags = flagFinal
@@ -267,10 +279,11 @@ func (m *MultiPaxos) stepAccept(now smr.Time, p *peer, in *message) error {
 		m.unwanted = max(m.unwanted, in.known-uint64(in.wanted))
 	}
 	m.applyNotice()
-	if len(in.entries) > 0 && !fresh {
+	noneAccepted := len(in.entries) > 0 && !fresh
+	if noneAccepted {
 		m.reached(probe.MultiAcceptRepeated)
 	}
-	if len(in.entries) > 0 && !fresh || f.received < f.sent {
+	if noneAccepted || f.received < f.sent {
 		f.replyDue = true
 	}
 	return nil
@@ -299,7 +312,8 @@ func (m *MultiPaxos) follow(now smr.Time, id smr.NodeID, in *message) {
 // heardLeader records a message from the current leader.
 func (m *MultiPaxos) heardLeader(now smr.Time) {
 	m.timer.Restart(now)
-	m.heardAt, m.yielded = now, false
+	m.heardAt = now
+	m.yielded = false
 }
 
 // acceptHeld accepts proposals that the leader has sent by reference. The leader proposes the value
@@ -354,11 +368,18 @@ func (m *MultiPaxos) contradicts(e *window.Encoded, chosen bool) bool {
 	if slot == nil || m.sameValue(e, slot) {
 		return false
 	}
-	return slot.Ballot == e.Ballot || chosen && slot.Ballot > e.Ballot || slot.X.chosen && slot.Ballot < e.Ballot || chosen && slot.X.chosen
+	switch {
+	case slot.Ballot > e.Ballot:
+		return chosen
+	case slot.Ballot < e.Ballot:
+		return slot.X.chosen
+	}
+	return true // One ballot has proposed two values.
 }
 
 func (m *MultiPaxos) sameValue(e *window.Encoded, slot *window.Slot[slotState]) bool {
-	return slot.Sum == e.Sum && slot.Size() == len(e.Data) && slot.Membership == e.Membership && bytes.Equal(m.win.Data(e.Index), e.Data)
+	sameHeader := slot.Sum == e.Sum && slot.Size() == len(e.Data) && slot.Membership == e.Membership
+	return sameHeader && bytes.Equal(m.win.Data(e.Index), e.Data)
 }
 
 // reaccept changes the ballot of slot s and keeps its value.
@@ -390,11 +411,15 @@ func (m *MultiPaxos) advanceFrontier() (moved bool) {
 	for {
 		s := f.frontier + 1
 		slot := m.win.At(s)
-		if slot == nil || !m.isDurable(slot.Number) || roles.Ballot(slot.Ballot) != f.ballot && s > m.commit {
-			return f.frontier != before
+		if slot == nil || !m.isDurable(slot.Number) {
+			break
+		}
+		if roles.Ballot(slot.Ballot) != f.ballot && s > m.commit {
+			break
 		}
 		f.frontier = s
 	}
+	return f.frontier != before
 }
 
 // sendAccepted sends the leader one acknowledgement for all accepts and heartbeats since the last
@@ -402,7 +427,8 @@ func (m *MultiPaxos) advanceFrontier() (moved bool) {
 // does not mistake a slow disk for a dead peer.
 func (m *MultiPaxos) sendAccepted(now smr.Time, rd *smr.Ready) {
 	f := &m.following
-	if m.role != smr.Follower || m.leader == smr.None || f.ballot != m.promised || !m.promiseDurable() {
+	hasLeader := m.leader != smr.None && f.ballot == m.promised
+	if m.role != smr.Follower || !hasLeader || !m.promiseDurable() {
 		return
 	}
 	if now >= m.hangsAt() {
@@ -416,7 +442,9 @@ func (m *MultiPaxos) sendAccepted(now smr.Time, rd *smr.Ready) {
 		spans = m.spansWhere(f.frontier+1, m.win.Last(), func(slot *window.Slot[slotState]) bool {
 			return roles.Ballot(slot.Ballot) == f.ballot && m.isDurable(slot.Number)
 		})
-		moved = moved || f.newlyDurable && len(spans) > 0
+		if f.newlyDurable && len(spans) > 0 {
+			moved = true
+		}
 	}
 	f.newlyDurable = false
 	var kind smr.Kind
@@ -430,7 +458,9 @@ func (m *MultiPaxos) sendAccepted(now smr.Time, rd *smr.Ready) {
 	default:
 		return
 	}
-	f.heartbeatDue, f.replyDue, f.repliedAt = false, false, now
+	f.heartbeatDue = false
+	f.replyDue = false
+	f.repliedAt = now
 	head := message{typ: msgAccepted, ballot: f.ballot, slot: f.frontier, known: m.commit, other: f.echo}
 	if m.cfg.NonVoter {
 		head.flags = flagNonVoter
@@ -449,7 +479,8 @@ func (m *MultiPaxos) sendAccepted(now smr.Time, rd *smr.Ready) {
 // if the disk will count as hung by then.
 func (m *MultiPaxos) keepAliveAt() smr.Time {
 	f := &m.following
-	if f.top <= f.frontier || m.leader == smr.None || f.ballot != m.promised || !m.promiseDurable() {
+	hasLeader := m.leader != smr.None && f.ballot == m.promised
+	if f.top <= f.frontier || !hasLeader || !m.promiseDurable() {
 		return smr.Never
 	}
 	if at := f.repliedAt + m.cfg.Heartbeat; at < m.hangsAt() {

@@ -11,12 +11,12 @@ import (
 // proposal is the proposer state of this replica for one ballot. It covers phase 1 for the whole
 // log while the replica campaigns, and phase 2 in every slot while it leads.
 type proposal struct {
-	proposer      roles.Proposer
-	preVoteBallot roles.Ballot // the ballot that a pre-candidate would campaign with
-	preVotes      smr.Set      // the replicas that would promise it
-	retryAt       smr.Time
-	authority     roles.Ballot // the ballot whose leader asked for this campaign; 0 if none did
-	leading
+	proposer      roles.Proposer // idle unless this replica is a candidate or the leader
+	preVoteBallot roles.Ballot   // the ballot that a pre-candidate would campaign with
+	preVotes      smr.Set        // the replicas that would promise it
+	retryAt       smr.Time       // when unanswered requests are repeated; Never until one is sent
+	authority     roles.Ballot   // the ballot whose leader asked for this campaign; 0 if none did
+	leading                      // valid only at the leader; reset when it is elected
 }
 
 // phase1 tracks the reply of one acceptor to our pre-vote request or prepare.
@@ -37,7 +37,8 @@ func (m *MultiPaxos) timeout(now smr.Time) {
 			return
 		}
 	}
-	m.role, m.leader = smr.PreCandidate, smr.None
+	m.role = smr.PreCandidate
+	m.leader = smr.None
 	m.proposer.Phase = roles.Idle
 	m.timer.Restart(now)
 	m.preVoteBallot = m.nextBallot()
@@ -61,7 +62,8 @@ func (m *MultiPaxos) nextBallot() roles.Ballot {
 // from a leader (Ongaro's dissertation, 9.6).
 func (m *MultiPaxos) stepPreVote(now smr.Time, p *peer, in *message) {
 	quiet := now-m.heardAt >= m.cfg.ElectionMin && m.role != smr.Leader
-	p.preVoteAsked, p.granted = in.ballot, !m.cfg.NonVoter && quiet && in.ballot > m.promised
+	p.preVoteAsked = in.ballot
+	p.granted = !m.cfg.NonVoter && quiet && in.ballot > m.promised
 	if !p.granted {
 		m.reached(probe.MultiPollRefused)
 	}
@@ -89,11 +91,13 @@ func (m *MultiPaxos) countPreVotes(now smr.Time) {
 // promise is durable.
 func (m *MultiPaxos) campaign(now smr.Time) {
 	b := m.nextBallot()
-	m.role, m.leader = smr.Candidate, smr.None
+	m.role = smr.Candidate
+	m.leader = smr.None
 	m.proposer.Prepare(b)
 	m.promise(b)
 	m.timer.Restart(now)
-	m.yielded, m.authority = false, 0
+	m.yielded = false
+	m.authority = 0
 	m.event(now, smr.Campaign, b, smr.None)
 	for i := range m.peers {
 		m.peers[i].phase1 = phase1{cursor: m.commit + 1}
@@ -146,7 +150,8 @@ func (m *MultiPaxos) electorate() (asked smr.Set, from uint64) {
 // sendPrepares sends the pending pre-vote requests or prepares. A request to a replica outside the
 // electorate stays pending, because the electorate changes with the commit index.
 func (m *MultiPaxos) sendPrepares(now smr.Time, rd *smr.Ready) {
-	if (m.role == smr.Candidate || !m.cfg.PreVote) && !m.promiseDurable() {
+	awaitsPromise := m.role == smr.Candidate || !m.cfg.PreVote
+	if awaitsPromise && !m.promiseDurable() {
 		return
 	}
 	var have []span
@@ -161,7 +166,8 @@ func (m *MultiPaxos) sendPrepares(now smr.Time, rd *smr.Ready) {
 		m.retryAt = now + m.cfg.Heartbeat
 		var known uint64
 		if m.cfg.Reconfigures {
-			known, p.cursor = m.commit, max(p.cursor, first)
+			known = m.commit
+			p.cursor = max(p.cursor, first)
 		}
 		if m.role == smr.PreCandidate {
 			m.send(rd, p.id, smr.Election, &message{typ: msgPreVote, ballot: m.preVoteBallot, known: known}, nil, nil)
@@ -205,7 +211,7 @@ func (m *MultiPaxos) spansWhere(lo, hi uint64, match func(*window.Slot[slotState
 // collectsPromises reports whether this replica is a candidate, or a leader that lacks a phase 1
 // quorum of a coming epoch.
 func (m *MultiPaxos) collectsPromises() bool {
-	return m.role == smr.Candidate || m.role == smr.Leader && len(m.unprepared()) > 0
+	return m.role == smr.Candidate || (m.role == smr.Leader && len(m.unprepared()) > 0)
 }
 
 // stepPromise handles one page of a promise. A page counts only if it continues the earlier ones.
@@ -235,13 +241,18 @@ func (m *MultiPaxos) stepPromise(now smr.Time, pos int, in *message) error {
 	inTurn := in.flags&flagBehind == 0 && in.slot <= p.cursor && in.last+1 >= p.cursor
 	if !inTurn {
 		m.reached(probe.MultiPageOutOfTurn)
-		p.ask = p.ask || fresh && in.flags&(flagFinal|flagMore) != 0 // the burst has ended
+		burstEnded := fresh && in.flags&(flagFinal|flagMore) != 0
+		p.ask = p.ask || burstEnded
 		if m.win.Bytes()-m.retained >= m.cfg.Inflight {
 			return nil // leave room for the missing page
 		}
 	}
 	for i := range in.entries {
-		if e := &in.entries[i]; e.Index >= first && !m.adopt(e, e.Index <= in.known) {
+		e := &in.entries[i]
+		if e.Index < first {
+			continue
+		}
+		if !m.adopt(e, e.Index <= in.known) {
 			return nil // no room: drop the page
 		}
 	}

@@ -30,7 +30,8 @@ func (m *MultiPaxos) isMember() bool {
 func (m *MultiPaxos) mayCampaign() bool {
 	epochs := m.upTo(m.commit)
 	for i := range epochs {
-		superseded := epochs[i].slot < m.dismissed || i+1 < len(epochs) && epochs[i+1].slot <= m.settled
+		successorSettled := i+1 < len(epochs) && epochs[i+1].slot <= m.settled
+		superseded := epochs[i].slot < m.dismissed || successorSettled
 		if epochs[i].Voters.Has(m.self) && !superseded {
 			return true
 		}
@@ -43,7 +44,8 @@ func (m *MultiPaxos) mayCampaign() bool {
 // so if this replica knows as much of the log and is a voter. If it knows more, it is enough that it
 // may campaign, or that the new voters can do without either of them.
 func (m *MultiPaxos) dismisses(pos int, in *message) bool {
-	if in.ballot <= m.promised && in.typ != msgPreVote || m.votes(pos) {
+	harmless := in.ballot <= m.promised && in.typ != msgPreVote
+	if harmless || m.votes(pos) {
 		return false
 	}
 	if in.known < m.commit {
@@ -79,7 +81,8 @@ func (m *MultiPaxos) stepDismiss(now smr.Time, in *message) {
 		return
 	}
 	if in.flags&flagSettled != 0 {
-		m.settled, m.dismissed = max(m.settled, in.known), max(m.dismissed, in.known+1)
+		m.settled = max(m.settled, in.known)
+		m.dismissed = max(m.dismissed, in.known+1)
 	}
 	answered := in.ballot == m.proposer.Ballot
 	if m.role == smr.PreCandidate {
@@ -101,9 +104,11 @@ func (m *MultiPaxos) survivesRejection(now smr.Time, pos int, ballot, higher rol
 	if !m.peers[pos].status.isMember() {
 		return true
 	}
-	owner, former := m.cfg.Position(higher.Node()), votersOf(m.epochs[:m.current])
+	owner := m.cfg.Position(higher.Node())
+	former := votersOf(m.epochs[:m.current])
 	rival := owner < 0 || !former.Has(owner) || m.inForce().Voters.Has(owner)
-	if rival || ballot != m.proposer.Ballot || higher <= ballot || !m.knowsAllChosen() || m.transfer.active() {
+	outdated := ballot != m.proposer.Ballot || higher <= ballot
+	if rival || outdated || !m.knowsAllChosen() || m.transfer.active() {
 		return false
 	}
 	m.becomeFollower(now, smr.None)

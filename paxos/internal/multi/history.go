@@ -16,7 +16,7 @@ type epoch struct {
 	smr.Membership
 	slot   uint64 // the slot of its entry; 0 for the initial membership
 	start  uint64 // the first slot that it governs
-	q1, q2 int
+	q1, q2 int    // the sizes of the phase 1 and phase 2 quorums among its voters
 }
 
 // count returns the number of voters in s.
@@ -196,7 +196,8 @@ func (m *MultiPaxos) parseMeta(index uint64, meta []byte) (epochs []epoch, err e
 	if len(meta) < metaSize || binary.LittleEndian.Uint64(meta) != index {
 		return nil, codec.Malformed("metadata of %d bytes does not match a snapshot at slot %d", len(meta), index)
 	}
-	if meta = meta[metaSize:]; len(meta) == 0 {
+	meta = meta[metaSize:]
+	if len(meta) == 0 {
 		return []epoch{m.newEpoch(0, m.cfg.InitialMembership())}, nil
 	}
 	if len(meta) < 8+2*epochSize || (len(meta)-8)%epochSize != 0 {
@@ -211,7 +212,10 @@ func (m *MultiPaxos) parseMeta(index uint64, meta []byte) (epochs []epoch, err e
 			return nil, err
 		}
 		e := m.newEpoch(binary.LittleEndian.Uint64(pair), members)
-		if n := len(epochs); e.slot > index || n == 0 && e.start > index+1 || n > 0 && e.slot <= epochs[n-1].slot {
+		n := len(epochs)
+		startsLate := n == 0 && e.start > index+1
+		outOfOrder := n > 0 && e.slot <= epochs[n-1].slot
+		if e.slot > index || startsLate || outOfOrder {
 			return nil, codec.Malformed("the snapshot at slot %d has an unexpected membership for slot %d", index, e.slot)
 		}
 		epochs = append(epochs, e)

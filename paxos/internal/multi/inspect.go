@@ -135,10 +135,11 @@ func label(frame []byte) string {
 
 // describeRecord formats a WAL record for a transcript.
 func describeRecord(b []byte) string {
-	if len(b) < recordHeadSize || b[0] != recordEntries && b[0] != recordBaseline {
+	if len(b) < recordHeadSize || (b[0] != recordEntries && b[0] != recordBaseline) {
 		return fmt.Sprintf("not a Multi-Paxos record: %d bytes", len(b))
 	}
-	promised, commit := roles.Ballot(binary.LittleEndian.Uint64(b[8:])), binary.LittleEndian.Uint64(b[16:])
+	promised := roles.Ballot(binary.LittleEndian.Uint64(b[8:]))
+	commit := binary.LittleEndian.Uint64(b[16:])
 	if b[0] == recordBaseline {
 		return fmt.Sprintf("checkpoint at snapshot %d: promised %v", commit, promised)
 	}
@@ -147,19 +148,25 @@ func describeRecord(b []byte) string {
 
 // AuditPeer verifies what this replica believes about another one. Only "consbench check" calls it.
 func (m *MultiPaxos) AuditPeer(other smr.Core) error {
-	p, b, f := other.(*MultiPaxos), m.proposer.Ballot, &m.following
+	p := other.(*MultiPaxos)
+	b := m.proposer.Ballot
+	f := &m.following
 	promised := m.role >= smr.Candidate && m.proposer.Promises.Has(p.self) && p.promised <= b
 	if promised && (p.promised < b || !p.promiseDurable()) {
 		return fmt.Errorf("counts a promise of ballot %v that %v has not durably given", b, p.cfg.ID)
 	}
 	for s := m.commit + 1; s <= m.commit+roles.AuditedSlots; s++ {
-		switch ours, theirs := m.win.At(s), p.win.At(s); {
-		case f.ballot == m.promised && f.base < s && s <= max(f.received, f.frontier) && m.at(s).Accepted != f.ballot:
+		ours, theirs := m.win.At(s), p.win.At(s)
+		assumesAccepted := f.ballot == m.promised && f.base < s && s <= max(f.received, f.frontier)
+		peerMayHaveLearned := theirs != nil && (theirs.X.chosen || theirs.Number == replayed)
+		proposed := m.role == smr.Leader && p.promised <= b && s <= m.last
+		switch {
+		case assumesAccepted && m.at(s).Accepted != f.ballot:
 			return fmt.Errorf("assumes that it has accepted slot %d in ballot %v, but has not", s, f.ballot)
-		case s <= p.commit || theirs != nil && (theirs.X.chosen || theirs.Number == replayed): // The peer may have learned it.
+		case s <= p.commit || peerMayHaveLearned:
 		case promised && s >= m.newest().start && !p.at(s).Supports(b, m.at(s).Accepted):
 			return fmt.Errorf("counts the promise of %v for ballot %v, but has not adopted its proposal in slot %d", p.cfg.ID, b, s)
-		case m.role == smr.Leader && p.promised <= b && s <= m.last && ours.X.learner.Acceptors.Has(p.self) && p.at(s).Accepted < b:
+		case proposed && ours.X.learner.Acceptors.Has(p.self) && p.at(s).Accepted < b:
 			return fmt.Errorf("counts an acceptance of slot %d in ballot %v that %v has not given", s, b, p.cfg.ID)
 		}
 	}

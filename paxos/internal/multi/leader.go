@@ -13,16 +13,16 @@ import (
 // leading is the leader's state in phase 2. The fields named ...End, here and in progress, are byte
 // offsets in the sequence of encoded entries above base. They start at 0 in each ballot.
 type leading struct {
-	base      uint64  // the commit index when this replica was elected
-	inherited uint64  // the highest slot inherited from earlier ballots
-	last      uint64  // the highest slot proposed; the in-memory log may hold inherited slots above it
-	adopted   []span  // the ballots under which the leader held the inherited slots when it was elected
-	own       uint64  // the local acceptances in (base, own] have been counted
-	confirmed smr.Set // the voters that have replied in this ballot since the election, and the leader
-	serving   bool    // all inherited slots are chosen, and confirmed has q2 voters
-	change    []byte  // the data of a membership entry that is waiting for a slot; nil if there is none
-	announced uint64  // the start of the last epoch that the peers were told to be in force
-	transfer  transfer
+	base      uint64   // the commit index when this replica was elected
+	inherited uint64   // the highest slot inherited from earlier ballots
+	last      uint64   // the highest slot proposed; the in-memory log may hold inherited slots above it
+	adopted   []span   // the ballots under which the leader held the inherited slots when it was elected
+	own       uint64   // the local acceptances in (base, own] have been counted
+	confirmed smr.Set  // the voters that have replied in this ballot since the election, and the leader
+	serving   bool     // all inherited slots are chosen, and confirmed has q2 voters
+	change    []byte   // the data of a membership entry that is waiting for a slot; nil if there is none
+	announced uint64   // the start of the last epoch that the peers were told to be in force
+	transfer  transfer // while it is active, the leader takes no commands
 
 	lastEnd     uint64 // the end of the last proposal
 	commitEnd   uint64 // the end of the slot at the commit index
@@ -31,33 +31,34 @@ type leading struct {
 
 // progress is what the leader knows about one peer.
 type progress struct {
-	acked        uint64 // each slot in (base, acked] is durable at the peer, and accepted or known to be chosen
-	ackedEnd     uint64 // the end of slot acked
-	next         uint64 // the next slot to send for the first time
-	sentEnd      uint64 // the end of slot next-1
-	known        uint64 // the peer's commit index
-	replies      uint64 // see smr.ProgressReporter
-	gaps         []span // the gaps that the peer reported last
-	snapshot     bool   // the peer needs slots that have left the in-memory log
-	nonVoter     bool   // the peer has lost its WAL; its acknowledgements only control what is sent
-	heartbeatDue bool   // a heartbeat is due
-	sentAt       smr.Time
+	acked        uint64   // each slot in (base, acked] is durable at the peer, and accepted or known to be chosen
+	ackedEnd     uint64   // the end of slot acked; at most sentEnd
+	next         uint64   // the next slot to send for the first time; always above acked
+	sentEnd      uint64   // the end of slot next-1
+	known        uint64   // the peer's commit index
+	replies      uint64   // see smr.ProgressReporter
+	gaps         []span   // the gaps that the peer reported last
+	snapshot     bool     // the peer needs slots that have left the in-memory log
+	nonVoter     bool     // the peer has lost its WAL; its acknowledgements only control what is sent
+	heartbeatDue bool     // a heartbeat is due
+	sentAt       smr.Time // when the last accept or heartbeat was sent, or when this replica was elected
 	repliedAt    smr.Time // when the peer last replied, or when this replica was elected
 
 	// backlog is the commit index when the peer was last found to have missed something. Sending
 	// it the slots up to there counts as catch-up. It affects only the statistics.
 	backlog uint64
 
-	status  peerStatus
-	logged  uint64   // the peer's last commit index whose epoch it durably knew to be in force
-	leaveAt smr.Time // when a leaving peer is dismissed even if it has not replied
+	status  peerStatus // what the leader sends to the peer
+	logged  uint64     // the peer's last commit index whose epoch it durably knew to be in force
+	leaveAt smr.Time   // when a leaving peer is dismissed even if it has not replied
 }
 
 // becomeLeader starts phase 2.
 func (m *MultiPaxos) becomeLeader(now smr.Time) {
 	b := m.proposer.Ballot
 	m.proposer.Accept()
-	m.role, m.leader = smr.Leader, m.cfg.ID
+	m.role = smr.Leader
+	m.leader = m.cfg.ID
 	m.timer.Stop()
 	m.contacts.Reset(now)
 	m.leading = leading{base: m.commit, inherited: m.win.Last(), last: m.commit, own: m.commit}
@@ -117,15 +118,18 @@ func (m *MultiPaxos) Propose(now smr.Time, tag smr.Tag, data []byte) error {
 	}
 	size := uint64(window.EncodedSize(len(data)))
 	s := m.last + 1
-	if m.transfer.active() || m.cfg.Reconfigures && (m.change != nil || !m.isFree(s)) {
+	heldByChange := m.cfg.Reconfigures && (m.change != nil || !m.isFree(s))
+	if m.transfer.active() || heldByChange {
 		return smr.ErrFull
 	}
 	if m.windowFull(size) {
 		m.reached(probe.MultiWindowFull)
 		return smr.ErrFull
 	}
-	if m.put(tag, &window.Encoded{Ballot: uint64(m.proposer.Ballot), Index: s, Data: data}) == nil {
-		if m.advanceDurable(); m.durable < m.commit {
+	slot := m.put(tag, &window.Encoded{Ballot: uint64(m.proposer.Ballot), Index: s, Data: data})
+	if slot == nil {
+		m.advanceDurable()
+		if m.durable < m.commit {
 			m.blockedAt = min(m.blockedAt, now)
 		}
 		return smr.ErrFull
@@ -137,7 +141,9 @@ func (m *MultiPaxos) Propose(now smr.Time, tag smr.Tag, data []byte) error {
 // windowFull reports whether the open slots leave no room for an entry of the given encoded size.
 func (m *MultiPaxos) windowFull(size uint64) bool {
 	open := m.lastEnd - m.commitEnd
-	return open > 0 && open+size > uint64(m.cfg.Inflight) || m.last+1-m.commit > m.ring/4
+	tooManyBytes := open > 0 && open+size > uint64(m.cfg.Inflight)
+	tooManySlots := m.last+1-m.commit > m.ring/4
+	return tooManyBytes || tooManySlots
 }
 
 // diskBlocksCluster reports whether this leader's disk is stalling a cluster that could continue
@@ -168,8 +174,12 @@ func (m *MultiPaxos) acceptedBy(pos int, lo, hi uint64) {
 		return
 	}
 	for s := max(lo, m.commit+1); s <= min(hi, m.last); s++ {
-		slot, e := m.win.At(s), m.governing(s)
-		if e.Voters.Has(pos) && slot.X.learner.Accepted(pos, m.proposer.Ballot, e.q2) {
+		slot := m.win.At(s)
+		e := m.governing(s)
+		if !e.Voters.Has(pos) {
+			continue
+		}
+		if slot.X.learner.Accepted(pos, m.proposer.Ballot, e.q2) {
 			slot.X.chosen = true
 		}
 	}
@@ -205,7 +215,8 @@ func (m *MultiPaxos) stepAccepted(now smr.Time, pos int, in *message) {
 			p.status = member
 		}
 		if p.known >= m.base && p.next <= p.known { // the peer caught up through another leader or a snapshot
-			p.next, p.sentEnd = p.known+1, m.endOf(p.known)
+			p.next = p.known + 1
+			p.sentEnd = m.endOf(p.known)
 		}
 		m.noteGaps(p, in)
 		if m.reads.Leases() && !p.nonVoter {
@@ -236,9 +247,11 @@ func (m *MultiPaxos) advanceAcked(pos int, frontier uint64) {
 		return
 	}
 	m.acceptedBy(pos, p.acked+1, frontier)
-	p.acked, p.ackedEnd = frontier, m.endOf(frontier)
+	p.acked = frontier
+	p.ackedEnd = m.endOf(frontier)
 	if p.next <= p.acked {
-		p.next, p.sentEnd = p.acked+1, p.ackedEnd
+		p.next = p.acked + 1
+		p.sentEnd = p.ackedEnd
 	}
 	p.ackedEnd = min(p.ackedEnd, p.sentEnd)
 }

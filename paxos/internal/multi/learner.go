@@ -10,8 +10,8 @@ import (
 
 // learned is the learner state of this replica.
 type learned struct {
-	commit    uint64 // all slots up to here are known to be chosen
-	delivered uint64 // all slots up to here were returned in Ready.Committed
+	commit    uint64 // all slots up to here are known to be chosen; it only grows
+	delivered uint64 // all slots up to here were returned in Ready.Committed; at most commit
 }
 
 // advanceCommit advances the commit index over the slots that are marked as chosen.
@@ -42,10 +42,11 @@ func (m *MultiPaxos) applyNotice() {
 	f := &m.following
 	for m.commit < f.notice {
 		slot := m.win.At(m.commit + 1)
-		if slot == nil || !slot.X.chosen && !roles.Confirms(roles.Ballot(slot.Ballot), f.ballot) {
-			if slot != nil {
-				m.reached(probe.MultiNoticeUnconfirmed)
-			}
+		if slot == nil {
+			return
+		}
+		if !slot.X.chosen && !roles.Confirms(roles.Ballot(slot.Ballot), f.ballot) {
+			m.reached(probe.MultiNoticeUnconfirmed)
 			return
 		}
 		m.commitNext(slot)
@@ -81,7 +82,9 @@ func (m *MultiPaxos) appendGaps(spans []span, limit int) []span {
 		case s <= f.base:
 			held = roles.Ballot(slot.Ballot)
 		}
-		if n := len(spans); n > first && spans[n-1].hi == s-1 && spans[n-1].ballot == held && s != f.base+1 {
+		n := len(spans)
+		extendsLast := n > first && spans[n-1].hi == s-1 && spans[n-1].ballot == held
+		if extendsLast && s != f.base+1 { // No gap crosses base.
 			spans[n-1].hi = s
 		} else if n-first < limit {
 			spans = append(spans, span{s, s, held})
@@ -126,7 +129,8 @@ func (m *MultiPaxos) stepLearn(now smr.Time, from smr.NodeID, in *message) error
 	m.applyNotice()
 	if f := &m.following; in.ballot == f.ballot && m.leader == from {
 		m.heardLeader(now) // its heartbeats may be queued behind these messages
-		f.echo, f.replyDue = max(f.echo, in.other), true
+		f.echo = max(f.echo, in.other)
+		f.replyDue = true
 	}
 	return nil
 }

@@ -12,12 +12,12 @@ import (
 
 // storage holds the in-memory log and tracks which parts of it are logged and durable.
 type storage struct {
-	win       *window.Window[slotState]
-	number    uint64   // the number of the last Ready with records
-	persisted uint64   // all Readys up to this number are durable
-	durable   uint64   // all slots up to here are durable; advanceDurable updates it on demand
-	wroteAt   smr.Time // when the disk last completed a write or had no entries pending
-	blockedAt smr.Time // since when proposals are refused because the local disk is behind; otherwise Never
+	win       *window.Window[slotState] // only slots above the commit index may be empty
+	number    uint64                    // the number of the last Ready with records
+	persisted uint64                    // all Readys up to this number are durable; at most number
+	durable   uint64                    // all slots up to here are durable; advanceDurable updates it on demand
+	wroteAt   smr.Time                  // when the disk last completed a write or had no entries pending
+	blockedAt smr.Time                  // since when proposals are refused because the local disk is behind; otherwise Never
 
 	dirtyLo, dirtyHi uint64 // this range contains every slot that is not yet logged (Number 0)
 	entriesNumber    uint64 // the last Ready that logged new entries
@@ -26,7 +26,7 @@ type storage struct {
 	commitDue    bool   // an epoch has come into force, so the next Ready must log the commit index
 	commitNumber uint64 // the last Ready that did so
 
-	applied  uint64 // all slots up to here are applied
+	applied  uint64 // all slots up to here are applied; at most delivered
 	retained int    // bytes of applied entries in memory
 	unwanted uint64 // no replica will ask for slots up to here, unless it loses its disk
 	snapshot uint64 // the index of the newest durable snapshot, local or installed
@@ -38,7 +38,7 @@ type storage struct {
 const replayed = math.MaxUint64
 
 func (m *MultiPaxos) isDurable(number uint64) bool {
-	return number == replayed || number != 0 && number <= m.persisted
+	return number == replayed || (number != 0 && number <= m.persisted)
 }
 
 // commitLogged reports whether the epoch in force would still be in force after a restart.
@@ -46,7 +46,8 @@ func (m *MultiPaxos) commitLogged() bool { return !m.commitDue && m.commitNumber
 
 // markDirty records that slot s must be logged.
 func (m *MultiPaxos) markDirty(s uint64) {
-	m.dirtyLo, m.dirtyHi = min(m.dirtyLo, s), max(m.dirtyHi, s)
+	m.dirtyLo = min(m.dirtyLo, s)
+	m.dirtyHi = max(m.dirtyHi, s)
 	m.durable = min(m.durable, s-1)
 }
 
@@ -140,9 +141,20 @@ func (m *MultiPaxos) Applied(index uint64) {
 	for ; m.applied < index; m.applied++ {
 		m.retained += window.EncodedSize(m.win.At(m.applied + 1).Size())
 	}
-	first, retained, wanted := m.win.First(), m.retained, m.wanted()
-	for first <= m.applied && (retained > m.cfg.Retain || retained > m.cfg.Spare() && first < wanted || m.applied-first >= m.ring/2) {
-		if m.pinned != 0 && first > m.pinned && retained <= m.cfg.Retain+m.cfg.Inflight && m.applied-first < m.ring/2 {
+	first := m.win.First()
+	retained := m.retained
+	wanted := m.wanted()
+	for first <= m.applied {
+		tooManyBytes := retained > m.cfg.Retain
+		tooManySlots := m.applied-first >= m.ring/2
+		unneeded := retained > m.cfg.Spare() && first < wanted
+		if !tooManyBytes && !tooManySlots && !unneeded {
+			break
+		}
+		// The slots after a snapshot in progress stay for its checkpoint, as long as there is room.
+		pinned := m.pinned != 0 && first > m.pinned
+		hasRoom := retained <= m.cfg.Retain+m.cfg.Inflight && !tooManySlots
+		if pinned && hasRoom {
 			break
 		}
 		retained -= window.EncodedSize(m.win.At(first).Size())
@@ -184,7 +196,8 @@ func (m *MultiPaxos) record(rd *smr.Ready, typ byte, commit uint64, run []byte) 
 func (m *MultiPaxos) writeRecords(rd *smr.Ready) {
 	newPromise := m.promised != 0 && m.promiseNumber == 0
 	dirty := m.dirtyLo <= m.dirtyHi
-	if !newPromise && !dirty && !m.baseline && !m.commitDue {
+	recordDue := m.baseline || m.commitDue
+	if !newPromise && !dirty && !recordDue {
 		return
 	}
 	m.number++
@@ -216,7 +229,8 @@ func (m *MultiPaxos) writeRecords(rd *smr.Ready) {
 		m.entriesNumber = m.number
 	}
 	if m.commitDue {
-		m.commitDue, m.commitNumber = false, m.number
+		m.commitDue = false
+		m.commitNumber = m.number
 	}
 	m.clearDirty()
 	m.baseline = false

@@ -38,8 +38,10 @@ func (m *MultiPaxos) Ready(now smr.Time, rd *smr.Ready) {
 		if m.reads != nil {
 			m.readyReads(now, rd)
 		}
-		rd.Events, m.events = append(rd.Events, m.events...), m.events[:0]
-		rd.Lost, m.lost = append(rd.Lost, m.lost...), m.lost[:0]
+		rd.Events = append(rd.Events, m.events...)
+		m.events = m.events[:0]
+		rd.Lost = append(rd.Lost, m.lost...)
+		m.lost = m.lost[:0]
 	}
 	m.deliver(rd)
 }

@@ -107,8 +107,13 @@ func (m *MultiPaxos) isFree(s uint64) bool { return m.inherited < s && s <= m.li
 
 // proposeOwn proposes a membership or a no-op in the next slot, and reports whether there was room.
 func (m *MultiPaxos) proposeOwn(e *window.Encoded) bool {
-	e.Ballot, e.Index = uint64(m.proposer.Ballot), m.last+1
-	if !m.isFree(e.Index) || m.windowFull(uint64(window.EncodedSize(len(e.Data)))) || m.put(0, e) == nil {
+	e.Ballot = uint64(m.proposer.Ballot)
+	e.Index = m.last + 1
+	size := uint64(window.EncodedSize(len(e.Data)))
+	if !m.isFree(e.Index) || m.windowFull(size) {
+		return false
+	}
+	if m.put(0, e) == nil {
 		return false
 	}
 	m.open(e.Index, m.proposer.Ballot)
@@ -204,15 +209,22 @@ func (m *MultiPaxos) initialStatus(i int) peerStatus {
 func (m *MultiPaxos) updateStatuses(now smr.Time) {
 	members := membersOf(m.epochs[m.current:])
 	for i := range m.peers {
-		switch p := &m.peers[i]; {
-		case i == m.self || members.Has(i) == p.status.isMember() && p.status != leaving:
+		p := &m.peers[i]
+		upToDate := members.Has(i) == p.status.isMember() && p.status != leaving
+		switch {
+		case i == m.self || upToDate:
 		case members.Has(i):
 			p.link.Reset(now)
-			p.status, p.snapshot, p.heartbeatDue, p.backlog = joining, false, true, m.commit
+			p.status = joining
+			p.snapshot = false
+			p.heartbeatDue = true
+			p.backlog = m.commit
 		case p.status != leaving:
-			p.status, p.leaveAt = leaving, now+m.cfg.ElectionMax
+			p.status = leaving
+			p.leaveAt = now + m.cfg.ElectionMax
 		case m.isSettled() && (m.informed(i) || now >= p.leaveAt):
-			p.status, p.dismissal = outsider, m.proposer.Ballot
+			p.status = outsider
+			p.dismissal = m.proposer.Ballot
 		}
 	}
 }

@@ -29,7 +29,11 @@ func (m *MultiPaxos) Restore(index uint64, meta []byte) error {
 		return err
 	}
 	m.win.Release(index)
-	m.commit, m.delivered, m.applied, m.snapshot, m.durable = index, index, index, index, index
+	m.commit = index
+	m.delivered = index
+	m.applied = index
+	m.snapshot = index
+	m.durable = index
 	m.setEpochs(epochs)
 	return nil
 }
@@ -55,15 +59,18 @@ func (m *MultiPaxos) Replay(record []byte) error {
 		return codec.Malformed("record of type %d is invalid", typ)
 	}
 	if promised > m.promised {
-		m.promised, m.promiseNumber = promised, replayed
+		m.promised = promised
+		m.promiseNumber = replayed
 	}
 	for len(run) > 0 {
 		e, rest, err := window.Decode(run)
 		if err != nil {
 			return codec.Malformed("entry in a record: %v", err)
 		}
-		if e.Index == 0 || e.Index > codec.MaxSlot || !roles.Valid(roles.Ballot(e.Ballot)) || roles.Ballot(e.Ballot) > promised {
-			return codec.Malformed("record has an invalid entry: slot %d, ballot %v, promise %v", e.Index, roles.Ballot(e.Ballot), promised)
+		b := roles.Ballot(e.Ballot)
+		validSlot := e.Index != 0 && e.Index <= codec.MaxSlot
+		if !validSlot || !roles.Valid(b) || b > promised {
+			return codec.Malformed("record has an invalid entry: slot %d, ballot %v, promise %v", e.Index, b, promised)
 		}
 		if err := m.replayEntry(&e); err != nil {
 			return err
@@ -110,7 +117,8 @@ func (m *MultiPaxos) Snapshotted(index uint64) {
 	switch {
 	case index <= m.snapshot:
 	case m.win.First() <= index+1:
-		m.snapshot, m.baseline = index, true
+		m.snapshot = index
+		m.baseline = true
 	default:
 		m.reached(probe.MultiBaselineGivenUp)
 	}
@@ -143,9 +151,13 @@ func (m *MultiPaxos) Installed(now smr.Time, index uint64, meta []byte) {
 		m.commit = index
 		m.setEpochs(epochs)
 	}
-	m.delivered, m.applied, m.snapshot, m.retained = index, index, index, 0
+	m.delivered = index
+	m.applied = index
+	m.snapshot = index
+	m.retained = 0
 	m.durable = max(m.durable, index)
-	m.baseline, m.pinned = true, 0
+	m.baseline = true
+	m.pinned = 0
 	m.applyNotice()
 	m.following.replyDue = true
 	for i := range m.peers {

@@ -36,30 +36,30 @@ var Protocol = smr.Protocol{
 // a proposer while it campaigns or leads. It implements smr.Core, smr.Pacer, smr.ReadIndexer,
 // smr.Reconfigurer, smr.Transferer and smr.ProgressReporter.
 type MultiPaxos struct {
-	cfg  smr.Config
-	self int    // this replica's position in cfg.Peers
-	ring uint64 // the number of slots that the in-memory log can hold
+	cfg  smr.Config // constant after New
+	self int        // this replica's position in cfg.Peers
+	ring uint64     // the number of slots that the in-memory log can hold
 
-	role     smr.Role
-	leader   smr.NodeID // the current leader, which may be this replica; None if unknown
-	timer    timer.Election
-	yielded  bool           // the timer was restarted for a candidate since the last leader contact or own campaign
-	contacts timer.Contacts // at the leader: when each peer last replied in this ballot
-	heardAt  smr.Time       // when a valid leader was last heard; used for pre-votes and leases
-	seen     roles.Ballot   // the highest ballot seen; our next ballot will be higher
-	followed roles.Ballot   // the last ballot for which a Following event was reported
-	peers    []peer
+	role     smr.Role           // a candidate or leader has promised its own ballot, and no higher one
+	leader   smr.NodeID         // the current leader, which may be this replica; None if unknown
+	timer    timer.Election     // stopped while this replica leads
+	yielded  bool               // the timer was restarted for a candidate since the last leader contact or own campaign
+	contacts timer.Contacts     // at the leader: when each peer last replied in this ballot
+	heardAt  smr.Time           // when a valid leader was last heard; used for pre-votes and leases
+	seen     roles.Ballot       // the highest ballot seen; our next ballot will be higher
+	followed roles.Ballot       // the last ballot for which a Following event was reported
+	peers    []peer             // indexed like cfg.Peers, including this replica
 	reads    *readindex.Tracker // nil unless cfg.ReadMode needs a read index
 
-	acceptor       // promises and acceptances
-	proposal       // our own ballot, as candidate or leader
-	learned        // what is chosen
-	history        // who the members are
-	dismissalState // whether former voters are still needed
-	storage        // what is logged and durable
-	outputs        // what the next Ready reports
-	in             message
-	started        bool
+	acceptor               // promises and acceptances
+	proposal               // our own ballot, as candidate or leader
+	learned                // what is chosen
+	history                // who the members are
+	dismissalState         // whether former voters are still needed
+	storage                // what is logged and durable
+	outputs                // what the next Ready reports
+	in             message // the message being handled; it holds no entries between calls
+	started        bool    // Start has ended recovery; until then, Ready only delivers chosen entries
 }
 
 // slotState is stored with each entry in the in-memory log.
@@ -71,9 +71,9 @@ type slotState struct {
 
 // peer is what this replica knows about another one.
 type peer struct {
-	id   smr.NodeID
-	down bool      // the driver reports that the connection is down
-	link flow.Link // flow control; it outlives a ballot
+	id   smr.NodeID // constant after New
+	down bool       // the driver reports that the connection is down
+	link flow.Link  // flow control; it outlives a ballot
 
 	progress // used while we lead
 	phase1   // used while we campaign, and while we lead and need the promises of new voters
@@ -86,12 +86,12 @@ type peer struct {
 
 // outputs collects what the next Ready returns.
 type outputs struct {
-	events []smr.Event
-	lost   []smr.Tag
-	heads  []byte // the record and message headers of the last Ready
+	events []smr.Event // the events since the last Ready, oldest first
+	lost   []smr.Tag   // the proposals to report as lost; each tag is reported once
+	heads  []byte      // the record and message headers of the last Ready
 
-	spanBuf  [maxSpans + flow.MaxGaps]span // scratch space
-	rangeBuf [flow.MaxGaps]flow.Range
+	spanBuf  [maxSpans + flow.MaxGaps]span // scratch space for the spans of the message being built
+	rangeBuf [flow.MaxGaps]flow.Range      // scratch space for noteGaps
 }
 
 // New returns an empty replica, or an error if cfg is invalid. Call Restore, Replay and Start next.
@@ -107,9 +107,11 @@ func New(cfg smr.Config) (*MultiPaxos, error) {
 		if id > roles.MaxNode || id == smr.None {
 			return nil, fmt.Errorf("paxos: replica ID %d is out of range; use 1 to %d", id, roles.MaxNode)
 		}
-		m.peers[i].id, m.peers[i].link = id, flow.NewLink(&cfg)
+		m.peers[i].id = id
+		m.peers[i].link = flow.NewLink(&cfg)
 	}
-	m.heardAt, m.blockedAt = -cfg.ElectionMin, smr.Never
+	m.heardAt = -cfg.ElectionMin
+	m.blockedAt = smr.Never
 	m.earlier.heardAt = m.heardAt
 	m.win = window.New[slotState](window.Size(&cfg), 0)
 	m.win.Share(cfg.Memory)
@@ -123,7 +125,8 @@ func New(cfg smr.Config) (*MultiPaxos, error) {
 
 // Start implements smr.Core.
 func (m *MultiPaxos) Start(now smr.Time) {
-	m.started, m.commitDue = true, false
+	m.started = true
+	m.commitDue = false
 	m.clearDirty()
 	m.timer.Restart(now)
 	if m.reads.Leases() {
@@ -257,7 +260,9 @@ func (m *MultiPaxos) Persisted(now smr.Time, number uint64) {
 	if m.overwritten > m.persisted && m.overwritten <= number {
 		m.reached(probe.MultiOverwrittenPersisted)
 	}
-	m.persisted, m.wroteAt, m.blockedAt = number, now, smr.Never
+	m.persisted = number
+	m.wroteAt = now
+	m.blockedAt = smr.Never
 	switch m.role {
 	case smr.Candidate:
 		m.promiseSelf(now)
@@ -302,7 +307,8 @@ func (m *MultiPaxos) becomeFollower(now smr.Time, leader smr.NodeID) {
 		}
 		m.timer.Restart(now)
 	}
-	m.role, m.leader = smr.Follower, leader
+	m.role = smr.Follower
+	m.leader = leader
 	m.proposer.Phase = roles.Idle
 }
 

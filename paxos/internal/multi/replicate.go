@@ -54,7 +54,8 @@ func (m *MultiPaxos) sendInherited(now smr.Time, rd *smr.Ready, p *peer) {
 	}
 	last := m.adopted[len(m.adopted)-1].hi
 	if end := m.endOf(last); end > uint64(p.link.Chunk()) {
-		p.next, p.sentEnd = last+1, end
+		p.next = last + 1
+		p.sentEnd = end
 		m.sendAccept(now, rd, p, smr.Replication, m.adopted, nil)
 	}
 }
@@ -89,12 +90,14 @@ func (m *MultiPaxos) noteGaps(p *peer, in *message) {
 	p.gaps = p.gaps[:0]
 	ranges := m.rangeBuf[:0]
 	for _, g := range in.gaps {
-		if g.hi = min(g.hi, p.next-1); g.lo > g.hi {
+		g.hi = min(g.hi, p.next-1)
+		if g.lo > g.hi {
 			break
 		}
 		if m.base < g.lo && g.lo <= p.acked {
 			m.reached(probe.MultiAckTakenBack)
-			p.acked, p.ackedEnd = g.lo-1, min(m.endOf(g.lo-1), p.sentEnd)
+			p.acked = g.lo - 1
+			p.ackedEnd = min(m.endOf(g.lo-1), p.sentEnd)
 		}
 		p.gaps = append(p.gaps, g)
 		ranges = append(ranges, flow.Range{Lo: g.lo, Hi: g.hi})
@@ -160,7 +163,8 @@ func (m *MultiPaxos) sendAccept(now smr.Time, rd *smr.Ready, p *peer, kind smr.K
 // acceptHead returns the header of an accept, which carries the commit index as a notice. Every
 // accept serves as a heartbeat, so the next heartbeat is postponed.
 func (m *MultiPaxos) acceptHead(now smr.Time, p *peer, kind smr.Kind, seq uint64) message {
-	p.heartbeatDue, p.sentAt = false, now
+	p.heartbeatDue = false
+	p.sentAt = now
 	var flags uint8
 	if m.cfg.Reconfigures && m.isSettled() {
 		flags = flagSettled

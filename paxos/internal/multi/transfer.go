@@ -50,7 +50,10 @@ func (m *MultiPaxos) Progress(peer smr.NodeID) (acknowledged, replies uint64) {
 func (m *MultiPaxos) resign() {
 	var best *peer
 	for i := range m.peers {
-		if p := &m.peers[i]; m.inForce().Voters.Has(i) && m.informed(i) && (best == nil || m.holdsUpTo(p) > m.holdsUpTo(best)) {
+		if !m.inForce().Voters.Has(i) || !m.informed(i) {
+			continue
+		}
+		if p := &m.peers[i]; best == nil || m.holdsUpTo(p) > m.holdsUpTo(best) {
 			best = p
 		}
 	}
@@ -68,11 +71,14 @@ func (m *MultiPaxos) advanceTransfer(now smr.Time, rd *smr.Ready) {
 		t.endAt = now + m.cfg.ElectionMax
 	}
 	drained := m.commit >= m.last && m.holdsUpTo(&m.peers[m.cfg.Position(t.to)]) >= m.last
-	if t.asked && now < t.againAt || !t.asked && !drained {
+	firstDue := !t.asked && drained
+	repeatDue := t.asked && now >= t.againAt
+	if !firstDue && !repeatDue {
 		return
 	}
 	m.reads.EndLease(uint64(m.proposer.Ballot))
-	t.asked, t.againAt = true, now+m.cfg.Heartbeat
+	t.asked = true
+	t.againAt = now + m.cfg.Heartbeat
 	m.send(rd, t.to, smr.Election, &message{typ: msgTakeOver, ballot: m.proposer.Ballot, known: m.commit}, nil, nil)
 }
 

@@ -179,13 +179,17 @@ func decodeSpans(dst []span, p []byte) []span {
 // only the header. After an error, m is not a valid message. If memory is not nil, the entries are
 // copied into it and the caller must call drop. Otherwise they refer to the input.
 func (m *message) parse(frame, body []byte, memory *arena.Arena) error {
-	m.entries, m.changes = m.entries[:0], false
+	m.entries = m.entries[:0]
+	m.changes = false
 	if len(frame) < headSize || frame[0] != kindMulti {
 		return codec.Malformed("message of %d bytes has no valid Multi-Paxos header", len(frame))
 	}
-	m.typ, m.flags = messageType(frame[1]), frame[2]
+	m.typ = messageType(frame[1])
+	m.flags = frame[2]
 	count := frame[3]
-	if m.typ == 0 || m.typ >= msgEnd || m.flags > flagsAll || count > maxSpans+flow.MaxGaps || int(count)*spanSize > len(frame)-headSize {
+	validType := m.typ != 0 && m.typ < msgEnd
+	spansFit := count <= maxSpans+flow.MaxGaps && int(count)*spanSize <= len(frame)-headSize
+	if !validType || m.flags > flagsAll || !spansFit {
 		return codec.Malformed("invalid header: type %d, flags %x, %d spans in %d bytes", m.typ, m.flags, count, len(frame))
 	}
 	m.ballot = roles.Ballot(binary.LittleEndian.Uint64(frame[8:]))
@@ -203,28 +207,38 @@ func (m *message) parse(frame, body []byte, memory *arena.Arena) error {
 		return codec.Malformed("%v has an invalid count of spans: %d, of which %d are gaps", m.typ, count, gaps)
 	}
 	split := end - int(gaps)*spanSize
-	m.spans, m.gaps = decodeSpans(m.spans[:0], frame[headSize:split]), decodeSpans(m.gaps[:0], frame[split:end])
-	if m.wanted != 0 && (m.typ != msgAccept || m.wanted != allWanted && uint64(m.wanted) > m.known) {
+	m.spans = decodeSpans(m.spans[:0], frame[headSize:split])
+	m.gaps = decodeSpans(m.gaps[:0], frame[split:end])
+	validWanted := m.typ == msgAccept && (m.wanted == allWanted || uint64(m.wanted) <= m.known)
+	if m.wanted != 0 && !validWanted {
 		return codec.Malformed("%v has an invalid count of wanted slots: %d of %d", m.typ, m.wanted, m.known)
 	}
-	if !roles.Valid(m.ballot) || m.slot > codec.MaxSlot || m.last > codec.MaxSlot && m.typ != msgPrepare || m.known > codec.MaxSlot {
+	validLast := m.last <= codec.MaxSlot || m.typ == msgPrepare // In a prepare, last is a ballot.
+	validSlots := m.slot <= codec.MaxSlot && m.known <= codec.MaxSlot && validLast
+	if !roles.Valid(m.ballot) || !validSlots {
 		return codec.Malformed("%v has a field out of range: ballot %v, slots %d..%d, commit index %d", m.typ, m.ballot, m.slot, m.last, m.known)
 	}
-	if (m.typ == msgPreVoteReply || m.typ == msgReject) && m.other != 0 && !roles.Valid(roles.Ballot(m.other)) {
+	otherIsBallot := m.typ == msgPreVoteReply || m.typ == msgReject
+	if otherIsBallot && m.other != 0 && !roles.Valid(roles.Ballot(m.other)) {
 		return codec.Malformed("%v names the invalid ballot %v", m.typ, roles.Ballot(m.other))
 	}
-	if by := roles.Ballot(m.last); m.typ == msgPrepare && by != 0 && (!roles.Valid(by) || by >= m.ballot) {
+	namesAuthority := m.typ == msgPrepare && m.last != 0
+	if by := roles.Ballot(m.last); namesAuthority && (!roles.Valid(by) || by >= m.ballot) {
 		return codec.Malformed("%v with ballot %v names the invalid authority %v", m.typ, m.ballot, by)
 	}
 	for i, s := range m.spans {
-		if s.lo == 0 || s.lo > s.hi || s.hi > codec.MaxSlot || !roles.Valid(s.ballot) ||
-			m.typ == msgAccept && (s.lo <= m.slot || s.hi > m.last || s.ballot >= m.ballot) {
+		validRange := 0 < s.lo && s.lo <= s.hi && s.hi <= codec.MaxSlot
+		inherited := m.slot < s.lo && s.hi <= m.last && s.ballot < m.ballot
+		fitsType := m.typ != msgAccept || inherited
+		if !validRange || !roles.Valid(s.ballot) || !fitsType {
 			return codec.Malformed("span %d of %v is invalid: slots %d..%d, ballot %v", i, m.typ, s.lo, s.hi, s.ballot)
 		}
 	}
 	previous := uint64(0)
 	for i, g := range m.gaps {
-		if g.lo <= previous || g.lo > g.hi || g.hi > codec.MaxSlot || g.ballot != 0 && !roles.Valid(g.ballot) {
+		validRange := previous < g.lo && g.lo <= g.hi && g.hi <= codec.MaxSlot
+		validBallot := g.ballot == 0 || roles.Valid(g.ballot)
+		if !validRange || !validBallot {
 			return codec.Malformed("gap %d of %v is invalid: slots %d..%d, ballot %v", i, m.typ, g.lo, g.hi, g.ballot)
 		}
 		previous = g.hi
@@ -248,12 +262,13 @@ func (m *message) parseEntries(run []byte, memory *arena.Arena) error {
 	switch {
 	case m.typ == msgAccept:
 		lo++
-	case m.typ == msgPromise && m.flags&flagBehind == 0 || m.typ == msgLearn:
+	case m.typ == msgLearn, m.typ == msgPromise && m.flags&flagBehind == 0:
 	case len(run) != 0:
 		return codec.Malformed("%d extra bytes after a %v", len(run), m.typ)
 	}
 	var err error
-	if m.entries, err = window.DecodeAll(m.entries[:0], memory, run); err != nil {
+	m.entries, err = window.DecodeAll(m.entries[:0], memory, run)
+	if err != nil {
 		return codec.Malformed("entry of %v: %v", m.typ, err)
 	}
 	for i := range m.entries {
@@ -262,7 +277,9 @@ func (m *message) parseEntries(run []byte, memory *arena.Arena) error {
 			m.changes = true
 		}
 		b := roles.Ballot(e.Ballot)
-		if e.Index == 0 || e.Index < lo || e.Index > hi || !roles.Valid(b) || b > m.ballot || m.typ == msgAccept && b != m.ballot {
+		validSlot := e.Index != 0 && lo <= e.Index && e.Index <= hi
+		fitsHeader := b == m.ballot || (b < m.ballot && m.typ != msgAccept)
+		if !validSlot || !roles.Valid(b) || !fitsHeader {
 			return codec.Malformed("%v with ballot %v for slots %d..%d has an unexpected entry: slot %d, ballot %v", m.typ, m.ballot, m.slot, m.last, e.Index, b)
 		}
 		lo = e.Index + 1

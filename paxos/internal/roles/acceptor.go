@@ -38,6 +38,7 @@ func (a *Acceptor) Accept(b Ballot) bool {
 	if b == 0 || b < a.Promised {
 		return false
 	}
-	a.Promised, a.Accepted = b, b
+	a.Promised = b
+	a.Accepted = b
 	return true
 }

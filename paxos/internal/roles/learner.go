@@ -14,7 +14,11 @@ type Learner struct {
 // phase 2 quorum q2. Acceptances of other ballots do not count: a value is not chosen just because
 // several acceptors have accepted it under different ballots.
 func (l *Learner) Accepted(from int, b Ballot, q2 int) (chosen bool) {
-	return b == l.Ballot && b != 0 && l.Acceptors.Add(from) && l.Acceptors.Len() == q2
+	if b != l.Ballot || b == 0 {
+		return false
+	}
+	added := l.Acceptors.Add(from)
+	return added && l.Acceptors.Len() == q2
 }
 
 // Chosen reports whether a phase 2 quorum has accepted the proposal.

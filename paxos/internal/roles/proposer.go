@@ -23,7 +23,7 @@ func (p Phase) String() string { return phaseNames[p] }
 // Replicas are identified by their position in smr.Config.Peers. The proposing replica is also an
 // acceptor. The caller counts its promise and acceptance like any other, once they are durable.
 type Proposer struct {
-	Phase    Phase
+	Phase    Phase   // the progress with Ballot; only Prepare leaves Idle
 	Ballot   Ballot  // the current proposal number
 	Adopted  Ballot  // the highest-numbered proposal reported in a promise; if 0, any value may be proposed
 	Higher   Ballot  // the highest ballot named in a rejection
@@ -84,7 +84,8 @@ func (p *Proposer) Accepted(from int, b Ballot, q2 int) (chosen bool) {
 // (Paxos Made Simple, 2.2).
 func (p *Proposer) Rejected(b, higher Ballot) (abandoned bool) {
 	p.Higher = max(p.Higher, higher)
-	if b != p.Ballot || higher <= b || (p.Phase != Preparing && p.Phase != Accepting) {
+	inProgress := p.Phase == Preparing || p.Phase == Accepting
+	if b != p.Ballot || higher <= b || !inProgress {
 		return false
 	}
 	p.Phase = Idle
