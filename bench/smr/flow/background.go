@@ -42,8 +42,8 @@ type Background struct {
 	mean    smr.Time // of the previous round
 	paused  bool     // the current round measures base
 	calm    int      // the number of rounds since a queue was seen
-	round   round
-	probeAt smr.Time
+	round   round    // the current round; it has fewer than roundSamples samples between calls
+	probeAt smr.Time // no probe is sent before this time
 
 	// On a busy machine, probes are delayed by the scheduler. That also shows in the sender's own timer,
 	// which a queue in the network does not affect.
@@ -56,8 +56,8 @@ type round struct {
 	start      smr.Time // probes from before this time do not count
 	bytes      int64    // of both kinds of traffic
 	needed     int64    // bytes of foreground traffic and of the guaranteed share
-	samples    int
-	sum, least smr.Time
+	samples    int      // the number of probes that were answered
+	sum, least smr.Time // the sum and the minimum of their round-trip times
 }
 
 // NewBackground returns a scheduler that knows nothing about the network yet.
@@ -74,7 +74,9 @@ func (b *Background) Foreground(now smr.Time, bytes, share int) {
 
 // Open reports whether a background message may be sent now. If not, try again at [Background.Due].
 func (b *Background) Open(now smr.Time) bool {
-	open := now >= b.sentAt+b.silence || !b.paused && now >= b.idleAt
+	overdue := now >= b.sentAt+b.silence
+	idle := !b.paused && now >= b.idleAt
+	open := overdue || idle
 	b.waiting = b.waiting || !open
 	return open
 }
@@ -86,7 +88,10 @@ func (b *Background) Send(now smr.Time, bytes int) {
 }
 
 // Idle records that no background message is ready to be sent.
-func (b *Background) Idle() { b.waiting, b.expected = false, false }
+func (b *Background) Idle() {
+	b.waiting = false
+	b.expected = false
+}
 
 // Chunk returns the size that a background message should not exceed. Foreground traffic may have to
 // wait for one such message, which takes an eighth of a round trip.
@@ -130,9 +135,11 @@ func (b *Background) Probe(now smr.Time) (send, lost bool) {
 		b.noise = max(b.noise, min(now-b.probeAt, b.silence))
 	}
 	if now-b.round.start >= b.timeout {
-		if lost = b.round.samples == 0; lost { // Missing replies must not stop the transfer.
+		lost = b.round.samples == 0
+		if lost { // Missing replies must not stop the transfer.
 			b.endRound(now)
-			b.rate, b.paused = max(b.rate, b.needed, firstRate), false
+			b.rate = max(b.rate, b.needed, firstRate)
+			b.paused = false
 		} else {
 			b.adjust(now)
 		}
@@ -152,14 +159,16 @@ func (b *Background) Echo(now, sentAt smr.Time) {
 		r.least = rtt
 	}
 	r.sum += rtt
-	if r.samples++; r.samples == roundSamples {
+	r.samples++
+	if r.samples == roundSamples {
 		b.adjust(now)
 	}
 }
 
 // endRound starts the next round. It returns the one that has ended and its length.
 func (b *Background) endRound(now smr.Time) (r round, length smr.Time) {
-	r, b.round = b.round, round{start: now}
+	r = b.round
+	b.round = round{start: now}
 	length = max(now-r.start, 1)
 	needed := int64(float64(r.needed) / time.Duration(length).Seconds())
 	b.needed += (needed - b.needed) / int64(min(max(b.timeout/length, 1), 16)) // Long rounds weigh more.
@@ -171,7 +180,8 @@ func (b *Background) endRound(now smr.Time) (r round, length smr.Time) {
 func (b *Background) adjust(now smr.Time) {
 	r, length := b.endRound(now)
 	sent := int64(float64(r.bytes) / time.Duration(length).Seconds())
-	mean, previous := r.sum/smr.Time(r.samples), b.mean
+	mean := r.sum / smr.Time(r.samples)
+	previous := b.mean
 	b.mean = mean
 	margin := max(b.base/8, b.noise, minQueue)
 	b.noise -= b.noise / 32
@@ -181,19 +191,25 @@ func (b *Background) adjust(now smr.Time) {
 	switch {
 	case b.paused && mean > b.base+margin && mean < previous-margin: // The queue is still draining.
 	case b.paused:
-		if b.base, b.paused, b.idleAt = mean, false, now; b.rate == 0 {
+		b.base = mean
+		b.paused = false
+		b.idleAt = now
+		if b.rate == 0 {
 			b.rate = sent + firstRate
 		}
 	case r.least > b.base+margin:
 		// The pause drains the queue, and shows whether the delay had another cause. It is pointless if
 		// the guaranteed share does not allow a lower rate.
-		b.rate, b.calm = b.rate*rateUnit/(rateUnit+growth+backoff), 0
-		if b.paused = b.rate > b.needed; b.paused {
+		b.rate = b.rate * rateUnit / (rateUnit + growth + backoff)
+		b.calm = 0
+		b.paused = b.rate > b.needed
+		if b.paused {
 			b.round.start += min(2*(mean-b.base), b.timeout)
 		}
 	case sent >= b.rate/4*3: // Otherwise the round has not tested the rate.
 		b.rate += b.rate * growth / rateUnit
 		b.calm++
 	}
-	b.rate, b.base = max(b.rate, b.needed, minRate), min(b.base, mean+margin)
+	b.rate = max(b.rate, b.needed, minRate)
+	b.base = min(b.base, mean+margin)
 }

@@ -5,11 +5,11 @@ import "github.com/consbench/consbench/bench/smr"
 // delay estimates how much of the round-trip time is spent in queues.
 type delay struct {
 	least  smr.Time // the shortest round trip; 0 if none was measured
-	latest smr.Time
-	queued smr.Time // the part of latest that is attributed to queueing
+	latest smr.Time // the last round trip; never below least
+	queued smr.Time // the part of latest that is attributed to queueing; at most latest - least
 	rising bool     // the last increase was larger than the step that a queue explains
 	jump   smr.Time // the part of the last increase that was attributed to the path
-	steady plateau
+	steady plateau  // zero unless the last sample found a long queue; see verify
 }
 
 // plateau is a series of similar round-trip times.
@@ -32,9 +32,11 @@ func (d *delay) sample(rtt, maxStep smr.Time) (queued smr.Time) {
 	case step <= maxStep:
 		d.jump, d.rising = 0, false
 	case d.rising:
-		step, d.jump = step+d.jump, 0
+		step += d.jump
+		d.jump = 0
 	default:
-		step, d.jump, d.rising = maxStep, step-maxStep, true
+		d.jump, d.rising = step-maxStep, true
+		step = maxStep
 	}
 	d.queued = min(max(d.queued+step, 0), rtt-d.least)
 	d.latest = rtt
@@ -45,13 +47,15 @@ func (d *delay) sample(rtt, maxStep smr.Time) (queued smr.Time) {
 // messages form that queue, fewer bytes in flight shorten it. If a quarter fewer have had no effect
 // for a round trip, the path has become slower, and a smaller window would only reduce throughput.
 func (d *delay) verify(now smr.Time, m *message) (queued smr.Time) {
-	p, flight := &d.steady, m.end-m.ackedBefore
+	p := &d.steady
+	flight := m.end - m.ackedBefore
 	if change := d.latest - p.rtt; max(change, -change) > d.queued/8 {
 		*p = plateau{since: now, rtt: d.latest}
 	}
 	p.flight = max(p.flight, flight)
 	if m.sentAt > p.since && flight < p.flight*3/4 {
-		d.queued, *p = 0, plateau{}
+		d.queued = 0
+		*p = plateau{}
 	}
 	return d.queued
 }
@@ -66,10 +70,10 @@ func (r rate) bytesIn(d smr.Time) int { return scale(r.bytes, d, max(r.period, 1
 
 // meter measures the delivery rate of a busy link over consecutive intervals.
 type meter struct {
-	running  bool
+	running  bool     // an interval has started; otherwise all fields are zero
 	since    smr.Time // the start of the current interval
 	acked    uint64   // the bytes that were acknowledged before it
-	previous rate
+	previous rate     // the rate in the last complete interval; zero during the first
 }
 
 // sample records that acked bytes have been acknowledged in total. At the end of each interval
@@ -82,8 +86,11 @@ func (m *meter) sample(now smr.Time, acked uint64, interval smr.Time) (r rate, o
 	if now-m.since < interval {
 		return rate{}, false
 	}
-	r, previous := rate{int64(acked - m.acked), now - m.since}, m.previous
-	m.since, m.acked, m.previous = now, acked, r
+	r = rate{int64(acked - m.acked), now - m.since}
+	previous := m.previous
+	m.since = now
+	m.acked = acked
+	m.previous = r
 	if previous.bytesIn(r.period) > int(r.bytes) {
 		r = previous
 	}

@@ -22,24 +22,24 @@ const (
 type Link struct {
 	target    smr.Time // the queueing delay that the window aims for
 	chunkTime smr.Time // how long one message may occupy the link
-	maxWindow int
-	maxChunk  int
+	maxWindow int      // the upper bound of window; constant after NewLink
+	maxChunk  int      // the upper bound of chunk; constant after NewLink
 
 	window  int  // the limit on bytes in flight
 	chunk   int  // the limit on the size of a message
 	limited bool // chunk reflects the link's capacity, and not merely a lack of measurements
 
 	seq     uint64   // the number of the last message sent
-	echo    uint64   // the highest number that the peer has echoed
+	echo    uint64   // the highest number that the peer has echoed or that Reset gave up; at most seq
 	sent    uint64   // the bytes of all messages up to seq
 	acked   uint64   // the bytes of all messages up to echo, whether they arrived or were lost
 	ackedAt smr.Time // when acked last grew, or when the link last ceased to be idle
 	echoed  smr.Time // see EchoSentAt
 	held    smr.Time // how long the peer delayed the last echo that was measured
-	history history
+	history history  // the messages in (echo, seq], up to maxHistory of them
 
-	delay delay
-	meter meter
+	delay delay // the estimate of the queueing delay; Reset keeps it
+	meter meter // the delivery rate; it runs only while there is a queue
 	repairs
 }
 
@@ -54,7 +54,8 @@ func NewLink(cfg *smr.Config) Link {
 	l.setChunk(firstChunk)
 	if cfg.Bandwidth > 0 {
 		l.maxChunk = min(l.maxChunk, max(scale(cfg.Bandwidth, l.chunkTime, smr.Time(time.Second)), minChunk))
-		l.chunk, l.limited = l.maxChunk, true
+		l.chunk = l.maxChunk
+		l.limited = true
 		// Without this limit, the first backlog would fill the link before it has been measured.
 		// A round trip is shorter than the election timeout, or no leader would last.
 		l.window = min(max(scale(cfg.Bandwidth, cfg.ElectionMin, smr.Time(time.Second)), 2*l.chunk), l.maxWindow)
@@ -125,7 +126,9 @@ func (l *Link) AckedAfter(now smr.Time, seq uint64, held smr.Time) (current bool
 	l.retire(seq)
 	if m := l.history.popThrough(seq); m != nil {
 		bytes := m.end - l.acked
-		l.acked, l.ackedAt, l.echoed = m.end, now, m.sentAt
+		l.acked = m.end
+		l.ackedAt = now
+		l.echoed = m.sentAt
 		if m.seq == seq {
 			l.measure(now, m, bytes, held)
 		}
@@ -142,7 +145,8 @@ func (l *Link) Reset(now smr.Time) {
 		l.setChunk(min(l.chunk, h.Front().size/4))
 	}
 	l.history.Clear()
-	l.echo, l.acked = l.seq, l.sent
+	l.echo = l.seq
+	l.acked = l.sent
 	l.meter = meter{}
 	l.repairs.reset(l.seq)
 }
@@ -178,11 +182,16 @@ func (l *Link) measure(now smr.Time, m *message, bytes uint64, held smr.Time) {
 	wanted := rtt - queued + l.target // the round-trip time at the target delay
 	if queued <= l.target/4 {
 		l.meter = meter{}
-	} else if rate, ok := l.meter.sample(now, l.acked, l.target); ok && queued > max(l.target, l.delay.least/2) {
-		l.setChunk(rate.bytesIn(l.chunkTime))
-		l.window, l.limited = min(max(rate.bytesIn(wanted), 2*l.chunk), l.maxWindow), true
+	} else {
+		rate, ok := l.meter.sample(now, l.acked, l.target)
+		if ok && queued > max(l.target, l.delay.least/2) {
+			l.setChunk(rate.bytesIn(l.chunkTime))
+			l.window = min(max(rate.bytesIn(wanted), 2*l.chunk), l.maxWindow)
+			l.limited = true
+		}
 	}
-	if queued > l.target || l.window == l.maxWindow && l.chunk == l.maxChunk {
+	atMaximum := l.window == l.maxWindow && l.chunk == l.maxChunk
+	if queued > l.target || atMaximum {
 		return
 	}
 	// The bytes delivered per round trip are a lower bound on the capacity. After a loss, the reply

@@ -39,7 +39,9 @@ type repair struct {
 func (l *Link) Report(gaps []Range) {
 	l.gaps = append(l.gaps[:0], gaps...)
 	if len(gaps) > 0 && gaps[0].Lo != l.first {
-		l.first, l.attempts, l.retryAt = gaps[0].Lo, 0, 0
+		l.first = gaps[0].Lo
+		l.attempts = 0
+		l.retryAt = 0
 	}
 }
 
@@ -67,7 +69,8 @@ func (l *Link) Resend(now smr.Time, size int, r Range) (seq uint64) {
 	seq = l.Send(now, size)
 	l.inFlight = append(l.inFlight, repair{r, seq})
 	if r.Lo <= l.first && l.first <= r.Hi {
-		if l.attempts++; l.attempts > freeAttempts {
+		l.attempts++
+		if l.attempts > freeAttempts {
 			l.retryAt = now + l.target/16<<min(l.attempts-freeAttempts-1, 6)
 		}
 	}
@@ -81,7 +84,8 @@ func (s *repairs) uncovered(r Range) Range {
 		moved = false
 		for _, f := range s.inFlight {
 			if f.Lo <= r.Lo && r.Lo <= f.Hi {
-				r.Lo, moved = f.Hi+1, true
+				r.Lo = f.Hi + 1
+				moved = true
 			}
 		}
 	}

@@ -22,7 +22,8 @@ func (t *Tracker) stepResponse(now smr.Time, from *member, m *message) {
 		return
 	}
 	from.pacer.answer(now, m.number)
-	if m.term > t.grant.term || m.term == t.grant.term && m.index > t.grant.index {
+	newer := m.term > t.grant.term || (m.term == t.grant.term && m.index > t.grant.index)
+	if newer {
 		t.grant = *m
 	}
 	q := &t.members[t.self].requests

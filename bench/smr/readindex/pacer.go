@@ -30,11 +30,11 @@ type pacer struct {
 	retry   smr.Time // the interval at which an unanswered message is repeated
 	spacing smr.Time // the shortest interval between messages
 
-	sent       uint64 // the highest number sent
-	sentAt     smr.Time
-	answered   uint64 // the highest number answered
-	unanswered fifo.Queue[sending]
-	roundTrip  smr.Time // of the latest answer, including any queueing
+	sent       uint64              // the highest number sent
+	sentAt     smr.Time            // when a message was last sent or repeated
+	answered   uint64              // the highest number answered; at most sent
+	unanswered fifo.Queue[sending] // up to maxUnanswered messages in (answered, sent], oldest first
+	roundTrip  smr.Time            // of the latest answer, including any queueing
 }
 
 type sending struct {
@@ -73,7 +73,8 @@ func (p *pacer) send(now smr.Time, number uint64) {
 	if number > p.sent && p.unanswered.Len() < maxUnanswered {
 		p.unanswered.Push(sending{number, now})
 	}
-	p.sent, p.sentAt = number, now
+	p.sent = number
+	p.sentAt = now
 }
 
 // answer records the answer to a message.
@@ -87,6 +88,7 @@ func (p *pacer) answer(now smr.Time, number uint64) {
 
 // reset forgets all messages.
 func (p *pacer) reset() {
-	p.sent, p.answered = 0, 0
+	p.sent = 0
+	p.answered = 0
 	p.unanswered.Clear()
 }

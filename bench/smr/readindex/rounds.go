@@ -30,7 +30,10 @@ func (t *Tracker) lead(now smr.Time, commit uint64, rd *smr.Ready) {
 	}
 	m := message{typ: msgConfirm, term: t.term, number: t.round}
 	for i := range t.members {
-		if i != t.self && t.quorum.Counts(i) && t.sendPaced(now, &t.members[i], &m, rd) {
+		if i == t.self || !t.quorum.Counts(i) {
+			continue
+		}
+		if t.sendPaced(now, &t.members[i], &m, rd) {
 			t.roundOpen = false
 		}
 	}
@@ -51,9 +54,11 @@ func (t *Tracker) raiseIndexes(commit uint64) {
 func (t *Tracker) joinRound(requests []request, commit uint64) {
 	for k := len(requests) - 1; k >= 0 && requests[k].round == 0; k-- {
 		if !t.roundOpen {
-			t.round, t.roundOpen = t.round+1, true
+			t.round++
+			t.roundOpen = true
 		}
-		requests[k].round, requests[k].index = t.round, commit
+		requests[k].round = t.round
+		requests[k].index = commit
 	}
 }
 

@@ -27,16 +27,16 @@ type View struct {
 // Tracker holds the pending read requests of one replica, and its part in confirming those of
 // other replicas. Replicas are identified by their positions in smr.Config.Peers.
 type Tracker struct {
-	mode        smr.ReadMode
-	self        int
-	nonVoter    bool
-	incarnation uint64
-	quorum      smr.Quorum // the voters that confirm a leader, who may include the leader
-	timeout     smr.Time   // how long a request may wait
-	leaseTime   smr.Time
-	withholdFor smr.Time // how long a voter refuses to vote after hearing from a leader
+	mode        smr.ReadMode // always a mode that needs a read index
+	self        int          // this replica's position in members
+	nonVoter    bool         // this replica has lost its log, and confirms no rounds
+	incarnation uint64       // distinguishes this replica's tags from those before a restart
+	quorum      smr.Quorum   // the voters that confirm a leader, who may include the leader
+	timeout     smr.Time     // how long a request may wait
+	leaseTime   smr.Time     // how long an acknowledged message supports a lease after it was sent
+	withholdFor smr.Time     // how long a voter refuses to vote after hearing from a leader
 
-	members []member
+	members []member   // indexed like smr.Config.Peers, including this replica
 	term    uint64     // View.Term at the last Ready
 	leader  smr.NodeID // View.Leader at the last Ready
 
@@ -63,11 +63,11 @@ type member struct {
 
 // request stands for the read requests of one replica up to a tag.
 type request struct {
-	tag         smr.ReadTag
-	incarnation uint64
-	expires     smr.Time // when the request is refused; 0 until the first Ready after its arrival
-	round       uint64   // leader: the round that confirms the request; 0 if it has none yet
-	index       uint64   // leader: the commit index when the request joined that round
+	tag         smr.ReadTag // the newest of these requests
+	incarnation uint64      // of the replica that made them; tags are comparable only within one
+	expires     smr.Time    // when the request is refused; 0 until the first Ready after its arrival
+	round       uint64      // leader: the round that confirms the request; 0 if it has none yet
+	index       uint64      // leader: the commit index when the request joined that round
 }
 
 // New returns the Tracker for a replica, or nil if cfg.ReadMode needs no read index. A leader is
@@ -93,7 +93,8 @@ func New(cfg *smr.Config) *Tracker {
 // rule out that the earlier voters have committed more. SetQuorum does nothing if t is nil.
 func (t *Tracker) SetQuorum(q smr.Quorum) {
 	if t != nil && q != t.quorum {
-		t.quorum, t.newQuorum = q, true
+		t.quorum = q
+		t.newQuorum = true
 	}
 }
 
@@ -114,8 +115,10 @@ func (t *Tracker) enqueue(from int, tag smr.ReadTag, incarnation uint64) {
 		if tag <= last.tag {
 			return // repeated or overtaken: the response to the waiting request covers this one
 		}
-		if last.expires == 0 || t.roundOpen && last.round == t.round {
-			last.tag, last.round = tag, 0
+		unsent := last.expires == 0 || (t.roundOpen && last.round == t.round)
+		if unsent {
+			last.tag = tag
+			last.round = 0
 			return
 		}
 	}
@@ -131,7 +134,8 @@ func (t *Tracker) Step(now smr.Time, from int, head, body []byte) error {
 	p := &t.members[from]
 	switch m.typ {
 	case msgConfirm:
-		if m.term > p.confirm.term || m.term == p.confirm.term && m.number > p.confirm.number {
+		newer := m.term > p.confirm.term || (m.term == p.confirm.term && m.number > p.confirm.number)
+		if newer {
 			p.confirm = m
 		}
 	case msgConfirmed:
@@ -150,7 +154,8 @@ func (t *Tracker) Step(now smr.Time, from int, head, body []byte) error {
 // last, so that its own messages are sent first.
 func (t *Tracker) Ready(now smr.Time, v View, rd *smr.Ready) {
 	t.heads = t.heads[:0]
-	rd.Reads, t.results = append(rd.Reads, t.results...), t.results[:0]
+	rd.Reads = append(rd.Reads, t.results...)
+	t.results = t.results[:0]
 	changed := v.Term != t.term || v.Leader != t.leader
 	if changed {
 		t.enter(v)
@@ -181,8 +186,10 @@ func (t *Tracker) Ready(now smr.Time, v View, rd *smr.Ready) {
 
 // enter forgets the rounds and the lease when the term or the leader has changed.
 func (t *Tracker) enter(v View) {
-	t.term, t.leader = v.Term, v.Leader
-	t.round, t.roundOpen = 0, false
+	t.term = v.Term
+	t.leader = v.Leader
+	t.round = 0
+	t.roundOpen = false
 	for i := range t.members {
 		t.members[i].pacer.reset()
 		t.members[i].leaseEnd = 0
@@ -193,7 +200,10 @@ func (t *Tracker) leads() bool { return t.leader == t.members[t.self].id }
 
 // handles reports whether this replica can obtain a read index for the member at position i.
 func (t *Tracker) handles(i int) bool {
-	return t.leads() || i == t.self && t.mode == smr.ReadFollower && t.leader != smr.None
+	if t.leads() {
+		return true
+	}
+	return i == t.self && t.mode == smr.ReadFollower && t.leader != smr.None
 }
 
 // expire starts the timeouts of a member's new requests, and refuses those that have timed out.
@@ -223,7 +233,8 @@ func (t *Tracker) resolve(i, n int, response messageType, rd *smr.Ready) {
 		}
 		m := message{typ: response, number: uint64(r.tag), incarnation: r.incarnation}
 		if response == msgGrant {
-			m.term, m.index = t.term, r.index
+			m.term = t.term
+			m.index = r.index
 		}
 		if i == t.self {
 			rd.Reads = append(rd.Reads, m.result())
@@ -249,7 +260,8 @@ func (t *Tracker) send(to *member, m *message, rd *smr.Ready) {
 // sendPaced sends a round or a forwarded request if it is due, and reports whether it was. It
 // lowers rd.Deadline to the time of the next attempt.
 func (t *Tracker) sendPaced(now smr.Time, to *member, m *message, rd *smr.Ready) (sent bool) {
-	if sent = now >= to.pacer.due(m.number); sent {
+	sent = now >= to.pacer.due(m.number)
+	if sent {
 		to.pacer.send(now, m.number)
 		t.send(to, m, rd)
 	}

@@ -58,8 +58,15 @@ func decode(frame []byte) (message, error) {
 	field := func(i int) uint64 { return binary.LittleEndian.Uint64(frame[8*i:]) }
 	m := message{typ: messageType(frame[1]), term: field(1), number: field(2), incarnation: field(3), index: field(4)}
 	ofRound := m.typ == msgConfirm || m.typ == msgConfirmed
-	if field(0) != marker|uint64(m.typ)<<8 || m.typ < msgConfirm || m.typ > msgRefusal || m.number == 0 ||
-		(m.term != 0) != (ofRound || m.typ == msgGrant) || ofRound && m.incarnation != 0 || m.typ != msgGrant && m.index != 0 {
+	validHeader := field(0) == marker|uint64(m.typ)<<8 && msgConfirm <= m.typ && m.typ <= msgRefusal
+	if !validHeader || m.number == 0 {
+		return message{}, errMalformed
+	}
+	needsTerm := ofRound || m.typ == msgGrant
+	validTerm := (m.term != 0) == needsTerm
+	validIncarnation := !ofRound || m.incarnation == 0
+	validIndex := m.typ == msgGrant || m.index == 0
+	if !validTerm || !validIncarnation || !validIndex {
 		return message{}, errMalformed
 	}
 	return m, nil

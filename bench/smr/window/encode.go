@@ -64,7 +64,8 @@ func Decode(run []byte) (e Encoded, rest []byte, err error) { return DecodeInto(
 // probably be kept. The caller must release the copy with [Drop]. If memory is nil,
 // DecodeInto is the same as Decode.
 func DecodeInto(memory *arena.Arena, run []byte) (e Encoded, rest []byte, err error) {
-	if rest, err = e.decode(memory, run); err != nil {
+	rest, err = e.decode(memory, run)
+	if err != nil {
 		return Encoded{}, nil, err
 	}
 	return e, rest, nil
@@ -77,7 +78,8 @@ func DecodeAll(dst []Encoded, memory *arena.Arena, run []byte) (entries []Encode
 	for len(run) > 0 {
 		n := len(dst)
 		dst = slices.Grow(dst, 1)[:n+1]
-		if run, err = dst[n].decode(memory, run); err != nil {
+		run, err = dst[n].decode(memory, run)
+		if err != nil {
 			dst[n] = Encoded{}
 			return dst[:n], err
 		}
@@ -87,7 +89,8 @@ func DecodeAll(dst []Encoded, memory *arena.Arena, run []byte) (entries []Encode
 
 // decode is [DecodeInto] in place. After an error, e holds no reference, and its fields are undefined.
 func (e *Encoded) decode(memory *arena.Arena, run []byte) (rest []byte, err error) {
-	if rest, err = e.peek(run); err != nil {
+	rest, err = e.peek(run)
+	if err != nil {
 		return nil, err
 	}
 	if memory == nil {
@@ -96,7 +99,8 @@ func (e *Encoded) decode(memory *arena.Arena, run []byte) (rest []byte, err erro
 		}
 		return rest, nil
 	}
-	size, end := len(run)-len(rest), HeaderSize+len(e.Data)
+	size := len(run) - len(rest)
+	end := HeaderSize + len(e.Data)
 	at := memory.Take(size)
 	to := at.Bytes(size)
 	*(*[HeaderSize]byte)(to) = [HeaderSize]byte(run)
@@ -105,7 +109,8 @@ func (e *Encoded) decode(memory *arena.Arena, run []byte) (rest []byte, err erro
 		at.Block.Release()
 		return nil, ErrChecksum
 	}
-	e.Data, e.Place = to[HeaderSize:end:end], at
+	e.Data = to[HeaderSize:end:end]
+	e.Place = at
 	return rest, nil
 }
 
@@ -155,9 +160,12 @@ func (e *Encoded) peek(run []byte) (rest []byte, err error) {
 		}
 	}
 	// Assigning each field is faster than a struct literal, which is built on the stack and then copied.
-	e.Ballot, e.Index = binary.LittleEndian.Uint64(run), binary.LittleEndian.Uint64(run[8:])
-	e.Sum, e.Membership = binary.LittleEndian.Uint32(run[20:]), flags == flagMembership
-	e.Data, e.Place = run[HeaderSize:end:end], arena.Place{}
+	e.Ballot = binary.LittleEndian.Uint64(run)
+	e.Index = binary.LittleEndian.Uint64(run[8:])
+	e.Sum = binary.LittleEndian.Uint32(run[20:])
+	e.Membership = flags == flagMembership
+	e.Data = run[HeaderSize:end:end]
+	e.Place = arena.Place{}
 	return run[EncodedSize(size):], nil
 }
 
@@ -209,7 +217,8 @@ func encodeHeader(dst []byte, ballot, index uint64, size int, sum uint32, member
 // computes e.Sum if that is 0, and sets e.Place and e.Data to the copy, as [DecodeInto] does. The
 // caller must release the block of e.Place.
 func EncodeInto(memory *arena.Arena, e *Encoded) {
-	size, end := EncodedSize(len(e.Data)), HeaderSize+len(e.Data)
+	size := EncodedSize(len(e.Data))
+	end := HeaderSize + len(e.Data)
 	e.Place = memory.Take(size)
 	to := e.Place.Bytes(size)
 	encode(to, e)

@@ -20,7 +20,8 @@ func Names(run []byte) string {
 		if err != nil {
 			break
 		}
-		switch count++; {
+		count++
+		switch {
 		case count > mostNames:
 		case e.Membership:
 			names = append(names, "membership")

@@ -26,7 +26,7 @@ type Slot[X any] struct {
 	Sum    uint32  // the CRC-32C of the data
 
 	Membership bool // the data is an encoded smr.Membership
-	X          X
+	X          X    // the protocol's state; Put and Keep reset it to zero
 
 	size  uint32      // the length of the data
 	place arena.Place // the encoded entry; the slot holds a reference to its block
@@ -41,20 +41,20 @@ func (s *Slot[X]) Size() int { return int(s.size) }
 // A Window allocates memory on demand. Otherwise a simulated replica that restarts often
 // would spend most of its time zeroing memory that it never uses.
 type Window[X any] struct {
-	memory   arena.Arena
+	memory   arena.Arena // allocates the encoded entries
 	run      arena.Place // the location of the last result of Run
 	capacity int         // the limit on used
 	used     int         // the total encoded size of the entries
 
-	slots ring[Slot[X]]
-	first uint64
-	last  uint64
+	slots ring[Slot[X]] // the slots outside [first, last] are zero
+	first uint64        // all lower slots are released; it only grows
+	last  uint64        // all higher slots are empty; first-1 <= last <= Limit()
 }
 
 // ring is a circular array whose length is a power of two. Its pages are allocated on first
 // use.
 type ring[T any] struct {
-	pages []*[ringPage]T
+	pages []*[ringPage]T // a nil page stands for a page of zeros
 	spare []*[ringPage]T // zeroed
 	mask  uint64         // the length of the ring minus 1
 }
@@ -73,7 +73,8 @@ func (r *ring[T]) at(i uint64) *T {
 	page := r.page(i)
 	if *page == nil {
 		if n := len(r.spare); n > 0 {
-			*page, r.spare = r.spare[n-1], r.spare[:n-1]
+			*page = r.spare[n-1]
+			r.spare = r.spare[:n-1]
 		} else {
 			*page = new([ringPage]T)
 		}
@@ -213,8 +214,14 @@ func (w *Window[X]) Keep(tag smr.Tag, e *Encoded) *Slot[X] {
 	w.last = max(w.last, e.Index)
 	w.used += size
 	// Assigning each field is faster than a struct literal, which is built on the stack and then copied.
-	slot.Ballot, slot.Number, slot.Tag, slot.Sum, slot.Membership = e.Ballot, 0, tag, e.Sum, e.Membership
-	slot.X, slot.size, slot.place = *new(X), uint32(len(e.Data)), at
+	slot.Ballot = e.Ballot
+	slot.Number = 0
+	slot.Tag = tag
+	slot.Sum = e.Sum
+	slot.Membership = e.Membership
+	slot.X = *new(X)
+	slot.size = uint32(len(e.Data))
+	slot.place = at
 	return slot
 }
 
@@ -238,7 +245,9 @@ func (w *Window[X]) SetBallot(i, ballot uint64) {
 	copy(at.Bytes(EncodedSize(int(s.size))), s.encoded())
 	encodeHeader(at.Bytes(HeaderSize), ballot, i, int(s.size), s.Sum, s.Membership)
 	s.place.Block.Release()
-	s.Ballot, s.Number, s.place = ballot, 0, at
+	s.Ballot = ballot
+	s.Number = 0
+	s.place = at
 }
 
 // encoded returns the entry's encoded bytes.
@@ -264,7 +273,12 @@ func (s *Slot[X]) data() []byte {
 func (s *Slot[X]) AppendEntry(committed []smr.Entry, index uint64) []smr.Entry {
 	committed = slices.Grow(committed, 1)[:len(committed)+1]
 	e := &committed[len(committed)-1]
-	e.Index, e.Instance, e.Tag, e.Sum, e.Membership, e.Data = index, 0, s.Tag, s.Sum, s.Membership, s.data()
+	e.Index = index
+	e.Instance = 0
+	e.Tag = s.Tag
+	e.Sum = s.Sum
+	e.Membership = s.Membership
+	e.Data = s.data()
 	return committed
 }
 
@@ -284,7 +298,8 @@ func (w *Window[X]) Run(lo, hi uint64, limit int) (run []byte, next uint64) {
 	for next <= hi && next <= w.last {
 		s = w.slots.at(next)
 		more := EncodedSize(int(s.size))
-		if s.Ballot == 0 || s.place.Block != at.Block || s.place.Offset != at.Offset+size || size+more > limit {
+		adjacent := s.place.Block == at.Block && s.place.Offset == at.Offset+size
+		if s.Ballot == 0 || !adjacent || size+more > limit {
 			break
 		}
 		size += more
@@ -329,7 +344,8 @@ func (w *Window[X]) Release(i uint64) {
 				block.ReleaseN(holds)
 				holds = 0
 			}
-			block, holds = s.place.Block, holds+1
+			block = s.place.Block
+			holds++
 			w.used -= EncodedSize(int(s.size))
 		}
 		*s = Slot[X]{}
@@ -354,7 +370,8 @@ func (w *Window[X]) Grow() {
 	for i := w.first; i <= w.last; i++ {
 		*grown.slots.at(i) = *w.slots.at(i)
 	}
-	w.capacity, w.slots = grown.capacity, grown.slots
+	w.capacity = grown.capacity
+	w.slots = grown.slots
 }
 
 func (w *Window[X]) empty(i uint64) {
