@@ -231,7 +231,7 @@ func (w *Worker) refusedBy(now smr.Time, g *group, from, leader uint16) {
 	if to == from || !w.members.has(to) || g.redirects > 2*len(w.replicas) {
 		to = 0 // The replicas disagree, so wait for an announcement or a timeout.
 	}
-	g.to, g.tried, g.heard, g.silent, g.rivals = to, from, now, false, g.rivals[:0]
+	g.to, g.tried, g.heard, g.silent = to, from, now, false
 }
 
 // groupOf returns the group of the command in slot n.

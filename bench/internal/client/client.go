@@ -205,9 +205,6 @@ type group struct {
 	found   uint16   // while it is silent: the replica that has answered a probe, or 0
 	leaveAt smr.Time // when the group moves there
 
-	reached smr.Time // when the first command was sent that its replica has neither answered nor passed; set by scan
-	rivals  []rival  // those that its replica has not caught up with, oldest first
-
 	retries *retries
 	gets    bool     // the group sends Gets that bypass the log
 	nearest *nearest // nil unless the group prefers the nearest replica

@@ -128,12 +128,12 @@ type nodeHealth struct {
 	failed bool     // since then, it has stayed silent while another node answered a probe
 }
 
-// leaveFailed moves the clients of the current shard away from a node that another shard has found to be dead,
+// leaveFailed moves the Gets of the current shard away from a node that another shard has found to be dead,
 // if any replica can serve them. The clients of a leader need no such rule, because its successor announces itself.
 // Clients that a refusal has sent there stay, because they would be refused again at once.
 func (w *Worker) leaveFailed(now smr.Time) {
 	for i := range w.groups {
-		if g := &w.groups[i]; w.nodes[g.to].failed && w.hasChoice(g) && g.redirects == 0 {
+		if g := &w.groups[i]; w.nodes[g.to].failed && w.readsAnywhere(g) && g.redirects == 0 {
 			if k := slices.IndexFunc(g.nearest.order, func(id uint16) bool { return !w.nodes[id].failed }); k >= 0 {
 				w.failOver(now, g, g.nearest.order[k])
 			}

@@ -31,9 +31,7 @@ type nearBed struct {
 const nearStep = 10
 
 func newNearBed(t *testing.T, o Options, distances ...smr.Time) *nearBed {
-	if !o.Spread {
-		o.Routing = smr.ToNearest
-	}
+	o.Routing = smr.ToNearest
 	b := &nearBed{bed: newBed(t, o)}
 	for i, d := range distances {
 		b.Replicas[i].Distance = d
@@ -158,7 +156,7 @@ func TestOvertakenCommandsWait(t *testing.T) {
 }
 
 // TestLostNoticesUnderOverload checks that a replica whose queue takes five timeouts to drain gets only
-// its lost commands again. The other replicas get only trials.
+// its lost commands again. The other replicas get nothing.
 func TestLostNoticesUnderOverload(t *testing.T) {
 	b := newNearBed(t, Options{Sessions: 200}, 0, 5, 9)
 	r := &b.replicas[0]
@@ -170,7 +168,7 @@ func TestLostNoticesUnderOverload(t *testing.T) {
 		b.run(b.RetryAfter / 4)
 	}
 	b.Control.Stop(b.now)
-	if got := b.run(20 * b.RetryAfter); b.ledger.Retried != 10 || got[1]+got[2] > 4 || b.open > 0 {
+	if got := b.run(20 * b.RetryAfter); b.ledger.Retried != 10 || got[1]+got[2] > 0 || b.open > 0 {
 		t.Errorf("%d retries for 10 lost commands, %d are still open, and the replicas received %v", b.ledger.Retried, b.open, got)
 	}
 }
@@ -200,49 +198,68 @@ func TestAFullReplicaBlocksOnlyItsOwnClients(t *testing.T) {
 	}
 }
 
-// TestClientsLeaveASlowReplica slows down a replica that keeps answering. Its clients learn that the others
+// TestGetsLeaveASlowReplica slows down a replica that keeps answering. Its clients learn that the others
 // are faster from the other clients of their worker, or else from trials.
-func TestClientsLeaveASlowReplica(t *testing.T) {
+func TestGetsLeaveASlowReplica(t *testing.T) {
 	reads := workload.Mix{Reads: 1, Keys: workload.Uniform}
 	for name, c := range map[string]struct {
 		Options
 		distances []smr.Time
+		limit     int // on the timeouts, out of 60, that the clients spend at the slow replica
 	}{
-		"equally near":   {Options{Sessions: 30}, nil},
-		"nearest":        {Options{Sessions: 10}, []smr.Time{0, 5, 9}},
-		"all propose":    {Options{Sessions: 30, Routing: smr.ToAny, Spread: true}, nil},
-		"follower reads": {Options{Sessions: 30, Keys: 5, Mix: reads, ReadMode: smr.ReadFollower}, nil},
-		"stale reads":    {Options{Sessions: 10, Keys: 5, Mix: reads, ReadMode: smr.ReadStale}, []smr.Time{0, 5, 9}},
+		"follower reads": {Options{Sessions: 30, Keys: 5, Mix: reads, ReadMode: smr.ReadFollower}, nil, 20},
+		"stale reads":    {Options{Sessions: 10, Keys: 5, Mix: reads, ReadMode: smr.ReadStale}, []smr.Time{0, 5, 9}, 25},
 	} {
 		b := newNearBed(t, c.Options, c.distances...)
 		b.run(b.RetryAfter)
 		b.replicas[0].perStep, b.replicas[0].every = 1, 9
-		// Without clients, the replica answers a trial in time, so they return a few times.
+		// Without clients, the replica answers a trial in time, so they keep returning.
 		g, stayed := &b.groups[len(b.groups)-cmp.Or(3-len(c.distances), 1)], 0
 		for range 60 {
 			if b.run(b.RetryAfter); g.to == 1 {
 				stayed++
 			}
 		}
-		if stayed > 20 {
+		if stayed > c.limit {
 			t.Errorf("%s: the clients used the slow replica for %d of 60 timeouts", name, stayed)
 		}
 		b.replicas[0].perStep, b.replicas[0].every = 1000, 0
 		b.run(40 * b.RetryAfter)
-		if got := b.run(10 * nearStep); !c.Spread && got[0] != 10*10 {
+		if got := b.run(10 * nearStep); got[0] != 10*10 {
 			t.Errorf("%s: after the repair, the replicas received %v commands", name, got)
 		}
 	}
 }
 
 func TestOverloadMovesNobody(t *testing.T) {
-	for _, distances := range [][]smr.Time{nil, {0, 5, 9}} {
-		b := newNearBed(t, Options{Sessions: 600}, distances...)
-		for i := range b.replicas {
-			b.replicas[i].perStep = 1 + i
+	writes := Options{Sessions: 600}
+	reads := Options{Sessions: 600, Keys: 5, Mix: workload.Mix{Reads: 1, Keys: workload.Uniform}, ReadMode: smr.ReadFollower}
+	for name, o := range map[string]Options{"writes": writes, "reads": reads} {
+		for _, distances := range [][]smr.Time{nil, {0, 5, 9}} {
+			b := newNearBed(t, o, distances...)
+			for i := range b.replicas {
+				b.replicas[i].perStep = 1 + i
+			}
+			b.run(50 * b.RetryAfter)
+			if b.ledger.Retried > 0 {
+				t.Errorf("%s, distances %v: %d retries", name, distances, b.ledger.Retried)
+			}
+			for _, g := range b.groups {
+				if nearest := g.nearest.order[0]; g.to != nearest {
+					t.Errorf("%s, distances %v: the clients of replica %d use replica %d", name, distances, nearest, g.to)
+				}
+			}
 		}
-		if b.run(50 * b.RetryAfter); b.ledger.Retried > 0 || b.groups[0].to != 1 {
-			t.Errorf("distances %v: %d retries, and the clients of replica 1 use replica %d", distances, b.ledger.Retried, b.groups[0].to)
-		}
+	}
+}
+
+// TestAFailedNodeMovesNoWrites uses clients that have a choice of replicas but no order of preference.
+func TestAFailedNodeMovesNoWrites(t *testing.T) {
+	b := newBed(t, Options{Sessions: 6, Routing: smr.ToAny, Spread: true, Groups: command.Groups{Count: 2, Active: 2, Loops: 1}})
+	b.nodes[1].failed = true
+	b.Control.Start(0, smr.Never)
+	b.turn(0)
+	if got := len(b.received(1)); got != 2 {
+		t.Errorf("replica 1 received %d commands, want one from each group", got)
 	}
 }

@@ -1,7 +1,7 @@
 package client
 
 import (
-	"slices"
+	"iter"
 
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/smr"
@@ -19,20 +19,12 @@ type progress struct {
 	newest smr.Time // the latest send time of the commands that it has acknowledged
 	lost   smr.Time // it may have lost the commands that were sent before this time
 	latest timing   // of the command that was sent at newest, or of a later trial
-	shared bool     // it has served several groups at once, and may still have their backlog
 }
 
 // timing says when a command was sent to a replica, and when the response arrived.
 type timing struct{ sent, answered smr.Time }
 
 func (t timing) duration() smr.Time { return t.answered - t.sent }
-
-// rival is a replica that has answered a later command than the one that a group's own replica has reached.
-type rival struct {
-	replica  uint16   // 0 if there is none
-	sent     smr.Time // when that command was sent
-	deadline smr.Time // the group's own replica is too slow if it still answers earlier commands at this time
-}
 
 // retries is the evidence on which retries are based. Gets that bypass the log have their own.
 type retries struct {
@@ -84,104 +76,57 @@ func (g *group) sampleResponse(now smr.Time, from uint16, o *slot) {
 func (w *Worker) scan(now smr.Time) {
 	w.scanAt = now + w.RetryAfter/4
 	for i := range w.groups {
-		w.watchReplica(now, &w.groups[i])
-		w.groups[i].reached = smr.Never
+		g := &w.groups[i]
+		w.watchReplica(now, g)
+		if w.readsAnywhere(g) {
+			w.leaveSlow(now, g)
+		}
 	}
 	w.again(func(n int, o *slot) bool {
 		g := w.groupOf(n)
-		if o.to == g.to && o.last >= g.retries.replicas[o.to].newest {
-			g.reached = min(g.reached, o.last)
-		}
 		if !w.overdue(now, g, o) {
 			return false
 		}
 		o.doublings, o.repeated = min(o.doublings+1, maxDoublings), o.to == g.to
 		return true
 	})
-	for i := range w.groups {
-		if g := &w.groups[i]; w.hasChoice(g) {
-			w.watchSpeed(now, g)
-		}
-	}
 }
 
-// watchSpeed moves a group away from a replica that answers, but far more slowly than another one. It
-// compares commands that were in flight together, so a stall or an overload of all replicas moves nobody.
-func (w *Worker) watchSpeed(now smr.Time, g *group) {
-	p := &g.retries.replicas[g.to]
-	own := p.latest
-	p.shared = w.sharesReplica(g) || p.shared && g.meanResponse > w.RetryAfter/2
-	for _, r := range g.rivals {
-		other := g.retries.replicas[r.replica].latest
-		// A response after the deadline rules out a stall of the cluster. For Gets, which are cheap to repeat,
-		// it may come from the rival, because the responses of a slow replica can be far apart.
-		late := own.answered >= r.deadline ||
-			g.gets && g.reached <= r.sent && own.answered > r.sent && other.answered >= r.deadline && other.duration() < w.RetryAfter/2
-		if own.sent < r.sent && late && w.members.has(r.replica) {
+// slowFactor is how many of another replica's response times a replica may lag behind it, in addition to
+// half of RetryAfter.
+const slowFactor = 4
+
+// leaveSlow moves a group of Gets to a replica that has answered a much later Get than the oldest one that
+// is still queued at its own. Writes need no such rule, because a replica that is too slow refuses them.
+func (w *Worker) leaveSlow(now smr.Time, g *group) {
+	factor := slowFactor
+	if !w.readsFromAllVoters() {
+		// An idle replica is faster than any busy one, so it must win even with one Get at a time.
+		factor = max(factor, g.open)
+	}
+	oldest := w.oldestQueued(g)
+	for _, replica := range g.nearest.order {
+		other := g.retries.replicas[replica].latest
+		allowedLag := w.RetryAfter/2 + smr.Time(factor)*other.duration()
+		if replica != g.to && other.sent-oldest > allowedLag {
 			g.meanResponse = other.duration()
-			w.failOver(now, g, r.replica)
+			w.failOver(now, g, replica)
 			return
 		}
 	}
-	g.rivals = slices.DeleteFunc(g.rivals, func(r rival) bool { return g.reached > r.sent })
-	if r := w.fastestRival(now, g); r.replica != 0 && (len(g.rivals) == 0 || g.gets && len(g.rivals) < maxRivals) {
-		g.rivals = append(g.rivals, r)
-	}
 }
 
-// sharesReplica reports whether g is a group of writes to the nearest replica, and another one uses the same replica.
-func (w *Worker) sharesReplica(g *group) bool {
-	for i := range w.groups {
-		if other := &w.groups[i]; other != g && !other.gets && other.to == g.to {
-			return !g.gets && g.nearest != nil
+// oldestQueued returns the earliest send time of the group's commands that its replica has neither answered
+// nor overtaken, or Never if there are none.
+func (w *Worker) oldestQueued(g *group) smr.Time {
+	oldest := smr.Never
+	newest := g.retries.replicas[g.to].newest
+	for _, o := range w.openSlots(g) {
+		if o.state == sent && o.to == g.to && o.last >= newest {
+			oldest = min(oldest, o.last)
 		}
 	}
-	return false
-}
-
-// maxRivals is how many comparisons a group of Gets has in progress, so that each scan can start one. Other
-// groups have only one, because conflicts delay single writes even at a healthy replica.
-const maxRivals = 8
-
-// slowFactor is how many times longer than a rival a replica may take, in addition to half of RetryAfter.
-const slowFactor = 4
-
-// fastestRival returns the best rival of a group's replica. One that takes RetryAfter is itself overloaded.
-func (w *Worker) fastestRival(now smr.Time, g *group) (best rival) {
-	if !g.gets && w.othersOverloaded(g) {
-		return rival{} // A move would commit all queued writes twice.
-	}
-	factor, fastest := slowFactor, w.RetryAfter
-	if g.retries.replicas[g.to].shared {
-		// The same load would overload the rival too, unless it is much faster even with one command at a time.
-		factor *= max(g.open, 1)
-	} else if !w.loadsAllVoters(g) {
-		// An idle rival is faster than any busy replica, so it must win even with one command at a time.
-		factor = max(factor, g.open)
-	}
-	for i := range g.retries.replicas {
-		if t := g.retries.replicas[i].latest; i != int(g.to) && t.sent >= g.reached && t.answered > 0 && t.duration() < fastest {
-			fastest = t.duration()
-			best = rival{uint16(i), t.sent, now + w.RetryAfter/2 + smr.Time(factor)*fastest}
-		}
-	}
-	return best
-}
-
-// othersOverloaded reports whether at least half of the groups that write to other replicas wait RetryAfter or
-// longer. A fast response then shows no spare capacity: it may come from a session table, or from a replica
-// that has just restarted and has no backlog yet.
-func (w *Worker) othersOverloaded(g *group) bool {
-	others, overloaded := 0, 0
-	for i := range w.groups {
-		if other := &w.groups[i]; !other.gets && other.to != g.to {
-			others++
-			if other.meanResponse >= w.RetryAfter {
-				overloaded++
-			}
-		}
-	}
-	return overloaded > 0 && 2*overloaded >= others
+	return oldest
 }
 
 // watchReplica detects the failure of a group's replica. Silence does not prove a failure, because a
@@ -257,19 +202,30 @@ func (w *Worker) probe(now smr.Time, g *group) {
 // latest returns the slot of the group's open command that was sent last. There must be one.
 func (w *Worker) latest(g *group) (latest int) {
 	var last smr.Time
-	for i := range w.sessions {
-		s := &w.sessions[i]
-		if &w.groups[s.group] != g {
-			continue
-		}
-		for seq := s.acked.Base; seq < s.next; seq++ {
-			n := i*w.Inflight + int(seq%uint64(w.Inflight))
-			if o := &w.slots[n]; o.state != free && o.last >= last {
-				latest, last = n, o.last
-			}
+	for n, o := range w.openSlots(g) {
+		if o.last >= last {
+			latest, last = n, o.last
 		}
 	}
 	return latest
+}
+
+// openSlots yields the number and the slot of each open command of a group.
+func (w *Worker) openSlots(g *group) iter.Seq2[int, *slot] {
+	return func(yield func(int, *slot) bool) {
+		for i := range w.sessions {
+			s := &w.sessions[i]
+			if &w.groups[s.group] != g {
+				continue
+			}
+			for seq := s.acked.Base; seq < s.next; seq++ {
+				n := i*w.Inflight + int(seq%uint64(w.Inflight))
+				if o := &w.slots[n]; o.state != free && !yield(n, o) {
+					return
+				}
+			}
+		}
+	}
 }
 
 // overdue reports whether the command in o must be resent. Age alone is no reason, because a retry of

@@ -18,10 +18,6 @@ type nearest struct {
 	triedAt smr.Time
 	trial   trial // the latest one
 
-	// A replica may be fast only while it has no clients, so a return that does not last delays the next one.
-	returnedAt smr.Time // when the group last returned; 0 once it has left again
-	stayAway   smr.Time // the length of that delay
-	returnFrom smr.Time // its end
 }
 
 // trial identifies a request. Gets are numbered separately from other commands.
@@ -133,59 +129,47 @@ func preferences(replicas []Target, readers smr.Set) (orders [][]uint16) {
 	return orders
 }
 
-// hasChoice reports whether a group may leave a replica for being slow. A leader has no substitute, and
-// neither has a single proposer, with which a second one would compete.
-func (w *Worker) hasChoice(g *group) bool {
-	if g.gets {
-		return g.nearest != nil && !w.Sticky
-	}
-	return w.UsesAllReplicas()
-}
+// readsAnywhere reports whether a group sends Gets that may leave a replica which has not refused them.
+// Such a group prefers the nearest replica.
+func (w *Worker) readsAnywhere(g *group) bool { return g.gets && g.nearest != nil && !w.Sticky }
 
-// loadsAllVoters reports whether all workers together have a group like g for each voter.
-func (w *Worker) loadsAllVoters(g *group) bool {
-	groups := 0
+// readsFromAllVoters reports whether all workers together have a group of Gets for each voter.
+func (w *Worker) readsFromAllVoters() bool {
+	total := 0
 	for i := range w.groups {
-		if w.groups[i].gets == g.gets {
-			groups += w.Workers
+		if w.groups[i].gets {
+			total += w.Workers
 		}
 	}
-	return groups >= w.members.Voters.Len()
+	return total >= w.members.Voters.Len()
 }
 
 // tryOthers repeats the answered request in o on every replica that is nearer than the group's current
-// one. If that one is slow, it also tries the other replicas about which nothing recent is known.
+// one. Slow Gets also try the replicas about which [Worker.leaveSlow] knows nothing recent.
 func (w *Worker) tryOthers(now smr.Time, g *group, session uint32, seq uint64, o *slot) {
-	n, slow := g.nearest, g.meanResponse > w.RetryAfter/2
-	interval := max(w.RetryAfter, 2*g.meanResponse)
-	if g.retries.replicas[g.to].shared { // Its queue may grow so fast that the next trial would never be due.
-		interval = min(interval, 8*w.RetryAfter)
+	n := g.nearest
+	slow := w.readsAnywhere(g) && g.meanResponse > w.RetryAfter/2
+	// The interval for a return must not depend on the response time. At a replica that has taken over the
+	// clients of another, that time can grow so fast that the next trial would never be due.
+	interval := w.RetryAfter
+	if g.to == n.order[0] {
+		if !slow {
+			return
+		}
+		interval = 2 * g.meanResponse
 	}
-	if g.to == n.order[0] && !slow || now < n.triedAt+interval {
+	if now < n.triedAt+interval {
 		return
 	}
-	if o.first != o.last || o.attempted != o.to {
-		return // A late response to another attempt would look like a fast response to the trial.
-	}
 	current := slices.Index(n.order, g.to)
-	if current > 0 && n.returnedAt != 0 {
-		if n.stayAway = max(2*n.stayAway, lastingReturn*w.RetryAfter); now-n.returnedAt > lastingReturn*w.RetryAfter {
-			n.stayAway = 0
-		}
-		n.returnedAt, n.returnFrom = 0, now+n.stayAway
-	}
 	n.triedAt, n.trial = now, trial{command.ID(session, seq), o.op == command.Get}
 	for i, replica := range n.order {
-		unknown := now-g.retries.replicas[replica].heard >= w.RetryAfter
-		if i < current && now >= n.returnFrom || i != current && slow && unknown && w.hasChoice(g) {
+		unknown := i != current && now-g.retries.replicas[replica].heard >= w.RetryAfter
+		if i < current || (slow && unknown) {
 			w.putCopy(replica, session, seq, o)
 		}
 	}
 }
-
-// lastingReturn is how long a group must stay with a replica, in units of RetryAfter, for its return to
-// count as a success.
-const lastingReturn = 8
 
 // repeatedAnswer processes a response to a request that is no longer in flight. If a nearer replica
 // answers the latest trial about as fast as the current one would, the group returns there.
@@ -199,22 +183,16 @@ func (w *Worker) repeatedAnswer(now smr.Time, g *group, from uint16, request tri
 		return
 	}
 	p.latest = timing{n.triedAt, now}
-	if now < n.returnFrom || p.latest.duration() > max(w.RetryAfter/4, 2*g.meanResponse) {
+	if p.latest.duration() > max(w.RetryAfter/4, 2*g.meanResponse) {
 		return
 	}
 	if i := slices.Index(n.order, from); i >= 0 && (g.to == 0 || i < slices.Index(n.order, g.to)) {
 		g.moveTo(now, from)
-		if i == 0 {
-			n.returnedAt = now
-		}
 	}
 }
 
 // moveTo makes a replica the group's current one, and restarts the group's timeouts.
 func (g *group) moveTo(now smr.Time, replica uint16) {
-	if replica != g.to {
-		g.rivals = g.rivals[:0]
-	}
 	g.to, g.heard, g.redirects, g.silent = replica, now, 0, false
 }
 

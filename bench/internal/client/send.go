@@ -15,7 +15,6 @@ func (w *Worker) makeQueues(first int) {
 	}
 	for i := first; i < len(w.groups); i++ {
 		w.groups[i].unsent = newRing(rows[i] * w.Inflight)
-		w.groups[i].rivals = make([]rival, 0, maxRivals)
 	}
 }
 
