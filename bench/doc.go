@@ -49,7 +49,7 @@
 //
 //	result               result files, their metrics and the store
 //
-//	cluster              the backends that run replicas: local, remote, library and service
+//	cluster              the backends that run replicas: local, remote, library, program and service
 //
 //	inject               applies the fault schedule to a cluster
 //	operate              carries out leadership transfers and membership changes

@@ -35,7 +35,7 @@ type runner struct {
 	backend  backend
 	schedule []fault.Fault
 	logs     *logFiles // nil if the run has no log files
-	journal  io.Closer // the record with which a simulation of --exec is compared; otherwise nil
+	journal  journal   // the record with which a simulation of --exec is compared; otherwise nil
 	system   cluster.System
 	clients  *cluster.Clients // the system's clients
 	faults   *inject.Injector
@@ -64,6 +64,12 @@ type runner struct {
 	found    smr.Time  // when a simulation first showed a violation; 0 if it did not
 	settled  bool      // all replicas had applied the same entry at the end
 	patient  stopwatch // measures time against the limits on waiting
+}
+
+// journal compares a simulation of --exec with an earlier one.
+type journal interface {
+	io.Closer
+	Finish() error // reports a difference that shows only at the end of a complete run
 }
 
 // step is the interval of the time series, and how often the runner checks on the cluster.

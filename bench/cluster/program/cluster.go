@@ -68,7 +68,8 @@ type Cluster struct {
 	nodes   []*node
 	failure atomic.Pointer[error] // the first error of a node, which ends the run
 
-	extensions []Extension
+	extensions []Extension // sorted, and the same for all nodes
+	declaredBy smr.NodeID  // the last node that answered init, or None
 	addresses  map[smr.NodeID]string
 	removeDirs func() error
 
@@ -191,14 +192,20 @@ func (c *Cluster) Uses(e Extension) bool { return slices.Contains(c.extensions, 
 // ownNetwork is the advice for nodes whose messages consbench cannot delay or drop.
 const ownNetwork = "remove --topology, --delay, --loss, --bandwidth and the link faults, and run in real time"
 
-// declare takes the extensions from the body of an init_ok, and checks them against the run.
-func (c *Cluster) declare(body []byte) error {
+// declare takes the extensions from the body of an init_ok, and checks them against the other nodes and the run.
+func (c *Cluster) declare(id smr.NodeID, body []byte) error {
 	var answer struct{ Extensions []Extension }
 	err := json.Unmarshal(body, &answer)
 	if err != nil || slices.ContainsFunc(answer.Extensions, func(e Extension) bool { return !slices.Contains(allExtensions, e) }) {
 		return fmt.Errorf("extensions that are not a list of some of %q", allExtensions)
 	}
-	c.extensions = answer.Extensions
+	slices.Sort(answer.Extensions)
+	declared := slices.Compact(answer.Extensions)
+	if c.declaredBy != smr.None && !slices.Equal(declared, c.extensions) {
+		return fmt.Errorf("extensions that differ from the %q of %v (all nodes must declare the same ones)", c.extensions, c.declaredBy)
+	}
+	c.extensions = declared
+	c.declaredBy = id
 	const lacks = "the node does not declare the extension %q (see docs/node-protocol.md), so "
 	switch o := &c.opts; {
 	case o.Simulated && !c.Uses(Simulation):

@@ -13,6 +13,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/watch"
 	"github.com/consbench/consbench/bench/wal"
+	"github.com/consbench/consbench/bench/workload"
 	"github.com/consbench/consbench/netsim"
 	"github.com/consbench/consbench/netsim/mailbox"
 )
@@ -186,7 +187,7 @@ func (n *node) simulatedTurn(now smr.Time) (wake smr.Time, err error) {
 		return smr.Never, err
 	}
 	n.input, n.unrouted = n.input[:0], n.output
-	if err := n.cluster.opts.Journal.add(now, n.output); err != nil {
+	if err := n.cluster.opts.Journal.add(n.id, now, n.output); err != nil {
 		n.cluster.refuse("%v %w", n.id, err)
 	}
 	return now, cmp.Or(n.route(now), n.countStep(now))
@@ -211,15 +212,36 @@ func (n *node) deliver(now smr.Time) smr.Time {
 	return n.serve(now)
 }
 
-// write queues a line for the node. due is when the node should get it.
+// write queues a line from a peer, a client or consbench, which entitles the node to print more.
 func (n *node) write(due smr.Time, src, body []byte) {
+	n.given++
+	n.enqueue(due, src, body)
+}
+
+// loopBack queues a message of the node to itself. Such a message cannot wait in the network while the
+// queue is full, so it has a limit of its own. In simulation, the limit on the output of a step applies.
+func (n *node) loopBack(now smr.Time, m *message) error {
+	n.enqueue(now, m.src, m.body)
+	if n.pipes == nil {
+		return nil
+	}
+	// The messages that are no longer in the queue have been written to the node.
+	n.looped = min(n.looped+len(n.line), n.pipes.input.size())
+	if n.looped > maxOutput {
+		return fmt.Errorf("more than %v of messages to itself that it has not read", workload.Size(maxOutput))
+	}
+	return nil
+}
+
+// enqueue queues a line for the node. due is when the node should get it.
+func (n *node) enqueue(due smr.Time, src, body []byte) {
 	b := append(append(n.line[:0], `{"src":"`...), src...)
 	b = append(append(append(b, `","dest":"`...), n.name...), '"')
 	if n.pipes == nil {
 		b = appendNumber(b, `,"now":`, uint64(n.clock.Read(due)))
 	}
 	n.line = append(append(append(b, `,"body":`...), body...), '}')
-	if n.given++; n.pipes == nil {
+	if n.pipes == nil {
 		n.input = append(append(n.input, n.line...), '\n')
 	} else {
 		n.pipes.input.add(due, n.line)
@@ -262,11 +284,13 @@ func (n *node) handle(now smr.Time, line []byte) error {
 	switch peer := number('n', m.dest); {
 	case err != nil:
 		return err
+	case peer == int64(n.id):
+		return n.loopBack(now, &m)
 	case peer > 0 && peer <= int64(len(c.nodes)):
-		n.forward(now, smr.NodeID(peer), &m)
+		n.forward(smr.NodeID(peer), &m)
 	case number('c', m.dest) > 0 && !n.initialized && m.is("init_ok"):
 		n.initialized = true
-		return c.declare(m.body)
+		return c.declare(n.id, m.body)
 	case number('c', m.dest) > 0:
 		return n.answered(now, &m)
 	case string(m.dest) != harness:
@@ -291,15 +315,12 @@ func (n *node) handle(now smr.Time, line []byte) error {
 
 // forward queues a message to a peer. The network carries only its body, after its src if the node passes
 // on the message of somebody else.
-func (n *node) forward(now smr.Time, to smr.NodeID, m *message) {
-	switch {
-	case to == n.id:
-		n.write(now, m.src, m.body)
-	case bytes.Equal(m.src, n.name):
-		n.ready.Frames = append(n.ready.Frames, smr.Frame{To: to, Kind: m.kind, Head: m.body})
-	default:
-		n.ready.Frames = append(n.ready.Frames, smr.Frame{To: to, Kind: m.kind, Head: m.src, Body: m.body})
+func (n *node) forward(to smr.NodeID, m *message) {
+	frame := smr.Frame{To: to, Kind: m.kind, Head: m.body}
+	if !bytes.Equal(m.src, n.name) {
+		frame.Head, frame.Body = m.src, m.body
 	}
+	n.ready.Frames = append(n.ready.Frames, frame)
 }
 
 // tell reports an event of the node to the observer, if there is one.

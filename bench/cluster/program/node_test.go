@@ -95,6 +95,12 @@ func serve(traits []string) {
 					declared = append(declared, name)
 				}
 			}
+			if me == "n3" {
+				slices.Reverse(declared) // The order must not matter.
+			}
+			if me == "n2" && has("differs") {
+				declared = append(declared, "timers")
+			}
 			list, _ := json.Marshal(declared)
 			send(me, src, fmt.Sprintf(`{"type":"init_ok","in_reply_to":%s,"extensions":%s}`, id, list))
 			if has("+status") && (me == "n2" || has("rivals")) {
@@ -171,6 +177,12 @@ func misbehave(has func(string) bool, out *bufio.Writer) {
 	}
 	for has("floods") {
 		out.WriteString(sync)
+	}
+	for has("hoards") {
+		out.WriteString(`{"src":"n3","dest":"n3","body":{"type":"` + strings.Repeat("x", 1<<16) + `"}}` + "\n")
+	}
+	for has("loops") {
+		out.WriteString(`{"src":"n3","dest":"n3","body":{}}` + "\n" + sync + sync + sync)
 	}
 	for has("endless") {
 		out.WriteString("no line ends here, ")

@@ -115,6 +115,8 @@ func TestBadNodes(t *testing.T) {
 		{"logs", live, "n3 printed a line that is not JSON (logs belong on stderr): hello"},
 		{"service", live, "n3 printed a message whose dest is not a node or a client"},
 		{"endless", live, "n3 printed a line of more than 16MiB"},
+		{"hoards", live, "n3 printed more than 32MiB of messages to itself"},
+		{"+simulation differs", sim, "all nodes must declare the same ones"},
 		{"+statsu", live, "extensions that are not"},
 		{"+simulation exits", sim, "n3 ended by itself (exit status 7)"},
 		{"+simulation logs", sim, "n3 printed a line that is not JSON"},

@@ -17,6 +17,7 @@ type watchdog struct {
 	writes         uint64 // pipes.writes at the last check
 	given, printed int    // lines since the last check
 	excess         int    // lines that its input does not explain
+	looped         int    // an upper bound on the bytes of its own messages in its input queue
 
 	// In simulation.
 	stepsFrom smr.Time
