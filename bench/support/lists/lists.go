@@ -65,8 +65,8 @@ type Group[K comparable, V any] struct {
 	Values []V
 }
 
-// Groups is a list of groups, in the order in which their keys first appeared. It finds a key by
-// linear search, so it is meant for few keys.
+// Groups is a list of groups, in the order in which their keys first appeared. Add finds a key by
+// linear search, so it is meant for few keys. [GroupBy] has no such limit.
 type Groups[K comparable, V any] []Group[K, V]
 
 // Add appends a value to the group of the key, which it creates if necessary.
@@ -78,10 +78,18 @@ func (all *Groups[K, V]) Add(key K, value V) {
 	*all = append(*all, Group[K, V]{key, []V{value}})
 }
 
-// GroupBy groups the elements by their keys.
+// GroupBy groups the elements by their keys, in linear time.
 func GroupBy[T any, K comparable](list []T, key func(T) K) (groups Groups[K, T]) {
+	positions := make(map[K]int)
 	for _, v := range list {
-		groups.Add(key(v), v)
+		k := key(v)
+		i, found := positions[k]
+		if !found {
+			i = len(groups)
+			positions[k] = i
+			groups = append(groups, Group[K, T]{Key: k})
+		}
+		groups[i].Values = append(groups[i].Values, v)
 	}
 	return groups
 }

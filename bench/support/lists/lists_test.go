@@ -62,3 +62,13 @@ func TestFlatMap(t *testing.T) {
 		t.Errorf("got %#v, want nil", got)
 	}
 }
+
+func TestUniqueWithManyKeys(t *testing.T) {
+	keys := make([]int, 200_000)
+	for i := range keys {
+		keys[i] = -i
+	}
+	if got := Unique(slices.Concat(keys, keys)); !slices.Equal(got, keys) {
+		t.Errorf("got %d keys, want all %d in their original order", len(got), len(keys))
+	}
+}
