@@ -1,8 +1,6 @@
 package invariant
 
 import (
-	"cmp"
-	"math/big"
 	"slices"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -19,10 +17,7 @@ type executor struct {
 	recent []smr.Instance // the instances executed since the last snapshot was restored, in order
 }
 
-func (x *executor) hasExecuted(id smr.Instance) bool { return x.state.Bit(int(id)) == 1 }
-
-// instanceSet has one bit for each instance.
-type instanceSet = big.Int
+func (x *executor) hasExecuted(id smr.Instance) bool { return x.state.has(id) }
 
 // snapshotID is all that a core learns about a snapshot.
 type snapshotID struct {
@@ -85,7 +80,7 @@ func (p *instances) executes(n *node, e *smr.Entry) {
 		}
 		here.count(u, 1)
 	}
-	r.state.SetBit(&r.state, int(in.id), 1)
+	r.state.add(in.id)
 	r.recent = append(r.recent, in.id)
 }
 
@@ -109,12 +104,12 @@ func (p *instances) captures(n *node, index uint64, meta []byte) {
 	if index > n.committed || n.committed-index > uint64(len(r.recent)) {
 		p.fail(Contract, n.id, "took a snapshot at index %d, but has executed %d instances, %d of them since it restored one", index, n.committed, len(r.recent))
 	}
-	state := new(instanceSet).Set(&r.state)
+	state := slices.Clone(r.state)
 	for _, id := range r.recent[len(r.recent)-int(n.committed-index):] { // The driver has not applied these yet.
-		state.SetBit(state, int(id), 0)
+		state.remove(id)
 	}
 	id := snapshotID{index, string(meta)}
-	if other, ok := p.snapshots[id]; ok && other.Cmp(state) != 0 {
+	if other, ok := p.snapshots[id]; ok && !other.equal(state) {
 		p.fail(Contract, n.id, "returned the same Meta for two snapshots at index %d that include different instances", index)
 	}
 	p.snapshots[id] = state
@@ -127,14 +122,18 @@ func (p *instances) restores(n *node, index uint64, meta []byte) {
 	if !ok && index > 0 {
 		p.fail(Contract, n.id, "restored a snapshot at index %d with metadata that no replica returned from Meta at that index", index)
 	}
-	state = cmp.Or(state, new(instanceSet))
-	for id := range max(state.BitLen(), r.state.BitLen()) {
-		if d := int32(state.Bit(id)) - int32(r.state.Bit(id)); d != 0 {
-			for _, u := range p.find(smr.Instance(id)).effects() {
-				u.key.states[n.pos].count(&u, d)
-			}
+	for id := range max(state.end(), r.state.end()) {
+		if state.has(id) == r.state.has(id) {
+			continue
+		}
+		change := int32(1)
+		if !state.has(id) {
+			change = -1 // The snapshot undoes this instance.
+		}
+		for _, u := range p.find(id).effects() {
+			u.key.states[n.pos].count(&u, change)
 		}
 	}
-	r.state.Set(state)
+	r.state = slices.Clone(state)
 	r.recent = r.recent[:0]
 }

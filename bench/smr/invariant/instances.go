@@ -31,7 +31,7 @@ type instances struct {
 	keys     map[uint32]*key
 	executed uint64 // the number of instances that any replica has executed
 
-	snapshots map[snapshotID]*instanceSet
+	snapshots map[snapshotID]instanceSet
 	seed      maphash.Seed // for comparisons only, so it does not affect the results
 	scratch   []smr.Access
 	current   attributes // scratch: those of the state that is being checked
@@ -102,7 +102,7 @@ func newInstances(j *Judge) *instances {
 	return &instances{
 		Judge: j, readRecord: j.protocol.PartialOrder.NewReader(), fastQuorum: j.protocol.PartialOrder.FastQuorum(len(j.cfg.Peers)), accesses: j.cfg.Accesses,
 		replicas: make([]participant, len(j.cfg.Peers)), keys: make(map[uint32]*key),
-		snapshots: make(map[snapshotID]*instanceSet), seed: maphash.MakeSeed(),
+		snapshots: make(map[snapshotID]instanceSet), seed: maphash.MakeSeed(),
 	}
 }
 
