@@ -89,38 +89,42 @@ func (f Fault) operation() string {
 }
 
 // operation reads the target of an operation.
-func (p *parser) operation(f *Fault) {
+func (p *parser) operation(f *Fault) (err error) {
 	accepts := operands[f.Verb]
 	expected := fmt.Sprintf("a target such as %s after %q", accepts.example, f.Verb.lead())
-	if t := p.peek(); f.Verb == Transfer && !p.is("to") {
-		panic(p.errorAt(t, `expected "to" after "transfer", as in transfer to node 2`))
+	if t := p.peek(); f.Verb == Transfer && !p.accept("to") {
+		return p.errorAt(t, `expected "to" after "transfer", as in transfer to node 2`)
 	}
 	t := p.peek()
 	word := strings.ToLower(t.text)
 	switch {
 	case f.Verb == AddLearner:
-		p.is("node")
-		f.Target = p.node("add learner 4")
-		return
+		p.accept("node")
+		f.Target, err = p.node("add learner 4")
+		return err
 	case plain.MatchString(word):
-		panic(p.errorAt(t, "expected \"node\" before the number: did you mean %s node %s?", f.Verb.lead(), word))
+		return p.errorAt(t, "expected \"node\" before the number: did you mean %s node %s?", f.Verb.lead(), word)
 	case slices.Contains([]string{"learner", "voter", "member", "replica"}, word) && plain.MatchString(p.tokens[p.i+1].text):
-		panic(p.errorAt(t, "expected \"node\" before the number: did you mean %s node %s?", f.Verb.lead(), p.tokens[p.i+1].text))
+		return p.errorAt(t, "expected \"node\" before the number: did you mean %s node %s?", f.Verb.lead(), p.tokens[p.i+1].text)
 	case word != "{" && !slices.Contains(targetWords, word) && !shortNode.MatchString(word):
 		known := lists.Map(accepts.roles, Role.String)
 		if f.Verb == Add {
 			known = append(known, "learner")
 		}
-		panic(p.unknown(t, expected, known))
+		return p.unknown(t, expected, known)
 	}
-	if f.Target = p.target(expected); slices.Contains(accepts.roles, f.Target.Role) {
-		return
+	f.Target, err = p.target(expected)
+	if err != nil {
+		return err
+	}
+	if slices.Contains(accepts.roles, f.Target.Role) {
+		return nil
 	}
 	t.end = p.tokens[p.i-1].end
 	if f.Verb != Transfer && (f.Target.Role == Nodes || f.Target.Role == Region) {
-		panic(p.errorAt(t, "expected %s; write one operation for each replica", expected))
+		return p.errorAt(t, "expected %s; write one operation for each replica", expected)
 	}
-	panic(p.errorAt(t, "expected %s", expected))
+	return p.errorAt(t, "expected %s", expected)
 }
 
 // clauseWordsOf returns the words that can begin a clause of v.
@@ -129,36 +133,41 @@ func clauseWordsOf(v Verb) []string {
 }
 
 // joinClause reads a clause that begins with one of joinWords.
-func (p *parser) joinClause(f *Fault) {
+func (p *parser) joinClause(f *Fault) (err error) {
 	t := p.next()
 	with := strings.EqualFold(t.text, "with")
 	switch {
 	case with && f.Verb != Replace:
-		panic(p.errorAt(t, `"with" applies only to replace, as in replace node 2 with node 4`))
+		return p.errorAt(t, `"with" applies only to replace, as in replace node 2 with node 4`)
 	case f.Verb != Add && f.Verb != AddLearner && f.Verb != Replace:
-		panic(p.errorAt(t, `"in" gives the region of a new replica, so it applies only to add and replace`))
-	case with && f.With != smr.None || !with && f.In != "":
-		panic(p.errorAt(t, "%q is given twice", strings.ToLower(t.text)))
+		return p.errorAt(t, `"in" gives the region of a new replica, so it applies only to add and replace`)
+	case with && f.With != smr.None, !with && f.In != "":
+		return p.errorAt(t, "%q is given twice", strings.ToLower(t.text))
 	case !with:
-		f.In = p.regionOfNew()
-		return
+		f.In, err = p.regionOfNew()
+		return err
 	}
-	if t = p.peek(); !p.is("node") && !shortNode.MatchString(t.text) {
-		panic(p.errorAt(t, `expected a node after "with", as in with node 4`))
+	if t = p.peek(); !p.accept("node") && !shortNode.MatchString(t.text) {
+		return p.errorAt(t, `expected a node after "with", as in with node 4`)
 	}
-	if f.With = p.number("a node number, as in with node 4"); f.With == f.Target.node() {
-		panic(p.errorAt(p.tokens[p.i-1], "node %d cannot replace itself", f.With))
+	f.With, err = p.number("a node number, as in with node 4")
+	if err != nil {
+		return err
 	}
+	if f.With == f.Target.node() {
+		return p.errorAt(p.tokens[p.i-1], "node %d cannot replace itself", f.With)
+	}
+	return nil
 }
 
 // regionOfNew reads the name after "in". The word "region" may come before it.
-func (p *parser) regionOfNew() string {
+func (p *parser) regionOfNew() (string, error) {
 	keywords := slices.Concat(clauseWords, joinWords)
-	if p.is("region") && !p.atName(keywords) {
-		return "region"
+	if p.accept("region") && !p.atName(keywords) {
+		return "region", nil
 	}
 	if !p.atName(keywords) {
-		panic(p.errorAt(p.peek(), "expected the name of a region, as in add node 4 in eu-west-1"))
+		return "", p.errorAt(p.peek(), "expected the name of a region, as in add node 4 in eu-west-1")
 	}
 	return p.regionName("add node 4 in eu-west-1", keywords)
 }

@@ -22,7 +22,7 @@ func Parse(s string) ([]Fault, error) {
 		f, err := p.fault()
 		if err != nil {
 			errs = append(errs, err)
-			p.skip(err.Pos)
+			p.skip(err.(*ParseError).Pos)
 		}
 		out = append(out, f)
 		for range p.between() {
@@ -41,12 +41,11 @@ func Parse(s string) ([]Fault, error) {
 	return nil, errors.Join(errs...)
 }
 
-// parser is a recursive-descent parser. As in go/parser, its methods abandon the input by panicking:
-// they panic with a *ParseError, which [parser.fault] recovers.
+// parser is a recursive-descent parser. Every error that its methods return is a *ParseError.
 type parser struct {
 	text   string
 	tokens []token
-	i      int
+	i      int // the index of the next token; the last token is empty, and is never consumed
 }
 
 func (p *parser) peek() token { return p.tokens[p.i] }
@@ -79,8 +78,8 @@ func (p *parser) skip(pos int) {
 	p.i = slices.IndexFunc(p.tokens, func(t token) bool { return t.pos >= pos && (t.text == ";" || t.text == "") })
 }
 
-// is consumes the next token if it equals word, and reports whether it did.
-func (p *parser) is(word string) bool {
+// accept consumes the next token if it equals word, and reports whether it did.
+func (p *parser) accept(word string) bool {
 	if strings.EqualFold(p.peek().text, word) {
 		p.next()
 		return true
@@ -88,36 +87,36 @@ func (p *parser) is(word string) bool {
 	return false
 }
 
-func (p *parser) errorAt(t token, format string, args ...any) *ParseError {
+func (p *parser) errorAt(t token, format string, args ...any) error {
 	return &ParseError{p.text, t.pos, t.end, fmt.Sprintf(format, args...)}
 }
 
 // unknown reports that t is not one of the known words.
-func (p *parser) unknown(t token, expected string, known []string) *ParseError {
+func (p *parser) unknown(t token, expected string, known []string) error {
 	return p.errorAt(t, "expected %s%s", expected, didYouMean(t.text, known))
 }
 
 // fault parses one fault, up to its first error.
-func (p *parser) fault() (f Fault, err *ParseError) {
-	defer func() {
-		r := recover()
-		if err, _ = r.(*ParseError); r != nil && err == nil {
-			panic(r)
-		}
-	}()
-	f.Verb = p.verb()
+func (p *parser) fault() (f Fault, err error) {
+	if f.Verb, err = p.verb(); err != nil {
+		return f, err
+	}
 	info := verbs[f.Verb]
-	f.Amount = p.amount(info)
+	if f.Amount, err = p.amount(info); err != nil {
+		return f, err
+	}
 	switch {
 	case f.Verb.Operation():
-		p.operation(&f)
+		err = p.operation(&f)
 	case info.shape == groups:
-		p.groups(&f)
+		err = p.groups(&f)
 	default:
-		p.ends(&f, info)
+		err = p.ends(&f, info)
 	}
-	p.clauses(&f)
-	return f, nil
+	if err != nil {
+		return f, err
+	}
+	return f, p.clauses(&f)
 }
 
 // devices maps the first word of each two-word action to an example.
@@ -140,29 +139,29 @@ func wordsAfter(prefix string) (words []string) {
 	return words
 }
 
-func (p *parser) verb() Verb {
+func (p *parser) verb() (Verb, error) {
 	t := p.next()
 	name := strings.ToLower(t.text)
 	switch example := devices[name]; {
 	case name == "" || name == ";":
-		panic(p.errorAt(t, "expected a fault, such as crash leader at 2s"))
+		return 0, p.errorAt(t, "expected a fault, such as crash leader at 2s")
 	case example != "":
 		words := wordsAfter(name + " ")
 		t = p.next()
 		if !slices.Contains(words, strings.ToLower(t.text)) {
-			panic(p.unknown(t, or(words)+fmt.Sprintf(" after %q, such as %s", name, example), words))
+			return 0, p.unknown(t, or(words)+fmt.Sprintf(" after %q, such as %s", name, example), words)
 		}
 		name += " " + strings.ToLower(t.text)
-	case name == "add" && p.is("learner"):
-		return AddLearner
+	case name == "add" && p.accept("learner"):
+		return AddLearner, nil
 	}
 	if v := slices.IndexFunc(verbs[:], func(info verbInfo) bool { return info.name == name }); v >= 0 {
-		return Verb(v)
+		return Verb(v), nil
 	}
 	if advice := otherWords[name]; advice != "" {
-		panic(p.errorAt(t, "%q is not an action; %s", name, advice))
+		return 0, p.errorAt(t, "%q is not an action; %s", name, advice)
 	}
-	panic(p.unknown(t, "an action ("+or(firstWords)+")", firstWords))
+	return 0, p.unknown(t, "an action ("+or(firstWords)+")", firstWords)
 }
 
 func or(words []string) string {
@@ -172,96 +171,114 @@ func or(words []string) string {
 	return strings.Join(words[:len(words)-1], ", ") + " or " + words[len(words)-1]
 }
 
-func (p *parser) amount(info verbInfo) (a Amount) {
+func (p *parser) amount(info verbInfo) (a Amount, err error) {
 	if info.amount == nothing {
-		return a
+		return a, nil
 	}
 	t := p.next()
 	after := fmt.Sprintf("after %q", info.name)
 	switch info.amount {
 	case aTime:
-		a.Min = p.time(t, after, "10ms")
+		a.Min, err = p.time(t, after, "10ms")
 		a.Max = a.Min
 	case aTimeRange:
-		a.Min, a.Max = p.timeRange(t, after)
+		a.Min, a.Max, err = p.timeRange(t, after)
 	case aSignedTime:
 		abs, sign := t.unsigned()
-		a.Min = smr.Time(sign) * p.time(abs, after, "50ms or -50ms")
+		a.Min, err = p.time(abs, after, "50ms or -50ms")
+		a.Min *= smr.Time(sign)
 		a.Max = a.Min
 	case aPercent:
-		a.Percent = p.percent(t, after, "1%")
-		if a.Percent > 100 {
-			panic(p.errorAt(t, "a probability cannot exceed 100%%"))
-		}
+		a.Percent, err = p.percent(t, after, "1%")
 	case aSignedPercent:
 		abs, sign := t.unsigned()
-		a.Percent = float64(sign) * p.percent(abs, after, "1% or -1%")
-		if math.Abs(a.Percent) >= 100 {
-			panic(p.errorAt(t, "clock drift must be less than 100%%"))
-		}
+		a.Percent, err = p.percent(abs, after, "1% or -1%")
+		a.Percent *= float64(sign)
 	case aBandwidth:
-		a = p.bandwidth(t)
+		a, err = p.bandwidth(t)
 	case aFactor:
-		a.Factor = p.factor(t)
+		a.Factor, err = p.factor(t)
 	}
 	switch {
+	case err != nil:
+		return a, err
+	case info.amount == aPercent && a.Percent > 100:
+		return a, p.errorAt(t, "a probability cannot exceed 100%%")
+	case info.amount == aSignedPercent && math.Abs(a.Percent) >= 100:
+		return a, p.errorAt(t, "clock drift must be less than 100%%")
 	case (info.amount == aTime || info.amount == aTimeRange) && a.Max > maxDelay:
-		panic(p.errorAt(t, "%s: a delay cannot exceed %s", t.text, formatTime(maxDelay)))
+		return a, p.errorAt(t, "%s: a delay cannot exceed %s", t.text, formatTime(maxDelay))
 	case info.amount == aSignedTime && max(a.Min, -a.Min) > maxJump:
-		panic(p.errorAt(t, "%s: a clock jump cannot exceed %s", t.text, formatTime(maxJump)))
+		return a, p.errorAt(t, "%s: a clock jump cannot exceed %s", t.text, formatTime(maxJump))
 	}
-	return a
+	return a, nil
 }
 
-func (p *parser) groups(f *Fault) {
+func (p *parser) groups(f *Fault) error {
 	seen := map[uint64]bool{}
 	for {
 		from := p.i
-		g := p.target("a target")
+		g, err := p.target("a target")
+		if err != nil {
+			return err
+		}
 		for _, t := range p.tokens[from:p.i] {
 			id, err := strconv.ParseUint(nodeNumber(t.text), 10, 32)
 			if err != nil || g.Role == Region {
 				continue
 			}
 			if seen[id] {
-				panic(p.errorAt(t, "node %d is in two groups", id))
+				return p.errorAt(t, "node %d is in two groups", id)
 			}
 			seen[id] = true
 		}
 		f.Groups = append(f.Groups, g)
-		if !p.is("|") {
+		if !p.accept("|") {
 			break
 		}
 	}
 	if f.Groups[0].Role == All && len(f.Groups) == 1 {
-		panic(p.errorAt(p.tokens[p.i-1], "\"partition all\" leaves no replica on the other side; use isolate all, or groups such as {1,2} | {3,4,5}"))
+		return p.errorAt(p.tokens[p.i-1], "\"partition all\" leaves no replica on the other side; use isolate all, or groups such as {1,2} | {3,4,5}")
 	}
+	return nil
 }
 
 // ends reads a target, or the two ends of a link.
-func (p *parser) ends(f *Fault, info verbInfo) {
-	f.Target = p.target("a target")
+func (p *parser) ends(f *Fault, info verbInfo) (err error) {
+	if f.Target, err = p.target("a target"); err != nil {
+		return err
+	}
 	t := p.peek()
-	f.Arrow = Arrow(max(slices.Index(arrows[:], t.text), int(NoLink)))
-	switch {
-	case f.Arrow == NoLink && info.shape == link:
-		panic(p.errorAt(t, "%q needs a link, such as leader -> node 3; to cut all links of a replica, use isolate %s", info.name, f.Target))
-	case f.Arrow == NoLink:
-		return
-	case info.shape == nodes:
-		panic(p.errorAt(t, "%q applies to replicas, not to a link", info.name))
+	switch t.text {
+	case "->":
+		f.Arrow = OneWay
+	case "<->":
+		f.Arrow = BothWays
+	default:
+		if info.shape == link {
+			return p.errorAt(t, "%q needs a link, such as leader -> node 3; to cut all links of a replica, use isolate %s", info.name, f.Target)
+		}
+		return nil
+	}
+	if info.shape == nodes {
+		return p.errorAt(t, "%q applies to replicas, not to a link", info.name)
 	}
 	p.next()
 	far := p.peek()
-	f.To = p.target("the other end of the link")
-	if f.To.Role == f.Target.Role && (f.To.Role == Leader || f.To.Role == Node && f.To.Nodes[0] == f.Target.Nodes[0]) {
-		panic(p.errorAt(far, "both ends of the link are %s", f.To))
+	if f.To, err = p.target("the other end of the link"); err != nil {
+		return err
 	}
+	bothLeader := f.To.Role == Leader && f.Target.Role == Leader
+	sameNode := f.To.Role == Node && f.To.node() == f.Target.node()
+	if bothLeader || sameNode {
+		return p.errorAt(far, "both ends of the link are %s", f.To)
+	}
+	return nil
 }
 
 var targetWords = []string{"leader", "follower", "any", "all", "minority", "majority", "node", "region"}
 
-func (p *parser) target(what string) (g Target) {
+func (p *parser) target(what string) (g Target, err error) {
 	t := p.next()
 	word := strings.ToLower(t.text)
 	switch word {
@@ -270,52 +287,52 @@ func (p *parser) target(what string) (g Target) {
 	case "minority", "majority":
 		g.Role = roleNamed(word)
 		switch {
-		case p.is("with"):
+		case p.accept("with"):
 			g.Side = WithLeader
-		case p.is("without"):
+		case p.accept("without"):
 			g.Side = WithoutLeader
 		default:
-			return g
+			return g, nil
 		}
-		if t := p.peek(); !p.is("leader") {
-			panic(p.unknown(t, "leader, as in "+g.String(), []string{"leader"}))
+		if t := p.peek(); !p.accept("leader") {
+			return g, p.unknown(t, "leader, as in "+g.String(), []string{"leader"})
 		}
 	case "node":
 		return p.node("node 3")
 	case "{":
 		return p.set()
 	case "region":
-		name := p.regionName("region eu-west-1", clauseWords)
-		return Target{Role: Region, Name: name}
+		name, err := p.regionName("region eu-west-1", clauseWords)
+		return Target{Role: Region, Name: name}, err
 	default:
 		if shortNode.MatchString(word) {
 			p.i--
 			return p.node("node 3")
 		}
-		panic(p.unknown(t, what+", such as leader, follower, any, minority, node 3 or {1,2}", targetWords))
+		return g, p.unknown(t, what+", such as leader, follower, any, minority, node 3 or {1,2}", targetWords)
 	}
-	return g
+	return g, nil
 }
 
 func roleNamed(name string) Role { return Role(slices.Index(roleNames[:], name)) }
 
 // node parses a node number as a target. The example is for the error message.
-func (p *parser) node(example string) Target {
-	id := p.number("a node number, as in " + example)
-	return Target{Role: Node, Nodes: []smr.NodeID{id}}
+func (p *parser) node(example string) (Target, error) {
+	id, err := p.number("a node number, as in " + example)
+	return Target{Role: Node, Nodes: []smr.NodeID{id}}, err
 }
 
 // regionName reads the name of a region, which ends before any of the given words.
-func (p *parser) regionName(example string, before []string) string {
+func (p *parser) regionName(example string, before []string) (string, error) {
 	t := p.next()
 	if t.text == "" || mark(t.text) > 0 {
-		panic(p.errorAt(t, "expected the name of a region, as in %s", example))
+		return "", p.errorAt(t, "expected the name of a region, as in %s", example)
 	}
 	name := t.text
 	for p.atName(before) {
 		name += "-" + p.next().text // West Europe is West-Europe
 	}
-	return name
+	return name, nil
 }
 
 // atName reports whether the next token is a word of the current fault and none of the keywords.
@@ -324,21 +341,24 @@ func (p *parser) atName(keywords []string) bool {
 	return t.text != "" && mark(t.text) == 0 && !slices.Contains(keywords, strings.ToLower(t.text)) && p.between() == 0
 }
 
-func (p *parser) set() Target {
+func (p *parser) set() (Target, error) {
 	var ids []smr.NodeID
 	for {
 		at := p.peek()
-		id := p.number("a node number, as in {1,2}")
+		id, err := p.number("a node number, as in {1,2}")
+		if err != nil {
+			return Target{}, err
+		}
 		if slices.Contains(ids, id) {
-			panic(p.errorAt(at, "node %d is named twice", id))
+			return Target{}, p.errorAt(at, "node %d is named twice", id)
 		}
 		ids = append(ids, id)
-		if p.is("}") {
+		if p.accept("}") {
 			slices.Sort(ids)
-			return Target{Role: Nodes, Nodes: ids}
+			return Target{Role: Nodes, Nodes: ids}, nil
 		}
-		if t := p.peek(); !p.is(",") {
-			panic(p.errorAt(t, `expected "," or "}", as in {1,2}`))
+		if t := p.peek(); !p.accept(",") {
+			return Target{}, p.errorAt(t, `expected "," or "}", as in {1,2}`)
 		}
 	}
 }
@@ -354,96 +374,110 @@ func nodeNumber(s string) string {
 	return s
 }
 
-func (p *parser) number(expected string) smr.NodeID {
+func (p *parser) number(expected string) (smr.NodeID, error) {
 	t := p.next()
 	n, err := strconv.ParseUint(nodeNumber(t.text), 10, 32)
 	if err != nil || n == 0 || n > smr.MaxNodes {
-		panic(p.errorAt(t, "expected %s: a number from 1 to %d", expected, smr.MaxNodes))
+		return 0, p.errorAt(t, "expected %s: a number from 1 to %d", expected, smr.MaxNodes)
 	}
-	return smr.NodeID(n)
+	return smr.NodeID(n), nil
 }
 
 var clauseWords = []string{"at", "every", "for", "until", "jitter", "force"}
 
-func (p *parser) clauses(f *Fault) {
+func (p *parser) clauses(f *Fault) error {
 	given := map[string]token{}
 	for p.peek().text != "" && p.between() == 0 {
 		t := p.peek()
 		word := strings.ToLower(t.text)
 		if f.Verb.Operation() && slices.Contains(joinWords, word) {
-			p.joinClause(f)
+			if err := p.joinClause(f); err != nil {
+				return err
+			}
 			continue
 		}
 		if !slices.Contains(clauseWords, word) {
-			panic(p.unknown(t, or(clauseWordsOf(f.Verb)), clauseWordsOf(f.Verb)))
+			return p.unknown(t, or(clauseWordsOf(f.Verb)), clauseWordsOf(f.Verb))
 		}
 		if _, twice := given[word]; twice {
-			panic(p.errorAt(t, "%q is given twice", word))
+			return p.errorAt(t, "%q is given twice", word)
 		}
 		given[word] = t
 		p.next()
-		p.clause(f, word)
+		if err := p.clause(f, word); err != nil {
+			return err
+		}
 	}
-	p.consistent(f, given)
+	return p.consistent(f, given)
 }
 
 // clause reads the rest of a clause that begins with one of clauseWords.
-func (p *parser) clause(f *Fault, word string) {
-	t, after := p.peek(), fmt.Sprintf("after %q", word)
+func (p *parser) clause(f *Fault, word string) (err error) {
+	t := p.peek()
+	after := fmt.Sprintf("after %q", word)
 	switch word {
 	case "force":
 		f.Force = true
 	case "until":
-		if f.UntilHealed = p.is("healed"); !f.UntilHealed {
-			panic(p.unknown(t, `healed after "until"; to give a duration, use "for", such as for 1s`, []string{"healed"}))
+		if f.UntilHealed = p.accept("healed"); !f.UntilHealed {
+			return p.unknown(t, `healed after "until"; to give a duration, use "for", such as for 1s`, []string{"healed"})
 		}
 	case "at":
-		f.At = p.time(p.next(), after, "2s")
+		f.At, err = p.time(p.next(), after, "2s")
 	case "every":
-		f.Every = p.time(p.next(), after, "2s")
+		f.Every, err = p.positiveTime(word, "2s")
 	case "for":
-		f.For = p.time(p.next(), after, "1s")
+		f.For, err = p.positiveTime(word, "1s")
 	case "jitter":
-		f.Jitter = p.time(p.next(), after, "100ms")
+		f.Jitter, err = p.time(p.next(), after, "100ms")
 	}
-	if word == "every" && f.Every == 0 || word == "for" && f.For == 0 {
-		panic(p.errorAt(t, "%q needs a time above zero", word))
+	return err
+}
+
+// positiveTime reads the time after word, which must be above zero.
+func (p *parser) positiveTime(word, example string) (smr.Time, error) {
+	t := p.next()
+	d, err := p.time(t, fmt.Sprintf("after %q", word), example)
+	if err == nil && d == 0 {
+		return 0, p.errorAt(t, "%q needs a time above zero", word)
 	}
+	return d, err
 }
 
 // consistent checks that the clauses of one fault work together.
-func (p *parser) consistent(f *Fault, given map[string]token) {
+func (p *parser) consistent(f *Fault, given map[string]token) error {
 	at, hasAt := given["at"]
 	every, hasEvery := given["every"]
 	length, hasFor := given["for"]
 	until, hasUntil := given["until"]
 	switch {
 	case f.Verb.Operation() && (hasFor || hasUntil):
-		panic(p.errorAt(later(length, until), "%s takes as long as the cluster needs and is never undone, so it cannot have a duration", f.Verb))
+		return p.errorAt(later(length, until), "%s takes as long as the cluster needs and is never undone, so it cannot have a duration", f.Verb)
 	case f.Force && !f.Verb.Operation():
-		panic(p.errorAt(given["force"], `"force" applies only to operations, as in remove node 2 at 2s force`))
+		return p.errorAt(given["force"], `"force" applies only to operations, as in remove node 2 at 2s force`)
 	case f.Verb.ChangesMembers() && hasEvery:
-		panic(p.errorAt(every, `a membership change cannot repeat; write each one with "at", such as at 2s`))
+		return p.errorAt(every, `a membership change cannot repeat; write each one with "at", such as at 2s`)
 	case f.Verb.ChangesMembers() && !hasAt:
-		panic(p.errorAt(p.peek(), `expected a start time: "at" with a time, such as at 2s`))
+		return p.errorAt(p.peek(), `expected a start time: "at" with a time, such as at 2s`)
 	case !hasAt && !hasEvery:
-		panic(p.errorAt(p.peek(), "expected a start time: %q with a time, such as at 2s, or %q, such as every 3s", "at", "every"))
+		return p.errorAt(p.peek(), "expected a start time: %q with a time, such as at 2s, or %q, such as every 3s", "at", "every")
 	case hasFor && hasUntil:
-		panic(p.errorAt(later(length, until), "use either \"for\" or \"until healed\", not both"))
+		return p.errorAt(later(length, until), "use either \"for\" or \"until healed\", not both")
 	case f.Verb.Instant() && (hasFor || hasUntil):
-		panic(p.errorAt(later(length, until), "%s is a one-time event and cannot have a duration", f.Verb))
+		return p.errorAt(later(length, until), "%s is a one-time event and cannot have a duration", f.Verb)
 	case hasEvery && !hasFor && !hasUntil && !f.Verb.Instant():
-		panic(p.errorAt(every, `a fault that repeats needs an end: add "for" and a time shorter than %s, or "until healed"`, formatTime(f.Every)))
+		return p.errorAt(every, `a fault that repeats needs an end: add "for" and a time shorter than %s, or "until healed"`, formatTime(f.Every))
 	case hasEvery && f.For >= f.Every:
-		panic(p.errorAt(length, "the fault would repeat before it ends: %q must be shorter than %q", "for", "every"))
+		return p.errorAt(length, "the fault would repeat before it ends: %q must be shorter than %q", "for", "every")
 	case hasEvery && f.Jitter >= f.Every-f.For:
-		panic(p.errorAt(given["jitter"], "the fault would repeat before it ends: for + jitter must be less than %s", formatTime(f.Every)))
+		return p.errorAt(given["jitter"], "the fault would repeat before it ends: for + jitter must be less than %s", formatTime(f.Every))
 	case f.At > math.MaxInt64/4 || f.For > math.MaxInt64/4 || f.Jitter > math.MaxInt64/4:
-		panic(p.errorAt(later(later(at, length), given["jitter"]), "the time is too long"))
+		return p.errorAt(later(later(at, length), given["jitter"]), "the time is too long")
 	}
 	if !hasAt {
 		f.At = f.Every
 	}
+	return nil
 }
 
 func later(a, b token) token {
