@@ -139,7 +139,13 @@ func (r *runner) runPhases(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	return r.drain(ctx)
+	if err := r.drain(ctx); err != nil {
+		return err
+	}
+	if r.journal != nil && load.Err() == nil { // A run that was cut short cannot repeat all of the first one.
+		return r.journal.Finish()
+	}
+	return nil
 }
 
 // start starts the system, with its log files and its fault injector.
