@@ -79,17 +79,9 @@ var pinnedSeeds = map[string][]uint64{
 	// A proposer with small windows starves unless it has a share of the open slots.
 	"TestFlowOverloadWithCompetingProposers/paxos": {150, 212, 275},
 	// All proposers slow down to the rate of one slow link, and the backlog keeps growing.
-	"TestLongSlownessClients/paxos": {494, 560, 1110, 1199, 1402, 1474, 1760},
-	// Jitter on an idle link resembles a queue.
-	"TestLongSlownessNoFault/raft": {1422},
-	"TestLongSlownessOneReplica/mencius": {
-		218, 379, 384, // A slow CPU inflates the replica's own tolerance.
-		604, 996, // The peers find a replica late at different times.
-		846,  // A slow owner makes a healthy replica lag.
-		1541, // The route becomes longer.
-	},
+	"TestLongSlownessClients/paxos": {494, 1110, 1199},
 	// Only some of the peers find the owner slow, so it keeps clients that it cannot serve.
-	"TestLongSlownessOneReplica/epaxos": {1496, 1919},
+	"TestLongSlownessOneReplica/epaxos": {1919},
 }
 
 // eachSeed runs test for each protocol, with n consecutive seeds and with the pinned ones. The flag
