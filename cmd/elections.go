@@ -235,12 +235,14 @@ func (k *electing) expand(c *invocation) (settings []elections.Config, published
 			if err != nil {
 				return nil, nil, err
 			}
-			settings, published = append(settings, s...), append(published, p...)
+			settings = append(settings, s...)
+			published = append(published, p...)
 			continue
 		}
 		for _, r := range k.timeouts {
 			one.ElectionMin, one.ElectionMax = r[0], r[1]
-			if !c.IsSet("heartbeat") && (one.Topology == "" || c.IsSet("election-timeout")) {
+			timersFromTopology := one.Topology != "" && !c.IsSet("election-timeout")
+			if !c.IsSet("heartbeat") && !timersFromTopology {
 				one.Heartbeat = one.ElectionMin / 2
 			}
 			for _, network := range k.networks {
@@ -251,7 +253,11 @@ func (k *electing) expand(c *invocation) (settings []elections.Config, published
 	for i := range settings {
 		errs = append(errs, config.Flatten(c.checkTrials(&settings[i]))...)
 	}
-	distinct := lists.Map(lists.GroupBy(errs, error.Error), func(same lists.Group[string, error]) error { return same.Values[0] })
+	// The settings share most flags, so they often have the same mistake. Report it once.
+	var distinct []error
+	for _, same := range lists.GroupBy(errs, error.Error) {
+		distinct = append(distinct, same.Values[0])
+	}
 	return settings, published, errors.Join(distinct...)
 }
 
@@ -259,7 +265,9 @@ func (k *electing) expand(c *invocation) (settings []elections.Config, published
 // default to those of a run with that topology.
 func (k *electing) settle(isSet config.IsSet) {
 	e, place := &k.config, &k.place
-	e.Topology, e.Matrix, e.ReplicaRegions, e.Leader = place.Topology, place.Matrix, strings.Join(place.ReplicaRegions, ","), place.Leader
+	e.Topology, e.Matrix = place.Topology, place.Matrix
+	e.ReplicaRegions = strings.Join(place.ReplicaRegions, ",")
+	e.Leader = place.Leader
 	if place.Regions() == 0 {
 		return
 	}

@@ -253,7 +253,11 @@ func (h *history) matching(all []store.Entry) []store.Entry {
 // opened if every name is a file.
 func (h *history) find(what string, names []string, least, most int) (*store.Store, []*store.Entry, error) {
 	if len(names) < least || len(names) > most {
-		return nil, nil, fmt.Errorf("history %s: needs %s; consbench history ls lists them", what, map[int]string{1: "the ID of a result", 2: "the IDs of two results"}[least])
+		needed := "the ID of a result"
+		if least == 2 {
+			needed = "the IDs of two results"
+		}
+		return nil, nil, fmt.Errorf("history %s: needs %s; consbench history ls lists them", what, needed)
 	}
 	outside := func(name string) bool { // rm moves within the store only
 		info, err := os.Stat(name)

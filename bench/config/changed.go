@@ -37,8 +37,9 @@ func (c Config) WithDefaults(named []string) (Config, error) {
 	d := Defaults()
 	// These may come from files that no longer exist, so they are copied instead of parsed.
 	d.Topology, d.Matrix, d.Cost, d.CostModel = c.Topology, c.Matrix, c.Cost, c.CostModel
+	alwaysKept := []string{"protocol", "exec", "network", "seed", "repeat"}
 	isSet := func(name string) bool {
-		return slices.Contains(named, name) || name == "protocol" || name == "exec" || name == "network" || name == "seed" || name == "repeat"
+		return slices.Contains(named, name) || slices.Contains(alwaysKept, name)
 	}
 	for i := range RunSettings {
 		s := &RunSettings[i]

@@ -98,7 +98,10 @@ const (
 
 func defaultDuration(c *Config, _ IsSet) {
 	c.FollowPhases()
-	if c.KeyValue() && c.ReadRatio <= regionalReads && c.Network == NetworkSim && c.Topology != "" && c.Cost == "" && c.Rate == 0 && len(c.Phases) == 0 {
+	hasEnoughWrites := c.KeyValue() && c.ReadRatio <= regionalReads
+	simulatesRegions := c.Network == NetworkSim && c.Topology != ""
+	closedLoop := c.Rate == 0 && len(c.Phases) == 0
+	if hasEnoughWrites && simulatesRegions && closedLoop && c.Cost == "" {
 		c.Duration = regionalDuration
 	}
 }

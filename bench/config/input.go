@@ -80,7 +80,8 @@ func (in *Input) AssignFlag(name, value string) {
 		if a.Name != name || a.Origin.Source != FromFlag || s.Value(new(Config)).Type() != "list" {
 			continue
 		}
-		if a.Value += "," + value; s.Var != nil {
+		a.Value += "," + value
+		if s.Var != nil {
 			a.err = s.Value(nil).Set(a.Value)
 		}
 		return

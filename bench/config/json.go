@@ -64,7 +64,10 @@ func marshal(v, defaults reflect.Value) ([]byte, error) {
 		name, isOptional := field(v.Type().Field(i))
 		value := v.Field(i)
 		isEmptyList := value.Kind() == reflect.Slice && value.Len() == 0
-		if name == "" || isOptional && (isEmptyList || reflect.DeepEqual(value.Interface(), defaults.Field(i).Interface())) {
+		if name == "" {
+			continue
+		}
+		if isOptional && (isEmptyList || reflect.DeepEqual(value.Interface(), defaults.Field(i).Interface())) {
 			continue
 		}
 		raw, err := json.Marshal(value.Interface())

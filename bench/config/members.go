@@ -43,7 +43,11 @@ func (c *Config) plan(all []fault.Fault, m *topology.Matrix) fault.Layout {
 func (c *Config) fewestVoters() int {
 	all := c.operations()
 	layout := c.plan(all, nil)
-	if layout.Changes && (c.hasFaults() || c.Loss > 0 || c.Bandwidth > 0 || c.Trip() >= c.ElectionMin) {
+	if !layout.Changes {
+		return layout.FewestVoters
+	}
+	poorNetwork := c.Loss > 0 || c.Bandwidth > 0 || c.Trip() >= c.ElectionMin
+	if c.hasFaults() || poorNetwork {
 		return min(layout.FewestVoters, fault.FewestWithoutPromotions(all, c.Nodes))
 	}
 	return layout.FewestVoters

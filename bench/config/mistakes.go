@@ -64,7 +64,10 @@ func (r *refusals) addConsequences(errs []error) {
 		}
 		follows := r.refused[f.Flag]
 		for _, cause := range slices.Concat(causes[f.Flag], f.After) {
-			follows = follows || r.refused[cause] || reported[cause] && cause != f.Flag
+			otherReported := reported[cause] && cause != f.Flag
+			if r.refused[cause] || otherReported {
+				follows = true
+			}
 		}
 		if !follows {
 			reported[f.Flag] = true

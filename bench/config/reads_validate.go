@@ -79,7 +79,8 @@ func lacksMode(p *smr.Protocol, mode smr.ReadMode, known []smr.Protocol) string 
 // instantReads reports whether the run is a simulated closed loop in which some clients send almost
 // nothing but reads that take no time. why says what makes the reads instant.
 func (c *Config) instantReads() (why string, is bool) {
-	if c.Network != NetworkSim || c.Rate != 0 || c.Clients < 1 || c.Cost != "" || !c.ReadMode.OutsideLog() || c.ReadRatio <= maxInstantReads {
+	mostlyBypassesLog := c.ReadMode.OutsideLog() && c.ReadRatio > maxInstantReads
+	if !c.simulatedClosedLoop() || c.Cost != "" || !mostlyBypassesLog {
 		return "", false
 	}
 	core := smr.Config{Peers: make([]smr.NodeID, max(c.Nodes, 0)), Q1: c.Q1, Q2: c.Q2}

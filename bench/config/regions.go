@@ -141,7 +141,10 @@ func (c *Config) ValidateRegions() (errs []error) {
 	}
 	if c.Leader != "" && c.FirstLeader() == smr.None && c.Nodes > 0 {
 		here := c.NodeRegions()
-		if n, err := strconv.Atoi(c.Leader); err == nil && n > c.Nodes && n <= len(here) || m != nil && slices.Contains(here, m.Name(c.Leader)) {
+		n, err := strconv.Atoi(c.Leader)
+		namesLaterNode := err == nil && n > c.Nodes && n <= len(here)
+		namesLaterRegion := m != nil && slices.Contains(here, m.Name(c.Leader))
+		if namesLaterNode || namesLaterRegion {
 			errs = append(errs, wrong("leader", "%q is not a member at the start; choose one of the first %d nodes, and move the leader with --fault 'transfer to ...'", c.Leader, c.Nodes))
 		} else if m == nil {
 			errs = append(errs, wrong("leader", "%q is not a node from 1 to %d; a region name needs --topology", c.Leader, c.Nodes))

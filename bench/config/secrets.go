@@ -53,7 +53,8 @@ func RedactPart(part string) string {
 	clean := Redact(name, value)
 	switch {
 	case !isFlag:
-		if clean = RedactSide(value); clean != value {
+		clean = RedactSide(value)
+		if clean != value {
 			return Quote(clean)
 		}
 	case slices.Contains(commandSettings, name):

@@ -169,7 +169,8 @@ func (v startValue) Set(s string) error {
 	n := 3
 	if ok {
 		var err error
-		if n, err = strconv.Atoi(number); err != nil || n < 1 || n > maxServers {
+		n, err = strconv.Atoi(number)
+		if err != nil || n < 1 || n > maxServers {
 			return fmt.Errorf("%q is not a number of servers from 1 to %d, such as etcd:3", number, maxServers)
 		}
 	}

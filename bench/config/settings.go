@@ -125,7 +125,8 @@ func (s *Setting) IsSwitch() bool { return s.Value(new(Config)).Type() == "bool"
 // set, it returns a description of the default.
 func (s *Setting) InWords(c *Config) string {
 	value := s.Value(c).String()
-	isUnset := value == "" || value == "0" && s.Min > 0 && s.Default == "" // 0 is out of range, so it means "not set"
+	zeroMeansUnset := s.Min > 0 && s.Default == "" // because it is out of range
+	isUnset := value == "" || (value == "0" && zeroMeansUnset)
 	switch {
 	case s.Applies != nil && !s.Applies(c):
 		return "none"
@@ -169,11 +170,14 @@ func SplitSettings(text string) (settings []string) {
 	for part := range strings.SplitSeq(text, ",") {
 		name, _, valued := CutSetting(part)
 		s := RunSettings.Find(name)
-		if inList && (s == nil || !valued && !s.IsSwitch()) {
+		startsSetting := s != nil && (valued || s.IsSwitch())
+		if inList && !startsSetting {
 			settings[len(settings)-1] += "," + part
 			continue
 		}
-		settings, inList = append(settings, part), s != nil && valued && (s.Value(new(Config)).Type() == "list" || name == "exec")
+		settings = append(settings, part)
+		allowsCommas := s != nil && (s.Value(new(Config)).Type() == "list" || name == "exec")
+		inList = valued && allowsCommas
 	}
 	return settings
 }

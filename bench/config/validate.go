@@ -110,7 +110,8 @@ const (
 
 func (c *Config) validateWorkload(v *validation) {
 	duration := workload.FormatDuration
-	v.refuse(c.Clients < 1 && len(c.Propose) == 0 || c.Clients < 0 || c.Clients > maxClients, "clients", "%d is out of range: use 1 to %d", c.Clients, maxClients)
+	noLoad := c.Clients == 0 && len(c.Propose) == 0
+	v.refuse(noLoad || c.Clients < 0 || c.Clients > maxClients, "clients", "%d is out of range: use 1 to %d", c.Clients, maxClients)
 	v.refuse(c.Rate < 0 || c.Rate > 1e9, "rate", "%g/s is out of range: use 1/s to 1000M/s", c.Rate)
 	v.refuse(c.Arrival != "poisson" && c.Arrival != "constant", "arrival", "%q is not poisson or constant", c.Arrival)
 	v.refuse(c.Inflight < 1 || c.Inflight > maxInflight, "inflight", "%d is out of range: use 1 to %d", c.Inflight, maxInflight)
@@ -184,10 +185,14 @@ func (c *Config) validateQuorums(v *validation) {
 		flag, "q1 + q2 = %d + %d must be more than the %d nodes, or the quorums might not intersect", q1, q2, c.Nodes)
 }
 
+func (c *Config) simulatedClosedLoop() bool {
+	return c.Network == NetworkSim && c.Rate == 0 && c.Clients > 0
+}
+
 // instant reports whether the run is a simulated closed loop in which nothing takes time, so that
 // simulated time would never advance. flag names the responsible setting, and why describes it.
 func (c *Config) instant() (flag, why string, is bool) {
-	timeless := c.Network == NetworkSim && c.Rate == 0 && c.Clients > 0 && c.SyncLatency == 0 && c.Cost == ""
+	timeless := c.simulatedClosedLoop() && c.SyncLatency == 0 && c.Cost == ""
 	_, q2 := c.Quorums()
 	switch {
 	case !timeless:

@@ -143,7 +143,8 @@ func (v topologyValue) Set(s string) error {
 	if err != nil {
 		return err
 	}
-	if v.c.Topology, v.c.Matrix = s, m; topology.Builtin(s) != nil {
+	v.c.Topology, v.c.Matrix = s, m
+	if topology.Builtin(s) != nil {
 		v.c.Matrix = nil
 	}
 	return nil
@@ -163,7 +164,8 @@ func (v costValue) Set(s string) error {
 	if err != nil {
 		return err
 	}
-	if v.c.Cost = s; cost.Builtin(s) == nil {
+	v.c.Cost = s
+	if cost.Builtin(s) == nil {
 		v.c.CostModel = m
 	}
 	return nil

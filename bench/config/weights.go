@@ -30,7 +30,8 @@ func splitWeight(m *topology.Matrix, element string) (region string, weight int)
 func (c *Config) clientRegions(m *topology.Matrix) (names []string, weights []int) {
 	for _, element := range c.ClientRegions {
 		name, weight := splitWeight(m, element)
-		names, weights = append(names, name), append(weights, weight)
+		names = append(names, name)
+		weights = append(weights, weight)
 	}
 	return names, weights
 }

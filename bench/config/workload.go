@@ -120,7 +120,8 @@ func (c *Config) clientRegionList() (list []string) {
 	}
 	m, weights := c.World(), c.ClientWeights()
 	for i, at := range c.ClientPlaces() {
-		if list = append(list, m.Regions[at]); weights != nil {
+		list = append(list, m.Regions[at])
+		if weights != nil {
 			list[i] += fmt.Sprint("=", weights[i])
 		}
 	}
@@ -154,6 +155,8 @@ func WorkloadDifferences(a, b *Config) (names []string) {
 
 // Random reports whether the seed can affect the figures of a simulated run.
 func (c *Config) Random() bool {
-	return c.Jitter > 0 || c.Loss > 0 || c.Rate > 0 && c.Arrival != "constant" || c.Keys > 0 || len(c.Faults) > 0 || c.Cold || c.Proposers == "all" ||
-		c.Topology != "" && c.Leader == ""
+	randomNetwork := c.Jitter > 0 || c.Loss > 0
+	randomLoad := c.Keys > 0 || (c.Rate > 0 && c.Arrival != "constant")
+	randomLeader := c.Cold || (c.Topology != "" && c.Leader == "")
+	return randomNetwork || randomLoad || randomLeader || len(c.Faults) > 0 || c.Proposers == "all"
 }

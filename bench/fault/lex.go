@@ -55,8 +55,7 @@ func asMeant(tokens []token) (out []token) {
 		switch {
 		case n > 0 && plain.MatchString(out[n-1].text) && unit.MatchString(t.text):
 			join(t, "")
-		case n > 1 && out[n-1].text == "," && plain.MatchString(out[n-2].text) && out[n-2].end == out[n-1].pos && out[n-1].end == t.pos &&
-			(fraction.MatchString(t.text) || len(t.text) < 3 && plain.MatchString(t.text) && i+1 < len(tokens) && unit.MatchString(tokens[i+1].text)):
+		case n > 1 && commaAfterDigits(out[n-2], out[n-1], t) && isFraction(t, tokens[i+1:]):
 			out = out[:n-1]
 			join(t, ".")
 		default:
@@ -121,7 +120,23 @@ func (e *ParseError) Error() string {
 		trimmed := strings.TrimRight(text.String(), " ")
 		text.Reset()
 		text.WriteString(trimmed)
-		pos = utf8.RuneCountInString(trimmed) + min(len(trimmed), 1)
+		pos = utf8.RuneCountInString(trimmed)
+		if trimmed != "" {
+			pos++
+		}
 	}
 	return e.Msg + "\n  " + text.String() + "\n  " + strings.Repeat(" ", pos) + strings.Repeat("^", max(width, 1))
+}
+
+// commaAfterDigits reports whether a whole number, a comma and next follow each other without spaces.
+func commaAfterDigits(whole, comma, next token) bool {
+	adjacent := whole.end == comma.pos && comma.end == next.pos
+	return adjacent && comma.text == "," && plain.MatchString(whole.text)
+}
+
+// isFraction reports whether t can follow a decimal comma. Its unit may be the first token of rest.
+func isFraction(t token, rest []token) bool {
+	fewDigits := len(t.text) < 3 && plain.MatchString(t.text)
+	unitFollows := len(rest) > 0 && unit.MatchString(rest[0].text)
+	return fraction.MatchString(t.text) || (fewDigits && unitFollows)
 }

@@ -43,7 +43,8 @@ func initialMembers(voters int) members {
 // apply carries out a membership change. If that is certain to be impossible, it leaves m unchanged
 // and returns the reason.
 func (m *members) apply(f *Fault) (why string) {
-	if why = m.refuses(f); why != "" {
+	why = m.refuses(f)
+	if why != "" {
 		return why
 	}
 	id := f.Target.node()

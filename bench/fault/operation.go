@@ -147,7 +147,8 @@ func (p *parser) joinClause(f *Fault) (err error) {
 		f.In, err = p.regionOfNew()
 		return err
 	}
-	if t = p.peek(); !p.accept("node") && !shortNode.MatchString(t.text) {
+	t = p.peek()
+	if !p.accept("node") && !shortNode.MatchString(t.text) {
 		return p.errorAt(t, `expected a node after "with", as in with node 4`)
 	}
 	f.With, err = p.number("a node number, as in with node 4")

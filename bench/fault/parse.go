@@ -98,11 +98,13 @@ func (p *parser) unknown(t token, expected string, known []string) error {
 
 // fault parses one fault, up to its first error.
 func (p *parser) fault() (f Fault, err error) {
-	if f.Verb, err = p.verb(); err != nil {
+	f.Verb, err = p.verb()
+	if err != nil {
 		return f, err
 	}
 	info := verbs[f.Verb]
-	if f.Amount, err = p.amount(info); err != nil {
+	f.Amount, err = p.amount(info)
+	if err != nil {
 		return f, err
 	}
 	switch {
@@ -245,7 +247,8 @@ func (p *parser) groups(f *Fault) error {
 
 // ends reads a target, or the two ends of a link.
 func (p *parser) ends(f *Fault, info verbInfo) (err error) {
-	if f.Target, err = p.target("a target"); err != nil {
+	f.Target, err = p.target("a target")
+	if err != nil {
 		return err
 	}
 	t := p.peek()
@@ -265,7 +268,8 @@ func (p *parser) ends(f *Fault, info verbInfo) (err error) {
 	}
 	p.next()
 	far := p.peek()
-	if f.To, err = p.target("the other end of the link"); err != nil {
+	f.To, err = p.target("the other end of the link")
+	if err != nil {
 		return err
 	}
 	bothLeader := f.To.Role == Leader && f.Target.Role == Leader
@@ -419,7 +423,8 @@ func (p *parser) clause(f *Fault, word string) (err error) {
 	case "force":
 		f.Force = true
 	case "until":
-		if f.UntilHealed = p.accept("healed"); !f.UntilHealed {
+		f.UntilHealed = p.accept("healed")
+		if !f.UntilHealed {
 			return p.unknown(t, `healed after "until"; to give a duration, use "for", such as for 1s`, []string{"healed"})
 		}
 	case "at":

@@ -62,7 +62,8 @@ func (a *Action) Resolve(v View) (Effect, error) {
 	var err error
 	switch {
 	case f.Verb.Operation():
-		if e.Nodes, err = c.operand(f.Target); err == nil {
+		e.Nodes, err = c.operand(f.Target)
+		if err == nil {
 			e.Text = set(e.Nodes)
 		}
 	case f.Verb == Partition:
@@ -70,7 +71,8 @@ func (a *Action) Resolve(v View) (Effect, error) {
 	case f.Arrow != NoLink:
 		err = c.link(f, &e)
 	default:
-		if e.Nodes, err = c.choose(f.Target, nil); err == nil {
+		e.Nodes, err = c.choose(f.Target, nil)
+		if err == nil {
 			e.Text = set(e.Nodes)
 			if f.Verb == Isolate || verbs[f.Verb].shape == linkOrNodes {
 				touches := func(l Link) bool { return slices.Contains(e.Nodes, l.From) || slices.Contains(e.Nodes, l.To) }
@@ -222,7 +224,11 @@ func (c *chooser) link(f *Fault, e *Effect) error {
 		return err
 	}
 	for _, forward := range links(near, far) {
-		for _, l := range []Link{forward, {forward.To, forward.From}}[:f.Arrow] { // one way or both
+		directions := []Link{forward}
+		if f.Arrow == BothWays {
+			directions = append(directions, Link{forward.To, forward.From})
+		}
+		for _, l := range directions {
 			if !slices.Contains(e.Links, l) {
 				e.Links = append(e.Links, l)
 			}
@@ -246,11 +252,13 @@ func (c *chooser) ends(from, to Target) (near, far []smr.NodeID, err error) {
 		far, near, err = c.ends(to, from)
 		return near, far, err
 	}
-	if near, err = c.choose(from, nil); err != nil {
+	near, err = c.choose(from, nil)
+	if err != nil {
 		return nil, nil, err
 	}
 	if to.drawn() {
-		if far, err = c.choose(to, near); err == nil {
+		far, err = c.choose(to, near)
+		if err == nil {
 			return near, far, nil
 		}
 	}

@@ -53,7 +53,8 @@ func Validate(faults []Fault, l Limits) error {
 			errs = append(errs, fmt.Errorf("%s: %s", f, why))
 			continue
 		}
-		if total += f.count(l.Period); total > MaxInstances {
+		total += f.count(l.Period)
+		if total > MaxInstances {
 			errs = append(errs, fmt.Errorf("%s: the schedule would inject more than %d faults in %s", f, MaxInstances, formatTime(l.Period)))
 			break
 		}

@@ -112,9 +112,14 @@ func (t *table) firstOfPage(lines []string) {
 	}
 	within := true
 	for i, line := range lines {
-		within = within && (i < from || inTable(line) || rule.MatchString(strings.TrimSpace(line)))
-		t.more = t.more || !within && inTable(line)
-		if i < from && i != title || !within {
+		if within && i >= from {
+			within = inTable(line) || rule.MatchString(strings.TrimSpace(line))
+		}
+		if !within && inTable(line) {
+			t.more = true
+		}
+		isPreamble := i < from && i != title
+		if isPreamble || !within {
 			lines[i] = "\n"
 		}
 	}
@@ -171,8 +176,10 @@ func (t *table) read(lines []string) error {
 			if !utf8.ValidString(field) {
 				return c.wrong("%q is not UTF-8: save the file as \"CSV UTF-8\"", field)
 			}
-			if row = append(row, c); field != "" {
-				if filled = len(row); left < 0 || len(row)-1 < left {
+			row = append(row, c)
+			if field != "" {
+				filled = len(row)
+				if left < 0 || len(row)-1 < left {
 					left = len(row) - 1
 				}
 			}

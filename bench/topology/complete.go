@@ -38,7 +38,8 @@ func (p *parser) matrix() (*Matrix, error) {
 	inOrder, last, row, line := true, 0, -1, 0
 	for _, e := range p.entries {
 		if e.from.line != line {
-			row, line = row+1, e.from.line
+			row++
+			line = e.from.line
 		}
 		from, to := index(e.from.text), index(e.to.text)
 		if from < 0 {
@@ -47,7 +48,8 @@ func (p *parser) matrix() (*Matrix, error) {
 			}
 			continue
 		}
-		inOrder, last = inOrder && from >= last, from
+		inOrder = inOrder && from >= last
+		last = from
 		if missing(e.rtt.text) {
 			continue
 		}
@@ -188,16 +190,22 @@ func (m *Matrix) gaps() (worst string, most int, other string) {
 // dropHalfOfZeros marks the upper or lower triangle as unknown if it holds only zeros, as in the
 // output of numpy.triu.
 func (m *Matrix) dropHalfOfZeros() {
-	hasTime := map[bool]bool{} // by whether the triangle is the upper one
-	for i, row := range m.RTT {
-		for j, rtt := range row {
-			hasTime[i < j] = hasTime[i < j] || i != j && rtt > 0
+	var upperHasTime, lowerHasTime bool
+	for i := range m.RTT {
+		for j := range i {
+			lowerHasTime = lowerHasTime || m.RTT[i][j] > 0
+			upperHasTime = upperHasTime || m.RTT[j][i] > 0
 		}
 	}
-	for i, row := range m.RTT {
-		for j := range row {
-			if upper := i < j; !hasTime[upper] && hasTime[!upper] && i != j {
-				row[j] = unknown
+	if upperHasTime == lowerHasTime {
+		return
+	}
+	for i := range m.RTT {
+		for j := range i {
+			if upperHasTime {
+				m.RTT[i][j] = unknown
+			} else {
+				m.RTT[j][i] = unknown
 			}
 		}
 	}

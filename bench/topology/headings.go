@@ -50,17 +50,22 @@ func (t *times) heading(s string) {
 func unitOf(heading string) (unit time.Duration) {
 	all := strings.Fields(words(heading))
 	// In "Latency US" the letters are a country, but in RTT_US they are a unit.
-	country := strings.Contains(heading, "US") && (heading != strings.ToUpper(heading) || strings.Contains(heading, " ") || len(all) == 1)
+	isIdentifier := heading == strings.ToUpper(heading) && !strings.Contains(heading, " ") && len(all) != 1
+	country := strings.Contains(heading, "US") && !isIdentifier
 	for i, w := range all {
 		inName := i+1 < len(all) && !timeWord.MatchString(all[i+1]) // as in us-east
-		if units[w] == 0 || w == "us" && (country || inName) {
+		isPlace := w == "us" && (country || inName)
+		if units[w] == 0 || isPlace {
 			continue
 		}
 		before := i - 1
 		if before > 0 && all[before] == "in" {
 			before--
 		}
-		if len(all) == 1 || i > 0 && timeWord.MatchString(all[before]) || i == 0 && timeWord.MatchString(all[1]) {
+		alone := len(all) == 1
+		afterTimeWord := i > 0 && timeWord.MatchString(all[before])
+		beforeTimeWord := i == 0 && !alone && timeWord.MatchString(all[1])
+		if alone || afterTimeWord || beforeTimeWord {
 			unit = units[w]
 		}
 	}

@@ -20,7 +20,8 @@ func ends(header []cell, body [][]cell) (from, to int) {
 	if len(body[0]) < 3 {
 		return -1, -1
 	}
-	if from, to = namedEnds(header); from >= 0 {
+	from, to = namedEnds(header)
+	if from >= 0 {
 		return from, to
 	}
 	if nameColumn(header, body) >= 0 {
@@ -39,7 +40,8 @@ func namedEnds(header []cell) (from, to int) {
 	column := func(known *regexp.Regexp) int {
 		return slices.IndexFunc(header, func(c cell) bool { return known.MatchString(words(c.text)) })
 	}
-	if from, to = column(fromColumn), column(toColumn); from >= 0 && to >= 0 && from != to {
+	from, to = column(fromColumn), column(toColumn)
+	if from >= 0 && to >= 0 && from != to {
 		return from, to
 	}
 	return -1, -1
@@ -60,7 +62,8 @@ func (p *parser) pairs(header []cell, body [][]cell, from, to int) error {
 				}
 			}
 		}
-		if numbers++; score > best || at < 0 {
+		numbers++
+		if score > best || at < 0 {
 			at, best = i, score
 		}
 	}

@@ -124,7 +124,9 @@ func (t *table) numbered(at int) bool {
 	first, err := strconv.Atoi(t.rows[at][1].text)
 	for i, c := range t.rows[at][1:] {
 		n, e := strconv.Atoi(c.text)
-		if err != nil || e != nil || at+1+i < len(t.rows) && t.rows[at+1+i][0].text != c.text {
+		row := at + 1 + i
+		rowNameDiffers := row < len(t.rows) && t.rows[row][0].text != c.text
+		if err != nil || e != nil || rowNameDiffers {
 			return false
 		}
 		if t.rows[at][0].text == "" && (first > 1 || n != first+i) {

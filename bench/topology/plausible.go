@@ -36,7 +36,8 @@ func (m *Matrix) asymmetry() string {
 	for i, row := range m.RTT {
 		for j, rtt := range row {
 			if back := m.RTT[j][i]; rtt > 2*back {
-				if pairs++; rtt-back > widest {
+				pairs++
+				if rtt-back > widest {
 					from, to, widest = i, j, rtt-back
 				}
 			}

@@ -96,7 +96,9 @@ func (t *times) read(digits, unit string) time.Duration {
 		u = units[strings.ToLower(unit)]
 	}
 	n, err := strconv.ParseFloat(digits, 64)
-	if n = float64(n * float64(u*t.factor)); err != nil || u == 0 || !(n >= 0 && n < 1<<62) {
+	n = float64(n * float64(u*t.factor))
+	inRange := n >= 0 && n < 1<<62 // false for NaN
+	if err != nil || u == 0 || !inRange {
 		return -1
 	}
 	return time.Duration(n + .5)

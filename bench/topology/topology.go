@@ -116,7 +116,9 @@ func Load(name string) (*Matrix, error) {
 
 // Validate checks the dimensions, names and times of a matrix that was not produced by [Parse].
 func (m *Matrix) Validate() error {
-	if n := len(m.Regions); n == 0 || n > MaxRegions || len(m.RTT) != n || len(m.Labels) != 0 && len(m.Labels) != n {
+	n := len(m.Regions)
+	labelsFit := len(m.Labels) == 0 || len(m.Labels) == n
+	if n == 0 || n > MaxRegions || len(m.RTT) != n || !labelsFit {
 		return fmt.Errorf("invalid matrix: %d regions and %d rows", len(m.Regions), len(m.RTT))
 	}
 	for i, row := range m.RTT {

@@ -40,7 +40,8 @@ func (n *node) answered(now smr.Time, m *message) error {
 	code, _ := m.integer("code")
 	switch succeeded := m.is(successes[r.Op]); {
 	case succeeded && r.Op == command.Read:
-		if r.Found, ok = m.integer("value"); !ok && m.field("value") != nil {
+		r.Found, ok = m.integer("value")
+		if !ok && m.field("value") != nil {
 			return errors.New("a value that is not a number that consbench could have written")
 		}
 	case succeeded && r.Op == command.CompareAndSwap:
@@ -132,7 +133,8 @@ func (c *Cluster) probed(now smr.Time, n *node) {
 // audit counts a write that n has acknowledged, and may read its key at the next other node in turn.
 func (c *Cluster) audit(n *node, key uint32) {
 	c.written = key
-	if c.writes++; c.writes%c.opts.Audit != 0 || len(c.nodes) == 1 {
+	c.writes++
+	if c.writes%c.opts.Audit != 0 || len(c.nodes) == 1 {
 		return
 	}
 	other := c.nodes[(int(n.id)+c.writes/c.opts.Audit%(len(c.nodes)-1))%len(c.nodes)]

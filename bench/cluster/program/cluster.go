@@ -116,7 +116,8 @@ func New(o Options) (*Cluster, error) {
 			n.open()
 		}
 		for _, n := range c.nodes {
-			if n.held = o.First != smr.None && n.id != o.First; !n.held {
+			n.held = o.First != smr.None && n.id != o.First
+			if !n.held {
 				n.start()
 			}
 		}
@@ -140,7 +141,8 @@ func NewManual(o Options, d driver.Driver, network netsim.Network) (_ *Cluster, 
 	c.Supervise, c.Observed = c.Err, client.NewLazyHistory(&o.Clients, o.Histories)
 	c.reading.cluster, c.writing.cluster, c.blocked.cluster = c, c, c
 	if !o.Simulated {
-		if c.addresses, err = tcp.Addresses(tcp.Loopback(), o.Replica.Core.Peers); err != nil {
+		c.addresses, err = tcp.Addresses(tcp.Loopback(), o.Replica.Core.Peers)
+		if err != nil {
 			return nil, err
 		}
 	}

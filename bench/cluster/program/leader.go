@@ -72,7 +72,8 @@ func (c *Cluster) Rivalry() string { return c.rivalry }
 
 // announce sends the clients to a node.
 func (c *Cluster) announce(n *node, term uint64) {
-	if c.leader, c.term, c.announcedAt = n, term, c.Now(); c.announcedAt < c.opts.Measured.From() {
+	c.leader, c.term, c.announcedAt = n, term, c.Now()
+	if c.announcedAt < c.opts.Measured.From() {
 		c.first = n.id
 	}
 	n.audit = c.written
@@ -92,13 +93,16 @@ const leaderRounds = 3
 // messages. A follower talks only to the leader, and an isolated node receives nothing.
 func (n *node) sentTo(peer smr.NodeID) {
 	c, round := n.cluster, n.heard && peer != n.lastPeer
-	if n.lastPeer = peer; !round {
+	n.lastPeer = peer
+	if !round {
 		return
 	}
-	if n.heard = false; c.talker != n {
+	n.heard = false
+	if c.talker != n {
 		c.talker, c.rounds = n, 0
 	}
-	if c.rounds++; c.rounds >= leaderRounds {
+	c.rounds++
+	if c.rounds >= leaderRounds {
 		c.inferred = true
 		c.presume(n)
 	}

@@ -63,10 +63,12 @@ func (n *node) open() {
 	n.life++
 	n.commands.Swap() // Discard the commands that were sent while it was down.
 	port, err := c.network.Open(n.id, n.waker)
-	if err = cmp.Or(err, os.MkdirAll(n.dir, 0o700)); err == nil {
+	err = cmp.Or(err, os.MkdirAll(n.dir, 0o700))
+	if err == nil {
 		n.process, err = c.opts.Pool.get(c.opts.Replica.Protocol.Command)
 	}
-	if n.port = port; err != nil {
+	n.port = port
+	if err != nil {
 		c.refuse("cannot start %v: %w", n.id, err)
 	} else if !c.opts.Simulated {
 		n.pipes = newPipes(n.process, c, n.waker)
@@ -183,7 +185,8 @@ func (n *node) simulatedTurn(now smr.Time) (wake smr.Time, err error) {
 		n.tell(watch.Event{Kind: watch.Ticked})
 		n.write(now, []byte(harness), []byte(`{"type":"tick"}`))
 	}
-	if n.output, err = n.process.exchange(n.input, n.output[:0], last); err != nil {
+	n.output, err = n.process.exchange(n.input, n.output[:0], last)
+	if err != nil {
 		return smr.Never, err
 	}
 	n.input, n.unrouted = n.input[:0], n.output
@@ -255,7 +258,8 @@ func (n *node) route(now smr.Time) error {
 	}
 	for len(n.unrouted) > 0 && now >= n.syncedAt {
 		var line []byte
-		if line, n.unrouted, _ = bytes.Cut(n.unrouted, []byte{'\n'}); len(line) == 0 {
+		line, n.unrouted, _ = bytes.Cut(n.unrouted, []byte{'\n'})
+		if len(line) == 0 {
 			continue
 		}
 		if err := n.handle(now, line); err != nil {
@@ -302,7 +306,8 @@ func (n *node) handle(now smr.Time, line []byte) error {
 		n.syncedAt = now + c.opts.SyncLatency
 	case m.is("idle"):
 		wake, ok := m.integer("wake")
-		if n.wake = smr.Time(wake); m.field("wake") == nil {
+		n.wake = smr.Time(wake)
+		if m.field("wake") == nil {
 			n.wake = smr.Never
 		} else if !ok {
 			return errors.New("a wake that is neither null nor a whole number of nanoseconds")

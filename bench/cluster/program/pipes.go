@@ -42,7 +42,8 @@ func (p *process) exchange(input, output []byte, last string) ([]byte, error) {
 	}
 	for p.lines.Scan() {
 		line := p.lines.Bytes()
-		if output = append(append(output, line...), '\n'); len(output) > maxOutput {
+		output = append(append(output, line...), '\n')
+		if len(output) > maxOutput {
 			return nil, fmt.Errorf("floods: it printed more than %v without %s", workload.Size(maxOutput), last)
 		}
 		if bytes.Contains(line, []byte(last)) || len(line) > 0 && line[0] != '{' {
@@ -152,7 +153,8 @@ func (s *pipes) write(p *process, c *Cluster, loop netsim.Waker) {
 			return
 		case <-s.flush:
 		}
-		if lines, _ = s.input.take(lines, waits); len(lines) >= maxQueued {
+		lines, _ = s.input.take(lines, waits)
+		if len(lines) >= maxQueued {
 			loop.Wake() // There is room again.
 		}
 		began := time.Now()
@@ -163,7 +165,8 @@ func (s *pipes) write(p *process, c *Cluster, loop netsim.Waker) {
 			}
 			s.writes.Add(1)
 		}
-		if waits = &c.writing; time.Since(began) > time.Millisecond {
+		waits = &c.writing
+		if time.Since(began) > time.Millisecond {
 			waits = &c.blocked // The next lines have waited for the node, and not for the router.
 		}
 	}

@@ -91,7 +91,8 @@ type tail struct{ text []byte }
 const tailBytes, tailLines = 8 << 10, 12
 
 func (t *tail) Write(b []byte) (int, error) {
-	if t.text = append(t.text, b...); len(t.text) > 2*tailBytes {
+	t.text = append(t.text, b...)
+	if len(t.text) > 2*tailBytes {
 		t.text = append(t.text[:0], t.text[len(t.text)-tailBytes:]...)
 	}
 	return len(b), nil

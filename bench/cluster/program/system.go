@@ -120,7 +120,8 @@ func (c *Cluster) Heal(f cluster.Fault) error {
 
 // setPaused pauses or resumes a node that is up. A simulated node needs no signal.
 func (n *node) setPaused(paused bool, signal syscall.Signal) {
-	if n.paused = paused && n.process != nil; n.pipes != nil {
+	n.paused = paused && n.process != nil
+	if n.pipes != nil {
 		_ = child.SignalGroup(n.process.cmd.Process, signal) // The reader reports a process that has exited.
 	}
 	n.waker.Wake()

@@ -41,11 +41,14 @@ func (n *node) supervise(now smr.Time) error {
 	}
 	n.checkAt = now + smr.Time(patience)/checks
 	// Under a fault, a correct node may have nothing to say.
-	if n.silent++; n.paused || n.initialized && (!n.asked || n.printed > 0 || n.cluster.faulty()) {
+	owesNothing := n.initialized && (!n.asked || n.printed > 0 || n.cluster.faulty())
+	n.silent++
+	if n.paused || owesNothing {
 		n.silent = 0
 	}
 	writes := n.pipes.writes.Load()
-	if n.unread++; n.paused || writes%2 == 0 || writes != n.writes {
+	n.unread++
+	if n.paused || writes%2 == 0 || writes != n.writes {
 		n.unread = 0
 	}
 	n.excess = max(0, n.excess+n.printed-perCheck-perInput*len(n.cluster.nodes)*n.given)
@@ -65,10 +68,12 @@ func (n *node) supervise(now smr.Time) error {
 
 // countStep returns an error if a simulated node keeps running while time stands still, or nearly so.
 func (n *node) countStep(now smr.Time) error {
-	if n.steps++; now >= n.stepsFrom+smr.Time(time.Millisecond) {
+	n.steps++
+	if now >= n.stepsFrom+smr.Time(time.Millisecond) {
 		n.stepsFrom, n.steps = now, 0
 	}
-	if n.overdue++; n.clock.Peek(now) < n.wake || now < n.syncedAt {
+	n.overdue++
+	if n.clock.Peek(now) < n.wake || now < n.syncedAt {
 		n.overdue = 0
 	}
 	switch {

@@ -142,7 +142,8 @@ func (n *node) initBody() []byte {
 // excerpt returns the start of a node's text, without the characters that could control a terminal.
 func excerpt(text []byte) string {
 	const most = 300
-	if text = bytes.TrimRight(text, "\r\n"); len(text) > most {
+	text = bytes.TrimRight(text, "\r\n")
+	if len(text) > most {
 		text = append(text[:most:most], "..."...)
 	}
 	return strings.Map(func(r rune) rune {

@@ -155,8 +155,12 @@ func (d *decoder) document() *yaml.Node {
 	}
 	for in := d.start(); len(in.rest) > 0; in.next() {
 		line, column := in.line, in.column
-		switch r, n := utf8.DecodeRune(in.rest); {
-		case r == utf8.RuneError && n == 1 || r < ' ' && r != '\n' && r != '\t' && r != '\r' || r == 0x7f:
+		r, n := utf8.DecodeRune(in.rest)
+		isInvalid := r == utf8.RuneError && n == 1
+		isControl := r < ' ' || r == 0x7f
+		isSpace := r == '\n' || r == '\t' || r == '\r'
+		switch {
+		case isInvalid, isControl && !isSpace:
 			d.wrong(line, column, "", "the file is not UTF-8 text: it contains the byte 0x%02x", in.rest[0])
 			return nil
 		case r == 0x85 || r == 0x2028 || r == 0x2029: // YAML 1.1 treats these as line breaks, but editors do not
@@ -365,7 +369,8 @@ func (d *decoder) setting(n *yaml.Node, s *config.Setting, path string) {
 		case strings.ContainsRune(text, ',') || strings.TrimSpace(text) == "":
 			d.at(item, at, "%q is not a single name", clip(text))
 		default:
-			names, places = append(names, text), append(places, Name{text, at, item.Line, item.Column})
+			names = append(names, text)
+			places = append(places, Name{text, at, item.Line, item.Column})
 		}
 	})
 	if len(names) > 0 {
@@ -382,7 +387,8 @@ func (d *decoder) expectation(n *yaml.Node, path string) {
 			return
 		}
 		for name := range strings.SplitSeq(n.Content[0].Value, ",") {
-			if name = strings.TrimSpace(name); name == "" || slices.Contains(e.Protocols, name) {
+			name = strings.TrimSpace(name)
+			if name == "" || slices.Contains(e.Protocols, name) {
 				d.at(n.Content[0], path, "%q is not a list of protocols, such as raft, multipaxos", clip(n.Content[0].Value))
 				return
 			}
@@ -395,7 +401,8 @@ func (d *decoder) expectation(n *yaml.Node, path string) {
 		return
 	}
 	var err error
-	if e.Threshold, err = stat.ParseLimit(text); err != nil {
+	e.Threshold, err = stat.ParseLimit(text)
+	if err != nil {
 		d.refused(n, err, path)
 		return
 	}
@@ -452,7 +459,9 @@ func check(s *config.Setting, tag, text string) error {
 		return nil
 	case "number", "bool":
 		isNumber := tag == "!!int" || tag == "!!str" // in quotes
-		if kind == "number" && (!isNumber || octal(text)) || kind == "bool" && text != "true" && text != "false" {
+		badNumber := kind == "number" && (!isNumber || octal(text))
+		badBool := kind == "bool" && text != "true" && text != "false"
+		if badNumber || badBool {
 			return v.(interface{ Refuse(string) error }).Refuse(clip(text))
 		}
 	}

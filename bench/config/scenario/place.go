@@ -113,8 +113,10 @@ func (r *reader) next() rune {
 	}
 	c, n := utf8.DecodeRune(r.rest)
 	r.rest = r.rest[n:]
-	if r.column++; c == '\n' {
-		r.line, r.column = r.line+1, 1
+	r.column++
+	if c == '\n' {
+		r.line++
+		r.column = 1
 	}
 	return c
 }
@@ -135,16 +137,26 @@ func (r *reader) escaped() rune {
 	if c != '\\' {
 		return c
 	}
-	switch c = r.next(); c {
+	c = r.next()
+	switch c {
 	case 't', 'n', 'v', 'f', 'r', 'N', '_', 'L', 'P':
 		return ' '
-	case 'x', 'u', 'U':
-		var digits []rune
-		for range map[rune]int{'x': 2, 'u': 4, 'U': 8}[c] {
-			digits = append(digits, r.next())
-		}
-		code, _ := strconv.ParseUint(string(digits), 16, 32) // the YAML parser has validated them
-		return rune(code)
+	case 'x':
+		return r.codePoint(2)
+	case 'u':
+		return r.codePoint(4)
+	case 'U':
+		return r.codePoint(8)
 	}
 	return c // a literal character, a control character or an escaped line break
+}
+
+// codePoint consumes n hexadecimal digits, and returns the character that they encode.
+func (r *reader) codePoint(n int) rune {
+	var digits []rune
+	for range n {
+		digits = append(digits, r.next())
+	}
+	code, _ := strconv.ParseUint(string(digits), 16, 32) // The YAML parser has validated them.
+	return rune(code)
 }

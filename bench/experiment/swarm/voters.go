@@ -40,8 +40,12 @@ func (r *run) everyVoter() error {
 				break
 			}
 			if attempt == voterAttempts {
+				duty := "serve a command"
+				if p.Routing().HasLeader() {
+					duty = "lead"
+				}
 				r.fail(invariant.Progress, id, "is a voter, but could not %s in %d attempts after all faults were healed: %s",
-					map[bool]string{true: "lead", false: "serve a command"}[p.Routing().HasLeader()], attempt, cluster.Describe(replicas))
+					duty, attempt, cluster.Describe(replicas))
 			}
 			if leader := r.cluster.Leader(); !p.Routing().MayPropose(id, leader) {
 				if err := r.reelect(leader, id); err != nil {

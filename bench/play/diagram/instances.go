@@ -75,13 +75,17 @@ func executions(r *play.Replica, from uint64) string {
 // ownedCommits describes the owned slots that a replica has committed after index from.
 func ownedCommits(r *play.Replica, from uint64) string {
 	var names []string
-	noops := map[bool]int{} // by whether they are skipped
+	var skips, noops int
 	for i := from + 1; i <= r.Commit; i++ {
 		switch s, _ := slot(r, i); s.Value {
 		case "":
 			return "commits up to slot " + fmt.Sprint(r.Commit)
 		case smr.Name(nil):
-			noops[s.Skipped]++
+			if s.Skipped {
+				skips++
+			} else {
+				noops++
+			}
 		default:
 			names = append(names, smr.Unquoted(s.Value))
 		}
@@ -90,10 +94,11 @@ func ownedCommits(r *play.Replica, from uint64) string {
 	if len(names) > 0 {
 		parts = append(parts, listed(names))
 	}
-	for i, noun := range []string{"skip", "no-op"} {
-		if n := noops[i == 0]; n > 0 {
-			parts = append(parts, doc.Plural(n, noun))
-		}
+	if skips > 0 {
+		parts = append(parts, doc.Plural(skips, "skip"))
+	}
+	if noops > 0 {
+		parts = append(parts, doc.Plural(noops, "no-op"))
 	}
 	return "commits " + strings.Join(parts, " and ")
 }

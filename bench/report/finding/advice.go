@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/consbench/consbench/bench/config"
@@ -128,7 +129,8 @@ func Advise(a *result.Advice) *Advice {
 	case r.Share >= 1:
 		kinds = []string{"read"}
 	default:
-		if kinds = []string{"read", "write"}; r.Mode == string(smr.ReadStale) { // reads succeed while writes wait
+		kinds = []string{"read", "write"}
+		if r.Mode == string(smr.ReadStale) { // reads succeed while writes wait
 			f.Outage = "write.unavailable"
 		}
 	}
@@ -223,12 +225,14 @@ func (f *Advice) addLosses(option int, run *result.AdvisedRun, crash bool) {
 		isLatency := measure.Lookup(l.Metric).IsLatency()
 		// With reads, the rows of each kind replace the response time over both kinds.
 		replaced := kind == "response" && !crash && f.Rows[0].Metric.Name != "response.p50"
-		if !better(Cell{Line: &l}) || replaced || !isLatency && l.Metric != f.Outage {
+		relevant := isLatency || l.Metric == f.Outage
+		if !better(Cell{Line: &l}) || replaced || !relevant {
 			continue
 		}
 		of := Aspect{l.Metric, l.Region, crash}
 		marked := slices.ContainsFunc(f.Rows, func(r Row) bool {
-			return (AspectOf(r) == of || l.Region != "" && AspectOf(r) == Aspect{kind + ".p50", l.Region, crash}) && slices.ContainsFunc(r.Cells, better)
+			isRegionMedian := l.Region != "" && AspectOf(r) == Aspect{kind + ".p50", l.Region, crash}
+			return (AspectOf(r) == of || isRegionMedian) && slices.ContainsFunc(r.Cells, better)
 		})
 		f.Losses = append(f.Losses, AdviceLoss{of, option, !marked})
 	}
@@ -241,12 +245,17 @@ func fasterFailovers(a *result.Advice) (faster []FasterFailover) {
 	}
 	main, rival := &a.Outages.Settings[a.Timer], &a.Outages.Settings[len(a.Timers)+a.Timer]
 	for _, percent := range []int{50, 90, 99} {
-		metric := "election.first_commit" + map[int]string{90: ".p90", 99: ".p99"}[percent]
+		metric := "election.first_commit"
+		if percent != 50 {
+			metric += ".p" + strconv.Itoa(percent)
+		}
 		x, inMain := values.OfSetting(main, metric)
 		y, inRival := values.OfSetting(rival, metric)
 		low, _ := failoverInterval(main, percent)
 		_, high := failoverInterval(rival, percent)
-		if inMain && inRival && !y.AtLeast && high < low && x.Value > (1+stat.DefaultTolerance)*y.Value {
+		measured := inMain && inRival && !y.AtLeast
+		significant := high < low && x.Value > (1+stat.DefaultTolerance)*y.Value
+		if measured && significant {
 			faster = append(faster, FasterFailover{percent, y})
 		}
 	}
@@ -258,7 +267,8 @@ func fasterFailovers(a *result.Advice) (faster []FasterFailover) {
 func failoverInterval(s *result.ElectionSetting, percent int) (low, high float64) {
 	quantiles := s.Phases.FirstCommit.Quantiles
 	at := func(percent int) float64 {
-		if percent = min(max(percent, 0), 100); percent < len(quantiles) && quantiles[percent] != nil {
+		percent = min(max(percent, 0), 100)
+		if percent < len(quantiles) && quantiles[percent] != nil {
 			return float64(*quantiles[percent])
 		}
 		return math.Inf(1) // an abandoned trial

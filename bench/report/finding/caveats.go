@@ -83,7 +83,9 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 	sampled := slices.ContainsFunc(c.Sides, func(s result.Side) bool { return len(s.Samples) > 0 })
 
 	sides(NoCommonSeed, func(i int, s *result.Side) bool {
-		return sampled && s.Good > 0 && c.Sides[0].Good > 0 && slices.ContainsFunc(c.Against, func(a result.Against) bool { return a.Side == i && a.Pairs == 0 })
+		bothRan := s.Good > 0 && c.Sides[0].Good > 0
+		unpaired := slices.ContainsFunc(c.Against, func(a result.Against) bool { return a.Side == i && a.Pairs == 0 })
+		return sampled && bothRan && unpaired
 	})
 	if c.Exact && sampled {
 		out = append(out, modelLimits(configs)...)
@@ -101,7 +103,8 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 		labels := slices.ContainsFunc(s.Samples, func(s result.Sample) bool { return s.Values["heartbeats/commit"] > 0 })
 		return s.Hides(result.AspectInternals) && !labels && has(s, "messages/commit") && !has(s, "messages/op")
 	})
-	add(ClosedLoop, verdict(result.Reweighted) || anyNearest(c) && configs[0].Rate == 0 && len(configs[0].ClientPlaces()) > 1)
+	regionalClosedLoop := anyNearest(c) && configs[0].Rate == 0 && len(configs[0].ClientPlaces()) > 1
+	add(ClosedLoop, verdict(result.Reweighted) || regionalClosedLoop)
 	for i := range c.Sides {
 		never := lists.SumOf(c.Sides[i].Samples, func(s result.Sample) int { return s.Never["election.first_commit"] })
 		if never > 0 {
@@ -115,7 +118,8 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 	needed := 0
 	for _, s := range f.Sides {
 		for _, l := range s.Open {
-			if !c.Exact && s.Standing == Undecided && !isFailover(l) && l.Needed > 0 && (needed == 0 || l.Needed < needed) {
+			moreRunsHelp := !c.Exact && s.Standing == Undecided && !isFailover(l) && l.Needed > 0
+			if moreRunsHelp && (needed == 0 || l.Needed < needed) {
 				needed = l.Needed
 			}
 		}

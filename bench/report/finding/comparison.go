@@ -133,8 +133,9 @@ func compare(c *result.Comparison, brief bool) *Comparison {
 			f.Derived = append(f.Derived, d)
 		}
 	}
-	f.DefaultLeader = !chosen["leader"] && slices.ContainsFunc(f.Sides, func(s Side) bool { return s.Leader != "" }) &&
-		slices.ContainsFunc(f.Sides, func(s Side) bool { return s.Standing > Same })
+	hasLeaderRegion := slices.ContainsFunc(f.Sides, func(s Side) bool { return s.Leader != "" })
+	mayDiffer := slices.ContainsFunc(f.Sides, func(s Side) bool { return s.Standing > Same })
+	f.DefaultLeader = !chosen["leader"] && hasLeaderRegion && mayDiffer
 	f.Caveats = caveats(c, f, configs)
 	return f
 }
@@ -207,12 +208,14 @@ func (f *Comparison) addRows(c *result.Comparison, a *result.Against) (judged []
 	for _, l := range judged {
 		m, err := measure.Find(l.Metric)
 		repeatsOutage := l.Metric == "election.first_commit" && a.Setting == "" && slices.ContainsFunc(c.Against, hasOutages)
-		if err != nil || slices.Contains(secondary, l.Metric) || repeatsOutage || l.Region != "" && !strings.HasSuffix(l.Metric, ".p50") {
+		regionalDetail := l.Region != "" && !strings.HasSuffix(l.Metric, ".p50")
+		if err != nil || slices.Contains(secondary, l.Metric) || repeatsOutage || regionalDetail {
 			continue
 		}
 		at := slices.IndexFunc(f.Rows, func(r Row) bool { return r.Setting == a.Setting && r.Metric == m && r.Region == l.Region })
 		if at < 0 {
-			at, f.Rows = len(f.Rows), append(f.Rows, Row{a.Setting, m, l.Region, make([]Cell, len(f.Sides))})
+			at = len(f.Rows)
+			f.Rows = append(f.Rows, Row{a.Setting, m, l.Region, make([]Cell, len(f.Sides))})
 		}
 		f.Rows[at].Cells[a.Side].Line = l
 	}
@@ -240,20 +243,46 @@ func (f *Comparison) sortRows() {
 		return cmp.Or(
 			cmp.Compare(slices.Index(settings, a.Setting), slices.Index(settings, b.Setting)),
 			cmp.Compare(slices.Index(metrics, a.Metric), slices.Index(metrics, b.Metric)),
-			cmp.Compare(min(len(a.Region), 1), min(len(b.Region), 1)))
+			totalFirst(a, b))
 	})
 }
 
-// setValues derives the figures of a row from its lines, so that they agree with the ratios. The base has the
-// value of the first line with a ratio.
+// totalFirst orders the row for all clients before the rows of the regions, which keep their order.
+func totalFirst(a, b Row) int {
+	switch {
+	case a.Region == "" && b.Region != "":
+		return -1
+	case a.Region != "" && b.Region == "":
+		return 1
+	}
+	return 0
+}
+
+// baseCell returns the figure of the base. It comes from the first line with a ratio, or else from the first
+// line that has the figure.
+func (r *Row) baseCell() Cell {
+	base := r.Cells[0]
+	for _, cell := range r.Cells[1:] {
+		l := cell.Line
+		if l == nil {
+			continue
+		}
+		figure := typical(l.A, l.MeanA)
+		if figure.Known && l.Ratio != nil {
+			return figure
+		}
+		if !base.Known {
+			base = figure
+		}
+	}
+	return base
+}
+
+// setValues derives the figures of a row from its lines, so that they agree with the ratios.
 func (r *Row) setValues() {
 	base := &r.Cells[0]
-	for _, needsRatio := range []bool{true, false} {
-		for _, cell := range r.Cells[1:] {
-			if l := cell.Line; !base.Known && l != nil && (l.Ratio != nil || !needsRatio) {
-				*base = typical(l.A, l.MeanA)
-			}
-		}
+	if !base.Known {
+		*base = r.baseCell()
 	}
 	for i := range r.Cells {
 		if l := r.Cells[i].Line; l != nil {
@@ -282,7 +311,8 @@ func typical(m result.Middle, mean *float64) Cell {
 // the conditions of the base's median run, which the side's own median is not.
 func scaled(base Cell, l *result.Line) Cell {
 	c := typical(l.B, l.MeanB)
-	if c.Line = l; l.Ratio != nil && base.Value > 0 && !base.AtLeast && !c.AtLeast {
+	c.Line = l
+	if l.Ratio != nil && base.Value > 0 && !base.AtLeast && !c.AtLeast {
 		c.Value = base.Value * *l.Ratio
 	}
 	return c
@@ -338,6 +368,7 @@ func combineVerdicts(lines []*result.Line) Standing {
 		return slices.ContainsFunc(lines, func(l *result.Line) bool { return l.Verdict == v.String() })
 	}
 	one := func(v *float64) bool { return v == nil || *v == 1 }
+	differs := func(l *result.Line) bool { return l.Ratio == nil || !one(l.Ratio) || !one(l.Low) || !one(l.High) }
 	switch {
 	case has(stat.Better) && has(stat.Worse):
 		return Mixed
@@ -351,7 +382,7 @@ func combineVerdicts(lines []*result.Line) Standing {
 		return Unclear
 	case !has(stat.Same):
 		return Unranked
-	case slices.ContainsFunc(lines, func(l *result.Line) bool { return l.Ratio == nil || !one(l.Ratio) || !one(l.Low) || !one(l.High) }):
+	case slices.ContainsFunc(lines, differs):
 		return Same
 	}
 	return Identical
@@ -381,27 +412,27 @@ func KeyLines(c *result.Comparison, a *result.Against) (key []*result.Line) {
 	for i := range a.Lines {
 		l := &a.Lines[i]
 		m, err := measure.Find(l.Metric)
-		is := measure.IsKeyFor(l.Metric, a.HasReads()) || slices.Contains(result.OutageTails, l.Metric)
+		isKey := measure.IsKeyFor(l.Metric, a.HasReads()) || slices.Contains(result.OutageTails, l.Metric)
 		switch {
 		case err != nil: // written by a newer version
-			is = false
+			isKey = false
 		case a.Setting != "":
-			is = slices.Contains(keyTrialMetrics, l.Metric)
+			isKey = slices.Contains(keyTrialMetrics, l.Metric)
 		case l.Metric == "response.max": // the clients of one replica can wait although the cluster is available
-			is = faults && nearest
+			isKey = faults && nearest
 		case l.Metric == "election.unavailable":
-			is = hasOutages(*a)
+			isKey = hasOutages(*a)
 		case l.Metric == "unavailable":
 			// The outages of elections leave out the runs in which the leader was not hit.
-			is = is && faults && (lacksOutages || clustered)
+			isKey = isKey && faults && (lacksOutages || clustered)
 		case changesAllMessages(c, l.Metric):
-			is = true
+			isKey = true
 		case l.Metric == "read.unavailable", l.Metric == "write.unavailable": // without faults, these are ordinary pauses
-			is = is && faults
+			isKey = isKey && faults
 		case c.Exact && !m.Exact && l.Low == nil: // measured in too few simulated runs
-			is = false
+			isKey = false
 		}
-		if is {
+		if isKey {
 			key = append(key, l)
 		}
 	}

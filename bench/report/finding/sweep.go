@@ -68,7 +68,8 @@ func OfSweep(s *result.Sweep, metrics []measure.Metric) *Sweep {
 			case c.At != "" && len(s.Over) > 1 && s.HasProtocols():
 				name, side = name+" "+s.Over[1].Setting+"="+c.At, c.Protocol
 			}
-			names, points = append(names, side), append(points, p)
+			names = append(names, side)
+			points = append(points, p)
 		}
 		f.addGroup(name, names, points)
 	}
@@ -83,7 +84,8 @@ func OfSweep(s *result.Sweep, metrics []measure.Metric) *Sweep {
 		// Without a limit, the throughput of an open loop is its rate. That of a closed loop follows from the latency,
 		// so its row gives way to the details of regions and faults.
 		limited := len(s.Objective) > 0 || slices.ContainsFunc(configs, func(c config.Config) bool {
-			return c.RanksThroughput() || c.Rate == 0 && c.Topology == "" && len(c.Faults) == 0
+			plainClosedLoop := c.Rate == 0 && c.Topology == "" && len(c.Faults) == 0
+			return c.RanksThroughput() || plainClosedLoop
 		})
 		metrics = f.usualMetrics(s, limited || configs == nil)
 		if slices.ContainsFunc(configs, func(c config.Config) bool { return len(c.Faults) > 0 }) && len(s.Objective) == 0 {
@@ -150,7 +152,8 @@ func (f *Sweep) addGroup(name string, sides []string, points []*result.SweepPoin
 		f.Sides = lists.Map(sides, func(name string) Side { return Side{Name: name} })
 	}
 	if len(points) == len(f.Sides) && f.Points[name] == nil { // otherwise the file is damaged
-		f.Groups, f.Points[name] = append(f.Groups, name), points
+		f.Groups = append(f.Groups, name)
+		f.Points[name] = points
 	}
 }
 
@@ -159,7 +162,8 @@ func (f *Sweep) addFound(s *result.Sweep) {
 	names, points := make([]string, len(s.Curves)), make([]*result.SweepPoint, len(s.Curves))
 	for i := range s.Curves {
 		c := &s.Curves[i]
-		if names[i] = s.CurveName(c); c.Found != nil && c.Found.Unfinished == "" {
+		names[i] = s.CurveName(c)
+		if c.Found != nil && c.Found.Unfinished == "" {
 			points[i] = c.PointAt(c.Found.Value)
 		}
 	}
@@ -179,7 +183,8 @@ func (f *Sweep) describe(s *result.Sweep) (configs []config.Config) {
 			if err != nil || c.Nodes <= 0 || c.Nodes > smr.MaxNodes { // it did not run, or the file is damaged
 				continue
 			}
-			configs, durations = append(configs, c), append(durations, c.Duration)
+			configs = append(configs, c)
+			durations = append(durations, c.Duration)
 			f.Workload = append(f.Workload, config.WorkloadDifferences(&configs[0], &c)...)
 			if region, ok := leaderRegion(&c, p.Nearest); ok && !slices.Contains(f.Leaders, region) {
 				f.Leaders = append(f.Leaders, region)
@@ -190,7 +195,8 @@ func (f *Sweep) describe(s *result.Sweep) (configs []config.Config) {
 		return nil
 	}
 	f.Durations = [2]time.Duration{slices.Min(durations), slices.Max(durations)}
-	if f.Workload = slices.Compact(slices.Sorted(slices.Values(f.Workload))); slices.ContainsFunc(f.Workload, swept) {
+	f.Workload = slices.Compact(slices.Sorted(slices.Values(f.Workload)))
+	if slices.ContainsFunc(f.Workload, swept) {
 		f.Workload = nil // the workload is what the user asked to vary
 	}
 	f.DefaultLeader = f.Leaders != nil && !swept("leader") && !chosenSettings(configs[:1])["leader"]
@@ -233,9 +239,11 @@ func (f *Sweep) usualMetrics(s *result.Sweep, throughput bool) []measure.Metric 
 		case !short:
 			names = append(names, median, tail)
 		case slices.ContainsFunc(all, func(p *result.SweepPoint) bool { return LacksSamples(p, tail) }):
-			names, f.Omitted = append(names, median), append(f.Omitted, tail)
+			names = append(names, median)
+			f.Omitted = append(f.Omitted, tail)
 		default:
-			names, f.Omitted = append(names, tail), append(f.Omitted, median)
+			names = append(names, tail)
+			f.Omitted = append(f.Omitted, median)
 		}
 	}
 	return MetricsNamed(append(names, s.ObjectiveMetrics()...)...)
@@ -273,7 +281,8 @@ func (f *Sweep) fill(exact bool, metrics []measure.Metric) {
 	judged := make([][]*result.Line, len(f.Sides))
 	count := func(side int, group string, l *result.Line) {
 		if _, counted := f.GroupOf[l]; !counted {
-			f.GroupOf[l], judged[side] = group, append(judged[side], l)
+			f.GroupOf[l] = group
+			judged[side] = append(judged[side], l)
 		}
 	}
 	for _, group := range f.Groups {
@@ -326,7 +335,8 @@ func (f *Sweep) keyLines(exact bool, group string) [][]*result.Line {
 		if p == nil {
 			continue
 		}
-		if c.Sides[side] = p.Side(); p.Good > 0 {
+		c.Sides[side] = p.Side()
+		if p.Good > 0 {
 			if f.Runs[0] == 0 || p.Good < f.Runs[0] {
 				f.Runs[0] = p.Good
 			}

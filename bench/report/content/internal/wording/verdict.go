@@ -36,7 +36,13 @@ func FewOrCount(names []string, most int, noun string) []string {
 
 // ToneOf returns the tone for the verdict of a line.
 func ToneOf(l *result.Line) doc.Tone {
-	return map[string]doc.Tone{stat.Better.String(): doc.Good, stat.Worse.String(): doc.Bad}[l.Verdict]
+	switch l.Verdict {
+	case stat.Better.String():
+		return doc.Good
+	case stat.Worse.String():
+		return doc.Bad
+	}
+	return doc.Plain
 }
 
 // VerdictInShort returns the verdict of a line, with the size of the change if that is the point.
