@@ -187,8 +187,8 @@ var changes = []change{
 		what: "the client builds each payload in a new buffer",
 		pairs: `
 @@ bench/internal/client/send.go
--copy(dst[command.HeaderSize:], w.Payloads.At(command.ID(w.firstSession()+id, seq), w.Size))
-+w.payload = append([]byte(nil), w.Payloads.At(command.ID(w.firstSession()+id, seq), w.Size)...)
+-copy(dst[command.HeaderSize:], w.Payloads.At(command.ID(g.firstSession+id, seq), w.Size))
++w.payload = append([]byte(nil), w.Payloads.At(command.ID(g.firstSession+id, seq), w.Size)...)
 +copy(dst[command.HeaderSize:], w.payload)
 @@ bench/internal/client/client.go
  unwoken []bool
@@ -200,10 +200,10 @@ var changes = []change{
 		what: "the client does not resend its commands when a new leader is announced",
 		pairs: `
 @@ bench/internal/client/answers.go
--w.suspectLoss(now, g.retries, leader, before)
--w.failOver(now, g, leader)
+-g.suspectLoss(now, rt.retries, leader, before)
+-w.failOver(g, now, rt, leader)
 +_ = before
-+g.moveTo(now, leader)
++rt.moveTo(now, leader)
 `,
 	},
 	{

@@ -15,10 +15,15 @@ func TestRejectionAppliesToAttemptsWithoutAResponse(t *testing.T) {
 		{"never sent", 0, waiting, waiting},
 	}
 	for _, test := range tests {
-		w := &Worker{shard: &shard{groups: make([]group, 1), sessions: []session{{next: 1}}, slots: []slot{{to: test.to, state: test.state, queued: true}}}}
-		w.Inflight = 1
-		if w.redirect(0, 1, 2); w.slots[0].state != test.want {
-			t.Errorf("%s: the state after a rejection by replica 1 is %d, want %d", test.name, w.slots[0].state, test.want)
+		g := &group{
+			routes:   make([]route, 1),
+			sessions: []session{{next: 1}},
+			slots:    []slot{{to: test.to, state: test.state, queued: true}},
+		}
+		w := &Worker{Options: Options{Inflight: 1}}
+		w.redirect(g, 0, 1, 2)
+		if g.slots[0].state != test.want {
+			t.Errorf("%s: the state after a rejection by replica 1 is %d, want %d", test.name, g.slots[0].state, test.want)
 		}
 	}
 }

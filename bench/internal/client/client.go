@@ -174,7 +174,7 @@ type slot struct {
 	to        uint16  // the replica whose response it waits for
 	state     slotState
 	measured  bool  // it was due in the measured period, which an interruption may shorten later
-	queued    bool  // the slot is in Worker.unsent
+	queued    bool  // the slot is in route.unsent
 	doublings uint8 // how often its timeout has doubled
 	repeated  bool  // it was resent while an earlier attempt could still get a response
 	modifies  bool  // it is the Get of a read-modify-write
@@ -184,14 +184,14 @@ type session struct {
 	acked  command.Seen
 	next   uint64   // number of the next command
 	opened smr.Time // when there was last room in its window, after none
-	group  uint16   // its place in Worker.groups
+	route  uint16   // its place in group.routes
 	at     uint8    // next % Inflight, kept to save a division for each command
 	window uint8    // Inflight, less the part of the window that Gets occupy
-	listed bool     // in Worker.ready
+	listed bool     // in group.ready
 }
 
-// group is a set of sessions that send to the same replica. [Worker.route] creates the groups.
-type group struct {
+// route is a set of sessions that send to the same replica. [Worker.addRoutes] creates the routes.
+type route struct {
 	to           uint16   // the replica to send to, or 0 if none is known
 	heard        smr.Time // when that replica last responded, or when it was chosen
 	redirects    int      // since the last sign of progress
@@ -200,14 +200,14 @@ type group struct {
 	unsent       ring     // the slots to be sent
 	tried        uint16   // the replica that got the last probe or sent the last refusal
 
-	silent  bool     // its replica has stopped responding, so the group sends probes
+	silent  bool     // its replica has stopped responding, so the route sends probes
 	probeAt smr.Time // when the next probe is due
 	found   uint16   // while it is silent: the replica that has answered a probe, or 0
-	leaveAt smr.Time // when the group moves there
+	leaveAt smr.Time // when the route moves there
 
 	retries *retries
-	gets    bool     // the group sends Gets that bypass the log
-	nearest *nearest // nil unless the group prefers the nearest replica
+	gets    bool     // the route sends Gets that bypass the log
+	nearest *nearest // nil unless the route prefers the nearest replica
 }
 
 // Worker is the load generator of one goroutine.
@@ -216,17 +216,15 @@ type Worker struct {
 	Parts
 	Progress Progress
 
-	*shard           // the one that is being processed
-	shards  []*shard // one for each active consensus group
+	groups  []*group // one for each active consensus group
 	unwoken []bool   // by index in Replicas: it was sent a command in this iteration
 	foreign []uint32 // sessions beyond all workers' that were answered: see Record
 
 	// These fields serve several consensus groups; see dispatch.go.
 	agenda    *agenda.Agenda             // nil with a single group
-	perGroup  int                        // see [Options.PerGroup]
 	limit     int                        // on open plus queued, if requests are dispatched
-	queued    int                        // requests in the queues of the shards
-	lastShard int                        // the one that got the last request
+	queued    int                        // requests in the queues of the groups
+	lastGroup int                        // the one that got the last request
 	nodes     []nodeHealth               // by replica number
 	shifts    [][requestClasses]smr.Time // by replica number: the shortest response times; see [Ledger]
 	classGaps []*measure.Availability    // see [availabilities]
@@ -276,14 +274,15 @@ func NewWorker(o Options, p Parts) *Worker {
 	if o.Mix.HasReads() {
 		w.kinds = newKinds(p.Histogram)
 	}
+	perGroup := 0
 	if o.Groups.Many() {
 		w.classGaps = availabilities(w.Gaps, w.kinds)
 		w.shifts = slices.Repeat([][requestClasses]smr.Time{{smr.Never, smr.Never, smr.Never}}, nodes+1)
 		w.agenda = agenda.New(o.Groups.Active)
-		w.perGroup, w.Inflight = o.PerGroup()
+		perGroup, w.Inflight = o.PerGroup()
 	}
-	for _, sessions := range o.shardSizes() {
-		w.addShard(sessions)
+	for number, sessions := range o.groupSizes() {
+		w.groups = append(w.groups, w.newGroup(number, sessions, uint32(number*perGroup)))
 	}
 	if o.Detailed > 0 {
 		w.keepDetails()
@@ -330,11 +329,9 @@ func (w *Worker) Turn(now smr.Time) (wake smr.Time) {
 		w.Gaps.Asking(w.next-from, true) // Count from the arrival, because this iteration may run much later.
 	}
 	if w.agenda != nil {
-		wake = w.runShards(now, until)
+		wake = w.runGroups(now, until)
 	} else {
-		w.retry(now)
-		wake = min(w.issue(now, until), w.nextRetry(now))
-		w.release()
+		wake = w.runOnlyGroup(now, until)
 	}
 	for i, t := range w.unwoken {
 		if t {
@@ -379,41 +376,59 @@ func (w *Worker) begin(from smr.Time) {
 	w.next = w.arrivals.Next()
 }
 
-// issue sends the commands that are due and have a free client.
-func (w *Worker) issue(now, until smr.Time) (wake smr.Time) {
+// runOnlyGroup sends the retries and the new commands of a worker with a single group.
+func (w *Worker) runOnlyGroup(now, until smr.Time) (wake smr.Time) {
+	g := w.groups[0]
+	w.retry(g, now)
 	if w.Rate == 0 {
-		if now < w.next || now >= until {
-			if now < w.next && w.next < until {
-				return w.next
-			}
-			return smr.Never
-		}
-		if w.dispatches() {
-			for w.hasFreeClient() {
-				w.dispatch(now)
-			}
-			return smr.Never
-		}
-		for n := 0; w.ready.len() > 0; n++ {
-			if n == w.Burst {
-				return now
-			}
-			if i := int(w.ready.pop()); w.Keys == 0 {
-				w.open1(i, w.next, now)
-			} else {
-				w.openKeyed(i, w.next, now)
-			}
-		}
-		return smr.Never
+		wake = w.issueClosedLoop(g, now, until)
+	} else {
+		wake = w.issueOpenLoop(now, until)
 	}
+	wake = min(wake, w.nextRetry(g, now))
+	w.release(g)
+	return wake
+}
+
+// closedLoopRuns reports whether a closed loop may send at now. It also returns the start of the sending period
+// if that is still ahead, and otherwise Never.
+func (w *Worker) closedLoopRuns(now, until smr.Time) (runs bool, start smr.Time) {
+	if now < w.next && w.next < until {
+		return false, w.next
+	}
+	return w.next <= now && now < until, smr.Never
+}
+
+// issueClosedLoop fills the windows of the sessions of g, with at most one burst of commands.
+func (w *Worker) issueClosedLoop(g *group, now, until smr.Time) (wake smr.Time) {
+	if runs, start := w.closedLoopRuns(now, until); !runs {
+		return start
+	}
+	for n := 0; g.ready.len() > 0; n++ {
+		if n == w.Burst {
+			return now
+		}
+		i := int(g.ready.pop())
+		if w.Keys == 0 {
+			w.open1(g, i, w.next, now)
+		} else {
+			w.openKeyed(g, i, w.next, now)
+		}
+	}
+	return smr.Never
+}
+
+// issueOpenLoop starts the arrivals that are due and have a free client, and records how late they are.
+func (w *Worker) issueOpenLoop(now, until smr.Time) (wake smr.Time) {
 	wake = w.issueArrivals(now, until)
 	w.ledger.Lateness.RecordSince(now, w.issued)
 	w.issued = w.issued[:0]
 	return wake
 }
 
-// issueArrivals is [Worker.issue] for an open loop. It lists the measured arrivals in w.issued.
+// issueArrivals starts at most one burst of arrivals, and lists the measured ones in w.issued.
 func (w *Worker) issueArrivals(now, until smr.Time) (wake smr.Time) {
+	g := w.groups[0] // With several groups, each arrival is dispatched instead.
 	for n := 0; w.next <= now && w.next < until; n++ {
 		if n == w.Burst {
 			return now
@@ -428,12 +443,13 @@ func (w *Worker) issueArrivals(now, until smr.Time) (wake smr.Time) {
 		if w.Measured.Has(w.next) {
 			w.issued = append(w.issued, measure.Batch{Start: max(w.next, w.freeSince), N: 1})
 		}
-		if w.agenda != nil {
+		switch {
+		case w.agenda != nil:
 			w.dispatch(w.next)
-		} else if i := int(w.ready.take(w.Recent)); w.Keys == 0 {
-			w.open1(i, w.next, now)
-		} else {
-			w.openKeyed(i, w.next, now)
+		case w.Keys == 0:
+			w.open1(g, int(g.ready.take(w.Recent)), w.next, now)
+		default:
+			w.openKeyed(g, int(g.ready.take(w.Recent)), w.next, now)
 		}
 		w.next = w.arrivals.Next()
 	}
@@ -448,29 +464,29 @@ func (w *Worker) hasFreeClient() bool {
 	if w.agenda != nil {
 		return w.open+w.queued < w.limit
 	}
-	return w.ready.len() > 0
+	return w.groups[0].ready.len() > 0
 }
 
-// room reports whether s may send another command.
-func (w *Worker) room(s *session) bool { return s.next-s.acked.Base < uint64(s.window) }
+// hasRoom reports whether s may send another command.
+func (s *session) hasRoom() bool { return s.next-s.acked.Base < uint64(s.window) }
 
 // list puts own session i among those with room.
-func (w *Worker) list(i int) {
-	if s := &w.sessions[i]; !s.listed && w.room(s) {
+func (g *group) list(i int) {
+	if s := &g.sessions[i]; !s.listed && s.hasRoom() {
 		s.listed = true
-		w.ready.push(uint32(i))
+		g.ready.push(uint32(i))
 	}
 }
 
 // open1 creates and sends the next command of session i. In a closed loop, the command is
 // due when its client became free, but not before intended. Any delay in this worker
 // therefore counts toward the response time.
-func (w *Worker) open1(i int, intended, now smr.Time) {
-	s := &w.sessions[i]
+func (w *Worker) open1(g *group, i int, intended, now smr.Time) {
+	s := &g.sessions[i]
 	s.listed = false
 	n := i*w.Inflight + int(s.at)
 	if w.selfPaced {
-		intended = max(intended, s.opened, w.slots[n].intended)
+		intended = max(intended, s.opened, g.slots[n].intended)
 	}
 	seq := s.next
 	s.next++
@@ -479,50 +495,50 @@ func (w *Worker) open1(i int, intended, now smr.Time) {
 	}
 	measured := w.Measured.Has(intended)
 	// Assign field by field, because a composite literal would be built separately and copied.
-	o := &w.slots[n]
+	o := &g.slots[n]
 	o.intended, o.first, o.last, o.to = intended, smr.Never, 0, 0
 	o.state, o.measured, o.doublings, o.repeated = waiting, measured, 0, false
 	if w.Trace != nil {
-		w.traceAssigned(intended, now, w.id(i), seq, false)
+		w.traceAssigned(g, intended, now, w.id(g, i), seq, false)
 	}
 	w.open++
-	g := &w.groups[s.group]
-	if g.open++; g.open == 1 {
-		g.heard = now // The timeout starts with the first request.
+	rt := &g.routes[s.route]
+	if rt.open++; rt.open == 1 {
+		rt.heard = now // The timeout starts with the first request.
 	}
 	if measured {
 		w.ledger.Issued++
 	}
-	w.list(i)
-	if !w.send(i, n, seq, now) {
-		w.enqueue(n)
+	g.list(i)
+	if !w.send(g, i, n, seq, now) {
+		w.enqueue(g, n)
 	}
 }
 
 // openKeyed is [Worker.open1] for a workload with keys.
-func (w *Worker) openKeyed(i int, intended, now smr.Time) {
+func (w *Worker) openKeyed(g *group, i int, intended, now smr.Time) {
 	switch {
 	case w.mixer != nil:
-		w.openMixed(i, intended, now)
+		w.openMixed(g, i, intended, now)
 	case w.conflicts != nil:
-		w.openRequest(i, request{key: w.conflicts.Key(i) + 1}, intended, now)
+		w.openRequest(g, i, request{key: w.conflicts.Key(i) + 1}, intended, now)
 	default:
-		w.openRequest(i, request{key: uint32(w.keys.Next()) + 1}, intended, now)
+		w.openRequest(g, i, request{key: uint32(w.keys.Next()) + 1}, intended, now)
 	}
 }
 
 // openRequest sends r as the next request of session i.
-func (w *Worker) openRequest(i int, r request, intended, now smr.Time) {
+func (w *Worker) openRequest(g *group, i int, r request, intended, now smr.Time) {
 	if r.get {
-		w.openGet(i, r, intended, now)
+		w.openGet(g, i, r, intended, now)
 		return
 	}
-	s := &w.sessions[i]
-	o := &w.slots[i*w.Inflight+int(s.at)]
+	s := &g.sessions[i]
+	o := &g.slots[i*w.Inflight+int(s.at)]
 	if o.key, o.op = r.key, command.Write; w.values != nil {
-		o.op, o.expect = w.operation(command.ID(w.id(i), s.next)), w.values[o.key-1]
+		o.op, o.expect = w.operation(command.ID(w.id(g, i), s.next)), w.values[o.key-1]
 	}
-	w.open1(i, intended, now)
+	w.open1(g, i, intended, now)
 }
 
 // operation is what the command id does with its key: in 8 commands 3 reads, 3 writes

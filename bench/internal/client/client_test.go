@@ -312,7 +312,7 @@ func TestARefusalIsFollowedToTheLeader(t *testing.T) {
 	}
 }
 
-func TestSilenceMovesALeaderlessGroupOn(t *testing.T) {
+func TestSilenceMovesALeaderlessRouteOn(t *testing.T) {
 	b := newBed(t, Options{Sessions: 2, Routing: smr.ToAny})
 	b.Control.Start(0, 10_000)
 	wake := b.turn(0)

@@ -28,13 +28,14 @@ func newConflicts(o *Options) *conflicts {
 // unusedKey returns the key, counted from 0, for the next request of session i in a key-value workload.
 // That is the hot key, or one of the session's keys that has no request in flight, if there is one.
 func (w *Worker) unusedKey(i int) uint32 {
+	g := w.groups[0] // Conflicts cannot be combined with several groups.
 	c := w.conflicts
 	key := c.Key(i)
 	if c.users == nil || key == workload.HotKey {
 		return key
 	}
 	for range c.KeysPerClient() - 1 {
-		if o := &w.slots[c.users[key]]; o.state == free || o.key != key+1 {
+		if o := &g.slots[c.users[key]]; o.state == free || o.key != key+1 {
 			break
 		}
 		key = c.OwnKey(i)
@@ -43,12 +44,12 @@ func (w *Worker) unusedKey(i int) uint32 {
 }
 
 // useKey records that r is about to take the next slot of session i.
-func (w *Worker) useKey(i int, r request) {
+func (w *Worker) useKey(g *group, i int, r request) {
 	if w.conflicts.users == nil {
 		return
 	}
 	if r.get {
-		i += w.own
+		i += g.own
 	}
-	w.conflicts.users[r.key-1] = uint32(i*w.Inflight + int(w.sessions[i].at))
+	w.conflicts.users[r.key-1] = uint32(i*w.Inflight + int(g.sessions[i].at))
 }

@@ -28,8 +28,8 @@ const (
 	leastRoom = 256
 )
 
-// shardSizes returns the number of this worker's sessions in each active group.
-func (o *Options) shardSizes() []int {
+// groupSizes returns the number of this worker's sessions in each active group.
+func (o *Options) groupSizes() []int {
 	clients, active := o.clients(), max(o.Groups.Active, 1)
 	if o.dispatches() {
 		all := clients * o.Inflight
@@ -50,7 +50,7 @@ func (o *Options) shardSizes() []int {
 // PerGroup returns how many session numbers all workers together use in one group, and the window of each.
 func (o Options) PerGroup() (sessions, window int) {
 	for o.Worker = range o.Workers {
-		sessions = max(sessions, o.Workers*slices.Max(o.shardSizes()))
+		sessions = max(sessions, o.Workers*slices.Max(o.groupSizes()))
 	}
 	if o.dispatches() {
 		return sessions, command.WindowSize
@@ -69,73 +69,85 @@ func (w *Worker) dispatch(intended smr.Time) {
 	if w.kinds != nil {
 		w.issuedKind(w.kinds.of(a.get), intended)
 	}
-	if w.lastShard = (w.lastShard + 1) % len(w.shards); a.key != 0 {
-		w.lastShard = w.Groups.OfKey(a.key)
+	if w.lastGroup = (w.lastGroup + 1) % len(w.groups); a.key != 0 {
+		w.lastGroup = w.Groups.OfKey(a.key)
 	}
-	w.shards[w.lastShard].queue.Push(a)
-	w.shards[w.lastShard].asked(a.get, 1, intended)
+	w.groups[w.lastGroup].queue.Push(a)
+	w.groups[w.lastGroup].asked(a.get, 1, intended)
 	w.queued++
-	w.agenda.Wake(w.lastShard)
+	w.agenda.Wake(w.lastGroup)
 }
 
-// runShards gives an iteration to the shards that need one, until they have sent about a burst of commands.
-func (w *Worker) runShards(now, until smr.Time) (wake smr.Time) {
+// dispatchDue dispatches the requests that are due and have a free client.
+func (w *Worker) dispatchDue(now, until smr.Time) (wake smr.Time) {
+	if w.Rate != 0 {
+		return w.issueOpenLoop(now, until)
+	}
+	runs, start := w.closedLoopRuns(now, until)
+	for runs && w.hasFreeClient() {
+		w.dispatch(now)
+	}
+	return start
+}
+
+// runGroups gives an iteration to the groups that need one, until they have sent about a burst of commands.
+func (w *Worker) runGroups(now, until smr.Time) (wake smr.Time) {
 	wake = smr.Never
 	if w.dispatches() {
-		wake = w.issue(now, until)
+		wake = w.dispatchDue(now, until)
 	}
 	for n, limit := w.agenda.Expire(now), w.open+w.Burst; n > 0 && w.open < limit; n-- {
-		w.shard = w.shards[w.agenda.Pop()]
-		w.leaveFailed(now)
-		w.retry(now)
+		g := w.groups[w.agenda.Pop()]
+		w.leaveFailed(g, now)
+		w.retry(g, now)
 		due := smr.Never
 		if !w.dispatches() {
 			before := w.open
-			due = w.issue(now, until)
-			w.asked(false, w.open-before, w.next)
+			due = w.issueClosedLoop(g, now, until)
+			g.asked(false, w.open-before, w.next)
 		}
-		for ; w.queue.Len() > 0 && w.ready.len() > 0; w.queued-- {
-			a := w.queue.Pop()
-			w.openRequest(int(w.ready.take(w.Recent)), a.request, a.intended, now)
+		for ; g.queue.Len() > 0 && g.ready.len() > 0; w.queued-- {
+			a := g.queue.Pop()
+			w.openRequest(g, int(g.ready.take(w.Recent)), a.request, a.intended, now)
 		}
-		if w.queue.Len() > 0 && w.Measured.Has(now) {
-			w.stats.FirstFull, w.stats.LastFull = cmp.Or(w.stats.FirstFull, now), now
+		if g.queue.Len() > 0 && w.Measured.Has(now) {
+			g.stats.FirstFull, g.stats.LastFull = cmp.Or(g.stats.FirstFull, now), now
 		}
-		w.release()
-		w.agenda.Set(w.number, min(due, w.nextRetry(now)))
+		w.release(g)
+		w.agenda.Set(g.number, min(due, w.nextRetry(g, now)))
 	}
 	return min(wake, w.agenda.Next(now))
 }
 
-// shardAnswers passes responses to their shards, and reports whether any command was acknowledged for the
+// groupAnswers passes responses to their groups, and reports whether any command was acknowledged for the
 // first time.
-func (w *Worker) shardAnswers(now smr.Time, data []byte) (done bool) {
+func (w *Worker) groupAnswers(now smr.Time, data []byte) (done bool) {
 	for len(data) > 0 {
 		number, answers, rest := command.CutGroup(data, command.AnswerLen)
-		if data = rest; number < len(w.shards) { // An idle group also announces its leaders.
-			w.shard = w.shards[number]
-			done = w.process(now, answers) || done
-			w.release()
+		if data = rest; number < len(w.groups) { // An idle group also announces its leaders.
+			g := w.groups[number]
+			done = w.process(g, now, answers) || done
+			w.release(g)
 			w.agenda.Wake(number)
 		}
 	}
 	return done
 }
 
-// nodeHealth is what all shards of a worker know about a node.
+// nodeHealth is what all groups of a worker know about a node.
 type nodeHealth struct {
 	heard  smr.Time // when any group on it last acknowledged a command
 	failed bool     // since then, it has stayed silent while another node answered a probe
 }
 
-// leaveFailed moves the Gets of the current shard away from a node that another shard has found to be dead,
+// leaveFailed moves the Gets of g away from a node that another group has found to be dead,
 // if any replica can serve them. The clients of a leader need no such rule, because its successor announces itself.
 // Clients that a refusal has sent there stay, because they would be refused again at once.
-func (w *Worker) leaveFailed(now smr.Time) {
-	for i := range w.groups {
-		if g := &w.groups[i]; w.nodes[g.to].failed && w.readsAnywhere(g) && g.redirects == 0 {
-			if k := slices.IndexFunc(g.nearest.order, func(id uint16) bool { return !w.nodes[id].failed }); k >= 0 {
-				w.failOver(now, g, g.nearest.order[k])
+func (w *Worker) leaveFailed(g *group, now smr.Time) {
+	for i := range g.routes {
+		if rt := &g.routes[i]; w.nodes[rt.to].failed && w.readsAnywhere(rt) && rt.redirects == 0 {
+			if k := slices.IndexFunc(rt.nearest.order, func(id uint16) bool { return !w.nodes[id].failed }); k >= 0 {
+				w.failOver(g, now, rt, rt.nearest.order[k])
 			}
 		}
 	}

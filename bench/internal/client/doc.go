@@ -23,8 +23,8 @@
 // have caught up. A learner has caught up once it has applied what the leader had committed at its
 // previous notice.
 //
-// A worker has one shard of sessions and retry state for each consensus group (shard.go). In this package,
-// the type group is something else: a set of one shard's sessions that send to the same replica.
+// A worker keeps sessions and retry state for each consensus group (group.go). Within a group, the
+// sessions that send to the same replica share a route (routing.go).
 //
 // Each worker returns a [Record] of what happened to its commands. The correctness checks
 // compare it with the session tables of the replicas.

@@ -214,9 +214,11 @@ func TestGetsLeaveASlowReplica(t *testing.T) {
 		b.run(b.RetryAfter)
 		b.replicas[0].perStep, b.replicas[0].every = 1, 9
 		// Without clients, the replica answers a trial in time, so they keep returning.
-		g, stayed := &b.groups[len(b.groups)-cmp.Or(3-len(c.distances), 1)], 0
+		routes := b.groups[0].routes
+		rt := &routes[len(routes)-cmp.Or(3-len(c.distances), 1)]
+		stayed := 0
 		for range 60 {
-			if b.run(b.RetryAfter); g.to == 1 {
+			if b.run(b.RetryAfter); rt.to == 1 {
 				stayed++
 			}
 		}
@@ -244,9 +246,9 @@ func TestOverloadMovesNobody(t *testing.T) {
 			if b.ledger.Retried > 0 {
 				t.Errorf("%s, distances %v: %d retries", name, distances, b.ledger.Retried)
 			}
-			for _, g := range b.groups {
-				if nearest := g.nearest.order[0]; g.to != nearest {
-					t.Errorf("%s, distances %v: the clients of replica %d use replica %d", name, distances, nearest, g.to)
+			for _, rt := range b.groups[0].routes {
+				if nearest := rt.nearest.order[0]; rt.to != nearest {
+					t.Errorf("%s, distances %v: the clients of replica %d use replica %d", name, distances, nearest, rt.to)
 				}
 			}
 		}

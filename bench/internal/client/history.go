@@ -117,9 +117,9 @@ func NewLazyHistory(o *Options, limit int) *History {
 func NewStreamedHistory(s *check.Stream) *History { return &History{stream: s} }
 
 // called notes that the command in slot n, number seq of a session, was sent for the first time.
-func (w *Worker) called(n int, session uint32, seq uint64) {
+func (w *Worker) called(g *group, n int, session uint32, seq uint64) {
 	if w.History != nil && w.History.stream != nil {
-		o := w.unanswered(n, session, seq)
+		o := g.unanswered(n, session, seq)
 		w.History.stream.Call(o.Checked(0))
 	}
 }

@@ -134,8 +134,8 @@ func (l *Ledger) Add(m *Ledger) {
 // arrivals before until that never found a client. The worker must not be used afterwards.
 func (w *Worker) Ledger(until smr.Time) Ledger {
 	l, end := w.ledger, w.ended()
-	for _, w.shard = range w.shards {
-		w.giveUpAll(&l, end)
+	for _, g := range w.groups {
+		w.giveUpAll(g, &l, end)
 	}
 	if w.Rate != 0 {
 		if e := w.Control.epoch.Load(); e != w.epoch { // The worker has not run since the period began.
@@ -154,20 +154,20 @@ func (w *Worker) Ledger(until smr.Time) Ledger {
 	return l
 }
 
-// giveUpAll adds the unanswered requests of the current shard to l.
-func (w *Worker) giveUpAll(l *Ledger, end smr.Time) {
-	for class, g := range w.gaps {
-		if g.requests > 0 {
-			w.endGap(class, smr.Never/2) // Half leaves room for arithmetic.
+// giveUpAll adds the unanswered requests of g to l.
+func (w *Worker) giveUpAll(g *group, l *Ledger, end smr.Time) {
+	for class, gap := range g.gaps {
+		if gap.requests > 0 {
+			w.endGap(g, class, smr.Never/2) // Half leaves room for arithmetic.
 		}
 	}
-	for n := range w.slots {
-		o := &w.slots[n]
+	for n := range g.slots {
+		o := &g.slots[n]
 		if o.state == free || !o.measured {
 			continue
 		}
 		l.giveUp(end, o.intended, o.first)
-		w.stats.giveUp(end, o.intended)
+		g.stats.giveUp(end, o.intended)
 		w.kinds.giveUp(o.op == command.Get, end, o.intended, o.first)
 		switch {
 		case o.first == smr.Never:
@@ -178,10 +178,10 @@ func (w *Worker) giveUpAll(l *Ledger, end smr.Time) {
 			l.Unknown++
 		}
 	}
-	for _, a := range w.queue.Items() {
+	for _, a := range g.queue.Items() {
 		if w.Measured.Has(a.intended) {
 			l.giveUp(end, a.intended, smr.Never)
-			w.stats.giveUp(end, a.intended)
+			g.stats.giveUp(end, a.intended)
 			w.kinds.giveUp(a.get, end, a.intended, smr.Never)
 			l.Issued++
 			l.TimedOut++

@@ -51,10 +51,10 @@ func (m *members) update(index uint64, next smr.Membership) bool {
 }
 
 // learnMembers processes the Members notice a, whose encoding is at the start of data.
-func (w *Worker) learnMembers(now smr.Time, a *command.Answer, data []byte) {
-	next, err := command.MembersOf(data, len(w.replicas))
+func (w *Worker) learnMembers(g *group, now smr.Time, a *command.Answer, data []byte) {
+	next, err := command.MembersOf(data, len(g.replicas))
 	from, m := uint16(a.From), &w.members
-	if err != nil || from == 0 || int(from) > len(w.replicas) {
+	if err != nil || from == 0 || int(from) > len(g.replicas) {
 		return
 	}
 	before := *m
@@ -63,58 +63,58 @@ func (w *Worker) learnMembers(now smr.Time, a *command.Answer, data []byte) {
 			m.readers.Add(i)
 		}
 	} else if m.update(a.Index, next) && a.Index > 0 {
-		w.findLeader(now, from)
+		w.findLeader(g, now, from)
 	}
 	if m.readers != before.readers {
-		w.regroupGets(now)
+		w.rerouteGets(g, now)
 	}
 	if m.Membership != before.Membership {
-		w.again(func(_ int, o *slot) bool { return !m.has(o.to) })
+		w.again(g, func(_ int, o *slot) bool { return !m.has(o.to) })
 	}
 }
 
-// findLeader moves the groups that have no replica, or one that was removed, to the leader that has
+// findLeader moves the routes that have no replica, or one that was removed, to the leader that has
 // sent a notice. They may have missed its announcement.
-func (w *Worker) findLeader(now smr.Time, leader uint16) {
-	for i := range w.groups {
-		if g := &w.groups[i]; !w.members.has(g.to) && (g.nearest == nil || g.to == 0) {
-			g.moveTo(now, leader)
+func (w *Worker) findLeader(g *group, now smr.Time, leader uint16) {
+	for i := range g.routes {
+		if rt := &g.routes[i]; !w.members.has(rt.to) && (rt.nearest == nil || rt.to == 0) {
+			rt.moveTo(now, leader)
 		}
 	}
 }
 
-// regroupGets distributes the Gets that any replica can serve over the nearest of the current readers.
-// A group whose preferred replica is still among those keeps its state.
-func (w *Worker) regroupGets(now smr.Time) {
-	first := len(w.groups)
-	previous := make(map[uint16]group)
-	for ; first > 0 && w.groups[first-1].nearest != nil; first-- {
-		g := w.groups[first-1]
-		previous[g.nearest.order[0]] = g
+// rerouteGets distributes the Gets that any replica can serve over the nearest of the current readers.
+// A route whose preferred replica is still among those keeps its state.
+func (w *Worker) rerouteGets(g *group, now smr.Time) {
+	first := len(g.routes)
+	previous := make(map[uint16]route)
+	for ; first > 0 && g.routes[first-1].nearest != nil; first-- {
+		rt := g.routes[first-1]
+		previous[rt.nearest.order[0]] = rt
 	}
 	if len(previous) == 0 {
 		return
 	}
-	r := w.groups[first].retries
-	w.groups = w.groups[:first]
-	w.groupByDistance(group{retries: r, gets: true}, w.members.readers)
-	for i := first; i < len(w.groups); i++ {
-		g := &w.groups[i]
-		g.heard = now
-		if old, ok := previous[g.to]; ok && w.members.has(old.to) {
-			old.nearest.order, old.open = g.nearest.order, 0
-			*g = old
+	r := g.routes[first].retries
+	g.routes = g.routes[:first]
+	g.addNearestRoutes(route{retries: r, gets: true}, w.members.readers)
+	for i := first; i < len(g.routes); i++ {
+		rt := &g.routes[i]
+		rt.heard = now
+		if old, ok := previous[rt.to]; ok && w.members.has(old.to) {
+			old.nearest.order, old.open = rt.nearest.order, 0
+			*rt = old
 		}
 	}
-	w.spread(w.sessions[w.own:], first)
-	w.makeQueues(first)
-	for n := w.own * w.Inflight; n < len(w.slots); n++ {
-		if w.slots[n].state != free {
-			w.groupOf(n).open++
+	w.spread(g, g.sessions[g.own:], first)
+	w.makeQueues(g, first)
+	for n := g.own * w.Inflight; n < len(g.slots); n++ {
+		if g.slots[n].state != free {
+			w.routeOf(g, n).open++
 		}
-		if w.slots[n].queued {
-			w.groupOf(n).unsent.push(uint32(n))
+		if g.slots[n].queued {
+			w.routeOf(g, n).unsent.push(uint32(n))
 		}
 	}
-	w.streak.group = nil
+	w.streak.route = nil
 }

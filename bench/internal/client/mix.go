@@ -85,12 +85,12 @@ func (w *Worker) draw(i int) request {
 }
 
 // openMixed creates and sends the next request of session i in a key-value workload.
-func (w *Worker) openMixed(i int, intended, now smr.Time) {
-	s := &w.sessions[i]
+func (w *Worker) openMixed(g *group, i int, intended, now smr.Time) {
+	s := &g.sessions[i]
 	if w.Rate == 0 {
 		number := s.next
 		if w.kinds != nil {
-			number += w.sessions[w.own+i].next
+			number += g.sessions[g.own+i].next
 		}
 		intended = max(intended, *w.freed(i, number))
 	}
@@ -99,9 +99,9 @@ func (w *Worker) openMixed(i int, intended, now smr.Time) {
 		w.issuedKind(w.kinds.of(r.get), intended)
 	}
 	if w.conflicts != nil {
-		w.useKey(i, r)
+		w.useKey(g, i, r)
 	}
-	w.openRequest(i, r, intended, now)
+	w.openRequest(g, i, r, intended, now)
 }
 
 // freed returns the element of mixer.freed for a request of session i.
@@ -110,36 +110,36 @@ func (w *Worker) freed(i int, number uint64) *smr.Time {
 }
 
 // passed returns the number of requests that have left the window of session i.
-func (w *Worker) passed(i int) uint64 {
+func (w *Worker) passed(g *group, i int) uint64 {
 	if w.kinds == nil {
-		return w.sessions[i].acked.Base
+		return g.sessions[i].acked.Base
 	}
-	return w.sessions[i].acked.Base + w.sessions[w.own+i].acked.Base
+	return g.sessions[i].acked.Base + g.sessions[g.own+i].acked.Base
 }
 
 // slid records that the window of session i has gained its new places at now. before is the value
 // that [Worker.passed] had until then.
-func (w *Worker) slid(i int, before uint64, now smr.Time) {
-	for number, end := before, w.passed(i); number < end && w.selfPaced; number++ {
+func (w *Worker) slid(g *group, i int, before uint64, now smr.Time) {
+	for number, end := before, w.passed(g, i); number < end && w.selfPaced; number++ {
 		*w.freed(i, number) = now
 	}
 }
 
 // mixedAnswers processes the responses of a key-value workload. It reports whether any request was
 // acknowledged for the first time.
-func (w *Worker) mixedAnswers(now smr.Time, data []byte) bool {
+func (w *Worker) mixedAnswers(g *group, now smr.Time, data []byte) bool {
 	var read, written bool
 	var a command.Answer
 	for n := command.AnswerLen(data); n > 0; n = command.AnswerLen(data) {
 		switch a.Read(data); a.Status {
 		case command.Value:
-			read = w.value(now, &a, command.ValueOf(data)) || read
+			read = w.value(g, now, &a, command.ValueOf(data)) || read
 		case command.Refused:
-			w.refusedGet(now, &a)
+			w.refusedGet(g, now, &a)
 		case command.Done, command.Unknown:
-			written = w.written(now, &a) || written
+			written = w.written(g, now, &a) || written
 		default:
-			w.notice(now, &a, data)
+			w.notice(g, now, &a, data)
 		}
 		data = data[n:]
 	}
@@ -155,17 +155,17 @@ func (w *Worker) mixedAnswers(now smr.Time, data []byte) bool {
 }
 
 // written is [Worker.done] for a write of a key-value workload.
-func (w *Worker) written(now smr.Time, a *command.Answer) bool {
+func (w *Worker) written(g *group, now smr.Time, a *command.Answer) bool {
 	if w.streak.get {
-		w.count(now)
+		w.count(g, now)
 	}
 	i := w.row(a.Session)
-	if i >= w.own {
-		return w.done(now, uint16(a.From), a.Session, a.Seq, a.Result, a.Status == command.Done)
+	if i >= g.own {
+		return w.done(g, now, uint16(a.From), a.Session, a.Seq, a.Result, a.Status == command.Done)
 	}
-	before, open := w.passed(i), w.open
-	first := w.done(now, uint16(a.From), a.Session, a.Seq, a.Result, a.Status == command.Done)
-	w.slid(i, before, now)
+	before, open := w.passed(g, i), w.open
+	first := w.done(g, now, uint16(a.From), a.Session, a.Seq, a.Result, a.Status == command.Done)
+	w.slid(g, i, before, now)
 	if w.open < open && w.Mix.Writes == workload.Insert {
 		w.mixer.inserts.completed.Add(1)
 	}

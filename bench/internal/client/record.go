@@ -58,16 +58,16 @@ func (w *Worker) Record() *Record {
 		Ledger: w.Ledger(w.Measured.To()), Shortest: w.shortest, Ended: w.ended(), Gaps: w.Gaps, History: w.History,
 		Kinds: w.kinds, Values: w.verified, Wrong: w.wrong,
 	}
-	for _, w.shard = range w.shards {
-		w.openOperations()
-		g := GroupRecord{Sessions: make([]Session, w.own), Terms: w.terms, Stats: w.stats}
-		for i := range g.Sessions {
-			g.Sessions[i] = Session{w.sessions[i].acked, w.sessions[i].next}
+	for _, g := range w.groups {
+		w.openOperations(g)
+		part := GroupRecord{Sessions: make([]Session, g.own), Terms: g.terms, Stats: g.stats}
+		for i := range part.Sessions {
+			part.Sessions[i] = Session{g.sessions[i].acked, g.sessions[i].next}
 		}
 		if w.Groups.Many() {
-			r.Groups = append(r.Groups, g)
+			r.Groups = append(r.Groups, part)
 		} else {
-			r.Sessions, r.Ledger.Terms = g.Sessions, g.Terms
+			r.Sessions, r.Ledger.Terms = part.Sessions, part.Terms
 		}
 	}
 	return r
@@ -75,22 +75,22 @@ func (w *Worker) Record() *Record {
 
 // openOperations adds to the history the commands without an answer: they may or
 // may not have taken effect.
-func (w *Worker) openOperations() {
+func (w *Worker) openOperations(g *group) {
 	if w.History == nil {
 		return
 	}
-	for n := range w.slots {
-		o := &w.slots[n]
+	for n := range g.slots {
+		o := &g.slots[n]
 		if o.state == free || o.first == smr.Never {
 			continue
 		}
 		i := n / w.Inflight
-		w.History.addOpen(w.unanswered(n, w.id(i), w.seq(&w.sessions[i], n)))
+		w.History.addOpen(g.unanswered(n, w.id(g, i), w.seq(&g.sessions[i], n)))
 	}
 }
 
 // unanswered is the command in slot n, number seq of a session, as its client saw it.
-func (w *Worker) unanswered(n int, session uint32, seq uint64) Operation {
-	o := &w.slots[n]
-	return w.unique(Operation{Session: session, Key: o.key, ID: command.ID(session, seq), Op: o.op, Expect: o.expect, Call: o.first, Return: smr.Never})
+func (g *group) unanswered(n int, session uint32, seq uint64) Operation {
+	o := &g.slots[n]
+	return g.unique(Operation{Session: session, Key: o.key, ID: command.ID(session, seq), Op: o.op, Expect: o.expect, Call: o.first, Return: smr.Never})
 }

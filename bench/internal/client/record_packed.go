@@ -59,7 +59,7 @@ func (r *Record) appendGroups(dst []byte) []byte {
 }
 
 func (r *Record) readGroups(in *packed.Reader, o *Options) {
-	for _, sessions := range o.shardSizes() {
+	for _, sessions := range o.groupSizes() {
 		g := GroupRecord{Sessions: packed.List[Session](in, nil), Terms: packed.List[FirstCommit](in, nil)}
 		in.Read(&g.Stats)
 		in.Refuse(len(g.Sessions) != sessions)

@@ -41,8 +41,8 @@ func newRetries(o *Options, replicas int) *retries {
 //
 // If an earlier attempt may have caused the response, it says nothing about the replica's position
 // in its queue (Karn and Partridge, "Improving Round-Trip Time Estimates", SIGCOMM 1987).
-func (w *Worker) acknowledged(now smr.Time, g *group, by uint16, o *slot) {
-	r := g.retries
+func (w *Worker) acknowledged(g *group, now smr.Time, rt *route, by uint16, o *slot) {
+	r := rt.retries
 	p := &r.replicas[by]
 	if by == o.to && now > p.heard {
 		r.interval += (now - max(p.heard, o.last) - r.interval) / 8
@@ -52,42 +52,42 @@ func (w *Worker) acknowledged(now smr.Time, g *group, by uint16, o *slot) {
 	}
 	p.heard, w.nodes[by] = now, nodeHealth{heard: now}
 	switch {
-	case by == g.to || g.to == 0 && w.members.has(by):
-		g.moveTo(now, by)
-	case g.silent && g.found == 0 && w.members.has(by):
+	case by == rt.to || rt.to == 0 && w.members.has(by):
+		rt.moveTo(now, by)
+	case rt.silent && rt.found == 0 && w.members.has(by):
 		// When a stall of the whole cluster ends, the replicas resume up to a message delay apart. Under
 		// overload, that delay includes long queues, and moving all commands would make them longer.
-		g.found, g.leaveAt = by, now+min(max(w.RetryAfter/8, g.meanResponse), 8*w.RetryAfter)
-		w.scanAt = min(w.scanAt, g.leaveAt)
-		w.nodes[g.to].failed = now-w.nodes[g.to].heard >= w.RetryAfter/2
+		rt.found, rt.leaveAt = by, now+min(max(w.RetryAfter/8, rt.meanResponse), 8*w.RetryAfter)
+		g.scanAt = min(g.scanAt, rt.leaveAt)
+		w.nodes[rt.to].failed = now-w.nodes[rt.to].heard >= w.RetryAfter/2
 	}
 }
 
-// sampleResponse updates the mean response time of the group's current replica. If the command waits for
+// sampleResponse updates the mean response time of the route's current replica. If the command waits for
 // another one, the response answers a probe or an earlier attempt, and o.last is not when that was sent.
 // Counting the whole wait for a lost attempt would lengthen the timeouts, and with them the next wait.
-func (g *group) sampleResponse(now smr.Time, from uint16, o *slot) {
-	if from == o.to && from == g.to {
-		g.meanResponse += (now - o.last - g.meanResponse) / 8
+func (rt *route) sampleResponse(now smr.Time, from uint16, o *slot) {
+	if from == o.to && from == rt.to {
+		rt.meanResponse += (now - o.last - rt.meanResponse) / 8
 	}
 }
 
 // scan handles all timeouts.
-func (w *Worker) scan(now smr.Time) {
-	w.scanAt = now + w.RetryAfter/4
-	for i := range w.groups {
-		g := &w.groups[i]
-		w.watchReplica(now, g)
-		if w.readsAnywhere(g) {
-			w.leaveSlow(now, g)
+func (w *Worker) scan(g *group, now smr.Time) {
+	g.scanAt = now + w.RetryAfter/4
+	for i := range g.routes {
+		rt := &g.routes[i]
+		w.watchReplica(g, now, rt)
+		if w.readsAnywhere(rt) {
+			w.leaveSlow(g, now, rt)
 		}
 	}
-	w.again(func(n int, o *slot) bool {
-		g := w.groupOf(n)
-		if !w.overdue(now, g, o) {
+	w.again(g, func(n int, o *slot) bool {
+		rt := w.routeOf(g, n)
+		if !w.overdue(g, now, rt, o) {
 			return false
 		}
-		o.doublings, o.repeated = min(o.doublings+1, maxDoublings), o.to == g.to
+		o.doublings, o.repeated = min(o.doublings+1, maxDoublings), o.to == rt.to
 		return true
 	})
 }
@@ -96,80 +96,80 @@ func (w *Worker) scan(now smr.Time) {
 // half of RetryAfter.
 const slowFactor = 4
 
-// leaveSlow moves a group of Gets to a replica that has answered a much later Get than the oldest one that
+// leaveSlow moves a route of Gets to a replica that has answered a much later Get than the oldest one that
 // is still queued at its own. Writes need no such rule, because a replica that is too slow refuses them.
-func (w *Worker) leaveSlow(now smr.Time, g *group) {
+func (w *Worker) leaveSlow(g *group, now smr.Time, rt *route) {
 	factor := slowFactor
-	if !w.readsFromAllVoters() {
+	if !w.readsFromAllVoters(g) {
 		// An idle replica is faster than any busy one, so it must win even with one Get at a time.
-		factor = max(factor, g.open)
+		factor = max(factor, rt.open)
 	}
-	oldest := w.oldestQueued(g)
-	for _, replica := range g.nearest.order {
-		other := g.retries.replicas[replica].latest
+	oldest := w.oldestQueued(g, rt)
+	for _, replica := range rt.nearest.order {
+		other := rt.retries.replicas[replica].latest
 		allowedLag := w.RetryAfter/2 + smr.Time(factor)*other.duration()
-		if replica != g.to && other.sent-oldest > allowedLag {
-			g.meanResponse = other.duration()
-			w.failOver(now, g, replica)
+		if replica != rt.to && other.sent-oldest > allowedLag {
+			rt.meanResponse = other.duration()
+			w.failOver(g, now, rt, replica)
 			return
 		}
 	}
 }
 
-// oldestQueued returns the earliest send time of the group's commands that its replica has neither answered
+// oldestQueued returns the earliest send time of the route's commands that its replica has neither answered
 // nor overtaken, or Never if there are none.
-func (w *Worker) oldestQueued(g *group) smr.Time {
+func (w *Worker) oldestQueued(g *group, rt *route) smr.Time {
 	oldest := smr.Never
-	newest := g.retries.replicas[g.to].newest
-	for _, o := range w.openSlots(g) {
-		if o.state == sent && o.to == g.to && o.last >= newest {
+	newest := rt.retries.replicas[rt.to].newest
+	for _, o := range w.openSlots(g, rt) {
+		if o.state == sent && o.to == rt.to && o.last >= newest {
 			oldest = min(oldest, o.last)
 		}
 	}
 	return oldest
 }
 
-// watchReplica detects the failure of a group's replica. Silence does not prove a failure, because a
-// fault elsewhere can stall a healthy replica. A silent group therefore sends only probes, and it
+// watchReplica detects the failure of a route's replica. Silence does not prove a failure, because a
+// fault elsewhere can stall a healthy replica. A silent route therefore sends only probes, and it
 // fails over if another replica answers one while its own stays silent.
-func (w *Worker) watchReplica(now smr.Time, g *group) {
-	heard := g.retries.replicas[g.to].heard
+func (w *Worker) watchReplica(g *group, now smr.Time, rt *route) {
+	heard := rt.retries.replicas[rt.to].heard
 	if now-heard < w.RetryAfter/2 {
-		g.silent = false // It has answered a duplicate, or another group.
+		rt.silent = false // It has answered a duplicate, or another route.
 	}
-	silentSince := max(g.heard, heard)
-	patience := w.RetryAfter/2 + 8*g.retries.interval
-	if !g.silent {
-		g.probeAt = silentSince + patience
+	silentSince := max(rt.heard, heard)
+	patience := w.RetryAfter/2 + 8*rt.retries.interval
+	if !rt.silent {
+		rt.probeAt = silentSince + patience
 	}
 	switch {
-	case g.to == 0:
-		if now-g.heard >= w.RetryAfter/2 {
-			g.moveTo(now, w.startOver(g))
+	case rt.to == 0:
+		if now-rt.heard >= w.RetryAfter/2 {
+			rt.moveTo(now, w.startOver(g, rt))
 		}
-	case g.silent && g.found != 0 && now < g.leaveAt:
-		w.scanAt = min(w.scanAt, g.leaveAt)
-	case g.silent && g.found != 0:
-		w.failOver(now, g, g.found)
-	case g.open == 0:
-		g.silent = false
-	case now < g.probeAt:
-		w.scanAt = min(w.scanAt, g.probeAt)
+	case rt.silent && rt.found != 0 && now < rt.leaveAt:
+		g.scanAt = min(g.scanAt, rt.leaveAt)
+	case rt.silent && rt.found != 0:
+		w.failOver(g, now, rt, rt.found)
+	case rt.open == 0:
+		rt.silent = false
+	case now < rt.probeAt:
+		g.scanAt = min(g.scanAt, rt.probeAt)
 	default:
-		if !g.silent {
-			g.silent, g.tried, g.found = true, g.to, 0
+		if !rt.silent {
+			rt.silent, rt.tried, rt.found = true, rt.to, 0
 		}
-		w.probe(now, g)
+		w.probe(g, now, rt)
 		// The wait has no upper limit, so probes cannot overload a replica, however slow it is.
-		g.probeAt = now + max(patience, 2*(now-silentSince)/smr.Time(w.members.Voters.Len()))
+		rt.probeAt = now + max(patience, 2*(now-silentSince)/smr.Time(w.members.Voters.Len()))
 	}
 }
 
-// failOver moves a group to another replica, and resends the commands that are not there yet.
-func (w *Worker) failOver(now smr.Time, g *group, replica uint16) {
-	g.moveTo(now, replica)
-	w.again(func(n int, o *slot) bool {
-		if w.groupOf(n) != g || o.to == replica {
+// failOver moves a route to another replica, and resends the commands that are not there yet.
+func (w *Worker) failOver(g *group, now smr.Time, rt *route, replica uint16) {
+	rt.moveTo(now, replica)
+	w.again(g, func(n int, o *slot) bool {
+		if w.routeOf(g, n) != rt || o.to == replica {
 			return false
 		}
 		o.doublings, o.repeated = 0, false
@@ -177,32 +177,32 @@ func (w *Worker) failOver(now smr.Time, g *group, replica uint16) {
 	})
 }
 
-// probe sends one command of a silent group to the next replica in turn, which may be its own. It
+// probe sends one command of a silent route to the next replica in turn, which may be its own. It
 // takes the latest command, so that a response from its own replica to either attempt shows that the
 // other commands are no longer queued there.
-func (w *Worker) probe(now smr.Time, g *group) {
-	n, current := w.latest(g), g.to
-	row, o := n/w.Inflight, &w.slots[n]
+func (w *Worker) probe(g *group, now smr.Time, rt *route) {
+	n, current := w.latest(g, rt), rt.to
+	row, o := n/w.Inflight, &g.slots[n]
 	before := *o
-	g.tried = w.after(g, g.tried)
-	g.to = g.tried
-	if seq := w.seq(&w.sessions[row], n); o.op == command.Get {
-		w.sendGet(row, n, seq, now)
+	rt.tried = w.after(g, rt, rt.tried)
+	rt.to = rt.tried
+	if seq := w.seq(&g.sessions[row], n); o.op == command.Get {
+		w.sendGet(g, row, n, seq, now)
 	} else {
-		w.send(row, n, seq, now)
+		w.send(g, row, n, seq, now)
 	}
-	g.to = current
-	if g.tried == current {
+	rt.to = current
+	if rt.tried == current {
 		o.repeated = false
 	} else if before.state == sent {
 		o.to, o.last = before.to, before.last // The command still waits for that attempt.
 	}
 }
 
-// latest returns the slot of the group's open command that was sent last. There must be one.
-func (w *Worker) latest(g *group) (latest int) {
+// latest returns the slot of the route's open command that was sent last. There must be one.
+func (w *Worker) latest(g *group, rt *route) (latest int) {
 	var last smr.Time
-	for n, o := range w.openSlots(g) {
+	for n, o := range w.openSlots(g, rt) {
 		if o.last >= last {
 			latest, last = n, o.last
 		}
@@ -210,17 +210,17 @@ func (w *Worker) latest(g *group) (latest int) {
 	return latest
 }
 
-// openSlots yields the number and the slot of each open command of a group.
-func (w *Worker) openSlots(g *group) iter.Seq2[int, *slot] {
+// openSlots yields the number and the slot of each open command of a route.
+func (w *Worker) openSlots(g *group, rt *route) iter.Seq2[int, *slot] {
 	return func(yield func(int, *slot) bool) {
-		for i := range w.sessions {
-			s := &w.sessions[i]
-			if &w.groups[s.group] != g {
+		for i := range g.sessions {
+			s := &g.sessions[i]
+			if &g.routes[s.route] != rt {
 				continue
 			}
 			for seq := s.acked.Base; seq < s.next; seq++ {
 				n := i*w.Inflight + int(seq%uint64(w.Inflight))
-				if o := &w.slots[n]; o.state != free && !yield(n, o) {
+				if o := &g.slots[n]; o.state != free && !yield(n, o) {
 					return
 				}
 			}
@@ -230,24 +230,24 @@ func (w *Worker) openSlots(g *group) iter.Seq2[int, *slot] {
 
 // overdue reports whether the command in o must be resent. Age alone is no reason, because a retry of
 // a command that waits in a queue only makes that queue longer.
-func (w *Worker) overdue(now smr.Time, g *group, o *slot) bool {
-	p, age := &g.retries.replicas[o.to], now-o.last
+func (w *Worker) overdue(g *group, now smr.Time, rt *route, o *slot) bool {
+	p, age := &rt.retries.replicas[o.to], now-o.last
 	overtaken := p.newest > o.last
 	switch {
-	case o.to != g.to && min(age, now-p.heard) >= w.RetryAfter:
+	case o.to != rt.to && min(age, now-p.heard) >= w.RetryAfter:
 		return true
 	case o.last < p.lost:
-		timeout := max(w.RetryAfter/32, 2*g.meanResponse)
-		w.scanAt = min(w.scanAt, now+max(timeout, 1))
+		timeout := max(w.RetryAfter/32, 2*rt.meanResponse)
+		g.scanAt = min(g.scanAt, now+max(timeout, 1))
 		return age>>o.doublings >= timeout && (overtaken || now-p.heard >= min(timeout, w.RetryAfter/2))
 	}
-	return overtaken && age>>o.doublings >= max(2*w.RetryAfter, 8*g.meanResponse)
+	return overtaken && age>>o.doublings >= max(2*w.RetryAfter, 8*rt.meanResponse)
 }
 
 // suspectLoss records that a replica may have lost any command that was sent before the given time.
 // Most of them may still be queued there, so [Worker.overdue] decides for each one.
-func (w *Worker) suspectLoss(now smr.Time, r *retries, replica uint16, before smr.Time) {
+func (g *group) suspectLoss(now smr.Time, r *retries, replica uint16, before smr.Time) {
 	if int(replica) < len(r.replicas) {
-		r.replicas[replica].lost, w.scanAt = max(r.replicas[replica].lost, before), now
+		r.replicas[replica].lost, g.scanAt = max(r.replicas[replica].lost, before), now
 	}
 }

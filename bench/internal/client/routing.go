@@ -9,11 +9,11 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
-// nearest is the state of a group whose requests any replica can serve.
+// nearest is the state of a route whose requests any replica can serve.
 type nearest struct {
 	order []uint16 // all replicas that serve them, starting with the preferred one
 
-	// The group repeats an answered request on other replicas to find out whether the nearer ones are
+	// The route repeats an answered request on other replicas to find out whether the nearer ones are
 	// back, or whether any is faster than its own. No client waits for these trials.
 	triedAt smr.Time
 	trial   trial // the latest one
@@ -28,85 +28,85 @@ type trial struct {
 
 func newNearest(order []uint16) *nearest { return &nearest{order: order, triedAt: -smr.Never} }
 
-// route creates the groups and assigns the sessions to them. It is the only place that decides
+// addRoutes creates the routes and assigns the sessions to them. It is the only place that decides
 // where requests go first.
-func (w *Worker) route() {
-	writes := w.sessions[:w.own]
+func (w *Worker) addRoutes(g *group) {
+	writes := g.sessions[:g.own]
 	switch {
 	case w.Routing == smr.ToNearest:
-		w.groupByDistance(group{retries: w.retries}, w.members.Voters)
-		w.spread(writes, 0)
+		g.addNearestRoutes(route{retries: g.retries}, w.members.Voters)
+		w.spread(g, writes, 0)
 	case w.Routing == smr.ToAny && w.Spread:
-		for i := range w.replicas {
-			w.groups = append(w.groups, group{to: uint16(i + 1), retries: w.retries})
+		for i := range g.replicas {
+			g.routes = append(g.routes, route{to: uint16(i + 1), retries: g.retries})
 		}
 		for i := range writes {
-			writes[i].group = uint16(i % len(w.groups))
+			writes[i].route = uint16(i % len(g.routes))
 		}
 		w.Recent = false // Otherwise some replicas would get no arrivals.
 	case w.Routing == smr.ToAny:
-		w.groups = []group{{to: uint16(cmp.Or(w.First, 1)), retries: w.retries}}
-	default: // The group waits for the announcement of a leader.
-		w.groups = []group{{retries: w.retries}}
+		g.routes = []route{{to: uint16(cmp.Or(w.First, 1)), retries: g.retries}}
+	default: // The route waits for the announcement of a leader.
+		g.routes = []route{{retries: g.retries}}
 	}
 	if w.Mix.HasReads() {
-		w.routeGets()
+		w.routeGets(g)
 	}
-	w.makeQueues(0)
+	w.makeQueues(g, 0)
 }
 
-// after returns the replica that a group tries after the given one.
-func (w *Worker) after(g *group, replica uint16) uint16 {
-	if g.nearest == nil {
-		return w.members.voterAfter(replica, len(w.replicas))
+// after returns the replica that a route tries after the given one.
+func (w *Worker) after(g *group, rt *route, replica uint16) uint16 {
+	if rt.nearest == nil {
+		return w.members.voterAfter(replica, len(g.replicas))
 	}
-	order := g.nearest.order
+	order := rt.nearest.order
 	return order[(slices.Index(order, replica)+1)%len(order)]
 }
 
-// startOver returns the replica that a group tries when refusals have left it without one.
-func (w *Worker) startOver(g *group) uint16 {
-	if g.nearest != nil {
-		return g.nearest.order[0]
+// startOver returns the replica that a route tries when refusals have left it without one.
+func (w *Worker) startOver(g *group, rt *route) uint16 {
+	if rt.nearest != nil {
+		return rt.nearest.order[0]
 	}
-	return w.after(g, g.tried)
+	return w.after(g, rt, rt.tried)
 }
 
-// routeGets assigns the rows of Gets to groups. In log mode, Gets are in the group of their
-// session's writes. Otherwise they have their own groups and their own retry state, because they
+// routeGets assigns the rows of Gets to routes. In log mode, Gets are in the route of their
+// session's writes. Otherwise they have their own routes and their own retry state, because they
 // overtake writes: a response to one kind says nothing about the progress of the other.
-func (w *Worker) routeGets() {
-	gets := w.sessions[w.own:]
+func (w *Worker) routeGets(g *group) {
+	gets := g.sessions[g.own:]
 	if !w.ReadMode.OutsideLog() {
 		for i := range gets {
-			gets[i].group = w.sessions[i].group
+			gets[i].route = g.sessions[i].route
 		}
 		return
 	}
-	first, g := len(w.groups), group{retries: newRetries(&w.Options, len(w.replicas)), gets: true}
+	first, rt := len(g.routes), route{retries: newRetries(&w.Options, len(g.replicas)), gets: true}
 	if w.ReadMode.AnyReplica() || w.Sticky {
-		w.groupByDistance(g, w.members.readers)
+		g.addNearestRoutes(rt, w.members.readers)
 	} else {
-		w.groups = append(w.groups, g)
+		g.routes = append(g.routes, rt)
 	}
-	w.spread(gets, first)
+	w.spread(g, gets, first)
 }
 
-// groupByDistance adds a copy of g for each of the nearest replicas among the given ones.
-func (w *Worker) groupByDistance(g group, replicas smr.Set) {
-	for _, order := range preferences(w.replicas, replicas) {
-		g.to, g.nearest = order[0], newNearest(order)
-		w.groups = append(w.groups, g)
+// addNearestRoutes adds a copy of rt for each of the nearest replicas among the given ones.
+func (g *group) addNearestRoutes(rt route, replicas smr.Set) {
+	for _, order := range preferences(g.replicas, replicas) {
+		rt.to, rt.nearest = order[0], newNearest(order)
+		g.routes = append(g.routes, rt)
 	}
 }
 
-// spread distributes rows of Worker.sessions over the groups from first on.
-func (w *Worker) spread(rows []session, first int) {
-	if len(w.groups)-first > 1 {
+// spread distributes rows of group.sessions over the routes from first on.
+func (w *Worker) spread(g *group, rows []session, first int) {
+	if len(g.routes)-first > 1 {
 		w.Recent = false // Otherwise a few clients, and so a few replicas, would get all arrivals.
 	}
 	for i := range rows {
-		rows[i].group = uint16(first + (i+w.Worker+w.number)%(len(w.groups)-first))
+		rows[i].route = uint16(first + (i+w.Worker+g.number)%(len(g.routes)-first))
 	}
 }
 
@@ -129,98 +129,98 @@ func preferences(replicas []Target, readers smr.Set) (orders [][]uint16) {
 	return orders
 }
 
-// readsAnywhere reports whether a group sends Gets that may leave a replica which has not refused them.
-// Such a group prefers the nearest replica.
-func (w *Worker) readsAnywhere(g *group) bool { return g.gets && g.nearest != nil && !w.Sticky }
+// readsAnywhere reports whether a route sends Gets that may leave a replica which has not refused them.
+// Such a route prefers the nearest replica.
+func (w *Worker) readsAnywhere(rt *route) bool { return rt.gets && rt.nearest != nil && !w.Sticky }
 
-// readsFromAllVoters reports whether all workers together have a group of Gets for each voter.
-func (w *Worker) readsFromAllVoters() bool {
+// readsFromAllVoters reports whether all workers together have a route of Gets for each voter.
+func (w *Worker) readsFromAllVoters(g *group) bool {
 	total := 0
-	for i := range w.groups {
-		if w.groups[i].gets {
+	for i := range g.routes {
+		if g.routes[i].gets {
 			total += w.Workers
 		}
 	}
 	return total >= w.members.Voters.Len()
 }
 
-// tryOthers repeats the answered request in o on every replica that is nearer than the group's current
+// tryOthers repeats the answered request in o on every replica that is nearer than the route's current
 // one. Slow Gets also try the replicas about which [Worker.leaveSlow] knows nothing recent.
-func (w *Worker) tryOthers(now smr.Time, g *group, session uint32, seq uint64, o *slot) {
-	n := g.nearest
-	slow := w.readsAnywhere(g) && g.meanResponse > w.RetryAfter/2
+func (w *Worker) tryOthers(g *group, now smr.Time, rt *route, session uint32, seq uint64, o *slot) {
+	n := rt.nearest
+	slow := w.readsAnywhere(rt) && rt.meanResponse > w.RetryAfter/2
 	// The interval for a return must not depend on the response time. At a replica that has taken over the
 	// clients of another, that time can grow so fast that the next trial would never be due.
 	interval := w.RetryAfter
-	if g.to == n.order[0] {
+	if rt.to == n.order[0] {
 		if !slow {
 			return
 		}
-		interval = 2 * g.meanResponse
+		interval = 2 * rt.meanResponse
 	}
 	if now < n.triedAt+interval {
 		return
 	}
-	current := slices.Index(n.order, g.to)
+	current := slices.Index(n.order, rt.to)
 	n.triedAt, n.trial = now, trial{command.ID(session, seq), o.op == command.Get}
 	for i, replica := range n.order {
-		unknown := i != current && now-g.retries.replicas[replica].heard >= w.RetryAfter
+		unknown := i != current && now-rt.retries.replicas[replica].heard >= w.RetryAfter
 		if i < current || (slow && unknown) {
-			w.putCopy(replica, session, seq, o)
+			w.putCopy(g, replica, session, seq, o)
 		}
 	}
 }
 
 // repeatedAnswer processes a response to a request that is no longer in flight. If a nearer replica
-// answers the latest trial about as fast as the current one would, the group returns there.
-func (w *Worker) repeatedAnswer(now smr.Time, g *group, from uint16, request trial) {
-	if from == 0 || int(from) > len(w.replicas) {
+// answers the latest trial about as fast as the current one would, the route returns there.
+func (w *Worker) repeatedAnswer(g *group, now smr.Time, rt *route, from uint16, request trial) {
+	if from == 0 || int(from) > len(g.replicas) {
 		return
 	}
-	p, n := &g.retries.replicas[from], g.nearest
+	p, n := &rt.retries.replicas[from], rt.nearest
 	p.heard, w.nodes[from] = now, nodeHealth{heard: now}
-	if n == nil || n.trial != request || from == g.to {
+	if n == nil || n.trial != request || from == rt.to {
 		return
 	}
 	p.latest = timing{n.triedAt, now}
-	if p.latest.duration() > max(w.RetryAfter/4, 2*g.meanResponse) {
+	if p.latest.duration() > max(w.RetryAfter/4, 2*rt.meanResponse) {
 		return
 	}
-	if i := slices.Index(n.order, from); i >= 0 && (g.to == 0 || i < slices.Index(n.order, g.to)) {
-		g.moveTo(now, from)
+	if i := slices.Index(n.order, from); i >= 0 && (rt.to == 0 || i < slices.Index(n.order, rt.to)) {
+		rt.moveTo(now, from)
 	}
 }
 
-// moveTo makes a replica the group's current one, and restarts the group's timeouts.
-func (g *group) moveTo(now smr.Time, replica uint16) {
-	g.to, g.heard, g.redirects, g.silent = replica, now, 0, false
+// moveTo makes a replica the route's current one, and restarts the route's timeouts.
+func (rt *route) moveTo(now smr.Time, replica uint16) {
+	rt.to, rt.heard, rt.redirects, rt.silent = replica, now, 0, false
 }
 
-// followsLeader reports whether a group moves to a newly announced leader. A group that uses the
+// followsLeader reports whether a route moves to a newly announced leader. A route that uses the
 // nearest replica does so only if it is looking for a replica that works, or if its own is the
 // previous leader and needs a quorum to serve reads. It returns through [Worker.tryOthers].
-func (w *Worker) followsLeader(g *group) bool {
-	return g.nearest == nil || g.to == 0 || g.redirects > 0 || g.silent || g.to == w.leader && w.ReadMode.NeedsIndex() && !w.Sticky
+func (w *Worker) followsLeader(g *group, rt *route) bool {
+	return rt.nearest == nil || rt.to == 0 || rt.redirects > 0 || rt.silent || rt.to == g.leader && w.ReadMode.NeedsIndex() && !w.Sticky
 }
 
 // leaseGrace is how long a Get waits for the previous leader once a new one is announced.
 const leaseGrace = smr.Time(time.Millisecond)
 
-// staysForLease reports whether a group stays with its replica although another one has announced that it
+// staysForLease reports whether a route stays with its replica although another one has announced that it
 // leads. A real client has no reason to leave a replica that still serves its reads, and a client
 // that left at once would hide the stale reads of a lease that lasts too long. A distant client
 // needs no such rule, because the announcement takes time to reach it.
-func (w *Worker) staysForLease(g *group, leader uint16) bool {
-	return w.ReadMode == smr.ReadLease && g.gets && g.nearest == nil && g.to != 0 && g.to != leader && g.redirects == 0 && !g.silent && g.meanResponse < leaseGrace
+func (w *Worker) staysForLease(rt *route, leader uint16) bool {
+	return w.ReadMode == smr.ReadLease && rt.gets && rt.nearest == nil && rt.to != 0 && rt.to != leader && rt.redirects == 0 && !rt.silent && rt.meanResponse < leaseGrace
 }
 
-// graceEnd returns when the group in w.staying moves to the new leader unless a response arrives first.
-func (w *Worker) graceEnd() smr.Time {
-	switch g := w.staying; {
-	case g.redirects > 0: // Its replica has refused a Get.
+// graceEnd returns when the route in g.staying moves to the new leader unless a response arrives first.
+func (g *group) graceEnd() smr.Time {
+	switch rt := g.staying; {
+	case rt.redirects > 0: // Its replica has refused a Get.
 		return 0
-	case g.open > 0:
-		return g.heard + leaseGrace
+	case rt.open > 0:
+		return rt.heard + leaseGrace
 	}
 	return smr.Never
 }

@@ -6,82 +6,82 @@ import (
 	"github.com/consbench/consbench/netsim/mailbox"
 )
 
-// makeQueues gives the groups from first on their queues of unsent commands. Each group has its own,
+// makeQueues gives the routes from first on their queues of unsent commands. Each route has its own,
 // so that a full replica does not block the others.
-func (w *Worker) makeQueues(first int) {
-	rows := make([]int, len(w.groups))
-	for i := range w.sessions {
-		rows[w.sessions[i].group]++
+func (w *Worker) makeQueues(g *group, first int) {
+	rows := make([]int, len(g.routes))
+	for i := range g.sessions {
+		rows[g.sessions[i].route]++
 	}
-	for i := first; i < len(w.groups); i++ {
-		w.groups[i].unsent = newRing(rows[i] * w.Inflight)
+	for i := first; i < len(g.routes); i++ {
+		g.routes[i].unsent = newRing(rows[i] * w.Inflight)
 	}
 }
 
 // enqueue puts slot n among those to be sent, once.
-func (w *Worker) enqueue(n int) {
-	if o := &w.slots[n]; !o.queued {
-		w.groupOf(n).unsent.push(uint32(n))
+func (w *Worker) enqueue(g *group, n int) {
+	if o := &g.slots[n]; !o.queued {
+		w.routeOf(g, n).unsent.push(uint32(n))
 		o.queued = true
 	}
 }
 
-// send hands the command in slot n, number seq of own session i, to its group's replica. It
+// send hands the command in slot n, number seq of own session i, to its route's replica. It
 // reports false if none is known or has no room.
-func (w *Worker) send(i, n int, seq uint64, now smr.Time) bool {
-	g := &w.groups[w.sessions[i].group]
-	if g.to == 0 {
+func (w *Worker) send(g *group, i, n int, seq uint64, now smr.Time) bool {
+	rt := &g.routes[g.sessions[i].route]
+	if rt.to == 0 {
 		return false
 	}
-	o := &w.slots[n]
-	dst := w.hold(g.to).Reserve(command.Size(w.Size))
+	o := &g.slots[n]
+	dst := w.hold(g, rt.to).Reserve(command.Size(w.Size))
 	if dst == nil {
 		return false
 	}
 	id := uint32(i*w.Workers + w.Worker)
 	// This repeats [Worker.encode], which is too large to be inlined.
-	command.PutHead(dst, id, w.tagged(seq), w.Groups.LocalKey(o.key), o.op, w.Size)
-	copy(dst[command.HeaderSize:], w.Payloads.At(command.ID(w.firstSession()+id, seq), w.Size))
+	command.PutHead(dst, id, g.tagged(seq), w.Groups.LocalKey(o.key), o.op, w.Size)
+	copy(dst[command.HeaderSize:], w.Payloads.At(command.ID(g.firstSession+id, seq), w.Size))
 	if o.op == command.CompareAndSwap {
 		command.PutExpect(dst, o.expect)
 	}
-	w.touched[g.to-1] = true
+	g.touched[rt.to-1] = true
 	if w.Trace != nil {
-		w.trace(Sent, now, id, seq, g.to)
+		w.trace(g, Sent, now, id, seq, rt.to)
 	}
 	if o.first == smr.Never {
 		o.first = now
 		w.handed++
 		if o.key != 0 {
-			w.called(n, id, seq)
+			w.called(g, n, id, seq)
 		}
 	} else if o.measured {
 		w.ledger.Retried++
 	}
-	o.last, o.to, o.state = now, g.to, sent
-	o.attempted, o.outcome = g.to, pending
+	o.last, o.to, o.state = now, rt.to, sent
+	o.attempted, o.outcome = rt.to, pending
 	return true
 }
 
 // putCopy writes another copy of the command or Get in o to a replica's queue, and changes nothing
 // else. It reports false if the queue has no room.
-func (w *Worker) putCopy(to uint16, session uint32, seq uint64, o *slot) bool {
+func (w *Worker) putCopy(g *group, to uint16, session uint32, seq uint64, o *slot) bool {
 	if o.op == command.Get {
-		return w.putGet(to, session, seq, o.key)
+		return w.putGet(g, to, session, seq, o.key)
 	}
-	dst := w.hold(to).Reserve(command.Size(w.Size))
+	dst := w.hold(g, to).Reserve(command.Size(w.Size))
 	if dst == nil {
 		return false
 	}
-	w.encode(dst, session, seq, o)
-	w.touched[to-1] = true
+	w.encode(g, dst, session, seq, o)
+	g.touched[to-1] = true
 	return true
 }
 
 // encode writes the command in o, which is not a Get, to dst.
-func (w *Worker) encode(dst []byte, session uint32, seq uint64, o *slot) {
-	command.PutHead(dst, session, w.tagged(seq), w.Groups.LocalKey(o.key), o.op, w.Size)
-	copy(dst[command.HeaderSize:], w.Payloads.At(command.ID(w.firstSession()+session, seq), w.Size))
+func (w *Worker) encode(g *group, dst []byte, session uint32, seq uint64, o *slot) {
+	command.PutHead(dst, session, g.tagged(seq), w.Groups.LocalKey(o.key), o.op, w.Size)
+	copy(dst[command.HeaderSize:], w.Payloads.At(command.ID(g.firstSession+session, seq), w.Size))
 	if o.op == command.CompareAndSwap {
 		command.PutExpect(dst, o.expect)
 	}
@@ -91,20 +91,20 @@ func (w *Worker) encode(dst []byte, session uint32, seq uint64, o *slot) {
 const maxHold = 64
 
 // hold locks the box of a replica, if it is not locked already.
-func (w *Worker) hold(to uint16) *mailbox.Box {
+func (w *Worker) hold(g *group, to uint16) *mailbox.Box {
 	if w.held != to || w.batch == maxHold {
-		w.release()
-		w.replicas[to-1].Box.Begin()
+		w.release(g)
+		g.replicas[to-1].Box.Begin()
 		w.held = to
 	}
 	w.batch++
-	return w.replicas[to-1].Box
+	return g.replicas[to-1].Box
 }
 
 // release unlocks what hold has locked.
-func (w *Worker) release() {
+func (w *Worker) release(g *group) {
 	if w.held != 0 {
-		w.replicas[w.held-1].Box.Commit()
+		g.replicas[w.held-1].Box.Commit()
 	}
 	w.held, w.batch = 0, 0
 }
@@ -117,18 +117,18 @@ func (w *Worker) seq(s *session, n int) uint64 {
 	return base + (uint64(n%w.Inflight)+k-base%k)%k
 }
 
-// resend sends the commands in a group's queue, as long as its replica has room for them.
-func (w *Worker) resend(unsent *ring, now smr.Time) {
+// resend sends the commands in a route's queue, as long as its replica has room for them.
+func (w *Worker) resend(g *group, unsent *ring, now smr.Time) {
 	for range unsent.len() {
 		n := int(unsent.peek())
-		i, o := n/w.Inflight, &w.slots[n]
+		i, o := n/w.Inflight, &g.slots[n]
 		switch {
 		case o.state == free || o.state == sent:
 		case o.op == command.Get:
-			if !w.sendGet(i, n, w.seq(&w.sessions[i], n), now) {
+			if !w.sendGet(g, i, n, w.seq(&g.sessions[i], n), now) {
 				return
 			}
-		case !w.send(i, n, w.seq(&w.sessions[i], n), now):
+		case !w.send(g, i, n, w.seq(&g.sessions[i], n), now):
 			return
 		}
 		o.queued = false
@@ -137,15 +137,15 @@ func (w *Worker) resend(unsent *ring, now smr.Time) {
 }
 
 // again queues for resending each sent command for which the function which returns true.
-func (w *Worker) again(which func(n int, o *slot) bool) {
-	for i := range w.sessions {
-		if s := &w.sessions[i]; s.acked.Base == s.next {
+func (w *Worker) again(g *group, which func(n int, o *slot) bool) {
+	for i := range g.sessions {
+		if s := &g.sessions[i]; s.acked.Base == s.next {
 			continue // nothing is open; of an open loop's many sessions that is true of most
 		}
 		for n := i * w.Inflight; n < (i+1)*w.Inflight; n++ {
-			if o := &w.slots[n]; o.state == sent && which(n, o) {
+			if o := &g.slots[n]; o.state == sent && which(n, o) {
 				o.state = waiting
-				w.enqueue(n)
+				w.enqueue(g, n)
 			}
 		}
 	}

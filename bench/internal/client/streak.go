@@ -13,7 +13,7 @@ type streak struct {
 	first    smr.Time        // when the commands were sent
 	last     measure.Batch   // when the latest commands were due
 	earlier  []measure.Batch // likewise for the others; in a closed loop, there are usually none
-	group    *group          // nil if the next response starts a new series
+	route    *route          // nil if the next response starts a new series
 	from     uint16          // the replica that responded
 	measured bool
 	get      bool // the responses are Values
@@ -30,31 +30,31 @@ func (r *streak) add(intended smr.Time) {
 
 // beginStreak starts a new series with the response to the command in o. It records what
 // the response shows about its replica, to which the rest of the series would add nothing.
-func (w *Worker) beginStreak(now smr.Time, from uint16, g *group, o *slot) {
-	w.count(now)
+func (w *Worker) beginStreak(g *group, now smr.Time, from uint16, rt *route, o *slot) {
+	w.count(g, now)
 	r := &w.streak
-	r.first, r.last.Start, r.group, r.from = o.first, o.intended, g, from
+	r.first, r.last.Start, r.route, r.from = o.first, o.intended, rt, from
 	r.measured, r.get = o.measured, false
 	if o.repeated || o.first != o.last {
-		r.group = nil
+		r.route = nil
 	}
-	if by := cmp.Or(from, o.to); int(by) < len(w.unserved) {
-		w.acknowledged(now, g, by, o)
-		if w.unserved[by] != 0 && !g.gets {
-			w.terms = append(w.terms, FirstCommit{Term: w.unserved[by], Leader: smr.NodeID(by), At: now})
-			w.unserved[by] = 0
+	if by := cmp.Or(from, o.to); int(by) < len(g.unserved) {
+		w.acknowledged(g, now, rt, by, o)
+		if g.unserved[by] != 0 && !rt.gets {
+			g.terms = append(g.terms, FirstCommit{Term: g.unserved[by], Leader: smr.NodeID(by), At: now})
+			g.unserved[by] = 0
 		}
 	}
 }
 
 // count records the responses collected in w.streak.
-func (w *Worker) count(now smr.Time) {
+func (w *Worker) count(g *group, now smr.Time) {
 	r := &w.streak
 	if r.last.N == 0 {
 		return
 	}
 	due := append(r.earlier, r.last)
-	r.earlier, r.last.N, r.group = due[:0], 0, nil
+	r.earlier, r.last.N, r.route = due[:0], 0, nil
 	from, measuring := w.Measured.From(), w.Measured.Has(now)
 	shift, served := &w.shortest, r.first
 	var kind *Kind
@@ -109,7 +109,7 @@ func (w *Worker) count(now smr.Time) {
 		}
 	}
 	if w.agenda != nil {
-		w.countInShard(now, due)
+		w.countInGroup(g, now, due)
 	}
 	if measuring {
 		w.Series.Acknowledged(from, now, due)

@@ -56,27 +56,27 @@ func TraceFrom(ctx context.Context) Trace {
 }
 
 // trace reports an event. Callers check that w.Trace is not nil.
-func (w *Worker) trace(kind EventKind, at smr.Time, session uint32, seq uint64, replica uint16) {
-	w.Trace(Event{Kind: kind, Worker: w.Worker, At: at, Session: w.firstSession() + session, Seq: seq, Replica: smr.NodeID(replica)})
+func (w *Worker) trace(g *group, kind EventKind, at smr.Time, session uint32, seq uint64, replica uint16) {
+	w.Trace(Event{Kind: kind, Worker: w.Worker, At: at, Session: g.firstSession + session, Seq: seq, Replica: smr.NodeID(replica)})
 }
 
 // traceAssigned reports that a client took a command at now.
-func (w *Worker) traceAssigned(intended, now smr.Time, session uint32, seq uint64, get bool) {
-	w.Trace(Event{Kind: Assigned, Worker: w.Worker, At: intended, Assigned: now, Session: w.firstSession() + session, Seq: seq, Get: get})
+func (w *Worker) traceAssigned(g *group, intended, now smr.Time, session uint32, seq uint64, get bool) {
+	w.Trace(Event{Kind: Assigned, Worker: w.Worker, At: intended, Assigned: now, Session: g.firstSession + session, Seq: seq, Get: get})
 }
 
 // traceGet is [Worker.trace] for a Get.
-func (w *Worker) traceGet(kind EventKind, at smr.Time, session uint32, seq uint64, replica uint16) {
-	w.Trace(Event{Kind: kind, Worker: w.Worker, At: at, Session: w.firstSession() + session, Seq: seq, Replica: smr.NodeID(replica), Get: true})
+func (w *Worker) traceGet(g *group, kind EventKind, at smr.Time, session uint32, seq uint64, replica uint16) {
+	w.Trace(Event{Kind: kind, Worker: w.Worker, At: at, Session: g.firstSession + session, Seq: seq, Replica: smr.NodeID(replica), Get: true})
 }
 
 // traceResponse reports a replica's response to a command.
-func (w *Worker) traceResponse(now smr.Time, from uint16, session uint32, seq uint64, known bool) {
+func (w *Worker) traceResponse(g *group, now smr.Time, from uint16, session uint32, seq uint64, known bool) {
 	kind := Answered
 	if !known {
 		kind = Abandoned
 	}
-	w.trace(kind, now, session, seq, from)
+	w.trace(g, kind, now, session, seq, from)
 }
 
 // tracedArrivals reports each time that an arrival process draws.
@@ -87,6 +87,6 @@ type tracedArrivals struct {
 
 func (a tracedArrivals) Next() smr.Time {
 	at := a.Arrivals.Next()
-	a.worker.trace(Arrived, at, 0, 0, 0)
+	a.worker.Trace(Event{Kind: Arrived, Worker: a.worker.Worker, At: at})
 	return at
 }

@@ -27,7 +27,7 @@ func (s *GroupStats) giveUp(now, intended smr.Time) {
 	s.Unanswered++
 }
 
-// openGap is the current gap in the acknowledgements of a shard, for one class of requests.
+// openGap is the current gap in the acknowledgements of a group, for one class of requests.
 type openGap struct {
 	requests int // those that are queued or in a slot
 	since    smr.Time
@@ -58,40 +58,40 @@ func classesOf(get bool) [2]int {
 }
 
 // asked records n new requests that were due at intended.
-func (s *shard) asked(get bool, n int, intended smr.Time) {
+func (g *group) asked(get bool, n int, intended smr.Time) {
 	for _, class := range classesOf(get) {
-		g := &s.gaps[class]
-		if g.requests == 0 {
-			g.since = max(g.since, intended)
+		gap := &g.gaps[class]
+		if gap.requests == 0 {
+			gap.since = max(gap.since, intended)
 		}
-		g.requests += n
+		gap.requests += n
 	}
 }
 
-// answered records that n requests of the current shard were acknowledged or abandoned.
-func (w *Worker) answered(now smr.Time, get bool, n int, acknowledged bool) {
+// answered records that n requests of g were acknowledged or abandoned.
+func (w *Worker) answered(g *group, now smr.Time, get bool, n int, acknowledged bool) {
 	for _, class := range classesOf(get) {
-		if w.gaps[class].requests -= n; acknowledged || w.gaps[class].requests == 0 {
-			w.endGap(class, now)
+		if g.gaps[class].requests -= n; acknowledged || g.gaps[class].requests == 0 {
+			w.endGap(g, class, now)
 		}
 	}
 }
 
-// endGap records the current gap of a class in the current shard, and starts the next one.
-func (w *Worker) endGap(class int, now smr.Time) {
+// endGap records the current gap of a class in g, and starts the next one.
+func (w *Worker) endGap(g *group, class int, now smr.Time) {
 	if from := w.Measured.From(); now >= from && class < len(w.classGaps) {
-		w.classGaps[class].AddGroupGap(measure.Gap{From: w.gaps[class].since - from, To: now - from})
+		w.classGaps[class].AddGroupGap(measure.Gap{From: g.gaps[class].since - from, To: now - from})
 	}
-	w.gaps[class].since = now
+	g.gaps[class].since = now
 }
 
-// countInShard adds the responses of w.streak to the statistics of the current shard.
-func (w *Worker) countInShard(now smr.Time, due []measure.Batch) {
+// countInGroup adds the responses of w.streak to the statistics of g.
+func (w *Worker) countInGroup(g *group, now smr.Time, due []measure.Batch) {
 	n := 0
 	for _, d := range due {
 		if n += d.N; w.streak.measured {
-			w.stats.add(now-d.Start, d.N)
+			g.stats.add(now-d.Start, d.N)
 		}
 	}
-	w.answered(now, w.streak.get, n, true)
+	w.answered(g, now, w.streak.get, n, true)
 }
