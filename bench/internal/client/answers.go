@@ -46,7 +46,9 @@ func (w *Worker) process(g *group, now smr.Time, data []byte) (done bool) {
 func (w *Worker) plainAnswers(g *group, now smr.Time, data []byte) (done bool) {
 	for ; len(data) >= command.AnswerSize; data = data[command.AnswerSize:] {
 		if from, session, seq, result, ok := command.ReadDone(data); ok {
-			done = w.done(g, now, uint16(from), session, seq, result, true) || done
+			if w.done(g, now, uint16(from), session, seq, result, true) {
+				done = true
+			}
 			continue
 		}
 		a := command.ReadAnswer(data)
@@ -80,19 +82,19 @@ func (w *Worker) notice(g *group, now smr.Time, a *command.Answer, data []byte) 
 // done processes a replica's response to command seq of a session. known is false if the
 // command's outcome cannot be determined, in which case the command is abandoned. done
 // reports whether this was the command's first acknowledgement.
-func (w *Worker) done(g *group, now smr.Time, from uint16, of uint32, seq, result uint64, known bool) bool {
+func (w *Worker) done(g *group, now smr.Time, from uint16, session uint32, seq, result uint64, known bool) bool {
 	if w.Trace != nil {
-		w.traceResponse(g, now, from, of, seq, known)
+		w.traceResponse(g, now, from, session, seq, known)
 	}
-	i := w.row(of)
+	i := w.row(session)
 	if i >= g.own {
-		w.foreign = append(w.foreign, of)
+		w.foreign = append(w.foreign, session)
 		return false
 	}
 	s := &g.sessions[i]
 	if seq >= s.next || s.acked.Has(seq) {
 		w.ledger.Superfluous++ // a retried command is answered as often as it was sent
-		w.repeatedAnswer(g, now, &g.routes[s.route], from, trial{id: command.ID(of, seq)})
+		w.repeatedAnswer(g, now, &g.routes[s.route], from, trial{id: command.ID(session, seq)})
 		return false
 	}
 	at := int(s.at) - int(s.next-seq) // an open command is at most Inflight behind the next
@@ -108,35 +110,37 @@ func (w *Worker) done(g *group, now smr.Time, from uint16, of uint32, seq, resul
 	rt := &g.routes[s.route]
 	if known {
 		rt.sampleResponse(now, from, o)
-		if r := &w.streak; r.route != rt || r.first != o.last || r.from != from || o.repeated || r.first != o.first || r.measured != o.measured ||
-			rt.nearest != nil && r.last.Start != o.intended {
+		// Trials start with a streak, so a route that may send them begins one for each intended time.
+		mayTry := rt.nearest != nil && w.streak.last.Start != o.intended
+		if mayTry || !w.streak.continues(rt, from, o) {
 			w.beginStreak(g, now, from, rt, o)
 			if rt.nearest != nil {
-				w.tryOthers(g, now, rt, of, seq, o)
+				w.tryOthers(g, now, rt, session, seq, o)
 			}
 		}
 		w.streak.add(o.intended)
 		if o.key != 0 {
-			id := command.ID(of, seq)
+			id := command.ID(session, seq)
 			if w.values != nil {
 				w.values[o.key-1] = o.op.Do(result, o.expect, id)
 			}
 			if w.History.wants(o.key) {
 				w.History.Add(g.unique(Operation{
-					Session: of, Key: o.key, ID: id, Op: o.op, Expect: o.expect,
+					Session: session, Key: o.key, ID: id, Op: o.op, Expect: o.expect,
 					Call: o.first, Return: now, Found: result,
 				}))
 			}
 		}
 	} else {
-		w.abandon(g, now, n, of, seq)
+		w.abandon(g, now, n, session, seq)
 	}
 	full := !s.hasRoom()
 	s.acked.Add(seq)
 	if full && s.hasRoom() {
 		s.opened = now
 	}
-	o.state, o.intended = free, now
+	o.state = free
+	o.intended = now
 	w.open--
 	w.handed--
 	rt.open--
@@ -184,14 +188,16 @@ func (w *Worker) serving(g *group, now smr.Time, from uint16, term uint64) {
 			w.moveToLeader(g, now, rt, from)
 		}
 	}
-	g.leader, g.term = from, term
+	g.leader = from
+	g.term = term
 }
 
 // moveToLeader is the part of [Worker.serving] that concerns one route. The leader may have lost the
 // commands that it already had in a restart, unless they have just followed a redirect to it.
 func (w *Worker) moveToLeader(g *group, now smr.Time, rt *route, leader uint16) {
 	before := now
-	if rt.to == leader && rt.redirects > 0 && !rt.silent {
+	justRedirected := rt.to == leader && rt.redirects > 0 && !rt.silent
+	if justRedirected {
 		before = rt.heard
 	}
 	g.suspectLoss(now, rt.retries, leader, before)
@@ -218,8 +224,11 @@ func (w *Worker) refusedBy(g *group, now smr.Time, rt *route, from, leader uint1
 	if from != rt.to {
 		// A refused probe has not reached the log, so the next one need not wait. This ends at the
 		// route's own replica, provided that it gets probes.
-		if rt.silent && from == rt.tried && rt.to != 0 && w.members.Voters.Has(int(rt.to)-1) {
-			rt.probeAt, g.scanAt = now, now
+		refusedProbe := rt.silent && from == rt.tried
+		ownGetsProbes := rt.to != 0 && w.members.Voters.Has(int(rt.to)-1)
+		if refusedProbe && ownGetsProbes {
+			rt.probeAt = now
+			g.scanAt = now
 		}
 		return
 	}
@@ -228,10 +237,14 @@ func (w *Worker) refusedBy(g *group, now smr.Time, rt *route, from, leader uint1
 		to = w.after(g, rt, from)
 	}
 	rt.redirects++
-	if to == from || !w.members.has(to) || rt.redirects > 2*len(g.replicas) {
+	looping := to == from || rt.redirects > 2*len(g.replicas)
+	if looping || !w.members.has(to) {
 		to = 0 // The replicas disagree, so wait for an announcement or a timeout.
 	}
-	rt.to, rt.tried, rt.heard, rt.silent = to, from, now, false
+	rt.to = to
+	rt.tried = from
+	rt.heard = now
+	rt.silent = false
 }
 
 // routeOf returns the route of the command in slot n.
@@ -250,7 +263,8 @@ func (w *Worker) applyNotice(g *group, replica uint16, reported outcome) {
 			if o.attempted == replica && o.outcome == pending {
 				o.outcome = reported
 			}
-			if reported == rejected && o.to == replica && (o.state == sent || o.state == waiting) {
+			waitsForReplica := o.to == replica && (o.state == sent || o.state == waiting)
+			if reported == rejected && waitsForReplica {
 				o.state = refused
 				w.enqueue(g, n)
 			}

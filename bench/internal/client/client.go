@@ -33,8 +33,8 @@ type Options struct {
 
 	Rate    workload.Rate // the arrival rate of all workers together; 0 means a closed loop
 	Arrival string
-	Phases  []workload.Phase // the open-loop phases of the measured period, for all workers together; if empty, Rate applies
-	Recent  bool             // give each arrival to the most recently freed client, which is in the CPU cache, instead of round robin
+	Phases  []workload.Phase // the phases of the measured period, for all workers; if empty, Rate applies
+	Recent  bool             // arrivals take the last freed client, which is in the CPU cache, not each in turn
 
 	Timeout    smr.Time // a command's deadline, for goodput
 	RetryAfter smr.Time // the retry timeout, from which all waits of the retry policy are derived
@@ -55,7 +55,7 @@ type Options struct {
 
 // UsesAllReplicas reports whether the clients send their commands to all replicas instead of to one.
 func (o *Options) UsesAllReplicas() bool {
-	return o.Routing == smr.ToNearest || o.Routing == smr.ToAny && o.Spread
+	return o.Routing == smr.ToNearest || (o.Routing == smr.ToAny && o.Spread)
 }
 
 // clients returns the number of clients that this worker owns.
@@ -74,7 +74,8 @@ const DefaultBurst = 1024
 // so it grows with the cluster, as long as it fits in the processor's cache.
 func (o *Options) burst(replicas int) int {
 	const messageBytes, cachedBytes = 64 << 10, 256 << 10
-	burst, size := cmp.Or(o.Burst, DefaultBurst), command.Size(o.Size)
+	burst := cmp.Or(o.Burst, DefaultBurst)
+	size := command.Size(o.Size)
 	if o.Routing != smr.ToNearest || burst*size > messageBytes {
 		return burst
 	}
@@ -141,82 +142,13 @@ type Progress struct {
 	Served       atomic.Int64  // when the latest-sent of all acknowledged commands was first sent; for Gets, see [Worker.proof]
 }
 
-// slotState is the state of the command in a slot.
-type slotState uint8
-
-const (
-	free    slotState = iota // no command
-	waiting                  // to be sent, for the first time or again
-	sent                     // handed to a replica, no answer yet
-	refused                  // refused by the replica that it waited for; to be sent again
-)
-
-// outcome is what a replica has reported about an attempt that it has not acknowledged.
-type outcome uint8
-
-const (
-	pending  outcome = iota // nothing
-	rejected                // the attempt had no effect
-	unknown                 // the attempt may still commit
-)
-
-// slot holds one in-flight command. Session s owns the Inflight slots that start at
-// s*Inflight, and its command seq uses the one at offset seq % Inflight.
-type slot struct {
-	intended  smr.Time // while the slot is free: when it became so
-	first     smr.Time // first sent; Never if it has not been
-	last      smr.Time // last sent
-	expect    uint64   // of a compare-and-swap
-	key       uint32
-	op        command.Op
-	outcome   outcome // of the last attempt, for the ledger
-	attempted uint16  // the replica of the last attempt, which may have been a probe
-	to        uint16  // the replica whose response it waits for
-	state     slotState
-	measured  bool  // it was due in the measured period, which an interruption may shorten later
-	queued    bool  // the slot is in route.unsent
-	doublings uint8 // how often its timeout has doubled
-	repeated  bool  // it was resent while an earlier attempt could still get a response
-	modifies  bool  // it is the Get of a read-modify-write
-}
-
-type session struct {
-	acked  command.Seen
-	next   uint64   // number of the next command
-	opened smr.Time // when there was last room in its window, after none
-	route  uint16   // its place in group.routes
-	at     uint8    // next % Inflight, kept to save a division for each command
-	window uint8    // Inflight, less the part of the window that Gets occupy
-	listed bool     // in group.ready
-}
-
-// route is a set of sessions that send to the same replica. [Worker.addRoutes] creates the routes.
-type route struct {
-	to           uint16   // the replica to send to, or 0 if none is known
-	heard        smr.Time // when that replica last responded, or when it was chosen
-	redirects    int      // since the last sign of progress
-	open         int      // commands without a response
-	meanResponse smr.Time // the running mean of the time from the last attempt to the response
-	unsent       ring     // the slots to be sent
-	tried        uint16   // the replica that got the last probe or sent the last refusal
-
-	silent  bool     // its replica has stopped responding, so the route sends probes
-	probeAt smr.Time // when the next probe is due
-	found   uint16   // while it is silent: the replica that has answered a probe, or 0
-	leaveAt smr.Time // when the route moves there
-
-	retries *retries
-	gets    bool     // the route sends Gets that bypass the log
-	nearest *nearest // nil unless the route prefers the nearest replica
-}
-
 // Worker is the load generator of one goroutine.
 type Worker struct {
 	Options
 	Parts
 	Progress Progress
 
-	groups  []*group // one for each active consensus group
+	groups  []*group // the active consensus groups, by number; never empty
 	unwoken []bool   // by index in Replicas: it was sent a command in this iteration
 	foreign []uint32 // sessions beyond all workers' that were answered: see Record
 
@@ -229,25 +161,27 @@ type Worker struct {
 	shifts    [][requestClasses]smr.Time // by replica number: the shortest response times; see [Ledger]
 	classGaps []*measure.Availability    // see [availabilities]
 
-	selfPaced bool // it is a closed loop in which each session is a client
-	keys      *workload.Keys
-	conflicts *conflicts // nil unless Options.Conflicts is set
-	values    []uint64   // of each key, as last heard: what a compare-and-swap expects
-	arrivals  workload.Arrivals
-	next      smr.Time        // next arrival not yet issued
-	blocked   bool            // an arrival found no free client
-	freeSince smr.Time        // when one was free again
-	issued    []measure.Batch // scratch; when the arrivals of this iteration could first have been sent
-	epoch     uint64
-	open      int      // commands in slots
-	handed    int      // of these, commands that a replica was given
-	streak    streak   // answers of this turn that are not in the ledger yet
-	served    smr.Time // see Progress.Served
-	shortest  smr.Time // response time so far, the warm-up included
-	held      uint16   // replica whose box is locked for sending, 0 = none
-	batch     int      // commands sent under that lock
-	ledger    Ledger
-	members   members
+	selfPaced bool           // it is a closed loop in which each session is a client
+	keys      *workload.Keys // nil without keys, and in a key-value workload
+	conflicts *conflicts     // nil unless Options.Conflicts is set
+	values    []uint64       // the last known value of each key, which a compare-and-swap expects; nil if keys is
+
+	arrivals  workload.Arrivals // nil in a closed loop
+	next      smr.Time          // the first arrival that has not started; in a closed loop, the start of sending
+	blocked   bool              // that arrival has found no free client
+	freeSince smr.Time          // when blocked last became false
+	issued    []measure.Batch   // when this iteration's arrivals could first have been sent; empty afterwards
+	epoch     uint64            // the value of Control.epoch for which begin was last called
+
+	open     int      // the slots that are not free; the sum of route.open over all groups
+	handed   int      // the part of open that was sent at least once
+	streak   streak   // responses that are not in the ledger yet; empty outside [Worker.process]
+	served   smr.Time // see Progress.Served; it never decreases
+	shortest smr.Time // the shortest response time so far, including the warm-up, or Never
+	held     uint16   // the replica whose box is locked, or 0; it is released before another group runs
+	batch    int      // the commands sent under that lock; at most maxHold
+	ledger   Ledger
+	members  members
 
 	mixer    *mixer // nil unless the workload is a key-value workload
 	kinds    *Kinds // nil unless the workload has Gets
@@ -262,7 +196,8 @@ func NewWorker(o Options, p Parts) *Worker {
 	o.Burst = o.burst(nodes)
 	w := &Worker{
 		Options: o, Parts: p,
-		unwoken:   make([]bool, len(p.Replicas), max(len(p.Replicas), 128)), // Every command writes it, so it gets its own cache lines.
+		// Every command writes unwoken, so it gets its own cache lines.
+		unwoken:   make([]bool, len(p.Replicas), max(len(p.Replicas), 128)),
 		limit:     o.clients() * o.Inflight,
 		nodes:     make([]nodeHealth, nodes+1),
 		selfPaced: o.Rate == 0 && !o.dispatches(),
@@ -293,7 +228,8 @@ func NewWorker(o Options, p Parts) *Worker {
 	if !o.Mix.IsZero() {
 		w.mixer = newMixer(&o, p.Control)
 	} else if o.Keys > 0 {
-		w.keys, w.values = workload.NewKeys(o.Keys, o.Seed+uint64(o.Worker)), make([]uint64, o.Keys)
+		w.keys = workload.NewKeys(o.Keys, o.Seed+uint64(o.Worker))
+		w.values = make([]uint64, o.Keys)
 	}
 	return w
 }
@@ -325,7 +261,7 @@ func (w *Worker) Turn(now smr.Time) (wake smr.Time) {
 	}
 	now = w.answers(now)
 	from := w.Measured.From()
-	if w.Rate != 0 && w.next <= now && w.next < until && w.next >= from {
+	if w.arrivalIsDue(now, until) && w.next >= from {
 		w.Gaps.Asking(w.next-from, true) // Count from the arrival, because this iteration may run much later.
 	}
 	if w.agenda != nil {
@@ -333,14 +269,14 @@ func (w *Worker) Turn(now smr.Time) (wake smr.Time) {
 	} else {
 		wake = w.runOnlyGroup(now, until)
 	}
-	for i, t := range w.unwoken {
-		if t {
+	for i, unwoken := range w.unwoken {
+		if unwoken {
 			w.unwoken[i] = false
 			w.Replicas[i].Wake.Wake()
 		}
 	}
 	if now >= from {
-		backlog := w.Rate != 0 && w.next < until && w.next <= now
+		backlog := w.arrivalIsDue(now, until)
 		w.Gaps.Asking(now-from, w.open > 0 || backlog)
 		if w.kinds != nil {
 			w.askingKinds(now-from, backlog && w.blocked)
@@ -348,6 +284,11 @@ func (w *Worker) Turn(now smr.Time) (wake smr.Time) {
 		w.ledger.InFlight.Change(min(now, w.Measured.To())-from, w.handed-w.ledger.InFlight.Open())
 	}
 	return wake
+}
+
+// arrivalIsDue reports whether the next arrival of an open loop should have started by now.
+func (w *Worker) arrivalIsDue(now, until smr.Time) bool {
+	return w.Rate != 0 && w.next <= now && w.next < until
 }
 
 // begin starts the arrivals anew.
@@ -388,169 +329,4 @@ func (w *Worker) runOnlyGroup(now, until smr.Time) (wake smr.Time) {
 	wake = min(wake, w.nextRetry(g, now))
 	w.release(g)
 	return wake
-}
-
-// closedLoopRuns reports whether a closed loop may send at now. It also returns the start of the sending period
-// if that is still ahead, and otherwise Never.
-func (w *Worker) closedLoopRuns(now, until smr.Time) (runs bool, start smr.Time) {
-	if now < w.next && w.next < until {
-		return false, w.next
-	}
-	return w.next <= now && now < until, smr.Never
-}
-
-// issueClosedLoop fills the windows of the sessions of g, with at most one burst of commands.
-func (w *Worker) issueClosedLoop(g *group, now, until smr.Time) (wake smr.Time) {
-	if runs, start := w.closedLoopRuns(now, until); !runs {
-		return start
-	}
-	for n := 0; g.ready.len() > 0; n++ {
-		if n == w.Burst {
-			return now
-		}
-		i := int(g.ready.pop())
-		if w.Keys == 0 {
-			w.open1(g, i, w.next, now)
-		} else {
-			w.openKeyed(g, i, w.next, now)
-		}
-	}
-	return smr.Never
-}
-
-// issueOpenLoop starts the arrivals that are due and have a free client, and records how late they are.
-func (w *Worker) issueOpenLoop(now, until smr.Time) (wake smr.Time) {
-	wake = w.issueArrivals(now, until)
-	w.ledger.Lateness.RecordSince(now, w.issued)
-	w.issued = w.issued[:0]
-	return wake
-}
-
-// issueArrivals starts at most one burst of arrivals, and lists the measured ones in w.issued.
-func (w *Worker) issueArrivals(now, until smr.Time) (wake smr.Time) {
-	g := w.groups[0] // With several groups, each arrival is dispatched instead.
-	for n := 0; w.next <= now && w.next < until; n++ {
-		if n == w.Burst {
-			return now
-		}
-		if !w.hasFreeClient() {
-			w.blocked = true
-			return smr.Never // an answer will come, or a retry
-		}
-		if w.blocked {
-			w.blocked, w.freeSince = false, now
-		}
-		if w.Measured.Has(w.next) {
-			w.issued = append(w.issued, measure.Batch{Start: max(w.next, w.freeSince), N: 1})
-		}
-		switch {
-		case w.agenda != nil:
-			w.dispatch(w.next)
-		case w.Keys == 0:
-			w.open1(g, int(g.ready.take(w.Recent)), w.next, now)
-		default:
-			w.openKeyed(g, int(g.ready.take(w.Recent)), w.next, now)
-		}
-		w.next = w.arrivals.Next()
-	}
-	if w.next >= until {
-		return smr.Never
-	}
-	return w.next
-}
-
-// hasFreeClient reports whether another arrival or dispatched request may start.
-func (w *Worker) hasFreeClient() bool {
-	if w.agenda != nil {
-		return w.open+w.queued < w.limit
-	}
-	return w.groups[0].ready.len() > 0
-}
-
-// hasRoom reports whether s may send another command.
-func (s *session) hasRoom() bool { return s.next-s.acked.Base < uint64(s.window) }
-
-// list puts own session i among those with room.
-func (g *group) list(i int) {
-	if s := &g.sessions[i]; !s.listed && s.hasRoom() {
-		s.listed = true
-		g.ready.push(uint32(i))
-	}
-}
-
-// open1 creates and sends the next command of session i. In a closed loop, the command is
-// due when its client became free, but not before intended. Any delay in this worker
-// therefore counts toward the response time.
-func (w *Worker) open1(g *group, i int, intended, now smr.Time) {
-	s := &g.sessions[i]
-	s.listed = false
-	n := i*w.Inflight + int(s.at)
-	if w.selfPaced {
-		intended = max(intended, s.opened, g.slots[n].intended)
-	}
-	seq := s.next
-	s.next++
-	if s.at++; int(s.at) == w.Inflight {
-		s.at = 0
-	}
-	measured := w.Measured.Has(intended)
-	// Assign field by field, because a composite literal would be built separately and copied.
-	o := &g.slots[n]
-	o.intended, o.first, o.last, o.to = intended, smr.Never, 0, 0
-	o.state, o.measured, o.doublings, o.repeated = waiting, measured, 0, false
-	if w.Trace != nil {
-		w.traceAssigned(g, intended, now, w.id(g, i), seq, false)
-	}
-	w.open++
-	rt := &g.routes[s.route]
-	if rt.open++; rt.open == 1 {
-		rt.heard = now // The timeout starts with the first request.
-	}
-	if measured {
-		w.ledger.Issued++
-	}
-	g.list(i)
-	if !w.send(g, i, n, seq, now) {
-		w.enqueue(g, n)
-	}
-}
-
-// openKeyed is [Worker.open1] for a workload with keys.
-func (w *Worker) openKeyed(g *group, i int, intended, now smr.Time) {
-	switch {
-	case w.mixer != nil:
-		w.openMixed(g, i, intended, now)
-	case w.conflicts != nil:
-		w.openRequest(g, i, request{key: w.conflicts.Key(i) + 1}, intended, now)
-	default:
-		w.openRequest(g, i, request{key: uint32(w.keys.Next()) + 1}, intended, now)
-	}
-}
-
-// openRequest sends r as the next request of session i.
-func (w *Worker) openRequest(g *group, i int, r request, intended, now smr.Time) {
-	if r.get {
-		w.openGet(g, i, r, intended, now)
-		return
-	}
-	s := &g.sessions[i]
-	o := &g.slots[i*w.Inflight+int(s.at)]
-	if o.key, o.op = r.key, command.Write; w.values != nil {
-		o.op, o.expect = w.operation(command.ID(w.id(g, i), s.next)), w.values[o.key-1]
-	}
-	w.open1(g, i, intended, now)
-}
-
-// operation is what the command id does with its key: in 8 commands 3 reads, 3 writes
-// and, if the payload has room for them, 2 compare-and-swaps.
-func (w *Worker) operation(id uint64) command.Op {
-	op := operations[id*0x9e3779b97f4a7c15>>61] // Fibonacci hashing
-	if w.Size < command.ExpectSize && op == command.CompareAndSwap {
-		return command.Write
-	}
-	return op
-}
-
-var operations = [8]command.Op{
-	command.Read, command.Read, command.Read, command.CompareAndSwap, command.CompareAndSwap, command.Write, command.Write, command.Write,
 }

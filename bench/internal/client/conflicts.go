@@ -14,11 +14,13 @@ type conflicts struct {
 
 func newConflicts(o *Options) *conflicts {
 	first := 0 // Session numbers have gaps if the workers have weights, so count the sessions instead.
-	for other := *o; other.Worker > 0; {
-		other.Worker--
+	other := *o
+	for worker := range o.Worker {
+		other.Worker = worker
 		first += other.clients()
 	}
-	c := &conflicts{Conflicts: workload.NewConflicts(*o.Conflicts, o.Keys, o.Sessions, first, o.clients(), o.Seed+uint64(o.Worker)<<32)}
+	seed := o.Seed + uint64(o.Worker)<<32
+	c := &conflicts{Conflicts: workload.NewConflicts(*o.Conflicts, o.Keys, o.Sessions, first, o.clients(), seed)}
 	if o.Mix.HasReads() && o.Inflight > 1 {
 		c.users = make([]uint32, o.Keys)
 	}

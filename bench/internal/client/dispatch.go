@@ -30,7 +30,8 @@ const (
 
 // groupSizes returns the number of this worker's sessions in each active group.
 func (o *Options) groupSizes() []int {
-	clients, active := o.clients(), max(o.Groups.Active, 1)
+	clients := o.clients()
+	active := max(o.Groups.Active, 1)
 	if o.dispatches() {
 		all := clients * o.Inflight
 		room := min(all, max(leastRoom, hotFactor*all/active))
@@ -49,7 +50,8 @@ func (o *Options) groupSizes() []int {
 
 // PerGroup returns how many session numbers all workers together use in one group, and the window of each.
 func (o Options) PerGroup() (sessions, window int) {
-	for o.Worker = range o.Workers {
+	for worker := range o.Workers {
+		o.Worker = worker // o is a copy.
 		sessions = max(sessions, o.Workers*slices.Max(o.groupSizes()))
 	}
 	if o.dispatches() {
@@ -69,11 +71,14 @@ func (w *Worker) dispatch(intended smr.Time) {
 	if w.kinds != nil {
 		w.issuedKind(w.kinds.of(a.get), intended)
 	}
-	if w.lastGroup = (w.lastGroup + 1) % len(w.groups); a.key != 0 {
+	if a.key != 0 {
 		w.lastGroup = w.Groups.OfKey(a.key)
+	} else {
+		w.lastGroup = (w.lastGroup + 1) % len(w.groups)
 	}
-	w.groups[w.lastGroup].queue.Push(a)
-	w.groups[w.lastGroup].asked(a.get, 1, intended)
+	g := w.groups[w.lastGroup]
+	g.queue.Push(a)
+	g.asked(a.get, 1, intended)
 	w.queued++
 	w.agenda.Wake(w.lastGroup)
 }
@@ -96,7 +101,8 @@ func (w *Worker) runGroups(now, until smr.Time) (wake smr.Time) {
 	if w.dispatches() {
 		wake = w.dispatchDue(now, until)
 	}
-	for n, limit := w.agenda.Expire(now), w.open+w.Burst; n > 0 && w.open < limit; n-- {
+	limit := w.open + w.Burst
+	for n := w.agenda.Expire(now); n > 0 && w.open < limit; n-- {
 		g := w.groups[w.agenda.Pop()]
 		w.leaveFailed(g, now)
 		w.retry(g, now)
@@ -106,12 +112,14 @@ func (w *Worker) runGroups(now, until smr.Time) (wake smr.Time) {
 			due = w.issueClosedLoop(g, now, until)
 			g.asked(false, w.open-before, w.next)
 		}
-		for ; g.queue.Len() > 0 && g.ready.len() > 0; w.queued-- {
+		for g.queue.Len() > 0 && g.ready.len() > 0 {
 			a := g.queue.Pop()
+			w.queued--
 			w.openRequest(g, int(g.ready.take(w.Recent)), a.request, a.intended, now)
 		}
 		if g.queue.Len() > 0 && w.Measured.Has(now) {
-			g.stats.FirstFull, g.stats.LastFull = cmp.Or(g.stats.FirstFull, now), now
+			g.stats.FirstFull = cmp.Or(g.stats.FirstFull, now)
+			g.stats.LastFull = now
 		}
 		w.release(g)
 		w.agenda.Set(g.number, min(due, w.nextRetry(g, now)))
@@ -124,9 +132,12 @@ func (w *Worker) runGroups(now, until smr.Time) (wake smr.Time) {
 func (w *Worker) groupAnswers(now smr.Time, data []byte) (done bool) {
 	for len(data) > 0 {
 		number, answers, rest := command.CutGroup(data, command.AnswerLen)
-		if data = rest; number < len(w.groups) { // An idle group also announces its leaders.
+		data = rest
+		if number < len(w.groups) { // An idle group also announces its leaders.
 			g := w.groups[number]
-			done = w.process(g, now, answers) || done
+			if w.process(g, now, answers) {
+				done = true
+			}
 			w.release(g)
 			w.agenda.Wake(number)
 		}
@@ -145,9 +156,15 @@ type nodeHealth struct {
 // Clients that a refusal has sent there stay, because they would be refused again at once.
 func (w *Worker) leaveFailed(g *group, now smr.Time) {
 	for i := range g.routes {
-		if rt := &g.routes[i]; w.nodes[rt.to].failed && w.readsAnywhere(rt) && rt.redirects == 0 {
-			if k := slices.IndexFunc(rt.nearest.order, func(id uint16) bool { return !w.nodes[id].failed }); k >= 0 {
-				w.failOver(g, now, rt, rt.nearest.order[k])
+		rt := &g.routes[i]
+		mayLeave := w.readsAnywhere(rt) && rt.redirects == 0
+		if !mayLeave || !w.nodes[rt.to].failed {
+			continue
+		}
+		for _, replica := range rt.nearest.order {
+			if !w.nodes[replica].failed {
+				w.failOver(g, now, rt, replica)
+				break
 			}
 		}
 	}

@@ -28,24 +28,20 @@ type WrongValues struct {
 func (w *Worker) openGet(g *group, i int, r request, intended, now smr.Time) {
 	row := g.own + i
 	s := &g.sessions[row]
-	n, seq := row*w.Inflight+int(s.at), s.next
-	s.next++
-	if s.at++; int(s.at) == w.Inflight {
-		s.at = 0
-	}
+	n := row*w.Inflight + int(s.at)
+	seq := s.next
+	s.advance(w.Inflight)
 	o := &g.slots[n]
-	o.intended, o.first, o.last, o.to = intended, smr.Never, 0, 0
-	o.state, o.measured, o.doublings, o.repeated = waiting, w.Measured.Has(intended), 0, false
-	o.key, o.op, o.modifies = r.key, command.Get, r.modifies
+	o.reset(intended, w.Measured.Has(intended))
+	o.key = r.key
+	o.op = command.Get
+	o.modifies = r.modifies
 	if w.Trace != nil {
 		w.traceAssigned(g, intended, now, w.id(g, i), seq, true)
 	}
 	w.open++
 	w.openGets++
-	rt := &g.routes[s.route]
-	if rt.open++; rt.open == 1 {
-		rt.heard = now
-	}
+	g.routes[s.route].opened(now)
 	if o.measured {
 		w.ledger.Issued++
 	}
@@ -81,7 +77,8 @@ func (w *Worker) row(id uint32) int {
 
 // sendGet is [Worker.send] for a Get.
 func (w *Worker) sendGet(g *group, row, n int, seq uint64, now smr.Time) bool {
-	to, o := g.routes[g.sessions[row].route].to, &g.slots[n]
+	to := g.routes[g.sessions[row].route].to
+	o := &g.slots[n]
 	if to == 0 || !w.putGet(g, to, w.id(g, row), seq, o.key) {
 		return false
 	}
@@ -95,8 +92,7 @@ func (w *Worker) sendGet(g *group, row, n int, seq uint64, now smr.Time) bool {
 	} else if o.measured {
 		w.ledger.Retried++
 	}
-	o.last, o.to, o.state = now, to, sent
-	o.attempted, o.outcome = to, pending
+	o.sentTo(to, now)
 	return true
 }
 
@@ -143,9 +139,9 @@ func (w *Worker) value(g *group, now smr.Time, a *command.Answer, value []byte) 
 	w.verify(g, now, a, o.key, value)
 	rt := &g.routes[s.route]
 	rt.sampleResponse(now, from, o)
-	if r := &w.streak; !r.get || r.route != rt || r.first != o.last || r.from != from || o.repeated || r.first != o.first || r.measured != o.measured {
+	if !w.streak.get || !w.streak.continues(rt, from, o) {
 		w.beginStreak(g, now, from, rt, o)
-		r.get = true
+		w.streak.get = true
 	}
 	w.streak.add(o.intended)
 	if w.History.wants(o.key) {

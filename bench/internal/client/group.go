@@ -15,19 +15,19 @@ type group struct {
 
 	firstSession uint32 // the number that histories and traces give to its session 0
 
-	sessions []session // own ones: session s at s / Workers; then their Gets, if the workload has any
-	own      int       // the number of own sessions
-	slots    []slot
-	routes   []route
+	sessions []session           // own ones: session s at s / Workers; then their Gets, if the workload has any
+	own      int                 // the number of own sessions
+	slots    []slot              // Inflight for each element of sessions
+	routes   []route             // those of Gets that bypass the log come last
 	ready    ring                // own sessions with room in their window
 	queue    fifo.Queue[arrival] // requests that wait for such a session; see [Options.dispatches]
 
-	scanAt   smr.Time
+	scanAt   smr.Time      // when the timeouts are checked next; Never while no command is open
 	retries  *retries      // of the commands that pass through the log
 	leader   uint16        // the replica that announced the highest term
 	term     uint64        // that term
 	unserved []uint64      // by replica number: the term that it announced, until its first acknowledgement
-	terms    []FirstCommit // in the order of time
+	terms    []FirstCommit // the first acknowledgement of each term, in the order of time
 	staying  *route        // the route that still reads from an earlier leader, or nil; see staysForLease
 
 	// These fields are used only with several groups.
@@ -37,7 +37,8 @@ type group struct {
 
 // newGroup returns the state of the group with the given number, in which the worker has n sessions.
 func (w *Worker) newGroup(number, n int, firstSession uint32) *group {
-	nodes, rows := len(w.Replicas)/w.Groups.Hosts(), n
+	nodes := len(w.Replicas) / w.Groups.Hosts()
+	rows := n
 	if w.Mix.HasReads() {
 		rows = 2 * n
 	}
@@ -112,7 +113,9 @@ func (g *group) tagged(seq uint64) uint64 { return seq | g.tag }
 // unique renumbers an operation of g, so that its IDs differ from those of other groups.
 func (g *group) unique(o Operation) Operation {
 	o.Session += g.firstSession
-	o.ID, o.Expect, o.Found = g.uniqueID(o.ID), g.uniqueID(o.Expect), g.uniqueID(o.Found)
+	o.ID = g.uniqueID(o.ID)
+	o.Expect = g.uniqueID(o.Expect)
+	o.Found = g.uniqueID(o.Found)
 	return o
 }
 

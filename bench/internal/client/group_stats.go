@@ -49,13 +49,16 @@ func availabilities(all *measure.Availability, kinds *Kinds) []*measure.Availabi
 	return []*measure.Availability{all, kinds.Read.Gaps, kinds.Write.Gaps}
 }
 
-// classesOf returns the classes to which a request belongs.
-func classesOf(get bool) [2]int {
+// classOf returns the class to which a request belongs besides allRequests.
+func classOf(get bool) int {
 	if get {
-		return [...]int{allRequests, readRequests}
+		return readRequests
 	}
-	return [...]int{allRequests, writeRequests}
+	return writeRequests
 }
+
+// classesOf returns both classes to which a request belongs.
+func classesOf(get bool) [2]int { return [...]int{allRequests, classOf(get)} }
 
 // asked records n new requests that were due at intended.
 func (g *group) asked(get bool, n int, intended smr.Time) {
@@ -71,7 +74,8 @@ func (g *group) asked(get bool, n int, intended smr.Time) {
 // answered records that n requests of g were acknowledged or abandoned.
 func (w *Worker) answered(g *group, now smr.Time, get bool, n int, acknowledged bool) {
 	for _, class := range classesOf(get) {
-		if g.gaps[class].requests -= n; acknowledged || g.gaps[class].requests == 0 {
+		g.gaps[class].requests -= n
+		if acknowledged || g.gaps[class].requests == 0 {
 			w.endGap(g, class, now)
 		}
 	}
@@ -89,7 +93,8 @@ func (w *Worker) endGap(g *group, class int, now smr.Time) {
 func (w *Worker) countInGroup(g *group, now smr.Time, due []measure.Batch) {
 	n := 0
 	for _, d := range due {
-		if n += d.N; w.streak.measured {
+		n += d.N
+		if w.streak.measured {
 			g.stats.add(now-d.Start, d.N)
 		}
 	}

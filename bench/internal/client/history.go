@@ -29,7 +29,8 @@ func (o *Operation) Checked(unsure smr.Time) check.Operation {
 		end = int64(o.Return + unsure)
 	}
 	return check.Operation{
-		Client: int(o.Session), Key: o.Key, ID: o.ID, Op: o.Op, Expect: o.Expect, Call: int64(o.Call - unsure), Return: end, Found: o.Found,
+		Client: int(o.Session), Key: o.Key, ID: o.ID, Op: o.Op, Expect: o.Expect,
+		Call: int64(o.Call - unsure), Return: end, Found: o.Found,
 	}
 }
 
@@ -73,7 +74,10 @@ type Sample struct {
 
 // Has reports whether an operation on a key that was called at this time is in the sample.
 func (s *Sample) Has(key uint32, call smr.Time) bool {
-	return call/Slice&s.Slices == 0 && ((key-1)&s.Keys == 0 || s.Hot.Has(key))
+	if (call/Slice)&s.Slices != 0 {
+		return false
+	}
+	return (key-1)&s.Keys == 0 || s.Hot.Has(key)
 }
 
 // Whole reports whether the sample has all operations on its keys.
@@ -127,7 +131,11 @@ func (w *Worker) called(g *group, n int, session uint32, seq uint64) {
 // wants reports whether h may keep an operation on key. It lets the caller skip building most of them.
 // h may be nil.
 func (h *History) wants(key uint32) bool {
-	return h != nil && ((key-1)&h.Sample.Keys == 0 || h.Stale != nil || h.Sample.Hot[0] != 0)
+	if h == nil {
+		return false
+	}
+	hasHotKeys := h.Sample.Hot[0] != 0
+	return (key-1)&h.Sample.Keys == 0 || h.Stale != nil || hasHotKeys
 }
 
 // Add adds an operation. With a stream, it must have got its response.
@@ -137,11 +145,15 @@ func (h *History) Add(o Operation) {
 		return
 	}
 	if h.Stale != nil {
-		if h.Stale.add(&o); o.Op == command.Get {
+		h.Stale.add(&o)
+		if o.Op == command.Get {
 			return
 		}
 	}
-	for len(h.Operations) >= h.limit && h.thin() {
+	for len(h.Operations) >= h.limit {
+		if !h.thin() {
+			break
+		}
 	}
 	if len(h.Operations) < h.limit && h.Sample.Has(o.Key, o.Call) {
 		h.Operations = append(h.Operations, o)
@@ -150,7 +162,8 @@ func (h *History) Add(o Operation) {
 
 // addOpen adds one of the few operations without a response, regardless of the limit.
 func (h *History) addOpen(o Operation) {
-	if h.stream != nil || h.Stale != nil && o.Op == command.Get {
+	staleGet := h.Stale != nil && o.Op == command.Get
+	if h.stream != nil || staleGet {
 		return
 	}
 	if h.Stale != nil {

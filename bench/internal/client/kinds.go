@@ -28,7 +28,10 @@ func newKinds(histogram func() *measure.Histogram) *Kinds {
 		histogram = measure.NewHistogram
 	}
 	kind := func() Kind {
-		return Kind{Response: histogram(), Service: histogram(), Gaps: measure.NewAvailability(), Shortest: smr.Never, ShortestWait: smr.Never}
+		return Kind{
+			Response: histogram(), Service: histogram(), Gaps: measure.NewAvailability(),
+			Shortest: smr.Never, ShortestWait: smr.Never,
+		}
 	}
 	return &Kinds{kind(), kind()}
 }
@@ -55,7 +58,8 @@ func (w *Worker) issuedKind(k *Kind, intended smr.Time) {
 // no kind yet, so a backlog of such arrivals counts for every kind that the workload has.
 func (w *Worker) askingKinds(at smr.Time, backlog bool) {
 	w.kinds.Read.Gaps.Asking(at, w.openGets > 0 || backlog)
-	w.kinds.Write.Gaps.Asking(at, w.open > w.openGets || backlog && w.Mix.HasWrites())
+	writeBacklog := backlog && w.Mix.HasWrites()
+	w.kinds.Write.Gaps.Asking(at, w.open > w.openGets || writeBacklog)
 }
 
 // giveUp is [Ledger.giveUp] for one kind. It does nothing if k is nil.
@@ -63,7 +67,8 @@ func (k *Kinds) giveUp(get bool, now, intended, sent smr.Time) {
 	if k == nil {
 		return
 	}
-	kind, wait := k.of(get), max(now-intended, 0)
+	kind := k.of(get)
+	wait := max(now-intended, 0)
 	kind.Response.Record(wait)
 	kind.ShortestWait = min(kind.ShortestWait, wait)
 	if sent != smr.Never {

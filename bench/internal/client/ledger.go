@@ -63,7 +63,8 @@ func (l *Ledger) giveUp(now, intended, sent smr.Time) {
 	if l.Log != nil {
 		l.Log.GaveUp(now, intended)
 	}
-	l.ShortestResponse, l.OldestDue = min(l.ShortestResponse, wait), min(l.OldestDue, intended)
+	l.ShortestResponse = min(l.ShortestResponse, wait)
+	l.OldestDue = min(l.OldestDue, intended)
 	if sent != smr.Never {
 		wait = max(now-sent, 0)
 		l.Service.Record(wait)
@@ -111,16 +112,16 @@ func (w *Worker) RecordedBytes() int64 {
 
 // Add adds another worker's ledger.
 func (l *Ledger) Add(m *Ledger) {
-	for _, f := range []struct {
-		sum *uint64
-		add uint64
-	}{
-		{&l.Issued, m.Issued}, {&l.Acknowledged, m.Acknowledged}, {&l.Late, m.Late}, {&l.Retried, m.Retried},
-		{&l.Refused, m.Refused}, {&l.TimedOut, m.TimedOut}, {&l.Unknown, m.Unknown},
-		{&l.Throughput, m.Throughput}, {&l.Goodput, m.Goodput}, {&l.Superfluous, m.Superfluous},
-	} {
-		*f.sum += f.add
-	}
+	l.Issued += m.Issued
+	l.Acknowledged += m.Acknowledged
+	l.Late += m.Late
+	l.Retried += m.Retried
+	l.Refused += m.Refused
+	l.TimedOut += m.TimedOut
+	l.Unknown += m.Unknown
+	l.Throughput += m.Throughput
+	l.Goodput += m.Goodput
+	l.Superfluous += m.Superfluous
 	l.ShortestResponse = min(l.ShortestResponse, m.ShortestResponse)
 	l.ShortestService = min(l.ShortestService, m.ShortestService)
 	l.OldestDue = min(l.OldestDue, m.OldestDue)
@@ -133,7 +134,8 @@ func (l *Ledger) Add(m *Ledger) {
 // Ledger returns the final statistics. It counts the commands still in flight, and the
 // arrivals before until that never found a client. The worker must not be used afterwards.
 func (w *Worker) Ledger(until smr.Time) Ledger {
-	l, end := w.ledger, w.ended()
+	l := w.ledger
+	end := w.ended()
 	for _, g := range w.groups {
 		w.giveUpAll(g, &l, end)
 	}
@@ -195,44 +197,4 @@ func (w *Worker) ended() smr.Time {
 		return smr.Time(w.Control.ended.Load())
 	}
 	return w.Clock()
-}
-
-// ring is a queue of numbers with a fixed capacity.
-type ring struct {
-	at         []uint32
-	head, tail int // tail - head numbers; positions modulo the length
-}
-
-func newRing(n int) ring {
-	size := 1
-	for size < n {
-		size *= 2
-	}
-	return ring{at: make([]uint32, size)}
-}
-
-func (r *ring) len() int     { return r.tail - r.head }
-func (r *ring) peek() uint32 { return r.at[r.head&(len(r.at)-1)] }
-
-func (r *ring) pop() uint32 {
-	v := r.peek()
-	r.head++
-	return v
-}
-
-// take is pop, or from the other end.
-func (r *ring) take(last bool) uint32 {
-	if !last {
-		return r.pop()
-	}
-	r.tail--
-	return r.at[r.tail&(len(r.at)-1)]
-}
-
-func (r *ring) push(v uint32) {
-	if r.len() == len(r.at) {
-		panic("client: ring overflow; an element was queued twice")
-	}
-	r.at[r.tail&(len(r.at)-1)] = v
-	r.tail++
 }

@@ -31,7 +31,8 @@ func (m *members) has(replica uint16) bool { return replica != 0 && m.Contains(s
 // voterAfter returns the voter that follows replica in a round robin.
 func (m *members) voterAfter(replica uint16, replicas int) uint16 {
 	for {
-		if replica = replica%uint16(replicas) + 1; m.Voters.Has(int(replica) - 1) {
+		replica = replica%uint16(replicas) + 1
+		if m.Voters.Has(int(replica) - 1) {
 			return replica
 		}
 	}
@@ -42,10 +43,12 @@ func (m *members) update(index uint64, next smr.Membership) bool {
 	if index < m.index {
 		return false
 	}
-	if m.goal = m.index; next != m.Membership {
+	m.goal = m.index
+	if next != m.Membership {
 		m.goal = index
 	}
-	m.Membership, m.index = next, index
+	m.Membership = next
+	m.index = index
 	m.readers = next.Voters.Union(m.readers.Intersection(next.Learners))
 	return true
 }
@@ -53,7 +56,8 @@ func (m *members) update(index uint64, next smr.Membership) bool {
 // learnMembers processes the Members notice a, whose encoding is at the start of data.
 func (w *Worker) learnMembers(g *group, now smr.Time, a *command.Answer, data []byte) {
 	next, err := command.MembersOf(data, len(g.replicas))
-	from, m := uint16(a.From), &w.members
+	from := uint16(a.From)
+	m := &w.members
 	if err != nil || from == 0 || int(from) > len(g.replicas) {
 		return
 	}
@@ -62,14 +66,17 @@ func (w *Worker) learnMembers(g *group, now smr.Time, a *command.Answer, data []
 		if m.Learners.Has(i) && a.Index >= m.goal {
 			m.readers.Add(i)
 		}
-	} else if m.update(a.Index, next) && a.Index > 0 {
-		w.findLeader(g, now, from)
+	} else {
+		newest := m.update(a.Index, next)
+		if newest && a.Index > 0 {
+			w.findLeader(g, now, from)
+		}
 	}
 	if m.readers != before.readers {
 		w.rerouteGets(g, now)
 	}
 	if m.Membership != before.Membership {
-		w.again(g, func(_ int, o *slot) bool { return !m.has(o.to) })
+		w.requeueIf(g, func(_ int, o *slot) bool { return !m.has(o.to) })
 	}
 }
 
@@ -77,7 +84,9 @@ func (w *Worker) learnMembers(g *group, now smr.Time, a *command.Answer, data []
 // sent a notice. They may have missed its announcement.
 func (w *Worker) findLeader(g *group, now smr.Time, leader uint16) {
 	for i := range g.routes {
-		if rt := &g.routes[i]; !w.members.has(rt.to) && (rt.nearest == nil || rt.to == 0) {
+		rt := &g.routes[i]
+		needsLeader := rt.nearest == nil || rt.to == 0
+		if needsLeader && !w.members.has(rt.to) {
 			rt.moveTo(now, leader)
 		}
 	}
@@ -102,7 +111,8 @@ func (w *Worker) rerouteGets(g *group, now smr.Time) {
 		rt := &g.routes[i]
 		rt.heard = now
 		if old, ok := previous[rt.to]; ok && w.members.has(old.to) {
-			old.nearest.order, old.open = rt.nearest.order, 0
+			old.nearest.order = rt.nearest.order
+			old.open = 0
 			*rt = old
 		}
 	}

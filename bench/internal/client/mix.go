@@ -44,7 +44,9 @@ func newMixer(o *Options, c *Control) *mixer {
 		// The workers cannot agree on which record is the oldest, so each has its own keys.
 		parts := min(o.Workers, o.Keys)
 		part := o.Worker % parts
-		m.inserts, m.first, m.stride = new(inserts), uint32(part+1), uint32(parts)
+		m.inserts = new(inserts)
+		m.first = uint32(part + 1)
+		m.stride = uint32(parts)
 		keys = (o.Keys - part + parts - 1) / parts
 	}
 	m.chooser = workload.NewChooser(o.Mix, keys, o.Seed+uint64(o.Worker)<<32)
@@ -120,7 +122,11 @@ func (w *Worker) passed(g *group, i int) uint64 {
 // slid records that the window of session i has gained its new places at now. before is the value
 // that [Worker.passed] had until then.
 func (w *Worker) slid(g *group, i int, before uint64, now smr.Time) {
-	for number, end := before, w.passed(g, i); number < end && w.selfPaced; number++ {
+	if !w.selfPaced {
+		return
+	}
+	end := w.passed(g, i)
+	for number := before; number < end; number++ {
 		*w.freed(i, number) = now
 	}
 }
@@ -131,13 +137,18 @@ func (w *Worker) mixedAnswers(g *group, now smr.Time, data []byte) bool {
 	var read, written bool
 	var a command.Answer
 	for n := command.AnswerLen(data); n > 0; n = command.AnswerLen(data) {
-		switch a.Read(data); a.Status {
+		a.Read(data)
+		switch a.Status {
 		case command.Value:
-			read = w.value(g, now, &a, command.ValueOf(data)) || read
+			if w.value(g, now, &a, command.ValueOf(data)) {
+				read = true
+			}
 		case command.Refused:
 			w.refusedGet(g, now, &a)
 		case command.Done, command.Unknown:
-			written = w.written(g, now, &a) || written
+			if w.written(g, now, &a) {
+				written = true
+			}
 		default:
 			w.notice(g, now, &a, data)
 		}
@@ -163,7 +174,8 @@ func (w *Worker) written(g *group, now smr.Time, a *command.Answer) bool {
 	if i >= g.own {
 		return w.done(g, now, uint16(a.From), a.Session, a.Seq, a.Result, a.Status == command.Done)
 	}
-	before, open := w.passed(g, i), w.open
+	before := w.passed(g, i)
+	open := w.open
 	first := w.done(g, now, uint16(a.From), a.Session, a.Seq, a.Result, a.Status == command.Done)
 	w.slid(g, i, before, now)
 	if w.open < open && w.Mix.Writes == workload.Insert {

@@ -67,7 +67,8 @@ func (w *Worker) Record() *Record {
 		if w.Groups.Many() {
 			r.Groups = append(r.Groups, part)
 		} else {
-			r.Sessions, r.Ledger.Terms = part.Sessions, part.Terms
+			r.Sessions = part.Sessions
+			r.Ledger.Terms = part.Terms
 		}
 	}
 	return r
@@ -92,5 +93,8 @@ func (w *Worker) openOperations(g *group) {
 // unanswered is the command in slot n, number seq of a session, as its client saw it.
 func (g *group) unanswered(n int, session uint32, seq uint64) Operation {
 	o := &g.slots[n]
-	return g.unique(Operation{Session: session, Key: o.key, ID: command.ID(session, seq), Op: o.op, Expect: o.expect, Call: o.first, Return: smr.Never})
+	return g.unique(Operation{
+		Session: session, Key: o.key, ID: command.ID(session, seq), Op: o.op,
+		Expect: o.expect, Call: o.first, Return: smr.Never,
+	})
 }

@@ -39,7 +39,9 @@ func (r *Record) Append(dst []byte) []byte {
 		dst = packed.Append(dst, r.History.Sample)
 		dst = packed.AppendList(dst, r.History.Operations)
 		if l := r.History.Stale; l != nil {
-			dst = packed.AppendList(packed.AppendList(packed.Append(dst, l.Sample), l.Gets), l.Writes)
+			dst = packed.Append(dst, l.Sample)
+			dst = packed.AppendList(dst, l.Gets)
+			dst = packed.AppendList(dst, l.Writes)
 		}
 	}
 	if r.Groups != nil {
@@ -50,7 +52,9 @@ func (r *Record) Append(dst []byte) []byte {
 
 func (r *Record) appendGroups(dst []byte) []byte {
 	for _, g := range r.Groups {
-		dst = packed.Append(packed.AppendList(packed.AppendList(dst, g.Sessions), g.Terms), g.Stats)
+		dst = packed.AppendList(dst, g.Sessions)
+		dst = packed.AppendList(dst, g.Terms)
+		dst = packed.Append(dst, g.Stats)
 	}
 	for _, a := range availabilities(r.Gaps, r.Kinds) {
 		dst = packed.AppendList(dst, a.OfGroups)
@@ -88,9 +92,13 @@ func (k *Kind) read(in *packed.Reader) error {
 	in.Read(&counts)
 	in.Read(&k.Shortest)
 	in.Read(&k.ShortestWait)
-	k.Issued, k.Acknowledged, k.Throughput, k.Goodput = counts[0], counts[1], counts[2], counts[3]
+	k.Issued = counts[0]
+	k.Acknowledged = counts[1]
+	k.Throughput = counts[2]
+	k.Goodput = counts[3]
 	in.Refuse(k.Acknowledged > k.Issued || k.Goodput > k.Throughput)
-	k.Response, k.Service = measure.NewHistogram(), measure.NewHistogram()
+	k.Response = measure.NewHistogram()
+	k.Service = measure.NewHistogram()
 	for _, h := range []*measure.Histogram{k.Response, k.Service} {
 		if err := h.MergeSparse(packed.List[byte](in, nil)); err != nil {
 			return err
@@ -107,11 +115,14 @@ func ReadRecord(data []byte, o *Options) (*Record, error) {
 		return nil, fmt.Errorf("cannot decode the results of load generator worker %d: %w", o.Worker, err)
 	}
 	in := packed.NewReader(data)
-	r := &Record{Worker: o.Worker, Workers: o.Workers, Clients: o.clients(), Sessions: packed.List[Session](in, nil), ByHand: packed.List[uint32](in, nil)}
+	r := &Record{Worker: o.Worker, Workers: o.Workers, Clients: o.clients()}
+	r.Sessions = packed.List[Session](in, nil)
+	r.ByHand = packed.List[uint32](in, nil)
 	ungrouped, sessions := r.Clients, r.Clients // The history has session numbers below sessions*o.Workers.
 	if o.Groups.Many() {
 		perGroup, _ := o.PerGroup()
-		ungrouped, sessions = 0, o.Groups.Active*perGroup/o.Workers
+		ungrouped = 0
+		sessions = o.Groups.Active * perGroup / o.Workers
 	}
 	in.Refuse(len(r.Sessions) != ungrouped)
 	l := &r.Ledger
@@ -149,7 +160,8 @@ func ReadRecord(data []byte, o *Options) (*Record, error) {
 		r.History = new(History)
 		s := &r.History.Sample
 		in.Read(s)
-		in.Refuse(s.Keys&(s.Keys+1) != 0 || int(s.Keys) >= 2*o.Keys || s.Slices < 0 || s.Slices&(s.Slices+1) != 0 || s.Slices > 2*mostSlices)
+		in.Refuse(!isKeyMask(s.Keys, o.Keys))
+		in.Refuse(s.Slices < 0 || s.Slices&(s.Slices+1) != 0 || s.Slices > 2*mostSlices)
 		r.History.Operations = packed.List[Operation](in, nil)
 		for i := range r.History.Operations {
 			in.Refuse(!r.History.Operations[i].of(o, sessions))
@@ -158,8 +170,9 @@ func ReadRecord(data []byte, o *Options) (*Record, error) {
 		if o.staleGets() {
 			l := new(StaleLog)
 			in.Read(&l.Sample)
-			in.Refuse(l.Sample.Keys&(l.Sample.Keys+1) != 0 || int(l.Sample.Keys) >= 2*o.Keys || l.Sample.Hot != s.Hot)
-			l.Gets, l.Writes = packed.List[Operation](in, nil), packed.List[Overwrite](in, nil)
+			in.Refuse(!isKeyMask(l.Sample.Keys, o.Keys) || l.Sample.Hot != s.Hot)
+			l.Gets = packed.List[Operation](in, nil)
+			l.Writes = packed.List[Overwrite](in, nil)
 			r.History.Stale = l
 		}
 	}
@@ -174,6 +187,12 @@ func ReadRecord(data []byte, o *Options) (*Record, error) {
 
 // of reports whether a worker with options p and that many sessions can have seen o.
 func (o *Operation) of(p *Options, sessions int) bool {
-	return int(o.Session)/p.Workers < sessions && int(o.Session)%p.Workers == p.Worker && o.Key >= 1 && int(o.Key) <= p.Keys &&
-		(o.Op <= command.CompareAndSwap || o.Op == command.Get && p.Mix.HasReads()) && 0 <= o.Call && o.Call <= o.Return && o.Return <= smr.Never
+	ownSession := int(o.Session)/p.Workers < sessions && int(o.Session)%p.Workers == p.Worker
+	validKey := o.Key >= 1 && int(o.Key) <= p.Keys
+	validOp := o.Op <= command.CompareAndSwap || (o.Op == command.Get && p.Mix.HasReads())
+	validTimes := 0 <= o.Call && o.Call <= o.Return && o.Return <= smr.Never
+	return ownSession && validKey && validOp && validTimes
 }
+
+// isKeyMask reports whether mask is a possible value of Sample.Keys for a workload with that many keys.
+func isKeyMask(mask uint32, keys int) bool { return mask&(mask+1) == 0 && int(mask) < 2*keys }

@@ -3,7 +3,6 @@ package client
 import (
 	"iter"
 
-	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -48,16 +47,19 @@ func (w *Worker) acknowledged(g *group, now smr.Time, rt *route, by uint16, o *s
 		r.interval += (now - max(p.heard, o.last) - r.interval) / 8
 	}
 	if by == o.to && !o.repeated && o.last >= p.newest {
-		p.newest, p.latest = o.last, timing{o.last, now}
+		p.newest = o.last
+		p.latest = timing{o.last, now}
 	}
-	p.heard, w.nodes[by] = now, nodeHealth{heard: now}
+	p.heard = now
+	w.nodes[by] = nodeHealth{heard: now}
 	switch {
-	case by == rt.to || rt.to == 0 && w.members.has(by):
+	case by == rt.to || (rt.to == 0 && w.members.has(by)):
 		rt.moveTo(now, by)
 	case rt.silent && rt.found == 0 && w.members.has(by):
 		// When a stall of the whole cluster ends, the replicas resume up to a message delay apart. Under
 		// overload, that delay includes long queues, and moving all commands would make them longer.
-		rt.found, rt.leaveAt = by, now+min(max(w.RetryAfter/8, rt.meanResponse), 8*w.RetryAfter)
+		rt.found = by
+		rt.leaveAt = now + min(max(w.RetryAfter/8, rt.meanResponse), 8*w.RetryAfter)
 		g.scanAt = min(g.scanAt, rt.leaveAt)
 		w.nodes[rt.to].failed = now-w.nodes[rt.to].heard >= w.RetryAfter/2
 	}
@@ -82,12 +84,13 @@ func (w *Worker) scan(g *group, now smr.Time) {
 			w.leaveSlow(g, now, rt)
 		}
 	}
-	w.again(g, func(n int, o *slot) bool {
+	w.requeueIf(g, func(n int, o *slot) bool {
 		rt := w.routeOf(g, n)
 		if !w.overdue(g, now, rt, o) {
 			return false
 		}
-		o.doublings, o.repeated = min(o.doublings+1, maxDoublings), o.to == rt.to
+		o.doublings = min(o.doublings+1, maxDoublings)
+		o.repeated = o.to == rt.to
 		return true
 	})
 }
@@ -157,7 +160,9 @@ func (w *Worker) watchReplica(g *group, now smr.Time, rt *route) {
 		g.scanAt = min(g.scanAt, rt.probeAt)
 	default:
 		if !rt.silent {
-			rt.silent, rt.tried, rt.found = true, rt.to, 0
+			rt.silent = true
+			rt.tried = rt.to
+			rt.found = 0
 		}
 		w.probe(g, now, rt)
 		// The wait has no upper limit, so probes cannot overload a replica, however slow it is.
@@ -168,11 +173,12 @@ func (w *Worker) watchReplica(g *group, now smr.Time, rt *route) {
 // failOver moves a route to another replica, and resends the commands that are not there yet.
 func (w *Worker) failOver(g *group, now smr.Time, rt *route, replica uint16) {
 	rt.moveTo(now, replica)
-	w.again(g, func(n int, o *slot) bool {
+	w.requeueIf(g, func(n int, o *slot) bool {
 		if w.routeOf(g, n) != rt || o.to == replica {
 			return false
 		}
-		o.doublings, o.repeated = 0, false
+		o.doublings = 0
+		o.repeated = false
 		return true
 	})
 }
@@ -181,16 +187,13 @@ func (w *Worker) failOver(g *group, now smr.Time, rt *route, replica uint16) {
 // takes the latest command, so that a response from its own replica to either attempt shows that the
 // other commands are no longer queued there.
 func (w *Worker) probe(g *group, now smr.Time, rt *route) {
-	n, current := w.latest(g, rt), rt.to
-	row, o := n/w.Inflight, &g.slots[n]
+	n := w.latest(g, rt)
+	current := rt.to
+	o := &g.slots[n]
 	before := *o
 	rt.tried = w.after(g, rt, rt.tried)
 	rt.to = rt.tried
-	if seq := w.seq(&g.sessions[row], n); o.op == command.Get {
-		w.sendGet(g, row, n, seq, now)
-	} else {
-		w.send(g, row, n, seq, now)
-	}
+	w.sendSlot(g, n, now)
 	rt.to = current
 	if rt.tried == current {
 		o.repeated = false
@@ -204,7 +207,8 @@ func (w *Worker) latest(g *group, rt *route) (latest int) {
 	var last smr.Time
 	for n, o := range w.openSlots(g, rt) {
 		if o.last >= last {
-			latest, last = n, o.last
+			latest = n
+			last = o.last
 		}
 	}
 	return latest
@@ -231,15 +235,18 @@ func (w *Worker) openSlots(g *group, rt *route) iter.Seq2[int, *slot] {
 // overdue reports whether the command in o must be resent. Age alone is no reason, because a retry of
 // a command that waits in a queue only makes that queue longer.
 func (w *Worker) overdue(g *group, now smr.Time, rt *route, o *slot) bool {
-	p, age := &rt.retries.replicas[o.to], now-o.last
+	p := &rt.retries.replicas[o.to]
+	age := now - o.last
 	overtaken := p.newest > o.last
 	switch {
-	case o.to != rt.to && min(age, now-p.heard) >= w.RetryAfter:
+	case o.to != rt.to && min(age, now-p.heard) >= w.RetryAfter: // Its route has left a silent replica.
 		return true
 	case o.last < p.lost:
 		timeout := max(w.RetryAfter/32, 2*rt.meanResponse)
 		g.scanAt = min(g.scanAt, now+max(timeout, 1))
-		return age>>o.doublings >= timeout && (overtaken || now-p.heard >= min(timeout, w.RetryAfter/2))
+		drained := now-p.heard >= min(timeout, w.RetryAfter/2)
+		notQueued := overtaken || drained
+		return notQueued && age>>o.doublings >= timeout
 	}
 	return overtaken && age>>o.doublings >= max(2*w.RetryAfter, 8*rt.meanResponse)
 }
@@ -248,6 +255,7 @@ func (w *Worker) overdue(g *group, now smr.Time, rt *route, o *slot) bool {
 // Most of them may still be queued there, so [Worker.overdue] decides for each one.
 func (g *group) suspectLoss(now smr.Time, r *retries, replica uint16, before smr.Time) {
 	if int(replica) < len(r.replicas) {
-		r.replicas[replica].lost, g.scanAt = max(r.replicas[replica].lost, before), now
+		r.replicas[replica].lost = max(r.replicas[replica].lost, before)
+		g.scanAt = now
 	}
 }

@@ -9,6 +9,37 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
+// route is the state of those sessions of a group that send to the same replica.
+type route struct {
+	to           uint16   // the replica to send to, or 0 if none is known
+	heard        smr.Time // when that replica last responded or was chosen, or when open last rose from 0
+	redirects    int      // the refusals since the last call of moveTo
+	open         int      // the slots of its sessions that are not free
+	meanResponse smr.Time // the running mean of the time from the last attempt to the response
+	unsent       ring     // the slots to be sent, each at most once
+	tried        uint16   // the replica that got the last probe or sent the last refusal
+
+	silent  bool     // its replica has stopped responding, so the route sends probes
+	probeAt smr.Time // when the next probe is due
+	found   uint16   // valid while silent: the first other replica that has answered, or 0
+	leaveAt smr.Time // valid while found is not 0: when the route moves there
+
+	retries *retries // shared by the routes of the group that have the same value of gets
+	gets    bool     // the route sends Gets that bypass the log
+	nearest *nearest // nil unless the route prefers the nearest replica
+}
+
+// opened counts a new command.
+func (rt *route) opened(now smr.Time) {
+	rt.open++
+	if rt.open == 1 {
+		rt.heard = now // The timeout starts with the first request.
+	}
+}
+
+// searching reports whether the route is looking for a replica that works.
+func (rt *route) searching() bool { return rt.to == 0 || rt.redirects > 0 || rt.silent }
+
 // nearest is the state of a route whose requests any replica can serve.
 type nearest struct {
 	order []uint16 // all replicas that serve them, starting with the preferred one
@@ -83,7 +114,8 @@ func (w *Worker) routeGets(g *group) {
 		}
 		return
 	}
-	first, rt := len(g.routes), route{retries: newRetries(&w.Options, len(g.replicas)), gets: true}
+	first := len(g.routes)
+	rt := route{retries: newRetries(&w.Options, len(g.replicas)), gets: true}
 	if w.ReadMode.AnyReplica() || w.Sticky {
 		g.addNearestRoutes(rt, w.members.readers)
 	} else {
@@ -95,7 +127,8 @@ func (w *Worker) routeGets(g *group) {
 // addNearestRoutes adds a copy of rt for each of the nearest replicas among the given ones.
 func (g *group) addNearestRoutes(rt route, replicas smr.Set) {
 	for _, order := range preferences(g.replicas, replicas) {
-		rt.to, rt.nearest = order[0], newNearest(order)
+		rt.to = order[0]
+		rt.nearest = newNearest(order)
 		g.routes = append(g.routes, rt)
 	}
 }
@@ -162,7 +195,8 @@ func (w *Worker) tryOthers(g *group, now smr.Time, rt *route, session uint32, se
 		return
 	}
 	current := slices.Index(n.order, rt.to)
-	n.triedAt, n.trial = now, trial{command.ID(session, seq), o.op == command.Get}
+	n.triedAt = now
+	n.trial = trial{command.ID(session, seq), o.op == command.Get}
 	for i, replica := range n.order {
 		unknown := i != current && now-rt.retries.replicas[replica].heard >= w.RetryAfter
 		if i < current || (slow && unknown) {
@@ -177,8 +211,10 @@ func (w *Worker) repeatedAnswer(g *group, now smr.Time, rt *route, from uint16, 
 	if from == 0 || int(from) > len(g.replicas) {
 		return
 	}
-	p, n := &rt.retries.replicas[from], rt.nearest
-	p.heard, w.nodes[from] = now, nodeHealth{heard: now}
+	p := &rt.retries.replicas[from]
+	n := rt.nearest
+	p.heard = now
+	w.nodes[from] = nodeHealth{heard: now}
 	if n == nil || n.trial != request || from == rt.to {
 		return
 	}
@@ -186,21 +222,29 @@ func (w *Worker) repeatedAnswer(g *group, now smr.Time, rt *route, from uint16, 
 	if p.latest.duration() > max(w.RetryAfter/4, 2*rt.meanResponse) {
 		return
 	}
-	if i := slices.Index(n.order, from); i >= 0 && (rt.to == 0 || i < slices.Index(n.order, rt.to)) {
+	rank := slices.Index(n.order, from)
+	nearer := rt.to == 0 || rank < slices.Index(n.order, rt.to)
+	if rank >= 0 && nearer {
 		rt.moveTo(now, from)
 	}
 }
 
 // moveTo makes a replica the route's current one, and restarts the route's timeouts.
 func (rt *route) moveTo(now smr.Time, replica uint16) {
-	rt.to, rt.heard, rt.redirects, rt.silent = replica, now, 0, false
+	rt.to = replica
+	rt.heard = now
+	rt.redirects = 0
+	rt.silent = false
 }
 
 // followsLeader reports whether a route moves to a newly announced leader. A route that uses the
 // nearest replica does so only if it is looking for a replica that works, or if its own is the
 // previous leader and needs a quorum to serve reads. It returns through [Worker.tryOthers].
 func (w *Worker) followsLeader(g *group, rt *route) bool {
-	return rt.nearest == nil || rt.to == 0 || rt.redirects > 0 || rt.silent || rt.to == g.leader && w.ReadMode.NeedsIndex() && !w.Sticky
+	if rt.nearest == nil || rt.searching() {
+		return true
+	}
+	return rt.to == g.leader && w.ReadMode.NeedsIndex() && !w.Sticky
 }
 
 // leaseGrace is how long a Get waits for the previous leader once a new one is announced.
@@ -211,7 +255,9 @@ const leaseGrace = smr.Time(time.Millisecond)
 // that left at once would hide the stale reads of a lease that lasts too long. A distant client
 // needs no such rule, because the announcement takes time to reach it.
 func (w *Worker) staysForLease(rt *route, leader uint16) bool {
-	return w.ReadMode == smr.ReadLease && rt.gets && rt.nearest == nil && rt.to != 0 && rt.to != leader && rt.redirects == 0 && !rt.silent && rt.meanResponse < leaseGrace
+	readsFromLeader := w.ReadMode == smr.ReadLease && rt.gets && rt.nearest == nil
+	servedPromptly := !rt.searching() && rt.meanResponse < leaseGrace
+	return readsFromLeader && servedPromptly && rt.to != leader
 }
 
 // graceEnd returns when the route in g.staying moves to the new leader unless a response arrives first.

@@ -58,8 +58,7 @@ func (w *Worker) send(g *group, i, n int, seq uint64, now smr.Time) bool {
 	} else if o.measured {
 		w.ledger.Retried++
 	}
-	o.last, o.to, o.state = now, rt.to, sent
-	o.attempted, o.outcome = rt.to, pending
+	o.sentTo(rt.to, now)
 	return true
 }
 
@@ -106,7 +105,8 @@ func (w *Worker) release(g *group) {
 	if w.held != 0 {
 		g.replicas[w.held-1].Box.Commit()
 	}
-	w.held, w.batch = 0, 0
+	w.held = 0
+	w.batch = 0
 }
 
 // seq is the number of the command in slot n of session s: the one in the
@@ -117,33 +117,39 @@ func (w *Worker) seq(s *session, n int) uint64 {
 	return base + (uint64(n%w.Inflight)+k-base%k)%k
 }
 
+// sendSlot is [Worker.send] for the command or Get in slot n.
+func (w *Worker) sendSlot(g *group, n int, now smr.Time) bool {
+	row := n / w.Inflight
+	seq := w.seq(&g.sessions[row], n)
+	if g.slots[n].op == command.Get {
+		return w.sendGet(g, row, n, seq, now)
+	}
+	return w.send(g, row, n, seq, now)
+}
+
 // resend sends the commands in a route's queue, as long as its replica has room for them.
 func (w *Worker) resend(g *group, unsent *ring, now smr.Time) {
 	for range unsent.len() {
 		n := int(unsent.peek())
-		i, o := n/w.Inflight, &g.slots[n]
-		switch {
-		case o.state == free || o.state == sent:
-		case o.op == command.Get:
-			if !w.sendGet(g, i, n, w.seq(&g.sessions[i], n), now) {
+		o := &g.slots[n]
+		if o.state == waiting || o.state == refused {
+			if !w.sendSlot(g, n, now) {
 				return
 			}
-		case !w.send(g, i, n, w.seq(&g.sessions[i], n), now):
-			return
 		}
 		o.queued = false
 		unsent.pop()
 	}
 }
 
-// again queues for resending each sent command for which the function which returns true.
-func (w *Worker) again(g *group, which func(n int, o *slot) bool) {
+// requeueIf queues for resending each sent command for which selected returns true.
+func (w *Worker) requeueIf(g *group, selected func(n int, o *slot) bool) {
 	for i := range g.sessions {
 		if s := &g.sessions[i]; s.acked.Base == s.next {
-			continue // nothing is open; of an open loop's many sessions that is true of most
+			continue // Most sessions of an open loop have no open command.
 		}
 		for n := i * w.Inflight; n < (i+1)*w.Inflight; n++ {
-			if o := &g.slots[n]; o.state == sent && which(n, o) {
+			if o := &g.slots[n]; o.state == sent && selected(n, o) {
 				o.state = waiting
 				w.enqueue(g, n)
 			}

@@ -19,11 +19,21 @@ type streak struct {
 	get      bool // the responses are Values
 }
 
+// continues reports whether a replica's response to the command in o belongs to the streak.
+func (r *streak) continues(rt *route, from uint16, o *slot) bool {
+	if r.route != rt || r.from != from || r.measured != o.measured {
+		return false
+	}
+	// The command must have been sent only once, together with the others.
+	return o.first == r.first && o.last == r.first && !o.repeated
+}
+
 // add adds the response to a command that was due at intended.
 func (r *streak) add(intended smr.Time) {
 	if intended != r.last.Start {
 		r.earlier = append(r.earlier, r.last)
-		r.last.Start, r.last.N = intended, 0
+		r.last.Start = intended
+		r.last.N = 0
 	}
 	r.last.N++
 }
@@ -33,8 +43,12 @@ func (r *streak) add(intended smr.Time) {
 func (w *Worker) beginStreak(g *group, now smr.Time, from uint16, rt *route, o *slot) {
 	w.count(g, now)
 	r := &w.streak
-	r.first, r.last.Start, r.route, r.from = o.first, o.intended, rt, from
-	r.measured, r.get = o.measured, false
+	r.first = o.first
+	r.last.Start = o.intended
+	r.route = rt
+	r.from = from
+	r.measured = o.measured
+	r.get = false
 	if o.repeated || o.first != o.last {
 		r.route = nil
 	}
@@ -54,23 +68,31 @@ func (w *Worker) count(g *group, now smr.Time) {
 		return
 	}
 	due := append(r.earlier, r.last)
-	r.earlier, r.last.N, r.route = due[:0], 0, nil
-	from, measuring := w.Measured.From(), w.Measured.Has(now)
-	shift, served := &w.shortest, r.first
+	r.earlier = due[:0]
+	r.last.N = 0
+	r.route = nil
+	from := w.Measured.From()
+	measuring := w.Measured.Has(now)
+	// Throughput counts the responses in the measured period shifted by *shift; see [Ledger].
+	shift := &w.shortest
+	served := r.first
 	var kind *Kind
 	if w.kinds != nil {
-		kind, served = w.kinds.of(r.get), w.proof(r)
+		kind = w.kinds.of(r.get)
+		served = w.proof(r)
 		shift = &kind.Shortest
 	}
 	shortest := shift
 	if w.agenda != nil { // The leaders of several groups may be at different distances.
-		shift = &w.shifts[r.from][classesOf(r.get)[1]]
+		shift = &w.shifts[r.from][classOf(r.get)]
 	}
 	var n, late, throughput, goodput uint64
 	for _, d := range due {
-		response, k := now-d.Start, uint64(d.N)
+		response := now - d.Start
+		k := uint64(d.N)
 		if now < from || measuring {
-			w.shortest, *shortest = min(w.shortest, response), min(*shortest, response)
+			w.shortest = min(w.shortest, response)
+			*shortest = min(*shortest, response)
 			*shift = min(*shift, response)
 		}
 		n += k
@@ -78,7 +100,8 @@ func (w *Worker) count(g *group, now smr.Time) {
 			late += k
 		}
 		if w.Measured.Has(now - *shift) {
-			if throughput += k; response <= w.Timeout {
+			throughput += k
+			if response <= w.Timeout {
 				goodput += k
 			}
 		}

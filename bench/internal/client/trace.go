@@ -57,17 +57,26 @@ func TraceFrom(ctx context.Context) Trace {
 
 // trace reports an event. Callers check that w.Trace is not nil.
 func (w *Worker) trace(g *group, kind EventKind, at smr.Time, session uint32, seq uint64, replica uint16) {
-	w.Trace(Event{Kind: kind, Worker: w.Worker, At: at, Session: g.firstSession + session, Seq: seq, Replica: smr.NodeID(replica)})
+	w.Trace(Event{
+		Kind: kind, Worker: w.Worker, At: at,
+		Session: g.firstSession + session, Seq: seq, Replica: smr.NodeID(replica),
+	})
 }
 
 // traceAssigned reports that a client took a command at now.
 func (w *Worker) traceAssigned(g *group, intended, now smr.Time, session uint32, seq uint64, get bool) {
-	w.Trace(Event{Kind: Assigned, Worker: w.Worker, At: intended, Assigned: now, Session: g.firstSession + session, Seq: seq, Get: get})
+	w.Trace(Event{
+		Kind: Assigned, Worker: w.Worker, At: intended, Assigned: now,
+		Session: g.firstSession + session, Seq: seq, Get: get,
+	})
 }
 
 // traceGet is [Worker.trace] for a Get.
 func (w *Worker) traceGet(g *group, kind EventKind, at smr.Time, session uint32, seq uint64, replica uint16) {
-	w.Trace(Event{Kind: kind, Worker: w.Worker, At: at, Session: g.firstSession + session, Seq: seq, Replica: smr.NodeID(replica), Get: true})
+	w.Trace(Event{
+		Kind: kind, Worker: w.Worker, At: at, Session: g.firstSession + session,
+		Seq: seq, Replica: smr.NodeID(replica), Get: true,
+	})
 }
 
 // traceResponse reports a replica's response to a command.
