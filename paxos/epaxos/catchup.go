@@ -20,7 +20,7 @@ func (c *replica) catchUp() {
 	for owner := range c.lanes {
 		l, from := &c.lanes[owner], owner
 		l.fetched = max(l.fetched, c.committed[owner])
-		if p := &c.peers[owner]; owner == c.self || !p.votes() || c.now-l.laggingSince >= c.patience() && p.committed[owner] <= l.fetched {
+		if p := &c.peers[owner]; owner == c.self || !p.votes() || c.now-l.laggingSince >= c.detector.Patience() && p.committed[owner] <= l.fetched {
 			from, _ = c.bestOffer(owner, false)
 		}
 		if from == nobody {
@@ -134,7 +134,7 @@ func (c *replica) checkDonor() {
 		return
 	}
 	p, in := &c.peers[c.donor], c.lookup(c.donorFor)
-	if in == nil || in.isCommitted() || p.index <= c.appliedIndex || !p.alive || c.now-p.echoedAt >= 4*c.patience() {
+	if in == nil || in.isCommitted() || p.index <= c.appliedIndex || !p.alive || c.now-p.echoedAt >= 4*c.detector.Patience() {
 		c.donor = nobody
 	}
 }

@@ -53,16 +53,15 @@ type peer struct {
 	committed, executed vector
 	floor, sealed       vector
 
-	alive, responsive bool     // heardAt and echoedAt are recent
-	heardAt, echoedAt smr.Time // when a message, and one with a new echo, last arrived
-	late              bool     // it has made a proposal wait for too long, so the fast path does not wait for it
-	lag
+	// Its condition. Only a tick or a broken connection makes it worse.
+	alive      bool     // the failure detector hears it
+	slow       bool     // the failure detector excludes it
+	responsive bool     // echoedAt is recent, so its disk and both directions of the link work
+	echoedAt   smr.Time // when a message with a new echo last arrived
+	late       bool     // it has made a proposal wait for too long, so the fast path does not wait for it
 
 	// This replica's requests.
 	link     flow.Link
-	reverse  reverse
-	idleAt   smr.Time            // when a link of the configured bandwidth has sent all messages so far
-	starved  bool                // see findStarved
 	header   header              // of the last message sent
 	requests fifo.Queue[request] // waiting for the window
 	unsent   int                 // the bytes of their entries
@@ -168,7 +167,7 @@ func (c *replica) stepEcho(from int, h *header) {
 	if !p.link.Acked(c.now, h.echo) {
 		return
 	}
-	p.reverse.measure(c.now, &p.link, c.cfg.ElectionMin)
+	c.pacer.Echoed(c.now, from)
 	for p.asked.Len() > 0 && p.asked.Front().seq <= h.echo {
 		switch r := p.asked.Pop(); {
 		case p.nonVoter || c.awaited(from, &r) == nil:

@@ -65,9 +65,6 @@ type replica struct {
 	usable          uint64              // the durable part of reserved
 	ownDurable      uint64              // the highest own proposal that is durable
 	proposedAt      smr.Time            // the time of the last proposal
-	yielding        bool                // a peer is starved, so proposals leave some bandwidth unused
-	headroomAt      smr.Time            // the last time that every slow peer had the bandwidth to catch up
-	halving         bool                // that is long ago, so proposals get only half of the bandwidth
 	decided         []smr.Decision
 	lost            []smr.Tag
 
@@ -80,14 +77,15 @@ type replica struct {
 	donor    int          // the peer that is asked for a snapshot, or nobody
 	donorFor smr.Instance // the instance that it has discarded
 
-	// Failure detection.
-	random      timer.Election
-	tickAt      smr.Time
-	listeningAt smr.Time // see forgive
-	ticks       uint64
-	connected   bool // a majority of voters was heard recently
-	healthy     bool // a majority of voters responds
-	slow        bool // at least half of the replicas find this one slow
+	// Failure detection and pacing.
+	detector  *leaderless.Detector
+	pacer     *leaderless.Pacer
+	random    timer.Election
+	tickAt    smr.Time
+	ticks     uint64
+	connected bool // a majority of voters was heard recently
+	healthy   bool // a majority of voters responds
+	slow      bool // at least half of the replicas find this one slow
 
 	// The executed instances by index, which Slot computed at the index inspectedAt.
 	inspected   map[uint64]smr.Instance
@@ -96,7 +94,6 @@ type replica struct {
 	// Scratch space.
 	encoded         []byte
 	vec             vector
-	lags            []smr.Time
 	accesses, other []smr.Access
 }
 
@@ -139,6 +136,8 @@ func New(cfg smr.Config) (smr.Core, error) {
 		allocate(n, &p.committed, &p.executed, &p.floor, &p.sealed)
 	}
 	c.peers[c.self].nonVoter = cfg.NonVoter
+	c.detector = leaderless.NewDetector(&c.cfg, func(i int) *flow.Link { return &c.peers[i].link })
+	c.pacer = leaderless.NewPacer(c.detector)
 	return c, nil
 }
 

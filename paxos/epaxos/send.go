@@ -75,7 +75,7 @@ func (c *replica) sendWindow(rd *smr.Ready, to int) {
 			p.unsent -= int(p.requests.Pop().size)
 		}
 		switch {
-		case in == nil && p.toServe.Len() == 0, p.link.InFlight()+c.out.size() >= c.window(p):
+		case in == nil && p.toServe.Len() == 0, p.link.InFlight()+c.out.size() >= c.window(to):
 			return
 		case in == nil || p.credit > 0 && p.toServe.Len() > 0:
 			p.credit = max(p.credit-c.serve(rd, to, p.toServe.Pop()), -c.cfg.MaxFrame)
@@ -187,10 +187,9 @@ func (c *replica) send(rd *smr.Ready, to int) {
 	p.header.seq = p.link.Seq() + 1
 	p.header.flags = uint64(flagIf(c.cfg.NonVoter, fromNonVoter) | flagIf(c.healthy, fromHealthy) | flagIf(c.donor == to, wantsSnapshot) | flagIf(p.slow, toSlow))
 	head, body, place := c.out.finish(c.n, &p.header)
-	p.link.Send(c.now, len(head)+len(body))
-	if c.cfg.Bandwidth > 0 {
-		c.occupy(p, len(head)+len(body))
-	}
+	size := len(head) + len(body)
+	c.pacer.Sent(c.now, to, size)
+	p.link.Send(c.now, size)
 	rd.Frames = append(rd.Frames, smr.Frame{To: c.cfg.Peers[to], Kind: c.contents.kind(), Head: head, Body: body, Place: place})
 	c.contents = contents{}
 }

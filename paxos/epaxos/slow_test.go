@@ -85,32 +85,3 @@ func TestNoEntryWaitsForANewEntryOfASlowOwner(t *testing.T) {
 	l.run(0)
 	l.wantState(1, "wky")
 }
-
-func TestOneOutageIsNoRelapse(t *testing.T) {
-	l := newLab(t, 3)
-	l.nodes[3].down = true
-	for range 2 * maxRelapses { // Each time n2 fails too, n1 needs n3 and stops finding it slow.
-		l.run(4 * l.cfg.ElectionMin)
-		l.nodes[2].down = !l.nodes[2].down
-	}
-	if got := l.nodes[1].peers[2].relapses; got != 0 {
-		t.Fatalf("n1 counts %d relapses of n3, which has never caught up", got)
-	}
-}
-
-func TestAHighLimitKeepsAReplicaOutForABoundedTime(t *testing.T) {
-	l := newLab(t, 3)
-	l.nodes[3].down = true
-	l.run(20 * l.cfg.ElectionMax)
-	for _, n := range l.nodes[1:3] { // The majority lags too, just before n3 returns.
-		n.peers[2].relapses = maxRelapses
-		n.judge(&n.peers[2], 10*l.cfg.ElectionMax)
-		n.forgive()
-	}
-	l.nodes[3].down = false
-	l.runUntil(true)
-	l.run(maxProbation*l.cfg.ElectionMax + l.cfg.ElectionMin)
-	if l.nodes[3].refuses() {
-		t.Fatal("n3 still refuses proposals")
-	}
-}

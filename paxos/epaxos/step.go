@@ -30,8 +30,6 @@ func (c *replica) StepParts(now smr.Time, sender smr.NodeID, head, body []byte) 
 	}
 	c.now = now
 	p := &c.peers[from]
-	p.heardAt = now
-	p.reverse.bytes += len(head) + len(body)
 	if !p.alive {
 		p.alive = true
 		c.countPeers()
@@ -43,6 +41,7 @@ func (c *replica) StepParts(now smr.Time, sender smr.NodeID, head, body []byte) 
 	for i := range m.items {
 		c.handle(from, &m.items[i])
 	}
+	c.detector.Heard(now, from, p.index, !p.nonVoter)
 	// The peer needs an echo soon if a message is missing, or if entries without a reply fill its window.
 	p.owed = p.owed || p.received != 0 && m.seq > p.received+1 || len(m.entries) > 0 && p.replies.Len() == replies
 	p.received = m.seq

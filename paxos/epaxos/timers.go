@@ -49,18 +49,23 @@ func (c *replica) Peer(now smr.Time, id smr.NodeID, up bool) {
 	c.reviewAttempts()
 }
 
-// patience returns how long a peer may be silent before it counts as failed. It allows for the
-// transmission of entries, during which nothing else arrives.
-func (c *replica) patience() smr.Time {
-	return max(c.cfg.ElectionMin, 5*c.cfg.Heartbeat/2) + 2*c.transmitTime(c.meanSize)
+// syncTime returns the duration of the last sync, or of the current one if that is longer.
+func (c *replica) syncTime() smr.Time {
+	if c.barrier > c.persisted {
+		return max(c.lastSync, c.now-c.syncedAt)
+	}
+	return c.lastSync
 }
+
+// voteTime returns how long a vote may wait for the disk: for the sync in progress, and then for its own.
+func (c *replica) voteTime() smr.Time { return 2 * c.syncTime() }
 
 // forgive restarts all timeouts, because this replica has not been listening.
 func (c *replica) forgive() {
-	c.syncedAt, c.listeningAt = c.now, c.now
+	c.syncedAt = c.now
+	c.detector.Reset(c.now)
 	for i := range c.peers {
-		p := &c.peers[i]
-		p.heardAt, p.echoedAt, p.targetAt = c.now, c.now, c.now
+		c.peers[i].echoedAt = c.now
 		c.lanes[i].since, c.lanes[i].laggingSince = c.now, c.now
 	}
 }
@@ -76,17 +81,18 @@ func (c *replica) Tick(now smr.Time) {
 	}
 	c.tickAt = now + c.cfg.Heartbeat
 	c.ticks++
+	c.detector.Review(now, c.appliedIndex, c.syncTime())
+	c.pacer.Review(now, func(i int) bool { return c.peers[i].toServe.Len() > 0 })
 	for _, i := range c.others {
 		p := &c.peers[i]
-		p.alive = p.alive && now-p.heardAt < c.patience()
-		if p.responsive = p.responsive && now-p.echoedAt < c.patience()+c.voteTime(); !p.responsive {
+		p.alive = p.alive && c.detector.Hears(now, i)
+		p.slow = c.detector.Excludes(i)
+		if p.responsive = p.responsive && now-p.echoedAt < c.detector.Patience()+c.voteTime(); !p.responsive {
 			c.abandonFetches(p)
 		}
 		c.resendPaused(i)
 	}
-	c.findSlow()
 	c.countPeers()
-	c.findStarved()
 	c.checkDonor()
 	c.reviewAttempts()
 	for owner := range c.lanes {
@@ -148,8 +154,6 @@ func (c *replica) recoveryDelay(owner int) smr.Time {
 	}
 	if p := &c.peers[owner]; p.alive && !p.nonVoter && !p.slow && (p.healthy || !c.healthy) {
 		return timer.Hung(&c.cfg) + 4*c.voteTime()
-	} else if p.slow {
-		delay += p.grace
 	}
 	for i, before := (owner+1)%c.n, 0; i != c.self && before < 4; i = (i + 1) % c.n {
 		if p := &c.peers[i]; p.votes() && p.healthy {

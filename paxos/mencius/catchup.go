@@ -27,7 +27,7 @@ func (c *replica) chooseSources() {
 		c.waitingAt = c.now
 	}
 	c.waiting = c.top > c.commit
-	c.stalled = c.waiting && (c.behind || c.now-c.waitingAt > 2*(c.cfg.Heartbeat+c.slowest+c.transmission(c.largest)))
+	c.stalled = c.waiting && (c.behind || c.now-c.waitingAt > 2*(c.cfg.Heartbeat+c.slowest+c.detector.EntryTime()))
 	c.needsSnapshot = false
 	for i := range c.peers {
 		c.peers[i].asked = false
@@ -241,7 +241,7 @@ func (c *replica) sendWanted(rd *smr.Ready, i int) {
 	}
 	c.out.gaps = gaps
 	p.link.Report(gaps)
-	for c.maySend(rd, p) {
+	for c.maySend(rd, i) {
 		r, ok := p.link.NextRepair(c.now)
 		if !ok {
 			return

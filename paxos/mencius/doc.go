@@ -23,6 +23,7 @@
 //   - catchup.go asks for slots that are missing, send.go builds all messages, and flow.go paces them.
 //   - slots.go is the in-memory log, log.go the write-ahead log, and recovery.go handles restarts
 //     and snapshots.
+//   - Package leaderless has the failure detector and the pacer that health.go and flow.go use.
 //
 // DESIGN.md maps the paper to the code and explains where the code deviates from it.
 package mencius

@@ -52,7 +52,7 @@ func TestReturnStallsNobody(t *testing.T) {
 	c.run(second)
 	c.load(second, 0)
 	c.Restart(2)
-	longest := c.load(100*ms, 0)
+	longest := c.load(2*c.cores[0].cfg.ElectionMax, 0) // This is its probation.
 	c.expect(longest <= 10*ms, "a command took %v while a replica returned", longest)
 
 	before := c.Chosen()
@@ -102,7 +102,7 @@ func TestLaggingReplicaStandsBackWithoutFlapping(t *testing.T) {
 	for range 8 {
 		c.lag(600 * ms)
 		first := c.cores[0]
-		c.expect(first.age(&first.peers[2]) <= first.tolerance(), "the replica's echoes must stay within the tolerance")
+		c.expect(first.now-first.peers[2].link.EchoSentAt() <= first.detector.Patience(), "the replica's echoes must stay recent")
 		c.expect(!c.cores[2].active && !first.prompt.Has(2), "the replica must count as late and refuse clients")
 		if c.run(second); c.cores[2].active {
 			returns++
@@ -115,8 +115,9 @@ func TestLaggingReplicaStandsBackWithoutFlapping(t *testing.T) {
 
 func TestProbationEndsIfNoOtherReplicaIsActive(t *testing.T) {
 	c := timed(t, 3)
-	for _, r := range c.cores {
-		r.probation = 10 * second
+	for range 5 { // Replica 2 earns a long probation.
+		c.lag(600 * ms)
+		c.run(2 * second)
 	}
 	c.isolate(0)
 	c.isolate(1)

@@ -5,18 +5,7 @@ import (
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/flow"
-	"github.com/consbench/consbench/bench/smr/timer"
-	"github.com/consbench/consbench/paxos/internal/leaderless"
 )
-
-// Each peer has a flow.Link, as in the other protocols. Here, entries travel in both directions, so an
-// echo waits behind the peer's own entries. The link can mistake that delay for a longer path that needs
-// a larger window. The peer's link then does the same, and the queues grow without end. Two further
-// limits prevent that:
-//
-//   - If the bandwidth is configured, entries are paced so that little waits in front of the link.
-//   - Otherwise a window that has once been limited is scaled down while the round trip is far longer
-//     than the shortest one.
 
 // maxReadyBytes limits the entries that one Ready sends to one peer.
 const maxReadyBytes = 1 << 20
@@ -30,8 +19,8 @@ func (c *replica) Room() int {
 	for _, i := range c.others {
 		p := &c.peers[i]
 		unsent := c.unsentBytes(p)
-		votes := p.header.flags&(flagNonVoter|flagHung) == 0 && c.hears(p)
-		a.Add(&p.link, unsent, votes && c.admits(p, unsent))
+		votes := p.header.flags&(flagNonVoter|flagHung) == 0 && c.hears(i)
+		a.Add(&p.link, unsent, votes && c.admits(i, unsent))
 	}
 	return a.Room(c.quorum - 1)
 }
@@ -46,62 +35,28 @@ func (c *replica) unsentBytes(p *peer) int {
 	return 0
 }
 
-// admits reports whether the limits of this file leave room for another entry behind unsent bytes.
-func (c *replica) admits(p *peer, unsent int) bool {
+// admits reports whether the pacer leaves room for another entry to peer i behind unsent bytes.
+func (c *replica) admits(i, unsent int) bool {
+	p := &c.peers[i]
 	if c.cfg.Bandwidth > 0 {
 		return unsent < p.link.Chunk()
 	}
-	window := c.window(p)
+	window := c.pacer.Window(i, c.diskAge())
 	return window == p.link.Window() || p.link.InFlight()+unsent < window
 }
 
-// window returns the limit on the bytes in flight to p.
-func (c *replica) window(p *peer) int {
-	window, rtt, tolerated := p.link.Window(), p.link.Transit(), p.fastest+2*c.cfg.Heartbeat
-	if c.cfg.Bandwidth > 0 || window == c.cfg.Inflight || rtt <= tolerated {
-		return window
-	}
-	return min(window, max(int(float64(window)*float64(tolerated)/float64(rtt)), 2*p.link.Chunk()))
+// catchingUp reports whether chosen slots are waiting to go to peer i.
+func (c *replica) catchingUp(i int) bool {
+	p := &c.peers[i]
+	return c.connected(i) && (p.unsent <= c.commit || len(p.wants) > 0)
 }
 
-// measureRoute updates p.fastest after an echo. A window that is scaled to less than half can never grow. If
-// that lasts for eight round trips in which the link finds no queue, the route has become longer.
-func (c *replica) measureRoute(p *peer) {
-	switch rtt := p.link.Transit(); {
-	case p.fastest == 0 || rtt < p.fastest:
-		p.fastest, p.routeAt = rtt, c.now
-	case rtt < 2*(p.fastest+2*c.cfg.Heartbeat) || p.link.Queued() > rtt/8:
-		p.routeAt = c.now
-	case c.now-p.routeAt > 8*rtt:
-		p.fastest = rtt
-	}
-}
-
-// transmission returns how long the configured bandwidth takes for size bytes, or 0 if there is none.
-func (c *replica) transmission(size int) smr.Time { return leaderless.TransmitTime(&c.cfg, size) }
-
-// findStarved updates yielding. A peer cannot catch up while new entries alone fill the links, and
-// its clients keep them full for as long as it is behind.
-func (c *replica) findStarved() {
-	starved, full := false, 0
-	for i := range c.peers {
-		if p := &c.peers[i]; p.idleAt > c.now && c.serves(i) {
-			full++
-		} else if p.idleAt > c.now && c.connected(i) {
-			starved = starved || p.unsent <= c.commit || len(p.wants) > 0
-		}
-	}
-	if !starved || full < c.quorum-1 {
-		c.headroomAt = c.now
-	}
-	c.yielding = c.now-c.headroomAt > timer.Hung(&c.cfg)
-}
-
-// maySend reports whether another message with entries may go to p now. If only pacing prevents that, it
+// maySend reports whether another message with entries may go to peer i now. If only pacing prevents that, it
 // sets a timer.
-func (c *replica) maySend(rd *smr.Ready, p *peer) bool {
-	switch resume := p.idleAt - c.cfg.Heartbeat/2; {
-	case p.link.InFlight() >= c.window(p) || !c.hears(p):
+func (c *replica) maySend(rd *smr.Ready, i int) bool {
+	resume := c.now + c.pacer.Backlog(c.now, i, 0) - c.cfg.Heartbeat/2
+	switch {
+	case c.peers[i].link.InFlight() >= c.pacer.Window(i, c.diskAge()) || !c.hears(i):
 		return false
 	case resume > c.now:
 		c.out.resumeAt = min(c.out.resumeAt, resume)

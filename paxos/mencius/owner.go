@@ -75,7 +75,8 @@ func (c *replica) suggest(tag smr.Tag, data []byte) {
 	c.proposals.Push(proposal{entry: e.share(), slot: s, tag: tag, start: c.suggested, learner: roles.Learner{Ballot: b}})
 	c.pending += e.bytes()
 	c.suggested += uint64(e.bytes())
-	c.lastValue, c.largest = s, max(c.largest, len(data))
+	c.lastValue = s
+	c.detector.NoteEntry(len(data))
 }
 
 // findProposal returns the position in c.proposals of the first proposal in slot s or later.

@@ -68,6 +68,9 @@ type replica struct {
 	lanes []lane // by the position of the owner
 	peers []peer // by position; the element for this replica is unused
 
+	detector *leaderless.Detector
+	pacer    *leaderless.Pacer
+
 	learner
 	owner
 	health
@@ -109,24 +112,15 @@ type peer struct {
 	id smr.NodeID
 
 	// Its messages.
-	header  header   // of its newest message
-	seen    bool     // a message has arrived since this replica started
-	heardAt smr.Time // when the last one did
-	wants   []span   // the slots that it lacks, according to its newest reply
-	counted uint64   // its acknowledgements of our slots up to here are counted
+	header  header // of its newest message
+	seen    bool   // a message has arrived since this replica started
+	wants   []span // the slots that it lacks, according to its newest reply
+	counted uint64 // its acknowledgements of our slots up to here are counted
 	echoes  fifo.Queue[echo]
 	echo    echo // its newest message whose effects are durable
 
-	// How far it is behind; see late.
-	goal      uint64   // a commit index of this replica that it has yet to report
-	goalAt    smr.Time // when this replica had it
-	lateUntil smr.Time
-
 	// Our messages.
 	link    flow.Link
-	fastest smr.Time // the shortest transit time on the current route; 0 if none has been measured
-	routeAt smr.Time // when a transit time was last consistent with that route
-	idleAt  smr.Time // when the configured bandwidth has carried all messages so far
 	unsent  uint64   // the first of our slots that it has not been sent
 	backlog uint64   // the commit index when it last came back or fetched slots; sending it the slots up to there is catch-up
 	probeAt smr.Time // when to send it a numbered message at the latest
@@ -166,6 +160,8 @@ func newReplica(cfg smr.Config) (smr.Core, error) {
 		c.lanes[i] = lane{first: ownerBallot(id), open: first, filled: first, unacked: first, source: nobody}
 		c.peers[i] = peer{id: id, link: flow.NewLink(&cfg), kind: smr.Heartbeat}
 	}
+	c.detector = leaderless.NewDetector(&c.cfg, func(i int) *flow.Link { return &c.peers[i].link })
+	c.pacer = leaderless.NewPacer(c.detector)
 	return c, nil
 }
 

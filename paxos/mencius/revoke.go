@@ -87,7 +87,7 @@ func (c *replica) considerRevoking(q int) {
 	}
 	// The last resort covers views that stay inconsistent. Replicas take turns by their positions.
 	if r.Phase == roles.Idle && c.stalled && l.open == c.commit+1 {
-		wait := 2*c.cfg.ElectionMax + 2*c.patience() + 8*c.quorumAge + 2*c.slowest + smr.Time(c.self)*c.cfg.Heartbeat
+		wait := 2*c.cfg.ElectionMax + 2*c.detector.Patience() + 8*c.detector.QuorumLag() + 2*c.slowest + smr.Time(c.self)*c.cfg.Heartbeat
 		if c.now-max(c.waitingAt, r.othersAt, c.activeAt) >= wait {
 			c.revoke(q, c.top, c.top, probe.MenciusStallRevoked)
 		}
@@ -107,7 +107,7 @@ func (c *replica) considerOwnSlots() {
 	case l.open > hi:
 	case l.open > c.revoked:
 		c.revoke(c.self, hi, hi, probe.MenciusReservationRevoked)
-	case c.now-r.othersAt >= c.cfg.Heartbeat+4*c.quorumAge:
+	case c.now-r.othersAt >= c.cfg.Heartbeat+4*c.detector.QuorumLag():
 		c.revoke(c.self, hi, hi, probe.MenciusRevocationFinished)
 	}
 }
@@ -275,7 +275,7 @@ func (c *replica) preempted(q int, higher roles.Ballot) {
 	}
 	c.reached(probe.MenciusPreempted)
 	c.endRevocation(r)
-	pause := (c.cfg.Heartbeat/4 + min(c.quorumAge, 4*c.cfg.ElectionMax)) << min(r.failures, 4)
+	pause := (c.cfg.Heartbeat/4 + min(c.detector.QuorumLag(), 4*c.cfg.ElectionMax)) << min(r.failures, 4)
 	r.notBefore, r.othersAt = c.now+1+pause/2+smr.Time(c.rng.Int64N(int64(pause)+1)), c.now
 	r.failures++
 }

@@ -198,7 +198,8 @@ func TestOwnerFinishesAbandonedRevocation(t *testing.T) {
 	tag := c.propose(2)
 	c.drop = func(_, _ int, text string) bool { return strings.HasPrefix(text, "accept ") }
 	c.advance(300 * ms)
-	c.Crash(0, 0) // The revoker has only got as far as phase 1.
+	c.Crash(0, 0)       // The revoker has only got as far as phase 1.
+	c.advance(300 * ms) // The owner is now needed, so it returns without a probation.
 	c.drop = nil
 	c.Heal()
 	c.advance(second)

@@ -106,7 +106,7 @@ func (c *replica) sendMessages(rd *smr.Ready) {
 		}
 		c.sendSuggestions(rd, i)
 		c.sendReply(rd, i)
-		if p.header.flags&flagSnapshot != 0 && p.header.commit < c.slots.released && c.hears(p) {
+		if p.header.flags&flagSnapshot != 0 && p.header.commit < c.slots.released && c.hears(i) {
 			c.reached(probe.MenciusSnapshotWanted)
 			rd.SnapshotTo = append(rd.SnapshotTo, p.id)
 		}
@@ -157,7 +157,7 @@ func (c *replica) packOwn(p *peer, limit int) (sp span, ok bool) {
 // sendSuggestions sends peer i the new suggestions and the skips between them, as far as its window allows.
 func (c *replica) sendSuggestions(rd *smr.Ready, i int) {
 	p := &c.peers[i]
-	for p.unsent <= c.lastValue && p.header.flags&flagFull == 0 && c.maySend(rd, p) {
+	for p.unsent <= c.lastValue && p.header.flags&flagFull == 0 && c.maySend(rd, i) {
 		sp, ok := c.packOwn(p, p.link.Chunk())
 		if !ok {
 			return
@@ -184,7 +184,7 @@ func (c *replica) sendReport(rd *smr.Ready, i, q int) {
 		d.unreported = c.after(q, c.commit)
 		p.hurry(smr.Election)
 	}
-	for d.unreported <= d.asked && c.maySend(rd, p) {
+	for d.unreported <= d.asked && c.maySend(rd, i) {
 		sp := span{op: opPromise, lo: d.unreported, ballot: l.promised}
 		if sl := c.slots.peek(sp.lo); !sl.exists() {
 			sp.other = sl.ballot
@@ -208,7 +208,7 @@ func (c *replica) sendAccepts(rd *smr.Ready, i, q int) {
 		at.repeatBelow = max(at.repeatBelow, at.unsent)
 		at.unsent = at.unanswered
 	}
-	for at.unsent <= r.hi && c.maySend(rd, p) {
+	for at.unsent <= r.hi && c.maySend(rd, i) {
 		sp := span{op: opAccept, lo: at.unsent, ballot: r.Ballot}
 		for ; at.unsent <= r.hi; at.unsent += c.n {
 			if e := &c.planned(r, at.unsent).entry; e.size > 0 && !c.out.body.add(e, p.link.Chunk()) {
@@ -292,7 +292,7 @@ func (c *replica) sendReply(rd *smr.Ready, i int) {
 // needsReply reports whether peer i needs a message now.
 func (c *replica) needsReply(i int) bool {
 	p := &c.peers[i]
-	if t := &p.told; c.hears(p) {
+	if t := &p.told; c.hears(i) {
 		skipped := c.hidden - t.hidden
 		if c.lastKept > t.kept || skipped > skipRounds*c.n || skipped > 0 && (c.relayed || c.stored-t.stored > uint64(c.cfg.Inflight/4)) {
 			p.hurry(smr.Replication)
@@ -307,7 +307,7 @@ func (c *replica) needsReply(i int) bool {
 // flagsFor returns the flags that describe this replica to peer i.
 func (c *replica) flagsFor(i int) flags {
 	return flagActive.when(c.active) | flagNonVoter.when(c.cfg.NonVoter) | flagHung.when(c.hung) |
-		flagHears.when(c.hears(&c.peers[i])) | flagFull.when(c.behind || c.full(i)) |
+		flagHears.when(c.hears(i)) | flagFull.when(c.behind || c.full(i)) |
 		flagSnapshot.when(c.needsSnapshot && c.helper == i)
 }
 
@@ -355,9 +355,6 @@ func (c *replica) build(rd *smr.Ready, i int, kind smr.Kind, role role, spans ..
 	rd.Frames = append(rd.Frames, f)
 	c.out.bytes += len(f.Body)
 	size := len(f.Head) + len(f.Body)
-	p.idleAt = max(p.idleAt, c.now) + c.transmission(size)
-	if c.yielding && c.serves(i) {
-		p.idleAt += c.transmission(size)
-	}
+	c.pacer.Sent(c.now, i, size)
 	return size
 }

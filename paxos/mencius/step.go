@@ -84,7 +84,7 @@ func (c *replica) validEntry(e *window.Encoded) bool {
 func (c *replica) step(i int, m *message) {
 	p, h := &c.peers[i], &m.header
 	for k := range m.entries {
-		c.largest = max(c.largest, len(m.entries[k].Data))
+		c.detector.NoteEntry(len(m.entries[k].Data))
 	}
 	if h.flags&flagHears != 0 { // Otherwise this replica could not fetch the slots from that peer.
 		c.trimRevocations(h.commit)
@@ -103,7 +103,7 @@ func (c *replica) step(i int, m *message) {
 
 	// An old message must not replace the sender's newer state. After a silence, any message counts,
 	// in case two incarnations have drawn the same life.
-	restarted, silent := h.life != p.header.life, !c.hears(p)
+	restarted, silent := h.life != p.header.life, !c.hears(i)
 	if !restarted && !silent && h.seq < p.header.seq {
 		return
 	}
@@ -120,21 +120,20 @@ func (c *replica) step(i int, m *message) {
 	if silent || restarted {
 		p.backlog = c.commit
 	}
-	const watched = flagActive | flagNonVoter | flagHung
+	const watched = flagActive | flagNonVoter | flagHung | flagHears
 	if silent || !p.seen || (h.flags^p.header.flags)&watched != 0 || h.prompt != p.header.prompt || h.vouched != p.header.vouched {
 		c.reviewAt = c.now
 	}
-	p.header, p.seen, p.heardAt = *h, true, c.now
+	p.header = *h
+	p.seen = true
+	c.detector.Heard(c.now, i, h.commit, h.flags&flagNonVoter == 0)
 	if h.echoLife == c.out.life && p.link.AckedAfter(c.now, h.echo, h.held) {
-		c.measureRoute(p)
+		c.pacer.Echoed(c.now, i)
 		p.wants = p.wants[:0]
 		for k := range m.spans {
 			if m.spans[k].op == opWant {
 				p.wants = append(p.wants, m.spans[k])
 			}
-		}
-		if !c.prompt.Has(i) {
-			c.reviewAt = c.now
 		}
 	}
 }

@@ -64,6 +64,9 @@ func ShortTimeout(c *config.Config, p *smr.Protocol, sync time.Duration) string 
 	if !p.Routing().HasLeader() {
 		step, effect = "a command can take", "replicas and clients may give up on commands that are only slow"
 	}
+	if p.Nearest && c.Topology != "" && took >= c.ElectionMax {
+		effect += ", and a distant replica may be treated as failed, so that its clients use another one"
+	}
 	enough := rounded(smr.Time(2 * took))
 	return fmt.Sprintf("%s two syncs and a round trip, %v here, which is at least as long as the minimum election timeout: %s; raise --election-timeout from %v-%v to %v-%v",
 		step, rounded(smr.Time(took)), effect, c.ElectionMin, c.ElectionMax, enough, 2*enough)

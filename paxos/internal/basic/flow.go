@@ -3,13 +3,11 @@ package basic
 import (
 	"math"
 	"slices"
-	"time"
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/flow"
 	"github.com/consbench/consbench/bench/smr/probe"
 	"github.com/consbench/consbench/bench/smr/window"
-	"github.com/consbench/consbench/paxos/internal/leaderless"
 	"github.com/consbench/consbench/paxos/internal/roles"
 )
 
@@ -80,7 +78,7 @@ func (c *replica) crowded() bool {
 	widest := 0
 	for _, i := range c.others {
 		if c.responsive(c.now, i) {
-			widest = max(widest, c.sharedWindow(i))
+			widest = max(widest, c.pacer.Window(i, c.syncTime()))
 		}
 	}
 	size := max(c.meanSize, c.lastSize) // no-ops lower the mean
@@ -93,7 +91,7 @@ func (c *replica) crowded() bool {
 			continue
 		}
 		p := &c.peers[i]
-		limit := c.sharedWindow(i)
+		limit := c.pacer.Window(i, c.syncTime())
 		if max(limit, widest) == c.cfg.Inflight || limit < widest/slowLinkRatio && c.now >= p.proposesUntil {
 			continue
 		}
@@ -104,17 +102,6 @@ func (c *replica) crowded() bool {
 	return false
 }
 
-// sharedWindow returns the window of the link to peer i, but no more than its configured bandwidth
-// carries in one election timeout. Replies wait behind a competing proposer's entries, and the link
-// can mistake that delay for a longer path that needs a larger window.
-func (c *replica) sharedWindow(i int) int {
-	w := c.peers[i].link.Window()
-	if c.cfg.Bandwidth <= 0 {
-		return w
-	}
-	return int(min(float64(w), float64(c.cfg.Bandwidth)*time.Duration(c.cfg.ElectionMin).Seconds()))
-}
-
 // overestimated reports whether the link to peer i has room only because competing proposers have
 // inflated its window. The window stays inflated when they stop, and the remaining proposer would
 // then admit a backlog of several seconds at once.
@@ -122,40 +109,17 @@ func (c *replica) overestimated(i int) bool {
 	if c.crowdedUntil == 0 {
 		return false
 	}
-	p, limit := &c.peers[i], c.sharedWindow(i)
+	p, limit := &c.peers[i], c.pacer.Window(i, c.syncTime())
 	return limit < p.link.Window() && p.link.InFlight()+p.unsent+c.preparing >= 2*limit
 }
 
-// patience returns how long a peer may be silent before it counts as failed. It allows for the
-// transmission of a large entry, during which nothing else arrives, and for the syncs that precede the
-// peer's next request or reply.
-func (c *replica) patience() smr.Time {
-	return c.cfg.ElectionMin + 2*c.syncTime() + 2*leaderless.TransmitTime(&c.cfg, c.lastSize)
-}
+// patience returns how long to wait for a peer's next request or reply, which follows up to two syncs.
+func (c *replica) patience() smr.Time { return c.detector.Patience() + 2*c.syncTime() }
 
-// responsive reports whether peer i has recently echoed a new message, and is not lagging. If so, the link
+// responsive reports whether peer i has recently echoed a new message, and is not excluded. If so, the link
 // works in both directions and the peer's disk is not hung.
 func (c *replica) responsive(now smr.Time, i int) bool {
-	return now-c.peers[i].echoedAt < c.patience() && !c.lagging(now, i)
-}
-
-// lagFactor is how many times later than those of a quorum a peer's echoes may be, in addition to patience.
-const lagFactor = 4
-
-// lagging reports whether the echoes of peer i are far later than those of a quorum. The others then treat
-// it like a failed replica. If all links are overloaded, no peer is lagging.
-func (c *replica) lagging(now smr.Time, i int) bool {
-	excess := now - c.peers[i].link.EchoSentAt() - c.patience()
-	if excess <= 0 {
-		return false
-	}
-	faster := 1 // this replica
-	for j := range c.peers {
-		if j != c.self && lagFactor*(now-c.peers[j].link.EchoSentAt()) < excess {
-			faster++
-		}
-	}
-	return faster >= max(c.q1, c.q2)
+	return now-c.peers[i].echoedAt < c.patience() && !c.detector.Excludes(i)
 }
 
 // congested reports whether the link to peer i has had a queue that still limits its window.
@@ -186,6 +150,7 @@ func (c *replica) stepHeader(now smr.Time, i int, h header) {
 	current := p.link.AckedAfter(now, echo, 2*c.syncTime())
 	if fresh {
 		p.echoedAt = now
+		c.pacer.Echoed(now, i)
 		p.echoTime.sample(now - p.link.EchoSentAt())
 	}
 	if !current || h.flags&flagReplies != 0 {

@@ -412,7 +412,7 @@ func (c *replica) freeAttempt(p *attempt) {
 // waits for another one, and the wait is finite because the rival may lack a quorum.
 func (c *replica) rivalDelayed(now smr.Time, p *attempt) bool {
 	i := c.cfg.Position(max(p.Higher, c.at(p.slot).Promised).Node())
-	if i < 0 || i == c.self || c.lagging(now, i) {
+	if i < 0 || i == c.self || c.detector.Excludes(i) {
 		return false
 	}
 	rival := &c.peers[i]

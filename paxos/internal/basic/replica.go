@@ -107,6 +107,8 @@ type replica struct {
 	pins         []pin // snapshots in progress
 
 	// The network.
+	detector *leaderless.Detector
+	pacer    *leaderless.Pacer
 	peers    []peer
 	requests fifo.Queue[request]
 	gaps     []flow.Range // scratch space for retransmit
@@ -153,7 +155,6 @@ type peer struct {
 	id         smr.NodeID
 	known      uint64   // the peer's commit index, as it last reported
 	sent       smr.Time // when we last sent it a message
-	heard      smr.Time // when we last received a message from it
 	heardItems smr.Time // when we last received a message other than a heartbeat
 	noticed    uint64   // the number of notices sent to it
 	snapshot   bool     // it needs a snapshot
@@ -215,6 +216,8 @@ func New(cfg smr.Config) (smr.Core, error) {
 	for i, id := range cfg.Peers {
 		c.peers[i].id, c.peers[i].link = id, flow.NewLink(&cfg)
 	}
+	c.detector = leaderless.NewDetector(&c.cfg, func(i int) *flow.Link { return &c.peers[i].link })
+	c.pacer = leaderless.NewPacer(c.detector)
 	return c, nil
 }
 
@@ -342,6 +345,7 @@ func (c *replica) put(slot uint64, ballot roles.Ballot, sum uint32, data []byte,
 			c.meanSize += (size - c.meanSize) / 8
 			if len(data) > 0 {
 				c.lastSize = size
+				c.detector.NoteEntry(size)
 			}
 			if held != nil {
 				c.reached(probe.BasicAcceptOverwrites)

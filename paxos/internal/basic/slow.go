@@ -28,7 +28,7 @@ func (c *replica) checkSpeed(now smr.Time) {
 	}
 	known, echo := uint64(0), smr.Never
 	for _, i := range c.others {
-		if p := &c.peers[i]; now-p.heard < c.patience() {
+		if p := &c.peers[i]; c.detector.Hears(now, i) {
 			known, echo = max(known, p.known), min(echo, p.echoTime.mean)
 		}
 	}

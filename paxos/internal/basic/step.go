@@ -32,7 +32,7 @@ func (c *replica) Step(now smr.Time, from smr.NodeID, frame []byte) error {
 	}
 	c.requeue(now)
 	p := &c.peers[sender]
-	p.heard = now
+	c.detector.Heard(now, sender, b.Known, true) // Messages do not say whether their sender votes.
 	c.speed.bytes += int64(len(frame))
 	if b.Len() > 0 {
 		p.heardItems = now

@@ -14,8 +14,9 @@ func (c *replica) Start(now smr.Time) {
 	}
 	for i := range c.peers {
 		c.peers[i].sent = now - c.cfg.Heartbeat // announce the commit index immediately
-		c.peers[i].heard, c.peers[i].echoedAt = now, now
+		c.peers[i].echoedAt = now
 	}
+	c.detector.Reset(now)
 	c.counted = now
 	c.updateTimers(now)
 }
@@ -33,6 +34,7 @@ func (c *replica) Peer(now smr.Time, id smr.NodeID, up bool) {
 func (c *replica) Tick(now smr.Time) {
 	c.now = now
 	c.countPeers(now)
+	c.detector.Review(now, c.commit, c.syncTime())
 	c.checkSpeed(now)
 	c.requeue(now)
 	c.fireAlarms(now)
@@ -61,13 +63,14 @@ func (c *replica) Tick(now smr.Time) {
 func (c *replica) countPeers(now smr.Time) {
 	if now-c.counted >= c.cfg.ElectionMin {
 		for i := range c.peers {
-			c.peers[i].heard, c.peers[i].echoedAt = now, now
+			c.peers[i].echoedAt = now
 		}
+		c.detector.Reset(now)
 	}
 	c.counted = now
 	heard := 0
 	for i := range c.peers {
-		if i == c.self || now-c.peers[i].heard < c.patience() {
+		if i == c.self || c.detector.Hears(now, i) {
 			heard++
 		}
 	}
@@ -248,7 +251,7 @@ func (c *replica) abandoned(now smr.Time, in *instance) bool {
 	for i := range c.peers {
 		p := &c.peers[i]
 		proposer := p.id == in.Promised.Node() || in.Promised == 0 && p.flags&flagRequests != 0
-		if i != c.self && proposer && now-p.heardItems < c.patience() && !c.lagging(now, i) {
+		if i != c.self && proposer && now-p.heardItems < c.patience() && !c.detector.Excludes(i) {
 			return now-max(in.heard, p.backlogged) >= 8*c.cfg.ElectionMax+p.link.RoundTrip()
 		}
 	}

@@ -1,4 +1,5 @@
-// Package leaderless interprets a configuration for basic Paxos, Mencius and EPaxos.
+// Package leaderless has what basic Paxos, Mencius and EPaxos share: the validation of a configuration,
+// the failure detector and the pacer. DESIGN.md explains their rules.
 package leaderless
 
 import (
@@ -35,8 +36,8 @@ func Others(cfg *smr.Config) (positions []int) {
 	return positions
 }
 
-// TransmitTime returns how long the configured bandwidth takes for size bytes, or 0 if there is none.
-func TransmitTime(cfg *smr.Config, size int) smr.Time {
+// transmitTime returns how long the configured bandwidth takes for size bytes, or 0 if there is none.
+func transmitTime(cfg *smr.Config, size int) smr.Time {
 	if cfg.Bandwidth <= 0 {
 		return 0
 	}
