@@ -164,7 +164,8 @@ func (c *replica) stepEcho(from int, h *header) {
 	if h.served <= p.link.Seq() {
 		c.endFetches(p, h.served)
 	}
-	if !p.link.Acked(c.now, h.echo) {
+	// The echo has waited for up to two syncs, which must not count as a queue on the link.
+	if !p.link.AckedAfter(c.now, h.echo, c.voteTime()) {
 		return
 	}
 	c.pacer.Echoed(c.now, from)

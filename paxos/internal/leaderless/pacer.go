@@ -42,16 +42,15 @@ func (p *Pacer) Window(i int, sync smr.Time) int {
 	link := p.detector.peers[i].link
 	window := float64(link.Window())
 	limit := window
-	tolerated := p.tolerated(i) + 2*sync
 	if p.cfg.Bandwidth > 0 {
 		limit = float64(p.cfg.Bandwidth) * time.Duration(p.cfg.ElectionMin+2*sync).Seconds()
-	} else if link.Congested() && link.Transit() > tolerated {
-		limit = window * float64(tolerated) / float64(link.Transit())
+	} else if link.Congested() && link.Transit() > p.tolerated(i) {
+		limit = window * float64(p.tolerated(i)) / float64(link.Transit())
 	}
 	return int(min(window, max(limit, float64(2*link.Chunk()))))
 }
 
-// tolerated returns the longest transit time to peer i that does not reduce its window, apart from syncs.
+// tolerated returns the longest transit time to peer i that does not reduce its window.
 func (p *Pacer) tolerated(i int) smr.Time { return p.routes[i].fastest + 2*p.cfg.Heartbeat }
 
 // Echoed records that the link to peer i has accepted an echo.
