@@ -33,7 +33,8 @@ func (c *replica) preAccept(from int, in *instance, initial vector) {
 		return
 	}
 	if in.phase == smr.InstanceUnknown {
-		in.phase, in.hasInitial = smr.InstancePreAccepted, true
+		in.phase = smr.InstancePreAccepted
+		in.hasInitial = true
 		copy(in.initial, initial)
 		copy(in.deps, initial)
 		in.deps.raise(c.marks.floor)
@@ -55,7 +56,8 @@ func (c *replica) accept(from int, in *instance, b roles.Ballot, noop bool, deps
 	}
 	if in.Accepted != b {
 		in.Accept(b)
-		in.phase, in.noop = smr.InstanceAccepted, noop
+		in.phase = smr.InstanceAccepted
+		in.noop = noop
 		copy(in.deps, deps)
 		c.index(in, nil)
 		c.logInstance(in, smr.SyncEntries)
@@ -132,7 +134,8 @@ func (c *replica) examine(in *instance, pending vector) verdict {
 			case rival.strong:
 				return outvoted
 			default:
-				result, pending[owner] = undecided, seq
+				result = undecided
+				pending[owner] = seq
 			}
 		}
 	}

@@ -81,7 +81,9 @@ func (c *replica) endFetches(p *peer, served uint64) {
 		l := &c.lanes[id.Owner(c.n)]
 		l.fetching--
 		if in := c.lookup(id); in != nil && !in.isCommitted() {
-			in.fetching, l.fetched, c.behind = false, min(l.fetched, in.seq-1), true
+			in.fetching = false
+			l.fetched = min(l.fetched, in.seq-1)
+			c.behind = true
 		}
 	}
 }

@@ -154,10 +154,13 @@ func (c *replica) learnBase(base vector, index uint64) {
 func (c *replica) raiseBase(base vector, index uint64) {
 	for owner, seq := range base {
 		// A peer's base may arrive before the seal that allows this replica to forget it.
-		if seq = min(seq, c.marks.sealed[owner], c.applied[owner]); seq <= c.base[owner] {
+		seq = min(seq, c.marks.sealed[owner], c.applied[owner])
+		if seq <= c.base[owner] {
 			continue
 		}
-		c.base[owner], c.baseIndex, c.changed = seq, max(c.baseIndex, index), true
+		c.base[owner] = seq
+		c.baseIndex = max(c.baseIndex, index)
+		c.changed = true
 		if seq > c.committed[owner] { // A snapshot has replaced some of them, so they are of no use to a peer.
 			c.drop(owner, seq)
 			c.extendCommitted(owner)

@@ -109,7 +109,9 @@ func (c *replica) finishRemainder() {
 // enter adds an instance to the graph if it is committed and not executed.
 func (c *replica) enter(in *instance) {
 	if in.isCommitted() && !in.executed {
-		in.rank, in.lastMember, in.scanning = in.deps.sum(), in, in
+		in.rank = in.deps.sum()
+		in.lastMember = in
+		in.scanning = in
 		c.awaitCommits(in)
 	}
 }
@@ -122,7 +124,8 @@ func (c *replica) awaitCommits(in *instance) {
 			return
 		}
 	}
-	in.lane, in.next = 0, in.deps[0]
+	in.lane = 0
+	in.next = in.deps[0]
 	c.runnable.Push(in)
 }
 
@@ -152,11 +155,15 @@ func (c *replica) advance(g *instance) {
 			continue
 		}
 		if !leadsTo(target, g) {
-			g.waitsFor, g.nextWaiter, target.waiters = target, target.waiters, g
+			g.waitsFor = target
+			g.nextWaiter = target.waiters
+			target.waiters = g
 			return
 		}
 		for h := target.group(); h != g; h = h.waitsFor.group() {
-			h.parent, g.lastMember.nextMember, g.lastMember = g, h, h.lastMember
+			h.parent = g
+			g.lastMember.nextMember = h
+			g.lastMember = h.lastMember
 		}
 	}
 	c.component = c.component[:0]
@@ -189,7 +196,8 @@ func (c *replica) nextEdge(in, g *instance) *instance {
 				return to
 			}
 		}
-		if in.lane++; in.lane < c.n {
+		in.lane++
+		if in.lane < c.n {
 			in.next = in.deps[in.lane]
 		}
 	}
@@ -211,7 +219,9 @@ func leadsTo(from, g *instance) bool {
 // execute appends an instance to the order of execution.
 func (c *replica) execute(in *instance, joined bool) {
 	c.count++
-	in.executed, in.joined, in.index = true, joined, c.count
+	in.executed = true
+	in.joined = joined
+	in.index = c.count
 	c.history.Push(in)
 	c.sinceStep += in.size() + instanceSize
 	if !in.noop {
@@ -236,7 +246,8 @@ func (c *replica) deliver(rd *smr.Ready) {
 			e.Sum, e.Data = in.sum, in.data()
 		}
 		rd.Committed = append(rd.Committed, e)
-		c.delivered, in.tag = in.index, 0
+		c.delivered = in.index
+		in.tag = 0
 	}
 }
 

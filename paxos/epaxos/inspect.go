@@ -12,7 +12,8 @@ import (
 // Slot implements smr.Inspector for the executed instances outside the base.
 func (c *replica) Slot(index uint64) (ballot uint64, sum uint32, ok bool) {
 	if c.inspectedAt != c.count || c.inspected == nil {
-		c.inspected, c.inspectedAt = make(map[uint64]smr.Instance), c.count
+		c.inspected = make(map[uint64]smr.Instance)
+		c.inspectedAt = c.count
 		c.each(c.base, func(in *instance) {
 			if in.executed && in.index != 0 && !in.noop {
 				c.inspected[in.index] = in.id

@@ -163,13 +163,17 @@ func (c *replica) create(owner int, seq uint64) *instance {
 	if len(c.idle) == 0 {
 		fresh, vectors := make([]instance, slab), make(vector, 2*slab*c.n)
 		for i := range fresh {
-			fresh[i].deps, fresh[i].initial, vectors = vectors[:c.n], vectors[c.n:2*c.n], vectors[2*c.n:]
+			fresh[i].deps = vectors[:c.n]
+			fresh[i].initial = vectors[c.n : 2*c.n]
+			vectors = vectors[2*c.n:]
 			c.idle = append(c.idle, &fresh[i])
 		}
 	}
 	in := c.idle[len(c.idle)-1]
 	c.idle = c.idle[:len(c.idle)-1]
-	in.id, in.owner, in.seq = smr.NewInstance(owner, seq, c.n), owner, seq
+	in.id = smr.NewInstance(owner, seq, c.n)
+	in.owner = owner
+	in.seq = seq
 	in.executed = c.executed.has(in) // A snapshot may include it.
 	in.applied = in.executed
 	l.ring[seq&uint64(len(l.ring)-1)], l.top = in, max(l.top, seq)
@@ -205,7 +209,8 @@ func (c *replica) drop(owner int, seq uint64) {
 // lose reports that this replica will not return its proposal in an instance, if it has one.
 func (c *replica) lose(in *instance) {
 	if in.tag != 0 {
-		c.lost, in.tag = append(c.lost, in.tag), 0
+		c.lost = append(c.lost, in.tag)
+		in.tag = 0
 	}
 }
 
@@ -218,7 +223,8 @@ func (c *replica) fits(owner int, seq uint64) bool {
 		return true
 	}
 	if l.horizonFrom != next {
-		l.horizonFrom, l.horizon = next, next
+		l.horizonFrom = next
+		l.horizon = next
 		for bytes := 0; bytes <= 3*c.cfg.Inflight && l.horizon < l.top; l.horizon++ {
 			if in := c.at(owner, l.horizon); in != nil {
 				bytes += in.size()
@@ -238,7 +244,9 @@ func (c *replica) keep(in *instance, e *window.Encoded) {
 		c.reached(probe.EPaxosNoRoom)
 		return
 	}
-	in.place, in.length, in.sum = e.Place, len(e.Data), e.Sum
+	in.place = e.Place
+	in.length = len(e.Data)
+	in.sum = e.Sum
 	e.Place = arena.Place{}
 	c.bytes += in.size()
 	c.meanSize += (in.size() - c.meanSize) / 8
@@ -251,7 +259,8 @@ func (c *replica) keep(in *instance, e *window.Encoded) {
 // commit records the value that is chosen in an instance. Unless it is a no-op, the instance must
 // have its entry.
 func (c *replica) commit(in *instance, noop bool, deps vector, path smr.Path) {
-	in.phase, in.noop = smr.InstanceCommitted, noop
+	in.phase = smr.InstanceCommitted
+	in.noop = noop
 	copy(in.deps, deps)
 	c.endAttempt(in)
 	c.known.raise(in.deps)

@@ -46,7 +46,8 @@ const (
 // prefault gives an empty table the size that it usually reaches under load, and touches its pages.
 func (t *keyTable) prefault() {
 	const typicalKeys = 1 << 14
-	t.slots, t.live = make([]keySlot, 4*typicalKeys), make([]keySlot, typicalKeys)
+	t.slots = make([]keySlot, 4*typicalKeys)
+	t.live = make([]keySlot, typicalKeys)
 	clear(t.slots)
 	clear(t.live)
 }
@@ -95,7 +96,9 @@ func (t *keyTable) makeRoom(more int, sealed vector) {
 			live = append(live, *s)
 		}
 	}
-	t.live, t.used, t.rows, t.spareRows = live, len(live), rows, t.rows
+	t.live = live
+	t.used = len(live)
+	t.rows, t.spareRows = rows, t.rows
 	if size := 1 << bits.Len(uint(4*(t.used+more))); size > len(t.slots) {
 		t.slots = make([]keySlot, size)
 	} else {
@@ -115,17 +118,20 @@ func (t *keyTable) conflicts(accesses []smr.Access, sealed, deps vector) {
 	for _, a := range accesses {
 		touched += t.slots[t.home(a.Key)].key
 	}
-	t.touched, t.found = touched, t.found[:0]
+	t.touched = touched
+	t.found = t.found[:0]
 	for _, a := range accesses {
 		s := t.slot(a.Key)
 		switch {
 		case s.kind == emptySlot:
-			s.key, s.kind = a.Key, singleSlot
+			s.key = a.Key
+			s.kind = singleSlot
 			t.used++
 		case deps == nil:
 		case s.kind == rowSlot:
 			writes, reads := t.row(s)
-			if deps.raise(writes); a.Write {
+			deps.raise(writes)
+			if a.Write {
 				deps.raise(reads)
 			}
 		case a.Write || int(s.column) < t.n:
@@ -148,7 +154,8 @@ func (t *keyTable) add(in *instance, accesses []smr.Access, sealed, deps vector)
 		case s.kind == rowSlot:
 			t.rows[int(s.value)+column] = max(t.rows[int(s.value)+column], in.seq)
 		case s.value <= sealed[t.owner(s)]:
-			s.column, s.value = uint16(column), in.seq
+			s.column = uint16(column)
+			s.value = in.seq
 		case int(s.column) == column:
 			s.value = max(s.value, in.seq)
 		default:

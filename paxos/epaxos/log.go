@@ -52,7 +52,8 @@ func (c *replica) log(sync smr.SyncKind, it *item, in *instance, vectors ...vect
 		if c.barrier <= c.persisted {
 			c.syncedAt = c.now
 		}
-		c.sync, c.barrier = max(c.sync, sync), c.number+1
+		c.sync = max(c.sync, sync)
+		c.barrier = c.number + 1
 	}
 }
 
@@ -70,7 +71,8 @@ func (c *replica) logInstance(in *instance, sync smr.SyncKind) {
 	}
 	var carried *instance
 	if in.hasEntry() && !in.logged {
-		carried, in.logged = in, true
+		carried = in
+		in.logged = true
 	}
 	it := item{op: opLogCommit, flags: flagIf(in.noop, flagNoop), id: in.id, ballot: in.Promised, other: in.Accepted}
 	if in.isCommitted() {
@@ -102,15 +104,20 @@ func (c *replica) writeRecords(rd *smr.Ready) {
 		return
 	}
 	c.number++
-	rd.Number, rd.Sync, rd.Records = c.number, c.sync, append(rd.Records, c.records...)
-	c.records, c.sync = c.records[:0], smr.SyncNone
+	rd.Number = c.number
+	rd.Sync = c.sync
+	rd.Records = append(rd.Records, c.records...)
+	c.records = c.records[:0]
+	c.sync = smr.SyncNone
 	c.record.rewind()
 }
 
 // advanceDurableIndex updates the index that Status reports as durable. Call it after writeRecords.
 func (c *replica) advanceDurableIndex() {
 	if c.loggingNumber <= c.persisted {
-		c.durableIndex, c.loggingIndex, c.loggingNumber = c.loggingIndex, c.appliedIndex, c.number
+		c.durableIndex = c.loggingIndex
+		c.loggingIndex = c.appliedIndex
+		c.loggingNumber = c.number
 	}
 }
 
@@ -120,7 +127,9 @@ func (c *replica) Persisted(now smr.Time, number uint64) {
 		if c.barrier > c.persisted {
 			c.lastSync = now - c.syncedAt
 		}
-		c.now, c.persisted, c.syncedAt = now, number, now
+		c.now = now
+		c.persisted = number
+		c.syncedAt = now
 		c.confirmMarks()
 	}
 }
@@ -177,7 +186,9 @@ func (c *replica) replayInstance(it *item) error {
 		c.commit(in, it.has(flagNoop), it.vector(0, c.n), smr.SlowPath)
 		return nil
 	}
-	in.phase, in.noop, in.hasInitial = phase, it.has(flagNoop), it.has(flagInitial)
+	in.phase = phase
+	in.noop = it.has(flagNoop)
+	in.hasInitial = it.has(flagInitial)
 	copy(in.deps, it.vector(0, c.n))
 	copy(in.initial, it.vector(1, c.n))
 	c.index(in, nil)

@@ -38,7 +38,8 @@ func (p *packet) addEntry(in *instance) {
 		p.place = in.place
 	case !p.follows(in):
 		if p.place.Block != nil {
-			p.copies, p.place = append(p.copies, p.place.Bytes(p.body)...), arena.Place{}
+			p.copies = append(p.copies, p.place.Bytes(p.body)...)
+			p.place = arena.Place{}
 		}
 		p.copies = append(p.copies, in.place.Bytes(in.size())...)
 	}
@@ -54,13 +55,16 @@ func (p *packet) finish(n int, h *header) (head, body []byte, place arena.Place)
 		p.heads = h.append(p.heads)
 	}
 	p.heads = append(binary.AppendUvarint(p.heads, uint64(len(p.items))), p.items...)
-	head, place = p.heads[start:len(p.heads):len(p.heads)], p.place
+	head = p.heads[start:len(p.heads):len(p.heads)]
+	place = p.place
 	if place.Block != nil {
 		body = place.Bytes(p.body)
 	} else if p.body > 0 {
 		body = p.copies[len(p.copies)-p.body : len(p.copies) : len(p.copies)]
 	}
-	p.items, p.place, p.body = p.items[:0], arena.Place{}, 0
+	p.items = p.items[:0]
+	p.place = arena.Place{}
+	p.body = 0
 	return head, body, place
 }
 

@@ -119,7 +119,8 @@ func (c *replica) request(to int, o op, in *instance) {
 
 func (c *replica) enqueue(to int, r request, in *instance) {
 	p := &c.peers[to]
-	if r.size = 0; carries(to, r.op, in) {
+	r.size = 0
+	if carries(to, r.op, in) {
 		r.size = int32(in.size())
 	}
 	p.requests.Push(r)
@@ -159,7 +160,8 @@ func (c *replica) stepEcho(from int, h *header) {
 	p := &c.peers[from]
 	if h.echo > p.link.Echo() && h.echo <= p.link.Seq() {
 		c.behind = c.behind || !p.responsive
-		p.echoedAt, p.responsive = c.now, true
+		p.echoedAt = c.now
+		p.responsive = true
 	}
 	if h.served <= p.link.Seq() {
 		c.endFetches(p, h.served)

@@ -45,7 +45,8 @@ func (c *replica) startAttempt(in *instance, b roles.Ballot, s stage) *attempt {
 	c.endAttempt(in)
 	var a *attempt
 	if last := len(c.idleAttempts) - 1; last >= 0 {
-		a, c.idleAttempts = c.idleAttempts[last], c.idleAttempts[:last]
+		a = c.idleAttempts[last]
+		c.idleAttempts = c.idleAttempts[:last]
 	} else {
 		a = new(attempt)
 		allocate(c.n, &a.deps, &a.floor)
@@ -54,7 +55,8 @@ func (c *replica) startAttempt(in *instance, b roles.Ballot, s stage) *attempt {
 	clear(a.deps)
 	clear(a.floor)
 	a.Prepare(b)
-	in.attempt, c.attempts = a, append(c.attempts, a)
+	in.attempt = a
+	c.attempts = append(c.attempts, a)
 	return a
 }
 
@@ -64,8 +66,10 @@ func (c *replica) endAttempt(in *instance) {
 		return
 	}
 	last := c.attempts[len(c.attempts)-1]
-	c.attempts[a.position], last.position = last, a.position
-	c.attempts, c.idleAttempts = c.attempts[:len(c.attempts)-1], append(c.idleAttempts, a)
+	c.attempts[a.position] = last
+	last.position = a.position
+	c.attempts = c.attempts[:len(c.attempts)-1]
+	c.idleAttempts = append(c.idleAttempts, a)
 	in.attempt = nil
 }
 
@@ -81,9 +85,11 @@ func (c *replica) Propose(now smr.Time, tag smr.Tag, data []byte) error {
 	case open+window.EncodedSize(len(data)) > c.cfg.Inflight, seq > c.executed[c.self]+maxOpen:
 		return smr.ErrFull
 	}
-	c.now, c.proposedAt = now, now
+	c.now = now
+	c.proposedAt = now
 	in := c.create(c.self, seq)
-	in.tag, in.quorumAt = tag, smr.Never
+	in.tag = tag
+	in.quorumAt = smr.Never
 	e := window.Encoded{Index: uint64(in.id), Data: data}
 	window.EncodeInto(&c.ownMemory, &e)
 	c.keep(in, &e)
@@ -141,7 +147,8 @@ func (c *replica) choosePath(a *attempt) {
 	if a.unchanged >= c.fast && a.Promises.Has(c.self) {
 		// Recovery concludes from the owner's promise that there was no fast commit. The decision must
 		// therefore survive a crash before anyone learns of it. The owner logs it as an acceptance.
-		a.stage, in.quorumAt = deciding, min(in.quorumAt, c.now)
+		a.stage = deciding
+		in.quorumAt = min(in.quorumAt, c.now)
 		c.accept(c.self, in, a.Ballot, false, in.initial)
 		return
 	}
@@ -155,7 +162,8 @@ func (c *replica) choosePath(a *attempt) {
 		if a.Promises.Has(i) {
 			continue
 		}
-		if p.late = p.late || overdue; p.votes() && !p.late {
+		p.late = p.late || overdue
+		if p.votes() && !p.late {
 			possible++
 		}
 	}

@@ -71,7 +71,8 @@ func (c *replica) chooseValue(a *attempt) {
 	case a.unchanged < c.leastVotes(a.Promises.Len()):
 		c.abort(a, probe.EPaxosRecoverTooFew)
 	case c.hasOrFetches(a):
-		a.stage, a.quorum = validating, a.Promises
+		a.stage = validating
+		a.quorum = a.Promises
 		c.askVerdicts(a)
 	}
 }

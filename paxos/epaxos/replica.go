@@ -126,7 +126,8 @@ func New(cfg smr.Config) (smr.Core, error) {
 		c.keys.prefault()
 	}
 	c.lanes = make([]lane, n)
-	c.ownMemory.Shared, c.peerMemory.Shared = cfg.Memory, cfg.Memory
+	c.ownMemory.Shared = cfg.Memory
+	c.peerMemory.Shared = cfg.Memory
 	c.meanSize = cfg.MaxFrame / 16
 	allocate(n, &c.known, &c.committed, &c.dropped, &c.resolved, &c.executed, &c.applied, &c.vec)
 	c.compaction.init(n)
@@ -159,8 +160,10 @@ func (c *replica) Ready(now smr.Time, rd *smr.Ready) {
 		c.writeRecords(rd)
 		c.advanceDurableIndex()
 		c.sendMessages(rd)
-		rd.Decided, c.decided = append(rd.Decided, c.decided...), c.decided[:0]
-		rd.Lost, c.lost = append(rd.Lost, c.lost...), c.lost[:0]
+		rd.Decided = append(rd.Decided, c.decided...)
+		c.decided = c.decided[:0]
+		rd.Lost = append(rd.Lost, c.lost...)
+		c.lost = c.lost[:0]
 		rd.Deadline = c.tickAt
 	}
 	c.deliver(rd)

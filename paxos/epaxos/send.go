@@ -69,7 +69,8 @@ func (c *replica) sendWindow(rd *smr.Ready, to int) {
 	for {
 		var in *instance
 		for p.requests.Len() > 0 {
-			if in = c.awaited(to, p.requests.Front()); in != nil {
+			in = c.awaited(to, p.requests.Front())
+			if in != nil {
 				break
 			}
 			p.unsent -= int(p.requests.Pop().size)
@@ -115,7 +116,8 @@ func (c *replica) sendRequest(rd *smr.Ready, to int, r request, in *instance) {
 		it.flags = flagIf(a.noop, flagNoop)
 		c.putItem(rd, to, kind, &it, carried, a.deps)
 	}
-	r.seq, r.tries = p.link.Seq()+1, min(r.tries+1, 4*promptTries)
+	r.seq = p.link.Seq() + 1
+	r.tries = min(r.tries+1, 4*promptTries)
 	p.asked.Push(r)
 }
 
@@ -143,7 +145,8 @@ func (c *replica) putItem(rd *smr.Ready, to int, kind smr.Kind, it *item, in *in
 		// The dependencies in a large cluster do not fit next to an entry of the maximum size.
 		c.encoded = appendItem(c.encoded, &item{op: opEntry, flags: flagEntry, id: in.id})
 		c.put(rd, to, kind, c.encoded[size:], in)
-		c.encoded, in = c.encoded[:size], nil
+		c.encoded = c.encoded[:size]
+		in = nil
 	}
 	c.encoded[flagsAt] |= flagIf(in != nil, flagEntry)
 	c.put(rd, to, kind, c.encoded, in)
@@ -171,7 +174,9 @@ func (c *replica) put(rd *smr.Ready, to int, kind smr.Kind, encoded []byte, in *
 func (c *replica) finishMessages(rd *smr.Ready, to int) {
 	p := &c.peers[to]
 	h := &p.header
-	h.echo, h.served, h.committed = p.received, p.received, c.committed[c.self]
+	h.echo = p.received
+	h.served = p.received
+	h.committed = c.committed[c.self]
 	if p.replies.Len() > 0 {
 		h.echo = p.replies.Front().after
 	}

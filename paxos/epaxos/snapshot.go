@@ -132,14 +132,18 @@ func (c *replica) Installed(now smr.Time, index uint64, encoded []byte) {
 	}
 	c.now = now
 	c.install(index, m)
-	c.checkpointAt, c.donor, c.behind = index, nobody, true
+	c.checkpointAt = index
+	c.donor = nobody
+	c.behind = true
 	c.reportToAll()
 }
 
 // install replaces the set of executed instances. The votes in instances outside the base remain, even if
 // the snapshot includes them, because a recovery may still need them.
 func (c *replica) install(index uint64, m *meta) {
-	c.count, c.delivered, c.appliedIndex = index, index, index
+	c.count = index
+	c.delivered = index
+	c.appliedIndex = index
 	c.history.Drop(c.history.Len())
 	c.remainder.Drop(c.remainder.Len())
 	copy(c.executed, m.prefix)
@@ -147,14 +151,18 @@ func (c *replica) install(index uint64, m *meta) {
 	c.known.raise(m.prefix)
 	for owner := range c.lanes {
 		l := &c.lanes[owner]
-		l.blocked, l.open, l.horizonFrom, l.fetched = l.blocked[:0], 0, 0, 0
+		l.blocked = l.blocked[:0]
+		l.open = 0
+		l.horizonFrom = 0
+		l.fetched = 0
 	}
 	c.each(c.dropped, func(in *instance) {
 		included := m.prefix.has(in)
 		if !included {
 			c.lanes[in.owner].open += in.size()
 		}
-		in.vertex, in.gone = vertex{executed: included, applied: included, index: in.index}, false
+		in.vertex = vertex{executed: included, applied: included, index: in.index}
+		in.gone = false
 	})
 	c.seal(m.sealed, m.settled)
 	c.raiseBase(m.base, m.baseIndex)
@@ -163,7 +171,8 @@ func (c *replica) install(index uint64, m *meta) {
 		if in == nil {
 			in = c.create(id.Owner(c.n), id.Seq(c.n))
 		}
-		in.executed, in.applied = true, true
+		in.executed = true
+		in.applied = true
 	}
 	c.each(c.dropped, func(in *instance) {
 		if in.executed {
@@ -192,7 +201,8 @@ func (c *replica) checkpoint() bool {
 		}
 		c.unpin()
 	}
-	if c.checkpointAt = 0; baseIndex > index {
+	c.checkpointAt = 0
+	if baseIndex > index {
 		return false
 	}
 	c.finishRecord()
@@ -203,7 +213,8 @@ func (c *replica) checkpoint() bool {
 		c.logReservation()
 	}
 	c.each(base, func(in *instance) {
-		if in.logged = false; in.phase != smr.InstanceUnknown || in.Promised != 0 {
+		in.logged = false
+		if in.phase != smr.InstanceUnknown || in.Promised != 0 {
 			c.logInstance(in, smr.SyncEntries)
 		}
 	})

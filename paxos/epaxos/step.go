@@ -35,7 +35,8 @@ func (c *replica) StepParts(now smr.Time, sender smr.NodeID, head, body []byte) 
 		c.countPeers()
 	}
 	p.nonVoter = p.nonVoter || m.flags&fromNonVoter != 0
-	p.healthy, p.wantsSnapshot = m.flags&fromHealthy != 0, m.flags&wantsSnapshot != 0
+	p.healthy = m.flags&fromHealthy != 0
+	p.wantsSnapshot = m.flags&wantsSnapshot != 0
 	p.findsSlow = m.flags&toSlow != 0
 	replies := p.replies.Len()
 	for i := range m.items {

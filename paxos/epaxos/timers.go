@@ -11,9 +11,12 @@ import (
 
 // Start implements smr.Core.
 func (c *replica) Start(now smr.Time) {
-	c.started, c.now, c.tickAt = true, now, now+c.cfg.Heartbeat
+	c.started = true
+	c.now = now
+	c.tickAt = now + c.cfg.Heartbeat
 	for i := range c.peers {
-		c.peers[i].alive, c.peers[i].responsive = true, true
+		c.peers[i].alive = true
+		c.peers[i].responsive = true
 	}
 	c.forgive()
 	c.countPeers()
@@ -66,7 +69,8 @@ func (c *replica) forgive() {
 	c.detector.Reset(c.now)
 	for i := range c.peers {
 		c.peers[i].echoedAt = c.now
-		c.lanes[i].since, c.lanes[i].laggingSince = c.now, c.now
+		c.lanes[i].since = c.now
+		c.lanes[i].laggingSince = c.now
 	}
 }
 
@@ -87,7 +91,8 @@ func (c *replica) Tick(now smr.Time) {
 		p := &c.peers[i]
 		p.alive = p.alive && c.detector.Hears(now, i)
 		p.slow = c.detector.Excludes(i)
-		if p.responsive = p.responsive && now-p.echoedAt < c.detector.Patience()+c.voteTime(); !p.responsive {
+		p.responsive = p.responsive && now-p.echoedAt < c.detector.Patience()+c.voteTime()
+		if !p.responsive {
 			c.abandonFetches(p)
 		}
 		c.resendPaused(i)
@@ -129,15 +134,22 @@ func (c *replica) watch(owner int) {
 	l := &c.lanes[owner]
 	from, seq := c.bestOffer(owner, !c.healthy) // A replica that cannot send must not recover what it cannot fetch.
 	if from == nobody || l.laggingAt != c.committed[owner] {
-		l.laggingAt, l.laggingSince = c.committed[owner], c.now
+		l.laggingAt = c.committed[owner]
+		l.laggingSince = c.now
 	}
 	switch head := seq + 1; {
 	case head > c.known[owner]:
-		l.head, l.backoff, l.preempted = 0, 0, 0
+		l.head = 0
+		l.backoff = 0
+		l.preempted = 0
 	case head > l.head && c.peers[owner].slow:
-		l.head, l.since, l.backoff = c.known[owner], c.now, 0
+		l.head = c.known[owner]
+		l.since = c.now
+		l.backoff = 0
 	case head != l.head && !c.peers[owner].slow:
-		l.head, l.since, l.backoff = head, c.now, 0
+		l.head = head
+		l.since = c.now
+		l.backoff = 0
 	case !c.cfg.NonVoter && !c.slow && c.connected && c.now-l.since >= c.recoveryDelay(owner)+l.backoff:
 		l.since = c.now
 		c.recoverFrom(owner, head)

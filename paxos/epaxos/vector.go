@@ -8,7 +8,8 @@ type vector []uint64
 func allocate(n int, vectors ...*vector) {
 	all := make(vector, n*len(vectors))
 	for _, v := range vectors {
-		*v, all = all[:n:n], all[n:]
+		*v = all[:n:n]
+		all = all[n:]
 	}
 }
 

@@ -226,7 +226,8 @@ func (m *message) decode(head, body []byte, isRecord bool, memory *arena.Arena) 
 			continue
 		}
 		e, rest, err := window.DecodeInto(memory, body)
-		m.entries, body = append(m.entries, e), rest
+		m.entries = append(m.entries, e)
+		body = rest
 		if err != nil || e.Index != uint64(it.id) || e.Ballot != 0 || e.Membership {
 			m.release()
 			return malformed("the entry of instance %d is missing or corrupt", it.id)
@@ -242,7 +243,8 @@ func (m *message) decode(head, body []byte, isRecord bool, memory *arena.Arena) 
 
 // decodeItems decodes items for a cluster of m.n, without their entries.
 func (m *message) decodeItems(items []byte) error {
-	m.items, m.numbers = m.items[:0], m.numbers[:0]
+	m.items = m.items[:0]
+	m.numbers = m.numbers[:0]
 	for r := codec.NewReader(items); len(r.Rest()) > 0; {
 		it := item{op: op(r.Next(uint64(opEnd - 1))), flags: uint8(r.Next(127))}
 		it.id = smr.Instance(r.Next(maxSeq * uint64(m.n)))

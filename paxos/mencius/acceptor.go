@@ -36,7 +36,8 @@ func (c *replica) stepSuggest(q int, sp *span, entries []window.Encoded) {
 		case s <= l.through:
 			c.reached(probe.MenciusSuggestionRefused)
 		case c.hasRoom(q, s):
-			if sl = c.store(q, s, l.first, takeOver(e)); l.voided < s && s <= l.known {
+			sl = c.store(q, s, l.first, takeOver(e))
+			if l.voided < s && s <= l.known {
 				c.choose(s, sl) // The notice has overtaken the suggestion.
 			}
 		}
@@ -93,10 +94,13 @@ func (c *replica) promise(from, q int, b roles.Ballot, hi uint64) bool {
 	if b > l.promised {
 		l.duty = duty{rejected: l.duty.rejected}
 	}
-	if l.duty.to = from; b == l.promised && hi <= l.through {
+	l.duty.to = from
+	if b == l.promised && hi <= l.through {
 		return true
 	}
-	l.promised, l.through, l.promiseN = b, max(l.through, hi), c.number+1
+	l.promised = b
+	l.through = max(l.through, hi)
+	l.promiseN = c.number + 1
 	c.sync = max(c.sync, smr.SyncVote)
 	if q == c.self {
 		c.yield(hi)
@@ -137,7 +141,10 @@ func (c *replica) stepAccept(i, q int, sp *span, entries []window.Encoded) {
 	if d.hi == 0 || sp.lo > d.hi+c.n || hi+c.n < d.lo {
 		d.lo, d.hi = sp.lo, hi
 	}
-	d.lo, d.hi, d.number, d.ackDue = min(d.lo, sp.lo), max(d.hi, hi), c.lastNumber(), true
+	d.lo = min(d.lo, sp.lo)
+	d.hi = max(d.hi, hi)
+	d.number = c.lastNumber()
+	d.ackDue = true
 }
 
 // accept accepts data in slot s of lane q under the ballot of a revocation. A chosen slot keeps its
@@ -185,7 +192,8 @@ func (c *replica) put(q int, s uint64, b roles.Ballot, e entry) *slot {
 		c.unapplied++
 	}
 	sl.drop()
-	sl.entry, sl.ballot = e, b
+	sl.entry = e
+	sl.ballot = b
 	if e.exists() {
 		c.lastEntry = max(c.lastEntry, s)
 		c.useUpTo(s)

@@ -37,7 +37,8 @@ func (c *replica) chooseSources() {
 		source := c.sourceOf(q)
 		if source != nobody {
 			p := &c.peers[source]
-			if p.asked = true; source != l.source {
+			p.asked = true
+			if source != l.source {
 				p.hurry(smr.CatchUp)
 			}
 		}
@@ -111,7 +112,8 @@ func (c *replica) chooseHelper() bool {
 	}
 	for i := range c.peers {
 		if u := c.usefulness(i); u > best {
-			c.helper, best = i, u
+			c.helper = i
+			best = u
 		}
 	}
 	if best == 0 {
@@ -126,7 +128,8 @@ func (c *replica) usefulness(i int) (u int) {
 		return 0
 	}
 	h := &c.peers[i].header
-	if u = 1; h.commit > c.commit {
+	u = 1
+	if h.commit > c.commit {
 		u += 4
 	}
 	if c.prompt.Has(i) {
@@ -212,7 +215,8 @@ func (c *replica) appendLaneWants(spans []span, q, most int) []span {
 		case lacks:
 			spans = append(spans, span{op: opWant, lo: s, hi: s})
 		}
-		if extends = lacks; lacks && s > c.slots.end { // All further slots are empty too.
+		extends = lacks
+		if lacks && s > c.slots.end { // All further slots are empty too.
 			spans[len(spans)-1].hi = c.upTo(q, hi)
 			break
 		}

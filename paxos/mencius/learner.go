@@ -64,7 +64,8 @@ func (c *replica) adoptRumor() {
 
 // choose records that the proposal in slot s is chosen.
 func (c *replica) choose(s uint64, sl *slot) {
-	if sl.chosen = true; sl.mine {
+	sl.chosen = true
+	if sl.mine {
 		c.resolve(s, sl)
 	}
 }
@@ -150,7 +151,8 @@ func (c *replica) advanceCommit() {
 		commit = min(commit, c.lanes[q].open-1)
 	}
 	if commit > c.commit {
-		c.commit, c.waiting = commit, false
+		c.commit = commit
+		c.waiting = false
 	}
 }
 
@@ -206,7 +208,8 @@ func (c *replica) trim() {
 	wanted, needed := c.applied, c.pinned()
 	for _, i := range c.others {
 		p := &c.peers[i]
-		if wanted = min(wanted, p.header.commit); c.prompt.Has(i) {
+		wanted = min(wanted, p.header.commit)
+		if c.prompt.Has(i) {
 			needed = min(needed, p.header.commit)
 		}
 	}

@@ -129,7 +129,9 @@ func (c *replica) writeRecords(rd *smr.Ready) {
 	}
 	c.number++
 	c.reserved = c.reservation()
-	rd.Number, rd.Sync, rd.Baseline = c.number, c.sync, c.checkpoint
+	rd.Number = c.number
+	rd.Sync = c.sync
+	rd.Baseline = c.checkpoint
 	c.collect()
 	if c.checkpoint {
 		c.markable = c.snapshot
@@ -143,14 +145,19 @@ func (c *replica) writeRecords(rd *smr.Ready) {
 	}
 	c.record(rd, recordVotes, c.commit, spans, c.runs[len(c.runs)-1])
 	c.writes.Push(write{c.number, c.now, c.commit, c.top, c.reserved, c.stored, c.values})
-	c.marked, c.markable = c.commit, c.commit
-	c.dirty, c.sync, c.checkpoint = c.dirty[:0], smr.SyncNone, false
+	c.marked = c.commit
+	c.markable = c.commit
+	c.dirty = c.dirty[:0]
+	c.sync = smr.SyncNone
+	c.checkpoint = false
 }
 
 // collect gathers the promises and the slots for the records of Ready c.number in c.noops and c.runs. A
 // checkpoint has all that are not in its snapshot.
 func (c *replica) collect() {
-	c.noops, c.extends, c.runs = c.noops[:0], c.extends[:0], append(c.runs[:0], run{})
+	c.noops = c.noops[:0]
+	c.extends = c.extends[:0]
+	c.runs = append(c.runs[:0], run{})
 	for q := range c.lanes {
 		if l := &c.lanes[q]; l.promised != 0 && (c.checkpoint || l.promiseN == c.number) {
 			c.noops = append(c.noops, span{op: opPromise, lo: uint64(q + 1), hi: c.upTo(q, l.through), ballot: l.promised})
@@ -210,7 +217,8 @@ func parseRecord(b []byte, spans []span) (rec record, err error) {
 	r := reader{codec.NewReader(b[1:])}
 	rec = record{kind: b[0], commit: r.slot(), top: r.slot(), reserved: r.slot()}
 	rec.spans = r.spans(spans[:0], len(b))
-	if rec.entries = r.Rest(); r.Failed() || rec.commit > rec.top {
+	rec.entries = r.Rest()
+	if r.Failed() || rec.commit > rec.top {
 		return rec, malformed("a record is truncated or has an invalid field")
 	}
 	for i := range rec.spans {

@@ -140,7 +140,8 @@ func (c *replica) countAcceptances(i int, through, accepted uint64) {
 	if accepted <= from {
 		return
 	}
-	if p.counted = accepted; from >= c.lastValue {
+	p.counted = accepted
+	if from >= c.lastValue {
 		return
 	}
 	for k := c.findProposal(from + 1); k < c.proposals.Len(); k++ {
@@ -162,7 +163,9 @@ func (c *replica) resolve(s uint64, sl *slot) {
 		return
 	}
 	c.displaced.Push(*v)
-	v.entry, v.tag, sl.mine = entry{}, 0, false
+	v.entry = entry{}
+	v.tag = 0
+	sl.mine = false
 	c.voided = max(c.voided, s)
 }
 

@@ -44,13 +44,15 @@ func (c *replica) pinned() uint64 {
 // Snapshotted implements smr.Core.
 func (c *replica) Snapshotted(index uint64) {
 	if index >= c.snapshot && index <= c.applied {
-		c.snapshot, c.checkpoint = index, true
+		c.snapshot = index
+		c.checkpoint = true
 	}
 }
 
 // Installed implements smr.Core.
 func (c *replica) Installed(now smr.Time, index uint64, _ []byte) {
-	if c.now = now; index <= c.applied {
+	c.now = now
+	if index <= c.applied {
 		return
 	}
 	for c.proposals.Len() > 0 && c.proposals.Front().slot <= index {
@@ -61,14 +63,16 @@ func (c *replica) Installed(now smr.Time, index uint64, _ []byte) {
 	}
 	c.voided = max(c.voided, index) // The snapshot does not show which of this replica's values were chosen.
 	c.resetToSnapshot(index)
-	c.checkpoint, c.reviewAt = true, now
+	c.checkpoint = true
+	c.reviewAt = now
 }
 
 // resetToSnapshot advances the replica to the state of the snapshot at index.
 func (c *replica) resetToSnapshot(index uint64) {
 	c.retire(index)
 	c.slots.release(index)
-	c.retained, c.snapshot = 0, index
+	c.retained = 0
+	c.snapshot = index
 	c.delivered = max(c.delivered, index)
 	c.synced.commit = max(c.synced.commit, index)
 	c.commitUpTo(index)
@@ -76,7 +80,8 @@ func (c *replica) resetToSnapshot(index uint64) {
 
 // commitUpTo raises the commit index without looking at the slots.
 func (c *replica) commitUpTo(index uint64) {
-	c.commit, c.waiting = max(c.commit, index), false
+	c.commit = max(c.commit, index)
+	c.waiting = false
 	c.useUpTo(index)
 	for q := range c.lanes {
 		c.lanes[q].open = max(c.lanes[q].open, c.after(q, index))
@@ -99,7 +104,8 @@ func (c *replica) Restore(index uint64, meta []byte) error {
 // Replay implements smr.Core.
 func (c *replica) Replay(b []byte) error {
 	rec, err := parseRecord(b, c.noops)
-	switch c.noops = rec.spans; {
+	c.noops = rec.spans
+	switch {
 	case err != nil:
 		return err
 	case rec.kind == recordCheckpoint && rec.commit > c.snapshot:
@@ -114,7 +120,8 @@ func (c *replica) Replay(b []byte) error {
 	}
 	for rest := rec.entries; len(rest) > 0; {
 		var e window.Encoded
-		if e, rest, err = window.DecodeInto(&c.slots.memory, rest); err != nil {
+		e, rest, err = window.DecodeInto(&c.slots.memory, rest)
+		if err != nil {
 			return malformed("an entry of a record: %v", err)
 		}
 		stored := takeOver(&e)
@@ -161,7 +168,8 @@ func (c *replica) replayVote(s uint64, b roles.Ballot, e entry) {
 // Start implements smr.Core. An earlier incarnation may have used any reserved slot, so this one starts
 // after them and leaves the open ones to a revocation.
 func (c *replica) Start(now smr.Time) {
-	c.started, c.now = true, now
+	c.started = true
+	c.now = now
 	c.recovered = c.reserved
 	c.voided = c.recovered
 	own := &c.lanes[c.self]
@@ -170,7 +178,8 @@ func (c *replica) Start(now smr.Time) {
 	c.next = max(c.next, c.hidden)
 	c.yield(own.through)
 	own.unacked = c.hidden
-	c.marked, c.markable = c.commit, c.commit
+	c.marked = c.commit
+	c.markable = c.commit
 	c.synced = write{commit: c.commit, top: c.top, reserved: c.reserved}
 	for i := range c.peers {
 		c.peers[i].unsent = c.hidden

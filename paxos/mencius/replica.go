@@ -198,7 +198,8 @@ func (c *replica) Peer(now smr.Time, id smr.NodeID, up bool) {
 	if i := c.cfg.Position(id); i >= 0 && i != c.self {
 		p := &c.peers[i]
 		p.link.Reset(now)
-		if p.wants = p.wants[:0]; up {
+		p.wants = p.wants[:0]
+		if up {
 			p.probeAt = now
 		}
 	}
@@ -220,8 +221,10 @@ func (c *replica) Ready(now smr.Time, rd *smr.Ready) {
 		c.chooseSources()
 		c.writeRecords(rd)
 		c.sendMessages(rd)
-		rd.Decided, c.decided = append(rd.Decided, c.decided...), c.decided[:0]
-		rd.Lost, c.lost = append(rd.Lost, c.lost...), c.lost[:0]
+		rd.Decided = append(rd.Decided, c.decided...)
+		c.decided = c.decided[:0]
+		rd.Lost = append(rd.Lost, c.lost...)
+		c.lost = c.lost[:0]
 		rd.Deadline = c.deadline()
 	}
 	c.deliver(rd)

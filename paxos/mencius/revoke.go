@@ -121,13 +121,17 @@ func (c *replica) revoke(q int, needed, hi uint64, reason probe.ID) {
 	for c.slots.peek(lo).chosen {
 		lo += c.n
 	}
-	if hi = c.upTo(q, min(hi, c.limit())); lo > min(needed, hi) || c.diskFull() {
+	hi = c.upTo(q, min(hi, c.limit()))
+	if lo > min(needed, hi) || c.diskFull() {
 		return
 	}
 	c.reached(reason)
 	b := roles.Next(max(l.promised, r.Ballot, r.Higher), c.cfg.ID)
 	r.Prepare(b)
-	r.lo, r.hi, r.top, r.values = lo, hi, c.top, c.values
+	r.lo = lo
+	r.hi = hi
+	r.top = c.top
+	r.values = c.values
 	size := int((hi-lo)/c.n) + 1
 	r.plan = slices.Grow(r.plan[:0], size)[:size]
 	c.promise(c.self, q, b, hi)
@@ -136,7 +140,8 @@ func (c *replica) revoke(q int, needed, hi uint64, reason probe.ID) {
 }
 
 func (c *replica) beginPhase(r *revocation) {
-	r.number, r.voted = c.lastNumber(), false
+	r.number = c.lastNumber()
+	r.voted = false
 	r.peers = r.peers[:0]
 	for range c.peers {
 		r.peers = append(r.peers, progress{unanswered: r.lo, unsent: r.lo})
@@ -152,7 +157,8 @@ func (c *replica) voteForOwnBallot(q int) {
 		c.stepAccepted(c.self, q, &span{lo: r.lo, hi: r.hi, ballot: r.Ballot})
 		return
 	}
-	if c.trimRevocations(c.commit); r.Phase == roles.Idle {
+	c.trimRevocations(c.commit)
+	if r.Phase == roles.Idle {
 		return
 	}
 	for s := r.lo; s <= r.hi; s += c.n {
@@ -175,7 +181,8 @@ func (c *replica) trimRevocations(commit uint64) {
 			continue
 		}
 		c.reached(probe.MenciusRangeTrimmed)
-		if r.lo = c.after(q, commit); r.lo > r.hi {
+		r.lo = c.after(q, commit)
+		if r.lo > r.hi {
 			c.endRevocation(r)
 			r.notBefore = c.now + c.cfg.Heartbeat // Leave time to fetch them.
 		}
@@ -190,7 +197,8 @@ func (c *replica) stepPromise(i, q int, sp *span, entries []window.Encoded) {
 		return
 	}
 	p := &r.peers[i]
-	if p.unanswered = max(p.unanswered, r.lo); sp.lo > p.unanswered { // An earlier part is missing.
+	p.unanswered = max(p.unanswered, r.lo)
+	if sp.lo > p.unanswered { // An earlier part is missing.
 		return
 	}
 	for ; p.unanswered <= min(sp.hi, r.hi); p.unanswered += c.n {
@@ -203,7 +211,8 @@ func (c *replica) stepPromise(i, q int, sp *span, entries []window.Encoded) {
 		}
 		if roles.Adopts(best.ballot, b) {
 			best.drop()
-			if best.ballot = b; e != nil {
+			best.ballot = b
+			if e != nil {
 				best.entry = takeOver(e)
 			}
 		}
@@ -219,7 +228,8 @@ func (c *replica) stepPromise(i, q int, sp *span, entries []window.Encoded) {
 // proposal is the value with the highest ballot in the reports, or a no-op if there is none.
 func (c *replica) countPromise(i, q int) {
 	r := &c.lanes[q].revocation
-	if r.Promised(i, r.Ballot, 0); !r.Prepared(c.quorum) {
+	r.Promised(i, r.Ballot, 0)
+	if !r.Prepared(c.quorum) {
 		return
 	}
 	r.Accept()
@@ -276,7 +286,8 @@ func (c *replica) preempted(q int, higher roles.Ballot) {
 	c.reached(probe.MenciusPreempted)
 	c.endRevocation(r)
 	pause := (c.cfg.Heartbeat/4 + min(c.detector.QuorumLag(), 4*c.cfg.ElectionMax)) << min(r.failures, 4)
-	r.notBefore, r.othersAt = c.now+1+pause/2+smr.Time(c.rng.Int64N(int64(pause)+1)), c.now
+	r.notBefore = c.now + 1 + pause/2 + smr.Time(c.rng.Int64N(int64(pause)+1))
+	r.othersAt = c.now
 	r.failures++
 }
 
@@ -285,5 +296,6 @@ func (c *replica) endRevocation(r *revocation) {
 		r.plan[i].drop()
 	}
 	clear(r.plan)
-	r.Phase, r.plan = roles.Idle, r.plan[:0]
+	r.Phase = roles.Idle
+	r.plan = r.plan[:0]
 }

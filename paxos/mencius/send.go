@@ -29,7 +29,9 @@ type output struct {
 }
 
 func (o *output) reset() {
-	o.heads, o.body.copies, o.resumeAt = o.heads[:0], o.body.copies[:0], smr.Never
+	o.heads = o.heads[:0]
+	o.body.copies = o.body.copies[:0]
+	o.resumeAt = smr.Never
 }
 
 // body collects the entries of one message. It refers to the in-memory log if they are adjacent there,
@@ -52,7 +54,8 @@ func (b *body) add(e *entry, limit int) bool {
 		if b.size >= maxCopy {
 			return false
 		}
-		b.copied, b.copies = true, append(b.copies, b.bytes()...)
+		b.copied = true
+		b.copies = append(b.copies, b.bytes()...)
 	}
 	b.copies = append(b.copies, e.encoded()...)
 	b.size += e.bytes()
@@ -66,7 +69,8 @@ func (b *body) moveTo(f *smr.Frame) {
 	} else {
 		f.Body, f.Place = b.bytes(), b.place
 	}
-	b.run, b.copied = run{}, false
+	b.run = run{}
+	b.copied = false
 }
 
 // told is what the last reply to a peer has said. It decides when the peer needs another message.
@@ -78,7 +82,10 @@ type told struct {
 }
 
 // hurry makes the next Ready send p a message, of the given kind or a more important one.
-func (p *peer) hurry(kind smr.Kind) { p.urgent, p.kind = true, min(p.kind, kind) }
+func (p *peer) hurry(kind smr.Kind) {
+	p.urgent = true
+	p.kind = min(p.kind, kind)
+}
 
 func (c *replica) hurryAll(kind smr.Kind) {
 	for i := range c.peers {
@@ -125,7 +132,8 @@ func (c *replica) pack(sp *span, hi uint64, limit int) bool {
 			noop = sl.chosen && sl.size == 0
 			suits = noop || sl.ballot == c.lanes[c.self].first
 		case opLearn:
-			suits, noop = sl.chosen, sl.size == 0
+			suits = sl.chosen
+			noop = sl.size == 0
 		case opPromise:
 			noop = !sl.exists()
 			suits = !noop || sl.ballot == sp.other
@@ -220,7 +228,8 @@ func (c *replica) sendAccepts(rd *smr.Ready, i, q int) {
 		if sp.lo < at.repeatBelow {
 			kind = smr.CatchUp
 		}
-		at.seq, at.retryAt = p.link.Send(c.now, c.build(rd, i, kind, numbered, sp)), c.now+c.cfg.Heartbeat
+		at.seq = p.link.Send(c.now, c.build(rd, i, kind, numbered, sp))
+		at.retryAt = c.now + c.cfg.Heartbeat
 	}
 }
 
@@ -250,7 +259,9 @@ func (c *replica) appendVotes(spans []span, i, q int) []span {
 		if at.seq != 0 {
 			c.reached(probe.MenciusRequestRepeated)
 		}
-		at.seq, at.retryAt, p.probeAt = p.link.Seq()+1, c.now+c.cfg.Heartbeat, c.now
+		at.seq = p.link.Seq() + 1
+		at.retryAt = c.now + c.cfg.Heartbeat
+		p.probeAt = c.now
 		spans = append(spans, span{op: opPrepare, lo: max(at.unanswered, r.lo), hi: r.hi, ballot: r.Ballot})
 		p.hurry(smr.Election)
 	}
@@ -282,7 +293,8 @@ func (c *replica) sendReply(rd *smr.Ready, i int) {
 			rd.More = true
 		}
 	}
-	if c.out.spans = spans; c.now >= p.probeAt {
+	c.out.spans = spans
+	if c.now >= p.probeAt {
 		p.link.Send(c.now, c.build(rd, i, p.kind, reply|numbered, spans...))
 	} else {
 		c.build(rd, i, p.kind, reply, spans...)
@@ -332,7 +344,9 @@ func (c *replica) build(rd *smr.Ready, i int, kind smr.Kind, role role, spans ..
 		prompt: c.prompt, vouched: c.vouched,
 	}
 	if !c.cfg.NonVoter {
-		h.sent, h.voided, h.known = c.before(p.unsent), c.voided, c.before(c.lanes[c.self].open)
+		h.sent = c.before(p.unsent)
+		h.voided = c.voided
+		h.known = c.before(c.lanes[c.self].open)
 		if h.known > c.synced.reserved { // After a crash, this replica may suggest values in later slots.
 			h.known = c.upTo(c.self, c.synced.reserved)
 		}
@@ -342,10 +356,13 @@ func (c *replica) build(rd *smr.Ready, i int, kind smr.Kind, role role, spans ..
 		p.probeAt = c.now + c.cfg.Heartbeat
 	}
 	if role&reply != 0 {
-		h.echoLife, h.echo, h.held = p.header.life, p.echo.seq, c.now-p.echo.arrived
+		h.echoLife = p.header.life
+		h.echo = p.echo.seq
+		h.held = c.now - p.echo.arrived
 		was := p.told
 		p.told = told{flags: h.flags, echo: p.echo.seq, acked: l.acked, hidden: c.hidden, kept: c.lastKept, top: c.top, stored: c.stored}
-		p.urgent, p.kind = false, smr.Heartbeat
+		p.urgent = false
+		p.kind = smr.Heartbeat
 		h.flags |= flagAck.when(l.acked > was.acked) | flagNotice.when(c.lastKept > was.kept)
 	}
 	start := len(c.out.heads)

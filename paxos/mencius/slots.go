@@ -91,7 +91,8 @@ type slots struct {
 }
 
 func (w *slots) init(cfg *smr.Config) {
-	if w.memory.Shared = cfg.Memory; cfg.Prefault {
+	w.memory.Shared = cfg.Memory
+	if cfg.Prefault {
 		w.memory.Pool().Prefault(min(prefaulted, window.Size(cfg)/2))
 	}
 }
@@ -120,7 +121,8 @@ func (w *slots) at(s uint64) *slot {
 	p := w.pages.At(k)
 	if *p == nil {
 		if last := len(w.spare) - 1; last >= 0 {
-			*p, w.spare = w.spare[last], w.spare[:last]
+			*p = w.spare[last]
+			w.spare = w.spare[:last]
 		} else {
 			*p = new(page)
 		}
@@ -140,7 +142,8 @@ func (w *slots) release(upTo uint64) {
 		if (s+1)%pageSlots != 0 {
 			continue
 		}
-		if w.pages.Pop(); p != nil && len(w.spare) < maxSparePages {
+		w.pages.Pop()
+		if p != nil && len(w.spare) < maxSparePages {
 			w.spare = append(w.spare, p)
 		}
 	}

@@ -31,7 +31,8 @@ func (c *replica) StepParts(now smr.Time, from smr.NodeID, head, body []byte) er
 	if err := c.validateSpans(from, m.spans); err != nil {
 		return err
 	}
-	if err = m.parseEntries(&c.slots.memory, body); err == nil {
+	err = m.parseEntries(&c.slots.memory, body)
+	if err == nil {
 		err = c.validateEntries(m)
 	}
 	if err == nil {
@@ -108,7 +109,10 @@ func (c *replica) step(i int, m *message) {
 		return
 	}
 	if restarted || h.seq < p.header.seq {
-		p.header.seq, p.echo, p.told.echo, p.wants = 0, echo{}, 0, p.wants[:0]
+		p.header.seq = 0
+		p.echo = echo{}
+		p.told.echo = 0
+		p.wants = p.wants[:0]
 		p.echoes.Clear()
 	}
 	if h.seq > p.header.seq {
@@ -181,7 +185,8 @@ func (c *replica) echoLater(p *peer, seq uint64) {
 func take(entries *[]window.Encoded, s uint64) *window.Encoded {
 	for len(*entries) > 0 && (*entries)[0].Index <= s {
 		e := &(*entries)[0]
-		if *entries = (*entries)[1:]; e.Index == s {
+		*entries = (*entries)[1:]
+		if e.Index == s {
 			return e
 		}
 	}

@@ -146,7 +146,8 @@ func (r *reader) spans(dst []span, most int) []span {
 	for count := r.Next(uint64(most)); count > 0 && !r.Failed(); count-- {
 		sp := span{op: op(r.Next(uint64(opWant))), lo: r.slot()}
 		sp.hi = sp.lo + r.slot()
-		sp.ballot, sp.other = roles.Ballot(r.number()), roles.Ballot(r.number())
+		sp.ballot = roles.Ballot(r.number())
+		sp.other = roles.Ballot(r.number())
 		if !sp.valid() {
 			r.Fail()
 		}
@@ -187,7 +188,8 @@ func (m *message) parseHead(b []byte) (rest []byte, err error) {
 		sent: r.slot(), voided: r.slot(), known: r.slot(), through: r.slot(), accepted: r.slot(),
 		prompt: smr.Set{r.number(), r.number()}, vouched: smr.Set{r.number(), r.number()},
 	}
-	if m.spans = r.spans(m.spans[:0], maxSpans); r.Failed() {
+	m.spans = r.spans(m.spans[:0], maxSpans)
+	if r.Failed() {
 		return nil, malformed("a message is truncated or has an invalid field")
 	}
 	if m.life == 0 || m.released > m.commit || m.commit > m.top {
@@ -213,7 +215,8 @@ func (m *message) parseEntries(memory *arena.Arena, body []byte) error {
 	}
 	sp := &m.spans[len(m.spans)-1]
 	var err error
-	if m.entries, err = window.DecodeAll(m.entries, memory, body); err != nil {
+	m.entries, err = window.DecodeAll(m.entries, memory, body)
+	if err != nil {
 		return malformed("an entry of a message: %v", err)
 	}
 	next := sp.lo

@@ -133,7 +133,8 @@ func (c *replica) stepHeader(now smr.Time, i int, h header) {
 		p.sent = min(p.sent, now-c.cfg.Heartbeat) // a message is missing, so send the echo at once
 		c.inquireUpTo = c.used
 	}
-	p.received, p.flags = h.seq, h.flags
+	p.received = h.seq
+	p.flags = h.flags
 	if h.flags&flagRequests != 0 {
 		p.heardItems = now
 	}
@@ -336,7 +337,8 @@ func (c *replica) finishMessages(i int) {
 	if p.last == nil {
 		return
 	}
-	p.header.echo, p.header.flags = p.received, 0
+	p.header.echo = p.received
+	p.header.flags = 0
 	if p.unreplied.Len() > 0 {
 		p.header.echo = *p.unreplied.Front()
 	}

@@ -49,7 +49,8 @@ func describe(frame []byte) string {
 		it := b.Item(i)
 		value := ""
 		if carries, _ := it.Carries(); carries && len(entries) > 0 {
-			value, entries = " = "+smr.Name(entries[0].Data), entries[1:]
+			value = " = " + smr.Name(entries[0].Data)
+			entries = entries[1:]
 		}
 		s := fmt.Sprintf("%v slot %d", it.Op, it.Slot)
 		if it.Ballot != 0 {

@@ -34,7 +34,8 @@ func appendRecordHead(dst []byte, kind byte) []byte { return append(dst, kind, 0
 // logPromise schedules the promise of a slot to be logged by the next Ready.
 func (c *replica) logPromise(slot uint64, sync smr.SyncKind) {
 	in := c.at(slot)
-	in.logged, in.dirtyPromise = 0, true
+	in.logged = 0
+	in.dirtyPromise = true
 	c.promised = max(c.promised, in.Promised)
 	c.markDirty(slot, in, sync)
 }
@@ -44,7 +45,8 @@ func (c *replica) logEntry(slot uint64, sync smr.SyncKind) {
 	in := c.at(slot)
 	in.dirtyEntry = true
 	if in.Promised == in.Accepted {
-		in.logged, in.dirtyPromise = 0, false // the entry's record also covers the promise
+		in.logged = 0
+		in.dirtyPromise = false // the entry's record also covers the promise
 	}
 	c.promised = max(c.promised, in.Promised)
 	c.markDirty(slot, in, sync)
@@ -92,7 +94,8 @@ func (c *replica) writePromises(rd *smr.Ready, n int) {
 		}
 		if in := c.at(slot); in.dirtyPromise {
 			c.buf = appendPromise(c.buf, slot, in.Promised)
-			in.logged, in.dirtyPromise = c.number+1, false
+			in.logged = c.number + 1
+			in.dirtyPromise = false
 		}
 	}
 	c.record(rd, start)
@@ -148,7 +151,8 @@ func (c *replica) writeRun(rd *smr.Ready, lo, hi uint64) (next uint64) {
 				in.logged = c.number + 1
 			}
 		}
-		in.dirtyEntry, in.queued = false, false
+		in.dirtyEntry = false
+		in.queued = false
 	}
 	start := len(c.buf)
 	c.buf = appendRecordHead(c.buf, recordEntries)
@@ -168,7 +172,8 @@ func (c *replica) writeCommit(rd *smr.Ready) {
 // writeBaseline writes a checkpoint, which holds all state that is not in the snapshot. No durable
 // state is at risk, because the WAL discards older records only after the checkpoint is durable.
 func (c *replica) writeBaseline(rd *smr.Ready) {
-	rd.Baseline, rd.Sync = true, smr.SyncEntries
+	rd.Baseline = true
+	rd.Sync = smr.SyncEntries
 	c.recordSlot(rd, recordBaseline, c.snapshot)
 
 	start := len(c.buf)
@@ -196,7 +201,8 @@ func (c *replica) writeBaseline(rd *smr.Ready) {
 			if in.dirtyPromise { // logged above, or unnecessary because the slot is chosen
 				in.logged = c.number + 1
 			}
-			in.queued, in.dirtyPromise = false, false
+			in.queued = false
+			in.dirtyPromise = false
 		}
 	}
 	c.loggedCommit = c.commit
@@ -211,7 +217,8 @@ func (c *replica) Snapshotted(index uint64) {
 	if index < c.snapshot || index > c.applied {
 		return
 	}
-	c.baseline, c.snapshot = true, index
+	c.baseline = true
+	c.snapshot = index
 }
 
 // Installed implements smr.Core.
@@ -237,7 +244,8 @@ func (c *replica) Installed(now smr.Time, index uint64, meta []byte) {
 		}
 	}
 	c.resetToSnapshot(index, meta)
-	c.baseline, c.snapshot = true, index
+	c.baseline = true
+	c.snapshot = index
 	c.requeue(now)
 	c.updateTimers(now)
 }
@@ -249,8 +257,11 @@ func (c *replica) resetToSnapshot(index uint64, meta []byte) {
 	if len(meta) == 8 {
 		c.base = roles.Ballot(binary.LittleEndian.Uint64(meta))
 	}
-	c.applied, c.delivered, c.retained = index, index, 0
-	c.commit, c.used = max(c.commit, index), max(c.used, index)
+	c.applied = index
+	c.delivered = index
+	c.retained = 0
+	c.commit = max(c.commit, index)
+	c.used = max(c.used, index)
 	c.loggedCommit = max(c.loggedCommit, index)
 	c.unpin(index)
 	if index > c.lastSlot {
@@ -359,7 +370,8 @@ func (c *replica) replayEntry(e window.Encoded) error {
 	if !c.put(e.Index, b, e.Sum, e.Data, true) {
 		return fmt.Errorf("paxos: the in-memory log of %d bytes has no room for replayed slot %d; restore the previous Retain and Inflight", c.log.Capacity(), e.Index)
 	}
-	in.Accepted, in.Promised = b, max(in.Promised, b)
+	in.Accepted = b
+	in.Promised = max(in.Promised, b)
 	in.logged = replayed
 	c.log.At(e.Index).Number = replayed
 	return nil

@@ -118,7 +118,8 @@ func (c *replica) requeue(now smr.Time) {
 func (c *replica) propose(now smr.Time, slot, value uint64) {
 	var p *attempt
 	if n := len(c.spare); n > 0 {
-		p, c.spare = c.spare[n-1], c.spare[:n-1]
+		p = c.spare[n-1]
+		c.spare = c.spare[:n-1]
 	} else {
 		p = new(attempt)
 	}
@@ -152,8 +153,12 @@ func (c *replica) prepare(now smr.Time, p *attempt) {
 	if !in.Prepare(b) {
 		panic("paxos: the local acceptor rejected a ballot above its promise")
 	}
-	p.rejects, p.fromLog, p.repeated = smr.Set{}, false, 0
-	p.missed, p.offeredTo, p.deadline = smr.Set{}, smr.Set{}, smr.Never
+	p.rejects = smr.Set{}
+	p.fromLog = false
+	p.repeated = 0
+	p.missed = smr.Set{}
+	p.offeredTo = smr.Set{}
+	p.deadline = smr.Never
 	c.logPromise(p.slot, smr.SyncCampaign)
 	c.votes.Push(vote{OpPrepare, p.slot, b})
 }
@@ -197,8 +202,10 @@ loop:
 
 // startPhase records that a request is being sent to all peers.
 func (c *replica) startPhase(now smr.Time, p *attempt) {
-	p.sent, p.repeated = now, 0
-	p.missed, p.deadline = smr.Set{}, smr.Never
+	p.sent = now
+	p.repeated = 0
+	p.missed = smr.Set{}
+	p.deadline = smr.Never
 }
 
 // countPromise handles phase 1b at the proposer. The arguments accepted, sum and data describe the
@@ -210,8 +217,10 @@ func (c *replica) countPromise(now smr.Time, p *attempt, from int, accepted role
 		if earlier != 0 {
 			c.reached(probe.BasicValueReplaced)
 		}
-		if p.fromLog = from == c.self; !p.fromLog {
-			p.adopted, p.sum = append(p.adopted[:0], data...), sum
+		p.fromLog = from == c.self
+		if !p.fromLog {
+			p.adopted = append(p.adopted[:0], data...)
+			p.sum = sum
 		}
 	}
 	c.accept(now, p)
@@ -245,7 +254,8 @@ func (c *replica) accept(now smr.Time, p *attempt) {
 		return
 	}
 	p.Accept()
-	c.preparing, p.size = c.preparing-p.size, 0
+	c.preparing -= p.size
+	p.size = 0
 	p.offered = p.offered || p.Adopted == 0 && p.value != 0
 	if !in.Accept(p.Ballot) {
 		panic("paxos: the local acceptor rejected the ballot that it promised")
@@ -326,7 +336,8 @@ func (c *replica) abandon(now smr.Time, p *attempt, higher roles.Ballot) {
 	if !p.Rejected(p.Ballot, higher) {
 		return
 	}
-	if p.failures++; p.failures == 3 {
+	p.failures++
+	if p.failures == 3 {
 		c.reached(probe.BasicDuel)
 	}
 	c.schedule(p, now+rivalSyncs*c.syncTime()+c.gap.Draw(1, c.rtt.backoff(&c.cfg, p.failures)))
@@ -369,7 +380,8 @@ func (c *replica) finishAttempt(now smr.Time, p *attempt) {
 	own := false
 	if seq != 0 && p.offered {
 		tag, _, data := c.values.get(seq)
-		if own = p.Phase == roles.Decided && p.Adopted == 0 || bytes.Equal(c.log.Data(p.slot), data); own {
+		own = p.Phase == roles.Decided && p.Adopted == 0 || bytes.Equal(c.log.Data(p.slot), data)
+		if own {
 			if p.Phase != roles.Decided {
 				c.reached(probe.BasicChosenByRival)
 			}

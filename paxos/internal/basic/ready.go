@@ -104,7 +104,8 @@ func (c *replica) build(now smr.Time, rd *smr.Ready, i int, kind smr.Kind, items
 		panic("paxos: a message is longer than MaxFrame")
 	}
 	rd.Frames = append(rd.Frames, smr.Frame{To: p.id, Kind: kind, Head: head, Body: body})
-	p.sent, p.last = now, head
+	p.sent = now
+	p.last = head
 	return len(head) + len(body)
 }
 
@@ -121,7 +122,8 @@ func (c *replica) flush(now smr.Time, rd *smr.Ready, i int) {
 	for items := p.catchUp; len(items) > 0; items = items[min(page, len(items)):] {
 		c.send(now, rd, i, smr.CatchUp, items[:min(page, len(items))], nil, nil)
 	}
-	p.fresh, p.catchUp = p.fresh[:0], p.catchUp[:0]
+	p.fresh = p.fresh[:0]
+	p.catchUp = p.catchUp[:0]
 }
 
 // queueItem queues an item without an entry for a peer. The argument again marks catch-up traffic.
@@ -173,7 +175,8 @@ func (c *replica) reply(r request) (needsEntry bool) {
 		c.queueItem(r.to, true, Item{Op: OpChosen, Slot: r.slot, Ballot: in.Accepted})
 	case in.Accepted != 0 && !c.onDisk(r.slot), in.Promised != in.Accepted && !c.promiseOnDisk(in):
 		c.reached(probe.BasicReplyWaitsAgain)
-		r.wait, r.postponed = c.loggedBy(in), true // the state has changed again: reply once that is durable
+		r.wait = c.loggedBy(in)
+		r.postponed = true // the state has changed again: reply once that is durable
 		c.requests.Push(r)
 		c.peers[r.to].postponed++
 	case accepted:
@@ -246,7 +249,8 @@ func (c *replica) pack(i int, op Op, lo, hi uint64) (body []byte, next uint64) {
 		if next > lo && total+ItemSize+size > c.peers[i].link.Chunk() {
 			break
 		}
-		entries, total = entries+size, total+ItemSize+size
+		entries += size
+		total += ItemSize + size
 	}
 	body, next = c.log.Run(lo, next-1, entries)
 	c.items = c.items[:0]

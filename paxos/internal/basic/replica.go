@@ -214,7 +214,8 @@ func New(cfg smr.Config) (smr.Core, error) {
 	c.instances = make([]instance, c.log.Limit()-c.log.First()+1)
 	c.mask = uint64(len(c.instances) - 1)
 	for i, id := range cfg.Peers {
-		c.peers[i].id, c.peers[i].link = id, flow.NewLink(&cfg)
+		c.peers[i].id = id
+		c.peers[i].link = flow.NewLink(&cfg)
 	}
 	c.detector = leaderless.NewDetector(&c.cfg, func(i int) *flow.Link { return &c.peers[i].link })
 	c.pacer = leaderless.NewPacer(c.detector)

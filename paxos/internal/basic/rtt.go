@@ -39,14 +39,16 @@ type syncTimer struct {
 // start is called for each Ready that needs a sync.
 func (s *syncTimer) start(now smr.Time, number uint64) {
 	if s.number == 0 {
-		s.number, s.since = number, now
+		s.number = number
+		s.since = now
 	}
 }
 
 // stop is called when the Readys up to persisted are durable.
 func (s *syncTimer) stop(now smr.Time, persisted uint64) {
 	if s.number != 0 && s.number <= persisted {
-		s.number, s.last = 0, now-s.since
+		s.number = 0
+		s.last = now - s.since
 	}
 }
 

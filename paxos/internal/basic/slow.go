@@ -29,7 +29,8 @@ func (c *replica) checkSpeed(now smr.Time) {
 	known, echo := uint64(0), smr.Never
 	for _, i := range c.others {
 		if p := &c.peers[i]; c.detector.Hears(now, i) {
-			known, echo = max(known, p.known), min(echo, p.echoTime.mean)
+			known = max(known, p.known)
+			echo = min(echo, p.echoTime.mean)
 		}
 	}
 	waiting := s.slow || c.values.win.First() <= s.value
@@ -42,7 +43,10 @@ func (c *replica) checkSpeed(now smr.Time) {
 	if s.slow {
 		c.lost = c.values.takeTags(c.lost)
 	}
-	s.next, s.value, s.known, s.bytes = now+c.patience()+2*s.rivals.mean, c.values.win.Last(), known, 0
+	s.next = now + c.patience() + 2*s.rivals.mean
+	s.value = c.values.win.Last()
+	s.known = known
+	s.bytes = 0
 }
 
 // onlyOwnLinksCongested reports whether all links of this replica are congested, while the other proposers

@@ -123,7 +123,8 @@ func (c *replica) stepPrepare(now smr.Time, from int, it Item) {
 	if again {
 		c.reached(probe.BasicPrepareRepeated)
 	}
-	in.heard, c.requested = now, max(c.requested, it.Slot)
+	in.heard = now
+	c.requested = max(c.requested, it.Slot)
 	if c.cfg.NonVoter && !in.chosen {
 		return // a non-voter does not promise, but it may send a chosen value like any learner
 	}
@@ -144,7 +145,8 @@ func (c *replica) stepAccept(now smr.Time, from int, it Item, sum uint32, data [
 	} else if in.Promised == it.Ballot {
 		c.speed.rivals.sample(now - in.heard)
 	}
-	in.heard, c.requested = now, max(c.requested, it.Slot)
+	in.heard = now
+	c.requested = max(c.requested, it.Slot)
 	if !in.chosen && !again && it.Ballot >= in.Promised {
 		if !c.put(it.Slot, it.Ballot, sum, data, false) {
 			return // no room: drop the request

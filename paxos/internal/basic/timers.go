@@ -112,7 +112,8 @@ func (c *replica) updateTimers(now smr.Time) {
 	}
 	switch {
 	case ahead <= c.commit:
-		c.fetchAt, c.fetching = smr.Never, 0
+		c.fetchAt = smr.Never
+		c.fetching = 0
 	case c.fetching != 0 && c.commit >= c.fetching: // the whole fetch has arrived
 		c.fetch(now)
 	case c.fetching == 0 && (c.fetchAt == smr.Never || moved):
@@ -141,7 +142,8 @@ func (c *replica) resendNow(i int, slot uint64) {
 // fetch requests missing chosen entries from a peer that is ahead. It rotates through such peers,
 // and prefers those that are responsive.
 func (c *replica) fetch(now smr.Time) {
-	c.fetching, c.fetchAt = 0, now+c.cfg.Heartbeat
+	c.fetching = 0
+	c.fetchAt = now + c.cfg.Heartbeat
 	from := -1
 	for k := range c.peers {
 		i := (c.fetchPeer + 1 + k) % len(c.peers)

@@ -151,7 +151,8 @@ func (b *Batch) Parse(frame []byte) error {
 		if e.Index != it.Slot || e.Ballot != uint64(ballot) {
 			return codec.Malformed("item %d has slot %d and ballot %v, but its entry has slot %d and ballot %v", i, it.Slot, ballot, e.Index, roles.Ballot(e.Ballot))
 		}
-		p.Entries, rest = append(p.Entries, e), tail
+		p.Entries = append(p.Entries, e)
+		rest = tail
 	}
 	if len(rest) != 0 {
 		return codec.Malformed("%d extra bytes after the last entry", len(rest))
