@@ -51,7 +51,8 @@ func (c *replica) preAccept(from int, in *instance, initial vector) {
 
 // accept is phase 2b of Paxos.
 func (c *replica) accept(from int, in *instance, b roles.Ballot, noop bool, deps vector) {
-	if !c.admits(from, in, b) || !noop && !in.hasEntry() {
+	lacksValue := !noop && !in.hasEntry()
+	if !c.admits(from, in, b) || lacksValue {
 		return
 	}
 	if in.Accepted != b {

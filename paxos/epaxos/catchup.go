@@ -20,7 +20,9 @@ func (c *replica) catchUp() {
 	for owner := range c.lanes {
 		l, from := &c.lanes[owner], owner
 		l.fetched = max(l.fetched, c.committed[owner])
-		if p := &c.peers[owner]; owner == c.self || !p.votes() || c.now-l.laggingSince >= c.detector.Patience() && p.committed[owner] <= l.fetched {
+		p := &c.peers[owner]
+		ownerLags := c.now-l.laggingSince >= c.detector.Patience() && p.committed[owner] <= l.fetched
+		if owner == c.self || !p.votes() || ownerLags {
 			from, _ = c.bestOffer(owner, false)
 		}
 		if from == nobody {
@@ -31,7 +33,7 @@ func (c *replica) catchUp() {
 			if l.fetching < limit {
 				in = c.obtain(owner, l.fetched+1)
 			}
-			if in == nil || !in.hasEntry() && !c.fits(owner, in.seq) {
+			if in == nil || c.lacksRoom(in) {
 				c.behind = true
 				break
 			}
@@ -47,16 +49,21 @@ func (c *replica) catchUp() {
 func (c *replica) bestOffer(owner int, orAlive bool) (from int, seq uint64) {
 	from, seq = nobody, c.committed[owner]
 	for _, i := range c.others {
-		if p := &c.peers[i]; (p.responsive || orAlive && p.alive) && !p.slow && p.committed[owner] > seq {
+		p := &c.peers[i]
+		reachable := p.responsive || (orAlive && p.alive)
+		if reachable && !p.slow && p.committed[owner] > seq {
 			from, seq = i, p.committed[owner]
 		}
 	}
 	return from, seq
 }
 
+// lacksRoom reports whether the entry of an instance is missing and could not be stored.
+func (c *replica) lacksRoom(in *instance) bool { return !in.hasEntry() && !c.fits(in.owner, in.seq) }
+
 // fetch asks a peer for an instance, unless that is unnecessary or pointless.
 func (c *replica) fetch(from int, in *instance) {
-	if in.isCommitted() || in.fetching || in.gone || !in.hasEntry() && !c.fits(in.owner, in.seq) {
+	if in.isCommitted() || in.fetching || in.gone || c.lacksRoom(in) {
 		return
 	}
 	in.fetching = true
@@ -95,7 +102,9 @@ func (c *replica) abandonFetches(p *peer) { c.endFetches(p, math.MaxUint64) }
 func (c *replica) serve(rd *smr.Ready, to int, f fetchRequest) int {
 	in := c.lookup(f.id)
 	var carried *instance
-	if in != nil && in.hasEntry() && !f.holds && !(in.isCommitted() && in.noop) {
+	aborted := in != nil && in.isCommitted() && in.noop
+	available := in != nil && in.hasEntry() && !aborted
+	if available && !f.holds {
 		carried = in
 	}
 	switch {
@@ -136,7 +145,9 @@ func (c *replica) checkDonor() {
 		return
 	}
 	p, in := &c.peers[c.donor], c.lookup(c.donorFor)
-	if in == nil || in.isCommitted() || p.index <= c.appliedIndex || !p.alive || c.now-p.echoedAt >= 4*c.detector.Patience() {
+	obsolete := in == nil || in.isCommitted() || p.index <= c.appliedIndex
+	failed := !p.alive || c.now-p.echoedAt >= 4*c.detector.Patience()
+	if obsolete || failed {
 		c.donor = nobody
 	}
 }

@@ -33,7 +33,7 @@ type round struct {
 // instances of a majority become the base. DESIGN.md has the proof. What sealed and base state is true
 // for all replicas, so they also learn both from each other.
 type compaction struct {
-	marks   marks
+	marks   marks  // the current marks, which may not be logged yet
 	writing marks  // the marks in the Ready with the number written
 	durable marks  // the marks that this replica reports
 	changed bool   // the marks or the base must be logged
@@ -45,11 +45,11 @@ type compaction struct {
 	baseIndex, nextBaseIndex uint64
 
 	sealing, basing round
-	reported        bool // a new report may allow another round
-	sinceStep       int  // the bytes executed since the floor was last raised
-	column          []uint64
+	reported        bool     // a new report may allow another round
+	sinceStep       int      // the bytes executed since the floor was last raised
+	column          []uint64 // scratch space
 
-	pins         []pin
+	pins         []pin  // the snapshots in progress, oldest first
 	checkpointAt uint64 // the index of the snapshot for which the next Ready writes a checkpoint, or 0
 }
 
@@ -179,12 +179,19 @@ func (c *replica) trim() {
 	for retained > c.cfg.Spare() {
 		var oldest *instance
 		for owner := range c.lanes {
-			if in := c.at(owner, c.dropped[owner]+1); in != nil && c.base.has(in) && (oldest == nil || in.index < oldest.index) {
+			in := c.at(owner, c.dropped[owner]+1)
+			droppable := in != nil && c.base.has(in)
+			if droppable && (oldest == nil || in.index < oldest.index) {
 				oldest = in
 			}
 		}
-		if oldest == nil || retained <= c.cfg.Retain && c.peerLacks(oldest) ||
-			len(c.pins) > 0 && !c.pins[0].base.has(oldest) && retained <= 2*c.cfg.Retain+8*c.cfg.Inflight {
+		if oldest == nil {
+			return
+		}
+		keptForPeer := retained <= c.cfg.Retain && c.peerLacks(oldest)
+		pinned := len(c.pins) > 0 && !c.pins[0].base.has(oldest)
+		keptForCheckpoint := pinned && retained <= 2*c.cfg.Retain+8*c.cfg.Inflight
+		if keptForPeer || keptForCheckpoint {
 			return
 		}
 		retained -= oldest.size() + instanceSize

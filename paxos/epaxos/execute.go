@@ -25,8 +25,8 @@ const maxDelivered = 1024
 // which continues with the remaining edges of all members. A group without any is a component.
 type executor struct {
 	resolved vector // these instances are committed or executed
-	executed vector
-	applied  vector
+	executed vector // these instances have their place in the order of execution; later ones may have too
+	applied  vector // the driver has applied these; never above executed
 
 	count        uint64                // the number of executed instances
 	delivered    uint64                // how many of them were returned in Ready.Committed
@@ -47,7 +47,7 @@ type vertex struct {
 	executed, applied bool
 	joined            bool   // it is in the same component as the instance that was executed before it
 	index             uint64 // its position in the order of execution
-	rank              uint64
+	rank              uint64 // the sum of its committed dependencies, which orders a component
 
 	lane int    // the owner whose instances it examines
 	next uint64 // the instance that it examines next, counting down
@@ -192,7 +192,8 @@ func (c *replica) nextEdge(in, g *instance) *instance {
 	for in.lane < c.n {
 		for ; in.next > c.executed[in.lane]; in.next-- {
 			to := c.at(in.lane, in.next)
-			if !to.executed && (!to.deps.has(in) || compareRank(to, in) < 0) && to.group() != g {
+			hasEdge := !to.executed && (!to.deps.has(in) || compareRank(to, in) < 0)
+			if hasEdge && to.group() != g {
 				return to
 			}
 		}

@@ -247,7 +247,9 @@ func (c *replica) AuditPeer(other smr.Core) error {
 
 // overlooked reports whether the key table lacks an entry that this replica has validated or voted for.
 func (in *instance) overlooked() bool {
-	return !in.indexed && (in.hasInitial && !in.isCommitted() || in.phase != smr.InstanceUnknown && !in.noop)
+	mayCommit := in.hasInitial && !in.isCommitted()
+	hasVote := in.phase != smr.InstanceUnknown && !in.noop
+	return !in.indexed && (mayCommit || hasVote)
 }
 
 // supportedBy reports whether the state of the instance on a peer justifies the replies counted from it.
@@ -255,7 +257,9 @@ func (a *attempt) supportedBy(peer int, in *instance) bool {
 	switch {
 	case in == nil || in.isCommitted():
 		return in != nil || !a.Promises.Has(peer)
-	case a.Learner.Acceptors.Has(peer) && in.Accepted < a.Ballot, a.cleared.Has(peer) && !(in.hasInitial && in.logged):
+	case a.Learner.Acceptors.Has(peer) && in.Accepted < a.Ballot:
+		return false
+	case a.cleared.Has(peer) && !(in.hasInitial && in.logged):
 		return false
 	case !a.Promises.Has(peer):
 		return true
@@ -273,7 +277,10 @@ func (c *replica) AuditRestart(previous smr.Core) (err error) {
 	}
 	// The checker does not see calls of Peer, which can cause a vote that no Ready has logged.
 	old.each(old.base, func(was *instance) {
-		if is := c.lookup(was.id); old.barrier <= old.persisted && !c.base.has(was) && (was.phase != smr.InstanceUnknown || was.Promised != 0) && !is.restores(was) {
+		is := c.lookup(was.id)
+		voted := was.phase != smr.InstanceUnknown || was.Promised != 0
+		mustSurvive := old.barrier <= old.persisted && !c.base.has(was) && voted
+		if mustSurvive && !is.restores(was) {
 			err = fmt.Errorf("recovered another state of instance %s", was.id.Name(c.cfg.Peers))
 		}
 	})
@@ -282,8 +289,13 @@ func (c *replica) AuditRestart(previous smr.Core) (err error) {
 
 // restores reports whether in, which may be nil, has all the durable state of was.
 func (in *instance) restores(was *instance) bool {
-	if in == nil || in.overlooked() || in.phase != was.phase || in.noop != was.noop || !slices.Equal(in.deps, was.deps) {
+	if in == nil || in.overlooked() {
 		return false
 	}
-	return in.isCommitted() || in.Promised >= was.Promised && in.Accepted == was.Accepted && in.hasInitial == was.hasInitial && slices.Equal(in.initial, was.initial)
+	if in.phase != was.phase || in.noop != was.noop || !slices.Equal(in.deps, was.deps) {
+		return false
+	}
+	keepsBallots := in.Promised >= was.Promised && in.Accepted == was.Accepted
+	keepsInitial := in.hasInitial == was.hasInitial && slices.Equal(in.initial, was.initial)
+	return in.isCommitted() || (keepsBallots && keepsInitial)
 }

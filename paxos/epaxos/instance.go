@@ -44,8 +44,8 @@ type instance struct {
 	indexed bool    // the key table has its accesses
 	holders smr.Set // the peers that have the entry or to which it is on its way
 
-	tag      smr.Tag
-	attempt  *attempt
+	tag      smr.Tag      // of this replica's proposal until it is delivered or lost; otherwise 0
+	attempt  *attempt     // the ballot that this replica coordinates, or nil
 	quorumAt smr.Time     // when a majority had pre-accepted this replica's proposal, or Never
 	rival    roles.Ballot // the highest ballot that a rejection has named
 	strong   bool         // its recovery waits, with enough votes to rule out any unordered fast commit
@@ -94,22 +94,22 @@ type lane struct {
 	laggingSince smr.Time // the last tick at which it had grown, or no peer had a longer one
 
 	// The stall detector; see watch.
-	head      uint64
-	since     smr.Time
-	backoff   smr.Time
-	preempted int  // how many recoveries in a row another replica has interrupted
-	tried     bool // a recovery has started since the last interruption
+	head      uint64   // the instance whose commit counts as progress; 0 if all known ones are committed
+	since     smr.Time // when head last changed, or a recovery was last seen
+	backoff   smr.Time // the random extra wait after a preemption
+	preempted int      // how many recoveries in a row another replica has interrupted
+	tried     bool     // a recovery has started since the last interruption
 }
 
 // store holds the instances in memory.
 type store struct {
-	lanes     []lane
-	known     vector // these instances exist, and must be committed sooner or later
-	committed vector // this replica has committed or dropped these
-	dropped   vector // these have left memory
-	idle      []*instance
-	bytes     int // of all entries in memory
-	meanSize  int // the moving average of the sizes of entries
+	lanes     []lane      // by the position of the owner
+	known     vector      // these instances exist, and must be committed sooner or later
+	committed vector      // this replica has committed or dropped these
+	dropped   vector      // these have left memory
+	idle      []*instance // for reuse
+	bytes     int         // of all entries in memory
+	meanSize  int         // the moving average of the sizes of entries
 
 	// Own entries have their own arena, so that consecutive ones can be sent without a copy.
 	ownMemory, peerMemory arena.Arena

@@ -16,9 +16,9 @@ const (
 
 // journal collects the records for the next Ready, and tracks what is durable.
 type journal struct {
-	record  packet
-	records []smr.Record
-	sync    smr.SyncKind
+	record  packet         // the record being built
+	records []smr.Record   // the finished records for the next Ready
+	sync    smr.SyncKind   // the strongest sync that any of them needs
 	held    []*arena.Block // the bodies of the records, in case their instances are dropped
 	handed  int            // how many of them belong to the previous Ready
 
@@ -36,7 +36,7 @@ type journal struct {
 
 // log adds an item to the next Ready. If in is not nil, the item carries its entry.
 func (c *replica) log(sync smr.SyncKind, it *item, in *instance, vectors ...vector) {
-	if c.record.size() >= maxRecord || in != nil && !c.record.takes(in) {
+	if c.record.size() >= maxRecord || (in != nil && !c.record.takes(in)) {
 		c.finishRecord()
 	}
 	if in != nil {
@@ -178,7 +178,9 @@ func (c *replica) replayInstance(it *item) error {
 		in.logged = true
 	}
 	phase := it.phase()
-	if !in.hasEntry() && (it.has(flagInitial) || phase != smr.InstanceUnknown && !it.has(flagNoop)) {
+	hasVote := phase != smr.InstanceUnknown && !it.has(flagNoop)
+	needsEntry := it.has(flagInitial) || hasVote
+	if !in.hasEntry() && needsEntry {
 		return malformed("the log lacks the entry of instance %s", it.id.Name(c.cfg.Peers))
 	}
 	in.Acceptor = roles.Acceptor{Promised: it.ballot, Accepted: it.other}

@@ -28,20 +28,24 @@ func (c *replica) Room() int {
 	if c.refuses() {
 		return math.MaxInt // Propose redirects the client.
 	}
-	voters, largest := c.countVoters((*peer).votes), 0
+	needsAll := c.countVoters((*peer).votes) < c.majority
+	largest := 0 // the largest window of a peer that counts
 	var a flow.Admission
 	for _, i := range c.others {
 		p := &c.peers[i]
-		window, open := c.window(i), p.votes() || voters < c.majority
+		window := c.window(i)
+		open := p.votes() || needsAll
 		if open {
 			largest = max(largest, window)
 		}
 		if window < c.cfg.Inflight {
-			unsent, batch := p.unsent+c.unannouncedSize, c.batchTime(i)
+			unsent := p.unsent + c.unannouncedSize
+			batch := c.batchTime(i)
 			if c.waits(min(batch, c.cfg.Heartbeat/10)) && c.saturated(i) {
 				return 0 // This peer delays proposals even if a majority does not need it.
 			}
-			open = open && p.link.InFlight()+unsent < window && !c.waits(batch) && !c.backlogged(i, unsent)
+			hasRoom := p.link.InFlight()+unsent < window
+			open = open && hasRoom && !c.waits(batch) && !c.backlogged(i, unsent)
 		}
 		a.Add(&p.link, -p.link.InFlight(), open) // Only open counts, because the link's own window may be too small.
 	}
@@ -82,5 +86,7 @@ func (c *replica) waits(d smr.Time) bool { return c.now > c.proposedAt && c.now-
 func (c *replica) saturated(i int) bool {
 	p := &c.peers[i]
 	carried := float64(c.cfg.Bandwidth) * time.Duration(p.link.RoundTrip()).Seconds()
-	return carried > 0 && p.responsive && !p.nonVoter && c.batchTime(i) > 0 && float64(p.link.InFlight()) >= saturation*carried
+	votes := p.responsive && !p.nonVoter
+	full := carried > 0 && float64(p.link.InFlight()) >= saturation*carried
+	return votes && full && c.batchTime(i) > 0
 }

@@ -28,7 +28,8 @@ func (p *packet) follows(in *instance) bool {
 
 // takes reports whether the entry of an instance can be added to the body.
 func (p *packet) takes(in *instance) bool {
-	return p.body == 0 || p.follows(in) || in.size() <= maxCopied && (p.place.Block == nil || p.body <= maxCopied)
+	cheapToCopy := in.size() <= maxCopied && (p.place.Block == nil || p.body <= maxCopied)
+	return p.body == 0 || p.follows(in) || cheapToCopy
 }
 
 // addEntry adds an entry that the packet takes.

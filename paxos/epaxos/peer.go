@@ -22,7 +22,7 @@ const (
 // request is a request of this replica. It is encoded when it is sent, unless it is obsolete by then.
 type request struct {
 	op     op
-	tries  uint8
+	tries  uint8 // how often it was sent
 	size   int32 // of the entry that it is expected to carry
 	id     smr.Instance
 	ballot roles.Ballot
@@ -46,12 +46,13 @@ type fetchRequest struct {
 // peer is what this replica knows about another one. It also has one for itself, for its own votes.
 type peer struct {
 	// What the peer has reported.
-	nonVoter, healthy   bool
-	wantsSnapshot       bool
+	nonVoter            bool   // it has lost its log; this is never reset
+	healthy             bool   // a majority responds to it
+	wantsSnapshot       bool   // it has chosen this replica as its donor
 	findsSlow           bool   // it finds this replica slow
 	index               uint64 // its applied index
-	committed, executed vector
-	floor, sealed       vector
+	committed, executed vector // its prefixes, by owner
+	floor, sealed       vector // its durable marks
 
 	// Its condition. Only a tick or a broken connection makes it worse.
 	alive      bool     // the failure detector hears it
@@ -62,23 +63,23 @@ type peer struct {
 
 	// This replica's requests.
 	link     flow.Link
-	header   header              // of the last message sent
-	requests fifo.Queue[request] // waiting for the window
-	unsent   int                 // the bytes of their entries
-	asked    fifo.Queue[request] // sent and not echoed
-	paused   fifo.Queue[request] // lost repeatedly, and waiting for a tick
-	notices  fifo.Queue[smr.Instance]
-	toFetch  fifo.Queue[smr.Instance]
-	fetches  fifo.Queue[request] // sent and not served
+	header   header                   // of the last message sent
+	requests fifo.Queue[request]      // waiting for the window
+	unsent   int                      // the bytes of their entries
+	asked    fifo.Queue[request]      // sent and not echoed
+	paused   fifo.Queue[request]      // lost repeatedly, and waiting for a tick
+	notices  fifo.Queue[smr.Instance] // commits that the next Ready announces
+	toFetch  fifo.Queue[smr.Instance] // fetches that the next Ready sends
+	fetches  fifo.Queue[request]      // sent and not served
 
 	// The peer's requests.
-	received uint64 // the number of its last message
-	replies  fifo.Queue[reply]
-	encoded  fifo.Queue[byte] // the items of replies
-	toServe  fifo.Queue[fetchRequest]
-	credit   int  // how many bytes of fetched entries are sent before the next request
-	owed     bool // it should get an echo now
-	report   bool // it should get this replica's progress now
+	received uint64                   // the number of its last message
+	replies  fifo.Queue[reply]        // waiting for the disk, in the order of their barriers
+	encoded  fifo.Queue[byte]         // the items of replies
+	toServe  fifo.Queue[fetchRequest] // waiting for the window
+	credit   int                      // how many bytes of fetched entries are sent before the next request
+	owed     bool                     // it should get an echo now
+	report   bool                     // it should get this replica's progress now
 }
 
 // votes reports whether a vote of the peer can be expected soon.
@@ -172,7 +173,8 @@ func (c *replica) stepEcho(from int, h *header) {
 	}
 	c.pacer.Echoed(c.now, from)
 	for p.asked.Len() > 0 && p.asked.Front().seq <= h.echo {
-		switch r := p.asked.Pop(); {
+		r := p.asked.Pop()
+		switch {
 		case p.nonVoter || c.awaited(from, &r) == nil:
 		case r.tries < promptTries:
 			c.resend(from, r)
@@ -196,7 +198,9 @@ func (c *replica) resend(to int, r request) {
 func (c *replica) resendPaused(to int) {
 	p := &c.peers[to]
 	for range p.paused.Len() {
-		if r := p.paused.Pop(); c.ticks%(1<<min((r.tries-promptTries)/2, 3)) == 0 {
+		r := p.paused.Pop()
+		interval := uint64(1) << min((r.tries-promptTries)/2, 3)
+		if c.ticks%interval == 0 {
 			c.resend(to, r)
 		} else {
 			p.paused.Push(r)
@@ -204,6 +208,7 @@ func (c *replica) resendPaused(to int) {
 	}
 }
 
+// countVoters returns how many voters satisfy counts, including this replica.
 func (c *replica) countVoters(counts func(*peer) bool) (n int) {
 	for i := range c.peers {
 		if p := &c.peers[i]; !p.nonVoter && counts(p) {

@@ -23,14 +23,14 @@ const (
 
 // attempt is one ballot that this replica coordinates.
 type attempt struct {
-	roles.Proposer // in the first round, Promises holds the replicas that have pre-accepted
-	in             *instance
-	position       int // in replica.attempts
+	roles.Proposer           // in the first round, Promises holds the replicas that have pre-accepted
+	in             *instance // in.attempt points back to this attempt
+	position       int       // in replica.attempts
 	stage          stage
-	since          smr.Time
-	unchanged      int // the votes for the initial dependencies
-	noop           bool
-	deps           vector
+	since          smr.Time // when the ballot started
+	unchanged      int      // the votes for the initial dependencies
+	noop           bool     // the value to propose is a no-op
+	deps           vector   // the dependencies to propose
 
 	// Only for a recovery.
 	floor   vector  // the union of the floors in the promises
@@ -41,6 +41,7 @@ type attempt struct {
 	waiting bool    // the first round of verdicts was not enough
 }
 
+// startAttempt replaces the attempt in an instance with one in ballot b.
 func (c *replica) startAttempt(in *instance, b roles.Ballot, s stage) *attempt {
 	c.endAttempt(in)
 	var a *attempt
@@ -60,6 +61,7 @@ func (c *replica) startAttempt(in *instance, b roles.Ballot, s stage) *attempt {
 	return a
 }
 
+// endAttempt ends the attempt in an instance, if there is one. It reorders c.attempts.
 func (c *replica) endAttempt(in *instance) {
 	a := in.attempt
 	if a == nil {
@@ -131,7 +133,11 @@ func (c *replica) preAccepted(from int, in *instance, deps vector) {
 		c.peers[from].late = false
 	}
 	a := in.attempt
-	if a == nil || a.stage > deciding || !a.Promises.Add(from) || a.stage == deciding {
+	if a == nil || a.stage > deciding {
+		return
+	}
+	isNew := a.Promises.Add(from)
+	if !isNew || a.stage == deciding {
 		return
 	}
 	a.deps.raise(deps)
@@ -156,7 +162,8 @@ func (c *replica) choosePath(a *attempt) {
 		return
 	}
 	in.quorumAt = min(in.quorumAt, c.now)
-	possible, overdue := a.unchanged, c.now-in.quorumAt >= c.cfg.ElectionMin+c.voteTime()
+	possible := a.unchanged // the votes that the fast path can still get
+	overdue := c.now-in.quorumAt >= c.cfg.ElectionMin+c.voteTime()
 	for i := range c.peers {
 		p := &c.peers[i]
 		if a.Promises.Has(i) {
@@ -167,7 +174,8 @@ func (c *replica) choosePath(a *attempt) {
 			possible++
 		}
 	}
-	if possible >= c.fast && (a.Promises.Has(c.self) || !c.peers[c.self].late) {
+	ownVoteInTime := a.Promises.Has(c.self) || !c.peers[c.self].late
+	if possible >= c.fast && ownVoteInTime {
 		return
 	}
 	if a.unchanged < a.Promises.Len() {

@@ -177,7 +177,9 @@ func (c *replica) resume(a *attempt) {
 	switch {
 	case a.stage == validating:
 		for i := range c.peers {
-			stuck = stuck || a.quorum.Has(i) && !c.peers[i].votes()
+			if a.quorum.Has(i) && !c.peers[i].votes() {
+				stuck = true
+			}
 		}
 		if a.replied == a.quorum {
 			c.askVerdicts(a)

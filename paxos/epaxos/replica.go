@@ -45,9 +45,9 @@ func fastQuorum(n int) int {
 type replica struct {
 	cfg            smr.Config
 	n, self        int
-	others         []int // the positions of the peers
-	majority, fast int   // the quorum sizes
-	started        bool
+	others         []int    // the positions of the peers
+	majority, fast int      // the quorum sizes
+	started        bool     // Start has been called, so the log is replayed
 	now            smr.Time // the time of the last input
 
 	store
@@ -57,7 +57,7 @@ type replica struct {
 	journal
 
 	// This replica's proposals and recoveries.
-	attempts        []*attempt
+	attempts        []*attempt          // in progress, in no order; at most one per instance
 	idleAttempts    []*attempt          // for reuse
 	unannounced     fifo.Queue[request] // proposals whose number is not durably reserved yet
 	unannouncedSize int                 // the bytes of their entries
@@ -65,11 +65,11 @@ type replica struct {
 	usable          uint64              // the durable part of reserved
 	ownDurable      uint64              // the highest own proposal that is durable
 	proposedAt      smr.Time            // the time of the last proposal
-	decided         []smr.Decision
-	lost            []smr.Tag
+	decided         []smr.Decision      // for the next Ready
+	lost            []smr.Tag           // for the next Ready
 
 	// The network.
-	peers    []peer
+	peers    []peer       // by position, including this replica
 	in       message      // the message or record being processed
 	out      packet       // the message being built
 	contents contents     // of that message
@@ -80,12 +80,12 @@ type replica struct {
 	// Failure detection and pacing.
 	detector  *leaderless.Detector
 	pacer     *leaderless.Pacer
-	random    timer.Election
-	tickAt    smr.Time
-	ticks     uint64
-	connected bool // a majority of voters was heard recently
-	healthy   bool // a majority of voters responds
-	slow      bool // at least half of the replicas find this one slow
+	random    timer.Election // draws the backoff between competing recoveries
+	tickAt    smr.Time       // when the next tick is due
+	ticks     uint64         // the number of ticks so far
+	connected bool           // a majority of voters was heard recently
+	healthy   bool           // a majority of voters responds
+	slow      bool           // at least half of the replicas find this one slow
 
 	// The executed instances by index, which Slot computed at the index inspectedAt.
 	inspected   map[uint64]smr.Instance
@@ -172,7 +172,8 @@ func (c *replica) Ready(now smr.Time, rd *smr.Ready) {
 
 // refuses reports whether clients should use another replica.
 func (c *replica) refuses() bool {
-	return c.cfg.NonVoter || c.slow || c.cfg.CheckQuorum && c.started && !c.connected
+	cutOff := c.cfg.CheckQuorum && c.started && !c.connected
+	return c.cfg.NonVoter || c.slow || cutOff
 }
 
 // leader returns the owner of the entry that was executed last. A replica that refuses proposals

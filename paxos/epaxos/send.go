@@ -75,11 +75,15 @@ func (c *replica) sendWindow(rd *smr.Ready, to int) {
 			}
 			p.unsent -= int(p.requests.Pop().size)
 		}
+		hasFetch := p.toServe.Len() > 0
 		switch {
-		case in == nil && p.toServe.Len() == 0, p.link.InFlight()+c.out.size() >= c.window(to):
+		case in == nil && !hasFetch:
 			return
-		case in == nil || p.credit > 0 && p.toServe.Len() > 0:
-			p.credit = max(p.credit-c.serve(rd, to, p.toServe.Pop()), -c.cfg.MaxFrame)
+		case p.link.InFlight()+c.out.size() >= c.window(to):
+			return
+		case in == nil || (p.credit > 0 && hasFetch):
+			served := c.serve(rd, to, p.toServe.Pop())
+			p.credit = max(p.credit-served, -c.cfg.MaxFrame)
 		default:
 			r := p.requests.Pop()
 			p.unsent -= int(r.size)
@@ -158,7 +162,9 @@ func (c *replica) put(rd *smr.Ready, to int, kind smr.Kind, encoded []byte, in *
 	if in != nil {
 		size += in.size()
 	}
-	if c.out.size() > 0 && (c.out.size()+size > c.peers[to].link.Chunk() || in != nil && !c.out.takes(in)) {
+	tooLarge := c.out.size()+size > c.peers[to].link.Chunk()
+	needsOwnMessage := in != nil && !c.out.takes(in)
+	if c.out.size() > 0 && (tooLarge || needsOwnMessage) {
 		c.send(rd, to)
 	}
 	c.out.items = append(c.out.items, encoded...)
@@ -190,7 +196,8 @@ func (c *replica) finishMessages(rd *smr.Ready, to int) {
 func (c *replica) send(rd *smr.Ready, to int) {
 	p := &c.peers[to]
 	p.header.seq = p.link.Seq() + 1
-	p.header.flags = uint64(flagIf(c.cfg.NonVoter, fromNonVoter) | flagIf(c.healthy, fromHealthy) | flagIf(c.donor == to, wantsSnapshot) | flagIf(p.slow, toSlow))
+	p.header.flags = uint64(flagIf(c.cfg.NonVoter, fromNonVoter) | flagIf(c.healthy, fromHealthy) |
+		flagIf(c.donor == to, wantsSnapshot) | flagIf(p.slow, toSlow))
 	head, body, place := c.out.finish(c.n, &p.header)
 	size := len(head) + len(body)
 	c.pacer.Sent(c.now, to, size)

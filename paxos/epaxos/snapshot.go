@@ -92,7 +92,9 @@ func decodeMeta(n int, index uint64, b []byte) (*meta, error) {
 			*list = append(*list, id)
 		}
 	}
-	ok := !r.Failed() && len(r.Rest()) == 0 && m.prefix.sum()+uint64(len(m.others)) == index && m.prefix.covers(m.base) && m.sealed.covers(m.base)
+	ok := !r.Failed() && len(r.Rest()) == 0
+	ok = ok && m.prefix.sum()+uint64(len(m.others)) == index
+	ok = ok && m.prefix.covers(m.base) && m.sealed.covers(m.base)
 	for owner, seq := range m.prefix {
 		ok = ok && seq <= m.base[owner]+maxReplaySpan
 	}
@@ -100,7 +102,8 @@ func decodeMeta(n int, index uint64, b []byte) (*meta, error) {
 		ok = ok && id.Seq(n) > m.prefix[id.Owner(n)]+1
 		if i > 0 {
 			before := m.others[i-1]
-			ok = ok && (before.Owner(n) < id.Owner(n) || before.Owner(n) == id.Owner(n) && before < id)
+			ascending := before.Owner(n) < id.Owner(n) || (before.Owner(n) == id.Owner(n) && before < id)
+			ok = ok && ascending
 		}
 	}
 	if !ok {

@@ -44,7 +44,9 @@ func (c *replica) StepParts(now smr.Time, sender smr.NodeID, head, body []byte) 
 	}
 	c.detector.Heard(now, from, p.index, !p.nonVoter)
 	// The peer needs an echo soon if a message is missing, or if entries without a reply fill its window.
-	p.owed = p.owed || p.received != 0 && m.seq > p.received+1 || len(m.entries) > 0 && p.replies.Len() == replies
+	gap := p.received != 0 && m.seq > p.received+1
+	unanswered := len(m.entries) > 0 && p.replies.Len() == replies
+	p.owed = p.owed || gap || unanswered
 	p.received = m.seq
 	p.committed[from] = max(p.committed[from], m.committed)
 	c.behind = c.behind || m.committed > c.committed[from]

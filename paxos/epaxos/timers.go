@@ -111,6 +111,7 @@ func (c *replica) Tick(now smr.Time) {
 	c.behind = true
 }
 
+// countPeers updates connected, healthy and slow.
 func (c *replica) countPeers() {
 	c.connected = c.countVoters(func(p *peer) bool { return p.alive }) >= c.majority
 	c.healthy = !c.cfg.NonVoter && c.countVoters(func(p *peer) bool { return p.responsive }) >= c.majority
@@ -137,6 +138,7 @@ func (c *replica) watch(owner int) {
 		l.laggingAt = c.committed[owner]
 		l.laggingSince = c.now
 	}
+	mayRecover := !c.cfg.NonVoter && !c.slow && c.connected
 	switch head := seq + 1; {
 	case head > c.known[owner]:
 		l.head = 0
@@ -150,7 +152,7 @@ func (c *replica) watch(owner int) {
 		l.head = head
 		l.since = c.now
 		l.backoff = 0
-	case !c.cfg.NonVoter && !c.slow && c.connected && c.now-l.since >= c.recoveryDelay(owner)+l.backoff:
+	case mayRecover && c.now-l.since >= c.recoveryDelay(owner)+l.backoff:
 		l.since = c.now
 		c.recoverFrom(owner, head)
 	}
@@ -164,7 +166,10 @@ func (c *replica) recoveryDelay(owner int) smr.Time {
 	if owner == c.self {
 		return delay
 	}
-	if p := &c.peers[owner]; p.alive && !p.nonVoter && !p.slow && (p.healthy || !c.healthy) {
+	p := &c.peers[owner]
+	keepsUp := p.alive && !p.nonVoter && !p.slow
+	noWorseOff := p.healthy || !c.healthy
+	if keepsUp && noWorseOff {
 		return timer.Hung(&c.cfg) + 4*c.voteTime()
 	}
 	for i, before := (owner+1)%c.n, 0; i != c.self && before < 4; i = (i + 1) % c.n {

@@ -81,7 +81,7 @@ func (k number) allows(v uint64) bool {
 	case count:
 		return v <= maxSeq*smr.MaxNodes
 	case ballot, optional:
-		return roles.Valid(b) || b.Round() == 0 && (v != 0 || k == optional)
+		return roles.Valid(b) || (b.Round() == 0 && (v != 0 || k == optional))
 	case recovery:
 		return roles.Valid(b)
 	case outcome:
@@ -255,8 +255,9 @@ func (m *message) decodeItems(items []byte) error {
 		m.numbers = slices.Grow(m.numbers, end-start)[:end] // Earlier items keep the old memory.
 		it.vectors = m.numbers[start:end]
 		r.Fill(it.vectors, maxSeq)
-		if r.Failed() || it.op == 0 || it.flags&^shape.flags != 0 || shape.global != (it.id == 0) ||
-			!shape.ballot.allows(b) || !shape.other.allows(other) {
+		badShape := it.op == 0 || it.flags&^shape.flags != 0 || shape.global != (it.id == 0)
+		badBallots := !shape.ballot.allows(b) || !shape.other.allows(other)
+		if r.Failed() || badShape || badBallots {
 			return malformed("item %d is invalid", len(m.items)+1)
 		}
 		m.items = append(m.items, it)

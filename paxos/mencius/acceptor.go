@@ -10,7 +10,7 @@ import (
 // duty is what the acceptor of one lane still has to tell the replica whose ballot it has promised.
 // A higher promise cancels it.
 type duty struct {
-	to int
+	to int // the position of that replica
 
 	// Phase 1b: the slots from unreported up to asked remain to be reported.
 	unreported, asked uint64
@@ -19,7 +19,7 @@ type duty struct {
 	// Phase 2b: the slots from lo to hi are accepted, and durable with Ready number.
 	lo, hi uint64
 	number uint64
-	ackDue bool
+	ackDue bool // it has not been told of the latest of them
 
 	rejected smr.Set // the peers to tell that their ballots are too low
 }
@@ -114,20 +114,28 @@ func (c *replica) promise(from, q int, b roles.Ballot, hi uint64) bool {
 
 // stepPrepare is phase 1b. The report follows when the promise is durable; see sendReport.
 func (c *replica) stepPrepare(i, q int, sp *span, h *header) {
-	if c.cfg.NonVoter || c.diskFull() || !c.promise(i, q, sp.ballot, sp.hi) {
+	if c.cfg.NonVoter || c.diskFull() {
+		return
+	}
+	if !c.promise(i, q, sp.ballot, sp.hi) {
 		return
 	}
 	// The request is repeated until the whole report has arrived. Start again only if nothing of it is
 	// in flight.
 	d, link := &c.lanes[q].duty, &c.peers[i].link
-	if echoed := h.echoLife == c.out.life && h.echo >= d.lastReport; d.asked == 0 || echoed || link.Echo() >= d.lastReport {
+	echoedNow := h.echoLife == c.out.life && h.echo >= d.lastReport
+	echoedBefore := link.Echo() >= d.lastReport
+	if d.asked == 0 || echoedNow || echoedBefore {
 		d.unreported, d.asked = sp.lo, sp.hi
 	}
 }
 
 // stepAccept is phase 2b of a revocation.
 func (c *replica) stepAccept(i, q int, sp *span, entries []window.Encoded) {
-	if c.diskFull() || !c.promise(i, q, sp.ballot, sp.hi) {
+	if c.diskFull() {
+		return
+	}
+	if !c.promise(i, q, sp.ballot, sp.hi) {
 		return
 	}
 	l, hi := &c.lanes[q], min(sp.hi, c.upTo(q, c.limit()))
@@ -138,7 +146,8 @@ func (c *replica) stepAccept(i, q int, sp *span, entries []window.Encoded) {
 		c.accept(q, s, sp.ballot, dataOf(take(&entries, s)))
 	}
 	d := &l.duty
-	if d.hi == 0 || sp.lo > d.hi+c.n || hi+c.n < d.lo {
+	leavesGap := sp.lo > d.hi+c.n || hi+c.n < d.lo
+	if d.hi == 0 || leavesGap {
 		d.lo, d.hi = sp.lo, hi
 	}
 	d.lo = min(d.lo, sp.lo)
@@ -209,7 +218,9 @@ func (c *replica) full(q int) bool { return c.lanes[q].bytes >= 2*c.cfg.Inflight
 // were in flight when the lane became full. The slots that are applied next always fit, because
 // nothing else would free any memory.
 func (c *replica) hasRoom(q int, s uint64) bool {
-	if !c.diskFull() && (c.lanes[q].bytes < 4*c.cfg.Inflight || s <= c.applied+c.n) {
+	withinLimit := c.lanes[q].bytes < 4*c.cfg.Inflight
+	appliedNext := s <= c.applied+c.n
+	if !c.diskFull() && (withinLimit || appliedNext) {
 		return true
 	}
 	c.reached(probe.MenciusNoRoom)

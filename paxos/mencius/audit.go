@@ -26,19 +26,24 @@ func (c *replica) auditLane(p *replica, q int) error {
 	l, theirs := &c.lanes[q], &p.lanes[q]
 	r, d := &l.revocation, &l.duty
 	for _, s := range [...]uint64{max(d.lo, l.open), d.hi} {
-		if sl := c.slots.peek(s); d.ackDue && l.open <= s && s <= d.hi && !sl.chosen && (sl.ballot != l.promised || sl.number > d.number) {
+		sl := c.slots.peek(s)
+		due := d.ackDue && l.open <= s && s <= d.hi && !sl.chosen
+		unsupported := sl.ballot != l.promised || sl.number > d.number
+		if due && unsupported {
 			return fmt.Errorf("is about to acknowledge slot %d in ballot %v without a durable acceptance", s, l.promised)
 		}
 	}
 	for s := r.lo; r.Phase != roles.Idle && s <= r.hi && s < r.lo+roles.AuditedSlots*c.n; s += c.n {
 		sl := p.slots.peek(s)
 		a := roles.Acceptor{Promised: roles.Ballot(p.Promised(r.hi)), Accepted: sl.ballot}
+		promisePending := a.Promised == r.Ballot && !p.durable(theirs.promiseN)
+		votePending := sl.ballot == r.Ballot && !p.durable(sl.number)
 		switch {
-		case r.Promises.Has(p.self) && (!a.Supports(r.Ballot, c.planned(r, s).ballot) || a.Promised == r.Ballot && !p.durable(theirs.promiseN)):
+		case r.Promises.Has(p.self) && (!a.Supports(r.Ballot, c.planned(r, s).ballot) || promisePending):
 			return fmt.Errorf("counts a promise of ballot %v in slot %d that the durable state of %v does not support", r.Ballot, s, p.cfg.ID)
 		case r.Phase != roles.Accepting || s >= r.peers[p.self].unanswered:
 		case sl.chosen || s <= p.commit || p.recovered > 0: // A chosen slot needs no vote, and a restart may forget that it is chosen.
-		case sl.ballot < r.Ballot || sl.ballot == r.Ballot && !p.durable(sl.number):
+		case sl.ballot < r.Ballot || votePending:
 			return fmt.Errorf("counts an acceptance of slot %d in ballot %v that %v has not durably given", s, r.Ballot, p.cfg.ID)
 		}
 	}
@@ -52,7 +57,9 @@ func (c *replica) AuditRestart(previous smr.Core) error {
 		return fmt.Errorf("forgot in a restart that it may have used its slots up to %d", old.reserved)
 	}
 	for q := range c.lanes {
-		if was, is := &old.lanes[q], &c.lanes[q]; was.through > c.commit && (is.promised < was.promised || is.through < was.through) {
+		was, is := &old.lanes[q], &c.lanes[q]
+		regressed := is.promised < was.promised || is.through < was.through
+		if was.through > c.commit && regressed {
 			return fmt.Errorf("lost its promise of ballot %v up to slot %d in a restart", was.promised, was.through)
 		}
 	}

@@ -27,7 +27,9 @@ func (c *replica) chooseSources() {
 		c.waitingAt = c.now
 	}
 	c.waiting = c.top > c.commit
-	c.stalled = c.waiting && (c.behind || c.now-c.waitingAt > 2*(c.cfg.Heartbeat+c.slowest+c.detector.EntryTime()))
+	expected := c.cfg.Heartbeat + c.slowest + c.detector.EntryTime()
+	overdue := c.now-c.waitingAt > 2*expected
+	c.stalled = c.waiting && (c.behind || overdue)
 	c.needsSnapshot = false
 	for i := range c.peers {
 		c.peers[i].asked = false
@@ -50,7 +52,8 @@ func (c *replica) chooseSources() {
 // for slots that it would not send otherwise.
 func (c *replica) sourceOf(q int) int {
 	l := &c.lanes[q]
-	if c.diskFull() || c.full(q) && l.open > c.applied+c.n {
+	canWait := l.open > c.applied+c.n
+	if c.diskFull() || (c.full(q) && canWait) {
 		return nobody
 	}
 	source := nobody
@@ -156,7 +159,8 @@ func (c *replica) requestLimit(q int) uint64 {
 // It need not if the slot waits for a notice, or if a suggestion would be refused.
 func (c *replica) missing(l *lane, s uint64) bool {
 	sl := c.slots.peek(s)
-	return !sl.chosen && (s <= l.known || sl.ballot == 0 && s > l.through)
+	acceptable := sl.ballot == 0 && s > l.through
+	return !sl.chosen && (s <= l.known || acceptable)
 }
 
 // firstMissing returns the first slot of lane q that is missing, or a slot that its owner has not sent.

@@ -120,10 +120,10 @@ func describe(frame []byte) string {
 	if heartbeat {
 		parts = append(parts, "heartbeat")
 	}
-	if m.flags&flagAck != 0 || heartbeat && m.accepted > m.commit {
+	if m.flags&flagAck != 0 || (heartbeat && m.accepted > m.commit) {
 		parts = append(parts, fmt.Sprintf("ack up to %d", m.accepted))
 	}
-	if m.flags&flagNotice != 0 || heartbeat && m.known > m.commit {
+	if m.flags&flagNotice != 0 || (heartbeat && m.known > m.commit) {
 		parts = append(parts, fmt.Sprintf("notice up to %d", m.known))
 	}
 	if m.through > m.commit {

@@ -40,7 +40,7 @@ func (c *replica) startHealth() {
 		p.header.flags = flagActive | flagHears
 		p.header.prompt = all
 	}
-	c.overdueT = c.now
+	c.overdueAt = c.now
 	c.detector.Reset(c.now)
 	c.review()
 }

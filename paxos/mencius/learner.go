@@ -14,18 +14,18 @@ const maxReadyEntries = 1024
 
 // learner tracks the progress of the log as a whole.
 type learner struct {
-	top       uint64 // the highest slot known to be in use; all slots up to here must be resolved
-	lastEntry uint64 // the highest slot that has had an entry
-	commit    uint64 // all slots up to here are chosen
-	delivered uint64 // all slots up to here were returned in Ready.Committed
-	applied   uint64
+	top       uint64     // the highest slot known to be in use; all slots up to here must be resolved
+	lastEntry uint64     // the highest slot that has had an entry
+	commit    uint64     // all slots up to here are chosen
+	delivered uint64     // all slots up to here were returned in Ready.Committed
+	applied   uint64     // all slots up to here are applied; applied <= delivered <= commit <= top
 	unapplied int        // the number of entries after that slot
 	lastOwner smr.NodeID // of the last value delivered
 
 	// Peers also report slots that this replica expects to hear of from their owners.
-	rumor    uint64   // the highest one
-	overdue  uint64   // the value of rumor at ...
-	overdueT smr.Time // ... this time
+	rumor     uint64   // the highest one
+	overdue   uint64   // the value of rumor at ...
+	overdueAt smr.Time // ... this time
 }
 
 // useUpTo records that slot s is in use. This replica's unused slots before it will be skipped.
@@ -56,9 +56,9 @@ func (c *replica) noteTop(i int, h *header) {
 
 // adoptRumor accepts the reports of slots in use that their owners have not confirmed in time.
 func (c *replica) adoptRumor() {
-	if c.now-c.overdueT >= c.cfg.ElectionMin {
+	if c.now-c.overdueAt >= c.cfg.ElectionMin {
 		c.raiseTop(c.overdue)
-		c.overdue, c.overdueT = c.rumor, c.now
+		c.overdue, c.overdueAt = c.rumor, c.now
 	}
 }
 
@@ -91,7 +91,9 @@ func (c *replica) stepLearn(q int, sp *span, entries []window.Encoded) {
 	s, hi := max(sp.lo, c.lanes[q].open), min(sp.hi, c.limit())
 	for ; s <= hi; s += c.n {
 		data := dataOf(take(&entries, s))
-		if sl := c.slots.peek(s); len(data) > 0 && sl.size == 0 && !sl.chosen && !c.hasRoom(q, s) {
+		sl := c.slots.peek(s)
+		needsRoom := len(data) > 0 && sl.size == 0 && !sl.chosen
+		if needsRoom && !c.hasRoom(q, s) {
 			break
 		}
 		if q == c.self && s >= c.next {
@@ -110,7 +112,9 @@ func (c *replica) noteChosen(q int, voided, known uint64) {
 		return
 	}
 	for s := max(c.after(q, max(voided, l.known)), l.open); s <= min(known, c.lastEntry); s += c.n {
-		if sl := c.slots.peek(s); !sl.chosen && (sl.size > 0 || sl.ballot == l.first) {
+		sl := c.slots.peek(s)
+		fromOwner := sl.size > 0 || sl.ballot == l.first
+		if !sl.chosen && fromOwner {
 			c.choose(s, sl)
 		}
 	}

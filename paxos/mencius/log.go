@@ -48,9 +48,9 @@ type storage struct {
 	checkpoint bool     // the next Ready must write a checkpoint that is based on it
 	pins       []uint64 // the indexes of the snapshots that may be in progress, in ascending order
 
-	runs    []run // scratch space for writeRecords
-	noops   []span
-	extends []int // for each lane, its last span in noops
+	runs    []run  // scratch space for writeRecords
+	noops   []span // the promises and accepted no-ops of the record being written or replayed
+	extends []int  // for each lane, its last span in noops
 }
 
 // write is the state of the replica when it returned a Ready with records.
@@ -61,6 +61,7 @@ type write struct {
 	stored, values        uint64
 }
 
+// durable reports whether the Ready with the given number is on the disk.
 func (c *replica) durable(number uint64) bool { return number <= c.synced.number }
 
 // mustWrite reports whether the next Ready is certain to have records.
@@ -119,8 +120,10 @@ func (c *replica) writeRecords(rd *smr.Ready) {
 		c.reached(probe.MenciusCheckpointSkipped)
 		c.checkpoint = false
 	}
-	if c.checkpoint || c.commit > c.marked+maxOpen ||
-		c.reserved < c.next+minRounds/4*c.n && c.reservation() > c.reserved && !c.diskFull() {
+	needsMark := c.commit > c.marked+maxOpen
+	runningOut := c.reserved < c.next+minRounds/4*c.n
+	needsReservation := runningOut && c.reservation() > c.reserved && !c.diskFull()
+	if c.checkpoint || needsMark || needsReservation {
 		c.sync = max(c.sync, smr.SyncEntries)
 	}
 	if !c.mustWrite() {
@@ -144,7 +147,11 @@ func (c *replica) writeRecords(rd *smr.Ready) {
 		spans = nil
 	}
 	c.record(rd, recordVotes, c.commit, spans, c.runs[len(c.runs)-1])
-	c.writes.Push(write{c.number, c.now, c.commit, c.top, c.reserved, c.stored, c.values})
+	c.writes.Push(write{
+		number: c.number, at: c.now,
+		commit: c.commit, top: c.top, reserved: c.reserved,
+		stored: c.stored, values: c.values,
+	})
 	c.marked = c.commit
 	c.markable = c.commit
 	c.dirty = c.dirty[:0]
@@ -175,6 +182,7 @@ func (c *replica) collect() {
 	}
 }
 
+// collectSlot adds the vote in slot s to the last run or span if it is adjacent, and otherwise starts one.
 func (c *replica) collectSlot(s uint64) {
 	sl := c.slots.peek(s)
 	if sl.exists() {
@@ -186,7 +194,9 @@ func (c *replica) collectSlot(s uint64) {
 	if sl.ballot == 0 {
 		return
 	}
-	if k := &c.extends[c.ownerOf(s)]; *k != nobody && c.noops[*k].hi+c.n == s && c.noops[*k].ballot == sl.ballot {
+	k := &c.extends[c.ownerOf(s)]
+	continuesSpan := *k != nobody && c.noops[*k].hi+c.n == s && c.noops[*k].ballot == sl.ballot
+	if continuesSpan {
 		c.noops[*k].hi = s
 	} else {
 		*k = len(c.noops)
@@ -194,6 +204,7 @@ func (c *replica) collectSlot(s uint64) {
 	}
 }
 
+// record appends one record to rd.
 func (c *replica) record(rd *smr.Ready, kind byte, commit uint64, spans []span, entries run) {
 	start := len(c.out.heads)
 	c.out.heads = appendSpans(codec.AppendNumbers(append(c.out.heads, kind), commit, c.top, c.reserved), spans)
@@ -211,7 +222,7 @@ type record struct {
 
 // parseRecord decodes all of a record but its entries. It reuses the slice spans.
 func parseRecord(b []byte, spans []span) (rec record, err error) {
-	if len(b) == 0 || b[0] != recordVotes && b[0] != recordCheckpoint {
+	if len(b) == 0 || (b[0] != recordVotes && b[0] != recordCheckpoint) {
 		return rec, malformed("a record of %d bytes has no valid type", len(b))
 	}
 	r := reader{codec.NewReader(b[1:])}
@@ -222,7 +233,9 @@ func parseRecord(b []byte, spans []span) (rec record, err error) {
 		return rec, malformed("a record is truncated or has an invalid field")
 	}
 	for i := range rec.spans {
-		if sp := &rec.spans[i]; sp.op != opPromise && sp.op != opAccept || sp.other != 0 {
+		sp := &rec.spans[i]
+		unknownType := sp.op != opPromise && sp.op != opAccept
+		if unknownType || sp.other != 0 {
 			return rec, malformed("a record has a span of the type %d", sp.op)
 		}
 	}

@@ -29,8 +29,8 @@ type owner struct {
 	pending   int                  // bytes of the proposals in both queues
 	suggested uint64               // bytes of all suggestions so far
 
-	decided []smr.Decision
-	lost    []smr.Tag
+	decided []smr.Decision // for the next Ready
+	lost    []smr.Tag      // for the next Ready
 }
 
 // proposal is a value that this replica has suggested and not yet delivered. It has its own reference
@@ -38,19 +38,20 @@ type owner struct {
 type proposal struct {
 	entry
 	slot    uint64
-	tag     smr.Tag // 0 if the proposal has moved to another slot
-	start   uint64  // owner.suggested before this suggestion
-	learner roles.Learner
+	tag     smr.Tag       // 0 if the proposal has moved to another slot
+	start   uint64        // owner.suggested before this suggestion
+	learner roles.Learner // counts the acceptances in the owner's ballot
 }
 
 // Propose implements smr.Core.
 func (c *replica) Propose(now smr.Time, tag smr.Tag, data []byte) error {
+	exceedsInflight := c.pending > 0 && c.pending+len(data) > c.cfg.Inflight
 	switch limit := c.cfg.MaxFrame - smr.Overhead; {
 	case len(data) > limit:
 		return fmt.Errorf("mencius: an entry of %d bytes exceeds the limit of %d", len(data), limit)
 	case !c.active:
 		return smr.ErrNotLeader
-	case c.pending > 0 && c.pending+len(data) > c.cfg.Inflight, c.displaced.Len() > 0, !c.maySuggest():
+	case exceedsInflight, c.displaced.Len() > 0, !c.maySuggest():
 		return smr.ErrFull
 	}
 	c.now = now
@@ -71,7 +72,8 @@ func (c *replica) suggest(tag smr.Tag, data []byte) {
 	}
 	c.next += c.n
 	e := c.slots.encode(s, b, data)
-	c.store(c.self, s, b, e).mine = true
+	sl := c.store(c.self, s, b, e)
+	sl.mine = true
 	c.proposals.Push(proposal{entry: e.share(), slot: s, tag: tag, start: c.suggested, learner: roles.Learner{Ballot: b}})
 	c.pending += e.bytes()
 	c.suggested += uint64(e.bytes())

@@ -142,7 +142,8 @@ func (c *replica) Replay(b []byte) error {
 
 func (c *replica) replaySpan(sp *span) error {
 	q := c.ownerOf(sp.lo)
-	if (sp.hi-sp.lo)%c.n != 0 || sp.op == opAccept && sp.hi > c.commit+replayHorizon {
+	tooFar := sp.op == opAccept && sp.hi > c.commit+replayHorizon
+	if (sp.hi-sp.lo)%c.n != 0 || tooFar {
 		return malformed("a record has the invalid range of slots %d to %d", sp.lo, sp.hi)
 	}
 	if l := &c.lanes[q]; sp.op == opPromise {

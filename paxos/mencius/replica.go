@@ -58,13 +58,13 @@ type replica struct {
 	self   int    // this replica's position in cfg.Peers
 	n      uint64 // the number of replicas, which is the distance between two slots of a lane
 	others []int  // the positions of its peers
-	quorum int
+	quorum int    // the size of a majority
 	rng    *rand.Rand
 
-	started bool
+	started bool     // Start has been called, so the log is replayed
 	now     smr.Time // the time of the last input
 
-	slots slots
+	slots slots  // the in-memory log
 	lanes []lane // by the position of the owner
 	peers []peer // by position; the element for this replica is unused
 
@@ -87,11 +87,11 @@ type lane struct {
 	bytes int          // of the entries that are stored but not applied
 
 	// The acceptor. One promise covers all slots up to through.
-	promised roles.Ballot
-	through  uint64
-	promiseN uint64 // the Ready that logs the promise
-	unacked  uint64 // the first slot that this replica cannot acknowledge to the owner yet
-	acked    uint64 // the last suggestion before that slot that it has accepted
+	promised roles.Ballot // never decreases
+	through  uint64       // never decreases, so a higher ballot also covers the slots of earlier promises
+	promiseN uint64       // the Ready that logs the promise
+	unacked  uint64       // the first slot that this replica cannot acknowledge to the owner yet
+	acked    uint64       // the last suggestion before that slot that it has accepted
 	duty     duty
 
 	// The learner.
@@ -100,8 +100,8 @@ type lane struct {
 	voided uint64 // the owner has reported that its values after this slot ...
 	known  uint64 // ... and up to this slot are chosen
 
-	source     int // the peer that is being asked for slots of this lane, or nobody
-	revocation revocation
+	source     int        // the peer that is being asked for slots of this lane, or nobody
+	revocation revocation // this replica's attempt to revoke slots of the lane
 }
 
 // nobody is the position that stands for no replica.
@@ -112,12 +112,12 @@ type peer struct {
 	id smr.NodeID
 
 	// Its messages.
-	header  header // of its newest message
-	seen    bool   // a message has arrived since this replica started
-	wants   []span // the slots that it lacks, according to its newest reply
-	counted uint64 // its acknowledgements of our slots up to here are counted
-	echoes  fifo.Queue[echo]
-	echo    echo // its newest message whose effects are durable
+	header  header           // of its newest message
+	seen    bool             // a message has arrived since this replica started
+	wants   []span           // the slots that it lacks, according to its newest reply
+	counted uint64           // its acknowledgements of our slots up to here are counted
+	echoes  fifo.Queue[echo] // its messages whose effects wait for the disk, oldest first
+	echo    echo             // its newest message whose effects are durable
 
 	// Our messages.
 	link    flow.Link

@@ -27,7 +27,7 @@ type revocation struct {
 	ahead       uint64
 	top, values uint64 // of the replica, at the start
 
-	failures  int
+	failures  int      // the preemptions since the last success
 	notBefore smr.Time // the next attempt waits until then
 	othersAt  smr.Time // when there was last a sign that another replica is revoking this lane
 	othersTo  uint64   // owner.revoked at that time; only in this replica's own lane
@@ -48,6 +48,7 @@ type progress struct {
 	retryAt     smr.Time // a request is not repeated before this time
 }
 
+// planned returns the proposal of r for slot s, which must be in its range.
 func (c *replica) planned(r *revocation, s uint64) *choice {
 	return &r.plan[len(r.plan)-1-int((r.hi-s)/c.n)]
 }
@@ -63,7 +64,8 @@ func (c *replica) runRevocations() {
 		if r.Phase != roles.Idle && !r.voted && c.durable(r.number) {
 			c.voteForOwnBallot(q)
 		}
-		if r.Phase == roles.Idle && c.active && c.joined && c.now >= r.notBefore {
+		mayStart := c.active && c.joined && c.now >= r.notBefore
+		if r.Phase == roles.Idle && mayStart {
 			c.considerRevoking(q)
 		}
 	}
@@ -87,8 +89,10 @@ func (c *replica) considerRevoking(q int) {
 	}
 	// The last resort covers views that stay inconsistent. Replicas take turns by their positions.
 	if r.Phase == roles.Idle && c.stalled && l.open == c.commit+1 {
-		wait := 2*c.cfg.ElectionMax + 2*c.detector.Patience() + 8*c.detector.QuorumLag() + 2*c.slowest + smr.Time(c.self)*c.cfg.Heartbeat
-		if c.now-max(c.waitingAt, r.othersAt, c.activeAt) >= wait {
+		detection := 2*c.cfg.ElectionMax + 2*c.detector.Patience()
+		repair := 8*c.detector.QuorumLag() + 2*c.slowest
+		turn := smr.Time(c.self) * c.cfg.Heartbeat
+		if c.now-max(c.waitingAt, r.othersAt, c.activeAt) >= detection+repair+turn {
 			c.revoke(q, c.top, c.top, probe.MenciusStallRevoked)
 		}
 	}
@@ -139,6 +143,7 @@ func (c *replica) revoke(q int, needed, hi uint64, reason probe.ID) {
 	c.beginPhase(r)
 }
 
+// beginPhase forgets the votes of the previous phase.
 func (c *replica) beginPhase(r *revocation) {
 	r.number = c.lastNumber()
 	r.voted = false
@@ -206,7 +211,8 @@ func (c *replica) stepPromise(i, q int, sp *span, entries []window.Encoded) {
 		if e != nil {
 			b = roles.Ballot(e.Ballot)
 		}
-		if best.ballot != 0 && b != 0 && (best.size == 0) != (len(dataOf(e)) == 0) {
+		valuesDiffer := (best.size == 0) != (len(dataOf(e)) == 0)
+		if best.ballot != 0 && b != 0 && valuesDiffer {
 			c.reached(probe.MenciusReportsDiffer)
 		}
 		if roles.Adopts(best.ballot, b) {
@@ -286,11 +292,13 @@ func (c *replica) preempted(q int, higher roles.Ballot) {
 	c.reached(probe.MenciusPreempted)
 	c.endRevocation(r)
 	pause := (c.cfg.Heartbeat/4 + min(c.detector.QuorumLag(), 4*c.cfg.ElectionMax)) << min(r.failures, 4)
-	r.notBefore = c.now + 1 + pause/2 + smr.Time(c.rng.Int64N(int64(pause)+1))
+	jitter := smr.Time(c.rng.Int64N(int64(pause) + 1))
+	r.notBefore = c.now + 1 + pause/2 + jitter
 	r.othersAt = c.now
 	r.failures++
 }
 
+// endRevocation makes r idle and releases the entries of its plan.
 func (c *replica) endRevocation(r *revocation) {
 	for i := range r.plan {
 		r.plan[i].drop()

@@ -17,7 +17,7 @@ const (
 
 // output holds the buffers that a Ready refers to.
 type output struct {
-	life  uint32
+	life  uint32 // identifies this incarnation in messages; random and never 0
 	heads []byte // of all messages and records
 	body  body   // of the message being built
 	bytes int    // of the bodies for the current peer
@@ -44,7 +44,7 @@ type body struct {
 
 // add appends an entry, unless the body would exceed limit. The first entry fits if limit is not 0.
 func (b *body) add(e *entry, limit int) bool {
-	if limit == 0 || b.size > 0 && b.size+e.bytes() > limit {
+	if limit == 0 || (b.size > 0 && b.size+e.bytes() > limit) {
 		return false
 	}
 	if !b.copied {
@@ -113,7 +113,8 @@ func (c *replica) sendMessages(rd *smr.Ready) {
 		}
 		c.sendSuggestions(rd, i)
 		c.sendReply(rd, i)
-		if p.header.flags&flagSnapshot != 0 && p.header.commit < c.slots.released && c.hears(i) {
+		needsSnapshot := p.header.flags&flagSnapshot != 0 && p.header.commit < c.slots.released
+		if needsSnapshot && c.hears(i) {
 			c.reached(probe.MenciusSnapshotWanted)
 			rd.SnapshotTo = append(rd.SnapshotTo, p.id)
 		}
@@ -138,7 +139,10 @@ func (c *replica) pack(sp *span, hi uint64, limit int) bool {
 			noop = !sl.exists()
 			suits = !noop || sl.ballot == sp.other
 		}
-		if !suits || !noop && !c.out.body.add(&sl.entry, limit) {
+		if !suits {
+			break
+		}
+		if !noop && !c.out.body.add(&sl.entry, limit) {
 			break
 		}
 	}
@@ -252,7 +256,10 @@ func (c *replica) appendVotes(spans []span, i, q int) []span {
 		spans = append(spans, span{op: opAccepted, lo: d.lo, hi: d.hi, ballot: l.promised})
 		p.hurry(smr.Replication)
 	}
-	if r.Phase != roles.Preparing || !r.voted || r.Promises.Has(i) || p.header.flags&flagNonVoter != 0 {
+	if r.Phase != roles.Preparing || !r.voted {
+		return spans
+	}
+	if r.Promises.Has(i) || p.header.flags&flagNonVoter != 0 {
 		return spans
 	}
 	if at := &r.peers[i]; p.link.Echo() >= at.seq && c.now >= at.retryAt {
@@ -306,14 +313,23 @@ func (c *replica) needsReply(i int) bool {
 	p := &c.peers[i]
 	if t := &p.told; c.hears(i) {
 		skipped := c.hidden - t.hidden
-		if c.lastKept > t.kept || skipped > skipRounds*c.n || skipped > 0 && (c.relayed || c.stored-t.stored > uint64(c.cfg.Inflight/4)) {
+		noticeDue := c.lastKept > t.kept
+		muchStored := c.stored-t.stored > uint64(c.cfg.Inflight/4)
+		skipsDue := skipped > skipRounds*c.n || (skipped > 0 && (c.relayed || muchStored))
+		if noticeDue || skipsDue {
 			p.hurry(smr.Replication)
 		}
-		if c.top > t.top && c.ownerOf(c.top) != i && c.ownerOf(c.top) != c.self && !p.header.prompt.Has(c.ownerOf(c.top)) {
-			p.hurry(smr.Replication) // The peer may not hear of this slot from its owner.
+		if c.top > t.top && c.mayMiss(i, c.top) {
+			p.hurry(smr.Replication)
 		}
 	}
 	return p.urgent || c.now >= p.probeAt || p.echo.seq != p.told.echo || c.flagsFor(i) != p.told.flags
+}
+
+// mayMiss reports whether slot s belongs to a third replica, from which peer i may not hear of it.
+func (c *replica) mayMiss(i int, s uint64) bool {
+	q := c.ownerOf(s)
+	return q != i && q != c.self && !c.peers[i].header.prompt.Has(q)
 }
 
 // flagsFor returns the flags that describe this replica to peer i.
@@ -360,7 +376,10 @@ func (c *replica) build(rd *smr.Ready, i int, kind smr.Kind, role role, spans ..
 		h.echo = p.echo.seq
 		h.held = c.now - p.echo.arrived
 		was := p.told
-		p.told = told{flags: h.flags, echo: p.echo.seq, acked: l.acked, hidden: c.hidden, kept: c.lastKept, top: c.top, stored: c.stored}
+		p.told = told{
+			flags: h.flags, echo: p.echo.seq, acked: l.acked, kept: c.lastKept,
+			hidden: c.hidden, top: c.top, stored: c.stored,
+		}
 		p.urgent = false
 		p.kind = smr.Heartbeat
 		h.flags |= flagAck.when(l.acked > was.acked) | flagNotice.when(c.lastKept > was.kept)

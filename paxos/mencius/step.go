@@ -67,7 +67,9 @@ func (c *replica) validateEntries(m *message) error {
 	for i := range m.entries {
 		e, sp := &m.entries[i], &m.spans[len(m.spans)-1]
 		b := roles.Ballot(e.Ballot)
-		if (e.Index-sp.lo)%c.n != 0 || !c.validEntry(e) || sp.op == opSuggest && b.Round() != 0 {
+		wrongLane := (e.Index-sp.lo)%c.n != 0
+		wrongBallot := sp.op == opSuggest && b.Round() != 0
+		if wrongLane || !c.validEntry(e) || wrongBallot {
 			return malformed("the entry for slot %d in ballot %v does not belong in %s", e.Index, b, describeSpan(sp, nil))
 		}
 	}
@@ -76,9 +78,11 @@ func (c *replica) validateEntries(m *message) error {
 
 // validEntry reports whether a replica of this cluster can have stored e.
 func (c *replica) validEntry(e *window.Encoded) bool {
+	if e.Index == 0 || e.Membership || len(e.Data) > c.cfg.MaxFrame-smr.Overhead {
+		return false
+	}
 	b := roles.Ballot(e.Ballot)
-	return e.Index > 0 && !e.Membership && len(e.Data) <= c.cfg.MaxFrame-smr.Overhead &&
-		(b == c.lanes[c.ownerOf(e.Index)].first || b == learned || roles.Valid(b))
+	return b == c.lanes[c.ownerOf(e.Index)].first || b == learned || roles.Valid(b)
 }
 
 // step handles a valid message from peer i.
@@ -125,7 +129,8 @@ func (c *replica) step(i int, m *message) {
 		p.backlog = c.commit
 	}
 	const watched = flagActive | flagNonVoter | flagHung | flagHears
-	if silent || !p.seen || (h.flags^p.header.flags)&watched != 0 || h.prompt != p.header.prompt || h.vouched != p.header.vouched {
+	viewChanged := (h.flags^p.header.flags)&watched != 0 || h.prompt != p.header.prompt || h.vouched != p.header.vouched
+	if silent || !p.seen || viewChanged {
 		c.reviewAt = c.now
 	}
 	p.header = *h

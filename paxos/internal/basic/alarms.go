@@ -43,7 +43,8 @@ func (c *replica) fireAlarms(now smr.Time) {
 	}
 	c.dueSlots = c.dueSlots[:0]
 	for len(c.alarms) > 0 && (c.alarms[0].Key <= now || !c.isPending(c.alarms[0])) {
-		if a := c.alarms.Pop(); c.isPending(a) {
+		a := c.alarms.Pop()
+		if c.isPending(a) {
 			c.dueSlots = append(c.dueSlots, a.Value)
 		}
 	}

@@ -43,7 +43,8 @@ func (c *replica) Room() int {
 		c.crowdedUntil = c.now + c.patience()
 		return 0
 	}
-	needed, responsive := max(c.q1, c.q2)-1, 0
+	needed := max(c.q1, c.q2) - 1
+	responsive := 0
 	for _, i := range c.others {
 		if c.responsive(c.now, i) {
 			responsive++
@@ -55,7 +56,8 @@ func (c *replica) Room() int {
 		// Phase 1 takes a round trip too, so both phases together may hold two windows. With a
 		// limit for each phase they would take turns, and the link would be idle in between.
 		unsent := p.unsent + c.preparing - p.link.Window()
-		a.Add(&p.link, unsent, (responsive < needed || c.responsive(c.now, i)) && !c.overestimated(i))
+		counts := responsive < needed || c.responsive(c.now, i)
+		a.Add(&p.link, unsent, counts && !c.overestimated(i))
 	}
 	return a.Room(needed)
 }
@@ -87,12 +89,14 @@ func (c *replica) crowded() bool {
 	open := min(int(c.used-c.commit), c.attempts*len(c.peers)) * size
 	for i := range c.peers {
 		// If no peer is responsive, long queues are the likely cause, so none is ignored.
-		if i == c.self || widest > 0 && !c.responsive(c.now, i) {
+		if i == c.self || (widest > 0 && !c.responsive(c.now, i)) {
 			continue
 		}
 		p := &c.peers[i]
 		limit := c.pacer.Window(i, c.syncTime())
-		if max(limit, widest) == c.cfg.Inflight || limit < widest/slowLinkRatio && c.now >= p.proposesUntil {
+		unlimited := max(limit, widest) == c.cfg.Inflight
+		slowBystander := limit < widest/slowLinkRatio && c.now >= p.proposesUntil
+		if unlimited || slowBystander {
 			continue
 		}
 		if open > 2*limit || p.link.InFlight()+p.unsent+c.preparing >= 2*limit {
@@ -129,7 +133,9 @@ func (c *replica) congested(i int) bool { return c.peers[i].link.Window() < c.cf
 // because they may answer the requests that the message echoes.
 func (c *replica) stepHeader(now smr.Time, i int, h header) {
 	p := &c.peers[i]
-	if step := (h.seq - p.received) & seqMask; p.received != 0 && step > 1 && step < seqMask/2 {
+	step := (h.seq - p.received) & seqMask
+	gap := p.received != 0 && step > 1 && step < seqMask/2
+	if gap {
 		p.sent = min(p.sent, now-c.cfg.Heartbeat) // a message is missing, so send the echo at once
 		c.inquireUpTo = c.used
 	}
@@ -158,7 +164,8 @@ func (c *replica) stepHeader(now smr.Time, i int, h header) {
 		return
 	}
 	for p.asked.Len() > 0 && p.asked.Front().seq <= echo {
-		switch r := p.asked.Pop(); {
+		r := p.asked.Pop()
+		switch {
 		case !c.awaited(i, &r):
 		case r.op == OpFetch:
 			c.at(r.slot).fetchedFrom = smr.None // the fetch timer asks again

@@ -137,11 +137,16 @@ func describeRecord(b []byte) string {
 func (c *replica) AuditPeer(other smr.Core) error {
 	p, first := other.(*replica), c.commit+1
 	for s := first; s < first+roles.AuditedSlots && c.holds(s) && p.holds(s); s++ {
-		switch a, in := c.at(s).attempt, p.at(s); {
-		case a == nil || a.Phase == roles.Idle:
-		case in.chosen || in.Accepted != 0 && (p.log.At(s).Number == replayed || in.Promised < a.Ballot):
+		a, in := c.at(s).attempt, p.at(s)
+		if a == nil || a.Phase == roles.Idle {
+			continue
+		}
+		mayHaveLearned := in.Accepted != 0 && (p.log.At(s).Number == replayed || in.Promised < a.Ballot)
+		promisePending := in.Promised == a.Ballot && in.Accepted < a.Ballot && !p.promiseOnDisk(in)
+		switch {
+		case in.chosen || mayHaveLearned:
 			// The peer may have learned the chosen value, and a checkpoint then drops the promise.
-		case a.Promises.Has(p.self) && (!in.Supports(a.Ballot, a.Adopted) || in.Promised == a.Ballot && in.Accepted < a.Ballot && !p.promiseOnDisk(in)):
+		case a.Promises.Has(p.self) && (!in.Supports(a.Ballot, a.Adopted) || promisePending):
 			return fmt.Errorf("counts a promise of ballot %v in slot %d that the durable state of %v does not support", a.Ballot, s, p.cfg.ID)
 		case a.Learner.Acceptors.Has(p.self) && in.Accepted < a.Ballot:
 			return fmt.Errorf("counts an acceptance of slot %d in ballot %v that %v has not given", s, a.Ballot, p.cfg.ID)

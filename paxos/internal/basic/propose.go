@@ -15,15 +15,15 @@ import (
 type attempt struct {
 	roles.Proposer
 	slot     uint64
-	value    uint64  // our value's number in the valueStore; 0 is a no-op that fills a gap
-	offered  bool    // our value was sent in an accept request for this slot, so it may be chosen here
-	rejects  smr.Set // the acceptors that rejected Ballot
-	fromLog  bool    // the value of Adopted is the one in the local log
-	adopted  []byte  // the value of Adopted, unless fromLog is set
-	sum      uint32  // the checksum of adopted
-	failures int     // the number of abandoned ballots
-	repeated int     // the number of retransmissions in this phase
-	sent     smr.Time
+	value    uint64   // our value's number in the valueStore; 0 is a no-op that fills a gap
+	offered  bool     // our value was sent in an accept request for this slot, so it may be chosen here
+	rejects  smr.Set  // the acceptors that rejected Ballot
+	fromLog  bool     // the value of Adopted is the one in the local log
+	adopted  []byte   // the value of Adopted, unless fromLog is set
+	sum      uint32   // the checksum of adopted
+	failures int      // the number of abandoned ballots
+	repeated int      // the number of retransmissions in this phase
+	sent     smr.Time // when the current phase started
 	deadline smr.Time // the time of the next ballot, or of the next check after a rejection; otherwise Never
 
 	size      int     // what this attempt adds to replica.preparing
@@ -91,7 +91,8 @@ func (c *replica) tooManyOpen(size int) bool {
 		settled = max(settled, c.peers[i].known)
 	}
 	slots := c.used - min(settled, c.used)
-	return slots > 0 && c.open+int(slots-min(slots, c.filled))*c.meanSize+size > c.cfg.Inflight*3/2
+	empty := int(slots - min(slots, c.filled))
+	return slots > 0 && c.open+empty*c.meanSize+size > c.cfg.Inflight*3/2
 }
 
 // requeue proposes displaced values again in later slots. It drops values that were reported as
@@ -256,7 +257,7 @@ func (c *replica) accept(now smr.Time, p *attempt) {
 	p.Accept()
 	c.preparing -= p.size
 	p.size = 0
-	p.offered = p.offered || p.Adopted == 0 && p.value != 0
+	p.offered = p.offered || (p.Adopted == 0 && p.value != 0)
 	if !in.Accept(p.Ballot) {
 		panic("paxos: the local acceptor rejected the ballot that it promised")
 	}
@@ -299,7 +300,8 @@ func (c *replica) countReject(now smr.Time, p *attempt, from int, b, higher role
 	if b != p.Ballot {
 		return
 	}
-	if p.rejects.Add(from) && len(c.peers)-p.rejects.Len() < c.quorum(p) {
+	isNew := p.rejects.Add(from)
+	if isNew && len(c.peers)-p.rejects.Len() < c.quorum(p) {
 		c.reached(probe.BasicRejectedByQuorum)
 		c.abandon(now, p, higher)
 	} else if p.deadline == smr.Never {
@@ -320,7 +322,9 @@ func (c *replica) quorum(p *attempt) int {
 func (c *replica) mayReachQuorum(now smr.Time, p *attempt) bool {
 	n := 0
 	for i := range c.peers {
-		if i == c.self || !p.rejects.Has(i) && (!c.unanswered(p.slot, i) || c.responsive(now, i) && !p.missed.Has(i)) {
+		mayReply := c.responsive(now, i) && !p.missed.Has(i)
+		mayGrant := !p.rejects.Has(i) && (!c.unanswered(p.slot, i) || mayReply)
+		if i == c.self || mayGrant {
 			n++
 		}
 	}
@@ -380,7 +384,8 @@ func (c *replica) finishAttempt(now smr.Time, p *attempt) {
 	own := false
 	if seq != 0 && p.offered {
 		tag, _, data := c.values.get(seq)
-		own = p.Phase == roles.Decided && p.Adopted == 0 || bytes.Equal(c.log.Data(p.slot), data)
+		decidedHere := p.Phase == roles.Decided && p.Adopted == 0
+		own = decidedHere || bytes.Equal(c.log.Data(p.slot), data)
 		if own {
 			if p.Phase != roles.Decided {
 				c.reached(probe.BasicChosenByRival)
@@ -392,7 +397,9 @@ func (c *replica) finishAttempt(now smr.Time, p *attempt) {
 	c.freeAttempt(p)
 	if seq != 0 && !own {
 		c.reached(probe.BasicValueBeaten)
-		if c.values.displace(seq) && now-c.proposedAt >= c.patience()+idleRoundTrips*c.rtt.mean && c.Room() > 0 && now >= c.crowdedUntil {
+		losesRepeatedly := c.values.displace(seq)
+		idle := now-c.proposedAt >= c.patience()+idleRoundTrips*c.rtt.mean
+		if losesRepeatedly && idle && c.Room() > 0 && now >= c.crowdedUntil {
 			c.giveUp(seq)
 			return
 		}
@@ -428,8 +435,10 @@ func (c *replica) rivalDelayed(now smr.Time, p *attempt) bool {
 		return false
 	}
 	rival := &c.peers[i]
-	return now-rival.heardItems < c.patience() && now-p.sent < 8*c.cfg.ElectionMax+rival.link.RoundTrip() &&
-		(c.congested(i) || rival.flags&flagRequests != 0)
+	working := now-rival.heardItems < c.patience()
+	worthWaiting := now-p.sent < 8*c.cfg.ElectionMax+rival.link.RoundTrip()
+	busy := c.congested(i) || rival.flags&flagRequests != 0
+	return working && worthWaiting && busy
 }
 
 // retry handles an attempt whose deadline has passed.

@@ -51,12 +51,12 @@ type replica struct {
 	cfg    smr.Config
 	self   int   // this replica's position in cfg.Peers
 	others []int // the positions of its peers
-	q1, q2 int
+	q1, q2 int   // the quorum sizes of phases 1 and 2
 
 	// The in-memory log. Each slot from log.First to log.Limit has an instance.
 	log        *window.Window[struct{}]
-	instances  []instance // a ring buffer: slot i is at i&mask
-	mask       uint64
+	instances  []instance   // a ring buffer: slot i is at i&mask
+	mask       uint64       // len(instances)-1; the length is a power of two
 	base       roles.Ballot // the ballot of the slot before log.First, if known
 	used       uint64       // the highest slot known to be in use
 	requested  uint64       // the highest slot for which a peer's request has arrived or ours has succeeded
@@ -73,7 +73,7 @@ type replica struct {
 	lastBallot roles.Ballot // the ballot under which lastSlot was chosen
 
 	// This replica's proposals.
-	values     valueStore
+	values     valueStore         // our values that are neither chosen nor given up
 	displaced  fifo.Queue[uint64] // displaced values that wait for a new slot
 	lagsUntil  smr.Time           // displaced values wait until this time (see requeue)
 	proposedAt smr.Time           // when Propose last succeeded
@@ -83,12 +83,12 @@ type replica struct {
 	accepts    fifo.Queue[uint64] // slots whose accept must be sent
 	preparing  int                // bytes of our values that have a slot but have not reached phase 2
 	votes      fifo.Queue[vote]   // local promises and acceptances that are not yet durable
-	lost       []smr.Tag
-	notices    []notice // a ring buffer of the slots chosen under our ballots
-	noticed    uint64   // the total number of notices
-	needsRoom  bool     // an attempt waits for room in the log to start phase 2
-	urgent     bool     // a competing proposer is waiting for the notices
-	rtt        roundTrip
+	lost       []smr.Tag          // for the next Ready
+	notices    []notice           // a ring buffer of the slots chosen under our ballots
+	noticed    uint64             // the total number of notices
+	needsRoom  bool               // an attempt waits for room in the log to start phase 2
+	urgent     bool               // a competing proposer is waiting for the notices
+	rtt        roundTrip          // from a request that was sent once to its reply
 
 	contendedUntil smr.Time // the latest proposesUntil of all peers
 	crowdedUntil   smr.Time // until this time, values count as held back by crowded; 0 if none ever was
@@ -109,24 +109,24 @@ type replica struct {
 	// The network.
 	detector *leaderless.Detector
 	pacer    *leaderless.Pacer
-	peers    []peer
-	requests fifo.Queue[request]
-	gaps     []flow.Range // scratch space for retransmit
-	in       Batch        // the message being processed
-	items    []byte       // the items of the message being built
-	buf      []byte       // the message and record headers of the last Ready
+	peers    []peer              // by position; the element for this replica is unused
+	requests fifo.Queue[request] // the peers' requests that wait for the disk
+	gaps     []flow.Range        // scratch space for retransmit
+	in       Batch               // the message being processed
+	items    []byte              // the items of the message being built
+	buf      []byte              // the message and record headers of the last Ready
 
 	// Timers.
 	started     bool
-	now         smr.Time // the time of the last input
-	wake        smr.Time // no attempt is due before this time
-	alarms      alarms   // the deadlines of the attempts
-	dueSlots    []uint64 // scratch space for fireAlarms
-	gap         timer.Election
-	gapCommit   uint64   // the commit index at which the gap timer was started
-	stalled     bool     // the gap timer has already expired at this commit index
-	counted     smr.Time // when countPeers last ran
-	cutOff      bool     // too few peers are heard to get a value chosen
+	now         smr.Time       // the time of the last input
+	wake        smr.Time       // no attempt is due before this time
+	alarms      alarms         // the deadlines of the attempts
+	dueSlots    []uint64       // scratch space for fireAlarms
+	gap         timer.Election // runs while commit < used, and restarts when commit advances
+	gapCommit   uint64         // the commit index at which the gap timer was started
+	stalled     bool           // the gap timer has already expired at this commit index
+	counted     smr.Time       // when countPeers last ran
+	cutOff      bool           // too few peers are heard to get a value chosen
 	speed       speedCheck
 	fetchAt     smr.Time // when to fetch next; Never if this replica is not behind
 	fetching    uint64   // the highest slot being fetched; 0 if none
@@ -235,8 +235,8 @@ type instance struct {
 	chosen       bool // the entry in the log is known to be chosen
 	contested    bool // more than one proposer has used this slot
 	queued       bool // the slot is in replica.dirty
-	dirtyPromise bool
-	dirtyEntry   bool
+	dirtyPromise bool // Promised has changed since it was logged
+	dirtyEntry   bool // the entry has changed since it was logged
 }
 
 // reached records a coverage probe for simulation testing.
@@ -283,7 +283,8 @@ func (c *replica) trim() {
 	ring := uint64(len(c.instances))
 	for slot := c.log.First(); c.releasable(slot); slot++ {
 		short := c.used+ring/4 > c.log.Limit()
-		if c.pinned(slot, short) || !short && c.retained <= c.cfg.Retain && c.used-slot < ring/2 {
+		withinLimits := !short && c.retained <= c.cfg.Retain && c.used-slot < ring/2
+		if c.pinned(slot, short) || withinLimits {
 			return
 		}
 		c.release(slot)
@@ -341,7 +342,8 @@ func (c *replica) put(slot uint64, ballot roles.Ballot, sum uint32, data []byte,
 		before = window.EncodedSize(held.Size())
 	}
 	for {
-		if c.log.Bytes()-before+size+reserve <= c.log.Capacity() && c.log.Put(slot, uint64(ballot), 0, sum, data) != nil {
+		fits := c.log.Bytes()-before+size+reserve <= c.log.Capacity()
+		if fits && c.log.Put(slot, uint64(ballot), 0, sum, data) != nil {
 			c.open += size - before
 			c.meanSize += (size - c.meanSize) / 8
 			if len(data) > 0 {
@@ -377,6 +379,7 @@ func (c *replica) choose(now smr.Time, slot uint64, ballot roles.Ballot) {
 	}
 }
 
+// advance moves the commit index past the chosen slots.
 func (c *replica) advance() {
 	for c.commit < c.log.Last() && c.at(c.commit+1).chosen {
 		c.commit++

@@ -15,7 +15,7 @@ type speedCheck struct {
 	bytes  int64     // received since the last check
 	slow   bool      // the result of the last check
 
-	overloadedUntil smr.Time
+	overloadedUntil smr.Time // until then, overload explains any delay, so the replica is not slow
 }
 
 // checkSpeed makes a replica refuse commands while it is too slow to compete with other proposers. Such a
@@ -36,10 +36,14 @@ func (c *replica) checkSpeed(now smr.Time) {
 	waiting := s.slow || c.values.win.First() <= s.value
 	slower := s.rivals.mean > 0 && (max(echo, c.syncTime()) > 2*s.rivals.mean || c.onlyOwnLinksCongested())
 	// Links that carry much of their configured bandwidth are overloaded, which delays every proposer.
-	if c.cfg.Bandwidth > 0 && 2*s.bytes > c.cfg.Bandwidth/1000*time.Duration(c.patience()).Milliseconds() {
+	capacity := c.cfg.Bandwidth / 1000 * time.Duration(c.patience()).Milliseconds()
+	if c.cfg.Bandwidth > 0 && 2*s.bytes > capacity {
 		s.overloadedUntil = now + 8*c.cfg.ElectionMax
 	}
-	s.slow = now < c.contendedUntil && now >= s.overloadedUntil && known > 0 && (waiting && slower || c.commit < s.known)
+	competing := now < c.contendedUntil && now >= s.overloadedUntil && known > 0
+	losing := waiting && slower
+	behind := c.commit < s.known
+	s.slow = competing && (losing || behind)
 	if s.slow {
 		c.lost = c.values.takeTags(c.lost)
 	}

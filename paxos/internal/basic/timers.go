@@ -147,7 +147,9 @@ func (c *replica) fetch(now smr.Time) {
 	from := -1
 	for k := range c.peers {
 		i := (c.fetchPeer + 1 + k) % len(c.peers)
-		if i != c.self && c.peers[i].known > c.commit && (from < 0 || !c.responsive(now, from) && c.responsive(now, i)) {
+		ahead := i != c.self && c.peers[i].known > c.commit
+		better := from < 0 || (!c.responsive(now, from) && c.responsive(now, i))
+		if ahead && better {
 			from = i
 		}
 	}
@@ -184,7 +186,11 @@ func (c *replica) inquire(now smr.Time) {
 			continue // the replies will show whether the slot is chosen
 		}
 		i := c.cfg.Position(b.Node())
-		if i >= 0 && i != c.self && c.responsive(now, i) && now-in.heard >= c.patience()+c.peers[i].link.RoundTrip() {
+		if i < 0 || i == c.self {
+			continue
+		}
+		quiet := now-in.heard >= c.patience()+c.peers[i].link.RoundTrip()
+		if c.responsive(now, i) && quiet {
 			c.fetchSlot(now, i, slot)
 			asked++
 		}
@@ -196,8 +202,12 @@ func (c *replica) inquire(now smr.Time) {
 func (c *replica) arriving(now smr.Time, slot uint64) bool {
 	in := c.at(slot)
 	i := c.cfg.Position(in.Promised.Node())
-	return i >= 0 && i != c.self && c.peers[i].known < slot && now-c.peers[i].heardItems < c.cfg.Heartbeat &&
-		now-max(in.heard, c.peers[i].backlogged) < c.patience()+c.peers[i].link.RoundTrip()
+	if i < 0 || i == c.self {
+		return false
+	}
+	sending := now-c.peers[i].heardItems < c.cfg.Heartbeat
+	recent := now-max(in.heard, c.peers[i].backlogged) < c.patience()+c.peers[i].link.RoundTrip()
+	return c.peers[i].known < slot && sending && recent
 }
 
 // beingFetched reports whether a responsive peer has been asked for the chosen entry of a slot.
@@ -210,7 +220,8 @@ func (c *replica) beingFetched(now smr.Time, slot uint64) bool {
 // to bring it.
 func (c *replica) fetchSlot(now smr.Time, i int, slot uint64) {
 	in, p := c.at(slot), &c.peers[i]
-	if c.beingFetched(now, slot) || in.fetchedFrom != smr.None && !c.responsive(now, i) {
+	noBetterSource := in.fetchedFrom != smr.None && !c.responsive(now, i)
+	if c.beingFetched(now, slot) || noBetterSource {
 		return
 	}
 	in.fetchedFrom = p.id
@@ -252,8 +263,9 @@ func (c *replica) abandoned(now smr.Time, in *instance) bool {
 	}
 	for i := range c.peers {
 		p := &c.peers[i]
-		proposer := p.id == in.Promised.Node() || in.Promised == 0 && p.flags&flagRequests != 0
-		if i != c.self && proposer && now-p.heardItems < c.patience() && !c.detector.Excludes(i) {
+		proposer := p.id == in.Promised.Node() || (in.Promised == 0 && p.flags&flagRequests != 0)
+		working := now-p.heardItems < c.patience() && !c.detector.Excludes(i)
+		if i != c.self && proposer && working {
 			return now-max(in.heard, p.backlogged) >= 8*c.cfg.ElectionMax+p.link.RoundTrip()
 		}
 	}
