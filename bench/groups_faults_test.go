@@ -35,6 +35,11 @@ func TestGroupsSurviveFaults(t *testing.T) {
 			oneOf(c, "crash leader", "crash all", "pause node 2", "isolate leader", "disk stall leader", "disk fail node 1", "crash follower") + " at 200ms for 600ms",
 			oneOf(c, "crash node 3 at 1.2s", "disk lose node 2 at 1.5s", "loss 20% all at 1s for 500ms", "slow 1Mbit/s node 1 at 1s"),
 		}
+		cfg.Sleep = config.Find(builtin.Protocols(), cfg.Protocols[0]).Sleeps && oneOf(c, false, true)
+		if cfg.Sleep { // The groups sleep before the first fault, and in an open loop also between commands.
+			cfg.Warmup *= 6
+			cfg.Rate /= 25
+		}
 		if n := runReplayable(c.Context(), c.T, cfg).Commands; n.Offered == 0 || n.Acknowledged != n.Offered {
 			c.Errorf("%+v", n)
 		}
@@ -55,6 +60,7 @@ func TestGroupsShareWhatTheyLearn(t *testing.T) {
 func TestGroupsLive(t *testing.T) {
 	for _, flags := range [][]string{
 		{"network", "inproc"},
+		{"network", "tcp", "sleep", "true", "active-groups", "1"},
 		{"network", "tcp", "keys", "100", "protocol", "multipaxos"},
 		{"network", "inproc", "storage", "disk", "mix", "ycsb-a", "read-mode", "follower"},
 	} {

@@ -127,7 +127,7 @@ func TestSkippedChecksAreListed(t *testing.T) {
 	if v := verdictOf(t, shortSimulation(), opaque); !v.Correct || !slices.Equal(omittedChecks(v.Omissions), []string{"stored entries"}) {
 		t.Errorf("run: %+v", v)
 	}
-	all := []string{"durable entries after a restart", "leadership transfers", "membership changes", "one vote per term", "quorums of committed entries", "read indexes", "stored entries"}
+	all := []string{"durable entries after a restart", "leadership transfers", "membership changes", "one vote per term", "quorums of committed entries", "read indexes", "sleeping groups", "stored entries"}
 	for i, p := range append([]smr.Protocol{opaque}, protocols...) {
 		tally, err := (&swarm.Search{Protocol: p, First: 1, Seeds: 5}).Run(t.Context())
 		if err != nil || tally.Violation != nil {

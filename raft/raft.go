@@ -20,6 +20,7 @@ var Protocol = smr.Protocol{
 	LogMatching: true,
 	Changes:     smr.ChangeOnAppend,
 	Transfers:   true,
+	Sleeps:      true,
 	ReadModes:   []smr.ReadMode{smr.ReadIndex, smr.ReadLease, smr.ReadFollower, smr.ReadStale},
 	Describe:    describe,
 	Label:       label,

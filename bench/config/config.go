@@ -54,6 +54,7 @@ type Config struct {
 	ActiveGroups int    `json:"active_groups,omitempty"` // those that get commands; 0 means all
 	Loops        int    `json:"loops,omitempty"`         // worker loops per node; 0 selects the default, see [Config.Grouping]
 	GroupLog     string `json:"group_log,omitempty"`     // shared or separate; empty means shared
+	Sleep        bool   `json:"sleep,omitempty"`         // idle groups stop their heartbeats and timers
 
 	Generators []string `json:"load,omitempty"` // addresses of remote load generators; if empty, the clients run in this process
 

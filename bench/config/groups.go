@@ -26,7 +26,12 @@ func (c *Config) Grouping(processors int) command.Groups {
 	if c.needsOneLoop() != "" {
 		processors = 1
 	}
-	return command.Groups{Count: c.Groups, Active: min(cmp.Or(c.ActiveGroups, c.Groups), c.Groups), Loops: min(cmp.Or(c.Loops, processors), c.Groups)}
+	return command.Groups{
+		Count:  c.Groups,
+		Active: min(cmp.Or(c.ActiveGroups, c.Groups), c.Groups),
+		Loops:  min(cmp.Or(c.Loops, processors), c.Groups),
+		Sleep:  c.Sleep,
+	}
 }
 
 // needsOneLoop names the setting that rules out several worker loops, each of which has its own connections.
@@ -63,6 +68,7 @@ func (c *Config) validateGroups(v *validation, known []smr.Protocol) {
 		if p := Find(known, name); p != nil {
 			exclude(p.Leaderless, name+", which has no leader")
 			exclude(p.Library != nil && !p.HostsGroups, name+", which runs only one group per node")
+			v.refuse(c.Sleep && !p.Sleeps, "sleep", "%s cannot put idle groups to sleep; remove --sleep or choose another protocol", name)
 		}
 	}
 	exclude(c.RunsProgram(), "--exec")

@@ -88,6 +88,12 @@ var RunSettings = slices.Concat(Settings{execSetting}, serviceSettings, readSett
 		Field: func(c *Config) any { return positive{&c.ActiveGroups, 0, command.MaxGroups} },
 	},
 	{
+		Name: "sleep", Group: "Cluster", Key: "cluster.sleep",
+		Help:    "with --groups, let idle groups sleep: they send nothing, and one heartbeat per pair of nodes detects failures",
+		Example: "true",
+		Field:   func(c *Config) any { return &c.Sleep },
+	},
+	{
 		Name: "loops", Group: "Cluster", Key: "cluster.loops",
 		Help: "number of worker loops that run the groups of each node; there is at most one per group",
 		Min:  1, Max: maxLoops, Example: "2", DefaultHelp: "one per CPU; 1 in simulation",

@@ -264,6 +264,9 @@ type Protocol struct {
 	// then implement [Transferer], or its Service must implement [LeaderMover].
 	Transfers bool
 
+	// Sleeps is true if idle groups can sleep. The protocol's cores must then implement [Sleeper].
+	Sleeps bool
+
 	// CannotSurvive lists the faults that the protocol is not designed to tolerate. The
 	// check command and the conformance suite do not inject them.
 	CannotSurvive Faults

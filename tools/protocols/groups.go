@@ -39,7 +39,7 @@ var groupSweeps = []groupSweep{
 	},
 	{
 		file: "idle", title: "Idle groups", flags: "--active-groups 2 --clients 4096 --warmup 2s -d 800ms", counts: []int{2, 100, 1000, 3000, 10000}, rounds: 5,
-		curves:  []curve{{"TCP", "--network tcp"}},
+		curves:  []curve{{"awake", "--network tcp"}, {"sleeping", "--network tcp --sleep"}},
 		metrics: []metric{{"Throughput", "throughput", doc.PerSecond}, {"P99 response time", "response.p99", doc.Nanoseconds}},
 	},
 	{

@@ -18,6 +18,9 @@ func onClock(c *cluster.Clock, newCore func(smr.Config) (smr.Core, error), first
 		if first {
 			k.ahead = cfg.ElectionMax
 		}
+		if sleeper, ok := smr.As[smr.Sleeper](core); ok {
+			return &clockedSleeper{k, sleeper}, nil
+		}
 		return k, nil
 	}
 }
@@ -66,6 +69,16 @@ func (k *clockedCore) Ready(now smr.Time, rd *smr.Ready) {
 	for i := range rd.Events {
 		rd.Events[i].Time = min(now, k.clock.When(rd.Events[i].Time))
 	}
+}
+
+// clockedSleeper is a clockedCore whose core can sleep.
+type clockedSleeper struct {
+	*clockedCore
+	smr.Sleeper
+}
+
+func (k *clockedSleeper) Contact(now smr.Time, peer smr.NodeID, ago smr.Time) {
+	k.Sleeper.Contact(k.clock.Read(now), peer, ago)
 }
 
 // Clock returns the time on the clock of replica id. It is available only in simulation.

@@ -95,11 +95,12 @@ type abilities struct {
 	Operations bool // leadership transfers and membership changes
 	Conflicts  bool // a conflict rate, and clients that use the nearest replica
 	Groups     bool `json:",omitempty"` // it runs the several groups that the configuration asks for
+	Sleep      bool `json:",omitempty"` // it lets them sleep, as the configuration asks
 }
 
 // ownAbilities returns the abilities of a process of this build that runs the given groups.
 func ownAbilities(g command.Groups) abilities {
-	return abilities{KeyValue: true, Operations: true, Conflicts: true, Groups: g.Many()}
+	return abilities{KeyValue: true, Operations: true, Conflicts: true, Groups: g.Many(), Sleep: g.Sleep}
 }
 
 // check returns an error if a process with these abilities cannot take part in a run.
@@ -111,6 +112,8 @@ func (a abilities) check(o *Options) error {
 		return errors.New("it runs an older consbench that supports neither --conflicts nor clients that use the nearest replica; upgrade it to this build")
 	case o.Replica.Groups.Many() && !a.Groups:
 		return errors.New("it runs an older consbench that does not support --groups; upgrade it to this build")
+	case o.Replica.Groups.Sleep && !a.Sleep:
+		return errors.New("it runs an older consbench that does not support --sleep; upgrade it to this build")
 	case o.Operations && !a.Operations:
 		return errors.New("it runs an older consbench that supports neither leadership transfers nor membership changes; upgrade it to this build")
 	}

@@ -28,6 +28,7 @@ var features = []feature{
 	{name: "stale reads", workload: "stale-reads", usedBy: reads(smr.ReadStale)},
 	{name: "groups", workload: "groups", usedBy: func(c *bench.Config, _ *result.Run) bool { return c.Groups > 1 }},
 	{name: "idle groups", workload: "idle-groups", usedBy: hasIdleGroups},
+	{name: "sleeping groups", workload: "sleeping-groups", usedBy: func(c *bench.Config, _ *result.Run) bool { return c.Grouping(1).Sleep }},
 	{name: "transfers", workload: "transfer", usedBy: schedules(func(v fault.Verb) bool { return v == fault.Transfer })},
 	{name: "membership changes", workload: "membership", usedBy: schedules(fault.Verb.ChangesMembers)},
 	{name: "failover", workload: "crash", usedBy: failsOver},

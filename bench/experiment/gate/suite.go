@@ -68,6 +68,10 @@ var Suite = []Workload{
 	{Name: "groups", flags: "--groups 8 --duration 1s" + onDisk},
 	{Name: "idle-groups", flags: "--groups 100 --active-groups 2 --rate 200/s --retain 64KiB --duration 10s"},
 	{
+		Name: "sleeping-groups", faults: anyCrash,
+		flags: "--groups 60 --active-groups 20 --sleep true --rate 30/s --retain 64KiB --duration 10s --fault crash node 1 at 2s for 2s",
+	},
+	{
 		Name: "group-recovery", faults: anyCrash,
 		flags: "--groups 24 --read-ratio 10% --size 8KiB --keys 200 --retain 256KiB --rate 1500/s --duration 2s " +
 			"--fault crash node 1 at 1200ms for 400ms" + onDisk,

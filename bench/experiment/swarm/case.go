@@ -19,6 +19,7 @@ type Case struct {
 
 	Nodes       int  `json:"nodes"`
 	Groups      int  `json:"groups,omitempty"` // consensus groups on each node; 0 = 1
+	Sleep       bool `json:"sleep,omitempty"`  // with several groups, the idle ones sleep
 	ElectionMin Time `json:"election_min"`
 	ElectionMax Time `json:"election_max"`
 	Heartbeat   Time `json:"heartbeat"`

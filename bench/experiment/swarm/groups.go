@@ -42,7 +42,15 @@ func drawGroups(p smr.Protocol, seed uint64) *Case {
 	d.workload(&p)
 	c := d.c
 	c.Groups, c.Files, c.EveryVoter, c.ExtraReads = 2+d.IntN(5), !oneIn(d, 4), false, 0
-	for at := Time(0); at < c.Span; at += d.gap(c.ElectionMax) + 1 {
+	faultGap := c.ElectionMax
+	c.Sleep = p.Sleeps && oneIn(d, 2)
+	if c.Sleep { // A group sleeps only after an election timeout without commands and faults.
+		c.Rate = pick(d, .2, .5, 1) * float64(c.Groups) * 1e9 / float64(c.ElectionMax)
+		c.Span *= 3
+		c.Load *= 3
+		faultGap *= 3
+	}
+	for at := Time(0); at < c.Span; at += d.gap(faultGap) + 1 {
 		f := Fault{At: at, Kind: pick(d, groupKinds...), Node: d.IntN(c.Nodes + 1), For: d.gap(c.ElectionMax)}
 		if c.Files || f.Kind != DiskTear {
 			c.Faults = append(c.Faults, f)
@@ -69,7 +77,7 @@ func (r *run) withGroups(o local.Options) local.Options {
 	if r.Groups <= 1 {
 		return o
 	}
-	o.Clients.Groups = command.Groups{Count: r.Groups, Active: r.Groups, Loops: 1}
+	o.Clients.Groups = command.Groups{Count: r.Groups, Active: r.Groups, Loops: 1, Sleep: r.Sleep}
 	o.Replica.Groups = o.Clients.Groups
 	o.Replica.Sessions, _ = o.Clients.PerGroup()
 	o.Replica.Core.MaxFrame += command.BundleHeader

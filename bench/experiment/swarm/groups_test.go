@@ -11,6 +11,8 @@ import (
 
 var powerLosses = flag.Int("groups.losses", 20, "power losses of the whole cluster per protocol in TestGroupsLosePower")
 
+var groupSeeds = flag.Uint64("groups.seeds", 15, "cases per protocol in TestGroupCases")
+
 func mustPass(t *testing.T, p smr.Protocol, c *Case) *Outcome {
 	t.Helper()
 	if testing.Short() {
@@ -52,7 +54,7 @@ func TestGroupsLosePower(t *testing.T) {
 
 func TestGroupCases(t *testing.T) {
 	for _, p := range builtin.WithLeader() {
-		for seed := range uint64(15) {
+		for seed := range *groupSeeds {
 			c, err := Parse(drawGroups(p, seed).JSON())
 			if err != nil || c.Groups < 2 {
 				t.Fatalf("%s, seed %d: %+v, %v", p.Name, seed, c, err)

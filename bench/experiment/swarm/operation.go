@@ -125,7 +125,8 @@ func (c *Case) supportedBy(p smr.Protocol) error {
 // the checks that are skipped as a result. That happens if a protocol is derived from another one
 // and wraps its cores without [smr.Wrapper].
 func implemented(p smr.Protocol) (_ smr.Protocol, skipped []invariant.Skip) {
-	if p.New == nil || p.Changes == smr.NoChanges && !p.Transfers && !slices.ContainsFunc(p.ReadModes, smr.ReadMode.NeedsIndex) {
+	needsInterfaces := p.Changes != smr.NoChanges || p.Transfers || p.Sleeps || slices.ContainsFunc(p.ReadModes, smr.ReadMode.NeedsIndex)
+	if p.New == nil || !needsInterfaces {
 		return p, nil
 	}
 	sample := Case{Nodes: 3, Reconfigures: p.Changes != smr.NoChanges, ElectionMin: 150 * ms, ElectionMax: 300 * ms, Heartbeat: 50 * ms, MaxFrame: 4 << 10, Inflight: 4 << 10}
@@ -142,6 +143,10 @@ func implemented(p smr.Protocol) (_ smr.Protocol, skipped []invariant.Skip) {
 	if _, ok := smr.As[smr.Reconfigurer](core); !ok && p.Changes != smr.NoChanges {
 		p.Changes = smr.NoChanges
 		skipped = append(skipped, invariant.Skip{Check: "membership changes", Reason: "the protocol sets Changes, but its core does not implement smr.Reconfigurer"})
+	}
+	if _, ok := smr.As[smr.Sleeper](core); !ok && p.Sleeps {
+		p.Sleeps = false
+		skipped = append(skipped, invariant.Skip{Check: "sleeping groups", Reason: "the protocol sets Sleeps, but its core does not implement smr.Sleeper"})
 	}
 	if _, ok := smr.As[smr.Transferer](core); !ok && p.Transfers {
 		p.Transfers = false

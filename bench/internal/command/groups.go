@@ -12,6 +12,8 @@ type Groups struct {
 	Count  int
 	Active int // the groups with lower numbers get commands
 	Loops  int // worker loops per node; group g runs on loop g % Loops
+
+	Sleep bool `json:",omitempty"` // idle groups stop their heartbeats and timers
 }
 
 // MaxGroups is the highest value of Groups.Count.

@@ -70,6 +70,14 @@
 // carry that much: with three voters, above 60% of the capacity. Voters that lag do not yield,
 // because commits may depend on them.
 //
+// # Sleeping groups
+//
+// A leader that has been idle for the maximum election timeout offers its followers to sleep (sleep.go).
+// A follower accepts if it has the same term and commit index, and the leader sleeps once the followers on
+// all live nodes have. The heartbeats of the hosts then replace those of the group (liveness.go). A replica
+// wakes when its log, term or leader changes. If it is left without a leader, it wakes the replicas that
+// rely on it. Sleeping only postpones timers and never extends a lease, so safety does not depend on it.
+//
 // # Crashes
 //
 // [NewHost] recovers a replica from its log. [CrashPoints] can crash a replica between any two

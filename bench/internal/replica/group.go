@@ -106,6 +106,7 @@ type Group struct {
 	retries    *retryFilter // the commands that were queued, so that their retries are not proposed
 	reader     *reader      // nil unless Gets bypass the log
 	slow       *slowApplier // nil unless ApplyLatency is set
+	sleep      *sleep       // nil unless Groups.Sleep is set
 	answers    []byte       // the encoded responses that are not sent yet
 	sorted     [][]byte     // scratch; the answers by client, if there are several
 	snapshot   snapshotter
@@ -162,6 +163,12 @@ func (g *Group) open(incarnation int) (wal.Recovery, error) {
 	g.admin, err = newAdmin(g)
 	if err != nil {
 		return recovery, err
+	}
+	if g.Groups.Sleep {
+		g.sleep, err = newSleep(g)
+		if err != nil {
+			return recovery, err
+		}
 	}
 	if g.ApplyLatency > 0 {
 		g.slow = newSlowApplier(g)

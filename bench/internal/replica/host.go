@@ -23,6 +23,7 @@ type Host struct {
 
 	devices     Devices
 	mux         *mux                         // nil if the cluster has a single group
+	liveness    *liveness                    // nil unless idle groups sleep
 	heartbeat   smr.Time                     // the heartbeat interval of all groups
 	now         smr.Time                     // the time of the current iteration; it never decreases
 	err         error                        // the log's failure; once it is set, the host stays stopped
@@ -42,9 +43,15 @@ func NewHost(d Devices, o Options, p Parts, b *Board, incarnation int) (*Host, w
 	if o.Groups.Many() {
 		h.mux = newMux(h, &o, p, b)
 	}
+	if o.Groups.Sleep {
+		h.liveness = newLiveness(h, o.Core, incarnation)
+	}
 	h.peerChanged = func(id smr.NodeID, up bool) {
 		for _, g := range h.Groups {
 			g.core.Peer(h.now, id, up)
+		}
+		if up && h.liveness != nil {
+			h.liveness.beatAt = h.now
 		}
 		h.WakeAll()
 	}
@@ -92,7 +99,11 @@ func (h *Host) Turn(now smr.Time) (wake smr.Time) {
 	h.now = max(h.now, now) // It may advance further; see refreshLeaseClock.
 	more := h.receive()
 	if h.mux != nil {
-		wake = h.mux.turn()
+		wake = smr.Never
+		if h.liveness != nil {
+			wake = h.liveness.tick(h.now)
+		}
+		wake = min(wake, h.mux.turn())
 	} else {
 		g := h.Groups[0]
 		running := g.advance()
@@ -137,7 +148,7 @@ func (h *Host) receive() (more bool) {
 		bytes += m.Size()
 		if h.mux == nil {
 			first.deliver(&m)
-		} else if !h.mux.unbundle(&m) {
+		} else if !h.receiveShared(&m) {
 			first.counters.Malformed++
 		}
 		if n%mailPerClockRead == 0 {
@@ -149,6 +160,14 @@ func (h *Host) receive() (more bool) {
 		}
 	}
 	return true
+}
+
+// receiveShared processes a frame on a host with several groups, and reports whether it was well formed.
+func (h *Host) receiveShared(frame *netsim.Mail) bool {
+	if h.liveness != nil {
+		return h.liveness.receive(frame)
+	}
+	return h.mux.unbundle(frame)
 }
 
 // send queues a message of g until the end of the iteration. The body of a core's message is not copied

@@ -67,7 +67,9 @@ func (g *Group) drain(now smr.Time) {
 			g.reader.resolve(rd.Reads)
 		}
 		for _, peer := range rd.SnapshotTo {
-			g.snapshot.wanted(peer)
+			if !g.asleep() { // Otherwise the peer's node is down.
+				g.snapshot.wanted(peer)
+			}
 		}
 		g.deadline = rd.Deadline
 		if rd.Leader != smr.None {

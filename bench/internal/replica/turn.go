@@ -14,6 +14,9 @@ const (
 
 	channelSignal = 3 // small messages that only membership changes need; see signal.go
 	channelBundle = 4 // messages of several groups; see [bundleHeader]
+
+	channelLiveness = 6 // the heartbeat of a whole host; see [liveness]
+	channelSleep    = 7 // a [sleepMessage]
 )
 
 // deliver processes an inbound message.
@@ -29,6 +32,9 @@ func (g *Group) deliver(m *netsim.Mail) {
 	ok := true
 	switch m.Channel {
 	case channelCore:
+		if g.asleep() {
+			g.sleep.refresh()
+		}
 		if g.lacksValues() {
 			g.askForValues(m.From)
 		} else {
@@ -38,6 +44,8 @@ func (g *Group) deliver(m *netsim.Mail) {
 		ok = g.snapshot.chunk(now, m.From, m.Data)
 	case channelAck:
 		ok = g.snapshot.ack(now, m.From, m.Data)
+	case channelSleep:
+		ok = g.sleep != nil && g.sleep.step(m.From, m.Data)
 	case channelSignal:
 		ok = g.signalled(m.From, m.Data)
 	default:
@@ -74,6 +82,9 @@ func (g *Group) advance() bool {
 	if g.host.Stopped() {
 		return false
 	}
+	if g.asleep() {
+		g.sleep.refresh()
+	}
 	applied := g.state.applied()
 	g.stalled = false
 	g.snapshot.durable(now, g.durable.Snapshot)
@@ -89,6 +100,9 @@ func (g *Group) advance() bool {
 		g.core.Tick(now)
 	}
 	g.drain(now)
+	if g.sleep != nil {
+		g.sleep.review(now)
+	}
 	g.snapshot.compact(now)
 	if g.admin.reconfigurer != nil {
 		g.reviewMembers()

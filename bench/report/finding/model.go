@@ -34,7 +34,7 @@ func modelLimits(configs []config.Config) (out []Caveat) {
 
 	add(FreeSyncs, !timesSyncs && (syncsToDisk || differ("storage")))
 	add(IndependentSyncs, separateLogs)
-	add(FreeWork, !timesWork && differ("batch", "size", "groups", "active-groups", "rate", "clients", "inflight"))
+	add(FreeWork, !timesWork && differ("batch", "size", "groups", "active-groups", "sleep", "rate", "clients", "inflight"))
 	add(OneLoop, timesWork && differ("groups", "active-groups"))
 	add(LiveOnlySetting, differ("gogc", "verify-all"))
 	add(NoPauses, differ("election-timeout") && chosenSettings(configs)["election-timeout"])

@@ -106,6 +106,19 @@ func (t *Tracker) Request(tag smr.ReadTag) {
 	t.enqueue(t.self, tag, t.incarnation)
 }
 
+// Pending reports whether a request of any replica waits here. It is false if t is nil.
+func (t *Tracker) Pending() bool {
+	if t == nil {
+		return false
+	}
+	for i := range t.members {
+		if t.members[i].requests.Len() > 0 {
+			return true
+		}
+	}
+	return false
+}
+
 // enqueue adds a request of the member at position from. It extends the member's previous request
 // if nothing has been sent for that one yet.
 func (t *Tracker) enqueue(from int, tag smr.ReadTag, incarnation uint64) {

@@ -24,6 +24,7 @@ var Protocol = smr.Protocol{
 
 	Changes:   smr.ChangeAfterAlpha,
 	Transfers: true,
+	Sleeps:    true,
 
 	ReadModes:      []smr.ReadMode{smr.ReadIndex, smr.ReadLease, smr.ReadFollower, smr.ReadStale},
 	DescribeTerm:   roles.DescribeBallot,
@@ -34,7 +35,7 @@ var Protocol = smr.Protocol{
 
 // MultiPaxos is one replica of a Multi-Paxos log. It is always an acceptor and a learner, and it is
 // a proposer while it campaigns or leads. It implements smr.Core, smr.Pacer, smr.ReadIndexer,
-// smr.Reconfigurer, smr.Transferer and smr.ProgressReporter.
+// smr.Reconfigurer, smr.Transferer, smr.Sleeper and smr.ProgressReporter.
 type MultiPaxos struct {
 	cfg  smr.Config // constant after New
 	self int        // this replica's position in cfg.Peers

@@ -18,5 +18,8 @@ func groupsOf(c *config.Config, r *result.Run) string {
 	if c.GroupLog == config.GroupLogSeparate {
 		text += " with separate logs"
 	}
+	if c.Sleep {
+		text += ", sleeping when idle"
+	}
 	return text
 }
