@@ -26,7 +26,7 @@ func (c *flowCase) senders() float64 {
 	if c.protocol.Nearest {
 		return float64(c.Nodes)
 	}
-	return 1
+	return float64(min(max(c.Groups, 1), c.Nodes))
 }
 
 // setOverload offers 2 to 10 times the capacity of the links for 10 s.

@@ -2,6 +2,7 @@ package raft
 
 import (
 	"fmt"
+	"math"
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/flow"
@@ -118,6 +119,7 @@ func New(cfg smr.Config) (smr.Core, error) {
 	for i, id := range cfg.Peers {
 		c.peers[i].id = id
 		c.peers[i].link = flow.NewLink(&cfg)
+		c.peers[i].link.Share(&cfg, id)
 	}
 	c.setChanges(changes{{Membership: cfg.InitialMembership()}})
 	c.log = newLog(window.Size(&cfg), 0, 0)
@@ -435,16 +437,19 @@ func (c *core) shrink(force bool) {
 		top = min(top, c.pins.lowest()-1)
 	}
 	wanted := c.wanted()
+	retain := c.retention()
 	// If an entry must be kept, so must all later ones.
 	to := lastWhere(l.base(), top, func(i uint64) bool {
 		rest := l.bytes(i, l.applied)
-		beyondRetention := c.role != smr.Leader && rest >= c.cfg.Retain
-		unneeded := i < wanted || beyondRetention
+		unneeded := i < wanted || rest >= retain
 		if unneeded && rest >= c.cfg.Spare() {
 			return true
 		}
 		return c.lowOnSpace(l.bytes(l.base(), i-1), i-1-l.base())
 	})
+	if s := c.cfg.Share; s != nil {
+		s.Retained.Use(l.bytes(max(to, l.base()), l.applied))
+	}
 	if to <= l.base() {
 		return
 	}
@@ -457,6 +462,21 @@ func (c *core) shrink(force bool) {
 			}
 		}
 	}
+}
+
+// retention returns how many bytes of applied entries may be kept for other servers. A leader may fill its
+// log, except for the part that it would have to borrow from other groups.
+func (c *core) retention() int {
+	s := c.cfg.Share
+	switch {
+	case s != nil && c.role == smr.Leader:
+		return max(s.Retained.Limit(), c.cfg.Retain+s.Window+2*c.cfg.MaxFrame)
+	case s != nil:
+		return s.Retained.Limit()
+	case c.role == smr.Leader:
+		return math.MaxInt
+	}
+	return c.cfg.Retain
 }
 
 // lowOnSpace reports whether a full load of new proposals might not fit, even after the

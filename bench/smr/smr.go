@@ -161,6 +161,9 @@ type Config struct {
 	// buffers without page faults. If Memory is nil, the core uses a private pool.
 	Memory *arena.Pool `json:"-"`
 
+	// Share is nil unless the replica's node runs several groups.
+	Share *Share `json:"-"`
+
 	// Probes counts how often simulation testing reaches each marked code path. If it is nil,
 	// nothing is counted.
 	Probes *probe.Set

@@ -7,6 +7,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/arena"
+	"github.com/consbench/consbench/bench/smr/flow"
 	"github.com/consbench/consbench/netsim"
 )
 
@@ -23,16 +24,25 @@ import (
 // The group is its index in [Host.Groups].
 const bundleHeader = command.BundleHeader
 
+// A bundle may begin with records on these channels, with which [flow.Path] measures the link. In place
+// of a group, they have the number of a bundle.
+const (
+	channelMark = 0xfe // numbers this bundle, and has no message
+	channelEcho = 0xff // has the fields Received and At of a [flow.Echo]
+	echoSize    = 4 + 8
+)
+
 // lendFrom is the size from which a body ends its bundle, so that the port need not copy it.
 const lendFrom = 2 << 10
 
 // bundle queues a message of g until the end of the iteration.
 func (m *mux) bundle(now smr.Time, g *Group, channel uint8, f *smr.Frame) {
 	size := len(f.Head) + len(f.Body)
-	if len(m.bundles[f.To])+bundleHeader+size > m.maxFrame {
-		m.sendBundle(now, f.To, nil, arena.Place{})
+	if queued := len(m.bundles[f.To]); queued == 0 || queued+bundleHeader+size > m.maxFrame {
+		m.startBundle(now, f.To, bundleHeader+size)
 	}
-	b := binary.LittleEndian.AppendUint64(m.bundles[f.To], uint64(g.index)|uint64(channel)<<16|uint64(size)<<32)
+	m.setRoom(f.To, m.links[f.To].room-bundleHeader-size)
+	b := appendHeader(m.bundles[f.To], uint16(g.index), channel, size)
 	m.bundles[f.To] = append(b, f.Head...)
 	if len(f.Body) >= lendFrom && f.Place.Block != nil {
 		m.sendBundle(now, f.To, f.Body, f.Place)
@@ -46,17 +56,50 @@ func (m *mux) bundle(now smr.Time, g *Group, channel uint8, f *smr.Frame) {
 	}
 }
 
+func appendHeader(b []byte, group uint16, channel uint8, size int) []byte {
+	return binary.LittleEndian.AppendUint64(b, uint64(group)|uint64(channel)<<16|uint64(size)<<32)
+}
+
+// startBundle sends what is queued for a peer, and begins a bundle with room for a record of the given size.
+func (m *mux) startBundle(now smr.Time, to smr.NodeID, size int) {
+	m.sendBundle(now, to, nil, arena.Place{})
+	l := &m.links[to]
+	b := m.bundles[to]
+	if number, due := l.NextMark(now, size); due {
+		l.marked = true
+		b = appendHeader(b, number, channelMark, 0)
+	}
+	if l.echoDue {
+		l.echoDue = false
+		b = appendHeader(b, l.echo.Number, channelEcho, echoSize)
+		b = binary.LittleEndian.AppendUint32(b, l.echo.Received)
+		b = binary.LittleEndian.AppendUint64(b, uint64(l.echo.At))
+	}
+	m.bundles[to] = b
+	if len(b)+size > m.maxFrame {
+		m.sendBundle(now, to, nil, arena.Place{})
+	}
+}
+
 // sendBundle sends the messages that are queued for a peer. body is the rest of the last one.
 func (m *mux) sendBundle(now smr.Time, to smr.NodeID, body []byte, at arena.Place) {
 	if b := m.bundles[to]; len(b) > 0 {
 		netsim.Lend(m.devices.Port, now, to, channelBundle, b, body, at)
 		m.bundles[to] = b[:0]
+		l := &m.links[to]
+		l.Send(now, len(b)+len(body), l.marked)
+		l.marked = false
 		m.record(now, measure.Bundles, 1)
 	}
 }
 
 // unbundle passes the messages in a frame to their groups, and reports whether it was well formed.
 func (m *mux) unbundle(frame *netsim.Mail) bool {
+	if frame.From == smr.None || int(frame.From) >= len(m.links) {
+		return false
+	}
+	l := &m.links[frame.From]
+	l.received += uint32(frame.Size())
 	data := frame.Data
 	mail := netsim.Mail{From: frame.From}
 	for frame.Channel == channelBundle && len(data) >= bundleHeader {
@@ -68,14 +111,25 @@ func (m *mux) unbundle(frame *netsim.Mail) bool {
 			size = uint64(len(data))
 			mail.Body = frame.Body
 		}
-		if index >= len(m.Groups) || size > uint64(len(data)) {
+		if size > uint64(len(data)) {
 			return false
 		}
 		mail.Channel = uint8(header >> 16)
 		mail.Data = data[:size]
 		data = data[size:]
-		m.Groups[index].deliver(&mail)
-		m.agenda.Wake(index)
+		switch {
+		case mail.Channel == channelMark:
+			l.echo = flow.Echo{Number: uint16(index), Received: l.received, At: m.now}
+			l.echoDue = true
+		case mail.Channel == channelEcho && size == echoSize:
+			at := smr.Time(binary.LittleEndian.Uint64(mail.Data[4:]))
+			l.Echoed(m.now, flow.Echo{Number: uint16(index), Received: binary.LittleEndian.Uint32(mail.Data), At: at})
+		case index < len(m.Groups):
+			m.Groups[index].deliver(&mail)
+			m.agenda.Wake(index)
+		default:
+			return false
+		}
 	}
 	return len(data) == 0 && len(mail.Body) == len(frame.Body)
 }

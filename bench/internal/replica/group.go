@@ -102,6 +102,7 @@ type Group struct {
 	taken      smr.Time     // when inbound left the mailbox
 	stalled    bool         // the core or the state machine had no room for inbound in this iteration
 	gets       int          // the Gets in pending proposals; an underestimate after a proposal was lost
+	proposed   smr.Account  // the bytes of pending proposals if there are several groups; an underestimate like gets
 	tags       tagRing      // the proposals that are neither applied nor lost
 	retries    *retryFilter // the commands that were queued, so that their retries are not proposed
 	reader     *reader      // nil unless Gets bypass the log

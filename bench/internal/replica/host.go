@@ -47,6 +47,9 @@ func NewHost(d Devices, o Options, p Parts, b *Board, incarnation int) (*Host, w
 		h.liveness = newLiveness(h, o.Core, incarnation)
 	}
 	h.peerChanged = func(id smr.NodeID, up bool) {
+		if h.mux != nil {
+			h.mux.links[id].Reset()
+		}
 		for _, g := range h.Groups {
 			g.core.Peer(h.now, id, up)
 		}

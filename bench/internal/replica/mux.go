@@ -28,6 +28,9 @@ type mux struct {
 	maxFrame int      // the size limit of a bundle
 	beat     smr.Time // when idle leaders send their next heartbeats
 
+	pacing
+	memory memoryBudgets
+
 	receiving []*Group           // those that were admitted to receive a snapshot
 	deferred  fifo.Queue[*Group] // those that wait for that
 
@@ -39,6 +42,7 @@ func newMux(h *Host, o *Options, p Parts, b *Board) *mux {
 	m := &mux{
 		Host: h, parts: p, board: b, agenda: agenda.New(n), queues: make([]commandQueue, n),
 		bundles: make([][]byte, len(o.Core.Peers)+1), maxFrame: o.Core.MaxFrame,
+		pacing: newPacing(&o.Core, n), memory: newMemoryBudgets(o),
 	}
 	m.wake = m.agenda.Wake
 	return m
@@ -58,6 +62,7 @@ func (m *mux) attach(g *Group) {
 		g.Pieces = nil
 	}
 	g.Core.Memory = &arena.Pool{BlockLimit: g.Core.Inflight} // Its blocks grow only with its own load.
+	m.share(g)
 	m.agenda.Wake(g.index)
 }
 
@@ -80,6 +85,7 @@ func (m *mux) turn() (wake smr.Time) {
 	if m.now >= m.beat {
 		m.beat = m.now + m.heartbeat
 	}
+	m.resumeWaiting()
 	m.runGroups()
 	m.admitDeferred()
 	wake = m.advanceLog()
@@ -97,7 +103,7 @@ func (m *mux) turn() (wake smr.Time) {
 	if blocked && m.queued < maxHeldWrites {
 		return m.now
 	}
-	return min(wake, m.agenda.Next(m.now))
+	return min(wake, m.agenda.Next(m.now), m.resumeAt())
 }
 
 func (m *mux) advanceLog() smr.Time {
@@ -114,6 +120,7 @@ func (m *mux) runGroups() {
 	for n := m.agenda.Expire(m.now); n > 0 && m.err == nil; n-- {
 		g := m.Groups[m.agenda.Pop()]
 		g.advance()
+		m.noteRefusals(g)
 		m.ran = append(m.ran, g)
 		if len(m.ran)%mailPerClockRead == 0 && m.parts.Clock() > until {
 			break

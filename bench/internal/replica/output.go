@@ -58,6 +58,7 @@ func (g *Group) drain(now smr.Time) {
 		if len(rd.Lost) > 0 {
 			g.retries.forget()
 			g.gets = 0
+			g.releaseWindow(g.proposed.Used())
 			for _, tag := range rd.Lost {
 				g.tags.end(tag)
 			}
@@ -142,6 +143,7 @@ func (g *Group) apply(e *smr.Entry) {
 		panic("replica: the core committed a proposal that is not pending")
 	}
 	g.gets = max(0, g.gets-gets)
+	g.releaseWindow(len(e.Data))
 	if n > 0 {
 		g.recordApplied(p, n)
 	}

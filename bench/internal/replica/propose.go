@@ -42,6 +42,13 @@ func (g *Group) propose(now smr.Time) {
 				return
 			}
 		}
+		if m := g.host.mux; m != nil {
+			limit = min(limit, m.roomFor(g))
+			if limit == 0 {
+				g.stalled = true
+				return
+			}
+		}
 		if g.retries.competes && g.skipApplied() {
 			continue
 		}
@@ -63,6 +70,9 @@ func (g *Group) propose(now smr.Time) {
 			}
 			g.inbound = g.inbound[n:]
 			g.gets += gets
+			if m := g.host.mux; m != nil {
+				m.noteProposal(g, n)
+			}
 			if g.CPU != nil {
 				g.CPU.Proposed(commands, n)
 			}

@@ -38,3 +38,40 @@ func (o Options) ForGroup(number int) Options {
 	o.Compact = cmp.Or(o.Compact, max(defaultCompact/active, leastCompact))
 	return o
 }
+
+// maxShares is how many equal shares of the window one group can use. Every core sizes the index of
+// its log for that many.
+const maxShares = 64
+
+// memoryBudgets holds the parts of the node's window and retained log that belong to one worker loop.
+type memoryBudgets struct {
+	window, retain int // the bytes that no group uses
+	maxWindow      int // the limit for one group
+}
+
+func newMemoryBudgets(o *Options) memoryBudgets {
+	loops := min(o.Groups.Hosts(), o.Groups.Active)
+	window := o.Core.Inflight / loops
+	shares := min(maxShares, o.Groups.Active)
+	return memoryBudgets{window: window, retain: o.Core.Retain / loops, maxWindow: min(window, o.Core.Inflight/o.Groups.Active*shares)}
+}
+
+// share lets a new group borrow what the others leave of the budgets. The capacity of its log is fixed and
+// allows for the largest loan, because a follower must be able to hold whatever its leader has proposed.
+func (m *mux) share(g *Group) {
+	core := &g.Core
+	window := core.Inflight
+	if g.Number < g.Groups.Active {
+		core.Inflight = max(window, m.memory.maxWindow)
+	}
+	g.proposed = smr.Account{Free: &m.memory.window, Least: window, Most: core.Inflight}
+	retained := smr.Account{Free: &m.memory.retain, Least: core.Retain, Most: core.Retain + core.Inflight - window}
+	core.Share = &smr.Share{Links: m.budgets, Window: window, Retained: retained}
+}
+
+// releaseWindow records that proposals of the given size are no longer pending.
+func (g *Group) releaseWindow(bytes int) {
+	if used := g.proposed.Used(); used > 0 {
+		g.proposed.Use(max(used-bytes, 0))
+	}
+}

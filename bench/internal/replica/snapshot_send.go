@@ -65,7 +65,9 @@ func (s *snapshotter) outgoingTo(peer smr.NodeID) *outgoing {
 	// heartbeats wait in a queue, and would take their low rate for the capacity of the link.
 	cfg := s.g.Core
 	cfg.Heartbeat /= 2
-	s.out = append(s.out, outgoing{peer: peer, link: flow.NewLink(&cfg)})
+	link := flow.NewLink(&cfg)
+	link.Share(&cfg, peer)
+	s.out = append(s.out, outgoing{peer: peer, link: link})
 	return &s.out[len(s.out)-1]
 }
 

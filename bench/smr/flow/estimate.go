@@ -1,6 +1,10 @@
 package flow
 
-import "github.com/consbench/consbench/bench/smr"
+import (
+	"time"
+
+	"github.com/consbench/consbench/bench/smr"
+)
 
 // delay estimates how much of the round-trip time is spent in queues.
 type delay struct {
@@ -67,6 +71,8 @@ type rate struct {
 }
 
 func (r rate) bytesIn(d smr.Time) int { return scale(r.bytes, d, max(r.period, 1)) }
+
+func (r rate) perSecond() int64 { return int64(float64(r.bytes) / time.Duration(r.period).Seconds()) }
 
 // meter measures the delivery rate of a busy link over consecutive intervals.
 type meter struct {

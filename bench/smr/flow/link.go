@@ -25,6 +25,8 @@ type Link struct {
 	maxWindow int      // the upper bound of window; constant after NewLink
 	maxChunk  int      // the upper bound of chunk; constant after NewLink
 
+	budget *smr.Budget // nil unless other groups use the same link
+
 	window  int  // the limit on bytes in flight
 	chunk   int  // the limit on the size of a message
 	limited bool // chunk reflects the link's capacity, and not merely a lack of measurements
@@ -63,9 +65,23 @@ func NewLink(cfg *smr.Config) Link {
 	return l
 }
 
+// Share also subjects the link to its node's budget for the peer, if the node runs several groups.
+func (l *Link) Share(cfg *smr.Config, peer smr.NodeID) {
+	if cfg.Share != nil {
+		l.budget = &cfg.Share.Links[peer]
+	}
+}
+
 // Open reports whether the window has room for another message. The message may be as large
 // as Chunk, even if less room than that is left; otherwise messages would become ever smaller.
-func (l *Link) Open() bool { return l.InFlight() < l.window }
+// On a shared link, call it only if there is something to send.
+func (l *Link) Open() bool {
+	if l.budget != nil && l.budget.Bytes <= 0 {
+		l.budget.Refused = true
+		return false
+	}
+	return l.InFlight() < l.window
+}
 
 // InFlight returns the bytes sent after the last message that the peer has echoed.
 func (l *Link) InFlight() int { return int(l.sent - l.acked) }
@@ -77,7 +93,12 @@ func (l *Link) Window() int { return l.window }
 func (l *Link) Congested() bool { return l.window != l.maxWindow }
 
 // Chunk returns the size that the body of a message should not exceed.
-func (l *Link) Chunk() int { return l.chunk }
+func (l *Link) Chunk() int {
+	if l.budget != nil {
+		return min(l.chunk, max(l.budget.Bytes, minChunk))
+	}
+	return l.chunk
+}
 
 // Seq returns the number of the last message sent, or 0 if there is none.
 func (l *Link) Seq() uint64 { return l.seq }
@@ -104,6 +125,9 @@ func (l *Link) Queued() smr.Time { return l.delay.queued }
 func (l *Link) Send(now smr.Time, size int) (seq uint64) {
 	if l.InFlight() == 0 {
 		l.ackedAt = now
+	}
+	if l.budget != nil {
+		l.budget.Bytes -= size
 	}
 	l.seq++
 	l.history.push(message{seq: l.seq, sentAt: now, size: size, end: l.sent + uint64(size), ackedBefore: l.acked, ackedAt: l.ackedAt})

@@ -144,8 +144,13 @@ func (m *MultiPaxos) Applied(index uint64) {
 	first := m.win.First()
 	retained := m.retained
 	wanted := m.wanted()
+	limit := m.cfg.Retain
+	share := m.cfg.Share
+	if share != nil {
+		limit = share.Retained.Limit()
+	}
 	for first <= m.applied {
-		tooManyBytes := retained > m.cfg.Retain
+		tooManyBytes := retained > limit
 		tooManySlots := m.applied-first >= m.ring/2
 		unneeded := retained > m.cfg.Spare() && first < wanted
 		if !tooManyBytes && !tooManySlots && !unneeded {
@@ -161,6 +166,9 @@ func (m *MultiPaxos) Applied(index uint64) {
 		first++
 	}
 	m.release(first - 1)
+	if share != nil {
+		share.Retained.Use(retained)
+	}
 }
 
 // A WAL record is a little-endian header followed by encoded entries:

@@ -110,6 +110,7 @@ func New(cfg smr.Config) (*MultiPaxos, error) {
 		}
 		m.peers[i].id = id
 		m.peers[i].link = flow.NewLink(&cfg)
+		m.peers[i].link.Share(&cfg, id)
 	}
 	m.heardAt = -cfg.ElectionMin
 	m.blockedAt = smr.Never

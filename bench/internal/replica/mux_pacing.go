@@ -1,0 +1,169 @@
+package replica
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/fifo"
+	"github.com/consbench/consbench/bench/smr/flow"
+)
+
+// leastBatch is the size in bytes that a group's entry may have, however little room the links have.
+const leastBatch = 2 << 10
+
+// entryOverhead is about the size of the headers with which an entry is sent.
+const entryOverhead = 96
+
+// pacing divides the links of a host among its groups. Proposals wait while the links to a quorum have
+// their target delay. Entries and snapshots for one peer wait while its link has twice that delay, so
+// catching up comes before new commands. Other messages never wait.
+type pacing struct {
+	links   []peerLink   // by the ID of the peer
+	budgets []smr.Budget // what the cores see of links
+	peers   []*peerLink  // the links to the other nodes, in any order
+	quorum  int          // the number of peers that must acknowledge an entry
+
+	proposalRoom int // the bytes that may still be proposed in this iteration
+	proposers    waitList
+}
+
+// peerLink is the state of the link to one peer.
+type peerLink struct {
+	flow.Path
+	room    int // the bytes that may still be sent in this iteration
+	senders waitList
+	marked  bool // the unsent bundle is numbered
+
+	received uint32 // the bytes of all frames from the peer
+	echo     flow.Echo
+	echoDue  bool // echo has not been sent
+}
+
+// sendDelay returns the queueing delay from which entries and snapshots wait.
+func (l *peerLink) sendDelay() smr.Time { return 2 * l.Target() }
+
+// waitList is a queue of groups in which each appears at most once.
+type waitList struct {
+	fifo.Queue[*Group]
+	listed []bool // by index
+}
+
+func (w *waitList) add(g *Group) {
+	if !w.listed[g.index] {
+		w.listed[g.index] = true
+		w.Push(g)
+	}
+}
+
+func newPacing(cfg *smr.Config, groups int) pacing {
+	_, q2 := cfg.Quorums()
+	p := pacing{links: make([]peerLink, len(cfg.Peers)+1), budgets: make([]smr.Budget, len(cfg.Peers)+1), quorum: q2 - 1}
+	p.proposers.listed = make([]bool, groups)
+	for _, id := range cfg.Peers {
+		p.links[id] = peerLink{Path: flow.NewPath(cfg), senders: waitList{listed: make([]bool, groups)}}
+		if id != cfg.ID {
+			p.peers = append(p.peers, &p.links[id])
+		}
+	}
+	return p
+}
+
+// setRoom sets the bytes that may still be sent to a peer in this iteration.
+func (p *pacing) setRoom(to smr.NodeID, bytes int) {
+	p.links[to].room = bytes
+	p.budgets[to].Bytes = bytes
+}
+
+// quorumLink returns the fullest link that a commit needs, or nil if it needs none. The link to a
+// silent peer does not count, however empty it is.
+func (m *mux) quorumLink() (link *peerLink) {
+	slices.SortFunc(m.peers, func(a, b *peerLink) int {
+		return cmp.Compare(b.Room(m.now, b.Target()), a.Room(m.now, a.Target()))
+	})
+	needed := m.quorum
+	for _, l := range m.peers {
+		if needed > 0 && (!l.Silent(m.now) || l.Room(m.now, l.Target()) <= 0) {
+			link = l
+			needed--
+		}
+	}
+	return link
+}
+
+// resumeWaiting computes the room for this iteration, and offers it to the groups that have waited longest.
+func (m *mux) resumeWaiting() {
+	for id := range m.links {
+		l := &m.links[id]
+		m.setRoom(smr.NodeID(id), l.Room(m.now, l.sendDelay()))
+	}
+	m.proposalRoom = 0
+	for _, l := range m.peers {
+		m.resume(&l.senders, &l.room)
+	}
+	m.proposalRoom = math.MaxInt
+	if l := m.quorumLink(); l != nil {
+		m.proposalRoom = l.Room(m.now, l.Target())
+	}
+	m.resume(&m.proposers, &m.proposalRoom)
+}
+
+// resume advances waiting groups until they have used up the room. A group that needs more joins the
+// end of the list.
+func (m *mux) resume(w *waitList, room *int) {
+	for n := w.Len(); n > 0 && *room > 0; n-- {
+		g := w.Pop()
+		w.listed[g.index] = false
+		g.advance()
+		m.noteRefusals(g)
+		m.agenda.Wake(g.index) // It must also respond and set its timer.
+	}
+}
+
+// noteRefusals makes a group that has just advanced wait for each link that had no room for its data.
+func (p *pacing) noteRefusals(g *Group) {
+	for id := range p.budgets {
+		if b := &p.budgets[id]; b.Refused {
+			b.Refused = false
+			p.links[id].senders.add(g)
+		}
+	}
+}
+
+// resumeAt returns when a waiting group can continue.
+func (m *mux) resumeAt() smr.Time {
+	at := smr.Never
+	if m.proposers.Len() > 0 {
+		at = m.now
+		if l := m.quorumLink(); l != nil {
+			at = l.Await(l.Target())
+		}
+	}
+	for _, l := range m.peers {
+		if l.senders.Len() > 0 {
+			at = min(at, l.Await(l.sendDelay()))
+		}
+	}
+	return max(at, m.now)
+}
+
+// roomFor returns the size that the next entry of g should not exceed, or 0 if it must wait.
+func (p *pacing) roomFor(g *Group) int {
+	switch {
+	case g.rd.Leader != g.id:
+		return math.MaxInt // It refuses the commands at once.
+	case g.proposed.Used() >= g.proposed.Limit():
+		return 0 // Its next commit resumes it.
+	case p.proposalRoom <= 0:
+		p.proposers.add(g)
+		return 0
+	}
+	return max(p.proposalRoom, leastBatch)
+}
+
+// noteProposal records that g has proposed an entry of the given size.
+func (p *pacing) noteProposal(g *Group, bytes int) {
+	p.proposalRoom -= bytes + entryOverhead
+	g.proposed.Use(g.proposed.Used() + bytes)
+}
