@@ -44,6 +44,7 @@ func (r *runner) clusterOptions() cluster.Options {
 	window := cfg.Inflight
 	if o.Replica.Groups = cfg.groups(); o.Replica.Groups.Many() {
 		o.Replica.Sessions, window = o.Clients.PerGroup()
+		o.Replica.FirstLeaders = cfg.FirstLeaders()
 	}
 	if o.Replica.InMemory && !cfg.Processes && len(cfg.Cluster) == 0 { // Snapshots never leave this process.
 		o.Replica.Inflight = window

@@ -13,7 +13,7 @@ import (
 
 var groupCases = flag.Int("groups.cases", 20, "cases per protocol for TestGroupsSurviveFaults")
 
-// TestGroupsSurviveFaults combines several groups with random workloads, logs and faults. Every run must be
+// TestGroupsSurviveFaults combines several groups with random workloads, logs, faults and transfers. Every run must be
 // correct, and must answer all of its commands.
 func TestGroupsSurviveFaults(t *testing.T) {
 	eachFlowCase(t, builtin.WithLeader(), *groupCases, func(c *flowCase) {
@@ -40,6 +40,9 @@ func TestGroupsSurviveFaults(t *testing.T) {
 			cfg.Warmup *= 6
 			cfg.Rate /= 25
 		}
+		if operation := oneOf(c, "", "drain leader", "drain node 2", "transfer to follower"); operation != "" {
+			cfg.Faults = append(cfg.Faults, operation+oneOf(c, " at 190ms", " every 330ms")+oneOf(c, "", " force"))
+		}
 		if n := runReplayable(c.Context(), c.T, cfg).Commands; n.Offered == 0 || n.Acknowledged != n.Offered {
 			c.Errorf("%+v", n)
 		}
@@ -65,7 +68,7 @@ func TestGroupsLive(t *testing.T) {
 		{"network", "inproc", "storage", "disk", "mix", "ycsb-a", "read-mode", "follower"},
 	} {
 		cfg := configFromFlags(t, append(flags, "duration", "200ms", "warmup", "0s", "clients", "12", "dir", t.TempDir()))
-		cfg.Groups, cfg.Loops, cfg.Faults = 3, 2, []string{"crash node 1 at 50ms for 50ms"}
+		cfg.Groups, cfg.Loops, cfg.Faults = 3, 2, []string{"drain node 2 at 10ms", "crash node 1 at 50ms for 50ms"}
 		runReplayable(t.Context(), t, cfg)
 	}
 }

@@ -105,9 +105,10 @@ func (c plan) clientOptions(p *smr.Protocol) client.Options {
 }
 
 // firstCandidate returns the replica whose timers expire first, or None. If all replicas have the same
-// role, an early timeout would only make that replica suspect the others.
+// role, an early timeout would only make that replica suspect the others. Several groups designate
+// their first leaders themselves.
 func (c plan) firstCandidate(p *smr.Protocol) smr.NodeID {
-	if p.Routing() == smr.ToNearest {
+	if p.Routing() == smr.ToNearest || c.Groups > 1 {
 		return smr.None
 	}
 	return c.FirstLeader()

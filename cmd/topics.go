@@ -129,6 +129,8 @@ Disk faults (corrupt needs --storage disk; the others work with any storage):
 Operations (they run one at a time, and take "at" and "jitter"):
   transfer to node 2 at 3s      hand over the leadership; also "to follower" or
                                 "to region eu-west-1"; can repeat with "every"
+  drain node 2 at 3s            hand over whatever the node leads to the other
+                                nodes; also "drain leader"; can repeat too
   add node 4 at 2s              join as a learner, catch up and become a voter
   add learner 4 at 2s           join and catch up, but get no vote
   promote node 4 at 5s          make a learner a voter once it has caught up

@@ -34,6 +34,25 @@ func (c *Config) Grouping(processors int) command.Groups {
 	}
 }
 
+// FirstLeaders returns the nodes over which the first leaders of several groups are spread: the node that
+// Leader names, or all nodes of that region. It returns nil if Leader is not set.
+func (c *Config) FirstLeaders() (ids []smr.NodeID) {
+	first := c.FirstLeader()
+	if first == smr.None {
+		return nil
+	}
+	regions := c.NodeRegions()
+	if m := c.World(); m == nil || m.Name(c.Leader) != regions[first-1] {
+		return []smr.NodeID{first}
+	}
+	for i, region := range regions {
+		if region == regions[first-1] {
+			ids = append(ids, smr.NodeID(i+1))
+		}
+	}
+	return ids
+}
+
 // needsOneLoop names the setting that rules out several worker loops, each of which has its own connections.
 func (c *Config) needsOneLoop() string {
 	schedule, _ := c.Schedule() // Validate reports its errors.
@@ -69,15 +88,15 @@ func (c *Config) validateGroups(v *validation, known []smr.Protocol) {
 			exclude(p.Leaderless, name+", which has no leader")
 			exclude(p.Library != nil && !p.HostsGroups, name+", which runs only one group per node")
 			v.refuse(c.Sleep && !p.Sleeps, "sleep", "%s cannot put idle groups to sleep; remove --sleep or choose another protocol", name)
+			exclude(p.Library != nil && c.Leader != "", "--leader for "+name+", which spreads its first leaders over all nodes")
 		}
 	}
 	exclude(c.RunsProgram(), "--exec")
 	exclude(c.Elsewhere(), "an external cluster")
-	exclude(len(c.operations()) > 0, "a transfer or a membership change in --fault")
+	exclude(c.Layout().Changes, "a membership change in --fault")
 	exclude(c.Cost != "" || c.Meter, "--cost, because cost models are calibrated for one group")
 	exclude(c.Conflicts != nil, "--conflicts")
 	exclude(len(c.Propose) > 0, "--propose")
-	exclude(c.Leader != "", "--leader, because the first leaders are spread over all nodes")
 	exclude(c.Cold, "--cold-start")
 	if c.Transcript != nil || c.Watch != nil {
 		*v = append(*v, c.CheckWatchable())

@@ -91,7 +91,7 @@ func (c *Config) validateOperations(v *validation, known []smr.Protocol) {
 // unsupported returns the index of the first operation that p cannot carry out, or -1.
 func unsupported(p *smr.Protocol, all []fault.Fault) int {
 	return slices.IndexFunc(all, func(f fault.Fault) bool {
-		if f.Verb == fault.Transfer {
+		if f.Verb.MovesLeader() {
 			return !p.Transfers
 		}
 		return p.Changes == smr.NoChanges || p.Service != nil || p.Library != nil
@@ -104,9 +104,9 @@ const fixedMembers = "consbench never changes the membership of an external clus
 func lacksOperation(p *smr.Protocol, all []fault.Fault, i int, known []smr.Protocol) string {
 	msg := p.Name + " does not support membership changes"
 	switch {
-	case all[i].Verb == fault.Transfer && !p.Routing().HasLeader():
+	case all[i].Verb.MovesLeader() && !p.Routing().HasLeader():
 		msg = p.Name + " has no leader"
-	case all[i].Verb == fault.Transfer:
+	case all[i].Verb.MovesLeader():
 		msg = p.Name + " does not support leadership transfer"
 	case p.Service != nil:
 		return fixedMembers

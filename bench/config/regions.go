@@ -136,7 +136,7 @@ func (c *Config) ValidateRegions() (errs []error) {
 		errs = append(errs, c.validateClientRegions(m)...)
 		errs = append(errs, c.validateNames(m, "replica-regions", c.ReplicaRegions)...)
 	}
-	if c.Leader != "" && c.Processes {
+	if c.Leader != "" && c.Processes && c.Groups <= 1 {
 		errs = append(errs, wrong("leader", "the first leader cannot be chosen with --processes or --cluster; remove this setting"))
 	}
 	if c.Leader != "" && c.FirstLeader() == smr.None && c.Nodes > 0 {

@@ -107,7 +107,7 @@ var RunSettings = slices.Concat(Settings{execSetting}, serviceSettings, readSett
 	},
 	{
 		Name: "leader", Group: "Cluster", Key: "cluster.leader",
-		Help: "initial leader, as a node number or a region. If clients use the nearest replica, as in mencius and epaxos, it only selects the replica that the fault target 'leader' names",
+		Help: "initial leader, as a node number or a region. With --groups, that node or region leads all groups. If clients use the nearest replica, as in mencius and epaxos, it only selects the replica that the fault target 'leader' names",
 		Kind: "node|region", Example: "2", DefaultHelp: "random; with --topology, node 1",
 		Field:  func(c *Config) any { return &c.Leader },
 		Derive: defaultLeader,

@@ -326,7 +326,7 @@ func (c *Config) unreachable(verb fault.Verb) string {
 	flags := map[fault.Verb]string{fault.Crash: "--kill 'docker kill {node}' --restart 'docker start {node}'", fault.Pause: "--pause 'docker pause {node}' --resume 'docker unpause {node}'",
 		fault.Isolate: "--disconnect COMMAND --reconnect COMMAND"}
 	switch {
-	case verb == fault.Transfer: // validateOperations checks that the system supports it
+	case verb.MovesLeader(): // validateOperations checks that the system supports it
 		return ""
 	case verb.ChangesMembers():
 		return fixedMembers

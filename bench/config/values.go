@@ -21,7 +21,7 @@ func valueOf(p any) Value {
 	case *int:
 		return plain[int]{
 			p: p, kind: "number", refusal: "is not a whole number",
-			parse: strconv.Atoi, format: strconv.Itoa,
+			parse: workload.ParseCount, format: strconv.Itoa,
 		}
 	case *uint64:
 		return plain[uint64]{

@@ -33,6 +33,7 @@
 //	          | "cpu" "slow" Factor Target .
 //	Operation = "transfer" "to" ( "node" Number | "follower" | "region" Name )
 //	          | "add" ( "node" | "learner" ) Number [ "in" Name ]
+//	          | "drain" ( "node" Number | "leader" )
 //	          | "promote" "node" Number
 //	          | "remove" Member
 //	          | "replace" Member [ "with" "node" Number ] [ "in" Name ] .
@@ -80,7 +81,7 @@
 // # Operations
 //
 // An operation is a planned change. It takes as long as the cluster needs and is never undone, so it
-// has no "for" or "until healed". Only transfer can repeat. With "force", which only operations take,
+// has no "for" or "until healed". Only transfer and drain can repeat. With "force", which only operations take,
 // it is carried out even if it depends on unresponsive replicas.
 //
 //   - transfer: The leader hands over to another voter.

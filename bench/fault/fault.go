@@ -43,6 +43,7 @@ const (
 	Promote
 	Remove
 	Replace
+	Drain
 )
 
 // shape is the kind of target that a verb takes.
@@ -102,6 +103,7 @@ var verbs = [...]verbInfo{
 	Promote:     {name: "promote", instant: true},
 	Remove:      {name: "remove", instant: true},
 	Replace:     {name: "replace", instant: true},
+	Drain:       {name: "drain", instant: true},
 }
 
 // Verbs returns all verbs.
@@ -117,7 +119,10 @@ func Verbs() (all []Verb) {
 func (v Verb) Operation() bool { return v >= Transfer }
 
 // ChangesMembers reports whether the verb is a membership change.
-func (v Verb) ChangesMembers() bool { return v > Transfer }
+func (v Verb) ChangesMembers() bool { return v.Operation() && !v.MovesLeader() }
+
+// MovesLeader reports whether the verb is a leadership transfer, either to a node or away from one.
+func (v Verb) MovesLeader() bool { return v == Transfer || v == Drain }
 
 func (v Verb) String() string {
 	if int(v) < len(verbs) {

@@ -126,7 +126,7 @@ func (m *members) refuses(f *Fault) string {
 		return fmt.Sprintf("node %d is already a learner at that time; use promote node %[1]d and then remove", f.With)
 	case f.With != smr.None && m.nodes[f.With]&outside == 0:
 		return m.describe(f.With, Add)
-	case f.Target.Role == Follower && m.most < 2:
+	case (f.Target.Role == Follower || f.Verb == Drain) && m.most < 2:
 		return "the cluster has only one voter at that time, so it has no follower"
 	case f.Verb == Remove && m.most < 2 && m.nodes[id]&learner == 0:
 		return "the last voter cannot be removed; add another node first, or use replace"
@@ -197,7 +197,7 @@ func validateOperations(faults []Fault, l Limits) (errs []error) {
 		history = append(history, m)
 	}
 	for i := range faults {
-		if f := &faults[i]; f.Verb == Transfer {
+		if f := &faults[i]; f.Verb.MovesLeader() {
 			if why := wrongTransfer(change{f, i}, changes, history, l); why != "" {
 				errs = append(errs, fmt.Errorf("%s: %s", f, why))
 			}

@@ -29,7 +29,7 @@ var Basic = []Verb{Crash, Pause, Isolate, Partition, Cut, Delay, Loss, Duplicate
 var Disk = []Verb{DiskStall, DiskSlow, DiskFull, DiskFail, DiskCorrupt, DiskLose}
 
 // Operations lists the verbs that are operations; see [Verb.Operation].
-var Operations = []Verb{Transfer, Add, AddLearner, Promote, Remove, Replace}
+var Operations = []Verb{Transfer, Add, AddLearner, Promote, Remove, Replace, Drain}
 
 // MaxInstances is the maximum total number of fault occurrences in a schedule.
 const MaxInstances = 100_000

@@ -141,7 +141,8 @@ func (a *Availability) prune() {
 // Outages is the unavailability of a run.
 type Outages struct {
 	gaps       []Gap
-	unfinished Gap // the gap that is only a lower bound; empty if there is none
+	ofGroups   bool // the gaps include those of single groups, so their ends are not sorted
+	unfinished Gap  // the gap that is only a lower bound; empty if there is none
 	// Resolution is the length above which all gaps are known. Shorter gaps may have been dropped
 	// to save memory. It is 0 if none were dropped.
 	Resolution smr.Time
@@ -270,12 +271,15 @@ func (g Gap) BelongsToNext(from, to smr.Time) bool { return g.To > to && to-g.Fr
 func (o *Outages) Overlapping(from, to smr.Time) []Gap {
 	first := sort.Search(len(o.gaps), func(i int) bool { return o.gaps[i].To > from })
 	end := sort.Search(len(o.gaps), func(i int) bool { return o.gaps[i].From >= to })
+	if o.ofGroups {
+		return lists.Filter(o.gaps[:end], func(g Gap) bool { return g.To > from })
+	}
 	return o.gaps[first:max(first, end)]
 }
 
 // Without returns a copy of o without the gaps that drop selects.
 func (o *Outages) Without(drop func(Gap) bool) *Outages {
-	rest := &Outages{gaps: slices.DeleteFunc(slices.Clone(o.gaps), drop), Resolution: o.Resolution}
+	rest := &Outages{gaps: slices.DeleteFunc(slices.Clone(o.gaps), drop), ofGroups: o.ofGroups, Resolution: o.Resolution}
 	if slices.Contains(rest.gaps, o.unfinished) {
 		rest.unfinished = o.unfinished
 	}

@@ -31,7 +31,7 @@ type Handover struct {
 	ID        int // the caller's name for it
 	At, Until smr.Time
 	To        smr.NodeID // the target of a transfer
-	From      smr.NodeID // the replica that is removed
+	From      smr.NodeID // the replica that is removed or drained
 }
 
 // handover returns the operation because of which leader lost its office at lost, or nil. The next

@@ -21,10 +21,11 @@ func (a *Availability) AddGroupGap(g Gap) {
 }
 
 // AddGroups adds the gaps that the workers saw in single groups, clipped to a period. The gaps of o may
-// then overlap, which [Outages.Overlapping] does not support.
+// then overlap.
 func (o *Outages) AddGroups(period Gap, workers ...*Availability) {
 	for _, a := range workers {
 		o.gaps = appendClipped(o.gaps, a.OfGroups, period)
+		o.ofGroups = o.ofGroups || len(a.OfGroups) > 0
 	}
 	slices.SortStableFunc(o.gaps, func(a, b Gap) int { return cmp.Compare(a.From, b.From) })
 }

@@ -7,6 +7,7 @@
 // progress. Each operation is a sequence of steps:
 //
 //	transfer     hand over
+//	drain        hand over to any other voter
 //	add          add as a learner, catch up, promote
 //	add learner  add as a learner, catch up
 //	promote      catch up, promote
@@ -14,7 +15,8 @@
 //	replace      add as a learner, catch up, promote it and remove the old replica in one change
 //
 // A membership change is requested again until it is in force, so it survives a change of leader. A
-// transfer is requested only once, because each attempt pauses the clients.
+// transfer is requested only once, because each attempt pauses the clients. With several groups, the
+// operator asks whole nodes to hand over, and each group checks its own target; see [replica.Eviction].
 //
 // A learner catches up in rounds (Ongaro's dissertation, section 4.2.1). In each round it must apply
 // everything that was committed when the round began. It has caught up when a round takes less than

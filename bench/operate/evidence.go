@@ -18,6 +18,9 @@ func (o *Operator) patience() smr.Time {
 	return max(min(o.opts.Core.ElectionMax, smr.Time(time.Second)), o.opts.Core.ElectionMin+2*o.opts.Grace)
 }
 
+// responsiveWithin returns how recently a replica must have made progress to count as responsive.
+func (o *Operator) responsiveWithin() smr.Time { return o.opts.Core.Heartbeat + 2*o.opts.Grace }
+
 // refuse returns a refusal that names the unresponsive replicas and what follows from that.
 func (o *Operator) refuse(consequence string, ids ...smr.NodeID) error {
 	names := strings.ReplaceAll(strings.Trim(fmt.Sprint(ids), "[]"), " ", ", ")
@@ -53,7 +56,7 @@ func (g *guard) passes(o *Operator, s *state, needed smr.NodeID, voters smr.Set)
 	var doubtful, unresponsive, lost smr.Set
 	for _, id := range voters.IDs() {
 		a := l.Acks[id-1]
-		if !a.Seen || a.Index < g.goal || a.Idle > core.Heartbeat+2*o.opts.Grace {
+		if !a.Seen || a.Index < g.goal || a.Idle > o.responsiveWithin() {
 			doubtful.Add(int(id) - 1)
 		}
 		if a.Idle > o.patience() {

@@ -15,6 +15,7 @@ import (
 type Options struct {
 	Core    smr.Config // the initial membership, the quorum sizes and the timeouts
 	Regions []string   // by node; nil if the replicas have no regions
+	Groups  int        // consensus groups on each node; with several, the membership cannot change
 
 	// Actions is the expanded schedule. The operator ignores the faults in it.
 	Actions []fault.Action
@@ -34,9 +35,10 @@ type Operator struct {
 	admin   cluster.Administrator // nil if the system is none
 	from    smr.Time              // the start of the measured period
 
-	queue   []fault.Action // the operations that have not started
-	current *operation     // nil if none is in progress
-	records []result.Operation
+	queue    []fault.Action // the operations that have not started
+	current  *operation     // nil if none is in progress
+	records  []result.Operation
+	evicting smr.Set // the nodes that the current operation has asked to hand over their groups
 
 	term      uint64                  // the highest term in which a leader was seen serving
 	requested map[smr.Membership]bool // the initial membership and all that were requested
@@ -143,7 +145,8 @@ func (o *Operator) observe() *state {
 	}
 	leader := &s.replicas[id-1]
 	v := &leader.View
-	if v.Serving == 0 || v.Term < o.term {
+	serves := v.Serving != 0 || v.Leads > 0
+	if !serves || v.Term < o.term {
 		return s
 	}
 	o.term = v.Term
@@ -165,15 +168,25 @@ func (o *Operator) start(s *state) {
 	o.queue = o.queue[1:]
 	op := &operation{Operation: newRecord(&a)}
 	op.At, o.current = new(int64(s.now-o.from)), op
-	effect, err := a.Resolve(o.targets)
-	if err == nil {
-		op.Node = uint32(effect.Nodes[0])
-		op.steps, err = plan(a.Fault, effect.Nodes[0], s)
-	}
+	var err error
+	op.steps, err = o.prepare(&a, s)
 	o.opts.Note(s.now, "OPERATION: %s", op)
 	if err != nil {
 		o.finish(s.now, result.OperationFailed, err.Error())
 	}
+}
+
+// prepare resolves the target of the current operation, and returns its steps.
+func (o *Operator) prepare(a *fault.Action, s *state) ([]step, error) {
+	if o.opts.Groups > 1 {
+		return o.planEviction(a, s)
+	}
+	effect, err := a.Resolve(o.targets)
+	if err != nil {
+		return nil, err
+	}
+	o.current.Node = uint32(effect.Nodes[0])
+	return plan(a.Fault, effect.Nodes[0], s)
 }
 
 func newRecord(a *fault.Action) result.Operation {
@@ -182,6 +195,7 @@ func newRecord(a *fault.Action) result.Operation {
 
 // finish ends the current operation.
 func (o *Operator) finish(at smr.Time, status result.OperationStatus, reason string) {
+	o.endEvictions()
 	op := o.current
 	op.Until, op.Status, op.Reason = new(max(int64(at-o.from), *op.At)), status, reason
 	o.records, o.current = append(o.records, op.Operation), nil
@@ -250,6 +264,8 @@ func plan(f *fault.Fault, id smr.NodeID, s *state) ([]step, error) {
 			return nil, fmt.Errorf("%v is a learner", id)
 		}
 		return []step{&transfer{to: id}}, nil
+	case fault.Drain:
+		return []step{&drain{from: id}}, nil
 	case fault.Add:
 		return append(join(id), promote), nil
 	case fault.AddLearner:

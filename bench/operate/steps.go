@@ -28,6 +28,9 @@ type transfer struct {
 	guard    guard
 }
 
+// transferLimit returns the time after which a leader has certainly given up a transfer.
+func (o *Operator) transferLimit() smr.Time { return 2*o.opts.Core.ElectionMax + o.opts.Grace }
+
 func (t *transfer) poll(o *Operator, s *state) (smr.Time, error) {
 	switch l := s.leader; {
 	case l == nil:
@@ -38,7 +41,7 @@ func (t *transfer) poll(o *Operator, s *state) (smr.Time, error) {
 		if ok, err := t.guard.passes(o, s, t.to, s.members.Voters); !ok {
 			return smr.Never, err
 		}
-		t.term, t.deadline = l.View.Term, s.now+2*o.opts.Core.ElectionMax+o.opts.Grace
+		t.term, t.deadline = l.View.Term, s.now+o.transferLimit()
 		return smr.Never, o.admin.Request(l.ID, replica.Request{Transfer: t.to})
 	case l.ID == t.to:
 		return l.View.Serving, nil

@@ -10,7 +10,7 @@ import (
 // Operation is one occurrence of a scheduled leadership transfer or membership change. Times are in
 // nanoseconds since the start of the measured period.
 type Operation struct {
-	Action   string `json:"action"`      // transfer, add, add learner, promote, remove or replace
+	Action   string `json:"action"`      // transfer, drain, add, add learner, promote, remove or replace
 	Role     string `json:"role"`        // the target as written in the schedule: leader, node 3 ...
 	Intended int64  `json:"intended_ns"` // scheduled start
 	At       *int64 `json:"at_ns"`       // actual start, after earlier operations have ended; null if it never started
@@ -18,6 +18,10 @@ type Operation struct {
 
 	Node uint32 `json:"node,omitempty"` // the target as resolved; 0 if it never was
 	With uint32 `json:"with,omitempty"` // replace: the new replica
+
+	// These fields are set only in a run with several groups. Node is then 0 for a transfer to a region.
+	Groups  *int     `json:"groups,omitempty"`  // the groups that had to move when it started
+	Targets []uint32 `json:"targets,omitempty"` // the nodes that were to take them
 
 	Status OperationStatus `json:"status"`
 	Reason string          `json:"reason,omitempty"` // why it is not done, or why it had nothing to do

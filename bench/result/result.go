@@ -292,6 +292,9 @@ type Interval struct {
 	Longest      *int64 `json:"max_ns,omitempty"` // exact maximum
 	Leader       uint32 `json:"leader"`           // leader at the end of the interval; 0 if there was none
 
+	// Leaderless is the highest number of groups that had no leader at once, in a run with several groups.
+	Leaderless int `json:"leaderless,omitempty"`
+
 	// Unanswered is set in the last interval only, and counts the commands that were never answered.
 	// Longest then includes their wait until the end of the period, and is a lower bound.
 	Unanswered uint64 `json:"unanswered,omitempty"`

@@ -94,6 +94,16 @@ func (r Rate) String() string {
 	return best
 }
 
+// ParseCount parses a whole number, in which the suffix k stands for a thousand.
+func ParseCount(s string) (int, error) {
+	if thousands, ok := strings.CutSuffix(strings.ToLower(s), "k"); ok {
+		if _, err := strconv.Atoi(thousands); err == nil {
+			s = thousands + "000"
+		}
+	}
+	return strconv.Atoi(s)
+}
+
 // ParseSize parses a size such as 256B, 64KiB or 1MB. KB, MB and GB are powers of 1000, and KiB,
 // MiB and GiB are powers of 1024. Units are not case-sensitive.
 func ParseSize(s string) (Size, error) {

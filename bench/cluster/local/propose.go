@@ -14,9 +14,11 @@ func (c *Cluster) Propose(id smr.NodeID, session uint32, payload []byte) {
 
 // Request implements [cluster.Administrator].
 func (c *Cluster) Request(id smr.NodeID, r replica.Request) error {
-	if n := c.nodes[id-1]; n.current != nil {
-		c.driver.Do(int(id-1), func() { n.current.Groups[0].Request(r) })
-		c.driver.Waker(int(id - 1)).Wake()
+	for _, n := range c.hosts(id) {
+		if n.current != nil {
+			c.driver.Do(n.actor, func() { n.current.Request(r) })
+			c.driver.Waker(n.actor).Wake()
+		}
 	}
 	return nil
 }

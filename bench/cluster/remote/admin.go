@@ -26,13 +26,14 @@ func (n *remoteNode) request(body []byte) error {
 	if err := json.Unmarshal(body, &q); err != nil {
 		return err
 	}
-	n.driver.Do(0, func() { n.replica.Groups[0].Request(q) })
+	n.driver.Do(0, func() { n.replica.Request(q) })
 	n.driver.Waker(0).Wake()
 	return nil
 }
 
-// learnerReportEvery is the shortest interval between the reports of a learner's progress.
-const learnerReportEvery = smr.Time(time.Millisecond)
+// progressReportEvery is the shortest interval between the reports of a learner's progress, or of the
+// number of groups that a node leads.
+const progressReportEvery = smr.Time(time.Millisecond)
 
 // changeWatch decides when an operation needs a report before the next periodic one. It belongs to
 // the event loop.
@@ -45,12 +46,14 @@ type changeWatch struct {
 // check examines the status of replica id after an iteration. It returns when it must be called
 // again, even if the replica is idle.
 func (w *changeWatch) check(now smr.Time, id smr.NodeID, v replica.View) (wake smr.Time) {
+	isLearner := v.Members.Voters.Len() > 0 && !v.Members.Votes(id)
+	progressed := isLearner && v.Applied != w.seen.Applied || v.Leads != w.seen.Leads
 	switch {
 	case v.Serving != w.seen.Serving || v.Members != w.seen.Members:
-	case v.Applied == w.seen.Applied || v.Members.Voters.Len() == 0 || v.Members.Votes(id):
+	case !progressed:
 		return smr.Never
-	case now < w.at+learnerReportEvery:
-		return w.at + learnerReportEvery
+	case now < w.at+progressReportEvery:
+		return w.at + progressReportEvery
 	}
 	w.seen, w.at = v, now
 	select {
@@ -69,7 +72,7 @@ func (n *remoteNode) reportChanges() {
 		case <-n.changes.due:
 		}
 		n.out.Lock()
-		err := n.writeReport(false, true)
+		err := n.writeReport(false, !n.cfg.Groups.Many())
 		n.out.Unlock()
 		if err != nil {
 			return

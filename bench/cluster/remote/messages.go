@@ -50,7 +50,8 @@ type nodeConfig struct {
 	AnswerBound  int      `json:",omitempty"` // bytes of responses that may wait for one worker's socket
 	Operations   bool     `json:",omitempty"` // see [Options]
 
-	Groups command.Groups `json:",omitzero"`
+	Groups       command.Groups `json:",omitzero"`
+	FirstLeaders []smr.NodeID   `json:",omitempty"`
 
 	Cluster string                // name for the handshakes
 	Addrs   map[smr.NodeID]string // where the replicas listen, or should listen
@@ -96,11 +97,12 @@ type abilities struct {
 	Conflicts  bool // a conflict rate, and clients that use the nearest replica
 	Groups     bool `json:",omitempty"` // it runs the several groups that the configuration asks for
 	Sleep      bool `json:",omitempty"` // it lets them sleep, as the configuration asks
+	Placement  bool `json:",omitempty"` // it places and transfers the leaders of those groups
 }
 
 // ownAbilities returns the abilities of a process of this build that runs the given groups.
 func ownAbilities(g command.Groups) abilities {
-	return abilities{KeyValue: true, Operations: true, Conflicts: true, Groups: g.Many(), Sleep: g.Sleep}
+	return abilities{KeyValue: true, Operations: true, Conflicts: true, Groups: g.Many(), Sleep: g.Sleep, Placement: g.Many()}
 }
 
 // check returns an error if a process with these abilities cannot take part in a run.
@@ -114,6 +116,8 @@ func (a abilities) check(o *Options) error {
 		return errors.New("it runs an older consbench that does not support --groups; upgrade it to this build")
 	case o.Replica.Groups.Sleep && !a.Sleep:
 		return errors.New("it runs an older consbench that does not support --sleep; upgrade it to this build")
+	case o.Replica.Groups.Many() && (o.Operations || o.Replica.FirstLeaders != nil) && !a.Placement:
+		return errors.New("it runs an older consbench that supports neither transfers nor --leader with --groups; upgrade it to this build")
 	case o.Operations && !a.Operations:
 		return errors.New("it runs an older consbench that supports neither leadership transfers nor membership changes; upgrade it to this build")
 	}

@@ -231,6 +231,7 @@ func (n *remoteNode) open() (reply any, err error) {
 	n.replica, recovery, err = replica.NewHost(replica.Devices{Log: n.log, Port: n.port}, replica.Options{
 		Protocol: n.known[i], Core: cfg.Core, Sessions: cfg.Sessions, Keys: cfg.Keys, Batch: cfg.Batch, BatchBytes: cfg.BatchBytes, InMemory: cfg.InMemory, Sample: cfg.Sample,
 		KeyValue: cfg.KeyValue, ValueSize: cfg.ValueSize, ApplyLatency: cfg.ApplyLatency, Operations: cfg.Operations, Groups: cfg.Groups,
+		FirstLeaders: cfg.FirstLeaders,
 	}, replica.Parts{
 		Commands: &n.commands, Clients: answers,
 		Clock: clock.Now, Measured: n.period, Digests: check.NewRelay(cfg.Stride, n.mark), Events: n.events, Recorded: n.recorded, Failed: n.failed,

@@ -70,6 +70,7 @@ func (r *Cluster) spawn(m *member) (ready nodeReady, err error) {
 		GOGC: r.opts.GOGC, Processors: r.opts.Processors, Clock: r.clock + m.host.clock.Ahead, From: r.opts.Measured.From(), To: r.opts.Measured.To(), Stride: r.Digests().Stride(),
 	}
 	cfg.ApplyLatency, cfg.Operations, cfg.KeyValue, cfg.Groups = o.ApplyLatency, r.opts.Operations, o.KeyValue, o.Groups
+	cfg.FirstLeaders = o.FirstLeaders
 	if o.KeyValue || o.Groups.Many() { // The frame size of a group depends on ValueSize.
 		cfg.ValueSize = o.ValueSize
 		cfg.AnswerBound = max(cluster.CommandBound, cluster.AnswerBound(&r.opts.Clients))

@@ -73,7 +73,7 @@ func TestReportWithOperations(t *testing.T) {
 }
 
 func TestChangeWatch(t *testing.T) {
-	const us = learnerReportEvery / 1000
+	const us = progressReportEvery / 1000
 	w := changeWatch{due: make(chan struct{}, 1)}
 	learner := replica.Members{Membership: smr.Membership{}.WithVoter(1).WithLearner(2)}
 	voter := replica.Members{Membership: learner.WithVoter(2)}

@@ -107,7 +107,7 @@ func TestLimitsOfTheModel(t *testing.T) {
 		"free syncs":          {nothing, func(c *config.Config) { c.Storage = config.StorageDisk }, kinds{finding.FreeSyncs}},
 		"batches":             {nothing, noBatches, kinds{finding.FreeWork}},
 		"batches with a cost": {cost, noBatches, nil},
-		"groups with a cost":  {cost, func(c *config.Config) { c.Groups = 2 }, kinds{finding.OneLoop}},
+		"groups":              {nothing, func(c *config.Config) { c.Groups = 2 }, kinds{finding.FreeGroupWork}},
 		"garbage collection":  {nothing, func(c *config.Config) { c.GOGC = 200 }, kinds{finding.LiveOnlySetting}},
 	} {
 		first := virtual("raft")

@@ -29,7 +29,8 @@ var features = []feature{
 	{name: "groups", workload: "groups", usedBy: func(c *bench.Config, _ *result.Run) bool { return c.Groups > 1 }},
 	{name: "idle groups", workload: "idle-groups", usedBy: hasIdleGroups},
 	{name: "sleeping groups", workload: "sleeping-groups", usedBy: func(c *bench.Config, _ *result.Run) bool { return c.Grouping(1).Sleep }},
-	{name: "transfers", workload: "transfer", usedBy: schedules(func(v fault.Verb) bool { return v == fault.Transfer })},
+	{name: "transfers", workload: "transfer", usedBy: schedules(fault.Verb.MovesLeader)},
+	{name: "group transfers", workload: "drain", usedBy: movesGroups},
 	{name: "membership changes", workload: "membership", usedBy: schedules(fault.Verb.ChangesMembers)},
 	{name: "failover", workload: "crash", usedBy: failsOver},
 	{name: "log catch-up", workload: "log-catch-up", usedBy: catchesUpFromLog},
@@ -55,6 +56,8 @@ func schedules(match func(fault.Verb) bool) func(*bench.Config, *result.Run) boo
 func hasIdleGroups(c *bench.Config, _ *result.Run) bool {
 	return c.ActiveGroups > 0 && c.ActiveGroups < c.Groups
 }
+
+func movesGroups(c *bench.Config, r *result.Run) bool { return c.Groups > 1 && len(r.Operations) > 0 }
 
 func usesDisk(_ *bench.Config, r *result.Run) bool { return r.Storage != nil }
 

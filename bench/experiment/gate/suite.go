@@ -82,6 +82,7 @@ var Suite = []Workload{
 	},
 
 	{Name: "transfer", flags: "--rate 2k/s --duration 2s --fault transfer to follower every 200ms"},
+	{Name: "drain", flags: "--groups 24 --rate 2k/s --duration 1s --fault drain leader every 200ms"},
 	{
 		Name:  "membership",
 		flags: "--rate 2k/s --duration 2s --fault add node 4 at 100ms; replace follower at 500ms; remove leader at 1s",

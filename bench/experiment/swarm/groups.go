@@ -19,6 +19,9 @@ const maxGroups = 1024
 // groupKinds lists the faults of a case with several groups. Each affects whole nodes.
 var groupKinds = []Kind{Crash, PowerLoss, DiskTear, DiskStall, Isolate}
 
+// groupOperations lists the operations of a case with several groups.
+var groupOperations = []OperationKind{Transfer, Drain}
+
 // CaseOf returns the case that decides whether a seed passes. That is the one of [Draw], unless the seed
 // also has a case with several groups, and that case fails.
 func CaseOf(ctx context.Context, p smr.Protocol, seed uint64) *Case {
@@ -31,9 +34,11 @@ func CaseOf(ctx context.Context, p smr.Protocol, seed uint64) *Case {
 	return Draw(p, seed)
 }
 
-// drawGroups draws a case with a few groups on a shared log, in which nodes crash and lose power.
+// drawGroups draws a case with a few groups on a shared log, in which nodes crash, lose power and hand
+// over their groups.
 func drawGroups(p smr.Protocol, seed uint64) *Case {
 	p, _ = implemented(p)
+	transfers := p.Transfers
 	p.Changes, p.Transfers = smr.NoChanges, false
 	d := newDrawer(p, seed)
 	d.cluster(&p)
@@ -56,17 +61,25 @@ func drawGroups(p smr.Protocol, seed uint64) *Case {
 			c.Faults = append(c.Faults, f)
 		}
 	}
+	if transfers && !oneIn(d, 3) {
+		for at := d.gap(c.ElectionMax); at < c.Span; at += d.gap(c.ElectionMax) + 1 {
+			c.Operations = append(c.Operations, Operation{At: at, Kind: pick(d, groupOperations...), Node: d.IntN(c.Nodes + 1)})
+		}
+	}
 	return c
 }
 
 // validateGroups returns an error if a case with several groups has a feature that needs a single one.
 func (c *Case) validateGroups() error {
 	unsuited := func(f Fault) bool { return !slices.Contains(groupKinds, f.Kind) || f.On != "" }
+	needsOneGroup := func(o Operation) bool { return !slices.Contains(groupOperations, o.Kind) || o.On != "" }
 	switch {
 	case c.Groups < 0 || c.Groups > maxGroups:
 		return fmt.Errorf("case: groups must be between 0 and %d", maxGroups)
-	case c.Groups > 1 && (c.Reconfigures || c.EveryVoter || c.Bandwidth > 0 || len(c.Lasting)+len(c.Operations) > 0 || slices.ContainsFunc(c.Faults, unsuited)):
-		return fmt.Errorf("case: several groups support neither reconfigures, operations, every_voter, bandwidth, lasting, triggers nor faults other than %q", groupKinds)
+	case c.Groups > 1 && (c.Reconfigures || c.EveryVoter || c.Bandwidth > 0 || len(c.Lasting) > 0 || slices.ContainsFunc(c.Faults, unsuited)):
+		return fmt.Errorf("case: several groups support neither reconfigures, every_voter, bandwidth, lasting, triggers nor faults other than %q", groupKinds)
+	case c.Groups > 1 && slices.ContainsFunc(c.Operations, needsOneGroup):
+		return fmt.Errorf("case: several groups support only the operations %q, without triggers", groupOperations)
 	}
 	return nil
 }

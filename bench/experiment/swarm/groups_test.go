@@ -54,12 +54,16 @@ func TestGroupsLosePower(t *testing.T) {
 
 func TestGroupCases(t *testing.T) {
 	for _, p := range builtin.WithLeader() {
+		var transfers uint64
 		for seed := range *groupSeeds {
 			c, err := Parse(drawGroups(p, seed).JSON())
 			if err != nil || c.Groups < 2 {
 				t.Fatalf("%s, seed %d: %+v, %v", p.Name, seed, c, err)
 			}
-			mustPass(t, p, c)
+			transfers += mustPass(t, p, c).Transfers
+		}
+		if p.Transfers && transfers == 0 {
+			t.Errorf("%s: no case transferred a leadership", p.Name)
 		}
 	}
 }

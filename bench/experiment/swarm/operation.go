@@ -15,6 +15,7 @@ type OperationKind string
 // The operations that package operate carries out one at a time, as in a benchmark run.
 const (
 	Transfer   OperationKind = "transfer"    // Node takes over; 0 = any follower
+	Drain      OperationKind = "drain"       // Node hands over whatever it leads; 0 = the leader
 	Add        OperationKind = "add"         // Node joins, catches up and becomes a voter; 0 = any replica that is not a member
 	AddLearner OperationKind = "add-learner" // the same, but it stays a learner
 	Promote    OperationKind = "promote"     // Node catches up and becomes a voter; 0 = any learner
@@ -29,9 +30,9 @@ const (
 	DirectChange   OperationKind = "direct-change"   // the membership becomes Voters and Learners
 )
 
-var operationKinds = []OperationKind{Transfer, Add, AddLearner, Promote, Remove, Replace, DirectTransfer, DirectChange}
+var operationKinds = []OperationKind{Transfer, Drain, Add, AddLearner, Promote, Remove, Replace, DirectTransfer, DirectChange}
 
-func (k OperationKind) transfers() bool { return k == Transfer || k == DirectTransfer }
+func (k OperationKind) transfers() bool { return k == Transfer || k == Drain || k == DirectTransfer }
 
 // Operation is a leadership transfer or a membership change in a case.
 type Operation struct {

@@ -37,7 +37,7 @@ func (r *run) startOperator() (err error) {
 	o := &operator{System: r.cluster, run: r, core: r.core()}
 	initial := o.core.InitialMembership()
 	o.requested, o.change = map[smr.Membership]bool{initial: true}, scene{from: initial, to: initial}
-	if o.orderly, err = operate.New(o, operate.Options{Core: o.core, Note: r.record.operation}); err != nil {
+	if o.orderly, err = operate.New(o, operate.Options{Core: o.core, Groups: r.Groups, Note: r.record.operation}); err != nil {
 		return err
 	}
 	r.operator, o.steps = o, newStepDetector(r.Nodes)
@@ -95,7 +95,8 @@ func (o *operator) poll() {
 }
 
 var verbs = map[OperationKind]fault.Verb{
-	Transfer: fault.Transfer, Add: fault.Add, AddLearner: fault.AddLearner, Promote: fault.Promote, Remove: fault.Remove, Replace: fault.Replace,
+	Transfer: fault.Transfer, Drain: fault.Drain,
+	Add: fault.Add, AddLearner: fault.AddLearner, Promote: fault.Promote, Remove: fault.Remove, Replace: fault.Replace,
 }
 
 // resolve translates an operation into the language of schedules. It returns nil if no replica suits it.
@@ -166,6 +167,12 @@ func (o *operator) direct(op *Operation, deadline smr.Time) {
 // Request implements [cluster.Administrator]. It refuses a membership that the case does not tolerate.
 func (o *operator) Request(id smr.NodeID, q replica.Request) error {
 	r := o.run
+	if r.Groups > 1 {
+		if q.Evict.Targets.Len() > 0 {
+			o.transfer = scene{actor: id, targets: q.Evict.Targets}
+		}
+		return r.local.Request(id, q)
+	}
 	s := scene{actor: id, from: q.From, to: q.To}
 	if q.Transfer != smr.None {
 		s.from, s.to = o.change.to, o.change.to

@@ -169,7 +169,7 @@ func (a *Axis) span(from, rest string) error {
 func (k Kind) Parse(s string) (Value, error) {
 	switch k {
 	case Whole:
-		n, err := strconv.Atoi(s)
+		n, err := workload.ParseCount(s)
 		switch {
 		case err != nil && strings.TrimLeft(s, "+-0123456789") == "" && s != "":
 			return Value{}, fmt.Errorf("%s is out of range for a whole number", s)

@@ -26,6 +26,7 @@ func (r *Run) addGroups(run *result.Run) {
 	if r.addGroupElections(run); g.NeedlessElections > 0 {
 		run.Warn(result.WarnTimers, LongCommand(r.Config))
 	}
+	run.Warn(result.WarnLeadersMoved, r.movedLeaders()...)
 	if c := r.Config; c.Rate == 0 && c.Keys == 0 && c.Clients < g.Active {
 		run.Warn(result.WarnGroupLoad, fmt.Sprintf("at most %d of the %d active groups got commands, because each client uses one group: raise --clients, or use --rate", c.Clients, g.Active))
 	}
@@ -34,15 +35,28 @@ func (r *Run) addGroups(run *result.Run) {
 	}
 }
 
-// addGroupElections adds the recovery from each fault, and counts the elections without one.
+// excessActiveGroups returns a warning if the settings ask for more active groups than there are groups.
+func (r *Run) excessActiveGroups() []string {
+	active, groups := r.Config.ActiveGroups, max(r.Config.Groups, 1)
+	if active <= groups {
+		return nil
+	}
+	return []string{fmt.Sprintf("--active-groups %d has no effect, because --groups is only %d", active, groups)}
+}
+
+// addGroupElections adds the recovery from each fault and the groups without a leader over time, and counts
+// the elections that neither a fault nor an operation caused.
 func (r *Run) addGroupElections(run *result.Run) {
 	log, byFault := r.electionLog(nil), make([][]measure.Election, len(run.Faults))
+	var leaderless vacancies
 	for _, g := range r.Outcome.Groups {
 		log.Logs, log.FirstAcks = g.Elections, servingSince(g)
 		worst := map[int]measure.Election{} // A group can lose several leaders to one fault.
-		for _, e := range log.Elections() {
+		elections := log.Elections()
+		leaderless.add(elections)
+		for _, e := range elections {
 			switch {
-			case e.Fault == nil && e.Elected != nil && !e.Initial:
+			case e.Fault == nil && e.Handover == nil && e.Elected != nil && !e.Initial:
 				run.Groups.NeedlessElections++
 			case e.Fault != nil && e.Fault.ID != notInjected:
 				if other, ok := worst[e.Fault.ID]; !ok || recoveryTime(e) > recoveryTime(other) {
@@ -54,6 +68,7 @@ func (r *Run) addGroupElections(run *result.Run) {
 			byFault[id] = append(byFault[id], e)
 		}
 	}
+	leaderless.fill(run.Series)
 	for id, elections := range byFault {
 		run.Faults[id].GroupRecovery = spread(measure.NewPhases(elections).FirstCommit)
 	}
@@ -98,12 +113,15 @@ func (r *Run) slowestGroup() (slowest result.SlowestGroup) {
 	return slowest
 }
 
-// lackedSessions reports whether a request of w waited for a session, and neither a fault nor the elections
-// after one explain that.
+// lackedSessions reports whether a request of w waited for a session, and neither an operation, a fault
+// nor the elections after one explain that.
 func (r *Run) lackedSessions(w *client.Record) bool {
 	faults := r.injected()
 	unexplained := func(t smr.Time) bool {
-		return t != 0 && !slices.ContainsFunc(faults, func(f *inject.Applied) bool {
+		operating := slices.ContainsFunc(r.Operations, func(o result.Operation) bool {
+			return o.At != nil && smr.Time(*o.At) <= t-r.From && t-r.From <= smr.Time(*o.Until)+smr.Time(r.Config.ElectionMax)
+		})
+		return t != 0 && !operating && !slices.ContainsFunc(faults, func(f *inject.Applied) bool {
 			return smr.Time(f.Record.At) <= t-r.From && t-r.From-2*smr.Time(r.Config.ElectionMax) <= f.Until
 		})
 	}

@@ -33,14 +33,22 @@ func (r *Run) memberships() []measure.Voters {
 // handovers returns the operations that can move the leadership on purpose.
 func (r *Run) handovers() (all []measure.Handover) {
 	for i, op := range r.Operations {
-		if op.At == nil || op.Node == 0 {
+		if op.At == nil || op.Node == 0 && op.Targets == nil {
 			continue
 		}
 		h := measure.Handover{ID: i, At: r.From + smr.Time(*op.At), Until: r.From + smr.Time(*op.Until)}
 		switch op.Action {
 		case fault.Transfer.String():
-			h.To = smr.NodeID(op.Node)
-		case fault.Remove.String():
+			targets := op.Targets
+			if targets == nil {
+				targets = []uint32{op.Node}
+			}
+			for _, id := range targets {
+				h.To = smr.NodeID(id)
+				all = append(all, h)
+			}
+			continue
+		case fault.Remove.String(), fault.Drain.String():
 			h.From = smr.NodeID(op.Node)
 		case fault.Replace.String():
 			if op.CatchUp == nil || !op.CatchUp.Complete {

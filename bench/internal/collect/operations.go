@@ -53,7 +53,8 @@ func (m *impact) planned(g measure.Gap) bool {
 		if op.At == nil || smr.Time(*op.At)-g.From > m.ordinary || g.To <= smr.Time(*op.At) {
 			continue
 		}
-		if own, _ := m.handedOver(i, g); own || op.Action == fault.Transfer.String() && g.From < smr.Time(*op.Until) {
+		movesLeader := op.Action == fault.Transfer.String() || op.Action == fault.Drain.String()
+		if own, _ := m.handedOver(i, g); own || movesLeader && g.From < smr.Time(*op.Until) {
 			since := min(int64(g.From-m.ordinary), *op.At)
 			return !slices.ContainsFunc(m.run.Faults, func(f result.Fault) bool { return f.Skipped == "" && since <= f.At && f.At < int64(g.To) })
 		}

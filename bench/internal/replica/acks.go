@@ -27,9 +27,9 @@ type ackTracker struct {
 	at      smr.Time // of the last update
 }
 
-// publishAcks updates and publishes what the replica has seen as the leader. A replica that was itself
+// trackAcks updates what the replica has seen as the leader. A replica that was itself
 // stalled could not see any progress, so each iteration adds at most a heartbeat interval to Idle.
-func (g *Group) publishAcks() {
+func (g *Group) trackAcks() {
 	t := g.admin.tracker
 	s := &g.status
 	elapsed := min(g.host.now-t.at, g.Core.Heartbeat)
@@ -58,9 +58,14 @@ func (g *Group) publishAcks() {
 	}
 	t.term = s.Term
 	t.at = g.host.now
+}
+
+// publishAcks updates the acknowledgements and copies them to the board.
+func (g *Group) publishAcks() {
+	g.trackAcks()
 	g.board.mu.Lock()
 	defer g.board.mu.Unlock()
-	g.board.acks = append(g.board.acks[:0], t.acks...)
+	g.board.acks = append(g.board.acks[:0], g.admin.tracker.acks...)
 }
 
 // snapshotAcked records that a peer has received more of a snapshot.

@@ -15,6 +15,9 @@ type Request struct {
 	// From and To describe a membership change. It starts only if From is the stable membership, so
 	// a late or repeated request cannot undo a later change.
 	From, To smr.Membership
+
+	// Evict takes the place of the other fields if the node has several groups.
+	Evict Eviction `json:",omitzero"`
 }
 
 // Members is what a replica knows about the membership; see [smr.Reconfigurer].

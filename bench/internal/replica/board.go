@@ -95,6 +95,9 @@ func (g *Group) publish() {
 	g.core.Status(s)
 	if g.host.mux != nil {
 		g.host.mux.count(g)
+		if g.admin.tracker != nil {
+			g.trackAcks()
+		}
 		return
 	}
 	if g.admin.reconfigurer != nil {

@@ -40,6 +40,8 @@ type Options struct {
 	// With several Groups, Sessions is the number in each group; see also [Options.ForGroup].
 	Groups command.Groups
 	Loop   int // the host's worker loop
+	// FirstLeaders are the nodes over which the first leaders of several groups are spread; nil means all.
+	FirstLeaders []smr.NodeID
 }
 
 // Commands is a replica's queue of client commands. Swap returns the encoded commands that
@@ -188,8 +190,11 @@ const yieldTimeouts = 20
 func (g *Group) start(now smr.Time) {
 	g.core.Start(now)
 	if g.Groups.Many() && !g.restarted {
-		firstLeader := g.Core.Peers[g.Number%len(g.Core.Peers)]
-		if firstLeader != g.id {
+		leaders := g.FirstLeaders
+		if len(leaders) == 0 {
+			leaders = g.Core.Peers
+		}
+		if leaders[g.Number%len(leaders)] != g.id {
 			g.yields = now + yieldTimeouts*g.Core.ElectionMax
 			g.deadline = g.yields
 		}

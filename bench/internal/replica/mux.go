@@ -34,6 +34,8 @@ type mux struct {
 	receiving []*Group           // those that were admitted to receive a snapshot
 	deferred  fifo.Queue[*Group] // those that wait for that
 
+	evictor *evictor // nil unless the node is handing over its groups
+
 	total tally // the sum of Group.counted over all groups
 }
 
@@ -119,6 +121,9 @@ func (m *mux) runGroups() {
 	until := m.parts.Clock() + m.heartbeat/8
 	for n := m.agenda.Expire(m.now); n > 0 && m.err == nil; n-- {
 		g := m.Groups[m.agenda.Pop()]
+		if m.evictor != nil {
+			m.evictor.visit(g)
+		}
 		g.advance()
 		m.noteRefusals(g)
 		m.ran = append(m.ran, g)

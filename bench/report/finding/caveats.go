@@ -25,7 +25,7 @@ const (
 	FreeSyncs                              // simulated syncs take no time
 	IndependentSyncs                       // the simulated syncs of separate logs do not compete for a device
 	FreeWork                               // the sides differ in how much work they do, which takes no time
-	OneLoop                                // the sides differ in their groups, which share one CPU in simulation
+	FreeGroupWork                          // the same with several groups, which rule out a cost model
 	LiveOnlySetting                        // the sides differ in a setting that affects only live runs
 	NoPauses                               // the sides differ in their election timeouts, which simulated replicas never miss by accident
 	Disturbed                              // other programs kept the CPUs busy during N of Of runs

@@ -10,7 +10,7 @@ import (
 // LimitsModel reports whether the caveat says that the answer rests on a model of the machine or of the
 // workload that leaves out what the sides differ in.
 func (k CaveatKind) LimitsModel() bool {
-	return slices.Contains([]CaveatKind{FreeSyncs, IndependentSyncs, FreeWork, OneLoop, LiveOnlySetting, NoPauses, NoConflicts}, k)
+	return slices.Contains([]CaveatKind{FreeSyncs, IndependentSyncs, FreeWork, FreeGroupWork, LiveOnlySetting, NoPauses, NoConflicts}, k)
 }
 
 // modelLimits returns the caveats for simulations of configs whose settings have effects that are not simulated.
@@ -34,8 +34,10 @@ func modelLimits(configs []config.Config) (out []Caveat) {
 
 	add(FreeSyncs, !timesSyncs && (syncsToDisk || differ("storage")))
 	add(IndependentSyncs, separateLogs)
-	add(FreeWork, !timesWork && differ("batch", "size", "groups", "active-groups", "sleep", "rate", "clients", "inflight"))
-	add(OneLoop, timesWork && differ("groups", "active-groups"))
+	differsInWork := differ("batch", "size", "groups", "active-groups", "sleep", "rate", "clients", "inflight")
+	hasGroups := some(func(c config.Config) bool { return c.Groups > 1 })
+	add(FreeWork, differsInWork && !timesWork && !hasGroups)
+	add(FreeGroupWork, differsInWork && hasGroups)
 	add(LiveOnlySetting, differ("gogc", "verify-all"))
 	add(NoPauses, differ("election-timeout") && chosenSettings(configs)["election-timeout"])
 	return out

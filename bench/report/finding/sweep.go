@@ -90,11 +90,24 @@ func OfSweep(s *result.Sweep, metrics []measure.Metric) *Sweep {
 		metrics = f.usualMetrics(s, limited || configs == nil)
 		if slices.ContainsFunc(configs, func(c config.Config) bool { return len(c.Faults) > 0 }) && len(s.Objective) == 0 {
 			metrics = append(metrics, MetricsNamed("response.max", "unavailable")...) // an outage may affect too few commands for the p99
+			if slices.ContainsFunc(configs, func(c config.Config) bool { return c.Groups > 1 }) {
+				metrics = append(metrics, measuredIn(s, "groups.recovery.last", "operation.duration")...)
+			}
 		}
 	}
 	f.fill(s.Exact, metrics)
 	f.dropUnsampled(metrics)
 	return f
+}
+
+// measuredIn returns those of the named metrics that some point of s has.
+func measuredIn(s *result.Sweep, names ...string) []measure.Metric {
+	return lists.Filter(MetricsNamed(names...), func(m measure.Metric) bool {
+		return slices.ContainsFunc(namedPoints(s), func(p namedPoint) bool {
+			_, known := p.Average(m.Name)
+			return known
+		})
+	})
 }
 
 // dropUnsampled removes the rows of the percentiles that no point has enough samples for, unless no rows would remain.

@@ -56,7 +56,7 @@ func briefRun(named namedRun) doc.Section {
 	s.Add(slices.Concat(doc.Facts{throughput(c, r)}, unavailable(r), fastPath(r), slowestGroup(r), doc.Labeled("Staleness", staleness(r)...)))
 	s.Add(briefLatency(named)...)
 	s.Add(histogram(briefBars, named), briefRegions(r), generators(r))
-	s.Add(operationBlocks(r)...)
+	s.Add(operationBlocks(r, r.Groups == nil)...) // The figures of groups leave no room for the response times.
 	s.Add(faultTable(r, briefFaults)...)
 	s.Add(faultNotes(r)...)
 	s.Add(endpoints(r)...)

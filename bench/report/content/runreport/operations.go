@@ -14,17 +14,18 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// operationBlocks describes the transfers and membership changes of a run.
-func operationBlocks(r *result.Run) []doc.Block {
+// operationBlocks describes the transfers and membership changes of a run, and the response times around
+// them if latencies is set.
+func operationBlocks(r *result.Run, latencies bool) []doc.Block {
 	if len(r.Operations) == 0 {
 		return nil
 	}
 	shown := r.Operations[:min(len(r.Operations), 2*listed)]
 	out := []doc.Block{operationsTable(r, shown), notShown(len(r.Operations) - len(shown))}
-	if t := operationLatencies(r, shown); len(t.Rows) > 0 {
+	if t := operationLatencies(r, shown); latencies && len(t.Rows) > 0 {
 		out = append(out, t, doc.Note("before: since the last fault, election or operation; during: the commands that waited at any time in the operation; a p99 needs 1,000 samples"))
 	}
-	if slices.ContainsFunc(shown, func(o result.Operation) bool {
+	if latencies && slices.ContainsFunc(shown, func(o result.Operation) bool {
 		return o.During != nil && (o.During.Sampled || o.Before != nil && o.Before.Sampled)
 	}) {
 		out = append(out, doc.Note("the run had too many commands to keep them all, so these figures rest on a random sample"))
@@ -62,14 +63,18 @@ func operationCell(r *result.Run, o *result.Operation, metric string) doc.Cell {
 }
 
 func operationsTable(r *result.Run, shown []result.Operation) *doc.Table {
-	t := &doc.Table{Title: "Admin operations", Columns: []doc.Column{{}, {Name: "at"}, {Name: "duration"}, {Name: "catch-up"}, {Name: "catch-up bytes"}, {Name: "longest pause"}}}
+	t := &doc.Table{Title: "Admin operations", Columns: []doc.Column{{}, {Name: "at"}, {Name: "groups"}, {Name: "duration"}, {Name: "catch-up"}, {Name: "catch-up bytes"}, {Name: "longest pause"}}}
 	for i := range shown {
 		o := &shown[i]
 		duration := operationCell(r, o, "operation.duration")
 		if o.Status != result.OperationDone {
 			duration = doc.Cell{Text: string(o.Status), Tone: doc.Bad}
 		}
-		t.Rows = append(t.Rows, []doc.Cell{doc.Words(o.Name()), {Value: float64(o.Start()), Unit: doc.Instant}, duration,
+		var groups doc.Cell
+		if o.Groups != nil {
+			groups = whole(*o.Groups)
+		}
+		t.Rows = append(t.Rows, []doc.Cell{doc.Words(o.Name()), {Value: float64(o.Start()), Unit: doc.Instant}, groups, duration,
 			operationCell(r, o, "operation.catch_up"), operationCell(r, o, "operation.catch_up_bytes"), operationCell(r, o, "operation.pause")})
 	}
 	t.Compact()
@@ -224,7 +229,7 @@ func findingOfOperations(r *result.Run) string {
 		text = "The operation (" + operationAt(&r.Operations[0]) + ") took " + wording.Time(duration)
 	}
 	if pause, known := values.Of(r, "operation.pause"); known {
-		text += ", and the longest pause for clients was " + wording.Time(pause)
+		text += ", and the longest pause for clients was " + wording.Time(pause) + inOneGroup(r)
 	}
 	return text + "."
 }
@@ -244,7 +249,7 @@ func operationAlarms(runs []namedRun) (alarms []string) {
 // operationsOfRuns returns the operations of each run.
 func operationsOfRuns(runs []namedRun) (out []doc.Block) {
 	for _, r := range runs {
-		blocks := operationBlocks(r.Run)
+		blocks := operationBlocks(r.Run, true)
 		for _, t := range doc.Only[*doc.Table](blocks) {
 			if len(runs) > 1 {
 				t.Title, t.Folded = r.name+": "+strings.ToLower(t.Title), len(runs) > wording.MaxNamed

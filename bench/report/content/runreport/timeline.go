@@ -13,8 +13,8 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// timelinePanels is the number of panels in the timeline of a run.
-const timelinePanels = 3
+// timelinePanels is the highest number of panels in the timeline of a run.
+const timelinePanels = 4
 
 // overTime returns the timeline of a run with throughput and the longest response time. For older
 // files, which lack that series, it uses p99.
@@ -80,6 +80,13 @@ func timeline(r *result.Run) *doc.Figure {
 		{Y: doc.Axis{Title: "longest response", Unit: doc.Nanoseconds, Scale: doc.Log}, Curves: []doc.Curve{longest}},
 		{Y: doc.Axis{Title: "p99 response time", Unit: doc.Nanoseconds, Scale: doc.Log}, Curves: []doc.Curve{tail}},
 	}
+	if slices.ContainsFunc(r.Series, func(s result.Interval) bool { return s.Leaderless > 0 }) {
+		counts := lists.Map(r.Series[:len(got.X)], func(s result.Interval) float64 { return float64(s.Leaderless) })
+		f.Panels = append(f.Panels, doc.Panel{
+			Y:      doc.Axis{Title: "groups without a leader", Unit: doc.Whole},
+			Curves: []doc.Curve{{X: got.X, Y: counts, Area: true}},
+		})
+	}
 	var lanes lists.Groups[string, doc.Span]
 	happened := func(name string, from, to int64, what, more string) {
 		if from >= 0 && from < r.Measured {
@@ -128,6 +135,7 @@ func timeFigures(runs []namedRun) (out []doc.Block) {
 		{Title: "Throughput over time", Caption: "Commands acknowledged in each interval."},
 		{Title: "Longest response over time", Caption: "The longest response time of the commands acknowledged in each interval. Gaps are intervals without an acknowledgement."},
 		{Title: "p99 over time", Caption: "The p99 response time of the commands acknowledged in each interval. Gaps are intervals with too few samples."},
+		{Title: "Groups without a leader", Caption: "The highest number of groups that had no serving leader at once in each interval, apart from planned handovers."},
 	}
 	shaded, events, elections, bounds, bars := "faults", false, false, false, false
 	for i := range runs {

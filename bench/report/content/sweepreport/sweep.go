@@ -54,7 +54,8 @@ func Sweep(s *result.Sweep, metrics []measure.Metric, verbose bool, rerun []stri
 	}
 	top.Add(sweepLegend(f, s.Exact))
 	notes := append(sweepCaveats(f), sweepNotes(s, verbose)...)
-	if slices.ContainsFunc(f.Caveats, func(c finding.Caveat) bool { return c.Kind == finding.FreeWork }) { // the headline says it
+	lacksCPUTime := func(c finding.Caveat) bool { return c.Kind == finding.FreeWork || c.Kind == finding.FreeGroupWork }
+	if slices.ContainsFunc(f.Caveats, lacksCPUTime) { // the headline says it
 		notes = slices.DeleteFunc(notes, func(note string) bool { return note == result.NoteNoCostModel })
 	}
 	facts := slices.Concat(wording.AlsoWorse(f.Headline), sweepFindings(s, verbose), sweepConditions(s, f), wording.Remarks(notes))
