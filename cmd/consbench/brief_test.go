@@ -49,6 +49,7 @@ func TestRunReportFitsOnScreen(t *testing.T) {
 		}
 	}
 	fitsOnScreen(t, "--rate 300/s --groups 20"+crash, 40, "GROUPS", "FAULTS")
+	fitsOnScreen(t, "--rate 300/s --groups 20 -d 1s --fault 'drain node 1 at 300ms'", 40, "ADMIN OPERATIONS")
 	fitsOnScreen(t, "--rate 300/s --mix ycsb-a --read-mode stale"+crash, 40, "STALENESS")
 	fitsOnScreen(t, "--rate 100/s -d 10s --fault 'crash leader every 1s for 500ms'", 40, " elected")
 	fitsOnScreen(t, "--rate 300/s --fault 'transfer to follower at 1s; replace node 2 at 3s'", 40, "ADMIN OPERATIONS")

@@ -20,6 +20,8 @@ type impact struct {
 	handovers []*result.Election // the elections that operations caused
 	responses *measure.Responses // nil if the workers did not record them
 	ordinary  smr.Time           // a wait for a response of up to this length is no outage
+
+	manyGroups bool // the outages include the gaps of single groups
 }
 
 // operations adds the pauses and response times to the operations of run, which must already have its
@@ -28,7 +30,7 @@ func (r *Run) operations(run *result.Run, all, reads, writes *measure.Outages) {
 	if len(run.Operations) == 0 || run.Commands.Offered == 0 {
 		return
 	}
-	m := impact{run: run, outages: []*measure.Outages{all}, responses: r.responses()}
+	m := impact{run: run, outages: []*measure.Outages{all}, responses: r.responses(), manyGroups: r.Groups.Many()}
 	if reads != nil && writes != nil {
 		m.outages = []*measure.Outages{reads, writes, all}
 	}
@@ -89,6 +91,9 @@ func (m *impact) measure(i int) {
 	for _, o := range m.outages {
 		pause = max(pause, o.Resolution)
 		for _, g := range o.Overlapping(from, felt) {
+			if m.manyGroups && g.From >= end && g.To > felt {
+				continue // No command of this group that met the operation waited that long.
+			}
 			if part := m.share(i, g, min(felt, next), next); part > 0 {
 				pause, op.PauseAtLeast = max(pause, part), op.PauseAtLeast || o.IsUnfinished(g)
 			}
