@@ -113,8 +113,6 @@ func New(cfg smr.Config) (smr.Core, error) {
 		election: timer.NewElection(&cfg), contacts: timer.NewContacts(&cfg),
 		reads:   readindex.New(&cfg),
 		checkAt: smr.Never, blockedAt: smr.Never, markAt: smr.Never,
-		heads:   make([]byte, 0, 64*(len(cfg.Peers)+16)),
-		scratch: make([]window.Encoded, 0, 64),
 	}
 	for i, id := range cfg.Peers {
 		c.peers[i].id = id

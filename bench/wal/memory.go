@@ -141,7 +141,8 @@ func (m *Memory) copy(b []byte, h *holds, start, end position) placed {
 	if len(b) == 0 {
 		return placed{}
 	}
-	m.copies.Pool().BlockLimit = 256 + int(min(start, 1<<20)) // An idle group needs only a small block.
+	// Blocks grow with the log, because each of thousands of groups may have a short one.
+	m.copies.Pool().BlockLimit = 256 + 4*len(b) + int(min(m.end-m.base, 1<<30)/8)
 	p := placed{m.copies.Take(len(b)), len(b)}
 	copy(p.view(), b)
 	h.add(p.Block, start, end)

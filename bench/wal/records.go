@@ -100,7 +100,7 @@ func (h *holds) cut(end position) {
 }
 
 // pageSize is the number of records in a page. It is small because every idle group has one page.
-const pageSize = 32
+const pageSize = 8
 
 // queue stores the records in reusable pages.
 type queue struct {
@@ -115,7 +115,7 @@ func (q *queue) len() int { return q.next - q.first }
 // add makes room for a record behind the last one.
 func (q *queue) add() *kept {
 	if q.next/pageSize == len(q.pages) {
-		more := make([][pageSize]kept, min(len(q.pages)+1, 16)) // A busy log allocates several at once.
+		more := make([][pageSize]kept, min(len(q.pages)+1, 64)) // A busy log allocates several at once.
 		for i := range more {
 			q.pages = append(q.pages, &more[i])
 		}

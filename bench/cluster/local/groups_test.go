@@ -110,8 +110,8 @@ func TestMemoryOfAnIdleGroup(t *testing.T) {
 				return heap() - before
 			}
 			each := (size(303) - size(3)) / 900 // The difference leaves out the fixed memory of a cluster.
-			if t.Logf("%s, %d active groups without load: %d bytes per replica", p.Name, active, each); each > 64<<10 {
-				t.Error("that is more than 64 KiB")
+			if t.Logf("%s, %d active groups without load: %d bytes per replica", p.Name, active, each); each > 16<<10 {
+				t.Error("that is more than 16 KiB")
 			}
 		}
 	}

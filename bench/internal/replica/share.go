@@ -35,7 +35,7 @@ func (o Options) ForGroup(number int) Options {
 	core.Inflight = max(core.Inflight/active, core.MaxFrame)
 	core.Retain /= active
 	o.BatchBytes = min(o.BatchBytes, core.MaxFrame-smr.Overhead)
-	o.Compact = cmp.Or(o.Compact, max(defaultCompact/active, leastCompact))
+	o.Compact = cmp.Or(o.Compact, o.groupCompact())
 	return o
 }
 
@@ -74,4 +74,15 @@ func (g *Group) releaseWindow(bytes int) {
 	if used := g.proposed.Used(); used > 0 {
 		g.proposed.Use(max(used-bytes, 0))
 	}
+}
+
+// groupCompact returns the default of Compact for one of several groups. Snapshots in memory are cheap,
+// so thousands of groups take them more often in order to keep their logs small.
+func (o *Options) groupCompact() int {
+	const allInMemory, leastInMemory = 16 << 20, 4 << 10
+	bytes := max(defaultCompact/o.Groups.Active, leastCompact)
+	if o.InMemory {
+		bytes = min(bytes, max(allInMemory/o.Groups.Active, leastInMemory))
+	}
+	return bytes
 }

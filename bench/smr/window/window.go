@@ -49,49 +49,7 @@ type Window[X any] struct {
 	slots ring[Slot[X]] // the slots outside [first, last] are zero
 	first uint64        // all lower slots are released; it only grows
 	last  uint64        // all higher slots are empty; first-1 <= last <= Limit()
-}
-
-// ring is a circular array whose length is a power of two. Its pages are allocated on first
-// use.
-type ring[T any] struct {
-	pages []*[ringPage]T // a nil page stands for a page of zeros
-	spare []*[ringPage]T // zeroed
-	mask  uint64         // the length of the ring minus 1
-}
-
-const ringPage = 256
-
-func newRing[T any](places int) ring[T] {
-	return ring[T]{pages: make([]*[ringPage]T, places/ringPage), mask: uint64(places - 1)}
-}
-
-// page returns the address of the pointer to the page that holds position i. That pointer
-// is nil until the page is used.
-func (r *ring[T]) page(i uint64) **[ringPage]T { return &r.pages[i&r.mask/ringPage] }
-
-func (r *ring[T]) at(i uint64) *T {
-	page := r.page(i)
-	if *page == nil {
-		if n := len(r.spare); n > 0 {
-			*page = r.spare[n-1]
-			r.spare = r.spare[:n-1]
-		} else {
-			*page = new([ringPage]T)
-		}
-	}
-	return &(*page)[i%ringPage]
-}
-
-// left records that all positions up to i are zero and that none after last is in use. If a
-// page ends at i, it is recycled immediately, while it is still in the CPU cache.
-func (r *ring[T]) left(i, last uint64) {
-	if i%ringPage != ringPage-1 || last+ringPage > i+r.mask+1 {
-		return
-	}
-	if page := r.page(i); *page != nil {
-		r.spare = append(r.spare, *page)
-		*page = nil
-	}
+	span  uint64        // Limit() - first
 }
 
 // Size returns the window capacity in bytes that a replica needs. It covers the retained
@@ -103,21 +61,23 @@ func Size(cfg *smr.Config) int { return cfg.Retain + 2*cfg.Inflight + 4*cfg.MaxF
 // encoded entries.
 func New[X any](capacity int, base uint64) *Window[X] {
 	capacity = max((capacity+7)&^7, 4<<10)
-	places := pow2(max(capacity/256, ringPage))
 	return &Window[X]{
 		capacity: capacity,
-		slots:    newRing[Slot[X]](places),
+		slots:    newRing[Slot[X]](firstPages),
+		span:     spanFor(capacity),
 		first:    base + 1,
 		last:     base,
 	}
 }
 
-func pow2(n int) int {
-	p := 1
-	for p < n {
-		p *= 2
+// spanFor returns how far the last slot of a window with the given capacity may be from the first.
+func spanFor(capacity int) uint64 {
+	const leastSlots, bytesPerSlot = 256, 256
+	slots := leastSlots
+	for slots < capacity/bytesPerSlot {
+		slots *= 2
 	}
-	return p
+	return uint64(slots - 1)
 }
 
 // First returns the lowest index that the window can hold.
@@ -157,7 +117,7 @@ func (w *Window[X]) Memory() *arena.Arena { return &w.memory }
 func (w *Window[X]) Capacity() int { return w.capacity }
 
 // Limit returns the highest index that the window can hold until the next Release.
-func (w *Window[X]) Limit() uint64 { return w.first + w.slots.mask }
+func (w *Window[X]) Limit() uint64 { return w.first + w.span }
 
 // Has reports whether slot i is filled.
 func (w *Window[X]) Has(i uint64) bool { return w.At(i) != nil }
@@ -168,8 +128,8 @@ func (w *Window[X]) At(i uint64) *Slot[X] {
 	if i < w.first || i > w.last {
 		return nil
 	}
-	if page := *w.slots.page(i); page != nil && page[i%ringPage].Ballot != 0 {
-		return &page[i%ringPage]
+	if s := w.slots.at(i); s.Ballot != 0 {
+		return s
 	}
 	return nil
 }
@@ -204,8 +164,10 @@ func (w *Window[X]) Keep(tag smr.Tag, e *Encoded) *Slot[X] {
 	if mutant.Enabled && tag == 0 && len(e.Data) > 0 && mutant.Strike(mutant.LogOtherByte) {
 		at.Bytes(size)[HeaderSize+len(e.Data)/2] ^= 1
 	}
-	for j := max(w.last+1, w.first); j < e.Index; j++ { // slots skipped over are empty
-		*w.slots.at(j) = Slot[X]{}
+	for j := w.last + 1; j <= e.Index; j++ { // slots skipped over are empty
+		if j%ringPage == 0 || *w.slots.page(j) == nil {
+			w.slots.add(w.first, j)
+		}
 	}
 	slot := w.slots.at(e.Index)
 	if e.Index <= w.last {
@@ -349,7 +311,7 @@ func (w *Window[X]) Release(i uint64) {
 			w.used -= EncodedSize(int(s.size))
 		}
 		*s = Slot[X]{}
-		w.slots.left(j, w.last)
+		w.slots.left(j)
 	}
 	if holds > 0 {
 		block.ReleaseN(holds)
@@ -363,15 +325,10 @@ func (w *Window[X]) Release(i uint64) {
 // more entries are uncommitted during replay than when they were written.
 const MaxGrowth = 16
 
-// Grow doubles the window's capacity in bytes and enlarges its ring of slots to match. It
-// invalidates all pointers to slots.
+// Grow doubles the window's capacity in bytes and raises its Limit to match.
 func (w *Window[X]) Grow() {
-	grown := New[X](2*w.capacity, w.first-1)
-	for i := w.first; i <= w.last; i++ {
-		*grown.slots.at(i) = *w.slots.at(i)
-	}
-	w.capacity = grown.capacity
-	w.slots = grown.slots
+	w.capacity *= 2
+	w.span = spanFor(w.capacity)
 }
 
 func (w *Window[X]) empty(i uint64) {
