@@ -21,6 +21,10 @@ import (
 const (
 	minBlock = 16 << 10
 	maxBlock = 256 << 10
+
+	// tinyBlock is the first block of a pool with a BlockLimit, if little is requested. An idle group
+	// stores only the empty entries of its leaders.
+	tinyBlock = 256
 )
 
 // Block is a reference-counted piece of memory. Its methods are safe for concurrent use.
@@ -107,6 +111,9 @@ func (p *Pool) get(n, size int) *Block {
 	}
 	if size == 0 {
 		size = min(max(2*p.size, minBlock), maxBlock, cmp.Or(p.BlockLimit, maxBlock))
+		if p.BlockLimit != 0 && p.size == 0 && n <= tinyBlock/2 {
+			size = tinyBlock
+		}
 	}
 	p.size = size
 	return p.issue(&Block{size: max(n, p.size), pool: p})
