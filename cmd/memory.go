@@ -5,6 +5,8 @@ package cmd
 import (
 	"context"
 	"errors"
+	"fmt"
+	"os"
 	"sync/atomic"
 
 	"github.com/consbench/consbench/bench"
@@ -17,7 +19,11 @@ import (
 // command, it then reports and saves what it has measured. Lack of memory is a usage error, because
 // the fix is a smaller configuration.
 func withinMemory(parent context.Context, command func(context.Context) error) error {
-	ctx, stop := machine.MemoryLimits().Guard(parent, "use fewer nodes, clients or parallel jobs, smaller commands or a lower --retain")
+	exit := func(err error) {
+		fmt.Fprintln(os.Stderr, "\nconsbench:", err) // A progress line may be unfinished.
+		os.Exit(exitUsage)
+	}
+	ctx, stop := machine.MemoryLimits().Guard(parent, "use fewer nodes, groups, clients or parallel jobs, smaller commands or a lower --retain", exit)
 	defer stop()
 	err := command(ctx)
 	f, _ := errors.AsType[*failure](err)

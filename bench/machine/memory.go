@@ -124,7 +124,10 @@ func (m Memory) Check(process, total int64, fix string) error {
 
 // addressMargin is the address space that a stopped task needs in order to end. The Go heap and the
 // C library both reserve address space in steps of 64 MiB.
-const addressMargin = 192 << 20
+const (
+	addressMargin = 3 * addressStep
+	addressStep   = 64 << 20
+)
 
 // headroom returns how many more bytes a process with the given usage may take, or a [MemoryError] if
 // it has reached a limit. A small process is never stopped, because it may be close to a tight
@@ -146,12 +149,38 @@ func (m Memory) headroom(mapped, resident int64, fix string) (int64, error) {
 	return left, nil
 }
 
+// exhausted reports whether a process with the given usage cannot grow by another step.
+func (m Memory) exhausted(mapped, resident int64) bool {
+	noAddresses := m.AddressSpace > 0 && mapped > m.AddressSpace-addressStep
+	noMemory := m.Shared > 0 && resident > m.Shared-m.Shared/100
+	return noAddresses || noMemory
+}
+
+// endsInTime waits until stopped is closed. It reports false if the process grows to a limit before that.
+func (m Memory) endsInTime(stopped <-chan struct{}, inUse func() (mapped, resident int64)) bool {
+	_, before := inUse()
+	for {
+		select {
+		case <-stopped:
+			return true
+		case <-time.After(time.Millisecond):
+		}
+		mapped, resident := inUse()
+		if resident > before+addressStep/8 && m.exhausted(mapped, resident) {
+			return false
+		}
+	}
+}
+
 // Guard returns a context that is cancelled shortly before this process reaches one of the limits.
 // Its cause is then a [MemoryError] with the given fix. The caller must call stop.
 //
+// Some steps cannot be interrupted, such as the start of thousands of groups. If the process keeps growing
+// until it is about to crash, the guard calls exit with the same error.
+//
 // The guard checks more often as the limit gets closer. With ample memory it checks once per second,
 // so that it does not disturb live runs.
-func (m Memory) Guard(parent context.Context, fix string) (ctx context.Context, stop func()) {
+func (m Memory) Guard(parent context.Context, fix string, exit func(error)) (ctx context.Context, stop func()) {
 	const fastest = 4 // bytes per nanosecond by which a process is assumed to grow at most
 	ctx, cancel := context.WithCancelCause(parent)
 	stopped, done := make(chan struct{}), make(chan struct{})
@@ -164,7 +193,9 @@ func (m Memory) Guard(parent context.Context, fix string) (ctx context.Context, 
 				// While the task ends, collect garbage instead of growing the heap.
 				defer debug.SetMemoryLimit(debug.SetMemoryLimit(resident))
 				cancel(err)
-				<-stopped
+				if !m.endsInTime(stopped, memoryInUse) {
+					exit(err)
+				}
 				return
 			}
 			select {

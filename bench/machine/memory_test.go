@@ -69,11 +69,25 @@ func TestGuardCancelsAtTheLimit(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("memory usage is known only on Linux")
 	}
-	ctx, stop := Memory{Shared: 4096}.Guard(t.Context(), "use less")
+	ctx, stop := Memory{Shared: 4096}.Guard(t.Context(), "use less", func(error) {})
 	defer stop()
 	<-ctx.Done()
 	cause := context.Cause(ctx)
 	if _, ok := errors.AsType[*MemoryError](cause); !ok || !errors.Is(cause, context.Canceled) {
 		t.Errorf("the cause is %v", cause)
+	}
+}
+
+func TestGuardGivesUpJustBeforeTheLimit(t *testing.T) {
+	const limit, step = 1 << 30, 8 << 20
+	for _, m := range []Memory{{AddressSpace: limit}, {Shared: limit}} {
+		used := int64(limit - addressMargin)
+		ended := m.endsInTime(nil, func() (int64, int64) {
+			used += step
+			return used, used
+		})
+		if ended || used <= limit-addressStep || used >= limit {
+			t.Errorf("%+v: it returned %v at %d bytes", m, ended, used)
+		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/builtin"
 	"github.com/consbench/consbench/bench/cluster/local"
 	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -110,8 +111,8 @@ func TestMemoryOfAnIdleGroup(t *testing.T) {
 				return heap() - before
 			}
 			each := (size(303) - size(3)) / 900 // The difference leaves out the fixed memory of a cluster.
-			if t.Logf("%s, %d active groups without load: %d bytes per replica", p.Name, active, each); each > 16<<10 {
-				t.Error("that is more than 16 KiB")
+			if t.Logf("%s, %d active groups without load: %d bytes per replica", p.Name, active, each); each < replica.GroupMemory || each > 2*replica.GroupMemory {
+				t.Errorf("want one to two times the estimate of %d bytes", replica.GroupMemory)
 			}
 		}
 	}

@@ -49,4 +49,4 @@ func (f Footprint) String() string {
 }
 
 // GroupMemory is a lower bound in bytes on the memory of one replica of one of several groups.
-const GroupMemory = 16 << 10
+const GroupMemory = 10 << 10
