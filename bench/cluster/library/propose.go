@@ -12,12 +12,18 @@ import (
 	"github.com/consbench/consbench/bench/smr/fifo"
 )
 
-// leaderPoll is how often a library is asked whether it is the leader.
-const leaderPoll = 5 * time.Millisecond
+// A library is asked every leaderPoll whether it is the leader. With hundreds of groups, the interval grows
+// by pollPerGroup up to slowestPoll, so that the polls take little CPU time from the library.
+const (
+	leaderPoll   = 5 * time.Millisecond
+	pollPerGroup = 25 * time.Microsecond
+	slowestPoll  = 25 * time.Millisecond
+)
 
 // watchLeaders polls the groups of a node until ctx ends.
 func watchLeaders(ctx context.Context, groups []*group) {
-	for poll := time.Tick(leaderPoll); ; {
+	interval := min(max(time.Duration(len(groups))*pollPerGroup, leaderPoll), slowestPoll)
+	for poll := time.Tick(interval); ; {
 		select {
 		case <-ctx.Done():
 			return

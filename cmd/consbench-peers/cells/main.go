@@ -38,6 +38,9 @@ type cell struct {
 	groups    int    // 0 means one
 	mix       string // a YCSB workload, whose reads use ReadIndex
 
+	variants []string // with several groups: the settings that can be dragonboat's best, the likeliest first
+	brief    bool     // only the first variant runs, after a short warm-up
+
 	least time.Duration // minimum run length that gives enough commands for a p99
 }
 
@@ -53,9 +56,13 @@ func (c *cell) sides() []string {
 	if c.groups == 0 {
 		return sides
 	}
-	all := []string{"raft", "multipaxos", "dragonboat:loops=1", "dragonboat:loops=2"}
-	if c.disk {
-		return append(all, "dragonboat:loops=2,group-log=separate")
+	variants, warmup := c.variants, groupsWarmup
+	if c.brief {
+		variants, warmup = variants[:1], briefWarmup
+	}
+	all := []string{"raft", "multipaxos"}
+	for _, settings := range variants {
+		all = append(all, fmt.Sprintf("dragonboat:%s,warmup=%v", settings, warmup))
 	}
 	return all
 }
@@ -66,6 +73,8 @@ const (
 	manyClients  = 1024
 	longWarmup   = 4 * time.Second
 	groupsWarmup = 12 * time.Second
+	briefWarmup  = 2 * time.Second
+	ownWarmup    = 400 * time.Millisecond // of raft and multipaxos with several groups
 )
 
 var cells = []cell{
@@ -90,13 +99,23 @@ var cells = []cell{
 	{name: "in process, 1,000 commands/s", nodes: 3, size: 256, rate: 1000, least: 5 * time.Second},
 }
 
+// The settings of dragonboat's variants.
+const (
+	oneLoop    = "loops=1"
+	twoLoops   = "loops=2"
+	tan        = "loops=2,group-log=separate"
+	slowTimers = ",heartbeat=200ms,election-timeout=600ms-1200ms"
+)
+
 // groupCells make up the second part of the page.
 var groupCells = []cell{
-	{name: "in process, 48 groups", nodes: 3, size: 256, load: 1024, groups: 48},
-	{name: "TCP, 48 groups", tcp: true, nodes: 3, size: 256, load: 1024, groups: 48},
-	{name: "TCP, 48 groups, 16,384 clients", tcp: true, nodes: 3, size: 256, load: 16384, groups: 48},
-	{name: "disk, 48 groups", disk: true, nodes: 3, size: 256, load: 1024, groups: 48},
-	{name: "disk, 48 groups, 16,384 clients", disk: true, nodes: 3, size: 256, load: 16384, groups: 48},
+	{name: "in process, 48 groups", nodes: 3, size: 256, load: 1024, groups: 48, variants: []string{oneLoop, twoLoops}},
+	{name: "TCP, 48 groups", tcp: true, nodes: 3, size: 256, load: 1024, groups: 48, variants: []string{oneLoop, twoLoops}},
+	{name: "TCP, 48 groups, 16,384 clients", tcp: true, nodes: 3, size: 256, load: 16384, groups: 48, variants: []string{oneLoop, twoLoops}},
+	{name: "disk, 48 groups", disk: true, nodes: 3, size: 256, load: 1024, groups: 48, variants: []string{twoLoops, oneLoop, tan}},
+	{name: "disk, 48 groups, 16,384 clients", disk: true, nodes: 3, size: 256, load: 16384, groups: 48, variants: []string{tan, oneLoop, twoLoops}},
+	{name: "in process, 1,024 groups", nodes: 3, size: 256, load: 1024, groups: 1024, variants: []string{oneLoop + slowTimers, twoLoops + slowTimers, oneLoop}},
+	{name: "TCP, 1,024 groups, 16,384 clients", tcp: true, nodes: 3, size: 256, load: 16384, groups: 1024, variants: []string{oneLoop + slowTimers, twoLoops + slowTimers, oneLoop}},
 }
 
 // softSettings tunes dragonboat for many groups. The library reads it from the working directory.
@@ -111,6 +130,7 @@ func main() {
 	pairs := flag.Int("pairs", 6, "runs per protocol and configuration, or twice as many under overload; confidence intervals need at least 6")
 	length := flag.Duration("d", time.Second, "measured period of each run; the copy-only upper bound needs at least 1s")
 	only := flag.String("only", "", "measure only the configurations whose names contain this `text`")
+	brief := flag.Bool("brief", false, "with several groups, run only one variant of dragonboat, and shorten its warm-up")
 	flag.Parse()
 	if flag.NArg() > 0 || *path == "" {
 		fmt.Fprintln(os.Stderr, "cells: -program PATH is required, and positional arguments are not accepted")
@@ -121,6 +141,7 @@ func main() {
 		if !strings.Contains(c.name, *only) {
 			continue
 		}
+		c.brief = *brief
 		fmt.Fprintf(os.Stderr, "%s  %s\n", time.Now().Format(time.TimeOnly), c.name)
 		comparison, err := c.measure(*path, *dir, *pairs, *length)
 		if err == nil {
@@ -149,7 +170,7 @@ func write(path string, done []measured) error {
 	}
 	groups := done[len(done)-1].groups
 	var part strings.Builder
-	if err := web.Markdown(&part, "Raft and Multi-Paxos", page(lists.Filter(done, func(m measured) bool { return m.groups == groups }))); err != nil {
+	if err := web.Markdown(&part, "Raft and Multi-Paxos", page(lists.Filter(done, func(m measured) bool { return (m.groups == 0) == (groups == 0) }))); err != nil {
 		return err
 	}
 	one, many, _ := strings.Cut(string(old), groupsMarker)
@@ -187,7 +208,12 @@ func (c *cell) measure(path, dir string, pairs int, length time.Duration) (*resu
 		args = append(args, "--mix", c.mix, "--read-mode", "index")
 	}
 	if c.groups > 0 {
-		args = append(args, "--groups", fmt.Sprint(c.groups), "--warmup", groupsWarmup.String())
+		args = append(args, "--groups", fmt.Sprint(c.groups), "--warmup", ownWarmup.String())
+		// Freed pages stay mapped, so that the discarded first run spares the others their page faults.
+		// The cells with one group have already run.
+		if err := os.Setenv("GODEBUG", "madvdontneed=0"); err != nil {
+			return nil, err
+		}
 		if err := os.WriteFile(filepath.Join(temporary, "dragonboat-soft-settings.json"), softSettings, 0o644); err != nil {
 			return nil, err
 		}

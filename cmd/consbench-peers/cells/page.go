@@ -23,8 +23,9 @@ var libraries = []string{"etcd-node", "hashicorp", "dragonboat"}
 const (
 	oneGroupMethod = "A configuration with a rate is an open loop. The YCSB workloads have 1,000 keys with values of 1,000 B, and their reads use ReadIndex. " +
 		"etcd-node, hashicorp and dragonboat have their own event loops, transports and logs. etcd is the same library as etcd-node, but it uses consbench's networks and logs, as raft does."
-	groupsMethod = "raft and multipaxos use their default settings. Dragonboat is tuned as cmd/consbench-peers/README.md describes, and runs in several variants. " +
-		"Its column shows the variant with the highest throughput in each configuration. Its authors measure it on three servers with 22 cores each, where the ratios may be very different."
+	groupsMethod = "raft and multipaxos use their default settings and warm up for %v. Dragonboat is tuned as cmd/consbench-peers/README.md describes, and the details list its variants with their warm-ups. " +
+		"If several variants ran, its column shows the one with the highest throughput. A discarded first run maps the heap, and GODEBUG=madvdontneed=0 keeps it mapped. " +
+		"Dragonboat's authors measure it on three servers with 22 cores each, where the ratios may be very different."
 )
 
 // measured is a cell and its result.
@@ -46,7 +47,7 @@ func page(done []measured) *doc.Document {
 	top := doc.Section{}
 	title, method, bound := "comparison with third-party libraries", oneGroupMethod, "The upper bound is the throughput of replicas that only copy, acknowledge and apply commands. "
 	if last.groups > 0 {
-		title, method, bound = "many groups, compared with dragonboat", groupsMethod, ""
+		title, method, bound = "many groups, compared with dragonboat", fmt.Sprintf(groupsMethod, ownWarmup), ""
 	} else if len(saturated) > 0 {
 		finding, facts := summarizeThroughput(saturated)
 		top.Add(doc.Finding(finding))
@@ -62,7 +63,7 @@ func page(done []measured) *doc.Document {
 		d.Sections = append(d.Sections, doc.Section{Title: "Throughput", Blocks: []doc.Block{
 			leads(saturated, "throughput", doc.PerSecond),
 			doc.Note("The raft column is the median number of commands acknowledged per second. " + bound +
-				"Each × column is raft's throughput divided by that implementation's, with a 95% confidence interval. Bold means that raft is significantly slower."),
+				"Each × column is raft's throughput divided by that implementation's, with a 95% confidence interval if there are at least 6 runs. Bold means that raft is significantly slower."),
 		}})
 	}
 	d.Sections = append(d.Sections, doc.Section{Title: "Response time, 99th percentile", Blocks: []doc.Block{

@@ -36,9 +36,8 @@ var Protocol = smr.Protocol{
 }
 
 const (
-	ticks    = 10   // in a heartbeat interval, where that is a whole number of milliseconds
-	queue    = 1024 // proposals that are not applied; the library refuses more than 2048
-	patience = time.Minute
+	patience   = time.Minute
+	manyGroups = 32 // Above this number, ticks are longer and queues are shorter.
 )
 
 // cluster is what all replicas know.
@@ -112,8 +111,28 @@ type node struct {
 	waiting sync.WaitGroup
 }
 
-// tick returns the library's unit of time in milliseconds.
-func (c *cluster) tick() int64 { return max(1, time.Duration(c.Heartbeat).Milliseconds()/ticks) }
+// tick returns the library's unit of time in milliseconds, which is normally a tenth of the heartbeat interval.
+// Every tick steps every replica, so many groups get up to half of the interval, if the timeouts remain exact.
+func (c *cluster) tick() int64 {
+	heartbeat := time.Duration(c.Heartbeat).Milliseconds()
+	election := time.Duration(c.ElectionMin).Milliseconds()
+	shortest := max(1, heartbeat/10)
+	if c.Groups > manyGroups {
+		for tick := heartbeat / 2; tick > shortest; tick-- {
+			if heartbeat%tick == 0 && election%tick == 0 {
+				return tick
+			}
+		}
+	}
+	return shortest
+}
+
+// queue returns how many proposals of a group may wait to be applied. The library refuses those that
+// exceed its IncomingProposalQueueLength, which is 2,048 by default.
+func (c *cluster) queue() int {
+	const most, least = 1024, 32
+	return max(most*manyGroups/max(c.Groups, manyGroups), least)
+}
 
 // snapshotAfter returns how many bytes a group applies between snapshots. A snapshot allocates several MiB
 // even for a small state, so the groups get much more than equal shares of the interval of a single one.
@@ -155,7 +174,7 @@ func (c *cluster) start(id smr.NodeID, machine smr.StateMachine) (first smr.Libr
 // StartGroup implements [smr.GroupHost].
 func (n *node) StartGroup(number int, machine smr.StateMachine) (smr.Library, error) {
 	r, shard := &n.replicas[number], uint64(number+1)
-	*r = replica{node: n, shard: shard, session: n.host.GetNoOPSession(shard), futures: make(chan future, queue), changed: make(chan struct{})}
+	*r = replica{node: n, shard: shard, session: n.host.GetNoOPSession(shard), futures: make(chan future, n.queue()), changed: make(chan struct{})}
 	members := n.members
 	if n.host.HasNodeInfo(shard, uint64(n.id)) {
 		members = nil // a restart
