@@ -196,9 +196,9 @@ protocols: ## regenerate results/protocols.md (4 minutes)
 	$(GO) build -o bin/consbench ./cmd/consbench
 	cd tools/protocols && $(GO) run . -program ../../bin/consbench -root ../..
 
-groups: ## regenerate the figures of docs/groups.md (15 minutes on a quiet machine)
+groups: ## regenerate the figures of docs/groups.md (10 minutes; ONLY='cpu|idle' selects some)
 	$(GO) build -o bin/consbench ./cmd/consbench
-	cd tools/protocols && $(GO) run . -program ../../bin/consbench -root ../.. -groups
+	cd tools/protocols && $(GO) run . -program ../../bin/consbench -root ../.. -groups -only '$(ONLY)'
 
 libraft: bin/libraft-node ## regenerate results/libraft.md (2 minutes)
 	$(GO) build -o bin/consbench ./cmd/consbench

@@ -3,9 +3,11 @@ package main
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // groupsPage is the page whose plots and tables "make groups" regenerates.
@@ -20,9 +22,10 @@ type groupSweep struct {
 	rounds      int
 	curves      []curve
 	metrics     []metric // the first two are plotted
+	relative    bool     // a further table divides the first metric by its median in the first row
 }
 
-// curve is a column of a groupSweep, and the flags that distinguish it.
+// curve is a column of a groupSweep, and the flags that distinguish it. N stands for the number of groups.
 type curve struct{ name, flags string }
 
 // metric is the subject of one table of a groupSweep.
@@ -33,12 +36,18 @@ type metric struct {
 
 var groupSweeps = []groupSweep{
 	{
-		file: "active", title: "Active groups", flags: "--clients 4096 --warmup 2s -d 800ms", counts: []int{1, 2, 16, 256, 4096}, rounds: 5,
+		file: "active", title: "Active groups", flags: "--clients 4096 --warmup 1s -d 500ms", counts: []int{1, 2, 16, 256, 4096}, rounds: 3,
 		curves:  []curve{{"in process", "--network inproc"}, {"TCP", "--network tcp"}, {"TCP and disk", "--network tcp --storage disk"}},
 		metrics: []metric{{"Throughput", "throughput", doc.PerSecond}, {"P99 response time", "response.p99", doc.Nanoseconds}},
 	},
 	{
-		file: "idle", title: "Idle groups", flags: "--active-groups 2 --clients 4096 --warmup 2s -d 800ms", counts: []int{2, 100, 1000, 3000, 10000}, rounds: 5,
+		file: "cpu", title: "One client per group", flags: "--network inproc --warmup 1500ms -d 500ms", counts: []int{1, 256, 4096}, rounds: 3,
+		curves:   []curve{{"in process", "--clients N"}},
+		metrics:  []metric{{"CPU time per command", "cpu/commit", doc.Nanoseconds}, {"Throughput", "throughput", doc.PerSecond}},
+		relative: true,
+	},
+	{
+		file: "idle", title: "Idle groups", flags: "--active-groups 2 --clients 4096 --warmup 1s -d 500ms", counts: []int{2, 1000, 10000}, rounds: 3,
 		curves:  []curve{{"awake", "--network tcp"}, {"sleeping", "--network tcp --sleep"}},
 		metrics: []metric{{"Throughput", "throughput", doc.PerSecond}, {"P99 response time", "response.p99", doc.Nanoseconds}},
 	},
@@ -58,7 +67,8 @@ var groupSweeps = []groupSweep{
 func (g *groupSweep) run(l *lab) *study {
 	s := &study{title: g.title, file: g.file, x: &doc.Axis{Title: "groups", Unit: doc.Whole, Scale: doc.Log}}
 	flags := func(c curve, groups, seed any) []string {
-		all := strings.Fields(fmt.Sprintf("--groups %v --seed %v %s %s", groups, seed, g.flags, c.flags))
+		own := strings.ReplaceAll(c.flags, " N", fmt.Sprint(" ", groups))
+		all := strings.Fields(fmt.Sprintf("--groups %v --seed %v %s %s", groups, seed, g.flags, own))
 		if g.fault != "" {
 			all = append(all, "--fault", g.fault)
 		}
@@ -83,12 +93,36 @@ func (g *groupSweep) run(l *lab) *study {
 		}
 		s.tables = append(s.tables, t)
 	}
+	if g.relative {
+		s.tables = append(s.tables, relativeToFirstRow(s.tables[0]))
+	}
 	return s
 }
 
-// writeGroups runs the sweeps, and writes their plots and their parts of groupsPage.
-func writeGroups(run runner) error {
-	for _, g := range groupSweeps {
+// relativeToFirstRow returns a table with the later rows of t, divided by the medians of its first row.
+func relativeToFirstRow(t *table) *table {
+	ratios := &table{metric: t.metric + ", as a multiple of the median for one group", heading: t.heading, contenders: t.contenders, unranked: true}
+	for _, r := range t.rows[1:] {
+		scaled := row{name: r.name, unit: doc.One}
+		for i, c := range r.cells {
+			base := t.rows[0].cells[i].Median
+			c.Min /= base
+			c.Median /= base
+			c.Max /= base
+			scaled.cells = append(scaled.cells, c)
+		}
+		ratios.rows = append(ratios.rows, scaled)
+	}
+	return ratios
+}
+
+// writeGroups runs the sweeps whose files match only, and writes their plots and their parts of groupsPage.
+func writeGroups(run runner, only *regexp.Regexp) error {
+	sweeps := lists.Filter(groupSweeps, func(g groupSweep) bool { return only.MatchString(g.file) })
+	if len(sweeps) == 0 {
+		return fmt.Errorf("-only: %q matches no figure; use the names in results/groups", only)
+	}
+	for _, g := range sweeps {
 		l := newLab(run)
 		s := g.run(l)
 		if l.err != nil {

@@ -10,25 +10,28 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 )
 
 func main() {
 	program := flag.String("program", "", "`path` of the consbench binary (required)")
 	root := flag.String("root", ".", "`directory` that has README.md and results/")
 	groups := flag.Bool("groups", false, "regenerate the figures of "+groupsPage+" instead")
+	only := new(regexp.Regexp)
+	flag.TextVar(only, "only", regexp.MustCompile(""), "with -groups, regenerate only the figures whose names match this `expression`")
 	flag.Parse()
 	if flag.NArg() > 0 || *program == "" {
 		fmt.Fprintln(os.Stderr, "protocols: -program PATH is required, and positional arguments are not accepted")
 		os.Exit(2)
 	}
-	if err := generate(*program, *root, *groups); err != nil {
+	if err := generate(*program, *root, *groups, only); err != nil {
 		fmt.Fprintln(os.Stderr, "protocols:", err)
 		os.Exit(1)
 	}
 }
 
 // generate works in root, so that the commands on the page can be run there as they are shown.
-func generate(program, root string, groups bool) error {
+func generate(program, root string, groups bool, only *regexp.Regexp) error {
 	program, err := filepath.Abs(program)
 	if err != nil {
 		return err
@@ -37,7 +40,7 @@ func generate(program, root string, groups bool) error {
 		return err
 	}
 	if groups {
-		return writeGroups(binary(program))
+		return writeGroups(binary(program), only)
 	}
 	if err := writeFastModel(); err != nil {
 		return err

@@ -7,6 +7,7 @@ import (
 	"io"
 	"math"
 	"os"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -66,7 +67,7 @@ func TestBadRunWritesNoPage(t *testing.T) {
 		"no runs":    func([]string) ([]result.Run, error) { return nil, nil },
 		"no figures": func([]string) ([]result.Run, error) { return []result.Run{{Protocol: "epaxos"}}, nil },
 	} {
-		if _, err := runStudies(run); err == nil || writeGroups(run) == nil {
+		if _, err := runStudies(run); err == nil || writeGroups(run, regexp.MustCompile("")) == nil {
 			t.Errorf("%s: no error", name)
 		}
 	}
@@ -113,5 +114,8 @@ func TestGroupSweepPutsEachRunInItsCell(t *testing.T) {
 	want := "| 1 | 112 (111-113) | 132 (131-133) |\n| 2 | 212 (211-213) | 232 (231-233) |\n"
 	if got := s.tables[0].markdown(); !strings.HasSuffix(got, want) {
 		t.Errorf("got\n%swant it to end in\n%s", got, want)
+	}
+	if got := relativeToFirstRow(s.tables[0]).rows[0].cells[1].Median; got != 232.0/132 {
+		t.Errorf("the ratio of 232 to 132 is %v", got)
 	}
 }
