@@ -72,7 +72,7 @@
 //
 // # Sleeping groups
 //
-// A leader that has been idle for the maximum election timeout offers its followers to sleep (sleep.go).
+// A leader without commands for the maximum election timeout offers its followers to sleep (sleep.go).
 // A follower accepts if it has the same term and commit index, and the leader sleeps once the followers on
 // all live nodes have. The heartbeats of the hosts then replace those of the group (liveness.go). A replica
 // wakes when its log, term or leader changes. If it is left without a leader, it wakes the replicas that

@@ -17,6 +17,7 @@ type sleep struct {
 	asleep bool
 	seen   activity // as of the last review
 	round  uint64   // grows with every activity, and so makes earlier messages obsolete
+	usedAt smr.Time // leader: when it last took a command or had a read
 	sendAt smr.Time // when to send the next offer or alarm
 	agreed smr.Set  // leader: the followers that have accepted the offer of this round
 
@@ -104,7 +105,9 @@ func (s *sleep) wake() {
 	s.agreed = smr.Set{}
 	s.sendAt = s.host.now
 	if s.leads() {
-		s.sendAt += s.cfg.ElectionMax
+		// Without recent commands, the offer follows the next heartbeat. An election or a restart
+		// would otherwise keep thousands of groups awake for a whole timeout.
+		s.sendAt = max(s.sendAt+s.cfg.Heartbeat/2+1, s.usedAt+s.cfg.ElectionMax)
 	}
 }
 
@@ -125,6 +128,10 @@ func (s *sleep) noteActivity() {
 		busy = len(g.inbound) > 0 || !s.core.Quiet()
 		if g.reader != nil {
 			current.read = g.reader.tag
+		}
+		s.usedAt = max(s.usedAt, g.taken)
+		if current.read != s.seen.read {
+			s.usedAt = s.host.now
 		}
 	}
 	if busy || current != s.seen {
