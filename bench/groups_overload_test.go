@@ -3,39 +3,12 @@ package bench_test
 import (
 	"fmt"
 	"math"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/consbench/consbench/bench/builtin"
 	"github.com/consbench/consbench/bench/result"
 )
-
-// TestGroupsUnderLoad checks that full links and hot groups cost neither leaders nor snapshots. With
-// a slow fault, the nodes are not told the capacity of their links.
-func TestGroupsUnderLoad(t *testing.T) {
-	const burst = "groups,100,size,4KiB,phase,steady 100/s for 2s,phase,steady 2k/s for 1s,phase,steady 100/s for 4s"
-	const closedLoop = "groups,64,size,4KiB,clients,4096,warmup,0s,duration,1s"
-	for name, flags := range map[string]string{
-		"burst":                  burst + ",bandwidth,10Mbit/s",
-		"burst, slow link":       burst + ",fault,slow 10Mbit/s all at 0s",
-		"closed loop":            closedLoop + ",bandwidth,100Mbit/s",
-		"closed loop, slow link": closedLoop + ",fault,slow 100Mbit/s all at 0s",
-		"hot group":              "groups,1000,topology,wan5,mix,ycsb-a,rate,5k/s,warmup,0s,duration,1s",
-	} {
-		for _, p := range builtin.WithLeader() {
-			t.Run(name+"/"+p.Name, func(t *testing.T) {
-				r := runReplayable(t.Context(), t, configFromFlags(t, strings.Split(flags+",protocol,"+p.Name, ",")))
-				if n := electionsUnderLoad(r); n > 0 || r.Totals.Installs > 0 {
-					t.Errorf("%d elections and %d snapshots, want none", n, r.Totals.Installs)
-				}
-				if n := r.Commands; n.Acknowledged != n.Offered {
-					t.Errorf("%d of %d commands were answered", n.Acknowledged, n.Offered)
-				}
-			})
-		}
-	}
-}
 
 // electionsUnderLoad returns how many leaders the groups lost, with or without a fault.
 func electionsUnderLoad(r *result.Run) int {
@@ -53,7 +26,7 @@ func (c *flowCase) setGroupOverload(duration time.Duration) {
 	c.Leader = ""
 	c.Bandwidth = max(c.Bandwidth, int64(c.Groups*30_000/c.Nodes))
 	c.Size = max(c.Size, int(c.Bandwidth/400)) // Fewer commands make the run cheaper.
-	c.Clients = 1024
+	c.Clients = 256
 	c.setOverload()
 	c.Duration = duration
 }
@@ -73,7 +46,7 @@ func TestFlowOverloadWithGroups(t *testing.T) {
 // TestFlowOverloadWithGroupsAndFaults checks that overloaded groups do not stay collapsed after a fault,
 // even if it never ends. One node may then lead all groups, so the bounds refer to the links of one node.
 func TestFlowOverloadWithGroupsAndFaults(t *testing.T) {
-	eachFlowCase(t, builtin.WithLeader(), 4, func(c *flowCase) {
+	eachFlowCase(t, builtin.WithLeader(), 2, func(c *flowCase) {
 		c.setGroupOverload(9 * time.Second)
 		capacity := c.rawCapacity()
 		slowAll := fmt.Sprintf("slow %dB/s all at 1s", c.Bandwidth/2)

@@ -76,15 +76,17 @@ func (p *pacing) setRoom(to smr.NodeID, bytes int) {
 	p.budgets[to].Bytes = bytes
 }
 
-// quorumLink returns the fullest link that a commit needs, or nil if it needs none. The link to a
-// silent peer does not count, however empty it is.
+// quorumLink returns the fullest link that a commit needs, or nil if it needs none. It skips a peer
+// that is silent although its link has room, because that peer is probably down.
 func (m *mux) quorumLink() (link *peerLink) {
 	slices.SortFunc(m.peers, func(a, b *peerLink) int {
-		return cmp.Compare(b.Room(m.now, b.Target()), a.Room(m.now, a.Target()))
+		byRoom := cmp.Compare(b.Room(m.now, b.Target()), a.Room(m.now, a.Target()))
+		return cmp.Or(byRoom, cmp.Compare(a.OpensAt(a.Target()), b.OpensAt(b.Target())))
 	})
 	needed := m.quorum
 	for _, l := range m.peers {
-		if needed > 0 && (!l.Silent(m.now) || l.Room(m.now, l.Target()) <= 0) {
+		down := l.Silent(m.now) && l.Room(m.now, l.Target()) > 0
+		if needed > 0 && !down {
 			link = l
 			needed--
 		}
@@ -98,7 +100,7 @@ func (m *mux) resumeWaiting() {
 		l := &m.links[id]
 		m.setRoom(smr.NodeID(id), l.Room(m.now, l.sendDelay()))
 	}
-	m.proposalRoom = 0
+	m.proposalRoom = 0 // The senders must not overtake the waiting proposers.
 	for _, l := range m.peers {
 		m.resume(&l.senders, &l.room)
 	}

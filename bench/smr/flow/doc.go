@@ -39,6 +39,19 @@
 // of the log. Retransmissions count against the same window as new data, and they back off
 // exponentially if the same gap is reported again and again.
 //
+// # Links that groups share
+//
+// The followers of one group hear nothing while the messages of other groups occupy the link, and even
+// the smallest windows of many groups add up to a long queue. A node with several groups therefore also
+// keeps one [Path] for each peer, from which it derives the budget that [Link.Share] obeys.
+//
+// A path computes from the bytes sent when the link will be idle. The peer reports when numbered frames
+// arrived. Their one-way delay above the lowest one is the queue, so neither the offset between the
+// clocks nor the traffic in the other direction matters. Each report corrects the prediction. The
+// estimate of the capacity grows with what the link has delivered, and falls to the delivery rate only
+// while the queue exceeds the target. A delay that outlasts a pause of the senders counts as part of
+// the route.
+//
 // # Background traffic
 //
 // The links of a replica share one network interface. A window that tolerates a queue of two

@@ -11,6 +11,9 @@ import (
 // The first and the lowest estimate of a path's capacity, in bytes per second.
 const firstPathRate, minPathRate = 1 << 20, 4 << 10
 
+// targetsBetweenPauses limits the capacity that [Path.verify] wastes to about one percent.
+const targetsBetweenPauses = 40
+
 // Path estimates the queue on a node's link to one peer, which all of its groups share; see the package
 // documentation. Create it with [NewPath].
 type Path struct {
@@ -35,6 +38,9 @@ type Path struct {
 	interval rate     // the bytes delivered in the current interval, and the time that they took at most
 	previous int64    // the delivery rate of the interval before; 0 if there was none
 	long     longQueue
+
+	pausedUntil smr.Time // the end of the last pause; see verify
+	verifying   bool     // no frame from after that pause has been echoed
 }
 
 // mark describes a numbered frame.
@@ -50,6 +56,7 @@ type mark struct {
 type longQueue struct {
 	delay smr.Time
 	rate  int64
+	since smr.Time
 }
 
 // Echo is a peer's report of the last numbered frame that it has received.
@@ -82,16 +89,24 @@ func (p *Path) Reset() {
 // Target returns the queueing delay to aim for. It grows with the length of the route, as jitter does.
 func (p *Path) Target() smr.Time { return p.target + min(p.trip/8, p.target) }
 
-// Room returns how many bytes may be sent now before the queue reaches the given delay. It is
-// negative if the queue is longer already.
+// Room returns how many bytes may be sent now before the queue reaches the given delay.
 func (p *Path) Room(now, delay smr.Time) int {
-	return scale(p.rate, max(delay-max(p.idleAt-now, 0), -1e6), smr.Time(time.Second))
+	if now < p.pausedUntil {
+		return 0
+	}
+	queued := max(p.idleAt-now, 0)
+	return scale(p.rate, max(delay-queued, 0), smr.Time(time.Second))
 }
 
-// Await records that something waits for Room to be positive, and returns when to try again.
+// Await records that something waits for room, and returns OpensAt.
 func (p *Path) Await(delay smr.Time) smr.Time {
 	p.limited = true
-	return p.idleAt - delay + p.target/8
+	return p.OpensAt(delay)
+}
+
+// OpensAt returns when there will be enough Room to be worth an iteration.
+func (p *Path) OpensAt(delay smr.Time) smr.Time {
+	return max(p.idleAt-delay+p.target/8, p.pausedUntil)
 }
 
 // Silent reports whether an echo is long overdue.
@@ -152,7 +167,8 @@ func (p *Path) Echoed(now smr.Time, e Echo) {
 	p.interval.bytes += min(int64(e.Received-p.received), sent)
 	p.interval.period += max(p.leftAt-start, 0)
 	p.received = e.Received
-	p.adjust(queued, m.burst)
+	p.adjust(now, queued, m.burst)
+	p.verify(now, &m, queued)
 	if now >= p.checkAt || p.marks.Len() == 0 {
 		p.checkAt = now + p.target/8
 		p.predict()
@@ -160,7 +176,7 @@ func (p *Path) Echoed(now smr.Time, e Echo) {
 }
 
 // adjust updates the rate after a burst of the given size has left the queue with the given delay.
-func (p *Path) adjust(queued smr.Time, burst int) {
+func (p *Path) adjust(now, queued smr.Time, burst int) {
 	target := p.Target()
 	if queued <= target {
 		p.long = longQueue{}
@@ -168,7 +184,7 @@ func (p *Path) adjust(queued smr.Time, burst int) {
 		// Jitter can hide a part of the time that the burst took.
 		p.setRate(max(p.rate, rate{int64(burst), queued + target/8}.perSecond()))
 	} else if p.long.delay == 0 {
-		p.long = longQueue{queued, p.rate}
+		p.long = longQueue{queued, p.rate, now}
 	}
 	if p.interval.period < target {
 		return
@@ -186,13 +202,30 @@ func (p *Path) adjust(queued smr.Time, burst int) {
 		p.setRate(max(p.rate, low))
 	case queued > p.long.delay+target/2:
 		p.setRate(high)
-		p.long = longQueue{queued, p.rate}
-	case high >= p.long.rate/2:
+		p.long = longQueue{queued, p.rate, now}
+	case p.limited: // Otherwise the delivery rate may merely be the load.
 		p.setRate(high)
-	case p.limited: // A link with a queue would not have been idle, so the route has become slower.
-		p.base += queued
-		p.leftAt -= queued
-		p.rate = p.long.rate
+	}
+}
+
+// verify distinguishes a queue from a route that has become slower. If the delay stays long, it pauses
+// the senders until a queue would have drained. What then remains of the delay belongs to the route.
+func (p *Path) verify(now smr.Time, m *mark, queued smr.Time) {
+	target := p.Target()
+	if p.verifying && m.sentAt >= p.pausedUntil {
+		p.verifying = false
+		if route := queued - p.duration(m.burst); route > target/2 {
+			p.base += route
+			p.leftAt -= route
+			p.rate = max(p.rate, p.long.rate)
+			p.long = longQueue{}
+		}
+		return
+	}
+	lasting := p.long.delay != 0 && m.sentAt > p.long.since+p.long.delay+4*target
+	if lasting && p.limited && now > p.pausedUntil+targetsBetweenPauses*target {
+		p.verifying = true
+		p.pausedUntil = max(p.idleAt, now+min(queued, p.timeout)) + target/2
 	}
 }
 
