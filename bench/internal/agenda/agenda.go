@@ -13,9 +13,6 @@ type Agenda struct {
 	queued []bool  // by task
 	timers []timer // a binary heap
 	places []int   // by task: its index in timers
-
-	offers  fifo.Queue[int]
-	offered []bool // by task
 }
 
 type timer struct {
@@ -27,7 +24,6 @@ type timer struct {
 func New(n int) *Agenda {
 	room := max(n, 128) // Smaller slices would share cache lines with those of other event loops.
 	a := &Agenda{queued: make([]bool, n, room), timers: make([]timer, n, room), places: make([]int, n, room)}
-	a.offered = make([]bool, n, room)
 	for task := range n {
 		a.put(task, timer{smr.Never, task})
 	}
@@ -42,25 +38,8 @@ func (a *Agenda) Wake(task int) {
 	}
 }
 
-// offersAtOnce is the number of offered tasks that one call of Expire wakes.
-const offersAtOnce = 32
-
-// Offer is like Wake, for a task that would start new work. Such tasks are woken a few at a time, so that the work
-// in progress is finished while its data is still in the CPU cache.
-func (a *Agenda) Offer(task int) {
-	if !a.queued[task] && !a.offered[task] {
-		a.offered[task] = true
-		a.offers.Push(task)
-	}
-}
-
-// Expire wakes the oldest offered tasks and those whose timers have expired, and returns the length of the queue.
+// Expire wakes the tasks whose timers have expired, and returns the length of the queue.
 func (a *Agenda) Expire(now smr.Time) int {
-	for range min(a.offers.Len(), offersAtOnce) {
-		task := a.offers.Pop()
-		a.offered[task] = false
-		a.Wake(task)
-	}
 	for t := a.timers[0]; t.at <= now; t = a.timers[0] {
 		a.Wake(t.task)
 		a.Set(t.task, smr.Never)
@@ -75,9 +54,9 @@ func (a *Agenda) Pop() int {
 	return task
 }
 
-// Next returns now if a task is ready or offered, and otherwise the time of the earliest timer.
+// Next returns now if a task is ready, and otherwise the time of the earliest timer.
 func (a *Agenda) Next(now smr.Time) smr.Time {
-	if a.ready.Len() > 0 || a.offers.Len() > 0 {
+	if a.ready.Len() > 0 {
 		return now
 	}
 	return max(now, a.timers[0].at)

@@ -27,26 +27,3 @@ func TestAgainstAList(t *testing.T) {
 		}
 	}
 }
-
-func TestOfferedTasksAreWokenAFewAtATime(t *testing.T) {
-	const tasks = 3 * offersAtOnce
-	a := New(tasks)
-	for task := range 2 * tasks {
-		a.Offer(task % tasks)
-	}
-	woken := 0
-	for a.Next(0) == 0 {
-		if n := a.Expire(0); n != offersAtOnce {
-			t.Fatalf("%d tasks are ready, want %d", n, offersAtOnce)
-		}
-		for range offersAtOnce {
-			if task := a.Pop(); task != woken {
-				t.Fatalf("task %d is next, want %d", task, woken)
-			}
-			woken++
-		}
-	}
-	if woken != tasks {
-		t.Errorf("%d tasks were woken, want %d", woken, tasks)
-	}
-}

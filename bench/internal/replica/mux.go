@@ -178,7 +178,7 @@ func (m *mux) sortCommands() (blocked bool) {
 			index, commands, rest := command.CutGroup(data, command.Len)
 			m.queues[index].in = append(m.queues[index].in, commands...)
 			data = rest
-			m.agenda.Offer(index)
+			m.agenda.Wake(index)
 		}
 	}
 	return true
