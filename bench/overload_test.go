@@ -26,7 +26,9 @@ func (c *flowCase) senders() float64 {
 	if c.protocol.Nearest {
 		return float64(c.Nodes)
 	}
-	return float64(min(max(c.Groups, 1), c.Nodes))
+	// All groups get the same load, so the node that leads the most of them limits the others.
+	groups := float64(max(c.Groups, 1))
+	return groups / math.Ceil(groups/float64(c.Nodes))
 }
 
 // setOverload offers 2 to 10 times the capacity of the links for 10 s.
