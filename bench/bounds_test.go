@@ -33,6 +33,7 @@ type flowCase struct {
 	*rand.Rand
 	bench.Config
 	protocol smr.Protocol
+	sampled  bool // it is part of a random sample, and not an example or a pinned seed
 	missed   bool // the run has missed a tight bound
 }
 
@@ -50,7 +51,8 @@ func above(got, tight, loose float64) bounds {
 }
 
 // judge fails the case if it missed the loose bound, and logs and counts a miss of the tight bound.
-// The message states the measurement and its tight bound.
+// An example or a pinned seed must meet both, because the collapse that it guards against can be too
+// slow for the loose bound. The message states the measurement and its tight bound.
 func (c *flowCase) judge(met bounds, format string, args ...any) {
 	c.Helper()
 	message := fmt.Sprintf(format, args...)
@@ -58,6 +60,8 @@ func (c *flowCase) judge(met bounds, format string, args ...any) {
 	case !met.loose:
 		c.missed = true
 		c.Errorf("%s missed the loose bound: %s", c.Name(), message)
+	case !met.tight && !c.sampled:
+		c.Errorf("%s missed the tight bound: %s", c.Name(), message)
 	case !met.tight:
 		c.missed = true
 		c.Logf("%s missed the tight bound: %s; replay: %s", c.Name(), message, replayCommand(c.Config))
@@ -69,7 +73,7 @@ func replayCommand(cfg bench.Config) string {
 }
 
 // pinnedSeeds lists the seeds that always run, by test and protocol. A seed belongs here only if it
-// has shown a collapse or a wrong result. It must meet the loose bound.
+// has shown a collapse or a wrong result.
 var pinnedSeeds = map[string][]uint64{
 	// In these, followers refuse reads while a node counts as dead.
 	"TestGroupsSurviveFaults/raft":       {43, 171, 370},
@@ -99,9 +103,9 @@ func eachSeed(t *testing.T, of []smr.Protocol, n int, test func(c *flowCase, see
 		var missed []uint64
 		for _, seed := range slices.Compact(seeds) {
 			t.Run(fmt.Sprintf("%s/%d", p.Name, seed), func(t *testing.T) {
-				c := &flowCase{T: t, protocol: p}
+				c := &flowCase{T: t, protocol: p, sampled: slices.Contains(sample, seed)}
 				test(c, seed)
-				if !slices.Contains(sample, seed) {
+				if !c.sampled {
 					return // Pinned seeds are unusually hard, so they would bias the share.
 				}
 				ran++
