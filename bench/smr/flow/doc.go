@@ -21,7 +21,8 @@
 // without queueing and the target delay, which is two heartbeat intervals. When the queue is
 // gone, the window doubles in every round trip that uses it. smr.Config.Inflight is the upper
 // bound. If fewer bytes in flight do not shorten the round trip, the delay belongs to the route
-// after all, and the queue counts as gone.
+// after all, and the queue counts as gone. A link that is almost idle keeps its window, because its
+// delivery rate says nothing about its capacity.
 //
 // # Message size
 //

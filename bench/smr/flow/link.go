@@ -204,7 +204,9 @@ func (l *Link) measure(now smr.Time, m *message, bytes uint64, held smr.Time) {
 		l.delay.steady = plateau{}
 	}
 	wanted := rtt - queued + l.target // the round-trip time at the target delay
-	if queued <= l.target/4 {
+	// The echoes of an idle link can wait behind the peer's own data. Its delivery rate is not its capacity.
+	idle := m.end-m.ackedBefore < minChunk
+	if queued <= l.target/4 || idle {
 		l.meter = meter{}
 	} else {
 		rate, ok := l.meter.sample(now, l.acked, l.target)

@@ -209,3 +209,17 @@ func TestSteadyStateDoesNotAllocate(t *testing.T) {
 		t.Errorf("%v allocations per message", n)
 	}
 }
+
+// The echoes of heartbeats wait in a growing queue of the peer's own data.
+func TestIdleLinkKeepsItsWindow(t *testing.T) {
+	l := NewLink(config())
+	var now smr.Time
+	for roundTrip := ms; roundTrip < 200*ms; roundTrip += 10 * ms {
+		seq := l.Send(now, 100)
+		now += roundTrip
+		l.Acked(now, seq)
+	}
+	if l.Queued() <= l.target || l.Congested() {
+		t.Errorf("the window is %d bytes with a queue of %v, want the maximum despite a long queue", l.Window(), l.Queued())
+	}
+}
