@@ -294,6 +294,9 @@ func TestLongSlownessExamples(t *testing.T) {
 	example("epaxos/slow link", "protocol epaxos rate 300/s duration 14s conflicts 50%", func(c *slownessCase) {
 		c.checkNoWorseThanCrash("slow 5kB/s node 2 at 1s", "crash node 2 at 1s", time.Second)
 	})
+	example("epaxos/one slow link", "protocol epaxos rate 300/s size 1KiB duration 8s conflicts 50%", func(c *slownessCase) {
+		c.checkNoWorseThanCrash("slow 30kB/s node 3 -> node 1 at 1s", "crash node 3 at 1s", time.Second)
+	})
 	example("epaxos/slow syncs", "protocol epaxos rate 50/s duration 30s sync-latency 400ms", func(c *slownessCase) {
 		c.checkClosedForm()
 		if d := runReplayable(context.Background(), c.T, c.Config).Decisions; d.Fast == 0 || d.Slow != 0 {

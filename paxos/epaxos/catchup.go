@@ -8,9 +8,6 @@ import (
 )
 
 // catchUp fetches the instances that peers have committed and this replica has not.
-//
-// It prefers the owner. The owner's committed prefix travels behind its entries and its notices, so an
-// instance in that prefix is not on its way any more. That is not true for the reports of other peers.
 func (c *replica) catchUp() {
 	if !c.behind || c.donor != nobody {
 		return
@@ -18,13 +15,9 @@ func (c *replica) catchUp() {
 	c.behind = false
 	limit := min(max(2*c.cfg.Inflight/c.meanSize, 2), 2*maxOpen)
 	for owner := range c.lanes {
-		l, from := &c.lanes[owner], owner
+		l := &c.lanes[owner]
 		l.fetched = max(l.fetched, c.committed[owner])
-		p := &c.peers[owner]
-		ownerLags := c.now-l.laggingSince >= c.detector.Patience() && p.committed[owner] <= l.fetched
-		if owner == c.self || !p.votes() || ownerLags {
-			from, _ = c.bestOffer(owner, false)
-		}
+		from := c.source(owner)
 		if from == nobody {
 			continue
 		}
@@ -41,6 +34,39 @@ func (c *replica) catchUp() {
 			c.fetch(from, in)
 		}
 	}
+}
+
+// source returns the peer from which the instances of an owner are fetched, or nobody.
+//
+// It prefers the owner. The owner's committed prefix travels behind its entries and its notices, so an
+// instance in that prefix is not on its way any more. That is not true for the reports of other peers.
+func (c *replica) source(owner int) int {
+	l := &c.lanes[owner]
+	p := &c.peers[owner]
+	stalled := c.now-l.laggingSince >= c.detector.Patience()
+	ownerLags := stalled && p.committed[owner] <= l.fetched
+	switch {
+	case owner == c.self || !p.votes() || ownerLags:
+		best, _ := c.bestOffer(owner, false)
+		return best
+	case stalled: // A relay may lack the instances too.
+		return owner
+	}
+	return c.relayFor(owner)
+}
+
+// relayFor returns the peer through which the commits of peer i arrive soonest. That is i itself, unless
+// its link has a queue that takes longer than a progress report and a fetch from another peer. Such a link
+// delivers steadily but ever later, so no timeout reveals it.
+func (c *replica) relayFor(i int) int {
+	queued := c.pacer.ExtraDelay(i)
+	for _, other := range c.others {
+		p := &c.peers[other]
+		if p.votes() && queued > c.cfg.Heartbeat+2*p.link.RoundTrip() {
+			return other
+		}
+	}
+	return i
 }
 
 // bestOffer returns the responsive peer with the longest committed prefix of an owner, and that prefix.

@@ -137,7 +137,7 @@ func (c *replica) learn(from int, in *instance, noop bool, deps vector) {
 			c.reached(probe.EPaxosRecoverCommitted)
 		}
 		c.commit(in, noop, deps, smr.SlowPath)
-	default:
+	case c.relayFor(from) == from: // Otherwise catchUp fetches it.
 		c.fetch(from, in)
 	}
 }

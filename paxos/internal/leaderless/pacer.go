@@ -53,6 +53,11 @@ func (p *Pacer) Window(i int, sync smr.Time) int {
 // tolerated returns the longest transit time to peer i that does not reduce its window.
 func (p *Pacer) tolerated(i int) smr.Time { return p.routes[i].fastest + 2*p.cfg.Heartbeat }
 
+// ExtraDelay returns how much longer the last transit time to peer i was than the shortest one of its route.
+func (p *Pacer) ExtraDelay(i int) smr.Time {
+	return p.detector.peers[i].link.Transit() - p.routes[i].fastest
+}
+
 // Echoed records that the link to peer i has accepted an echo.
 func (p *Pacer) Echoed(now smr.Time, i int) {
 	r := &p.routes[i]
