@@ -4,6 +4,8 @@ import json
 import pathlib
 import shlex
 import subprocess
+from collections.abc import Iterator
+from typing import Any
 
 SIDES = {"built-in": "-p raft", "libraft": "--exec bin/libraft-node"}
 ELECTIONS = "elections --trials 1000 --heartbeat 50ms --check-quorum"
@@ -11,16 +13,16 @@ RUN = "run --network sim -n 5 --delay 1ms --keys 100 -d 2s --warmup 200ms"
 LOADS = ["--clients 1", "--clients 1 --sync-latency 1ms", "--rate 500/s", "--rate 1k/s", "--rate 2k/s"]
 
 
-def consbench(arguments):
+def consbench(arguments: str) -> Any:
     """Return the result of a command. A run that is not CORRECT raises an exception."""
     return json.loads(subprocess.check_output(["bin/consbench", *shlex.split(arguments), "--format=json", "--quiet"]))
 
 
-def row(*cells):
+def row(*cells: str) -> str:
     return "| " + " | ".join(cells) + " |"
 
 
-def failover_rows():
+def failover_rows() -> Iterator[str]:
     for pre_vote, flag in (("on", "--pre-vote"), ("off", "")):
         for name, side in SIDES.items():
             result = consbench(f"{ELECTIONS} {side} {flag}")["settings"][0]
@@ -28,11 +30,12 @@ def failover_rows():
                 raise SystemExit(f"{name}: {result['unfinished']} trials did not finish")
             phases = result["phases"]
             commit = phases["first_commit"]
-            times = [phases["detected"]["p50_ns"], *(commit[key + "_ns"] for key in ("p50", "p90", "p99", "max", "mean"))]
+            times = [phases["detected"]["p50_ns"]]
+            times += [commit[key + "_ns"] for key in ("p50", "p90", "p99", "max", "mean")]
             yield row(pre_vote, name, *(f"{ns / 1e6:.0f}ms" for ns in times), f"{result['split_vote_rate']:.1%}")
 
 
-def load_rows():
+def load_rows() -> Iterator[str]:
     for load in LOADS:
         for name, side in SIDES.items():
             run = consbench(f"{RUN} {side} {load}")["runs"][0]

@@ -7,12 +7,19 @@ It has no snapshots, membership changes or pre-vote. docs/node-protocol.md defin
 input and output. The support for simulated time is in run_simulated and Node.__init__.
 """
 
+from __future__ import annotations
+
 import json
 import os
 import random
 import select
 import sys
 import time
+from typing import Any, BinaryIO, Literal
+
+Json = dict[str, Any]
+Entry = list[Any]  # [term, client, request], as JSON has no tuples
+Role = Literal["follower", "candidate", "leader"]
 
 EXTENSIONS = ["data_dir", "status", "timers", "simulation", "reuse"]
 MS = 1_000_000  # All times are in nanoseconds.
@@ -22,10 +29,13 @@ encode = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
 class Storage:
     """The term, the vote and the log. Each change is one line of an append-only file."""
 
-    def __init__(self, directory, fsync):
-        self.term, self.vote = 0, None
-        self.log = [[0, None, None]]  # An entry is [term, client, request]. The first index is 1.
-        self.unsynced, self.file, self.fsync = [], None, fsync
+    def __init__(self, directory: str | None, fsync: bool) -> None:
+        self.term = 0
+        self.vote: str | None = None
+        self.log: list[Entry] = [[0, None, None]]  # The first index is 1.
+        self.unsynced: list[Json] = []
+        self.file: BinaryIO | None = None
+        self.fsync = fsync
         if directory is None:
             return
         self.file = open(os.path.join(directory, "raft.log"), "a+b")
@@ -41,22 +51,22 @@ class Storage:
             os.fsync(descriptor)
             os.close(descriptor)
 
-    def replay(self, record):
+    def replay(self, record: Json) -> None:
         if "entries" in record:
             self.log[record["index"]:] = record["entries"]
         else:
             self.term, self.vote = record["term"], record["vote"]
 
-    def set_term(self, term, vote):
+    def set_term(self, term: int, vote: str | None) -> None:
         self.term, self.vote = term, vote
         self.unsynced.append({"term": term, "vote": vote})
 
-    def set_entries(self, index, entries):
+    def set_entries(self, index: int, entries: list[Entry]) -> None:
         """Replace the log from index onwards."""
         self.log[index:] = entries
         self.unsynced.append({"index": index, "entries": entries})
 
-    def sync(self):
+    def sync(self) -> None:
         if self.file:
             self.file.write("".join(encode(record) + "\n" for record in self.unsynced).encode())
             self.file.flush()
@@ -64,29 +74,43 @@ class Storage:
                 os.fsync(self.file)
         self.unsynced.clear()
 
+    def close(self) -> None:
+        if self.file:
+            self.file.close()
+
 
 class Node:
     """One server. Call receive for each message that has arrived, and then tick."""
 
-    def __init__(self, init, now):
+    role: Role
+    leader: str | None
+    deadline: int
+
+    def __init__(self, init: Json, now: int) -> None:
         body = init["body"]
         self.options = options = body.get("consbench", {})  # Maelstrom sends no options.
-        self.id = body["node_id"]
-        self.peers = [peer for peer in body["node_ids"] if peer != self.id]
+        self.id: str = body["node_id"]
+        self.peers: list[str] = [peer for peer in body["node_ids"] if peer != self.id]
         self.majority = len(body["node_ids"]) // 2 + 1
         self.timeouts = options.get("election_min", 150 * MS), options.get("election_max", 300 * MS)
-        self.heartbeat = options.get("heartbeat", 50 * MS)
-        self.batch = options.get("batch", 64)
+        self.heartbeat: int = options.get("heartbeat", 50 * MS)
+        self.batch: int = options.get("batch", 64)
         self.now, self.random = now, random.Random(options.get("seed"))
-        self.storage = Storage(options.get("data_dir"), options.get("fsync"))
+        self.storage = Storage(options.get("data_dir"), options.get("fsync", False))
         self.log = self.storage.log
-        self.commit, self.values = 0, {}
-        self.votes = set()
-        self.next, self.match, self.catching_up = {}, {}, set()
-        self.output = []
-        self.after_sync = []  # These messages must wait until the storage is durable.
+        self.commit = 0
+        self.values: dict[int, int] = {}
+        self.votes: set[str] = set()
+        self.next: dict[str, int] = {}
+        self.match: dict[str, int] = {}
+        self.catching_up: set[str] = set()
+        self.output: list[str] = []
+        # These messages must wait until the storage is durable.
+        self.after_sync: list[tuple[str, Json, str]] = []
 
-        answer = {"type": "init_ok", "extensions": EXTENSIONS} if options else {"type": "init_ok"}
+        answer: Json = {"type": "init_ok"}
+        if options:
+            answer["extensions"] = EXTENSIONS
         self.reply(init["src"], body, answer)
         self.flush()
         self.become("follower", None)
@@ -94,7 +118,7 @@ class Node:
 
     # Input and output
 
-    def receive(self, message, now):
+    def receive(self, message: Json, now: int) -> None:
         self.now = now
         src, body = message["src"], message["body"]
         if src not in self.peers:
@@ -107,7 +131,7 @@ class Node:
             self.become("follower", None)
         getattr(self, "on_" + body["type"])(src, body)
 
-    def tick(self, now):
+    def tick(self, now: int) -> None:
         """Run the timer if it is due, send new entries, and sync all changes together."""
         self.now = now
         if self.role != "leader" and now >= self.deadline:
@@ -126,38 +150,38 @@ class Node:
             self.send(dest, body, kind)
         self.after_sync.clear()
 
-    def send(self, dest, body, kind=None):
+    def send(self, dest: str, body: Json, kind: str | None = None) -> None:
         message = {"src": self.id, "dest": dest, "body": body}
         if kind and self.options:
             message["kind"] = kind
         self.output.append(encode(message) + "\n")
 
-    def reply(self, client, request, answer):
+    def reply(self, client: str, request: Json, answer: Json) -> None:
         self.send(client, {**answer, "in_reply_to": request["msg_id"]})
 
-    def report(self, body):
+    def report(self, body: Json) -> None:
         if self.options:
             self.send("consbench", body)
 
-    def flush(self):
+    def flush(self) -> None:
         sys.stdout.write("".join(self.output))
         sys.stdout.flush()
         self.output.clear()
 
     # Elections
 
-    def become(self, role, leader):
+    def become(self, role: Role, leader: str | None) -> None:
         self.role, self.leader = role, leader
         self.report({"type": "status", "role": role, "term": self.storage.term, "leader": leader})
 
-    def reset_election_timer(self):
+    def reset_election_timer(self) -> None:
         self.deadline = self.now + self.random.randint(*self.timeouts)
 
-    def last_entry(self):
+    def last_entry(self) -> list[int]:
         """Return the term and the index. A log with a greater pair is more up to date."""
         return [self.log[-1][0], len(self.log) - 1]
 
-    def campaign(self):
+    def campaign(self) -> None:
         self.storage.set_term(self.storage.term + 1, self.id)
         self.become("candidate", None)
         self.reset_election_timer()
@@ -166,7 +190,7 @@ class Node:
         self.votes = set()
         self.count_vote(self.id)
 
-    def on_vote(self, src, body):
+    def on_vote(self, src: str, body: Json) -> None:
         term, vote = self.storage.term, self.storage.vote
         ok = body["term"] == term and vote in (None, src) and body["last"] >= self.last_entry()
         if ok:
@@ -175,11 +199,11 @@ class Node:
             self.reset_election_timer()
         self.after_sync.append((src, {"type": "vote_reply", "term": term, "ok": ok}, "election"))
 
-    def on_vote_reply(self, src, body):
+    def on_vote_reply(self, src: str, body: Json) -> None:
         if self.role == "candidate" and body["term"] == self.storage.term and body["ok"]:
             self.count_vote(src)
 
-    def count_vote(self, voter):
+    def count_vote(self, voter: str) -> None:
         self.votes.add(voter)
         if len(self.votes) >= self.majority:
             self.become("leader", self.id)
@@ -191,7 +215,7 @@ class Node:
 
     # Replication
 
-    def replicate(self):
+    def replicate(self) -> None:
         """Send new entries without waiting for earlier replies, and heartbeats if they are due."""
         for peer in self.peers:
             while peer not in self.catching_up and self.next[peer] < len(self.log):
@@ -201,7 +225,7 @@ class Node:
             for peer in self.peers:
                 self.send_append(peer, "catch-up" if peer in self.catching_up else "heartbeat")
 
-    def send_append(self, peer, kind):
+    def send_append(self, peer: str, kind: str) -> int:
         """Send the peer's next batch, which may be empty, and return its length."""
         index = self.next[peer]
         entries = self.log[index:index + self.batch]
@@ -210,7 +234,7 @@ class Node:
         self.send(peer, body, kind)
         return len(entries)
 
-    def on_append(self, src, body):
+    def on_append(self, src: str, body: Json) -> None:
         term, prev = self.storage.term, body["prev"]
         ok, index = False, prev - 1
         if body["term"] == term:
@@ -223,7 +247,7 @@ class Node:
         reply = {"type": "append_reply", "term": term, "prev": prev, "ok": ok, "index": index}
         self.after_sync.append((src, reply, body["kind"]))
 
-    def accept(self, prev, prev_term, entries):
+    def accept(self, prev: int, prev_term: int, entries: list[Entry]) -> tuple[bool, int]:
         """Return True and the last index that matches, or False and a lower prev to try."""
         if prev >= len(self.log):
             return False, len(self.log) - 1
@@ -240,7 +264,7 @@ class Node:
                 break
         return True, prev + len(entries)
 
-    def on_append_reply(self, src, body):
+    def on_append_reply(self, src: str, body: Json) -> None:
         """Send at most one message, and none for a duplicate or outdated reply."""
         if self.role != "leader" or body["term"] != self.storage.term:
             return
@@ -260,7 +284,7 @@ class Node:
                 else:
                     self.catching_up.remove(src)
 
-    def advance_commit(self):
+    def advance_commit(self) -> None:
         index = sorted(self.match.values())[-self.majority]
         # An older term's entry can be overwritten even if a majority has it (Figure 8).
         if self.log[index][0] == self.storage.term:
@@ -268,7 +292,7 @@ class Node:
 
     # The key-value store
 
-    def on_request(self, client, request):
+    def on_request(self, client: str, request: Json) -> None:
         if request["type"] not in ("read", "write", "cas"):
             self.reply(client, request, {"type": "error", "code": 10, "text": "unknown request"})
         elif self.role != "leader":
@@ -276,7 +300,7 @@ class Node:
         else:  # Reads go through the log too, because this node may have been deposed.
             self.storage.set_entries(len(self.log), [[self.storage.term, client, request]])
 
-    def apply_through(self, index):
+    def apply_through(self, index: int) -> None:
         while self.commit < index:
             self.commit += 1
             _, client, request = self.log[self.commit]
@@ -284,7 +308,7 @@ class Node:
             if self.role == "leader":
                 self.reply(client, request, answer)
 
-    def execute(self, request):
+    def execute(self, request: Json) -> Json:
         key = request["key"]
         if request["type"] == "write":
             self.values[key] = request["value"]
@@ -299,7 +323,7 @@ class Node:
         return {"type": "cas_ok"}
 
 
-def run_real_time(init):
+def run_real_time(init: Json) -> None:
     """Wait for input or for the timer, and tick after each read."""
     node = Node(init, time.monotonic_ns())
     partial = b""
@@ -316,7 +340,7 @@ def run_real_time(init):
         node.flush()
 
 
-def run_simulated(init):
+def run_simulated(init: Json) -> None:
     """Take the time from the input, and tick when consbench says so."""
     node = Node(init, init["now"])
     for line in sys.stdin:
@@ -326,14 +350,16 @@ def run_simulated(init):
             node.report({"type": "idle", "wake": node.deadline})
             node.flush()
         elif message["body"]["type"] == "init":  # This is the reuse extension.
-            node.storage.file.close()
+            node.storage.close()
             node = Node(message, message["now"])
         else:
             node.receive(message, message["now"])
 
 
-def main():
-    line = sys.stdin.buffer.raw.readline()  # A buffer would hide later lines from select.
+def main() -> None:
+    # A buffer would hide later lines from select.
+    with open(sys.stdin.fileno(), "rb", buffering=0, closefd=False) as unbuffered:
+        line = unbuffered.readline()
     if not line:
         return
     init = json.loads(line)

@@ -27,7 +27,8 @@ var nodeChanges = []struct {
 	old, new string
 }{
 	{"a comment", []string{"exact", "live"}, "", "    # Replication", "    # Log replication"},
-	{"one more message per commit", []string{"exact"}, "messages/commit", "    def execute(self, request):", `    def on_notice(self, src, body):
+	{"one more message per commit", []string{"exact"}, "messages/commit",
+		"    def execute(self, request: Json) -> Json:", `    def on_notice(self, src, body):
         pass
     def execute(self, request):
         if self.role == "leader":
@@ -43,7 +44,8 @@ class Storage:`},
 	{"doubled messages", []string{"live"}, "messages/commit",
 		"        self.send(peer, body, kind)", "        self.send(peer, body, kind)\n        self.send(peer, body, kind)"},
 	// The extra messages are labelled as heartbeats, so that only the response time can fail.
-	{"one more round trip", []string{"live"}, "response.p50", "    def on_request(self, client, request):", `    def on_request(self, client, request):
+	{"one more round trip", []string{"live"}, "response.p50",
+		"    def on_request(self, client: str, request: Json) -> None:", `    def on_request(self, client, request):
         self.send(self.peers[0], {"type": "ping", "term": 0, "held": [client, request]}, "heartbeat")
     def on_ping(self, src, body):
         self.send(src, {**body, "type": "pong"}, "heartbeat")
