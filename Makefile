@@ -9,7 +9,7 @@ DIST    ?= # flags of tools/dist, such as -only linux/amd64
 CELLS   ?= # flags of cmd/consbench-peers/cells, such as -only disk
 TRIAL   ?= # arguments of tools/gatetrial, such as -short
 
-.PHONY: accuracy help run build test long integration examples libraft short race lint api vuln fuzz bench decoders soak figure16 kill conformance overlay mutants gate-trial exec-trial table docs cluster browser pages peers places protocols groups pictures everywhere dist clean
+.PHONY: accuracy help run build test long integration examples libraft short race lint lint-python api vuln fuzz bench decoders soak figure16 kill conformance overlay mutants gate-trial exec-trial table docs cluster browser pages peers places protocols groups pictures everywhere dist clean
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-11s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -46,6 +46,9 @@ bin/libraft-node: $(wildcard examples/libraft/*.[ch])
 	@mkdir -p bin
 	$(CC) -O2 -Wall -o $@ $(filter %.c,$^) -lraft -ljansson
 
+bin/hashicorp-node: $(wildcard examples/hashicorp/*.go examples/hashicorp/go.*)
+	$(GO) build -C examples/hashicorp -o ../../$@ .
+
 short: ## run only the quick tests
 	$(GO) test -short -vet=off ./...
 
@@ -81,6 +84,12 @@ lint: overlay ## run gofmt, vet and staticcheck
 	$(GO) vet -tags long ./...
 	$(GO) vet $(MUTANTS) ./...
 	$(TOOL) staticcheck -tags long ./...
+	$(GO) vet -C examples/hashicorp .
+	staticcheck=$$($(TOOL) -n staticcheck) && cd examples/hashicorp && "$$staticcheck" .
+
+lint-python: ## run flake8 and mypy on the examples
+	flake8 --max-line-length 120 examples
+	mypy --strict --cache-dir bin/mypy examples
 
 api: ## check Go API compatibility with the last release
 	@GO='$(GO)' .ci/api
