@@ -48,10 +48,17 @@ func (r *runner) startNodes(journal *program.Journal) (cluster.System, error) {
 		Options: r.clusterOptions(), Hardware: r.hardware(), Links: c.links(), Distance: c.distances(),
 		Simulated: c.Network == NetworkSim, Dir: c.Dir, First: c.FirstLeader(), Audit: auditEvery, Journal: journal, Tell: r.tell,
 	}
-	o.NeedsNetwork = !o.Link.Perfect() || o.Links != nil
+	o.NeedsCallers = o.Links != nil || o.Link.Bandwidth > 0
+	if c.Loss > 0 {
+		o.NeedsMessages = "--loss"
+	}
 	for _, f := range r.schedule {
-		o.NeedsNetwork = o.NeedsNetwork || inject.KindOf(f.Verb) == cluster.LinkFailure
+		if f.Verb == fault.Loss || f.Verb == fault.Duplicate || f.Verb == fault.Reorder {
+			o.NeedsMessages = "--fault"
+		}
+		o.NeedsCallers = o.NeedsCallers || inject.KindOf(f.Verb) == cluster.LinkFailure
 		o.NeedsRestarts = o.NeedsRestarts || f.Verb == fault.Crash && (f.For > 0 || f.UntilHealed)
 	}
+	o.NeedsNetwork = o.NeedsCallers || !o.Link.Perfect()
 	return system(program.New(o))
 }

@@ -121,8 +121,8 @@ func (n *node) acknowledge(r *request) {
 
 // probed handles a probe that n has acknowledged.
 func (c *Cluster) probed(now smr.Time, n *node) {
-	if c.probing && c.opts.NeedsNetwork && c.bypassed() {
-		c.refuse("%v acknowledged a write before any node had sent a message through consbench; if the nodes use their own transport, "+ownNetwork, n.id)
+	if c.probing {
+		c.checkRoute(n.id)
 	}
 	if c.leader == nil || c.stalled(now) && now-c.announcedAt > c.opts.Clients.RetryAfter { // The traffic shows no better node.
 		c.presume(n)

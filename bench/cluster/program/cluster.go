@@ -22,7 +22,6 @@ import (
 	"github.com/consbench/consbench/netsim"
 	"github.com/consbench/consbench/netsim/inproc"
 	"github.com/consbench/consbench/netsim/park"
-	"github.com/consbench/consbench/netsim/tcp"
 )
 
 // Options configure a cluster. Replica.Protocol.Command starts a node.
@@ -42,7 +41,9 @@ type Options struct {
 	Audit int
 
 	// The cluster fails if the run needs something that its nodes cannot provide.
-	NeedsNetwork  bool // it delays or impairs links
+	NeedsNetwork  bool   // it delays or impairs links
+	NeedsCallers  bool   // its links differ, or each has its own bandwidth
+	NeedsMessages string // the flag that loses, duplicates or reorders messages; empty if there is none
 	NeedsRestarts bool
 	NeedsStatus   bool
 	NeedsTimers   bool
@@ -70,11 +71,11 @@ type Cluster struct {
 
 	extensions []Extension // sorted, and the same for all nodes
 	declaredBy smr.NodeID  // the last node that answered init, or None
-	addresses  map[smr.NodeID]string
 	removeDirs func() error
 
 	gateway
 	leadership
+	transport
 	totals    cluster.Totals // without the counters of open ports
 	crashed   usageMeter     // the usage of the incarnations that have crashed
 	finishing bool           // Freeze has been called
@@ -135,17 +136,11 @@ func NewManual(o Options, d driver.Driver, network netsim.Network) (_ *Cluster, 
 		return nil, errors.New("--exec needs a Unix system; on Windows, use WSL")
 	}
 	c := &Cluster{
-		Clients: cluster.NewClients(&o.Options, d, o.Nodes), Links: cluster.NewLinks(o.Nodes, o.Link, o.Links, network),
-		opts: o, driver: d, network: network, gateway: newGateway(&o), leadership: leadership{winners: map[uint64]smr.NodeID{}},
+		Clients: cluster.NewClients(&o.Options, d, o.Nodes),
+		opts:    o, driver: d, network: network, gateway: newGateway(&o), leadership: leadership{winners: map[uint64]smr.NodeID{}},
 	}
 	c.Supervise, c.Observed = c.Err, client.NewLazyHistory(&o.Clients, o.Histories)
 	c.reading.cluster, c.writing.cluster, c.blocked.cluster = c, c, c
-	if !o.Simulated {
-		c.addresses, err = tcp.Addresses(tcp.Loopback(), o.Replica.Core.Peers)
-		if err != nil {
-			return nil, err
-		}
-	}
 	parent, err := filepath.Abs(cmp.Or(o.Dir, os.TempDir())) // A node may change its directory.
 	if err != nil {
 		return nil, err
@@ -161,6 +156,8 @@ func NewManual(o Options, d driver.Driver, network netsim.Network) (_ *Cluster, 
 			commands: o.NewCommandBox(), clock: cluster.NewClock(), events: measure.EventLog{Node: id},
 		})
 	}
+	c.openTransport()
+	c.Links = cluster.NewLinks(o.Nodes, o.Link, o.Links, c)
 	return c, nil
 }
 
@@ -192,7 +189,7 @@ func (c *Cluster) refuse(format string, args ...any) {
 func (c *Cluster) Uses(e Extension) bool { return slices.Contains(c.extensions, e) }
 
 // ownNetwork is the advice for nodes whose messages consbench cannot delay or drop.
-const ownNetwork = "remove --topology, --delay, --loss, --bandwidth and the link faults, and run in real time"
+const ownNetwork = `use the extension "proxy" (see docs/node-protocol.md), or remove --topology, --delay, --loss, --bandwidth and the link faults`
 
 // declare takes the extensions from the body of an init_ok, and checks them against the other nodes and the run.
 func (c *Cluster) declare(id smr.NodeID, body []byte) error {
@@ -218,8 +215,8 @@ func (c *Cluster) declare(id smr.NodeID, body []byte) error {
 		c.refuse(lacks+"it would ignore the timeouts on which this command relies", Timers)
 	case o.NeedsRestarts && !c.Uses(DataDir):
 		c.refuse("--fault: "+lacks+"a restart would lose its log; use a pause, such as 'pause leader at 2s for 1s', or a lasting crash, such as 'crash leader at 2s'", DataDir)
-	case (o.NeedsNetwork || o.Simulated) && c.Uses(Transport):
-		c.refuse("the nodes use their own transport, which consbench cannot delay or cut; " + ownNetwork)
+	case c.Uses(Transport) || c.Uses(Proxy):
+		c.checkTransport()
 	}
 	return nil
 }

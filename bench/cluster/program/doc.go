@@ -16,5 +16,7 @@
 //	wire.go      the format of the lines
 //	process.go   starting and ending processes, and the pool of reusable ones
 //	pipes.go     moving lines to and from a process
+//	transport.go nodes that open their own connections, directly or through package proxy
+//	sockets.go   finding the node that owns a connection
 //	journal.go   the check for determinism
 package program

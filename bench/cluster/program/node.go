@@ -71,6 +71,7 @@ func (n *node) open() {
 	if err != nil {
 		c.refuse("cannot start %v: %w", n.id, err)
 	} else if !c.opts.Simulated {
+		c.pids[n.id-1].Store(int64(n.process.cmd.Process.Pid))
 		n.pipes = newPipes(n.process, c, n.waker)
 	}
 }
@@ -98,6 +99,7 @@ func (n *node) crash() {
 	if n.pipes != nil {
 		n.pipes.running.Wait()
 	}
+	c.disconnect(n.id)
 	n.addStats(&c.totals)
 	n.port.Close()
 	n.ready.Reset()

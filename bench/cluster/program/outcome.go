@@ -15,7 +15,7 @@ import (
 func (c *Cluster) Stop() *cluster.Outcome {
 	c.end()
 	c.forget(0)
-	o := &cluster.Outcome{Opaque: c.bypassed()}
+	o := new(cluster.Outcome)
 	sound := result.Check{Name: "nodes sound", OK: true, Detail: "no node exited, hung or printed an invalid message"}
 	if err := c.Err(); err != nil {
 		sound.OK, sound.Undecided, sound.Detail = false, true, err.Error()
@@ -29,9 +29,7 @@ func (c *Cluster) Stop() *cluster.Outcome {
 	if !c.Uses(Timers) {
 		o.Hidden, o.Setup = append(o.Hidden, result.AspectTimers), append(o.Setup, "the nodes use their own timeouts")
 	}
-	if o.Opaque {
-		o.Setup = append(o.Setup, "no messages between nodes were counted, because they do not pass through consbench")
-	}
+	c.reportTransport(o)
 	if c.opts.SyncLatency > 0 && c.totals.Fsyncs == 0 {
 		o.Warn(result.WarnNotDurable, "--sync-latency had no effect, because the nodes reported no sync")
 	}
@@ -85,6 +83,7 @@ func (c *Cluster) addFacts(o *cluster.Outcome, run *result.Run) {
 	r := &result.Router{
 		Messages: float64(c.reading.lines.Load()) / time.Duration(run.Measured).Seconds(),
 		Delay:    c.reading.mean() + c.writing.mean(), Busy: float64(c.busy) / float64(run.Measured),
+		Proxied: c.proxied(),
 	}
 	load := fmt.Sprintf("%.0f%% busy, and delayed a message by %.3gms on average", 100*r.Busy, r.Delay/1e6)
 	run.Router, run.Setup = r, append(run.Setup, fmt.Sprintf("the router carried %s messages/s, was %s", workload.Count(uint64(r.Messages)), load))

@@ -135,7 +135,8 @@ func (c *Cluster) faulty() bool {
 // bypassed reports whether the nodes appear to reach each other without consbench.
 func (c *Cluster) bypassed() bool {
 	queued := func(n *node) bool { return len(n.ready.Frames) > 0 }
-	return c.Uses(Transport) || len(c.nodes) > 1 && slices.Max(c.totals.Frames[:]) == 0 && !slices.ContainsFunc(c.nodes, queued)
+	carried := slices.Max(c.totals.Frames[:]) > 0 || slices.ContainsFunc(c.nodes, queued) || c.proxyStats().SentBytes > 0
+	return c.Uses(Transport) || len(c.nodes) > 1 && !carried
 }
 
 // Stats implements [cluster.System]. Its Usage is that of consbench, without the nodes.
@@ -143,6 +144,7 @@ func (c *Cluster) Stats() cluster.Stats {
 	s := cluster.Stats{Usage: measure.ReadUsage(), Nodes: c.nodeUsage()}
 	c.do(func() {
 		s.Totals = c.totals
+		c.addProxyStats(&s.Totals)
 		for _, n := range c.nodes {
 			n.addStats(&s.Totals)
 		}
@@ -159,6 +161,7 @@ func (c *Cluster) Close() error {
 // end ends all processes and actors.
 func (c *Cluster) end() {
 	c.do(func() {
+		c.closeTransport()
 		for _, n := range c.nodes {
 			n.crash()
 		}

@@ -109,11 +109,12 @@ const (
 	Status     Extension = "status"
 	Timers     Extension = "timers"
 	Transport  Extension = "transport"
+	Proxy      Extension = "proxy"
 	Simulation Extension = "simulation"
 	Reuse      Extension = "reuse"
 )
 
-var allExtensions = []Extension{DataDir, Status, Timers, Transport, Simulation, Reuse}
+var allExtensions = []Extension{DataDir, Status, Timers, Transport, Proxy, Simulation, Reuse}
 
 // initID is the msg_id of init. Requests are numbered after it.
 const initID = 1
@@ -128,13 +129,11 @@ func (n *node) initBody() []byte {
 		"election_min": core.ElectionMin, "election_max": core.ElectionMax, "heartbeat": core.Heartbeat,
 		"batch": o.Replica.Batch, "pre_vote": core.PreVote, "check_quorum": core.CheckQuorum,
 	}
-	names, addresses := []string{}, map[string]string{}
+	var names []string
 	for _, id := range core.Peers {
-		names, addresses[id.String()] = append(names, id.String()), n.cluster.addresses[id]
+		names = append(names, id.String())
 	}
-	if !o.Simulated {
-		offer["addresses"] = addresses
-	}
+	n.offerAddresses(offer)
 	body, _ := json.Marshal(map[string]any{"type": "init", "msg_id": initID, "node_id": n.id.String(), "node_ids": names, harness: offer})
 	return body
 }

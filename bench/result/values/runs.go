@@ -36,7 +36,7 @@ var ofRuns = func() map[string]ofRun {
 		"messages/commit":   counted(func(p *result.PerCommit) float64 { return p.Messages }),
 		"heartbeats/commit": counted(func(p *result.PerCommit) float64 { return p.Heartbeats }),
 		"catch_up/commit":   counted(func(p *result.PerCommit) float64 { return p.CatchUp }),
-		"wire_bytes/commit": counted(func(p *result.PerCommit) float64 { return p.WireBytes }),
+		"wire_bytes/commit": wireBytes(perCommit(func(p *result.PerCommit) float64 { return p.WireBytes })),
 		"log_bytes/commit":  internal(counted(func(p *result.PerCommit) float64 { return p.LogBytes })),
 		"fsyncs/commit":     syncs(perCommit(func(p *result.PerCommit) float64 { return p.Fsyncs })),
 		"allocs/commit":     internal(perCommit(func(p *result.PerCommit) float64 { return p.Allocs })),
@@ -45,7 +45,7 @@ var ofRuns = func() map[string]ofRun {
 		"fast_path":         fastPath,
 
 		"messages/op":   observed(perOperation(func(p *result.PerOperation) float64 { return p.Messages })),
-		"wire_bytes/op": observed(perOperation(func(p *result.PerOperation) float64 { return p.WireBytes })),
+		"wire_bytes/op": wireBytes(perOperation(func(p *result.PerOperation) float64 { return p.WireBytes })),
 		"log_bytes/op":  internal(observed(perOperation(func(p *result.PerOperation) float64 { return p.LogBytes }))),
 		"fsyncs/op":     syncs(perOperation(func(p *result.PerOperation) float64 { return p.Fsyncs })),
 		"allocs/op":     internal(perOperation(func(p *result.PerOperation) float64 { return p.Allocs })),
@@ -215,6 +215,16 @@ func observed(cost exactOfRun) exactOfRun {
 	return func(r *result.Run) (float64, bool) {
 		v, known := cost(r)
 		return v, known && !r.Opaque
+	}
+}
+
+// wireBytes is a number of bytes sent. The proxy of --exec counts them, although it cannot count messages.
+func wireBytes(read exactOfRun) exactOfRun {
+	return func(r *result.Run) (float64, bool) {
+		if r.Router != nil && r.Router.Proxied {
+			return read(r)
+		}
+		return observed(read)(r)
 	}
 }
 

@@ -3,8 +3,6 @@ package servers
 import (
 	"errors"
 	"fmt"
-	"math/rand/v2"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -62,7 +60,7 @@ func endAll(dir string) string {
 }
 
 func (l *Local) start(command func(smr.ServerConfig) smr.Server, o Options) error {
-	ports, err := freePorts(3 * o.Nodes)
+	ports, err := cluster.FreeAddresses(3 * o.Nodes)
 	if err != nil {
 		return err
 	}
@@ -92,25 +90,6 @@ func (l *Local) start(command func(smr.ServerConfig) smr.Server, o Options) erro
 		}
 	}
 	return nil
-}
-
-// freePorts returns unused loopback addresses. The ports are below the ephemeral range (which
-// starts at 32768 on Linux and 49152 elsewhere), so that an outgoing connection cannot take the
-// port of a server while it restarts.
-func freePorts(n int) (addrs []string, err error) {
-	const lowest, below, tries = 10_000, 32_768, 1000
-	for i := 0; len(addrs) < n; i++ {
-		addr := fmt.Sprintf("127.0.0.1:%d", lowest+rand.IntN(below-lowest))
-		l, err := net.Listen("tcp", addr)
-		if err != nil && i >= tries {
-			return nil, err
-		} else if err != nil {
-			continue
-		}
-		defer l.Close() // held until the end, so that all ports differ
-		addrs = append(addrs, addr)
-	}
-	return addrs, nil
 }
 
 // Endpoints returns the servers' client endpoints.

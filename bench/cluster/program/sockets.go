@@ -1,0 +1,66 @@
+package program
+
+import (
+	"net"
+	"sync/atomic"
+
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// inode identifies a socket.
+type inode string
+
+// ports are the two ports of a TCP connection, as one of its ends sees them.
+type ports struct{ local, remote int }
+
+// processIDs holds the process ID of node i+1, or 0 while it is down. It is safe for concurrent use.
+type processIDs []atomic.Int64
+
+// owners returns the node of each socket that the nodes have open. If tree is set, it includes their
+// child processes, which takes longer.
+func (p processIDs) owners(tree bool) map[inode]smr.NodeID {
+	owners := map[inode]smr.NodeID{}
+	for i := range p {
+		if pid := p[i].Load(); pid != 0 {
+			for _, socket := range socketsOf(int(pid), tree) {
+				owners[socket] = smr.NodeID(i + 1)
+			}
+		}
+	}
+	return owners
+}
+
+// caller returns the node that has the other end of an accepted connection open, or None.
+func (p processIDs) caller(conn net.Conn) smr.NodeID {
+	const attempts = 3 // tcpSockets may skip the socket.
+	otherEnd := ports{local: conn.RemoteAddr().(*net.TCPAddr).Port, remote: conn.LocalAddr().(*net.TCPAddr).Port}
+	for range attempts {
+		for socket, end := range tcpSockets() {
+			if end != otherEnd {
+				continue
+			}
+			if id, ok := p.owners(false)[socket]; ok {
+				return id
+			}
+			return p.owners(true)[socket]
+		}
+	}
+	return smr.None
+}
+
+// directlyConnected returns two nodes that have the two ends of one TCP connection, if there are any.
+func (p processIDs) directlyConnected() (a, b smr.NodeID, found bool) {
+	owners := p.owners(true)
+	ends := map[ports]smr.NodeID{}
+	for socket, end := range tcpSockets() {
+		id, ok := owners[socket]
+		if !ok {
+			continue
+		}
+		if peer, ok := ends[ports{local: end.remote, remote: end.local}]; ok && peer != id {
+			return min(id, peer), max(id, peer), true
+		}
+		ends[end] = id
+	}
+	return smr.None, smr.None, false
+}

@@ -1,0 +1,12 @@
+//go:build !linux
+
+package program
+
+import "iter"
+
+// socketsVisible returns false, because the owners of sockets are read from /proc.
+func socketsVisible() bool { return false }
+
+func tcpSockets() iter.Seq2[inode, ports] { return func(func(inode, ports) bool) {} }
+
+func socketsOf(int, bool) []inode { return nil }

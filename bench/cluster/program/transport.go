@@ -1,0 +1,199 @@
+package program
+
+import (
+	"fmt"
+	"net"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/program/proxy"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/netsim"
+)
+
+// transport is the state for nodes that open their own connections, with the extension [Transport] or [Proxy].
+type transport struct {
+	addresses []string     // on which node i+1 listens
+	proxy     *proxy.Proxy // nil in simulation, or if noPorts is set
+	noPorts   error        // why there are no addresses; nodes that use only stdin and stdout can still run
+	pids      processIDs
+
+	unidentified atomic.Uint64          // connections that were reset because their caller was unknown
+	bypass       atomic.Pointer[string] // describes a connection that does not pass through the proxy
+	searching    sync.Mutex             // held during a search for such a connection
+}
+
+// connectTimeout is [proxy.Options.ConnectTimeout].
+const connectTimeout = 5 * time.Second
+
+// dialAdvertised is the advice for nodes that bypass the proxy.
+const dialAdvertised = `a node must dial and announce only the addresses in "advertised" (see docs/node-protocol.md)`
+
+// openTransport chooses the addresses of the nodes and starts the proxy. Every run in real time needs them,
+// because init offers them before the nodes declare their extensions.
+func (c *Cluster) openTransport() {
+	o := &c.opts
+	c.pids = make(processIDs, o.Nodes)
+	if o.Simulated {
+		return
+	}
+	c.addresses, c.noPorts = cluster.FreeAddresses(o.Nodes)
+	if c.noPorts != nil {
+		return
+	}
+	c.proxy, c.noPorts = proxy.New(proxy.Options{
+		Listen: c.addresses, Seed: o.Replica.Core.Seed, Link: o.Link, ConnectTimeout: connectTimeout,
+		Caller: c.identify, Failed: func(err error) { c.refuse("%w", err) },
+	})
+}
+
+// closeTransport stops the proxy after a last search for a bypass. The nodes must still be running.
+func (c *Cluster) closeTransport() {
+	if c.proxy == nil {
+		return
+	}
+	c.searching.Lock()
+	defer c.searching.Unlock()
+	if c.Uses(Proxy) {
+		c.findBypass()
+	}
+	c.proxy.Close()
+}
+
+// SetLink changes a directed link, both for the messages on stdout and for the proxy.
+func (c *Cluster) SetLink(from, to smr.NodeID, l netsim.Link) {
+	c.network.SetLink(from, to, l)
+	if c.proxy != nil {
+		c.proxy.SetLink(from, to, l)
+		c.watchForBypass()
+	}
+}
+
+// offerAddresses adds the fields of [Transport] and [Proxy] to the offer in init.
+func (n *node) offerAddresses(offer map[string]any) {
+	c := n.cluster
+	if c.proxy == nil {
+		return
+	}
+	addresses, advertised := map[string]string{}, map[string]string{}
+	for i, peer := range c.nodes {
+		addresses[string(peer.name)] = c.addresses[i]
+		advertised[string(peer.name)] = c.proxy.Advertised(peer.id)
+	}
+	offer["addresses"] = addresses
+	offer["advertised"] = advertised
+	offer["listen"] = c.addresses[n.id-1]
+}
+
+// disconnect records that the process of a node has ended.
+func (t *transport) disconnect(id smr.NodeID) {
+	t.pids[id-1].Store(0)
+	if t.proxy != nil {
+		t.proxy.Crashed(id)
+	}
+}
+
+// checkTransport ends the run if nodes with their own connections cannot provide what it needs.
+func (c *Cluster) checkTransport() {
+	switch o := &c.opts; {
+	case c.Uses(Transport) && c.Uses(Proxy):
+		c.refuse(`the nodes declare both %q and %q; declare only the first if they dial "addresses", or only the second if they dial "advertised"`, Transport, Proxy)
+	case o.Simulated:
+		c.refuse("the nodes use their own transport, which cannot be simulated; use --network inproc")
+	case c.noPorts != nil:
+		c.refuse("cannot open loopback ports for the nodes: %w", c.noPorts)
+	case o.NeedsNetwork && c.Uses(Transport):
+		c.refuse("the nodes use their own transport, which consbench cannot delay or cut; " + ownNetwork)
+	case o.NeedsMessages != "":
+		c.refuse("%s: the nodes use TCP connections, whose bytes cannot be lost, duplicated or reordered; use a fault such as delay, slow, cut or isolate instead", o.NeedsMessages)
+	case o.NeedsCallers && !socketsVisible():
+		c.refuse("the proxy can tell which node opened a connection only on Linux; remove --topology, --bandwidth and the link faults")
+	}
+}
+
+// identify implements [proxy.Options.Caller]. An unknown caller could cross a partition, so it is admitted
+// only if all links are alike.
+func (c *Cluster) identify(conn net.Conn) (id smr.NodeID, admit bool) {
+	id = c.pids.caller(conn)
+	if id == smr.None && c.opts.NeedsCallers {
+		c.unidentified.Add(1)
+		return id, false
+	}
+	return id, true
+}
+
+// checkRoute is called when a node has acknowledged the first write. It ends a run that models the network
+// if the nodes do not use that network.
+func (c *Cluster) checkRoute(by smr.NodeID) {
+	switch {
+	case !c.opts.NeedsNetwork || !c.bypassed():
+		c.watchForBypass()
+	case c.Uses(Proxy):
+		c.refuse("the nodes bypass the proxy: %v acknowledged a write before any byte had passed through it; "+dialAdvertised, by)
+	default:
+		c.refuse("%v acknowledged a write before any node had sent a message through consbench; if the nodes use their own transport, "+ownNetwork, by)
+	}
+}
+
+// watchForBypass runs findBypass in the background, unless it is already running.
+func (c *Cluster) watchForBypass() {
+	if c.Uses(Proxy) && c.searching.TryLock() {
+		go func() {
+			defer c.searching.Unlock()
+			c.findBypass()
+		}()
+	}
+}
+
+// findBypass looks for a direct connection between two nodes, which ends a run that models the network.
+func (c *Cluster) findBypass() {
+	a, b, found := c.pids.directlyConnected()
+	if !found {
+		return
+	}
+	text := fmt.Sprintf("the nodes bypass the proxy: %v and %v have a direct connection, which consbench cannot delay, cut or count; %s", a, b, dialAdvertised)
+	c.bypass.Store(&text)
+	if c.opts.NeedsNetwork {
+		c.refuse("%s", text)
+	}
+}
+
+// proxyStats returns the counters of the proxy, if the nodes use it.
+func (c *Cluster) proxyStats() netsim.Stats {
+	if c.proxy == nil || !c.Uses(Proxy) {
+		return netsim.Stats{}
+	}
+	return c.proxy.Stats()
+}
+
+// addProxyStats adds the counters of the proxy to t. Its bytes count as replication, like a message without a kind.
+func (c *Cluster) addProxyStats(t *cluster.Totals) {
+	stats := c.proxyStats()
+	t.FrameBytes[smr.Replication] += stats.SentBytes
+	t.LinkDelay += stats.Delay
+	t.OrderWait += stats.Waited
+}
+
+// proxied reports whether all known connections between the nodes have passed through the proxy.
+func (c *Cluster) proxied() bool { return c.Uses(Proxy) && !c.bypassed() && c.bypass.Load() == nil }
+
+// reportTransport adds to o what could not be counted or carried.
+func (c *Cluster) reportTransport(o *cluster.Outcome) {
+	o.Opaque = c.Uses(Proxy) || c.bypassed()
+	switch bypass := c.bypass.Load(); {
+	case c.proxied():
+		o.Setup = append(o.Setup, "the proxy counted all bytes between the nodes, including heartbeats, but cannot count messages")
+	case bypass != nil:
+		o.Warn(result.WarnOther, *bypass)
+	case c.Uses(Proxy):
+		o.Warn(result.WarnOther, "the nodes bypass the proxy: no byte passed through it; "+dialAdvertised)
+	case o.Opaque:
+		o.Setup = append(o.Setup, "no messages between nodes were counted, because they do not pass through consbench")
+	}
+	if n := c.unidentified.Load(); n > 0 {
+		o.Warn(result.WarnOther, fmt.Sprintf("the proxy reset %d of the connections, because no node had them open when it looked for the caller; unless it crashes, a node must keep a connection open until it is answered", n))
+	}
+}
