@@ -11,8 +11,8 @@ import (
 
 // programs are the two sides of a gate for a program.
 type programs struct {
-	old, now Program
-	hasUsage bool // the operating system reports the CPU time and the memory of the nodes
+	old, now   Program
+	measurable // on both sides
 }
 
 // preparePrograms builds the revision's program, and checks that it is not the working tree's. On the simulated
@@ -27,7 +27,7 @@ func (o *Options) preparePrograms(
 	}
 	enter("starting both programs")
 	sides := programs{old: o.program(prepared.Command), now: o.program(o.Exec)}
-	sides.hasUsage, err = o.checkDistinct(ctx, g, prepared)
+	sides.measurable, err = o.checkDistinct(ctx, g, prepared)
 	if err != nil {
 		return programs{}, usageError{err}
 	}

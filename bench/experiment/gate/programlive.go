@@ -15,8 +15,10 @@ import (
 // The default limits for live runs of a program. Its throughput and tail latency have none, because they
 // depend too much on pipes and process scheduling.
 var (
-	// programLimits detect added round trips and messages.
-	programLimits = []string{"response.p50<=+20%", "messages/commit<=+20%"}
+	// programLimits detect added round trips.
+	programLimits = []string{"response.p50<=+20%"}
+	// messageLimits apply if the messages of the nodes can be counted.
+	messageLimits = []string{"messages/commit<=+20%"}
 	// usageLimits apply if the operating system reports the usage of the nodes.
 	usageLimits = []string{"node_cpu/op<=+40%", "node_peak_rss<=+25%"}
 	// failoverLimits apply to the runs with a crash. They limit the outage, which is known even if the
@@ -24,20 +26,28 @@ var (
 	failoverLimits = []string{"unavailable<=+50%"}
 )
 
+// steadyLimits returns the default limits on the figures that are known, and lists the others in g as skipped.
+func (o *Options) steadyLimits(g *result.Gate, m measurable) []string {
+	limits := programLimits
+	add := func(known bool, more []string, figures, whyUnknown string) {
+		if known {
+			limits = slices.Concat(limits, more)
+		} else if len(o.Thresholds) == 0 {
+			g.Skipped = append(g.Skipped, result.GateSkip{Source: o.Against, Run: figures, Why: whyUnknown})
+		}
+	}
+	add(!m.opaque, messageLimits, "messages", "they cannot be counted for nodes that open their own connections")
+	add(m.hasUsage, usageLimits, "CPU time and memory", "the operating system did not report them for the nodes")
+	return limits
+}
+
 // compareProgramsLive compares the two programs in live runs, unless the network is simulated. With the standard
 // suite and the default limits, the steady load gets half of the budget, and failovers get the rest.
 func (o *Options) compareProgramsLive(ctx context.Context, g *result.Gate, sides programs) error {
 	if o.Config.Network == bench.NetworkSim {
 		return nil
 	}
-	limits := programLimits
-	if sides.hasUsage {
-		limits = slices.Concat(programLimits, usageLimits)
-	} else if len(o.Thresholds) == 0 {
-		g.Skipped = append(g.Skipped, result.GateSkip{
-			Source: o.Against, Run: "CPU time and memory", Why: "the operating system did not report them for the nodes",
-		})
-	}
+	limits := o.steadyLimits(g, sides.measurable)
 	var test failureTest
 	trial := Trial{
 		Source: o.Against, Config: o.Config, Old: test.observe(0, sides.old), New: test.observe(1, sides.now),

@@ -56,7 +56,7 @@ func TestDefaultLiveGateOfProgram(t *testing.T) {
 			o := Options{Suite: true, Pairs: 10, Budget: time.Hour}
 			o.Config = bench.Config{Protocols: []string{smr.ExecName}, Network: bench.NetworkInproc}
 			g := new(result.Gate)
-			err := o.compareProgramsLive(t.Context(), g, programs{old: c.old.run, now: c.now.run, hasUsage: true})
+			err := o.compareProgramsLive(t.Context(), g, programs{old: c.old.run, now: c.now.run, measurable: measurable{hasUsage: true}})
 			open := lists.Filter(g.Rows, func(r result.GateRow) bool { return r.Outcome != stat.Pass.String() })
 			metrics := lists.Map(open, func(r result.GateRow) string { return r.Metric })
 			Conclude(g)

@@ -13,7 +13,13 @@ import (
 
 // probed is what a brief run shows about a program.
 type probed struct {
-	code     revision.Code
+	code revision.Code
+	measurable
+}
+
+// measurable says which of the optional figures a program has.
+type measurable struct {
+	opaque   bool // the nodes open their own connections, so their messages cannot be counted
 	hasUsage bool // the operating system reports the CPU time and the memory of the nodes
 }
 
@@ -29,24 +35,25 @@ func (o *Options) probeProgram(ctx context.Context, command, network string) (p 
 		}
 	})
 	p.hasUsage = err == nil && file.Runs[0].NodeUsage != nil
+	p.opaque = err == nil && file.Runs[0].Opaque
 	return p
 }
 
 // checkDistinct returns an error if the revision and the working tree run the same program. It also reports
-// whether the usage of the nodes is known on both sides.
+// which figures are known on both sides.
 func (o *Options) checkDistinct(
 	ctx context.Context, g *result.Gate, prepared *revision.Prepared,
-) (hasUsage bool, _ error) {
+) (measurable, error) {
 	old := o.probeProgram(ctx, prepared.Command, o.Config.Network)
 	now := o.probeProgram(ctx, o.Exec, o.Config.Network)
 	if err := prepared.CheckDistinct(old.code, now.code); err != nil {
-		return false, err
+		return measurable{}, err
 	}
 	if old.code == nil || now.code == nil {
 		g.Warnings = append(g.Warnings, "The gate could not see which files the nodes ran. "+
 			"Make sure that --exec starts the program of each checkout, and not an installed copy.")
 	}
-	return old.hasUsage && now.hasUsage, nil
+	return measurable{opaque: old.opaque || now.opaque, hasUsage: old.hasUsage && now.hasUsage}, nil
 }
 
 // warnIfStale adds a warning to g if the gate does not build the program, and a source file is newer.
