@@ -28,10 +28,11 @@ func startProgram(r *runner) (cluster.System, error) {
 	first := newRunner(&quiet, r.protocol, r.report.progress)
 	first.backend.start = func(r *runner) (cluster.System, error) { return r.startNodes(journal) }
 	err = first.runPhases(r.caller)
-	first.close(nil)
 	if _, stalled := errors.AsType[*stallError](err); stalled {
 		err = nil // The second run stalls too, and writes the transcript.
 	}
+	err = first.diagnose(err)
+	first.close(nil)
 	if err = cmp.Or(r.caller.Err(), err, journal.Rewind()); err != nil {
 		return nil, err
 	}
@@ -47,6 +48,7 @@ func (r *runner) startNodes(journal *program.Journal) (cluster.System, error) {
 	o := program.Options{
 		Options: r.clusterOptions(), Hardware: r.hardware(), Links: c.links(), Distance: c.distances(),
 		Simulated: c.Network == NetworkSim, Dir: c.Dir, First: c.FirstLeader(), Audit: auditEvery, Journal: journal, Tell: r.tell,
+		Maelstrom: c.Maelstrom,
 	}
 	o.NeedsCallers = o.Links != nil || o.Link.Bandwidth > 0
 	if c.Loss > 0 {

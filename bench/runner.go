@@ -94,7 +94,7 @@ func runOne(ctx context.Context, cfg *Config, p smr.Protocol, progress Progress)
 				return nil, fmt.Errorf("--transcript: %w", err)
 			}
 		}
-		return nil, r.abandon(err)
+		return nil, r.diagnose(r.abandon(err))
 	}
 	if run, err = r.finish(); err != nil {
 		return nil, err
@@ -542,6 +542,7 @@ func (r *runner) finish() (*result.Run, error) {
 	if f := r.clients.Frozen(); f != nil {
 		run.Warn(result.WarnSuspended, "a process froze, and the figures may include the time in which it was silent: "+f.Error())
 	}
+	r.saveStderr(run)
 	if err := r.trace(&run.Verdict); err != nil {
 		run.Warn(result.WarnOther, err.Error())
 	}

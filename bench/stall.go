@@ -22,8 +22,12 @@ type stallError struct {
 func (e *stallError) Error() string { return e.text }
 
 // stalled returns a [stallError] with the given text. If replicas could not be reached, the cluster
-// is not to blame, and stalled returns an ordinary error.
+// is not to blame, and stalled returns an ordinary error. If the nodes of --exec fail every write, it
+// returns nil, so that the run continues to its verdict.
 func (r *runner) stalled(phase result.Stall, text string) error {
+	if nodes, ok := r.system.(diagnosable); ok && nodes.GiveUpOnWrites() {
+		return nil
+	}
 	silent := func(s cluster.ReplicaStatus) bool { return !s.Live }
 	if refused := r.shortage.refused(); phase == result.StalledInElection && refused != "" {
 		return errors.New(text + refused)
@@ -36,6 +40,10 @@ func (r *runner) stalled(phase result.Stall, text string) error {
 
 // noLeader describes a first election that did not finish.
 func (r *runner) noLeader(waited smr.Time) error {
+	if r.protocol.Command != "" { // The nodes may have a leader that consbench cannot see.
+		return r.stalled(result.StalledInElection, fmt.Sprintf("the cluster made no progress: the first write, of key 0, did not succeed within %v%s",
+			time.Duration(waited).Round(time.Second), r.cfg.whyUnstable(&r.protocol)))
+	}
 	if led := cluster.Led(r.system.Replicas()); led > 0 {
 		return r.stalled(result.StalledInElection, fmt.Sprintf("only %d of %d groups had a leader after %v; use fewer --groups, or raise --heartbeat and --election-timeout",
 			led, r.cfg.Groups, time.Duration(waited).Round(time.Second)))
@@ -58,6 +66,10 @@ func progressOf(replicas []cluster.ReplicaStatus) (p clusterProgress) {
 // unsettled describes a cluster that did not settle after the warm-up. first is its progress when the
 // warm-up began, and unloaded is its progress when the clients stopped issuing commands.
 func (r *runner) unsettled(first, unloaded clusterProgress) error {
+	if nodes, ok := r.system.(diagnosable); ok && nodes.Failing() {
+		return r.stalled(result.StalledInWarmup, fmt.Sprintf("some commands of the warm-up still failed %v after its end%s",
+			time.Duration(settleLimit), r.cfg.whyUnstable(&r.protocol)))
+	}
 	replicas := r.system.Replicas()
 	now := progressOf(replicas)
 	what := "the cluster did not settle within %v after the warm-up: %s"

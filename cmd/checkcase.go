@@ -164,6 +164,9 @@ func (k *checking) reportViolation(ctx context.Context, p smr.Protocol, c *swarm
 	} else if k.save != "" {
 		say(k.stderr, "--save: nothing was saved because the case was not shrunk")
 	}
+	if p.Command != "" {
+		k.saveStderr(ctx, p, c)
+	}
 	if k.transcript != "-" {
 		fmt.Fprintf(k.stdout, "TRANSCRIPT  %s --transcript -\n            ends with\n", whole)
 		if err := swarm.TranscribeEnd(ctx, k.stdout, p, c, lastLines); err != nil {
@@ -171,6 +174,20 @@ func (k *checking) reportViolation(ctx context.Context, p smr.Protocol, c *swarm
 		}
 	}
 	return &failure{exitIncorrect, fmt.Errorf("%s: INCORRECT: %s; replay: %s", p.Name, v.Invariant, again)}
+}
+
+// saveStderr writes the stderr of the nodes in a case to files. If that fails, it only prints a warning.
+func (k *checking) saveStderr(ctx context.Context, p smr.Protocol, c *swarm.Case) {
+	paths, err := swarm.SaveStderr(ctx, p, c, func(suffix string, content func(io.Writer) error) (string, error) {
+		path := fmt.Sprintf("%s-%d.%s", p.Name, c.Seed, suffix)
+		return path, writeFile(path, content)
+	})
+	for _, path := range paths {
+		fmt.Fprintf(k.stdout, "STDERR      %s\n", path)
+	}
+	if err != nil {
+		say(k.stderr, err.Error())
+	}
 }
 
 // play writes a page that replays a case. If that fails, it only prints a warning.

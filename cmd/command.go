@@ -101,11 +101,13 @@ func (p program) cobraCommand(k command) *cobra.Command {
 	c := &cobra.Command{
 		Use: k.use, Short: k.short, Long: k.about, Example: k.examples, // for manual pages; the help is writeHelp
 		ValidArgsFunction: cobra.NoFileCompletions,
-		Args:              k.refuseArgs,
+		Args: func(c *cobra.Command, args []string) error {
+			return in.withExecAdvice(args, k.refuseArgs(c, args))
+		},
 		RunE: func(c *cobra.Command, args []string) error {
 			in.args, in.stdin = args, c.InOrStdin()
 			if err := in.readLowerSources(&k); err != nil {
-				return err
+				return in.withExecAdvice(args, err)
 			}
 			if err := in.allowProgram(in.Input); err != nil {
 				return err

@@ -3,11 +3,17 @@
 package cmd
 
 import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // allowProgram adds the protocol for the command that settings has from --exec or from a side of a
@@ -16,8 +22,7 @@ func (in *invocation) allowProgram(settings *config.Input) error {
 	if !settings.HasFlag("exec") {
 		return nil
 	}
-	cfg, _ := settings.Resolve()
-	command := settings.Settings.Find("exec").Value(&cfg).String()
+	command := execCommand(settings)
 	if strings.TrimSpace(command) == "" { // an unset variable in a script must not select a built-in protocol
 		return &config.FieldError{Flag: "exec", Msg: "needs the command that starts one node, such as ./my-node"}
 	}
@@ -27,9 +32,15 @@ func (in *invocation) allowProgram(settings *config.Input) error {
 	return nil
 }
 
+// execCommand returns the value of --exec.
+func execCommand(settings *config.Input) string {
+	cfg, _ := settings.Resolve()
+	return settings.Settings.Find("exec").Value(&cfg).String()
+}
+
 // withoutExec returns the settings of run for a command that cannot start programs.
 func withoutExec() config.Settings {
-	return slices.DeleteFunc(slices.Clone(config.RunSettings), func(s config.Setting) bool { return s.Name == "exec" })
+	return slices.DeleteFunc(slices.Clone(config.RunSettings), func(s config.Setting) bool { return s.Name == "exec" || s.Name == "maelstrom" })
 }
 
 // simulatedExec returns the setting --exec for a command that only simulates.
@@ -49,4 +60,52 @@ func (in *invocation) withExec(names []string) []string {
 		return append(slices.Clip(names), smr.ExecName)
 	}
 	return []string{smr.ExecName}
+}
+
+// mayBeProgram reports whether path is a file that is neither JSON nor named like a scenario.
+func mayBeProgram(path string) bool {
+	info, err := os.Stat(path)
+	if err != nil || !info.Mode().IsRegular() || isScenario(path) {
+		return false
+	}
+	return !strings.HasSuffix(path, ".json") && result.SchemaOf(path) == ""
+}
+
+// asCommand returns the shell command that starts the file at path, and whether the file is executable.
+func asCommand(path string) (command string, executable bool) {
+	if filepath.Base(path) == path {
+		path = "./" + path
+	}
+	_, err := exec.LookPath(path)
+	return config.Quote(path), err == nil
+}
+
+// withExecAdvice improves an error about the arguments of a command if they may have been meant for --exec.
+// err may be nil.
+func (in *invocation) withExecAdvice(args []string, err error) error {
+	if err == nil || in.Settings.Find("exec") == nil || len(args) == 0 || slices.ContainsFunc(args, isScenario) {
+		return err
+	}
+	if !in.HasFlag("exec") {
+		if command, executable := asCommand(args[0]); executable && mayBeProgram(args[0]) {
+			return fmt.Errorf("unexpected argument %q: did you mean --exec %s?", args[0], config.Quote(command))
+		}
+		return err
+	}
+	whole := config.Quote(execCommand(in.Input) + " " + strings.Join(lists.Map(args, config.Quote), " "))
+	if mayBeProgram(args[0]) {
+		return fmt.Errorf("unexpected argument %q: put the whole command in quotes: --exec %s", args[0], whole)
+	}
+	return fmt.Errorf("%w\nIf it is part of the node's command, use quotes: --exec %s", err, whole)
+}
+
+// withSideAdvice improves the error of a side of a comparison that is a file, if that may be a program.
+func withSideAdvice(path string, err error) error {
+	if !mayBeProgram(path) {
+		return err
+	}
+	if command, executable := asCommand(path); executable {
+		return fmt.Errorf("%s: is a program; to compare it, write exec=%s, with quotes around a command of several words", path, config.Quote(command))
+	}
+	return fmt.Errorf("%w; if it is a script, write exec=%s", err, config.Quote("INTERPRETER "+config.Quote(path)))
 }

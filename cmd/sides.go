@@ -268,7 +268,7 @@ func readSide(arg string, protocols []smr.Protocol) (compare.Side, error) {
 	}
 	file, err := result.Load(path)
 	if err != nil {
-		return compare.Side{}, cmp.Or(notASide(path), err)
+		return compare.Side{}, cmp.Or(notASide(path), withSideAdvice(path, err))
 	}
 	s := compare.Side{Name: arg, Path: path, File: file}
 	if s.Config, err = config.Read(file.Config); err != nil {

@@ -22,13 +22,14 @@ import (
 
 // unswept lists the settings that cannot be swept, with the reason or an alternative.
 var unswept = map[string]string{
-	"protocol": "list protocols with --protocol to get one curve for each",
-	"exec":     "use consbench compare exec=./one exec=./other",
-	"repeat":   "use --repeat to set the number of runs per point",
-	"seed":     "use --repeat to run each point with several seeds",
-	"fault":    "use --fault to inject the same faults at every point",
-	"listen":   "each run picks free ports",
-	"dir":      "it does not affect the measurements", "keep": "it does not affect the measurements",
+	"protocol":  "list protocols with --protocol to get one curve for each",
+	"exec":      "use consbench compare exec=./one exec=./other",
+	"maelstrom": "use --maelstrom to set it at every point",
+	"repeat":    "use --repeat to set the number of runs per point",
+	"seed":      "use --repeat to run each point with several seeds",
+	"fault":     "use --fault to inject the same faults at every point",
+	"listen":    "each run picks free ports",
+	"dir":       "it does not affect the measurements", "keep": "it does not affect the measurements",
 	"propose":         "use --propose to propose the same values at every point",
 	"phase":           "its values contain commas and spaces",
 	"client-regions":  "its values contain commas",

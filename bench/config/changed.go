@@ -37,7 +37,7 @@ func (c Config) WithDefaults(named []string) (Config, error) {
 	d := Defaults()
 	// These may come from files that no longer exist, so they are copied instead of parsed.
 	d.Topology, d.Matrix, d.Cost, d.CostModel = c.Topology, c.Matrix, c.Cost, c.CostModel
-	alwaysKept := []string{"protocol", "exec", "network", "seed", "repeat"}
+	alwaysKept := []string{"protocol", "exec", "maelstrom", "network", "seed", "repeat"}
 	isSet := func(name string) bool {
 		return slices.Contains(named, name) || slices.Contains(alwaysKept, name)
 	}

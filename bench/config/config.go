@@ -129,6 +129,8 @@ type Config struct {
 	// Exec is the shell command that starts one node of the protocol "exec"; see [Config.Protocol].
 	// It is not part of the fingerprint.
 	Exec string `json:"exec,omitempty"`
+	// Maelstrom gives those nodes exactly the names, the envelopes and the init of Maelstrom.
+	Maelstrom bool `json:"maelstrom,omitempty"`
 
 	// An external cluster, such as etcd.
 	System    string   `json:"system,omitempty"`    // name of the system; its protocol is called NAME-server

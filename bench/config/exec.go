@@ -19,6 +19,13 @@ var execSetting = Setting{
 	Field: func(c *Config) any { return &c.Exec },
 }
 
+// maelstromSetting selects the variant of that protocol for nodes that rely on the details of Maelstrom.
+var maelstromSetting = Setting{
+	Name: "maelstrom", Group: "Cluster", FlagOnly: true, Example: "true",
+	Help:  "with --exec, use Maelstrom's exact message format: nodes are named from n0, each message has an id, and init offers no extensions",
+	Field: func(c *Config) any { return &c.Maelstrom },
+}
+
 // ErrNoProgram reports that the protocol "exec" was requested without a command to start.
 var ErrNoProgram = errors.New("exec needs --exec COMMAND on the command line; consbench never starts a program that only a file names")
 
@@ -64,6 +71,7 @@ func shareExecDefaults(variants []*Input, stored *Config) {
 // validateExec rejects the settings that a program would ignore. The backend rejects those that
 // depend on the extensions of the node.
 func (c *Config) validateExec(v *validation) {
+	v.refuse(c.Maelstrom && c.Exec == "", "maelstrom", "needs --exec to name the program")
 	if !c.RunsProgram() {
 		return
 	}
@@ -78,6 +86,7 @@ func (c *Config) validateExec(v *validation) {
 		{len(c.Generators) > 0, "load", "the clients reach the nodes through pipes" + remove},
 		{c.Network == NetworkTCP && len(c.Cluster) == 0 && !c.Elsewhere(), "network", "messages travel through pipes, not TCP; use inproc for real time or sim for simulation"},
 		{c.Processes && len(c.Cluster) == 0, "processes", "each node is a process already" + remove},
+		{c.Maelstrom && c.Network == NetworkSim, "maelstrom", "simulation needs an extension that Maelstrom's init does not offer; use --network inproc"},
 		{c.Keys == 0, "keys", "every operation needs a key; use at least 1"},
 		{c.Size != execSize, "size", "values are integers; use --size 8B"},
 		{c.Payload == PayloadName, "payload", "values are integers" + remove},

@@ -171,6 +171,9 @@ func (in *Input) Variant(flags ...string) *Input {
 	}
 	if own("protocol") && !slices.Contains(flags, smr.ExecName) { // neither the protocol nor the setting
 		drop("exec")
+		if !own("maelstrom") {
+			drop("maelstrom")
+		}
 	}
 	if !own("read-ratio") && !own("read-mode") {
 		return out

@@ -66,7 +66,7 @@ func (r *Run) Reason() string {
 	o := r.Outcome()
 	for _, c := range r.Verdict.Checks {
 		if o == OutcomeIncorrect && c.Violated() || o == OutcomeUndecided && !c.OK {
-			return strings.TrimSuffix(c.Name+": "+c.Detail, ": ")
+			return strings.TrimSuffix(c.Name+": "+c.Detail, ": ") + r.Verdict.stderrNote()
 		}
 	}
 	switch o {
@@ -78,6 +78,14 @@ func (r *Run) Reason() string {
 		return r.Health.Advice()
 	}
 	return r.Error
+}
+
+// stderrNote names the files with the stderr of the nodes, as the end of a sentence.
+func (v *Verdict) stderrNote() string {
+	if len(v.Stderr) == 0 {
+		return ""
+	}
+	return "; the stderr of the nodes is in " + strings.Join(v.Stderr, ", ")
 }
 
 // ExitStatus returns the exit status of a command whose most serious outcome is o. For an

@@ -461,6 +461,7 @@ type Verdict struct {
 	Omissions []Omission `json:"omissions,omitempty"` // what the checks skipped or sampled
 	At        *int64     `json:"at_ns,omitempty"`     // simulation: when a check first failed; absent if none failed before the end
 	Trace     string     `json:"trace,omitempty"`     // file with the last events of each replica, for a live run that is INCORRECT
+	Stderr    []string   `json:"stderr,omitempty"`    // files with the stderr of the nodes of --exec, unless the run is CORRECT
 }
 
 // Check is the outcome of one correctness check.

@@ -38,6 +38,7 @@ const (
 	WarnExternalCluster WarningCode = "external_cluster" // a problem with an external cluster
 	WarnProbeLoad       WarningCode = "probe_load"       // the probes added more than 5% to the load of an external cluster
 	WarnRouter          WarningCode = "router"           // routing the messages of --exec limited the run
+	WarnNodeErrors      WarningCode = "node_errors"      // the nodes of --exec answered requests with errors
 	WarnGroupLoad       WarningCode = "group_load"       // some groups got less load than the settings suggest
 	WarnLeadersMoved    WarningCode = "leaders_moved"    // groups lost their first leaders before the measured period
 	WarnOther           WarningCode = "other"            // anything else, such as a file that could not be removed

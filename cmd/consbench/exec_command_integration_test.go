@@ -54,6 +54,11 @@ func TestIntegrationOnlyTheCommandLineStartsPrograms(t *testing.T) {
 
 	expect(2, "", "run protocol.yaml", needsFlag)
 	expect(2, "", "run key.yaml", "exec")
+	expect(2, "", "run --exec python3 raft.py", "--exec 'python3 raft.py'")
+	expect(2, "", "check --exec python3 raft.py", "--exec 'python3 raft.py'")
+	expect(2, "", "run ./a", "did you mean --exec ./a?")
+	expect(2, "", "compare raft ./a", "write exec=./a")
+	expect(2, "", "run --maelstrom", "needs --exec")
 	expect(2, "", "run --exec=", "needs the command")
 	expect(2, "", "sweep --over exec=./a,./b", "cannot be swept")
 	expect(2, "", "compare a.json exec", needsFlag)
@@ -94,10 +99,18 @@ func TestIntegrationGateBuildsEachCheckout(t *testing.T) {
 		expectOutput(t, status, append(words("gate --against HEAD"+briefSimulation), "--build", build, "--exec", command), want)
 	}
 	const build, node = "cp raft.py built.py", "python3 built.py"
-	gate(0, build, node, "exec on sim")
+	gate(0, build, "cd . && LEVEL=info "+node, "exec on sim")
 	gate(1, "echo syntax error; false", node, "the working tree does not build: syntax error")
 	gate(2, "", node, "does not name a program in the checkout")
 	gate(2, "", "python3 "+os.Getenv("EXAMPLE"), "use a relative path")
 	runShell(t, `sed 's/"prev_term"/"previous_term"/' "$EXAMPLE" >raft.py`)
 	gate(99, build, node, "wire_bytes/commit")
+}
+
+func TestIntegrationCheckFindsThatEveryWriteFails(t *testing.T) {
+	enterNodeDirectory(t)
+	runShell(t, `sed 's/not in ("read", "write", "cas")/!= "read"/; s/"code": 10/"code": 13/' "$EXAMPLE" >raft.py`)
+	args := append(words("check --seed 3 --shrink=false --exec"), "echo started >&2 && ./a")
+	expectOutput(t, 3, args, "no write had succeeded", "exec-3.n1.log")
+	runShell(t, "grep -q started exec-3.n1.log")
 }

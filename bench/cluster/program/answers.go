@@ -14,13 +14,14 @@ import (
 // The error codes of lin-kv that have their own meaning.
 const (
 	codeUnsupported = 10
+	codeUnavailable = 11
 	codeMalformed   = 12
 	codeAbsent      = 20
 	codeMismatch    = 22
 )
 
-// definite lists the other codes that mean that a request had no effect.
-var definite = []uint64{1, 11, 14, 21, 30}
+// definite lists the codes that mean that a request had no effect, and may be sent again.
+var definite = []uint64{1, codeUnavailable, 14, 21, 30}
 
 var successes = [...]string{command.Write: "write_ok", command.Read: "read_ok", command.CompareAndSwap: "cas_ok"}
 
@@ -54,11 +55,16 @@ func (n *node) answered(now smr.Time, m *message) error {
 	case code == codeMismatch && r.Op == command.CompareAndSwap:
 		r.Found = check.Unreported
 	case r.Op == command.Read || slices.Contains(definite, code):
+		c.failed.add(&r, m)
 		n.reject(now, &r)
 		return nil
 	default:
+		c.failed.add(&r, m)
 		n.giveUp(&r)
 		return nil
+	}
+	if !r.isAudit() {
+		c.failed.persisting = false
 	}
 	r.Return = c.tick(now)
 	n.acknowledge(&r)

@@ -32,6 +32,7 @@ type Options struct {
 	Distance cluster.Distance                      // nil means none
 
 	Simulated bool
+	Maelstrom bool       // the names, the envelopes and init are exactly those of Maelstrom
 	Dir       string     // the parent of the data directories; empty means the system's temporary directory
 	First     smr.NodeID // the node that gets to campaign before the others start; may be None
 
@@ -69,8 +70,9 @@ type Cluster struct {
 	nodes   []*node
 	failure atomic.Pointer[error] // the first error of a node, which ends the run
 
-	extensions []Extension // sorted, and the same for all nodes
-	declaredBy smr.NodeID  // the last node that answered init, or None
+	extensions []Extension // those that all nodes have declared so far
+	partial    []Extension // those that only some have declared
+	declaredBy smr.NodeID  // the first node that answered init, or None
 	removeDirs func() error
 
 	gateway
@@ -78,6 +80,7 @@ type Cluster struct {
 	transport
 	totals    cluster.Totals // without the counters of open ports
 	crashed   usageMeter     // the usage of the incarnations that have crashed
+	envelopes uint64         // the number of messages that have been given an id
 	finishing bool           // Freeze has been called
 	impaired  int            // the number of active link faults
 
@@ -152,8 +155,9 @@ func NewManual(o Options, d driver.Driver, network netsim.Network) (_ *Cluster, 
 	c.removeDirs = remove
 	for i, id := range o.Replica.Core.Peers {
 		c.nodes = append(c.nodes, &node{
-			cluster: c, id: id, name: []byte(id.String()), dir: filepath.Join(dir, id.String()), waker: d.Waker(i),
+			cluster: c, id: id, name: c.nodeName(id), dir: filepath.Join(dir, id.String()), waker: d.Waker(i),
 			commands: o.NewCommandBox(), clock: cluster.NewClock(), events: measure.EventLog{Node: id},
+			stderr: stderrLog{path: filepath.Join(dir, id.String()+".log"), limit: stderrLimit},
 		})
 	}
 	c.openTransport()
@@ -198,14 +202,10 @@ func (c *Cluster) declare(id smr.NodeID, body []byte) error {
 	if err != nil || slices.ContainsFunc(answer.Extensions, func(e Extension) bool { return !slices.Contains(allExtensions, e) }) {
 		return fmt.Errorf("extensions that are not a list of some of %q", allExtensions)
 	}
-	slices.Sort(answer.Extensions)
-	declared := slices.Compact(answer.Extensions)
-	if c.declaredBy != smr.None && !slices.Equal(declared, c.extensions) {
-		return fmt.Errorf("extensions that differ from the %q of %v (all nodes must declare the same ones)", c.extensions, c.declaredBy)
+	if err := c.agree(c.nodes[id-1], answer.Extensions); err != nil {
+		return err
 	}
-	c.extensions = declared
-	c.declaredBy = id
-	const lacks = "the node does not declare the extension %q (see docs/node-protocol.md), so "
+	const lacks = "a node does not declare the extension %q (see docs/node-protocol.md), so "
 	switch o := &c.opts; {
 	case o.Simulated && !c.Uses(Simulation):
 		c.refuse(lacks+"it cannot be simulated; without it, use run, compare or gate --against, with --network inproc", Simulation)

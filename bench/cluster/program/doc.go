@@ -11,6 +11,9 @@
 //	node.go      the iteration of one node: delivering its input and routing its output
 //	gateway.go   the requests of clients, and their history
 //	answers.go   the answers of nodes
+//	failures.go  counting error answers, and advice for nodes that fail
+//	stderr.go    keeping the stderr of nodes
+//	partial.go   nodes that declare different extensions
 //	leader.go    status messages, and inferring the leader without them
 //	watchdog.go  detecting nodes that hang or flood
 //	wire.go      the format of the lines

@@ -20,6 +20,9 @@ type gateway struct {
 	writes       int                // acknowledged
 	written      uint32             // the key of the last of them
 	retries      uint64             // in the measured period
+	clientsWrote bool               // a write or a compare-and-swap of a client has been sent
+	gaveUp       bool               // see [Cluster.GiveUpOnWrites]
+	failed       errorAnswers
 
 	probing  bool     // probes are sent until one succeeds
 	progress smr.Time // when a command last succeeded, or the clients began to wait
@@ -41,6 +44,9 @@ type request struct {
 	life   int    // of that node
 	term   uint64 // of the cluster, when it was sent
 }
+
+// isAudit reports whether r is one of the gateway's own reads.
+func (r *request) isAudit() bool { return r.ticket == ticket{} && r.Op == command.Read }
 
 // maxAbandoned is how many requests without a client may wait for a late answer.
 const maxAbandoned = 1 << 16
@@ -140,6 +146,7 @@ func (n *node) request(now smr.Time, t ticket, op command.Op, key uint32) uint64
 	r.Operation = client.Operation{Session: 1, Key: key, ID: c.last, Op: op, Call: c.tick(now), Return: smr.Never}
 	if t != (ticket{}) {
 		r.Session = command.Named(t.id).Session + 2 // c1 is the gateway itself.
+		c.clientsWrote = c.clientsWrote || op != command.Read
 	}
 	b := append(append(c.body[:0], `{"type":"`...), op.String()...)
 	b = appendNumber(appendNumber(b, `","msg_id":`, r.ID), `,"key":`, uint64(key))

@@ -3,6 +3,7 @@ package program
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/smr"
@@ -28,13 +29,15 @@ type leadership struct {
 func (n *node) setStatus(now smr.Time, m *message) error {
 	c, was := n.cluster, n.status
 	term, ok := m.integer("term")
-	leader := number('n', m.field("leader"))
+	leader := c.nodeNumber(m.field("leader"))
 	is := smr.Status{Role: named(m.field("role"), smr.Leader+1), Term: term, Leader: smr.NodeID(leader)}
 	switch {
 	case !ok || is.Role > smr.Leader || leader > int64(len(c.nodes)):
 		return errors.New("a status without a valid role, term and leader")
-	case n.initialized && !c.Uses(Status):
+	case n.initialized && !n.reportsStatus:
 		return fmt.Errorf("a status, but its init_ok did not list the extension %q", Status)
+	case slices.Contains(c.partial, Status):
+		return nil
 	}
 	n.status = is
 	event := func(happened bool, t smr.EventType, term uint64) {

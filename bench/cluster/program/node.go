@@ -22,7 +22,8 @@ import (
 type node struct {
 	cluster  *Cluster
 	id       smr.NodeID
-	name     []byte
+	name     []byte // in messages
+	stderr   stderrLog
 	dir      string
 	waker    netsim.Waker
 	commands *mailbox.Box
@@ -53,6 +54,8 @@ type incarnation struct {
 	probeAt     smr.Time // the earliest time of its next probe
 	audit       uint32   // the key that it is to be asked for; 0 if there is none
 	rejected    bool     // it has rejected a request, and the clients do not know yet
+
+	reportsStatus bool // it has declared [Status]
 	traffic
 	watchdog
 }
@@ -61,11 +64,14 @@ type incarnation struct {
 func (n *node) open() {
 	c := n.cluster
 	n.life++
+	if n.stderr.written > 0 {
+		fmt.Fprintf(&n.stderr, "\n[consbench: restarted at %v]\n", c.Now())
+	}
 	n.commands.Swap() // Discard the commands that were sent while it was down.
 	port, err := c.network.Open(n.id, n.waker)
 	err = cmp.Or(err, os.MkdirAll(n.dir, 0o700))
 	if err == nil {
-		n.process, err = c.opts.Pool.get(c.opts.Replica.Protocol.Command)
+		n.process, err = c.opts.Pool.get(c.opts.Replica.Protocol.Command, &n.stderr)
 	}
 	n.port = port
 	if err != nil {
@@ -126,8 +132,7 @@ func (n *node) Turn(now smr.Time) (wake smr.Time) {
 	}
 	wake, err := turn(now)
 	if err != nil {
-		n.process.kill() // That completes its stderr.
-		c.refuse("%w", &NodeError{n.id, err.Error() + n.process.stderr.String()})
+		n.fail(err)
 	}
 	if now < n.syncedAt {
 		return n.syncedAt
@@ -240,7 +245,12 @@ func (n *node) loopBack(now smr.Time, m *message) error {
 
 // enqueue queues a line for the node. due is when the node should get it.
 func (n *node) enqueue(due smr.Time, src, body []byte) {
-	b := append(append(n.line[:0], `{"src":"`...), src...)
+	b := append(n.line[:0], '{')
+	if c := n.cluster; c.opts.Maelstrom {
+		b = append(appendNumber(b, `"id":`, c.envelopes), ',')
+		c.envelopes++
+	}
+	b = append(append(b, `"src":"`...), src...)
 	b = append(append(append(b, `","dest":"`...), n.name...), '"')
 	if n.pipes == nil {
 		b = appendNumber(b, `,"now":`, uint64(n.clock.Read(due)))
@@ -287,9 +297,11 @@ func (n *node) route(now smr.Time) error {
 func (n *node) handle(now smr.Time, line []byte) error {
 	c := n.cluster
 	m, err := parse(line)
-	switch peer := number('n', m.dest); {
+	switch peer := c.nodeNumber(m.dest); {
 	case err != nil:
 		return err
+	case string(m.src) == "n0" && !c.opts.Maelstrom:
+		return errors.New("a message from n0, although the nodes are named from n1")
 	case peer == int64(n.id):
 		return n.loopBack(now, &m)
 	case peer > 0 && peer <= int64(len(c.nodes)):
@@ -297,6 +309,8 @@ func (n *node) handle(now smr.Time, line []byte) error {
 	case number('c', m.dest) > 0 && !n.initialized && m.is("init_ok"):
 		n.initialized = true
 		return c.declare(n.id, m.body)
+	case number('c', m.dest) > 0 && !n.initialized && m.is("error"):
+		return errors.New("an error in answer to init, which needs init_ok")
 	case number('c', m.dest) > 0:
 		return n.answered(now, &m)
 	case string(m.dest) != harness:

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -56,7 +57,9 @@ func run(command string, settings ...string) (*result.Run, error) {
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	cfg.Evidence = filepath.Join(dir, "run")
+	if cfg.Dir == "" { // Otherwise the files go there.
+		cfg.Evidence = filepath.Join(dir, "run")
+	}
 	file, err := bench.Run(context.Background(), cfg, known, nil)
 	if err != nil {
 		return nil, err
@@ -66,7 +69,7 @@ func run(command string, settings ...string) (*result.Run, error) {
 
 // serve is a trivial node. n2 holds all values. It sends each answer to its peers, and gives it to the
 // client when the first of them has echoed it. The others forward requests with the client's src. A trait
-// is an extension to declare, such as +simulation, or a misbehaviour.
+// is an extension to declare, such as +simulation or n2+status for one node, or a misbehaviour.
 func serve(traits []string) {
 	has := func(trait string) bool { return slices.Contains(traits, trait) }
 	out, in := bufio.NewWriterSize(os.Stdout, 1<<16), bufio.NewReaderSize(os.Stdin, 1<<16)
@@ -74,6 +77,10 @@ func serve(traits []string) {
 		out.WriteString(`{"src":"` + src + `","dest":"` + dest + `","body":` + body + "}\n")
 	}
 	values, waiting, writes := map[string]string{}, map[string]string{}, 0
+	third := "n3"
+	if has("strict") {
+		third = "n0"
+	}
 	fmt.Fprintln(os.Stderr, "started\x1b[2J")
 	for {
 		if in.Buffered() == 0 {
@@ -89,23 +96,26 @@ func serve(traits []string) {
 			misbehave(has, out)
 		}
 		switch id := get("body", "msg_id"); {
+		case has("strict") && !isMaelstrom(line):
+			os.Exit(1)
+		case kind == "init" && has("unwilling"):
+			send(me, src, `{"type":"error","code":13,"text":"no disk","in_reply_to":`+id+`}`)
+		case kind == "write" && errorCode(traits, get("body", "key")) != "":
+			send(me, src, `{"type":"error","code":`+errorCode(traits, get("body", "key"))+`,"text":"no disk","in_reply_to":`+id+`}`)
 		case kind == "init" && has("mute"):
 		case kind == "init":
 			var declared []string
 			for _, t := range traits {
-				if name, ok := strings.CutPrefix(t, "+"); ok {
+				if name, ok := strings.CutPrefix(strings.TrimPrefix(t, me), "+"); ok {
 					declared = append(declared, name)
 				}
 			}
 			if me == "n3" {
 				slices.Reverse(declared) // The order must not matter.
 			}
-			if me == "n2" && has("differs") {
-				declared = append(declared, "timers")
-			}
 			list, _ := json.Marshal(declared)
 			send(me, src, fmt.Sprintf(`{"type":"init_ok","in_reply_to":%s,"extensions":%s}`, id, list))
-			if has("+status") && (me == "n2" || has("rivals")) {
+			if slices.Contains(declared, "status") && (me == "n2" || has("rivals")) {
 				send(me, "consbench", `{"type":"status","role":"leader","term":1}`)
 			}
 		case kind == "tick" && has("restless"):
@@ -134,7 +144,7 @@ func serve(traits []string) {
 				if answer := execute(values, get); !unlucky || !has("swallows") && !has("lies") {
 					waiting[id] = src
 					send(me, "n1", answer)
-					send(me, "n3", answer)
+					send(me, third, answer)
 				}
 			}
 			if unlucky && (has("rejects") || has("lies")) {
@@ -145,6 +155,26 @@ func serve(traits []string) {
 			}
 		}
 	}
+}
+
+// errorCode returns the code with which writes of a key fail, given a trait such as 13@^5, or "".
+func errorCode(traits []string, key string) string {
+	for _, trait := range traits {
+		if code, keys, ok := strings.Cut(trait, "@"); ok && regexp.MustCompile(keys).MatchString(key) {
+			return code
+		}
+	}
+	return ""
+}
+
+// isMaelstrom reports whether a line has exactly the fields and names that Maelstrom sends to three nodes.
+func isMaelstrom(line []byte) bool {
+	var envelope map[string]any
+	_ = json.Unmarshal(line, &envelope)
+	_, hasID := envelope["id"].(float64)
+	body, _ := envelope["body"].(map[string]any)
+	exactInit := len(body) == 4 && body["node_id"] == envelope["dest"] && fmt.Sprint(body["node_ids"]) == "[n0 n1 n2]"
+	return hasID && len(envelope) == 4 && (body["type"] != "init" || exactInit)
 }
 
 func execute(values map[string]string, get func(...string) string) string {
@@ -174,6 +204,10 @@ func misbehave(has func(string) bool, out *bufio.Writer) {
 		time.Sleep(time.Hour)
 	case has("logs"):
 		out.WriteString("hello\n")
+	case has("joins"):
+		out.WriteString(strings.TrimSpace(sync) + sync)
+	case has("indents"):
+		out.WriteString("{\n")
 	case has("service"):
 		out.WriteString(`{"src":"n3","dest":"lin-kv","body":{}}` + "\n")
 	}

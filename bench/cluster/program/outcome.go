@@ -26,6 +26,13 @@ func (c *Cluster) Stop() *cluster.Outcome {
 		o.Checks = append(o.Checks, result.Check{Name: "deterministic", OK: true, Detail: "two runs printed the same " + workload.Count(uint64(j.lines)) + " messages"})
 	}
 	c.reportLeaders(o)
+	c.reportErrors(o)
+	if text := c.PartialExtensions(); text != "" {
+		o.Warn(result.WarnOther, text)
+	}
+	if c.opts.Maelstrom {
+		o.Setup = append(o.Setup, "the nodes count from n0, so n1 in this report has the node_id n0")
+	}
 	if !c.Uses(Timers) {
 		o.Hidden, o.Setup = append(o.Hidden, result.AspectTimers), append(o.Setup, "the nodes use their own timeouts")
 	}

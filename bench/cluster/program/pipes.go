@@ -46,6 +46,11 @@ func (p *process) exchange(input, output []byte, last string) ([]byte, error) {
 		if len(output) > maxOutput {
 			return nil, fmt.Errorf("floods: it printed more than %v without %s", workload.Size(maxOutput), last)
 		}
+		if last == "init_ok" {
+			if m, err := parse(line); err != nil || number('c', m.dest) > 0 {
+				return output, nil // No init_ok will follow any other answer.
+			}
+		}
 		if bytes.Contains(line, []byte(last)) || len(line) > 0 && line[0] != '{' {
 			if m, err := parse(line); err != nil || m.is(last) && number('n', m.dest) == 0 {
 				return output, nil // The caller reports the error when it routes the line.

@@ -2,13 +2,12 @@ package program
 
 import (
 	"bufio"
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
-	"slices"
 	"sync"
 	"time"
 
@@ -30,16 +29,18 @@ type process struct {
 // maxLine is the longest line that a node may print, in bytes.
 const maxLine = 16 << 20
 
-// startProcess starts a shell command.
-func startProcess(command string) (*process, error) {
-	p := &process{cmd: exec.Command("/bin/sh", "-c", "exec "+command)}
+// startProcess starts a shell command, and copies its stderr to log.
+func startProcess(command string, log io.Writer) (*process, error) {
+	script, _ := child.ShellScript(command)
+	p := &process{cmd: exec.Command("/bin/sh", "-c", script)}
 	var stdin, stdout, lifeline *os.File // the ends that the process gets
 	var errs [3]error
 	stdin, p.stdin, errs[0] = os.Pipe()
 	p.stdout, stdout, errs[1] = os.Pipe()
 	lifeline, p.lifeline, errs[2] = os.Pipe()
 	defer closeAll(stdin, stdout, lifeline)
-	p.cmd.Stdin, p.cmd.Stdout, p.cmd.Stderr, p.cmd.ExtraFiles = stdin, stdout, &p.stderr, []*os.File{lifeline}
+	p.cmd.Stdin, p.cmd.Stdout, p.cmd.ExtraFiles = stdin, stdout, []*os.File{lifeline}
+	p.cmd.Stderr = io.MultiWriter(&p.stderr, log)
 	p.cmd.WaitDelay = time.Second
 	err := cmp.Or(errs[:]...)
 	if err == nil {
@@ -84,33 +85,6 @@ func (p *process) whyClosed() error {
 	}
 }
 
-// tail keeps the end of what is written to it.
-type tail struct{ text []byte }
-
-// The most that is kept and shown of stderr.
-const tailBytes, tailLines = 8 << 10, 12
-
-func (t *tail) Write(b []byte) (int, error) {
-	t.text = append(t.text, b...)
-	if len(t.text) > 2*tailBytes {
-		t.text = append(t.text[:0], t.text[len(t.text)-tailBytes:]...)
-	}
-	return len(b), nil
-}
-
-// String returns the end of an error message. The process must have exited.
-func (t *tail) String() string {
-	lines := slices.Collect(bytes.Lines(t.text))
-	if len(lines) == 0 {
-		return "\nIts stderr was empty."
-	}
-	text := "\nIts stderr ends with:"
-	for _, line := range lines[max(0, len(lines)-tailLines):] {
-		text += "\n| " + excerpt(line)
-	}
-	return text
-}
-
 // Pool keeps the idle processes of one command that has the extension [Reuse], for later incarnations and
 // clusters. It is safe for concurrent use. A nil Pool keeps nothing.
 type Pool chan *process
@@ -118,13 +92,16 @@ type Pool chan *process
 // NewPool returns an empty pool.
 func NewPool() Pool { return make(Pool, 256) }
 
-// get returns an idle process or a new one.
-func (pool Pool) get(command string) (*process, error) {
+// get returns an idle process or a new one. Only a process that will not be reused copies its stderr to log.
+func (pool Pool) get(command string, log io.Writer) (*process, error) {
+	if pool != nil {
+		log = io.Discard
+	}
 	select {
 	case p := <-pool:
 		return p, nil
 	default:
-		return startProcess(command)
+		return startProcess(command, log)
 	}
 }
 

@@ -100,7 +100,7 @@ func (all badNodes) test(t *testing.T) {
 			if err == nil || !strings.Contains(err.Error(), c.want) {
 				t.Fatalf("got the error %v, want %q", err, c.want)
 			}
-			if text := err.Error(); strings.HasPrefix(c.want, "n3") && !strings.HasSuffix(text, "| started [2J") {
+			if text := err.Error(); strings.HasPrefix(c.want, "n3") && !strings.Contains(text, "| started [2J\n") {
 				t.Errorf("the error lacks a safe copy of stderr: %q", text)
 			}
 		})
@@ -116,7 +116,15 @@ func TestBadNodes(t *testing.T) {
 		{"service", live, "n3 printed a message whose dest is not a node or a client"},
 		{"endless", live, "n3 printed a line of more than 16MiB"},
 		{"hoards", live, "n3 printed more than 32MiB of messages to itself"},
-		{"+simulation differs", sim, "all nodes must declare the same ones"},
+		{"joins", live, "n3 printed several JSON objects on one line"},
+		{"indents", live, "n3 printed an incomplete JSON object (turn off indentation"},
+		{"unwilling", live, "an error in answer to init"},
+		{"unwilling", sim, "an error in answer to init"},
+		{"strict", live, "add --maelstrom"},
+		{"strict", sim + ";maelstrom=true", "use --network inproc"},
+		{"n2+transport", live, `"transport", which all nodes or none must declare`},
+		{"n1+simulation n3+simulation", sim, "cannot be simulated"},
+		{"+simulation n1+data_dir n3+data_dir", sim + ";fault=crash leader at 0s for 1ms", "a restart would lose its log"},
 		{"+statsu", live, "extensions that are not"},
 		{"+simulation exits", sim, "n3 ended by itself (exit status 7)"},
 		{"+simulation logs", sim, "n3 printed a line that is not JSON"},

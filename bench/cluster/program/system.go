@@ -155,6 +155,9 @@ func (c *Cluster) Stats() cluster.Stats {
 // Close implements [cluster.System].
 func (c *Cluster) Close() error {
 	c.end()
+	for _, n := range c.nodes {
+		closeAll(n.stderr.file)
+	}
 	return errors.Join(c.network.Close(), c.removeDirs())
 }
 

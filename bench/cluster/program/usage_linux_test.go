@@ -1,6 +1,7 @@
 package program
 
 import (
+	"io"
 	"os/exec"
 	"testing"
 	"time"
@@ -29,7 +30,7 @@ func TestUsageIncludesChildren(t *testing.T) {
 			if _, err := exec.LookPath("setsid"); err != nil {
 				t.Skip(err)
 			}
-			p, err := startProcess("sh -c 'exec 4<&0; " + c.script + "'")
+			p, err := startProcess("sh -c 'exec 4<&0; "+c.script+"'", io.Discard)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -47,7 +48,7 @@ func TestUsageIncludesChildren(t *testing.T) {
 }
 
 func TestUsageSurvivesCrash(t *testing.T) {
-	p, err := startProcess("sh -c 'echo ready; read line'")
+	p, err := startProcess("sh -c 'echo ready; read line'", io.Discard)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"math"
 	"math/rand/v2"
 	"strconv"
@@ -27,7 +28,7 @@ type message struct {
 // parse decodes the envelope of a line. It does not allocate unless it fails.
 func parse(line []byte) (m message, err error) {
 	if !json.Valid(line) {
-		return m, errors.New("a line that is not JSON (logs belong on stderr)")
+		return m, whyInvalid(line)
 	}
 	err = jsonparser.ObjectEach(line, func(key, value []byte, t jsonparser.ValueType, _ int) error {
 		switch {
@@ -42,13 +43,34 @@ func parse(line []byte) (m message, err error) {
 		}
 		return nil
 	})
+	hasSource := max(number('n', m.src), number('c', m.src)) > 0 || string(m.src) == "n0"
 	switch {
-	case err != nil || m.dest == nil || m.body == nil || max(number('n', m.src), number('c', m.src)) == 0:
+	case err != nil || m.dest == nil || m.body == nil || !hasSource:
 		return m, errors.New("a line that is not an object with a valid src, dest and body")
 	case m.kind == smr.Kinds:
 		return m, errors.New("a kind other than replication, election, heartbeat or catch-up")
 	}
 	return m, nil
+}
+
+// The errors for a line that is not one JSON value.
+var (
+	errNotJSON = errors.New("a line that is not JSON (logs belong on stderr)")
+	errFraming = errors.New("print each message and its newline in one write, under a lock if there are threads")
+)
+
+// whyInvalid describes a line that is not one JSON value.
+func whyInvalid(line []byte) error {
+	startsObject := func(text []byte) bool { return bytes.HasPrefix(bytes.TrimSpace(text), []byte("{")) }
+	decoder := json.NewDecoder(bytes.NewReader(line))
+	switch err := decoder.Decode(new(json.RawMessage)); {
+	case !startsObject(line):
+	case err == nil && startsObject(line[decoder.InputOffset():]):
+		return fmt.Errorf("several JSON objects on one line (%w)", errFraming)
+	case errors.Is(err, io.ErrUnexpectedEOF):
+		return fmt.Errorf("an incomplete JSON object (turn off indentation, and %w)", errFraming)
+	}
+	return errNotJSON
 }
 
 // named returns the value below end that has the given name, or end if there is none.
@@ -69,6 +91,23 @@ func number(prefix byte, name []byte) int64 {
 	}
 	n, _ := jsonparser.ParseInt(name[1:])
 	return max(n, 0)
+}
+
+// nodeName returns the name of a node in messages. Maelstrom counts from n0.
+func (c *Cluster) nodeName(id smr.NodeID) []byte {
+	if c.opts.Maelstrom {
+		id--
+	}
+	return appendNumber(nil, "n", uint64(id))
+}
+
+// nodeNumber is the inverse of [Cluster.nodeName]. It returns 0 for a name of another form.
+func (c *Cluster) nodeNumber(name []byte) int64 {
+	n := number('n', name)
+	if c.opts.Maelstrom && (n > 0 || string(name) == "n0") {
+		n++
+	}
+	return n
 }
 
 // field returns a field of the body, without the quotes of a string. It returns nil if the field is
@@ -131,10 +170,14 @@ func (n *node) initBody() []byte {
 	}
 	var names []string
 	for _, id := range core.Peers {
-		names = append(names, id.String())
+		names = append(names, string(n.cluster.nodeName(id)))
 	}
 	n.offerAddresses(offer)
-	body, _ := json.Marshal(map[string]any{"type": "init", "msg_id": initID, "node_id": n.id.String(), "node_ids": names, harness: offer})
+	fields := map[string]any{"type": "init", "msg_id": initID, "node_id": string(n.name), "node_ids": names}
+	if !o.Maelstrom {
+		fields[harness] = offer
+	}
+	body, _ := json.Marshal(fields)
 	return body
 }
 

@@ -29,6 +29,7 @@ func (o *Options) probeProgram(ctx context.Context, command, network string) (p 
 	c := plainRun([]string{smr.ExecName}, "exec", command, "network", network, "nodes", strconv.Itoa(o.Config.Nodes),
 		"rate", "200/s", "warmup", "0s", "duration", "50ms")
 	c.Dir = o.Config.Dir
+	c.Maelstrom = o.Config.Maelstrom
 	file, err := o.Run(ctx, c, []smr.Protocol{smr.Exec(command)}, func(u bench.Update) {
 		if u.Phase == bench.Measuring && p.code == nil {
 			p.code = revision.CodeOf(program.RunningNodes())

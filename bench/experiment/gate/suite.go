@@ -142,7 +142,7 @@ var programSuite = []Workload{
 }
 
 // suiteSettings are the run settings that keep the suite. Any other one describes a workload of the user's own.
-var suiteSettings = []string{"protocol", "exec", "network", "storage", "seed", "processes", "dir", "keep"}
+var suiteSettings = []string{"protocol", "exec", "maelstrom", "network", "storage", "seed", "processes", "dir", "keep"}
 
 // KeepsSuite reports whether a gate that is given the named run setting still runs the standard suite.
 func KeepsSuite(setting string) bool { return slices.Contains(suiteSettings, setting) }

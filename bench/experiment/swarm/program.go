@@ -1,6 +1,7 @@
 package swarm
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -22,10 +23,12 @@ const (
 // programKinds lists the faults that need no access to the inside of a node.
 var programKinds = []Kind{Crash, PowerLoss, Pause, Isolate, Partition, Cut, Delay, Hold, Loss, Duplicate, Reorder, Drift, Jump, Depose, Interrupt}
 
-// The keys under which a context holds the pool and the journal of a program.
+// The keys under which a context holds the pool and the journal of a program, and a function that gets its
+// cluster at the end of a case.
 type (
-	poolKey    struct{}
-	journalKey struct{}
+	poolKey     struct{}
+	journalKey  struct{}
+	epilogueKey struct{}
 )
 
 // Prepare finds out what the program of p supports, and returns the protocol to check. The cases that run
@@ -119,6 +122,10 @@ func (r *run) observeProgram(e *watch.Event) {
 	}
 }
 
+// lacksWrites reports whether the nodes of a program have failed every write so far. The clients cannot
+// tell, because they also count reads and unknown outcomes as progress.
+func (r *run) lacksWrites() bool { return r.program != nil && r.program.NoWriteSucceeded() }
+
 // expect says which round the next messages of a node belong to, because its records cannot show that.
 func (in *interrupter) expect(id smr.NodeID, what round) {
 	if in != nil {
@@ -142,7 +149,17 @@ func (r *run) verifyProgram() {
 	}
 	skip(true, "disk faults, crash points, leases, recovery in time and progress of every voter", "they need access to the inside of a node")
 	skip(!r.program.Uses(program.DataDir), "crashes", "the nodes do not use their data directories")
+	partial := r.program.PartialExtensions()
+	skip(partial != "", "some extensions", partial)
 	skip(history.Unsearched > 0, "a joint order of failed compare-and-swaps in some cases", "the search reached its limit, so each was checked on its own")
+}
+
+// SaveStderr runs a case of a program in new processes, saves their stderr, and returns the paths.
+func SaveStderr(ctx context.Context, p smr.Protocol, c *Case, save program.SaveFunc) (paths []string, err error) {
+	ctx = context.WithValue(ctx, poolKey{}, nil)
+	ctx = context.WithValue(ctx, epilogueKey{}, func(nodes *program.Cluster) { paths, err = nodes.SaveStderr(save) })
+	_, runErr := perform(ctx, p, c, nil, 0)
+	return paths, cmp.Or(runErr, err)
 }
 
 // repeat runs a case twice more, with a new process for every incarnation. It returns an error unless both

@@ -143,6 +143,9 @@ func perform(ctx context.Context, p smr.Protocol, c *Case, record *caseTranscrip
 		return nil, err
 	}
 	defer r.cluster.Close()
+	if epilogue, ok := ctx.Value(epilogueKey{}).(func(*program.Cluster)); ok {
+		defer epilogue(r.program)
+	}
 	r.clock = r.cluster.Now
 	if maxEvents > 0 {
 		r.clock = func() smr.Time {
@@ -344,7 +347,13 @@ func (r *run) heal() error {
 	r.healAll()
 	healed := r.cluster.Now()
 	r.cluster.Load(healed, smr.Never)
-	ok, err := r.await(healed+r.patience(), func() bool { r.revive(); return r.cluster.Served() > healed })
+	ok, err := r.await(healed+r.patience(), func() bool {
+		r.revive()
+		return r.cluster.Served() > healed && !r.lacksWrites()
+	})
+	if err == nil && r.lacksWrites() {
+		r.fail(invariant.Progress, smr.None, "no write had succeeded %v after all faults were healed", r.patience())
+	}
 	if err == nil && !ok {
 		r.fail(invariant.Progress, smr.None, "no command sent after all faults were healed was acknowledged within %v: %s", r.patience(), cluster.Describe(r.cluster.Replicas()))
 	}

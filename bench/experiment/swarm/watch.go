@@ -98,7 +98,11 @@ func (r *run) found(v *invariant.Violation) {
 
 // fail records a violation that the judge cannot see in the events, and ends the run.
 func (r *run) fail(what invariant.Invariant, node smr.NodeID, format string, args ...any) {
-	r.found(&invariant.Violation{Invariant: what, At: r.now, Node: node, Text: fmt.Sprintf(format, args...)})
+	text := fmt.Sprintf(format, args...)
+	if r.program != nil && what == invariant.Progress && r.program.ErrorAnswers() != "" {
+		text += "; " + r.program.ErrorAnswers()
+	}
+	r.found(&invariant.Violation{Invariant: what, At: r.now, Node: node, Text: text})
 	panic(stop{})
 }
 

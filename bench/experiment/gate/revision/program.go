@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/support/child"
 )
 
 // BuildProgram runs the shell command of --build in dir. An empty command does nothing. name says
@@ -50,8 +51,9 @@ func (b *Binary) PrepareProgram(ctx context.Context, build, command string) (*Pr
 		return !filepath.IsAbs(word) && filepath.IsLocal(filepath.Join(prefix, word)) && resolve(dir, word) != ""
 	})
 	inWorkingTree := slices.ContainsFunc(words(command), func(word string) bool { return within(top, word) })
+	script, _ := child.ShellScript(command)
 	return &Prepared{
-		Command:  "/bin/sh -c " + quote("cd "+quote(dir)+" && exec "+command),
+		Command:  "/bin/sh -c " + quote("cd "+quote(dir)+" || exit; "+script),
 		original: command, revision: b.name, namesOwnFile: inCheckout && !inWorkingTree,
 	}, nil
 }

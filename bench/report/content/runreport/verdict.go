@@ -68,6 +68,10 @@ func verdict(c *config.Config, r *result.Run) doc.Facts {
 	if f.Label == "INCORRECT" && r.Network == config.NetworkSim {
 		add(" replay", doc.Plain, fmt.Sprintf("add --transcript run.txt to the RERUN command to record every message; seed %d reproduces this run exactly", r.Seed))
 	}
+	for _, path := range v.Stderr {
+		add(" stderr", doc.Plain, path)
+		out[len(out)-1].Path = true
+	}
 	if v.Trace != "" {
 		add(" trace", doc.Plain, v.Trace, "this file has the last events of each replica, because a live run cannot be replayed")
 		out[len(out)-1].Path = true

@@ -1,0 +1,158 @@
+package program
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/child"
+	"github.com/consbench/consbench/bench/workload"
+)
+
+// errorAnswers counts the errors with which the nodes have answered requests in the whole run. It leaves out
+// those that are a result, such as an absent key.
+type errorAnswers struct {
+	codes      []errorCount // in the order of their first occurrence
+	others     uint64       // the errors whose codes did not fit into codes
+	unusual    bool         // some code was not codeUnavailable, which every follower may use
+	persisting bool         // a command or a probe has failed since the last one succeeded
+}
+
+// errorCount is the number of errors with one code.
+type errorCount struct {
+	code  string
+	count uint64
+	first string // the request and the text of the first one
+}
+
+// maxCodes is the number of codes that are counted separately.
+const maxCodes = 8
+
+// add counts the error m in answer to r.
+func (e *errorAnswers) add(r *request, m *message) {
+	number, _ := m.integer("code")
+	e.unusual = e.unusual || number != codeUnavailable
+	e.persisting = e.persisting || !r.isAudit()
+	code := m.field("code")
+	i := slices.IndexFunc(e.codes, func(c errorCount) bool { return c.code == string(code) })
+	switch {
+	case i >= 0:
+		e.codes[i].count++
+	case len(e.codes) == maxCodes:
+		e.others++
+	default:
+		first := fmt.Sprintf("a %v of key %d at %v", r.Op, r.Key, r.to.id)
+		if text := m.field("text"); len(text) > 0 {
+			first += `: "` + excerpt(text) + `"`
+		}
+		e.codes = append(e.codes, errorCount{code: string(code), count: 1, first: first})
+	}
+}
+
+// ErrorAnswers describes the errors with which the nodes have answered requests. It returns "" if there were
+// none, apart from the passing ones of nodes that are not the leader.
+func (c *Cluster) ErrorAnswers() string {
+	e := &c.failed
+	if len(e.codes) == 0 || !e.unusual && !e.persisting && !c.NoWriteSucceeded() {
+		return ""
+	}
+	var parts []string
+	for _, k := range e.codes {
+		code := cmp.Or(excerpt([]byte(k.code)), "null")
+		parts = append(parts, fmt.Sprintf("%s with code %s (the first for %s)", workload.Count(k.count), code, k.first))
+	}
+	if e.others > 0 {
+		parts = append(parts, workload.Count(e.others)+" with other codes")
+	}
+	return "the nodes answered with errors: " + strings.Join(parts, ", ")
+}
+
+// Failing reports whether the nodes have answered a command or a probe with an error since the last success.
+func (c *Cluster) Failing() (failing bool) {
+	c.do(func() { failing = c.failed.persisting })
+	return failing
+}
+
+// GiveUpOnWrites is called when the wait for the cluster has timed out. It reports whether the nodes have
+// failed every write, for some other reason than the lack of a leader. The verdict then cannot be CORRECT,
+// even if later writes succeed.
+func (c *Cluster) GiveUpOnWrites() (gaveUp bool) {
+	c.do(func() {
+		gaveUp = c.failed.persisting && c.failed.unusual && c.NoWriteSucceeded()
+		c.gaveUp = c.gaveUp || gaveUp
+	})
+	return gaveUp
+}
+
+// NoWriteSucceeded reports whether all writes of the clients have failed, or all probes if there were none.
+func (c *Cluster) NoWriteSucceeded() bool {
+	return c.writes == 0 && (c.clientsWrote || c.probing)
+}
+
+// reportErrors adds the error answers to o. A history without a successful write is always linearizable, so
+// it leaves the verdict undecided.
+func (c *Cluster) reportErrors(o *cluster.Outcome) {
+	answers := c.ErrorAnswers()
+	undecided := func(detail string) {
+		o.Checks = append(o.Checks, result.Check{Name: "writes succeed", Undecided: true, Detail: detail})
+	}
+	switch {
+	case c.NoWriteSucceeded():
+		undecided("no write of a client succeeded; " + cmp.Or(answers, "they got no answer"))
+	case c.gaveUp:
+		undecided("no write succeeded while consbench waited for the cluster to start; " + answers)
+	case answers != "":
+		o.Warn(result.WarnNodeErrors, "in the whole run, "+answers)
+	}
+}
+
+// fail ends the run because the node has exited, hung or broken the node protocol.
+func (n *node) fail(err error) {
+	c := n.cluster
+	n.process.kill() // That completes its stderr.
+	text := err.Error()
+	if c.opts.Maelstrom {
+		text = fmt.Sprintf("(node_id %s) %s", n.name, text)
+	}
+	text += n.process.stderr.String()
+	if advice := n.advice(err); advice != "" {
+		text += "\n" + advice
+	}
+	c.refuse("%w", &NodeError{n.id, text})
+}
+
+// The exit statuses of a shell that cannot start a command.
+const statusNotExecutable, statusNotFound = 126, 127
+
+// advice returns the likely fix for a node that has failed and exited, or "".
+func (n *node) advice(err error) string {
+	_, program := child.ShellScript(n.cluster.opts.Replica.Protocol.Command)
+	info, statErr := os.Stat(program)
+	isFile := statErr == nil && info.Mode().IsRegular()
+	switch status := n.process.cmd.ProcessState.ExitCode(); {
+	case status == statusNotFound && isFile && !strings.Contains(program, "/"):
+		return fmt.Sprintf("The shell does not search the current directory; write ./%s instead of %[1]s.", program)
+	case status == statusNotFound && isFile:
+		return fmt.Sprintf("%s exists, so check the interpreter in its #! line and the programs that it starts.", program)
+	case status == statusNotExecutable && isFile && info.Mode()&0o111 == 0:
+		return fmt.Sprintf("Make the file executable with chmod +x %s.", program)
+	case status == statusNotFound || status == statusNotExecutable:
+		return "Check the path of the program, and that it has been built."
+	case errors.Is(err, errNotJSON) || errors.Is(err, errFraming):
+		return ""
+	}
+	return n.cluster.MaelstromAdvice()
+}
+
+// MaelstromAdvice suggests --maelstrom if the nodes may have been written for Maelstrom, or returns "".
+func (c *Cluster) MaelstromAdvice() string {
+	if c.opts.Maelstrom || c.opts.Simulated || len(c.extensions)+len(c.partial) > 0 {
+		return ""
+	}
+	return "If the node works in Maelstrom, add --maelstrom for names from n0, an id in each message and an init without extra fields."
+}

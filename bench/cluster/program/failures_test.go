@@ -1,0 +1,109 @@
+//go:build unix
+
+package program_test
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/consbench/consbench/bench/result"
+)
+
+func wantText(t *testing.T, got any, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		if !strings.Contains(fmt.Sprint(got), part) {
+			t.Errorf("%q is missing from: %v", part, got)
+		}
+	}
+}
+
+func TestNoSuccessfulWriteIsUndecided(t *testing.T) {
+	for _, c := range []struct{ trait, want string }{
+		{"13@.", "with code 13"},
+		{"13@[1-9]", "with code 13"},
+		{"14@[1-9]", "with code 14"},
+		{"13@^0", "while consbench waited"},
+	} {
+		r := simulate(t, "+status '"+c.trait+"'", "UNDECIDED", "rate=40/s")
+		wantText(t, r.Reason(), "no write", c.want, `"no disk"`, ".n2.log")
+	}
+}
+
+func TestErrorsOfSomeKeysAreReported(t *testing.T) {
+	r := simulate(t, "+status 13@2", "CORRECT", "keys=2", "warmup=0s")
+	wantText(t, r.Warnings, fmt.Sprintf(` %d with code 13 (the first for a write of key 2 at n2: "no disk")`, r.Commands.Unknown))
+
+	_, err := run(node("+simulation +status 14@2"), "network=sim", "keys=2", "rate=100/s")
+	wantText(t, err, "still failed", "with code 14", ".n2.log")
+
+	_, err = run(node("+simulation 11@0"), "network=sim", "rate=100/s")
+	wantText(t, err, "of key 0, did not succeed", "with code 11")
+
+	if r := simulate(t, "+status rejects", "CORRECT"); r.Warned(result.WarnNodeErrors) {
+		t.Errorf("passing rejections caused a warning: %q", r.Warnings)
+	}
+}
+
+func TestStderrIsSavedOnlyAfterFailures(t *testing.T) {
+	dir := t.TempDir()
+	settings := []string{"storage=disk", "dir=" + dir, "fault=crash node 1 at 0s for 10ms"}
+	simulate(t, "+data_dir +status", "CORRECT", settings...)
+	if left, _ := os.ReadDir(dir); len(left) > 0 {
+		t.Errorf("a correct run left %v", left)
+	}
+	paths := simulate(t, "+data_dir +status rivals", "INCORRECT", settings...).Verdict.Stderr
+	var starts []int
+	for _, path := range paths {
+		text, _ := os.ReadFile(path)
+		starts = append(starts, strings.Count(string(text), "started\x1b"))
+	}
+	if !slices.Equal(starts, []int{2, 1, 1}) {
+		t.Errorf("%q show %v starts, want two of n1 and one of each other node", paths, starts)
+	}
+}
+
+func TestMaelstromFormat(t *testing.T) {
+	// Without the node whose node_id is n1, every answer depends on messages to and from n0.
+	r, err := run(node("strict +status"), "maelstrom=true", "rate=100/s", "fault=crash node 2 at 0s")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !r.Verdict.Correct || r.Commands.Acknowledged != r.Commands.Offered || r.Series[0].Leader != 3 {
+		t.Errorf("verdict %+v, commands %+v, leader %d", r.Verdict, r.Commands, r.Series[0].Leader)
+	}
+}
+
+func TestOnlyCommonExtensionsAreUsed(t *testing.T) {
+	for _, traits := range []string{"n1+status n2+status", "n2+status n3+status", "n3+timers"} {
+		r := simulate(t, traits, "CORRECT", "fault=pause leader at 250ms for 10ms")
+		wantText(t, r.Warnings, "only some nodes declare")
+		wantText(t, r.Setup, "the leader was inferred", "their own timeouts")
+		if !slices.Equal(r.Faults[0].Nodes, []uint32{2}) || r.Covers(result.AspectElections) {
+			t.Errorf("%s: the fault hit %v, want n2 and no report of elections", traits, r.Faults[0].Nodes)
+		}
+	}
+}
+
+func TestShellCommands(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for name, mode := range map[string]os.FileMode{"my-node": 0o700, "plain": 0o600} {
+		if err := os.WriteFile(name, []byte("#!/bin/sh\nexit $STATUS\n"), mode); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for command, want := range map[string]string{
+		"STATUS=5 ./my-node":         "exit status 5",
+		"cd . && STATUS=6 ./my-node": "exit status 6",
+		"export STATUS=7; ./my-node": "exit status 7",
+		"my-node -v":                 "write ./my-node",
+		"./plain":                    "chmod +x ./plain",
+		"./absent":                   "that it has been built",
+	} {
+		_, err := run(command)
+		wantText(t, err, want)
+	}
+}
