@@ -32,20 +32,28 @@ func (p processIDs) owners(tree bool) map[inode]smr.NodeID {
 
 // caller returns the node that has the other end of an accepted connection open, or None.
 func (p processIDs) caller(conn net.Conn) smr.NodeID {
+	theirs, ours := conn.RemoteAddr().(*net.TCPAddr), conn.LocalAddr().(*net.TCPAddr)
+	socket, ok := querySocket(theirs.AddrPort(), ours.AddrPort())
+	if !ok {
+		socket = searchSocket(ports{local: theirs.Port, remote: ours.Port})
+	}
+	if id, ok := p.owners(false)[socket]; ok {
+		return id
+	}
+	return p.owners(true)[socket]
+}
+
+// searchSocket returns the socket that has the given ports, or "".
+func searchSocket(want ports) inode {
 	const attempts = 3 // tcpSockets may skip the socket.
-	otherEnd := ports{local: conn.RemoteAddr().(*net.TCPAddr).Port, remote: conn.LocalAddr().(*net.TCPAddr).Port}
 	for range attempts {
 		for socket, end := range tcpSockets() {
-			if end != otherEnd {
-				continue
+			if end == want {
+				return socket
 			}
-			if id, ok := p.owners(false)[socket]; ok {
-				return id
-			}
-			return p.owners(true)[socket]
 		}
 	}
-	return smr.None
+	return ""
 }
 
 // directlyConnected returns two nodes that have the two ends of one TCP connection, if there are any.

@@ -2,17 +2,60 @@ package program
 
 import (
 	"bufio"
+	"encoding/binary"
 	"fmt"
 	"iter"
+	"net/netip"
 	"os"
 	"strconv"
 	"strings"
+
+	"golang.org/x/sys/unix"
 )
 
 // socketsVisible reports whether this system shows which process owns a socket.
 func socketsVisible() bool {
 	_, err := os.Stat("/proc/net/tcp")
 	return err == nil
+}
+
+// diagRequest is a netlink message with a struct inet_diag_req_v2; see sock_diag(7).
+type diagRequest struct {
+	Header                 unix.NlMsghdr
+	Family, Protocol, _, _ uint8
+	States                 uint32
+	LocalPort, RemotePort  [2]byte // big-endian
+	Local, Remote          [16]byte
+	Interface              uint32
+	Cookie                 uint64
+}
+
+// querySocket asks the kernel for one IPv4 socket. That takes microseconds, whereas [tcpSockets] takes
+// milliseconds, but not every kernel supports it.
+func querySocket(local, remote netip.AddrPort) (socket inode, ok bool) {
+	const allStates, noCookie = 1<<32 - 1, 1<<64 - 1
+	const typeOffset, inodeOffset = 4, unix.SizeofNlMsghdr + 68 // in a message with a struct inet_diag_msg
+	fd, err := unix.Socket(unix.AF_NETLINK, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC|unix.SOCK_NONBLOCK, unix.NETLINK_SOCK_DIAG)
+	if err != nil {
+		return "", false
+	}
+	defer unix.Close(fd)
+	r := diagRequest{Family: unix.AF_INET, Protocol: unix.IPPROTO_TCP, States: allStates, Cookie: noCookie}
+	r.Header = unix.NlMsghdr{Len: uint32(binary.Size(r)), Type: unix.SOCK_DIAG_BY_FAMILY, Flags: unix.NLM_F_REQUEST}
+	binary.BigEndian.PutUint16(r.LocalPort[:], local.Port())
+	binary.BigEndian.PutUint16(r.RemotePort[:], remote.Port())
+	copy(r.Local[:], local.Addr().Unmap().AsSlice())
+	copy(r.Remote[:], remote.Addr().Unmap().AsSlice())
+	request, _ := binary.Append(nil, binary.NativeEndian, r)
+	if _, err := unix.Write(fd, request); err != nil {
+		return "", false
+	}
+	var reply [inodeOffset + 4]byte
+	n, _ := unix.Read(fd, reply[:])
+	if n < len(reply) || binary.NativeEndian.Uint16(reply[typeOffset:]) != unix.SOCK_DIAG_BY_FAMILY {
+		return "", false
+	}
+	return inode(fmt.Sprint(binary.NativeEndian.Uint32(reply[inodeOffset:]))), true
 }
 
 // tcpSockets yields the inode and the ports of each TCP socket that a process has open; see proc_net(5).

@@ -2,10 +2,15 @@
 
 package program
 
-import "iter"
+import (
+	"iter"
+	"net/netip"
+)
 
 // socketsVisible returns false, because the owners of sockets are read from /proc.
 func socketsVisible() bool { return false }
+
+func querySocket(_, _ netip.AddrPort) (inode, bool) { return "", false }
 
 func tcpSockets() iter.Seq2[inode, ports] { return func(func(inode, ports) bool) {} }
 

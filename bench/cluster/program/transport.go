@@ -21,6 +21,7 @@ type transport struct {
 	noPorts   error        // why there are no addresses; nodes that use only stdin and stdout can still run
 	pids      processIDs
 
+	admitted     atomic.Uint64          // connections that the proxy has taken on
 	unidentified atomic.Uint64          // connections that were reset because their caller was unknown
 	bypass       atomic.Pointer[string] // describes a connection that does not pass through the proxy
 	searching    sync.Mutex             // held during a search for such a connection
@@ -31,6 +32,9 @@ const connectTimeout = 5 * time.Second
 
 // dialAdvertised is the advice for nodes that bypass the proxy.
 const dialAdvertised = `a node must dial and announce only the addresses in "advertised" (see docs/node-protocol.md)`
+
+// keepOpen is the advice for connections whose caller is unknown.
+const keepOpen = "the node's process or one of its children must open each connection, and keep it open until it is answered"
 
 // openTransport chooses the addresses of the nodes and starts the proxy. Every run in real time needs them,
 // because init offers them before the nodes declare their extensions.
@@ -118,11 +122,15 @@ func (c *Cluster) checkTransport() {
 // only if all links are alike.
 func (c *Cluster) identify(conn net.Conn) (id smr.NodeID, admit bool) {
 	id = c.pids.caller(conn)
-	if id == smr.None && c.opts.NeedsCallers {
-		c.unidentified.Add(1)
-		return id, false
+	if id != smr.None || !c.opts.NeedsCallers {
+		c.admitted.Add(1)
+		return id, true
 	}
-	return id, true
+	const tolerated = 10 // A node may crash or give up just after it has connected.
+	if c.unidentified.Add(1) > tolerated+c.admitted.Load() {
+		c.refuse("the proxy cannot tell which node opened most of the connections; " + keepOpen)
+	}
+	return id, false
 }
 
 // checkRoute is called when a node has acknowledged the first write. It ends a run that models the network
@@ -194,6 +202,6 @@ func (c *Cluster) reportTransport(o *cluster.Outcome) {
 		o.Setup = append(o.Setup, "no messages between nodes were counted, because they do not pass through consbench")
 	}
 	if n := c.unidentified.Load(); n > 0 {
-		o.Warn(result.WarnOther, fmt.Sprintf("the proxy reset %d of the connections, because no node had them open when it looked for the caller; unless it crashes, a node must keep a connection open until it is answered", n))
+		o.Warn(result.WarnOther, fmt.Sprintf("the proxy reset %d of the connections, because it could not tell which node had opened them; %s", n, keepOpen))
 	}
 }

@@ -33,10 +33,10 @@ func (o *Options) steadyLimits(g *result.Gate, m measurable) []string {
 		if known {
 			limits = slices.Concat(limits, more)
 		} else if len(o.Thresholds) == 0 {
-			g.Skipped = append(g.Skipped, result.GateSkip{Source: o.Against, Run: figures, Why: whyUnknown})
+			g.Skipped = append(g.Skipped, result.GateSkip{Source: o.Against, Run: "steady load", Metric: figures, Why: whyUnknown})
 		}
 	}
-	add(!m.opaque, messageLimits, "messages", "they cannot be counted for nodes that open their own connections")
+	add(!m.opaque, messageLimits, "messages/commit", "messages cannot be counted for nodes that open their own connections")
 	add(m.hasUsage, usageLimits, "CPU time and memory", "the operating system did not report them for the nodes")
 	return limits
 }

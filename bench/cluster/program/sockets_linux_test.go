@@ -1,0 +1,60 @@
+package program
+
+import (
+	"net"
+	"os"
+	"testing"
+
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// connectToSelf returns an accepted connection that this process has opened as n2.
+func connectToSelf(t testing.TB) (net.Conn, processIDs) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	keep := func(conn net.Conn, err error) net.Conn {
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { conn.Close() })
+		return conn
+	}
+	keep(net.Dial("tcp", listener.Addr().String()))
+	pids := make(processIDs, 3)
+	pids[1].Store(int64(os.Getpid()))
+	return keep(listener.Accept()), pids
+}
+
+func TestCallerIsIdentified(t *testing.T) {
+	conn, pids := connectToSelf(t)
+	searched := searchSocket(ports{conn.RemoteAddr().(*net.TCPAddr).Port, conn.LocalAddr().(*net.TCPAddr).Port})
+	if caller, owner := pids.caller(conn), pids.owners(false)[searched]; caller != 2 || owner != 2 {
+		t.Errorf("the caller is %v, and %v by the table of sockets; want n2", caller, owner)
+	}
+}
+
+func TestUnknownCallerNeedsEqualLinks(t *testing.T) {
+	conn, _ := connectToSelf(t)
+	for _, linksDiffer := range []bool{false, true} {
+		c := &Cluster{opts: Options{NeedsCallers: linksDiffer}}
+		for range 11 {
+			if id, admit := c.identify(conn); id != smr.None || admit == linksDiffer {
+				t.Fatalf("linksDiffer=%v: the caller is %v, admit=%v", linksDiffer, id, admit)
+			}
+		}
+		if failed := c.Err() != nil; failed != linksDiffer {
+			t.Errorf("linksDiffer=%v: got the error %v", linksDiffer, c.Err())
+		}
+	}
+}
+
+// BenchmarkCaller measures what the proxy spends on identifying the caller of a new connection.
+func BenchmarkCaller(b *testing.B) {
+	conn, pids := connectToSelf(b)
+	for b.Loop() {
+		pids.caller(conn)
+	}
+}
