@@ -9,10 +9,10 @@ DIST    ?= # flags of tools/dist, such as -only linux/amd64
 CELLS   ?= # flags of cmd/consbench-peers/cells, such as -only disk
 TRIAL   ?= # arguments of tools/gatetrial, such as -short
 
-.PHONY: accuracy help run build test long integration examples libraft short race lint lint-python api vuln fuzz bench decoders soak figure16 kill conformance overlay mutants gate-trial exec-trial table docs cluster browser pages peers places protocols groups pictures everywhere dist clean
+.PHONY: accuracy help run build test long integration examples libraft short race lint lint-python api vuln fuzz bench decoders soak figure16 kill conformance overlay mutants gate-trial exec-trial library-trial table docs cluster browser pages peers places protocols groups pictures everywhere dist clean
 
 help: ## print this list
-	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-11s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 run: ## simulate a leader crash in Raft and Multi-Paxos
 	$(GO) run ./cmd/consbench run -p raft,multipaxos --fault 'crash leader at 2s for 1s'
@@ -40,7 +40,7 @@ integration: ## run the tests that use real time, the compiler or other processe
 	$(call tagged,TestIntegration)
 
 examples: ## test the example nodes (needs python3, libraft-dev, libjansson-dev)
-	$(GO) test -vet=off -tags long -count=1 -timeout 20m ./examples
+	$(GO) test -vet=off -tags long -count=1 -parallel 3 -timeout 20m ./examples
 
 bin/libraft-node: $(wildcard examples/libraft/*.[ch])
 	@mkdir -p bin
@@ -75,6 +75,9 @@ gate-trial: ## test the CI templates on harmful and harmless changes (slow)
 
 exec-trial: ## test the CI template for --exec on changes to the Python example
 	cd tools/gatetrial && $(GO) test -tags long -count=1 -timeout 1h -v -run TestLongExecTemplate . $(TRIAL)
+
+library-trial: ## test the default gate on changes to the hashicorp example (slow)
+	$(GO) test -vet=off -tags long -count=1 -timeout 1h -v -run TestIntegrationHashicorpGate ./examples -gate.trial
 
 table: overlay ## count the seeds needed to detect each deliberate bug (slow)
 	$(GO) run $(MUTANTS) ./cmd/consbench mutants --keys=false --kills 1 --seeds 5000

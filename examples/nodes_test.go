@@ -31,12 +31,29 @@ func python(t testing.TB, script string) string {
 	return quote(string(path)) + " -S " + quote(script)
 }
 
-// libraft builds the C example if it is out of date, and returns the command that runs it.
-func libraft(t testing.TB) string {
+// An example is a node that the tests run.
+type example struct {
+	name      string
+	command   func(testing.TB) string
+	simulated bool // it also runs in simulated time
+}
+
+var allExamples = []example{
+	{"python", func(t testing.TB) string { return python(t, pythonSource) }, true},
+	{"libraft", libraft, true},
+	{"hashicorp", hashicorp, false},
+	{"hashicorp direct", hashicorpDirect, false},
+}
+
+func libraft(t testing.TB) string         { return build(t, "bin/libraft-node") }
+func hashicorp(t testing.TB) string       { return build(t, "bin/hashicorp-node") }
+func hashicorpDirect(t testing.TB) string { return hashicorp(t) + " --direct" }
+
+// build builds an example if it is out of date, and returns the command that runs it.
+func build(t testing.TB, program string) string {
 	t.Helper()
-	const program = "bin/libraft-node"
 	if out, err := exec.Command("make", "-C", "..", program).CombinedOutput(); err != nil {
-		t.Fatalf("cannot build %s, which needs libraft-dev and libjansson-dev: %v\n%s", program, err, out)
+		t.Fatalf("cannot build %s (examples/README.md lists what it needs): %v\n%s", program, err, out)
 	}
 	return filepath.Join("..", program)
 }

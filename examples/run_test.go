@@ -30,15 +30,23 @@ func run(t testing.TB, status int, command string, flags ...string) *result.Run 
 	return &file.Runs[0]
 }
 
-func forEachExample(t *testing.T, test func(t *testing.T, command string)) {
-	t.Run("python", func(t *testing.T) { test(t, python(t, pythonSource)) })
-	t.Run("libraft", func(t *testing.T) { test(t, libraft(t)) })
+func forEachSimulated(t *testing.T, test func(t *testing.T, command string)) {
+	for _, e := range allExamples {
+		if e.simulated {
+			t.Run(e.name, func(t *testing.T) { test(t, e.command(t)) })
+		}
+	}
+}
+
+// acknowledgedAfter reports whether a command was acknowledged after a time in the measured period.
+func acknowledgedAfter(r *result.Run, at time.Duration) bool {
+	return slices.ContainsFunc(r.Series, func(i result.Interval) bool { return time.Duration(i.T) >= at && i.Acknowledged > 0 })
 }
 
 // A command takes a round trip to the leader, a round trip to its quorum and one sync, because the leader
 // syncs while its messages travel. The commands do not overlap, so none waits for another.
 func TestIntegrationClosedForm(t *testing.T) {
-	forEachExample(t, func(t *testing.T, command string) {
+	forEachSimulated(t, func(t *testing.T, command string) {
 		for _, sync := range []time.Duration{0, 2 * time.Millisecond} {
 			r := run(t, 0, command, "--network=sim", "--topology", topology, "--rate=5/s", "--arrival=constant",
 				"--sync-latency", sync.String())
@@ -59,7 +67,7 @@ func TestIntegrationClosedForm(t *testing.T) {
 }
 
 func TestIntegrationFaults(t *testing.T) {
-	forEachExample(t, func(t *testing.T, command string) {
+	forEachSimulated(t, func(t *testing.T, command string) {
 		for _, c := range []struct{ name, faults string }{
 			{"crashes", "crash leader at 200ms for 800ms; crash all at 2s for 200ms"},
 			{"pauses", "pause leader at 200ms for 1s; pause follower at 2s for 500ms"},
@@ -70,9 +78,7 @@ func TestIntegrationFaults(t *testing.T) {
 			t.Run(c.name, func(t *testing.T) {
 				r := run(t, 0, command, "--network=sim", "--rate=100/s", "--keys=3", "--batch=8", "--sync-latency=500us",
 					"--warmup=200ms", "--duration=4s", "--fault", c.faults)
-				if !slices.ContainsFunc(r.Series, func(i result.Interval) bool {
-					return time.Duration(i.T) >= 3500*time.Millisecond && i.Acknowledged > 0
-				}) {
+				if !acknowledgedAfter(r, 3500*time.Millisecond) {
 					t.Error("no command was acknowledged after the faults")
 				}
 				if sent := r.PerCommit.Messages + r.PerCommit.CatchUp; sent > 8 {
@@ -85,13 +91,17 @@ func TestIntegrationFaults(t *testing.T) {
 
 // The long election timeout keeps the leader in place on a busy machine.
 func TestIntegrationRealTime(t *testing.T) {
-	forEachExample(t, func(t *testing.T, command string) {
-		r := run(t, 0, command, "--storage=disk", "--election-timeout=1s-2s", "--rate=50/s", "--warmup=100ms",
-			"--duration=1s", "--fault=crash follower at 200ms for 200ms")
-		if r.Commands.Acknowledged == 0 {
-			t.Error("no command was acknowledged")
-		}
-	})
+	for _, e := range allExamples {
+		t.Run(e.name, func(t *testing.T) {
+			command := e.command(t)
+			t.Parallel()
+			r := run(t, 0, command, "--storage=disk", "--election-timeout=1s-2s", "--rate=50/s", "--warmup=100ms",
+				"--duration=1s", "--fault=crash follower at 200ms for 200ms")
+			if r.Commands.Acknowledged == 0 {
+				t.Error("no command was acknowledged")
+			}
+		})
+	}
 }
 
 // Each schedule must fail a check with the bug, and pass all checks without it.

@@ -19,7 +19,7 @@ func TestIntegrationTornWrite(t *testing.T) {
 {"src":"c1","now":6000000,"body":%s}
 {"src":"consbench","now":6000000,"body":{"type":"tick"}}
 `
-	forEachExample(t, func(t *testing.T, command string) {
+	forEachSimulated(t, func(t *testing.T, command string) {
 		dir := t.TempDir()
 		for _, step := range []struct{ request, answer string }{
 			{`{"type":"write","msg_id":2,"key":1,"value":7}`, `"write_ok"`},
