@@ -19,6 +19,8 @@ var (
 	programLimits = []string{"response.p50<=+20%"}
 	// messageLimits apply if the messages of the nodes can be counted.
 	messageLimits = []string{"messages/commit<=+20%"}
+	// byteLimits take their place for nodes that use the proxy.
+	byteLimits = []string{"wire_bytes/commit<=+20%"}
 	// usageLimits apply if the operating system reports the usage of the nodes.
 	usageLimits = []string{"node_cpu/op<=+40%", "node_peak_rss<=+25%"}
 	// failoverLimits apply to the runs with a crash. They limit the outage, which is known even if the
@@ -37,6 +39,9 @@ func (o *Options) steadyLimits(g *result.Gate, m measurable) []string {
 		}
 	}
 	add(!m.opaque, messageLimits, "messages/commit", "messages cannot be counted for nodes that open their own connections")
+	if m.opaque {
+		add(m.hasBytes, byteLimits, "bytes", "they can be counted only for connections through the proxy")
+	}
 	add(m.hasUsage, usageLimits, "CPU time and memory", "the operating system did not report them for the nodes")
 	return limits
 }

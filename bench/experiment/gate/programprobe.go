@@ -8,6 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster/program"
 	"github.com/consbench/consbench/bench/experiment/gate/revision"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -20,6 +21,7 @@ type probed struct {
 // measurable says which of the optional figures a program has.
 type measurable struct {
 	opaque   bool // the nodes open their own connections, so their messages cannot be counted
+	hasBytes bool // the bytes between the nodes are counted
 	hasUsage bool // the operating system reports the CPU time and the memory of the nodes
 }
 
@@ -35,8 +37,13 @@ func (o *Options) probeProgram(ctx context.Context, command, network string) (p 
 			p.code = revision.CodeOf(program.RunningNodes())
 		}
 	})
-	p.hasUsage = err == nil && file.Runs[0].NodeUsage != nil
-	p.opaque = err == nil && file.Runs[0].Opaque
+	if err != nil {
+		return p
+	}
+	run := &file.Runs[0]
+	p.hasUsage = run.NodeUsage != nil
+	p.opaque = run.Opaque
+	_, p.hasBytes = values.Of(run, "wire_bytes/commit")
 	return p
 }
 
@@ -54,7 +61,11 @@ func (o *Options) checkDistinct(
 		g.Warnings = append(g.Warnings, "The gate could not see which files the nodes ran. "+
 			"Make sure that --exec starts the program of each checkout, and not an installed copy.")
 	}
-	return measurable{opaque: old.opaque || now.opaque, hasUsage: old.hasUsage && now.hasUsage}, nil
+	return measurable{
+		opaque:   old.opaque || now.opaque,
+		hasBytes: old.hasBytes && now.hasBytes,
+		hasUsage: old.hasUsage && now.hasUsage,
+	}, nil
 }
 
 // warnIfStale adds a warning to g if the gate does not build the program, and a source file is newer.
