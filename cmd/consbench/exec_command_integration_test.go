@@ -107,10 +107,10 @@ func TestIntegrationGateBuildsEachCheckout(t *testing.T) {
 	gate(99, build, node, "wire_bytes/commit")
 }
 
-func TestIntegrationCheckFindsThatEveryWriteFails(t *testing.T) {
+func TestIntegrationCheckSavesStderr(t *testing.T) {
 	enterNodeDirectory(t)
-	runShell(t, `sed 's/not in ("read", "write", "cas")/!= "read"/; s/"code": 10/"code": 13/' "$EXAMPLE" >raft.py`)
+	runShell(t, `sed 's/not in ("read", "write", "cas")/!= "read"/' "$EXAMPLE" >raft.py`)
 	args := append(words("check --seed 3 --shrink=false --exec"), "echo started >&2 && ./a")
-	expectOutput(t, 3, args, "no write had succeeded", "exec-3.n1.log")
+	expectOutput(t, 3, args, "contract", "exec-3.n1.log")
 	runShell(t, "grep -q started exec-3.n1.log")
 }

@@ -9,7 +9,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/consbench/consbench/bench/experiment/swarm"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
 )
 
 func wantText(t *testing.T, got any, parts ...string) {
@@ -31,6 +33,18 @@ func TestNoSuccessfulWriteIsUndecided(t *testing.T) {
 		r := simulate(t, "+status '"+c.trait+"'", "UNDECIDED", "rate=40/s")
 		wantText(t, r.Reason(), "no write", c.want, `"no disk"`, ".n2.log")
 	}
+}
+
+func TestCheckFindsThatEveryWriteFails(t *testing.T) {
+	p := smr.Exec(node("+simulation +timers +status '13@[1-9]'"))
+	c := swarm.Draw(p, 3)
+	c.Nodes, c.Rate = 3, 5
+	c.Faults, c.Lasting = nil, nil
+	out, err := swarm.Run(t.Context(), p, c)
+	if err != nil || out.Violation == nil {
+		t.Fatalf("got no violation, and the error %v", err)
+	}
+	wantText(t, out.Violation.Text, "no write had succeeded", "with code 13")
 }
 
 func TestErrorsOfSomeKeysAreReported(t *testing.T) {
