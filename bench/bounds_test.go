@@ -86,6 +86,8 @@ var pinnedSeeds = map[string][]uint64{
 	"TestLongSlownessClients/paxos": {494, 1110, 1199},
 	// Only some of the peers find the owner slow, so it keeps clients that it cannot serve.
 	"TestLongSlownessOneReplica/epaxos": {1919},
+	// Flow control keeps the round trip to a slow owner within the limit, while its backlog grows.
+	"TestLongSlownessOneReplica/mencius": {10295},
 }
 
 // eachSeed runs test for each protocol, with n consecutive seeds and with the pinned ones. The flag

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -252,6 +253,7 @@ func (c *slownessCase) drawSlowness(kind slowness, victim string, at time.Durati
 	switch kind {
 	case slowLink:
 		text = fmt.Sprintf("slow %.0fB/s", math.Ceil(c.load()*c.between(0.005, 1.2)))
+		victim = c.drawDirection(victim)
 	case longDelay:
 		text = fmt.Sprintf("delay %v", extra)
 	case slowDisk:
@@ -268,6 +270,22 @@ func (c *slownessCase) drawSlowness(kind slowness, victim string, at time.Durati
 		return fmt.Sprintf("crash %s at %v for %v", victim, at, down), at + down
 	}
 	return fmt.Sprintf("%s %s at %v", text, victim, at), at
+}
+
+// drawDirection returns the links of victim in both directions, or only its outgoing or incoming ones.
+// Pinned seeds get both directions, with which they showed their collapse.
+func (c *slownessCase) drawDirection(victim string) string {
+	if slices.Contains(pinnedSeeds[path.Dir(c.Name())], c.Config.Seed) {
+		return victim
+	}
+	var ids []string
+	for id := 1; id <= c.Nodes; id++ {
+		if fmt.Sprint("node ", id) != victim {
+			ids = append(ids, fmt.Sprint(id))
+		}
+	}
+	others := "{" + strings.Join(ids, ",") + "}"
+	return pick(c, victim, victim+" -> "+others, others+" -> "+victim)
 }
 
 // TestLongSlownessExamples repeats runs in which slowness has caused a collapse.
@@ -297,6 +315,13 @@ func TestLongSlownessExamples(t *testing.T) {
 	example("epaxos/one slow link", "protocol epaxos rate 300/s size 1KiB duration 8s conflicts 50%", func(c *slownessCase) {
 		c.checkNoWorseThanCrash("slow 30kB/s node 3 -> node 1 at 1s", "crash node 3 at 1s", time.Second)
 	})
+	for _, name := range []string{"mencius", "epaxos"} {
+		for _, rate := range []string{"30kB", "60kB"} {
+			example(name+"/outgoing links of "+rate, "protocol "+name+" rate 300/s size 1KiB duration 10s conflicts 50%", func(c *slownessCase) {
+				c.checkNoWorseThanCrash("slow "+rate+"/s node 3 -> {1,2} at 1s", "crash node 3 at 1s", time.Second)
+			})
+		}
+	}
 	example("epaxos/slow syncs", "protocol epaxos rate 50/s duration 30s sync-latency 400ms", func(c *slownessCase) {
 		c.checkClosedForm()
 		if d := runReplayable(context.Background(), c.T, c.Config).Decisions; d.Fast == 0 || d.Slow != 0 {

@@ -250,7 +250,7 @@ func (c *replica) keep(in *instance, e *window.Encoded) {
 	e.Place = arena.Place{}
 	c.bytes += in.size()
 	c.meanSize += (in.size() - c.meanSize) / 8
-	c.detector.NoteEntry(in.size())
+	c.detector.NoteProposal(in.owner, in.size())
 	if !c.executed.has(in) {
 		c.lanes[in.owner].open += in.size()
 	}

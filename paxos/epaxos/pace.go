@@ -23,8 +23,15 @@ const (
 // window returns the limit on the bytes in flight to peer i.
 func (c *replica) window(i int) int { return c.pacer.Window(i, c.syncTime()) }
 
-// Room implements smr.Pacer.
+// Room implements smr.Pacer. The driver calls it only while commands are waiting.
 func (c *replica) Room() int {
+	room := c.proposalRoom()
+	c.detector.NoteBlocked(c.self, room == 0)
+	return room
+}
+
+// proposalRoom returns the size that the next entry should not exceed, or 0 if it should wait.
+func (c *replica) proposalRoom() int {
 	if c.refuses() {
 		return math.MaxInt // Propose redirects the client.
 	}

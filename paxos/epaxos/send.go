@@ -197,7 +197,7 @@ func (c *replica) send(rd *smr.Ready, to int) {
 	p := &c.peers[to]
 	p.header.seq = p.link.Seq() + 1
 	p.header.flags = uint64(flagIf(c.cfg.NonVoter, fromNonVoter) | flagIf(c.healthy, fromHealthy) |
-		flagIf(c.donor == to, wantsSnapshot) | flagIf(p.slow, toSlow))
+		flagIf(c.donor == to, wantsSnapshot) | flagIf(p.slow, toSlow) | flagIf(c.detector.Blocked(), fromBlocked))
 	head, body, place := c.out.finish(c.n, &p.header)
 	size := len(head) + len(body)
 	c.pacer.Sent(c.now, to, size)

@@ -42,6 +42,7 @@ func (c *replica) StepParts(now smr.Time, sender smr.NodeID, head, body []byte) 
 	for i := range m.items {
 		c.handle(from, &m.items[i])
 	}
+	c.detector.NoteBlocked(from, m.flags&fromBlocked != 0)
 	c.detector.Heard(now, from, p.index, !p.nonVoter)
 	// The peer needs an echo soon if a message is missing, or if entries without a reply fill its window.
 	gap := p.received != 0 && m.seq > p.received+1

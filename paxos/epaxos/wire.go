@@ -159,6 +159,7 @@ const (
 	fromHealthy   // the sender can finish its own instances
 	wantsSnapshot // the sender asks the receiver for a snapshot
 	toSlow        // the sender finds the receiver slow
+	fromBlocked   // flow control keeps commands waiting at the sender
 	headerFlags   = 1<<iota - 1
 )
 

@@ -25,6 +25,7 @@ var flagNames = [...]struct {
 	{flagNonVoter, flagNonVoter, "non-voter"},
 	{flagHung, flagHung, "log hung"},
 	{flagHears, 0, "does not hear you"},
+	{flagBlocked, flagBlocked, "blocked by flow control"},
 	{flagFull, flagFull, "no room"},
 	{flagSnapshot, flagSnapshot, "needs a snapshot"},
 }

@@ -10,8 +10,15 @@ import (
 // maxReadyBytes limits the entries that one Ready sends to one peer.
 const maxReadyBytes = 1 << 20
 
-// Room implements smr.Pacer.
+// Room implements smr.Pacer. The driver calls it only while commands are waiting.
 func (c *replica) Room() int {
+	room := c.proposalRoom()
+	c.detector.NoteBlocked(c.self, room == 0)
+	return room
+}
+
+// proposalRoom returns the size that the next entry should not exceed, or 0 if it should wait.
+func (c *replica) proposalRoom() int {
 	if !c.active {
 		return math.MaxInt // Propose redirects the client.
 	}

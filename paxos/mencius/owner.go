@@ -78,7 +78,7 @@ func (c *replica) suggest(tag smr.Tag, data []byte) {
 	c.pending += e.bytes()
 	c.suggested += uint64(e.bytes())
 	c.lastValue = s
-	c.detector.NoteEntry(len(data))
+	c.detector.NoteProposal(c.self, len(data))
 }
 
 // findProposal returns the position in c.proposals of the first proposal in slot s or later.

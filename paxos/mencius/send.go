@@ -384,6 +384,7 @@ func (c *replica) build(rd *smr.Ready, i int, kind smr.Kind, role role, spans ..
 		p.kind = smr.Heartbeat
 		h.flags |= flagAck.when(l.acked > was.acked) | flagNotice.when(c.lastKept > was.kept)
 	}
+	h.flags |= flagBlocked.when(c.detector.Blocked()) // It changes too often to be worth a message of its own.
 	start := len(c.out.heads)
 	c.out.heads = appendSpans(appendHeader(c.out.heads, &h), spans)
 	f := smr.Frame{To: p.id, Kind: kind, Head: c.out.heads[start:len(c.out.heads):len(c.out.heads)]}

@@ -89,7 +89,7 @@ func (c *replica) validEntry(e *window.Encoded) bool {
 func (c *replica) step(i int, m *message) {
 	p, h := &c.peers[i], &m.header
 	for k := range m.entries {
-		c.detector.NoteEntry(len(m.entries[k].Data))
+		c.detector.NoteProposal(i, len(m.entries[k].Data))
 	}
 	if h.flags&flagHears != 0 { // Otherwise this replica could not fetch the slots from that peer.
 		c.trimRevocations(h.commit)
@@ -135,6 +135,7 @@ func (c *replica) step(i int, m *message) {
 	}
 	p.header = *h
 	p.seen = true
+	c.detector.NoteBlocked(i, h.flags&flagBlocked != 0)
 	c.detector.Heard(c.now, i, h.commit, h.flags&flagNonVoter == 0)
 	if h.echoLife == c.out.life && p.link.AckedAfter(c.now, h.echo, h.held) {
 		c.pacer.Echoed(c.now, i)

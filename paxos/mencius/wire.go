@@ -14,14 +14,17 @@ import (
 
 // A message is a header, a list of spans and a list of entries:
 //
-//	'M', flags (1 byte), life, echoLife (4 bytes each, little endian)
+//	type, flags (1 byte), life, echoLife (4 bytes each, little endian)
 //	the other fields of header (unsigned varints), with two varints for each set
 //	the number of spans (varint), and for each: op (1 byte), lo, hi-lo, ballot, other (varints)
 //	entries, encoded by package window
 //
 // The entries belong to the last span. A header and one span fit in smr.Overhead together with the
 // header of an entry.
-const messageType = 'M'
+const (
+	messageType = 'M'
+	blockedType = 'B' // the same, with flagBlocked
+)
 
 const (
 	// laneShift is the number of bits in a slot number. The remaining ones can name a lane (see rangeOf).
@@ -33,7 +36,7 @@ const (
 )
 
 // flags describe the sender of a message.
-type flags uint8
+type flags uint16
 
 const (
 	flagActive   flags = 1 << iota // it can get its own slots chosen
@@ -46,6 +49,9 @@ const (
 	// These two only tell a transcript which fields of the header are new.
 	flagAck    // accepted
 	flagNotice // known
+
+	// flagBlocked says that flow control keeps commands waiting. The byte of flags is full, so the type encodes it.
+	flagBlocked
 )
 
 // when returns f if on is true, and otherwise no flags.
@@ -118,7 +124,11 @@ func malformed(format string, args ...any) error {
 }
 
 func appendHeader(dst []byte, h *header) []byte {
-	dst = append(dst, messageType, byte(h.flags))
+	first := byte(messageType)
+	if h.flags&flagBlocked != 0 {
+		first = blockedType
+	}
+	dst = append(dst, first, byte(h.flags))
 	dst = binary.LittleEndian.AppendUint32(dst, h.life)
 	dst = binary.LittleEndian.AppendUint32(dst, h.echoLife)
 	return codec.AppendNumbers(dst, h.seq, h.echo, uint64(h.held), h.released, h.commit, h.top, h.sent, h.voided, h.known,
@@ -177,12 +187,13 @@ const fixedSize = 10
 
 // parseHead decodes the header and the spans, and returns the bytes that follow them.
 func (m *message) parseHead(b []byte) (rest []byte, err error) {
-	if len(b) < fixedSize || b[0] != messageType {
+	if len(b) < fixedSize || (b[0] != messageType && b[0] != blockedType) {
 		return nil, malformed("a message of %d bytes has no valid header", len(b))
 	}
 	r := reader{codec.NewReader(b[fixedSize:])}
 	m.header = header{
-		flags: flags(b[1]), life: binary.LittleEndian.Uint32(b[2:]), echoLife: binary.LittleEndian.Uint32(b[6:]),
+		flags: flags(b[1]) | flagBlocked.when(b[0] == blockedType),
+		life:  binary.LittleEndian.Uint32(b[2:]), echoLife: binary.LittleEndian.Uint32(b[6:]),
 		seq: r.number(), echo: r.number(), held: smr.Time(r.Next(math.MaxInt64)),
 		released: r.slot(), commit: r.slot(), top: r.slot(),
 		sent: r.slot(), voided: r.slot(), known: r.slot(), through: r.slot(), accepted: r.slot(),

@@ -33,6 +33,7 @@ const maxRelapses = 5
 type Detector struct {
 	cfg    *smr.Config
 	quorum int        // the number of voters that the protocol needs, which may include this replica
+	self   int        // the position of this replica
 	others []int      // the positions of the peers
 	peers  []progress // by position; the element for this replica is always Prompt
 
@@ -55,8 +56,18 @@ type progress struct {
 	target   uint64
 	targetAt smr.Time
 
+	blocked  bool   // flow control keeps commands of its clients waiting
+	proposed uint64 // the bytes of all entries that came from it
+	keptUp   tally  // at the last review at which it had no backlog
+
 	probationEnd smr.Time // the end of its current or last probation; 0 if it has never been Slow
 	relapses     int      // how many times in a row it became Slow soon after probationEnd
+}
+
+// tally is how many bytes a peer and this replica had proposed at some time.
+type tally struct {
+	at        smr.Time
+	peer, own uint64
 }
 
 // NewDetector returns a detector in which all peers are Prompt. It keeps cfg, and the link that the
@@ -64,6 +75,7 @@ type progress struct {
 func NewDetector(cfg *smr.Config, link func(i int) *flow.Link) *Detector {
 	d := &Detector{
 		cfg:    cfg,
+		self:   cfg.Position(cfg.ID),
 		others: Others(cfg),
 		peers:  make([]progress, len(cfg.Peers)),
 	}
@@ -88,6 +100,18 @@ func (d *Detector) Heard(now smr.Time, i int, index uint64, votes bool) {
 
 // NoteEntry records the size of an entry that was proposed or received.
 func (d *Detector) NoteEntry(size int) { d.largest = max(d.largest, size) }
+
+// NoteProposal is like NoteEntry for an entry that came from replica i, which may be this one.
+func (d *Detector) NoteProposal(i, size int) {
+	d.NoteEntry(size)
+	d.peers[i].proposed += uint64(size)
+}
+
+// NoteBlocked records whether flow control keeps commands waiting at replica i, which may be this one.
+func (d *Detector) NoteBlocked(i int, blocked bool) { d.peers[i].blocked = blocked }
+
+// Blocked reports whether flow control keeps commands waiting at this replica. Its messages must say so.
+func (d *Detector) Blocked() bool { return d.peers[d.self].blocked }
 
 // EntryTime returns how long the largest entry so far occupies a link of the configured bandwidth.
 func (d *Detector) EntryTime() smr.Time { return transmitTime(d.cfg, d.largest) }
@@ -120,6 +144,21 @@ func (d *Detector) lag(now smr.Time, p *progress) smr.Time {
 	return now - max(min(p.link.EchoSentAt(), p.targetAt), d.resetAt)
 }
 
+// measureBacklog returns how much sooner this replica would have proposed what a blocked peer has. This
+// reveals slow outgoing links, because flow control moves their queue to where no round trip includes it.
+// A peer that merely has too many clients has no such backlog, because it proposes more than this replica.
+func (d *Detector) measureBacklog(now smr.Time, p *progress) smr.Time {
+	current := tally{at: now, peer: p.proposed, own: d.peers[d.self].proposed}
+	peer := current.peer - p.keptUp.peer
+	own := current.own - p.keptUp.own
+	if !p.blocked || d.Blocked() || peer >= own {
+		p.keptUp = current
+		return 0
+	}
+	elapsed := now - max(p.keptUp.at, d.resetAt)
+	return smr.Time(float64(elapsed) * float64(own-peer) / float64(own))
+}
+
 // Review updates the states. Call it at least once per heartbeat interval, with the index to which
 // this replica's log has advanced and the time that a sync of its disk takes.
 func (d *Detector) Review(now smr.Time, index uint64, sync smr.Time) {
@@ -132,7 +171,8 @@ func (d *Detector) Review(now smr.Time, index uint64, sync smr.Time) {
 		p := &d.peers[i]
 		// The limit is relative, because excluding a peer helps nobody if all links or disks are slow.
 		limit := d.Patience() + d.cfg.Heartbeat + 2*sync + 2*max(d.quorumLag, p.distance)
-		d.judge(now, i, limit)
+		backlog := d.measureBacklog(now, p)
+		d.judge(now, i, limit-backlog)
 		if p.votes && p.state == Prompt {
 			promptVoters++
 		}

@@ -95,6 +95,30 @@ func TestProbationEndsWhenThePeerIsNeeded(t *testing.T) {
 	o.run(o.Patience(), down, near, Prompt)
 }
 
+func TestABlockedPeerIsSlowOnlyIfThisReplicaDoesBetter(t *testing.T) {
+	const own = 100 // the bytes that this replica proposes
+	for name, c := range map[string]struct {
+		proposed                 int
+		peerBlocked, selfBlocked bool
+		want                     State
+	}{
+		"slow links":       {proposed: own / 2, peerBlocked: true, want: Slow},
+		"few clients":      {proposed: own / 2, want: Prompt},
+		"many clients":     {proposed: 2 * own, peerBlocked: true, want: Prompt},
+		"uniform overload": {proposed: own / 2, peerBlocked: true, selfBlocked: true, want: Prompt},
+	} {
+		t.Run(name, func(t *testing.T) {
+			o := newObserver(t)
+			o.NoteBlocked(0, c.selfBlocked)
+			o.NoteBlocked(2, c.peerBlocked)
+			o.NoteProposal(0, own)
+			o.NoteProposal(2, c.proposed)
+			o.run(timeout, near, near, Prompt)
+			o.run(timeout, near, near, c.want)
+		})
+	}
+}
+
 func TestDistanceIsNotSlowness(t *testing.T) {
 	const far = 250 * ms
 	newObserver(t).run(4*timeout, near, far, Prompt)
