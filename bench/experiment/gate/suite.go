@@ -66,6 +66,7 @@ var Suite = []Workload{
 	},
 
 	{Name: "groups", flags: "--groups 8 --duration 1s" + onDisk},
+	{Name: "group-overload", flags: "--groups 24 --size 4KiB --bandwidth 20Mbit/s --clients 256 --duration 2s"},
 	{Name: "idle-groups", flags: "--groups 100 --active-groups 2 --rate 200/s --retain 64KiB --duration 10s"},
 	{
 		Name: "sleeping-groups", faults: anyCrash,

@@ -39,8 +39,8 @@ func (o Options) ForGroup(number int) Options {
 	return o
 }
 
-// maxShares is how many equal shares of the window one group can use. Every core sizes the index of
-// its log for that many.
+// maxShares is how many equal shares of the window one group can use. It bounds the log of each
+// follower, which must hold whatever its leader has proposed.
 const maxShares = 64
 
 // memoryBudgets holds the parts of the node's window and retained log that belong to one worker loop.

@@ -90,6 +90,15 @@ func (s *Spy) LeaseEnd() smr.Time {
 	return 13
 }
 
+// Quiet implements [smr.Sleeper].
+func (s *Spy) Quiet() bool {
+	s.record("Quiet", 0)
+	return true
+}
+
+// Contact implements [smr.Sleeper].
+func (s *Spy) Contact(now smr.Time, _ smr.NodeID, _ smr.Time) { s.record("Contact", now) }
+
 // Promised implements [smr.Promiser].
 func (s *Spy) Promised(uint64) uint64 {
 	s.record("Promised", 0)

@@ -14,7 +14,7 @@ import (
 // optional lists every optional interface of a core. [Spy] must implement all of them.
 var optional = []capability{
 	of[smr.Gatherer](), of[smr.Inspector](), of[smr.Leaseholder](), of[smr.Pacer](), of[smr.ProgressReporter](), of[smr.Promiser](),
-	of[smr.Reader](), of[smr.ReadIndexer](), of[smr.Reconfigurer](), of[smr.Transferer](), of[smr.Voter](),
+	of[smr.Reader](), of[smr.ReadIndexer](), of[smr.Reconfigurer](), of[smr.Sleeper](), of[smr.Transferer](), of[smr.Voter](),
 }
 
 // capability is an optional interface and the call of [smr.As] that finds it.
