@@ -221,9 +221,9 @@ func (d *diskMux) Load(recoverGroup func(int) (Recovery, error)) (Recovery, erro
 	groups := d.groups
 	for i := range groups {
 		g := &groups[i]
-		*g = diskGroup{muxGroup: g.muxGroup, store: d, stream: new(Stream)}
-		g.Memory = *NewMemory(0)
-		g.reported = 0
+		unseen, listed := g.unseen, g.listed // They must still agree with mux.news.
+		*g = diskGroup{muxGroup: g.mux.newGroup(g.id), store: d, stream: new(Stream)}
+		g.unseen, g.listed = unseen, listed
 		g.lost = d.log.lost
 	}
 	rec, err := d.log.Recover(func(uint64, []byte, []byte) error { return ErrLarge }, d.replay)
