@@ -94,6 +94,7 @@ type SweepSample struct {
 	Offered  float64  `json:"offered_per_s"`
 	Backlog  float64  `json:"backlog"`
 	Busy     float64  `json:"busy,omitempty"`
+	Overload string   `json:"overload,omitempty"` // replaces that of Sample, because a probe can correct it
 	Warnings []string `json:"warnings,omitempty"`
 
 	WarningCodes []WarningCode `json:"warning_codes,omitempty"` // the code of each warning
@@ -183,7 +184,9 @@ func (s *Sweep) Groups() (groups [][]SweepPlace) {
 func (p *SweepPoint) Side() Side {
 	side := Side{Config: p.Config, Nearest: p.Nearest, Good: p.Good}
 	for i := range p.Samples {
-		side.Samples = append(side.Samples, p.Samples[i].Sample)
+		sample := p.Samples[i].Sample
+		sample.Overload = p.Samples[i].Overload
+		side.Samples = append(side.Samples, sample)
 		side.NoConflicts = side.NoConflicts || slices.ContainsFunc(p.Samples[i].CodedWarnings(), func(w Warning) bool { return w.Code == WarnNoConflicts })
 	}
 	return side
