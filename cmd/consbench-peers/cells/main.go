@@ -39,7 +39,7 @@ type cell struct {
 	mix       string // a YCSB workload, whose reads use ReadIndex
 
 	variants []string // with several groups: the settings that can be dragonboat's best, the likeliest first
-	brief    bool     // only the first variant runs, after a short warm-up
+	brief    bool     // only the first variant runs
 
 	least time.Duration // minimum run length that gives enough commands for a p99
 }
@@ -56,13 +56,13 @@ func (c *cell) sides() []string {
 	if c.groups == 0 {
 		return sides
 	}
-	variants, warmup := c.variants, groupsWarmup
+	variants := c.variants
 	if c.brief {
-		variants, warmup = variants[:1], briefWarmup
+		variants = variants[:1]
 	}
 	all := []string{"raft", "multipaxos"}
 	for _, settings := range variants {
-		all = append(all, fmt.Sprintf("dragonboat:%s,warmup=%v", settings, warmup))
+		all = append(all, fmt.Sprintf("dragonboat:%s,warmup=%v", settings, groupsWarmup))
 	}
 	return all
 }
@@ -73,7 +73,6 @@ const (
 	manyClients  = 1024
 	longWarmup   = 4 * time.Second
 	groupsWarmup = 12 * time.Second
-	briefWarmup  = 2 * time.Second
 	ownWarmup    = 400 * time.Millisecond // of raft and multipaxos with several groups
 )
 
@@ -103,6 +102,7 @@ var cells = []cell{
 const (
 	oneLoop    = "loops=1"
 	twoLoops   = "loops=2"
+	smallHeap  = "loops=16,gogc=50"
 	tan        = "loops=2,group-log=separate"
 	slowTimers = ",heartbeat=200ms,election-timeout=600ms-1200ms"
 )
@@ -114,8 +114,8 @@ var groupCells = []cell{
 	{name: "TCP, 48 groups, 16,384 clients", tcp: true, nodes: 3, size: 256, load: 16384, groups: 48, variants: []string{oneLoop, twoLoops}},
 	{name: "disk, 48 groups", disk: true, nodes: 3, size: 256, load: 1024, groups: 48, variants: []string{twoLoops, oneLoop, tan}},
 	{name: "disk, 48 groups, 16,384 clients", disk: true, nodes: 3, size: 256, load: 16384, groups: 48, variants: []string{tan, oneLoop, twoLoops}},
-	{name: "in process, 1,024 groups", nodes: 3, size: 256, load: 1024, groups: 1024, variants: []string{oneLoop + slowTimers, twoLoops + slowTimers, oneLoop}},
-	{name: "TCP, 1,024 groups, 16,384 clients", tcp: true, nodes: 3, size: 256, load: 16384, groups: 1024, variants: []string{oneLoop + slowTimers, twoLoops + slowTimers, oneLoop}},
+	{name: "in process, 1,024 groups", nodes: 3, size: 256, load: 1024, groups: 1024, variants: []string{smallHeap + slowTimers, oneLoop + slowTimers, oneLoop}},
+	{name: "TCP, 1,024 groups, 16,384 clients", tcp: true, nodes: 3, size: 256, load: 16384, groups: 1024, variants: []string{smallHeap + slowTimers, oneLoop + slowTimers, oneLoop}},
 }
 
 // softSettings tunes dragonboat for many groups. The library reads it from the working directory.
@@ -130,7 +130,7 @@ func main() {
 	pairs := flag.Int("pairs", 6, "runs per protocol and configuration, or twice as many under overload; confidence intervals need at least 6")
 	length := flag.Duration("d", time.Second, "measured period of each run; the copy-only upper bound needs at least 1s")
 	only := flag.String("only", "", "measure only the configurations whose names contain this `text`")
-	brief := flag.Bool("brief", false, "with several groups, run only one variant of dragonboat, and shorten its warm-up")
+	brief := flag.Bool("brief", false, "with several groups, run only one variant of dragonboat")
 	flag.Parse()
 	if flag.NArg() > 0 || *path == "" {
 		fmt.Fprintln(os.Stderr, "cells: -program PATH is required, and positional arguments are not accepted")
