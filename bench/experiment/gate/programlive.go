@@ -85,6 +85,13 @@ const (
 	longestFailover  = 16 * time.Second
 )
 
+// failoverWarmup returns a warm-up of 100ms to 900ms that varies with the seed of a pair. Some libraries
+// check for a silent leader only periodically. A crash at a fixed time after the first election would always
+// meet the same phase of that timer, which can hide most of a change to the timeout.
+func failoverWarmup(seed uint64) time.Duration {
+	return 100*time.Millisecond + time.Duration(seed%5)*200*time.Millisecond
+}
+
 // failovers runs the failovers of one program.
 type failovers struct {
 	run      Program
@@ -94,6 +101,7 @@ type failovers struct {
 // measure runs c. An outage that outlasts a run is only a lower bound, so it doubles the duration and tries
 // again, up to limit. Later runs keep the longer duration.
 func (f *failovers) measure(ctx context.Context, c bench.Config, limit time.Duration) (*result.File, error) {
+	c.Warmup = failoverWarmup(c.Seed)
 	for {
 		c.Duration = f.duration
 		file, err := f.run(ctx, c)
@@ -110,7 +118,6 @@ func (o *Options) compareFailovers(ctx context.Context, g *result.Gate, t Trial,
 	t.Thresholds = mustParse(failoverLimits...)
 	t.Config.Faults = []string{"crash leader at 100ms"}
 	t.Config.Duration = shortestFailover
-	t.Config.Warmup = 0
 	t.Config.Delay = time.Millisecond // A long delay causes split votes, which add noise.
 	old := failovers{run: sides.old, duration: shortestFailover}
 	now := failovers{run: sides.now, duration: shortestFailover}

@@ -34,6 +34,22 @@ func (n fakeNode) run(ctx context.Context, c bench.Config) (*result.File, error)
 	return file, err
 }
 
+func TestCrashTimeVariesBetweenPairs(t *testing.T) {
+	warmups := map[time.Duration]bool{}
+	run := func(ctx context.Context, c bench.Config) (*result.File, error) {
+		if len(c.Faults) > 0 {
+			warmups[c.Warmup] = true
+		}
+		return fakeNode{outage: time.Millisecond}.run(ctx, c)
+	}
+	o := Options{Suite: true, Pairs: 10, Budget: time.Hour}
+	o.Config = bench.Config{Protocols: []string{smr.ExecName}, Network: bench.NetworkInproc}
+	err := o.compareProgramsLive(t.Context(), new(result.Gate), programs{old: run, now: run})
+	if err != nil || len(warmups) < 5 {
+		t.Errorf("got the warm-ups %v and the error %v, want five different ones", warmups, err)
+	}
+}
+
 func TestDefaultLiveGateOfProgram(t *testing.T) {
 	const outage, never = 200 * time.Millisecond, time.Hour
 	usual := fakeNode{outage, 1, 1, 0}
