@@ -54,6 +54,9 @@ func TestLongDocs(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		if bytes.Count(page, []byte("\n<!-- consbench ")) != len(shown.FindAll(page, -1)) {
+			t.Errorf("%s has output that is not checked, because its comment lacks \": from TEXT\"", path)
+		}
 		fresh := shown.ReplaceAllStringFunc(string(page), func(block string) string {
 			m := shown.FindStringSubmatch(block)
 			command, from, until, old := m[1], m[2], m[3], m[4]
