@@ -18,3 +18,11 @@ type Sleeper interface {
 	// read, and must not shorten the time for which a follower refuses to vote.
 	Contact(now Time, peer NodeID, ago Time)
 }
+
+// Contact calls [Sleeper.Contact] through all wrappers of c, which may change its clock. It does nothing if
+// the core is not a Sleeper.
+func Contact(c Core, now Time, peer NodeID, ago Time) {
+	if outermost, ok := As[interface{ Contact(Time, NodeID, Time) }](c); ok {
+		outermost.Contact(now, peer, ago)
+	}
+}

@@ -24,6 +24,9 @@ func (w Wrapper) StepParts(now Time, from NodeID, head, body []byte) error {
 	return Step(w.Core, now, from, head, body)
 }
 
+// Contact passes the input of a [Sleeper] to the wrapped core. It does not make the wrapper a Sleeper.
+func (w Wrapper) Contact(now Time, peer NodeID, ago Time) { Contact(w.Core, now, peer, ago) }
+
 // The function As converts c to the optional interface T. If c does not implement T but
 // wraps another core (see [Wrapper]), the search continues with that core. Use this
 // function instead of a type assertion, which sees only the outermost wrapper.

@@ -18,9 +18,6 @@ func onClock(c *cluster.Clock, newCore func(smr.Config) (smr.Core, error), first
 		if first {
 			k.ahead = cfg.ElectionMax
 		}
-		if sleeper, ok := smr.As[smr.Sleeper](core); ok {
-			return &clockedSleeper{k, sleeper}, nil
-		}
 		return k, nil
 	}
 }
@@ -71,14 +68,8 @@ func (k *clockedCore) Ready(now smr.Time, rd *smr.Ready) {
 	}
 }
 
-// clockedSleeper is a clockedCore whose core can sleep.
-type clockedSleeper struct {
-	*clockedCore
-	smr.Sleeper
-}
-
-func (k *clockedSleeper) Contact(now smr.Time, peer smr.NodeID, ago smr.Time) {
-	k.Sleeper.Contact(k.clock.Read(now), peer, ago)
+func (k *clockedCore) Contact(now smr.Time, peer smr.NodeID, ago smr.Time) {
+	smr.Contact(k.Core, k.clock.Read(now), peer, ago)
 }
 
 // Clock returns the time on the clock of replica id. It is available only in simulation.

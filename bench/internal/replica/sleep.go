@@ -87,9 +87,9 @@ func (s *sleep) refresh() {
 		switch {
 		case !n.alive:
 		case s.sleepsUnder(s.self):
-			s.core.Contact(s.host.now, n.id, 0) // Like a new leader, it gets a whole timeout for its first round trip.
+			smr.Contact(s.g.core, s.host.now, n.id, 0) // Like a new leader, it gets a whole timeout for its first round trip.
 		case s.sleepsUnder(i):
-			s.core.Contact(s.host.now, n.id, s.silence(i))
+			smr.Contact(s.g.core, s.host.now, n.id, s.silence(i))
 		}
 	}
 }
@@ -236,7 +236,7 @@ func (s *sleep) step(sender smr.NodeID, data []byte) bool {
 func (s *sleep) nodeLost(node int) {
 	switch {
 	case s.sleepsUnder(node):
-		s.core.Contact(s.host.now, s.nodes[node].id, s.silence(node))
+		smr.Contact(s.g.core, s.host.now, s.nodes[node].id, s.silence(node))
 		s.resumeTimers()
 	case s.sleepsUnder(s.self) && !s.allowsSleep(s.agreed):
 		s.wake()
