@@ -70,7 +70,8 @@ var Suite = []Workload{
 	{Name: "idle-groups", flags: "--groups 100 --active-groups 2 --rate 200/s --retain 64KiB --duration 10s"},
 	{
 		Name: "sleeping-groups", faults: anyCrash,
-		flags: "--groups 60 --active-groups 20 --sleep true --rate 30/s --retain 64KiB --duration 10s --fault crash node 1 at 2s for 2s",
+		flags: "--groups 60 --active-groups 20 --sleep true --rate 30/s --retain 64KiB --duration 10s " +
+			"--fault crash node 1 at 2s for 2s; drain node 2 at 7s",
 	},
 	{
 		Name: "group-recovery", faults: anyCrash,
