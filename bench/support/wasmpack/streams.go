@@ -16,13 +16,15 @@ var Script string
 type stream uint8
 
 const (
-	general   stream = iota // opcodes, operands that follow from their context, and all other sections
-	functions               // the targets of calls
-	labels                  // the targets of branches
-	tables                  // the targets of br_table
-	offsets                 // the addresses of loads and stores, relative to their operand
-	constants               // 64-bit constants, which include all addresses
-	streams                 // the number of streams
+	general     stream = iota // opcodes, operands that follow from their context, and all other sections
+	functions                 // the targets of calls
+	labels                    // the targets of branches
+	tables                    // the targets of br_table
+	offsets                   // the addresses of loads, relative to their operand
+	stores                    // the same for stores
+	constants32               // 32-bit constants
+	constants                 // 64-bit constants, which include all addresses
+	streams                   // the number of streams
 )
 
 // How the operands of an instruction are encoded. Each is one or more LEB128 numbers.
@@ -34,12 +36,16 @@ const (
 
 // operands holds the form and the stream of the operands of each opcode, or 0 if there are none.
 var operands = func() (t [256]byte) {
-	for _, op := range []byte{0x02, 0x03, 0x04, 0x20, 0x21, 0x22, 0x23, 0x24, opConst} { // blocks and variables
+	for _, op := range []byte{0x02, 0x03, 0x04, 0x20, 0x21, 0x22, 0x23, 0x24} { // blocks and variables
 		t[op] = formSingle | byte(general)
 	}
-	for op := 0x28; op <= 0x3e; op++ { // loads and stores
+	for op := 0x28; op <= 0x35; op++ { // loads
 		t[op] = formMemory | byte(offsets)
 	}
+	for op := 0x36; op <= 0x3e; op++ {
+		t[op] = formMemory | byte(stores)
+	}
+	t[opConst] = formSingle | byte(constants32)
 	t[0x0c] = formSingle | byte(labels)    // br
 	t[0x0d] = formSingle | byte(labels)    // br_if
 	t[0x0e] = formList | byte(tables)      // br_table
