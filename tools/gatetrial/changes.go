@@ -120,8 +120,8 @@ var changes = []change{
 		what: "each proposal allocates its state instead of reusing it",
 		pairs: `
 @@ paxos/internal/basic/propose.go
--p, c.spare = c.spare[n-1], c.spare[:n-1]
-+p, c.spare = new(attempt), c.spare[:n-1]
+-p = c.spare[n-1]
++p = new(attempt)
 `,
 	},
 	{
