@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 
@@ -17,6 +18,17 @@ type Storage struct {
 	Dir    string // in a live run, the parent of each replica's log directory
 	// Separate gives each group its own log. Otherwise the groups of an event loop share one.
 	Separate bool `json:",omitempty"`
+	// Testing applies only to simulations.
+	Testing StorageTesting `json:"-"`
+}
+
+// StorageTesting holds the settings with which a simulation searches for bugs in the logs.
+type StorageTesting struct {
+	Audit   bool     // compare each recovery with what the log had reported as durable
+	Segment int64    // the segment size in bytes; 0 means the default
+	Jitter  smr.Time // the mean extra latency of a sync
+	Limits  wal.Limits
+	Crashes wal.Crashes
 }
 
 // Logs describes the logs of one event loop of a node.
@@ -58,7 +70,10 @@ func (s Storage) open(l Logs, i int, o wal.Options) (wal.LargeLog, error) {
 		log.Probes, log.Shared = l.Probes, l.Shared
 		return log, nil
 	case l.Simulated:
-		return wal.NewSimulated(o, wal.Model{Sync: l.Latency, Seed: l.Seed<<8 + uint64(l.Node) + uint64(i)<<16}), nil
+		o.Segment = cmp.Or(s.Testing.Segment, o.Segment)
+		o.Limits = s.Testing.Limits
+		seed := l.Seed<<8 + uint64(l.Node) + uint64(i)<<16
+		return wal.NewSimulated(o, wal.Model{Sync: l.Latency, Jitter: s.Testing.Jitter, Seed: seed, Crashes: s.Testing.Crashes}), nil
 	}
 	dir := filepath.Join(s.Dir, l.Node.String())
 	if l.Loop > 0 {

@@ -1,6 +1,7 @@
 package wal
 
 import (
+	"cmp"
 	"math"
 	"math/rand/v2"
 
@@ -14,6 +15,25 @@ type Options struct {
 	Groups  int    // how many groups share the log (see [Multiplex]); 0 means 1
 	Owner   string // for Open: a readable label, such as "consbench run, node 2"
 	Wake    Waker  // for Open: called when Poll has news; may be nil
+	Limits  Limits
+}
+
+// Limits are the sizes and thresholds of a [Disk]. Zero selects the default. Simulation tests use
+// small values, so that short runs reach them.
+type Limits struct {
+	StreamBuffer int `json:"stream_buffer,omitempty"` // bytes that a Stream accepts while the device is busy
+	StreamSync   int `json:"stream_sync,omitempty"`   // bytes after which a Stream syncs its file
+	CopyStep     int `json:"copy_step,omitempty"`     // bytes of snapshots and copies that an idle shared log writes at once
+	Reclaim      int `json:"reclaim,omitempty"`       // the size at which an epoch of a shared log ends, in percent of the live data
+	ReadChunk    int `json:"read_chunk,omitempty"`    // bytes that recovery reads from a simulated device at once
+}
+
+func (l Limits) withDefaults() Limits {
+	l.StreamBuffer = cmp.Or(l.StreamBuffer, streamBuffer)
+	l.StreamSync = cmp.Or(l.StreamSync, streamSync)
+	l.CopyStep = cmp.Or(l.CopyStep, copyStep)
+	l.Reclaim = cmp.Or(l.Reclaim, reclaimPercent)
+	return l
 }
 
 // Model describes the latency of a simulated device. With the zero Model, operations take
@@ -23,6 +43,15 @@ type Model struct {
 	Jitter    smr.Time // the mean of an exponentially distributed extra latency
 	Bandwidth int64    // bytes written per second; 0 means unlimited
 	Seed      uint64   // seeds the jitter and the log's ID
+	Crashes   Crashes
+}
+
+// Crashes gives the probabilities of the ways in which a simulated device crashes. With the zero value,
+// every crash is a power failure that loses all unsynced data, unless the [Torn] fault is active.
+type Crashes struct {
+	Killed   float64 `json:"killed,omitempty"`   // only the process dies, so unsynced data stays in the page cache
+	Torn     float64 `json:"torn,omitempty"`     // a power failure keeps a random part of the unsynced data
+	Repeated float64 `json:"repeated,omitempty"` // another crash interrupts the recovery
 }
 
 type opKind uint8

@@ -83,6 +83,7 @@ type part struct {
 }
 
 func newDisk(o Options, s store, dev device, id uint32) *Disk {
+	o.Limits = o.Limits.withDefaults()
 	d := &Disk{opts: o, store: s, dev: dev, id: id, seed: uint64(id), fill: new(batch), fly: new(batch)}
 	d.stream.disk = d
 	return d
@@ -94,6 +95,7 @@ func NewSimulated(o Options, m Model) *Disk {
 		o.Segment = 1 << 20
 	}
 	s := newMemStore()
+	s.piece = o.Limits.ReadChunk
 	return newDisk(o, s, newSimDevice(s, m), uint32(m.Seed))
 }
 

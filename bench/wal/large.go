@@ -62,8 +62,9 @@ var streamFile = fileID{scratchFile, 0}
 // until [LargeLog.SaveLarge] completes it. A Stream has its own queue on the device, so neither commits
 // nor new segments wait for it.
 type Stream struct {
-	disk  *Disk // nil in a shared log, which only collects parts until SaveLarge
-	parts image // what was written since Begin, if disk is nil
+	disk     *Disk // nil in a shared log, which only collects parts until SaveLarge
+	parts    image // what was written since Begin, if disk is nil
+	partSize int   // the limit for each of parts, in bytes
 
 	fill, fly []byte // the bytes that wait for the device, and those that it is writing
 	length    int64  // the bytes passed to Write
@@ -113,12 +114,17 @@ func (s *Stream) reset(create bool) {
 
 // Room returns how many more bytes should be written for now. When it is 0, the device is busy,
 // and Poll reports progress as it does for records.
-func (s *Stream) Room() int { return max(0, streamBuffer-len(s.fill)) }
+func (s *Stream) Room() int {
+	if s.disk == nil {
+		return streamBuffer
+	}
+	return max(0, s.disk.opts.Limits.StreamBuffer-len(s.fill))
+}
 
 // Write appends a copy of part to the snapshot. It may exceed Room.
 func (s *Stream) Write(now smr.Time, part []byte) {
 	if s.disk == nil {
-		s.parts = slices.AppendSeq(s.parts, slices.Chunk(slices.Clone(part), copyStep))
+		s.parts = slices.AppendSeq(s.parts, slices.Chunk(slices.Clone(part), s.partSize))
 		return
 	}
 	s.add(part)
@@ -234,7 +240,7 @@ func (s *Stream) plan() {
 		s.ops = append(s.ops, op{kind: opWrite, file: streamFile, data: s.header})
 	}
 	syncs := s.disk.opts.Policy != Off
-	syncDue := s.completing != 0 || s.unsynced >= streamSync
+	syncDue := s.completing != 0 || s.unsynced >= s.disk.opts.Limits.StreamSync
 	if syncs && syncDue {
 		s.ops = append(s.ops, op{kind: opSync, file: streamFile})
 		s.unsynced = 0

@@ -12,6 +12,8 @@ import (
 const (
 	// copyStep is how many bytes of snapshots and copies one call of Advance writes in an idle log.
 	copyStep = 1 << 20
+	// reclaimPercent is the default of Limits.Reclaim.
+	reclaimPercent = 200
 	// copyInterval is the time until the next step if the device is ready for it at once.
 	copyInterval smr.Time = 100_000
 )
@@ -22,7 +24,7 @@ type diskMux struct {
 	mux
 	log    *Disk // the same as mux.Log
 	groups []diskGroup
-	step   uint64 // copyStep, except in tests
+	step   uint64 // Limits.CopyStep
 	head   []byte // scratch
 
 	epoch      uint64          // counted from 1 at each recovery
@@ -57,7 +59,7 @@ type unit struct {
 }
 
 func newDiskMux(log *Disk, groups int) *diskMux {
-	d := &diskMux{mux: mux{Log: log}, log: log, groups: make([]diskGroup, groups), step: copyStep}
+	d := &diskMux{mux: mux{Log: log}, log: log, groups: make([]diskGroup, groups), step: uint64(log.opts.Limits.CopyStep)}
 	for i := range d.groups {
 		d.groups[i] = diskGroup{muxGroup: d.newGroup(i), store: d}
 	}
@@ -153,7 +155,7 @@ func (d *diskMux) canWork() bool {
 func (d *diskMux) work(now smr.Time) {
 	log := d.log
 	log.advance(now)
-	epochFull := log.linear-log.latest.linear > max(2*d.live, uint64(log.opts.Segment))
+	epochFull := log.linear-log.latest.linear > max(d.live*uint64(log.opts.Limits.Reclaim)/100, uint64(log.opts.Segment))
 	if epochFull && !d.reclaiming && len(log.pending) == 0 {
 		d.reclaiming = true
 		for i := range d.groups {
@@ -222,7 +224,7 @@ func (d *diskMux) Load(recoverGroup func(int) (Recovery, error)) (Recovery, erro
 	for i := range groups {
 		g := &groups[i]
 		unseen, listed := g.unseen, g.listed // They must still agree with mux.news.
-		*g = diskGroup{muxGroup: g.mux.newGroup(g.id), store: d, stream: new(Stream)}
+		*g = diskGroup{muxGroup: g.mux.newGroup(g.id), store: d, stream: &Stream{partSize: d.log.opts.Limits.CopyStep}}
 		g.unseen, g.listed = unseen, listed
 		g.lost = d.log.lost
 	}
