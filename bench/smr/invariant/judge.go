@@ -17,7 +17,7 @@ import (
 	"github.com/consbench/consbench/bench/smr/window"
 )
 
-// Invariant names a safety or liveness property.
+// Invariant names a rule. Its [Class] says what a violation means.
 type Invariant string
 
 // The invariants.
@@ -39,6 +39,7 @@ const (
 	Progress      Invariant = "progress after healing"
 	Recovery      Invariant = "recovery in time"
 	Contract      Invariant = "contract"
+	Convention    Invariant = "convention of the built-in cores"
 
 	// The invariants of a protocol with [smr.Protocol.OwnedSlots] or an [smr.PartialOrder].
 	Ownership   Invariant = "only the owner proposes"
