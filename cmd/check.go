@@ -16,6 +16,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/swarm"
 	"github.com/consbench/consbench/bench/report/content"
+	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
@@ -28,6 +29,7 @@ invariants are checked at every step. After the faults are healed, the cluster
 must commit commands, and in half of the cases every voter must do so in turn.
 Up to a quarter of the cases also have lasting faults, which leave a quorum of
 replicas healthy. The cluster must commit commands while those are active.
+A slow recovery from a fault is a warning, with exit status 0.
 
 A failing case is reduced to a smaller one and saved. Its transcript lists the
 messages that led to the violation. An HTML page, saved next to the case, replays
@@ -60,7 +62,9 @@ type checking struct {
 	save       string
 	reach      bool
 
-	omitted []string // protocols that the default leaves out
+	omitted []string  // protocols that the default leaves out
+	began   time.Time // when --time started to count
+	waiting int       // the number of protocols after the current one
 }
 
 func (p program) checkCommand() command {
@@ -114,7 +118,7 @@ func (k *checking) settings() config.Settings {
 		},
 		{
 			Name:    "time",
-			Help:    "time limit for all protocols together; once it is reached, no new seed starts except the first of each protocol",
+			Help:    "time limit for all protocols together, including shrinking; once it is reached, no new seed starts except the first of each protocol, and a failing case is saved as it is",
 			Example: "10m",
 			Var:     &k.time,
 		},
@@ -186,6 +190,7 @@ const maxFirst = 1 << 63
 
 // run replays a case, runs one seed or searches many, depending on the flags.
 func (k *checking) run(ctx context.Context, ex *execution, chosen []smr.Protocol) error {
+	k.began = time.Now()
 	pool := nodes.NewPool()
 	defer pool.Close()
 	for i, p := range chosen {
@@ -216,15 +221,13 @@ const searchGOGC = 800
 func (k *checking) search(ctx context.Context, chosen []smr.Protocol, progress *progress) error {
 	defer debug.SetGCPercent(debug.SetGCPercent(searchGOGC))
 	var errs []error
-	start := time.Now()
 	for i, p := range chosen {
 		s := swarm.Search{Protocol: p, First: k.first, Seeds: uint64(k.seeds), Jobs: k.jobs}
 		if k.time == 0 && !k.IsSet("seeds") {
 			s.Seeds = swarm.DefaultSeeds(p)
 		}
-		if k.time > 0 { // divide the remaining time among the remaining protocols
-			s.Time = max(1, (k.time-time.Since(start))/time.Duration(len(chosen)-i))
-		}
+		k.waiting = len(chosen) - i - 1
+		s.Time = k.timeShare()
 		s.Progress = func(t *swarm.Tally) { progress.search(p.Name, t) }
 		tally, err := s.Run(ctx)
 		progress.done()
@@ -237,6 +240,11 @@ func (k *checking) search(ctx context.Context, chosen []smr.Protocol, progress *
 		if err := write(k.stdout, content.Check(tally.Result(), k.reach)); err != nil {
 			return err
 		}
+		if n := len(tally.Warned); n > 0 {
+			fmt.Fprintln(k.stdout)
+			k.printLabelled("WARNING", fmt.Sprintf("in %s, first in seed %d: %s", doc.Plural(n, "seed"), tally.Warned[0], tally.Warning))
+			fmt.Fprintf(k.stdout, "REPLAY      %s\n", replayLine(p, tally.Warned[0]))
+		}
 		if missing := tally.Missing(); k.reach && len(missing) > 0 && tally.Failed == nil {
 			errs = append(errs, failed(fmt.Errorf("%s: %d coverage probes were not reached in %s seeds, so that code is untested; run more seeds", p.Name, len(missing), workload.Count(tally.Seeds))))
 		}
@@ -245,6 +253,14 @@ func (k *checking) search(ctx context.Context, chosen []smr.Protocol, progress *
 		}
 	}
 	return worst(errs)
+}
+
+// timeShare divides the rest of --time among the remaining protocols. It returns 0 only if there is no limit.
+func (k *checking) timeShare() time.Duration {
+	if k.time == 0 {
+		return 0
+	}
+	return max(1, (k.time-time.Since(k.began))/time.Duration(k.waiting+1))
 }
 
 // worst joins errors under the highest exit status among them.

@@ -64,7 +64,8 @@ func readCase(path string, protocols []smr.Protocol) (*smr.Protocol, *swarm.Case
 // single runs one seed of each protocol.
 func (k *checking) single(ctx context.Context, chosen []smr.Protocol) error {
 	var errs []error
-	for _, p := range chosen {
+	for i, p := range chosen {
+		k.waiting = len(chosen) - i - 1
 		errs = append(errs, k.one(ctx, p, swarm.CaseOf(ctx, p, k.seed), replayLine(p, k.seed), k.shrink))
 	}
 	return worst(errs)
@@ -100,6 +101,9 @@ func (k *checking) one(ctx context.Context, p smr.Protocol, c *swarm.Case, again
 	}
 	fmt.Fprintf(k.stdout, "%s seed %d: %s events, %s%s commands acknowledged, trace %016x\n", p.Name, c.Seed,
 		workload.Count(out.Events), chosen, workload.Count(out.Commands), out.Trace)
+	if out.Warning != "" {
+		k.printLabelled("WARNING", out.Warning)
+	}
 	if out.Violation == nil {
 		fmt.Fprintln(k.stdout, "no violation")
 		return nil
@@ -145,7 +149,7 @@ const lastLines = 12
 // reportViolation prints a violation, shrinks its case and prints the end of the transcript.
 func (k *checking) reportViolation(ctx context.Context, p smr.Protocol, c *swarm.Case, v *invariant.Violation, again string, shrink bool) error {
 	fmt.Fprintln(k.stdout)
-	k.printViolation("VIOLATION", v)
+	k.printLabelled("VIOLATION", v.Error())
 	fmt.Fprintf(k.stdout, "REPLAY      %s\n", again)
 	whole := again
 	if shrink {
@@ -203,9 +207,9 @@ func (k *checking) play(ctx context.Context, p smr.Protocol, c *swarm.Case, path
 	fmt.Fprintf(k.stdout, "PAGE        %s: open it in a browser to step through the case\n", path)
 }
 
-// printViolation prints v after a label of up to 11 columns.
-func (k *checking) printViolation(label string, v *invariant.Violation) {
-	first, stack, _ := strings.Cut(v.Error(), "\n")
+// printLabelled prints text after a label of up to 11 columns. It wraps only the first line.
+func (k *checking) printLabelled(label, text string) {
+	first, stack, _ := strings.Cut(text, "\n")
 	for _, line := range columns.Wrap(first, 68) {
 		fmt.Fprintf(k.stdout, "%-11s %s\n", label, line)
 		label = ""
@@ -219,7 +223,8 @@ func (k *checking) printViolation(label string, v *invariant.Violation) {
 // cannot be saved; the caller then reports the original case.
 func (k *checking) smaller(ctx context.Context, p smr.Protocol, c *swarm.Case, name string) (small *swarm.Case, path string, err error) {
 	defer debug.SetGCPercent(debug.SetGCPercent(searchGOGC))
-	s, err := swarm.Shrink(ctx, p, c, shrinkLimit)
+	limit := min(shrinkLimit, cmp.Or(k.timeShare(), shrinkLimit))
+	s, err := swarm.Shrink(ctx, p, c, limit)
 	if err != nil || s == nil {
 		return nil, "", err
 	}
@@ -228,12 +233,15 @@ func (k *checking) smaller(ctx context.Context, p smr.Protocol, c *swarm.Case, n
 		say(k.stderr, "--save: "+err.Error())
 		return nil, "", nil
 	}
-	if s.Runs == 0 { // a recovery case is saved as it is
+	if limit < shrinkLimit && !s.WithinTheTime {
+		k.printLabelled("NOTE", "--time ended the shrinking; the REPLAY command shrinks for longer")
+	}
+	if s.Runs == 0 { // It is a recovery case, or no time was left.
 		fmt.Fprintf(k.stdout, "SAVED       %s\n", path)
 		return s.Case, path, nil
 	}
 	fmt.Fprintf(k.stdout, "SHRUNK      %s events (was %s), %d nodes, %s; took %d runs and %v\n", workload.Count(s.Outcome.Events), workload.Count(s.Before), s.Case.Nodes, countFaults(s.Case), s.Runs, s.Took.Round(10*time.Millisecond))
-	k.printViolation("", s.Outcome.Violation)
+	k.printLabelled("", s.Outcome.Violation.Error())
 	return s.Case, path, nil
 }
 

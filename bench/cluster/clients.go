@@ -213,6 +213,14 @@ func (l *Clients) Acknowledged() (n uint64) {
 	return n
 }
 
+// Completed returns the number of commands that were acknowledged to the local workers at any time.
+func (l *Clients) Completed() (n uint64) {
+	for i, w := range l.workers {
+		l.driver.Do(l.first+i, func() { n += w.Completed() })
+	}
+	return n
+}
+
 // Answered reports whether the command of a --propose session, which belongs to no client, was
 // acknowledged. Call it after Stop.
 func (l *Clients) Answered(session uint32) bool {

@@ -195,18 +195,12 @@ func (r *run) runLasting() error {
 }
 
 // drains requires a response to every command in flight. Without a total order, one acknowledged
-// command does not show that the commands on other keys can make progress. An overloaded open loop
-// still sends the commands that were due before it stopped, so the time counts from the last of those.
+// command does not show that the commands on other keys can make progress.
 func (r *run) drains() error {
 	r.cluster.Unload()
 	limit := r.untilServed()
 	done := func() bool { r.revive(); return r.cluster.Open() == 0 }
-	since := r.cluster.Now()
-	drained, err := r.act(since+limit, done)
-	for err == nil && !drained && r.cluster.Served() > since {
-		since = r.cluster.Served()
-		drained, err = r.act(since+limit, done)
-	}
+	drained, err := r.whileProgressing(r.act, r.cluster.Now(), limit, done)
 	if err == nil && !drained {
 		r.fail(invariant.Progress, smr.None, "not every command was acknowledged within %v, although a quorum was healthy: %d commands in flight, %s",
 			limit, r.cluster.Open(), cluster.Describe(r.cluster.Replicas()))
@@ -261,14 +255,14 @@ func explainLasting(faults []*Fault, nodes int) string {
 // serves requires the cluster to acknowledge a command that was sent after since.
 func (r *run) serves(since smr.Time) error {
 	limit := r.untilServed()
-	served, err := r.act(since+limit, func() bool { r.revive(); return r.cluster.Served() > since })
+	served, err := r.whileProgressing(r.act, since, limit, func() bool { r.revive(); return r.cluster.Served() > since })
 	if err == nil && !served {
 		r.fail(invariant.Progress, smr.None, "no command sent while a quorum was healthy was acknowledged within %v: %s", limit, cluster.Describe(r.cluster.Replicas()))
 	}
 	return err
 }
 
-// untilServed returns how long a command may take while a quorum is healthy. Of 920 cases with a
+// untilServed returns how long a cluster may stall while a quorum is healthy. Of 920 cases with a
 // leader, 1% took more than 8 elections and none more than 14. The fraction halves every two
 // elections, so fewer than one case in 10^9 takes more than 100. Basic Paxos took up to 27
 // elections, and up to 54 without check-quorum, where proposers compete for longer.
@@ -277,17 +271,5 @@ func (r *run) untilServed() smr.Time {
 	if r.protocol.Leaderless && !c.CheckQuorum {
 		elections = 500
 	}
-	return max(leastPatience, elections*smr.Time(c.ElectionMax+8*(c.DelayMax+c.Sync))) + c.longestArrival() + r.proposerBacklog()
-}
-
-// proposerBacklog returns how long a single proposer with a slow disk or slow links may need for the commands
-// in flight. Its clients stay as long as it answers, so a new command waits behind them. In the worst case, each
-// has its own slot, with two round trips or two syncs that each wait for an earlier one.
-func (r *run) proposerBacklog() (backlog smr.Time) {
-	if r.protocol.Routing() == smr.ToAny && !r.Spread {
-		for _, f := range r.Lasting {
-			backlog = max(backlog, 4*smr.Time(f.Extra)*smr.Time(r.Sessions*r.Open))
-		}
-	}
-	return backlog
+	return max(leastPatience, elections*smr.Time(c.ElectionMax+8*(c.DelayMax+c.Sync))) + c.longestArrival()
 }

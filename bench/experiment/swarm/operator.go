@@ -262,9 +262,9 @@ func (r *run) readmit() error {
 		return nil
 	}
 	r.cluster.Unload()
-	deadline := r.cluster.Now() + r.patience()
+	deadline := smr.Never // for accepting the change
 	for asked := false; ; asked = true {
-		ok, err := r.await(deadline, func() bool { r.revive(); return r.cluster.Open() == 0 && r.cluster.Settled() })
+		ok, err := r.whileProgressing(r.await, r.cluster.Now(), r.patience(), func() bool { r.revive(); return r.cluster.Open() == 0 && r.cluster.Settled() })
 		if err != nil {
 			return err
 		}
@@ -290,6 +290,7 @@ func (r *run) readmit() error {
 		if all == m {
 			return nil
 		}
+		deadline = min(deadline, r.cluster.Now()+r.patience())
 		if err := r.operator.Request(leader, replica.Request{From: m, To: all}); err != nil {
 			return err
 		}

@@ -17,6 +17,9 @@ func (t *caseTranscript) violation(v *invariant.Violation) {
 		return
 	}
 	t.printer.Flush()
+	if isStall(v) {
+		t.latest = nil // The last lines of a stall are heartbeats, mostly of other replicas.
+	}
 	t.release()
 	text, _, _ := strings.Cut(v.Text, "\n")
 	t.note(v.At, v.Node, "VIOLATED %s: %s", v.Invariant, text)
@@ -48,6 +51,7 @@ func (t *caseTranscript) violation(v *invariant.Violation) {
 		t.printHistory()
 	case invariant.Progress, invariant.Recovery:
 		t.printActivity(v.At)
+		t.printMessages(v)
 	}
 	t.over = true
 }

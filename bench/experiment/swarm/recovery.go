@@ -11,7 +11,8 @@ import (
 )
 
 // recoveryEvery is the number of seeds per recovery case. Such a case has links of limited
-// bandwidth, an open loop and one period of faults, and must meet the bound of package recovery.
+// bandwidth, an open loop and one period of faults, and must recover from them. Missing the bound of
+// package recovery is only a warning.
 const recoveryEvery = 29
 
 // recoveryKinds are the faults of a recovery case. Their effects end when they do.
@@ -127,8 +128,37 @@ func (r *run) runRecovery() error {
 			return err
 		}
 	}
-	if err := r.monitor.Check(r.cluster.Now()); err != nil {
-		r.fail(invariant.Recovery, smr.None, "%v", err)
+	if r.monitor.Check(r.cluster.Now()) == nil {
+		return nil
+	}
+	return r.awaitLateRecovery()
+}
+
+// awaitLateRecovery keeps up the load on a cluster that has missed the bound. The case gets a warning
+// if the cluster catches up, and fails if the number of overdue commands stops falling.
+func (r *run) awaitLateRecovery() error {
+	m, began := r.monitor, r.cluster.Now()
+	limit := max(r.patience(), m.Limit())
+	fewest, fell := m.Overdue(began), began
+	for !m.Steady(r.cluster.Now()) {
+		if _, err := r.act(r.cluster.Now()+recovery.Hold/progressSamples, func() bool { return false }); err != nil {
+			return err
+		}
+		now := r.cluster.Now()
+		overdue := m.Overdue(now)
+		if overdue == 0 && now >= began+limit {
+			break // It keeps up with the load, although some commands are slow.
+		}
+		if overdue == 0 || overdue < fewest {
+			fewest, fell = overdue, now
+		}
+		if now >= fell+limit {
+			r.fail(invariant.Recovery, smr.None, "the cluster did not recover: %d commands are overdue, the backlog has not shrunk for %v, and %v", overdue, limit, m.Check(now))
+		}
+	}
+	if late := m.Check(r.cluster.Now()); late != nil { // An election may have moved the deadline.
+		r.out.Warning = "slow recovery: " + late.Error()
+		r.record.operation(r.cluster.Now(), "WARNING: %s", r.out.Warning)
 	}
 	return nil
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
 	"github.com/consbench/consbench/bench/smr/smrtest"
-	"github.com/consbench/consbench/raft"
 )
 
 // recoverySeed is the first seed with a recovery case.
@@ -25,22 +24,38 @@ func TestRecoveryCasesNeedFlowControl(t *testing.T) {
 	}
 }
 
-// wasteful sends every message twice.
-type wasteful struct{ smr.Wrapper }
+// wasteful sends every message twice until some time.
+type wasteful struct {
+	smr.Wrapper
+	until smr.Time
+}
 
 func (w wasteful) Ready(now smr.Time, rd *smr.Ready) {
 	w.Core.Ready(now, rd)
-	rd.Frames = append(rd.Frames, rd.Frames...)
+	if now < w.until {
+		rd.Frames = append(rd.Frames, rd.Frames...)
+	}
 }
 
-// TestRecoveryViolation checks that a core that wastes the link misses the bound, also after its
+func wastefulRaft(until smr.Time) smr.Protocol {
+	return wrappedRaft(func(core smr.Core) smr.Core { return wasteful{smr.Wrapper{Core: core}, until} })
+}
+
+func TestLateRecoveryIsAWarning(t *testing.T) {
+	search := swarm.Search{Protocol: wastefulRaft(smr.Time(12_000 * ms)), First: recoverySeed, Seeds: 2}
+	tally, err := search.Run(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if tally.Violation != nil || tally.Seeds != 2 || len(tally.Warned) != 1 || tally.Warning == "" {
+		t.Errorf("violation %v after %d seeds, warnings in %v; want only a warning in seed %d", tally.Violation, tally.Seeds, tally.Warned, recoverySeed)
+	}
+}
+
+// TestRecoveryViolation checks that a core that never stops wasting the link fails, also after its
 // case has been saved and read again.
 func TestRecoveryViolation(t *testing.T) {
-	p := raft.Protocol
-	p.New = func(cfg smr.Config) (smr.Core, error) {
-		core, err := raft.Protocol.New(cfg)
-		return wasteful{smr.Wrapper{Core: core}}, err
-	}
+	p := wastefulRaft(smr.Never)
 	c, err := swarm.Parse(swarm.Draw(p, recoverySeed).JSON())
 	if err != nil {
 		t.Fatal(err)

@@ -44,6 +44,7 @@ type Outcome struct {
 	Probes    probe.Set                  // coverage probes reached
 	Skipped   []invariant.Skip           // checks that could not be applied
 	Misfit    *check.Misfit              // the operation that cannot be linearized, if any
+	Warning   string                     // describes a recovery that was late; empty if there was none
 }
 
 // run is the state of a running case.
@@ -318,15 +319,14 @@ func (r *run) act(until smr.Time, ended func() bool) (bool, error) {
 	return r.await(until, ended)
 }
 
-// patience returns how long a healed cluster may take to make progress. Draw makes the range of
-// the election timeout at least a quarter of its length, so an election round fails with a
-// probability well below 1/2. Each round takes at most ElectionMax plus a few round trips.
+// patience returns how long a healed cluster may stall: as long as one with a healthy quorum, plus the
+// time in which a client tries every node twice.
 func (r *run) patience() smr.Time {
 	c := r.Case
 	if c.Patience > 0 {
 		return smr.Time(c.Patience)
 	}
-	return max(leastPatience, 1000*smr.Time(c.ElectionMax+8*(c.DelayMax+c.Sync))+100*smr.Time(c.Retry)) + c.longestArrival()
+	return r.untilServed() + 2*smr.Time(c.Nodes)*smr.Time(c.Retry)
 }
 
 // longestArrival returns how long an open loop may send nothing that would show progress. A longer
@@ -338,7 +338,7 @@ func (c *Case) longestArrival() smr.Time {
 	return smr.Time(min(30e9/c.Rate/cmp.Or(1-c.KeyValue.ReadRatio, 1), float64(maxSpan)))
 }
 
-// leastPatience allows for clusters with short timeouts and a backlog of commands. In a livelock,
+// leastPatience allows for clusters with short timeouts, whose retransmissions back off. In a livelock,
 // a run reaches maxInputs first.
 const leastPatience = smr.Time(30 * time.Second)
 
@@ -347,7 +347,7 @@ func (r *run) heal() error {
 	r.healAll()
 	healed := r.cluster.Now()
 	r.cluster.Load(healed, smr.Never)
-	ok, err := r.await(healed+r.patience(), func() bool {
+	ok, err := r.whileProgressing(r.await, healed, r.patience(), func() bool {
 		r.revive()
 		return r.cluster.Served() > healed && !r.lacksWrites()
 	})
@@ -377,7 +377,7 @@ func (r *run) settle() error { return r.quiesce(r.cluster.Freeze) }
 func (r *run) quiesce(settled func() bool) error {
 	r.cluster.Unload()
 	start, events := r.cluster.Now(), uint64(0)
-	ok, err := r.await(start+r.patience(), func() bool {
+	ok, err := r.whileProgressing(r.await, start, r.patience(), func() bool {
 		r.revive()
 		before := events
 		events = r.cluster.Simulated() // Asking all replicas is expensive, and only an event can change the result.

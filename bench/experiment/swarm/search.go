@@ -60,6 +60,9 @@ type Tally struct {
 	Skipped   []invariant.Skip  // checks that could not be applied
 	pairs     pairs
 
+	Warned  []uint64 // the seeds with a warning, in ascending order
+	Warning string   // that of the first of them
+
 	Failed    *Case // the failing case of the lowest seed
 	Violation *invariant.Violation
 	Cut       bool // the time limit was reached before all seeds had run
@@ -147,6 +150,10 @@ type finished struct {
 func (t *Tally) add(c *Case, o *Outcome) {
 	if t.Violation = o.Violation; o.Violation != nil {
 		t.Failed = c
+	}
+	if o.Warning != "" {
+		t.Warned = append(t.Warned, c.Seed)
+		t.Warning = cmp.Or(t.Warning, o.Warning)
 	}
 	t.pairs.add(c, o)
 	t.Seeds++

@@ -334,7 +334,7 @@ func (s *shrinker) shortenPatience() (better bool) {
 	for s.best.Outcome.Violation.Invariant == invariant.Progress && s.hasTime() {
 		c := s.copy()
 		if c.Patience == 0 {
-			c.Patience = Time((&run{Case: c}).patience())
+			c.Patience = Time((&run{Case: c, protocol: s.protocol}).patience())
 		}
 		c.Patience = max(c.Patience/2, 20*(c.ElectionMax+8*(c.DelayMax+c.Sync))+10*c.Retry)
 		if c.Patience == s.best.Case.Patience || !s.try(s.score-1, c) {

@@ -24,6 +24,7 @@ type caseTranscript struct {
 	past     []transcript.Event
 	over     bool // the violation has been written
 	err      error
+	group    int // the group that the transcript follows, from 0
 
 	outcome *invariant.Violation // the violation to announce in the header; nil if none is known
 	limit   int                  // how many lines to write before the violation; 0 means all
@@ -55,6 +56,7 @@ func (t *caseTranscript) perform(ctx context.Context, p smr.Protocol, c *Case) (
 	t.protocol, t.undone = &p, smr.Never
 	t.printer = transcript.Printer{Protocol: &p, Print: t.print, Folded: true}
 	t.recorder = transcript.NewRecorder(&p, t.add)
+	t.recorder.RecordDrops()
 	out, err := perform(ctx, p, c, t, 0)
 	t.printer.Flush()
 	if err == nil {
@@ -75,6 +77,9 @@ func (t *caseTranscript) start(r *run) func(*watch.Event) {
 	}
 	return t.observe
 }
+
+// follows reports whether the events of a group, numbered from 0, belong in the transcript.
+func (t *caseTranscript) follows(group int) bool { return t != nil && t.group == group }
 
 // header describes the cluster and announces the violation.
 func (t *caseTranscript) header(c *Case) {
@@ -137,7 +142,7 @@ func (t *caseTranscript) add(e transcript.Event) {
 		return // already stated in the header
 	}
 	t.past = append(t.past, e)
-	if !t.over && t.err == nil {
+	if !t.over && t.err == nil && e.Kind != transcript.Dropped { // Drops only explain a stall.
 		t.printer.Add(e)
 	}
 }

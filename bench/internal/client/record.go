@@ -51,6 +51,16 @@ type Session struct {
 // ID returns the global number of this worker's i-th session.
 func (r *Record) ID(i int) uint32 { return uint32(i*r.Workers + r.Worker) }
 
+// Completed returns the number of commands that have been acknowledged so far. It leaves out Gets.
+func (w *Worker) Completed() (n uint64) {
+	for _, g := range w.groups {
+		for i := range g.own {
+			n += g.sessions[i].acked.Len()
+		}
+	}
+	return n
+}
+
 // Record returns the worker's final output. The worker must not be used afterwards.
 func (w *Worker) Record() *Record {
 	r := &Record{

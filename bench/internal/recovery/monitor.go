@@ -84,13 +84,25 @@ func (m *Monitor) Limit() smr.Time { return m.cluster.Limit(m.transient, m.elect
 // Took returns how long after the end of the transient a command had last been waiting for longer
 // than the steady-state latency.
 func (m *Monitor) Took(now smr.Time) smr.Time {
-	for _, due := range m.open {
-		if now-due > m.cluster.SteadyLatency() {
-			return now - m.end()
-		}
+	if m.Overdue(now) > 0 {
+		return now - m.end()
 	}
 	return max(0, m.slowTo-m.end())
 }
+
+// Overdue returns how many commands have been waiting for longer than the steady-state latency.
+func (m *Monitor) Overdue(now smr.Time) (n int) {
+	steady := m.cluster.SteadyLatency()
+	for _, due := range m.open {
+		if now-due > steady {
+			n++
+		}
+	}
+	return n
+}
+
+// Steady reports whether no command has been overdue for the last [Hold].
+func (m *Monitor) Steady(now smr.Time) bool { return now >= m.end()+m.Took(now)+Hold }
 
 // Check returns an error if the cluster missed the deadline. Call it at least [Hold] after that.
 func (m *Monitor) Check(now smr.Time) error {

@@ -206,6 +206,7 @@ func (s *sleep) step(sender smr.NodeID, data []byte) bool {
 	from := s.cfg.Position(sender)
 	s.noteIncarnation(from, m.incarnation)
 	if m.incarnation < s.nodes[from].incarnation {
+		s.g.traceDrop(sender, data, nil, "the sender of this sleep message has restarted since")
 		return true
 	}
 	s.noteActivity()

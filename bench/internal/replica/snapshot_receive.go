@@ -90,14 +90,18 @@ func (s *snapshotter) chunk(now smr.Time, from smr.NodeID, data []byte) (ok bool
 			return false
 		}
 	case c.offset != 0 || c.index <= s.g.state.applied():
+		s.g.traceDrop(from, data, nil, "its snapshot is unknown to the recipient or outdated")
 		s.acknowledge(now, from, chunkAck{id: c.id})
 		return true
 	case s.saving != 0:
-		s.blocking = true // The previous snapshot is still being saved.
+		s.g.traceDrop(from, data, nil, "the previous snapshot is still being saved")
+		s.blocking = true
 		return true
 	case competes && progressing:
+		s.g.traceDrop(from, data, nil, "another snapshot is being received")
 		return true // If competing senders or late chunks could restart the transfer, it might never finish.
 	case s.g.host.mux != nil && !s.g.host.mux.admits(s.g, from, data):
+		s.g.traceDrop(from, data, nil, "its snapshot must wait for the host to admit it")
 		return true
 	default:
 		*in = incoming{from: from, description: c.description, heard: now}

@@ -2,6 +2,7 @@ package replica
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/watch"
@@ -27,4 +28,11 @@ func (g *Group) tracePiece(k watch.Kind, peer smr.NodeID, channel uint8, head, b
 		}
 	}
 	g.Pieces(&e)
+}
+
+// traceDrop reports that the host does not process a message from a peer, and why.
+func (g *Group) traceDrop(from smr.NodeID, head, body []byte, why string) {
+	if g.Pieces != nil {
+		g.Pieces(&watch.Event{Kind: watch.Dropped, Node: from, Peer: g.id, Data: slices.Concat(head, body), Text: why})
+	}
 }

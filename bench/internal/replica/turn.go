@@ -36,6 +36,7 @@ func (g *Group) deliver(m *netsim.Mail) {
 			g.sleep.refresh()
 		}
 		if g.lacksValues() {
+			g.traceDrop(m.From, m.Data, m.Body, "the recipient is a spare that still lacks the initial values")
 			g.askForValues(m.From)
 		} else {
 			ok = smr.Step(g.core, now, m.From, m.Data, m.Body) == nil
@@ -53,6 +54,9 @@ func (g *Group) deliver(m *netsim.Mail) {
 	}
 	if !ok {
 		g.counters.Malformed++
+		if m.Channel != channelCore { // A core reports its own reason.
+			g.traceDrop(m.From, m.Data, m.Body, "the host found it malformed or out of range")
+		}
 	}
 }
 

@@ -16,6 +16,7 @@ const (
 	Crashed    Kind = "crashed"     // Text is the reason, unless a fault was injected
 	Received   Kind = "received"    // a message: Peer, Text
 	Sent       Kind = "sent"        // a message: Peer, Text
+	Dropped    Kind = "dropped"     // a message from Node to Peer: Text, Reason; see [Recorder.RecordDrops]
 	Proposed   Kind = "proposed"    // a batch of its clients' commands: Value
 	Declined   Kind = "declined"    // such a batch, rejected by a non-leader: Value
 	Written    Kind = "written"     // a record, which is not durable yet: Write, Text
@@ -53,6 +54,7 @@ type Event struct {
 	Value    string // name of an entry's data: see [smr.Name]
 	Text     string // the protocol's description
 	Label    string // a message's short name, for diagrams
+	Reason   string // why a message was dropped
 
 	Instance smr.Instance // only in a protocol with a partial order
 	Name     string       // the name of Instance

@@ -23,6 +23,7 @@ type Recorder struct {
 	snapshots  map[smr.NodeID]uint64
 	owned      map[smr.NodeID]*owned
 	leftBehind map[link]bool // links on which a snapshot is due: cores repeat that in every Ready
+	drops      *drops        // nil unless dropped messages are recorded
 }
 
 type link struct{ from, to smr.NodeID }
@@ -60,6 +61,12 @@ func (r *Recorder) Observe(e *watch.Event) {
 	case watch.Received:
 		made.Kind, made.Text = Received, r.describe(r.protocol.Describe, "frame", e.Data, e.Body)
 		made.Label = r.label(made.Text)
+		if r.drops != nil {
+			r.drops.received = made
+		}
+	case watch.Dropped, watch.Refused:
+		r.dropped(e)
+		return
 	case watch.Proposed:
 		made.Kind, made.Value = Proposed, smr.Name(e.Data)
 		r.of(e).proposals[e.Tag] = made.Value
@@ -126,6 +133,9 @@ func (r *Recorder) output(e *watch.Event) {
 	}
 	for _, f := range rd.Frames {
 		text := r.describe(r.protocol.Describe, f.Kind.String(), f.Head, f.Body)
+		if r.drops != nil {
+			r.drops.sent[hash(r.frame)] = true
+		}
 		r.emit(Event{At: e.At, Kind: Sent, Node: e.Node, Peer: f.To, Text: text, Label: r.label(text)})
 	}
 	r.decisions(e)

@@ -33,6 +33,8 @@ func (p *Printer) Sentence(line ...Event) string {
 	case Sent:
 		peers := lists.Map(line, func(e Event) string { return e.Peer.String() })
 		return fmt.Sprintf("-> %s  %s", strings.Join(peers, ", "), e.Text)
+	case Dropped:
+		return fmt.Sprintf("DROPPED %v -> %v (%s): %s", e.Node, e.Peer, e.Reason, e.Text)
 	case Proposed:
 		return fmt.Sprintf("proposes %s for its clients", list(line, named))
 	case Declined:
