@@ -150,6 +150,8 @@ const lastLines = 12
 func (k *checking) reportViolation(ctx context.Context, p smr.Protocol, c *swarm.Case, v *invariant.Violation, again string, shrink bool) error {
 	fmt.Fprintln(k.stdout)
 	k.printLabelled("VIOLATION", v.Error())
+	class := v.Invariant.Class()
+	k.printLabelled("CLASS", fmt.Sprintf("%s: %s", class, class.Explanation()))
 	fmt.Fprintf(k.stdout, "REPLAY      %s\n", again)
 	whole := again
 	if shrink {
