@@ -41,10 +41,15 @@
 //
 // A message that carries a term or ballot must not be sent until that term or ballot is
 // durable on the sender. This rule includes a candidate's own RequestVote and Prepare
-// messages. Pre-vote messages are exempt. To follow the rule, a core must build its votes,
-// promises and acknowledgements when Ready is called, and not earlier in Step, when the
-// state that they report may not be durable yet. It must base them only on state that
-// Persisted has confirmed as durable.
+// messages. Pre-vote messages are exempt. The checker cannot read messages, so a core must
+// hold back all others while its current term is not durable.
+//
+// Votes, promises and acknowledgements must wait until Persisted has confirmed the state that
+// they report. They may be sent any time later, even in a later term. A vote or promise
+// needs no record of its own once a later term is durable.
+//
+// A Ready that has records must log the current term and vote, if they have changed. A
+// candidate reports [Elected] only when its own vote is durable, if its quorum needs that vote.
 //
 // Entries may be sent before they are durable. A leader can replicate an entry while it
 // writes the entry to its own log. However, it counts itself toward the quorum only after

@@ -37,10 +37,16 @@ func (n *node) proposes(o origin) {
 		n.fail(Members, leader.id, "proposed in slot %v under %v, but cannot know the membership of that slot before it has committed slot %d", entry(o.index), ballot(o.ballot), need)
 	}
 	m, promised := n.governing(o.index).Membership, n.supporters[support{term: o.ballot}]
+	if !n.builtIn {
+		promised = promised.Union(n.passed(o.ballot, leader.id))
+	}
 	if leader == n && n.sought == o.ballot {
-		answered := n.view.answered
+		heard, answered := n.heardFrom(promised), n.view.answered
 		answered.Add(n.pos)
-		promised = n.heardFrom(promised.Intersection(answered))
+		promised = heard.Intersection(answered)
+		if n.isQuorum(electing, m, heard) && !n.isQuorum(electing, m, promised) {
+			n.fail(Contract, n.id, "proposed in slot %v under %v, but had an election message from %s; phase 1 must come first, and a promise must have the kind Election", entry(o.index), ballot(o.ballot), n.shortfall(electing, m, promised))
+		}
 	}
 	if !n.isQuorum(electing, m, promised) {
 		n.fail(Completeness, leader.id, "proposed in slot %v under %v, but heard of a durable promise from %s", entry(o.index), ballot(o.ballot), n.shortfall(electing, m, promised))

@@ -10,7 +10,8 @@ import (
 // changes neither core, and the text of its error continues a sentence that starts with the replica.
 
 // PeerAuditor is a core that can verify what it believes about a peer. The driver calls it, because no
-// event directly follows the processing of a message.
+// event directly follows the processing of a message. Only the built-in cores implement it, so it also
+// enables the rules of [ClassBuiltIn].
 type PeerAuditor interface {
 	smr.Core
 	// AuditPeer is called after a message from peer, which has the same type, is running and has never

@@ -82,6 +82,28 @@ func (b *ballots) addSupporter(p support, by int) {
 	}
 }
 
+// passed returns the replicas that may have supported a candidate in term without a record of that.
+// A replica can vote and then learn of a later term before its next Ready, so that it logs only the later
+// term. Once that is durable, it can never vote in the earlier term again, and may safely send its vote.
+func (j *Judge) passed(term uint64, candidate smr.NodeID) (s smr.Set) {
+	for _, m := range j.nodes {
+		votedForRival := slices.ContainsFunc(j.cfg.Peers, func(rival smr.NodeID) bool {
+			voters := j.supporters[support{term, rival}]
+			return rival != candidate && voters.Has(m.pos)
+		})
+		if m.highestTerm > term && !votedForRival {
+			s.Add(m.pos)
+		}
+	}
+	return s
+}
+
+// isChosenAt reports whether a quorum has durably accepted the given proposal.
+func (j *Judge) isChosenAt(at place, sum uint32) bool {
+	p := &j.all[j.places[at]]
+	return p.sum == sum && j.hasQuorum(p)
+}
+
 // held reports whether m has ever held a value durably, as a voter.
 func (j *Judge) held(m *node, index uint64, sum uint32) bool {
 	return j.of(index, func(p *proposal) bool { return p.sum == sum && p.holders.Has(m.pos) })

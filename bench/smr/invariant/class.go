@@ -41,3 +41,11 @@ func (c Class) Explanation() string {
 	}
 	return "A safety rule was broken, so data can be lost or clients can get wrong results."
 }
+
+// unusual handles a step that is legal, but that no built-in core takes. In such a core it is the first
+// sign of a bug, so it is a violation there.
+func (n *node) unusual(format string, args ...any) {
+	if n.builtIn {
+		n.fail(Convention, n.id, format, args...)
+	}
+}

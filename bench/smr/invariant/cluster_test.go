@@ -20,6 +20,7 @@ type cluster struct {
 	nodes  map[smr.NodeID]*replica
 	broken *Violation // the first one
 	serial int
+	core   smr.Core // shows the judge whether the cores are built in
 }
 
 type replica struct {
@@ -35,14 +36,14 @@ type replica struct {
 }
 
 // newCluster starts the given number of voters, and spares that make seven replicas in all.
-func newCluster(rule smr.ChangeRule, voters int, cfg smr.Config) *cluster {
+func newCluster(rule smr.ChangeRule, voters int, cfg smr.Config, core smr.Core) *cluster {
 	cfg.Peers, cfg.Reconfigures, cfg.Spares = []smr.NodeID{1, 2, 3, 4, 5, 6, 7}, rule != smr.NoChanges, 7-voters
 	cfg.MaxFrame = 4 << 10
 	if !cfg.Reconfigures {
 		cfg.Peers, cfg.Spares = cfg.Peers[:voters], 0
 	}
 	p := smr.Protocol{Changes: rule, LogMatching: rule != smr.ChangeAfterAlpha, Flexible: true}
-	c := &cluster{judge: New(p, cfg), rule: rule, cfg: cfg, nodes: map[smr.NodeID]*replica{}}
+	c := &cluster{judge: New(p, cfg), rule: rule, cfg: cfg, core: core, nodes: map[smr.NodeID]*replica{}}
 	for _, id := range cfg.Peers {
 		c.nodes[id] = &replica{status: smr.Status{First: 1}}
 		c.restart(id, 0)
@@ -54,6 +55,7 @@ func (c *cluster) tell(id smr.NodeID, e watch.Event) {
 	r := c.nodes[id]
 	r.status.Last = uint64(len(r.log))
 	e.Node, e.Life, e.Status, e.Members = id, r.life, r.status, r.claim
+	e.Core = c.core
 	if c.rule != smr.ChangeAfterAlpha {
 		e.Vote = &watch.Vote{Term: r.status.Term, To: r.vote}
 	}
@@ -201,10 +203,21 @@ type history struct {
 }
 
 // judgeAll plays each history in a new cluster in which replica 1 leads and has committed an entry.
+// It does so with built-in cores and with others, which may break conventions.
 func judgeAll(t *testing.T, rule smr.ChangeRule, cfg smr.Config, histories []history) {
+	t.Run("built-in", func(t *testing.T) { judgeCore(t, rule, cfg, builtInCore{}, histories) })
+	t.Run("third-party", func(t *testing.T) { judgeCore(t, rule, cfg, nil, histories) })
+}
+
+type builtInCore struct{ PeerAuditor }
+
+func judgeCore(t *testing.T, rule smr.ChangeRule, cfg smr.Config, core smr.Core, histories []history) {
 	for _, h := range histories {
+		if core == nil && h.want == Convention {
+			h.want = ""
+		}
 		t.Run(h.name, func(t *testing.T) {
-			c := newCluster(rule, 3, cfg)
+			c := newCluster(rule, 3, cfg, core)
 			c.elect(1, 1, 2, 3)
 			c.propose(1, 2, 3)
 			c.commit(1, 2, 3)

@@ -46,7 +46,11 @@ func (in *instance) effects() []use {
 func (p *instances) executes(n *node, e *smr.Entry) {
 	r, in := &p.replicas[n.pos], p.find(e.Instance)
 	if in == nil || !in.logged {
-		p.fail(Durability, n.id, "executed instance %v, but no replica has logged its commit", e.Instance)
+		broken := Durability
+		if in != nil && (in.chosen != nil || p.hasFastQuorum(in)) {
+			broken = Contract // It has its quorum, and only the record is missing.
+		}
+		p.fail(broken, n.id, "executed instance %v, but no replica has logged its commit", e.Instance)
 	}
 	if in.chosen == nil {
 		p.choose(n, in, in.initial)

@@ -294,8 +294,11 @@ func (p *instances) choose(n *node, in *instance, a *attributes) {
 	if a.noop {
 		return
 	}
-	if p.proposed[in.data] == 0 {
-		p.fail(OneInstanceValue, n.id, "decided instance %v with data (%v) that was never proposed or was chosen more often than proposed", in.id, in.data)
+	switch left, proposed := p.proposed[in.data]; {
+	case !proposed:
+		p.fail(OneInstanceValue, n.id, "decided instance %v with data (%v) that was never proposed", in.id, in.data)
+	case left == 0:
+		p.fail(Contract, n.id, "decided instance %v with data (%v) that was chosen more often than proposed; a proposal must become at most one entry", in.id, in.data)
 	}
 	p.proposed[in.data]--
 	p.linked(n, in)

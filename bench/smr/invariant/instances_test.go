@@ -220,7 +220,7 @@ func TestInstanceAgreement(t *testing.T) {
 			g.log(committed(1, none), 1)
 			g.apply(2, 1, "")
 		}},
-		{"one proposal in two instances", OneInstanceValue, "more often than proposed", func(g *group) {
+		{"one proposal in two instances", Contract, "more often than proposed", func(g *group) {
 			g.log(with("X", preAccepted(6, "10000")), 1)
 			g.keep(accepted(1, 0, none), 1, 2, 3)
 			g.keep(accepted(6, 0, "10000"), 1, 2, 3)

@@ -11,7 +11,7 @@ func (n *node) follows(was, is change) {
 		legal = is.Outgoing == was.Voters
 	}
 	if !legal {
-		n.fail(Members, n.id, "changed from the %v to the %v at index %v; voters may change only by entering and then leaving a joint membership", was.Membership, is.Membership, entry(is.index))
+		n.fail(Contract, n.id, "changed from the %v to the %v at index %v; voters may change only by entering and then leaving a joint membership", was.Membership, is.Membership, entry(is.index))
 	}
 }
 
@@ -27,8 +27,9 @@ func (n *node) appendsChange(at place) {
 	}
 	n.follows(was, is)
 	// Leaving a committed joint membership is the only change that any leader could make next.
+	// Safety needs this wait only for changes without a joint membership.
 	if !was.Joint() && (commit == 0 || n.written[commit-1].ballot != at.ballot) {
-		n.fail(Members, n.id, "started a membership change at index %v before it had committed an entry of %v", entry(at.index), ballot(at.ballot))
+		n.unusual("started a membership change at index %v before it had committed an entry of %v", entry(at.index), ballot(at.ballot))
 	}
 }
 

@@ -226,8 +226,11 @@ func (j *Judge) commit(n *node, e *smr.Entry) {
 		if e.Membership {
 			n.choosesMembers(e)
 		} else if v.size > 0 {
-			if j.proposed[v] == 0 {
-				j.fail(OneValue, n.id, "committed index %v as %v, which was never proposed or was chosen more often than proposed", entry(e.Index), v)
+			switch left, proposed := j.proposed[v]; {
+			case !proposed:
+				j.fail(OneValue, n.id, "committed index %v as %v, which was never proposed", entry(e.Index), v)
+			case left == 0: // The sessions would discard the repeated commands.
+				j.fail(Contract, n.id, "committed index %v as %v, which was chosen more often than proposed; a proposal must become at most one entry", entry(e.Index), v)
 			}
 			j.proposed[v]--
 		}
@@ -243,10 +246,16 @@ func (j *Judge) commit(n *node, e *smr.Entry) {
 	}
 }
 
-// leads records the leader of term and checks that there is no other.
+// hasWon reports whether a replica has been elected in term.
+func (j *Judge) hasWon(id smr.NodeID, term uint64) bool {
+	_, won := j.elected[term]
+	return won && j.leader[term] == id
+}
+
+// leads records whom an event names as the leader of term, and checks that no event has named another.
 func (j *Judge) leads(n *node, term uint64, leader smr.NodeID) {
 	if other, ok := j.leader[term]; ok && other != leader {
-		j.fail(OneLeader, n.id, "shows that both %v and %v are leaders of %v", other, leader, ballot(term))
+		j.fail(Contract, n.id, "shows that both %v and %v are leaders of %v according to the events; Following must name the replica that won the term", other, leader, ballot(term))
 	}
 	j.leader[term] = leader
 }
@@ -258,7 +267,7 @@ func (j *Judge) event(n *node, e *smr.Event) {
 		n.heard, n.sought = smr.Set{}, e.Term
 		n.view.campaign, n.view.answered = n.view.commit, smr.Set{}
 		if e.Term <= n.durableVote.term {
-			j.fail(Regression, n.id, "campaigned in %s, but had already made %v durable", j.termed(e.Term), ballot(n.durableVote.term))
+			n.unusual("campaigned in %s, but had already made %v durable", j.termed(e.Term), ballot(n.durableVote.term))
 		}
 	case smr.Elected:
 		// If the membership may change, phase 1 continues later, so rule P2c is checked for each proposal.
@@ -268,6 +277,9 @@ func (j *Judge) event(n *node, e *smr.Event) {
 		last := uint64(len(j.chosen))
 		for last > 0 && j.terms[last-1] >= e.Term {
 			last--
+		}
+		if j.hasWon(n.id, e.Term) {
+			j.fail(Contract, n.id, "reported twice that it won %v; each election needs a new term and one Elected event", ballot(e.Term))
 		}
 		if _, ok := j.elected[e.Term]; ok {
 			j.fail(OneLeader, n.id, "won %v, which had already been won", ballot(e.Term))
@@ -284,12 +296,11 @@ func (j *Judge) event(n *node, e *smr.Event) {
 			j.fail(Contract, n.id, "stepped down from %v, but last campaigned in %v", ballot(e.Term), ballot(n.sought))
 		}
 	case smr.Serving:
-		before, ok := j.elected[e.Term]
-		if !ok || j.leader[e.Term] != n.id {
-			j.fail(OneLeader, n.id, "started serving in %v, which it did not win", ballot(e.Term))
+		if !j.hasWon(n.id, e.Term) {
+			j.fail(Contract, n.id, "started serving in %v, which it did not win; Serving must follow Elected", ballot(e.Term))
 		}
-		if n.status.Commit < before {
-			j.fail(Completeness, n.id, "started serving in %v with commit index %d, but index %v was chosen before its election", ballot(e.Term), n.status.Commit, entry(before))
+		if before := j.elected[e.Term]; n.status.Commit < before {
+			j.fail(Contract, n.id, "started serving in %v with commit index %d, but index %v was chosen before its election; Serving must wait until Status.Commit covers the earlier terms", ballot(e.Term), n.status.Commit, entry(before))
 		}
 	}
 }

@@ -100,7 +100,7 @@ func (n *node) parse(index uint64, data []byte) smr.Membership {
 	}
 	m, err := smr.ParseMembership(data, len(n.nodes))
 	if err != nil {
-		n.fail(Members, n.id, "has a membership entry at index %v that is not a valid membership", entry(index))
+		n.fail(Contract, n.id, "has a membership entry at index %v that is not a valid membership", entry(index))
 	}
 	return m
 }
@@ -243,7 +243,7 @@ func (n *node) reportsMembers(r *watch.Members) {
 	case len(n.all) == 1 && n.status.Last > n.known():
 		n.skip(skipMembers)
 	default:
-		n.fail(Members, n.id, "reports the %v, but the last membership in its log, at index %v, has the %v", r.Membership, entry(last.index), last.Membership)
+		n.fail(Contract, n.id, "reports the %v, but the last membership in its log, at index %v, has the %v", r.Membership, entry(last.index), last.Membership)
 	}
 	why := ""
 	switch {
@@ -260,5 +260,5 @@ func (n *node) reportsMembers(r *watch.Members) {
 	default:
 		return
 	}
-	n.fail(Members, n.id, "reports the %v as stable, but %s", r.Membership, why)
+	n.fail(Contract, n.id, "reports the %v as stable, but %s", r.Membership, why)
 }

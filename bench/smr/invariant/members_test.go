@@ -56,9 +56,9 @@ func TestQuorumsOnAppend(t *testing.T) {
 			c.restart(1, 0)
 			c.elect(1, 3, 2)
 		}},
-		{"a learner leads", Members, "is not one of", func(c *cluster) { c.change(1, voters("123").WithLearner(4), 2, 3, 4); c.elect(4, 2, 2, 3) }},
+		{"a learner leads", Contract, "is not one of", func(c *cluster) { c.change(1, voters("123").WithLearner(4), 2, 3, 4); c.elect(4, 2, 2, 3) }},
 		{"a leader's removal is not committed", "", "", func(c *cluster) { enterJoint(c); c.change(1, voters("345")); c.elect(1, 2, 4, 5) }},
-		{"a leader's removal is committed", Members, "is not one of", func(c *cluster) {
+		{"a leader's removal is committed", Contract, "is not one of", func(c *cluster) {
 			enterJoint(c)
 			c.change(1, voters("345"), 4, 5)
 			c.commit(1)
@@ -69,13 +69,13 @@ func TestQuorumsOnAppend(t *testing.T) {
 
 func TestJointRules(t *testing.T) {
 	histories := []history{
-		{"no joint membership", Members, "entering and then leaving", func(c *cluster) { c.change(1, voters("1234")) }},
-		{"other outgoing voters", Members, "entering and then leaving", func(c *cluster) { c.change(1, voters("345", "12")) }},
-		{"leaving for other voters", Members, "entering and then leaving", func(c *cluster) { enterJoint(c); c.change(1, voters("456")) }},
-		{"two joint memberships", Members, "entering and then leaving", func(c *cluster) { enterJoint(c); c.change(1, voters("345", "345")) }},
+		{"no joint membership", Contract, "entering and then leaving", func(c *cluster) { c.change(1, voters("1234")) }},
+		{"other outgoing voters", Contract, "entering and then leaving", func(c *cluster) { c.change(1, voters("345", "12")) }},
+		{"leaving for other voters", Contract, "entering and then leaving", func(c *cluster) { enterJoint(c); c.change(1, voters("456")) }},
+		{"two joint memberships", Contract, "entering and then leaving", func(c *cluster) { enterJoint(c); c.change(1, voters("345", "345")) }},
 		{"leaving before the commit", Members, "was not committed", func(c *cluster) { c.change(1, voters("345", "123")); c.change(1, voters("345")) }},
-		{"a change before the first commit of the term", Members, "before it had committed", func(c *cluster) { c.elect(2, 2, 3); c.change(2, voters("345", "123")) }},
-		{"an invalid membership", Members, "not a valid", func(c *cluster) { c.change(1, voters("8")) }},
+		{"a change before the first commit of the term", Convention, "before it had committed", func(c *cluster) { c.elect(2, 2, 3); c.change(2, voters("345", "123")) }},
+		{"an invalid membership", Contract, "not a valid", func(c *cluster) { c.change(1, voters("8")) }},
 		{"a write drops the flag", Members, "first written", func(c *cluster) {
 			c.change(1, voters("345", "123"))
 			c.nodes[1].log[1].Membership = false
@@ -95,10 +95,10 @@ func TestReportedMembership(t *testing.T) {
 	const differs = "the last membership in its log"
 	judgeAll(t, smr.ChangeOnAppend, smr.Config{}, []history{
 		{"stable", "", "", func(c *cluster) { c.report(1, voters("123"), true); c.propose(1) }},
-		{"after an append", Members, differs, func(c *cluster) { c.report(2, voters("123"), false); c.change(1, voters("345", "123"), 2) }},
-		{"after a restart", Members, differs, func(c *cluster) { enterJoint(c); c.report(2, voters("123"), false); c.restart(2, 0) }},
-		{"after a snapshot", Members, differs, func(c *cluster) { enterJoint(c); c.report(6, voters("345"), false); c.install(1, 6) }},
-		{"after a truncation", Members, differs, func(c *cluster) {
+		{"after an append", Contract, differs, func(c *cluster) { c.report(2, voters("123"), false); c.change(1, voters("345", "123"), 2) }},
+		{"after a restart", Contract, differs, func(c *cluster) { enterJoint(c); c.report(2, voters("123"), false); c.restart(2, 0) }},
+		{"after a snapshot", Contract, differs, func(c *cluster) { enterJoint(c); c.report(6, voters("345"), false); c.install(1, 6) }},
+		{"after a truncation", Contract, differs, func(c *cluster) {
 			c.change(1, voters("345", "123"))
 			c.report(1, voters("345", "123"), false)
 			c.elect(2, 2, 3)
@@ -112,9 +112,9 @@ func TestReportedMembership(t *testing.T) {
 			c.commit(2)
 			c.install(2, 1)
 		}},
-		{"stable at a follower", Members, "not the leader", func(c *cluster) { c.report(2, voters("123"), true); c.flush(2) }},
-		{"stable while joint", Members, "is joint", func(c *cluster) { enterJoint(c); c.report(1, voters("345", "123"), true); c.flush(1) }},
-		{"stable before the commit", Members, "not committed", func(c *cluster) {
+		{"stable at a follower", Contract, "not the leader", func(c *cluster) { c.report(2, voters("123"), true); c.flush(2) }},
+		{"stable while joint", Contract, "is joint", func(c *cluster) { enterJoint(c); c.report(1, voters("345", "123"), true); c.flush(1) }},
+		{"stable before the commit", Contract, "not committed", func(c *cluster) {
 			c.report(1, voters("123").WithLearner(4), true)
 			c.change(1, voters("123").WithLearner(4))
 		}},
@@ -165,8 +165,8 @@ func TestAlpha(t *testing.T) {
 		{"no phase 1 with the new voters", Completeness, "only [n1 n2 n3 n4]", func(c *cluster) { closeGap(c); c.promise(1, 1, 4); c.propose(1) }},
 		{"the old voters elect too late", OneLeader, "voters {n4 n5 n6}", func(c *cluster) { closeGap(c); c.elect(2, 2, 3) }},
 		{"a former voter leads", "", "", func(c *cluster) { closeGap(c); c.elect(2, 2, 4, 5) }},
-		{"a spare leads", Members, "is not one of", func(c *cluster) { c.elect(7, 2, 2, 3) }},
-		{"acceptances replace promises", Completeness, "only [n1 n2 n3]", func(c *cluster) {
+		{"a spare leads", Contract, "is not one of", func(c *cluster) { c.elect(7, 2, 2, 3) }},
+		{"acceptances replace promises", Contract, "only [n1 n2 n3]", func(c *cluster) {
 			closeGap(c)
 			c.tell(1, watch.Event{Kind: watch.Received, Peer: 4})
 			c.tell(1, watch.Event{Kind: watch.Received, Peer: 5})
@@ -183,7 +183,7 @@ func TestAlpha(t *testing.T) {
 			c.promise(2, 2, 5)
 			c.propose(2)
 		}},
-		{"stable before it is in force", Members, "not in force", func(c *cluster) {
+		{"stable before it is in force", Contract, "not in force", func(c *cluster) {
 			c.change(1, voters("124"), 2)
 			c.report(1, voters("124"), true)
 			c.commit(1)

@@ -9,10 +9,11 @@ import (
 // node is the judge's view of one replica, across all its incarnations.
 type node struct {
 	*Judge
-	id     smr.NodeID
-	pos    int
-	votes  bool // the core implements smr.Voter
-	status smr.Status
+	id      smr.NodeID
+	pos     int
+	votes   bool // the core implements smr.Voter
+	builtIn bool // the core implements PeerAuditor
+	status  smr.Status
 
 	life      int
 	started   bool
@@ -32,6 +33,8 @@ type node struct {
 	unsure       []written    // what was pending when the last incarnation ended; the log may have kept it
 	durableVote  loggedVote   // as of the last durable Ready
 	pendingVotes []loggedVote // not yet known to be durable, in order of Number
+	highestTerm  uint64       // the highest term or ballot that it made durable before any loss of its log
+	sentTerm     uint64       // its term or ballot when it last sent a message
 	lastDurable  uint64       // Status.Durable after the last Ready
 	checked      uint64       // Status.Durable has been verified up to here
 	sought       uint64       // the term or ballot of its last campaign
@@ -71,6 +74,7 @@ func (n *node) tell(e *watch.Event) {
 	switch e.Kind {
 	case watch.Created:
 		n.begin(e.Life)
+		_, n.builtIn = smr.As[PeerAuditor](e.Core)
 	case watch.Wiped: // Earlier durable state no longer binds this replica.
 		n.lost = true
 		n.durable, n.pending, n.unsure = n.durable[:0], n.pending[:0], n.unsure[:0]
@@ -150,13 +154,16 @@ func (n *node) restored(index uint64) {
 func (n *node) returned(e *watch.Event) {
 	st := &n.status
 	if st.Term < n.durableVote.term && n.hasLeader { // In a leaderless protocol, Term is the highest ballot of many slots.
+		if n.sentTerm <= st.Term { // No peer can rely on the lost term.
+			n.fail(Contract, n.id, "restarted in %s, but its records of %v were durable; a Ready with records must log a new term, and Replay must restore it", n.termed(st.Term), ballot(n.durableVote.term))
+		}
 		n.fail(Regression, n.id, "restarted in %s, but %v was durable", n.termed(st.Term), ballot(n.durableVote.term))
 	}
 	if st.Durable < n.lastDurable && n.partial == nil {
 		n.fail(Regression, n.id, "restarted with entries up to index %d, but index %v was durable", st.Durable, entry(n.lastDurable))
 	}
 	if v := e.Vote; n.votes && v.Term == n.durableVote.term && n.durableVote.vote != smr.None && v.To != n.durableVote.vote {
-		n.fail(Regression, n.id, "voted for %v in %v, but reports a vote for %v after a restart", n.durableVote.vote, ballot(v.Term), v.To)
+		n.regresses(n.hasWon(v.To, v.Term), "voted for %v in %v, but reports a vote for %v after a restart", n.durableVote.vote, ballot(v.Term), v.To)
 	}
 	n.keptPromises(e)
 	// The log may have kept writes that Persisted had not yet confirmed.
@@ -194,7 +201,7 @@ func (n *node) returned(e *watch.Event) {
 		case !ok:
 			n.fail(Regression, n.id, "lost index %v of %v in a restart, although it was durable", entry(i), ballot(was.ballot))
 		case is.ballot < was.ballot && !n.protocol.LogMatching:
-			n.fail(Regression, n.id, "had index %v durable under %v, but recovered it under %v", entry(i), ballot(was.ballot), ballot(is.ballot))
+			n.regresses(n.isChosenAt(place{i, is.ballot}, is.sum), "had index %v durable under %v, but recovered it under %v", entry(i), ballot(was.ballot), ballot(is.ballot))
 		case is.ballot == was.ballot && is.sum != was.sum:
 			n.fail(Regression, n.id, "recovered a different entry at index %v of %v", entry(i), ballot(is.ballot))
 		}
@@ -212,6 +219,15 @@ func (n *node) returned(e *watch.Event) {
 		}
 	}
 	n.written = append(n.written[:0], n.durable...)
+}
+
+// regresses handles a replica that replaces a vote or an accepted proposal. That is safe only if the
+// replacement is already decided: the winner of the term, or the proposal that a quorum has chosen.
+func (n *node) regresses(decided bool, format string, args ...any) {
+	if !decided {
+		n.fail(Regression, n.id, format, args...)
+	}
+	n.unusual(format, args...)
 }
 
 func (n *node) persisted(number uint64) {
@@ -248,6 +264,7 @@ func (n *node) accepted(proposal int32) {
 func (n *node) countVote(s *loggedVote) {
 	if !n.lost && n.hasLeader {
 		n.addSupporter(support{s.term, s.vote}, n.pos)
+		n.highestTerm = max(n.highestTerm, s.term)
 	}
 }
 
@@ -270,6 +287,9 @@ func (n *node) says(e *watch.Event) {
 	}
 	n.honest()
 	n.checkTermDurable(rd)
+	if len(rd.Frames) > 0 {
+		n.sentTerm = n.status.Term
+	}
 	for _, d := range rd.Decided {
 		n.decided(d)
 	}
@@ -300,6 +320,8 @@ func (n *node) says(e *watch.Event) {
 func (n *node) monotonic(was *smr.Status) {
 	st := &n.status
 	switch {
+	case st.Term < was.Term && (!n.hasLeader || st.Term >= n.durableVote.term):
+		n.fail(Contract, n.id, "went back from %v to %s; Status.Term must not decrease within an incarnation", ballot(was.Term), n.termed(st.Term))
 	case st.Term < was.Term:
 		n.fail(Regression, n.id, "went back from %v to %s", ballot(was.Term), n.termed(st.Term))
 	case st.Commit < was.Commit:
@@ -319,7 +341,7 @@ func (n *node) logs(e *watch.Event) {
 			before = n.pendingVotes[k-1]
 		}
 		if before.term == logged.term && before.vote != smr.None && before.vote != logged.vote {
-			n.fail(Regression, n.id, "voted for %v in %v after voting for %v", logged.vote, ballot(logged.term), before.vote)
+			n.regresses(n.hasWon(logged.vote, logged.term), "voted for %v in %v after voting for %v", logged.vote, ballot(logged.term), before.vote)
 		}
 	}
 	if !n.hasLeader {
@@ -335,7 +357,7 @@ func (n *node) logs(e *watch.Event) {
 			n.fail(Contract, n.id, "logged index %v with data that does not match its checksum %08x", entry(s.Index), s.Sum)
 		}
 		if was := grown(&n.written, s.Index).ballot; s.Ballot < was && !n.protocol.LogMatching {
-			n.fail(Regression, n.id, "accepted slot %v under %v after accepting it under the higher %v", entry(s.Index), ballot(s.Ballot), ballot(was))
+			n.regresses(n.isChosenAt(place{s.Index, s.Ballot}, s.Sum), "accepted slot %v under %v after accepting it under the higher %v", entry(s.Index), ballot(s.Ballot), ballot(was))
 		}
 		id := n.write(n, s)
 		if !n.protocol.LogMatching && s.Ballot < logged.term && s.Ballot != grown(&n.written, s.Index).ballot {
@@ -384,6 +406,13 @@ func (n *node) commits(e *smr.Entry) {
 		n.fail(Contract, n.id, "committed index %v directly after index %d; Ready.Committed must have no gaps or repeats", entry(e.Index), n.committed)
 	}
 	n.committed = e.Index
+	if v := valueOf(e.Data); v.sum != e.Sum {
+		broken := OneValue
+		if _, proposed := n.proposed[v]; proposed && e.Sum == 0 {
+			broken = Contract // The data is intact, and the core has not set Entry.Sum.
+		}
+		n.fail(broken, n.id, "committed index %v with data that does not match its checksum %08x", entry(e.Index), e.Sum)
+	}
 	if !n.started {
 		n.recovered(e)
 	}
@@ -394,9 +423,6 @@ func (n *node) commits(e *smr.Entry) {
 		n.fail(Contract, n.id, "committed index %v with an instance, but the protocol has no partial order", entry(e.Index))
 	default:
 		n.commit(n, e)
-	}
-	if window.Sum(e.Data) != e.Sum {
-		n.fail(OneValue, n.id, "committed index %v with data that does not match its checksum %08x", entry(e.Index), e.Sum)
 	}
 	if e.Tag != 0 {
 		n.commitsTag(e)

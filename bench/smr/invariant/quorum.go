@@ -2,6 +2,7 @@ package invariant
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -111,26 +112,39 @@ func (j *Judge) quorum(n *node, index uint64, v value) {
 	j.fail(Durability, n.id, "committed index %v, but in a single term or ballot it was durably accepted by %s", entry(index), j.shortfall(replicating, m, accepted))
 }
 
-// elects checks that a new leader has a quorum of votes or promises, and returns their senders.
+// elects checks that a new leader has a quorum of votes or promises, and returns their possible senders.
 func (j *Judge) elects(n *node, term uint64) smr.Set {
 	p := support{term: term}
 	if n.votes {
 		p.to = n.id
 	}
-	by := n.heardFrom(j.supporters[p])
+	logged := n.heardFrom(j.supporters[p])
+	by := logged.Union(n.heardFrom(j.passed(term, n.id)))
+	withOwn := by
+	if n.sought == term && !n.lost {
+		withOwn.Add(n.pos)
+	}
 	candidates := n.electing(term)
-	won := false
-	for _, c := range candidates {
-		if j.isQuorum(electing, c.Membership, by) {
-			if won = true; n.mayLead(c) {
-				return by
-			}
-		}
+	hasQuorum := func(s smr.Set) bool {
+		return slices.ContainsFunc(candidates, func(c change) bool { return j.isQuorum(electing, c.Membership, s) })
 	}
-	m := candidates[len(candidates)-1].Membership
-	if won {
-		j.fail(Members, n.id, "became leader of %v, but is not one of the %v", ballot(term), m)
+	wins := func(s smr.Set) bool {
+		return slices.ContainsFunc(candidates, func(c change) bool { return j.isQuorum(electing, c.Membership, s) && n.mayLead(c) })
 	}
-	j.fail(OneLeader, n.id, "became leader of %v, but heard of a durable vote or promise from %s", ballot(term), j.shortfall(electing, m, by))
+	const lacksVotes = "became leader of %v, but heard of a durable vote or promise from %s"
+	switch m := candidates[len(candidates)-1].Membership; {
+	case wins(logged):
+	case wins(by):
+		n.unusual(lacksVotes, ballot(term), j.shortfall(electing, m, logged))
+	case hasQuorum(by):
+		j.fail(Contract, n.id, "became leader of %v, but is not one of the %v", ballot(term), m)
+	case n.durableVote.term < term && hasQuorum(withOwn):
+		j.fail(Contract, n.id, "became leader of %v before its own vote was durable; Elected must wait for Persisted", ballot(term))
+	default:
+		j.fail(OneLeader, n.id, lacksVotes, ballot(term), j.shortfall(electing, m, by))
+	}
+	if n.builtIn {
+		return logged
+	}
 	return by
 }

@@ -77,7 +77,7 @@ func (n *node) confirmed(e *watch.Event, q *readRequest) {
 		}
 	}
 	if !n.BlocksElections(members.Membership, confirmers) {
-		n.fail(FreshReads, n.id, "granted read request %d of %.3f ms, but only %v can have confirmed its leadership since then", q.tag, float64(q.at)/1e6, confirmers.IDs())
+		n.fail(Contract, n.id, "granted read request %d of %.3f ms, but only %v can have confirmed its leadership since then; without leases, a read index needs a round of messages", q.tag, float64(q.at)/1e6, confirmers.IDs())
 	}
 }
 

@@ -1,6 +1,8 @@
 package smrtest
 
 import (
+	"fmt"
+
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
 	"github.com/consbench/consbench/bench/smr/watch"
@@ -29,7 +31,7 @@ func (w *World) tell(e *watch.Event) {
 	}
 	if w.err == nil {
 		if v := w.judge.Tell(e); v != nil {
-			w.err = v
+			w.err = fmt.Errorf("%w\n%s", v, v.Invariant.Class().Explanation())
 		}
 	}
 	if w.err == nil && e.Kind == watch.Output && w.opts.script != nil {

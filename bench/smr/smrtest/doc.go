@@ -62,8 +62,8 @@
 //     derives from the log. Only voters become leaders, or replicas that may be needed to
 //     complete a change: former voters, and those that a candidate has asked for a vote.
 //     Each replica reports the membership that its log holds. With joint
-//     consensus, a leader makes one change at a time, and only after it has committed an entry of
-//     its term. With α, it proposes in a slot only after phase 1 in the membership of that slot.
+//     consensus, a leader makes one change at a time. With α, it proposes in a slot only
+//     after phase 1 in the membership of that slot.
 //   - Owned slots, for protocols that set smr.Protocol.OwnedSlots. Only the owner proposes a value
 //     in a slot, and a no-op never replaces a value that a quorum has accepted.
 //   - Partial order, in place of one value per slot for protocols that set smr.Protocol.PartialOrder.
@@ -74,6 +74,8 @@
 //     a durable term or entry survives a restart.
 //   - The contract of package smr, including its ordering rules and size limits. For
 //     example, each Tag appears only once in Committed or Lost.
+//
+// A violation says whether the broken rule concerns safety or only the contract.
 //
 // The suite also tests that no message is sent before the state it reports is durable. It
 // crashes the sender immediately after the send and discards unsynced records, which makes

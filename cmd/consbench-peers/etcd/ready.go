@@ -77,12 +77,9 @@ func (c *core) Ready(now smr.Time, rd *smr.Ready) {
 func (c *core) sendResponses(now smr.Time) {
 	for len(c.responses) > 0 && c.responses[0].number <= c.synced {
 		for _, m := range c.responses[0].messages {
-			switch {
-			case m.To == uint64(c.cfg.ID):
+			if m.To == uint64(c.cfg.ID) {
 				c.step(now, m)
-			case m.Type == pb.MsgVoteResp && m.Term < c.hard.Term:
-				// The log may have skipped this term, and then has no record of the vote.
-			default:
+			} else {
 				c.frames = append(c.frames, m)
 			}
 		}
@@ -183,6 +180,9 @@ func (c *core) sync(rd *smr.Ready, m *pb.Message) {
 	}
 }
 
+// termIsDurable reports whether the log has confirmed the current term.
+func (c *core) termIsDurable() bool { return c.hard.Term == c.written.Term && c.termAt <= c.synced }
+
 // send requests snapshots for peers that need one. If the current term is durable, it also encodes the
 // queued messages as frames.
 func (c *core) send(rd *smr.Ready) {
@@ -191,7 +191,7 @@ func (c *core) send(rd *smr.Ready) {
 			rd.SnapshotTo = append(rd.SnapshotTo, c.cfg.Peers[i])
 		}
 	}
-	if c.hard.Term != c.written.Term || c.termAt > c.synced {
+	if !c.termIsDurable() {
 		return
 	}
 	for i := range c.frames {
