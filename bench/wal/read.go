@@ -16,6 +16,7 @@ type reader struct {
 	id       uint32
 	segments []uint64 // ascending
 	heads    []head   // of the segments
+	detached []uint64 // obsolete segments, which a gap separates from the others
 
 	stream  stream // reads segments[i:] ahead; nil after leave
 	i       int    // the position of the current segment in segments

@@ -141,7 +141,10 @@ func (d *Disk) begin(r *reader, e end, snapshots []uint64) error {
 	} else {
 		d.base = baseline{segment: r.segments[e.base]}
 	}
-	later := len(snapshots) > 0 || len(r.segments) == 0
+	later := len(snapshots) > 0 || len(r.segments) <= 1
+	for _, n := range r.detached {
+		d.segments = append(d.segments, extent{segment: n, entry: true}) // to be removed
+	}
 	for i, n := range r.segments {
 		f := fileID{segmentFile, n}
 		switch {
@@ -150,9 +153,6 @@ func (d *Disk) begin(r *reader, e end, snapshots []uint64) error {
 			continue
 		case n > segment:
 			later = true
-			if err := d.store.remove(f); err != nil {
-				return err
-			}
 			continue
 		}
 		x := extent{segment: n, written: e.cut.offset(), synced: e.cut.offset(), entry: true}
@@ -171,6 +171,9 @@ func (d *Disk) begin(r *reader, e end, snapshots []uint64) error {
 		}
 		d.segments = append(d.segments, x)
 	}
+	if err := d.removeAfter(segment, r.segments); err != nil {
+		return err
+	}
 	if later { // A file was created or removed, or a killed process may have left a directory entry unsynced.
 		if err := d.store.syncDir(); err != nil {
 			return err
@@ -179,6 +182,20 @@ func (d *Disk) begin(r *reader, e end, snapshots []uint64) error {
 	d.ready = segment
 	d.durable = mark{end: d.next, linear: d.linear}
 	return d.store.record(d.allocation(segment))
+}
+
+// removeAfter removes the segments that follow last. A crash must not leave a gap, which would look like
+// a lost segment. It therefore starts at the end, and first makes any previous removal durable.
+func (d *Disk) removeAfter(last uint64, segments []uint64) error {
+	for i := len(segments) - 1; i >= 0 && segments[i] > last; i-- {
+		if err := d.store.syncDir(); err != nil {
+			return err
+		}
+		if err := d.store.remove(fileID{segmentFile, segments[i]}); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // allocation returns what can be promised about the lengths of the segments, once recovery has

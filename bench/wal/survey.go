@@ -1,6 +1,9 @@
 package wal
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // head summarizes the first bytes of a segment, which are enough to find where replay
 // starts.
@@ -52,12 +55,14 @@ func survey(st store) (r reader, snapshots, other []uint64, err error) {
 			other = append(other, f.n)
 		}
 	}
-	// Segments before a gap are left over from an interrupted removal.
+	// Segments before a gap are left over from an interrupted removal. Removals may reach the device
+	// in any order, so more obsolete segments may lie between the gap and the checkpoint.
 	for i := len(r.segments) - 1; i > 0; i-- {
 		if r.segments[i-1]+1 != r.segments[i] {
-			if r.heads[i].flags&flagBaseline == 0 {
+			if !slices.ContainsFunc(r.heads[i:], func(h head) bool { return h.flags&flagBaseline != 0 }) {
 				return r, nil, nil, &RotError{st.name(fileID{segmentFile, r.segments[i] - 1}), 0, "the segment is missing"}
 			}
+			r.detached = r.segments[:i]
 			r.segments, r.heads = r.segments[i:], r.heads[i:]
 			break
 		}
