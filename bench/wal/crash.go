@@ -91,86 +91,34 @@ func (d *Disk) corrupt(seed uint64) error {
 	panic("wal: the byte to corrupt is beyond the durable data")
 }
 
-// Crash implements [Log]. It erases data that was written but not synced, as if it had only
-// been in the page cache, and evicts the synced data from that cache. A sync that has
-// completed but has not been observed yet counts as not done.
+// Crash implements [Log]. A simulated device decides by itself what survives. On real files, Crash
+// erases unsynced data and evicts the rest from the page cache. There, a sync that has completed but
+// has not been observed yet counts as not done.
 func (d *Disk) Crash(now smr.Time) {
 	if d.dev.virtual() {
 		d.advance(now)
 	}
 	d.dev.halt()
-	if !d.lost {
+	if files, simulated := d.store.(*pageCache); simulated {
+		d.crashSimulated(now, files)
+	} else if !d.lost {
 		d.fail(d.erase())
 		d.store.evict()
 	}
 	d.next = 0 // This prevents appending and sealing until Recover.
 }
 
-// erase removes from the files everything that a power failure would lose.
-func (d *Disk) erase() error {
-	if d.flying {
-		for _, o := range d.fly.ops[d.fly.settled:] {
-			if o.kind == opWrite {
-				d.note(&o)
-			}
-		}
+func (d *Disk) crashSimulated(now smr.Time, files *pageCache) {
+	kinds := d.crashes
+	seed := d.seed
+	if d.tear != nil && d.opts.Policy != Off {
+		kinds.Torn = 1
+		seed ^= d.tear.Seed
 	}
-	var unsynced int64
-	for _, e := range d.segments {
-		if e.entry { // its name is durable
-			unsynced += e.written - e.synced
-		}
+	if mutant.Enabled && files.dirty() && mutant.Strike(mutant.LogUnsynced) {
+		kinds.Killed = 1
 	}
-	keep := tear{rest: 0}
-	if mutant.Enabled && unsynced > 0 && mutant.Strike(mutant.LogUnsynced) {
-		keep.rest = unsynced
-	} else if d.tear != nil && d.opts.Policy != Off {
-		keep = newTear(d.tear.Seed^uint64(d.durable.end), unsynced)
-	}
-	files, err := d.store.list()
-	if err != nil {
-		return err
-	}
-	for _, f := range files {
-		e := d.extent(f)
-		segmentSurvives := e != nil && (e.entry || keep.name())
-		switch {
-		case segmentSurvives:
-			var before []byte
-			before, err = d.before(*e)
-			if err == nil {
-				err = keep.apply(d.store, f, *e, before)
-			}
-			if d.opts.Groups > 1 && e.written > e.synced {
-				keep = tear{} // Epochs rely on the fact that a segment is synced before the next one is written.
-			}
-		case f.kind == snapshotFile && d.durableSnapshot(f.n), f.kind == segmentFile && f.n < d.base.segment:
-		default:
-			err = d.store.remove(f)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// before returns the previous contents of the unsynced part of a segment. Segment files are
-// reused, so it takes the bytes at the same offset in the oldest segment, if there is one.
-func (d *Disk) before(e extent) ([]byte, error) {
-	was := make([]byte, e.written-e.synced)
-	old := fileID{segmentFile, d.segments[0].segment}
-	if len(was) == 0 || old.n == e.segment {
-		return was, nil
-	}
-	data, err := d.store.load(old, e.synced)
-	copy(was, data)
-	return was, err
-}
-
-// durableSnapshot reports whether a snapshot's directory entry survives a crash.
-func (d *Disk) durableSnapshot(index uint64) bool {
-	return d.opts.Policy != Off && index <= d.saved
+	d.crashFiles(files, kinds, rand.New(rand.NewPCG(seed, uint64(now))))
 }
 
 // seal prepares a clean shutdown. It syncs all records and then writes a frame that marks

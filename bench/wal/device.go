@@ -270,10 +270,8 @@ func (d *simDevice) halt() {
 	for i := range d.lanes {
 		l := &d.lanes[i]
 		if l.done < len(l.ops) && l.err == nil && l.ops[l.done].kind == opWrite {
-			for j := l.done; j < len(l.ops); j++ { // The write is in the page cache, so a torn crash may keep it.
-				if o := &l.ops[j]; o.kind == opWrite && d.fault.refuse(o) == nil {
-					_ = perform(d.store, o)
-				}
+			if o := &l.ops[l.done]; d.fault.refuse(o) == nil {
+				_ = perform(d.store, o) // The write is in the page cache, so a torn crash may keep it.
 			}
 		}
 		*l = simLane{}

@@ -43,6 +43,7 @@ type Disk struct {
 
 	fault   impairment // the active faults, which dev has a copy of
 	tear    *Fault     // the Torn fault, if it is active
+	crashes Crashes    // how a simulated device crashes
 	rotten  []uint64   // segments in which a bit was flipped
 	lost    bool       // the Lose fault has removed the files; Recover reports and clears it
 	closed  bool       // Close was called, so the log cannot be recovered
@@ -94,9 +95,10 @@ func NewSimulated(o Options, m Model) *Disk {
 	if o.Segment == 0 {
 		o.Segment = 1 << 20
 	}
-	s := newMemStore()
-	s.piece = o.Limits.ReadChunk
-	return newDisk(o, s, newSimDevice(s, m), uint32(m.Seed))
+	s := newPageCache(o.Limits.ReadChunk)
+	d := newDisk(o, s, newSimDevice(s, m), uint32(m.Seed))
+	d.crashes = m.Crashes
+	return d
 }
 
 // Open opens the log in dir and creates the directory if necessary. It returns an error if
@@ -214,9 +216,9 @@ func (d *Disk) roll() {
 	d.key = d.keyOf(d.next.segment())
 }
 
-// advance processes completed operations and submits pending ones.
+// advance processes completed operations and submits pending ones. It does nothing after a crash.
 func (d *Disk) advance(now smr.Time) {
-	for again := true; again && d.err == nil; {
+	for again := true; again && d.err == nil && d.next != 0; {
 		again = d.settleLog(now)
 		again = d.settleHouse(now) || again
 		if d.err == nil {

@@ -62,9 +62,10 @@ var streamFile = fileID{scratchFile, 0}
 // until [LargeLog.SaveLarge] completes it. A Stream has its own queue on the device, so neither commits
 // nor new segments wait for it.
 type Stream struct {
-	disk     *Disk // nil in a shared log, which only collects parts until SaveLarge
-	parts    image // what was written since Begin, if disk is nil
-	partSize int   // the limit for each of parts, in bytes
+	disk     *Disk   // nil in a shared log, which only collects parts until SaveLarge
+	parts    image   // what was written since Begin, if disk is nil
+	partSize int     // the limit for each of parts, in bytes
+	audited  *digest // of what was written since Begin; nil without [Audit]
 
 	fill, fly []byte // the bytes that wait for the device, and those that it is writing
 	length    int64  // the bytes passed to Write
@@ -95,6 +96,9 @@ func (s *Stream) Discard(now smr.Time) { s.restart(now, false) }
 
 func (s *Stream) restart(now smr.Time, create bool) {
 	s.parts = nil
+	if s.audited != nil {
+		*s.audited = digest{}
+	}
 	if s.disk != nil {
 		s.reset(create)
 		s.disk.advance(now)
@@ -123,6 +127,9 @@ func (s *Stream) Room() int {
 
 // Write appends a copy of part to the snapshot. It may exceed Room.
 func (s *Stream) Write(now smr.Time, part []byte) {
+	if s.audited != nil {
+		s.audited.write(part)
+	}
 	if s.disk == nil {
 		s.parts = slices.AppendSeq(s.parts, slices.Chunk(slices.Clone(part), s.partSize))
 		return

@@ -111,7 +111,7 @@ var devices = []struct {
 	{"memory", func(_ *testing.T, seed uint64, _ Policy) (Log, bells) { return NewMemory(smr.Time(seed % 3 * 7)), nil }},
 	{"simulated", func(_ *testing.T, seed uint64, p Policy) (Log, bells) {
 		d := NewSimulated(Options{Policy: p, Segment: 16 << 10}, Model{Sync: smr.Time(seed % 3 * 7), Jitter: smr.Time(seed % 4 * 3), Bandwidth: int64(seed%2) * 1e13, Seed: seed})
-		d.store.(*memStore).piece = int(seed%5) * 1000 // 0: whole files
+		d.store.(*pageCache).piece = int(seed%5) * 1000 // 0: whole files
 		return d, nil
 	}},
 	{"disk", func(t *testing.T, seed uint64, p Policy) (Log, bells) {
@@ -167,7 +167,7 @@ func againstModel(t *testing.T, log Log, seed uint64, steps int, tears bool) {
 			m, snapshot = model{}, 0
 		}
 		// A snapshot that is renamed already may turn out to be durable.
-		if !m.allows(got, torn) || index != snapshot {
+		if !m.allows(got, torn) || index < snapshot || index > asked {
 			t.Fatalf("seed %d step %d: recovered snapshot %d and %d records, want snapshot %d and %d (%d Readys not durable, torn %v)", seed, step, index, len(got), snapshot, len(m.kept), len(m.pending), torn)
 		}
 		if !torn && !rec.Lost && rec.Bytes != durable {

@@ -46,7 +46,7 @@ func writeAll(t *testing.T, n, synced int, segment int64, seed uint64, text func
 		}
 		d.durable = known // later records must not claim that this one was synced
 	}
-	w.files = d.store.(*memStore).files
+	w.files = d.store.(*pageCache).files
 	return w
 }
 

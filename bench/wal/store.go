@@ -77,22 +77,16 @@ type piece struct {
 	last  bool // of its file
 }
 
-// memStore keeps files in memory, for simulated devices.
+// memStore keeps files in memory. A [pageCache] adds what a power failure does to them.
 type memStore struct {
 	files map[fileID][]byte
-	spare [][]byte
 	piece int // bytes of a piece of a stream; 0 = whole files
 }
 
 func newMemStore() *memStore { return &memStore{files: map[fileID][]byte{}} }
 
 func (s *memStore) create(f fileID, _ int64) error {
-	var b []byte
-	if n := len(s.spare); n > 0 && f.kind == segmentFile {
-		b = s.spare[n-1]
-		s.spare = s.spare[:n-1]
-	}
-	s.files[f] = b
+	s.files[f] = nil
 	return nil
 }
 
@@ -101,6 +95,12 @@ func (s *memStore) write(f fileID, off int64, data []byte) error {
 	if !ok {
 		return fs.ErrNotExist
 	}
+	s.files[f] = writeAt(b, off, data)
+	return nil
+}
+
+// writeAt copies data to an offset in b, which it extends with zeros as needed.
+func writeAt(b []byte, off int64, data []byte) []byte {
 	if grow := int(off) + len(data) - len(b); grow > 0 {
 		end := len(b)
 		b = slices.Grow(b, grow)[:end+grow]
@@ -109,8 +109,7 @@ func (s *memStore) write(f fileID, off int64, data []byte) error {
 		}
 	}
 	copy(b[off:], data)
-	s.files[f] = b
-	return nil
+	return b
 }
 
 func (s *memStore) rename(from, to fileID) error {
@@ -124,9 +123,6 @@ func (s *memStore) rename(from, to fileID) error {
 }
 
 func (s *memStore) remove(f fileID) error {
-	if b, ok := s.files[f]; ok && f.kind == segmentFile {
-		s.spare = append(s.spare, b)
-	}
 	delete(s.files, f)
 	return nil
 }

@@ -145,6 +145,10 @@ func (c *Cluster) openLogs() (err error) {
 		if n.log, err = c.opts.Storage.Open(logs); err != nil {
 			return err
 		}
+		if testing := c.opts.Storage.Testing; testing.Audit {
+			n.log = wal.Audit(n.log, logs.Groups, core.Seed<<8+uint64(n.id), func(err error) { c.Failed(n.id, err) })
+			n.disk.torn = testing.Crashes != wal.Crashes{}
+		}
 		cluster.RecordSyncs(n.recorded, n.log, c.opts.Measured, c.driver.Now)
 	}
 	return nil
