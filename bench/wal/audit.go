@@ -89,8 +89,13 @@ func (a *audit) fail(err error) {
 func (a *audit) Group(i int) GroupLog { return a.groups[i] }
 
 func (a *audit) Advance(now smr.Time, progressed func(int)) (smr.Time, error) {
+	shared, ok := a.Store.(*diskMux)
+	mayReclaim := ok && idle(shared.log) && shared.jobs.Len() == 0
 	next, err := a.Store.Advance(now, progressed)
 	a.checkFailure(err)
+	if mayReclaim && next == smr.Never && idle(shared.log) && a.rng.IntN(16*len(a.groups)) == 0 {
+		a.fail(checkReclaimed(shared))
+	}
 	return next, err
 }
 

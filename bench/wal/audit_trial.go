@@ -134,30 +134,3 @@ func (d *auditedDisk) recover(files *pageCache) ([]groupDigests, Recovery, error
 	}
 	return states, recovery, checkObsolete(log)
 }
-
-// checkObsolete returns an error if the device is idle although it has files that no recovery needs.
-func checkObsolete(log *Disk) error {
-	if log.err != nil || log.fault.stalled || log.dev.next() != smr.Never {
-		return nil
-	}
-	r, snapshots, _, err := survey(log.store)
-	if err != nil {
-		return err
-	}
-	needed := 1 // checkpoints
-	if log.opts.Groups > 1 {
-		needed = 2
-	}
-	obsolete := len(r.detached)
-	for _, h := range slices.Backward(r.heads) {
-		if needed == 0 {
-			obsolete++
-		} else if h.flags&flagBaseline != 0 {
-			needed--
-		}
-	}
-	if obsolete > 0 || len(snapshots) > 1 {
-		return fmt.Errorf("the log does not remove obsolete files (segments: %d, snapshots: %d)", obsolete, max(len(snapshots)-1, 0))
-	}
-	return nil
-}

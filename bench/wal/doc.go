@@ -166,11 +166,16 @@
 //
 // # Crashes
 //
-// Crash simulates a power failure, also on real files. It replaces all unsynced data with
+// A simulated device decides what survives Crash from the operations that it has seen. By
+// default, a power failure loses all unsynced writes and new names. With the [Torn] fault,
+// each unsynced sector and each unsynced change to the directory survives independently, so
+// removed files can return. [Crashes] adds crashes of the process alone, which keep the page
+// cache, and crashes during recovery. [Audit] checks each recovery against what the log had
+// reported as durable.
+//
+// On real files, Crash only emulates a power failure. It replaces all unsynced data with
 // the contents of an earlier segment and evicts the files from the page cache. With the
-// [Torn] fault, some unsynced data survives: either a prefix of it, or a random set of its
-// sectors and possibly the directory entry of a new segment. In contrast, a killed process
-// loses nothing that had reached the kernel, and can open the directory again.
+// [Torn] fault, a prefix or a random set of the unsynced sectors survives.
 //
 // # Recovery
 //

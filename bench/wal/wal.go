@@ -147,7 +147,7 @@ const (
 	Fail                     // Syncs fail with ErrSync.
 	Corrupt                  // One bit of a durable record flips immediately.
 	Lose                     // The entire log is erased immediately, and the device fails until Recover.
-	Torn                     // A crash keeps some unsynced data: a prefix, or a random set of 512-byte sectors.
+	Torn                     // A crash keeps a random part of the unsynced data.
 )
 
 var faultNames = []string{"stall", "slow", "full", "fail", "corrupt", "lose", "torn"}
