@@ -66,7 +66,7 @@ func (k *checking) single(ctx context.Context, chosen []smr.Protocol) error {
 	var errs []error
 	for i, p := range chosen {
 		k.waiting = len(chosen) - i - 1
-		errs = append(errs, k.one(ctx, p, swarm.CaseOf(ctx, p, k.seed), replayLine(p, k.seed), k.shrink))
+		errs = append(errs, k.one(ctx, p, swarm.Draw(p, k.seed), replayLine(p, k.seed), k.shrink))
 	}
 	return worst(errs)
 }

@@ -10,6 +10,8 @@ type Share struct {
 	// Retained accounts for the committed entries that the core keeps for lagging peers. Its limit
 	// replaces Config.Retain.
 	Retained Account
+	// Group is the number of the group, counted from 0.
+	Group int
 }
 
 // Budget is what the groups of a node may still send to one peer in the current iteration.

@@ -33,6 +33,7 @@ type node struct {
 
 	current     *replica.Host // nil while it is down
 	port        netsim.Port
+	connections *connectedPort // nil unless Options.Connections is set
 	incarnation int
 	paused      bool
 	durable     uint64 // bytes of the log that were durable at the last crash
@@ -202,6 +203,11 @@ func (c *Cluster) open(n *node) (err error) {
 		Commands: n.box, Clients: n.clients,
 		Clock: c.clock(n), CPU: n.cpu, Measured: c.opts.Measured, Digests: c.Digests(),
 		Events: n.events, Recorded: n.recorded, Failed: c.Failed,
+		Followed: c.opts.Followed, AtSnapshot: c.opts.AtSnapshot,
+	}
+	if c.opts.Connections {
+		n.connections = &connectedPort{Port: devices.Port}
+		devices.Port = n.connections
 	}
 	if c.opts.Tell != nil {
 		parts.Pieces = func(e *watch.Event) {
@@ -254,6 +260,9 @@ func (c *Cluster) join(n *node) {
 // Up reports whether replica id is running, possibly paused.
 func (c *Cluster) Up(id smr.NodeID) bool { return c.nodes[id-1].up() }
 
+// Host returns the current incarnation of replica id in a simulation, or nil while it is down.
+func (c *Cluster) Host(id smr.NodeID) *replica.Host { return c.nodes[id-1].current }
+
 // View returns the published status of replica id.
 func (c *Cluster) View(id smr.NodeID) replica.View { return c.nodes[id-1].board.View() }
 
@@ -294,6 +303,7 @@ func (c *Cluster) Crash(id smr.NodeID) {
 		n.disk.stopped.Store(false)
 		n.board.Down()
 		c.reachedAllDown()
+		c.tellPeers(id, false)
 	})
 }
 
@@ -328,6 +338,7 @@ func (c *Cluster) Restart(id smr.NodeID) error {
 		}
 	}
 	c.reached(probe.FaultRestarted)
+	c.tellPeers(id, true)
 	for _, h := range c.hosts(id) {
 		c.join(h)
 	}

@@ -3,6 +3,7 @@ package local
 import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cost"
+	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/watch"
 	"github.com/consbench/consbench/netsim"
@@ -25,6 +26,11 @@ type Options struct {
 	// Tell receives the events that cores cannot see: crashes, dropped messages and snapshot
 	// chunks. It may be nil.
 	Tell func(*watch.Event)
+	// Followed and AtSnapshot are passed to the hosts; see [replica.Parts].
+	Followed   int
+	AtSnapshot func(*replica.Group)
+	// Connections tells the hosts of a simulation when a peer crashes or restarts, as TCP does.
+	Connections bool
 	// Hold is called when a correctness problem is found, so that the caller can preserve the
 	// events that led to it. It may be nil.
 	Hold func()

@@ -28,6 +28,12 @@ type Case struct {
 	Q1          int  `json:"q1"` // 0 = majority
 	Q2          int  `json:"q2"`
 
+	IdleGroups   int            `json:"idle_groups,omitempty"`   // how many of the last groups have no sessions and no keys
+	SeparateLogs bool           `json:"separate_logs,omitempty"` // each group has its own log
+	Connections  bool           `json:"connections,omitempty"`   // hosts learn at once that a peer has crashed or restarted
+	FewResults   bool           `json:"few_results,omitempty"`   // a session keeps only as many results as it has commands in flight
+	Limits       replica.Limits `json:"limits,omitzero"`
+
 	Reconfigures bool `json:"reconfigures,omitempty"` // the membership may change
 	Spares       int  `json:"spares,omitempty"`       // how many of the last nodes are not members at first
 	Alpha        int  `json:"alpha,omitempty"`        // see smr.Config.Alpha
@@ -45,6 +51,7 @@ type Case struct {
 	Loss      float64 `json:"loss"` // like Duplicate and Reorder, applies until all faults are healed
 	Duplicate float64 `json:"duplicate"`
 	Reorder   float64 `json:"reorder"`
+	Throttle  int64   `json:"throttle,omitempty"` // bytes per second on each link until all faults are healed; 0 = no limit
 
 	// Bandwidth limits each link, in bytes per second, and makes this a recovery case. Its commands
 	// arrive at constant intervals, and the times of its faults are relative to the first election.
@@ -74,6 +81,7 @@ type Case struct {
 	Lasting  []Fault `json:"lasting,omitempty"` // faults that leave a healthy quorum; At is relative to when Faults are healed
 
 	Operations []Operation `json:"operations,omitempty"` // transfers and membership changes in the phase with faults
+	Trials     []Trial     `json:"trials,omitempty"`     // run one at a time after all faults are healed
 }
 
 // Time is a time or duration that is saved as text.
@@ -125,6 +133,8 @@ func (c *Case) Validate() error {
 		return bad("loss, duplicate, reorder and extra_snapshots", "between 0 and 1")
 	case c.MaxFrame > maxBytes || c.Inflight > maxBytes || c.Retain > maxBytes || c.Compact < 0:
 		return bad("max_frame, inflight, retain and compact", "at most 64 MiB and not negative")
+	case c.Throttle < 0:
+		return bad("throttle", "at least 0")
 	case c.Batch < 1 || c.Batch > 1<<16:
 		return bad("batch", "between 1 and 65536")
 	case c.Sessions < 1 || c.Sessions > 1<<16 || c.Open < 1 || c.Open > 64:
@@ -148,7 +158,7 @@ func (c *Case) Validate() error {
 			return fmt.Errorf("case: faults[%d]: a %s fault requires \"files\": true", i, k)
 		}
 	}
-	for _, validate := range []func() error{c.validateKeyValue, core.Validate, c.validateRecovery, c.validateLasting, c.validateOperations, c.validateGroups} {
+	for _, validate := range []func() error{c.validateKeyValue, core.Validate, c.validateRecovery, c.validateLasting, c.validateOperations, c.validateGroups, c.validateHost, c.validateTrials} {
 		if err := validate(); err != nil {
 			return err
 		}

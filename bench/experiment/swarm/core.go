@@ -4,25 +4,40 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
 	"github.com/consbench/consbench/bench/smr/watch"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // wrap returns p with every core observed by r.
 func (r *run) wrap(p smr.Protocol) smr.Protocol {
-	r.cores, r.disconnects = make([]*checkedCore, r.Nodes), make([]inputFault, r.Nodes)
-	p = watch.Cores(p, func() smr.Time { return r.clock() }, r.observe)
+	r.disconnects = make([]inputFault, r.Nodes)
+	byGroup := lists.Map(r.groups, func(g *watchedGroup) smr.Protocol { return r.wrapGroup(p, g) })
+	p.New = func(cfg smr.Config) (smr.Core, error) {
+		if cfg.Share == nil {
+			return byGroup[0].New(cfg)
+		}
+		return byGroup[cfg.Share.Group].New(cfg)
+	}
+	return p
+}
+
+// wrapGroup is wrap for the cores of one group. Unless the hosts report restarts, only the first group
+// learns of them, so that both kinds of network are covered.
+func (r *run) wrapGroup(p smr.Protocol, g *watchedGroup) smr.Protocol {
+	p = watch.Cores(p, func() smr.Time { return r.clock() }, func(e *watch.Event) { r.observe(g, e) })
+	reportsRestarts := g.number == 0 && !r.Connections
 	inner := p.New
 	p.New = func(cfg smr.Config) (smr.Core, error) {
 		core, err := inner(cfg)
 		if err != nil {
 			return nil, err
 		}
-		for _, other := range r.cores {
-			if r.cores[cfg.ID-1] != nil && other.started {
+		for _, other := range g.cores {
+			if reportsRestarts && g.cores[cfg.ID-1] != nil && other.started {
 				other.restarted = append(other.restarted, cfg.ID)
 			}
 		}
-		c := &checkedCore{Wrapper: smr.Wrapper{Core: core}, run: r, id: cfg.ID}
-		r.cores[cfg.ID-1] = c
+		c := &checkedCore{Wrapper: smr.Wrapper{Core: core}, run: r, group: g, id: cfg.ID}
+		g.cores[cfg.ID-1] = c
 		if !cfg.NonVoter {
 			c.auditor, _ = smr.As[invariant.PeerAuditor](core)
 		}
@@ -52,6 +67,7 @@ func (f *inputFault) strikes(r *run) bool { return r.now < f.until && r.rng.Floa
 type checkedCore struct {
 	smr.Wrapper
 	run       *run
+	group     *watchedGroup
 	id        smr.NodeID
 	auditor   invariant.PeerAuditor // nil if the core has no such audit, or has lost its log
 	applied   uint64                // the last argument of Applied; there is no snapshot at index 0
@@ -59,6 +75,13 @@ type checkedCore struct {
 	listens   bool       // the driver passes messages on, which that of a spare without a state does not
 	lost      smr.NodeID // the peer whose connection a Disconnect fault has reported as down
 	restarted []smr.NodeID
+}
+
+// note adds a line to the transcript, if that follows the group of c.
+func (c *checkedCore) note(format string, args ...any) {
+	if r := c.run; c.group.number == r.followed {
+		r.record.operation(r.cluster.Now(), format, args...)
+	}
 }
 
 func (c *checkedCore) notify(now smr.Time) {
@@ -73,7 +96,7 @@ func (c *checkedCore) notify(now smr.Time) {
 	}
 	if r := c.run; r.disconnects[c.id-1].strikes(r) {
 		c.lost = smr.NodeID(1 + (int(c.id)+r.rng.IntN(r.Nodes-1))%r.Nodes)
-		r.record.operation(r.cluster.Now(), "FAULT: %v is told that its connection to %v is down", c.id, c.lost)
+		c.note("FAULT: %v is told that its connection to %v is down", c.id, c.lost)
 		c.Core.Peer(now, c.lost, false)
 	}
 	if c.listens {
@@ -100,9 +123,9 @@ func (c *checkedCore) auditPeer(from smr.NodeID) {
 	if c.auditor == nil {
 		return
 	}
-	if peer := c.run.cores[from-1]; peer.auditor != nil && peer.started && c.run.cluster.Up(from) {
+	if peer := c.group.cores[from-1]; peer.auditor != nil && peer.started && c.run.cluster.Up(from) {
 		if err := c.auditor.AuditPeer(peer.auditor); err != nil {
-			c.run.fail(invariant.Beliefs, c.id, "%v", err)
+			c.run.failIn(c.group.number, invariant.Beliefs, c.id, "%v", err)
 		}
 	}
 }
@@ -113,7 +136,7 @@ func (c *checkedCore) auditPeer(from smr.NodeID) {
 // any snapshot, the recipient must have joined the term of the sender.
 func (c *checkedCore) sendExtraSnapshot(e *watch.Event) {
 	to := smr.NodeID(1 + c.run.rng.IntN(c.run.Nodes))
-	if c.auditor != nil && c.applied > 0 && to != c.id && c.run.judge.HasJoined(to, e.Status.Term) && (e.Members == nil || e.Members.Contains(to)) {
+	if c.auditor != nil && c.applied > 0 && to != c.id && c.group.judge.HasJoined(to, e.Status.Term) && (e.Members == nil || e.Members.Contains(to)) {
 		e.Ready.SnapshotTo = append(e.Ready.SnapshotTo, to)
 	}
 }

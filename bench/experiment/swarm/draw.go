@@ -78,6 +78,9 @@ func Draw(p smr.Protocol, seed uint64) *Case {
 	} else if c.ExtraSnapshots = pick(d, 0, 0, 0, 0, 0, 0, .03, .2); c.ExtraSnapshots > 0 {
 		c.Events -= c.Events / 3 // A snapshot takes longer than other events.
 	}
+	if p.Command == "" {
+		d.host(&p)
+	}
 	c.exclude(p.CannotSurvive)
 	slices.SortStableFunc(c.Faults, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
 	slices.SortStableFunc(c.Operations, func(a, b Operation) int { return cmp.Compare(a.At, b.At) })

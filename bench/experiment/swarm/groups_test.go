@@ -2,16 +2,17 @@ package swarm
 
 import (
 	"flag"
+	"slices"
 	"testing"
 
 	"github.com/consbench/consbench/bench/builtin"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/invariant"
+	"github.com/consbench/consbench/bench/smr/probe"
 	"github.com/consbench/consbench/raft"
 )
 
 var powerLosses = flag.Int("groups.losses", 20, "power losses of the whole cluster per protocol in TestGroupsLosePower")
-
-var groupSeeds = flag.Uint64("groups.seeds", 15, "cases per protocol in TestGroupCases")
 
 func mustPass(t *testing.T, p smr.Protocol, c *Case) *Outcome {
 	t.Helper()
@@ -52,20 +53,34 @@ func TestGroupsLosePower(t *testing.T) {
 	}
 }
 
-func TestGroupCases(t *testing.T) {
-	for _, p := range builtin.WithLeader() {
-		var transfers uint64
-		for seed := range *groupSeeds {
-			c, err := Parse(drawGroups(p, seed).JSON())
-			if err != nil || c.Groups < 2 {
-				t.Fatalf("%s, seed %d: %+v, %v", p.Name, seed, c, err)
-			}
-			transfers += mustPass(t, p, c).Transfers
-		}
-		if p.Transfers && transfers == 0 {
-			t.Errorf("%s: no case transferred a leadership", p.Name)
+// groupCases returns the first n generated cases of p that have several groups.
+func groupCases(p smr.Protocol, n int) (cases []*Case) {
+	for seed := uint64(1); len(cases) < n; seed++ {
+		if c := Draw(p, seed); c.Groups > 1 {
+			cases = append(cases, c)
 		}
 	}
+	return cases
+}
+
+// TestGroupCasesReachLimits checks that generated cases pass, and soon reach the limits of the hosts.
+func TestGroupCasesReachLimits(t *testing.T) {
+	var missing []probe.ID
+	for id := probe.ReplicaSnapshotInSteps; id <= probe.GroupsLeaderLostAsleep; id++ {
+		missing = append(missing, id)
+	}
+	for _, drawn := range groupCases(raft.Protocol, 200) {
+		c, err := Parse(drawn.JSON())
+		if err != nil {
+			t.Fatalf("seed %d: %v", drawn.Seed, err)
+		}
+		out := mustPass(t, raft.Protocol, c)
+		missing = slices.DeleteFunc(missing, func(id probe.ID) bool { return out.Probes.Hits(id) > 0 })
+		if len(missing) == 0 {
+			return
+		}
+	}
+	t.Errorf("no case reached %v", missing)
 }
 
 // forgetful ignores its log when it restarts.
@@ -73,24 +88,34 @@ type forgetful struct{ smr.Wrapper }
 
 func (forgetful) Replay([]byte) error { return nil }
 
-// TestLastGroupIsChecked plants a bug in a group that the judge does not follow.
+// full never has room for a proposal.
+type full struct{ smr.Wrapper }
+
+func (full) Propose(smr.Time, smr.Tag, []byte) error { return smr.ErrFull }
+
+// TestLastGroupIsChecked plants bugs in a group to which no client sends a command.
 func TestLastGroupIsChecked(t *testing.T) {
-	for seed := uint64(groupsEvery); seed <= 10*groupsEvery; seed += groupsEvery {
+	for want, plant := range map[invariant.Invariant]func(smr.Wrapper) smr.Core{
+		invariant.Regression: func(w smr.Wrapper) smr.Core { return forgetful{w} },
+		invariant.Progress:   func(w smr.Wrapper) smr.Core { return full{w} },
+	} {
+		c := PlainCase()
+		c.Groups, c.Keys, c.Sleep, c.Patience = 4, 1, true, 2000*ms
+		c.Trials = []Trial{{Kind: PowerLoss, Node: 1}}
 		p := raft.Protocol
-		groups, created := drawGroups(p, seed).Groups, 0
 		p.New = func(cfg smr.Config) (smr.Core, error) {
 			core, err := raft.Protocol.New(cfg)
-			if cfg.Memory == nil { // It is not the core of one of several groups.
-				return core, err
-			}
-			if created++; created%groups == 0 {
-				core = forgetful{smr.Wrapper{Core: core}}
+			if cfg.Share != nil && cfg.Share.Group == 3 {
+				core = plant(smr.Wrapper{Core: core})
 			}
 			return core, err
 		}
-		if CaseOf(t.Context(), p, seed).Groups > 1 {
-			return
+		out, err := Run(t.Context(), p, c)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if out.Violation == nil || out.Violation.Invariant != want || out.Group != 3 {
+			t.Errorf("got %v, want a violation of %q in group 4", out.Violation, want)
 		}
 	}
-	t.Error("none of 10 cases found the bug")
 }

@@ -73,11 +73,15 @@ func (r *run) injectPart(f *Fault, part cluster.Fault, end smr.Time, effect int)
 		}
 	case DiskLose:
 		if r.cluster.Inject(part) == nil {
-			r.observe(&watch.Event{Kind: watch.Wiped, Node: id, At: r.cluster.Now()})
+			for _, g := range r.groups {
+				r.observe(g, &watch.Event{Kind: watch.Wiped, Node: id, At: r.cluster.Now()})
+			}
 			r.at(end, func() { r.restart(id) })
 		}
 	case Replay:
-		r.archives[id-1].begin(end, f.P)
+		for _, g := range r.groups {
+			g.archives[id-1].begin(end, f.P)
+		}
 	case Disconnect:
 		r.disconnects[id-1].begin(end, f.P)
 	case Jump:
@@ -146,10 +150,13 @@ func (r *run) healAll() {
 		_ = r.cluster.Heal(f)
 	}
 	r.actions, r.active, r.down, r.onElected, r.inForce = nil, nil, smr.Set{}, nil, nil
-	r.interrupter, r.archives, r.snapshots = nil, nil, inputFault{}
+	r.interrupter, r.snapshots = nil, inputFault{}
+	for _, g := range r.groups {
+		g.archives, g.steps = nil, nil
+	}
 	clear(r.disconnects)
 	if r.operator != nil {
-		r.operator.waiters, r.operator.steps = nil, nil
+		r.operator.waiters = nil
 	}
 	for id := smr.NodeID(1); int(id) <= r.Nodes; id++ {
 		if r.local != nil {

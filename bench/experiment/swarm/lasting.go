@@ -160,6 +160,7 @@ func (r *run) runLasting() error {
 		return nil
 	}
 	r.healAll()
+	r.endEvictions()
 	began := r.cluster.Now()
 	lastStart := began
 	r.lastingFrom = began
@@ -171,6 +172,9 @@ func (r *run) runLasting() error {
 	}
 	r.cluster.Load(began, smr.Never)
 	if err := r.serves(lastStart); err != nil {
+		return err
+	}
+	if err := r.everyGroupServes(); err != nil {
 		return err
 	}
 	// A stalled disk takes some time to fill its replica's in-memory log, and the instances of a failed

@@ -15,6 +15,7 @@ var skipLeases = invariant.Skip{Check: "leases", Reason: "the core does not impl
 // the holder's clock at the true time of each vote, so the holder need not be running or serve a read.
 type leases struct {
 	run        *run
+	group      *watchedGroup
 	core       smr.Config
 	replicas   []leaseState
 	extensions int
@@ -42,8 +43,8 @@ type leaseState struct {
 	voted   uint64          // the highest term in which the replica has voted or promised
 }
 
-func newLeases(r *run) *leases {
-	l := &leases{run: r, core: r.core(), replicas: make([]leaseState, r.Nodes)}
+func newLeases(r *run, g *watchedGroup) *leases {
+	l := &leases{run: r, group: g, core: r.core(), replicas: make([]leaseState, r.Nodes)}
 	for i := range l.replicas {
 		l.replicas[i] = leaseState{stable: true, members: l.core.InitialMembership(), reached: make([]smr.Time, r.Nodes)}
 	}
@@ -130,13 +131,13 @@ func (l *leases) check(id smr.NodeID, e *watch.Event, rival bool) {
 			supporters.Add(i)
 		}
 	}
-	switch supported := !s.stable || r.judge.BlocksElections(s.members, supporters); {
+	switch supported := !s.stable || l.group.judge.BlocksElections(s.members, supporters); {
 	case supported && !rival || !r.cluster.Up(id):
 	case rival:
-		r.fail(invariant.Leases, e.Node, "became the leader of %s while %v still held the lease of %s",
+		r.failIn(l.group.number, invariant.Leases, e.Node, "became the leader of %s while %v still held the lease of %s",
 			invariant.Term(&r.protocol, e.Status.Term), id, invariant.Term(&r.protocol, s.term))
 	default:
-		r.fail(invariant.Leases, id, "holds the lease of %s, but only %v have heard from it within the lease time and withhold their votes until the lease ends",
+		r.failIn(l.group.number, invariant.Leases, id, "holds the lease of %s, but only %v have heard from it within the lease time and withhold their votes until the lease ends",
 			invariant.Term(&r.protocol, s.term), supporters.IDs())
 	}
 }
@@ -146,7 +147,7 @@ func (l *leases) check(id smr.NodeID, e *watch.Event, rival bool) {
 func (l *leases) wouldVote(i int, holder smr.NodeID, left smr.Time) bool {
 	id, lease := l.core.Peers[i], l.core.LeaseTime()
 	rival := slices.IndexFunc(l.core.Peers, func(p smr.NodeID) bool { return p != id && p != holder })
-	voter, ok := smr.As[trialVoter](l.run.cores[i])
+	voter, ok := smr.As[trialVoter](l.group.cores[i])
 	left = smr.Time(float64(min(left, lease))*float64(lease)/float64(l.core.ElectionMin)) - smr.Time(us) // Clocks round.
 	return ok && rival >= 0 && l.replicas[i].follows && l.run.cluster.Up(id) && voter.WouldVote(l.run.local.Clock(id)+left, l.core.Peers[rival])
 }

@@ -116,7 +116,11 @@ func (c *Case) supportedBy(p smr.Protocol) error {
 	if c.Reconfigures && p.Changes == smr.NoChanges {
 		return fmt.Errorf("case: %s does not support membership changes", p.Name)
 	}
-	if !p.Transfers && slices.ContainsFunc(c.Operations, func(o Operation) bool { return o.Kind.transfers() }) {
+	if p.Command != "" && len(c.Trials) > 0 {
+		return errors.New("case: a program does not support trials")
+	}
+	transfers := slices.ContainsFunc(c.Operations, func(o Operation) bool { return o.Kind.transfers() })
+	if !p.Transfers && (transfers || c.drainsInTrial()) {
 		return fmt.Errorf("case: %s does not support leadership transfers", p.Name)
 	}
 	return nil

@@ -24,7 +24,6 @@ type operator struct {
 	orderly *operate.Operator
 	queue   []*Operation // due, but not yet passed to orderly
 	waiters waiters
-	steps   *stepDetector
 
 	requested        map[smr.Membership]bool // includes the initial membership
 	change, transfer scene                   // the latest requests; transfer is zero after the next election
@@ -40,7 +39,10 @@ func (r *run) startOperator() (err error) {
 	if o.orderly, err = operate.New(o, operate.Options{Core: o.core, Groups: r.Groups, Note: r.record.operation}); err != nil {
 		return err
 	}
-	r.operator, o.steps = o, newStepDetector(r.Nodes)
+	r.operator = o
+	for _, g := range r.groups {
+		g.steps = newStepDetector(r.Nodes)
+	}
 	for i := range r.Operations {
 		op := &r.Operations[i]
 		r.at(smr.Time(op.At), func() {
@@ -169,7 +171,8 @@ func (o *operator) Request(id smr.NodeID, q replica.Request) error {
 	r := o.run
 	if r.Groups > 1 {
 		if q.Evict.Targets.Len() > 0 {
-			o.transfer = scene{actor: id, targets: q.Evict.Targets}
+			o.transfer = scene{actor: id, targets: q.Evict.Targets, from: o.change.to, to: o.change.to}
+			o.waiters.reach(TransferRequested, o.transfer)
 		}
 		return r.local.Request(id, q)
 	}
@@ -200,11 +203,11 @@ func (o *operator) Request(id smr.NodeID, q replica.Request) error {
 }
 
 // observe receives every input and output of the cores.
-func (o *operator) observe(e *watch.Event) {
+func (o *operator) observe(g *watchedGroup, e *watch.Event) {
 	if o == nil {
 		return
 	}
-	o.steps.observe(e, func(m Moment, peers smr.Set) {
+	g.steps.observe(e, func(m Moment, peers smr.Set) {
 		o.waiters.reach(m, scene{actor: e.Node, targets: peers, from: o.change.from, to: o.change.to})
 	})
 	if e.Kind != watch.Output {

@@ -2,6 +2,7 @@ package swarm
 
 import (
 	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -13,6 +14,25 @@ type feature struct {
 	present  bool         // the case has it
 }
 
+// The features that [feature.excludes] refers to.
+const (
+	membershipChange = "membership change"
+	severalGroups    = "several groups"
+	sleepingGroups   = "sleeping groups"
+)
+
+// excludes reports whether no case can have both f and a later feature. A case has only one read mode,
+// leases assume that no clock jumps, and several groups have a fixed membership.
+func (f feature) excludes(later feature) bool {
+	switch later.name {
+	case string(Jump):
+		return f.mode == smr.ReadLease
+	case severalGroups, sleepingGroups:
+		return f.name == membershipChange
+	}
+	return f.mode != "" && later.mode != ""
+}
+
 // features returns all features in a fixed order. A fault is present only if it was injected.
 func features(p *smr.Protocol, c *Case, o *Outcome) (all []feature) {
 	add := func(name string, possible, present bool) { all = append(all, feature{name, "", possible, present}) }
@@ -21,9 +41,12 @@ func features(p *smr.Protocol, c *Case, o *Outcome) (all []feature) {
 	add("pre-vote", true, c.PreVote)
 	add("check-quorum", true, c.CheckQuorum)
 	add("flexible quorums", p.Flexible, c.Q1 > 0)
-	add("membership change", p.Changes != smr.NoChanges, o.Changes > 0)
+	add(membershipChange, p.Changes != smr.NoChanges, o.Changes > 0)
 	add("transfer", p.Transfers, o.Transfers > 0)
 	add("lasting faults", p.CannotSurvive&smr.LeaderCrashes == 0, len(c.Lasting) > 0)
+	add(severalGroups, hostsGroups(p), c.Groups > 1)
+	add(sleepingGroups, hostsGroups(p) && p.Sleeps, c.Sleep)
+	add("small host limits", core, c.Limits != replica.Limits{})
 	add("large entries", core, 2*c.Batch*command.Size(c.Size) > c.MaxFrame)
 	add("smallest window", core, c.Inflight == c.MaxFrame)
 	add("no retained log", core, c.Retain == 0)
@@ -57,13 +80,12 @@ func (p *pairs) add(c *Case, o *Outcome) {
 	}
 }
 
-// missing returns the number of possible pairs, and the names of those that have not occurred. A case
-// has only one read mode, and leases assume that no clock jumps.
+// missing returns the number of possible pairs, and the names of those that have not occurred.
 func (p *pairs) missing() (possible int, names []string) {
 	all := features(&p.protocol, &Case{}, &Outcome{})
 	for i, b := range all {
 		for j, a := range all[:i] {
-			if !a.possible || !b.possible || a.mode != "" && b.mode != "" || a.mode == smr.ReadLease && b.name == string(Jump) {
+			if !a.possible || !b.possible || a.excludes(b) {
 				continue
 			}
 			if possible++; p.met[i]&(1<<j) == 0 {

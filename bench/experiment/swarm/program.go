@@ -91,7 +91,7 @@ func (r *run) startProgram() (err error) {
 		return fmt.Errorf("case: --exec needs keys, and supports neither every_voter, bandwidth, extra_snapshots, faults other than %q, nor crashes without a data directory", programKinds)
 	}
 	o := r.programOptions()
-	o.Tell = r.observe
+	o.Tell = func(e *watch.Event) { r.observe(r.groups[0], e) }
 	o.Written = func(id smr.NodeID, inherited bool) {
 		if r.operator != nil {
 			r.operator.waiters.reach(Commits, scene{actor: id})

@@ -25,16 +25,16 @@ type message struct {
 const archived = 24
 
 // archiveSent keeps the messages of an output, whether or not the network will deliver them.
-func (r *run) archiveSent(e *watch.Event) {
+func (r *run) archiveSent(g *watchedGroup, e *watch.Event) {
 	requests := 0
 	for i := range e.Ready.Frames {
 		f := &e.Ready.Frames[i]
 		if f.Kind == smr.Election {
 			if requests++; requests > 1 {
-				r.archives[e.Node-1].asked = true
+				g.archives[e.Node-1].asked = true
 			}
 		}
-		kept := &r.archives[f.To-1].byKind[f.Kind]
+		kept := &g.archives[f.To-1].byKind[f.Kind]
 		if len(*kept) < archived {
 			*kept = append(*kept, message{e.Node, slices.Concat(f.Head, f.Body)})
 		} else if oneIn(r.rng, 3) {
@@ -46,14 +46,14 @@ func (r *run) archiveSent(e *watch.Event) {
 
 // replayTo may pass old messages to a core. The judge reports it if the core rejects one.
 func (r *run) replayTo(c *checkedCore, now smr.Time) {
-	if r.archives == nil {
+	if c.group.archives == nil {
 		return
 	}
-	a := &r.archives[c.id-1]
+	a := &c.group.archives[c.id-1]
 	deliver := func(kept []message) {
 		if len(kept) > 0 {
 			m := pick(r.rng, kept...)
-			r.record.operation(r.cluster.Now(), "FAULT: %v receives a copy of an old message from %v", c.id, m.from)
+			c.note("FAULT: %v receives a copy of an old message from %v", c.id, m.from)
 			_ = c.Core.Step(now, m.from, m.data)
 			c.auditPeer(m.from)
 		}

@@ -32,6 +32,7 @@ import (
 // Outcome is the result of one case.
 type Outcome struct {
 	Violation *invariant.Violation // nil if all invariants held
+	Group     int                  // the group that the violation concerns, counted from 0
 	Trace     uint64               // a hash of the inputs and outputs of the cores
 	Events    uint64               // simulator events
 	Chosen    uint64               // entries chosen
@@ -65,6 +66,10 @@ type run struct {
 	down      smr.Set         // nodes that lasting faults may keep down
 	differed  smr.Time        // when digests first differed; 0 if they have not
 	out       Outcome
+
+	groupCommands uint64 // the commands that everyGroupServes has had each group apply
+	stateDiffers  func() // reports the first difference that checkState has found; nil if there is none
+	image         []byte // scratch for checkState
 }
 
 // system is what a case needs from both kinds of cluster.
@@ -122,9 +127,14 @@ func perform(ctx context.Context, p smr.Protocol, c *Case, record *caseTranscrip
 	}
 	r := &run{Case: c, ctx: ctx, protocol: p, rng: rand.New(rand.NewPCG(c.Seed, streamFaults))}
 	r.out.Faults = make(map[Kind]uint64)
-	r.judge, r.record, r.clock = invariant.New(p, c.core()), record, func() smr.Time { return 0 }
-	if c.KeyValue.ReadMode == smr.ReadLease {
-		r.leases = newLeases(r)
+	r.record, r.clock = record, func() smr.Time { return 0 }
+	r.watchGroups()
+	if record != nil && c.Groups > 1 {
+		unrecorded, err := perform(ctx, p, c, nil, maxEvents)
+		if err != nil {
+			return nil, err
+		}
+		r.followed = unrecorded.Group
 	}
 	first := r.safety
 	if c.Bandwidth > 0 {
@@ -156,7 +166,7 @@ func perform(ctx context.Context, p smr.Protocol, c *Case, record *caseTranscrip
 			return r.cluster.Now()
 		}
 	}
-	for _, phase := range []func() error{first, r.runLasting, r.heal, r.readmit, r.everyVoter, r.settle} {
+	for _, phase := range []func() error{first, r.runLasting, r.heal, r.readmit, r.everyVoter, r.runTrials, r.settle} {
 		if err := phase(); err != nil {
 			return nil, err
 		}
@@ -165,6 +175,7 @@ func perform(ctx context.Context, p smr.Protocol, c *Case, record *caseTranscrip
 		r.verifyProgram()
 	} else {
 		r.verify()
+		r.verifyHosts()
 	}
 	return r.outcome(), nil
 }
@@ -174,7 +185,7 @@ func (r *run) start() (err error) {
 	if r.protocol.Command != "" {
 		return r.startProgram()
 	}
-	if r.local, err = local.NewSimulated(r.withGroups(r.options()), r.Seed); err == nil {
+	if r.local, err = local.NewSimulated(r.withHost(r.options()), r.Seed); err == nil {
 		r.cluster, r.local.Digests().Found = r.local, r.differ
 	}
 	return err
@@ -199,13 +210,17 @@ func (r *run) outcome() *Outcome {
 		}
 	}
 	if r.local != nil {
-		r.out.Crashes, r.out.Skipped = r.local.Crashes(), invariant.Merge(r.out.Skipped, r.judge.Skipped()...)
+		r.out.Crashes = r.local.Crashes()
+		for _, g := range r.groups {
+			r.out.Skipped = invariant.Merge(r.out.Skipped, g.judge.Skipped()...)
+			r.out.Chosen += g.judge.Chosen()
+		}
 	}
 	if r.program != nil {
 		r.out.Commands = r.program.Stats().Commits // The sessions also count commands with an unknown outcome.
 	}
 	r.trace.note(r.out.Events)
-	r.out.Violation, r.out.Trace, r.out.Chosen = r.broken, uint64(r.trace), r.judge.Chosen()
+	r.out.Violation, r.out.Trace = r.broken, uint64(r.trace)
 	return &r.out
 }
 
@@ -276,8 +291,10 @@ func (r *run) safety() error {
 	slices.SortStableFunc(r.Faults, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
 	for i := range r.Faults {
 		f := &r.Faults[i]
-		if f.Kind == Replay && r.archives == nil {
-			r.archives = make([]archive, r.Nodes)
+		if f.Kind == Replay && r.groups[0].archives == nil {
+			for _, g := range r.groups {
+				g.archives = make([]archive, r.Nodes)
+			}
 		}
 		if f.On == "" {
 			r.at(smr.Time(f.At), func() { r.inject(*f) })
@@ -290,9 +307,9 @@ func (r *run) safety() error {
 			return err
 		}
 	}
-	if c := r.Case; c.Loss > 0 || c.Duplicate > 0 || c.Reorder > 0 {
+	if c := r.Case; c.Loss > 0 || c.Duplicate > 0 || c.Reorder > 0 || c.Throttle > 0 {
 		for _, part := range r.parts(&Fault{Kind: Loss}) {
-			part.Link = cluster.LinkFault{Loss: c.Loss, Duplicate: c.Duplicate, Reorder: c.Reorder}
+			part.Link = cluster.LinkFault{Loss: c.Loss, Duplicate: c.Duplicate, Reorder: c.Reorder, Bandwidth: c.Throttle}
 			r.injectUntil(smr.Never, part)
 		}
 	}
@@ -399,19 +416,18 @@ func (r *run) verify() {
 		r.fail(invariant.Contract, smr.None, "%s", p[0])
 	}
 	names, groups := r.local.Groups()
-	r.record.setStates(names, groups[0].States)
+	r.record.setStates(names, groups[r.followed].States)
 	if d := r.local.Digests().Diverged(); len(d) > 0 {
 		v := &invariant.Violation{Invariant: invariant.Agreement, At: r.now, Text: fmt.Sprintf("%v, since %.3f ms", d[0], float64(r.differed)/1e6)}
 		if d[0].Index != 0 {
-			v.Entries = []uint64{d[0].Index}
+			v.Entries = []uint64{d[0].Index % (1 << command.GroupShift)}
 		}
-		r.found(v)
-		panic(stop{})
+		r.blame(int(d[0].Index>>command.GroupShift), v)
 	}
 	var sessions check.Sessions
 	for number, g := range groups {
 		if err := replica.Compare(names, g.States, true); err != nil {
-			r.fail(invariant.Agreement, smr.None, "%v", err)
+			r.failIn(number, invariant.Agreement, smr.None, "%v", err)
 		}
 		r.local.CheckSessions(&sessions, number, names, g.States, nil)
 	}

@@ -25,7 +25,7 @@ type Search struct {
 	Jobs     int           // seeds to run in parallel
 	Progress func(*Tally)  // called after every seed, one call at a time; may be nil
 
-	draw func(smr.Protocol, uint64) *Case // replaces CaseOf if it is not nil
+	draw func(smr.Protocol, uint64) *Case // replaces Draw if it is not nil
 }
 
 // DefaultSeeds returns the number of seeds that a search of p runs by default. A case takes up to twice
@@ -85,7 +85,7 @@ func (s *Search) Run(ctx context.Context) (*Tally, error) {
 	if s.Seeds == 0 {
 		end = math.MaxUint64
 	}
-	draw := func(p smr.Protocol, seed uint64) *Case { return CaseOf(ctx, p, seed) }
+	draw := Draw
 	if s.draw != nil {
 		draw = s.draw
 	}

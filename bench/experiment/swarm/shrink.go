@@ -10,6 +10,7 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
 )
@@ -63,7 +64,7 @@ func Shrink(ctx context.Context, p smr.Protocol, c *Case, limit time.Duration) (
 	s.searchRandomly(s.limit / 2)
 	for again := true; again && s.hasTime(); {
 		again = false
-		for _, pass := range []func() bool{s.shortenPatience, s.operations, s.faults, s.lasting, s.nodes, s.resetOptions, s.commands} {
+		for _, pass := range []func() bool{s.shortenPatience, s.operations, s.faults, s.lasting, s.trials, s.nodes, s.resetOptions, s.resetLimits, s.commands} {
 			if s.hasTime() {
 				again = pass() || again
 			}
@@ -101,14 +102,14 @@ func (s *shrinker) until(limit time.Duration) bool {
 	return false
 }
 
-// The weights say how many more events a case may take if it has one fault or one node fewer.
+// The weights say how many more events a case may take if it has one fault or one node or group fewer.
 const (
 	faultWeight = 3
 	nodeWeight  = 10
 )
 
 func weight(c *Case) uint64 {
-	return uint64(faultWeight*(len(c.Faults)+len(c.Lasting)+len(c.Operations)) + nodeWeight*c.Nodes)
+	return uint64(faultWeight*(len(c.Faults)+len(c.Lasting)+len(c.Operations)+len(c.Trials)) + nodeWeight*(c.Nodes+c.Groups))
 }
 
 // keep makes c the best case, without the faults and operations that follow its violation.
@@ -129,6 +130,7 @@ func (s *shrinker) keep(c *Case, out *Outcome) {
 func (s *shrinker) copy() *Case {
 	c := *s.best.Case
 	c.Faults, c.Lasting, c.Operations = slices.Clone(c.Faults), slices.Clone(c.Lasting), slices.Clone(c.Operations)
+	c.Trials = slices.Clone(c.Trials)
 	return &c
 }
 
@@ -224,6 +226,30 @@ func (s *shrinker) lasting() (better bool) {
 	return better
 }
 
+// trials removes trials one at a time, or else their disturbances.
+func (s *shrinker) trials() (better bool) {
+	for i := len(s.best.Case.Trials) - 1; i >= 0 && s.hasTime(); i-- {
+		c := s.copy()
+		c.Trials = slices.Delete(c.Trials, i, i+1)
+		simpler := []func(*Case){
+			func(c *Case) { c.Trials[i] = Trial{} },
+			func(c *Case) { c.Trials[i].Drain = false },
+			func(c *Case) { c.Trials[i].Serve = false },
+		}
+		better = s.try(s.score, s.reseed(c)...) || s.tryEach(0, simpler) || better
+	}
+	return better
+}
+
+// resetLimits resets the limits of the hosts one at a time.
+func (s *shrinker) resetLimits() bool {
+	var resets []func(*Case)
+	for i := range s.best.Case.hostLimits() {
+		resets = append(resets, func(c *Case) { *c.hostLimits()[i].value = 0 })
+	}
+	return s.tryEach(0, resets)
+}
+
 // nodes removes replicas one at a time, together with their faults.
 func (s *shrinker) nodes() (better bool) {
 	for n := s.best.Case.Nodes; n > 0 && s.hasTime(); n-- {
@@ -244,6 +270,11 @@ func without(c *Case, n int) {
 	c.Nodes--
 	c.Q1, c.Q2 = min(c.Q1, c.voters()), min(c.Q2, c.voters())
 	operationsWithout(c, n)
+	for i := range c.Trials {
+		if t := &c.Trials[i]; t.Node >= max(n, 2) {
+			t.Node--
+		}
+	}
 	for _, faults := range []*[]Fault{&c.Faults, &c.Lasting} {
 		*faults = slices.DeleteFunc(*faults, func(f Fault) bool { return f.Node == n || f.Peer == n || f.Side == 1<<(n-1) })
 		for i := range *faults {
@@ -264,6 +295,15 @@ func without(c *Case, n int) {
 
 // options lists functions that each reset one option to its simplest value.
 var options = []func(*Case){
+	func(c *Case) { c.setGroups(1) },
+	func(c *Case) { c.setGroups(c.Groups / 2) },
+	func(c *Case) { c.setGroups(c.Groups - 1) },
+	func(c *Case) { c.IdleGroups = 0 },
+	func(c *Case) { c.Sleep = false },
+	func(c *Case) { c.SeparateLogs = false },
+	func(c *Case) { c.Limits = replica.Limits{} },
+	func(c *Case) { c.Connections, c.FewResults = false, false },
+	func(c *Case) { c.Throttle = 0 },
 	func(c *Case) { c.Loss = 0 },
 	func(c *Case) { c.Duplicate = 0 },
 	func(c *Case) { c.Reorder = 0 },

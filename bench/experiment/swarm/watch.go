@@ -16,7 +16,8 @@ type stop struct{}
 
 // watched holds the state that a run derives from the events of its cores.
 type watched struct {
-	judge       *invariant.Judge
+	groups      []*watchedGroup
+	followed    int               // the number of the group that the transcript shows
 	record      *caseTranscript   // nil without a transcript
 	monitor     *recovery.Monitor // nil except in a recovery case
 	clock       func() smr.Time
@@ -27,22 +28,21 @@ type watched struct {
 	trace       trace
 	onElected   func(id smr.NodeID) // called when a leader is elected, before it sends a message; may be nil
 	interrupter *interrupter        // nil until an Interrupt fault begins
-	cores       []*checkedCore      // the latest incarnation of each replica
 	snapshots   inputFault          // see Case.ExtraSnapshots
-	archives    []archive           // by recipient; nil unless Replay faults may occur
 	disconnects []inputFault        // by replica
-	leases      *leases             // nil unless leaders hold leases
 	served      smr.Set             // the replicas that have committed a proposal of their own; see everyVoter
 
 	inForce     []*Fault // lasting faults that have begun
 	lastingFrom smr.Time // the time to which their At is relative
 }
 
-// observe receives every input and output of the cores and checks the invariants.
-func (r *run) observe(e *watch.Event) {
+// observe receives every input and output of the cores of a group, and checks the invariants.
+func (r *run) observe(g *watchedGroup, e *watch.Event) {
 	r.now = e.At
 	r.trace.event(e)
-	r.record.observe(e)
+	if g.number == r.followed {
+		r.record.observe(e)
+	}
 	if r.monitor != nil {
 		r.monitor.Observe(e)
 	}
@@ -54,22 +54,21 @@ func (r *run) observe(e *watch.Event) {
 	}
 	if r.program != nil {
 		r.observeProgram(e)
-	} else if v := r.judge.Tell(e); v != nil {
-		r.found(v)
-		panic(stop{})
+	} else if v := g.judge.Tell(e); v != nil {
+		r.blame(g.number, v)
 	}
 	if e.Kind == watch.Output && e.Status.Role == smr.Leader {
 		r.led = e.Node
 	}
 	if e.Kind == watch.Output && e.Running && r.ExtraSnapshots > 0 && r.snapshots.strikes(r) {
-		r.cores[e.Node-1].sendExtraSnapshot(e)
+		g.cores[e.Node-1].sendExtraSnapshot(e)
 	}
 	r.interrupter.observe(e)
-	if e.Kind == watch.Output && r.archives != nil {
-		r.archiveSent(e)
+	if e.Kind == watch.Output && g.archives != nil {
+		r.archiveSent(g, e)
 	}
-	r.leases.observe(e)
-	r.operator.observe(e)
+	g.leases.observe(e)
+	r.operator.observe(g, e)
 	if e.Kind == watch.Output && commitsOwn(e.Ready) {
 		r.served.Add(int(e.Node) - 1)
 	}
@@ -101,6 +100,11 @@ func (r *run) fail(what invariant.Invariant, node smr.NodeID, format string, arg
 	text := fmt.Sprintf(format, args...)
 	if r.program != nil && what == invariant.Progress && r.program.ErrorAnswers() != "" {
 		text += "; " + r.program.ErrorAnswers()
+	}
+	if r.Groups > 1 && what == invariant.Progress {
+		if number, ok := r.stuckGroup(); ok {
+			r.failIn(number, what, node, "%s", text)
+		}
 	}
 	r.found(&invariant.Violation{Invariant: what, At: r.now, Node: node, Text: text})
 	panic(stop{})

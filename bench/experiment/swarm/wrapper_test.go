@@ -9,6 +9,6 @@ import (
 
 func TestWrapperKeepsOptionalInterfaces(t *testing.T) {
 	wraptest.Check[*checkedCore](t, func(inner smr.Core) smr.Core {
-		return &checkedCore{id: 1, run: &run{watched: watched{disconnects: make([]inputFault, 1)}}, Wrapper: smr.Wrapper{Core: inner}}
+		return &checkedCore{id: 1, group: new(watchedGroup), run: &run{watched: watched{disconnects: make([]inputFault, 1)}}, Wrapper: smr.Wrapper{Core: inner}}
 	})
 }

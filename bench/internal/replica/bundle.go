@@ -44,7 +44,7 @@ func (m *mux) bundle(now smr.Time, g *Group, channel uint8, f *smr.Frame) {
 	m.setRoom(f.To, m.links[f.To].room-bundleHeader-size)
 	b := appendHeader(m.bundles[f.To], uint16(g.index), channel, size)
 	m.bundles[f.To] = append(b, f.Head...)
-	if len(f.Body) >= lendFrom && f.Place.Block != nil {
+	if len(f.Body) >= m.limits.LendFrom && f.Place.Block != nil {
 		m.sendBundle(now, f.To, f.Body, f.Place)
 	} else {
 		m.bundles[f.To] = append(m.bundles[f.To], f.Body...)

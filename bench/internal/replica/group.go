@@ -42,6 +42,8 @@ type Options struct {
 	Loop   int // the host's worker loop
 	// FirstLeaders are the nodes over which the first leaders of several groups are spread; nil means all.
 	FirstLeaders []smr.NodeID
+
+	Limits Limits `json:",omitzero"`
 }
 
 // Commands is a replica's queue of client commands. Swap returns the encoded commands that
@@ -66,6 +68,11 @@ type Parts struct {
 	Recorded *measure.Set                         // shared by all incarnations; if nil, the host creates one
 	Failed   func(node smr.NodeID, problem error) // called when an entry or snapshot is corrupted or cannot be applied
 	Pieces   func(*watch.Event)                   // receives the events of snapshot transfers and reads, without times; may be nil
+	Followed int                                  // the number of the group whose events Pieces receives
+
+	// AtSnapshot is called when a group has completed, installed or restored a snapshot, and has not
+	// applied a later entry yet. It may be nil.
+	AtSnapshot func(*Group)
 }
 
 // Counters holds the statistics of one incarnation.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/probe"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/wal"
 	"github.com/consbench/consbench/netsim"
@@ -36,6 +37,7 @@ type Host struct {
 // If the entire log was lost, the replica becomes a non-voter. The caller must then set
 // Core.NonVoter for every later incarnation.
 func NewHost(d Devices, o Options, p Parts, b *Board, incarnation int) (*Host, wal.Recovery, error) {
+	o.Limits.setDefaults()
 	h := &Host{devices: d, heartbeat: o.Core.Heartbeat}
 	if p.Recorded == nil {
 		p.Recorded = measure.NewSet(measure.NewLazyHistogram)
@@ -143,7 +145,7 @@ func (h *Host) receive() (more bool) {
 	port.Poll(h.now)
 	until := smr.Never
 	bytes := 0
-	for n := 1; bytes < mailPerTurn; n++ {
+	for n := 1; bytes < first.Limits.MailPerTurn; n++ {
 		m, ok := port.Next()
 		if !ok {
 			return false
@@ -162,6 +164,7 @@ func (h *Host) receive() (more bool) {
 			}
 		}
 	}
+	first.Core.Probes.Hit(probe.ReplicaMailLimit)
 	return true
 }
 

@@ -27,7 +27,8 @@ type stateMachine interface {
 
 	// Open a snapshot stream: in parts, or at once for a log in memory.
 	streamSize(from section) int
-	newEncoder() *encoder
+	newEncoder(final int) *encoder
+	openStreams() int
 	freeze(meta []byte) *frozen
 	releaseExcept(keep *frozen)
 
@@ -113,6 +114,9 @@ func (s *State) resultIfApplied(c *command.Command) (result uint64, applied bool
 	}
 	return s.result(c), true
 }
+
+// openStreams returns the number of encoders that track the changes of s.
+func (s *State) openStreams() int { return len(s.encoders) }
 
 // newReplacement returns a decoder whose state can replace s once the stream has ended.
 func (s *State) newReplacement() *decoder { return s.blank().newDecoder() }

@@ -10,11 +10,14 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/arena"
 	"github.com/consbench/consbench/bench/smr/fifo"
+	"github.com/consbench/consbench/bench/smr/probe"
 )
 
 // mux is the part of a host that divides its input and its time among several groups.
 type mux struct {
 	*Host
+	limits Limits
+	probes *probe.Set
 	parts  Parts           // of the host, not of one group
 	board  *Board          // the host's board, which shows total
 	agenda *agenda.Agenda  // when each group must run next, by index
@@ -43,7 +46,8 @@ func newMux(h *Host, o *Options, p Parts, b *Board) *mux {
 	n := o.Groups.OnLoop(o.Loop)
 	m := &mux{
 		Host: h, parts: p, board: b, agenda: agenda.New(n), queues: make([]commandQueue, n),
-		bundles: make([][]byte, len(o.Core.Peers)+1), maxFrame: o.Core.MaxFrame,
+		bundles: make([][]byte, len(o.Core.Peers)+1), maxFrame: min(o.Core.MaxFrame, o.Limits.Bundle),
+		limits: o.Limits, probes: o.Core.Probes,
 		pacing: newPacing(&o.Core, n), memory: newMemoryBudgets(o),
 	}
 	m.wake = m.agenda.Wake
@@ -60,7 +64,7 @@ func (m *mux) attach(g *Group) {
 	g.Failed = func(id smr.NodeID, problem error) {
 		m.parts.Failed(id, fmt.Errorf("group %d: %w", g.Number+1, problem))
 	}
-	if g.Number > 0 { // An observer follows only the first group.
+	if g.Number != g.Followed {
 		g.Pieces = nil
 	}
 	g.Core.Memory = &arena.Pool{BlockLimit: g.Core.Inflight} // Its blocks grow only with its own load.
@@ -102,7 +106,7 @@ func (m *mux) turn() (wake smr.Time) {
 		m.agenda.Set(g.index, m.align(g, g.respond(m.now)))
 	}
 	m.publish()
-	if blocked && m.queued < maxHeldWrites {
+	if blocked && m.queued < m.limits.HeldWrites {
 		return m.now
 	}
 	return min(wake, m.agenda.Next(m.now), m.resumeAt())
@@ -127,7 +131,9 @@ func (m *mux) runGroups() {
 		g.advance()
 		m.noteRefusals(g)
 		m.ran = append(m.ran, g)
-		if len(m.ran)%mailPerClockRead == 0 && m.parts.Clock() > until {
+		late := len(m.ran)%mailPerClockRead == 0 && m.parts.Clock() > until
+		if late || len(m.ran) == m.limits.GroupsPerTurn {
+			m.probes.Hit(probe.GroupsTurnLimit)
 			break
 		}
 	}
@@ -168,7 +174,7 @@ func (q *commandQueue) Swap() []byte {
 
 // sortCommands moves the host's commands to the queues of their groups. It reports whether those are full.
 func (m *mux) sortCommands() (blocked bool) {
-	for m.queued < maxHeldWrites {
+	for m.queued < m.limits.HeldWrites {
 		data := m.parts.Commands.Swap()
 		if len(data) == 0 {
 			return false
@@ -181,5 +187,6 @@ func (m *mux) sortCommands() (blocked bool) {
 			m.agenda.Wake(index)
 		}
 	}
+	m.probes.Hit(probe.GroupsQueueFull)
 	return true
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/fifo"
 	"github.com/consbench/consbench/bench/smr/flow"
+	"github.com/consbench/consbench/bench/smr/probe"
 )
 
 // leastBatch is the size in bytes that a group's entry may have, however little room the links have.
@@ -128,6 +129,7 @@ func (p *pacing) noteRefusals(g *Group) {
 	for id := range p.budgets {
 		if b := &p.budgets[id]; b.Refused {
 			b.Refused = false
+			g.Core.Probes.Hit(probe.GroupsSenderWaits)
 			p.links[id].senders.add(g)
 		}
 	}
@@ -158,6 +160,7 @@ func (p *pacing) roomFor(g *Group) int {
 	case g.proposed.Used() >= g.proposed.Limit():
 		return 0 // Its next commit resumes it.
 	case p.proposalRoom <= 0:
+		g.Core.Probes.Hit(probe.GroupsProposalWaits)
 		p.proposers.add(g)
 		return 0
 	}

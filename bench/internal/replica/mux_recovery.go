@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/probe"
 )
 
 // MaxRecoveries is the number of groups that may receive a snapshot at once on one node.
@@ -35,7 +36,7 @@ func (m *mux) admitDeferred() {
 	m.receiving = slices.DeleteFunc(m.receiving, func(g *Group) bool {
 		return g.snapshot.in.decoder == nil && g.snapshot.arrived == nil
 	})
-	for m.deferred.Len() > 0 && len(m.receiving) < max(MaxRecoveries/m.Groups[0].Groups.Loops, 1) {
+	for m.deferred.Len() > 0 && len(m.receiving) < max(m.limits.Recoveries/m.Groups[0].Groups.Loops, 1) {
 		g := m.deferred.Pop()
 		d := g.snapshot.deferred
 		g.snapshot.deferred = deferredChunk{}
@@ -44,5 +45,8 @@ func (m *mux) admitDeferred() {
 			g.snapshot.chunk(m.now, d.from, d.data)
 			m.agenda.Wake(g.index)
 		}
+	}
+	if m.deferred.Len() > 0 {
+		m.probes.Hit(probe.GroupsSnapshotWaits)
 	}
 }

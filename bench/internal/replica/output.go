@@ -149,7 +149,7 @@ func (g *Group) apply(e *smr.Entry) {
 	}
 	if g.CPU != nil && g.CPU.Charges() {
 		g.flushAnswers() // Send now, so that later work is not charged to these responses.
-	} else if gets > 0 && len(g.answers) >= answersPerTurn {
+	} else if gets > 0 && len(g.answers) >= g.Limits.AnswersPerTurn {
 		g.flushAnswers()
 	}
 }

@@ -29,7 +29,7 @@ func (g *Group) propose(now smr.Time) {
 			}
 		}
 		backlogged := g.slow != nil && g.slow.full(now)
-		if backlogged || g.gets*g.ValueSize >= valuesInFlight {
+		if backlogged || g.gets*g.ValueSize >= g.Limits.ValuesInFlight {
 			g.stalled = true
 			return
 		}
@@ -109,7 +109,7 @@ func (g *Group) batch(limit int) (bytes, commands, gets int) {
 	for bytes < len(g.inbound) && commands < g.Batch {
 		session, seq, op, size, _ := command.Head(g.inbound[bytes:]) // admit has checked the size.
 		if op == command.Get {                                       // It is not in the session table.
-			full := bytes+size > limit || gets*g.ValueSize >= valuesPerEntry
+			full := bytes+size > limit || gets*g.ValueSize >= g.Limits.ValuesPerEntry
 			if commands > 0 && full {
 				break
 			}

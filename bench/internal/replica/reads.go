@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/consbench/consbench/bench/internal/command"
@@ -25,7 +26,9 @@ const (
 
 // ReadLimit returns how many Gets may wait in a replica. That leaves room for a retry of every Get
 // that can be in flight.
-func (o *Options) ReadLimit() int { return min(2*command.WindowSize*o.Sessions, maxReads) }
+func (o *Options) ReadLimit() int {
+	return min(2*command.WindowSize*o.Sessions, cmp.Or(o.Limits.HeldReads, maxReads))
+}
 
 // read is a Get that waits in a replica.
 type read struct {
@@ -79,7 +82,7 @@ func (rr *reader) take() (more bool) {
 	g := rr.g
 	before := rr.requested.Len()
 	bytes := 0
-	for bytes < mailPerTurn {
+	for bytes < g.Limits.MailPerTurn {
 		data := rr.mailbox.Swap()
 		if len(data) == 0 {
 			break
@@ -98,7 +101,7 @@ func (rr *reader) take() (more bool) {
 		}
 		rr.indexer.RequestRead(rr.tag)
 	}
-	return bytes >= mailPerTurn
+	return bytes >= g.Limits.MailPerTurn
 }
 
 // split queues the Gets in data and sets the other commands aside.
@@ -118,7 +121,7 @@ func (rr *reader) split(data []byte) {
 			g.counters.Malformed++
 			return
 		case c.Op != command.Get:
-			if len(rr.writes)+size <= maxHeldWrites {
+			if len(rr.writes)+size <= g.Limits.HeldWrites {
 				rr.writes = append(rr.writes, data[:size]...)
 			}
 		case !g.Accepts(&c):
@@ -197,7 +200,7 @@ func (rr *reader) serve() (more bool) {
 		if get.awaits > g.state.applied() && !(mutant.Enabled && mutant.On(mutant.SessionReadsEarly)) {
 			break
 		}
-		more = len(g.answers)-start >= answersPerTurn
+		more = len(g.answers)-start >= g.Limits.AnswersPerTurn
 		if more {
 			break
 		}

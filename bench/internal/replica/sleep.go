@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/probe"
 )
 
 // sleep stops the timers of an idle group; see "Sleeping groups" in the package documentation.
@@ -99,6 +100,7 @@ func (s *sleep) wake() {
 	if s.asleep {
 		s.refresh()
 		s.asleep = false
+		s.cfg.Probes.Hit(probe.GroupsWoken)
 		s.resumeTimers()
 	}
 	s.round++
@@ -237,6 +239,7 @@ func (s *sleep) step(sender smr.NodeID, data []byte) bool {
 func (s *sleep) nodeLost(node int) {
 	switch {
 	case s.sleepsUnder(node):
+		s.cfg.Probes.Hit(probe.GroupsLeaderLostAsleep)
 		smr.Contact(s.g.core, s.host.now, s.nodes[node].id, s.silence(node))
 		s.resumeTimers()
 	case s.sleepsUnder(s.self) && !s.allowsSleep(s.agreed):

@@ -70,6 +70,7 @@ func (s *snapshotter) prepareRecovery(restored func(index uint64, meta []byte) e
 		if err != nil {
 			return err
 		}
+		s.g.atSnapshot()
 		return restored(index, meta)
 	})
 }
@@ -84,6 +85,8 @@ func (s *snapshotter) threshold() uint64 {
 	g := s.g
 	least := uint64(cmp.Or(s.g.Compact, defaultCompact))
 	switch {
+	case g.Limits.SnapshotAfter > 0:
+		return max(uint64(g.Limits.SnapshotAfter), s.kept)
 	case s.sharesValues(): // Both the log and the preserved values grow to this size.
 		return max(least, s.size/32, 4*(s.size-uint64(g.Footprint())), 4*s.kept)
 	case g.InMemory:
@@ -124,11 +127,13 @@ func (s *snapshotter) rebased(records []smr.Record) {
 }
 
 // stepSize returns how many bytes an iteration without writes adds to a stream.
-func (s *snapshotter) stepSize() int { return min(4*s.g.Core.MaxFrame, 512<<10) }
+func (s *snapshotter) stepSize() int {
+	return cmp.Or(s.g.Limits.StreamStep, min(4*s.g.Core.MaxFrame, 512<<10))
+}
 
 // tooLong reports whether the stream of e must be started again.
 func (s *snapshotter) tooLong(e *encoder) bool {
-	return s.file != nil && e.length > maxPasses*(s.size+finalBytes)
+	return s.file != nil && e.length > uint64(s.g.Limits.StreamPasses)*(s.size+uint64(e.final))
 }
 
 // compact starts a snapshot if the log has grown enough, and continues the one that is being written.
@@ -151,11 +156,13 @@ func (s *snapshotter) compact(now smr.Time) {
 		s.due = false
 	}
 	if s.file != nil && !s.write(now) {
+		g.Core.Probes.Hit(probe.ReplicaSnapshotInSteps)
 		g.pollLog(now)
 		return
 	}
 	s.meta = g.core.Meta(g.state.applied(), s.meta[:0])
 	g.reachedOutOfOrder()
+	g.atSnapshot()
 	if s.file != nil {
 		s.buffer = s.writing.finish(s.buffer[:0], s.meta)
 		s.writing = nil
@@ -168,7 +175,7 @@ func (s *snapshotter) compact(now smr.Time) {
 func (s *snapshotter) write(now smr.Time) bool {
 	if s.writing == nil || s.tooLong(s.writing) {
 		s.writing.close()
-		s.writing = s.g.state.newEncoder()
+		s.writing = s.g.state.newEncoder(s.g.Limits.StreamFinal)
 		s.file.Begin(now)
 	}
 	if s.file.Room() > 0 {
@@ -265,6 +272,7 @@ func (s *snapshotter) install(now smr.Time, state *State) {
 		s.out[i].stop() // It is a stream of the previous state.
 	}
 	g.state.replace(state)
+	g.atSnapshot()
 	if g.state.Unordered() {
 		g.retries.forget() // The snapshot may lack commands that this replica has already answered.
 	}

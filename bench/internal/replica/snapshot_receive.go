@@ -7,6 +7,7 @@ import (
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/flow"
+	"github.com/consbench/consbench/bench/smr/probe"
 )
 
 // maxMissing bounds the gaps that a receiver tracks, and thereby the work for one chunk.
@@ -39,13 +40,13 @@ func (in *incoming) contiguous() uint64 {
 
 // add stores the bytes of c that are still missing. It ignores a chunk that would create too
 // many gaps. The sender learns of that like of any other loss.
-func (in *incoming) add(c *chunk) {
+func (in *incoming) add(c *chunk, maxGaps int) {
 	in.echo = max(in.echo, c.seq)
 	start, end := c.offset, c.offset+uint64(len(c.data))
 	if end > in.extent {
 		if n := len(in.gaps); n > 0 && in.gaps[n-1].Hi+1 == in.extent {
 			in.gaps[n-1].Hi = end - 1
-		} else if n < maxMissing {
+		} else if n < maxGaps {
 			in.gaps = append(in.gaps, flow.Range{Lo: in.extent, Hi: end - 1})
 		} else {
 			return
@@ -66,7 +67,7 @@ func (in *incoming) add(c *chunk) {
 		if hi < g.Hi {
 			rest = append(rest, flow.Range{Lo: hi + 1, Hi: g.Hi})
 		}
-		if len(in.gaps)-1+len(rest) > maxMissing {
+		if len(in.gaps)-1+len(rest) > maxGaps {
 			return
 		}
 		in.received += uint64(copy(in.bytes[lo-in.base:hi+1-in.base], c.data[lo-start:]))
@@ -115,7 +116,10 @@ func (s *snapshotter) chunk(now smr.Time, from smr.NodeID, data []byte) (ok bool
 	}
 	in.contact = now
 	before := in.received
-	in.add(&c)
+	in.add(&c, s.g.Limits.Gaps)
+	if len(in.gaps) == s.g.Limits.Gaps {
+		s.g.Core.Probes.Hit(probe.ReplicaSnapshotGapLimit)
+	}
 	if in.received > before {
 		s.pause = max(s.pause, now-in.heard)
 		in.heard = now
@@ -170,7 +174,7 @@ func (s *snapshotter) continueReceiving(now smr.Time) {
 		s.stopReceiving(now)
 		return
 	}
-	n := min(in.contiguous()-in.decoded, 2*mailPerTurn)
+	n := min(in.contiguous()-in.decoded, 2*uint64(s.g.Limits.MailPerTurn))
 	if s.fileFull() {
 		return
 	}

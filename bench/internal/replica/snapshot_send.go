@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"cmp"
 	"math"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -15,9 +16,10 @@ const firstChunk = 1 << 10
 // how large the chunks are, and which ranges are resent. Timers only send probes, whose replies
 // reveal a lost chunk or acknowledgement.
 type outgoing struct {
-	peer   smr.NodeID
-	wanted bool // the core has asked for it since the last turn
-	link   flow.Link
+	peer     smr.NodeID
+	wanted   bool // the core has asked for it since the last turn
+	link     flow.Link
+	maxChunk int // see Limits.Chunk
 
 	requested smr.Time // until when the peer's own request for a snapshot is valid
 	yieldsTo  *catchUp // nil unless the peer is a learner
@@ -67,7 +69,7 @@ func (s *snapshotter) outgoingTo(peer smr.NodeID) *outgoing {
 	cfg.Heartbeat /= 2
 	link := flow.NewLink(&cfg)
 	link.Share(&cfg, peer)
-	s.out = append(s.out, outgoing{peer: peer, link: link})
+	s.out = append(s.out, outgoing{peer: peer, link: link, maxChunk: s.g.Limits.Chunk})
 	return &s.out[len(s.out)-1]
 }
 
@@ -148,16 +150,17 @@ func (s *snapshotter) begin(now smr.Time, o *outgoing) {
 	o.progress = now
 	o.probeIn = s.g.Core.Heartbeat
 	o.description = description{s.ids, s.g.state.applied()}
-	o.encoder = s.g.state.newEncoder()
+	o.encoder = s.g.state.newEncoder(s.g.Limits.StreamFinal)
 	o.end = math.MaxUint64
-	s.produce(o, firstChunk)
+	first := min(firstChunk, o.maxChunk, int(s.streamWindow()))
+	s.produce(o, first)
 	o.link.Reset(now)
 	o.link.SlowStart()
 	if o.link.RoundTrip() == 0 {
 		// A probe measures the round trip without the time that it takes to send a chunk.
 		s.sendChunk(now, o, 0, 0, o.link.Send(now, chunkHeader))
 	}
-	o.sent = o.chunkEnd(0, min(uint64(len(o.bytes)), firstChunk))
+	o.sent = o.chunkEnd(0, uint64(min(len(o.bytes), first)))
 	s.sendChunk(now, o, 0, o.sent, o.link.Send(now, chunkHeader+int(o.sent)))
 }
 
@@ -189,6 +192,9 @@ func (s *snapshotter) transmit(now smr.Time, o *outgoing) (more bool) {
 		s.sendChunk(now, o, o.sent, end, o.link.Send(now, chunkHeader+int(end-o.sent)))
 		o.sent = end
 	}
+	if o.sent == limit {
+		s.g.Core.Probes.Hit(probe.ReplicaSnapshotWindowFull)
+	}
 	if now < o.lastSent+o.probeIn {
 		return more
 	}
@@ -209,9 +215,9 @@ func (o *outgoing) chunkEnd(from, limit uint64) uint64 {
 // chunk returns the size that the data of a chunk should not exceed.
 func (o *outgoing) chunk() int {
 	if c := o.yieldsTo; c != nil && c.schedule != nil {
-		return min(o.link.Chunk(), c.schedule.Chunk())
+		return min(o.link.Chunk(), c.schedule.Chunk(), o.maxChunk)
 	}
-	return o.link.Chunk()
+	return min(o.link.Chunk(), o.maxChunk)
 }
 
 // maySendUpTo reports whether there is new data before limit, and the peer and the link are ready for it.
@@ -282,7 +288,9 @@ func (s *snapshotter) ack(now smr.Time, from smr.NodeID, data []byte) (ok bool) 
 }
 
 // streamWindow returns how far the sender of a stream may be ahead of the receiver's decoder.
-func (s *snapshotter) streamWindow() uint64 { return uint64(max(s.g.Core.Inflight, 64<<10)) }
+func (s *snapshotter) streamWindow() uint64 {
+	return uint64(cmp.Or(s.g.Limits.StreamWindow, max(s.g.Core.Inflight, 64<<10)))
+}
 
 // streamBuffer returns the capacity of the buffer at either end of a transfer. It is allocated at
 // once, because growing it would copy megabytes into fresh memory within one iteration.
@@ -302,6 +310,7 @@ func (s *snapshotter) produce(o *outgoing, n int) {
 	o.bytes = o.encoder.appendRuns(o.bytes, n)
 	if o.encoder.complete() {
 		s.g.reachedOutOfOrder()
+		s.g.atSnapshot()
 		o.bytes = o.encoder.finish(o.bytes, s.g.core.Meta(s.g.state.applied(), nil))
 		o.encoder = nil
 		o.end = o.base + uint64(len(o.bytes))

@@ -84,7 +84,7 @@ func TestChunksInAnyOrder(t *testing.T) {
 		if n > 5000 && len(in.gaps) > 0 {
 			from = max(int(in.gaps[0].Lo)-rng.IntN(3), 0)
 		}
-		in.add(&chunk{offset: uint64(from), data: whole[from:min(from+rng.IntN(9), len(whole))]})
+		in.add(&chunk{offset: uint64(from), data: whole[from:min(from+rng.IntN(9), len(whole))]}, maxMissing)
 		if most = max(most, len(in.gaps)); n > 1e6 {
 			t.Fatalf("only %d bytes were received", in.received)
 		}

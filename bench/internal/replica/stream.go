@@ -43,6 +43,7 @@ const (
 type encoder struct {
 	state  *State
 	layout layout
+	final  int // see finalBytes
 
 	pending keySet // the records whose current contents are not in the stream
 	count   int    // the number of pending records
@@ -56,10 +57,10 @@ type encoder struct {
 }
 
 // newEncoder starts a stream of s. The caller must end it with finish or close.
-func (s *State) newEncoder() *encoder {
+func (s *State) newEncoder(final int) *encoder {
 	l := s.layout()
 	n := l.records()
-	e := &encoder{state: s, layout: l, pending: newKeySet(n), count: n, keys: len(s.Keys), before: n, cursor: 1}
+	e := &encoder{state: s, layout: l, final: final, pending: newKeySet(n), count: n, keys: len(s.Keys), before: n, cursor: 1}
 	for i := range e.pending {
 		e.pending[i] = ^uint64(0)
 	}
@@ -112,7 +113,7 @@ func (e *encoder) appendRuns(dst []byte, n int) []byte {
 	for e.count > 0 && len(dst)-start < n {
 		first := e.pending.next(e.cursor)
 		if first == 0 {
-			if e.count >= e.before && e.keys*e.state.valueSize() <= finalBytes {
+			if e.count >= e.before && e.keys*e.state.valueSize() <= e.final {
 				n = math.MaxInt
 			}
 			e.cursor = 1

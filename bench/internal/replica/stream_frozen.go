@@ -65,7 +65,8 @@ func (f *frozen) preserve(key uint32, version uint64, value []byte) {
 	size := 12 + len(value)
 	if n == 0 || len(f.undo[n-1])+size > cap(f.undo[n-1]) {
 		f.undo = slices.Grow(f.undo, 1)[:n+1] // This finds the blocks of an earlier snapshot.
-		f.undo[n] = slices.Grow(f.undo[n][:0], min(max(undoBlock/size, 1), f.values.keys)*size)
+		block := min(undoBlock, f.values.block)
+		f.undo[n] = slices.Grow(f.undo[n][:0], min(max(block/size, 1), f.values.keys)*size)
 		n++
 	}
 	le := binary.LittleEndian

@@ -18,7 +18,7 @@ func TestStreamTracksEverySection(t *testing.T) {
 			o.Protocol.PartialOrder = nil
 		}
 		s := o.NewState()
-		e, d := s.newEncoder(), s.blank().newDecoder()
+		e, d := s.newEncoder(finalBytes), s.blank().newDecoder()
 		var stream []byte
 		for stream = e.appendRuns(nil, 1); !e.complete(); stream = e.appendRuns(stream, 1+rng.IntN(100)) {
 			n := min(rng.IntN(6), len(entries))

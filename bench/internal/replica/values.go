@@ -15,13 +15,14 @@ const segmentBytes = 1 << 20
 // overwritten in place.
 type values struct {
 	keys, size int
+	block      int      // see segmentBytes
 	shift      int      // a segment holds 1<<shift values
 	segments   [][]byte // allocated as the keys are loaded
 }
 
 // newValues returns a store without memory for its values. See preload and extend.
-func newValues(keys, size int) *values {
-	return &values{keys: keys, size: size, shift: max(0, bits.Len(uint(segmentBytes/max(size, 1)))-1)}
+func newValues(keys, size, block int) *values {
+	return &values{keys: keys, size: size, block: block, shift: max(0, bits.Len(uint(block/max(size, 1)))-1)}
 }
 
 // extend allocates memory for the keys up to last.

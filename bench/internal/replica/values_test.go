@@ -38,7 +38,7 @@ func TestStreamIncludesConcurrentWrites(t *testing.T) {
 	for seed := range uint64(200) {
 		rng := rand.New(rand.NewPCG(seed, 1))
 		w := newWriter(seed, []int{1, 63, 64, 65, 300}[seed%5], []int{0, 1, 24, 100}[seed%4])
-		e, d := w.newEncoder(), w.blank().newDecoder()
+		e, d := w.newEncoder(finalBytes), w.blank().newDecoder()
 		var stream []byte
 		for stream = e.appendRuns(nil, 1); !e.complete(); stream = e.appendRuns(stream, 1+rng.IntN(300)) {
 			w.write(rng.IntN(1 + int(seed%7))) // Some seeds write faster than the stream advances.

@@ -11,7 +11,7 @@ type ID uint8
 // Info describes a probe.
 type Info struct {
 	Name  string // unique among the probes with the same Where
-	Where string // the name of a protocol, or Log, Replica or Fault
+	Where string // the name of a protocol, or Log, Replica, Groups or Fault
 	Means string // a one-line description of the condition that hits the probe
 }
 
@@ -19,6 +19,7 @@ type Info struct {
 const (
 	Log     = "log"     // the write-ahead log
 	Replica = "replica" // snapshots and client sessions
+	Groups  = "groups"  // several groups on one node
 	Fault   = "fault"   // fault injection
 )
 
@@ -54,10 +55,11 @@ func (id ID) String() string { return id.Info().Where + "/" + id.Info().Name }
 // shared layers.
 func Of(protocol string) (ids []ID) {
 	leaderless := protocol == "paxos" || protocol == "mencius" || protocol == "epaxos"
+	hasGroups := protocol == "raft" || protocol == "multipaxos"
 	for id := range ID(Count) {
 		switch i := id.Info(); {
 		case leaderless && (id == ReplicaRefused || id == FaultCrashAfterVote): // Any replica may propose, and there are no elections.
-		case i.Where == protocol, i.Where == Log, i.Where == Replica, i.Where == Fault:
+		case i.Where == protocol, i.Where == Log, i.Where == Replica, i.Where == Fault, i.Where == Groups && hasGroups:
 			ids = append(ids, id)
 		}
 	}

@@ -41,7 +41,7 @@ func TestOf(t *testing.T) {
 			t.Errorf("%s has %d probes", protocol, len(ids))
 		}
 		for _, id := range ids {
-			if w := id.Info().Where; w != protocol && w != probe.Log && w != probe.Replica && w != probe.Fault {
+			if w := id.Info().Where; w != protocol && w != probe.Log && w != probe.Replica && w != probe.Fault && w != probe.Groups {
 				t.Errorf("%s has %v", protocol, id)
 			}
 		}

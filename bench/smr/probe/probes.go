@@ -135,6 +135,19 @@ const (
 	ReplicaSnapshotOvertaken // replica/snapshot-overtaken: a replica caught up through the log while it was saving a peer's snapshot
 	ReplicaSnapshotInstalled // replica/snapshot-installed: a peer's snapshot was installed
 
+	ReplicaSnapshotInSteps    // replica/snapshot-in-steps: writing a snapshot took several event-loop iterations
+	ReplicaSnapshotWindowFull // replica/snapshot-window-full: the sender of a snapshot waited for the receiver's decoder
+	ReplicaSnapshotGapLimit   // replica/snapshot-gap-limit: an incoming snapshot had as many gaps as its receiver tracks
+	ReplicaMailLimit          // replica/mail-limit: an event-loop iteration reached its limit on inbound messages
+
+	GroupsSnapshotWaits    // groups/snapshot-waits: a snapshot waited because its node had reached the limit on incoming snapshots
+	GroupsProposalWaits    // groups/proposal-waits: a proposal waited because the links to a quorum were full
+	GroupsSenderWaits      // groups/sender-waits: a group waited for room on the link to a peer
+	GroupsQueueFull        // groups/queue-full: the command queues of a node were full
+	GroupsTurnLimit        // groups/turn-limit: an event-loop iteration reached its limit on groups
+	GroupsWoken            // groups/woken: a sleeping replica woke up
+	GroupsLeaderLostAsleep // groups/leader-lost-asleep: a sleeping follower lost contact with the node of its leader
+
 	// The crash points come first, in the order of replica.Boundary.
 
 	FaultCrashTurnBegins     // fault/crash-turn-begins: a replica crashed before processing any input

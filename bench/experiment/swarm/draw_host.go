@@ -1,0 +1,99 @@
+package swarm
+
+import (
+	"slices"
+
+	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// host draws what concerns the hosts and their logs rather than the cores.
+func (d *drawer) host(p *smr.Protocol) {
+	c := d.c
+	if hostsGroups(p) && !c.Reconfigures && oneIn(d, 3) {
+		d.groups(p)
+	}
+	grouped := c.Groups > 1
+	c.Files = c.Files || oneIn(d, 4) || grouped && oneIn(d, 2)
+	c.FewResults = !c.Files && oneIn(d, 2)
+	c.Connections = Disconnect.suits(p) && oneIn(d, 4)
+	if grouped || oneIn(d, 3) {
+		share := pick(d, .2, .5, .8)
+		for _, l := range c.hostLimits() {
+			if d.Float64() < share {
+				*l.value = pick(d, l.choices...)
+			}
+		}
+	}
+	if Loss.suits(p) && (oneIn(d, 16) || grouped && oneIn(d, 4)) { // A full link drops messages.
+		perHeartbeat := 100*max(c.Groups, 1) + pick(d, 1, 4, 16)*command.Size(c.Size)
+		c.Throttle = int64(perHeartbeat) * 1e9 / int64(c.Heartbeat)
+	}
+	if c.Files && oneIn(d, 2) || oneIn(d, 12) {
+		d.repeatedCrashes()
+	}
+	d.trials(p)
+}
+
+// groups divides the cluster into several groups.
+func (d *drawer) groups(p *smr.Protocol) {
+	c := d.c
+	c.Groups = pick(d, 2, 2, 2, 3, 3, 3, 4, 5, 6, pick(d, 8, 12, 24+d.IntN(48)*3/c.Nodes))
+	c.IdleGroups = pick(d, 0, 0, d.IntN(c.Groups))
+	c.SeparateLogs = c.Groups <= 6 && oneIn(d, 6)
+	c.EveryVoter = false
+	c.Events = c.Events * 8 / uint64(6+c.Groups) // One event may run every group.
+	if !oneIn(d, 3) {                            // Otherwise some groups may get no commands.
+		c.Sessions = max(c.Sessions, c.activeGroups())
+		if c.Keys > 0 {
+			c.Keys = max(c.Keys, c.activeGroups())
+		}
+	}
+	c.Sleep = p.Sleeps && oneIn(d, 2)
+	if c.Sleep { // A group sleeps only after an election timeout without requests.
+		c.ExtraReads = 0
+		if !oneIn(d, 3) {
+			c.Rate = pick(d, .2, .5, 1) * float64(c.activeGroups()) * 1e9 / float64(c.ElectionMax)
+		}
+	}
+	for i := range c.Operations {
+		op := &c.Operations[i]
+		op.Kind, op.Wait = pick(d, groupOperations...), 0
+	}
+}
+
+// repeatedCrashes lets replicas crash again soon after they have recovered, which shows what the recovery
+// has left in their logs.
+func (d *drawer) repeatedCrashes() {
+	c := d.c
+	if c.Files && oneIn(d, 2) {
+		c.Faults = append(c.Faults, Fault{Kind: DiskTear, Side: everyone(c.Nodes), For: c.Span})
+	}
+	for at := c.ElectionMax + d.gap(c.ElectionMax); at < c.Span; at += c.ElectionMax + d.gap(4*c.ElectionMax) {
+		f := Fault{At: at, Kind: pick(d, Crash, Crash, Crash, PowerLoss), Node: d.node(), For: pick(d, us, us, c.ElectionMin)}
+		for range 2 + d.IntN(2) {
+			c.Faults = append(c.Faults, f)
+			f.At += f.For + us + d.around(pick(d, c.Sync, 2*d.trip(), 2*c.Heartbeat, 2*c.ElectionMax))
+		}
+	}
+}
+
+// trials draws the disturbances of the healed cluster.
+func (d *drawer) trials(p *smr.Protocol) {
+	c := d.c
+	if c.Groups > 1 {
+		for range pick(d, 0, 1, 1, 2) {
+			t := Trial{Kind: pick(d, Crash, Crash, Isolate, Isolate, Pause), Node: d.node(), For: d.around(pick(d, 0, c.ElectionMin, 3*c.ElectionMax))}
+			if c.leavesQuorum(t) {
+				t.Serve, t.Drain = oneIn(d, 2), p.Transfers && oneIn(d, 4)
+			}
+			c.Trials = append(c.Trials, t)
+		}
+	}
+	if Crash.suits(p) && PowerLoss.suits(p) && (c.Files && oneIn(d, 2) || oneIn(d, 8)) {
+		c.Trials = append(c.Trials, slices.Repeat([]Trial{{Kind: PowerLoss, Node: 1}}, pick(d, 1, 1, 2))...)
+	}
+	if len(c.Trials) == 0 {
+		c.Trials = []Trial{{}}
+	}
+}
