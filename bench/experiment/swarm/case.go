@@ -28,11 +28,11 @@ type Case struct {
 	Q1          int  `json:"q1"` // 0 = majority
 	Q2          int  `json:"q2"`
 
-	IdleGroups   int            `json:"idle_groups,omitempty"`   // how many of the last groups have no sessions and no keys
-	SeparateLogs bool           `json:"separate_logs,omitempty"` // each group has its own log
-	Connections  bool           `json:"connections,omitempty"`   // hosts learn at once that a peer has crashed or restarted
-	FewResults   bool           `json:"few_results,omitempty"`   // a session keeps only as many results as it has commands in flight
-	Limits       replica.Limits `json:"limits,omitzero"`
+	IdleGroups  int            `json:"idle_groups,omitempty"` // how many of the last groups have no sessions and no keys
+	Storage     Storage        `json:"storage,omitzero"`
+	Connections bool           `json:"connections,omitempty"` // hosts learn at once that a peer has crashed or restarted
+	FewResults  bool           `json:"few_results,omitempty"` // a session keeps only as many results as it has commands in flight
+	Limits      replica.Limits `json:"limits,omitzero"`
 
 	Reconfigures bool `json:"reconfigures,omitempty"` // the membership may change
 	Spares       int  `json:"spares,omitempty"`       // how many of the last nodes are not members at first
@@ -158,7 +158,7 @@ func (c *Case) Validate() error {
 			return fmt.Errorf("case: faults[%d]: a %s fault requires \"files\": true", i, k)
 		}
 	}
-	for _, validate := range []func() error{c.validateKeyValue, core.Validate, c.validateRecovery, c.validateLasting, c.validateOperations, c.validateGroups, c.validateHost, c.validateTrials} {
+	for _, validate := range []func() error{c.validateKeyValue, core.Validate, c.validateRecovery, c.validateLasting, c.validateOperations, c.validateGroups, c.Storage.validate, c.validateHost, c.validateTrials} {
 		if err := validate(); err != nil {
 			return err
 		}

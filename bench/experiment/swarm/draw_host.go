@@ -33,6 +33,7 @@ func (d *drawer) host(p *smr.Protocol) {
 		d.repeatedCrashes()
 	}
 	d.trials(p)
+	c.Storage = drawStorage(c)
 }
 
 // groups divides the cluster into several groups.
@@ -40,7 +41,6 @@ func (d *drawer) groups(p *smr.Protocol) {
 	c := d.c
 	c.Groups = pick(d, 2, 2, 2, 3, 3, 3, 4, 5, 6, pick(d, 8, 12, 24+d.IntN(48)*3/c.Nodes))
 	c.IdleGroups = pick(d, 0, 0, d.IntN(c.Groups))
-	c.SeparateLogs = c.Groups <= 6 && oneIn(d, 6)
 	c.EveryVoter = false
 	c.Events = c.Events * 8 / uint64(6+c.Groups) // One event may run every group.
 	if !oneIn(d, 3) {                            // Otherwise some groups may get no commands.

@@ -93,7 +93,7 @@ func (c *Case) grouping() command.Groups {
 func (c *Case) setGroups(n int) {
 	c.Groups, c.IdleGroups = n, min(c.IdleGroups, n-1)
 	if n <= 1 {
-		c.Groups, c.IdleGroups, c.Sleep, c.SeparateLogs = 0, 0, false, false
+		c.Groups, c.IdleGroups, c.Sleep, c.Storage.Separate = 0, 0, false, false
 	}
 }
 

@@ -76,7 +76,7 @@ func (c *Case) validateHost() error {
 
 // withHost adds the groups and the other settings of the hosts to o.
 func (r *run) withHost(o local.Options) local.Options {
-	o.Replica.Limits, o.Connections, o.Storage.Separate = r.Limits, r.Connections, r.SeparateLogs
+	o.Replica.Limits, o.Connections = r.Limits, r.Connections
 	o.Followed, o.AtSnapshot = r.followed, r.checkState
 	window := r.Open
 	if r.Groups > 1 {

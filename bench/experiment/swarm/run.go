@@ -260,7 +260,7 @@ func (r *run) options() local.Options {
 			CheckAll: c.Keys > 0,
 			Lean:     true,
 		},
-		Hardware: cluster.Hardware{SyncLatency: smr.Time(c.Sync), Storage: cluster.Storage{Disk: c.Files}, Link: netsim.Link{Delay: delay, Bandwidth: c.Bandwidth}},
+		Hardware: cluster.Hardware{SyncLatency: smr.Time(c.Sync), Storage: c.Storage.options(c), Link: netsim.Link{Delay: delay, Bandwidth: c.Bandwidth}},
 		Clocks:   c.EveryVoter || slices.ContainsFunc(slices.Concat(c.Faults, c.Lasting), Fault.affectsClock), CrashPoints: true,
 		Tell: r.record.start(r),
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
+	"github.com/consbench/consbench/bench/wal"
 )
 
 // Shrunk is a smaller case that fails in the same way as the original.
@@ -300,7 +301,12 @@ var options = []func(*Case){
 	func(c *Case) { c.setGroups(c.Groups - 1) },
 	func(c *Case) { c.IdleGroups = 0 },
 	func(c *Case) { c.Sleep = false },
-	func(c *Case) { c.SeparateLogs = false },
+	func(c *Case) { c.Storage = Storage{} },
+	func(c *Case) { c.Storage.Separate = false },
+	func(c *Case) { c.Storage.SyncEach, c.Storage.Jitter = false, false },
+	func(c *Case) { c.Storage.Segment = 0 },
+	func(c *Case) { c.Storage.Limits = wal.Limits{} },
+	func(c *Case) { c.Storage.Crashes = wal.Crashes{} },
 	func(c *Case) { c.Limits = replica.Limits{} },
 	func(c *Case) { c.Connections, c.FewResults = false, false },
 	func(c *Case) { c.Throttle = 0 },

@@ -123,8 +123,8 @@ func (r *run) becomesIdle() error {
 	})
 	switch {
 	case idle || err != nil:
-	case busy.Unfinished() != "":
-		r.failIn(busy.Number, invariant.Progress, busy.Core.ID, "still has %s after %v without faults or commands", busy.Unfinished(), r.patience())
+	case busy.Unfinished(r.cluster.Up) != "":
+		r.failIn(busy.Number, invariant.Progress, busy.Core.ID, "still has %s after %v without faults or commands", busy.Unfinished(r.cluster.Up), r.patience())
 	default:
 		r.failIn(busy.Number, invariant.Progress, busy.Core.ID, "is still awake after %v without faults or commands", r.patience())
 	}
@@ -135,7 +135,7 @@ func (r *run) becomesIdle() error {
 func (r *run) busyReplica() *replica.Group {
 	for number := range r.groups {
 		for _, g := range r.replicasOf(number) {
-			if g.Unfinished() != "" || g.Groups.Sleep && g.Awake() {
+			if g.Unfinished(r.cluster.Up) != "" || g.Groups.Sleep && g.Awake() {
 				return g
 			}
 		}

@@ -1,20 +1,31 @@
 package replica
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/consbench/consbench/bench/smr"
+)
 
 // Unfinished names work or a resource that the group still holds, or returns "". Some time after the last
-// command and the last fault there must be none. It must not be called while Turn runs.
-func (g *Group) Unfinished() string {
+// command and the last fault there must be none. Work for a peer that is not up does not count.
+// It must not be called while Turn runs.
+func (g *Group) Unfinished(up func(smr.NodeID) bool) string {
 	s := &g.snapshot
 	proposes := g.tags.first != g.tags.next // A core may drop a proposal without notice.
+	streams := 0
+	for i := range s.out {
+		if s.out[i].encoder != nil {
+			streams++
+		}
+	}
 	switch {
-	case s.in.decoder != nil || s.arrived != nil || s.blocking || s.deferred.from != 0:
+	case s.in.decoder != nil || s.arrived != nil || s.blocking || s.deferred.from != smr.None:
 		return "an incoming snapshot"
 	case s.writing != nil || s.saving != 0:
 		return "a snapshot that is not durable"
-	case slices.ContainsFunc(s.out, func(o outgoing) bool { return o.id != 0 }):
+	case slices.ContainsFunc(s.out, func(o outgoing) bool { return o.id != 0 && up(o.peer) }):
 		return "an outgoing snapshot"
-	case g.state.openStreams() > 0:
+	case g.state.openStreams() > streams:
 		return "a snapshot stream that nothing reads"
 	case len(g.inbound) > 0 || g.reader != nil && len(g.reader.writes) > 0:
 		return "commands that it has not proposed"
@@ -25,18 +36,18 @@ func (g *Group) Unfinished() string {
 	case !proposes && (g.gets != 0 || g.proposed.Used() != 0):
 		return "room reserved for proposals that have ended"
 	case g.host.mux != nil:
-		return g.host.mux.unfinished(g)
+		return g.host.mux.unfinished(g, up)
 	}
 	return ""
 }
 
 // unfinished is the part of [Group.Unfinished] for the resources that groups share.
-func (m *mux) unfinished(g *Group) string {
-	awaitsLink := func(l *peerLink) bool { return l.senders.listed[g.index] }
+func (m *mux) unfinished(g *Group, up func(smr.NodeID) bool) string {
+	awaitsLink := func(id smr.NodeID) bool { return up(id) && m.links[id].senders.listed[g.index] }
 	switch {
 	case slices.Contains(m.receiving, g):
 		return "one of its node's slots for incoming snapshots"
-	case m.proposers.listed[g.index] || slices.ContainsFunc(m.peers, awaitsLink):
+	case m.proposers.listed[g.index] || slices.ContainsFunc(g.Core.Peers, awaitsLink):
 		return "a place in the queue for a link"
 	case len(m.queues[g.index].in) > 0 || m.queued != 0:
 		return "commands in its node's queue"
