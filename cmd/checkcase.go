@@ -242,16 +242,19 @@ func (k *checking) smaller(ctx context.Context, p smr.Protocol, c *swarm.Case, n
 		fmt.Fprintf(k.stdout, "SAVED       %s\n", path)
 		return s.Case, path, nil
 	}
-	fmt.Fprintf(k.stdout, "SHRUNK      %s events (was %s), %d nodes, %s; took %d runs and %v\n", workload.Count(s.Outcome.Events), workload.Count(s.Before), s.Case.Nodes, countFaults(s.Case), s.Runs, s.Took.Round(10*time.Millisecond))
+	fmt.Fprintf(k.stdout, "SHRUNK      %s events (was %s), %d nodes, %s; took %d runs and %v\n", workload.Count(s.Outcome.Events), workload.Count(s.Before), s.Case.Nodes, countParts(s.Case), s.Runs, s.Took.Round(10*time.Millisecond))
 	k.printLabelled("", s.Outcome.Violation.Error())
 	return s.Case, path, nil
 }
 
-// countFaults says how many faults a case has, including those that last, and how many operations.
-func countFaults(c *swarm.Case) string {
+// countParts says how many groups, faults and operations a case has. The faults include those that last.
+func countParts(c *swarm.Case) string {
 	text := doc.Plural(len(c.Faults)+len(c.Lasting), "fault")
 	if len(c.Lasting) > 0 {
 		text += fmt.Sprintf(" (%d lasting)", len(c.Lasting))
+	}
+	if c.Groups > 1 {
+		text = doc.Plural(c.Groups, "group") + ", " + text
 	}
 	if n := len(c.Operations); n > 0 {
 		text += ", " + doc.Plural(n, "operation")

@@ -80,19 +80,73 @@ func TestShrinkingBacklogPasses(t *testing.T) {
 	}
 }
 
-func TestStallIsExplained(t *testing.T) {
-	c := patientCase()
-	c.Span = 1000 * ms
-	c.Faults = []Fault{{Kind: Isolate, Node: 3, For: c.Span}}
+// wantExplanation requires the explanation of a failing case to contain each of the phrases.
+func wantExplanation(t *testing.T, p smr.Protocol, c *Case, phrases ...string) {
+	t.Helper()
 	var text strings.Builder
-	if err := TranscribeEnd(t.Context(), &text, stallingFrom(raft.Protocol, 3), c, 12); err != nil {
+	if err := TranscribeEnd(t.Context(), &text, p, c, 12); err != nil {
 		t.Fatal(err)
 	}
 	t.Log("\n" + text.String())
 	words := strings.Join(strings.Fields(text.String()), " ")
-	for _, want := range []string{"Last messages of n3, which is furthest behind", "x <- n", "x -> n", "-> n3 (the link is cut)", "DROPPED n3 ->"} {
+	for _, want := range phrases {
 		if !strings.Contains(words, want) {
 			t.Errorf("the explanation lacks %q", want)
 		}
 	}
+}
+
+func TestStallIsExplained(t *testing.T) {
+	c := patientCase()
+	c.Span = 1000 * ms
+	c.Faults = []Fault{{Kind: Isolate, Node: 3, For: c.Span}}
+	wantExplanation(t, stallingFrom(raft.Protocol, 3), c,
+		"Last messages of n3, which is furthest behind", "x <- n", "x -> n", "-> n3 (the link is cut): append", "DROPPED n3 ->")
+}
+
+// TestStallOfOneGroupIsExplained stalls one replica of the last group.
+func TestStallOfOneGroupIsExplained(t *testing.T) {
+	c := patientCase()
+	c.Groups, c.Sessions, c.Size, c.Load, c.Span = 3, 3, maxPayload, 500*ms, 500*ms
+	p := raft.Protocol
+	p.New = func(cfg smr.Config) (smr.Core, error) {
+		if cfg.Share != nil && cfg.Share.Group == 2 {
+			return stallingFrom(raft.Protocol, 3).New(cfg)
+		}
+		return raft.Protocol.New(cfg)
+	}
+	wantExplanation(t, p, c, "The case has 3 groups", "only the events of group 3", "Last messages of n3")
+}
+
+// insistent asks in every output of a leader for a snapshot to be sent to n3.
+type insistent struct {
+	smr.Core
+	applied uint64
+}
+
+func (c *insistent) Applied(index uint64) {
+	c.Core.Applied(index)
+	c.applied = index
+}
+
+func (c *insistent) Ready(now smr.Time, rd *smr.Ready) {
+	c.Core.Ready(now, rd)
+	var status smr.Status
+	c.Status(&status)
+	if c.applied > 0 && status.Role == smr.Leader {
+		rd.SnapshotTo = append(rd.SnapshotTo, 3)
+	}
+}
+
+func (*insistent) Propose(smr.Time, smr.Tag, []byte) error { return smr.ErrFull }
+
+func TestStallShowsDropsOfTheHost(t *testing.T) {
+	c := patientCase()
+	c.Patience = 2000 * ms
+	p := raft.Protocol
+	p.New = func(cfg smr.Config) (smr.Core, error) {
+		core, err := raft.Protocol.New(cfg)
+		return &insistent{Core: core}, err
+	}
+	wantExplanation(t, p, c, "which was elected last", "-> n3 (its snapshot is unknown to the recipient or outdated)")
 }

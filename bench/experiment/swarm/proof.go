@@ -24,6 +24,7 @@ func (t *caseTranscript) violation(v *invariant.Violation) {
 	text, _, _ := strings.Cut(v.Text, "\n")
 	t.note(v.At, v.Node, "VIOLATED %s: %s", v.Invariant, text)
 	t.account.violated(v, t.run)
+	t.printFollowed()
 	printed := false
 	for _, i := range v.Entries {
 		printed = t.recall(fmt.Sprintf("entry %d", i), func(e *transcript.Event) bool {

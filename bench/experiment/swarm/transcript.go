@@ -24,7 +24,6 @@ type caseTranscript struct {
 	past     []transcript.Event
 	over     bool // the violation has been written
 	err      error
-	group    int // the group that the transcript follows, from 0
 
 	outcome *invariant.Violation // the violation to announce in the header; nil if none is known
 	limit   int                  // how many lines to write before the violation; 0 means all
@@ -78,8 +77,16 @@ func (t *caseTranscript) start(r *run) func(*watch.Event) {
 	return t.observe
 }
 
-// follows reports whether the events of a group, numbered from 0, belong in the transcript.
-func (t *caseTranscript) follows(group int) bool { return t != nil && t.group == group }
+// printFollowed says which group the transcript shows, if the case has several.
+func (t *caseTranscript) printFollowed() {
+	r := t.run
+	if r.Groups <= 1 {
+		return
+	}
+	t.print("")
+	t.printer.Paragraph("", fmt.Sprintf("The case has %d groups, %d of them idle. Every node hosts all groups. The transcript shows only the events of group %d.",
+		r.Groups, r.IdleGroups, r.followed+1))
+}
 
 // header describes the cluster and announces the violation.
 func (t *caseTranscript) header(c *Case) {
@@ -90,6 +97,7 @@ func (t *caseTranscript) header(c *Case) {
 	t.printer.Paragraph("", fmt.Sprintf("%s, seed %d: %d nodes, all started at time 0 with empty logs. The election timeout is %v to %v and the heartbeat interval is %v. A message takes %v to %v and a log write takes %v%s. "+
 		"Times are in milliseconds%s.",
 		c.Protocol, c.Seed, c.Nodes, c.ElectionMin, c.ElectionMax, c.Heartbeat, c.DelayMin, c.DelayMax, c.Sync, strings.Join(unusual(c), ""), legend))
+	t.printFollowed()
 	if t.outcome != nil {
 		text, _, _ := strings.Cut(t.outcome.Error(), "\n")
 		t.print("")
@@ -107,6 +115,8 @@ func unusual(c *Case) (words []string) {
 	}
 	add(c.Spares > 0, "the voters are at first {%s}", members(1<<c.voters()-1))
 	add(c.Alpha > 0, "a membership change takes effect after %d slots", c.Alpha)
+	add(c.Sleep, "groups without commands sleep")
+	add(c.Storage.Separate, "each group has its own log")
 	add(c.PreVote, "pre-vote is on")
 	add(c.CheckQuorum, "check-quorum is on")
 	add(c.Q1 > 0 || c.Q2 > 0, "the election quorum is %d and the replication quorum is %d", c.Q1, c.Q2)
