@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
 )
@@ -56,15 +57,17 @@ func (r *run) failIn(group int, what invariant.Invariant, node smr.NodeID, forma
 	r.blame(group, &invariant.Violation{Invariant: what, At: r.now, Node: node, Text: fmt.Sprintf(format, args...)})
 }
 
-// stuckGroup returns the first of several groups that lacks a leader or has a replica that lags.
+// stuckGroup returns the first of several groups that lacks a leader or has a replica that lags. It ignores
+// nodes with a lasting fault, whose replicas may lag in every group.
 func (r *run) stuckGroup() (number int, ok bool) {
+	faulty := func(g *replica.Group) bool { return r.down.Has(int(g.Core.ID) - 1) }
 	for number := range r.Groups {
-		leaders := r.leadersOf(number)
+		leaders := slices.DeleteFunc(r.leadersOf(number), faulty)
 		if len(leaders) != 1 {
 			return number, true
 		}
 		lead := leaders[0].Status()
-		for _, g := range r.replicasOf(number) {
+		for _, g := range slices.DeleteFunc(r.replicasOf(number), faulty) {
 			if g.State().Index != lead.Last || g.Status().Term != lead.Term {
 				return number, true
 			}

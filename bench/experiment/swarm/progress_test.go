@@ -118,7 +118,7 @@ func TestStallOfOneGroupIsExplained(t *testing.T) {
 	wantExplanation(t, p, c, "The case has 3 groups", "only the events of group 3", "Last messages of n3")
 }
 
-// insistent asks in every output of a leader for a snapshot to be sent to n3.
+// insistent asks in every output of a leader for a snapshot to be sent to n1.
 type insistent struct {
 	smr.Core
 	applied uint64
@@ -134,7 +134,7 @@ func (c *insistent) Ready(now smr.Time, rd *smr.Ready) {
 	var status smr.Status
 	c.Status(&status)
 	if c.applied > 0 && status.Role == smr.Leader {
-		rd.SnapshotTo = append(rd.SnapshotTo, 3)
+		rd.SnapshotTo = append(rd.SnapshotTo, 1)
 	}
 }
 
@@ -148,5 +148,5 @@ func TestStallShowsDropsOfTheHost(t *testing.T) {
 		core, err := raft.Protocol.New(cfg)
 		return &insistent{Core: core}, err
 	}
-	wantExplanation(t, p, c, "which was elected last", "-> n3 (its snapshot is unknown to the recipient or outdated)")
+	wantExplanation(t, p, c, "which was elected last", "-> n1 (its snapshot is unknown to the recipient or outdated)")
 }

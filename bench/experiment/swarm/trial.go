@@ -96,17 +96,19 @@ func (r *run) runTrial(t Trial) error {
 
 // eventually calls done at the given interval until it returns true, and reports whether it did so in time.
 func (r *run) eventually(interval Time, done func() bool) (bool, error) {
-	deadline := r.cluster.Now() + r.patience()
-	for !done() {
-		if r.cluster.Now() >= deadline {
-			return false, nil
+	poll := func(until smr.Time, done func() bool) (bool, error) {
+		for r.cluster.Now() < until {
+			if done() {
+				return true, nil
+			}
+			if _, err := r.act(r.cluster.Now()+smr.Time(interval), func() bool { return false }); err != nil {
+				return false, err
+			}
+			r.revive()
 		}
-		if _, err := r.act(r.cluster.Now()+smr.Time(interval), func() bool { return false }); err != nil {
-			return false, err
-		}
-		r.revive()
+		return false, nil
 	}
-	return true, nil
+	return r.whileProgressing(poll, r.cluster.Now(), r.patience(), done)
 }
 
 // becomesIdle requires the cluster to settle, and its hosts to finish all work and to release what it needed.
