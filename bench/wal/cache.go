@@ -15,11 +15,15 @@ type pageCache struct {
 	durable directory   // names at the last sync of the directory
 	changes []dirChange // since that sync, in order
 	spare   []*inode    // removed segments, whose files are reused
+	buffer  []byte      // an unused inode.replaced
 
 	// intercept, if not nil, is called before each operation that changes something. An error
 	// cancels the operation.
 	intercept func(opKind) error
 }
+
+// maxReplaced is the size of the largest buffer that a pageCache keeps for reuse, in bytes.
+const maxReplaced = 256 << 10
 
 // inode is a file, under whichever name.
 type inode struct {
@@ -125,7 +129,7 @@ func (c *pageCache) write(f fileID, off int64, data []byte) error {
 	if err != nil {
 		return err
 	}
-	file.remember(off, off+int64(len(data)))
+	c.remember(file, off, off+int64(len(data)))
 	err = c.memStore.write(f, off, data)
 	file.data = c.files[f]
 	return err
@@ -136,7 +140,7 @@ func (c *pageCache) zero(f fileID, from, size int64) error {
 	if err != nil {
 		return err
 	}
-	file.remember(from, max(from, int64(len(file.data))))
+	c.remember(file, from, max(from, int64(len(file.data))))
 	err = c.memStore.zero(f, from, size)
 	file.data = c.files[f]
 	return err
@@ -144,10 +148,14 @@ func (c *pageCache) zero(f fileID, from, size int64) error {
 
 func (c *pageCache) sync(f fileID) error {
 	file, err := c.open(opSync, f)
-	if err == nil {
-		file.sync()
+	if err != nil {
+		return err
 	}
-	return err
+	if size := cap(file.replaced); size > cap(c.buffer) && size <= maxReplaced {
+		c.buffer = file.replaced[:0]
+	}
+	file.sync()
+	return nil
 }
 
 func (c *pageCache) syncDir() error {
@@ -169,7 +177,10 @@ func (c *pageCache) wipe() error {
 }
 
 // remember saves the contents of a range that is about to change.
-func (n *inode) remember(from, to int64) {
+func (c *pageCache) remember(n *inode, from, to int64) {
+	if n.replaced == nil && from < int64(len(n.data)) {
+		n.replaced, c.buffer = c.buffer, nil
+	}
 	end := int64(len(n.data))
 	start := len(n.replaced)
 	n.replaced = append(n.replaced, n.data[min(from, end):min(to, end)]...)
@@ -178,6 +189,6 @@ func (n *inode) remember(from, to int64) {
 
 func (n *inode) sync() {
 	n.synced = int64(len(n.data))
-	n.unsynced = n.unsynced[:0]
-	n.replaced = n.replaced[:0]
+	n.unsynced = slices.Delete(n.unsynced, 0, len(n.unsynced))
+	n.replaced = nil
 }
