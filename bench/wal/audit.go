@@ -75,6 +75,9 @@ type auditedGroup struct {
 	versions  []version
 	snapshots []digest
 
+	// These are the latest Ready and snapshot that the group wrote while a shared log was copying its data.
+	racingReady, racingSnapshot uint64
+
 	streamed     digest // what was written to the Stream since Begin
 	restoreLarge func(index uint64, snapshot Large) error
 }
@@ -137,12 +140,24 @@ func (g *auditedGroup) Append(now smr.Time, number uint64, sync smr.SyncKind, ba
 			g.versions = append(g.versions, version{number, all})
 		}
 	}
+	if baseline && g.beingCopied() {
+		g.racingReady = number
+	}
 	g.GroupLog.Append(now, number, sync, baseline, records)
 }
 
 func (g *auditedGroup) SaveLarge(now smr.Time, index uint64, held Held) {
 	g.snapshots = append(g.snapshots, digest{index, g.streamed.sum})
+	if g.beingCopied() {
+		g.racingSnapshot = index
+	}
 	g.GroupLog.SaveLarge(now, index, held)
+}
+
+// beingCopied reports whether a shared log has written only a part of the group's checkpoint or snapshot.
+func (g *auditedGroup) beingCopied() bool {
+	shared, ok := g.GroupLog.(*diskGroup)
+	return ok && shared.checkpoint.written+shared.snapshot.written > 0
 }
 
 func (g *auditedGroup) Poll(now smr.Time) Progress {
@@ -162,6 +177,12 @@ func (g *auditedGroup) Poll(now smr.Time) Progress {
 		g.disk.sample(snapshotReported)
 	case i < 0 && p.Err == nil:
 		g.audit.fail(fmt.Errorf("%v reports snapshot %d as durable, which is not the latest durable one (%d) and was not saved since", g, p.Snapshot, g.snapshots[0].n))
+	}
+	readyDone := g.racingReady != 0 && p.Number >= g.racingReady
+	snapshotDone := g.racingSnapshot != 0 && p.Snapshot >= g.racingSnapshot
+	if readyDone || snapshotDone {
+		g.racingReady, g.racingSnapshot = 0, 0
+		g.disk.sample(raceReported)
 	}
 	return p
 }

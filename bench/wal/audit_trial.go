@@ -14,6 +14,7 @@ type moment int
 const (
 	recordsReported  moment = iota // Poll has reported records as durable.
 	snapshotReported               // Poll has reported a snapshot as durable.
+	raceReported                   // Poll has reported data that replaced what a shared log was copying.
 	beforeSync                     // The device is about to sync a file.
 	beforeDirectory                // The device is about to change or sync the directory.
 	moments
@@ -60,7 +61,8 @@ func (d *auditedDisk) sample(m moment) {
 	}
 	a := d.audit
 	a.seen[m]++
-	if a.rng.IntN(8+a.seen[m]) != 0 {
+	certain := m == raceReported && a.seen[m] <= 4 // Few runs have such a moment.
+	if !certain && a.rng.IntN(8+a.seen[m]) != 0 {
 		return
 	}
 	if m == recordsReported && !a.corrupted {
@@ -70,7 +72,7 @@ func (d *auditedDisk) sample(m moment) {
 	for _, data := range d.files.files {
 		size += len(data)
 	}
-	if a.rng.IntN(size) > trialBytes {
+	if !certain && a.rng.IntN(size) > trialBytes {
 		return
 	}
 	files := d.files.clone()
