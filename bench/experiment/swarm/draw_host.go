@@ -10,14 +10,14 @@ import (
 // host draws what concerns the hosts and their logs rather than the cores.
 func (d *drawer) host(p *smr.Protocol) {
 	c := d.c
-	if hostsGroups(p) && !c.Reconfigures && oneIn(d, 3) {
+	if hostsGroups(p) && !c.Reconfigures && d.IntN(5) < 2 {
 		d.groups(p)
 	}
 	grouped := c.Groups > 1
 	c.Files = c.Files || oneIn(d, 4) || grouped && oneIn(d, 2)
 	c.FewResults = !c.Files && oneIn(d, 2)
 	c.Connections = Disconnect.suits(p) && oneIn(d, 4)
-	if grouped || oneIn(d, 3) {
+	if grouped || oneIn(d, 2) {
 		share := pick(d, .2, .5, .8)
 		for _, l := range c.hostLimits() {
 			if d.Float64() < share {

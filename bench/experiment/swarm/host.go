@@ -29,6 +29,11 @@ func (c *Case) hostLimits() []hostLimit {
 	parts := []int{leastPart + state/16, leastPart + state/6, leastPart + state/2}
 	entry := command.Size(c.Size)
 	values := []int{1, 3 * entry}
+	// A replica drops what it cannot hold, and clients then back off without a bound. So only retries may overflow.
+	requests := c.Sessions * c.Open
+	if c.Groups > 1 && c.Rate > 0 {
+		requests = c.Sessions * command.WindowSize
+	}
 	return []hostLimit{
 		{"snapshot_after", &l.SnapshotAfter, []int{2*entry + state/16, 8*entry + state/8}, 1},
 		{"stream_step", &l.StreamStep, parts, leastPart},
@@ -40,10 +45,11 @@ func (c *Case) hostLimits() []hostLimit {
 		{"value_block", &l.ValueBlock, values, 1},
 		{"mail_per_turn", &l.MailPerTurn, parts[1:], 1},
 		{"answers_per_turn", &l.AnswersPerTurn, values, 1},
-		{"held_writes", &l.HeldWrites, []int{4 * entry, 32 * entry}, entry},
-		{"held_reads", &l.HeldReads, []int{4, 32}, 1},
+		{"held_writes", &l.HeldWrites, []int{requests * entry}, entry},
+		{"held_reads", &l.HeldReads, []int{requests}, 1},
 		{"values_per_entry", &l.ValuesPerEntry, values, 1},
 		{"values_in_flight", &l.ValuesInFlight, values, 1},
+		{"queued", &l.Queued, []int{1, 4 * entry, 32 * entry}, 1},
 		{"recoveries", &l.Recoveries, []int{1, 1, 2}, 1},
 		{"groups_per_turn", &l.GroupsPerTurn, []int{1 + c.Groups/8, 1 + c.Groups/2}, 1},
 		{"bundle", &l.Bundle, []int{128, 1 << 10}, 1},
@@ -78,6 +84,7 @@ func (c *Case) validateHost() error {
 func (r *run) withHost(o local.Options) local.Options {
 	o.Replica.Limits, o.Connections = r.Limits, r.Connections
 	o.Followed, o.AtSnapshot = r.followed, r.checkState
+	o.AuditTurns = len(r.Trials) > 0
 	window := r.Open
 	if r.Groups > 1 {
 		o.Clients.Groups, o.Replica.Groups = r.grouping(), r.grouping()

@@ -9,6 +9,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Trial is a single disturbance of a healed cluster without load. Before and after it, the cluster must
@@ -65,7 +66,29 @@ func (r *run) runTrials() error {
 	if err := r.becomesIdle(); err != nil {
 		return err
 	}
+	if err := r.staysIdle(); err != nil {
+		return err
+	}
 	return r.everyGroupServes()
+}
+
+// staysIdle requires several groups to keep their leaders for longer than an election timeout, although their
+// heartbeats are delayed or have stopped.
+func (r *run) staysIdle() error {
+	if r.Groups <= 1 {
+		return nil
+	}
+	var before []uint64
+	stable, err := r.eventually(r.ElectionMax+r.ElectionMin, func() bool {
+		termsAndIndexes := lists.Map(r.cluster.Replicas(), func(s cluster.ReplicaStatus) uint64 { return s.View.Executed })
+		unchanged := slices.Equal(termsAndIndexes, before)
+		before = termsAndIndexes
+		return unchanged && r.busyReplica() == nil
+	})
+	if err == nil && !stable {
+		r.fail(invariant.Progress, smr.None, "groups kept waking up or electing leaders for %v without faults or commands", r.patience())
+	}
+	return err
 }
 
 func (r *run) runTrial(t Trial) error {

@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -51,6 +52,45 @@ func (m *mux) unfinished(g *Group, up func(smr.NodeID) bool) string {
 		return "a place in the queue for a link"
 	case len(m.queues[g.index].in) > 0 || m.queued != 0:
 		return "commands in its node's queue"
+	}
+	return ""
+}
+
+// AuditTurn returns an error if work is due before wake, which the last call of Turn has returned. The next
+// heartbeat would hide such a missed wake-up.
+func (h *Host) AuditTurn(wake smr.Time) error {
+	if wake <= h.now || h.Stopped() {
+		return nil
+	}
+	for _, g := range h.Groups {
+		if work := g.dueBefore(wake); work != "" {
+			return fmt.Errorf("missed a wake-up: its event loop waits although group %d has %s", g.Number+1, work)
+		}
+	}
+	return nil
+}
+
+// dueBefore names work that the group could do before wake, or returns "".
+func (g *Group) dueBefore(wake smr.Time) string {
+	now, m := g.host.now, g.host.mux
+	longestAlignment := g.host.heartbeat/4 + 1
+	switch {
+	case g.handled != g.admin.received:
+		return "messages to respond to"
+	case len(g.answers) > 0:
+		return "responses to send"
+	case max(min(g.wake, g.deadline), now) < wake-longestAlignment:
+		return "an earlier timer"
+	case min(g.durable.Next, g.snapshot.wake(now)) < wake-longestAlignment:
+		return "a write to continue"
+	case g.reader != nil && g.reader.confirmed.Len() > 0 && g.reader.confirmed.Items()[0].awaits <= g.state.applied():
+		return "reads to serve"
+	case m == nil:
+		return ""
+	case len(m.queues[g.index].in) > 0 && !g.stalled:
+		return "commands to propose"
+	case g.log.Poll(now).Number > g.durable.Number:
+		return "records that have become durable"
 	}
 	return ""
 }

@@ -105,6 +105,7 @@ type Group struct {
 	wake      smr.Time     // when the group needs an iteration, according to advance
 	durable   wal.Progress // as of the last poll of the log
 	yields    smr.Time     // until then, it leaves the first election to another replica; 0 if it does not
+	handled   uint64       // admin.received at the last call of advance
 	counted   tally        // see [mux.count]
 
 	inbound    []byte       // commands taken and not yet proposed
@@ -174,6 +175,7 @@ func (g *Group) open(incarnation int) (wal.Recovery, error) {
 	if err != nil {
 		return recovery, err
 	}
+	g.handled = g.admin.received
 	if g.Groups.Sleep {
 		g.sleep, err = newSleep(g)
 		if err != nil {

@@ -24,6 +24,7 @@ type Limits struct {
 	ValuesPerEntry int `json:"values_per_entry,omitempty"` // see valuesPerEntry
 	ValuesInFlight int `json:"values_in_flight,omitempty"` // see valuesInFlight
 
+	Queued        int `json:"queued,omitempty"`          // the commands in the queues of all groups
 	Recoveries    int `json:"recoveries,omitempty"`      // see MaxRecoveries
 	GroupsPerTurn int `json:"groups_per_turn,omitempty"` // how many groups run in one iteration
 	Bundle        int `json:"bundle,omitempty"`          // the largest bundle of several messages
@@ -42,6 +43,7 @@ func (l *Limits) setDefaults() {
 	l.ValuesPerEntry = cmp.Or(l.ValuesPerEntry, valuesPerEntry)
 	l.ValuesInFlight = cmp.Or(l.ValuesInFlight, valuesInFlight)
 	l.Recoveries = cmp.Or(l.Recoveries, MaxRecoveries)
+	l.Queued = cmp.Or(l.Queued, maxHeldWrites)
 	l.Bundle = cmp.Or(l.Bundle, math.MaxInt)
 	l.LendFrom = cmp.Or(l.LendFrom, lendFrom)
 }

@@ -106,7 +106,7 @@ func (m *mux) turn() (wake smr.Time) {
 		m.agenda.Set(g.index, m.align(g, g.respond(m.now)))
 	}
 	m.publish()
-	if blocked && m.queued < m.limits.HeldWrites {
+	if blocked && m.queued < m.limits.Queued {
 		return m.now
 	}
 	return min(wake, m.agenda.Next(m.now), m.resumeAt())
@@ -174,7 +174,7 @@ func (q *commandQueue) Swap() []byte {
 
 // sortCommands moves the host's commands to the queues of their groups. It reports whether those are full.
 func (m *mux) sortCommands() (blocked bool) {
-	for m.queued < m.limits.HeldWrites {
+	for m.queued < m.limits.Queued {
 		data := m.parts.Commands.Swap()
 		if len(data) == 0 {
 			return false

@@ -111,8 +111,13 @@ func (s *snapshotter) chunk(now smr.Time, from smr.NodeID, data []byte) (ok bool
 	end := c.offset + uint64(len(c.data))
 	beyondWindow := end > in.decoded+s.streamWindow()
 	beyondStream := in.decoder == nil && end > in.decoded
-	if beyondWindow || beyondStream {
+	if beyondStream {
 		return false
+	}
+	if beyondWindow { // A late first chunk has restarted a transfer whose sender is far ahead.
+		s.g.traceDrop(from, data, nil, "the recipient has lost the earlier chunks")
+		s.acknowledge(now, from, chunkAck{id: c.id})
+		return true
 	}
 	in.contact = now
 	before := in.received

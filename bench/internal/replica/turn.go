@@ -91,6 +91,7 @@ func (g *Group) advance() bool {
 	}
 	applied := g.state.applied()
 	g.stalled = false
+	g.handled = g.admin.received
 	g.snapshot.durable(now, g.durable.Snapshot)
 	if g.slow != nil && g.slow.applyUntil(now) {
 		g.core.Applied(g.state.applied())
