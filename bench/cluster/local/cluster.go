@@ -75,10 +75,8 @@ func (n *node) Turn(now smr.Time) (wake smr.Time) {
 	}
 	if n.current.Stopped() || n.crasher != nil && n.crasher.Crashed {
 		n.cluster.replicaStopped(n)
-	} else if n.cluster.opts.AuditTurns {
-		if err := n.current.AuditTurn(wake); err != nil {
-			n.cluster.Failed(n.id, err)
-		}
+	} else if missed := n.cluster.opts.MissedWake; missed != nil {
+		n.current.AuditTurn(wake, missed)
 	}
 	return wake
 }

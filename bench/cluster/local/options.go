@@ -31,8 +31,8 @@ type Options struct {
 	AtSnapshot func(*replica.Group)
 	// Connections tells the hosts of a simulation when a peer crashes or restarts, as TCP does.
 	Connections bool
-	// AuditTurns reports missed wake-ups as problems; see [replica.Host.AuditTurn].
-	AuditTurns bool
+	// MissedWake is passed to [replica.Host.AuditTurn] after every iteration, unless it is nil.
+	MissedWake func(g *replica.Group, work string)
 	// Hold is called when a correctness problem is found, so that the caller can preserve the
 	// events that led to it. It may be nil.
 	Hold func()

@@ -59,12 +59,13 @@ type Case struct {
 	Bandwidth int64 `json:"bandwidth,omitempty"`
 
 	Sessions int     `json:"sessions"`
-	Open     int     `json:"open"`   // maximum commands in flight per session
-	Size     int     `json:"size"`   // payload bytes
-	Keys     int     `json:"keys"`   // 0 = commands without keys
-	Rate     float64 `json:"rate"`   // commands a second; 0 = closed loop
-	Retry    Time    `json:"retry"`  // timeout after which a client retries
-	Spread   bool    `json:"spread"` // without a leader, spread the sessions over all replicas
+	Workers  int     `json:"workers,omitempty"` // load generators that share the sessions; 0 = 1
+	Open     int     `json:"open"`              // maximum commands in flight per session
+	Size     int     `json:"size"`              // payload bytes
+	Keys     int     `json:"keys"`              // 0 = commands without keys
+	Rate     float64 `json:"rate"`              // commands a second; 0 = closed loop
+	Retry    Time    `json:"retry"`             // timeout after which a client retries
+	Spread   bool    `json:"spread"`            // without a leader, spread the sessions over all replicas
 
 	KeyValue KeyValue `json:"key_value,omitzero"` // zero = the replicas store no values
 

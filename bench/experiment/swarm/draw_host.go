@@ -17,6 +17,9 @@ func (d *drawer) host(p *smr.Protocol) {
 	c.Files = c.Files || oneIn(d, 4) || grouped && oneIn(d, 2)
 	c.FewResults = !c.Files && oneIn(d, 2)
 	c.Connections = Disconnect.suits(p) && oneIn(d, 4)
+	if c.Sessions > 1 && oneIn(d, 8) {
+		c.Workers = 2
+	}
 	if grouped || oneIn(d, 2) {
 		share := pick(d, .2, .5, .8)
 		for _, l := range c.hostLimits() {
@@ -34,6 +37,7 @@ func (d *drawer) host(p *smr.Protocol) {
 	}
 	d.trials(p)
 	c.Storage = drawStorage(c)
+	c.Storage.Segment *= 1 + c.Groups/8 // Each new segment takes syncs, for which all groups wait.
 }
 
 // groups divides the cluster into several groups.
@@ -42,8 +46,8 @@ func (d *drawer) groups(p *smr.Protocol) {
 	c.Groups = pick(d, 2, 2, 2, 3, 3, 3, 4, 5, 6, pick(d, 8, 12, 24+d.IntN(48)*3/c.Nodes))
 	c.IdleGroups = pick(d, 0, 0, d.IntN(c.Groups))
 	c.EveryVoter = false
-	c.Events = c.Events * 8 / uint64(6+c.Groups) // One event may run every group.
-	if !oneIn(d, 3) {                            // Otherwise some groups may get no commands.
+	c.Events = c.Events * 12 / uint64(10+c.Groups) // One event may run every group.
+	if !oneIn(d, 3) {                              // Otherwise some groups may get no commands.
 		c.Sessions = max(c.Sessions, c.activeGroups())
 		if c.Keys > 0 {
 			c.Keys = max(c.Keys, c.activeGroups())
@@ -58,7 +62,7 @@ func (d *drawer) groups(p *smr.Protocol) {
 	}
 	for i := range c.Operations {
 		op := &c.Operations[i]
-		op.Kind, op.Wait = pick(d, groupOperations...), 0
+		op.Kind, op.Wait, op.Careful = pick(d, groupOperations...), 0, oneIn(d, 2)
 	}
 }
 

@@ -2,6 +2,7 @@ package swarm
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -31,8 +32,8 @@ func (c *Case) hostLimits() []hostLimit {
 	values := []int{1, 3 * entry}
 	// A replica drops what it cannot hold, and clients then back off without a bound. So only retries may overflow.
 	requests := c.Sessions * c.Open
-	if c.Groups > 1 && c.Rate > 0 {
-		requests = c.Sessions * command.WindowSize
+	if c.Groups > 1 { // Each worker rounds up to whole windows.
+		requests += max(c.Workers, 1) * command.WindowSize
 	}
 	return []hostLimit{
 		{"snapshot_after", &l.SnapshotAfter, []int{2*entry + state/16, 8*entry + state/8}, 1},
@@ -72,6 +73,9 @@ func (c *Case) stateSize() int {
 
 // validateHost returns an error for an invalid setting of the hosts.
 func (c *Case) validateHost() error {
+	if c.Workers < 0 || c.Workers > c.Sessions {
+		return errors.New("case: workers must be between 0 and sessions")
+	}
 	for _, l := range c.hostLimits() {
 		if v := *l.value; v != 0 && (v < l.least || v > maxBytes) {
 			return fmt.Errorf("case: limits.%s must be between %d and %d, or 0 for the default", l.name, l.least, maxBytes)
@@ -84,13 +88,16 @@ func (c *Case) validateHost() error {
 func (r *run) withHost(o local.Options) local.Options {
 	o.Replica.Limits, o.Connections = r.Limits, r.Connections
 	o.Followed, o.AtSnapshot = r.followed, r.checkState
-	o.AuditTurns = len(r.Trials) > 0
+	o.MissedWake = func(g *replica.Group, work string) {
+		r.failIn(g.Number, invariant.Progress, g.Core.ID, "missed a wake-up, and waits although it has %s", work)
+	}
+	o.Clients.Workers = max(r.Workers, 1)
+	o.Replica.Operations = r.drainsInTrial() || slices.ContainsFunc(r.Operations, func(op Operation) bool { return op.Careful })
 	window := r.Open
 	if r.Groups > 1 {
 		o.Clients.Groups, o.Replica.Groups = r.grouping(), r.grouping()
 		o.Replica.Sessions, window = o.Clients.PerGroup()
 		o.Replica.Core.MaxFrame += command.BundleHeader
-		o.Replica.Operations = r.drainsInTrial()
 		if len(r.Trials)+len(r.Lasting) > 0 {
 			o.Replica.Sessions++ // see everyGroupServes
 		}

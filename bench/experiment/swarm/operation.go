@@ -41,7 +41,8 @@ type Operation struct {
 	Node     int           `json:"node,omitempty"`
 	Voters   uint64        `json:"voters,omitempty"` // bit i is node i+1
 	Learners uint64        `json:"learners,omitempty"`
-	Wait     Time          `json:"wait,omitempty"` // how long a direct operation waits for a leader that is ready for it
+	Wait     Time          `json:"wait,omitempty"`    // how long a direct operation waits for a leader that is ready for it
+	Careful  bool          `json:"careful,omitempty"` // it waits for a responsive target, as an action of --fault does without force
 	Trigger
 }
 

@@ -102,11 +102,11 @@ var verbs = map[OperationKind]fault.Verb{
 }
 
 // resolve translates an operation into the language of schedules. It returns nil if no replica suits it.
-// The operation is forced, because a protocol must stay safe even if a change is unwise.
+// Most operations are forced, because a protocol must stay safe even if a change is unwise.
 func (o *operator) resolve(op *Operation) *fault.Fault {
 	m := cluster.Membership(o.Replicas())
 	outside := func(id smr.NodeID) bool { return !m.Contains(id) }
-	f, id := &fault.Fault{Verb: verbs[op.Kind], Force: true}, smr.NodeID(op.Node)
+	f, id := &fault.Fault{Verb: verbs[op.Kind], Force: !op.Careful}, smr.NodeID(op.Node)
 	if op.Kind == Replace {
 		if f.With = o.choose(outside); f.With == smr.None {
 			return nil

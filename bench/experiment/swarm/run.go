@@ -275,7 +275,7 @@ func (r *run) await(until smr.Time, done func() bool) (bool, error) {
 			r.fail(invariant.Contract, failure.Node, "%s", failure.Text)
 		}
 	} else if p := r.local.Problems(); len(p) > 0 && err == nil {
-		r.fail(invariant.Contract, smr.None, "%s", p[0])
+		r.fail(invariant.Regression, smr.None, "%s", p[0])
 	}
 	return ok, err
 }
@@ -413,7 +413,7 @@ func (r *run) verify() {
 		r.out.Skipped = append(r.out.Skipped, invariant.SkipStored)
 	}
 	if p := r.cluster.Stop().Problems; len(p) > 0 { // Stop reads the stored entries again
-		r.fail(invariant.Contract, smr.None, "%s", p[0])
+		r.fail(invariant.Regression, smr.None, "%s", p[0])
 	}
 	names, groups := r.local.Groups()
 	r.record.setStates(names, groups[r.followed].States)

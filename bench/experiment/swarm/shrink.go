@@ -82,6 +82,7 @@ func Shrink(ctx context.Context, p smr.Protocol, c *Case, limit time.Duration) (
 // same kind have the same shape. TestShape fails if package invariant words a value differently.
 func shape(v *invariant.Violation) string {
 	text, _, _ := strings.Cut(v.Text, "\n")
+	text, _, _ = strings.Cut(text, " (group ") // see blame
 	if v.Invariant == invariant.Progress {
 		text, _, _ = strings.Cut(text, ": ") // the rest describes the state of the cluster
 	}
@@ -309,6 +310,7 @@ var options = []func(*Case){
 	func(c *Case) { c.Storage.Crashes = wal.Crashes{} },
 	func(c *Case) { c.Limits = replica.Limits{} },
 	func(c *Case) { c.Connections, c.FewResults = false, false },
+	func(c *Case) { c.Workers = 0 },
 	func(c *Case) { c.Throttle = 0 },
 	func(c *Case) { c.Loss = 0 },
 	func(c *Case) { c.Duplicate = 0 },

@@ -1,7 +1,6 @@
 package replica
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -56,18 +55,17 @@ func (m *mux) unfinished(g *Group, up func(smr.NodeID) bool) string {
 	return ""
 }
 
-// AuditTurn returns an error if work is due before wake, which the last call of Turn has returned. The next
-// heartbeat would hide such a missed wake-up.
-func (h *Host) AuditTurn(wake smr.Time) error {
+// AuditTurn calls missed for each group with work that is due before wake, which the last call of Turn has
+// returned. The next heartbeat would hide such a missed wake-up.
+func (h *Host) AuditTurn(wake smr.Time, missed func(g *Group, work string)) {
 	if wake <= h.now || h.Stopped() {
-		return nil
+		return
 	}
 	for _, g := range h.Groups {
 		if work := g.dueBefore(wake); work != "" {
-			return fmt.Errorf("missed a wake-up: its event loop waits although group %d has %s", g.Number+1, work)
+			missed(g, work)
 		}
 	}
-	return nil
 }
 
 // dueBefore names work that the group could do before wake, or returns "".
@@ -89,7 +87,7 @@ func (g *Group) dueBefore(wake smr.Time) string {
 		return ""
 	case len(m.queues[g.index].in) > 0 && !g.stalled:
 		return "commands to propose"
-	case g.log.Poll(now).Number > g.durable.Number:
+	case g.durable.Next > now && g.log.Poll(now).Number > g.durable.Number:
 		return "records that have become durable"
 	}
 	return ""
