@@ -75,7 +75,7 @@ func TestUnconfirmedRead(t *testing.T) {
 	wantViolation(t, altered(raft.Protocol, func(cfg smr.Config) (smr.Core, error) {
 		cfg.ReadMode = smr.ReadLease
 		return raft.Protocol.New(cfg)
-	}), c, invariant.FreshReads, "can have confirmed")
+	}), c, invariant.Contract, "can have confirmed")
 }
 
 func TestChainOfCrashesWithOldMessages(t *testing.T) {

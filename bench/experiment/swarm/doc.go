@@ -13,6 +13,9 @@
 // within a time limit. If the cores have flow control, some cases limit the bandwidth and require
 // the latency to recover from a fault within the bound of package recovery.
 //
+// A case may have several groups, each with its own judge, and very small limits for its hosts and
+// logs. It ends with a few single faults in an idle cluster; see [Trial].
+//
 // The checks do not trust the cores. They count a quorum from the acceptances, votes and promises
 // that became durable under one term or ballot.
 //

@@ -95,10 +95,3 @@ func (g *Group) dueBefore(wake smr.Time) string {
 
 // Awake reports whether the group's replica on this host is not asleep.
 func (g *Group) Awake() bool { return !g.asleep() }
-
-// atSnapshot reports that the state is that of a snapshot; see [Parts.AtSnapshot].
-func (g *Group) atSnapshot() {
-	if g.AtSnapshot != nil {
-		g.AtSnapshot(g)
-	}
-}

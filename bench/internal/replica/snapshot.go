@@ -280,3 +280,10 @@ func (s *snapshotter) install(now smr.Time, state *State) {
 	g.Core.Probes.Hit(probe.ReplicaSnapshotInstalled)
 	g.core.Installed(now, state.applied(), s.meta)
 }
+
+// atSnapshot reports that the state is that of a snapshot; see [Parts.AtSnapshot].
+func (g *Group) atSnapshot() {
+	if g.AtSnapshot != nil {
+		g.AtSnapshot(g)
+	}
+}

@@ -221,13 +221,17 @@ func TestChunksThatNobodySent(t *testing.T) {
 		"short":                  make([]byte, chunkHeader-1),
 		"no id":                  chunkOf(0, 9, 0, data),
 		"index 0":                chunkOf(2, 0, 0, data),
-		"beyond the window":      chunkOf(1, 9, s.streamWindow(), data),
 		"offset overflows":       chunkOf(1, 9, 1<<64-5, data),
 		"another index, same id": chunkOf(1, 10, 10, data),
 	} {
 		if s.chunk(0, 1, b) {
 			t.Errorf("%s: accepted", name)
 		}
+	}
+	// A correct sender is beyond the window if a late first chunk has restarted its transfer.
+	var ack chunkAck
+	if !s.chunk(0, 1, chunkOf(1, 9, s.streamWindow(), data)) || !ack.decode(s.head) || ack.echo != 0 {
+		t.Errorf("beyond the window: got %+v, want a refusal of the transfer", ack)
 	}
 	if s.in.received != 10 {
 		t.Fatalf("%d bytes kept", s.in.received)
