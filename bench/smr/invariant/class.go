@@ -18,9 +18,9 @@ const (
 // Class returns the class of the invariant.
 func (i Invariant) Class() Class {
 	switch i {
-	case Progress, Recovery, ResolvedReads:
+	case Progress, Recovery:
 		return ClassLiveness
-	case Contract, Leases: // A rival may safely wait until a lease ends. A stale read violates FreshReads.
+	case Contract, ResolvedReads, Leases: // A rival may safely wait until a lease ends. A stale read violates FreshReads.
 		return ClassContract
 	case Convention, Beliefs:
 		return ClassBuiltIn

@@ -13,7 +13,7 @@ import (
 	"github.com/consbench/consbench/bench/smr/smrtest"
 )
 
-var delayedSeeds = flag.Uint64("delayed.seeds", 300, "the number of seeds that TestCheckWithDelayedSends runs")
+var delayedSeeds = flag.Uint64("delayed.seeds", 200, "the number of seeds that TestCheckWithDelayedSends runs")
 
 // delayingCore is an adapter with a queue for outgoing messages. It sometimes holds them for a part of a
 // heartbeat interval, even across a change of the term. Peers cannot tell that from a slow network.

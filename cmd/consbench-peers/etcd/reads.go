@@ -26,9 +26,10 @@ type reads struct {
 	asked     smr.ReadTag // the newest request that the library has seen
 	resolved  smr.ReadTag // the newest request that has a result
 
-	deadline smr.Time // when the unresolved requests are refused; Never if there are none
-	dropped  bool     // the leader or the term has changed, so the library has forgotten them
-	serial   uint64   // of the last request that this replica handled as the leader
+	deadline smr.Time    // when the unresolved requests are refused; Never if there are none
+	timed    smr.ReadTag // the newest request when the deadline was set
+	dropped  bool        // the leader or the term has changed, so the library has forgotten them
+	serial   uint64      // of the last request that this replica handled as the leader
 }
 
 // RequestRead implements [smr.ReadIndexer].
@@ -55,7 +56,7 @@ func (c *core) askRead(now smr.Time, rd *smr.Ready) {
 		r.asked, r.resolved, r.deadline = r.requested, r.requested, smr.Never
 		return
 	case r.deadline == smr.Never:
-		r.deadline = now + c.readTimeout()
+		r.deadline, r.timed = now+c.readTimeout(), r.requested
 	}
 	if c.canAsk() {
 		r.asked = r.requested
@@ -67,7 +68,8 @@ func (c *core) askRead(now smr.Time, rd *smr.Ready) {
 	}
 }
 
-// readTimeout is how long requests may wait without any of them being resolved.
+// readTimeout is the time for resolving all requests that are open when the deadline is set. A later
+// request falls under the next deadline, so none waits for more than twice this time.
 func (c *core) readTimeout() smr.Time { return 2 * c.cfg.ElectionMax }
 
 // setSerial gives a context the next serial number.
@@ -101,8 +103,11 @@ func (c *core) resolveReads(now smr.Time, rd *smr.Ready, states []raft.ReadState
 			continue
 		}
 		rd.Reads = append(rd.Reads, smr.ReadResult{Tag: tag, Index: s.Index})
-		if r.resolved, r.deadline = tag, smr.Never; tag < r.requested {
-			r.deadline = now + c.readTimeout()
+		r.resolved = tag
+		if tag == r.requested {
+			r.deadline = smr.Never
+		} else if tag >= r.timed {
+			r.deadline, r.timed = now+c.readTimeout(), r.requested
 		}
 	}
 }

@@ -120,3 +120,20 @@ func TestResponseToEarlierIncarnation(t *testing.T) {
 	r.settle(after)
 	r.want(2, smr.ReadResult{Tag: 1, Index: r.cores[1].delivered})
 }
+
+// TestBacklogOfReads checks that responses to earlier requests do not keep a later one waiting.
+func TestBacklogOfReads(t *testing.T) {
+	const requests = 6
+	r := newTrio(t)
+	var rounds [][]message
+	for tag := range smr.ReadTag(requests) {
+		rounds = append(rounds, r.read(1, tag+1))
+	}
+	for _, round := range rounds[:requests-1] {
+		r.now += r.cores[1].cfg.ElectionMax
+		r.settle(round)
+	}
+	if !slices.Contains(r.results[1], smr.ReadResult{Tag: requests, Refused: true}) {
+		t.Errorf("the last request was not refused within five election timeouts: %+v", r.results[1])
+	}
+}
