@@ -56,7 +56,8 @@ func (m *mux) unfinished(g *Group, up func(smr.NodeID) bool) string {
 }
 
 // AuditTurn calls missed for each group with work that is due before wake, which the last call of Turn has
-// returned. The next heartbeat would hide such a missed wake-up.
+// returned. The next heartbeat would hide such a missed wake-up. It is for simulations, in which no input
+// arrives during an iteration.
 func (h *Host) AuditTurn(wake smr.Time, missed func(g *Group, work string)) {
 	if wake <= h.now || h.Stopped() {
 		return
@@ -87,6 +88,10 @@ func (g *Group) dueBefore(wake smr.Time) string {
 		return ""
 	case len(m.queues[g.index].in) > 0 && !g.stalled:
 		return "commands to propose"
+	case g.index == 0 && m.resumeAt() < wake:
+		return "room on a link that a group waits for"
+	case g.index == 0 && len(m.Groups) > 1 && m.queued < m.limits.Queued && len(m.parts.Commands.Swap()) > 0:
+		return "commands in its mailbox"
 	case g.durable.Next > now && g.log.Poll(now).Number > g.durable.Number:
 		return "records that have become durable"
 	}
