@@ -61,8 +61,11 @@ func replaceBetween(file, start, end, text string) error {
 	return atomicfile.WriteFile(file, []byte(before+start+text+end+after))
 }
 
-// writePlot writes the plot of the study to its file in dir.
+// writePlot writes the plot of the study, if it has one, to its file in dir.
 func (s *study) writePlot(dir string) error {
+	if s.file == "" {
+		return nil
+	}
 	var svg strings.Builder
 	if err := s.plot(&svg); err != nil {
 		return err
@@ -94,10 +97,16 @@ func (s *study) figures(dir string) string {
 	var b strings.Builder
 	for i, t := range s.tables {
 		fmt.Fprintf(&b, "\n%s:\n\n", t.metric)
-		if i == 0 {
+		if i == 0 && s.file != "" {
 			fmt.Fprintf(&b, "![%s](%s/%s.svg)\n\n", s.title, dir, s.file)
 		}
 		b.WriteString(t.markdown())
+	}
+	if s.notes != "" {
+		b.WriteString("\n" + strings.TrimSpace(s.notes) + "\n")
+	}
+	if len(s.commands) == 0 {
+		return b.String()
 	}
 	fmt.Fprintf(&b, "\n<details><summary>Commands</summary>\n\n    %s\n\n</details>\n", strings.Join(s.commands, "\n    "))
 	return b.String()

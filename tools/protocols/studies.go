@@ -15,8 +15,9 @@ import (
 // study is one section of the page.
 type study struct {
 	title    string
-	file     string   // the name of its plot, without the extension
+	file     string   // the name of its plot, without the extension; empty if it has none
 	method   string   // what was run, and what to keep in mind
+	notes    string   // the text after the tables
 	commands []string // all that it ran
 	tables   []*table
 	x        *doc.Axis // the horizontal axis of a plot of the first two tables; if nil, the plot shows the first as bars
