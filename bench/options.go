@@ -49,7 +49,7 @@ func (c plan) coreConfig() smr.Config {
 		ElectionMin: smr.Time(c.ElectionMin), ElectionMax: smr.Time(c.ElectionMax), Heartbeat: smr.Time(c.Heartbeat),
 		MaxFrame: c.MaxMessage(), Inflight: c.Window, Bandwidth: c.Bandwidth, Retain: c.Retain,
 		Prefault: c.Network != NetworkSim,
-		PreVote:  c.PreVote, CheckQuorum: c.CheckQuorum, Q1: c.Q1, Q2: c.Q2,
+		PreVote:  c.PreVote, CheckQuorum: c.CheckQuorum, Q1: c.Q1, Q2: c.Q2, OutOfOrder: c.OutOfOrder,
 	}
 	if c.ReadMode.OutsideLog() {
 		core.ReadMode, core.MaxClockDrift = c.ReadMode, c.MaxClockDrift

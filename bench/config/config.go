@@ -115,6 +115,8 @@ type Config struct {
 	Alpha       int           `json:"alpha,omitempty"` // Multi-Paxos: slots until a membership change takes effect; 0 means smr.DefaultAlpha
 	Proposers   string        `json:"proposers"`       // one or all
 
+	OutOfOrder bool `json:"out_of_order,omitempty"` // Mencius: answer a command before earlier ones that cannot affect it are chosen
+
 	Storage     string        `json:"storage"`         // memory or disk
 	Fsync       string        `json:"fsync,omitempty"` // for disk storage: always, batch or off; empty means batch
 	SyncLatency time.Duration `json:"sync_latency_ns"`

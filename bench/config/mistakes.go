@@ -81,6 +81,7 @@ var causes = map[string][]string{
 	"q1":              {"nodes", "q1", "q2", "protocol"},
 	"q2":              {"nodes", "q1", "q2", "protocol"},
 	"alpha":           {"protocol"},
+	"out-of-order":    {"protocol"},
 	"cluster":         {"nodes"},
 	"heartbeat":       {"election-timeout", "heartbeat"},
 	"jitter":          {"delay", "jitter", "network"},

@@ -131,6 +131,12 @@ var RunSettings = slices.Concat(Settings{execSetting, maelstromSetting}, service
 		Field: func(c *Config) any { return positive{&c.Alpha, smr.DefaultAlpha, maxAlpha} },
 	},
 	{
+		Name: "out-of-order", Group: "Cluster", Key: "cluster.out-of-order",
+		Help:    "use out-of-order commit in Mencius: answer a chosen command while earlier slots are undecided, if their commands are known and do not write its key",
+		Example: "true",
+		Field:   func(c *Config) any { return &c.OutOfOrder },
+	},
+	{
 		Name: "proposers", Group: "Cluster", Key: "cluster.proposers",
 		Help: "whether one replica or all replicas propose commands in basic Paxos. In mencius and epaxos, each replica proposes for the clients that are nearest to it",
 		Kind: "one|all", Example: "all", Default: "one", Choices: []string{"one", "all"},

@@ -83,7 +83,11 @@ func (c *Config) validateProtocols(v *validation, known []smr.Protocol) {
 			continue
 		}
 		v.refuse(!p.Flexible && (c.Q1 != 0 || c.Q2 != 0), quorum, "%s supports only majority quorums; --q1 and --q2 apply to %s", name, flexible(known))
+		v.refuse(c.OutOfOrder && !p.CommitsOutOfOrder, "out-of-order",
+			"applies only to Mencius, not to %s; in consbench compare, set it for one side, as in mencius:out-of-order=true", name)
 	}
+	v.refuse(c.OutOfOrder && c.ApplyLatency > 0, "out-of-order",
+		"cannot be combined with --apply-latency, because early responses would not include that time; remove one of them")
 }
 
 func (c *Config) validateCluster(v *validation) {

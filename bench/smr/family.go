@@ -55,7 +55,7 @@ func (p *Protocol) Ordering() Ordering {
 }
 
 // NeedsKeys reports whether the order depends on the keys of the commands. In a workload without
-// keys, all entries of such a protocol conflict.
+// keys, no entries of such a protocol conflict.
 func (o Ordering) NeedsKeys() bool { return o == PerKey }
 
 // Responders returns how many of n replicas, including the proposer, must respond before p can answer a

@@ -111,6 +111,16 @@ type Ready struct {
 	// has it in Committed. A decided proposal can still be Lost, if a snapshot covers it.
 	Decided []Decision
 
+	// Upcoming lists entries beyond Committed, so that the driver can answer commands before it applies
+	// them. It is empty unless Config.OutOfOrder is set. Indexes increase, also from one Ready to the next.
+	//
+	//   - An entry with a Tag is chosen at its index, and this or an earlier Ready has it in Decided.
+	//   - At the index of any other entry, only that entry or a no-op can be chosen.
+	//   - An omitted index below a listed one is already committed, or is chosen as a no-op.
+	//
+	// Each index still appears in Committed later. The data is valid until the next call of the core.
+	Upcoming []Entry
+
 	// Lost lists the proposals that this replica made but whose outcome it can no longer
 	// determine. Clients retry the commands in those proposals. Each accepted proposal must
 	// appear exactly once, in either Committed or Lost, unless the replica crashes first.
@@ -149,6 +159,7 @@ func (rd *Ready) Reset() {
 	// copied.
 	rd.Records, rd.Frames, rd.Committed = rd.Records[:0], rd.Frames[:0], rd.Committed[:0]
 	rd.Decided = rd.Decided[:0]
+	rd.Upcoming = rd.Upcoming[:0]
 	rd.Lost, rd.Reads, rd.SnapshotTo, rd.Events = rd.Lost[:0], rd.Reads[:0], rd.SnapshotTo[:0], rd.Events[:0]
 	rd.Number, rd.Sync, rd.Baseline, rd.Leader, rd.Deadline, rd.More = 0, SyncNone, false, None, Never, false
 }

@@ -140,6 +140,9 @@ type Config struct {
 	// Zero means a majority. See [Protocol.Flexible].
 	Q1, Q2 int
 
+	// OutOfOrder asks the core to fill Ready.Upcoming. It requires [Protocol.CommitsOutOfOrder].
+	OutOfOrder bool `json:",omitempty"`
+
 	// ReadMode says how reads are served. It is empty if the workload has no reads outside the
 	// log, and a core must then behave exactly as if it had no support for them.
 	ReadMode ReadMode `json:",omitempty"`
@@ -235,6 +238,9 @@ type Protocol struct {
 	// only its owner may propose anything but a no-op at an index. An owner can then skip its index:
 	// it chooses a no-op there without a quorum. It requires Leaderless.
 	OwnedSlots bool
+
+	// CommitsOutOfOrder is true if the protocol honours Config.OutOfOrder.
+	CommitsOutOfOrder bool
 
 	// PartialOrder is set if the protocol orders only entries that conflict. It requires Leaderless.
 	PartialOrder *PartialOrder

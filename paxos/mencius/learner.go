@@ -20,6 +20,7 @@ type learner struct {
 	delivered uint64     // all slots up to here were returned in Ready.Committed
 	applied   uint64     // all slots up to here are applied; applied <= delivered <= commit <= top
 	unapplied int        // the number of entries after that slot
+	listed    uint64     // the last slot that listUpcoming has passed
 	lastOwner smr.NodeID // of the last value delivered
 
 	// Peers also report slots that this replica expects to hear of from their owners.
@@ -177,6 +178,28 @@ func (c *replica) deliver(rd *smr.Ready) {
 			c.lastOwner = c.cfg.Peers[c.ownerOf(e.Index)]
 		}
 		rd.Committed = append(rd.Committed, e)
+	}
+}
+
+// listUpcoming tells the driver what can precede this replica's chosen proposals, for out-of-order
+// commit. It stops at a slot in which a value that it does not hold may still be chosen. That includes
+// a slot with an accepted no-op, because a higher ballot may adopt the owner's value.
+func (c *replica) listUpcoming(rd *smr.Ready) {
+	for s := max(c.listed, c.delivered) + 1; s <= c.lastKept; s++ {
+		sl := c.slots.peek(s)
+		unknown := sl.size == 0 && !sl.chosen
+		if unknown {
+			return
+		}
+		c.listed = s
+		if sl.size == 0 {
+			continue
+		}
+		e := smr.Entry{Index: s, Sum: sl.sum, Data: sl.data()}
+		if sl.mine {
+			e.Tag = c.proposals.At(c.findProposal(s)).tag
+		}
+		rd.Upcoming = append(rd.Upcoming, e)
 	}
 }
 

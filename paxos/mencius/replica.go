@@ -27,6 +27,8 @@ var Protocol = smr.Protocol{
 	Describe:   describe,
 	Label:      label,
 
+	CommitsOutOfOrder: true,
+
 	DescribeTerm:   func(ballot uint64) string { return describeBallot(roles.Ballot(ballot)) },
 	DescribeRecord: describeRecord,
 	Guide:          guide,
@@ -228,6 +230,9 @@ func (c *replica) Ready(now smr.Time, rd *smr.Ready) {
 		rd.Deadline = c.deadline()
 	}
 	c.deliver(rd)
+	if c.cfg.OutOfOrder {
+		c.listUpcoming(rd)
+	}
 	rd.Leader = c.leader()
 }
 

@@ -95,6 +95,7 @@ type abilities struct {
 	KeyValue   bool // key-value workloads, read modes and apply latency
 	Operations bool // leadership transfers and membership changes
 	Conflicts  bool // a conflict rate, and clients that use the nearest replica
+	OutOfOrder bool // out-of-order commit
 	Groups     bool `json:",omitempty"` // it runs the several groups that the configuration asks for
 	Sleep      bool `json:",omitempty"` // it lets them sleep, as the configuration asks
 	Placement  bool `json:",omitempty"` // it places and transfers the leaders of those groups
@@ -102,7 +103,7 @@ type abilities struct {
 
 // ownAbilities returns the abilities of a process of this build that runs the given groups.
 func ownAbilities(g command.Groups) abilities {
-	return abilities{KeyValue: true, Operations: true, Conflicts: true, Groups: g.Many(), Sleep: g.Sleep, Placement: g.Many()}
+	return abilities{KeyValue: true, Operations: true, Conflicts: true, OutOfOrder: true, Groups: g.Many(), Sleep: g.Sleep, Placement: g.Many()}
 }
 
 // check returns an error if a process with these abilities cannot take part in a run.
@@ -112,6 +113,8 @@ func (a abilities) check(o *Options) error {
 		return errors.New("it runs an older consbench that supports neither key-value workloads nor --apply-latency; upgrade it to this build")
 	case (o.Clients.Conflicts != nil || o.Clients.Routing == smr.ToNearest) && !a.Conflicts:
 		return errors.New("it runs an older consbench that supports neither --conflicts nor clients that use the nearest replica; upgrade it to this build")
+	case o.Replica.Core.OutOfOrder && !a.OutOfOrder:
+		return errors.New("it runs an older consbench that does not support --out-of-order; upgrade it to this build")
 	case o.Replica.Groups.Many() && !a.Groups:
 		return errors.New("it runs an older consbench that does not support --groups; upgrade it to this build")
 	case o.Replica.Groups.Sleep && !a.Sleep:

@@ -104,7 +104,8 @@ func (r *Run) warn(run *result.Run, l *client.Ledger) {
 	if r.Outcome.Recorded != nil {
 		run.Warn(result.WarnTimers, ShortTimeout(r.Config, r.Protocol, r.syncTime()))
 	}
-	if r.Protocol.Ordering().NeedsKeys() && r.Config.Keys == 0 {
+	dependsOnConflicts := r.Protocol.Ordering().NeedsKeys() || r.Config.OutOfOrder
+	if dependsOnConflicts && r.Config.Keys == 0 {
 		run.Warn(result.WarnNoConflicts, result.NoConflictsWarning)
 	}
 	run.Warn(result.WarnTimers, r.longCommands(run))

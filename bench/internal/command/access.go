@@ -16,7 +16,7 @@ func Accesses(dst []smr.Access, data []byte) []smr.Access {
 			break
 		}
 		if key, op := binary.LittleEndian.Uint32(data[16:]), Op(binary.LittleEndian.Uint32(data[20:])); key != 0 {
-			dst = append(dst, smr.Access{Key: key, Write: op != Read && op != Get})
+			dst = append(dst, smr.Access{Key: key, Write: op.MayWrite()})
 		}
 		data = data[Size(int(n)):]
 	}
@@ -33,5 +33,5 @@ func NextAccess(data []byte) (a smr.Access, size int) {
 	if size = Size(int(n)); n > MaxPayload || size > len(data) {
 		return a, 0
 	}
-	return smr.Access{Key: binary.LittleEndian.Uint32(data[16:]), Write: op != Read && op != Get}, size
+	return smr.Access{Key: binary.LittleEndian.Uint32(data[16:]), Write: op.MayWrite()}, size
 }

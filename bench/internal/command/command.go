@@ -66,6 +66,9 @@ func (o Op) String() string {
 	return "op(" + strconv.Itoa(int(o)) + ")"
 }
 
+// MayWrite reports whether the operation can change its key.
+func (o Op) MayWrite() bool { return o != Read && o != Get }
+
 // ExpectSize is the least payload of a CompareAndSwap, in bytes.
 const ExpectSize = 8
 

@@ -14,6 +14,7 @@
 //  4. Call Tick if the core's deadline has passed.
 //  5. Process the core's output: append records, send messages and apply committed entries
 //     (output.go). A slow state machine applies them in a later iteration (apply_latency.go).
+//     With out-of-order commit, answer the chosen commands that need not wait (early.go).
 //  6. Take a snapshot if the log has grown enough, and continue snapshot transfers
 //     (snapshot.go, snapshot_send.go).
 //  7. Flush messages, serve the reads whose read index is applied, flush responses, and publish

@@ -125,7 +125,8 @@ type Group struct {
 	membership membership
 	catchUp    *catchUp // nil unless it leads a cluster with learners
 
-	contention *contention // nil unless the protocol has a partial order
+	contention *contention     // nil unless the protocol has a partial order
+	early      *earlyResponder // nil unless Core.OutOfOrder is set
 
 	entries  check.Entries // verifies the data of the applied entries
 	counters Counters      // the statistics of this incarnation
@@ -184,6 +185,9 @@ func (g *Group) open(incarnation int) (wal.Recovery, error) {
 	}
 	if g.ApplyLatency > 0 {
 		g.slow = newSlowApplier(g)
+	}
+	if g.Core.OutOfOrder {
+		g.early = newEarlyResponder(g)
 	}
 	g.retries = &retryFilter{sessions: make([]admitted, o.Sessions), competes: o.Protocol.Routing() == smr.ToAny}
 	if g.Core.ReadMode.OutsideLog() {

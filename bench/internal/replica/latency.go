@@ -34,7 +34,7 @@ func (g *Group) countDecision(path smr.Path, commands uint64) {
 	}
 }
 
-// recordApplied records the latency of a proposal whose commands have just been applied. That is its
+// recordApplied records the latency of a proposal whose commands have just been applied or answered early. That is its
 // execution latency if the core has reported its decision, and otherwise its commit latency.
 //
 // Reading the clock costs more than applying a small entry. Consecutive proposals that left the mailbox

@@ -24,6 +24,7 @@ type stateMachine interface {
 	Serve(answers []byte, session uint32, seq uint64, key uint32) []byte
 	value(key uint32) []byte
 	resultIfApplied(c *command.Command) (result uint64, applied bool)
+	predict(answers []byte, c *command.Command) []byte
 
 	// Open a snapshot stream: in parts, or at once for a log in memory.
 	streamSize(from section) int
@@ -91,7 +92,7 @@ func (s *State) newWrites(data []byte) (n int) {
 		if !ok || int(session) >= len(s.Sessions) {
 			break // Apply reports the error.
 		}
-		if op != command.Get && op != command.Read && !s.has(session, seq) {
+		if op.MayWrite() && !s.has(session, seq) {
 			n++
 		}
 		data = data[size:]
@@ -113,6 +114,18 @@ func (s *State) resultIfApplied(c *command.Command) (result uint64, applied bool
 		return 0, false
 	}
 	return s.result(c), true
+}
+
+// predict appends to answers the response that c would get if it were applied next.
+func (s *State) predict(answers []byte, c *command.Command) []byte {
+	if c.Op == command.Get && s.values != nil {
+		return s.Serve(answers, c.Session, c.Seq, c.Key)
+	}
+	result, applied := s.resultIfApplied(c)
+	if !applied && c.Key != 0 {
+		result = s.Keys[c.Key-1]
+	}
+	return command.AppendDone(answers, s.Node, c.Session, c.Seq, result)
 }
 
 // openStreams returns the number of encoders that track the changes of s.

@@ -55,6 +55,9 @@ func (g *Group) drain(now smr.Time) {
 		if len(events) > 0 {
 			g.announce(events)
 		}
+		if g.early != nil {
+			g.early.advance(rd.Upcoming)
+		}
 		if len(rd.Lost) > 0 {
 			g.retries.forget()
 			g.gets = 0
@@ -114,6 +117,7 @@ func (g *Group) apply(e *smr.Entry) {
 	if err := g.entries.Verify(g.host.now, e); err != nil {
 		g.Failed(g.id, err)
 	}
+	start := len(g.answers)
 	answers, done, err := g.state.applyEntry(e, e.Tag != 0, g.answers)
 	g.answers = answers
 	if err != nil {
@@ -144,6 +148,9 @@ func (g *Group) apply(e *smr.Entry) {
 	}
 	g.gets = max(0, g.gets-gets)
 	g.releaseWindow(len(e.Data))
+	if g.early != nil {
+		n -= g.early.dropRepeats(e.Index, start)
+	}
 	if n > 0 {
 		g.recordApplied(p, n)
 	}

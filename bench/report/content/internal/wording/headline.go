@@ -31,6 +31,9 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 	if q1, q2 := c.Quorums(); c.Q1 != 0 || c.Q2 != 0 {
 		add(aboutOther, fmt.Sprintf("q1 %d q2 %d", q1, q2))
 	}
+	if c.OutOfOrder {
+		add(aboutOther, "out-of-order commit")
+	}
 	network := r.Network
 	if c.Processes {
 		network += " processes"
