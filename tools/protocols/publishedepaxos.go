@@ -24,10 +24,10 @@ func (l *lab) atEPaxosSites(protocol string, replicas, clients []string, flags s
 }
 
 // epaxosBars returns a row for each site, from the heights of its bars in milliseconds.
-func (l *lab) epaxosBars(name string, sites []string, s sample, why explanation, heights ...float64) (rows []reproduction) {
+func (l *lab) epaxosBars(name string, sites []string, s sample, heights ...float64) (rows []reproduction) {
 	for i, site := range sites {
 		ours := l.latency(measure.InRegion("response.p50", site), s)
-		rows = append(rows, reproduction{name + ", " + site, plotted(heights[i]), ours, why})
+		rows = append(rows, reproduction{name: name + ", " + site, published: plotted(heights[i]), ours: ours})
 	}
 	return rows
 }
@@ -39,7 +39,6 @@ func epaxosExperiment(l *lab) *study {
 	for _, c := range []struct {
 		name, protocol, flags string
 		heights               []float64
-		why                   explanation
 	}{
 		{name: "EPaxos 0%", protocol: "epaxos", flags: "--conflicts 0%", heights: []float64{80, 80, 80, 135, 150}},
 		{name: "EPaxos 2%", protocol: "epaxos", flags: "--conflicts 2%", heights: []float64{80, 75, 80, 135, 150}},
@@ -47,19 +46,19 @@ func epaxosExperiment(l *lab) *study {
 		{name: "Mencius best", protocol: "mencius", flags: "--conflicts 0% --out-of-order", heights: []float64{130, 130, 130, 130, 175}},
 	} {
 		s := l.atEPaxosSites(c.protocol, epaxosFive, epaxosFive, c.flags)
-		rows = append(rows, l.epaxosBars(c.name, epaxosFive, s, c.why, c.heights...)...)
+		rows = append(rows, l.epaxosBars(c.name, epaxosFive, s, c.heights...)...)
 	}
 	for i, height := range []float64{205, 175, 175, 280, 285} {
 		site := epaxosFive[i : i+1]
 		s := l.atEPaxosSites("mencius", epaxosFive, site, "--conflicts 0% --out-of-order")
-		rows = append(rows, l.epaxosBars("Mencius worst", site, s, explanation{}, height)...)
+		rows = append(rows, l.epaxosBars("Mencius worst", site, s, height)...)
 	}
 	return &study{
 		title: "The latency experiment of the EPaxos paper",
 		method: "The right graph of Figure 4 has replicas in Virginia, California, Oregon, Japan and Ireland, each with ten clients that send writes. The leader of Multi-Paxos is in CA. " +
 			"A percentage is the share of commands on one key. In \"Mencius best\" all sites send, and in \"Mencius worst\" only one does. " +
-			"We assume a closed loop, 16-byte values, no batching, and out-of-order commit in Mencius. Our values are the median and range of three seeds.\n\n" +
-			"Values marked \"plot\" were read off the figure by a model, to the nearest 5 ms. They are commit latencies. Our clients wait for execution, which the paper says differs only at high conflict rates. " +
+			"We assume a closed loop, 16-byte values, no batching, and out-of-order commit in Mencius. Our values are the median and range of three seeds. We compare the bars, which are medians, and not the 99th percentiles.\n\n" +
+			"Values marked \"plot\" were read off the figure by a language model, to the nearest 5 ms. They are commit latencies. Our clients wait for execution, which the paper says differs only at high conflict rates. " +
 			"The rows for 100% therefore use the execution latencies in the text of section 7.2. Those are ranges over the sites, and our median of all sites is compared with the nearer end.\n\n" +
 			"The figure labels seven of the ten [round trips](" + strings.TrimPrefix(epaxosSites, "results/") + "). We took VA-JP and OR-EU from the bars of \"Mencius worst\" at VA and OR, " +
 			"and VA-OR from the bar of \"EPaxos 0%\" at OR, so agreement with those bars is not evidence.",
