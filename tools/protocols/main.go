@@ -55,7 +55,7 @@ func generate(program, root string, groups bool, only *regexp.Regexp) error {
 // runStudies runs all studies, in the order in which the page shows them.
 func runStudies(run runner) (studies []*study, err error) {
 	l := newLab(run)
-	for _, f := range []func(*lab) *study{regions, load, conflicts, faults, reads, throughput, differences} {
+	for _, f := range []func(*lab) *study{regions, load, conflicts, faults, reads, throughput, differences, againstModel, menciusExperiment, epaxosExperiment} {
 		s := f(l)
 		s.commands, l.commands = l.commands, nil
 		studies = append(studies, s)
