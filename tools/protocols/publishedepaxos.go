@@ -80,7 +80,8 @@ func (l *lab) epaxosOnOneKey() []reproduction {
 			"In CA, the two rounds then take 118 + 85 or 156 + 85 ms instead of 85 + 85 ms. Our median commit latency is " + commit(five) +
 			", whereas the figure shows 155 to 165 ms at the three American sites. Execution also waits for the commits of dependencies, which are delayed in the same way. " +
 			"With `choosePath` changed to start the second round once a majority has answered and one vote differs, this row is 318 ms, within the published range. " +
-			"That figure is from a separate build, and `make protocols` does not regenerate it.",
+			"The gain depends on the set-up: in wan5 at 1,000/s on one key, that change lowers the median by 1% and raises the p99 by 44%. " +
+			"These figures are from a separate build, and `make protocols` does not regenerate them.",
 	}
 	secondRound := explanation{
 		title: "Second round", from: 0, to: 1.5,
