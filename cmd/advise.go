@@ -44,12 +44,12 @@ Exit status: 0 success, 1 failed, 2 usage error, 3 a run was INCORRECT,
 // The settings of run that advise lists in its help, and those that it chooses itself.
 var (
 	advised = []string{
-		"protocol", "topology", "replica-regions", "client-regions", "delay", "jitter", "loss", "bandwidth", "cost", "nodes", "rate", "size", "seed",
+		"protocol", "topology", "replica-regions", "client-regions", "delay", "jitter", "loss", "bandwidth", "cost", "nodes", "rate", "arrival", "size", "seed",
 		"mix", "read-mode", "read-ratio", "key-distribution", "max-clock-drift", "apply-latency", "keys", "conflicts",
 	}
 	chosenByAdvise = []string{
 		"leader", "network", "processes", "proposers", "listen", "clients", "phase", "duration", "warmup", "cold-start", "propose", "repeat",
-		"election-timeout", "heartbeat", "sync-latency", "fault",
+		"election-timeout", "heartbeat", "sync-latency", "fault", "out-of-order",
 	}
 )
 
@@ -151,6 +151,8 @@ func adviseSettings() config.Settings {
 			s.DefaultHelp = "all"
 		case "rate":
 			s.DefaultHelp = lightRate
+		case "arrival":
+			s.DefaultHelp = "constant with --topology, otherwise poisson"
 		case "cost":
 			s.Help = "cost model for estimating the maximum load"
 			s.DefaultHelp = "\"epyc\", which is built in"

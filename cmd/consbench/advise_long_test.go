@@ -76,7 +76,7 @@ func advise(t *testing.T, args ...string) *result.Advice {
 // TestLongAdvice checks that advise finds the obvious placement, and that the commands behind its
 // answers confirm them with another seed. TestSavedReports checks the wording.
 func TestLongAdvice(t *testing.T) {
-	a := advise(t, "--topology", islands, "--disk", "2ms")
+	a := advise(t, "--topology", islands, "--disk", "2ms", "--conflicts", "2%", "--protocol", "raft,multipaxos,mencius")
 	if p := a.Places[a.Place]; p.Nodes != 3 || strings.Join(p.Regions, " ") != "oslo riga bonn" {
 		t.Errorf("the advice is %d replicas in %v", p.Nodes, p.Regions)
 	}
@@ -146,6 +146,9 @@ func TestLongAdvice(t *testing.T) {
 func TestLongAdviceForOneProtocol(t *testing.T) {
 	for protocol, leaderless := range map[string]bool{"raft": false, "mencius": true} {
 		a := advise(t, "--delay", "0.25ms", "-n", "3", "--protocol", protocol)
+		if rerun := a.Places[0].More; strings.Contains(strings.Join(rerun, " "), "--out-of-order") != leaderless {
+			t.Errorf("%s: only Mencius should commit out of order, but the command is %v", protocol, rerun)
+		}
 		if len(a.Places) != 1 || a.Places[0].Nodes != 3 {
 			t.Errorf("%s: placements %+v, want one of 3 replicas", protocol, a.Places)
 		}

@@ -1,9 +1,16 @@
 package main
 
 import (
+	"encoding/json"
+	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/consbench/consbench/bench/report/content/advicereport"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // TestAdviceFitsOneScreen also covers advise-wan5.json and advise-islands.json, which an earlier release wrote.
@@ -22,6 +29,27 @@ func TestAdviceFitsOneScreen(t *testing.T) {
 			if strings.Contains(short, detail) || !strings.Contains(long, detail) {
 				t.Errorf("%s: %q must appear with --verbose, and only then", file, detail)
 			}
+		}
+	}
+}
+
+// TestNotesOfAdviceFollowItsRuns checks that advice from before out-of-order commit does not claim to have used it.
+func TestNotesOfAdviceFollowItsRuns(t *testing.T) {
+	data, err := os.ReadFile(savedReports + "advise-wan5.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var a result.Advice
+	if err := json.Unmarshal(data, &a); err != nil {
+		t.Fatal(err)
+	}
+	for _, outOfOrder := range []bool{false, true} {
+		for _, alt := range lists.Pointers(a.Alternatives) {
+			alt.Config = fmt.Appendf(nil, `{"nodes": 3, "keys": 100, "out_of_order": %v}`, outOfOrder && alt.Protocol == "mencius")
+		}
+		report := fmt.Sprint(advicereport.Advice(&a, false).Sections)
+		if !strings.Contains(report, "thrifty") || strings.Contains(report, "mencius are with --out-of-order") != outOfOrder {
+			t.Errorf("wrong notes with out_of_order %v: %s", outOfOrder, report)
 		}
 	}
 }

@@ -109,6 +109,8 @@ type advisor struct {
 	chosen  []string   // likewise, with the timers
 	factor  int        // index in factors of the election timeout that was chosen
 
+	arrivalChecks []arrivalCheck
+
 	mu    sync.Mutex
 	sides map[string]compare.Side // the runs so far, by the command that repeats them
 }
@@ -117,10 +119,14 @@ type advisor struct {
 func (a *advisor) candidates() error {
 	a.alternatives() // this comes first, because their timers affect the duration of every run with a failure
 	a.rival()
+	a.checkArrivals(&a.Main, &a.advice.Places[a.advice.Place].AdvisedRun, a.chosen)
 	a.start(a.load)
 	a.start(a.cases)
 	if err := a.wait(); err != nil {
 		return err
+	}
+	for _, c := range a.arrivalChecks {
+		a.advice.Notes = append(a.advice.Notes, c.notes()...)
 	}
 	*a.advice.Places[a.advice.Place].Crash = a.advice.LeaderCrash().AdvisedRun
 	return nil

@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // assumedConflicts is the conflict rate of all candidates if one of them orders commands by key and the
@@ -19,16 +20,38 @@ const assumedConflicts = 0.02
 
 // assumeConflicts completes a workload without keys, if a candidate needs them and the other settings allow it.
 func (a *advisor) assumeConflicts() {
-	byKey := func(p smr.Protocol) bool { return p.Ordering().NeedsKeys() }
+	byKey := func(p smr.Protocol) bool { return p.Ordering().NeedsKeys() || a.mayCommitOutOfOrder(&p) }
 	if a.base.Keys > 0 || !byKey(a.Main) && !slices.ContainsFunc(a.Alternatives, byKey) {
 		return
 	}
 	settings := []string{"conflicts", fmt.Sprintf("%g%%", 100*assumedConflicts)}
 	if _, err := a.Config(settings...); err == nil {
 		a.assumed, a.advice.Conflicts = settings, assumedConflicts
-	} else if byKey(a.Main) {
+	} else if a.Main.Ordering().NeedsKeys() {
 		a.advice.Notes = append(a.advice.Notes, "No commands conflict, which is the best case for "+a.Main.Name+".")
 	}
+}
+
+// mayCommitOutOfOrder reports whether p has out-of-order commit, and the user's settings allow it.
+func (a *advisor) mayCommitOutOfOrder(p *smr.Protocol) bool {
+	return p.CommitsOutOfOrder && a.base.ApplyLatency == 0
+}
+
+// commitsOutOfOrder reports whether the runs of p use out-of-order commit. Without keys, that would
+// show only its best case.
+func (a *advisor) commitsOutOfOrder(p *smr.Protocol) bool {
+	hasKeys := a.base.Keys > 0 || a.assumed != nil
+	return hasKeys && a.mayCommitOutOfOrder(p)
+}
+
+// conflictsAffect reports whether the response times of p depend on the conflict rate.
+func (a *advisor) conflictsAffect(p *smr.Protocol) bool {
+	return p.Ordering().NeedsKeys() || a.commitsOutOfOrder(p)
+}
+
+// settingsOf returns the settings that select p and its options.
+func (a *advisor) settingsOf(p *smr.Protocol) []string {
+	return []string{"protocol", p.Name, "out-of-order", strconv.FormatBool(a.commitsOutOfOrder(p))}
 }
 
 // alternatives places each protocol without a leader, and starts to simulate it.
@@ -46,6 +69,8 @@ func (a *advisor) alternatives() {
 		alt := &a.advice.Alternatives[i]
 		heartbeat := time.Duration(alt.Heartbeat)
 		a.respond(&alt.AdvisedRun, "simulating "+alt.Protocol, withTimers(own, heartbeat, defaultFactor)...)
+		p := lists.Find(a.Alternatives, func(p smr.Protocol) bool { return p.Name == alt.Protocol })
+		a.checkArrivals(p, &alt.AdvisedRun, withTimers(own, heartbeat, defaultFactor))
 		a.failure(&alt.Crash, "simulating a crash with "+alt.Protocol, withTimers(own, heartbeat, a.factor), withoutLeader.crash(), seeds)
 	}
 }
@@ -55,7 +80,7 @@ func (a *advisor) alternatives() {
 func (a *advisor) plan(p *smr.Protocol) (alt result.AdvisedAlternative, own []string, err error) {
 	least := a.advice.Places[a.advice.Place].Nodes
 	alt = result.AdvisedAlternative{Protocol: p.Name, Nodes: least}
-	own = []string{"protocol", p.Name}
+	own = a.settingsOf(p)
 	if a.world != nil {
 		homes, mean := a.world.BestWithoutLeader(least, p.Responders(least))
 		for _, n := range a.Nodes {
@@ -78,7 +103,7 @@ func (a *advisor) plan(p *smr.Protocol) (alt result.AdvisedAlternative, own []st
 		}
 	}
 	var check []string // fails for the reason that kept assumeConflicts from adding it
-	if p.Ordering().NeedsKeys() && a.base.Keys == 0 {
+	if a.conflictsAffect(p) && a.base.Keys == 0 {
 		alt.AssumedConflicts = assumedConflicts
 		check = []string{"conflicts", fmt.Sprintf("%g%%", 100*assumedConflicts)}
 	}

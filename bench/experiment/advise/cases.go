@@ -130,7 +130,7 @@ func (a *advisor) rival() {
 	place := &a.advice.Places[a.advice.Place]
 	r := &result.AdvisedRival{Names: [2]string(a.names()), Response: [2]result.AdvisedRun{place.AdvisedRun}, Crash: new(result.AdvisedRun)}
 	a.advice.Rival = r
-	own, heartbeat := append(slices.Clone(a.place), "protocol", a.Rival.Name), time.Duration(place.Heartbeat)
+	own, heartbeat := slices.Concat(a.place, a.settingsOf(a.Rival)), time.Duration(place.Heartbeat)
 	a.respond(&r.Response[1], "simulating "+a.Rival.Name, withTimers(own, heartbeat, defaultFactor)...)
 	a.failure(r.Crash, "simulating a crash with "+a.Rival.Name, withTimers(own, heartbeat, a.factor), withLeader.crash(), seeds)
 }

@@ -35,6 +35,9 @@ func (a *advisor) load() error {
 		return err
 	}
 	own := append(slices.Clone(a.chosen), "duration", "1s", "warmup", "200ms")
+	if a.conflictsAffect(&a.Main) { // The limit was measured with these conflicts.
+		own = append(own, a.assumed...)
+	}
 	costs := a.base.Cost
 	if costs == "" {
 		costs = cost.Recommended

@@ -28,7 +28,7 @@ var latencies = []string{"response.p50", "response.p99", "read.p50", "read.p99",
 func (a *advisor) places() error {
 	add := func(p result.AdvisedPlace, s []string) {
 		a.advice.Places = append(a.advice.Places, p)
-		a.layouts = append(a.layouts, s)
+		a.layouts = append(a.layouts, slices.Concat(a.settingsOf(&a.Main), s))
 	}
 	m := a.base.World()
 	if m == nil {

@@ -36,6 +36,8 @@ type Advice struct {
 	// the main option.
 	Failovers []FasterFailover
 
+	NotThrifty bool // [ThriftyMatters] holds for an option
+
 	Outage string // the metric that measures an outage
 }
 
@@ -45,6 +47,7 @@ type Option struct {
 	Nodes      int
 	Regions    []string // of each node, starting with the leader; empty without a topology
 	Leaderless bool
+	OutOfOrder bool       // it ran with out-of-order commit
 	Heartbeat  int64      // 0 if it is not known
 	Guarantees Guarantees // unknown in an older file
 
@@ -63,6 +66,15 @@ func (o *Option) Leader() string {
 		return ""
 	}
 	return o.Regions[0]
+}
+
+// thriftyMatters is [ThriftyMatters] for the runs of o. An older file lacks their configuration, but
+// advise has given EPaxos conflicts by default.
+func (o *Option) thriftyMatters(cfg *config.Config) bool {
+	if o.Usual.Config == nil {
+		return o.Protocol == "epaxos" && o.Nodes == 3
+	}
+	return ThriftyMatters(cfg, o.Protocol)
 }
 
 // Aspect names a figure that each option has.
@@ -118,6 +130,9 @@ func Advise(a *result.Advice) *Advice {
 	f.Tested = f.Options[0].Usual.Versus != nil
 	for i, o := range lists.Pointers(f.Options) {
 		o.Guarantees = sideAlone(result.Side{Config: o.Usual.Config}).Guarantees
+		cfg := configOf(&result.Side{Config: o.Usual.Config})
+		o.OutOfOrder = cfg.OutOfOrder
+		f.NotThrifty = f.NotThrifty || o.thriftyMatters(&cfg)
 		if i < mostOptions {
 			f.Sides = append(f.Sides, Side{Name: o.Name()})
 		}

@@ -32,6 +32,7 @@ const (
 	NotInterleaved                         // the sides' live runs were recorded at another time
 	StaleReads                             // the sides' reads are not linearizable
 	NoConflicts                            // the sides order only conflicting commands, and none conflict
+	NotThrifty                             // three replicas of EPaxos meet conflicts; see [ThriftyMatters]
 	Pipes                                  // only these sides use pipes and JSON
 	OwnTimers                              // the sides ignore the run's timeouts
 	UnlabelledHeartbeats                   // the sides' messages per commit include any heartbeats
@@ -96,6 +97,7 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 	sides(NotInterleaved, func(_ int, s *result.Side) bool { return !c.Exact && s.File != "" && len(s.Samples) > 0 })
 	sides(StaleReads, func(_ int, s *result.Side) bool { return has(s, "stale_reads") })
 	sides(NoConflicts, func(_ int, s *result.Side) bool { return s.NoConflicts })
+	sides(NotThrifty, func(i int, s *result.Side) bool { return ThriftyMatters(&configs[i], s.Protocol) })
 	builtIn := slices.ContainsFunc(c.Sides, func(s result.Side) bool { return s.Good > 0 && !s.Hides(result.AspectInternals) })
 	sides(Pipes, func(_ int, s *result.Side) bool { return builtIn && s.Hides(result.AspectInternals) })
 	sides(OwnTimers, func(_ int, s *result.Side) bool { return s.Hides(result.AspectTimers) })
@@ -143,6 +145,18 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 	sides(Executes, func(_ int, s *result.Side) bool { return applies && has(s, "execution.max") })
 	add(UnlikeElections, c.Exact && sampled && cell(func(l *result.Line) bool { return l.Metric == "election.unavailable" }))
 	return out
+}
+
+// ThriftyMatters reports whether protocols include EPaxos, and c gives it three replicas and commands that can
+// conflict. The thrifty variant that its paper evaluates would then never take the slow path.
+func ThriftyMatters(c *config.Config, protocols ...string) bool {
+	if c.Nodes != 3 || !slices.Contains(protocols, "epaxos") {
+		return false
+	}
+	sharesKeys := c.Keys > 0 && (c.Conflicts == nil || *c.Conflicts > 0)
+	mix := c.Operations()
+	onlyReads := mix.HasReads() && mix.ReadShare() >= 1
+	return sharesKeys && !onlyReads
 }
 
 // has reports whether a run of s has a value for a metric.

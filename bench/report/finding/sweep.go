@@ -80,6 +80,9 @@ func OfSweep(s *result.Sweep, metrics []measure.Metric) *Sweep {
 	if s.Exact {
 		f.Caveats = modelLimits(configs)
 	}
+	if slices.ContainsFunc(configs, func(c config.Config) bool { return ThriftyMatters(&c, c.Protocols...) }) {
+		f.Caveats = append(f.Caveats, Caveat{Kind: NotThrifty})
+	}
 	if len(metrics) == 0 {
 		// Without a limit, the throughput of an open loop is its rate. That of a closed loop follows from the latency,
 		// so its row gives way to the details of regions and faults.

@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -256,6 +257,12 @@ func (t *report) notes() (notes []string) {
 		if alt.ReadsInLog {
 			notes = append(notes, "The reads of "+alt.Protocol+" go through the log.")
 		}
+	}
+	if o := lists.Find(t.f.Options, func(o finding.Option) bool { return o.OutOfOrder }); o != nil {
+		notes = append(notes, "The figures of "+o.Protocol+" are with --out-of-order.")
+	}
+	if t.f.NotThrifty {
+		notes = append(notes, wording.NotThrifty)
 	}
 	return append(notes, t.Notes...)
 }

@@ -53,7 +53,7 @@ func briefRun(named namedRun) doc.Section {
 		return run(c, &named.file.Environment, r)
 	}
 	s := doc.Section{Title: doc.List(wording.Texts(wording.Headline(c, r))...)}
-	s.Add(slices.Concat(doc.Facts{throughput(c, r)}, unavailable(r), fastPath(r), slowestGroup(r), doc.Labeled("Staleness", staleness(r)...)))
+	s.Add(slices.Concat(doc.Facts{throughput(c, r)}, unavailable(r), fastPath(c, r), slowestGroup(r), doc.Labeled("Staleness", staleness(r)...)))
 	s.Add(briefLatency(named)...)
 	s.Add(histogram(briefBars, named), briefRegions(r), generators(r))
 	s.Add(operationBlocks(r, r.Groups == nil)...) // The figures of groups leave no room for the response times.

@@ -189,7 +189,7 @@ func load(c *config.Config, r *result.Run) doc.Facts {
 	if r.Routing().HasLeader() && r.Covers(result.AspectTimers) {
 		out = append(out, doc.Fact{Label: "Timers", Items: timers(c)})
 	}
-	return slices.Concat(out, routing(r), fastPath(r))
+	return slices.Concat(out, routing(r), fastPath(c, r))
 }
 
 // timers lists the settings that determine when elections start.

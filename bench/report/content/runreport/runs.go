@@ -159,7 +159,7 @@ func caveatsOfRuns(runs []namedRun) []doc.Block {
 		excluded = "A median ignores invalid and interrupted runs, unless there are no others."
 	}
 	var s doc.Section
-	s.Add(doc.Text(wording.Sentences(cut, excluded, skippedFaults(runs), winnersOfRuns(runs))))
+	s.Add(doc.Text(wording.Sentences(cut, excluded, skippedFaults(runs), winnersOfRuns(runs), thriftyNote(valid))))
 	if len(groupByFamily(valid)) > 1 {
 		s.Add(doc.Text(useCompare))
 	}

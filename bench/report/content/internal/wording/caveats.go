@@ -11,6 +11,9 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
+// NotThrifty is the note of every report for which [finding.ThriftyMatters] holds.
+const NotThrifty = "With 3 replicas, a conflict can cost our EPaxos a second round trip. The paper's thrifty variant always commits in one."
+
 // caveats has the text of each kind of caveat. [CaveatText] replaces the words in braces.
 var caveats = map[finding.CaveatKind]string{
 	finding.NoCommonSeed:         "No valid run of {sides} pairs with one of {base}. Simulated runs are paired by their seeds.",
@@ -24,6 +27,7 @@ var caveats = map[finding.CaveatKind]string{
 	finding.NotInterleaved:       "The runs of {sides} were not interleaved with the others, so changes in the machine's speed may look like differences.",
 	finding.StaleReads:           "The reads of {sides} are not linearizable.",
 	finding.NoConflicts:          "No commands conflict, which is the best case for {sides}; see --conflicts and --mix.",
+	finding.NotThrifty:           NotThrifty,
 	finding.Pipes:                "Only the messages of {sides} pass through pipes as JSON, so throughput, CPU time and bytes are not ranked. Neither are differences in response time that this could explain. Live runs show round trips only with --topology or --delay 10ms.",
 	finding.OwnTimers:            "The nodes of {sides} use their own timeouts, which affect failover times and message counts.",
 	finding.UnlabelledHeartbeats: "No message of {sides} was labelled as a heartbeat, so messages/commit includes any heartbeats.",
