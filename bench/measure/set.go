@@ -51,7 +51,7 @@ type Definition struct {
 // Histograms defines the histograms. One that is not dedicated must hold times.
 var Histograms = [numHistograms]Definition{
 	CommitLatency:    {Name: "commit", Kind: ReplicaLatency, Dedicated: true, Doc: "from the proposing replica taking the command from its queue to that replica learning that it is chosen"},
-	ExecutionLatency: {Name: "execution", Kind: ReplicaLatency, Dedicated: true, Doc: "from the proposing replica taking the command from its queue to that replica applying it, for a protocol in which a chosen command may wait for others"},
+	ExecutionLatency: {Name: "execution", Kind: ReplicaLatency, Dedicated: true, Doc: "from the proposing replica taking the command from its queue to that replica applying it or answering it out of order, for a protocol in which a chosen command may wait for others"},
 	SyncTime:         {Name: "sync", Dedicated: true, Doc: "from the first log write that a sync covers to the end of that sync"},
 	SyncRecords:      {Name: "sync_records", Dedicated: true},
 	SyncBytes:        {Name: "sync_bytes", Dedicated: true},

@@ -89,6 +89,7 @@ var quick = []mutant.ID{
 	mutant.MultiNoticeUnchecked, mutant.MultiHoleIsNoop, mutant.MultiReleasedUntold,
 	mutant.BasicForgetsPromise, mutant.BasicAdoptsNothing, mutant.BasicPromiseQuorum,
 	mutant.MenciusSkipsImplied, mutant.MenciusAdoptsNothing, mutant.MenciusForgetsReservation,
+	mutant.MenciusPassesUnknown, mutant.MenciusPassesConflict,
 	mutant.EPaxosIgnoresAccepted, mutant.EPaxosSkipsValidation, mutant.EPaxosCycleUnsorted, mutant.EPaxosDiscardsEarly,
 	mutant.LogAcksBeforeSync, mutant.LogBaselineEarly, mutant.LogLossUntold, mutant.LogLendsUnheld,
 	mutant.SessionNoDedup, mutant.SessionForgetsNewest, mutant.SessionAnswersAnew, mutant.SessionSkipsEntry,

@@ -12,6 +12,9 @@ majority, which is the commit latency. It can be applied only when all earlier s
 so the execution latency is a round trip to the farthest replica. A replica that has nothing to
 propose skips its slots. If it fails, every command waits until another replica revokes them.
 
+When several replicas propose, a command also waits until their earlier values are chosen.
+With --out-of-order, it is answered as soon as those values are known and none writes its key.
+
 The transcript of a run shows every step. "->" marks a message being sent. For example:
 
   consbench run -p mencius --cold-start --propose 'blue to node 3 at 1ms' \

@@ -7,6 +7,7 @@ import (
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/probe"
+	"github.com/consbench/consbench/paxos/internal/roles"
 )
 
 // The tests in this file script one rule each. The invariant checker also sees every step.
@@ -29,6 +30,27 @@ func TestDecidedNeedsMajorityAndAppliedNeedsSkips(t *testing.T) {
 	c.expect(c.Applied(0) < 3, "a skip went to a replica that did not need it at once")
 	c.advance(51 * ms)
 	c.expectAgreement()
+}
+
+func TestUpcomingStopsAtSlotsWhoseValueIsUnknown(t *testing.T) {
+	c := scripted(t, 3)
+	tag := c.propose(2)
+	c.Persist(2)
+	c.deliver(2, 0)
+	c.Persist(0)
+	c.deliver(0, 2)
+	c.expect(c.decided(2, tag), "slot 3 is not chosen")
+
+	var rd smr.Ready
+	core := c.cores[2]
+	core.listUpcoming(&rd)
+	c.expect(len(rd.Upcoming) == 0, "slot 3 passed an empty slot")
+	core.accept(1, 2, roles.NewBallot(1, 1), nil)
+	core.listUpcoming(&rd)
+	c.expect(len(rd.Upcoming) == 0, "slot 3 passed a no-op that is only accepted")
+	core.accept(1, 2, roles.NewBallot(2, 1), []byte("value"))
+	core.listUpcoming(&rd)
+	c.expect(len(rd.Upcoming) == 2 && rd.Upcoming[0].Tag == 0 && rd.Upcoming[1].Tag == tag, "got %v, want slots 2 and 3", rd.Upcoming)
 }
 
 func TestLostSuggestionIsNotASkip(t *testing.T) {

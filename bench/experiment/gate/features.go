@@ -37,6 +37,7 @@ var features = []feature{
 	{name: "snapshot catch-up", workload: "snapshot", usedBy: installsSnapshot, internal: true},
 	{name: "disk", workload: "disk", usedBy: usesDisk, internal: true},
 	{name: "regions", workload: "regions", usedBy: func(c *bench.Config, _ *result.Run) bool { return c.Regions() > 0 }},
+	{name: "out-of-order commit", workload: "out-of-order", usedBy: func(c *bench.Config, _ *result.Run) bool { return c.OutOfOrder }},
 	{name: "overload", workload: "overload", usedBy: overloaded},
 }
 

@@ -27,6 +27,7 @@ type Case struct {
 	CheckQuorum bool `json:"check_quorum"`
 	Q1          int  `json:"q1"` // 0 = majority
 	Q2          int  `json:"q2"`
+	OutOfOrder  bool `json:"out_of_order,omitempty"`
 
 	IdleGroups  int            `json:"idle_groups,omitempty"` // how many of the last groups have no sessions and no keys
 	Storage     Storage        `json:"storage,omitzero"`
@@ -134,6 +135,8 @@ func (c *Case) Validate() error {
 		return bad("loss, duplicate, reorder and extra_snapshots", "between 0 and 1")
 	case c.MaxFrame > maxBytes || c.Inflight > maxBytes || c.Retain > maxBytes || c.Compact < 0:
 		return bad("max_frame, inflight, retain and compact", "at most 64 MiB and not negative")
+	case c.OutOfOrder && c.KeyValue.ApplyLatency > 0:
+		return bad("out_of_order", "false if key_value.apply_latency is set")
 	case c.Throttle < 0:
 		return bad("throttle", "at least 0")
 	case c.Batch < 1 || c.Batch > 1<<16:
@@ -194,7 +197,7 @@ func (c *Case) core() smr.Config {
 		Seed:        c.Seed,
 		ElectionMin: smr.Time(c.ElectionMin), ElectionMax: smr.Time(c.ElectionMax), Heartbeat: smr.Time(c.Heartbeat),
 		MaxFrame: c.MaxFrame, Inflight: c.Inflight, Retain: c.Retain, Bandwidth: c.Bandwidth,
-		PreVote: c.PreVote, CheckQuorum: c.CheckQuorum, Q1: c.Q1, Q2: c.Q2,
+		PreVote: c.PreVote, CheckQuorum: c.CheckQuorum, Q1: c.Q1, Q2: c.Q2, OutOfOrder: c.OutOfOrder,
 		ReadMode: c.KeyValue.ReadMode, MaxClockDrift: c.KeyValue.MaxClockDrift,
 		Reconfigures: c.Reconfigures, Spares: c.Spares, Alpha: c.Alpha,
 		Accesses: command.Accesses,

@@ -81,6 +81,9 @@ func Draw(p smr.Protocol, seed uint64) *Case {
 	if p.Command == "" {
 		d.host(&p)
 	}
+	if p.CommitsOutOfOrder {
+		d.outOfOrder()
+	}
 	c.exclude(p.CannotSurvive)
 	slices.SortStableFunc(c.Faults, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
 	slices.SortStableFunc(c.Operations, func(a, b Operation) int { return cmp.Compare(a.At, b.At) })
@@ -170,6 +173,16 @@ func (d *drawer) workload(p *smr.Protocol) {
 	}
 	if mode.NeedsIndex() {
 		c.ExtraReads = c.ElectionMin * pick[Time](d, 0, 1, 4, 8) / 8
+	}
+}
+
+// outOfOrder draws out-of-order commit. Most such cases get keys, because a wrong early response shows
+// only in the history of a key.
+func (d *drawer) outOfOrder() {
+	c := d.c
+	c.OutOfOrder = c.KeyValue.ApplyLatency == 0 && oneIn(d, 2)
+	if c.OutOfOrder && c.Keys == 0 && !oneIn(d, 4) {
+		c.Keys = pick(d, 1, 2, 3, 8, 64)
 	}
 }
 

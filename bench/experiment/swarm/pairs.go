@@ -19,16 +19,21 @@ const (
 	membershipChange = "membership change"
 	severalGroups    = "several groups"
 	sleepingGroups   = "sleeping groups"
+	outOfOrderCommit = "out-of-order commit"
+	slowApply        = "slow apply"
 )
 
 // excludes reports whether no case can have both f and a later feature. A case has only one read mode,
-// leases assume that no clock jumps, and several groups have a fixed membership.
+// leases assume that no clock jumps, several groups have a fixed membership, and out-of-order commit
+// does not support an apply latency.
 func (f feature) excludes(later feature) bool {
 	switch later.name {
 	case string(Jump):
 		return f.mode == smr.ReadLease
 	case severalGroups, sleepingGroups:
 		return f.name == membershipChange
+	case slowApply:
+		return f.name == outOfOrderCommit
 	}
 	return f.mode != "" && later.mode != ""
 }
@@ -54,7 +59,8 @@ func features(p *smr.Protocol, c *Case, o *Outcome) (all []feature) {
 	add("heavy loss", Loss.suits(p), c.Loss >= .1)
 	add("closed loop", true, c.Rate == 0)
 	add("one key", true, c.Keys == 1)
-	add("slow apply", core, c.KeyValue.ApplyLatency > 0)
+	add(outOfOrderCommit, p.CommitsOutOfOrder, c.OutOfOrder)
+	add(slowApply, core, c.KeyValue.ApplyLatency > 0)
 	for _, mode := range smr.ReadModes() {
 		all = append(all, feature{string(mode) + " reads", mode, core && p.ServesReads(mode), c.KeyValue.ReadMode == mode})
 	}

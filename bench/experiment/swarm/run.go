@@ -116,6 +116,9 @@ func perform(ctx context.Context, p smr.Protocol, c *Case, record *caseTranscrip
 	if mode := c.KeyValue.ReadMode; mode != "" && !p.ServesReads(mode) {
 		return nil, fmt.Errorf("case: %s does not support the read mode %s", p.Name, mode)
 	}
+	if c.OutOfOrder && !p.CommitsOutOfOrder {
+		return nil, fmt.Errorf("case: %s does not support out_of_order", p.Name)
+	}
 	if err := c.supportedBy(p); err != nil {
 		return nil, err
 	}

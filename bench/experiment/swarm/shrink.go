@@ -318,6 +318,7 @@ var options = []func(*Case){
 	func(c *Case) { c.Q1, c.Q2 = 0, 0 },
 	func(c *Case) { c.PreVote = false },
 	func(c *Case) { c.CheckQuorum = false },
+	func(c *Case) { c.OutOfOrder = false },
 	func(c *Case) { c.Batch = 1 },
 	func(c *Case) { c.Spread = false },
 	func(c *Case) { c.DelayMin = c.DelayMax },

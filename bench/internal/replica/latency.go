@@ -34,8 +34,8 @@ func (g *Group) countDecision(path smr.Path, commands uint64) {
 	}
 }
 
-// recordApplied records the latency of a proposal whose commands have just been applied or answered early. That is its
-// execution latency if the core has reported its decision, and otherwise its commit latency.
+// recordApplied records the latency of a proposal whose commands were just applied or answered early. That
+// is its execution latency if the core has reported its decision, and otherwise its commit latency.
 //
 // Reading the clock costs more than applying a small entry. Consecutive proposals that left the mailbox
 // together therefore share one reading, until they have [timedTogether] commands. Where applying takes

@@ -364,6 +364,10 @@ var (
 		"a restarted owner announces the values of its earlier incarnation as chosen", menciusPaper+"recovery from stable storage", "fault/restarted")
 	MenciusKeepsDisplaced = mencius.declare("mencius-keeps-displaced",
 		"does not suggest a value again after its slot was revoked", menciusPaper+"rule 4")
+	MenciusPassesUnknown = mencius.needingKeys().declare("mencius-passes-unknown",
+		"answers a command out of order although it has not seen what an earlier slot holds", menciusPaper+"section 5")
+	MenciusPassesConflict = mencius.needingKeys().declare("mencius-passes-conflict",
+		"answers a command out of order although an earlier suggestion that is not chosen yet writes its key", menciusPaper+"section 5")
 
 	EPaxosSingleBallot = epaxos.declare("epaxos-single-ballot",
 		"reports the ballot that it joined last as the ballot of its vote", "Sutra, On the correctness of Egalitarian Paxos (2020)", "epaxos/recover-accepted")
