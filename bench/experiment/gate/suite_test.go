@@ -74,7 +74,7 @@ func TestSavedSuite(t *testing.T) {
 func TestOmittedFeatures(t *testing.T) {
 	o := suiteOptions(builtin.Protocols()...)
 	noteSaved(t, o, steady)
-	if got := o.omittedFeatures([]string{"raft"}); len(got) != len(features) {
+	if got := o.omittedFeatures([]string{"raft", "mencius"}); len(got) != len(features) {
 		t.Errorf("a steady load omits only %v", featureNames(got))
 	}
 	noteSaved(t, o, "log-catch-up", "regions", "disk")
