@@ -206,7 +206,7 @@ places: ## regenerate results/places.md (7 minutes on a quiet machine)
 
 protocols: ## regenerate results/protocols.md (4 minutes)
 	$(GO) build -o bin/consbench ./cmd/consbench
-	cd tools/protocols && $(GO) run . -program ../../bin/consbench -root ../..
+	cd tools/protocols && $(GO) run . -program ../../bin/consbench -root ../.. -commit '$(VERSION)'
 
 groups: ## regenerate the figures of docs/groups.md (10 minutes; ONLY='cpu|idle' selects some)
 	$(GO) build -o bin/consbench ./cmd/consbench

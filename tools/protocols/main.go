@@ -1,4 +1,4 @@
-// Command protocols compares Multi-Paxos, Mencius and EPaxos in simulation, and writes
+// Command protocols compares Raft, Multi-Paxos, Mencius and EPaxos in simulation, and writes
 // results/protocols.md with its plots. It also updates the summary in the README. Run it with
 // "make protocols". With -groups, it instead regenerates the figures of docs/groups.md.
 //
@@ -6,16 +6,20 @@
 package main
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
+
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 func main() {
 	program := flag.String("program", "", "`path` of the consbench binary (required)")
 	root := flag.String("root", ".", "`directory` that has README.md and results/")
+	commit := flag.String("commit", "", "`name` of the commit that the binary was built from (required without -groups)")
 	groups := flag.Bool("groups", false, "regenerate the figures of "+groupsPage+" instead")
 	only := new(regexp.Regexp)
 	flag.TextVar(only, "only", regexp.MustCompile(""), "with -groups, regenerate only the figures whose names match this `expression`")
@@ -24,14 +28,14 @@ func main() {
 		fmt.Fprintln(os.Stderr, "protocols: -program PATH is required, and positional arguments are not accepted")
 		os.Exit(2)
 	}
-	if err := generate(*program, *root, *groups, only); err != nil {
+	if err := generate(*program, *root, *commit, *groups, only); err != nil {
 		fmt.Fprintln(os.Stderr, "protocols:", err)
 		os.Exit(1)
 	}
 }
 
 // generate works in root, so that the commands on the page can be run there as they are shown.
-func generate(program, root string, groups bool, only *regexp.Regexp) error {
+func generate(program, root, commit string, groups bool, only *regexp.Regexp) error {
 	program, err := filepath.Abs(program)
 	if err != nil {
 		return err
@@ -42,6 +46,9 @@ func generate(program, root string, groups bool, only *regexp.Regexp) error {
 	if groups {
 		return writeGroups(binary(program), only)
 	}
+	if commit == "" {
+		return errors.New("-commit is required, because the page names the commit that it measured")
+	}
 	if err := writeFastModel(); err != nil {
 		return err
 	}
@@ -49,15 +56,19 @@ func generate(program, root string, groups bool, only *regexp.Regexp) error {
 	if err != nil {
 		return err
 	}
-	return write(studies)
+	return write(studies, commit)
 }
 
 // runStudies runs all studies, in the order in which the page shows them.
 func runStudies(run runner) (studies []*study, err error) {
 	l := newLab(run)
-	for _, f := range []func(*lab) *study{regions, load, conflicts, faults, reads, throughput, differences, againstModel, menciusExperiment, epaxosExperiment} {
+	sections := []func(*lab) *study{
+		decision, placement, regions, commitOrder, load, conflicts, faults, reads, throughput,
+		differences, againstModel, menciusExperiment, epaxosExperiment,
+	}
+	for _, f := range sections {
 		s := f(l)
-		s.commands, l.commands = l.commands, nil
+		s.commands, l.commands = lists.Unique(l.commands), nil
 		studies = append(studies, s)
 	}
 	return studies, l.err

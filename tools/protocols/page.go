@@ -18,6 +18,9 @@ import (
 //go:embed introduction.txt
 var introduction string
 
+//go:embed method.txt
+var commonMethod string
+
 // The summary stands between these lines in the README.
 const (
 	summaryStart = "<!-- make protocols writes this summary -->\n"
@@ -37,14 +40,18 @@ func writeFastModel() error {
 	return os.WriteFile(fastModel, append(data, '\n'), 0o644)
 }
 
-// write writes the page and its plots, and updates the README.
-func write(studies []*study) error {
+// write writes the page and its plots, and updates the README. The first study is the decision.
+func write(studies []*study, commit string) error {
 	for _, s := range studies {
 		if err := s.writePlot("results/protocols"); err != nil {
 			return err
 		}
 	}
-	return errors.Join(atomicfile.WriteFile("results/protocols.md", []byte(page(studies))), replaceBetween("README.md", summaryStart, summaryEnd, summary(studies)))
+	summary := "\n" + readmeTable(studies[0].tables[0]).markdown() + "\n"
+	return errors.Join(
+		atomicfile.WriteFile("results/protocols.md", []byte(page(studies, commit))),
+		replaceBetween("README.md", summaryStart, summaryEnd, summary),
+	)
 }
 
 // replaceBetween replaces the text between two lines of a file.
@@ -74,19 +81,12 @@ func (s *study) writePlot(dir string) error {
 	return atomicfile.WriteFile(dir+"/"+s.file+".svg", []byte(strings.Replace(svg.String(), "</style>", "svg { padding: 0 1%; }\n</style>", 1)))
 }
 
-// summary returns the table that the page and the README share.
-func summary(studies []*study) string {
-	t := table{heading: "conditions and metric", contenders: protocols}
-	for _, s := range studies {
-		t.rows = append(t.rows, s.summary...)
-	}
-	return "\n" + t.markdown() + "\n"
-}
-
-func page(studies []*study) string {
+// page returns the text of the page. It names the commit that was measured.
+func page(studies []*study, commit string) string {
 	var b strings.Builder
-	b.WriteString(introduction + strings.TrimSuffix(summary(studies), "\n"))
-	for _, s := range studies {
+	b.WriteString(introduction + studies[0].figures("protocols"))
+	fmt.Fprintf(&b, "\n## Method\n\n`make protocols` measured commit `%s` and wrote this page.\n%s", commit, commonMethod)
+	for _, s := range studies[1:] {
 		fmt.Fprintf(&b, "\n## %s\n\n%s\n%s", s.title, s.method, s.figures("protocols"))
 	}
 	return b.String()
@@ -96,7 +96,10 @@ func page(studies []*study) string {
 func (s *study) figures(dir string) string {
 	var b strings.Builder
 	for i, t := range s.tables {
-		fmt.Fprintf(&b, "\n%s:\n\n", t.metric)
+		b.WriteString("\n")
+		if t.metric != "" {
+			b.WriteString(t.metric + ":\n\n")
+		}
 		if i == 0 && s.file != "" {
 			fmt.Fprintf(&b, "![%s](%s/%s.svg)\n\n", s.title, dir, s.file)
 		}

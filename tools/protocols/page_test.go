@@ -5,19 +5,16 @@ import (
 	"encoding/xml"
 	"errors"
 	"io"
-	"math"
 	"os"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/topology"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // example returns a table of one row, from the values of each protocol for several seeds.
@@ -26,16 +23,26 @@ func example(unit doc.Unit, seeds ...[]float64) *table {
 	for _, values := range seeds {
 		r.cells = append(r.cells, cell{Summary: stat.Summarize(values)})
 	}
-	return &table{metric: "metric", heading: "case", contenders: protocols, rows: []row{r}}
+	return &table{metric: "metric", heading: "case", contenders: protocols[:len(seeds)], rows: []row{r}}
+}
+
+// milliseconds returns a table of one row, from one time for each protocol.
+func milliseconds(times ...float64) *table {
+	return example(doc.Nanoseconds, lists.Map(times, func(ms float64) []float64 { return []float64{ms * 1e6} })...)
 }
 
 func TestTablesShowMediansRangesAndWinners(t *testing.T) {
 	modelled := example(doc.PerSecond, []float64{559_706, 561_000}, []float64{7_012_345}, []float64{11.2e6, 12.3e6, 12.4e6})
 	modelled.rows[0].cells[0].bottleneck = "leader's interface"
 	for want, table := range map[string]*table{
-		"| **1.00ms** | 5.00ms | **1.04ms** |\n":                                example(doc.Nanoseconds, []float64{1e6}, []float64{5e6}, []float64{1.04e6}),
-		"| **2.00ms (1.00-4.00ms)** | **5.00ms (3.00-6.00ms)** |\n":             example(doc.Nanoseconds, []float64{4e6, 1e6, 2e6}, []float64{3e6, 5e6, 6e6}),
-		"| 0.56M/s, leader's interface | **7.0M/s** | **12M/s (11-12M/s)** |\n": modelled,
+		"| 1.00ms | 5.00ms | 1.04ms |\n":                                example(doc.Nanoseconds, []float64{1e6}, []float64{5e6}, []float64{1.04e6}),
+		"| 2.00ms (1.00-4.00ms) | 5.00ms (3.00-6.00ms) |\n":             example(doc.Nanoseconds, []float64{4e6, 1e6, 2e6}, []float64{3e6, 5e6, 6e6}),
+		"| 0.56M/s, leader's interface | 7.0M/s | 12M/s (11-12M/s) |\n": modelled,
+		"| 2.00ms | 2.00ms | 3.00ms | **1.00ms** |\n":                   milliseconds(2, 2, 3, 1),
+		"| **1.00ms** | **1.04ms** | 3.00ms | 2.00ms |\n":               milliseconds(1, 1.04, 3, 2),
+		"| **1.00ms** | 1.50ms | 3.00ms | 2.00ms |\n":                   milliseconds(1, 1.5, 3, 2),
+		"| 1.00ms | 1.00ms | 3.00ms | 1.00ms |\n":                       milliseconds(1, 1, 3, 1),
+		"| 2.00ms | 2.00ms | 1.00ms | 1.00ms |\n":                       milliseconds(2, 2, 1, 1),
 	} {
 		if got := table.markdown(); !strings.HasSuffix(got, want) {
 			t.Errorf("got\n%swant it to end in\n%s", got, want)
@@ -73,21 +80,31 @@ func TestBadRunWritesNoPage(t *testing.T) {
 	}
 }
 
-// A response takes a round trip to the leader, and one from there to the nearest majority.
-func TestLeaderRegionGivesTheLowestMean(t *testing.T) {
-	m := topology.Builtin(topology.WAN5)
-	best, lowest := "", time.Duration(math.MaxInt64)
-	for i, trips := range m.RTT {
-		mean := slices.Sorted(slices.Values(trips))[len(trips)/2]
-		for _, trip := range trips {
-			mean += trip / time.Duration(len(trips))
-		}
-		if mean < lowest {
-			best, lowest = m.Regions[i], mean
+func TestAdviceNeedsTheSupportOfItsRow(t *testing.T) {
+	for _, c := range []struct {
+		claim     claim
+		supported bool
+	}{
+		{claim{"<A>", ahead(singleLeader, []int{menciusColumn})}, true},
+		{claim{"<A>", ahead(singleLeader, multiLeader)}, false},
+		{claim{"<A>", unbeaten(singleLeader)}, true},
+		{claim{"<A>", unbeaten(multiLeader)}, false},
+		{claim{"missing", unbeaten(singleLeader)}, false},
+	} {
+		text, err := adviceText(milliseconds(1, 1, 3, 1), []recommendation{{"See row %d.", []claim{c.claim}}})
+		if (err == nil) != c.supported || (text == "- See row 1.\n") != c.supported {
+			t.Errorf("%+v: got %q and error %v", c, text, err)
 		}
 	}
-	if best != leaderRegion {
-		t.Errorf("the best region for the leader is %s, not %s", best, leaderRegion)
+}
+
+func TestOnlyThreeReplicasHaveTheThriftyNote(t *testing.T) {
+	for _, d := range deployments {
+		one := newTables("case", "metric")[0]
+		one.add(d.row(newLab(nil), bestLeader, "response.mean", make([]sample, len(protocols))))
+		if got := one.markdown(); strings.HasSuffix(got, "† |\n\n"+thriftyNote) != (d.name == threeRegions.name) {
+			t.Errorf("%s: got\n%s", d.name, got)
+		}
 	}
 }
 
@@ -99,8 +116,15 @@ func TestReadmeHasTheSummaryOfThePage(t *testing.T) {
 	}
 	_, rest, _ := strings.Cut(string(readme), summaryStart)
 	lines, _, _ := strings.Cut(rest, summaryEnd)
-	if !strings.Contains(lines, "| EPaxos |") || !strings.HasPrefix(string(page), introduction+lines) {
-		t.Errorf("results/protocols.md does not start with introduction.txt and the table of README.md; run make protocols. The table is:\n%s", lines)
+	if !strings.HasPrefix(string(page), introduction) || !strings.Contains(string(page), commonMethod) {
+		t.Error("results/protocols.md lacks introduction.txt or method.txt; run make protocols")
+	}
+	withoutRanges := regexp.MustCompile(` \(\d[^)]*\)`).ReplaceAllString(string(page), "")
+	for _, name := range readmeRows {
+		line := regexp.MustCompile(regexp.QuoteMeta("| "+name+" |") + ".*\n").FindString(lines)
+		if line == "" || !strings.Contains(withoutRanges, line) {
+			t.Errorf("the row %q of README.md is missing or differs from results/protocols.md; run make protocols", name)
+		}
 	}
 }
 

@@ -3,13 +3,9 @@ package main
 import (
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
-	"github.com/consbench/consbench/bench/cost"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/doc"
-	"github.com/consbench/consbench/bench/topology"
 )
 
 // study is one section of the page.
@@ -21,19 +17,6 @@ type study struct {
 	commands []string // all that it ran
 	tables   []*table
 	x        *doc.Axis // the horizontal axis of a plot of the first two tables; if nil, the plot shows the first as bars
-	summary  []row     // its rows in the summary
-}
-
-// protocols lists the protocols that the page compares.
-var protocols = []contender{{"Multi-Paxos", "multipaxos"}, {"Mencius", "mencius"}, {"EPaxos", "epaxos"}}
-
-// The leader of Multi-Paxos is in the region of wan5 that gives the lowest mean response time.
-const leaderRegion, otherRegion = "us-west-1", "eu-west-1"
-
-// wan simulates equal load from all regions of wan5.
-func (l *lab) wan(contenders []contender, rate, duration string, flags ...string) []sample {
-	common := []string{"--topology", "wan5", "--rate", rate, "-d", duration, "--warmup", "2s", "--timeout", "10s", "--leader", leaderRegion, "--repeat", "10"}
-	return l.samples(contenders, append(common, flags...)...)
 }
 
 // renamed returns r with another name.
@@ -43,9 +26,9 @@ func (r row) renamed(name string) row {
 }
 
 // byRegion returns a table with a row for each region, and a last one for all of them together.
-func (l *lab) byRegion(title, metric string, contenders []contender, samples []sample) *table {
-	t := &table{metric: title, heading: "region", contenders: contenders}
-	for _, region := range topology.Builtin(topology.WAN5).Regions {
+func (l *lab) byRegion(title, metric string, samples []sample) *table {
+	t := &table{metric: title, heading: "region", contenders: protocols}
+	for _, region := range fiveRegions.regions {
 		t.rows = append(t.rows, l.row(region, measure.InRegion(metric, region), doc.Nanoseconds, samples))
 	}
 	t.rows = append(t.rows, l.row("all regions", metric, doc.Nanoseconds, samples))
@@ -62,34 +45,65 @@ func newTables(heading string, metrics ...string) (tables []*table) {
 
 // latencyTables returns the empty tables that addLatency fills.
 func latencyTables(heading string) []*table {
-	return append(newTables(heading, "P99 response time", "Median response time"),
-		&table{metric: "Commands on the fast path", heading: heading, contenders: protocols[2:]})
+	return append(newTables(heading, "Mean response time", "P99 response time"),
+		&table{metric: "Commands on the fast path", heading: heading, contenders: onlyEPaxos})
 }
 
-// addLatency adds a situation to the tables from latencyTables, and returns its row of p99s.
-func (l *lab) addLatency(tables []*table, name string, x float64, samples []sample) row {
+// addLatency measures traffic in five regions, and adds it to the tables from latencyTables.
+func (l *lab) addLatency(tables []*table, name string, x float64, t traffic) {
+	best, _ := fiveRegions.leaders(l)
+	samples := fiveRegions.compare(l, best, t)
 	rows := []row{
+		l.row(name, "response.mean", doc.Nanoseconds, samples),
 		l.row(name, "response.p99", doc.Nanoseconds, samples),
-		l.row(name, "response.p50", doc.Nanoseconds, samples),
-		l.row(name, "fast_path", doc.Share, samples[2:]),
+		l.row(name, "fast_path", doc.Share, samples[epaxosColumn:]),
 	}
 	for i, r := range rows {
 		r.x = x
-		tables[i].rows = append(tables[i].rows, r)
+		tables[i].add(r)
 	}
-	return rows[0]
+}
+
+// placement measures latency with the leader in each region.
+func placement(l *lab) *study {
+	t := &table{metric: "Mean response time", heading: "leader", contenders: withLeader}
+	for _, d := range deployments {
+		best, worst := d.leaders(l)
+		labels := map[string]string{best: " (best)", worst: " (worst)"}
+		for _, region := range d.regions {
+			samples := d.run(l, withLeader, usualTraffic.with("--leader", region))
+			t.add(l.row(d.rowName(region+labels[region]), "response.mean", doc.Nanoseconds, samples))
+		}
+	}
+	return &study{
+		title: "The region of the leader", tables: []*table{t},
+		method: "A command travels to the leader, and from there to the nearest majority. The best and the worst leader are those with the lowest and the highest mean below. " +
+			"An election does not look for the best region, so a cluster can have any of these figures unless its operator places the leader.",
+	}
 }
 
 // regions measures latency in each region.
 func regions(l *lab) *study {
-	t := l.byRegion("Mean response time", "response.mean", protocols, l.wan(protocols, "1k/s", "10s", "--conflicts", "2%"))
+	best, _ := fiveRegions.leaders(l)
 	return &study{
-		title: "Latency in each region", file: "regions", tables: []*table{t},
-		method: "There is one replica in each of five regions, and the regions send equal shares of 1,000 commands per second. " +
-			"The commands are [reads, writes and compare-and-swaps](../docs/running.md#conflicts), and 2% of them use one hot key. " +
-			"The leader of Multi-Paxos is in " + leaderRegion + ", which gives the lowest mean of the five choices. " +
-			"The other wide-area sections use the same settings, except for those that they name.",
-		summary: []row{t.rows[len(t.rows)-1].renamed("Mean at 1k/s")},
+		title: "Latency in each region", file: "regions",
+		tables: []*table{l.byRegion("Mean response time", "response.mean", fiveRegions.compare(l, best, usualTraffic))},
+		method: "Each row has the clients of one region. The leader of Raft and Multi-Paxos is in " + best + ".",
+	}
+}
+
+// commitOrder compares Mencius with and without out-of-order commit.
+func commitOrder(l *lab) *study {
+	t := &table{metric: "Mean response time", heading: "cluster", contenders: []contender{{"out of order", "mencius"}, {"in order", "mencius"}}}
+	for _, d := range deployments {
+		outOfOrder := d.run(l, onlyMencius, usualTraffic.with("--out-of-order"))
+		inOrder := d.run(l, onlyMencius, usualTraffic)
+		t.add(l.row(d.name, "response.mean", doc.Nanoseconds, slices.Concat(outOfOrder, inOrder)))
+	}
+	return &study{
+		title: "Mencius with and without out-of-order commit", tables: []*table{t},
+		method: "By default, a command of Mencius waits until all earlier slots are decided. With `--out-of-order`, it need not wait for the decision of a slot whose commands are known and commute with it. " +
+			"Like EPaxos, this requires an application that can tell which commands conflict. For any other application, the in-order figures apply.",
 	}
 }
 
@@ -98,11 +112,10 @@ func load(l *lab) *study {
 	s := &study{
 		title: "Latency against load", file: "load", tables: latencyTables("load"),
 		method: "The share of the hot key stays at 2%. At a higher rate, more of its commands are in flight at the same time, so more of them " +
-			"take the slow path of EPaxos or wait for their dependencies. No replica is overloaded, because processing takes no time in these runs.",
+			"wait for an earlier slot in Mencius, and take the slow path or wait for their dependencies in EPaxos. No replica is overloaded, because processing takes no time in these runs.",
 	}
 	for _, c := range []struct{ rate, duration string }{{"100/s", "30s"}, {"1k/s", "10s"}, {"5k/s", "5s"}} {
-		p99 := l.addLatency(s.tables, c.rate, 0, l.wan(protocols, c.rate, c.duration, "--conflicts", "2%"))
-		s.summary = append(s.summary, p99.renamed("P99 at "+c.rate))
+		l.addLatency(s.tables, c.rate, 0, traffic{c.rate, c.duration, usualTraffic.flags})
 	}
 	return s
 }
@@ -111,108 +124,64 @@ func load(l *lab) *study {
 func conflicts(l *lab) *study {
 	s := &study{
 		title: "Latency against the conflict rate", file: "conflicts", tables: latencyTables("hot key"),
-		x:      &doc.Axis{Title: "commands on the hot key", Unit: doc.Share},
-		method: "The share of the hot key varies. Multi-Paxos and Mencius order all commands, so conflicts do not affect them.",
+		x: &doc.Axis{Title: "commands on the hot key", Unit: doc.Share},
+		method: "The share of the hot key varies. Raft and Multi-Paxos order all commands, so conflicts do not affect them, and their curves coincide. " +
+			"Mencius loses the benefit of out-of-order commit for the commands that conflict. In EPaxos, they can need a second round, and then wait for their dependencies.",
 	}
-	for _, share := range []int{0, 2, 10, 25, 50, 100} {
+	for _, share := range []int{0, 2, 10, 25, 100} {
 		name := fmt.Sprint(share, "%")
-		p99 := l.addLatency(s.tables, name, float64(share)/100, l.wan(protocols, "1k/s", "10s", "--conflicts", name))
-		if share == 100 {
-			s.summary = append(s.summary, p99.renamed("P99 at 1k/s, all commands on one key"))
-		}
+		l.addLatency(s.tables, name, float64(share)/100, hotKey(name))
 	}
 	return s
+}
+
+// crashIn returns the usual traffic, during which the replica of a region crashes.
+func crashIn(region string) traffic {
+	t := usualTraffic.with("--fault", "crash region "+region+" at 1s")
+	t.duration = "6s"
+	return t
 }
 
 // faults measures the effect of one crashed or slow replica.
 func faults(l *lab) *study {
 	s := &study{
 		title: "One crashed or slow replica", file: "faults",
-		tables: newTables("fault", "P99 response time", "Median response time", "Longest response time", "Outage"),
-		method: "The fault starts after one second and lasts for the remaining nine. A crash stops the replica of a region, whose clients keep sending. A slow replica has 100 ms added to every message to or from its peers. " +
-			"In Mencius and EPaxos, the clients of a crashed replica [wait before they move](../docs/architecture.md#client-retries) to another one, " +
-			"whereas a new leader announces itself to the clients of Multi-Paxos. The region of that leader depends on the seed. The delays depend on the election timeout, which is 4 to 8 times the longest round trip.\n\n" +
-			"The outage is the longest time in which no client in any region gets a response, so it does not show that the clients of one region wait. The p99 does, " +
-			"but it depends on the length of the run: in a much longer run, a crash delays less than 1% of the commands.",
+		method: "A crash stops the replica of a region for the rest of the run, and the clients in that region keep sending. " +
+			"In Mencius and EPaxos, they [wait before they move](../docs/architecture.md#client-retries) to another replica, " +
+			"whereas a new leader announces itself to the clients of Raft and Multi-Paxos. " +
+			"These waits depend on our clients and on the election timeout, which is 4 to 8 times the longest round trip. They are not lower bounds for the protocols. " +
+			"The longest wait does not show how many clients are affected, so the tables by region follow it. Their means depend on the length of the run.\n\n" +
+			"A slow replica has 100 ms added to every message to or from its peers, from the start of the measurement.",
 	}
-	for _, c := range []struct{ name, fault, summary string }{
-		{"none", "", ""},
-		{leaderRegion + " (the leader's region) crashes", "crash region " + leaderRegion, "the leader's region crashes"},
-		{otherRegion + " crashes", "crash region " + otherRegion, "another region crashes"},
-		{leaderRegion + " (the leader's region) is slow", "delay 100ms region " + leaderRegion, ""},
-		{otherRegion + " is slow", "delay 100ms region " + otherRegion, ""},
-	} {
-		flags := []string{"--conflicts", "2%"}
-		if c.fault != "" {
-			flags = append(flags, "--fault", c.fault+" at 1s")
-		}
-		samples := l.wan(protocols, "1k/s", "10s", flags...)
-		add := func(t *table, metric string) row {
-			t.rows = append(t.rows, l.row(c.name, metric, doc.Nanoseconds, samples))
-			return t.rows[len(t.rows)-1]
-		}
-		p99 := add(s.tables[0], "response.p99")
-		add(s.tables[1], "response.p50")
-		if c.summary != "" {
-			add(s.tables[2], "response.max")
-			s.summary = append(s.summary, p99.renamed("P99 over 10 s at 1k/s, "+c.summary), add(s.tables[3], "unavailable").renamed("Outage in those runs"))
-		}
+	best, worst := fiveRegions.leaders(l)
+	longest := newTables("crashed replica", "Longest wait of any client")[0]
+	slow := newTables("slow replica", "Mean response time with a slow replica")[0]
+	s.tables = []*table{longest}
+	slow.add(l.row("none", "response.mean", doc.Nanoseconds, fiveRegions.compare(l, best, usualTraffic)))
+	for _, c := range []struct{ name, region string }{{best + " (the leader)", best}, {worst, worst}} {
+		crashed := fiveRegions.compare(l, best, crashIn(c.region))
+		longest.add(l.row(c.name, "response.max", doc.Nanoseconds, crashed))
+		s.tables = append(s.tables, l.byRegion("Mean response time from 1 s before to 5 s after the crash of "+c.name, "response.mean", crashed))
+
+		delayed := fiveRegions.compare(l, best, usualTraffic.with("--fault", "delay 100ms region "+c.region+" at 0s"))
+		slow.add(l.row(c.name, "response.mean", doc.Nanoseconds, delayed))
 	}
+	s.tables = append(s.tables, slow)
 	return s
 }
 
 // reads compares reads through the log with reads under a lease.
 func reads(l *lab) *study {
-	logged := l.wan(protocols, "1k/s", "10s", "--mix", "ycsb-b")
-	leased := l.wan(protocols[:1], "1k/s", "10s", "--mix", "ycsb-b", "--read-mode", "lease")
-	contenders := append([]contender{{"Multi-Paxos with a lease", "multipaxos"}}, protocols...)
+	best, _ := fiveRegions.leaders(l)
+	mix := traffic{usualTraffic.rate, usualTraffic.duration, []string{"--mix", "ycsb-b"}}
+	logged := fiveRegions.compare(l, best, mix)
+	leased := fiveRegions.run(l, withLeader, mix.with("--leader", best, "--read-mode", "lease"))
+	withLeases := l.byRegion("Mean read latency, with leases in Raft and Multi-Paxos only", "read.mean", slices.Concat(leased, logged[menciusColumn:]))
 	return &study{
 		title: "Read-heavy load and leases", file: "reads",
-		tables: []*table{l.byRegion("Mean read latency", "read.mean", contenders, slices.Concat(leased, logged))},
+		tables: []*table{withLeases, l.byRegion("Mean read latency without leases", "read.mean", logged)},
 		method: "The workload is YCSB B: 95% reads of 1,000 keys with a Zipfian distribution. All reads are linearizable. " +
-			"A leader with a lease answers a read without asking its peers, but relies on bounded clock drift. In the other columns, every read is replicated. " +
-			"Our Mencius and EPaxos have no leases.",
+			"A leader with a lease answers a read without asking its peers, but relies on bounded clock drift. Without a lease, every read is replicated. " +
+			"Our Mencius and EPaxos have no leases. The topology has no delay within a region, so a local read under a lease takes no time.",
 	}
-}
-
-// throughput measures modelled throughput with two speeds of the network.
-func throughput(l *lab) *study {
-	s := &study{
-		title: "Modelled throughput", file: "throughput", tables: newTables("cluster", "Throughput", "Throughput with `--batch 1`"),
-		method: "All replicas are in one data centre, and each has one CPU and one network interface. The [cost model](../docs/cost-model.md) is `" + cost.Recommended +
-			"`, which assumes 10 Gbit/s, or [a copy with 100 Gbit/s](" + strings.TrimPrefix(fastModel, "results/") + "). " +
-			"1,024 clients send 256-byte commands without conflicts, and each keeps eight in flight to saturate the cluster. " +
-			"A single leader sends every command to all other replicas, so the gap between the protocols depends on the speed of its interface.\n\n" +
-			"Each figure is in millions of commands per second, has two significant digits, and is followed by its [bottleneck](../docs/cost-model.md#the-bottleneck). " +
-			"The ranges cover only the seeds. The [error of the model](../docs/cost-model.md#accuracy) is much larger. " +
-			"With this many commands in flight, the model can predict up to twice the throughput of a live run that is limited by CPU, and the error is largest for Mencius and EPaxos. " +
-			"Figures that are limited by CPU are therefore optimistic, and do not rank protocols that are within a factor of two.",
-	}
-	add := func(t *table, speed, model string, nodes int, flags ...string) row {
-		var samples []sample
-		for _, p := range protocols {
-			duration := "60ms"
-			if p.protocol == "multipaxos" && model != fastModel { // Its responses come in large bursts, and few of them.
-				duration = "300ms"
-			}
-			common := []string{"-n", strconv.Itoa(nodes), "--cost", model, "--delay", "50us", "--jitter", "20us", "--clients", "1024", "--inflight", "8",
-				"--conflicts", "0%", "-d", duration, "--warmup", "20ms", "--repeat", "3"}
-			samples = append(samples, l.samples([]contender{p}, append(common, flags...)...)...)
-		}
-		r := l.row(fmt.Sprintf("%s, %d replicas", speed, nodes), "throughput", doc.PerSecond, samples)
-		for k := range samples {
-			r.cells[k].bottleneck = samples[k].bottleneck()
-		}
-		t.rows = append(t.rows, r)
-		return r
-	}
-	for _, c := range []struct{ speed, model string }{{"10 Gbit/s", cost.Recommended}, {"100 Gbit/s", fastModel}} {
-		for _, nodes := range []int{3, 5, 9} {
-			if r := add(s.tables[0], c.speed, c.model, nodes); nodes == 5 {
-				s.summary = append(s.summary, r.renamed("Modelled throughput, "+c.speed))
-			}
-		}
-	}
-	add(s.tables[1], "100 Gbit/s", fastModel, 5, "--batch", "1")
-	return s
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // contender is a column of a table.
@@ -23,12 +24,17 @@ func (c contender) style() doc.Style {
 
 // table compares contenders in several situations.
 type table struct {
-	metric     string // such as "Median response time"
-	heading    string // of the column of situations
-	contenders []contender
-	rows       []row
-	unranked   bool // no cell is bold
+	metric      string // such as "Median response time"
+	heading     string // of the column of situations
+	contenders  []contender
+	rows        []row
+	unranked    bool // no cell is bold
+	numbered    bool // each row starts with its number
+	mediansOnly bool // ranges are not shown, but still decide which cells are bold
 }
+
+// add appends rows to t.
+func (t *table) add(rows ...row) { t.rows = append(t.rows, rows...) }
 
 // row holds one metric in one situation.
 type row struct {
@@ -42,7 +48,12 @@ type row struct {
 type cell struct {
 	stat.Summary
 	bottleneck string // of a modelled throughput
+	notThrifty bool   // it is from three replicas of EPaxos with conflicts, and refers to thriftyNote
 }
+
+// thriftyNote follows every table in which three replicas of EPaxos meet conflicts.
+const thriftyNote = "† Our EPaxos is not thrifty: it asks both peers, so a conflict can cost a second round trip. With three replicas,\n" +
+	"the paper's version asks one peer and commits in one round trip despite conflicts.\n"
 
 // text returns the median and, if its ends differ as shown, the range. Throughput is modelled or
 // varies between live runs, so it has two significant digits.
@@ -68,7 +79,42 @@ func (r *row) beats(a, b cell) bool {
 	return a.Max < b.Min && a.Median*1.05 <= b.Median
 }
 
-// markdown returns t with the unbeaten cells of each row in bold.
+// allBeat reports whether each of the first columns is clearly better than each of the second.
+func (r *row) allBeat(better, worse []int) bool {
+	for _, a := range better {
+		for _, b := range worse {
+			if !r.beats(r.cells[a], r.cells[b]) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// wins reports whether a column is clearly better than all others.
+func (r *row) wins(column int) bool {
+	beaten := lists.Count(r.cells, func(other cell) bool { return r.beats(r.cells[column], other) })
+	return beaten == len(r.cells)-1
+}
+
+// winners returns the column that is clearly better than all others in r, if there is one. Raft and
+// Multi-Paxos have the same design and usually tie, so they can also win together.
+func (t *table) winners(r row) []int {
+	if t.unranked || len(r.cells) < 2 {
+		return nil
+	}
+	for k := range r.cells {
+		if r.wins(k) {
+			return []int{k}
+		}
+	}
+	if slices.Equal(t.contenders, protocols) && r.allBeat(singleLeader, multiLeader) {
+		return singleLeader
+	}
+	return nil
+}
+
+// markdown returns t with the winners of each row in bold.
 func (t *table) markdown() string {
 	var b strings.Builder
 	b.WriteString("| " + t.heading + " |")
@@ -76,12 +122,24 @@ func (t *table) markdown() string {
 		b.WriteString(" " + c.name + " |")
 	}
 	b.WriteString("\n|---|" + strings.Repeat("---:|", len(t.contenders)) + "\n")
-	for _, r := range t.rows {
+	footnote := ""
+	for i, r := range t.rows {
+		if t.numbered {
+			r.name = fmt.Sprintf("(%d) %s", i+1, r.name)
+		}
 		b.WriteString("| " + r.name + " |")
-		for _, c := range r.cells {
+		winners := t.winners(r)
+		for k, c := range r.cells {
+			if t.mediansOnly {
+				c.Min, c.Max = c.Median, c.Median
+			}
 			text := c.text(r.unit)
-			if len(r.cells) > 1 && !t.unranked && !slices.ContainsFunc(r.cells, func(other cell) bool { return r.beats(other, c) }) {
+			if slices.Contains(winners, k) {
 				text = "**" + text + "**"
+			}
+			if c.notThrifty {
+				text += " †"
+				footnote = "\n" + thriftyNote
 			}
 			if c.bottleneck != "" {
 				text += ", " + c.bottleneck
@@ -90,7 +148,7 @@ func (t *table) markdown() string {
 		}
 		b.WriteString("\n")
 	}
-	return b.String()
+	return b.String() + footnote
 }
 
 // chart returns t as bars with one scale.

@@ -1,0 +1,61 @@
+package main
+
+import (
+	"slices"
+
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// The rows that the decision table has for each deployment.
+const (
+	bestLeader    = "mean, best leader"
+	worstLeader   = "mean, worst leader"
+	tailLatency   = "p99"
+	oneKey        = "mean, all commands on one key"
+	localClients  = "mean, all clients in the leader's region"
+	leaderCrash   = "longest wait, the leader's replica crashes"
+	followerCrash = "longest wait, another replica crashes"
+)
+
+// readmeRows names the rows of the decision table that the README repeats.
+var readmeRows = []string{
+	threeRegions.rowName(bestLeader),
+	threeRegions.rowName(worstLeader),
+	fiveRegions.rowName(bestLeader),
+	fiveRegions.rowName(worstLeader),
+	fiveRegions.rowName(tailLatency),
+	fiveRegions.rowName(oneKey),
+	fiveRegions.rowName(leaderCrash),
+	fiveRegions.rowName(followerCrash),
+}
+
+// decision builds the first table of the page, and the advice that follows from it.
+func decision(l *lab) *study {
+	t := &table{heading: "situation", contenders: protocols, numbered: true}
+	for _, d := range deployments {
+		best, worst := d.leaders(l)
+		usual := d.compare(l, best, usualTraffic)
+		t.add(
+			d.row(l, bestLeader, "response.mean", usual),
+			d.row(l, worstLeader, "response.mean", d.compare(l, worst, usualTraffic)),
+			d.row(l, tailLatency, "response.p99", usual),
+			d.row(l, oneKey, "response.mean", d.compare(l, best, hotKey("100%"))),
+			d.row(l, localClients, "response.mean", d.compare(l, best, usualTraffic.with("--client-regions", best))),
+			d.row(l, leaderCrash, "response.max", d.compare(l, best, crashIn(best))),
+			d.row(l, followerCrash, "response.max", d.compare(l, best, crashIn(worst))),
+		)
+	}
+	for _, n := range []network{slowNetwork, fastNetwork} {
+		t.add(n.throughput(l, 5).renamed(n.rowName()))
+	}
+	notes, err := adviceText(t, recommendations)
+	l.fail("advice", err)
+	return &study{tables: []*table{t}, notes: notes}
+}
+
+// readmeTable returns the rows of the decision table that the README repeats, without their ranges.
+func readmeTable(decision *table) *table {
+	t := &table{heading: decision.heading, contenders: decision.contenders, mediansOnly: true}
+	t.rows = lists.Filter(decision.rows, func(r row) bool { return slices.Contains(readmeRows, r.name) })
+	return t
+}
