@@ -30,11 +30,11 @@ var recommendations = []recommendation{
 	},
 	{
 		"If clients are in all regions and few commands conflict, EPaxos has the lowest mean even against the best leader (rows %d and %d), " +
-			"although Mencius has the lowest p99 in five regions at this load (row %d).",
+			"but it can have the highest p99 (row %d), whose ranking [changes with the load](#latency-against-load).",
 		[]claim{
 			{threeRegions.rowName(bestLeader), wins(epaxosColumn)},
 			{fiveRegions.rowName(bestLeader), wins(epaxosColumn)},
-			{fiveRegions.rowName(tailLatency), wins(menciusColumn)},
+			{fiveRegions.rowName(tailLatency), ahead([]int{raftColumn, multiPaxosColumn, menciusColumn}, []int{epaxosColumn})},
 		},
 	},
 	{

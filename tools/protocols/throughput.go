@@ -57,7 +57,7 @@ func throughput(l *lab) *study {
 			"The ranges cover only the seeds. The [error of the model](../docs/cost-model.md#accuracy) is much larger. " +
 			"With this many commands in flight, the model can predict up to twice the throughput of a live run that is limited by CPU, and the error is largest for Mencius and EPaxos. " +
 			"Figures that are limited by CPU are therefore optimistic, and do not rank protocols that are within a factor of two. " +
-			"The model charges nothing for the conflict tracking of out-of-order commit, which lowers such figures in the Mencius paper.",
+			"Mencius commits out of order here too, which lowers its throughput with `--batch 1`. The model has no separate cost for its tracking of conflicts.",
 	}
 	for _, n := range []network{slowNetwork, fastNetwork} {
 		s.tables[0].add(n.throughput(l, 3), n.throughput(l, 5))
