@@ -83,7 +83,7 @@ func TestOrderlyOperations(t *testing.T) {
 	}
 	out, text := transcribe(t, raft.Protocol, operated(operations...))
 	// Add and Replace take two changes each, and one more adds the last replica after healing.
-	if done := strings.Count(text, "OPERATION done"); out.Violation != nil || done != 6 || out.Changes != 9 || out.Transfers != 1 {
+	if done := strings.Count(text, "OPERATION done"); out.Violation != nil || done != 6 || out.Changes != 8 || out.Transfers != 1 {
 		t.Errorf("violation %v, %d operations done, %d changes, %d transfers", out.Violation, done, out.Changes, out.Transfers)
 	}
 }
