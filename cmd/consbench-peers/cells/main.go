@@ -7,17 +7,18 @@ package main
 
 import (
 	_ "embed"
+	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
 	"io/fs"
+	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/consbench/consbench/bench/report/web"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/atomicfile"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -54,7 +55,13 @@ func (c *cell) paced() bool { return c.rate > 0 && c.rate < overload }
 // runs with each of the settings that can be its best.
 func (c *cell) sides() []string {
 	if c.groups == 0 {
-		return sides
+		return lists.Map(sides, func(side string) string {
+			builtin := side == "raft" || side == "multipaxos"
+			if builtin || c.load < manyClients {
+				return side
+			}
+			return fmt.Sprintf("%s:warmup=%v", side, longWarmup)
+		})
 	}
 	variants := c.variants
 	if c.brief {
@@ -131,6 +138,7 @@ func main() {
 	length := flag.Duration("d", time.Second, "measured period of each run; the copy-only upper bound needs at least 1s")
 	only := flag.String("only", "", "measure only the configurations whose names contain this `text`")
 	brief := flag.Bool("brief", false, "with several groups, run only one variant of dragonboat")
+	keep := flag.String("keep", "", "`directory` that keeps each configuration's result, so that an interrupted measurement can continue")
 	flag.Parse()
 	if flag.NArg() > 0 || *path == "" {
 		fmt.Fprintln(os.Stderr, "cells: -program PATH is required, and positional arguments are not accepted")
@@ -143,7 +151,7 @@ func main() {
 		}
 		c.brief = *brief
 		fmt.Fprintf(os.Stderr, "%s  %s\n", time.Now().Format(time.TimeOnly), c.name)
-		comparison, err := c.measure(*path, *dir, *pairs, *length)
+		comparison, err := c.kept(*keep, func() (*result.Comparison, error) { return c.measure(*path, *dir, *pairs, *length) })
 		if err == nil {
 			done = append(done, measured{&c, comparison})
 			err = write(*out, done)
@@ -159,6 +167,30 @@ func main() {
 	}
 }
 
+// kept returns the cell's result from dir, or measures it and saves it there. With an empty dir it only measures.
+func (c *cell) kept(dir string, measure func() (*result.Comparison, error)) (*result.Comparison, error) {
+	if dir == "" {
+		return measure()
+	}
+	path := filepath.Join(dir, url.PathEscape(c.name)+".json")
+	if text, err := os.ReadFile(path); err == nil {
+		comparison := new(result.Comparison)
+		return comparison, json.Unmarshal(text, comparison)
+	}
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return nil, err
+	}
+	comparison, err := measure()
+	if err != nil {
+		return nil, err
+	}
+	text, err := json.Marshal(comparison)
+	if err != nil {
+		return nil, err
+	}
+	return comparison, atomicfile.WriteFile(path, text)
+}
+
 // groupsMarker separates the two parts of the page. Each names its own machine and version.
 const groupsMarker = "\n<!-- many groups -->\n\n"
 
@@ -169,15 +201,16 @@ func write(path string, done []measured) error {
 		return err
 	}
 	groups := done[len(done)-1].groups
-	var part strings.Builder
-	if err := web.Markdown(&part, "Raft and Multi-Paxos", page(lists.Filter(done, func(m measured) bool { return (m.groups == 0) == (groups == 0) }))); err != nil {
+	samePart := lists.Filter(done, func(m measured) bool { return (m.groups == 0) == (groups == 0) })
+	part, err := program.Markdown("Raft and Multi-Paxos", page(samePart))
+	if err != nil {
 		return err
 	}
 	one, many, _ := strings.Cut(string(old), groupsMarker)
 	if groups == 0 {
-		one = part.String()
+		one = part
 	} else {
-		many = part.String()
+		many = part
 	}
 	return atomicfile.WriteFile(path, []byte(one+groupsMarker+many))
 }
@@ -217,7 +250,7 @@ func (c *cell) measure(path, dir string, pairs int, length time.Duration) (*resu
 		if err := os.WriteFile(filepath.Join(temporary, "dragonboat-soft-settings.json"), softSettings, 0o644); err != nil {
 			return nil, err
 		}
-	} else if c.load >= manyClients || c.rate >= overload {
+	} else if c.rate >= overload { // The backlog grows during the warm-up, so all sides need the same one.
 		args = append(args, "--warmup", longWarmup.String())
 	}
 	if c.rate > 0 {

@@ -22,6 +22,7 @@ var libraries = []string{"etcd-node", "hashicorp", "dragonboat"}
 // The method of each part of the page.
 const (
 	oneGroupMethod = "A configuration with a rate is an open loop. The YCSB workloads have 1,000 keys with values of 1,000 B, and their reads use ReadIndex. " +
+		"With 1,024 clients, the libraries warm up for %v, so that their heaps have grown; raft and multipaxos keep the default warm-up. " +
 		"etcd-node, hashicorp and dragonboat have their own event loops, transports and logs. etcd is the same library as etcd-node, but it uses consbench's networks and logs, as raft does."
 	groupsMethod = "raft and multipaxos use their default settings and warm up for %v. Dragonboat is tuned as cmd/consbench-peers/README.md describes, and the details list its variants with their warm-ups. " +
 		"If several variants ran, its column shows the one with the highest throughput. A discarded first run maps the heap, and GODEBUG=madvdontneed=0 keeps it mapped. " +
@@ -45,7 +46,7 @@ func page(done []measured) *doc.Document {
 	}
 	saturated := slices.DeleteFunc(slices.Clone(done), func(m measured) bool { return m.paced() })
 	top := doc.Section{}
-	title, method, bound := "comparison with third-party libraries", oneGroupMethod, "The upper bound is the throughput of replicas that only copy, acknowledge and apply commands. "
+	title, method, bound := "comparison with third-party libraries", fmt.Sprintf(oneGroupMethod, longWarmup), "The upper bound is the throughput of replicas that only copy, acknowledge and apply commands. "
 	if last.groups > 0 {
 		title, method, bound = "many groups, compared with dragonboat", fmt.Sprintf(groupsMethod, ownWarmup), ""
 	} else if len(saturated) > 0 {
@@ -63,7 +64,7 @@ func page(done []measured) *doc.Document {
 		d.Sections = append(d.Sections, doc.Section{Title: "Throughput", Blocks: []doc.Block{
 			leads(saturated, "throughput", doc.PerSecond),
 			doc.Note("The raft column is the median number of commands acknowledged per second. " + bound +
-				"Each × column is raft's throughput divided by that implementation's, with a 95% confidence interval if there are at least 6 runs. Bold means that raft is significantly slower."),
+				"Each × column is raft's median divided by that implementation's, with a 95% confidence interval from the paired runs if there are at least 6 runs. Bold means that raft is significantly slower."),
 		}})
 	}
 	d.Sections = append(d.Sections, doc.Section{Title: "Response time, 99th percentile", Blocks: []doc.Block{
@@ -111,16 +112,18 @@ func lengthOf(c *result.Comparison) string {
 	return doc.Short(int64(cfg.Duration))
 }
 
-// lead is the factor by which raft is better than another side in a metric. The limits of its
-// confidence interval are 0 if there were too few pairs.
+// lead is the factor by which raft is better than another side in a metric: the ratio of the medians that
+// the page shows. The confidence interval comes from the paired runs. Its limits are 0 if there were too few pairs.
 type lead struct{ times, low, high float64 }
 
 func (m *measured) lead(side, metric string) (l lead, known bool) {
 	line := m.line(m.best(side), metric)
-	if line == nil || line.Ratio == nil || *line.Ratio == 0 {
+	ours, _ := m.median(sides[0], metric)
+	theirs, _ := m.median(m.best(side), metric)
+	if line == nil || ours == 0 || theirs == 0 {
 		return l, false
 	}
-	l.times = *line.Ratio
+	l.times = theirs / ours
 	if line.Low != nil && line.High != nil && *line.Low > 0 {
 		l.low, l.high = *line.Low, *line.High
 	}
@@ -270,6 +273,9 @@ func (m *measured) table() *doc.Table {
 	}
 	for i, side := range m.sides() {
 		row := []doc.Cell{doc.Words(side)}
+		if m.groups == 0 { // There are no variants to tell apart.
+			row[0] = doc.Words(sides[i])
+		}
 		for _, f := range figures {
 			row = append(row, m.cellOf(side, f.metric, f.unit))
 		}
@@ -343,7 +349,7 @@ func reason(done []measured) doc.Facts {
 		whole, a := m.lead("etcd-node", "throughput")
 		own, b := m.lead("etcd", "throughput")
 		mine, c := m.median("raft", "cpu/commit")
-		theirs, d := m.median("etcd-node", "cpu/commit")
+		theirs, d := m.median(m.best("etcd-node"), "cpu/commit")
 		if a && b && c && d {
 			around, core, cpu = append(around, whole.times/own.times), append(core, own.times), append(cpu, mine/theirs)
 		}

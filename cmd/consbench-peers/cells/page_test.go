@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"os"
 	"path/filepath"
@@ -32,9 +33,7 @@ func invented(t *testing.T, c *cell, pairs int, multiples map[string]float64) me
 		s := result.Side{Name: name, Protocol: strings.Split(name, ":")[0], Network: bench.NetworkInproc, Config: raw, Good: pairs, Setup: []string{name + " v1"}}
 		for i := range pairs {
 			x := 1 + float64(i)/1000
-			if m, ok := multiples[name]; ok {
-				x *= m
-			}
+			x *= cmp.Or(multiples[name], multiples[s.Protocol], 1)
 			s.Samples = append(s.Samples, result.Sample{Pair: i, Status: result.Good, Values: map[string]float64{
 				"throughput": 1000 * x, "floor": 4000, "response.p99": 1e6 / x, "cpu/commit": 1e3 / x,
 			}})
@@ -129,6 +128,31 @@ func TestPartsOfThePage(t *testing.T) {
 	for _, want := range []string{"| in process, 48 groups | 1,002/s | 0.25 | 4.0 <sub>4.0-4.0</sub> | 1.00", "| in process | 1,002/s", more.name + " | 1,002/s", "in 0 of 1 configuration."} {
 		if n := strings.Count(strings.ReplaceAll(string(text), "\u00a0", " "), want); n != 1 {
 			t.Errorf("%q occurs %d times (%v) in\n%s", want, n, err, text)
+		}
+	}
+}
+
+// TestRatioAgreesWithMedians uses runs whose paired estimate differs from the ratio of the printed medians.
+func TestRatioAgreesWithMedians(t *testing.T) {
+	m := invented(t, &cells[0], 6, nil)
+	for _, s := range m.Sides[1].Samples[:2] {
+		s.Values["throughput"] /= 2
+	}
+	compare.Judge(m.Comparison)
+	if text, want := written(t, m), "| in process | 1,002/s | 0.25 | 1.00 <sub>1.00-2.0</sub>"; !strings.Contains(text, want) {
+		t.Errorf("no %q in\n%s", want, text)
+	}
+}
+
+func TestKeptResultIsReused(t *testing.T) {
+	dir, m, calls := t.TempDir(), invented(t, &cells[len(cells)-1], 6, nil), 0
+	for range 2 {
+		got, err := m.kept(dir, func() (*result.Comparison, error) {
+			calls++
+			return m.Comparison, nil
+		})
+		if err != nil || calls != 1 || written(t, measured{m.cell, got}) != written(t, m) {
+			t.Fatalf("the page differs, or the cell was measured %d times; error: %v", calls, err)
 		}
 	}
 }

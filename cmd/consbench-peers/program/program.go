@@ -5,10 +5,11 @@ package program
 import (
 	"encoding/json"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"strings"
 
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/web"
@@ -42,5 +43,19 @@ func Result(path, dir string, v any, args ...string) error {
 
 // Write writes a document to a file as Markdown.
 func Write(path, title string, d *doc.Document) error {
-	return atomicfile.Replace(path, func(w io.Writer) error { return web.Markdown(w, title, d) })
+	text, err := Markdown(title, d)
+	if err != nil {
+		return err
+	}
+	return atomicfile.WriteFile(path, []byte(text))
+}
+
+// embeddedHeading matches the start of a heading of web.Markdown, whose output is meant to be part of another page.
+var embeddedHeading = regexp.MustCompile(`(?m)^###`)
+
+// Markdown renders a document as a page of its own, whose headings begin at level 1.
+func Markdown(title string, d *doc.Document) (string, error) {
+	var text strings.Builder
+	err := web.Markdown(&text, title, d)
+	return embeddedHeading.ReplaceAllString(text.String(), "#"), err
 }
