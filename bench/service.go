@@ -8,10 +8,12 @@ import (
 	"runtime"
 	"runtime/debug"
 	"strings"
+	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/service"
 	"github.com/consbench/consbench/bench/cluster/service/servers"
+	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -106,6 +108,19 @@ func (r *runner) safety() service.Safety {
 	}
 	if c.Rate > 0 {
 		s.Commands = uint64(math.Ceil(c.Rate*c.Duration.Seconds() + float64(c.OpeningRate())*c.Warmup.Seconds()))
+	}
+	if len(c.Load()) == 0 {
+		s.Rate = c.Rate
+	}
+	for _, f := range r.schedule {
+		if f.Verb != fault.Pause || f.Target.Role != fault.Follower || f.UntilHealed {
+			continue
+		}
+		length := c.Duration - time.Duration(f.At+f.Jitter)
+		if f.For > 0 {
+			length = min(length, time.Duration(f.For))
+		}
+		s.FollowerPause = max(s.FollowerPause, length)
 	}
 	return s
 }

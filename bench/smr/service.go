@@ -128,6 +128,10 @@ type Member struct {
 	// server does not report it.
 	Applied uint64
 
+	// Lag is the number of log entries that the server lacks according to its leader. A driver that
+	// sets Applied need not set it.
+	Lag uint64
+
 	// Version is the version of the server software.
 	Version string
 

@@ -59,6 +59,9 @@ type Space struct {
 	// Used is the size that the cluster compares with Quota.
 	Used uint64
 
+	// Reserved is the part of Used that is set aside for the servers' copies of recent writes.
+	Reserved uint64
+
 	// Quota is the limit, or 0 if there is none.
 	Quota uint64
 
@@ -83,6 +86,35 @@ type Space struct {
 
 	// Setting names the server's setting for the quota, such as "--quota-backend-bytes".
 	Setting string
+
+	// Memory is a second limit, for a system whose quota does not bound what a server keeps for a
+	// member that is silent, slow or catching up. It may be zero.
+	Memory Memory
+}
+
+// Memory estimates the memory use of the busiest server. Sizes are in bytes.
+type Memory struct {
+	// Limit is the memory that a server is assumed to have, or 0 if it need not be guarded.
+	Limit uint64
+
+	// Basis says where Limit comes from, such as "from --storage-limit".
+	Basis string
+
+	// Base is what is in use or reserved before the run.
+	Base uint64
+
+	// PerStored is the memory for each write that adds to [Space.Used].
+	PerStored uint64
+
+	// PerPending is the memory for each write in progress, of which the servers accept MaxPending.
+	PerPending, MaxPending uint64
+
+	// PerQueued is the memory for each write that some member does not have yet.
+	PerQueued uint64
+
+	// DropAfter is the longest time for which a leader keeps writes for a silent member. It is
+	// assumed to keep none for a member whose [Member.Err] wraps syscall.ECONNREFUSED.
+	DropAfter Time
 }
 
 // Scanner is an optional interface for a [Service] that can read back values. Without it, only

@@ -326,21 +326,27 @@ func (c *Cluster) watchMembers() {
 }
 
 // calm reports whether nothing needs a recent status: the run has no faults, its load is under way,
-// its reads do not follow the leader, and no endpoint is failing. Status requests then only disturb it.
+// its reads do not follow the leader, the backlog is short, and no endpoint is failing.
+// Status requests then only disturb it.
 func (c *Cluster) calm() bool {
 	return !c.opts.Faults && c.opts.Measured.Has(c.Now()) && (c.kv == nil || !c.kv.atLeader) &&
+		!c.safety.quota.needsStatus.Load() &&
 		!slices.ContainsFunc(c.endpoints, func(e *endpoint) bool { return e.failing.Load() })
 }
 
-// poll starts a goroutine that calls ask at the given interval until the cluster stops.
+// poll starts a goroutine that calls ask at the given interval until the cluster stops. It updates the
+// backlog after each call.
 func (c *Cluster) poll(every time.Duration, ask func(ctx context.Context, asked smr.Time)) {
 	c.running.Go(func() {
+		backlog := &c.safety.quota.backlog
 		tick := time.NewTicker(every)
 		defer tick.Stop()
 		for {
 			ctx, cancel := context.WithTimeout(c.ctx, memberLimit)
-			ask(ctx, max(c.Now(), 1))
+			asked, written := max(c.Now(), 1), backlog.written.Load()
+			ask(ctx, asked)
 			cancel()
+			backlog.observe(c.members.list(), asked, written)
 			select {
 			case <-c.ctx.Done():
 				return

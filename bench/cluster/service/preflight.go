@@ -27,6 +27,10 @@ type Safety struct {
 	Duration time.Duration
 	// Commands is the expected number of commands including the warm-up, or 0 for a closed loop.
 	Commands uint64
+	// Rate is the number of commands per second, or 0 if it varies or the loop is closed.
+	Rate float64
+	// FollowerPause is the length of the longest planned pause of a follower.
+	FollowerPause time.Duration
 	// StorageLimit is the value of --storage-limit in bytes, or 0.
 	StorageLimit uint64
 	// Starting is true if the servers were started for this run, and may need long to become ready.
@@ -285,7 +289,7 @@ func (c *Cluster) conclude(o *cluster.Outcome) *proof {
 	}
 	c.health = checkHealth(survey, c.safety.before)
 	o.Warn(result.WarnExternalCluster, c.hiddenWarnings()...)
-	c.safety.quota.report(o)
+	c.safety.quota.report(o, c.health)
 	if _, ok := s.(smr.Surveyor); !ok {
 		o.Skip("alarms", "this system's driver can only tell whether each endpoint responds")
 	}

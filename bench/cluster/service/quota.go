@@ -46,6 +46,10 @@ type quota struct {
 	sent     atomic.Uint64 // the estimated size of all writes, each counted once however often it is retried
 	withheld atomic.Uint64 // writes that were not sent
 	stop     sync.Once
+
+	backlog     backlog
+	pending     atomic.Int64 // the clients' writes in progress
+	needsStatus atomic.Bool  // the backlog is so long that the members must be polled often
 }
 
 func (q *quota) limited() bool { return q.space.Quota > 0 }
@@ -75,8 +79,12 @@ func (q *quota) check(sent uint64) (used uint64) {
 	used = q.base.Load() + sent
 	if used > q.share(stopPercent) {
 		q.stop.Do(func() {
-			q.abort(fmt.Errorf("the load was stopped to protect the cluster, because an estimated %s, over %d%% of %s, was in use; %s",
-				bytesText(used), stopPercent, q.name(), q.advice("set or lower --rate, lower --size, --duration or --warmup")))
+			state := "in use"
+			if q.space.Reserved > 0 {
+				state = "in use or reserved"
+			}
+			q.abort(fmt.Errorf("the load was stopped to protect the cluster, because an estimated %s, over %d%% of %s, was %s; %s",
+				bytesText(used), stopPercent, q.name(), state, q.advice("set or lower --rate, lower --size, --duration or --warmup")))
 		})
 	}
 	return used
@@ -86,6 +94,15 @@ func (q *quota) check(sent uint64) (used uint64) {
 func (q *quota) observe(used, included uint64) {
 	q.base.Store(max(q.space.Used, used-min(used, included)))
 	q.check(q.sent.Load())
+}
+
+// initialUse describes the use before the run.
+func (q *quota) initialUse() string {
+	text := bytesText(q.space.Used-q.space.Reserved) + " in use"
+	if q.space.Reserved > 0 {
+		text += " and " + bytesText(q.space.Reserved) + " reserved for the servers' copies of recent writes"
+	}
+	return text
 }
 
 func (q *quota) name() string {
@@ -110,15 +127,17 @@ func (q *quota) advice(flags string) string {
 }
 
 // report adds what the guard could not check, and what it did to the load.
-func (q *quota) report(o *cluster.Outcome) {
+func (q *quota) report(o *cluster.Outcome, health result.Health) {
 	switch {
 	case q.unknown != "":
 		o.Skip("storage quota", q.unknown)
+	case q.space.Assumed && health.Worse():
+		o.Skip("storage quota", "the run relied on "+q.name()+"; if a server ran out of memory or disk space, set a lower --storage-limit")
 	case q.space.Assumed && !q.given:
 		o.Skip("storage quota", "the run was kept below "+q.name()+"; --storage-limit sets the real limit")
 	}
 	if n := q.withheld.Load(); n > 0 {
-		o.Warn(result.WarnExternalCluster, fmt.Sprintf("%d writes were not sent and got no response, because the cluster was close to %s", n, q.name()))
+		o.Warn(result.WarnExternalCluster, fmt.Sprintf("%d writes were not sent and got no response, because the cluster was close to its limit on storage or memory", n))
 	}
 }
 
@@ -188,6 +207,7 @@ func (c *Cluster) checkQuota(ctx context.Context) error {
 	space.PerProbe = min(cmp.Or(space.PerProbe, space.PerWrite), space.PerWrite)
 	q.space, q.abort = space, c.opts.Safety.Abort
 	q.base.Store(space.Used)
+	q.backlog.dropAfter.Store(int64(space.Memory.DropAfter))
 	writes := max(c.plannedWrites(), c.leastWrites())
 	probes := c.probeWrites()
 	need := float64(writes-probes)*float64(space.PerWrite) + float64(probes)*float64(space.PerProbe)
@@ -196,10 +216,10 @@ func (c *Cluster) checkQuota(ctx context.Context) error {
 		if c.kv != nil {
 			including, flags = "the preload, "+including, "lower --keys, --rate, --size, --duration or --warmup"
 		}
-		return fmt.Errorf("the run would add about %s (%d writes, including %s) to the %s in use, which exceeds %d%% of %s; %s",
-			bytesText(need), writes, including, bytesText(space.Used), stopPercent, q.name(), q.advice(flags))
+		return fmt.Errorf("the run would add about %s (%d writes, including %s) to the %s, which exceeds %d%% of %s; %s",
+			bytesText(need), writes, including, q.initialUse(), stopPercent, q.name(), q.advice(flags))
 	}
-	return nil
+	return c.checkPause()
 }
 
 // watchSpace polls the cluster's storage use until the cluster stops. While polls fail, the guard

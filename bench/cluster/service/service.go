@@ -169,6 +169,12 @@ func (c *Cluster) perform(one *call) {
 	if c.takesSpace(one) && !c.safety.quota.admit() {
 		return
 	}
+	if !c.isRead(one) {
+		if !c.safety.quota.beginWrite() {
+			return
+		}
+		defer c.safety.quota.endWrite()
+	}
 	c.busy.Add(1)
 	defer c.busy.Add(-1)
 	if c.opts.Read != nil { // only a cold run sends commands before it is ready
@@ -325,7 +331,7 @@ func (c *Cluster) Stop() *cluster.Outcome {
 		o.Setup = append(o.Setup, c.opts.Setup)
 	}
 	for _, m := range c.members.list() {
-		if version := "version " + m.Version; m.Version != "" && !slices.Contains(o.Setup, version) {
+		if version := "server version " + m.Version; m.Version != "" && !slices.Contains(o.Setup, version) {
 			o.Setup = append(o.Setup, version)
 		}
 	}

@@ -80,6 +80,8 @@ func etcdConnectionProblem(message string) string {
 		return "the server accepted the connection but did not respond"
 	case connecting && (strings.HasSuffix(message, "EOF") || strings.HasSuffix(message, "reset by peer")):
 		return "the server closed the connection (an endpoint that uses TLS must begin with https://)"
+	case connecting && strings.Contains(message, "http2:"):
+		return "the server does not speak gRPC (use etcd's client port, usually 2379, and not its peer port)"
 	}
 	return message
 }

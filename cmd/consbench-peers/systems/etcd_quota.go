@@ -42,6 +42,12 @@ func etcdPerWrite(valueSize int) uint64 {
 
 // Space implements [smr.Limited]. It also counts members that do not respond, because they store the
 // same writes when they return.
+//
+// It sets no [smr.Memory]. In version 3.7, every server keeps the last 5,000 entries in memory
+// (DefaultSnapshotCatchUpEntries), whether or not a member lags. The leader sends a member at most 512
+// unacknowledged messages (maxInflightMsgs) of 1 MiB (maxSizePerMsg) from that log, and keeps a longer log only
+// while it sends a snapshot (inflightSnapshots). Each of these entries already counts towards the
+// quota, because overwriting a key adds a revision.
 func (e *etcd) Space(ctx context.Context) (smr.Space, error) {
 	members, err := e.survey(ctx, time.Second)
 	if err != nil {

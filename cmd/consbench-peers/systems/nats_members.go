@@ -26,8 +26,9 @@ const natsStatusLimit = time.Second
 
 // natsHealth is the state of a replica according to the stream's leader.
 type natsHealth struct {
-	offline bool // a server that has crashed is not marked as offline at once
-	current bool // it has responded to the leader recently
+	offline bool   // a server that has crashed is not marked as offline at once
+	current bool   // it has responded to the leader recently
+	lag     uint64 // the number of log entries that it lacks; an entry may hold several small messages
 }
 
 var errNATSOffline = errors.New("the leader of the stream has not heard from the server")
@@ -72,7 +73,10 @@ func (c *natsClient) status(ctx context.Context, links []*natsLink) ([]smr.Membe
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for i, m := range members { // a stream has at most five replicas, and only they vote
-		_, holds := c.replicas[m.ID]
+		health, holds := c.replicas[m.ID]
+		if m.Err == nil {
+			members[i].Lag = health.lag
+		}
 		members[i].NonVoter = m.Err == nil && len(c.replicas) > 0 && !holds
 	}
 	return members, info
@@ -91,7 +95,7 @@ func (c *natsClient) noteReplicas(info *jetstream.StreamInfo) {
 	replicas := map[string]natsHealth{info.Cluster.Leader: {current: true}}
 	for _, r := range info.Cluster.Replicas {
 		if !strings.HasPrefix(r.Name, "Server name unknown") { // the leader has not heard from it since it started
-			replicas[r.Name] = natsHealth{offline: r.Offline, current: r.Current}
+			replicas[r.Name] = natsHealth{offline: r.Offline, current: r.Current, lag: r.Lag}
 		}
 	}
 	c.mu.Lock()
@@ -193,7 +197,7 @@ func (c *natsClient) Survey(ctx context.Context) ([]smr.Member, error) {
 			unmatched++
 			members = append(members, smr.Member{Name: name, ID: name, Err: errNATSOffline})
 		case at < 0:
-			members = append(members, smr.Member{Name: name, ID: name, Leader: info != nil && natsClustered(info) && info.Cluster.Leader == name})
+			members = append(members, smr.Member{Name: name, ID: name, Lag: health.lag, Leader: info != nil && natsClustered(info) && info.Cluster.Leader == name})
 		case members[at].Err == nil && health.offline && info != nil:
 			members[at].Problem = "the server accepts clients, but the leader of the stream reports that its JetStream is offline"
 			members[at].Repair = "nats server report jetstream"

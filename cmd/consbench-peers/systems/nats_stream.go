@@ -42,6 +42,27 @@ const (
 	natsMemoryPerMessage = 768
 )
 
+// A leader copies each entry into the outbound buffer of the route to each follower. In version 2.15,
+// client.queueOutbound applies max_pending only to clients, so that buffer has no size limit.
+// client.handleWriteTimeout closes the route once a whole write_deadline (DEFAULT_FLUSH_DEADLINE, 10 s)
+// passes without progress, which may be the second one. A slow follower queues entries in raft.entry.
+// The cache of entries (paeDropBytes, 256 MiB) and a catch-up (defaultMaxTotalCatchupOutBytes, 64 MiB)
+// are bounded, and fit into the fifth of the assumed memory that a run leaves free.
+const (
+	natsDropAfter  = smr.Time(20 * time.Second)
+	natsHeapGrowth = 2 // Go's heap grows to twice its live data
+)
+
+// memory describes the memory of the stream's leader.
+func (c *natsClient) memory(s *natsStream, info *jetstream.StreamInfo) smr.Memory {
+	minority := uint64(max(info.Config.Replicas-1, 0) / 2) // writes stop if more members are silent
+	return smr.Memory{
+		Limit: cmp.Or(c.config.StorageLimit, natsAssumedMemory), Basis: "the storage limit",
+		Base: info.State.Msgs * natsMemoryPerMessage, PerStored: natsMemoryPerMessage,
+		PerQueued: natsHeapGrowth * minority * c.storedSize(s), DropAfter: natsDropAfter,
+	}
+}
+
 // natsStream holds the names that belong to a key prefix.
 type natsStream struct {
 	prefix string // of the keys; ends with a slash
@@ -244,6 +265,7 @@ func (c *natsClient) Space(ctx context.Context) (smr.Space, error) {
 			}
 			space := tighterSpace(tighterSpace(stream, memory), c.accountSpace(account, info.Config.Replicas, stream.PerWrite))
 			space.PerProbe = c.probeSize(s, info.Config.Replicas)
+			space.Memory = c.memory(s, info)
 			return space, nil
 		} else if !natsStreamMissing(err) {
 			return smr.Space{}, err

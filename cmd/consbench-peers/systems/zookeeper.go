@@ -40,11 +40,11 @@ type ensemble struct {
 	pinned    bool
 	limit     uint64 // see smr.ServiceConfig.StorageLimit
 
-	mu      sync.Mutex
-	ids     map[string]uint64 // server IDs by address, as far as they are known
-	top     string            // the znode of the prepared prefix
-	created []string          // the znodes that Prepare created, parents first
-	stored  uint64            // the heap that the znodes took before the run; 0 until it is known
+	mu        sync.Mutex
+	ids       map[string]uint64 // server IDs by address, as far as they are known
+	top       string            // the znode of the prepared prefix
+	stored    uint64            // the heap that the znodes took before the run; 0 until it is known
+	dropAfter smr.Time          // see smr.Memory; set together with stored
 }
 
 var _ interface {
@@ -148,7 +148,7 @@ func (e *ensemble) Create(ctx context.Context, key string, value []byte) (uint64
 	results, err := zkSend(ctx, s, create)
 	if errors.Is(err, zk.ErrNoNode) { // this is the first key in its bucket
 		bucket := path.Dir(at)
-		if err = s.create(ctx, bucket); errors.Is(err, zk.ErrNoNode) {
+		if err = s.create(ctx, bucket, nil); errors.Is(err, zk.ErrNoNode) {
 			return 0, fmt.Errorf("%w: %w: the znode %s is missing", smr.ErrNotApplied, smr.ErrGone, path.Dir(bucket))
 		} else if err != nil && !errors.Is(err, zk.ErrNodeExists) {
 			return 0, notApplied(err)

@@ -77,8 +77,12 @@ func zkLineage(at string) []string {
 	return append(zkLineage(path.Dir(at)), at)
 }
 
+// zkOwnMark is the data of the znodes that Prepare creates for a prefix. Concurrent runs share its
+// ancestors, and the mark lets the last run delete them, whichever run created them.
+const zkOwnMark = "created by consbench"
+
 // Prepare implements [smr.Preparer]. It creates the znode of the prefix, any missing ancestors, and
-// the buckets.
+// the buckets. If another run deletes an empty ancestor meanwhile, the next attempt creates it again.
 func (e *ensemble) Prepare(ctx context.Context, prefix string, _ uint64) error {
 	top, _ := zkSplit(prefix)
 	if strings.HasPrefix(top+"/", "/zookeeper/") {
@@ -98,14 +102,9 @@ func (e *ensemble) Prepare(ctx context.Context, prefix string, _ uint64) error {
 		} else if !errors.Is(err, zk.ErrNoNode) {
 			return err
 		}
-		if err := s.create(ctx, at); errors.Is(err, zk.ErrNodeExists) {
-			continue
-		} else if err != nil {
+		if err := s.create(ctx, at, []byte(zkOwnMark)); err != nil && !errors.Is(err, zk.ErrNodeExists) {
 			return fmt.Errorf("could not create the znode %s: %w", at, err)
 		}
-		e.mu.Lock()
-		e.created = append(e.created, at)
-		e.mu.Unlock()
 	}
 	return s.createBuckets(ctx, top)
 }
@@ -262,14 +261,23 @@ func (e *ensemble) Remove(ctx context.Context, prefix string) error {
 		return err
 	}
 	top, start := zkSplit(prefix)
-	for _, at := range slices.Backward(zkLineage(top)) {
-		e.mu.Lock()
-		own := slices.Contains(e.created, at) || at == top && start == ""
-		e.mu.Unlock()
-		if !own {
-			break
+	if start == "" {
+		if err := deleteIfEmpty(top); err != nil {
+			return err
 		}
-		if err := deleteIfEmpty(at); err != nil {
+	}
+	for _, at := range slices.Backward(zkLineage(top)) {
+		var data []byte
+		err := e.client.retry(ctx, func(ctx context.Context, s *zkSession) (err error) {
+			if data, _, err = s.get(ctx, at); errors.Is(err, zk.ErrNoNode) {
+				return nil
+			}
+			return err
+		})
+		if string(data) == zkOwnMark {
+			err = deleteIfEmpty(at)
+		}
+		if err != nil && !errors.Is(err, smr.ErrRefused) { // an ACL may protect an ancestor
 			return err
 		}
 	}

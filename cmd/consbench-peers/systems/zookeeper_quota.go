@@ -8,19 +8,35 @@ import (
 	"math"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/go-zookeeper/zk"
 
 	"github.com/consbench/consbench/bench/smr"
 )
 
-// A server keeps all znodes in its heap, and does not reveal how large that is.
+// A server does not reveal the size of its heap. In version 3.8.0, these classes hold values there:
+//
+//   - DataTree holds the data of every znode.
+//   - ZKDatabase.committedLog holds three copies of each recent write: the client's bytes in
+//     Request.request, the transaction, and the serialized proposal. The znode shares the transaction's
+//     copy until it is overwritten. Leader.outstandingProposals holds the same for a write in progress.
+//   - LearnerHandler.queuedPackets holds each proposal that the leader has not yet sent to a follower.
+//     The followers share one copy. The queue has no size limit, and is cleared when the connection
+//     closes: after syncLimit ticks of silence, or initLimit ticks while the follower catches up.
+//   - A follower holds one copy of each write that it has not applied, also without a size limit, in
+//     FollowerZooKeeperServer.pendingTxns or Learner.syncWithLeader.
+//   - ResponseCache holds the last 400 znodes that were read. It is not counted, because it fits into
+//     the fifth of the heap that a run leaves free.
 const (
-	zkAssumedHeap   = 512 << 20 // about half of the default; the rest is for requests and garbage
+	zkAssumedHeap   = 512 << 20 // for the stored data: about half of the default heap
 	zkZnodeOverhead = 512       // an upper estimate of the heap that a znode takes without its data
-	zkRecentWrites  = 500       // a server keeps this many for its followers (commitLogCount)
-	zkRecentCopies  = 2         // of each recent write: the request and the proposal
-	zkHeapRegion    = 1 << 20   // the JVM gives whole regions to an array of half this size or more
+	zkRecentWrites  = 500       // ZKDatabase.DEFAULT_COMMIT_LOG_COUNT
+	zkRecentCopies  = 2         // of each recent write, in addition to the transaction
+	zkHeapRegion    = 1 << 20   // G1 divides a heap of up to 2 GiB into regions of this size
+
+	// zkAssumedDrop is twice the syncLimit of the sample configuration.
+	zkAssumedDrop = smr.Time(20 * time.Second)
 )
 
 // Space implements [smr.Limited]. It returns the assumed heap or the quota on the prepared prefix,
@@ -28,7 +44,7 @@ const (
 // afterwards.
 func (e *ensemble) Space(ctx context.Context) (smr.Space, error) {
 	e.mu.Lock()
-	top, stored := e.top, e.stored
+	top, stored, dropAfter := e.top, e.stored, e.dropAfter
 	e.mu.Unlock()
 	if top == "" {
 		return smr.Space{}, nil
@@ -42,30 +58,32 @@ func (e *ensemble) Space(ctx context.Context) (smr.Space, error) {
 		return smr.Space{}, err
 	}
 	if stored == 0 { // only once, because mntr is expensive
-		stored = max(e.heapInUse(ctx), 1)
+		stored = max(e.figure(ctx, parseZKHeap, "mntr", "srvr"), 1) // only mntr includes the data
+		dropAfter = cmp.Or(smr.Time(e.figure(ctx, parseZKDrop, "conf")), zkAssumedDrop)
 		e.mu.Lock()
-		e.stored = stored
+		e.stored, e.dropAfter = stored, dropAfter
 		e.mu.Unlock()
 	}
 	heap := zkHeapSpace(stored, cmp.Or(e.limit, zkAssumedHeap), e.valueSize)
 	tighter := tighterSpace(heap, quota)
 	tighter.InPlace = heap.InPlace
+	tighter.Memory = zkMemory(heap, e.valueSize, dropAfter)
 	if quota.Quota == 0 { // for a limit on the number of znodes, a probe counts as much as any write
 		tighter.PerProbe = (1 + zkRecentCopies) * (zkZnodeOverhead + smr.MaxProbeSize)
 	}
 	return tighter, nil
 }
 
-// heapInUse estimates the heap that the existing znodes take, according to the first server that
-// responds. Their data counts only if that server allows the mntr command.
-func (e *ensemble) heapInUse(ctx context.Context) uint64 {
+// figure returns the first number other than 0 that parse finds in a server's response to one of the
+// commands. It returns 0 if no server allows them.
+func (e *ensemble) figure(ctx context.Context, parse func(string) uint64, words ...string) uint64 {
 	for _, address := range e.addresses {
-		for _, word := range []string{"mntr", "srvr"} {
+		for _, word := range words {
 			step, cancel := surveyStep(ctx, zkStepLimit)
 			text, err := e.command(step, address, word)
 			cancel()
-			if used := parseZKHeap(text); used > 0 {
-				return used
+			if n := parse(text); n > 0 {
+				return n
 			} else if err != nil {
 				break
 			}
@@ -87,17 +105,53 @@ func parseZKHeap(text string) (used uint64) {
 	return used
 }
 
-// zkHeapSpace returns the heap as a limit. The copies of the recent writes count as used from the
+// parseZKDrop returns the nanoseconds after which a leader drops a silent follower, according to the
+// response to conf. It adds a tick, because the leader checks only periodically.
+func parseZKDrop(text string) uint64 {
+	settings := map[string]uint64{}
+	for line := range strings.Lines(text) {
+		name, value, _ := strings.Cut(strings.TrimSpace(line), "=")
+		settings[name], _ = strconv.ParseUint(value, 10, 20) // 0 if it is not a number
+	}
+	return (settings["syncLimit"] + 1) * settings["tickTime"] * uint64(time.Millisecond)
+}
+
+// zkMemory describes the whole heap, of which data is the half for the stored data.
+func zkMemory(data smr.Space, valueSize int, dropAfter smr.Time) smr.Memory {
+	size := zkCopySize(valueSize)
+	if size < zkHeapRegion { // an array cannot span two regions, so the end of each is wasted
+		size = zkHeapRegion / (zkHeapRegion / size)
+	}
+	allCopies := (1 + zkRecentCopies) * size
+	m := smr.Memory{
+		Limit: 2 * data.Quota, Basis: "a heap of twice the storage limit",
+		Base: data.Used - data.Reserved, PerStored: allCopies, PerQueued: size, DropAfter: dropAfter,
+	}
+	if data.InPlace { // otherwise each write is charged for all its copies when it is sent
+		m.Base += zkRecentWrites * allCopies
+		m.PerStored, m.PerPending = size, allCopies
+		m.MaxPending = 2 * zkMaxOutstanding // once for the leader's clients, and once for those of all followers
+	}
+	return m
+}
+
+// zkCopySize returns the heap for one copy of a write. An array of half a region or more takes whole regions.
+func zkCopySize(valueSize int) uint64 {
+	size := uint64(valueSize) + zkZnodeOverhead
+	if size < zkHeapRegion/2 {
+		return size
+	}
+	return (size + zkHeapRegion - 1) / zkHeapRegion * zkHeapRegion
+}
+
+// zkHeapSpace returns the limit for the stored data. The copies of the recent writes are reserved from the
 // start. If they would take much of the heap, each write is charged for its copies instead, even if it
 // overwrites a key, so that a short run with large values remains possible.
 func zkHeapSpace(stored, limit uint64, valueSize int) smr.Space {
-	size := uint64(valueSize) + zkZnodeOverhead
-	if size >= zkHeapRegion/2 {
-		size = (size + zkHeapRegion - 1) / zkHeapRegion * zkHeapRegion
-	}
+	size := zkCopySize(valueSize)
 	s := smr.Space{Used: stored, Quota: limit, PerWrite: size, Assumed: true, Basis: "half of ZooKeeper's default heap, which holds all data"}
 	if recent := zkRecentWrites * zkRecentCopies * size; recent <= limit/2 {
-		s.Used, s.InPlace = stored+recent, true
+		s.Used, s.Reserved, s.InPlace = stored+recent, recent, true
 	} else {
 		s.PerWrite += zkRecentCopies * size
 	}

@@ -17,7 +17,7 @@ func zooKeeperServer(c smr.ServerConfig) smr.Server {
 	tick := max(c.ElectionMin/ticks, smr.Time(10*time.Millisecond)) / smr.Time(time.Millisecond)
 	var b strings.Builder
 	fmt.Fprintf(&b, "dataDir=%s\ntickTime=%d\ninitLimit=%d\nsyncLimit=%d\nclientPort=%d\nclientPortAddress=127.0.0.1\n"+
-		"admin.enableServer=false\n4lw.commands.whitelist=srvr\nmaxClientCnxns=0\n", c.Dir, tick, 10*ticks, ticks, portOf(c.Clients[c.ID-1]))
+		"admin.enableServer=false\n4lw.commands.whitelist=srvr,conf\nmaxClientCnxns=0\n", c.Dir, tick, 10*ticks, ticks, portOf(c.Clients[c.ID-1]))
 	for i := range c.Peers {
 		fmt.Fprintf(&b, "server.%d=127.0.0.1:%d:%d\n", i+1, portOf(c.Peers[i]), portOf(c.Votes[i]))
 	}

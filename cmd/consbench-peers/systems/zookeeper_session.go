@@ -261,9 +261,9 @@ func (s *zkSession) sync(ctx context.Context) error {
 	return err
 }
 
-// create creates an empty znode.
-func (s *zkSession) create(ctx context.Context, at string) error {
-	_, err := zkSend(ctx, s, func(c *zk.Conn) (string, error) { return c.Create(at, nil, 0, zkOpenACL) })
+// create creates a znode.
+func (s *zkSession) create(ctx context.Context, at string, data []byte) error {
+	_, err := zkSend(ctx, s, func(c *zk.Conn) (string, error) { return c.Create(at, data, 0, zkOpenACL) })
 	return err
 }
 

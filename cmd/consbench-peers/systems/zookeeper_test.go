@@ -74,6 +74,19 @@ func TestZKHeap(t *testing.T) {
 	}
 }
 
+func TestZKMemory(t *testing.T) {
+	const size, third = 256 << 10, zkHeapRegion / 3 // with their headers, only three values fit into a region
+	m := zkMemory(zkHeapSpace(7, zkAssumedHeap, size), size, zkAssumedDrop)
+	if m.Limit != 1<<30 || m.Base != 7+1500*third || m.PerQueued != third || m.PerPending != 3*third {
+		t.Errorf("got %+v", m)
+	}
+	for text, want := range map[string]uint64{"tickTime=2000\ninitLimit=10\nsyncLimit=5\n": 12e9, "conf is not executed": 0} {
+		if got := parseZKDrop(text); got != want {
+			t.Errorf("%q: got %d ns, want %d", text, got, want)
+		}
+	}
+}
+
 const zkTestConfig = "server.2=b:2888:3888:participant;0.0.0.0:2181\nserver.1=[fd00::1]:2888:3888:participant;[::]:2181\n" +
 	"server.3=c:2888:3888:observer\nversion=100000000"
 

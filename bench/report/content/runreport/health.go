@@ -45,9 +45,9 @@ func safetyAlarms(runs []namedRun) (alarms []string) {
 // whenAborted returns the end of a sentence about an aborted run.
 func whenAborted(r *result.Run) string {
 	if r.AbortedInWarmup() {
-		return " in the warm-up, before the cluster reached its storage quota"
+		return " in the warm-up to protect the cluster"
 	}
-	return " before the cluster reached its storage quota"
+	return " to protect the cluster"
 }
 
 // howCut returns the word for what ended a partial run.

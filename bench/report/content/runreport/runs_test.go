@@ -54,10 +54,10 @@ func TestFinding(t *testing.T) {
 		{func(r *result.Run) { r.Interrupted, r.Faults, r.Latency.Response.P50 = true, nil, nil }, "Throughput was 12,345 commands per second. The run was interrupted, so these figures cover only a part of it."},
 		{func(r *result.Run) {
 			r.Interrupted, r.Aborted, r.Measured, r.Faults, r.Latency.Response.P50 = true, "quota", 1e9, nil, nil
-		}, "ABORTED: raft: the load was stopped before the cluster reached its storage quota" +
+		}, "ABORTED: raft: the load was stopped to protect the cluster" +
 			"Throughput was 12,345 commands per second. The run was aborted, so these figures cover only a part of it."},
 		{func(r *result.Run) { r.Interrupted, r.Aborted, r.Measured = true, "quota", 0 },
-			"ABORTED: raft: the load was stopped in the warm-up, before the cluster reached its storage quota" + "Nothing was measured."},
+			"ABORTED: raft: the load was stopped in the warm-up to protect the cluster" + "Nothing was measured."},
 		{func(r *result.Run) {
 			r.Verdict = result.Verdict{Checks: []result.Check{{Name: "logs agree"}}}
 		}, "INCORRECT: raft (logs agree): the results are not valid"},
