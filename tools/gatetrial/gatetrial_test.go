@@ -72,7 +72,7 @@ func TestChangesCompile(t *testing.T) {
 	}
 }
 
-// TestCoverage checks that the changes are spread as docs/comparing.md says.
+// TestCoverage checks that the changes are spread as docs/contributing/trials.md says.
 func TestCoverage(t *testing.T) {
 	count := func(match func(change) bool) int {
 		return len(slices.DeleteFunc(slices.Clone(changes), func(c change) bool { return !match(c) }))
