@@ -54,7 +54,7 @@ func throughput(l *lab) *study {
 			"1,024 clients send 256-byte commands without conflicts, and each keeps eight in flight to saturate the cluster. " +
 			"A single leader sends every command to all other replicas, so the gap between the protocols depends on the speed of its interface.\n\n" +
 			"Each figure is in millions of commands per second, has two significant digits, and is followed by its [bottleneck](../docs/cost-model.md#the-bottleneck). " +
-			"The ranges cover only the seeds. The [error of the model](../docs/cost-model.md#accuracy) is much larger. " +
+			"The ranges cover only the seeds. The [error of the model](accuracy.md) is much larger. " +
 			"With this many commands in flight, the model can predict up to twice the throughput of a live run that is limited by CPU, and the error is largest for Mencius and EPaxos. " +
 			"Figures that are limited by CPU are therefore optimistic, and do not rank protocols that are within a factor of two. " +
 			"Mencius commits out of order here too, which lowers its throughput with `--batch 1`. The model has no separate cost for its tracking of conflicts.",
