@@ -208,7 +208,7 @@ protocols: ## regenerate results/protocols.md (4 minutes)
 	$(GO) build -o bin/consbench ./cmd/consbench
 	cd tools/protocols && $(GO) run . -program ../../bin/consbench -root ../.. -commit '$(VERSION)'
 
-groups: ## regenerate the figures of docs/groups.md (10 minutes; ONLY='cpu|idle' selects some)
+groups: ## regenerate the figures of results/groups.md (10 minutes; ONLY='cpu|idle' selects some)
 	$(GO) build -o bin/consbench ./cmd/consbench
 	cd tools/protocols && $(GO) run . -program ../../bin/consbench -root ../.. -groups -only '$(ONLY)'
 

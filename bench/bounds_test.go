@@ -15,7 +15,7 @@ import (
 )
 
 // A randomized performance test has two bounds. Every run must meet the loose bound, which rules out
-// a collapse, and 99% of the runs must meet the tight bound. See "Performance bounds" in docs/faults.md.
+// a collapse, and 99% of the runs must meet the tight bound. See docs/contributing/bounds.md.
 
 var (
 	firstSeed  = flag.Uint64("bounds.first", 1, "the first seed of the randomized performance tests")

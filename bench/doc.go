@@ -11,7 +11,7 @@
 //	check     decide the verdict and build the result
 //
 // The cluster settles before the measured period, so everything that is counted from then to the
-// end of the drain belongs to the measured commands. docs/architecture.md follows a command and
+// end of the drain belongs to the measured commands. docs/contributing/architecture.md follows a command and
 // a setting through the code.
 //
 // # Packages

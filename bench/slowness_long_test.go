@@ -22,7 +22,7 @@ import (
 	"github.com/consbench/consbench/bench/smr/watch"
 )
 
-// The tests in this file check the bounds in the section "Slow replicas" of docs/faults.md.
+// The tests in this file check the bounds in the section "Slow replicas" of docs/contributing/bounds.md.
 
 // closedFormMultiple is how many times its closed form a latency may be in a run without faults.
 const closedFormMultiple = 3

@@ -11,7 +11,7 @@ import (
 )
 
 // groupsPage is the page whose plots and tables "make groups" regenerates.
-const groupsPage = "docs/groups.md"
+const groupsPage = "results/groups.md"
 
 // groupSweep is a study of Raft against the number of groups.
 type groupSweep struct {
@@ -128,7 +128,7 @@ func writeGroups(run runner, only *regexp.Regexp) error {
 		if l.err != nil {
 			return l.err
 		}
-		err := replaceBetween(groupsPage, "<!-- make groups writes the figures: "+s.file+" -->\n", "<!-- end of the figures -->\n", s.figures("../results/groups")+"\n")
+		err := replaceBetween(groupsPage, "<!-- make groups writes the figures: "+s.file+" -->\n", "<!-- end of the figures -->\n", s.figures("groups")+"\n")
 		if err := errors.Join(err, s.writePlot("results/groups")); err != nil {
 			return err
 		}

@@ -1,6 +1,6 @@
 // Command protocols compares Raft, Multi-Paxos, Mencius and EPaxos in simulation, and writes
 // results/protocols.md with its plots. It also updates the summary in the README. Run it with
-// "make protocols". With -groups, it instead regenerates the figures of docs/groups.md.
+// "make protocols". With -groups, it instead regenerates the figures of results/groups.md.
 //
 // Every figure comes from a command of the consbench binary, which the page lists.
 package main

@@ -10,11 +10,11 @@
 // omission.
 //
 // One retry policy serves all protocols. A command is resent only if there is evidence that it is not
-// merely waiting in a queue. See "Client retries" and "Client routing" in docs/architecture.md.
+// merely waiting in a queue. See "Client retries" and "Client routing" in docs/contributing/architecture.md.
 //
 // In a key-value workload, a client sends both writes and Gets, which share its window. Gets that
 // bypass the log have their own route and their own retry state. See "Reads in the load generator"
-// in docs/architecture.md.
+// in docs/contributing/architecture.md.
 //
 // If the membership can change, the leader tells the workers who the members are, and repeats that
 // notice once per minimum election timeout. A worker that knows only dead or removed replicas
