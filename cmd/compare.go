@@ -158,7 +158,7 @@ const compareEnding = `
 Exit status: 0 success, 1 a run was UNDECIDED or nothing could be compared,
 2 usage error, 3 a run was INCORRECT, 130 interrupted (the completed pairs are
 still compared). A run is UNDECIDED if a correctness check could not be
-completed. With an external cluster: 1 a run was ABORTED near the storage quota,
+completed. With an external cluster: 1 a run was ABORTED to protect the cluster,
 5 a run left the cluster UNHEALTHY.
 `
 

@@ -77,7 +77,7 @@ Exit status: 0 success, 1 failure, 2 usage error, 3 a run was INCORRECT,
 130 interrupted (completed runs are kept). A sweep fails if all of its runs fail
 or if no value meets the objective. Without --find-max, it also fails if a run
 is UNDECIDED, which means that a correctness check could not be completed.
-With an external cluster: 1 a run was ABORTED near the storage quota, 5 a run
+With an external cluster: 1 a run was ABORTED to protect the cluster, 5 a run
 left the cluster UNHEALTHY.
 `
 

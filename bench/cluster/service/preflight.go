@@ -20,7 +20,7 @@ type Safety struct {
 	// session of an older client may not have survived what happened to the cluster.
 	// If it is nil, [Options.Service] is used instead.
 	Fresh func() (smr.Service, error)
-	// Abort ends the load, because the cluster is close to its quota. It may be called from any
+	// Abort ends the load, because the cluster is close to a limit. It may be called from any
 	// goroutine, and is called at most once.
 	Abort func(reason error)
 	// Duration is the length of the measured period.

@@ -84,7 +84,7 @@ func zkTryCreate(c *zkClient, path string) <-chan error {
 		defer cancel()
 		s, err := c.session(ctx)
 		if err == nil {
-			err = s.create(ctx, path)
+			err = s.create(ctx, path, nil)
 		}
 		done <- err
 	}()
