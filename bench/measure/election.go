@@ -25,7 +25,7 @@ func (l *EventLog) Add(events []smr.Event) {
 }
 
 // ElectionLog holds the events and faults from which elections are derived. Times are relative to
-// the start of the cluster. The rules are in the section "Failovers in a run" of docs/elections.md.
+// the start of the cluster. The rules are in the section "Failovers in a run" of docs/contributing/validation.md.
 type ElectionLog struct {
 	Start, End smr.Time // the measured period; times in the result are relative to Start
 	Members    []smr.NodeID

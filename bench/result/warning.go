@@ -9,7 +9,7 @@ import (
 // but its code does not.
 type WarningCode string
 
-// Warning codes. docs/results.md lists them too.
+// Warning codes. docs/reading.md lists them too.
 const (
 	WarnPartial         WarningCode = "partial"          // the run was interrupted or aborted, or lost its records
 	WarnFewSamples      WarningCode = "few_samples"      // there were too few responses for some percentiles

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// TestLongSimulationMemory checks the peak memory of the two runs in docs/method.md.
+// TestLongSimulationMemory checks the peak memory of the two runs in results/profiles.md.
 func TestLongSimulationMemory(t *testing.T) {
 	program := built(t, "")
 	for mib, args := range map[int64][]string{

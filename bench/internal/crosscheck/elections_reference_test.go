@@ -7,7 +7,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
-// This file recomputes the elections of a run from the definitions in docs/elections.md. It must
+// This file recomputes the elections of a run from the definitions in docs/contributing/validation.md. It must
 // not import any package of consbench, except for the names of the steps in smr.
 
 // election is a change of leader. A phase that was not reached has the time never.
