@@ -30,14 +30,15 @@ func fitHelp(c *cobra.Command, stdout io.Writer) {
 	}
 	c.SetHelpFunc(func(c *cobra.Command, args []string) {
 		if asksBriefly(args) && !c.IsAdditionalHelpTopicCommand() {
-			io.WriteString(stdout, briefHelp(c))
+			brief := briefHelp(c)
+			io.WriteString(stdout, brief+installedReferences(brief))
 			return
 		}
 		p := &helpText{to: stdout}
 		c.SetOut(p)
 		print(c, args)
 		c.SetOut(nil) // as its parent
-		io.WriteString(stdout, fit(p.String(), max(width(stdout), 40)))
+		io.WriteString(stdout, fit(p.String(), max(width(stdout), 40))+installedReferences(p.String()))
 	})
 }
 

@@ -87,6 +87,7 @@ func Main(protocols []smr.Protocol, args []string, stdout, stderr io.Writer) int
 	if more := len(mistakes) - maxMistakes; more > 0 {
 		say(stderr, fmt.Sprintf("and %d more", more))
 	}
+	io.WriteString(stderr, installedReferences(err.Error()))
 	return status
 }
 
@@ -272,6 +273,9 @@ Help topics ({{.CommandPath}} help <topic>):
 {{- end}}
 
 Use "{{.CommandPath}} <command> --help" for details about a command.
+{{- if not .HasParent}}
+The manual starts at docs/README.md in a release or in the source tree.
+{{- end}}
 {{- end}}
 `
 

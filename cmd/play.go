@@ -53,8 +53,8 @@ Without an argument, the defaults give a run that is small enough to follow:
 With --topology there is one client per region, and the topology sets the delays.
 A default that conflicts with one of your flags is not applied. If a run is too
 long to show in full, the page shows the part around its first fault.
-The page embeds the simulator as WebAssembly. Releases and "make build" provide
-a prebuilt simulator. Without one, this command compiles it, which requires Go.
+The page embeds the simulator as WebAssembly. Releases, "make install" and
+"make build" provide it. Otherwise this command compiles it, which requires Go.
 Exit status: 0 success, 1 the page could not be built or written, 2 usage error.
 `
 
@@ -337,7 +337,7 @@ func (w played) page(protocols []smr.Protocol, progress func(string)) (*page.Pag
 func (w played) first(protocols []smr.Protocol) (*page.Page, error) {
 	made := &page.Page{Title: "consbench play"}
 	made.Usual = lists.Map(playDefaults, func(s [2]string) string { return s[0] + "=" + s[1] })
-	made.Protocols = config.ProtocolNames(lists.Filter(protocols, func(p smr.Protocol) bool { return !p.IsLive() }))
+	made.Protocols = config.ProtocolNames(lists.Filter(protocols, func(p smr.Protocol) bool { return !p.IsLive() && inSimulator(p.Name) }))
 	made.Topics = lessons.Of(protocols)
 	for {
 		var first struct {
@@ -354,6 +354,11 @@ func (w played) first(protocols []smr.Protocol) (*page.Page, error) {
 		}
 		if first.Error != "" {
 			return nil, errors.New(first.Error)
+		}
+		for _, trace := range first.Traces {
+			if !inSimulator(trace.Protocol) {
+				return nil, fmt.Errorf("the page's simulator does not include %s; use consbench run --transcript to see its messages", trace.Protocol)
+			}
 		}
 		at := smr.Time(0)
 		if w.around > 0 {

@@ -31,17 +31,18 @@ const (
 	supportName = "consbench-page.js"
 )
 
+// inSimulator reports whether the page can run a protocol that this program can simulate. consbench-peers
+// shares the simulator of consbench, which lacks etcd's library.
+func inSimulator(protocol string) bool {
+	return programName() != peersProgram || protocol != "etcd"
+}
+
 // findPageProgram returns the simulator that was installed with the executable, or a cached one,
 // or builds it. progress is called before slow steps.
 func findPageProgram(progress func(string)) (*pageProgram, error) {
-	if exe, err := os.Executable(); err == nil {
-		if exe, err = filepath.EvalSymlinks(exe); err == nil {
-			dir := filepath.Dir(exe)
-			for _, dir := range []string{dir, filepath.Join(dir, "..", "lib", "consbench")} {
-				if p, err := readPageProgram(dir); err == nil {
-					return p, nil
-				}
-			}
+	for _, dir := range installedDirs("../lib/consbench") {
+		if p, err := readPageProgram(dir); err == nil {
+			return p, nil
 		}
 	}
 	info, ok := debug.ReadBuildInfo()

@@ -2,7 +2,7 @@
 # Copy it to .github/workflows/consbench.yml and edit the lines marked "your".
 #
 # If your go.mod replaces consbench with a local clone, run go mod vendor and commit vendor/,
-# because the runner has no such clone. See "Steps" in consbench's docs/protocol.md.
+# because the runner has no such clone. See consbench's docs/protocol.md#steps.
 #
 # The "exact" job repeats the simulated runs in committed baseline files, which
 # consbench gate --save PATH creates. Simulation is deterministic, so a slow or noisy runner
