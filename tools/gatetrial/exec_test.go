@@ -70,6 +70,7 @@ func TestLongExecTemplate(t *testing.T) {
 		}
 	}
 	shell(root, `go build -o "$0" ./cmd/consbench`)
+	shell(bin, `mkdir release && ln consbench release && tar -c release | gzip -1 >release.tar.gz`)
 	jobs, err := readJobs(path)
 	must(err)
 	at := slices.IndexFunc(jobs, func(j *job) bool { return j.name == *execJob })
@@ -78,7 +79,7 @@ func TestLongExecTemplate(t *testing.T) {
 		t.Fatalf("%s lacks the job %s or the command for its baseline", path, *execJob)
 	}
 	for _, s := range jobs[at].Steps { // the lines marked "your"
-		s.Env["BINARY_URL"], s.Env["BUILD_COMMAND"], s.Env["NODE_COMMAND"] = "file://"+bin+"/consbench", "", "./raft.py"
+		s.Env["BINARY_URL"], s.Env["BUILD_COMMAND"], s.Env["NODE_COMMAND"] = "file://"+bin+"/release.tar.gz", "", "./raft.py"
 	}
 	for i := range *repeatExec {
 		s, err := newScratch(ctx, filepath.Join(root, "examples/python"), t.TempDir())

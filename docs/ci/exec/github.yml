@@ -21,7 +21,7 @@ permissions:
   contents: read
 
 env:
-  BINARY_URL: https://example.com/consbench # your copy of bin/consbench, built for Linux
+  BINARY_URL: https://example.com/consbench_linux_amd64.tar.gz # your copy of the release archive, or of the binary
   BUILD_COMMAND: cargo build --release # your build command, or "" for a script
   NODE_COMMAND: target/release/my-node # your node, relative to the repository
 
@@ -31,7 +31,17 @@ jobs:
     timeout-minutes: 20
     steps:
       - uses: actions/checkout@v7
-      - run: curl -fsSL "$BINARY_URL" -o "$RUNNER_TEMP/consbench" && chmod +x "$RUNNER_TEMP/consbench"
+      - name: Download
+        run: |
+          download=$(mktemp)
+          curl -fsSL "$BINARY_URL" -o "$download"
+          if member=$(tar -tzf "$download" 2>/dev/null | grep -x '[^/]*/consbench'); then
+            tar -xzOf "$download" "$member" >"$RUNNER_TEMP/consbench"
+            rm "$download"
+          else
+            mv "$download" "$RUNNER_TEMP/consbench"
+          fi
+          chmod +x "$RUNNER_TEMP/consbench"
       - name: Gate
         run: |
           "$RUNNER_TEMP/consbench" gate --baseline baseline.json --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" -o gate.json
@@ -45,7 +55,17 @@ jobs:
       - uses: actions/checkout@v7
         with:
           fetch-depth: 2 # HEAD^1 is the target branch without the pull request
-      - run: curl -fsSL "$BINARY_URL" -o "$RUNNER_TEMP/consbench" && chmod +x "$RUNNER_TEMP/consbench"
+      - name: Download
+        run: |
+          download=$(mktemp)
+          curl -fsSL "$BINARY_URL" -o "$download"
+          if member=$(tar -tzf "$download" 2>/dev/null | grep -x '[^/]*/consbench'); then
+            tar -xzOf "$download" "$member" >"$RUNNER_TEMP/consbench"
+            rm "$download"
+          else
+            mv "$download" "$RUNNER_TEMP/consbench"
+          fi
+          chmod +x "$RUNNER_TEMP/consbench"
       - name: Gate
         run: |
           "$RUNNER_TEMP/consbench" gate --against HEAD^1 --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" --budget "$GATE_BUDGET" -o gate.json
