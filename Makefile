@@ -7,9 +7,10 @@ FUZZTIME ?= 60s
 PLACES  ?= # flags of cmd/consbench-peers/places, such as -elections 20
 DIST    ?= # flags of tools/dist, such as -only linux/amd64
 CELLS   ?= # flags of cmd/consbench-peers/cells, such as -only disk
+PREFIX  ?= /usr/local
 TRIAL   ?= # arguments of tools/gatetrial, such as -short
 
-.PHONY: accuracy help run build test long integration examples libraft short race lint lint-python api vuln fuzz bench decoders soak figure16 kill conformance overlay mutants gate-trial exec-trial library-trial table docs cluster browser pages peers places protocols groups pictures everywhere dist clean
+.PHONY: accuracy help run build install test long integration examples libraft short race lint lint-python api vuln fuzz bench decoders soak figure16 kill conformance overlay mutants gate-trial exec-trial library-trial table docs cluster browser pages peers places protocols groups pictures everywhere dist clean
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -20,6 +21,12 @@ run: ## simulate a leader crash in Raft and Multi-Paxos
 build: ## build bin/consbench and the simulator for its HTML pages
 	$(GO) build -ldflags '$(LDFLAGS)' -o bin/consbench ./cmd/consbench
 	GOOS= GOARCH= $(GO) run ./cmd/consbench play --build-wasm bin
+
+# tools/dist runs in its own directory, so the path must be absolute. Some shells leave a ~ in PREFIX=~/.local.
+destination = $(DESTDIR)$(patsubst ~/%,$(HOME)/%,$(PREFIX))
+
+install: ## install both programs and the manual in PREFIX (/usr/local)
+	cd tools/dist && $(GO) run . -version '$(or $(VERSION),devel)' -install '$(if $(filter /%,$(destination)),,$(CURDIR)/)$(destination)'
 
 # Tests also wait for timers and files, so more packages run in parallel than there are CPUs.
 PARALLEL = $(shell echo $$((2 * $$(getconf _NPROCESSORS_ONLN))))

@@ -89,11 +89,12 @@ func compressed(data []byte, level int) []byte {
 }
 
 // archive creates the archive for a platform, which unpacks into one directory.
-func (r *release) archive(t target, program file, notices []byte) error {
-	name := fmt.Sprintf("consbench_%s_%s_%s", r.version, t.system, t.processor)
-	files := slices.Concat([]file{program, {"NOTICES", 0o644, notices}}, r.page, under("completions", r.completions...), under("man", r.manual...))
+func (r *release) archive(b *build) error {
+	name := fmt.Sprintf("consbench_%s_%s_%s", r.version, b.system, b.processor)
+	files := slices.Concat(b.programs, []file{{"NOTICES", 0o644, b.notices}}, r.page, r.manual,
+		under("completions", r.completions...), under("man", r.manPages...))
 	pack, suffix := tarGzip, ".tar.gz"
-	if t.system == "windows" {
+	if b.system == "windows" {
 		pack, suffix = zipped, ".zip"
 	}
 	data, err := pack(under(name, files...), r.when)

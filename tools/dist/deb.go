@@ -2,69 +2,62 @@ package main
 
 import (
 	"bytes"
-	"compress/gzip"
-	"crypto/md5" // required by dpkg, which uses it only to detect corruption
 	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
+
+	"github.com/goreleaser/nfpm/v2"
+	"github.com/goreleaser/nfpm/v2/deb"
+	"github.com/goreleaser/nfpm/v2/files"
 )
 
-// debCompletions maps each completion script that Debian has a place for to its path in /usr/share.
-var debCompletions = map[string]string{
-	"consbench.bash": "bash-completion/completions/consbench",
-	"_consbench":     "zsh/vendor-completions/_consbench",
-	"consbench.fish": "fish/vendor_completions.d/consbench.fish",
-}
+const (
+	homepage       = "https://github.com/consbench/consbench"
+	debDescription = `benchmark for replicated logs
+consbench runs Raft and several variants of Paxos under a workload with
+injected faults, in simulation, in process or over TCP. It reports latency,
+throughput and failover times. The manual is in /usr/share/consbench.`
+)
 
-// deb creates a Debian package, which is an ar archive of two tar archives; see deb(5).
-func (r *release) deb(t target, program file, notices []byte) error {
-	share := []file{{"doc/consbench/copyright", 0o644, notices}}
-	for _, f := range r.completions {
-		if name, ok := debCompletions[f.name]; ok {
-			share = append(share, file{name, f.mode, f.data})
-		}
-	}
-	for _, f := range r.manual {
-		share = append(share, file{"man/man1/" + f.name + ".gz", f.mode, compressed(f.data, gzip.BestCompression)})
-	}
-	files := slices.Concat(under("usr/bin", program), under("usr/lib/consbench", r.page...), under("usr/share", share...))
-	size, sums := 0, ""
-	for _, f := range files {
-		size += len(f.data)
-		sums += fmt.Sprintf("%x  %s\n", md5.Sum(f.data), f.name)
-	}
-	version := r.debVersion()
-	control := fmt.Sprintf(`Package: consbench
-Version: %s
-Architecture: %s
-Maintainer: consbench <https://github.com/consbench/consbench>
-Installed-Size: %d
-Section: utils
-Priority: optional
-Homepage: https://github.com/consbench/consbench
-Description: benchmark for replicated logs
- consbench runs Raft, Multi-Paxos and Paxos under a workload with injected
- faults, in simulation, in process or over TCP. It reports latency, throughput
- and failover times.
-`, version, t.processor, (size+1023)/1024)
-	about, err := tarGzip([]file{{"control", 0o644, []byte(control)}, {"md5sums", 0o644, []byte(sums)}}, r.when)
+// deb creates a Debian package.
+func (r *release) deb(b *build) error {
+	staging, err := os.MkdirTemp("", "consbench-deb-") // nfpm reads the contents from disk
 	if err != nil {
 		return err
 	}
-	data, err := tarGzip(files, r.when)
-	if err != nil {
+	defer os.RemoveAll(staging)
+	contents := r.installed(b, "vendor-completions")
+	if err := writeFiles(staging, contents); err != nil {
 		return err
 	}
-	out := bytes.NewBufferString("!<arch>\n")
-	for _, member := range []file{{"debian-binary", 0, []byte("2.0\n")}, {"control.tar.gz", 0, about}, {"data.tar.gz", 0, data}} {
-		fmt.Fprintf(out, "%-16s%-12d%-6d%-6d%-8s%-10d`\n", member.name, r.when.Unix(), 0, 0, "100644", len(member.data))
-		out.Write(member.data)
-		if len(member.data)%2 == 1 {
-			out.WriteByte('\n')
-		}
+	info := nfpm.WithDefaults(&nfpm.Info{
+		Name:            "consbench",
+		Version:         r.debVersion(),
+		VersionSchema:   "none",
+		Arch:            b.processor,
+		Maintainer:      "consbench <" + homepage + ">",
+		Section:         "utils",
+		Priority:        "optional",
+		Homepage:        homepage,
+		Description:     debDescription,
+		MTime:           r.when,
+		DisableGlobbing: true,
+	})
+	for _, f := range contents {
+		info.Contents = append(info.Contents, &files.Content{
+			Source:      filepath.Join(staging, f.name),
+			Destination: "/usr/" + f.name,
+			FileInfo:    &files.ContentFileInfo{Mode: fs.FileMode(f.mode), MTime: r.when},
+		})
 	}
-	return r.save(fmt.Sprintf("consbench_%s_%s.deb", r.version, t.processor), out.Bytes())
+	var out bytes.Buffer
+	if err := deb.Default.Package(info, &out); err != nil {
+		return err
+	}
+	return r.save(fmt.Sprintf("consbench_%s_%s.deb", r.version, b.processor), out.Bytes())
 }
 
 // debVersion begins with a digit and is higher for a later commit, as Debian asks for.

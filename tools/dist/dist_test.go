@@ -57,8 +57,9 @@ func TestRelease(t *testing.T) {
 		name := "consbench_1.2.3_" + here.system + "_" + here.processor
 		work := t.TempDir()
 		shell(t, work, "tar", "xzf", filepath.Join(dir, name+".tar.gz"))
-		mainJob(t, filepath.Join(work, name, "consbench"))
-		plays(t, filepath.Join(work, name, "consbench")) // without Go
+		unpacked := filepath.Join(work, name)
+		checkInstalled(t, unpacked, unpacked)
+		checkTemplates(t, filepath.Join(dir, name+".tar.gz"), unpacked)
 	})
 	t.Run("deb", func(t *testing.T) {
 		needs(t, "dpkg-deb")
@@ -70,8 +71,7 @@ func TestRelease(t *testing.T) {
 		if _, err := os.Stat(filepath.Join(work, "usr/share/man/man1/consbench-run.1.gz")); err != nil {
 			t.Error(err)
 		}
-		mainJob(t, filepath.Join(work, "usr/bin/consbench"))
-		plays(t, filepath.Join(work, "usr/bin/consbench"))
+		checkInstalled(t, filepath.Join(work, "usr/bin"), filepath.Join(work, "usr/share/consbench"))
 	})
 	t.Run("image", func(t *testing.T) {
 		needs(t, "docker")
@@ -169,8 +169,12 @@ func inspect(t *testing.T, dir string, of target) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, m := range info.Deps {
-		if !bytes.Contains(notices, []byte("\n"+m.Path+" "+m.Version+": ")) {
+	peers, err := buildinfo.ReadFile(filepath.Join(work, name, "consbench-peers"+filepath.Ext(program)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, m := range slices.Concat(info.Deps, peers.Deps) {
+		if m.Path != info.Main.Path && !bytes.Contains(notices, []byte("\n"+m.Path+" "+m.Version+": ")) {
 			t.Errorf("no notice of %s %s", m.Path, m.Version)
 		}
 	}

@@ -49,12 +49,21 @@ func readFiles(dir string, match func(name string) bool) (files []file, err erro
 	return files, nil
 }
 
+// manFiles is the last section of every man page.
+const manFiles = `
+.SH FILES
+The manual starts at docs/README.md. The paths of its pages and examples are relative to
+/usr/share/consbench (Debian package), PREFIX/share/consbench (make install) or the unpacked archive.
+.B consbench \-\-help
+prints the full path.
+`
+
 // generateCommon creates the files that are the same for every platform.
 func (r *release) generateCommon() error {
 	os.Args[0] = "consbench" // the commands take their name from the running program
 	root := cmd.Command(builtin.Protocols(), io.Discard, io.Discard)
 	root.DisableAutoGenTag = true
-	var errs [3]error
+	var errs [4]error
 	r.completions, errs[0] = generate(func(dir string) error {
 		return errors.Join(
 			root.GenBashCompletionFileV2(filepath.Join(dir, "consbench.bash"), true),
@@ -63,13 +72,17 @@ func (r *release) generateCommon() error {
 			root.GenPowerShellCompletionFileWithDesc(filepath.Join(dir, "consbench.ps1")),
 		)
 	})
-	r.manual, errs[1] = generate(func(dir string) error {
+	r.manPages, errs[1] = generate(func(dir string) error {
 		return doc.GenManTree(root, &doc.GenManHeader{Title: "CONSBENCH", Section: "1", Date: &r.when, Source: "consbench", Manual: "consbench"}, dir)
 	})
+	for i := range r.manPages {
+		r.manPages[i].data = append(r.manPages[i].data, manFiles...)
+	}
 	r.page, errs[2] = generate(func(dir string) error {
 		host := target{runtime.GOOS, runtime.GOARCH}
-		_, err := output(r.source, host.env(), "go", "run", "-trimpath", "./cmd/consbench", "play", "--build-wasm", dir)
+		_, err := output(sourceDir, host.env(), "go", "run", "-trimpath", "./cmd/consbench", "play", "--build-wasm", dir)
 		return err
 	})
+	r.manual, errs[3] = readManual(sourceDir)
 	return errors.Join(errs[:]...)
 }

@@ -1,41 +1,55 @@
 package main
 
 import (
-	"crypto/sha256"
-	"encoding/json"
+	"bytes"
 	"fmt"
+	"io"
+	"strings"
+
+	"github.com/google/go-containerregistry/pkg/name"
+	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1/empty"
+	"github.com/google/go-containerregistry/pkg/v1/mutate"
+	"github.com/google/go-containerregistry/pkg/v1/tarball"
 )
 
-// image makes an image FROM scratch, with nothing but the program, what belongs to it, and a
-// place for temporary files, as docker load and podman load take it: a layer, its configuration
-// (docker's Image Specification v1.2), and a manifest that names both.
-func (r *release) image(t target, program file, notices []byte) error {
+// image creates a container image for docker load and podman load. It has no base image, and holds only
+// consbench, the simulator for play, the notices and two writable directories.
+func (r *release) image(b *build) error {
 	files := []file{
-		program, {"tmp/", 0o1777, nil}, {"work/", 0o1777, nil}, {"usr/share/doc/consbench/copyright", 0o644, notices},
+		b.programs[0], {"tmp/", 0o1777, nil}, {"work/", 0o1777, nil}, {"usr/share/doc/consbench/copyright", 0o644, b.notices},
 	}
-	files = append(files, under("lib/consbench", r.page...)...)
-	layer, err := tarOf(files, r.when)
+	contents, err := tarOf(append(files, under("lib/consbench", r.page...)...), r.when)
 	if err != nil {
 		return err
 	}
-	type object = map[string]any
-	config, err := json.Marshal(object{
-		"architecture": t.processor, "os": t.system, "created": r.when,
-		"config":  object{"Entrypoint": []string{"/consbench"}, "WorkingDir": "/work"},
-		"rootfs":  object{"type": "layers", "diff_ids": []string{fmt.Sprintf("sha256:%x", sha256.Sum256(layer))}},
-		"history": []object{{"created": r.when, "created_by": "make dist"}},
+	open := func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(contents)), nil }
+	layer, err := tarball.LayerFromOpener(open, tarball.WithCompressedCaching)
+	if err != nil {
+		return err
+	}
+	created := v1.Time{Time: r.when}
+	image, err := mutate.ConfigFile(empty.Image, &v1.ConfigFile{
+		Architecture: b.processor,
+		OS:           b.system,
+		Created:      created,
+		RootFS:       v1.RootFS{Type: "layers"},
+		Config:       v1.Config{Entrypoint: []string{"/consbench"}, WorkingDir: "/work"},
 	})
 	if err != nil {
 		return err
 	}
-	name := fmt.Sprintf("%x.json", sha256.Sum256(config))
-	manifest, err := json.Marshal([]object{{"Config": name, "RepoTags": []string{"consbench:" + r.version}, "Layers": []string{"layer.tar"}}})
+	image, err = mutate.Append(image, mutate.Addendum{Layer: layer, History: v1.History{Created: created, CreatedBy: "make dist"}})
 	if err != nil {
 		return err
 	}
-	data, err := tarOf([]file{{"manifest.json", 0o644, manifest}, {name, 0o644, config}, {"layer.tar", 0o644, layer}}, r.when)
+	tag, err := name.NewTag("consbench:" + strings.ReplaceAll(r.version, "+", "_")) // a tag cannot contain a plus sign
 	if err != nil {
 		return err
 	}
-	return r.save(fmt.Sprintf("consbench_%s_image_%s.tar", r.version, t.processor), data)
+	var out bytes.Buffer
+	if err := tarball.Write(tag, image, &out); err != nil {
+		return err
+	}
+	return r.save(fmt.Sprintf("consbench_%s_image_%s.tar", r.version, b.processor), out.Bytes())
 }

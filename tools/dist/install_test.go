@@ -11,7 +11,7 @@ import (
 	"golang.org/x/mod/zip"
 )
 
-// TestInstall installs the last commit as the README says, from a module proxy of files.
+// TestInstall installs the last commit with go install, from a module proxy of files.
 func TestInstall(t *testing.T) {
 	const path = "github.com/consbench/consbench"
 	proxy, bin := t.TempDir(), t.TempDir()
@@ -54,4 +54,14 @@ func TestInstall(t *testing.T) {
 	}
 	mainJob(t, filepath.Join(bin, "consbench"))
 	plays(t, filepath.Join(bin, "consbench"), append(c.Env, "GOCACHE="+env[2])...) // builds the program of the page
+}
+
+// TestMakeInstall installs into a staging directory whose name has a space.
+func TestMakeInstall(t *testing.T) {
+	if testing.Short() {
+		t.Skip("links everything again; TestRelease checks the same files in the Debian package")
+	}
+	staging := filepath.Join(t.TempDir(), "staging area")
+	shell(t, sourceDir, "make", "install", "DESTDIR="+staging, "PREFIX=/opt", "VERSION="+version)
+	checkInstalled(t, filepath.Join(staging, "opt/bin"), filepath.Join(staging, "opt/share/consbench"))
 }

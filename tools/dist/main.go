@@ -1,12 +1,14 @@
 // Command dist builds the release files for every platform, without any packaging tools:
 //
-//	consbench_VERSION_OS_ARCH.tar.gz or .zip   the binary, shell completions, manual pages and notices
+//	consbench_VERSION_OS_ARCH.tar.gz or .zip   both programs, the manual, examples, completions and notices
 //	consbench_VERSION_ARCH.deb                 the same files as a Debian package
 //	consbench_VERSION_image_ARCH.tar           a container image (FROM scratch) for docker load
 //	checksums.txt                              checksums for sha256sum -c
 //
 // The flag -only restricts the build to some platforms. The build is reproducible: the same commit
 // and Go version produce the same bytes.
+//
+// With -install, it installs the files for this machine under a prefix instead.
 package main
 
 import (
@@ -43,16 +45,25 @@ var targets = []target{
 	{"windows", "amd64"}, {"windows", "arm64"},
 }
 
+// sourceDir is the root of the repository.
+const sourceDir = "../.."
+
 // release is what all files have in common.
 type release struct {
-	source      string // the root of the repository
 	out         string
-	version     string
+	tag         string    // the version that the programs report
+	version     string    // the tag without a leading v
 	when        time.Time // of every file in an archive
-	manual      []file
+	manual      []file    // see readManual
+	manPages    []file
 	completions []file
 	page        []file // the WebAssembly files for consbench play
 	sums        strings.Builder
+}
+
+func newRelease(tag string, when time.Time) (*release, error) {
+	r := &release{tag: tag, version: strings.TrimPrefix(tag, "v"), when: when}
+	return r, r.generateCommon()
 }
 
 func main() {
@@ -60,12 +71,19 @@ func main() {
 	out := flag.String("o", "../../dist", "output directory")
 	version := flag.String("version", "", "version that the binary reports (required)")
 	only := flag.String("only", "", "comma-separated list of platforms to build, such as linux/amd64 (default: all)")
+	prefix := flag.String("install", "", "install under this directory, such as /usr/local, instead of building release files")
 	flag.Parse()
 	if *version == "" || flag.NArg() > 0 {
 		flag.Usage()
 		os.Exit(2)
 	}
-	if err := run(*out, *version, *only); err != nil {
+	var err error
+	if *prefix != "" {
+		err = install(*prefix, *version)
+	} else {
+		err = run(*out, *version, *only)
+	}
+	if err != nil {
 		log.Fatal("dist: ", err)
 	}
 }
@@ -75,19 +93,20 @@ func run(out, version, only string) error {
 	if len(chosen) == 0 {
 		return fmt.Errorf("-only: %q matches no platform; choose from %v", only, targets)
 	}
-	r := &release{source: "../..", out: out, version: strings.TrimPrefix(version, "v")}
-	var err error
-	if r.when, err = committed(r.source); err != nil {
+	when, err := committed(sourceDir)
+	if err != nil {
 		return err
 	}
-	if err := r.generateCommon(); err != nil {
+	r, err := newRelease(version, when)
+	if err != nil {
 		return err
 	}
+	r.out = out
 	if err := os.MkdirAll(r.out, 0o755); err != nil {
 		return err
 	}
 	for _, t := range chosen {
-		if err := r.target(t, version); err != nil {
+		if err := r.target(t); err != nil {
 			return fmt.Errorf("%v: %w", t, err)
 		}
 	}
@@ -111,28 +130,19 @@ func committed(source string) (time.Time, error) {
 	return time.Unix(seconds, 0).UTC(), nil
 }
 
-// target creates the files for one platform. Its binary has no symbols and no paths of this machine.
-func (r *release) target(t target, version string) error {
-	built, err := generate(func(dir string) error {
-		_, err := output(r.source, t.env(), "go", "build", "-trimpath", "-o", dir,
-			"-ldflags", "-s -w -buildid= -X github.com/consbench/consbench/bench.Version="+version, "./cmd/consbench")
-		return err
-	})
+// target creates the files for one platform.
+func (r *release) target(t target) error {
+	b, err := r.build(t)
 	if err != nil {
 		return err
 	}
-	program := file{built[0].name, 0o755, built[0].data}
-	notices, err := r.notices(t)
-	if err != nil {
+	if err := r.archive(b); err != nil || t.system != "linux" {
 		return err
 	}
-	if err := r.archive(t, program, notices); err != nil || t.system != "linux" {
+	if err := r.deb(b); err != nil {
 		return err
 	}
-	if err := r.deb(t, program, notices); err != nil {
-		return err
-	}
-	return r.image(t, program, notices)
+	return r.image(b)
 }
 
 // save writes a file of the release and notes its checksum.

@@ -1,0 +1,78 @@
+package main
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+func TestReadManual(t *testing.T) {
+	dir := t.TempDir()
+	source := []file{{"docs/a.md", 0o644, []byte("[file](../a/linked.go#L1), [directory](../b), [self](#a), [web](https://example.com)")}}
+	for _, name := range strings.Fields("a/linked.go a/other.go b/b.go b/b_test.go docs/ci/job.yml examples/node.py") {
+		source = append(source, file{name, 0o644, nil})
+	}
+	if err := writeFiles(dir, source); err != nil {
+		t.Fatal(err)
+	}
+	files, err := readManual(dir)
+	got := lists.Map(files, func(f file) string { return f.name })
+	if want := strings.Fields("a/linked.go b/b.go docs/a.md docs/ci/job.yml examples/node.py"); err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %q, %v; want %q", got, err, want)
+	}
+	if err := os.Remove(filepath.Join(dir, "a/linked.go")); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := readManual(dir); err == nil || !strings.Contains(err.Error(), "docs/a.md links to ../a/linked.go") {
+		t.Errorf("a dangling link gave %v", err)
+	}
+}
+
+// checkInstalled checks that both programs in bin work and find the manual, which must be complete.
+func checkInstalled(t *testing.T, bin, manual string) {
+	t.Helper()
+	mainJob(t, filepath.Join(bin, "consbench"))
+	plays(t, filepath.Join(bin, "consbench")) // without Go
+	for _, c := range []struct{ command, want string }{
+		{"./consbench --help", manual + "/docs/README.md\n"},
+		{"./consbench-peers run --help", manual + "/docs/exec.md\n"},
+		{"./consbench run --endpoints 127.0.0.1:1", manual + "/docs/systems.md\n"},
+		{"./consbench-peers run -p etcd -d 100ms", "\nCORRECT "},
+		{"./consbench-peers play -p etcd --html -", "simulator does not include etcd"},
+	} {
+		if out := shell(t, bin, "sh", "-c", c.command+" || true"); !strings.Contains(out, c.want) {
+			t.Errorf("%s does not print %q:\n%.2000s", c.command, c.want, out)
+		}
+	}
+	if _, err := readManual(manual); err != nil { // follows every link
+		t.Error(err)
+	}
+	if _, err := exec.LookPath(filepath.Join(manual, "examples/python/raft.py")); err != nil {
+		t.Error(err)
+	}
+}
+
+// checkTemplates runs the download steps of the CI templates for --exec, with an archive and with the
+// binary from its unpacked copy.
+func checkTemplates(t *testing.T, archive, unpacked string) {
+	binary := filepath.Join(unpacked, "consbench")
+	templates := shell(t, filepath.Join(unpacked, "docs/ci/exec"), "cat", "github.yml", "gitlab.yml")
+	steps := regexp.MustCompile(`(?s)download=.*?chmod [^\n]*`).FindAllString(templates, -1)
+	if len(steps) != 3 {
+		t.Fatalf("found %d download steps, want 3", len(steps))
+	}
+	for _, step := range lists.Unique(steps) {
+		for _, source := range []string{archive, binary} {
+			dir := t.TempDir()
+			shell(t, dir, "env", "RUNNER_TEMP="+dir, "BINARY_URL=file://"+source, "bash", "-eo", "pipefail", "-c", step)
+			shell(t, dir, "./consbench", "version")
+			shell(t, dir, "cmp", "consbench", binary)
+		}
+	}
+}
