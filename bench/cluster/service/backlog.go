@@ -63,13 +63,15 @@ func (b *backlog) observe(members []member, asked smr.Time, written uint64) {
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	dropAfter := smr.Time(b.dropAfter.Load())
 	least, most, slowest := written, uint64(0), 0
 	for i, m := range members {
 		p := &b.members[i]
 		if m.asked == asked && m.answered != 0 {
-			p.update(m, newest, written, smr.Time(b.dropAfter.Load()))
+			p.update(m, newest, written, dropAfter)
 		}
-		if !p.connected {
+		expired := asked-p.since > max(dropAfter, catchUpLimit) // the leader has given up, and may start again
+		if !p.connected || expired {
 			p.confirmed, p.since = max(p.confirmed, written), asked
 			continue
 		}
@@ -103,9 +105,6 @@ func (p *progress) update(m member, newest, written uint64, dropAfter smr.Time) 
 			lag = max(lag, newest-m.Applied)
 		}
 		confirmed = max(confirmed, written-min(written, lag))
-	}
-	if stalled > max(dropAfter, catchUpLimit) { // the leader has given up, and may start again
-		confirmed = max(confirmed, written)
 	}
 	if confirmed > p.confirmed || confirmed >= written {
 		p.confirmed, p.since = confirmed, m.asked

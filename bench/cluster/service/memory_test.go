@@ -50,6 +50,18 @@ func TestBacklog(t *testing.T) {
 	}
 }
 
+// TestBacklogExpires checks that the backlog ends for a member whose status is no longer updated.
+func TestBacklogExpires(t *testing.T) {
+	var b backlog
+	members := []member{{asked: 1, answered: 1}}
+	for i, want := range []uint64{0, 100, 0} {
+		b.observe(members, 1+smr.Time(i)*catchUpLimit, b.written.Add(100))
+		if got := b.length(); got != want {
+			t.Errorf("poll %d: got %d, want %d", i, got, want)
+		}
+	}
+}
+
 // smallMemory has room for a backlog of 50 writes, or for 16 writes in progress.
 var smallMemory = smr.Space{PerWrite: 1, Memory: smr.Memory{
 	Limit: 1000, Base: 300, PerQueued: 10, PerPending: 30, MaxPending: 100, DropAfter: smr.Time(10 * time.Second),
