@@ -11,7 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/report/web/webtest"
 )
 
-// TestPicturesStage takes the picture that opens the README, of the stage in the middle of an
+// TestPicturesStage takes the picture in docs/guides/learn.md, of the stage in the middle of an
 // election, if the page or its topics have changed: make pictures.
 func TestPicturesStage(t *testing.T) {
 	if *pictures == "" {
