@@ -5,7 +5,6 @@ package main
 import (
 	"bytes"
 	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -13,24 +12,14 @@ import (
 	"github.com/consbench/consbench/cmd"
 )
 
-// shown matches a block of output in README.md or docs/. The comment above it gives the command, the
+// shown matches a block of output in the documentation. The comment above it gives the command, the
 // start of the first line that is shown, and the start of the first line that is omitted:
 //
 //	<!-- consbench run -d 1s: from SIDE until MACHINE -->
 //	```
 //	...
 //	```
-var shown = regexp.MustCompile("(?ms)^<!-- consbench (.*?): from (.*?)(?: until (.*?))? -->\n```\n(.*?)^```$")
-
-// documents are the pages that show output.
-func documents(t *testing.T) []string {
-	t.Helper()
-	pages, err := filepath.Glob("docs/*.md")
-	if err != nil || len(pages) == 0 {
-		t.Fatalf("no pages in docs: %v", err)
-	}
-	return append(pages, "README.md")
-}
+var shown = regexp.MustCompile("(?m)^<!-- consbench (.*?): from (.*?)(?: until (.*?))? -->\n```\n(?s:.*?)^```$")
 
 // TestLongDocs checks that the output in the documentation matches what simulated runs print, except
 // for machine-dependent figures. make docs regenerates it.
@@ -39,7 +28,7 @@ func TestLongDocs(t *testing.T) {
 	t.Setenv("COLUMNS", "80")
 	t.Setenv("NO_COLOR", "1")
 	printed := map[string]string{}
-	run := func(command string) string {
+	run := func(t *testing.T, command string) string {
 		if _, done := printed[command]; !done {
 			var out, errs bytes.Buffer
 			if status := cmd.Main(protocols(), words(command), &out, &errs); status != 0 {
@@ -49,32 +38,46 @@ func TestLongDocs(t *testing.T) {
 		}
 		return printed[command]
 	}
-	for _, path := range documents(t) {
-		page, err := os.ReadFile(path)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if bytes.Count(page, []byte("\n<!-- consbench ")) != len(shown.FindAll(page, -1)) {
-			t.Errorf("%s has output that is not checked, because its comment lacks \": from TEXT\"", path)
-		}
-		fresh := shown.ReplaceAllStringFunc(string(page), func(block string) string {
-			m := shown.FindStringSubmatch(block)
-			command, from, until, old := m[1], m[2], m[3], m[4]
-			now := excerpt(run(command), from, until)
-			if now == "" {
-				t.Errorf("%s: consbench %s prints no line that begins with %q", path, command, from)
-			} else if steady(old) != steady(now) && !*update {
-				t.Errorf("%s shows outdated output of consbench %s (make docs regenerates it):\n%s\nthe output is now\n%s", path, command, old, now)
+	for _, path := range findPages(t, "*.md", "docs/*.md", "docs/*/*.md", "results/*.md", "results/*/*.md") {
+		t.Run(path, func(t *testing.T) {
+			page := readPage(t, path)
+			if strings.Count(page, "\n<!-- consbench ") != len(shown.FindAllString(page, -1)) {
+				t.Error(`some output is not checked: its comment needs ": from TEXT", and a fenced block must follow`)
 			}
-			return strings.TrimSuffix(block, old+"```") + now + "```"
+			updatePage(t, path, shown.ReplaceAllStringFunc(page, func(block string) string {
+				m := shown.FindStringSubmatch(block)
+				return checkExcerpt(t, block, run(t, m[1]), m[2], m[3])
+			}))
 		})
-		if *update && fresh != string(page) {
-			if err := os.WriteFile(path, []byte(fresh), 0o644); err != nil {
-				t.Fatal(err)
-			}
-		}
 	}
 	if len(printed) == 0 {
 		t.Error("the documentation shows no output")
+	}
+}
+
+// checkExcerpt checks that block, which is a comment followed by fenced text, shows the given part of
+// output. It returns the block as it should be.
+func checkExcerpt(t *testing.T, block, output, from, until string) string {
+	t.Helper()
+	comment, old, _ := strings.Cut(strings.TrimSuffix(block, "```"), "\n```\n")
+	now, err := excerpt(output, from, until)
+	if err != nil {
+		t.Errorf("%s: %v in this output:\n%s", comment, err, output)
+		return block
+	}
+	if steady(old) != steady(now) && !*update {
+		t.Errorf("%s is outdated (make docs regenerates it):\n%s\nthe output is now\n%s", comment, old, now)
+	}
+	return comment + "\n```\n" + now + "```"
+}
+
+// updatePage writes the page if the test runs with -update.
+func updatePage(t *testing.T, path, page string) {
+	t.Helper()
+	if !*update || page == readPage(t, path) {
+		return
+	}
+	if err := os.WriteFile(path, []byte(page), 0o644); err != nil {
+		t.Fatal(err)
 	}
 }

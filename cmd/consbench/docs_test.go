@@ -4,42 +4,55 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
 
+// findPages returns the files that match the patterns. Each pattern must match at least one.
+func findPages(t *testing.T, patterns ...string) []string {
+	t.Helper()
+	var pages []string
+	for _, pattern := range patterns {
+		matches, err := filepath.Glob(pattern)
+		if err != nil || len(matches) == 0 {
+			t.Fatalf("no page matches %s: %v", pattern, err)
+		}
+		for _, path := range matches {
+			pages = append(pages, filepath.ToSlash(path))
+		}
+	}
+	return pages
+}
+
+func readPage(t *testing.T, path string) string {
+	t.Helper()
+	page, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(page)
+}
+
 // TestLinks checks that the files and headings that the documentation links to exist.
 func TestLinks(t *testing.T) {
 	t.Chdir("../..")
-	var pages []string
-	for _, pattern := range []string{"*.md", "*/*.md", "*/*/*.md"} {
-		more, err := filepath.Glob(pattern)
-		if err != nil {
-			t.Fatal(err)
-		}
-		pages = append(pages, more...)
-	}
+	pages := findPages(t, "*.md", "*/*.md", "*/*/*.md", "*/*/*/*.md")
 	headings := func(path string) map[string]bool {
-		page, err := os.ReadFile(path)
-		if err != nil {
-			t.Fatal(err)
-		}
+		page := readPage(t, path)
 		all := map[string]bool{}
-		for _, m := range heading.FindAllSubmatch(page, -1) {
-			name := punctuation.ReplaceAllString(strings.ToLower(string(m[1])), "")
+		for _, m := range heading.FindAllStringSubmatch(page, -1) {
+			name := punctuation.ReplaceAllString(strings.ToLower(m[1]), "")
 			all[strings.ReplaceAll(name, " ", "-")] = true
 		}
 		return all
 	}
 	links := 0
 	for _, path := range pages {
-		page, err := os.ReadFile(path)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, m := range link.FindAllSubmatch(page, -1) {
+		page := readPage(t, path)
+		for _, m := range link.FindAllStringSubmatch(page, -1) {
 			links++
-			file, anchor, _ := strings.Cut(string(m[1]), "#")
+			file, anchor, _ := strings.Cut(m[1]+m[2], "#")
 			to := path
 			if file != "" {
 				to = filepath.Join(filepath.Dir(path), file)
@@ -57,70 +70,61 @@ func TestLinks(t *testing.T) {
 }
 
 var (
-	link        = regexp.MustCompile(`\]\(([^):]+)\)`) // within the repository
+	link        = regexp.MustCompile(`\]\(([^):]+)\)|<img src="([^":]+)"`) // within the repository
 	heading     = regexp.MustCompile(`(?m)^#+ (.*)$`)
 	punctuation = regexp.MustCompile(`[^\pL\pN _-]`)
 )
 
-// words splits a command like a shell that supports only single quotes.
-func words(command string) []string {
-	var all []string
-	for i, part := range strings.Split(command, "'") {
-		if i%2 != 0 {
-			all = append(all, part)
-		} else {
-			all = append(all, strings.Fields(part)...)
+// TestManualLength counts words as wc -w does. The pages for contributors have no limit.
+func TestManualLength(t *testing.T) {
+	const guideLimit, totalLimit = 800, 30_000
+	t.Chdir("../..")
+	total := 0
+	for _, path := range findPages(t, "README.md", "docs/*.md", "docs/guides/*.md") {
+		count := len(strings.Fields(readPage(t, path)))
+		total += count
+		if strings.HasPrefix(path, "docs/guides/") && count > guideLimit {
+			t.Errorf("%s has %d words, want at most %d", path, count, guideLimit)
 		}
 	}
-	return all
+	if total > totalLimit {
+		t.Errorf("the README, the guides and the reference have %d words, want at most %d", total, totalLimit)
+	}
 }
 
-// excerpt returns the lines of text from the first that starts with from, up to but excluding the next
-// that starts with until, or to the end.
-func excerpt(text, from, until string) string {
-	_, text, found := strings.Cut("\n"+text, "\n"+from)
-	if !found {
-		return ""
-	}
-	text = from + text
-	if until != "" {
-		text, _, _ = strings.Cut(text, "\n"+until)
-	}
-	return strings.TrimRight(text, "\n") + "\n"
-}
-
-var (
-	machine     = regexp.MustCompile(`(?ms)^(MACHINE|FLOORS) .*?(^\S|\z)`)
-	allocations = regexp.MustCompile(`[<\d.]+ allocations|[\d.]+[mun]?s CPU|allocs/commit.*`)
-	blanks      = regexp.MustCompile(`\s+`)
-)
-
-// steady removes the machine-dependent parts of text. It also joins the lines, because the lengths of
-// those parts move the line breaks.
-func steady(text string) string {
-	for machine.MatchString(text) {
-		text = machine.ReplaceAllString(text, "$2")
-	}
-	return blanks.ReplaceAllString(allocations.ReplaceAllString(text, ""), " ")
-}
-
-// TestSteady checks that steady removes only machine-dependent figures.
-func TestSteady(t *testing.T) {
-	const a = "LATENCY 1ms\nPER COMMIT 0.0007 allocations   4 messages\n\nMACHINE x, 2 CPUs,\n        y\nFLOORS 20ns\n   3us\nRERUN run\n"
-	b := strings.NewReplacer("0.0007", "<0.0001", "2 CPUs", "4 CPUs", "y", "z", "20ns", "30ns").Replace(a)
-	if steady(a) != steady(b) || strings.Contains(steady(a), "CPUs") || !strings.Contains(steady(a), "RERUN run") {
-		t.Errorf("%q\n%q", steady(a), steady(b))
-	}
-	for _, other := range []string{"2ms", "5 messages", "RERUN run -d"} {
-		c := strings.NewReplacer("1ms", "2ms", "4 messages", "5 messages", "RERUN run", "RERUN run -d").Replace(a)
-		if steady(a) == steady(c) {
-			t.Errorf("the change to %s was ignored", other)
+func TestManualIndexesListEveryPage(t *testing.T) {
+	t.Chdir("../..")
+	for _, dir := range []string{"docs/", "results/"} {
+		indexPath := dir + "README.md"
+		index := readPage(t, indexPath)
+		for _, path := range findPages(t, dir+"*.md", dir+"*/*.md") {
+			listed := strings.Contains(index, "]("+strings.TrimPrefix(path, dir)+")")
+			if !listed && path != indexPath {
+				t.Errorf("%s does not link to %s", indexPath, path)
+			}
 		}
 	}
-	if got := words("run --fault 'crash leader at 2s' -d 1s"); len(got) != 5 || got[2] != "crash leader at 2s" {
-		t.Errorf("%q", got)
+}
+
+func TestManualNamesCommitsOnlyInFormats(t *testing.T) {
+	const formats = "docs/formats.md"
+	t.Chdir("../..")
+	if len(commitsIn(readPage(t, formats))) == 0 {
+		t.Errorf("%s names no commit", formats)
 	}
-	if got := excerpt("a\nbb\nc\n\nd\n", "b", "d"); got != "bb\nc\n" {
-		t.Errorf("%q", got)
+	for _, path := range findPages(t, "README.md", "docs/*.md", "docs/*/*.md") {
+		if commits := commitsIn(readPage(t, path)); len(commits) > 0 && path != formats {
+			t.Errorf("%s names the commits %v; compatibility belongs in %s, and measurements in results/", path, commits, formats)
+		}
 	}
+}
+
+var hexadecimal = regexp.MustCompile(`\b[0-9a-f]{7,40}\b`)
+
+// commitsIn returns the words that look like commit hashes. It requires both a digit and a letter, to
+// exclude ordinary numbers and words.
+func commitsIn(page string) []string {
+	return slices.DeleteFunc(hexadecimal.FindAllString(page, -1), func(word string) bool {
+		return !strings.ContainsAny(word, "0123456789") || !strings.ContainsAny(word, "abcdef")
+	})
 }

@@ -1,0 +1,84 @@
+//go:build long && unix
+
+package main
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+var (
+	// guideBlock matches the two kinds of blocks in a guide. Commands are fenced as sh. An excerpt of the
+	// latest commands' output follows the comment <!-- output: from TEXT until TEXT -->.
+	guideBlock = regexp.MustCompile("(?m)^(?:```sh|<!-- output: from (.+?)(?: until (.+?))? -->\n```)\n((?s:.*?))^```$")
+	// anyBlock matches the start of any fenced or indented block.
+	anyBlock = regexp.MustCompile("```|\n\n    ")
+	// statedStatus matches the comment at the end of commands that are meant to fail.
+	statedStatus = regexp.MustCompile(`# exits with status (\d+)\n$`)
+)
+
+// TestIntegrationGuides runs the commands of each guide in an empty directory, and checks their exit
+// statuses and the output that the guide shows. make docs regenerates that output.
+func TestIntegrationGuides(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the race detector cannot see into the program that this test builds")
+	}
+	bin := filepath.Dir(built(t, ""))
+	root, err := filepath.Abs("../..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(root)
+	t.Setenv("PATH", bin+":"+os.Getenv("PATH"))
+	t.Setenv("CHECKOUT", root)
+	t.Setenv("COLUMNS", "80")
+	t.Setenv("NO_COLOR", "1")
+	t.Setenv("GITHUB_ACTIONS", "") // A gate that fails on purpose must not annotate the real job.
+	if out, err := exec.Command("consbench", "play", "--build-wasm", bin).CombinedOutput(); err != nil {
+		t.Fatalf("cannot build the simulator: %v\n%s", err, out)
+	}
+	for _, path := range findPages(t, "docs/guides/*.md") {
+		t.Run(filepath.Base(path), func(t *testing.T) { followGuide(t, path) })
+	}
+}
+
+func followGuide(t *testing.T, path string) {
+	page := readPage(t, path)
+	if !guideBlock.MatchString(page) || anyBlock.MatchString(guideBlock.ReplaceAllString(page, "")) {
+		t.Fatal("a guide must have commands, and each of its blocks must be fenced as sh or marked as output")
+	}
+	dir := t.TempDir()
+	var output string
+	updatePage(t, path, guideBlock.ReplaceAllStringFunc(page, func(block string) string {
+		m := guideBlock.FindStringSubmatch(block)
+		from, until, body := m[1], m[2], m[3]
+		if from != "" {
+			return checkExcerpt(t, block, output, from, until)
+		}
+		output = runGuideCommands(t, dir, body)
+		return block
+	}))
+}
+
+// runGuideCommands runs one block of commands in dir, and returns their standard output.
+func runGuideCommands(t *testing.T, dir, commands string) string {
+	t.Helper()
+	want := "0"
+	if m := statedStatus.FindStringSubmatch(commands); m != nil {
+		want = m[1]
+	}
+	var messages strings.Builder
+	shell := exec.Command("sh", "-ec", strings.ReplaceAll(commands, "/usr/share/consbench", `"$CHECKOUT"`))
+	shell.Dir = dir
+	shell.Stderr = &messages
+	out, err := shell.Output()
+	if got := strconv.Itoa(shell.ProcessState.ExitCode()); got != want {
+		t.Fatalf("%sgot status %s (%v), want %s\n%s%s", commands, got, err, want, out, &messages)
+	}
+	return string(out)
+}
