@@ -185,7 +185,7 @@ ifndef TEST_SERVERS
 	cd tools/servers && $(GO) build -o '$(SERVERS)/nats-server' github.com/nats-io/nats-server/v2
 endif
 	cd cmd/consbench-peers && $(GO) test -count=1 -v -run TestNATSLive ./systems -nats.server '$(SERVERS)/nats-server'
-	cd cmd/consbench-peers && TEST_SERVERS='$(SERVERS)' $(GO) test -count=1 -timeout 1h -v -run 'TestConformance|TestStart' . -conformance.full
+	cd cmd/consbench-peers && TEST_SERVERS='$(SERVERS)' $(GO) test -count=1 -timeout 1h -parallel 3 -v -run 'TestConformance|TestStart' . -conformance.full
 
 accuracy: ## compare the cost model with live runs of all protocols (3 minutes)
 	$(GO) test -vet=off -tags long -count=1 -timeout 20m -v -run TestAccuracy ./bench/experiment/calibrate -calibrate.accuracy

@@ -11,7 +11,7 @@ import (
 // leader returns the index of the node that leads, according to the observer.
 func (t *trial) leader() (leader int) {
 	t.Helper()
-	must(t.T, eventually(t.Context(), func(ctx context.Context) error {
+	must(t.TB, eventually(t.Context(), func(ctx context.Context) error {
 		for i, client := range t.observer.(etcdObserver) {
 			s, err := client.Status(ctx, client.Endpoints()[0])
 			if leader = i; err != nil || s.Leader == s.Header.MemberId {

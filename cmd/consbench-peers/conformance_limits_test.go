@@ -26,9 +26,7 @@ func (t *trial) wantRefused(r report, pattern string) {
 		t.Error("want exit status 1 and no load")
 	}
 	t.wantText(r, pattern)
-	if left := t.storedKeys(); len(left) > 0 {
-		t.Errorf("the run left %d keys behind, such as %s", len(left), left[0])
-	}
+	t.wantNoKeys()
 }
 
 // tooLarge asks for requests that exceed the servers' default limit.
@@ -48,7 +46,7 @@ func storageLimit(t *trial) {
 // flag which the error names replaces the limit.
 func defaultHeap(t *trial) {
 	load := []string{"--size", "256KiB", "--rate", "100/s", "-d", "30s"}
-	t.wantRefused(t.benchmark(load...), `assumed quota of 512.0 MiB .* raise --storage-limit`)
+	t.wantRefused(t.benchmark(load...), `KiB in use and [\d.]+ MiB reserved .* assumed quota of 512.0 MiB .* raise --storage-limit`)
 	t.wantRefused(t.benchmark(append(load, "--storage-limit", "900MiB")...), `quota of 900.0 MiB from --storage-limit`)
 }
 
@@ -62,9 +60,9 @@ func largePages(t *trial) {
 	deletions := func() (n float64) {
 		for _, endpoint := range t.endpoints() {
 			response, err := http.Get(endpoint + "/metrics")
-			must(t.T, err)
+			must(t.TB, err)
 			text, err := io.ReadAll(response.Body)
-			must(t.T, errors.Join(err, response.Body.Close()))
+			must(t.TB, errors.Join(err, response.Body.Close()))
 			n += sumMetric(string(text), "grpc_server_handled_total", `grpc_code="OK"`, `grpc_method="DeleteRange"`)
 		}
 		return n
@@ -82,7 +80,7 @@ func largePages(t *trial) {
 // removes them with the documented command. It adds a key in the layout of earlier releases.
 func deleteAll(t *trial) {
 	conn, _, err := zk.Connect(t.endpoints(), 10*time.Second, zk.WithLogInfo(false))
-	must(t.T, err)
+	must(t.TB, err)
 	defer conn.Close()
 	process, wait := t.start("--clients", "60000", "--timeout", "1m", "--size", "8B", "-d", "3m")
 	for end := time.Now().Add(3 * time.Minute); err == nil && t.znodes() < 60_000; time.Sleep(time.Second) {
@@ -92,10 +90,10 @@ func deleteAll(t *trial) {
 	}
 	err = errors.Join(err, process.Kill())
 	wait()
-	must(t.T, err)
+	must(t.TB, err)
 	for _, at := range []string{"/consbench/old", "/consbench/old/1f", "/consbench/old/1f/000000000000001f"} {
 		_, err := conn.Create(at, []byte("value"), 0, zk.WorldACL(zk.PermAll))
-		must(t.T, err)
+		must(t.TB, err)
 	}
 	out, err := exec.CommandContext(t.Context(), "zkCli.sh", "-server", t.nodes[0].client, "deleteall", "/consbench").CombinedOutput()
 	_, synced := conn.Sync("/")
@@ -103,6 +101,26 @@ func deleteAll(t *trial) {
 	if err = errors.Join(err, synced, checked); err != nil || left {
 		t.Errorf("deleteall did not remove /consbench: %v\n%s", err, out[max(0, len(out)-1000):])
 	}
+}
+
+// rootZnode checks that a run deletes /consbench only if it has created it.
+func rootZnode(t *trial) {
+	conn := t.observer.(zooKeeperObserver)[0]
+	existsAfterRun := func() bool {
+		t.wantCorrect(t.benchmark("--rate", "50/s", "-d", "500ms"))
+		exists, _, err := conn.Exists("/consbench")
+		must(t.TB, err)
+		return exists
+	}
+	if existsAfterRun() {
+		t.Fatal("this run or an earlier one left /consbench behind")
+	}
+	_, err := conn.Create("/consbench", nil, 0, zk.WorldACL(zk.PermAll))
+	must(t.TB, err)
+	if !existsAfterRun() {
+		t.Fatal("the run deleted the operator's /consbench")
+	}
+	must(t.TB, conn.Delete("/consbench", -1))
 }
 
 // znodes returns the number of znodes on the first server.
@@ -120,22 +138,22 @@ func withObserver(config string) string {
 func learner(t *trial) {
 	o, n := t.observer.(etcdObserver), t.nodes[2]
 	status, err := o[2].Status(t.Context(), o[2].Endpoints()[0])
-	must(t.T, err)
-	t.control(t.T, "wipe", n)
-	must(t.T, eventually(t.Context(), func(ctx context.Context) error {
+	must(t.TB, err)
+	t.control(t.TB, "wipe", n)
+	must(t.TB, eventually(t.Context(), func(ctx context.Context) error {
 		_, err := o[0].MemberRemove(ctx, status.Header.MemberId)
 		return err
 	}))
-	must(t.T, eventually(t.Context(), func(ctx context.Context) error {
+	must(t.TB, eventually(t.Context(), func(ctx context.Context) error {
 		_, err := o[0].MemberAddAsLearner(ctx, []string{"http://" + n.peer})
 		return err
 	}))
 	file := filepath.Join(n.dir, "serve")
 	serve, err := os.ReadFile(file)
-	must(t.T, err)
-	must(t.T, os.WriteFile(file, []byte(strings.TrimSpace(string(serve))+" --initial-cluster-state=existing\n"), 0o600))
-	t.control(t.T, "start", n)
-	must(t.T, eventually(t.Context(), func(ctx context.Context) error {
+	must(t.TB, err)
+	must(t.TB, os.WriteFile(file, []byte(strings.TrimSpace(string(serve))+" --initial-cluster-state=existing\n"), 0o600))
+	t.control(t.TB, "start", n)
+	must(t.TB, eventually(t.Context(), func(ctx context.Context) error {
 		_, err := o[2].Status(ctx, o[2].Endpoints()[0])
 		return err
 	}))
@@ -152,7 +170,7 @@ func learner(t *trial) {
 
 // nonVoter checks the counts and the targets in a cluster whose third server cannot vote.
 func nonVoter(t *trial) {
-	r := t.benchmark(t.faultFlags("pause follower at 100ms for 20ms every 200ms", "--rate", "20/s", "-d", "2s")...)
+	r := t.benchmark(t.faultFlags("pause follower at 100ms for 20ms every 200ms", "--rate", "20/s", "-d", "4s")...)
 	t.wantCorrect(r)
 	t.wantText(r, `2 voters and 1 non-voter`)
 	if r.Nodes != 2 || !slices.Equal(r.NonVoters, []uint32{3}) || len(r.Faults) < 5 {

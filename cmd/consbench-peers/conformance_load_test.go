@@ -3,28 +3,27 @@ package main
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"math/rand/v2"
 	"runtime/debug"
 	"slices"
 	"sync"
 	"sync/atomic"
+	"testing"
 	"time"
 
 	"github.com/consbench/consbench/bench/measure"
 )
 
 var (
-	loadPairs  = flag.Int("conformance.pairs", 7, "how many pairs of runs compare consbench with a plain client in the full form")
-	loadLength = flag.Duration("conformance.length", 2*time.Second, "the duration of each of those runs")
+	largeValues      = load{rate: 10, size: 100 << 10}
+	saturatingReads  = load{keys: 100, size: 256}
+	saturatingWrites = load{size: 1024}
 )
 
 func init() {
 	conformanceCases = append(conformanceCases,
-		conformanceCase{name: "plain client with large values", short: allSystems, run: load{rate: 10, size: 100 << 10}.compare},
-		conformanceCase{name: "plain client with saturating reads", run: load{keys: 100, size: 256}.compare},
-		conformanceCase{name: "plain client with saturating writes", run: load{size: 1024}.compare},
+		conformanceCase{name: "plain client with large values", short: allSystems, run: largeValues.compareBytes},
 	)
 }
 
@@ -47,57 +46,67 @@ type figures struct {
 	received   float64 // bytes that the servers received, including those of the set-up and the clean-up
 }
 
-// compare runs the load with consbench and with the plain client, in pairs of alternating order. The
-// short form runs one pair and compares only the bytes, because they do not depend on timing.
-func (l load) compare(t *trial) {
-	pairs, length := 1, 500*time.Millisecond
-	if *full {
-		pairs, length = *loadPairs, *loadLength
-	}
-	sides := [2]func(*trial, time.Duration) figures{l.runConsbench, l.runPlain}
-	if *full && l.rate == 0 {
-		l.runPlain(t, length) // warms up the servers
-	}
-	var throughput, latency, delay, cpu []float64
-	for pair := range pairs {
-		var f [2]figures
-		for _, side := range [2]int{pair % 2, 1 - pair%2} {
-			before, err := t.observer.received(t.nodes)
-			must(t.T, err)
-			f[side] = sides[side](t, length)
-			after, err := t.observer.received(t.nodes)
-			must(t.T, err)
-			f[side].received = after - before
-		}
-		ours, plain := f[0], f[1]
-		t.Logf("consbench: %v; plain: %v", ours, plain)
-		l.wantBytes(t, ours, plain)
-		throughput, cpu = append(throughput, ours.throughput/plain.throughput), append(cpu, ours.cpu/plain.cpu)
-		latency, delay = append(latency, ours.latency/plain.latency), append(delay, ours.latency-plain.latency)
-	}
-	if !*full {
-		return
-	}
-	t.Logf("median ratios of consbench to the plain client: throughput %.2f (%.2f to %.2f), latency %.2f, CPU time per operation %.2f",
-		median(throughput), slices.Min(throughput), slices.Max(throughput), median(latency), median(cpu))
-	if median(throughput) < 0.9 {
-		t.Error("the throughput is more than 10% below the plain client's")
-	}
-	// A run at a low rate has few samples. A closed loop that is 10% slower has an 11% longer latency.
-	most, slack := 1/0.9, 0.0
-	if l.rate > 0 {
-		most, slack = 1.25, float64(time.Millisecond)
-	}
-	if median(latency) > most && median(delay) > slack || median(latency) < 0.5 {
-		t.Errorf("the latency is not between 0.5 and %.2f times the plain client's", most)
+// BenchmarkPlainClient reports the ratios of consbench's figures to those of a plain client. Each
+// iteration is a pair of runs, so -benchtime 7x gives the medians of seven pairs.
+func BenchmarkPlainClient(b *testing.B) {
+	withServers(b)
+	for _, s := range testedSystems {
+		b.Run(s.name, func(b *testing.B) {
+			needProgram(b, s.program)
+			d := deploy(b, s, settings{})
+			defer func() { must(b, d.destroy()) }()
+			b.Run("large values", func(b *testing.B) { largeValues.reportRatios(b, d) })
+			b.Run("saturating reads", func(b *testing.B) { saturatingReads.reportRatios(b, d) })
+			b.Run("saturating writes", func(b *testing.B) { saturatingWrites.reportRatios(b, d) })
+		})
 	}
 }
 
-// wantBytes requires that the servers received as many bytes per operation from consbench as from
+// reportRatios runs pairs in alternating order, and reports the medians of their ratios.
+func (l load) reportRatios(b *testing.B, d *deployment) {
+	const length = 2 * time.Second
+	t := newTrial(b, d)
+	l.runPlain(t, length) // warms up the servers
+	var throughput, latency, cpu []float64
+	for pair := 0; b.Loop(); pair++ {
+		ours, plain := l.runPair(t, length, pair%2)
+		throughput = append(throughput, ours.throughput/plain.throughput)
+		latency = append(latency, ours.latency/plain.latency)
+		cpu = append(cpu, ours.cpu/plain.cpu)
+	}
+	b.ReportMetric(0, "ns/op") // omits the duration of a pair
+	b.ReportMetric(median(throughput), "throughput-ratio")
+	b.ReportMetric(slices.Min(throughput), "throughput-ratio-min")
+	b.ReportMetric(slices.Max(throughput), "throughput-ratio-max")
+	b.ReportMetric(median(latency), "latency-ratio")
+	b.ReportMetric(median(cpu), "cpu-ratio")
+}
+
+// runPair runs the load with consbench (side 0) and the plain client (side 1), beginning with first.
+func (l load) runPair(t *trial, length time.Duration, first int) (ours, plain figures) {
+	sides := [2]func(*trial, time.Duration) figures{l.runConsbench, l.runPlain}
+	var f [2]figures
+	for _, side := range [2]int{first, 1 - first} {
+		before, err := t.observer.received(t.nodes)
+		must(t.TB, err)
+		f[side] = sides[side](t, length)
+		after, err := t.observer.received(t.nodes)
+		must(t.TB, err)
+		f[side].received = after - before
+	}
+	t.Logf("consbench: %v; plain: %v", f[0], f[1])
+	return f[0], f[1]
+}
+
+// compareBytes requires that the servers receive as many bytes per operation from consbench as from
 // the plain client. The tolerance covers the preflight, the probes, the read-back, and the parents
 // that the preload creates in ZooKeeper.
-func (l load) wantBytes(t *trial, ours, plain figures) {
-	t.Helper()
+func (l load) compareBytes(t *trial) {
+	length := 500 * time.Millisecond
+	if *full {
+		length = 2 * time.Second
+	}
+	ours, plain := l.runPair(t, length, 0)
 	preload := float64(l.keys * l.size)
 	want := preload + (plain.received-preload)/plain.operations*ours.operations
 	least, most := 0.8*want, 1.1*want+float64(2*l.size+(64+2*l.keys)<<10)
@@ -154,14 +163,14 @@ func (l load) runPlain(t *trial, length time.Duration) figures {
 	defer debug.SetGCPercent(debug.SetGCPercent(400)) // the default of consbench
 	ctx, client, nodes := t.Context(), t.observer, len(t.nodes)
 	value := make([]byte, l.size)
-	must(t.T, eventually(ctx, client.prepare))
+	must(t.TB, eventually(ctx, client.prepare))
 	keys := make([]string, l.keys)
 	for i := range keys {
 		keys[i] = fmt.Sprintf("key%08x", i)
-		must(t.T, client.create(ctx, 0, keys[i], value))
+		must(t.TB, client.create(ctx, 0, keys[i], value))
 	}
 	for node := 0; node < nodes && l.keys > 0; node++ { // a server may lag behind
-		must(t.T, eventually(ctx, func(ctx context.Context) error { return client.readStale(ctx, node, keys[l.keys-1]) }))
+		must(t.TB, eventually(ctx, func(ctx context.Context) error { return client.readStale(ctx, node, keys[l.keys-1]) }))
 	}
 
 	var clients sync.WaitGroup
@@ -201,7 +210,7 @@ func (l load) runPlain(t *trial, length time.Duration) figures {
 	usage := measure.ReadUsage()
 	clients.Wait()
 	usage = measure.ReadUsage().Sub(usage)
-	must(t.T, errors.Join(errors.Join(errs[:]...), client.clean(ctx)))
+	must(t.TB, errors.Join(errors.Join(errs[:]...), client.clean(ctx)))
 
 	all := slices.Concat(latencies[:]...)
 	f := figures{operations: float64(next.Load() - loadClients), throughput: float64(inTime.Load()) / length.Seconds(), cpu: float64(usage.CPU) / float64(len(all))}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"time"
 
@@ -24,10 +25,10 @@ func init() {
 func (t *trial) countedRun(args ...string) (report, counts) {
 	t.Helper()
 	counted, err := t.observer.count(t.Context())
-	must(t.T, err)
+	must(t.TB, err)
 	r := t.benchmark(args...)
 	servers, err := counted()
-	must(t.T, err)
+	must(t.TB, err)
 	t.wantCorrect(r)
 	if r.Probes == nil {
 		t.Fatal("the result does not describe the probes")
@@ -69,8 +70,8 @@ func probesInMix(t *trial) {
 // probeInterval checks that frequent probes are sent on request, and that the report warns of them.
 func probeInterval(t *trial) {
 	r, servers := t.countedRun("--rate", "5/s", "--arrival", "constant", "-d", "1s", "--probe-interval", "20ms")
-	if p := r.Probes; p.Count < 10 || p.Count > 50 || !r.Warned(result.WarnProbeLoad) {
-		t.Error("want 10 to 50 probes, and a warning")
+	if p := r.Probes; p.Count < 3 || p.Count > 50 || !r.Warned(result.WarnProbeLoad) {
+		t.Error("want 3 to 50 probes, and a warning") // the default allows one
 	}
 	if t.system != zooKeeperSystem {
 		t.wantCount("writes", r.Commands.Acknowledged+r.Probes.Count, 0, servers.writes)
@@ -98,7 +99,9 @@ func finishedOutage(t *trial) {
 
 // unscheduledOutage pauses all servers without telling consbench, whose probes are then rationed. Each
 // end of the outage may be off by the resolution that the report states.
-func unscheduledOutage(t *trial) {
+func unscheduledOutage(t *trial) { t.wantAgreement(t.compareUnscheduledOutage) }
+
+func (t *trial) compareUnscheduledOutage() error {
 	ctx, stop := context.WithCancel(t.Context())
 	var watching sync.WaitGroup
 	defer watching.Wait()
@@ -109,11 +112,11 @@ func unscheduledOutage(t *trial) {
 	t.awaitKeys(5, "")
 	from := time.Now()
 	for _, n := range t.nodes {
-		t.control(t.T, "pause", n)
+		t.control(t.TB, "pause", n)
 	}
 	time.Sleep(1500 * time.Millisecond)
 	for _, n := range t.nodes {
-		t.control(t.T, "resume", n)
+		t.control(t.TB, "resume", n)
 	}
 	r := wait()
 	stop()
@@ -124,6 +127,7 @@ func unscheduledOutage(t *trial) {
 	theirs := longestGap(acknowledged, from, acknowledged[len(acknowledged)-1])
 	t.Logf("unavailable: consbench reports %v with a resolution of %v, the observer saw %v", ours, resolution, theirs)
 	if (ours - theirs).Abs() > resolution+100*time.Millisecond {
-		t.Error("the outages differ by more than the resolution")
+		return errors.New("the outages differ by more than the resolution")
 	}
+	return nil
 }

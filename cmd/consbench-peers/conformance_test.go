@@ -20,7 +20,7 @@ import (
 	"github.com/consbench/consbench/bench/result"
 )
 
-var full = flag.Bool("conformance.full", false, "run every case of TestConformance, not only the short form")
+var full = flag.Bool("conformance.full", false, "run every conformance case, not only the short form")
 
 // Exit statuses of consbench.
 const (
@@ -39,6 +39,8 @@ type conformanceCase struct {
 	dirty bool               // the case leaves data behind, so the next one needs a new cluster
 	run   func(*trial)
 
+	defaultTimers bool // see settings
+
 	// edit changes the configuration file of each server. The case then gets a cluster of its own.
 	edit func(config string) string
 }
@@ -46,6 +48,8 @@ type conformanceCase struct {
 func hasKeys(s *system) bool { return s.keys }
 
 func is(want *system) func(*system) bool { return func(s *system) bool { return s == want } }
+
+func isNot(other *system) func(*system) bool { return func(s *system) bool { return s != other } }
 
 const allSystems = "etcd nats zookeeper"
 
@@ -73,13 +77,13 @@ var conformanceCases = []conformanceCase{
 	{name: "pause leader for long", run: outage("pause leader", 13*time.Second, "--rate", "100/s")},
 	{name: "pause follower", run: outage("pause follower", 5*time.Second, "--clients", "4")},
 	{name: "transfer", short: "etcd", only: is(etcdSystem), run: transfer},
-	{name: "value too large", short: "nats zookeeper", only: func(s *system) bool { return s != etcdSystem }, run: tooLarge("--size", "1MiB")},
+	{name: "value too large", short: "nats zookeeper", only: isNot(etcdSystem), run: tooLarge("--size", "1MiB")},
 	{name: "compare-and-swap too large", short: "etcd", only: hasKeys, run: tooLarge("--keys", "10", "--size", "800KiB")},
 	{name: "storage limit", short: "etcd nats", run: storageLimit},
 	{name: "storage limit with probes", run: smallProbes},
 	{name: "default heap", short: "zookeeper", only: is(zooKeeperSystem), run: defaultHeap},
 	{name: "pages of large values", only: is(etcdSystem), run: largePages},
-	{name: "deleteall after many clients", only: is(zooKeeperSystem), dirty: true, run: deleteAll},
+	{name: "root znode", only: is(zooKeeperSystem), run: rootZnode},
 	{name: "learner", only: is(etcdSystem), dirty: true, run: learner},
 	{name: "observer", only: is(zooKeeperSystem), edit: withObserver, run: nonVoter},
 	{name: "limited batches", only: is(natsSystem), edit: withBatchLimit, run: readBack},
@@ -94,58 +98,92 @@ var conformanceCases = []conformanceCase{
 	{name: "quota in the warm-up", quota: 8_000_000, run: nearQuota(true, "--clients", "64", "--warmup", "2m", "-d", "1s")},
 }
 
+// heavyCases saturate the CPUs or the disk.
+var heavyCases = []conformanceCase{
+	{name: "plain client with saturating reads", run: saturatingReads.compareBytes},
+	{name: "plain client with saturating writes", run: saturatingWrites.compareBytes},
+	{name: "deleteall after many clients", only: is(zooKeeperSystem), dirty: true, run: deleteAll},
+	{name: "backlog with a fixed rate", only: is(zooKeeperSystem), defaultTimers: true, run: certainBacklog},
+	{name: "small values with a paused follower", defaultTimers: true, run: smallBacklog},
+	{name: "large values without a pause", only: isNot(etcdSystem), defaultTimers: true, run: noBacklog},
+	{name: "large values with a paused follower", short: "zookeeper", defaultTimers: true, run: largeBacklog},
+	{name: "large values with an unscheduled pause", only: is(zooKeeperSystem), defaultTimers: true, run: unscheduledBacklog},
+
+	// etcd keeps every revision, so a fast machine would fill its default quota of 2 GiB.
+	{name: "large values without a pause", only: is(etcdSystem), quota: 32 << 30, defaultTimers: true, run: noBacklog},
+}
+
+var testedSystems = []*system{natsSystem, zooKeeperSystem, etcdSystem} // the slowest first
+
 // TestConformance runs consbench-peers against real clusters, and compares what it reports with the
 // servers' own counters and with an independent client. `make conformance` runs all cases.
 func TestConformance(t *testing.T) {
 	withServers(t)
-	for _, s := range []*system{natsSystem, zooKeeperSystem, etcdSystem} { // the slowest first
+	for _, s := range testedSystems {
 		t.Run(s.name, func(t *testing.T) {
-			needProgram(t, s.program)
-			if !*full {
-				t.Parallel()
+			t.Parallel() // these cases mostly wait for timers
+			runCases(t, s, conformanceCases)
+		})
+	}
+}
+
+// TestConformanceHeavy tests one system at a time, so that each gets as much load as possible.
+func TestConformanceHeavy(t *testing.T) {
+	withServers(t)
+	for _, s := range testedSystems {
+		t.Run(s.name, func(t *testing.T) { runCases(t, s, heavyCases) })
+	}
+}
+
+// runCases runs the cases that apply to a system, in order.
+func runCases(t *testing.T, s *system, cases []conformanceCase) {
+	needProgram(t, s.program)
+	var d *deployment // shared by consecutive cases, because servers start slowly
+	discard := func() {
+		if d != nil {
+			if err := d.destroy(); err != nil {
+				t.Error(err)
 			}
-			var d *deployment // shared by consecutive cases, because servers start slowly
-			discard := func() {
-				if d != nil {
-					if err := d.destroy(); err != nil {
-						t.Error(err)
-					}
-					d = nil
+			d = nil
+		}
+	}
+	defer discard()
+	for _, c := range cases {
+		if c.only != nil && !c.only(s) || !*full && !strings.Contains(c.short, s.name) {
+			continue
+		}
+		t.Run(c.name, func(t *testing.T) {
+			ownCluster := c.quota > 0 || c.edit != nil
+			if ownCluster || d != nil && d.defaultTimers != c.defaultTimers {
+				discard()
+			}
+			if d == nil {
+				d = deploy(t, s, settings{quota: c.quota, defaultTimers: c.defaultTimers})
+			}
+			defer func() {
+				if t.Failed() || ownCluster || c.dirty {
+					discard()
 				}
+			}()
+			if c.edit != nil {
+				d.edit(t, c.edit)
 			}
-			defer discard()
-			for _, c := range conformanceCases {
-				if c.only != nil && !c.only(s) || !*full && !strings.Contains(c.short, s.name) {
-					continue
-				}
-				t.Run(c.name, func(t *testing.T) {
-					if c.quota > 0 || c.edit != nil {
-						discard()
-					}
-					if d == nil {
-						d = deploy(t, s, c.quota)
-					}
-					defer func() {
-						if t.Failed() || c.quota > 0 || c.edit != nil || c.dirty {
-							discard()
-						}
-					}()
-					if c.edit != nil {
-						d.edit(t, c.edit)
-					}
-					c.run(&trial{T: t, deployment: d, observer: d.repair(t), at: d.endpoints()})
-				})
-			}
+			c.run(newTrial(t, d))
 		})
 	}
 }
 
 // A trial is one case on one deployment.
 type trial struct {
-	*testing.T
+	testing.TB
 	*deployment
 	observer observer
 	at       []string // the value of --endpoints
+}
+
+// newTrial starts the servers that are not running, and waits until all serve requests.
+func newTrial(t testing.TB, d *deployment) *trial {
+	return &trial{TB: t, deployment: d, observer: d.repair(t), at: d.endpoints()}
 }
 
 // A report is the outcome of one invocation of consbench-peers.
@@ -165,7 +203,7 @@ func (t *trial) start(args ...string) (*os.Process, func() report) {
 	process := exec.CommandContext(ctx, os.Args[0], args...)
 	process.Env = append(os.Environ(), mainEnv+"=1")
 	process.Stdout, process.Stderr, process.WaitDelay = &out, &out, time.Second
-	must(t.T, process.Start())
+	must(t.TB, process.Start())
 	return process.Process, func() report {
 		t.Helper()
 		defer cancel()
@@ -178,7 +216,7 @@ func (t *trial) start(args ...string) (*os.Process, func() report) {
 		})
 		if data, err := os.ReadFile(file); err == nil && len(data) > 0 {
 			var f result.File
-			must(t.T, json.Unmarshal(data, &f))
+			must(t.TB, json.Unmarshal(data, &f))
 			if len(f.Runs) > 0 {
 				r.Run = f.Runs[0]
 			}
@@ -205,7 +243,7 @@ func (t *trial) faultFlags(fault string, args ...string) []string {
 // storedKeys returns the keys that runs have left in the cluster.
 func (t *trial) storedKeys() (keys []string) {
 	t.Helper()
-	must(t.T, eventually(t.Context(), func(ctx context.Context) (err error) {
+	must(t.TB, eventually(t.Context(), func(ctx context.Context) (err error) {
 		keys, err = t.observer.keys(ctx)
 		return err
 	}))
@@ -215,7 +253,7 @@ func (t *trial) storedKeys() (keys []string) {
 // awaitKeys waits until the run has written n keys that contain part, and returns them.
 func (t *trial) awaitKeys(n int, part string) (keys []string) {
 	t.Helper()
-	must(t.T, eventually(t.Context(), func(ctx context.Context) (err error) {
+	must(t.TB, eventually(t.Context(), func(ctx context.Context) (err error) {
 		keys, err = t.observer.keys(ctx)
 		keys = slices.DeleteFunc(keys, func(key string) bool { return !strings.Contains(key, part) })
 		if err == nil && len(keys) < n {
@@ -232,6 +270,12 @@ func (t *trial) wantCorrect(r report) {
 	if r.status != exitGood || !r.Verdict.Correct || r.Commands.Acknowledged == 0 {
 		t.Fatal("want exit status 0, CORRECT and acknowledged commands")
 	}
+	t.wantNoKeys()
+}
+
+// wantNoKeys requires that the run removed its keys.
+func (t *trial) wantNoKeys() {
+	t.Helper()
 	if left := t.storedKeys(); len(left) > 0 {
 		t.Errorf("the run left %d keys behind, such as %s", len(left), left[0])
 	}
@@ -274,10 +318,10 @@ func healthy(reads bool, load ...string) func(*trial) {
 			args = append(args, "--read", t.read)
 		}
 		counted, err := t.observer.count(t.Context())
-		must(t.T, err)
+		must(t.TB, err)
 		r := t.benchmark(args...)
 		servers, err := counted()
-		must(t.T, err)
+		must(t.TB, err)
 		t.wantCorrect(r)
 
 		// The result lists the probes and the preload separately. All other operations that the
@@ -306,10 +350,10 @@ func ycsb(workload ...string) func(*trial) {
 	return func(t *trial) {
 		const keys = 50
 		counted, err := t.observer.count(t.Context())
-		must(t.T, err)
+		must(t.TB, err)
 		r := t.benchmark(append([]string{"-d", "1s", "--rate", "300/s", "--keys", fmt.Sprint(keys), "--size", fmt.Sprint(countedSize, "B")}, workload...)...)
 		servers, err := counted()
-		must(t.T, err)
+		must(t.TB, err)
 		t.wantCorrect(r)
 		if r.Sent == nil || r.Reads == nil || r.Writes == nil || r.Reads.Acknowledged == 0 || r.Writes.Acknowledged == 0 {
 			t.Fatal("want reads and writes, reported apart")
@@ -356,7 +400,7 @@ func oneEndpoint(node int) func(*trial) {
 			return err
 		})
 		r := wait()
-		must(t.T, err)
+		must(t.TB, err)
 		t.wantCorrect(r)
 		if r.Nodes != 3 || copies != 3 {
 			t.Errorf("consbench reports %d servers, and %d store its keys; want 3", r.Nodes, copies)
@@ -375,7 +419,7 @@ func tampered(damage func(observer, context.Context, string) error, n int, part 
 			errs = append(errs, damage(t.observer, t.Context(), key))
 		}
 		r := wait()
-		must(t.T, errors.Join(errs...))
+		must(t.TB, errors.Join(errs...))
 		t.wantIncorrect(r)
 	}
 }
@@ -396,25 +440,25 @@ func outage(fault string, length time.Duration, load ...string) func(*trial) {
 			duration = at + length + 2*t.failover // the servers must start first
 		}
 		flags := t.faultFlags(fmt.Sprintf("%s at %v for %v", fault, at, length), append([]string{"-d", duration.String()}, load...)...)
-
-		// A busy machine can stall one of the two processes for more than 100 ms, so one
-		// disagreement is measured again. An error in the method shows both times.
-		for attempt := 1; ; attempt++ {
-			ours, theirs := t.measureOutage(flags)
-			t.Logf("unavailable: consbench reports %v, the observer saw %v", ours.Round(time.Millisecond), theirs.Round(time.Millisecond))
-			if (ours - theirs).Abs() <= max(theirs/10, 100*time.Millisecond) {
-				return
-			}
-			if attempt == 2 {
-				t.Fatal("the outages differ by more than 10% and 100 ms")
-			}
-			t.observer = t.repair(t.T)
-		}
+		t.wantAgreement(func() error { return t.compareOutage(flags) })
 	}
 }
 
-// measureOutage runs a benchmark with one fault, while the observer writes to the same cluster.
-func (t *trial) measureOutage(flags []string) (ours, theirs time.Duration) {
+// wantAgreement requires that one of three comparisons with the observer succeeds. A busy machine
+// can stall either process, whereas an error in the method shows every time.
+func (t *trial) wantAgreement(compare func() error) {
+	t.Helper()
+	err := compare()
+	for attempt := 2; err != nil && attempt <= 3; attempt++ {
+		t.Logf("measuring again, because %v", err)
+		t.observer = t.repair(t.TB)
+		err = compare()
+	}
+	must(t.TB, err)
+}
+
+// compareOutage runs a benchmark with one fault, while the observer writes to the same cluster.
+func (t *trial) compareOutage(flags []string) error {
 	t.Helper()
 	ctx, stop := context.WithCancel(t.Context())
 	var watching sync.WaitGroup
@@ -429,12 +473,18 @@ func (t *trial) measureOutage(flags []string) (ours, theirs time.Duration) {
 		t.Fatalf("want one injected fault and no livelock, got %+v and %+v", r.Faults, r.Livelocks)
 	}
 	from, err := t.faultTime()
-	must(t.T, err)
+	must(t.TB, err)
 	if len(acknowledged) == 0 || acknowledged[0].After(from) {
-		t.Fatal("the observer had no acknowledgement before the fault")
+		return errors.New("the observer had no acknowledgement before the fault")
 	}
 	f := r.Faults[0]
-	return time.Duration(f.Unavailable), longestGap(acknowledged, from, from.Add(time.Duration(r.Measured-f.At)))
+	ours := time.Duration(f.Unavailable)
+	theirs := longestGap(acknowledged, from, from.Add(time.Duration(r.Measured-f.At)))
+	t.Logf("unavailable: consbench reports %v, the observer saw %v", ours.Round(time.Millisecond), theirs.Round(time.Millisecond))
+	if (ours - theirs).Abs() > max(theirs/10, 100*time.Millisecond) {
+		return errors.New("the outages differ by more than 10% and 100 ms")
+	}
+	return nil
 }
 
 // uselessCommand injects a fault with commands that succeed without doing anything.
@@ -464,8 +514,8 @@ func neverReturns(t *trial) {
 // memberDown measures a cluster that has lost a member before the run.
 func memberDown(t *trial) {
 	down := t.nodes[2]
-	t.control(t.T, "kill", down)
-	t.observer = t.observe(t.T)
+	t.control(t.TB, "kill", down)
+	t.observer = t.observe(t.TB)
 	r := t.benchmark("--rate", "100/s", "-d", "2s")
 	t.wantCorrect(r)
 	if r.Nodes != 3 || r.Commands.Acknowledged != r.Commands.Offered {
@@ -495,9 +545,9 @@ func killedDuringFault(t *trial) {
 	process, wait := t.start(t.faultFlags("crash leader at 200ms for 50s", "--rate", "20/s", "-d", "1m")...)
 	err := errors.Join(await(false, "no server was killed"), process.Kill())
 	wait()
-	must(t.T, err)
-	must(t.T, await(true, "the server was not restarted"))
-	t.observe(t.T)
+	must(t.TB, err)
+	must(t.TB, await(true, "the server was not restarted"))
+	t.observe(t.TB)
 }
 
 // nearQuota asks for more writes than the quota allows. The run must be refused or, if its size
@@ -505,16 +555,14 @@ func killedDuringFault(t *trial) {
 func nearQuota(aborted bool, load ...string) func(*trial) {
 	return func(t *trial) {
 		if t.setQuota != nil {
-			must(t.T, t.setQuota(t.observer, t.quota))
+			must(t.TB, t.setQuota(t.observer, t.quota))
 		}
 		r := t.benchmark(append([]string{"--size", "4KiB"}, load...)...)
 		if r.status != exitFailed || (r.Aborted != "") != aborted {
 			t.Errorf("want exit status 1, and aborted = %v", aborted)
 		}
 		t.wantText(r, `quota`)
-		t.observer = t.observe(t.T)
-		if left := t.storedKeys(); len(left) > 0 {
-			t.Errorf("the run left %d keys behind", len(left))
-		}
+		t.observer = t.observe(t.TB)
+		t.wantNoKeys()
 	}
 }

@@ -22,6 +22,7 @@ import (
 type system struct {
 	name    string // the value of --system
 	program string // the server's executable
+	env     string // variable assignments for the program, in shell syntax
 	scheme  string // what precedes host:port in an endpoint
 	read    string // a value of --read
 	keys    bool   // whether it supports --keys
@@ -47,12 +48,21 @@ type node struct {
 // data returns the directory that holds the node's log and database.
 func (n node) data() string { return filepath.Join(n.dir, "data") }
 
+// settings are the parts of the servers' configuration that differ between cases.
+type settings struct {
+	quota int // in bytes; 0 leaves the server's default
+
+	// defaultTimers keeps the timers that the system ships with. Otherwise etcd and ZooKeeper get
+	// shorter ones, so that they replace a leader sooner.
+	defaultTimers bool
+}
+
 // A deployment is a cluster of three servers on loopback. Like an operator's cluster, it is
 // independent of consbench, and a shell script starts, stops and pauses its servers.
 type deployment struct {
 	*system
+	settings
 	dir   string
-	quota int // in bytes; 0 leaves the server's default
 	nodes []node
 
 	destroy func() error // kills the servers and removes dir
@@ -78,11 +88,11 @@ esac
 
 // deploy configures a cluster, which repair then starts. Its servers are killed by destroy, or when
 // the test process ends.
-func deploy(t *testing.T, s *system, quota int) *deployment {
+func deploy(t testing.TB, s *system, with settings) *deployment {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "consbench-conformance-")
 	must(t, err)
-	d := &deployment{system: s, dir: dir, quota: quota}
+	d := &deployment{system: s, dir: dir, settings: with}
 	for id := 1; id <= 3; id++ {
 		name := fmt.Sprint("n", id)
 		d.nodes = append(d.nodes, node{id, name, filepath.Join(d.dir, name), freeAddress(t), freeAddress(t), freeAddress(t)})
@@ -92,7 +102,7 @@ func deploy(t *testing.T, s *system, quota int) *deployment {
 		must(t, os.MkdirAll(n.data(), 0o700))
 		args, err := s.configure(d, n)
 		must(t, err)
-		serve := "exec " + s.program
+		serve := "exec env " + s.env + " " + s.program
 		for _, arg := range args {
 			serve += " " + servers.Quote(arg)
 		}
@@ -110,7 +120,7 @@ func deploy(t *testing.T, s *system, quota int) *deployment {
 }
 
 // edit changes the configuration file of each node. It takes effect when the node starts.
-func (d *deployment) edit(t *testing.T, change func(string) string) {
+func (d *deployment) edit(t testing.TB, change func(string) string) {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(d.dir, "n?", "*.c*")) // zoo.cfg or nats.conf
 	must(t, err)
@@ -125,7 +135,7 @@ func (d *deployment) edit(t *testing.T, change func(string) string) {
 	}
 }
 
-func must(t *testing.T, err error) {
+func must(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
@@ -137,7 +147,7 @@ var reserved sync.Map
 
 // freeAddress returns an unused loopback address. Its port is below the ephemeral range, so that
 // no outgoing connection takes it while the server is down, and below the ports of --start.
-func freeAddress(t *testing.T) string {
+func freeAddress(t testing.TB) string {
 	t.Helper()
 	for range 1000 {
 		address := fmt.Sprint("127.0.0.1:", 8200+rand.IntN(1800))
@@ -167,7 +177,7 @@ func (d *deployment) command(action string) string {
 }
 
 // control applies an action of controlScript to a node.
-func (d *deployment) control(t *testing.T, action string, n node) {
+func (d *deployment) control(t testing.TB, action string, n node) {
 	t.Helper()
 	if out, err := exec.Command("sh", filepath.Join(d.dir, "control"), action, n.name).CombinedOutput(); err != nil {
 		t.Fatalf("%s %s: %v\n%s", action, n.name, err, out)
@@ -190,7 +200,7 @@ func (d *deployment) faultTime() (time.Time, error) {
 }
 
 // repair starts and resumes all servers, and returns a new observer once they all serve requests.
-func (d *deployment) repair(t *testing.T) observer {
+func (d *deployment) repair(t testing.TB) observer {
 	t.Helper()
 	for _, n := range d.nodes {
 		d.control(t, "start", n)
@@ -201,7 +211,7 @@ func (d *deployment) repair(t *testing.T) observer {
 }
 
 // observe returns a new observer once all running servers serve requests.
-func (d *deployment) observe(t *testing.T) observer {
+func (d *deployment) observe(t testing.TB) observer {
 	t.Helper()
 	o, err := d.connect(d)
 	must(t, err)

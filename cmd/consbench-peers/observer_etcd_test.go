@@ -22,13 +22,17 @@ func configureEtcd(d *deployment, n node) ([]string, error) {
 	for _, peer := range d.nodes {
 		peers = append(peers, peer.name+"=http://"+peer.peer)
 	}
-	return []string{
+	args := []string{
 		"--name=" + n.name, "--data-dir=" + n.data(), "--log-level=warn", "--logger=zap",
 		"--listen-client-urls=http://" + n.client, "--advertise-client-urls=http://" + n.client,
 		"--listen-peer-urls=http://" + n.peer, "--initial-advertise-peer-urls=http://" + n.peer,
-		"--initial-cluster=" + strings.Join(peers, ","), "--heartbeat-interval=50", "--election-timeout=500",
+		"--initial-cluster=" + strings.Join(peers, ","),
 		fmt.Sprint("--quota-backend-bytes=", d.quota),
-	}, nil
+	}
+	if !d.defaultTimers {
+		args = append(args, "--heartbeat-interval=50", "--election-timeout=500")
+	}
+	return args, nil
 }
 
 // etcdObserver has one client for each node.

@@ -19,21 +19,28 @@ import (
 var zooKeeperSystem = &system{
 	name: "zookeeper", program: "zkServer.sh", read: "local",
 	failover: 4 * time.Second, configure: configureZooKeeper, connect: observeZooKeeper, setQuota: setZooKeeperQuota,
+
+	// This is the default heap of the Apache distribution. Debian's scripts set none.
+	env: "SERVER_JVMFLAGS='-Xmx1000m -XX:-HeapDumpOnOutOfMemoryError'",
 }
 
 func configureZooKeeper(d *deployment, n node) ([]string, error) {
 	port := func(address string) string { return address[strings.LastIndex(address, ":")+1:] }
+	tickTime, initLimit := 200, 50
+	if d.defaultTimers {
+		tickTime, initLimit = 2000, 10 // as in zoo_sample.cfg
+	}
 	text := fmt.Sprintf(`dataDir=%s
 clientPortAddress=127.0.0.1
 clientPort=%s
-tickTime=200
-initLimit=50
+tickTime=%d
+initLimit=%d
 syncLimit=5
 maxClientCnxns=0
 enforceQuota=true
 admin.enableServer=false
 4lw.commands.whitelist=srvr,mntr
-`, n.data(), port(n.client))
+`, n.data(), port(n.client), tickTime, initLimit)
 	for _, peer := range d.nodes {
 		text += fmt.Sprintf("server.%d=%s:%s\n", peer.id, peer.peer, port(peer.vote))
 	}
@@ -162,6 +169,10 @@ func (o zooKeeperObserver) count(context.Context) (func() (counts, error), error
 // keys returns the paths of the znodes below /consbench that have data.
 func (o zooKeeperObserver) keys(ctx context.Context) (keys []string, err error) {
 	const enough = 100 // each znode takes a round trip
+
+	if _, err := o[0].Sync("/"); err != nil { // the server may lag behind
+		return nil, err
+	}
 	for paths := []string{"/consbench"}; len(paths) > 0 && len(keys) < enough && ctx.Err() == nil; {
 		path := paths[len(paths)-1]
 		paths = paths[:len(paths)-1]

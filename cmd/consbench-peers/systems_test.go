@@ -38,7 +38,7 @@ var buildServers = sync.OnceValue(func() (err error) {
 
 // withServers puts the servers on PATH. It builds etcd and nats-server, unless TEST_SERVERS names a
 // directory that has them.
-func withServers(t *testing.T) {
+func withServers(t testing.TB) {
 	t.Helper()
 	dir := os.Getenv("TEST_SERVERS")
 	if dir == "" {
@@ -60,7 +60,7 @@ func withServers(t *testing.T) {
 
 // needProgram skips the test if a server is not installed. In CI and in the full conformance suite,
 // it fails the test instead.
-func needProgram(t *testing.T, program string) {
+func needProgram(t testing.TB, program string) {
 	t.Helper()
 	if _, err := exec.LookPath(program); err != nil {
 		stop := t.Skipf
