@@ -132,12 +132,14 @@ func mainJob(t *testing.T, program string, args ...string) {
 // plays has a program that was installed write a page. env is all that it knows of its surroundings.
 func plays(t *testing.T, program string, env ...string) {
 	t.Helper()
-	c := exec.Command(program, "play", "raft-election", "--html", "page.html")
-	c.Dir = t.TempDir()
-	c.Env = append(env, "HOME="+c.Dir)
-	out, err := c.CombinedOutput()
-	if info, missing := os.Stat(filepath.Join(c.Dir, "page.html")); err != nil || missing != nil || info.Size() < 1<<20 || info.Size() > 3e6 {
-		t.Errorf("no page of 1 to 3 MB: %v, %v\n%s", err, info, out)
+	for _, run := range []string{"raft-election", "--protocol=epaxos"} { // a small and a large precomputed run
+		c := exec.Command(program, "play", run, "--html", "page.html")
+		c.Dir = t.TempDir()
+		c.Env = append(env, "HOME="+c.Dir)
+		out, err := c.CombinedOutput()
+		if info, missing := os.Stat(filepath.Join(c.Dir, "page.html")); err != nil || missing != nil || info.Size() < 1<<20 || info.Size() > 3e6 {
+			t.Errorf("no page of 1 to 3 MB: %v, %v\n%s", err, info, out)
+		}
 	}
 }
 

@@ -15,10 +15,17 @@ function restoreModule(buffer) {
       if (b < 128) return value;
     }
   };
+  const previous = new Uint8Array(5); // the last return address
   while (at < to) {
     const kind = data[move(0)], form = kind >> 4, s = kind & 15;
     if (form === 2) move(0);
+    const start = at;
     for (let count = form === 3 ? 1 + number(s) : form && 1; count > 0; count--) number(s);
+    if (form !== 4 || at - start !== previous.length) continue;
+    for (let i = 0; i < previous.length; i++) {
+      const b = out[start + i];
+      out[start + i] = previous[i] = (b & 128) | ((b + previous[i]) & 127);
+    }
   }
   out.set(data.subarray(next[0], generalEnd), to);
   return out;

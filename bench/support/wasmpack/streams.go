@@ -32,7 +32,24 @@ const (
 	formSingle = 1 << 4 // one number
 	formMemory = 2 << 4 // an alignment of one byte, which stays with the opcode, and a number
 	formList   = 3 << 4 // a count, and one number more than the count
+	formDelta  = 4 << 4 // one number, which may be a return address
 )
+
+// returnAddress is an encoded constant that Go's code stores before each call. Nearly all constants of this
+// length are return addresses, and each is close to the previous one.
+type returnAddress [5]byte
+
+// subtractFrom replaces the low seven bits of each byte of next by their difference from a, and then sets
+// a to the original next. It ignores a number of another length.
+func (a *returnAddress) subtractFrom(next []byte) {
+	if len(next) != len(a) {
+		return
+	}
+	for i, b := range next {
+		next[i] = b&0x80 | (b-a[i])&0x7f
+		a[i] = b
+	}
+}
 
 // operands holds the form and the stream of the operands of each opcode, or 0 if there are none.
 var operands = func() (t [256]byte) {
@@ -50,7 +67,7 @@ var operands = func() (t [256]byte) {
 	t[0x0d] = formSingle | byte(labels)    // br_if
 	t[0x0e] = formList | byte(tables)      // br_table
 	t[0x10] = formSingle | byte(functions) // call
-	t[0x42] = formSingle | byte(constants) // i64.const
+	t[0x42] = formDelta | byte(constants)  // i64.const
 	return t
 }()
 
@@ -87,6 +104,7 @@ func separate(module []byte, from, to int) []byte {
 			}
 		}
 	}
+	var previous returnAddress
 	for len(code) > 0 {
 		kind := operands[move(general)]
 		s, count := stream(kind&0x0f), 1
@@ -98,8 +116,12 @@ func separate(module []byte, from, to int) []byte {
 		case formList:
 			count += number(s)
 		}
+		start := len(out[s])
 		for range count {
 			number(s)
+		}
+		if kind&0xf0 == formDelta {
+			previous.subtractFrom(out[s][start:])
 		}
 	}
 	out[general] = append(out[general], module[to:]...)
