@@ -13,8 +13,8 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// link matches a Markdown link to another file of the repository. Its group is the path.
-var link = regexp.MustCompile(`\]\(([^):#]+)[)#]`)
+// link matches a Markdown link or an HTML image that names a file of the repository. Its group is the path.
+var link = regexp.MustCompile(`(?:\]\(|<img [^>]*?src=")([^):#"]+)[)#"]`)
 
 // sourceFiles lists the files of the source tree. In a clone, it omits those that Git does not track.
 func sourceFiles(dir string) (names []string, err error) {

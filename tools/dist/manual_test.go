@@ -14,8 +14,8 @@ import (
 
 func TestReadManual(t *testing.T) {
 	dir := t.TempDir()
-	source := []file{{"docs/a.md", 0o644, []byte("[file](../a/linked.go#L1), [directory](../b), [self](#a), [web](https://example.com)")}}
-	for _, name := range strings.Fields("a/linked.go a/other.go b/b.go b/b_test.go docs/ci/job.yml examples/node.py") {
+	source := []file{{"docs/a.md", 0o644, []byte(`<img src="../a/a.png"> [file](../a/linked.go#L1), [directory](../b), [self](#a), [web](https://example.com)`)}}
+	for _, name := range strings.Fields("a/a.png a/linked.go a/other.go b/b.go b/b_test.go docs/ci/job.yml examples/node.py") {
 		source = append(source, file{name, 0o644, nil})
 	}
 	if err := writeFiles(dir, source); err != nil {
@@ -23,7 +23,7 @@ func TestReadManual(t *testing.T) {
 	}
 	files, err := readManual(dir)
 	got := lists.Map(files, func(f file) string { return f.name })
-	if want := strings.Fields("a/linked.go b/b.go docs/a.md docs/ci/job.yml examples/node.py"); err != nil || !slices.Equal(got, want) {
+	if want := strings.Fields("a/a.png a/linked.go b/b.go docs/a.md docs/ci/job.yml examples/node.py"); err != nil || !slices.Equal(got, want) {
 		t.Errorf("got %q, %v; want %q", got, err, want)
 	}
 	if err := os.Remove(filepath.Join(dir, "a/linked.go")); err != nil {
