@@ -194,7 +194,7 @@ figure16: ## reproduce Figure 16 of the Raft paper
 	$(GO) run ./cmd/consbench elections --figure16
 
 docs: pictures ## regenerate the output and pictures shown in the docs
-	$(GO) test -tags long -count=1 ./cmd/consbench -run 'TestLongDocs|TestIntegrationGuides' -update
+	$(GO) test -vet=off -tags long -count=1 ./cmd/consbench -run 'TestLongDocs|TestIntegrationGuides' -update
 
 pages: ## build the lessons as a static site in pages/
 	$(GO) run ./cmd/consbench explain --pages pages
