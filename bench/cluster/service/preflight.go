@@ -39,12 +39,13 @@ type Safety struct {
 
 // safety is the state of the checks before, during and after a run.
 type safety struct {
-	before  []smr.Member // the members before the run wrote anything; nil if the cluster never responded
-	touched bool         // the cluster may hold something that must be removed
-	passed  bool         // the preflight succeeded
-	hidden  []string     // see Cluster.findHidden
-	quota   quota
-	finals  finals
+	before   []smr.Member // the members before the run wrote anything; nil if the cluster never responded
+	touched  bool         // the cluster may hold something that must be removed
+	prepared bool         // the cluster accepted every request of the preflight, and holds the prepared prefix
+	passed   bool         // the preflight succeeded
+	hidden   []string     // see Cluster.findHidden
+	quota    quota
+	finals   finals
 }
 
 // Timeouts and intervals of the preflight.
@@ -62,7 +63,7 @@ const (
 func (c *Cluster) Preflight(ctx context.Context) error {
 	checks := []func(context.Context) error{c.checkMembers, c.checkQuota, c.checkPermissions}
 	if _, ok := c.opts.Service.(smr.Preparer); ok {
-		checks = append(checks, c.checkQuota) // what was prepared may have a limit of its own
+		checks = append(checks, c.checkPrepared)
 	}
 	for _, check := range checks {
 		if err := check(ctx); ctx.Err() != nil {
@@ -92,6 +93,12 @@ func (c *Cluster) Preflight(ctx context.Context) error {
 	c.running.Go(c.preload)
 	c.running.Go(c.watchWarmUp)
 	return nil
+}
+
+// checkPrepared checks the quota again, because the prepared prefix may have a limit of its own.
+func (c *Cluster) checkPrepared(ctx context.Context) error {
+	c.safety.prepared = true
+	return c.checkQuota(ctx)
 }
 
 // retry repeats one step of the preflight until it succeeds, the cluster refuses it, or its time is

@@ -235,7 +235,7 @@ func (c *Cluster) audit(s smr.Service, p *proof) {
 func (c *Cluster) clean(s smr.Service) error {
 	keys := c.written.count + uint64(len(c.safety.finals.keys))
 	limit := removeLimit + time.Duration(keys/removeRate+keys*uint64(c.opts.Clients.Size)/removeBytes)*time.Second
-	if !c.safety.passed {
+	if !c.safety.passed && !c.safety.prepared {
 		limit = requestLimit // there are at most two keys, and the user is waiting for the error
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
