@@ -479,7 +479,11 @@ func (t *trial) compareOutage(flags []string) error {
 	}
 	f := r.Faults[0]
 	ours := time.Duration(f.Unavailable)
-	theirs := longestGap(acknowledged, from, from.Add(time.Duration(r.Measured-f.At)))
+	to := from.Add(time.Duration(r.Measured - f.At))
+	if next := slices.IndexFunc(acknowledged, to.Before); next >= 0 && !f.UnavailableAtLeast {
+		to = acknowledged[next] // consbench follows an outage that outlasts the load to its end
+	}
+	theirs := longestGap(acknowledged, from, to)
 	t.Logf("unavailable: consbench reports %v, the observer saw %v", ours.Round(time.Millisecond), theirs.Round(time.Millisecond))
 	if (ours - theirs).Abs() > max(theirs/10, 100*time.Millisecond) {
 		return errors.New("the outages differ by more than 10% and 100 ms")
