@@ -115,6 +115,10 @@ type Memory struct {
 	// DropAfter is the longest time for which a leader keeps writes for a silent member. It is
 	// assumed to keep none for a member whose [Member.Err] wraps syscall.ECONNREFUSED.
 	DropAfter Time
+
+	// MaxReplayed is the most writes that a leader reads from its log into memory at once, for a
+	// member that returns after it was down or dropped. Each takes PerQueued.
+	MaxReplayed uint64
 }
 
 // Scanner is an optional interface for a [Service] that can read back values. Without it, only

@@ -32,7 +32,7 @@ func noBacklog(t *trial) {
 func smallBacklog(t *trial) {
 	r := t.benchmark(t.faultFlags(followerPause, overwrites("256B")...)...)
 	t.wantSurvival(r)
-	t.wantPaused()
+	t.wantFault()
 	t.wantCorrect(r)
 }
 
@@ -40,7 +40,14 @@ func smallBacklog(t *trial) {
 func largeBacklog(t *trial) {
 	r := t.benchmark(t.faultFlags(followerPause, overwrites("256KiB")...)...)
 	t.wantSurvival(r)
-	t.wantPaused()
+	t.wantFault()
+}
+
+// replayedBacklog restarts a follower that has missed large writes, which the leader must then send.
+func replayedBacklog(t *trial) {
+	r := t.benchmark(t.faultFlags("crash follower at 1s for 5s", overwrites("256KiB")...)...)
+	t.wantSurvival(r)
+	t.wantFault()
 }
 
 // unscheduledBacklog pauses a follower of ZooKeeper without telling consbench.
@@ -67,8 +74,8 @@ func certainBacklog(t *trial) {
 	t.wantRefused(r, `preflight: .* for the paused member`)
 }
 
-// wantPaused requires that the pause command has run.
-func (t *trial) wantPaused() {
+// wantFault requires that a fault command has run.
+func (t *trial) wantFault() {
 	t.Helper()
 	_, err := t.faultTime()
 	must(t.TB, err)

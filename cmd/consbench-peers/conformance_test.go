@@ -108,6 +108,7 @@ var heavyCases = []conformanceCase{
 	{name: "large values without a pause", only: isNot(etcdSystem), defaultTimers: true, run: noBacklog},
 	{name: "large values with a paused follower", short: "zookeeper", defaultTimers: true, run: largeBacklog},
 	{name: "large values with an unscheduled pause", only: is(zooKeeperSystem), defaultTimers: true, run: unscheduledBacklog},
+	{name: "large values with a restarted follower", only: is(zooKeeperSystem), defaultTimers: true, run: replayedBacklog},
 
 	// etcd keeps every revision, so a fast machine would fill its default quota of 2 GiB.
 	{name: "large values without a pause", only: is(etcdSystem), quota: 32 << 30, defaultTimers: true, run: noBacklog},

@@ -22,7 +22,9 @@ const catchUpLimit = smr.Time(20 * time.Second)
 type backlog struct {
 	written   atomic.Uint64 // the clients' writes that have ended
 	confirmed atomic.Uint64 // how many of them no member needs any more
+	received  atomic.Uint64 // how many of them every member has, including those that are down
 	dropAfter atomic.Int64  // see [smr.Memory]
+	replays   atomic.Bool   // see MaxReplayed in [smr.Memory]
 
 	mu      sync.Mutex
 	members [smr.MaxNodes]progress
@@ -31,6 +33,8 @@ type backlog struct {
 
 // progress is what is known about the writes that one member has.
 type progress struct {
+	seen      bool     // it has been healthy during the run
+	received  uint64   // the number of writes that it has
 	connected bool     // the leader may be keeping writes for it
 	confirmed uint64   // the number of writes that the leader no longer keeps for it
 	since     smr.Time // when it last made progress or lacked nothing
@@ -40,6 +44,12 @@ type progress struct {
 func (b *backlog) length() uint64 {
 	confirmed := b.confirmed.Load() // first, so that it cannot exceed written
 	return b.written.Load() - confirmed
+}
+
+// missed returns the number of writes that some member lacks, even if the leader has dropped it.
+func (b *backlog) missed() uint64 {
+	received := b.received.Load() // first, so that it cannot exceed written
+	return b.written.Load() - received
 }
 
 // laggard describes the member that is furthest behind.
@@ -81,10 +91,29 @@ func (b *backlog) observe(members []member, asked smr.Time, written uint64) {
 		most = max(most, p.confirmed)
 	}
 	b.confirmed.Store(max(b.confirmed.Load(), least))
+	received, absent := b.leastReceived(members, asked, written)
+	b.received.Store(max(b.received.Load(), received))
+	if b.replays.Load() && received < least {
+		least, slowest = received, absent
+	}
 	b.slowest = ""
 	if least < min(most, written) {
 		b.slowest = members[slowest].describe(smr.NodeID(slowest + 1))
 	}
+}
+
+// leastReceived returns the fewest writes that a member has, and the index of that member. It ignores
+// members that cannot be observed. The caller holds b.mu.
+func (b *backlog) leastReceived(members []member, asked smr.Time, written uint64) (least uint64, index int) {
+	least = written
+	for i, m := range members {
+		p := &b.members[i]
+		observed := p.seen && asked-m.asked <= catchUpLimit
+		if observed && p.received < least {
+			least, index = p.received, i
+		}
+	}
+	return least, index
 }
 
 // update takes in a member's status. newest is the highest index that any member has applied.
@@ -104,7 +133,8 @@ func (p *progress) update(m member, newest, written uint64, dropAfter smr.Time) 
 		if m.Applied != 0 {
 			lag = max(lag, newest-m.Applied)
 		}
-		confirmed = max(confirmed, written-min(written, lag))
+		p.seen, p.received = true, max(p.received, written-min(written, lag))
+		confirmed = max(confirmed, p.received)
 	}
 	if confirmed > p.confirmed || confirmed >= written {
 		p.confirmed, p.since = confirmed, m.asked

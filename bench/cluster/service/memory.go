@@ -18,7 +18,8 @@ func (q *quota) beginWrite() bool {
 	if m.Limit == 0 {
 		return true
 	}
-	pending, behind := min(uint64(q.pending.Add(1)), m.MaxPending), q.backlog.length()
+	pending := min(uint64(q.pending.Add(1)), m.MaxPending)
+	behind := max(q.backlog.length(), min(q.backlog.missed(), m.MaxReplayed))
 	stored := m.Base + q.sent.Load()/q.space.PerWrite*m.PerStored
 	queued := behind * m.PerQueued
 	used := stored + pending*m.PerPending + queued

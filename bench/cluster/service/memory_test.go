@@ -88,6 +88,26 @@ func TestMemoryWithoutStatus(t *testing.T) {
 	}
 }
 
+// TestReplayedWrites checks that the writes that a crashed member misses count up to MaxReplayed.
+func TestReplayedWrites(t *testing.T) {
+	for replayed, wantStop := range map[uint64]bool{0: false, 40: false, 60: true} {
+		var stopped error
+		q := quota{space: smallMemory, abort: func(err error) { stopped = err }}
+		q.space.Memory.MaxReplayed = replayed
+		q.backlog.replays.Store(replayed > 0)
+		members := newMembership(OnePerEndpoint([]string{"a", "b"}))
+		for i, status := range []smr.Member{{}, {Err: syscall.ECONNREFUSED}} {
+			now := smr.Time(i + 1)
+			members.fromEndpoints([]smr.Member{{}, status}, now, now)
+			q.backlog.observe(members.list(), now, q.backlog.written.Add(100))
+		}
+		q.beginWrite()
+		if (stopped != nil) != wantStop || wantStop && !strings.Contains(stopped.Error(), "60 writes that n2") {
+			t.Errorf("with MaxReplayed %d, got %v", replayed, stopped)
+		}
+	}
+}
+
 // TestCheckPause checks that the preflight refuses only a pause that is certain to stop the load.
 func TestCheckPause(t *testing.T) {
 	for _, want := range []struct {

@@ -207,6 +207,7 @@ func (c *Cluster) checkQuota(ctx context.Context) error {
 	space.PerProbe = min(cmp.Or(space.PerProbe, space.PerWrite), space.PerWrite)
 	q.space, q.abort = space, c.opts.Safety.Abort
 	q.base.Store(space.Used)
+	q.backlog.replays.Store(space.Memory.MaxReplayed > 0)
 	q.backlog.dropAfter.Store(int64(space.Memory.DropAfter))
 	writes := max(c.plannedWrites(), c.leastWrites())
 	probes := c.probeWrites()

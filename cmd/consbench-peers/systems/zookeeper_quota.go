@@ -24,6 +24,8 @@ import (
 //   - LearnerHandler.queuedPackets holds each proposal that the leader has not yet sent to a follower.
 //     The followers share one copy. The queue has no size limit, and is cleared when the connection
 //     closes: after syncLimit ticks of silence, or initLimit ticks while the follower catches up.
+//   - LearnerHandler.syncFollower fills that queue from the log on disk when a follower returns. Its size
+//     limit ignores the first log file, because FileTxnIterator.getStorageSize counts only unopened files.
 //   - A follower holds one copy of each write that it has not applied, also without a size limit, in
 //     FollowerZooKeeperServer.pendingTxns or Learner.syncWithLeader.
 //   - ResponseCache holds the last 400 znodes that were read. It is not counted, because it fits into
@@ -32,6 +34,7 @@ const (
 	zkAssumedHeap   = 512 << 20 // for the stored data: about half of the default heap
 	zkZnodeOverhead = 512       // an upper estimate of the heap that a znode takes without its data
 	zkRecentWrites  = 500       // ZKDatabase.DEFAULT_COMMIT_LOG_COUNT
+	zkLogWrites     = 100_000   // the most writes in one log file, with the default snapCount
 	zkRecentCopies  = 2         // of each recent write, in addition to the transaction
 	zkHeapRegion    = 1 << 20   // G1 divides a heap of up to 2 GiB into regions of this size
 
@@ -125,7 +128,7 @@ func zkMemory(data smr.Space, valueSize int, dropAfter smr.Time) smr.Memory {
 	allCopies := (1 + zkRecentCopies) * size
 	m := smr.Memory{
 		Limit: 2 * data.Quota, Basis: "a heap of twice the storage limit",
-		Base: data.Used - data.Reserved, PerStored: allCopies, PerQueued: size, DropAfter: dropAfter,
+		Base: data.Used - data.Reserved, PerStored: allCopies, PerQueued: size, DropAfter: dropAfter, MaxReplayed: zkLogWrites,
 	}
 	if data.InPlace { // otherwise each write is charged for all its copies when it is sent
 		m.Base += zkRecentWrites * allCopies
