@@ -148,6 +148,10 @@ func learner(t *trial) {
 		_, err := o[0].MemberAddAsLearner(ctx, []string{"http://" + n.peer})
 		return err
 	}))
+	// The learner exits if the voter that it asks has not applied the change yet.
+	for voter := range 2 {
+		must(t.TB, eventually(t.Context(), func(ctx context.Context) error { return o.write(ctx, voter) }))
+	}
 	file := filepath.Join(n.dir, "serve")
 	serve, err := os.ReadFile(file)
 	must(t.TB, err)

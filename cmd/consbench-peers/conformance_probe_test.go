@@ -62,6 +62,12 @@ func probesAtLowRate(t *trial) {
 func probesInMix(t *trial) {
 	const keys, seconds = 10, 2
 	r, servers := t.countedRun("--mix", "ycsb-b", "--keys", "10", "--size", "2KiB", "--rate", "200/s", "-d", "2s")
+	if t.system == zooKeeperSystem {
+		// It counts bytes, including the paths of 256 buckets. The preflight and the run each create
+		// and delete them.
+		const bucketBytes = 4 * 256 * len("/consbench/0123456789/ff")
+		servers.writes -= float64(bucketBytes) / countedSize
+	}
 	if r.Probes.Count > seconds || servers.writes > float64(r.Writes.Offered+keys+seconds+checkWrites) {
 		t.Errorf("want %d writes, the preload, and at most one probe per second", r.Writes.Offered)
 	}

@@ -88,7 +88,7 @@ var conformanceCases = []conformanceCase{
 	{name: "observer", only: is(zooKeeperSystem), edit: withObserver, run: nonVoter},
 	{name: "limited batches", only: is(natsSystem), edit: withBatchLimit, run: readBack},
 	{name: "no consumers", only: is(natsSystem), edit: withoutConsumers, run: readBack},
-	{name: "no server returns", only: is(etcdSystem), run: noneReturns},
+	{name: "no server returns", only: is(etcdSystem), dirty: true, run: noneReturns},
 	{name: "member down", run: memberDown},
 	{name: "server never returns", run: neverReturns},
 	{name: "consbench killed during a fault", dirty: true, run: killedDuringFault},
