@@ -148,7 +148,7 @@ func learner(t *trial) {
 		_, err := o[0].MemberAddAsLearner(ctx, []string{"http://" + n.peer})
 		return err
 	}))
-	// The learner exits if the voter that it asks has not applied the change yet.
+	// Both voters must have applied the change before the learner asks one for the members.
 	for voter := range 2 {
 		must(t.TB, eventually(t.Context(), func(ctx context.Context) error { return o.write(ctx, voter) }))
 	}
@@ -157,10 +157,10 @@ func learner(t *trial) {
 	must(t.TB, err)
 	must(t.TB, os.WriteFile(file, []byte(strings.TrimSpace(string(serve))+" --initial-cluster-state=existing\n"), 0o600))
 	t.control(t.TB, "start", n)
-	must(t.TB, eventually(t.Context(), func(ctx context.Context) error {
+	n.await(t.TB, func(ctx context.Context) error {
 		_, err := o[2].Status(ctx, o[2].Endpoints()[0])
 		return err
-	}))
+	})
 	nonVoter(t)
 	t.wantRefused(t.benchmark("-d", "1s", "--fault", "transfer to node 3 at 200ms"), `node 3 \(n3\) cannot vote`)
 	r := t.benchmark("--rate", "20/s", "-d", "2s", "--fault", "transfer to follower at 100ms every 300ms")

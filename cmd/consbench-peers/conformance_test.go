@@ -37,6 +37,7 @@ type conformanceCase struct {
 	only  func(*system) bool // nil if the case applies to all systems
 	quota int                // if set, the case gets a cluster of its own with this quota in bytes
 	dirty bool               // the case leaves data behind, so the next one needs a new cluster
+	fresh bool               // the case gets a cluster of its own
 	run   func(*trial)
 
 	defaultTimers bool // see settings
@@ -84,7 +85,7 @@ var conformanceCases = []conformanceCase{
 	{name: "default heap", short: "zookeeper", only: is(zooKeeperSystem), run: defaultHeap},
 	{name: "pages of large values", only: is(etcdSystem), run: largePages},
 	{name: "root znode", only: is(zooKeeperSystem), run: rootZnode},
-	{name: "learner", only: is(etcdSystem), dirty: true, run: learner},
+	{name: "learner", only: is(etcdSystem), fresh: true, run: learner},
 	{name: "observer", only: is(zooKeeperSystem), edit: withObserver, run: nonVoter},
 	{name: "limited batches", only: is(natsSystem), edit: withBatchLimit, run: readBack},
 	{name: "no consumers", only: is(natsSystem), edit: withoutConsumers, run: readBack},
@@ -154,7 +155,7 @@ func runCases(t *testing.T, s *system, cases []conformanceCase) {
 			continue
 		}
 		t.Run(c.name, func(t *testing.T) {
-			ownCluster := c.quota > 0 || c.edit != nil
+			ownCluster := c.fresh || c.quota > 0 || c.edit != nil
 			if ownCluster || d != nil && d.defaultTimers != c.defaultTimers {
 				discard()
 			}

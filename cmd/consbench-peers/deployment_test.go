@@ -220,12 +220,18 @@ func (d *deployment) observe(t testing.TB) observer {
 		if !n.running() {
 			continue
 		}
-		if err := eventually(t.Context(), func(ctx context.Context) error { return o.ready(ctx, i) }); err != nil {
-			log, _ := os.ReadFile(filepath.Join(n.dir, "log")) // it only adds detail
-			t.Fatalf("%s does not serve requests: %v; its log ends with:\n%s", n.name, err, log[max(0, len(log)-2000):])
-		}
+		n.await(t, func(ctx context.Context) error { return o.ready(ctx, i) })
 	}
 	return o
+}
+
+// await waits until a request to the node succeeds. If none does, it shows the end of the node's log.
+func (n node) await(t testing.TB, request func(context.Context) error) {
+	t.Helper()
+	if err := eventually(t.Context(), request); err != nil {
+		log, _ := os.ReadFile(filepath.Join(n.dir, "log")) // it only adds detail
+		t.Fatalf("%s does not serve requests: %v; its log ends with:\n%s", n.name, err, log[max(0, len(log)-2000):])
+	}
 }
 
 // eventually calls try until it succeeds, for at most a minute.
