@@ -80,13 +80,18 @@ func TestStorageFlags(t *testing.T) {
 	}
 }
 
-// TestStoppedIsNoLivelock: while every replica is down, for its device is full, nobody
-// could lead.
-func TestStoppedIsNoLivelock(t *testing.T) {
-	c := onDisk("raft")
-	c.Duration, c.Faults = 6*time.Second, []string{"disk full all at 500ms for 5s"}
-	c.Clients = 4
-	if r := run(t, c); len(r.Livelocks) > 0 {
-		t.Errorf("%+v", r.Livelocks)
+// TestMissingQuorumIsNoLivelock checks outages in which no protocol could elect a leader.
+func TestMissingQuorumIsNoLivelock(t *testing.T) {
+	for _, faults := range []string{
+		"disk full all at 500ms for 5s",
+		"loss 100% all at 500ms for 5s",
+		"disk lose node 2 at 200ms; crash node 1 at 500ms for 5s",
+	} {
+		c := onDisk("raft")
+		c.Duration, c.Faults = 6*time.Second, []string{faults}
+		c.Clients = 4
+		if r := run(t, c); len(r.Livelocks) > 0 {
+			t.Errorf("%s: %+v", faults, r.Livelocks)
+		}
 	}
 }

@@ -107,7 +107,10 @@ func (r *Run) hub(gap measure.Gap, writing bool) smr.NodeID {
 			for _, id := range s.Effect.Nodes {
 				down[id] = true
 			}
-		case fault.Isolate, fault.Partition, fault.Cut:
+		case fault.Isolate, fault.Partition, fault.Cut, fault.Loss:
+			if verb == fault.Loss && s.Action.Fault.Amount.Probability() < 1 {
+				continue
+			}
 			for _, l := range s.Effect.Links {
 				cut[l] = true
 			}
@@ -116,6 +119,11 @@ func (r *Run) hub(gap measure.Gap, writing bool) smr.NodeID {
 	for _, s := range r.Outcome.Stops {
 		if s.At <= r.From+at && !r.restarted(s, r.From+at) {
 			down[s.Node] = true
+		}
+	}
+	for _, back := range r.Outcome.Restarts {
+		if back.Lost && back.At <= r.From+at { // A replica that has lost its log no longer votes.
+			down[back.Node] = true
 		}
 	}
 	voters := measure.VotersAt(r.memberships(), r.From+at)
