@@ -359,14 +359,14 @@ var RunSettings = slices.Concat(Settings{execSetting, maelstromSetting}, service
 	{
 		Name: "election-timeout", Group: "Timers", Key: "timers.election-timeout",
 		Help:    "range from which election timeouts are drawn at random",
-		Example: "150ms-300ms", Default: "150ms-300ms", DefaultHelp: "150ms-300ms; with --topology, 4 to 8 times the longest round trip",
+		Example: "150ms-300ms", Default: "150ms-300ms", DefaultHelp: "150ms-300ms; with --topology, 4 to 8 times the default heartbeat",
 		Field:  func(c *Config) any { return &workload.Range{Min: &c.ElectionMin, Max: &c.ElectionMax} },
 		Derive: defaultElectionTimeout,
 	},
 	{
 		Name: "heartbeat", Group: "Timers", Key: "timers.heartbeat",
 		Help:    "interval between the leader's heartbeats",
-		Example: "50ms", Default: "50ms", DefaultHelp: "50ms; with --topology, the longest round trip",
+		Example: "50ms", Default: "50ms", DefaultHelp: "50ms; with --topology, the longest round trip, rounded up to a multiple of 50ms",
 		Field:  func(c *Config) any { return &c.Heartbeat },
 		Derive: defaultHeartbeat,
 	},

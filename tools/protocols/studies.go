@@ -149,7 +149,7 @@ func faults(l *lab) *study {
 		method: "A crash stops the replica of a region for the rest of the run, and the clients in that region keep sending. " +
 			"In Mencius and EPaxos, they [wait before they move](../docs/faults.md#clients-in-a-failover) to another replica, " +
 			"whereas a new leader announces itself to the clients of Raft and Multi-Paxos. " +
-			"These waits depend on our clients and on the election timeout, which is 4 to 8 times the longest round trip. They are not lower bounds for the protocols. " +
+			"These waits depend on our clients and on the election timeout, which is 4 to 8 times the longest round trip after rounding that up to a multiple of 50 ms. They are not lower bounds for the protocols. " +
 			"The longest wait does not show how many clients are affected, so the tables by region follow it. Their means depend on the length of the run.\n\n" +
 			"A slow replica has 100 ms added to every message to or from its peers, from the start of the measurement.",
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// impact derives what the clients saw of the operations of a run. The section "What is measured" of
+// impact derives what the clients saw of the operations of a run. The section "Operations" of
 // docs/metrics.md defines the figures. All times are relative to the start of the measured period.
 type impact struct {
 	run       *result.Run
