@@ -227,6 +227,9 @@ func (d *Disk) advance(now smr.Time) {
 			again = d.stream.advance(now) || again
 		}
 	}
+	if d.err != nil && d.next != 0 && d.dev.virtual() {
+		d.settleLog(now) // A sync may still complete after another lane has failed, and its data survives a crash.
+	}
 }
 
 // kick submits the current batch if the device is idle.
