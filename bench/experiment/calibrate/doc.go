@@ -14,15 +14,12 @@
 // separate terms that have the same proportion in all runs. Such terms get large standard errors,
 // but predictions depend only on their sum.
 //
-// A prediction is a simulated run of the same configuration on one CPU. On the validation runs,
-// the typical throughput error was 9-15% over TCP and 13-21% in process, and the worst was 29%
-// (six calibrations of raft, with about 15 other busy programs on the machine). The model does not
-// cover:
+// A prediction is a simulated run of the same configuration on one CPU. results/accuracy.md has the
+// measured errors. The model does not cover:
 //
 //   - Caches. A byte costs less in a 64 KB burst than in a 1 MB burst, but the model has one cost
 //     per byte. This causes most of the remaining error.
-//   - Multiple CPUs, which contend for cache lines and spin before they sleep. Two CPUs used from
-//     6% less to 22% more CPU time per command than one.
+//   - Multiple CPUs, which contend for cache lines and spin before they sleep.
 //   - Idle CPUs. At low load, each message also waits for a thread to wake up. Use --delay to
 //     model this.
 //   - The first touch of a memory page, which costs as much as the work done in it. A live run is
