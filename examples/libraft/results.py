@@ -47,7 +47,8 @@ def load_rows() -> Iterator[str]:
 version = subprocess.check_output(["dpkg-query", "-W", "-f=${Version}", "libraft-dev"], text=True)
 if not version.startswith("0.15.0-"):
     raise SystemExit(f"results.txt explains the results of libraft 0.15.0; revise it for {version}")
+commit = subprocess.check_output(["git", "rev-parse", "--short", "HEAD"], text=True).strip()
 page = pathlib.Path(__file__).with_suffix(".txt").read_text().format(
-    version=version, elections=ELECTIONS, run=RUN,
+    version=version, commit=commit, elections=ELECTIONS, run=RUN,
     failovers="\n".join(failover_rows()), loads="\n".join(load_rows()))
 pathlib.Path("results/libraft.md").write_text(page)
