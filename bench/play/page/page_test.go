@@ -47,10 +47,12 @@ func TestPolicy(t *testing.T) {
 			t.Errorf("no %q in the policy %s", want, policy)
 		}
 	}
-	if size := len(style) + len(script) + len(part(t, text, `id="worker">(.*?)</script>`)); size > 60_000 {
+	worker := part(t, text, `id="worker">(.*?)</script>`)
+	markup := strings.NewReplacer(script, "", worker, "").Replace(text)
+	if size := len(style) + len(script) + len(worker); size > 60_000 {
 		t.Errorf("%d bytes of script and style", size)
 	}
-	if bad := regexp.MustCompile(`<[^>]*\s(style|on[a-z]+)=`).FindString(strings.ReplaceAll(text, script, "")); bad != "" {
+	if bad := regexp.MustCompile(`<[^>]*\s(style|on[a-z]+)=`).FindString(markup); bad != "" {
 		t.Errorf("the policy forbids what stands in %s", bad)
 	}
 }
