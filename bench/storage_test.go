@@ -85,6 +85,7 @@ func TestMissingQuorumIsNoLivelock(t *testing.T) {
 	for _, faults := range []string{
 		"disk full all at 500ms for 5s",
 		"loss 100% all at 500ms for 5s",
+		"disk lose node 2 at 200ms for 100ms; crash node 1 at 500ms for 5s",
 		"disk lose node 2 at 200ms; crash node 1 at 500ms for 5s",
 	} {
 		c := onDisk("raft")

@@ -100,7 +100,7 @@ func (r *Run) hub(gap measure.Gap, writing bool) smr.NodeID {
 			continue
 		}
 		switch verb := s.Action.Fault.Verb; verb {
-		case fault.Crash, fault.Pause, fault.DiskStall:
+		case fault.Crash, fault.Pause, fault.DiskStall, fault.DiskLose:
 			if verb == fault.DiskStall && !writing {
 				continue
 			}
