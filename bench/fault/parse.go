@@ -336,6 +336,9 @@ func (p *parser) regionName(example string, before []string) (string, error) {
 	for p.atName(before) {
 		name += "-" + p.next().text // West Europe is West-Europe
 	}
+	if strings.Contains(name, "->") { // Joining the words has formed an arrow.
+		return "", p.errorAt(t, `no word in the name of a region may begin with ">"; write a link as node 1 -> node 2`)
+	}
 	return name, nil
 }
 
