@@ -16,13 +16,15 @@ type pageCache struct {
 	changes []dirChange // since that sync, in order
 	spare   []*inode    // removed segments, whose files are reused
 	buffer  []byte      // an unused inode.replaced
+	slow    bool        // the Slow fault is active
 
 	// intercept, if not nil, is called before each operation that changes something. An error
 	// cancels the operation.
 	intercept func(opKind) error
 }
 
-// maxReplaced is the size of the largest buffer that a pageCache keeps for reuse, in bytes.
+// maxReplaced is the size of the largest buffer that a pageCache keeps for reuse, in bytes. It does not
+// apply to a slow device, where most syncs cover more than that.
 const maxReplaced = 256 << 10
 
 // inode is a file, under whichever name.
@@ -151,7 +153,7 @@ func (c *pageCache) sync(f fileID) error {
 	if err != nil {
 		return err
 	}
-	if size := cap(file.replaced); size > cap(c.buffer) && size <= maxReplaced {
+	if size := cap(file.replaced); size > cap(c.buffer) && (size <= maxReplaced || c.slow) {
 		c.buffer = file.replaced[:0]
 	}
 	file.sync()
