@@ -243,10 +243,12 @@ const refusedLimit = 10 * smr.Time(time.Second)
 func (r *runner) elect(ctx context.Context) error {
 	begin := r.patient.at(r.clients.Now())
 	waited := func() smr.Time { return r.patient.at(r.clients.Now()) - begin }
+	ready := false // A live cluster can change between two calls, so the answer that ends the wait counts.
 	_, err := r.await(ctx, Electing, max(electLimit, 4*smr.Time(r.cfg.ElectionMax)), func() bool {
-		return r.ready() || waited() > refusedLimit && r.shortage.refused() != ""
+		ready = r.ready()
+		return ready || waited() > refusedLimit && r.shortage.refused() != ""
 	})
-	if err == nil && !r.ready() {
+	if err == nil && !ready {
 		return r.noLeader(waited())
 	}
 	return err

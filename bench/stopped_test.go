@@ -35,6 +35,26 @@ func TestStoppedReplicaEndsTheWait(t *testing.T) {
 	}
 }
 
+// brieflyReady is a system that is ready only when it is first asked.
+type brieflyReady struct {
+	cluster.System
+	calls int
+}
+
+func (*brieflyReady) Replicas() []cluster.ReplicaStatus { return nil }
+
+func (s *brieflyReady) Ready() bool {
+	s.calls++
+	return s.calls == 1
+}
+
+func TestBriefReadinessIsNotAStall(t *testing.T) {
+	r := &runner{cfg: plan{new(Config)}, system: new(brieflyReady), clients: cluster.Idle(), report: reporter{progress: func(Update) {}}}
+	if err := r.elect(t.Context()); err != nil {
+		t.Error(err)
+	}
+}
+
 // TestStuck: nobody waits for a cluster that cannot come to rest, unless a fault that is over
 // is to be followed by a restart.
 func TestStuck(t *testing.T) {
