@@ -32,15 +32,16 @@ type endpoint struct {
 	// unreadable is like failing, for Gets that need no quorum. Any success clears it.
 	unreadable atomic.Bool
 
-	mu        sync.Mutex
-	available *measure.Availability
-	served    smr.Time // when a client's attempt last succeeded
-	open      int      // requests in flight
-	seen      evidence
-	counts    result.Endpoint // only the counts are filled in
-	lastError error
-	abandoned []abandoned // only for a system with a retry window
-	overdue   []uint64    // see Cluster.overdue
+	mu         sync.Mutex
+	available  *measure.Availability
+	served     smr.Time // when a client's attempt last succeeded
+	open       int      // requests in flight
+	seen       evidence
+	counts     result.Endpoint // only the counts are filled in
+	lastError  error
+	unanswered bool        // a request has ended with an unknown outcome
+	abandoned  []abandoned // only for a system with a retry window
+	overdue    []uint64    // see Cluster.overdue
 }
 
 // connection is a client of one endpoint. It counts the operations that are sent through it.
@@ -235,6 +236,9 @@ func (c *Cluster) count(e *endpoint, began, now smr.Time, likeProbe bool, err er
 			e.available.Acknowledged(now - period.From())
 		}
 		e.available.Asking(max(now-period.From(), 0), e.open > 0) // after an error, the wait continues
+	}
+	if err != nil && !errors.Is(err, smr.ErrNotApplied) {
+		e.unanswered = true
 	}
 	if likeProbe {
 		e.seen.open--

@@ -283,6 +283,7 @@ func (c *Cluster) conclude(o *cluster.Outcome) *proof {
 	if c.safety.passed {
 		p = c.prove(s)
 		c.audit(s, p)
+		o.Warn(result.WarnExternalCluster, c.flush()...)
 	}
 	if c.safety.touched {
 		if err := c.clean(s); err != nil {

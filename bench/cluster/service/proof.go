@@ -72,11 +72,8 @@ func (w *writes) acknowledged() uint64 {
 
 // Timeouts for the work after a run, in case the cluster no longer responds.
 const (
-	listLimit   = 30 * time.Second // between two keys; allows three rounds of a NATS election
-	auditLimit  = 10 * time.Second
-	removeLimit = 15 * time.Second // plus one second for every removeRate keys and for every removeBytes
-	removeRate  = 1000
-	removeBytes = 16 << 20
+	listLimit  = 30 * time.Second // between two keys; allows three rounds of a NATS election
+	auditLimit = 10 * time.Second
 )
 
 // lister is [smr.Service.List] or [smr.Scanner.Scan].
@@ -227,31 +224,5 @@ func (c *Cluster) audit(s smr.Service, p *proof) {
 	}
 	if err != nil {
 		p.Digests, p.Unseen = nil, fmt.Sprintf("the servers could not be compared: %v", err)
-	}
-}
-
-// clean removes all keys of the run. It repeats until none are left, because an abandoned write may
-// still arrive.
-func (c *Cluster) clean(s smr.Service) error {
-	keys := c.written.count + uint64(len(c.safety.finals.keys))
-	limit := removeLimit + time.Duration(keys/removeRate+keys*uint64(c.opts.Clients.Size)/removeBytes)*time.Second
-	if !c.safety.passed && !c.safety.prepared {
-		limit = requestLimit // there are at most two keys, and the user is waiting for the error
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), limit)
-	defer cancel()
-	for {
-		if err := s.Remove(ctx, c.opts.Prefix); err != nil {
-			return err
-		}
-		left := 0
-		switch err := s.List(ctx, c.opts.Prefix, func(smr.Item) { left++ }); {
-		case errors.Is(err, smr.ErrGone):
-			return nil
-		case err != nil || left == 0:
-			return err
-		case ctx.Err() != nil:
-			return fmt.Errorf("%d keys are left after %v", left, limit)
-		}
 	}
 }
