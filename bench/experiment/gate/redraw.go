@@ -21,6 +21,8 @@ const (
 	// nine runs and still count as seed variation. For normally distributed values, 1 in 1,000
 	// lies further out.
 	maxDeviations = 5.3
+	// maxMargin is the factor by which the baseline may lie outside the range of those runs.
+	maxMargin = 1.25
 	// maxRedrawn limits the runs that one gate repeats with other seeds. Repeating that many takes
 	// about as long as one pass of the standard suite.
 	maxRedrawn = 12
@@ -139,11 +141,13 @@ func Redraw(
 // values with different seeds.
 //
 // A metric that depends on a single failover varies so widely that almost any baseline lies within
-// maxDeviations. A change by a factor of two or more therefore needs a seed that reaches the baseline.
+// maxDeviations. The baseline must therefore also be close to a value that some seed reaches.
 func explainedBySeeds(old, now float64, seeds []float64) bool {
-	large := now >= 2*old || old >= 2*now
-	outsideRange := old < slices.Min(seeds) || old > slices.Max(seeds)
-	if large && outsideRange {
+	margin := maxMargin
+	if now >= 2*old || old >= 2*now {
+		margin = 1 // A change this large needs a seed that reaches the baseline.
+	}
+	if old*margin < slices.Min(seeds) || old > slices.Max(seeds)*margin {
 		return false
 	}
 	mean := stat.Mean(seeds)

@@ -18,6 +18,7 @@ func TestExplainedBySeeds(t *testing.T) {
 		want  bool
 	}{
 		"tripled timeouts": {204, []float64{608, 480, 530, 1190, 700, 465, 820, 555, 610}, false},
+		"doubled timeouts": {204, []float64{404, 320, 353, 793, 467, 310, 547, 370, 407}, false},
 		"other timeouts":   {154, []float64{203, 160, 177, 397, 233, 155, 273, 185, 203}, true},
 		"a split vote":     {180, []float64{397, 160, 177, 203, 233, 155, 273, 185, 203}, true},
 	} {
