@@ -198,7 +198,7 @@ gate reports such a failure, it confirms it with a second, independent set of
 pairs (see --pairs). If you give a SCENARIO, both builds run that scenario on
 the network that it specifies. Simulated runs must also meet the scenario's
 expectations. If the working tree differs from the revision only in comments,
-the gate passes without running any benchmark.
+the gate checks only these expectations and absolute limits.
 
 --exec checks your own program, in any language, and needs no Go. With --against,
 the command starts in each checkout, after --build. The runs are live unless you

@@ -300,5 +300,8 @@ func unknownSide(arg string, protocols []smr.Protocol) error {
 	if strings.HasSuffix(arg, ".json") || strings.ContainsRune(arg, os.PathSeparator) {
 		return fmt.Errorf("%s: no such file", arg)
 	}
-	return fmt.Errorf("%q is not a protocol (%s), a scenario or a file%s", name, strings.Join(names, ", "), suggest.Hint(name, append(names, scenario.Names()...)))
+	if first, _, isList := strings.Cut(name, ","); isList && slices.Contains(names, first) {
+		return fmt.Errorf("%q is a list; separate the protocols with spaces instead of commas", name)
+	}
+	return fmt.Errorf("%q is not a protocol (%s), a scenario or a file%s", name, strings.Join(names, ", "), config.ProtocolHint(name, append(names, scenario.Names()...)))
 }

@@ -3,6 +3,7 @@ package config
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -79,7 +80,7 @@ func (c *Config) validateProtocols(v *validation, known []smr.Protocol) {
 		}
 		if p == nil {
 			names := ProtocolNames(known)
-			v.refuse(true, "protocol", "%q is not one of %s%s", name, strings.Join(names, ", "), suggest.Hint(name, names))
+			v.refuse(true, "protocol", "%q is not one of %s%s", name, strings.Join(names, ", "), ProtocolHint(name, names))
 			continue
 		}
 		v.refuse(!p.Flexible && (c.Q1 != 0 || c.Q2 != 0), quorum, "%s supports only majority quorums; --q1 and --q2 apply to %s", name, flexible(known))
@@ -263,4 +264,13 @@ func flexible(known []smr.Protocol) string {
 		return "protocols with flexible quorums, and this binary has none"
 	}
 	return strings.Join(names, ", ")
+}
+
+// ProtocolHint returns advice to append to an error about an unknown protocol, or "".
+func ProtocolHint(name string, known []string) string {
+	inPeers := []string{"etcd", "etcd-node", "hashicorp", "dragonboat", "etcd-server", "zookeeper-server", "nats-server"}
+	if slices.Contains(inPeers, name) {
+		return "; it needs the program consbench-peers (see docs/install.md)"
+	}
+	return suggest.Hint(name, known)
 }

@@ -98,6 +98,9 @@ func Load(name string) (*Matrix, error) {
 		if len(strings.Fields(name)) > 2 { // meant as the round trips themselves
 			return nil, fmt.Errorf("%q is not a file; inline round-trip times need units and semicolons, such as 'paris oslo 30ms; paris rome 20ms; oslo rome 45ms'", name)
 		}
+		if strings.Contains(name, ",") {
+			return nil, fmt.Errorf("%q is not a file; to select regions, use --topology %s and list them in --replica-regions", name, WAN9)
+		}
 		return nil, fmt.Errorf("%q is not %s, %s or a file%s", name, WAN5, WAN9, suggest.Hint(filepath.Base(name), []string{WAN5, WAN9}))
 	}
 	if err != nil {
