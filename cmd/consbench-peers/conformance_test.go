@@ -94,8 +94,8 @@ var conformanceCases = []conformanceCase{
 	{name: "server never returns", run: neverReturns},
 	{name: "consbench killed during a fault", dirty: true, run: killedDuringFault},
 	{name: "wiped data", dirty: true, run: wiped},
-	{name: "quota with a fixed rate", short: "etcd", quota: 8_000_000, run: nearQuota(false, "--rate", "200/s", "-d", "10s")},
-	{name: "quota in a closed loop", quota: 8_000_000, run: nearQuota(true, "--clients", "64", "-d", "7s")}, // the probes of a longer run would not fit
+	{name: "quota with a fixed rate", short: "etcd", quota: 8_000_000, run: nearQuota(false, "--rate", "200/s", "-d", "1m")}, // exceeds the whole store of NATS
+	{name: "quota in a closed loop", quota: 8_000_000, run: nearQuota(true, "--clients", "64", "-d", "7s")},                  // the probes of a longer run would not fit
 	{name: "quota in the warm-up", quota: 8_000_000, run: nearQuota(true, "--clients", "64", "--warmup", "2m", "-d", "1s")},
 }
 
@@ -206,16 +206,17 @@ func (t *trial) start(args ...string) (*os.Process, func() report) {
 	process.Env = append(os.Environ(), mainEnv+"=1")
 	process.Stdout, process.Stderr, process.WaitDelay = &out, &out, time.Second
 	must(t.TB, process.Start())
+	t.Cleanup(func() {
+		cancel()
+		_ = process.Wait() // in case the test failed before it asked for the report
+		if t.Failed() {
+			t.Logf("consbench-peers %q exited with status %d:\n%s", args, process.ProcessState.ExitCode(), &out)
+		}
+	})
 	return process.Process, func() report {
 		t.Helper()
-		defer cancel()
 		_ = process.Wait() // the report has the exit status
 		r := report{status: process.ProcessState.ExitCode(), text: out.String()}
-		t.Cleanup(func() {
-			if t.Failed() {
-				t.Logf("consbench-peers %q exited with status %d:\n%s", args, r.status, r.text)
-			}
-		})
 		if data, err := os.ReadFile(file); err == nil && len(data) > 0 {
 			var f result.File
 			must(t.TB, json.Unmarshal(data, &f))
