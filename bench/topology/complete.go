@@ -227,7 +227,9 @@ func (p *parser) mirror(m *Matrix) {
 			}
 		}
 	}
-	if mirrored > 0 {
+	n := len(m.Regions)
+	eachRoundTripListedOnce := p.listed && p.factor == 1 && mirrored == n*(n-1)/2
+	if mirrored > 0 && !eachRoundTripListedOnce {
 		p.note("%d missing times are taken from the opposite direction", mirrored)
 	}
 	if within > 0 {

@@ -2,6 +2,7 @@ package topology
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
 )
@@ -27,7 +28,10 @@ func ends(header []cell, body [][]cell) (from, to int) {
 	if nameColumn(header, body) >= 0 {
 		return -1, -1
 	}
-	for _, row := range body {
+	for i, row := range body {
+		if i > 0 && isSummary(row[0], row[1]) {
+			continue
+		}
 		if missing(row[0].text) || missing(row[1].text) || isTime(row[0].text) || isTime(row[1].text) {
 			return -1, -1
 		}
@@ -49,6 +53,7 @@ func namedEnds(header []cell) (from, to int) {
 
 // pairs reads a table with a row for each pair of regions.
 func (p *parser) pairs(header []cell, body [][]cell, from, to int) error {
+	first := body[0][0]
 	at, best, numbers := -1, 0, 0
 	for i := range body[0] {
 		if i == from || i == to || !slices.ContainsFunc(body, func(row []cell) bool { return isTime(row[i].text) }) {
@@ -68,7 +73,7 @@ func (p *parser) pairs(header []cell, body [][]cell, from, to int) error {
 		}
 	}
 	if at < 0 || numbers > 1 && best <= 1 {
-		return body[0][0].wrong("cannot determine which column has the round-trip times; add a header line such as from,to,ms")
+		return first.wrong("cannot determine which column has the round-trip times; add a header line such as from,to,ms")
 	}
 	if numbers > 1 {
 		p.note("times are taken from the column %s", header[at].text)
@@ -86,11 +91,26 @@ func (p *parser) pairs(header []cell, body [][]cell, from, to int) error {
 		}
 	}
 	for _, row := range body {
+		if isSummary(row[from], row[to]) {
+			p.left = append(p.left, fmt.Sprintf("line %d (a summary)", row[from].line))
+			continue
+		}
 		p.entries = append(p.entries, entry{row[from], row[to], row[at]})
 		add(row[from])
 	}
-	for _, row := range body {
-		add(row[to])
+	for _, e := range p.entries {
+		add(e.to)
+	}
+	if len(p.entries) == 0 {
+		return first.wrong(noTimes)
 	}
 	return nil
+}
+
+// isSummary reports whether a row has a label such as Total in place of its two regions.
+func isSummary(from, to cell) bool {
+	if missing(from.text) {
+		return summary.MatchString(to.text)
+	}
+	return summary.MatchString(from.text) && missing(to.text)
 }

@@ -91,6 +91,10 @@ func TestNotes(t *testing.T) {
 		{"Times in seconds\n\n| | a | b |\n|--|--|--|\n| a | 0 | .1 |\n| b | .1 | 0 |\n\n| | c |\n|--|--|\n| c | 1 |\n", "a b", "[[0s 100ms] [100ms 0s]]", "only the first table is read; times are in units of 1s"},
 		{"Round trips\n\n| RTT (s) | a | b |\n|--|--|--|\n| a | 0 | .1 |\n| b | .1 | 0 |\n", "a b", "[[0s 100ms] [100ms 0s]]", "times are in units of 1s"},
 		{" src | dst | ms\n-----+-----+----\n a | b | 1\n b | a | 2\n(2 rows)\n", "a b", "[[0s 1ms] [2ms 0s]]", "0 ms is assumed within a region where no time is given"},
+		{"from,to,ms\na,a,0\na,b,1\nb,b,0\n", "a b", "[[0s 1ms] [1ms 0s]]", ""},
+		{"from,to,ms\na,a,0\na,b,1\nb,b,0\nTotal,,1\n", "a b", "[[0s 1ms] [1ms 0s]]", "skipped: line 5 (a summary)"},
+		{"a,a,0\na,b,1\nb,b,0\n-,mean,1\n", "a b", "[[0s 1ms] [1ms 0s]]", "skipped: line 4 (a summary)"},
+		{"from,to,ms\na,b,1\nb,a,1\na,max,2\nmax,b,3\n", "a b max", "[[0s 1ms 2ms] [1ms 0s 3ms] [2ms 3ms 0s]]", "2 missing times are taken from the opposite direction; 0 ms is assumed within a region where no time is given"},
 		{"region(s),a,b\na,0,1\nb,1,0\n", "a b", "[[0s 1ms] [1ms 0s]]", ""},
 		{"region,a,b\na,0,2200\nb,2200,0\n", "a b", "[[0s 2.2s] [2.2s 0s]]", "the longest round trip is 2.2s; if that is wrong, add a unit to each time, as in 220us"},
 	} {
@@ -110,6 +114,7 @@ func TestBadFiles(t *testing.T) {
 		{"", "1:1: the file is empty"},
 		{"# nothing\n", "1:1: the file is empty"},
 		{"region\n", "1:1: no matrix"},
+		{"from,to,ms\nTotal,,1\n", "2:1: no matrix"},
 		{"region,a,a\na,0,1\n", "1:10: a is named twice"},
 		{"region,a,!\na,0,1\n", `1:10: "!" is not a valid region name`},
 		{"region,a,b,c\na,0,1,2\n", "1:10: no time between b and c"},
