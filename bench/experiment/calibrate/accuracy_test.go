@@ -3,10 +3,12 @@
 package calibrate
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"math"
 	"runtime"
+	"slices"
 	"testing"
 	"time"
 
@@ -18,6 +20,15 @@ var accuracy = flag.Bool("calibrate.accuracy", false, "compare the recommended c
 
 // The workloads of TestAccuracy. The protocols' own coefficients are fitted to all but the last.
 var workloads = []setting{{0, 256, 1024, 8192}, {0, 256, 1, 1024}, {0, 64, 16, 64}, {0, 1024, 4, 512}, {0, 512, 32, 256}}
+
+// liveRounds is the number of live runs of each configuration. The model is compared with the median one.
+const liveRounds = 3
+
+func liveConfig(s setting, protocol string) bench.Config {
+	c := s.config(&Options{Network: bench.NetworkTCP, Protocol: protocol, Duration: 700 * time.Millisecond, Seed: 42})
+	c.Warmup = c.Duration
+	return c
+}
 
 // TestAccuracy is a measurement, which make accuracy runs. It prints the error of the recommended model for
 // each protocol, and the coefficients that would fit this machine. It fails only if a run does.
@@ -45,15 +56,22 @@ func TestAccuracy(t *testing.T) {
 	for _, nodes := range []int{3, 5, 9} {
 		for i, s := range workloads {
 			s.nodes = nodes
-			for _, p := range protocols { // side by side, so that a disturbance affects all of them
-				c := s.config(&Options{Network: bench.NetworkTCP, Protocol: p.Name, Duration: 700 * time.Millisecond, Seed: 42})
-				c.Warmup = c.Duration
-				live := run(s, c)
-				c = simulated(c, &model)
+			runs := map[string][]measured{}
+			for range liveRounds { // The protocols alternate, so that a short disturbance affects only one run of each.
+				for _, p := range protocols {
+					runs[p.Name] = append(runs[p.Name], run(s, liveConfig(s, p.Name)))
+				}
+			}
+			for _, p := range protocols {
+				own := runs[p.Name]
+				slices.SortFunc(own, func(a, b measured) int { return cmp.Compare(a.throughput(), b.throughput()) })
+				slowest, live, fastest := own[0], own[liveRounds/2], own[liveRounds-1]
+				c := simulated(liveConfig(s, p.Name), &model)
 				c.Warmup = 50 * time.Millisecond
 				factor, row := run(s, c).run.Throughput/live.throughput(), total(live)
 				same := row.Time / model.For(p.Name, nodes).Cost(&row.Work)
-				t.Logf("%-10s %-45s live %8.0f/s, error %s, for the same work %s", p.Name, s, live.throughput(), percent(factor), percent(same))
+				t.Logf("%-10s %-45s live %8.0f/s (%.0f to %.0f), error %s, for the same work %s",
+					p.Name, s, live.throughput(), slowest.throughput(), fastest.throughput(), percent(factor), percent(same))
 				sameWork[p.Name] = append(sameWork[p.Name], same)
 				if i < len(workloads)-1 {
 					basis[p.Name], fitted[p.Name] = append(basis[p.Name], live), append(fitted[p.Name], factor)
