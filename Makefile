@@ -187,7 +187,7 @@ endif
 	cd cmd/consbench-peers && $(GO) test -count=1 -v -run TestNATSLive ./systems -nats.server '$(SERVERS)/nats-server'
 	cd cmd/consbench-peers && TEST_SERVERS='$(SERVERS)' $(GO) test -count=1 -timeout 1h -parallel 3 -v -run 'TestConformance|TestStart' . -conformance.full
 
-accuracy: ## compare the cost model with live runs of all protocols (3 minutes)
+accuracy: ## compare the cost model with live runs of all protocols (6 minutes)
 	$(GO) test -vet=off -tags long -count=1 -timeout 20m -v -run TestAccuracy ./bench/experiment/calibrate -calibrate.accuracy
 
 figure16: ## reproduce Figure 16 of the Raft paper
@@ -217,7 +217,7 @@ protocols: ## regenerate results/protocols.md (4 minutes)
 
 groups: ## regenerate the figures of results/groups.md (10 minutes; ONLY='cpu|idle' selects some)
 	$(GO) build -o bin/consbench ./cmd/consbench
-	cd tools/protocols && $(GO) run . -program ../../bin/consbench -root ../.. -groups -only '$(ONLY)'
+	cd tools/protocols && $(GO) run . -program ../../bin/consbench -root ../.. -commit '$(VERSION)' -groups -only '$(ONLY)'
 
 libraft: bin/libraft-node ## regenerate results/libraft.md (2 minutes)
 	$(GO) build -o bin/consbench ./cmd/consbench

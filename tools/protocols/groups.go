@@ -117,7 +117,7 @@ func relativeToFirstRow(t *table) *table {
 }
 
 // writeGroups runs the sweeps whose files match only, and writes their plots and their parts of groupsPage.
-func writeGroups(run runner, only *regexp.Regexp) error {
+func writeGroups(run runner, only *regexp.Regexp, commit string) error {
 	sweeps := lists.Filter(groupSweeps, func(g groupSweep) bool { return only.MatchString(g.file) })
 	if len(sweeps) == 0 {
 		return fmt.Errorf("-only: %q matches no figure; use the names in results/groups", only)
@@ -128,7 +128,8 @@ func writeGroups(run runner, only *regexp.Regexp) error {
 		if l.err != nil {
 			return l.err
 		}
-		err := replaceBetween(groupsPage, "<!-- make groups writes the figures: "+s.file+" -->\n", "<!-- end of the figures -->\n", s.figures("groups")+"\n")
+		figures := s.figures("groups") + "\nThese figures are from commit " + commit + ".\n\n"
+		err := replaceBetween(groupsPage, "<!-- make groups writes the figures: "+s.file+" -->\n", "<!-- end of the figures -->\n", figures)
 		if err := errors.Join(err, s.writePlot("results/groups")); err != nil {
 			return err
 		}

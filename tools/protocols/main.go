@@ -19,7 +19,7 @@ import (
 func main() {
 	program := flag.String("program", "", "`path` of the consbench binary (required)")
 	root := flag.String("root", ".", "`directory` that has README.md and results/")
-	commit := flag.String("commit", "", "`name` of the commit that the binary was built from (required without -groups)")
+	commit := flag.String("commit", "", "`name` of the commit that the binary was built from (required)")
 	groups := flag.Bool("groups", false, "regenerate the figures of "+groupsPage+" instead")
 	only := new(regexp.Regexp)
 	flag.TextVar(only, "only", regexp.MustCompile(""), "with -groups, regenerate only the figures whose names match this `expression`")
@@ -43,11 +43,11 @@ func generate(program, root, commit string, groups bool, only *regexp.Regexp) er
 	if err := os.Chdir(root); err != nil {
 		return err
 	}
-	if groups {
-		return writeGroups(binary(program), only)
-	}
 	if commit == "" {
 		return errors.New("-commit is required, because the page names the commit that it measured")
+	}
+	if groups {
+		return writeGroups(binary(program), only, commit)
 	}
 	if err := writeFastModel(); err != nil {
 		return err

@@ -74,7 +74,7 @@ func TestBadRunWritesNoPage(t *testing.T) {
 		"no runs":    func([]string) ([]result.Run, error) { return nil, nil },
 		"no figures": func([]string) ([]result.Run, error) { return []result.Run{{Protocol: "epaxos"}}, nil },
 	} {
-		if _, err := runStudies(run); err == nil || writeGroups(run, regexp.MustCompile("")) == nil {
+		if _, err := runStudies(run); err == nil || writeGroups(run, regexp.MustCompile(""), "test") == nil {
 			t.Errorf("%s: no error", name)
 		}
 	}
