@@ -117,7 +117,8 @@ func page(all []outcome) *doc.Document {
 	return &doc.Document{Title: "failover in simulation and in live runs", Sections: []doc.Section{top,
 		{Title: "Setups", Blocks: []doc.Block{about, doc.Text("Every setup has three replicas that sync their logs to disk before they respond. The heartbeat interval is 30 ms, and election timeouts are 150 to 300 ms. " +
 			"Clients send 200 commands/s at equal intervals. The leader is killed every second and restarts after 400 ms. " +
-			"A kill is skipped if no leader is known at that moment, so a setup can have fewer of them.")}},
+			"A kill is skipped if no leader is known at that moment, so a setup can have fewer of them. " +
+			"The live setups of consbench run at the same time, and etcd runs alone.")}},
 		content.MeasuredOn(&env, nil)}}
 }
 
