@@ -22,7 +22,7 @@ var libraries = []string{"etcd-node", "hashicorp", "dragonboat"}
 // The method of each part of the page.
 const (
 	oneGroupMethod = "A configuration with a rate is an open loop. The YCSB workloads have 1,000 keys with values of 1,000 B, and their reads use ReadIndex. " +
-		"With 1,024 clients, the libraries warm up for %v, so that their heaps have grown; raft and multipaxos keep the default warm-up. " +
+		"With 1,024 clients, the libraries warm up for %v, so that their heaps have grown; raft and multipaxos keep the default warm-up. Under overload, all sides have the long warm-up. " +
 		"etcd-node, hashicorp and dragonboat have their own event loops, transports and logs. etcd is the same library as etcd-node, but it uses consbench's networks and logs, as raft does."
 	groupsMethod = "raft and multipaxos use their default settings and warm up for %v. Dragonboat is tuned as cmd/consbench-peers/README.md describes, and the details list its variants with their warm-ups. " +
 		"If several variants ran, its column shows the one with the highest throughput. A discarded first run maps the heap, and GODEBUG=madvdontneed=0 keeps it mapped. " +
@@ -69,7 +69,9 @@ func page(done []measured) *doc.Document {
 	}
 	d.Sections = append(d.Sections, doc.Section{Title: "Response time, 99th percentile", Blocks: []doc.Block{
 		leads(done, "response.p99", doc.Nanoseconds),
-		doc.Note("The raft column is the p99 time from when a command was due until its response. Each × column is that implementation's p99 divided by raft's. Bold means that raft is significantly slower."),
+		doc.Note("The raft column is the p99 time from when a command was due until its response. Each × column is that implementation's p99 divided by raft's. Bold means that raft is significantly slower. " +
+			"If either side is overloaded, its response time depends on the length of the run, so no ratio is given. " +
+			"A ratio has no interval if fewer than 6 pairs of runs had enough commands for a p99."),
 	}})
 	for _, m := range done {
 		d.Sections = append(d.Sections, doc.Section{Title: m.name, Name: "Details of each configuration", Folded: true, Blocks: []doc.Block{m.table()}})
@@ -222,7 +224,9 @@ func leads(done []measured, metric string, unit doc.Unit) *doc.Table {
 		}
 		for _, side := range sides[1:] {
 			cell := doc.Cell{}
-			if l, known := m.lead(side, metric); known {
+			if line := m.line(m.best(side), metric); line != nil && line.Verdict == result.Overloaded {
+				cell = doc.Words(result.Overloaded)
+			} else if l, known := m.lead(side, metric); known {
 				cell = doc.Words(times(l.times))
 				if l.low > 0 {
 					cell.Note = times(l.low) + "-" + times(l.high)
@@ -338,7 +342,7 @@ func summarizeThroughput(done []measured) (finding string, facts doc.Facts) {
 			all++
 		}
 	}
-	return fmt.Sprintf("raft has higher throughput than each of etcd's Raft library, hashicorp/raft and dragonboat in %d of %s.", all, doc.Plural(len(done), "configuration")), facts
+	return fmt.Sprintf("raft has significantly higher throughput than each of etcd's Raft library, hashicorp/raft and dragonboat in %d of %s.", all, doc.Plural(len(done), "configuration")), facts
 }
 
 // reason splits raft's lead over etcd-node into two factors: the networks and logs, and the protocol

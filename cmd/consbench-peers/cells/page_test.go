@@ -86,6 +86,17 @@ func TestOverloadIsAThroughputCell(t *testing.T) {
 	}
 }
 
+func TestOverloadedResponseTimesHaveNoRatio(t *testing.T) {
+	m := invented(t, &cells[0], 6, map[string]float64{"etcd-node": .25, "hashicorp": .5})
+	m.line(m.best("etcd-node"), "response.p99").Verdict = result.Overloaded
+	text := written(t, m)
+	for _, want := range []string{"| 998µs | overloaded | 2.0 <sub>", "| 1,002/s | 0.25 | 4.0 <sub>"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("no %q in\n%s", want, text)
+		}
+	}
+}
+
 // TestOneUpperBoundPerCell checks that a side does not get a larger fraction of the upper bound because
 // the bound measured with its runs happened to be low.
 func TestOneUpperBoundPerCell(t *testing.T) {
