@@ -120,7 +120,7 @@ DECODERS := raft:FuzzFrame raft:FuzzRecord bench/wal:FuzzSharedLog \
   paxos/internal/basic:FuzzParseBatch paxos/internal/basic:FuzzBasicReplay \
   paxos/mencius:FuzzMessage paxos/mencius:FuzzReplay paxos/epaxos:FuzzStep paxos/epaxos:FuzzReplay paxos/epaxos:FuzzRestore \
   bench/smr/window:FuzzDecode bench/smr/readindex:FuzzStep bench/internal/command:FuzzNext bench/internal/command:FuzzAnswer bench/internal/replica:FuzzRestore bench/internal/replica:FuzzChunk bench/internal/replica:FuzzBundle \
-  bench/result:FuzzParse bench:FuzzCost bench/fault:FuzzParse bench/config/scenario:FuzzParse bench/result/store:FuzzParse bench/experiment/swarm:FuzzParse bench/topology:FuzzParse \
+  bench/result:FuzzParse bench/internal/systemtest:FuzzCost bench/fault:FuzzParse bench/config/scenario:FuzzParse bench/result/store:FuzzParse bench/experiment/swarm:FuzzParse bench/topology:FuzzParse \
   bench/report/content/runreport:FuzzHistogram bench/measure:FuzzSparse bench/internal/client:FuzzRecord \
   bench/cluster/remote:FuzzReport bench/cluster/remote:FuzzLoadStatus bench/cluster/remote/control:FuzzMessage bench/cluster/remote:FuzzClientFrames \
   bench/wal:FuzzSegment bench/wal:FuzzSnapshot bench/wal:FuzzDamage \
@@ -149,29 +149,29 @@ soak-cores:
 
 soak-measurements:
 	$(GO) test -count=1 -timeout 1h -v -run TestMeasurements ./bench/internal/crosscheck -crosscheck.configs 20000
-	$(GO) test -count=1 -timeout 1h -v -run 'TestQueue$$' ./bench -cost.samples 4000000
+	$(GO) test -count=1 -timeout 1h -v -run 'TestQueue$$' ./bench/internal/systemtest -cost.samples 4000000
 
 # Every case must meet its loose bound, and 99% their tight bound. The output lists the others.
 BOUNDS ?= -bounds.first 1 -bounds.cases 2000
 
 soak-flow:
-	$(GO) test -count=1 -timeout 2h -v -run TestFlow ./bench $(BOUNDS)
+	$(GO) test -count=1 -timeout 2h -v -run TestFlow ./bench/internal/systemtest $(BOUNDS)
 
 soak-slowness:
-	$(GO) test -tags long -count=1 -timeout 2h -v -run TestLongSlowness ./bench $(BOUNDS)
+	$(GO) test -tags long -count=1 -timeout 2h -v -run TestLongSlowness ./bench/internal/systemtest $(BOUNDS)
 
 soak-operations:
-	$(GO) test -count=1 -timeout 1h -run TestOperationsNeedEvidence ./bench -operations.cases 2000
+	$(GO) test -count=1 -timeout 1h -run TestOperationsNeedEvidence ./bench/internal/systemtest -operations.cases 2000
 
 soak-groups:
-	$(GO) test -count=1 -timeout 1h -run TestGroupsSurviveFaults ./bench -groups.cases 1000
+	$(GO) test -count=1 -timeout 1h -run TestGroupsSurviveFaults ./bench/internal/systemtest -groups.cases 1000
 	$(GO) test -count=1 -timeout 1h -run TestGroupsLosePower ./bench/experiment/swarm -groups.losses 5000
 
 soak-storage:
 	$(GO) test -tags long -count=1 -timeout 2h -run TestLongPowerLoss ./bench/cluster/local -powerloss.cycles 10000
-	$(GO) test -count=1 -timeout 10m -v -run TestGibibyteSnapshot ./bench -values.large
-	$(GO) test -count=1 -timeout 1h -run TestValuesSurviveFaults ./bench -values.cases 1000
-	$(GO) test -count=1 -timeout 20m -v -run TestGibibyteCatchUp ./bench -catchup.large
+	$(GO) test -count=1 -timeout 10m -v -run TestGibibyteSnapshot ./bench/internal/systemtest -values.large
+	$(GO) test -count=1 -timeout 1h -run TestValuesSurviveFaults ./bench/internal/systemtest -values.cases 1000
+	$(GO) test -count=1 -timeout 20m -v -run TestGibibyteCatchUp ./bench/internal/systemtest -catchup.large
 
 kill: ## kill and restart replica processes 1,000 times for each protocol (70 minutes)
 	$(GO) test -tags long -count=1 -timeout 3h -v -run 'TestIntegrationKill(Groups)?$$' ./bench/cluster/remote -kill.cycles 1000

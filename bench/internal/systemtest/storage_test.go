@@ -1,0 +1,98 @@
+package systemtest
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/result"
+)
+
+// onDisk is a short run in virtual time with logs on a simulated device.
+func onDisk(protocol string) bench.Config {
+	c := virtual(protocol)
+	c.Storage, c.SyncLatency, c.Retain = bench.StorageDisk, 300*time.Microsecond, 256<<10
+	return c
+}
+
+// TestLostByAll: when too many replicas have lost their logs, nobody can say that
+// nothing was lost, and nobody may say that something was.
+func TestLostByAll(t *testing.T) {
+	for _, p := range allNames {
+		c := onDisk(p)
+		c.Faults = []string{"disk lose {2,3} at 500ms for 100ms"}
+		skipIfShort(t, c)
+		file, err := bench.Run(t.Context(), c, protocols, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if v := file.Runs[0].Verdict; v.Word() != "UNDECIDED" {
+			t.Errorf("%s: %s %+v", p, v.Word(), v)
+		}
+	}
+}
+
+// TestSyncPolicies: one sync a record, one for all that came meanwhile, or none at all:
+// that is marked.
+func TestSyncPolicies(t *testing.T) {
+	runs := map[string]result.Run{}
+	for _, policy := range []string{"always", "batch", "off"} {
+		c := onDisk("raft")
+		c.Fsync, c.Batch = policy, 4
+		r := run(t, c)
+		runs[policy] = r
+		if s := r.Storage; s == nil || s.Fsync != policy || s.Durable != (policy != "off") {
+			t.Errorf("%s: %+v", policy, s)
+		}
+		if marked := strings.Contains(strings.Join(r.Warnings, "\n"), "NOT DURABLE"); marked != (policy == "off") {
+			t.Errorf("%s: warnings %q", policy, r.Warnings)
+		}
+	}
+	if s := runs["always"].Storage; s.Records.Max != 1 {
+		t.Errorf("always: up to %d records a sync", s.Records.Max)
+	}
+	if s := runs["batch"].Storage; s.Sync.Count == 0 || *s.Sync.Min < int64(300*time.Microsecond) || s.Records.Max <= 1 || s.Commands < 1 {
+		t.Errorf("batch: %+v", s)
+	}
+}
+
+// TestStorageFlags: what does not go together is refused, with the flag.
+func TestStorageFlags(t *testing.T) {
+	for want, change := range map[string]func(*bench.Config){
+		"--storage: \"tape\"":                   func(c *bench.Config) { c.Storage = "tape" },
+		"--fsync: \"sometimes\"":                func(c *bench.Config) { c.Storage, c.Fsync = "disk", "sometimes" },
+		"--fsync: applies only to logs on disk": func(c *bench.Config) { c.Fsync = "always" },
+		"--sync-latency: simulates a disk":      func(c *bench.Config) { c.Storage, c.Network, c.SyncLatency = "disk", "inproc", 1 },
+		"--dir: a simulated":                    func(c *bench.Config) { c.Storage, c.Dir = "disk", "x" },
+		"--keep: this run has no log files":     func(c *bench.Config) { c.Keep = true },
+	} {
+		c := bench.Defaults()
+		change(&c)
+		if err := c.Validate(protocols); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%v, want %s", err, want)
+		}
+	}
+	c := bench.Defaults()
+	c.Faults = []string{"disk corrupt leader at 1s"}
+	if _, err := c.Schedule(); err == nil || !strings.Contains(err.Error(), "--storage disk") {
+		t.Errorf("corrupt in memory: %v", err)
+	}
+}
+
+// TestMissingQuorumIsNoLivelock checks outages in which no protocol could elect a leader.
+func TestMissingQuorumIsNoLivelock(t *testing.T) {
+	for _, faults := range []string{
+		"disk full all at 500ms for 5s",
+		"loss 100% all at 500ms for 5s",
+		"disk lose node 2 at 200ms for 100ms; crash node 1 at 500ms for 5s",
+		"disk lose node 2 at 200ms; crash node 1 at 500ms for 5s",
+	} {
+		c := onDisk("raft")
+		c.Duration, c.Faults = 6*time.Second, []string{faults}
+		c.Clients = 4
+		if r := run(t, c); len(r.Livelocks) > 0 {
+			t.Errorf("%s: %+v", faults, r.Livelocks)
+		}
+	}
+}
