@@ -9,7 +9,7 @@ import (
 // but its code does not.
 type WarningCode string
 
-// Warning codes. docs/reading.md lists them too.
+// Warning codes. Each needs a row in severities, and docs/reading.md lists them too.
 const (
 	WarnPartial         WarningCode = "partial"          // the run was interrupted or aborted, or lost its records
 	WarnFewSamples      WarningCode = "few_samples"      // there were too few responses for some percentiles
@@ -41,6 +41,7 @@ const (
 	WarnNodeErrors      WarningCode = "node_errors"      // the nodes of --exec answered requests with errors
 	WarnGroupLoad       WarningCode = "group_load"       // some groups got less load than the settings suggest
 	WarnLeadersMoved    WarningCode = "leaders_moved"    // groups lost their first leaders before the measured period
+	WarnWrongLeader     WarningCode = "wrong_leader"     // the first leader was not the one that the settings name
 	WarnOther           WarningCode = "other"            // anything else, such as a file that could not be removed
 )
 

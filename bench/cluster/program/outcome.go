@@ -51,7 +51,7 @@ func (c *Cluster) Stop() *cluster.Outcome {
 func (c *Cluster) reportLeaders(o *cluster.Outcome) {
 	const name = "one leader per term"
 	if first := c.opts.First; first != smr.None && c.first != smr.None && c.first != first {
-		o.Warn(result.WarnTopology, fmt.Sprintf("%v led when the measured period began, although --leader gave %v a head start", c.first, first))
+		o.Warn(result.WarnWrongLeader, fmt.Sprintf("%v led when the measured period began, although --leader gave %v a head start", c.first, first))
 	}
 	if !c.Uses(Status) {
 		o.Skip(name, "the nodes do not report their status")

@@ -1,0 +1,57 @@
+package result
+
+// Severity says what a warning of a run means for the conclusion of an experiment that includes the run.
+type Severity string
+
+// Severities.
+const (
+	SeverityMinor       Severity = "minor"       // the conclusion holds, so only detailed reports show the warning
+	SeverityQualifies   Severity = "qualifies"   // the conclusion holds only under the condition that the warning states
+	SeverityInvalidates Severity = "invalidates" // the run did not measure what was asked for
+)
+
+// severities has a row for each warning code.
+var severities = map[WarningCode]Severity{
+	WarnFewSamples: SeverityMinor,
+	WarnTranscript: SeverityMinor,
+
+	WarnUnanswered:      SeverityQualifies,
+	WarnUnsent:          SeverityQualifies,
+	WarnImprecise:       SeverityQualifies,
+	WarnLittlesLaw:      SeverityQualifies,
+	WarnNotDurable:      SeverityQualifies,
+	WarnNoConflicts:     SeverityQualifies,
+	WarnTimers:          SeverityQualifies,
+	WarnTopology:        SeverityQualifies,
+	WarnLinkOrder:       SeverityQualifies,
+	WarnQueueFull:       SeverityQualifies,
+	WarnSaturated:       SeverityQualifies,
+	WarnThrottled:       SeverityQualifies,
+	WarnDisturbed:       SeverityQualifies,
+	WarnSuspended:       SeverityQualifies,
+	WarnClock:           SeverityQualifies,
+	WarnLoadGenerator:   SeverityQualifies,
+	WarnLateFault:       SeverityQualifies,
+	WarnStalledDisks:    SeverityQualifies,
+	WarnElectionsCut:    SeverityQualifies,
+	WarnOperation:       SeverityQualifies,
+	WarnExternalCluster: SeverityQualifies,
+	WarnProbeLoad:       SeverityQualifies,
+	WarnNodeErrors:      SeverityQualifies,
+	WarnGroupLoad:       SeverityQualifies,
+	WarnLeadersMoved:    SeverityQualifies,
+	WarnOther:           SeverityQualifies,
+
+	WarnPartial:        SeverityInvalidates,
+	WarnReplicaStopped: SeverityInvalidates,
+	WarnRouter:         SeverityInvalidates,
+	WarnWrongLeader:    SeverityInvalidates,
+}
+
+// Severity returns the severity of the warnings with this code. A code from a newer release qualifies a conclusion.
+func (c WarningCode) Severity() Severity {
+	if severity, declared := severities[c]; declared {
+		return severity
+	}
+	return SeverityQualifies
+}
