@@ -50,6 +50,8 @@
 //	result               result files, their metrics and the store
 //
 //	cluster              the backends that run replicas: local, remote, library, program and service
+//	internal/environment describes the machine and the build
+//	internal/hardware    measures the hardware lower bounds, and the bounds of a run
 //
 //	inject               applies the fault schedule to a cluster
 //	operate              carries out leadership transfers and membership changes

@@ -5,17 +5,7 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/machine"
-	"github.com/consbench/consbench/bench/result"
 )
-
-// TestFloorsOnce: what is known is not measured again.
-func TestFloorsOnce(t *testing.T) {
-	step := int64(77)
-	KnowFloors("nowhere", result.Floors{Clock: &step})
-	if f := Floors("nowhere"); f.Clock != &step || f.Loopback != nil {
-		t.Errorf("%+v", f)
-	}
-}
 
 // TestProcessorsForLogs: each log on a disk has a processor more, unless those would spend a
 // quota too soon.

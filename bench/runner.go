@@ -14,6 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/inject"
 	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/internal/collect"
+	"github.com/consbench/consbench/bench/internal/hardware"
 	"github.com/consbench/consbench/bench/internal/transcript"
 	"github.com/consbench/consbench/bench/internal/verdict"
 	"github.com/consbench/consbench/bench/machine"
@@ -60,6 +61,7 @@ type runner struct {
 	watch    *measure.Watch // detects stalls of this process in a live run
 	heap     *heapMeter     // nil unless the retained memory is measured
 	series   *measure.Series
+	bounds   hardware.Bounds
 	notes    collect.Run
 	found    smr.Time  // when a simulation first showed a violation; 0 if it did not
 	settled  bool      // all replicas had applied the same entry at the end
@@ -158,9 +160,9 @@ func (r *runner) start(ctx context.Context) (err error) {
 		if r.logs, err = r.cfg.makeLogFiles(r.protocol.Name); err != nil {
 			return err
 		}
-	}
-	if err := r.measureFloors(); err != nil {
-		return err
+		if err := r.bounds.Measure(r.cfg.Config, r.logs.path()); err != nil {
+			return err
+		}
 	}
 	r.observe()
 	r.heap = r.newHeapMeter(ctx)
@@ -535,7 +537,12 @@ func (r *runner) finish() (*result.Run, error) {
 		return r.withoutRecords(f), r.transcript.Close()
 	}
 	v := r.judge()
-	warnings := r.measureFloorsAgain()
+	var warnings []string
+	if !r.backend.hidden.Has(result.AspectStorage) {
+		warnings = r.bounds.MeasureAgain(r.cfg.Config, r.logs.path())
+	}
+	r.notes.SyncFloor = r.bounds.SyncFloor
+	r.notes.Copying = r.bounds.Copying
 	r.notes.ClockStep = Floors(r.cfg.Dir).Clock
 	r.notes.Logs = r.logs.path()
 	run := r.notes.Result(v)

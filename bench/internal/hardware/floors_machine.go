@@ -1,6 +1,6 @@
 //go:build !js
 
-package bench
+package hardware
 
 import (
 	"io"
