@@ -59,16 +59,6 @@ func (n *inode) powerFail(rng *rand.Rand) {
 	n.sync()
 }
 
-// dirty reports whether a segment has unsynced writes.
-func (c *pageCache) dirty() bool {
-	for name, file := range c.durable {
-		if name.kind == segmentFile && len(file.unsynced) > 0 {
-			return true
-		}
-	}
-	return false
-}
-
 // clone returns a copy without spare files. The copy is valid until c changes.
 func (c *pageCache) clone() *pageCache {
 	copies := map[*inode]*inode{nil: nil}

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/bench/support/mutant"
 )
 
 // Impair implements [Log].
@@ -114,9 +113,6 @@ func (d *Disk) crashSimulated(now smr.Time, files *pageCache) {
 	if d.tear != nil && d.opts.Policy != Off {
 		kinds.Torn = 1
 		seed ^= d.tear.Seed
-	}
-	if mutant.Enabled && files.dirty() && mutant.Strike(mutant.LogUnsynced) {
-		kinds.Killed = 1
 	}
 	d.crashFiles(files, kinds, rand.New(rand.NewPCG(seed, uint64(now))))
 }

@@ -7,7 +7,6 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/arena"
 	"github.com/consbench/consbench/bench/smr/probe"
-	"github.com/consbench/consbench/bench/support/mutant"
 )
 
 // Memory is a [Log] that keeps its records in memory and models the latency of a sync. One
@@ -20,7 +19,6 @@ type Memory struct {
 	heads   holds       // the blocks that contain their heads
 	bodies  holds       // the blocks that contain their bodies
 	pins    holds       // the core's blocks that bodies would hold without Shared
-	torn    bool        // the last record is incomplete; only a deliberate bug causes that
 	joined  []byte      // scratch; the head and the body of the record that is being replayed
 
 	base     position // the start of the latest durable checkpoint; at most durable
@@ -92,9 +90,6 @@ func (m *Memory) Append(now smr.Time, number uint64, sync smr.SyncKind, baseline
 	}
 	m.number = number
 	if baseline {
-		if mutant.Enabled && mutant.On(mutant.LogBaselineEarly) {
-			m.base = m.end
-		}
 		m.pending = append(m.pending, point{m.end, number})
 	}
 	for _, r := range records {
@@ -211,9 +206,6 @@ func (m *Memory) advance(now smr.Time) {
 		}
 		m.durable = m.covers.at
 		m.persists = m.covers.number
-		if mutant.Enabled && mutant.On(mutant.LogSyncCoversLater) {
-			m.persists = m.number
-		}
 		m.settle()
 		if m.wanted.number > m.persists {
 			m.sync(m.until)
@@ -298,12 +290,6 @@ func (m *Memory) Poll(now smr.Time) (p Progress) {
 	if m.running {
 		p.Next = min(p.Next, m.until)
 	}
-	if mutant.Enabled && mutant.On(mutant.LogAcksBeforeSync) {
-		p.Number = m.number
-	}
-	if mutant.Enabled && mutant.On(mutant.LogSnapshotEarly) && m.saving.until != smr.Never {
-		p.Snapshot = m.saving.index
-	}
 	return p
 }
 
@@ -326,17 +312,7 @@ func (m *Memory) Crash(now smr.Time) {
 	if m.saving.until != smr.Never {
 		m.Probes.Hit(probe.LogSnapshotLost)
 	}
-	if mutant.Enabled && mutant.On(mutant.LogBaselineEarly) {
-		m.base = min(m.base, keep)
-	}
-	if mutant.Enabled && m.end > keep && mutant.Strike(mutant.LogUnsynced) {
-		keep++
-	}
-	for q := &m.records; q.first < q.next && q.at(q.next-1).end() > keep && !m.torn; {
-		if q.at(q.next-1).start < keep {
-			m.torn = true // only a deliberate bug cuts a record
-			break
-		}
+	for q := &m.records; q.first < q.next && q.at(q.next-1).end() > keep; {
 		q.next--
 	}
 	m.heads.cut(keep)
@@ -416,7 +392,9 @@ func (m *Memory) Observe(f func(Sync)) { m.observe = f }
 // Close implements [Log].
 func (m *Memory) Close() error { return nil }
 
-// ErrTorn is returned by [Memory.Recover] if the last record is incomplete.
+// ErrTorn reports that the last record is incomplete.
+//
+// Deprecated: No function returns it, because a crash of a [Memory] log discards only whole records.
 var ErrTorn = errors.New("wal: the last record is truncated")
 
 // Recover implements [Log]. The new incarnation numbers its Readys from 1 again.
@@ -441,13 +419,6 @@ func (m *Memory) Recover(restore func(index uint64, meta, image []byte) error, r
 		}
 	}
 	for i := m.records.first; i < m.records.next; i++ {
-		last := i == m.records.next-1
-		if last && m.torn {
-			return rec, ErrTorn
-		}
-		if last && mutant.Enabled && mutant.On(mutant.LogDropsLast) {
-			break
-		}
 		k := m.records.at(i)
 		if rec.Snapshot != 0 && rec.Records == 0 {
 			m.Probes.Hit(probe.LogReadWithSnapshot)

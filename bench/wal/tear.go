@@ -2,8 +2,6 @@ package wal
 
 import (
 	"math/rand/v2"
-
-	"github.com/consbench/consbench/bench/support/mutant"
 )
 
 // erase emulates a power failure on real files, whose page cache a process cannot discard. It removes
@@ -24,9 +22,7 @@ func (d *Disk) erase() error {
 		}
 	}
 	keep := tear{rest: 0}
-	if mutant.Enabled && unsynced > 0 && mutant.Strike(mutant.LogUnsynced) {
-		keep.rest = unsynced
-	} else if d.tear != nil && d.opts.Policy != Off {
+	if d.tear != nil && d.opts.Policy != Off {
 		keep = newTear(d.tear.Seed^uint64(d.durable.end), unsynced)
 	}
 	files, err := d.store.list()

@@ -16,18 +16,21 @@ import (
 	"github.com/consbench/consbench/cmd"
 )
 
-// TestMutantsNeedOverlay checks that a build without the overlay refuses to run a mutant of
-// a core, instead of reporting that the mutant survived or that the run is correct.
+// withMutants are the build flags of a binary with mutants. The overlay exists, because these tests
+// were built with it.
+const withMutants = "-tags mutants -overlay bin/overlay/overlay.json"
+
+// TestMutantsNeedOverlay checks that a program that was built without the overlay refuses to start,
+// instead of reporting that a mutant survived or that a run is correct.
 func TestMutantsNeedOverlay(t *testing.T) {
-	binary := built(t, "-tags mutants")
-	table := exec.Command(binary, "mutants", "--only", "raft-votes-twice", "--seeds", "1")
-	check := exec.Command(binary, "check", "-p", "raft", "--seeds", "1")
-	check.Env = append(os.Environ(), "CONSBENCH_MUTANT=raft-votes-twice")
-	for _, c := range []*exec.Cmd{table, check} {
-		out, err := c.CombinedOutput()
-		if err == nil || c.ProcessState.ExitCode() == 3 || !bytes.Contains(out, []byte(mutant.BuildFlags)) {
-			t.Errorf("%v: %v, want an error that names the build flags:\n%s", c.Args[1:], err, out)
-		}
+	path := filepath.Join(t.TempDir(), "main.go")
+	source := `package main; import _ "` + module + `bench/support/mutant"; func main() {}`
+	if err := os.WriteFile(path, []byte(source), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	out, err := exec.Command("go", "run", "-tags", "mutants", path).CombinedOutput()
+	if err == nil || !bytes.Contains(out, []byte(mutant.BuildFlags)) {
+		t.Errorf("got %v, want an error that names the build flags:\n%s", err, out)
 	}
 }
 
@@ -41,7 +44,7 @@ func TestNoTraceOfMutants(t *testing.T) {
 		}
 		return binary
 	}
-	ordinary, mutated := build(""), build("-tags mutants")
+	ordinary, mutated := build(""), build(withMutants)
 	names := []string{"CONSBENCH_MUTANT", "bench/support/mutant.On", "bench/support/mutant.Strike"}
 	for _, id := range mutant.All() {
 		if i := id.Info(); !i.Once { // the names of one-shot mutants are ordinary words
@@ -182,12 +185,7 @@ func TestVerdictFindsSnapshotMutant(t *testing.T) {
 // every protocol and on every backend. The open loop fixes the number of entries, however fast the
 // machine is.
 func TestRunFindsPayloadMutants(t *testing.T) {
-	binary := filepath.Join(t.TempDir(), "consbench")
-	build := exec.Command("sh", "-c", "go build "+mutant.BuildFlags+` -o "$0" ./cmd/consbench`, binary)
-	build.Dir = "../.."
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("go build: %v\n%s", err, out)
-	}
+	binary := built(t, withMutants)
 	for protocol, id := range map[string]mutant.ID{"raft": mutant.LogFlipsPayload, "multipaxos": mutant.LogFlipsPayload, "paxos": mutant.BasicFlipsPayload} {
 		for _, backend := range []string{"sim", "inproc", "inproc --verify-all", "tcp", "tcp --processes"} {
 			args := "run --rate 4k/s --batch 1 --size 64B -d 500ms --warmup 0s --format json -p " + protocol + " --network " + backend

@@ -58,9 +58,6 @@ func (k *Kill) Invariant() (most invariant.Invariant) {
 // Run performs the searches. While it runs, the mutant is switched on for the whole
 // process.
 func (h *Hunt) Run(ctx context.Context) (*Kill, error) {
-	if err := h.Mutant.Available(); err != nil {
-		return nil, err
-	}
 	mutant.Choose(h.Mutant, 0)
 	defer mutant.Choose(mutant.None, 0)
 	k := &Kill{Invariants: make(map[invariant.Invariant]int)}

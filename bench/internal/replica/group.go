@@ -7,7 +7,6 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/watch"
-	"github.com/consbench/consbench/bench/support/mutant"
 	"github.com/consbench/consbench/bench/wal"
 )
 
@@ -136,8 +135,6 @@ type Group struct {
 // open creates the core and the state of a new group, and recovers them from the log; see [NewHost].
 func (g *Group) open(incarnation int) (wal.Recovery, error) {
 	o := &g.Options
-	untold := mutant.Enabled && mutant.On(mutant.LogLossUntold)
-	o.Core.NonVoter = o.Core.NonVoter && !untold
 	o.Core.Seed = incarnationSeed(o.Core.Seed, o.Core.ID, incarnation)
 	o.Core.Accesses = command.Accesses
 	o.Core.Prefault = o.Core.Prefault && !o.startsAsSpare()
@@ -160,7 +157,7 @@ func (g *Group) open(incarnation int) (wal.Recovery, error) {
 	g.contention = newContention(o)
 	g.snapshot.init(g, incarnation)
 	recovery, err := g.recover()
-	losesVote := recovery.Lost && !o.Core.NonVoter && !untold
+	losesVote := recovery.Lost && !o.Core.NonVoter
 	if err == nil && losesVote {
 		g.Core.NonVoter = true
 		g.core, err = o.Protocol.New(g.Core)
@@ -273,9 +270,6 @@ func (g *Group) applyRecovered() error {
 		for _, e := range g.rd.Committed {
 			if err := g.entries.Verify(0, &e); err != nil {
 				g.Failed(g.id, err)
-			}
-			if mutant.Enabled && mutant.On(mutant.SessionSkipsEntry) && g.snapshot.last > 0 && e.Index == g.snapshot.last+1 {
-				e.Data = nil
 			}
 			var err error
 			g.answers, _, err = g.state.applyEntry(&e, false, g.answers[:0])

@@ -4,7 +4,6 @@ import (
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/probe"
-	"github.com/consbench/consbench/bench/support/mutant"
 )
 
 // drain processes the core's output until there is none left.
@@ -29,9 +28,6 @@ func (g *Group) drain(now smr.Time) {
 			f := &frames[i]
 			g.counters.Sent(f.Kind, len(f.Head)+len(f.Body))
 			g.host.send(now, g, channelCore, f)
-			if mutant.Enabled && f.Place.Block != nil && mutant.On(mutant.LogLendsUnheld) {
-				f.Place.Block.Release()
-			}
 		}
 		if len(rd.Decided) > 0 {
 			g.recordDecisions(rd.Decided)

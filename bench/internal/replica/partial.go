@@ -8,7 +8,6 @@ import (
 	"github.com/consbench/consbench/bench/internal/check"
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/bench/support/mutant"
 )
 
 // partial is the part of a [State] that only an [smr.PartialOrder] protocol needs. Its replicas
@@ -62,9 +61,6 @@ func (s *State) applyPartial(e *smr.Entry, want bool, answers []byte) ([]byte, e
 		return answers, fmt.Errorf("instance %d was executed twice", e.Instance)
 	}
 	*recent = e.Instance
-	if mutant.Enabled && len(data) > 0 && mutant.Strike(mutant.SessionSwap) {
-		data = swapFirstTwo(data)
-	}
 	s.prefetch(data)
 	instance := check.Mix(uint64(e.Instance))
 	content := fold(instance, uint64(e.Sum)|uint64(len(e.Data))<<32) // and each command, even a duplicate
@@ -86,9 +82,6 @@ func (s *State) applyPartial(e *smr.Entry, want bool, answers []byte) ([]byte, e
 			if want {
 				answers = s.Serve(answers, c.Session, c.Seq, c.Key)
 			}
-			continue
-		}
-		if mutant.Enabled && mutant.Strike(mutant.SessionDrop) {
 			continue
 		}
 		content = fold(content, c.ID())
@@ -129,19 +122,13 @@ func (s *State) prefetch(data []byte) {
 // execute lets a command take effect unless it is a duplicate, and returns its result.
 func (s *State) execute(c *command.Command, payload []byte) (result uint64) {
 	session := &s.Sessions[c.Session]
-	if s.has(c.Session, c.Seq) && !(mutant.Enabled && missesDuplicate(session, c.Seq)) {
+	if s.has(c.Session, c.Seq) {
 		s.Duplicates++
-		if mutant.Enabled && mutant.On(mutant.SessionAnswersAnew) && c.Key != 0 {
-			return s.Keys[c.Key-1]
-		}
 		return s.result(c)
 	}
 	session.Effects++
 	s.Commands++
 	s.changed(sectionSessions, int(c.Session))
-	if mutant.Enabled && mutant.Strike(mutant.SessionDouble) {
-		session.Effects++
-	}
 	result = s.observe(c)
 	if c.Key != 0 {
 		s.do(c, payload)

@@ -7,7 +7,6 @@ import (
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/probe"
-	"github.com/consbench/consbench/bench/support/mutant"
 )
 
 // propose drains the queued commands and proposes them in batches, each limited by Batch,
@@ -62,9 +61,6 @@ func (g *Group) propose(now smr.Time) {
 		err := g.core.Propose(now, tag, g.inbound[:n])
 		switch {
 		case err == nil:
-			if mutant.Enabled && mutant.On(mutant.SessionAnswersEarly) {
-				g.answerAll(g.inbound[:n])
-			}
 			if g.slow != nil {
 				g.slow.admit(now, g.inbound[:n])
 			}
@@ -102,13 +98,13 @@ const (
 // batch returns the size of the next batch in g.inbound. It exceeds limit bytes only if it
 // has a single command.
 func (g *Group) batch(limit int) (bytes, commands, gets int) {
-	if size := g.retries.stride; size > 0 && !(mutant.Enabled && mutant.On(mutant.SessionEarly)) {
+	if size := g.retries.stride; size > 0 {
 		commands = max(min(min(len(g.inbound), limit)/size, g.Batch), 1)
 		return commands * size, commands, 0
 	}
 	for bytes < len(g.inbound) && commands < g.Batch {
-		session, seq, op, size, _ := command.Head(g.inbound[bytes:]) // admit has checked the size.
-		if op == command.Get {                                       // It is not in the session table.
+		_, _, op, size, _ := command.Head(g.inbound[bytes:]) // admit has checked the size.
+		if op == command.Get {                               // It is not in the session table.
 			full := bytes+size > limit || gets*g.ValueSize >= g.Limits.ValuesPerEntry
 			if commands > 0 && full {
 				break
@@ -121,30 +117,10 @@ func (g *Group) batch(limit int) (bytes, commands, gets int) {
 		if commands > 0 && bytes+size > limit {
 			break
 		}
-		if mutant.Enabled && commands == 0 && len(g.inbound) > size && mutant.Strike(mutant.SessionEarly) {
-			g.answer(command.Answer{Session: session, Seq: seq})
-			g.inbound = g.inbound[size:]
-			continue
-		}
 		bytes += size
 		commands++
 	}
 	return bytes, commands, gets
-}
-
-// answerAll acknowledges commands before they are committed. It is a deliberate bug for
-// mutation testing.
-func (g *Group) answerAll(data []byte) {
-	for len(data) > 0 {
-		c, size, err := command.Next(data)
-		if err != nil {
-			return
-		}
-		if c.Seq%2 == 1 { // not all, or a closed loop would go round without time passing
-			g.answer(command.Answer{From: uint32(g.id), Session: c.Session, Seq: c.Seq})
-		}
-		data = data[size:]
-	}
 }
 
 // refuse rejects all queued commands with one notice to each client.

@@ -8,7 +8,6 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/fifo"
 	"github.com/consbench/consbench/bench/smr/watch"
-	"github.com/consbench/consbench/bench/support/mutant"
 )
 
 const (
@@ -197,7 +196,7 @@ func (rr *reader) serve() (more bool) {
 	}
 	start := len(g.answers)
 	for _, get := range rr.confirmed.Items() {
-		if get.awaits > g.state.applied() && !(mutant.Enabled && mutant.On(mutant.SessionReadsEarly)) {
+		if get.awaits > g.state.applied() {
 			break
 		}
 		more = len(g.answers)-start >= g.Limits.AnswersPerTurn

@@ -6,7 +6,6 @@ import (
 
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/bench/support/mutant"
 )
 
 // fold mixes v into digest d; order matters. The multiplier is the 64-bit golden
@@ -31,13 +30,8 @@ func (s *State) Apply(e *smr.Entry, want bool, answers []byte) ([]byte, error) {
 		return answers, nil
 	}
 	data := e.Data
-	if mutant.Enabled && len(data) > 0 && mutant.Strike(mutant.SessionSwap) {
-		data = swapFirstTwo(data)
-	}
-	// Only the general loop reports changes to streams, and contains the two mutants that act on
-	// commands that arrive in order.
-	mutated := mutant.Enabled && (mutant.On(mutant.SessionDrop) || mutant.On(mutant.SessionDouble))
-	if len(s.encoders) == 0 && !mutated {
+	// Only the general loop reports changes to streams.
+	if len(s.encoders) == 0 {
 		if len(s.Keys) == 0 {
 			data, answers = s.applyPlain(data, want, answers)
 		} else if s.values == nil {
@@ -72,11 +66,7 @@ func (s *State) applyCommands(index uint64, data []byte, want bool, answers []by
 			continue
 		}
 		session := &s.Sessions[id]
-		if mutant.Enabled && mutant.Strike(mutant.SessionDrop) {
-			continue
-		}
-		isNew := session.Seen.Add(seq)
-		if isNew || (mutant.Enabled && missesDuplicate(session, seq)) {
+		if session.Seen.Add(seq) {
 			session.Effects++
 			s.Commands++
 			s.changed(sectionSessions, int(id))
@@ -89,14 +79,8 @@ func (s *State) applyCommands(index uint64, data []byte, want bool, answers []by
 				*s.resultOf(id, seq) = previous // setResult is not inlined.
 				s.changed(sectionResults, s.resultIndex(id, seq))
 			}
-			if mutant.Enabled && mutant.Strike(mutant.SessionDouble) {
-				session.Effects++
-			}
 		} else {
 			s.Duplicates++
-			if mutant.Enabled && mutant.On(mutant.SessionAnswersAnew) && key != 0 {
-				*s.resultOf(id, seq) = s.Keys[key-1]
-			}
 		}
 		if want {
 			result := uint64(0)
@@ -186,27 +170,4 @@ func (s *State) setResult(session uint32, seq, result uint64) {
 	i := s.resultIndex(session, seq)
 	s.results[i] = result
 	s.changed(sectionResults, i)
-}
-
-// missesDuplicate reports whether a deliberate bug for mutation testing treats a duplicate as a new command.
-func missesDuplicate(session *Session, seq uint64) bool {
-	if mutant.On(mutant.SessionNoDedup) {
-		return true
-	}
-	return mutant.On(mutant.SessionForgetsNewest) && seq+1 == session.Seen.Base
-}
-
-// swapFirstTwo exchanges the first two commands. It is a deliberate bug for mutation testing.
-func swapFirstTwo(data []byte) []byte {
-	_, n, err := command.Next(data)
-	if err != nil || n == len(data) {
-		return data
-	}
-	_, m, err := command.Next(data[n:])
-	if err != nil {
-		return data
-	}
-	swapped := append([]byte{}, data[n:n+m]...)
-	swapped = append(swapped, data[:n]...)
-	return append(swapped, data[n+m:]...)
 }

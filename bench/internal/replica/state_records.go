@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/internal/command"
-	"github.com/consbench/consbench/bench/support/mutant"
 )
 
 // A section is an array in a [State]. Snapshots treat the state as numbered records of fixed sizes,
@@ -104,16 +103,9 @@ func appendSessions(dst []byte, sessions []Session) []byte {
 	start := len(dst)
 	dst = slices.Grow(dst, sessionSize*len(sessions))[:start+sessionSize*len(sessions)]
 	for i := range sessions {
-		bits := sessions[i].Seen.Bits
-		if mutant.Enabled && mutant.On(mutant.SessionWindowForgotten) {
-			bits = 0
-		}
-		if mutant.Enabled && mutant.On(mutant.SessionWindowShort) {
-			bits &= 1<<32 - 1
-		}
 		record := dst[start+sessionSize*i:][:sessionSize]
 		le.PutUint64(record, sessions[i].Seen.Base)
-		le.PutUint64(record[8:], bits)
+		le.PutUint64(record[8:], sessions[i].Seen.Bits)
 		le.PutUint64(record[16:], sessions[i].Effects)
 	}
 	return dst
@@ -142,9 +134,6 @@ func (s *State) loadRecords(b []byte, sec section, from, to int) []byte {
 func loadSessions(b []byte, sessions []Session) []byte {
 	for i := range sessions {
 		sessions[i] = Session{command.Seen{Base: word(b, 0), Bits: word(b, 1)}, word(b, 2)}
-		if mutant.Enabled && mutant.On(mutant.SessionTableForgotten) {
-			sessions[i] = Session{}
-		}
 		b = b[sessionSize:]
 	}
 	return b

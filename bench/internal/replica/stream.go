@@ -7,7 +7,6 @@ import (
 
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/support/crc32c"
-	"github.com/consbench/consbench/bench/support/mutant"
 )
 
 // Every snapshot is a stream, which can be written while the replica keeps applying entries. The
@@ -79,9 +78,6 @@ func (e *encoder) close() {
 
 // changed makes a record pending; see [State.changed].
 func (e *encoder) changed(sec section, i int) {
-	if mutant.Enabled && mutant.On(mutant.SessionSnapshotMissesWrite) && sec == sectionKeys {
-		return
-	}
 	if !e.pending.add(e.layout.first[sec] + uint32(i)) {
 		return
 	}

@@ -14,7 +14,6 @@ import (
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/arena"
-	"github.com/consbench/consbench/bench/support/mutant"
 )
 
 // Slot describes one entry in a Window. X is the type of the protocol's own per-entry
@@ -153,17 +152,11 @@ func (w *Window[X]) Keep(tag smr.Tag, e *Encoded) *Slot[X] {
 		return nil
 	}
 	at := e.Place
-	if mutant.Enabled && at.Block != nil && len(e.Data) > 0 && e.Sum%100 == 0 && mutant.On(mutant.LogFlipsPayload) {
-		e.Data[len(e.Data)-1] ^= 1 // the entry was received, and DecodeInto has verified it
-	}
 	if at.Block == nil {
 		at = w.memory.Take(size)
 		encode(at.Bytes(size), e)
 	}
-	e.Place = arena.Place{} // The slot now owns the reference.
-	if mutant.Enabled && tag == 0 && len(e.Data) > 0 && mutant.Strike(mutant.LogOtherByte) {
-		at.Bytes(size)[HeaderSize+len(e.Data)/2] ^= 1
-	}
+	e.Place = arena.Place{}                  // The slot now owns the reference.
 	for j := w.last + 1; j <= e.Index; j++ { // slots skipped over are empty
 		if j%ringPage == 0 || *w.slots.page(j) == nil {
 			w.slots.add(w.first, j)

@@ -1,6 +1,8 @@
+//go:build mutants
+
 package mutant
 
-// ID identifies a mutant. In a build without -tags mutants, every ID is None.
+// ID identifies a mutant.
 type ID uint8
 
 // None is the ID of no mutant.

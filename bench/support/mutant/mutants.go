@@ -1,3 +1,5 @@
+//go:build mutants
+
 package mutant
 
 // The publications that several mutants cite.

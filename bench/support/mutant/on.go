@@ -8,11 +8,7 @@ import (
 	"sync/atomic"
 )
 
-// Enabled reports whether this build includes mutants. Guard every call of On and Strike
-// in ordinary source files with it.
-const Enabled = true
-
-// The overlay that inserts the mutants of the cores also changes this constant.
+// The overlay that inserts the mutants also changes this constant.
 const overlaid = false
 
 // BuildFlags are the flags of the go command, in shell syntax, that build all mutants.
@@ -24,38 +20,25 @@ var (
 )
 
 func init() {
+	if !overlaid { // Every mutant would appear to survive.
+		fmt.Fprintln(os.Stderr, "this build contains no mutants; build with", BuildFlags)
+		os.Exit(2)
+	}
 	name := os.Getenv("CONSBENCH_MUTANT")
 	if name == "" {
 		return
 	}
 	id, ok := Named(name)
-	err := id.Available()
 	if !ok {
-		err = fmt.Errorf("unknown mutant %q; bench/support/mutant/mutants.go lists the names", name)
-	}
-	if err != nil {
-		fmt.Fprintln(os.Stderr, "CONSBENCH_MUTANT:", err)
+		fmt.Fprintf(os.Stderr, "CONSBENCH_MUTANT: unknown mutant %q; bench/support/mutant/mutants.go lists the names\n", name)
 		os.Exit(2)
 	}
 	Choose(id, 500)
 }
 
-// Available returns an error if this build does not contain the mutant. That is the case
-// for the mutants of the cores in a build without the overlay.
-func (id ID) Available() error {
-	if layer := id.Info().Layer; overlaid || id == None || layer == "log" || layer == "session" {
-		return nil
-	}
-	return fmt.Errorf("the mutant %s is not in this build; build with %s", id, BuildFlags)
-}
-
 // Choose switches one mutant on for the whole process; None switches all off. A one-shot
 // mutant skips its first after opportunities, so that it can act in the measured period.
-// Choose panics if the mutant is not available, because it would appear to survive.
 func Choose(id ID, after int64) {
-	if err := id.Available(); err != nil {
-		panic(err)
-	}
 	calls.Store(-after)
 	chosen.Store(uint32(id))
 }

@@ -37,8 +37,7 @@ func (g group) declare(name, does, source string, needs ...string) ID {
 	return id
 }
 
-// probesNamed looks up probes by their full names. Declarations use names because the ordinary
-// build of this package is in a lower layer than package probe, and must not import it.
+// probesNamed looks up probes by their full names.
 func probesNamed(names []string) (ids []probe.ID) {
 next:
 	for _, name := range names {

@@ -1,4 +1,4 @@
-// Package pairs edits source files with search-and-replace pairs. The mutants of the protocol cores
+// Package pairs edits source files with search-and-replace pairs. The mutants
 // and the changes of the gate trial are written this way, because unlike a patch, a pair keeps
 // matching when the code around it changes.
 //

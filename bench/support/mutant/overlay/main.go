@@ -1,14 +1,14 @@
-// Command overlay inserts the mutants of the protocol cores into copies of their source
-// files, so that raft/ and paxos/ themselves contain no deliberate bugs. It writes the
+// Command overlay inserts the mutants into copies of the source files, so that the
+// files themselves contain no deliberate bugs. It writes the
 // copies to bin/overlay and prints the path of a file for the go command's -overlay flag.
-// Run it from the root of the repository, and again after every change to a core:
+// Run it from the root of the repository, and again after every change to the source:
 //
 //	go run -tags mutants -overlay "$(go run ./bench/support/mutant/overlay)" ./cmd/consbench mutants
 //
 // # Format
 //
 // Every *.pairs file in this directory holds search-and-replace pairs in the format of package
-// bench/support/pairs. To add the mutants of another core, add a file.
+// bench/support/pairs. To add the mutants of another layer, add a file.
 //
 //	# A comment.
 //	@@ raft/follower.go
@@ -19,12 +19,12 @@
 //	  c.term, c.vote = r.term, r.vote
 //	+ if mutant.On(mutant.RaftForgetsVote) { c.vote = smr.None }
 //
-// The replacement must guard its bug with mutant.On, and must behave like the original
-// while the mutant is off. One build therefore holds all mutants. The import of package
-// mutant is added automatically.
+// The replacement must guard its bug with mutant.On, or with mutant.Strike if the bug acts once.
+// It must behave like the original while the mutant is off. One build therefore holds all mutants.
+// The import of package mutant is added automatically.
 //
 // The tests of this package are part of the ordinary test suite. They fail if a pair no
-// longer matches, or if a mutant of a core has no pair.
+// longer matches, if a mutant has no pair, or if a production file imports package mutant.
 package main
 
 import (

@@ -5,7 +5,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"strings"
 
 	"github.com/consbench/consbench/bench/support/pairs"
 )
@@ -50,11 +49,14 @@ func mutate(root string) (map[string]string, error) {
 func parse(name, text string) ([]pairs.Pair, error) {
 	all, err := pairs.Parse(name, text)
 	for _, p := range all {
-		if !strings.Contains(p.Replace, "mutant.On(") {
-			return nil, fmt.Errorf("%s: a pair needs a replacement that calls mutant.On", p.Origin)
+		if !guard.MatchString(p.Replace) {
+			return nil, fmt.Errorf("%s: a pair needs a replacement that calls mutant.On or mutant.Strike", p.Origin)
 		}
 	}
 	return all, err
 }
+
+// guard matches the call that switches a bug on, and captures the name of its mutant.
+var guard = regexp.MustCompile(`mutant\.(?:On|Strike)\(mutant\.(\w+)\)`)
 
 var packageClause = regexp.MustCompile(`(?m)^package \w+`)

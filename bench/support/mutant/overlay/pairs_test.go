@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -14,15 +15,17 @@ import (
 const root = "../../../.."
 
 // TestPairsMatch checks that every pair matches exactly once, that the result is valid Go
-// syntax, and that the mutated cores contain every mutant that is declared for them.
+// syntax, and that the mutated files contain every declared mutant.
 func TestPairsMatch(t *testing.T) {
 	files, err := mutate(root)
 	if err != nil {
 		t.Fatal(err)
 	}
-	var cores strings.Builder
+	inserted := map[string]bool{}
 	for name, text := range files {
-		cores.WriteString(text)
+		for _, call := range guard.FindAllStringSubmatch(text, -1) {
+			inserted[call[1]] = true
+		}
 		if _, err := parser.ParseFile(token.NewFileSet(), name, text, 0); err != nil {
 			t.Errorf("after the pairs are applied: %v", err)
 		}
@@ -31,37 +34,40 @@ func TestPairsMatch(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ids := regexp.MustCompile(`(?m)^\t(\w+) += (\w+)\..*declare\(`).FindAllSubmatch(declarations, -1)
+	ids := regexp.MustCompile(`(?m)^\t(\w+) += \w+\..*declare\(`).FindAllSubmatch(declarations, -1)
 	if want := strings.Count(string(declarations), ".declare("); len(ids) == 0 || len(ids) != want {
 		t.Fatalf("recognized %d of the %d declarations in mutants.go", len(ids), want)
 	}
 	for _, id := range ids {
-		if layer := string(id[2]); layer == "log" || layer == "session" {
-			continue
-		}
-		if !strings.Contains(cores.String(), "mutant.On(mutant."+string(id[1])+")") {
+		if !inserted[string(id[1])] {
 			t.Errorf("no pair inserts the mutant %s", id[1])
 		}
 	}
 }
 
-// TestCoresHaveNoMutants checks that no source file of a core imports package mutant.
-func TestCoresHaveNoMutants(t *testing.T) {
+// TestSourceHasNoMutants checks that package mutant is imported only by tests, and by the two files
+// that search for mutants in a build with the tag.
+func TestSourceHasNoMutants(t *testing.T) {
+	var importers []string
 	repository := os.DirFS(root)
-	for _, dir := range []string{"raft", "paxos", "bench/smr/readindex"} {
+	for _, dir := range []string{"bench", "cmd", "netsim", "paxos", "raft"} {
 		err := fs.WalkDir(repository, dir, func(name string, _ fs.DirEntry, err error) error {
-			if err != nil || !strings.HasSuffix(name, ".go") {
+			if err != nil || !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {
 				return err
 			}
 			source, err := fs.ReadFile(repository, name)
 			if strings.Contains(string(source), mutantImport) {
-				t.Errorf("%s imports package mutant; move the mutant to a pair in %s/overlay", name, mutantDir)
+				importers = append(importers, name)
 			}
 			return err
 		})
 		if err != nil {
 			t.Fatal(err)
 		}
+	}
+	want := []string{"bench/experiment/swarm/kill.go", "cmd/mutants_on.go"}
+	if !slices.Equal(importers, want) {
+		t.Errorf("%v import package mutant, want only %v; move the bug to a pair in %s/overlay", importers, want, mutantDir)
 	}
 }
 
