@@ -53,6 +53,8 @@ func policy(script string) string {
 
 // Hash returns the content security policy source that allows an inline script or style sheet.
 func Hash(text string) string {
+	// A browser converts line endings before it computes the hash. The embedded files may have been saved with CRLF.
+	text = strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text)
 	sum := sha256.Sum256([]byte(text))
 	return "'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"
 }
