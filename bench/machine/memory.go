@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"os"
 	"runtime/debug"
 	"runtime/metrics"
 	"strconv"
@@ -13,9 +12,9 @@ import (
 )
 
 // Memory holds the limits on the memory of this process, in bytes. A limit is 0 if there is none or
-// it is unknown, which it is on systems other than Linux.
+// it is unknown.
 type Memory struct {
-	AddressSpace int64 // RLIMIT_AS, which applies to each process separately
+	AddressSpace int64 // RLIMIT_AS, which applies to each process separately; known only on Linux
 	Reserved     int64 // the address space that the process uses for other things than its heap
 	Shared       int64 // the memory and swap space that all processes share
 	ByCgroup     bool  // a cgroup determines Shared
@@ -23,7 +22,7 @@ type Memory struct {
 
 // MemoryLimits returns the current limits.
 func MemoryLimits() Memory {
-	m := sharedMemory("/")
+	m := systemMemory()
 	if m.AddressSpace = addressSpaceLimit(); m.AddressSpace > 0 {
 		mapped, _ := memoryInUse()
 		m.Reserved = max(0, mapped-runtimeMemory())
@@ -61,17 +60,6 @@ func sharedMemory(root string) Memory {
 	}
 	both = min(both, physical+swap)
 	return Memory{Shared: both, ByCgroup: both < all}
-}
-
-// memoryInUse returns the bytes of address space that this process has mapped, and how many bytes of
-// its own are resident. Both are 0 if they are unknown.
-func memoryInUse() (mapped, resident int64) {
-	var files int64
-	pageSize := int64(os.Getpagesize())
-	if _, err := fmt.Sscan(read("/", "proc/self/statm"), &mapped, &resident, &files); err != nil {
-		return 0, 0
-	}
-	return mapped * pageSize, (resident - files) * pageSize
 }
 
 // A MemoryError reports that a task does not fit into memory, or onto a disk.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"maps"
-	"runtime"
 	"strings"
 	"testing"
 )
@@ -66,9 +65,6 @@ func TestMemoryLimitsApply(t *testing.T) {
 }
 
 func TestGuardCancelsAtTheLimit(t *testing.T) {
-	if runtime.GOOS != "linux" {
-		t.Skip("memory usage is known only on Linux")
-	}
 	ctx, stop := Memory{Shared: 4096}.Guard(t.Context(), "use less", func(error) {})
 	defer stop()
 	<-ctx.Done()

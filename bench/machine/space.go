@@ -7,8 +7,7 @@ import (
 )
 
 // CheckSpace returns a [MemoryError] with the given fix if fewer than need bytes are free on the
-// file system of dir, which need not exist yet. An empty dir means the temporary directory. The
-// free space is known only on Linux.
+// file system of dir, which need not exist yet. An empty dir means the temporary directory.
 func CheckSpace(dir string, need int64, fix string) error {
 	dir = cmp.Or(dir, os.TempDir())
 	for at := filepath.Clean(dir); need > 0; at = filepath.Dir(at) {

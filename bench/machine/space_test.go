@@ -2,15 +2,11 @@ package machine
 
 import (
 	"path/filepath"
-	"runtime"
 	"strings"
 	"testing"
 )
 
 func TestCheckSpace(t *testing.T) {
-	if runtime.GOOS != "linux" {
-		t.Skip("the free space is known only on Linux")
-	}
 	dir := filepath.Join(t.TempDir(), "not", "yet")
 	if err := CheckSpace(dir, 1, "fix"); err != nil {
 		t.Error(err)

@@ -2,11 +2,19 @@
 
 package machine
 
+import "runtime/metrics"
+
 // addressSpaceLimit returns 0, because the limit is unknown on this platform.
 func addressSpaceLimit() int64 { return 0 }
 
-// freeSpace reports that the free space is unknown on this platform.
-func freeSpace(string) (free int64, known bool) { return 0, false }
+// memoryInUse returns the bytes that the Go runtime has mapped, and how many of them it has not returned to the
+// system. Unlike the resident set, these include the pages that the system has compressed or swapped out.
+func memoryInUse() (mapped, resident int64) {
+	released := []metrics.Sample{{Name: "/memory/classes/heap/released:bytes"}}
+	metrics.Read(released)
+	mapped = runtimeMemory()
+	return mapped, mapped - int64(released[0].Value.Uint64())
+}
 
-// affinity allows all processors, because the affinity is unknown on this platform.
-func affinity() (runsOn func(id int) bool) { return func(int) bool { return true } }
+// affinity selects no processor of /proc/stat, because that file describes only Linux.
+func affinity() (runsOn func(id int) bool) { return func(int) bool { return false } }

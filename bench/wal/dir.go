@@ -12,10 +12,10 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/monotonic"
 	"github.com/consbench/consbench/bench/support/textfile"
 )
 
@@ -193,9 +193,7 @@ func checkOurs(dir string, empty bool) error {
 	return fmt.Errorf("%s is not a consbench log directory: it has no file named %s", dir, markerName)
 }
 
-func (s *dirStore) now() smr.Time { return smr.Time(time.Since(began)) }
-
-var began = time.Now()
+func (s *dirStore) now() smr.Time { return smr.Time(monotonic.Now()) }
 
 func (s *dirStore) evict() {
 	all, _ := s.list()

@@ -2,13 +2,8 @@
 
 package wal
 
-import "os"
-
-// canLock reports whether lockFile is effective on this platform.
-const canLock = false
-
-// lockFile does nothing: there is no flock.
-func lockFile(*os.File) error { return nil }
+// canLockTemporary reports whether a locked file can be renamed and removed, as [MakeTemporary] requires.
+const canLockTemporary = false
 
 // syncDirectory does nothing: a directory cannot be opened to be synced.
 func syncDirectory(string) error { return nil }

@@ -8,8 +8,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// canLock reports whether lockFile is effective on this platform.
-const canLock = true
+// canLockTemporary reports whether a locked file can be renamed and removed, as [MakeTemporary] requires.
+const canLockTemporary = true
 
 // lockFile keeps other processes out for as long as f is open.
 func lockFile(f *os.File) error { return unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB) }

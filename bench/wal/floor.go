@@ -5,6 +5,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/consbench/consbench/bench/support/monotonic"
 )
 
 // floorWrite is how much each write of SyncFloor appends, in bytes.
@@ -46,14 +48,14 @@ func syncFloor(dir string, syncs int) (times []time.Duration, err error) {
 	}
 	buf := make([]byte, floorWrite)
 	for i := range syncs {
-		start := time.Now()
+		start := monotonic.Now()
 		if _, err := f.WriteAt(buf, int64(i*floorWrite)); err != nil {
 			return nil, err
 		}
 		if err := SyncData(f); err != nil {
 			return nil, err
 		}
-		times = append(times, time.Since(start))
+		times = append(times, monotonic.Now()-start)
 	}
 	return times, nil
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/monotonic"
 )
 
 // liveDevice executes ops on real files, with one goroutine per lane.
@@ -84,11 +85,13 @@ func (d *liveDevice) run(l *liveLane) {
 
 // work does ops, until one fails or the device is halted.
 func (d *liveDevice) work(l *liveLane, ops []op) {
-	var began time.Time
+	var began time.Duration // of the first op since the last sync
+	timing := false
 	for i := range ops {
 		o := &ops[i]
-		if began.IsZero() {
-			began = time.Now()
+		if !timing {
+			timing = true
+			began = monotonic.Now()
 		}
 		goOn, err := d.gate(o)
 		if !goOn {
@@ -98,8 +101,8 @@ func (d *liveDevice) work(l *liveLane, ops []op) {
 			err = perform(d.store, o)
 		}
 		if o.kind == opSync {
-			o.took = smr.Time(time.Since(began))
-			began = time.Time{}
+			o.took = smr.Time(monotonic.Now() - began)
+			timing = false
 		}
 		if err != nil {
 			failure := err // Copy err, so that it does not escape to the heap for every op.

@@ -5,6 +5,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/consbench/consbench/bench/support/monotonic"
 )
 
 // ReadCold measures how fast the log in dir can be read from a cold page cache, which
@@ -47,7 +49,7 @@ func readCold(name string, buf []byte) (bytes int64, took time.Duration, err err
 	if err != nil {
 		return 0, 0, err
 	}
-	began := time.Now()
+	began := monotonic.Now()
 	end := dataEnd(f, info.Size())
 	for bytes < end {
 		n, err := f.ReadAt(buf[:min(end-bytes, int64(len(buf)))], bytes)
@@ -56,5 +58,5 @@ func readCold(name string, buf []byte) (bytes int64, took time.Duration, err err
 		}
 		bytes += int64(n)
 	}
-	return bytes, time.Since(began), nil
+	return bytes, monotonic.Now() - began, nil
 }

@@ -17,19 +17,19 @@ const (
 // MakeTemporary creates a directory in parent, or in the system's temporary directory if
 // parent is empty. The directory's name starts with "consbench-" followed by name. The
 // caller must call remove when it is done. If the process is killed first, the next call
-// with the same parent removes the directory, on platforms with file locks.
+// with the same parent removes the directory, except on Windows.
 func MakeTemporary(parent, name string) (dir string, remove func() error, err error) {
 	if parent == "" {
 		parent = os.TempDir()
 	}
-	if canLock {
+	if canLockTemporary {
 		removeAbandoned(parent)
 	}
 	dir, err = os.MkdirTemp(parent, temporaryPrefix+name)
 	if err != nil {
 		return "", nil, err
 	}
-	if !canLock {
+	if !canLockTemporary {
 		return dir, func() error { return os.RemoveAll(dir) }, nil
 	}
 	// Lock the file before giving it its final name, so that no other process considers the

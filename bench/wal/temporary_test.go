@@ -9,7 +9,7 @@ import (
 // A killed process no longer holds its lock, so the next process removes its directory. Directories of
 // running processes stay, as do those without the marker file, which the user chose to keep.
 func TestAbandonedTemporaryDirectoriesAreRemoved(t *testing.T) {
-	if !canLock {
+	if !canLockTemporary {
 		t.Skip("this system has no flock")
 	}
 	parent := t.TempDir()

@@ -7,19 +7,20 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/monotonic"
 )
 
 // Clock is a monotonic clock that started at 0.
-type Clock struct{ start time.Time }
+type Clock struct{ start time.Duration }
 
 // NewClock returns a clock whose current time is 0.
-func NewClock() *Clock { return &Clock{time.Now()} }
+func NewClock() *Clock { return &Clock{monotonic.Now()} }
 
 // NewClockAt returns a clock whose current time is t.
-func NewClockAt(t smr.Time) *Clock { return &Clock{time.Now().Add(-time.Duration(t))} }
+func NewClockAt(t smr.Time) *Clock { return &Clock{monotonic.Now() - time.Duration(t)} }
 
 // Now returns the current time of the clock.
-func (c *Clock) Now() smr.Time { return smr.Time(time.Since(c.start)) }
+func (c *Clock) Now() smr.Time { return smr.Time(monotonic.Now() - c.start) }
 
 // Options configures a Parker.
 type Options struct {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/support/rejectlog"
+	"github.com/consbench/consbench/bench/support/sockerr"
 )
 
 // dialLoop connects to q, and reconnects whenever necessary until the port is closed.
@@ -51,7 +52,7 @@ func (p *port) dialLoop(q *peer) {
 // are in use.
 func Exhausted(err error) bool {
 	return slices.ContainsFunc([]syscall.Errno{syscall.EMFILE, syscall.ENFILE, syscall.ENOBUFS, syscall.ENOMEM, syscall.EADDRNOTAVAIL},
-		func(no syscall.Errno) bool { return errors.Is(err, no) })
+		func(no syscall.Errno) bool { return sockerr.Is(err, no) })
 }
 
 func (p *port) dial(q *peer, addr string) (*conn, error) {

@@ -8,6 +8,8 @@ import (
 	"net"
 	"sync"
 	"syscall"
+
+	"github.com/consbench/consbench/bench/support/sockerr"
 )
 
 // minRead is the minimum free space in a chunk that is worth a read.
@@ -150,7 +152,7 @@ func (r *reader) handleRead(n int, err error) {
 // isClosed reports whether err only means that the connection was closed.
 func isClosed(err error) bool {
 	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || // the latter occurs inside a TLS record
-		errors.Is(err, net.ErrClosed) || errors.Is(err, syscall.ECONNRESET)
+		errors.Is(err, net.ErrClosed) || sockerr.Is(err, syscall.ECONNRESET)
 }
 
 // retire reports whether reading should continue in another chunk. The current chunk has

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/sockerr"
 )
 
 // catchUpLimit is the least time for which a leader is assumed to keep writes for a member that
@@ -120,7 +121,7 @@ func (b *backlog) leastReceived(members []member, asked smr.Time, written uint64
 func (p *progress) update(m member, newest, written uint64, dropAfter smr.Time) {
 	confirmed, stalled := p.confirmed, m.asked-p.since
 	switch {
-	case errors.Is(m.Err, syscall.ECONNREFUSED): // its process has ended, which closes the leader's connection too
+	case sockerr.Is(m.Err, syscall.ECONNREFUSED): // its process has ended, which closes the leader's connection too
 		p.connected = false
 	case errors.Is(m.Err, context.DeadlineExceeded), errors.Is(m.Err, os.ErrDeadlineExceeded):
 		// A restarted server is silent while it loads its data, but it is not connected yet.

@@ -21,6 +21,7 @@ import (
 	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/monotonic"
 	"github.com/consbench/consbench/bench/wal"
 )
 
@@ -369,10 +370,10 @@ func (c *cluster) load(warmUp smr.Time) Result {
 		}
 		return min(done+uint64(c.Clients), low+c.slots)
 	}
-	start := time.Now()
+	start := monotonic.Now()
 	now := smr.Time(0)
 	from, before := smr.Time(0), uint64(0) // now and done at the end of the warm-up
-	for ; !c.stopped.Load(); now = smr.Time(time.Since(start)) {
+	for ; !c.stopped.Load(); now = smr.Time(monotonic.Now() - start) {
 		if from < warmUp {
 			from, before = now, done
 		} else if c.enough(now-from, done-before) {

@@ -12,6 +12,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strconv"
 	"syscall"
 
@@ -66,13 +67,18 @@ func Create(path string) (*os.File, error) {
 }
 
 // SyncDir makes the entries of a directory durable, if the platform supports that.
-func SyncDir(dir string) error {
+func SyncDir(dir string) error { return syncDir(runtime.GOOS, dir, (*os.File).Sync) }
+
+func syncDir(goos, dir string, sync func(*os.File) error) error {
+	if goos == "windows" { // It denies the sync of a handle that is not open for writing.
+		return nil
+	}
 	d, err := os.Open(dir)
 	if err != nil {
 		return nil // The directory may be writable but not readable.
 	}
 	defer d.Close()
-	err = d.Sync()
+	err = sync(d)
 	if err == nil || errors.Is(err, errors.ErrUnsupported) || errors.Is(err, syscall.EINVAL) {
 		return nil
 	}

@@ -11,7 +11,7 @@ import (
 // Now returns the time in nanoseconds on a clock that all processes of this machine share.
 func Now() int64 {
 	var t unix.Timespec
-	if unix.ClockGettime(unix.CLOCK_MONOTONIC, &t) != nil {
+	if unix.ClockGettime(runtimeClock, &t) != nil {
 		return time.Now().UnixNano() + Skew
 	}
 	return t.Nano() + Skew

@@ -15,6 +15,7 @@ import (
 
 	"github.com/consbench/consbench/bench/support/async"
 	"github.com/consbench/consbench/bench/support/rejectlog"
+	"github.com/consbench/consbench/bench/support/sockerr"
 )
 
 // Hello is the first message that a run sends to a [Server].
@@ -202,7 +203,7 @@ var errHangUp = errors.New("the other end closed the connection")
 // explain adds the likely cause to the error of a failed handshake.
 func explain(err error, secured bool) error {
 	var alert tls.AlertError
-	hungUp := errors.Is(err, errHangUp) || errors.Is(err, ErrMessage) || errors.Is(err, syscall.ECONNRESET) || errors.As(err, new(tls.RecordHeaderError))
+	hungUp := errors.Is(err, errHangUp) || errors.Is(err, ErrMessage) || sockerr.Is(err, syscall.ECONNRESET) || errors.As(err, new(tls.RecordHeaderError))
 	switch {
 	case hungUp && secured:
 		return fmt.Errorf("%w; this connection used TLS, so check that the server was started with --certs", err)
