@@ -53,14 +53,21 @@
 //	internal/environment describes the machine and the build
 //	internal/hardware    measures the hardware lower bounds, and the bounds of a run
 //
+//	internal/plan        translates a configuration into options for cores, clients and links
+//	internal/retained    measures the memory that a simulated cluster retains
 //	inject               applies the fault schedule to a cluster
 //	operate              carries out leadership transfers and membership changes
 //	report               findings, their wording, terminal reports, HTML pages and exports
 //	internal/verdict     decides whether a run was correct
 //
 //	internal/collect     builds the result from the measurements
+//	internal/evidence    the transcript of a run, and the files that explain a verdict
+//	internal/resources   checks that a run has enough memory, disk space and file descriptors
 //
-//	bench                runs one benchmark
+//	internal/launch      starts the system of each backend
+//	internal/diagnose    explains why a cluster did not reach the measured period
+//
+//	bench                runs the phases of a benchmark
 //
 //	experiment           compare, gate, sweep, elections, advise, calibrate, and swarm for the check command
 //

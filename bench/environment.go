@@ -5,7 +5,11 @@ import (
 
 	"github.com/consbench/consbench/bench/internal/environment"
 	"github.com/consbench/consbench/bench/internal/hardware"
+	runplan "github.com/consbench/consbench/bench/internal/plan"
+	"github.com/consbench/consbench/bench/internal/resources"
+	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
 )
 
 // Version is the version of the program, set by the linker. If it is empty, the version of the main
@@ -25,7 +29,7 @@ func recordClientGOGC(env *result.Environment, inEffect int) {
 func Describe(cfg *Config) result.Environment {
 	env := environment.Describe(Version)
 	env.GOGC = cfg.GOGC
-	if lowered := (plan{cfg}).footprint().GCPercent(cfg.GOGC); lowered < cfg.GOGC {
+	if lowered := runplan.Of(cfg).Footprint().GCPercent(cfg.GOGC); lowered < cfg.GOGC {
 		env.ReplicaGOGC = lowered
 	}
 	return env
@@ -46,3 +50,11 @@ func KnowFloors(dir string, f result.Floors) { hardware.KnowFloors(dir, f) }
 // round trip, and fdatasync of a file in dir. The first call for a directory measures them, which
 // takes a few tens of milliseconds. A bound that cannot be measured is nil.
 func Floors(dir string) result.Floors { return hardware.Floors(dir) }
+
+// CheckMemory returns a [machine.MemoryError] if a run of cfg, which must be valid, cannot fit into
+// the memory that this process may use, or its key-value states do not fit onto the disk. [Run]
+// and [Watch] call it. The estimate is a lower bound, so a run that passes can still run out of
+// memory; see [machine.Memory.Guard].
+func CheckMemory(cfg Config, known []smr.Protocol) error {
+	return resources.CheckMemory(runplan.Of(&cfg), known, machine.MemoryLimits())
+}

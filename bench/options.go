@@ -1,239 +1,44 @@
 package bench
 
 import (
-	"fmt"
-	"os"
-	"runtime"
-	"slices"
+	"context"
 
-	"github.com/consbench/consbench/bench/cluster"
-	"github.com/consbench/consbench/bench/config"
-	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/internal/client"
-	"github.com/consbench/consbench/bench/internal/collect"
-	"github.com/consbench/consbench/bench/internal/command"
-	"github.com/consbench/consbench/bench/machine"
-	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/bench/workload"
-	"github.com/consbench/consbench/netsim"
 )
 
-// plan derives the options of a run's components from its configuration.
-type plan struct{ *Config }
+// Options say how the caller observes a run. They do not change what the cluster does.
+type Options struct {
+	// Notify receives urgent messages, for example that a node has stopped responding. Unlike [Progress],
+	// it is also called while the run is blocked, so it must be safe for concurrent use. It may be nil.
+	Notify func(text string)
 
-// processors returns GOMAXPROCS for the run. A goroutine in fdatasync holds its processor until the
-// scheduler's monitor notices, which takes 20 us to 10 ms, so two syncs on two processors would
-// stall the cluster. Each log therefore gets one extra processor. The exception is a CPU quota that
-// keeps GOMAXPROCS below the processor count: extra threads would exceed the quota, and the kernel
-// would throttle all of them for the rest of each 100 ms period.
-//
-// Replica processes on this machine divide its processors among them. Otherwise the idle threads of
-// one process, which spin before they sleep, would delay the threads of the others.
-func (c plan) processors(has machine.Processors) int {
-	n := runtime.GOMAXPROCS(0)
-	if c.Processes && len(c.Cluster) == 0 && os.Getenv("GOMAXPROCS") == "" {
-		return max(1, n/(c.Replicas()+1))
-	}
-	if c.Storage == StorageDisk && c.Network != NetworkSim && !c.Processes && (has.Quota == 0 || n >= has.Allowed) {
-		n += c.Replicas() * c.groups().Hosts()
-	}
-	return n
+	// Heap measures the retained memory of simulated runs; see result.Heap. That forces garbage collections
+	// and reads the heap of the whole process, so the caller must do nothing else meanwhile. Runs that
+	// overlap get no such figures.
+	Heap bool
+
+	// Trace receives the events of each command in a simulation. It is meant for the tests of this module.
+	Trace client.Trace
 }
 
-// coreConfig returns the configuration that all protocol cores share.
-func (c plan) coreConfig() smr.Config {
-	layout := c.Layout()
-	core := smr.Config{
-		Peers: cluster.Members(layout.Replicas), Spares: layout.Replicas - c.Nodes, Reconfigures: layout.Changes, Alpha: c.Alpha,
-		Seed:        c.Seed,
-		ElectionMin: smr.Time(c.ElectionMin), ElectionMax: smr.Time(c.ElectionMax), Heartbeat: smr.Time(c.Heartbeat),
-		MaxFrame: c.MaxMessage(), Inflight: c.Window, Bandwidth: c.Bandwidth, Retain: c.Retain,
-		Prefault: c.Network != NetworkSim,
-		PreVote:  c.PreVote, CheckQuorum: c.CheckQuorum, Q1: c.Q1, Q2: c.Q2, OutOfOrder: c.OutOfOrder,
-	}
-	if c.ReadMode.OutsideLog() {
-		core.ReadMode, core.MaxClockDrift = c.ReadMode, c.MaxClockDrift
-	}
-	return core
-}
+type optionsKey struct{}
 
-// size describes the initial cluster in the heading of a transcript.
-func (c plan) size() string {
-	if spares := c.Replicas() - c.Nodes; spares > 0 {
-		return fmt.Sprintf("%d nodes and %d more to be added", c.Nodes, spares)
-	}
-	return fmt.Sprintf("%d nodes", c.Nodes)
-}
-
-// groups returns the consensus groups of the run.
-func (c plan) groups() command.Groups { return c.Grouping(startupProcessors) }
-
-// startupProcessors is the number of processors before any run has changed GOMAXPROCS.
-var startupProcessors = runtime.GOMAXPROCS(0)
-
-// workers returns the number of goroutines that generate load: one per region, load generator or worker loop.
-func (c plan) workers() int {
-	if c.workerPerLoop() {
-		return c.groups().Loops
-	}
-	return max(1, len(c.ClientPlaces()), len(c.Generators))
-}
-
-// workerPerLoop reports whether each worker loop of the nodes has its own load generator.
-func (c plan) workerPerLoop() bool {
-	loops := c.groups().Loops
-	return loops > 1 && c.Clients >= loops && c.Topology == "" && !c.Processes
-}
-
-// clientOptions returns the options that all workers share. A client gives up on a silent replica
-// when the cluster itself would: after the maximum election timeout, or after a few round trips if
-// those take longer.
-func (c plan) clientOptions(p *smr.Protocol) client.Options {
-	o := client.Options{
-		Workers: c.workers(), Weights: c.ClientWeights(), Sessions: c.Clients, Inflight: c.Inflight, Size: c.Size, Keys: c.Keys, Conflicts: c.Conflicts, Seed: c.Seed,
-		Rate: c.OpeningRate(), Arrival: c.Arrival, Phases: c.Load(), Recent: c.Network != NetworkSim,
-		Mix: c.Operations(), ReadMode: c.ReadMode, OneProcess: len(c.Generators) == 0,
-		Timeout:    smr.Time(c.Timeout),
-		RetryAfter: max(smr.Time(c.ElectionMax), 5*smr.Time(c.Trip())+4*smr.Time(c.SyncLatency)) + 2*smr.Time(c.ApplyLatency),
-		Routing:    p.Routing(), Spread: c.Proposers == "all", First: c.FirstLeader(),
-		Burst: c.burst(), Detailed: c.detailed(), Groups: c.groups(), PerLoop: c.workerPerLoop(),
-	}
-	if p.Library != nil { // Its loops are not visible, so each group has its own command queues.
-		o.Workers, o.PerLoop, o.Groups.Loops = 1, false, o.Groups.Active
-	}
+// optionsOf returns the options that [WithHeap] and [WithNotices] have set.
+func optionsOf(ctx context.Context) Options {
+	o, _ := ctx.Value(optionsKey{}).(Options)
 	return o
 }
 
-// firstCandidate returns the replica whose timers expire first, or None. If all replicas have the same
-// role, an early timeout would only make that replica suspect the others. Several groups designate
-// their first leaders themselves.
-func (c plan) firstCandidate(p *smr.Protocol) smr.NodeID {
-	if p.Routing() == smr.ToNearest || c.Groups > 1 {
-		return smr.None
-	}
-	return c.FirstLeader()
+// WithHeap returns a context that makes [Run] set [Options.Heap]. New code should call [Options.Run].
+func WithHeap(ctx context.Context) context.Context {
+	o := optionsOf(ctx)
+	o.Heap = true
+	return context.WithValue(ctx, optionsKey{}, o)
 }
 
-// detailed returns [client.Options.Detailed].
-func (c plan) detailed() smr.Time {
-	schedule, _ := c.Schedule() // the run has parsed it before
-	if slices.ContainsFunc(schedule, func(f fault.Fault) bool { return f.Verb.Operation() }) {
-		return smr.Time(c.Duration)
-	}
-	return 0
-}
-
-// payloads returns the source of command payloads.
-func (c plan) payloads() *workload.Payloads {
-	if c.Payload == config.PayloadName {
-		return workload.NewNames()
-	}
-	return workload.NewPayloads(c.Size, c.Seed)
-}
-
-// burst returns how many new commands the clients submit before they wake the replicas. If
-// everything stays in one processor's cache, a burst fills one message, or several if each holds
-// few commands. It is larger if a message costs a system call, and largest if many commands should
-// share one sync.
-func (c plan) burst() int {
-	size := command.Size(c.Size)
-	full := max(config.FullMessage/size, 1) // commands
-	switch {
-	case c.Network == NetworkSim || c.Storage == StorageDisk || c.SyncLatency > 0:
-		return client.DefaultBurst
-	case c.Network == NetworkTCP && c.Rate > 0: // An open loop that has fallen behind fills its last message too.
-		return min((512+full-1)/full*full, client.DefaultBurst)
-	case c.Network == NetworkTCP:
-		return 512
-	}
-	frames := max(min(32/full, 8*config.FullMessage/(full*size)), 1)
-	return min(full*frames, client.DefaultBurst)
-}
-
-// together reports whether one goroutine runs all replicas and clients. On the in-process network
-// this is faster than one goroutine each, even with enough processors: a command costs half as much
-// when it stays in one processor's cache, and no goroutine has to sleep and wake up. Throughput is
-// then what the protocol achieves on one processor. It is not used with logs on disk, because all
-// actors would wait for the one that reads or truncates its files.
-func (c plan) together() bool { return c.Network == NetworkInproc && c.Storage == StorageMemory }
-
-// pollers returns the number of goroutines that run all actors over TCP. It is 0 with logs on disk,
-// for the reason given at [plan.together], and on systems other than Linux, where polling has not
-// been measured.
-func (c plan) pollers() int {
-	if c.Network != NetworkTCP || c.Storage != StorageMemory || runtime.GOOS != "linux" {
-		return 0
-	}
-	if g := c.groups(); g.Loops > 1 {
-		return g.Loops
-	}
-	return c.pollersOn(machine.AtOnce())
-}
-
-// lightLoad is an open-loop load that one processor handles easily, in bytes of commands per second
-// summed over all replicas. It is a third of the measured capacity of one processor.
-const lightLoad = 1e9
-
-// pollersOn returns one poller per processor, but no more than one per replica. A light open loop
-// leaves one processor to the rest of the machine. Otherwise other programs would preempt a poller
-// for milliseconds, which would add to the latency of every command due in that time.
-func (c plan) pollersOn(processors int) int {
-	peak := c.Rate
-	for _, p := range c.Load() {
-		peak = max(peak, float64(p.From), float64(p.To))
-	}
-	if peak > 0 && peak*float64(c.Replicas()*command.Size(max(c.Size, 256))) <= lightLoad { // smaller commands are barely cheaper
-		processors--
-	}
-	return max(1, min(processors, c.Replicas()))
-}
-
-// link returns the model of the links between replicas. With a topology, [plan.links] overrides it.
-func (c plan) link() netsim.Link {
-	return netsim.Link{Delay: c.delayOf(smr.Time(c.Delay)), Loss: c.Loss, Bandwidth: c.Bandwidth}
-}
-
-// delayOf returns a delay of base with the configured jitter, limited so that it is never negative.
-func (c plan) delayOf(base smr.Time) netsim.Dist {
-	if spread := min(base, smr.Time(c.Jitter)); spread > 0 {
-		return netsim.Uniform(base, spread)
-	}
-	return netsim.Constant(base)
-}
-
-// links returns the link of each pair of replicas, or nil if [plan.link] applies to all.
-func (c plan) links() func(from, to smr.NodeID) netsim.Link {
-	m := c.World()
-	if m == nil {
-		return nil
-	}
-	return func(from, to smr.NodeID) netsim.Link {
-		return netsim.Link{Delay: c.delayOf(m.OneWay(m.Of(from), m.Of(to))), Loss: c.Loss, Bandwidth: c.Bandwidth}
-	}
-}
-
-// distances returns the one-way delay between each worker's clients and each replica, or nil if
-// there is no topology. For an asymmetric matrix it is the mean of both directions.
-func (c plan) distances() func(worker int, node smr.NodeID) netsim.Dist {
-	m := c.World()
-	if m == nil {
-		return nil
-	}
-	places := c.ClientPlaces()
-	return func(worker int, node smr.NodeID) netsim.Dist {
-		at, to := places[worker], m.Of(node)
-		return c.delayOf((m.OneWay(at, to) + m.OneWay(to, at)) / 2)
-	}
-}
-
-// whyUnstable returns a suffix for an error message if round trips or syncs are too long for the
-// election timeout (Raft paper, section 5.6), and "" otherwise.
-func (c plan) whyUnstable(p *smr.Protocol) string {
-	if trip := c.Trip(); trip >= c.ElectionMin {
-		return fmt.Sprintf("; a round trip of %v is at least as long as the minimum election timeout: raise --election-timeout from %v-%v", trip, c.ElectionMin, c.ElectionMax)
-	}
-	if cause := collect.ShortTimeout(c.Config, p, c.SyncLatency); cause != "" {
-		return "; " + cause
-	}
-	return ""
+// WithNotices returns a context that makes [Run] set [Options.Notify]. New code should call [Options.Run].
+func WithNotices(ctx context.Context, notify func(text string)) context.Context {
+	o := optionsOf(ctx)
+	o.Notify = notify
+	return context.WithValue(ctx, optionsKey{}, o)
 }

@@ -1,7 +1,6 @@
 package bench
 
 import (
-	"context"
 	"time"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -30,21 +29,6 @@ type Update struct {
 	Elapsed, Of   time.Duration // time spent in this phase, and its length or limit, on the run's clock
 	Acknowledged  uint64        // commands acknowledged so far in the measured period
 	RatePerSecond float64       // commands acknowledged per second since the last update
-}
-
-type noticesKey struct{}
-
-// WithNotices returns a context that makes [Run] pass urgent messages to notify, for example that a
-// node has stopped responding. Unlike [Progress], notify is also called while the run is blocked, so
-// it must be safe for concurrent use.
-func WithNotices(ctx context.Context, notify func(text string)) context.Context {
-	return context.WithValue(ctx, noticesKey{}, notify)
-}
-
-// noticesOf returns the function that was passed to [WithNotices], or nil.
-func noticesOf(ctx context.Context) func(string) {
-	notify, _ := ctx.Value(noticesKey{}).(func(string))
-	return notify
 }
 
 // updateEvery is the minimum time between two updates within a phase.

@@ -23,11 +23,11 @@ func (r *runner) propose() {
 	}
 	switch {
 	case p.To == smr.None:
-		r.note(now, "%s is not proposed, because there is no leader", p.Value)
+		r.evidence.Note(now, "%s is not proposed, because there is no leader", p.Value)
 	case !r.system.Replicas()[p.To-1].Up:
-		r.note(now, "%v is asked to propose %s, but it is down", p.To, p.Value)
+		r.evidence.Note(now, "%v is asked to propose %s, but it is down", p.To, p.Value)
 	default:
-		r.note(now, "%v is asked to propose %s", p.To, p.Value)
+		r.evidence.Note(now, "%v is asked to propose %s", p.To, p.Value)
 		session := uint32(r.cfg.ClientSessions() + len(r.proposed))
 		r.proposed = append(r.proposed, session)
 		r.system.(*local.Cluster).Propose(p.To, session, smr.Named(p.Value))

@@ -10,6 +10,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/consbench/consbench/bench/internal/client"
+	"github.com/consbench/consbench/bench/internal/diagnose"
+	"github.com/consbench/consbench/bench/internal/launch"
+	runplan "github.com/consbench/consbench/bench/internal/plan"
+	"github.com/consbench/consbench/bench/internal/retained"
 	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -35,6 +40,14 @@ var ErrAllFailed = errors.New("no run succeeded")
 // also changes GOMAXPROCS if logs are on disk or replicas use TCP. Live runs should therefore not
 // overlap.
 func Run(ctx context.Context, cfg Config, known []smr.Protocol, progress Progress) (*result.File, error) {
+	return optionsOf(ctx).Run(ctx, cfg, known, progress)
+}
+
+// Run is like the function [Run], with these options.
+func (o Options) Run(ctx context.Context, cfg Config, known []smr.Protocol, progress Progress) (*result.File, error) {
+	if o.Trace == nil {
+		o.Trace = client.TraceFrom(ctx)
+	}
 	cfg = cfg.Completed()
 	if err := cfg.Validate(known); err != nil {
 		return nil, err
@@ -47,7 +60,7 @@ func Run(ctx context.Context, cfg Config, known []smr.Protocol, progress Progres
 		return !plan{&cfg}.chooseBackend(cfg.Protocol(known, name)).hidden.Has(result.AspectProcesses)
 	})
 	if cfg.Network != NetworkSim && hasReplicas { // the client of an external cluster has no logs to sync
-		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(plan{&cfg}.processors(machine.Available())))
+		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(runplan.Of(&cfg).Processors(machine.Available())))
 	}
 	file := &result.File{
 		Schema: result.Schema, Started: time.Now().UTC().Format(time.RFC3339), Config: cfg.JSON(),
@@ -60,17 +73,25 @@ func Run(ctx context.Context, cfg Config, known []smr.Protocol, progress Progres
 	if progress == nil {
 		progress = func(Update) {}
 	}
-	var failures []error
-	for i := range len(cfg.Protocols) * cfg.Repetitions() {
-		name, cfg, rep := cfg.Repetition(i)
+	return o.runAll(ctx, file, cfg, known, progress)
+}
+
+// runAll adds the runs of all protocols and repetitions to file, and returns what [Run] does.
+func (o Options) runAll(
+	ctx context.Context, file *result.File, all Config, known []smr.Protocol, progress Progress,
+) (*result.File, error) {
+	var failures []error // those that say nothing about the cluster
+	runs := len(all.Protocols) * all.Repetitions()
+	for i := range runs {
+		name, cfg, rep := all.Repetition(i)
 		protocol := cfg.Protocol(known, name)
-		debug.SetGCPercent(plan{&cfg}.gcPercent(protocol))
+		debug.SetGCPercent(runplan.Of(&cfg).GCPercent(protocol))
 		runtime.GC() // each run starts with an empty heap whose pages are already mapped
-		run, err := runOne(ctx, &cfg, *protocol, progress)
-		if protocol.Service != nil { // startExternal may have lowered the setting
+		run, err := o.runOne(ctx, &cfg, *protocol, progress)
+		if protocol.Service != nil { // launch.External may have lowered the setting
 			recordClientGOGC(&file.Environment, debug.SetGCPercent(cfg.GOGC))
 		}
-		if hasNetworks && cfg.Elsewhere() { // drivers and fault commands may repeat a secret in any text
+		if launch.HasNetworks && cfg.Elsewhere() { // drivers and fault commands may repeat a secret in any text
 			secrets := cfg.Secrets(os.Environ())
 			secrets.RedactFields(run)
 			err = secrets.Error(err)
@@ -79,35 +100,72 @@ func Run(ctx context.Context, cfg Config, known []smr.Protocol, progress Progres
 			run.Rep = rep
 			file.Runs = append(file.Runs, *run)
 		}
-		failed := result.Run{Protocol: name, Network: cfg.Network, Nodes: cfg.Nodes, Seed: cfg.Seed, Rep: rep}
-		if unhealthy, ok := errors.AsType[*unhealthyError](err); ok {
-			failed.Error, failed.Health = err.Error(), unhealthy.health
-			failed.Hide(unhealthy.hidden)
-			file.Runs = append(file.Runs, failed)
+		identity := result.Run{Protocol: name, Network: cfg.Network, Nodes: cfg.Nodes, Seed: cfg.Seed, Rep: rep}
+		if failure := recordError(file, identity, err); failure != nil {
+			failures = append(failures, failure)
 		}
-		if errors.Is(err, context.Canceled) {
-			file.Interrupted = true
+		if file.Interrupted {
 			return file, ErrInterrupted
 		}
-		if failed.Health.Worse() || run != nil && run.Health.Worse() {
+		if slices.ContainsFunc(file.Runs, func(r result.Run) bool { return r.Health.Worse() }) {
 			return file, allFailed(file) // the cluster must be repaired before it gets more load
 		}
-		if err == nil {
-			continue
-		}
-		if stall, ok := errors.AsType[*stallError](err); ok {
-			failed.Stalled = stall.phase
-		} else {
-			err = fmt.Errorf("%s: %w", name, err)
-			failures = append(failures, err)
-		}
-		failed.Error = err.Error()
-		file.Runs = append(file.Runs, failed)
 	}
-	if len(failures) == len(cfg.Protocols)*cfg.Repetitions() {
+	if len(failures) == runs {
 		return nil, errors.Join(failures...)
 	}
 	return file, allFailed(file)
+}
+
+// recordError records in file that run ended with err, which may be nil. It returns the error, with the
+// protocol's name, unless that is an interruption or a finding about the cluster.
+func recordError(file *result.File, run result.Run, err error) (failure error) {
+	if err == nil {
+		return nil
+	}
+	file.Interrupted = errors.Is(err, context.Canceled)
+	unhealthy, isUnhealthy := errors.AsType[*unhealthyError](err)
+	stall, isStall := errors.AsType[*diagnose.StallError](err)
+	run.Error = err.Error()
+	switch {
+	case isUnhealthy: // The user must learn of this even after an interruption.
+		run.Health = unhealthy.health
+		run.Hide(unhealthy.hidden)
+	case file.Interrupted:
+		return nil
+	case isStall:
+		run.Stalled = stall.Phase
+	default:
+		failure = fmt.Errorf("%s: %w", run.Protocol, err)
+		run.Error = failure.Error()
+	}
+	file.Runs = append(file.Runs, run)
+	return failure
+}
+
+// runOne executes all phases. After an interruption it returns the partial result together with the
+// context's error.
+func (o Options) runOne(ctx context.Context, cfg *Config, p smr.Protocol, progress Progress) (run *result.Run, err error) {
+	endRun := retained.BeginRun()
+	defer endRun()
+	r := newRunner(cfg, p, o, progress)
+	defer func() { r.close(run) }()
+	measured, end, err := r.runPhases(ctx)
+	if _, stalled := errors.AsType[*diagnose.StallError](err); stalled { // the transcript shows why
+		if err := r.evidence.Close(); err != nil {
+			return nil, err
+		}
+	}
+	if err != nil {
+		return nil, diagnose.Nodes(r.system, r.evidence.Save, r.abandon(err))
+	}
+	if run, err = r.finish(measured, end); err != nil {
+		return nil, err
+	}
+	if end.interrupted {
+		return run, context.Cause(ctx)
+	}
+	return run, nil
 }
 
 // allFailed returns an error that wraps [ErrAllFailed] if every run in the file has an error.

@@ -16,16 +16,10 @@ type preflighter interface {
 	Preflight(context.Context) error
 }
 
-// rejecter is a system that can tell a cluster that rejects commands from one that is slow.
-type rejecter interface {
-	// Rejection returns the latest error of a command if no endpoint works, and otherwise nil.
-	Rejection() error
-}
-
-// rejection returns the error with which an external cluster currently fails all commands, or nil.
-func (r *runner) rejection() error {
-	if s, ok := r.system.(rejecter); ok {
-		return s.Rejection()
+// preflight runs the checks of a system that has any.
+func (r *runner) preflight(ctx context.Context) error {
+	if p, ok := r.system.(preflighter); ok {
+		return p.Preflight(ctx)
 	}
 	return nil
 }

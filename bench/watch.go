@@ -28,13 +28,13 @@ func Watch(ctx context.Context, cfg Config, p smr.Protocol) (*Sight, error) {
 	if err := CheckMemory(cfg, []smr.Protocol{p}); err != nil {
 		return nil, err
 	}
-	r := newRunner(&cfg, p, func(Update) {})
+	r := newRunner(&cfg, p, Options{}, func(Update) {})
 	r.lean = true
 	defer r.close(nil)
-	if err := r.runPhases(ctx); err != nil {
+	measured, end, err := r.runPhases(ctx)
+	if err != nil {
 		return nil, fmt.Errorf("%s: %w", p.Name, err)
 	}
-	s := &Sight{From: r.notes.From, To: r.notes.To, Verdict: r.judge()}
-	s.Faults = r.notes.Faults
-	return s, r.transcript.Close()
+	v, last := r.judge(measured, end)
+	return &Sight{From: measured.from, To: measured.to, Faults: last.faults, Verdict: v}, r.evidence.Close()
 }

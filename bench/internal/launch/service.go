@@ -1,6 +1,6 @@
 //go:build !js
 
-package bench
+package launch
 
 import (
 	"errors"
@@ -13,21 +13,23 @@ import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/service"
 	"github.com/consbench/consbench/bench/cluster/service/servers"
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/internal/plan"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// startExternal connects the clients to an external cluster. With --start, it starts the cluster's
+// External connects the clients to an external cluster. With --start, it starts the cluster's
 // servers first.
-func startExternal(r *runner) (_ cluster.System, err error) {
-	c, p := r.cfg, &r.protocol
-	o := service.Options{Options: r.clusterOptions(), Prefix: c.Service.RunPrefix(), Reads: p.Service.Reads}
+func External(run *Setup) (_ cluster.System, err error) {
+	c, p := run.Plan, &run.Protocol
+	o := service.Options{Options: run.clusterOptions(), Prefix: c.Service.RunPrefix(), Reads: p.Service.Reads}
 	o.Read = lists.Find(o.Reads, func(r smr.Consistency) bool { return r.Name == c.Read })
 	consistency := c.Read
 	if c.KeyValue() {
 		o.Gets, _ = p.Service.Consistency(c.ReadMode) // Validate has checked the mode
-		o.MustLinearize, consistency = c.Check == CheckLinearizable, o.Gets.Name
+		o.MustLinearize, consistency = c.Check == config.CheckLinearizable, o.Gets.Name
 	}
 	endpoints := c.Endpoints
 	if c.Start != "" {
@@ -50,8 +52,8 @@ func startExternal(r *runner) (_ cluster.System, err error) {
 		CA: c.Service.CACert, Cert: c.Service.Cert, Key: c.Service.Key, SkipVerify: c.Service.SkipVerify, User: user, Password: password,
 		Credentials: c.Service.Credentials, ValueSize: c.Size, Consistency: consistency, StorageLimit: uint64(c.Service.StorageLimit),
 	}
-	o.Safety = r.safety()
-	o.ProbeInterval, o.Faults = smr.Time(c.ProbeInterval), len(r.schedule) > 0
+	o.Safety = run.safety()
+	o.ProbeInterval, o.Faults = smr.Time(c.ProbeInterval), len(run.Schedule) > 0
 	o.Service, err = p.Service.Connect(connection)
 	if err != nil {
 		return nil, err
@@ -69,15 +71,15 @@ func startExternal(r *runner) (_ cluster.System, err error) {
 		o.Roster = service.OnePerEndpoint(endpoints)
 	} else {
 		if o.Roster, err = service.Discover(o.Service, endpoints); err == nil {
-			err = c.ValidateFaults(r.schedule, o.Roster.Size())
+			err = c.ValidateFaults(run.Schedule, o.Roster.Size())
 		}
 		if err == nil {
-			err = o.Roster.CheckTargets(r.schedule)
+			err = o.Roster.CheckTargets(run.Schedule)
 		}
 		if err != nil {
 			return nil, errors.Join(err, o.Service.Close())
 		}
-		o.Servers = servers.NewHooks(c.hooks(), o.Roster.Addresses())
+		o.Servers = servers.NewHooks(hooks(c), o.Roster.Addresses())
 	}
 	s, err := service.New(o)
 	if err != nil {
@@ -86,7 +88,7 @@ func startExternal(r *runner) (_ cluster.System, err error) {
 	runtime.GC()
 	var heap runtime.MemStats
 	runtime.ReadMemStats(&heap)
-	debug.SetGCPercent(clientGCPercent(c.GOGC, heap.HeapAlloc)) // Run restores it
+	debug.SetGCPercent(clientGCPercent(c.GOGC, heap.HeapAlloc)) // bench.Run restores it
 	return s, nil
 }
 
@@ -100,10 +102,10 @@ func clientGCPercent(gogc int, live uint64) int {
 }
 
 // safety returns the options with which the run protects its cluster.
-func (r *runner) safety() service.Safety {
-	c := r.cfg
+func (run *Setup) safety() service.Safety {
+	c := run.Plan
 	s := service.Safety{
-		Abort:    func(reason error) { r.abort(abortError{reason}) },
+		Abort:    run.Abort,
 		Duration: c.Duration, Starting: c.Start != "", StorageLimit: uint64(c.Service.StorageLimit),
 	}
 	if c.Rate > 0 {
@@ -112,7 +114,7 @@ func (r *runner) safety() service.Safety {
 	if len(c.Load()) == 0 {
 		s.Rate = c.Rate
 	}
-	for _, f := range r.schedule {
+	for _, f := range run.Schedule {
 		if f.Verb != fault.Pause || f.Target.Role != fault.Follower || f.UntilHealed {
 			continue
 		}
@@ -126,7 +128,7 @@ func (r *runner) safety() service.Safety {
 }
 
 // hooks returns the shell commands that inject and heal server faults.
-func (c plan) hooks() map[cluster.FaultKind]servers.Hook {
+func hooks(c plan.Plan) map[cluster.FaultKind]servers.Hook {
 	s := &c.Service
 	return map[cluster.FaultKind]servers.Hook{
 		cluster.ReplicaCrash: {Begin: s.Kill, End: s.Restart, BeginName: "--kill", EndName: "--restart"},

@@ -1,4 +1,6 @@
-package bench
+// Package resources estimates the memory, disk space and file descriptors that a run needs, and refuses a
+// run that cannot fit.
+package resources
 
 import (
 	"fmt"
@@ -9,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster/local"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/internal/plan"
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/smr"
@@ -28,19 +31,13 @@ const (
 	getSlotMemory       = 40      // the place for a Get in the load generator, which exists even if it is unused
 )
 
-// CheckMemory returns a [machine.MemoryError] if a run of cfg, which must be valid, cannot fit into
-// the memory that this process may use, or its key-value states do not fit onto the disk. [Run]
-// and [Watch] call it. The estimate is a lower bound, so a run that passes can still run out of
-// memory; see [machine.Memory.Guard].
-func CheckMemory(cfg Config, known []smr.Protocol) error {
-	return plan{&cfg}.checkMemory(known, machine.MemoryLimits())
-}
-
-func (c plan) checkMemory(known []smr.Protocol, limits machine.Memory) error {
+// CheckMemory returns a [machine.MemoryError] if a run cannot fit within limits, or its files cannot fit
+// onto the disk.
+func CheckMemory(c plan.Plan, known []smr.Protocol, limits machine.Memory) error {
 	for _, name := range c.Protocols {
 		p := config.Find(known, name)
-		process, total := c.memory(p)
-		state, fix := c.localState(p), "lower --nodes, --size, --clients or --retain"
+		process, total := memory(c, p)
+		state, fix := c.LocalState(p), "lower --nodes, --size, --clients or --retain"
 		if int64(c.Replicas())*int64(state) > total/4 {
 			fix = fmt.Sprintf("%v, and %d replicas run here; lower --keys, --size or --nodes", state, c.Replicas())
 		}
@@ -50,10 +47,10 @@ func (c plan) checkMemory(known []smr.Protocol, limits machine.Memory) error {
 		if err := limits.Check(process, total, fix); err != nil {
 			return err
 		}
-		if c.Storage == StorageDisk && c.Network != NetworkSim {
+		if c.Storage == config.StorageDisk && c.Network != config.NetworkSim {
 			fix = fmt.Sprintf("%v, and each of the %d replicas keeps two snapshots and a log of that size; lower --keys, --size or --nodes, or choose another --dir", state, c.Replicas())
 			var segments int64
-			if g := c.groups(); c.logs() > g.Hosts() && len(c.Cluster) == 0 {
+			if g := c.GroupLayout(); c.Logs() > g.Hosts() && len(c.Cluster) == 0 {
 				segments = int64(g.Count) * cluster.SeparateSegment(g.OnLoop(0))
 			}
 			if segments > state.Disk() {
@@ -67,55 +64,11 @@ func (c plan) checkMemory(known []smr.Protocol, limits machine.Memory) error {
 	return nil
 }
 
-// state returns the size of the key-value state of one replica, or 0 if consbench does not store it.
-func (c plan) state(p *smr.Protocol) replica.Footprint {
-	if p == nil || p.Service != nil || p.Command != "" {
-		return 0
-	}
-	return c.footprint()
-}
-
-// footprint is like state, for any protocol of the run.
-func (c plan) footprint() replica.Footprint {
-	if !c.KeyValue() || c.System != "" {
-		return 0
-	}
-	return replica.FootprintOf(c.Keys, c.Size)
-}
-
-// localState is like state, but returns 0 if the replicas run on other machines. Those check their
-// own limits.
-func (c plan) localState(p *smr.Protocol) replica.Footprint {
-	if len(c.Cluster) > 0 {
-		return 0
-	}
-	return c.state(p)
-}
-
-// gcPercent returns the GOGC value for this process during a run of p.
-func (c plan) gcPercent(p *smr.Protocol) int {
-	if c.Processes {
-		return c.GOGC
-	}
-	return c.localState(p).GCPercent(c.GOGC)
-}
-
-// catchUpTime returns a generous bound on the time to send a snapshot to one replica.
-func (c plan) catchUpTime(p *smr.Protocol) time.Duration {
-	state := c.state(p)
-	if c.Bandwidth > 0 {
-		const sessionBytes = 600 // at most, for a client's session and the results of its last commands
-		bytes := int64(state) + int64(c.Clients)*sessionBytes
-		return state.LoadTime() + 2*time.Duration(float64(bytes)/float64(c.Bandwidth)*float64(time.Second))
-	}
-	return state.LoadTime()
-}
-
 // memory returns lower bounds on the peak memory of a run in bytes: that of its largest process on
 // this machine, and that of all of them.
-func (c plan) memory(p *smr.Protocol) (process, total int64) {
+func memory(c plan.Plan, p *smr.Protocol) (process, total int64) {
 	var clients, each, incoming int64
-	slots, sessions := c.sessionsMemory(p)
+	slots, sessions := sessionsMemory(c, p)
 	if len(c.Generators) == 0 {
 		clients = int64(c.Clients) * clientMemory
 		if c.Rate == 0 {
@@ -124,15 +77,15 @@ func (c plan) memory(p *smr.Protocol) (process, total int64) {
 		if c.Operations().HasReads() {
 			clients += int64(c.Clients) * int64(c.Inflight) * getSlotMemory
 		}
-		clients = max(clients, slots) + c.linkMemory(p)
+		clients = max(clients, slots) + linkMemory(c, p)
 	}
 	if p != nil && p.Service == nil && p.Library == nil && p.Command == "" && len(c.Cluster) == 0 {
-		each = replicaMemory + int64(c.groups().Count)*replica.GroupMemory + sessions + c.logMemory()
+		each = replicaMemory + int64(c.GroupLayout().Count)*replica.GroupMemory + sessions + logMemory(c)
 	} else if p != nil {
-		each = int64(c.groups().Count) * p.GroupMemory
+		each = int64(c.GroupLayout().Count) * p.GroupMemory
 	}
-	state := c.localState(p)
-	if each += state.Memory(); c.Groups > c.logs() && c.Storage == StorageDisk {
+	state := c.LocalState(p)
+	if each += state.Memory(); c.Groups > c.Logs() && c.Storage == config.StorageDisk {
 		each += int64(state) // A shared log keeps the latest snapshots in memory.
 	}
 	if len(c.Faults) > 0 { // A replica may need a snapshot, and keeps its own state until that is complete.
@@ -147,26 +100,26 @@ func (c plan) memory(p *smr.Protocol) (process, total int64) {
 
 // sessionsMemory returns lower bounds in bytes on the slots that the load generator reserves for several
 // groups, and on the session tables of one node. p may be nil.
-func (c plan) sessionsMemory(p *smr.Protocol) (slots, tables int64) {
+func sessionsMemory(c plan.Plan, p *smr.Protocol) (slots, tables int64) {
 	if c.Groups <= 1 || p == nil || c.Rate == 0 && c.Keys == 0 { // Each client is one session.
 		return 0, int64(c.Clients)*sessionMemory + int64(c.ClientSessions()-c.Clients)*unusedSessionMemory
 	}
-	perGroup, window := c.clientOptions(p).PerGroup()
-	sessions := int64(perGroup) * int64(c.groups().Active)
+	perGroup, window := c.ClientOptions(p).PerGroup()
+	sessions := int64(perGroup) * int64(c.GroupLayout().Active)
 	return sessions * int64(window) * getSlotMemory, sessions * sessionMemory
 }
 
 // linkMemory returns a lower bound on the bytes that the links between clients and distant replicas
 // hold. A closed loop puts the payload of every write and the value of every read on a link at once.
 // p may be nil.
-func (c plan) linkMemory(p *smr.Protocol) int64 {
-	distance := c.distances()
+func linkMemory(c plan.Plan, p *smr.Protocol) int64 {
+	distance := c.Distances()
 	if distance == nil || c.Rate > 0 || c.Groups > 1 {
 		return 0
 	}
 	weights := c.ClientWeights()
 	if weights == nil {
-		weights = slices.Repeat([]int{1}, c.workers())
+		weights = slices.Repeat([]int{1}, c.Workers())
 	}
 	// Clients have no link to a replica at distance 0. At best that replica is the leader, or it
 	// serves their reads.
@@ -187,11 +140,11 @@ func (c plan) linkMemory(p *smr.Protocol) int64 {
 
 // logMemory returns a lower bound on the bytes of log that each replica holds at the peak. A
 // simulated replica keeps its write-ahead log in memory, and compacts it at twice --retain.
-func (c plan) logMemory() int64 {
+func logMemory(c plan.Plan) int64 {
 	switch {
-	case c.Network != NetworkSim:
+	case c.Network != config.NetworkSim:
 		return liveReplicaMemory
-	case c.Storage != StorageMemory || c.Loss > 0 || c.Cost != "" || c.Proposers == "all" || c.Groups > 1: // the throughput of a group is unknown
+	case c.Storage != config.StorageMemory || c.Loss > 0 || c.Cost != "" || c.Proposers == "all" || c.Groups > 1: // the throughput of a group is unknown
 		return 0
 	}
 	size := float64(command.Size(c.Size))

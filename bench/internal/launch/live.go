@@ -1,6 +1,6 @@
 //go:build !js
 
-package bench
+package launch
 
 import (
 	"context"
@@ -16,21 +16,23 @@ import (
 	"github.com/consbench/consbench/bench/cluster/remote"
 	"github.com/consbench/consbench/bench/cluster/remote/certs"
 	"github.com/consbench/consbench/bench/cluster/remote/control"
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/internal/plan"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/netsim"
 	"github.com/consbench/consbench/netsim/inproc"
 	"github.com/consbench/consbench/netsim/tcp"
 )
 
-// hasNetworks reports whether this build can reach other processes.
-const hasNetworks = true
+// HasNetworks reports whether this build can reach other processes.
+const HasNetworks = true
 
-// startLibrary starts the replicas of a third-party library.
-func startLibrary(r *runner) (cluster.System, error) {
-	o := r.clusterOptions()
-	launch, err := r.protocol.Library(smr.LibraryConfig{
-		Config: o.Replica.Core, Network: r.cfg.Network, Dir: r.logs.path(),
-		Groups: o.Replica.Groups.Count, ActiveGroups: o.Replica.Groups.Active, Loops: o.Replica.Groups.Loops, SeparateLogs: r.hardware().Storage.Separate,
+// Library starts the replicas of a third-party library.
+func Library(run *Setup) (cluster.System, error) {
+	o := run.clusterOptions()
+	launch, err := run.Protocol.Library(smr.LibraryConfig{
+		Config: o.Replica.Core, Network: run.Plan.Network, Dir: run.Logs,
+		Groups: o.Replica.Groups.Count, ActiveGroups: o.Replica.Groups.Active, Loops: o.Replica.Groups.Loops, SeparateLogs: run.hardware().Storage.Separate,
 	})
 	if err != nil {
 		return nil, err
@@ -38,47 +40,44 @@ func startLibrary(r *runner) (cluster.System, error) {
 	return system(library.New(o, launch))
 }
 
-// startProcesses starts one process for each replica, on this machine or on others.
-func startProcesses(r *runner) (cluster.System, error) {
-	o, err := r.cfg.remoteOptions()
+// Processes starts one process for each replica, on this machine or on others.
+func Processes(run *Setup) (cluster.System, error) {
+	o, err := remoteOptions(run.Plan, run.Version)
 	if err != nil {
 		return nil, err
 	}
-	o.Options, o.Hardware, o.Report = r.clusterOptions(), r.hardware(), r.shortage.report
-	o.Notify, o.Interrupted = r.notify, r.caller.Done()
+	o.Options, o.Hardware, o.Report = run.clusterOptions(), run.hardware(), run.Connections.report
+	o.Notify, o.Interrupted = run.Notify, run.Interrupted
 	o.Operations = o.Replica.Operations
 	return system(remote.New(o))
 }
 
-// startInProcess starts a live cluster whose replicas all run in this process.
-func startInProcess(r *runner) (cluster.System, error) {
-	c := r.cfg
-	s, err := system(local.NewLive(r.localOptions(), r.network))
+// InProcess starts a live cluster whose replicas all run in this process.
+func InProcess(run *Setup) (cluster.System, error) {
+	c := run.Plan
+	s, err := system(local.NewLive(run.LocalOptions(), run.network))
 	if err != nil && c.Listen != "" {
 		err = fmt.Errorf("--listen %s: %w", c.Listen, err)
 	}
 	return s, err
 }
 
-// isExhausted reports whether a connection failed because the machine ran out of a resource.
-func isExhausted(err error) bool { return tcp.Exhausted(err) }
-
 // network returns the network of one worker loop of a live cluster in this process.
-func (r *runner) network(loop int) (netsim.Network, error) {
-	seed := r.cfg.Seed + uint64(loop)<<32
-	if r.cfg.Network == NetworkInproc {
-		return inproc.New(inproc.Options{Seed: seed, Link: r.cfg.link()}), nil
+func (run *Setup) network(loop int) (netsim.Network, error) {
+	seed := run.Plan.Seed + uint64(loop)<<32
+	if run.Plan.Network == config.NetworkInproc {
+		return inproc.New(inproc.Options{Seed: seed, Link: run.Plan.Link()}), nil
 	}
-	opts, err := r.cfg.tcpOptions(&r.protocol)
+	opts, err := tcpOptions(run.Plan, &run.Protocol)
 	if err != nil {
 		return nil, err
 	}
-	opts.Seed, opts.Report = seed, r.shortage.report
+	opts.Seed, opts.Report = seed, run.Connections.report
 	return tcp.New(opts)
 }
 
 // listen returns the address of the first replica. The others use the following ports.
-func (c plan) listen() string {
+func listen(c plan.Plan) string {
 	if c.Listen == "" {
 		return tcp.Loopback()
 	}
@@ -87,24 +86,24 @@ func (c plan) listen() string {
 
 // tcpOptions gives every replica its own address. The cluster name keeps apart runs that happen to
 // use neighbouring ports.
-func (c plan) tcpOptions(p *smr.Protocol) (tcp.Options, error) {
-	addrs, err := tcp.Addresses(c.listen(), c.coreConfig().Peers)
+func tcpOptions(c plan.Plan, p *smr.Protocol) (tcp.Options, error) {
+	addrs, err := tcp.Addresses(listen(c), c.CoreConfig().Peers)
 	return tcp.Options{
 		Cluster: fmt.Sprintf("consbench-%d-%d", os.Getpid(), c.Seed), Protocol: p.Name,
-		Addrs: addrs, Seed: c.Seed, Link: c.link(), MaxFrame: c.MaxMessage(),
+		Addrs: addrs, Seed: c.Seed, Link: c.Link(), MaxFrame: c.MaxMessage(),
 	}, err
 }
 
 // remoteOptions returns the options for replicas in separate processes. The cluster name is random,
 // so that other programs cannot complete a handshake.
-func (c plan) remoteOptions() (remote.Options, error) {
+func remoteOptions(c plan.Plan, version string) (remote.Options, error) {
 	o := remote.Options{
-		Cluster: fmt.Sprintf("consbench-%d-%d-%s", os.Getpid(), c.Seed, rand.Text()), Listen: c.listen(), GOGC: c.GOGC,
+		Cluster: fmt.Sprintf("consbench-%d-%d-%s", os.Getpid(), c.Seed, rand.Text()), Listen: listen(c), GOGC: c.GOGC,
 		Hosts: c.Hosts(), Load: c.Generators,
 	}
 	if len(c.Cluster) == 0 {
-		o.Processors = runtime.GOMAXPROCS(0) // see [plan.processors]
-		if c.Storage == StorageDisk {
+		o.Processors = runtime.GOMAXPROCS(0) // see [plan.Plan.Processors]
+		if c.Storage == config.StorageDisk {
 			o.Processors++
 		}
 	}
@@ -115,15 +114,15 @@ func (c plan) remoteOptions() (remote.Options, error) {
 	if c.Certs != "" {
 		var err error
 		if identity, err = certs.Load(c.Certs); err != nil {
-			return o, &FieldError{Flag: "certs", Msg: err.Error()}
+			return o, &config.FieldError{Flag: "certs", Msg: err.Error()}
 		}
 		if !identity.Has(certs.Control) {
-			return o, &FieldError{Flag: "certs", Msg: "the certificate in " + c.Certs + " is not a control certificate: use the control directory that consbench certs creates"}
+			return o, &config.FieldError{Flag: "certs", Msg: "the certificate in " + c.Certs + " is not a control certificate: use the control directory that consbench certs creates"}
 		}
 		o.TLS = remote.TLS(identity)
 	}
 	host, _ := os.Hostname()
-	hello := control.Hello{Version: ProgramVersion(), Run: fmt.Sprintf("process %d on %s", os.Getpid(), host)}
+	hello := control.Hello{Version: version, Run: fmt.Sprintf("process %d on %s", os.Getpid(), host)}
 	o.Call = func(purpose, addr string, heard func(control.Kind, []byte) error) (*control.Conn, control.Welcome, error) {
 		hello := hello
 		hello.Purpose = purpose

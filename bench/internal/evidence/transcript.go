@@ -1,4 +1,4 @@
-package bench
+package evidence
 
 import (
 	"fmt"
@@ -7,6 +7,9 @@ import (
 	"github.com/consbench/consbench/bench/internal/transcript"
 	"github.com/consbench/consbench/bench/smr"
 )
+
+// maxTranscript is the maximum number of lines in a transcript.
+const maxTranscript = 1_000_000
 
 // runTranscript writes the events of a run, one per line. A nil runTranscript writes nothing. It is
 // not safe for concurrent use, which a simulation does not need.

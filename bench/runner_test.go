@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/cluster"
+	runplan "github.com/consbench/consbench/bench/internal/plan"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -49,7 +50,7 @@ func (s *brieflyReady) Ready() bool {
 }
 
 func TestBriefReadinessIsNotAStall(t *testing.T) {
-	r := &runner{cfg: plan{new(Config)}, system: new(brieflyReady), clients: cluster.Idle(), report: reporter{progress: func(Update) {}}}
+	r := &runner{cfg: runplan.Of(new(Config)), system: new(brieflyReady), clients: cluster.Idle(), report: reporter{progress: func(Update) {}}}
 	if err := r.elect(t.Context()); err != nil {
 		t.Error(err)
 	}
@@ -61,6 +62,23 @@ func TestStuck(t *testing.T) {
 	for _, due := range []bool{false, true} {
 		if got := stuck(fullDisk{}.Replicas(), func(smr.NodeID) bool { return due }); got == due {
 			t.Errorf("a restart is due: %v; stuck: %v", due, got)
+		}
+	}
+}
+
+// TestStopwatch: a program that is stopped, or whose clock steps, loses no patience.
+func TestStopwatch(t *testing.T) {
+	w := stopwatch{last: 7 * step}
+	for _, look := range []struct{ now, want smr.Time }{
+		{8 * step, step},
+		{9 * step, 2 * step},
+		{900 * step, 4 * step}, // stopped, or the clock was set forward
+		{901 * step, 5 * step},
+		{1 * step, 5 * step}, // set back
+		{2 * step, 6 * step},
+	} {
+		if got := w.at(look.now); got != look.want {
+			t.Errorf("at %v: %v, want %v", look.now, got, look.want)
 		}
 	}
 }

@@ -1,18 +1,18 @@
-package bench
+package systemtest
 
 import (
 	"strings"
 	"testing"
 
+	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/builtin"
 	"github.com/consbench/consbench/bench/config"
-	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 )
 
 // groupsConfig returns the configuration of a short run with 30 groups. flags holds names and values in turn.
-func groupsConfig(t *testing.T, flags ...string) Config {
+func groupsConfig(t *testing.T, flags ...string) bench.Config {
 	t.Helper()
 	cfg, err := config.NewInput(config.RunSettings).With("groups", "30", "duration", "2s", "warmup", "0s").With(flags...).Config(builtin.Protocols())
 	if err != nil {
@@ -23,7 +23,7 @@ func groupsConfig(t *testing.T, flags ...string) Config {
 
 func groupsResult(t *testing.T, flags ...string) *result.Run {
 	t.Helper()
-	f, err := Run(t.Context(), groupsConfig(t, flags...), builtin.Protocols(), nil)
+	f, err := bench.Run(t.Context(), groupsConfig(t, flags...), builtin.Protocols(), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -80,21 +80,6 @@ func TestGroupResultWarnings(t *testing.T) {
 	} {
 		if r := groupsResult(t, strings.Split("duration,20ms,"+flags, ",")...); r.Warned(result.WarnGroupLoad) != want {
 			t.Errorf("%s: warnings %q", flags, r.Warnings)
-		}
-	}
-}
-
-func TestGroupResourceLimits(t *testing.T) {
-	for groups, fits := range map[string]bool{"4000": true, "65536": false} {
-		cfg := groupsConfig(t, "groups", groups, "rate", "1k/s")
-		if err := (plan{&cfg}).checkMemory(builtin.Protocols(), machine.Memory{AddressSpace: 2 << 30}); (err == nil) != fits {
-			t.Errorf("%s groups in 2 GiB: %v", groups, err)
-		}
-	}
-	for log, fits := range map[string]bool{"shared": true, "separate": false} {
-		cfg := groupsConfig(t, "groups", "500", "network", "tcp", "loops", "2", "storage", "disk", "group-log", log)
-		if err := (plan{&cfg}).checkDescriptors(1024); (err == nil) != fits {
-			t.Errorf("%s logs with 1024 descriptors: %v", log, err)
 		}
 	}
 }

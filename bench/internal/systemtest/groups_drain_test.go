@@ -1,4 +1,4 @@
-package bench
+package systemtest
 
 import (
 	"slices"
@@ -45,7 +45,7 @@ func TestGroupsMove(t *testing.T) {
 			if took := *op.Until - *op.At; took < 4e6 || took > 15e6 || *op.Pause != gap || *op.Pause > 12e6 {
 				t.Errorf("%s: it took %d ns with a pause of %d ns, and the longest gap is %d ns", name, took, *op.Pause, gap)
 			}
-			if r.Groups.NeedlessElections != 0 || slices.Max(leaderless(r)) != 0 || hasWarning(r, result.WarnLeadersMoved) {
+			if r.Groups.NeedlessElections != 0 || slices.Max(leaderless(r)) != 0 || r.Warned(result.WarnLeadersMoved) {
 				t.Errorf("%s: handovers count as failovers: %+v, %v, %q", name, r.Groups, leaderless(r), r.Warnings)
 			}
 		}
@@ -71,10 +71,6 @@ func leaderless(r *result.Run) []int {
 	return lists.Map(r.Series, func(s result.Interval) int { return s.Leaderless })
 }
 
-func hasWarning(r *result.Run, code result.WarningCode) bool {
-	return slices.ContainsFunc(r.CodedWarnings(), func(w result.Warning) bool { return w.Code == code })
-}
-
 func TestGroupsWithoutLeaderOverTime(t *testing.T) {
 	r := groupsResult(t, "rate", "100/s", "fault", "isolate node 1 at 250ms for 800ms; crash all at 1750ms")
 	got := leaderless(r)
@@ -85,7 +81,7 @@ func TestGroupsWithoutLeaderOverTime(t *testing.T) {
 
 func TestGroupLeadersThatMovedEarly(t *testing.T) {
 	r := groupsResult(t, "rate", "100/s", "warmup", "3s", "duration", "100ms", "loss", "20%", "heartbeat", "100ms")
-	if !hasWarning(r, result.WarnLeadersMoved) {
+	if !r.Warned(result.WarnLeadersMoved) {
 		t.Errorf("the warnings are %q, and the leaders %v", r.Warnings, r.Groups.Leaders)
 	}
 }

@@ -1,0 +1,130 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/machine"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/async"
+)
+
+// ending is the state of a run after the drain.
+type ending struct {
+	settled     bool // all replicas had applied the same entry
+	interrupted bool // the measured period or the drain was cut short
+	stats       cluster.Stats
+	standstill  measure.Standstill
+}
+
+// drain heals all faults, then waits for outstanding responses and for the replicas to apply the
+// same entry. After an interruption it continues for a grace period and then takes the cluster as
+// it is. interrupted says whether the measured period was cut short.
+func (r *runner) drain(interruption context.Context, interrupted bool) (ending, error) {
+	ctx, cancel := r.withGracePeriod(interruption)
+	defer cancel()
+	settled, err := r.settle(ctx)
+	if ctx.Err() != nil && errors.Is(err, ctx.Err()) {
+		interrupted = true
+		err = nil
+	}
+	r.clients.Silence()
+	if err == nil || r.clients.Frozen() != nil {
+		err = r.clients.Gather()
+	}
+	if f := r.clients.Frozen(); f != nil {
+		interrupted = interruption.Err() != nil
+		if f.Generator {
+			err = nil // see withoutRecords
+		}
+	}
+	end := ending{settled: settled, interrupted: interrupted, stats: r.system.Stats()}
+	if r.watch != nil {
+		end.standstill = r.watch.Longest()
+	}
+	return end, err
+}
+
+// withGracePeriod returns a context that ends shortly after ctx. A user who interrupts a run still
+// wants its verdict, but does not want to wait long. A live run gets more time, because its
+// elections take real time.
+func (r *runner) withGracePeriod(ctx context.Context) (context.Context, context.CancelFunc) {
+	grace := time.Second
+	if r.cfg.Network != NetworkSim {
+		grace = 3 * time.Second
+	}
+	late, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	stop := context.AfterFunc(ctx, func() {
+		if _, ok := errors.AsType[*machine.MemoryError](context.Cause(ctx)); ok {
+			cancel() // draining would take more memory
+		}
+		async.Sleep(late, grace)
+		cancel()
+	})
+	return late, func() { stop(); cancel() }
+}
+
+// settle heals all faults and reports whether the replicas then applied the same entry.
+func (r *runner) settle(ctx context.Context) (settled bool, err error) {
+	r.faults.EndAll()
+	answered := func() bool {
+		r.faults.RestartStopped()
+		return r.clients.Open() == 0
+	}
+	if _, err := r.await(ctx, Draining, smr.Time(r.cfg.Drain), answered); err != nil {
+		return false, err
+	}
+	r.clients.Silence() // give up on the remaining commands so that the replicas can settle
+	isSettled := func() bool {
+		r.faults.RestartStopped()
+		return r.system.Settled() || r.stuck()
+	}
+	applied := r.applied()
+	for end := r.patient.at(r.clients.Now()) + r.patience(); !settled; {
+		ok, err := r.await(ctx, Draining, end-r.patient.at(r.clients.Now()), isSettled)
+		if err != nil {
+			return false, err
+		}
+		if !ok && r.cfg.ApplyLatency > 0 && r.applied() > applied { // a slow state machine is still catching up
+			applied, end = r.applied(), end+r.patience()
+			continue
+		}
+		if !ok || r.stuck() {
+			break
+		}
+		if settled = r.system.Freeze(); !settled {
+			if _, err := r.clients.Await(ctx, r.clients.Now()+smr.Time(time.Millisecond), nil); err != nil {
+				return false, err
+			}
+		}
+	}
+	return settled, nil
+}
+
+// patience returns how long the replicas may take to settle, including the time for which faults
+// can delay a message or a write, and the time to send a snapshot.
+func (r *runner) patience() smr.Time {
+	return settleLimit + r.faults.LongestDelay() + smr.Time(r.cfg.ApplyLatency+r.cfg.CatchUpTime(&r.protocol))
+}
+
+// applied returns the sum of the applied indexes of all replicas.
+func (r *runner) applied() (sum uint64) {
+	for _, s := range r.system.Replicas() {
+		sum += s.View.Applied
+	}
+	return sum
+}
+
+func (r *runner) stuck() bool { return stuck(r.system.Replicas(), r.faults.RestartDue) }
+
+// stuck reports whether the cluster cannot settle because a replica has stopped and will not be
+// restarted: no scheduled fault explains its failure.
+func stuck(replicas []cluster.ReplicaStatus, restartDue func(smr.NodeID) bool) bool {
+	return slices.ContainsFunc(replicas, func(s cluster.ReplicaStatus) bool {
+		return s.Failed != nil && !s.Gone && !restartDue(s.ID)
+	})
+}

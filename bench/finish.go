@@ -1,0 +1,142 @@
+package bench
+
+import (
+	"slices"
+	"time"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/inject"
+	"github.com/consbench/consbench/bench/internal/collect"
+	"github.com/consbench/consbench/bench/internal/diagnose"
+	"github.com/consbench/consbench/bench/internal/hardware"
+	"github.com/consbench/consbench/bench/internal/verdict"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// finish stops the system and builds the result.
+func (r *runner) finish(p period, end ending) (*result.Run, error) {
+	frozen := r.clients.Frozen()
+	if frozen != nil && frozen.Generator {
+		return r.withoutRecords(p, end, frozen), r.evidence.Close()
+	}
+	v, last := r.judge(p, end)
+	var warnings []string
+	if !r.backend.hidden.Has(result.AspectStorage) {
+		warnings = r.bounds.MeasureAgain(r.cfg.Config, r.logs.Path())
+	}
+	run := r.recorded(p, end, last).Result(v)
+	run.Heap = r.heap.Result()
+	run.Warn(result.WarnOther, warnings...)
+	if f := r.clients.Frozen(); f != nil {
+		run.Warn(result.WarnSuspended, "a process froze, and the figures may include the time in which it was silent: "+f.Error())
+	}
+	diagnose.SaveStderr(r.system, r.evidence.Save, run)
+	if err := r.evidence.SaveTrace(&run.Verdict, p.from, p.to, last.faults); err != nil {
+		run.Warn(result.WarnOther, err.Error())
+	}
+	if err := r.evidence.Close(); err != nil {
+		return nil, err
+	}
+	return run, nil
+}
+
+// stopped is the final state of a system.
+type stopped struct {
+	replicas []cluster.ReplicaStatus
+	outcome  *cluster.Outcome
+	faults   []*inject.Applied
+}
+
+// stop stops the system.
+func (r *runner) stop() stopped {
+	last := stopped{replicas: r.system.Replicas()}
+	mismatch := r.operator.Verify()
+	last.outcome = r.system.Stop()
+	last.faults = r.faults.Applied()
+	if mismatch != nil {
+		last.outcome.Problems = append(last.outcome.Problems, mismatch.Error())
+	}
+	return last
+}
+
+// judge stops the system and decides the verdict.
+func (r *runner) judge(p period, end ending) (result.Verdict, stopped) {
+	r.report.phase(Checking, 0, 0)
+	last := r.stop()
+	judged := verdict.Run{
+		Outcome: last.outcome, Clients: r.clients, Replicas: last.replicas, Counters: end.stats.Counters,
+		From: p.from, Keys: r.cfg.Keys, Settled: end.settled, Interrupted: end.interrupted,
+		Stuck: stuck(last.replicas, r.faults.RestartDue), Patience: time.Duration(r.patience()),
+		Frozen: r.clients.Frozen(), Found: r.evidence.Found(), Proposed: r.proposed, Explain: r.evidence.Save,
+	}
+	if effects := last.outcome.Faults; effects != nil {
+		r.faults.Retract(effects.Ineffective)
+	}
+	judged.Lease.MaxDrift = r.cfg.MaxClockDrift
+	for _, f := range last.faults {
+		if r.cfg.ReadMode == smr.ReadLease {
+			judged.Lease.Add(f.Action.Fault, f.Record)
+		}
+		if r.faults.Excused(f) {
+			judged.Excused++
+		} else {
+			judged.Faults = append(judged.Faults, f.Record)
+		}
+	}
+	v := judged.Decide()
+	r.evidence.NoteViolations(&v)
+	return v, last
+}
+
+// recorded combines the observations of all phases.
+func (r *runner) recorded(p period, end ending, last stopped) *collect.Run {
+	return &collect.Run{
+		Config:   r.cfg.Config,
+		Protocol: &r.protocol,
+		Groups:   r.cfg.GroupLayout(),
+		Started:  r.started,
+		Clients:  r.clients,
+		Series:   r.series,
+
+		From:       p.from,
+		To:         p.to,
+		Aborted:    p.aborted,
+		Leader:     p.leader,
+		Leaders:    p.leaders,
+		LedAtStart: p.ledAtStart,
+		LedAtEnd:   p.ledAtEnd,
+		Operations: p.operations,
+		Before:     p.atStart,
+		CPU:        p.atEnd.Usage.Sub(p.atStart.Usage).CPU,
+		NodesAtEnd: p.atEnd.Nodes,
+		Wall:       p.wall,
+		Processors: p.processors,
+		Load:       p.load,
+
+		After:       end.stats,
+		Interrupted: end.interrupted,
+		Standstill:  end.standstill,
+
+		Outcome:  last.outcome,
+		Replicas: last.replicas,
+		Faults:   last.faults,
+		Opaque:   r.backend.opaque || last.outcome.Opaque,
+		Hidden:   slices.Concat(r.backend.hidden, last.outcome.Hidden),
+
+		ClockStep: hardware.Floors(r.cfg.Dir).Clock,
+		Logs:      r.logs.Path(),
+		SyncFloor: r.bounds.SyncFloor,
+		Copying:   r.bounds.Copying,
+	}
+}
+
+// withoutRecords builds the result of a run that lost the records of a frozen load generator. Totals
+// and checks need all records, so only the time series is kept, as far as it is complete.
+func (r *runner) withoutRecords(p period, end ending, f *cluster.FrozenError) *result.Run {
+	r.system.Stop()
+	// A generator reports an interval shortly after its end, so the last one may be incomplete.
+	complete := min(f.LastReport-step, p.to) - p.from
+	unknown := stopped{outcome: new(cluster.Outcome)}
+	return r.recorded(p, end, unknown).SeriesOnly(max(complete, 0)/step*step, f)
+}

@@ -1,0 +1,57 @@
+//go:build !js
+
+package launch
+
+import (
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/program"
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/inject"
+)
+
+// Program starts the nodes of --exec. A simulation first runs once without a result, and the system
+// that is returned fails as soon as it differs from that run.
+func Program(run *Setup) (cluster.System, error) {
+	if run.Plan.Network != config.NetworkSim {
+		return run.startNodes(nil)
+	}
+	journal, err := program.NewJournal(run.Plan.Dir)
+	if err != nil {
+		return nil, err
+	}
+	first := func(rehearsal *Setup) (cluster.System, error) { return rehearsal.startNodes(journal) }
+	if err := run.Rehearse(first, journal); err != nil {
+		return nil, err
+	}
+	if err := journal.Rewind(); err != nil {
+		return nil, err
+	}
+	return run.startNodes(journal)
+}
+
+// auditEvery is [program.Options.Audit] in a benchmark. It adds at most 2% to the requests.
+const auditEvery = 50
+
+// startNodes starts the nodes of --exec once.
+func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
+	c := run.Plan
+	o := program.Options{
+		Options: run.clusterOptions(), Hardware: run.hardware(), Links: c.Links(), Distance: c.Distances(),
+		Simulated: c.Network == config.NetworkSim, Dir: c.Dir, First: c.FirstLeader(), Audit: auditEvery, Journal: journal, Tell: run.Evidence.Tell,
+		Maelstrom: c.Maelstrom,
+	}
+	o.NeedsCallers = o.Links != nil || o.Link.Bandwidth > 0
+	if c.Loss > 0 {
+		o.NeedsMessages = "--loss"
+	}
+	for _, f := range run.Schedule {
+		if f.Verb == fault.Loss || f.Verb == fault.Duplicate || f.Verb == fault.Reorder {
+			o.NeedsMessages = "--fault"
+		}
+		o.NeedsCallers = o.NeedsCallers || inject.KindOf(f.Verb) == cluster.LinkFailure
+		o.NeedsRestarts = o.NeedsRestarts || f.Verb == fault.Crash && (f.For > 0 || f.UntilHealed)
+	}
+	o.NeedsNetwork = o.NeedsCallers || !o.Link.Perfect()
+	return system(program.New(o))
+}

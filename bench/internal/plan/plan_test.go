@@ -1,0 +1,68 @@
+package plan
+
+import (
+	"runtime"
+	"testing"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/internal/client"
+	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/machine"
+)
+
+// TestProcessorsForLogs: each log on a disk has a processor more, unless those would spend a
+// quota too soon.
+func TestProcessorsForLogs(t *testing.T) {
+	c := config.Defaults()
+	c.Network, c.Storage = config.NetworkTCP, config.StorageDisk
+	n := runtime.GOMAXPROCS(0)
+	for has, want := range map[machine.Processors]int{
+		{Online: n, Allowed: n}:                n + c.Nodes,
+		{Online: n, Allowed: n, Quota: 1}:      n + c.Nodes, // no more can run at a time
+		{Online: 64, Allowed: n + 1, Quota: 1}: n,
+	} {
+		if got := Of(&c).Processors(has); got != want {
+			t.Errorf("%+v: %d, want %d", has, got, want)
+		}
+	}
+}
+
+// TestPollers: no more than processors or replicas, and a light open loop leaves a processor free.
+func TestPollers(t *testing.T) {
+	for _, test := range []struct {
+		processors int
+		config     config.Config
+		want       int
+	}{
+		{2, config.Config{Nodes: 3}, 2},
+		{16, config.Config{Nodes: 3}, 3},
+		{16, config.Config{Nodes: 3, Rate: 1000}, 3},
+		{1, config.Config{Nodes: 3, Rate: 1000}, 1},
+		{2, config.Config{Nodes: 3, Rate: 1e6, Size: 256}, 1},
+		{2, config.Config{Nodes: 3, Rate: 1e5, Size: 4096}, 2},
+		{2, config.Config{Nodes: 3, Rate: 4e6}, 2},
+		{2, config.Config{Nodes: 3, Rate: 1e5, Phases: []string{"steady 1k/s for 39s", "steady 4M/s for 1s"}}, 2},
+	} {
+		if c := test.config; Of(&c).pollersOn(test.processors) != test.want {
+			t.Errorf("%d processors, %v/s of %d B, phases %q: want %d", test.processors, c.Rate, c.Size, c.Phases, test.want)
+		}
+	}
+}
+
+// TestBurst: what clients within the process hand over at a time makes whole entries, as large as
+// the configuration lets them be. One command too many is an entry of its own.
+func TestBurst(t *testing.T) {
+	c := config.Defaults()
+	c.Network = config.NetworkInproc
+	for size := 1; size <= 1<<20; size += 1 + size/3 {
+		c.Size = size
+		entry := min(max(c.BatchBytes/command.Size(size), 1), c.Batch)
+		burst := Of(&c).burst()
+		if burst < 1 || burst%entry != 0 && burst != client.DefaultBurst {
+			t.Errorf("%d commands of %d bytes at a time, %d make an entry", burst, size, entry)
+		}
+		if bytes := burst * command.Size(size); burst > entry && bytes > 8*c.BatchBytes {
+			t.Errorf("%d commands of %d bytes at a time leave the cache", burst, size)
+		}
+	}
+}

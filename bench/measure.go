@@ -1,0 +1,137 @@
+package bench
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/machine"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/watch"
+)
+
+// period is what the runner observed in the measured period. collect.Run describes the fields.
+type period struct {
+	from, to    smr.Time
+	interrupted bool
+	aborted     string
+
+	leader               smr.NodeID
+	leaders              []smr.NodeID
+	ledAtStart, ledAtEnd []int
+	operations           []result.Operation
+
+	atStart, atEnd cluster.Stats
+	wall           time.Duration
+	processors     machine.Processors
+	load           machine.Load
+}
+
+// nextStep returns the end of the first step of the time series whose leader has not been recorded.
+func (p *period) nextStep() smr.Time { return p.from + smr.Time(len(p.leaders)+1)*step }
+
+// measure runs the measured period and injects its faults. An interruption ends it early.
+func (r *runner) measure(ctx context.Context) (period, error) {
+	p := period{atStart: r.system.Stats()}
+	wall := time.Now()
+	load := machine.LoadNow()
+	p.from = r.clients.Soonest()
+	p.to = p.from + smr.Time(r.cfg.Duration)
+	if abortOf(ctx) != nil {
+		p.to = p.from
+	}
+	r.faults.Begin(p.from)
+	r.operator.Begin(p.from)
+	p.leader = r.reportedLeader()
+	p.ledAtStart = r.groupsLed()
+	if tell := r.evidence.Tell; tell != nil {
+		tell(&watch.Event{Kind: watch.Measured, At: p.from, Clock: p.from, Text: "the measured period begins"})
+	}
+	r.measured.Set(p.from, p.to)
+	if r.cfg.Network != NetworkSim {
+		r.watch = measure.WatchStandstill(r.clients.Now, r.measured)
+	}
+
+	r.clients.Load(p.from, p.to)
+	if err := r.followSchedule(ctx, &p); err != nil {
+		return p, err
+	}
+	if reason := abortOf(ctx); reason != nil && (p.interrupted || p.to == p.from) {
+		p.interrupted = true
+		p.aborted = reason.Error()
+	}
+	if !p.interrupted {
+		r.heap.Sample(r.system, p.to-p.from, p.to-p.from)
+	}
+	p.ledAtEnd = r.groupsLed()
+	p.leaders = append(p.leaders, r.reportedLeader())
+	r.operator.End()
+	p.operations = r.operator.Records()
+	r.evidence.Note(p.to, "the measured period ends, and all faults are healed")
+	r.clients.Unload()
+
+	p.wall = time.Since(wall)
+	p.atEnd = r.system.Stats()
+	p.processors = machine.Available()
+	p.load = machine.LoadNow().Since(load)
+	sampling := r.heap.Spent()
+	p.atStart.Allocs += sampling.Allocs
+	p.atStart.CPU += sampling.CPU
+	return p, nil
+}
+
+// followSchedule lets the period pass, and carries out what comes due in it. It records the leader at each
+// step, and shortens p if the load ends early.
+func (r *runner) followSchedule(ctx context.Context, p *period) error {
+	if _, err := r.clients.Await(ctx, p.from, nil); err != nil && !isAbort(ctx, err) {
+		return err
+	}
+	length := p.to - p.from
+	for now := p.from; now < p.to; now = r.clients.Now() {
+		r.report.measuring(now-p.from, length, r.clients.Acknowledged())
+		r.heap.Sample(r.system, now-p.from, length)
+		if err := r.connections.Err(r.cfg); err != nil {
+			return err
+		}
+		r.faults.RestartStopped()
+		for r.faults.Next() <= now && r.clients.Now() < p.to { // restarting a live replica takes time
+			r.faults.Step()
+		}
+		for r.nextProposal() <= now {
+			r.propose()
+		}
+		for p.nextStep() <= now {
+			p.leaders = append(p.leaders, r.reportedLeader())
+		}
+		next := min(p.to, r.faults.Next(), r.operator.Next(), r.nextProposal(), p.nextStep())
+		if _, err := r.clients.Await(ctx, next, r.poller()); err != nil {
+			p.interrupted = r.clients.Frozen() == nil
+			p.to = max(p.from, min(p.to, r.clients.Now()))
+			r.measured.Set(p.from, p.to)
+			break
+		}
+	}
+	return nil
+}
+
+// reportedLeader returns the leader for the result. It is None if every replica serves its own clients, or
+// if there are several groups.
+func (r *runner) reportedLeader() smr.NodeID {
+	if r.protocol.Routing() == smr.ToNearest || r.cfg.Groups > 1 {
+		return smr.None
+	}
+	return r.leader()
+}
+
+// groupsLed returns how many groups each node leads, or nil if there is only one group.
+func (r *runner) groupsLed() (led []int) {
+	if r.cfg.Groups > 1 {
+		for node := range slices.Chunk(r.system.Replicas(), 1) {
+			led = append(led, cluster.Led(node))
+		}
+	}
+	return led
+}

@@ -1,0 +1,188 @@
+package bench
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/inject"
+	"github.com/consbench/consbench/bench/internal/diagnose"
+	"github.com/consbench/consbench/bench/internal/evidence"
+	"github.com/consbench/consbench/bench/internal/launch"
+	"github.com/consbench/consbench/bench/internal/resources"
+	"github.com/consbench/consbench/bench/internal/retained"
+	"github.com/consbench/consbench/bench/operate"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// runPhases executes the phases up to the end of the drain.
+func (r *runner) runPhases(ctx context.Context) (measured period, end ending, err error) {
+	load, abort := context.WithCancelCause(ctx)
+	defer abort(nil)
+	if err := r.start(ctx, abort); err != nil {
+		return measured, end, err
+	}
+	preparation := []func(context.Context) error{r.preflight}
+	if !r.cfg.Cold {
+		preparation = append(preparation, r.elect, r.warmUp)
+	}
+	for _, phase := range preparation {
+		// An aborted run still has a result, even if its measured period is empty.
+		if err := phase(load); err != nil && !isAbort(load, err) {
+			return measured, end, err
+		}
+	}
+	if measured, err = r.measure(load); err != nil {
+		return measured, end, err
+	}
+	if end, err = r.drain(ctx, measured.interrupted); err != nil {
+		return measured, end, err
+	}
+	if r.journal != nil && load.Err() == nil { // A run that was cut short cannot repeat all of the first one.
+		err = r.journal.Finish()
+	}
+	return measured, end, err
+}
+
+// prepare checks that the system can start, creates its log files and sets up the measurements.
+func (r *runner) prepare() (err error) {
+	if check := r.backend.check; check != nil {
+		if err := check(plan(r.cfg), r.protocol.Name); err != nil {
+			return err
+		}
+	}
+	if r.schedule, err = r.cfg.Schedule(); err != nil {
+		return err
+	}
+	if err := resources.CheckDescriptors(r.cfg, resources.DescriptorLimit()); err != nil {
+		return err
+	}
+	if !r.backend.hidden.Has(result.AspectStorage) {
+		if r.logs, err = launch.MakeLogFiles(r.cfg, r.protocol.Name); err != nil {
+			return err
+		}
+		if err := r.bounds.Measure(r.cfg.Config, r.logs.Path()); err != nil {
+			return err
+		}
+	}
+	r.evidence = evidence.New(r.cfg, &r.protocol, r.now)
+	simulatesCores := r.cfg.Network == NetworkSim && !r.backend.hidden.Has(result.AspectInternals)
+	if r.options.Heap && simulatesCores {
+		r.heap = retained.NewMeter()
+	}
+	return nil
+}
+
+// start starts the system, with its fault injector and its operator. The system may call abort to end the load.
+func (r *runner) start(ctx context.Context, abort context.CancelCauseFunc) (err error) {
+	if err := r.prepare(); err != nil {
+		return err
+	}
+	r.setup = &launch.Setup{
+		Plan:        r.cfg,
+		Protocol:    r.protocol,
+		Schedule:    r.schedule,
+		Logs:        r.logs.Path(),
+		Version:     ProgramVersion(),
+		Lean:        r.lean,
+		Measured:    r.measured,
+		Series:      r.series,
+		Evidence:    r.evidence,
+		Connections: &r.connections,
+		Trace:       r.options.Trace,
+		Notify:      r.options.Notify,
+		Abort:       func(reason error) { abort(abortError{reason}) },
+		Interrupted: ctx.Done(),
+		Rehearse:    func(start launch.Func, j launch.Journal) error { return r.rehearse(ctx, start, j) },
+	}
+	r.system, err = r.backend.start(r)
+	if err != nil {
+		return err
+	}
+	r.clients = r.system.Workload()
+	r.faults, err = inject.New(r.system, inject.Options{
+		Config: r.cfg.Config, Schedule: r.schedule, Note: r.evidence.Note,
+		Leaderless: r.protocol.Leaderless, Nearest: r.protocol.Nearest,
+	})
+	if err != nil {
+		return err
+	}
+	r.operator, err = operate.New(r.system, r.operatorOptions())
+	return err
+}
+
+// rehearse implements [launch.Setup.Rehearse].
+func (r *runner) rehearse(ctx context.Context, start launch.Func, journal launch.Journal) error {
+	r.journal = journal
+	quiet := *r.cfg.Config
+	quiet.Transcript = nil
+	quiet.Watch = nil
+	first := newRunner(&quiet, r.protocol, Options{}, r.report.progress)
+	first.backend.start = launching(start)
+	defer first.close(nil)
+	_, _, err := first.runPhases(ctx)
+	if _, stalled := errors.AsType[*diagnose.StallError](err); stalled {
+		err = nil // The second run stalls too, and writes the transcript.
+	}
+	err = diagnose.Nodes(first.system, first.evidence.Save, err)
+	return cmp.Or(ctx.Err(), err)
+}
+
+// refusedLimit is how long an election may take after a handshake was rejected. Rejections can be
+// temporary while a previous run is shutting down.
+const refusedLimit = 10 * smr.Time(time.Second)
+
+// elect waits for the first leader.
+func (r *runner) elect(ctx context.Context) error {
+	begin := r.patient.at(r.clients.Now())
+	waited := func() smr.Time { return r.patient.at(r.clients.Now()) - begin }
+	ready := false // A live cluster can change between two calls, so the answer that ends the wait counts.
+	_, err := r.await(ctx, Electing, max(electLimit, 4*smr.Time(r.cfg.ElectionMax)), func() bool {
+		ready = r.ready()
+		return ready || waited() > refusedLimit && r.connections.Refused() != ""
+	})
+	if err == nil && !ready {
+		return r.stalled().NoLeader(waited())
+	}
+	return err
+}
+
+// ready reports whether the load can start.
+func (r *runner) ready() bool {
+	if p, ok := r.system.(cluster.Preparing); ok {
+		return p.Ready()
+	}
+	return r.leader() != smr.None && cluster.Led(r.system.Replicas()) >= r.cfg.GroupLayout().Count
+}
+
+// warmUp sends commands for a while and then lets the cluster settle, so that no warm-up work is
+// counted in the measured period.
+func (r *runner) warmUp(ctx context.Context) error {
+	if abortOf(ctx) != nil {
+		return nil
+	}
+	r.evidence.Note(r.clients.Now(), "the warm-up begins")
+	first := diagnose.ProgressOf(r.system.Replicas())
+	r.clients.Load(r.clients.Now(), smr.Never)
+	if _, err := r.await(ctx, WarmingUp, smr.Time(r.cfg.Warmup), nil); err != nil {
+		return err
+	}
+	r.clients.Unload()
+	unloaded := diagnose.ProgressOf(r.system.Replicas())
+	ok, err := r.await(ctx, WarmingUp, settleLimit, func() bool { return r.clients.Open() == 0 && r.system.Settled() })
+	if err == nil && !ok {
+		return r.stalled().Unsettled(first, unloaded, settleLimit)
+	}
+	return err
+}
+
+// stalled returns the cluster for the diagnosis of a stall.
+func (r *runner) stalled() diagnose.Cluster {
+	return diagnose.Cluster{
+		Plan: r.cfg, Protocol: &r.protocol, System: r.system,
+		Hidden: r.backend.hidden, Refused: r.connections.Refused(),
+	}
+}
