@@ -4,7 +4,6 @@ package main
 
 import (
 	"context"
-	"flag"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -23,11 +22,7 @@ import (
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
-)
-
-var (
-	compareDraws = flag.Int("compare.draws", 3, "number of draws, of four comparisons each")
-	compareFirst = flag.Uint64("compare.seed", 1, "seed of the first draw")
+	"github.com/consbench/consbench/bench/support/sample"
 )
 
 // drawComparison returns the arguments of a comparison in an open loop, without its seed.
@@ -87,12 +82,13 @@ func drawComparison(rng *rand.Rand) (args []string) {
 func TestLongComparisonProperties(t *testing.T) {
 	t.Chdir(t.TempDir())
 	var falseVerdicts, missed, verdicts, reversed int
-	for seed := *compareFirst; seed < *compareFirst+uint64(*compareDraws); seed++ {
+	seeds := sample.Seeds(3)
+	for _, seed := range seeds {
 		args := drawComparison(rand.New(rand.NewPCG(seed, 46)))
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			defer func() {
 				if t.Failed() {
-					t.Logf("replay with -compare.seed %d -compare.draws 1, or run consbench compare %q --seed %d", seed, args, 1000*seed)
+					t.Logf("replay with -sample.first %d -sample.seeds 1, or run consbench compare %q --seed %d", seed, args, 1000*seed)
 				}
 			}()
 			c, text := comparisonOf(t, append(args, "--seed", fmt.Sprint(1000*seed))...)
@@ -121,17 +117,9 @@ func TestLongComparisonProperties(t *testing.T) {
 			}
 		})
 	}
-	n := *compareDraws
-	t.Logf("%d draws: %d had false verdicts, %d missed the planted difference, and %d of %d verdicts were reversed", n, falseVerdicts, missed, reversed, verdicts)
-	if binomialTail(n, falseVerdicts, .05) < .01 {
-		t.Error("the rate of false verdicts is significantly above 5%")
-	}
-	if missed*10 > n {
-		t.Error("the planted difference was found in under 90% of the comparisons")
-	}
-	if reversed*100 >= max(verdicts, 1) {
-		t.Error("fresh seeds reversed 1% of the verdicts or more")
-	}
+	sample.Judge(t, sample.Share{Name: "false verdicts", Cases: len(seeds), Misses: falseVerdicts, Limit: 0.05})
+	sample.Judge(t, sample.Share{Name: "planted differences", Cases: len(seeds), Misses: missed, Limit: 0.1, Strict: true})
+	sample.Judge(t, sample.Share{Name: "reversed verdicts", Cases: verdicts, Misses: reversed, Limit: 0.01, Strict: true})
 }
 
 // losesResponseTime reports whether the report of two sides shows a significant loss in a response time.
@@ -142,16 +130,6 @@ func losesResponseTime(f *finding.Comparison) bool {
 	}
 	responseTime := regexp.MustCompile(`^(response|read|write)\.`)
 	return slices.ContainsFunc(lines, func(l *result.Line) bool { return l.Verdict == "worse" && responseTime.MatchString(l.Metric) })
-}
-
-// binomialTail returns the probability of at least k successes in n trials.
-func binomialTail(n, k int, p float64) float64 {
-	tail, term := 1.0, math.Pow(1-p, float64(n))
-	for i := range k {
-		tail -= term
-		term *= float64(n-i) / float64(i+1) * p / (1 - p)
-	}
-	return tail
 }
 
 // comparisonOf runs consbench compare, and returns its result and its report at 80 columns.

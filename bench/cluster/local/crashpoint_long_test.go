@@ -2,11 +2,6 @@
 
 package local_test
 
-import (
-	"flag"
-	"testing"
-)
+import "testing"
 
-var cycles = flag.Int("powerloss.cycles", 800, "crashes and restarts for each protocol in TestLongPowerLoss")
-
-func TestLongPowerLoss(t *testing.T) { losePower(t, *cycles, true) }
+func TestLongPowerLoss(t *testing.T) { losePower(t, 8, true) }

@@ -14,6 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/check"
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/sample"
 	"github.com/consbench/consbench/bench/wal"
 	"github.com/consbench/consbench/netsim"
 )
@@ -30,16 +31,18 @@ var rare = []replica.Boundary{replica.BeforeSave, replica.AfterSave, replica.Bef
 // TestPowerLoss crashes replicas at every boundary of their turns, drops or tears what
 // was not durable and restarts them at once or later. No acknowledged command may be lost or
 // doubled, no term given to two leaders, no term forgotten that a frame has told.
-func TestPowerLoss(t *testing.T) { losePower(t, cyclesPerSeed, false) }
+func TestPowerLoss(t *testing.T) { losePower(t, 1, false) }
 
-// losePower runs that many crashes for each protocol. If everywhere is set, they must reach every boundary.
-func losePower(t *testing.T, cycles int, everywhere bool) {
+// losePower runs the crashes of n seeds for each protocol. If everywhere is set, they must reach every boundary.
+func losePower(t *testing.T, n int, everywhere bool) {
+	seeds := sample.Seeds(n)
+	cycles := len(seeds) * cyclesPerSeed
 	for _, p := range builtin.Protocols() {
 		t.Run(p.Name, func(t *testing.T) {
 			t.Parallel()
 			var sum [replica.Boundaries]uint64
 			total := 0
-			for seed := uint64(1); total < cycles; seed++ {
+			for seed := seeds[0]; total < cycles; seed++ {
 				if *powerSeed != 0 {
 					seed = *powerSeed
 				}

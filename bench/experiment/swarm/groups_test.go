@@ -1,7 +1,6 @@
 package swarm
 
 import (
-	"flag"
 	"slices"
 	"testing"
 
@@ -9,10 +8,9 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
 	"github.com/consbench/consbench/bench/smr/probe"
+	"github.com/consbench/consbench/bench/support/sample"
 	"github.com/consbench/consbench/raft"
 )
-
-var powerLosses = flag.Int("groups.losses", 20, "power losses of the whole cluster per protocol in TestGroupsLosePower")
 
 func mustPass(t *testing.T, p smr.Protocol, c *Case) *Outcome {
 	t.Helper()
@@ -33,7 +31,8 @@ func mustPass(t *testing.T, p smr.Protocol, c *Case) *Outcome {
 func TestGroupsLosePower(t *testing.T) {
 	const perCase, interval = 20, 60 * ms
 	for _, p := range builtin.WithLeader() {
-		for seed := range uint64(*powerLosses / perCase) {
+		for _, number := range sample.Seeds(1) {
+			seed := number - 1
 			c := &Case{
 				Schema: Schema, Protocol: p.Name, Seed: seed, Nodes: 3, Groups: 100, Files: true,
 				ElectionMin: 20 * ms, ElectionMax: 40 * ms, Heartbeat: 10 * ms, Retry: 40 * ms, Sync: ms, DelayMin: 100 * us, DelayMax: 300 * us,

@@ -4,7 +4,6 @@ package swarm_test
 
 import (
 	"context"
-	"flag"
 	"fmt"
 	"testing"
 
@@ -52,13 +51,11 @@ func TestLongDrawnCasesAreValid(t *testing.T) {
 	}
 }
 
-var seeds = flag.Uint64("swarm.seeds", 60, "seeds of each protocol in TestLongSearch; TestLongTwice runs half as many")
-
-func TestLongSearch(t *testing.T) { search(t, *seeds, true) }
+func TestLongSearch(t *testing.T) { search(t, 60, true) }
 
 func TestLongToy(t *testing.T) { toy(t, 500) }
 
-func TestLongTwice(t *testing.T) { twice(t, *seeds/2) }
+func TestLongTwice(t *testing.T) { twice(t, 30) }
 
 // TestLongSearchIgnoresJobs checks that the failing seed and the coverage do not depend on Jobs.
 func TestLongSearchIgnoresJobs(t *testing.T) {

@@ -16,7 +16,10 @@ import (
 	"github.com/consbench/consbench/bench/experiment/swarm"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
+	"github.com/consbench/consbench/bench/smr/probe"
 	"github.com/consbench/consbench/bench/smr/smrtest"
+	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/sample"
 	"github.com/consbench/consbench/paxos"
 	"github.com/consbench/consbench/raft"
 )
@@ -28,10 +31,11 @@ func TestSearch(t *testing.T) { search(t, 6, false) }
 
 // search checks that the protocols pass n seeds. If complete is set, the seeds must also draw every
 // kind of fault and operation.
-func search(t *testing.T, n uint64, complete bool) {
+func search(t *testing.T, n int, complete bool) {
+	seeds := sample.Seeds(n)
 	for _, p := range protocols {
 		t.Run(p.Name, func(t *testing.T) {
-			s := swarm.Search{Protocol: p, First: 1, Seeds: n, Jobs: runtime.GOMAXPROCS(0)}
+			s := swarm.Search{Protocol: p, First: seeds[0], Seeds: uint64(len(seeds)), Jobs: runtime.GOMAXPROCS(0)}
 			tally, err := s.Run(context.Background())
 			if err != nil {
 				t.Fatal(err)
@@ -47,6 +51,7 @@ func search(t *testing.T, n uint64, complete bool) {
 			if complete && ((tally.Changes > 0) != (p.Changes != smr.NoChanges) || (tally.Transfers > 0) != p.Transfers) {
 				t.Errorf("%d membership changes and %d transfers in %d seeds", tally.Changes, tally.Transfers, tally.Seeds)
 			}
+			sample.Unreached(t, lists.Map(tally.Missing(), probe.ID.String))
 			t.Logf("%d seeds, %d events, %d entries chosen", tally.Seeds, tally.Events, tally.Chosen)
 		})
 	}

@@ -2,9 +2,9 @@ package systemtest
 
 import (
 	"cmp"
-	"flag"
 	"fmt"
 	"math/rand/v2"
+	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -12,19 +12,15 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/sample"
 )
 
 // A randomized performance test has two bounds. Every run must meet the loose bound, which rules out
 // a collapse, and 99% of the runs must meet the tight bound. See docs/contributing/bounds.md.
 
-var (
-	firstSeed  = flag.Uint64("bounds.first", 1, "the first seed of the randomized performance tests")
-	boundCases = flag.Int("bounds.cases", 0, "cases per protocol for each randomized performance test; with 100 or more, 99% must meet the tight bound")
-)
-
 const (
-	looseFactor  = 2   // the loose bound on a time, as a multiple of the tight bound
-	casesPerMiss = 100 // one case in this many may miss the tight bound
+	looseFactor = 2    // the loose bound on a time, as a multiple of the tight bound
+	missLimit   = 0.01 // the share of the cases that may miss the tight bound
 )
 
 // flowCase is one run of a test, usually drawn from a seed.
@@ -33,7 +29,7 @@ type flowCase struct {
 	*rand.Rand
 	bench.Config
 	protocol smr.Protocol
-	sampled  bool // it is part of a random sample, and not an example or a pinned seed
+	mayMiss  bool // it may miss a tight bound, because it is neither an example nor a pinned seed
 	missed   bool // the run has missed a tight bound
 }
 
@@ -60,7 +56,7 @@ func (c *flowCase) judge(met bounds, format string, args ...any) {
 	case !met.loose:
 		c.missed = true
 		c.Errorf("%s missed the loose bound: %s", c.Name(), message)
-	case !met.tight && !c.sampled:
+	case !met.tight && !c.mayMiss:
 		c.Errorf("%s missed the tight bound: %s", c.Name(), message)
 	case !met.tight:
 		c.missed = true
@@ -90,41 +86,42 @@ var pinnedSeeds = map[string][]uint64{
 	"TestLongSlownessOneReplica/mencius": {10295},
 }
 
-// eachSeed runs test for each protocol, with n consecutive seeds and with the pinned ones. The flag
-// -bounds.cases replaces n. If enough cases ran, 99% of them must have met the tight bound.
+// eachSeed runs test for each protocol, with a sample of seeds and with the pinned ones. The sample has n seeds in
+// make long, and one in make test. Its misses of the tight bound must not significantly exceed 1%.
 func eachSeed(t *testing.T, of []smr.Protocol, n int, test func(c *flowCase, seed uint64)) {
-	var sample []uint64
-	for i := range uint64(cmp.Or(*boundCases, n)) {
-		sample = append(sample, *firstSeed+i)
-	}
+	sampled := sample.Seeds(sample.Size(1, n))
 	for _, p := range of {
-		name := t.Name() + "/" + p.Name
-		seeds := slices.Concat(sample, pinnedSeeds[name])
+		pinned := pinnedSeeds[path.Base(t.Name())+"/"+p.Name]
+		seeds := slices.Concat(sampled, pinned)
 		slices.Sort(seeds)
-		var ran int
-		var missed []uint64
+		share := sample.Share{Name: p.Name, Limit: missLimit}
 		for _, seed := range slices.Compact(seeds) {
 			t.Run(fmt.Sprintf("%s/%d", p.Name, seed), func(t *testing.T) {
-				c := &flowCase{T: t, protocol: p, sampled: slices.Contains(sample, seed)}
+				c := &flowCase{T: t, protocol: p, mayMiss: !slices.Contains(pinned, seed)}
 				test(c, seed)
-				if !c.sampled {
-					return // Pinned seeds are unusually hard, so they would bias the share.
+				if !slices.Contains(sampled, seed) {
+					return // Pinned seeds are unusually hard, so adding them would bias the share.
 				}
-				ran++
+				share.Cases++
 				if c.missed {
-					missed = append(missed, seed)
+					share.Misses++
 				}
 			})
 		}
-		summary := fmt.Sprintf("%s: %d of %d cases missed the tight bound %v", name, len(missed), ran, missed)
-		switch {
-		case ran == 0:
-		case ran < casesPerMiss:
-			t.Logf("%s; checking that share needs -bounds.cases %d or more", summary, casesPerMiss)
-		case len(missed) > ran/casesPerMiss:
-			t.Errorf("%s, want at most 1%%", summary)
-		default:
-			t.Log(summary)
-		}
+		sample.Judge(t, share)
 	}
+}
+
+// TestPinnedSeedInTheSample checks that a pinned seed must meet the tight bound even if the sample includes it.
+func TestPinnedSeedInTheSample(t *testing.T) {
+	first := sample.Seeds(1)[0]
+	name := t.Name() + "/" + protocols[0].Name
+	pinnedSeeds[name] = []uint64{first}
+	defer delete(pinnedSeeds, name)
+	eachSeed(t, protocols[:2], 1, func(c *flowCase, seed uint64) {
+		pinned := c.protocol.Name == protocols[0].Name && seed == first
+		if c.mayMiss == pinned {
+			c.Errorf("pinned is %v, but mayMiss is %v", pinned, c.mayMiss)
+		}
+	})
 }

@@ -1,7 +1,6 @@
 package systemtest
 
 import (
-	"flag"
 	"math"
 	"slices"
 	"testing"
@@ -11,12 +10,10 @@ import (
 	"github.com/consbench/consbench/bench/config"
 )
 
-var groupCases = flag.Int("groups.cases", 20, "cases per protocol for TestGroupsSurviveFaults")
-
 // TestGroupsSurviveFaults combines several groups with random workloads, logs, faults and transfers. Every run must be
 // correct, and must answer all of its commands.
 func TestGroupsSurviveFaults(t *testing.T) {
-	eachFlowCase(t, builtin.WithLeader(), *groupCases, func(c *flowCase) {
+	eachFlowCase(t, builtin.WithLeader(), 20, func(c *flowCase) {
 		flags := slices.Concat(
 			[]string{"duration", "2s", "warmup", "100ms", "retain", oneOf(c, "0", "16MiB")},
 			oneOf(c, []string{"rate", "500/s"}, []string{"clients", "9", "inflight", oneOf(c, "1", "3")}),

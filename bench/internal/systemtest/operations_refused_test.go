@@ -1,7 +1,6 @@
 package systemtest
 
 import (
-	"flag"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -10,9 +9,8 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/sample"
 )
-
-var operationCases = flag.Int("operations.cases", 20, "cases per protocol for TestOperationsNeedEvidence")
 
 // TestOperationsWithUnresponsiveReplicas checks how the last operation of each schedule ends.
 func TestOperationsWithUnresponsiveReplicas(t *testing.T) {
@@ -166,7 +164,7 @@ func drawEvidenceCase(rng *rand.Rand) evidenceCase {
 func TestOperationsNeedEvidence(t *testing.T) {
 	const brief = 50 * time.Millisecond // longer than any pause of a healthy cluster, and shorter than an election timeout
 	for _, p := range withOperations {
-		for seed := uint64(1); seed <= uint64(*operationCases); seed++ {
+		for _, seed := range sample.Seeds(sample.Size(4, 20)) {
 			t.Run(fmt.Sprintf("%s/%d", p, seed), func(t *testing.T) {
 				c := drawEvidenceCase(rand.New(rand.NewPCG(seed, 0)))
 				cfg := configFromFlags(t, append(strings.Fields("leader 1 rate 500/s warmup 0s retain 64KiB window 1MiB"),

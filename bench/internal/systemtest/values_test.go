@@ -10,13 +10,11 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/support/sample"
 	"github.com/consbench/consbench/bench/workload"
 )
 
-var (
-	largeState = flag.Bool("values.large", false, "run TestGibibyteSnapshot, which needs 5 GiB of memory")
-	valueCases = flag.Int("values.cases", 10, "the number of random cases of TestValuesSurviveFaults")
-)
+var largeState = flag.Bool("values.large", false, "run TestGibibyteSnapshot, which needs 5 GiB of memory")
 
 // laggingFollower returns a simulation in which replica 3 misses four seconds of writes, and then
 // needs a snapshot that takes seconds on its link. The writes during that time exceed what the
@@ -75,10 +73,11 @@ func TestValuesSurviveFaults(t *testing.T) {
 	skipIfShort(t, virtual("raft"))
 	var installs, taken uint64
 	n := uint64(len(protocols))
-	for seed := range uint64(*valueCases) {
-		rng := rand.New(rand.NewPCG(seed, 0))
-		c := virtual(protocols[seed%n].Name)
-		c.Seed, c.Storage = seed+1, []string{bench.StorageMemory, bench.StorageDisk}[seed/n%2]
+	for _, seed := range sample.Seeds(10) {
+		index := seed - 1
+		rng := rand.New(rand.NewPCG(index, 0))
+		c := virtual(protocols[index%n].Name)
+		c.Seed, c.Storage = seed, []string{bench.StorageMemory, bench.StorageDisk}[index/n%2]
 		c.Nodes, c.Clients, c.Rate, c.Warmup, c.SyncLatency = 3, 16, 1000, 0, 500*time.Microsecond
 		c.KeyDistribution, c.ReadRatio, c.Keys, c.Size = workload.Uniform, .1, 50+rng.IntN(700), 2000
 		c.Retain, c.Window, c.Loss, c.Bandwidth = 0, c.MaxMessage(), .02*float64(rng.IntN(2)), 20e6

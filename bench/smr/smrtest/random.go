@@ -14,6 +14,7 @@ import (
 var (
 	flagSeed     = flag.Uint64("smrtest.seed", 0, "run only this seed of the random schedules")
 	flagSeeds    = flag.Int("smrtest.seeds", 0, "how many random schedules to run (default 150, with -short 8)")
+	flagFirst    = flag.Uint64("smrtest.first", 0, "the first seed of the random schedules (default 1)")
 	flagProtocol = flag.String("smrtest.protocol", "", "run the suite for this protocol only")
 )
 
@@ -33,7 +34,7 @@ const (
 )
 
 // Random runs one random schedule for each seed from first to first+n-1. The flags
-// -smrtest.seed and -smrtest.seeds override these arguments.
+// -smrtest.seed, -smrtest.first and -smrtest.seeds override these arguments.
 //
 // The seed determines the cluster's configuration, the proposals and the faults. All
 // invariants are checked after every step. At the end, the faults are healed, and the
@@ -42,6 +43,9 @@ const (
 func Random(t *testing.T, p smr.Protocol, first uint64, n int, opts ...Option) {
 	t.Helper()
 	s := settingsOf(p, opts)
+	if *flagFirst != 0 {
+		first = *flagFirst
+	}
 	if *flagSeed != 0 {
 		first, n = *flagSeed, 1
 	} else if *flagSeeds > 0 {

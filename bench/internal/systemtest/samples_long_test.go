@@ -1,0 +1,19 @@
+//go:build long
+
+package systemtest
+
+import "testing"
+
+// TestLongSamples runs the randomized tests of make test, which have more seeds in this build.
+func TestLongSamples(t *testing.T) {
+	t.Run("TestFlowLoss", TestFlowLoss)
+	t.Run("TestFlowOverload", TestFlowOverload)
+	t.Run("TestFlowOverloadWithACrash", TestFlowOverloadWithACrash)
+	t.Run("TestFlowOverloadWithCompetingProposers", TestFlowOverloadWithCompetingProposers)
+	t.Run("TestFlowOverloadWithGroups", TestFlowOverloadWithGroups)
+	t.Run("TestFlowOverloadWithGroupsAndFaults", TestFlowOverloadWithGroupsAndFaults)
+	t.Run("TestFlowOverloadWithPartialOrder", TestFlowOverloadWithPartialOrder)
+	t.Run("TestFlowRecovery", TestFlowRecovery)
+	t.Run("TestGroupsSurviveFaults", TestGroupsSurviveFaults)
+	t.Run("TestOperationsNeedEvidence", TestOperationsNeedEvidence)
+}

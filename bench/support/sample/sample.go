@@ -1,0 +1,99 @@
+// Package sample chooses the seeds of randomized tests, and judges the share of their cases that missed a bound.
+// Only tests and tools/soak import it.
+//
+// The same test runs at three sizes. It has a few seeds in make test, and more with the build tag long. The soak
+// runs it in shards, each with its own range of seeds, and judges the totals of all shards.
+package sample
+
+import (
+	"cmp"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"strings"
+	"testing"
+)
+
+var (
+	firstSeed = flag.Uint64("sample.first", 1, "the first seed of each randomized test")
+	seedCount = flag.Int("sample.seeds", 0, "the number of seeds of each randomized test (default: the test's own)")
+	inShard   = flag.Bool("sample.shard", false, "report shares and coverage to the soak, which judges their totals")
+)
+
+// Size returns long if the tests were built with the tag long, and otherwise quick.
+func Size(quick, long int) int {
+	if longBuild {
+		return long
+	}
+	return quick
+}
+
+// Seeds returns the seeds 1 to n, unless the flags -sample.first and -sample.seeds select others.
+func Seeds(n int) []uint64 {
+	seeds := make([]uint64, cmp.Or(*seedCount, n))
+	for i := range seeds {
+		seeds[i] = *firstSeed + uint64(i)
+	}
+	return seeds
+}
+
+// Report is one message from a test to the soak. Exactly one of its fields is set.
+type Report struct {
+	Share    *Share    `json:"share,omitempty"`
+	Coverage *Coverage `json:"coverage,omitempty"`
+}
+
+// Coverage names the code paths that no seed of a shard reached. Another shard must reach each of them.
+type Coverage struct {
+	Unreached []string `json:"unreached"`
+}
+
+// reportPrefix precedes each report in the output of a test.
+const reportPrefix = "report to the soak: "
+
+// Judge fails the test if too many of its cases missed. In a shard, it leaves that decision to the soak.
+func Judge(t testing.TB, s Share) {
+	t.Helper()
+	switch {
+	case *inShard:
+		send(t, Report{Share: &s})
+	case s.Exceeded(true):
+		t.Error(s)
+	default:
+		t.Log(s)
+	}
+}
+
+// Unreached tells the soak which code paths the test did not reach. Other runs are too short to reach them all.
+func Unreached(t testing.TB, paths []string) {
+	t.Helper()
+	if *inShard {
+		send(t, Report{Coverage: &Coverage{Unreached: paths}})
+	}
+}
+
+func send(t testing.TB, r Report) {
+	t.Helper()
+	text, err := json.Marshal(r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Log(reportPrefix + string(text))
+}
+
+// Reports returns the reports in the verbose output of a shard.
+func Reports(output string) ([]Report, error) {
+	var reports []Report
+	for line := range strings.Lines(output) {
+		_, text, found := strings.Cut(line, reportPrefix)
+		if !found {
+			continue
+		}
+		var r Report
+		if err := json.Unmarshal([]byte(text), &r); err != nil {
+			return nil, fmt.Errorf("cannot read the report %q: %w", text, err)
+		}
+		reports = append(reports, r)
+	}
+	return reports, nil
+}
