@@ -25,6 +25,7 @@ import (
 // Binary is a build of consbench that runs as a child process.
 type Binary struct {
 	Path   string
+	Main   string       // the package for Build, such as ./cmd/consbench; by default that of the running binary
 	name   string       // names the binary in messages
 	Choice              // the commit it is built from
 	tree   string       // directory of the source
@@ -46,9 +47,12 @@ func (b *Binary) Build(ctx context.Context, flags ...string) error {
 		return errors.New("--against: go is not on the PATH; it is needed to build the revision")
 	}
 	info := ownBuild()
-	module, main, err := findMain(ctx, b.tree, info)
-	if err != nil {
-		return fmt.Errorf("--against: %s: %w", b.name, err)
+	module, main := b.tree, b.Main
+	if main == "" {
+		var err error
+		if module, main, err = findMain(ctx, b.tree, info); err != nil {
+			return fmt.Errorf("--against: %s: %w", b.name, err)
+		}
 	}
 	// Without debugging information, the binary links faster and starts faster under valgrind.
 	args := []string{"build", "-trimpath", "-buildvcs=false", "-ldflags=-w", "-o", b.Path}
