@@ -69,6 +69,10 @@ func (k *electing) settings() config.Settings {
 		s.Var, s.Field, s.Derive = s.Field(&k.place), nil, nil
 		return s
 	}
+	link := func(name, defaultHelp string, value any) config.Setting {
+		s := config.RunSettings.Find(name)
+		return config.Setting{Name: name, Group: "Times", Help: s.Help, Example: s.Example, DefaultHelp: defaultHelp, Var: value}
+	}
 	candidate := &workload.Range{Min: &e.CandidatePersistMin, Max: &e.CandidatePersistMax}
 	return config.Settings{
 		{
@@ -162,6 +166,9 @@ func (k *electing) settings() config.Settings {
 			Replaces: []string{"topology", "replica-regions"},
 			Var:      delay,
 		},
+		link("jitter", "0s", &e.Jitter),
+		link("loss", "0", (*workload.Probability)(&e.Loss)),
+		link("bandwidth", "unlimited", (*workload.Bandwidth)(&e.Bandwidth)),
 		region("topology", "place the replicas in regions, and derive the delays and timers from the round-trip times between the regions. The value is wan5 or wan9 (five or nine AWS regions), or a topology file"),
 		region("replica-regions", "regions of the replicas, separated by commas"),
 		region("leader", "the leader that crashes, as a replica number or a region"),
@@ -272,6 +279,7 @@ func (k *electing) settle(isSet config.IsSet) {
 		return
 	}
 	place.Nodes = e.Nodes
+	place.Jitter = e.Jitter
 	for _, name := range []string{"nodes", "leader", "heartbeat", "election-timeout"} {
 		if !isSet(name) {
 			config.RunSettings.Find(name).Derive(place, isSet)

@@ -35,6 +35,8 @@ func TestElectionsAgain(t *testing.T) {
 		"--network sim,inproc,tcp", "--network tcp", "--network tcp --trials 1000", "--network sim,tcp --trials 1000", "--network sim,tcp --trials 200",
 		"--election-timeout 150ms-300ms,50ms-100ms --delay 1ms-3ms --pre-vote --check-quorum", "--heartbeat 20ms --election-timeout 50ms",
 		"--topology wan5", "--topology wan9 --replica-regions us-east-1,us-west-2,eu-west-1 --leader eu-west-1 --heartbeat 100ms", "--topology wan5 --election-timeout 400ms-800ms", "--topology wan5 --start fresh",
+		"--delay 5ms --jitter 2ms --loss 10% --bandwidth 1Mbit/s", "--topology wan5 --jitter 50ms",
+		"--topology wan5 --jitter 50ms --heartbeat 250ms --election-timeout 1s-2s",
 		"-n 7 --down 2 --start fresh --logs distinct --candidate-persist 1ms-2ms --voter-persist 3ms --give-up 5s",
 	} {
 		want, published := settings(args)

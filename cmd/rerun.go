@@ -153,7 +153,9 @@ func electionsAgain(e *result.Elections) []string {
 	have.place = want.place
 	have.place.Leader = ""
 	flags, defaults := want.settings(), have.settings()
+	have.config.Jitter = want.config.Jitter // the default timers of a topology depend on it
 	have.settle(func(string) bool { return false })
+	have.config.Jitter = 0
 	have.place.Topology, have.place.ReplicaRegions = "", nil
 	if want.place.Leader == "" { // nobody is to lead at first
 		have.place.Leader = ""

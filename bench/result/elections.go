@@ -52,6 +52,10 @@ type ElectionConfig struct {
 	DelayMin    time.Duration `json:"delay_min_ns"` // one way, uniform, drawn for each message
 	DelayMax    time.Duration `json:"delay_max_ns"`
 
+	Jitter    time.Duration `json:"jitter_ns,omitempty"`             // widens the range of each link's delay in both directions
+	Loss      float64       `json:"loss,omitempty"`                  // probability that a message of the election is lost
+	Bandwidth int64         `json:"bandwidth_bytes_per_s,omitempty"` // per link and direction; 0 means unlimited
+
 	CandidatePersistMin time.Duration `json:"candidate_persist_min_ns"` // time to persist before RequestVote or Prepare is sent, drawn uniformly
 	CandidatePersistMax time.Duration `json:"candidate_persist_max_ns"`
 	VoterPersist        time.Duration `json:"voter_persist_ns"` // time to persist before a vote or promise is granted
@@ -109,6 +113,9 @@ var ElectionOptions = []ElectionOption{
 	{"election-timeout", func(c *ElectionConfig) string { return workload.FormatRange(c.ElectionMin, c.ElectionMax) }},
 	{"heartbeat", func(c *ElectionConfig) string { return workload.FormatDuration(c.Heartbeat) }},
 	{"delay", func(c *ElectionConfig) string { return workload.FormatRange(c.DelayMin, c.DelayMax) }},
+	{"jitter", func(c *ElectionConfig) string { return workload.FormatDuration(c.Jitter) }},
+	{"loss", func(c *ElectionConfig) string { return workload.Probability(c.Loss).String() }},
+	{"bandwidth", func(c *ElectionConfig) string { return workload.Bandwidth(c.Bandwidth).String() }},
 	{"topology", func(c *ElectionConfig) string { return cmp.Or(c.Topology, "none") }},
 	{"replica-regions", func(c *ElectionConfig) string { return cmp.Or(c.ReplicaRegions, "all") }},
 	{"leader", func(c *ElectionConfig) string { return cmp.Or(c.Leader, "any") }},
@@ -131,10 +138,13 @@ type ElectionSetting struct {
 	// SplitVoteRate is the fraction of trials in which the first round (the first term or ballot
 	// with a campaign) did not elect the final leader. A trial that was abandoned during its first
 	// round does not count as a split vote.
-	SplitVoteRate float64           `json:"split_vote_rate"`
-	Rounds        ElectionRounds    `json:"rounds"`
-	Published     *Published        `json:"published,omitempty"`
-	Samples       *ElectionsSamples `json:"samples,omitempty"`
+	SplitVoteRate float64 `json:"split_vote_rate"`
+	// SplitUnknown counts those trials, which make the rate a lower bound. It is nil if all trials
+	// finished, and in older files.
+	SplitUnknown *int              `json:"split_unknown,omitempty"`
+	Rounds       ElectionRounds    `json:"rounds"`
+	Published    *Published        `json:"published,omitempty"`
+	Samples      *ElectionsSamples `json:"samples,omitempty"`
 }
 
 // ElectionPhases are the distributions of the phases of an election.

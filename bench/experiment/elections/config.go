@@ -71,6 +71,11 @@ func Check(c *Config, p *smr.Protocol) error {
 	add(c.Heartbeat <= 0, "heartbeat", "%s must be positive", d(c.Heartbeat))
 	add(c.ElectionMin > 0 && c.Heartbeat >= c.ElectionMin, "heartbeat", "%s must be less than the shortest election timeout (%s), or followers will time out between heartbeats", d(c.Heartbeat), d(c.ElectionMin))
 	add(c.DelayMin < 0 || c.DelayMax < c.DelayMin || c.DelayMax > maxTime, "delay", "%s must be a range within 0s to %s, lower end first", workload.FormatRange(c.DelayMin, c.DelayMax), d(maxTime))
+	add(c.Jitter < 0 || c.Jitter > maxTime, "jitter", "%s is out of range; it must be from 0s to %s", d(c.Jitter), d(maxTime))
+	add(c.Jitter > max(c.DelayMin, 0) && c.Topology == "",
+		"jitter", "%s is more than the delay of %s; raise --delay", d(c.Jitter), d(c.DelayMin))
+	add(!(c.Loss >= 0 && c.Loss < 1), "loss", "%g%% is out of range; it must be at least 0%% and less than 100%%", 100*c.Loss)
+	add(c.Bandwidth < 0, "bandwidth", "%d bytes per second is negative; use 0 for no limit", c.Bandwidth)
 	add(c.CandidatePersistMin < 0 || c.CandidatePersistMax < c.CandidatePersistMin || c.CandidatePersistMax > maxTime,
 		"candidate-persist", "%s must be a range within 0s to %s, lower end first", workload.FormatRange(c.CandidatePersistMin, c.CandidatePersistMax), d(maxTime))
 	add(c.VoterPersist < 0 || c.VoterPersist > maxTime, "voter-persist", "%s is out of range; it must be from 0s to %s", d(c.VoterPersist), d(maxTime))
@@ -82,9 +87,10 @@ func Check(c *Config, p *smr.Protocol) error {
 	place := c.Place()
 	errs = append(errs, place.ValidateRegions()...)
 	add(c.Leader != "" && c.Start == result.StartFresh && c.Topology != "", "leader", "--start fresh has no initial leader; remove --leader or use --start crash")
-	if late := c.Heartbeat + place.LongestTrip()/2; c.Topology != "" && len(errs) == 0 {
+	longestDelay := place.LongestTrip()/2 + c.Jitter
+	if late := c.Heartbeat + longestDelay; c.Topology != "" && len(errs) == 0 {
 		add(late >= c.ElectionMin, "election-timeout", "%s is too short: a heartbeat sent every %s and delayed by up to %s may arrive after the shortest timeout (%s)",
-			workload.FormatRange(c.ElectionMin, c.ElectionMax), d(c.Heartbeat), d(place.LongestTrip()/2), d(c.ElectionMin))
+			workload.FormatRange(c.ElectionMin, c.ElectionMax), d(c.Heartbeat), d(longestDelay), d(c.ElectionMin))
 	}
 	add(c.Down < 0, "down", "%d must not be negative", c.Down)
 	crashed := ""

@@ -121,7 +121,7 @@ func (r *runner) begin(seed uint64) error {
 			Core: smr.Config{
 				Peers: r.peers, Seed: seed, PreVote: c.PreVote, CheckQuorum: c.CheckQuorum,
 				ElectionMin: smr.Time(c.ElectionMin), ElectionMax: smr.Time(c.ElectionMax), Heartbeat: smr.Time(c.Heartbeat),
-				MaxFrame: maxFrame, Inflight: maxFrame, Retain: entrySize * (c.Nodes + 8),
+				MaxFrame: maxFrame, Inflight: maxFrame, Retain: entrySize * (c.Nodes + 8), Bandwidth: c.Bandwidth,
 			},
 			Sessions: 1, Batch: 1, BatchBytes: maxFrame,
 		},
@@ -172,15 +172,35 @@ func (r *runner) delayLinks() {
 		return
 	}
 	r.delayed = true
-	delay := cluster.LinkFault{DelayMin: smr.Time(r.cfg.DelayMin), DelayMax: smr.Time(r.cfg.DelayMax)}
+	r.impairLinks(r.delayOf)
+}
+
+// delayOf returns the delay of a link. As in a run, the jitter is limited so that no delay is negative.
+func (r *runner) delayOf(from, to smr.NodeID) cluster.LinkFault {
+	shortest, longest := smr.Time(r.cfg.DelayMin), smr.Time(r.cfg.DelayMax)
+	if m := r.regions; m != nil {
+		shortest = m.OneWay(m.Of(from), m.Of(to))
+		longest = shortest
+	}
+	jitter := min(smr.Time(r.cfg.Jitter), shortest)
+	return cluster.LinkFault{DelayMin: shortest - jitter, DelayMax: longest + jitter}
+}
+
+// limitLinks gives the links their loss and bandwidth. Before the election, those could depose the leader
+// that is about to crash.
+func (r *runner) limitLinks() {
+	limits := cluster.LinkFault{Loss: r.cfg.Loss, Bandwidth: r.cfg.Bandwidth}
+	if limits != (cluster.LinkFault{}) {
+		r.impairLinks(func(_, _ smr.NodeID) cluster.LinkFault { return limits })
+	}
+}
+
+// impairLinks adds a fault to every link.
+func (r *runner) impairLinks(faultOf func(from, to smr.NodeID) cluster.LinkFault) {
 	for _, from := range r.peers {
 		for _, to := range r.peers {
-			if m := r.regions; m != nil {
-				delay.DelayMin = m.OneWay(m.Of(from), m.Of(to))
-				delay.DelayMax = delay.DelayMin
-			}
 			if from != to {
-				r.cluster.Impair(from, to, delay)
+				r.cluster.Impair(from, to, faultOf(from, to))
 			}
 		}
 	}

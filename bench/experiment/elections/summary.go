@@ -22,6 +22,9 @@ func Summarize(cfg Config, samples []Sample, raw bool) result.ElectionSetting {
 	if n := float64(len(samples)); n > 0 {
 		s.SplitVoteRate, s.Rounds.Mean = float64(split)/n, float64(rounds)/n
 	}
+	if s.Unfinished > 0 {
+		s.SplitUnknown = new(lists.Count(samples, func(v Sample) bool { return !v.Split && v.Elected == smr.Never }))
+	}
 	giveUp := smr.Time(cfg.GiveUp)
 	s.Phases = result.ElectionPhases{
 		Detected:    phase(samples, func(v *Sample) (t, waited smr.Time) { return v.Detected, giveUp }),

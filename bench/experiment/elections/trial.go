@@ -259,6 +259,7 @@ func (r *runner) prepare(deadline smr.Time, done func() bool) error {
 // measure begins the measured part of the trial, whose times are relative to zero.
 func (r *runner) measure(zero smr.Time) {
 	r.delayLinks()
+	r.limitLinks()
 	r.measuring = true
 	r.reset()
 	r.zero = zero

@@ -10,8 +10,8 @@ type ofSetting func(*result.ElectionSetting) (f Figure, known bool)
 // ofTrials maps each metric to the function that reads it from the trials of a setting.
 var ofTrials = func() map[string]ofSetting {
 	m := map[string]ofSetting{
-		"election.rounds":      untilElected(func(s *result.ElectionSetting) float64 { return s.Rounds.Mean }),
-		"election.split_votes": untilElected(func(s *result.ElectionSetting) float64 { return s.SplitVoteRate }),
+		"election.rounds":      meanRounds,
+		"election.split_votes": splitVotes,
 	}
 	phase(m, "election.detected", func(p *result.ElectionPhases) *result.Phase { return &p.Detected })
 	phase(m, "election.elected", func(p *result.ElectionPhases) *result.Phase { return &p.Elected })
@@ -20,12 +20,19 @@ var ofTrials = func() map[string]ofSetting {
 	return m
 }()
 
-// untilElected reads a count that grows until a leader is elected. It is a lower bound if a trial was
-// abandoned before that.
-func untilElected(read func(*result.ElectionSetting) float64) ofSetting {
-	return func(s *result.ElectionSetting) (Figure, bool) {
-		return Figure{Value: read(s), AtLeast: abandoned(s, &s.Phases.Elected)}, s.Trials > 0
+// meanRounds reads the rounds per trial. That is a lower bound if a trial was abandoned without a leader.
+func meanRounds(s *result.ElectionSetting) (Figure, bool) {
+	return Figure{Value: s.Rounds.Mean, AtLeast: abandoned(s, &s.Phases.Elected)}, s.Trials > 0
+}
+
+// splitVotes reads the share of split votes. That is a lower bound only if a trial was abandoned before
+// its first round was decided.
+func splitVotes(s *result.ElectionSetting) (Figure, bool) {
+	mayGrow := abandoned(s, &s.Phases.Elected) && s.SplitVoteRate < 1 // an older file tells no more
+	if s.SplitUnknown != nil {
+		mayGrow = *s.SplitUnknown > 0
 	}
+	return Figure{Value: s.SplitVoteRate, AtLeast: mayGrow}, s.Trials > 0
 }
 
 // abandoned reports whether a trial was abandoned before it reached a phase.

@@ -154,9 +154,10 @@ func phases(s *result.ElectionSetting) []doc.Block {
 		t.Rows = append(t.Rows, row)
 	}
 	rounds, _ := values.OfSetting(s, "election.rounds")
+	split, _ := values.OfSetting(s, "election.split_votes")
 	parts := []string{
 		"rounds: mean " + doc.Bound(doc.Number(s.Rounds.Mean), rounds.AtLeast) + ", max " + doc.Bound(strconv.Itoa(s.Rounds.Max), rounds.AtLeast),
-		"split votes: " + doc.Bound(doc.Share.Format(s.SplitVoteRate), rounds.AtLeast),
+		"split votes: " + doc.Bound(doc.Share.Format(split.Value), split.AtLeast),
 	}
 	if s.Trials < s.Config.Trials {
 		parts = append(parts, "only "+doc.Plural(s.Trials, "trial"))
@@ -266,6 +267,15 @@ func electionConditions(all []result.ElectionSetting) doc.Facts {
 		}
 	} else {
 		parts = append(parts, workload.FormatRange(c.DelayMin, c.DelayMax)+" one-way delay")
+	}
+	if c.Jitter > 0 {
+		parts = append(parts, doc.Short(int64(c.Jitter))+" jitter")
+	}
+	if c.Loss > 0 {
+		parts = append(parts, fmt.Sprintf("%.6g%% loss", 100*c.Loss))
+	}
+	if c.Bandwidth > 0 {
+		parts = append(parts, workload.Bandwidth(c.Bandwidth).String()+" links")
 	}
 	if c.CandidatePersistMax > 0 {
 		parts = append(parts, "a candidate's write takes "+workload.FormatRange(c.CandidatePersistMin, c.CandidatePersistMax))
