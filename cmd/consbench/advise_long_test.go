@@ -90,6 +90,7 @@ func TestLongAdvice(t *testing.T) {
 			}
 		}
 	}
+	checkOutageVerdicts(t, a)
 	for i := range a.Places {
 		lost(t, &a.Places[i], 2e6)
 	}
@@ -155,5 +156,38 @@ func TestLongAdviceForOneProtocol(t *testing.T) {
 		if a.Protocol != protocol || a.Rival != nil || a.Alternatives != nil || (a.Outages == nil) != leaderless {
 			t.Errorf("%s: the advice is for %s, with the rival %v, the alternatives %v and the failovers %v", protocol, a.Protocol, a.Rival, a.Alternatives, a.Outages)
 		}
+	}
+}
+
+// checkOutageVerdicts checks that advise ran enough seeds to tell that five distant replicas, with their longer
+// timeouts, have longer outages than the recommended three.
+func checkOutageVerdicts(t *testing.T, a *result.Advice) {
+	t.Helper()
+	seeds := a.LeaderCrash().Values["unavailable"].Count
+	if seeds < result.MinElections {
+		t.Errorf("the crash ran with %d seeds, want at least %d", seeds, result.MinElections)
+	}
+	for _, p := range a.Places {
+		if !slices.Contains(p.Crash.More, "--repeat "+strconv.Itoa(seeds)) {
+			t.Errorf("%v does not repeat all %d seeds", p.Crash.More, seeds)
+		}
+		isLonger := func(l result.Line) bool { return l.Metric == "unavailable" && l.Verdict == "worse" }
+		if p.Nodes == 5 && !slices.ContainsFunc(p.Crash.Versus, isLonger) {
+			t.Errorf("the outage in %v is not judged worse: %+v", p.Regions, p.Crash.Versus)
+		}
+	}
+}
+
+func TestLongAdvisedFailoverUsesTheNetwork(t *testing.T) {
+	a := advise(t, words("-p raft -n 3 --delay 20ms --loss 20% --jitter 1ms --bandwidth 1MB/s")...)
+	lossy := &a.Outages.Settings[a.Timer]
+	if c := lossy.Config; c.Loss != .2 || c.Jitter != 1e6 || c.Bandwidth != 1e6 {
+		t.Errorf("the trials ran with %+v", c)
+	}
+	var lossless result.Elections
+	again(t, append(a.Outages.Rerun, "--loss 0% --trials 300"), &lossless)
+	with, without := *lossy.Phases.FirstCommit.Mean, *lossless.Settings[a.Timer].Phases.FirstCommit.Mean
+	if with < 1.15*without {
+		t.Errorf("the mean failover takes %g ns with loss, and %g ns without", with, without)
 	}
 }

@@ -7,8 +7,8 @@
 // chooses timeouts for the best placement (timers.go). With both fixed, it measures the effect of
 // failures, the maximum load, and the difference between protocols (cases.go, load.go).
 // Protocols without a leader get their own placement and timers (alternatives.go). All
-// candidates get the same workload and seeds, and package compare judges their differences
-// (versus.go). Each answer records the command that reproduces its runs.
+// candidates get the same workload and seeds, and package compare plans the number of seeds and
+// judges the differences (versus.go). Each answer records the command that reproduces its runs.
 package advise
 
 import (
@@ -62,7 +62,7 @@ func Run(ctx context.Context, o Options) (*result.Advice, error) {
 	// Set GOGC once, because parallel runs would overwrite each other's setting.
 	defer debug.SetGCPercent(debug.SetGCPercent(base.GOGC))
 	a := &advisor{
-		Options: o, base: base, slots: make(chan struct{}, runtime.GOMAXPROCS(0)),
+		Options: o, base: base, responseSeeds: seeds, slots: make(chan struct{}, runtime.GOMAXPROCS(0)),
 		advice: &result.Advice{Schema: result.AdviceSchema, Started: time.Now().UTC().Format(time.RFC3339), Disk: o.Disk, Notes: append([]string{}, o.Notes...)},
 		sides:  map[string]compare.Side{},
 	}
@@ -109,6 +109,7 @@ type advisor struct {
 	chosen  []string   // likewise, with the timers
 	factor  int        // index in factors of the election timeout that was chosen
 
+	responseSeeds int // of each candidate without faults
 	arrivalChecks []arrivalCheck
 
 	mu    sync.Mutex
@@ -128,8 +129,12 @@ func (a *advisor) candidates() error {
 	for _, c := range a.arrivalChecks {
 		a.advice.Notes = append(a.advice.Notes, c.notes()...)
 	}
-	*a.advice.Places[a.advice.Place].Crash = a.advice.LeaderCrash().AdvisedRun
-	return nil
+	mainCrash := a.advice.Places[a.advice.Place].Crash
+	*mainCrash = a.advice.LeaderCrash().AdvisedRun
+	_, crashes := a.compared()
+	_, err := a.addSeeds(crashes, caseMetrics)
+	a.advice.LeaderCrash().AdvisedRun = *mainCrash
+	return err
 }
 
 // start begins work in the background. An error cancels all other work.
@@ -171,14 +176,19 @@ func (a *advisor) run(into *result.AdvisedRun, now string, metrics []string, set
 		if err != nil {
 			return err
 		}
-		into.More = config.Command("run", config.RerunFlags(cfg))
-		a.mu.Lock()
-		a.sides[strings.Join(into.More, " ")] = compare.Side{Name: cfg.Protocols[0], Config: cfg, File: file}
-		a.mu.Unlock()
-		into.Overloaded = overloaded(file, &cfg)
-		into.Values, err = measured(file, cfg.Protocols[0], metrics)
-		return err
+		return a.record(into, &cfg, file, metrics)
 	})
+}
+
+// record keeps the runs of cfg for the comparisons, and summarizes them in into.
+func (a *advisor) record(into *result.AdvisedRun, cfg *bench.Config, file *result.File, metrics []string) (err error) {
+	into.More = config.Command("run", config.RerunFlags(*cfg))
+	a.mu.Lock()
+	a.sides[strings.Join(into.More, " ")] = compare.Side{Name: cfg.Protocols[0], Config: *cfg, File: file}
+	a.mu.Unlock()
+	into.Overloaded = overloaded(file, cfg)
+	into.Values, err = measured(file, cfg.Protocols[0], metrics)
+	return err
 }
 
 // respond starts to measure the response times of a candidate without faults.
@@ -187,7 +197,7 @@ func (a *advisor) respond(into *result.AdvisedRun, now string, settings ...strin
 	if r := a.advice.Reads; r != nil && r.Share < 1 {
 		commands = min(max(commands, tailSamples/min(r.Share, 1-r.Share)), mostSamples)
 	}
-	a.run(into, now, latencies, slices.Concat(settings, []string{"duration", a.atLeast(commands, shortest), "repeat", strconv.Itoa(seeds)})...)
+	a.run(into, now, latencies, slices.Concat(settings, []string{"duration", a.atLeast(commands, shortest), "repeat", strconv.Itoa(a.responseSeeds)})...)
 }
 
 // overloaded reports whether the runs of cfg were not in a steady state.

@@ -137,14 +137,13 @@ func chooseProtocol(advice *result.Advice) {
 // of that leader. A gain counts only if alt.Versus, its comparison with faultFree, finds it significant.
 func verdict(alt *result.AdvisedAlternative, faultFree, crash *result.AdvisedRun) result.AdvisedVerdict {
 	const median, tail, outage = "response.p50", "response.p99", "unavailable"
-	// Outages vary widely, so only one beyond the leader's whole range counts.
+	// Outages vary widely, so a longer one counts only if it is significant or beyond the leader's whole range.
 	longest := crash.Values[outage]
 	longest.Mean = &longest.High
 	gains := func(metric string) bool {
-		return lower(alt.Values[metric], faultFree.Values[metric]) && slices.ContainsFunc(alt.Versus, func(l result.Line) bool {
-			return l.Metric == metric && l.Region == "" && l.Verdict == stat.Better.String()
-		})
+		return lower(alt.Values[metric], faultFree.Values[metric]) && judged(alt.Versus, metric, stat.Better)
 	}
+	longerOnAverage := worse(alt.Crash.Values[outage], crash.Values[outage]) && judged(alt.Crash.Versus, outage, stat.Worse)
 	switch {
 	case alt.Overloaded:
 		return result.FallsBehind
@@ -155,7 +154,7 @@ func verdict(alt *result.AdvisedAlternative, faultFree, crash *result.AdvisedRun
 		return result.HigherTail
 	case !gains(median) && !gains(tail):
 		return result.Similar
-	case worse(alt.Crash.Values[outage], longest):
+	case longerOnAverage, worse(alt.Crash.Values[outage], longest):
 		return result.LongerOutage
 	case alt.Crash.Overloaded && !crash.Overloaded, worse(alt.Crash.Values[median], crash.Values[median]):
 		return result.SlowerAfterCrash
@@ -164,6 +163,13 @@ func verdict(alt *result.AdvisedAlternative, faultFree, crash *result.AdvisedRun
 		return result.BetterIfAssumed
 	}
 	return result.Better
+}
+
+// judged reports whether lines give a metric of the whole cluster the verdict v.
+func judged(lines []result.Line, metric string, v stat.Verdict) bool {
+	return slices.ContainsFunc(lines, func(l result.Line) bool {
+		return l.Metric == metric && l.Region == "" && l.Verdict == v.String()
+	})
 }
 
 // lower reports whether the time a is known to be lower than b by a relevant amount.

@@ -80,3 +80,17 @@ func TestVerdictUsesMeanOutage(t *testing.T) {
 		t.Errorf("the verdict is %s, want %s", got, result.LongerOutage)
 	}
 }
+
+// The leader's longest outage grows with the number of seeds, so it cannot be the only limit.
+func TestSignificantlyLongerOutageLoses(t *testing.T) {
+	crash := measuredAs(150, 1500, 1500)
+	crash.Values["unavailable"] = result.Seeds{Count: 100, Low: 1e9, Median: 1.5e9, High: 4e9, Mean: new(1.5e9)}
+	for outage, want := range map[string]result.AdvisedVerdict{"worse": result.LongerOutage, "cannot tell": result.Better} {
+		alt := result.AdvisedAlternative{AdvisedRun: measuredAs(50, 100, 0), Crash: measuredAs(150, 1000, 3000)}
+		alt.Versus = []result.Line{{Metric: "response.p50", Verdict: "better"}}
+		alt.Crash.Versus = []result.Line{{Metric: "unavailable", Verdict: outage}}
+		if got := verdict(&alt, new(measuredAs(100, 200, 0)), &crash); got != want {
+			t.Errorf("with an outage that is judged %q, the verdict is %s, want %s", outage, got, want)
+		}
+	}
+}

@@ -14,7 +14,7 @@ import (
 
 const (
 	shown    = 2               // places for each number of nodes
-	seeds    = stat.MinPairs   // runs of each candidate
+	seeds    = stat.MinPairs   // runs of each candidate before [advisor.addSeeds]
 	shortest = 2 * time.Second // the least duration of a run
 
 	// A run has samples commands. With reads and writes, it has up to mostSamples, so that the rarer kind
@@ -69,6 +69,11 @@ func (a *advisor) places() error {
 		a.respond(&p.AdvisedRun, "comparing placements", withTimers(a.layouts[i], heartbeat, defaultFactor)...)
 	}
 	if err := a.wait(); err != nil {
+		return err
+	}
+	faultFree, _ := a.compared()
+	var err error
+	if a.responseSeeds, err = a.addSeeds(faultFree, latencies); err != nil {
 		return err
 	}
 	a.choosePlace()

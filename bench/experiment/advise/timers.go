@@ -83,7 +83,7 @@ func (a *advisor) outages(cfg *bench.Config) error {
 	one := result.ElectionConfig{
 		Nodes: cfg.Nodes, Start: result.StartCrash, Logs: result.LogsEqual, Trials: trials, Seed: cfg.Seed,
 		Heartbeat: time.Duration(a.advice.Timers[0].Heartbeat),
-		DelayMin:  cfg.Delay - cfg.Jitter, DelayMax: cfg.Delay + cfg.Jitter,
+		DelayMin:  cfg.Delay, DelayMax: cfg.Delay, Jitter: cfg.Jitter, Loss: cfg.Loss, Bandwidth: cfg.Bandwidth,
 		CandidatePersistMin: cfg.SyncLatency, CandidatePersistMax: cfg.SyncLatency, VoterPersist: cfg.SyncLatency,
 		PreVote: cfg.PreVote, CheckQuorum: cfg.CheckQuorum,
 		GiveUp:   20 * time.Duration(a.advice.Timers[len(factors)-1].ElectionMax),

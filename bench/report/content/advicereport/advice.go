@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -119,7 +120,14 @@ func shortChange(l *result.Line) string {
 
 // legend says what the figures of the table are, and explains the marks that it has.
 func (t *report) legend(table *doc.Table) string {
-	text := wording.Legend(t.f.Rows, wording.Runs{Most: t.f.Options[0].Usual.Values["response.p50"].Count})
+	first := &t.f.Options[0]
+	seeds := first.Usual.Values["response.p50"].Count
+	text := wording.Legend(t.f.Rows, wording.Runs{Most: seeds})
+	if first.Crash != nil && t.f.Tested {
+		if withCrash := first.Crash.Values[t.f.Outage].Count; withCrash > 0 && withCrash != seeds {
+			text += fmt.Sprintf(", %d with a crash", withCrash)
+		}
+	}
 	if !t.f.Tested {
 		return text + "; rerun this older result for regions and verdicts"
 	}
@@ -197,8 +205,9 @@ func (t *report) estimates(verbose bool) (out doc.Facts) {
 	}
 	if t.Outages != nil {
 		s := &t.Outages.Settings[t.Timer]
-		if o := &s.Phases.FirstCommit; o.P50 != nil && o.P99 != nil {
-			items := []string{fmt.Sprintf("%sp50 %s, p99 %s in %s trials", whose, doc.Duration(float64(*o.P50)), doc.Duration(float64(*o.P99)), doc.Count(uint64(s.Trials)))}
+		p50, _ := values.OfSetting(s, "election.first_commit")
+		if p99, known := values.OfSetting(s, "election.first_commit.p99"); known {
+			items := []string{fmt.Sprintf("%sp50 %s, p99 %s in %s trials", whose, wording.Time(p50), wording.Time(p99), doc.Count(uint64(s.Trials)))}
 			var faster []string
 			for _, f := range t.f.Failovers {
 				faster = append(faster, fmt.Sprintf("p%d %s", f.Percent, wording.Time(f.Rival)))

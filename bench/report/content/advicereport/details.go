@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -124,9 +125,11 @@ func (t *report) timers() (blocks []doc.Block) {
 				needless = doc.Words("up to " + doc.Number(n) + "/h")
 			}
 		}
-		o := &s.Phases.FirstCommit
+		failover := func(statistic string) doc.Cell {
+			return wording.FigureCell(values.OfSetting(s, "election.first_commit"+statistic))
+		}
 		table.Rows = append(table.Rows, []doc.Cell{
-			doc.Words(s.Config.Protocol + " " + timeoutRange(one.ElectionMin, one.ElectionMax)), doc.Time(o.P50), doc.Time(o.P90), doc.Time(o.P99), needless, more,
+			doc.Words(s.Config.Protocol + " " + timeoutRange(one.ElectionMin, one.ElectionMax)), failover(""), failover(".p90"), failover(".p99"), needless, more,
 		})
 	}
 	blocks = []doc.Block{table, doc.Note("Each row summarizes " + doc.Count(uint64(t.Outages.Settings[0].Trials)) + " leader crashes in an idle cluster, until the next commit " + t.refer(t.Outages.Rerun) +
