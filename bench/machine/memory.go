@@ -25,13 +25,13 @@ func MemoryLimits() Memory {
 	m := systemMemory()
 	if m.AddressSpace = addressSpaceLimit(); m.AddressSpace > 0 {
 		mapped, _ := memoryInUse()
-		m.Reserved = max(0, mapped-runtimeMemory())
+		m.Reserved = max(0, mapped-RuntimeMemory())
 	}
 	return m
 }
 
-// runtimeMemory returns the bytes that the Go runtime has mapped and can use again.
-func runtimeMemory() int64 {
+// RuntimeMemory returns the bytes that the Go runtime has mapped and can use again.
+func RuntimeMemory() int64 {
 	total := []metrics.Sample{{Name: "/memory/classes/total:bytes"}}
 	metrics.Read(total)
 	return int64(total[0].Value.Uint64())

@@ -27,6 +27,11 @@ func (p Processors) Usable() float64 {
 // Available returns the current CPU capacity of this process.
 func Available() Processors { return available("/", affinity()) }
 
+// AtStartup returns the value that GOMAXPROCS had before any run changed it.
+func AtStartup() int { return atStartup }
+
+var atStartup = runtime.GOMAXPROCS(0)
+
 // AtOnce returns how many goroutines can run continuously without competing for a processor. It is at
 // least 1.
 func AtOnce() int { return max(1, min(runtime.GOMAXPROCS(0), int(Available().Usable()))) }

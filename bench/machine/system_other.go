@@ -12,7 +12,7 @@ func addressSpaceLimit() int64 { return 0 }
 func memoryInUse() (mapped, resident int64) {
 	released := []metrics.Sample{{Name: "/memory/classes/heap/released:bytes"}}
 	metrics.Read(released)
-	mapped = runtimeMemory()
+	mapped = RuntimeMemory()
 	return mapped, mapped - int64(released[0].Value.Uint64())
 }
 

@@ -53,7 +53,7 @@ func NewLive(o Options, connect func(loop int) (netsim.Network, error)) (*Cluste
 	clock := park.NewClock()
 	if o.Together {
 		d := driver.NewLoops(clock, o.actors(), len(network), o.preciseClients())
-		o.spread(d)
+		o.spread(d, len(network))
 		return start(o, d, nil, network)
 	}
 	if o.Pollers > 0 {
@@ -65,20 +65,20 @@ func NewLive(o Options, connect func(loop int) (netsim.Network, error)) (*Cluste
 }
 
 // spread puts the same worker loop of all nodes on one event loop, so that a command stays in one
-// processor's cache.
-func (o *Options) spread(d *driver.Live) {
+// processor's cache. There may be fewer event loops than worker loops.
+func (o *Options) spread(d *driver.Live, eventLoops int) {
 	for i := range o.hosts() {
-		d.Move(i, i/o.Nodes)
+		d.Move(i, i/o.Nodes%eventLoops)
 	}
 	for i := range o.Clients.Workers {
-		d.Move(o.hosts()+i, i%o.Replica.Groups.Hosts())
+		d.Move(o.hosts()+i, i%o.Replica.Groups.Hosts()%eventLoops)
 	}
 }
 
 // startPolling starts a cluster on polling event loops, and keeps the leader in the clients' loop.
 func startPolling(o Options, clock *park.Clock, network networks) (*Cluster, error) {
 	d := driver.NewPolling(clock, o.actors(), o.Pollers, o.preciseClients(), o.Measured)
-	o.spread(d.Live)
+	o.spread(d.Live, o.Pollers)
 	c, err := start(o, d, nil, network)
 	if err != nil {
 		return nil, err

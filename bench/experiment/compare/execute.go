@@ -3,7 +3,6 @@ package compare
 import (
 	"errors"
 	"fmt"
-	"runtime"
 	"runtime/debug"
 	"slices"
 	"sync"
@@ -12,7 +11,7 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/cluster"
-	"github.com/consbench/consbench/bench/machine"
+	"github.com/consbench/consbench/bench/experiment/internal/parallel"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 )
@@ -27,7 +26,7 @@ const maxBatch = 50
 // job is one run of a side, and its outcome.
 type job struct {
 	side, pair int
-	shared     bool // other runs were under way in this process
+	shared     bool // other runs may have been under way in this process
 	file       *result.File
 	err        error
 }
@@ -66,8 +65,9 @@ func (r *runner) fresh() error {
 func (r *runner) simulate() error {
 	// Set GOGC once, because parallel runs would overwrite each other's setting.
 	defer debug.SetGCPercent(debug.SetGCPercent(r.sides[0].Config.GOGC))
+	limiter := parallel.NewLimiter(r.o.Jobs)
 	first := r.jobs(0, 1)
-	r.parallel(first, 1, func(*job) string { return "first seed" })
+	r.parallel(first, limiter, 1, func(*job) string { return "first seed" })
 	var p pilot
 	for _, j := range first {
 		if j.file != nil && len(j.file.Runs) > 0 {
@@ -87,7 +87,7 @@ func (r *runner) simulate() error {
 		}
 		r.c.Pairs = max(r.c.Pairs, min(seeds, r.pairable()))
 	}
-	workers := r.workers()
+	workers := max(r.o.Jobs, 1)
 	for jobs := first; ; {
 		for _, j := range jobs {
 			r.record(j)
@@ -104,7 +104,7 @@ func (r *runner) simulate() error {
 			until = done + 1 // the side may have to be abandoned
 		}
 		jobs = r.jobs(done, until)
-		r.parallel(jobs, workers, func(j *job) string { return fmt.Sprintf("seed %d of %d", j.pair+1, planned) })
+		r.parallel(jobs, limiter, workers, func(j *job) string { return fmt.Sprintf("seed %d of %d", j.pair+1, planned) })
 		done, r.c.Pairs = until, planned
 	}
 }
@@ -124,20 +124,6 @@ func (r *runner) lengthen(p *pilot) bool {
 	return true
 }
 
-// workers returns how many simulations run in parallel. Each may need as much memory as the process has
-// used for the pilot, and together they may take half of the memory.
-func (r *runner) workers() int {
-	var used runtime.MemStats
-	runtime.ReadMemStats(&used)
-	n, limits := max(r.o.Jobs, 1), machine.MemoryLimits()
-	for ; n > 1; n-- {
-		if need := 2 * int64(n) * int64(used.Sys); limits.Check(need, need, "") == nil {
-			break
-		}
-	}
-	return n
-}
-
 // jobs returns the runs of the pairs from first up to but not including end, except those of abandoned sides.
 func (r *runner) jobs(first, end int) (jobs []*job) {
 	for pair := first; pair < end; pair++ {
@@ -153,7 +139,7 @@ func (r *runner) jobs(first, end int) (jobs []*job) {
 func abandoned(s *result.Side) bool { return s.Good == 0 && s.Failed >= maxFailures }
 
 // parallel executes simulations, up to workers at a time. label names a job in progress reports.
-func (r *runner) parallel(jobs []*job, workers int, label func(*job) string) {
+func (r *runner) parallel(jobs []*job, limiter *parallel.Limiter, workers int, label func(*job) string) {
 	var mu sync.Mutex
 	progress := func(u bench.Update) {
 		mu.Lock()
@@ -164,6 +150,8 @@ func (r *runner) parallel(jobs []*job, workers int, label func(*job) string) {
 	group.SetLimit(workers)
 	for _, j := range jobs {
 		group.Go(func() error {
+			release := limiter.Acquire(parallel.RunMemory(&r.sides[j.side].Config))
+			defer release()
 			if r.ctx.Err() == nil {
 				j.shared = workers > 1
 				r.execute(j, label(j), progress)

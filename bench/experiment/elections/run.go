@@ -8,6 +8,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/consbench/consbench/bench/experiment/internal/parallel"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -47,7 +48,8 @@ func Run(ctx context.Context, cfg Config, protocol smr.Protocol, progress func(d
 	var next, done atomic.Int64
 	var workers sync.WaitGroup
 	var reporting sync.Mutex
-	for range min(workerCount(&cfg), cfg.Trials) {
+	limiter := parallel.NewLimiter(min(workerCount(&cfg), cfg.Trials))
+	for range limiter.Workers(parallel.NodeMemory(&protocol)) {
 		workers.Go(func() {
 			r := newRunner(ctx, cfg, protocol)
 			defer func() { r.pool.Close() }()
@@ -57,7 +59,10 @@ func Run(ctx context.Context, cfg Config, protocol smr.Protocol, progress func(d
 					return
 				}
 				var err error
-				if samples[i], err = r.trial(seedOf(cfg.Seed, i)); err != nil {
+				release := limiter.Acquire(0)
+				samples[i], err = r.trial(seedOf(cfg.Seed, i))
+				release()
+				if err != nil {
 					cancel(err) // has no effect if ctx has already ended
 					return
 				}

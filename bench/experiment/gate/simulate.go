@@ -12,6 +12,7 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/experiment/internal/parallel"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -60,15 +61,17 @@ func (o *Options) simulations(c bench.Config, named []string) []*simulation {
 	})
 }
 
-// forEach calls do for the simulations, one on each CPU at a time, and stops at the first error.
+// forEach calls do for the simulations in parallel, and stops at the first error.
 func (o *Options) forEach(
 	ctx context.Context, stage string, all []*simulation, do func(context.Context, *simulation) error,
 ) error {
 	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(runtime.GOMAXPROCS(0))
+	limiter := parallel.NewLimiter(runtime.GOMAXPROCS(0))
 	var progress sync.Mutex
 	for i, s := range all {
+		release := limiter.Acquire(max(parallel.RunMemory(&s.config), parallel.Unmeasured)) // It runs in a child process.
 		group.Go(func() error {
+			defer release()
 			if ctx.Err() != nil {
 				return bench.ErrInterrupted
 			}

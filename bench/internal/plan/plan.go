@@ -61,10 +61,7 @@ func (c Plan) CoreConfig() smr.Config {
 }
 
 // GroupLayout returns the consensus groups of the run.
-func (c Plan) GroupLayout() command.Groups { return c.Grouping(startupProcessors) }
-
-// startupProcessors is the number of processors before any run has changed GOMAXPROCS.
-var startupProcessors = runtime.GOMAXPROCS(0)
+func (c Plan) GroupLayout() command.Groups { return c.Grouping(machine.AtStartup()) }
 
 // Logs returns the number of logs on each node.
 func (c Plan) Logs() int {
@@ -77,15 +74,15 @@ func (c Plan) Logs() int {
 // Workers returns the number of goroutines that generate load: one per region, load generator or worker loop.
 func (c Plan) Workers() int {
 	if c.workerPerLoop() {
-		return c.GroupLayout().Loops
+		return min(c.GroupLayout().Loops, c.Clients)
 	}
 	return max(1, len(c.ClientPlaces()), len(c.Generators))
 }
 
-// workerPerLoop reports whether each worker loop of the nodes has its own load generator.
+// workerPerLoop reports whether each worker loop of the nodes has its own load generator, as far as
+// there are clients for them.
 func (c Plan) workerPerLoop() bool {
-	loops := c.GroupLayout().Loops
-	return loops > 1 && c.Clients >= loops && c.Topology == "" && !c.Processes
+	return c.GroupLayout().Loops > 1 && c.Topology == "" && !c.Processes
 }
 
 // ClientOptions returns the options that all workers share. A client gives up on a silent replica
@@ -169,9 +166,6 @@ func (c Plan) Pollers() int {
 	if c.Network != config.NetworkTCP || c.Storage != config.StorageMemory || runtime.GOOS != "linux" {
 		return 0
 	}
-	if g := c.GroupLayout(); g.Loops > 1 {
-		return g.Loops
-	}
 	return c.pollersOn(machine.AtOnce())
 }
 
@@ -179,18 +173,35 @@ func (c Plan) Pollers() int {
 // summed over all replicas. It is a third of the measured capacity of one processor.
 const lightLoad = 1e9
 
-// pollersOn returns one poller per processor, but no more than one per replica. A light open loop
-// leaves one processor to the rest of the machine. Otherwise other programs would preempt a poller
-// for milliseconds, which would add to the latency of every command due in that time.
+// manyProcessors is the number of processors from which worker loops can spare one. Two loops then share a
+// poller, but have at most a quarter of the load.
+const manyProcessors = 8
+
+// pollersOn returns one poller per processor, but no more than one per worker loop, or one per replica if
+// there is a single loop. A light open loop leaves one processor to the rest of the machine. Otherwise
+// other programs would preempt a poller for milliseconds, which would add to the latency of every command
+// due in that time.
 func (c Plan) pollersOn(processors int) int {
+	most := c.Replicas()
+	spare := c.hasLightLoad()
+	if loops := c.GroupLayout().Loops; loops > 1 {
+		most = loops
+		spare = spare && processors >= manyProcessors
+	}
+	if spare {
+		processors--
+	}
+	return max(1, min(processors, most))
+}
+
+// hasLightLoad reports whether the run is an open loop that stays within [lightLoad].
+func (c Plan) hasLightLoad() bool {
 	peak := c.Rate
 	for _, p := range c.Load() {
 		peak = max(peak, float64(p.From), float64(p.To))
 	}
-	if peak > 0 && peak*float64(c.Replicas()*command.Size(max(c.Size, 256))) <= lightLoad { // smaller commands are barely cheaper
-		processors--
-	}
-	return max(1, min(processors, c.Replicas()))
+	size := command.Size(max(c.Size, 256)) // smaller commands are barely cheaper
+	return peak > 0 && peak*float64(c.Replicas()*size) <= lightLoad
 }
 
 // Link returns the model of the links between replicas. With a topology, [Plan.Links] overrides it.

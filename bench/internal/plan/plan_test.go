@@ -8,6 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/machine"
+	"github.com/consbench/consbench/bench/smr"
 )
 
 // TestProcessorsForLogs: each log on a disk has a processor more, unless those would spend a
@@ -41,6 +42,10 @@ func TestPollers(t *testing.T) {
 		{2, config.Config{Nodes: 3, Rate: 1e6, Size: 256}, 1},
 		{2, config.Config{Nodes: 3, Rate: 1e5, Size: 4096}, 2},
 		{2, config.Config{Nodes: 3, Rate: 4e6}, 2},
+		{32, config.Config{Nodes: 3, Groups: 100, Loops: 32}, 32},
+		{32, config.Config{Nodes: 3, Groups: 100, Loops: 32, Rate: 1000}, 31},
+		{32, config.Config{Nodes: 3, Groups: 100, Loops: 4, Rate: 1000}, 4},
+		{2, config.Config{Nodes: 3, Groups: 100, Loops: 32, Rate: 1000}, 2},
 		{2, config.Config{Nodes: 3, Rate: 1e5, Phases: []string{"steady 1k/s for 39s", "steady 4M/s for 1s"}}, 2},
 	} {
 		if c := test.config; Of(&c).pollersOn(test.processors) != test.want {
@@ -63,6 +68,15 @@ func TestBurst(t *testing.T) {
 		}
 		if bytes := burst * command.Size(size); burst > entry && bytes > 8*c.BatchBytes {
 			t.Errorf("%d commands of %d bytes at a time leave the cache", burst, size)
+		}
+	}
+}
+
+func TestLoadGeneratorsAreSpreadOverLoops(t *testing.T) {
+	for loops, want := range map[int]int{2: 2, 64: 64, 96: 64} {
+		c := config.Config{Network: config.NetworkTCP, Nodes: 3, Clients: 64, Groups: 1000, Loops: loops}
+		if o := Of(&c).ClientOptions(new(smr.Protocol)); o.Workers != want || !o.PerLoop {
+			t.Errorf("%d loops have %d load generators (one per loop: %v), want %d", loops, o.Workers, o.PerLoop, want)
 		}
 	}
 }

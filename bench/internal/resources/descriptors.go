@@ -3,6 +3,7 @@ package resources
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"syscall"
 
 	"github.com/consbench/consbench/bench/config"
@@ -29,19 +30,28 @@ func descriptors(c plan.Plan) int {
 	return n
 }
 
-// fewerDescriptors names the settings with which the run needs fewer descriptors.
-func fewerDescriptors(c plan.Plan) string {
-	if c.Groups > 1 {
-		return "--group-log shared, fewer --loops or fewer nodes"
+// fewerFiles names the settings with which the run needs fewer files and connections.
+func fewerFiles(c plan.Plan) string {
+	var fixes []string
+	loops := c.GroupLayout().Hosts()
+	onDisk := c.Storage == config.StorageDisk
+	if onDisk && c.GroupLog == config.GroupLogSeparate && c.Groups > 1 {
+		fixes = append(fixes, "--group-log shared", "fewer --groups")
 	}
-	return "fewer nodes"
+	if loops > 1 {
+		fixes = append(fixes, fmt.Sprintf("fewer --loops than %d", loops))
+	}
+	if len(fixes) == 0 {
+		return "fewer nodes"
+	}
+	return strings.Join(fixes, ", ") + " or fewer nodes"
 }
 
 // CheckDescriptors rejects a run that needs more file descriptors than limit; 0 means no limit.
 // Without this check, some replicas would silently fail to connect.
 func CheckDescriptors(c plan.Plan, limit uint64) error {
 	if need := uint64(descriptors(c)); limit > 0 && need > limit {
-		return fmt.Errorf("too many open files: %d nodes need %d, and the limit is %d: raise it with ulimit -n, or use %s", c.Replicas(), need, limit, fewerDescriptors(c))
+		return fmt.Errorf("too many open files: %d nodes need %d, and the limit is %d: raise it with ulimit -n, or use %s", c.Replicas(), need, limit, fewerFiles(c))
 	}
 	return nil
 }
@@ -52,5 +62,5 @@ func ExplainDescriptors(c plan.Plan, err error) error {
 		return err
 	}
 	return fmt.Errorf("%w: the limit is %d, and %d nodes need %d: raise it with ulimit -n, or use %s",
-		err, DescriptorLimit(), c.Replicas(), descriptors(c), fewerDescriptors(c))
+		err, DescriptorLimit(), c.Replicas(), descriptors(c), fewerFiles(c))
 }

@@ -47,21 +47,18 @@ func CheckMemory(c plan.Plan, known []smr.Protocol, limits machine.Memory) error
 		if err := limits.Check(process, total, fix); err != nil {
 			return err
 		}
-		if c.Storage == config.StorageDisk && c.Network != config.NetworkSim {
-			fix = fmt.Sprintf("%v, and each of the %d replicas keeps two snapshots and a log of that size; lower --keys, --size or --nodes, or choose another --dir", state, c.Replicas())
-			var segments int64
-			if g := c.GroupLayout(); c.Logs() > g.Hosts() && len(c.Cluster) == 0 {
-				segments = int64(g.Count) * cluster.SeparateSegment(g.OnLoop(0))
-			}
-			if segments > state.Disk() {
-				fix = "each group has its own log files; use --group-log shared or fewer --groups, or choose another --dir"
-			}
-			if err := machine.CheckSpace(c.Dir, int64(c.Replicas())*max(state.Disk(), segments), fix); err != nil {
-				return err
-			}
+		space, fix := diskSpace(c, p)
+		if err := machine.CheckSpace(c.Dir, space, fix); err != nil {
+			return err
 		}
 	}
 	return nil
+}
+
+// TypicalMemory estimates the peak memory of a run of a protocol core, in bytes.
+func TypicalMemory(c plan.Plan) int64 {
+	_, atLeast := memory(c, new(smr.Protocol))
+	return 2 * atLeast
 }
 
 // memory returns lower bounds on the peak memory of a run in bytes: that of its largest process on
@@ -79,7 +76,7 @@ func memory(c plan.Plan, p *smr.Protocol) (process, total int64) {
 		}
 		clients = max(clients, slots) + linkMemory(c, p)
 	}
-	if p != nil && p.Service == nil && p.Library == nil && p.Command == "" && len(c.Cluster) == 0 {
+	if runsCores(p) && len(c.Cluster) == 0 {
 		each = replicaMemory + int64(c.GroupLayout().Count)*replica.GroupMemory + sessions + logMemory(c)
 	} else if p != nil {
 		each = int64(c.GroupLayout().Count) * p.GroupMemory
