@@ -10,7 +10,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/internal/diagnose"
 	"github.com/consbench/consbench/bench/internal/launch"
 	runplan "github.com/consbench/consbench/bench/internal/plan"
@@ -45,9 +44,6 @@ func Run(ctx context.Context, cfg Config, known []smr.Protocol, progress Progres
 
 // Run is like the function [Run], with these options.
 func (o Options) Run(ctx context.Context, cfg Config, known []smr.Protocol, progress Progress) (*result.File, error) {
-	if o.Trace == nil {
-		o.Trace = client.TraceFrom(ctx)
-	}
 	cfg = cfg.Completed()
 	if err := cfg.Validate(known); err != nil {
 		return nil, err

@@ -38,7 +38,7 @@ func fakeMain(args []string, stdout, stderr io.Writer) int {
 	realRun := runBench
 	defer func() { runBench = realRun }()
 	if what := os.Getenv("FAKE_RUN"); what != "off" {
-		runBench = fakeRun(what)
+		runBench = func(bench.Options) benchFunc { return fakeRun(what) }
 	}
 	if os.Getenv("FAKE_RUN") == "early" {
 		together = time.Hour // however slow the machine is

@@ -186,12 +186,16 @@ func (k *comparing) run(ctx context.Context, ex *execution, c *invocation, sides
 	file, err := compare.Run(ctx, sides, compare.Options{
 		Pairs: k.pairs, ChooseSeeds: !c.IsSet("pairs"), ChooseDuration: k.anyDuration, Jobs: jobs,
 		Differences: differences(sides), Progress: ex.progress.update,
-		Run: ex.refusals.runner(c.protocols),
+		Run: ex.runner(c.protocols),
 	})
 	if file == nil {
 		return nil, failed(err)
 	}
-	o := k.outcome(file, k.rerun(c, sides))
+	if k.scenarios && slices.ContainsFunc(sides, func(s compare.Side) bool { return s.Config.Loops > 0 }) {
+		ex.loops.conflict = true // A flag overrides the value in a scenario.
+	}
+	file.Notes = append(file.Notes, ex.loops.notes()...)
+	o := k.outcome(file, ex.loops.appendFlag(k.rerun(c, sides)))
 	o.status, o.messages = judgeComparison(file, ex.status())
 	return o, nil
 }

@@ -14,7 +14,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/store"
@@ -42,6 +41,7 @@ type execution struct {
 	stopProfiles func() error
 	stderr       io.Writer
 	refusals     refusals
+	loops        defaultLoops
 }
 
 // begin opens the outputs before the action starts, so that a result that cannot be written is
@@ -66,7 +66,7 @@ func (o *output) begin(parent context.Context, stderr io.Writer) (context.Contex
 	ctx, interrupt := interruptible(parent)
 	ex.interruption = interrupt
 	ex.progress = newProgress(stderr, o.quiet, interrupt.came)
-	return bench.WithNotices(ctx, ex.progress.notice), ex, nil
+	return ctx, ex, nil
 }
 
 // execute performs an action, then saves, stores and prints its outcome. It returns an error if

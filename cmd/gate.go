@@ -170,6 +170,7 @@ func (k *gating) live() bool { return k.options.Against != "" || k.options.SelfT
 // run runs the gate and builds its report.
 func (k *gating) run(ctx context.Context, ex *execution, cfg bench.Config) (*outcome, error) {
 	o, p := &k.options, ex.progress
+	ex.loops.add(&cfg)
 	if !o.SelfTest && o.Exec == "" {
 		switch status, done, err := k.delegate(ctx, ex); {
 		case err != nil:
@@ -184,7 +185,11 @@ func (k *gating) run(ctx context.Context, ex *execution, cfg bench.Config) (*out
 	if err != nil {
 		return nil, err
 	}
-	o.Run, o.Tree, o.Open, o.Config, o.Simulated = runBench, workingTree, openBaseline, cfg, k.simulated(cfg)
+	o.Run = runBench(bench.Options{Heap: true, Notify: p.notice})
+	o.Tree = workingTree
+	o.Open = openBaseline
+	o.Config = cfg
+	o.Simulated = k.simulated(cfg)
 	o.Progress = gate.Progress{Stage: p.note, Step: p.tell, Run: p.update, Trials: p.setting, Pair: p.pairs, Warn: func(text string) { say(k.stderr, text) }}
 	if s := k.scenario; s != nil && len(s.Expect) > 0 {
 		o.Scenario, o.Expect = s.Name, func(file *result.File) []result.Expectation { return evaluate(s, file) }
@@ -249,7 +254,7 @@ func (k *gating) delegate(ctx context.Context, ex *execution) (status int, done 
 
 // report completes a verdict and builds its report.
 func (k *gating) report(ex *execution, g *result.Gate, errs []error) *outcome {
-	g.Rerun = k.commandLine("gate", k.CommandFlags(), k.RunFlags())
+	g.Rerun = ex.loops.appendFlag(k.commandLine("gate", k.CommandFlags(), k.RunFlags()))
 	g.Exit = k.status(g, ex.status())
 	if err := export.GitHub(k.stderr, os.Getenv, g); err != nil {
 		say(k.stderr, err.Error()) // this does not change the verdict

@@ -230,7 +230,7 @@ func gateOn(t *testing.T, run func(context.Context, bench.Config, []smr.Protocol
 	t.Helper()
 	real := runBench
 	defer func() { runBench = real }()
-	runBench = run
+	runBench = func(bench.Options) benchFunc { return run }
 	var out, errs bytes.Buffer
 	status = Main(protocols, append([]string{"gate", "--quiet"}, args...), &out, &errs)
 	return status, out.String(), errs.String()

@@ -126,6 +126,9 @@ func (k *gating) simulated(cfg bench.Config) bench.Config {
 	if k.scenario == nil && len(cfg.Faults)+len(cfg.Phases) == 0 && !k.IsSet("duration") {
 		own = append(own, "duration", simulatedDuration.String())
 	}
+	if cfg.Loops > 1 { // A simulation has only one.
+		own = append(own, "loops", "1")
+	}
 	c, _ := k.With(own...).Resolve()
 	return c
 }

@@ -48,14 +48,16 @@ type refusals struct {
 // runFunc executes one run of an experiment.
 type runFunc = func(context.Context, bench.Config, bench.Progress) (*result.File, error)
 
-// runner returns a function that calls runBench and records whether the run was refused.
-func (r *refusals) runner(known []smr.Protocol) runFunc {
+// runner returns a function that calls runBench, and records the loops of the run and whether it was refused.
+func (ex *execution) runner(known []smr.Protocol) runFunc {
+	run := runBench(bench.Options{Notify: ex.progress.notice})
 	return func(ctx context.Context, cfg bench.Config, p bench.Progress) (*result.File, error) {
-		file, err := runBench(ctx, cfg, known, p)
+		ex.loops.add(&cfg)
+		file, err := run(ctx, cfg, known, p)
 		if short, ok := errors.AsType[*machine.MemoryError](err); ok {
-			r.last.Store(short)
+			ex.refusals.last.Store(short)
 		} else {
-			r.started.Store(true)
+			ex.refusals.started.Store(true)
 		}
 		return file, err
 	}

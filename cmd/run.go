@@ -22,14 +22,20 @@ import (
 	"github.com/consbench/consbench/bench/support/suggest"
 )
 
-// runBench executes a run. Tests replace it. A result in which every run failed is not an error here,
-// because it is reported and saved like any other, and determines the exit status.
-var runBench = func(ctx context.Context, cfg bench.Config, known []smr.Protocol, p bench.Progress) (*result.File, error) {
-	file, err := bench.Run(ctx, cfg, known, p)
-	if errors.Is(err, bench.ErrAllFailed) {
-		err = nil
+// benchFunc has the signature of [bench.Run].
+type benchFunc = func(context.Context, bench.Config, []smr.Protocol, bench.Progress) (*result.File, error)
+
+// runBench returns a function that executes runs with the given options. Tests replace it. A result in which
+// every run failed is not an error here, because it is reported and saved like any other, and determines the
+// exit status.
+var runBench = func(o bench.Options) benchFunc {
+	return func(ctx context.Context, cfg bench.Config, known []smr.Protocol, p bench.Progress) (*result.File, error) {
+		file, err := o.Run(ctx, cfg, known, p)
+		if errors.Is(err, bench.ErrAllFailed) {
+			err = nil
+		}
+		return file, err
 	}
-	return file, err
 }
 
 const runAbout = `Run one or more protocols, one after another, with the same workload, seed and
@@ -134,7 +140,8 @@ func (in *invocation) executeRun(ctx context.Context, ex *execution, cfg config.
 	var runErr error
 	err := withTranscript(transcript, in.stdout, func(w io.Writer) {
 		cfg.Transcript = w
-		file, runErr = runBench(bench.WithHeap(ctx), cfg, in.known(), ex.progress.update)
+		run := runBench(bench.Options{Heap: true, Notify: ex.progress.notice})
+		file, runErr = run(ctx, cfg, in.known(), ex.progress.update)
 	})
 	if err != nil && runErr == nil {
 		runErr = fmt.Errorf("--transcript: %w", err)
@@ -151,6 +158,8 @@ func (in *invocation) executeRun(ctx context.Context, ex *execution, cfg config.
 		file.Scenario, file.Expectations = in.scenario.Name, evaluate(in.scenario, file)
 		file.Rerun = in.commandLine("run", in.RunFlags())
 	}
+	ex.loops.add(&cfg)
+	file.Rerun = ex.loops.appendFlag(file.Rerun)
 	o := &outcome{file: file}
 	report := runreport.Brief
 	if verbose {

@@ -156,7 +156,7 @@ func (k *sweeping) settings() config.Settings {
 		verboseSetting(&k.verbose, "also show plots, a table for each curve, and the machine"),
 		{
 			Name: "jobs", Aside: true,
-			Help:    "number of simulated runs to execute in parallel",
+			Help:    "number of simulated runs to execute in parallel, as far as memory allows",
 			Example: "2", DefaultHelp: "number of CPUs",
 			Var: &k.jobs,
 		},
@@ -168,13 +168,15 @@ func (k *sweeping) run(ctx context.Context, ex *execution, o sweep.Options) (*ou
 	adoptFloors(o.Base.Dir)
 	bench.Floors(o.Base.Dir) // measure the hardware before parallel runs start
 	o.Progress = ex.progress.sweep
-	o.Run = ex.refusals.runner(k.protocols)
+	o.Run = ex.runner(k.protocols)
 	file, err := sweep.Run(ctx, o)
 	if file == nil {
 		return nil, failed(err)
 	}
 	out := &outcome{file: file}
 	file.Rerun = keepSweepDefaults(file, config.Command("sweep", k.CommandFlags(), config.RerunFlags(o.Base)))
+	file.Rerun = ex.loops.appendFlag(file.Rerun)
+	file.Notes = append(file.Notes, ex.loops.notes()...)
 	if out.document, err = sweepreport.Sweep(file, o.Metrics, k.verbose, file.Rerun); err != nil {
 		return nil, failed(err)
 	}

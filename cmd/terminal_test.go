@@ -216,7 +216,7 @@ func (brokenWriter) Write([]byte) (int, error) { return 0, errors.New("no space 
 func TestBrokenOutput(t *testing.T) {
 	before := runBench
 	defer func() { runBench = before }()
-	runBench = fakeRun("")
+	runBench = func(bench.Options) benchFunc { return fakeRun("") }
 	var stderr bytes.Buffer
 	if status := Main(protocols, []string{"run"}, brokenWriter{}, &stderr); status != exitFailed {
 		t.Errorf("status %d", status)
@@ -246,7 +246,7 @@ func FuzzMain(f *testing.F) {
 		f.Add(s)
 	}
 	before := runBench
-	runBench = fakeRun("")
+	runBench = func(bench.Options) benchFunc { return fakeRun("") }
 	f.Cleanup(func() { runBench = before })
 	f.Fuzz(func(t *testing.T, line string) {
 		if strings.Contains(line, "-o") || strings.Contains(line, "profile") {

@@ -49,7 +49,7 @@ func TestHeapIsSkippedOnceWithoutBaseline(t *testing.T) {
 	c := virtual(200 * time.Millisecond)
 	c.Protocols = []string{"raft", "paxos"}
 	s := source(t, c)
-	fresh, err := gate.Repeat(bench.WithHeap(t.Context()), s, bench.Run, protocols, nil)
+	fresh, err := gate.Repeat(t.Context(), s, bench.Options{Heap: true}.Run, protocols, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
 )
@@ -31,7 +30,6 @@ func (o *Options) Save(ctx context.Context, dir string) (paths []string, _ error
 	if err := o.buildProgram(ctx); err != nil {
 		return nil, err
 	}
-	ctx = bench.WithHeap(ctx)
 	var files []*result.File
 	for _, run := range runs {
 		o.Progress.Stage("simulating " + run.workload)

@@ -1,8 +1,6 @@
 package client
 
 import (
-	"context"
-
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -39,20 +37,6 @@ type Event struct {
 	Assigned smr.Time
 	Term     uint64
 	Get      bool // the event concerns a Get; a session numbers those separately
-}
-
-type traceKey struct{}
-
-// WithTrace returns a context that makes the workers of a simulated run report to t. Passing it in
-// a context keeps it out of the public API.
-func WithTrace(ctx context.Context, t Trace) context.Context {
-	return context.WithValue(ctx, traceKey{}, t)
-}
-
-// TraceFrom returns the [Trace] of ctx, or nil if it has none.
-func TraceFrom(ctx context.Context) Trace {
-	t, _ := ctx.Value(traceKey{}).(Trace)
-	return t
 }
 
 // trace reports an event. Callers check that w.Trace is not nil.

@@ -143,8 +143,8 @@ func record(cfg config.Config) (*recording, error) {
 			}
 		}
 	}
-	ctx := client.WithTrace(context.Background(), func(e client.Event) { events = append(events, e) })
-	file, err := bench.Run(ctx, cfg, protocols, nil)
+	trace := func(e client.Event) { events = append(events, e) }
+	file, err := bench.Options{Trace: trace}.Run(context.Background(), cfg, protocols, nil)
 	if err != nil {
 		return nil, err
 	}

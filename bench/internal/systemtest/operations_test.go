@@ -2,7 +2,6 @@ package systemtest
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -163,7 +162,7 @@ func traced(t *testing.T, c bench.Config) (*result.Run, []tracedCommand) {
 			start = e.At
 		}
 	}
-	ctx := client.WithTrace(context.Background(), func(e client.Event) {
+	trace := func(e client.Event) {
 		n := name{e.Session, e.Seq}
 		if at, open := due[n]; e.Kind == client.Answered && open {
 			all = append(all, tracedCommand{int64(at - start), int64(e.At - start)})
@@ -171,8 +170,8 @@ func traced(t *testing.T, c bench.Config) (*result.Run, []tracedCommand) {
 		} else if e.Kind == client.Assigned && e.At >= start {
 			due[n] = e.At
 		}
-	})
-	file, err := bench.Run(ctx, c, protocols, nil)
+	}
+	file, err := bench.Options{Trace: trace}.Run(t.Context(), c, protocols, nil)
 	if err != nil || len(due) > 0 {
 		t.Fatalf("%d commands have no response; error: %v", len(due), err)
 	}

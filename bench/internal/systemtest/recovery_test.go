@@ -45,13 +45,19 @@ func (c *flowCase) millis(lo, hi int) time.Duration {
 // that repeats the run.
 func runReplayable(ctx context.Context, t *testing.T, cfg bench.Config) *result.Run {
 	t.Helper()
+	return runTraced(ctx, t, cfg, nil)
+}
+
+// runTraced is like runReplayable, and reports the events of all commands to trace.
+func runTraced(ctx context.Context, t *testing.T, cfg bench.Config, trace client.Trace) *result.Run {
+	t.Helper()
 	skipIfShort(t, cfg)
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Log("replay:", replayCommand(cfg))
 		}
 	})
-	file, err := bench.Run(ctx, cfg, protocols, nil)
+	file, err := bench.Options{Trace: trace}.Run(ctx, cfg, protocols, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -125,7 +131,7 @@ func TestFlowRecovery(t *testing.T) {
 					end = e.At + smr.Time(c.Duration)
 				}
 			}
-			runReplayable(client.WithTrace(context.Background(), m.Command), c.T, c.Config)
+			runTraced(c.Context(), c.T, c.Config, m.Command)
 			if end < m.Deadline()+recovery.Hold {
 				continue
 			}
@@ -149,7 +155,7 @@ func TestRetriesAfterASlowFailover(t *testing.T) {
 		cfg.Protocols = []string{name}
 		cfg.Faults = []string{"isolate follower at 2s for 3s", "crash leader at 5s for 3s"}
 		due, longest := make(map[[2]uint64]smr.Time), smr.Time(0)
-		runReplayable(client.WithTrace(context.Background(), func(e client.Event) {
+		runTraced(t.Context(), t, cfg, func(e client.Event) {
 			id := [2]uint64{uint64(e.Session), e.Seq}
 			if at, open := due[id]; e.Kind == client.Answered && open {
 				longest = max(longest, e.At-at)
@@ -157,7 +163,7 @@ func TestRetriesAfterASlowFailover(t *testing.T) {
 			} else if e.Kind == client.Assigned {
 				due[id] = e.At
 			}
-		}), t, cfg)
+		})
 		if d := time.Duration(longest); d < 2*time.Second || d > 4500*time.Millisecond {
 			t.Errorf("%s: the slowest command took %v, want 2s to 4.5s", name, d)
 		}

@@ -139,7 +139,7 @@ func latenciesAfter(t *testing.T, cfg bench.Config, from time.Duration) []time.D
 			start = e.At + smr.Time(from)
 		}
 	}
-	runReplayable(client.WithTrace(context.Background(), func(e client.Event) {
+	runTraced(t.Context(), t, cfg, func(e client.Event) {
 		key := id{e.Worker, e.Session, e.Seq, e.Get}
 		if at, open := due[key]; e.Kind == client.Answered && open {
 			all = append(all, time.Duration(e.At-at))
@@ -147,7 +147,7 @@ func latenciesAfter(t *testing.T, cfg bench.Config, from time.Duration) []time.D
 		} else if e.Kind == client.Assigned && e.At >= start {
 			due[key] = e.At
 		}
-	}), t, cfg)
+	})
 	all = append(all, slices.Repeat([]time.Duration{never}, len(due))...)
 	if len(all) < 50 {
 		t.Fatalf("only %d commands were due after %v", len(all), from)
