@@ -51,14 +51,14 @@ func (h *history) trend(in *invocation) error {
 	if err != nil {
 		return err
 	}
-	series := trend.Follow(chosen.results, metrics, chosen.place)
+	series := trend.Follow(chosen.Results, metrics, chosen.Place)
 	switch {
 	case h.out.format == "json":
 		err = result.Write(h.stdout, trendFile(series, &chosen))
 	case len(series) > 0:
 		err = term.Write(h.stdout, historyreport.Trends(series), h.out.terminal(h.stdout))
-	case len(chosen.results) < len(results):
-		say(h.stderr, fmt.Sprintf("there is no trend to show: no correct run of %s in %s has these metrics", chosen.branch, s.Dir()))
+	case len(chosen.Results) < len(results):
+		say(h.stderr, fmt.Sprintf("there is no trend to show: no correct run of %s in %s has these metrics", chosen.Branch, s.Dir()))
 	default:
 		say(h.stderr, fmt.Sprintf("there is no trend to show: no correct run in %s has these metrics; add a result with consbench run --store %s", s.Dir(), config.Quote(s.Dir())))
 	}
@@ -69,7 +69,7 @@ func (h *history) trend(in *invocation) error {
 		say(h.stderr, "runs left out: "+leftOut)
 	}
 	if len(results) > 0 {
-		for _, note := range chosen.notes {
+		for _, note := range selectionNotes(&chosen) {
 			say(h.stderr, note)
 		}
 	}
@@ -129,7 +129,7 @@ func (h *history) results(s *store.Store, entries []store.Entry, asked bool) ([]
 }
 
 // trendFile returns the JSON form of a trend.
-func trendFile(all []trend.Series, chosen *selection) any {
+func trendFile(all []trend.Series, chosen *trend.Selection) any {
 	type point struct {
 		ID       string    `json:"id"`
 		Revision string    `json:"revision,omitempty"`
@@ -150,7 +150,7 @@ func trendFile(all []trend.Series, chosen *selection) any {
 		Branch  string        `json:"branch,omitempty"` // absent if all results are included
 		LeftOut trend.LeftOut `json:"left_out"`
 		Series  []series      `json:"series"`
-	}{Schema: "consbench.trend/v1", Branch: chosen.branch, LeftOut: chosen.left, Series: []series{}}
+	}{Schema: "consbench.trend/v1", Branch: chosen.Branch, LeftOut: chosen.LeftOut, Series: []series{}}
 	for _, s := range all {
 		out := series{Metric: s.Metric.Name, Unit: s.Metric.Unit, Series: s, Changes: append([]trend.Change{}, s.Changes...)}
 		for _, p := range s.Points {
