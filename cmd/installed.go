@@ -10,6 +10,7 @@ import (
 	"runtime/debug"
 	"strings"
 
+	"github.com/consbench/consbench/bench/play/wasm"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -36,7 +37,7 @@ const manualMarker = "docs/node-protocol.md"
 // manualDir returns the directory that holds the manual and the examples, or "" if there is none.
 func manualDir() string {
 	dirs := installedDirs("../share/consbench", "..") // an installation, and bin/ in a clone
-	if info, ok := debug.ReadBuildInfo(); ok && isReleased(info) {
+	if info, ok := debug.ReadBuildInfo(); ok && wasm.IsReleased(info) {
 		if _, source, _, ok := runtime.Caller(0); ok { // go install leaves the source in the module cache
 			dirs = append(dirs, filepath.Join(source, "../.."))
 		}

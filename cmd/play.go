@@ -3,9 +3,6 @@
 package cmd
 
 import (
-	"bytes"
-	"compress/gzip"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -21,10 +18,9 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/config/scenario"
-	"github.com/consbench/consbench/bench/play"
 	"github.com/consbench/consbench/bench/play/lessons"
 	"github.com/consbench/consbench/bench/play/page"
-	inpage "github.com/consbench/consbench/bench/play/program"
+	"github.com/consbench/consbench/bench/play/wasm"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -109,7 +105,7 @@ func (k *playing) run() error {
 		if k.wasm == "" || k.html != "" || k.open || len(k.args) > 0 {
 			return &config.FieldError{Flag: "build-wasm", Msg: "takes a directory and does not write a page; use it alone, as in consbench play --build-wasm bin"}
 		}
-		return failed(installPageProgram(k.wasm))
+		return failed(installSimulator(k.wasm))
 	case k.html == "" && !k.open:
 		return errors.New("play: no output was given; use --html page.html to write the page, or --open to open it in a browser")
 	case k.html == "-" && k.open:
@@ -308,28 +304,17 @@ func interesting(f *result.File) smr.Time {
 	return smr.Time(at)
 }
 
-// maxReadySize limits the compressed size of the precomputed run, to keep the page under 3 MB.
-const maxReadySize = 64 << 10
-
-func compressedSize(text string) (int, error) {
-	var out bytes.Buffer
-	z := gzip.NewWriter(&out)
-	_, err := io.WriteString(z, text)
-	err = errors.Join(err, z.Close())
-	return out.Len(), err
-}
-
 // page returns the page of the run, including the simulator. progress is called before slow steps.
 func (w played) page(protocols []smr.Protocol, progress func(string)) (*page.Page, error) {
 	made, err := w.first(protocols)
 	if err != nil {
 		return nil, err
 	}
-	p, err := findPageProgram(progress)
+	p, err := wasm.Find(installedDirs("../lib/consbench"), progress)
 	if err != nil {
 		return nil, err
 	}
-	made.Program, made.Support = p.code, string(p.support)
+	made.Program, made.Support = p.Code, string(p.Support)
 	return made, nil
 }
 
@@ -339,43 +324,20 @@ func (w played) first(protocols []smr.Protocol) (*page.Page, error) {
 	made.Usual = lists.Map(playDefaults, func(s [2]string) string { return s[0] + "=" + s[1] })
 	made.Protocols = config.ProtocolNames(lists.Filter(protocols, func(p smr.Protocol) bool { return !p.IsLive() && inSimulator(p.Name) }))
 	made.Topics = lessons.Of(protocols)
-	for {
-		var first struct {
-			Traces []play.Trace
-			Error  string
-		}
-		flags, err := json.Marshal(w.args)
-		if err != nil {
-			return nil, err
-		}
-		text := inpage.New(protocols).Run(string(flags), w.topic)
-		if err := json.Unmarshal([]byte(text), &first); err != nil {
-			return nil, err
-		}
-		if first.Error != "" {
-			return nil, errors.New(first.Error)
-		}
-		for _, trace := range first.Traces {
-			if !inSimulator(trace.Protocol) {
-				return nil, fmt.Errorf("the page's simulator does not include %s; use consbench run --transcript to see its messages", trace.Protocol)
-			}
-		}
-		at := smr.Time(0)
-		if w.around > 0 {
-			at = first.Traces[0].From + w.around
-		}
-		if first.Traces[0].Cut && w.around > 0 && !slices.ContainsFunc(w.args, func(a string) bool { return strings.HasPrefix(a, "--around=") }) {
-			w.args = append(w.args, fmt.Sprintf("--around=%v", w.around))
-			continue
-		}
-		made.Start = page.Link(w.args, at)
-		if w.topic != "" {
-			made.Start = "topic=" + w.topic
-		}
-		if size, err := compressedSize(text); err != nil || size > maxReadySize {
-			return made, err // the page will simulate the run itself
-		}
-		made.Ready = []page.Ready{{Args: w.args, Topic: w.topic, Result: json.RawMessage(text)}}
-		return made, nil
+	return made, made.Precompute(protocols, w.args, w.topic, w.around)
+}
+
+// inSimulator reports whether the page can run a protocol that this program can simulate. consbench-peers
+// shares the simulator of consbench, which lacks etcd's library.
+func inSimulator(protocol string) bool {
+	return programName() != peersProgram || protocol != "etcd"
+}
+
+// installSimulator builds the simulator and writes it to dir.
+func installSimulator(dir string) error {
+	simulator, err := wasm.Build()
+	if err != nil {
+		return err
 	}
+	return flagged("build-wasm", simulator.Write(dir))
 }

@@ -440,7 +440,7 @@ func TestStageOpens(t *testing.T) {
 		b.ask(`performance.now()`, &changed)
 		t.Logf("first picture after %.0f ms, diagram by the program after %.0f ms", drawn, changed)
 	}
-	if info, err := os.Stat(path); err != nil || info.Size() > 3_000_000 {
+	if info, err := os.Stat(path); err != nil || info.Size() > 5_000_000 {
 		t.Errorf("the page has %d bytes (%v)", info.Size(), err)
 	}
 }

@@ -137,8 +137,8 @@ func plays(t *testing.T, program string, env ...string) {
 		c.Dir = t.TempDir()
 		c.Env = append(env, "HOME="+c.Dir)
 		out, err := c.CombinedOutput()
-		if info, missing := os.Stat(filepath.Join(c.Dir, "page.html")); err != nil || missing != nil || info.Size() < 1<<20 || info.Size() > 3e6 {
-			t.Errorf("no page of 1 to 3 MB: %v, %v\n%s", err, info, out)
+		if info, missing := os.Stat(filepath.Join(c.Dir, "page.html")); err != nil || missing != nil || info.Size() < 1<<20 || info.Size() > 5e6 {
+			t.Errorf("no page of 1 to 5 MB: %v, %v\n%s", err, info, out)
 		}
 	}
 }

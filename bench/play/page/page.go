@@ -32,14 +32,12 @@ import (
 	"html/template"
 	"io"
 	"net/url"
-	"regexp"
 	"strconv"
 	"strings"
 
 	"github.com/consbench/consbench/bench/play/lessons"
 	"github.com/consbench/consbench/bench/report/web"
 	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/bench/support/wasmpack"
 )
 
 //go:embed *.js *.css *.html
@@ -47,12 +45,6 @@ var files embed.FS
 
 // scripts in the order in which they stand on the page.
 var scripts = []string{"dom.js", "timeline.js", "link.js", "program.js", "cluster.js", "logs.js", "page.js", "menus.js", "start.js"}
-
-// unread matches what browsers do not need in a style sheet: comments, indentation and empty lines.
-var unread = regexp.MustCompile(`(?s:/\*.*?\*/)[ \n]?|(?m:^ +|^\n)`)
-
-// loose matches the spaces that a style sheet does not need.
-var loose = regexp.MustCompile(`;\s(})\s|\s?([{};:,])\s`)
 
 // Page is the input of [Write].
 type Page struct {
@@ -64,7 +56,7 @@ type Page struct {
 	Ready     []Ready           `json:"ready"`              // precomputed runs, shown before Program has loaded
 	Diagrams  []string          `json:"diagrams,omitempty"` // wide and narrow SVG of Ready[0], for a page without Program
 
-	Program []byte `json:"-"` // WebAssembly, compressed by package wasmpack; without it nothing can be changed on the page
+	Program []byte `json:"-"` // WebAssembly, compressed with gzip; without it nothing can be changed on the page
 	Support string `json:"-"` // wasm_exec.js of the Go that built Program
 }
 
@@ -97,7 +89,7 @@ func Write(w io.Writer, p *Page) error {
 	}
 	script := "\"use strict\";\n"
 	for _, name := range scripts {
-		script += compact(read(name))
+		script += read(name)
 	}
 	if strings.Contains(strings.ToLower(p.Support), "</script") {
 		return errors.New("page: wasm_exec.js contains </script and cannot be embedded")
@@ -106,12 +98,12 @@ func Write(w io.Writer, p *Page) error {
 	if err != nil {
 		return fmt.Errorf("page: %w", err)
 	}
-	style := loose.ReplaceAllString(unread.ReplaceAllString(web.Colors+read("style.css"), ""), "$1$2")
+	style := web.Colors + read("style.css")
 	// A policy allows the worker by where it comes from, for its text differs with the Go that built the program.
 	policy := "default-src 'none'; style-src " + web.Hash(style) + "; script-src " + web.Hash(script) + " 'wasm-unsafe-eval'; worker-src blob:; img-src data:; base-uri 'none'; form-action 'none'"
 	err = template.Must(template.New("page").Parse(web.Head+read("page.html"))).Execute(w, map[string]any{
 		"Title": p.Title, "Policy": policy, "Style": template.CSS(style), "Script": template.JS(script),
-		"Data": template.HTML(data), "Worker": template.HTML(compact(wasmpack.Script + read("worker.js"))), "Support": template.HTML(p.Support),
+		"Data": template.HTML(data), "Worker": template.HTML(read("worker.js")), "Support": template.HTML(p.Support),
 		"Program": template.HTML(text(p.Program)), "Fixed": p.Program == nil,
 	})
 	if err != nil {

@@ -49,7 +49,7 @@ func TestPolicy(t *testing.T) {
 	}
 	worker := part(t, text, `id="worker">(.*?)</script>`)
 	markup := strings.NewReplacer(script, "", worker, "").Replace(text)
-	if size := len(style) + len(script) + len(worker); size > 60_000 {
+	if size := len(style) + len(script) + len(worker); size > 100_000 {
 		t.Errorf("%d bytes of script and style", size)
 	}
 	if bad := regexp.MustCompile(`<[^>]*\s(style|on[a-z]+)=`).FindString(markup); bad != "" {

@@ -117,9 +117,6 @@ interface Scene {
   text: string;
 }
 
-// Defined by the script of package wasmpack.
-declare function restoreModule(packed: ArrayBuffer): BufferSource;
-
 // Missing from the libraries of older TypeScript versions.
 declare class DecompressionStream {
   constructor(format: string);

@@ -1,6 +1,6 @@
 //go:build long
 
-package cmd
+package wasm
 
 import (
 	"archive/zip"
@@ -14,9 +14,9 @@ import (
 	"testing"
 )
 
-// TestIntegrationPageProgramOfPrivateModule builds the simulator for an executable that was installed from a
+// TestIntegrationPrivateModule builds the simulator for an executable that was installed from a
 // module that the checksum database does not know. The error must give advice that works.
-func TestIntegrationPageProgramOfPrivateModule(t *testing.T) {
+func TestIntegrationPrivateModule(t *testing.T) {
 	if testing.Short() {
 		t.Skip("compiles the Go runtime for WebAssembly")
 	}
@@ -56,20 +56,20 @@ func TestIntegrationPageProgramOfPrivateModule(t *testing.T) {
 		t.Setenv(name, value)
 	}
 	info := &debug.BuildInfo{Path: path, Main: debug.Module{Path: path, Version: version, Sum: "h1:"}}
-	if _, err := buildPageProgram(info); err == nil || !strings.Contains(err.Error(), "GOPRIVATE="+path+" ") || strings.Contains(err.Error(), server.URL) {
+	if _, err := build(info); err == nil || !strings.Contains(err.Error(), "GOPRIVATE="+path+" ") || strings.Contains(err.Error(), server.URL) {
 		t.Fatalf("want advice instead of Go's error, got: %v", err)
 	}
 
 	t.Setenv("GOPRIVATE", path)
-	built, err := buildPageProgram(info)
+	built, err := build(info)
 	if err != nil {
 		t.Fatalf("the advice does not work: %v", err)
 	}
 	dir := filepath.Join(t.TempDir(), "bin")
-	if err := built.write(dir); err != nil {
+	if err := built.Write(dir); err != nil {
 		t.Fatal(err)
 	}
-	if read, err := readPageProgram(dir); err != nil || len(read.code) == 0 || !bytes.Equal(read.code, built.code) || !bytes.Equal(read.support, built.support) {
+	if got, err := read(dir); err != nil || len(got.Code) == 0 || !bytes.Equal(got.Code, built.Code) || !bytes.Equal(got.Support, built.Support) {
 		t.Errorf("the simulator was not read back as written: %v", err)
 	}
 }
