@@ -62,6 +62,7 @@ type checking struct {
 	save       string
 	reach      bool
 
+	runner  swarm.Runner
 	omitted []string  // protocols that the default leaves out
 	began   time.Time // when --time started to count
 	waiting int       // the number of protocols after the current one
@@ -191,14 +192,14 @@ const maxFirst = 1 << 63
 // run replays a case, runs one seed or searches many, depending on the flags.
 func (k *checking) run(ctx context.Context, ex *execution, chosen []smr.Protocol) error {
 	k.began = time.Now()
-	pool := nodes.NewPool()
-	defer pool.Close()
+	k.runner.Pool = nodes.NewPool()
+	defer k.runner.Pool.Close()
 	for i, p := range chosen {
 		var err error
 		if p.Command == "" {
 			continue
 		}
-		if ctx, chosen[i], err = swarm.Prepare(ctx, p, pool); err != nil {
+		if chosen[i], err = swarm.Prepare(ctx, p); err != nil {
 			return failed(err)
 		}
 	}
@@ -208,21 +209,21 @@ func (k *checking) run(ctx context.Context, ex *execution, chosen []smr.Protocol
 	if len(k.omitted) > 0 {
 		say(k.stderr, "not checked, because they cannot be simulated: "+strings.Join(k.omitted, ", "))
 	}
+	defer debug.SetGCPercent(debug.SetGCPercent(searchGOGC))
 	if k.IsSet("seed") {
 		return k.single(ctx, chosen)
 	}
 	return k.search(ctx, chosen, ex.progress)
 }
 
-// searchGOGC is the GOGC value during a search. It can be high because the live heap is small.
+// searchGOGC is the GOGC value while searching and shrinking. It can be high because the live heap is small.
 const searchGOGC = 800
 
 // search runs many seeds of each protocol.
 func (k *checking) search(ctx context.Context, chosen []smr.Protocol, progress *progress) error {
-	defer debug.SetGCPercent(debug.SetGCPercent(searchGOGC))
 	var errs []error
 	for i, p := range chosen {
-		s := swarm.Search{Protocol: p, First: k.first, Seeds: uint64(k.seeds), Jobs: k.jobs}
+		s := swarm.Search{Runner: k.runner, Protocol: p, First: k.first, Seeds: uint64(k.seeds), Jobs: k.jobs}
 		if k.time == 0 && !k.IsSet("seeds") {
 			s.Seeds = swarm.DefaultSeeds(p)
 		}
@@ -249,7 +250,8 @@ func (k *checking) search(ctx context.Context, chosen []smr.Protocol, progress *
 			errs = append(errs, failed(fmt.Errorf("%s: %d coverage probes were not reached in %s seeds, so that code is untested; run more seeds", p.Name, len(missing), workload.Count(tally.Seeds))))
 		}
 		if tally.Failed != nil {
-			errs = append(errs, k.reportViolation(ctx, p, tally.Failed, tally.Violation, replayLine(p, tally.Failed.Seed), k.shrink))
+			saver := k.saver(p, tally.Failed, replayLine(p, tally.Failed.Seed), k.shrink)
+			errs = append(errs, k.reportViolation(ctx, tally.Violation, saver))
 		}
 	}
 	return worst(errs)

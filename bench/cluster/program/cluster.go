@@ -178,8 +178,9 @@ func (c *Cluster) Err() error {
 
 // NodeError reports a node that exited, hung or broke the node protocol.
 type NodeError struct {
-	Node smr.NodeID
-	Text string // what it did, and on further lines the end of its stderr
+	Node       smr.NodeID
+	Text       string // what it did, and on further lines the end of its stderr
+	ExitStatus int    // of its process; -1 if a signal ended it
 }
 
 func (e *NodeError) Error() string { return e.Node.String() + " " + e.Text }

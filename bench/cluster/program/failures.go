@@ -123,7 +123,7 @@ func (n *node) fail(err error) {
 	if advice := n.advice(err); advice != "" {
 		text += "\n" + advice
 	}
-	c.refuse("%w", &NodeError{n.id, text})
+	c.refuse("%w", &NodeError{Node: n.id, Text: text, ExitStatus: n.process.cmd.ProcessState.ExitCode()})
 }
 
 // The exit statuses of a shell that cannot start a command.

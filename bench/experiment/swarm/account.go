@@ -32,7 +32,7 @@ type Effect struct {
 // with notes on the faults and the violation.
 func Watch(ctx context.Context, p smr.Protocol, c *Case, observe func(*watch.Event)) (*Account, error) {
 	a := &Account{observe: observe}
-	out, err := (&caseTranscript{limit: 1, account: a}).perform(ctx, p, c)
+	out, err := (&caseTranscript{limit: 1, account: a}).perform(ctx, new(Runner), p, c)
 	a.Outcome = out
 	return a, err
 }

@@ -19,6 +19,6 @@
 // The checks do not trust the cores. They count a quorum from the acceptances, votes and promises
 // that became durable under one term or ballot.
 //
-// [Search] runs many seeds, [Shrink] reduces a failing case, and [Transcribe] and [Watch] show the
-// events that led to its violation.
+// [Search] runs many seeds, [Runner.Shrink] reduces a failing case, and [Runner.Transcribe] and [Watch]
+// show the events that led to its violation.
 package swarm

@@ -54,7 +54,7 @@ func (r *run) blame(group int, v *invariant.Violation) {
 
 // failIn is [run.fail] for a violation in one group.
 func (r *run) failIn(group int, what invariant.Invariant, node smr.NodeID, format string, args ...any) {
-	r.blame(group, &invariant.Violation{Invariant: what, At: r.now, Node: node, Text: fmt.Sprintf(format, args...)})
+	r.blame(group, r.violation(what, node, format, args...))
 }
 
 // stuckGroup returns the first of several groups that lacks a leader or has a replica that lags. It ignores

@@ -134,8 +134,9 @@ func (r *run) checkState(g *replica.Group) {
 	sum := binary.LittleEndian.Uint32(r.image[len(r.image)-4:]) // An image ends with its checksum.
 	states := r.groups[g.Number].states
 	if earlier, ok := states[state.Index]; ok && earlier != sum && r.stateDiffers == nil {
-		text := fmt.Sprintf("has other keys, sessions or results after entry %d than a replica had there before", state.Index)
-		v := &invariant.Violation{Invariant: invariant.Agreement, At: r.now, Node: g.Core.ID, Text: text, Entries: []uint64{state.Index}}
+		v := r.violation(invariant.Agreement, g.Core.ID,
+			"has other keys, sessions or results after entry %d than a replica had there before", state.Index)
+		v.Entries = []uint64{state.Index}
 		r.stateDiffers = func() { r.blame(g.Number, v) }
 	}
 	states[state.Index] = sum

@@ -75,7 +75,7 @@ func (h *Hunt) Run(ctx context.Context) (*Kill, error) {
 		k.Invariants[t.Violation.Invariant]++
 		if err = h.checkWithoutMutant(ctx, t.Failed); err == nil && k.Violation == nil {
 			if k.Seed, k.Violation = t.Failed.Seed, t.Violation; h.Shrink > 0 {
-				k.Shrunk, err = Shrink(ctx, h.Protocol, t.Failed, h.Shrink)
+				k.Shrunk, err = new(Runner).Shrink(ctx, h.Protocol, t.Failed, h.Shrink)
 			}
 		}
 		if err != nil {

@@ -73,7 +73,7 @@ func TestLastingFaultIsNamed(t *testing.T) {
 		if out.Violation == nil {
 			continue // not the leader
 		}
-		if err := TranscribeEnd(t.Context(), &text, p, c, 1); err != nil {
+		if err := new(Runner).TranscribeEnd(t.Context(), &text, p, c, 1); err != nil {
 			t.Fatal(err)
 		}
 		fault := fmt.Sprint("in force: disk stall node ", node)
@@ -104,8 +104,8 @@ func TestExclusion(t *testing.T) {
 	}
 }
 
-// TestShape gives shape real violations, because it depends on how package invariant words values.
-func TestShape(t *testing.T) {
+// TestKindIgnoresValues checks that violations of one check have the same kind, whatever their texts.
+func TestKindIgnoresValues(t *testing.T) {
 	// conflict makes a follower commit second at an index that is already chosen.
 	conflict := func(index uint64, second []byte) *invariant.Violation {
 		c := lastingCase()
@@ -135,11 +135,8 @@ func TestShape(t *testing.T) {
 	}
 	want := conflict(2, []byte("one value"))
 	for _, v := range []*invariant.Violation{conflict(3, []byte("a longer value")), conflict(2, nil), conflict(1, []byte("not a no-op"))} {
-		if v.Text == want.Text || shape(v) != shape(want) {
-			t.Errorf("%q and %q must differ, but have the same shape", v.Text, want.Text)
+		if v.Text == want.Text || v.Kind() != want.Kind() {
+			t.Errorf("%q and %q must differ, but have the same kind", v.Text, want.Text)
 		}
-	}
-	if other := (&invariant.Violation{Invariant: want.Invariant, Text: "committed index 2 twice"}); shape(other) == shape(want) {
-		t.Error("different violations have the same shape")
 	}
 }

@@ -70,7 +70,7 @@ func TestMutantsTold(t *testing.T) {
 			defer mutant.Choose(mutant.None, 0)
 			i := slices.IndexFunc(protocols, func(p smr.Protocol) bool { return p.Name == c.Protocol })
 			var told bytes.Buffer
-			out, err := swarm.Transcribe(context.Background(), &told, protocols[i], c)
+			out, err := new(swarm.Runner).Transcribe(context.Background(), &told, protocols[i], c)
 			if err != nil {
 				t.Fatal(err)
 			}

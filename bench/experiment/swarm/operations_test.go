@@ -37,7 +37,7 @@ func transcribe(t *testing.T, p smr.Protocol, c *swarm.Case) (*swarm.Outcome, st
 		t.Fatal(err)
 	}
 	var text strings.Builder
-	out, err := swarm.Transcribe(t.Context(), &text, p, saved)
+	out, err := new(swarm.Runner).Transcribe(t.Context(), &text, p, saved)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -158,7 +158,7 @@ func TestShrinkOperations(t *testing.T) {
 		return target
 	})
 	c := operated(swarm.Operation{Kind: swarm.Transfer}, swarm.Operation{Kind: swarm.AddLearner, Node: 5}, directChange(300*ms, 0b01101))
-	small, err := swarm.Shrink(t.Context(), p, c, time.Hour)
+	small, err := new(swarm.Runner).Shrink(t.Context(), p, c, time.Hour)
 	if err != nil || small == nil {
 		t.Fatalf("no failure to shrink: %v", err)
 	}

@@ -59,7 +59,7 @@ func TestInterrupt(t *testing.T) {
 		t.Fatal(err)
 	}
 	var text strings.Builder
-	again, err := Transcribe(t.Context(), &text, paxos.Basic, saved)
+	again, err := new(Runner).Transcribe(t.Context(), &text, paxos.Basic, saved)
 	if err != nil || again.Trace != out.Trace {
 		t.Fatalf("the saved case replays differently: %v", err)
 	}

@@ -23,28 +23,19 @@ const (
 // programKinds lists the faults that need no access to the inside of a node.
 var programKinds = []Kind{Crash, PowerLoss, Pause, Isolate, Partition, Cut, Delay, Hold, Loss, Duplicate, Reorder, Drift, Jump, Depose, Interrupt}
 
-// The keys under which a context holds the pool and the journal of a program, and a function that gets its
-// cluster at the end of a case.
-type (
-	poolKey     struct{}
-	journalKey  struct{}
-	epilogueKey struct{}
-)
-
-// Prepare finds out what the program of p supports, and returns the protocol to check. The cases that run
-// under the returned context share the processes in pool.
-func Prepare(ctx context.Context, p smr.Protocol, pool program.Pool) (context.Context, smr.Protocol, error) {
+// Prepare finds out what the program of p supports, and returns the protocol to check.
+func Prepare(ctx context.Context, p smr.Protocol) (smr.Protocol, error) {
 	p.CannotSurvive = smr.LostLogs | smr.HungLogs
 	r := &run{Case: Draw(p, 1), protocol: p, ctx: ctx}
 	c, err := program.New(r.programOptions())
 	if err != nil {
-		return ctx, p, err
+		return p, err
 	}
 	defer c.Close()
 	if _, err = c.Await(ctx, 1, nil); !c.Uses(program.DataDir) {
 		p.CannotSurvive |= smr.Crashes | smr.LeaderCrashes
 	}
-	return context.WithValue(ctx, poolKey{}, pool), p, err
+	return p, err
 }
 
 // fitProgram removes what a program cannot do from a case. A crash point becomes a crash after the step.
@@ -79,8 +70,8 @@ func (r *run) programOptions() program.Options {
 	base := r.options()
 	o := program.Options{Options: base.Options, Hardware: base.Hardware, Simulated: true, NeedsTimers: true, Audit: 2}
 	o.Histories = programInputs
-	o.Pool, _ = r.ctx.Value(poolKey{}).(program.Pool)
-	o.Journal, _ = r.ctx.Value(journalKey{}).(*program.Journal)
+	o.Pool = r.runner.Pool
+	o.Journal = r.runner.journal
 	return o
 }
 
@@ -112,7 +103,7 @@ func (r *run) observeProgram(e *watch.Event) {
 		r.interrupter.expect(e.Node, acceptRound) // An election is the recovery of a whole log.
 	}
 	if text := r.program.Rivalry(); text != "" {
-		r.fail(invariant.OneLeader, smr.None, "%s", text)
+		r.failCheck(invariant.OneLeader, "reported leaders", smr.None, text)
 	}
 	if e.Kind == watch.Output && r.program.Violated() {
 		r.verifyProgram() // Ending here keeps the case short, and the violation at the end of the transcript.
@@ -156,18 +147,17 @@ func (r *run) verifyProgram() {
 
 // SaveStderr runs a case of a program in new processes, saves their stderr, and returns the paths.
 func SaveStderr(ctx context.Context, p smr.Protocol, c *Case, save program.SaveFunc) (paths []string, err error) {
-	ctx = context.WithValue(ctx, poolKey{}, nil)
-	ctx = context.WithValue(ctx, epilogueKey{}, func(nodes *program.Cluster) { paths, err = nodes.SaveStderr(save) })
-	_, runErr := perform(ctx, p, c, nil, 0)
+	rn := Runner{epilogue: func(nodes *program.Cluster) { paths, err = nodes.SaveStderr(save) }}
+	_, runErr := rn.perform(ctx, p, c, nil, 0)
 	return paths, cmp.Or(runErr, err)
 }
 
 // repeat runs a case twice more, with a new process for every incarnation. It returns an error unless both
 // runs are the same as the one that gave first.
 func repeat(ctx context.Context, p smr.Protocol, c *Case, first *Outcome) (out *Outcome, err error) {
-	ctx = context.WithValue(ctx, poolKey{}, nil)
 	err = program.Twice(func(j *program.Journal) (err error) {
-		out, err = perform(context.WithValue(ctx, journalKey{}, j), p, c, nil, 0)
+		rn := Runner{journal: j}
+		out, err = rn.perform(ctx, p, c, nil, 0)
 		return err
 	})
 	if err == nil && out.Trace != first.Trace {

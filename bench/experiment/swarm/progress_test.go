@@ -84,7 +84,7 @@ func TestShrinkingBacklogPasses(t *testing.T) {
 func wantExplanation(t *testing.T, p smr.Protocol, c *Case, phrases ...string) {
 	t.Helper()
 	var text strings.Builder
-	if err := TranscribeEnd(t.Context(), &text, p, c, 12); err != nil {
+	if err := new(Runner).TranscribeEnd(t.Context(), &text, p, c, 12); err != nil {
 		t.Fatal(err)
 	}
 	t.Log("\n" + text.String())

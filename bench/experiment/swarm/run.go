@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"runtime"
 	"runtime/debug"
 	"slices"
 	"sort"
@@ -52,6 +53,7 @@ type Outcome struct {
 type run struct {
 	*Case
 	ctx      context.Context
+	runner   Runner
 	protocol smr.Protocol
 	watched
 	cluster   system
@@ -92,10 +94,24 @@ type action struct {
 	do func()
 }
 
+// Runner runs cases. Its options concern only the nodes of --exec, and its zero value is ready to use.
+type Runner struct {
+	// Pool holds the processes that cases share. If it is nil, every incarnation is a new process.
+	Pool program.Pool
+
+	journal  *program.Journal       // records or compares the output of the nodes; may be nil
+	epilogue func(*program.Cluster) // is called at the end of a case; may be nil
+}
+
+// Run runs a case with a zero [Runner].
+func Run(ctx context.Context, p smr.Protocol, c *Case) (*Outcome, error) {
+	return new(Runner).Run(ctx, p, c)
+}
+
 // Run runs a case. It returns an error if ctx ends or the case cannot be run. A violation is not
 // an error; it is reported in the Outcome.
-func Run(ctx context.Context, p smr.Protocol, c *Case) (*Outcome, error) {
-	out, err := perform(ctx, p, c, nil, 0)
+func (rn *Runner) Run(ctx context.Context, p smr.Protocol, c *Case) (*Outcome, error) {
+	out, err := rn.perform(ctx, p, c, nil, 0)
 	if p.Command != "" && err == nil && (out.Violation != nil || c.Seed%repeatEvery == 1) {
 		return repeat(ctx, p, c, out)
 	}
@@ -106,7 +122,7 @@ func Run(ctx context.Context, p smr.Protocol, c *Case) (*Outcome, error) {
 const streamFaults = 0xfa017
 
 // perform runs a case. If maxEvents is not 0, it stops without a verdict after that many events.
-func perform(ctx context.Context, p smr.Protocol, c *Case, record *caseTranscript, maxEvents uint64) (out *Outcome, err error) {
+func (rn *Runner) perform(ctx context.Context, p smr.Protocol, c *Case, record *caseTranscript, maxEvents uint64) (out *Outcome, err error) {
 	if err := c.Validate(); err != nil {
 		return nil, err
 	}
@@ -128,12 +144,12 @@ func perform(ctx context.Context, p smr.Protocol, c *Case, record *caseTranscrip
 	if p.IsLive() {
 		return nil, fmt.Errorf("%s runs only in real time and cannot be simulated", p.Name)
 	}
-	r := &run{Case: c, ctx: ctx, protocol: p, rng: rand.New(rand.NewPCG(c.Seed, streamFaults))}
+	r := &run{Case: c, ctx: ctx, runner: *rn, protocol: p, rng: rand.New(rand.NewPCG(c.Seed, streamFaults))}
 	r.out.Faults = make(map[Kind]uint64)
 	r.record, r.clock = record, func() smr.Time { return 0 }
 	r.watchGroups()
 	if record != nil && c.Groups > 1 {
-		unrecorded, err := perform(ctx, p, c, nil, maxEvents)
+		unrecorded, err := rn.perform(ctx, p, c, nil, maxEvents)
 		if err != nil {
 			return nil, err
 		}
@@ -149,7 +165,9 @@ func perform(ctx context.Context, p smr.Protocol, c *Case, record *caseTranscrip
 			return
 		}
 		if _, ok := v.(stop); !ok {
-			r.found(&invariant.Violation{Invariant: invariant.Contract, At: r.now, Text: fmt.Sprintf("panic: %v\n%s", v, trimmed(debug.Stack()))})
+			panicked := r.violation(invariant.Contract, smr.None, "panic: %v\n%s", v, trimmed(debug.Stack()))
+			panicked.Check = panicSite()
+			r.found(panicked)
 		}
 		out, err = r.outcome(), nil
 	}()
@@ -157,8 +175,8 @@ func perform(ctx context.Context, p smr.Protocol, c *Case, record *caseTranscrip
 		return nil, err
 	}
 	defer r.cluster.Close()
-	if epilogue, ok := ctx.Value(epilogueKey{}).(func(*program.Cluster)); ok {
-		defer epilogue(r.program)
+	if rn.epilogue != nil {
+		defer rn.epilogue(r.program)
 	}
 	r.clock = r.cluster.Now
 	if maxEvents > 0 {
@@ -192,6 +210,23 @@ func (r *run) start() (err error) {
 		r.cluster, r.local.Digests().Found = r.local, r.differ
 	}
 	return err
+}
+
+// panicSite identifies a panic by the line outside the runtime that caused it. It must be called by the
+// function that recovers.
+func panicSite() (site invariant.Check) {
+	var callers [64]uintptr
+	frames := runtime.CallersFrames(callers[:runtime.Callers(0, callers[:])])
+	inPanic := false
+	for frame, more := frames.Next(); more; frame, more = frames.Next() {
+		if frame.Function == "runtime.gopanic" { // The last one counts, because deferred functions panic again.
+			inPanic = true
+		} else if inPanic && !strings.HasPrefix(frame.Function, "runtime.") {
+			site = invariant.Check(fmt.Sprintf("panic at %s:%d", frame.File, frame.Line))
+			inPanic = false
+		}
+	}
+	return site
 }
 
 // trimmed returns the top of a stack trace, without the frames that recovered the panic.
@@ -275,10 +310,11 @@ func (r *run) await(until smr.Time, done func() bool) (bool, error) {
 	r.now = max(r.now, r.cluster.Now())
 	if r.program != nil {
 		if failure, ok := errors.AsType[*program.NodeError](err); ok {
-			r.fail(invariant.Contract, failure.Node, "%s", failure.Text)
+			exit := invariant.Check(fmt.Sprint("exit status ", failure.ExitStatus))
+			r.failCheck(invariant.Contract, exit, failure.Node, failure.Text)
 		}
 	} else if p := r.local.Problems(); len(p) > 0 && err == nil {
-		r.fail(invariant.Regression, smr.None, "%s", p[0])
+		r.failCheck(invariant.Regression, "replica failure", smr.None, p[0])
 	}
 	return ok, err
 }
@@ -416,12 +452,12 @@ func (r *run) verify() {
 		r.out.Skipped = append(r.out.Skipped, invariant.SkipStored)
 	}
 	if p := r.cluster.Stop().Problems; len(p) > 0 { // Stop reads the stored entries again
-		r.fail(invariant.Regression, smr.None, "%s", p[0])
+		r.failCheck(invariant.Regression, "stored entries", smr.None, p[0])
 	}
 	names, groups := r.local.Groups()
 	r.record.setStates(names, groups[r.followed].States)
 	if d := r.local.Digests().Diverged(); len(d) > 0 {
-		v := &invariant.Violation{Invariant: invariant.Agreement, At: r.now, Text: fmt.Sprintf("%v, since %.3f ms", d[0], float64(r.differed)/1e6)}
+		v := r.violation(invariant.Agreement, smr.None, "%v, since %.3f ms", d[0], float64(r.differed)/1e6)
 		if d[0].Index != 0 {
 			v.Entries = []uint64{d[0].Index % (1 << command.GroupShift)}
 		}
@@ -440,7 +476,7 @@ func (r *run) verify() {
 		}
 	}
 	if p := sessions.Problems(); len(p) > 0 {
-		r.fail(invariant.Once, smr.None, "%s", p[0])
+		r.failCheck(invariant.Once, "sessions", smr.None, p[0])
 	}
 	if r.Keys > 0 {
 		r.checkOrder(r.local.Stream().Misfit, r.local.Stream().Operations)

@@ -18,6 +18,7 @@ import (
 
 // Search runs a range of seeds for one protocol.
 type Search struct {
+	Runner   Runner
 	Protocol smr.Protocol
 	First    uint64        // the first seed
 	Seeds    uint64        // the number of seeds; 0 means as many as Time allows
@@ -106,7 +107,7 @@ func (s *Search) Run(ctx context.Context) (*Tally, error) {
 		jobs.Go(func() {
 			for seed, ok := take(); ok; seed, ok = take() {
 				c := draw(s.Protocol, seed)
-				out, err := Run(ctx, s.Protocol, c)
+				out, err := s.Runner.Run(ctx, s.Protocol, c)
 				mu.Lock()
 				if err != nil {
 					if fault == nil && ctx.Err() == nil {

@@ -5,10 +5,8 @@ import (
 	"math/rand/v2"
 	"runtime"
 	"slices"
-	"strings"
 	"sync"
 	"time"
-	"unicode"
 
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/smr"
@@ -29,8 +27,9 @@ type Shrunk struct {
 // shrinker looks for smaller cases.
 type shrinker struct {
 	ctx      context.Context
+	runner   *Runner
 	protocol smr.Protocol
-	want     string // shape of the violation
+	want     invariant.Kind
 	start    time.Time
 	limit    time.Duration
 	rng      *rand.Rand
@@ -39,20 +38,21 @@ type shrinker struct {
 }
 
 // Shrink removes the nodes, faults, operations, commands and non-default options that a failing case does not
-// need, until nothing more can be removed or limit has passed. A smaller case is accepted if it
-// violates the same invariant with the same message, apart from numbers and names.
+// need, until nothing more can be removed or limit has passed. A smaller case is accepted if its
+// violation has the same [invariant.Kind].
 //
 // Removing a fault changes the rest of the run, so the failure rarely recurs with the same seed.
 // Shrink therefore tries each candidate with several seeds, and abandons a run once it is longer
 // than the shortest known failure, which leaves time for thousands of runs. It first makes several
 // random changes at a time, and then removes the remaining parts one by one.
-func Shrink(ctx context.Context, p smr.Protocol, c *Case, limit time.Duration) (*Shrunk, error) {
+func (rn *Runner) Shrink(ctx context.Context, p smr.Protocol, c *Case, limit time.Duration) (*Shrunk, error) {
 	start := time.Now()
-	out, err := Run(ctx, p, c)
+	out, err := rn.Run(ctx, p, c)
 	if err != nil || out.Violation == nil {
 		return nil, err
 	}
-	s := &shrinker{ctx: ctx, protocol: p, want: shape(out.Violation), start: start, limit: limit, rng: rand.New(rand.NewPCG(c.Seed, streamShrink))}
+	s := &shrinker{ctx: ctx, runner: rn, protocol: p, want: out.Violation.Kind(), start: start, limit: limit}
+	s.rng = rand.New(rand.NewPCG(c.Seed, streamShrink))
 	s.best = Shrunk{Before: out.Events, WithinTheTime: true}
 	s.keep(c, out)
 	if out.Violation.Invariant == invariant.Recovery {
@@ -76,21 +76,6 @@ func Shrink(ctx context.Context, p smr.Protocol, c *Case, limit time.Duration) (
 	}
 	s.best.Took = time.Since(start)
 	return &s.best, ctx.Err()
-}
-
-// shape returns the text of a violation without its numbers and names, so that violations of the
-// same kind have the same shape. TestShape fails if package invariant words a value differently.
-func shape(v *invariant.Violation) string {
-	text, _, _ := strings.Cut(v.Text, "\n")
-	text, _, _ = strings.Cut(text, " (group ") // see blame
-	if v.Invariant == invariant.Progress {
-		text, _, _ = strings.Cut(text, ": ") // the rest describes the state of the cluster
-	}
-	text = strings.NewReplacer("} and {", " ", ", learners {", " ").Replace(text) // the optional parts of a membership
-	text = strings.ReplaceAll(text, "a no-op", "1 bytes with checksum 00000000")
-	words := strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsPunct(r) })
-	words = slices.DeleteFunc(words, func(w string) bool { return strings.ContainsAny(w, "0123456789") })
-	return string(v.Invariant) + ": " + strings.Join(words, " ")
 }
 
 // hasTime reports whether there is time left.
@@ -121,7 +106,7 @@ func (s *shrinker) keep(c *Case, out *Outcome) {
 	c.Faults = slices.DeleteFunc(c.Faults, func(f Fault) bool { return f.At > at })
 	c.Operations = slices.DeleteFunc(c.Operations, func(o Operation) bool { return o.At > at })
 	if s.best.Case.operates() { // A later loss of a log can be the reason why a change was not requested.
-		if again, err := perform(s.ctx, s.protocol, c, nil, 0); err != nil || again.Trace != out.Trace {
+		if again, err := s.runner.perform(s.ctx, s.protocol, c, nil, 0); err != nil || again.Trace != out.Trace {
 			c = s.best.Case
 		}
 	}
@@ -150,7 +135,7 @@ func (s *shrinker) try(most uint64, cases ...*Case) bool {
 		jobs.Go(func() {
 			for i := j; i < len(cases); i += n {
 				if w := weight(cases[i]); w < most {
-					if out, err := perform(s.ctx, s.protocol, cases[i], nil, most-w); err == nil {
+					if out, err := s.runner.perform(s.ctx, s.protocol, cases[i], nil, most-w); err == nil {
 						outs[i] = out
 					}
 				}
@@ -161,7 +146,7 @@ func (s *shrinker) try(most uint64, cases ...*Case) bool {
 	s.best.Runs += len(cases)
 	chosen := -1
 	for i, out := range outs {
-		if out == nil || out.Violation == nil || shape(out.Violation) != s.want {
+		if out == nil || out.Violation == nil || out.Violation.Kind() != s.want {
 			continue
 		}
 		if score := out.Events + weight(cases[i]); score <= most && out.Events <= s.best.Before && s.confirmed(cases[i]) {
@@ -183,8 +168,8 @@ func (s *shrinker) confirmed(c *Case) bool {
 	patient := *c
 	patient.Patience = 0
 	s.best.Runs++
-	out, err := perform(s.ctx, s.protocol, &patient, nil, 0)
-	return err == nil && out.Violation != nil && shape(out.Violation) == s.want
+	out, err := s.runner.perform(s.ctx, s.protocol, &patient, nil, 0)
+	return err == nil && out.Violation != nil && out.Violation.Kind() == s.want
 }
 
 // reseed returns c and copies of it with other seeds.

@@ -21,7 +21,7 @@ func TestLongShrinkNoProgress(t *testing.T) {
 		return deaf{core}, err
 	}
 	c := swarm.PlainCase()
-	small, err := swarm.Shrink(context.Background(), p, c, 1<<40)
+	small, err := new(swarm.Runner).Shrink(context.Background(), p, c, 1<<40)
 	if err != nil {
 		t.Fatal(err)
 	}

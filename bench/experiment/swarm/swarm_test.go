@@ -166,7 +166,7 @@ func TestShrink(t *testing.T) {
 	if err != nil || tally.Failed == nil {
 		t.Fatalf("%d seeds find nothing: %v", tally.Seeds, err)
 	}
-	small, err := swarm.Shrink(context.Background(), p, tally.Failed, 1<<40)
+	small, err := new(swarm.Runner).Shrink(context.Background(), p, tally.Failed, 1<<40)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -184,7 +184,7 @@ func TestShrink(t *testing.T) {
 		t.Fatal(err)
 	}
 	var told bytes.Buffer
-	out, err := swarm.Transcribe(context.Background(), &told, p, saved)
+	out, err := new(swarm.Runner).Transcribe(context.Background(), &told, p, saved)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -236,7 +236,7 @@ func TestNoProgress(t *testing.T) {
 	var told bytes.Buffer
 	c := swarm.PlainCase()
 	c.Patience = swarm.Time(time.Second)
-	out, err := swarm.Transcribe(context.Background(), &told, p, c)
+	out, err := new(swarm.Runner).Transcribe(context.Background(), &told, p, c)
 	if err != nil {
 		t.Fatal(err)
 	}

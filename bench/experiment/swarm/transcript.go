@@ -35,28 +35,28 @@ type caseTranscript struct {
 
 // Transcribe runs a case like [Run] and writes its transcript to w. The header of the transcript
 // announces the violation, if there is one.
-func Transcribe(ctx context.Context, w io.Writer, p smr.Protocol, c *Case) (*Outcome, error) {
-	out, err := Run(ctx, p, c)
+func (rn *Runner) Transcribe(ctx context.Context, w io.Writer, p smr.Protocol, c *Case) (*Outcome, error) {
+	out, err := rn.Run(ctx, p, c)
 	if err != nil {
 		return nil, err
 	}
-	return (&caseTranscript{w: w, outcome: out.Violation}).perform(ctx, p, c)
+	return (&caseTranscript{w: w, outcome: out.Violation}).perform(ctx, rn, p, c)
 }
 
 // TranscribeEnd writes the end of the transcript of a failing case: up to limit lines before the
 // violation, and everything after it.
-func TranscribeEnd(ctx context.Context, w io.Writer, p smr.Protocol, c *Case, limit int) error {
-	_, err := (&caseTranscript{w: w, limit: limit}).perform(ctx, p, c)
+func (rn *Runner) TranscribeEnd(ctx context.Context, w io.Writer, p smr.Protocol, c *Case, limit int) error {
+	_, err := (&caseTranscript{w: w, limit: limit}).perform(ctx, rn, p, c)
 	return err
 }
 
 // perform runs a case and records it in t.
-func (t *caseTranscript) perform(ctx context.Context, p smr.Protocol, c *Case) (*Outcome, error) {
+func (t *caseTranscript) perform(ctx context.Context, rn *Runner, p smr.Protocol, c *Case) (*Outcome, error) {
 	t.protocol, t.undone = &p, smr.Never
 	t.printer = transcript.Printer{Protocol: &p, Print: t.print, Folded: true}
 	t.recorder = transcript.NewRecorder(&p, t.add)
 	t.recorder.RecordDrops()
-	out, err := perform(ctx, p, c, t, 0)
+	out, err := rn.perform(ctx, p, c, t, 0)
 	t.printer.Flush()
 	if err == nil {
 		err = t.err

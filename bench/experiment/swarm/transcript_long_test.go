@@ -23,7 +23,7 @@ func TestLongTranscriptDisturbsNothing(t *testing.T) {
 				t.Fatal(err)
 			}
 			var told bytes.Buffer
-			with, err := swarm.Transcribe(context.Background(), &told, p, c)
+			with, err := new(swarm.Runner).Transcribe(context.Background(), &told, p, c)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -37,7 +37,7 @@ func TestTranscript(t *testing.T) {
 		t.Fatal(err)
 	}
 	var told bytes.Buffer
-	if _, err := swarm.Transcribe(context.Background(), &told, forgetfulRaft(), c); err != nil {
+	if _, err := new(swarm.Runner).Transcribe(context.Background(), &told, forgetfulRaft(), c); err != nil {
 		t.Fatal(err)
 	}
 	if *update {

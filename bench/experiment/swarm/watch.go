@@ -95,18 +95,30 @@ func (r *run) found(v *invariant.Violation) {
 	}
 }
 
+// violation returns a violation at the current time.
+func (r *run) violation(what invariant.Invariant, node smr.NodeID, format string, args ...any) *invariant.Violation {
+	text := fmt.Sprintf(format, args...)
+	return &invariant.Violation{Invariant: what, Check: invariant.Check(format), At: r.now, Node: node, Text: text}
+}
+
 // fail records a violation that the judge cannot see in the events, and ends the run.
 func (r *run) fail(what invariant.Invariant, node smr.NodeID, format string, args ...any) {
-	text := fmt.Sprintf(format, args...)
+	v := r.violation(what, node, format, args...)
 	if r.program != nil && what == invariant.Progress && r.program.ErrorAnswers() != "" {
-		text += "; " + r.program.ErrorAnswers()
+		v.Text += "; " + r.program.ErrorAnswers()
 	}
 	if r.Groups > 1 && what == invariant.Progress {
 		if number, ok := r.stuckGroup(); ok {
-			r.failIn(number, what, node, "%s", text)
+			r.blame(number, v)
 		}
 	}
-	r.found(&invariant.Violation{Invariant: what, At: r.now, Node: node, Text: text})
+	r.found(v)
+	panic(stop{})
+}
+
+// failCheck is like fail for a problem that another package has already described in text.
+func (r *run) failCheck(what invariant.Invariant, check invariant.Check, node smr.NodeID, text string) {
+	r.found(&invariant.Violation{Invariant: what, Check: check, At: r.now, Node: node, Text: text})
 	panic(stop{})
 }
 

@@ -56,6 +56,7 @@ const (
 // Violation describes a violated invariant.
 type Violation struct {
 	Invariant Invariant
+	Check     Check
 	At        smr.Time
 	Node      smr.NodeID // None if no single replica is responsible
 	Text      string     // what happened; if Node is set, it is the subject of this sentence
@@ -65,6 +66,21 @@ type Violation struct {
 
 	Instances []smr.Instance // the instances involved, in an [smr.PartialOrder] protocol
 }
+
+// Check identifies one of the checks of an invariant. A check that formats its own message is identified
+// by the format, and any other by a name. Neither contains a value of the run. Checks are only compared
+// within one process, and never stored.
+type Check string
+
+// Kind is equal for violations that the same check has found, whatever replicas, entries and times they
+// involve.
+type Kind struct {
+	Invariant Invariant
+	Check     Check
+}
+
+// Kind returns the kind of the violation.
+func (v *Violation) Kind() Kind { return Kind{v.Invariant, v.Check} }
 
 func (v *Violation) Error() string {
 	who := ""
@@ -183,7 +199,7 @@ func (j *Judge) Tell(e *watch.Event) (broken *Violation) {
 }
 
 func (j *Judge) fail(what Invariant, node smr.NodeID, format string, args ...any) {
-	v := &Violation{Invariant: what, At: j.now, Node: node}
+	v := &Violation{Invariant: what, Check: Check(format), At: j.now, Node: node}
 	for i, a := range args {
 		switch a := a.(type) {
 		case entry:
