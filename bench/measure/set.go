@@ -1,10 +1,6 @@
 package measure
 
-import (
-	"encoding/binary"
-	"fmt"
-	"slices"
-)
+import ()
 
 // HistogramID identifies a histogram of a [Set].
 type HistogramID uint8
@@ -37,7 +33,7 @@ const (
 
 // Definition describes a histogram or a counter of a [Set].
 type Definition struct {
-	Name string // in metrics, in results and between processes
+	Name string // in metrics and in results
 	// Doc defines the metrics of that name, and there are none if it is empty. For a histogram, it
 	// continues the words "The time". For a counter, it is a sentence.
 	Doc string
@@ -98,65 +94,4 @@ func (s *Set) Merge(other *Set) {
 	for id, h := range other.Histograms {
 		s.Histograms[id].Merge(h)
 	}
-}
-
-// Drain appends the counters and histograms that are not empty to dst, and empties them. Each is
-// written as its name and its value, both preceded by their length as a uvarint. The value is a
-// uvarint or a histogram in sparse form.
-func (s *Set) Drain(dst []byte) []byte {
-	add := func(name string, value []byte) {
-		dst = append(binary.AppendUvarint(dst, uint64(len(name))), name...)
-		dst = append(binary.AppendUvarint(dst, uint64(len(value))), value...)
-	}
-	var value []byte
-	for id, n := range s.Counters {
-		if n > 0 {
-			value = binary.AppendUvarint(value[:0], n)
-			add(Counters[id].Name, value)
-		}
-	}
-	clear(s.Counters[:])
-	for id, h := range s.Histograms {
-		if h.Count() > 0 {
-			value = h.AppendSparse(value[:0])
-			add(Histograms[id].Name, value)
-			h.Reset()
-		}
-	}
-	return dst
-}
-
-// MergeDrained adds what [Set.Drain] wrote. After an error, a part of data may have been added.
-func (s *Set) MergeDrained(data []byte) error {
-	for len(data) > 0 {
-		name, rest, _ := cutField(data)
-		value, rest, ok := cutField(rest)
-		if !ok {
-			return fmt.Errorf("measure: the measurement %q is truncated", name)
-		}
-		data = rest
-		named := func(d Definition) bool { return d.Name == string(name) }
-		if id := slices.IndexFunc(Histograms[:], named); id >= 0 {
-			if err := s.Histograms[id].MergeSparse(value); err != nil {
-				return err
-			}
-			continue
-		}
-		id := slices.IndexFunc(Counters[:], named)
-		n, size := binary.Uvarint(value)
-		if id < 0 || size <= 0 || size != len(value) {
-			return fmt.Errorf("measure: the measurement %q is unknown or malformed", name)
-		}
-		s.Counters[id] += n
-	}
-	return nil
-}
-
-// cutField splits data after a field that is preceded by its length.
-func cutField(data []byte) (field, rest []byte, ok bool) {
-	n, size := binary.Uvarint(data)
-	if size <= 0 || n > uint64(len(data)-size) {
-		return nil, nil, false
-	}
-	return data[size:][:n], data[size:][n:], true
 }

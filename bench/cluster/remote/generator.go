@@ -66,12 +66,12 @@ func (r *Cluster) connectGenerator(worker int, addr string) (*generator, error) 
 	}
 	o := &r.opts
 	cfg := loadConfig{
-		Clients: encodeOptions(g.options), Names: o.Client.Payloads.Names(), Histories: o.Histories, Nodes: o.Nodes,
+		Clients: g.options, Names: o.Client.Payloads.Names(), Histories: o.Histories, Nodes: o.Nodes,
 		Cluster: r.opts.Cluster, Protocol: o.Replica.Protocol.Name, MaxFrame: o.Replica.Core.MaxFrame,
 		Precise: o.preciseClients(), GOGC: r.opts.GOGC, Clock: r.clock + g.clock.Ahead,
 	}
 	cfg.Period, cfg.Step = o.Series.Span()
-	_, err = g.start(o, &cfg, 0)
+	_, err = g.start(&cfg, 0)
 	return g, err
 }
 

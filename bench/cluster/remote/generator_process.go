@@ -25,7 +25,7 @@ import (
 const LoadEnv = "CONSBENCH_LOAD_PROCESS"
 
 // Control messages for a load generator process. It also accepts msgAddr, and [control.Start] with
-// a loadConfig, to which it replies with its abilities, both as JSON.
+// a loadConfig as JSON.
 const (
 	msgLoad       control.Kind = msgReported + 1 + iota // loadRequest as JSON: send the commands scheduled in [From, Until)
 	msgUnload                                           // loadRequest as JSON: send no commands scheduled at or after Until
@@ -37,9 +37,9 @@ const (
 
 // loadConfig is the complete configuration of a load generator.
 type loadConfig struct {
-	Clients   workerOptions // of its worker
-	Names     bool          // payloads are names
-	Histories int           // see [cluster.Options]
+	Clients   client.Options // of its worker
+	Names     bool           // payloads are names
+	Histories int            // see [cluster.Options]
 	Nodes     int
 
 	Cluster  string // name for the handshakes
@@ -50,23 +50,6 @@ type loadConfig struct {
 	Period, Step smr.Time // length and interval of the time series
 	GOGC         int
 	Clock        int64 // its machine's clock at cluster time 0
-}
-
-// workerOptions is the JSON form of [client.Options]. The routing travels as two flags, because the
-// other process may run an earlier release.
-type workerOptions struct {
-	client.Options
-	Leaderless, Nearest bool
-}
-
-func encodeOptions(o client.Options) workerOptions {
-	return workerOptions{Options: o, Leaderless: !o.Routing.HasLeader(), Nearest: o.Routing == smr.ToNearest}
-}
-
-func (w *workerOptions) decode() client.Options {
-	o := w.Options
-	o.Routing = smr.RoutingOf(w.Leaderless, w.Nearest)
-	return o
 }
 
 // validate rejects a configuration that no run would send.
@@ -158,7 +141,7 @@ func (p *loadProcess) open() (reply any, err error) {
 		Options: cluster.Options{
 			Nodes:    cfg.Nodes,
 			Replica:  replica.Options{Protocol: smr.Protocol{Name: cfg.Protocol}, Core: smr.Config{MaxFrame: cfg.MaxFrame}},
-			Clients:  cfg.Clients.decode(),
+			Clients:  cfg.Clients,
 			Client:   client.Parts{Payloads: payloads(), Control: new(client.Control)},
 			Measured: measure.NewPeriod(), Series: measure.NewSeries(cfg.Period, cfg.Step), Histories: cfg.Histories,
 		},
@@ -178,7 +161,7 @@ func (p *loadProcess) open() (reply any, err error) {
 	p.devices = append(p.devices, p.client.network)
 	p.watch = measure.WatchStandstill(clock.Now, p.opts.Measured)
 	go keepReporting(p.finished, p.send)
-	return ownAbilities(cfg.Clients.Groups), nil
+	return nil, nil
 }
 
 // unknownAddr is the placeholder for a replica's address until it is announced.

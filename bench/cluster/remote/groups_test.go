@@ -34,14 +34,6 @@ func TestReportWithGroups(t *testing.T) {
 	}
 }
 
-func TestOneGroupIsNotMentionedAtTheStart(t *testing.T) {
-	for _, v := range []any{nodeConfig{}, loadConfig{}, nodeReady{abilities: ownAbilities(command.Groups{})}} {
-		if body := encode(v); bytes.Contains(body, []byte("Group")) {
-			t.Errorf("%s", body)
-		}
-	}
-}
-
 // TestRecoveryIsCheckedInEachGroup checks that the new entries of one group do not hide a loss in another.
 func TestRecoveryIsCheckedInEachGroup(t *testing.T) {
 	m, r := &member{groups: make([]memberGroup, 3), fresh: true}, groupsReport()

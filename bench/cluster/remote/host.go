@@ -1,7 +1,6 @@
 package remote
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"net"
@@ -108,15 +107,15 @@ func portOf(addr string) int {
 	return port
 }
 
-// start starts a process, and checks that it can take part in the run. The process may take the given
-// extra time to load its state. A load generator replies only with its abilities.
-func (h *host) start(o *Options, configuration any, loading time.Duration) (ready nodeReady, err error) {
+// start starts a process, which may take the given extra time to load its state. The reply of a load
+// generator is empty.
+func (h *host) start(configuration any, loading time.Duration) (ready nodeReady, err error) {
 	h.exit.Store(nil)
 	body, err := h.Ask(control.Start, encode(configuration)).WaitLonger(loading)
-	if err == nil && len(body) > 0 { // older load generators send an empty reply
+	if err == nil {
 		err = json.Unmarshal(body, &ready)
 	}
-	return ready, cmp.Or(err, ready.check(o))
+	return ready, err
 }
 
 // alive reports whether the process is running, as far as is known.

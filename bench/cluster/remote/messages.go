@@ -1,8 +1,6 @@
 package remote
 
 import (
-	"errors"
-
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/remote/control"
 	"github.com/consbench/consbench/bench/internal/command"
@@ -23,12 +21,9 @@ const (
 	msgResume                                     // continue running the replica
 	msgReport                                     // send a report before replying
 	msgState                                      // reply with the summary of a group's state; the body is its number as a uvarint, or empty for 0
+	msgRequest                                    // a [replica.Request] as JSON
 	msgReported                                   // sent by the process: a report; see report.go
 )
-
-// msgRequest carries a [replica.Request] as JSON to a replica process. It follows the messages of a
-// load generator, so that the older kinds keep their numbers.
-const msgRequest = msgStatus + 1
 
 // nodeConfig is the complete configuration of a replica process.
 type nodeConfig struct {
@@ -85,44 +80,4 @@ type nodeReady struct {
 	Addr   string // for replicas
 	Client string // for clients
 	Read   wal.Recovery
-	abilities
-}
-
-// abilities lists the settings that a process understands although older builds do not. It is part
-// of the reply to [control.Start]. A run normally refuses other builds in the handshake, but builds
-// without version information all look alike, and an older one would silently ignore the settings.
-type abilities struct {
-	KeyValue   bool // key-value workloads, read modes and apply latency
-	Operations bool // leadership transfers and membership changes
-	Conflicts  bool // a conflict rate, and clients that use the nearest replica
-	OutOfOrder bool // out-of-order commit
-	Groups     bool `json:",omitempty"` // it runs the several groups that the configuration asks for
-	Sleep      bool `json:",omitempty"` // it lets them sleep, as the configuration asks
-	Placement  bool `json:",omitempty"` // it places and transfers the leaders of those groups
-}
-
-// ownAbilities returns the abilities of a process of this build that runs the given groups.
-func ownAbilities(g command.Groups) abilities {
-	return abilities{KeyValue: true, Operations: true, Conflicts: true, OutOfOrder: true, Groups: g.Many(), Sleep: g.Sleep, Placement: g.Many()}
-}
-
-// check returns an error if a process with these abilities cannot take part in a run.
-func (a abilities) check(o *Options) error {
-	switch {
-	case (o.Replica.KeyValue || o.Replica.ApplyLatency > 0) && !a.KeyValue:
-		return errors.New("it runs an older consbench that supports neither key-value workloads nor --apply-latency; upgrade it to this build")
-	case (o.Clients.Conflicts != nil || o.Clients.Routing == smr.ToNearest) && !a.Conflicts:
-		return errors.New("it runs an older consbench that supports neither --conflicts nor clients that use the nearest replica; upgrade it to this build")
-	case o.Replica.Core.OutOfOrder && !a.OutOfOrder:
-		return errors.New("it runs an older consbench that does not support --out-of-order; upgrade it to this build")
-	case o.Replica.Groups.Many() && !a.Groups:
-		return errors.New("it runs an older consbench that does not support --groups; upgrade it to this build")
-	case o.Replica.Groups.Sleep && !a.Sleep:
-		return errors.New("it runs an older consbench that does not support --sleep; upgrade it to this build")
-	case o.Replica.Groups.Many() && (o.Operations || o.Replica.FirstLeaders != nil) && !a.Placement:
-		return errors.New("it runs an older consbench that supports neither transfers nor --leader with --groups; upgrade it to this build")
-	case o.Operations && !a.Operations:
-		return errors.New("it runs an older consbench that supports neither leadership transfers nor membership changes; upgrade it to this build")
-	}
-	return nil
 }

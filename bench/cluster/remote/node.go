@@ -240,7 +240,7 @@ func (n *remoteNode) open() (reply any, err error) {
 		return nil, err
 	}
 	n.commands.replica = &n.replica.Groups[0].Options
-	return nodeReady{n.network.Addr(n.id()), n.clients.Addr(n.id()), recovery, ownAbilities(cfg.Groups)}, nil
+	return nodeReady{n.network.Addr(n.id()), n.clients.Addr(n.id()), recovery}, nil
 }
 
 // clientNetwork returns the options of the network between clients and replicas.

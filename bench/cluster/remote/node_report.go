@@ -62,7 +62,8 @@ func (n *remoteNode) writeReport(full, visit bool) error {
 			n.visitGroups(r)
 		}
 		r.Status, r.Applied, r.Chose, r.Halted = v.Status, v.Applied, v.Chose, n.halted
-		r.extra.executed, r.extra.acks = v.Executed, n.board.Acks()
+		r.Executed = v.Executed
+		r.acks = n.board.Acks()
 		if n.cfg.Operations {
 			r.admin = adminStatus{v.Serving, v.Received, v.Members}
 		}
@@ -73,7 +74,7 @@ func (n *remoteNode) writeReport(full, visit bool) error {
 	})
 	n.mu.Lock()
 	r.marks, n.marks = n.marks, r.marks[:0]
-	r.extra.marks, n.points = n.points, r.extra.marks[:0]
+	r.points, n.points = n.points, r.points[:0]
 	r.problems, n.problems = n.problems, r.problems[:0]
 	r.refusals, n.refusals = n.refusals, r.refusals[:0]
 	n.mu.Unlock()

@@ -18,12 +18,14 @@ type report struct {
 	nodeStatus
 	events   []smr.Event
 	marks    []digestMark
+	points   []pointMark
 	problems []string
-	refusals []string                // rejected handshakes
-	samples  [len(positional)][]byte // sparse histograms
-	admin    adminStatus             // left out of the message if it is zero, as in a run without operations
-	extra    extension               // left out of the message if it is empty
-	groups   groupsPart              // likewise
+	refusals []string // rejected handshakes
+	counters [len(measure.Counters)]uint64
+	samples  [len(measure.Histograms)][]byte // sparse histograms
+	acks     []replica.Ack                   // its memory is not reused
+	admin    adminStatus                     // zero in a run without operations
+	groups   groupsPart
 }
 
 // groupsPart is the part of a report that is empty unless there are several groups.
@@ -46,54 +48,41 @@ func progressOf(group int, s smr.Status, applied uint64) groupProgress {
 	return groupProgress{Group: uint16(group), Last: s.Last, Applied: applied, Kept: min(s.Commit, s.Durable)}
 }
 
-// extension is the part of a report that is empty in most runs. Builds without version
-// information accept each other, so the format of the other parts must not change.
-type extension struct {
-	executed uint64 // see [replica.View]
-	marks    []pointMark
-	named    []byte // the counters and the other histograms; see [measure.Set.Drain]
-
-	acks []replica.Ack // left out of the message if it is empty; its memory is not reused
-}
-
-func (e *extension) empty() bool {
-	return e.executed == 0 && len(e.marks)+len(e.named)+len(e.acks) == 0
-}
-
-// positional lists the histograms that have a fixed position in a report. All others are sent by name.
-var positional = [...]measure.HistogramID{measure.CommitLatency, measure.SyncTime, measure.SyncRecords, measure.SyncBytes}
-
 // take moves the measurements of s to the report, and leaves s empty.
 func (r *report) take(s *measure.Set) {
-	for i, id := range positional {
-		h := s.Histograms[id]
-		if r.samples[i] = h.AppendSparse(r.samples[i][:0]); h.Count() > 0 {
+	r.counters = s.Counters
+	clear(s.Counters[:])
+	for id, h := range s.Histograms {
+		r.samples[id] = h.AppendSparse(r.samples[id][:0])
+		if h.Count() > 0 {
 			h.Reset()
 		}
 	}
-	r.extra.named = s.Drain(r.extra.named[:0])
 }
 
 // merge adds the report's measurements to s.
 func (r *report) merge(s *measure.Set) error {
-	for i, id := range positional {
-		if err := s.Histograms[id].MergeSparse(r.samples[i]); err != nil {
+	for id, n := range r.counters {
+		s.Counters[id] += n
+	}
+	for id, h := range s.Histograms {
+		if err := h.MergeSparse(r.samples[id]); err != nil {
 			return err
 		}
 	}
-	return s.MergeDrained(r.extra.named)
+	return nil
 }
 
-// nodeStatus holds only fixed-size values, which are encoded in field order. A new field would make
-// reports unreadable for older builds, so it belongs in [extension].
+// nodeStatus holds only fixed-size values, which are encoded in field order.
 type nodeStatus struct {
-	Status  smr.Status
-	Applied uint64
-	Chose   smr.Time
-	Totals  cluster.Totals
-	Usage   measure.Usage
-	Still   measure.Standstill // the longest stall of the process
-	Halted  bool               // the replica is paused or has not started
+	Status   smr.Status
+	Applied  uint64
+	Executed uint64 // see [replica.View]
+	Chose    smr.Time
+	Totals   cluster.Totals
+	Usage    measure.Usage
+	Still    measure.Standstill // the longest stall of the process
+	Halted   bool               // the replica is paused or has not started
 
 	Refused uint64 // rejected handshakes
 }
@@ -108,7 +97,7 @@ type adminStatus struct {
 // view returns the reported status of the replica.
 func (r *report) view() replica.View {
 	return replica.View{
-		Status: r.Status, Applied: r.Applied, Executed: r.extra.executed, Chose: r.Chose, Leads: r.groups.leads,
+		Status: r.Status, Applied: r.Applied, Executed: r.Executed, Chose: r.Chose, Leads: r.groups.leads,
 		Serving: r.admin.Serving, Received: r.admin.Received, Members: r.admin.Members,
 	}
 }
@@ -122,7 +111,7 @@ type pointMark struct {
 	Digest uint64
 }
 
-// append appends the fields of r to dst, in order and in packed form.
+// append appends the fields of r to dst in packed form.
 func (r *report) append(dst []byte) []byte {
 	dst = packed.Append(dst, &r.nodeStatus)
 	dst = packed.AppendList(dst, r.events)
@@ -132,22 +121,13 @@ func (r *report) append(dst []byte) []byte {
 	for _, h := range r.samples {
 		dst = packed.AppendList(dst, h)
 	}
-	g := &r.groups
-	groups := g.leads != 0 || len(g.ofEvent)+len(g.progress) > 0 // A part needs all those before it.
-	if groups || r.admin != (adminStatus{}) || !r.extra.empty() {
-		dst = packed.Append(dst, &r.admin)
-	}
-	if e := &r.extra; groups || !e.empty() {
-		dst = packed.Append(dst, e.executed)
-		dst = packed.AppendList(packed.AppendList(dst, e.marks), e.named)
-	}
-	if groups || len(r.extra.acks) > 0 {
-		dst = packed.AppendList(dst, r.extra.acks)
-	}
-	if groups {
-		dst = packed.AppendList(packed.AppendList(packed.Append(dst, g.leads), g.ofEvent), g.progress)
-	}
-	return dst
+	dst = packed.Append(dst, &r.counters)
+	dst = packed.AppendList(dst, r.points)
+	dst = packed.AppendList(dst, r.acks)
+	dst = packed.Append(dst, &r.admin)
+	dst = packed.Append(dst, &r.groups.leads)
+	dst = packed.AppendList(dst, r.groups.ofEvent)
+	return packed.AppendList(dst, r.groups.progress)
 }
 
 // read decodes what append wrote, reusing the memory of r. It does not retain data.
@@ -159,22 +139,13 @@ func (r *report) read(data []byte) error {
 	for i := range r.samples {
 		r.samples[i] = packed.List(in, r.samples[i])
 	}
-	if r.admin = (adminStatus{}); in.More() {
-		in.Read(&r.admin)
-	}
-	e := &r.extra
-	if *e = (extension{marks: e.marks[:0], named: e.named[:0]}); in.More() {
-		in.Read(&e.executed)
-		e.marks, e.named = packed.List(in, e.marks), packed.List(in, e.named)
-	}
-	if in.More() {
-		e.acks = packed.List(in, e.acks)
-	}
-	g := &r.groups
-	if *g = (groupsPart{ofEvent: g.ofEvent[:0], progress: g.progress[:0]}); in.More() {
-		in.Read(&g.leads)
-		g.ofEvent, g.progress = packed.List(in, g.ofEvent), packed.List(in, g.progress)
-	}
+	in.Read(&r.counters)
+	r.points = packed.List(in, r.points)
+	r.acks = packed.List[replica.Ack](in, nil)
+	in.Read(&r.admin)
+	in.Read(&r.groups.leads)
+	r.groups.ofEvent = packed.List(in, r.groups.ofEvent)
+	r.groups.progress = packed.List(in, r.groups.progress)
 	if err := in.End(); err != nil {
 		return fmt.Errorf("%w: a report: %w", control.ErrMessage, err)
 	}

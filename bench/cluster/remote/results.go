@@ -16,7 +16,7 @@ func (r *Cluster) handleReport(m *member, rep *report) {
 	m.mu.Lock()
 	m.view, m.now, m.spent = rep.view(), rep.Totals, rep.Usage
 	m.view.Received += m.received
-	m.acks = rep.extra.acks
+	m.acks = rep.acks
 	if rep.Still.For > m.still.For {
 		m.still = rep.Still
 	}
@@ -28,7 +28,7 @@ func (r *Cluster) handleReport(m *member, rep *report) {
 	for _, mark := range rep.marks {
 		r.mark(m.id, check.Point{Index: mark.Index}, mark.Digest)
 	}
-	for _, mark := range rep.extra.marks {
+	for _, mark := range rep.points {
 		r.mark(m.id, mark.Point, mark.Digest)
 	}
 	for _, p := range rep.problems {

@@ -80,7 +80,7 @@ func (r *Cluster) spawn(m *member) (ready nodeReady, err error) {
 	for k, l := range r.changed {
 		cfg.Links = append(cfg.Links, nodeLink{k.from, k.to, l})
 	}
-	if ready, err = m.host.start(&r.opts, &cfg, o.Footprint().LoadTime()); err != nil {
+	if ready, err = m.host.start(&cfg, o.Footprint().LoadTime()); err != nil {
 		return ready, m.named(err)
 	}
 	m.mu.Lock()

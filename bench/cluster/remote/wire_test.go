@@ -2,9 +2,7 @@ package remote
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
-	"hash/crc32"
 	"reflect"
 	"testing"
 
@@ -30,7 +28,11 @@ func fullReport() *report {
 	r.problems, r.refusals, r.Refused = []string{"", "it broke"}, []string{"a stranger"}, 2
 	h := measure.NewHistogram()
 	h.RecordN(1234, 5)
-	r.samples = [len(positional)][]byte{h.AppendSparse(nil), nil, []byte("?"), nil}
+	r.samples = [len(r.samples)][]byte{h.AppendSparse(nil), nil, []byte("?")}
+	r.counters[measure.FastCommands] = 3
+	r.Executed = 77
+	r.points = []pointMark{{check.Point{Key: 3, Writes: 5}, 4}}
+	r.acks = []replica.Ack{{Index: 9, Idle: 8, Seen: true}, {}}
 	return r
 }
 
@@ -57,15 +59,14 @@ func TestReport(t *testing.T) {
 	}
 }
 
-// TestReportWithOperations checks that only a run with operations pays for their status.
 func TestReportWithOperations(t *testing.T) {
 	r := fullReport()
 	plain := r.append(nil)
 	r.admin = adminStatus{Serving: 6, Received: 1 << 33, Members: replica.Members{Membership: smr.Membership{}.WithVoter(2), Stable: true, Since: 5}}
 	data := r.append(nil)
 	var got report
-	if err := got.read(data); err != nil || got.view() != r.view() || len(data) <= len(plain) {
-		t.Errorf("%d bytes gave %+v and %v, want %+v from more than %d", len(data), got.view(), err, r.view(), len(plain))
+	if err := got.read(data); err != nil || got.view() != r.view() {
+		t.Errorf("got %+v and %v, want %+v", got.view(), err, r.view())
 	}
 	if err := got.read(plain); err != nil || got.admin != (adminStatus{}) {
 		t.Errorf("a report without operations gave %+v and %v", got.admin, err)
@@ -103,44 +104,33 @@ func TestChangeWatch(t *testing.T) {
 	}
 }
 
-// TestReportFormatIsStable protects builds without version information, which accept each other.
-func TestReportFormatIsStable(t *testing.T) {
-	const size, sum = 435, 0x6f873bbd
-	if data := fullReport().append(nil); len(data) != size || crc32.ChecksumIEEE(data) != sum {
-		t.Errorf("a report has %d bytes with the checksum %#x, but older builds write %d with %#x; add new fields to the extension",
-			len(data), crc32.ChecksumIEEE(data), size, sum)
-	}
-}
-
-// TestReportWithExtension checks that the extension is optional, and that its decisions add up.
-func TestReportWithExtension(t *testing.T) {
-	r := fullReport()
-	r.samples[2] = nil // It is not a histogram.
-	plain := r.append(nil)
-	s := measure.NewSet(measure.NewLazyHistogram)
-	s.Histograms[measure.ExecutionLatency].RecordN(5678, 4)
-	s.Counters[measure.FastCommands] = 3
-	r.extra = extension{executed: 77, marks: []pointMark{{check.Point{Key: 3, Writes: 5}, 4}}, named: s.Drain(nil)}
-	r.extra.acks = []replica.Ack{{Index: 9, Idle: 8, Seen: true}, {}}
-	data := r.append(nil)
-	var got report
-	if err := got.read(data); err != nil || !reflect.DeepEqual(got.extra, r.extra) || got.view().Executed != 77 {
-		t.Errorf("got %+v and %v, want %+v", got.extra, err, r.extra)
-	}
-	if err := got.read(plain); err != nil || !got.extra.empty() {
-		t.Errorf("a report without the extension gave %+v and %v", got.extra, err)
-	}
-	if !bytes.HasPrefix(data, plain) {
-		t.Error("the extension changes the older part of a report")
-	}
+// TestReportCarriesMeasurements checks that every counter and histogram arrives once, in its own place.
+func TestReportCarriesMeasurements(t *testing.T) {
+	from := measure.NewSet(measure.NewLazyHistogram)
+	var r report
 	var m Monitor
-	for _, message := range [][]byte{data, plain, data} {
-		m.Hear(msgReported, message)
+	for range 2 {
+		for id := range from.Counters {
+			from.Counters[id] += uint64(id + 300)
+		}
+		for id, h := range from.Histograms {
+			h.RecordN(5000, id+1)
+		}
+		r.take(from)
+		m.Hear(msgReported, r.append(nil))
 	}
 	m.Look(func(_ bool, known *Reported) {
-		fast, e := known.Recorded.Counters[measure.FastCommands], known.Recorded.Histograms[measure.ExecutionLatency]
-		if fast != 6 || e.Count() != 8 || e.Max() != 5678 {
-			t.Errorf("got %d fast commands and %d executions of up to %d ns, want 6 and 8 of 5678 ns", fast, e.Count(), e.Max())
+		for id, n := range known.Recorded.Counters {
+			name := measure.Counters[id].Name
+			if want := 2 * uint64(id+300); n != want || name == "" {
+				t.Errorf("counter %d, %q, is %d, want a name and %d", id, name, n, want)
+			}
+		}
+		for id, h := range known.Recorded.Histograms {
+			name := measure.Histograms[id].Name
+			if want := 2 * uint64(id+1); h.Count() != want || h.Max() != 5000 || name == "" {
+				t.Errorf("histogram %d, %q, has %d samples up to %d, want a name and %d of 5000", id, name, h.Count(), h.Max(), want)
+			}
 		}
 	})
 }
@@ -256,23 +246,6 @@ func TestNodeRejectsInvalidGets(t *testing.T) {
 		command.Put(get, command.Command{Session: c.session, Key: c.key, Op: command.Get}, 0)
 		if got := areCommands(get, c.options); got != c.want {
 			t.Errorf("%s: accepted is %v, want %v", c.name, got, c.want)
-		}
-	}
-}
-
-func TestOlderProcessesAreRefused(t *testing.T) {
-	var old nodeReady
-	if err := json.Unmarshal([]byte(`{"Addr":"127.0.0.1:1","Client":"127.0.0.1:2"}`), &old); err != nil {
-		t.Fatal(err)
-	}
-	if err := old.check(new(Options)); err != nil {
-		t.Errorf("a run without new settings: %v", err)
-	}
-	with := func(o replica.Options) *Options { return &Options{Options: cluster.Options{Replica: o}} }
-	for _, o := range []*Options{with(replica.Options{KeyValue: true}), with(replica.Options{ApplyLatency: 1}), {Operations: true}, with(replica.Options{Groups: someGroups})} {
-		own := ownAbilities(o.Replica.Groups)
-		if old.check(o) == nil || own.check(o) != nil {
-			t.Errorf("%+v: an older process gives %v, and this build gives %v", o, old.check(o), own.check(o))
 		}
 	}
 }

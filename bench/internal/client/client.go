@@ -40,10 +40,10 @@ type Options struct {
 	RetryAfter smr.Time // the retry timeout, from which all waits of the retry policy are derived
 
 	// Routing says where commands go. Without a leader, clients stay with a replica until it stops
-	// responding. Package remote encodes this field itself.
-	Routing smr.Routing `json:"-"`
-	First   smr.NodeID  // the initial replica with smr.ToAny; None means the first
-	Spread  bool        // with smr.ToAny, distribute the sessions over all replicas
+	// responding.
+	Routing smr.Routing
+	First   smr.NodeID // the initial replica with smr.ToAny; None means the first
+	Spread  bool       // with smr.ToAny, distribute the sessions over all replicas
 
 	// Detailed is the length of the measured period in a run with transfers or membership changes, and
 	// otherwise 0. The worker then keeps single response times and short gaps.

@@ -85,9 +85,6 @@ func (r *Reader) Texts() (texts []string) {
 	return texts
 }
 
-// More reports whether any input is left.
-func (r *Reader) More() bool { return len(r.data) > 0 }
-
 // Refuse marks the input as invalid if bad is true, so that End returns an error.
 func (r *Reader) Refuse(bad bool) { r.bad = r.bad || bad }
 

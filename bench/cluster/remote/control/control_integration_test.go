@@ -186,6 +186,19 @@ func TestIntegrationServer(t *testing.T) {
 			t.Errorf("noted: %v", why)
 		}
 	}
+	for _, version := range []string{"1", fmt.Sprint("1 with control protocol ", Protocol+1)} {
+		stream, err := net.Dial("tcp", addr)
+		if err != nil {
+			t.Fatal(err)
+		}
+		c := NewConn(stream, ignore)
+		_, err = c.Call(hello, fmt.Appendf(nil, `{"Version": %q, "Purpose": "replica"}`, version))
+		c.Close()
+		if err == nil || !strings.Contains(err.Error(), "must be the same build") {
+			t.Fatalf("a run with the version %q: got %v, want a refusal", version, err)
+		}
+		<-refused
+	}
 	browser, err := net.Dial("tcp", addr)
 	if err != nil {
 		t.Fatal(err)

@@ -18,9 +18,19 @@ import (
 	"github.com/consbench/consbench/bench/support/sockerr"
 )
 
+// Protocol is the version of everything that the processes of a run send to each other. Increase it when
+// the format or the meaning of a message changes. It tells apart builds that have no version information.
+const Protocol = 1
+
+// withProtocol returns a program's version as the handshake carries it. The number is part of the text,
+// so that a server that knows no protocol numbers also refuses the run.
+func withProtocol(version string) string {
+	return fmt.Sprintf("%s with control protocol %d", version, Protocol)
+}
+
 // Hello is the first message that a run sends to a [Server].
 type Hello struct {
-	Version string // of the program; it must be equal at both ends, because they share types
+	Version string // of the program; it must be equal at both ends, as must [Protocol], which [Dial] adds
 	Purpose string // the kind of server that the run needs
 	Run     string // names the run in the server's log
 }
@@ -144,8 +154,9 @@ func (s *Server) handshake(ctx context.Context, c net.Conn) (stream net.Conn, h 
 	}
 	switch err = json.Unmarshal(m.Body, &h); {
 	case err != nil:
-	case h.Version != s.Version:
-		err = fmt.Errorf("the run uses consbench %s, but this server uses %s; both must be the same build", h.Version, s.Version)
+	case h.Version != withProtocol(s.Version):
+		err = fmt.Errorf("the run uses consbench %s, but this server uses %s; both must be the same build",
+			h.Version, withProtocol(s.Version))
 	case h.Purpose != s.Purpose:
 		err = fmt.Errorf("the run needs a %s server, but this is a %s server; check the addresses in --cluster and --load", h.Purpose, s.Purpose)
 	}
@@ -180,6 +191,7 @@ func Dial(ctx context.Context, addr string, secure *tls.Config, h Hello, onMessa
 		return nil, w, err
 	}
 	c := NewConn(stream, onMessage)
+	h.Version = withProtocol(h.Version)
 	body, err := json.Marshal(h)
 	if err == nil {
 		body, err = c.Call(hello, body)
