@@ -125,7 +125,7 @@ func (k *checking) settings() config.Settings {
 		},
 		{
 			Name:    "jobs",
-			Help:    "number of seeds to run in parallel",
+			Help:    "number of seeds to run in parallel, as far as memory allows",
 			Example: "2", DefaultHelp: "number of CPUs",
 			Var: &k.jobs,
 		},

@@ -27,6 +27,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/advise/internal/placement"
 	"github.com/consbench/consbench/bench/experiment/compare"
+	"github.com/consbench/consbench/bench/experiment/internal/parallel"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
@@ -62,7 +63,7 @@ func Run(ctx context.Context, o Options) (*result.Advice, error) {
 	// Set GOGC once, because parallel runs would overwrite each other's setting.
 	defer debug.SetGCPercent(debug.SetGCPercent(base.GOGC))
 	a := &advisor{
-		Options: o, base: base, responseSeeds: seeds, slots: make(chan struct{}, runtime.GOMAXPROCS(0)),
+		Options: o, base: base, responseSeeds: seeds, limiter: parallel.NewLimiter(runtime.GOMAXPROCS(0)),
 		advice: &result.Advice{Schema: result.AdviceSchema, Started: time.Now().UTC().Format(time.RFC3339), Disk: o.Disk, Notes: append([]string{}, o.Notes...)},
 		sides:  map[string]compare.Side{},
 	}
@@ -97,7 +98,7 @@ type advisor struct {
 	ctx     context.Context
 	cancel  context.CancelCauseFunc
 	running sync.WaitGroup // the work that [advisor.start] has begun
-	slots   chan struct{}  // limits the number of parallel runs
+	limiter *parallel.Limiter
 	advice  *result.Advice
 
 	world   *placement.World // nil without a topology
@@ -152,12 +153,11 @@ func (a *advisor) wait() error {
 	return context.Cause(a.ctx)
 }
 
-// carryOut waits for a free CPU and runs cfg.
+// carryOut waits for a free CPU and enough memory, and runs cfg.
 func (a *advisor) carryOut(ctx context.Context, cfg bench.Config, p bench.Progress) (*result.File, error) {
-	select {
-	case a.slots <- struct{}{}:
-		defer func() { <-a.slots }()
-	case <-ctx.Done():
+	release := a.limiter.Acquire(parallel.RunMemory(&cfg))
+	defer release()
+	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
 	return a.Run(ctx, cfg, p)

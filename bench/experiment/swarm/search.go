@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/consbench/consbench/bench/experiment/internal/parallel"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -23,7 +24,7 @@ type Search struct {
 	First    uint64        // the first seed
 	Seeds    uint64        // the number of seeds; 0 means as many as Time allows
 	Time     time.Duration // real time after which no new seed starts; 0 means no limit
-	Jobs     int           // seeds to run in parallel
+	Jobs     int           // seeds to run in parallel, as far as memory allows
 	Progress func(*Tally)  // called after every seed, one call at a time; may be nil
 
 	draw func(smr.Protocol, uint64) *Case // replaces Draw if it is not nil
@@ -103,11 +104,15 @@ func (s *Search) Run(ctx context.Context) (*Tally, error) {
 		next++
 		return next - 1, true
 	}
-	for range max(1, s.Jobs) {
+	limiter := parallel.NewLimiter(s.Jobs)
+	workers := limiter.Workers(parallel.NodeMemory(&s.Protocol))
+	for range workers {
 		jobs.Go(func() {
 			for seed, ok := take(); ok; seed, ok = take() {
 				c := draw(s.Protocol, seed)
+				release := limiter.Acquire(0)
 				out, err := s.Runner.Run(ctx, s.Protocol, c)
+				release()
 				mu.Lock()
 				if err != nil {
 					if fault == nil && ctx.Err() == nil {
@@ -125,7 +130,7 @@ func (s *Search) Run(ctx context.Context) (*Tally, error) {
 				}
 				t.Took, t.CPU = time.Since(start), time.Duration(measure.ReadUsage().Sub(usage).CPU)
 				if s.Protocol.Command != "" { // The nodes do most of the work.
-					t.CPU = t.Took * time.Duration(s.Jobs)
+					t.CPU = t.Took * time.Duration(workers)
 				}
 				if s.Progress != nil {
 					s.Progress(t)

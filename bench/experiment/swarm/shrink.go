@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/consbench/consbench/bench/experiment/internal/parallel"
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
@@ -33,6 +34,7 @@ type shrinker struct {
 	start    time.Time
 	limit    time.Duration
 	rng      *rand.Rand
+	limiter  *parallel.Limiter
 	best     Shrunk
 	score    uint64 // of best
 }
@@ -53,6 +55,7 @@ func (rn *Runner) Shrink(ctx context.Context, p smr.Protocol, c *Case, limit tim
 	}
 	s := &shrinker{ctx: ctx, runner: rn, protocol: p, want: out.Violation.Kind(), start: start, limit: limit}
 	s.rng = rand.New(rand.NewPCG(c.Seed, streamShrink))
+	s.limiter = parallel.NewLimiter(runtime.GOMAXPROCS(0))
 	s.best = Shrunk{Before: out.Events, WithinTheTime: true}
 	s.keep(c, out)
 	if out.Violation.Invariant == invariant.Recovery {
@@ -130,15 +133,16 @@ const tries = 8
 func (s *shrinker) try(most uint64, cases ...*Case) bool {
 	outs := make([]*Outcome, len(cases))
 	var jobs sync.WaitGroup
-	n := min(runtime.GOMAXPROCS(0), len(cases))
-	for j := range n {
+	for i, c := range cases {
+		w := weight(c)
+		if w >= most {
+			continue
+		}
+		release := s.limiter.Acquire(parallel.NodeMemory(&s.protocol))
 		jobs.Go(func() {
-			for i := j; i < len(cases); i += n {
-				if w := weight(cases[i]); w < most {
-					if out, err := s.runner.perform(s.ctx, s.protocol, cases[i], nil, most-w); err == nil {
-						outs[i] = out
-					}
-				}
+			defer release()
+			if out, err := s.runner.perform(s.ctx, s.protocol, c, nil, most-w); err == nil {
+				outs[i] = out
 			}
 		})
 	}
