@@ -28,6 +28,7 @@
 //
 //	smr                  the contract with protocols, its shared helpers and its test suite
 //
+//	capability           the table of what each backend and protocol supports
 //	internal/agenda      the queue and the timers of an event loop with many groups
 //	internal/command     the encoding of client commands and responses
 //

@@ -49,11 +49,6 @@ func (r *runner) runPhases(ctx context.Context) (measured period, end ending, er
 
 // prepare checks that the system can start, creates its log files and sets up the measurements.
 func (r *runner) prepare() (err error) {
-	if check := r.backend.check; check != nil {
-		if err := check(plan(r.cfg), r.protocol.Name); err != nil {
-			return err
-		}
-	}
 	if r.schedule, err = r.cfg.Schedule(); err != nil {
 		return err
 	}
@@ -98,7 +93,7 @@ func (r *runner) start(ctx context.Context, abort context.CancelCauseFunc) (err 
 		Interrupted: ctx.Done(),
 		Rehearse:    func(start launch.Func, j launch.Journal) error { return r.rehearse(ctx, start, j) },
 	}
-	r.system, err = r.backend.start(r)
+	r.system, err = r.backend.start(r.setup)
 	if err != nil {
 		return err
 	}
@@ -121,7 +116,7 @@ func (r *runner) rehearse(ctx context.Context, start launch.Func, journal launch
 	quiet.Transcript = nil
 	quiet.Watch = nil
 	first := newRunner(&quiet, r.protocol, Options{}, r.report.progress)
-	first.backend.start = launching(start)
+	first.backend.start = start
 	defer first.close(nil)
 	_, _, err := first.runPhases(ctx)
 	if _, stalled := errors.AsType[*diagnose.StallError](err); stalled {

@@ -53,7 +53,7 @@ func (o Options) Run(ctx context.Context, cfg Config, known []smr.Protocol, prog
 	}
 	defer debug.SetGCPercent(debug.SetGCPercent(cfg.GOGC))
 	hasReplicas := slices.ContainsFunc(cfg.Protocols, func(name string) bool {
-		return !plan{&cfg}.chooseBackend(cfg.Protocol(known, name)).hidden.Has(result.AspectProcesses)
+		return !chooseBackend(&cfg, cfg.Protocol(known, name)).hidden.Has(result.AspectProcesses)
 	})
 	if cfg.Network != NetworkSim && hasReplicas { // the client of an external cluster has no logs to sync
 		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(runplan.Of(&cfg).Processors(machine.Available())))
@@ -81,6 +81,9 @@ func (o Options) runAll(
 	for i := range runs {
 		name, cfg, rep := all.Repetition(i)
 		protocol := cfg.Protocol(known, name)
+		fingerprint := cfg.Fingerprint(name) // It must match the configuration of the file.
+		skipped := cfg.SkippedBy(protocol)
+		cfg = cfg.Without(skipped)
 		debug.SetGCPercent(runplan.Of(&cfg).GCPercent(protocol))
 		runtime.GC() // each run starts with an empty heap whose pages are already mapped
 		run, err := o.runOne(ctx, &cfg, *protocol, progress)
@@ -94,6 +97,7 @@ func (o Options) runAll(
 		}
 		if run != nil {
 			run.Rep = rep
+			run.Fingerprint = fingerprint
 			file.Runs = append(file.Runs, *run)
 		}
 		identity := result.Run{Protocol: name, Network: cfg.Network, Nodes: cfg.Nodes, Seed: cfg.Seed, Rep: rep}

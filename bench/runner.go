@@ -59,7 +59,7 @@ func newRunner(cfg *Config, p smr.Protocol, o Options, progress Progress) *runne
 		cfg:       runplan.Of(cfg),
 		protocol:  p,
 		options:   o,
-		backend:   plan{cfg}.chooseBackend(&p),
+		backend:   chooseBackend(cfg, &p),
 		started:   time.Now(),
 		report:    reporter{progress: progress, last: Update{Protocol: p.Name}},
 		measured:  measure.NewPeriod(),

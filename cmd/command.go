@@ -63,16 +63,22 @@ type invocation struct {
 	stdin    io.Reader
 	scenario *scenario.Scenario // nil: none
 	warned   []string           // the warnings about settings that were printed
+	noEffect []string           // the warnings about settings without an effect; printed if the command line is valid
 }
 
 // warnOfMisreadings prints a warning for each value in settings that may not mean what the user intended, such as a
-// built-in cost model that hides a file of the same name. It prints no warning twice.
+// built-in cost model that hides a file of the same name.
 func (in *invocation) warnOfMisreadings(settings *config.Input) {
 	var dir string
 	if in.scenario != nil {
 		dir = in.scenario.Dir
 	}
-	for _, text := range append(settings.AmbiguousShares(), settings.ShadowedCost(dir)) {
+	in.warn(append(settings.AmbiguousShares(), settings.ShadowedCost(dir))...)
+}
+
+// warn prints each warning that is not empty and was not printed before.
+func (in *invocation) warn(warnings ...string) {
+	for _, text := range warnings {
 		if text != "" && !slices.Contains(in.warned, text) {
 			in.warned = append(in.warned, text)
 			say(in.stderr, "warning: "+text)
@@ -126,6 +132,7 @@ func (p program) cobraCommand(k command) *cobra.Command {
 			if err := in.checkTargets(); err != nil {
 				return err
 			}
+			in.warn(in.noEffect...)
 			return withinMemory(c.Context(), func(ctx context.Context) error { return p.execute(ctx, do, k.output) })
 		},
 	}

@@ -62,6 +62,7 @@ func (k *comparing) electionSides(c *invocation) ([]compare.Electing, error) {
 
 // elections compares results of consbench elections.
 func (k *comparing) elections(c *invocation, sides []compare.Electing) action {
+	c.noEffect = c.unusedWithSavedSides()
 	return func(context.Context, *execution) (*outcome, error) {
 		file, err := compare.Elections(sides)
 		if err != nil {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/gate"
 	"github.com/consbench/consbench/bench/measure/stat"
@@ -40,7 +41,7 @@ func (k *gating) nameSettings() {
 	}
 	var all []string
 	for _, p := range k.protocols {
-		if _, err := k.With("protocol", p.Name).Config(k.protocols); err == nil && !p.IsLive() {
+		if _, err := k.With("protocol", p.Name).Config(k.protocols); err == nil && capability.CanSimulate(&p) {
 			all = append(all, p.Name)
 		}
 	}
@@ -73,6 +74,7 @@ func (k *gating) checkSave() (errs flagErrors) {
 // check validates the flags and returns the configuration for --against and --self-test.
 func (k *gating) check(out *output) (bench.Config, error) {
 	cfg, err := k.Config(k.protocols)
+	k.noEffect = config.NoEffect(k.protocols, k.Input)
 	if err == nil && (k.options.Against != "" || k.options.SelfTest) {
 		err = bench.CheckMemory(cfg, k.protocols)
 	}
@@ -110,7 +112,7 @@ func (k *gating) check(out *output) (bench.Config, error) {
 	}
 	for _, name := range cfg.Protocols {
 		p := config.Find(k.protocols, name)
-		errs.addIf((k.live() || k.save != "") && p != nil && p.IsLive(), "protocol",
+		errs.addIf((k.live() || k.save != "") && p != nil && !capability.CanSimulate(p), "protocol",
 			"%s cannot be simulated, and the gate needs simulated runs; save a result with each build (run -o) and use consbench compare", name)
 	}
 	errs.addIf(k.IsSet("listen"), "listen", "is not supported by gate, because each run picks free ports")

@@ -129,14 +129,20 @@ func (k *comparing) sides(c *invocation) ([]compare.Side, error) {
 	if stored == nil && !k.scenarios { // a stored configuration keeps its closed loop
 		config.OpenLoopAcrossRegions(fresh)
 	}
+	config.ShareNetwork(c.protocols, fresh...)
 	config.ShareWorkload(fresh, stored)
+	c.noEffect = config.NoEffect(c.protocols, fresh...)
+	if len(fresh) == 0 {
+		c.noEffect = c.unusedWithSavedSides()
+	}
+	config.ShareOptions(c.protocols, fresh...)
 	for i, n := range all {
 		if n.recorded != nil {
 			continue
 		}
 		cfg, err := inputs[i].Config(c.protocols)
 		if n.protocol != "" {
-			cfg.Protocols = []string{n.protocol} // --system would add another one
+			cfg = cfg.Only(c.protocols, n.protocol) // --system would add another one
 		}
 		k.repeat = max(k.repeat, cfg.Repeat)
 		own[i] = append(own[i], config.Flatten(err)...)
@@ -160,6 +166,14 @@ func (k *comparing) sides(c *invocation) ([]compare.Side, error) {
 		}
 	}
 	return sides, errors.Join(errs...)
+}
+
+// unusedWithSavedSides returns a warning for each flag that describes runs, for a comparison that starts none.
+func (c *invocation) unusedWithSavedSides() []string {
+	given := lists.Filter(append(config.RunSettings.Names(), "pairs"), c.HasFlag)
+	return lists.Map(given, func(name string) string {
+		return "--" + name + " has no effect, because all sides are saved results"
+	})
 }
 
 // unreadFlags returns an error for each flag whose value could not be parsed. Environment

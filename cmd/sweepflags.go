@@ -14,7 +14,6 @@ import (
 	"github.com/consbench/consbench/bench/experiment/sweep"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
-	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/suggest"
 	"github.com/consbench/consbench/bench/workload"
@@ -58,6 +57,7 @@ func kindOf(setting string) (sweep.Kind, error) {
 // options converts the flags to sweep options and reports all errors in them.
 func (k *sweeping) options(out *output) (o sweep.Options, err error) {
 	var errs flagErrors
+	config.ShareNetwork(k.protocols, k.Input)
 	base, _ := k.Resolve()
 	wrong := func(bad bool, flag, format string, args ...any) {
 		errs.addIf(bad && !k.Unreadable(flag), flag, format, args...)
@@ -175,23 +175,31 @@ func (k *sweeping) curves(over []sweep.Axis) (curves []sweep.Curve) {
 	if values := over[0].Values; !over[0].Ranged() {
 		first, last = values[0], values[len(values)-1]
 	}
+	var points []*config.Input
 	for i, protocol := range base.Protocols {
 		if i == 0 {
 			config.OpenLoopAcrossRegions([]*config.Input{k.Input, variant(protocol, first, second[0])})
 		}
 		for _, at := range second {
+			for _, v := range []sweep.Value{first, last} {
+				points = append(points, variant(protocol, v, at))
+			}
 			curves = append(curves, sweep.Curve{Protocol: protocol, At: at.Text, Config: func(v sweep.Value) (bench.Config, error) {
 				// A search does not know its values in advance, so the two ends stand for the other points.
 				in := variant(protocol, v, at)
 				all := []*config.Input{variant(base.Protocols[0], first, second[0]), variant(protocol, last, second[len(second)-1]), in}
-				if base.RunsProgram() {
-					all = append(all, variant(smr.ExecName, v, at))
+				for _, other := range base.Protocols {
+					if other != protocol {
+						all = append(all, variant(other, v, at))
+					}
 				}
 				config.ShareWorkload(all, nil)
+				config.ShareOptions(k.protocols, all...)
 				return in.Config(k.protocols)
 			}})
 		}
 	}
+	k.noEffect = config.NoEffect(k.protocols, points...)
 	return curves
 }
 

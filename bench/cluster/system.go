@@ -20,8 +20,8 @@ type System interface {
 	// Settled reports whether all replicas have applied the same entry and nothing is in flight.
 	Settled() bool
 
-	// Supports reports whether the system supports a kind of fault. A run with an unsupported fault
-	// is rejected before it starts, so that no result lists a fault that had no effect.
+	// Supports reports whether Inject accepts a kind of fault. A run does not ask, because it has checked
+	// its schedule against package capability before the system starts.
 	Supports(FaultKind) bool
 	// Inject starts a fault. If it returns an error, the fault is not active.
 	Inject(Fault) error

@@ -82,7 +82,7 @@ func ExplicitArguments(c Config, named []string) []string {
 			continue
 		}
 		for _, value := range occurrences(s.Value(&c)) {
-			if value != "" {
+			if !s.meansUnset(value) {
 				args = append(args, "--"+s.Name+"="+value)
 			}
 		}

@@ -5,10 +5,12 @@
 //	input.go          collects the values that the user gave, each with its origin
 //	resolve.go        turns those values and the defaults into a [Config] or a list of errors
 //	validate.go       checks a configuration, wherever it came from
+//	needs.go          checks what its settings and faults need against the table in package capability
+//	needs_input.go    adapts the variants of a command to their protocols, and finds settings without an effect
 //	members.go        derives the replicas of a run from the membership changes in its schedule
 //	groups.go         holds the limits of runs with several consensus groups
 //	workload.go       gives the variants of an experiment the same workload
-//	exec.go           holds the setting and the limits of runs whose nodes are other programs
+//	exec.go           holds the settings of runs whose nodes are other programs
 //	json.go           encodes the configuration for result files
 //	rerun.go          builds the command line that reproduces a configuration
 //	secrets.go        knows which settings hold secrets, and how to show their values

@@ -28,7 +28,6 @@ func (c *Config) validateCost(v *validation) {
 	names := cost.Names()
 	if c.Cost != "" {
 		v.refuse(c.Work() == nil, "cost", "%q is not none, %s or a file%s", c.Cost, strings.Join(names, ", "), suggest.Hint(c.Cost, append(names, "none")))
-		v.refuse(c.Network != NetworkSim, "cost", "cost models apply only to simulation, but this run uses --network %s; remove --cost or use --network sim", c.Network)
 		if c.CostModel != nil {
 			err := c.CostModel.Validate()
 			v.refuse(err != nil, "cost", "%v", err)
@@ -36,12 +35,4 @@ func (c *Config) validateCost(v *validation) {
 	}
 	v.refuse(c.Cores < 0 || c.Cores > maxCores, "cores", "%d is out of range: use 0 (one CPU per replica) to %d", c.Cores, maxCores)
 	v.refuse(c.Cores != 0 && c.Cost == "", "cores", "shared CPUs need a cost model; add --cost, such as --cost %s", cost.Recommended)
-}
-
-// unslowable returns the reason why this run cannot slow down a CPU, or "" if it can.
-func (c *Config) unslowable() string {
-	if c.Cost == "" {
-		return "slowing a CPU needs a cost model; use --network sim with --cost, such as --cost " + cost.Recommended
-	}
-	return ""
 }

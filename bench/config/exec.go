@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
@@ -17,6 +16,7 @@ var execSetting = Setting{
 	Help: "shell command that starts one node of your own implementation, in any language (see docs/exec.md). It runs as the protocol 'exec', in addition to any in --protocol. The defaults are then --network inproc --keys 100 --size 8B",
 	Kind: "command", Example: "./my-node", DefaultHelp: "-",
 	Field: func(c *Config) any { return &c.Exec },
+	Needs: needsNothing,
 }
 
 // maelstromSetting selects the variant of that protocol for nodes that rely on the details of Maelstrom.
@@ -24,6 +24,7 @@ var maelstromSetting = Setting{
 	Name: "maelstrom", Group: "Cluster", FlagOnly: true, Example: "true",
 	Help:  "with --exec, use Maelstrom's exact message format: nodes are named from n0, each message has an id, and init offers no extensions",
 	Field: func(c *Config) any { return &c.Maelstrom },
+	Needs: needsNothing,
 }
 
 // ErrNoProgram reports that the protocol "exec" was requested without a command to start.
@@ -68,55 +69,14 @@ func shareExecDefaults(variants []*Input, stored *Config) {
 	}
 }
 
-// validateExec rejects the settings that a program would ignore. The backend rejects those that
-// depend on the extensions of the node.
+// validateExec checks how --exec and --maelstrom combine with other settings. What depends on the extensions of a
+// node is checked when the node has declared them.
 func (c *Config) validateExec(v *validation) {
 	v.refuse(c.Maelstrom && c.Exec == "", "maelstrom", "needs --exec to name the program")
 	if !c.RunsProgram() {
 		return
 	}
-	const remove = "; remove this setting"
-	alone, usual := len(c.Protocols) == 1, cachedDefaults()
-	for _, s := range []struct {
-		set       bool
-		flag, why string
-	}{
-		{c.Elsewhere(), "system", "an external cluster needs another network; run the two separately"},
-		{len(c.Cluster) > 0, "cluster", "the nodes run on this machine" + remove},
-		{len(c.Generators) > 0, "load", "the clients reach the nodes through pipes" + remove},
-		{c.Network == NetworkTCP && len(c.Cluster) == 0 && !c.Elsewhere(), "network", "messages travel through pipes, not TCP; use inproc for real time or sim for simulation"},
-		{c.Processes && len(c.Cluster) == 0, "processes", "each node is a process already" + remove},
-		{c.Maelstrom && c.Network == NetworkSim, "maelstrom", "simulation needs an extension that Maelstrom's init does not offer; use --network inproc"},
-		{c.Keys == 0, "keys", "every operation needs a key; use at least 1"},
-		{c.Size != execSize, "size", "values are integers; use --size 8B"},
-		{c.Payload == PayloadName, "payload", "values are integers" + remove},
-		{len(c.Propose) > 0, "propose", "clients send only operations on keys" + remove},
-		{c.Cost != "", "cost", "the work of the nodes cannot be modelled; use --cost none"},
-		{c.Cores != 0, "cores", "the work of the nodes cannot be modelled" + remove},
-		{c.ApplyLatency > 0, "apply-latency", "the nodes have their own state machine" + remove},
-		{c.VerifyAll, "verify-all", "the nodes do not expose their log entries" + remove},
-		{c.Fsync != "", "fsync", "the nodes decide when to sync" + remove},
-		{c.Keep, "keep", "the data directories are always deleted" + remove},
-		{c.ReadMode != "", "read-mode", "the nodes decide how to serve reads; use --read-ratio or --mix instead"},
-		{c.Q1 != 0, "q1", "the nodes choose their quorums" + remove},
-		{c.Q2 != 0, "q2", "the nodes choose their quorums" + remove},
-		{alone && c.Window != usual.Window, "window", "the nodes have their own flow control" + remove},
-		{alone && c.Retain != usual.Retain, "retain", "the nodes decide how much log to keep" + remove},
-	} {
-		v.refuse(s.set, s.flag, "with --exec, %s", s.why)
-	}
-}
-
-// unfitForProgram maps each fault verb that cannot be injected into a program to the reason.
-func (c *Config) unfitForProgram() map[fault.Verb]string {
-	out := map[fault.Verb]string{fault.CPUSlow: "with --exec, the CPU of a node cannot be slowed; use a pause instead"}
-	for _, v := range fault.Disk {
-		out[v] = "with --exec, the nodes write their own files, so disk faults cannot be injected; use a pause or --sync-latency instead"
-	}
-	if c.Network != NetworkSim {
-		for _, v := range []fault.Verb{fault.ClockDrift, fault.ClockJump} {
-			out[v] = "with --exec, the nodes of a live run read the real clock; add --network sim"
-		}
-	}
-	return out
+	v.refuse(c.Elsewhere(), "system", "with --exec, an external cluster needs another network; run the two separately")
+	v.refuse(c.Maelstrom && c.Network == NetworkSim, "maelstrom",
+		"with --exec, simulation needs an extension that Maelstrom's init does not offer; use --network inproc")
 }

@@ -69,9 +69,17 @@ func (c *Config) needsOneLoop() string {
 	return ""
 }
 
-// validateGroups checks the settings of groups, and refuses everything that works only with a single group.
-// With one group, the other settings are accepted and have no effect, so that a sweep can start there.
-func (c *Config) validateGroups(v *validation, known []smr.Protocol) {
+// withoutGroups is [Setting.Unused] for the settings that describe several groups.
+func withoutGroups(c *Config) string {
+	if c.Groups > 1 {
+		return ""
+	}
+	return "with a single group; add --groups"
+}
+
+// validateGroups checks the settings of groups, and refuses the settings that work only with a single group.
+// With one group, the other settings only cause a warning, so that a sweep can start there.
+func (c *Config) validateGroups(v *validation) {
 	const outOfRange = "%d is out of range: use 1 to %d"
 	v.refuse(c.Groups < 0 || c.Groups > command.MaxGroups, "groups", outOfRange, c.Groups, command.MaxGroups)
 	v.refuse(c.ActiveGroups < 0 || c.ActiveGroups > command.MaxGroups, "active-groups", outOfRange, c.ActiveGroups, command.MaxGroups)
@@ -83,16 +91,6 @@ func (c *Config) validateGroups(v *validation, known []smr.Protocol) {
 	exclude := func(used bool, what string) {
 		v.refuse(used, "groups", "several groups cannot be combined with %s; remove one of the two", what)
 	}
-	for _, name := range c.Protocols {
-		if p := Find(known, name); p != nil {
-			exclude(p.Leaderless, name+", which has no leader")
-			exclude(p.Library != nil && !p.HostsGroups, name+", which runs only one group per node")
-			v.refuse(c.Sleep && !p.Sleeps, "sleep", "%s cannot put idle groups to sleep; remove --sleep or choose another protocol", name)
-			exclude(p.Library != nil && c.Leader != "", "--leader for "+name+", which spreads its first leaders over all nodes")
-		}
-	}
-	exclude(c.RunsProgram(), "--exec")
-	exclude(c.Elsewhere(), "an external cluster")
 	exclude(c.Layout().Changes, "a membership change in --fault")
 	exclude(c.Cost != "" || c.Meter, "--cost, because cost models are calibrated for one group")
 	exclude(c.Conflicts != nil, "--conflicts")

@@ -29,6 +29,14 @@ type Origin struct {
 	Path   string // key in a scenario file, such as cluster.nodes
 }
 
+// describe returns the origin as messages show it.
+func (o Origin) describe() string {
+	if o.Path != "" {
+		return o.Text + ": " + o.Path
+	}
+	return o.Text
+}
+
 // An Assignment gives a setting a value.
 type Assignment struct {
 	Name, Value string
@@ -49,6 +57,7 @@ type Input struct {
 	Settings Settings
 	assigned []Assignment // highest source first; a setting may have several values from one source
 	misnamed []error      // errors for environment variables that look like misspelled settings
+	varied   []string     // the settings that [Input.Variant] gave to this variant alone
 	defaults func() Config
 }
 
@@ -162,10 +171,10 @@ func (in *Input) With(flags ...string) *Input {
 // they select another protocol; [ShareWorkload] restores its defaults.
 func (in *Input) Variant(flags ...string) *Input {
 	out := in.With(flags...)
-	own := func(name string) bool {
-		i := slices.Index(flags, name)
-		return i >= 0 && i%2 == 0
+	for i := 0; i < len(flags); i += 2 {
+		out.varied = append(out.varied, flags[i])
 	}
+	own := func(name string) bool { return slices.Contains(out.varied, name) }
 	drop := func(name string) {
 		out.assigned = slices.DeleteFunc(out.assigned, func(a Assignment) bool { return a.Name == name })
 	}

@@ -1,8 +1,6 @@
 package config
 
-import (
-	"strconv"
-)
+import "strconv"
 
 // defaultNetwork selects TCP for remote nodes and external clusters.
 func defaultNetwork(c *Config, _ IsSet) {
@@ -75,8 +73,6 @@ func (c *Config) validateGenerators(v *validation) {
 		case err != nil:
 		case len(c.Cluster) > 0:
 			err = CheckSecurity("load", addr, c.Certs, c.Insecure)
-		case !c.Processes:
-			err = wrong("load", "load generators need replicas that run as separate processes; add --cluster, or --network tcp --processes on one machine")
 		case !IsLocal(addr):
 			err = wrong("load", "%s is on another machine, and local replicas accept only local connections; add --cluster", addr)
 		}
@@ -110,11 +106,4 @@ func (c *Config) validateMachines(v *validation) {
 	}
 	c.validateHosts(v)
 	v.refuse(!c.Processes, "processes", "cannot be turned off with --cluster, because each remote replica runs in its own process")
-	for _, f := range []struct {
-		set  bool
-		flag string
-	}{{c.Dir != "", "dir"}, {c.Keep, "keep"}} {
-		v.refuse(f.set, f.flag, "applies only to local replicas; each remote node has its own --dir and removes its files after a run")
-	}
-	v.refuse(c.Listen != "", "listen", "applies only to local replicas; each remote node has its own listen address")
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/topology"
 )
 
@@ -74,65 +73,15 @@ func (c *Config) validateHosts(v *validation) {
 		hosts, layout.Replicas, c.Nodes, layout.Replicas-c.Nodes)
 }
 
-// validateOperations rejects the operations that a protocol of the run does not support.
-func (c *Config) validateOperations(v *validation, known []smr.Protocol) {
-	all := c.operations()
-	for _, name := range c.Protocols {
-		p := Find(known, name)
-		if p == nil {
-			continue
-		}
-		if i := unsupported(p, all); i >= 0 {
-			v.refuse(true, "fault", "%s: %s", all[i], lacksOperation(p, all, i, known))
-		}
-	}
-}
-
-// unsupported returns the index of the first operation that p cannot carry out, or -1.
-func unsupported(p *smr.Protocol, all []fault.Fault) int {
-	return slices.IndexFunc(all, func(f fault.Fault) bool {
-		if f.Verb.MovesLeader() {
-			return !p.Transfers
-		}
-		return p.Changes == smr.NoChanges || p.Service != nil || p.Library != nil
-	})
-}
-
-const fixedMembers = "consbench never changes the membership of an external cluster"
-
-// lacksOperation says that p does not support all[i], and which protocols support all operations.
-func lacksOperation(p *smr.Protocol, all []fault.Fault, i int, known []smr.Protocol) string {
-	msg := p.Name + " does not support membership changes"
-	switch {
-	case all[i].Verb.MovesLeader() && !p.Routing().HasLeader():
-		msg = p.Name + " has no leader"
-	case all[i].Verb.MovesLeader():
-		msg = p.Name + " does not support leadership transfer"
-	case p.Service != nil:
-		return fixedMembers
-	}
-	others := ProtocolNames(lists.Filter(known, func(p smr.Protocol) bool { return p.Service == nil && unsupported(&p, all) < 0 }))
-	if len(others) > 0 && p.Service == nil {
-		msg += "; choose another protocol: " + strings.Join(others, " or ")
-	}
-	return msg
-}
-
 // maxAlpha is the limit of --alpha. A leader fills up to α slots with no-ops for each change.
 const maxAlpha = 1 << 16
 
 // validateAlpha checks that --alpha is in range and has an effect.
-func (c *Config) validateAlpha(v *validation, known []smr.Protocol) {
-	other := slices.IndexFunc(c.Protocols, func(name string) bool {
-		p := Find(known, name)
-		return p != nil && p.Changes != smr.ChangeAfterAlpha
-	})
+func (c *Config) validateAlpha(v *validation) {
 	switch {
 	case c.Alpha == 0:
 	case c.Alpha < 0 || c.Alpha > maxAlpha:
 		v.refuse(true, "alpha", "%d is out of range: use 1 to %d", c.Alpha, maxAlpha)
-	case other >= 0:
-		v.refuse(true, "alpha", "applies only to Multi-Paxos, not to %s; in consbench compare, set it for one side, as in multipaxos:alpha=%d", c.Protocols[other], c.Alpha)
 	case !c.Layout().Changes:
 		*v = append(*v, &FieldError{Flag: "alpha", Msg: "has no effect without a membership change; add one, such as --fault 'replace node 2 at 2s'", After: []string{"fault"}})
 	}

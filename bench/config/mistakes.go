@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/consbench/consbench/bench/fault"
 )
@@ -76,6 +77,19 @@ func (r *refusals) addConsequences(errs []error) {
 	}
 }
 
+// addFaults adds the errors of a schedule, except for the faults that were refused before. Each message begins with
+// its fault.
+func (r *refusals) addFaults(errs []error) {
+	earlier := r.errs
+	for _, err := range errs {
+		text, _, _ := strings.Cut(err.Error(), ": ")
+		sameFault := func(e error) bool { return strings.HasPrefix(e.Error(), "--fault: "+text+": ") }
+		if !slices.ContainsFunc(earlier, sameFault) {
+			r.errs = append(r.errs, &FieldError{Flag: "fault", Msg: err.Error()})
+		}
+	}
+}
+
 // causes maps a setting to the settings whose errors can make it invalid.
 var causes = map[string][]string{
 	"q1":              {"nodes", "q1", "q2", "protocol"},
@@ -89,6 +103,9 @@ var causes = map[string][]string{
 	"topology":        {"election-timeout"},
 	"leader":          {"nodes", "topology"},
 	"client-regions":  {"topology"},
+	"replica-regions": {"topology"},
+	"size":            {"payload"},
+	"cores":           {"cost"},
 	"down":            {"nodes", "start"},
 	"proposers":       {"protocol"},
 	"read-mode":       {"read-ratio", "mix"},
@@ -161,8 +178,5 @@ func (in *Input) locate(f *FieldError) error {
 			break
 		}
 	}
-	if from.Path != "" {
-		return fmt.Errorf("%s: %s: %s", from.Text, from.Path, f.Msg)
-	}
-	return fmt.Errorf("%s: %s", from.Text, f.Msg)
+	return fmt.Errorf("%s: %s", from.describe(), f.Msg)
 }

@@ -1,8 +1,6 @@
 package config
 
-import (
-	"github.com/consbench/consbench/bench/workload"
-)
+import "github.com/consbench/consbench/bench/workload"
 
 // Proposals returns the parsed manual proposals.
 func (c *Config) Proposals() (out []workload.Proposal) {
@@ -23,7 +21,6 @@ func (c *Config) validateProposals() []error {
 		v.refuse(err != nil, "propose", "%v", err)
 	}
 	v.refuse(len(c.Propose) > workload.MaxProposals, "propose", "%d values exceed the limit of %d", len(c.Propose), workload.MaxProposals)
-	v.refuse(len(c.Propose) > 0 && c.Network != NetworkSim, "propose", "works only in simulation; use --network sim")
 	for _, p := range c.Proposals() {
 		v.refuse(int(p.To) > c.Replicas(), "propose", "%q: there is no node %d", p, p.To)
 		v.refuse(p.At >= c.Duration, "propose", "%q: the measured period ends after %s", p, workload.FormatDuration(c.Duration))

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
@@ -32,18 +33,23 @@ var readSettings = Settings{
 		Help: "run a YCSB workload on a key-value store: ycsb-a (50% reads), ycsb-b (95%), ycsb-c (100%), ycsb-d (95%, of recent inserts) or ycsb-f (read-modify-write)",
 		Kind: "name", Example: "ycsb-b", DefaultHelp: "-", Choices: workload.MixNames(),
 		Field: func(c *Config) any { return (*mixValue)(&c.Mix) },
+		Needs: needsNothing,
 	},
 	{
 		Name: "read-mode", Group: GroupReads, Key: "cluster.read-mode",
 		Help: "how reads are served: through the 'log', by the leader after a quorum round trip ('index') or under a 'lease', or by the nearest replica, which asks the leader first ('follower') or does not ('stale')",
 		Kind: "mode", Example: "index", DefaultHelp: "log", Choices: words(smr.ReadModes()),
 		Field: func(c *Config) any { return (*string)(&c.ReadMode) },
+		Needs: lists.Map(smr.ReadModes(), func(mode smr.ReadMode) Need {
+			return Need{Capability: capability.Reads(mode), Value: string(mode)}
+		}),
 	},
 	{
 		Name: "read-ratio", Group: GroupReads, Key: "workload.read-ratio",
 		Help: "run a key-value workload in which this share of the operations are reads",
 		Kind: "percent", Example: "95%", DefaultHelp: "set by --mix; 100% with only --read-mode",
 		Field:  func(c *Config) any { return (*percent)(&c.ReadRatio) },
+		Needs:  needsNothing,
 		Derive: defaultReadRatio,
 	},
 	{
@@ -51,12 +57,14 @@ var readSettings = Settings{
 		Help: "send this share of the commands to one hot key, and give each client its own keys for the others. With --mix, it replaces the key distribution",
 		Kind: "percent", Example: "2%", DefaultHelp: "-",
 		Field: func(c *Config) any { return optionalPercent{&c.Conflicts} },
+		Needs: needsNothing,
 	},
 	{
 		Name: "key-distribution", Group: GroupReads, Key: "workload.key-distribution",
 		Help: "how a key-value workload chooses keys: 'uniform', 'zipfian' (a few hot keys) or 'latest' (recently inserted keys are hot). The default is uniform, unless --mix sets another",
 		Kind: "name", Example: "zipfian", DefaultHelp: "-", Choices: words(workload.KeyDistributions()),
 		Field:  func(c *Config) any { return (*string)(&c.KeyDistribution) },
+		Needs:  needsNothing,
 		Derive: defaultKeyDistribution,
 	},
 	{
@@ -64,6 +72,7 @@ var readSettings = Settings{
 		Help: "how much faster or slower than real time a clock may run; leases are shortened to allow for it. Needs --read-mode lease",
 		Kind: "percent", Example: "1%", DefaultHelp: "5%",
 		Field:   func(c *Config) any { return (*percent)(&c.MaxClockDrift) },
+		Needs:   needsNothing,
 		Derive:  defaultMaxClockDrift,
 		Applies: func(c *Config) bool { return c.ReadMode == smr.ReadLease },
 	},
@@ -72,6 +81,7 @@ var readSettings = Settings{
 		Help:    "time that the state machine takes to apply each write",
 		Example: "100us", Default: "0s",
 		Field: func(c *Config) any { return &c.ApplyLatency },
+		Needs: needs(capability.ApplyLatency),
 	},
 }
 

@@ -48,7 +48,7 @@ func TestReadSettingsAreRefused(t *testing.T) {
 		"mix=ycsb-a read-mode=lease max-clock-drift=1":  "100% is out of range: use 0% to 50%",
 		"read-mode=index read-ratio=0%":                 "the workload has no reads",
 		"mix=ycsb-a propose=red_at_5ms":                 "--propose: cannot be combined with a key-value workload; remove --mix",
-		"protocol=raft,basic read-mode=index":           "--read-mode: basic has no index reads, only log, stale; for index reads, use raft",
+		"protocol=raft,basic read-mode=index":           "--read-mode: basic has no index reads, only log, stale; choose another protocol: raft",
 		"read-mode=lease":                               "lease reads take no simulated time",
 		"read-mode=stale read-ratio=99.99%":             "with 99.99% reads would not finish",
 		"read-mode=stale topology=wan5":                 "no delay for clients in us-east-1",

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -22,7 +21,7 @@ const (
 )
 
 // validateKeyValue checks the settings of a key-value workload.
-func (c *Config) validateKeyValue(v *validation, known []smr.Protocol) {
+func (c *Config) validateKeyValue(v *validation) {
 	_, knownMix := workload.NamedMix(c.Mix)
 	knownMix = knownMix || c.Mix == ""
 	v.refuse(!knownMix, "mix", "%q is not one of %s", c.Mix, strings.Join(workload.MixNames(), ", "))
@@ -45,11 +44,6 @@ func (c *Config) validateKeyValue(v *validation, known []smr.Protocol) {
 	v.refuse(len(c.Propose) > 0, "propose", "cannot be combined with a key-value workload; remove --%s", c.keyValueFlag())
 	v.refuse(c.ReadMode != "" && knownMix && !c.Operations().HasReads(),
 		"read-mode", "has no effect, because the workload has no reads; raise --read-ratio or remove --read-mode")
-	for _, name := range c.Protocols {
-		if p := Find(known, name); p != nil && p.Service == nil && !p.ServesReads(c.ReadMode) { // see validateService for external clusters
-			v.refuse(true, "read-mode", "%s", lacksMode(p, c.ReadMode, known))
-		}
-	}
 }
 
 // keyValueFlag returns the name of a flag that selects the key-value workload of c.
@@ -63,17 +57,6 @@ func (c *Config) keyValueFlag() string {
 		return "read-ratio"
 	}
 	return "key-distribution"
-}
-
-// lacksMode says which modes p has instead of mode, and which of the known protocols have mode.
-func lacksMode(p *smr.Protocol, mode smr.ReadMode, known []smr.Protocol) string {
-	has := slices.DeleteFunc(smr.ReadModes(), func(m smr.ReadMode) bool { return !p.ServesReads(m) })
-	msg := fmt.Sprintf("%s has no %s reads, only %s", p.Name, mode, strings.Join(words(has), ", "))
-	others := ProtocolNames(lists.Filter(known, func(p smr.Protocol) bool { return p.ServesReads(mode) }))
-	if len(others) > 0 {
-		msg += fmt.Sprintf("; for %s reads, use %s", mode, strings.Join(others, " or "))
-	}
-	return msg
 }
 
 // instantReads reports whether the run is a simulated closed loop in which some clients send almost

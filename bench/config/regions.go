@@ -127,17 +127,12 @@ func (c *Config) ValidateRegions() (errs []error) {
 		errs = append(errs, wrong("client-regions", noRegions))
 	case c.Topology == "" && len(c.ReplicaRegions) > 0:
 		errs = append(errs, wrong("replica-regions", noRegions))
-	case c.Topology != "" && c.Processes:
-		errs = append(errs, wrong("topology", "cannot be combined with --processes or --cluster"))
 	case c.Topology != "" && c.Delay != 0:
 		errs = append(errs, wrong("delay", "cannot be combined with --topology %s, which defines the delays", c.Topology))
 	}
 	if m != nil {
 		errs = append(errs, c.validateClientRegions(m)...)
 		errs = append(errs, c.validateNames(m, "replica-regions", c.ReplicaRegions)...)
-	}
-	if c.Leader != "" && c.Processes && c.Groups <= 1 {
-		errs = append(errs, wrong("leader", "the first leader cannot be chosen with --processes or --cluster; remove this setting"))
 	}
 	if c.Leader != "" && c.FirstLeader() == smr.None && c.Nodes > 0 {
 		here := c.NodeRegions()

@@ -75,14 +75,8 @@ func (in *Input) Config(protocols []smr.Protocol, others ...error) (Config, erro
 	in.checkZeros(&c, r)
 	r.addConsequences(in.withHints(&c, c.Validate(protocols)))
 	if !r.refused["fault"] && !r.refused["nodes"] && !r.refused["duration"] && !r.refused["topology"] {
-		told := r.errs // Validate may have rejected an operation for the same reason
 		_, err := c.Schedule()
-		for _, one := range Flatten(err) {
-			wrong := &FieldError{Flag: "fault", Msg: one.Error()}
-			if !slices.ContainsFunc(told, func(e error) bool { return e.Error() == wrong.Error() }) {
-				r.errs = append(r.errs, wrong)
-			}
-		}
+		r.addFaults(Flatten(err))
 	}
 	return c, in.Locate(append(append(r.errs, in.CheckWritten()), others...)...)
 }

@@ -2,14 +2,17 @@ package config
 
 import (
 	"errors"
+	"runtime"
 
+	"github.com/consbench/consbench/bench/cost"
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/topology"
 )
 
 // Schedule parses, plans and validates the faults and operations of the configuration; see
-// [fault.Plan]. The error gives the reason for each one that is impossible.
+// [fault.Plan]. The error gives the reason for each one that is impossible. [Config.Validate] checks that the
+// backend and the protocols support them.
 func (c *Config) Schedule() ([]fault.Fault, error) {
 	var all []fault.Fault
 	for _, s := range c.Faults {
@@ -34,12 +37,36 @@ func (c *Config) Schedule() ([]fault.Fault, error) {
 func (c *Config) ValidateFaults(all []fault.Fault, nodes int) error {
 	limits := fault.Limits{
 		Nodes: nodes, Period: smr.Time(c.Duration), UntilHealed: true, Regions: c.NodeRegions(),
-		Verbs: fault.Verbs(), Refused: c.unfit(),
+		Verbs: fault.Verbs(), Refused: c.missingForFaults(),
 	}
 	if m := c.homes(); m != nil {
 		limits.Topology = m.Regions
 	}
 	return fault.Validate(all, limits)
+}
+
+// missingForFaults maps each fault verb that needs more than its capability, such as another setting, to a
+// message that says what is missing.
+func (c *Config) missingForFaults() map[fault.Verb]string {
+	missing := map[fault.Verb]string{}
+	if c.Cost == "" {
+		missing[fault.CPUSlow] = "slowing a CPU needs a cost model; use --network sim with --cost, such as --cost " + cost.Recommended
+	}
+	if c.Storage != StorageDisk {
+		missing[fault.DiskCorrupt] = "logs in memory have no checksums to detect corruption; add --storage disk"
+	}
+	if c.Start != "" && runtime.GOOS == "windows" {
+		missing[fault.Pause] = "Windows cannot pause the servers of --start; use a crash instead"
+	}
+	needsCommand := func(verb fault.Verb, command, example string) {
+		if len(c.Endpoints) > 0 && command == "" {
+			missing[verb] = "an external cluster needs shell commands for this fault, such as " + example
+		}
+	}
+	needsCommand(fault.Crash, c.Service.Kill, "--kill 'docker kill {node}' --restart 'docker start {node}'")
+	needsCommand(fault.Pause, c.Service.Pause, "--pause 'docker pause {node}' --resume 'docker unpause {node}'")
+	needsCommand(fault.Isolate, c.Service.Disconnect, "--disconnect COMMAND --reconnect COMMAND")
+	return missing
 }
 
 // nameRegions replaces alternative spellings of regions in faults with the topology's names.

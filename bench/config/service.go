@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/secret"
@@ -74,11 +74,13 @@ var serviceSettings = Settings{
 		Name: "start", Help: "start this many local servers for the run, using the program found on PATH",
 		Kind: "name:number", Example: "etcd:3", FlagOnly: true, // consbench elections has the variable
 		Field: func(c *Config) any { return startValue{c} },
+		Needs: needsNothing,
 	},
 	{
 		Name: "system", Help: "benchmark an external cluster of this system, in addition to any protocols in --protocol",
 		Kind: "name", Example: "etcd",
 		Field: func(c *Config) any { return &c.System },
+		Needs: needsNothing,
 		Derive: func(c *Config, _ IsSet) {
 			if c.Start != "" {
 				c.System, _, _ = strings.Cut(c.Start, ":")
@@ -89,26 +91,31 @@ var serviceSettings = Settings{
 		Name: "endpoints", Help: "addresses of all servers in the cluster, in the format of the system's own tools",
 		Kind: "list", Example: "10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379",
 		Field: func(c *Config) any { return &c.Endpoints },
+		Needs: needsNothing,
 	},
 	{
 		Name: "read", Help: "send reads with this consistency instead of writes, such as linearizable or serializable for etcd; see also --read-mode",
 		Kind: "consistency", Example: "serializable",
 		Field: func(c *Config) any { return &c.Read },
+		Needs: needs(capability.NamedReads),
 	},
 	{
 		Name: "key-prefix", Help: "write all keys below this prefix (default " + defaultKeyPrefix + "); each run adds a random component and deletes only its own keys",
 		Kind: "prefix", Example: "team/bench/",
 		Field: func(c *Config) any { return &c.Service.KeyPrefix },
+		Needs: needs(capability.DriverOptions),
 	},
 	{
 		Name: "probe-interval", Help: "shortest time between the small requests that detect outages when the load does not (default 10ms with faults; otherwise at most one per second or 1% of the load)",
 		Kind: "duration", Example: "50ms",
 		Field: func(c *Config) any { return &c.ProbeInterval },
+		Needs: needs(capability.DriverOptions),
 	},
 	{
 		Name: "storage-limit", Help: "how much each server can hold; the load stops at 80% of it; replaces the limit that is assumed for a cluster that reports none",
 		Example: "4GiB",
 		Field:   func(c *Config) any { return (*workload.Size)(&c.Service.StorageLimit) },
+		Needs:   needs(capability.DriverOptions),
 	},
 	hook("kill", "crash", "kills a server; {node} is the server's name and {host} is the host of its endpoint", "docker kill {node}", func(c *Config) *string { return &c.Service.Kill }),
 	hook("restart", "crash", "restarts a killed server", "docker start {node}", func(c *Config) *string { return &c.Service.Restart }),
@@ -120,31 +127,37 @@ var serviceSettings = Settings{
 		Name: "cacert", Help: "PEM file with the CA certificate that signed the server certificates",
 		Kind: "file", Example: "ca.crt",
 		Field: func(c *Config) any { return &c.Service.CACert },
+		Needs: needs(capability.Authentication),
 	},
 	{
 		Name: "cert", Help: "PEM file with the client certificate",
 		Kind: "file", Example: "client.crt",
 		Field: func(c *Config) any { return &c.Service.Cert },
+		Needs: needs(capability.Authentication),
 	},
 	{
 		Name: "key", Help: "PEM file with the private key of the client certificate",
 		Kind: "file", Example: "client.key",
 		Field: func(c *Config) any { return &c.Service.Key },
+		Needs: needs(capability.Authentication),
 	},
 	{
 		Name: "insecure-skip-tls-verify", Help: "do not verify the server certificates",
 		Example: "true",
 		Field:   func(c *Config) any { return &c.Service.SkipVerify },
+		Needs:   needs(capability.Authentication),
 	},
 	{
 		Name: "user", Help: "user name and password for authentication; set CONSBENCH_USER instead to keep the password out of the process list",
 		Kind: "name:password", Example: "bench:secret", Aside: true,
 		Field: func(c *Config) any { return &c.Service.User },
+		Needs: needs(capability.Authentication),
 	},
 	{
 		Name: "credentials", Help: "NATS credentials file, which holds a user JWT and its seed",
 		Kind: "file", Example: "bench.creds",
 		Field: func(c *Config) any { return &c.Service.Credentials },
+		Needs: needs(capability.DriverOptions),
 	},
 }.With(func(s *Setting) { s.Group, s.DefaultHelp = GroupService, "-" })
 
@@ -154,6 +167,7 @@ func hook(name, verb, does, example string, field func(*Config) *string) Setting
 		Name: name, Help: "shell command for " + verb + " faults that " + does,
 		Kind: "command", Example: example, FlagOnly: true,
 		Field: func(c *Config) any { return field(c) },
+		Needs: needs(capability.FaultCommands),
 	}
 }
 
@@ -219,8 +233,8 @@ func systems(known []smr.Protocol) (names []string) {
 	return names
 }
 
-// validateService checks the settings for an external cluster. It returns false if the system is
-// unknown.
+// validateService checks the settings for an external cluster. It returns false if the system or its
+// servers are unknown.
 func (c *Config) validateService(v *validation, known []smr.Protocol) bool {
 	asked := "endpoints"
 	if c.Start != "" {
@@ -246,11 +260,6 @@ func (c *Config) validateService(v *validation, known []smr.Protocol) bool {
 	}
 	if !hasNetworks || service == nil {
 		v.refuse(c.Endpoints != nil, "endpoints", "needs the name of the external system; add --system %s", cmp.Or(strings.Join(names, "|"), "etcd"))
-		v.refuse(c.Service.StorageLimit != 0, "storage-limit", "applies only to external clusters; add --system %s", cmp.Or(strings.Join(names, "|"), "etcd"))
-		for _, s := range [][2]string{{"read", c.Read}, {"key-prefix", c.Service.KeyPrefix}, {"credentials", c.Service.Credentials}} {
-			v.refuse(s[1] != "", s[0], "applies only to external clusters; add --system %s", cmp.Or(strings.Join(names, "|"), "etcd"))
-		}
-		v.refuse(c.ProbeInterval != 0, "probe-interval", "applies only to external clusters; add --system %s", cmp.Or(strings.Join(names, "|"), "etcd"))
 		return true
 	}
 	v.refuse(c.ProbeInterval != 0 && c.ProbeInterval < time.Millisecond, "probe-interval", "%v is too short; use at least 1ms", c.ProbeInterval)
@@ -258,21 +267,15 @@ func (c *Config) validateService(v *validation, known []smr.Protocol) bool {
 	v.refuse(c.Start != "" && len(c.Endpoints) > 0, "start", "%s starts new servers, but --endpoints names existing ones; use only one of the two", c.Start)
 	v.refuse(c.Start != "" && service.Server == nil, "start", "consbench cannot start servers of this system; start them yourself and use --endpoints")
 	if c.servers() == 0 {
-		return true // the remaining checks depend on the servers
+		return false // the remaining checks depend on the servers
 	}
 	v.refuse(c.Nodes != c.servers(), "nodes", "the external cluster has %d servers; remove this setting", c.servers())
-	v.refuse(c.Network != NetworkTCP, "network", "an external cluster needs --network tcp, not %s", c.Network)
-	v.refuse(c.Topology != "" || c.Delay > 0 || c.Jitter > 0 || c.Loss > 0 || c.Bandwidth > 0, "delay", "the network of an external cluster cannot be changed; remove --topology, --delay, --jitter, --loss and --bandwidth")
 	v.refuse(c.Read != "" && c.Keys > 0 && !c.KeyValue(), "read", "cannot be combined with --keys, whose workload already reads in 3 of 8 commands; remove one of them")
-	v.refuse(c.Read != "" && len(c.Protocols) > 1, "read", "the protocols built into this binary have no read-only requests; remove --protocol")
-	v.refuse(c.VerifyAll && len(c.Protocols) == 1, "verify-all", "an external cluster does not expose its log entries; remove this flag")
-	v.refuse(c.ApplyLatency > 0 && len(c.Protocols) == 1, "apply-latency", "an external cluster has its own state machine; remove this flag")
 	c.validateRead(v, service)
 	c.validateServiceKeyValue(v, service)
 	for _, pair := range [][4]string{{"kill", c.Service.Kill, "restart", c.Service.Restart}, {"pause", c.Service.Pause, "resume", c.Service.Resume}, {"disconnect", c.Service.Disconnect, "reconnect", c.Service.Reconnect}} {
 		v.refuse(pair[1] != "" && pair[3] == "", pair[0], "needs --%s to undo the fault", pair[2])
 		v.refuse(pair[1] == "" && pair[3] != "", pair[2], "undoes --%s, which is not set", pair[0])
-		v.refuse(pair[1] != "" && c.Start != "", pair[0], "servers started with --start are controlled with signals; remove this flag")
 	}
 	v.refuse((c.Service.Cert == "") != (c.Service.Key == ""), "cert", "a client certificate needs both --cert FILE and --key FILE")
 	v.refuse(hasSplitLogin(c.Endpoints), "endpoints", "a password seems to contain a comma; write it as %%2C, or use --user")
@@ -304,38 +307,5 @@ func (c *Config) validateServiceKeyValue(v *validation, service *smr.ServiceType
 	}
 	v.refuse(c.Read != "", "read", "cannot be combined with --%s; remove --read, and choose the consistency with --read-mode", c.keyValueFlag())
 	v.refuse(c.Size < leastServiceValue, "size", "a key-value workload on an external cluster needs at least %dB, to store the version of each value", leastServiceValue)
-	if _, ok := service.Consistency(c.ReadMode); ok || !slices.Contains(smr.ReadModes(), c.ReadMode) { // validateKeyValue reports an unknown mode
-		return
-	}
-	var has []string
-	for _, mode := range smr.ReadModes() {
-		if level, ok := service.Consistency(mode); ok {
-			has = append(has, fmt.Sprintf("%s (%s)", mode, level.Name))
-		}
-	}
-	if level, ok := service.Consistency(""); ok {
-		has = append(has, fmt.Sprintf("omit --read-mode for its %s reads", level.Name))
-	}
-	v.refuse(true, "read-mode", "the external system has no %s reads; choose one of: %s", c.ReadMode, strings.Join(has, ", "))
-}
-
-// unreachable returns the reason why a fault cannot be injected into the external cluster, or "" if
-// it can.
-func (c *Config) unreachable(verb fault.Verb) string {
-	command := map[fault.Verb]string{fault.Crash: c.Service.Kill, fault.Pause: c.Service.Pause, fault.Isolate: c.Service.Disconnect}
-	flags := map[fault.Verb]string{fault.Crash: "--kill 'docker kill {node}' --restart 'docker start {node}'", fault.Pause: "--pause 'docker pause {node}' --resume 'docker unpause {node}'",
-		fault.Isolate: "--disconnect COMMAND --reconnect COMMAND"}
-	switch {
-	case verb.MovesLeader(): // validateOperations checks that the system supports it
-		return ""
-	case verb.ChangesMembers():
-		return fixedMembers
-	case flags[verb] == "":
-		return "an external cluster supports only crash, pause and isolate faults"
-	case command[verb] != "" || c.Start != "" && verb != fault.Isolate:
-		return ""
-	case c.Start != "":
-		return "servers started with --start use the loopback interface and cannot be isolated"
-	}
-	return "an external cluster needs shell commands for this fault, such as " + flags[verb]
+	v.refuse(len(service.Reads) == 0, c.keyValueFlag(), "the external system has no reads; remove this setting")
 }

@@ -85,14 +85,14 @@ func TestServiceMistakes(t *testing.T) {
 		`--key-prefix: "a/>" is not a valid prefix`:                                    append(at, "key-prefix", "a/>"),
 		`--key-prefix: "/" is not a valid prefix`:                                      append(at, "key-prefix", "/"),
 		`--probe-interval: 10µs is too short`:                                          append(at, "probe-interval", "10us"),
-		`--probe-interval: applies only to external clusters`:                          {"probe-interval", "1s"},
-		`--key-prefix: applies only to external clusters`:                              {"key-prefix", "a"},
+		`--probe-interval: raft is not an external cluster`:                            {"probe-interval", "1s"},
+		`--key-prefix: raft is not an external cluster`:                                {"key-prefix", "a"},
 		`--credentials: cannot be combined with --user`:                                append(at, "credentials", "a.creds", "user", "a:b"),
 		`--kill: needs --restart to undo the fault`:                                    append(at, "kill", "x"),
 		`--cert: a client certificate needs both --cert FILE and --key FILE`:           append(at, "cert", "x"),
 		`--fault: crash leader at 1s for 1s: an external cluster needs shell commands`: append(at, "fault", "crash leader at 1s for 1s"),
-		`--fault: loss 1% all at 1s for 1s: an external cluster supports only crash,`:  append(at, "fault", "loss 1% all at 1s for 1s"),
-		`--network: an external cluster needs --network tcp, not inproc`:               append(at, "network", "inproc"),
+		`--fault: loss 1% all at 1s for 1s: an external cluster uses its own network,`: append(at, "fault", "loss 1% all at 1s for 1s"),
+		`--network: an external cluster communicates over TCP; use --network tcp`:      append(at, "network", "inproc"),
 	} {
 		if _, err := parse(flags...); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v\nwant %s", flags, err, want)

@@ -38,6 +38,13 @@ type Setting struct {
 	Field func(*Config) any // returns a pointer to a Config field, or a Value
 	Var   any               // a pointer to a command-specific variable, or a Value
 
+	// Needs lists the capabilities that the setting needs. It must not be nil in a run setting.
+	Needs []Need
+
+	// Unused returns why the other settings leave this one without an effect, such as "without --groups", or "" if
+	// they do not. It may be nil.
+	Unused func(*Config) string
+
 	Derive func(*Config, IsSet) // sets a default that depends on other settings; may be nil
 
 	// Applies reports whether the setting has any meaning in a configuration. It is nil if it always
@@ -125,17 +132,21 @@ func (s *Setting) IsSwitch() bool { return s.Value(new(Config)).Type() == "bool"
 // set, it returns a description of the default.
 func (s *Setting) InWords(c *Config) string {
 	value := s.Value(c).String()
-	zeroMeansUnset := s.Min > 0 && s.Default == "" // because it is out of range
-	isUnset := value == "" || (value == "0" && zeroMeansUnset)
 	switch {
 	case s.Applies != nil && !s.Applies(c):
 		return "none"
-	case !isUnset:
+	case !s.meansUnset(value):
 		return Redact(s.Name, value)
 	case s.DefaultHelp == "" || s.DefaultHelp == "-":
 		return "none"
 	}
 	return s.DefaultHelp
+}
+
+// meansUnset reports whether a value only shows that the setting has none.
+func (s *Setting) meansUnset(value string) bool {
+	zeroMeansUnset := s.Min > 0 && s.Default == "" // because it is out of range
+	return value == "" || (value == "0" && zeroMeansUnset)
 }
 
 // Variable returns the name of the environment variable for a setting, such as

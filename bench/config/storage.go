@@ -1,9 +1,6 @@
 package config
 
-import (
-	"github.com/consbench/consbench/bench/fault"
-	"github.com/consbench/consbench/bench/wal"
-)
+import "github.com/consbench/consbench/bench/wal"
 
 // The kinds of log storage.
 const (
@@ -35,31 +32,5 @@ func (c *Config) validateStorage(v *validation) {
 	}
 	v.refuse(c.SyncLatency > 0 && disk && live, "sync-latency", "simulates a disk, but with --network %s the logs are real files with real latency; remove this setting or use --network sim", c.Network)
 	v.refuse(c.Dir != "" && disk && !live && c.Exec == "", "dir", "a simulated disk has no files; use --network inproc or tcp")
-	v.refuse(c.Keep && !(disk && live), "keep", "this run has no log files to keep; use --storage disk with --network inproc or tcp")
-}
-
-// unfit maps each fault verb that this run cannot inject to the reason.
-func (c *Config) unfit() map[fault.Verb]string {
-	if c.RunsProgram() {
-		return c.unfitForProgram()
-	}
-	out := map[fault.Verb]string{fault.CPUSlow: c.unslowable()}
-	if c.Elsewhere() {
-		for _, v := range fault.Verbs() {
-			out[v] = c.unreachable(v)
-		}
-		return out
-	}
-	if c.Storage != StorageDisk {
-		out[fault.DiskCorrupt] = "logs in memory have no checksums to detect corruption; add --storage disk"
-	}
-	if c.Processes {
-		for _, v := range fault.Disk {
-			out[v] = "disk faults cannot be injected into replicas that run as separate processes; run without --processes and --cluster"
-		}
-		for _, v := range []fault.Verb{fault.ClockDrift, fault.ClockJump} {
-			out[v] = "clock faults cannot be injected into replicas that run as separate processes; run without --processes and --cluster"
-		}
-	}
-	return out
+	v.refuse(c.Keep && !disk, "keep", "this run has no log files to keep; add --storage disk")
 }

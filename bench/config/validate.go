@@ -27,17 +27,22 @@ func (v *validation) refuse(bad bool, flag, format string, args ...any) {
 // the available protocols.
 func (c *Config) Validate(known []smr.Protocol) error {
 	var v validation
-	c.validateGroups(&v, known)
-	if c.validateExec(&v); len(v) > 0 { // the other checks would suggest fixes that do not apply
+	c.validateExec(&v)
+	c.validateGroups(&v)
+	if len(v) > 0 { // the other checks would suggest fixes that do not apply
 		return errors.Join(v...)
 	}
 	if c.validateService(&v, known) {
+		if err := c.checkBackends(known); err != nil { // Many defaults follow from these settings.
+			return errors.Join(append(v, err)...)
+		}
 		c.validateProtocols(&v, known)
+		c.validateNeeds(&v, known)
 	}
 	c.validateCluster(&v)
 	c.validateMachines(&v)
 	c.validateWorkload(&v)
-	c.validateKeyValue(&v, known)
+	c.validateKeyValue(&v)
 	c.validateConflicts(&v)
 	c.validateWindow(&v)
 	c.validateLinks(&v)
@@ -46,8 +51,7 @@ func (c *Config) Validate(known []smr.Protocol) error {
 		return errors.Join(v...)
 	}
 	c.validateQuorums(&v)
-	c.validateOperations(&v, known)
-	c.validateAlpha(&v, known)
+	c.validateAlpha(&v)
 	c.validateInstant(&v)
 	c.validateInstantReads(&v)
 	c.validateTrip(&v, known)
@@ -56,9 +60,6 @@ func (c *Config) Validate(known []smr.Protocol) error {
 	v = append(v, c.validateProposals()...)
 	v.refuse(c.Repeat < 0 || c.Repeat > 10_000, "repeat", "%d is out of range: use 1 to 10000", c.Repeat)
 	v.refuse(c.Proposers != "one" && c.Proposers != "all", "proposers", "%q is not valid: use one or all", c.Proposers)
-	allHaveLeaders := len(c.withRouting(known, smr.ToLeader)) == len(c.Protocols) // An unknown protocol is reported separately.
-	v.refuse(c.Proposers == "all" && allHaveLeaders, "proposers",
-		"\"all\" applies only to leaderless protocols, not to %s", strings.Join(c.Protocols, ", "))
 	c.validateStorage(&v)
 	c.validateCost(&v)
 	v.refuse(c.SyncLatency < 0 || c.SyncLatency > time.Minute, "sync-latency", "%v is out of range: use 0s to 1m", workload.FormatDuration(c.SyncLatency))
@@ -67,10 +68,6 @@ func (c *Config) Validate(known []smr.Protocol) error {
 }
 
 func (c *Config) validateProtocols(v *validation, known []smr.Protocol) {
-	quorum := "q1" // the flag that sets a custom quorum size
-	if c.Q1 == 0 {
-		quorum = "q2"
-	}
 	v.refuse(len(c.Protocols) == 0, "protocol", "needs at least one of %s", strings.Join(ProtocolNames(known), ", "))
 	for _, name := range c.Protocols {
 		p := c.Protocol(known, name)
@@ -81,11 +78,7 @@ func (c *Config) validateProtocols(v *validation, known []smr.Protocol) {
 		if p == nil {
 			names := ProtocolNames(known)
 			v.refuse(true, "protocol", "%q is not one of %s%s", name, strings.Join(names, ", "), ProtocolHint(name, names))
-			continue
 		}
-		v.refuse(!p.Flexible && (c.Q1 != 0 || c.Q2 != 0), quorum, "%s supports only majority quorums; --q1 and --q2 apply to %s", name, flexible(known))
-		v.refuse(c.OutOfOrder && !p.CommitsOutOfOrder, "out-of-order",
-			"applies only to Mencius, not to %s; in consbench compare, set it for one side, as in mencius:out-of-order=true", name)
 	}
 	v.refuse(c.OutOfOrder && c.ApplyLatency > 0, "out-of-order",
 		"cannot be combined with --apply-latency, because early responses would not include that time; remove one of them")
@@ -94,10 +87,6 @@ func (c *Config) validateProtocols(v *validation, known []smr.Protocol) {
 func (c *Config) validateCluster(v *validation) {
 	v.refuse(c.Network != NetworkSim && c.Network != NetworkInproc && c.Network != NetworkTCP,
 		"network", "%q is not one of sim, inproc, tcp", c.Network)
-	v.refuse(c.Transcript != nil && c.Network != NetworkSim,
-		"transcript", "works only in simulation (--network sim); a live run that is INCORRECT saves a trace of its last events instead")
-	v.refuse(c.Processes && c.Network != NetworkTCP,
-		"processes", "needs --network tcp, not %s", c.Network)
 	v.refuse(c.Nodes < 1 || c.Nodes > smr.MaxNodes, "nodes", "%d is out of range: use 1 to %d nodes", c.Nodes, smr.MaxNodes)
 }
 
@@ -255,15 +244,6 @@ func Find(known []smr.Protocol, name string) *smr.Protocol {
 // ProtocolNames returns the name of each protocol.
 func ProtocolNames(known []smr.Protocol) []string {
 	return lists.Map(known, func(p smr.Protocol) string { return p.Name })
-}
-
-// flexible names the protocols that support flexible quorums.
-func flexible(known []smr.Protocol) string {
-	names := ProtocolNames(lists.Filter(known, func(p smr.Protocol) bool { return p.Flexible }))
-	if len(names) == 0 {
-		return "protocols with flexible quorums, and this binary has none"
-	}
-	return strings.Join(names, ", ")
 }
 
 // ProtocolHint returns advice to append to an error about an unknown protocol, or "".

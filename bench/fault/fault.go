@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
@@ -75,35 +76,36 @@ type verbInfo struct {
 	shape   shape
 	amount  amountKind
 	instant bool // a one-time event that is never undone
+	needs   *capability.Capability
 }
 
 var verbs = [...]verbInfo{
-	Crash:       {name: "crash"},
-	Pause:       {name: "pause"},
-	Isolate:     {name: "isolate"},
-	Partition:   {name: "partition", shape: groups},
-	Cut:         {name: "cut", shape: link},
-	Delay:       {name: "delay", shape: linkOrNodes, amount: aTimeRange},
-	Loss:        {name: "loss", shape: linkOrNodes, amount: aPercent},
-	Duplicate:   {name: "duplicate", shape: linkOrNodes, amount: aPercent},
-	Reorder:     {name: "reorder", shape: linkOrNodes, amount: aPercent},
-	Slow:        {name: "slow", shape: linkOrNodes, amount: aBandwidth},
-	DiskStall:   {name: "disk stall"},
-	DiskSlow:    {name: "disk slow", amount: aTime},
-	DiskFull:    {name: "disk full"},
-	DiskFail:    {name: "disk fail"},
-	DiskCorrupt: {name: "disk corrupt", instant: true},
-	DiskLose:    {name: "disk lose"},
-	ClockDrift:  {name: "clock drift", amount: aSignedPercent},
-	ClockJump:   {name: "clock jump", amount: aSignedTime, instant: true},
-	CPUSlow:     {name: "cpu slow", amount: aFactor},
-	Transfer:    {name: "transfer", instant: true},
-	Add:         {name: "add", instant: true},
-	AddLearner:  {name: "add learner", instant: true},
-	Promote:     {name: "promote", instant: true},
-	Remove:      {name: "remove", instant: true},
-	Replace:     {name: "replace", instant: true},
-	Drain:       {name: "drain", instant: true},
+	Crash:       {name: "crash", needs: capability.Crashes},
+	Pause:       {name: "pause", needs: capability.Pauses},
+	Isolate:     {name: "isolate", needs: capability.Isolation},
+	Partition:   {name: "partition", shape: groups, needs: capability.LinkModels},
+	Cut:         {name: "cut", shape: link, needs: capability.LinkModels},
+	Delay:       {name: "delay", shape: linkOrNodes, amount: aTimeRange, needs: capability.LinkModels},
+	Loss:        {name: "loss", shape: linkOrNodes, amount: aPercent, needs: capability.LinkModels},
+	Duplicate:   {name: "duplicate", shape: linkOrNodes, amount: aPercent, needs: capability.LinkModels},
+	Reorder:     {name: "reorder", shape: linkOrNodes, amount: aPercent, needs: capability.LinkModels},
+	Slow:        {name: "slow", shape: linkOrNodes, amount: aBandwidth, needs: capability.LinkModels},
+	DiskStall:   {name: "disk stall", needs: capability.DiskFaults},
+	DiskSlow:    {name: "disk slow", amount: aTime, needs: capability.DiskFaults},
+	DiskFull:    {name: "disk full", needs: capability.DiskFaults},
+	DiskFail:    {name: "disk fail", needs: capability.DiskFaults},
+	DiskCorrupt: {name: "disk corrupt", instant: true, needs: capability.DiskFaults},
+	DiskLose:    {name: "disk lose", needs: capability.DiskFaults},
+	ClockDrift:  {name: "clock drift", amount: aSignedPercent, needs: capability.ClockFaults},
+	ClockJump:   {name: "clock jump", amount: aSignedTime, instant: true, needs: capability.ClockFaults},
+	CPUSlow:     {name: "cpu slow", amount: aFactor, needs: capability.CostModels},
+	Transfer:    {name: "transfer", instant: true, needs: capability.Transfers},
+	Add:         {name: "add", instant: true, needs: capability.MembershipChanges},
+	AddLearner:  {name: "add learner", instant: true, needs: capability.MembershipChanges},
+	Promote:     {name: "promote", instant: true, needs: capability.MembershipChanges},
+	Remove:      {name: "remove", instant: true, needs: capability.MembershipChanges},
+	Replace:     {name: "replace", instant: true, needs: capability.MembershipChanges},
+	Drain:       {name: "drain", instant: true, needs: capability.Transfers},
 }
 
 // Verbs returns all verbs.
@@ -113,6 +115,9 @@ func Verbs() (all []Verb) {
 	}
 	return all
 }
+
+// Needs returns the capability that a system must have for the verb.
+func (v Verb) Needs() *capability.Capability { return verbs[v].needs }
 
 // Operation reports whether the verb is a planned operation instead of a fault: a leadership
 // transfer or a membership change.

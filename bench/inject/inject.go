@@ -5,7 +5,6 @@ package inject
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/consbench/consbench/bench/cluster"
@@ -60,14 +59,12 @@ type Options struct {
 	Note func(at smr.Time, format string, args ...any)
 }
 
-// New returns an Injector for s. It returns an error if s does not support a fault in the schedule.
+// New returns an Injector for s. The error is always nil: [config.Config.Validate] refuses the faults that a
+// backend does not support, and a fault that s fails to inject is recorded as skipped.
 func New(s cluster.System, o Options) (*Injector, error) {
 	longest := smr.Time(0)
 	for i := range o.Schedule {
 		f := &o.Schedule[i]
-		if !f.Verb.Operation() && !s.Supports(KindOf(f.Verb)) {
-			return nil, fmt.Errorf("the replicas of this run do not support the fault %q: remove it from --fault", f.Verb)
-		}
 		if f.Verb == fault.Delay || f.Verb == fault.DiskSlow {
 			longest += f.Amount.Max
 		}

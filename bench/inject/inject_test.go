@@ -23,14 +23,12 @@ type notebook struct {
 	cluster.System
 	clients *cluster.Clients
 	down    [3]bool
-	denied  cluster.FaultKind // 0: nothing is
-	refuses error             // what Inject returns
-	reading smr.Time          // how long a replica that restarts reads its log
+	refuses error    // what Inject returns
+	reading smr.Time // how long a replica that restarts reads its log
 	notes   []string
 }
 
-func (n *notebook) Workload() *cluster.Clients           { return n.clients }
-func (n *notebook) Supports(kind cluster.FaultKind) bool { return n.denied == 0 || kind != n.denied }
+func (n *notebook) Workload() *cluster.Clients { return n.clients }
 
 func (n *notebook) Replicas() []cluster.ReplicaStatus {
 	all := make([]cluster.ReplicaStatus, len(n.down))
@@ -141,12 +139,8 @@ func TestOverlap(t *testing.T) {
 	}
 }
 
-// TestRefused: a fault that the system cannot have is refused before the run; one that it
-// could not carry out is noted as skipped, with the reason.
+// TestRefused checks that a fault that the system cannot carry out is recorded as skipped, with the reason.
 func TestRefused(t *testing.T) {
-	if _, err := play(t, &notebook{denied: cluster.ReplicaPause}, "pause node 2 at 100ms for 100ms"); err == nil || !strings.Contains(err.Error(), "pause") {
-		t.Errorf("a pause that the system cannot have: %v", err)
-	}
 	j, err := play(t, &notebook{refuses: errors.New("no such device")}, "disk stall node 2 at 100ms for 100ms")
 	if err != nil {
 		t.Fatal(err)

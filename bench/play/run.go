@@ -31,8 +31,7 @@ func Run(ctx context.Context, args []string, protocols []smr.Protocol) ([]*Trace
 	var transcript bytes.Buffer
 	var traces []*Trace
 	for _, name := range cfg.Protocols {
-		one := cfg
-		one.Protocols = []string{name}
+		one := cfg.Only(protocols, name)
 		protocol := config.Find(protocols, name)
 		r := newRecorder(protocol, cfg.Replicas(), around)
 		one.Watch = r.observe

@@ -256,6 +256,9 @@ type Protocol struct {
 	// Flexible is true if the protocol honours Config.Q1 and Config.Q2.
 	Flexible bool
 
+	// IgnoresCheckQuorum is true if Config.CheckQuorum has no effect on the protocol.
+	IgnoresCheckQuorum bool
+
 	// LogMatching is true if the protocol has Raft's Log Matching property: two logs that
 	// hold an entry with the same index and term are identical up to that entry. Such a
 	// protocol may truncate its log and overwrite the removed entries.

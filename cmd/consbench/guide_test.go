@@ -130,7 +130,7 @@ func TestTranscriptMistakes(t *testing.T) {
 		status int
 		want   string
 	}{
-		{"--transcript run.txt --network inproc", 2, "--transcript: needs a simulated run"},
+		{"--transcript run.txt --network inproc", 2, "--transcript: a live run saves only a trace"},
 		{"--transcript=", 2, "--transcript: needs a file name"},
 		{"--transcript - -o -", 2, "cannot both go to standard output"},
 		{"--transcript - --format json", 2, "cannot both go to standard output"},

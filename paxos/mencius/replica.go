@@ -27,7 +27,8 @@ var Protocol = smr.Protocol{
 	Describe:   describe,
 	Label:      label,
 
-	CommitsOutOfOrder: true,
+	CommitsOutOfOrder:  true,
+	IgnoresCheckQuorum: true,
 
 	DescribeTerm:   func(ballot uint64) string { return describeBallot(roles.Ballot(ballot)) },
 	DescribeRecord: describeRecord,

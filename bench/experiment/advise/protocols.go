@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -20,7 +21,7 @@ type Protocols struct {
 func Choose(protocols []smr.Protocol) (chosen Protocols, leftOut []string) {
 	for _, p := range protocols {
 		switch {
-		case p.IsLive():
+		case !capability.CanSimulate(&p):
 			leftOut = append(leftOut, fmt.Sprintf("%s cannot be simulated, which advise requires", p.Name))
 		case p.Routing() == smr.ToNearest:
 			chosen.Alternatives = append(chosen.Alternatives, p)

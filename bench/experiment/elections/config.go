@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/workload"
@@ -55,7 +56,7 @@ func Check(c *Config, p *smr.Protocol) error {
 		}
 	}
 	d := workload.FormatDuration
-	add(p.IsLive(), "protocol", "%s runs only in real time and does not report election events; choose another protocol", p.Name)
+	add(!capability.CanSimulate(p), "protocol", "%s runs only in real time and does not report election events; choose another protocol", p.Name)
 	add(!p.Routing().HasLeader(), "protocol", "%s has no leader elections, because any replica may propose; choose another protocol", p.Name)
 	if p.Command != "" {
 		add(c.Network != NetworkSim, "network", "trials of --exec are always simulated; for real time, use consbench run --fault 'crash leader every 3s for 1s'")

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
@@ -129,8 +130,11 @@ func Matches(sources []Source, thresholds []stat.Threshold, trials ...Trials) []
 				found = found || known && (t.Metric.Exact || counted(t.Metric.Name))
 			}
 		}
+		needed := measure.Needs(t.Metric.Name)
 		switch {
 		case found:
+		case needed != nil && !needed.On(capability.Simulation):
+			errs = append(errs, fmt.Errorf("threshold %q matches nothing: a simulation does not model %s; it needs live runs with --against", t, t.Metric.Name))
 		case !t.Metric.Exact && !counted(t.Metric.Name):
 			errs = append(errs, fmt.Errorf("threshold %q matches nothing: %s is measured in wall-clock time and needs live runs with --against", t, t.Metric.Name))
 		default:

@@ -67,7 +67,7 @@ func (o *Options) simulatedFailures(ctx context.Context, s *Source, fresh *resul
 		now := failuresOf(&fresh.Runs[i])
 		if len(s.Config.Faults) > 0 && now.share() > old.share() {
 			quiet := *s
-			quiet.Config.Protocols = []string{smr.ExecName}
+			quiet.Config = s.Config.Only(o.Protocols, smr.ExecName)
 			quiet.Config.Faults = nil
 			quiet.Config.Seed = before.Seed
 			quiet.Config.Repeat = 0

@@ -15,6 +15,7 @@ import (
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -64,6 +65,8 @@ type Trial struct {
 
 	Looks int              // evaluations after which a batch ends; with 0, it can last until Deadline
 	Now   func() time.Time // nil means time.Now
+
+	known []smr.Protocol // decides which options each protocol gets
 }
 
 // batch holds the values of the pairs, by metric.
@@ -148,8 +151,7 @@ func Measured(ctx context.Context, t Trial) ([]result.GateRow, error) {
 
 // pair runs a protocol once on either side. i decides which side runs first.
 func (t *Trial) pair(ctx context.Context, i int, seed uint64, protocol string, into batch) error {
-	c := t.Config
-	c.Protocols = []string{protocol}
+	c := t.Config.Only(t.known, protocol)
 	c.Seed += seed
 	var files [2]*result.File
 	for turn := range 2 {

@@ -113,8 +113,7 @@ func Redraw(
 		heapFailed := hasDefaultHeapLimit(r) && r.Outcome == stat.Fail.String() && r.Old != nil && r.New != nil
 		return mayBeSideEffect(r) || heapFailed
 	})
-	c := s.Config
-	c.Protocols = []string{finding.ProtocolOf(rows[0])}
+	c := s.Config.Only(known, finding.ProtocolOf(rows[0]))
 	c.Repeat = 1
 	var drawn []result.Run
 	for i := range uint64(otherSeeds) {

@@ -54,7 +54,9 @@ func perProtocol(workload string, c bench.Config, named []string) []*simulation 
 // simulations returns the runs of the standard suite, or else those of the user's workload c.
 func (o *Options) simulations(c bench.Config, named []string) []*simulation {
 	if !o.Suite {
-		return perProtocol("", c, named)
+		return lists.FlatMap(c.Protocols, func(protocol string) []*simulation {
+			return perProtocol("", c.Only(o.Protocols, protocol), named)
+		})
 	}
 	return lists.FlatMap(o.suiteRuns(), func(run suiteRun) []*simulation {
 		return perProtocol(run.workload, run.config, lists.Filter(config.RunSettings.Names(), run.input.IsSet))

@@ -53,7 +53,7 @@ type Journal interface {
 
 // Simulation starts a cluster in simulated time.
 func Simulation(run *Setup) (cluster.System, error) {
-	return system(local.NewSimulated(run.LocalOptions(), run.Plan.Seed))
+	return system(local.NewSimulated(run.localOptions(), run.Plan.Seed))
 }
 
 // system converts s to a System. It returns a nil interface if err is not nil.
@@ -112,8 +112,8 @@ func (run *Setup) hardware() cluster.Hardware {
 	}
 }
 
-// LocalOptions returns the options of a cluster in this process, and attaches its observers.
-func (run *Setup) LocalOptions() local.Options {
+// localOptions returns the options of a cluster in this process, and attaches its observers.
+func (run *Setup) localOptions() local.Options {
 	cfg := run.Plan
 	o := local.Options{
 		Options: run.clusterOptions(), Hardware: run.hardware(), Links: cfg.Links(), Distance: cfg.Distances(),

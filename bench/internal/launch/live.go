@@ -55,7 +55,7 @@ func Processes(run *Setup) (cluster.System, error) {
 // InProcess starts a live cluster whose replicas all run in this process.
 func InProcess(run *Setup) (cluster.System, error) {
 	c := run.Plan
-	s, err := system(local.NewLive(run.LocalOptions(), run.network))
+	s, err := system(local.NewLive(run.localOptions(), run.network))
 	if err != nil && c.Listen != "" {
 		err = fmt.Errorf("--listen %s: %w", c.Listen, err)
 	}

@@ -187,7 +187,7 @@ func TestProtocolsPayForTheirOwnWork(t *testing.T) {
 func TestBadCosts(t *testing.T) {
 	for want, change := range map[string]func(*bench.Config){
 		`--cost: "exmple" is not none, epyc, example`:    func(c *bench.Config) { c.Cost = "exmple" },
-		"--cost: cost models apply only to simulation":   func(c *bench.Config) { c.Cost, c.Network = "example", bench.NetworkTCP },
+		"--cost: a live run does real work":              func(c *bench.Config) { c.Cost, c.Network = "example", bench.NetworkTCP },
 		"--cores: -1 is out of range: use 0":             func(c *bench.Config) { c.Cost, c.Cores = "example", -1 },
 		"--cores: shared CPUs need a cost model":         func(c *bench.Config) { c.Cores = 2 },
 		"model.send_ns: -1 is out of range":              func(c *bench.Config) { c.Cost, c.CostModel = "x", &cost.Model{Send: -1} },

@@ -168,14 +168,14 @@ func libraryRun() bench.Config {
 // TestLibraryLimits: what a library cannot do or would not follow is refused, not ignored.
 func TestLibraryLimits(t *testing.T) {
 	for want, change := range map[string]func(*bench.Config){
-		"--network":                func(c *bench.Config) { c.Network, c.Delay = bench.NetworkSim, time.Millisecond },
-		"share memory":             func(c *bench.Config) { c.Network = bench.NetworkTCP },
-		"--delay":                  func(c *bench.Config) { c.Delay = time.Millisecond },
-		"--loss":                   func(c *bench.Config) { c.Loss = .1 },
-		"--bandwidth":              func(c *bench.Config) { c.Bandwidth = 1e6 },
-		"--fsync":                  func(c *bench.Config) { c.Storage, c.Fsync = bench.StorageDisk, "always" },
-		"--sync-latency":           func(c *bench.Config) { c.SyncLatency = time.Millisecond },
-		"do not support the fault": func(c *bench.Config) { c.Faults = []string{"isolate leader at 100ms for 100ms"} },
+		"--network":               func(c *bench.Config) { c.Network, c.Delay = bench.NetworkSim, time.Millisecond },
+		"share memory":            func(c *bench.Config) { c.Network = bench.NetworkTCP },
+		"--delay":                 func(c *bench.Config) { c.Delay = time.Millisecond },
+		"--loss":                  func(c *bench.Config) { c.Loss = .1 },
+		"--bandwidth":             func(c *bench.Config) { c.Bandwidth = 1e6 },
+		"--fsync":                 func(c *bench.Config) { c.Storage, c.Fsync = bench.StorageDisk, "always" },
+		"--sync-latency":          func(c *bench.Config) { c.SyncLatency = time.Millisecond },
+		"--fault: isolate leader": func(c *bench.Config) { c.Faults = []string{"isolate leader at 100ms for 100ms"} },
 	} {
 		c := libraryRun()
 		change(&c)

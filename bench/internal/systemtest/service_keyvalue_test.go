@@ -158,7 +158,7 @@ func TestServiceKeyValueRefusals(t *testing.T) {
 	m := &memory{keys: map[string]*smr.Item{}}
 	plain := &store{Service: m, m: m}
 	for want, change := range map[string]func(*bench.Config){
-		"has no lease reads; choose one of: stale (weak), omit --read-mode for its strong reads": func(c *bench.Config) { c.ReadMode = smr.ReadLease },
+		"has no lease reads, only stale": func(c *bench.Config) { c.ReadMode = smr.ReadLease },
 
 		"has no log reads":              func(c *bench.Config) { c.ReadMode = smr.ReadLog },
 		"cannot be combined with --mix": func(c *bench.Config) { c.Read = "weak" },

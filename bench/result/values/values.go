@@ -4,19 +4,45 @@
 package values
 
 import (
+	"github.com/consbench/consbench/bench/capability"
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
 )
 
 // Of returns a run's figure for a metric, which may name a region. known is false if there is none, for
-// example because a quantile has too few samples, no election took place or the run failed.
+// example because a quantile has too few samples, no election took place, the run failed or its backend does not
+// model the metric.
 func Of(r *result.Run, metric string) (f Figure, known bool) {
 	name, _ := measure.SplitRegion(metric)
 	read, part := ofRuns[name], Scope(r, metric)
 	if read == nil || part == nil || r.Error != "" || r.AbortedInWarmup() {
 		return Figure{}, false
 	}
+	if needed := measure.Needs(name); needed != nil && !needed.On(backendOf(r)) {
+		return Figure{}, false // The run may have stored a 0.
+	}
 	return read(part)
+}
+
+// backendOf returns the backend of a run, or the set of backends that its result does not tell apart.
+func backendOf(r *result.Run) capability.Backend {
+	program := r.Protocol == smr.ExecName || r.Hidden.Has(result.AspectInternals)
+	simulated := r.Network == config.NetworkSim
+	switch {
+	case r.Service:
+		return capability.External
+	case program && simulated:
+		return capability.SimulatedProgram
+	case program:
+		return capability.LiveProgram
+	case r.Opaque:
+		return capability.Library
+	case simulated:
+		return capability.Simulation
+	}
+	return capability.InProcess | capability.Processes | capability.Remote
 }
 
 // OfRun is like [Of], but returns only the value, which may be a lower bound. Use [Of] to show a

@@ -9,8 +9,11 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
+	"github.com/consbench/consbench/bench/capability"
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
 )
 
 func ptr[T any](v T) *T { return &v }
@@ -116,7 +119,14 @@ func TestRunsHaveEachMetric(t *testing.T) {
 	r.NodeUsage = &result.NodeUsage{CPUPerOperation: ptr(f()), PeakRSS: value()}
 	seen := map[float64]string{}
 	for _, m := range measure.Metrics() {
-		v, known := OfRun(&r, m.Name)
+		run := r
+		switch measure.Needs(m.Name) {
+		case capability.RetainedHeap:
+			run.Network = config.NetworkSim
+		case capability.NodeUsage:
+			run.Protocol = smr.ExecName
+		}
+		v, known := OfRun(&run, m.Name)
 		if !known && (strings.HasPrefix(m.Name, "election.") && strings.Contains(m.Name, ".p99") || m.Name == "election.split_votes") {
 			continue // of 100 elections, and of no trials
 		}

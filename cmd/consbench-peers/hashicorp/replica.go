@@ -27,6 +27,8 @@ var Protocol = smr.Protocol{
 	Doc:     "github.com/hashicorp/raft v1.7.3",
 	Library: newCluster,
 
+	IgnoresCheckQuorum: true, // A leader without a quorum always steps down.
+
 	ReadModes: []smr.ReadMode{smr.ReadIndex, smr.ReadStale},
 	Setup: []string{
 		"github.com/hashicorp/raft v1.7.3", "MaxAppendEntries 1024", "BatchApplyCh", "the in-memory log is a ring buffer",

@@ -1,0 +1,278 @@
+package capability
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// Sets of backends that several rows use.
+const (
+	oneProcess = Simulation | InProcess
+	separate   = Processes | Remote
+	liveCores  = InProcess | separate
+)
+
+// Advice that several rows give.
+const (
+	useSimulation = "use --network sim"
+	useTCP        = "use --network tcp"
+	useOneProcess = "run without --processes and --cluster"
+	addSystem     = "add --system or --start"
+)
+
+// Where the replicas and the clients run.
+var (
+	SimulatedTime = define(Simulation|SimulatedProgram,
+		refused(liveCores|LiveProgram, "is not simulated").instead(useSimulation),
+		refused(Library, "runs only in real time").instead("use --network inproc or --network tcp"),
+		refused(External, "runs only in real time").instead(useTCP))
+
+	MemoryNetwork = define(oneProcess|Library|Programs,
+		refused(separate|External, "communicates over TCP").instead(useTCP))
+
+	TCPNetwork = define(Cores|Library|External,
+		refused(Programs, "communicates through pipes, not TCP").instead("use inproc for real time or sim for simulation"))
+
+	SeparateProcesses = define(separate,
+		refused(oneProcess, "has all replicas in one process").instead("use --network tcp with --processes or --cluster"),
+		refused(Library, "runs all its replicas in one process"),
+		refused(Programs, "always runs as local processes that communicate through pipes"),
+		ignored(External, "has its own servers and only local clients"))
+
+	ListenAddress = define(InProcess|Processes,
+		refused(Simulation|Programs, "has no listen address"),
+		refused(Remote, "uses the listen address of each remote node"),
+		ignored(Library|External, "chooses its own addresses"))
+
+	// Transcripts are the events that --transcript writes.
+	Transcripts = define(Simulation|SimulatedProgram,
+		refused(liveCores, "saves only a trace of its last events, if it is INCORRECT").instead(useSimulation),
+		refused(LiveProgram, "has no transcript in real time").instead(useSimulation),
+		refused(Library|External, "does not report its events"))
+
+	CostModels = define(Simulation,
+		refused(liveCores, "does real work, so it has no cost model").instead(useSimulation),
+		refused(Library|Programs|External, "does work that cannot be modelled"))
+)
+
+// The links between the replicas.
+var (
+	// LinkModels delay, drop and limit messages, throughout a run or as a fault.
+	LinkModels = define(Cores|Programs,
+		refused(Library|External, "uses its own network, which consbench cannot change"))
+
+	Regions = define(oneProcess|Programs,
+		refused(separate, "cannot place replicas in regions").instead(useOneProcess),
+		refused(Library|External, "uses its own network, which consbench cannot change"))
+)
+
+// The logs.
+var (
+	StorageChoice = define(Cores|Library|Programs,
+		ignored(External, "has its own storage"))
+
+	// BatchedSyncs is the default policy of --fsync, and SyncPolicies are the others.
+	BatchedSyncs = define(Cores|Library,
+		refused(Programs, "decides when to sync"),
+		ignored(External, "has its own storage"))
+
+	SyncPolicies = define(Cores,
+		refused(Library, "uses its own log, which always syncs in batches").instead("use --fsync batch"),
+		refused(Programs, "decides when to sync"),
+		ignored(External, "has its own storage"))
+
+	SyncLatency = define(Cores|Programs,
+		refused(Library, "uses its own log, whose syncs cannot be delayed"),
+		ignored(External, "has its own storage"))
+
+	LocalDirectory = define(oneProcess|Processes|Library|Programs|External,
+		refused(Remote, "uses the --dir of each remote node"))
+
+	KeptLogs = define(InProcess|Processes|Library,
+		refused(Simulation, "has no log files to keep").instead("use --storage disk with --network inproc or tcp"),
+		refused(Remote|Programs, "always has its files removed after the run"),
+		ignored(External, "has its own storage"))
+)
+
+// The workload and the state machine.
+var (
+	// Payloads are commands of any size and content, with or without a key.
+	Payloads = define(Cores|Library|External,
+		refused(Programs, "supports only operations on keys, with integer values of 8B"))
+
+	ManualProposals = define(Simulation,
+		refused(liveCores, "cannot propose a value at an exact time").instead(useSimulation),
+		refused(Library|Programs|External, "gets commands only from the clients"))
+
+	ApplyLatency = define(Cores,
+		refused(Library, "calls the state machine from its own goroutines, which cannot be delayed precisely"),
+		refused(Programs, "has its own state machine"),
+		skipped(External, "has its own state machine"))
+
+	// SampledEntries means that only a sample of the applied entries is verified by default.
+	SampledEntries = define(liveCores|Library,
+		ignored(Simulation, "always verifies every entry"),
+		skipped(Programs|External, "does not expose its log entries"))
+)
+
+// Reads returns the capability to serve reads in a mode.
+func Reads(mode smr.ReadMode) *Capability {
+	serves := func(p *smr.Protocol) bool { return p.ServesReads(mode) }
+	reason := func(p *smr.Protocol) string {
+		modes := lists.Map(lists.Filter(smr.ReadModes(), p.ServesReads), func(m smr.ReadMode) string { return string(m) })
+		return fmt.Sprintf("has no %s reads, only %s", mode, cmp.Or(strings.Join(modes, ", "), "its default reads"))
+	}
+	return define(Cores|Library|External,
+		refused(Programs, "decides how to serve reads").instead("use --read-ratio or --mix instead"),
+	).onlyIfExplained(serves, Refused, reason)
+}
+
+// The options of protocols.
+var (
+	Batching = define(Cores|Library|Programs,
+		ignored(External, "forms its own batches"))
+
+	// BufferLimits bound the entries in flight and the retained log.
+	BufferLimits = define(Cores|Library,
+		skipped(Programs, "manages its own buffers"),
+		ignored(External, "manages its own buffers"))
+
+	Timers = define(Cores|Library|Programs|StartedServers,
+		ignored(ExistingServers, "keeps the timers that its servers were started with"))
+
+	PreVote = define(Cores|Library|Programs,
+		ignored(External, "has its own election settings"),
+	).onlyIf(hasLeader, Ignored, "has no leader elections")
+
+	CheckQuorum = define(Cores|Library|Programs,
+		ignored(External, "has its own election settings"),
+	).onlyIf(func(p *smr.Protocol) bool { return !p.IgnoresCheckQuorum }, Ignored, "does not have this option")
+
+	// FirstLeader is the choice of the first leader of a single group.
+	FirstLeader = define(oneProcess|Programs,
+		refused(separate, "cannot choose the first leader of a single group"),
+		ignored(Library|External, "elects its own first leader"))
+
+	FlexibleQuorums = define(Cores|Library,
+		skipped(Programs|External, "chooses its own quorums"),
+	).onlyIf(func(p *smr.Protocol) bool { return p.Flexible }, Skipped, "supports only majority quorums")
+
+	OutOfOrderCommit = define(Cores|Library,
+		skipped(Programs|External, "has no out-of-order commit"),
+	).onlyIf(func(p *smr.Protocol) bool { return p.CommitsOutOfOrder }, Skipped, "has no out-of-order commit")
+
+	ManyProposers = define(Cores|Library|External,
+		skipped(Programs, "decides which nodes propose"),
+	).onlyIf(func(p *smr.Protocol) bool { return !hasLeader(p) }, Skipped, "lets only its leader propose")
+
+	// Alpha is the number of slots after which a membership change takes effect.
+	Alpha = define(Cores,
+		skipped(Library|Programs|External, "has a fixed membership"),
+	).onlyIf(changesAfterAlpha, Skipped, "does not delay membership changes by a number of slots")
+)
+
+// Several consensus groups on each node.
+var (
+	Groups = define(Cores|Library,
+		refused(Programs|External, "runs only one group per node"),
+	).onlyIf(hasLeader, Refused, "has no leader, which several groups need").
+		onlyIf(hostsGroups, Refused, "runs only one group per node")
+
+	SleepingGroups = define(Cores|Library,
+		refused(Programs|External, "runs only one group per node"),
+	).onlyIf(func(p *smr.Protocol) bool { return p.Sleeps }, Skipped, "cannot put idle groups to sleep")
+
+	// GroupLeaders is the choice of the first leaders of several groups.
+	GroupLeaders = define(Cores,
+		refused(Library, "spreads its first leaders over all nodes"),
+		refused(Programs|External, "runs only one group per node"))
+)
+
+// The client of an external cluster.
+var (
+	DriverOptions = define(External,
+		skipped(Cores|Library|Programs, "is not an external cluster").instead(addSystem))
+
+	Authentication = define(External,
+		ignored(Cores|Library|Programs, "is not an external cluster"))
+
+	// NamedReads are the consistency levels of --read.
+	NamedReads = define(External,
+		refused(Cores|Library|Programs, "is not an external cluster").instead("use --read-mode"))
+
+	// FaultCommands are shell commands that inject faults.
+	FaultCommands = define(ExistingServers,
+		refused(StartedServers, "from --start is controlled with signals"),
+		ignored(Cores|Library|Programs, "is not an external cluster"))
+)
+
+// Faults and operations, besides those that need LinkModels or CostModels.
+var (
+	Crashes = define(Cores | Library | Programs | External)
+
+	Pauses = define(Cores|Programs|External,
+		refused(Library, "runs its own goroutines, which cannot be paused").instead("use a crash instead"))
+
+	Isolation = define(Cores|Programs|ExistingServers,
+		refused(Library, "uses its own network, which consbench cannot change"),
+		refused(StartedServers, "from --start uses the loopback interface and cannot be isolated"))
+
+	DiskFaults = define(oneProcess,
+		refused(separate, "cannot inject disk faults").instead(useOneProcess),
+		refused(Programs, "writes its own files").instead("use a pause or --sync-latency instead"),
+		refused(Library|External, "writes its own files"))
+
+	ClockFaults = define(oneProcess|SimulatedProgram,
+		refused(separate, "cannot inject clock faults").instead(useOneProcess),
+		refused(LiveProgram, "reads the real clock in a live run").instead(useSimulation),
+		refused(Library|External, "reads the real clock"))
+
+	Transfers = define(Cores|Library|External,
+		refused(Programs, "does not support leadership transfer"),
+	).onlyIf(hasLeader, Refused, "has no leader").
+		onlyIf(func(p *smr.Protocol) bool { return p.Transfers }, Refused, "does not support leadership transfer")
+
+	MembershipChanges = define(Cores,
+		refused(Library|Programs, "does not support membership changes"),
+		refused(External, "has a membership that consbench never changes"),
+	).onlyIf(changesMembers, Refused, "does not support membership changes")
+)
+
+// What a run can observe.
+var (
+	// Internals are the steps and the log records of a replica.
+	Internals = define(Cores,
+		refused(Library|Programs|External, "does not expose the inside of its replicas"))
+
+	// Commits are the entries that the replicas commit and apply.
+	Commits = define(Cores|Library,
+		refused(Programs|External, "does not expose its log entries"))
+
+	// Traffic is the messages and the syncs of the replicas.
+	Traffic = define(Cores|Programs,
+		refused(Library|External, "does not report its messages and syncs"))
+
+	// RecoveryTime is the time that a restarting replica takes to read its log.
+	RecoveryTime = define(liveCores,
+		refused(Simulation, "does not model the time to read a log").instead("use --network inproc or tcp"),
+		refused(Library|Programs|External, "does not report how it reads its log"))
+
+	// RetainedHeap is the live heap of the replicas and the clients.
+	RetainedHeap = define(Simulation,
+		refused(liveCores, "does not measure the retained heap").instead(useSimulation),
+		refused(Library|Programs|External, "does not report its heap"))
+
+	// NodeUsage is the CPU time and the memory of the processes of each node.
+	NodeUsage = define(LiveProgram,
+		refused(SimulatedProgram, "has its processes measured only in real time").instead("use --network inproc"),
+		refused(Cores|Library|External, "is not a program of --exec"))
+)
+
+func hasLeader(p *smr.Protocol) bool         { return p.Routing().HasLeader() }
+func changesMembers(p *smr.Protocol) bool    { return p.Changes != smr.NoChanges }
+func changesAfterAlpha(p *smr.Protocol) bool { return p.Changes == smr.ChangeAfterAlpha }
+func hostsGroups(p *smr.Protocol) bool       { return p.Library == nil || p.HostsGroups }
