@@ -26,7 +26,7 @@ func (c faultyOutput) Ready(now smr.Time, rd *smr.Ready) {
 func TestKindTellsBugsApart(t *testing.T) {
 	bugs := map[string]func(*smr.Ready){
 		"invalid recipient":  func(rd *smr.Ready) { rd.Frames[0].To = 99 },
-		"future event":       func(rd *smr.Ready) { rd.Events = append(rd.Events, smr.Event{Type: smr.Elected, Time: smr.Never}) },
+		"invalid leader":     func(rd *smr.Ready) { rd.Leader = 99 },
 		"panic":              func(rd *smr.Ready) { panic(rd.Deadline) },
 		"index out of range": func(rd *smr.Ready) { _ = rd.Frames[len(rd.Frames)] },
 		"another index":      func(rd *smr.Ready) { _ = rd.Events[len(rd.Events)] },
