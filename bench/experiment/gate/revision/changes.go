@@ -81,7 +81,11 @@ func (b *Binary) readFunctions(ctx context.Context) (functions []*function, rest
 		return nil, "", err
 	}
 	add := func(sum hash.Hash, pkg, dir, name string) error {
-		path, err := filepath.Rel(top, filepath.Join(dir, name))
+		realDir, err := filepath.EvalSymlinks(dir) // The go command keeps the symbolic links of $PWD.
+		if err != nil {
+			return err
+		}
+		path, err := filepath.Rel(top, filepath.Join(realDir, name))
 		path = filepath.ToSlash(path)
 		isDependency := err != nil || !filepath.IsLocal(path) || strings.Contains("/"+path, "/vendor/")
 		if isDependency {

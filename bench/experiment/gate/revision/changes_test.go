@@ -5,6 +5,7 @@ package revision
 import (
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -16,7 +17,9 @@ import (
 // tracedProgram prints an empty result for any arguments. It runs only used and the first branch of pick.
 const tracedProgram = `package main
 
-import "os"
+import (
+	"os"
+)
 
 const limit = 1
 
@@ -42,7 +45,7 @@ func pick(first bool) int {
 
 func sourceTree(t *testing.T, program string) *Binary {
 	dir := t.TempDir()
-	b := &Binary{Path: filepath.Join(dir, "consbench"), tree: filepath.Join(dir, "tree")}
+	b := &Binary{Path: filepath.Join(dir, executable(runtime.GOOS, "consbench")), tree: filepath.Join(dir, "tree")}
 	main := filepath.Join(b.tree, "cmd", "consbench")
 	if err := os.MkdirAll(main, 0o755); err != nil {
 		t.Fatal(err)
@@ -102,5 +105,21 @@ func TestIntegrationNotRun(t *testing.T) {
 		if !slices.Equal(got, c.notRun) || changes.Reached(profile) != c.reached || changes.Widespread != c.widespread {
 			t.Errorf("%q: not run %v, reached %t, widespread %t", c.to, got, changes.Reached(profile), changes.Widespread)
 		}
+	}
+}
+
+func TestIntegrationChangesBehindSymlink(t *testing.T) {
+	now := sourceTree(t, strings.Replace(tracedProgram, "return 2", "return 20", 1))
+	link := filepath.Join(t.TempDir(), "a link")
+	if err := os.Symlink(now.tree, link); err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(link)
+	changes, err := Compare(t.Context(), sourceTree(t, tracedProgram), now)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(changes.functions) != 1 || changes.functions[0].File != "cmd/consbench/main.go" || changes.Widespread {
+		t.Errorf("got %+v, want one changed function", changes)
 	}
 }

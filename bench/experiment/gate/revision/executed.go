@@ -45,7 +45,7 @@ func (b *Binary) Instrument(ctx context.Context, packages []string) (*Binary, er
 		return nil, err
 	}
 	covered := *b
-	covered.Path += "-covered"
+	covered.Path = filepath.Join(filepath.Dir(b.Path), "covered-"+filepath.Base(b.Path))
 	// A program writes its counters only if its main package is instrumented.
 	list := strings.Join(append(slices.Clip(packages), main), ",")
 	return &covered, covered.Build(ctx, "-cover", "-covermode=set", "-coverpkg="+list)
@@ -114,7 +114,7 @@ func (f *function) isNew(b Block) bool {
 	last := len(lines) - 1
 	lines[last] = lines[last][:min(b.EndColumn-1, len(lines[last]))]
 	lines[0] = lines[0][min(b.StartColumn-1, len(lines[0])):]
-	statements := bytes.Trim(bytes.Join(lines, nil), "{} \t\n")
+	statements := bytes.Trim(bytes.Join(lines, nil), "{} \t\r\n")
 	return !strings.Contains(f.oldCode, strings.TrimSuffix(tokens(statements), semicolon))
 }
 

@@ -50,7 +50,9 @@ func (b *Binary) PrepareProgram(ctx context.Context, build, command string) (*Pr
 	inCheckout := slices.ContainsFunc(words(command), func(word string) bool {
 		return !filepath.IsAbs(word) && filepath.IsLocal(filepath.Join(prefix, word)) && resolve(dir, word) != ""
 	})
-	inWorkingTree := slices.ContainsFunc(words(command), func(word string) bool { return within(top, word) })
+	inWorkingTree := slices.ContainsFunc(words(command), func(word string) bool {
+		return within(top, word) || filepath.IsAbs(word) && within(top, resolve(top, word))
+	})
 	script, _ := child.ShellScript(command)
 	return &Prepared{
 		Command:  "/bin/sh -c " + quote("cd "+quote(dir)+" || exit; "+script),

@@ -13,6 +13,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -96,7 +97,15 @@ func newBinary(name string) (*Binary, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Binary{Path: filepath.Join(dir, "consbench"), name: name, Remove: remove}, nil
+	return &Binary{Path: filepath.Join(dir, executable(runtime.GOOS, "consbench")), name: name, Remove: remove}, nil
+}
+
+// executable returns the file name that a program needs in order to start on an operating system.
+func executable(goos, name string) string {
+	if goos == "windows" {
+		return name + ".exe"
+	}
+	return name
 }
 
 // Delegate runs a binary from [Current] with the given arguments and returns its exit status.
