@@ -3,6 +3,7 @@ package systems
 import (
 	"fmt"
 	"net"
+	"os/exec"
 	"strconv"
 	"strings"
 	"time"
@@ -22,10 +23,21 @@ func zooKeeperServer(c smr.ServerConfig) smr.Server {
 		fmt.Fprintf(&b, "server.%d=127.0.0.1:%d:%d\n", i+1, portOf(c.Peers[i]), portOf(c.Votes[i]))
 	}
 	return smr.Server{
-		Program: "zkServer.sh", Args: []string{"start-foreground", c.Dir + "/zoo.cfg"}, Endpoint: c.Clients[c.ID-1],
+		Program: zooKeeperProgram(), Args: []string{"start-foreground", c.Dir + "/zoo.cfg"}, Endpoint: c.Clients[c.ID-1],
 		Files: map[string]string{"zoo.cfg": b.String(), "myid": fmt.Sprintln(uint32(c.ID))},
 		Setup: fmt.Sprintf("every write is synced before it is acknowledged; followers abandon an unresponsive leader after %d ticks of %d ms", ticks, tick),
 	}
+}
+
+// zooKeeperProgram returns the name of the script that starts a server. Homebrew installs it without its extension.
+func zooKeeperProgram() string {
+	names := []string{"zkServer.sh", "zkServer"}
+	for _, name := range names {
+		if _, err := exec.LookPath(name); err == nil {
+			return name
+		}
+	}
+	return names[0]
 }
 
 func portOf(addr string) int {
