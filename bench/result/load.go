@@ -55,7 +55,13 @@ func read(path string) ([]byte, error) {
 
 // Parse is like [Load] but takes the contents of a file.
 func Parse(data []byte) (*File, error) {
-	return parse(data, Schema, (*File).validate)
+	file, err := parse(data, Schema, (*File).validate)
+	if err == nil {
+		for i := range file.Runs {
+			file.Runs[i].SetClockStep(file.Environment.Floors.Clock)
+		}
+	}
+	return file, err
 }
 
 // LoadElections is like [Load] for a result of consbench elections.

@@ -273,6 +273,8 @@ type Latency struct {
 
 	Unanswered   uint64 `json:"unanswered,omitempty"`    // the part of Count that was never answered
 	ShortestWait *int64 `json:"shortest_wait,omitempty"` // the least that an unanswered command had waited
+
+	clockStep int64 // the resolution of a coarse clock, or 0; see [Run.SetClockStep]
 }
 
 // AtLeast reports whether value, which is the minimum, the maximum or a quantile of l, is only a lower
@@ -357,7 +359,7 @@ type PerCommit struct {
 	LogBytes   float64 `json:"log_bytes"`
 	Fsyncs     float64 `json:"fsyncs"`
 	Allocs     float64 `json:"allocs"` // whole process
-	CPU        float64 `json:"cpu_ns"` // whole process, user and system
+	CPU        float64 `json:"cpu_ns"` // whole process, user and system; 0 if not measured
 }
 
 // ClientCPU is the CPU use of the process that sent the load to an external cluster, in the measured

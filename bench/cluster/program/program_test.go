@@ -93,9 +93,12 @@ func TestRealTime(t *testing.T) {
 type badNodes []struct{ traits, settings, want string }
 
 func (all badNodes) test(t *testing.T) {
+	running := make(chan struct{}, 4) // With one cluster per CPU, the pipes could exceed a limit of 256 open files.
 	for _, c := range all {
 		t.Run(c.traits, func(t *testing.T) {
 			t.Parallel()
+			running <- struct{}{}
+			defer func() { <-running }()
 			_, err := run(node(c.traits), strings.Split(c.settings, ";")...)
 			if err == nil || !strings.Contains(err.Error(), c.want) {
 				t.Fatalf("got the error %v, want %q", err, c.want)

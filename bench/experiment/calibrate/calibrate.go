@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/cost"
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -90,6 +91,10 @@ func (m *measured) throughput() float64 {
 func Run(ctx context.Context, o Options, known []smr.Protocol) (*cost.File, error) {
 	if err := Check(o, known); err != nil {
 		return nil, err
+	}
+	if step := time.Duration(measure.ProcessorTimeStep); step > time.Microsecond {
+		return nil, fmt.Errorf("cannot calibrate, because this system counts CPU time in steps of %v; "+
+			"calibrate on Linux or macOS", step)
 	}
 	about := fmt.Sprintf("%s/%s, using 1 of %d CPUs, %s", runtime.GOOS, runtime.GOARCH, runtime.GOMAXPROCS(0), runtime.Version())
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))

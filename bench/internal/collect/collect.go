@@ -247,12 +247,16 @@ func (r *Run) intervals(length smr.Time, l *client.Ledger) []result.Interval {
 }
 
 // usage returns the allocations and CPU time of the run. They are zero if they would not be those of
-// the replicas.
+// the replicas. The CPU time is also zero if it is too short for the system to measure.
 func (r *Run) usage(run *result.Run) measure.Usage {
 	if !run.Covers(result.AspectInternals) {
 		return measure.Usage{}
 	}
-	return r.After.Usage.Sub(r.Before.Usage)
+	usage := r.After.Usage.Sub(r.Before.Usage)
+	if !measure.Resolves(measure.ProcessorTimeStep, usage.CPU) {
+		usage.CPU = 0
+	}
+	return usage
 }
 
 // nodeUsage returns the usage of the nodes of --exec, or nil if it is unknown. operations is the number

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/internal/client"
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -45,7 +46,7 @@ func onlySendsLoad(run *result.Run) bool {
 
 // clientCPU returns the CPU use of the load generator of an external cluster, or nil if it is unknown.
 func (r *Run) clientCPU(operations uint64) *result.ClientCPU {
-	if r.Wall <= 0 || r.CPU <= 0 {
+	if r.Wall <= 0 || r.CPU <= 0 || !measure.Resolves(measure.ProcessorTimeStep, r.CPU) {
 		return nil
 	}
 	share, processors := r.utilization()

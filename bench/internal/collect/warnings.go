@@ -20,10 +20,9 @@ import (
 
 // Thresholds of warnings.
 const (
-	tooFew    = 10_000                // responses; below, p99.9 is blank
-	lateAfter = 1 * time.Millisecond  // p99 of the load generator's lateness
-	saturated = 0.95                  // of all processors
-	coarse    = 10 * time.Microsecond // step of the clock
+	tooFew    = 10_000               // responses; below, p99.9 is blank
+	lateAfter = 1 * time.Millisecond // p99 of the load generator's lateness
+	saturated = 0.95                 // of all processors
 
 	hiccup         = smr.Time(10 * time.Millisecond)  // a delay that the scheduler may cause
 	longSuspension = smr.Time(100 * time.Millisecond) // close to an election timeout
@@ -154,8 +153,10 @@ func (r *Run) warn(run *result.Run, l *client.Ledger) {
 		if share := r.foreign(); share > foreignLoad && run.Covers(result.AspectProcesses) { // otherwise they may be the servers
 			warn(result.WarnDisturbed, "other programs kept %.0f%% of the processors busy during the run: this affects the figures", 100*share)
 		}
-		if step := r.ClockStep; step != nil && time.Duration(*step) > coarse {
-			warn(result.WarnClock, "the resolution of the clock is only %v", time.Duration(*step))
+		if run.SetClockStep(r.ClockStep) {
+			step := time.Duration(*r.ClockStep)
+			warn(result.WarnClock, "the resolution of the clock is only %v, so latencies below %v are unknown",
+				step, measure.MinSteps*step)
 		}
 	}
 	// A command is in flight from when a client sends it, so Little's law applies to the service time.

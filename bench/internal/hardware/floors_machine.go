@@ -9,28 +9,34 @@ import (
 
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/monotonic"
 	"github.com/consbench/consbench/bench/wal"
 	"github.com/consbench/consbench/netsim/tcp"
 )
 
 // machineFloors measures the machine's hardware lower bounds, with files in dir.
 func machineFloors(dir string) result.Floors {
-	return result.Floors{Clock: clockStep(), Wake: wakeTime(), Loopback: loopback(), Fdatasync: fdatasync(dir)}
+	return result.Floors{Clock: clockStep(monotonic.Now), Wake: wakeTime(), Loopback: loopback(), Fdatasync: fdatasync(dir)}
 }
 
-// clockStep is the smallest step between two readings of the clock that differ.
-func clockStep() *int64 {
-	start := time.Now()
-	step := int64(time.Second)
-	for range 2000 {
-		a := time.Since(start)
-		b := a
-		for b == a {
-			b = time.Since(start)
+// clockStep is the smallest step between two readings of a clock that differ. It watches a coarse clock for fewer
+// steps, so that it does not delay the run.
+func clockStep(now func() time.Duration) *int64 {
+	const minSteps, maxSteps, timeLimit = 5, 2000, 10 * time.Millisecond
+	start := now()
+	step := time.Second
+	for n := 1; n <= maxSteps; n++ {
+		before := now()
+		after := before
+		for after == before {
+			after = now()
 		}
-		step = min(step, int64(b-a))
+		step = min(step, after-before)
+		if n >= minSteps && after-start > timeLimit {
+			break
+		}
 	}
-	return &step
+	return new(int64(step))
 }
 
 // wakeTime is the median time to wake a goroutine and be woken by it.
@@ -92,11 +98,11 @@ func fdatasync(dir string) *int64 {
 func median(n int, f func() error) *int64 {
 	times := make([]time.Duration, n)
 	for i := range times {
-		start := time.Now()
+		start := monotonic.Now()
 		if err := f(); err != nil {
 			return nil
 		}
-		times[i] = time.Since(start)
+		times[i] = monotonic.Now() - start
 	}
 	return middle(times)
 }

@@ -8,7 +8,8 @@ import (
 )
 
 func TestHiddenValuesAreUnknown(t *testing.T) {
-	r := &result.Run{Measured: 1e9, Totals: result.Totals{Commits: 10}, PerOperation: new(result.PerOperation)}
+	r := &result.Run{Measured: 1e9, Totals: result.Totals{Commits: 10}, PerOperation: &result.PerOperation{CPU: 1}}
+	r.PerCommit.CPU = 1
 	check := func(want bool, metrics string) {
 		t.Helper()
 		for m := range strings.FieldsSeq(metrics) {

@@ -40,7 +40,7 @@ var ofRuns = func() map[string]ofRun {
 		"log_bytes/commit":  internal(counted(func(p *result.PerCommit) float64 { return p.LogBytes })),
 		"fsyncs/commit":     syncs(perCommit(func(p *result.PerCommit) float64 { return p.Fsyncs })),
 		"allocs/commit":     internal(perCommit(func(p *result.PerCommit) float64 { return p.Allocs })),
-		"cpu/commit":        internal(perCommit(func(p *result.PerCommit) float64 { return p.CPU })),
+		"cpu/commit":        cpuTime(perCommit(func(p *result.PerCommit) float64 { return p.CPU })),
 		"commands/entry":    commandsPerEntry,
 		"fast_path":         fastPath,
 
@@ -49,7 +49,7 @@ var ofRuns = func() map[string]ofRun {
 		"log_bytes/op":  internal(observed(perOperation(func(p *result.PerOperation) float64 { return p.LogBytes }))),
 		"fsyncs/op":     syncs(perOperation(func(p *result.PerOperation) float64 { return p.Fsyncs })),
 		"allocs/op":     internal(perOperation(func(p *result.PerOperation) float64 { return p.Allocs })),
-		"cpu/op":        internal(perOperation(func(p *result.PerOperation) float64 { return p.CPU })),
+		"cpu/op":        cpuTime(perOperation(func(p *result.PerOperation) float64 { return p.CPU })),
 		"stale_reads":   staleReads,
 
 		"heap.live":     heapLive,
@@ -236,6 +236,14 @@ func internal(read exactOfRun) exactOfRun {
 	}
 }
 
+// cpuTime is a CPU time of this process, which is stored as 0 if it could not be measured.
+func cpuTime(read exactOfRun) exactOfRun {
+	return func(r *result.Run) (float64, bool) {
+		v, known := internal(read)(r)
+		return v, known && v > 0
+	}
+}
+
 // syncs is a number of syncs. A replica that hides its internals may sync without reporting it.
 func syncs(read exactOfRun) exactOfRun {
 	return func(r *result.Run) (float64, bool) {
@@ -328,7 +336,7 @@ func operations(m map[string]ofRun, name string, of func(*result.Run) *result.Ki
 }
 
 // OfLatency returns a statistic of a latency distribution. The statistic is named as in metrics:
-// min, mean, max, or a quantile such as p99.
+// min, mean, max, or a quantile such as p99. It is unknown if it is too short for the clock.
 func OfLatency(l *result.Latency, statistic string) (f Figure, known bool) {
 	f.Precision = HistogramPrecision
 	switch statistic {
@@ -344,7 +352,7 @@ func OfLatency(l *result.Latency, statistic string) (f Figure, known bool) {
 		stored := map[string]*int64{"p50": l.P50, "p90": l.P90, "p99": l.P99, "p99.9": l.P999, "p99.99": l.P9999}
 		f.Value, known = orUnknown(stored[statistic])
 	}
-	if !known {
+	if !known || !l.Resolves(f.Value) {
 		return Figure{}, false
 	}
 	f.AtLeast = l.AtLeast(f.Value) || l.Unanswered > 0 && (statistic == "mean" || statistic == "max")
