@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/child"
+	"github.com/consbench/consbench/bench/support/textfile"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -140,13 +141,26 @@ func (n *node) advice(err error) string {
 	case status == statusNotFound && isFile:
 		return fmt.Sprintf("%s exists, so check the interpreter in its #! line and the programs that it starts.", program)
 	case status == statusNotExecutable && isFile && info.Mode()&0o111 == 0:
-		return fmt.Sprintf("Make the file executable with chmod +x %s.", program)
+		return notExecutableAdvice(program, info.Mode())
 	case status == statusNotFound || status == statusNotExecutable:
 		return "Check the path of the program, and that it has been built."
 	case errors.Is(err, errNotJSON) || errors.Is(err, errFraming):
 		return ""
 	}
 	return n.cluster.MaelstromAdvice()
+}
+
+// notExecutableAdvice says how to start a file that is not executable. A read-only script, such as an example in Go's
+// module cache, should stay unchanged.
+func notExecutableAdvice(program string, mode os.FileMode) string {
+	text, _ := textfile.Read(program, 1<<20, "a script") // Any other file gets the general advice.
+	firstLine, _, _ := strings.Cut(string(text), "\n")
+	interpreter, isScript := strings.CutPrefix(firstLine, "#!")
+	if !isScript || mode&0o200 != 0 {
+		return fmt.Sprintf("Make the file executable with chmod +x %s.", program)
+	}
+	interpreter = strings.TrimPrefix(strings.TrimSpace(interpreter), "/usr/bin/env ")
+	return fmt.Sprintf("The file is not executable, so name its interpreter: --exec '%s %s'.", interpreter, program)
 }
 
 // MaelstromAdvice suggests --maelstrom if the nodes may have been written for Maelstrom, or returns "".

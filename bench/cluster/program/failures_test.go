@@ -104,7 +104,7 @@ func TestOnlyCommonExtensionsAreUsed(t *testing.T) {
 
 func TestShellCommands(t *testing.T) {
 	t.Chdir(t.TempDir())
-	for name, mode := range map[string]os.FileMode{"my-node": 0o700, "plain": 0o600} {
+	for name, mode := range map[string]os.FileMode{"my-node": 0o700, "plain": 0o600, "cached": 0o444} {
 		if err := os.WriteFile(name, []byte("#!/bin/sh\nexit $STATUS\n"), mode); err != nil {
 			t.Fatal(err)
 		}
@@ -115,6 +115,7 @@ func TestShellCommands(t *testing.T) {
 		"export STATUS=7; ./my-node": "exit status 7",
 		"my-node -v":                 "write ./my-node",
 		"./plain":                    "chmod +x ./plain",
+		"./cached":                   "--exec '/bin/sh ./cached'",
 		"./absent":                   "that it has been built",
 	} {
 		_, err := run(command)
