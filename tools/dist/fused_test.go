@@ -11,8 +11,8 @@ import (
 // fused are instructions of arm64 that round a product and a sum once.
 var fused = regexp.MustCompile(`\bFN?M(ADD|SUB)[SD]\b`)
 
-// drawing are packages of a page, and a file, whose figures decide nothing in a run.
-var drawing = regexp.MustCompile(`/(play/diagram|doc)\.|\bfit\.go:`)
+// outsideRuns matches the code whose figures decide nothing in a run: it draws or evaluates finished runs.
+var outsideRuns = regexp.MustCompile(`/(play/diagram|doc|measure/stat)\.|\bfit\.go:`)
 
 // TestFused: a virtual run on arm64 is that of amd64, which has no such instructions. An explicit
 // conversion of the product, float64(a*b) + c, keeps the compiler from fusing.
@@ -44,7 +44,7 @@ func TestFused(t *testing.T) {
 		if strings.HasPrefix(line, "TEXT ") {
 			function = strings.Fields(line)[1]
 			functions++
-		} else if fused.MatchString(line) && !drawing.MatchString(function+" "+line) {
+		} else if fused.MatchString(line) && !outsideRuns.MatchString(function+" "+line) {
 			t.Errorf("%s: %s", function, strings.TrimSpace(line))
 		}
 	}

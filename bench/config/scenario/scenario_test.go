@@ -50,7 +50,7 @@ func TestBadFiles(t *testing.T) {
 			}
 			got := ""
 			if err != nil {
-				got = err.Error() + "\n"
+				got = strings.ReplaceAll(err.Error(), path, filepath.ToSlash(path)) + "\n"
 				for _, e := range err.(interface{ Unwrap() []error }).Unwrap() {
 					var at *Error
 					if !errors.As(e, &at) || at.Line < 1 || at.Column < 1 || at.Msg == "" || len(at.Msg) > 600 {
@@ -87,6 +87,9 @@ func TestOtherEncodings(t *testing.T) {
 
 // TestDir: a file is somewhere, what comes in through a descriptor is not.
 func TestDir(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("Windows has no /dev/fd")
+	}
 	path := filepath.Join(t.TempDir(), "s.yaml")
 	if err := os.WriteFile(path, []byte("seed: 1\n"), 0o600); err != nil {
 		t.Fatal(err)
@@ -106,7 +109,7 @@ func TestDir(t *testing.T) {
 // TestLargeFiles: what is too large to commit.
 func TestLargeFiles(t *testing.T) {
 	dir := t.TempDir()
-	if !Is("/dev/stdin") || Is(dir) || Is(filepath.Join(dir, "none")) || !Is(filepath.Join(dir, "none.yml")) {
+	if !Is(os.DevNull) || Is(dir) || Is(filepath.Join(dir, "none")) || !Is(filepath.Join(dir, "none.yml")) {
 		t.Error("a pipe can be a scenario, a directory or nothing cannot")
 	}
 	for name, text := range map[string]string{

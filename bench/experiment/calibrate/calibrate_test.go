@@ -5,6 +5,7 @@ import (
 	"errors"
 	"math"
 	"math/rand/v2"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -132,6 +133,9 @@ func TestCheck(t *testing.T) {
 
 // TestInterrupted: a calibration that is ended early makes no model.
 func TestInterrupted(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("the CPU time of Windows is too coarse for a calibration")
+	}
 	ctx, cancel := context.WithCancel(context.Background())
 	done := 0
 	f, err := Run(ctx, Options{Network: bench.NetworkInproc, Protocol: "raft", Duration: time.Hour, Seed: 1, Progress: func(n, of int, run string) {

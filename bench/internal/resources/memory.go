@@ -145,9 +145,9 @@ func logMemory(c plan.Plan) int64 {
 		return 0
 	}
 	size := float64(command.Size(c.Size))
-	healthy, offered := c.Warmup, float64(c.OpeningRate())*c.Warmup.Seconds()
+	healthy, offered := c.Warmup, float64(float64(c.OpeningRate())*c.Warmup.Seconds())
 	if len(c.Faults) == 0 {
-		healthy, offered = healthy+c.Duration, offered+c.Rate*c.Duration.Seconds()
+		healthy, offered = healthy+c.Duration, offered+float64(c.Rate*c.Duration.Seconds())
 	}
 	// Paxos needs two round trips to commit. Four leave room for the clients' links and for retries.
 	rounds := float64(healthy) / float64(max(4*(c.Trip()+c.SyncLatency), time.Microsecond))

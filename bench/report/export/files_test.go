@@ -46,7 +46,7 @@ func run(protocol string) result.Run {
 			{T: 0, Acknowledged: 1000, P50: ptr(int64(15e5)), P99: ptr(int64(19e5)), Longest: ptr(int64(21e5)), Leader: 2},
 			{T: 1e9, Acknowledged: 0},
 		},
-		PerCommit: result.PerCommit{Messages: 4, Heartbeats: 0.00003, WireBytes: 600, LogBytes: 850.25},
+		PerCommit: result.PerCommit{Messages: 4, Heartbeats: 0.00003, WireBytes: 600, LogBytes: 850.25, CPU: 900},
 		Totals:    result.Totals{Commits: 2001},
 		Verdict: result.Verdict{Correct: true, Checks: []result.Check{
 			{Name: "logs agree", OK: true, Detail: "12 entries"}, {Name: "acknowledged once", OK: true, Detail: "2001 commands"},

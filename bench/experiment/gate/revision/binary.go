@@ -211,6 +211,9 @@ func (b *Binary) runUnder(ctx context.Context, command, env, named []string, cfg
 	if file.Schema != result.Schema {
 		return nil, fmt.Errorf("its result has schema %q instead of %q", file.Schema, result.Schema)
 	}
+	for i := range file.Runs {
+		file.Runs[i].SetClockStep(file.Environment.Floors.Clock)
+	}
 	return file, checkConfig(file, cfg, config.NamedIn(args))
 }
 
