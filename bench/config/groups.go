@@ -29,7 +29,7 @@ func (c *Config) Grouping(processors int) command.Groups {
 	return command.Groups{
 		Count:  c.Groups,
 		Active: min(cmp.Or(c.ActiveGroups, c.Groups), c.Groups),
-		Loops:  min(cmp.Or(c.Loops, processors), c.Groups),
+		Loops:  min(cmp.Or(c.Loops, processors), c.Groups, maxLoops),
 		Sleep:  c.Sleep,
 	}
 }
