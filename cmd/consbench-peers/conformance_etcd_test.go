@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/sample"
 )
 
 // leader returns the index of the node that leads, according to the observer.
@@ -27,7 +28,7 @@ func (t *trial) leader() (leader int) {
 // driver must find both the leader and the target itself.
 func transfer(t *trial) {
 	// On a busy machine, etcd can give up a transfer or hold an election of its own.
-	for attempt := 1; ; attempt++ {
+	sample.Majority(t.TB, func() error {
 		old := t.leader()
 		target, third := (old+1)%3, (old+2)%3
 		t.at = t.endpoints()[third : third+1]
@@ -40,10 +41,8 @@ func transfer(t *trial) {
 		}
 		op, now := r.Operations[0], t.leader()
 		if op.Status == result.OperationDone && op.Reason == "" && now == target {
-			return
+			return nil
 		}
-		if attempt == 3 {
-			t.Fatalf("the transfer to %s is %s (%s), and %s leads", t.nodes[target].name, op.Status, op.Reason, t.nodes[now].name)
-		}
-	}
+		return fmt.Errorf("the transfer to %s is %s (%s), and %s leads", t.nodes[target].name, op.Status, op.Reason, t.nodes[now].name)
+	})
 }

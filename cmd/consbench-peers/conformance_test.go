@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/sample"
 )
 
 var full = flag.Bool("conformance.full", false, "run every conformance case, not only the short form")
@@ -447,17 +448,17 @@ func outage(fault string, length time.Duration, load ...string) func(*trial) {
 	}
 }
 
-// wantAgreement requires that one of three comparisons with the observer succeeds. A busy machine
-// can stall either process, whereas an error in the method shows every time.
+// wantAgreement requires that most comparisons with the observer succeed. A busy machine can stall either process.
 func (t *trial) wantAgreement(compare func() error) {
 	t.Helper()
-	err := compare()
-	for attempt := 2; err != nil && attempt <= 3; attempt++ {
-		t.Logf("measuring again, because %v", err)
-		t.observer = t.repair(t.TB)
-		err = compare()
-	}
-	must(t.TB, err)
+	disturbed := false
+	sample.Majority(t.TB, func() error {
+		if disturbed {
+			t.observer = t.repair(t.TB)
+		}
+		disturbed = true
+		return compare()
+	})
 }
 
 // compareOutage runs a benchmark with one fault, while the observer writes to the same cluster.

@@ -4,6 +4,7 @@ package remote_test
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"os"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/sample"
 )
 
 // killCycles is how often TestIntegrationKill kills a replica; make kill raises it.
@@ -151,12 +153,12 @@ func TestIntegrationKilledMemory(t *testing.T) {
 }
 
 // TestIntegrationProcessesInterrupted checks that an interrupted run returns a verified result for the
-// time that it measured. The run is repeated if it is UNDECIDED because the replicas did not settle in
+// time that it measured. A minority of the runs may be UNDECIDED because the replicas did not settle in
 // time.
 func TestIntegrationProcessesInterrupted(t *testing.T) {
 	c := processes(t, "multipaxos", t.TempDir())
 	c.Storage, c.Duration = bench.StorageMemory, time.Hour
-	for try := 1; ; try++ {
+	sample.Majority(t, func() error {
 		ctx, cancel := context.WithCancel(context.Background())
 		defer cancel()
 		file, err := bench.Run(ctx, c, protocols, func(u bench.Update) {
@@ -168,12 +170,12 @@ func TestIntegrationProcessesInterrupted(t *testing.T) {
 			t.Fatalf("%v: %+v", err, file)
 		}
 		v := file.Runs[0].Verdict
-		if v.Word() == "UNDECIDED" && strings.Contains(describeVerdict(v), "the interruption left no time") && try < 20 {
-			continue
+		if v.Word() == "UNDECIDED" && strings.Contains(describeVerdict(v), "the interruption left no time") {
+			return errors.New(describeVerdict(v))
 		}
 		if !v.Correct {
-			t.Errorf("try %d: %s", try, describeVerdict(v))
+			t.Error(describeVerdict(v))
 		}
-		return
-	}
+		return nil
+	})
 }

@@ -1,7 +1,9 @@
 package sample
 
 import (
+	"errors"
 	"fmt"
+	"math/bits"
 	"reflect"
 	"slices"
 	"testing"
@@ -65,5 +67,23 @@ func TestFlagsSelectSeeds(t *testing.T) {
 	set(t, seedCount, 2)
 	if got := Seeds(5); !slices.Equal(got, []uint64{41, 42}) {
 		t.Errorf("got the seeds %v, want 41 and 42", got)
+	}
+}
+
+// TestMajority tries every sequence of misses.
+func TestMajority(t *testing.T) {
+	for misses := range uint(1 << attempts) {
+		r := &recorder{TB: t}
+		remaining := misses
+		Majority(r, func() (err error) {
+			if remaining%2 == 1 {
+				err = errors.New("missed")
+			}
+			remaining /= 2
+			return err
+		})
+		if want := bits.OnesCount(misses) >= 3; r.failed != want {
+			t.Errorf("with the misses %05b, failed is %v, want %v", misses, r.failed, want)
+		}
 	}
 }
