@@ -1,0 +1,79 @@
+// Command soak runs the randomized tests on many more seeds than CI does.
+//
+//	make soak TIME=30m                       # continue for half an hour
+//	make soak SOAK='-only flow -first 5001'  # some of the parts, on other seeds
+//
+// Each part in parts.go is divided into shards of about a minute, and the parts take turns. The result of a shard is
+// saved under the hash of its test binary and arguments, so a later soak of the same code runs only what is missing.
+//
+// The exit status is 0 if nothing has failed, even if parts are incomplete. It is 1 if a shard or a part has failed,
+// 2 for a usage error, and 130 after an interruption.
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"syscall"
+
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+func main() {
+	s, err := parseFlags(os.Args[1:])
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "soak:", err)
+		os.Exit(2)
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	err = s.run(ctx)
+	switch {
+	case ctx.Err() != nil:
+		fmt.Fprintln(os.Stderr, "soak: interrupted; the same command continues after the shards that have finished")
+		os.Exit(130)
+	case err != nil:
+		fmt.Fprintln(os.Stderr, "soak:", err)
+		os.Exit(1)
+	}
+}
+
+func parseFlags(args []string) (*soak, error) {
+	s := &soak{out: os.Stdout, progress: os.Stderr}
+	flags := flag.NewFlagSet("soak", flag.ExitOnError)
+	flags.DurationVar(&s.limit, "time", 0, "start no shard after this time, such as 30m (default: run all shards)")
+	flags.IntVar(&s.jobs, "jobs", runtime.GOMAXPROCS(0), "number of shards to run in parallel")
+	flags.Uint64Var(&s.first, "first", 1, "first seed of each part")
+	only := flags.String("only", "", "run only the parts whose names match this regular `expression`")
+	root := flags.String("root", "..", "root `directory` of the repository")
+	if err := flags.Parse(args); err != nil {
+		return nil, err
+	}
+	switch {
+	case flags.NArg() > 0:
+		return nil, fmt.Errorf("unexpected argument %q; use -only to select parts", flags.Arg(0))
+	case s.limit < 0:
+		return nil, errors.New("-time must be positive, such as 30m")
+	case s.jobs < 1:
+		return nil, errors.New("-jobs must be at least 1")
+	case s.first < 1:
+		return nil, errors.New("-first must be at least 1")
+	}
+	selected, err := regexp.Compile(*only)
+	if err != nil {
+		return nil, fmt.Errorf("-only: %w", err)
+	}
+	s.parts = lists.Filter(allParts(), func(p part) bool { return selected.MatchString(p.name) })
+	if len(s.parts) == 0 {
+		return nil, fmt.Errorf("-only: no part matches %q; tools/soak/parts.go lists their names", *only)
+	}
+	s.root, err = filepath.Abs(*root)
+	s.dir = filepath.Join(s.root, "bin", "soak")
+	return s, err
+}

@@ -1,0 +1,64 @@
+package main
+
+import "github.com/consbench/consbench/bench/builtin"
+
+// A part is one test of the soak, with the number of seeds that completes it.
+type part struct {
+	name     string
+	dir      string // the directory of the test's package
+	test     string // a regular expression for the whole name of the test or subtest
+	flags    string // the test's flags, in which {first} and {seeds} stand for the seeds of a shard
+	seeds    int    // 1 if the test takes no seeds
+	perShard int    // the seeds that one CPU runs in about a minute
+}
+
+const (
+	systemTests = "bench/internal/systemtest"
+	swarmTests  = "bench/experiment/swarm"
+
+	sampleFlags     = "-sample.shard -sample.first {first} -sample.seeds {seeds}"
+	smrtestFlags    = "-smrtest.first {first} -smrtest.seeds {seeds}"
+	crosscheckFlags = "-crosscheck.seed {first} -crosscheck.configs {seeds}"
+)
+
+// allParts returns the parts in the order of their turns.
+func allParts() []part {
+	var parts []part
+	for _, p := range builtin.Protocols() {
+		parts = append(parts, part{"check/" + p.Name, swarmTests, "TestLongSearch/" + p.Name, sampleFlags, 100_000, 2000})
+	}
+	return append(parts, []part{
+		{"flow/overload", systemTests, "TestFlowOverload", sampleFlags, 2000, 125},
+		{"flow/crash", systemTests, "TestFlowOverloadWithACrash", sampleFlags, 2000, 200},
+		{"flow/proposers", systemTests, "TestFlowOverloadWithCompetingProposers", sampleFlags, 2000, 400},
+		{"flow/partial-order", systemTests, "TestFlowOverloadWithPartialOrder", sampleFlags, 2000, 250},
+		{"flow/groups", systemTests, "TestFlowOverloadWithGroups", sampleFlags, 2000, 50},
+		{"flow/group-faults", systemTests, "TestFlowOverloadWithGroupsAndFaults", sampleFlags, 2000, 25},
+		{"flow/loss", systemTests, "TestFlowLoss", sampleFlags, 2000, 125},
+		{"flow/recovery", systemTests, "TestFlowRecovery", sampleFlags, 2000, 250},
+
+		{"slowness/no-fault", systemTests, "TestLongSlownessNoFault", sampleFlags, 2000, 400},
+		{"slowness/replica", systemTests, "TestLongSlownessOneReplica", sampleFlags, 2000, 200},
+		{"slowness/clients", systemTests, "TestLongSlownessClients", sampleFlags, 2000, 200},
+		{"slowness/groups", systemTests, "TestLongSlownessWithGroups", sampleFlags, 2000, 200},
+
+		{"cores/raft", "raft", "TestConformance", smrtestFlags, 5000, 250},
+		{"cores/multipaxos", "paxos/internal/multi", "TestMultiConformance", smrtestFlags, 5000, 250},
+		{"cores/paxos", "paxos/internal/basic", "TestBasicConformance", smrtestFlags, 5000, 250},
+		{"cores/mencius", "paxos/mencius", "TestConformance", smrtestFlags, 5000, 250},
+		{"cores/epaxos", "paxos/epaxos", "TestConformance", smrtestFlags, 5000, 250},
+
+		{"operations", systemTests, "TestOperationsNeedEvidence", sampleFlags, 2000, 1000},
+		{"groups/faults", systemTests, "TestGroupsSurviveFaults", sampleFlags, 1000, 250},
+		{"groups/power-loss", swarmTests, "TestGroupsLosePower", sampleFlags, 250, 25},
+
+		{"storage/power-loss", "bench/cluster/local", "TestLongPowerLoss", sampleFlags, 100, 50},
+		{"storage/values", systemTests, "TestValuesSurviveFaults", sampleFlags, 1000, 1000},
+		// These two tests share a shard, because each needs up to 6 GiB of memory.
+		{"storage/gibibyte", systemTests, "TestGibibyte(Snapshot|CatchUp)", "-values.large -catchup.large", 1, 1},
+
+		{"measurements/random", "bench/internal/crosscheck", "TestMeasurements", crosscheckFlags, 20_000, 800},
+		{"measurements/queue", systemTests, "TestQueue", "-cost.samples 4000000", 1, 1},
+		{"compare", "cmd/consbench", "TestLongComparisonProperties", sampleFlags, 250, 10},
+	}...)
+}

@@ -1,0 +1,138 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+)
+
+// soak holds the options of one invocation.
+type soak struct {
+	parts []part
+	root  string        // the root directory of the repository
+	dir   string        // the directory of the saved results
+	first uint64        // the first seed of each part
+	limit time.Duration // no shard starts after this time; 0 means no limit
+	jobs  int
+
+	out      io.Writer // receives the summary
+	progress io.Writer
+}
+
+// binary is the compiled tests of one package.
+type binary struct {
+	path string
+	dir  string // the package's directory, in which its tests run
+	hash [sha256.Size]byte
+}
+
+// run runs the missing shards, and prints the summary of all shards that this code has run so far.
+func (s *soak) run(ctx context.Context) error {
+	if err := os.MkdirAll(s.dir, 0o755); err != nil {
+		return err
+	}
+	scratch, err := os.MkdirTemp("", "consbench-soak-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(scratch)
+	binaries, err := s.build(ctx, scratch)
+	if err != nil {
+		return err
+	}
+	shards, err := s.plan(binaries)
+	if err != nil {
+		return err
+	}
+	err = s.runMissing(ctx, shards, scratch)
+	return errors.Join(err, summarize(s.out, s.parts, shards))
+}
+
+// build compiles the tests of all parts into scratch, and returns them by the directories of their packages.
+// All are built at the start, so that the source may be edited during the soak.
+func (s *soak) build(ctx context.Context, scratch string) (map[string]binary, error) {
+	binaries := map[string]binary{}
+	for _, p := range s.parts {
+		if _, built := binaries[p.dir]; built {
+			continue
+		}
+		fmt.Fprintln(s.progress, "building the tests of", p.dir)
+		b := binary{
+			path: filepath.Join(scratch, fmt.Sprint(len(binaries), ".test.exe")), // Windows needs the extension.
+			dir:  filepath.Join(s.root, p.dir),
+		}
+		// Without the state of the repository, the binary's hash depends only on the code.
+		build := exec.CommandContext(ctx, "go", "test", "-c", "-vet=off", "-tags=long", "-trimpath", "-buildvcs=false",
+			"-ldflags=-w -buildid=", "-o", b.path)
+		build.Dir = b.dir
+		if out, err := build.CombinedOutput(); err != nil {
+			return nil, fmt.Errorf("cannot build the tests of %s: %w\n%s", p.dir, err, out)
+		}
+		content, err := os.ReadFile(b.path)
+		if err != nil {
+			return nil, err
+		}
+		b.hash = sha256.Sum256(content)
+		binaries[p.dir] = b
+	}
+	return binaries, nil
+}
+
+// plan returns all shards with their saved results. The first shards of all parts come before any second one.
+func (s *soak) plan(binaries map[string]binary) ([]*shard, error) {
+	var shards []*shard
+	for _, p := range s.parts {
+		for offset := 0; offset < p.seeds; offset += p.perShard {
+			next := &shard{
+				part:   p,
+				binary: binaries[p.dir],
+				round:  offset / p.perShard,
+				first:  s.first + uint64(offset),
+				seeds:  min(p.perShard, p.seeds-offset),
+			}
+			if err := next.load(s.dir); err != nil {
+				return nil, err
+			}
+			shards = append(shards, next)
+		}
+	}
+	slices.SortStableFunc(shards, func(a, b *shard) int { return cmp.Compare(a.round, b.round) })
+	return shards, nil
+}
+
+// runMissing runs the shards without a result in their order, until the time is up. A failed shard does not stop it.
+func (s *soak) runMissing(ctx context.Context, shards []*shard, scratch string) error {
+	missing := slices.DeleteFunc(slices.Clone(shards), (*shard).finished)
+	fmt.Fprintf(s.progress, "%d of %d shards have already run on this code\n", len(shards)-len(missing), len(shards))
+	start := time.Now()
+	var printing sync.Mutex
+	jobs, ctx := errgroup.WithContext(ctx)
+	jobs.SetLimit(s.jobs)
+	for i, next := range missing {
+		jobs.Go(func() error {
+			timeIsUp := s.limit != 0 && time.Since(start) >= s.limit
+			if timeIsUp && i > 0 { // Every invocation makes progress.
+				return nil
+			}
+			if err := next.run(ctx, scratch); err != nil {
+				return fmt.Errorf("%v: %w", next, err)
+			}
+			printing.Lock()
+			defer printing.Unlock()
+			fmt.Fprintf(s.progress, "%v: %s (%.0f CPU-seconds)\n", next, cmp.Or(next.result.Failure, "ok"), next.result.CPU.Seconds())
+			return nil
+		})
+	}
+	return jobs.Wait()
+}

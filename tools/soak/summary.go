@@ -1,0 +1,143 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/sample"
+)
+
+// total adds up the finished shards of one part.
+type total struct {
+	part     part
+	seeds    int
+	shares   []sample.Share
+	coverage *sample.Coverage // nil unless the test reports its coverage
+	failed   []*shard
+}
+
+func totalOf(p part, shards []*shard) *total {
+	t := &total{part: p}
+	for _, s := range shards {
+		if s.part != p || !s.finished() {
+			continue
+		}
+		t.seeds += s.seeds
+		if s.result.Failure != "" {
+			t.failed = append(t.failed, s)
+		}
+		for _, report := range s.result.Reports {
+			if report.Share != nil {
+				t.addShare(*report.Share)
+			}
+			if report.Coverage != nil {
+				t.addCoverage(*report.Coverage)
+			}
+		}
+	}
+	return t
+}
+
+func (t *total) addShare(share sample.Share) {
+	i := slices.IndexFunc(t.shares, func(s sample.Share) bool { return s.Name == share.Name })
+	if i < 0 {
+		t.shares = append(t.shares, share)
+		return
+	}
+	t.shares[i].Cases += share.Cases
+	t.shares[i].Misses += share.Misses
+}
+
+// addCoverage keeps the code paths that no shard has reached.
+func (t *total) addCoverage(c sample.Coverage) {
+	if t.coverage != nil {
+		c.Unreached = lists.Filter(c.Unreached, func(path string) bool { return slices.Contains(t.coverage.Unreached, path) })
+	}
+	t.coverage = &c
+}
+
+func (t *total) complete() bool { return t.seeds == t.part.seeds }
+
+// failures describes each reason for which the part has failed.
+func (t *total) failures() []string {
+	var all []string
+	for _, s := range t.failed {
+		all = append(all, fmt.Sprintf("%v: %s\n  log:    %s\n  replay: %s", s, s.result.Failure, s.logPath(), s.replay()))
+	}
+	for _, share := range t.shares {
+		if share.Exceeded(t.complete()) {
+			all = append(all, fmt.Sprintf("%s, %v", t.part.name, share))
+		}
+	}
+	if t.complete() && t.coverage != nil && len(t.coverage.Unreached) > 0 {
+		all = append(all, fmt.Sprintf("%s: no seed reached %s", t.part.name, strings.Join(t.coverage.Unreached, ", ")))
+	}
+	return all
+}
+
+// writeRows writes the row of the part, and one for each of its shares that has a miss.
+func (t *total) writeRows(table io.Writer, status string) {
+	fmt.Fprintf(table, "%s\t%d of %d\t", t.part.name, t.seeds, t.part.seeds)
+	if len(t.shares) == 0 {
+		fmt.Fprintf(table, "%d\t-\t%s\n", t.seeds, status)
+		return
+	}
+	var cases, misses int
+	for _, share := range t.shares {
+		cases += share.Cases
+		misses += share.Misses
+	}
+	fmt.Fprintf(table, "%d\t%d\t%s\n", cases, misses, status)
+	for _, share := range t.shares {
+		if share.Misses > 0 {
+			percent := 100 * float64(share.Misses) / float64(share.Cases)
+			fmt.Fprintf(table, "  %s\t\t%d\t%d\t%.1f%% (limit %g%%)\n", share.Name, share.Cases, share.Misses, percent, 100*share.Limit)
+		}
+	}
+}
+
+const legend = `
+CASES counts the runs that were compared with a tight bound, and MISSES those
+that missed it. The logs in bin/soak list each miss. A part with "-" allows no
+miss, and counts each seed as one case.
+`
+
+// summarize prints the totals of the parts. It returns an error if any part has failed.
+func summarize(out io.Writer, parts []part, shards []*shard) error {
+	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "PART\tSEEDS\tCASES\tMISSES\tRESULT")
+	var failures, failedParts []string
+	incomplete := 0
+	for _, p := range parts {
+		t := totalOf(p, shards)
+		status := "passed"
+		if !t.complete() {
+			status = "incomplete"
+			incomplete++
+		}
+		if reasons := t.failures(); len(reasons) > 0 {
+			status = "FAILED"
+			failures = append(failures, reasons...)
+			failedParts = append(failedParts, p.name)
+		}
+		t.writeRows(table, status)
+	}
+	if err := table.Flush(); err != nil {
+		return err
+	}
+	fmt.Fprint(out, legend)
+	if incomplete > 0 {
+		finished := len(lists.Filter(shards, (*shard).finished))
+		fmt.Fprintf(out, "\n%d of %d parts are incomplete, and %d of %d shards have run.\nRun the same command to continue.\n",
+			incomplete, len(parts), finished, len(shards))
+	}
+	if len(failures) == 0 {
+		return nil
+	}
+	fmt.Fprintf(out, "\n%s\n", strings.Join(failures, "\n"))
+	return fmt.Errorf("these parts failed: %s", strings.Join(failedParts, ", "))
+}
