@@ -1,0 +1,159 @@
+// Command speed checks that the working tree has at least 95% of the fault-free live throughput of a revision, for
+// every built-in protocol, in process and over TCP.
+//
+//	make speed                                   # against the release that the budget refers to
+//	make speed AGAINST=main SPEED='-budget 20m'
+//
+// It uses the builds, the interleaved pairs and the statistics of consbench gate. Unlike the gate, it ignores changes
+// in simulated figures, and measures every protocol even after one has failed.
+//
+// The exit status is 0 if every row passed, 2 for a usage error, and otherwise 1.
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"os/signal"
+	"syscall"
+	"time"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/builtin"
+	"github.com/consbench/consbench/bench/experiment/gate"
+	"github.com/consbench/consbench/bench/experiment/gate/revision"
+	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/workload"
+)
+
+const (
+	speedBudget = "throughput>=-5%"
+	firstPairs  = 20 // A workload gets more pairs while it is inconclusive.
+)
+
+var networks = []string{bench.NetworkInproc, bench.NetworkTCP}
+
+func main() {
+	against := flag.String("against", "", "the git `revision` to compare with")
+	budget := flag.Duration("budget", 20*time.Minute, "time limit for all live runs")
+	flag.Parse()
+	if *against == "" || *budget <= 0 || flag.NArg() > 0 {
+		fmt.Fprintln(os.Stderr, "Usage: speed -against REVISION [-budget 20m]")
+		os.Exit(2)
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	err := run(ctx, *against, *budget)
+	stop()
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "speed:", err)
+		os.Exit(1)
+	}
+}
+
+// run builds the revision and the working tree, and compares them.
+func run(ctx context.Context, against string, budget time.Duration) (err error) {
+	old, err := revision.CheckOut(ctx, against)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, old.Remove()) }()
+	now, err := revision.WorkingTree(ctx)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, now.Remove()) }()
+	fmt.Fprintf(os.Stderr, "building %s and the working tree\n", against)
+	for _, b := range []*revision.Binary{old, now} {
+		b.Main = "./cmd/consbench"
+		if err := b.Build(ctx); err != nil {
+			return err
+		}
+	}
+	named := []string{"protocol", "network", "duration", "warmup", "retain"}
+	trial := gate.Trial{Source: against, Old: old.Program(named...), New: now.Program(named...), Now: time.Now}
+	return measure(ctx, os.Stdout, trial, budget)
+}
+
+// workloads returns the load of the gate's live runs for each network and protocol.
+func workloads() []bench.Config {
+	var all []bench.Config
+	for _, network := range networks {
+		for _, p := range builtin.Protocols() {
+			cfg := bench.Defaults()
+			cfg.Protocols = []string{p.Name}
+			cfg.Network = network
+			cfg.Duration = 500 * time.Millisecond
+			cfg.Warmup = 200 * time.Millisecond
+			cfg.Retain = 1 << 20
+			all = append(all, cfg)
+		}
+	}
+	return all
+}
+
+const (
+	rowFormat = "%-20s %10s %10s %6s %13s %6s  %s\n"
+	legend    = `
+OLD and NEW are the median commands per second of the revision and the working
+tree. RATIO is the estimate of new to old from the pairs. Its INTERVAL has a
+confidence of at least 95%. The limit is a ratio of 0.95.
+`
+)
+
+// measure runs trial on each workload, and prints a row for each. A workload leaves its unused time to the later ones.
+func measure(ctx context.Context, out io.Writer, trial gate.Trial, budget time.Duration) error {
+	limit, err := stat.ParseThreshold(speedBudget)
+	if err != nil {
+		return err
+	}
+	trial.Thresholds = []stat.Threshold{limit}
+	trial.Pairs = firstPairs
+	end := trial.Now().Add(budget)
+	outcomes := map[string]int{}
+	all := workloads()
+	fmt.Fprintf(out, rowFormat, "RUN", "OLD", "NEW", "RATIO", "INTERVAL", "PAIRS", "RESULT")
+	for i, cfg := range all {
+		start := trial.Now()
+		trial.Config = cfg
+		trial.Deadline = start.Add(end.Sub(start) / time.Duration(len(all)-i))
+		rows, err := gate.Measured(ctx, trial)
+		if err != nil {
+			return fmt.Errorf("%s over %s: %w", cfg.Protocols[0], cfg.Network, err)
+		}
+		for _, row := range rows {
+			printRow(out, row)
+			outcomes[row.Outcome]++
+		}
+	}
+	io.WriteString(out, legend)
+	if failed := outcomes[stat.Fail.String()]; failed > 0 {
+		return fmt.Errorf("%d of %d rows missed the limit", failed, len(all))
+	}
+	if undecided := len(all) - outcomes[stat.Pass.String()]; undecided > 0 {
+		return fmt.Errorf("%d of %d rows are inconclusive; use a quieter machine or a larger -budget", undecided, len(all))
+	}
+	return nil
+}
+
+func printRow(out io.Writer, r result.GateRow) {
+	interval := ratio(r.Low) + " to " + ratio(r.High)
+	fmt.Fprintf(out, rowFormat, r.Run, rate(r.Old), rate(r.New), ratio(r.Change), interval, fmt.Sprint(r.Pairs), r.Outcome)
+}
+
+func rate(perSecond *float64) string {
+	if perSecond == nil {
+		return "-"
+	}
+	return workload.Count(uint64(*perSecond))
+}
+
+func ratio(change *float64) string {
+	if change == nil {
+		return "-"
+	}
+	return fmt.Sprintf("%.2f", 1+*change)
+}
