@@ -25,6 +25,14 @@ var (
 // TestIntegrationGuides runs the commands of each guide in an empty directory, and checks their exit
 // statuses and the output that the guide shows. make docs regenerates that output.
 func TestIntegrationGuides(t *testing.T) {
+	installAsUser(t)
+	for _, path := range findPages(t, "docs/guides/*.md") {
+		t.Run(filepath.Base(path), func(t *testing.T) { followGuide(t, path) })
+	}
+}
+
+// installAsUser puts consbench and its simulator on the PATH, and changes to the root of the repository.
+func installAsUser(t *testing.T) {
 	if testing.Short() {
 		t.Skip("the race detector cannot see into the program that this test builds")
 	}
@@ -41,9 +49,6 @@ func TestIntegrationGuides(t *testing.T) {
 	t.Setenv("GITHUB_ACTIONS", "") // A gate that fails on purpose must not annotate the real job.
 	if out, err := exec.Command("consbench", "play", "--build-wasm", bin).CombinedOutput(); err != nil {
 		t.Fatalf("cannot build the simulator: %v\n%s", err, out)
-	}
-	for _, path := range findPages(t, "docs/guides/*.md") {
-		t.Run(filepath.Base(path), func(t *testing.T) { followGuide(t, path) })
 	}
 }
 

@@ -58,9 +58,6 @@ func TestInstall(t *testing.T) {
 
 // TestMakeInstall installs into a staging directory whose name has a space.
 func TestMakeInstall(t *testing.T) {
-	if testing.Short() {
-		t.Skip("links everything again; TestRelease checks the same files in the Debian package")
-	}
 	staging := filepath.Join(t.TempDir(), "staging area")
 	shell(t, sourceDir, "make", "install", "DESTDIR="+staging, "PREFIX=/opt", "VERSION="+version)
 	checkInstalled(t, filepath.Join(staging, "opt/bin"), filepath.Join(staging, "opt/share/consbench"))
