@@ -49,6 +49,14 @@ func TestMain(m *testing.M) {
 	if os.Getenv(asProgram) != "" {
 		os.Exit(cmd.Main(protocols, os.Args[1:], os.Stdout, os.Stderr))
 	}
+	// An INCORRECT run leaves its evidence in the temporary directory.
+	dir, err := os.MkdirTemp("", "consbench-crosscheck-")
+	if err != nil {
+		panic(err)
+	}
+	defer os.RemoveAll(dir)
+	os.Setenv("TMPDIR", dir)
+	os.Setenv("TMP", dir) // Windows
 	m.Run()
 }
 

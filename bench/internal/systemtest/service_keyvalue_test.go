@@ -2,6 +2,7 @@ package systemtest
 
 import (
 	"context"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -119,9 +120,10 @@ func TestServiceKeyValue(t *testing.T) {
 				if kind == "updater" {
 					client = updaterStore{s}
 				}
-				t.Chdir(t.TempDir()) // for the diagram of a failed check
+				cfg := keyValueConfig(test.mode)
+				cfg.Evidence = filepath.Join(t.TempDir(), "run") // for the diagram of a failed check
 				m.inSimulatedTime(t, func(t *testing.T) {
-					f, err := bench.Run(context.Background(), keyValueConfig(test.mode), keyValueProtocol(client), nil)
+					f, err := bench.Run(context.Background(), cfg, keyValueProtocol(client), nil)
 					if err != nil {
 						t.Fatal(err)
 					}
