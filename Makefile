@@ -9,8 +9,19 @@ DIST    ?= # flags of tools/dist, such as -only linux/amd64
 CELLS   ?= # flags of cmd/consbench-peers/cells, such as -only disk
 PREFIX  ?= /usr/local
 TRIAL   ?= # arguments of tools/gatetrial, such as -short
+TIME    ?= # how long make soak runs, such as 30m
+SOAK    ?= # flags of tools/soak, such as -only flow
+AGAINST ?= 8be51ec6
+SPEED   ?= # flags of tools/speed, such as -budget 40m
 
-.PHONY: accuracy help run build install test long integration examples libraft short race lint lint-python api vuln fuzz bench decoders soak figure16 kill conformance overlay mutants gate-trial exec-trial library-trial table docs cluster browser pages peers places protocols groups pictures everywhere dist clean
+# All targets compile as a release and the gate do, so that they share their compiled packages with each other, with
+# .ci/run and with other checkouts. Only the race detector needs cgo.
+export GOFLAGS := $(filter-out -trimpath,$(shell $(GO) env GOFLAGS)) -trimpath
+export CGO_ENABLED ?= 0
+
+.PHONY: accuracy help run build install test long integration examples libraft short race lint lint-python api vuln fuzz
+.PHONY: bench soak speed prerelease figure16 kill conformance overlay mutants gate-trial exec-trial library-trial table
+.PHONY: docs cluster browser pages peers places protocols groups pictures everywhere dist clean
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -36,7 +47,7 @@ test: ## run the unit tests, scripts, golden files and a few random seeds
 	$(GO) test -vet=off -p $(PARALLEL) ./...
 
 # $(call tagged,TestLong) runs the tests with that prefix, and builds only the packages that have one.
-tagged = $(GO) test -vet=off -tags long -timeout 40m -run '^$(1)' \
+tagged = $(GO) test -vet=off -tags long -timeout 1h -run '^$(1)' \
   $(sort $(dir $(shell grep -rl --include='*_test.go' --exclude-dir=consbench-peers '^func $(1)' ./bench ./cmd ./netsim ./paxos ./raft)))
 
 long: ## run the long simulations
@@ -64,7 +75,7 @@ concurrent = $(sort $(dir $(shell grep -rlE --include='*.go' --exclude-dir=consb
   '^\s*go [a-zA-Z]|"sync(/atomic)?"|errgroup"' ./bench ./cmd ./netsim ./paxos ./raft)))
 
 race: ## run the tests that have concurrency with the race detector
-	$(GO) test -race -short -vet=off -tags long -skip '^TestLong' $(concurrent)
+	CGO_ENABLED=1 $(GO) test -race -short -vet=off -tags long -skip '^TestLong' $(concurrent)
 
 # The deliberate bugs of raft/ and paxos/ are inserted at build time by an overlay.
 MUTANTS := -tags mutants -overlay bin/overlay/overlay.json
@@ -91,87 +102,34 @@ table: overlay ## count the seeds needed to detect each deliberate bug (slow)
 
 lint: overlay ## run gofmt, vet and staticcheck
 	@out=$$(gofmt -l $$(git ls-files '*.go')); test -z "$$out" || { echo "gofmt would change:"; echo "$$out"; exit 1; }
-	$(GO) vet -tags long ./...
+	@GO='$(GO)' .ci/lint
 	$(GO) vet $(MUTANTS) ./...
-	$(TOOL) staticcheck -tags long ./...
-	$(GO) vet -C examples/hashicorp .
-	staticcheck=$$($(TOOL) -n staticcheck) && cd examples/hashicorp && "$$staticcheck" .
 
 lint-python: ## run flake8 and mypy on the examples
 	flake8 --max-line-length 120 examples
 	mypy --strict --cache-dir bin/mypy examples
 
-api: ## check Go API compatibility with the last release
+api: ## check Go API compatibility with the releases
 	@GO='$(GO)' .ci/api
 
 vuln: ## run govulncheck (needs network access)
 	$(TOOL) govulncheck ./...
 
-FUZZ := GO=$(GO) .ci/fuzz $(FUZZTIME)
-
-fuzz: ## run every fuzz target for FUZZTIME (default 60s)
-	@{ $(GO) list ./... && $(GO) list -C cmd/consbench-peers ./...; } | sed "s,^$$($(GO) list -m)/,," | while read -r pkg; do \
-	  $(GO) test -C "$$pkg" -list '^Fuzz' | sed -n "s,^Fuzz,$$pkg:&,p"; done | $(FUZZ)
-
-# The fuzz targets of parsers and decoders. .ci/run runs each for a few seconds.
-# Those of cmd/consbench-peers run only in make fuzz, because instrumenting the client libraries is slow.
-DECODERS := raft:FuzzFrame raft:FuzzRecord bench/wal:FuzzSharedLog \
-  paxos/internal/multi:FuzzMultiMessage paxos/internal/multi:FuzzMultiReplay \
-  paxos/internal/basic:FuzzParseBatch paxos/internal/basic:FuzzBasicReplay \
-  paxos/mencius:FuzzMessage paxos/mencius:FuzzReplay paxos/epaxos:FuzzStep paxos/epaxos:FuzzReplay paxos/epaxos:FuzzRestore \
-  bench/smr/window:FuzzDecode bench/smr/readindex:FuzzStep bench/internal/command:FuzzNext bench/internal/command:FuzzAnswer bench/internal/replica:FuzzRestore bench/internal/replica:FuzzChunk bench/internal/replica:FuzzBundle \
-  bench/result:FuzzParse bench/internal/systemtest:FuzzCost bench/fault:FuzzParse bench/config/scenario:FuzzParse bench/result/store:FuzzParse bench/experiment/swarm:FuzzParse bench/topology:FuzzParse \
-  bench/report/content/runreport:FuzzHistogram bench/measure:FuzzSparse bench/internal/client:FuzzRecord \
-  bench/cluster/remote:FuzzReport bench/cluster/remote:FuzzLoadStatus bench/cluster/remote/control:FuzzMessage bench/cluster/remote:FuzzClientFrames \
-  bench/wal:FuzzSegment bench/wal:FuzzSnapshot bench/wal:FuzzDamage \
-  netsim/tcp:FuzzScan netsim/tcp:FuzzHandshake
-
-decoders: ## fuzz only the parsers and decoders
-	@printf '%s\n' $(DECODERS) | $(FUZZ)
+fuzz: ## run every fuzz target for FUZZTIME (60s; ONLY=wal selects some)
+	@GO='$(GO)' .ci/fuzz '$(FUZZTIME)' '$(ONLY)'
 
 bench: ## run the Go benchmarks ten times each, for benchstat
 	$(GO) test -run '^$$' -bench . -benchmem -count 10 ./...
 
-# The parts of the soak are independent, so make -j2 soak runs two at a time.
-SOAK := soak-check soak-compare soak-cores soak-measurements soak-flow soak-slowness soak-storage soak-operations soak-groups
-.PHONY: $(SOAK)
+soak: ## continue the long randomized tests, for example with TIME=30m
+	$(GO) run -C tools ./soak $(if $(strip $(TIME)),-time $(TIME)) $(SOAK)
 
-soak: $(SOAK) ## run the long randomized tests (100,000 seeds per protocol)
+speed: ## compare live throughput with the revision AGAINST (20 minutes)
+	$(GO) run -C tools ./speed -against '$(AGAINST)' $(SPEED)
 
-soak-check:
-	$(GO) run ./cmd/consbench check --seeds 100000 --reach
-
-soak-compare: # each draw has four comparisons
-	$(GO) test -tags long -count=1 -timeout 4h -v -run TestLongComparisonProperties ./cmd/consbench -compare.draws 250
-
-soak-cores:
-	$(GO) test -count=1 -timeout 2h -run Conformance ./raft ./paxos/internal/multi ./paxos/internal/basic ./paxos/mencius ./paxos/epaxos -smrtest.seeds 5000
-
-soak-measurements:
-	$(GO) test -count=1 -timeout 1h -v -run TestMeasurements ./bench/internal/crosscheck -crosscheck.configs 20000
-	$(GO) test -count=1 -timeout 1h -v -run 'TestQueue$$' ./bench/internal/systemtest -cost.samples 4000000
-
-# Every case must meet its loose bound, and 99% their tight bound. The output lists the others.
-BOUNDS ?= -bounds.first 1 -bounds.cases 2000
-
-soak-flow:
-	$(GO) test -count=1 -timeout 2h -v -run TestFlow ./bench/internal/systemtest $(BOUNDS)
-
-soak-slowness:
-	$(GO) test -tags long -count=1 -timeout 2h -v -run TestLongSlowness ./bench/internal/systemtest $(BOUNDS)
-
-soak-operations:
-	$(GO) test -count=1 -timeout 1h -run TestOperationsNeedEvidence ./bench/internal/systemtest -operations.cases 2000
-
-soak-groups:
-	$(GO) test -count=1 -timeout 1h -run TestGroupsSurviveFaults ./bench/internal/systemtest -groups.cases 1000
-	$(GO) test -count=1 -timeout 1h -run TestGroupsLosePower ./bench/experiment/swarm -groups.losses 5000
-
-soak-storage:
-	$(GO) test -tags long -count=1 -timeout 2h -run TestLongPowerLoss ./bench/cluster/local -powerloss.cycles 10000
-	$(GO) test -count=1 -timeout 10m -v -run TestGibibyteSnapshot ./bench/internal/systemtest -values.large
-	$(GO) test -count=1 -timeout 1h -run TestValuesSurviveFaults ./bench/internal/systemtest -values.cases 1000
-	$(GO) test -count=1 -timeout 20m -v -run TestGibibyteCatchUp ./bench/internal/systemtest -catchup.large
+prerelease: ## run the checks that are too slow for CI (several hours)
+	$(GO) test -C tools/dist -vet=off -count=1 -timeout 2h .
+	$(MAKE) -j1 --keep-going fuzz browser gate-trial library-trial conformance everywhere speed
 
 kill: ## kill and restart replica processes 1,000 times for each protocol (70 minutes)
 	$(GO) test -tags long -count=1 -timeout 3h -v -run 'TestIntegrationKill(Groups)?$$' ./bench/cluster/remote -kill.cycles 1000
@@ -229,10 +187,8 @@ browser: ## test the HTML pages (skipped without a browser)
 pictures: ## retake outdated screenshots (skipped without a browser)
 	cd tools/browser && $(GO) test -count=1 -run Pictures -pictures ../../results/pictures .
 
-everywhere: ## check determinism on WebAssembly and arm64 (needs node, qemu)
-	GOOS=js GOARCH=wasm $(GO) test -exec "$$($(GO) env GOROOT)/lib/wasm/go_js_wasm_exec" ./bench/play -run TestEverywhere
-	GOARCH=arm64 $(GO) test -exec qemu-aarch64 ./bench/play -run TestEverywhere
-	cd tools/dist && $(GO) test -run TestFused .
+everywhere: ## check Windows, arm64, macOS and WebAssembly (needs Wine, qemu)
+	@GO='$(GO)' .ci/everywhere
 
 dist: ## build release archives, packages and images in dist/
 	cd tools/dist && $(GO) run . -version '$(VERSION)' -o ../../dist $(DIST)
