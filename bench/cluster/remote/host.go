@@ -112,7 +112,7 @@ func portOf(addr string) int {
 func (h *host) start(configuration any, loading time.Duration) (ready nodeReady, err error) {
 	h.exit.Store(nil)
 	body, err := h.Ask(control.Start, encode(configuration)).WaitLonger(loading)
-	if err == nil {
+	if err == nil && len(body) > 0 {
 		err = json.Unmarshal(body, &ready)
 	}
 	return ready, err
