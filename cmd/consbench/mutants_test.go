@@ -164,9 +164,9 @@ func TestVerdictFindsMutants(t *testing.T) {
 	}
 }
 
-// TestVerdictFindsSnapshotMutant checks that the final comparison of the values detects a snapshot
+// TestVerdictFindsSnapshotMutants checks that the final comparison of the values detects a snapshot
 // that lacks a concurrent write.
-func TestVerdictFindsSnapshotMutant(t *testing.T) {
+func TestVerdictFindsSnapshotMutants(t *testing.T) {
 	defer mutant.Choose(mutant.None, 0)
 	args := []string{
 		"run", "-d", "3s", "--read-ratio", "0%", "--keys", "5000", "--rate", "2000/s", "--delay", "1ms", "--bandwidth", "2MB/s",

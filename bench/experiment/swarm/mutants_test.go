@@ -12,6 +12,7 @@ import (
 
 	"github.com/consbench/consbench/bench/experiment/swarm"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/arena"
 	"github.com/consbench/consbench/bench/smr/invariant"
 	"github.com/consbench/consbench/bench/support/mutant"
 )
@@ -90,5 +91,18 @@ func TestMutantsTold(t *testing.T) {
 				t.Errorf("the transcript differs from %s.txt; run with -update to rewrite the file:\n%s", path, &told)
 			}
 		})
+	}
+}
+
+// TestMutantsBuildOverwritesReleasedMemory checks the property that lets a search in this build
+// detect the use of a block after its release.
+func TestMutantsBuildOverwritesReleasedMemory(t *testing.T) {
+	const text = "an entry"
+	block := new(arena.Pool).Get(len(text))
+	data := block.Bytes[:len(text)]
+	copy(data, text)
+	block.Release()
+	if string(data) == text {
+		t.Error("a released block keeps its content")
 	}
 }
