@@ -83,6 +83,18 @@ func (a *Action) Resolve(v View) (Effect, error) {
 	return e, err
 }
 
+// Hits reports whether f, which has this effect, targets a replica. A fault on links targets both of their
+// ends, and a partition targets the replicas that it leaves without a majority.
+func (e *Effect) Hits(f *Fault, id smr.NodeID, members []smr.NodeID) bool {
+	switch {
+	case f.Verb == Partition:
+		return slices.Contains(e.Out(f.Verb, members), id)
+	case f.Arrow != NoLink:
+		return slices.ContainsFunc(e.Links, func(l Link) bool { return l.From == id || l.To == id })
+	}
+	return slices.Contains(e.Nodes, id)
+}
+
 // Out returns, in ascending order, the replicas that the effect takes out of service: those that
 // crash, pause or stop at their next write, and those that no longer have two-way links to a
 // majority of the voters. Callers use it to find out whether a fault removes the leader.

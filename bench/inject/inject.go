@@ -157,7 +157,9 @@ func (j *Injector) Step() {
 	for _, id := range effect.Nodes {
 		f.Record.Nodes = append(f.Record.Nodes, uint32(id))
 	}
-	if leader := j.Leader(); slices.Contains(effect.Out(a.Fault.Verb, j.Voters()), leader) {
+	leader := j.Leader()
+	f.Record.HitLeader = new(effect.Hits(a.Fault, leader, j.Voters()))
+	if slices.Contains(effect.Out(a.Fault.Verb, j.Voters()), leader) {
 		f.Leader = leader
 	}
 	if a.Fault.Verb.Instant() {

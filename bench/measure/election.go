@@ -48,6 +48,8 @@ type Election struct {
 	Crash       *int64     // the time from which the failover is measured; nil if no fault caused it
 	Fault       *Fault     // the fault that caused it, or nil
 	Handover    *Handover  // the operation that caused it, or nil
+	Began       *int64     // the first sign of an election that has neither of these causes, and is not the initial one
+	Provoked    *Fault     // the fault that affected the follower which started such an election, or nil
 	Detected    *int64     // the first election timeout
 	Elected     *int64     // the final leader won a majority
 	Announced   *int64     // every survivor had heard from it or from a later leader
@@ -157,6 +159,7 @@ type loss struct {
 	removed bool     // the fault took the leader out of service
 
 	handover *Handover // the cause, if the loss was planned
+	provoked *Fault    // see [Election.Provoked]
 }
 
 // lossOf returns how leader was lost, given that the next leader was elected at next. It returns nil
@@ -195,8 +198,43 @@ func (r *reader) lossOf(leader observation, next smr.Time) *loss {
 		return nil
 	case at < r.end:
 		l.start = r.firstSign(leader.Time, at)
+		l.provoked = r.provocation(leader, at)
 	}
 	return l
+}
+
+// provocation returns the fault that affected the last follower to campaign against a healthy leader, which was
+// lost at lost. It returns nil if there is none, or if an unaffected follower campaigned shortly before the loss.
+func (r *reader) provocation(leader observation, lost smr.Time) (cause *Fault) {
+	for _, o := range slices.Backward(r.between(leader.Time+1, lost+1)) {
+		if cause != nil && o.Time < lost-r.Timeout {
+			break
+		}
+		if o.Type != smr.Campaign || o.by == leader.by || o.Term <= leader.Term {
+			continue
+		}
+		f := r.disturbance(o, leader.by)
+		if f == nil {
+			return nil
+		}
+		cause = cmp.Or(cause, f)
+	}
+	return cause
+}
+
+// disturbance returns the latest fault on a candidate, or on its link to the leader, that was in force within
+// one timeout before its campaign. It returns nil if there is none.
+func (r *reader) disturbance(campaign observation, leader smr.NodeID) *Fault {
+	for i := range slices.Backward(r.Faults) {
+		f := &r.Faults[i]
+		recent := f.At <= campaign.Time && f.end() > campaign.Time-r.Timeout
+		onLink := slices.Contains(f.Links, [2]smr.NodeID{leader, campaign.by}) ||
+			slices.Contains(f.Links, [2]smr.NodeID{campaign.by, leader})
+		if recent && f.Kind != Disqualifies && (onLink || slices.Contains(f.Nodes, campaign.by)) {
+			return f
+		}
+	}
+	return nil
 }
 
 // firstSign returns the start of the series of timeouts and campaigns that led to the loss, at lost,
@@ -226,9 +264,11 @@ func (r *reader) between(from, to smr.Time) []observation {
 // begun returns the election that followed l, with the timeouts and campaigns before to. If the
 // election has a final leader, won is its term, and otherwise 0.
 func (r *reader) begun(l *loss, to smr.Time, won uint64) Election {
-	e := Election{Fault: l.fault, Handover: l.handover}
+	e := Election{Fault: l.fault, Handover: l.handover, Provoked: l.provoked}
 	if l.fault != nil {
 		e.Crash = r.instant(l.start)
+	} else if l.handover == nil && l.start != -smr.Never {
+		e.Began = r.instant(l.start)
 	}
 	terms := map[uint64]bool{}
 	if won != 0 { // its campaign may have begun before the fault

@@ -11,6 +11,12 @@ type Election struct {
 	// Operation is the index in [Run.Operations] of the transfer or removal that caused the election. Such
 	// an election is a planned handover, and has neither Crash nor Fault.
 	Operation *int `json:"operation,omitempty"`
+	// Began is the first sign of an election that replaced a healthy leader: a timeout, a campaign, or the
+	// leader stepping down. Older files omit it.
+	Began *int64 `json:"began_ns,omitempty"`
+	// ProvokedBy is the index in [Run.Faults] of the fault that affected the follower which started such an
+	// election. The election is still needless, because the leader had its quorum.
+	ProvokedBy *int `json:"provoked_by,omitempty"`
 
 	Detected    *int64 `json:"detected_ns"`
 	Elected     *int64 `json:"elected_ns"`

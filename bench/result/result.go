@@ -316,6 +316,10 @@ type Fault struct {
 	Skipped     string   `json:"skipped,omitempty"` // why it could not be injected
 	Stopped     []Stop   `json:"stopped,omitempty"` // replicas that stopped because the fault made their logs fail
 
+	// HitLeader says whether the leader was one of the targets, at either end of a link, or in the minority of a
+	// partition. It is omitted if the fault was skipped, and in older files.
+	HitLeader *bool `json:"hit_leader,omitempty"`
+
 	// GroupRecovery has one case for each of several groups that lost its leader to this fault: the time until
 	// it had a serving leader again.
 	GroupRecovery Spread `json:"group_recovery,omitzero"`

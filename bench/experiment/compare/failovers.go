@@ -71,7 +71,10 @@ func hitLeader(run *result.Run) *bool {
 		return leader
 	}
 	targeted := slices.ContainsFunc(run.Faults, func(f result.Fault) bool {
-		return f.Skipped == "" && slices.Contains(f.Nodes, leaderAt(f.At))
+		if f.HitLeader != nil {
+			return *f.HitLeader
+		}
+		return f.Skipped == "" && slices.Contains(f.Nodes, leaderAt(f.At)) // an older file tells no more
 	})
 	deposed := slices.ContainsFunc(run.Elections, func(e result.Election) bool { return e.Crash != nil })
 	return new(targeted || deposed)

@@ -25,10 +25,13 @@ func (r *Run) elections(run *result.Run, terms []client.FirstCommit) (elections 
 	for _, e := range elections {
 		stored := result.Election{
 			Crash: e.Crash, Detected: e.Detected, Elected: e.Elected, Announced: e.Announced, FirstCommit: e.FirstCommit,
-			Rounds: e.Rounds, Leader: uint32(e.Leader), Term: e.Term, Until: e.Until, Initial: e.Initial,
+			Rounds: e.Rounds, Leader: uint32(e.Leader), Term: e.Term, Until: e.Until, Initial: e.Initial, Began: e.Began,
 		}
 		if e.Fault != nil && e.Fault.ID != notInjected {
 			stored.Fault = &e.Fault.ID
+		}
+		if e.Provoked != nil && e.Provoked.ID != notInjected {
+			stored.ProvokedBy = &e.Provoked.ID
 		}
 		if e.Handover != nil {
 			stored.Operation = &e.Handover.ID

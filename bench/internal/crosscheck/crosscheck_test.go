@@ -1,6 +1,7 @@
 package crosscheck
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"maps"
@@ -15,6 +16,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/experiment/compare"
 	"github.com/consbench/consbench/bench/experiment/gate"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
@@ -81,6 +83,7 @@ const (
 	unfinishedFailover = "a failover that did not finish"
 	harmlessFault      = "a fault that the leader survived"
 	needlessElection   = "a needless election"
+	provokedElection   = "an election that a fault on a follower provoked"
 	undecided          = "the verdict UNDECIDED"
 	unansweredReads    = "unanswered reads"
 	readOnlyFailover   = "a failover in a run without writes"
@@ -94,7 +97,7 @@ const (
 
 var situations = []string{
 	noResult, noResponse, unansweredCommands, unsentCommands, finishedFailover, unfinishedFailover, harmlessFault, needlessElection, undecided,
-	unansweredReads, readOnlyFailover, weightedRegions,
+	unansweredReads, readOnlyFailover, weightedRegions, provokedElection,
 	exactCommits, lateExecution, neverExecuted, bothPaths, regionalOutage,
 	string(newEntry), string(repeatedEntry), string(missedEntry),
 	readsIn(smr.ReadLog), readsIn(smr.ReadIndex), readsIn(smr.ReadLease), readsIn(smr.ReadFollower), readsIn(smr.ReadStale),
@@ -195,6 +198,7 @@ func (c *checker) checkElections() {
 		got = append(got, election{
 			from: orNever(e.Crash), detected: orNever(e.Detected), elected: orNever(e.Elected), announced: orNever(e.Announced),
 			firstCommit: orNever(e.FirstCommit), rounds: e.Rounds, leader: smr.NodeID(e.Leader),
+			began: orNever(e.Began), provokedBy: *cmp.Or(e.ProvokedBy, new(noFault)),
 		})
 	}
 	want := c.elections()
@@ -205,6 +209,7 @@ func (c *checker) checkElections() {
 	}
 	for _, e := range want {
 		c.saw(needlessElection, e.cause == noFault && !e.initial)
+		c.saw(provokedElection, e.provokedBy != noFault)
 		c.saw(finishedFailover, e.cause != noFault && e.firstCommit != never)
 		c.saw(readOnlyFailover, e.cause != noFault && e.firstCommit != never && c.bypass && !c.hasWrites)
 		c.saw(unfinishedFailover, e.cause != noFault && e.elected == never)
@@ -217,13 +222,37 @@ func (c *checker) checkElections() {
 		c.errorf("the elections differ:\n    reported:  %s\n    reference: %s", a, b)
 	} else if !c.run.Leaderless {
 		c.compare(c.electionFigures(want))
+		c.checkListedTimes()
+		c.checkLeaderHit(want)
+	}
+}
+
+// checkListedTimes checks that a report lists each needless election at its first sign.
+func (c *checker) checkListedTimes() {
+	for _, change := range values.Changes(c.run) {
+		if e := change.Election; e != nil && e.Began != nil && change.At() != *e.Began {
+			c.errorf("the election that began at %s is listed at %s", ns(*e.Began), ns(change.At()))
+		}
+	}
+}
+
+// checkLeaderHit checks whether a comparison counts the run under LEADER HIT.
+func (c *checker) checkLeaderHit(elections []election) {
+	certain, possible := c.targetedLeader()
+	deposed := slices.ContainsFunc(elections, func(e election) bool { return e.cause != noFault })
+	switch hit := compare.SampleOf(c.run, &c.cfg, 0).HitLeader; {
+	case hit == nil:
+	case *hit && !possible && !deposed:
+		c.errorf("a fault is said to have hit the leader, but none did")
+	case !*hit && (certain || deposed):
+		c.errorf("no fault is said to have hit the leader, but one did")
 	}
 }
 
 // adoptRounding takes over the reported times that differ only by rounding. Replicas time their steps
 // on their own clocks, and converting from a drifting clock can lose a nanosecond.
 func (e *election) adoptRounding(reported election) {
-	for own, t := range map[*int64]int64{&e.from: reported.from, &e.detected: reported.detected, &e.elected: reported.elected, &e.announced: reported.announced} {
+	for own, t := range map[*int64]int64{&e.from: reported.from, &e.began: reported.began, &e.detected: reported.detected, &e.elected: reported.elected, &e.announced: reported.announced} {
 		if max(*own-t, t-*own) <= 1 {
 			*own = t
 		}
@@ -231,8 +260,8 @@ func (e *election) adoptRounding(reported election) {
 }
 
 func (e election) String() string {
-	return fmt.Sprintf("{fault %s, detected %s, n%d elected %s in %d rounds, announced %s, first commit %s}",
-		ns(e.from), ns(e.detected), e.leader, ns(e.elected), e.rounds, ns(e.announced), ns(e.firstCommit))
+	return fmt.Sprintf("{began %s, provoked by %d, fault %s, detected %s, n%d elected %s in %d rounds, announced %s, first commit %s}",
+		ns(e.began), e.provokedBy, ns(e.from), ns(e.detected), e.leader, ns(e.elected), e.rounds, ns(e.announced), ns(e.firstCommit))
 }
 
 // meetsUpperLimit reports whether a metric meets an upper limit that is far above any value.

@@ -17,6 +17,9 @@ type election struct {
 
 	detected, elected, announced, firstCommit int64
 
+	began      int64 // the first sign of an election that replaced a healthy leader, or never
+	provokedBy int   // an index in the faults of the result, or noFault
+
 	rounds  int
 	leader  smr.NodeID
 	initial bool // there was no leader before
@@ -172,6 +175,49 @@ func (r *recording) cause(leader step, lost int64) (cause int, from int64) {
 	return noFault, r.firstSign(leader.at, lost)
 }
 
+// provokedBy returns the index in the result of the fault that provoked the loss of a healthy leader, or noFault.
+func (r *recording) provokedBy(leader step, lost int64) int {
+	timeout := int64(r.cfg.ElectionMax)
+	last := noFault
+	for _, s := range r.steps {
+		if !s.is(smr.Campaign) || s.node == leader.node || s.term <= leader.term || s.at <= leader.at || s.at > lost {
+			continue
+		}
+		last = noFault
+		affects := func(f fault) bool {
+			return f.action != "duplicate" && (slices.Contains(f.nodes, s.node) || f.links[[2]smr.NodeID{leader.node, s.node}])
+		}
+		for _, t := range r.changes(s.at-timeout, s.at) {
+			for _, f := range r.inForce(t, affects) {
+				last = max(last, f.index)
+			}
+		}
+		if last == noFault && s.at >= lost-timeout {
+			break
+		}
+	}
+	return last
+}
+
+// targetedLeader reports whether a fault targeted the leader. It is certain for the latest leader if that is
+// serving and no other fault is in force, and possible for any replica that has not given up its office.
+func (r *recording) targetedLeader() (certain, possible bool) {
+	for _, f := range r.faults {
+		alone := len(r.inForce(f.from, func(fault) bool { return true })) == 1
+		for won, leader := range r.steps {
+			if !leader.is(smr.Elected) || leader.at > f.from || !slices.Contains(f.targets, leader.node) {
+				continue
+			}
+			gone := r.next(won, func(s step) bool { return s.node == leader.node && (s.crash || s.is(smr.SteppedDown)) })
+			serving := r.next(won, func(s step) bool { return s.node == leader.node && s.is(smr.Serving) })
+			outdated := slices.ContainsFunc(r.steps[:won], func(s step) bool { return s.is(smr.Elected) && s.term > leader.term })
+			possible = possible || r.timeOf(gone) >= f.from
+			certain = certain || alone && !outdated && r.timeOf(serving) < f.from && r.lost(won) > f.from
+		}
+	}
+	return certain, possible
+}
+
 // termOf returns the term in which a command was acknowledged.
 func (r *recording) termOf(c command) (term uint64) {
 	for _, s := range r.steps {
@@ -284,12 +330,19 @@ func (r *recording) elections() (all []election) {
 	r = r.observed()
 	commits := r.firstCommits()
 	cause, began, since := noFault, -never, -never // since is when the previous leader was elected
+	provokedBy := noFault
 	for won := r.next(-1, func(s step) bool { return s.is(smr.Elected) }); began < r.period; won = r.successor(won) {
 		won = r.finalLeader(won, began, commits)
 		if cause == noFault && r.timeOf(won) >= r.period { // only a failover is followed into the drain
 			won = len(r.steps)
 		}
 		e := r.election(cause, began, since, won, commits)
+		e.began = never
+		e.provokedBy = noFault
+		if cause == noFault && since != -never {
+			e.began = began
+			e.provokedBy = provokedBy
+		}
 		e.initial = since == -never && r.timeOf(r.next(-1, func(s step) bool { return s.is(smr.Elected) })) >= 0
 		if cause != noFault || e.elected >= 0 && (e.elected != never || since != -never) {
 			all = append(all, e)
@@ -305,6 +358,7 @@ func (r *recording) elections() (all []election) {
 			lost = r.period - 1
 		}
 		cause, began = r.cause(leader, lost)
+		provokedBy = r.provokedBy(leader, lost)
 		if since = leader.at; lost >= r.period && (cause == noFault || !r.leftService(leader, lost)) {
 			break
 		}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/experiment/compare"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
@@ -100,6 +101,33 @@ func TestFindings(t *testing.T) {
 				"fault|crash node 1 at 100ms|fault|pause node 2 at 430ms",
 			reached: leaderNeverInService,
 			holds:   func(r *recording) bool { return len(r.run.Elections) == 1 && r.run.Elections[0].Elected == nil },
+		},
+		{
+			name:  "an election begins when the leader steps down, even if the run ends before a timer expires",
+			flags: "heartbeat|100ms|pre-vote|false|loss|30%|rate|2/s|duration|1s|warmup|0s",
+			reached: func(r *recording) bool {
+				return slices.ContainsFunc(r.elections(), func(e election) bool { return e.detected == never && e.elected == never })
+			},
+			holds: func(r *recording) bool {
+				changes := values.Changes(r.run)
+				last := changes[len(changes)-1]
+				return last.Election.Detected == nil && last.At() >= r.period-int64(r.cfg.ElectionMax)
+			},
+		},
+		{
+			name:  "an isolated follower provokes an election without pre-vote",
+			flags: "rate|200/s|pre-vote|false|duration|3s|fault|isolate follower at 1s for 1s",
+			holds: func(r *recording) bool { return len(r.run.Elections) == 1 && r.run.Elections[0].ProvokedBy != nil },
+		},
+		{
+			name:  "a cut hits the leader at its receiving end",
+			flags: "rate|50/s|check-quorum|false|leader|1|duration|3s|fault|cut {2,3} -> node 1 at 1s for 1s",
+			holds: func(r *recording) bool { return *compare.SampleOf(r.run, &r.cfg, 0).HitLeader },
+		},
+		{
+			name:  "a partition does not hit a leader that keeps its majority",
+			flags: "rate|50/s|leader|1|duration|1s|fault|partition {1,2} at 100ms for 500ms",
+			holds: func(r *recording) bool { return !*compare.SampleOf(r.run, &r.cfg, 0).HitLeader },
 		},
 	} {
 		t.Run(test.name, func(t *testing.T) {

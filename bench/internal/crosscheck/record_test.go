@@ -78,12 +78,13 @@ func (s step) is(kind smr.EventType) bool { return !s.crash && s.kind == kind }
 
 // fault is an injected fault.
 type fault struct {
-	span       // equal ends for a one-time event; a fault that never heals ends with the period
-	index  int // in the result
-	number int // in recording.faults
-	action string
-	nodes  []smr.NodeID           // the replicas that it affects, unless it affects links
-	links  map[[2]smr.NodeID]bool // the links that it affects in either direction
+	span        // equal ends for a one-time event; a fault that never heals ends with the period
+	index   int // in the result
+	number  int // in recording.faults
+	action  string
+	targets []smr.NodeID           // the replicas that it names, except the majority of a partition
+	nodes   []smr.NodeID           // the replicas that it affects, unless it affects links
+	links   map[[2]smr.NodeID]bool // the links that it affects in either direction
 }
 
 // recording holds the raw events of a run and the result that consbench computed from them.
@@ -257,6 +258,9 @@ func (r *recording) readFault(index int) fault {
 			group = append(group, smr.NodeID(n))
 		}
 		groups = append(groups, group)
+		if f.action != "partition" || 2*len(group) <= r.cfg.Nodes {
+			f.targets = append(f.targets, group...)
+		}
 	}
 	if !slices.Contains([]string{"isolate", "partition", "cut", "delay", "loss", "duplicate", "reorder", "slow"}, f.action) {
 		f.nodes = groups[0]

@@ -19,7 +19,8 @@ func (c Change) At() int64 {
 		return c.Fault.At
 	}
 	e := c.Election
-	return *cmp.Or(e.Crash, e.Detected, e.Elected, e.Announced, e.FirstCommit, new(int64))
+	// An older file has no start for an election that began just before observation ended.
+	return *cmp.Or(e.Crash, e.Began, e.Detected, e.Elected, e.Announced, e.FirstCommit, e.Until, new(int64))
 }
 
 // Changes pairs each fault with the election that it caused, in the order of time.

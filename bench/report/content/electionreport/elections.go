@@ -295,14 +295,15 @@ func electionConditions(all []result.ElectionSetting) doc.Facts {
 		parts = append(parts, "check-quorum")
 	}
 	out := doc.Facts{{Label: "Elections", Items: []string{doc.List(parts...)}}}
-	kind := "simulated time "
+	clock := []string{"simulated time " + from}
 	switch simulated, live := mostTrials(all); {
 	case simulated == 0:
-		kind = "real time "
+		clock = []string{"real time " + from}
 	case live > 0:
-		kind = "simulated time (real time if a network is named) "
+		clock = []string{"simulated time (real time if a network is named)", from}
 	}
-	return append(out, doc.Fact{Items: []string{doc.List(kind+from, "seed "+strconv.FormatUint(c.Seed, 10), "trial time limit "+doc.Short(int64(c.GiveUp)))}})
+	details := append(clock, "seed "+strconv.FormatUint(c.Seed, 10), "trial time limit "+doc.Short(int64(c.GiveUp)))
+	return append(out, doc.Fact{Items: []string{doc.List(details...)}})
 }
 
 // trialsOf gives the number of trials per setting, which can differ between simulated and live

@@ -2,6 +2,7 @@ package runreport
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
@@ -17,7 +18,7 @@ var endStates = map[finding.EndState]string{
 }
 
 // stabilityAlarms returns sentences about the valid runs whose cluster had not recovered at the end, or
-// held elections without a fault.
+// held needless elections.
 func stabilityAlarms(runs []namedRun) (alarms []string) {
 	var unrecovered lists.Groups[finding.EndState, namedRun]
 	var electing []namedRun
@@ -49,7 +50,31 @@ func stabilityAlarms(runs []namedRun) (alarms []string) {
 		if len(electing) > 1 {
 			count = "a total of " + count
 		}
-		alarms = append(alarms, subject(electing)+" held "+count+" that no scheduled fault caused.")
+		alarms = append(alarms, subject(electing)+" held "+count+causeOfNeedless(electing, elections))
 	}
 	return alarms
+}
+
+// causeOfNeedless ends a sentence about the n needless elections of runs with what is known about their cause.
+func causeOfNeedless(runs []namedRun, n int) string {
+	if !slices.ContainsFunc(runs, func(r namedRun) bool { return applied(r.Run) > 0 }) {
+		return " that no scheduled fault caused."
+	}
+	var actions []string
+	for _, r := range runs {
+		for _, e := range r.Elections {
+			if i := e.ProvokedBy; e.Elected != nil && i != nil && *i >= 0 && *i < len(r.Faults) {
+				actions = append(actions, r.Faults[*i].Action)
+			}
+		}
+	}
+	text := " although no fault had removed or impaired the leader."
+	if len(actions) == 0 {
+		return text
+	}
+	which := "it"
+	if n > 1 {
+		which = doc.Count(uint64(len(actions))) + " of them"
+	}
+	return fmt.Sprintf("%s A fault on a follower (%s) provoked %s.", text, doc.And(lists.Unique(actions)), which)
 }
