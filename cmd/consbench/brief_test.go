@@ -45,7 +45,7 @@ func TestRunReportFitsOnScreen(t *testing.T) {
 			"--clients 2 --mix ycsb-a --storage disk --sync-latency 1ms": 40,
 			"--rate 100/s --topology wan5":                               40 + regionsTable,
 		} {
-			fitsOnScreen(t, "-p "+p.Name+" "+flags+crash, height, "THROUGHPUT", "LATENCY", "FAULTS")
+			fitsOnScreen(t, "-p "+p.Name+" "+flags+crash, height, "THROUGHPUT", "LATENCY", "COMMIT", "FAULTS")
 		}
 	}
 	fitsOnScreen(t, "--rate 300/s --groups 20"+crash, 40, "GROUPS", "FAULTS")
@@ -53,9 +53,9 @@ func TestRunReportFitsOnScreen(t *testing.T) {
 	fitsOnScreen(t, "--rate 300/s --mix ycsb-a --read-mode stale"+crash, 40, "STALENESS")
 	fitsOnScreen(t, "--rate 100/s -d 10s --fault 'crash leader every 1s for 500ms'", 40, " elected")
 	fitsOnScreen(t, "--rate 300/s --fault 'transfer to follower at 1s; replace node 2 at 3s'", 40, "ADMIN OPERATIONS")
-	fitsOnScreen(t, "--rate 300/s -p "+strings.Join(names, ",")+crash, 50, "SIDE BY SIDE", "RESPONSE")
+	fitsOnScreen(t, "--rate 300/s -p "+strings.Join(names, ",")+crash, 50, "SIDE BY SIDE", "COMMIT")
 	// make run also prints its command.
-	fitsOnScreen(t, "-p raft,multipaxos --fault 'crash leader at 2s for 1s'", 49, " election.elected", "RESPONSE")
+	fitsOnScreen(t, "-p raft,multipaxos --fault 'crash leader at 2s for 1s'", 49, " election.elected", "COMMIT")
 }
 
 func TestVerboseRunReport(t *testing.T) {

@@ -55,7 +55,8 @@ func briefRun(named namedRun) doc.Section {
 	s := doc.Section{Title: doc.List(wording.Texts(wording.Headline(c, r))...)}
 	s.Add(slices.Concat(doc.Facts{throughput(c, r)}, unavailable(r), fastPath(c, r), slowestGroup(r), doc.Labeled("Staleness", staleness(r)...)))
 	s.Add(briefLatency(named)...)
-	s.Add(histogram(briefBars, named), briefRegions(r), generators(r))
+	s.Add(briefHistograms(named)...)
+	s.Add(briefRegions(r), generators(r))
 	s.Add(operationBlocks(r, r.Groups == nil)...) // The figures of groups leave no room for the response times.
 	s.Add(faultTable(r, briefFaults)...)
 	s.Add(faultNotes(r)...)
@@ -123,11 +124,13 @@ func briefOverview(runs []namedRun) doc.Section {
 	s := overview(runs)
 	ordinary := slices.DeleteFunc(slices.Clone(runs), namedRun.needsSection)
 	var facts doc.Facts
-	if !isRepeated(runs) {
+	if isRepeated(runs) {
+		s.Add(overviewHistogram(runs))
+	} else {
 		for _, text := range mergeTexts(runs, notesOfRun) {
 			s.Add(doc.Note(text))
 		}
-		s.Add(histogram(briefBars, runs...), mediansByRegion(runs))
+		s.Add(overviewHistogram(runs), mediansByRegion(runs))
 		for _, r := range ordinary {
 			s.Add(timelineOnRequest(r))
 			for _, f := range slices.Concat(notDone(r.Run), livelocks(r.Run), keptLogs(r.Run)) {

@@ -66,13 +66,17 @@ func someOf(some, all []namedRun) string {
 	return doc.And(names)
 }
 
-// groupCell returns the median and range of a metric over a group. It ignores invalid and interrupted
-// runs, unless the group has no others.
-func groupCell(g []namedRun, m measure.Metric) doc.Cell {
-	good := lists.Filter(g, func(r namedRun) bool { return r.valid() && !r.Interrupted })
-	if len(good) == 0 {
-		good = g
+// representative returns the runs of a group without the invalid and interrupted ones, unless it has no others.
+func representative(g []namedRun) []namedRun {
+	if good := lists.Filter(g, func(r namedRun) bool { return r.valid() && !r.Interrupted }); len(good) > 0 {
+		return good
 	}
+	return g
+}
+
+// groupCell returns the median and range of a metric over the representative runs of a group.
+func groupCell(g []namedRun, m measure.Metric) doc.Cell {
+	good := representative(g)
 	var all []float64
 	var figures []values.Figure
 	for _, r := range good {

@@ -45,7 +45,7 @@ func groupTables(r *result.Run) []doc.Block {
 		}
 	}
 	if _, known := values.Of(r, "needless_elections"); known {
-		add("elections without a fault", whole(g.NeedlessElections))
+		add("needless elections", whole(g.NeedlessElections))
 	}
 	leaders := &doc.Table{Title: "Groups led", Columns: []doc.Column{{}, {Name: "start"}, {Name: "end"}}}
 	for i, led := range g.Leaders {

@@ -1,6 +1,7 @@
 package runreport
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -11,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/term"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // drawn returns a latency distribution that holds values.
@@ -38,7 +40,7 @@ func TestBuckets(t *testing.T) {
 				values[i] = min(v, 50e9)
 			}
 			l := drawn(t, values)
-			bars, err := buckets(maxBars, &l)
+			bars, err := buckets(maxBars, []*result.Latency{&l})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -60,11 +62,40 @@ func TestBuckets(t *testing.T) {
 	}
 }
 
+func TestOutliersDoNotWidenBuckets(t *testing.T) {
+	var usual []int64
+	for v := int64(1_610_000); v < 2_200_000; v += 500 {
+		usual = append(usual, v)
+	}
+	outliers := []int64{0, 900, 40_000}
+	for v := int64(3e6); v < 20e9; v += v / 4 {
+		outliers = append(outliers, v)
+	}
+	for _, limit := range []int{briefBars, maxBars} {
+		rows, err := buckets(limit, []*result.Latency{new(drawn(t, usual)), new(drawn(t, outliers))})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var labels []string
+		for _, b := range rows {
+			labels = append(labels, b.label())
+			want := lists.Count(slices.Concat(usual, outliers), func(v int64) bool { return b.from <= float64(v) && float64(v) < b.to })
+			if off := int(b.counts[0]) - want; max(off, -off) > want/100 { // HDR bins straddle the edges
+				t.Errorf("%s has %d values, want %d", b.label(), b.counts[0], want)
+			}
+		}
+		text := strings.Join(labels, " ")
+		if len(rows) > limit || !strings.Contains(text, "1.6-1.8ms 1.8-2ms 2-2.24ms") || strings.Contains(text, "e+") {
+			t.Errorf("with a limit of %d, the buckets are %s", limit, text)
+		}
+	}
+}
+
 func FuzzHistogram(f *testing.F) {
 	f.Add("")
 	f.Add(drawn(f, contenttest.Lognormal(100, 1e6, 1, 3)).HDR)
 	f.Fuzz(func(t *testing.T, hdr string) {
-		bars, err := buckets(maxBars, &result.Latency{HDR: hdr})
+		bars, err := buckets(maxBars, []*result.Latency{{HDR: hdr}})
 		if err != nil {
 			return
 		}

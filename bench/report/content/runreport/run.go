@@ -25,6 +25,9 @@ func Run(f *result.File, rerun []string) (*doc.Document, error) {
 	repeated := isRepeated(runs)
 	if len(runs) > 1 {
 		s := overview(runs)
+		if repeated {
+			s.Add(histograms(maxBars, runs...)...)
+		}
 		s.Add(caveatsOfRuns(runs)...)
 		s.Add(doc.Text(seeWarnings(runs)))
 		d.Sections = append(d.Sections, s)
@@ -88,8 +91,12 @@ func runsOpening(files []RunFile, runs []namedRun) doc.Section {
 	alarms = append(alarms, safetyAlarms(runs)...)
 	alarms = append(alarms, stabilityAlarms(runs)...)
 	alarms = append(alarms, operationAlarms(runs)...)
+	subject := "The scenario"
+	if files[0].Scenario == "" {
+		subject = "The benchmark"
+	}
 	for _, f := range missed(files) {
-		alarms = append(alarms, "The scenario missed "+f.Items[0]+".")
+		alarms = append(alarms, subject+" missed "+f.Items[0]+".")
 	}
 	finding, caveat := findingOfOnlyRun(runs)
 	if finding != "" {
@@ -139,7 +146,7 @@ func run(c *config.Config, e *result.Environment, r *result.Run) doc.Section {
 	s.Add(readsAndWrites(r)...)
 	s.Add(latency(c, r)...)
 	if r.Latency.Response.Count > 0 {
-		s.Add(histogram(maxBars, namedRun{Run: r}))
+		s.Add(histograms(maxBars, namedRun{Run: r})...)
 	}
 	s.Add(regions(r), generators(r))
 	s.Add(groupTables(r)...)
@@ -249,7 +256,7 @@ func latency(c *config.Config, r *result.Run) (out []doc.Block) {
 	if r.Latency.Service.Count > 0 && serviceDiffers(r) {
 		add("service", &r.Latency.Service)
 	}
-	if r.Covers(result.AspectCommits) && r.Covers(result.AspectInternals) && (r.Reads == nil || r.Latency.Commit.Count > 0) { // reads may commit nothing
+	if measuresCommits(r) && (r.Reads == nil || r.Latency.Commit.Count > 0) { // reads may commit nothing
 		add("commit", &r.Latency.Commit)
 	}
 	if l := r.Latency.Execution; l != nil {

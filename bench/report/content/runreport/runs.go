@@ -86,6 +86,7 @@ func Runs(files []RunFile) (*doc.Document, error) {
 	}
 	add("Reads and writes", readsAndWritesOfRuns(runs)...)
 	add("Latency", append(latencyFigures(runs), warningsOfRuns(runs, lacksSamples))...)
+	add("Histograms", histograms(maxBars, runs...)...)
 	if !eventful {
 		addEvents()
 	}
