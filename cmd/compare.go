@@ -142,6 +142,7 @@ Sides:
   raft                         a protocol
   raft:batch=1,pre-vote=false  a protocol with its own settings (flag=value)
   raft:replica-regions=a,b,c   a setting may be a list
+  'raft:fault=crash any at 1s' a side's own faults replace those of --fault
   exec=./my-node               your own implementation (see --exec)
   leader-crash, mine.yaml      a built-in scenario or a scenario file
   mine.yaml:raft,batch=1       a scenario with another protocol or settings

@@ -87,6 +87,9 @@ func (p program) execute(parent context.Context, do action, out *output) error {
 	}
 	unsaved := o.save(ex.target, func(w io.Writer) error { return result.Write(w, o.file) })
 	unwritten := errors.Join(unsaved, ex.keep(o.file), p.show(o, out), ex.savePage(o, out))
+	if hint := formatHint(out.path, o.file); hint != "" && unsaved == nil {
+		say(p.stderr, hint)
+	}
 	if unwritten != nil && o.status == exitGood {
 		o.status = exitFailed
 	}

@@ -10,16 +10,49 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/config/scenario"
 	"github.com/consbench/consbench/bench/experiment/gate"
+	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/content/runreport"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/suggest"
 )
 
-// evaluate checks a scenario's expectations against every completed run that they apply to. Each
+// limitsValue collects the thresholds of a run, which has nothing that they could be relative to.
+type limitsValue struct{ thresholdsValue }
+
+func (v *limitsValue) Set(s string) error {
+	t, err := stat.ParseLimit(s)
+	if err == nil {
+		v.thresholdsValue = append(v.thresholdsValue, t)
+	}
+	return err
+}
+
+// setting returns the flag --threshold of consbench run. It ignores CONSBENCH_THRESHOLD, which may hold a
+// relative limit for the gate.
+func (v *limitsValue) setting() config.Setting {
+	return config.Setting{
+		Name: "threshold", Group: "Output", FlagOnly: true,
+		Help:    "limit that every run must meet, such as 'p99<=5ms' (repeatable); the exit status is 99 if one does not",
+		Example: "p99<=5ms",
+		Var:     v,
+	}
+}
+
+// expected returns the expectations of the scenario, if there is one, followed by thresholds.
+func (in *invocation) expected(thresholds []stat.Threshold) []scenario.Expected {
+	own := lists.Map(thresholds, func(t stat.Threshold) scenario.Expected { return scenario.Expected{Threshold: t} })
+	if in.scenario == nil {
+		return own
+	}
+	return slices.Concat(in.scenario.Expect, own)
+}
+
+// evaluate checks expectations against every completed run that they apply to. Each
 // repetition must meet them, and a run that is not correct meets none.
-func evaluate(s *scenario.Scenario, file *result.File) (out []result.Expectation) {
-	for _, e := range s.Expect {
+func evaluate(expected []scenario.Expected, file *result.File) (out []result.Expectation) {
+	for _, e := range expected {
 		for i := range file.Runs {
 			r := &file.Runs[i]
 			if len(e.Protocols) > 0 && !slices.Contains(e.Protocols, r.Protocol) || r.Error != "" || r.Interrupted {

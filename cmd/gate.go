@@ -192,7 +192,7 @@ func (k *gating) run(ctx context.Context, ex *execution, cfg bench.Config) (*out
 	o.Simulated = k.simulated(cfg)
 	o.Progress = gate.Progress{Stage: p.note, Step: p.tell, Run: p.update, Trials: p.setting, Pair: p.pairs, Warn: func(text string) { say(k.stderr, text) }}
 	if s := k.scenario; s != nil && len(s.Expect) > 0 {
-		o.Scenario, o.Expect = s.Name, func(file *result.File) []result.Expectation { return evaluate(s, file) }
+		o.Scenario, o.Expect = s.Name, func(file *result.File) []result.Expectation { return evaluate(s.Expect, file) }
 	}
 	if k.save != "" {
 		return nil, k.saveSuite(ctx, ex)

@@ -326,11 +326,11 @@ func flagError(c *cobra.Command, err error) error {
 	var noValue *pflag.ValueRequiredError
 	switch {
 	case errors.As(err, &unknown) && unknown.GetSpecifiedShortnames() != "":
-		return fmt.Errorf("unknown flag -%s%s", unknown.GetSpecifiedName(), orHelp("", c))
+		return fmt.Errorf("unknown flag -%s%s", unknown.GetSpecifiedName(), orHelp(guessHint(c, unknown.GetSpecifiedName()), c))
 	case errors.As(err, &unknown):
 		name := unknown.GetSpecifiedName()
-		hint := ""
-		if n := suggest.Of(name, flagNames(c)); n != "" {
+		hint := guessHint(c, name)
+		if n := suggest.Of(name, flagNames(c)); hint == "" && n != "" {
 			hint = "; did you mean --" + n + "?"
 		}
 		return fmt.Errorf("unknown flag --%s%s", name, orHelp(hint, c))

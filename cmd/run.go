@@ -50,13 +50,14 @@ const runExamples = `  consbench run
 const runEnding = `
 Sizes, times and rates need a unit: 256B, 64KiB, 150ms, 2s, 10k/s.
 Exit status: 0 success, 1 the run failed, 2 usage error, 3 INCORRECT,
-5 an external cluster was left unhealthy, 99 a scenario's expectation was
-missed, 130 interrupted.
+5 an external cluster was left unhealthy, 99 a threshold or a scenario's
+expectation was missed, 130 interrupted.
 `
 
 func (p program) runCommand() command {
 	var transcript string
 	var verbose bool
+	var limits limitsValue
 	verboseFlag := verboseSetting(&verbose, "print the full report of each run, with its timeline, its costs and the machine")
 	verboseFlag.Group = "Output"
 	out := &output{hasPlots: true}
@@ -64,7 +65,7 @@ func (p program) runCommand() command {
 		use: "run [SCENARIO] [flags]", short: "run a benchmark with a workload and optional faults",
 		about: runAbout, examples: runExamples, intro: p.listProtocols, ending: runEnding,
 		groups: append(slices.Clone(config.Groups), "Output"),
-		settings: slices.Concat(config.RunSettings, out.settings(), config.Settings{verboseFlag, {
+		settings: slices.Concat(config.RunSettings, out.settings(), config.Settings{limits.setting(), verboseFlag, {
 			Name: "transcript", Group: "Output", FlagOnly: true, Aside: true,
 			Help: "write every message and event of a simulated run to this file (- for standard output)",
 			Kind: "file", Example: "run.txt", Writes: true,
@@ -80,8 +81,11 @@ func (p program) runCommand() command {
 		},
 		prepare: func(in *invocation) (action, error) {
 			cfg, err := in.runConfig(in.CheckDir(), out.check(in.Input), checkTranscript(in, transcript, out))
+			if err == nil {
+				err = in.checkRegions("threshold", &cfg, limits.thresholdsValue)
+			}
 			return func(ctx context.Context, ex *execution) (*outcome, error) {
-				return in.executeRun(ctx, ex, cfg, transcript, verbose)
+				return in.executeRun(ctx, ex, cfg, in.expected(limits.thresholdsValue), transcript, verbose)
 			}, err
 		},
 	}
@@ -133,7 +137,9 @@ func checkTranscript(in *invocation, path string, out *output) error {
 }
 
 // executeRun runs cfg. Its errors are run failures, never usage errors.
-func (in *invocation) executeRun(ctx context.Context, ex *execution, cfg config.Config, transcript string, verbose bool) (*outcome, error) {
+func (in *invocation) executeRun(
+	ctx context.Context, ex *execution, cfg config.Config, expected []scenario.Expected, transcript string, verbose bool,
+) (*outcome, error) {
 	adoptFloors(cfg.Dir)
 	cfg.Evidence = ex.evidence()
 	var file *result.File
@@ -153,10 +159,11 @@ func (in *invocation) executeRun(ctx context.Context, ex *execution, cfg config.
 	case file == nil:
 		return nil, failed(errors.New("the run produced no result"))
 	}
-	file.Rerun = config.Command("run", config.RerunFlags(cfg))
+	file.Expectations = evaluate(expected, file)
+	file.Rerun = config.Command("run", config.RerunFlags(cfg), in.CommandFlags())
 	if in.scenario != nil {
-		file.Scenario, file.Expectations = in.scenario.Name, evaluate(in.scenario, file)
-		file.Rerun = in.commandLine("run", in.RunFlags())
+		file.Scenario = in.scenario.Name
+		file.Rerun = in.commandLine("run", in.RunFlags(), in.CommandFlags())
 	}
 	ex.loops.add(&cfg)
 	file.Rerun = ex.loops.appendFlag(file.Rerun)

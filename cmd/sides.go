@@ -21,7 +21,7 @@ import (
 )
 
 // sharedSettings are the settings that all sides share.
-var sharedSettings = []string{"protocol", "repeat", "seed", "fault", "listen", "dir"}
+var sharedSettings = []string{"protocol", "repeat", "seed", "listen", "dir"}
 
 // sideArg is a parsed argument of consbench compare.
 type sideArg struct {
@@ -239,7 +239,7 @@ func (c *invocation) sideInput(n sideArg, seed uint64) (_ *config.Input, errs []
 		case s == nil:
 			names := slices.DeleteFunc(config.RunSettings.Names(), func(name string) bool { return slices.Contains(sharedSettings, name) })
 			errs = append(errs, fmt.Errorf("%q is not a setting%s", name, cmp.Or(suggest.Hint(name, names), ": use the name of a flag of run, such as batch=1")))
-		case slices.Contains(seen, name):
+		case slices.Contains(seen, name) && name != "fault":
 			errs = append(errs, fmt.Errorf("%s is given twice", name))
 		case name == "exec" && n.protocol != smr.ExecName:
 			errs = append(errs, errors.New("a program is a side of its own, such as exec=./my-node"))

@@ -174,7 +174,7 @@ func Canonical(setting, value string) string {
 }
 
 // SplitSettings splits the settings of a side of a comparison, such as batch=1,heartbeat=20ms, at commas. The
-// value of a list or of exec goes on until the name of another setting, as in
+// value of a list, of exec or of fault goes on until the name of another setting, as in
 // client-regions=paris=3,oslo=1,batch=1.
 func SplitSettings(text string) (settings []string) {
 	inList := false
@@ -187,7 +187,7 @@ func SplitSettings(text string) (settings []string) {
 			continue
 		}
 		settings = append(settings, part)
-		allowsCommas := s != nil && (s.Value(new(Config)).Type() == "list" || name == "exec")
+		allowsCommas := s != nil && (s.Value(new(Config)).Type() == "list" || name == "exec" || name == "fault")
 		inList = valued && allowsCommas
 	}
 	return settings

@@ -22,5 +22,5 @@ func TestConfigurationNamesInExports(t *testing.T) {
 	prints(t, 0, "export --to csv c.json", ","+elections+","+elections+`/down=1\r$`)
 
 	prints(t, 0, "sweep --quiet -d 1s --over nodes=3,5 -o s.json")
-	prints(t, 0, "export --to csv s.json", `,protocol=raft/network=sim/nodes=3/duration=1s\r$`, `,protocol=raft/network=sim/nodes=5/duration=1s\r$`)
+	prints(t, 0, "export --to csv s.json", `,protocol=raft/network=sim/nodes=3/duration=1s,`, `,protocol=raft/network=sim/nodes=5/duration=1s,`)
 }

@@ -86,5 +86,6 @@ func (l electionLine) fields() []field {
 		{"candidate_persist_min_ns", c.CandidatePersistMin}, {"candidate_persist_max_ns", c.CandidatePersistMax}, {"voter_persist_ns", c.VoterPersist},
 		{"pre_vote", c.PreVote}, {"check_quorum", c.CheckQuorum}, {"trials", l.Trials}, {"unfinished", l.Unfinished},
 		{"metric", l.Metric}, {"unit", l.Unit}, {"value", l.Value}, {"at_least", l.AtLeast}, {"name", l.Name},
+		{"jitter_ns", c.Jitter}, {"loss", c.Loss}, {"bandwidth_bytes_per_s", c.Bandwidth},
 	}
 }

@@ -176,7 +176,7 @@ func sweepFile() *result.Sweep {
 func TestSweep(t *testing.T) {
 	d := Document{Name: "s.json", Sweep: sweepFile()}
 	for format, want := range map[string][]string{
-		"csv": {"s.json,raft,inproc,rate,4k/s,4000,size,64B,2,0,0,4000,0,\"1,900/s of 4,000/s\",,throughput,1/s,2,1899,1900,1901,false,0,protocol=raft/network=inproc/nodes=0\r\n"},
+		"csv": {"s.json,raft,inproc,rate,4k/s,4000,size,64B,2,0,0,4000,0,\"1,900/s of 4,000/s\",,throughput,1/s,2,1899,1900,1901,false,0,protocol=raft/network=inproc/nodes=0,,false\r\n"},
 		"jsonl": {`{"file":"s.json","protocol":"raft","network":"inproc","setting":"rate","value":"2k/s","number":2000,"setting2":"size","value2":"64B","good":2,"failed":0,"incorrect":0,` +
 			`"offered_per_s":2000,"backlog":0,"metric":"response.mean","unit":"ns","better":"lower","exact":false,"count":2,"q1":1999999,"median":2000000,"q3":2000001,"name":"protocol=raft/network=inproc/nodes=0"}`},
 		"markdown": {"raft size=64B", "| 2k/s |", "| 4k/s |", "rate 2k/s (between 1k/s and 4k/s)", "of a test"},

@@ -39,6 +39,10 @@ type sweepLine struct {
 	AtLeast   bool    `json:"at_least,omitempty"` // Median is only a lower bound
 	Undecided int     `json:"undecided,omitempty"`
 	nameField
+
+	// Mean is what the report shows for several simulated runs. It is nil where the report shows the median.
+	Mean        *float64 `json:"mean,omitempty"`
+	MeanAtLeast bool     `json:"mean_at_least,omitempty"`
 }
 
 // sweepLines returns a line for each point that was run, and each metric that it has.
@@ -62,6 +66,9 @@ func sweepLines(d *Document) (lines []any) {
 					line.metricFields = metricFieldsOf(m, s.Exact && m.Exact)
 					line.Count, line.AtLeast = v.Count, v.AtLeast
 					line.Q1, line.Median, line.Q3 = v.Q1, v.Median, v.Q3
+					mean, hasMean := p.Means[m.Name]
+					line.Mean = orNull(mean.Value, hasMean)
+					line.MeanAtLeast = mean.AtLeast
 					lines = append(lines, line)
 				}
 			}

@@ -1,0 +1,76 @@
+//go:build !js
+
+package cmd
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/result"
+)
+
+// guesses maps flags that users know from other tools, or from other commands, to what they mean here.
+var guesses = []struct {
+	names []string
+	meant []string // a flag and any text that follows it; the first flag that the command has is suggested
+}{
+	{[]string{"c", "concurrency", "connections", "conns", "threads", "vus"}, []string{"clients"}},
+	{[]string{"R", "qps", "rps", "tps"}, []string{"rate, as in --rate 1000/s"}},
+	{[]string{"json"}, []string{"format json", "to jsonl"}},
+	{[]string{"runs", "seeds", "iterations", "trials", "pairs", "repeat"}, []string{"trials", "pairs", "repeat", "seeds"}},
+	{[]string{"rtt"}, []string{"delay, which is half the round-trip time"}},
+	{[]string{"latency"}, []string{"delay"}},
+	{[]string{"replicas", "servers"}, []string{"nodes"}},
+	{[]string{"expect", "slo"}, []string{"threshold", "find-max"}},
+}
+
+// guessHint returns the end of an error about an unknown flag, or "" if its name is not a common guess.
+func guessHint(c *cobra.Command, name string) string {
+	for _, g := range guesses {
+		if !slices.Contains(g.names, name) {
+			continue
+		}
+		for _, meant := range g.meant {
+			flag := strings.TrimSuffix(strings.Fields(meant)[0], ",")
+			if slices.Contains(flagNames(c), flag) {
+				return "; did you mean --" + meant + "?"
+			}
+		}
+	}
+	return ""
+}
+
+// formatHint returns a message for a result that was saved as JSON under the extension of another format, and
+// otherwise "". It names the command for that format, if the result has one.
+func formatHint(path string, file any) string {
+	var hasPage, hasRows bool
+	switch file.(type) {
+	case *result.File, *result.Comparison, *result.Elections, *result.Sweep:
+		hasPage, hasRows = true, true
+	case *result.Gate, *result.Advice:
+		hasPage = true
+	}
+	saved := config.Quote(path)
+	hint := func(format string, available bool, command string) string {
+		text := fmt.Sprintf("wrote JSON to %s, because --output always does", saved)
+		if available {
+			text += fmt.Sprintf("; for %s, run: %s", format, withProgramName(command))
+		}
+		return text
+	}
+	switch strings.ToLower(filepath.Ext(path)) {
+	case ".csv":
+		return hint("CSV", hasRows, "consbench export --to csv "+saved)
+	case ".md":
+		return hint("Markdown", hasPage, "consbench export --to markdown "+saved)
+	case ".html", ".htm":
+		page := strings.TrimSuffix(path, filepath.Ext(path)) + "-page.html"
+		return hint("HTML", hasPage, "consbench report "+saved+" --html "+config.Quote(page))
+	}
+	return ""
+}
