@@ -5,7 +5,7 @@ import (
 
 	"github.com/consbench/consbench/bench/internal/environment"
 	"github.com/consbench/consbench/bench/internal/hardware"
-	runplan "github.com/consbench/consbench/bench/internal/plan"
+	"github.com/consbench/consbench/bench/internal/plan"
 	"github.com/consbench/consbench/bench/internal/resources"
 	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/result"
@@ -29,7 +29,7 @@ func recordClientGOGC(env *result.Environment, inEffect int) {
 func Describe(cfg *Config) result.Environment {
 	env := environment.Describe(Version)
 	env.GOGC = cfg.GOGC
-	if lowered := runplan.Of(cfg).Footprint().GCPercent(cfg.GOGC); lowered < cfg.GOGC {
+	if lowered := plan.Of(cfg).Footprint().GCPercent(cfg.GOGC); lowered < cfg.GOGC {
 		env.ReplicaGOGC = lowered
 	}
 	return env
@@ -56,5 +56,5 @@ func Floors(dir string) result.Floors { return hardware.Floors(dir) }
 // and [Watch] call it. The estimate is a lower bound, so a run that passes can still run out of
 // memory; see [machine.Memory.Guard].
 func CheckMemory(cfg Config, known []smr.Protocol) error {
-	return resources.CheckMemory(runplan.Of(&cfg), known, machine.MemoryLimits())
+	return resources.CheckMemory(plan.Of(&cfg), known, machine.MemoryLimits())
 }

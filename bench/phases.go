@@ -76,7 +76,7 @@ func (r *runner) start(ctx context.Context, abort context.CancelCauseFunc) (err 
 	if err := r.prepare(); err != nil {
 		return err
 	}
-	r.setup = &launch.Setup{
+	setup := &launch.Setup{
 		Plan:        r.cfg,
 		Protocol:    r.protocol,
 		Schedule:    r.schedule,
@@ -93,7 +93,7 @@ func (r *runner) start(ctx context.Context, abort context.CancelCauseFunc) (err 
 		Interrupted: ctx.Done(),
 		Rehearse:    func(start launch.Func, j launch.Journal) error { return r.rehearse(ctx, start, j) },
 	}
-	r.system, err = r.backend.start(r.setup)
+	r.system, err = r.backend.start(setup)
 	if err != nil {
 		return err
 	}

@@ -12,7 +12,7 @@ import (
 
 	"github.com/consbench/consbench/bench/internal/diagnose"
 	"github.com/consbench/consbench/bench/internal/launch"
-	runplan "github.com/consbench/consbench/bench/internal/plan"
+	"github.com/consbench/consbench/bench/internal/plan"
 	"github.com/consbench/consbench/bench/internal/retained"
 	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/result"
@@ -56,7 +56,7 @@ func (o Options) Run(ctx context.Context, cfg Config, known []smr.Protocol, prog
 		return !chooseBackend(&cfg, cfg.Protocol(known, name)).hidden.Has(result.AspectProcesses)
 	})
 	if cfg.Network != NetworkSim && hasReplicas { // the client of an external cluster has no logs to sync
-		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(runplan.Of(&cfg).Processors(machine.Available())))
+		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(plan.Of(&cfg).Processors(machine.Available())))
 	}
 	file := &result.File{
 		Schema: result.Schema, Started: time.Now().UTC().Format(time.RFC3339), Config: cfg.JSON(),
@@ -84,7 +84,7 @@ func (o Options) runAll(
 		fingerprint := cfg.Fingerprint(name) // It must match the configuration of the file.
 		skipped := cfg.SkippedBy(protocol)
 		cfg = cfg.Without(skipped)
-		debug.SetGCPercent(runplan.Of(&cfg).GCPercent(protocol))
+		debug.SetGCPercent(plan.Of(&cfg).GCPercent(protocol))
 		runtime.GC() // each run starts with an empty heap whose pages are already mapped
 		run, err := o.runOne(ctx, &cfg, *protocol, progress)
 		if protocol.Service != nil { // launch.External may have lowered the setting

@@ -13,7 +13,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/evidence"
 	"github.com/consbench/consbench/bench/internal/hardware"
 	"github.com/consbench/consbench/bench/internal/launch"
-	runplan "github.com/consbench/consbench/bench/internal/plan"
+	"github.com/consbench/consbench/bench/internal/plan"
 	"github.com/consbench/consbench/bench/internal/retained"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/operate"
@@ -24,7 +24,7 @@ import (
 
 // runner holds the parts of one run of one protocol. The phases act on them and return what they observe.
 type runner struct {
-	cfg      runplan.Plan
+	cfg      plan.Plan
 	protocol smr.Protocol
 	options  Options
 	backend  backend
@@ -43,7 +43,6 @@ type runner struct {
 	heap        *retained.Meter // nil unless the retained memory is measured
 	journal     launch.Journal  // the record with which a simulation of --exec is compared; otherwise nil
 	connections launch.Connections
-	setup       *launch.Setup
 	system      cluster.System
 	clients     *cluster.Clients // the system's clients
 	faults      *inject.Injector
@@ -56,7 +55,7 @@ type runner struct {
 
 func newRunner(cfg *Config, p smr.Protocol, o Options, progress Progress) *runner {
 	r := &runner{
-		cfg:       runplan.Of(cfg),
+		cfg:       plan.Of(cfg),
 		protocol:  p,
 		options:   o,
 		backend:   chooseBackend(cfg, &p),

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/cluster"
-	runplan "github.com/consbench/consbench/bench/internal/plan"
+	"github.com/consbench/consbench/bench/internal/plan"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -50,7 +50,7 @@ func (s *brieflyReady) Ready() bool {
 }
 
 func TestBriefReadinessIsNotAStall(t *testing.T) {
-	r := &runner{cfg: runplan.Of(new(Config)), system: new(brieflyReady), clients: cluster.Idle(), report: reporter{progress: func(Update) {}}}
+	r := &runner{cfg: plan.Of(new(Config)), system: new(brieflyReady), clients: cluster.Idle(), report: reporter{progress: func(Update) {}}}
 	if err := r.elect(t.Context()); err != nil {
 		t.Error(err)
 	}
