@@ -86,6 +86,23 @@ type Metric struct {
 // IsCost reports whether m measures the use of a resource, instead of an outcome that clients notice.
 func (m Metric) IsCost() bool { return m.Kind == Cost || m.Kind == ProcessCPU || m.Kind == Allocations }
 
+// IsOutcome reports whether m measures something that the users of a cluster observe. That excludes costs, best
+// cases, and the parts and causes of a response time or of an outage.
+func (m Metric) IsOutcome() bool {
+	if m.Better == Neither || m.Statistic == Minimum {
+		return false
+	}
+	startsWith := func(prefixes ...string) bool {
+		return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(m.Name, prefix) })
+	}
+	switch m.Kind {
+	case CommandRate, FailureCount, ClientLatency, LongestGap:
+		return !startsWith("service.", "retried", "duplicates")
+	default:
+		return m.Concern == Outage || startsWith("election.unavailable", "needless_elections", "stale", "groups.recovery.")
+	}
+}
+
 // IsLatency reports whether m measures how long commands take.
 func (m Metric) IsLatency() bool { return m.Kind == ClientLatency || m.Kind == ReplicaLatency }
 

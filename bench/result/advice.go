@@ -39,6 +39,8 @@ type Advice struct {
 	Rerun    []string        `json:"rerun"` // command that repeats it, split into parts that must not be wrapped
 
 	Alternatives []AdvisedAlternative `json:"alternatives,omitempty"` // the protocols without a leader
+
+	RunWarnings []CountedWarning `json:"run_warnings,omitempty"`
 }
 
 // RelevantChange is the smallest relative difference that counts as a reason to prefer a protocol.
@@ -73,6 +75,7 @@ type AdvisedRun struct {
 	More   []string         `json:"more"`   // command that repeats these runs, split into parts that must not be wrapped
 
 	Overloaded bool `json:"overloaded,omitempty"` // see [Side.Unsteady]
+	Stalled    bool `json:"stalled,omitempty"`    // Overloaded is set because of outages; see [Side.MostlyStalled]
 
 	// Config is the bench.Config of the runs. Only the runs of a candidate without faults have it, and not in older files.
 	Config json.RawMessage `json:"config,omitempty"`

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -12,9 +13,9 @@ import (
 const ComparisonSchema = "consbench.comparison/v1"
 
 // ComparisonRules is the current value of [Comparison.Rules]. Since version 1, no verdict rests on one
-// seed or on unequal workloads, and regions have verdicts. A report judges the samples of an older file
-// again.
-const ComparisonRules = 1
+// seed or on unequal workloads, and regions have verdicts. Since version 2, all outcomes share one
+// significance level. A report judges the samples of an older file again.
+const ComparisonRules = 2
 
 // Comparison is the result of consbench compare: the runs of each side and the statistical
 // comparison of the sides.
@@ -35,6 +36,17 @@ type Comparison struct {
 	Against     []Against    `json:"against"` // each later side compared with the first
 	Notes       []string     `json:"notes"`
 	Rerun       []string     `json:"rerun,omitempty"` // command that repeats it, split into parts that must not be wrapped
+
+	RunWarnings []CountedWarning `json:"run_warnings,omitempty"`
+}
+
+// SideName returns the name of side i, with its letter if another side has the same name.
+func (c *Comparison) SideName(i int) string {
+	name := c.Sides[i].Name
+	if lists.Count(c.Sides, func(s Side) bool { return s.Name == name }) > 1 {
+		name += " (" + Letter(i) + ")"
+	}
+	return name
 }
 
 // Side is one side of a comparison: a protocol with its settings, or a result file.
@@ -70,6 +82,22 @@ func (s *Side) Failovers() int {
 // Overloaded returns the number of good runs of s that were not in a steady state.
 func (s *Side) Overloaded() int {
 	return lists.Count(s.Samples, func(s Sample) bool { return s.Status == Good && s.Overload != "" })
+}
+
+// StallEvidence starts the [Sample.Overload] of a run that ended in a long outage. Such a run is not in a steady
+// state, but nothing shows that its load was the cause.
+const StallEvidence = "no response in the last "
+
+// Stalled is the word with which reports mark such runs.
+const Stalled = "stalled"
+
+// IsStall reports whether the evidence in [Sample.Overload] is that of a stalled run.
+func IsStall(evidence string) bool { return strings.HasPrefix(evidence, StallEvidence) }
+
+// MostlyStalled reports whether most of the runs that [Side.Overloaded] counts ended in a long outage.
+func (s *Side) MostlyStalled() bool {
+	stalled := lists.Count(s.Samples, func(s Sample) bool { return s.Status == Good && IsStall(s.Overload) })
+	return 2*stalled > s.Overloaded()
 }
 
 // LeaderHits returns the number of runs of s in which a fault hit the leader, and the number of runs for which
@@ -162,6 +190,9 @@ type Sample struct {
 
 	Overload string `json:"overload,omitempty"` // the evidence that the run was overloaded or never recovered from a fault
 
+	Warnings     []string      `json:"warnings,omitempty"`      // as in [Run]
+	WarningCodes []WarningCode `json:"warning_codes,omitempty"` // the code of each warning
+
 	// HitLeader says whether a fault targeted a leader or caused an election. It is nil if the run had no
 	// fault or no known leader, and in older files.
 	HitLeader *bool `json:"hit_leader,omitempty"`
@@ -230,6 +261,7 @@ const (
 	Reweighted    = "reweighted"     // the regions' shares of a closed loop differ, so only the regions' own latencies are ranked
 	OtherWorkload = "other workload" // the sides were given different workloads
 	Overloaded    = "overloaded"     // a side was not in a steady state, so the figure depends on the length of its runs
+	Invalid       = "invalid"        // too few pairs are free of warnings with [SeverityInvalidates]
 	NotRanked     = "not ranked"     // throughput in a simulation where work takes no time
 )
 
@@ -283,4 +315,5 @@ type Middle struct {
 	AtLeast bool `json:"at_least,omitempty"` // Median, or the mean if the line has one, is only a lower bound
 
 	Overloaded bool `json:"overloaded,omitempty"` // this side is a reason for the verdict [Overloaded]
+	Stalled    bool `json:"stalled,omitempty"`    // most of the runs behind Overloaded stalled; see [IsStall]
 }

@@ -25,6 +25,8 @@ type Elections struct {
 	Settings    []ElectionSetting `json:"settings"`
 	Exit        int               `json:"exit"`            // exit status
 	Rerun       []string          `json:"rerun,omitempty"` // command that repeats it, split into parts that must not be wrapped
+
+	RunWarnings []CountedWarning `json:"run_warnings,omitempty"` // the trials of one setting count as one run
 }
 
 // Values of [ElectionConfig.Start] and [ElectionConfig.Logs].

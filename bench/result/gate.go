@@ -24,6 +24,8 @@ type Gate struct {
 	// Warnings are complete sentences about problems that do not change the verdict.
 	Warnings []string `json:"warnings,omitempty"`
 
+	RunWarnings []CountedWarning `json:"run_warnings,omitempty"`
+
 	Rows         []GateRow  `json:"rows"`
 	Skipped      []GateSkip `json:"skipped"`         // what was not compared
 	Tests        []GateTest `json:"tests,omitempty"` // results of a self-test

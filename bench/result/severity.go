@@ -15,6 +15,8 @@ var severities = map[WarningCode]Severity{
 	WarnFewSamples: SeverityMinor,
 	WarnTranscript: SeverityMinor,
 
+	WarnReplicaStopped:  SeverityQualifies,
+	WarnRouter:          SeverityQualifies,
 	WarnUnanswered:      SeverityQualifies,
 	WarnUnsent:          SeverityQualifies,
 	WarnImprecise:       SeverityQualifies,
@@ -42,10 +44,8 @@ var severities = map[WarningCode]Severity{
 	WarnLeadersMoved:    SeverityQualifies,
 	WarnOther:           SeverityQualifies,
 
-	WarnPartial:        SeverityInvalidates,
-	WarnReplicaStopped: SeverityInvalidates,
-	WarnRouter:         SeverityInvalidates,
-	WarnWrongLeader:    SeverityInvalidates,
+	WarnPartial:     SeverityInvalidates,
+	WarnWrongLeader: SeverityInvalidates,
 }
 
 // Severity returns the severity of the warnings with this code. A code from a newer release qualifies a conclusion.

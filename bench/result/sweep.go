@@ -29,6 +29,8 @@ type Sweep struct {
 	Notes       []string        `json:"notes"`
 	Exit        int             `json:"exit"`            // exit status
 	Rerun       []string        `json:"rerun,omitempty"` // command that repeats it, split into parts that must not be wrapped
+
+	RunWarnings []CountedWarning `json:"run_warnings,omitempty"`
 }
 
 // NoteNoCostModel is among the notes of a sweep over the load if nothing limits the throughput.
@@ -120,6 +122,17 @@ type SweepFound struct {
 	// Unfinished is the reason why the search ended before it reached the requested precision, if
 	// it did.
 	Unfinished string `json:"unfinished,omitempty"`
+
+	// Fresh is the test of Value on seeds that had no part in choosing it. It is nil if the runs are not random,
+	// and in older files.
+	Fresh *FreshRuns `json:"fresh,omitempty"`
+}
+
+// FreshRuns says how the result of a search did in further runs.
+type FreshRuns struct {
+	Runs  int  `json:"runs"`
+	Met   int  `json:"met"`   // the runs that met the objective on their own
+	Holds bool `json:"holds"` // their average met the objective
 }
 
 // CurveName returns the label of a curve in s: its protocol and, if there is a second setting, the
@@ -186,10 +199,19 @@ func (p *SweepPoint) Side() Side {
 	for i := range p.Samples {
 		sample := p.Samples[i].Sample
 		sample.Overload = p.Samples[i].Overload
+		sample.Warnings, sample.WarningCodes = p.Samples[i].Warnings, p.Samples[i].WarningCodes
 		side.Samples = append(side.Samples, sample)
 		side.NoConflicts = side.NoConflicts || slices.ContainsFunc(p.Samples[i].CodedWarnings(), func(w Warning) bool { return w.Code == WarnNoConflicts })
 	}
 	return side
+}
+
+// Unsteadiness returns the word for what a non-empty Overload shows, which is "overload" or "stalled".
+func (p *SweepPoint) Unsteadiness() string {
+	if IsStall(p.Overload) {
+		return Stalled
+	}
+	return "overload"
 }
 
 // HasReads reports whether the workload of p had reads.
@@ -228,13 +250,14 @@ func (c *SweepCurve) PointAt(value string) *SweepPoint {
 }
 
 // Overloaded describes the values at which the system was overloaded and returns the first such
-// point. It returns "" and nil if there was no overload.
+// point. It returns "" and nil if there was no overload. Stalled points do not count.
 func (c *SweepCurve) Overloaded() (where string, first *SweepPoint) {
 	var in, out []string
 	explanation := ""
 	for i := range c.Points {
 		p := &c.Points[i]
 		switch {
+		case IsStall(p.Overload):
 		case p.Overload != "":
 			if first == nil {
 				first = p

@@ -14,6 +14,8 @@ type SweepDiff struct {
 	Options   []Difference     `json:"options"`
 	Curves    []SweepCurveDiff `json:"curves"`
 	OnlyCurve [2][]string      `json:"only_curves"` // curves that are only in A and only in B
+
+	RunWarnings []CountedWarning `json:"run_warnings,omitempty"`
 }
 
 // SweepCurveDiff compares a curve that is in both sweeps.

@@ -1,8 +1,13 @@
 package result
 
 import (
+	"fmt"
 	"slices"
 	"strings"
+	"time"
+
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/workload"
 )
 
 // WarningCode identifies the kind of a warning. The text of a warning may change between releases,
@@ -40,7 +45,7 @@ const (
 	WarnRouter          WarningCode = "router"           // routing the messages of --exec limited the run
 	WarnNodeErrors      WarningCode = "node_errors"      // the nodes of --exec answered requests with errors
 	WarnGroupLoad       WarningCode = "group_load"       // some groups got less load than the settings suggest
-	WarnLeadersMoved    WarningCode = "leaders_moved"    // groups lost their first leaders before the measured period
+	WarnLeadersMoved    WarningCode = "leaders_moved"    // the first leaders were replaced before the measured period
 	WarnWrongLeader     WarningCode = "wrong_leader"     // the first leader was not the one that the settings name
 	WarnOther           WarningCode = "other"            // anything else, such as a file that could not be removed
 )
@@ -77,6 +82,20 @@ func (r *Run) CodedWarnings() []Warning { return withCodes(r.Warnings, r.Warning
 
 // CodedWarnings is like [Run.CodedWarnings].
 func (s *SweepSample) CodedWarnings() []Warning { return withCodes(s.Warnings, s.WarningCodes) }
+
+// CodedWarnings is like [Run.CodedWarnings].
+func (s *Sample) CodedWarnings() []Warning { return withCodes(s.Warnings, s.WarningCodes) }
+
+// FixedTimeoutWarning returns the text of a [WarnTimers] warning if the replicas of p draw their election
+// timeouts from a range with only one value, and otherwise "". Libraries and servers choose their own ranges.
+func FixedTimeoutWarning(p *smr.Protocol, shortest, longest time.Duration) string {
+	ownRange := p.RandomizesTimeout || p.Library != nil || p.Service != nil
+	if shortest != longest || p.Leaderless || ownRange {
+		return ""
+	}
+	return fmt.Sprintf("--election-timeout %s is not randomized, so votes can split repeatedly: for a timeout like etcd's, use %s",
+		workload.FormatDuration(shortest), workload.FormatRange(shortest, 2*shortest))
+}
 
 // withCodes pairs texts with codes. Releases up to c01d43a2 stored no codes, so this function, and no
 // other, recognizes a warning by the words that those releases used.

@@ -253,6 +253,10 @@ type Protocol struct {
 	// Deprecated: consbench check and consbench gate run all protocols by default.
 	OnRequest bool
 
+	// RandomizesTimeout is true if the cores derive a range of election timeouts from Config.ElectionMin
+	// alone. A run with equal ElectionMin and ElectionMax then gets no warning.
+	RandomizesTimeout bool
+
 	// Flexible is true if the protocol honours Config.Q1 and Config.Q2.
 	Flexible bool
 

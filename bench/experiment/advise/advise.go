@@ -85,6 +85,7 @@ func Run(ctx context.Context, o Options) (*result.Advice, error) {
 		}
 	}
 	a.advice.Notes = append(a.advice.Notes, a.skipped...)
+	a.advice.RunWarnings = a.countWarnings()
 	a.advice.Environment = bench.Describe(&base)
 	if note := base.MatrixNote(); note != "" {
 		a.advice.Notes = append(a.advice.Notes, note)
@@ -112,6 +113,7 @@ type advisor struct {
 
 	responseSeeds int // of each candidate without faults
 	arrivalChecks []arrivalCheck
+	atMaxLoad     *result.SweepPoint // nil if no load met the limit
 
 	mu    sync.Mutex
 	sides map[string]compare.Side // the runs so far, by the command that repeats them
@@ -186,7 +188,9 @@ func (a *advisor) record(into *result.AdvisedRun, cfg *bench.Config, file *resul
 	a.mu.Lock()
 	a.sides[strings.Join(into.More, " ")] = compare.Side{Name: cfg.Protocols[0], Config: *cfg, File: file}
 	a.mu.Unlock()
-	into.Overloaded = overloaded(file, cfg)
+	runs := sideOf(file, cfg)
+	into.Overloaded = runs.Unsteady(true)
+	into.Stalled = into.Overloaded && runs.MostlyStalled()
 	into.Values, err = measured(file, cfg.Protocols[0], metrics)
 	return err
 }
@@ -200,13 +204,13 @@ func (a *advisor) respond(into *result.AdvisedRun, now string, settings ...strin
 	a.run(into, now, latencies, slices.Concat(settings, []string{"duration", a.atLeast(commands, shortest), "repeat", strconv.Itoa(a.responseSeeds)})...)
 }
 
-// overloaded reports whether the runs of cfg were not in a steady state.
-func overloaded(file *result.File, cfg *bench.Config) bool {
+// sideOf returns the runs of cfg as a side of a comparison.
+func sideOf(file *result.File, cfg *bench.Config) result.Side {
 	side := result.Side{Good: len(file.Runs)}
 	for i := range file.Runs {
 		side.Samples = append(side.Samples, compare.SampleOf(&file.Runs[i], cfg, i))
 	}
-	return side.Unsteady(true)
+	return side
 }
 
 // measured summarizes metrics over the runs of a protocol.

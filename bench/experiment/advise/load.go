@@ -66,6 +66,10 @@ func (a *advisor) load() error {
 			return err
 		}
 		load.Rate = v.Number
+		a.atMaxLoad = curve.PointAt(found.Value)
+		if found.Fresh != nil && !found.Fresh.Holds {
+			a.advice.Notes = append(a.advice.Notes, "Runs with fresh seeds did not confirm the maximum load.")
+		}
 		_, load.Bottleneck = curve.Bottleneck()
 	}
 	cfg, err := at(to)

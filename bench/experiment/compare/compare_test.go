@@ -230,6 +230,14 @@ func TestDisturbed(t *testing.T) {
 		}
 		return f, err
 	})
+	if w := c.RunWarnings; len(w) != 1 || w[0].Code != result.WarnDisturbed || w[0].Runs != 2 || w[0].Of != 12 {
+		t.Errorf("got the warnings %+v, want one for 2 of 12 runs", w)
+	}
+	for _, side := range c.Sides { // older files have no warnings
+		for i := range side.Samples {
+			side.Samples[i].Warnings, side.Samples[i].WarningCodes = nil, nil
+		}
+	}
 	wantCaveat(t, c, finding.Caveat{Kind: finding.Disturbed, N: 2, Of: 12})
 }
 

@@ -58,6 +58,7 @@ func pairUp(c *result.Comparison, base, side int) *both {
 		b.configs[i], _ = config.Read(s.Config) // an unreadable configuration counts as an empty one
 	}
 	b.pairs = result.GoodPairs(b.sides[0], b.sides[1])
+	b.dropInvalidPairs()
 	return b
 }
 
@@ -131,6 +132,7 @@ func (b *both) qualify(d *draft, reweighted, otherWorkload bool) {
 	b.allowForRouting(d)
 	b.allowForPipes(d)
 	b.allowForOverload(d)
+	b.allowForInvalidRuns(d)
 }
 
 // offers reports whether side 0 or 1 was offered operations of a kind, which is read or write.
@@ -171,22 +173,47 @@ func (b *both) confidence() float64 {
 	return stat.Simultaneous(b.c.Confidence, b.c.Looks)
 }
 
+// outcomeShare is the part of the significance level that goes to the outcomes that are not key metrics.
+const outcomeShare = 0.2
+
 // decide sets the verdicts of the estimated lines. Each 95% interval is wrong once in twenty times,
 // so a table of ten metrics would find a difference in about one of three comparisons of a side
-// with itself. A verdict of better or worse therefore needs significance after Holm's correction:
-// across the key metrics and the regions for those, and across all metrics for the others, which
-// --all shows. The sides share the significance level equally. Visible and Needed use the stricter
-// Bonferroni level, so they are conservative.
+// with itself. A verdict of better or worse therefore needs significance after Holm's correction.
+// A headline can name a key metric, a region or any other outcome, so these share one significance
+// level. The details, which only --all shows, are corrected across all metrics.
 func (b *both) decide(drafts []*draft, isKey func(*draft) bool) {
-	tables := max(len(b.c.Sides)-1, 1)
-	for _, key := range []bool{true, false} {
-		family := lists.Filter(drafts, func(d *draft) bool { return d.estimate != nil && (!key || isKey(d)) })
-		p := lists.Map(family, func(d *draft) float64 { return d.estimate.P })
-		for i, adjusted := range stat.Holm(p) {
-			if d := family[i]; key == isKey(d) {
-				b.judge(d, min(1, adjusted*float64(tables*max(b.c.Looks, 1))), stat.Simultaneous(b.confidence(), tables*len(family)))
-			}
+	var keys, outcomes, details []*draft
+	for _, d := range drafts {
+		switch {
+		case d.estimate == nil:
+		case isKey(d):
+			keys = append(keys, d)
+		case d.metric.IsOutcome():
+			outcomes = append(outcomes, d)
+		default:
+			details = append(details, d)
 		}
+	}
+	keyShare := 1.0
+	if len(outcomes) > 0 {
+		keyShare -= outcomeShare
+	}
+	b.decideFamily(keys, nil, keyShare)
+	b.decideFamily(outcomes, nil, outcomeShare)
+	b.decideFamily(details, slices.Concat(keys, outcomes), 1)
+}
+
+// decideFamily judges drafts at a share of the significance level, with Holm's correction across them and
+// others. The sides divide that share equally. Visible and Needed use the stricter Bonferroni level, so they
+// are conservative.
+func (b *both) decideFamily(drafts, others []*draft, share float64) {
+	share /= float64(max(len(b.c.Sides)-1, 1))
+	looks := float64(max(b.c.Looks, 1))
+	family := slices.Concat(drafts, others)
+	adjusted := stat.Holm(lists.Map(family, func(d *draft) float64 { return d.estimate.P }))
+	confidence := 1 - share*(1-b.confidence())
+	for i, d := range drafts {
+		b.judge(d, min(1, adjusted[i]*looks/share), stat.Simultaneous(confidence, len(family)))
 	}
 }
 

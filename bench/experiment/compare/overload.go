@@ -5,6 +5,11 @@ import "github.com/consbench/consbench/bench/result"
 // unsteady reports whether side 0 or 1 was not in a steady state.
 func (b *both) unsteady(side int) bool { return b.sides[side].Unsteady(b.c.Exact) }
 
+// stalled reports whether side 0 or 1 was unsteady mainly because its runs ended in an outage.
+func (b *both) stalled(side int) bool {
+	return b.unsteady(side) && b.sides[side].MostlyStalled()
+}
+
 // allowForOverload withdraws the ratio and the verdict of a latency if a side was not in a steady state.
 // Longer runs would give that side any higher latency. The same goes for a cost, which a backlog lowers through
 // larger batches.
@@ -14,6 +19,7 @@ func (b *both) allowForOverload(d *draft) {
 		dropRatio(&d.Line)
 		d.Verdict = result.Overloaded
 		d.A.Overloaded, d.B.Overloaded = b.unsteady(0), b.unsteady(1)
+		d.A.Stalled, d.B.Stalled = b.stalled(0), b.stalled(1)
 	}
 }
 

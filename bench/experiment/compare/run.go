@@ -95,6 +95,7 @@ func Run(ctx context.Context, sides []Side, o Options) (*result.Comparison, erro
 	r.storeHistograms()
 	Judge(r.c)
 	r.c.Notes = r.notes()
+	r.c.RunWarnings = r.c.CountWarnings()
 	return r.c, err
 }
 
@@ -148,6 +149,10 @@ func (r *runner) firstSeed() uint64 {
 // SampleOf extracts the values that a comparison stores for a run of cfg.
 func SampleOf(run *result.Run, cfg *bench.Config, pair int) result.Sample {
 	s := result.Sample{Pair: pair, Seed: run.Seed, Status: run.Outcome().Status(), Detail: run.Reason(), Disturbed: bench.Disturbed(run)}
+	for _, w := range run.CodedWarnings() {
+		s.Warnings = append(s.Warnings, w.Text)
+		s.WarningCodes = append(s.WarningCodes, w.Code)
+	}
 	s.Aborted = run.Outcome() == result.OutcomeAborted
 	if run.Health.Worse() {
 		s.Unhealthy = run.Health.Advice()

@@ -9,6 +9,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/workload"
 )
 
 // Options configure [All].
@@ -27,6 +28,7 @@ func All(ctx context.Context, settings []Config, o Options) (*result.Elections, 
 		Schema: result.ElectionsSchema, Started: time.Now().UTC().Format(time.RFC3339),
 		Environment: bench.Describe(&bench.Config{GOGC: gcPercent}), Settings: []result.ElectionSetting{},
 	}
+	var warnings result.WarningCounter
 	for i, c := range settings {
 		protocol := config.Find(o.Protocols, c.Protocol)
 		if protocol == nil {
@@ -44,6 +46,9 @@ func All(ctx context.Context, settings []Config, o Options) (*result.Elections, 
 			s := Summarize(c, samples, o.Raw)
 			if o.Published != nil {
 				s.Published = new(Hold(o.Published[i], samples))
+			} else { // the user did not choose the timeouts of a published setting
+				warnings.Add(c.Protocol+" "+workload.FormatRange(c.ElectionMin, c.ElectionMax), warningsOf(&c, protocol))
+				file.RunWarnings = warnings.Counts()
 			}
 			file.Settings = append(file.Settings, s)
 		}
@@ -53,4 +58,12 @@ func All(ctx context.Context, settings []Config, o Options) (*result.Elections, 
 		}
 	}
 	return file, nil
+}
+
+// warningsOf returns the warnings that apply to all trials of a setting.
+func warningsOf(c *Config, p *smr.Protocol) []result.Warning {
+	if text := result.FixedTimeoutWarning(p, c.ElectionMin, c.ElectionMax); text != "" {
+		return []result.Warning{{Code: result.WarnTimers, Text: text}}
+	}
+	return nil
 }

@@ -148,6 +148,7 @@ func (o *Options) compareRuns(ctx context.Context, g *result.Gate, s *Source, fr
 	g.Rows = append(g.Rows, rows...)
 	g.Skipped = addSkipped(g.Skipped, skipped...)
 	o.noteFeatures(&s.Config, fresh.Runs)
+	o.countSimulated(s, fresh)
 	return nil
 }
 

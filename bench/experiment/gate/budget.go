@@ -42,6 +42,8 @@ func whyStopped(ctx context.Context, stage string, err error) error {
 // measure runs a trial with [Measured]. If the deadline leaves a protocol with too few pairs for any
 // comparison, it records that in g and returns an error that wraps [ErrBudget].
 func (o *Options) measure(ctx context.Context, g *result.Gate, t Trial) ([]result.GateRow, error) {
+	t.Old = o.countingLive(t.Source, t.Old)
+	t.New = o.countingLive("this build", t.New)
 	rows, err := Measured(ctx, t)
 	failed := slices.ContainsFunc(rows, func(r result.GateRow) bool { return r.Outcome == stat.Fail.String() })
 	if failed || err != nil && !errors.Is(err, ErrBudget) { // the trial ended for another reason

@@ -55,6 +55,7 @@ type Options struct {
 
 	used     []featureUse // by the runs that have been compared
 	compared []*Source    // the sources that [Options.redrawWorst] has yet to see
+	warnings result.WarningCounter
 }
 
 // Progress holds the callbacks through which a gate reports what it is doing. All must be set.
@@ -108,6 +109,7 @@ func (o *Options) Unchecked(err error) *result.Gate {
 }
 
 func (o *Options) conclude(g *result.Gate) {
+	g.RunWarnings = o.warnings.Counts()
 	Conclude(g)
 	if o.SelfTest {
 		g.Coverage = nil // it checks the gate, not a build

@@ -45,7 +45,20 @@ func Diff(a, b *result.Sweep, options []result.Difference) (*result.SweepDiff, e
 			judgeDiff(&d.Curves[i], pair[0], pair[1], definitions, points)
 		}
 	}
+	d.RunWarnings = comparedWarnings(d)
 	return d, nil
+}
+
+// comparedWarnings counts the warnings of the points that both sweeps have.
+func comparedWarnings(d *result.SweepDiff) []result.CountedWarning {
+	var counter result.WarningCounter
+	for _, c := range d.Curves {
+		for _, p := range c.Points {
+			counter.AddSide("the first sweep", p.Sources[0].Side())
+			counter.AddSide("the second sweep", p.Sources[1].Side())
+		}
+	}
+	return counter.Counts()
 }
 
 func sweptOver(s *result.Sweep) string {

@@ -62,4 +62,7 @@
 // backlog would have stopped growing once batches became larger. Live runs are noisy, so the number
 // of runs at both bounds is then doubled. If the pooled medians contradict a bound, the search
 // continues.
+//
+// A random simulation instead repeats its bounds with a batch of seeds, and then tests its result on
+// seeds that had no part in choosing it (see confirm.go).
 package sweep

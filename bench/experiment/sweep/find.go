@@ -27,13 +27,22 @@ func (r *runner) search(ctx context.Context) error {
 	var incorrect error
 	err := r.each(ctx, len(r.o.Curves), func(i int) error {
 		s := &search{kind: axis.Kind, from: axis.From.Number, to: axis.To.Number, precision: r.o.Precision, confirm: !r.virtual}
-		s.meets = func(v Value) (bool, error) { return r.meets(ctx, i, v) }
+		s.meets = func(v Value) (bool, error) { return r.meets(ctx, i, v, r.o.Repeat) }
 		s.low = func(v Value) bool { return slices.Contains(Load, axis.Setting) && r.tooLow(i, v) }
 		if axis.Setting == "rate" && r.virtual {
 			s.transient = func(v Value) bool { return r.onlyOverloaded(i, v) }
 		}
 		s.endFirst = r.o.EndFirst || axis.Setting == "rate" && s.to <= freeRate && !r.o.Base.RanksThroughput()
 		o, err := s.run()
+		var fresh *result.FreshRuns
+		switch {
+		case err != nil:
+		case r.virtual:
+			fresh, err = r.confirm(ctx, i, s)
+			o = s.bounds()
+		case o.confirmed && o.best.Text != "":
+			fresh = r.judgeFresh(i, o.best, r.o.Repeat)
+		}
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		if o.best.Text == "" && o.above.Text == "" {
@@ -41,7 +50,7 @@ func (r *runner) search(ctx context.Context) error {
 		}
 		c := &r.file.Curves[i]
 		c.Found = &result.SweepFound{
-			Value: o.best.Text, Above: o.above.Text, Unsettled: o.unsettled, Doubts: s.doubts(), Tries: len(s.tried),
+			Value: o.best.Text, Above: o.above.Text, Unsettled: o.unsettled, Doubts: s.doubts(), Tries: len(s.tried), Fresh: fresh,
 		}
 		switch {
 		case ctx.Err() != nil:
@@ -78,9 +87,33 @@ func isIncorrect(err error) bool {
 	return errors.As(err, &e) && e.Outcome == result.OutcomeIncorrect
 }
 
-// meets runs a value, as often again as it was asked for, and reports whether it
-// meets the objective.
-func (r *runner) meets(ctx context.Context, curve int, v Value) (bool, error) {
+// meets runs a value and reports whether it meets the objective. A live value gets that many more runs, and a
+// simulated one gets that many in all.
+func (r *runner) meets(ctx context.Context, curve int, v Value, runs int) (bool, error) {
+	if !r.virtual {
+		runs += len(r.point(curve, v.Text).Samples)
+	} else if err := r.extend(ctx, curve, v, r.o.Repeat); err != nil {
+		return false, err
+	} else if p := r.point(curve, v.Text); missesWithAnySeeds(&p) {
+		runs = len(p.Samples)
+	}
+	if err := r.extend(ctx, curve, v, runs); err != nil {
+		return false, err
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.decide(r.file.Curves[curve].PointAt(v.Text)), nil
+}
+
+// decide records and reports whether a point meets the objective.
+func (r *runner) decide(p *result.SweepPoint) bool {
+	p.Why = r.whyMissed(p, r.o.Objective)
+	p.Met = new(p.Why == "")
+	return *p.Met
+}
+
+// extend runs a value until it has the given number of runs. An incorrect run is an error.
+func (r *runner) extend(ctx context.Context, curve int, v Value, runs int) error {
 	c := &r.file.Curves[curve]
 	at := func() *result.SweepPoint { // with mu held
 		i := slices.IndexFunc(c.Points, func(p result.SweepPoint) bool { return p.Value == v.Text })
@@ -93,36 +126,34 @@ func (r *runner) meets(ctx context.Context, curve int, v Value) (bool, error) {
 	r.mu.Lock()
 	first := len(at().Samples)
 	r.mu.Unlock()
-	err := r.each(ctx, r.o.Repeat, func(rep int) error { return r.one(ctx, job{result.SweepPlace{Curve: curve}, first + rep, 0}, v, at) })
+	err := r.each(ctx, runs-first, func(rep int) error { return r.one(ctx, job{result.SweepPlace{Curve: curve}, first + rep, 0}, v, at) })
 	if err != nil {
-		return false, err
+		return err
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	p := at()
-	p.Why = missed(p, r.o.Objective)
-	met := p.Why == ""
-	p.Met = &met
 	for _, s := range p.Samples {
 		if s.Status == result.Incorrect {
-			return false, &result.OutcomeError{Outcome: result.OutcomeIncorrect, Reason: s.Detail}
+			r.decide(p)
+			return &result.OutcomeError{Outcome: result.OutcomeIncorrect, Reason: s.Detail}
 		}
 	}
-	return met, nil
+	return nil
 }
 
-// point returns a copy of the point of a value that was tried.
+// point returns a copy of the point of a value, which is empty if the value was not tried.
 func (r *runner) point(curve int, value string) result.SweepPoint {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return *r.file.Curves[curve].PointAt(value)
+	return *cmp.Or(r.file.Curves[curve].PointAt(value), &result.SweepPoint{})
 }
 
 // tooLow reports whether a load misses only limits that a higher load may meet: lower limits, such
 // as throughput>=10k/s, and limits on percentiles for which it has too few samples.
 func (r *runner) tooLow(curve int, v Value) bool {
 	p := r.point(curve, v.Text)
-	return missed(&p, slices.DeleteFunc(slices.Clone(r.o.Objective), func(t stat.Threshold) bool {
+	return r.whyMissed(&p, slices.DeleteFunc(slices.Clone(r.o.Objective), func(t stat.Threshold) bool {
 		return t.AtLeast || p.Values[t.Metric.Name].Count < p.Good && tooFew(t.Metric, &p) != ""
 	})) == ""
 }
@@ -131,7 +162,7 @@ func (r *runner) tooLow(curve int, v Value) bool {
 func (r *runner) onlyOverloaded(curve int, v Value) bool {
 	p := r.point(curve, v.Text)
 	p.Overload = ""
-	return missed(&p, r.o.Objective) == ""
+	return r.whyMissed(&p, r.o.Objective) == ""
 }
 
 // searchNotes returns the caveats about the length of the runs of a search.
@@ -166,7 +197,7 @@ func missed(p *result.SweepPoint, objective []stat.Threshold) string {
 		}
 	}
 	bad(p.Incorrect, result.Incorrect, "were INCORRECT")
-	bad(p.Undecided, result.Undecided, "were UNDECIDED, which counts as overload")
+	bad(p.Undecided, result.Undecided, "were UNDECIDED")
 	bad(p.Failed, result.Failed, "failed")
 	if len(why) > 0 {
 		return strings.Join(why, "; ")
@@ -181,7 +212,7 @@ func missed(p *result.SweepPoint, objective []stat.Threshold) string {
 		}
 	}
 	if p.Overload != "" {
-		why = append(why, "overload: "+p.Overload)
+		why = append(why, p.Unsteadiness()+": "+p.Overload)
 	}
 	return strings.Join(why, ", ")
 }

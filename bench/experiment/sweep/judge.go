@@ -13,7 +13,7 @@ import (
 )
 
 // judge compares the points of each group of s with the group's first point. It keeps the verdicts on the key
-// metrics and on those in also.
+// metrics, on those in also, and on every outcome that is better or worse.
 func judge(s *result.Sweep, also []measure.Metric) {
 	groups := s.Groups()
 	for _, group := range groups {
@@ -46,6 +46,9 @@ func verdicts(c *result.Comparison, a *result.Against, base, p *result.SweepPoin
 		return a
 	}
 	a.Lines = slices.DeleteFunc(a.Lines, func(l result.Line) bool {
+		if l.Ranked() && measure.Lookup(l.Metric).IsOutcome() {
+			return false
+		}
 		return !measure.IsKeyFor(l.Metric, true) && !measure.IsKeyFor(l.Metric, false) && !strings.HasPrefix(l.Metric, "election.unavailable") &&
 			l.AllMessages == nil && l.Metric != "response.max" && l.Metric != "read.offered" && !slices.ContainsFunc(also, func(m measure.Metric) bool { return m.Name == l.Metric })
 	})

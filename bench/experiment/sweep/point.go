@@ -17,7 +17,8 @@ func sampleOf(run *result.Run, cfg *bench.Config, rep int) result.SweepSample {
 	s := result.SweepSample{Sample: compare.SampleWithRegions(run, cfg, rep), Warnings: run.Warnings, WarningCodes: run.WarningCodes}
 	s.Seed = cfg.Seed
 	s.Overload = s.Sample.Overload
-	s.Sample.Overload = "" // A file stores only the outer field.
+	s.Sample.Overload = "" // A file stores only the outer fields.
+	s.Sample.Warnings, s.Sample.WarningCodes = nil, nil
 	if s.Status == result.Good && run.Measured > 0 {
 		s.Offered = overload.OfferedRate(run)
 		s.Backlog = max(0, (s.Offered-run.Throughput)*float64(run.Measured)/1e9)

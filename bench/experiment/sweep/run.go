@@ -69,6 +69,8 @@ func Run(ctx context.Context, o Options) (*result.Sweep, error) {
 		Exact: o.Base.Network == bench.NetworkSim, Repeat: o.Repeat, Curves: []result.SweepCurve{}, Notes: []string{},
 	}}
 	r.pilots = map[result.SweepPlace]*pilot{}
+	r.work = map[string]float64{}
+	r.probed = map[string]string{}
 	r.slots = make(chan struct{}, r.workers())
 	for _, a := range o.Over {
 		axis := result.SweepAxis{Setting: a.Setting, Kind: a.Kind.String(), From: a.From.Text, To: a.To.Text}
@@ -99,6 +101,7 @@ func Run(ctx context.Context, o Options) (*result.Sweep, error) {
 		r.file.Environment = bench.Describe(&o.Base)
 	}
 	judge(r.file, o.Metrics)
+	r.file.RunWarnings = r.file.CountWarnings(false)
 	r.file.Notes = append(r.file.Notes, notes(&o)...)
 	r.file.Notes = append(r.file.Notes, r.searchNotes()...)
 	return r.file, err
@@ -135,6 +138,10 @@ type runner struct {
 	of   int
 
 	pilots map[result.SweepPlace]*pilot
+
+	// The work of the first run of each point, and what its probe found, by the name of the point.
+	work   map[string]float64
+	probed map[string]string
 
 	longest time.Duration // the duration of the longest run that was lengthened
 }
@@ -318,6 +325,7 @@ func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.S
 		if rep == 0 {
 			work, shortfalls := compare.Needs(run)
 			r.pilots[j.SweepPlace] = &pilot{cfg, work, shortfalls}
+			r.work[name] = work
 		}
 	}
 	p.Samples = append(p.Samples, s)
@@ -382,6 +390,10 @@ func (r *runner) settleOverload(ctx context.Context, name string, s *result.Swee
 	case !search && (!overload.Stationary(cfg) || s.Overload == "" && !queued(run) && !overload.Suspected(run, cfg)):
 		return nil
 	}
+	if evidence, known := r.earlierProbe(name, s.Pair); known {
+		s.Overload = evidence
+		return nil
+	}
 	c := probeFor(run, *cfg)
 	probe, err := r.execute(ctx, name, c)
 	if err != nil {
@@ -390,6 +402,7 @@ func (r *runner) settleOverload(ctx context.Context, name string, s *result.Swee
 	switch probe.Outcome() {
 	case result.OutcomeCorrect:
 		s.Overload = overload.Probed(probe)
+		r.saveProbe(name, s)
 	case result.OutcomeIncorrect:
 		*s = sampleOf(probe, &c, s.Pair)
 		s.Detail += fmt.Sprintf(" (in the test for overload, which runs with --arrival constant --duration %s and no faults)", workload.FormatDuration(c.Duration))

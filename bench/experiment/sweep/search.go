@@ -26,8 +26,8 @@ type search struct {
 	precision float64 // relative; on a linear scale of the whole range
 	confirm   bool    // both bounds, with further runs
 	endFirst  bool    // the upper end is likely to meet the objective, and ends the search then
-	// meets reports whether v meets the objective. Of a value that was tried it carries
-	// out as many runs again: all of them decide.
+	// meets reports whether v meets the objective. It may add runs to a value that was tried,
+	// and all of them decide.
 	meets func(v Value) (met bool, err error)
 	// low reports whether a value that does not meet it is too low for that: a higher one may.
 	low func(v Value) bool
@@ -41,6 +41,7 @@ type search struct {
 type try struct {
 	v                   Value
 	met, low, transient bool
+	stale               bool // it has fewer runs than a bound needs
 }
 
 // outcome is what a search came to.
@@ -104,6 +105,12 @@ func (s *search) narrow() error {
 		o := s.bounds()
 		var next Value
 		switch lower := cmp.Or(o.best, o.below); {
+		case s.isStale(o.best):
+			next = o.best
+		case s.isStale(o.above):
+			next = o.above
+		case lower.Text == "" && s.tried[0].v.Number > s.kind.at(s.from).Number: // only the upper end was tried
+			next = s.kind.at(s.from)
 		case lower.Text == "": // even the lowest value fails
 		case o.above.Text == "":
 			next = s.further(lower.Number)
@@ -123,6 +130,19 @@ func (s *search) narrow() error {
 	return nil
 }
 
+// narrowAgain repeats the search after the number of runs per value has grown. It tries an earlier value again
+// only if that is a bound.
+func (s *search) narrowAgain() error {
+	for i := range s.tried {
+		s.tried[i].stale = true
+	}
+	return s.narrow()
+}
+
+func (s *search) isStale(v Value) bool {
+	return slices.ContainsFunc(s.tried, func(t try) bool { return t.v == v && t.stale })
+}
+
 // try has v run and notes the outcome.
 func (s *search) try(v Value) (bool, error) {
 	met, err := s.meets(v)
@@ -130,7 +150,7 @@ func (s *search) try(v Value) (bool, error) {
 		return false, err
 	}
 	i, found := slices.BinarySearchFunc(s.tried, v.Number, func(t try, n float64) int { return cmp.Compare(t.v.Number, n) })
-	now := try{v, met, !met && s.low != nil && s.low(v), !met && s.transient != nil && s.transient(v)}
+	now := try{v: v, met: met, low: !met && s.low != nil && s.low(v), transient: !met && s.transient != nil && s.transient(v)}
 	if found {
 		s.tried[i] = now
 	} else {
@@ -214,7 +234,7 @@ func (s *search) doubts() string {
 	above := s.bounds().above
 	var well []string
 	for _, t := range s.tried {
-		if above.Text != "" && t.met && t.v.Number > above.Number {
+		if above.Text != "" && t.met && !t.stale && t.v.Number > above.Number {
 			well = append(well, t.v.Text)
 		}
 	}

@@ -110,6 +110,7 @@ func (r *Run) warn(run *result.Run, l *client.Ledger) {
 	run.Warn(result.WarnTimers, r.longCommands(run))
 	if run.Covers(result.AspectTimers) {
 		run.Warn(result.WarnTimers, r.Config.LeaseNote())
+		run.Warn(result.WarnTimers, r.fixedTimeout())
 	}
 	run.Warn(result.WarnTopology, r.Config.MatrixNote())
 	if r.Config.Transcript != nil && run.Covers(result.AspectInternals) {
@@ -117,6 +118,9 @@ func (r *Run) warn(run *result.Run, l *client.Ledger) {
 	}
 	for _, w := range r.Outcome.Warnings {
 		run.Warn(w.Code, w.Text)
+	}
+	if !run.Warned(result.WarnWrongLeader) {
+		run.Warn(result.WarnLeadersMoved, r.movedLeader())
 	}
 	for _, s := range run.Totals.Stopped {
 		warn(result.WarnReplicaStopped, "n%d stopped, and no scheduled fault explains it: %s", s.Node, s.Why)
@@ -176,6 +180,24 @@ func (r *Run) warn(run *result.Run, l *client.Ledger) {
 	if n := run.Latency.Response.Overflow; n > 0 {
 		warn(result.WarnImprecise, "%s response times exceeded one hour and are recorded as one hour", workload.Count(n))
 	}
+}
+
+// fixedTimeout returns a warning if several replicas can campaign, and all have the same election timeout.
+func (r *Run) fixedTimeout() string {
+	if r.Config.Layout().MostVoters == 1 {
+		return ""
+	}
+	return result.FixedTimeoutWarning(r.Protocol, r.Config.ElectionMin, r.Config.ElectionMax)
+}
+
+// movedLeader returns a warning if the measured period of a single group began with another leader than --leader.
+func (r *Run) movedLeader() string {
+	intended := r.Config.FirstLeader()
+	known := intended != smr.None && r.Leader != smr.None
+	if !known || r.Leader == intended || r.Groups.Many() || !r.Protocol.Routing().HasLeader() {
+		return ""
+	}
+	return fmt.Sprintf("%v led when the measured period began, although --leader names %v", r.Leader, intended)
 }
 
 // lateFaults returns a warning if faults were injected so late that the schedule was not followed.

@@ -128,5 +128,6 @@ func TestComparisonGolden(t *testing.T) {
 func TestValuesAgreeWithTheirRatio(t *testing.T) {
 	c := comparisons(t)["live"]
 	c.Against[0].Lines[1].B.Median = 50e3
+	c.Against[0].Lines = c.Against[0].Lines[:2] // so that all columns fit
 	wantPhrases(t, oneLine(t, comparereport.Comparison(c, comparereport.Verbose, nil)), []string{"response.p50 54.0us 121us worse 2.2x", "response.p50 worse 54.0us 121us 2.24"}, nil)
 }

@@ -59,7 +59,7 @@ func writeAnnotations(w io.Writer, g *result.Gate) error {
 	if omitted := gatereport.NotCovered(g); omitted != "" {
 		add("notice", "not covered", omitted)
 	}
-	for _, text := range g.Warnings {
+	for _, text := range gatereport.WarningTexts(g) {
 		add("warning", "warning", text)
 	}
 	for _, f := range gatereport.NotRun(g) {

@@ -56,7 +56,7 @@ func gateSuites(d *Document) (suites []junitSuite) {
 	remark := func(name, message string) {
 		one("warnings", "gate", name).Skipped = &junitSkipped{junitText(message)}
 	}
-	for _, text := range g.Warnings {
+	for _, text := range gatereport.WarningTexts(g) {
 		remark("warning", text)
 	}
 	for _, f := range gatereport.NotRun(g) {

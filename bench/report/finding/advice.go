@@ -169,6 +169,7 @@ func Advise(a *result.Advice) *Advice {
 		}
 	}
 	f.Caveats = modelLimits([]config.Config{configOf(&result.Side{Config: f.Options[0].Usual.Config})})
+	f.Warnings = a.RunWarnings
 	f.LargestLoss = f.largestLoss(f.Losses)
 	return f
 }

@@ -28,6 +28,7 @@ const (
 	FreeGroupWork                          // the same with several groups, which rule out a cost model
 	LiveOnlySetting                        // the sides differ in a setting that affects only live runs
 	NoPauses                               // the sides differ in their election timeouts, which simulated replicas never miss by accident
+	NoFailover                             // the sides differ in their timers, but no fault caused a failover
 	Disturbed                              // other programs kept the CPUs busy during N of Of runs
 	NotInterleaved                         // the sides' live runs were recorded at another time
 	StaleReads                             // the sides' reads are not linearizable
@@ -91,7 +92,9 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 	if c.Exact && sampled {
 		out = append(out, modelLimits(configs)...)
 	}
-	if n, of := c.Disturbed(); n > 0 {
+	add(NoFailover, timersUntested(configs, c.Sides))
+	counted := slices.ContainsFunc(f.Warnings, func(w result.CountedWarning) bool { return w.Code == result.WarnDisturbed })
+	if n, of := c.Disturbed(); n > 0 && !counted { // older files have no warnings
 		out = append(out, Caveat{Kind: Disturbed, N: n, Of: of})
 	}
 	sides(NotInterleaved, func(_ int, s *result.Side) bool { return !c.Exact && s.File != "" && len(s.Samples) > 0 })

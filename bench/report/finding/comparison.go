@@ -29,7 +29,8 @@ type Comparison struct {
 	// DefaultLeader says that the leader's region was not chosen, and that the answer may change with it.
 	DefaultLeader bool
 
-	Caveats []Caveat
+	Caveats  []Caveat
+	Warnings []result.CountedWarning // of the runs that the answer rests on
 }
 
 // Side summarizes one side against the base.
@@ -40,9 +41,9 @@ type Side struct {
 	Incorrect bool // a run failed a correctness check, which outweighs any standing
 
 	Guarantees Guarantees
-	Overloaded int    // the number of its runs that were overloaded
-	Evidence   string // of the first overloaded run
-	Runs       int    // the number of its valid runs
+	Overloads  []string // the evidence of each run that was overloaded
+	Stalls     []string // the evidence of each run that ended in a long outage
+	Runs       int      // the number of its valid runs
 	LeaderHits LeaderHits
 	Winners    Winners // zero unless its first leader is in the same region as that of the base
 
@@ -90,6 +91,7 @@ type Cell struct {
 	Line    *result.Line // the comparison with the base; nil for the base and for a side without one
 
 	Overloaded bool // Value is a latency of a side that was not in a steady state
+	Stalled    bool // that side ended in an outage
 }
 
 // Compare returns the answer of c.
@@ -99,7 +101,7 @@ func Compare(c *result.Comparison) *Comparison { return compare(c, false) }
 func CompareBriefly(c *result.Comparison) *Comparison { return compare(c, true) }
 
 func compare(c *result.Comparison, brief bool) *Comparison {
-	f := &Comparison{Sides: make([]Side, len(c.Sides))}
+	f := &Comparison{Sides: make([]Side, len(c.Sides)), Warnings: c.CountWarnings()}
 	configs := make([]config.Config, len(c.Sides))
 	for i := range c.Sides {
 		configs[i] = configOf(&c.Sides[i])
@@ -157,12 +159,17 @@ func SideOf(c *result.Comparison, i int) Side {
 		Name:       SideName(c, i),
 		Incorrect:  s.Incorrect > 0,
 		Guarantees: GuaranteesOf(&cfg),
-		Overloaded: s.Overloaded(),
 		Runs:       s.Good,
 		LeaderHits: leaderHitsOf(s),
 	}
-	if first := lists.Find(s.Samples, func(s result.Sample) bool { return s.Overload != "" }); first != nil {
-		side.Evidence = first.Overload
+	for _, sample := range s.Samples {
+		switch {
+		case sample.Status != result.Good || sample.Overload == "":
+		case result.IsStall(sample.Overload):
+			side.Stalls = append(side.Stalls, sample.Overload)
+		default:
+			side.Overloads = append(side.Overloads, sample.Overload)
+		}
 	}
 	side.Leader, _ = leaderRegion(&cfg, s.Nearest)
 	if s.Hides(result.AspectStorage) {
@@ -175,13 +182,7 @@ func SideOf(c *result.Comparison, i int) Side {
 }
 
 // SideName returns the name of a side, with its letter if another side has the same name.
-func SideName(c *result.Comparison, i int) string {
-	name := c.Sides[i].Name
-	if lists.Count(c.Sides, func(s result.Side) bool { return s.Name == name }) > 1 {
-		name += " (" + result.Letter(i) + ")"
-	}
-	return name
-}
+func SideName(c *result.Comparison, i int) string { return c.SideName(i) }
 
 // chosenSettings returns the names of the settings that do not have their default in some configuration.
 func chosenSettings(configs []config.Config) map[string]bool {
@@ -205,11 +206,13 @@ var secondary = []string{
 // addRows enters the lines of a into the table. It returns all lines that count towards the side's standing.
 func (f *Comparison) addRows(c *result.Comparison, a *result.Against) (judged []*result.Line) {
 	judged = append(KeyLines(c, a), lists.Pointers(a.Regions)...)
+	further := furtherOutcomes(c, a)
 	for _, l := range judged {
 		m, err := measure.Find(l.Metric)
 		repeatsOutage := l.Metric == "election.first_commit" && a.Setting == "" && slices.ContainsFunc(c.Against, hasOutages)
 		regionalDetail := l.Region != "" && !strings.HasSuffix(l.Metric, ".p50")
-		if err != nil || slices.Contains(secondary, l.Metric) || repeatsOutage || regionalDetail {
+		variant := slices.Contains(further, l) && !deservesRow(l, a)
+		if err != nil || slices.Contains(secondary, l.Metric) || repeatsOutage || regionalDetail || variant {
 			continue
 		}
 		at := slices.IndexFunc(f.Rows, func(r Row) bool { return r.Setting == a.Setting && r.Metric == m && r.Region == l.Region })
@@ -299,7 +302,7 @@ func Values(l *result.Line) (base, side Cell) {
 
 // typical returns the mean of a side's values if the ratio is one of means, and otherwise their median.
 func typical(m result.Middle, mean *float64) Cell {
-	c := Cell{Value: m.Median, Known: m.Count > 0, AtLeast: m.AtLeast, Overloaded: m.Overloaded}
+	c := Cell{Value: m.Median, Known: m.Count > 0, AtLeast: m.AtLeast, Overloaded: m.Overloaded, Stalled: m.Stalled}
 	if mean != nil {
 		c.Value = *mean
 	}
@@ -402,8 +405,8 @@ var keyTrialMetrics = []string{
 	"election.first_commit", "election.first_commit.p90", "election.first_commit.p99", "election.rounds", "election.split_votes",
 }
 
-// KeyLines returns the lines of the metrics that matter most in a.
-func KeyLines(c *result.Comparison, a *result.Against) (key []*result.Line) {
+// usualLines returns the lines of a that count towards the answer whatever their verdicts are.
+func usualLines(c *result.Comparison, a *result.Against) (key []*result.Line) {
 	// These hold for all sides alike, so that no side lacks a row.
 	faults := slices.ContainsFunc(c.Sides, hadFaults)
 	nearest := anyNearest(c)

@@ -59,33 +59,48 @@ func (f *Comparison) ChangeOf(l *result.Line) *Change {
 }
 
 // largest returns the largest change among the lines with a verdict, or nil if there is none. A noticeable change
-// that concerns all clients takes precedence over partial ones. If a side was overloaded, throughput comes first.
+// in a key metric of all clients takes precedence over partial ones. If a side was overloaded, throughput comes
+// first. Otherwise a large change in outages that ended does, because its effect on a percentile depends on the
+// length of the runs.
 func (f *Comparison) largest(lines []*result.Line, verdict stat.Verdict) *Change {
 	overloaded := slices.ContainsFunc(lines, func(l *result.Line) bool { return l.Verdict == result.Overloaded })
-	lines = lists.Filter(lines, func(l *result.Line) bool { return l.Verdict == verdict.String() })
-	changes := lists.Map(lines, f.ChangeOf)
+	selected := lists.Filter(lines, func(l *result.Line) bool { return l.Verdict == verdict.String() })
+	changes := lists.Map(selected, f.ChangeOf)
 	if len(changes) == 0 {
 		return nil
 	}
 	overall := lists.Filter(changes, func(c *Change) bool { return !c.isPartial() && c.Factor() >= noticeableChange })
-	if len(overall) > 0 {
+	isMain := func(c *Change) bool { return measure.IsKey(c.Line.Metric) && c.Metric.Kind != measure.LongestGap }
+	if slices.ContainsFunc(overall, isMain) {
 		changes = overall
 	}
 	rates := lists.Filter(overall, func(c *Change) bool { return c.Metric.Kind == measure.CommandRate })
-	if overloaded && len(rates) > 0 {
+	outages := lists.Filter(overall, func(c *Change) bool {
+		peers := lists.Filter(lines, func(l *result.Line) bool { return f.GroupOf[l] == f.GroupOf[c.Line] })
+		ended := !c.Base.AtLeast && !c.Side.AtLeast
+		return ended && c.Factor() >= largeChange && isOutage(c.Line, peers)
+	})
+	switch {
+	case overloaded && len(rates) > 0:
 		changes = rates
+	case len(outages) > 0:
+		changes = outages
 	}
 	return slices.MaxFunc(changes, func(a, b *Change) int { return cmp.Compare(a.Factor(), b.Factor()) })
 }
 
-// addLongestWait sets [Change.Wait] if c is a change in an outage and lines has the longest wait.
+// addLongestWait sets [Change.Wait] if c is a change in an outage and lines has a wait that is longer.
 func (f *Comparison) addLongestWait(c *Change, lines []*result.Line) {
 	if c == nil || c.Metric.Kind != measure.LongestGap {
 		return
 	}
 	for _, l := range lines {
-		if l.Metric == "response.max" && f.GroupOf[l] == f.GroupOf[c.Line] {
-			c.Wait = f.ChangeOf(l)
+		if l.Metric != "response.max" || f.GroupOf[l] != f.GroupOf[c.Line] {
+			continue
+		}
+		wait := f.ChangeOf(l)
+		if wait.Base.Value > noticeableChange*c.Base.Value || wait.Side.Value > noticeableChange*c.Side.Value {
+			c.Wait = wait
 		}
 	}
 }

@@ -4,22 +4,20 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // LimitsModel reports whether the caveat says that the answer rests on a model of the machine or of the
 // workload that leaves out what the sides differ in.
 func (k CaveatKind) LimitsModel() bool {
-	return slices.Contains([]CaveatKind{FreeSyncs, IndependentSyncs, FreeWork, FreeGroupWork, LiveOnlySetting, NoPauses, NoConflicts}, k)
+	return slices.Contains([]CaveatKind{FreeSyncs, IndependentSyncs, FreeWork, FreeGroupWork, LiveOnlySetting, NoPauses, NoFailover, NoConflicts}, k)
 }
 
 // modelLimits returns the caveats for simulations of configs whose settings have effects that are not simulated.
 func modelLimits(configs []config.Config) (out []Caveat) {
 	differ := func(settings ...string) bool {
-		return slices.ContainsFunc(settings, func(name string) bool {
-			setting := config.RunSettings.Find(name)
-			return len(lists.Distinct(configs, func(c config.Config) string { return setting.Value(&c).String() })) > 1
-		})
+		return slices.ContainsFunc(settings, func(name string) bool { return differIn(configs, name) })
 	}
 	some := func(is func(config.Config) bool) bool { return slices.ContainsFunc(configs, is) }
 	add := func(kind CaveatKind, applies bool) {
@@ -41,4 +39,28 @@ func modelLimits(configs []config.Config) (out []Caveat) {
 	add(LiveOnlySetting, differ("gogc", "verify-all"))
 	add(NoPauses, differ("election-timeout") && chosenSettings(configs)["election-timeout"])
 	return out
+}
+
+// differIn reports whether the named setting has several values in configs.
+func differIn(configs []config.Config, name string) bool {
+	setting := config.RunSettings.Find(name)
+	return len(lists.Distinct(configs, func(c config.Config) string { return setting.Value(&c).String() })) > 1
+}
+
+// timersUntested reports whether the user gave the sides different timers, but none of their runs had a failover.
+func timersUntested(configs []config.Config, sides []result.Side) bool {
+	samples := lists.FlatMap(sides, func(s result.Side) []result.Sample { return s.Samples })
+	if len(samples) == 0 || slices.ContainsFunc(samples, mayHaveFailedOver) {
+		return false
+	}
+	return slices.ContainsFunc([]string{"election-timeout", "heartbeat"}, func(name string) bool {
+		return differIn(configs, name) && chosenSettings(configs)[name]
+	})
+}
+
+// mayHaveFailedOver reports whether a run had a failover, or a fault after which its elections would not show one.
+func mayHaveFailedOver(s result.Sample) bool {
+	_, groupsFailedOver := s.Values["groups.recovery.last"]
+	unobserved := s.HitLeader == nil || s.Hidden.Has(result.AspectElections)
+	return s.Caused > 0 || groupsFailedOver || s.Faults > 0 && unobserved
 }

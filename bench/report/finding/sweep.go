@@ -54,6 +54,7 @@ const maxSweepRows = 20
 func OfSweep(s *result.Sweep, metrics []measure.Metric) *Sweep {
 	f := &Sweep{Points: map[string][]*result.SweepPoint{}, Along: len(s.Curves) == 1 && len(s.Objective) == 0, Means: s.HasMeans()}
 	f.protocols = s.HasProtocols()
+	f.Warnings = s.CountWarnings(true)
 	f.Guaranteed = guaranteesOfPoints(namedPoints(s))
 	for _, group := range s.Groups() {
 		var names []string
@@ -79,6 +80,9 @@ func OfSweep(s *result.Sweep, metrics []measure.Metric) *Sweep {
 	configs := f.describe(s)
 	if s.Exact {
 		f.Caveats = modelLimits(configs)
+	}
+	if timersUntested(configs, lists.Map(namedPoints(s), namedPoint.Side)) {
+		f.Caveats = append(f.Caveats, Caveat{Kind: NoFailover})
 	}
 	if slices.ContainsFunc(configs, func(c config.Config) bool { return ThriftyMatters(&c, c.Protocols...) }) {
 		f.Caveats = append(f.Caveats, Caveat{Kind: NotThrifty})
@@ -158,6 +162,7 @@ func OfSweepDiff(d *result.SweepDiff) *Sweep {
 	}
 	f.Workload = slices.Compact(slices.Sorted(slices.Values(f.Workload)))
 	f.Guaranteed = guaranteesOfPoints(named)
+	f.Warnings = d.RunWarnings
 	f.fill(d.Exact, MetricsNamed("throughput", "response.p99"))
 	return f
 }

@@ -17,7 +17,7 @@ func (f *Sweep) headline(judged [][]*result.Line) *Comparison {
 	if len(f.Sides) <= mostHeadlineSides || f.protocols {
 		return &f.Comparison
 	}
-	merged := &Comparison{GroupOf: map[*result.Line]string{}, Workload: f.Workload}
+	merged := &Comparison{GroupOf: map[*result.Line]string{}, Workload: f.Workload, Warnings: f.Warnings}
 	var points []*result.SweepPoint
 	for side := 1; side < len(f.Sides); side++ {
 		where := func(group string) string { return strings.TrimSpace(f.Sides[side].Name + " " + group) }
@@ -55,7 +55,7 @@ func pooledSide(name string, points []*result.SweepPoint) Side {
 	side := sideAlone(pooled)
 	side.Guarantees = Guarantees{Failures: Unknown, Regions: Unknown}
 	if slices.ContainsFunc(points, func(p *result.SweepPoint) bool { return p.Overload != "" }) {
-		side.Overloaded = 0 // the report names the overloaded points instead
+		side.Overloads, side.Stalls = nil, nil // the report names the points instead
 	}
 	return side
 }

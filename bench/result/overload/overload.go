@@ -19,7 +19,8 @@
 // An outage also causes a backlog. In a run with faults, the tests of the rate and of the growth therefore
 // apply to the time after the last fault began or ended, if that is long enough for a failover. Such a run
 // is also overloaded if its response time grew from each quarter to the next. With any kind of load, it
-// never recovered if it ended in an outage that is too long for a failover.
+// stalled if it ended in an outage that is too long for a failover. A lost quorum or split votes can cause
+// that at any load, so reports do not call it overload; see [result.IsStall].
 package overload
 
 import (
@@ -59,7 +60,11 @@ func Evidence(run *result.Run, cfg *config.Config) string {
 	case run.Commands.Offered == 0 || run.Measured <= 0:
 		return ""
 	case Stationary(cfg):
-		return cmp.Or(fallsBehind(run, cfg, 0), lost(&run.Commands))
+		evidence := cmp.Or(fallsBehind(run, cfg, 0), lost(&run.Commands))
+		if evidence != "" && lostLeader(run) {
+			return cmp.Or(stall(run, cfg), evidence)
+		}
+		return evidence
 	case len(cfg.Faults) > 0:
 		return withFaults(run, cfg)
 	}
@@ -84,16 +89,34 @@ func Suspected(run *result.Run, cfg *config.Config) bool {
 	return known && g > growthMargin(run, cfg, run.Measured/2)
 }
 
+// failoverTime returns the nanoseconds that a failover may take. It may need a second election.
+func failoverTime(run *result.Run, cfg *config.Config) int64 {
+	return 2*int64(cfg.ElectionMax) + responseTrips*roundTrip(run, cfg)
+}
+
+// stall describes the outage in which a run ended, if that is too long for a failover. An outage of half the run
+// counts whatever the timeouts are.
+func stall(run *result.Run, cfg *config.Config) string {
+	outage := finalOutage(run)
+	if outage < min(failoverTime(run, cfg), run.Measured/2) {
+		return ""
+	}
+	return result.StallEvidence + workload.FormatDuration(time.Duration(outage).Round(time.Millisecond))
+}
+
+// lostLeader reports whether a run had elections and ended without a leader.
+func lostLeader(run *result.Run) bool {
+	return len(run.Elections) > 0 && len(run.Series) > 0 && run.Series[len(run.Series)-1].Leader == 0
+}
+
 func withFaults(run *result.Run, cfg *config.Config) string {
-	// A failover may need a second election. An outage of half the run counts whatever the timeouts are.
-	failover := 2*int64(cfg.ElectionMax) + responseTrips*roundTrip(run, cfg)
-	if outage := finalOutage(run); outage >= min(failover, run.Measured/2) {
-		return "no response in the last " + workload.FormatDuration(time.Duration(outage).Round(time.Millisecond))
+	if evidence := stall(run, cfg); evidence != "" {
+		return evidence
 	}
 	if cfg.Rate == 0 || len(cfg.Phases) > 0 {
 		return ""
 	}
-	if from := lastChange(run); run.Measured-from >= failover {
+	if from := lastChange(run); run.Measured-from >= failoverTime(run, cfg) {
 		if evidence := fallsBehind(run, cfg, from); evidence != "" {
 			return evidence
 		}

@@ -18,6 +18,8 @@ var Protocol = smr.Protocol{
 	Doc:  "go.etcd.io/raft " + version + " on consbench's own network and log",
 	New:  New,
 
+	RandomizesTimeout: true,
+
 	ReadModes:   []smr.ReadMode{smr.ReadIndex, smr.ReadFollower, smr.ReadStale},
 	LogMatching: true,
 	Changes:     smr.ChangeOnApply,

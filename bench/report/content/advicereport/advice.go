@@ -79,6 +79,7 @@ const (
 	markNoVerdict  = "?"
 	markFewSamples = "few"
 	markOverloaded = "over"
+	markStalled    = "down"
 )
 
 // shorten replaces the verdict of a cell by at most four characters, so that five options fit in 80 columns.
@@ -91,6 +92,8 @@ func shorten(r finding.Row, side int, cell *doc.Cell) {
 	case l == nil:
 	case l.Lacks == result.LacksSamples:
 		*cell = doc.Cell{Note: markFewSamples}
+	case figure.Stalled:
+		cell.Note = markStalled
 	case figure.Overloaded:
 		cell.Note = markOverloaded
 	case side == 0 || !figure.Known || l.Verdict == stat.Same.String():
@@ -140,6 +143,7 @@ func (t *report) legend(table *doc.Table) string {
 	explain(markNoVerdict, "?: no verdict")
 	explain(markFewSamples, "few: too few samples")
 	explain(markOverloaded, "over: overloaded")
+	explain(markStalled, "down: ended in an outage")
 	return text
 }
 
@@ -273,5 +277,5 @@ func (t *report) notes() (notes []string) {
 	if t.f.NotThrifty {
 		notes = append(notes, wording.NotThrifty)
 	}
-	return append(notes, t.Notes...)
+	return append(notes, wording.NotesBesides(t.Notes, t.RunWarnings)...)
 }

@@ -22,6 +22,7 @@ func (t *report) details() []doc.Section {
 	if l := t.Load; l != nil {
 		figures.Add(doc.Note("The maximum load is the rate at which p99 is twice as high as under light load " + t.refer(l.More) + "."))
 	}
+	figures.Add(wording.MinorWarnings(t.RunWarnings))
 	more := doc.Section{Title: "Commands that reproduce the measurements"}
 	more.Add(t.commands)
 	return []doc.Section{figures, more, content.MeasuredOn(&t.Environment, t.Rerun)}
@@ -98,8 +99,11 @@ func (t *report) options() []doc.Block {
 	return append(blocks, crash, doc.Note("In every seed, the leader crashes, or else the first replica. The outage is the longest time in which no client gets a response; the clients of the crashed replica may wait longer. The percentiles cover the whole run."))
 }
 
-// runName returns the first cell of a row, which marks runs that were overloaded.
+// runName returns the first cell of a row, which marks runs that stalled or were overloaded.
 func runName(name string, r *result.AdvisedRun) doc.Cell {
+	if r.Stalled {
+		return doc.Cell{Text: name, Tone: doc.Doubt, Note: "(stalled)"}
+	}
 	if r.Overloaded {
 		return doc.Cell{Text: name, Tone: doc.Doubt, Note: "(overloaded)"}
 	}

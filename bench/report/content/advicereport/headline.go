@@ -18,7 +18,9 @@ func (t *report) headline() []doc.Block {
 	if leader := best.Leader(); leader != "" {
 		text = fmt.Sprintf("Run %s on %d replicas with the leader in %s.", best.Protocol, best.Nodes, leader)
 	}
-	if best.Usual.Overloaded {
+	if best.Usual.Stalled {
+		text = fmt.Sprintf("Nothing is recommended, because %s stopped responding in runs without faults.", best.Protocol)
+	} else if best.Usual.Overloaded {
 		text = fmt.Sprintf("Nothing is recommended, because %s is overloaded. Its latencies grow with the length of the run. Lower --rate or --size.", best.Protocol)
 	}
 	facts := doc.Labeled("Guarantees", doc.List(guarantees(best.Guarantees)...))
@@ -33,7 +35,7 @@ func (t *report) headline() []doc.Block {
 		}
 		facts.Add("Loss", loss)
 	}
-	return []doc.Block{doc.Finding(text), append(facts, wording.Limits(&t.f.Comparison)...)}
+	return []doc.Block{doc.Finding(text), slices.Concat(facts, wording.Limits(&t.f.Comparison), wording.Qualifications(&t.f.Comparison))}
 }
 
 // guarantees returns a phrase for each guarantee that is known.
@@ -77,6 +79,9 @@ func (t *report) reason(r finding.Reason) string {
 	shared := guarantees(best.Guarantees)
 	if own := lists.Filter(guarantees(o.Guarantees), func(g string) bool { return !slices.Contains(shared, g) }); len(own) > 0 {
 		text += " (" + strings.Join(own, ", ") + ")"
+	}
+	if o.Usual.Stalled {
+		return text + " stopped responding"
 	}
 	text += " " + objections[r.Objection]
 	against := &t.f.Options[r.Against]

@@ -112,7 +112,17 @@ func answerLegend(c *result.Comparison, f *finding.Comparison) string {
 	if f.Rows[0].Setting != "" {
 		return "up to " + doc.Plural(pairs, "trial") + " per side"
 	}
-	return wording.Legend(f.Rows, wording.Runs{Most: pairs, Live: !c.Exact})
+	fewest := pairs
+	for _, a := range c.Against {
+		if a.Pairs > 0 {
+			fewest = min(fewest, a.Pairs)
+		}
+	}
+	text := wording.Legend(f.Rows, wording.Runs{Fewest: fewest, Most: pairs, Live: !c.Exact})
+	if slices.ContainsFunc(f.Rows, func(r finding.Row) bool { return r.Metric.Name == "needless_elections" }) {
+		text += "; needless_elections are per hour"
+	}
+	return text
 }
 
 // excluded reports the runs that were left out, and an external cluster that was left unhealthy.
@@ -206,6 +216,12 @@ func leaders(f *finding.Comparison) string {
 	text := strings.Join(parts, "; ")
 	if len(regions) == 1 {
 		text = regions[0].Key
+	}
+	otherLeader := func(w result.CountedWarning) bool {
+		return w.Code == result.WarnWrongLeader || w.Code == result.WarnLeadersMoved
+	}
+	if text != "" && slices.ContainsFunc(f.Warnings, otherLeader) {
+		text += ", but not in every run"
 	}
 	if f.DefaultLeader {
 		text += " (the default; another --leader can change the answer)"

@@ -75,7 +75,7 @@ func comparisonDetails(c *result.Comparison, f *finding.Comparison, detail Detai
 	}
 	if notes := wording.Remarks(notesOnMethod(c, f)); len(notes) > 0 {
 		notes[0].Label = "Method"
-		sections = append(sections, doc.Section{Name: "Method", Blocks: []doc.Block{notes}})
+		sections = append(sections, doc.Section{Name: "Method", Blocks: []doc.Block{append(notes, wording.MinorWarnings(f.Warnings)...)}})
 	}
 	return sections
 }
@@ -154,6 +154,8 @@ func ratios(a *result.Against, lines []*result.Line) *doc.Table {
 func verdictOf(l *result.Line) doc.Cell {
 	c := doc.Cell{Text: l.Verdict, Tone: wording.ToneOf(l)}
 	switch {
+	case l.A.Stalled || l.B.Stalled:
+		c.Text = result.Stalled
 	case l.Needed > 0 && measure.Lookup(l.Metric).Kind == measure.PerFailover:
 		c.Text, c.Note = l.Verdict+":", fmt.Sprintf("needs ~%d failovers", stat.TwoDigits(l.Needed))
 	case l.Needed > 0:

@@ -11,7 +11,7 @@ import (
 )
 
 // caveats returns the notes that can change the reader's conclusion or, if ofMethod is set, the others. The
-// notes of the file are among the others if older rules produced them.
+// notes of the file are among the others if the first rules produced them.
 func caveats(c *result.Comparison, f *finding.Comparison, ofMethod bool) (notes []string) {
 	rejudged := false
 	for _, caveat := range f.Caveats {
@@ -21,8 +21,8 @@ func caveats(c *result.Comparison, f *finding.Comparison, ofMethod bool) (notes 
 			notes = append(notes, wording.CaveatText(f, caveat))
 		}
 	}
-	if rejudged == ofMethod {
-		notes = append(notes, c.Notes...)
+	if outdated := rejudged && c.Rules == 0; outdated == ofMethod {
+		notes = append(notes, wording.NotesBesides(c.Notes, f.Warnings)...)
 	}
 	return notes
 }

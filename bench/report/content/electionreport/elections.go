@@ -22,6 +22,7 @@ import (
 func Elections(e *result.Elections, rerun []string) *doc.Document {
 	top, s := doc.Section{}, doc.Section{Name: "Times"}
 	all := e.Settings
+	top.Add(wording.SeriousWarnings(e.RunWarnings))
 	if len(all) > 0 {
 		top.Add(electionConditions(all))
 	}

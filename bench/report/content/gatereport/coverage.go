@@ -39,7 +39,13 @@ func NotRunText(f result.GateFunction) string {
 	return "not run: " + f.File + " " + f.Name
 }
 
-// warnings returns all warnings of a gate, followed by the functions that did not run. If there are more than
+// WarningTexts returns the warnings of a gate, and the serious ones of its runs.
+func WarningTexts(g *result.Gate) []string {
+	serious := lists.Filter(g.RunWarnings, result.CountedWarning.Serious)
+	return slices.Concat(g.Warnings, lists.Map(serious, wording.CountedText))
+}
+
+// warnings returns the serious warnings of a gate, followed by the functions that did not run. If there are more than
 // lines of those, the last line counts the rest. lines must be positive.
 func warnings(g *result.Gate, lines int) (facts doc.Facts) {
 	texts := slices.Concat(g.Warnings, lists.Map(NotRun(g), NotRunText))
@@ -50,6 +56,7 @@ func warnings(g *result.Gate, lines int) (facts doc.Facts) {
 		}
 		texts = append(texts[:len(texts)-hidden], "not run: "+doc.Plural(hidden, noun)+"; --verbose lists them")
 	}
+	facts = wording.SeriousWarnings(g.RunWarnings)
 	for _, text := range texts {
 		facts = append(facts, wording.Warning("Warning", text))
 	}

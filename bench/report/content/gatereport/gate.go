@@ -89,6 +89,9 @@ func (g *report) bySource(all bool) *doc.Document {
 	if len(g.Tests) > 0 {
 		body = append(body, selfTest(g.Tests))
 	}
+	if all {
+		return g.document(body, append(wording.MinorWarnings(g.RunWarnings), g.allRemarks()...))
+	}
 	return g.document(body, g.allRemarks())
 }
 
@@ -149,6 +152,9 @@ func InFull(g *result.Gate) []doc.Section {
 	summarized := r.needsSummary()
 	if remarks := r.allRemarks(); summarized && len(remarks) > 0 {
 		add("Warnings and coverage", remarks)
+	}
+	if minor := wording.MinorWarnings(g.RunWarnings); len(minor) > 0 {
+		add("Minor warnings", minor)
 	}
 	if summarized && len(g.Defaults) > maxDefaults {
 		add("Changed defaults", gateDefaults(g)[0].Blocks...)

@@ -18,7 +18,7 @@ import (
 func headline(f *finding.Sweep, unranked string, overloads doc.Facts) []doc.Block {
 	limits := append(wording.DifferentGuarantees(f.Guaranteed), overloads...)
 	if unranked != "" {
-		return []doc.Block{doc.Finding(unranked), slices.Concat(limits, wording.Limits(f.Headline), wording.LeaderHits(f.Headline.Sides))}
+		return []doc.Block{doc.Finding(unranked), slices.Concat(limits, wording.Limits(f.Headline), wording.LeaderHits(f.Headline.Sides), wording.Qualifications(f.Headline))}
 	}
 	if f.Judged < len(f.Groups) {
 		limits = append(limits, wording.Warning("Partial", fmt.Sprintf("Only %d of the %d values have verdicts.", f.Judged, len(f.Groups))))
@@ -63,10 +63,23 @@ func searchConclusion(s *result.Sweep, f *finding.Sweep) string {
 		return fmt.Sprintf("The table shows the highest %s that met %s. Searches have no confidence intervals, so they are not ranked.", axis, objective)
 	}
 	if p := f.Points[""][0]; p != nil {
-		if above := s.Curves[0].Found.Above; above != "" {
-			return fmt.Sprintf("%s meets %s at %s %s, but not at %s.", f.Sides[0].Name, objective, axis, p.Value, above)
+		found, name := s.Curves[0].Found, f.Sides[0].Name
+		if fresh := found.Fresh; fresh != nil && fresh.Met < fresh.Runs {
+			objective += " on average"
 		}
-		return fmt.Sprintf("%s meets %s at the end of the range, so no limit was found.", f.Sides[0].Name, objective)
+		text := fmt.Sprintf("%s meets %s at %s %s, but not at %s.", name, objective, axis, p.Value, found.Above)
+		switch {
+		case found.Fresh != nil && !found.Fresh.Holds:
+			text = fmt.Sprintf("Further runs did not confirm that %s meets %s at %s %s.", name, objective, axis, p.Value)
+		case found.Above == "":
+			text = fmt.Sprintf("%s meets %s at the end of the range, so no limit was found.", name, objective)
+		case found.Fresh != nil:
+			text = fmt.Sprintf("%s meets %s up to %s %s.", name, objective, axis, p.Value)
+		}
+		if fresh := found.Fresh; fresh != nil {
+			text += fmt.Sprintf(" The objective held there in %d of %s with fresh seeds.", fresh.Met, doc.Plural(fresh.Runs, "run"))
+		}
+		return text
 	}
 	return fmt.Sprintf("The search did not find the highest %s at which %s meets %s.", axis, f.Sides[0].Name, objective)
 }
@@ -129,11 +142,20 @@ func sweepTable(s *result.Sweep, f *finding.Sweep) *doc.Table {
 func searchTable(s *result.Sweep, f *finding.Sweep) *doc.Table {
 	t := sweepLayout(f, "", !s.Exact).Table(f.Sides, f.Rows)
 	row := []doc.Cell{doc.Words("highest " + s.Over[0].Setting)}
-	for _, p := range f.Points[""] {
+	held := make([]doc.Cell, len(t.Columns))
+	for i, p := range f.Points[""] {
 		if p == nil {
-			p = &result.SweepPoint{Value: "none"}
+			row = append(row, doc.Words("none"))
+			continue
 		}
 		row = append(row, doc.Words(p.Value))
+		if fresh := s.Curves[i].Found.Fresh; fresh != nil {
+			held[0] = doc.Words("met in fresh runs")
+			held[i+1] = doc.Words(fmt.Sprintf("%d of %d", fresh.Met, fresh.Runs))
+		}
+	}
+	if held[0].Text != "" {
+		t.Rows = slices.Insert(t.Rows, 0, held)
 	}
 	if f.Runs[1] == 0 { // no search found a value, so there are no figures
 		t.Rows = nil

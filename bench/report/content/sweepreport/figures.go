@@ -148,7 +148,7 @@ func pointText(s *result.Sweep, p *result.SweepPoint) string {
 		text += ", p99 " + doc.Duration(v)
 	}
 	if p.Overload != "" {
-		text += ", overload: " + p.Overload
+		text += ", " + p.Unsteadiness() + ": " + p.Overload
 	}
 	return text
 }

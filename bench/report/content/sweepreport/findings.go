@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // overloads names the values at which each curve is overloaded. verbose adds the evidence.
@@ -87,29 +88,20 @@ func sweepFindings(s *result.Sweep, verbose bool) (out doc.Facts) {
 	return out
 }
 
-// sweepNotes returns the notes of the file, and counts the runs with warnings. verbose adds an example.
-func sweepNotes(s *result.Sweep, verbose bool) []string {
-	warned, runs, example := 0, 0, ""
-	for _, c := range s.Curves {
-		for _, p := range c.Points {
-			for _, sm := range p.Samples {
-				runs++
-				list := sm.CodedWarnings() // the table already shows that samples are too few
-				if k := slices.IndexFunc(list, func(w result.Warning) bool { return w.Code != result.WarnFewSamples }); k >= 0 {
-					warned++
-					example = cmp.Or(example, fmt.Sprintf("%s %s=%s: %s", s.CurveName(&c), s.Over[0].Setting, p.Value, list[k].Text))
-				}
-			}
+// stalls names the values at which most runs of each curve ended in an outage.
+func stalls(s *result.Sweep) doc.Facts {
+	var items []string
+	for _, c := range lists.Pointers(s.Curves) {
+		stalled := lists.Filter(c.Points, func(p result.SweepPoint) bool { return result.IsStall(p.Overload) })
+		if len(stalled) > 0 && len(s.Objective) == 0 {
+			values := lists.Map(stalled, func(p result.SweepPoint) string { return p.Value })
+			items = append(items, s.CurveName(c)+" at "+doc.And(values))
 		}
 	}
-	if warned == 0 {
-		return s.Notes
+	if items == nil {
+		return nil
 	}
-	text := "; see --verbose."
-	if verbose {
-		text = " (use --output to save them all), for example " + example
-	}
-	return append(slices.Clone(s.Notes), fmt.Sprintf("%d of %s had warnings%s", warned, doc.Plural(runs, "run"), text))
+	return doc.Doubt.Labeled("Stalled", append(items, "(most of these runs ended in an outage)")...)
 }
 
 func kneeText(s *result.Sweep, c *result.SweepCurve) string {
@@ -191,6 +183,10 @@ func foundText(s *result.Sweep, c *result.SweepCurve) (doc.Tone, string, string)
 	}
 	if !s.Exact {
 		parts = append(parts, fmt.Sprintf("each bound is based on at least %s", doc.Plural(f.Confirmed, "run")))
+	}
+	if f.Fresh != nil && !f.Fresh.Holds {
+		color = doc.Doubt
+		parts = append(parts, "runs with fresh seeds did not confirm this; increase --repeat or --duration")
 	}
 	if f.Unsettled {
 		parts = append(parts, "the bounds changed when they were measured again, because the noise is larger than the search step; increase --repeat or --duration")

@@ -32,7 +32,10 @@ func Sweep(s *result.Sweep, metrics []measure.Metric, verbose bool, rerun []stri
 	}
 	f, axis := finding.OfSweep(s, metrics), s.Over[0].Setting
 	top, details := doc.Section{}, doc.Section{Name: "Curves"}
-	top.Add(headline(f, sweepConclusion(s, f), overloads(s, verbose))...)
+	if verbose {
+		f.Headline.Warnings = s.CountWarnings(false)
+	}
+	top.Add(headline(f, sweepConclusion(s, f), append(overloads(s, verbose), stalls(s)...))...)
 	if len(metrics) == 0 {
 		metrics = curveMetrics(s)
 	}
@@ -53,7 +56,7 @@ func Sweep(s *result.Sweep, metrics []measure.Metric, verbose bool, rerun []stri
 		top.Add(sweepTable(s, f))
 	}
 	top.Add(sweepLegend(f, s.Exact))
-	notes := append(sweepCaveats(f), sweepNotes(s, verbose)...)
+	notes := append(sweepCaveats(f), wording.NotesBesides(s.Notes, f.Headline.Warnings)...)
 	lacksCPUTime := func(c finding.Caveat) bool { return c.Kind == finding.FreeWork || c.Kind == finding.FreeGroupWork }
 	if slices.ContainsFunc(f.Caveats, lacksCPUTime) { // the headline says it
 		notes = slices.DeleteFunc(notes, func(note string) bool { return note == result.NoteNoCostModel })
@@ -74,7 +77,7 @@ func Sweep(s *result.Sweep, metrics []measure.Metric, verbose bool, rerun []stri
 				details.Add(sweepCurve(s, &s.Curves[i], metrics, true))
 			}
 		}
-		details.Add(curvesNote(s), hiddenLosses(f, axis), loadFigure(s), settingFigure(s))
+		details.Add(curvesNote(s), hiddenLosses(f, axis), wording.MinorWarnings(f.Headline.Warnings), loadFigure(s), settingFigure(s))
 		d.Sections = append(d.Sections, details)
 	}
 	if verbose || !s.Exact {
@@ -243,7 +246,7 @@ func pointProblems(pt *result.SweepPoint) (words []string) {
 		words = append(words, "not run")
 	}
 	if pt.Overload != "" {
-		words = append(words, "OVERLOAD")
+		words = append(words, strings.ToUpper(pt.Unsteadiness()))
 	}
 	return words
 }

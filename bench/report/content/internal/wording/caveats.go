@@ -23,6 +23,7 @@ var caveats = map[finding.CaveatKind]string{
 	finding.FreeGroupWork:        "CPU time is not simulated for groups, so the cost of more messages and the gain from more CPUs are missing. Use --network tcp.",
 	finding.LiveOnlySetting:      "--gogc and --verify-all do not affect simulated time. Use --network tcp to see what they cost.",
 	finding.NoPauses:             "Real machines pause, so a short election timeout causes needless elections that are missing here. See consbench advise.",
+	finding.NoFailover:           "The timers differ, but no failover ran, so their effect on outages is missing. Add --fault 'crash leader at 1s'.",
 	finding.Disturbed:            "Other programs kept the CPUs busy during {n} of {all} runs.",
 	finding.NotInterleaved:       "The runs of {sides} were not interleaved with the others, so changes in the machine's speed may look like differences.",
 	finding.StaleReads:           "The reads of {sides} are not linearizable.",

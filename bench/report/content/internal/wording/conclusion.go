@@ -21,7 +21,7 @@ func Conclusion(f *finding.Comparison, ownLimits ...doc.Fact) []doc.Block {
 	names := doc.And(FewOrCount(sideNames(others), MaxNamed, "other side"))
 	limits := slices.Concat(doc.Facts(ownLimits), Limits(f))
 	headline := func(sentence string, changes doc.Facts) []doc.Block {
-		return []doc.Block{doc.Finding(sentence), slices.Concat(limits, changes, LeaderHits(f.Sides))}
+		return []doc.Block{doc.Finding(sentence), slices.Concat(limits, changes, LeaderHits(f.Sides), Qualifications(f))}
 	}
 	workloads := ""
 	if len(f.Workload) > 0 {
@@ -34,6 +34,8 @@ func Conclusion(f *finding.Comparison, ownLimits ...doc.Fact) []doc.Block {
 		return headline("Nothing was compared, because no pair has a valid run on both sides.", nil)
 	case len(f.Workload) > 0 && lists.Count(others, isRanked) == 0:
 		return headline(workloads+" They are not ranked.", nil)
+	case slices.ContainsFunc(f.Warnings, invalidates) && lists.Count(others, isRanked) == 0:
+		return headline("Nothing is ranked, because too many runs did not measure what was asked for.", nil)
 	case lists.Count(others, isIdentical) == len(others) && len(limits) == 0:
 		return headline("Compared with "+f.Sides[0].Name+", the figures of "+names+" are identical.", nil)
 	}
@@ -127,13 +129,19 @@ func ChangeText(c *finding.Change) string {
 	return text + " " + doc.Keep(PercentChange(c.Line)) + " (" + doc.Keep(figures) + ")"
 }
 
-// Limits returns what a reader must know before any ranking: the guarantees that differ, the sides that were
-// overloaded, and the models that do not apply.
+// Limits returns what a reader must know before any ranking: the invalid runs, the guarantees that differ, the
+// sides that were overloaded or stalled, and the models that do not apply.
 func Limits(f *finding.Comparison) doc.Facts {
-	var overloaded, models []string
+	var overloaded, stalled, models []string
 	for _, s := range f.Sides {
-		if s.Overloaded > 0 {
-			overloaded = append(overloaded, fmt.Sprintf("%s in %d of %s (the first: %s)", s.Name, s.Overloaded, doc.Plural(s.Runs, "run"), s.Evidence))
+		describe := func(evidence []string) string {
+			return fmt.Sprintf("%s in %d of %s (the first: %s)", s.Name, len(evidence), doc.Plural(s.Runs, "run"), evidence[0])
+		}
+		if len(s.Overloads) > 0 {
+			overloaded = append(overloaded, describe(s.Overloads))
+		}
+		if len(s.Stalls) > 0 {
+			stalled = append(stalled, describe(s.Stalls))
 		}
 	}
 	for _, c := range f.Caveats {
@@ -141,9 +149,12 @@ func Limits(f *finding.Comparison) doc.Facts {
 			models = append(models, CaveatText(f, c))
 		}
 	}
-	out := DifferentGuarantees(f.Sides)
+	out := slices.Concat(invalidRuns(f), DifferentGuarantees(f.Sides))
 	if overloaded != nil {
-		out = append(out, Warning("Overloaded", doc.And(overloaded)+". Such a run falls behind the load or never recovers, so its latency grows with its length."))
+		out = append(out, Warning("Overloaded", doc.And(overloaded)+". Such a run falls behind the load, so its latency grows with its length."))
+	}
+	if stalled != nil {
+		out = append(out, Warning("Stalled", doc.And(stalled)+". Such a run ends in an outage, so its latency depends on its length."))
 	}
 	return append(out, LabeledLines("Model", doc.Doubt, models)...)
 }

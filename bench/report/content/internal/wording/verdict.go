@@ -138,6 +138,9 @@ func JudgedFigure(m measure.Metric, f finding.Cell, live bool) doc.Cell {
 	if f.Overloaded {
 		c.Tone, c.Note = doc.Doubt, result.Overloaded
 	}
+	if f.Stalled {
+		c.Note = result.Stalled
+	}
 	return c
 }
 

@@ -1,0 +1,29 @@
+package compare
+
+import (
+	"slices"
+
+	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/result"
+)
+
+// hasInvalidRun reports whether a run of a pair did not measure what was asked for.
+func hasInvalidRun(pair [2]*result.Sample) bool {
+	codes := slices.Concat(pair[0].WarningCodes, pair[1].WarningCodes)
+	return slices.ContainsFunc(codes, func(c result.WarningCode) bool { return c.Severity() == result.SeverityInvalidates })
+}
+
+// dropInvalidPairs removes the pairs with an invalid run, if enough remain for a verdict.
+func (b *both) dropInvalidPairs() {
+	if valid := slices.DeleteFunc(slices.Clone(b.pairs), hasInvalidRun); len(valid) >= stat.MinPairs {
+		b.pairs = valid
+	}
+}
+
+// allowForInvalidRuns withdraws the ratio and the verdict of a line whose figures include an invalid run.
+func (b *both) allowForInvalidRuns(d *draft) {
+	if d.Verdict != result.OneSided && slices.ContainsFunc(b.pairs, hasInvalidRun) {
+		dropRatio(&d.Line)
+		d.Verdict = result.Invalid
+	}
+}

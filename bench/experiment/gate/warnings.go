@@ -1,0 +1,52 @@
+package gate
+
+import (
+	"context"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// suiteWarnings follow from the design of the standard workloads, which users cannot change.
+var suiteWarnings = []result.WarningCode{result.WarnNoConflicts, result.WarnLinkOrder}
+
+// countSimulated counts the warnings of the simulated runs that were made to compare this build with s.
+func (o *Options) countSimulated(s *Source, fresh *result.File) {
+	var expected []result.WarningCode
+	workload := s.workload
+	if !s.revision { // --save names each baseline after its workload
+		workload = strings.TrimSuffix(filepath.Base(s.Name), ".json")
+	}
+	if slices.ContainsFunc(Suite, func(w Workload) bool { return w.Name == workload }) {
+		expected = suiteWarnings
+	}
+	count := func(file *result.File, suffix string) {
+		for _, run := range lists.Pointers(file.Runs) {
+			o.warnings.Add(strings.TrimSpace(run.Protocol+" "+workload)+suffix, run.CodedWarnings(), expected...)
+		}
+	}
+	count(fresh, "")
+	if s.revision {
+		count(s.File, " at "+s.Name)
+	}
+}
+
+// countingLive returns a program that also counts the warnings of its correct runs. name says which side it is.
+func (o *Options) countingLive(name string, program Program) Program {
+	return func(ctx context.Context, c bench.Config) (*result.File, error) {
+		file, err := program(ctx, c)
+		if err != nil {
+			return file, err
+		}
+		for _, run := range lists.Pointers(file.Runs) {
+			if run.Outcome() == result.OutcomeCorrect {
+				o.warnings.Add(name+" (live)", run.CodedWarnings())
+			}
+		}
+		return file, nil
+	}
+}

@@ -1,0 +1,132 @@
+package sweep
+
+import (
+	"cmp"
+	"context"
+	"math"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+const (
+	// A batch of seeds may take batchBudget units of work, as in plan.go, within these limits.
+	batchBudget            = 1e6
+	fewestSeeds, mostSeeds = 3, 30
+
+	// freshTests is the number of results that a search tests before it reports one as not confirmed.
+	freshTests = 3
+
+	// standardErrors is the margin by which the mean of several seeds must meet a limit. Without a margin, a search
+	// would end where half of all fresh batches miss the limit.
+	standardErrors = 2
+)
+
+// confirm repeats a simulated search with a batch of seeds for each bound, and then tests the result on a batch of
+// fresh seeds. If that misses the objective, those seeds join the others, and the search continues. It returns
+// nil if the runs are not random or no value meets the objective.
+func (r *runner) confirm(ctx context.Context, curve int, s *search) (fresh *result.FreshRuns, err error) {
+	bounds := s.bounds()
+	if !r.isRandom(curve, bounds.best) && !r.isRandom(curve, bounds.above) {
+		return nil, nil
+	}
+	batch := r.batchSize(curve, cmp.Or(bounds.best, bounds.above))
+	for test := 1; test <= freshTests; test++ {
+		seeds := test * batch
+		s.meets = func(v Value) (bool, error) { return r.meets(ctx, curve, v, seeds) }
+		if err := s.narrowAgain(); err != nil {
+			return nil, err
+		}
+		best := s.bounds().best
+		if best.Text == "" {
+			return nil, nil
+		}
+		if err := r.extend(ctx, curve, best, seeds+batch); err != nil {
+			return nil, err
+		}
+		if fresh = r.judgeFresh(curve, best, batch); fresh.Holds {
+			break
+		}
+	}
+	return fresh, nil
+}
+
+// isRandom reports whether a value was tried, and its runs depend on their seed.
+func (r *runner) isRandom(curve int, v Value) bool {
+	cfg, err := config.Read(r.point(curve, v.Text).Config)
+	return err == nil && cfg.Random()
+}
+
+// batchSize returns the number of seeds that the budget allows for values near v.
+func (r *runner) batchSize(curve int, v Value) int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	work := cmp.Or(r.work[r.name(curve, v)], batchBudget) // it is unknown if the first run was not good
+	return max(r.o.Repeat, fewestSeeds, min(mostSeeds, int(batchBudget/work)))
+}
+
+// judgeFresh tests the objective on the last runs of a value, both together and one by one.
+func (r *runner) judgeFresh(curve int, v Value, runs int) *result.FreshRuns {
+	all := r.point(curve, v.Text)
+	cfg, _ := config.Read(all.Config) // the sweep wrote it
+	meet := func(samples ...result.SweepSample) bool {
+		p := newPoint(v)
+		p.Samples = samples
+		summarize(&p, &cfg)
+		return missed(&p, r.o.Objective) == ""
+	}
+	fresh := all.Samples[len(all.Samples)-runs:]
+	met := lists.Count(fresh, func(s result.SweepSample) bool { return meet(s) })
+	return &result.FreshRuns{Runs: runs, Met: met, Holds: meet(fresh...)}
+}
+
+// missesWithAnySeeds reports whether a simulated point has a run that is not good, or a load above the capacity.
+// More seeds would be slow to simulate and would change neither.
+func missesWithAnySeeds(p *result.SweepPoint) bool {
+	return p.Good < len(p.Samples) || p.Overload != "" && !result.IsStall(p.Overload)
+}
+
+// whyMissed is like [missed], but the mean of several seeds must meet each limit by [standardErrors].
+func (r *runner) whyMissed(p *result.SweepPoint, objective []stat.Threshold) string {
+	if why := missed(p, objective); why != "" || !r.virtual || p.Good < fewestSeeds {
+		return why
+	}
+	for _, t := range objective {
+		average, _ := p.Average(t.Metric.Name)
+		squares := lists.SumOf(p.Samples, func(s result.SweepSample) float64 {
+			deviation := s.Values[t.Metric.Name] - average.Value
+			return deviation * deviation
+		})
+		margin := standardErrors * math.Sqrt(squares/float64(p.Good*(p.Good-1)))
+		cautious := figure(t.Metric, average)
+		if t.AtLeast {
+			cautious.Value -= margin
+		} else {
+			cautious.Value += margin
+		}
+		if !cautious.Meets(t) {
+			return t.Metric.Name + " " + show(t.Metric, average) + " is within the noise of the limit"
+		}
+	}
+	return ""
+}
+
+// saveProbe keeps what the probe of the first run of a point found.
+func (r *runner) saveProbe(point string, s *result.SweepSample) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if s.Pair == 0 {
+		r.probed[point] = s.Overload
+	}
+}
+
+// earlierProbe returns the saved result of a probe, if rep is a run that a search added. A probe has neither
+// random arrivals nor faults, so these runs need none of their own.
+func (r *runner) earlierProbe(point string, rep int) (evidence string, known bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	evidence, known = r.probed[point]
+	return evidence, known && len(r.o.Objective) > 0 && rep >= r.o.Repeat
+}

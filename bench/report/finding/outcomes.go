@@ -1,0 +1,109 @@
+package finding
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+const (
+	// A pause between responses is an outage if it is longer than longestPause, and than outageResponses
+	// median response times.
+	longestPause    = 50 * time.Millisecond
+	outageResponses = 3
+
+	// A key metric stands for a related outcome, unless the change in that outcome is this many times as large.
+	muchLarger = 2
+)
+
+// KeyLines returns the lines of the metrics that matter most in a. These are the usual ones, and every other
+// outcome with a significant change that the usual ones do not show.
+func KeyLines(c *result.Comparison, a *result.Against) []*result.Line {
+	selected := slices.Concat(usualLines(c, a), furtherOutcomes(c, a))
+	var rows []string // an outcome that gets a row needs a line for every side
+	for _, other := range lists.Pointers(c.Against) {
+		for _, l := range furtherOutcomes(c, other) {
+			if deservesRow(l, other) {
+				rows = append(rows, l.Metric)
+			}
+		}
+	}
+	return lists.Filter(lists.Pointers(a.Lines), func(l *result.Line) bool {
+		return slices.Contains(selected, l) || slices.Contains(rows, l.Metric)
+	})
+}
+
+// deservesRow reports whether a further outcome is more than another statistic of what the table already has.
+func deservesRow(l *result.Line, a *result.Against) bool {
+	m := measure.Lookup(l.Metric)
+	return m.Statistic == 0 && m.Kind != measure.CommandRate && !isPause(l, lists.Pointers(a.Lines))
+}
+
+// isPause reports whether l compares the ordinary pauses between responses, which follow from the response time.
+func isPause(l *result.Line, peers []*result.Line) bool {
+	return measure.Lookup(l.Metric).Kind == measure.LongestGap && !isOutage(l, peers)
+}
+
+// furtherOutcomes returns the outcomes in a that are better or worse, and that no usual line stands for.
+func furtherOutcomes(c *result.Comparison, a *result.Against) []*result.Line {
+	if a.Setting != "" { // election trials have no clients
+		return nil
+	}
+	usual := usualLines(c, a)
+	return lists.Filter(lists.Pointers(a.Lines), func(l *result.Line) bool {
+		if !l.Ranked() || !measure.Lookup(l.Metric).IsOutcome() {
+			return false
+		}
+		subject := subjectOf(l, usual)
+		standsFor := func(key *result.Line) bool {
+			other := subjectOf(key, usual)
+			related := subject == other || subject == "response" && (other == "read" || other == "write")
+			similar := isPause(l, usual) || factorOf(l) <= muchLarger*factorOf(key)
+			return related && similar && key.Verdict == l.Verdict
+		}
+		return !slices.ContainsFunc(usual, standsFor)
+	})
+}
+
+// subjectOf returns a name that the metrics of the same quantity share, such as "read" for read.p50 and read.max.
+// peers are lines that compare the same runs.
+func subjectOf(l *result.Line, peers []*result.Line) string {
+	m := measure.Lookup(l.Metric)
+	switch {
+	case m.Kind == measure.CommandRate:
+		return "throughput"
+	case m.Kind == measure.PerFailover, isOutage(l, peers):
+		return "outage"
+	case isPause(l, peers):
+		return "response"
+	}
+	family, _, _ := strings.Cut(m.Name, ".")
+	return family
+}
+
+func factorOf(l *result.Line) float64 {
+	c := Change{Line: l}
+	c.Base, c.Side = Values(l)
+	return c.Factor()
+}
+
+// isOutage reports whether l compares outages, and not the ordinary pauses between responses. peers are lines that
+// compare the same runs.
+func isOutage(l *result.Line, peers []*result.Line) bool {
+	if m := measure.Lookup(l.Metric); m.Concern != measure.Outage || m.Unit != measure.Nanoseconds {
+		return l.Metric == "election.unavailable"
+	}
+	ordinary := float64(longestPause)
+	for _, peer := range peers {
+		m := measure.Lookup(peer.Metric)
+		if m.Kind == measure.ClientLatency && m.Quantile == 0.5 && peer.Region == "" {
+			ordinary = max(ordinary, outageResponses*max(peer.A.Median, peer.B.Median))
+		}
+	}
+	base, side := Values(l)
+	return max(base.Value, side.Value) > ordinary
+}
