@@ -55,7 +55,9 @@ func fill(v reflect.Value, s string, depth int) {
 		v.SetMapIndex(reflect.ValueOf(s), e)
 	case reflect.Struct:
 		for i := range v.NumField() {
-			fill(v.Field(i), s, depth+1)
+			if v.Type().Field(i).IsExported() { // no file can set the others
+				fill(v.Field(i), s, depth+1)
+			}
 		}
 	}
 }

@@ -58,7 +58,7 @@ func populate(v reflect.Value, s string, depth int) {
 		v.SetMapIndex(reflect.ValueOf(s), e)
 	case reflect.Struct:
 		for i := range v.NumField() {
-			if v.Type().Field(i).Tag.Get("json") != "-" { // no file can set the others
+			if field := v.Type().Field(i); field.IsExported() && field.Tag.Get("json") != "-" { // no file can set the others
 				populate(v.Field(i), s, depth+1)
 			}
 		}
