@@ -99,7 +99,7 @@ func TestQuota(t *testing.T) {
 		root := lay(t, test.files)
 		g := tightest(root)
 		dir, _ := filepath.Rel(root, g.dir)
-		if g.quota != test.want || g.dir != "" && dir != test.dir {
+		if g.quota != test.want || g.dir != "" && filepath.ToSlash(dir) != test.dir {
 			t.Errorf("%s: quota %g in %q, want %g in %q", name, g.quota, dir, test.want, test.dir)
 		}
 	}

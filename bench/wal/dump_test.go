@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -124,36 +126,30 @@ func TestDumpOfATornLog(t *testing.T) {
 func TestDumpOfALogInUse(t *testing.T) {
 	dir := t.TempDir()
 	d, bell := segmented(t, dir, 1)
-	quit, ended := make(chan struct{}), make(chan uint64)
-	go func() {
-		n := uint64(1)
-		for {
-			select {
-			case <-quit:
-				ended <- n
-				return
-			default:
-			}
-			n++
+	const records = 300 // Without a limit, the log would outgrow the dumps where opening a file is slow.
+	var writer sync.WaitGroup
+	var written atomic.Bool
+	writer.Go(func() {
+		defer written.Store(true)
+		for n := uint64(2); n <= records; n++ {
 			d.Append(0, n, smr.SyncEntries, false, record(fmt.Sprintf("%04d%0996d", n, 0)))
 			for d.Poll(0).Number+3 < n {
 				<-bell
 			}
 		}
-	}()
-	for range 20 {
+	})
+	for !written.Load() {
 		if out, err := dumped(dir); err != nil || !strings.Contains(out, "called 0001\n") {
 			t.Errorf("%v\n%s", err, out)
 			break
 		}
 	}
-	close(quit)
-	n := <-ended
+	writer.Wait()
 	if err := d.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if out, err := dumped(dir); err != nil || !strings.Contains(out, fmt.Sprintf("called %04d\n", n)) {
-		t.Errorf("afterwards: %v, want %d records in\n%s", err, n, out)
+	if out, err := dumped(dir); err != nil || !strings.Contains(out, fmt.Sprintf("called %04d\n", records)) {
+		t.Errorf("afterwards: %v, want %d records in\n%s", err, records, out)
 	}
 }
 

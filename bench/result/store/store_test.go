@@ -124,6 +124,9 @@ func TestAddListFind(t *testing.T) {
 // TestSkipped checks that invalid files are reported with a reason, and that hidden files, links and
 // other consbench files are ignored.
 func TestSkipped(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("Windows allows no control characters in names, and symbolic links need a privilege")
+	}
 	dir := t.TempDir()
 	good := content(t, nil)
 	for name, c := range map[string]struct{ data, why string }{
@@ -208,7 +211,11 @@ func TestUnreadable(t *testing.T) {
 func TestOpen(t *testing.T) {
 	dir := t.TempDir()
 	write(t, filepath.Join(dir, "file"), nil)
-	for name, want := range map[string]string{"none": "no such directory", "file": "is a file", "file/x": "not a directory"} {
+	belowFile := "not a directory"
+	if runtime.GOOS == "windows" {
+		belowFile = "no such directory"
+	}
+	for name, want := range map[string]string{"none": "no such directory", "file": "is a file", "file/x": belowFile} {
 		if _, err := Open(filepath.Join(dir, name)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", name, err, want)
 		}
@@ -216,8 +223,8 @@ func TestOpen(t *testing.T) {
 	if _, err := Create(filepath.Join(dir, "file")); err == nil {
 		t.Error("a store was created at the path of a file")
 	}
-	if err := os.Symlink(dir, filepath.Join(t.TempDir(), "link")); err != nil {
-		t.Fatal(err)
+	if runtime.GOOS == "windows" {
+		return // Symbolic links need a privilege.
 	}
 	write(t, filepath.Join(dir, "a.json"), content(t, nil))
 	link := filepath.Join(t.TempDir(), "l")
@@ -365,6 +372,9 @@ func TestRemove(t *testing.T) {
 	write(t, s.path(e.Path), seeded(t, 9))
 	if _, err := s.Remove(&e); err == nil || !strings.Contains(err.Error(), "has changed") {
 		t.Errorf("removed what had changed: %v", err)
+	}
+	if runtime.GOOS == "windows" {
+		return // Symbolic links need a privilege.
 	}
 	os.Remove(s.path(e.Path))
 	if err := os.Symlink("/etc/hostname", s.path(e.Path)); err != nil {
