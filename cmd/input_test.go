@@ -148,7 +148,7 @@ func TestFilesBesideAScenario(t *testing.T) {
 		"deploy/empty.yaml":    `deploy/empty.yaml:1:21: network.topology: "" is not wan5, wan9 or a file`,
 		"deploy/misspelt.yaml": `deploy/misspelt.yaml:1:21: network.topology: "deploy/wan6" is not wan5, wan9 or a file; did you mean "wan5"?`,
 	} {
-		if _, err := read(here, file); err == nil || err.Error() != want {
+		if _, err := read(here, file); err == nil || strings.ReplaceAll(err.Error(), `\\`, "/") != want {
 			t.Errorf("%s: %v, want %s", file, err, want)
 		}
 	}

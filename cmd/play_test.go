@@ -136,12 +136,12 @@ func TestPlayed(t *testing.T) {
 	}
 	for args, want := range map[string]string{
 		"--network=tcp":            "only simulated runs",
-		"nothing-of-that-name":     "no such file",
+		"nothing-of-that-name":     notFound,
 		"raft-election --nodes=5":  "remove --nodes",
 		result + " --clients=5":    "remove --clients",
 		"raft-election raft-yield": "at most one topic",
 	} {
-		if _, err := playedWith(t, strings.Fields(args)...); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := playedWith(t, strings.Fields(args)...); err == nil || !regexp.MustCompile(want).MatchString(err.Error()) {
 			t.Errorf("%s: %v, not %q", args, err, want)
 		}
 	}

@@ -23,6 +23,9 @@ var (
 	runsWithSignals      = []string{"early", "interrupt", "stubborn", "terminate"}
 )
 
+// notFound matches the messages of Unix, Windows and Wine for a missing file. Scripts have it as $NOT_FOUND.
+const notFound = `(no such file or directory|The system cannot find the \w+ specified\.|\w+ not found\.)`
+
 // TestScripts runs the scripts in testdata.
 func TestScripts(t *testing.T) {
 	dir, err := filepath.Abs("testdata")
@@ -33,6 +36,7 @@ func TestScripts(t *testing.T) {
 		Dir: dir, RequireExplicitExec: true, RequireUniqueNames: true,
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"status": status, "replace": replace, "ls": list},
 		Setup: func(e *testscript.Env) error {
+			e.Setenv("NOT_FOUND", notFound)
 			script, err := os.ReadFile(filepath.Join(dir, strings.TrimPrefix(filepath.Base(e.WorkDir), "script-")+".txtar"))
 			var names []string
 			for _, m := range assignment.FindAllStringSubmatch(strings.Join(e.Vars, "\n")+"\n"+string(script), -1) {

@@ -136,7 +136,7 @@ func TestTranscriptMistakes(t *testing.T) {
 		{"--transcript - --format json", 2, "cannot both go to standard output"},
 		{"--transcript x -o x", 2, "--transcript: is the same file as --output"},
 		{"--transcript " + dir, 1, "--transcript: " + dir + " is a directory"},
-		{"--transcript " + dir + "/no/run.txt", 1, "--transcript: cannot write to directory " + dir + "/no"},
+		{"--transcript " + dir + "/no/run.txt", 1, "--transcript: cannot write to directory " + filepath.Join(dir, "no")},
 	} {
 		var out, errs bytes.Buffer
 		status := cmd.Main(protocols(), append([]string{"run", "-d", "10ms", "--quiet"}, strings.Fields(c.args)...), &out, &errs)
