@@ -25,7 +25,7 @@ const DefaultBudget = 5 * time.Minute
 // the meaning of that flag.
 type Options struct {
 	Protocols  []smr.Protocol
-	Run        Runner // runs a benchmark in this process
+	Run        Runner // runs a benchmark in this process, with [bench.Options.Heap]
 	Thresholds []stat.Threshold
 	Progress   Progress
 
@@ -76,7 +76,6 @@ func (o *Options) Check(ctx context.Context, baselines []Baseline) (g *result.Ga
 	}
 	g = New()
 	o.warnIfStale(ctx, g)
-	ctx = bench.WithHeap(ctx)
 	if !o.SelfTest {
 		errs = o.repeat(ctx, g, baselines)
 	} else if err := o.selfTest(ctx, g); err != nil {

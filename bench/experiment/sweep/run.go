@@ -17,6 +17,7 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/experiment/compare"
+	"github.com/consbench/consbench/bench/experiment/internal/parallel"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
@@ -42,7 +43,7 @@ type Options struct {
 	Over      []Axis       // one or two
 	Curves    []Curve
 	Repeat    int
-	Jobs      int              // number of simulated runs in parallel
+	Jobs      int              // highest number of simulated runs in parallel
 	Objective []stat.Threshold // if set, search the first axis instead of running every value
 	Precision float64          // maximum relative gap between the bounds of a search, such as 0.02
 	EndFirst  bool             // a search tries the end of the range first, because that is likely to meet the objective
@@ -71,7 +72,7 @@ func Run(ctx context.Context, o Options) (*result.Sweep, error) {
 	r.pilots = map[result.SweepPlace]*pilot{}
 	r.work = map[string]float64{}
 	r.probed = map[string]string{}
-	r.slots = make(chan struct{}, r.workers())
+	r.limiter = parallel.NewLimiter(r.workers())
 	for _, a := range o.Over {
 		axis := result.SweepAxis{Setting: a.Setting, Kind: a.Kind.String(), From: a.From.Text, To: a.To.Text}
 		axis.Values = lists.Map(a.Values, func(v Value) string { return v.Text })
@@ -130,7 +131,7 @@ type runner struct {
 
 	o       Options
 	virtual bool
-	slots   chan struct{} // limits the number of parallel runs
+	limiter *parallel.Limiter
 
 	mu   sync.Mutex // guards the fields below
 	file *result.Sweep
@@ -220,7 +221,7 @@ func newPoint(v Value) result.SweepPoint {
 	return p
 }
 
-// workers is how many runs there are at a time.
+// workers is how many runs there are at a time at most.
 func (r *runner) workers() int {
 	if r.virtual {
 		return max(1, r.o.Jobs)
@@ -412,12 +413,16 @@ func (r *runner) settleOverload(ctx context.Context, name string, s *result.Swee
 	return nil
 }
 
-// execute waits for a free slot and runs cfg once.
+// execute waits for its turn and runs cfg once.
 func (r *runner) execute(ctx context.Context, name string, cfg bench.Config) (*result.Run, error) {
-	r.slots <- struct{}{}
+	release := r.limiter.Acquire(parallel.RunMemory(&cfg))
+	if ctx.Err() != nil {
+		release()
+		return nil, bench.ErrInterrupted
+	}
 	r.report(name)
 	file, err := r.o.Run(ctx, cfg, func(bench.Update) { r.report(name) })
-	<-r.slots
+	release()
 	switch {
 	case err != nil:
 		return nil, err
