@@ -153,6 +153,7 @@ figure16: ## reproduce Figure 16 of the Raft paper
 
 docs: pictures ## regenerate the output and pictures shown in the docs
 	$(GO) test -vet=off -tags long -count=1 ./cmd/consbench -run 'TestLongDocs|TestIntegrationGuides' -update
+	$(GO) test -C cmd/consbench-peers -vet=off -count=1 -run TestManualTable . -update
 
 pages: ## build the lessons as a static site in pages/
 	$(GO) run ./cmd/consbench explain --pages pages

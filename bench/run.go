@@ -98,9 +98,11 @@ func (o Options) runAll(
 		if run != nil {
 			run.Rep = rep
 			run.Fingerprint = fingerprint
+			run.SkippedSettings = skipped
 			file.Runs = append(file.Runs, *run)
 		}
 		identity := result.Run{Protocol: name, Network: cfg.Network, Nodes: cfg.Nodes, Seed: cfg.Seed, Rep: rep}
+		identity.SkippedSettings = skipped
 		if failure := recordError(file, identity, err); failure != nil {
 			failures = append(failures, failure)
 		}

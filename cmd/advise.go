@@ -89,10 +89,16 @@ func (p program) adviseCommand() command {
 			case c.IsSet("nodes"):
 				o.Nodes = []int{base.Nodes}
 			}
+			for _, name := range base.Protocols { // The candidates are ranked under the same settings, so each must accept them.
+				if _, err := o.Config("protocol", name); err != nil {
+					return nil, err
+				}
+			}
 			if err := c.chooseProtocols(&o, &base); err != nil {
 				return nil, err
 			}
 			o.Config = c.advisedConfig(disk.Disk, o.Main.Name)
+			c.noEffect = config.NoEffect(c.protocols, c.With("protocol", o.Main.Name))
 			return func(ctx context.Context, ex *execution) (*outcome, error) { return c.advise(ctx, ex, o, *verbose) }, nil
 		},
 	}

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/consbench/consbench/bench/capability"
 	nodes "github.com/consbench/consbench/bench/cluster/program"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/swarm"
@@ -152,8 +153,8 @@ func (k *checking) settings() config.Settings {
 // chosen returns the protocols selected with --protocol. The default is all that can be simulated.
 func (k *checking) chosen() ([]smr.Protocol, error) {
 	if k.names = k.withExec(k.names); len(k.names) == 0 || len(k.names) == 1 && k.names[0] == "all" {
-		if chosen := lists.Filter(k.protocols, func(p smr.Protocol) bool { return !p.IsLive() }); len(chosen) > 0 {
-			k.omitted = config.ProtocolNames(lists.Filter(k.protocols, func(p smr.Protocol) bool { return p.IsLive() }))
+		if chosen := lists.Filter(k.protocols, func(p smr.Protocol) bool { return capability.CanSimulate(&p) }); len(chosen) > 0 {
+			k.omitted = config.ProtocolNames(lists.Filter(k.protocols, func(p smr.Protocol) bool { return !capability.CanSimulate(&p) }))
 			return chosen, nil
 		}
 		return k.protocols, nil // each reports that it cannot be simulated

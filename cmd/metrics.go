@@ -112,6 +112,18 @@ func (p program) checkRegions(flag string, cfg *config.Config, thresholds []stat
 	return errors.Join(errs...)
 }
 
+// checkMeasured returns an error for each threshold of a flag whose metric a protocol of cfg neither measures nor models.
+func (p program) checkMeasured(flag string, cfg *config.Config, thresholds []stat.Threshold) error {
+	var errs flagErrors
+	for _, t := range thresholds {
+		if needed := measure.Needs(t.Metric.Name); needed != nil {
+			refusal := cfg.Refusal(p.protocols, needed)
+			errs.addIf(refusal != "", flag, "%s is unknown, because %s", t.Metric.Name, refusal)
+		}
+	}
+	return errors.Join(errs...)
+}
+
 // writeMetrics writes what metrics mean. Definitions are indented, so that the names stand out.
 func writeMetrics(w io.Writer, metrics []measure.Metric) error {
 	var text strings.Builder

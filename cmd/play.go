@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/config/scenario"
 	"github.com/consbench/consbench/bench/play/lessons"
@@ -322,7 +323,7 @@ func (w played) page(protocols []smr.Protocol, progress func(string)) (*page.Pag
 func (w played) first(protocols []smr.Protocol) (*page.Page, error) {
 	made := &page.Page{Title: "consbench play"}
 	made.Usual = lists.Map(playDefaults, func(s [2]string) string { return s[0] + "=" + s[1] })
-	made.Protocols = config.ProtocolNames(lists.Filter(protocols, func(p smr.Protocol) bool { return !p.IsLive() && inSimulator(p.Name) }))
+	made.Protocols = config.ProtocolNames(lists.Filter(protocols, func(p smr.Protocol) bool { return capability.CanSimulate(&p) && inSimulator(p.Name) }))
 	made.Topics = lessons.Of(protocols)
 	return made, made.Precompute(protocols, w.args, w.topic, w.around)
 }

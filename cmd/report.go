@@ -182,7 +182,7 @@ func link(files []*resultFile, to string) (first played, err error) {
 		}
 		all = append(all, w)
 		f.Play = func(r *result.Run) string {
-			own := cfg
+			own := cfg.Without(r.SkippedSettings)
 			own.Protocols, own.Seed = []string{r.Protocol}, r.Seed
 			return address + page.Link(config.Arguments(own), 0) + "&around="
 		}

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/config/scenario"
 	"github.com/consbench/consbench/bench/play/lessons"
@@ -80,9 +81,11 @@ func (p program) runCommand() command {
 			return unexpectedArgument(args, p.protocols)
 		},
 		prepare: func(in *invocation) (action, error) {
+			config.ShareNetwork(in.protocols, in.Input)
 			cfg, err := in.runConfig(in.CheckDir(), out.check(in.Input), checkTranscript(in, transcript, out))
 			if err == nil {
-				err = in.checkRegions("threshold", &cfg, limits.thresholdsValue)
+				err = errors.Join(in.checkMeasured("threshold", &cfg, limits.thresholdsValue),
+					in.checkRegions("threshold", &cfg, limits.thresholdsValue))
 			}
 			return func(ctx context.Context, ex *execution) (*outcome, error) {
 				return in.executeRun(ctx, ex, cfg, in.expected(limits.thresholdsValue), transcript, verbose)
@@ -94,6 +97,7 @@ func (p program) runCommand() command {
 // runConfig returns the configuration of a run and all errors in the command line. others are
 // errors that the command has already found.
 func (in *invocation) runConfig(others ...error) (config.Config, error) {
+	in.noEffect = config.NoEffect(in.protocols, in.Input)
 	others = append(others, unmatched(in.scenario, in.protocols)...)
 	return in.Config(in.known(), append(others, in.checkExpectedRegions())...)
 }
@@ -118,12 +122,13 @@ func checkTranscript(in *invocation, path string, out *output) error {
 		return nil
 	}
 	cfg, _ := in.Resolve()
+	refusal := cfg.Refusal(in.known(), capability.Transcripts)
 	wrong := ""
 	switch {
 	case path == "":
 		wrong = "needs a file name, such as run.txt, or - for standard output"
-	case cfg.Network != bench.NetworkSim:
-		wrong = "needs a simulated run (--network sim); a live run writes a trace of its last events if it is INCORRECT"
+	case refusal != "":
+		wrong = refusal
 	case path == "-" && (out.path == "-" || out.format == "json"):
 		wrong = "the transcript and the JSON result cannot both go to standard output; name a file, such as run.txt"
 	case path == "-" && out.html == "-":

@@ -290,6 +290,7 @@ func readSide(arg string, protocols []smr.Protocol) (compare.Side, error) {
 	}
 	have := lists.Distinct(file.Runs, func(r result.Run) string { return r.Protocol })
 	protocol, err = selectProtocol(path, protocol, have)
+	s.Config = s.Config.Without(file.SkippedBy(protocol))
 	s.Config.Protocols = []string{protocol}
 	return s, err
 }

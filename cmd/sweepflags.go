@@ -234,7 +234,8 @@ func (k *sweeping) refused(o sweep.Options) (errs []error) {
 		for _, v := range values {
 			cfg, err := c.Config(v)
 			if err == nil {
-				err = errors.Join(k.checkRegions("find-max", &cfg, o.Objective), k.checkRegions("metrics", &cfg, nil, o.Metrics...))
+				err = errors.Join(k.checkMeasured("find-max", &cfg, o.Objective),
+					k.checkRegions("find-max", &cfg, o.Objective), k.checkRegions("metrics", &cfg, nil, o.Metrics...))
 			}
 			if err == nil {
 				continue

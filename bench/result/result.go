@@ -122,6 +122,9 @@ type Run struct {
 	// Health is the state of an external cluster after the run.
 	Health Health `json:"health,omitempty"`
 
+	// SkippedSettings names the settings of the file that are options of its other protocols. This run had their defaults.
+	SkippedSettings []string `json:"skipped_settings,omitempty"`
+
 	Commands     Commands    `json:"commands"`
 	Throughput   float64     `json:"throughput_per_s"`
 	Goodput      float64     `json:"goodput_per_s"`
@@ -493,4 +496,14 @@ func (v *Verdict) Word() string {
 		return "INCORRECT"
 	}
 	return "UNDECIDED"
+}
+
+// SkippedBy returns the [Run.SkippedSettings] of a protocol's runs.
+func (f *File) SkippedBy(protocol string) []string {
+	for i := range f.Runs {
+		if f.Runs[i].Protocol == protocol {
+			return f.Runs[i].SkippedSettings
+		}
+	}
+	return nil
 }

@@ -27,6 +27,10 @@ func allParts() []part {
 	for _, p := range builtin.Protocols() {
 		parts = append(parts, part{"check/" + p.Name, swarmTests, "TestLongSearch/" + p.Name, sampleFlags, 100_000, 2000})
 	}
+	for _, backend := range []string{"sim", "live", "library", "exec", "servers"} {
+		test := "TestCapabilities/" + backend + "-.*"
+		parts = append(parts, part{"capabilities/" + backend, "cmd/consbench-peers", test, "-capabilities.all", 1, 1})
+	}
 	return append(parts, []part{
 		{"flow/overload", systemTests, "TestFlowOverload", sampleFlags, 2000, 125},
 		{"flow/crash", systemTests, "TestFlowOverloadWithACrash", sampleFlags, 2000, 200},

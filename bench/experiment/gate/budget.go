@@ -44,6 +44,7 @@ func whyStopped(ctx context.Context, stage string, err error) error {
 func (o *Options) measure(ctx context.Context, g *result.Gate, t Trial) ([]result.GateRow, error) {
 	t.Old = o.countingLive(t.Source, t.Old)
 	t.New = o.countingLive("this build", t.New)
+	t.known = o.Protocols
 	rows, err := Measured(ctx, t)
 	failed := slices.ContainsFunc(rows, func(r result.GateRow) bool { return r.Outcome == stat.Fail.String() })
 	if failed || err != nil && !errors.Is(err, ErrBudget) { // the trial ended for another reason

@@ -171,6 +171,7 @@ func splitFlags(text string) (flags []string) {
 }
 
 // accepts reports whether a protocol has the features that w uses, and is meant to survive its faults.
+// Validation looks up the needs of each setting and fault in package capability.
 func (o *Options) accepts(protocol string, w *Workload) bool {
 	p := config.Find(o.Protocols, protocol)
 	if p == nil || p.CannotSurvive&w.faults != 0 {

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -74,14 +75,14 @@ func Draw(p smr.Protocol, seed uint64) *Case {
 	d.churn(&p)
 	d.crashPoints()
 	if p.Command != "" {
-		d.fitProgram()
+		d.fitProgram(&p)
 	} else if c.ExtraSnapshots = pick(d, 0, 0, 0, 0, 0, 0, .03, .2); c.ExtraSnapshots > 0 {
 		c.Events -= c.Events / 3 // A snapshot takes longer than other events.
 	}
-	if p.Command == "" {
+	if supports(&p, capability.Internals) {
 		d.host(&p)
 	}
-	if p.CommitsOutOfOrder {
+	if supports(&p, capability.OutOfOrderCommit) {
 		d.outOfOrder()
 	}
 	c.exclude(p.CannotSurvive)
@@ -99,18 +100,18 @@ func (d *drawer) cluster(p *smr.Protocol) {
 	} else if p.Command != "" && !oneIn(d, 4) {
 		c.Nodes = 3 // see fitProgram
 	}
-	if c.Reconfigures = p.Changes != smr.NoChanges && oneIn(d, 3); c.Reconfigures {
+	if c.Reconfigures = supports(p, capability.MembershipChanges) && oneIn(d, 3); c.Reconfigures {
 		c.Nodes += d.IntN(2)
 		c.Spares = min(d.IntN(4), c.Nodes-1)
-		if p.Changes == smr.ChangeAfterAlpha {
+		if supports(p, capability.Alpha) {
 			c.Alpha = pick(d, 1, 1, 1, 2, 2, 3, 4, 8, pick(d, 16, 16, 64, 64, 0))
 		}
 	}
-	if p.Flexible && oneIn(d, 3) {
+	if supports(p, capability.FlexibleQuorums) && oneIn(d, 3) {
 		c.Q1 = 1 + d.IntN(c.voters())
 		c.Q2 = c.voters() + 1 - c.Q1 + pick(d, 0, 0, d.IntN(c.Q1))
 	}
-	d.transfers = p.Transfers && oneIn(d, 2)
+	d.transfers = supports(p, capability.Transfers) && oneIn(d, 2)
 	c.PreVote, c.CheckQuorum, c.EveryVoter = oneIn(d, 3), oneIn(d, 3), oneIn(d, 2)
 	core := c.core()
 	d.history = []smr.Membership{core.InitialMembership()}

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/smr"
@@ -89,7 +90,21 @@ var Kinds = slices.Sorted(maps.Keys(kinds))
 
 // suits reports whether the cases of p can have faults of kind k.
 func (k Kind) suits(p *smr.Protocol) bool {
-	return kinds[k].needs&p.CannotSurvive == 0 && (p.Command == "" || slices.Contains(programKinds, k)) && (k != Depose || p.Routing().HasLeader())
+	survives := kinds[k].needs&p.CannotSurvive == 0
+	return survives && k.injectable(p) && (k != Depose || p.Routing().HasLeader())
+}
+
+// injectable reports whether the backend that simulates p can inject faults of kind k.
+func (k Kind) injectable(p *smr.Protocol) bool {
+	if k == CrashPoint || k == Replay || k == Disconnect { // These happen within the event loop of a replica.
+		return supports(p, capability.Internals)
+	}
+	return supports(p, kinds[k].verb.Needs())
+}
+
+// supports reports whether p has a capability in simulation.
+func supports(p *smr.Protocol, c *capability.Capability) bool {
+	return capability.Simulated(p).Has(c)
 }
 
 // global reports whether faults of kind k affect the whole cluster instead of given nodes.

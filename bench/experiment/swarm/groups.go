@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/smr"
@@ -78,7 +79,7 @@ func (r *run) stuckGroup() (number int, ok bool) {
 
 // hostsGroups reports whether generated cases of p may have several groups.
 func hostsGroups(p *smr.Protocol) bool {
-	return p.Routing().HasLeader() && p.CannotSurvive == 0 && p.New != nil
+	return supports(p, capability.Groups) && p.CannotSurvive == 0
 }
 
 // activeGroups returns the number of groups that take commands.

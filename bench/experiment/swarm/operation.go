@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
 )
@@ -114,15 +115,16 @@ func (o *Operation) validate(c *Case) error {
 
 // supportedBy returns an error if the case has an operation that p does not declare.
 func (c *Case) supportedBy(p smr.Protocol) error {
-	if c.Reconfigures && p.Changes == smr.NoChanges {
-		return fmt.Errorf("case: %s does not support membership changes", p.Name)
+	system := capability.Simulated(&p)
+	if gap := system.Gap(capability.MembershipChanges); gap != nil && c.Reconfigures {
+		return fmt.Errorf("case: %v", gap)
 	}
-	if p.Command != "" && len(c.Trials) > 0 {
+	if !system.Has(capability.Internals) && len(c.Trials) > 0 {
 		return errors.New("case: a program does not support trials")
 	}
 	transfers := slices.ContainsFunc(c.Operations, func(o Operation) bool { return o.Kind.transfers() })
-	if !p.Transfers && (transfers || c.drainsInTrial()) {
-		return fmt.Errorf("case: %s does not support leadership transfers", p.Name)
+	if gap := system.Gap(capability.Transfers); gap != nil && (transfers || c.drainsInTrial()) {
+		return fmt.Errorf("case: %v", gap)
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package swarm
 
 import (
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/smr"
@@ -41,16 +42,16 @@ func (f feature) excludes(later feature) bool {
 // features returns all features in a fixed order. A fault is present only if it was injected.
 func features(p *smr.Protocol, c *Case, o *Outcome) (all []feature) {
 	add := func(name string, possible, present bool) { all = append(all, feature{name, "", possible, present}) }
-	core := p.Command == ""
+	core := supports(p, capability.Internals)
 	add("five or more nodes", true, c.Nodes >= 5)
 	add("pre-vote", true, c.PreVote)
 	add("check-quorum", true, c.CheckQuorum)
-	add("flexible quorums", p.Flexible, c.Q1 > 0)
-	add(membershipChange, p.Changes != smr.NoChanges, o.Changes > 0)
-	add("transfer", p.Transfers, o.Transfers > 0)
+	add("flexible quorums", supports(p, capability.FlexibleQuorums), c.Q1 > 0)
+	add(membershipChange, supports(p, capability.MembershipChanges), o.Changes > 0)
+	add("transfer", supports(p, capability.Transfers), o.Transfers > 0)
 	add("lasting faults", p.CannotSurvive&smr.LeaderCrashes == 0, len(c.Lasting) > 0)
 	add(severalGroups, hostsGroups(p), c.Groups > 1)
-	add(sleepingGroups, hostsGroups(p) && p.Sleeps, c.Sleep)
+	add(sleepingGroups, hostsGroups(p) && supports(p, capability.SleepingGroups), c.Sleep)
 	add("small host limits", core, c.Limits != replica.Limits{})
 	add("large entries", core, 2*c.Batch*command.Size(c.Size) > c.MaxFrame)
 	add("smallest window", core, c.Inflight == c.MaxFrame)
@@ -59,10 +60,10 @@ func features(p *smr.Protocol, c *Case, o *Outcome) (all []feature) {
 	add("heavy loss", Loss.suits(p), c.Loss >= .1)
 	add("closed loop", true, c.Rate == 0)
 	add("one key", true, c.Keys == 1)
-	add(outOfOrderCommit, p.CommitsOutOfOrder, c.OutOfOrder)
-	add(slowApply, core, c.KeyValue.ApplyLatency > 0)
+	add(outOfOrderCommit, supports(p, capability.OutOfOrderCommit), c.OutOfOrder)
+	add(slowApply, supports(p, capability.ApplyLatency), c.KeyValue.ApplyLatency > 0)
 	for _, mode := range smr.ReadModes() {
-		all = append(all, feature{string(mode) + " reads", mode, core && p.ServesReads(mode), c.KeyValue.ReadMode == mode})
+		all = append(all, feature{string(mode) + " reads", mode, supports(p, capability.Reads(mode)), c.KeyValue.ReadMode == mode})
 	}
 	for _, k := range Kinds {
 		add(string(k), k.suits(p), o.Faults[k] > 0)

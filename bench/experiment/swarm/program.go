@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
 	"github.com/consbench/consbench/bench/smr/watch"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // This file adapts cases to the nodes of --exec, whose logs and disks are not visible.
@@ -19,9 +20,6 @@ const (
 	programInputs = 150_000 // replaces maxInputs
 	repeatEvery   = 100     // seeds; see [repeat]
 )
-
-// programKinds lists the faults that need no access to the inside of a node.
-var programKinds = []Kind{Crash, PowerLoss, Pause, Isolate, Partition, Cut, Delay, Hold, Loss, Duplicate, Reorder, Drift, Jump, Depose, Interrupt}
 
 // Prepare finds out what the program of p supports, and returns the protocol to check.
 func Prepare(ctx context.Context, p smr.Protocol) (smr.Protocol, error) {
@@ -43,7 +41,7 @@ func Prepare(ctx context.Context, p smr.Protocol) (smr.Protocol, error) {
 //
 // Without a view of the logs, a bug shows only when it has run its whole course, and events are expensive.
 // Most cases therefore spend their events on changes of leader instead of on commands.
-func (d *drawer) fitProgram() {
+func (d *drawer) fitProgram(p *smr.Protocol) {
 	c := d.c
 	if !oneIn(d, 8) {
 		c.Rate = pick[float64](d, .5, 1, 2, 4) * 1e9 / float64(c.ElectionMax)
@@ -61,7 +59,7 @@ func (d *drawer) fitProgram() {
 			f.Kind, f.Point, f.Nth = Crash, "", 0
 		}
 	}
-	c.Faults = slices.DeleteFunc(c.Faults, func(f Fault) bool { return !slices.Contains(programKinds, f.Kind) })
+	c.Faults = slices.DeleteFunc(c.Faults, func(f Fault) bool { return !f.Kind.injectable(p) })
 	c.Lasting = slices.DeleteFunc(c.Lasting, Fault.partial)
 	c.Keys, c.KeyValue, c.EveryVoter = min(max(c.Keys, 1), 8), KeyValue{}, false
 }
@@ -79,7 +77,8 @@ func (r *run) programOptions() program.Options {
 func (r *run) startProgram() (err error) {
 	unsuited := func(f Fault) bool { return !f.Kind.suits(&r.protocol) }
 	if r.Keys == 0 || r.EveryVoter || r.Bandwidth > 0 || r.ExtraSnapshots > 0 || slices.ContainsFunc(slices.Concat(r.Faults, r.Lasting), unsuited) {
-		return fmt.Errorf("case: --exec needs keys, and supports neither every_voter, bandwidth, extra_snapshots, faults other than %q, nor crashes without a data directory", programKinds)
+		injectable := lists.Filter(Kinds, func(k Kind) bool { return k.injectable(&r.protocol) })
+		return fmt.Errorf("case: --exec needs keys, and supports neither every_voter, bandwidth, extra_snapshots, faults other than %q, nor crashes without a data directory", injectable)
 	}
 	o := r.programOptions()
 	o.Tell = func(e *watch.Event) { r.observe(r.groups[0], e) }

@@ -15,6 +15,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/local"
 	"github.com/consbench/consbench/bench/cluster/program"
@@ -141,7 +142,7 @@ func (rn *Runner) perform(ctx context.Context, p smr.Protocol, c *Case, record *
 	if c.Groups > 1 && (!p.Routing().HasLeader() || p.New == nil) {
 		return nil, fmt.Errorf("case: %s does not support several groups", p.Name)
 	}
-	if p.IsLive() {
+	if !capability.CanSimulate(&p) {
 		return nil, fmt.Errorf("%s runs only in real time and cannot be simulated", p.Name)
 	}
 	r := &run{Case: c, ctx: ctx, runner: *rn, protocol: p, rng: rand.New(rand.NewPCG(c.Seed, streamFaults))}

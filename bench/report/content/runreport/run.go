@@ -369,7 +369,7 @@ func conditions(f *RunFile, several bool) string {
 	if len(f.Runs) == 0 {
 		return ""
 	}
-	all := wording.Headline(&f.config, &f.Runs[0])
+	all := headlineOfFile(f)
 	head := wording.Texts(all, wording.AboutProtocol)
 	seeds := lists.Distinct(f.Runs, func(r result.Run) uint64 { return r.Seed })
 	if len(seeds) > 1 {
@@ -379,4 +379,28 @@ func conditions(f *RunFile, several bool) string {
 		return f.Name + ": " + doc.List(head...)
 	}
 	return doc.List(head...)
+}
+
+// headlineOfFile returns the conditions of a file that has runs. An option that only some protocols used names them.
+func headlineOfFile(f *RunFile) []wording.Condition {
+	without := func(skipped []string) []wording.Condition {
+		first := f.Runs[0]
+		first.SkippedSettings = skipped
+		return wording.Headline(&f.config, &first)
+	}
+	protocols := lists.Distinct(f.Runs, func(r result.Run) string { return r.Protocol })
+	all := without(lists.FlatMap(protocols, f.SkippedBy))
+	var options lists.Groups[wording.Condition, string]
+	for _, protocol := range protocols {
+		for _, part := range without(f.SkippedBy(protocol)) {
+			if !slices.Contains(all, part) {
+				options.Add(part, protocol)
+			}
+		}
+	}
+	for _, option := range options {
+		option.Key.Text += " in " + doc.And(option.Values)
+		all = append(all, option.Key)
+	}
+	return all
 }

@@ -16,6 +16,7 @@ import (
 
 // Headline lists the conditions of a run, most important first.
 func Headline(c *config.Config, r *result.Run) (parts []Condition) {
+	c = new(c.Without(r.SkippedSettings))
 	add := func(t Topic, text string) { parts = append(parts, Condition{t, text}) }
 	add(AboutProtocol, r.Protocol)
 	if c.Layout().Changes {
