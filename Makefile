@@ -77,7 +77,7 @@ concurrent = $(sort $(dir $(shell grep -rlE --include='*.go' --exclude-dir=consb
 race: ## run the tests that have concurrency with the race detector
 	CGO_ENABLED=1 $(GO) test -race -short -vet=off -tags long -skip '^TestLong' $(concurrent)
 
-# The deliberate bugs of raft/ and paxos/ are inserted at build time by an overlay.
+# The deliberate bugs are inserted at build time by an overlay.
 MUTANTS := -tags mutants -overlay bin/overlay/overlay.json
 
 overlay:

@@ -72,7 +72,7 @@
 //
 //	experiment           compare, gate, sweep, elections, advise, calibrate, and swarm for the check command
 //
-//	play                 step-by-step replay and lessons
+//	play                 step-by-step replay, lessons, their WebAssembly build, and the files of a failing case
 //
 //	cmd                  the command line
 package bench
