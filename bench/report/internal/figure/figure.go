@@ -86,7 +86,7 @@ func Sparkline(values []float64) template.HTML {
 }
 
 func inline(drawing string) template.HTML {
-	return template.HTML(`<svg class="inline" viewBox="0 0 100 8" aria-hidden="true">` + drawing + `</svg>`)
+	return template.HTML(`<svg class="inline" viewBox="0 0 100 8" preserveAspectRatio="none" aria-hidden="true">` + drawing + `</svg>`)
 }
 
 // plot is a figure that is being drawn.
