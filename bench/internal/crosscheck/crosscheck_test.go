@@ -83,7 +83,6 @@ const (
 	unfinishedFailover = "a failover that did not finish"
 	harmlessFault      = "a fault that the leader survived"
 	needlessElection   = "a needless election"
-	provokedElection   = "an election that a fault on a follower provoked"
 	undecided          = "the verdict UNDECIDED"
 	unansweredReads    = "unanswered reads"
 	readOnlyFailover   = "a failover in a run without writes"
@@ -97,7 +96,7 @@ const (
 
 var situations = []string{
 	noResult, noResponse, unansweredCommands, unsentCommands, finishedFailover, unfinishedFailover, harmlessFault, needlessElection, undecided,
-	unansweredReads, readOnlyFailover, weightedRegions, provokedElection,
+	unansweredReads, readOnlyFailover, weightedRegions,
 	exactCommits, lateExecution, neverExecuted, bothPaths, regionalOutage,
 	string(newEntry), string(repeatedEntry), string(missedEntry),
 	readsIn(smr.ReadLog), readsIn(smr.ReadIndex), readsIn(smr.ReadLease), readsIn(smr.ReadFollower), readsIn(smr.ReadStale),
@@ -209,7 +208,6 @@ func (c *checker) checkElections() {
 	}
 	for _, e := range want {
 		c.saw(needlessElection, e.cause == noFault && !e.initial)
-		c.saw(provokedElection, e.provokedBy != noFault)
 		c.saw(finishedFailover, e.cause != noFault && e.firstCommit != never)
 		c.saw(readOnlyFailover, e.cause != noFault && e.firstCommit != never && c.bypass && !c.hasWrites)
 		c.saw(unfinishedFailover, e.cause != noFault && e.elected == never)

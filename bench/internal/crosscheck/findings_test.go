@@ -156,6 +156,34 @@ func TestFindings(t *testing.T) {
 	}
 }
 
+// TestProvokedElections combines faults on followers with message loss, which starts elections of its own. The
+// configurations of TestMeasurements rarely have a provoked election.
+func TestProvokedElections(t *testing.T) {
+	faults := []string{"isolate follower", "pause follower", "crash follower", "cut leader -> follower", "delay 400ms follower"}
+	provoked, others := 0, 0
+	for seed := range 20 {
+		flags := []string{
+			"seed", strconv.Itoa(seed), "protocol", []string{"raft", "multipaxos"}[seed%2], "pre-vote", "false",
+			"loss", "15%", "rate", "5/s", "duration", "4s", "fault", faults[seed%len(faults)] + " at 1s for 700ms",
+		}
+		c := check(t, flags, false)
+		if len(c.problems) > 0 || c.recording == nil {
+			t.Fatalf("consbench run %s\n  %s", commandLine(flags), strings.Join(c.problems, "\n  "))
+		}
+		for _, e := range c.run.Elections {
+			if e.ProvokedBy != nil {
+				provoked++
+			} else if e.Began != nil {
+				others++
+			}
+		}
+	}
+	t.Logf("%d needless elections were provoked, and %d were not", provoked, others)
+	if provoked == 0 || others == 0 {
+		t.Error("the runs must have both kinds")
+	}
+}
+
 // anyLeader reports whether a leader that was elected in the measured period matches. The function
 // receives the step of its election and the time of its loss.
 func (r *recording) anyLeader(matches func(leader step, lost int64) bool) bool {
