@@ -29,6 +29,17 @@ func TestLongSimulationMemory(t *testing.T) {
 	}
 }
 
+// TestIntegrationSweepFitsIntoMemory runs a sweep whose simulations would not fit if each CPU ran one.
+func TestIntegrationSweepFitsIntoMemory(t *testing.T) {
+	const script = `ulimit -v 3000000 && exec "$0" sweep --quiet --over nodes=5,7 --repeat 6 --size 16KiB -d 200ms --warmup 0s`
+	sweep := exec.Command("sh", "-c", script, built(t, ""))
+	// The C library would reserve address space for each thread, up to a limit that depends on the machine.
+	sweep.Env = append(os.Environ(), "GOMAXPROCS=16", "MALLOC_ARENA_MAX=1")
+	if out, err := sweep.CombinedOutput(); err != nil {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
+
 // peakMemory waits for a child process to end and returns its peak resident size in bytes. The
 // figure in its rusage would be at least that of this process.
 func peakMemory(pid int) (peak int64) {

@@ -5,6 +5,7 @@
 package parallel
 
 import (
+	"cmp"
 	"sync"
 
 	"github.com/consbench/consbench/bench/config"
@@ -51,7 +52,7 @@ type Limiter struct {
 	running   int   // those that have not been released
 	peak      int   // the highest value of running
 	reserved  int64 // bytes, for the running simulations
-	typical   int64 // bytes that a simulation has taken so far
+	measured  int64 // bytes per simulation; 0 until one has ended
 }
 
 // NewLimiter returns a limiter that admits up to jobs simulations at a time, and at least one.
@@ -60,7 +61,7 @@ func NewLimiter(jobs int) *Limiter {
 }
 
 func newLimiter(jobs int, limits machine.Memory, used func() int64) *Limiter {
-	l := &Limiter{jobs: max(jobs, 1), limits: limits, used: used, typical: Unmeasured}
+	l := &Limiter{jobs: max(jobs, 1), limits: limits, used: used}
 	l.changed.L = &l.mu
 	return l
 }
@@ -73,10 +74,10 @@ func (l *Limiter) Acquire(estimate int64) (release func()) {
 	defer l.mu.Unlock()
 	turn := l.requested
 	l.requested++
-	for turn != l.admitted || !l.hasRoom(max(estimate, l.typical)) {
+	for turn != l.admitted || !l.hasRoom(l.need(estimate)) {
 		l.changed.Wait()
 	}
-	need := max(estimate, l.typical)
+	need := l.need(estimate)
 	l.admitted++
 	l.running++
 	l.reserved += need
@@ -91,9 +92,12 @@ func (l *Limiter) release(need int64) {
 	defer l.mu.Unlock()
 	l.running--
 	l.reserved -= need
-	l.typical = max(used/int64(l.peak), least)
+	// The value never falls, because simulations that have just started have not yet taken their memory.
+	l.measured = max(l.measured, used/int64(l.peak), least)
 	l.changed.Broadcast()
 }
+
+func (l *Limiter) need(estimate int64) int64 { return max(estimate, cmp.Or(l.measured, Unmeasured)) }
 
 func (l *Limiter) hasRoom(need int64) bool {
 	if l.running == 0 {

@@ -70,6 +70,18 @@ func TestLimiter(t *testing.T) {
 	}
 }
 
+func TestNewSimulationsDoNotLowerTheEstimate(t *testing.T) {
+	l := newLimiter(16, machine.Memory{Shared: 1600 * mib}, func() int64 { return 200 * mib })
+	l.Acquire(0)()
+	for range 3 {
+		defer l.Acquire(0)()
+	}
+	l.Acquire(0)()
+	if got := l.need(0); got != 200*mib {
+		t.Errorf("the estimate is %d MiB, but the first simulation took 200 MiB", got/mib)
+	}
+}
+
 func TestWorkers(t *testing.T) {
 	l := newLimiter(16, machine.Memory{Shared: 4 << 30}, nil)
 	for each, want := range map[int64]int{0: 16, Unmeasured: 4, 8 << 30: 1} {
