@@ -144,6 +144,7 @@ type AdvisedLoad struct {
 	More  []string `json:"more"`
 
 	Bottleneck *Bottleneck `json:"bottleneck,omitempty"` // at Rate
+	Fresh      *FreshRuns  `json:"fresh,omitempty"`      // as in [SweepFound]
 }
 
 // AdvisedRival compares the requested protocol with another one in the same placement.

@@ -66,6 +66,7 @@ func (a *advisor) load() error {
 			return err
 		}
 		load.Rate = v.Number
+		load.Fresh = found.Fresh
 		a.atMaxLoad = curve.PointAt(found.Value)
 		if found.Fresh != nil && !found.Fresh.Holds {
 			a.advice.Notes = append(a.advice.Notes, "Runs with fresh seeds did not confirm the maximum load.")

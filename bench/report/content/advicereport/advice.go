@@ -229,7 +229,11 @@ func (t *report) estimates(verbose bool) (out doc.Facts) {
 		} else if l.Rate == 0 {
 			rate = "no rate"
 		}
-		items := []string{fmt.Sprintf("%s%s with p99 under %s (--cost %s, one seed)", whose, rate, doc.Duration(float64(l.Limit)), l.Cost)}
+		seeds := "one seed"
+		if l.Fresh != nil {
+			seeds = fmt.Sprintf("%d of %d seeds", l.Fresh.Met, l.Fresh.Runs)
+		}
+		items := []string{fmt.Sprintf("%s%s with p99 under %s (--cost %s, %s)", whose, rate, doc.Duration(float64(l.Limit)), l.Cost, seeds)}
 		if b := l.Bottleneck; b != nil && (l.Found || verbose) {
 			items = append(items, wording.Limit(b))
 		}
