@@ -89,6 +89,7 @@ var settingUses = map[string]string{
 	"client-regions":   "--client-regions a --topology a b 2ms; a c 2ms; b c 2ms",
 	"groups":           "--groups 2",
 	"sleep":            "--sleep true --groups 2",
+	"retain":           "--retain 1MiB",
 	"q1":               "--q1 3",
 	"alpha":            "--alpha 8 --fault remove follower at 50ms",
 	"sync-latency":     "--sync-latency 100us --storage memory",

@@ -80,11 +80,10 @@ func TestExperimentsApplyOptionsPerProtocol(t *testing.T) {
 	const warning = "--out-of-order has no effect on raft"
 	wantInOutput(t, 0, "compare raft mencius --pairs 1 --out-of-order"+lightRun, warning)
 	wantInOutput(t, 0, "sweep -p raft,mencius --over batch=1,2 --repeat 1 --out-of-order"+lightRun, warning)
-	for _, command := range []string{
-		"compare raft:out-of-order mencius", "compare raft paxos --out-of-order", "advise -p raft,mencius --out-of-order",
-	} {
+	for _, command := range []string{"compare raft:out-of-order mencius", "compare raft paxos --out-of-order"} {
 		wantInOutput(t, 2, command, "raft has no out-of-order commit")
 	}
+	wantInOutput(t, 2, "advise -p raft,multipaxos --q1 3", "raft supports only majority quorums")
 }
 
 func TestNoLimitPassesOnAMetricThatIsNotModelled(t *testing.T) {
