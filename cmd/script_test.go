@@ -26,14 +26,29 @@ var (
 // notFound matches the messages of Unix, Windows and Wine for a missing file. Scripts have it as $NOT_FOUND.
 const notFound = `(no such file or directory|The system cannot find the \w+ specified\.|\w+ not found\.)`
 
-// TestScripts runs the scripts in testdata.
-func TestScripts(t *testing.T) {
+// slowScripts start so many processes that they take more than a second.
+var slowScripts = []string{"environment.txtar", "gate.txtar"}
+
+func TestScripts(t *testing.T) { runScripts(t, false) }
+
+// runScripts runs either the slow scripts in testdata or all others.
+func runScripts(t *testing.T, slow bool) {
 	dir, err := filepath.Abs("testdata")
 	if err != nil {
 		t.Fatal(err)
 	}
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var files []string
+	for _, entry := range entries {
+		if name := entry.Name(); filepath.Ext(name) == ".txtar" && slices.Contains(slowScripts, name) == slow {
+			files = append(files, filepath.Join(dir, name))
+		}
+	}
 	testscript.RunT(serial{t}, testscript.Params{
-		Dir: dir, RequireExplicitExec: true, RequireUniqueNames: true,
+		Files: files, RequireExplicitExec: true, RequireUniqueNames: true,
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"status": status, "replace": replace, "ls": list},
 		Setup: func(e *testscript.Env) error {
 			e.Setenv("NOT_FOUND", notFound)

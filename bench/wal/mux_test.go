@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/sample"
 )
 
 type heldText string
@@ -107,11 +108,11 @@ func snapshotText(group int, index uint64) string {
 // must recover a state that it went through, and none older than it was told is durable.
 func TestGroupsAgainstAModel(t *testing.T) {
 	eachStore(t, func(t *testing.T, shared, disk bool) {
-		seeds := uint64(8)
+		seeds := sample.Size(2, 8)
 		if shared && disk {
-			seeds = 60
+			seeds = sample.Size(8, 60)
 		}
-		for seed := range seeds {
+		for seed := range uint64(seeds) {
 			runGroupModel(t, seed, shared, disk)
 		}
 	})

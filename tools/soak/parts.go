@@ -54,7 +54,7 @@ func allParts() []part {
 
 		{"operations", systemTests, "TestOperationsNeedEvidence", sampleFlags, 2000, 1000},
 		{"groups/faults", systemTests, "TestGroupsSurviveFaults", sampleFlags, 1000, 250},
-		{"groups/power-loss", swarmTests, "TestGroupsLosePower", sampleFlags, 250, 25},
+		{"groups/power-loss", swarmTests, "TestLongGroupsLosePower", sampleFlags, 250, 25},
 
 		{"storage/power-loss", "bench/cluster/local", "TestLongPowerLoss", sampleFlags, 100, 50},
 		{"storage/values", systemTests, "TestValuesSurviveFaults", sampleFlags, 1000, 1000},

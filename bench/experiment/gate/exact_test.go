@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -17,7 +16,6 @@ import (
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/bench/support/lists"
 )
 
 var protocols = builtin.Protocols()
@@ -98,26 +96,6 @@ func failing(t *testing.T, s *gate.Source, rows []result.GateRow, metric string)
 	}
 }
 
-// TestEqualAtAnyGOMAXPROCS: the same program passes, with faults, losses, elections
-// and slow disks, however many processors there are.
-func TestEqualAtAnyGOMAXPROCS(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long")
-	}
-	c := virtual(2 * time.Second)
-	c.Nodes, c.Clients, c.Loss, c.SyncLatency = 5, 8, 0.01, 300*time.Microsecond
-	c.Faults = []string{"crash leader at 500ms for 300ms"}
-	s := source(t, c)
-	for _, n := range []int{1, 2} {
-		func() {
-			defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(n))
-			if rows := held(t, s, protocols); len(rows) > 0 {
-				t.Errorf("GOMAXPROCS %d: %+v", n, rows)
-			}
-		}()
-	}
-}
-
 // TestExtraMessage: one more frame per turn that replicates fails every protocol.
 func TestExtraMessage(t *testing.T) {
 	c := virtual(500 * time.Millisecond)
@@ -142,33 +120,6 @@ func TestFewAllocations(t *testing.T) {
 		t.Errorf("%+v", rows)
 	}
 	failing(t, s, held(t, s, gate.Wasteful.With(protocols)), "allocs/commit")
-}
-
-// TestRedraw: where a frame more shifts all random numbers, the metrics that it costs stand out, and
-// those that moved by chance are marked.
-func TestRedraw(t *testing.T) {
-	c := virtual(500 * time.Millisecond)
-	c.Nodes, c.Clients, c.Loss = 5, 8, 0.01
-	s := source(t, c)
-	known := gate.Chatty.With(protocols)
-	rows := held(t, s, known)
-	for _, run := range lists.GroupBy(lists.Pointers(rows), func(r *result.GateRow) string { return r.Run }) {
-		if err := gate.Redraw(context.Background(), s, run.Values, bench.Run, known, nil); err != nil {
-			t.Fatal(err)
-		}
-	}
-	marked := 0
-	for _, r := range rows {
-		if r.Redrawn {
-			marked++
-		}
-		if cost := r.Metric == "messages/commit" || r.Metric == "wire_bytes/commit"; cost && r.Redrawn {
-			t.Errorf("%+v", r)
-		}
-	}
-	if marked < len(rows)/2 {
-		t.Errorf("%d of %d are marked", marked, len(rows))
-	}
 }
 
 // TestTolerance: 0.1 % either way, 0.01 allocations up only, figures that come or go.

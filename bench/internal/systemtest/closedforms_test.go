@@ -10,10 +10,11 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/sample"
 	"github.com/consbench/consbench/bench/topology"
 )
 
-var matrices = flag.Int("closedforms.matrices", 2, "number of random matrices for each cluster size; every other one is asymmetric")
+var matrices = flag.Int("closedforms.matrices", sample.Size(1, 2), "number of random matrices for each cluster size; every other one is asymmetric")
 
 // matrixOf returns a topology of n regions. rtt gives twice the one-way delay from i to j.
 func matrixOf(n int, rtt func(i, j int) time.Duration) *topology.Matrix {

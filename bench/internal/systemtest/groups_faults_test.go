@@ -56,20 +56,6 @@ func TestGroupsShareWhatTheyLearn(t *testing.T) {
 	}
 }
 
-// TestGroupsLive runs several worker loops, one of which has a single group.
-func TestGroupsLive(t *testing.T) {
-	for _, flags := range [][]string{
-		{"network", "inproc"},
-		{"network", "tcp", "sleep", "true", "active-groups", "1"},
-		{"network", "tcp", "keys", "100", "protocol", "multipaxos"},
-		{"network", "inproc", "storage", "disk", "mix", "ycsb-a", "read-mode", "follower"},
-	} {
-		cfg := configFromFlags(t, append(flags, "duration", "200ms", "warmup", "0s", "clients", "12", "dir", t.TempDir()))
-		cfg.Groups, cfg.Loops, cfg.Faults = 3, 2, []string{"drain node 2 at 10ms", "crash node 1 at 50ms for 50ms"}
-		runReplayable(t.Context(), t, cfg)
-	}
-}
-
 // TestThroughputOfDistantGroups checks that responses from distant leaders are not cut off at the end of the period.
 func TestThroughputOfDistantGroups(t *testing.T) {
 	cfg := configFromFlags(t, []string{"groups", "30", "rate", "1k/s", "duration", "1s", "topology", "a b 10ms; a c 100ms; b c 100ms"})

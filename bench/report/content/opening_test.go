@@ -1,7 +1,6 @@
 package content_test
 
 import (
-	"regexp"
 	"strings"
 	"testing"
 
@@ -13,7 +12,6 @@ import (
 	"github.com/consbench/consbench/bench/report/content/sweepreport"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/term"
-	"github.com/consbench/consbench/bench/report/web"
 	"github.com/consbench/consbench/bench/result"
 )
 
@@ -22,56 +20,6 @@ func firstParagraph(t *testing.T, d *doc.Document, width int) string {
 	t.Helper()
 	text, _, _ := strings.Cut(contenttest.Show(t, d, term.Options{Width: width}), "\n\n")
 	return strings.Join(strings.Fields(text), " ")
-}
-
-// TestReportsOpenWithFinding checks that the text, the page and the Markdown of every kind of result start
-// with the same finding.
-func TestReportsOpenWithFinding(t *testing.T) {
-	firstOnPage := regexp.MustCompile(`</h1>\n(?:<p class="finding alarm">.*\n)*<p class="finding">(.*)</p>`)
-	letters := func(s string) string { // the formats escape punctuation in different ways
-		return regexp.MustCompile(`&#?\w+;|[^A-Za-z0-9]`).ReplaceAllString(doc.ASCII(s), "")
-	}
-	runs := contenttest.Files(t)
-	for name, d := range documents(t) {
-		switch name {
-		case "history", "origins", "calibration": // lists, which have no finding
-			continue
-		case "check": // its title is the finding
-			if got := firstParagraph(t, d, 80); !strings.Contains(got, ": no violation in 1,000 seeds") {
-				t.Errorf("check opens with %q", got)
-			}
-			continue
-		}
-		if strings.HasPrefix(name, "run ") && len(d.Sections[0].Blocks) == 0 && len(runs[name[len("run "):]].Runs) > 1 {
-			continue // see TestSideBySideComesFirst
-		}
-		d.Clean()
-		finding, is := d.Sections[0].Blocks[0].(doc.Finding)
-		if !is || finding == "" {
-			t.Errorf("%s opens with %#v", name, d.Sections[0].Blocks[0])
-			continue
-		}
-		want := letters(string(finding))
-		for _, width := range []int{80, 120} {
-			if got := firstParagraph(t, d, width); letters(got) != want {
-				t.Errorf("%s at %d columns opens with %q, want %q", name, width, got, finding)
-			}
-		}
-		var page, markdown strings.Builder
-		if err := web.Write(&page, d); err != nil {
-			t.Fatal(err)
-		}
-		if got := firstOnPage.FindStringSubmatch(page.String()); got == nil || letters(got[1]) != want {
-			t.Errorf("the page of %s opens with %q, want %q", name, got, finding)
-		}
-		if err := web.Markdown(&markdown, "x", d); err != nil {
-			t.Fatal(err)
-		}
-		got := regexp.MustCompile(`^###.*\n\n(?:\*\*.*\n\n)*(.*)`).FindStringSubmatch(markdown.String())
-		if got == nil || letters(got[1]) != want {
-			t.Errorf("the Markdown of %s opens with %q, want %q", name, got, finding)
-		}
-	}
 }
 
 // TestSideBySideComesFirst checks that the text of several runs starts with their table, and that

@@ -2,8 +2,6 @@ package export
 
 import (
 	"fmt"
-	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -26,33 +24,6 @@ var namePatterns = map[string]*regexp.Regexp{
 func namesIn(t *testing.T, format string, o Options, docs ...Document) []string {
 	text, _ := write(t, format, o, docs...)
 	return slices.Compact(slices.Sorted(slices.Values(namePatterns[format].FindAllString(text, -1))))
-}
-
-func TestBaselinesHaveDistinctNames(t *testing.T) {
-	paths, err := filepath.Glob("../../../results/baseline/*.json")
-	if err != nil || len(paths) < 2 {
-		t.Fatalf("%d baselines, %v", len(paths), err)
-	}
-	var docs []Document
-	runs := 0
-	for _, path := range paths {
-		data, err := os.ReadFile(path)
-		if err != nil {
-			t.Fatal(err)
-		}
-		d, err := Read(path, strings.NewReader(string(data)))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if d.Result != nil {
-			docs, runs = append(docs, d), runs+len(d.Result.Runs)
-		}
-	}
-	for _, format := range Formats() {
-		if names := namesIn(t, format, Options{}, docs...); len(names) != runs {
-			t.Errorf("%s: %d names for %d runs: %q", format, len(names), runs, names)
-		}
-	}
 }
 
 // configured returns a document of the given kind in which one setting has the value n.

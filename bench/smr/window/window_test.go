@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/smr/arena"
+	"github.com/consbench/consbench/bench/support/sample"
 )
 
 type mirror struct {
@@ -16,7 +17,7 @@ type mirror struct {
 
 // TestAgainstModel drives a window and a map side by side.
 func TestAgainstModel(t *testing.T) {
-	seeds := uint64(50)
+	seeds := uint64(sample.Size(10, 50))
 	if testing.Short() {
 		seeds = 10
 	}

@@ -1,3 +1,5 @@
+//go:build long
+
 package main
 
 import (
@@ -5,8 +7,8 @@ import (
 	"testing"
 )
 
-// TestNoteOnThreeReplicasOfEPaxos checks where reports name the difference from the paper.
-func TestNoteOnThreeReplicasOfEPaxos(t *testing.T) {
+// TestLongNoteOnThreeReplicasOfEPaxos checks where reports name the difference from the paper.
+func TestLongNoteOnThreeReplicasOfEPaxos(t *testing.T) {
 	for command, want := range map[string]int{
 		"run -p epaxos --conflicts 50%":                               1,
 		"run -p epaxos --mix ycsb-a --verbose":                        1,

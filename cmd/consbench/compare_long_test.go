@@ -1,3 +1,5 @@
+//go:build long
+
 package main
 
 import (
@@ -10,8 +12,8 @@ import (
 	"github.com/consbench/consbench/cmd"
 )
 
-// TestCompare compares simulated runs, both saved and new.
-func TestCompare(t *testing.T) {
+// TestLongCompare compares simulated runs, both saved and new.
+func TestLongCompare(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a simulation gives the race detector nothing to find")
 	}

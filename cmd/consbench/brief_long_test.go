@@ -1,0 +1,59 @@
+//go:build long
+
+package main
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestLongRunReportOpensWithInstability(t *testing.T) {
+	const (
+		stable      = "Throughput was"
+		unrecovered = "The cluster had not recovered at the end of the run: "
+		noQuorum    = "--fault 'crash node 1 at 1s; crash node 2 at 1s'"
+	)
+	for flags, want := range map[string]string{
+		"--fault 'crash leader at 1s'":            stable,
+		"--fault 'pause all at 1s for 1.5s'":      stable,
+		"--fault 'transfer to follower at 1s'":    stable,
+		"--groups 9 --fault 'crash node 1 at 1s'": stable,
+		noQuorum:                     unrecovered + "an outage",
+		"-p raft,epaxos " + noQuorum: "With raft and epaxos, the cluster had not recovered",
+		"-p epaxos --topology wan5 --fault 'pause node 1 at 2.5s'":     unrecovered + "some clients",
+		"--groups 9 --active-groups 1 --fault 'crash node 2 at 2.95s'": unrecovered + "a failover",
+		"--bandwidth 800kbit/s --fault 'pause all at 500ms for 1.5s'":  unrecovered + "the slowest responses",
+		"--bandwidth 300kbit/s": "The cluster did not keep up with the load",
+		"-d 5s --loss 30% --election-timeout 60ms-80ms --pre-vote=false": "The cluster held ",
+	} {
+		text := succeeds(t, words("run --rate 200/s -d 3s "+flags)...)
+		if !strings.HasPrefix(strings.Join(strings.Fields(text), " "), want) {
+			t.Errorf("run %s does not start with %q:\n%s", flags, want, text)
+		}
+	}
+}
+
+func TestLongRunReportFitsOnScreen(t *testing.T) {
+	const crash = " --warmup 0s -d 1s --fault 'crash node 3 at 300ms for 400ms'"
+	const regionsTable = 8 // five regions, their heading and a blank line
+	var names []string
+	for _, p := range protocols() {
+		names = append(names, p.Name)
+		for flags, height := range map[string]int{
+			"--rate 300/s": 40,
+			"--rate 300/s --storage disk --sync-latency 1ms":             40,
+			"--clients 2 --mix ycsb-a --storage disk --sync-latency 1ms": 40,
+			"--rate 100/s --topology wan5":                               40 + regionsTable,
+		} {
+			fitsOnScreen(t, "-p "+p.Name+" "+flags+crash, height, "THROUGHPUT", "LATENCY", "COMMIT", "FAULTS")
+		}
+	}
+	fitsOnScreen(t, "--rate 300/s --groups 20"+crash, 40, "GROUPS", "FAULTS")
+	fitsOnScreen(t, "--rate 300/s --groups 20 -d 1s --fault 'drain node 1 at 300ms'", 40, "ADMIN OPERATIONS")
+	fitsOnScreen(t, "--rate 300/s --mix ycsb-a --read-mode stale"+crash, 40, "STALENESS")
+	fitsOnScreen(t, "--rate 100/s -d 10s --fault 'crash leader every 1s for 500ms'", 40, " elected")
+	fitsOnScreen(t, "--rate 300/s --fault 'transfer to follower at 1s; replace node 2 at 3s'", 40, "ADMIN OPERATIONS")
+	fitsOnScreen(t, "--rate 300/s -p "+strings.Join(names, ",")+crash, 50, "SIDE BY SIDE", "COMMIT")
+	// make run also prints its command.
+	fitsOnScreen(t, "-p raft,multipaxos --fault 'crash leader at 2s for 1s'", 49, " election.elected", "COMMIT")
+}

@@ -1,0 +1,7 @@
+//go:build long
+
+package cmd
+
+import "testing"
+
+func TestIntegrationScripts(t *testing.T) { runScripts(t, true) }
