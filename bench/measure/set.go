@@ -1,7 +1,5 @@
 package measure
 
-import ()
-
 // HistogramID identifies a histogram of a [Set].
 type HistogramID uint8
 
