@@ -58,7 +58,7 @@ func Create(dir string) (*Store, error) {
 		return nil, err
 	}
 	f.Close()
-	return s, os.Remove(f.Name())
+	return s, removeFile(f.Name())
 }
 
 // Dir is the directory of the store.
@@ -150,7 +150,11 @@ func head(path, name string) (Entry, error) {
 
 // read returns the text of a file.
 func read(path string) ([]byte, error) {
-	data, err := textfile.Read(path, maxFile, "a result file")
+	var data []byte
+	err := retryWhileShared(func() (err error) {
+		data, err = textfile.Read(path, maxFile, "a result file")
+		return err
+	})
 	return textfile.Decode(data), err
 }
 
@@ -227,7 +231,7 @@ func (s *Store) Add(data []byte) (e Entry, known bool, err error) {
 	if err != nil {
 		return e, false, err
 	}
-	defer os.Remove(f.Name())
+	defer removeFile(f.Name())
 	_, err = f.Write(data)
 	err = errors.Join(err, f.Sync(), f.Close())
 	if err != nil {
@@ -311,7 +315,7 @@ func (s *Store) Remove(e *Entry) (string, error) {
 		if err != nil {
 			return "", fmt.Errorf("%s: %w", s.path(e.Path), cause(err))
 		}
-		if err := os.Remove(s.path(e.Path)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := removeFile(s.path(e.Path)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return "", fmt.Errorf("%s: %w", s.path(e.Path), cause(err))
 		}
 		return to, errors.Join(atomicfile.SyncDir(s.path(removed)), atomicfile.SyncDir(filepath.Dir(s.path(e.Path))))
