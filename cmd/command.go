@@ -27,6 +27,7 @@ import (
 type program struct {
 	protocols      []smr.Protocol
 	stdout, stderr io.Writer
+	completes      bool // a shell may ask for the values of flags
 }
 
 // command describes one command. [program.cobraCommand] derives the flags, environment variables,
@@ -145,6 +146,15 @@ func (p program) cobraCommand(k command) *cobra.Command {
 	c.Flags().SortFlags = false
 	addFlags(c.Flags(), in.Input, "")
 	c.SetHelpFunc(func(c *cobra.Command, _ []string) { k.writeHelp(c, in.Input) })
+	if p.completes {
+		p.registerCompletions(c, settings)
+	}
+	return c
+}
+
+// registerCompletions lets a shell complete the values of flags. Cobra keeps them in a global map, so the settings of
+// c are never freed.
+func (p program) registerCompletions(c *cobra.Command, settings config.Settings) {
 	for _, s := range settings {
 		if len(s.Choices) > 0 {
 			_ = c.RegisterFlagCompletionFunc(s.Name, cobra.FixedCompletions(s.Choices, cobra.ShellCompDirectiveNoFileComp))
@@ -156,7 +166,6 @@ func (p program) cobraCommand(k command) *cobra.Command {
 	if settings.Find("fault") != nil {
 		_ = c.RegisterFlagCompletionFunc("fault", cobra.FixedCompletions(fault.Openings(), cobra.ShellCompDirectiveNoSpace|cobra.ShellCompDirectiveNoFileComp))
 	}
-	return c
 }
 
 // refuseArgs reports arguments that the command cannot take.

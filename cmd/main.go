@@ -66,7 +66,8 @@ func init() { cobra.EnableCommandSorting = false } // the help lists commands in
 // Main runs consbench with the given protocols and command-line arguments (without the program
 // name), and returns the exit status.
 func Main(protocols []smr.Protocol, args []string, stdout, stderr io.Writer) int {
-	root := Command(protocols, stdout, stderr)
+	completes := slices.Contains(args, cobra.ShellCompRequestCmd) || slices.Contains(args, cobra.ShellCompNoDescRequestCmd)
+	root := newRoot(protocols, stdout, stderr, completes)
 	root.SetArgs(append([]string{}, args...)) // nil would mean os.Args
 	err := singleDash(root, args)
 	if err == nil {
@@ -153,6 +154,11 @@ const examples = `  # Simulate three Raft replicas and crash the leader after tw
 
 // Command returns the root cobra command, for example to generate manual pages from it.
 func Command(protocols []smr.Protocol, stdout, stderr io.Writer) *cobra.Command {
+	return newRoot(protocols, stdout, stderr, true)
+}
+
+// newRoot is like [Command]. The values of flags can be completed only if completes is true.
+func newRoot(protocols []smr.Protocol, stdout, stderr io.Writer, completes bool) *cobra.Command {
 	config.SetProgram(programName())
 	root := &cobra.Command{
 		Use:           config.Program(),
@@ -169,7 +175,7 @@ func Command(protocols []smr.Protocol, stdout, stderr io.Writer) *cobra.Command 
 	root.Version = versionLine()
 	root.SetVersionTemplate("{{.Version}}\n")
 	root.SetFlagErrorFunc(flagError)
-	p := program{protocols, stdout, stderr}
+	p := program{protocols: protocols, stdout: stdout, stderr: stderr, completes: completes}
 	for _, k := range p.commands() {
 		root.AddCommand(p.cobraCommand(k))
 	}

@@ -20,7 +20,7 @@ func playedWith(t *testing.T, args ...string) (played, error) {
 	t.Helper()
 	var got played
 	var wrong error
-	p := program{[]smr.Protocol{raft.Protocol, paxos.Multi}, io.Discard, io.Discard}
+	p := program{protocols: []smr.Protocol{raft.Protocol, paxos.Multi}, stdout: io.Discard, stderr: io.Discard}
 	k := p.playCommand()
 	k.run = func(in *invocation) error {
 		got, wrong = (&playing{invocation: in}).what()
