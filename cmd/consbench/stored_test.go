@@ -89,7 +89,9 @@ func TestStoredFiles(t *testing.T) {
 		for line := range strings.Lines(then) {
 			line = strings.TrimSpace(line)
 			fewElections := strings.Contains(line, ",election.") && strings.Contains(line, ".p90,") // one crash has no 90th percentile
-			if strings.Contains(line, ",") && !fewElections && !slices.Contains(now, line) {
+			// Old versions exported 0 for the recovery time that a simulation does not model.
+			notModelled := strings.HasSuffix(line, ",recovery,ns,0") || strings.HasSuffix(line, ",recovery.max,ns,0")
+			if strings.Contains(line, ",") && !fewElections && !notModelled && !slices.Contains(now, line) {
 				t.Errorf("%s no longer exports %s", path, line)
 			}
 		}
@@ -121,8 +123,8 @@ func TestStoredScenario(t *testing.T) {
 			t.Errorf("%s has %s, but the new run does not", was[0], line)
 		}
 	}
-	if verdict := succeeds(t, "gate", "--quiet", "--baseline", was[0], "--threshold", "heartbeats/commit<=+30%"); !strings.Contains(verdict, "\n129 metrics passed: exit 0") {
-		t.Errorf("the gate passed 129 metrics of %s:\n%s", was[0], verdict)
+	if verdict := succeeds(t, "gate", "--quiet", "--baseline", was[0], "--threshold", "heartbeats/commit<=+30%"); !strings.Contains(verdict, "\n125 metrics passed: exit 0") {
+		t.Errorf("the gate must pass 125 metrics of %s:\n%s", was[0], verdict)
 	}
 }
 
