@@ -3,7 +3,7 @@ module github.com/consbench/consbench/tools
 go 1.26.0
 
 require (
-	github.com/consbench/consbench v0.0.0
+	github.com/consbench/consbench v0.0.0-00010101000000-000000000000
 	go.yaml.in/yaml/v4 v4.0.0
 	golang.org/x/sync v0.24.0
 )

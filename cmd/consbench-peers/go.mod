@@ -3,7 +3,7 @@ module github.com/consbench/consbench/cmd/consbench-peers
 go 1.26.0
 
 require (
-	github.com/consbench/consbench v0.0.0
+	github.com/consbench/consbench v0.0.0-00010101000000-000000000000
 	github.com/go-zookeeper/zk v1.0.4
 	github.com/hashicorp/go-hclog v1.6.2
 	github.com/hashicorp/raft v1.7.3

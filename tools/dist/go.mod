@@ -3,7 +3,7 @@ module github.com/consbench/consbench/tools/dist
 go 1.26.4
 
 require (
-	github.com/consbench/consbench v0.0.0
+	github.com/consbench/consbench v0.0.0-00010101000000-000000000000
 	github.com/google/go-containerregistry v0.22.1
 	github.com/goreleaser/nfpm/v2 v2.48.0
 	github.com/spf13/cobra v1.10.2
