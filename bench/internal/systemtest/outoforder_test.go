@@ -62,8 +62,8 @@ func TestOutOfOrderCommitIsLinearizable(t *testing.T) {
 
 func TestOutOfOrderCommitIsRefused(t *testing.T) {
 	for want, change := range map[string]func(*bench.Config){
-		"only to Mencius, not to raft":  func(c *bench.Config) { c.Protocols = []string{"mencius", "raft"} },
-		"combined with --apply-latency": func(c *bench.Config) { c.ApplyLatency = time.Millisecond },
+		"raft has no out-of-order commit": func(c *bench.Config) { c.Protocols = []string{"raft"} },
+		"combined with --apply-latency":   func(c *bench.Config) { c.ApplyLatency = time.Millisecond },
 	} {
 		c := outOfOrder()
 		change(&c)
