@@ -9,7 +9,6 @@ import (
 // needs maps a metric to the capability without which a run neither measures nor models it. NAME.* stands for all
 // statistics of NAME. A metric that is not listed can have a value on any backend that records its data.
 var needs = map[string]*capability.Capability{
-	"commit.*":       capability.Commits,
 	"commands/entry": capability.Commits,
 	"duplicates":     capability.Commits,
 
@@ -22,6 +21,7 @@ var needs = map[string]*capability.Capability{
 	"wire_bytes/op":     capability.Traffic,
 	"fsyncs/op":         capability.Traffic,
 
+	"commit.*":         capability.Internals,
 	"log_bytes/commit": capability.Internals,
 	"log_bytes/op":     capability.Internals,
 	"sync.*":           capability.Internals,
