@@ -16,6 +16,9 @@ const (
 	batchBudget            = 1e6
 	fewestSeeds, mostSeeds = 3, 30
 
+	// bytesPerUnit is the payload whose replication takes about one unit of work.
+	bytesPerUnit = 256
+
 	// freshTests is the number of results that a search tests before it reports one as not confirmed.
 	freshTests = 3
 
