@@ -1,6 +1,7 @@
 package values
 
 import (
+	"encoding/json"
 	"testing"
 	"time"
 
@@ -39,6 +40,28 @@ func TestLatencyBelowTheResolutionIsUnknown(t *testing.T) {
 			if _, known := Of(r, metric); known != c.known {
 				t.Errorf("%+v: %s: known is %v", c, metric, known)
 			}
+		}
+	}
+}
+
+func TestStoredLatencyOfACoarseClockIsUnknown(t *testing.T) {
+	file, err := result.Load("../../../results/baseline/steady.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	file.Runs[0].Network = "tcp"
+	for step, want := range map[time.Duration]bool{100: true, time.Second / 64: false} {
+		file.Environment.Floors.Clock = new(int64(step))
+		data, err := json.Marshal(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		stored, err := result.Parse(data)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, known := Of(&stored.Runs[0], "response.p50"); known != want {
+			t.Errorf("with a step of %v, known is %v", step, known)
 		}
 	}
 }

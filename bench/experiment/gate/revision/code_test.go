@@ -3,7 +3,6 @@
 package revision
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
@@ -33,7 +32,7 @@ func TestCodeOfTellsScriptsFromData(t *testing.T) {
 		starting := []program.Running{{Executable: "/bin/sleep", Dir: dir}}
 		code := CodeOf([][]program.Running{node, starting, node})
 		got := lists.Map(code, func(path string) string { return strings.TrimPrefix(path, dir+"/") })
-		if !slices.Equal(got, strings.Fields(want)) {
+		if strings.Join(got, " ") != want {
 			t.Errorf("%s: got %q, want %q", command, got, want)
 		}
 	}
