@@ -2,6 +2,7 @@ package config
 
 import (
 	"reflect"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -27,9 +28,13 @@ func parse(flags ...string) (Config, error) {
 // TestServiceDefaults: a protocol beside a system that runs elsewhere has its timers and is as durable, and
 // the command that repeats the run gives the same configuration, but for secrets.
 func TestServiceDefaults(t *testing.T) {
+	faults := "crash leader at 1s for 1s"
+	if runtime.GOOS != "windows" { // It cannot pause a process.
+		faults += "; pause follower at 3s for 1s"
+	}
 	for _, flags := range [][]string{
 		{"start", "etcd"},
-		{"start", "etcd:5", "protocol", "raft", "fault", "crash leader at 1s for 1s; pause follower at 3s for 1s"},
+		{"start", "etcd:5", "protocol", "raft", "fault", faults},
 		{"system", "etcd", "endpoints", "a:1,b:1,c:1", "read", "serializable", "user", "a:b"},
 		{"endpoints", "a:1", "protocol", "etcd-server", "kill", "docker kill {node}", "restart", "docker start {node}", "fault", "crash node 1 at 1s for 1s"},
 		{"system", "etcd", "endpoints", "a:1,b:1,c:1", "disconnect", "x", "reconnect", "y", "fault", "isolate leader at 1s for 1s", "cacert", "ca.crt"},

@@ -7,10 +7,12 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/rejectlog"
+	"github.com/consbench/consbench/bench/support/sockerr"
 	"github.com/consbench/consbench/netsim"
 )
 
@@ -193,6 +195,9 @@ func (n *Network) accept(id smr.NodeID, l net.Listener) {
 		if err != nil {
 			if errors.Is(err, net.ErrClosed) {
 				return
+			}
+			if sockerr.Is(err, syscall.ENOTCONN) {
+				continue // The caller reset its connection before it was accepted.
 			}
 			// The process has probably run out of file descriptors. Wait for some to be
 			// freed.

@@ -68,7 +68,7 @@ func (r *Run) fewRounds(run *result.Run, l *client.Ledger) string {
 	if round == 0 || r.inFlight == 0 || l.Unanswered() > 0 || float64(run.Measured)/round > 1/throughputTolerance {
 		return ""
 	}
-	steady := r.inFlight / round * float64(time.Second)
+	steady := float64(r.inFlight / round * float64(time.Second))
 	off := math.Abs(run.Throughput-steady) / steady
 	if off <= throughputTolerance {
 		return ""

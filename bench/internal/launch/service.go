@@ -109,7 +109,9 @@ func (run *Setup) safety() service.Safety {
 		Duration: c.Duration, Starting: c.Start != "", StorageLimit: uint64(c.Service.StorageLimit),
 	}
 	if c.Rate > 0 {
-		s.Commands = uint64(math.Ceil(c.Rate*c.Duration.Seconds() + float64(c.OpeningRate())*c.Warmup.Seconds()))
+		measured := float64(c.Rate * c.Duration.Seconds())
+		warmup := float64(float64(c.OpeningRate()) * c.Warmup.Seconds())
+		s.Commands = uint64(math.Ceil(measured + warmup))
 	}
 	if len(c.Load()) == 0 {
 		s.Rate = c.Rate

@@ -14,6 +14,7 @@ var winsock = map[syscall.Errno][]syscall.Errno{
 	syscall.EADDRNOTAVAIL: {10049},        // WSAEADDRNOTAVAIL
 	syscall.ECONNRESET:    {10053, 10054}, // WSAECONNABORTED, WSAECONNRESET
 	syscall.ENOBUFS:       {10055},        // WSAENOBUFS
+	syscall.ENOTCONN:      {10057},        // WSAENOTCONN
 	syscall.ECONNREFUSED:  {10061},        // WSAECONNREFUSED
 }
 
