@@ -43,6 +43,7 @@
 //	builtin              the list of the built-in protocols
 //	fault                the fault schedule and its syntax
 //	measure              histograms, statistics and the registry of metrics
+//	synctime             distributions of sync latency, and the readers of etcd's and fio's measurements
 //
 //	config               the settings of a run, and scenario files
 //	internal             the replica, the load generator and the correctness checks

@@ -18,6 +18,7 @@ import (
 	"github.com/consbench/consbench/bench/experiment/compare"
 	"github.com/consbench/consbench/bench/report/content/comparereport"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -267,6 +268,9 @@ func differences(sides []compare.Side) []result.Difference {
 			if value := s.Value(&sides[i].Config).String(); sides[i].File == nil && config.Redact(s.Name, value) != value {
 				secretValues = append(secretValues, value)
 			}
+		}
+		if s.Name == "sync-latency" && len(lists.Unique(d.Values)) == 1 { // one file may have changed between the runs
+			d.Values = lists.Map(sides, func(side compare.Side) string { return side.Config.Syncs().String() })
 		}
 		if len(slices.Compact(slices.Clone(d.Values))) > 1 || len(slices.Compact(secretValues)) > 1 {
 			out = append(out, d)

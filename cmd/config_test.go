@@ -153,7 +153,7 @@ func checkReruns(t *testing.T, seed uint64, n int) {
 		"protocol": {"raft", "multipaxos,paxos", "paxos", "raft,multipaxos,paxos"}, "nodes": {"3", "5", "7"},
 		"q1": {"0", "4", "5"}, "q2": {"0", "2", "5"}, "alpha": {"1024", "1024", "16"}, "proposers": {"one", "all"}, "batch": {"1", "1024"}, "retain": {"0", "1KB", "3MiB"}, "window": {"2MiB", "8MiB"},
 		"groups": {"1", "1", "48"}, "active-groups": {"1", "16"}, "loops": {"1", "2"}, "sleep": {"false", "true"}, "group-log": {"shared", "separate"},
-		"storage": {"memory", "disk"}, "fsync": {"always", "off"}, "keep": {"true"}, "sync-latency": {"0", "1.5ms", "2us"}, "dir": {"/tmp/a b", "it's", `back\slash`, "$HOME", "x"}, "gogc": {"100", "400"},
+		"storage": {"memory", "disk"}, "fsync": {"always", "off"}, "keep": {"true"}, "sync-latency": {"0", "1.5ms", "2us", "1ms-5ms", "p50=1ms p99.9=1s"}, "dir": {"/tmp/a b", "it's", `back\slash`, "$HOME", "x"}, "gogc": {"100", "400"},
 		"network": {"sim", "inproc", "tcp"}, "processes": {"true", "false"}, "delay": {"0", "1ms", "20ms", "1h"}, "jitter": {"0", "1ns", "200us"}, "loss": {"0", "1%", "0.333"}, "bandwidth": {"0", "100Mbit/s", "1KB/s"},
 		"cluster": {"127.0.0.1:7000,127.0.0.1:7010,127.0.0.1:7020", "a:1"}, "load": {"127.0.0.1:7100", "a:1,127.0.0.1:7100"}, "certs": {"certs"}, "insecure": {"true"},
 		"listen": {"127.0.0.1:7000", "[::1]:7"}, "rate": {"10k/s", "7/m", "1234567/s", "3/h", "0.1M/s"}, "clients": {"1", "64", "1024"},
@@ -208,7 +208,7 @@ func checkReruns(t *testing.T, seed uint64, n int) {
 
 // TestOptionsCoverConfig finds fields of the configuration that no flag sets.
 func TestOptionsCoverConfig(t *testing.T) {
-	fixed := map[string]bool{"Drain": true, "BatchBytes": true, "Matrix": true, "Evidence": true, "Transcript": true, "CostModel": true, "Meter": true, "Watch": true}
+	fixed := map[string]bool{"Drain": true, "BatchBytes": true, "Matrix": true, "Evidence": true, "Transcript": true, "CostModel": true, "SyncFile": true, "Meter": true, "Watch": true}
 	changed := map[string]bool{}
 	for _, o := range config.RunSettings {
 		c := bench.Defaults()

@@ -32,7 +32,7 @@ type electing struct {
 	exec     string
 	networks []string
 	timeouts rangesValue
-	place    config.Config // the regions of the replicas
+	place    config.Config // the regions of the replicas, and their sync latency
 	figure16 bool
 	raw      bool
 }
@@ -63,7 +63,7 @@ func (k *electing) settings() config.Settings {
 	k.timeouts = rangesValue{{e.ElectionMin, e.ElectionMax}}
 	starts, logs := []string{result.StartCrash, result.StartFresh}, []string{result.LogsEqual, result.LogsDistinct}
 	delay := &workload.Range{Min: &e.DelayMin, Max: &e.DelayMax}
-	region := func(name, help string) config.Setting {
+	ofRun := func(name, help string) config.Setting {
 		s := *config.RunSettings.Find(name)
 		s.Group, s.Key, s.Help = "Times", "", help
 		s.Var, s.Field, s.Derive = s.Field(&k.place), nil, nil
@@ -169,19 +169,21 @@ func (k *electing) settings() config.Settings {
 		link("jitter", "0s", &e.Jitter),
 		link("loss", "0", (*workload.Probability)(&e.Loss)),
 		link("bandwidth", "unlimited", (*workload.Bandwidth)(&e.Bandwidth)),
-		region("topology", "place the replicas in regions, and derive the delays and timers from the round-trip times between the regions. The value is wan5 or wan9 (five or nine AWS regions), or a topology file"),
-		region("replica-regions", "regions of the replicas, separated by commas"),
-		region("leader", "the leader that crashes, as a replica number or a region"),
+		ofRun("topology", "place the replicas in regions, and derive the delays and timers from the round-trip times between the regions. The value is wan5 or wan9 (five or nine AWS regions), or a topology file"),
+		ofRun("replica-regions", "regions of the replicas, separated by commas"),
+		ofRun("leader", "the leader that crashes, as a replica number or a region"),
+		ofRun("sync-latency", "time that candidates and voters need to sync their logs: a duration, a range, "+
+			"or a file with etcd's metrics or fio's output"),
 		{
 			Name: "candidate-persist", Group: "Times",
 			Help: "time that a candidate needs to sync its log before it requests votes; may be a range",
-			Kind: "duration", Example: "0.5ms-6.5ms", DefaultHelp: "0s",
+			Kind: "duration", Example: "0.5ms-6.5ms", DefaultHelp: "--sync-latency",
 			Var: candidate,
 		},
 		{
 			Name: "voter-persist", Group: "Times",
 			Help:    "time that a voter needs to sync its log before it grants a vote or promise",
-			Example: "8ms", DefaultHelp: "0s",
+			Example: "8ms", DefaultHelp: "--sync-latency",
 			Var: &e.VoterPersist,
 		},
 		{
@@ -233,6 +235,7 @@ func (k *electing) expand(c *invocation) (settings []elections.Config, published
 		}
 	} else {
 		k.settle(c.IsSet)
+		k.config.SetSyncs(&k.place, !c.IsSet("candidate-persist"), !c.IsSet("voter-persist"))
 	}
 	for _, name := range c.withExec(k.names) {
 		one := k.config

@@ -157,6 +157,15 @@ func electionsAgain(e *result.Elections) []string {
 	have.settle(func(string) bool { return false })
 	have.config.Jitter = 0
 	have.place.Topology, have.place.ReplicaRegions = "", nil
+	if want.place.SyncDistribution != nil { // Whoever does not use it needs a flag, even for 0s.
+		have.place.SyncDistribution, have.place.SyncFile = nil, ""
+		if want.config.CandidateSyncs == nil {
+			have.config.CandidatePersistMax = -1
+		}
+		if want.config.VoterSyncs == nil {
+			have.config.VoterPersist = -1
+		}
+	}
 	if want.place.Leader == "" { // nobody is to lead at first
 		have.place.Leader = ""
 	}

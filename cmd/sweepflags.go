@@ -54,6 +54,19 @@ func kindOf(setting string) (sweep.Kind, error) {
 	}[o.Value(new(config.Config)).Type()], nil // any other type is sweep.Word
 }
 
+// parseAxis parses a value of --over. Sync latencies have no order if they include ranges or files.
+func parseAxis(text string) (sweep.Axis, error) {
+	axis, err := sweep.ParseAxis(text, kindOf)
+	if err == nil {
+		return axis, nil
+	}
+	words, wordErr := sweep.ParseAxis(text, func(string) (sweep.Kind, error) { return sweep.Word, nil })
+	if wordErr == nil && words.Setting == "sync-latency" {
+		return words, nil
+	}
+	return axis, err
+}
+
 // options converts the flags to sweep options and reports all errors in them.
 func (k *sweeping) options(out *output) (o sweep.Options, err error) {
 	var errs flagErrors
@@ -83,7 +96,7 @@ func (k *sweeping) options(out *output) (o sweep.Options, err error) {
 	wrong(len(k.over) == 0, "over", "is required: name a setting and its values, such as --over clients=1..64:log7")
 	wrong(len(k.over) > 2, "over", "at most two settings can be swept, not %d", len(k.over))
 	for i, text := range k.over[:min(len(k.over), 2)] {
-		a, err := sweep.ParseAxis(text, kindOf)
+		a, err := parseAxis(text)
 		search := i == 0 && len(k.objective) > 0
 		switch {
 		case err != nil:

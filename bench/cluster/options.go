@@ -5,6 +5,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/synctime"
 	"github.com/consbench/consbench/netsim"
 	"github.com/consbench/consbench/netsim/mailbox"
 )
@@ -32,7 +33,8 @@ type Options struct {
 // Hardware describes the disks and links of replicas that run a protocol core. Third-party
 // libraries and external clusters bring their own.
 type Hardware struct {
-	SyncLatency smr.Time // duration of a sync on the modelled log device
+	SyncLatency smr.Time               // duration of a sync on the modelled log device
+	Syncs       *synctime.Distribution // if not nil, the duration of each sync is drawn from it instead
 	Storage     Storage
 	Link        netsim.Link // the state of every link until a fault changes it
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/probe"
+	"github.com/consbench/consbench/bench/synctime"
 	"github.com/consbench/consbench/bench/wal"
 )
 
@@ -35,13 +36,23 @@ type StorageTesting struct {
 type Logs struct {
 	Node      smr.NodeID
 	Loop      int
-	Groups    int       // of this loop
-	Latency   smr.Time  // of a sync, unless the log is on real files
-	Wake      wal.Waker // for logs on real files; nil in a simulation
-	Simulated bool      // a disk log runs the real code on a simulated device
-	Seed      uint64    // of the run
+	Groups    int                    // of this loop
+	Latency   smr.Time               // of a sync, unless the log is on real files
+	Syncs     *synctime.Distribution // if not nil, it replaces Latency
+	Wake      wal.Waker              // for logs on real files; nil in a simulation
+	Simulated bool                   // a disk log runs the real code on a simulated device
+	Seed      uint64                 // of the run
 	Probes    *probe.Set
 	Shared    *wal.Shared
+}
+
+// latencies returns the sync latencies of log i, or nil if they are fixed.
+func (l Logs) latencies(i int) wal.Latencies {
+	if l.Syncs == nil {
+		return nil
+	}
+	device := uint64(l.Node) | uint64(l.Loop)<<16 | uint64(i)<<32
+	return l.Syncs.Stream(l.Seed, device)
 }
 
 // Open opens the logs that l describes.
@@ -68,12 +79,15 @@ func (s Storage) open(l Logs, i int, o wal.Options) (wal.LargeLog, error) {
 	case !s.Disk:
 		log := wal.NewMemory(l.Latency)
 		log.Probes, log.Shared = l.Probes, l.Shared
+		log.Latencies = l.latencies(i)
 		return log, nil
 	case l.Simulated:
 		o.Segment = cmp.Or(s.Testing.Segment, o.Segment)
 		o.Limits = s.Testing.Limits
 		seed := l.Seed<<8 + uint64(l.Node) + uint64(i)<<16
-		return wal.NewSimulated(o, wal.Model{Sync: l.Latency, Jitter: s.Testing.Jitter, Seed: seed, Crashes: s.Testing.Crashes}), nil
+		return wal.NewSimulated(o, wal.Model{
+			Sync: l.Latency, Latencies: l.latencies(i), Jitter: s.Testing.Jitter, Seed: seed, Crashes: s.Testing.Crashes,
+		}), nil
 	}
 	dir := filepath.Join(s.Dir, l.Node.String())
 	if l.Loop > 0 {

@@ -16,6 +16,7 @@ type Difference struct {
 // Differences returns the settings that differ between two configurations. It ignores where a run
 // stores its files and listens, and the command of its program.
 func Differences(old, now Config) (all []Difference) {
+	old.SyncFile, now.SyncFile = "", "" // only the content counts
 	add := func(name, a, b string) {
 		if a != b {
 			all = append(all, Difference{name, a, b})
@@ -37,6 +38,9 @@ func (c Config) WithDefaults(named []string) (Config, error) {
 	d := Defaults()
 	// These may come from files that no longer exist, so they are copied instead of parsed.
 	d.Topology, d.Matrix, d.Cost, d.CostModel = c.Topology, c.Matrix, c.Cost, c.CostModel
+	if c.SyncDistribution != nil {
+		d.SetSyncs(c.SyncDistribution, c.SyncFile)
+	}
 	alwaysKept := []string{"protocol", "exec", "maelstrom", "network", "seed", "repeat"}
 	isSet := func(name string) bool {
 		return slices.Contains(named, name) || slices.Contains(alwaysKept, name)

@@ -23,6 +23,7 @@ import (
 	"github.com/consbench/consbench/bench/cost"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/watch"
+	"github.com/consbench/consbench/bench/synctime"
 	"github.com/consbench/consbench/bench/topology"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -121,7 +122,11 @@ type Config struct {
 
 	Storage     string        `json:"storage"`         // memory or disk
 	Fsync       string        `json:"fsync,omitempty"` // for disk storage: always, batch or off; empty means batch
-	SyncLatency time.Duration `json:"sync_latency_ns"`
+	SyncLatency time.Duration `json:"sync_latency_ns"` // with a SyncDistribution, its mean
+
+	// A sync latency that varies; see [Config.SetSyncs].
+	SyncDistribution *synctime.Distribution `json:"sync_distribution,omitempty"`
+	SyncFile         string                 `json:"sync_file,omitempty"` // where it was read from; not part of the fingerprint
 
 	// The cost model, which makes work take time in simulation.
 	Cost      string      `json:"cost,omitempty"`       // a built-in model or a file name; if empty, work takes no time

@@ -102,6 +102,7 @@ func Command(name string, flags ...[]Flag) []string {
 // Arguments returns the unquoted arguments that give another consbench run process the
 // configuration c.
 func Arguments(c Config) []string {
+	c.SyncFile = "" // the other process gets the distribution itself, because it may not have the file
 	return lists.Map(RerunFlags(c), func(f Flag) string { return "--" + f.Setting.Name + "=" + f.Value })
 }
 

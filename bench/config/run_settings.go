@@ -214,9 +214,10 @@ var RunSettings = slices.Concat(Settings{execSetting, maelstromSetting}, service
 	},
 	{
 		Name: "sync-latency", Group: "Cluster", Key: "storage.sync-latency",
-		Help:    "simulated latency of a durable write",
-		Example: "500us", Default: "0s",
-		Field: func(c *Config) any { return &c.SyncLatency },
+		Help: "simulated latency of a durable write (fsync): a duration, a range such as 1ms-5ms, " +
+			"or a file with etcd's metrics or the output of fio --fdatasync=1",
+		Kind: "time|file", Example: "500us", Default: "0s",
+		Field: func(c *Config) any { return syncValue{c} },
 		Needs: needs(capability.SyncLatency),
 	},
 	{

@@ -7,6 +7,7 @@ import (
 
 	"github.com/consbench/consbench/bench/cost"
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/synctime"
 	"github.com/consbench/consbench/bench/topology"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -162,6 +163,9 @@ func NamesFile(setting, value string) bool {
 		return value != "" && topology.Builtin(value) == nil && !topology.Typed(value)
 	case "cost":
 		return value != "" && value != "none" && cost.Builtin(value) == nil
+	case "sync-latency", "disk":
+		_, err := synctime.Parse(value)
+		return value != "" && err != nil
 	}
 	return false
 }

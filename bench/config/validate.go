@@ -62,7 +62,7 @@ func (c *Config) Validate(known []smr.Protocol) error {
 	v.refuse(c.Proposers != "one" && c.Proposers != "all", "proposers", "%q is not valid: use one or all", c.Proposers)
 	c.validateStorage(&v)
 	c.validateCost(&v)
-	v.refuse(c.SyncLatency < 0 || c.SyncLatency > time.Minute, "sync-latency", "%v is out of range: use 0s to 1m", workload.FormatDuration(c.SyncLatency))
+	c.validateSyncs(&v)
 	v.refuse(c.GOGC < 1, "gogc", "%d is not a positive percentage", c.GOGC)
 	return errors.Join(v...)
 }

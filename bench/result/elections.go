@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/synctime"
 	"github.com/consbench/consbench/bench/topology"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -62,6 +63,11 @@ type ElectionConfig struct {
 	CandidatePersistMax time.Duration `json:"candidate_persist_max_ns"`
 	VoterPersist        time.Duration `json:"voter_persist_ns"` // time to persist before a vote or promise is granted
 
+	// Each of these distributions, if it is not nil, replaces the corresponding times above.
+	CandidateSyncs *synctime.Distribution `json:"candidate_syncs,omitempty"`
+	VoterSyncs     *synctime.Distribution `json:"voter_syncs,omitempty"`
+	SyncFile       string                 `json:"sync_file,omitempty"` // where they were read from
+
 	PreVote     bool          `json:"pre_vote"`
 	CheckQuorum bool          `json:"check_quorum"`
 	GiveUp      time.Duration `json:"give_up_ns"` // a trial that takes longer is unfinished
@@ -74,12 +80,38 @@ type ElectionConfig struct {
 	Leader         string           `json:"leader,omitempty"`          // the leader that crashes; empty means any node
 }
 
-// Place returns a run configuration that holds only the placement of the servers.
+// Place returns a run configuration that holds only the placement of the servers and their distribution of syncs.
 func (c *ElectionConfig) Place() *config.Config {
 	return &config.Config{
 		Nodes: c.Nodes, Delay: c.DelayMax, Topology: c.Topology, Matrix: c.Matrix, Leader: c.Leader,
-		ReplicaRegions: strings.FieldsFunc(c.ReplicaRegions, func(r rune) bool { return r == ',' }),
+		ReplicaRegions:   strings.FieldsFunc(c.ReplicaRegions, func(r rune) bool { return r == ',' }),
+		SyncDistribution: cmp.Or(c.CandidateSyncs, c.VoterSyncs), SyncFile: c.SyncFile,
 	}
+}
+
+// SetSyncs gives the candidates, the voters or both the sync latency of a run.
+func (c *ElectionConfig) SetSyncs(run *config.Config, candidates, voters bool) {
+	fixed := run.SyncLatency
+	if run.SyncDistribution != nil {
+		fixed = 0
+	}
+	if candidates {
+		c.CandidatePersistMin, c.CandidatePersistMax, c.CandidateSyncs = fixed, fixed, run.SyncDistribution
+	}
+	if voters {
+		c.VoterPersist, c.VoterSyncs = fixed, run.SyncDistribution
+	}
+	c.SyncFile = run.SyncFile
+}
+
+// CandidateLatency returns the distribution of a candidate's syncs, whichever fields set it.
+func (c *ElectionConfig) CandidateLatency() *synctime.Distribution {
+	return cmp.Or(c.CandidateSyncs, synctime.Uniform(c.CandidatePersistMin, c.CandidatePersistMax))
+}
+
+// VoterLatency returns the distribution of a voter's syncs, whichever field sets it.
+func (c *ElectionConfig) VoterLatency() *synctime.Distribution {
+	return cmp.Or(c.VoterSyncs, synctime.Uniform(c.VoterPersist, c.VoterPersist))
 }
 
 // Live reports whether the trials run in real time, and so are not deterministic.
@@ -121,10 +153,8 @@ var ElectionOptions = []ElectionOption{
 	{"topology", func(c *ElectionConfig) string { return cmp.Or(c.Topology, "none") }},
 	{"replica-regions", func(c *ElectionConfig) string { return cmp.Or(c.ReplicaRegions, "all") }},
 	{"leader", func(c *ElectionConfig) string { return cmp.Or(c.Leader, "any") }},
-	{"candidate-persist", func(c *ElectionConfig) string {
-		return workload.FormatRange(c.CandidatePersistMin, c.CandidatePersistMax)
-	}},
-	{"voter-persist", func(c *ElectionConfig) string { return workload.FormatDuration(c.VoterPersist) }},
+	{"candidate-persist", func(c *ElectionConfig) string { return c.CandidateLatency().String() }},
+	{"voter-persist", func(c *ElectionConfig) string { return c.VoterLatency().String() }},
 	{"pre-vote", func(c *ElectionConfig) string { return strconv.FormatBool(c.PreVote) }},
 	{"check-quorum", func(c *ElectionConfig) string { return strconv.FormatBool(c.CheckQuorum) }},
 }

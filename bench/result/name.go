@@ -117,7 +117,9 @@ func (s storedSettings) drop(keys ...string) {
 
 // name appends the settings that differ from reference to the fixed parts of a name.
 func (s storedSettings) name(fixed string, reference storedSettings) ConfigName {
-	for path, content := range map[string]string{"topology": "matrix", "cost": "cost_model"} {
+	s.drop("sync_file")
+	contents := map[string]string{"topology": "matrix", "cost": "cost_model", "sync_latency_ns": "sync_distribution"}
+	for path, content := range contents {
 		if s[content] != nil { // a file is identified by its content
 			s[path] = s[content]
 			s.drop(content)

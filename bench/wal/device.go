@@ -44,6 +44,21 @@ type Model struct {
 	Bandwidth int64    // bytes written per second; 0 means unlimited
 	Seed      uint64   // seeds the jitter and the log's ID
 	Crashes   Crashes
+	Latencies Latencies // if not nil, it replaces Sync
+}
+
+// Latencies is a source of sync latencies for one simulated device.
+type Latencies interface {
+	// Next returns the latency of the next sync.
+	Next() smr.Time
+}
+
+// nextLatency draws from varying, or returns fixed if that is nil.
+func nextLatency(fixed smr.Time, varying Latencies) smr.Time {
+	if varying == nil {
+		return fixed
+	}
+	return varying.Next()
 }
 
 // Crashes gives the probabilities of the ways in which a simulated device crashes. With the zero value,
@@ -199,7 +214,7 @@ func (d *simDevice) begin(l *simLane, now smr.Time) {
 			l.cost = smr.Time(float64(len(o.data)) / float64(d.model.Bandwidth) * 1e9)
 		}
 	case opSync, opSyncDir:
-		l.cost = d.model.Sync + d.fault.slow
+		l.cost = nextLatency(d.model.Sync, d.model.Latencies) + d.fault.slow
 		if d.model.Jitter > 0 {
 			l.cost += smr.Time(-math.Log1p(-d.rng.Float64()) * float64(d.model.Jitter))
 		}

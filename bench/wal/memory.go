@@ -54,6 +54,8 @@ type Memory struct {
 	Probes *probe.Set
 	// Shared, if not nil, stores the bodies of all records. Set it before the first Append.
 	Shared *Shared
+	// Latencies, if not nil, replaces the latency that was given to [NewMemory].
+	Latencies Latencies
 }
 
 type point struct {
@@ -183,7 +185,7 @@ func (m *Memory) ends(now smr.Time) smr.Time {
 	if m.stalled {
 		return smr.Never
 	}
-	return now + m.latency + m.slow
+	return now + nextLatency(m.latency, m.Latencies) + m.slow
 }
 
 // advance finishes what ends by now.

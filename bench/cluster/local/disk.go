@@ -136,7 +136,7 @@ func (c *Cluster) openLogs() (err error) {
 	for i, n := range c.nodes {
 		core := &c.opts.Replica.Core
 		logs := cluster.Logs{
-			Node: n.id, Loop: n.loop, Groups: len(n.events), Latency: c.opts.SyncLatency,
+			Node: n.id, Loop: n.loop, Groups: len(n.events), Latency: c.opts.SyncLatency, Syncs: c.opts.Syncs,
 			Simulated: c.sim != nil, Seed: core.Seed, Probes: core.Probes, Shared: shared,
 		}
 		if c.sim == nil {

@@ -5,6 +5,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster/remote/control"
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/synctime"
 	"github.com/consbench/consbench/bench/wal"
 	"github.com/consbench/consbench/netsim"
 )
@@ -36,6 +37,7 @@ type nodeConfig struct {
 	InMemory    bool
 	Sample      bool
 	SyncLatency smr.Time
+	Syncs       *synctime.Distribution `json:",omitempty"`
 	Storage     cluster.Storage
 	Incarnation int
 

@@ -219,7 +219,11 @@ func (n *remoteNode) open() (reply any, err error) {
 		answers = append(answers, answerWriter{n.commands.port, workerID(len(cfg.Core.Peers), w), cfg.Core.MaxFrame})
 	}
 	n.events, n.reported = make([]measure.EventLog, cfg.Groups.OnLoop(0)), make([]groupProgress, cfg.Groups.Count)
-	if n.log, err = cfg.Storage.Open(cluster.Logs{Node: n.id(), Groups: len(n.events), Latency: cfg.SyncLatency, Wake: wake}); err != nil {
+	logs := cluster.Logs{
+		Node: n.id(), Groups: len(n.events), Latency: cfg.SyncLatency, Syncs: cfg.Syncs, Wake: wake,
+		Seed: cfg.Seed + uint64(cfg.Incarnation)<<32, // a restarted process must not repeat its latencies
+	}
+	if n.log, err = cfg.Storage.Open(logs); err != nil {
 		return nil, err
 	}
 	n.devices = append(n.devices, n.log)

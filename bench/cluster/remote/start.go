@@ -64,7 +64,7 @@ func (r *Cluster) spawn(m *member) (ready nodeReady, err error) {
 	o := &r.opts.Replica
 	cfg := nodeConfig{
 		Protocol: o.Protocol.Name, Core: o.Core, Sessions: o.Sessions, Keys: o.Keys, Batch: o.Batch, BatchBytes: o.BatchBytes, InMemory: o.InMemory, Sample: o.Sample,
-		SyncLatency: r.opts.SyncLatency, Storage: r.opts.Storage, Incarnation: m.incarnation,
+		SyncLatency: r.opts.SyncLatency, Syncs: r.opts.Syncs, Storage: r.opts.Storage, Incarnation: m.incarnation,
 		Cluster: r.opts.Cluster, Addrs: r.addrs, Client: r.anyPort(), Workers: r.opts.Clients.Workers,
 		Seed: o.Core.Seed, Link: r.opts.Link,
 		GOGC: r.opts.GOGC, Processors: r.opts.Processors, Clock: r.clock + m.host.clock.Ahead, From: r.opts.Measured.From(), To: r.opts.Measured.To(), Stride: r.Digests().Stride(),

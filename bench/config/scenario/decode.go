@@ -450,6 +450,9 @@ func check(s *config.Setting, tag, text string) error {
 	if s != nil {
 		v = s.Value(new(config.Config))
 		kind = v.Type()
+		if tag == "!!str" && config.NamesFile(s.Name, text) {
+			kind = "name"
+		}
 	}
 	switch kind {
 	case "text", "list", "name": // files are read later, when the sources are merged

@@ -56,6 +56,9 @@ func Schema() []byte {
 		if s.Max > 0 {
 			p["minimum"], p["maximum"] = s.Min, s.Max
 		}
+		if s.Name == "sync-latency" { // it may name a file
+			delete(p, "pattern")
+		}
 		if s.Name == "leader" {
 			p["type"] = orNumber
 		}

@@ -56,12 +56,13 @@ func Check(c *Config, p *smr.Protocol) error {
 		}
 	}
 	d := workload.FormatDuration
+	longestSync := max(c.CandidateLatency().Longest(), c.VoterLatency().Longest())
 	add(!capability.CanSimulate(p), "protocol", "%s runs only in real time and does not report election events; choose another protocol", p.Name)
 	add(!p.Routing().HasLeader(), "protocol", "%s has no leader elections, because any replica may propose; choose another protocol", p.Name)
 	if p.Command != "" {
 		add(c.Network != NetworkSim, "network", "trials of --exec are always simulated; for real time, use consbench run --fault 'crash leader every 3s for 1s'")
 		add(c.Logs == result.LogsDistinct, "logs", "the logs of --exec cannot be arranged; use equal")
-		add(c.CandidatePersistMax > 0 || c.VoterPersist > 0, "exec", "a node does not say what a sync is for; remove --candidate-persist and --voter-persist, or use consbench run --sync-latency")
+		add(longestSync > 0, "exec", "a node does not say what a sync is for; remove --sync-latency, --candidate-persist and --voter-persist, or use consbench run --sync-latency")
 	}
 	add(c.Start != result.StartCrash && c.Start != result.StartFresh, "start", "%q is not one of crash, fresh", c.Start)
 	add(c.Logs != result.LogsEqual && c.Logs != result.LogsDistinct, "logs", "%q is not one of equal, distinct", c.Logs)
@@ -80,6 +81,8 @@ func Check(c *Config, p *smr.Protocol) error {
 	add(c.CandidatePersistMin < 0 || c.CandidatePersistMax < c.CandidatePersistMin || c.CandidatePersistMax > maxTime,
 		"candidate-persist", "%s must be a range within 0s to %s, lower end first", workload.FormatRange(c.CandidatePersistMin, c.CandidatePersistMax), d(maxTime))
 	add(c.VoterPersist < 0 || c.VoterPersist > maxTime, "voter-persist", "%s is out of range; it must be from 0s to %s", d(c.VoterPersist), d(maxTime))
+	longestDrawn := c.Place().Syncs().Longest()
+	add(longestDrawn > maxTime, "sync-latency", "%s is longer than the maximum of %s", d(longestDrawn), d(maxTime))
 	add(c.GiveUp <= 0 || c.GiveUp > 24*time.Hour, "give-up", "%s is out of range; it must be from 1ns to 24h", d(c.GiveUp))
 	if c.Nodes < 1 || c.Nodes > smr.MaxNodes {
 		add(true, "nodes", "%d is out of range; a cluster has 1 to %d nodes", c.Nodes, smr.MaxNodes)

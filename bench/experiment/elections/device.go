@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/synctime"
 	"github.com/consbench/consbench/bench/wal"
 )
 
@@ -13,6 +14,8 @@ import (
 type device struct {
 	wal.LargeLog // supplies the methods that trials do not need: snapshots and disk faults
 	runner       *runner
+
+	campaigns, votes *synctime.Stream // the latencies of the two kinds; nil without a distribution
 
 	data    []byte // records, each preceded by its length as a uint32
 	base    int    // offset of the latest checkpoint
@@ -32,6 +35,16 @@ func (d *device) reset() {
 	d.base, d.done = 0, write{}
 }
 
+// seed starts the latencies of the device of a replica for a new trial.
+func (d *device) seed(seed uint64, id smr.NodeID) {
+	if syncs := d.runner.cfg.CandidateSyncs; syncs != nil {
+		d.campaigns = syncs.Stream(seed, 2*uint64(id))
+	}
+	if syncs := d.runner.cfg.VoterSyncs; syncs != nil {
+		d.votes = syncs.Stream(seed, 2*uint64(id)+1)
+	}
+}
+
 // Append implements [wal.Log].
 func (d *device) Append(now smr.Time, number uint64, sync smr.SyncKind, baseline bool, records []smr.Record) {
 	if baseline {
@@ -41,7 +54,7 @@ func (d *device) Append(now smr.Time, number uint64, sync smr.SyncKind, baseline
 		d.data = binary.LittleEndian.AppendUint32(d.data, uint32(len(r.Head)+len(r.Body)))
 		d.data = append(append(d.data, r.Head...), r.Body...)
 	}
-	at := now + d.runner.writeTime(sync)
+	at := now + d.runner.writeTime(d, sync)
 	if n := len(d.pending); n > 0 {
 		at = max(at, d.pending[n-1].at)
 	}

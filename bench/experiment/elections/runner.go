@@ -108,6 +108,7 @@ func (r *runner) begin(seed uint64) error {
 	for _, n := range r.nodes {
 		n.up = false
 		n.device.reset()
+		n.device.seed(seed, n.id)
 	}
 	d, network, err := r.newNetwork(seed)
 	if err != nil {
@@ -206,10 +207,14 @@ func (r *runner) impairLinks(faultOf func(from, to smr.NodeID) cluster.LinkFault
 	}
 }
 
-// writeTime returns how long a write of the given kind takes.
-func (r *runner) writeTime(sync smr.SyncKind) smr.Time {
+// writeTime returns how long a write of the given kind takes on d.
+func (r *runner) writeTime(d *device, sync smr.SyncKind) smr.Time {
 	switch {
 	case !r.measuring:
+	case sync == smr.SyncVote && d.votes != nil:
+		return d.votes.Next()
+	case sync == smr.SyncCampaign && d.campaigns != nil:
+		return d.campaigns.Next()
 	case sync == smr.SyncVote:
 		return smr.Time(r.cfg.VoterPersist)
 	case sync == smr.SyncCampaign:

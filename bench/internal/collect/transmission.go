@@ -69,7 +69,7 @@ func (p route) safeTimeout() time.Duration {
 	if p.fault { // the cores know --bandwidth in advance, but not a fault
 		message = max(size, min(burst, config.FullMessage))
 	}
-	silence := p.onInterface(max(burst, size)) + transmission(message, p.link) + c.Heartbeat + c.Trip() + c.SyncLatency
+	silence := p.onInterface(max(burst, size)) + transmission(message, p.link) + c.Heartbeat + c.Trip() + c.SlowSync()
 	step := 100 * time.Millisecond
 	if silence > time.Second {
 		step = time.Second

@@ -107,7 +107,7 @@ func whyUnstable(c *config.Config, p *smr.Protocol) string {
 	if trip := c.Trip(); trip >= c.ElectionMin {
 		return fmt.Sprintf("; a round trip of %v is at least as long as the minimum election timeout: raise --election-timeout from %v-%v", trip, c.ElectionMin, c.ElectionMax)
 	}
-	if cause := collect.ShortTimeout(c, p, c.SyncLatency); cause != "" {
+	if cause := collect.ShortTimeout(c, p, c.SlowSync()); cause != "" {
 		return "; " + cause
 	}
 	return ""

@@ -107,7 +107,7 @@ func (run *Setup) clusterOptions() cluster.Options {
 // hardware returns the disks and links of the replicas.
 func (run *Setup) hardware() cluster.Hardware {
 	return cluster.Hardware{
-		SyncLatency: smr.Time(run.Plan.SyncLatency), Link: run.Plan.Link(),
+		SyncLatency: smr.Time(run.Plan.SyncLatency), Syncs: run.Plan.SyncDistribution, Link: run.Plan.Link(),
 		Storage: cluster.Storage{Disk: run.Plan.Storage == config.StorageDisk, Policy: run.Plan.Policy(), Dir: run.Logs, Separate: run.Plan.GroupLog == config.GroupLogSeparate},
 	}
 }

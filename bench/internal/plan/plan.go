@@ -94,7 +94,7 @@ func (c Plan) ClientOptions(p *smr.Protocol) client.Options {
 		Rate: c.OpeningRate(), Arrival: c.Arrival, Phases: c.Load(), Recent: c.Network != config.NetworkSim,
 		Mix: c.Operations(), ReadMode: c.ReadMode, OneProcess: len(c.Generators) == 0,
 		Timeout:    smr.Time(c.Timeout),
-		RetryAfter: max(smr.Time(c.ElectionMax), 5*smr.Time(c.Trip())+4*smr.Time(c.SyncLatency)) + 2*smr.Time(c.ApplyLatency),
+		RetryAfter: max(smr.Time(c.ElectionMax), 5*smr.Time(c.Trip())+4*smr.Time(c.SlowSync())) + 2*smr.Time(c.ApplyLatency),
 		Routing:    p.Routing(), Spread: c.Proposers == "all", First: c.FirstLeader(),
 		Burst: c.burst(), Detailed: c.detailed(), Groups: c.GroupLayout(), PerLoop: c.workerPerLoop(),
 	}

@@ -30,7 +30,11 @@ func (d *Document) Tell(rerun []string, verbose bool) (*doc.Document, error) {
 	case Verdict:
 		return gatereport.Gate(d.Gate, verbose), nil
 	case Advice:
-		return advicereport.Advice(d.Advice, verbose), nil
+		advice := *d.Advice
+		if rerun != nil {
+			advice.Rerun = rerun
+		}
+		return advicereport.Advice(&advice, verbose), nil
 	}
 	if verbose {
 		return runreport.Run(d.Result, rerun)

@@ -24,6 +24,7 @@ const (
 	NoCommonSeed         CaveatKind = iota // the sides have valid runs, but none that pair with one of the base
 	FreeSyncs                              // simulated syncs take no time
 	IndependentSyncs                       // the simulated syncs of separate logs do not compete for a device
+	DrawnSyncs                             // the latency of each sync is drawn independently
 	FreeWork                               // the sides differ in how much work they do, which takes no time
 	FreeGroupWork                          // the same with several groups, which rule out a cost model
 	LiveOnlySetting                        // the sides differ in a setting that affects only live runs
@@ -91,6 +92,8 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 	})
 	if c.Exact && sampled {
 		out = append(out, modelLimits(configs)...)
+	} else {
+		add(DrawnSyncs, slices.ContainsFunc(configs, drawsSyncs))
 	}
 	add(NoFailover, timersUntested(configs, c.Sides))
 	counted := slices.ContainsFunc(f.Warnings, func(w result.CountedWarning) bool { return w.Code == result.WarnDisturbed })

@@ -11,7 +11,9 @@ import (
 // LimitsModel reports whether the caveat says that the answer rests on a model of the machine or of the
 // workload that leaves out what the sides differ in.
 func (k CaveatKind) LimitsModel() bool {
-	return slices.Contains([]CaveatKind{FreeSyncs, IndependentSyncs, FreeWork, FreeGroupWork, LiveOnlySetting, NoPauses, NoFailover, NoConflicts}, k)
+	return slices.Contains([]CaveatKind{
+		FreeSyncs, IndependentSyncs, DrawnSyncs, FreeWork, FreeGroupWork, LiveOnlySetting, NoPauses, NoFailover, NoConflicts,
+	}, k)
 }
 
 // modelLimits returns the caveats for simulations of configs whose settings have effects that are not simulated.
@@ -32,6 +34,7 @@ func modelLimits(configs []config.Config) (out []Caveat) {
 
 	add(FreeSyncs, !timesSyncs && (syncsToDisk || differ("storage")))
 	add(IndependentSyncs, separateLogs)
+	add(DrawnSyncs, some(drawsSyncs))
 	differsInWork := differ("batch", "size", "groups", "active-groups", "sleep", "rate", "clients", "inflight")
 	hasGroups := some(func(c config.Config) bool { return c.Groups > 1 })
 	add(FreeWork, differsInWork && !timesWork && !hasGroups)
@@ -40,6 +43,8 @@ func modelLimits(configs []config.Config) (out []Caveat) {
 	add(NoPauses, differ("election-timeout") && chosenSettings(configs)["election-timeout"])
 	return out
 }
+
+func drawsSyncs(c config.Config) bool { return c.SyncDistribution != nil && !c.Elsewhere() }
 
 // differIn reports whether the named setting has several values in configs.
 func differIn(configs []config.Config, name string) bool {

@@ -133,7 +133,7 @@ func withFaults(run *result.Run, cfg *config.Config) string {
 
 // roundTrip returns the nanoseconds of the longest round trip with a sync, including any delay of a fault.
 func roundTrip(run *result.Run, cfg *config.Config) int64 {
-	trip := int64(cfg.Trip() + cfg.SyncLatency + cfg.ApplyLatency)
+	trip := int64(cfg.Trip() + cfg.SlowSync() + cfg.ApplyLatency)
 	for i := range run.Regions { // clients may be farther away than any replica
 		if l := &run.Regions[i].Response; l.Min != nil && !l.AtLeast(float64(*l.Min)) {
 			trip = max(trip, *l.Min/2) // a response takes about two round trips
@@ -211,8 +211,12 @@ func fallsBehind(run *result.Run, cfg *config.Config, from int64) string {
 }
 
 // mayBePause reports whether a pause of the machine explains why a live run fell lag nanoseconds behind in its
-// second half. Overload would have delayed the median command by at least as much.
+// second half. Overload would have delayed the median command by at least as much. If sync latency varies, any run
+// can also fall behind by two slow syncs, because a command waits for the sync in progress and then for its own.
 func mayBePause(run *result.Run, cfg *config.Config, lag float64) bool {
+	if cfg.SyncDistribution != nil && lag < 2*float64(cfg.SlowSync()) {
+		return true
+	}
 	median, known := values.Of(run, "response.p50")
 	return cfg.Network != config.NetworkSim && lag < float64(longestPause) && known && median.Value < lag/2
 }

@@ -25,6 +25,9 @@ func Elections(e *result.Elections, rerun []string) *doc.Document {
 	top.Add(wording.SeriousWarnings(e.RunWarnings))
 	if len(all) > 0 {
 		top.Add(electionConditions(all))
+		if all[0].Config.Place().SyncDistribution != nil {
+			top.Add(doc.Note(wording.DrawnSyncs))
+		}
 	}
 	if published := lists.Filter(all, isPublished); published != nil {
 		s.Add(publishedTable(published)...)
@@ -278,11 +281,11 @@ func electionConditions(all []result.ElectionSetting) doc.Facts {
 	if c.Bandwidth > 0 {
 		parts = append(parts, workload.Bandwidth(c.Bandwidth).String()+" links")
 	}
-	if c.CandidatePersistMax > 0 {
-		parts = append(parts, "a candidate's write takes "+workload.FormatRange(c.CandidatePersistMin, c.CandidatePersistMax))
+	if syncs := c.CandidateLatency(); syncs.Longest() > 0 {
+		parts = append(parts, "a candidate's write takes "+wording.Syncs(syncs))
 	}
-	if c.VoterPersist > 0 {
-		parts = append(parts, "a voter's write takes "+doc.Short(int64(c.VoterPersist)))
+	if syncs := c.VoterLatency(); syncs.Longest() > 0 {
+		parts = append(parts, "a voter's write takes "+wording.Syncs(syncs))
 	}
 	if !slices.ContainsFunc(all, func(s result.ElectionSetting) bool { return s.Config.Heartbeat != c.Heartbeat }) {
 		parts = append(parts, "heartbeat "+doc.Short(int64(c.Heartbeat)))

@@ -196,7 +196,15 @@ func load(c *config.Config, r *result.Run) doc.Facts {
 	if r.Routing().HasLeader() && r.Covers(result.AspectTimers) {
 		out = append(out, doc.Fact{Label: "Timers", Items: timers(c)})
 	}
-	return slices.Concat(out, routing(r), fastPath(c, r))
+	return slices.Concat(out, routing(r), fastPath(c, r), syncModel(c, r))
+}
+
+// syncModel states the limits of a sync latency that varies.
+func syncModel(c *config.Config, r *result.Run) doc.Facts {
+	if c.SyncDistribution == nil || !r.Covers(result.AspectStorage) {
+		return nil
+	}
+	return doc.Labeled("Model", wording.DrawnSyncs)
 }
 
 // timers lists the settings that determine when elections start.

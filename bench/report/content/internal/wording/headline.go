@@ -68,7 +68,7 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 			storage += " NOT DURABLE"
 		}
 		if c.SyncLatency > 0 {
-			storage += " sync " + doc.Short(int64(c.SyncLatency))
+			storage += " sync " + Syncs(c.Syncs())
 		}
 		add(aboutOther, storage)
 	}

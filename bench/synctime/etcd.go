@@ -1,0 +1,98 @@
+package synctime
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// etcdBucket is the name of the buckets of etcd's histogram of WAL fsync latency.
+const etcdBucket = "etcd_disk_wal_fsync_duration_seconds_bucket"
+
+// maxCount keeps the sums of the counts finite.
+const maxCount = 1e18
+
+var (
+	bucketSample = regexp.MustCompile(etcdBucket + `\s*\{([^}\n]*)\}?\s*(\S*)`)
+	boundLabel   = regexp.MustCompile(`(?:^|,)\s*le\s*=\s*"([^"]*)"`)
+)
+
+// bucket counts the syncs that took no longer than its bound.
+type bucket struct {
+	count   float64
+	servers int // how many samples were added up
+	offset  int // of the last of them in the text
+}
+
+// parseEtcd reads the histograms of one or more etcd servers in Prometheus's text format, and pools them.
+func parseEtcd(text string) (*Distribution, error) {
+	buckets, err := readBuckets(text)
+	if err != nil {
+		return nil, err
+	}
+	all, complete := buckets[math.Inf(1)]
+	if !complete || len(buckets) < 2 {
+		return nil, fmt.Errorf(`the histogram is incomplete: include every line from %s{le="0.001"} to le="+Inf"`, etcdBucket)
+	}
+	if all.count == 0 {
+		return nil, errors.New("no fsync samples found: save the metrics of an etcd that has handled writes")
+	}
+	points := []point{{}}
+	below := 0.0
+	for _, bound := range slices.Sorted(maps.Keys(buckets)) {
+		b := buckets[bound]
+		latency := nanoseconds(bound * float64(time.Second))
+		switch {
+		case b.servers != all.servers:
+			return nil, errorAt(text, b.offset, `the servers cannot be pooled, because %d of them have le="%g" `+
+				`and %d have le="+Inf"; include every bucket of each server`, b.servers, bound, all.servers)
+		case b.count < below:
+			return nil, errorAt(text, b.offset, `the count of le="%g" is lower than that of the bucket before it, `+
+				"but the counts must be cumulative", bound)
+		case b.count == 0:
+			points[0].latency = latency
+		case below < all.count && !math.IsInf(bound, 1):
+			points = append(points, point{percentage(b.count, all.count), latency})
+		}
+		below = b.count
+	}
+	return fromPoints(points)
+}
+
+// readBuckets returns the buckets by their bounds in seconds. A sample may follow a prefix, as in the output of grep.
+func readBuckets(text string) (map[float64]bucket, error) {
+	buckets := map[float64]bucket{}
+	for _, at := range bucketSample.FindAllStringSubmatchIndex(text, -1) {
+		if isComment := strings.HasSuffix(strings.TrimRight(text[:at[0]], " \t"), "#"); isComment {
+			continue
+		}
+		sample, labels, value := text[at[0]:at[1]], text[at[2]:at[3]], text[at[4]:at[5]]
+		var bound float64
+		if label := boundLabel.FindStringSubmatch(labels); label != nil {
+			bound, _ = strconv.ParseFloat(label[1], 64) // invalid text gives 0
+		}
+		count, err := strconv.ParseFloat(value, 64)
+		if valid := err == nil && bound > 0 && count >= 0 && count < maxCount; !valid {
+			return nil, errorAt(text, at[0], `%.200q is not a histogram bucket with a bound and a count, `+
+				`such as %s{le="0.002"} 17`, sample, etcdBucket)
+		}
+		sum := buckets[bound]
+		buckets[bound] = bucket{count: sum.count + count, servers: sum.servers + 1, offset: at[0]}
+	}
+	return buckets, nil
+}
+
+// percentage returns part as a percentage of whole, with enough decimals to resolve a hundredth of a sync.
+func percentage(part, whole float64) float64 {
+	scale := 1e6
+	for scale < min(whole, 1e12) {
+		scale *= 10
+	}
+	return math.Round(part/whole*100*scale) / scale
+}

@@ -1,0 +1,48 @@
+//go:build !js
+
+package cmd
+
+import (
+	"encoding/json"
+	"slices"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/report/export"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// withoutLostSyncFiles returns the command that repeats f. If its flags name a file with sync latencies that is
+// gone or has changed, they get the stored distribution instead.
+func withoutLostSyncFiles(f *export.Document, rerun []string) []string {
+	rerun = slices.Clone(rerun)
+	for _, raw := range storedConfigs(f) {
+		c, _ := config.Read(raw)
+		for i, part := range rerun {
+			namesFile := part == "--sync-latency "+config.Quote(c.SyncFile) || part == "--disk "+config.Quote(c.SyncFile)
+			if namesFile && !c.Syncs().IsIn(c.SyncFile) {
+				rerun[i] = "--sync-latency " + config.Quote(c.Syncs().String())
+			}
+		}
+	}
+	return rerun
+}
+
+// storedConfigs returns the configurations in f that hold the values of its command's flags.
+func storedConfigs(f *export.Document) []json.RawMessage {
+	switch {
+	case f.Result != nil:
+		return []json.RawMessage{f.Result.Config}
+	case f.Sweep != nil:
+		return []json.RawMessage{f.Sweep.Config}
+	case f.Comparison != nil:
+		return lists.Map(f.Comparison.Sides, func(s result.Side) json.RawMessage { return s.Config })
+	case f.Advice != nil:
+		return lists.Map(f.Advice.Places, func(p result.AdvisedPlace) json.RawMessage { return p.Config })
+	case f.Elections != nil:
+		return lists.Map(f.Elections.Settings, func(s result.ElectionSetting) json.RawMessage {
+			return s.Config.Place().JSON()
+		})
+	}
+	return nil
+}
