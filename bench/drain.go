@@ -22,8 +22,8 @@ type ending struct {
 }
 
 // drain heals all faults, then waits for outstanding responses and for the replicas to apply the
-// same entry. After an interruption it continues for a grace period and then takes the cluster as
-// it is. interrupted says whether the measured period was cut short.
+// same entry. The final proof follows. After an interruption it continues for a grace period and then takes
+// the cluster as it is. interrupted says whether the measured period was cut short.
 func (r *runner) drain(interruption context.Context, interrupted bool) (ending, error) {
 	ctx, cancel := r.withGracePeriod(interruption)
 	defer cancel()
@@ -46,7 +46,33 @@ func (r *runner) drain(interruption context.Context, interrupted bool) (ending, 
 	if r.watch != nil {
 		end.standstill = r.watch.Longest()
 	}
+	if prover, ok := r.system.(cluster.Prover); ok && err == nil {
+		err = r.prove(ctx, prover, &end)
+	}
 	return end, err
+}
+
+// proofElections is how many maximum election timeouts the final proof may take in addition to the usual patience.
+const proofElections = 10
+
+// prove runs the final proof for as long as it makes progress, and updates end. The statistics must have been taken.
+func (r *runner) prove(ctx context.Context, prover cluster.Prover, end *ending) (err error) {
+	r.evidence.Note(r.clients.Now(), "the final proof begins")
+	limit := r.patience() + proofElections*smr.Time(r.cfg.ElectionMax)
+	succeeded, done := prover.Prove()
+	for progressed := true; progressed && !done; {
+		before := succeeded
+		progressed, err = r.await(ctx, Draining, limit, func() bool {
+			succeeded, done = prover.Prove()
+			return done || succeeded > before
+		})
+	}
+	if ctx.Err() != nil && errors.Is(err, ctx.Err()) {
+		end.interrupted, end.settled = true, false
+		return nil
+	}
+	end.settled = end.settled && (done || r.system.Settled())
+	return err
 }
 
 // withGracePeriod returns a context that ends shortly after ctx. A user who interrupts a run still

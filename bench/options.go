@@ -17,6 +17,12 @@ type Options struct {
 	// overlap get no such figures.
 	Heap bool
 
+	// EvidenceDir is the path of the evidence folder, for a configuration with one run. If it is empty, the folder
+	// goes beside the result or into the temporary directory.
+	EvidenceDir string
+	// KeepEvidence writes that folder even if the run is CORRECT.
+	KeepEvidence bool
+
 	// Trace receives the events of each command in a simulation. It is meant for the tests of this module.
 	Trace client.Trace
 }

@@ -3,6 +3,7 @@
 package examples
 
 import (
+	"path/filepath"
 	"slices"
 	"testing"
 	"time"
@@ -129,6 +130,17 @@ func TestIntegrationRunFindsBugs(t *testing.T) {
 			if !slices.ContainsFunc(checks, func(check result.Check) bool { return check.Name == c.check && !check.OK }) {
 				t.Errorf("the check %q did not fail: %+v", c.check, checks)
 			}
+		})
+	}
+}
+
+// The rate is too low for a periodic audit, so only an aimed read can expose the old leader.
+func TestIntegrationAimedReads(t *testing.T) {
+	for _, verb := range []string{"isolate", "pause"} {
+		t.Run(verb, func(t *testing.T) {
+			t.Parallel()
+			run(t, exitIncorrect, localRead.plant(t), "--rate=10/s", "--warmup=0s", "--duration=5s",
+				"--fault", verb+" leader at 500ms for 4s", "-o", filepath.Join(t.TempDir(), "result.json"))
 		})
 	}
 }

@@ -35,6 +35,8 @@ type Clients struct {
 	// Observed is the history of a backend that sends its own values to the replicas. It replaces the
 	// histories of the workers. It may be nil.
 	Observed *client.History
+	// Audits are further operations of such a backend, which are exempt from sampling.
+	Audits []client.Operation
 
 	FindFrozen func() *FrozenError // see [Clients.Frozen]; may be nil
 }

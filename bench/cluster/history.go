@@ -61,6 +61,11 @@ func (l *Clients) History() (history check.History, part client.Sample) {
 			}
 		}
 	}
+	for _, o := range l.Audits {
+		if l.Observed.Covers(o.Key) {
+			history.Operations = append(history.Operations, o.Checked(0))
+		}
+	}
 	return history, part
 }
 

@@ -23,6 +23,7 @@ type Outcome struct {
 	Restarts []Restart
 	Stops    []Stop
 	Faults   *FaultEffects // nil if faults always take effect and end
+	Proof    *Proof        // nil if the backend has no final proof, or the run did not reach it
 
 	Elections []*measure.EventLog   // the election events of each replica
 	Recorded  *measure.Set          // the sum of the replicas' measurements; nil if they record none

@@ -46,6 +46,9 @@ func (r *Run) AbortedInWarmup() bool { return r.Aborted != "" && r.Measured == 0
 // CheckResponsive is the name of the undecided check of a run in which a process froze.
 const CheckResponsive = "processes respond"
 
+// CheckFinalProof is the name of the check that a cluster serves requests after all faults have been healed.
+const CheckFinalProof = "serves at the end"
+
 // Violated reports whether the check found a violation. A check that could not finish did not.
 func (c Check) Violated() bool { return !c.OK && !c.Undecided }
 

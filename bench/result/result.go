@@ -471,6 +471,7 @@ type Verdict struct {
 	At        *int64     `json:"at_ns,omitempty"`     // simulation: when a check first failed; absent if none failed before the end
 	Trace     string     `json:"trace,omitempty"`     // file with the last events of each replica, for a live run that is INCORRECT
 	Stderr    []string   `json:"stderr,omitempty"`    // files with the stderr of the nodes of --exec, unless the run is CORRECT
+	Evidence  string     `json:"evidence,omitempty"`  // folder with the explanation, the timeline, the history and the logs
 }
 
 // Check is the outcome of one correctness check.

@@ -40,6 +40,8 @@ var severities = map[WarningCode]Severity{
 	WarnExternalCluster: SeverityQualifies,
 	WarnProbeLoad:       SeverityQualifies,
 	WarnNodeErrors:      SeverityQualifies,
+	WarnTermFell:        SeverityQualifies,
+	WarnReadsRefused:    SeverityQualifies,
 	WarnGroupLoad:       SeverityQualifies,
 	WarnLeadersMoved:    SeverityQualifies,
 	WarnOther:           SeverityQualifies,

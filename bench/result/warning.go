@@ -44,6 +44,8 @@ const (
 	WarnProbeLoad       WarningCode = "probe_load"       // the probes added more than 5% to the load of an external cluster
 	WarnRouter          WarningCode = "router"           // routing the messages of --exec limited the run
 	WarnNodeErrors      WarningCode = "node_errors"      // the nodes of --exec answered requests with errors
+	WarnTermFell        WarningCode = "term_fell"        // a node of --exec reported a lower term than before
+	WarnReadsRefused    WarningCode = "reads_refused"    // a follower that used to serve reads refused the final ones
 	WarnGroupLoad       WarningCode = "group_load"       // some groups got less load than the settings suggest
 	WarnLeadersMoved    WarningCode = "leaders_moved"    // the first leaders were replaced before the measured period
 	WarnWrongLeader     WarningCode = "wrong_leader"     // the first leader was not the one that the settings name

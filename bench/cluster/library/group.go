@@ -20,6 +20,7 @@ type endpoint struct {
 	box     *mailbox.Box // commands
 	wake    driver.WakeChannel
 	clients replica.Answers
+	final   *finalWrite // shared by all nodes
 }
 
 // send passes responses to the clients.

@@ -27,6 +27,8 @@ type Cluster struct {
 	launch   smr.StartReplica
 	nodes    []*node
 	furthest cluster.Totals // the furthest progress of any crashed incarnation, and the entries that they all verified
+	finals   []*finalWrite  // by group
+	proof    *cluster.Proof // nil until the final proof begins
 }
 
 // node is the state of one node across all its incarnations.
@@ -49,8 +51,10 @@ func New(o cluster.Options, launch smr.StartReplica) (*Cluster, error) {
 	var targets []client.Target
 	toClients := &cluster.BoxSender{Wake: d.Waker(0)}
 	for number := range max(o.Replica.Groups.Count, 1) {
+		c.finals = append(c.finals, new(finalWrite))
 		for _, n := range c.nodes {
 			e := endpoint{id: n.id, number: number, box: c.opts.NewCommandBox(), wake: make(driver.WakeChannel, 1), clients: toClients}
+			e.final = c.finals[number]
 			n.endpoints = append(n.endpoints, e)
 			targets = append(targets, client.Target{Box: e.box, Wake: e.wake})
 		}
@@ -194,7 +198,7 @@ func (c *Cluster) Stats() cluster.Stats {
 // Stop implements [cluster.System].
 func (c *Cluster) Stop() *cluster.Outcome {
 	c.driver.Stop()
-	o := new(cluster.Outcome)
+	o := &cluster.Outcome{Proof: c.proof}
 	o.Skip("stored entries and recovery", "a third-party library does not expose its log")
 	c.Report(o)
 	groups := make([]cluster.Group, len(c.nodes[0].endpoints))

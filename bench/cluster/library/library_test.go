@@ -51,7 +51,7 @@ func TestProposalsStayWithinTheWindow(t *testing.T) {
 	for i := range 10 {
 		command.Put(data[i*size:], command.Command{Seq: uint64(i)}, 8)
 	}
-	lib, r := new(holding), endpoint{wake: make(driver.WakeChannel, 1), clients: discard{}}
+	lib, r := new(holding), endpoint{wake: make(driver.WakeChannel, 1), clients: discard{}, final: new(finalWrite)}
 	p := &group{endpoint: r, lib: lib, batch: 2, window: int64(3 * size)}
 	p.inFlight.Store(new(atomic.Int64))
 	if n := p.propose(data); n != 4*size || p.propose(data[n:]) != 0 || len(r.wake) != 0 {

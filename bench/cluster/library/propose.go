@@ -84,6 +84,7 @@ func (g *group) propose(data []byte) (proposed int) {
 	for proposed < len(data) && inFlight.Load() < g.window {
 		rest := data[proposed:]
 		n := cluster.FirstCommands(rest, g.batch, maxLibraryEntry)
+		g.final.remember(rest)
 		inFlight.Add(int64(n))
 		g.lib.Propose(append([]byte(nil), rest[:n]...), func(answers []byte, err error) {
 			g.answer(answers, err)

@@ -54,7 +54,11 @@ func (n *node) answered(now smr.Time, m *message) error {
 	case code == codeAbsent && r.Op != command.Write:
 	case code == codeMismatch && r.Op == command.CompareAndSwap:
 		r.Found = check.Unreported
+	case c.isFinal(&r):
+		c.finalFailed(&r, m, code)
+		return nil
 	case r.Op == command.Read || slices.Contains(definite, code):
+		r.to.audited(&r, false)
 		c.failed.add(&r, m)
 		n.reject(now, &r)
 		return nil
@@ -63,10 +67,15 @@ func (n *node) answered(now smr.Time, m *message) error {
 		n.giveUp(&r)
 		return nil
 	}
+	r.Return = c.tick(now)
+	if c.isFinal(&r) {
+		c.finalSucceeded(&r)
+		return nil
+	}
 	if !r.isAudit() {
 		c.failed.persisting = false
 	}
-	r.Return = c.tick(now)
+	r.to.audited(&r, true)
 	n.acknowledge(&r)
 	return nil
 }
@@ -94,8 +103,12 @@ func (n *node) reportRejections() {
 
 // giveUp handles a request whose outcome will never be known. A client resends a read by itself.
 func (n *node) giveUp(r *request) {
-	if r.Op != command.Read && r.Key != 0 {
-		n.cluster.Observed.Add(r.Operation)
+	switch c := n.cluster; {
+	case r.Op == command.Read || r.Key == 0:
+	case c.isMarker(r.Key):
+		c.Audits = append(c.Audits, r.Operation)
+	default:
+		c.Observed.Add(r.Operation)
 		n.finish(r, command.Unknown)
 	}
 }
@@ -112,6 +125,11 @@ func (n *node) acknowledge(r *request) {
 		return
 	}
 	c.totals.Commits++
+	if c.isMarker(r.Key) {
+		c.Audits = append(c.Audits, r.Operation)
+		c.markers.latest = max(c.markers.latest, r.Key)
+		return
+	}
 	c.Observed.Add(r.Operation)
 	if value != check.Unreported {
 		c.values[r.Key] = value
@@ -121,7 +139,7 @@ func (n *node) acknowledge(r *request) {
 		n.finish(r, command.Done)
 	}
 	if value == r.ID {
-		c.audit(n, r.Key)
+		c.audit(r.Return, n, r.Key)
 	}
 }
 
@@ -134,18 +152,6 @@ func (c *Cluster) probed(now smr.Time, n *node) {
 		c.presume(n)
 	}
 	c.probing = false
-}
-
-// audit counts a write that n has acknowledged, and may read its key at the next other node in turn.
-func (c *Cluster) audit(n *node, key uint32) {
-	c.written = key
-	c.writes++
-	if c.writes%c.opts.Audit != 0 || len(c.nodes) == 1 {
-		return
-	}
-	other := c.nodes[(int(n.id)+c.writes/c.opts.Audit%(len(c.nodes)-1))%len(c.nodes)]
-	other.audit = key
-	other.waker.Wake()
 }
 
 // finish gives the client of a request its final response, unless it has one.

@@ -11,6 +11,9 @@
 //	node.go      the iteration of one node: delivering its input and routing its output
 //	gateway.go   the requests of clients, and their history
 //	answers.go   the answers of nodes
+//	audit.go     the gateway's own reads during a run
+//	proof.go     the final write and reads
+//	terms.go     noticing that the term of a node has fallen
 //	failures.go  counting error answers, and advice for nodes that fail
 //	stderr.go    keeping the stderr of nodes
 //	partial.go   nodes that declare different extensions

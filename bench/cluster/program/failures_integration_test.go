@@ -56,3 +56,14 @@ func TestIntegrationErrorsOfSomeKeysAreReported(t *testing.T) {
 		t.Errorf("passing rejections caused a warning: %q", r.Warnings)
 	}
 }
+
+// The clients overwrite their only key at once, so only a marker can show what the follower has lost.
+func TestIntegrationFollowerDiscardsWhatItMissed(t *testing.T) {
+	r, err := run(node("+status +data_dir skips"), "keys=1", "rate=100/s", "duration=3s", "fault=crash node 3 at 0s for 200ms")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r.Outcome() != result.OutcomeIncorrect {
+		t.Errorf("the verdict is %+v, want INCORRECT", r.Verdict)
+	}
+}

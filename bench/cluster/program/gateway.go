@@ -23,6 +23,8 @@ type gateway struct {
 	clientsWrote bool               // a write or a compare-and-swap of a client has been sent
 	gaveUp       bool               // see [Cluster.GiveUpOnWrites]
 	failed       errorAnswers
+	markers      markers
+	proof        *finalProof // nil until it begins
 
 	probing  bool     // probes are sent until one succeeds
 	progress smr.Time // when a command last succeeded, or the clients began to wait
@@ -43,17 +45,19 @@ type request struct {
 	to     *node
 	life   int    // of that node
 	term   uint64 // of the cluster, when it was sent
+
+	atFollower bool // it is an audit of a node that was a follower
 }
 
-// isAudit reports whether r is one of the gateway's own reads.
-func (r *request) isAudit() bool { return r.ticket == ticket{} && r.Op == command.Read }
+// isAudit reports whether r is one of the gateway's own reads, or the write of a marker.
+func (r *request) isAudit() bool { return r.ticket == ticket{} && r.Key != 0 }
 
 // maxAbandoned is how many requests without a client may wait for a late answer.
 const maxAbandoned = 1 << 16
 
 func newGateway(o *Options) gateway {
 	return gateway{
-		pending: map[uint64]request{}, sent: map[ticket]uint64{}, last: initID,
+		pending: map[uint64]request{}, sent: map[ticket]uint64{}, last: initID, markers: markers{due: o.NeedsRestarts},
 		finished: make([][2]command.Seen, o.Replica.Sessions), values: make([]uint64, o.Clients.Keys+1), value: make([]byte, o.Clients.Size),
 	}
 }
@@ -144,6 +148,7 @@ func (n *node) request(now smr.Time, t ticket, op command.Op, key uint32) uint64
 	c.last++
 	r := request{ticket: t, to: n, life: n.life, term: c.term}
 	r.Operation = client.Operation{Session: 1, Key: key, ID: c.last, Op: op, Call: c.tick(now), Return: smr.Never}
+	r.atFollower = r.isAudit() && op == command.Read && n.follows()
 	if t != (ticket{}) {
 		r.Session = command.Named(t.id).Session + 2 // c1 is the gateway itself.
 		c.clientsWrote = c.clientsWrote || op != command.Read

@@ -39,6 +39,7 @@ func (n *node) setStatus(now smr.Time, m *message) error {
 	case slices.Contains(c.partial, Status):
 		return nil
 	}
+	n.checkTerm(now, term)
 	n.status = is
 	event := func(happened bool, t smr.EventType, term uint64) {
 		if happened {
@@ -75,6 +76,9 @@ func (c *Cluster) Rivalry() string { return c.rivalry }
 
 // announce sends the clients to a node.
 func (c *Cluster) announce(n *node, term uint64) {
+	if c.leader != nil && c.leader != n {
+		c.leader.suspect()
+	}
 	c.leader, c.term, c.announcedAt = n, term, c.Now()
 	if c.announcedAt < c.opts.Measured.From() {
 		c.first = n.id

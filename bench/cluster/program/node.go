@@ -31,6 +31,9 @@ type node struct {
 	clock    cluster.Clock
 	events   measure.EventLog
 	life     int // the number of incarnations so far
+	terms    termHistory
+	reads    followerReads
+	final    *readBack // nil unless it takes part in the final proof
 
 	line, input, output []byte    // buffers
 	ready               smr.Ready // the messages and events that have been parsed but not sent
@@ -53,7 +56,8 @@ type incarnation struct {
 	wake        smr.Time // in simulation: when it wants its next tick, by its own clock
 	probeAt     smr.Time // the earliest time of its next probe
 	audit       uint32   // the key that it is to be asked for; 0 if there is none
-	rejected    bool     // it has rejected a request, and the clients do not know yet
+	aim         aim
+	rejected    bool // it has rejected a request, and the clients do not know yet
 
 	reportsStatus bool // it has declared [Status]
 	traffic
@@ -97,6 +101,7 @@ func (n *node) crash() {
 	if n.process == nil {
 		return
 	}
+	n.confirmTerm(c.Now())
 	if c.Uses(Reuse) && c.Err() == nil {
 		c.opts.Pool.put(n.process)
 	} else {
@@ -280,7 +285,9 @@ func (n *node) route(now smr.Time) error {
 		n.printed++
 		n.asked = !n.initialized
 	}
-	n.events.Add(n.ready.Events)
+	if n.cluster.proof == nil { // Later elections are not part of the result.
+		n.events.Add(n.ready.Events)
+	}
 	n.tell(watch.Event{Kind: watch.Output, Ready: &n.ready, Status: n.status})
 	for _, f := range n.ready.Frames {
 		n.cluster.totals.Sent(f.Kind, len(f.Head)+len(f.Body))
@@ -308,6 +315,10 @@ func (n *node) handle(now smr.Time, line []byte) error {
 		n.forward(smr.NodeID(peer), &m)
 	case number('c', m.dest) > 0 && !n.initialized && m.is("init_ok"):
 		n.initialized = true
+		n.aim.left = max(n.aim.left, 1) // This read shows whether it serves reads as a follower.
+		if n.life > 1 {
+			n.returned(now)
+		}
 		return c.declare(n.id, m.body)
 	case number('c', m.dest) > 0 && !n.initialized && m.is("error"):
 		return errors.New("an error in answer to init, which needs init_ok")

@@ -77,7 +77,8 @@ func serve(traits []string) {
 		out.WriteString(`{"src":"` + src + `","dest":"` + dest + `","body":` + body + "}\n")
 	}
 	values, waiting, writes := map[string]string{}, map[string]string{}, 0
-	third := "n3"
+	seen := map[string]bool{} // the keys whose writes a follower has received
+	third, restarted := "n3", false
 	if has("strict") {
 		third = "n0"
 	}
@@ -95,7 +96,14 @@ func serve(traits []string) {
 		if me == "n3" && kind != "init" {
 			misbehave(has, out)
 		}
+		if kind == "init" && has("+data_dir") {
+			restarted = os.Mkdir(filepath.Join(get("body", "consbench", "data_dir"), "started"), 0o700) != nil
+		}
+		isRequest := src[0] == 'c' && kind != "init" && kind != "tick"
 		switch id := get("body", "msg_id"); {
+		case isRequest && (restarted && has("drops") || me != "n2" && has("ignores")):
+		case isRequest && (restarted && has("unready") || me != "n2" && has("redirects")):
+			send(me, src, `{"type":"error","code":11,"in_reply_to":`+id+`}`)
 		case has("strict") && !isMaelstrom(line):
 			os.Exit(1)
 		case kind == "init" && has("unwilling"):
@@ -117,6 +125,10 @@ func serve(traits []string) {
 			send(me, src, fmt.Sprintf(`{"type":"init_ok","in_reply_to":%s,"extensions":%s}`, id, list))
 			if slices.Contains(declared, "status") && (me == "n2" || has("rivals")) {
 				send(me, "consbench", `{"type":"status","role":"leader","term":1}`)
+			} else if has("forgets") && restarted {
+				send(me, "consbench", `{"type":"status","role":"follower","term":0}`)
+			} else if has("forgets") {
+				send(me, "consbench", `{"type":"status","role":"follower","term":1}`)
 			}
 		case kind == "tick" && has("restless"):
 			send(me, "consbench", `{"type":"idle","wake":`+get("now")+`}`)
@@ -124,7 +136,12 @@ func serve(traits []string) {
 			send(me, "consbench", fmt.Sprintf(`{"type":"idle","pid":%d}`, os.Getpid()))
 		case kind == "tick":
 			send(me, "consbench", `{"type":"idle","wake":null}`)
+		case has("skips") && restarted && kind == "read" && seen["1"] && !seen[get("body", "key")]:
+			send(me, src, execute(values, get)) // It seems to have caught up, but lacks what it has missed.
 		case src == "n2":
+			if kind == "write_ok" {
+				seen[get("body", "key")] = true
+			}
 			send(me, src, get("body"))
 		case src[0] == 'n':
 			if id = get("body", "in_reply_to"); waiting[id] != "" {
@@ -192,7 +209,7 @@ func execute(values map[string]string, get func(...string) string) string {
 	default:
 		values[key] = get("body", "to")
 	}
-	return `{"type":"` + answer + `,"in_reply_to":` + get("body", "msg_id") + "}"
+	return `{"type":"` + answer + `,"key":` + key + `,"in_reply_to":` + get("body", "msg_id") + "}"
 }
 
 func misbehave(has func(string) bool, out *bufio.Writer) {

@@ -13,9 +13,9 @@ import (
 
 // Stop implements [cluster.System].
 func (c *Cluster) Stop() *cluster.Outcome {
+	o := &cluster.Outcome{Proof: c.Proof()}
 	c.end()
 	c.forget(0)
-	o := new(cluster.Outcome)
 	sound := result.Check{Name: "nodes sound", OK: true, Detail: "no node exited, hung or printed an invalid message"}
 	if err := c.Err(); err != nil {
 		sound.OK, sound.Undecided, sound.Detail = false, true, err.Error()
@@ -27,6 +27,7 @@ func (c *Cluster) Stop() *cluster.Outcome {
 	}
 	c.reportLeaders(o)
 	c.reportErrors(o)
+	c.reportRefusals(o)
 	if text := c.PartialExtensions(); text != "" {
 		o.Warn(result.WarnOther, text)
 	}
@@ -67,6 +68,9 @@ func (c *Cluster) reportLeaders(o *cluster.Outcome) {
 	o.Checks = append(o.Checks, result.Check{Name: name, OK: c.rivalry == "", Detail: detail})
 	for _, n := range c.nodes {
 		o.Elections = append(o.Elections, &n.events)
+		if n.terms.fell != "" {
+			o.Warn(result.WarnTermFell, n.terms.fell)
+		}
 	}
 }
 
@@ -81,7 +85,9 @@ const hops = 3
 // addFacts adds the retries and the load of the router to the result, and its warning to o.
 func (c *Cluster) addFacts(o *cluster.Outcome, run *result.Run) {
 	run.Commands.Retried = c.retries // The clients also count the copies that no node got.
-	if c.opts.Simulated {
+	if c.proof != nil {
+		run.Totals.Events = c.proof.events
+	} else if c.opts.Simulated {
 		run.Totals.Events = c.Simulated()
 	}
 	if c.opts.Simulated || run.Measured == 0 {

@@ -73,8 +73,8 @@ func TestViolations(t *testing.T) {
 }
 
 func TestNodeWithoutStorageStaysDown(t *testing.T) {
-	// A restarted n2 would have no values, which is not linearizable.
-	if c := simulate(t, "", "CORRECT", "fault=crash leader at 200ms").Commands; c.Acknowledged >= c.Offered {
+	// A restarted n2 would have no values, which is not linearizable. The others cannot serve without it.
+	if c := simulate(t, "", "UNDECIDED", "fault=crash leader at 200ms").Commands; c.Acknowledged >= c.Offered {
 		t.Errorf("%+v, want unanswered commands", c)
 	}
 }

@@ -76,6 +76,7 @@ func (c *Cluster) Inject(f cluster.Fault) error {
 	}
 	c.do(func() {
 		n := c.nodes[f.Node-1]
+		c.markers.due = true
 		switch f.Kind {
 		case cluster.ReplicaCrash:
 			c.release()
@@ -83,9 +84,12 @@ func (c *Cluster) Inject(f cluster.Fault) error {
 			n.recordUsage()
 			n.crash()
 		case cluster.ReplicaPause:
+			n.confirmTerm(c.Now())
+			n.suspect()
 			n.setPaused(true, child.Pause)
 		case cluster.LinkFailure:
 			c.impaired++
+			c.nodes[f.To-1].suspect()
 			c.Impair(f.Node, f.To, f.Link)
 		default:
 			n.clock.Inject(c.Now(), f)
@@ -106,9 +110,12 @@ func (c *Cluster) Heal(f cluster.Fault) error {
 				n.start()
 			}
 		case cluster.ReplicaPause:
+			n.terms.since = c.Now()
+			n.returned(c.Now())
 			n.setPaused(false, child.Resume)
 		case cluster.LinkFailure:
 			c.impaired--
+			c.nodes[f.To-1].suspect()
 			c.Repair(f.Node, f.To, f.Link)
 		case cluster.ClockDrift, cluster.ClockJump:
 			n.clock.Heal(c.Now(), f)

@@ -123,6 +123,25 @@ func (in *interrupter) expect(id smr.NodeID, what round) {
 	}
 }
 
+// prove runs the final proof of a program. Simulated time does not depend on the machine, so a cluster that does
+// not answer violates liveness.
+func (r *run) prove() error {
+	if r.program == nil {
+		return nil
+	}
+	done := func() bool {
+		_, done := r.program.Prove()
+		return done
+	}
+	if _, err := r.await(r.cluster.Now()+r.patience(), done); err != nil {
+		return err
+	}
+	if failure := r.program.Proof().Failure(); failure != "" {
+		r.failCheck(invariant.Progress, "final proof", smr.None, failure)
+	}
+	return nil
+}
+
 // verifyProgram checks the history of the clients, and lists the checks that a program does not allow.
 func (r *run) verifyProgram() {
 	skip := func(skipped bool, check, reason string) {

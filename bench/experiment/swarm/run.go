@@ -188,7 +188,7 @@ func (rn *Runner) perform(ctx context.Context, p smr.Protocol, c *Case, record *
 			return r.cluster.Now()
 		}
 	}
-	for _, phase := range []func() error{first, r.runLasting, r.heal, r.readmit, r.everyVoter, r.runTrials, r.settle} {
+	for _, phase := range []func() error{first, r.runLasting, r.heal, r.readmit, r.everyVoter, r.runTrials, r.settle, r.prove} {
 		if err := phase(); err != nil {
 			return nil, err
 		}

@@ -138,6 +138,9 @@ func (h *History) wants(key uint32) bool {
 	return (key-1)&h.Sample.Keys == 0 || h.Stale != nil || hasHotKeys
 }
 
+// Covers reports whether sampling has not dropped the key. A key outside the workload is never dropped.
+func (h *History) Covers(key uint32) bool { return int(key) > h.keys || h.Sample.Has(key, 0) }
+
 // Add adds an operation. With a stream, it must have got its response.
 func (h *History) Add(o Operation) {
 	if h.stream != nil {

@@ -155,7 +155,7 @@ func TestIntegrationLibrary(t *testing.T) {
 			t.Errorf("%s: %s", c.Name, c.Detail)
 		}
 	}
-	if len(r.Verdict.Checks) != 4 || r.Commands.Acknowledged == 0 || r.Totals.Commits < r.Commands.Acknowledged {
+	if len(r.Verdict.Checks) != 5 || r.Commands.Acknowledged == 0 || r.Totals.Commits < r.Commands.Acknowledged {
 		t.Errorf("%d checks; %d commands acknowledged, %d committed", len(r.Verdict.Checks), r.Commands.Acknowledged, r.Totals.Commits)
 	}
 	if _, known := values.OfRun(r, "messages/commit"); known || len(r.Setup) == 0 {
@@ -166,6 +166,35 @@ func TestIntegrationLibrary(t *testing.T) {
 	}
 	if !slices.ContainsFunc(r.Series, func(i result.Interval) bool { return i.Leader == 2 && i.Acknowledged > 0 }) {
 		t.Errorf("the next leader did not serve: %+v", r.Series)
+	}
+}
+
+// readOnly is a replica of a library that fails all proposals.
+type readOnly struct{ smr.Library }
+
+func (readOnly) Propose(_ []byte, done func([]byte, error)) { done(nil, errors.New("read-only")) }
+
+// The replicas recover their state and agree on a leader, so only the final write shows that they are unusable.
+func TestIntegrationLibraryMustWriteAfterItsRestart(t *testing.T) {
+	p := library()
+	p.Library = func(c smr.LibraryConfig) (smr.StartReplica, error) {
+		start, err := library().Library(c)
+		var started smr.Set
+		return func(id smr.NodeID, m smr.StateMachine) (smr.Library, error) {
+			lib, err := start(id, m)
+			if !started.Add(int(id)) {
+				lib = readOnly{lib}
+			}
+			return lib, err
+		}, err
+	}
+	c := libraryRun()
+	c.Faults, c.Rate, c.Drain = []string{"crash all at 0s"}, 100, 100*time.Millisecond
+	c.Warmup = 200 * time.Millisecond
+	c.Evidence = t.TempDir() + "/run"
+	v := verdictOf(t, c, p)
+	if last := v.Checks[len(v.Checks)-1]; v.Word() != "UNDECIDED" || !strings.Contains(last.Detail, "accepted no write") {
+		t.Errorf("the verdict is %+v, want a failed final write", v)
 	}
 }
 

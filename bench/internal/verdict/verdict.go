@@ -70,6 +70,7 @@ func (r *Run) Decide() result.Verdict {
 	if r.Outcome.Faults != nil && len(r.Faults) > 0 {
 		v.Checks = append(v.Checks, r.checkFaults())
 	}
+	v.Checks = append(v.Checks, r.checkProof()...)
 	v.Omissions = r.omissions
 	v.Correct = !slices.ContainsFunc(v.Checks, func(c result.Check) bool { return !c.OK })
 	if !v.Correct && r.Found != 0 {

@@ -1,0 +1,121 @@
+package program
+
+import (
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// Clients use only the leader, so the gateway reads at the other nodes itself. Periodic audits go to each node in
+// turn. Aimed reads go to the nodes that may have old data. Only live runs have aimed reads and markers, because
+// they would change the figures of stored simulations.
+
+// markers are the keys after those of the clients. Each is written once: just after a fault has begun, or at the
+// start of a run with restarts. A node that loses or misses this write cannot hide that behind later ones, as it
+// can with a key that the clients overwrite.
+type markers struct {
+	count  int    // the number of those that have been sent
+	latest uint32 // the last one that was acknowledged; 0 if none was
+	due    bool
+}
+
+// maxMarkers is the most markers that a run writes.
+const maxMarkers = 1000
+
+func (c *Cluster) isMarker(key uint32) bool { return int(key) > c.opts.Clients.Keys }
+
+// aim is the schedule of the aimed reads of one node.
+type aim struct {
+	left  int
+	next  smr.Time // the earliest time of the next one
+	pause smr.Time // after the next one
+}
+
+// suspect starts a series of aimed reads at the node.
+func (n *node) suspect() {
+	n.aim = aim{left: cluster.AimedReads, pause: n.cluster.opts.Replica.Core.Heartbeat / 2}
+}
+
+// returned starts the aimed reads of a node that has restarted or is about to resume. The first one is sent at
+// once, before the node can catch up.
+func (n *node) returned(now smr.Time) {
+	n.suspect()
+	n.sendAimedRead(now)
+}
+
+// sendAimedRead sends the node its next aimed read if that is due. The reads alternate between the key of the last
+// write and the last marker. A paused node finds them in its input before any newer message of its peers.
+func (n *node) sendAimedRead(now smr.Time) {
+	c := n.cluster
+	due := n.aim.left > 0 && now >= n.aim.next
+	if !due || c.opts.Simulated || c.written == 0 || !n.takesRequests() {
+		return
+	}
+	key := c.written
+	if n.aim.left%2 == 1 && c.markers.latest != 0 {
+		key = c.markers.latest
+	}
+	n.aim = aim{left: n.aim.left - 1, next: now + n.aim.pause, pause: 2 * n.aim.pause}
+	n.ask(now, command.Read, key)
+}
+
+// takesRequests reports whether the node has started, and has room for more input.
+func (n *node) takesRequests() bool {
+	return n.initialized && (n.pipes == nil || n.pipes.input.size() < maxQueued)
+}
+
+// ask sends one of the gateway's own requests from outside the node's iteration. The watchdog does not wait for
+// the answer, because a correct node may drop a request during a fault and then have nothing to print.
+func (n *node) ask(now smr.Time, op command.Op, key uint32) {
+	asked := n.asked
+	n.request(now, ticket{}, op, key)
+	n.asked = asked
+	n.waker.Wake()
+}
+
+// audit counts a client's write that n has acknowledged, and sends the audits and the marker that are due.
+func (c *Cluster) audit(now smr.Time, n *node, key uint32) {
+	c.written = key
+	c.writes++
+	if c.proof != nil {
+		return
+	}
+	if c.markers.due && c.markers.count < maxMarkers && !c.opts.Simulated {
+		c.markers.due = false
+		c.markers.count++
+		n.ask(now, command.Write, uint32(c.opts.Clients.Keys+c.markers.count))
+	}
+	for _, other := range c.nodes {
+		if other != n {
+			other.sendAimedRead(now)
+		}
+	}
+	if c.writes%c.opts.Audit != 0 || len(c.nodes) == 1 {
+		return
+	}
+	other := c.nodes[(int(n.id)+c.writes/c.opts.Audit%(len(c.nodes)-1))%len(c.nodes)]
+	other.audit = key
+	other.waker.Wake()
+}
+
+// followerReads is what the audits have shown about a node while it was a follower.
+type followerReads struct {
+	answered bool // it has served or refused a read
+	servedIn int  // the first incarnation that served one; 0 if none did
+}
+
+// follows reports whether another node is known to be the leader.
+func (n *node) follows() bool {
+	return n.status.Role == smr.Follower && n.cluster.leader != nil && n.cluster.leader != n
+}
+
+// audited records the answer to an audit, if the node was a follower from the request until now.
+func (n *node) audited(r *request, served bool) {
+	if !r.atFollower || !n.follows() || r.term != n.cluster.term {
+		return
+	}
+	n.reads.answered = true
+	if served && n.reads.servedIn == 0 {
+		n.reads.servedIn = r.life
+	}
+}
