@@ -44,7 +44,7 @@ func read(t *testing.T, path string) string {
 }
 
 func TestScriptsSuitAStockMac(t *testing.T) {
-	scripts := []string{"Makefile", ".ci/run", ".ci/api", ".ci/fuzz", ".ci/lint", ".ci/everywhere", "docs/guides/*.md"}
+	scripts := []string{"Makefile", ".ci/*", "docs/guides/*.md"}
 	reject(t, `\b(stat -c|sed -i |date -d|grep -\w*P|nproc\b|sha256sum|setsid|tac\b)|(^|\s)timeout \d`,
 		"macOS has no GNU tools", scripts...)
 	reject(t, `\b((declare|local) -[An]|mapfile|readarray|wait -n|BASHPID|EPOCH\w+)\b|\$\{\w+(,,|\^\^)\}|&>>|\|&`,
