@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"strings"
 
 	"github.com/consbench/consbench/bench"
@@ -47,11 +48,21 @@ func Run(ctx context.Context, args []string, protocols []smr.Protocol) ([]*Trace
 		if err != nil {
 			return nil, "", err
 		}
+		removeDrawings(sight)
 		t := r.finish(sight)
 		t.Command = strings.Join(config.Command("run", config.RerunFlags(one)), " ")
 		traces = append(traces, t)
 	}
 	return traces, transcript.String(), nil
+}
+
+// removeDrawings removes the temporary files that explain a violation, because a trace does not refer to them.
+func removeDrawings(sight *bench.Sight) {
+	for _, check := range sight.Verdict.Checks {
+		if check.Drawing != "" {
+			_ = os.Remove(check.Drawing)
+		}
+	}
 }
 
 // condition converts an injected fault. from and to are the measured period.
