@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/cluster/remote"
+	"github.com/consbench/consbench/bench/support/testdir"
 	"github.com/consbench/consbench/cmd"
 )
 
@@ -18,7 +19,7 @@ func TestMain(m *testing.M) {
 	if os.Getenv(mainEnv) != "" || os.Getenv(remote.NodeEnv) != "" { // the latter is a replica of a run with --processes
 		main()
 	}
-	status := m.Run()
+	status := testdir.Tests{M: m}.Run()
 	if serversDir != "" {
 		_ = os.RemoveAll(serversDir)
 	}

@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/consbench/consbench/bench/support/testdir"
 )
 
 var (
@@ -22,7 +24,7 @@ func TestMain(m *testing.M) {
 		panic(err)
 	}
 	defer os.RemoveAll(binaryDir)
-	m.Run()
+	testdir.Tests{M: m}.Run()
 }
 
 // built returns the path of a consbench binary that was built with the given flags. It builds each

@@ -15,6 +15,7 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/testdir"
 	"github.com/consbench/consbench/cmd"
 )
 
@@ -49,15 +50,7 @@ func TestMain(m *testing.M) {
 	if os.Getenv(asProgram) != "" {
 		os.Exit(cmd.Main(protocols, os.Args[1:], os.Stdout, os.Stderr))
 	}
-	// An INCORRECT run leaves its evidence in the temporary directory.
-	dir, err := os.MkdirTemp("", "consbench-crosscheck-")
-	if err != nil {
-		panic(err)
-	}
-	defer os.RemoveAll(dir)
-	os.Setenv("TMPDIR", dir)
-	os.Setenv("TMP", dir) // Windows
-	m.Run()
+	testdir.Tests{M: m}.Run()
 }
 
 // session runs commands on the flags of one configuration.
