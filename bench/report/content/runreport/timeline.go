@@ -24,16 +24,16 @@ func overTime(r *result.Run) doc.Block {
 		return nil
 	}
 	latency := f.Panels[1]
-	if !drawable(&latency) {
+	if !drawable(&latency) && drawable(&f.Panels[2]) {
 		latency = f.Panels[2]
 	}
 	f.Panels = []doc.Panel{f.Panels[0], latency}
 	return f
 }
 
-// drawable reports whether the curve of a panel has a value.
+// drawable reports whether the curve of a panel has enough values to show a change over time.
 func drawable(p *doc.Panel) bool {
-	return slices.ContainsFunc(p.Curves[0].Y, func(y float64) bool { return !math.IsNaN(y) })
+	return lists.Count(p.Curves[0].Y, func(y float64) bool { return !math.IsNaN(y) }) > 1
 }
 
 // timeline plots throughput, the longest response time and p99 over time, with faults, operations,
