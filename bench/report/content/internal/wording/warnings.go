@@ -3,6 +3,7 @@ package wording
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
@@ -24,12 +25,20 @@ func UnhealthySample(s *result.Sample) doc.Facts {
 	return append(doc.Facts{{Label: "UNHEALTHY", Tone: doc.Bad, Alarm: true, Items: []string{problem, "no further run was started"}}}, Repairs(steps)...)
 }
 
+// OneLine joins the lines of an error message, because a report would show its line breaks as escapes.
+func OneLine(message string) string {
+	lines := strings.FieldsFunc(message, func(r rune) bool { return r == '\n' })
+	joined := strings.Join(lists.Map(lines, strings.TrimSpace), "; ")
+	return strings.ReplaceAll(joined, ":; ", ": ")
+}
+
 // SampleProblem returns the word for what happened to a run whose status is not good, and the reason
 // without the repair steps that [UnhealthySample] shows.
 func SampleProblem(s *result.Sample) (word, reason string) {
 	if reason = s.Detail; s.Unhealthy != "" {
 		reason, _ = result.SplitAdvice(reason)
 	}
+	reason = OneLine(reason)
 	switch {
 	case s.Status == result.Incorrect:
 		return "INCORRECT", reason
