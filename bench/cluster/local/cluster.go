@@ -131,10 +131,15 @@ func (c *Cluster) hosts(id smr.NodeID) []*node {
 	return lists.Filter(c.nodes, func(n *node) bool { return n.id == id })
 }
 
-// onHosts calls f between two iterations of each worker loop of replica id.
+// onHosts calls f between two iterations of each worker loop of replica id. For a replica that is down, f runs on
+// the caller's goroutine, where it can wait for files without delaying the other actors of the event loop.
 func (c *Cluster) onHosts(id smr.NodeID, f func(*node)) {
 	for _, n := range c.hosts(id) {
-		c.driver.Do(n.actor, func() { f(n) })
+		if n.current == nil {
+			f(n)
+		} else {
+			c.driver.Do(n.actor, func() { f(n) })
+		}
 	}
 }
 
@@ -205,7 +210,7 @@ func (c *Cluster) open(n *node) (err error) {
 		Commands: n.box, Clients: n.clients,
 		Clock: c.clock(n), CPU: n.cpu, Measured: c.opts.Measured, Digests: c.Digests(),
 		Events: n.events, Recorded: n.recorded, Failed: c.Failed,
-		Followed: c.opts.Followed, AtSnapshot: c.opts.AtSnapshot,
+		CountReads: c.opts.CountReads, Followed: c.opts.Followed, AtSnapshot: c.opts.AtSnapshot,
 	}
 	if c.opts.Connections {
 		n.connections = &connectedPort{Port: devices.Port}
@@ -281,6 +286,7 @@ func (c *Cluster) Crash(id smr.NodeID) {
 	}
 	c.reachedBy(id, probe.FaultCrashLeader)
 	c.noteStop(id)
+	crashedAt := map[*node]smr.Time{}
 	c.onHosts(id, func(n *node) {
 		if n.current == nil { // An earlier worker loop has recovered, but this one could not.
 			return
@@ -299,7 +305,7 @@ func (c *Cluster) Crash(id smr.NodeID) {
 		c.retire(n)
 		n.port.Close()
 		n.durable = n.log.Durable(now)
-		n.log.Crash(now)
+		crashedAt[n] = now
 		n.current, n.paused = nil, false
 		n.dropAnswers(now)
 		n.disk.stopped.Store(false)
@@ -307,6 +313,9 @@ func (c *Cluster) Crash(id smr.NodeID) {
 		c.reachedAllDown()
 		c.tellPeers(id, false)
 	})
+	for n, at := range crashedAt {
+		n.log.Crash(at) // It waits for real files, so it runs outside the event loop.
+	}
 }
 
 // retire adds the counters of the current incarnation to those of the node.

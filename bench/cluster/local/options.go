@@ -26,7 +26,8 @@ type Options struct {
 	// Tell receives the events that cores cannot see: crashes, dropped messages and snapshot
 	// chunks. It may be nil.
 	Tell func(*watch.Event)
-	// Followed and AtSnapshot are passed to the hosts; see [replica.Parts].
+	// CountReads, Followed and AtSnapshot are passed to the hosts; see [replica.Parts].
+	CountReads bool
 	Followed   int
 	AtSnapshot func(*replica.Group)
 	// Connections tells the hosts of a simulation when a peer crashes or restarts, as TCP does.

@@ -77,6 +77,7 @@ func (r *Recorder) Attach(o *local.Options) {
 	if n := traced(r.cfg); n > 0 && !o.Replica.Groups.Many() {
 		r.rings, o.Hold = transcript.NewRings(o.Nodes, n)
 		o.Tell = func(e *watch.Event) { r.rings[e.Node-1].Observe(e) }
+		o.CountReads = r.Tell == nil
 		o.Replica.Protocol = watch.Outline(*r.protocol, o.Tell)
 	}
 	if r.cfg.Network == config.NetworkSim {

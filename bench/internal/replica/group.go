@@ -69,6 +69,9 @@ type Parts struct {
 	Pieces   func(*watch.Event)                   // receives the events of snapshot transfers and reads, without times; may be nil
 	Followed int                                  // the number of the group whose events Pieces receives
 
+	// CountReads says that Pieces uses only the length of Event.Reads, so its elements stay zero.
+	CountReads bool
+
 	// AtSnapshot is called when a group has completed, installed or restored a snapshot, and has not
 	// applied a later entry yet. It may be nil.
 	AtSnapshot func(*Group)

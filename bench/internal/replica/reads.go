@@ -3,6 +3,7 @@ package replica
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/smr"
@@ -92,12 +93,12 @@ func (rr *reader) take() (more bool) {
 	if added := rr.requested.Items()[before:]; len(added) > 0 {
 		g.refreshLeaseClock()
 		rr.tag++
-		if g.Pieces != nil {
+		if rr.describes() {
 			for _, get := range added {
 				rr.note(get, 0)
 			}
-			rr.trace(watch.ReadsRequested, rr.tag)
 		}
+		rr.trace(watch.ReadsRequested, rr.tag, len(added))
 		rr.indexer.RequestRead(rr.tag)
 	}
 	return bytes >= g.Limits.MailPerTurn
@@ -205,7 +206,7 @@ func (rr *reader) serve() (more bool) {
 		}
 		at := len(g.answers)
 		g.answers = g.state.Serve(g.answers, get.session, get.seq, get.key)
-		if g.Pieces != nil {
+		if rr.describes() {
 			_, _, _, version, _ := command.ReadDone(g.answers[at:])
 			rr.note(get, version)
 		}
@@ -215,14 +216,15 @@ func (rr *reader) serve() (more bool) {
 		return false
 	}
 	rr.confirmed.Drop(n)
-	if g.Pieces != nil {
-		rr.trace(watch.ReadsServed, 0)
-	}
+	rr.trace(watch.ReadsServed, 0, n)
 	if g.CPU != nil {
 		g.CPU.Served(n, len(g.answers)-start)
 	}
 	return more
 }
+
+// describes reports whether events need the details of each Get.
+func (rr *reader) describes() bool { return rr.g.Pieces != nil && !rr.g.CountReads }
 
 // note adds a Get to the next event.
 func (rr *reader) note(get read, version uint64) {
@@ -237,9 +239,15 @@ func (rr *reader) note(get read, version uint64) {
 	}
 }
 
-// trace reports the Gets that were noted since the last event.
-func (rr *reader) trace(kind watch.Kind, tag smr.ReadTag) {
+// trace reports n Gets, with the details that were noted since the last event.
+func (rr *reader) trace(kind watch.Kind, tag smr.ReadTag, n int) {
+	if rr.g.Pieces == nil {
+		return
+	}
 	e := &rr.event
+	if rr.g.CountReads {
+		e.Reads = slices.Grow(e.Reads, n)[:n]
+	}
 	e.Kind = kind
 	e.Node = rr.g.id
 	e.ReadTag = tag
