@@ -153,14 +153,15 @@ func (c Plan) burst() int {
 // Together reports whether one goroutine runs all replicas and clients. On the in-process network
 // this is faster than one goroutine each, even with enough processors: a command costs half as much
 // when it stays in one processor's cache, and no goroutine has to sleep and wake up. Throughput is
-// then what the protocol achieves on one processor. It is not used with logs on disk, because all
-// actors would wait for the one that reads or truncates its files.
+// then what the protocol achieves on one processor. With logs on disk, that holds only for a workload
+// with reads. Writes alone wait for the device, and large ones gain from encoding the logs in parallel.
 func (c Plan) Together() bool {
-	return c.Network == config.NetworkInproc && c.Storage == config.StorageMemory
+	limitedByProcessor := c.Storage == config.StorageMemory || c.Operations().HasReads()
+	return c.Network == config.NetworkInproc && limitedByProcessor
 }
 
 // Pollers returns the number of goroutines that run all actors over TCP. It is 0 with logs on disk,
-// for the reason given at [Plan.Together], and on systems other than Linux, where polling has not
+// whose goroutines need processors too, and on systems other than Linux, where polling has not
 // been measured.
 func (c Plan) Pollers() int {
 	if c.Network != config.NetworkTCP || c.Storage != config.StorageMemory || runtime.GOOS != "linux" {

@@ -54,6 +54,19 @@ func TestPollers(t *testing.T) {
 	}
 }
 
+func TestReadsOnDiskShareOneGoroutine(t *testing.T) {
+	c := config.Defaults()
+	c.Network = config.NetworkInproc
+	c.Storage = config.StorageDisk
+	if Of(&c).Together() {
+		t.Error("replicas that only write share a goroutine")
+	}
+	c.ReadRatio = 0.95
+	if !Of(&c).Together() {
+		t.Error("the responses to reads move between goroutines")
+	}
+}
+
 // TestBurst: what clients within the process hand over at a time makes whole entries, as large as
 // the configuration lets them be. One command too many is an entry of its own.
 func TestBurst(t *testing.T) {
