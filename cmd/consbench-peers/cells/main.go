@@ -97,10 +97,6 @@ var cells = []cell{
 	{name: "disk, 1 client", disk: true, nodes: 3, size: 256, load: 1},
 	{name: "in process, unbatched", nodes: 3, size: 256, load: 1024, unbatched: true},
 	{name: "TCP, 8 million commands/s", tcp: true, nodes: 3, size: 256, rate: overload},
-	{name: "TCP, YCSB A", tcp: true, nodes: 3, size: 1000, load: 1024, mix: "ycsb-a"},
-	{name: "TCP, YCSB B", tcp: true, nodes: 3, size: 1000, load: 1024, mix: "ycsb-b"},
-	{name: "disk, YCSB A", disk: true, nodes: 3, size: 1000, load: 1024, mix: "ycsb-a"},
-	{name: "disk, YCSB B", disk: true, nodes: 3, size: 1000, load: 1024, mix: "ycsb-b"},
 	{name: "in process, 100,000 commands/s", nodes: 3, size: 256, rate: 100_000},
 	{name: "in process, 1,000 commands/s", nodes: 3, size: 256, rate: 1000, least: 5 * time.Second},
 }
@@ -125,6 +121,14 @@ var groupCells = []cell{
 	{name: "TCP, 1,024 groups, 16,384 clients", tcp: true, nodes: 3, size: 256, load: 16384, groups: 1024, variants: []string{smallHeap + slowTimers, oneLoop + slowTimers, oneLoop}},
 }
 
+// mixCells make up the third part of the page.
+var mixCells = []cell{
+	{name: "TCP, YCSB A", tcp: true, nodes: 3, size: 1000, load: 1024, mix: "ycsb-a"},
+	{name: "TCP, YCSB B", tcp: true, nodes: 3, size: 1000, load: 1024, mix: "ycsb-b"},
+	{name: "disk, YCSB A", disk: true, nodes: 3, size: 1000, load: 1024, mix: "ycsb-a"},
+	{name: "disk, YCSB B", disk: true, nodes: 3, size: 1000, load: 1024, mix: "ycsb-b"},
+}
+
 // softSettings tunes dragonboat for many groups. The library reads it from the working directory.
 //
 //go:embed dragonboat-soft-settings.json
@@ -145,7 +149,7 @@ func main() {
 		os.Exit(2)
 	}
 	var done []measured
-	for _, c := range slices.Concat(cells, groupCells) {
+	for _, c := range slices.Concat(cells, groupCells, mixCells) {
 		if !strings.Contains(c.name, *only) {
 			continue
 		}
@@ -191,28 +195,39 @@ func (c *cell) kept(dir string, measure func() (*result.Comparison, error)) (*re
 	return comparison, atomicfile.WriteFile(path, text)
 }
 
-// groupsMarker separates the two parts of the page. Each names its own machine and version.
-const groupsMarker = "\n<!-- many groups -->\n\n"
+// These markers separate the three parts of the page. Each part names its own machine and version.
+const (
+	groupsMarker = "\n<!-- many groups -->\n\n"
+	mixMarker    = "\n<!-- YCSB -->\n\n"
+)
 
-// write replaces the part of the page to which the last cell belongs, and keeps the other part.
+// part returns the position of the part of the page that shows c.
+func (c *cell) part() int {
+	switch {
+	case c.groups > 0:
+		return 1
+	case c.mix != "":
+		return 2
+	}
+	return 0
+}
+
+// write replaces the part of the page to which the last cell belongs, and keeps the other parts.
 func write(path string, done []measured) error {
 	old, err := os.ReadFile(path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	groups := done[len(done)-1].groups
-	samePart := lists.Filter(done, func(m measured) bool { return (m.groups == 0) == (groups == 0) })
-	part, err := program.Markdown("Raft and Multi-Paxos", page(samePart))
+	rest, mixes, _ := strings.Cut(string(old), mixMarker)
+	one, many, _ := strings.Cut(rest, groupsMarker)
+	parts := []string{one, many, mixes}
+	current := done[len(done)-1].part()
+	samePart := lists.Filter(done, func(m measured) bool { return m.part() == current })
+	parts[current], err = program.Markdown("Raft and Multi-Paxos", page(samePart))
 	if err != nil {
 		return err
 	}
-	one, many, _ := strings.Cut(string(old), groupsMarker)
-	if groups == 0 {
-		one = part
-	} else {
-		many = part
-	}
-	return atomicfile.WriteFile(path, []byte(one+groupsMarker+many))
+	return atomicfile.WriteFile(path, []byte(parts[0]+groupsMarker+parts[1]+mixMarker+parts[2]))
 }
 
 // measure compares all sides in a cell.

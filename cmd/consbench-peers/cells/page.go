@@ -21,9 +21,10 @@ var libraries = []string{"etcd-node", "hashicorp", "dragonboat"}
 
 // The method of each part of the page.
 const (
-	oneGroupMethod = "A configuration with a rate is an open loop. The YCSB workloads have 1,000 keys with values of 1,000 B, and their reads use ReadIndex. " +
+	oneGroupMethod = "A configuration with a rate is an open loop. " +
 		"With 1,024 clients, the libraries warm up for %v, so that their heaps have grown; raft and multipaxos keep the default warm-up. Under overload, all sides have the long warm-up. " +
 		"etcd-node, hashicorp and dragonboat have their own event loops, transports and logs. etcd is the same library as etcd-node, but it uses consbench's networks and logs, as raft does."
+	mixMethod    = "The YCSB workloads have 1,000 keys with values of 1,000 B, and their reads use ReadIndex. "
 	groupsMethod = "raft and multipaxos use their default settings and warm up for %v. Dragonboat is tuned as cmd/consbench-peers/README.md describes, and the details list its variants with their warm-ups. " +
 		"If several variants ran, its column shows the one with the highest throughput. A discarded first run maps the heap, and GODEBUG=madvdontneed=0 keeps it mapped. " +
 		"Dragonboat's authors measure it on three servers with 22 cores each, where the ratios may be very different."
@@ -47,6 +48,10 @@ func page(done []measured) *doc.Document {
 	saturated := slices.DeleteFunc(slices.Clone(done), func(m measured) bool { return m.paced() })
 	top := doc.Section{}
 	title, method, bound := "comparison with third-party libraries", fmt.Sprintf(oneGroupMethod, longWarmup), "The upper bound is the throughput of replicas that only copy, acknowledge and apply commands. "
+	if last.mix != "" {
+		title = "YCSB, compared with third-party libraries"
+		method = mixMethod + method
+	}
 	if last.groups > 0 {
 		title, method, bound = "many groups, compared with dragonboat", fmt.Sprintf(groupsMethod, ownWarmup), ""
 	} else if len(saturated) > 0 {

@@ -130,13 +130,16 @@ func TestPartsOfThePage(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "peers.md")
 	one, many := invented(t, &cells[0], 6, nil), invented(t, &groupCells[0], 6, map[string]float64{"dragonboat:loops=1,warmup=12s": .1, "dragonboat:loops=2,warmup=12s": .25})
 	more := invented(t, &groupCells[len(groupCells)-1], 6, nil)
-	for _, done := range [][]measured{{one}, {one, many}, {many, more}, {one}} {
+	mix := invented(t, &mixCells[0], 6, nil)
+	otherMix := invented(t, &mixCells[1], 6, nil)
+	for _, done := range [][]measured{{one}, {one, mix, otherMix}, {one, many}, {many, more}, {one}} {
 		if err := write(path, done); err != nil {
 			t.Fatal(err)
 		}
 	}
 	text, err := os.ReadFile(path)
-	for _, want := range []string{"| in process, 48 groups | 1,002/s | 0.25 | 4.0 <sub>4.0-4.0</sub> | 1.00", "| in process | 1,002/s", more.name + " | 1,002/s", "in 0 of 1 configuration."} {
+	for _, want := range []string{"| in process, 48 groups | 1,002/s | 0.25 | 4.0 <sub>4.0-4.0</sub> | 1.00", "| in process | 1,002/s", more.name + " | 1,002/s",
+		mix.name + " | 1,002/s", "in 0 of 1 configuration."} {
 		if n := strings.Count(strings.ReplaceAll(string(text), "\u00a0", " "), want); n != 1 {
 			t.Errorf("%q occurs %d times (%v) in\n%s", want, n, err, text)
 		}
