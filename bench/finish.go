@@ -7,7 +7,6 @@ import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/inject"
 	"github.com/consbench/consbench/bench/internal/collect"
-	"github.com/consbench/consbench/bench/internal/diagnose"
 	"github.com/consbench/consbench/bench/internal/hardware"
 	"github.com/consbench/consbench/bench/internal/verdict"
 	"github.com/consbench/consbench/bench/result"
@@ -31,7 +30,7 @@ func (r *runner) finish(p period, end ending) (*result.Run, error) {
 	if f := r.clients.Frozen(); f != nil {
 		run.Warn(result.WarnSuspended, "a process froze, and the figures may include the time in which it was silent: "+f.Error())
 	}
-	diagnose.SaveStderr(r.system, r.evidence.Save, run)
+	r.saveEvidence(run, last.outcome)
 	if err := r.evidence.SaveTrace(&run.Verdict, p.from, p.to, last.faults); err != nil {
 		run.Warn(result.WarnOther, err.Error())
 	}
@@ -69,6 +68,7 @@ func (r *runner) judge(p period, end ending) (result.Verdict, stopped) {
 		From: p.from, Keys: r.cfg.Keys, Settled: end.settled, Interrupted: end.interrupted,
 		Stuck: stuck(last.replicas, r.faults.RestartDue), Patience: time.Duration(r.patience()),
 		Frozen: r.clients.Frozen(), Found: r.evidence.Found(), Proposed: r.proposed, Explain: r.evidence.Save,
+		To: p.to, HasFolder: r.evidence.UsesFolder(),
 	}
 	if effects := last.outcome.Faults; effects != nil {
 		r.faults.Retract(effects.Ineffective)

@@ -50,6 +50,7 @@ func (r *runner) measure(ctx context.Context) (period, error) {
 	if tell := r.evidence.Tell; tell != nil {
 		tell(&watch.Event{Kind: watch.Measured, At: p.from, Clock: p.from, Text: "the measured period begins"})
 	}
+	r.evidence.Record(p.from, "the measured period begins")
 	r.measured.Set(p.from, p.to)
 	if r.cfg.Network != NetworkSim {
 		r.watch = measure.WatchStandstill(r.clients.Now, r.measured)
@@ -117,13 +118,15 @@ func (r *runner) followSchedule(ctx context.Context, p *period) error {
 	return nil
 }
 
-// reportedLeader returns the leader for the result. It is None if every replica serves its own clients, or
-// if there are several groups.
+// reportedLeader returns the leader for the result and the timeline. It is None if every replica serves its own
+// clients, or if there are several groups.
 func (r *runner) reportedLeader() smr.NodeID {
 	if r.protocol.Routing() == smr.ToNearest || r.cfg.Groups > 1 {
 		return smr.None
 	}
-	return r.leader()
+	leader := r.leader()
+	r.evidence.SawLeader(leader)
+	return leader
 }
 
 // groupsLed returns how many groups each node leads, or nil if there is only one group.

@@ -64,6 +64,9 @@ func (r *runner) prepare() (err error) {
 		}
 	}
 	r.evidence = evidence.New(r.cfg, &r.protocol, r.now)
+	if r.backend.opaque || r.backend.hidden.Has(result.AspectInternals) { // Cores have transcripts and traces instead.
+		r.evidence.UseFolder(r.options.EvidenceDir)
+	}
 	simulatesCores := r.cfg.Network == NetworkSim && !r.backend.hidden.Has(result.AspectInternals)
 	if r.options.Heap && simulatesCores {
 		r.heap = retained.NewMeter()
@@ -115,14 +118,14 @@ func (r *runner) rehearse(ctx context.Context, start launch.Func, journal launch
 	quiet := *r.cfg.Config
 	quiet.Transcript = nil
 	quiet.Watch = nil
-	first := newRunner(&quiet, r.protocol, Options{}, r.report.progress)
+	first := newRunner(&quiet, r.protocol, Options{EvidenceDir: r.options.EvidenceDir}, r.report.progress)
 	first.backend.start = start
 	defer first.close(nil)
 	_, _, err := first.runPhases(ctx)
 	if _, stalled := errors.AsType[*diagnose.StallError](err); stalled {
 		err = nil // The second run stalls too, and writes the transcript.
 	}
-	err = diagnose.Nodes(first.system, first.evidence.Save, err)
+	err = first.explainError(err)
 	return cmp.Or(ctx.Err(), err)
 }
 

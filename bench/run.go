@@ -159,7 +159,7 @@ func (o Options) runOne(ctx context.Context, cfg *Config, p smr.Protocol, progre
 		}
 	}
 	if err != nil {
-		return nil, diagnose.Nodes(r.system, r.evidence.Save, r.abandon(err))
+		return nil, r.explainError(r.abandon(err))
 	}
 	if run, err = r.finish(measured, end); err != nil {
 		return nil, err

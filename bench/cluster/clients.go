@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -30,13 +31,14 @@ type Clients struct {
 
 	Remote    RemoteWorkers // workers in other processes; may be nil
 	Supervise func() error  // called periodically by Await; an error ends the run; may be nil
+	FailedAt  smr.Time      // when Await first got an error from Supervise; 0 if it has not
 	Changed   func()        // called by Load and Unload; may be nil
 
 	// Observed is the history of a backend that sends its own values to the replicas. It replaces the
 	// histories of the workers. It may be nil.
 	Observed *client.History
 	// Audits are further operations of such a backend, which are exempt from sampling.
-	Audits []client.Operation
+	Audits []check.Operation
 
 	FindFrozen func() *FrozenError // see [Clients.Frozen]; may be nil
 }
@@ -128,6 +130,7 @@ func (l *Clients) Await(ctx context.Context, until smr.Time, done func() bool) (
 		}
 		switch {
 		case ended != nil:
+			l.FailedAt = cmp.Or(l.FailedAt, l.Now())
 			return false, ended
 		case ok || err != nil || l.Now() >= until:
 			return ok, err

@@ -6,6 +6,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // newHistory returns the history for a new worker, or nil if the run keeps none.
@@ -49,6 +50,7 @@ func (l *Clients) History() (history check.History, part client.Sample) {
 	if l.Observed == nil {
 		records = l.Records()
 	}
+	records = lists.Filter(records, func(w *client.Record) bool { return w.History != nil })
 	for _, w := range records {
 		part = part.And(w.History.Sample)
 		n += len(w.History.Operations)
@@ -57,13 +59,15 @@ func (l *Clients) History() (history check.History, part client.Sample) {
 	for _, w := range records {
 		for _, o := range w.History.Operations {
 			if part.Has(o.Key, o.Call) {
-				history.Operations = append(history.Operations, o.Checked(w.Unsure))
+				checked := o.Checked(w.Unsure)
+				checked.Node = w.History.NodeOf(&o)
+				history.Operations = append(history.Operations, checked)
 			}
 		}
 	}
 	for _, o := range l.Audits {
 		if l.Observed.Covers(o.Key) {
-			history.Operations = append(history.Operations, o.Checked(0))
+			history.Operations = append(history.Operations, o)
 		}
 	}
 	return history, part

@@ -36,10 +36,11 @@ type Outcome struct {
 
 	// Checks are the checks of a backend that cannot inspect the replicas. If there are any, they
 	// replace the checks of States, Digests, Problems and Restarts.
-	Checks    []result.Check
-	Omissions []result.Omission // what the backend could not check in full
-	NoHistory string            // why the clients kept no history of the keys; empty if they did
-	WeakReads string            // names the setting that allows stale reads; empty if that is --read-mode
+	Checks     []result.Check
+	ViolatedAt map[string]smr.Time // when a check was violated, by its name, if that is known
+	Omissions  []result.Omission   // what the backend could not check in full
+	NoHistory  string              // why the clients kept no history of the keys; empty if they did
+	WeakReads  string              // names the setting that allows stale reads; empty if that is --read-mode
 
 	// Hidden and Opaque add to what the backend always hides, if that depends on the replicas.
 	Hidden result.Aspects

@@ -69,7 +69,7 @@ func (r *Run) Reason() string {
 	o := r.Outcome()
 	for _, c := range r.Verdict.Checks {
 		if o == OutcomeIncorrect && c.Violated() || o == OutcomeUndecided && !c.OK {
-			return strings.TrimSuffix(c.Name+": "+c.Detail, ": ") + r.Verdict.stderrNote()
+			return strings.TrimSuffix(c.Name+": "+c.Detail, ": ") + r.Verdict.filesNote()
 		}
 	}
 	switch o {
@@ -83,8 +83,11 @@ func (r *Run) Reason() string {
 	return r.Error
 }
 
-// stderrNote names the files with the stderr of the nodes, as the end of a sentence.
-func (v *Verdict) stderrNote() string {
+// filesNote names the evidence folder, or the logs of an older result, as the end of a sentence.
+func (v *Verdict) filesNote() string {
+	if v.Evidence != "" {
+		return "; the evidence is in " + v.Evidence
+	}
 	if len(v.Stderr) == 0 {
 		return ""
 	}

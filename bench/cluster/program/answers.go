@@ -69,6 +69,7 @@ func (n *node) answered(now smr.Time, m *message) error {
 	}
 	r.Return = c.tick(now)
 	if c.isFinal(&r) {
+		n.observe(&r)
 		c.finalSucceeded(&r)
 		return nil
 	}
@@ -103,13 +104,25 @@ func (n *node) reportRejections() {
 
 // giveUp handles a request whose outcome will never be known. A client resends a read by itself.
 func (n *node) giveUp(r *request) {
-	switch c := n.cluster; {
-	case r.Op == command.Read || r.Key == 0:
-	case c.isMarker(r.Key):
-		c.Audits = append(c.Audits, r.Operation)
-	default:
-		c.Observed.Add(r.Operation)
+	if r.Op == command.Read {
+		return
+	}
+	n.observe(r)
+	if r.ticket != (ticket{}) {
 		n.finish(r, command.Unknown)
+	}
+}
+
+// observe adds a request that the node has answered or abandoned to the history. Key 0 has none.
+func (n *node) observe(r *request) {
+	switch c := n.cluster; {
+	case r.Key == 0:
+	case c.isMarker(r.Key) || c.isFinal(r):
+		o := r.Checked(0)
+		o.Node = n.id
+		c.Audits = append(c.Audits, o)
+	default:
+		c.Observed.AddAt(r.Operation, n.id)
 	}
 }
 
@@ -125,12 +138,11 @@ func (n *node) acknowledge(r *request) {
 		return
 	}
 	c.totals.Commits++
+	n.observe(r)
 	if c.isMarker(r.Key) {
-		c.Audits = append(c.Audits, r.Operation)
 		c.markers.latest = max(c.markers.latest, r.Key)
 		return
 	}
-	c.Observed.Add(r.Operation)
 	if value != check.Unreported {
 		c.values[r.Key] = value
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/driver"
+	"github.com/consbench/consbench/bench/cluster/nodelog"
 	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
@@ -48,6 +49,9 @@ type Options struct {
 	NeedsRestarts bool
 	NeedsStatus   bool
 	NeedsTimers   bool
+
+	// Record receives the starts, the failures and the changes of status of the nodes. It may be nil.
+	Record func(at smr.Time, format string, args ...any)
 
 	// The rest is optional, and applies only to simulations.
 	Journal *Journal
@@ -157,8 +161,8 @@ func NewManual(o Options, d driver.Driver, network netsim.Network) (_ *Cluster, 
 		c.nodes = append(c.nodes, &node{
 			cluster: c, id: id, name: c.nodeName(id), dir: filepath.Join(dir, id.String()), waker: d.Waker(i),
 			commands: o.NewCommandBox(), clock: cluster.NewClock(), events: measure.EventLog{Node: id},
-			stderr: stderrLog{path: filepath.Join(dir, id.String()+".log"), limit: stderrLimit},
 		})
+		c.nodes[i].stderr = nodelog.New(c.nodes[i].dir+".log", c.nodes[i].logTime)
 	}
 	c.openTransport()
 	c.Links = cluster.NewLinks(o.Nodes, o.Link, o.Links, c)
@@ -167,6 +171,13 @@ func NewManual(o Options, d driver.Driver, network netsim.Network) (_ *Cluster, 
 
 // do calls f in the event loop.
 func (c *Cluster) do(f func()) { c.driver.Do(0, f) }
+
+// record calls [Options.Record].
+func (c *Cluster) record(format string, args ...any) {
+	if c.opts.Record != nil {
+		c.opts.Record(c.Now(), format, args...)
+	}
+}
 
 // Err returns the error of the first node that failed, or nil.
 func (c *Cluster) Err() error {

@@ -20,7 +20,7 @@ func TestIntegrationNoSuccessfulWriteIsUndecided(t *testing.T) {
 		{"13@^0", "while consbench waited"},
 	} {
 		r := simulate(t, "+status '"+c.trait+"'", "UNDECIDED", "rate=40/s")
-		wantText(t, r.Reason(), "no write", c.want, `"no disk"`, ".n2.log")
+		wantText(t, r.Reason(), "no write", c.want, `"no disk"`, "run.exec-")
 	}
 }
 
@@ -47,7 +47,7 @@ func TestIntegrationErrorsOfSomeKeysAreReported(t *testing.T) {
 	wantText(t, r.Warnings, fmt.Sprintf(` %d with code 13 (the first for a write of key 2 at n2: "no disk")`, r.Commands.Unknown))
 
 	_, err := run(node("+simulation +status 14@2"), "network=sim", "keys=2", "rate=100/s")
-	wantText(t, err, "still failed", "with code 14", ".n2.log")
+	wantText(t, err, "still failed", "with code 14", "The evidence is in")
 
 	_, err = run(node("+simulation 11@0"), "network=sim", "rate=100/s")
 	wantText(t, err, "of key 0, did not succeed", "with code 11")

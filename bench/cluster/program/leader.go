@@ -18,6 +18,7 @@ type leadership struct {
 
 	winners map[uint64]smr.NodeID // by term, from status messages
 	rivalry string                // describes the first term with two leaders
+	rivalAt smr.Time              // when the second one was elected
 
 	// Without status messages: the node that made the last rounds, and how many it made in a row.
 	talker   *node
@@ -40,6 +41,11 @@ func (n *node) setStatus(now smr.Time, m *message) error {
 		return nil
 	}
 	n.checkTerm(now, term)
+	if is != was && is.Leader != smr.None && is.Leader != n.id {
+		c.record("%v is a %v of %v in term %d", n.id, is.Role, is.Leader, term)
+	} else if is != was {
+		c.record("%v is a %v in term %d", n.id, is.Role, term)
+	}
 	n.status = is
 	event := func(happened bool, t smr.EventType, term uint64) {
 		if happened {
@@ -63,7 +69,8 @@ func (n *node) setStatus(now smr.Time, m *message) error {
 func (c *Cluster) elected(now smr.Time, n *node) {
 	term := n.status.Term
 	if other := c.winners[term]; other != smr.None && other != n.id && c.rivalry == "" {
-		c.rivalry = fmt.Sprintf("%v became the leader of term %d at %.3f ms, but %v had already won that term", n.id, term, float64(now)/1e6, other)
+		c.rivalry = fmt.Sprintf("%v became the leader of term %d, but %v had already won that term", n.id, term, other)
+		c.rivalAt = now
 	}
 	c.winners[term] = n.id
 	if c.leader == nil || term >= c.term {

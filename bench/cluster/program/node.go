@@ -6,8 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"sync/atomic"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/nodelog"
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
@@ -23,7 +25,8 @@ type node struct {
 	cluster  *Cluster
 	id       smr.NodeID
 	name     []byte // in messages
-	stderr   stderrLog
+	stderr   *nodelog.Log
+	stepAt   atomic.Int64 // in simulation: the time of its latest step
 	dir      string
 	waker    netsim.Waker
 	commands *mailbox.Box
@@ -68,14 +71,13 @@ type incarnation struct {
 func (n *node) open() {
 	c := n.cluster
 	n.life++
-	if n.stderr.written > 0 {
-		fmt.Fprintf(&n.stderr, "\n[consbench: restarted at %v]\n", c.Now())
-	}
+	n.stepAt.Store(int64(c.Now()))
+	n.stderr.Restarted()
 	n.commands.Swap() // Discard the commands that were sent while it was down.
 	port, err := c.network.Open(n.id, n.waker)
 	err = cmp.Or(err, os.MkdirAll(n.dir, 0o700))
 	if err == nil {
-		n.process, err = c.opts.Pool.get(c.opts.Replica.Protocol.Command, &n.stderr)
+		n.process, err = c.opts.Pool.get(c.opts.Replica.Protocol.Command, n.stderr)
 	}
 	n.port = port
 	if err != nil {
@@ -137,6 +139,7 @@ func (n *node) Turn(now smr.Time) (wake smr.Time) {
 	}
 	wake, err := turn(now)
 	if err != nil {
+		c.record("%v %v", n.id, err)
 		n.fail(err)
 	}
 	if now < n.syncedAt {
@@ -197,7 +200,11 @@ func (n *node) simulatedTurn(now smr.Time) (wake smr.Time, err error) {
 		n.tell(watch.Event{Kind: watch.Ticked})
 		n.write(now, []byte(harness), []byte(`{"type":"tick"}`))
 	}
+	n.stepAt.Store(int64(now))
 	n.output, err = n.process.exchange(n.input, n.output[:0], last)
+	if n.cluster.opts.Pool == nil {
+		n.process.stderrPipe.flush()
+	}
 	if err != nil {
 		return smr.Never, err
 	}
@@ -315,6 +322,7 @@ func (n *node) handle(now smr.Time, line []byte) error {
 		n.forward(smr.NodeID(peer), &m)
 	case number('c', m.dest) > 0 && !n.initialized && m.is("init_ok"):
 		n.initialized = true
+		c.record("%v has answered init", n.id)
 		n.aim.left = max(n.aim.left, 1) // This read shows whether it serves reads as a follower.
 		if n.life > 1 {
 			n.returned(now)

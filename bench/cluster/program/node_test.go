@@ -20,6 +20,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/testdir"
 	"go.uber.org/goleak"
 )
 
@@ -34,7 +35,7 @@ func TestMain(m *testing.M) {
 		_, err := run(os.Args[2], "duration=1h")
 		fmt.Println(err)
 	default:
-		goleak.VerifyTestMain(m)
+		goleak.VerifyTestMain(testdir.Tests{M: m})
 	}
 }
 
@@ -98,6 +99,12 @@ func serve(traits []string) {
 		}
 		if kind == "init" && has("+data_dir") {
 			restarted = os.Mkdir(filepath.Join(get("body", "consbench", "data_dir"), "started"), 0o700) != nil
+		}
+		if has("verbose") && kind == "read" {
+			fmt.Fprintln(os.Stderr, "reads")
+		}
+		if has("dies") && restarted {
+			os.Exit(7)
 		}
 		isRequest := src[0] == 'c' && kind != "init" && kind != "tick"
 		switch id := get("body", "msg_id"); {

@@ -66,6 +66,9 @@ func (c *Cluster) reportLeaders(o *cluster.Outcome) {
 	}
 	detail := cmp.Or(c.rivalry, "terms with a leader in the status messages: "+workload.Count(uint64(len(c.winners))))
 	o.Checks = append(o.Checks, result.Check{Name: name, OK: c.rivalry == "", Detail: detail})
+	if c.rivalry != "" {
+		o.ViolatedAt = map[string]smr.Time{name: c.rivalAt}
+	}
 	for _, n := range c.nodes {
 		o.Elections = append(o.Elections, &n.events)
 		if n.terms.fell != "" {

@@ -22,6 +22,7 @@ type process struct {
 	lines         *bufio.Scanner // of stdout
 	lifeline      *os.File       // see [tie]
 	stderr        tail
+	stderrPipe    *stderrPipe
 	killed        sync.Once
 	exited        <-chan struct{} // closed when cmd.ProcessState is set
 }
@@ -33,23 +34,25 @@ const maxLine = 16 << 20
 func startProcess(command string, log io.Writer) (*process, error) {
 	script, _ := child.ShellScript(command)
 	p := &process{cmd: exec.Command("/bin/sh", "-c", script)}
-	var stdin, stdout, lifeline *os.File // the ends that the process gets
-	var errs [3]error
+	var stdin, stdout, stderr, lifeline *os.File // the ends that the process gets
+	var logged *os.File
+	var errs [4]error
 	stdin, p.stdin, errs[0] = os.Pipe()
 	p.stdout, stdout, errs[1] = os.Pipe()
 	lifeline, p.lifeline, errs[2] = os.Pipe()
-	defer closeAll(stdin, stdout, lifeline)
+	logged, stderr, errs[3] = os.Pipe()
+	defer closeAll(stdin, stdout, stderr, lifeline)
 	p.cmd.Stdin, p.cmd.Stdout, p.cmd.ExtraFiles = stdin, stdout, []*os.File{lifeline}
-	p.cmd.Stderr = io.MultiWriter(&p.stderr, log)
-	p.cmd.WaitDelay = time.Second
+	p.cmd.Stderr = stderr
 	err := cmp.Or(errs[:]...)
 	if err == nil {
 		p.exited, err = child.Start(p.cmd)
 	}
 	if err != nil {
-		closeAll(p.stdin, p.stdout, p.lifeline)
+		closeAll(p.stdin, p.stdout, p.lifeline, logged)
 		return nil, err
 	}
+	p.stderrPipe = copyStderr(logged, io.MultiWriter(&p.stderr, log))
 	if err := tie(lifeline, p.cmd.Process.Pid); err != nil {
 		p.kill()
 		return nil, err
@@ -69,6 +72,7 @@ func closeAll(files ...*os.File) {
 func (p *process) kill() {
 	p.killed.Do(func() { _ = child.KillGroup(p.cmd.Process) }) // Its ID may be reused afterwards.
 	<-p.exited
+	p.stderrPipe.close()
 	closeAll(p.stdin, p.stdout, p.lifeline)
 }
 
@@ -80,7 +84,7 @@ func (p *process) whyClosed() error {
 	select {
 	case <-p.exited:
 		return fmt.Errorf("ended by itself (%v)", p.cmd.ProcessState)
-	case <-time.After(2 * p.cmd.WaitDelay):
+	case <-time.After(2 * time.Second):
 		return errors.New("closed its stdout")
 	}
 }

@@ -128,9 +128,6 @@ func (n *node) sendFinal(now smr.Time) {
 // finalSucceeded handles a request of the proof that has succeeded.
 func (c *Cluster) finalSucceeded(r *request) {
 	p, f := c.proof, r.to.final
-	if r.Op == command.Read {
-		c.Audits = append(c.Audits, r.Operation)
-	}
 	switch {
 	case f == nil:
 	case r.Op == command.Write && !p.Written:

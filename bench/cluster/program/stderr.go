@@ -2,76 +2,85 @@ package program
 
 import (
 	"bytes"
-	"fmt"
+	"errors"
 	"io"
 	"os"
 	"slices"
+	"sync"
+	"syscall"
 
-	"github.com/consbench/consbench/bench/workload"
+	"github.com/consbench/consbench/bench/cluster/nodelog"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// stderrLimit is the number of bytes at the end of a node's stderr that are kept.
-const stderrLimit = 64 << 20
-
-// stderrLog keeps the end of the stderr of all incarnations of a node, in a file that it uses as a ring
-// buffer. Only the running process writes to it, and it is read when there is none.
-type stderrLog struct {
-	path    string
-	limit   int64
-	file    *os.File // nil until the first write
-	written int64
-	err     error // the first one
-}
-
-// Write implements [io.Writer]. It never fails, because a full disk must not close the stderr of the node.
-func (l *stderrLog) Write(b []byte) (int, error) {
-	if l.file == nil && l.err == nil {
-		l.file, l.err = os.Create(l.path)
-	}
-	for rest := b; len(rest) > 0 && l.err == nil; {
-		offset := l.written % l.limit
-		size := min(int64(len(rest)), l.limit-offset)
-		_, l.err = l.file.WriteAt(rest[:size], offset)
-		l.written += size
-		rest = rest[size:]
-	}
-	return len(b), nil
-}
-
-// copyTo writes what has been kept to w, in order.
-func (l *stderrLog) copyTo(w io.Writer) error {
-	if l.err != nil {
-		return l.err
-	}
-	dropped := max(l.written-l.limit, 0)
-	if dropped > 0 {
-		fmt.Fprintf(w, "[consbench: only the last %v were kept]\n", workload.Size(l.limit))
-	}
-	oldest := dropped % l.limit
-	older := io.NewSectionReader(l.file, oldest, l.limit)
-	newer := io.NewSectionReader(l.file, 0, oldest)
-	_, err := io.Copy(w, io.MultiReader(older, newer))
-	return err
-}
-
-// SaveFunc writes a file whose name ends with suffix, and returns its path.
-type SaveFunc = func(suffix string, content func(io.Writer) error) (path string, err error)
-
-// SaveStderr ends the nodes, saves the stderr of each one that wrote any, and returns the paths. A cluster
-// with a [Pool] saves nothing, because its processes serve many nodes.
-func (c *Cluster) SaveStderr(save SaveFunc) (paths []string, _ error) {
+// SaveLogs implements [nodelog.Source]. It ends the nodes first. A cluster with a [Pool] saves nothing, because its
+// processes serve many nodes.
+func (c *Cluster) SaveLogs(origin smr.Time, save nodelog.SaveFunc) (paths []string, _ error) {
 	c.end()
-	for _, n := range c.nodes {
-		if n.stderr.written == 0 && n.stderr.err == nil {
-			continue
-		}
-		path, err := save(n.id.String()+".log", n.stderr.copyTo)
-		if err != nil {
-			return paths, fmt.Errorf("could not save the stderr of %v: %w", n.id, err)
-		}
-		paths = append(paths, path)
+	return nodelog.SaveAll(lists.Map(c.nodes, func(n *node) *nodelog.Log { return n.stderr }), origin, save)
+}
+
+// logTime returns the time of what the node logs now. It is safe for concurrent use.
+func (n *node) logTime() smr.Time {
+	if n.cluster.opts.Simulated {
+		return smr.Time(n.stepAt.Load())
 	}
-	return paths, nil
+	return n.cluster.Now()
+}
+
+// stderrPipe copies the stderr of a process in the background. Unlike the copy of package exec, it can be flushed,
+// so that a line is logged at the simulated time of the step that printed it.
+type stderrPipe struct {
+	file    *os.File
+	raw     syscall.RawConn
+	to      io.Writer
+	copying sync.WaitGroup
+
+	mu     sync.Mutex
+	buffer [64 << 10]byte // as large as a pipe, so that one read empties it
+}
+
+// copyStderr starts to copy from the reading end of a pipe.
+func copyStderr(file *os.File, to io.Writer) *stderrPipe {
+	p := &stderrPipe{file: file, to: to}
+	p.raw, _ = file.SyscallConn() // It fails only for a nil file.
+	p.copying.Go(func() {
+		ended := false
+		read := func(fd uintptr) (ready bool) {
+			n, err := p.copyOnce(fd)
+			ended = n <= 0
+			return !errors.Is(err, syscall.EAGAIN)
+		}
+		for !ended {
+			if err := p.raw.Read(read); err != nil {
+				return
+			}
+		}
+	})
+	return p
+}
+
+func (p *stderrPipe) copyOnce(fd uintptr) (int, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	n, err := readNow(fd, p.buffer[:])
+	if n > 0 {
+		_, _ = p.to.Write(p.buffer[:n]) // Neither a log nor a tail fails.
+	}
+	return n, err
+}
+
+// flush copies what the process has written so far.
+func (p *stderrPipe) flush() {
+	_ = p.raw.Control(func(fd uintptr) { _, _ = p.copyOnce(fd) }) // A closed pipe has nothing left.
+}
+
+// close flushes the pipe and ends the copy.
+func (p *stderrPipe) close() {
+	p.flush()
+	p.file.Close()
+	p.copying.Wait()
 }
 
 // tail keeps the end of what is written to it.

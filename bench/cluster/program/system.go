@@ -163,7 +163,7 @@ func (c *Cluster) Stats() cluster.Stats {
 func (c *Cluster) Close() error {
 	c.end()
 	for _, n := range c.nodes {
-		closeAll(n.stderr.file)
+		n.stderr.Close()
 	}
 	return errors.Join(c.network.Close(), c.removeDirs())
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/consbench/consbench/bench/cluster/nodelog"
 	"github.com/consbench/consbench/bench/cluster/program"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
@@ -164,8 +165,8 @@ func (r *run) verifyProgram() {
 }
 
 // SaveStderr runs a case of a program in new processes, saves their stderr, and returns the paths.
-func SaveStderr(ctx context.Context, p smr.Protocol, c *Case, save program.SaveFunc) (paths []string, err error) {
-	rn := Runner{epilogue: func(nodes *program.Cluster) { paths, err = nodes.SaveStderr(save) }}
+func SaveStderr(ctx context.Context, p smr.Protocol, c *Case, save nodelog.SaveFunc) (paths []string, err error) {
+	rn := Runner{epilogue: func(nodes *program.Cluster) { paths, err = nodes.SaveLogs(0, save) }}
 	_, runErr := rn.perform(ctx, p, c, nil, 0)
 	return paths, cmp.Or(runErr, err)
 }

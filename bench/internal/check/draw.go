@@ -24,7 +24,7 @@ func register(start uint64) porcupine.Model {
 		},
 		DescribeOperation: func(input, output any) string {
 			o := input.(Operation)
-			return o.String()
+			return o.String() + o.By()
 		},
 		DescribeState: func(state any) string { return ValueName(state.(uint64)) },
 	}
@@ -41,7 +41,12 @@ const (
 // the most recent values before it.
 func (m *Misfit) Draw(w io.Writer) error {
 	start, kept := m.last(drawnValues)
-	_, info := porcupine.CheckOperationsVerbose(register(start), asked(kept), drawingTime)
+	operations := asked(kept)
+	for i := range operations {
+		operations[i].Call -= m.Origin
+		operations[i].Return -= m.Origin
+	}
+	_, info := porcupine.CheckOperationsVerbose(register(start), operations, drawingTime)
 	return porcupine.Visualize(register(start), info, w)
 }
 

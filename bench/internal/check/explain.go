@@ -9,11 +9,15 @@ import (
 	"github.com/consbench/consbench/bench/internal/command"
 )
 
+// DiagramFile is the name of the file for [Misfit.Draw].
+const DiagramFile = "linearizability.html"
+
 // Misfit describes the first operation that makes a history non-linearizable.
 type Misfit struct {
 	Key        uint32
 	Operations []Operation // the operations on Key that were called before the one at At returned, sorted by Call
 	At         int         // the index of the offending operation; the history before its response is linearizable
+	Origin     int64       // the time from which descriptions and diagrams count
 	part       bool        // the history lacks operations
 }
 
@@ -65,7 +69,7 @@ func (m *Misfit) Why() string {
 }
 
 // StaleRead describes the operation at At in one sentence if it is a read that returned a version
-// that had been replaced before it started. Otherwise it returns "". Times are those of the history.
+// that had been replaced before it started. Otherwise it returns "".
 func (m *Misfit) StaleRead() string {
 	odd := &m.Operations[m.At]
 	if !odd.OnlyReads() {
@@ -75,11 +79,14 @@ func (m *Misfit) StaleRead() string {
 	if odd.Found == 0 {
 		version = "the initial version"
 	}
-	read := fmt.Sprintf("client %d started a read of key %d at %s and got %s at %s", odd.Client, odd.Key, millis(odd.Call), version, millis(odd.Return))
+	if odd.Node != 0 {
+		version += " from " + odd.Node.String()
+	}
+	read := fmt.Sprintf("client %d started a read of key %d at %s and got %s at %s", odd.Client, odd.Key, m.Time(odd.Call), version, m.Time(odd.Return))
 	if i := m.Rival(); i >= 0 {
 		w := &m.Operations[i]
-		return fmt.Sprintf("%s, but write %s of client %d had replaced that version and was acknowledged at %s, %s before the read started",
-			read, ValueName(w.ID), w.Client, millis(w.Return), millis(odd.Call-w.Return))
+		return fmt.Sprintf("%s, but write %s of client %d had replaced that version and was acknowledged%s at %s, %s before the read started",
+			read, ValueName(w.ID), w.Client, w.By(), m.Time(w.Return), millis(odd.Call-w.Return))
 	}
 	order, _ := m.before().order()
 	newer := map[uint64]bool{}
@@ -94,8 +101,12 @@ func (m *Misfit) StaleRead() string {
 			did, id = "written", o.ID
 		}
 		if o.Return >= 0 && o.Return < odd.Call && newer[id] && m.follows(&o, odd.Found) {
+			name := ValueName(id)
+			if o.Node != 0 {
+				name += " on " + o.Node.String()
+			}
 			return fmt.Sprintf("%s, but client %d had already %s the newer version %s at %s, %s before the read started",
-				read, o.Client, did, ValueName(id), millis(o.Return), millis(odd.Call-o.Return))
+				read, o.Client, did, name, m.Time(o.Return), millis(odd.Call-o.Return))
 		}
 	}
 	return ""
@@ -108,6 +119,17 @@ func (m *Misfit) follows(o *Operation, version uint64) bool {
 		slices.ContainsFunc(m.Operations, func(w Operation) bool {
 			return w.Return >= 0 && w.Return < o.Call && (w.Found == version || w.ID == version)
 		})
+}
+
+// Time formats a time of the history.
+func (m *Misfit) Time(at int64) string { return millis(at - m.Origin) }
+
+// By returns a phrase such as " by n2", or "" if the node is unknown.
+func (o *Operation) By() string {
+	if o.Node == 0 {
+		return ""
+	}
+	return " by " + o.Node.String()
 }
 
 func millis(ns int64) string { return fmt.Sprintf("%.3fms", float64(ns)/1e6) }
@@ -162,16 +184,19 @@ func (h *History) Explain() (m Misfit, ok bool) {
 }
 
 // String formats the operation and its result. Values are formatted by [ValueName].
-func (o *Operation) String() string {
+func (o *Operation) String() string { return o.words() + " -> " + o.Result() }
+
+// Result formats the response: the previous value if it has one, and otherwise "ok", "failed" or "?".
+func (o *Operation) Result() string {
 	switch {
 	case o.Return < 0:
-		return o.words() + " -> ?"
+		return "?"
 	case o.Mismatched():
-		return o.words() + " -> failed"
+		return "failed"
 	case o.Found == Unreported:
-		return o.words() + " -> ok"
+		return "ok"
 	}
-	return o.words() + " -> " + ValueName(o.Found)
+	return ValueName(o.Found)
 }
 
 // words is the operation without its result.

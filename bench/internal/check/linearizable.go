@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/smr"
 )
 
 // Operation is one command on a key. ID is the value that it writes, if it writes, and
@@ -13,6 +14,7 @@ import (
 type Operation struct {
 	Client       int
 	Key          uint32
+	Node         smr.NodeID // that answered, or was asked if none did; None if that is unknown
 	ID           uint64
 	Op           command.Op
 	Expect       uint64 // of a compare-and-swap

@@ -97,6 +97,7 @@ type History struct {
 	Sample     Sample
 	Stale      *StaleLog // nil unless Gets may be stale; Operations then has no Gets
 	stream     *check.Stream
+	nodes      map[uint64]smr.NodeID // by the ID of an operation; see [History.AddAt]
 	keys       int
 	limit      int
 }
@@ -163,6 +164,20 @@ func (h *History) Add(o Operation) {
 	}
 }
 
+// AddAt is like Add, and also keeps the node that answered. All operations must have different IDs.
+func (h *History) AddAt(o Operation, node smr.NodeID) {
+	h.Add(o)
+	if h.nodes == nil {
+		h.nodes = map[uint64]smr.NodeID{}
+	}
+	if n := len(h.Operations); n > 0 && h.Operations[n-1].ID == o.ID {
+		h.nodes[o.ID] = node
+	}
+}
+
+// NodeOf returns the node that AddAt has kept for an operation, or None.
+func (h *History) NodeOf(o *Operation) smr.NodeID { return h.nodes[o.ID] }
+
 // addOpen adds one of the few operations without a response, regardless of the limit.
 func (h *History) addOpen(o Operation) {
 	staleGet := h.Stale != nil && o.Op == command.Get
@@ -194,6 +209,12 @@ func (h *History) thin() bool {
 	} else {
 		h.Sample.Slices = h.Sample.Slices<<1 | 1
 	}
-	h.Operations = slices.DeleteFunc(h.Operations, func(o Operation) bool { return !h.Sample.Has(o.Key, o.Call) })
+	h.Operations = slices.DeleteFunc(h.Operations, func(o Operation) bool {
+		dropped := !h.Sample.Has(o.Key, o.Call)
+		if dropped && h.nodes != nil {
+			delete(h.nodes, o.ID)
+		}
+		return dropped
+	})
 	return true
 }

@@ -3,8 +3,6 @@
 package diagnose
 
 import (
-	"io"
-
 	"github.com/consbench/consbench/bench/result"
 )
 
@@ -17,15 +15,11 @@ type StallError struct {
 
 func (e *StallError) Error() string { return e.text }
 
-// SaveFunc writes a file whose name ends in suffix, and returns its path.
-type SaveFunc = func(suffix string, content func(io.Writer) error) (string, error)
-
 // diagnosable is the system of --exec, which helps its user to debug the nodes. ErrorAnswers and
-// MaelstromAdvice may be called only after SaveStderr has ended the nodes.
+// MaelstromAdvice may be called only after it has stopped.
 type diagnosable interface {
 	Failing() bool
 	GiveUpOnWrites() bool
-	SaveStderr(SaveFunc) ([]string, error)
 	ErrorAnswers() string
 	MaelstromAdvice() string
 }

@@ -27,6 +27,7 @@ type Recorder struct {
 	transcript *runTranscript     // nil unless a transcript was requested
 	rings      []*transcript.Ring // the last events of each live replica
 	found      smr.Time
+	folder     *folder // nil if each file is saved on its own
 }
 
 // New returns the recorder of a run of p, and writes the heading of its transcript. now returns the
@@ -92,8 +93,9 @@ func (r *Recorder) Attach(o *local.Options) {
 // Found returns when a simulation first showed a violation, or 0 if it did not.
 func (r *Recorder) Found() smr.Time { return r.found }
 
-// Note sends a remark about the whole cluster to the observers.
+// Note sends a remark about the whole cluster to the observers and the timeline.
 func (r *Recorder) Note(now smr.Time, format string, args ...any) {
+	r.Record(now, format, args...)
 	if r.Tell != nil {
 		r.Tell(&watch.Event{Kind: watch.Noted, At: now, Clock: now, Text: fmt.Sprintf(format, args...)})
 	}

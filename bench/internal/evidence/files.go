@@ -15,14 +15,17 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// Save writes a file that explains a failed verdict. The file goes next to the result, or
+// Save writes a file that explains a failed verdict. The file goes into the folder or next to the result, or
 // becomes a temporary file if no result is written. No partial file is left behind.
 func (r *Recorder) Save(kind string, content func(io.Writer) error) (path string, err error) {
+	if r.folder != nil {
+		return r.saveInFolder(kind, content)
+	}
 	if r.cfg.Evidence != "" {
-		path = fmt.Sprintf("%s.%s-%d.%s", r.cfg.Evidence, r.protocol.Name, r.cfg.Seed, kind)
+		path = r.besideResult(kind)
 		return path, atomicfile.Replace(path, content)
 	}
-	f, err := os.CreateTemp(r.cfg.Dir, fmt.Sprintf("consbench-%s-%d-*.%s", r.protocol.Name, r.cfg.Seed, kind))
+	f, err := os.CreateTemp(r.cfg.Dir, r.temporaryName(kind))
 	if err != nil {
 		return "", err
 	}
@@ -32,6 +35,14 @@ func (r *Recorder) Save(kind string, content func(io.Writer) error) (path string
 		return "", err
 	}
 	return f.Name(), nil
+}
+
+func (r *Recorder) besideResult(kind string) string {
+	return fmt.Sprintf("%s.%s-%d.%s", r.cfg.Evidence, r.protocol.Name, r.cfg.Seed, kind)
+}
+
+func (r *Recorder) temporaryName(kind string) (pattern string) {
+	return fmt.Sprintf("consbench-%s-%d-*.%s", r.protocol.Name, r.cfg.Seed, kind)
 }
 
 // SaveTrace writes the replicas' last events if the verdict is INCORRECT. from and to delimit the

@@ -41,6 +41,7 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 		Simulated: c.Network == config.NetworkSim, Dir: c.Dir, First: c.FirstLeader(), Audit: auditEvery, Journal: journal, Tell: run.Evidence.Tell,
 		Maelstrom: c.Maelstrom,
 	}
+	o.Record = run.Evidence.Record
 	o.NeedsCallers = o.Links != nil || o.Link.Bandwidth > 0
 	if c.Loss > 0 {
 		o.NeedsMessages = "--loss"

@@ -21,6 +21,7 @@ type coverage struct {
 	scope    string        // the operations that were checked
 	measured bool          // one of them completed after the start of the measured period
 	misfit   *check.Misfit // nil if they are linearizable
+	history  check.History // empty if the operations were checked as a stream
 }
 
 // checkLinearizable checks that the clients' history of the keys is linearizable.
@@ -36,7 +37,7 @@ func (r *Run) checkLinearizable() result.Check {
 	}
 	switch {
 	case c.misfit != nil:
-		return r.explainMisfit(c.misfit, c.scope)
+		return r.explainMisfit(&c)
 	case !c.measured:
 		return undecided(linearizable, "no operation completed after the start of the measured period")
 	}
@@ -48,7 +49,7 @@ func (r *Run) checkAll(s *check.Stream) coverage {
 	if s.Unchecked > 0 {
 		r.sampled(linearizable, "%s reads returned a version that is older than the check remembers, so they were not checked in full", workload.Count(s.Unchecked))
 	}
-	return coverage{workload.Count(s.Operations) + " operations", s.LastReturn >= int64(r.From), s.Misfit}
+	return coverage{scope: workload.Count(s.Operations) + " operations", measured: s.LastReturn >= int64(r.From), misfit: s.Misfit}
 }
 
 // checkSample checks the history that the clients of a live run have kept.
@@ -63,7 +64,7 @@ func (r *Run) checkSample() (c coverage) {
 		r.sampled(linearizable, "the full history exceeds the memory limit of the check, so it covers %s", c.scope)
 	}
 	if odd, found := history.Explain(); found {
-		c.misfit = &odd
+		c.misfit, c.history = &odd, history
 	} else if n := history.Unsearched; n > 0 {
 		r.sampled("failed compare-and-swaps", "the search for an order reached its limit on %d of the keys, where each was checked only on its own", n)
 	}
@@ -105,15 +106,19 @@ func (r *Run) exemptReads(c *coverage, stale *cluster.StaleReads) {
 }
 
 // explainMisfit returns the failed check for a violation, and writes the page that shows it.
-func (r *Run) explainMisfit(odd *check.Misfit, scope string) result.Check {
+func (r *Run) explainMisfit(covered *coverage) result.Check {
+	odd := covered.misfit
 	o := &odd.Operations[odd.At]
 	r.Found = cmp.Or(r.Found, smr.Time(o.Return))
 	var c result.Check
-	if read := odd.StaleRead(); read != "" {
+	if r.HasFolder {
+		odd.Origin = int64(r.From)
+		c = failed(linearizable, "%s%s", covered.describe(), r.circumstances(smr.Time(o.Return)))
+	} else if read := odd.StaleRead(); read != "" {
 		c = failed(linearizable, "stale read: %s (times count from the start of the cluster, and the measured period began at %.3fms)", read, float64(r.From)/1e6)
 	} else {
 		c = failed(linearizable, "no order of the operations explains what the clients saw: %s; the first operation that cannot be ordered is %v, which completed %.3fms after the cluster started",
-			scope, o, float64(o.Return)/1e6)
+			covered.scope, o, float64(o.Return)/1e6)
 		if why := odd.Why(); why != "" {
 			c.Detail += ": " + why
 		}
@@ -121,12 +126,29 @@ func (r *Run) explainMisfit(odd *check.Misfit, scope string) result.Check {
 	if o.OnlyReads() {
 		c.Detail += r.Lease.cause(smr.Time(o.Return) - r.From)
 	}
-	path, err := r.Explain("linearizability.html", odd.Draw)
+	path, err := r.Explain(check.DiagramFile, odd.Draw)
 	if err != nil {
 		c.Detail += fmt.Sprintf(" (could not write the diagram: %v)", err)
 	}
 	c.Drawing = path
 	return c
+}
+
+// describe explains the violation for an evidence folder.
+func (c *coverage) describe() string {
+	if lost := c.history.LostWrite(c.misfit); lost != "" {
+		return "data loss: " + lost
+	}
+	if read := c.misfit.StaleRead(); read != "" {
+		return "stale read: " + read
+	}
+	o := &c.misfit.Operations[c.misfit.At]
+	text := fmt.Sprintf("no order of the operations explains what the clients saw: %s; "+
+		"the first operation that cannot be ordered is %v, which was answered%s at %s", c.scope, o, o.By(), c.misfit.Time(o.Return))
+	if why := c.misfit.Why(); why != "" {
+		text += ": " + why
+	}
+	return text
 }
 
 func rounded(t smr.Time) time.Duration { return time.Duration(t).Round(time.Millisecond) }

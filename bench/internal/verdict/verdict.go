@@ -26,6 +26,7 @@ type Run struct {
 	Replicas []cluster.ReplicaStatus
 	Counters replica.Counters // of all replicas, over the whole run
 	From     smr.Time         // start of the measured period
+	To       smr.Time         // its end
 	Keys     int              // number of keys, whose history the clients kept; 0 if commands have no keys
 
 	Faults  []result.Fault // the faults that came due, apart from the excused ones
@@ -42,6 +43,10 @@ type Run struct {
 	Stuck       bool                 // a replica stays down, and no fault explains why
 	Patience    time.Duration        // how long the replicas had to settle
 
+	// HasFolder is set if the run has an evidence folder. Explanations then use the clock of that folder and
+	// name the faults. Otherwise they use the clock of transcripts and traces.
+	HasFolder bool
+
 	// Explain writes a file that explains why a check failed, and returns its path.
 	Explain func(kind string, content func(io.Writer) error) (path string, err error)
 
@@ -57,6 +62,11 @@ func (r *Run) Decide() result.Verdict {
 	}
 	if len(r.Outcome.Checks) > 0 {
 		v.Checks, r.omissions = slices.Clone(r.Outcome.Checks), slices.Clone(r.Outcome.Omissions)
+		for i, c := range v.Checks {
+			if at, known := r.Outcome.ViolatedAt[c.Name]; known {
+				v.Checks[i].Detail += fmt.Sprintf("; that was at %.3fms%s", float64(at-r.From)/1e6, r.circumstances(at))
+			}
+		}
 	} else {
 		v.Checks = []result.Check{r.checkLogs(), r.checkSessions(), r.checkReplicas()}
 		r.listOmissions()

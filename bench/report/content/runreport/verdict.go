@@ -68,8 +68,12 @@ func verdict(c *config.Config, r *result.Run) doc.Facts {
 	if f.Label == "INCORRECT" && r.Network == config.NetworkSim {
 		add(" replay", doc.Plain, fmt.Sprintf("add --transcript run.txt to the RERUN command to record every message; seed %d reproduces this run exactly", r.Seed))
 	}
-	for _, path := range v.Stderr {
-		add(" stderr", doc.Plain, path)
+	label, paths := " stderr", v.Stderr
+	if v.Evidence != "" { // The logs are in this folder.
+		label, paths = " evidence", []string{v.Evidence}
+	}
+	for _, path := range paths {
+		add(label, doc.Plain, path)
 		out[len(out)-1].Path = true
 	}
 	if v.Trace != "" {

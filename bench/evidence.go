@@ -1,0 +1,71 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/nodelog"
+	"github.com/consbench/consbench/bench/inject"
+	"github.com/consbench/consbench/bench/internal/diagnose"
+	"github.com/consbench/consbench/bench/internal/evidence"
+	"github.com/consbench/consbench/bench/internal/launch"
+	"github.com/consbench/consbench/bench/internal/verdict"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// saveEvidence writes the evidence folder of a run that is not CORRECT. An interruption alone needs no evidence.
+func (r *runner) saveEvidence(run *result.Run, o *cluster.Outcome) {
+	failed := run.Outcome() == result.OutcomeIncorrect || !run.Verdict.Correct && !run.Interrupted
+	wanted := failed || r.options.KeepEvidence
+	if !launch.HasNetworks || !r.evidence.UsesFolder() || !wanted {
+		return
+	}
+	var err error
+	run.Verdict.Evidence, run.Verdict.Stderr, err = r.saveFolder(o, evidence.Findings(run))
+	if err != nil {
+		run.Warn(result.WarnOther, err.Error())
+	}
+}
+
+// explainError stops the system of a run that has failed, writes its evidence folder, and adds the diagnosis and
+// the path to err, which may be nil.
+func (r *runner) explainError(err error) error {
+	failed := err != nil && !errors.Is(err, context.Canceled)
+	if !launch.HasNetworks || !failed || r.faults == nil || !r.evidence.UsesFolder() {
+		return err
+	}
+	outcome := r.system.Stop()
+	err = diagnose.Nodes(r.system, err)
+	findings := []string{"The run failed: " + err.Error()}
+	if from := r.measured.From(); from != smr.Never && r.clients.FailedAt != 0 {
+		at := r.clients.FailedAt - from
+		faults := lists.Map(r.faults.Applied(), func(a *inject.Applied) result.Fault { return a.Record })
+		active := verdict.FaultsAt(faults, at, r.measured.To()-from)
+		findings = append(findings, fmt.Sprintf("consbench noticed that at %.3fms; %s.", float64(at)/1e6, active))
+	}
+	path, _, saveErr := r.saveFolder(outcome, findings)
+	if path != "" {
+		err = fmt.Errorf("%w\nThe evidence is in %s", err, path)
+	}
+	if saveErr != nil {
+		err = fmt.Errorf("%w\n%v", err, saveErr)
+	}
+	return err
+}
+
+// saveFolder writes the evidence folder of a system that has stopped.
+func (r *runner) saveFolder(o *cluster.Outcome, findings []string) (path string, logs []string, err error) {
+	secrets := r.cfg.Secrets(os.Environ())
+	c := evidence.Contents{Findings: findings, Version: ProgramVersion(), From: r.measured.From(), Redact: secrets.Redact}
+	c.Logs, _ = r.system.(nodelog.Source)
+	if r.cfg.Keys > 0 && o.NoHistory == "" {
+		history, _ := r.clients.History()
+		c.History = history.Operations
+	}
+	return r.evidence.SaveFolder(c)
+}
