@@ -28,6 +28,15 @@ func (c *Config) SetSyncs(d *synctime.Distribution, file string) {
 // SlowSync returns the sync latency that timeouts must allow for, which is its 99th percentile.
 func (c *Config) SlowSync() time.Duration { return c.Syncs().Percentile(99) }
 
+// SyncNote returns a warning if the file of the sync latency is too coarse for its disk, and otherwise "".
+func (c *Config) SyncNote() string {
+	if c.SyncFile == "" || c.Elsewhere() || !c.Syncs().Coarse() {
+		return ""
+	}
+	return c.SyncFile + ": most syncs are in the first bucket, so the disk may be much faster than simulated; " +
+		"measure it with fio"
+}
+
 func (c *Config) validateSyncs(v *validation) {
 	longest := c.Syncs().Longest()
 	v.refuse(longest < 0 || longest > time.Minute,

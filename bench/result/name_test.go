@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/synctime"
 )
 
 // Users' histories are keyed by these names. Never change an expected value.
@@ -63,10 +64,10 @@ func TestConfigNamesAreFixed(t *testing.T) {
 func TestEverySettingChangesTheName(t *testing.T) {
 	run := config.Defaults()
 	run.Network = config.NetworkTCP
-	eachFieldChanges(t, run, "Protocols Seed Repeat Check System Exec Dir Keep Listen Certs", func(c config.Config) ConfigName {
+	eachFieldChanges(t, run, "Protocols Seed Repeat Check System Exec Dir Keep Listen Certs SyncFile", func(c config.Config) ConfigName {
 		return NameOfRun("raft", c.Network, c.Nodes, c.JSON())
 	})
-	eachFieldChanges(t, ElectionConfig{}, "Trials Seed", func(c ElectionConfig) ConfigName { return c.ConfigName() })
+	eachFieldChanges(t, ElectionConfig{}, "Trials Seed SyncFile", func(c ElectionConfig) ConfigName { return c.ConfigName() })
 }
 
 func eachFieldChanges[T any](t *testing.T, base T, ignored string, name func(T) ConfigName) {
@@ -81,6 +82,8 @@ func eachFieldChanges[T any](t *testing.T, base T, ignored string, name func(T) 
 		switch {
 		case value == "" || field.Type == reflect.TypeFor[*float64]():
 			value = "77"
+		case field.Type == reflect.TypeFor[*synctime.Distribution]():
+			value = `"1ms-5ms"`
 		case value == "true" && v.Bool():
 			value = "false"
 		}

@@ -75,6 +75,12 @@ func (d *Distribution) Unbounded() float64 { return (100 - d.last().percent) / 1
 // Fixed reports whether all syncs are known to take the same time.
 func (d *Distribution) Fixed() bool { return d.Percentile(0) == d.Longest() && d.Unbounded() == 0 }
 
+// Coarse reports whether only an upper bound is known for most syncs, as in a histogram whose first bucket
+// holds the median.
+func (d *Distribution) Coarse() bool {
+	return len(d.points) > 1 && d.points[0].latency == 0 && d.points[1].percent > 50
+}
+
 // ShareAbove returns the share of the syncs, from 0 to 1, that take longer than limit. It includes all of
 // [Distribution.Unbounded], so it is an upper bound if limit exceeds [Distribution.Longest].
 func (d *Distribution) ShareAbove(limit time.Duration) float64 {

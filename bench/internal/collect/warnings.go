@@ -113,6 +113,7 @@ func (r *Run) warn(run *result.Run, l *client.Ledger) {
 		run.Warn(result.WarnTimers, r.fixedTimeout())
 	}
 	run.Warn(result.WarnTopology, r.Config.MatrixNote())
+	run.Warn(result.WarnImprecise, r.Config.SyncNote())
 	if r.Config.Transcript != nil && run.Covers(result.AspectInternals) {
 		warn(result.WarnTranscript, "allocations and CPU time include the cost of writing the transcript")
 	}

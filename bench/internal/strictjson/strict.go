@@ -4,6 +4,7 @@ package strictjson
 
 import (
 	"bytes"
+	"encoding"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -149,6 +150,8 @@ func (w *walker) value(path string, t reflect.Type) error {
 		return w.skip()
 	case kind == reflect.Pointer:
 		return w.value(path, t.Elem())
+	case found == "a string" && isText(t):
+		return w.text(path, at, t)
 	case found != kindFor(t):
 		return w.wrong(path, at, "found %s but expected %s", found, kindFor(t))
 	case t == rawType || kind == reflect.String || kind == reflect.Bool:
@@ -174,6 +177,19 @@ func (w *walker) value(path string, t reflect.Type) error {
 	if plain != text {
 		w.plain = append(append(w.plain, w.data[w.copied:at]...), plain...)
 		w.copied = at + len(text)
+	}
+	return nil
+}
+
+// isText reports whether t is a struct that is encoded as a string.
+func isText(t reflect.Type) bool {
+	return t.Kind() == reflect.Struct && reflect.PointerTo(t).Implements(reflect.TypeFor[encoding.TextUnmarshaler]())
+}
+
+// text reads a string that t must be able to parse.
+func (w *walker) text(path string, at int, t reflect.Type) error {
+	if err := w.dec.Decode(reflect.New(t).Interface()); err != nil {
+		return w.wrong(path, at, "%v", err)
 	}
 	return nil
 }
@@ -301,12 +317,12 @@ func join(path, key string) string {
 // kindFor names the value that encodes t, in the words of [kindOf].
 func kindFor(t reflect.Type) string {
 	switch kind := t.Kind(); {
+	case kind == reflect.String || isText(t):
+		return "a string"
 	case kind == reflect.Struct || kind == reflect.Map || t == rawType:
 		return "an object"
 	case kind == reflect.Slice || kind == reflect.Array:
 		return "a list"
-	case kind == reflect.String:
-		return "a string"
 	case kind == reflect.Bool:
 		return "true or false"
 	}

@@ -161,6 +161,9 @@ func caveatsOfRuns(runs []namedRun) []doc.Block {
 	}
 	var s doc.Section
 	s.Add(doc.Text(wording.Sentences(cut, excluded, skippedFaults(runs), winnersOfRuns(runs), thriftyNote(valid))))
+	if r := lists.Find(valid, func(r namedRun) bool { return r.file.config.SyncDistribution != nil }); r != nil {
+		s.Add(syncModel(&r.file.config, r.Run))
+	}
 	if len(groupByFamily(valid)) > 1 {
 		s.Add(doc.Text(useCompare))
 	}
