@@ -67,6 +67,20 @@ func TestIntegrationClosedForm(t *testing.T) {
 	})
 }
 
+// With a range of sync latencies, the responses of each region spread over that range.
+func TestIntegrationDrawnSyncs(t *testing.T) {
+	forEachSimulated(t, func(t *testing.T, command string) {
+		r := run(t, 0, command, "--network=sim", "--topology", topology, "--rate=5/s", "--arrival=constant",
+			"--sync-latency=1ms-2ms")
+		region := r.Regions[0]
+		network := roundTripToLeader[region.Name] + quorumRoundTrip
+		low, high := time.Duration(*region.Response.Min)-network, time.Duration(*region.Response.Max)-network
+		if low < time.Millisecond || high > 2*time.Millisecond || low == high {
+			t.Errorf("syncs added %v to %v", low, high)
+		}
+	})
+}
+
 func TestIntegrationFaults(t *testing.T) {
 	forEachSimulated(t, func(t *testing.T, command string) {
 		for _, c := range []struct{ name, faults string }{

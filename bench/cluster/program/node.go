@@ -14,6 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/watch"
+	"github.com/consbench/consbench/bench/synctime"
 	"github.com/consbench/consbench/bench/wal"
 	"github.com/consbench/consbench/bench/workload"
 	"github.com/consbench/consbench/netsim"
@@ -37,6 +38,8 @@ type node struct {
 	terms    termHistory
 	reads    followerReads
 	final    *readBack // nil unless it takes part in the final proof
+
+	syncs *synctime.Stream // nil until the first latency is drawn
 
 	line, input, output []byte    // buffers
 	ready               smr.Ready // the messages and events that have been parsed but not sent
@@ -338,7 +341,7 @@ func (n *node) handle(now smr.Time, line []byte) error {
 		return n.setStatus(now, &m)
 	case m.is("sync"):
 		c.totals.Fsyncs++
-		n.syncedAt = now + c.opts.SyncLatency
+		n.syncedAt = now + n.syncLatency()
 	case m.is("idle"):
 		wake, ok := m.integer("wake")
 		n.wake = smr.Time(wake)
@@ -377,4 +380,16 @@ func (n *node) note(what string, text []byte) {
 	if n.cluster.opts.Tell != nil {
 		n.tell(watch.Event{Kind: watch.Noted, Text: what + string(text)})
 	}
+}
+
+// syncLatency returns how long the node's next sync takes.
+func (n *node) syncLatency() smr.Time {
+	o := &n.cluster.opts
+	if o.Syncs == nil {
+		return o.SyncLatency
+	}
+	if n.syncs == nil {
+		n.syncs = o.Syncs.Stream(o.Replica.Core.Seed, uint64(n.id))
+	}
+	return n.syncs.Next()
 }

@@ -299,8 +299,11 @@ func (r *run) options() local.Options {
 			CheckAll: c.Keys > 0,
 			Lean:     true,
 		},
-		Hardware: cluster.Hardware{SyncLatency: smr.Time(c.Sync), Storage: c.Storage.options(c), Link: netsim.Link{Delay: delay, Bandwidth: c.Bandwidth}},
-		Clocks:   c.EveryVoter || slices.ContainsFunc(slices.Concat(c.Faults, c.Lasting), Fault.affectsClock), CrashPoints: true,
+		Hardware: cluster.Hardware{
+			SyncLatency: smr.Time(c.Sync), Syncs: c.Storage.syncs(c), Storage: c.Storage.options(c),
+			Link: netsim.Link{Delay: delay, Bandwidth: c.Bandwidth},
+		},
+		Clocks: c.EveryVoter || slices.ContainsFunc(slices.Concat(c.Faults, c.Lasting), Fault.affectsClock), CrashPoints: true,
 		Tell: r.record.start(r),
 	}
 }

@@ -3,16 +3,19 @@ package swarm
 import (
 	"errors"
 	"math/rand/v2"
+	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/synctime"
 	"github.com/consbench/consbench/bench/wal"
 )
 
 // Storage holds the settings of the logs and their devices. Zero selects the default. All fields
-// except Separate apply only to a case with files.
+// except Separate and Uneven apply only to a case with files.
 type Storage struct {
 	Separate bool        `json:"separate,omitempty"`  // each group has its own log
+	Uneven   bool        `json:"uneven,omitempty"`    // each sync takes from a tenth of [Case.Sync] to all of it
 	SyncEach bool        `json:"sync_each,omitempty"` // every record has its own sync
 	Jitter   bool        `json:"jitter,omitempty"`    // the latency of syncs varies
 	Segment  int         `json:"segment,omitempty"`   // bytes
@@ -23,11 +26,15 @@ type Storage struct {
 // leastSegment is the smallest segment size of a case, in bytes.
 const leastSegment = 128
 
+// unevenEvery is the distance between the seeds whose cases may have [Storage.Uneven].
+const unevenEvery = 7
+
 // drawStorage draws the storage settings for c, whose other fields must be final.
 func drawStorage(c *Case) Storage {
 	rng := rand.New(rand.NewPCG(c.Seed, 0xd15c))
 	oneOf := func(values ...int) int { return values[rng.IntN(len(values))] }
 	s := Storage{Separate: c.Groups > 1 && rng.IntN(4) == 0}
+	s.Uneven = c.Sync > 0 && c.Bandwidth == 0 && c.Seed%unevenEvery == 0
 	if !c.Files {
 		return s
 	}
@@ -72,6 +79,15 @@ func (s Storage) validate() error {
 		return errors.New("case: each of storage.crashes must be between 0 and 1")
 	}
 	return nil
+}
+
+// syncs returns the distribution of the sync latency of c, or nil if it has none. It never exceeds c.Sync, on
+// which the deadlines of the case rest.
+func (s Storage) syncs(c *Case) *synctime.Distribution {
+	if !s.Uneven {
+		return nil
+	}
+	return synctime.Uniform(time.Duration(c.Sync/10), time.Duration(c.Sync))
 }
 
 // options returns the storage of the cluster that runs c.

@@ -117,6 +117,7 @@ func unusual(c *Case) (words []string) {
 	add(c.Alpha > 0, "a membership change takes effect after %d slots", c.Alpha)
 	add(c.Sleep, "groups without commands sleep")
 	add(c.Storage.Separate, "each group has its own log")
+	add(c.Storage.Uneven, "a sync may take as little as %v", c.Sync/10)
 	add(c.PreVote, "pre-vote is on")
 	add(c.CheckQuorum, "check-quorum is on")
 	add(c.OutOfOrder, "out-of-order commit is on")
