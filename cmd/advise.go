@@ -7,7 +7,6 @@ import (
 	"errors"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
@@ -16,7 +15,6 @@ import (
 	"github.com/consbench/consbench/bench/report/content/advicereport"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/bench/workload"
 )
 
 const adviseAbout = `Recommend how to deploy a replicated log: which regions to use for the replicas
@@ -24,13 +22,13 @@ and the leader, whether to run three or five replicas, and which timeouts to
 set. The report also estimates failover time and maximum load. It recommends a
 protocol too, unless you name one with --protocol.`
 
-const adviseExamples = `  consbench advise --topology regions.csv --disk 2ms
+const adviseExamples = `  consbench advise --topology regions.csv --sync-latency 2ms
   consbench advise --topology wan5 --protocol raft         # for etcd or Consul
   consbench advise --topology 'rome oslo 45ms; rome bonn 20ms; oslo bonn 30ms'
   consbench advise --topology wan9 --client-regions eu-west-1 --loss 0.1%
   consbench advise --topology wan9 --mix ycsb-b --read-mode lease
   consbench advise --topology wan5 --conflicts 2%          # rare conflicts
-  consbench advise --delay 0.25ms --disk metrics.txt       # one data centre`
+  consbench advise --delay 0.25ms --sync-latency fio.json  # one data centre`
 
 const adviseEnding = `
 The command ranks the possible placements of replicas by the round-trip times of
@@ -46,10 +44,11 @@ var (
 	advised = []string{
 		"protocol", "topology", "replica-regions", "client-regions", "delay", "jitter", "loss", "bandwidth", "cost", "nodes", "rate", "arrival", "size", "seed",
 		"mix", "read-mode", "read-ratio", "key-distribution", "max-clock-drift", "apply-latency", "keys", "conflicts",
+		"sync-latency",
 	}
 	chosenByAdvise = []string{
 		"leader", "network", "processes", "proposers", "listen", "clients", "phase", "duration", "warmup", "cold-start", "propose", "repeat",
-		"election-timeout", "heartbeat", "sync-latency", "fault", "out-of-order",
+		"election-timeout", "heartbeat", "fault", "out-of-order",
 	}
 )
 
@@ -57,24 +56,25 @@ var (
 const lightRate = "100/s"
 
 func (p program) adviseCommand() command {
-	disk := &advise.DiskValue{Disk: new(result.Disk)}
+	disk := config.RunSettings.Find("sync-latency").Value(new(config.Config))
 	out := &output{saves: "the advice and its measurements", isModel: true}
 	verbose := new(bool)
 	return command{
 		use: "advise [flags]", short: "recommend replica placement, cluster size and timeouts",
 		about: adviseAbout, examples: adviseExamples, ending: adviseEnding,
 		groups: []string{"Cluster", "Network", "Workload", config.GroupReads, "Output"},
-		settings: slices.Concat(config.Settings{diskSetting(disk)}, adviseSettings(), out.settings(), grouped("Output", config.Settings{
+		settings: slices.Concat(adviseSettings(), config.Settings{diskSetting(disk)}, out.settings(), grouped("Output", config.Settings{
 			verboseSetting(verbose, "add all placements, timeouts and failures, the commands that reproduce them, and the machine"),
 		})),
 		output:           out,
 		ignoresVariables: func(name string) bool { return slices.Contains(chosenByAdvise, name) },
 		prepare: func(c *invocation) (action, error) {
-			o := advise.Options{Disk: *disk.Disk, Nodes: []int{3, 5}, Config: c.advisedConfig(disk.Disk, "")}
+			o := advise.Options{Nodes: []int{3, 5}, Config: c.advisedConfig(disk, "")}
 			var errs flagErrors
 			for _, name := range chosenByAdvise {
 				errs.addIf(c.IsSet(name), name, "cannot be set, because advise chooses it; remove the flag")
 			}
+			errs.addIf(c.HasFlag("disk") && c.HasFlag("sync-latency"), "disk", "is another name for --sync-latency; remove one of them")
 			given, _ := c.Resolve()
 			errs.addIf(given.Groups > 1, "groups", "advise places a single group; remove the flag")
 			if err := c.Check(append(errs, out.check(c.Input))...); err != nil {
@@ -89,6 +89,13 @@ func (p program) adviseCommand() command {
 			case c.IsSet("nodes"):
 				o.Nodes = []int{base.Nodes}
 			}
+			if err := advise.CheckDisk(&base); err != nil {
+				flag := "sync-latency"
+				if c.IsSet("disk") {
+					flag = "disk"
+				}
+				return nil, c.Locate(&config.FieldError{Flag: flag, Msg: err.Error()})
+			}
 			for _, name := range base.Protocols { // The candidates are ranked under the same settings, so each must accept them.
 				if _, err := o.Config("protocol", name); err != nil {
 					return nil, err
@@ -97,7 +104,7 @@ func (p program) adviseCommand() command {
 			if err := c.chooseProtocols(&o, &base); err != nil {
 				return nil, err
 			}
-			o.Config = c.advisedConfig(disk.Disk, o.Main.Name)
+			o.Config = c.advisedConfig(disk, o.Main.Name)
 			c.noEffect = config.NoEffect(c.protocols, c.With("protocol", o.Main.Name))
 			return func(ctx context.Context, ex *execution) (*outcome, error) { return c.advise(ctx, ex, o, *verbose) }, nil
 		},
@@ -133,12 +140,12 @@ func (in *invocation) chooseProtocols(o *advise.Options, base *bench.Config) err
 	return nil
 }
 
-func diskSetting(v *advise.DiskValue) config.Setting {
+func diskSetting(v config.Value) config.Setting {
 	return config.Setting{
 		Name: "disk", Group: "Cluster",
-		Help: "latency of a durable write (fsync), or a file with the /metrics output of an etcd server",
-		Kind: "time|file", Example: "2ms", DefaultHelp: "0s",
-		Var: v,
+		Help: "another name for --sync-latency",
+		Kind: "time|file", Example: "2ms", DefaultHelp: "-",
+		Var: v, Replaces: []string{"sync-latency"},
 	}
 }
 
@@ -162,6 +169,8 @@ func adviseSettings() config.Settings {
 		case "cost":
 			s.Help = "cost model for estimating the maximum load"
 			s.DefaultHelp = "\"epyc\", which is built in"
+		case "sync-latency":
+			s.Replaces = []string{"disk"}
 		case "seed":
 			s.Group = "Workload"
 		}
@@ -170,7 +179,7 @@ func adviseSettings() config.Settings {
 
 // advisedConfig returns the function for [advise.Options.Config]. Unless protocol is empty, it replaces the
 // list of --protocol.
-func (in *invocation) advisedConfig(disk *result.Disk, protocol string) func(own ...string) (bench.Config, error) {
+func (in *invocation) advisedConfig(disk config.Value, protocol string) func(own ...string) (bench.Config, error) {
 	return func(own ...string) (bench.Config, error) {
 		var defaults []string
 		add := func(name, value string) {
@@ -186,8 +195,8 @@ func (in *invocation) advisedConfig(disk *result.Disk, protocol string) func(own
 			add("client-regions", "all")
 			add("arrival", "constant") // every region sends exactly its share of the commands
 		}
-		if disk.P50 > 0 {
-			add("sync-latency", workload.FormatDuration(time.Duration(disk.P50)))
+		if in.IsSet("disk") {
+			defaults = append(defaults, "sync-latency", disk.String())
 		}
 		return in.With(defaults...).With(own...).Config(in.protocols)
 	}

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/synctime"
 )
 
 // AdviceSchema names the format of [Advice].
@@ -67,6 +68,9 @@ type Disk struct {
 	P50     int64 `json:"p50_ns"`
 	P99     int64 `json:"p99_ns,omitempty"` // 0 if only a single latency is known
 	Longest int64 `json:"longest_ns,omitempty"`
+
+	// Distribution is nil for a fixed latency, and in older files, whose runs used only P50.
+	Distribution *synctime.Distribution `json:"distribution,omitempty"`
 }
 
 // AdvisedRun summarises runs of one configuration with several seeds.

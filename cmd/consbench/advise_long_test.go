@@ -5,6 +5,7 @@ package main
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"math"
 	"os"
 	"path/filepath"
@@ -13,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/consbench/consbench/bench/report/content/advicereport"
 	"github.com/consbench/consbench/bench/report/export"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
@@ -175,6 +177,28 @@ func checkOutageVerdicts(t *testing.T, a *result.Advice) {
 		if p.Nodes == 5 && !slices.ContainsFunc(p.Crash.Versus, isLonger) {
 			t.Errorf("the outage in %v is not judged worse: %+v", p.Regions, p.Crash.Versus)
 		}
+	}
+}
+
+// TestLongAdviceForSlowDisk uses a disk whose median is 20 ms, while 45% of its syncs take over 250 ms.
+func TestLongAdviceForSlowDisk(t *testing.T) {
+	const disk = "p0=2ms p50=20ms p55=250ms p99=1s p99.999=2s p100=30s"
+	a := advise(t, append(words("-p raft -n 3 --delay 250us --rate 10/s --sync-latency"), disk)...)
+	if p := a.Places[0]; p.Overloaded || p.Values["response.p99"].Low < 900e6 {
+		t.Errorf("overloaded: %v; the p99 is %+v, want about a second", p.Overloaded, p.Values["response.p99"])
+	}
+	if got := a.Outages.Settings[a.Timer].Config.VoterLatency().String(); got != disk {
+		t.Errorf("the failover trials had syncs of %s", got)
+	}
+	// The timeout of 11 s leaves 19/28 of the last 0.001%.
+	report := fmt.Sprint(advicereport.Advice(a, false).Sections)
+	for _, want := range []string{"The disk is the problem", "1 in 150,000 syncs", "drawn independently"} {
+		if !strings.Contains(report, want) {
+			t.Errorf("the report lacks %q: %s", want, report)
+		}
+	}
+	if fixed := succeeds(t, words("advise -p raft -n 3 --rate 10/s --disk 2.67s --quiet")...); strings.Contains(fixed, "raise") {
+		t.Errorf("advise asks for a setting that it chooses itself:\n%s", fixed)
 	}
 }
 

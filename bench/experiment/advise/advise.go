@@ -42,7 +42,6 @@ type Options struct {
 	Config func(settings ...string) (bench.Config, error)
 
 	Nodes []int // candidate cluster sizes, in ascending order
-	Disk  result.Disk
 
 	Protocols
 	Notes []string // for the report
@@ -64,11 +63,12 @@ func Run(ctx context.Context, o Options) (*result.Advice, error) {
 	defer debug.SetGCPercent(debug.SetGCPercent(base.GOGC))
 	a := &advisor{
 		Options: o, base: base, responseSeeds: seeds, limiter: parallel.NewLimiter(runtime.GOMAXPROCS(0)),
-		advice: &result.Advice{Schema: result.AdviceSchema, Started: time.Now().UTC().Format(time.RFC3339), Disk: o.Disk, Notes: append([]string{}, o.Notes...)},
+		advice: &result.Advice{Schema: result.AdviceSchema, Started: time.Now().UTC().Format(time.RFC3339), Disk: describeDisk(&base), Notes: append([]string{}, o.Notes...)},
 		sides:  map[string]compare.Side{},
 	}
 	a.advice.Protocol, a.advice.Leaderless, a.advice.Rate = o.Main.Name, !o.Main.Routing().HasLeader(), base.Rate
 	a.assumeConflicts()
+	a.planDisk()
 	if mix := base.Operations(); mix.HasReads() {
 		a.advice.Reads = &result.AdvisedReads{Share: mix.ReadShare(), Mode: string(cmp.Or(base.ReadMode, smr.ReadLog))}
 	}
@@ -111,7 +111,8 @@ type advisor struct {
 	chosen  []string   // likewise, with the timers
 	factor  int        // index in factors of the election timeout that was chosen
 
-	responseSeeds int // of each candidate without faults
+	steady        time.Duration // the least duration of a run that measures a steady state
+	responseSeeds int           // of each candidate without faults
 	arrivalChecks []arrivalCheck
 	atMaxLoad     *result.SweepPoint // nil if no load met the limit
 
@@ -201,7 +202,7 @@ func (a *advisor) respond(into *result.AdvisedRun, now string, settings ...strin
 	if r := a.advice.Reads; r != nil && r.Share < 1 {
 		commands = min(max(commands, tailSamples/min(r.Share, 1-r.Share)), mostSamples)
 	}
-	a.run(into, now, latencies, slices.Concat(settings, []string{"duration", a.atLeast(commands, shortest), "repeat", strconv.Itoa(a.responseSeeds)})...)
+	a.run(into, now, latencies, slices.Concat(settings, []string{"duration", a.atLeast(commands, a.steady), "repeat", strconv.Itoa(a.responseSeeds)})...)
 }
 
 // sideOf returns the runs of cfg as a side of a comparison.

@@ -84,7 +84,7 @@ func (a *advisor) plan(p *smr.Protocol) (alt result.AdvisedAlternative, own []st
 	if a.world != nil {
 		homes, mean := a.world.BestWithoutLeader(least, p.Responders(least))
 		for _, n := range a.Nodes {
-			if n <= least || n > a.advice.Regions {
+			if n <= least {
 				continue
 			}
 			if more, m := a.world.BestWithoutLeader(n, p.Responders(n)); m <= placement.Nearly(mean) {

@@ -71,6 +71,20 @@ func TestOverloadedCandidatesLose(t *testing.T) {
 	}
 }
 
+func TestFiveReplicasMayShareRegions(t *testing.T) {
+	for median, want := range map[float64]int{3: 5, 150: 3} {
+		places := []result.AdvisedPlace{
+			{Nodes: 3, AdvisedRun: measuredAs(3, 5, 0)},
+			{Nodes: 5, AdvisedRun: measuredAs(median, 2*median, 0)},
+		}
+		a := advisor{advice: &result.Advice{Regions: 3, Places: places}}
+		a.choosePlace()
+		if got := places[a.advice.Place].Nodes; got != want {
+			t.Errorf("with a median of %g ms for five replicas, chose %d, want %d", median, got, want)
+		}
+	}
+}
+
 // A long outage in a minority of the seeds leaves the median unchanged, but must count.
 func TestVerdictUsesMeanOutage(t *testing.T) {
 	alt := result.AdvisedAlternative{AdvisedRun: measuredAs(50, 100, 0), Crash: measuredAs(150, 1000, 100)}

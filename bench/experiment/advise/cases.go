@@ -41,7 +41,12 @@ func (a *advisor) cases() error {
 		return err
 	}
 	follower := "node " + strconv.Itoa(closest(&cfg))
-	slower := duration(max(10*a.base.SyncLatency, 10*time.Millisecond))
+	extra := max(10*a.base.SyncLatency, 10*time.Millisecond)
+	extra = min(extra, cfg.ElectionMin/4) // An election must remain possible.
+	if a.base.SyncDistribution != nil {
+		extra = extra.Round(time.Millisecond)
+	}
+	slower := duration(extra)
 	t := withoutLeader
 	if a.Main.Routing().HasLeader() {
 		t = withLeader
@@ -66,7 +71,7 @@ func (a *advisor) cases() error {
 			a.failure(p.Crash, "simulating a crash in each placement", withTimers(a.layouts[i], time.Duration(p.Heartbeat), a.factor), t.crash(), seeds)
 		}
 	}
-	if a.advice.Disk.P50 > 0 {
+	if a.base.SyncLatency > 0 {
 		a.advice.NoDisk = new(result.AdvisedRun)
 		a.respond(a.advice.NoDisk, "measuring the effect of the disk", append(slices.Clone(a.chosen), "sync-latency", "0s")...)
 	}
@@ -85,6 +90,9 @@ func (a *advisor) failure(into *result.AdvisedRun, now string, settings []string
 	}
 	longest := 2 * int64(factors[a.factor]) * heartbeat
 	length := 5*time.Second + time.Duration(max(5*a.advice.Timers[a.advice.Timer].ElectionMax, 3*longest))
+	if runs == steadySeeds { // In the other runs, the outage determines the p99.
+		length = max(length, a.steady)
+	}
 	own := append(slices.Clone(settings), "duration", a.atLeast(samples, length), "repeat", strconv.Itoa(runs))
 	if a.base.Rate > mostCases {
 		own = append(own, "rate", sweep.Rate.Round(mostCases).Text)

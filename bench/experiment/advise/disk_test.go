@@ -1,42 +1,37 @@
 package advise
 
 import (
-	"strings"
 	"testing"
 	"time"
 
+	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/synctime"
 )
 
-// page is part of what an etcd shows on /metrics.
-const page = `# HELP etcd_disk_wal_fsync_duration_seconds The latency distributions of fsync called by WAL.
-# TYPE etcd_disk_wal_fsync_duration_seconds histogram
-etcd_disk_wal_fsync_duration_seconds_bucket{le="0.001"} 0
-etcd_disk_wal_fsync_duration_seconds_bucket{le="0.002"} 100
-etcd_disk_wal_fsync_duration_seconds_bucket{le="0.004"} 180
-etcd_disk_wal_fsync_duration_seconds_bucket{le="0.008"} 200
-etcd_disk_wal_fsync_duration_seconds_bucket{le="+Inf"} 200
-etcd_disk_wal_fsync_duration_seconds_sum 0.4
-etcd_disk_wal_fsync_duration_seconds_count 200
-etcd_disk_wal_write_duration_seconds_bucket{le="0.001"} 7
-`
-
-func TestParseDisk(t *testing.T) {
-	ms := int64(time.Millisecond)
-	want := result.Disk{P50: 2 * ms, P99: 76 * ms / 10, Longest: 8 * ms} // 198 of 200 is at 18/20 of the last bucket
-	labels := strings.ReplaceAll(page, "{", `{job="etcd",instance="a, b:2379",`)
-	for name, text := range map[string]string{
-		"a page":         page,
-		"with labels":    labels,
-		"of two servers": labels + strings.ReplaceAll(labels, "a, b", "c"),
-		"from Windows":   "\ufeff" + strings.ReplaceAll(page, "\n", "\r\n"),
+func TestRunsAndTimersSuitTheDisk(t *testing.T) {
+	const ms = time.Millisecond
+	for _, c := range []struct {
+		syncs             string
+		rate              float64
+		steady, heartbeat time.Duration
+		notes             int
+	}{
+		{"2ms", 100, shortest, 100 * ms, 0},
+		{"2.67s", 100, 27 * time.Second, 1350 * ms, 0},
+		{"0s-600ms", 100, 400 * time.Second, 300 * ms, 0},
+		{"0s-600ms", 10_000, 50 * time.Second, 300 * ms, 1},
 	} {
-		if d, err := ParseDisk([]byte(text)); err != nil || d != want {
-			t.Errorf("%s: %+v, %v; want %+v", name, d, err, want)
+		syncs, err := synctime.Parse(c.syncs)
+		if err != nil {
+			t.Fatal(err)
 		}
-	}
-	beyond := strings.ReplaceAll(page, `"+Inf"} 200`, `"+Inf"} 300`)
-	if d, err := ParseDisk([]byte(beyond)); err != nil || d.Longest != 8*ms || d.P50 != 3*ms+ms/4 {
-		t.Errorf("syncs beyond the last bound: %+v, %v", d, err)
+		a := advisor{base: bench.Config{Nodes: 3, Rate: c.rate}, advice: new(result.Advice)}
+		a.base.SetSyncs(syncs, "")
+		a.planDisk()
+		heartbeat := heartbeatFor(&a.base)
+		if a.steady != c.steady || heartbeat != c.heartbeat || len(a.advice.Notes) != c.notes {
+			t.Errorf("%+v: runs of %v, a heartbeat of %v and the notes %q", c, a.steady, heartbeat, a.advice.Notes)
+		}
 	}
 }

@@ -2,6 +2,7 @@ package advise
 
 import (
 	"slices"
+	"time"
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
@@ -16,6 +17,8 @@ const (
 	leastLoad = 2_000   // commands a second from which on the search looks, or the load that was asked for
 	mostLoad  = 100_000 // up to which, or ten times that load
 	precision = .02
+
+	longestProbe = 10 * time.Second // longer runs at the highest load would take minutes
 )
 
 // load searches for the load at which the 99th percentile is twice that of the placement.
@@ -30,11 +33,17 @@ func (a *advisor) load() error {
 		a.advice.Notes = append(a.advice.Notes, "The maximum load was not measured, because responses take no time under light load, so there is no p99 to double. Add --cost.")
 		return nil
 	}
+	length := max(time.Second, diskSpan(&a.base))
+	if length > longestProbe {
+		a.advice.Notes = append(a.advice.Notes, "The maximum load was not measured, because this disk needs runs of "+
+			duration(length)+". Use consbench sweep with that --duration.")
+		return nil
+	}
 	limit, err := stat.ParseLimit("response.p99<=" + sweep.Duration.Round(2*p99.Value).Text)
 	if err != nil {
 		return err
 	}
-	own := append(slices.Clone(a.chosen), "duration", "1s", "warmup", "200ms")
+	own := append(slices.Clone(a.chosen), "duration", duration(length), "warmup", "200ms")
 	if a.conflictsAffect(&a.Main) { // The limit was measured with these conflicts.
 		own = append(own, a.assumed...)
 	}

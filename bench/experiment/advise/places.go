@@ -88,7 +88,7 @@ func (a *advisor) regions(homes []int) (names []string) {
 }
 
 // choosePlace takes the best place of the largest cluster that costs nobody a noticeable time.
-// Replicas that share a region do not outlive it, so more of them than regions gain little.
+// It survives more failed replicas, and at least as many lost regions, because its replicas are spread evenly.
 // An overloaded place is chosen only if all are overloaded.
 func (a *advisor) choosePlace() {
 	places := a.advice.Places
@@ -96,8 +96,7 @@ func (a *advisor) choosePlace() {
 	a.advice.Place = max(0, slices.IndexFunc(places, func(p result.AdvisedPlace) bool { return !p.Overloaded }))
 	limit := placement.Nearly(time.Duration(median(a.advice.Place).Value))
 	for i, p := range places {
-		sharesRegions := a.advice.Regions > 0 && p.Nodes > a.advice.Regions
-		if sharesRegions || p.Overloaded || median(i).AtLeast {
+		if p.Overloaded || median(i).AtLeast {
 			continue
 		}
 		if p.Nodes > places[a.advice.Place].Nodes && time.Duration(median(i).Value) <= limit {

@@ -29,9 +29,12 @@ var factors = []int{5, 10, 20}
 // defaultFactor is the index in factors of the timers that are used unless there is a reason for longer ones.
 const defaultFactor = 1
 
-// heartbeatFor returns the heartbeat interval that suits the round trips between the replicas of cfg.
+// heartbeatFor returns the heartbeat interval that suits the round trips between the replicas of cfg. With a
+// slow disk, it is long enough for an election to finish within the shortest of the candidate timeouts.
 func heartbeatFor(cfg *bench.Config) time.Duration {
-	return max((cfg.Trip() + step - 1).Truncate(step), leastHeartbeat)
+	election := 2*cfg.SlowSync() + cfg.Trip()
+	least := max(cfg.Trip(), election/time.Duration(factors[0]-1))
+	return max((least + step - 1).Truncate(step), leastHeartbeat)
 }
 
 // timers measures outages and needless elections with timers that fit the place.
@@ -84,11 +87,11 @@ func (a *advisor) outages(cfg *bench.Config) error {
 		Nodes: cfg.Nodes, Start: result.StartCrash, Logs: result.LogsEqual, Trials: trials, Seed: cfg.Seed,
 		Heartbeat: time.Duration(a.advice.Timers[0].Heartbeat),
 		DelayMin:  cfg.Delay, DelayMax: cfg.Delay, Jitter: cfg.Jitter, Loss: cfg.Loss, Bandwidth: cfg.Bandwidth,
-		CandidatePersistMin: cfg.SyncLatency, CandidatePersistMax: cfg.SyncLatency, VoterPersist: cfg.SyncLatency,
 		PreVote: cfg.PreVote, CheckQuorum: cfg.CheckQuorum,
 		GiveUp:   20 * time.Duration(a.advice.Timers[len(factors)-1].ElectionMax),
 		Topology: cfg.Topology, Matrix: cfg.Matrix, ReplicaRegions: strings.Join(cfg.ReplicaRegions, ","), Leader: cfg.Leader,
 	}
+	one.SetSyncs(cfg, true, true)
 	if cfg.Topology != "" {
 		one.DelayMin, one.DelayMax = 0, 0
 	}
@@ -117,7 +120,7 @@ func (a *advisor) chooseTimers() {
 	for i := defaultFactor; i < len(factors); i++ {
 		a.advice.Timer = i
 		t := &a.advice.Timers[i]
-		if t.Values["needless_elections"].High == 0 && t.ElectionMin > a.Disk.Longest {
+		if t.Values["needless_elections"].High == 0 && t.ElectionMin > a.advice.Disk.Longest {
 			return
 		}
 	}

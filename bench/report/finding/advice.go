@@ -38,6 +38,8 @@ type Advice struct {
 
 	NotThrifty bool // [ThriftyMatters] holds for an option
 
+	Etcd *EtcdDisk // nil unless the main option is Raft with a disk
+
 	Outage string // the metric that measures an outage
 }
 
@@ -126,7 +128,7 @@ const mostOptions = 5
 
 // Advise returns the answer of a.
 func Advise(a *result.Advice) *Advice {
-	f := &Advice{Options: options(a), Outage: "unavailable", Failovers: fasterFailovers(a)}
+	f := &Advice{Options: options(a), Outage: "unavailable", Failovers: fasterFailovers(a), Etcd: etcdDisk(a)}
 	f.Tested = f.Options[0].Usual.Versus != nil
 	for i, o := range lists.Pointers(f.Options) {
 		o.Guarantees = sideAlone(result.Side{Config: o.Usual.Config}).Guarantees
@@ -165,7 +167,7 @@ func Advise(a *result.Advice) *Advice {
 		f.addLosses(i, f.Options[i].Usual, false)
 		f.addLosses(i, f.Options[i].Crash, true)
 		if i < len(f.Sides) || f.Options[i].Alternative != nil {
-			f.Reasons = append(f.Reasons, f.reason(a, i))
+			f.Reasons = append(f.Reasons, f.reason(i))
 		}
 	}
 	f.Caveats = modelLimits([]config.Config{configOf(&result.Side{Config: f.Options[0].Usual.Config})})

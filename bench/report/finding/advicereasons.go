@@ -30,7 +30,7 @@ const (
 	AssumesConflicts           // it is faster, but with an assumed conflict rate
 	FallsBehind                // it is overloaded
 	FewerReplicas              // it has fewer replicas, at about the same median
-	SharesRegions              // it has more replicas than there are regions
+	NoFaster                   // it is neither clearly slower nor clearly faster
 	RanksLower                 // the round-trip times predict that the placement is not better
 	OnlyCompared               // it is the second protocol with a leader, which is never recommended
 )
@@ -41,9 +41,13 @@ var (
 )
 
 // reason explains why option i lost.
-func (f *Advice) reason(a *result.Advice, i int) Reason {
+func (f *Advice) reason(i int) Reason {
 	because := func(objection Objection, aspect Aspect, against int) Reason {
-		return Reason{i, objection, against, aspect, f.Options[i].Cell(aspect), f.Options[against].Cell(aspect)}
+		r := Reason{i, objection, against, aspect, f.Options[i].Cell(aspect), f.Options[against].Cell(aspect)}
+		if objection == Slower && r.isTie() {
+			r.Objection = NoFaster
+		}
+		return r
 	}
 	o, best := &f.Options[i], &f.Options[0]
 	if o.Usual.Overloaded {
@@ -76,14 +80,24 @@ func (f *Advice) reason(a *result.Advice, i int) Reason {
 			return because(FewerReplicas, gain.Aspect, 0)
 		}
 		return because(FewerReplicas, overallMedian, 0)
-	case slower.Own.Value > (1+stat.DefaultTolerance)*slower.Other.Value:
+	case slower.Objection == Slower:
 		return slower
 	case o.Protocol != f.Options[f.Main].Protocol:
 		return because(OnlyCompared, overallMedian, 0)
-	case o.Nodes > best.Nodes && a.Regions > 0 && o.Nodes > a.Regions:
-		return because(SharesRegions, overallMedian, 0)
+	case o.Nodes > best.Nodes:
+		return because(NoFaster, overallMedian, 0)
 	}
 	return because(RanksLower, overallMedian, 0)
+}
+
+// isTie reports whether the figures of r fail to show that its option is slower.
+func (r *Reason) isTie() bool {
+	if r.Own.AtLeast || r.Own.Overloaded {
+		return false
+	}
+	// The line of a cell compares it with the recommended option.
+	undecided := r.Against == 0 && r.Own.Line != nil && r.Own.Line.Verdict == stat.CannotTell.String()
+	return undecided || r.Own.Value <= (1+stat.DefaultTolerance)*r.Other.Value
 }
 
 // weakerLatency returns the median or the p99, whichever is higher for option i relative to the other option.

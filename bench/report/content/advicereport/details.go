@@ -157,7 +157,11 @@ func (t *report) failures() []doc.Block {
 		table.Rows = append(table.Rows, row)
 	}
 	if t.NoDisk != nil {
-		table.Rows = append(table.Rows, t.failureRow("disk takes 0s, not "+doc.Short(t.Disk.P50), t.NoDisk))
+		name := "disk takes 0s"
+		if t.Disk.Distribution == nil {
+			name += ", not " + doc.Short(t.Disk.P50)
+		}
+		table.Rows = append(table.Rows, t.failureRow(name, t.NoDisk))
 	}
 	return []doc.Block{table, doc.Note("These runs are for " + t.f.Options[t.f.Main].Name() + ".")}
 }

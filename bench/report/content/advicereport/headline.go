@@ -23,6 +23,7 @@ func (t *report) headline() []doc.Block {
 	} else if best.Usual.Overloaded {
 		text = fmt.Sprintf("Nothing is recommended, because %s is overloaded. Its latencies grow with the length of the run. Lower --rate or --size.", best.Protocol)
 	}
+	text = wording.Sentences(text, t.diskProblem())
 	facts := doc.Labeled("Guarantees", doc.List(guarantees(best.Guarantees)...))
 	facts = append(facts, wording.LabeledLines("Why", doc.Plain, lists.Map(t.f.Reasons, t.reason))...)
 	if l := t.f.LargestLoss; l != nil {
@@ -35,7 +36,7 @@ func (t *report) headline() []doc.Block {
 		}
 		facts.Add("Loss", loss)
 	}
-	return []doc.Block{doc.Finding(text), slices.Concat(facts, wording.Limits(&t.f.Comparison), wording.Qualifications(&t.f.Comparison))}
+	return []doc.Block{doc.Finding(text), slices.Concat(facts, t.disk(), wording.Limits(&t.f.Comparison), wording.Qualifications(&t.f.Comparison))}
 }
 
 // guarantees returns a phrase for each guarantee that is known.
@@ -64,7 +65,7 @@ var objections = map[finding.Objection]string{
 	finding.AssumesConflicts: "is faster at an assumed conflict rate (set --conflicts or --mix)",
 	finding.FallsBehind:      "is overloaded",
 	finding.FewerReplicas:    "is smaller",
-	finding.SharesRegions:    "has more replicas than regions",
+	finding.NoFaster:         "is not clearly faster",
 	finding.RanksLower:       "is no better by its round-trip times",
 	finding.OnlyCompared:     "is shown only for comparison",
 }
