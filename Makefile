@@ -21,7 +21,7 @@ export CGO_ENABLED ?= 0
 
 .PHONY: accuracy help run build install test long integration examples libraft short race lint lint-python api vuln fuzz
 .PHONY: bench soak speed prerelease figure16 kill conformance overlay mutants gate-trial exec-trial library-trial table
-.PHONY: docs cluster browser pages peers places protocols groups pictures everywhere dist clean
+.PHONY: docs cluster browser pages peers places protocols groups disk pictures everywhere dist clean
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -177,6 +177,10 @@ protocols: ## regenerate results/protocols.md (4 minutes)
 groups: ## regenerate the figures of results/groups.md (10 minutes; ONLY='cpu|idle' selects some)
 	$(GO) build -o bin/consbench ./cmd/consbench
 	cd tools/protocols && $(GO) run . -program ../../bin/consbench -root ../.. -commit '$(VERSION)' -groups -only '$(ONLY)'
+
+disk: ## regenerate the figures of results/disk.md (2 minutes; needs fio, except with ONLY=tail)
+	$(GO) build -o bin/consbench ./cmd/consbench
+	cd tools/protocols && $(GO) run . -program ../../bin/consbench -root ../.. -commit '$(VERSION)' -disk -only '$(ONLY)'
 
 libraft: bin/libraft-node ## regenerate results/libraft.md (2 minutes)
 	$(GO) build -o bin/consbench ./cmd/consbench

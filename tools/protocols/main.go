@@ -1,6 +1,7 @@
 // Command protocols compares Raft, Multi-Paxos, Mencius and EPaxos in simulation, and writes
 // results/protocols.md with its plots. It also updates the summary in the README. Run it with
-// "make protocols". With -groups, it instead regenerates the figures of results/groups.md.
+// "make protocols". With -groups or -disk, it instead regenerates the figures of results/groups.md
+// or results/disk.md.
 //
 // Every figure comes from a command of the consbench binary, which the page lists.
 package main
@@ -21,21 +22,22 @@ func main() {
 	root := flag.String("root", ".", "`directory` that has README.md and results/")
 	commit := flag.String("commit", "", "`name` of the commit that the binary was built from (required)")
 	groups := flag.Bool("groups", false, "regenerate the figures of "+groupsPage+" instead")
+	disk := flag.Bool("disk", false, "regenerate the figures of "+diskPage+" instead")
 	only := new(regexp.Regexp)
-	flag.TextVar(only, "only", regexp.MustCompile(""), "with -groups, regenerate only the figures whose names match this `expression`")
+	flag.TextVar(only, "only", regexp.MustCompile(""), "with -groups or -disk, regenerate only the figures whose names match this `expression`")
 	flag.Parse()
 	if flag.NArg() > 0 || *program == "" {
 		fmt.Fprintln(os.Stderr, "protocols: -program PATH is required, and positional arguments are not accepted")
 		os.Exit(2)
 	}
-	if err := generate(*program, *root, *commit, *groups, only); err != nil {
+	if err := generate(*program, *root, *commit, *groups, *disk, only); err != nil {
 		fmt.Fprintln(os.Stderr, "protocols:", err)
 		os.Exit(1)
 	}
 }
 
 // generate works in root, so that the commands on the page can be run there as they are shown.
-func generate(program, root, commit string, groups bool, only *regexp.Regexp) error {
+func generate(program, root, commit string, groups, disk bool, only *regexp.Regexp) error {
 	program, err := filepath.Abs(program)
 	if err != nil {
 		return err
@@ -48,6 +50,9 @@ func generate(program, root, commit string, groups bool, only *regexp.Regexp) er
 	}
 	if groups {
 		return writeGroups(binary(program), only, commit)
+	}
+	if disk {
+		return writeDisk(binary(program), only, commit)
 	}
 	if err := writeFastModel(); err != nil {
 		return err
