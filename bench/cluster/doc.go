@@ -11,5 +11,6 @@
 //	service  the servers of an external cluster
 //
 // Package driver schedules the clients of every backend, and the replicas of local and remote.
+// Package nodelog keeps the output of programs and servers.
 // Package bench chooses the backend for a run, and declares which aspects of the system it hides.
 package cluster

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"strconv"
+	"strings"
 	"sync"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -96,13 +97,8 @@ func (l *Log) CopyTo(w io.Writer, origin smr.Time) error {
 	if l.err != nil || l.written == 0 {
 		return l.err
 	}
-	dropped := max(l.written-l.limit, 0)
-	oldest := dropped % l.limit
-	older := io.NewSectionReader(l.file, oldest, l.limit)
-	newer := io.NewSectionReader(l.file, 0, oldest)
-	lines := bufio.NewScanner(io.MultiReader(older, newer))
-	lines.Buffer(nil, int(l.limit)+1)
-	if dropped > 0 && lines.Scan() { // This line may have lost its time.
+	lines := l.scan()
+	if l.written > l.limit && lines.Scan() { // This line may have lost its time.
 		fmt.Fprintf(w, "[consbench: only the last %v were kept]\n%s\n", workload.Size(l.limit), lines.Bytes())
 	}
 	for lines.Scan() {
@@ -116,6 +112,29 @@ func (l *Log) CopyTo(w io.Writer, origin smr.Time) error {
 		}
 	}
 	return lines.Err()
+}
+
+// scan returns the lines of the file, from the oldest. The caller holds l.mu.
+func (l *Log) scan() *bufio.Scanner {
+	oldest := max(l.written-l.limit, 0) % l.limit
+	older := io.NewSectionReader(l.file, oldest, l.limit)
+	newer := io.NewSectionReader(l.file, 0, oldest)
+	lines := bufio.NewScanner(io.MultiReader(older, newer))
+	lines.Buffer(nil, int(l.limit)+1)
+	return lines
+}
+
+// LastLines returns the last n lines without their times, as far as they can be read.
+func (l *Log) LastLines(n int) string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	var last []string
+	for lines := l.scan(); lines.Scan(); {
+		_, text, _ := strings.Cut(lines.Text(), " ")
+		last = append(last, text)
+		last = last[max(0, len(last)-n):]
+	}
+	return strings.Join(last, "\n")
 }
 
 // Close releases the file.

@@ -76,6 +76,7 @@ func (c *Cluster) inject(kind cluster.FaultKind, id smr.NodeID) error {
 		return err
 	}
 	c.down[downKey{id, kind}] = span{called, c.Now()}
+	c.suspect(id)
 	if kind == cluster.LinkFailure {
 		c.probe.isolations.Add(1)
 	}
@@ -95,6 +96,7 @@ func (c *Cluster) restore(kind cluster.FaultKind, id smr.NodeID) error {
 	err := c.opts.Servers.Restore(kind, id)
 	delete(c.down, k) // the member's status shows whether it is back
 	c.restored[id] = c.Now()
+	c.suspect(id)
 	if err == nil && kind == cluster.LinkFailure && !slices.Contains(c.reconnected, id) {
 		c.reconnected = append(c.reconnected, id)
 	}

@@ -64,7 +64,7 @@ func (c *Cluster) probeSession() uint32 { return uint32(c.opts.Clients.Sessions)
 
 // valueSize returns the size of the values in the keys that belong to one session.
 func (c *Cluster) valueSize(session uint32) int {
-	if session != c.probeSession() {
+	if session < c.probeSession() {
 		return c.opts.Clients.Size
 	}
 	_, size := c.opts.probeBudget()

@@ -120,7 +120,9 @@ func (c *Cluster) prove(s smr.Service) *proof {
 	}
 	listed, overdue := 0, c.overdue()
 	p.Err = c.list(through, func(item smr.Item) {
-		listed++
+		if item.Key != c.opts.Prefix+finalKey {
+			listed++
+		}
 		if k := f.keys[item.Key]; k != nil {
 			if !k.listed {
 				p.Shared++
@@ -133,7 +135,7 @@ func (c *Cluster) prove(s smr.Service) *proof {
 		name, _ := strings.CutPrefix(item.Key, c.opts.Prefix)
 		id, err := strconv.ParseUint(name, 16, 64)
 		if err != nil {
-			return // the key of the preflight
+			return // the key of the preflight or of the final proof
 		}
 		k := command.Named(id)
 		var revision *uint64

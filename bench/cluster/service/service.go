@@ -14,6 +14,7 @@ import (
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/driver"
+	"github.com/consbench/consbench/bench/cluster/nodelog"
 	"github.com/consbench/consbench/bench/internal/check"
 	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/internal/command"
@@ -80,6 +81,8 @@ type Cluster struct {
 	retried   atomic.Uint64
 	busy      atomic.Int64          // commands in flight
 	failure   atomic.Pointer[error] // the last error of a command
+	audits    audits
+	final     *finalProof // nil until it begins
 	probe     prober
 	stopProbe chan struct{} // closed to stop the probe
 	probing   sync.WaitGroup
@@ -120,6 +123,7 @@ func New(o Options) (*Cluster, error) {
 	o.Clients.Routing, o.Clients.Spread, o.Clients.First, o.Clients.RetryAfter = smr.ToAny, false, smr.None, neverAgain
 	o.Nodes = len(o.Roster.members)
 	o.Clients.Recent = false // each client has its own keys and its own endpoint
+	o.Client.WatchWrites = true
 	kv, err := newKeyValue(&o)
 	if err != nil {
 		return nil, err
@@ -128,7 +132,7 @@ func New(o Options) (*Cluster, error) {
 		opts: o, kv: kv, probe: prober{available: measure.NewAvailability()}, stopProbe: make(chan struct{}),
 		down: map[downKey]span{}, restored: map[smr.NodeID]smr.Time{}, unverified: map[downKey]bool{},
 		invitations: make(chan *endpoint), preloaded: make(chan struct{}), shared: o.Clients.Keys > 0,
-		cut: map[[2]smr.NodeID]int{}, written: writes{of: make([][]uint64, o.Clients.Sessions+1)},
+		cut: map[[2]smr.NodeID]int{}, written: writes{of: make([][]uint64, o.Clients.Sessions+2)},
 		safety: safety{finals: finals{keys: map[string]*final{}}},
 	}
 	if c.shared && kv == nil {
@@ -349,6 +353,7 @@ func (c *Cluster) Stop() *cluster.Outcome {
 	c.faultResults(o)
 	c.outcome = o
 	c.conclude(o).addChecks(o, len(replicas))
+	c.reportAudits(o)
 	c.verifyReconnection(o)
 	o.AddFacts = func(run *result.Run) {
 		members := cluster.Membership(replicas)
@@ -361,6 +366,22 @@ func (c *Cluster) Stop() *cluster.Outcome {
 		run.Endpoints, run.Probes, run.Health = c.endpointResults(smr.Time(run.Measured)), probes, c.health
 	}
 	return o
+}
+
+// loggingServers are [Servers] that keep the output of their processes, with times from a clock of their own.
+type loggingServers interface {
+	Logs() []*nodelog.Log
+	Now() smr.Time
+}
+
+// SaveLogs implements [nodelog.Source].
+func (c *Cluster) SaveLogs(origin smr.Time, save nodelog.SaveFunc) ([]string, error) {
+	servers, ok := c.opts.Servers.(loggingServers)
+	if !ok {
+		return nil, nil
+	}
+	offset := servers.Now() - c.Now()
+	return nodelog.SaveAll(servers.Logs(), origin+offset, save)
 }
 
 // Abandon implements [cluster.Abandoner].

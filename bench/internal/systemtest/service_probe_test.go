@@ -1,6 +1,7 @@
 package systemtest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -18,6 +19,7 @@ type stalling struct {
 	*addressed
 	lost       func(since time.Duration) bool // the write gets no response; nil: none is lost
 	probeDelay time.Duration                  // added to the latency of each small write
+	outcome    result.Outcome                 // the expected one, unless that is CORRECT
 
 	start time.Time
 	sizes sync.Map // the sizes of the values that were written
@@ -59,8 +61,8 @@ func (s *stalling) simulate(t *testing.T, latency time.Duration, change func(*be
 		if err != nil {
 			t.Fatal(err)
 		}
-		if run = &f.Runs[0]; run.Err() != nil {
-			t.Fatal(run.Err())
+		if run = &f.Runs[0]; run.Outcome() != cmp.Or(s.outcome, result.OutcomeCorrect) {
+			t.Fatalf("the run is %s: %s", run.Outcome(), run.Reason())
 		}
 	})
 	return run
@@ -136,7 +138,7 @@ func TestServiceLateProbeIsNoUnfinishedOutage(t *testing.T) {
 
 func TestServiceOutageThatNeverEndsIsUnfinished(t *testing.T) {
 	t.Parallel()
-	s := &stalling{lost: func(since time.Duration) bool { return since > 500*time.Millisecond }}
+	s := &stalling{outcome: result.OutcomeUndecided, lost: func(since time.Duration) bool { return since > 500*time.Millisecond }}
 	run := s.simulate(t, 20*time.Millisecond, func(c *bench.Config) { c.Duration = time.Second })
 	if !run.UnavailableAtLeast {
 		t.Errorf("an outage of %v is reported as finished", time.Duration(run.Unavailable))

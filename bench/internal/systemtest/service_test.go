@@ -224,7 +224,7 @@ func TestService(t *testing.T) {
 	once := func(f func(*smr.Item) bool) func(*smr.Item) bool {
 		did := false
 		return func(i *smr.Item) bool {
-			if did || i.Revision < 100 {
+			if did || i.Revision < 100 || strings.HasSuffix(i.Key, "final") {
 				return false
 			}
 			did = true

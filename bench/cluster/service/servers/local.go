@@ -6,14 +6,14 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
+	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/nodelog"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/async"
 	"github.com/consbench/consbench/bench/support/child"
 	"github.com/consbench/consbench/bench/support/lists"
-	"github.com/consbench/consbench/bench/support/textfile"
 )
 
 // Local is a set of servers that a run started on this machine's loopback interface.
@@ -21,12 +21,13 @@ type Local struct {
 	dir   string
 	guard *guard // kills all servers and removes dir
 	all   []*server
+	began time.Time
 }
 
 // server is one server across its restarts.
 type server struct {
 	smr.Server
-	log  string          // path of the file that receives its output
+	log  *nodelog.Log
 	cmd  *exec.Cmd       // nil while it is down
 	gone <-chan struct{} // closed when cmd has ended
 }
@@ -44,7 +45,7 @@ func Start(command func(smr.ServerConfig) smr.Server, o Options) (*Local, error)
 	if err != nil {
 		return nil, err
 	}
-	l := &Local{dir: dir}
+	l := &Local{began: time.Now(), dir: dir}
 	if l.guard, err = newGuard(endAll(dir)); err != nil {
 		return nil, errors.Join(err, os.RemoveAll(dir))
 	}
@@ -73,7 +74,7 @@ func (l *Local) start(command func(smr.ServerConfig) smr.Server, o Options) erro
 		if err := os.Mkdir(c.Dir, 0o700); err != nil {
 			return err
 		}
-		s := &server{Server: command(c), log: c.Dir + ".log"}
+		s := &server{Server: command(c), log: nodelog.New(c.Dir+".log", l.Now)}
 		if _, err := exec.LookPath(s.Program); err != nil {
 			return fmt.Errorf("%s is not on PATH: install it, or use --endpoints to connect to a running cluster", s.Program)
 		}
@@ -103,13 +104,10 @@ func (l *Local) Setup() string { return l.all[0].Setup }
 // launch starts the process of a server.
 func (l *Local) launch(id smr.NodeID) error {
 	s := l.all[id-1]
-	out, err := os.OpenFile(s.log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
-	if err != nil {
-		return err
-	}
-	defer out.Close()
+	s.log.Restarted()
 	cmd := exec.Command(s.Program, s.Args...)
-	cmd.Dir, cmd.Stdout, cmd.Stderr = l.dir, out, out
+	cmd.Dir, cmd.Stdout, cmd.Stderr = l.dir, s.log, s.log
+	cmd.WaitDelay = time.Second // A child of the server may keep its output open.
 	gone, err := child.Start(cmd)
 	if err != nil {
 		return fmt.Errorf("%v: %w", id, err)
@@ -134,19 +132,19 @@ func (l *Local) kill(id smr.NodeID) {
 func (l *Local) Err() error {
 	for i, s := range l.all {
 		if s.cmd != nil && async.IsClosed(s.gone) {
-			return fmt.Errorf("%s of n%d exited unexpectedly (%v); its last output was:\n%s", s.Program, i+1, s.cmd.ProcessState, lastLines(s.log))
+			return fmt.Errorf("%s of n%d exited unexpectedly (%v); its last output was:\n%s", s.Program, i+1, s.cmd.ProcessState, s.log.LastLines(5))
 		}
 	}
 	return nil
 }
 
-// lastLines returns the last few lines of a file.
-func lastLines(path string) string {
-	const most = 5
-	text, _ := textfile.Tail(path, 64<<10) // the output is optional in the error message
-	lines := strings.Split(strings.TrimSpace(string(text)), "\n")
-	return strings.Join(lines[max(0, len(lines)-most):], "\n")
+// Logs returns the output of each server.
+func (l *Local) Logs() []*nodelog.Log {
+	return lists.Map(l.all, func(s *server) *nodelog.Log { return s.log })
 }
+
+// Now returns the time by the clock of the logs.
+func (l *Local) Now() smr.Time { return smr.Time(time.Since(l.began)) }
 
 // Supports implements [service.Servers].
 func (l *Local) Supports(kind cluster.FaultKind) bool {
@@ -172,6 +170,9 @@ func (l *Local) Restore(kind cluster.FaultKind, id smr.NodeID) error {
 
 // Close implements [service.Servers].
 func (l *Local) Close() error {
-	async.Each(l.all, func(i int, _ *server) { l.kill(smr.NodeID(i + 1)) })
+	async.Each(l.all, func(i int, s *server) {
+		l.kill(smr.NodeID(i + 1))
+		s.log.Close()
+	})
 	return l.guard.release()
 }
