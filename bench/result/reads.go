@@ -17,6 +17,13 @@ type Kind struct {
 	UnavailableAtLeast bool `json:"unavailable_at_least,omitempty"`
 }
 
+// WriteOutage is the unavailability of the writes and compare-and-swaps of a program or an external cluster, in a
+// workload with keys that has no [Run.Writes]. Its fields are defined like those of [Kind].
+type WriteOutage struct {
+	Unavailable        int64 `json:"unavailable_ns"`
+	UnavailableAtLeast bool  `json:"unavailable_at_least,omitempty"`
+}
+
 // PerOperation holds cluster-wide totals divided by the number of acknowledged reads and writes. It
 // covers the same time as [PerCommit].
 type PerOperation struct {

@@ -157,6 +157,7 @@ type Run struct {
 	Elections     []Election     `json:"elections"`
 	Distributions *Distributions `json:"distributions,omitempty"` // over the elections caused by faults
 	Unavailable   int64          `json:"unavailable_ns"`
+	WriteOutage   *WriteOutage   `json:"write_outage,omitempty"`
 	Livelocks     []Livelock     `json:"livelocks,omitempty"`
 
 	// UnavailableAtLeast marks Unavailable as a lower bound, because an outage had not ended.

@@ -117,6 +117,7 @@ func New(o Options) (*Cluster, error) {
 		targets[i] = client.Target{Box: n.commands, Wake: n.waker}
 	}
 	o.CheckAll, o.Histories = false, 0 // The gateway keeps the history.
+	o.Client.WatchWrites = true
 	workers, answers := c.Connect(&o.Options, targets, o.Distance)
 	c.do(func() {
 		for i, n := range c.nodes {

@@ -198,7 +198,7 @@ func exactRows(s *Source, fresh *result.File, thresholds []stat.Threshold) (rows
 			continue
 		}
 		for _, m := range checked(thresholds) {
-			if !m.Exact && !counted(m.Name) {
+			if !m.Exact && !counted(m.Name) || addedSince(old, m.Name, thresholds) {
 				continue
 			}
 			row := result.GateRow{Layer: result.LayerExact, Source: s.Name, Run: s.title(old), Name: s.File.ConfigName(old), Metric: m.Name, Unit: m.Unit}
@@ -212,6 +212,13 @@ func exactRows(s *Source, fresh *result.File, thresholds []stat.Threshold) (rows
 		rows = append(rows, expectations(s, old, &fresh.Runs[i])...)
 	}
 	return rows
+}
+
+// addedSince reports whether the release that wrote old may not have recorded a metric for such a run, and no
+// threshold asks for it. A value in this build is then no change.
+func addedSince(old *result.Run, metric string, thresholds []stat.Threshold) bool {
+	named := slices.ContainsFunc(thresholds, func(t stat.Threshold) bool { return t.Metric.Name == metric })
+	return metric == "write.unavailable" && old.Writes == nil && old.WriteOutage == nil && !named
 }
 
 // checked returns the metrics of the registry, followed by the regional ones that thresholds name.

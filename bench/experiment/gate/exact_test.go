@@ -264,3 +264,17 @@ func TestCorrectedDefinitions(t *testing.T) {
 		}
 	}
 }
+
+func TestOutageOfWritesCountsOnlyIfTheBaselineHasIt(t *testing.T) {
+	file := func(outage *result.WriteOutage) *result.File {
+		run := result.Run{Protocol: "exec", Network: "sim", Commands: result.Commands{Offered: 1}, WriteOutage: outage}
+		return &result.File{Environment: result.Environment{Definitions: measure.Definitions}, Runs: []result.Run{run}}
+	}
+	for _, old := range []*result.WriteOutage{nil, {Unavailable: 1e6}} {
+		rows, _ := gate.Exact(&gate.Source{File: file(old)}, file(&result.WriteOutage{Unavailable: 2e6}), nil)
+		failed := slices.ContainsFunc(rows, func(r result.GateRow) bool { return r.Outcome == stat.Fail.String() })
+		if failed != (old != nil) {
+			t.Errorf("with the outage %v in the baseline, the rows are %+v", old, rows)
+		}
+	}
+}

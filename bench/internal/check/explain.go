@@ -86,7 +86,7 @@ func (m *Misfit) StaleRead() string {
 	if i := m.Rival(); i >= 0 {
 		w := &m.Operations[i]
 		return fmt.Sprintf("%s, but write %s of client %d had replaced that version and was acknowledged%s at %s, %s before the read started",
-			read, ValueName(w.ID), w.Client, w.By(), m.Time(w.Return), millis(odd.Call-w.Return))
+			read, ValueName(w.ID), w.Client, w.By(), m.Time(w.Return), lead(odd.Call-w.Return))
 	}
 	order, _ := m.before().order()
 	newer := map[uint64]bool{}
@@ -106,7 +106,7 @@ func (m *Misfit) StaleRead() string {
 				name += " on " + o.Node.String()
 			}
 			return fmt.Sprintf("%s, but client %d had already %s the newer version %s at %s, %s before the read started",
-				read, o.Client, did, name, m.Time(o.Return), millis(odd.Call-o.Return))
+				read, o.Client, did, name, m.Time(o.Return), lead(odd.Call-o.Return))
 		}
 	}
 	return ""
@@ -130,6 +130,14 @@ func (o *Operation) By() string {
 		return ""
 	}
 	return " by " + o.Node.String()
+}
+
+// lead formats the time by which one event preceded another, for use in front of "before".
+func lead(ns int64) string {
+	if ns < 1000 {
+		return "just"
+	}
+	return millis(ns)
 }
 
 func millis(ns int64) string { return fmt.Sprintf("%.3fms", float64(ns)/1e6) }

@@ -123,6 +123,9 @@ func (w *Worker) done(g *group, now smr.Time, from uint16, session uint32, seq, 
 			id := command.ID(session, seq)
 			if w.values != nil {
 				w.values[o.key-1] = o.op.Do(result, o.expect, id)
+				if w.writeGaps != nil {
+					w.writeEnded(o.op, now, true)
+				}
 			}
 			if w.History.wants(o.key) {
 				w.History.Add(g.unique(Operation{
@@ -157,6 +160,9 @@ func (w *Worker) abandon(g *group, now smr.Time, n int, session uint32, seq uint
 		g.stats.giveUp(now, o.intended)
 	}
 	w.answered(g, now, false, 1, false)
+	if w.writeGaps != nil {
+		w.writeEnded(g.slots[n].op, now, false)
+	}
 	if w.History != nil {
 		w.History.addOpen(g.unanswered(n, session, seq))
 	}

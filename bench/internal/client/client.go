@@ -102,6 +102,9 @@ type Parts struct {
 	History  *History // nil without keys
 	Trace    Trace    // nil in a benchmark run
 
+	// WatchWrites records the gaps of the writes alone, if the commands on keys include reads that are not Gets.
+	WatchWrites bool
+
 	Histogram func() *measure.Histogram // of latencies; nil = measure.NewHistogram
 }
 
@@ -188,6 +191,9 @@ type Worker struct {
 	openGets int    // the part of open that are Gets
 	verified uint64 // see Record.Values
 	wrong    WrongValues
+
+	writeGaps  *measure.Availability // nil unless Parts.WatchWrites applies
+	openWrites int                   // counted only for writeGaps
 }
 
 // NewWorker returns a worker that waits for Control.Start.
@@ -230,6 +236,9 @@ func NewWorker(o Options, p Parts) *Worker {
 	} else if o.Keys > 0 {
 		w.keys = workload.NewKeys(o.Keys, o.Seed+uint64(o.Worker))
 		w.values = make([]uint64, o.Keys)
+		if p.WatchWrites {
+			w.writeGaps = measure.NewAvailability()
+		}
 	}
 	return w
 }

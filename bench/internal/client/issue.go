@@ -147,6 +147,9 @@ func (w *Worker) openRequest(g *group, i int, r request, intended, now smr.Time)
 	if w.values != nil {
 		o.op = w.operation(command.ID(w.id(g, i), s.next))
 		o.expect = w.values[o.key-1]
+		if w.writeGaps != nil {
+			w.writeOpened(o.op, intended, now)
+		}
 	}
 	w.openCommand(g, i, intended, now)
 }

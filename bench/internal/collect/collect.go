@@ -103,6 +103,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	}
 	addRecorded(run, r.Outcome.Recorded)
 	ofReads, ofWrites := r.readsAndWrites(run)
+	run.WriteOutage = r.writeOutage()
 	stalls := cmp.Or(ofWrites, outages) // reads can succeed while nothing is committed
 	run.Livelocks = r.livelocks(stalls)
 	elections := r.elections(run, ledger.Terms)

@@ -41,6 +41,27 @@ func (r *Run) readsAndWrites(run *result.Run) (ofReads, ofWrites *measure.Outage
 	return ofReads, ofWrites
 }
 
+// writeOutage returns the outage of the writes in a workload whose reads have no separate results, or nil if the
+// clients did not record it.
+func (r *Run) writeOutage() *result.WriteOutage {
+	records := r.Clients.Records()
+	if len(records) == 0 || records[0].WriteGaps == nil {
+		return nil
+	}
+	length := r.To - r.From
+	seen := r.seenBy(records, length)
+	seen.gaps = lists.Map(records, func(w *client.Record) *measure.Availability { return w.WriteGaps })
+	if r.Outcome.Probe != nil {
+		seen.gaps = append(seen.gaps, r.Outcome.Probe)
+	}
+	outages := r.outagesIn(seen, length)
+	blocked := r.Outcome.Probe == nil && r.blockedLonger(records, outages.Longest())
+	return &result.WriteOutage{
+		Unavailable:        int64(outages.Longest()),
+		UnavailableAtLeast: outages.Unfinished(0, smr.Never) || blocked,
+	}
+}
+
 // kind returns the results, the response times and the outages of one kind of operation, over the
 // given workers. If probe is not nil, its acknowledgements end outages too.
 func (r *Run) kind(workers []*client.Record, of func(*client.Record) *client.Kind, probe *measure.Availability) (*result.Kind, *result.Latency, *measure.Outages) {

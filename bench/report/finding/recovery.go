@@ -50,6 +50,9 @@ func endsInPartialOutage(c *config.Config, r *result.Run) bool {
 			return true
 		}
 	}
+	if o := r.WriteOutage; o != nil && o.UnavailableAtLeast && c.Rate > 0 {
+		return true
+	}
 	return slices.ContainsFunc(r.Regions, func(g result.Region) bool { return g.UnavailableAtLeast })
 }
 

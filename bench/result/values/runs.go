@@ -93,6 +93,13 @@ var ofRuns = func() map[string]ofRun {
 	}
 	operations(m, "read", func(r *result.Run) *result.Kind { return r.Reads })
 	operations(m, "write", func(r *result.Run) *result.Kind { return r.Writes })
+	ofWrites := m["write.unavailable"]
+	m["write.unavailable"] = func(r *result.Run) (Figure, bool) {
+		if o := r.WriteOutage; o != nil {
+			return Figure{Value: float64(o.Unavailable), AtLeast: o.UnavailableAtLeast}, r.Commands.Offered > 0
+		}
+		return ofWrites(r)
+	}
 	for _, statistic := range statistics {
 		m["staleness."+statistic] = staleness(statistic)
 	}

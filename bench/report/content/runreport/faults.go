@@ -89,7 +89,26 @@ func unavailable(r *result.Run) doc.Facts {
 	if f.AtLeast {
 		text += "; an outage had not ended"
 	}
-	return doc.Labeled("Unavailable", text)
+	facts := doc.Labeled("Unavailable", text)
+	if writes, longer := longerWriteOutage(r); longer {
+		facts.Add("No writes", wording.Time(writes)+": the longest time without an acknowledged write")
+	}
+	return facts
+}
+
+// The outage of writes is shown if it exceeds that of all commands by both this factor and this time. A smaller
+// difference is the ordinary wait for the next write.
+const (
+	writeOutageFactor = 1.1
+	writeOutageExcess = 10e6 // ns
+)
+
+// longerWriteOutage returns the outage of the writes, and whether answered reads hide it in the overall figure.
+// A key-value workload has a table with both kinds instead.
+func longerWriteOutage(r *result.Run) (writes values.Figure, longer bool) {
+	writes, known := values.Of(r, "write.unavailable")
+	all := float64(r.Unavailable)
+	return writes, known && r.WriteOutage != nil && writes.Value > max(all*writeOutageFactor, all+writeOutageExcess)
 }
 
 func livelocks(r *result.Run) (facts doc.Facts) {

@@ -37,6 +37,9 @@ func keysOfRuns(runs []namedRun) *doc.Table {
 			names = []string{"throughput", "read.p50", "write.p50", "read.unavailable", "write.unavailable"}
 		}
 	}
+	if last == "unavailable" && slices.ContainsFunc(runs, func(r namedRun) bool { return r.WriteOutage != nil }) {
+		names = append(names, "write.unavailable")
+	}
 	if slices.ContainsFunc(runs, func(r namedRun) bool { return partialOutages(r.Run) }) {
 		names = append(names, "response.max")
 	}

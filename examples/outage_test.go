@@ -1,0 +1,25 @@
+//go:build long && unix
+
+package examples
+
+import (
+	"bytes"
+	"path/filepath"
+	"testing"
+	"time"
+)
+
+// The isolated leader answers reads, but nothing is written until an election, which takes at least 950 ms.
+func TestIntegrationOutageOfWrites(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "result.json")
+	r := run(t, exitIncorrect, localRead.plant(t), "--network=sim", "--rate=100/s", "--keys=3",
+		"--election-timeout=1s-2s", "--fault=isolate leader at 200ms for 4s", "--duration=5s", "-o", path)
+	elected := time.Duration(*r.Elections[0].Elected - r.Faults[0].At)
+	writes := time.Duration(r.WriteOutage.Unavailable)
+	if (writes-elected).Abs() > 200*time.Millisecond || time.Duration(r.Unavailable) > writes/2 {
+		t.Errorf("the election took %v, writes stopped for %v and all commands for %v", elected, writes, time.Duration(r.Unavailable))
+	}
+	if report := consbench(t, 0, "report", path); !bytes.Contains(report, []byte("NO WRITES")) {
+		t.Errorf("the report lacks the outage of writes:\n%s", report)
+	}
+}
