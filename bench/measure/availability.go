@@ -48,8 +48,9 @@ type Availability struct {
 	settled [][]quiet // earlier contents of kept, which are not pruned any more
 	stretch smr.Time  // kept is settled once it is full and covers this much time; 0 means never
 
-	OfGroups []Gap    // see [Availability.AddGroupGap]; Append leaves them out
-	stepEnd  smr.Time // until then, a new gap competes with the last of them
+	// These fields are used only with several groups. Append leaves them out.
+	OfGroups GroupGaps // the gaps of this worker alone
+	Shared   GroupGaps // with several workers, those of their common gaps that this one ended
 }
 
 // NewAvailability returns the record of a worker that has no commands in flight.
@@ -314,5 +315,5 @@ func (o *Outages) Gaps(atLeast smr.Time) []Gap {
 
 // Bytes returns the memory of the stored intervals.
 func (a *Availability) Bytes() int64 {
-	return SliceBytes(a.kept) + lists.SumOf(a.settled, SliceBytes) + SliceBytes(a.OfGroups)
+	return SliceBytes(a.kept) + lists.SumOf(a.settled, SliceBytes) + SliceBytes(a.OfGroups.List) + SliceBytes(a.Shared.List)
 }

@@ -122,7 +122,9 @@ func (m Metric) DependsOnDuration() bool {
 //	3  counts commands, outages and failovers that did not finish, as lower bounds, and attributes
 //	   each election to the fault that caused it
 //	4  counts the entries that a replica has missed, and their acknowledgements, as catch-up
-const Definitions = 4
+//	5  ends a group's gap with an acknowledgement to any load generator of the process; this affects
+//	   only some runs, so package values decides it and not [Corrected]
+const Definitions = 5
 
 // Corrected reports whether the definition of a metric has changed since the given version of
 // [Definitions].

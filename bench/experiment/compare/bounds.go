@@ -32,6 +32,10 @@ func numbers(figures []values.Figure) []float64 {
 func Redefined(s *result.Sample, definitions int, metric string) bool {
 	counts := result.Commands{Offered: uint64(s.Values["offered"]), Acknowledged: uint64(s.Values["acknowledged"])}
 	run := result.Run{Commands: counts, Faults: make([]result.Fault, s.Faults), PerCommit: result.PerCommit{CatchUp: s.Values["catch_up/commit"]}}
+	if _, hasGroups := s.Values["groups.messages"]; hasGroups {
+		run.Groups = new(result.Groups) // A sample does not record the worker loops.
+		run.Regions = make([]result.Region, len(s.Regions))
+	}
 	return values.Redefined(&run, definitions, metric)
 }
 

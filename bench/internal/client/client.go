@@ -117,6 +117,7 @@ type Control struct {
 	ended atomic.Int64 // the time of the first Halt
 
 	inserts inserts // see Options.OneProcess
+	gaps    sharedGaps
 }
 
 // Halt stops the workers permanently. They send nothing more, not even retries, and discard
@@ -303,6 +304,9 @@ func (w *Worker) arrivalIsDue(now, until smr.Time) bool {
 // begin starts the arrivals anew.
 func (w *Worker) begin(from smr.Time) {
 	w.next = from
+	if w.Trace != nil && from == w.Measured.From() {
+		w.Trace(Event{Kind: Began, Worker: w.Worker, At: from})
+	}
 	for i := range w.Groups.Active {
 		w.agenda.Wake(i)
 	}

@@ -31,8 +31,9 @@ type group struct {
 	staying  *route        // the route that still reads from an earlier leader, or nil; see staysForLease
 
 	// These fields are used only with several groups.
-	stats GroupStats
-	gaps  [requestClasses]openGap
+	stats  GroupStats
+	gaps   [requestClasses]openGap
+	shared []sharedGap // for each class that has a record; nil with a single worker
 }
 
 // newGroup returns the state of the group with the given number, in which the worker has n sessions.
@@ -63,6 +64,9 @@ func (w *Worker) newGroup(number, n int, firstSession uint32) *group {
 	}
 	for i := range g.slots {
 		g.slots[i].first = smr.Never // touches the memory, too
+	}
+	if w.Groups.Many() && w.Workers > 1 {
+		g.shared = w.Control.gaps.of(number, w.Groups.Active)[:len(w.classGaps)]
 	}
 	w.addRoutes(g)
 	return g

@@ -66,6 +66,9 @@ func (g *group) asked(get bool, n int, intended smr.Time) {
 		gap := &g.gaps[class]
 		if gap.requests == 0 {
 			gap.since = max(gap.since, intended)
+			if n > 0 && class < len(g.shared) {
+				g.shared[class].join(gap.since)
+			}
 		}
 		gap.requests += n
 	}
@@ -76,17 +79,25 @@ func (w *Worker) answered(g *group, now smr.Time, get bool, n int, acknowledged 
 	for _, class := range classesOf(get) {
 		g.gaps[class].requests -= n
 		if acknowledged || g.gaps[class].requests == 0 {
-			w.endGap(g, class, now)
+			w.endGap(g, class, now, acknowledged)
 		}
 	}
 }
 
 // endGap records the current gap of a class in g, and starts the next one.
-func (w *Worker) endGap(g *group, class int, now smr.Time) {
-	if from := w.Measured.From(); now >= from && class < len(w.classGaps) {
-		w.classGaps[class].AddGroupGap(measure.Gap{From: g.gaps[class].since - from, To: now - from})
+func (w *Worker) endGap(g *group, class int, now smr.Time, acknowledged bool) {
+	from := w.Measured.From()
+	if now >= from && class < len(w.classGaps) {
+		w.classGaps[class].OfGroups.Add(measure.Gap{From: g.gaps[class].since - from, To: now - from})
 	}
 	g.gaps[class].since = now
+	if class >= len(g.shared) {
+		return
+	}
+	gap, ended := g.shared[class].answer(now, acknowledged, g.gaps[class].requests == 0)
+	if ended && now >= from {
+		w.classGaps[class].Shared.Add(measure.Gap{From: gap.From - from, To: gap.To - from})
+	}
 }
 
 // countInGroup adds the responses of w.streak to the statistics of g.

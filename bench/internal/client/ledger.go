@@ -160,7 +160,8 @@ func (w *Worker) Ledger(until smr.Time) Ledger {
 func (w *Worker) giveUpAll(g *group, l *Ledger, end smr.Time) {
 	for class, gap := range g.gaps {
 		if gap.requests > 0 {
-			w.endGap(g, class, smr.Never/2) // Half leaves room for arithmetic.
+			g.gaps[class].requests = 0
+			w.endGap(g, class, smr.Never/2, false) // Half leaves room for arithmetic.
 		}
 	}
 	for n := range g.slots {

@@ -57,7 +57,8 @@ func (r *Record) appendGroups(dst []byte) []byte {
 		dst = packed.Append(dst, g.Stats)
 	}
 	for _, a := range availabilities(r.Gaps, r.Kinds) {
-		dst = packed.AppendList(dst, a.OfGroups)
+		dst = packed.AppendList(dst, a.OfGroups.List)
+		dst = packed.AppendList(dst, a.Shared.List)
 	}
 	return dst
 }
@@ -70,7 +71,8 @@ func (r *Record) readGroups(in *packed.Reader, o *Options) {
 		r.Groups = append(r.Groups, g)
 	}
 	for _, a := range availabilities(r.Gaps, r.Kinds) {
-		a.OfGroups = packed.List[measure.Gap](in, nil)
+		a.OfGroups.List = packed.List[measure.Gap](in, nil)
+		a.Shared.List = packed.List[measure.Gap](in, nil)
 	}
 }
 

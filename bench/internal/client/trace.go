@@ -24,12 +24,14 @@ const (
 	Refused                    // Replica refused the Get. Sets Session, Seq and Replica.
 	Announced                  // Replica announced that it leads Term. Sets Replica and Term.
 	Unserved                   // The arrival at At never found a client. It is reported only if the workload has Gets.
+	Began                      // The measured period began at At.
 )
 
 // Event is one entry of a [Trace].
 type Event struct {
 	Kind     EventKind
 	Worker   int
+	Group    int // the consensus group; set with Session, and for Rejected and Lost
 	At       smr.Time
 	Session  uint32
 	Seq      uint64
@@ -42,7 +44,7 @@ type Event struct {
 // trace reports an event. Callers check that w.Trace is not nil.
 func (w *Worker) trace(g *group, kind EventKind, at smr.Time, session uint32, seq uint64, replica uint16) {
 	w.Trace(Event{
-		Kind: kind, Worker: w.Worker, At: at,
+		Kind: kind, Worker: w.Worker, Group: g.number, At: at,
 		Session: g.firstSession + session, Seq: seq, Replica: smr.NodeID(replica),
 	})
 }
@@ -50,7 +52,7 @@ func (w *Worker) trace(g *group, kind EventKind, at smr.Time, session uint32, se
 // traceAssigned reports that a client took a command at now.
 func (w *Worker) traceAssigned(g *group, intended, now smr.Time, session uint32, seq uint64, get bool) {
 	w.Trace(Event{
-		Kind: Assigned, Worker: w.Worker, At: intended, Assigned: now,
+		Kind: Assigned, Worker: w.Worker, Group: g.number, At: intended, Assigned: now,
 		Session: g.firstSession + session, Seq: seq, Get: get,
 	})
 }
@@ -58,7 +60,7 @@ func (w *Worker) traceAssigned(g *group, intended, now smr.Time, session uint32,
 // traceGet is [Worker.trace] for a Get.
 func (w *Worker) traceGet(g *group, kind EventKind, at smr.Time, session uint32, seq uint64, replica uint16) {
 	w.Trace(Event{
-		Kind: kind, Worker: w.Worker, At: at, Session: g.firstSession + session,
+		Kind: kind, Worker: w.Worker, Group: g.number, At: at, Session: g.firstSession + session,
 		Seq: seq, Replica: smr.NodeID(replica), Get: true,
 	})
 }

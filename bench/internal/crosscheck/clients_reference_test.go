@@ -197,6 +197,27 @@ func (r *recording) outages() []span {
 	return out
 }
 
+// outagesOfGroups returns the outages of each group, in the order of their ends.
+func (r *recording) outagesOfGroups() (all []span) {
+	for group := range max(r.cfg.Groups, 1) {
+		part := *r
+		part.commands = slices.DeleteFunc(slices.Clone(r.commands), func(c command) bool { return c.group != group })
+		all = append(all, part.outages()...)
+	}
+	slices.SortStableFunc(all, func(a, b span) int { return cmp.Compare(a.to, b.to) })
+	return all
+}
+
+// asOneGroup returns the recording as if all commands had gone to the same group.
+func (r *recording) asOneGroup() *recording {
+	one := *r
+	one.commands = slices.Clone(r.commands)
+	for i := range one.commands {
+		one.commands[i].group = 0
+	}
+	return &one
+}
+
 // gap is an outage as it counts towards unavailability.
 type gap struct {
 	span
@@ -227,7 +248,7 @@ func (r *recording) gaps() (out []gap) {
 		latestFault, inForce = f.from, inForce || f.to >= r.period || f.action == "clock jump"
 	}
 	usual := 2 * shortest // the longest gap that is no sign of an outage
-	for _, o := range r.outages() {
+	for _, o := range r.outagesOfGroups() {
 		g := gap{span: span{max(o.from, from), min(o.to, to)}}
 		if o.from < r.period && r.period <= o.to {
 			g.unfinished = firstAnswer >= r.period || o.to == r.end || inForce && o.to-g.from > usual

@@ -28,7 +28,7 @@ func (r *recording) kindFigures() figures {
 		part := r.only(gets)
 		own := part.rates()
 		gap := part.unavailable()
-		if r.cfg.Rate == 0 && r.unavailable().value > max(gap.value, float64(r.cfg.Heartbeat)) { // all clients were blocked
+		if r.cfg.Rate == 0 && r.asOneGroup().unavailable().value > max(gap.value, float64(r.cfg.Heartbeat)) { // all clients were blocked
 			gap.mustBeBound, gap.mayBeBound = true, true
 		}
 		own["unavailable"] = gap

@@ -46,6 +46,7 @@ const never = int64(1) << 62
 // start of the measured period, so those of the warm-up are negative.
 type command struct {
 	worker    int
+	group     int
 	warmUp    bool
 	get       bool
 	blocked   bool // it had to wait for a free client
@@ -144,10 +145,17 @@ func record(cfg config.Config) (*recording, error) {
 			}
 		}
 	}
+	if cfg.Groups > 1 {
+		cfg.Watch = nil // It can show only a single group.
+	}
 	trace := func(e client.Event) { events = append(events, e) }
 	file, err := bench.Options{Trace: trace}.Run(context.Background(), cfg, protocols, nil)
 	if err != nil {
 		return nil, err
+	}
+	if cfg.Watch == nil {
+		warmUp = slices.IndexFunc(events, func(e client.Event) bool { return e.Kind == client.Began })
+		start = events[warmUp].At
 	}
 	r.run, r.start = &file.Runs[0], int64(start)
 	for i := range r.steps {
@@ -189,6 +197,7 @@ func (r *recording) follow(events []client.Event, warmUp int, start int64) {
 			open[key] = len(r.commands)
 			add(e.Worker, at, n < warmUp, e.Get)
 			c := &r.commands[len(r.commands)-1]
+			c.group = e.Group
 			c.assigned = int64(e.Assigned) - start
 			c.blocked = r.cfg.Rate > 0 && c.assigned > c.due
 		case e.Kind == client.Unserved:
@@ -218,7 +227,7 @@ func (r *recording) follow(events []client.Event, warmUp int, start int64) {
 		case e.Kind == client.Rejected || e.Kind == client.Lost:
 			for _, i := range open {
 				switch c := &r.commands[i]; {
-				case c.worker != e.Worker || c.to != e.Replica || !r.logged(*c):
+				case c.worker != e.Worker || c.group != e.Group || c.to != e.Replica || !r.logged(*c):
 				case c.lost:
 					c.lostThenRejection = c.lostThenRejection || e.Kind == client.Rejected
 				case !c.rejected:

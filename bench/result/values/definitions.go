@@ -15,10 +15,17 @@ const answeredOnly = 2
 // missed count as catch-up.
 const missedAsCatchUp = 4
 
+// sharedGroupGaps is the first version of [measure.Definitions] in which the load generators of a process
+// measure the gaps of a group together.
+const sharedGroupGaps = 5
+
 // Redefined reports whether a metric of r, which was recorded with the given version of
 // [measure.Definitions], has another meaning than it has today. Such a value must not be compared
 // with a current one.
 func Redefined(r *result.Run, definitions int, metric string) bool {
+	if definitions < sharedGroupGaps && usesSharedGaps(r, metric) {
+		return true
+	}
 	latency := strings.HasPrefix(metric, "response.") || strings.HasPrefix(metric, "service.")
 	if latency && definitions == answeredOnly && r.Commands.Acknowledged == r.Commands.Offered {
 		definitions++ // no command was left out, so the next version gives the same value
@@ -32,4 +39,13 @@ func Redefined(r *result.Run, definitions int, metric string) bool {
 // mayHaveLagged reports whether a replica of r may have had to catch up.
 func mayHaveLagged(r *result.Run) bool {
 	return len(r.Faults) > 0 || len(r.Operations) > 0 || r.PerCommit.CatchUp > 0
+}
+
+// usesSharedGaps reports whether a metric of r rests on the gaps that several load generators saw in a group.
+func usesSharedGaps(r *result.Run, metric string) bool {
+	switch metric {
+	case "unavailable", "read.unavailable", "write.unavailable", "operation.pause":
+		return r.Groups != nil && (len(r.Regions) > 1 || r.Groups.Loops > 1)
+	}
+	return false
 }

@@ -110,6 +110,9 @@ func TestRedefined(t *testing.T) {
 	answered := &result.Run{Commands: result.Commands{Offered: 10, Acknowledged: 10}}
 	unanswered := &result.Run{Commands: result.Commands{Offered: 10, Acknowledged: 9, Unknown: 1}}
 	faulty := &result.Run{Faults: []result.Fault{{Action: "crash"}}}
+	groups := &result.Run{Groups: &result.Groups{Loops: 1}}
+	regions := &result.Run{Regions: make([]result.Region, 2)}
+	both := &result.Run{Groups: groups.Groups, Regions: regions.Regions}
 	lossy := &result.Run{PerCommit: result.PerCommit{CatchUp: 0.1}}
 	for _, c := range []struct {
 		r           *result.Run
@@ -125,6 +128,12 @@ func TestRedefined(t *testing.T) {
 		{faulty, 3, "messages/commit", true},
 		{faulty, 3, "log_bytes/commit", false},
 		{faulty, measure.Definitions, "messages/commit", false},
+		{groups, 4, "unavailable", false},
+		{regions, 3, "unavailable", false},
+		{both, 4, "unavailable", true},
+		{both, 4, "operation.pause", true},
+		{both, 4, "response.p99", false},
+		{both, measure.Definitions, "unavailable", false},
 		{lossy, 3, "wire_bytes/commit", true},
 		{unanswered, measure.Definitions, "response.p99", false},
 	} {

@@ -1,0 +1,84 @@
+package crosscheck
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/consbench/consbench/bench/builtin"
+	seeds "github.com/consbench/consbench/bench/support/sample"
+)
+
+// drawGroups returns the flags of a run with several groups, and with clients in several regions. An open loop
+// always has a free client, because the trace names the group of a command only when a session takes it.
+func drawGroups(seed uint64) []string {
+	d := &drawer{Rand: rand.New(rand.NewPCG(seed, 0x67726f7570)), nodes: 5, scale: time.Second}
+	d.protocol = pick(d, builtin.WithLeader()...)
+	d.set("seed", seed)
+	d.set("protocol", d.protocol.Name)
+	d.set("groups", pick(d, 2, 3, 8, 20))
+	d.set("sleep", d.chance(.3))
+	d.set("retain", "1MiB")
+	if d.chance(.5) {
+		d.set("topology", "wan5")
+	} else {
+		d.nodes, d.scale = 3, 300*time.Millisecond
+		d.set("topology", "east west 60ms; east north 20ms; west north 70ms")
+		d.set("client-regions", pick(d, "east,west,north", "west=2,north=1", "east"))
+	}
+	d.duration = d.time(2*d.scale, 8*d.scale)
+	d.set("duration", d.duration)
+	d.set("warmup", pick(d, 0, d.scale))
+	if d.chance(.3) {
+		d.set("clients", 5+d.IntN(40))
+	} else {
+		d.set("rate", perSecond(d.between(50, 600)/d.duration.Seconds()))
+	}
+	if d.chance(.4) {
+		d.set("mix", "ycsb-a")
+		d.set("keys", 200)
+		d.set("read-mode", pick(d, "log", "index", "follower"))
+	}
+	for range d.IntN(3) {
+		d.set("fault", d.fault())
+	}
+	return d.flags
+}
+
+// TestGroupMeasurements checks the clients' figures of random runs with groups and regions against the reference.
+func TestGroupMeasurements(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a simulation gives the race detector nothing to find")
+	}
+	for _, seed := range seeds.Seeds(seeds.Size(4, 60)) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			flags := drawGroups(seed)
+			cfg, err := configure(flags)
+			if err != nil {
+				t.Fatal(err)
+			}
+			r, err := record(cfg)
+			if err != nil {
+				t.Fatalf("consbench run %s: %v", commandLine(flags), err)
+			}
+			c := &checker{recording: r}
+			c.compare(c.counts())
+			c.compare(c.latencies(c.offered()))
+			c.compare(figures{"unavailable": c.unavailable()})
+			kinds := c.kindFigures()
+			for name, f := range kinds {
+				// The reference does not give each node's responses their own shift.
+				if _, statistic, _ := strings.Cut(name, "."); !slices.Contains([]string{"throughput", "goodput"}, statistic) {
+					c.compare(figures{name: f})
+				}
+			}
+			c.checkFaults()
+			if len(c.problems) > 0 {
+				t.Errorf("%s\nThe run:\n  consbench run %s", strings.Join(c.problems, "\n"), commandLine(flags))
+			}
+		})
+	}
+}
