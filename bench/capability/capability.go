@@ -93,7 +93,7 @@ type Capability struct {
 }
 
 // A rule returns why a protocol lacks a capability, or nil if it has no objection.
-type rule func(*smr.Protocol) *Gap
+type rule func(System) *Gap
 
 // A gap is a cell of the table that says why some backends lack a capability.
 type gap struct {
@@ -143,7 +143,7 @@ func (s System) Gap(c *Capability) *Gap {
 		}
 	}
 	for _, check := range c.rules {
-		if g := check(s.Protocol); g != nil {
+		if g := check(s); g != nil {
 			return g
 		}
 	}
@@ -195,11 +195,23 @@ func (c *Capability) onlyIf(has func(*smr.Protocol) bool, effect Effect, reason 
 
 // onlyIfExplained is like onlyIf, with a reason that depends on the protocol.
 func (c *Capability) onlyIfExplained(has func(*smr.Protocol) bool, effect Effect, reason func(*smr.Protocol) string) *Capability {
-	c.rules = append(c.rules, func(p *smr.Protocol) *Gap {
+	c.rules = append(c.rules, func(s System) *Gap {
+		p := s.Protocol
 		if has(p) {
 			return nil
 		}
 		return &Gap{Effect: effect, Subject: p.Name, Reason: reason(p), OfProtocol: true}
+	})
+	return c
+}
+
+// unlessStarted refuses c for the servers of --start if objection returns a reason for their protocol.
+func (c *Capability) unlessStarted(objection func(*smr.Protocol) string) *Capability {
+	c.rules = append(c.rules, func(s System) *Gap {
+		if s.Backend != StartedServers || objection(s.Protocol) == "" {
+			return nil
+		}
+		return &Gap{Effect: Refused, Subject: s.Protocol.Name, Reason: objection(s.Protocol), OfProtocol: true}
 	})
 	return c
 }

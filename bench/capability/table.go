@@ -22,7 +22,10 @@ const (
 	useTCP        = "use --network tcp"
 	useOneProcess = "run without --processes and --cluster"
 	addSystem     = "add --system or --start"
+	useStart      = "remove it, or use local servers with --start"
 )
+
+const ownNetwork = "uses its own network, which consbench cannot change"
 
 // Where the replicas and the clients run.
 var (
@@ -61,13 +64,23 @@ var (
 
 // The links between the replicas.
 var (
-	// LinkModels delay, drop and limit messages, throughout a run or as a fault.
-	LinkModels = define(Cores|Programs,
-		refused(Library|External, "uses its own network, which consbench cannot change"))
+	// LinkModels delay, cut and limit links, throughout a run or as a fault.
+	LinkModels = define(Cores|Programs|StartedServers,
+		refused(Library, ownNetwork),
+		refused(ExistingServers, ownNetwork).instead(useStart),
+	).unlessStarted(bypassesProxy)
 
-	Regions = define(oneProcess|Programs,
+	// MessageFaults drop, repeat and reorder single messages.
+	MessageFaults = define(Cores|Programs,
+		refused(Library|ExistingServers, ownNetwork),
+		refused(StartedServers, "uses TCP connections, whose bytes cannot be lost, duplicated or reordered").
+			instead("use a fault such as delay, slow, cut or isolate instead"))
+
+	Regions = define(oneProcess|Programs|StartedServers,
 		refused(separate, "cannot place replicas in regions").instead(useOneProcess),
-		refused(Library|External, "uses its own network, which consbench cannot change"))
+		refused(Library, ownNetwork),
+		refused(ExistingServers, ownNetwork).instead(useStart),
+	).unlessStarted(bypassesProxy)
 )
 
 // The logs.
@@ -153,9 +166,10 @@ var (
 	).onlyIf(func(p *smr.Protocol) bool { return !p.IgnoresCheckQuorum }, Ignored, "does not have this option")
 
 	// FirstLeader is the choice of the first leader of a single group.
-	FirstLeader = define(oneProcess|Programs,
+	FirstLeader = define(oneProcess|Programs|StartedServers,
 		refused(separate, "cannot choose the first leader of a single group"),
-		ignored(Library|External, "elects its own first leader"))
+		ignored(Library|ExistingServers, "elects its own first leader"),
+	).unlessStarted(keepsLeader)
 
 	FlexibleQuorums = define(Cores|Library,
 		skipped(Programs|External, "chooses its own quorums"),
@@ -217,9 +231,9 @@ var (
 	Pauses = define(Cores|Programs|External,
 		refused(Library, "runs its own goroutines, which cannot be paused").instead("use a crash instead"))
 
-	Isolation = define(Cores|Programs|ExistingServers,
-		refused(Library, "uses its own network, which consbench cannot change"),
-		refused(StartedServers, "from --start uses the loopback interface and cannot be isolated"))
+	Isolation = define(Cores|Programs|External,
+		refused(Library, ownNetwork),
+	).unlessStarted(bypassesProxy)
 
 	DiskFaults = define(oneProcess,
 		refused(separate, "cannot inject disk faults").instead(useOneProcess),
@@ -276,3 +290,17 @@ func hasLeader(p *smr.Protocol) bool         { return p.Routing().HasLeader() }
 func changesMembers(p *smr.Protocol) bool    { return p.Changes != smr.NoChanges }
 func changesAfterAlpha(p *smr.Protocol) bool { return p.Changes == smr.ChangeAfterAlpha }
 func hostsGroups(p *smr.Protocol) bool       { return p.Library == nil || p.HostsGroups }
+
+func bypassesProxy(p *smr.Protocol) string {
+	if p.Service.NoProxy == "" {
+		return ""
+	}
+	return "cannot use a modelled network, because " + p.Service.NoProxy
+}
+
+func keepsLeader(p *smr.Protocol) string {
+	if p.Transfers {
+		return ""
+	}
+	return "elects its own leader, which consbench cannot move"
+}

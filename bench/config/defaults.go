@@ -68,7 +68,8 @@ func defaultNodes(c *Config, _ IsSet) {
 // defaultLeader makes node 1 the first leader in a topology. With a random leader, two protocols
 // could be led from different regions, and their latencies would not be comparable.
 func defaultLeader(c *Config, _ IsSet) {
-	if c.Regions() > 0 && !c.Processes && c.Groups <= 1 {
+	movable := c.Start == "" || c.System == "etcd" // The other systems refuse --leader.
+	if c.Regions() > 0 && !c.Processes && c.Groups <= 1 && movable {
 		c.Leader = "1"
 	}
 }
@@ -167,20 +168,27 @@ func defaultKeys(c *Config, _ IsSet) {
 
 func defaultElectionTimeout(c *Config, _ IsSet) {
 	if c.Elsewhere() {
-		c.ElectionMin, c.ElectionMax = serviceElectionMin, 2*serviceElectionMin
-	}
-	if c.Regions() > 0 {
+		c.ElectionMin = max(serviceElectionMin, serviceHeartbeats*serverHeartbeat(c))
+		c.ElectionMax = 2 * c.ElectionMin
+	} else if c.Regions() > 0 {
 		c.ElectionMin, c.ElectionMax = 4*regionalHeartbeat(c), 8*regionalHeartbeat(c)
 	}
 }
 
 func defaultHeartbeat(c *Config, _ IsSet) {
 	if c.Elsewhere() {
-		c.Heartbeat = serviceHeartbeat
-	}
-	if c.Regions() > 0 {
+		c.Heartbeat = serverHeartbeat(c)
+	} else if c.Regions() > 0 {
 		c.Heartbeat = regionalHeartbeat(c)
 	}
+}
+
+// serverHeartbeat returns etcd's default heartbeat interval, or that of the topology if it is longer.
+func serverHeartbeat(c *Config) time.Duration {
+	if c.Regions() == 0 {
+		return serviceHeartbeat
+	}
+	return max(serviceHeartbeat, regionalHeartbeat(c))
 }
 
 // regionalHeartbeat returns the longest round trip of the topology, rounded up to a multiple of 50

@@ -284,7 +284,7 @@ var RunSettings = slices.Concat(Settings{execSetting, maelstromSetting}, service
 		Help:    "probability that a message is lost, such as 1%",
 		Example: "1%", Default: "0",
 		Field: func(c *Config) any { return (*workload.Probability)(&c.Loss) },
-		Needs: needs(capability.LinkModels),
+		Needs: needs(capability.MessageFaults),
 	},
 	{
 		Name: "bandwidth", Group: "Network", Key: "network.bandwidth",

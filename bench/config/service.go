@@ -214,6 +214,7 @@ func (c *Config) servers() int {
 const (
 	serviceElectionMin = time.Second
 	serviceHeartbeat   = 100 * time.Millisecond
+	serviceHeartbeats  = 5 // etcd refuses an election timeout of fewer heartbeat intervals
 )
 
 // defaultStorage selects disk storage in a run with an external cluster, to match its durability.

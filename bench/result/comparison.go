@@ -51,21 +51,24 @@ func (c *Comparison) SideName(i int) string {
 
 // Side is one side of a comparison: a protocol with its settings, or a result file.
 type Side struct {
-	Name        string          `json:"name"` // as typed
-	File        string          `json:"file,omitempty"`
-	Protocol    string          `json:"protocol"`
-	Network     string          `json:"network"`
-	Config      json.RawMessage `json:"config"`                // bench.Config
-	Setup       []string        `json:"setup,omitempty"`       // as in [Run]
-	Nearest     bool            `json:"nearest,omitempty"`     // as in [Run]
-	Definitions int             `json:"definitions,omitempty"` // version of the metric definitions, as in [Environment]
-	Good        int             `json:"good"`                  // this and the next four count runs (for elections, settings) by status
-	Incorrect   int             `json:"incorrect"`
-	Undecided   int             `json:"undecided,omitempty"`
-	Failed      int             `json:"failed"`
-	Interrupted int             `json:"interrupted"`
-	Trials      int             `json:"trials,omitempty"` // election trials over all settings
-	Samples     []Sample        `json:"samples"`
+	Name     string          `json:"name"` // as typed
+	File     string          `json:"file,omitempty"`
+	Protocol string          `json:"protocol"`
+	Network  string          `json:"network"`
+	Config   json.RawMessage `json:"config"`            // bench.Config
+	Setup    []string        `json:"setup,omitempty"`   // as in [Run]
+	Nearest  bool            `json:"nearest,omitempty"` // as in [Run]
+
+	ClientRouting ClientRouting `json:"client_routing,omitempty"` // as in [Run]
+
+	Definitions int      `json:"definitions,omitempty"` // version of the metric definitions, as in [Environment]
+	Good        int      `json:"good"`                  // this and the next four count runs (for elections, settings) by status
+	Incorrect   int      `json:"incorrect"`
+	Undecided   int      `json:"undecided,omitempty"`
+	Failed      int      `json:"failed"`
+	Interrupted int      `json:"interrupted"`
+	Trials      int      `json:"trials,omitempty"` // election trials over all settings
+	Samples     []Sample `json:"samples"`
 
 	NoConflicts bool `json:"no_conflicts,omitempty"` // its runs had [WarnNoConflicts]
 

@@ -165,6 +165,14 @@ type ServiceType struct {
 	// starting servers is not supported.
 	Server func(ServerConfig) Server
 
+	// NoProxy is empty if those servers can use ServerConfig.Advertised. Otherwise it gives the reason, as a
+	// clause that can follow "because".
+	NoProxy string
+
+	// ElectionTimeouts returns the range of the election timeouts that those servers use if ServerConfig.ElectionMin
+	// has the given value. It may be nil.
+	ElectionTimeouts func(electionMin Time) (shortest, longest Time)
+
 	// RetryWindow is how long after its first attempt a call of Service.Create can be repeated
 	// without taking effect twice. Zero means that there is no limit.
 	RetryWindow Time
@@ -237,6 +245,10 @@ type ServerConfig struct {
 	// Peers lists the host:port on which each server listens for other servers.
 	Peers []string
 
+	// Advertised lists the host:port that the other servers must dial to reach each server, if a proxy
+	// carries their connections. It is nil if they connect directly. See [ServerConfig.Dialed].
+	Advertised []string
+
 	// Votes lists the host:port on which each server listens for election traffic. Only
 	// systems with a separate election port use it.
 	Votes []string
@@ -249,6 +261,15 @@ type ServerConfig struct {
 
 	// Heartbeat is the interval between the leader's heartbeats.
 	Heartbeat Time
+}
+
+// Dialed returns the host:port at which the other servers reach each server. A server must dial and announce
+// no other address.
+func (c ServerConfig) Dialed() []string {
+	if c.Advertised != nil {
+		return c.Advertised
+	}
+	return c.Peers
 }
 
 // Server describes how to start one server process.

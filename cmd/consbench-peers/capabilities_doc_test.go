@@ -112,7 +112,13 @@ func systemsWith(c *capability.Capability, matches func(*capability.Gap) bool) s
 	}
 	var names []string
 	for _, s := range matching {
-		if !s.Backend.In(whole) {
+		existing := capability.System{Protocol: s.Protocol, Backend: capability.ExistingServers}
+		onlyStarted := s.Backend == capability.StartedServers && (existing.Backend.In(whole) || !matches(existing.Gap(c)))
+		switch {
+		case s.Backend.In(whole):
+		case onlyStarted:
+			names = append(names, "`--start="+strings.TrimSuffix(s.Protocol.Name, "-server")+"`")
+		default:
 			names = append(names, s.Protocol.Name)
 		}
 	}

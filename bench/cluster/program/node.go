@@ -86,7 +86,7 @@ func (n *node) open() {
 	if err != nil {
 		c.refuse("cannot start %v: %w", n.id, err)
 	} else if !c.opts.Simulated {
-		c.pids[n.id-1].Store(int64(n.process.cmd.Process.Pid))
+		c.callers.SetProcess(n.id, n.process.cmd.Process.Pid)
 		n.pipes = newPipes(n.process, c, n.waker)
 	}
 }

@@ -5,14 +5,16 @@ import (
 	"os"
 	"slices"
 	"strings"
+
+	"github.com/consbench/consbench/bench/support/child"
 )
 
 // RunningNodes returns the processes of each node that is running, or nil if /proc does not show them. It
 // takes every child of this process for a node. Wrappers are left out: a wrapper is a process that has passed
 // its standard input on to a child.
 func RunningNodes() (nodes [][]Running) {
-	for _, leader := range children(os.Getpid()) {
-		pids, _ := processTree(leader)
+	for _, leader := range child.Children(os.Getpid()) {
+		pids, _ := child.Tree(leader)
 		var node []Running
 		for _, pid := range slices.DeleteFunc(pids, isWrapper) {
 			process, err := describe(pid)
@@ -34,8 +36,8 @@ func isWrapper(pid int) bool {
 		return name
 	}
 	own := input(pid)
-	sharesInput := func(child int) bool { return input(child) == own }
-	return strings.HasPrefix(own, "pipe:") && slices.ContainsFunc(children(pid), sharesInput)
+	sharesInput := func(other int) bool { return input(other) == own }
+	return strings.HasPrefix(own, "pipe:") && slices.ContainsFunc(child.Children(pid), sharesInput)
 }
 
 // describe reads the files of a process that proc_pid(5) describes.

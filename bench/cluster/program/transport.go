@@ -2,13 +2,11 @@ package program
 
 import (
 	"fmt"
-	"net"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
-	"github.com/consbench/consbench/bench/cluster/program/proxy"
+	"github.com/consbench/consbench/bench/cluster/proxy"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/netsim"
@@ -19,16 +17,11 @@ type transport struct {
 	addresses []string     // on which node i+1 listens
 	proxy     *proxy.Proxy // nil in simulation, or if noPorts is set
 	noPorts   error        // why there are no addresses; nodes that use only stdin and stdout can still run
-	pids      processIDs
+	callers   *proxy.Callers
 
-	admitted     atomic.Uint64          // connections that the proxy has taken on
-	unidentified atomic.Uint64          // connections that were reset because their caller was unknown
-	bypass       atomic.Pointer[string] // describes a connection that does not pass through the proxy
-	searching    sync.Mutex             // held during a search for such a connection
+	bypass    atomic.Pointer[string] // describes a connection that does not pass through the proxy
+	searching sync.Mutex             // held during a search for such a connection
 }
-
-// connectTimeout is [proxy.Options.ConnectTimeout].
-const connectTimeout = 5 * time.Second
 
 // dialAdvertised is the advice for nodes that bypass the proxy.
 const dialAdvertised = `a node must dial and announce only the addresses in "advertised" (see docs/node-protocol.md)`
@@ -40,7 +33,7 @@ const keepOpen = "the node's process or one of its children must open each conne
 // because init offers them before the nodes declare their extensions.
 func (c *Cluster) openTransport() {
 	o := &c.opts
-	c.pids = make(processIDs, o.Nodes)
+	c.callers = proxy.NewCallers(o.Nodes, o.NeedsCallers, func(err error) { c.refuse("%w; "+keepOpen, err) })
 	if o.Simulated {
 		return
 	}
@@ -49,8 +42,8 @@ func (c *Cluster) openTransport() {
 		return
 	}
 	c.proxy, c.noPorts = proxy.New(proxy.Options{
-		Listen: c.addresses, Seed: o.Replica.Core.Seed, Link: o.Link, ConnectTimeout: connectTimeout,
-		Caller: c.identify, Failed: func(err error) { c.refuse("%w", err) },
+		Listen: c.addresses, Seed: o.Replica.Core.Seed, Link: o.Link, ConnectTimeout: proxy.ConnectTimeout,
+		Caller: c.callers.Identify, Failed: func(err error) { c.refuse("%w", err) },
 	})
 }
 
@@ -94,7 +87,7 @@ func (n *node) offerAddresses(offer map[string]any) {
 
 // disconnect records that the process of a node has ended.
 func (t *transport) disconnect(id smr.NodeID) {
-	t.pids[id-1].Store(0)
+	t.callers.SetProcess(id, 0)
 	if t.proxy != nil {
 		t.proxy.Crashed(id)
 	}
@@ -113,24 +106,9 @@ func (c *Cluster) checkTransport() {
 		c.refuse("the nodes use their own transport, which consbench cannot delay or cut; " + ownNetwork)
 	case o.NeedsMessages != "":
 		c.refuse("%s: the nodes use TCP connections, whose bytes cannot be lost, duplicated or reordered; use a fault such as delay, slow, cut or isolate instead", o.NeedsMessages)
-	case o.NeedsCallers && !socketsVisible():
-		c.refuse("the proxy can tell which node opened a connection only on Linux; remove --topology, --bandwidth and the link faults")
+	case o.NeedsCallers && !proxy.SocketsVisible():
+		c.refuse("%w", proxy.ErrSocketsHidden)
 	}
-}
-
-// identify implements [proxy.Options.Caller]. An unknown caller could cross a partition, so it is admitted
-// only if all links are alike.
-func (c *Cluster) identify(conn net.Conn) (id smr.NodeID, admit bool) {
-	id = c.pids.caller(conn)
-	if id != smr.None || !c.opts.NeedsCallers {
-		c.admitted.Add(1)
-		return id, true
-	}
-	const tolerated = 10 // A node may crash or give up just after it has connected.
-	if c.unidentified.Add(1) > tolerated+c.admitted.Load() {
-		c.refuse("the proxy cannot tell which node opened most of the connections; " + keepOpen)
-	}
-	return id, false
 }
 
 // checkRoute is called when a node has acknowledged the first write. It ends a run that models the network
@@ -158,7 +136,7 @@ func (c *Cluster) watchForBypass() {
 
 // findBypass looks for a direct connection between two nodes, which ends a run that models the network.
 func (c *Cluster) findBypass() {
-	a, b, found := c.pids.directlyConnected()
+	a, b, found := c.callers.Bypass()
 	if !found {
 		return
 	}
@@ -201,7 +179,7 @@ func (c *Cluster) reportTransport(o *cluster.Outcome) {
 	case o.Opaque:
 		o.Setup = append(o.Setup, "no messages between nodes were counted, because they do not pass through consbench")
 	}
-	if n := c.unidentified.Load(); n > 0 {
+	if n := c.callers.Unidentified(); n > 0 {
 		o.Warn(result.WarnOther, fmt.Sprintf("the proxy reset %d of the connections, because it could not tell which node had opened them; %s", n, keepOpen))
 	}
 }

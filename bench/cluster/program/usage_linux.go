@@ -4,9 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"os"
-	"path/filepath"
-	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -14,12 +11,13 @@ import (
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/child"
 )
 
 // readUsage returns the usage of the process group that leader leads, and of all its descendants.
 func readUsage(leader int) (cluster.NodeUsage, error) {
 	var sum cluster.NodeUsage
-	pids, err := processTree(leader)
+	pids, err := child.Tree(leader)
 	if err != nil {
 		return sum, err
 	}
@@ -35,48 +33,6 @@ func readUsage(leader int) (cluster.NodeUsage, error) {
 		return sum, fmt.Errorf("/proc/%d/status has no peak resident set size", leader)
 	}
 	return sum, nil
-}
-
-// processTree returns leader, the other members of its process group and their descendants. The group
-// includes orphans, and the descendants include processes that have started a group of their own.
-func processTree(leader int) ([]int, error) {
-	entries, err := os.ReadDir("/proc")
-	if err != nil {
-		return nil, err
-	}
-	pids := []int{leader}
-	for _, entry := range entries {
-		pid, err := strconv.Atoi(entry.Name())
-		if err != nil || pid == leader {
-			continue
-		}
-		group, err := unix.Getpgid(pid)
-		if err == nil && group == leader {
-			pids = append(pids, pid)
-		}
-	}
-	for i := 0; i < len(pids); i++ {
-		for _, pid := range children(pids[i]) {
-			if !slices.Contains(pids, pid) {
-				pids = append(pids, pid)
-			}
-		}
-	}
-	return pids, nil
-}
-
-// children returns the children of a process, or none if the kernel does not list them.
-func children(parent int) (pids []int) {
-	files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", parent))
-	for _, file := range files {
-		text, _ := os.ReadFile(file) // The thread may have exited.
-		for field := range strings.FieldsSeq(string(text)) {
-			if pid, err := strconv.Atoi(field); err == nil {
-				pids = append(pids, pid)
-			}
-		}
-	}
-	return pids
 }
 
 // clockTick is the unit of the times in /proc/PID/stat, which is USER_HZ.

@@ -79,7 +79,7 @@ func (c *Cluster) aimAt(target int, id smr.NodeID) {
 
 // writeMarker makes one attempt at writing a new marker.
 func (c *Cluster) writeMarker(e *endpoint) (storedKey, error) {
-	ctx, cancel := context.WithTimeout(c.ctx, attemptLimit)
+	ctx, cancel := context.WithTimeout(c.ctx, c.withTrips(attemptLimit))
 	defer cancel()
 	session, seq := c.markerSession(), c.audits.markers.Add(1)
 	err := c.create(ctx, e.probe, session, seq, c.valueSize(session))
@@ -94,7 +94,7 @@ func (c *Cluster) writeMarker(e *endpoint) (storedKey, error) {
 // auditKey makes one attempt at reading a key at a member. An old result is a violation if the read is
 // linearizable, and otherwise an error, because the member may still catch up.
 func (c *Cluster) auditKey(to connection, id smr.NodeID, key storedKey) error {
-	ctx, cancel := context.WithTimeout(c.ctx, requestLimit)
+	ctx, cancel := context.WithTimeout(c.ctx, c.withTrips(requestLimit))
 	defer cancel()
 	level := c.auditLevel()
 	item, err := to.Read(ctx, key.name, level.Name)

@@ -21,6 +21,7 @@ const trialEvery = 40 * time.Millisecond
 // endpoint is one address of the cluster. Its clients and its probe have separate connections, so
 // that a probe never waits behind the clients' requests.
 type endpoint struct {
+	index       int // in Cluster.endpoints
 	address     string
 	load, probe connection
 
@@ -71,7 +72,7 @@ func (t *tally) total() result.Operations {
 
 // addEndpoint adds an endpoint whose connections are not open yet.
 func (c *Cluster) addEndpoint(address string) *endpoint {
-	e := &endpoint{address: address, available: measure.NewAvailability()}
+	e := &endpoint{index: len(c.endpoints), address: address, available: measure.NewAvailability()}
 	e.load.sent, e.probe.sent = &c.sent.load, &c.sent.probe
 	c.endpoints = append(c.endpoints, e)
 	return e

@@ -32,12 +32,15 @@ type downKey struct {
 
 // Supports implements [cluster.System].
 func (c *Cluster) Supports(kind cluster.FaultKind) bool {
-	return c.opts.Servers.Supports(kind)
+	return c.opts.Servers.Supports(kind) || kind == cluster.LinkFailure && c.opts.Network != nil
 }
 
 // Inject implements [cluster.System].
 func (c *Cluster) Inject(f cluster.Fault) error {
 	switch {
+	case f.Kind == cluster.LinkFailure && c.opts.Network != nil:
+		c.impair(f)
+		return nil
 	case !c.Supports(f.Kind) || f.Kind == cluster.LinkFailure && f.Link != (cluster.LinkFault{Cut: true}):
 		return cluster.ErrUnsupported
 	case f.Kind == cluster.LinkFailure:
@@ -54,6 +57,10 @@ func (c *Cluster) Inject(f cluster.Fault) error {
 
 // Heal implements [cluster.System].
 func (c *Cluster) Heal(f cluster.Fault) error {
+	if f.Kind == cluster.LinkFailure && c.opts.Network != nil {
+		c.repair(f)
+		return nil
+	}
 	if f.Kind == cluster.LinkFailure {
 		c.cut[[2]smr.NodeID{f.Node, f.To}]--
 		return c.disconnect()

@@ -17,8 +17,9 @@ import (
 // finalKey follows the prefix in the key of the final write.
 const finalKey = "final"
 
-// finalReaders is the number of concurrent final reads at one member.
-const finalReaders = 8
+// finalReaders returns the number of concurrent final reads at one member. Reads that wait for distant servers
+// need more concurrency to finish in the same time.
+func (c *Cluster) finalReaders() int { return min(8+int(c.opts.Trip.Milliseconds()), 256) }
 
 // finalProof is the state of the final proof, which runs in the background on new connections.
 type finalProof struct {
@@ -120,7 +121,7 @@ func (c *Cluster) readFinal(e *endpoint, id smr.NodeID, keys []storedKey) (serve
 		return false
 	}
 	defer to.Close()
-	parts := slices.Collect(slices.Chunk(keys, len(keys)/finalReaders+1))
+	parts := slices.Collect(slices.Chunk(keys, len(keys)/c.finalReaders()+1))
 	failed := make([]bool, len(parts))
 	async.Each(parts, func(i int, part []storedKey) {
 		for _, key := range part {

@@ -65,6 +65,9 @@ func (c *Cluster) Preflight(ctx context.Context) error {
 	if _, ok := c.opts.Service.(smr.Preparer); ok {
 		checks = append(checks, c.checkPrepared)
 	}
+	if c.opts.Leader != smr.None {
+		checks = append(checks, c.placeLeader)
+	}
 	for _, check := range checks {
 		if err := check(ctx); ctx.Err() != nil {
 			return ctx.Err()
@@ -78,6 +81,7 @@ func (c *Cluster) Preflight(ctx context.Context) error {
 			c.findHidden(ctx)
 		}
 	}
+	c.checkRoute()
 	c.safety.passed = true
 	if _, ok := c.opts.Service.(smr.Limited); ok && c.safety.quota.limited() {
 		c.running.Go(c.watchSpace)
@@ -109,7 +113,7 @@ func (c *Cluster) retry(ctx context.Context, limit time.Duration, step func(cont
 	}
 	var best error
 	for end := time.Now().Add(limit); ; {
-		attempt, cancel := context.WithTimeout(ctx, requestLimit)
+		attempt, cancel := context.WithTimeout(ctx, c.withTrips(requestLimit))
 		err := step(attempt)
 		timedOut := attempt.Err() != nil
 		cancel()

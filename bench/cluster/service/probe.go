@@ -60,7 +60,7 @@ func probeRation(elapsed smr.Time, requests uint64) uint64 {
 }
 
 // probeSession returns the session whose keys the probes use. It belongs to no client.
-func (c *Cluster) probeSession() uint32 { return uint32(c.opts.Clients.Sessions) }
+func (c *Cluster) probeSession() uint32 { return uint32(c.opts.sessions()) }
 
 // valueSize returns the size of the values in the keys that belong to one session.
 func (c *Cluster) valueSize(session uint32) int {
@@ -223,7 +223,7 @@ func (c *Cluster) stopWaiting(acknowledged bool) {
 
 // probeOnce sends one probe. It is a read if the clients only read, and otherwise a write.
 func (c *Cluster) probeOnce(to connection, seq uint64) error {
-	ctx, cancel := context.WithTimeout(c.ctx, attemptLimit)
+	ctx, cancel := context.WithTimeout(c.ctx, c.withTrips(attemptLimit))
 	defer cancel()
 	if c.opts.Read != nil {
 		return c.read(ctx, to, c.probeSession())

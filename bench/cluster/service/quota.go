@@ -147,7 +147,7 @@ func (c *Cluster) plannedWrites() uint64 {
 	commands := c.opts.Safety.Commands
 	switch {
 	case c.kv == nil && c.opts.Read != nil:
-		return uint64(c.opts.Clients.Sessions) + 1
+		return uint64(c.opts.sessions()) + 1
 	case c.kv != nil && (c.opts.Read != nil || c.safety.quota.space.InPlace):
 		return c.leastWrites() + 1
 	case commands == 0:

@@ -36,12 +36,7 @@ func (c *Cluster) execute(run context.Context, one *call) (found uint64, known b
 	ctx, refusals := run, 0
 	var until smr.Time // the end of the retry window; 0 until an attempt has an unknown outcome
 	for failures, wait := 0, firstPause; ; failures, wait = failures+1, min(2*wait, longestPause) {
-		var e *endpoint
-		if one.Op == command.Get {
-			e = c.routeGet(ctx, one, failures)
-		} else {
-			e = c.route(ctx, one.Session, failures)
-		}
+		e := c.choose(ctx, one, failures)
 		if e == nil {
 			if run.Err() == nil {
 				c.expired.Add(1)
@@ -51,6 +46,7 @@ func (c *Cluster) execute(run context.Context, one *call) (found uint64, known b
 		if failures > 0 && measured {
 			c.retried.Add(1)
 		}
+		lateness := c.travel(one, e, 0)
 		began := c.begin(e, isRead)
 		found, err := c.attempt(ctx, e.load, one)
 		if run.Err() != nil {
@@ -61,6 +57,7 @@ func (c *Cluster) execute(run context.Context, one *call) (found uint64, known b
 		} else {
 			c.attempted(e, began, isRead, err)
 		}
+		c.travel(one, e, lateness)
 		if err == nil {
 			if one.Op == command.Get && measured {
 				c.noteServed(e)
@@ -160,7 +157,7 @@ func (c *Cluster) Rejection() error {
 
 // attempt tries a command once.
 func (c *Cluster) attempt(ctx context.Context, to connection, one *call) (found uint64, err error) {
-	if limit := max(attemptLimit, time.Duration(c.opts.Clients.Timeout)); ctx == c.ctx {
+	if limit := max(c.withTrips(attemptLimit), time.Duration(c.opts.Clients.Timeout)); ctx == c.ctx {
 		ctx = c.timeouts.after(ctx, c.Now(), limit)
 	} else { // the preload, or a write within its retry window
 		var cancel context.CancelFunc

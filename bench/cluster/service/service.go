@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -46,7 +47,18 @@ type Options struct {
 	Roster      Roster
 	Connect     func(endpoint string) (smr.Service, error) // returns a client that uses only this endpoint; if nil, all load uses Service
 	RetryWindow smr.Time                                   // see [smr.ServiceType]
+
+	// These fields are only for servers that were started for the run.
+	Network      Network          // nil if the servers connect directly
+	Trip         time.Duration    // the longest round trip on Network
+	Distance     cluster.Distance // nil if the clients are next to every server
+	Leader       smr.NodeID       // must lead when the load begins; may be None
+	ToLeader     bool             // the clients use the leader instead of all endpoints
+	NearestReads bool             // with ToLeader, reads go to the nearest member
 }
+
+// sessions returns the limit of the clients' session numbers, which have gaps if the regions have different weights.
+func (o *Options) sessions() int { return max(o.Clients.Sessions, o.Replica.Sessions) }
 
 // Cluster drives an external cluster with the same clients as every other backend. It implements
 // [cluster.System].
@@ -58,11 +70,14 @@ type Cluster struct {
 	kv     *keyValue // nil unless the workload is a key-value workload
 
 	calls    dispatcher
-	timeouts deadlines // of the attempts in ctx
-	answers  replica.Answers
+	timeouts deadlines         // of the attempts in ctx
+	answers  []replica.Answers // by worker
 	running  sync.WaitGroup
 	ctx      context.Context // the context of all client operations
 	end      context.CancelFunc
+
+	jitterMu sync.Mutex
+	jitter   *rand.Rand // draws the delays of Options.Distance
 
 	endpoints   []*endpoint
 	recovered   atomic.Pointer[chan struct{}] // closed and replaced when a failing endpoint works again
@@ -98,6 +113,7 @@ type Cluster struct {
 	reconnected []smr.NodeID          // the members whose isolation has ended, according to its command
 	unhealed    []string              // the faults that could not be ended
 	cut         map[[2]smr.NodeID]int // number of active faults on each directed link
+	impaired    map[smr.NodeID]int    // number of active faults on the links of each member in Options.Network
 	outcome     *cluster.Outcome      // set by Stop
 	health      result.Health         // the members after the clean-up; nil if the preflight found none that was usable
 	leftover    error                 // why the clean-up failed
@@ -117,9 +133,6 @@ const neverAgain = smr.Time(24 * time.Hour)
 
 // New starts the clients of an external cluster.
 func New(o Options) (*Cluster, error) {
-	if o.Clients.Workers != 1 {
-		return nil, errors.New("an external cluster supports only one client worker")
-	}
 	o.Clients.Routing, o.Clients.Spread, o.Clients.First, o.Clients.RetryAfter = smr.ToAny, false, smr.None, neverAgain
 	o.Nodes = len(o.Roster.members)
 	o.Clients.Recent = false // each client has its own keys and its own endpoint
@@ -132,7 +145,8 @@ func New(o Options) (*Cluster, error) {
 		opts: o, kv: kv, probe: prober{available: measure.NewAvailability()}, stopProbe: make(chan struct{}),
 		down: map[downKey]span{}, restored: map[smr.NodeID]smr.Time{}, unverified: map[downKey]bool{},
 		invitations: make(chan *endpoint), preloaded: make(chan struct{}), shared: o.Clients.Keys > 0,
-		cut: map[[2]smr.NodeID]int{}, written: writes{of: make([][]uint64, o.Clients.Sessions+2)},
+		cut: map[[2]smr.NodeID]int{}, written: writes{of: make([][]uint64, o.sessions()+2)},
+		impaired: map[smr.NodeID]int{}, jitter: rand.New(rand.NewPCG(o.Clients.Seed, 0)),
 		safety: safety{finals: finals{keys: map[string]*final{}}},
 	}
 	if c.shared && kv == nil {
@@ -146,13 +160,15 @@ func New(o Options) (*Cluster, error) {
 	c.members, c.trials = newMembership(o.Roster), time.NewTicker(trialEvery)
 	c.recovered.Store(new(make(chan struct{})))
 	c.ctx, c.end = context.WithCancel(context.Background())
-	d := newClientLoop(o.OpenLoop())
+	d := newClientLoop(o.Clients.Workers, o.OpenLoop())
 	c.driver, c.Clients = d, cluster.NewClients(&o.Options, d, 0)
 	c.Supervise = c.unusable
 	c.calls.box, c.calls.perform = o.NewCommandBox(), c.perform
-	worker, answers := c.NewWorker(&o.Options, []client.Target{{Box: c.calls.box, Wake: &c.calls}})
-	c.answers = cluster.BoxSender{Box: answers, Wake: d.Waker(0)}
-	d.Do(0, func() { d.Set(0, worker) })
+	for i := range o.Clients.Workers {
+		worker, answers := c.NewWorker(&o.Options, []client.Target{{Box: c.calls.box, Wake: &c.calls}})
+		c.answers = append(c.answers, cluster.BoxSender{Box: answers, Wake: d.Waker(i)})
+		d.Do(i, func() { d.Set(i, worker) })
+	}
 	c.watchMembers()
 	c.probing.Go(c.probeOutages)
 	return c, nil
@@ -161,11 +177,11 @@ func New(o Options) (*Cluster, error) {
 // newClientLoop starts the event loop of the clients. An open loop needs precise timers. A closed loop
 // sleeps without yielding first, because a goroutine that has yielded runs after all others, and no
 // client can send its next command until then.
-func newClientLoop(open bool) *driver.Live {
+func newClientLoop(workers int, open bool) *driver.Live {
 	if open {
-		return driver.NewLive(park.NewClock(), 1, func(int) bool { return true })
+		return driver.NewLive(park.NewClock(), workers, func(int) bool { return true })
 	}
-	return driver.NewShared(park.NewClock(), 1, false)
+	return driver.NewShared(park.NewClock(), workers, false)
 }
 
 // perform executes a command and responds to the client.
@@ -195,7 +211,7 @@ func (c *Cluster) perform(one *call) {
 		}
 		one.answer = answer.Append(one.answer[:0])
 	}
-	c.answers.Send(one.answer)
+	c.answers[c.workerOf(one)].Send(one.answer)
 }
 
 // create writes the key that belongs to one command alone.
@@ -309,7 +325,10 @@ func (c *Cluster) value(id uint64, size int) []byte {
 }
 
 // Freeze implements [cluster.System].
-func (c *Cluster) Freeze() bool { return c.Settled() }
+func (c *Cluster) Freeze() bool {
+	c.checkRoute()
+	return c.Settled()
+}
 
 // Stats implements [cluster.System]. The servers' own work is unknown.
 func (c *Cluster) Stats() cluster.Stats { return cluster.Stats{Usage: measure.ReadUsage()} }
@@ -339,6 +358,9 @@ func (c *Cluster) Stop() *cluster.Outcome {
 			o.Setup = append(o.Setup, version)
 		}
 	}
+	if c.opts.Network != nil {
+		o.Setup = append(o.Setup, "a proxy carries the connections between the servers")
+	}
 	c.describeKeyValue(o)
 	if err := c.failure.Load(); open > 0 && err != nil {
 		o.Warn(result.WarnExternalCluster, fmt.Sprintf("%d commands still had no response at the end of the run; the last error was: %v", open, *err))
@@ -361,6 +383,7 @@ func (c *Cluster) Stop() *cluster.Outcome {
 		for _, id := range members.Learners.IDs() {
 			run.NonVoters = append(run.NonVoters, uint32(id))
 		}
+		run.ClientRouting = c.clientRouting()
 		run.Commands.Retried += c.retried.Load()
 		run.Sent = &result.Sent{Load: c.sent.load.total(), Probe: c.sent.probe.total(), Preload: c.sent.preload.total()}
 		run.Endpoints, run.Probes, run.Health = c.endpointResults(smr.Time(run.Measured)), probes, c.health

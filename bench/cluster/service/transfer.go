@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -20,7 +21,10 @@ const (
 	refusalLimit = 500 * time.Millisecond
 )
 
-var errMembershipChange = errors.New("the membership of an external cluster is never changed")
+var (
+	errMembershipChange = errors.New("the membership of an external cluster is never changed")
+	errNoTransfers      = errors.New("the driver of this system cannot transfer the leadership")
+)
 
 // Request implements [cluster.Administrator] for leadership transfers. It refuses membership changes.
 // An error that arrives after Request has returned becomes a warning.
@@ -30,11 +34,11 @@ func (c *Cluster) Request(id smr.NodeID, q replica.Request) error {
 	case q.Transfer == smr.None:
 		return errMembershipChange
 	case !ok:
-		return errors.New("the driver of this system cannot transfer the leadership")
+		return errNoTransfers
 	}
 	result, late := make(chan error), make(chan struct{})
 	c.running.Go(func() {
-		err := c.transfer(mover, id, q.Transfer)
+		err := c.transfer(c.ctx, mover, id, q.Transfer)
 		select {
 		case result <- err:
 		case <-late:
@@ -52,9 +56,27 @@ func (c *Cluster) Request(id smr.NodeID, q replica.Request) error {
 	}
 }
 
+// placeLeader makes Options.Leader the leader. It succeeds only when that member's own status confirms it.
+func (c *Cluster) placeLeader(ctx context.Context) error {
+	mover, ok := c.opts.Service.(smr.LeaderMover)
+	if !ok {
+		return fmt.Errorf("--leader: %w", errNoTransfers)
+	}
+	return c.retry(ctx, electionLimit, func(ctx context.Context) error {
+		switch leader := cluster.Leader(c.Replicas(), smr.ToLeader); leader {
+		case c.opts.Leader:
+			return nil
+		case smr.None:
+			return errors.New("--leader: no member reports that it is the leader")
+		default:
+			return c.transfer(ctx, mover, leader, c.opts.Leader)
+		}
+	})
+}
+
 // transfer moves the leadership, and records the new leader without waiting for the next poll.
-func (c *Cluster) transfer(mover smr.LeaderMover, from, to smr.NodeID) error {
-	ctx, cancel := context.WithTimeout(c.ctx, transferLimit)
+func (c *Cluster) transfer(ctx context.Context, mover smr.LeaderMover, from, to smr.NodeID) error {
+	ctx, cancel := context.WithTimeout(ctx, transferLimit)
 	defer cancel()
 	members := c.members.list()
 	leader, target := &members[from-1], &members[to-1]

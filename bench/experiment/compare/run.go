@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -210,6 +211,7 @@ func (r *runner) add(i int, s result.Sample, run *result.Run) {
 	side := &r.c.Sides[i]
 	if run != nil {
 		side.Setup, side.Nearest = run.Setup, side.Nearest || run.Nearest
+		side.ClientRouting = cmp.Or(side.ClientRouting, run.ClientRouting)
 		side.NoConflicts = side.NoConflicts || run.Warned(result.WarnNoConflicts)
 	}
 	switch s.Status {

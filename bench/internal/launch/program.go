@@ -3,6 +3,8 @@
 package launch
 
 import (
+	"slices"
+
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/program"
 	"github.com/consbench/consbench/bench/config"
@@ -42,7 +44,7 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 		Maelstrom: c.Maelstrom,
 	}
 	o.Record = run.Evidence.Record
-	o.NeedsCallers = o.Links != nil || o.Link.Bandwidth > 0
+	o.NeedsCallers = run.linksDiffer()
 	if c.Loss > 0 {
 		o.NeedsMessages = "--loss"
 	}
@@ -50,9 +52,14 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 		if f.Verb == fault.Loss || f.Verb == fault.Duplicate || f.Verb == fault.Reorder {
 			o.NeedsMessages = "--fault"
 		}
-		o.NeedsCallers = o.NeedsCallers || inject.KindOf(f.Verb) == cluster.LinkFailure
 		o.NeedsRestarts = o.NeedsRestarts || f.Verb == fault.Crash && (f.For > 0 || f.UntilHealed)
 	}
 	o.NeedsNetwork = o.NeedsCallers || !o.Link.Perfect()
 	return system(program.New(o))
+}
+
+// linksDiffer reports whether a proxy must keep the links between different nodes apart.
+func (run *Setup) linksDiffer() bool {
+	isLinkFault := func(f fault.Fault) bool { return inject.KindOf(f.Verb) == cluster.LinkFailure }
+	return run.Plan.Links() != nil || run.Plan.Bandwidth > 0 || slices.ContainsFunc(run.Schedule, isLinkFault)
 }

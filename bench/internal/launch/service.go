@@ -35,11 +35,18 @@ func External(run *Setup) (_ cluster.System, err error) {
 	if c.Start != "" {
 		local, err := servers.Start(p.Service.Server, servers.Options{
 			Nodes: c.Nodes, Dir: c.Dir, ElectionMin: o.Replica.Core.ElectionMin, Heartbeat: o.Replica.Core.Heartbeat,
+			Network: run.serverNetwork(),
 		})
 		if err != nil {
 			return nil, err
 		}
 		endpoints, o.Servers, o.Setup = local.Endpoints(), local, local.Setup()
+		if network := local.Network(); network != nil {
+			o.Network = network
+		}
+		o.Trip, o.Distance, o.Leader = c.Trip(), c.Distances(), c.FirstLeader()
+		o.ToLeader = c.Topology != "" || c.Delay > 0 || c.Bandwidth > 0
+		o.NearestReads = c.ReadMode.AnyReplica() || c.Read != "" && c.Read == p.Service.ReadModes[smr.ReadStale]
 	}
 	defer func() {
 		if err != nil && o.Servers != nil {
@@ -90,6 +97,16 @@ func External(run *Setup) (_ cluster.System, err error) {
 	runtime.ReadMemStats(&heap)
 	debug.SetGCPercent(clientGCPercent(c.GOGC, heap.HeapAlloc)) // bench.Run restores it
 	return s, nil
+}
+
+// serverNetwork returns the network between the servers of --start, or nil if they can connect directly.
+func (run *Setup) serverNetwork() *servers.NetworkOptions {
+	c := run.Plan
+	o := &servers.NetworkOptions{Seed: c.Seed, Link: c.Link(), Links: c.Links(), LinksDiffer: run.linksDiffer()}
+	if !o.LinksDiffer && o.Link.Perfect() {
+		return nil
+	}
+	return o
 }
 
 // clientGCPercent returns the GOGC value for the client of an external cluster whose heap holds live

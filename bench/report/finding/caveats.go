@@ -46,6 +46,9 @@ const (
 	FewSamples                             // the runs are too short for a percentile
 	FewFailovers                           // there are too few failovers for a percentile
 	Rejudged                               // the file has the verdicts of older rules, which the report does not show
+	SpreadClients                          // only these sides spread their clients over servers that have a leader
+	LeaderClients                          // the clients of these external clusters use the leader, and others use the nearest replica
+	ElectedLeader                          // the regions of these sides' leaders were left to chance
 
 	Details // not a caveat; the kinds that follow explain the method
 
@@ -138,6 +141,12 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 	add(FewSamples, cell(func(l *result.Line) bool { return l.Lacks == result.LacksSamples && !isFailover(l) }))
 	add(FewFailovers, cell(func(l *result.Line) bool { return l.Lacks == result.LacksSamples && isFailover(l) }))
 	add(Rejudged, sampled && c.Rules < result.ComparisonRules)
+	allSpread := !slices.ContainsFunc(c.Sides, func(s result.Side) bool { return s.Good > 0 && s.ClientRouting != result.RoutingSpread })
+	sides(SpreadClients, func(_ int, s *result.Side) bool { return s.ClientRouting == result.RoutingSpread && !allSpread })
+	sides(LeaderClients, func(_ int, s *result.Side) bool { return s.ClientRouting.UsesLeader() && anyNearest(c) })
+	sides(ElectedLeader, func(i int, s *result.Side) bool {
+		return s.ClientRouting.UsesLeader() && configs[i].Topology != "" && configs[i].Leader == ""
+	})
 
 	add(OfferedRate, verdict(result.OfferedRate))
 	add(NoCostModel, verdict(result.NotRanked))

@@ -12,6 +12,11 @@ func anyNearest(c *result.Comparison) bool {
 	return slices.ContainsFunc(c.Sides, func(s result.Side) bool { return s.Nearest })
 }
 
+// AboutRouting reports whether the caveat says that the commands of the sides take different routes.
+func (k CaveatKind) AboutRouting() bool {
+	return k == SpreadClients || k == LeaderClients || k == ElectedLeader
+}
+
 // leaderRegion returns the region of the replica to which all clients first send their commands. It
 // returns false if c names no such replica, or if the clients use several.
 func leaderRegion(c *config.Config, nearest bool) (string, bool) {

@@ -23,7 +23,8 @@ var Etcd = smr.Protocol{
 	Doc:  "an external etcd cluster; use --system etcd --endpoints ... or --start etcd:3",
 	Service: &smr.ServiceType{
 		Connect: connectEtcd, Server: etcdServer,
-		Reads: []smr.Consistency{{Name: "linearizable", Linearizable: true}, {Name: "serializable"}},
+		ElectionTimeouts: func(t smr.Time) (shortest, longest smr.Time) { return t, 2 * t },
+		Reads:            []smr.Consistency{{Name: "linearizable", Linearizable: true}, {Name: "serializable"}},
 		// Any member serves a linearizable read after a ReadIndex round of the leader.
 		ReadModes: map[smr.ReadMode]string{smr.ReadIndex: "linearizable", smr.ReadFollower: "linearizable", smr.ReadStale: "serializable"},
 	},
@@ -205,7 +206,7 @@ func (e *etcd) Remove(ctx context.Context, prefix string) error {
 // etcdServer returns the command that starts one member of a local cluster.
 func etcdServer(c smr.ServerConfig) smr.Server {
 	var peers []string
-	for i, peer := range c.Peers {
+	for i, peer := range c.Dialed() {
 		peers = append(peers, fmt.Sprintf("%v=http://%s", smr.NodeID(i+1), peer))
 	}
 	client, peer := "http://"+c.Clients[c.ID-1], "http://"+c.Peers[c.ID-1]
@@ -215,7 +216,8 @@ func etcdServer(c smr.ServerConfig) smr.Server {
 	return smr.Server{Program: "etcd", Endpoint: client, Setup: setup, Args: []string{
 		"--name=" + c.ID.String(), "--data-dir=" + c.Dir, "--log-level=warn",
 		"--listen-client-urls=" + client, "--advertise-client-urls=" + client,
-		"--listen-peer-urls=" + peer, "--initial-advertise-peer-urls=" + peer, "--initial-cluster=" + strings.Join(peers, ","),
+		"--listen-peer-urls=" + peer, "--initial-advertise-peer-urls=http://" + c.Dialed()[c.ID-1],
+		"--initial-cluster=" + strings.Join(peers, ","),
 		"--heartbeat-interval=" + ms(c.Heartbeat), "--election-timeout=" + ms(c.ElectionMin),
 	}}
 }

@@ -25,6 +25,7 @@ var NATS = smr.Protocol{
 	Doc:  "an external NATS JetStream cluster; use --system nats --endpoints ... or --start nats:3",
 	Service: &smr.ServiceType{
 		Connect: connectNATS, Server: natsServer, RetryWindow: smr.Time(natsRetryWindow),
+		ElectionTimeouts: func(smr.Time) (shortest, longest smr.Time) { return natsElectionMin, natsElectionMax },
 		// A read at the leader is not linearizable, because a leader may not know yet that it was replaced.
 		Reads:     []smr.Consistency{{Name: "leader"}, {Name: natsDirect}},
 		ReadModes: map[smr.ReadMode]string{smr.ReadStale: natsDirect},

@@ -10,6 +10,12 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
+// The election timeouts of NATS.
+const (
+	natsElectionMin = smr.Time(4 * time.Second)
+	natsElectionMax = smr.Time(9 * time.Second)
+)
+
 // natsServer describes a server that is started for a run. NATS has no settings for its timers.
 func natsServer(c smr.ServerConfig) smr.Server {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
@@ -28,7 +34,12 @@ func natsServerOfVersion(c smr.ServerConfig, version string) smr.Server {
 	}
 	config := fmt.Sprintf("server_name: %v\nlisten: %q\njetstream { store_dir: %q%s }\n", c.ID, c.Clients[c.ID-1], c.Dir, sync)
 	if len(c.Peers) > 1 { // a JetStream cluster needs at least two servers
-		config += fmt.Sprintf("cluster { name: consbench, listen: %q, routes: [\"nats://%s\"] }\n", c.Peers[c.ID-1], strings.Join(c.Peers, `", "nats://`))
+		addresses := fmt.Sprintf("listen: %q", c.Peers[c.ID-1])
+		if c.Advertised != nil {
+			addresses += fmt.Sprintf(", advertise: %q", c.Advertised[c.ID-1])
+		}
+		routes := strings.Join(c.Dialed(), `", "nats://`)
+		config += fmt.Sprintf("cluster { name: consbench, %s, routes: [\"nats://%s\"] }\n", addresses, routes)
 	}
 	return smr.Server{
 		Program: "nats-server", Args: []string{"--config=" + c.Dir + "/nats.conf"}, Endpoint: "nats://" + c.Clients[c.ID-1],

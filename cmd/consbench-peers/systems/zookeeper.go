@@ -24,7 +24,9 @@ var ZooKeeper = smr.Protocol{
 	Doc:  "an external ZooKeeper ensemble; use --system zookeeper --endpoints ... or --start zookeeper:3",
 	Service: &smr.ServiceType{
 		Connect: connectZooKeeper, Server: zooKeeperServer,
-		Reads: []smr.Consistency{{Name: "local"}, {Name: "sync"}}, // neither involves a quorum
+		NoProxy:          "its servers announce their real election addresses and then dial them directly",
+		ElectionTimeouts: func(t smr.Time) (shortest, longest smr.Time) { return t, t },
+		Reads:            []smr.Consistency{{Name: "local"}, {Name: "sync"}}, // neither involves a quorum
 		// A sync waits for the leader, as in follower mode, but the leader does not confirm that it still leads.
 		ReadModes: map[smr.ReadMode]string{smr.ReadFollower: "sync", smr.ReadStale: "local"},
 	},

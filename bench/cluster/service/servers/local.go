@@ -18,10 +18,11 @@ import (
 
 // Local is a set of servers that a run started on this machine's loopback interface.
 type Local struct {
-	dir   string
-	guard *guard // kills all servers and removes dir
-	all   []*server
-	began time.Time
+	dir     string
+	guard   *guard // kills all servers and removes dir
+	all     []*server
+	network *Network // nil if the servers connect directly
+	began   time.Time
 }
 
 // server is one server across its restarts.
@@ -37,6 +38,7 @@ type Options struct {
 	Nodes                  int
 	Dir                    string // parent of their data directory; empty uses the temporary directory
 	ElectionMin, Heartbeat smr.Time
+	Network                *NetworkOptions // nil lets the servers connect directly
 }
 
 // Start starts servers that keep their data in a new directory.
@@ -65,9 +67,17 @@ func (l *Local) start(command func(smr.ServerConfig) smr.Server, o Options) erro
 	if err != nil {
 		return err
 	}
+	peers := ports[o.Nodes : 2*o.Nodes]
+	var advertised []string
+	if o.Network != nil {
+		if l.network, err = newNetwork(peers, o.Network); err != nil {
+			return err
+		}
+		advertised = l.network.advertised
+	}
 	for i := range o.Nodes {
 		c := smr.ServerConfig{
-			ID: smr.NodeID(i + 1), Clients: ports[:o.Nodes], Peers: ports[o.Nodes : 2*o.Nodes], Votes: ports[2*o.Nodes:],
+			ID: smr.NodeID(i + 1), Clients: ports[:o.Nodes], Peers: peers, Advertised: advertised, Votes: ports[2*o.Nodes:],
 			Dir:         filepath.Join(l.dir, fmt.Sprint("n", i+1)),
 			ElectionMin: o.ElectionMin, Heartbeat: o.Heartbeat,
 		}
@@ -98,6 +108,9 @@ func (l *Local) Endpoints() []string {
 	return lists.Map(l.all, func(s *server) string { return s.Endpoint })
 }
 
+// Network returns the network between the servers, or nil if they connect directly.
+func (l *Local) Network() *Network { return l.network }
+
 // Setup returns the description of the servers for reports.
 func (l *Local) Setup() string { return l.all[0].Setup }
 
@@ -113,6 +126,9 @@ func (l *Local) launch(id smr.NodeID) error {
 		return fmt.Errorf("%v: %w", id, err)
 	}
 	s.cmd, s.gone = cmd, gone
+	if l.network != nil {
+		l.network.callers.SetProcess(id, cmd.Process.Pid)
+	}
 	return os.WriteFile(l.pidFile(id), fmt.Appendln(nil, cmd.Process.Pid), 0o600)
 }
 
@@ -125,6 +141,10 @@ func (l *Local) kill(id smr.NodeID) {
 		<-s.gone
 		s.cmd = nil
 		_ = os.Remove(l.pidFile(id)) // the PID may be reused
+		if l.network != nil {
+			l.network.callers.SetProcess(id, 0)
+			l.network.proxy.Crashed(id)
+		}
 	}
 }
 
@@ -134,6 +154,9 @@ func (l *Local) Err() error {
 		if s.cmd != nil && async.IsClosed(s.gone) {
 			return fmt.Errorf("%s of n%d exited unexpectedly (%v); its last output was:\n%s", s.Program, i+1, s.cmd.ProcessState, s.log.LastLines(5))
 		}
+	}
+	if l.network != nil {
+		return l.network.err()
 	}
 	return nil
 }
@@ -174,5 +197,8 @@ func (l *Local) Close() error {
 		l.kill(smr.NodeID(i + 1))
 		s.log.Close()
 	})
+	if l.network != nil {
+		l.network.close()
+	}
 	return l.guard.release()
 }

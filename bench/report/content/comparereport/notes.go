@@ -16,7 +16,7 @@ func caveats(c *result.Comparison, f *finding.Comparison, ofMethod bool) (notes 
 	rejudged := false
 	for _, caveat := range f.Caveats {
 		rejudged = rejudged || caveat.Kind == finding.Rejudged
-		inHeadline := caveat.Kind.LimitsModel()
+		inHeadline := caveat.Kind.LimitsModel() || caveat.Kind.AboutRouting()
 		if !inHeadline && (caveat.Kind > finding.Details) == ofMethod {
 			notes = append(notes, wording.CaveatText(f, caveat))
 		}

@@ -35,6 +35,28 @@ func routing(r *result.Run) (out doc.Facts) {
 	return out
 }
 
+// serverRouting says which members of an external cluster the clients use.
+func serverRouting(c *config.Config, r *result.Run) (out doc.Facts) {
+	leader := "the leader"
+	if len(r.Series) > 0 && r.Series[0].Leader != 0 {
+		first := r.Series[0].Leader
+		leader += ", which was " + smr.NodeID(first).String()
+		if regions := c.NodeRegions(); c.Topology != "" && int(first) <= len(regions) {
+			leader += " in " + regions[first-1]
+		}
+		leader += " at the start"
+	}
+	switch r.ClientRouting {
+	case result.RoutingSpread:
+		out.Add("Routing", "clients are spread evenly over the endpoints, and writes are forwarded to "+leader)
+	case result.RoutingLeader:
+		out.Add("Routing", "clients use "+leader)
+	case result.RoutingNearestReads:
+		out.Add("Routing", "clients read at the nearest member and write at "+leader)
+	}
+	return out
+}
+
 // fastPath says how many commands took the fast path, if the protocol has one.
 func fastPath(c *config.Config, r *result.Run) (out doc.Facts) {
 	if _, known := values.OfRun(r, "fast_path"); known {

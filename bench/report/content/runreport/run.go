@@ -196,7 +196,7 @@ func load(c *config.Config, r *result.Run) doc.Facts {
 	if r.Routing().HasLeader() && r.Covers(result.AspectTimers) {
 		out = append(out, doc.Fact{Label: "Timers", Items: timers(c)})
 	}
-	return slices.Concat(out, routing(r), fastPath(c, r), syncModel(c, r))
+	return slices.Concat(out, routing(r), serverRouting(c, r), fastPath(c, r), syncModel(c, r))
 }
 
 // syncModel states the limits of a sync latency that varies.

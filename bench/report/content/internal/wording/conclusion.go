@@ -132,7 +132,7 @@ func ChangeText(c *finding.Change) string {
 // Limits returns what a reader must know before any ranking: the invalid runs, the guarantees that differ, the
 // sides that were overloaded or stalled, and the models that do not apply.
 func Limits(f *finding.Comparison) doc.Facts {
-	var overloaded, stalled, models []string
+	var overloaded, stalled, models, routes []string
 	for _, s := range f.Sides {
 		describe := func(evidence []string) string {
 			return fmt.Sprintf("%s in %d of %s (the first: %s)", s.Name, len(evidence), doc.Plural(s.Runs, "run"), evidence[0])
@@ -145,6 +145,9 @@ func Limits(f *finding.Comparison) doc.Facts {
 		}
 	}
 	for _, c := range f.Caveats {
+		if c.Kind.AboutRouting() {
+			routes = append(routes, CaveatText(f, c))
+		}
 		if c.Kind.LimitsModel() {
 			models = append(models, CaveatText(f, c))
 		}
@@ -156,7 +159,7 @@ func Limits(f *finding.Comparison) doc.Facts {
 	if stalled != nil {
 		out = append(out, Warning("Stalled", doc.And(stalled)+". Such a run ends in an outage, so its latency depends on its length."))
 	}
-	return append(out, LabeledLines("Model", doc.Doubt, models)...)
+	return slices.Concat(out, LabeledLines("Routing", doc.Doubt, routes), LabeledLines("Model", doc.Doubt, models))
 }
 
 // DifferentGuarantees returns a line for each guarantee that is known to differ between the sides.

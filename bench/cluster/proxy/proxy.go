@@ -21,6 +21,9 @@ import (
 	"github.com/consbench/consbench/netsim/tcp"
 )
 
+// ConnectTimeout is the usual value of [Options.ConnectTimeout].
+const ConnectTimeout = 5 * time.Second
+
 // Options configure a proxy.
 type Options struct {
 	Listen []string // the address on which node i+1 listens

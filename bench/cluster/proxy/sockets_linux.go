@@ -1,4 +1,4 @@
-package program
+package proxy
 
 import (
 	"bufio"
@@ -11,10 +11,12 @@ import (
 	"strings"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/consbench/consbench/bench/support/child"
 )
 
-// socketsVisible reports whether this system shows which process owns a socket.
-func socketsVisible() bool {
+// SocketsVisible reports whether this system shows which process owns a socket.
+func SocketsVisible() bool {
 	_, err := os.Stat("/proc/net/tcp")
 	return err == nil
 }
@@ -95,11 +97,11 @@ func hexPort(address string) int {
 	return int(port)
 }
 
-// socketsOf returns the sockets that a process has open. If tree is set, it covers the whole [processTree].
+// socketsOf returns the sockets that a process has open. If tree is set, it covers the whole [child.Tree].
 func socketsOf(leader int, tree bool) (sockets []inode) {
 	pids := []int{leader}
 	if tree {
-		pids, _ = processTree(leader)
+		pids, _ = child.Tree(leader)
 	}
 	for _, pid := range pids {
 		dir := fmt.Sprintf("/proc/%d/fd/", pid)

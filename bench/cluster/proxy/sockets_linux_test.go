@@ -1,4 +1,4 @@
-package program
+package proxy
 
 import (
 	"net"
@@ -39,14 +39,15 @@ func TestCallerIsIdentified(t *testing.T) {
 func TestUnknownCallerNeedsEqualLinks(t *testing.T) {
 	conn, _ := connectToSelf(t)
 	for _, linksDiffer := range []bool{false, true} {
-		c := &Cluster{opts: Options{NeedsCallers: linksDiffer}}
+		var err error
+		c := NewCallers(3, linksDiffer, func(reason error) { err = reason })
 		for range 11 {
-			if id, admit := c.identify(conn); id != smr.None || admit == linksDiffer {
+			if id, admit := c.Identify(conn); id != smr.None || admit == linksDiffer {
 				t.Fatalf("linksDiffer=%v: the caller is %v, admit=%v", linksDiffer, id, admit)
 			}
 		}
-		if failed := c.Err() != nil; failed != linksDiffer {
-			t.Errorf("linksDiffer=%v: got the error %v", linksDiffer, c.Err())
+		if failed := err != nil; failed != linksDiffer {
+			t.Errorf("linksDiffer=%v: got the error %v", linksDiffer, err)
 		}
 	}
 }

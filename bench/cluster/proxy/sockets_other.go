@@ -1,14 +1,14 @@
 //go:build !linux
 
-package program
+package proxy
 
 import (
 	"iter"
 	"net/netip"
 )
 
-// socketsVisible returns false, because the owners of sockets are read from /proc.
-func socketsVisible() bool { return false }
+// SocketsVisible returns false, because the owners of sockets are read from /proc.
+func SocketsVisible() bool { return false }
 
 func querySocket(_, _ netip.AddrPort) (inode, bool) { return "", false }
 

@@ -1,0 +1,52 @@
+package proxy
+
+import (
+	"errors"
+	"net"
+	"sync/atomic"
+
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// ErrSocketsHidden is the error of a run whose links differ, on a system where [SocketsVisible] is false.
+var ErrSocketsHidden = errors.New("the proxy can tell which node opened a connection only on Linux; " +
+	"remove --topology, --bandwidth and the link faults")
+
+// Callers attributes connections to nodes by the processes that own their sockets. It is safe for concurrent use.
+type Callers struct {
+	pids        processIDs
+	linksDiffer bool
+	failed      func(error)
+
+	admitted, unidentified atomic.Uint64
+}
+
+// NewCallers returns the Callers of a cluster whose nodes are all down. If the links differ and most callers are
+// unknown, it calls failed.
+func NewCallers(nodes int, linksDiffer bool, failed func(error)) *Callers {
+	return &Callers{pids: make(processIDs, nodes), linksDiffer: linksDiffer, failed: failed}
+}
+
+// SetProcess records the process ID of a node, which is 0 while the node is down.
+func (c *Callers) SetProcess(id smr.NodeID, pid int) { c.pids[id-1].Store(int64(pid)) }
+
+// Identify implements [Options.Caller]. An unknown caller could cross a partition, so it is admitted
+// only if all links are alike.
+func (c *Callers) Identify(conn net.Conn) (id smr.NodeID, admit bool) {
+	id = c.pids.caller(conn)
+	if id != smr.None || !c.linksDiffer {
+		c.admitted.Add(1)
+		return id, true
+	}
+	const tolerated = 10 // A node may crash or give up just after it has connected.
+	if c.unidentified.Add(1) > tolerated+c.admitted.Load() {
+		c.failed(errors.New("the proxy cannot tell which node opened most of the connections"))
+	}
+	return id, false
+}
+
+// Unidentified returns the number of connections that were not admitted.
+func (c *Callers) Unidentified() uint64 { return c.unidentified.Load() }
+
+// Bypass returns two nodes that have a direct connection, if there are any. The search takes milliseconds.
+func (c *Callers) Bypass() (a, b smr.NodeID, found bool) { return c.pids.directlyConnected() }
