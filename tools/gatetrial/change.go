@@ -17,6 +17,7 @@ type change struct {
 	what  string // a description in Markdown
 	short bool   // the short trial includes it, so its verdict must not depend on noise
 	pairs string // the edits, in the format of package pairs
+	harm  string // with -judge, a pattern that the first three lines of the report must match
 
 	gate  string   // if set, the trial runs only consbench gate with these flags, not the jobs of the template
 	busy  int      // number of busy processes that compete with that gate
@@ -46,6 +47,8 @@ const (
 	noCode      kind = "same program"
 	refactoring kind = "refactoring"
 	newCheck    kind = "new check"
+	improvement kind = "improvement"
+	randomShift kind = "other random numbers"
 )
 
 var harmfulKinds = []kind{cpuTime, allocation, message, sync, roundTrip, failover, memory}
@@ -64,7 +67,7 @@ func (c *change) edit(root string) (map[string]string, error) {
 }
 
 // choose returns the named changes. Without names, it returns all changes or those of the short trial.
-func choose(names []string, short bool) ([]change, error) {
+func choose(changes []change, names []string, short bool) ([]change, error) {
 	var chosen []change
 	for _, name := range names {
 		i := slices.IndexFunc(changes, func(c change) bool { return c.name == name })

@@ -72,6 +72,14 @@ func TestChangesCompile(t *testing.T) {
 	}
 }
 
+func TestBehaviourChangesApply(t *testing.T) {
+	for _, c := range behaviourChanges {
+		if files, err := c.edit(root); err != nil || len(files) == 0 || c.harmful() != (c.harm != "") {
+			t.Errorf("%s edits %d files and expects the harm %q: %v", c.name, len(files), c.harm, err)
+		}
+	}
+}
+
 // TestCoverage checks that the changes are spread as docs/contributing/trials.md says.
 func TestCoverage(t *testing.T) {
 	count := func(match func(change) bool) int {
@@ -258,15 +266,15 @@ func TestUnsupportedWorkflows(t *testing.T) {
 }
 
 func TestChoose(t *testing.T) {
-	short, _ := choose(nil, true)
+	short, _ := choose(changes, nil, true)
 	if len(short) >= len(changes) || !slices.ContainsFunc(short, func(c change) bool { return c.harmful() }) ||
 		!slices.ContainsFunc(short, func(c change) bool { return !c.harmful() }) {
 		t.Errorf("the short trial needs a few harmful and harmless changes, but has %v", short)
 	}
-	if got, err := choose([]string{"comment"}, false); err != nil || len(got) != 1 || got[0].name != "comment" {
+	if got, err := choose(changes, []string{"comment"}, false); err != nil || len(got) != 1 || got[0].name != "comment" {
 		t.Errorf("got %v, %v; want the change named comment", got, err)
 	}
-	if _, err := choose([]string{"typo"}, false); err == nil {
+	if _, err := choose(changes, []string{"typo"}, false); err == nil {
 		t.Error("an unknown name was accepted")
 	}
 }

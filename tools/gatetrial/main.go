@@ -6,12 +6,14 @@
 //	make gate-trial                          # all changes
 //	make gate-trial TRIAL=-short             # the changes that .ci/run tries
 //	make gate-trial TRIAL='-v raft-quorum'   # one change, with the gate's reports
+//	make gate-trial TRIAL=-judge             # the changes of behaviour.go, against baselines
 //
 // The exit status is 0 if every change had the expected result, 1 if not, and 2 for a usage error.
 // The changes are in changes.go.
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -33,6 +35,9 @@ type options struct {
 	budget   time.Duration
 	verbose  bool
 	valgrind bool // it is installed
+
+	behaviour bool
+	keep      string
 }
 
 func main() {
@@ -41,13 +46,19 @@ func main() {
 	flag.DurationVar(&o.budget, "budget", 2*time.Minute, "initial $"+budgetVariable+" of a live gate; a gate of one protocol gets a third")
 	flag.BoolVar(&o.verbose, "v", false, "print every report of the gate, not only the unexpected ones")
 	short := flag.Bool("short", false, "try only a few changes whose results do not depend on noise")
+	flag.BoolVar(&o.behaviour, "judge", false, "judge changes in behaviour against baselines, instead of running the jobs")
+	flag.StringVar(&o.keep, "keep", "", "with -judge, an existing `directory` outside the repository that keeps the baselines and verdicts")
 	flag.Usage = func() {
 		fmt.Fprintln(os.Stderr, "Usage: gatetrial [flags] [CHANGE...]")
 		flag.PrintDefaults()
 	}
 	flag.Parse()
+	all := changes
+	if o.behaviour {
+		all = behaviourChanges
+	}
 	var err error
-	if o.changes, err = choose(flag.Args(), *short); err != nil {
+	if o.changes, err = choose(all, flag.Args(), *short); err != nil {
 		fmt.Fprintln(os.Stderr, "gatetrial:", err)
 		os.Exit(2)
 	}
@@ -80,6 +91,13 @@ func (o *options) run(ctx context.Context, out, log io.Writer) error {
 		return err
 	}
 	defer os.RemoveAll(dir)
+	if o.behaviour {
+		kept, err := filepath.Abs(cmp.Or(o.keep, dir))
+		if err != nil {
+			return err
+		}
+		return o.judge(ctx, kept, out, log)
+	}
 	s, err := newScratch(ctx, o.root, dir)
 	if err != nil {
 		return err

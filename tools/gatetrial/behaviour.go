@@ -1,0 +1,148 @@
+package main
+
+// The areas of the changes in behaviour. Each has its own baselines.
+const (
+	raftArea   = "Raft"
+	pythonArea = "Python"
+)
+
+// pythonNode is the example that the changes in pythonArea edit.
+const pythonNode = "examples/python/raft.py"
+
+// Patterns for [change.harm].
+const (
+	longerOutage  = `outage|failover time|groups\.recovery`
+	moreMessages  = `more messages|more bytes`
+	slowerAnswers = `more time to|response\.|fewer commands per second`
+)
+
+// replace returns the pair that replaces a part of one line.
+func replace(file, old, with string) string { return "@@ " + file + "\n-" + old + "\n+" + with + "\n" }
+
+// raftTimer returns the pairs that give Raft's election timer a configuration own, which a statement alters.
+func raftTimer(statement string) string {
+	return replace("raft/raft.go", "c := &core{", "own := cfg; "+statement+"; c := &core{") +
+		replace("raft/raft.go", "timer.NewElection(&cfg)", "timer.NewElection(&own)")
+}
+
+// pythonTimeout returns the pair that draws the example's election timeout with another expression.
+func pythonTimeout(expression string) string {
+	return replace(pythonNode, "self.random.randint(*self.timeouts)", expression)
+}
+
+// behaviourChanges alter simulated figures. They test whether --changes warn tells worse from different.
+var behaviourChanges = []change{
+	{
+		name: "sleepers-late", area: raftArea, kind: failover, harm: longerOutage,
+		what:  "sleeping groups fail over 140 ms later",
+		pairs: replace("raft/sleep.go", "c.election.Restart(c.heardAt)", "c.election.Restart(c.heardAt + 140e6)"),
+	},
+	{
+		name: "idle-frames", area: raftArea, kind: message, harm: `frames`,
+		what:  "idle leaders do not align their heartbeats",
+		pairs: replace("bench/internal/replica/mux.go", "if !idleLeader || !awaitsTimer {", "if idleLeader || !awaitsTimer || wake > 0 {"),
+	},
+	{
+		name: "late-and-reseeded", area: raftArea, kind: failover, harm: longerOutage,
+		what:  "election timeouts are 60 ms longer, and come from another seed",
+		pairs: raftTimer("own.Seed += 99; own.ElectionMin += 60e6; own.ElectionMax += 60e6"),
+	},
+	{
+		name: "late-handover", area: raftArea, kind: failover, harm: `operation|outage`,
+		what:  "a leader waits 10 ms before it sends TimeoutNow",
+		pairs: replace("raft/transfer.go", "h.endAt = now + c.cfg.ElectionMax", "h.endAt = now + c.cfg.ElectionMax; h.sendAt = now + 10e6"),
+	},
+	{
+		name: "slow-catch-up", area: raftArea, kind: roundTrip, harm: `catch.up`,
+		what: "a follower that is behind gets 4 KiB per round trip",
+		pairs: replace("raft/replicate.go", "if inFlight >= c.cfg.Inflight {", "if inFlight >= c.cfg.Inflight || p.next <= p.backlog && inFlight > 0 {") +
+			replace("raft/replicate.go", "run, next := c.log.w.Run(", "if lo <= p.backlog { limit = min(limit, 4096) }; run, next := c.log.w.Run("),
+	},
+	{
+		name: "small-window", area: raftArea, kind: roundTrip, harm: slowerAnswers,
+		what:  "at most 32 KiB are in flight to a follower",
+		pairs: replace("raft/replicate.go", "if inFlight >= c.cfg.Inflight {", "if inFlight >= min(c.cfg.Inflight, 32<<10) {"),
+	},
+	{
+		name: "python-late", area: pythonArea, kind: failover, harm: longerOutage,
+		what:  "election timeouts are a quarter longer",
+		pairs: pythonTimeout("self.random.randint(*self.timeouts) * 5 // 4"),
+	},
+	{
+		name: "python-errors", area: pythonArea, kind: failover, harm: `unknown outcome|fail`,
+		what: "half of the commands fail after a failover",
+		pairs: replace(pythonNode, "answer = self.execute(request)",
+			`answer = self.execute(request); answer = {"type": "error", "code": 13} if self.log[1][0] < self.storage.term and self.commit % 2 else answer`),
+	},
+	{
+		name: "python-heartbeats", area: pythonArea, kind: message, harm: `heartbeats|` + moreMessages,
+		what:  "the leader sends three times the heartbeats",
+		pairs: replace(pythonNode, "self.now + self.heartbeat", "self.now + self.heartbeat // 3"),
+	},
+	{
+		name: "python-padding", area: pythonArea, kind: message, harm: moreMessages,
+		what:  "each reply to an append has 40 more bytes",
+		pairs: replace(pythonNode, `"ok": ok, "index": index}`, `"ok": ok, "index": index, "pad": "x" * 31}`),
+	},
+
+	{
+		name: "python-fast", area: pythonArea, kind: improvement,
+		what:  "failover is twice as fast",
+		pairs: pythonTimeout("self.random.randint(*self.timeouts) // 2"),
+	},
+	{
+		name: "python-early", area: pythonArea, kind: improvement,
+		what:  "the election timeout is the shorter of two draws",
+		pairs: pythonTimeout("min(self.random.randint(*self.timeouts), self.random.randint(*self.timeouts))"),
+	},
+	{
+		name: "python-short-key", area: pythonArea, kind: improvement,
+		what: "appends have shorter keys",
+		pairs: replace(pythonNode, `"prev_term": self.log[index - 1][0], "entries": entries}`, `"p": self.log[index - 1][0], "e": entries}`) +
+			replace(pythonNode, `body["prev_term"], body["entries"]`, `body["p"], body["e"]`),
+	},
+	{
+		name: "early-timeouts", area: raftArea, kind: improvement,
+		what:  "election timeouts come from the lower two thirds of their range",
+		pairs: raftTimer("own.ElectionMax -= (cfg.ElectionMax - cfg.ElectionMin) / 3"),
+	},
+	{
+		name: "quick-vote-retry", area: raftArea, kind: improvement,
+		what: "a candidate repeats a lost request twice as soon",
+		pairs: `
+@@ raft/candidate.go
+-p.sentAt+c.cfg.Heartbeat
++p.sentAt+c.cfg.Heartbeat/2
+@@ raft/ready.go
+ !p.answered && !p.ask {
+-d = min(d, p.sentAt+c.cfg.Heartbeat)
++d = min(d, p.sentAt+c.cfg.Heartbeat/2)
+`,
+	},
+
+	{
+		name: "reseeded", area: raftArea, kind: randomShift,
+		what:  "the election timer has another seed",
+		pairs: raftTimer("own.Seed ^= 0x5bd1e995"),
+	},
+	{
+		name: "extra-draw", area: raftArea, kind: randomShift,
+		what:  "a sleeping follower draws its timeout twice",
+		pairs: replace("raft/sleep.go", "c.election.Restart(c.heardAt)", "c.election.Restart(c.heardAt); c.election.Restart(c.heardAt)"),
+	},
+	{
+		name: "campaign-draw", area: raftArea, kind: randomShift,
+		what:  "a candidate draws its timeout twice",
+		pairs: replace("raft/candidate.go", "c.early.clear()", "c.election.Restart(now); c.early.clear()"),
+	},
+	{
+		name: "python-reseeded", area: pythonArea, kind: randomShift,
+		what:  "the node seeds its random numbers differently",
+		pairs: replace(pythonNode, `random.Random(options.get("seed"))`, `random.Random(str(options.get("seed")) + self.id)`),
+	},
+	{
+		name: "python-uniform", area: pythonArea, kind: randomShift,
+		what:  "the election timeout comes from another function with the same distribution",
+		pairs: pythonTimeout("int(self.random.uniform(*self.timeouts))"),
+	},
+}
