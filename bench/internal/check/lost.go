@@ -2,12 +2,13 @@ package check
 
 import (
 	"fmt"
-	"slices"
+
+	"github.com/consbench/consbench/bench/smr"
 )
 
 // LostWrite describes the violation m if the rest of the history shows that the cluster has lost a write, and not
 // only that one node was behind. Otherwise it returns "". A write counts as lost if no later response returns it,
-// and either the node that accepts writes lacks it or its key keeps the old value to the end.
+// and either its key never changes again or a node that has caught up still lacks data.
 func (h *History) LostWrite(m *Misfit) string {
 	odd := &m.Operations[m.At]
 	nodeIsUnknown := odd.Node == 0
@@ -15,36 +16,43 @@ func (h *History) LostWrite(m *Misfit) string {
 		return ""
 	}
 	var lost *Operation
-	newer := map[uint64]bool{}
+	others := map[uint64]bool{}
 	for i := range m.Operations {
 		if w := &m.Operations[i]; w.wrote() && w.Return < odd.Call && w.ID != odd.Found {
 			lost = w
-			newer[w.ID] = true
+			others[w.ID] = true
 		}
 	}
 	if lost == nil || !m.follows(lost, odd.Found) {
 		return ""
 	}
-	var last *Operation // the last response with the old value
-	moved := false      // some response has another value
-	for i := range h.Operations {
-		switch o := &h.Operations[i]; {
-		case o.Key != odd.Key || o.Return < odd.Return:
-		case newer[o.Found]:
-			return ""
-		case o.Found != odd.Found:
-			moved = true
-		case last == nil || o.Return > last.Return:
-			last = o
+	written, caughtUp := h.writesAround(odd)
+	absent := map[uint32]bool{}
+	changed, confirmed := false, false
+	for _, o := range h.Operations {
+		if o.Return < odd.Return {
+			continue
 		}
+		sameKey := o.Key == odd.Key
+		if sameKey && others[o.Found] {
+			return ""
+		}
+		isAbsent := o.Found == 0 && written[o.Key] && o.Call >= odd.Call
+		if isAbsent {
+			absent[o.Key] = true
+		}
+		lacksData := isAbsent || sameKey && o.Found == odd.Found
+		since, ok := caughtUp[o.Node]
+		confirmed = confirmed || lacksData && ok && o.Call > since
+		changed = changed || sameKey && o.Found != odd.Found
 	}
-	if last == nil || moved && !h.atWriter(odd) && !h.atWriter(last) {
+	if changed && !confirmed {
 		return ""
 	}
 	text := fmt.Sprintf("%s was acknowledged%s at %s, but %v was answered%s at %s, and no later response returned that write",
 		lost.words(), lost.By(), m.Time(lost.Return), odd, odd.By(), m.Time(odd.Return))
-	if absent, written := h.absentKeys(); absent > 1 {
-		text += fmt.Sprintf("; %d of the %d written keys were later reported absent", absent, written)
+	if len(absent) > 1 {
+		text += fmt.Sprintf("; %d of the %d keys written until then were later reported absent", len(absent), len(written))
 	}
 	return text
 }
@@ -52,26 +60,18 @@ func (h *History) LostWrite(m *Misfit) string {
 // wrote reports whether the operation is an acknowledged write.
 func (o *Operation) wrote() bool { return o.Return >= 0 && o.writes() }
 
-// atWriter reports whether the node that answered o also acknowledged the next write. The operations must be in
-// the order of their responses.
-func (h *History) atWriter(o *Operation) bool {
-	i := slices.IndexFunc(h.Operations, func(w Operation) bool { return w.wrote() && w.Call > o.Return })
-	return i >= 0 && h.Operations[i].Node == o.Node
-}
-
-// absentKeys counts the keys with an acknowledged write, and those of them that had no value afterwards.
-func (h *History) absentKeys() (absent, written int) {
-	firstWrite := map[uint32]int64{}
-	for _, o := range h.Operations {
-		if at, ok := firstWrite[o.Key]; o.wrote() && (!ok || o.Return < at) {
-			firstWrite[o.Key] = o.Return
+// writesAround returns the keys that had been written before o, and when each node first acknowledged a write that
+// began after o. That node has then caught up with the earlier writes.
+func (h *History) writesAround(o *Operation) (written map[uint32]bool, caughtUp map[smr.NodeID]int64) {
+	written, caughtUp = map[uint32]bool{}, map[smr.NodeID]int64{}
+	for _, w := range h.Operations {
+		switch at, ok := caughtUp[w.Node]; {
+		case !w.wrote():
+		case w.Return < o.Call:
+			written[w.Key] = true
+		case w.Call > o.Return && (!ok || w.Return < at):
+			caughtUp[w.Node] = w.Return
 		}
 	}
-	written = len(firstWrite)
-	for _, o := range h.Operations {
-		if at, ok := firstWrite[o.Key]; ok && o.Return >= 0 && o.Found == 0 && o.Call > at {
-			delete(firstWrite, o.Key)
-		}
-	}
-	return written - len(firstWrite), written
+	return written, caughtUp
 }
