@@ -1,0 +1,96 @@
+//go:build long && linux
+
+package examples
+
+import (
+	"flag"
+	"regexp"
+	"slices"
+	"testing"
+)
+
+var (
+	liveTrial = flag.Bool("live.trial", false, "run check in real time on ten bugs, for up to two minutes each")
+	liveFirst = flag.String("live.first", "1", "the first seed of that trial")
+)
+
+var livePythonBugs = []bug{
+	voteNotPersisted,
+	olderTermCommitted,
+	{"vote ignores the last term", `body["last"] >= self.last_entry()`, `body["last"][1] >= self.last_entry()[1]`},
+	{"recovery ignores truncation", `self.log[record["index"]:] = record["entries"]`, `self.log += record["entries"]`},
+	{"follower commits unmatched entries", `min(body["commit"], index)`, `min(body["commit"], len(self.log) - 1)`},
+}
+
+// lockedStore lets the goroutine of a request use the store of the hashicorp example.
+var lockedStore = []edit{
+	{"store.go", `"io"`, `"io"; "sync"`},
+	{"store.go", "type store struct{", "type store struct{ mu sync.Mutex;"},
+	{"store.go", "value, found :=", "s.mu.Lock(); defer s.mu.Unlock(); value, found :="},
+}
+
+var liveHashicorpBugs = []struct {
+	name  string
+	edits []edit
+}{
+	{"lost leadership reported as no effect", []edit{
+		{"main.go", "raft.ErrNotLeader):", "raft.ErrNotLeader), errors.Is(err, raft.ErrLeadershipLost):"},
+	}},
+	{"new leader reads without a barrier", slices.Concat(lockedStore, []edit{
+		{"main.go", "entry, err :=", `if r.Type == "read" && n.raft.VerifyLeader().Error() == nil {
+			return n.store.execute(r)
+		}
+		entry, err :=`},
+	})},
+	{"comparison outside the log", slices.Concat(lockedStore, []edit{
+		{"main.go", "entry, err :=", `if r.Type == "cas" {
+			if read := n.serve(request{Type: "read", Key: r.Key}); read.Value != nil && *read.Value == r.From {
+				r.Type, r.Value = "write", r.To
+				written := n.serve(r)
+				if written.Type == "write_ok" {
+					written.Type = "cas_ok"
+				}
+				return written
+			}
+		}
+		entry, err :=`},
+	})},
+	{"running follower discards snapshots", slices.Concat(frequentSnapshots, []edit{
+		{"store.go", "clear(s.values)", "if len(s.values) > 0 { return nil }"},
+	})},
+	{"log kept only in memory", slices.Concat(frequentSnapshots, []edit{
+		{"start.go", "NewLogCache(cachedEntries, storage)", "NewLogCache(cachedEntries, raft.NewInmemStore())"},
+	})},
+}
+
+func TestIntegrationLiveTrial(t *testing.T) {
+	for _, b := range livePythonBugs {
+		t.Run(b.name, func(t *testing.T) {
+			node := b.plant(t)
+			skipUnlessLiveTrial(t)
+			findLive(t, node)
+		})
+	}
+	for _, b := range liveHashicorpBugs {
+		t.Run(b.name, func(t *testing.T) {
+			applyEdits(t, copyHashicorp(t), b.edits)
+			skipUnlessLiveTrial(t)
+			findLive(t, hashicorpVariant(t, b.edits))
+		})
+	}
+}
+
+func skipUnlessLiveTrial(t *testing.T) {
+	if !*liveTrial {
+		t.Skip("the change applies; make live-trial runs check on it")
+	}
+}
+
+// findLive requires a search of two minutes to find a violation.
+func findLive(t *testing.T, node string) {
+	t.Chdir(t.TempDir())
+	out := consbench(t, 3, "check", "--exec", node, "--network=inproc", "--time=2m", "--first", *liveFirst)
+	for _, line := range regexp.MustCompile(`(?m)^.*(VIOLATION|CASES|RECURS).*$`).FindAll(out, -1) {
+		t.Logf("%s", line)
+	}
+}
