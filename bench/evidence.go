@@ -49,7 +49,7 @@ func (r *runner) explainError(err error) error {
 		findings = append(findings, fmt.Sprintf("consbench noticed that at %.3fms; %s.", float64(at)/1e6, active))
 	}
 	path, _, saveErr := r.saveFolder(outcome, findings)
-	if path != "" {
+	if path != "" && r.options.Explore == nil { // A search moves the folder.
 		err = fmt.Errorf("%w\nThe evidence is in %s", err, path)
 	}
 	if saveErr != nil {

@@ -20,6 +20,9 @@ func (r *runner) finish(p period, end ending) (*result.Run, error) {
 		return r.withoutRecords(p, end, frozen), r.evidence.Close()
 	}
 	v, last := r.judge(p, end)
+	if r.options.Explore != nil {
+		*r.options.Explore = r.explored(last.outcome)
+	}
 	var warnings []string
 	if !r.backend.hidden.Has(result.AspectStorage) {
 		warnings = r.bounds.MeasureAgain(r.cfg.Config, r.logs.Path())
@@ -38,6 +41,18 @@ func (r *runner) finish(p period, end ending) (*result.Run, error) {
 		return nil, err
 	}
 	return run, nil
+}
+
+// explored returns the value of [Options.Explore] for a system that has stopped.
+func (r *runner) explored(o *cluster.Outcome) Exploration {
+	seen := Exploration{Extensions: o.Extensions}
+	history, _ := r.clients.History()
+	for _, operation := range history.Operations {
+		if smr.Time(operation.Return) != smr.Never {
+			seen.Operations++
+		}
+	}
+	return seen
 }
 
 // stopped is the final state of a system.
@@ -78,7 +93,8 @@ func (r *runner) judge(p period, end ending) (result.Verdict, stopped) {
 		if r.cfg.ReadMode == smr.ReadLease {
 			judged.Lease.Add(f.Action.Fault, f.Record)
 		}
-		if r.faults.Excused(f) {
+		hadNoTarget := len(f.Effect.Nodes) == 0
+		if r.faults.Excused(f) || hadNoTarget && r.options.Explore != nil {
 			judged.Excused++
 		} else {
 			judged.Faults = append(judged.Faults, f.Record)

@@ -6,7 +6,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/client"
 )
 
-// Options say how the caller observes a run. They do not change what the cluster does.
+// Options say how the caller observes a run. Except for Explore, they do not change what the cluster does.
 type Options struct {
 	// Notify receives urgent messages, for example that a node has stopped responding. Unlike [Progress],
 	// it is also called while the run is blocked, so it must be safe for concurrent use. It may be nil.
@@ -23,8 +23,18 @@ type Options struct {
 	// KeepEvidence writes that folder even if the run is CORRECT.
 	KeepEvidence bool
 
+	// Explore, if it is not nil, makes the run a case of a search for bugs, and receives what the run saw. The
+	// nodes then get additional requests, so the figures are not those of a benchmark. Faults may lack a target.
+	Explore *Exploration
+
 	// Trace receives the events of each command in a simulation. It is meant for the tests of this module.
 	Trace client.Trace
+}
+
+// Exploration is what a search for bugs needs to know about a run, in addition to its result.
+type Exploration struct {
+	Extensions []string // of the node protocol, that all nodes of --exec declared
+	Operations int      // the answered operations in the checked history
 }
 
 type optionsKey struct{}

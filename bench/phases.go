@@ -91,6 +91,7 @@ func (r *runner) start(ctx context.Context, abort context.CancelCauseFunc) (err 
 		Evidence:    r.evidence,
 		Connections: &r.connections,
 		Trace:       r.options.Trace,
+		Explore:     r.options.Explore != nil,
 		Notify:      r.options.Notify,
 		Abort:       func(reason error) { abort(abortError{reason}) },
 		Interrupted: ctx.Done(),

@@ -16,6 +16,7 @@ import (
 	nodes "github.com/consbench/consbench/bench/cluster/program"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/swarm"
+	"github.com/consbench/consbench/bench/experiment/swarm/live"
 	"github.com/consbench/consbench/bench/report/content"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/smr"
@@ -34,17 +35,22 @@ A slow recovery from a fault is a warning, with exit status 0.
 
 A failing case is reduced to a smaller one and saved. Its transcript lists the
 messages that led to the violation. An HTML page, saved next to the case, replays
-those messages step by step.`
+those messages step by step.
+
+Nodes of --exec that do not support simulated time are checked in real time,
+for two minutes by default. A failing case is then saved with an evidence
+folder, and replayed five times.`
 
 const checkExamples = `  consbench check
   consbench check -p raft --seeds 100000 --jobs 4
   consbench check --time 10m --first 1000001
   consbench check -p multipaxos --seed 123 --transcript run.txt
   consbench check --replay raft-123.json
-  consbench check --exec ./my-node`
+  consbench check --exec ./my-node --time 5m`
 
 const checkEnding = `
-Exit status: 0 no violation, 3 violation, 1 error, 2 usage error, 130 interrupted.
+Exit status: 0 no violation, 3 violation, 1 error or UNDECIDED, 2 usage error,
+130 interrupted.
 `
 
 // checking holds the options of the check command.
@@ -52,6 +58,7 @@ type checking struct {
 	*invocation
 	names      []string
 	exec       string
+	network    string
 	seeds      int
 	first      uint64
 	seed       uint64
@@ -63,10 +70,11 @@ type checking struct {
 	save       string
 	reach      bool
 
-	runner  swarm.Runner
-	omitted []string  // protocols that the default leaves out
-	began   time.Time // when --time started to count
-	waiting int       // the number of protocols after the current one
+	runner   swarm.Runner
+	realTime bool      // the program of --exec is not simulated
+	omitted  []string  // protocols that the default leaves out
+	began    time.Time // when --time started to count
+	waiting  int       // the number of protocols after the current one
 }
 
 func (p program) checkCommand() command {
@@ -75,7 +83,7 @@ func (p program) checkCommand() command {
 	return command{
 		use: "check [flags]", short: "find bugs by simulating random clusters and faults",
 		about: checkAbout, examples: checkExamples, ending: checkEnding,
-		settings: append(k.settings(), out.settings()...),
+		settings: slices.Concat(k.settings(), k.liveSettings(), out.settings()),
 		output:   out,
 		prepare: func(c *invocation) (action, error) {
 			k.invocation = c
@@ -99,11 +107,16 @@ func (k *checking) settings() config.Settings {
 			Kind: "names", Example: "raft,multipaxos", DefaultHelp: "all",
 			Var: &k.names,
 		},
-		simulatedExec(&k.exec, ""),
+		{
+			Name: "exec", FlagOnly: true,
+			Help: "shell command that starts one node of your own implementation (see docs/exec.md). It runs as the protocol 'exec', in addition to any in --protocol",
+			Kind: "command", Example: "./my-node",
+			Var: &k.exec,
+		},
 		{
 			Name: "seeds", Replaces: []string{"seed"},
 			Help:    "number of seeds per protocol; if you give --time without --seeds, there is no limit",
-			Example: "100000", DefaultHelp: "4000, or 2000 without a leader; 300 with --exec",
+			Example: "100000", DefaultHelp: "4000, or 2000 without a leader; 300 with --exec, or as many as start in 2m of real time",
 			Var: &k.seeds,
 		},
 		{
@@ -127,7 +140,7 @@ func (k *checking) settings() config.Settings {
 		{
 			Name:    "jobs",
 			Help:    "number of seeds to run in parallel, as far as memory allows",
-			Example: "2", DefaultHelp: "number of CPUs",
+			Example: "2", DefaultHelp: "number of CPUs; in real time, 4 per CPU and at most 16",
 			Var: &k.jobs,
 		},
 		{
@@ -144,7 +157,7 @@ func (k *checking) settings() config.Settings {
 		},
 		fileSetting(&k.transcript, "transcript", "run.txt",
 			"write a transcript of the run to this file; '-' means standard output"),
-		fileSetting(&k.save, "save", "case.json", "save the shrunk case to this file instead of PROTOCOL-SEED.json"),
+		fileSetting(&k.save, "save", "case.json", "save the failing case to this file instead of PROTOCOL-SEED.json"),
 		switchSetting(&k.reach, "reach",
 			"list the pairs of features and faults that no case combined, and fail unless every coverage probe is reached. A probe is a code path that the protocol's author marked as one that tests must run"),
 	}
@@ -173,7 +186,7 @@ func (k *checking) chosen() ([]smr.Protocol, error) {
 // validate returns the protocols to check, or all errors in the command line.
 func (k *checking) validate() ([]smr.Protocol, error) {
 	chosen, err := k.chosen()
-	errs := flagErrors{err}
+	errs := append(flagErrors{err}, k.liveErrors()...)
 	errs.addIf(k.seeds < 1 && k.IsSet("seeds"), "seeds", "must be positive, such as 1000")
 	errs.addIf(k.jobs < 1 || k.jobs > 1024, "jobs", "must be between 1 and 1024")
 	errs.addIf(k.time < 0 || k.time == 0 && k.IsSet("time"), "time", "must be positive, such as 10m")
@@ -193,6 +206,9 @@ const maxFirst = 1 << 63
 // run replays a case, runs one seed or searches many, depending on the flags.
 func (k *checking) run(ctx context.Context, ex *execution, chosen []smr.Protocol) error {
 	k.began = time.Now()
+	if k.replay != "" && live.IsCase(k.replay) {
+		return k.replayLive(ctx, ex.progress)
+	}
 	k.runner.Pool = nodes.NewPool()
 	defer k.runner.Pool.Close()
 	for i, p := range chosen {
@@ -200,7 +216,7 @@ func (k *checking) run(ctx context.Context, ex *execution, chosen []smr.Protocol
 		if p.Command == "" {
 			continue
 		}
-		if chosen[i], err = swarm.Prepare(ctx, p); err != nil {
+		if chosen[i], err = k.prepareProgram(ctx, p); err != nil {
 			return failed(err)
 		}
 	}
@@ -212,10 +228,29 @@ func (k *checking) run(ctx context.Context, ex *execution, chosen []smr.Protocol
 	}
 	defer debug.SetGCPercent(debug.SetGCPercent(searchGOGC))
 	if k.IsSet("seed") {
-		return k.single(ctx, chosen)
+		return k.single(ctx, chosen, ex.progress)
 	}
 	return k.search(ctx, chosen, ex.progress)
 }
+
+// prepareProgram decides whether the program of p runs in real time, and returns the protocol to check.
+func (k *checking) prepareProgram(ctx context.Context, p smr.Protocol) (smr.Protocol, error) {
+	mustSimulate := k.network == config.NetworkSim || k.replay != ""
+	if k.wantsRealTime() && !mustSimulate {
+		k.realTime = true
+		return p, nil
+	}
+	prepared, err := swarm.Prepare(ctx, p)
+	if _, ok := errors.AsType[swarm.NotSimulatedError](err); ok && !mustSimulate && ctx.Err() == nil {
+		say(k.stderr, "checking in real time; --network sim shows why the node cannot be simulated")
+		k.realTime = true
+		return p, nil
+	}
+	return prepared, err
+}
+
+// isLive reports whether p is checked in real time.
+func (k *checking) isLive(p smr.Protocol) bool { return k.realTime && p.Command != "" }
 
 // searchGOGC is the GOGC value while searching and shrinking. It can be high because the live heap is small.
 const searchGOGC = 800
@@ -224,11 +259,18 @@ const searchGOGC = 800
 func (k *checking) search(ctx context.Context, chosen []smr.Protocol, progress *progress) error {
 	var errs []error
 	for i, p := range chosen {
+		k.waiting = len(chosen) - i - 1
+		if k.isLive(p) {
+			if i > 0 {
+				fmt.Fprintln(k.stdout)
+			}
+			errs = append(errs, k.searchLive(ctx, p, progress))
+			continue
+		}
 		s := swarm.Search{Runner: k.runner, Protocol: p, First: k.first, Seeds: uint64(k.seeds), Jobs: k.jobs}
 		if k.time == 0 && !k.IsSet("seeds") {
 			s.Seeds = swarm.DefaultSeeds(p)
 		}
-		k.waiting = len(chosen) - i - 1
 		s.Time = k.timeShare()
 		s.Progress = func(t *swarm.Tally) { progress.search(p.Name, t) }
 		tally, err := s.Run(ctx)

@@ -38,10 +38,14 @@ func (k *checking) replayed(ctx context.Context, protocols []smr.Protocol) error
 }
 
 // single runs one seed of each protocol.
-func (k *checking) single(ctx context.Context, chosen []smr.Protocol) error {
+func (k *checking) single(ctx context.Context, chosen []smr.Protocol, progress *progress) error {
 	var errs []error
 	for i, p := range chosen {
 		k.waiting = len(chosen) - i - 1
+		if k.isLive(p) {
+			errs = append(errs, k.searchLive(ctx, p, progress))
+			continue
+		}
 		errs = append(errs, k.one(ctx, p, swarm.Draw(p, k.seed), replayLine(p, k.seed), k.shrink))
 	}
 	return worst(errs)

@@ -28,6 +28,9 @@ type Options struct {
 	// Lean allocates memory on demand instead of in advance. It suits thousands of short runs
 	// whose performance is not measured.
 	Lean bool
+
+	// Explore means that the run searches for bugs. A backend may add requests, and need not keep precise time.
+	Explore bool
 }
 
 // Hardware describes the disks and links of replicas that run a protocol core. Third-party

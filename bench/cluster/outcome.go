@@ -46,6 +46,8 @@ type Outcome struct {
 	Hidden result.Aspects
 	Opaque bool
 
+	Extensions []string // of the node protocol, that all nodes declared
+
 	Warnings []result.Warning
 	Setup    []string // facts about the deployment, for reports
 	// AddFacts fills in the fields of the result that only this backend knows. It is called when the

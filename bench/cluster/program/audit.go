@@ -17,6 +17,7 @@ type markers struct {
 	count  int    // the number of those that have been sent
 	latest uint32 // the last one that was acknowledged; 0 if none was
 	due    bool
+	readIn uint64 // the last term whose leader [Cluster.explore] has asked for them
 }
 
 // maxMarkers is the most markers that a run writes.
@@ -79,6 +80,9 @@ func (c *Cluster) audit(now smr.Time, n *node, key uint32) {
 	c.writes++
 	if c.proof != nil {
 		return
+	}
+	if c.opts.Explore {
+		c.explore(now, n, key)
 	}
 	if c.markers.due && c.markers.count < maxMarkers && !c.opts.Simulated {
 		c.markers.due = false

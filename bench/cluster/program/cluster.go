@@ -103,8 +103,12 @@ func New(o Options) (*Cluster, error) {
 		sim = netsim.NewSim()
 		d, network = driver.NewSimulated(sim, actors), netsim.NewVirtual(sim, seed, o.Link)
 	} else {
-		d = driver.NewShared(park.NewClock(), actors, o.OpenLoop() || o.NeedsNetwork || o.TakesTime())
+		hasDeadlines := o.OpenLoop() || o.NeedsNetwork || o.TakesTime()
+		d = driver.NewShared(park.NewClock(), actors, hasDeadlines && !o.Explore)
 		network = inproc.New(inproc.Options{Seed: seed, Link: o.Link})
+	}
+	if o.Explore {
+		o.Audit = exploreAudit
 	}
 	c, err := NewManual(o, d, network)
 	if err != nil {
@@ -193,6 +197,7 @@ type NodeError struct {
 	Node       smr.NodeID
 	Text       string // what it did, and on further lines the end of its stderr
 	ExitStatus int    // of its process; -1 if a signal ended it
+	Starved    bool   // it hung in real time or was killed, which a lack of CPU time or memory can explain
 }
 
 func (e *NodeError) Error() string { return e.Node.String() + " " + e.Text }
@@ -221,7 +226,7 @@ func (c *Cluster) declare(id smr.NodeID, body []byte) error {
 	const lacks = "a node does not declare the extension %q (see docs/node-protocol.md), so "
 	switch o := &c.opts; {
 	case o.Simulated && !c.Uses(Simulation):
-		c.refuse(lacks+"it cannot be simulated; without it, use run, compare or gate --against, with --network inproc", Simulation)
+		c.refuse(lacks+"it cannot be simulated; without it, use run, check, compare or gate --against, with --network inproc", Simulation)
 	case o.NeedsStatus && !c.Uses(Status):
 		c.refuse(lacks+"its elections cannot be observed; use run --fault 'crash leader at 2s' instead", Status)
 	case o.NeedsTimers && !c.Uses(Timers):

@@ -7,6 +7,8 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"syscall"
+	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/result"
@@ -115,6 +117,7 @@ func (c *Cluster) reportErrors(o *cluster.Outcome) {
 // fail ends the run because the node has exited, hung or broken the node protocol.
 func (n *node) fail(err error) {
 	c := n.cluster
+	starved := n.silent > checks || n.unread > checks || n.process.wasKilled()
 	n.process.kill() // That completes its stderr.
 	text := err.Error()
 	if c.opts.Maelstrom {
@@ -124,7 +127,18 @@ func (n *node) fail(err error) {
 	if advice := n.advice(err); advice != "" {
 		text += "\n" + advice
 	}
-	c.refuse("%w", &NodeError{Node: n.id, Text: text, ExitStatus: n.process.cmd.ProcessState.ExitCode()})
+	c.refuse("%w", &NodeError{Node: n.id, Text: text, ExitStatus: n.process.cmd.ProcessState.ExitCode(), Starved: starved})
+}
+
+// wasKilled reports whether SIGKILL has ended the process.
+func (p *process) wasKilled() bool {
+	select {
+	case <-p.exited:
+		status, ok := p.cmd.ProcessState.Sys().(syscall.WaitStatus)
+		return ok && status.Signal() == syscall.SIGKILL
+	default:
+		return false
+	}
 }
 
 // The exit statuses of a shell that cannot start a command.
@@ -147,7 +161,28 @@ func (n *node) advice(err error) string {
 	case errors.Is(err, errNotJSON) || errors.Is(err, errFraming):
 		return ""
 	}
-	return n.cluster.MaelstromAdvice()
+	return strings.TrimSpace(n.timerAdvice() + "\n" + n.cluster.MaelstromAdvice())
+}
+
+// usualHeartbeats is a number of heartbeats per election timeout that the common libraries accept.
+const usualHeartbeats = 10
+
+// timerAdvice names the timer flags if the node may have exited because of their values, or returns "".
+func (n *node) timerAdvice() string {
+	c := n.cluster
+	exitedAtStart := c.probing && n.life == 1 && n.process.cmd.ProcessState.ExitCode() > 0
+	if !exitedAtStart || c.opts.Maelstrom || c.opts.Simulated {
+		return ""
+	}
+	core := &c.opts.Replica.Core
+	shortest, longest := time.Duration(core.ElectionMin), time.Duration(core.ElectionMax)
+	advice := fmt.Sprintf("If the node rejects its timers, change --election-timeout %s or --heartbeat %s.",
+		workload.FormatRange(shortest, longest), workload.FormatDuration(time.Duration(core.Heartbeat)))
+	if core.ElectionMin < usualHeartbeats*core.Heartbeat {
+		advice += fmt.Sprintf(" Many libraries need more heartbeats per timeout; try --heartbeat %s.",
+			workload.FormatDuration(shortest/usualHeartbeats))
+	}
+	return advice
 }
 
 // notExecutableAdvice says how to start a file that is not executable. A read-only script, such as an example in Go's

@@ -16,6 +16,9 @@ func (c *Cluster) Stop() *cluster.Outcome {
 	o := &cluster.Outcome{Proof: c.Proof()}
 	c.end()
 	c.forget(0)
+	for _, e := range c.extensions {
+		o.Extensions = append(o.Extensions, string(e))
+	}
 	sound := result.Check{Name: "nodes sound", OK: true, Detail: "no node exited, hung or printed an invalid message"}
 	if err := c.Err(); err != nil {
 		sound.OK, sound.Undecided, sound.Detail = false, true, err.Error()

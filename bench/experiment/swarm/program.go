@@ -22,6 +22,9 @@ const (
 	repeatEvery   = 100     // seeds; see [repeat]
 )
 
+// NotSimulatedError is the error of [Prepare] for a program that has not declared what a simulated case needs.
+type NotSimulatedError struct{ error }
+
 // Prepare finds out what the program of p supports, and returns the protocol to check.
 func Prepare(ctx context.Context, p smr.Protocol) (smr.Protocol, error) {
 	p.CannotSurvive = smr.LostLogs | smr.HungLogs
@@ -33,6 +36,9 @@ func Prepare(ctx context.Context, p smr.Protocol) (smr.Protocol, error) {
 	defer c.Close()
 	if _, err = c.Await(ctx, 1, nil); !c.Uses(program.DataDir) {
 		p.CannotSurvive |= smr.Crashes | smr.LeaderCrashes
+	}
+	if simulates := c.Uses(program.Simulation) && c.Uses(program.Timers); err != nil && !simulates {
+		return p, NotSimulatedError{err}
 	}
 	return p, err
 }

@@ -35,6 +35,7 @@ type Setup struct {
 	Evidence    *evidence.Recorder
 	Connections *Connections
 	Trace       client.Trace       // may be nil
+	Explore     bool               // see [cluster.Options.Explore]
 	Notify      func(text string)  // receives urgent messages; may be nil
 	Abort       func(reason error) // ends the load, to protect an external cluster
 
@@ -87,7 +88,7 @@ func (run *Setup) clusterOptions() cluster.Options {
 		},
 		Clients:  cfg.ClientOptions(p),
 		Client:   client.Parts{Payloads: cfg.Payloads(), Control: new(client.Control), Trace: run.Trace},
-		Measured: run.Measured, Series: run.Series, Lean: run.Lean,
+		Measured: run.Measured, Series: run.Series, Lean: run.Lean, Explore: run.Explore,
 	}
 	window := cfg.Inflight
 	if o.Replica.Groups = cfg.GroupLayout(); o.Replica.Groups.Many() {

@@ -1,0 +1,235 @@
+package swarm
+
+import (
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// LiveCluster describes a cluster in real time to [DrawSchedule].
+type LiveCluster struct {
+	Nodes    int           // at least 3
+	Verbs    []fault.Verb  // those of [fault.Basic] that it supports; they must include Pause
+	Election time.Duration // its longest election timeout
+	Delay    time.Duration // the longest one-way delay of its links
+}
+
+// liveElections is the time in which the episodes of a live case begin, in election timeouts.
+const liveElections = 14
+
+// liveDrawer draws a schedule for --fault. A fault in real time cannot wait for a step of a replica, and a search
+// has time for only a few hundred cases. Random episodes therefore alternate with short scripts.
+type liveDrawer struct {
+	*drawer
+	verbs    []fault.Verb
+	election Time
+	faults   []fault.Fault
+}
+
+// DrawSchedule returns the faults of a seed for a run in real time, and the duration of that run.
+func DrawSchedule(cluster LiveCluster, seed uint64) ([]fault.Fault, time.Duration) {
+	d := newLiveDrawer(cluster, seed)
+	all := []func(at Time) (end Time){
+		d.randomEpisode, d.randomEpisode, d.failover, d.failover, d.staleQuorum, d.restartAll, d.rivalCandidates, d.handOver,
+	}
+	chosen := all
+	if !oneIn(d, 3) { // As in simulation, a bug often needs the same thing to happen twice.
+		d.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
+		chosen = all[:3]
+	}
+	span := liveElections * d.election
+	churns := oneIn(d, 4)
+	if churns {
+		span /= 7
+	}
+	at := d.around(d.election)
+	for at < span {
+		d.focus = pick(d, d.focus, d.node())
+		at = pick(d, chosen...)(at)
+		at += d.around(pick(d, d.trip(), d.election/2, d.election))
+	}
+	if churns {
+		at = d.deposeLeaders(at)
+	} else {
+		at = d.handOver(at)
+	}
+	if oneIn(d, 3) {
+		d.add(0, at, "%s %d%% all", pick(d, "loss", "loss", "duplicate", "reorder"), pick(d, 5, 15, 30))
+	}
+	if len(d.faults) == 0 {
+		d.failover(d.election)
+	}
+	d.faults = slices.DeleteFunc(d.faults, func(f fault.Fault) bool { return f.At >= smr.Time(at) })
+	slices.SortStableFunc(d.faults, func(a, b fault.Fault) int { return cmp.Compare(a.At, b.At) })
+	return d.faults, time.Duration(wholeMilliseconds(at))
+}
+
+func newLiveDrawer(cluster LiveCluster, seed uint64) *liveDrawer {
+	e := Time(cluster.Election)
+	d := &liveDrawer{drawer: newDrawer(smr.Protocol{}, seed), verbs: cluster.Verbs, election: e}
+	d.c.Nodes, d.c.ElectionMax, d.c.Heartbeat = cluster.Nodes, e, e/8
+	d.c.DelayMax = min(max(Time(cluster.Delay), e/100), e/8)
+	d.focus = d.node()
+	d.moments = []Moment{""} // No fault gets a trigger.
+	for _, k := range []Kind{Crash, PowerLoss, Pause, Isolate, Partition, Cut, Delay, Hold, Loss, Duplicate, Reorder} {
+		if d.supports(kinds[k].verb) {
+			d.kinds = append(d.kinds, slices.Repeat([]Kind{k}, kinds[k].weight)...)
+		}
+	}
+	return d
+}
+
+func (d *liveDrawer) supports(v fault.Verb) bool { return slices.Contains(d.verbs, v) }
+
+// wholeMilliseconds rounds t up.
+func wholeMilliseconds[T Time | smr.Time](t T) smr.Time {
+	return smr.Time((Time(t) + ms - 1) / ms * ms)
+}
+
+// keep adds f to the schedule if the cluster supports it.
+func (d *liveDrawer) keep(f fault.Fault) {
+	for _, t := range []*smr.Time{&f.At, &f.For, &f.Every, &f.Amount.Min, &f.Amount.Max} {
+		*t = wholeMilliseconds(*t)
+	}
+	if d.supports(f.Verb) {
+		d.faults = append(d.faults, f)
+	}
+}
+
+// scripted returns the fault of an action and a target in the syntax of --fault.
+func scripted(action string, at, length Time) fault.Fault {
+	parsed, err := fault.Parse(action + " at 0s")
+	if err != nil {
+		panic(err) // The scripts of this file are the only input.
+	}
+	f := parsed[0]
+	f.At, f.For = smr.Time(at), smr.Time(length)
+	return f
+}
+
+// add adds a scripted fault if the cluster supports it.
+func (d *liveDrawer) add(at, length Time, format string, args ...any) {
+	d.keep(scripted(fmt.Sprintf(format, args...), at, length))
+}
+
+// outage draws a supported action that takes a target out of service.
+func (d *liveDrawer) outage(target string) string {
+	formats := []string{"crash %s", "crash %s", "pause %s", "isolate %s", "partition %s", "partition %s", "cut %s -> all"}
+	actions := lists.Map(formats, func(format string) string { return fmt.Sprintf(format, target) })
+	return pick(d, lists.Filter(actions, func(action string) bool { return d.supports(scripted(action, 0, 0).Verb) })...)
+}
+
+// others returns all nodes except the focus.
+func (d *liveDrawer) others() fault.Target { return target(0, everyone(d.c.Nodes)&^(1<<(d.focus-1))) }
+
+// randomEpisode draws an episode like those of a simulated case.
+func (d *liveDrawer) randomEpisode(at Time) (end Time) {
+	d.c.Faults = nil
+	d.shape = rand.New(rand.NewPCG(d.c.Seed, d.Uint64N(4)))
+	length := d.episode(at)
+	for _, f := range d.c.Faults {
+		toItself := f.onLink() && f.Node != 0 && f.Side == 1<<(f.Node-1)
+		if !toItself {
+			d.keep(*f.scheduled(d.c.Nodes))
+		}
+	}
+	return at + length
+}
+
+// failover removes the leader until another one has probably committed. The old one may return just as its
+// successor fails, with a log that is longer but older.
+func (d *liveDrawer) failover(at Time) (end Time) {
+	for range pick(d, 1, 1, 2, 3) {
+		length := d.around(2 * d.election)
+		d.add(at, length, "%s", d.outage(pick(d, "leader", "minority with leader")))
+		at += length - pick(d, 0, d.trip())
+	}
+	return at
+}
+
+// staleQuorum lets followers fall behind, and removes the leader when they return. Only a bare majority then has
+// the latest writes, and it may have to recover them from its files.
+func (d *liveDrawer) staleQuorum(at Time) (end Time) {
+	lag := d.around(pick(d, d.election/2, 2*d.election, 3*d.election))
+	d.add(at, lag, "%s", d.outage("minority without leader"))
+	at += lag + pick(d, -d.trip()/2, 0, d.around(2*d.trip()), d.around(d.election))
+	length := d.around(2 * d.election)
+	d.add(at, length, "%s", d.outage("leader"))
+	if oneIn(d, 2) {
+		d.add(at, ms, "crash all")
+	}
+	return at + length
+}
+
+// restartAll crashes all nodes at once. The leader may return last, and a second crash may interrupt the recovery.
+func (d *liveDrawer) restartAll(at Time) (end Time) {
+	if !d.supports(fault.Crash) {
+		return d.failover(at)
+	}
+	if oneIn(d, 2) {
+		d.add(at, d.around(2*d.election), "crash leader")
+	}
+	d.add(at, ms, "crash all")
+	if oneIn(d, 3) {
+		at += fraction(d.Rand, 2*d.election)
+		d.add(at, ms, "crash all")
+	}
+	return at + 2*d.election
+}
+
+// rivalCandidates starts an election in which two halves of the cluster can reach only the focus. The votes of the
+// focus arrive late, and it may restart between them.
+func (d *liveDrawer) rivalCandidates(at Time) (end Time) {
+	if !d.supports(fault.Partition) {
+		return d.failover(at)
+	}
+	e := d.election
+	others := d.others().Nodes
+	left := fault.Target{Role: fault.Nodes, Nodes: others[:len(others)/2]}
+	right := fault.Target{Role: fault.Nodes, Nodes: others[len(others)/2:]}
+	d.add(at, ms, "crash leader")
+	d.add(at+d.trip(), 2*e, "partition %v | %v", left, right)
+	d.add(at, 2*e, "delay %v node %d -> all", d.around(e/4), d.focus)
+	if !oneIn(d, 4) {
+		for after := d.around(e / 2); after < 3*e/2; after += d.around(e / 4) {
+			d.add(at+after, ms, "crash node %d", d.focus)
+		}
+	}
+	return at + 2*e
+}
+
+// handOver makes the focus the likely next leader, without restarting it. Many nodes answer only while they lead,
+// so damage to the state of a follower would otherwise stay hidden.
+func (d *liveDrawer) handOver(at Time) (end Time) {
+	if !d.supports(fault.Crash) || oneIn(d, 3) {
+		return d.failover(at)
+	}
+	d.add(at, d.around(d.election/2), "crash %v", d.others())
+	return at + 5*d.election/2
+}
+
+// deposeLeaders removes every leader soon after its election until the end of the case, so that uncommitted entries
+// of several terms meet. Two overlapping series of faults keep a leader away until it has a successor.
+func (d *liveDrawer) deposeLeaders(at Time) (end Time) {
+	step := max(d.around(pick(d, d.trip(), 2*d.trip(), 4*d.trip())), d.election/10, 2*ms)
+	action := d.outage("leader")
+	if d.supports(fault.Isolate) && !oneIn(d, 4) {
+		action = "isolate leader"
+	}
+	f := scripted(action, at, 3*step/2)
+	if f.Verb == fault.Pause { // A paused node is not the leader, so no later fault extends its pause.
+		step = d.election
+		f.For = smr.Time(3 * step / 2)
+	}
+	f.Every = smr.Time(2 * step)
+	d.keep(f)
+	f.At += smr.Time(step)
+	d.keep(f)
+	return at + liveElections*d.election
+}

@@ -1,0 +1,93 @@
+package live
+
+import (
+	"context"
+	"runtime"
+	"slices"
+	"time"
+
+	"github.com/consbench/consbench/bench/capability"
+	"github.com/consbench/consbench/bench/cluster/program"
+	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// abilities determine the cases that suit a system.
+type abilities struct {
+	verbs    []fault.Verb
+	election time.Duration // the longest election timeout, to which the faults are scaled
+}
+
+// discover finds the abilities of the system in a few simple runs. It returns nil if one of them ends the search.
+func (s *session) discover(ctx context.Context) (*abilities, error) {
+	first := s.attempt(ctx, s.newCase(0))
+	if first.err != nil { // A node that cannot even start is set up wrongly, which is not a violation.
+		return nil, first.err
+	}
+	if first.outcome != result.OutcomeCorrect {
+		s.settle(ctx, first)
+	}
+	if s.failure != nil {
+		return nil, nil
+	}
+	a := &abilities{verbs: s.supportedVerbs(first), election: s.Base.ElectionMax}
+	if !first.run.Covers(result.AspectTimers) {
+		a.election = s.measureElection(ctx)
+	}
+	s.summary.Election = a.election
+	return a, nil
+}
+
+// supportedVerbs returns the faults that the backend and the nodes of a run allow, and records why others are omitted.
+func (s *session) supportedVerbs(first *attempt) []fault.Verb {
+	system := s.Base.SystemOf(&s.Protocol)
+	verbs := lists.Filter(fault.Basic, func(v fault.Verb) bool { return system.Has(v.Needs()) })
+	omit := func(what, reason string, omitted ...fault.Verb) {
+		s.skip(what, reason)
+		verbs = slices.DeleteFunc(verbs, func(v fault.Verb) bool { return slices.Contains(omitted, v) })
+	}
+	declares := func(e program.Extension) bool { return slices.Contains(first.seen.Extensions, string(e)) }
+	isProgram := system.Backend.In(capability.Programs)
+	usesTCP := declares(program.Proxy) || !isProgram
+	onLinks := lists.Filter(fault.Basic, func(v fault.Verb) bool { return v != fault.Crash && v != fault.Pause })
+	switch {
+	case !system.Has(capability.LinkModels), first.run.Opaque && !usesTCP:
+		omit("link faults", "the messages between the nodes do not pass through consbench", onLinks...)
+	case usesTCP && runtime.GOOS != "linux":
+		omit("link faults", "the proxy supports them only on Linux", onLinks...)
+	case usesTCP:
+		omit("loss, duplication and reordering", "the nodes use TCP", fault.Loss, fault.Duplicate, fault.Reorder)
+	}
+	if isProgram && !declares(program.DataDir) {
+		omit("crashes", "the nodes do not use their data directories", fault.Crash)
+	}
+	s.skip("loss of unsynced writes, disk and clock faults, and membership changes",
+		"they need access to the inside of a node")
+	return verbs
+}
+
+// maxElection is the longest election timeout that a search tries for nodes with their own timers.
+const maxElection = 8 * time.Second
+
+// measureElection estimates the election timeout of nodes with their own timers. It doubles the configured one until
+// a failover takes less than twice as long. Split votes can delay a failover, so each value gets two chances.
+func (s *session) measureElection(ctx context.Context) time.Duration {
+	for election := s.Base.ElectionMax; election <= max(maxElection, s.Base.ElectionMax); election *= 2 {
+		c := s.newCase(0)
+		c.set("duration", 2*election)
+		c.Faults = []string{"pause leader at 0s until healed"}
+		for range 2 {
+			a := s.attempt(ctx, c)
+			if a.outcome != result.OutcomeCorrect {
+				s.settle(ctx, a)
+				return election
+			}
+			if slices.ContainsFunc(a.run.Faults, func(f result.Fault) bool { return f.Until != nil }) {
+				return election
+			}
+		}
+	}
+	s.warn("no failover", 0, "no node replaced a paused leader in time; set --election-timeout to the nodes' own timeout")
+	return s.Base.ElectionMax
+}

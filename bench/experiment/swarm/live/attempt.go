@@ -1,0 +1,74 @@
+package live
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"strings"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/cluster/program"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// attempt is one execution of a case.
+type attempt struct {
+	c        *Case
+	run      *result.Run // nil if err is set
+	err      error
+	seen     bench.Exploration
+	evidence string // a temporary folder, which exists only if the run had something to explain
+
+	outcome result.Outcome // correct, incorrect, undecided or interrupted
+	reason  string         // empty if it is correct
+}
+
+// attempt runs a case once. It is safe for concurrent use.
+func (s *session) attempt(ctx context.Context, c *Case) *attempt {
+	a := &attempt{c: c, evidence: filepath.Join(s.dir, fmt.Sprint(s.attempts.Add(1)))}
+	a.run, a.err = s.execute(ctx, c, bench.Options{EvidenceDir: a.evidence, Explore: &a.seen})
+	a.judge()
+	if ctx.Err() != nil {
+		a.outcome = result.OutcomeInterrupted
+	}
+	return a
+}
+
+// runCase runs a case with [bench.Run].
+func (s *Search) runCase(ctx context.Context, c *Case, o bench.Options) (*result.Run, error) {
+	cfg, err := c.config(s.Base)
+	if err != nil {
+		return nil, err
+	}
+	file, err := o.Run(ctx, cfg, []smr.Protocol{s.Protocol}, nil)
+	if err != nil {
+		return nil, err
+	}
+	return &file.Runs[0], nil
+}
+
+// judge sets the outcome. Whatever a slow machine could have caused is undecided.
+func (a *attempt) judge() {
+	a.outcome = result.OutcomeUndecided
+	if node, ok := errors.AsType[*program.NodeError](a.err); ok && !node.Starved {
+		a.outcome, a.reason = result.OutcomeIncorrect, "nodes sound: "+node.Error()
+		return
+	}
+	if a.err != nil {
+		a.reason = a.err.Error()
+		return
+	}
+	if o := a.run.Outcome(); o == result.OutcomeCorrect || o == result.OutcomeIncorrect {
+		a.outcome = o
+	}
+	a.run.Verdict.Evidence, a.run.Verdict.Stderr = "", nil // The reason must not name temporary files.
+	a.reason = a.run.Reason()
+}
+
+// headline returns the first line of the reason.
+func (a *attempt) headline() string {
+	line, _, _ := strings.Cut(a.reason, "\n")
+	return line
+}

@@ -1,0 +1,70 @@
+package live
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/consbench/consbench/bench/capability"
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/experiment/swarm"
+	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// streamSettings separates the random numbers of the settings from those of the faults and of the run.
+const streamSettings = 0x11fe
+
+func pick[T any](rng *rand.Rand, of ...T) T { return of[rng.IntN(len(of))] }
+
+func (c *Case) set(name string, value any) { c.Settings[name] = fmt.Sprint(value) }
+
+// newCase returns a short case without faults.
+func (s *Search) newCase(seed uint64) *Case {
+	settings := map[string]string{"duration": "500ms", "rate": "100/s", "keys": "3"}
+	for _, name := range []string{"nodes", "election-timeout", "heartbeat"} {
+		settings[name] = config.RunSettings.Find(name).Value(&s.Base).String()
+	}
+	return &Case{Schema: Schema, Protocol: s.Protocol.Name, Seed: seed, Settings: settings, Faults: []string{}}
+}
+
+// draw returns the case of a seed.
+func (s *Search) draw(a *abilities, seed uint64) *Case {
+	rng := rand.New(rand.NewPCG(seed, streamSettings))
+	c := s.newCase(seed)
+	cluster := swarm.LiveCluster{Nodes: s.Base.Nodes, Verbs: a.verbs, Election: a.election}
+	if s.VaryNodes {
+		cluster.Nodes = pick(rng, 3, 3, 3, 3, 3, 4, 5, 5)
+		c.set("nodes", cluster.Nodes)
+	}
+	if slices.Contains(a.verbs, fault.Delay) { // On slow links, a fault is likely to interrupt a round of messages.
+		cluster.Delay = s.Base.ElectionMin / 100 * pick[time.Duration](rng, 0, 1, 4, 8, 12)
+		c.set("delay", cluster.Delay)
+		c.set("jitter", pick(rng, 0, cluster.Delay/2))
+	}
+	faults, duration := swarm.DrawSchedule(cluster, seed)
+	c.Faults = lists.Map(faults, fault.Fault.String)
+	c.set("duration", duration)
+
+	// Few keys make operations conflict. With many, a lost write is not overwritten before it is read.
+	c.set("keys", pick(rng, 1, 3, 3, 8, 8, 30, 200))
+	perElection := pick[float64](rng, 3, 8, 8, 20, 20, 20, 40, 120)
+	c.set("rate", fmt.Sprintf("%.0f/s", perElection/min(a.election, time.Second).Seconds()))
+
+	system := s.Base.SystemOf(&s.Protocol)
+	vary := func(needs *capability.Capability, name string, values ...any) {
+		if system.Has(needs) {
+			c.set(name, pick(rng, values...))
+		}
+	}
+	if perElection <= 20 { // Small batches could not keep up with a higher rate.
+		vary(capability.Batching, "batch", 1, 1, 4, s.Base.Batch)
+	}
+	vary(capability.PreVote, "pre-vote", false, true)
+	vary(capability.CheckQuorum, "check-quorum", false, false, true)
+	if rng.IntN(8) == 0 {
+		vary(capability.StorageChoice, "storage", config.StorageDisk)
+	}
+	return c
+}

@@ -1,0 +1,155 @@
+package live
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/cluster/program"
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+func newSearch() *Search {
+	base, _ := config.NewInput(config.RunSettings).With("exec", "./node").Resolve()
+	return &Search{Base: base, Protocol: smr.Exec("./node"), VaryNodes: true, First: 1, Seeds: 6, Jobs: 3}
+}
+
+func encode(c *Case) []byte {
+	var b bytes.Buffer
+	_ = c.Write(&b)
+	return b.Bytes()
+}
+
+func TestCasesAreValid(t *testing.T) {
+	s := newSearch()
+	sets := [][]fault.Verb{fault.Basic, fault.Basic[1:], {fault.Crash, fault.Pause}, {fault.Pause}}
+	elections := []time.Duration{10 * time.Millisecond, 400 * time.Millisecond, maxElection}
+	for seed := range uint64(60) {
+		a := &abilities{verbs: sets[seed%4], election: elections[seed%3]}
+		c := s.draw(a, seed)
+		cfg, err := c.config(s.Base)
+		if err := errors.Join(err, cfg.Validate([]smr.Protocol{s.Protocol})); err != nil {
+			t.Fatalf("seed %d: %v", seed, err)
+		}
+		faults, _ := cfg.Schedule()
+		unsupported := func(f fault.Fault) bool { return !slices.Contains(a.verbs, f.Verb) }
+		if len(faults) == 0 || slices.ContainsFunc(faults, unsupported) {
+			t.Fatalf("seed %d has the faults %q, want some of %v", seed, c.Faults, a.verbs)
+		}
+		if read, err := parse(encode(c)); err != nil || !reflect.DeepEqual(read, s.draw(a, seed)) {
+			t.Fatalf("seed %d is read as %v, %v", seed, read, err)
+		}
+	}
+}
+
+func FuzzParse(f *testing.F) {
+	f.Add(encode(newSearch().draw(&abilities{verbs: fault.Basic, election: time.Second}, 1)))
+	for _, setting := range []string{"exec", "dir", "endpoints", "unknown", "nodes"} {
+		f.Add(encode(&Case{Schema: Schema, Settings: map[string]string{setting: "-1"}}))
+	}
+	f.Fuzz(func(t *testing.T, data []byte) {
+		c, err := parse(data)
+		if err != nil {
+			return
+		}
+		if cfg, _ := c.config(config.Defaults()); cfg.Exec != "" || cfg.Dir != "" || cfg.Elsewhere() {
+			t.Errorf("the file chose what runs, or where: %s", data)
+		}
+	})
+}
+
+// An ending is what a run returns.
+type ending func() (*result.Run, error)
+
+func verdict(check result.Check) ending {
+	return func() (*result.Run, error) {
+		return &result.Run{Verdict: result.Verdict{Correct: check.OK, Checks: []result.Check{check}}}, nil
+	}
+}
+
+func TestVerdictOfSearch(t *testing.T) {
+	correct, incorrect := verdict(result.Check{OK: true}), verdict(result.Check{})
+	undecided := verdict(result.Check{Undecided: true})
+	hangs := func() (*result.Run, error) { return nil, &program.NodeError{Starved: true} }
+	exits := func() (*result.Run, error) { return nil, &program.NodeError{ExitStatus: 1} }
+	for _, tc := range []struct {
+		name                string
+		endings             []ending // of the first runs of seed 2; all other runs are correct
+		failure             result.Outcome
+		undecided, recurred int
+	}{
+		{"correct", nil, "", 0, 0},
+		{"slow", []ending{undecided}, "", 1, 0},
+		{"starved", []ending{hangs}, "", 1, 0},
+		{"stuck", []ending{undecided, hangs}, result.OutcomeUndecided, 1, 0},
+		{"incorrect alone", []ending{undecided, incorrect}, result.OutcomeIncorrect, 1, 0},
+		{"incorrect", []ending{incorrect, incorrect, undecided, incorrect}, result.OutcomeIncorrect, 0, 2},
+		{"exit", []ending{exits, exits}, result.OutcomeIncorrect, 0, 1},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s := &session{Search: newSearch()}
+			s.Base.Dir, s.Path = t.TempDir(), filepath.Join(t.TempDir(), "case.json")
+			var mu sync.Mutex
+			var running, attempts int
+			s.execute = func(_ context.Context, c *Case, o bench.Options) (*result.Run, error) {
+				mu.Lock()
+				running++
+				mu.Unlock()
+				time.Sleep(time.Duration(c.Seed) * time.Second)
+				mu.Lock()
+				defer mu.Unlock()
+				running--
+				if c.Seed != 2 {
+					return correct()
+				}
+				attempts++
+				if attempts == 2 && tc.undecided > 0 && running > 0 {
+					t.Errorf("%s: the undecided case was not repeated alone", tc.name)
+				}
+				if attempts > len(tc.endings) {
+					return correct()
+				}
+				_ = os.Mkdir(o.EvidenceDir, 0o700)
+				return tc.endings[attempts-1]()
+			}
+			got, err := s.run(t.Context())
+			if left, _ := os.ReadDir(s.Base.Dir); err != nil || len(left) > 0 {
+				t.Fatalf("%s: got the error %v and the temporary files %v", tc.name, err, left)
+			}
+			switch f := got.Failure; {
+			case got.Undecided != tc.undecided, (f == nil) != (tc.failure == ""), f == nil && got.Passed != 6-tc.undecided:
+				t.Errorf("%s: got %+v", tc.name, got)
+			case f != nil && (f.Outcome != tc.failure || f.Recurred != tc.recurred || f.Evidence == "" || !IsCase(f.Case)):
+				t.Errorf("%s: got %+v", tc.name, f)
+			}
+		})
+	}
+}
+
+func TestFaultsFollowOwnTimers(t *testing.T) {
+	const failover = 3 * time.Second
+	s := &session{Search: newSearch()}
+	s.execute = func(_ context.Context, c *Case, _ bench.Options) (*result.Run, error) {
+		run := &result.Run{Verdict: result.Verdict{Correct: true}, Hidden: result.Aspects{result.AspectTimers}}
+		cfg, err := c.config(s.Base)
+		if cfg.Duration > failover {
+			run.Faults = []result.Fault{{Until: new(int64(failover))}}
+		}
+		return run, err
+	}
+	if got, err := s.run(t.Context()); err != nil || got.Election < failover/2 || got.Election > failover {
+		t.Errorf("got %+v, %v", got, err)
+	}
+}

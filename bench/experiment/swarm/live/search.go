@@ -1,0 +1,220 @@
+// Package live implements "consbench check" for systems that run only in real time.
+//
+// A case is an ordinary run of package bench, with random settings and with faults from [swarm.DrawSchedule]. Cases
+// mostly wait, so several run at once. A case that is undecided is repeated alone, because the others may have
+// slowed it down.
+package live
+
+import (
+	"cmp"
+	"context"
+	"iter"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/experiment/internal/parallel"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/wal"
+)
+
+// Replays is how often a failing or saved case is run again.
+const Replays = 5
+
+// DefaultTime is the length of a search that has no other limit.
+const DefaultTime = 2 * time.Minute
+
+// DefaultJobs returns the number of cases that run at once by default.
+func DefaultJobs() int { return min(4*runtime.GOMAXPROCS(0), 16) }
+
+// Search runs random cases of one system until the first violation.
+type Search struct {
+	Base      config.Config // names the system and its timers; a case replaces the workload and the faults
+	Protocol  smr.Protocol
+	VaryNodes bool  // cases have 3 to 5 nodes instead of Base.Nodes
+	Replay    *Case // if it is not nil, it runs [Replays] times instead of the seeds
+
+	First uint64        // the first seed
+	Seeds uint64        // the number of seeds; 0 means as many as Time allows
+	Time  time.Duration // after which only the first seed starts; 0 means no limit
+	Jobs  int           // cases to run at once, as far as memory allows
+
+	Path     string                   // where a failing case is saved; empty means PROTOCOL-SEED.json
+	Progress func(*result.LiveSearch) // called after every case; may be nil
+}
+
+// session is the state of a running search.
+type session struct {
+	*Search
+	execute  func(context.Context, *Case, bench.Options) (*result.Run, error)
+	dir      string // holds the evidence of the attempts
+	attempts atomic.Int64
+	began    time.Time
+	summary  result.LiveSearch
+	failure  *attempt // the one that ended the search
+}
+
+// Run runs the search, and saves a failing case with its evidence. If any case has finished, it returns the summary
+// even with an error.
+func (s *Search) Run(ctx context.Context) (*result.LiveSearch, error) {
+	defer debug.SetGCPercent(debug.SetGCPercent(s.Base.GOGC)) // Overlapping runs restore each other's values.
+	return (&session{Search: s, execute: s.runCase}).run(ctx)
+}
+
+func (s *session) run(ctx context.Context) (*result.LiveSearch, error) {
+	dir, remove, err := wal.MakeTemporary(s.Base.Dir, "check-")
+	if err != nil {
+		return nil, err
+	}
+	defer remove()
+	s.dir, s.began = dir, time.Now()
+	s.summary = result.LiveSearch{Protocol: s.Protocol.Name, Faults: map[string]uint64{}}
+	s.summary.Jobs = parallel.NewLimiter(s.Jobs).Workers(parallel.Unmeasured)
+	if s.Replay != nil {
+		err = s.replay(ctx)
+	} else {
+		err = s.search(ctx)
+	}
+	err = cmp.Or(context.Cause(ctx), err)
+	if s.summary.Cases == 0 {
+		return nil, err
+	}
+	return &s.summary, err
+}
+
+// search runs the seeds, and replays the case of a violation.
+func (s *session) search(ctx context.Context) error {
+	abilities, err := s.discover(ctx)
+	if err != nil {
+		return err
+	}
+	var started uint64
+	hasMore := func() bool {
+		timedOut := s.Time > 0 && started > 0 && time.Since(s.began) >= s.Time
+		return !timedOut && (s.Seeds == 0 || started < s.Seeds)
+	}
+	for s.failure == nil && ctx.Err() == nil && hasMore() {
+		var undecided []*attempt
+		next := func() *Case {
+			if len(undecided) > 0 || !hasMore() {
+				return nil
+			}
+			started++
+			return s.draw(abilities, s.First+started-1)
+		}
+		for a := range s.concurrently(ctx, next) {
+			if a.outcome == result.OutcomeUndecided {
+				undecided = append(undecided, a)
+				continue
+			}
+			s.settle(ctx, a)
+			if s.failure != nil {
+				break
+			}
+		}
+		for _, a := range undecided {
+			s.settle(ctx, a)
+		}
+	}
+	if s.failure == nil {
+		return nil
+	}
+	err = s.saveFailure()
+	if s.failure.outcome == result.OutcomeIncorrect {
+		s.countRecurrences(s.repeat(ctx, s.failure.c))
+	}
+	return err
+}
+
+// replay runs the saved case, after checking that the nodes work without faults.
+func (s *session) replay(ctx context.Context) error {
+	cfg, err := s.Replay.config(s.Base)
+	if err := cmp.Or(err, cfg.Validate([]smr.Protocol{s.Protocol})); err != nil {
+		return err
+	}
+	s.Base.Nodes, s.Base.Heartbeat = cfg.Nodes, cfg.Heartbeat
+	s.Base.ElectionMin, s.Base.ElectionMax = cfg.ElectionMin, cfg.ElectionMax
+	if first := s.attempt(ctx, s.newCase(0)); first.err != nil {
+		return first.err
+	}
+	attempts := s.repeat(ctx, s.Replay)
+	if i := slices.IndexFunc(attempts, func(a *attempt) bool { return a.outcome == result.OutcomeIncorrect }); i >= 0 {
+		s.failure = attempts[i]
+	}
+	for _, a := range attempts {
+		s.settle(ctx, a)
+	}
+	if s.failure == nil {
+		return nil
+	}
+	err = s.saveFailure()
+	s.countRecurrences(attempts)
+	return err
+}
+
+// repeat runs a case [Replays] times.
+func (s *session) repeat(ctx context.Context, c *Case) []*attempt {
+	started := 0
+	return slices.Collect(s.concurrently(ctx, func() *Case {
+		started++
+		if started > Replays {
+			return nil
+		}
+		return c
+	}))
+}
+
+// concurrently runs cases until next returns nil, and yields the attempts that were not interrupted. If the caller
+// stops early, it interrupts the other attempts and waits for them.
+func (s *session) concurrently(ctx context.Context, next func() *Case) iter.Seq[*attempt] {
+	return func(yield func(*attempt) bool) {
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		finished := make(chan *attempt)
+		for running := 0; ; running-- {
+			for ; running < s.summary.Jobs && ctx.Err() == nil; running++ {
+				c := next()
+				if c == nil {
+					break
+				}
+				go func() { finished <- s.attempt(ctx, c) }()
+			}
+			if running == 0 {
+				return
+			}
+			if a := <-finished; ctx.Err() == nil && !yield(a) {
+				cancel()
+			}
+		}
+	}
+}
+
+// settle counts an attempt, and decides whether it ends the search. If it is undecided, no other may be running.
+func (s *session) settle(ctx context.Context, a *attempt) {
+	if a.outcome == result.OutcomeInterrupted {
+		return
+	}
+	s.count(a)
+	switch {
+	case s.failure != nil:
+	case a.outcome == result.OutcomeIncorrect:
+		s.failure = a
+	case a.outcome == result.OutcomeUndecided:
+		switch alone := s.attempt(ctx, a.c); alone.outcome {
+		case result.OutcomeCorrect:
+			s.summary.CorrectAlone++
+			s.warn("undecided", a.c.Seed, "the case was UNDECIDED, but CORRECT when repeated alone: "+a.headline())
+		case result.OutcomeIncorrect, result.OutcomeUndecided:
+			s.failure = alone
+		}
+	}
+	s.summary.Elapsed = time.Since(s.began)
+	if s.Progress != nil {
+		s.Progress(&s.summary)
+	}
+}

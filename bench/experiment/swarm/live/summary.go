@@ -1,0 +1,87 @@
+package live
+
+import (
+	"slices"
+
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// count adds an attempt to the summary.
+func (s *session) count(a *attempt) {
+	t := &s.summary
+	t.Cases++
+	switch a.outcome {
+	case result.OutcomeCorrect:
+		t.Passed++
+	case result.OutcomeUndecided:
+		t.Undecided++
+	}
+	if a.run == nil {
+		return
+	}
+	t.Operations += uint64(a.seen.Operations)
+	t.LeaderChanges += leaderChanges(a.run.Series)
+	s.countFaults(a.run.Faults)
+	for _, o := range a.run.Verdict.Omissions {
+		s.omit(o)
+	}
+	for _, w := range a.run.CodedWarnings() {
+		if w.Code == result.WarnTermFell || w.Code == result.WarnReadsRefused { // The others concern the figures.
+			s.warn(string(w.Code), a.c.Seed, w.Text)
+		}
+	}
+}
+
+// leaderChanges returns how often another node had become the leader at the end of an interval.
+func leaderChanges(series []result.Interval) uint64 {
+	leaders := lists.Map(series, func(i result.Interval) uint32 { return i.Leader })
+	leaders = lists.Filter(leaders, func(id uint32) bool { return id != 0 })
+	return uint64(max(len(slices.Compact(leaders))-1, 0))
+}
+
+// countFaults counts the faults that were injected, except those that only extended an equal one.
+func (s *session) countFaults(faults []result.Fault) {
+	latest := map[[2]string]result.Fault{}
+	for _, f := range faults {
+		if f.Skipped != "" {
+			continue
+		}
+		key := [2]string{f.Action, f.Target}
+		earlier, repeated := latest[key]
+		extends := repeated && (earlier.Until == nil || *earlier.Until > f.At)
+		if !extends {
+			s.summary.Faults[f.Action]++
+		}
+		latest[key] = f
+	}
+}
+
+// countRecurrences adds the replays of the failing case to the summary.
+func (s *session) countRecurrences(replays []*attempt) {
+	f := s.summary.Failure
+	f.Replays = len(replays)
+	f.Recurred = lists.Count(replays, func(a *attempt) bool { return a.outcome == f.Outcome })
+}
+
+func (s *session) skip(check, reason string) {
+	s.omit(result.Omission{Check: check, Extent: result.OmissionSkipped, Reason: reason})
+}
+
+// omit records the first omission of each check.
+func (s *session) omit(o result.Omission) {
+	if !slices.ContainsFunc(s.summary.Omissions, func(known result.Omission) bool { return known.Check == o.Check }) {
+		s.summary.Omissions = append(s.summary.Omissions, o)
+	}
+}
+
+// warn records that a seed had a warning. It keeps the first text of each kind.
+func (s *session) warn(kind string, seed uint64, text string) {
+	t := &s.summary
+	i := slices.IndexFunc(t.Warnings, func(w result.LiveWarning) bool { return w.Kind == kind })
+	if i < 0 {
+		t.Warnings = append(t.Warnings, result.LiveWarning{Kind: kind, Text: text, Seeds: []uint64{seed}})
+	} else if w := &t.Warnings[i]; !slices.Contains(w.Seeds, seed) {
+		w.Seeds = append(w.Seeds, seed)
+	}
+}

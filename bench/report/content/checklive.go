@@ -1,0 +1,54 @@
+package content
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/consbench/consbench/bench/report/content/internal/wording"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/result"
+)
+
+// LiveCheck returns the report of "consbench check" in real time.
+func LiveCheck(t *result.LiveSearch) *doc.Document {
+	verdict := "no violation in"
+	if t.Failure != nil && t.Failure.Outcome == result.OutcomeIncorrect {
+		verdict = "VIOLATION after"
+	} else if t.Failure != nil {
+		verdict = "UNDECIDED after"
+	}
+	title := fmt.Sprintf("%s: %s %s in real time", t.Protocol, verdict, doc.Plural(t.Cases, "case"))
+	cases := []string{fmt.Sprintf("%d passed", t.Passed)}
+	if t.Undecided > 0 {
+		cases = append(cases, fmt.Sprintf("%d undecided (%d correct when repeated alone)", t.Undecided, t.CorrectAlone))
+	}
+	cases = append(cases, fmt.Sprintf("%v elapsed", t.Elapsed.Round(time.Second)), fmt.Sprintf("up to %d at once", t.Jobs))
+	facts := doc.Facts{
+		{Label: "Cases", Items: cases},
+		{Label: "Faults", Items: liveFaults(t)},
+		{Label: "Leaders", Items: []string{doc.Plural(int(t.LeaderChanges), "change")}},
+		{Label: "Checked", Items: []string{doc.Plural(int(t.Operations), "operation")}},
+	}
+	if t.Failure == nil {
+		facts = append(facts, wording.Omitted(t.Omissions)...)
+	}
+	section := doc.Section{Title: title, Blocks: []doc.Block{facts}}
+	return &doc.Document{Kind: "Check", Title: t.Protocol, Sections: []doc.Section{section}}
+}
+
+func liveFaults(t *result.LiveSearch) []string {
+	if len(t.Faults) == 0 {
+		return []string{"none in the cases that reached a verdict"}
+	}
+	var counts []string
+	for _, action := range slices.Sorted(maps.Keys(t.Faults)) {
+		counts = append(counts, action+" "+doc.Count(t.Faults[action]))
+	}
+	items := []string{doc.List(counts...)}
+	if t.Election > 0 {
+		items = append(items, fmt.Sprintf("scaled to an election timeout of %v", t.Election))
+	}
+	return items
+}
