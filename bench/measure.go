@@ -57,7 +57,11 @@ func (r *runner) measure(ctx context.Context) (period, error) {
 	}
 
 	r.clients.Load(p.from, p.to)
-	if err := r.followSchedule(ctx, &p); err != nil {
+	follow := r.followSchedule
+	if r.options.Failovers != nil {
+		follow = r.repeatFailovers
+	}
+	if err := follow(ctx, &p); err != nil {
 		return p, err
 	}
 	if reason := abortOf(ctx); reason != nil && (p.interrupted || p.to == p.from) {

@@ -65,6 +65,7 @@ func newRunner(cfg *Config, p smr.Protocol, o Options, progress Progress) *runne
 		series:    measure.NewSeries(smr.Time(cfg.Duration), step),
 		proposals: cfg.Proposals(),
 	}
+	r.cfg.Colocated = o.Failovers != nil
 	slices.SortStableFunc(r.proposals, func(a, b workload.Proposal) int { return cmp.Compare(a.At, b.At) })
 	return r
 }

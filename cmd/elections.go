@@ -15,6 +15,7 @@ import (
 	"github.com/consbench/consbench/bench/experiment/elections"
 	"github.com/consbench/consbench/bench/report/content/electionreport"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -33,6 +34,7 @@ type electing struct {
 	networks []string
 	timeouts rangesValue
 	place    config.Config // the regions of the replicas, and their sync latency
+	servers  *smr.Protocol // those of --start; may be nil
 	figure16 bool
 	raw      bool
 }
@@ -61,7 +63,7 @@ func (k *electing) settings() config.Settings {
 	e := &k.config
 	k.names, k.networks = []string{e.Protocol}, []string{bench.NetworkSim}
 	k.timeouts = rangesValue{{e.ElectionMin, e.ElectionMax}}
-	starts, logs := []string{result.StartCrash, result.StartFresh}, []string{result.LogsEqual, result.LogsDistinct}
+	logs := []string{result.LogsEqual, result.LogsDistinct}
 	delay := &workload.Range{Min: &e.DelayMin, Max: &e.DelayMax}
 	ofRun := func(name, help string) config.Setting {
 		s := *config.RunSettings.Find(name)
@@ -83,7 +85,7 @@ func (k *electing) settings() config.Settings {
 		{
 			Name: "trials", Group: "Trials",
 			Help:    "number of trials for each combination of protocol, network and timeout range",
-			Example: "10000", DefaultHelp: "1000 in simulation, 200 in live runs; with --figure16, 10000",
+			Example: "10000", DefaultHelp: "1000 in simulation, 200 in live runs, 50 with servers or a live --exec; with --figure16, 10000",
 			Var: &e.Trials,
 		},
 		{
@@ -125,8 +127,8 @@ func (k *electing) settings() config.Settings {
 		},
 		{
 			Name: "start", Group: "Cluster",
-			Help: "how a trial begins: the leader crashes between two heartbeats (crash), or all replicas start without a leader (fresh)",
-			Kind: "crash|fresh", Example: "fresh", DefaultHelp: "crash", Choices: starts,
+			Help: "how a trial begins: the leader crashes between two heartbeats (crash), or all replicas start without a leader (fresh). In consbench-peers, a value such as etcd:3 starts real servers and crashes their leader",
+			Kind: "crash|fresh|servers", Example: "fresh", DefaultHelp: "crash",
 			Var: &e.Start,
 		},
 		{
@@ -205,7 +207,8 @@ const electionsExamples = `  consbench elections
   consbench elections --election-timeout 150ms-300ms,50ms-100ms --delay 5ms
   consbench elections --start fresh --delay 30ms-40ms -o elections.json
   consbench elections --network sim,inproc,tcp
-  consbench elections --exec ./my-node --trials 2000`
+  consbench elections --exec ./my-node --trials 2000
+  consbench-peers elections --start etcd:3 --trials 50`
 
 const electionsEnding = `
 A trial may elect several leaders in a row. It is timed until all running
@@ -234,12 +237,18 @@ func (k *electing) expand(c *invocation) (settings []elections.Config, published
 			k.config.Trials = figureTrials
 		}
 	} else {
+		if err := k.chooseServers(c); err != nil {
+			return nil, nil, err
+		}
 		k.settle(c.IsSet)
 		k.config.SetSyncs(&k.place, !c.IsSet("candidate-persist"), !c.IsSet("voter-persist"))
 	}
 	for _, name := range c.withExec(k.names) {
 		one := k.config
 		one.Protocol = name
+		if k.servers != nil {
+			one.Start = result.StartCrash
+		}
 		if k.figure16 {
 			s, p, err := elections.Figure16(one)
 			if err != nil {
@@ -254,6 +263,17 @@ func (k *electing) expand(c *invocation) (settings []elections.Config, published
 			timersFromTopology := one.Topology != "" && !c.IsSet("election-timeout")
 			if !c.IsSet("heartbeat") && !timersFromTopology {
 				one.Heartbeat = one.ElectionMin / 2
+				if k.servers != nil {
+					one.Heartbeat = one.ElectionMin / serverHeartbeats
+				}
+			}
+			if k.servers != nil && name == k.servers.Name {
+				settings = append(settings, onServers(c, one))
+				continue
+			}
+			if p := config.Find(c.protocols, name); p != nil && p.Service != nil { // Its check asks for --start.
+				settings = append(settings, one)
+				continue
 			}
 			for _, network := range k.networks {
 				settings = append(settings, onNetwork(c, one, network))
@@ -271,14 +291,14 @@ func (k *electing) expand(c *invocation) (settings []elections.Config, published
 	return settings, published, errors.Join(distinct...)
 }
 
-// settle applies the topology, if there is one. The number of replicas, the leader and the timers
-// default to those of a run with that topology.
+// settle applies the topology and the servers. The number of replicas, the leader and the timers
+// default to those of such a run.
 func (k *electing) settle(isSet config.IsSet) {
 	e, place := &k.config, &k.place
 	e.Topology, e.Matrix = place.Topology, place.Matrix
 	e.ReplicaRegions = strings.Join(place.ReplicaRegions, ",")
 	e.Leader = place.Leader
-	if place.Regions() == 0 {
+	if place.Regions() == 0 && k.servers == nil {
 		return
 	}
 	place.Nodes = e.Nodes
@@ -289,7 +309,7 @@ func (k *electing) settle(isSet config.IsSet) {
 		}
 	}
 	e.Nodes = place.Nodes
-	if e.Start == result.StartCrash {
+	if e.Start != result.StartFresh {
 		e.Leader = place.Leader
 	}
 	if !isSet("delay") {
@@ -299,6 +319,9 @@ func (k *electing) settle(isSet config.IsSet) {
 		e.Heartbeat = place.Heartbeat
 	}
 	if !isSet("election-timeout") {
+		if k.servers != nil {
+			place.ElectionMin, place.ElectionMax = elections.ServerTimeouts(k.servers, place.ElectionMin, place.ElectionMax)
+		}
 		k.timeouts = rangesValue{{place.ElectionMin, place.ElectionMax}}
 	}
 }
@@ -311,6 +334,9 @@ func onNetwork(c *invocation, one elections.Config, network string) elections.Co
 		one.Network = elections.NetworkSim
 	} else if !c.IsSet("trials") {
 		one.Trials = liveTrials
+		if one.Protocol == smr.ExecName {
+			one.Trials = seriesTrials
+		}
 	}
 	return one
 }

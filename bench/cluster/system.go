@@ -93,6 +93,12 @@ type Preparing interface {
 	Ready() bool
 }
 
+// Volatile is implemented by a system whose replicas may be unable to restart.
+type Volatile interface {
+	// LosesLogs reports whether a replica that crashes loses its log.
+	LosesLogs() bool
+}
+
 // Abandoner is implemented by a system that outlives the run, and so must be cleaned up even if the
 // run fails.
 type Abandoner interface {

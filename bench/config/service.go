@@ -65,6 +65,9 @@ func (s *Service) RunPrefix() string {
 // a library.
 const suffix = "-server"
 
+// SystemName returns the name by which --system and --start select an external system.
+func SystemName(p *smr.Protocol) string { return strings.TrimSuffix(p.Name, suffix) }
+
 // Elsewhere reports whether the run involves an external cluster.
 func (c *Config) Elsewhere() bool { return c.System != "" || len(c.Endpoints) > 0 || c.Start != "" }
 
@@ -184,8 +187,8 @@ func (v startValue) Set(s string) error {
 	if ok {
 		var err error
 		n, err = strconv.Atoi(number)
-		if err != nil || n < 1 || n > maxServers {
-			return fmt.Errorf("%q is not a number of servers from 1 to %d, such as etcd:3", number, maxServers)
+		if err != nil || n < 1 || n > MaxServers {
+			return fmt.Errorf("%q is not a number of servers from 1 to %d, such as etcd:3", number, MaxServers)
 		}
 	}
 	if name == "" {
@@ -197,8 +200,8 @@ func (v startValue) Set(s string) error {
 func (v startValue) String() string { return v.c.Start }
 func (startValue) Type() string     { return "name:number" }
 
-// maxServers is the maximum number of servers that a run starts.
-const maxServers = 9
+// MaxServers is the maximum number of servers that a run starts.
+const MaxServers = 9
 
 // servers returns the size of the external cluster, or 0 if there is none.
 func (c *Config) servers() int {
@@ -228,7 +231,7 @@ func defaultStorage(c *Config, _ IsSet) {
 func systems(known []smr.Protocol) (names []string) {
 	for _, p := range known {
 		if p.Service != nil {
-			names = append(names, strings.TrimSuffix(p.Name, suffix))
+			names = append(names, SystemName(&p))
 		}
 	}
 	return names

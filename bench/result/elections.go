@@ -177,6 +177,23 @@ type ElectionSetting struct {
 	Rounds       ElectionRounds    `json:"rounds"`
 	Published    *Published        `json:"published,omitempty"`
 	Samples      *ElectionsSamples `json:"samples,omitempty"`
+
+	// Series is present if the trials were successive failovers of real processes.
+	Series *ElectionSeries `json:"series,omitempty"`
+}
+
+// ElectionSeries describes the trials of servers from --start, or of nodes from --exec in real time.
+type ElectionSeries struct {
+	Rate  float64  `json:"rate_per_s"`      // of the clients' writes
+	Setup []string `json:"setup,omitempty"` // as in [Run]
+
+	// OnlyFirstCommit means that the other phases, the rounds and the split votes could not be observed.
+	OnlyFirstCommit bool `json:"only_first_commit,omitempty"`
+}
+
+// OnlyFirstCommit reports whether the first commit is all that is known about the trials.
+func (s *ElectionSetting) OnlyFirstCommit() bool {
+	return s.Series != nil && s.Series.OnlyFirstCommit
 }
 
 // ElectionPhases are the distributions of the phases of an election.

@@ -62,3 +62,38 @@ type Spread struct {
 // AtLeast reports whether value, which is the minimum, the maximum or a quantile of s, is only a
 // lower bound. The mean is a lower bound whenever the maximum is.
 func (s *Spread) AtLeast(value int64) bool { return s.ShortestWait != nil && value >= *s.ShortestWait }
+
+// Failover has the time in nanoseconds from the loss of a leader to each phase of an election. A phase that was not
+// seen is nil.
+type Failover struct {
+	Detected, Elected, Announced, FirstCommit *int64
+	Rounds                                    int
+}
+
+// Failovers returns the failovers that the faults of a live run caused. If the system hides its elections, only
+// FirstCommit is known, and it is the end of the outage.
+func (r *Run) Failovers() (all []Failover) {
+	since := func(from int64, at *int64) *int64 {
+		if at == nil {
+			return nil
+		}
+		return new(max(*at-from, 0))
+	}
+	for _, e := range r.Elections {
+		if e.Crash != nil {
+			all = append(all, Failover{
+				Detected: since(*e.Crash, e.Detected), Elected: since(*e.Crash, e.Elected),
+				Announced: since(*e.Crash, e.Announced), FirstCommit: since(*e.Crash, e.FirstCommit), Rounds: e.Rounds,
+			})
+		}
+	}
+	if r.Covers(AspectElections) {
+		return all
+	}
+	for _, f := range r.Faults {
+		if f.Skipped == "" && f.HitLeader != nil && *f.HitLeader {
+			all = append(all, Failover{FirstCommit: since(f.At, f.Resumed)})
+		}
+	}
+	return all
+}

@@ -323,6 +323,10 @@ type Fault struct {
 	Skipped     string   `json:"skipped,omitempty"` // why it could not be injected
 	Stopped     []Stop   `json:"stopped,omitempty"` // replicas that stopped because the fault made their logs fail
 
+	// Resumed is the end of the longest outage under a fault that removed the leader. Only live runs whose elections
+	// are hidden have it, and only if the outage ended.
+	Resumed *int64 `json:"resumed_ns,omitempty"`
+
 	// HitLeader says whether the leader was one of the targets, at either end of a link, or in the minority of a
 	// partition. It is omitted if the fault was skipped, and in older files.
 	HitLeader *bool `json:"hit_leader,omitempty"`

@@ -22,8 +22,8 @@ func TestAdviceFitsOneScreen(t *testing.T) {
 	}
 	for _, file := range files {
 		short, long := succeeds(t, "report", file), succeeds(t, "report", "-v", file)
-		if lines, tables := strings.Count(short, "\n"), strings.Count(short, " heartbeat "); lines > 40 || tables != 1 {
-			t.Errorf("%s has %d lines and %d tables, want at most 40 and 1:\n%s", file, lines, tables, short)
+		if lines, tables := strings.Count(short, "\n"), strings.Count(short, " heartbeat "); lines > 45 || tables != 1 {
+			t.Errorf("%s has %d lines and %d tables, want at most 45 and 1:\n%s", file, lines, tables, short)
 		}
 		for _, detail := range []string{"nothing fails", "--repeat", "MACHINE"} {
 			if strings.Contains(short, detail) || !strings.Contains(long, detail) {

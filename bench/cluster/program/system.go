@@ -54,6 +54,12 @@ func (c *Cluster) Freeze() bool {
 	return c.Settled()
 }
 
+// LosesLogs implements [cluster.Volatile].
+func (c *Cluster) LosesLogs() (loses bool) {
+	c.do(func() { loses = !c.Uses(DataDir) })
+	return loses
+}
+
 // Simulated returns the number of simulator events so far.
 func (c *Cluster) Simulated() uint64 { return c.sim.Fired() }
 

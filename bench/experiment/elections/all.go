@@ -34,20 +34,36 @@ func All(ctx context.Context, settings []Config, o Options) (*result.Elections, 
 		if protocol == nil {
 			return nil, fmt.Errorf("unknown protocol %q", c.Protocol)
 		}
-		samples, err := Run(ctx, c, *protocol, func(done int) {
+		progress := func(done int) {
 			if o.Progress != nil {
 				o.Progress(i, done)
 			}
-		})
+		}
+		var (
+			samples   []Sample
+			failovers *series
+			err       error
+		)
+		if IsSeries(&c, protocol) {
+			failovers, err = runSeries(ctx, c, *protocol, progress)
+			samples = failovers.samples
+		} else {
+			samples, err = Run(ctx, c, *protocol, progress)
+		}
 		if err != nil && ctx.Err() == nil {
 			return nil, err
 		}
 		if len(samples) > 0 {
 			s := Summarize(c, samples, o.Raw)
+			found := warningsOf(&c, protocol)
+			if failovers != nil {
+				failovers.amend(&s)
+				found = append(found, failovers.warnings...)
+			}
 			if o.Published != nil {
 				s.Published = new(Hold(o.Published[i], samples))
 			} else { // the user did not choose the timeouts of a published setting
-				warnings.Add(c.Protocol+" "+workload.FormatRange(c.ElectionMin, c.ElectionMax), warningsOf(&c, protocol))
+				warnings.Add(c.Protocol+" "+workload.FormatRange(c.ElectionMin, c.ElectionMax), found)
 				file.RunWarnings = warnings.Counts()
 			}
 			file.Settings = append(file.Settings, s)
@@ -62,7 +78,7 @@ func All(ctx context.Context, settings []Config, o Options) (*result.Elections, 
 
 // warningsOf returns the warnings that apply to all trials of a setting.
 func warningsOf(c *Config, p *smr.Protocol) []result.Warning {
-	if text := result.FixedTimeoutWarning(p, c.ElectionMin, c.ElectionMax); text != "" {
+	if text := result.FixedTimeoutWarning(p, c.ElectionMin, c.ElectionMax); text != "" && p.Service == nil {
 		return []result.Warning{{Code: result.WarnTimers, Text: text}}
 	}
 	return nil

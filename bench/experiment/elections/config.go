@@ -7,8 +7,10 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/capability"
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/suggest"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -57,14 +59,15 @@ func Check(c *Config, p *smr.Protocol) error {
 	}
 	d := workload.FormatDuration
 	longestSync := max(c.CandidateLatency().Longest(), c.VoterLatency().Longest())
-	add(!capability.CanSimulate(p), "protocol", "%s runs only in real time and does not report election events; choose another protocol", p.Name)
+	add(p.Service != nil && !c.Live(), "protocol", "%s needs local servers; use --start %s:3", p.Name, config.SystemName(p))
+	add(!capability.CanSimulate(p) && p.Service == nil, "protocol", "%s runs only in real time and does not report election events; choose another protocol", p.Name)
 	add(!p.Routing().HasLeader(), "protocol", "%s has no leader elections, because any replica may propose; choose another protocol", p.Name)
 	if p.Command != "" {
-		add(c.Network != NetworkSim, "network", "trials of --exec are always simulated; for real time, use consbench run --fault 'crash leader every 3s for 1s'")
 		add(c.Logs == result.LogsDistinct, "logs", "the logs of --exec cannot be arranged; use equal")
 		add(longestSync > 0, "exec", "a node does not say what a sync is for; remove --sync-latency, --candidate-persist and --voter-persist, or use consbench run --sync-latency")
 	}
-	add(c.Start != result.StartCrash && c.Start != result.StartFresh, "start", "%q is not one of crash, fresh", c.Start)
+	add(c.Start != result.StartCrash && c.Start != result.StartFresh, "start", "%q is not one of crash, fresh%s",
+		c.Start, suggest.Hint(c.Start, []string{result.StartCrash, result.StartFresh}))
 	add(c.Logs != result.LogsEqual && c.Logs != result.LogsDistinct, "logs", "%q is not one of equal, distinct", c.Logs)
 	add(c.Network != NetworkSim && c.Network != NetworkInproc && c.Network != NetworkTCP, "network", "%q is not one of sim, inproc, tcp", c.Network)
 	add(c.Trials < 1 || c.Trials > MaxTrials, "trials", "%d is out of range; it must be from 1 to %d", c.Trials, MaxTrials)
@@ -104,5 +107,8 @@ func Check(c *Config, p *smr.Protocol) error {
 	most := c.Nodes - c.Nodes/2 - 1 - (c.Nodes - c.Down - survivors(c))
 	add(most < 0, "nodes", "a cluster of %d has no majority after its leader crashes; use at least 3 nodes", c.Nodes)
 	add(most >= 0 && c.Down > most, "down", "with %d replicas down%s, a cluster of %d has no majority; use at most %d", c.Down, crashed, c.Nodes, most)
+	if len(errs) == 0 && IsSeries(c, p) {
+		return checkSeries(c, p)
+	}
 	return errors.Join(errs...)
 }

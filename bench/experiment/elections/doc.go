@@ -44,6 +44,11 @@
 // [Sample.Disturbed] counts the restarts. A live phase takes longer than a simulated one by the cost
 // of wake-ups, sockets and other load on the machine.
 //
+// # Series
+//
+// The servers of --start, and the nodes of --exec in real time, cannot be stepped. Their trials are the failovers
+// of ordinary runs of package bench under a light load; see [bench.Failovers].
+//
 // # Other protocols
 //
 // Any protocol passed to cmd.Main can be measured if it elects leaders and reports these events in

@@ -52,6 +52,8 @@ func (t *Trials) Check(known []smr.Protocol) error {
 			return fmt.Errorf("%s: %w", t.Name, config.ErrNoProgram)
 		} else if at < 0 {
 			errs = append(errs, fmt.Errorf("%s: settings[%d].config.protocol: unknown protocol %q", t.Name, i, c.Protocol))
+		} else if known[at].Service != nil {
+			errs = append(errs, fmt.Errorf("%s: the gate does not start external clusters; use consbench compare with two results", t.Name))
 		} else if err := elections.Check(c, &known[at]); err != nil {
 			errs = append(errs, fmt.Errorf("%s: settings[%d].config: %w", t.Name, i, err))
 		}

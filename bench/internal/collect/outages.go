@@ -3,6 +3,7 @@ package collect
 import (
 	"slices"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/inject"
 	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/measure"
@@ -117,9 +118,27 @@ func (r *Run) faultRecords(o *measure.Outages) []result.Fault {
 		if at := smr.Time(f.At); f.Skipped == "" {
 			until := max(next, at+1)
 			f.Unavailable, f.UnavailableAtLeast = int64(o.During(at, until)), o.Unfinished(at, until)
+			f.Resumed = r.resumed(s, o, until)
 			next = at
 		}
 		out[i] = f
 	}
 	return out
+}
+
+// resumed returns [result.Fault.Resumed]. next is the time of the next fault.
+func (r *Run) resumed(f *inject.Applied, o *measure.Outages, next smr.Time) *int64 {
+	if f.Leader == smr.None || !r.Hidden.Has(result.AspectElections) || r.Config.Network == config.NetworkSim {
+		return nil
+	}
+	var longest measure.Gap
+	for _, gap := range o.Overlapping(smr.Time(f.Record.At), min(f.Until, next)) {
+		if gap.Length() > longest.Length() && !gap.BelongsToNext(smr.Time(f.Record.At), next) {
+			longest = gap
+		}
+	}
+	if longest.Length() == 0 || o.IsUnfinished(longest) {
+		return nil
+	}
+	return new(int64(longest.To))
 }

@@ -19,10 +19,13 @@ import (
 )
 
 // Plan derives the options of a run's components from its configuration.
-type Plan struct{ *config.Config }
+type Plan struct {
+	*config.Config
+	Colocated bool // the clients are next to every replica, even in a topology
+}
 
 // Of returns the plan of a run of c, which must be valid.
-func Of(c *config.Config) Plan { return Plan{c} }
+func Of(c *config.Config) Plan { return Plan{Config: c} }
 
 // Processors returns GOMAXPROCS for the run. A goroutine in fdatasync holds its processor until the
 // scheduler's monitor notices, which takes 20 us to 10 ms, so two syncs on two processors would
@@ -233,7 +236,7 @@ func (c Plan) Links() func(from, to smr.NodeID) netsim.Link {
 // there is no topology. For an asymmetric matrix it is the mean of both directions.
 func (c Plan) Distances() func(worker int, node smr.NodeID) netsim.Dist {
 	m := c.World()
-	if m == nil {
+	if m == nil || c.Colocated {
 		return nil
 	}
 	places := c.ClientPlaces()

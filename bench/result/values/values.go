@@ -9,6 +9,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"strings"
 )
 
 // Of returns a run's figure for a metric, which may name a region. known is false if there is none, for
@@ -57,7 +58,7 @@ func OfRun(r *result.Run, metric string) (value float64, known bool) {
 // fewer than ten trials lie above the quantile.
 func OfSetting(s *result.ElectionSetting, metric string) (f Figure, known bool) {
 	read := ofTrials[metric]
-	if read == nil {
+	if read == nil || s.OnlyFirstCommit() && !strings.HasPrefix(metric, "election.first_commit") {
 		return Figure{}, false
 	}
 	return read(s)

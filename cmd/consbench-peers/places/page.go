@@ -17,9 +17,9 @@ type stage struct {
 }
 
 var stages = []stage{
-	{"detected", "failure detection", electing(func(e *result.Election) *int64 { return e.Detected })},
-	{"elected", "the election", electing(func(e *result.Election) *int64 { return e.Elected })},
-	{"first commit", "the first commit", electing(func(e *result.Election) *int64 { return e.FirstCommit })},
+	{"detected", "failure detection", observed(func(e result.Failover) *int64 { return e.Detected })},
+	{"elected", "the election", observed(func(e result.Failover) *int64 { return e.Elected })},
+	{"first commit", "the first commit", electing(func(e result.Failover) *int64 { return e.FirstCommit })},
 	{"unavailable", "the recovery of the clients", func(r *result.Run) (all []float64) {
 		for i := range r.Faults {
 			if r.Faults[i].Skipped == "" {
@@ -30,19 +30,27 @@ var stages = []stage{
 	}},
 }
 
-func electing(of func(*result.Election) *int64) func(*result.Run) []float64 {
+// electing returns the times of a phase, as consbench elections derives them from a run.
+func electing(of func(result.Failover) *int64) func(*result.Run) []float64 {
 	return func(r *result.Run) (all []float64) {
-		for i := range r.Elections {
-			e := &r.Elections[i]
-			switch at := of(e); {
-			case e.Crash == nil:
-			case at == nil:
+		for _, f := range r.Failovers() {
+			if took := of(f); took != nil {
+				all = append(all, float64(*took))
+			} else {
 				all = append(all, math.Inf(1))
-			default:
-				all = append(all, float64(*at-*e.Crash))
 			}
 		}
 		return all
+	}
+}
+
+// observed is like electing for a phase that an external cluster hides.
+func observed(of func(result.Failover) *int64) func(*result.Run) []float64 {
+	return func(r *result.Run) []float64 {
+		if !r.Covers(result.AspectElections) {
+			return nil
+		}
+		return electing(of)(r)
 	}
 }
 

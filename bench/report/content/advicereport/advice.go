@@ -184,6 +184,7 @@ func (t *report) deployment() (out doc.Facts) {
 	}})
 	if best.Protocol == "raft" {
 		out = append(out, raftSettings(&timers)...)
+		out = append(out, confirmation(best.Usual, &timers)...)
 	}
 	return out
 }

@@ -24,7 +24,7 @@ func Elections(e *result.Elections, rerun []string) *doc.Document {
 	all := e.Settings
 	top.Add(wording.SeriousWarnings(e.RunWarnings))
 	if len(all) > 0 {
-		top.Add(electionConditions(all))
+		top.Add(append(electionConditions(all), seriesConditions(all)...))
 		if all[0].Config.Place().SyncDistribution != nil {
 			top.Add(doc.Note(wording.DrawnSyncs))
 		}
@@ -134,7 +134,10 @@ func trialsCell(s *result.ElectionSetting, phase, statistic string) doc.Cell {
 
 // trialsCount returns the cell for the rounds or the split votes of a setting.
 func trialsCount(s *result.ElectionSetting, name string, unit doc.Unit) doc.Cell {
-	f, _ := values.OfSetting(s, "election."+name)
+	f, known := values.OfSetting(s, "election."+name)
+	if !known {
+		return doc.Cell{}
+	}
 	return doc.Cell{Value: f.Value, Unit: unit, AtLeast: f.AtLeast}
 }
 
@@ -151,6 +154,9 @@ const (
 func phases(s *result.ElectionSetting) []doc.Block {
 	t := &doc.Table{Columns: []doc.Column{{Name: doc.Keep(settingName(&s.Config))}, {Name: "p50"}, {Name: "p90"}, {Name: "p99"}, {Name: "p99.9", Optional: 1}, {Name: "max"}, {Name: "mean"}}}
 	for _, phase := range phaseNames {
+		if s.OnlyFirstCommit() && phase != "first commit" {
+			continue
+		}
 		row := []doc.Cell{doc.Words(phase)}
 		for _, statistic := range []string{"", ".p90", ".p99", ".p99.9", ".max", ".mean"} {
 			row = append(row, trialsCell(s, phase, statistic))
@@ -162,6 +168,9 @@ func phases(s *result.ElectionSetting) []doc.Block {
 	parts := []string{
 		"rounds: mean " + doc.Bound(doc.Number(s.Rounds.Mean), rounds.AtLeast) + ", max " + doc.Bound(strconv.Itoa(s.Rounds.Max), rounds.AtLeast),
 		"split votes: " + doc.Bound(doc.Share.Format(split.Value), split.AtLeast),
+	}
+	if s.OnlyFirstCommit() {
+		parts = []string{"the other phases and the rounds could not be observed"}
 	}
 	if s.Trials < s.Config.Trials {
 		parts = append(parts, "only "+doc.Plural(s.Trials, "trial"))
@@ -217,7 +226,11 @@ func trialsFigure(all []result.ElectionSetting) doc.Block {
 		}
 	} else {
 		for i := range all {
-			c := distribution(settingName(&all[i].Config), all[i].Trials, &all[i].Phases.Announced)
+			phase := &all[i].Phases.Announced
+			if hidesPhases(all) {
+				phase, f.X.Title = &all[i].Phases.FirstCommit, "time until the first commit"
+			}
+			c := distribution(settingName(&all[i].Config), all[i].Trials, phase)
 			c.Style = doc.Style(i + 1)
 			p.Curves = append(p.Curves, c)
 		}
@@ -254,13 +267,19 @@ func electionConditions(all []result.ElectionSetting) doc.Facts {
 		parts = append(parts, fmt.Sprintf("%d down from the start", c.Down))
 	}
 	from := "measured from the start"
-	if c.Start == result.StartCrash {
+	allSeries := !slices.ContainsFunc(all, func(s result.ElectionSetting) bool { return s.Series == nil })
+	if allSeries {
+		from = "measured from the crash"
+		parts = append(parts, "the leader crashes at a random time")
+	} else if c.Start == result.StartCrash {
 		from = "measured from the crash"
 		parts = append(parts, "the leader crashes between two heartbeats")
 	} else {
 		parts = append(parts, "all timers start at 0 without a leader")
 	}
-	parts = append(parts, c.Logs+" logs")
+	if !allSeries {
+		parts = append(parts, c.Logs+" logs")
+	}
 	if place := c.Place(); c.Topology != "" {
 		regions := wording.ReplicaRegions(place)
 		if parts = append(parts, "in "+c.Topology); len(regions) <= maxRegions {
@@ -289,8 +308,10 @@ func electionConditions(all []result.ElectionSetting) doc.Facts {
 	}
 	if !slices.ContainsFunc(all, func(s result.ElectionSetting) bool { return s.Config.Heartbeat != c.Heartbeat }) {
 		parts = append(parts, "heartbeat "+doc.Short(int64(c.Heartbeat)))
-	} else {
+	} else if c.Heartbeat == c.ElectionMin/2 {
 		parts = append(parts, "heartbeat at half the minimum timeout")
+	} else {
+		parts = append(parts, "heartbeat at a tenth of the minimum timeout")
 	}
 	if c.PreVote {
 		parts = append(parts, "pre-vote")
@@ -308,6 +329,22 @@ func electionConditions(all []result.ElectionSetting) doc.Facts {
 	}
 	details := append(clock, "seed "+strconv.FormatUint(c.Seed, 10), "trial time limit "+doc.Short(int64(c.GiveUp)))
 	return append(out, doc.Fact{Items: []string{doc.List(details...)}})
+}
+
+// seriesConditions describes the settings whose trials were successive failovers of real processes.
+func seriesConditions(all []result.ElectionSetting) (out doc.Facts) {
+	for i := range all {
+		if series := all[i].Series; series != nil {
+			load := fmt.Sprintf("%s: successive failovers under %.0f writes/s", shortSettingName(all, i), series.Rate)
+			out.Add("Setup", append([]string{load}, series.Setup...)...)
+		}
+	}
+	return out
+}
+
+// hidesPhases reports whether the first commit is the only phase that all settings have.
+func hidesPhases(all []result.ElectionSetting) bool {
+	return slices.ContainsFunc(all, func(s result.ElectionSetting) bool { return s.OnlyFirstCommit() })
 }
 
 // trialsOf gives the number of trials per setting, which can differ between simulated and live
@@ -351,7 +388,7 @@ func phasesOf(s *result.ElectionSetting) [4]*result.Phase {
 func liveAgainstSimulated(all []result.ElectionSetting) (out doc.Facts) {
 	held, few, apart := 0, false, []string{}
 	for i := range all {
-		if all[i].Config.Network == "" {
+		if all[i].Config.Network == "" || all[i].Series != nil { // A series has load, unlike the simulation.
 			continue
 		}
 		for j := range all {
@@ -400,13 +437,17 @@ func keysOfElections(e *result.Elections) *doc.Table {
 	}
 	k := &doc.Table{Title: "Time until every running server had heard from the final leader.",
 		Columns: []doc.Column{{Name: "setting"}, {Name: "median"}, {Name: "p99"}, {Name: "split votes"}}}
+	phase := "announced"
+	if hidesPhases(e.Settings) {
+		phase, k.Title = "first commit", "Time until the first commit of a new leader."
+	}
 	for i := range e.Settings {
 		s := &e.Settings[i]
 		name := doc.Cell{Text: settingName(&s.Config), Style: doc.Style(i + 1)}
 		if len(e.Settings) == 1 {
 			name.Style = 0 // the figure then has a curve per phase, not per setting
 		}
-		k.Rows = append(k.Rows, []doc.Cell{name, trialsCell(s, "announced", ""), trialsCell(s, "announced", ".p99"), trialsCount(s, "split_votes", doc.Share)})
+		k.Rows = append(k.Rows, []doc.Cell{name, trialsCell(s, phase, ""), trialsCell(s, phase, ".p99"), trialsCount(s, "split_votes", doc.Share)})
 	}
 	return k
 }

@@ -1,0 +1,170 @@
+package elections
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/workload"
+)
+
+// The runs of a series.
+const (
+	seriesRate      = 100              // writes per second
+	seriesLength    = 10 * time.Minute // after which a new cluster continues the series
+	seriesFruitless = 5                // runs in a row without a failover, after which the series fails
+)
+
+// IsSeries reports whether the trials of a setting are successive failovers of real processes, because a trial
+// cannot control their steps.
+func IsSeries(c *Config, p *smr.Protocol) bool {
+	return p.Service != nil || p.Command != "" && c.Live()
+}
+
+// seriesConfig returns the configuration of the runs of a series.
+func seriesConfig(c *Config, p *smr.Protocol) bench.Config {
+	in := config.NewInput(config.RunSettings).With(
+		"rate", fmt.Sprintf("%d/s", seriesRate), "arrival", "constant", "size", "8B", "warmup", "0s", "fault", "crash leader at 0s")
+	if p.Service != nil {
+		in = in.With("start", fmt.Sprintf("%s:%d", config.SystemName(p), c.Nodes))
+	} else {
+		in = in.With("exec", p.Command, "read-ratio", "0%", "keys", "100")
+	}
+	run, _ := in.Resolve() // Only the number of servers can be invalid, and then the run does not pass validation.
+	run.Nodes, run.Network, run.Seed, run.Duration = c.Nodes, c.Network, c.Seed, seriesLength+c.GiveUp
+	run.ElectionMin, run.ElectionMax, run.Heartbeat = c.ElectionMin, c.ElectionMax, c.Heartbeat
+	run.PreVote, run.CheckQuorum = c.PreVote, c.CheckQuorum
+	run.Delay, run.Jitter = (c.DelayMin+c.DelayMax)/2, (c.DelayMax-c.DelayMin)/2+c.Jitter
+	run.Loss, run.Bandwidth = c.Loss, c.Bandwidth
+	run.Topology, run.Matrix, run.ReplicaRegions, run.Leader = c.Topology, c.Matrix, c.Place().ReplicaRegions, c.Leader
+	if run.Regions() > 0 {
+		run.ClientRegions = run.NodeRegions()[:1] // One load generator keeps the intervals equal.
+	}
+	return run
+}
+
+// checkSeries returns the errors of a series whose setting is otherwise valid.
+func checkSeries(c *Config, p *smr.Protocol) error {
+	var errs []error
+	add := func(bad bool, flag, format string, args ...any) {
+		if bad {
+			errs = append(errs, &bench.FieldError{Flag: flag, Msg: fmt.Sprintf(format, args...)})
+		}
+	}
+	add(c.Start != result.StartCrash, "start", "in real time, every trial of %s begins with a crash; remove this flag", p.Name)
+	add(c.Down > 0, "down", "in real time, all nodes of %s run; remove this flag", p.Name)
+	add(c.GiveUp > seriesLength, "give-up", "in real time, a trial of %s can take at most %s", p.Name, workload.FormatDuration(seriesLength))
+	if p.Service != nil {
+		add(c.Logs != result.LogsEqual, "logs", "the logs of %s cannot be arranged; use equal", p.Name)
+		add(max(c.CandidateLatency().Longest(), c.VoterLatency().Longest()) > 0, "start",
+			"the servers use a real disk; remove --sync-latency, --candidate-persist and --voter-persist")
+		shortest, longest := ServerTimeouts(p, c.ElectionMin, c.ElectionMax)
+		add(shortest != c.ElectionMin || longest != c.ElectionMax, "election-timeout", "%s cannot have the range %s; use %s",
+			p.Name, workload.FormatRange(c.ElectionMin, c.ElectionMax), workload.FormatRange(shortest, longest))
+	}
+	run := seriesConfig(c, p)
+	return errors.Join(append(errs, run.Validate([]smr.Protocol{*p}))...)
+}
+
+// ServerTimeouts returns the election timeouts that the servers of p use if they are asked for the given range.
+func ServerTimeouts(p *smr.Protocol, shortest, longest time.Duration) (_, _ time.Duration) {
+	if p.Service.ElectionTimeouts == nil {
+		return shortest, longest
+	}
+	from, to := p.Service.ElectionTimeouts(smr.Time(shortest))
+	return time.Duration(from), time.Duration(to)
+}
+
+// series collects the failovers of one setting.
+type series struct {
+	result.ElectionSeries
+	samples  []Sample
+	warnings []result.Warning
+}
+
+// runSeries is like [Run] for a setting for which [IsSeries] is true.
+func runSeries(ctx context.Context, c Config, p smr.Protocol, progress func(done int)) (*series, error) {
+	s := &series{ElectionSeries: result.ElectionSeries{Rate: seriesRate}}
+	cfg := seriesConfig(&c, &p)
+	progress(0)
+	for fruitless := 0; len(s.samples) < c.Trials; cfg.Seed++ {
+		before, done := len(s.samples), 0
+		o := bench.Options{Failovers: &bench.Failovers{Count: c.Trials - before, GiveUp: c.GiveUp, Done: func() {
+			done++
+			progress(before + done)
+		}}}
+		file, err := o.Run(ctx, cfg, []smr.Protocol{p}, nil)
+		if file != nil && len(file.Runs) > 0 {
+			err = cmp.Or(err, s.add(&file.Runs[0], done, c.GiveUp))
+		}
+		if err != nil {
+			return s, err
+		}
+		fruitless++
+		if len(s.samples) > before {
+			fruitless = 0
+		}
+		if fruitless == seriesFruitless {
+			return s, fmt.Errorf("%s: %d clusters in a row elected another leader than --leader; use --leader '' to crash any leader", p.Name, fruitless)
+		}
+	}
+	return s, nil
+}
+
+// seriesWarnings are the warnings of a run that also concern the times of its failovers.
+var seriesWarnings = []result.WarningCode{
+	result.WarnSuspended, result.WarnDisturbed, result.WarnSaturated, result.WarnThrottled,
+	result.WarnExternalCluster, result.WarnTermFell, result.WarnOther,
+}
+
+// add adds the first failovers of a run. It returns an error instead if the run violated a correctness check.
+func (s *series) add(run *result.Run, count int, giveUp time.Duration) error {
+	outcome := run.Outcome()
+	problem := fmt.Sprintf("a run of %s was %s: %s", run.Protocol, strings.ToUpper(string(outcome)), run.Reason())
+	if outcome == result.OutcomeIncorrect {
+		return errors.New(problem)
+	}
+	if outcome != result.OutcomeCorrect && outcome != result.OutcomeInterrupted {
+		s.warnings = append(s.warnings, result.Warning{Code: result.WarnOther, Text: problem})
+	}
+	matters := func(w result.Warning) bool { return slices.Contains(seriesWarnings, w.Code) }
+	s.warnings = append(s.warnings, lists.Filter(run.CodedWarnings(), matters)...)
+	s.Setup = run.Setup
+	inTime := func(took *int64) smr.Time {
+		if took == nil || time.Duration(*took) > giveUp {
+			return smr.Never
+		}
+		return smr.Time(*took)
+	}
+	failovers := run.Failovers()
+	for _, f := range failovers[:min(count, len(failovers))] {
+		missedPhase := f.FirstCommit != nil && (f.Detected == nil || f.Elected == nil || f.Announced == nil)
+		s.OnlyFirstCommit = s.OnlyFirstCommit || missedPhase || !run.Covers(result.AspectElections)
+		s.samples = append(s.samples, Sample{
+			Detected: inTime(f.Detected), Elected: inTime(f.Elected), Announced: inTime(f.Announced),
+			FirstCommit: inTime(f.FirstCommit), Rounds: f.Rounds, Split: f.Rounds > 1,
+		})
+	}
+	return nil
+}
+
+// amend adds the description of the series to its summary, and removes what was not observed.
+func (s *series) amend(summary *result.ElectionSetting) {
+	summary.Series = &s.ElectionSeries
+	if !s.OnlyFirstCommit {
+		return
+	}
+	unknown := phase(nil, nil)
+	summary.Phases.Detected, summary.Phases.Elected, summary.Phases.Announced = unknown, unknown, unknown
+	summary.Rounds, summary.SplitVoteRate, summary.SplitUnknown = result.ElectionRounds{}, 0, nil
+	summary.Unfinished = lists.Count(s.samples, func(v Sample) bool { return v.FirstCommit == smr.Never })
+}

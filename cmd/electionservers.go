@@ -1,0 +1,59 @@
+//go:build !js
+
+package cmd
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/experiment/elections"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// seriesTrials is the default number of trials of real processes, which run one after another.
+const seriesTrials = 50
+
+// serverHeartbeats is the default number of heartbeats in the shortest election timeout of servers, as in etcd.
+const serverHeartbeats = 10
+
+// chooseServers handles a value of --start that names servers, such as etcd:3. A variable cannot start servers.
+func (k *electing) chooseServers(c *invocation) error {
+	value := k.config.Start
+	isNamed := func(p smr.Protocol) bool { return p.Service != nil && config.SystemName(&p) == value }
+	namesServers := strings.Contains(value, ":") || slices.ContainsFunc(c.protocols, isNamed)
+	if !c.HasFlag("start") || !namesServers {
+		return nil
+	}
+	run, err := config.NewInput(config.RunSettings).With("start", value).Config(c.protocols)
+	if err != nil {
+		return err
+	}
+	var errs flagErrors
+	errs.addIf(c.IsSet("nodes") && k.config.Nodes != run.Nodes, "nodes", "differs from the number of servers in --start; remove this setting")
+	k.servers = config.Find(c.protocols, run.Protocols[0])
+	k.place.Start, k.place.System = run.Start, run.System
+	if !c.IsSet("protocol") {
+		k.names = nil
+	}
+	if !slices.Contains(k.names, k.servers.Name) {
+		k.names = append(k.names, k.servers.Name)
+	}
+	for _, name := range []string{"network", "pre-vote", "check-quorum"} {
+		errs.addIf(c.HasFlag(name) && len(k.names) == 1, name, "applies only to the protocols in --protocol, not to the servers of --start; remove it")
+	}
+	errs.addIf(k.exec != "", "exec", "cannot be combined with servers from --start; run the two separately")
+	return errors.Join(errs...)
+}
+
+// onServers returns the setting for the servers of --start, which have their own network and election options.
+func onServers(c *invocation, one elections.Config) elections.Config {
+	one.Network = bench.NetworkTCP
+	one.PreVote, one.CheckQuorum = false, false
+	if !c.IsSet("trials") {
+		one.Trials = seriesTrials
+	}
+	return one
+}
