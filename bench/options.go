@@ -27,6 +27,9 @@ type Options struct {
 	// nodes then get additional requests, so the figures are not those of a benchmark. Faults may lack a target.
 	Explore *Exploration
 
+	// Failovers, if it is not nil, replaces the times of the fault schedule.
+	Failovers *Failovers
+
 	// Trace receives the events of each command in a simulation. It is meant for the tests of this module.
 	Trace client.Trace
 }

@@ -58,6 +58,7 @@ type checking struct {
 	*invocation
 	names      []string
 	exec       string
+	start      string
 	network    string
 	seeds      int
 	first      uint64
@@ -107,12 +108,7 @@ func (k *checking) settings() config.Settings {
 			Kind: "names", Example: "raft,multipaxos", DefaultHelp: "all",
 			Var: &k.names,
 		},
-		{
-			Name: "exec", FlagOnly: true,
-			Help: "shell command that starts one node of your own implementation (see docs/exec.md). It runs as the protocol 'exec', in addition to any in --protocol",
-			Kind: "command", Example: "./my-node",
-			Var: &k.exec,
-		},
+		execSetting(&k.exec, ""),
 		{
 			Name: "seeds", Replaces: []string{"seed"},
 			Help:    "number of seeds per protocol; if you give --time without --seeds, there is no limit",
@@ -165,6 +161,9 @@ func (k *checking) settings() config.Settings {
 
 // chosen returns the protocols selected with --protocol. The default is all that can be simulated.
 func (k *checking) chosen() ([]smr.Protocol, error) {
+	if k.IsSet("start") {
+		return k.chosenServers()
+	}
 	if k.names = k.withExec(k.names); len(k.names) == 0 || len(k.names) == 1 && k.names[0] == "all" {
 		if chosen := lists.Filter(k.protocols, func(p smr.Protocol) bool { return capability.CanSimulate(&p) }); len(chosen) > 0 {
 			k.omitted = config.ProtocolNames(lists.Filter(k.protocols, func(p smr.Protocol) bool { return !capability.CanSimulate(&p) }))
@@ -250,7 +249,7 @@ func (k *checking) prepareProgram(ctx context.Context, p smr.Protocol) (smr.Prot
 }
 
 // isLive reports whether p is checked in real time.
-func (k *checking) isLive(p smr.Protocol) bool { return k.realTime && p.Command != "" }
+func (k *checking) isLive(p smr.Protocol) bool { return k.start != "" || k.realTime && p.Command != "" }
 
 // searchGOGC is the GOGC value while searching and shrinking. It can be high because the live heap is small.
 const searchGOGC = 800

@@ -31,6 +31,9 @@ func (k *checking) replayed(ctx context.Context, protocols []smr.Protocol) error
 	if err != nil {
 		return failed(fmt.Errorf("--replay: %w", err))
 	}
+	if k.start != "" {
+		return fmt.Errorf("--start: %s is a case of %s; remove this flag", k.replay, p.Name)
+	}
 	if k.exec != "" && p.Command == "" {
 		return fmt.Errorf("--exec: %s is a case of %s; remove this flag", k.replay, p.Name)
 	}

@@ -5,6 +5,7 @@ package cmd
 import (
 	"context"
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -41,7 +42,7 @@ func liveFlags() config.Settings {
 	}
 }
 
-// liveSettings returns --network and [liveFlags].
+// liveSettings returns --network, --start and [liveFlags].
 func (k *checking) liveSettings() config.Settings {
 	network := config.Setting{
 		Name: "network", Group: "Real time", FlagOnly: true, Var: &k.network,
@@ -49,7 +50,7 @@ func (k *checking) liveSettings() config.Settings {
 		Choices: []string{config.NetworkSim, config.NetworkInproc},
 		Example: config.NetworkInproc, DefaultHelp: "sim if the nodes support it",
 	}
-	return append(config.Settings{network}, liveFlags()...)
+	return append(config.Settings{network, k.startSetting()}, liveFlags()...)
 }
 
 // wantsRealTime reports whether a flag selects real time.
@@ -63,7 +64,7 @@ func (k *checking) liveErrors() (errs flagErrors) {
 	errs.addIf(k.network == config.NetworkInproc && k.exec == "", "network", needsExec)
 	errs.addIf(k.IsSet("network") && k.IsSet("replay"), "network", "cannot be combined with --replay, because the file defines the case")
 	for _, name := range lists.Filter(liveFlags().Names(), k.IsSet) {
-		errs.addIf(k.exec == "", name, needsExec)
+		errs.addIf(k.exec == "" && k.start == "", name, needsExec)
 		errs.addIf(k.network == config.NetworkSim, name, "applies only in real time; remove --network sim")
 		errs.addIf(k.IsSet("replay") && name != "maelstrom", name, "cannot be combined with --replay, because the file defines the case")
 	}
@@ -78,14 +79,19 @@ func (k *checking) liveConfig() (config.Config, error) {
 	errs.addIf(k.transcript != "", "transcript", "needs simulated time; a failing case in real time has an evidence folder instead")
 	errs.addIf(k.reach, "reach", "needs simulated time; remove this flag")
 	in := config.NewInput(config.RunSettings)
-	in.AssignFlag("exec", k.exec)
+	heartbeat := liveHeartbeat
+	if k.start != "" {
+		in.AssignFlag("start", k.start)
+		heartbeat = serverHeartbeat
+	} else {
+		in.AssignFlag("exec", k.exec)
+	}
 	given, _ := k.Resolve()
 	for _, s := range liveFlags() {
 		if k.IsSet(s.Name) {
 			in.AssignFlag(s.Name, s.Value(&given).String())
 		}
 	}
-	heartbeat := liveHeartbeat
 	if given.Heartbeat > 0 {
 		heartbeat = given.Heartbeat
 	} else if given.ElectionMin > 0 {
@@ -107,7 +113,11 @@ func (k *checking) replayLive(ctx context.Context, progress *progress) error {
 		return failed(fmt.Errorf("--replay: %s: %w", k.replay, err))
 	}
 	p := config.Find(k.protocols, c.Protocol)
-	if p == nil || p.Command == "" {
+	ofServers := p != nil && p.Service != nil
+	if ofServers && k.start == "" {
+		return failed(fmt.Errorf("--replay: %s is a case of real servers; add --start %s:%s", k.replay, config.SystemName(p), c.Settings["nodes"]))
+	}
+	if !ofServers && (p == nil || p.Command == "") {
 		return failed(fmt.Errorf("--replay: %s is a case of your own node; add --exec COMMAND", k.replay))
 	}
 	return k.runLive(ctx, &live.Search{Protocol: *p, Replay: c, Path: k.replay}, progress)
@@ -116,7 +126,8 @@ func (k *checking) replayLive(ctx context.Context, progress *progress) error {
 // searchLive runs the seeds of p in real time.
 func (k *checking) searchLive(ctx context.Context, p smr.Protocol, progress *progress) error {
 	s := &live.Search{
-		Protocol: p, VaryNodes: !k.IsSet("nodes"), First: k.first, Seeds: uint64(k.seeds), Time: k.timeShare(), Path: k.save,
+		Protocol: p, VaryNodes: !k.IsSet("nodes") && k.start == "",
+		First: k.first, Seeds: uint64(k.seeds), Time: k.timeShare(), Path: k.save,
 	}
 	if k.IsSet("seed") {
 		s.First, s.Seeds = k.seed, 1
@@ -133,6 +144,9 @@ func (k *checking) runLive(ctx context.Context, s *live.Search, progress *progre
 		return &failure{exitUsage, err}
 	}
 	s.Jobs = live.DefaultJobs()
+	if k.start != "" {
+		s.Jobs = min(s.Jobs, runtime.GOMAXPROCS(0))
+	}
 	if k.IsSet("jobs") {
 		s.Jobs = k.jobs
 	}
@@ -177,6 +191,9 @@ func (k *checking) reportLiveFailure(s *live.Search, f *result.LiveFailure) erro
 	}
 	if f.Case != "" {
 		command := replayFile(s.Protocol, f.Case)
+		if s.Base.Start != "" {
+			command += " --start " + s.Base.Start
+		}
 		if s.Base.Maelstrom {
 			command += " --maelstrom"
 		}

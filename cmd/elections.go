@@ -35,6 +35,7 @@ type electing struct {
 	timeouts rangesValue
 	place    config.Config // the regions of the replicas, and their sync latency
 	servers  *smr.Protocol // those of --start; may be nil
+	liveExec bool          // the nodes of --exec have turned out to lack simulated time
 	figure16 bool
 	raw      bool
 }
@@ -106,7 +107,7 @@ func (k *electing) settings() config.Settings {
 			Example: "raft,multipaxos", DefaultHelp: e.Protocol,
 			Var: &k.names,
 		},
-		simulatedExec(&k.exec, "Cluster"),
+		execSetting(&k.exec, "Cluster"),
 		{
 			Name: "network", Group: "Cluster",
 			Help: "networks to compare, separated by commas; 'inproc' and 'tcp' run in real time",
@@ -164,7 +165,7 @@ func (k *electing) settings() config.Settings {
 		{
 			Name: "delay", Group: "Times",
 			Help: "one-way message delay, or a range from which each delay is drawn",
-			Kind: "duration", Example: "30ms-40ms", DefaultHelp: "1ms",
+			Kind: "duration", Example: "30ms-40ms", DefaultHelp: "1ms; none with servers or only a live --exec",
 			Replaces: []string{"topology", "replica-regions"},
 			Var:      delay,
 		},
@@ -276,7 +277,10 @@ func (k *electing) expand(c *invocation) (settings []elections.Config, published
 				continue
 			}
 			for _, network := range k.networks {
-				settings = append(settings, onNetwork(c, one, network))
+				if k.liveExec && name == smr.ExecName {
+					network = bench.NetworkInproc
+				}
+				settings = append(settings, k.onNetwork(c, one, network))
 			}
 		}
 	}
@@ -328,15 +332,22 @@ func (k *electing) settle(isSet config.IsSet) {
 
 // onNetwork returns the setting for a network. Live networks default to fewer trials, because their
 // trials take real time.
-func onNetwork(c *invocation, one elections.Config, network string) elections.Config {
+func (k *electing) onNetwork(c *invocation, one elections.Config, network string) elections.Config {
 	one.Network = network
 	if network == bench.NetworkSim {
 		one.Network = elections.NetworkSim
-	} else if !c.IsSet("trials") {
+		return one
+	}
+	isExec := one.Protocol == smr.ExecName
+	if isExec && !c.IsSet("delay") && len(k.networks) == 1 && !c.IsSet("protocol") {
+		one.DelayMin, one.DelayMax = 0, 0 // Nodes with their own transport could not have the default delay.
+	}
+	switch {
+	case c.IsSet("trials"):
+	case isExec:
+		one.Trials = seriesTrials
+	default:
 		one.Trials = liveTrials
-		if one.Protocol == smr.ExecName {
-			one.Trials = seriesTrials
-		}
 	}
 	return one
 }
@@ -356,6 +367,9 @@ func (k *electing) run(ctx context.Context, ex *execution, c *invocation, settin
 		Protocols: c.protocols, Published: published, Raw: k.raw,
 		Progress: func(setting, done int) { ex.progress.setting(&settings[setting], done) },
 	})
+	if file == nil && k.needsRealTime(ctx, c) {
+		return k.runInRealTime(ctx, ex, c)
+	}
 	if file == nil {
 		return nil, failed(err)
 	}

@@ -43,15 +43,15 @@ func withoutExec() config.Settings {
 	return slices.DeleteFunc(slices.Clone(config.RunSettings), func(s config.Setting) bool { return s.Name == "exec" || s.Name == "maelstrom" })
 }
 
-// simulatedExec returns the setting --exec for a command that only simulates.
-func simulatedExec(command *string, group string) config.Setting {
+// execSetting returns the setting --exec for a command that does not take the settings of run.
+func execSetting(command *string, group string) config.Setting {
 	return config.Setting{
 		Name: "exec", Group: group, FlagOnly: true, Kind: "command", Example: "./my-node", Var: command,
-		Help: "shell command that starts one node of your own implementation, which must support simulation (see docs/exec.md). It runs as the protocol 'exec', in addition to any in --protocol",
+		Help: "shell command that starts one node of your own implementation (see docs/exec.md). It runs as the protocol 'exec', in addition to any in --protocol",
 	}
 }
 
-// withExec returns the protocols that a command with [simulatedExec] runs, given the value of --protocol.
+// withExec returns the protocols that a command with [execSetting] runs, given the value of --protocol.
 func (in *invocation) withExec(names []string) []string {
 	switch {
 	case !in.HasFlag("exec") || slices.Contains(names, smr.ExecName) || slices.Contains(names, "all"):

@@ -66,6 +66,8 @@ func TestStartRefusals(t *testing.T) {
 		"elections --start etcd:3 --election-timeout 1s-3s": "use 1s-2s",
 		"elections --start zookeeper:3 --topology wan5":     "real election addresses",
 		"elections --endpoints " + unusedAddress(t):         "--endpoints",
+		"check --start nats:3":                              "no linearizable reads",
+		"check --start etcd:3 -p raft":                      "cannot be combined",
 		"check --endpoints " + unusedAddress(t):             "--endpoints",
 	} {
 		var out bytes.Buffer
@@ -140,6 +142,28 @@ func TestStartElections(t *testing.T) {
 	_, knowsRounds := values.OfSetting(s, "election.rounds")
 	if s.Trials != 3 || s.Unfinished > 0 || knowsRounds || time.Duration(fastest.Value) < 400*time.Millisecond {
 		t.Errorf("the fastest failover took %v: %+v", time.Duration(fastest.Value), s)
+	}
+}
+
+func TestStartPauseDuringCrash(t *testing.T) {
+	onlyInConformance(t)
+	measured(t, arguments("run"+fastEtcd+"--rate 10/s --warmup 0s -d 1s",
+		"--fault=crash node 1 at 100ms for 300ms", "--fault=pause node 1 at 200ms for 500ms")...)
+}
+
+// TestStartCheck also checks a driver that passes serializable reads off as linearizable.
+func TestStartCheck(t *testing.T) {
+	onlyInConformance(t)
+	save := "--save=" + filepath.Join(t.TempDir(), "case.json")
+	consbench(t, arguments("check --start etcd:3 --seeds 2", save)...)
+
+	stale, service := systems.Etcd, *systems.Etcd.Service
+	stale.Service = &service
+	service.Reads = []smr.Consistency{{Name: "serializable", Linearizable: true}}
+	var out bytes.Buffer
+	status := cmd.Main([]smr.Protocol{stale}, arguments("check --start etcd:3 --seeds 10 --heartbeat 25ms", save), &out, &out)
+	if status != 3 || !strings.Contains(out.String(), "case.json --start etcd:3") {
+		t.Errorf("status %d\n%s", status, &out)
 	}
 }
 

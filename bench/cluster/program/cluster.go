@@ -226,9 +226,9 @@ func (c *Cluster) declare(id smr.NodeID, body []byte) error {
 	const lacks = "a node does not declare the extension %q (see docs/node-protocol.md), so "
 	switch o := &c.opts; {
 	case o.Simulated && !c.Uses(Simulation):
-		c.refuse(lacks+"it cannot be simulated; without it, use run, check, compare or gate --against, with --network inproc", Simulation)
+		c.refuse(lacks+"it cannot be simulated; without it, use run, check, elections, compare or gate --against, with --network inproc", Simulation)
 	case o.NeedsStatus && !c.Uses(Status):
-		c.refuse(lacks+"its elections cannot be observed; use run --fault 'crash leader at 2s' instead", Status)
+		c.refuse(lacks+"its elections cannot be observed; use --network inproc to measure only the first commit", Status)
 	case o.NeedsTimers && !c.Uses(Timers):
 		c.refuse(lacks+"it would ignore the timeouts on which this command relies", Timers)
 	case o.NeedsRestarts && !c.Uses(DataDir):

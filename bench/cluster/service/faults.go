@@ -47,6 +47,9 @@ func (c *Cluster) Inject(f cluster.Fault) error {
 		c.cut[[2]smr.NodeID{f.Node, f.To}]++
 		return c.disconnect()
 	}
+	if f.Kind == cluster.ReplicaPause && c.isDown(cluster.ReplicaCrash, f.Node) {
+		return nil // The injector repeats the pause after the restart.
+	}
 	if f.Kind == cluster.ReplicaCrash { // container engines do not kill a paused container
 		if err := c.restore(cluster.ReplicaPause, f.Node); err != nil {
 			return err

@@ -10,7 +10,6 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/bench/support/suggest"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -66,8 +65,7 @@ func Check(c *Config, p *smr.Protocol) error {
 		add(c.Logs == result.LogsDistinct, "logs", "the logs of --exec cannot be arranged; use equal")
 		add(longestSync > 0, "exec", "a node does not say what a sync is for; remove --sync-latency, --candidate-persist and --voter-persist, or use consbench run --sync-latency")
 	}
-	add(c.Start != result.StartCrash && c.Start != result.StartFresh, "start", "%q is not one of crash, fresh%s",
-		c.Start, suggest.Hint(c.Start, []string{result.StartCrash, result.StartFresh}))
+	add(c.Start != result.StartCrash && c.Start != result.StartFresh, "start", "%q is not one of crash, fresh", c.Start)
 	add(c.Logs != result.LogsEqual && c.Logs != result.LogsDistinct, "logs", "%q is not one of equal, distinct", c.Logs)
 	add(c.Network != NetworkSim && c.Network != NetworkInproc && c.Network != NetworkTCP, "network", "%q is not one of sim, inproc, tcp", c.Network)
 	add(c.Trials < 1 || c.Trials > MaxTrials, "trials", "%d is out of range; it must be from 1 to %d", c.Trials, MaxTrials)

@@ -23,7 +23,10 @@ const (
 )
 
 // NotSimulatedError is the error of [Prepare] for a program that has not declared what a simulated case needs.
-type NotSimulatedError struct{ error }
+type NotSimulatedError struct {
+	error
+	LacksOnlyTimers bool // it has declared simulated time
+}
 
 // Prepare finds out what the program of p supports, and returns the protocol to check.
 func Prepare(ctx context.Context, p smr.Protocol) (smr.Protocol, error) {
@@ -38,7 +41,7 @@ func Prepare(ctx context.Context, p smr.Protocol) (smr.Protocol, error) {
 		p.CannotSurvive |= smr.Crashes | smr.LeaderCrashes
 	}
 	if simulates := c.Uses(program.Simulation) && c.Uses(program.Timers); err != nil && !simulates {
-		return p, NotSimulatedError{err}
+		return p, NotSimulatedError{err, c.Uses(program.Simulation)}
 	}
 	return p, err
 }

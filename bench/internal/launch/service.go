@@ -45,7 +45,8 @@ func External(run *Setup) (_ cluster.System, err error) {
 			o.Network = network
 		}
 		o.Trip, o.Distance, o.Leader = c.Trip(), c.Distances(), c.FirstLeader()
-		o.ToLeader = c.Topology != "" || c.Delay > 0 || c.Bandwidth > 0
+		takesTime := c.Topology != "" || c.Delay > 0 || c.Bandwidth > 0
+		o.ToLeader = takesTime && !run.Explore // A search for bugs must also use the followers.
 		o.NearestReads = c.ReadMode.AnyReplica() || c.Read != "" && c.Read == p.Service.ReadModes[smr.ReadStale]
 	}
 	defer func() {

@@ -32,7 +32,7 @@ func (s *session) discover(ctx context.Context) (*abilities, error) {
 		return nil, nil
 	}
 	a := &abilities{verbs: s.supportedVerbs(first), election: s.Base.ElectionMax}
-	if !first.run.Covers(result.AspectTimers) {
+	if !first.run.Covers(result.AspectTimers) && s.Base.Start == "" { // Started servers use the configured timers.
 		a.election = s.measureElection(ctx)
 	}
 	s.summary.Election = a.election

@@ -3,6 +3,7 @@
 package cmd
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/elections"
+	"github.com/consbench/consbench/bench/experiment/swarm"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -56,4 +58,26 @@ func onServers(c *invocation, one elections.Config) elections.Config {
 		one.Trials = seriesTrials
 	}
 	return one
+}
+
+// needsRealTime reports whether the trials failed because the nodes of --exec lack simulated time, and the user has
+// left the network open.
+func (k *electing) needsRealTime(ctx context.Context, c *invocation) bool {
+	if k.exec == "" || k.liveExec || c.IsSet("network") {
+		return false
+	}
+	_, err := swarm.Prepare(ctx, smr.Exec(k.exec))
+	lack, lacks := errors.AsType[swarm.NotSimulatedError](err)
+	return lacks && !lack.LacksOnlyTimers && ctx.Err() == nil
+}
+
+// runInRealTime starts again with live trials for the nodes of --exec.
+func (k *electing) runInRealTime(ctx context.Context, ex *execution, c *invocation) (*outcome, error) {
+	say(c.stderr, "measuring in real time; --network sim shows why the node cannot be simulated")
+	k.liveExec = true
+	settings, _, err := k.expand(c)
+	if err != nil {
+		return nil, &failure{exitUsage, err}
+	}
+	return k.run(ctx, ex, c, settings, nil)
 }

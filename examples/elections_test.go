@@ -1,0 +1,31 @@
+//go:build long && unix
+
+package examples
+
+import (
+	"encoding/json"
+	"testing"
+	"time"
+
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
+)
+
+// The Python node supports simulated time, so it needs --network. HashiCorp's library does not.
+func TestIntegrationElectionsInRealTime(t *testing.T) {
+	for name, flags := range map[string][]string{
+		"python":    {"--exec", python(t, pythonSource), "--network=inproc"},
+		"hashicorp": {"--exec", hashicorp(t)},
+	} {
+		args := []string{"elections", "--nodes=3", "--trials=2", "--election-timeout=400ms-800ms", "--heartbeat=40ms", "--format=json"}
+		var e result.Elections
+		if err := json.Unmarshal(consbench(t, 0, append(args, flags...)...), &e); err != nil {
+			t.Fatal(err)
+		}
+		s := &e.Settings[0]
+		slowest, _ := values.OfSetting(s, "election.first_commit.max")
+		if s.Series == nil || s.Trials != 2 || s.Unfinished > 0 || time.Duration(slowest.Value) < 200*time.Millisecond {
+			t.Errorf("%s: the slowest failover took %v: %+v", name, time.Duration(slowest.Value), s)
+		}
+	}
+}
