@@ -105,6 +105,7 @@ func (r *runner) followSchedule(ctx context.Context, p *period) error {
 		for r.faults.Next() <= now && r.clients.Now() < p.to { // restarting a live replica takes time
 			r.faults.Step()
 		}
+		r.observeCatchUps()
 		for r.nextProposal() <= now {
 			r.propose()
 		}
@@ -112,7 +113,7 @@ func (r *runner) followSchedule(ctx context.Context, p *period) error {
 			p.leaders = append(p.leaders, r.reportedLeader())
 		}
 		next := min(p.to, r.faults.Next(), r.operator.Next(), r.nextProposal(), p.nextStep())
-		if _, err := r.clients.Await(ctx, next, r.poller()); err != nil {
+		if _, err := r.clients.Await(ctx, next, r.pollingCatchUps(r.poller())); err != nil {
 			p.interrupted = r.clients.Frozen() == nil
 			p.to = max(p.from, min(p.to, r.clients.Now()))
 			r.measured.Set(p.from, p.to)

@@ -48,6 +48,7 @@ type runner struct {
 	faults      *inject.Injector
 	operator    *operate.Operator
 
+	catchUps  catchUps
 	proposals []workload.Proposal // remaining --propose values, in time order
 	proposed  []uint32            // sessions of the values already proposed
 	watch     *measure.Watch      // detects stalls of this process in a live run

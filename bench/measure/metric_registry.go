@@ -57,7 +57,7 @@ var registry = func() []Metric {
 	m = append(m,
 		define("groups.slowest", Nanoseconds, Lower, true, ClientLatency, Detail, "Highest mean response time of any one of several groups. An unanswered command counts with the time it had waited, as a lower bound."),
 		define("groups.messages", PerSecond, Neither, true, Other, Detail, "Protocol messages of all kinds that all nodes sent per second, in a run with several groups."),
-		define("groups.frames", PerSecond, Neither, true, Other, Detail, "Network frames per second that carried the messages of several groups. Messages to the same peer can share a frame."),
+		define("groups.frames", PerSecond, Lower, true, Cost, ResourceUse, "Network frames per second that carried the messages of several groups. Messages to the same peer can share a frame."),
 		define("groups.idle_messages", PerSecond, Lower, true, Cost, Detail, "Messages that the replicas of one idle group sent per second, on average."),
 		define("groups.idle_bytes", Bytes, Lower, true, Cost, Detail, "Bytes that the replicas of one idle group sent per second, on average, including the 8 bytes that name the group of each message."),
 	)
@@ -90,6 +90,9 @@ var registry = func() []Metric {
 		define("recovery", Nanoseconds, Lower, true, Other, Detail, "Median time that a restarting replica took to read its log. It is unknown in simulation, which does not model that time."),
 		define("recovery.max", Nanoseconds, Lower, true, Other, Detail, "Maximum time that a restarting replica took to read its log. It is unknown in simulation, which does not model that time.").of(Maximum, 0),
 		define("recovery.bytes", Bytes, Lower, true, Other, Detail, "Mean number of log bytes, including framing, that a restarting replica read."),
+		define("restart.catch_up", Nanoseconds, Lower, true, Other, FailoverTime, "Longest time from a restart in the "+
+			"measured period until that replica had applied as many entries as any replica had at the restart, summed "+
+			"over its groups. It is a lower bound if another crash or the end of the period came first."),
 		define("commands/entry", Count, Neither, true, Other, Detail, "Mean batch size: distinct commands committed divided by the log entries that hold them. For a protocol with an execution latency, it is the mean number of commands in a decided proposal, so that skipped slots do not count."),
 		define("allocs/commit", Count, Lower, false, Allocations, ResourceUse, "Heap objects allocated by the whole process per distinct command committed."),
 		define("instructions/commit", Count, Lower, false, Cost, ResourceUse, "CPU instructions executed by the whole process in a short simulation, per distinct command committed. consbench gate --against counts them if valgrind is installed."),

@@ -1,5 +1,7 @@
 package result
 
+import "slices"
+
 // GateSchema names the format of [Gate].
 const GateSchema = "consbench.gate/v1"
 
@@ -13,6 +15,8 @@ type Gate struct {
 	Revision    string      `json:"revision,omitempty"`    // hash of the commit that was compared
 	MergeBase   bool        `json:"merge_base,omitempty"`  // Revision is the merge base with Against, which has moved on
 	Interrupted bool        `json:"interrupted,omitempty"` // ended early by a signal: rows are missing
+
+	Unchanged []string `json:"unchanged_baselines,omitempty"` // the files that --update did not need to write
 
 	Coverage *GateCoverage `json:"coverage,omitempty"`         // nil in a self-test and in older files
 	Defaults []GateDefault `json:"changed_defaults,omitempty"` // each side ran with its own value
@@ -32,7 +36,7 @@ type Gate struct {
 	Passed       int        `json:"passed"`
 	Failed       int        `json:"failed"`
 	Inconclusive int        `json:"inconclusive"`
-	Changed      int        `json:"changed,omitempty"` // rows changed by --update
+	Changed      int        `json:"changed,omitempty"` // rows that differ and do not fail
 	Verdict      string     `json:"verdict"`           // pass, fail, inconclusive, incorrect, broken or interrupted; updated, caught or missed
 	Why          string     `json:"why,omitempty"`     // reason for a verdict that the rows do not explain
 	Exit         int        `json:"exit"`              // exit status
@@ -98,18 +102,18 @@ type GateRow struct {
 	Old    *float64 `json:"old"`    // null if there is no value
 	New    *float64 `json:"new"`    // in the measured layer, Old and New are medians
 	Change *float64 `json:"change"` // null if a value is missing or the change is from zero
-	Low    *float64 `json:"low"`    // confidence interval of Change; null for exact rows or too few pairs
+	Low    *float64 `json:"low"`    // confidence interval of Change; null for one seed or too few pairs
 	High   *float64 `json:"high"`
 	// Confidence is the confidence level of the interval. It is above 0.95 when the gate evaluates
 	// the pairs several times and divides the 5% error rate among the evaluations.
 	Confidence float64  `json:"confidence,omitempty"`
 	Limit      string   `json:"limit"`   // the limit that was applied, such as +-0.1%, +5% or 2ms
-	Outcome    string   `json:"outcome"` // pass, fail or inconclusive; changed with --update
+	Outcome    string   `json:"outcome"` // pass, fail or inconclusive; changed with --update, --accept or --changes warn
 	Pairs      int      `json:"pairs,omitempty"`
 	Batches    int      `json:"batches,omitempty"` // batches of pairs; 2 if the first batch failed
 	Needs      int      `json:"needs,omitempty"`   // estimated number of pairs needed for a verdict
 	Visible    *float64 `json:"visible,omitempty"` // smallest change that would fail 95% of the time, over both batches
-	Redrawn    bool     `json:"redrawn,omitempty"` // failed, but is no further from the baseline than runs with other seeds
+	Redrawn    bool     `json:"redrawn,omitempty"` // in older files: failed, but is no further from the baseline than runs with other seeds
 	Note       string   `json:"note,omitempty"`
 
 	Name     ConfigName `json:"name,omitempty"`     // the configuration; absent in older files
@@ -118,11 +122,48 @@ type GateRow struct {
 	OldAtLeast bool `json:"old_at_least,omitempty"` // Old is only a lower bound
 	NewAtLeast bool `json:"new_at_least,omitempty"` // New is only a lower bound
 	Redefined  bool `json:"redefined,omitempty"`    // Old has an older definition of the metric, so Change is null
+
+	// Judgement says what the change of a simulated run means for this metric. It is one of the constants below.
+	Judgement string `json:"judgement,omitempty"`
+	// Seeds is the number of seeds of which Old and New are the means. It is 0 if they are from the first seed.
+	Seeds int `json:"seeds,omitempty"`
+	// Margin is a change in the unit of the metric: the tolerance that a worse or better row exceeds, or else the
+	// harm that the seeds had to rule out.
+	Margin *float64 `json:"margin,omitempty"`
+}
+
+// Values of [GateRow.Judgement].
+const (
+	JudgedWorse        = "worse"
+	JudgedBetter       = "better"
+	JudgedEqual        = "equal" // not worse by more than the margin
+	JudgedInconclusive = "inconclusive"
+	JudgedAccepted     = "accepted" // a baseline of --accept records the new value
+	JudgedDetail       = "detail"   // other metrics decide whether the run is worse
+	JudgedSkipped      = "skipped"  // a regression in another run was already confirmed
+)
+
+// HasUndecidedChange reports whether a simulated run changed, and the seeds did not show whether it is worse.
+func (g *Gate) HasUndecidedChange() bool {
+	return slices.ContainsFunc(g.Rows, func(r GateRow) bool { return r.Judgement == JudgedInconclusive })
+}
+
+// SeedFigures holds the main metrics of one protocol of a baseline for consecutive seeds, starting with the file's own.
+type SeedFigures struct {
+	Protocol string `json:"protocol"`
+	Count    int    `json:"count"`
+	// Metrics has Count values for each metric, with four significant digits and separated by spaces. A lower bound
+	// begins with >, and - stands for a missing value.
+	Metrics map[string]string `json:"metrics"`
 }
 
 // FailedShare is the metric of a row that compares the shares of commands that a program did not acknowledge
 // in runs without faults. Only a gate has this metric.
 const FailedShare = "failed_share"
+
+// FailedAfterFault is like [FailedShare] for live runs with a fault. Only a rise that a longer outage does not
+// explain fails the gate.
+const FailedAfterFault = "failed_share.fault"
 
 // GateSkip is something that was not compared, and why.
 type GateSkip struct {
@@ -131,6 +172,7 @@ type GateSkip struct {
 	Metric string `json:"metric,omitempty"` // empty means the whole run
 	Why    string `json:"why"`
 	Reason string `json:"reason,omitempty"` // one of the constants below, if it applies; for programs
+	Check  string `json:"check,omitempty"`  // with SkipAfterRegression, such as "live runs"
 }
 
 // Values of [GateSkip.Reason].
@@ -139,6 +181,8 @@ const (
 	SkipLowerBounds = "lower bounds" // both values are the same lower bound
 	SkipNoValgrind  = "no valgrind"  // instructions were not counted, because valgrind is not installed
 	SkipNoHeap      = "no heap"      // one side did not measure retained memory; listed once for all runs
+
+	SkipAfterRegression = "after a regression" // the check could no longer change the verdict
 )
 
 // DefinitionCorrected begins the [GateSkip.Why] of a metric that differs from a baseline file with an

@@ -34,6 +34,10 @@ type File struct {
 	Scenario     string        `json:"scenario,omitempty"` // name of the scenario, if one was run
 	Expectations []Expectation `json:"expectations,omitempty"`
 	Rerun        []string      `json:"rerun,omitempty"` // command that repeats it, split into parts that must not be wrapped
+
+	// Only the baselines that consbench gate writes have these fields.
+	Seeds   []SeedFigures `json:"seeds,omitempty"`
+	Unsaved []GateFeature `json:"unsaved,omitempty"` // the workloads of the suite that did not complete
 }
 
 // Expectation is the result of checking one run against a threshold from a scenario.
@@ -469,6 +473,11 @@ type Recovery struct {
 	Bytes   uint64 `json:"bytes"`
 	Torn    uint64 `json:"torn_bytes,omitempty"` // bytes truncated after the last complete record
 	Lost    bool   `json:"lost,omitempty"`       // the log was lost, so the replica no longer votes
+
+	// CatchUp is the time from At until the replica had applied as much as any replica had at its restart. It is 0 if
+	// that was not measured, and a lower bound if another crash or the end of the measured period came first.
+	CatchUp        int64 `json:"catch_up_ns,omitempty"`
+	CatchUpAtLeast bool  `json:"catch_up_at_least,omitempty"`
 }
 
 // Verdict is the outcome of the correctness checks of a run.

@@ -72,7 +72,7 @@ var ofRuns = func() map[string]ofRun {
 		"needless_elections": needless,
 		"operation.not_done": operationsNotDone,
 	}
-	m := map[string]ofRun{"unavailable": unavailable}
+	m := map[string]ofRun{"restart.catch_up": restartCatchUp, "unavailable": unavailable}
 	for name, read := range exactly {
 		m[name] = func(r *result.Run) (Figure, bool) { return exact(read(r)) }
 	}
@@ -296,6 +296,15 @@ func recovery(read func(took stat.Summary, bytes uint64) float64) exactOfRun {
 		}
 		return read(took, bytes), true
 	}
+}
+
+// restartCatchUp is the longest time that a restarted replica took to catch up.
+func restartCatchUp(r *result.Run) (longest Figure, known bool) {
+	for _, c := range r.Totals.Recoveries {
+		longest.Value = max(longest.Value, float64(c.CatchUp))
+		longest.AtLeast = longest.AtLeast || c.CatchUpAtLeast
+	}
+	return longest, longest.Value > 0
 }
 
 // Recoveries returns how long restarted replicas read their logs, in nanoseconds, and how many

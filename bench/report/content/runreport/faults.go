@@ -46,7 +46,8 @@ func faultTable(r *result.Run, limit int) []doc.Block {
 	return list(r, 2*limit) // each fault can have an election row
 }
 
-// faultNotes names the faults that were skipped and the replicas that a fault stopped.
+// faultNotes names the faults that were skipped and the replicas that a fault stopped, and says how long
+// restarted replicas took to catch up.
 func faultNotes(r *result.Run) (out []doc.Block) {
 	injected := applied(r)
 	var skipped lists.Groups[string, result.Fault] // by their description
@@ -75,6 +76,9 @@ func faultNotes(r *result.Run) (out []doc.Block) {
 			}
 			out = append(out, doc.Note(fmt.Sprintf("n%d %s at %s because of the injected fault \"%s\": %s", s.Node, what, doc.Seconds(s.At), f.Action, s.Why)))
 		}
+	}
+	if f, known := values.Of(r, "restart.catch_up"); known {
+		out = append(out, doc.Note("the longest catch-up of a restarted replica took "+wording.Time(f)))
 	}
 	return out
 }

@@ -1,0 +1,87 @@
+package bench
+
+import (
+	"slices"
+	"time"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// catchUps measures how long restarted replicas take to apply what the cluster had applied at their restart.
+type catchUps struct {
+	down    [smr.MaxNodes + 1]bool // by node
+	highest uint64                 // the most that any replica has applied so far
+	all     []catchUp
+	behind  bool     // a replica is catching up
+	due     smr.Time // of the next observation, while behind is set
+}
+
+// catchUp follows one restart.
+type catchUp struct {
+	node        smr.NodeID
+	target      uint64
+	from, until smr.Time // the first and the last observation
+	done, ended bool     // a further crash ends it before it is done
+}
+
+// observe notes the replicas that have restarted, caught up or crashed since its last call.
+func (c *catchUps) observe(now smr.Time, replicas []cluster.ReplicaStatus) {
+	for i := range replicas {
+		c.highest = max(c.highest, replicas[i].View.Applied)
+	}
+	c.due = smr.Never
+	for i := range replicas {
+		r := &replicas[i]
+		if r.Up && c.down[r.ID] && c.highest > 0 { // Some systems do not report what they have applied.
+			c.all = append(c.all, catchUp{node: r.ID, target: c.highest, from: now})
+		}
+		c.down[r.ID] = !r.Up
+		k := slices.IndexFunc(c.all, func(u catchUp) bool { return u.node == r.ID && !u.ended })
+		if k < 0 {
+			continue
+		}
+		u := &c.all[k]
+		u.until = now
+		u.done = r.Up && now > u.from && r.View.Applied >= u.target // At first, the view may precede the crash.
+		u.ended = u.done || !r.Up
+		if !u.ended { // Each observation allocates, so they become rarer.
+			c.due = min(c.due, now+max(smr.Time(time.Millisecond), (now-u.from)/50))
+		}
+	}
+	c.behind = c.due != smr.Never
+}
+
+// store adds the times to the restarts of a run whose measured period began at origin.
+func (c *catchUps) store(restarts []result.Recovery, origin smr.Time) {
+	for _, u := range c.all {
+		for i := range slices.Backward(restarts) {
+			if r := &restarts[i]; r.Node == uint32(u.node) && r.At <= int64(u.from-origin) {
+				r.CatchUp = int64(u.until-origin) - r.At
+				r.CatchUpAtLeast = !u.done
+				break
+			}
+		}
+	}
+}
+
+// observeCatchUps looks at the replicas if they can restart and report their progress.
+func (r *runner) observeCatchUps() {
+	if len(r.schedule) > 0 && !r.backend.hidden.Has(result.AspectInternals) {
+		r.catchUps.observe(r.clients.Now(), r.system.Replicas())
+	}
+}
+
+// pollingCatchUps extends poll, which may be nil, to follow the replicas that are catching up.
+func (r *runner) pollingCatchUps(poll func() bool) func() bool {
+	if !r.catchUps.behind {
+		return poll
+	}
+	return func() bool {
+		if r.clients.Now() >= r.catchUps.due {
+			r.observeCatchUps()
+		}
+		return poll != nil && poll()
+	}
+}
