@@ -12,15 +12,20 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Changes describes how the code of the working tree differs from that of a revision. Comments and the
 // place of a function within its package do not count.
 type Changes struct {
 	functions []*function // those that are new or whose code differs
+
+	packages        map[string]packageInputs // of the working tree
+	changedPackages []string
 
 	// Widespread is true if something else differs that can affect unchanged functions, such as a
 	// type, a constant, a dependency or the compiler.
@@ -35,7 +40,7 @@ type function struct {
 	lastLine int
 	source   [][]byte // the lines of its file
 	code     string   // its tokens; see [tokens]
-	oldCode  string   // the tokens of the revision's function of the same name, if there is one
+	added    []bool   // for each of its lines, whether the revision lacks it
 }
 
 // Compare returns the changes from the source of old to that of now.
@@ -49,36 +54,51 @@ func Compare(ctx context.Context, old, now *Binary) (*Changes, error) {
 		return nil, err
 	}
 	type key struct{ pkg, name string }
-	oldCode := map[key]string{}
+	namesakes := map[key][]*function{} // a package can have several functions named init
 	for _, f := range before {
-		oldCode[key{f.pkg, f.Name}] += f.code // a package can have several functions named init
+		namesakes[key{f.pkg, f.Name}] = append(namesakes[key{f.pkg, f.Name}], f)
 	}
-	changes := &Changes{}
+	changes := &Changes{packages: newRest}
 	kept := map[key]bool{}
 	for _, f := range after {
-		f.oldCode = oldCode[key{f.pkg, f.Name}]
-		if !strings.Contains(f.oldCode, f.code) {
+		earlier := namesakes[key{f.pkg, f.Name}]
+		if !slices.ContainsFunc(earlier, func(old *function) bool { return old.code == f.code }) {
+			f.added = addedLines(lists.FlatMap(earlier, (*function).codeLines), f.codeLines())
 			changes.functions = append(changes.functions, f)
 		}
-		if f.oldCode != "" {
-			kept[key{f.pkg, f.Name}] = true
+		kept[key{f.pkg, f.Name}] = true
+	}
+	var others []string // the packages with other changes
+	for k := range namesakes {
+		if !kept[k] { // without a method, a type may no longer implement an optional interface
+			others = append(others, k.pkg)
 		}
 	}
-	removed := len(kept) < len(oldCode) // without a method, a type may no longer implement an optional interface
-	changes.Widespread = removed || oldRest != newRest
+	for pkg, inputs := range newRest {
+		if inputs.sum != oldRest[pkg].sum {
+			others = append(others, pkg)
+		}
+	}
+	for pkg := range oldRest {
+		if _, exists := newRest[pkg]; !exists {
+			others = append(others, pkg)
+		}
+	}
+	changes.Widespread = others != nil
+	changes.changedPackages = lists.Unique(append(others, changes.Packages()...))
 	return changes, nil
 }
 
-// readFunctions returns the functions that the program has in b's tree, and a checksum of its other inputs.
-func (b *Binary) readFunctions(ctx context.Context) (functions []*function, rest string, _ error) {
+// readFunctions returns the functions that the program has in b's tree, and the other inputs of its packages.
+func (b *Binary) readFunctions(ctx context.Context) (functions []*function, rest map[string]packageInputs, _ error) {
 	info := ownBuild()
 	module, main, err := findMain(ctx, b.tree, info)
 	if err != nil {
-		return nil, "", err
+		return nil, nil, err
 	}
 	top, err := filepath.EvalSymlinks(b.tree)
 	if err != nil {
-		return nil, "", err
+		return nil, nil, err
 	}
 	add := func(sum hash.Hash, pkg, dir, name string) error {
 		realDir, err := filepath.EvalSymlinks(dir) // The go command keeps the symbolic links of $PWD.
@@ -100,7 +120,7 @@ func (b *Binary) readFunctions(ctx context.Context) (functions []*function, rest
 		functions = append(functions, found...)
 		return err
 	}
-	rest, err = checksumWith(ctx, add, module, main, tags(info))
+	rest, err = readPackages(ctx, add, module, main, tags(info))
 	return functions, rest, err
 }
 

@@ -17,9 +17,7 @@ import (
 // tracedProgram prints an empty result for any arguments. It runs only used and the first branch of pick.
 const tracedProgram = `package main
 
-import (
-	"os"
-)
+import "os"
 
 const limit = 1
 
@@ -80,6 +78,10 @@ func TestIntegrationNotRun(t *testing.T) {
 		{
 			from: "return 4", to: "return 40", reached: true,
 			notRun: []result.GateFunction{{File: file, Line: 23, Name: "pick", Partly: true}},
+		},
+		{ // The text of the new statement occurs elsewhere in the function.
+			from: "if first {", to: "if !first {\nreturn 4\n}\nif first {", reached: true,
+			notRun: []result.GateFunction{{File: file, Line: 20, Name: "pick", Partly: true}},
 		},
 		{
 			from: "unused", to: "renamed", widespread: true,

@@ -1,7 +1,6 @@
 package revision
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"os"
@@ -106,16 +105,6 @@ func (f *function) blocks(p Profile) (blocks []Block) {
 // executed reports whether any block of f ran.
 func (f *function) executed(p Profile) bool {
 	return slices.ContainsFunc(f.blocks(p), func(b Block) bool { return p[b] })
-}
-
-// isNew reports whether the revision's version of f lacks the statements of a block.
-func (f *function) isNew(b Block) bool {
-	lines := slices.Clone(f.source[b.StartLine-1 : b.EndLine])
-	last := len(lines) - 1
-	lines[last] = lines[last][:min(b.EndColumn-1, len(lines[last]))]
-	lines[0] = lines[0][min(b.StartColumn-1, len(lines[0])):]
-	statements := bytes.Trim(bytes.Join(lines, nil), "{} \t\r\n")
-	return !strings.Contains(f.oldCode, strings.TrimSuffix(tokens(statements), semicolon))
 }
 
 // Reached reports whether p executed a changed function.
