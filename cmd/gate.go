@@ -18,6 +18,7 @@ import (
 	"github.com/consbench/consbench/bench/experiment/gate"
 	"github.com/consbench/consbench/bench/experiment/gate/revision"
 	"github.com/consbench/consbench/bench/report/content/gatereport"
+	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/export"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/suggest"
@@ -28,13 +29,15 @@ type gating struct {
 	*invocation
 	options      gate.Options
 	baselines    pathsValue
+	accept       pathsValue
+	changes      string
 	save         string
 	verbose      bool
 	inconclusive string
 }
 
 func (p program) gateCommand() command {
-	k, out := &gating{inconclusive: "fail", options: gate.Options{Budget: gate.DefaultBudget, Pairs: livePairs}}, &output{saves: "the verdict"}
+	k, out := &gating{inconclusive: "fail", changes: "fail", options: gate.Options{Budget: gate.DefaultBudget, Pairs: livePairs}}, &output{saves: "the verdict"}
 	return command{
 		use: "gate --against REV [SCENARIO] | --baseline FILE | --self-test", short: "check for regressions against a baseline or a git revision",
 		about: gateAbout, examples: gateExamples, ending: gateEnding,
@@ -135,12 +138,31 @@ func (k *gating) settings() config.Settings {
 			Example: "p99<=+5%",
 			Var:     (*thresholdsValue)(&k.options.Thresholds),
 		},
-		switchSetting(&k.options.Update, "update", "rerun the baselines, show the changes and overwrite the files"),
+		switchSetting(&k.options.Update, "update", "rerun the baselines, show the changes and overwrite the files that changed"),
+		{
+			Name: "changes",
+			Help: "how to treat a simulated workload that changed but is not worse: 'fail' exits with status 99, and 'warn' " +
+				"exits with status 0, or with 4 if the seeds cannot decide",
+			Kind: "fail|warn", Example: "warn", Default: "fail", Choices: []string{"fail", "warn"},
+			Var: &k.changes,
+		},
+		{
+			Name: "accept", FlagOnly: true,
+			Help: "with --against, accept the simulated figures that this baseline, or a baseline in this directory, records (repeatable)",
+			Kind: "file", Example: "results/baseline",
+			Var: &k.accept,
+		},
+		{
+			Name: "seeds", FlagOnly: true,
+			Help:    "most seeds that a baseline stores, and on which a changed workload is compared",
+			Example: "100", DefaultHelp: "32, or all that a baseline has",
+			Var: &k.options.Seeds,
+		},
 		switchSetting(&k.options.SelfTest, "self-test",
 			"inject regressions and check that the gate detects them on this machine"),
 		{
 			Name: "inconclusive",
-			Help: "how to treat an inconclusive result: 'fail' exits with status 4, and 'warn' exits with status 0. If --budget was too short to compare the live runs of a protocol, the status is always 4",
+			Help: "how to treat an inconclusive result: 'fail' exits with status 4, and 'warn' exits with status 0. If --budget was too short to compare the live runs of a protocol, or a simulated change is undecided, the status is always 4",
 			Kind: "fail|warn", Example: "warn", Default: "fail", Choices: []string{"fail", "warn"},
 			Var: &k.inconclusive,
 		},
@@ -182,10 +204,11 @@ func (k *gating) run(ctx context.Context, ex *execution, cfg bench.Config) (*out
 		}
 	}
 	baselines, err := o.ReadBaselines(k.baselines)
-	if err != nil {
+	if err := errors.Join(err, o.ReadAccepted(k.accept)); err != nil {
 		return nil, err
 	}
 	o.Run = runBench(bench.Options{Heap: true, Notify: p.notice})
+	o.WarnOfChanges = k.changes == "warn"
 	o.Tree = workingTree
 	o.Open = openBaseline
 	o.Config = cfg
@@ -195,7 +218,7 @@ func (k *gating) run(ctx context.Context, ex *execution, cfg bench.Config) (*out
 		o.Scenario, o.Expect = s.Name, func(file *result.File) []result.Expectation { return evaluate(s.Expect, file) }
 	}
 	if k.save != "" {
-		return nil, k.saveSuite(ctx, ex)
+		return k.saveSuite(ctx, ex)
 	}
 	g, errs := o.Check(ctx, baselines)
 	if g.Verdict == result.GateMisused {
@@ -204,20 +227,27 @@ func (k *gating) run(ctx context.Context, ex *execution, cfg bench.Config) (*out
 	return k.report(ex, g, errs), nil
 }
 
-// saveSuite saves the standard suite as baselines.
-func (k *gating) saveSuite(ctx context.Context, ex *execution) error {
-	paths, err := k.options.Save(ctx, k.save)
+// saveSuite saves the standard suite as baselines. It has a report only if it replaced figures.
+func (k *gating) saveSuite(ctx context.Context, ex *execution) (*outcome, error) {
+	g, err := k.options.Save(ctx, k.save)
 	ex.progress.done()
-	if err == nil {
-		_, err = fmt.Fprintf(k.stdout, "Saved %d baselines in %s. Commit them, and check a change with:\n  %s gate --baseline %s\n",
-			len(paths), k.save, config.Program(), strings.Join(k.baselineArguments(), " "))
-		return err
+	if err != nil {
+		if g = k.options.Unchecked(err); g.Verdict == result.GateMisused {
+			return nil, err
+		}
+		return nil, &failure{k.status(g, ex.status()), err}
 	}
-	g := k.options.Unchecked(err)
-	if g.Verdict == result.GateMisused {
-		return err
+	saved := len(g.Baselines) - len(g.Unchanged)
+	switch {
+	case g.Changed > 0:
+		return k.report(ex, g, nil), nil
+	case saved == 0:
+		_, err = fmt.Fprintf(k.stdout, "Nothing changed, so no baseline in %s was written.\n", k.save)
+	default:
+		_, err = fmt.Fprintf(k.stdout, "Saved %s in %s. Commit them, and check a change with:\n  %s gate --baseline %s\n",
+			doc.Plural(saved, "baseline"), k.save, config.Program(), strings.Join(k.baselineArguments(), " "))
 	}
-	return &failure{k.status(g, ex.status()), err}
+	return nil, err
 }
 
 // baselineArguments returns the quoted arguments after --baseline that check the baselines of --save.
@@ -270,7 +300,7 @@ func (k *gating) status(g *result.Gate, signalled int) int {
 	case result.GateFail, result.GateMissed:
 		return exitGate
 	case result.GateInconclusive:
-		if k.inconclusive == "warn" && len(g.Unmeasured) == 0 { // warn excuses only noise
+		if k.inconclusive == "warn" && len(g.Unmeasured) == 0 && !g.HasUndecidedChange() { // warn excuses only noise
 			return exitGood
 		}
 		return exitInconclusive

@@ -146,6 +146,10 @@ func TestIntegrationAgainst(t *testing.T) {
 			args = append(args, "--clients=64")
 		}
 		status, g, errs := gateJSON(t, here, args...)
+		warned := slices.ContainsFunc(g.Warnings, func(w string) bool { return strings.HasPrefix(w, "Because of --clients,") })
+		if status == 0 && warned == suite {
+			t.Errorf("%s: got the warnings %q", c.args, g.Warnings)
+		}
 		var layers []string
 		for _, r := range g.Rows {
 			if (r.Workload != "") != suite {

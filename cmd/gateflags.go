@@ -34,6 +34,9 @@ const gateRetain = 1 << 20
 func (k *gating) nameSettings() {
 	k.options.Named = lists.Filter(config.RunSettings.Names(), k.IsSet)
 	k.options.Suite = k.scenario == nil && len(k.ownWorkload()) == 0
+	if k.scenario == nil {
+		k.options.Replacing = k.ownWorkload()
+	}
 	k.assignProgramDefaults()
 	choosesProtocols := k.options.Against != "" || k.save != ""
 	if !choosesProtocols || k.IsSet("protocol") || k.IsSet("exec") {
@@ -62,7 +65,7 @@ func (k *gating) checkSave() (errs flagErrors) {
 		return nil
 	}
 	errs.addIf(k.save == "", "save", "needs a directory, such as results/baseline")
-	for _, flag := range []string{"baseline", "against", "self-test", "threshold", "output", "html", "store", "format"} {
+	for _, flag := range []string{"baseline", "against", "self-test", "threshold", "changes", "output", "html", "store", "format"} {
 		errs.addIf(k.HasFlag(flag), "save", "cannot be combined with --%s, because it compares nothing", flag)
 	}
 	own := k.ownWorkload()
@@ -92,6 +95,10 @@ func (k *gating) check(out *output) (bench.Config, error) {
 	errs.addIf(k.options.Update && len(k.options.Thresholds) > 0, "update", "cannot be combined with --threshold, because it accepts every change")
 	errs.addIf(k.options.SelfTest && (len(k.baselines) > 0 || k.options.Against != "" || k.options.Update), "self-test", "cannot be combined with --baseline, --against or --update")
 	errs.addIf(k.options.SelfTest && len(k.options.Thresholds) > 0, "self-test", "cannot be combined with --threshold, because it tests the default limits")
+	errs.addIf(len(k.accept) > 0 && k.options.Against == "", "accept", "needs --against; to accept a change in a baseline, use --update")
+	validSeeds := k.options.Seeds == 1 || k.options.Seeds >= stat.MinPairs && k.options.Seeds <= gate.MaxSeeds
+	errs.addIf(k.IsSet("seeds") && !validSeeds, "seeds", "%d is out of range: use %d to %d, or 1 to detect changes without judging them",
+		k.options.Seeds, stat.MinPairs, gate.MaxSeeds)
 	for _, flag := range []string{"pairs", "budget"} {
 		errs.addIf(!k.live() && k.IsSet(flag) && !k.IsSet("against"), flag, "applies only to --against and --self-test")
 	}
@@ -179,7 +186,8 @@ The standard suite is a set of short simulations that together use every feature
 of a protocol, such as reads, groups, failover and snapshots. --against runs it
 by default, and --save writes it to a directory of baselines. --protocol and
 --storage narrow the suite, and --network selects the network of the live runs.
-A SCENARIO or a flag that describes the load or the cluster replaces the suite.
+Longer timers lengthen its faults. A SCENARIO or any other flag that describes
+the load or the cluster replaces the suite.
 
 --baseline repeats the simulated runs in a result file, using the settings that
 were chosen for those runs. Most simulated metrics depend only on the code and
@@ -188,13 +196,17 @@ and retained memory vary slightly, and have wider limits for an increase.
 Use --update to accept a change. Outside a source tree, there is nothing to
 build, so the gate checks the running binary against the baseline.
 
+A workload that differs is compared on further seeds, and is then worse, better,
+equal within a margin, or inconclusive. With --changes warn, it passes if it is
+better or equal.
+
 --against builds a git revision and compares it with the working tree, for every
 protocol unless you name some. It leaves out a protocol that the revision lacks,
 that cannot be simulated or that does not accept your other flags, and the
 report then names it. For a branch that has moved on, it uses the merge base.
 Simulated runs are checked as with --baseline, and their CPU instructions are
 counted if valgrind is installed. The report warns about changed functions that
-no run executed.
+no run executed. A confirmed regression skips the slower checks that remain.
 
 For live runs, the two builds run alternately, and one run of each makes a pair.
 A metric from these runs fails if the difference between the builds is
@@ -208,9 +220,9 @@ the gate checks only these expectations and absolute limits.
 --exec checks your own program, in any language, and needs no Go. With --against,
 the command starts in each checkout, after --build. The runs are live unless you
 add --network sim. By default they have --rate 200/s --delay 25ms --pairs 10, and
-further runs crash the leader. The live limits cover the response time, messages,
-CPU time, memory and the outage (see docs/exec.md). A significant rise in the
-share of commands that fail without a fault always fails the gate.
+further runs crash or isolate the leader. The live limits cover the response
+time, messages, CPU time, memory and the outage (see docs/exec.md). The gate
+always fails if significantly more commands fail than an outage explains.
 
 --budget limits only the live runs. Builds, simulated runs and instruction
 counts may together take 30 minutes, or as long as --budget if that is longer.
@@ -223,7 +235,7 @@ The flags of consbench run apply only to --against and --self-test.`
 
 const gateExamples = `  consbench gate --against main
   consbench gate --save baselines
-  consbench gate --baseline baselines
+  consbench gate --baseline baselines --changes warn
   consbench gate --against main leader-crash -p raft --network tcp
   consbench gate --against main --build make --exec ./my-node`
 

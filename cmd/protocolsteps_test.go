@@ -30,7 +30,7 @@ func (m *userModule) followSteps() {
 		if file := regexp.MustCompile("^Write `(.+?)`").FindStringSubmatch(step); file != nil {
 			m.write(file[1], code)
 		} else {
-			m.must("sh", "-exc", code)
+			m.must("sh", "-exc", strings.ReplaceAll(code, "gate --save", "gate --seeds 1 --save")) // This saves minutes.
 		}
 	}
 }

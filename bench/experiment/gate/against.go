@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/consbench/consbench/bench"
@@ -101,16 +100,11 @@ func (o *Options) against(ctx context.Context, g *result.Gate) []error {
 	if err := o.simulate(ctx, simulations, runOld, runNew); err != nil {
 		return fail(err)
 	}
-	enter("tracing the changed code")
-	affected, err := o.traceChanges(ctx, g, compared(simulations), named, old, now)
-	if err != nil {
-		return fail(err)
-	}
-	enter("counting instructions")
-	if err := o.countInstructions(ctx, g, affected, old, now); err != nil {
-		return fail(err)
-	}
 	if err := o.judge(ctx, g, simulations); err != nil {
+		return fail(err)
+	}
+	enter("checking the changed code")
+	if err := o.checkChangedCode(ctx, g, compared(simulations), named, old, now); err != nil {
 		return fail(err)
 	}
 	ctx = parent // the budget limits the live runs
@@ -144,19 +138,20 @@ func (o *Options) compareRuns(ctx context.Context, g *result.Gate, s *Source, fr
 	for i := range rows {
 		rows[i].Workload = s.workload
 	}
-	o.compared = append(o.compared, s)
 	g.Rows = append(g.Rows, rows...)
+	o.noteChanges(g, len(g.Rows)-len(rows), s, fresh)
 	g.Skipped = addSkipped(g.Skipped, skipped...)
 	o.noteFeatures(&s.Config, fresh.Runs)
 	o.countSimulated(s, fresh)
 	return nil
 }
 
-// compareLive compares the two sides in live runs that fit in budget. The thresholds apply unless the user gave any.
+// compareLive compares the two sides in live runs that fit in budget. The thresholds apply unless the user gave
+// any for live runs.
 func (o *Options) compareLive(
 	ctx context.Context, g *result.Gate, old, now Program, thresholds []stat.Threshold, budget time.Duration,
 ) error {
-	if len(o.Thresholds) > 0 {
+	if o.hasLiveThresholds() {
 		if o.Config.Network != bench.NetworkSim {
 			g.Warnings = append(g.Warnings, replacedLiveLimits(thresholds))
 		}
@@ -169,7 +164,7 @@ func (o *Options) compareLive(
 		}
 		thresholds = append(thresholds, t)
 	}
-	if o.Config.Network == bench.NetworkSim || len(thresholds) == 0 {
+	if o.Config.Network == bench.NetworkSim || o.skipsLiveRuns(g) {
 		return nil
 	}
 	bench.Floors(o.Config.Dir) // measure the hardware now, so that it does not delay the first pair
@@ -177,41 +172,26 @@ func (o *Options) compareLive(
 		Source: o.Against, Config: o.Config, Old: old, New: now,
 		Thresholds: thresholds, Pairs: o.Pairs, Deadline: time.Now().Add(budget), Progress: o.Progress.Pair,
 	}
-	trial.shortenAfterFailure(g)
 	rows, err := o.measure(ctx, g, trial)
-	if len(o.Thresholds) == 0 {
+	if !o.hasLiveThresholds() {
 		rows = skipRedefined(g, rows)
 	}
 	g.Rows = append(g.Rows, rows...)
 	return err
 }
 
-// shortenAfterFailure reduces the trial to the fewest pairs if a simulated run has already failed. The
-// verdict is then known, and the live runs only show the size of the change in the protocols that failed.
-func (t *Trial) shortenAfterFailure(g *result.Gate) {
-	failed := map[string]bool{}
-	for _, r := range g.Rows {
-		if r.Outcome == stat.Fail.String() {
-			protocol, _, _ := strings.Cut(r.Run, "/")
-			failed[protocol] = true
-		}
+// hasLiveThresholds reports whether any of the user's thresholds applies to live runs.
+func (o *Options) hasLiveThresholds() bool {
+	return slices.ContainsFunc(o.Thresholds, func(t stat.Threshold) bool { return !VirtualOnly(t.Metric.Name) })
+}
+
+// skipsLiveRuns reports whether a regression has been confirmed, and then lists the live runs as skipped.
+func (o *Options) skipsLiveRuns(g *result.Gate) bool {
+	if !regressed(g) {
+		return false
 	}
-	if len(failed) == 0 {
-		return
-	}
-	t.Looks, t.Pairs = 1, stat.MinPairs
-	if !slices.ContainsFunc(t.Config.Protocols, func(p string) bool { return failed[p] }) {
-		return // the failure belongs to none of these protocols
-	}
-	var kept []string
-	for _, p := range t.Config.Protocols {
-		if failed[p] {
-			kept = append(kept, p)
-		} else {
-			g.Skipped = append(g.Skipped, result.GateSkip{Source: t.Source, Run: p, Why: "no live runs, because another protocol has already failed the gate"})
-		}
-	}
-	t.Config.Protocols = kept
+	skipAfterRegression(g, o.Against, "live runs", "")
+	return true
 }
 
 // remove deletes a binary and its checkout.

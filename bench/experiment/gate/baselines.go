@@ -13,6 +13,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Baseline is a result file of consbench run or consbench elections to check against.
@@ -25,20 +26,27 @@ type Baseline struct {
 	changedDefaults []config.Difference
 
 	// repeat runs the baseline again and adds the comparisons to the gate. With --update, these list the
-	// changes, and replacement is the new content of the file.
+	// changes, and replacement is the new content of the file, or nil if the file is up to date.
 	repeat func(context.Context, *result.Gate) (replacement any, err error)
 }
 
 func (o *Options) runsBaseline(s *Source) Baseline {
 	return Baseline{s.Name, s.Virtual(), s.Skipped(), s.followsDefaults, s.changedDefaults, func(ctx context.Context, g *result.Gate) (any, error) {
 		fresh, err := Repeat(ctx, s, o.Run, o.Protocols, o.Progress.Run)
-		if err == nil {
-			err = o.compareRuns(ctx, g, s, fresh, o.Thresholds)
-		}
-		if err != nil || !o.Update {
+		if err != nil {
 			return nil, err
 		}
-		return s.Replacement(fresh), nil
+		o.unrun = append(o.unrun, s.File.Unsaved...)
+		var replacement any
+		if o.Update {
+			fresh = s.Replacement(fresh)
+			if write, err := o.renew(ctx, s, fresh); err != nil {
+				return nil, err
+			} else if write {
+				replacement = fresh
+			}
+		}
+		return replacement, o.compareRuns(ctx, g, s, fresh, o.Thresholds)
 	}}
 }
 
@@ -49,10 +57,16 @@ func (o *Options) electionsBaseline(t *Trials) Baseline {
 		case err != nil:
 			return nil, err
 		case o.Update:
-			g.Rows = append(g.Rows, t.Changes(fresh)...)
+			rows := t.Changes(fresh)
+			g.Rows = append(g.Rows, rows...)
+			current := t.Usable() == nil && t.File.Environment.Definitions == fresh.Environment.Definitions
+			if current && !slices.ContainsFunc(rows, func(r result.GateRow) bool { return r.Outcome == Changed }) {
+				return nil, nil
+			}
 			return t.Replacement(fresh), nil
 		}
 		rows, skipped := t.Exact(fresh, o.Thresholds)
+		o.markRest(lists.Pointers(rows), result.JudgedInconclusive) // The trials have only one seed.
 		g.Rows, g.Skipped = append(g.Rows, rows...), append(g.Skipped, skipped...)
 		return nil, nil
 	}}
@@ -196,9 +210,18 @@ func (o *Options) repeat(ctx context.Context, g *result.Gate, baselines []Baseli
 			}
 			continue
 		}
-		replace = append(replace, func() error { return save(replacement) })
+		if replacement == nil && o.Update {
+			g.Unchanged = append(g.Unchanged, b.name)
+		} else {
+			replace = append(replace, func() error { return save(replacement) })
+		}
 	}
-	errs = append(errs, o.redrawWorst(ctx, g)...)
+	if !g.Interrupted {
+		if err := o.judgeChanges(ctx, g); err != nil {
+			errs = append(errs, err)
+			Blame(g, err)
+		}
+	}
 	switch {
 	case !o.Update:
 		return errs

@@ -3,43 +3,97 @@ package gate
 import (
 	"context"
 	"errors"
+	"runtime"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/gate/revision"
+	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
+// checkChangedCode counts the instructions of the simulations that the changes can affect, and finds the changed
+// code that did not run. It starts with the primary workload of the protocols that use a changed package, and skips
+// what remains after a confirmed regression. live names the settings of the live runs.
+func (o *Options) checkChangedCode(
+	ctx context.Context, g *result.Gate, all []*simulation, live []string, old, now *revision.Binary,
+) error {
+	changes, compareErr := revision.Compare(ctx, old, now)
+	limits := lists.Filter(o.Thresholds, limitsInstructions)
+	near := lists.Filter(all, func(s *simulation) bool {
+		return compareErr != nil || limits != nil || changes.Affects(config.Find(o.Protocols, s.protocol()), o.Protocols)
+	})
+	first := lists.Filter(near, (*simulation).primary)
+	rest := slices.DeleteFunc(slices.Clone(near), (*simulation).primary)
+	if err := o.countInstructions(ctx, g, first, old, now); err != nil {
+		return err
+	}
+	switch {
+	case regressed(g):
+		skipAfterRegression(g, o.Against, "the search for code that did not run", "")
+	case compareErr != nil:
+		warnUntraced(g, compareErr)
+	default:
+		reaching, err := o.traceChanges(ctx, g, all, live, changes, now)
+		if err != nil {
+			return err
+		}
+		rest = lists.Filter(all, func(s *simulation) bool {
+			affected := slices.Contains(reaching, s) || changes.Widespread && slices.Contains(near, s)
+			return affected && !slices.Contains(first, s)
+		})
+	}
+	for _, s := range all {
+		if s.primary() && !slices.Contains(first, s) && !slices.Contains(rest, s) {
+			why := "instructions were not counted, because its runs use no changed package"
+			g.Skipped = append(g.Skipped, result.GateSkip{Source: o.Against, Run: s.protocol(), Why: why})
+		}
+	}
+	for batch := range slices.Chunk(rest, 2*runtime.GOMAXPROCS(0)) {
+		if err := o.countInstructions(ctx, g, batch, old, now); err != nil {
+			return err
+		}
+	}
+	if regressed(g) {
+		return nil
+	}
+	return o.matchThresholds(all, limits)
+}
+
+func limitsInstructions(t stat.Threshold) bool { return t.Metric.Name == instructions }
+
+func warnUntraced(g *result.Gate, err error) {
+	g.Warnings = append(g.Warnings, "The gate could not find out which changed functions ran: "+err.Error()+".")
+}
+
 // traceChanges records in g the changed functions that no workload executes. It runs the simulations, and each
 // protocol once on the network of the live runs, in a build of the working tree with coverage counters.
 //
-// It returns the simulations whose instruction count the changes can affect. If it cannot trace the changes,
+// It returns the simulations that execute a changed function. If it cannot trace the changes,
 // it warns and returns all. The only error is [bench.ErrInterrupted].
 func (o *Options) traceChanges(
-	ctx context.Context, g *result.Gate, all []*simulation, live []string, old, now *revision.Binary,
+	ctx context.Context, g *result.Gate, all []*simulation, live []string, changes *revision.Changes, now *revision.Binary,
 ) ([]*simulation, error) {
+	if len(changes.Packages()) == 0 {
+		return nil, nil
+	}
 	traced := slices.Clone(all)
 	if o.Config.Network != bench.NetworkSim {
 		traced = append(traced, perProtocol("live", o.Config, live)...)
 	}
-	changes, err := revision.Compare(ctx, old, now)
-	var reaching []*simulation
-	if err == nil && len(changes.Packages()) > 0 {
-		reaching, err = o.trace(ctx, g, traced, changes, now)
-	}
+	reaching, err := o.trace(ctx, g, traced, changes, now)
 	switch {
 	case ctx.Err() != nil:
 		return nil, bench.ErrInterrupted
 	case err != nil:
-		g.Warnings = append(g.Warnings, "The gate could not find out which changed functions ran: "+err.Error()+".")
-		return all, nil
-	case changes.Widespread:
+		warnUntraced(g, err)
 		return all, nil
 	}
-	return lists.Filter(all, func(s *simulation) bool { return s.primary() || slices.Contains(reaching, s) }), nil
+	return reaching, nil
 }
 
 // trace sets g.Coverage.NotRun, and returns the runs that executed a changed function.
@@ -74,9 +128,15 @@ const (
 	countedWarmup   = 50 * time.Millisecond
 )
 
-// countInstructions stores the instructions per command in the runs of both sides. It records in g what it
+// countInstructions compares the instructions per command of both sides. It records in g what it
 // could not count. The only error is [bench.ErrInterrupted].
 func (o *Options) countInstructions(ctx context.Context, g *result.Gate, all []*simulation, old, now *revision.Binary) error {
+	if regressed(g) {
+		for _, s := range all {
+			skipAfterRegression(g, o.Against, "instruction counts", s.title())
+		}
+		return nil
+	}
 	var mutex sync.Mutex
 	skips := map[*simulation]result.GateSkip{}
 	err := o.forEach(ctx, "counting instructions", all, func(ctx context.Context, s *simulation) error {
@@ -90,14 +150,21 @@ func (o *Options) countInstructions(ctx context.Context, g *result.Gate, all []*
 		return nil
 	})
 	for _, s := range all {
-		if skip, ok := skips[s]; ok && !slices.Contains(g.Skipped, skip) {
+		skip, skipped := skips[s]
+		if !skipped {
+			rows := exactRows(s.source, s.fresh, lists.Filter(o.Thresholds, s.applies))
+			g.Rows = append(g.Rows, lists.Filter(rows, func(r result.GateRow) bool { return r.Metric == instructions })...)
+		} else if !slices.Contains(g.Skipped, skip) {
 			g.Skipped = append(g.Skipped, skip)
 		}
 	}
 	return err
 }
 
-var errSchedule = errors.New("the run under valgrind is too short for faults and phases")
+var (
+	errSchedule    = errors.New("the run under valgrind is too short for faults and phases")
+	errOtherEvents = errors.New("its faults took another course, so the two builds did different work")
+)
 
 func (s *simulation) countInstructions(ctx context.Context, old, now *revision.Binary) error {
 	c := s.config
@@ -107,6 +174,9 @@ func (s *simulation) countInstructions(ctx context.Context, old, now *revision.B
 		}
 		c.Duration = countedDuration
 		c.Warmup = countedWarmup
+	}
+	if disturbed(&c) && s.source.changed {
+		return errOtherEvents
 	}
 	counts, err := revision.Instructions(ctx, c, s.named, old, now)
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // cover derives from the rows of g what the gate did and did not check.
@@ -60,10 +61,34 @@ func (o *Options) cover(g *result.Gate) {
 		c.OmittedNetworks = slices.DeleteFunc(c.OmittedNetworks, func(n string) bool { return n == bench.NetworkTCP })
 	}
 	if !same {
-		c.OmittedFeatures = o.omittedFeatures(c.Protocols)
+		c.OmittedFeatures = slices.Concat(o.omittedFeatures(c.Protocols), o.omittedFiles(c.Protocols, decided), o.unrun)
 	}
 	c.CPUTimeProtocols, _ = split(known, timed)
 	c.CPUTime = len(c.Protocols) > 0 && len(c.CPUTimeProtocols) == len(c.Protocols)
+}
+
+// omittedFiles returns "real files" for the protocols that had no conclusive live run on disk. A simulation only
+// models the disk.
+func (o *Options) omittedFiles(protocols, live []string) []result.GateFeature {
+	disk := lists.Find(Suite, func(w Workload) bool { return w.Name == "disk" })
+	missing := lists.Filter(protocols, func(p string) bool {
+		covered := o.Config.Storage == config.StorageDisk && slices.Contains(live, p)
+		return !covered && p != smr.ExecName && o.accepts(p, disk)
+	})
+	if missing == nil {
+		return nil
+	}
+	return []result.GateFeature{{Name: "real files", Protocols: missing}}
+}
+
+// noteUnrun records that the protocols have no usable run of a workload on the old side.
+func (o *Options) noteUnrun(workload string, protocols ...string) {
+	name := "workload " + workload
+	if noted := lists.Find(o.unrun, func(f result.GateFeature) bool { return f.Name == name }); noted != nil {
+		noted.Protocols = lists.Unique(slices.Concat(noted.Protocols, protocols))
+	} else if len(protocols) > 0 {
+		o.unrun = append(o.unrun, result.GateFeature{Name: name, Protocols: protocols})
+	}
 }
 
 // showsCPUTime reports whether slower code changes a metric of a live run.

@@ -6,8 +6,11 @@
 //
 // The exact layer repeats the simulated runs of a result file with the settings stored in
 // that file. In simulation the seed determines every exact metric (see bench/measure), so a
-// difference is never noise. Each metric must stay within 0.1% of the baseline in both
-// directions, because an unexpected improvement is also a change that needs an explanation.
+// difference is never noise. A run has changed if a metric differs from the baseline by more than 0.1%.
+//
+// A changed run is compared on further seeds, which a baseline stores and a revision runs. Each of its main
+// metrics is then worse, better, equal within a margin, or inconclusive. By default, any change fails the gate. With
+// [Options.WarnOfChanges], only a worse one does.
 //
 // Allocations are counted for the whole process, but after the warm-up almost all of them come
 // from the replicas' event loops. They may grow by 0.01 per command. A run of fewer than 100,000
@@ -16,7 +19,7 @@
 // Against a revision, the exact layer runs the standard [Suite] unless the user describes a workload. Each
 // build simulates each workload and protocol in a process of its own. A third build with coverage counters
 // then shows which runs execute the changed functions. Their instructions are counted, and the changed
-// functions that no run executes are listed in the result.
+// functions that no run executes are listed in the result. A confirmed regression skips the stages that remain.
 //
 // # Measured layer
 //

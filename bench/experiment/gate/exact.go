@@ -28,9 +28,10 @@ const (
 var tolerance = fmt.Sprintf("+-%g%%", 100*Tolerance)
 
 const (
-	allocs       = "allocs/commit"
-	allocsPerOp  = "allocs/op"
-	instructions = "instructions/commit"
+	allocs         = "allocs/commit"
+	allocsPerOp    = "allocs/op"
+	instructions   = "instructions/commit"
+	restartCatchUp = "restart.catch_up"
 )
 
 // counted reports whether a metric is checked in simulation although the seed does not fully
@@ -45,8 +46,10 @@ type Source struct {
 	File   *result.File
 	Config bench.Config
 
-	revision bool   // a revision produced File, so there is no file to renew
-	workload string // the name of the revision's workload in the standard suite
+	revision       bool    // a revision produced File, so there is no file to renew
+	workload       string  // the name of the revision's workload in the standard suite
+	runOld, runNew Program // run further seeds, if revision is set
+	changed        bool    // exact figures of this build differ
 
 	followsDefaults bool                // Config has this build's defaults for the settings that File did not set
 	changedDefaults []config.Difference // from the stored configuration to Config
@@ -111,7 +114,7 @@ func (s *Source) Usable() error {
 			return fmt.Errorf("%s: runs: there is no run of %s, although the file's configuration lists it", s.Name, p)
 		}
 	}
-	return checkExpectations(s)
+	return errors.Join(s.checkSamples(), checkExpectations(s))
 }
 
 // Matches returns an error for each threshold whose metric no simulated run or trial has. Such a
@@ -188,20 +191,19 @@ func Exact(s *Source, fresh *result.File, thresholds []stat.Threshold) ([]result
 
 func exactRows(s *Source, fresh *result.File, thresholds []stat.Threshold) (rows []result.GateRow) {
 	for _, old := range s.simulated() {
-		i := slices.IndexFunc(fresh.Runs, func(r result.Run) bool {
-			return r.Protocol == old.Protocol && r.Seed == old.Seed && r.Rep == old.Rep
-		})
+		i := indexOfRun(fresh, old)
 		if i < 0 {
 			rows = append(rows, result.GateRow{
 				Layer: result.LayerExact, Source: s.Name, Run: s.title(old), Name: s.File.ConfigName(old), Metric: "run", Outcome: stat.Fail.String(), Note: "the baseline has this run, but this build did not produce it",
 			})
 			continue
 		}
+		row := s.row(old)
 		for _, m := range checked(thresholds) {
 			if !m.Exact && !counted(m.Name) || addedSince(old, m.Name, thresholds) {
 				continue
 			}
-			row := result.GateRow{Layer: result.LayerExact, Source: s.Name, Run: s.title(old), Name: s.File.ConfigName(old), Metric: m.Name, Unit: m.Unit}
+			row.Metric, row.Unit = m.Name, m.Unit
 			f := figures{
 				old: ifKnown(values.Of(old, m.Name)), new: ifKnown(values.Of(&fresh.Runs[i], m.Name)),
 				redefined: values.Redefined(old, s.File.Environment.Definitions, m.Name),
@@ -219,6 +221,20 @@ func exactRows(s *Source, fresh *result.File, thresholds []stat.Threshold) (rows
 func addedSince(old *result.Run, metric string, thresholds []stat.Threshold) bool {
 	named := slices.ContainsFunc(thresholds, func(t stat.Threshold) bool { return t.Metric.Name == metric })
 	return metric == "write.unavailable" && old.Writes == nil && old.WriteOutage == nil && !named
+}
+
+// indexOfRun returns the index of the run in file that repeats old, or -1.
+func indexOfRun(file *result.File, old *result.Run) int {
+	return slices.IndexFunc(file.Runs, func(r result.Run) bool {
+		return r.Protocol == old.Protocol && r.Seed == old.Seed && r.Rep == old.Rep
+	})
+}
+
+// row returns a row without a metric for a run of s.
+func (s *Source) row(r *result.Run) result.GateRow {
+	return result.GateRow{
+		Layer: result.LayerExact, Source: s.Name, Workload: s.workload, Run: s.title(r), Name: s.File.ConfigName(r),
+	}
 }
 
 // checked returns the metrics of the registry, followed by the regional ones that thresholds name.
@@ -241,7 +257,7 @@ func changed(rows []result.GateRow) []result.GateRow {
 		r := &rows[i]
 		same := r.Change != nil && *r.Change == 0 && r.OldAtLeast == r.NewAtLeast
 		if isAllocs(r.Metric) && r.Old != nil && r.New != nil {
-			same = r.Outcome == stat.Pass.String() && *r.New >= *r.Old-AllocTolerance
+			same = r.Outcome == stat.Pass.String() && r.Note != allocsFell
 		}
 		if isHeap(r.Metric) {
 			same = r.Outcome == stat.Pass.String() && r.Note != heapFell
@@ -256,10 +272,14 @@ func changed(rows []result.GateRow) []result.GateRow {
 // Replacement returns the new content of the baseline: fresh, plus the live runs of s.
 func (s *Source) Replacement(fresh *result.File) *result.File {
 	out := *fresh
+	out.Unsaved = s.File.Unsaved
 	out.Scenario, out.Expectations = s.File.Scenario, reevaluate(s, fresh.Runs)
 	out.Runs, out.Rerun = append(slices.Clone(fresh.Runs), s.live()...), s.rerun()
 	return &out
 }
+
+// allocsFell is the note of a row whose allocations fell by more than they may rise.
+const allocsFell = "this build allocates less"
 
 // allocLimit returns the number of additional allocations per command that a run may make.
 func allocLimit(r *result.Run, metric string) float64 {
@@ -336,6 +356,9 @@ func judgeExact(row result.GateRow, f figures, allocated float64, thresholds []s
 	switch row.Metric {
 	case allocs, allocsPerOp:
 		row.Limit = fmt.Sprintf("+%g/cmd", allocated)
+		if ok && *row.New < *row.Old-allocated {
+			row.Note = allocsFell
+		}
 		ok = ok && *row.New <= *row.Old+allocated
 	case heapLive, heapGrowth:
 		row.Limit, ok = judgeHeap(&row, f.oldHeap, f.newHeap)

@@ -3,15 +3,11 @@
 package gate_test
 
 import (
-	"context"
 	"runtime"
 	"testing"
 	"time"
 
-	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/experiment/gate"
-	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // TestLongExtraAllocation: one more allocation a command fails every protocol, and none more
@@ -51,32 +47,5 @@ func TestLongEqualAtAnyGOMAXPROCS(t *testing.T) {
 				t.Errorf("GOMAXPROCS %d: %+v", n, rows)
 			}
 		}()
-	}
-}
-
-// TestLongRedraw: where a frame more shifts all random numbers, the metrics that it costs stand out, and
-// those that moved by chance are marked.
-func TestLongRedraw(t *testing.T) {
-	c := virtual(500 * time.Millisecond)
-	c.Nodes, c.Clients, c.Loss = 5, 8, 0.01
-	s := source(t, c)
-	known := gate.Chatty.With(protocols)
-	rows := held(t, s, known)
-	for _, run := range lists.GroupBy(lists.Pointers(rows), func(r *result.GateRow) string { return r.Run }) {
-		if err := gate.Redraw(context.Background(), s, run.Values, bench.Run, known, nil); err != nil {
-			t.Fatal(err)
-		}
-	}
-	marked := 0
-	for _, r := range rows {
-		if r.Redrawn {
-			marked++
-		}
-		if cost := r.Metric == "messages/commit" || r.Metric == "wire_bytes/commit"; cost && r.Redrawn {
-			t.Errorf("%+v", r)
-		}
-	}
-	if marked < len(rows)/2 {
-		t.Errorf("%d of %d are marked", marked, len(rows))
 	}
 }

@@ -16,7 +16,8 @@ import (
 
 // A program that answers a command with an error does less work, and can therefore meet every limit on its
 // speed. A significant rise in the share of failed commands fails the gate, whatever the thresholds are. Commands
-// are expected to fail during a fault, so the share is measured in runs without faults.
+// are expected to fail during a fault, so the share is measured in runs without faults. In live runs with a fault,
+// only the failures that the outage does not explain count.
 
 // failureLevel is the significance level of the one-sided tests for a rise in failed commands.
 const failureLevel = 0.01
@@ -37,7 +38,6 @@ func (f failures) share() float64 { return float64(f.failed) / float64(max(f.off
 
 // failureRow completes a row that compares the shares of failed commands.
 func failureRow(row result.GateRow, old, now failures, outcome stat.Outcome) result.GateRow {
-	row.Metric = result.FailedShare
 	row.Unit = measure.Count
 	row.Old = new(old.share())
 	row.New = new(now.share())
@@ -45,8 +45,12 @@ func failureRow(row result.GateRow, old, now failures, outcome stat.Outcome) res
 	row.Limit = "no rise"
 	row.Outcome = outcome.String()
 	if outcome != stat.Pass {
-		row.Note = fmt.Sprintf("%d of %d commands failed without a fault, against %d of %d before",
-			now.failed, now.offered, old.failed, old.offered)
+		when := "without a fault"
+		if row.Metric == result.FailedAfterFault {
+			when = "in runs with a fault"
+		}
+		row.Note = fmt.Sprintf("%d of %d commands failed %s, against %d of %d before",
+			now.failed, now.offered, when, old.failed, old.offered)
 	}
 	return row
 }
@@ -80,6 +84,7 @@ func (o *Options) simulatedFailures(ctx context.Context, s *Source, fresh *resul
 		if fisher(old, now) <= failureLevel {
 			row := result.GateRow{
 				Layer: result.LayerExact, Source: s.Name, Run: s.title(before), Name: s.File.ConfigName(before),
+				Metric: result.FailedShare,
 			}
 			rows = append(rows, failureRow(row, old, now, stat.Fail))
 		}
@@ -114,6 +119,20 @@ type failureTest struct {
 	waiting             [2]*failures // the runs of the current pair, by side
 	total               [2]failures
 	pairs, rises, falls int
+
+	afterFault bool       // the runs have a fault
+	outage     [2]float64 // of the current pair, as a share of the measured period
+}
+
+// inFlightShare is the share of a short run's commands whose failure a fault explains without an outage.
+const inFlightShare = 0.05
+
+// explained returns by how much the share of failed commands of one side may exceed that of the other.
+func (t *failureTest) explained(side int) float64 {
+	if !t.afterFault {
+		return 0
+	}
+	return inFlightShare + max(0, t.outage[side]-t.outage[1-side])
 }
 
 // observe returns a program that also counts its runs for the old (0) or the new (1) side.
@@ -121,6 +140,7 @@ func (t *failureTest) observe(side int, run Program) Program {
 	return func(ctx context.Context, c bench.Config) (*result.File, error) {
 		file, err := run(ctx, c)
 		if err == nil && len(file.Runs) == 1 {
+			t.outage[side] = float64(file.Runs[0].Unavailable) / float64(max(c.Duration, 1))
 			t.add(side, failuresOf(&file.Runs[0]))
 		}
 		return file, err
@@ -139,9 +159,9 @@ func (t *failureTest) add(side int, f failures) {
 	t.total[1].add(*now)
 	t.pairs++
 	switch {
-	case now.share() > old.share():
+	case now.share() > old.share()+t.explained(1):
 		t.rises++
-	case now.share() < old.share():
+	case old.share() > now.share()+t.explained(0):
 		t.falls++
 	}
 }
@@ -164,14 +184,17 @@ func (t *failureTest) outcome() stat.Outcome {
 
 // liveFailures returns the row for the failed commands of a trial whose programs test has observed. It adds
 // pairs while the test is inconclusive and the trial has time. If the trial has faults and suggests a rise, it
-// starts the test again with pairs that have none.
+// starts the test again with pairs that have none, unless the test allows for the faults.
 func liveFailures(ctx context.Context, t Trial, test *failureTest) ([]result.GateRow, error) {
 	row := result.GateRow{
 		Layer: result.LayerMeasured, Source: t.Source, Batches: 1,
 		Run:  fmt.Sprintf("%s/%d/%s", smr.ExecName, t.Config.Nodes, t.Config.Network),
 		Name: result.NameOfRun(smr.ExecName, t.Config.Network, t.Config.Nodes, t.Config.JSON()),
 	}
-	if len(t.Config.Faults) > 0 {
+	row.Metric = result.FailedShare
+	if test.afterFault {
+		row.Metric = result.FailedAfterFault
+	} else if len(t.Config.Faults) > 0 {
 		if test.outcome() == stat.Pass {
 			return nil, nil // The shares include the faults, so the row would not show what it names.
 		}

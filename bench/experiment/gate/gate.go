@@ -10,12 +10,14 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/experiment/gate/revision"
 	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// Changed is the outcome of a row whose new value --update accepts.
+// Changed is the outcome of a row that differs and does not fail the gate, because of --update, --accept or
+// --changes warn.
 const Changed = "changed"
 
 // DefaultBudget is the default time limit for the live runs of a gate.
@@ -30,6 +32,9 @@ type Options struct {
 	Progress   Progress
 
 	Exec, Build string // Protocols must include smr.Exec(Exec) if Exec is set
+
+	Seeds         int  // 0 means [DefaultSeeds], or all that a baseline has
+	WarnOfChanges bool // --changes warn
 
 	Update bool
 	// Open checks that a baseline file is writable and returns a function that replaces it.
@@ -46,6 +51,7 @@ type Options struct {
 	// Unless it includes "protocol", the protocols that the revision lacks are omitted.
 	Named []string
 
+	Replacing []string     // the flags that replace the standard suite
 	Suite     bool         // Against simulates the standard suite instead of Simulated
 	Config    bench.Config // what Against and SelfTest run
 	Simulated bench.Config // Config, adapted for simulation
@@ -53,8 +59,10 @@ type Options struct {
 	// Expect evaluates the scenario's expectations on a result. It is nil if there are none.
 	Expect func(*result.File) []result.Expectation
 
-	used     []featureUse // by the runs that have been compared
-	compared []*Source    // the sources that [Options.redrawWorst] has yet to see
+	used     []featureUse         // by the runs that have been compared
+	changed  []*changedRun        // those that [Options.judgeChanges] has yet to see
+	accepted []*Source            // the baselines of --accept
+	unrun    []result.GateFeature // the workloads that the old side lacks
 	warnings result.WarningCounter
 }
 
@@ -84,7 +92,9 @@ func (o *Options) Check(ctx context.Context, baselines []Baseline) (g *result.Ga
 	}
 	if o.Against != "" && g.Verdict != result.GateInterrupted {
 		errs = append(errs, o.against(ctx, g)...)
-		errs = append(errs, o.redrawWorst(ctx, g)...)
+		if len(o.Replacing) > 0 {
+			g.Warnings = append(g.Warnings, "Because of "+doc.And(o.Replacing)+", one workload replaces the standard suite and its faults.")
+		}
 	}
 	g.Warnings = append(g.Warnings, thresholdWarnings(o.Thresholds, g.Rows)...)
 	o.conclude(g)
@@ -148,7 +158,7 @@ func Conclude(g *result.Gate) {
 	case g.Verdict == result.GateBroken:
 	case g.Verdict == result.GateInconclusive || g.Inconclusive > 0:
 		g.Verdict = result.GateInconclusive
-	case g.Passed > 0:
+	case g.Passed+g.Changed > 0:
 		g.Verdict = result.GatePass
 	default:
 		g.Verdict = result.GateBroken // a gate that compared nothing must not pass

@@ -55,6 +55,8 @@ func setAside(rows []result.GateRow, redefined string) (kept []result.GateRow, s
 			skipped = append(skipped, skip(&r, result.SkipRedefined, redefined))
 		case hasDefaultHeapLimit(&r) && (r.Old == nil || r.New == nil):
 			skipped = addSkipped(skipped, skipHeap(&r))
+		case r.Metric == restartCatchUp && r.Old == nil && r.Limit == tolerance: // Earlier releases lack this metric.
+			skipped = append(skipped, skip(&r, "", "not compared, because the baseline or revision did not measure it"))
 		case equalBounds(&r):
 			skipped = append(skipped, skip(&r, result.SkipLowerBounds, bothAreBounds))
 		default:

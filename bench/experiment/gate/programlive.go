@@ -23,7 +23,7 @@ var (
 	byteLimits = []string{"wire_bytes/commit<=+20%"}
 	// usageLimits apply if the operating system reports the usage of the nodes.
 	usageLimits = []string{"node_cpu/op<=+40%", "node_peak_rss<=+25%"}
-	// failoverLimits apply to the runs with a crash. They limit the outage, which is known even if the
+	// failoverLimits apply to the runs with a fault. They limit the outage, which is known even if the
 	// nodes do not report their elections. The limit is wide because election timeouts are random.
 	failoverLimits = []string{"unavailable<=+50%"}
 )
@@ -34,7 +34,7 @@ func (o *Options) steadyLimits(g *result.Gate, m measurable) []string {
 	add := func(known bool, more []string, figures, whyUnknown string) {
 		if known {
 			limits = slices.Concat(limits, more)
-		} else if len(o.Thresholds) == 0 {
+		} else if !o.hasLiveThresholds() {
 			g.Skipped = append(g.Skipped, result.GateSkip{Source: o.Against, Run: "steady load", Metric: figures, Why: whyUnknown})
 		}
 	}
@@ -49,7 +49,7 @@ func (o *Options) steadyLimits(g *result.Gate, m measurable) []string {
 // compareProgramsLive compares the two programs in live runs, unless the network is simulated. With the standard
 // suite and the default limits, the steady load gets half of the budget, and failovers get the rest.
 func (o *Options) compareProgramsLive(ctx context.Context, g *result.Gate, sides programs) error {
-	if o.Config.Network == bench.NetworkSim {
+	if o.Config.Network == bench.NetworkSim || o.skipsLiveRuns(g) {
 		return nil
 	}
 	limits := o.steadyLimits(g, sides.measurable)
@@ -58,7 +58,13 @@ func (o *Options) compareProgramsLive(ctx context.Context, g *result.Gate, sides
 		Source: o.Against, Config: o.Config, Old: test.observe(0, sides.old), New: test.observe(1, sides.now),
 		Pairs: o.Pairs, Deadline: time.Now().Add(o.Budget), Progress: o.Progress.Pair,
 	}
-	withFailover := o.Suite && len(o.Thresholds) == 0
+	afterFault := failureTest{afterFault: true}
+	withoutFaults := trial
+	if len(o.Config.Faults) > 0 {
+		trial.Old = afterFault.observe(0, trial.Old)
+		trial.New = afterFault.observe(1, trial.New)
+	}
+	withFailover := o.Suite && !o.hasLiveThresholds()
 	budget := o.Budget
 	if withFailover {
 		budget /= 2
@@ -67,19 +73,44 @@ func (o *Options) compareProgramsLive(ctx context.Context, g *result.Gate, sides
 	if steadyErr != nil && !errors.Is(steadyErr, ErrBudget) {
 		return steadyErr
 	}
-	rows, err := liveFailures(ctx, trial, &test)
-	g.Rows = append(g.Rows, rows...)
-	if err != nil {
+	if len(o.Config.Faults) > 0 {
+		if err := addFailures(ctx, g, trial, &afterFault, ""); err != nil {
+			return err
+		}
+	}
+	if err := addFailures(ctx, g, withoutFaults, &test, ""); err != nil {
 		return err
 	}
-	failed := slices.ContainsFunc(g.Rows, func(r result.GateRow) bool { return r.Outcome == stat.Fail.String() })
-	if steadyErr != nil || failed || !withFailover {
+	if steadyErr != nil || !withFailover {
 		return steadyErr
 	}
-	return o.compareFailovers(ctx, g, trial, sides)
+	for _, f := range liveFaults {
+		if regressed(g) {
+			skipAfterRegression(g, o.Against, "live failovers", f.workload)
+		} else if err := o.compareFailovers(ctx, g, trial, sides, f); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
-// The live failover runs last from shortestFailover to longestFailover. A node may have timeouts of its own.
+// addFailures adds the row of [liveFailures] to g.
+func addFailures(ctx context.Context, g *result.Gate, t Trial, test *failureTest, workload string) error {
+	rows, err := liveFailures(ctx, t, test)
+	for _, row := range rows {
+		row.Workload = workload
+		g.Rows = append(g.Rows, row)
+	}
+	return err
+}
+
+// liveFault is a workload of the live suite that takes the leader out of service for the rest of the run.
+type liveFault struct{ workload, fault string }
+
+var liveFaults = []liveFault{{"crash", "crash leader"}, {"partition", "isolate leader"}}
+
+// The live failover runs last from shortestFailover to longestFailover, times [Options.timeScale].
+// A node may have timeouts of its own.
 const (
 	shortestFailover = time.Second
 	longestFailover  = 16 * time.Second
@@ -112,17 +143,17 @@ func (f *failovers) measure(ctx context.Context, c bench.Config, limit time.Dura
 	}
 }
 
-// compareFailovers repeats a trial with a crash of the leader, and compares the outages. It skips them if the
-// revision's program does not recover from such a crash.
-func (o *Options) compareFailovers(ctx context.Context, g *result.Gate, t Trial, sides programs) error {
+// compareFailovers repeats a trial with a fault, and compares the outages and the failed commands. It skips them if
+// the revision's program does not recover from that fault.
+func (o *Options) compareFailovers(ctx context.Context, g *result.Gate, t Trial, sides programs, f liveFault) error {
 	t.Thresholds = mustParse(failoverLimits...)
-	t.Config.Faults = []string{"crash leader at 100ms"}
-	t.Config.Duration = shortestFailover
+	t.Config.Faults = []string{f.fault + " at 100ms"}
+	t.Config.Duration = shortestFailover * o.timeScale()
 	t.Config.Delay = time.Millisecond // A long delay causes split votes, which add noise.
-	old := failovers{run: sides.old, duration: shortestFailover}
-	now := failovers{run: sides.now, duration: shortestFailover}
+	old := failovers{run: sides.old, duration: t.Config.Duration}
+	now := failovers{run: sides.now, duration: t.Config.Duration}
 	t.Old = func(ctx context.Context, c bench.Config) (*result.File, error) {
-		return old.measure(ctx, c, longestFailover)
+		return old.measure(ctx, c, longestFailover*o.timeScale())
 	}
 	t.New = func(ctx context.Context, c bench.Config) (*result.File, error) {
 		return now.measure(ctx, c, 4*old.duration) // A lower bound of this size already exceeds the limit.
@@ -132,21 +163,34 @@ func (o *Options) compareFailovers(ctx context.Context, g *result.Gate, t Trial,
 		return err
 	}
 	if err != nil || file.Runs[0].UnavailableAtLeast {
-		why := fmt.Sprintf("the revision's program did not recover from a crash of its leader within %v", old.duration)
+		why := fmt.Sprintf("the revision's program did not recover from %q within %v", f.fault, old.duration)
 		if err != nil {
-			why = "a crash of the leader did not work with the revision's program: " + err.Error()
+			why = fmt.Sprintf("%q did not work with the revision's program: %v", f.fault, err)
 		}
 		g.Skipped = append(g.Skipped, result.GateSkip{Source: o.Against, Run: "failover", Why: why})
+		o.noteUnrun(f.workload, t.Config.Protocols...)
 		return nil
 	}
 	now.duration = old.duration
+	test := failureTest{afterFault: true}
+	t.Old = test.observe(0, t.Old)
+	t.New = test.observe(1, t.New)
 	rows, err := o.measure(ctx, g, t)
+	if errors.Is(err, ErrBudget) && f != liveFaults[0] { // One kind of failover is enough for a verdict.
+		g.Unmeasured = nil
+		g.Warnings = append(g.Warnings, fmt.Sprintf("--budget left no time for the live runs with %q.", f.fault))
+		o.noteUnrun(f.workload, t.Config.Protocols...)
+		return nil
+	}
 	for _, row := range rows {
-		row.Workload = "crash"
+		row.Workload = f.workload
 		g.Rows = append(g.Rows, row)
 		if row.Outcome != stat.Inconclusive.String() {
 			o.noteFeatures(&t.Config, file.Runs)
 		}
 	}
-	return err
+	if err != nil || regressed(g) {
+		return err
+	}
+	return addFailures(ctx, g, t, &test, f.workload)
 }

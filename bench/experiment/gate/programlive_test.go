@@ -3,6 +3,7 @@ package gate
 import (
 	"context"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -60,13 +61,13 @@ func TestDefaultLiveGateOfProgram(t *testing.T) {
 		skipped  int
 	}{
 		{"unchanged", usual, usual, nil, 0},
-		{"doubled outage", usual, fakeNode{2 * outage, 1, 1, 0}, []string{"unavailable"}, 0},
-		{"long outages", fakeNode{15 * outage, 1, 1, 0}, fakeNode{30 * outage, 1, 1, 0}, []string{"unavailable"}, 0},
-		{"no longer recovers", usual, fakeNode{never, 1, 1, 0}, []string{"unavailable"}, 0},
-		{"never recovered", fakeNode{never, 1, 1, 0}, fakeNode{never, 1, 1, 0}, nil, 1},
-		{"doubled CPU time", usual, fakeNode{outage, 2, 1, 0}, []string{"node_cpu/op"}, 0},
-		{"doubled memory", usual, fakeNode{outage, 1, 2, 0}, []string{"node_peak_rss"}, 0},
-		{"errors", usual, fakeNode{outage, 1, 1, 50}, []string{result.FailedShare}, 0},
+		{"doubled outage", usual, fakeNode{2 * outage, 1, 1, 0}, []string{"unavailable"}, 1},
+		{"long outages", fakeNode{15 * outage, 1, 1, 0}, fakeNode{30 * outage, 1, 1, 0}, []string{"unavailable"}, 1},
+		{"no longer recovers", usual, fakeNode{never, 1, 1, 0}, []string{"unavailable"}, 1},
+		{"never recovered", fakeNode{never, 1, 1, 0}, fakeNode{never, 1, 1, 0}, nil, len(liveFaults)},
+		{"doubled CPU time", usual, fakeNode{outage, 2, 1, 0}, []string{"node_cpu/op"}, 2},
+		{"doubled memory", usual, fakeNode{outage, 1, 2, 0}, []string{"node_peak_rss"}, 2},
+		{"errors", usual, fakeNode{outage, 1, 1, 50}, []string{result.FailedShare}, 2},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			o := Options{Suite: true, Pairs: 10, Budget: time.Hour}
@@ -80,5 +81,32 @@ func TestDefaultLiveGateOfProgram(t *testing.T) {
 				t.Errorf("got %+v, skipped %+v, and the error %v", open, g.Skipped, err)
 			}
 		})
+	}
+}
+
+func TestFailedCommandsAfterALiveFault(t *testing.T) {
+	usual := fakeNode{outage: 200 * time.Millisecond}
+	for _, f := range liveFaults {
+		for node, fails := range map[fakeNode]bool{
+			{outage: usual.outage, failed: 350}:          true,
+			{outage: usual.outage * 14 / 10, failed: 80}: false, // The longer outage explains them.
+		} {
+			now := func(ctx context.Context, c bench.Config) (*result.File, error) {
+				if strings.HasPrefix(strings.Join(c.Faults, ""), f.fault) {
+					return node.run(ctx, c)
+				}
+				return usual.run(ctx, c)
+			}
+			// A threshold for simulated runs must not remove any live run.
+			o := Options{Suite: true, Pairs: 10, Budget: time.Hour, Thresholds: mustParse("response.max<=+5%")}
+			o.Config = bench.Config{Protocols: []string{smr.ExecName}, Network: bench.NetworkInproc}
+			g := new(result.Gate)
+			err := o.compareProgramsLive(t.Context(), g, programs{old: usual.run, now: now})
+			failed := lists.Filter(lists.Pointers(g.Rows), isRegression)
+			found := len(failed) == 1 && failed[0].Workload == f.workload && failed[0].Metric == result.FailedAfterFault
+			if err != nil || found != fails || g.Rows[0].Metric != "response.p50" {
+				t.Errorf("%s, %+v: got %+v and the error %v", f.fault, node, g.Rows, err)
+			}
+		}
 	}
 }

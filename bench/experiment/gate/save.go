@@ -6,16 +6,18 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Save runs the standard suite and writes one baseline for each workload to dir, which it creates. It returns
-// the paths of the files. It writes nothing if a run was incorrect, and replaces existing files only
-// if o.Update is set. [Blame] classifies its errors.
-func (o *Options) Save(ctx context.Context, dir string) (paths []string, _ error) {
+// their paths in g.Baselines. It writes nothing if a run was incorrect. It replaces existing files only if o.Update is
+// set and they have changed, and the rows of g then show how. [Blame] classifies its errors.
+func (o *Options) Save(ctx context.Context, dir string) (g *result.Gate, _ error) {
 	runs := o.suiteRuns()
 	pathOf := func(run suiteRun) string { return filepath.Join(dir, run.workload+".json") }
 	for _, run := range runs {
@@ -30,20 +32,37 @@ func (o *Options) Save(ctx context.Context, dir string) (paths []string, _ error
 	if err := o.buildProgram(ctx); err != nil {
 		return nil, err
 	}
-	var files []*result.File
-	for _, run := range runs {
+	files := make([]*result.File, len(runs))
+	for i := range runs {
+		run := &runs[i]
 		o.Progress.Stage("simulating " + run.workload)
-		file, err := o.baselineOf(ctx, run)
-		if err != nil {
+		wanted := run.config.Protocols
+		var err error
+		if files[i], err = o.baselineOf(ctx, run); err != nil {
 			return nil, err
 		}
-		if file != nil {
-			files = append(files, file)
-			paths = append(paths, pathOf(run))
+		o.noteUnrun(run.workload, lists.Filter(wanted, func(p string) bool { return !slices.Contains(run.config.Protocols, p) })...)
+	}
+	g = New()
+	for i, run := range runs {
+		if files[i] == nil {
+			continue
+		}
+		if run.workload == steady { // Every suite has this file.
+			files[i].Unsaved = o.unrun
+		}
+		if err := o.complete(ctx, g, &Source{Name: pathOf(run), Config: run.config}, files[i]); err != nil {
+			return nil, err
 		}
 	}
-	for i, path := range paths {
-		save, err := o.Open(path)
+	if err := o.judgeChanges(ctx, g); err != nil {
+		return nil, err
+	}
+	for i, run := range runs {
+		if files[i] == nil || slices.Contains(g.Unchanged, pathOf(run)) {
+			continue
+		}
+		save, err := o.Open(pathOf(run))
 		if err == nil {
 			err = save(files[i])
 		}
@@ -51,12 +70,32 @@ func (o *Options) Save(ctx context.Context, dir string) (paths []string, _ error
 			return nil, errors.Join(ErrReplace, fmt.Errorf("--save: %w", err))
 		}
 	}
-	return paths, nil
+	g.Verdict = result.GateUpdated
+	g.Coverage = nil
+	Conclude(g)
+	return g, nil
+}
+
+// complete adds further seeds to the new content of the baseline s. It adds to g how that differs from an
+// existing file.
+func (o *Options) complete(ctx context.Context, g *result.Gate, s *Source, next *result.File) (err error) {
+	if s.File, err = result.LoadLeniently(s.Name); err != nil {
+		s.File = new(result.File)
+	}
+	write, err := o.renew(ctx, s, next)
+	if err != nil {
+		return err
+	}
+	g.Baselines = append(g.Baselines, s.Name)
+	if !write {
+		g.Unchanged = append(g.Unchanged, s.Name)
+	}
+	return o.compareRuns(ctx, g, s, next, nil)
 }
 
 // baselineOf runs a workload and returns its baseline. A simple protocol may not complete a demanding workload,
-// such as an overload. It is then left out with a warning, and the result is nil if no protocol remains.
-func (o *Options) baselineOf(ctx context.Context, run suiteRun) (*result.File, error) {
+// such as an overload. It is then removed from run with a warning, and the result is nil if no protocol remains.
+func (o *Options) baselineOf(ctx context.Context, run *suiteRun) (*result.File, error) {
 	file, err := runChecked(ctx, run.workload, run.config, o.Run, o.Protocols, o.Progress.Run)
 	if err == nil {
 		file.Rerun = config.Command("run", run.input.RunFlags())
@@ -74,10 +113,10 @@ func (o *Options) baselineOf(ctx context.Context, run suiteRun) (*result.File, e
 		}
 	}
 	o.Progress.Warn("warning: not saved: " + err.Error())
+	run.config.Protocols = completed
 	if len(completed) == 0 {
 		return nil, nil
 	}
-	run.config.Protocols = completed
 	run.input = run.input.With("protocol", strings.Join(completed, ","))
 	return o.baselineOf(ctx, run)
 }

@@ -101,15 +101,14 @@ func (o *Options) simulate(ctx context.Context, all []*simulation, old, now side
 		switch {
 		case err == nil:
 			s.source.workload = s.workload
+			s.source.runOld = old(s.named...)
+			s.source.runNew = now(s.named...)
 		case s.primary() || errors.Is(err, bench.ErrInterrupted):
 			return err
 		default:
 			s.skip = err.Error()
 		}
-		name := "the working tree"
-		if s.workload != "" {
-			name += ", workload " + s.workload
-		}
+		name := workingTreeName(s.workload)
 		s.fresh, err = now(s.named...)(ctx, s.config)
 		if err != nil {
 			err = brokenRun(name, err)
@@ -123,6 +122,14 @@ func (o *Options) simulate(ctx context.Context, all []*simulation, old, now side
 	})
 }
 
+// workingTreeName names the working tree's run of a workload in errors.
+func workingTreeName(workload string) string {
+	if workload == "" {
+		return "the working tree"
+	}
+	return "the working tree, workload " + workload
+}
+
 // incomplete reports whether err says only that runs failed or were undecided.
 func incomplete(err error) bool { return errors.Is(err, ErrBroken) && !errors.Is(err, ErrIncorrect) }
 
@@ -134,12 +141,15 @@ func compared(all []*simulation) []*simulation {
 // judge adds the comparisons of the simulations to g. It checks the working tree against the revision's runs,
 // the thresholds and the scenario's expectations. A threshold that matches none of its runs is a usage error.
 func (o *Options) judge(ctx context.Context, g *result.Gate, all []*simulation) error {
-	if err := o.matchThresholds(compared(all)); err != nil {
+	// Instructions are counted later, and only for builds of consbench.
+	thresholds := lists.Filter(o.Thresholds, func(t stat.Threshold) bool { return !limitsInstructions(t) || o.Exec != "" })
+	if err := o.matchThresholds(compared(all), thresholds); err != nil {
 		return err
 	}
 	for _, s := range all {
 		if s.source == nil {
 			g.Skipped = append(g.Skipped, result.GateSkip{Source: o.Against, Run: s.title(), Why: s.skip})
+			o.noteUnrun(s.workload, s.protocol())
 			continue
 		}
 		if o.Expect != nil && o.Config.Network == bench.NetworkSim && s.primary() {
@@ -149,16 +159,16 @@ func (o *Options) judge(ctx context.Context, g *result.Gate, all []*simulation) 
 			return err
 		}
 	}
-	return nil
+	return o.judgeChanges(ctx, g)
 }
 
 // applies reports whether a threshold applies to s.
 func (s *simulation) applies(t stat.Threshold) bool { return t.Relative || s.primary() }
 
 // matchThresholds returns a usage error for each threshold that neither a simulation nor a live run can check.
-func (o *Options) matchThresholds(all []*simulation) error {
+func (o *Options) matchThresholds(all []*simulation, thresholds []stat.Threshold) error {
 	var errs []error
-	for _, t := range o.Thresholds {
+	for _, t := range thresholds {
 		if o.Config.Network != bench.NetworkSim && !VirtualOnly(t.Metric.Name) {
 			continue
 		}

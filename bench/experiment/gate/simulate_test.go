@@ -75,6 +75,7 @@ func TestUnusableRunsOfTheSuite(t *testing.T) {
 // save saves the suite for two protocols. change alters the second protocol's run of the overload.
 func save(t *testing.T, change func(*bench.Config, *result.Run)) (saved map[string]*result.File, warned string, _ error) {
 	o := quietSuite()
+	o.Seeds = 1
 	program := scripted(func(c *bench.Config, r *result.Run) {
 		if len(c.Phases) > 0 && r.Protocol == o.Config.Protocols[1] {
 			change(c, r)
@@ -99,6 +100,9 @@ func TestSaveLeavesOutIncompleteRuns(t *testing.T) {
 	saved, warned, err := save(t, stalled)
 	if err != nil || !strings.Contains(warned, "not saved: overload") {
 		t.Fatalf("error %v, warning %q", err, warned)
+	}
+	if unsaved := saved["steady.json"].Unsaved; len(unsaved) != 1 || unsaved[0].Name != "workload overload" {
+		t.Errorf("the suite lists %v as not saved", unsaved)
 	}
 	overload := saved["overload.json"]
 	if len(overload.Runs) != 1 || overload.Rerun == nil || len(saved["steady.json"].Runs) != 2 {

@@ -18,8 +18,11 @@ type Workload struct {
 }
 
 // steady is the name of the first workload of a suite. It has the load of the live runs, so it is the only
-// one to which absolute thresholds apply.
+// one to which --against applies absolute thresholds.
 const steady = "steady"
+
+// steadyOnDisk is what --storage disk makes of the steady workload. A saved suite has it for --accept.
+const steadyOnDisk = "steady-disk"
 
 // commonFlags apply to every workload that does not set them.
 const commonFlags = "--network sim --warmup 200ms"
@@ -41,6 +44,7 @@ const (
 var Suite = []Workload{
 	// 64 clients send over 100,000 commands, which is enough for the strict limit on allocations.
 	{Name: steady, flags: "--duration 4s"},
+	{Name: steadyOnDisk, flags: "--duration 4s --storage disk"},
 	{Name: "disk", flags: "--duration 1s" + onDisk},
 	{
 		Name: "loss", faults: smr.Losses,
@@ -69,6 +73,10 @@ var Suite = []Workload{
 
 	{Name: "groups", flags: "--groups 8 --duration 1s" + onDisk},
 	{Name: "group-overload", flags: "--groups 24 --size 4KiB --bandwidth 20Mbit/s --clients 256 --duration 2s"},
+	{
+		Name:  "group-slow-link",
+		flags: "--groups 24 --size 1KiB --rate 2k/s --duration 2s --fault slow 2Mbit/s node 1 <-> node 2 at 200ms for 1500ms",
+	},
 	{Name: "idle-groups", flags: "--groups 100 --active-groups 2 --rate 200/s --retain 64KiB --duration 10s"},
 	{
 		Name: "sleeping-groups", faults: anyCrash,
@@ -77,8 +85,8 @@ var Suite = []Workload{
 	},
 	{
 		Name: "group-recovery", faults: anyCrash,
-		flags: "--groups 24 --read-ratio 10% --size 8KiB --keys 200 --retain 256KiB --rate 1500/s --duration 2s " +
-			"--fault crash node 1 at 1200ms for 400ms" + onDisk,
+		flags: "--groups 24 --read-ratio 10% --size 8KiB --keys 200 --retain 256KiB --window 1MiB --rate 1500/s --duration 2s " +
+			"--fault crash node 1 at 900ms for 800ms" + onDisk,
 	},
 	{
 		Name: "separate-logs", faults: anyCrash,
@@ -122,7 +130,7 @@ var Suite = []Workload{
 	{
 		Name: "snapshot", faults: smr.Crashes | smr.Losses,
 		flags: "--read-ratio 10% --size 16KiB --keys 400 --retain 256KiB --rate 500/s --bandwidth 400Mbit/s --loss 1% " +
-			"--duration 3s --fault crash follower at 500ms for 1s",
+			"--window 1MiB --duration 3s --fault crash follower at 500ms for 1500ms",
 	},
 	{
 		Name: "lost-log", faults: smr.LostLogs,
@@ -146,7 +154,10 @@ var programSuite = []Workload{
 }
 
 // suiteSettings are the run settings that keep the suite. Any other one describes a workload of the user's own.
-var suiteSettings = []string{"protocol", "exec", "maelstrom", "network", "storage", "seed", "processes", "dir", "keep"}
+var suiteSettings = []string{
+	"protocol", "exec", "maelstrom", "network", "storage", "seed", "processes", "dir", "keep",
+	"election-timeout", "heartbeat",
+}
 
 // KeepsSuite reports whether a gate that is given the named run setting still runs the standard suite.
 func KeepsSuite(setting string) bool { return slices.Contains(suiteSettings, setting) }
@@ -159,7 +170,8 @@ func (o *Options) input(w *Workload, protocols []string) *config.Input {
 	} else {
 		common = append(common, "retain", smallLog)
 	}
-	return config.NewInput(config.RunSettings).With(common...).With(splitFlags(w.flags)...)
+	common = append(common, o.timerFlags()...)
+	return config.NewInput(config.RunSettings).With(common...).With(splitFlags(w.scaled(o.timeScale()))...)
 }
 
 // splitFlags returns the flags of a workload as alternating names and values.
@@ -200,7 +212,7 @@ func (o *Options) suiteRuns() (runs []suiteRun) {
 	for i := range suite {
 		w := &suite[i]
 		protocols := slices.DeleteFunc(slices.Clone(o.Config.Protocols), func(p string) bool { return !o.accepts(p, w) })
-		if len(protocols) == 0 {
+		if len(protocols) == 0 || narrowed && w.Name == steadyOnDisk {
 			continue
 		}
 		in := o.input(w, protocols).With("seed", strconv.FormatUint(o.Config.Seed, 10))

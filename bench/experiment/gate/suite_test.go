@@ -4,6 +4,7 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/builtin"
@@ -110,7 +111,7 @@ func TestStorageNarrowsTheSuite(t *testing.T) {
 			}
 		}
 	}
-	if want := len(workloadNames(suiteOptions(raft.Protocol))) + 1; total != want { // steady runs with both
+	if want := len(workloadNames(suiteOptions(raft.Protocol))); total != want { // steady replaces steady-disk
 		t.Errorf("%d workloads in total, want %d", total, want)
 	}
 }
@@ -126,5 +127,35 @@ func TestAbsoluteThresholdsApplyToTheSteadyLoad(t *testing.T) {
 		if got := lists.Filter(limits, s.applies); !slices.EqualFunc(got, want, same) {
 			t.Errorf("%s has the thresholds %v", s.workload, got)
 		}
+	}
+}
+
+func TestTimersScaleTheSuite(t *testing.T) {
+	for _, command := range []string{"", "./node"} {
+		o := suiteOptions(raft.Protocol)
+		if command != "" {
+			o = suiteOptions(smr.Exec(command))
+			o.Exec = command
+		}
+		usual := o.suiteRuns()
+		o.Named = lists.Filter([]string{"election-timeout", "heartbeat"}, KeepsSuite)
+		o.Config.ElectionMin, o.Config.ElectionMax, o.Config.Heartbeat = time.Second, 1500*time.Millisecond, time.Second/10
+		scaled := o.suiteRuns()
+		if len(scaled) != len(usual) {
+			t.Fatalf("only %v remain", workloadNames(o))
+		}
+		for i, run := range scaled {
+			want := usual[i].config.Duration
+			if len(run.config.Faults) > 0 {
+				want *= 5
+			}
+			if run.config.Duration != want || run.config.ElectionMin != time.Second || run.config.Heartbeat != o.Config.Heartbeat {
+				t.Errorf("%s runs with %v", run.workload, config.Arguments(run.config))
+			}
+		}
+	}
+	w := Workload{flags: "--rate 2k/s --duration 3s --fault delay 5ms follower at 500ms for 1s"}
+	if got, want := w.scaled(4), "--rate 500/s --duration 12s --fault delay 5ms follower at 2s for 4s"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

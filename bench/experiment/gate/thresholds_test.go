@@ -46,9 +46,10 @@ func TestReplacedLimits(t *testing.T) {
 		t.Errorf("simulated runs: %q", got)
 	}
 
-	o := Options{Thresholds: mustParse("p99.9<=+5%")} // it leaves the live runs without any limit
+	o := Options{Thresholds: mustParse("p99<=+5%")}
 	o.Config.Network = bench.NetworkInproc
 	g := New()
+	g.Rows = []result.GateRow{{Outcome: "fail"}} // so that nothing runs
 	err := o.compareLive(context.Background(), g, nil, nil, Defaults(), o.Budget)
 	if err != nil || len(g.Warnings) != 1 || !strings.Contains(g.Warnings[0], "all default limits: throughput>=-3%") {
 		t.Errorf("live runs: %q, %v", g.Warnings, err)

@@ -50,6 +50,8 @@ func writeAnnotations(w io.Writer, g *result.Gate) error {
 		level := "error"
 		if intended(g) {
 			level = "notice"
+		} else if g.Exit == 0 {
+			level = "warning"
 		}
 		add(level, cause, gatereport.Conclusion(g))
 	}
@@ -71,7 +73,7 @@ func writeAnnotations(w io.Writer, g *result.Gate) error {
 	for _, r := range finding.ExplainGate(g).Decisive {
 		level := "error"
 		switch {
-		case intended(g):
+		case intended(g) || r.Outcome == changed:
 			level = "notice"
 		case r.Outcome == inconclusive && !(g.Verdict == inconclusive && g.Exit != 0):
 			level = "warning"
@@ -149,6 +151,7 @@ func fit(text string, room int64) string {
 var (
 	passed       = stat.Pass.String()
 	inconclusive = stat.Inconclusive.String()
+	changed      = "changed"
 )
 
 // intended reports whether the failed rows were expected: accepted by --update or injected by a
@@ -173,7 +176,9 @@ func gateSentence(r *result.GateRow) string {
 			s += " (" + held + " confidence)"
 		}
 	}
-	if r.Limit != "" {
+	if r.Margin != nil && r.Old != nil {
+		s += ", limit " + gatereport.Margin(r) + "; " + r.Judgement + " over " + doc.Plural(r.Seeds, "seed")
+	} else if r.Limit != "" {
 		s += ", limit " + r.Limit
 	}
 	if r.Note != "" {

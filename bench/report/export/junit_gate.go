@@ -3,6 +3,7 @@ package export
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/consbench/consbench/bench/report/content/gatereport"
@@ -22,12 +23,14 @@ func gateSuites(d *Document) (suites []junitSuite) {
 	about = append(about, environment(&g.Environment)...)
 	one := func(suite, run, metric string) *junitCase {
 		name := junitText(d.Name + ": " + suite)
-		if n := len(suites); n == 0 || suites[n-1].Name != name {
+		i := slices.IndexFunc(suites, func(s junitSuite) bool { return s.Name == name })
+		if i < 0 {
+			i = len(suites)
 			suites = append(suites, junitSuite{
 				Name: name, Timestamp: junitTime(g.Started), Time: "0", Properties: about,
 			})
 		}
-		return suites[len(suites)-1].addCase(run, metric)
+		return suites[i].addCase(run, metric)
 	}
 	failed := false
 	found := finding.ExplainGate(g)
@@ -40,6 +43,8 @@ func gateSuites(d *Document) (suites []junitSuite) {
 		case r.Outcome == passed:
 		case intended(g):
 			c.Skipped = &junitSkipped{junitText(g.Verdict + ": " + gateSentence(r))}
+		case r.Outcome == changed:
+			c.Skipped = &junitSkipped{junitText("changed: " + gateSentence(r))}
 		case !found.Decides(r):
 			c.Skipped = &junitSkipped{junitText("not the cause: " + gateSentence(r))}
 		case r.Outcome == inconclusive && !strict:
@@ -50,7 +55,7 @@ func gateSuites(d *Document) (suites []junitSuite) {
 		}
 	}
 	for _, skip := range g.Skipped {
-		name := cmp.Or(skip.Metric, "run")
+		name := cmp.Or(skip.Metric, skip.Check, "run")
 		one("skipped: "+skip.Source, junitSource(skip.Source)+skip.Run, name).Skipped = &junitSkipped{junitText(skip.Why)}
 	}
 	remark := func(name, message string) {

@@ -19,9 +19,11 @@ type Gate struct {
 	Decisive []*result.GateRow
 	Leading  int // the number of decisive rows in front of those that repeat a concern of their run
 
-	Harm    *GateChange // the greatest harm; nil if Redrawn is set or if no row failed or changed
-	Cause   *GateChange // the cost per commit that may explain Harm, or nil
-	Redrawn bool        // metrics changed, but all stayed within the variation between seeds
+	Harm     *GateChange // the greatest harm; nil if Redrawn or NotWorse is set, or if no row failed or changed
+	Cause    *GateChange // the cost per commit that may explain Harm, or nil
+	Gain     *GateChange // the greatest gain that several seeds confirmed, or nil
+	NotWorse bool        // simulated runs changed, and several seeds showed that none is worse
+	Redrawn  bool        // metrics changed, but all stayed within the variation between seeds
 
 	decisive map[*result.GateRow]bool
 }
@@ -50,7 +52,7 @@ type GateChange struct {
 // ExplainGate returns the findings of g. They point to the rows of g.
 func ExplainGate(g *result.Gate) *Gate {
 	f := &Gate{decisive: map[*result.GateRow]bool{}}
-	most := redrawn
+	most := unjudged
 	all := lists.Pointers(g.Rows)
 	for _, r := range lists.Filter(all, moved) {
 		w := weigh(r)
@@ -64,8 +66,13 @@ func ExplainGate(g *result.Gate) *Gate {
 	for _, r := range f.Decisive {
 		f.decisive[r] = true
 	}
+	if gains, _ := byHarm(lists.Filter(all, isBetter)); gains != nil {
+		f.Gain = similarRows(gains[0], gains)
+	}
 	switch rows := lists.Filter(f.Decisive, moved); {
 	case len(rows) == 0:
+	case !slices.ContainsFunc(rows, mayBeWorse):
+		f.NotWorse = true
 	case most == redrawn:
 		f.Redrawn = true
 	case rowHarm(rows[0]).concern == measure.ResourceUse:
@@ -79,6 +86,12 @@ func ExplainGate(g *result.Gate) *Gate {
 		}
 	}
 	return f
+}
+
+func isBetter(r *result.GateRow) bool { return r.Judgement == result.JudgedBetter }
+
+func mayBeWorse(r *result.GateRow) bool {
+	return !isBetter(r) && r.Judgement != result.JudgedEqual && r.Judgement != result.JudgedDetail
 }
 
 // mayCause reports whether r is a higher cost that may explain the row harm. A simulated run is explained
@@ -108,12 +121,37 @@ func (f *Gate) Count(rows []*result.GateRow, outcome string) (all, notWorse, wit
 type weight uint8
 
 const (
-	redrawn  weight = iota // within the variation between seeds
-	improved               // better, or a metric with no preferred direction
-	broken                 // worse, or outside an explicit limit
+	unjudged  weight = iota // the seeds decided other metrics or runs instead
+	redrawn                 // within the variation between seeds
+	improved                // better, or a metric with no preferred direction
+	accepted                // worse with the first seed, and recorded by a baseline of --accept
+	undecided               // the seeds do not rule out that it is worse
+	broken                  // worse, or outside an explicit limit
 )
 
 func weigh(r *result.GateRow) weight {
+	switch r.Judgement {
+	case result.JudgedWorse:
+		return broken
+	case result.JudgedBetter:
+		return improved
+	case result.JudgedEqual:
+		return redrawn
+	case result.JudgedDetail, result.JudgedSkipped:
+		return unjudged
+	case result.JudgedAccepted:
+		return min(weighFigures(r), accepted)
+	case result.JudgedInconclusive:
+		if r.Seeds > 0 || r.Outcome == "inconclusive" {
+			return undecided
+		}
+		return min(weighFigures(r), undecided)
+	}
+	return weighFigures(r)
+}
+
+// weighFigures weighs a row by its two figures alone.
+func weighFigures(r *result.GateRow) weight {
 	m := measure.Lookup(r.Metric)
 	known := m.Name == r.Metric && m.Unit != ""
 	switch {
@@ -130,7 +168,9 @@ func weigh(r *result.GateRow) weight {
 }
 
 // moved reports whether the metric of a row changed by more than its limit.
-func moved(r *result.GateRow) bool { return r.Outcome == "fail" || r.Outcome == "changed" }
+func moved(r *result.GateRow) bool {
+	return r.Outcome == "fail" || r.Outcome == "changed" || r.Judgement != ""
+}
 
 // ProtocolOf returns the protocol of the run of a row.
 func ProtocolOf(r *result.GateRow) string {

@@ -36,12 +36,12 @@ func (h Harm) Compare(o Harm) int {
 	return cmp.Or(cmp.Compare(h.severity, o.severity), cmp.Compare(h.concern, o.concern), cmp.Compare(o.factor, h.factor))
 }
 
-// concernOf returns the concern of a row of a gate. Two kinds of rows have no metric in the registry.
+// concernOf returns the concern of a row of a gate. Some kinds of rows have no metric in the registry.
 func concernOf(m measure.Metric, value float64) measure.Concern {
 	switch {
 	case m.Name == "run":
 		return measure.MissingRun
-	case m.Name == result.FailedShare:
+	case m.Name == result.FailedShare || m.Name == result.FailedAfterFault:
 		return measure.Outage
 	case m.Concern == measure.Outage && m.Unit == measure.Nanoseconds && value < shortestOutage:
 		return measure.Detail
@@ -70,7 +70,7 @@ func HarmOf(metric string, value, ratio float64) Harm {
 	return h
 }
 
-// rowHarm rates the change in a row of a gate.
+// rowHarm rates the change in a row of a gate. A confirmed gain is rated like the reverse change.
 func rowHarm(r *result.GateRow) Harm {
 	value, ratio := 0.0, 1.0
 	if r.New != nil {
@@ -78,6 +78,8 @@ func rowHarm(r *result.GateRow) Harm {
 	}
 	switch {
 	case r.Redefined || r.New == nil:
+	case isBetter(r) && r.Old != nil:
+		value, ratio = *r.Old, *r.Old / *r.New
 	case r.NewAtLeast && !r.OldAtLeast: // something that used to finish no longer does
 		ratio = math.Inf(1)
 	case r.Change != nil:
@@ -118,11 +120,28 @@ func CompareGateRows(a, b *result.GateRow) int {
 	return cmp.Or(cmp.Compare(rank(a), rank(b)), rowHarm(a).Compare(rowHarm(b)))
 }
 
+// promoteOutage moves an outage to the front of sorted rows if they begin with a percentile of the same run, and
+// several seeds judged both alike. A percentile changes manyfold when an outage affects a few more commands.
+func promoteOutage(rows []*result.GateRow) {
+	if len(rows) == 0 || rows[0].Seeds == 0 || rowHarm(rows[0]).concern != measure.ResponseTime {
+		return
+	}
+	i := slices.IndexFunc(rows, func(r *result.GateRow) bool {
+		return RunOf(r) == RunOf(rows[0]) && r.Judgement == rows[0].Judgement && longerOutage(r)
+	})
+	if i > 0 {
+		outage := rows[i]
+		copy(rows[1:], rows[:i])
+		rows[0] = outage
+	}
+}
+
 // byHarm sorts rows as CompareGateRows does. One change moves many related metrics, so a row goes to the back
 // if a more harmful row of its run has the same concern. leading is the number of rows in front of those.
 func byHarm(rows []*result.GateRow) (sorted []*result.GateRow, leading int) {
 	rows = slices.Clone(rows)
 	slices.SortStableFunc(rows, CompareGateRows)
+	promoteOutage(rows)
 	type group struct {
 		run     GateRun
 		metric  string

@@ -113,7 +113,7 @@ func (g *report) document(body []doc.Section, remarks doc.Facts) *doc.Document {
 		top.Add(doc.Finding("Possible cause: " + describeChange(cause) + "."))
 	}
 	end := doc.Section{Summary: true}
-	end.Add(slices.Concat(doc.Labeled("Revision", MergeBase(g.Gate)), remarks), gateAdvice(g.Gate))
+	end.Add(slices.Concat(doc.Labeled("Revision", MergeBase(g.Gate)), remarks), g.advice())
 	conclusion := Conclusion(g.Gate)
 	if g.Why != "" { // the conclusion may wrap, and its last line must have the whole exit status
 		conclusion = strings.Replace(conclusion, ": exit ", ": "+doc.Keep("exit "), 1)
@@ -125,11 +125,13 @@ func (g *report) document(body []doc.Section, remarks doc.Facts) *doc.Document {
 
 // opening returns the first paragraph of the report of a gate.
 func (g *report) opening() string {
-	if harm := g.harm(); harm != "" && len(g.Tests) == 0 {
+	// A harmless change does not explain why a gate has no verdict.
+	unexplained := g.found.NotWorse && !slices.Contains([]string{result.GatePass, result.GateFail, result.GateUpdated}, g.Verdict)
+	if harm := g.harm(); harm != "" && len(g.Tests) == 0 && !unexplained {
 		return harm
 	}
 	title, _ := gateTitle(g.Gate)
-	switch rows := g.found.Decisive; {
+	switch rows := lists.Filter(g.found.Decisive, func(r *result.GateRow) bool { return r.Judgement == "" }); {
 	case g.Verdict == result.GatePass:
 		return title + ": no compared metric is outside its limit."
 	case g.Verdict == result.GateInconclusive && len(rows) > 0:
@@ -188,6 +190,9 @@ var gateTitles = map[string]struct {
 }
 
 func gateTitle(g *result.Gate) (string, doc.Tone) {
+	if g.Verdict == result.GateUpdated && len(g.Unchanged) > 0 && len(g.Unchanged) == len(g.Baselines) {
+		return "Nothing changed, so no baseline was written", doc.Good
+	}
 	if t, known := gateTitles[g.Verdict]; known {
 		return t.title, t.tone
 	}
@@ -234,7 +239,7 @@ func (g *report) overview(runs source) doc.Facts {
 		title = "against " + first.Source + ": " + doc.Plural(first.Pairs, "pair") + " of interleaved live runs"
 	case g.Against != "" && first.Source == g.Against:
 		title = "against " + first.Source + ": " + what + " on both revisions"
-	case g.Verdict == result.GateUpdated:
+	case g.Verdict == result.GateUpdated && !slices.Contains(g.Unchanged, first.Source):
 		title += " and updated the file"
 	}
 	facts := doc.Labeled(label, title)
@@ -289,7 +294,7 @@ func gateTable(rows run) []doc.Block {
 			sees.Text = wording.Share(*r.Visible)
 			remarks = append(remarks, "MDE is the minimum detectable effect, the smallest regression that would fail the gate 95% of the time")
 		}
-		t.Rows = append(t.Rows, []doc.Cell{doc.Words(r.Metric), {Text: strings.ToUpper(r.Outcome), Tone: outcomeTones[r.Outcome]},
+		t.Rows = append(t.Rows, []doc.Cell{doc.Words(r.Metric), outcomeCell(r),
 			doc.Words(before), doc.Words(now), Change(r), gateLimit(r), sees})
 		for _, n := range gateNotes(r) {
 			noted.Add(n, r.Metric)
@@ -301,6 +306,7 @@ func gateTable(rows run) []doc.Block {
 	if slices.ContainsFunc(rows, isPaired) {
 		remarks = append(remarks, pairedNote)
 	}
+	remarks = append(remarks, seedNotes(rows)...)
 	t.Compact()
 	blocks := []doc.Block{t, doc.Note(strings.Join(lists.Unique(remarks), "; "))}
 	for _, g := range noted {
@@ -310,6 +316,9 @@ func gateTable(rows run) []doc.Block {
 }
 
 func gateLimit(r *result.GateRow) doc.Cell {
+	if r.Margin != nil && r.Old != nil {
+		return doc.Words(Margin(r))
+	}
 	return doc.Words(strings.ReplaceAll(r.Limit, "+-", "±"))
 }
 
@@ -325,7 +334,7 @@ func gateNotes(r *result.GateRow) []string {
 	if r.Redrawn {
 		notes = append(notes, WithinSeeds)
 	}
-	if r.Outcome == "inconclusive" && (r.Note == "" || r.Visible != nil) {
+	if r.Outcome == "inconclusive" && r.Judgement == "" && (r.Note == "" || r.Visible != nil) {
 		s := "the measured pairs are not enough to decide"
 		if r.Needs > 0 {
 			s += "; about " + doc.Count(uint64(stat.TwoDigits(r.Needs))) + " pairs would detect a change as large as the limit"
@@ -340,7 +349,7 @@ func gateNotes(r *result.GateRow) []string {
 func confidenceNote(rows run) string {
 	var levels lists.Groups[string, string] // the metrics at each level
 	for _, r := range rows {
-		if level := Confidence(r); level != "" {
+		if level := Confidence(r); level != "" && (r.Seeds == 0 || r.Judgement == result.JudgedInconclusive) {
 			levels.Add(level, r.Metric)
 		}
 	}
@@ -397,6 +406,7 @@ func gateSkipped(skipped []result.GateSkip) (out doc.Facts) {
 	add := func(text string) { out = append(out, wording.Warning("Skipped", text)) }
 	for _, s := range skipped {
 		switch {
+		case s.Reason == result.SkipAfterRegression:
 		case s.Reason == result.SkipNoValgrind:
 			add(s.Why)
 		case s.Metric == "":
@@ -404,6 +414,9 @@ func gateSkipped(skipped []result.GateSkip) (out doc.Facts) {
 		default:
 			metrics.Add(reason{s.Why, runs[result.GateSkip{Metric: s.Metric, Why: s.Why}]}, s.Metric)
 		}
+	}
+	if text := skippedChecks(skipped); text != "" {
+		add(text)
 	}
 	for _, g := range metrics {
 		add(strings.Join(lists.Unique(g.Values), ", ") + " in " + doc.Plural(g.Key.runs, "run") + ": " + g.Key.why)

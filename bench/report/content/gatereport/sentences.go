@@ -47,6 +47,7 @@ var phrases = map[string]struct{ words, less string }{
 	"response.p90":        {"take{s} % time to respond (p90)", "less"},
 	"response.p99":        {"take{s} % time to respond (p99)", "less"},
 	"election.elected":    {"take{s} % time to elect a leader (median)", "less"},
+	"groups.frames":       {"send{s} % frames per second", "fewer"},
 	"heartbeats/commit":   {"send{s} % heartbeats per commit", "fewer"},
 }
 
@@ -58,6 +59,9 @@ var waits = map[string]string{
 	"write.unavailable":         "longest write outage",
 	"election.first_commit":     "median failover time",
 	"election.first_commit.p99": "p99 failover time",
+	"restart.catch_up":          "catch-up time after a restart",
+	"groups.recovery.median":    "median group failover time",
+	"groups.recovery.last":      "longest group failover time",
 	"operation.pause":           "longest pause during an operation",
 }
 
@@ -75,13 +79,40 @@ func (g *report) harm() string {
 		return "A run was INCORRECT: it failed a correctness check."
 	case g.found.Redrawn:
 		return "The order of events changed, but every metric stayed " + WithinSeeds + "."
+	case g.found.NotWorse && g.found.Gain == nil:
+		return "No simulated workload is worse. Figures changed, but over several seeds they are equal within their margins."
+	case g.found.NotWorse:
+		return "No simulated workload is worse." + g.gain()
 	case c == nil:
 		return ""
 	case c.Row.Redrawn:
 		return describeChange(c) + g.place(c.Row) + ". Runs with other seeds vary as much, so this may be a side effect."
 	default:
-		return describeChange(c) + g.place(c.Row) + "."
+		return describeChange(c) + g.place(c.Row) + "." + g.qualification(c.Row) + g.gain()
 	}
+}
+
+// qualification returns a further sentence about a change that is not a confirmed regression, or "".
+func (g *report) qualification(r *result.GateRow) string {
+	switch {
+	case r.Judgement == result.JudgedAccepted:
+		return " The baselines of --accept record this change."
+	case r.Judgement != result.JudgedInconclusive || g.Verdict == result.GateUpdated:
+		return ""
+	case r.Seeds == 0:
+		return " One seed cannot show whether anything is worse."
+	}
+	return " Nothing is confirmed to be worse, but " + doc.Plural(r.Seeds, "seed") + " cannot rule it out."
+}
+
+// gain returns a further sentence about the greatest confirmed gain, or "".
+func (g *report) gain() string {
+	c := g.found.Gain
+	if c == nil {
+		return ""
+	}
+	change := strings.NewReplacer("The ", "the ", "With ", "with ").Replace(describeChange(c))
+	return " Largest gain: " + change + g.place(c.Row) + "."
 }
 
 // place names the workload or the baseline of a row in parentheses. It returns "" if the gate has only one.
@@ -130,6 +161,8 @@ func describeChange(c *finding.GateChange) string {
 			" went from " + before + " to " + now
 	case first.Metric == result.FailedShare:
 		return "With " + who + ", the share of commands that fail without a fault rose from " + before + " to " + now
+	case first.Metric == result.FailedAfterFault:
+		return "With " + who + ", the share of commands that fail in runs with a fault rose from " + before + " to " + now
 	case first.Metric == "heap.growth" && first.Old != nil: // a percentage of almost zero is meaningless
 		return "The heap of " + who + " grows by " + now + " per operation, instead of " + before
 	case first.Change == nil || first.Old == nil:
@@ -210,13 +243,19 @@ func gateDefaults(g *result.Gate) []doc.Section {
 	return []doc.Section{{Name: "Changed defaults", Blocks: []doc.Block{facts}}}
 }
 
-// gateAdvice says what to do about an inconclusive verdict.
-func gateAdvice(g *result.Gate) doc.Block {
+// advice says what to do about an inconclusive verdict, or a failure although nothing is worse.
+func (g *report) advice() doc.Block {
+	if g.Verdict == result.GateFail && g.found.NotWorse {
+		return doc.Note("any change fails the gate; " + doc.Keep("--changes warn") + " lets this one pass")
+	}
 	if g.Verdict != result.GateInconclusive || g.Exit == 0 {
 		return nil
 	}
 	if len(g.Unmeasured) > 0 {
 		return doc.Note("no live runs were compared for " + doc.And(g.Unmeasured) + ", which " + doc.Keep("--inconclusive warn") + " does not excuse; use a larger --budget")
+	}
+	if g.HasUndecidedChange() {
+		return doc.Note("more --seeds on both sides may give a verdict; to accept the change, renew the baselines with --update")
 	}
 	advice := "a larger --budget or a quieter machine may give a verdict"
 	if slices.ContainsFunc(g.Rows, isIncomparable) {

@@ -155,7 +155,7 @@ func (g *report) runCounts() doc.Facts {
 	if len(exact) > 1 {
 		facts = doc.Labeled("Exact", doc.Plural(len(runs), "simulated run")+" of "+doc.Plural(len(exact), "workload"))
 		if g.Verdict == result.GateUpdated {
-			facts[0].Items[0] += "; the gate updated the files"
+			facts[0].Items[0] += "; the gate updated " + doc.Plural(len(g.Baselines)-len(g.Unchanged), "file")
 		}
 	}
 	for _, group := range lists.GroupBy(runs, worstOutcome) {
@@ -203,9 +203,15 @@ func (g *report) harmTable(rows []*result.GateRow) []doc.Block {
 		},
 		Chart: changesChart,
 	}
-	var notes []string
+	notes := seedNotes(rows)
+	if g.found.NotWorse {
+		t.Columns[0].Name = doc.Keep("largest first")
+	}
+	if rows[0].Judgement == result.JudgedEqual {
+		t.Columns[len(t.Columns)-1].Optional = 0
+	}
 	for _, r := range rows {
-		outcome := doc.Cell{Text: strings.ToUpper(r.Outcome), Tone: outcomeTones[r.Outcome]}
+		outcome := outcomeCell(r)
 		if r.Redrawn {
 			outcome.Text += "*"
 			notes = append(notes, "* "+WithinSeeds)
@@ -237,11 +243,11 @@ func (g *report) shortRunName(r *result.GateRow) string {
 	return finding.ProtocolOf(r) + " " + workloadOf(r)
 }
 
-// briefSkipped counts what was not compared. Only a missing valgrind and missing figures of retained memory keep
-// their own lines, because they weaken the whole gate.
+// briefSkipped counts what was not compared. Only a missing valgrind, missing figures of retained memory and
+// the checks after a regression keep their own lines, because they weaken the whole gate.
 func briefSkipped(skipped []result.GateSkip) doc.Facts {
 	affectsAll := func(s result.GateSkip) bool {
-		return s.Reason == result.SkipNoValgrind || s.Reason == result.SkipNoHeap
+		return s.Reason == result.SkipNoValgrind || s.Reason == result.SkipNoHeap || s.Reason == result.SkipAfterRegression
 	}
 	out := gateSkipped(lists.Filter(skipped, affectsAll))
 	skipped = slices.DeleteFunc(slices.Clone(skipped), affectsAll)

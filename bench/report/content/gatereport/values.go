@@ -27,7 +27,7 @@ func hasRatio(r *result.GateRow) bool {
 // isPaired reports whether a row was judged by the change within pairs of live runs. That change can differ
 // from the ratio of the two medians, even in its sign.
 func isPaired(r *result.GateRow) bool {
-	pooled := r.Metric == result.FailedShare // its values are shares of the commands of all pairs
+	pooled := r.Metric == result.FailedShare || r.Metric == result.FailedAfterFault // its values are shares of the commands of all pairs
 	return r.Layer == result.LayerMeasured && hasRatio(r) && !limitsValue(r) && !pooled
 }
 
@@ -99,6 +99,8 @@ func Change(r *result.GateRow) doc.Cell {
 	}
 	c := doc.Cell{Value: *r.Change, Unit: doc.Change}
 	switch {
+	case r.Judgement == result.JudgedInconclusive && r.Low != nil && r.High != nil:
+		c.Low, c.High = *r.Low, *r.High
 	case r.Layer != result.LayerMeasured:
 	case limitsValue(r) && *r.Old != 0: // the limit applies to the new median, so the row shows both medians
 		c.Value = *r.New / *r.Old - 1

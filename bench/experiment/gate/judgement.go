@@ -1,0 +1,145 @@
+package gate
+
+import (
+	"math"
+
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// Limits on the number of seeds of a workload whose figures have changed.
+const (
+	DefaultSeeds = 32
+	MaxSeeds     = 1000
+)
+
+// seedLooks returns the numbers of seeds after which a comparison of up to most seeds is evaluated.
+func seedLooks(most int) []int {
+	if most < stat.MinPairs {
+		return nil
+	}
+	return lists.Unique([]int{stat.MinPairs, max(stat.MinPairs, most/2), most})
+}
+
+const (
+	significance = 1 - stat.DefaultConfidence
+	// earlyConfidence applies to the interval that shows equality before the last look. Only one of its ends can
+	// let a regression pass, so the three looks together do that in less than 1% + 1% + 2.5% of the cases.
+	earlyConfidence = 0.98
+	// doubtLevel is the significance level within one run at which a harm is no longer equal, although it is
+	// within the margin and not confirmed for the whole gate.
+	doubtLevel = 0.005
+)
+
+// judgement compares one metric over the seeds of both sides.
+type judgement struct {
+	metric   measure.Metric
+	old, now []float64 // of the seeds for which both sides have a value
+	bounds   [2]int    // the lower bounds among those, by side
+	lost     int       // how many more seeds have a value on the old side
+	change   stat.Difference
+
+	verdict string  // see [result.GateRow.Judgement]
+	limit   float64 // see [result.GateRow.Margin]
+	open    bool    // further seeds could change the verdict
+}
+
+// pairUp collects the values of a metric.
+func pairUp(m measure.Metric, old, now []sample) *judgement {
+	j := &judgement{metric: m, lost: len(known(old, m.Name)) - len(known(now, m.Name))}
+	for i := range now {
+		a, inOld := old[i][m.Name]
+		b, inNew := now[i][m.Name]
+		if !inOld || !inNew {
+			continue
+		}
+		j.old = append(j.old, a.Value)
+		j.now = append(j.now, b.Value)
+		for side, atLeast := range []bool{a.AtLeast, b.AtLeast} {
+			// A latency is a lower bound because of unanswered commands, and their number is judged too.
+			if atLeast && !m.IsLatency() {
+				j.bounds[side]++
+			}
+		}
+	}
+	return j
+}
+
+// compare judges the metrics on the first len(now) seeds, with the paired t-test and Holm's correction. level is the
+// significance level for all of them together. last says that no further seeds follow.
+func (r *reference) compare(metrics []measure.Metric, now []sample, level float64, last bool) (all []*judgement) {
+	old := r.samples[:len(now)]
+	confidence := earlyConfidence
+	if last {
+		confidence = stat.DefaultConfidence
+	}
+	for _, m := range metrics {
+		j := pairUp(m, old, now)
+		j.change = stat.MeanDifference(j.old, j.now, confidence)
+		if len(j.old) >= stat.MinPairs || j.lost > len(now)/2 {
+			all = append(all, j)
+		}
+	}
+	adjusted := stat.Holm(lists.Map(all, func(j *judgement) float64 { return j.change.P }))
+	for i, j := range all {
+		allowance := 0.0
+		if before := mean(old, "throughput"); j.metric.Name == "groups.frames" && before > 0 {
+			gain := max(0, mean(now, "throughput")/before-1) // More commands per second need more frames.
+			allowance = gain * mean(old, j.metric.Name)
+		}
+		j.decide(r.tolerance(j.metric)+allowance, r.margin(j.metric)+allowance, adjusted[i], level)
+	}
+	return all
+}
+
+// decide sets the verdict from the adjusted p-value.
+func (j *judgement) decide(tolerance, margin, p, level float64) {
+	harm := j.change.Mean
+	if j.metric.Better == measure.Higher {
+		harm = -harm
+	}
+	matters := math.Abs(harm) > tolerance
+	confirmed := matters && p <= level
+	doubtful := harm > tolerance && p <= doubtLevel
+	// The mean hides a harm if many more seeds lack the value, or have only a lower bound.
+	hidden := j.lost > len(j.old) || j.bounds[1]-j.bounds[0] > len(j.old)/4
+	j.limit = margin
+	switch {
+	case confirmed && harm > 0:
+		j.verdict = result.JudgedWorse
+		j.limit = tolerance
+	case confirmed && !hidden:
+		j.verdict = result.JudgedBetter
+		j.limit = tolerance
+	case hidden || doubtful || harm+j.change.HalfWidth > margin:
+		j.verdict = result.JudgedInconclusive
+		j.open = true
+	default:
+		j.verdict = result.JudgedEqual
+		j.open = matters && j.change.P <= significance
+	}
+}
+
+// store replaces the figures of the first seed in row with those of all seeds.
+func (j *judgement) store(row *result.GateRow) {
+	row.Judgement = j.verdict
+	if len(j.old) < stat.MinPairs {
+		row.Note = "most seeds of this build have no value for this metric"
+		return
+	}
+	row.Seeds = len(j.old)
+	row.Margin = &j.limit
+	row.Old = new(stat.Mean(j.old))
+	row.New = new(stat.Mean(j.now))
+	row.OldAtLeast = j.bounds[0] > 0
+	row.NewAtLeast = j.bounds[1] > 0
+	row.Note = valueNote(row)
+	row.Change = change(math.Abs(*row.Old), math.Abs(*row.Old)+*row.New-*row.Old) // heap.growth can be negative.
+	if ratio, err := stat.MeanRatio(j.old, j.now, stat.DefaultConfidence); err == nil && ratio.Bounded() {
+		row.Low = relative(ratio.Low)
+		row.High = relative(ratio.High)
+		row.Confidence = ratio.Confidence
+	}
+}

@@ -1,0 +1,114 @@
+package gate
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// judgedDetails are the details that can show a harm which no other metric shows.
+var judgedDetails = []string{
+	"goodput", "response.mean", "response.max", "stale_reads", "staleness.mean", "fast_path", "needless_elections",
+	"heartbeats/commit", "operation.catch_up", "operation.catch_up_bytes", "recovery.bytes",
+	"groups.recovery.median", "groups.recovery.last", "groups.idle_messages", "groups.idle_bytes",
+}
+
+// judgedMetrics decide whether a simulated run is worse. The other metrics are their parts and variants, or
+// have no direction.
+var judgedMetrics = lists.Filter(measure.Metrics(), func(m measure.Metric) bool {
+	repeatable := m.Exact || isAllocs(m.Name) || isHeap(m.Name)
+	return repeatable && (m.Concern != measure.Detail || slices.Contains(judgedDetails, m.Name))
+})
+
+const (
+	// faultTolerance replaces [stat.DefaultTolerance] in a workload with faults or loss. There, a gain in one
+	// metric moves most others a little. For example, a shorter outage leaves fewer commands to share a batch.
+	faultTolerance = 0.05
+	// gapTolerance is the least change that counts in the longest of many waits, which every healthy run has.
+	gapTolerance = float64(5 * time.Millisecond)
+	// failedTolerance is the least share of the offered commands that counts as a change in failed commands.
+	failedTolerance = 0.001
+
+	// The margin of a metric is the larger of these multiples of its tolerance, and of its standard
+	// deviation between the old side's seeds.
+	marginTolerances = 3
+	marginDeviations = 1.5
+)
+
+// disturbed reports whether the runs of c have faults or lose messages.
+func disturbed(c *bench.Config) bool { return len(c.Faults) > 0 || c.Loss > 0 }
+
+// reference is the old side of a comparison over seeds. It determines which changes matter.
+type reference struct {
+	config  *bench.Config
+	run     *result.Run // of the first seed
+	samples []sample
+}
+
+// mean returns the mean of a metric, or 0 if it has no value.
+func mean(samples []sample, metric string) float64 {
+	if all := known(samples, metric); all != nil {
+		return stat.Mean(all)
+	}
+	return 0
+}
+
+// judges reports whether a metric can be compared between runs in which events have another order.
+func (r *reference) judges(m measure.Metric) bool {
+	// After a fault, it depends on whether a buffer grows before or after the middle of the run.
+	return m.Name != heapGrowth || !disturbed(r.config)
+}
+
+// tolerance returns the change of a mean that is too small to matter, in the unit of the metric.
+func (r *reference) tolerance(m measure.Metric) float64 {
+	share := stat.DefaultTolerance
+	if disturbed(r.config) {
+		share = faultTolerance
+	}
+	least := 0.0
+	switch {
+	case isAllocs(m.Name):
+		least = allocLimit(r.run, m.Name)
+	case isHeap(m.Name):
+		least = heapSlack(r.run.Heap, m.Name)
+	case m.Name == "heartbeats/commit" || m.Name == "catch_up/commit": // Both are rare, so their ratios mean little.
+		least = share * mean(r.samples, "messages/commit")
+	case m.Kind == measure.FailureCount:
+		least = failedTolerance * float64(r.run.Commands.Offered)
+	case m.Kind == measure.LongestGap || m.Statistic == measure.Maximum || m.Name == restartCatchUp:
+		least = gapTolerance
+	case m.Kind == measure.ClientLatency && m.Quantile > 0.5: // It jumps when an outage affects a few more commands.
+		least = share * mean(r.samples, "unavailable")
+	}
+	return max(least, share*math.Abs(mean(r.samples, m.Name)))
+}
+
+// margin returns the harm that the seeds must rule out for a metric to be equal, in the unit of the metric.
+func (r *reference) margin(m measure.Metric) float64 {
+	return max(r.leastMargin(m), marginDeviations*stat.Deviation(known(r.samples, m.Name)))
+}
+
+// leastMargin returns the margin of a metric that does not vary between seeds.
+func (r *reference) leastMargin(m measure.Metric) float64 {
+	margin := marginTolerances * r.tolerance(m)
+	if heap := r.run.Heap; m.Name == heapGrowth && heap != nil { // With some seeds, a large buffer grows late.
+		return max(margin, liveSlack/float64(max(heap.Operations, 1)))
+	}
+	return margin
+}
+
+// enough reports whether the seeds so far would show that a build with other random numbers is equal.
+func (r *reference) enough() bool {
+	// Two standard errors are for the confidence interval, and three for the chance difference itself.
+	const standardErrors = 5
+	return !slices.ContainsFunc(judgedMetrics, func(m measure.Metric) bool {
+		standardError := stat.Deviation(known(r.samples, m.Name)) * math.Sqrt(2/float64(len(r.samples)))
+		return r.judges(m) && standardErrors*standardError > r.leastMargin(m)
+	})
+}

@@ -1,0 +1,167 @@
+package gate
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// sample holds the judged figures of one seed, by metric. It is empty if the run did not complete.
+type sample map[string]values.Figure
+
+// sampleOf returns the figures of a run, rounded as a baseline stores them.
+func sampleOf(r *result.Run) sample {
+	s := sample{}
+	for _, m := range judgedMetrics {
+		if f, known := values.Of(r, m.Name); known {
+			s[m.Name], _ = parseFigure(formatFigure(f))
+		}
+	}
+	return s
+}
+
+// samplesOf returns the samples of a protocol's simulated runs.
+func samplesOf(file *result.File, protocol string) (all []sample) {
+	for _, r := range lists.Pointers(file.Runs) {
+		if r.Protocol == protocol && r.Network == bench.NetworkSim {
+			all = append(all, sampleOf(r))
+		}
+	}
+	return all
+}
+
+// known returns the values that a metric has in the samples.
+func known(samples []sample, metric string) (all []float64) {
+	for _, s := range samples {
+		if f, ok := s[metric]; ok {
+			all = append(all, f.Value)
+		}
+	}
+	return all
+}
+
+// sampler collects the samples of consecutive seeds for one side.
+type sampler struct {
+	name    string
+	config  bench.Config // has one protocol and the first seed
+	run     Program      // nil if the side is a file
+	samples []sample
+	// tolerates reports whether the error of seed i only leaves its sample empty.
+	tolerates func(i int, err error) bool
+}
+
+// extend runs further seeds until there are n samples.
+func (s *sampler) extend(ctx context.Context, n int) error {
+	for i := len(s.samples); i < n; i++ {
+		c := s.config
+		c.Repeat = 0
+		c.Seed += uint64(i)
+		c.Dir, c.Listen = "", "" // as in Repeat
+		name := fmt.Sprintf("%s, seed %d", s.name, c.Seed)
+		file, err := s.run(ctx, c)
+		if err == nil {
+			err = checkRuns(name, file)
+		} else {
+			err = brokenRun(name, err)
+		}
+		switch {
+		case err == nil:
+			s.samples = append(s.samples, sampleOf(&file.Runs[0]))
+		case s.tolerates(i, err):
+			s.samples = append(s.samples, sample{})
+		default:
+			return err
+		}
+	}
+	return nil
+}
+
+// The marks in the lists of [result.SeedFigures].
+const (
+	noFigure   = "-"
+	lowerBound = ">"
+)
+
+func formatFigure(f values.Figure) string {
+	text := strings.Replace(strconv.FormatFloat(f.Value, 'g', 4, 64), "e+0", "e", 1)
+	if f.AtLeast {
+		return lowerBound + text
+	}
+	return text
+}
+
+func parseFigure(text string) (f values.Figure, valid bool) {
+	number, atLeast := strings.CutPrefix(text, lowerBound)
+	value, err := strconv.ParseFloat(number, 64)
+	return values.Figure{Value: value, AtLeast: atLeast}, err == nil && !math.IsNaN(value) && !math.IsInf(value, 0)
+}
+
+// encodeSamples returns the samples of a protocol in the form of a baseline.
+func encodeSamples(protocol string, samples []sample) result.SeedFigures {
+	stored := result.SeedFigures{Protocol: protocol, Count: len(samples), Metrics: map[string]string{}}
+	for _, m := range judgedMetrics {
+		if known(samples, m.Name) == nil {
+			continue
+		}
+		stored.Metrics[m.Name] = strings.Join(lists.Map(samples, func(s sample) string {
+			if f, ok := s[m.Name]; ok {
+				return formatFigure(f)
+			}
+			return noFigure
+		}), " ")
+	}
+	return stored
+}
+
+// decodeSamples is the inverse of [encodeSamples]. An error begins with the name of the field.
+func decodeSamples(stored *result.SeedFigures) (samples []sample, _ error) {
+	for _, metric := range slices.Sorted(maps.Keys(stored.Metrics)) {
+		words := strings.Fields(stored.Metrics[metric])
+		if len(words) != stored.Count {
+			return nil, fmt.Errorf("metrics.%s: has %d values for %d seeds", metric, len(words), stored.Count)
+		}
+		for i, word := range words {
+			if i == len(samples) {
+				samples = append(samples, sample{})
+			}
+			if f, valid := parseFigure(word); valid {
+				samples[i][metric] = f
+			} else if word != noFigure {
+				return nil, fmt.Errorf("metrics.%s: %q is not a number", metric, word)
+			}
+		}
+	}
+	return samples, nil
+}
+
+// samples returns the figures of all seeds that s has for a protocol.
+func (s *Source) samples(protocol string) []sample {
+	for _, stored := range lists.Pointers(s.File.Seeds) {
+		if stored.Protocol != protocol {
+			continue
+		}
+		if samples, _ := decodeSamples(stored); samples != nil { // Usable reports the error.
+			return samples
+		}
+	}
+	return samplesOf(s.File, protocol)
+}
+
+// checkSamples returns an error if the figures of further seeds cannot be read.
+func (s *Source) checkSamples() error {
+	for i := range s.File.Seeds {
+		if _, err := decodeSamples(&s.File.Seeds[i]); err != nil {
+			return fmt.Errorf("%s: seeds[%d].%w; renew the file with --update", s.Name, i, err)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,293 @@
+package gate
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/report/content/gatereport"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// fakeBuild has an outage that is the shorter of two election timeouts, and a fixed number of messages per commit.
+type fakeBuild struct {
+	stream           uint64  // selects the random numbers
+	outage, messages float64 // relative changes
+	alter            func(*bench.Config, *result.Run)
+	runs             int
+}
+
+func (b *fakeBuild) run(ctx context.Context, c bench.Config) (*result.File, error) {
+	b.runs++
+	file, err := scripted(func(c *bench.Config, r *result.Run) {
+		random := rand.New(rand.NewPCG(c.Seed, b.stream))
+		r.Nodes, r.Seed, r.Rep, r.Fingerprint = c.Nodes, c.Seed, 1, c.Fingerprint(r.Protocol)
+		r.Commands = result.Commands{Offered: 1000, Acknowledged: 1000}
+		r.Unavailable = int64(150e6 * (1 + min(random.Float64(), random.Float64())) * (1 + b.outage))
+		r.PerCommit.Messages = 4 * (1 + b.messages)
+		if b.alter != nil {
+			b.alter(c, r)
+		}
+	})(ctx, c)
+	file.Schema, file.Started = result.Schema, "2025-01-02T03:04:05Z"
+	file.Environment.Definitions = measure.Definitions
+	return file, err
+}
+
+func (b *fakeBuild) side(...string) Program { return b.run }
+
+func writeResult(path string, file any) error {
+	var text bytes.Buffer
+	return errors.Join(result.Write(&text, file), os.WriteFile(path, text.Bytes(), 0o644))
+}
+
+// options returns a gate with --changes warn that checks b.
+func (b *fakeBuild) options() *Options {
+	o := quietSuite()
+	o.WarnOfChanges = true
+	o.Run = func(ctx context.Context, c bench.Config, _ []smr.Protocol, _ bench.Progress) (*result.File, error) {
+		return b.run(ctx, c)
+	}
+	o.Open = func(path string) (func(any) error, error) {
+		return func(file any) error { return writeResult(path, file) }, nil
+	}
+	return o
+}
+
+var crashRun = failoverRun([]string{"raft"})
+
+// baseline writes the result of one seed, as consbench run does.
+func (b *fakeBuild) baseline(t *testing.T, c bench.Config) string {
+	path := filepath.Join(t.TempDir(), "crash.json")
+	file, _ := b.run(t.Context(), c)
+	if err := writeResult(path, file); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+func (b *fakeBuild) update(t *testing.T, path string) *result.Gate {
+	o := b.options()
+	o.Update = true
+	return checkFile(t, o, path)
+}
+
+func checkFile(t *testing.T, o *Options, path string) *result.Gate {
+	t.Helper()
+	baselines, err := o.ReadBaselines([]string{path})
+	if err != nil {
+		t.Fatal(err)
+	}
+	g, errs := o.Check(t.Context(), baselines)
+	if errs != nil {
+		t.Log(errs)
+	}
+	return g
+}
+
+// checkRevision compares the simulated runs of two builds.
+func checkRevision(t *testing.T, o *Options, old, now *fakeBuild) *result.Gate {
+	g := New()
+	all := perProtocol("crash", crashRun, nil)
+	if err := errors.Join(o.simulate(t.Context(), all, old.side, now.side), o.judge(t.Context(), g, all)); err != nil {
+		Blame(g, err)
+	}
+	Conclude(g)
+	return g
+}
+
+func TestChangesAreJudgedOnSeveralSeeds(t *testing.T) {
+	path := new(fakeBuild).baseline(t, crashRun)
+	new(fakeBuild).update(t, path)
+	onFourthSeeds := func(alter func(*bench.Config, *result.Run)) fakeBuild {
+		return fakeBuild{stream: 1, alter: func(c *bench.Config, r *result.Run) {
+			if c.Seed%4 == 0 {
+				alter(c, r)
+			}
+		}}
+	}
+	for name, c := range map[string]struct {
+		now           fakeBuild
+		verdict, says string
+	}{
+		"other random numbers": {fakeBuild{stream: 1}, result.GatePass, "No simulated workload is worse. Figures changed"},
+		"faster":               {fakeBuild{outage: -0.5}, result.GatePass, "is worse. Largest gain: the longest outage of raft fell by 50%"},
+		"slightly slower":      {fakeBuild{outage: 0.1}, result.GateFail, "The longest outage of raft rose by 10%"},
+		"slower and reseeded":  {fakeBuild{stream: 1, outage: 0.4}, result.GateFail, "The longest outage of raft rose"},
+		"a trade-off":          {fakeBuild{outage: 1, messages: -0.25}, result.GateFail, ". Largest gain: raft sends 25% fewer"},
+		"sometimes incorrect":  {onFourthSeeds(incorrect), result.GateIncorrect, "INCORRECT"},
+		"sometimes stalled":    {onFourthSeeds(stalled), result.GateFail, ""},
+		"sometimes much slower": {
+			onFourthSeeds(func(_ *bench.Config, r *result.Run) { r.Unavailable *= 3 }),
+			result.GateInconclusive, "32 seeds cannot rule it out",
+		},
+		"never recovers": {
+			fakeBuild{alter: func(_ *bench.Config, r *result.Run) { r.UnavailableAtLeast = true }},
+			result.GateInconclusive, "cannot rule it out",
+		},
+	} {
+		now := &c.now
+		for _, g := range []*result.Gate{checkFile(t, now.options(), path), checkRevision(t, now.options(), new(fakeBuild), now)} {
+			if says := gatereport.Harm(g); g.Verdict != c.verdict || !strings.Contains(says, c.says) {
+				t.Errorf("%s: %s: %s", name, g.Verdict, says)
+			}
+		}
+		strict := now.options()
+		strict.WarnOfChanges = false
+		if g := checkFile(t, strict, path); g.Failed == 0 || !strings.Contains(gatereport.Harm(g), c.says) {
+			t.Errorf("%s without --changes warn: %s: %s", name, g.Verdict, gatereport.Harm(g))
+		}
+	}
+
+	same := new(fakeBuild)
+	if g := checkFile(t, same.options(), path); g.Verdict != result.GatePass || same.runs != 1 {
+		t.Errorf("an unchanged build: %s after %d runs", g.Verdict, same.runs)
+	}
+	o := (&fakeBuild{outage: -0.5}).options()
+	o.Thresholds = mustParse("messages/commit<=3")
+	if g := checkFile(t, o, path); g.Verdict != result.GateFail {
+		t.Errorf("an improvement that misses a threshold: %s", g.Verdict)
+	}
+}
+
+func TestErrorRatesOfJudgements(t *testing.T) {
+	const builds = 60
+	passes := func(outage float64) (n int) {
+		for i := range uint64(builds) {
+			now := &fakeBuild{stream: builds + i, outage: outage}
+			if checkRevision(t, now.options(), &fakeBuild{stream: i}, now).Verdict == result.GatePass {
+				n++
+			}
+		}
+		return n
+	}
+	if harmless, harmful := passes(0), passes(0.3); harmless < builds*0.95 || harmful > builds*0.05 {
+		t.Errorf("of %d builds each, %d harmless ones passed, and %d with a 30%% longer outage", builds, harmless, harmful)
+	}
+}
+
+func TestBaselineOfOneSeedCannotDecide(t *testing.T) {
+	path := new(fakeBuild).baseline(t, crashRun)
+	g := checkFile(t, (&fakeBuild{outage: -0.5}).options(), path)
+	if g.Verdict != result.GateInconclusive || !g.HasUndecidedChange() || len(g.Warnings) != 1 {
+		t.Errorf("got %s and the warnings %q", g.Verdict, g.Warnings)
+	}
+}
+
+func TestUpdateWritesOnlyChanges(t *testing.T) {
+	path := new(fakeBuild).baseline(t, failoverRun([]string{"raft", "multipaxos"}))
+	new(fakeBuild).update(t, path)
+	before, _ := result.Load(path)
+	slowMachine := &fakeBuild{alter: func(_ *bench.Config, r *result.Run) { r.Wall = 7 }}
+	if g := slowMachine.update(t, path); len(g.Unchanged) != 1 || slowMachine.runs != 1 {
+		t.Errorf("left %v alone after %d runs", g.Unchanged, slowMachine.runs)
+	}
+	slowRaft := &fakeBuild{alter: func(_ *bench.Config, r *result.Run) {
+		if r.Wall = 7; r.Protocol == "raft" {
+			r.Unavailable *= 2
+		}
+	}}
+	if says := gatereport.Harm(slowRaft.update(t, path)); !strings.Contains(says, "outage of raft rose by 100%") {
+		t.Errorf("the update says %q", says)
+	}
+	after, _ := result.Load(path)
+	for i, kept := range []bool{false, true} {
+		if reflect.DeepEqual(before.Runs[i], after.Runs[i]) != kept || reflect.DeepEqual(before.Seeds[i], after.Seeds[i]) != kept {
+			t.Errorf("%s was kept: %t", after.Runs[i].Protocol, !kept)
+		}
+	}
+}
+
+func TestAcceptExcusesOnlyWhatIsRecorded(t *testing.T) {
+	tradeOff := fakeBuild{outage: 1}
+	wasteful := fakeBuild{outage: 1, alter: func(_ *bench.Config, r *result.Run) { r.PerCommit.Allocs = 1e6 }}
+	for name, c := range map[string]struct {
+		recorded   bench.Config
+		now        fakeBuild
+		thresholds []string
+		want       string
+	}{
+		"recorded":         {crashRun, tradeOff, nil, result.GatePass},
+		"another workload": {plainRun([]string{"raft"}), tradeOff, nil, result.GateFail},
+		"other figures":    {crashRun, fakeBuild{outage: 2}, nil, result.GateFail},
+		"more allocations": {crashRun, wasteful, nil, result.GateFail},
+		"a threshold":      {crashRun, tradeOff, []string{"unavailable<=+5%"}, result.GateFail},
+	} {
+		o := c.now.options()
+		o.Thresholds = mustParse(c.thresholds...)
+		if err := o.ReadAccepted([]string{tradeOff.baseline(t, c.recorded)}); err != nil {
+			t.Fatal(err)
+		}
+		if g := checkRevision(t, o, new(fakeBuild), &c.now); g.Verdict != c.want {
+			t.Errorf("%s: got %s, want %s", name, g.Verdict, c.want)
+		}
+	}
+}
+
+func TestRegressionSkipsSlowerChecks(t *testing.T) {
+	dir := t.TempDir()
+	o := new(fakeBuild).options()
+	o.Seeds, o.Named, o.Config.Storage = 6, []string{"storage"}, "disk"
+	if _, err := o.Save(t.Context(), dir); err != nil {
+		t.Fatal(err)
+	}
+	o = (&fakeBuild{messages: 1}).options()
+	g := checkFile(t, o, dir)
+	if !regressed(g) {
+		t.Fatalf("%s: %s", g.Verdict, gatereport.Harm(g))
+	}
+	o.Config.Network = bench.NetworkTCP
+	err := errors.Join( // Neither has a program to run.
+		o.countInstructions(t.Context(), g, perProtocol(steady, crashRun, nil), nil, nil),
+		o.compareLive(t.Context(), g, nil, nil, Defaults(), DefaultBudget))
+	checks := lists.Distinct(g.Skipped, func(s result.GateSkip) string { return s.Check })
+	if err != nil || g.Failed != alwaysJudged || !slices.Equal(checks, []string{"further seeds", "instruction counts", "live runs"}) {
+		t.Errorf("%d rows failed, skipped %q, error %v", g.Failed, checks, err)
+	}
+	if omitted := gatereport.NotCovered(g); !strings.Contains(omitted, "real files") {
+		t.Errorf("not covered: %s", omitted)
+	}
+}
+
+// A metric without a direction can never be worse, so each one must be a deliberate choice.
+func TestGatedMetricsDeclareTheirDirection(t *testing.T) {
+	none := strings.Fields(`offered read.offered write.offered groups.messages commands/sync records/sync bytes/sync commands/entry`)
+	for _, m := range measure.Metrics() {
+		judged := slices.Contains(judgedMetrics, m)
+		if m.Exact && m.Better == measure.Neither && (judged || !slices.Contains(none, m.Name)) {
+			t.Errorf("%s has no direction", m.Name)
+		}
+	}
+	for _, name := range judgedDetails {
+		if !slices.Contains(judgedMetrics, measure.Lookup(name)) {
+			t.Errorf("%s is not a simulated metric", name)
+		}
+	}
+}
+
+func FuzzStoredSamples(f *testing.F) {
+	for _, text := range []string{"1.5e8 >2e8 -", "1 2", "NaN 1 1", "> - -1e-7", "1e999 1 1"} {
+		f.Add(text, 3)
+	}
+	f.Fuzz(func(t *testing.T, text string, count int) {
+		samples, err := decodeSamples(&result.SeedFigures{Count: count, Metrics: map[string]string{"unavailable": text}})
+		if err == nil && len(samples) != count {
+			t.Fatalf("%d samples for %d seeds", len(samples), count)
+		}
+		again := encodeSamples("raft", samples).Metrics["unavailable"]
+		if err == nil && (strings.Count(again, ">") != strings.Count(text, ">") || strings.ContainsAny(again, "NI")) {
+			t.Errorf("%q became %q", text, again)
+		}
+	})
+}

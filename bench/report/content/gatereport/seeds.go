@@ -1,0 +1,69 @@
+package gatereport
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// outcomeCell shows the judgement of a row if further seeds or --accept gave it one, and otherwise its outcome.
+func outcomeCell(r *result.GateRow) doc.Cell {
+	cell := doc.Cell{Text: strings.ToUpper(r.Outcome), Tone: outcomeTones[r.Outcome]}
+	if r.Seeds > 0 || r.Judgement == result.JudgedAccepted {
+		cell.Text = strings.ToUpper(r.Judgement)
+	}
+	if r.Judgement == result.JudgedBetter || r.Judgement == result.JudgedEqual {
+		cell.Tone = doc.Good
+	}
+	return cell
+}
+
+// Margin formats the margin of a row that has one, as a change in the worse direction.
+func Margin(r *result.GateRow) string {
+	if *r.Old == 0 {
+		return "+" + doc.Unit(r.Unit).Format(*r.Margin)
+	}
+	share := *r.Margin / math.Abs(*r.Old)
+	if measure.Lookup(r.Metric).Better == measure.Higher {
+		share = -share
+	}
+	return doc.Change.Format(share)
+}
+
+// seedNotes defines the figures of the rows that were judged on several seeds.
+func seedNotes(rows []*result.GateRow) []string {
+	judged := lists.Filter(rows, func(r *result.GateRow) bool { return r.Seeds > 0 })
+	if judged == nil {
+		return nil
+	}
+	counts := lists.Map(judged, func(r *result.GateRow) int { return r.Seeds })
+	seeds := doc.Plural(slices.Max(counts), "seed")
+	if least := slices.Min(counts); least < slices.Max(counts) {
+		seeds = fmt.Sprintf("%d to %s", least, seeds)
+	}
+	words := lists.Distinct(judged, func(r *result.GateRow) string { return outcomeCell(r).Text })
+	return []string{doc.And(words) + " rows show means over " + seeds}
+}
+
+// skippedChecks lists the checks that were skipped after a regression. It returns "" if there are none.
+func skippedChecks(skipped []result.GateSkip) string {
+	skipped = lists.Filter(skipped, func(s result.GateSkip) bool { return s.Reason == result.SkipAfterRegression })
+	var checks []string
+	for _, g := range lists.GroupBy(skipped, func(s result.GateSkip) string { return s.Check }) {
+		if g.Values[0].Run == "" {
+			checks = append(checks, g.Key)
+		} else {
+			checks = append(checks, g.Key+" of "+doc.Plural(len(g.Values), "run"))
+		}
+	}
+	if checks == nil {
+		return ""
+	}
+	return "after the confirmed regression: " + doc.And(checks)
+}
