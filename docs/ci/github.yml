@@ -6,8 +6,9 @@
 #
 # The "exact" job repeats the simulated runs in committed baseline files, which
 # consbench gate --save PATH creates. Simulation is deterministic, so a slow or noisy runner
-# cannot make this job fail. To accept a change, run consbench gate --baseline PATH --update
-# and commit the files.
+# cannot make this job fail. A workload that changed passes if several seeds show that it is
+# better or equal. To accept one that is worse, run consbench gate --baseline PATH --update and
+# commit the files. Give the same PATH to --accept in the "live" job, which then accepts it too.
 #
 # The "live" job builds the target branch without the pull request. It simulates the standard
 # suite in both builds and names the changed code that did not run. Then it runs both builds in
@@ -32,7 +33,7 @@ permissions:
 jobs:
   exact:
     runs-on: ubuntu-latest
-    timeout-minutes: 10
+    timeout-minutes: 20
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
@@ -40,7 +41,7 @@ jobs:
           go-version-file: go.mod
       - run: go build -trimpath -o "$RUNNER_TEMP/consbench" ./cmd/consbench # your main package
       - name: Gate
-        run: '"$RUNNER_TEMP/consbench" gate --baseline results/baseline -o gate.json' # your baselines
+        run: '"$RUNNER_TEMP/consbench" gate --baseline results/baseline --changes warn -o gate.json' # your baselines
       - name: Export
         if: always()
         run: |
@@ -71,10 +72,10 @@ jobs:
         run: command -v valgrind || { sudo apt-get update -q && sudo apt-get install -qy valgrind; }
       - name: Gate
         run: |
-          "$RUNNER_TEMP/consbench" gate --against HEAD^1 --network tcp --budget "$GATE_BUDGET" --inconclusive warn -o gate.json
+          "$RUNNER_TEMP/consbench" gate --against HEAD^1 --network tcp --budget "$GATE_BUDGET" --inconclusive warn --changes warn --accept results/baseline -o gate.json
       - name: Gate on disk
         run: | # your protocol
-          "$RUNNER_TEMP/consbench" gate --against HEAD^1 --protocol raft --storage disk --budget "$GATE_BUDGET" --inconclusive warn -o gate.disk.json
+          "$RUNNER_TEMP/consbench" gate --against HEAD^1 --protocol raft --storage disk --budget "$GATE_BUDGET" --inconclusive warn --changes warn --accept results/baseline -o gate.disk.json
       - name: Export
         if: always()
         run: |

@@ -20,7 +20,7 @@
 consbench-exact:
   extends: .consbench
   script:
-    - bin/consbench gate --baseline results/baseline -o gate.json # your baselines
+    - bin/consbench gate --baseline results/baseline --changes warn -o gate.json # your baselines
 
 .consbench-against:
   extends: .consbench
@@ -35,12 +35,12 @@ consbench-live:
   extends: .consbench-against
   script:
     - command -v valgrind || { apt-get update -q && apt-get install -qy valgrind; }
-    - bin/consbench gate --against "${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}" --network tcp --budget "$GATE_BUDGET" --inconclusive warn -o gate.json
+    - bin/consbench gate --against "${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}" --network tcp --budget "$GATE_BUDGET" --inconclusive warn --changes warn --accept results/baseline -o gate.json
     - if grep -q '"verdict":.*"inconclusive"' gate.json; then exit 75; fi
 
 consbench-disk:
   extends: .consbench-against
   script:
     - command -v valgrind || { apt-get update -q && apt-get install -qy valgrind; }
-    - bin/consbench gate --against "${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}" --protocol raft --storage disk --budget "$GATE_BUDGET" --inconclusive warn -o gate.json # your protocol
+    - bin/consbench gate --against "${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}" --protocol raft --storage disk --budget "$GATE_BUDGET" --inconclusive warn --changes warn --accept results/baseline -o gate.json # your protocol
     - if grep -q '"verdict":.*"inconclusive"' gate.json; then exit 75; fi

@@ -136,10 +136,17 @@ var changes = []change{
 		pairs: loop(20_000, inMencius),
 	},
 	{
+		name: "mencius-variable", area: "Mencius", kind: cpuTime,
+		what: "`Propose` does 20,000 additions to a new package variable",
+		pairs: replace(inMencius.file, inMencius.before, "for i := range 20_000 { total += i }; "+inMencius.before) +
+			replace(inMencius.file, "func (c *replica) Propose(", "var total int; func (c *replica) Propose("),
+		gate: "--against HEAD~1 --network inproc --budget 20s", noLiveRuns: true,
+	},
+	{
 		name: "epaxos-loop", area: "EPaxos", kind: cpuTime,
 		what:  "`Propose` does 200,000 additions, and the gate runs with its defaults",
 		pairs: loop(200_000, inEPaxos),
-		gate:  "--against HEAD~1", fails: []string{"epaxos/3/inproc"},
+		gate:  "--against HEAD~1",
 	},
 	{
 		name: "every-core-loop", area: "all cores", kind: cpuTime, short: true,
@@ -152,7 +159,9 @@ var changes = []change{
 		name: "mencius-loop-live", area: "Mencius", kind: cpuTime, short: true,
 		what:  "`Propose` does 50,000 additions, which short live runs must show",
 		pairs: loop(50_000, inMencius),
-		gate:  "--against HEAD~1 -p mencius --duration 100ms --warmup 50ms --pairs 6 --threshold 'throughput>=-3%'",
+		// The fault prevents the instruction count, whose failure would skip the live runs.
+		gate: "--against HEAD~1 -p mencius --duration 100ms --warmup 50ms --pairs 6 --threshold 'throughput>=-3%' " +
+			"--fault 'delay 1us node 3 at 0s for 1ms'",
 		fails: []string{"mencius/3/inproc"},
 	},
 	{

@@ -74,8 +74,8 @@ func TestLongExecTemplate(t *testing.T) {
 	jobs, err := readJobs(path)
 	must(err)
 	at := slices.IndexFunc(jobs, func(j *job) bool { return j.name == *execJob })
-	baseline := regexp.MustCompile(`consbench run .*`).FindString(read(t, path))
-	if at < 0 || baseline == "" {
+	baseline := regexp.MustCompile(`(?m)^#   (consbench .*)\n#   (consbench .*)`).FindStringSubmatch(read(t, path))
+	if at < 0 || baseline == nil {
 		t.Fatalf("%s lacks the job %s or the command for its baseline", path, *execJob)
 	}
 	for _, s := range jobs[at].Steps { // the lines marked "your"
@@ -84,7 +84,7 @@ func TestLongExecTemplate(t *testing.T) {
 	for i := range *repeatExec {
 		s, err := newScratch(ctx, filepath.Join(root, "examples/python"), t.TempDir())
 		must(err)
-		shell(s.origin, fmt.Sprintf(`NODE_COMMAND=./raft.py; "$0"/%s --seed %d`, baseline, 42+i))
+		shell(s.origin, fmt.Sprintf(`NODE_COMMAND=./raft.py; "$0"/%s --seed %d && "$0"/%s --seeds 6`, baseline[1], 42+i, baseline[2]))
 		must(git(ctx, s.origin, "add --all", "commit -m baseline"))
 		for _, c := range nodeChanges {
 			if !slices.Contains(c.jobs, *execJob) {

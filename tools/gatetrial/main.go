@@ -23,6 +23,7 @@ import (
 	"os/exec"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -104,13 +105,15 @@ func (o *options) run(ctx context.Context, out, log io.Writer) error {
 	}
 
 	// A gate that fails everything, for example because a baseline is outdated, would seem to catch
-	// every harmful change.
-	control, err := try(ctx, s, jobs, change{name: "no change", kind: noCode}, o.budget)
-	if err != nil {
-		return err
-	}
-	if !o.show(log, control) {
-		return errors.New("the gate does not pass the unchanged working tree, so its failures would prove nothing")
+	// every harmful change. A change that leaves the program as it is shows that too.
+	if !slices.ContainsFunc(o.changes, func(c change) bool { return c.kind == noCode }) {
+		control, err := try(ctx, s, jobs, change{name: "no change", kind: noCode}, o.budget)
+		if err != nil {
+			return err
+		}
+		if !o.show(log, control) {
+			return errors.New("the gate does not pass the unchanged working tree, so its failures would prove nothing")
+		}
 	}
 
 	var outcomes []*outcome

@@ -3,15 +3,17 @@
 # install your compiler. It does not need Go.
 #
 # The "exact" job is for a node with the simulation extension; otherwise delete it. A noisy runner
-# cannot make it fail. Create its baseline with this command, and commit the file:
+# cannot make it fail. Create its baseline with these commands, and commit the file:
 #
 #   consbench run --exec "$NODE_COMMAND" --network sim --rate 200/s -d 2s --fault 'crash leader at 1s' -o baseline.json
+#   consbench gate --baseline baseline.json --exec "$NODE_COMMAND" --update
 #
-# To accept a change, run the job's gate command with --update and commit the file again.
+# The second command adds further seeds, so that a change passes if it is better or equal. To accept
+# one that is worse, run that command and commit the file again.
 #
 # The "live" job works with any node. It runs the target branch and the pull request alternately in
 # real time. It limits the median response time, the messages per commit, the CPU time, the memory, the
-# share of failed commands and the outage after a crash of the leader.
+# share of failed commands and the outage after a crash or an isolation of the leader.
 name: consbench
 
 on:
@@ -44,7 +46,7 @@ jobs:
           chmod +x "$RUNNER_TEMP/consbench"
       - name: Gate
         run: |
-          "$RUNNER_TEMP/consbench" gate --baseline baseline.json --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" -o gate.json
+          "$RUNNER_TEMP/consbench" gate --baseline baseline.json --changes warn --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" -o gate.json
 
   live:
     runs-on: ubuntu-latest

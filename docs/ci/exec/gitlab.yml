@@ -33,7 +33,7 @@
 consbench-exact:
   extends: .consbench
   script:
-    - ./consbench gate --baseline baseline.json --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" -o gate.json
+    - ./consbench gate --baseline baseline.json --changes warn --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" -o gate.json
 
 consbench-live:
   extends: .consbench
