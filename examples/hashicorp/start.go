@@ -3,13 +3,11 @@ package main
 import (
 	"errors"
 	"net"
+	"path/filepath"
 	"time"
 
 	"github.com/hashicorp/raft"
-	wal "github.com/hashicorp/raft-wal"
-	"github.com/hashicorp/raft-wal/fs"
-	"github.com/hashicorp/raft-wal/segment"
-	"github.com/hashicorp/raft-wal/types"
+	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 )
 
 const (
@@ -42,11 +40,8 @@ func (n *node) start(members []string, opts options, status *statusReporter) err
 		return err
 	}
 
-	var files types.VFS = fs.New()
-	if !opts.Fsync {
-		files = unsyncedFiles{files}
-	}
-	storage, err := wal.Open(opts.DataDir, wal.WithSegmentFiler(segment.NewFiler(opts.DataDir, files)))
+	// Without syncs, the file still survives a crash of the process.
+	storage, err := raftboltdb.New(raftboltdb.Options{Path: filepath.Join(opts.DataDir, "raft.db"), NoSync: !opts.Fsync})
 	if err != nil {
 		return err
 	}
@@ -71,24 +66,3 @@ func (n *node) start(members []string, opts options, status *statusReporter) err
 	n.raft, err = raft.NewRaft(config, &n.store, entries, storage, snapshots, reportingTransport{transport, status})
 	return err
 }
-
-// unsyncedFiles turns off the syncs of the log, for which raft-wal has no option. The files still survive
-// a crash of the process.
-type unsyncedFiles struct{ types.VFS }
-
-// Create implements [types.VFS].
-func (u unsyncedFiles) Create(dir, name string, size uint64) (types.WritableFile, error) {
-	file, err := u.VFS.Create(dir, name, size)
-	return unsyncedFile{file}, err
-}
-
-// OpenWriter implements [types.VFS].
-func (u unsyncedFiles) OpenWriter(dir, name string) (types.WritableFile, error) {
-	file, err := u.VFS.OpenWriter(dir, name)
-	return unsyncedFile{file}, err
-}
-
-type unsyncedFile struct{ types.WritableFile }
-
-// Sync implements [types.WritableFile].
-func (unsyncedFile) Sync() error { return nil }
