@@ -14,10 +14,10 @@ import (
 
 // transport is the state for nodes that open their own connections, with the extension [Transport] or [Proxy].
 type transport struct {
-	addresses []string     // on which node i+1 listens
-	proxy     *proxy.Proxy // nil in simulation, or if noPorts is set
-	noPorts   error        // why there are no addresses; nodes that use only stdin and stdout can still run
-	callers   *proxy.Callers
+	ports   cluster.Reservation // on which the nodes listen
+	proxy   *proxy.Proxy        // nil in simulation, or if noPorts is set
+	noPorts error               // why there are no addresses; nodes that use only stdin and stdout can still run
+	callers *proxy.Callers
 
 	bypass    atomic.Pointer[string] // describes a connection that does not pass through the proxy
 	searching sync.Mutex             // held during a search for such a connection
@@ -37,18 +37,19 @@ func (c *Cluster) openTransport() {
 	if o.Simulated {
 		return
 	}
-	c.addresses, c.noPorts = cluster.FreeAddresses(o.Nodes)
+	c.ports, c.noPorts = cluster.ReserveAddresses(o.Nodes)
 	if c.noPorts != nil {
 		return
 	}
 	c.proxy, c.noPorts = proxy.New(proxy.Options{
-		Listen: c.addresses, Seed: o.Replica.Core.Seed, Link: o.Link, ConnectTimeout: proxy.ConnectTimeout,
+		Listen: c.ports.Addresses, Seed: o.Replica.Core.Seed, Link: o.Link, ConnectTimeout: proxy.ConnectTimeout,
 		Caller: c.callers.Identify, Failed: func(err error) { c.refuse("%w", err) },
 	})
 }
 
 // closeTransport stops the proxy after a last search for a bypass. The nodes must still be running.
 func (c *Cluster) closeTransport() {
+	defer c.ports.Release()
 	if c.proxy == nil {
 		return
 	}
@@ -65,6 +66,8 @@ func (c *Cluster) SetLink(from, to smr.NodeID, l netsim.Link) {
 	c.network.SetLink(from, to, l)
 	if c.proxy != nil {
 		c.proxy.SetLink(from, to, l)
+	}
+	if c.proxy != nil && !c.opts.Explore { // A search changes links too often; it looks only at the start and the end.
 		c.watchForBypass()
 	}
 }
@@ -77,12 +80,12 @@ func (n *node) offerAddresses(offer map[string]any) {
 	}
 	addresses, advertised := map[string]string{}, map[string]string{}
 	for i, peer := range c.nodes {
-		addresses[string(peer.name)] = c.addresses[i]
+		addresses[string(peer.name)] = c.ports.Addresses[i]
 		advertised[string(peer.name)] = c.proxy.Advertised(peer.id)
 	}
 	offer["addresses"] = addresses
 	offer["advertised"] = advertised
-	offer["listen"] = c.addresses[n.id-1]
+	offer["listen"] = c.ports.Addresses[n.id-1]
 }
 
 // disconnect records that the process of a node has ended.

@@ -19,6 +19,10 @@ type Callers struct {
 	failed      func(error)
 
 	admitted, unidentified atomic.Uint64
+
+	queriesWork      atomic.Bool // querySocket has succeeded, so a failure means that the socket is closed
+	ofNodes, ofTrees sharedScan[map[inode]smr.NodeID]
+	table            sharedScan[map[ports]inode]
 }
 
 // NewCallers returns the Callers of a cluster whose nodes are all down. If the links differ and most callers are
@@ -33,7 +37,7 @@ func (c *Callers) SetProcess(id smr.NodeID, pid int) { c.pids[id-1].Store(int64(
 // Identify implements [Options.Caller]. An unknown caller could cross a partition, so it is admitted
 // only if all links are alike.
 func (c *Callers) Identify(conn net.Conn) (id smr.NodeID, admit bool) {
-	id = c.pids.caller(conn)
+	id = c.caller(conn)
 	if id != smr.None || !c.linksDiffer {
 		c.admitted.Add(1)
 		return id, true

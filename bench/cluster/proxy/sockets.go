@@ -31,29 +31,41 @@ func (p processIDs) owners(tree bool) map[inode]smr.NodeID {
 }
 
 // caller returns the node that has the other end of an accepted connection open, or None.
-func (p processIDs) caller(conn net.Conn) smr.NodeID {
+func (c *Callers) caller(conn net.Conn) smr.NodeID {
 	theirs, ours := conn.RemoteAddr().(*net.TCPAddr), conn.LocalAddr().(*net.TCPAddr)
 	socket, ok := querySocket(theirs.AddrPort(), ours.AddrPort())
-	if !ok {
-		socket = searchSocket(ports{local: theirs.Port, remote: ours.Port})
+	if ok {
+		c.queriesWork.Store(true)
+	} else if !c.queriesWork.Load() {
+		socket = c.searchSocket(ports{local: theirs.Port, remote: ours.Port})
 	}
-	if id, ok := p.owners(false)[socket]; ok {
+	if closed := socket == "" || socket == "0"; closed {
+		return smr.None
+	}
+	if id, ok := c.ofNodes.get(func() map[inode]smr.NodeID { return c.pids.owners(false) })[socket]; ok {
 		return id
 	}
-	return p.owners(true)[socket]
+	return c.ofTrees.get(func() map[inode]smr.NodeID { return c.pids.owners(true) })[socket]
 }
 
 // searchSocket returns the socket that has the given ports, or "".
-func searchSocket(want ports) inode {
+func (c *Callers) searchSocket(want ports) inode {
 	const attempts = 3 // tcpSockets may skip the socket.
 	for range attempts {
-		for socket, end := range tcpSockets() {
-			if end == want {
-				return socket
-			}
+		if socket, ok := c.table.get(socketTable)[want]; ok {
+			return socket
 		}
 	}
 	return ""
+}
+
+// socketTable returns all open TCP sockets by their ports.
+func socketTable() map[ports]inode {
+	table := map[ports]inode{}
+	for socket, end := range tcpSockets() {
+		table[end] = socket
+	}
+	return table
 }
 
 // directlyConnected returns two nodes that have the two ends of one TCP connection, if there are any.

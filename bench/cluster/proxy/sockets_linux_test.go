@@ -9,7 +9,7 @@ import (
 )
 
 // connectToSelf returns an accepted connection that this process has opened as n2.
-func connectToSelf(t testing.TB) (net.Conn, processIDs) {
+func connectToSelf(t testing.TB) (net.Conn, *Callers) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -23,15 +23,15 @@ func connectToSelf(t testing.TB) (net.Conn, processIDs) {
 		return conn
 	}
 	keep(net.Dial("tcp", listener.Addr().String()))
-	pids := make(processIDs, 3)
-	pids[1].Store(int64(os.Getpid()))
-	return keep(listener.Accept()), pids
+	c := NewCallers(3, false, nil)
+	c.SetProcess(2, os.Getpid())
+	return keep(listener.Accept()), c
 }
 
 func TestCallerIsIdentified(t *testing.T) {
-	conn, pids := connectToSelf(t)
-	searched := searchSocket(ports{conn.RemoteAddr().(*net.TCPAddr).Port, conn.LocalAddr().(*net.TCPAddr).Port})
-	if caller, owner := pids.caller(conn), pids.owners(false)[searched]; caller != 2 || owner != 2 {
+	conn, c := connectToSelf(t)
+	searched := c.searchSocket(ports{conn.RemoteAddr().(*net.TCPAddr).Port, conn.LocalAddr().(*net.TCPAddr).Port})
+	if caller, owner := c.caller(conn), c.pids.owners(false)[searched]; caller != 2 || owner != 2 {
 		t.Errorf("the caller is %v, and %v by the table of sockets; want n2", caller, owner)
 	}
 }
@@ -54,8 +54,8 @@ func TestUnknownCallerNeedsEqualLinks(t *testing.T) {
 
 // BenchmarkCaller measures what the proxy spends on identifying the caller of a new connection.
 func BenchmarkCaller(b *testing.B) {
-	conn, pids := connectToSelf(b)
+	conn, c := connectToSelf(b)
 	for b.Loop() {
-		pids.caller(conn)
+		c.caller(conn)
 	}
 }

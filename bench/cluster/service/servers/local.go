@@ -22,6 +22,7 @@ type Local struct {
 	guard   *guard // kills all servers and removes dir
 	all     []*server
 	network *Network // nil if the servers connect directly
+	ports   cluster.Reservation
 	began   time.Time
 }
 
@@ -63,10 +64,12 @@ func endAll(dir string) string {
 }
 
 func (l *Local) start(command func(smr.ServerConfig) smr.Server, o Options) error {
-	ports, err := cluster.FreeAddresses(3 * o.Nodes)
+	reserved, err := cluster.ReserveAddresses(3 * o.Nodes)
 	if err != nil {
 		return err
 	}
+	l.ports = reserved
+	ports := reserved.Addresses
 	peers := ports[o.Nodes : 2*o.Nodes]
 	var advertised []string
 	if o.Network != nil {
@@ -200,5 +203,6 @@ func (l *Local) Close() error {
 	if l.network != nil {
 		l.network.close()
 	}
+	l.ports.Release()
 	return l.guard.release()
 }
