@@ -1,16 +1,19 @@
 package live
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/cluster/program"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // attempt is one execution of a case.
@@ -39,7 +42,7 @@ func (s *session) attempt(ctx context.Context, c *Case) *attempt {
 // runCase runs a case with [bench.Run].
 func (s *Search) runCase(ctx context.Context, c *Case, o bench.Options) (*result.Run, error) {
 	cfg, err := c.config(s.Base)
-	if err != nil {
+	if err := cmp.Or(err, ctx.Err()); err != nil {
 		return nil, err
 	}
 	file, err := o.Run(ctx, cfg, []smr.Protocol{s.Protocol}, nil)
@@ -65,6 +68,12 @@ func (a *attempt) judge() {
 	}
 	a.run.Verdict.Evidence, a.run.Verdict.Stderr = "", nil // The reason must not name temporary files.
 	a.reason = a.run.Reason()
+}
+
+// wasLate reports whether most faults began later than planned by more than limit.
+func (a *attempt) wasLate(limit time.Duration) bool {
+	late := func(f result.Fault) bool { return time.Duration(f.At-f.Intended) > limit }
+	return a.run != nil && 2*lists.Count(a.run.Faults, late) > len(a.run.Faults)
 }
 
 // headline returns the first line of the reason.

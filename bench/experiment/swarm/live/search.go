@@ -20,6 +20,7 @@ import (
 	"github.com/consbench/consbench/bench/experiment/internal/parallel"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/async"
 	"github.com/consbench/consbench/bench/wal"
 )
 
@@ -55,6 +56,7 @@ type session struct {
 	dir      string // holds the evidence of the attempts
 	attempts atomic.Int64
 	began    time.Time
+	jobs     int // the cases that may run at once now; see [session.adapt]
 	summary  result.LiveSearch
 	failure  *attempt // the one that ended the search
 }
@@ -75,6 +77,7 @@ func (s *session) run(ctx context.Context) (*result.LiveSearch, error) {
 	s.dir, s.began = dir, time.Now()
 	s.summary = result.LiveSearch{Protocol: s.Protocol.Name, Faults: map[string]uint64{}}
 	s.summary.Jobs = parallel.NewLimiter(s.Jobs).Workers(parallel.Unmeasured)
+	s.jobs = s.summary.Jobs
 	if s.Replay != nil {
 		err = s.replay(ctx)
 	} else {
@@ -169,6 +172,9 @@ func (s *session) repeat(ctx context.Context, c *Case) []*attempt {
 	}))
 }
 
+// stagger is the time between the starts of cases, because starting their processes takes the most CPU time.
+const stagger = 400 * time.Millisecond
+
 // concurrently runs cases until next returns nil, and yields the attempts that were not interrupted. If the caller
 // stops early, it interrupts the other attempts and waits for them.
 func (s *session) concurrently(ctx context.Context, next func() *Case) iter.Seq[*attempt] {
@@ -177,20 +183,38 @@ func (s *session) concurrently(ctx context.Context, next func() *Case) iter.Seq[
 		defer cancel()
 		finished := make(chan *attempt)
 		for running := 0; ; running-- {
-			for ; running < s.summary.Jobs && ctx.Err() == nil; running++ {
+			for wait := time.Duration(0); running < s.jobs && ctx.Err() == nil; wait += stagger {
 				c := next()
 				if c == nil {
 					break
 				}
-				go func() { finished <- s.attempt(ctx, c) }()
+				running++
+				go func() {
+					async.Sleep(ctx, wait)
+					finished <- s.attempt(ctx, c)
+				}()
 			}
 			if running == 0 {
 				return
 			}
-			if a := <-finished; ctx.Err() == nil && !yield(a) {
+			a := <-finished
+			s.adapt(a)
+			if ctx.Err() == nil && !yield(a) {
 				cancel()
 			}
 		}
+	}
+}
+
+// adapt runs fewer cases at once if the machine was too slow for an attempt, and otherwise more. Overloaded clusters
+// only hold elections, which tests little.
+func (s *session) adapt(a *attempt) {
+	switch {
+	case a.outcome == result.OutcomeInterrupted:
+	case a.outcome == result.OutcomeUndecided, a.wasLate(s.Base.ElectionMin / 4):
+		s.jobs = max(s.jobs-1, 1)
+	default:
+		s.jobs = min(s.jobs+1, s.summary.Jobs)
 	}
 }
 
