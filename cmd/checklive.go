@@ -21,7 +21,7 @@ import (
 
 // The default timers of a search in real time. Libraries need up to ten heartbeats per election timeout.
 const (
-	liveHeartbeat  = 20 * time.Millisecond
+	liveHeartbeat  = 30 * time.Millisecond
 	liveHeartbeats = 10
 )
 
@@ -37,7 +37,7 @@ func liveFlags() config.Settings {
 	return config.Settings{
 		flag("nodes", "number of nodes in every case, 3 to 9", "3 to 5"),
 		flag("election-timeout", "range of the nodes' election timeouts, to which the faults are scaled", "10 to 20 heartbeats"),
-		flag("heartbeat", "interval between the leader's heartbeats", "20ms, or a tenth of the shortest --election-timeout"),
+		flag("heartbeat", "interval between the leader's heartbeats", "30ms, or a tenth of the shortest --election-timeout"),
 		flag("maelstrom", "use Maelstrom's exact message format", ""),
 	}
 }

@@ -65,6 +65,7 @@ func DrawSchedule(cluster LiveCluster, seed uint64) ([]fault.Fault, time.Duratio
 	if len(d.faults) == 0 {
 		d.failover(d.election)
 	}
+	at += d.election // Some writes must succeed, however hard the faults were.
 	d.faults = slices.DeleteFunc(d.faults, func(f fault.Fault) bool { return f.At >= smr.Time(at) })
 	slices.SortStableFunc(d.faults, func(a, b fault.Fault) int { return cmp.Compare(a.At, b.At) })
 	return d.faults, time.Duration(wholeMilliseconds(at))
@@ -94,7 +95,7 @@ func wholeMilliseconds[T Time | smr.Time](t T) smr.Time {
 
 // keep adds f to the schedule if the cluster supports it.
 func (d *liveDrawer) keep(f fault.Fault) {
-	for _, t := range []*smr.Time{&f.At, &f.For, &f.Every, &f.Amount.Min, &f.Amount.Max} {
+	for _, t := range []*smr.Time{&f.At, &f.For, &f.Amount.Min, &f.Amount.Max} {
 		*t = wholeMilliseconds(*t)
 	}
 	if d.supports(f.Verb) {
@@ -214,22 +215,16 @@ func (d *liveDrawer) handOver(at Time) (end Time) {
 	return at + 5*d.election/2
 }
 
-// deposeLeaders removes every leader soon after its election until the end of the case, so that uncommitted entries
-// of several terms meet. Two overlapping series of faults keep a leader away until it has a successor.
+// deposeLeaders removes every leader soon after its election, so that uncommitted entries of several terms meet.
+// An isolated leader remains the target until it has a successor, so overlapping faults keep it away until then.
 func (d *liveDrawer) deposeLeaders(at Time) (end Time) {
-	step := max(d.around(pick(d, d.trip(), 2*d.trip(), 4*d.trip())), d.election/10, 2*ms)
-	action := d.outage("leader")
+	step := max(d.around(pick(d, d.trip(), 2*d.trip(), 4*d.trip())), d.election/10)
+	action, length := d.outage("leader"), max(2*step, d.around(d.election))
 	if d.supports(fault.Isolate) && !oneIn(d, 4) {
-		action = "isolate leader"
+		action, length = "isolate leader", 3*step/2
 	}
-	f := scripted(action, at, 3*step/2)
-	if f.Verb == fault.Pause { // A paused node is not the leader, so no later fault extends its pause.
-		step = d.election
-		f.For = smr.Time(3 * step / 2)
+	for end = at + liveElections*d.election; at < end; at += step {
+		d.add(at, length, "%s", action)
 	}
-	f.Every = smr.Time(2 * step)
-	d.keep(f)
-	f.At += smr.Time(step)
-	d.keep(f)
-	return at + liveElections*d.election
+	return end + 2*d.election
 }

@@ -35,7 +35,7 @@ func (s *Search) draw(a *abilities, seed uint64) *Case {
 	c := s.newCase(seed)
 	cluster := swarm.LiveCluster{Nodes: s.Base.Nodes, Verbs: a.verbs, Election: a.election}
 	if s.VaryNodes {
-		cluster.Nodes = pick(rng, 3, 3, 3, 3, 3, 4, 5, 5)
+		cluster.Nodes = pick(rng, 5, 5, 4, 3, 3, 3, 3, 3, 3, 3)
 		c.set("nodes", cluster.Nodes)
 	}
 	if slices.Contains(a.verbs, fault.Delay) { // On slow links, a fault is likely to interrupt a round of messages.
