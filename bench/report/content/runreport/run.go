@@ -122,7 +122,7 @@ func seeWarnings(runs []namedRun) string {
 // whyInvalid explains why the results of a run are not valid.
 func whyInvalid(r *namedRun) string {
 	if r.Outcome() != result.OutcomeIncorrect && r.Error != "" {
-		return "The run of " + r.name + " failed: " + strings.TrimSuffix(r.Error, ".") + "."
+		return "The run of " + r.name + " failed: " + strings.TrimSuffix(wording.OneLine(r.Error), ".") + "."
 	}
 	text := "The run of " + r.name + " is " + r.Verdict.Word() + ", so its results are not valid."
 	if failed := failedChecks(r.Run); len(failed) > 0 {
@@ -134,7 +134,7 @@ func whyInvalid(r *namedRun) string {
 func run(c *config.Config, e *result.Environment, r *result.Run) doc.Section {
 	s := doc.Section{Title: doc.List(wording.Texts(wording.Headline(c, r))...)}
 	if r.Error != "" {
-		s.Add(append(doc.Facts{{Label: "Failed", Tone: doc.Bad, Items: []string{r.Error}}}, append(health(r), warnings(r)...)...))
+		s.Add(append(doc.Facts{{Label: "Failed", Tone: doc.Bad, Items: []string{wording.OneLine(r.Error)}}}, append(health(r), warnings(r)...)...))
 		s.Add(overTime(r))
 		return s
 	}

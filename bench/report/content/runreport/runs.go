@@ -283,7 +283,7 @@ func runDetails(r *namedRun) doc.Section {
 	c := &r.file.config
 	s := doc.Section{Title: doc.List(wording.Texts(wording.Headline(c, r.Run))...), Name: "Run details", Folded: true}
 	if r.Error != "" || r.AbortedInWarmup() {
-		s.Add(doc.Text(cmp.Or(r.Error, r.Aborted)))
+		s.Add(doc.Text(cmp.Or(wording.OneLine(r.Error), r.Aborted)))
 		return s
 	}
 	s.Add(load(c, r.Run))
