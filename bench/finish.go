@@ -29,7 +29,7 @@ func (r *runner) finish(p period, end ending) (*result.Run, error) {
 	}
 	run := r.recorded(p, end, last).Result(v)
 	run.Heap = r.heap.Result()
-	r.catchUps.store(run.Totals.Recoveries, p.from)
+	r.catchUps.Store(run.Totals.Recoveries, p.from)
 	run.Warn(result.WarnOther, warnings...)
 	if f := r.clients.Frozen(); f != nil {
 		run.Warn(result.WarnSuspended, "a process froze, and the figures may include the time in which it was silent: "+f.Error())
@@ -49,7 +49,7 @@ func (r *runner) explored(o *cluster.Outcome) Exploration {
 	seen := Exploration{Extensions: o.Extensions}
 	history, _ := r.clients.History()
 	for _, operation := range history.Operations {
-		if smr.Time(operation.Return) != smr.Never {
+		if answered := operation.Return >= 0; answered {
 			seen.Operations++
 		}
 	}

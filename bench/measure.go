@@ -143,3 +143,23 @@ func (r *runner) groupsLed() (led []int) {
 	}
 	return led
 }
+
+// observeCatchUps looks at the replicas if they can restart and report their progress.
+func (r *runner) observeCatchUps() {
+	if len(r.schedule) > 0 && !r.backend.hidden.Has(result.AspectInternals) {
+		r.catchUps.Observe(r.clients.Now(), r.system.Replicas())
+	}
+}
+
+// pollingCatchUps extends poll, which may be nil, to follow the replicas that are catching up.
+func (r *runner) pollingCatchUps(poll func() bool) func() bool {
+	if _, behind := r.catchUps.Due(); !behind {
+		return poll
+	}
+	return func() bool {
+		if due, _ := r.catchUps.Due(); r.clients.Now() >= due {
+			r.observeCatchUps()
+		}
+		return poll != nil && poll()
+	}
+}

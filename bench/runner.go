@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/inject"
+	"github.com/consbench/consbench/bench/internal/collect"
 	"github.com/consbench/consbench/bench/internal/evidence"
 	"github.com/consbench/consbench/bench/internal/hardware"
 	"github.com/consbench/consbench/bench/internal/launch"
@@ -48,7 +49,7 @@ type runner struct {
 	faults      *inject.Injector
 	operator    *operate.Operator
 
-	catchUps  catchUps
+	catchUps  collect.CatchUps
 	proposals []workload.Proposal // remaining --propose values, in time order
 	proposed  []uint32            // sessions of the values already proposed
 	watch     *measure.Watch      // detects stalls of this process in a live run

@@ -1,4 +1,4 @@
-package bench
+package collect
 
 import (
 	"slices"
@@ -9,8 +9,8 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
-// catchUps measures how long restarted replicas take to apply what the cluster had applied at their restart.
-type catchUps struct {
+// CatchUps measures how long restarted replicas take to apply what the cluster had applied at their restart.
+type CatchUps struct {
 	down    [smr.MaxNodes + 1]bool // by node
 	highest uint64                 // the most that any replica has applied so far
 	all     []catchUp
@@ -26,8 +26,8 @@ type catchUp struct {
 	done, ended bool     // a further crash ends it before it is done
 }
 
-// observe notes the replicas that have restarted, caught up or crashed since its last call.
-func (c *catchUps) observe(now smr.Time, replicas []cluster.ReplicaStatus) {
+// Observe notes the replicas that have restarted, caught up or crashed since its last call.
+func (c *CatchUps) Observe(now smr.Time, replicas []cluster.ReplicaStatus) {
 	for i := range replicas {
 		c.highest = max(c.highest, replicas[i].View.Applied)
 	}
@@ -53,8 +53,11 @@ func (c *catchUps) observe(now smr.Time, replicas []cluster.ReplicaStatus) {
 	c.behind = c.due != smr.Never
 }
 
-// store adds the times to the restarts of a run whose measured period began at origin.
-func (c *catchUps) store(restarts []result.Recovery, origin smr.Time) {
+// Due returns the time of the next observation, and whether any replica is catching up.
+func (c *CatchUps) Due() (at smr.Time, behind bool) { return c.due, c.behind }
+
+// Store adds the times to the restarts of a run whose measured period began at origin.
+func (c *CatchUps) Store(restarts []result.Recovery, origin smr.Time) {
 	for _, u := range c.all {
 		for i := range slices.Backward(restarts) {
 			if r := &restarts[i]; r.Node == uint32(u.node) && r.At <= int64(u.from-origin) {
@@ -63,25 +66,5 @@ func (c *catchUps) store(restarts []result.Recovery, origin smr.Time) {
 				break
 			}
 		}
-	}
-}
-
-// observeCatchUps looks at the replicas if they can restart and report their progress.
-func (r *runner) observeCatchUps() {
-	if len(r.schedule) > 0 && !r.backend.hidden.Has(result.AspectInternals) {
-		r.catchUps.observe(r.clients.Now(), r.system.Replicas())
-	}
-}
-
-// pollingCatchUps extends poll, which may be nil, to follow the replicas that are catching up.
-func (r *runner) pollingCatchUps(poll func() bool) func() bool {
-	if !r.catchUps.behind {
-		return poll
-	}
-	return func() bool {
-		if r.clients.Now() >= r.catchUps.due {
-			r.observeCatchUps()
-		}
-		return poll != nil && poll()
 	}
 }
