@@ -20,6 +20,8 @@ func (r *runner) operatorOptions() operate.Options {
 		Core: cfg.CoreConfig(), Regions: cfg.NodeRegions(), Groups: cfg.Groups, Note: r.evidence.Note,
 		Actions: fault.Expand(r.schedule, smr.Time(cfg.Duration), cfg.Seed),
 		Grace:   smr.Time(cfg.Trip()+cfg.SlowSync()) + r.faults.LongestDelay(),
+
+		RestartedAt: r.faults.RestartedAt,
 	}
 	if r.backend.hidden.Has(result.AspectTimers) {
 		o.Grace = defaultTransferLimit

@@ -33,7 +33,7 @@
 //	          | "cpu" "slow" Factor Target .
 //	Operation = "transfer" "to" ( "node" Number | "follower" | "region" Name )
 //	          | "add" ( "node" | "learner" ) Number [ "in" Name ]
-//	          | "drain" ( "node" Number | "leader" )
+//	          | "drain" ( "node" Number | "{" Number { "," Number } "}" | "leader" | "region" Name )
 //	          | "promote" "node" Number
 //	          | "remove" Member
 //	          | "replace" Member [ "with" "node" Number ] [ "in" Name ] .

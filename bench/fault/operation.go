@@ -18,7 +18,7 @@ var operands = map[Verb]struct {
 	clauses string // the words that can begin a clause
 }{
 	Transfer:   {[]Role{Node, Follower, Region}, "node 2, follower or region eu-west-1", "at every jitter force"},
-	Drain:      {[]Role{Node, Leader}, "node 2 or leader", "at every jitter force"},
+	Drain:      {[]Role{Node, Nodes, Leader, Region}, "node 2, {1,2}, leader or region eu-west-1", "at every jitter force"},
 	Add:        {[]Role{Node}, "node 4 or learner 4", "in at jitter force"},
 	AddLearner: {[]Role{Node}, "4", "in at jitter force"},
 	Promote:    {[]Role{Node}, "node 4", "at jitter force"},

@@ -87,7 +87,18 @@ func (f Fault) wrong(l Limits, layout Layout) string {
 			return why
 		}
 	}
+	if f.Verb == Drain && f.Target.coversAll(l, layout) {
+		return "no node would be left to lead; drain fewer nodes"
+	}
 	return ""
+}
+
+// coversAll reports whether t is a set or a region that contains every replica.
+func (t Target) coversAll(l Limits, layout Layout) bool {
+	if t.Role == Region {
+		return !slices.ContainsFunc(l.Regions, func(name string) bool { return name != t.Name })
+	}
+	return t.Role == Nodes && len(t.Nodes) == layout.Replicas
 }
 
 const noRegions = "this run has no regions; add --topology"

@@ -116,6 +116,18 @@ func (j *Injector) Begin(from smr.Time) { j.from = from }
 // Applied returns the faults that have come due so far, in order of their start.
 func (j *Injector) Applied() []*Applied { return j.all }
 
+// RestartedAt returns when the latest crash of a replica ended, relative to the start of the measured period.
+// It returns 0 if none has ended.
+func (j *Injector) RestartedAt(id smr.NodeID) (at smr.Time) {
+	for _, a := range j.all {
+		crashed := a.Action.Fault.Verb == fault.Crash && slices.Contains(a.Effect.Nodes, id)
+		if crashed && a.Record.Until != nil {
+			at = max(at, smr.Time(*a.Record.Until))
+		}
+	}
+	return at
+}
+
 // LongestDelay returns the most that all faults together can delay a message or a write.
 func (j *Injector) LongestDelay() smr.Time { return j.longest }
 

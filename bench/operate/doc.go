@@ -7,7 +7,7 @@
 // progress. Each operation is a sequence of steps:
 //
 //	transfer     hand over
-//	drain        hand over to any other voter
+//	drain        hand over to a voter that is not drained
 //	add          add as a learner, catch up, promote
 //	add learner  add as a learner, catch up
 //	promote      catch up, promote

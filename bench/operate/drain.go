@@ -1,8 +1,10 @@
 package operate
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/fault"
@@ -18,9 +20,48 @@ func (s *state) canLead(id smr.NodeID) bool {
 	return r.Live && !r.NonVoter && s.members.Votes(id)
 }
 
-// drain moves the leadership of a single group away from a replica.
+// drained reports whether an earlier drain of a node is still in force. Later drains then avoid that node.
+func (o *Operator) drained(id smr.NodeID) bool {
+	since, drained := o.drainedAt[id]
+	restarted := o.opts.RestartedAt != nil && o.from+o.opts.RestartedAt(id) > since
+	return drained && !restarted
+}
+
+// planDrain returns the steps of a drain.
+func (o *Operator) planDrain(a *fault.Action, s *state) ([]step, error) {
+	effect, err := a.Resolve(o.targets)
+	if err != nil {
+		return nil, err
+	}
+	var from, others smr.Set
+	for i := range s.replicas {
+		id := s.replicas[i].ID
+		if !slices.Contains(effect.Nodes, id) {
+			others.Add(i)
+			continue
+		}
+		from.Add(i)
+		if a.Fault.Every == 0 { // A drain that repeats would soon have drained every node.
+			o.drainedAt[id] = s.now
+		}
+	}
+	if id := effect.Nodes[0]; from.Len() > 1 {
+		o.current.Nodes = numbers(from)
+	} else {
+		o.current.Node = uint32(id)
+		if !s.members.Contains(id) {
+			return nil, fmt.Errorf("%v is not a member", id)
+		}
+	}
+	if o.opts.Groups > 1 {
+		return o.planEviction(others, s)
+	}
+	return []step{&drain{from: effect.Nodes}}, nil
+}
+
+// drain moves the leadership of a single group away from some replicas.
 type drain struct {
-	from smr.NodeID
+	from []smr.NodeID
 	transfer
 }
 
@@ -28,13 +69,24 @@ func (d *drain) poll(o *Operator, s *state) (smr.Time, error) {
 	asked := d.deadline != 0
 	switch l := s.leader; {
 	case l == nil:
-	case l.ID != d.from && asked:
+	case !slices.Contains(d.from, l.ID) && asked:
 		return l.View.Serving, nil
-	case l.ID != d.from:
-		o.current.Reason = fmt.Sprintf("%v was not the leader", d.from)
+	case !slices.Contains(d.from, l.ID):
+		o.current.Reason = "none of them was the leader"
+		if len(d.from) == 1 {
+			o.current.Reason = fmt.Sprintf("%v was not the leader", d.from[0])
+		}
 		return s.now, nil
 	case !asked:
-		d.to = s.successor()
+		allowed := func(id smr.NodeID) bool { return !slices.Contains(d.from, id) }
+		preferred := func(id smr.NodeID) bool {
+			responsive := l.Acks == nil || l.Acks[id-1].Idle <= o.responsiveWithin()
+			return allowed(id) && responsive && !o.drained(id)
+		}
+		d.to = s.successor(allowed)
+		if d.to != smr.None && o.drained(d.to) {
+			d.to = cmp.Or(s.successor(preferred), d.to)
+		}
 		if d.to == smr.None {
 			return 0, errNoSuccessor
 		}
@@ -42,12 +94,12 @@ func (d *drain) poll(o *Operator, s *state) (smr.Time, error) {
 	return d.transfer.poll(o, s)
 }
 
-// successor returns the running follower that has acknowledged the most, or None. Among equals, it is the one
-// that made progress last.
-func (s *state) successor() smr.NodeID {
+// successor returns the eligible running voter that has acknowledged the most, or None. Among equals, it is the
+// one that made progress last.
+func (s *state) successor(eligible func(smr.NodeID) bool) smr.NodeID {
 	best, bestAck := smr.None, replica.Ack{}
 	for _, id := range s.members.Voters.IDs() {
-		if id == s.leader.ID || !s.canLead(id) {
+		if !eligible(id) || !s.canLead(id) {
 			continue
 		}
 		if s.leader.Acks == nil {
@@ -64,47 +116,68 @@ func (s *state) successor() smr.NodeID {
 
 // eviction moves the leaders of several groups to a set of nodes. It is a drain or a transfer.
 type eviction struct {
-	allowed   smr.Set // the nodes that may lead afterwards
-	request   replica.Eviction
-	remaining int      // the lowest number so far of groups that the allowed nodes do not lead
-	deadline  smr.Time // when it fails unless that number falls; 0 before the first poll
-	repeatAt  smr.Time // when to repeat the request, which a node forgets if it restarts
+	allowed    smr.Set // the nodes that may lead afterwards
+	candidates smr.Set // those that can take groups; the drained ones are targets only as a last resort
+	request    replica.Eviction
+	remaining  int      // the lowest number so far of groups that the allowed nodes do not lead
+	deadline   smr.Time // when it fails unless that number falls; 0 before the first poll
+	repeatAt   smr.Time // when to repeat the request, which a node forgets if it restarts
 }
 
-// planEviction returns the steps of the current operation in a cluster with several groups.
-func (o *Operator) planEviction(a *fault.Action, s *state) ([]step, error) {
-	f, op := a.Fault, o.current
-	if f.Target.Role != fault.Region {
+// planGroupTransfer returns the steps of a transfer in a cluster with several groups.
+func (o *Operator) planGroupTransfer(a *fault.Action, s *state) ([]step, error) {
+	target := a.Fault.Target
+	if target.Role != fault.Region {
 		effect, err := a.Resolve(o.targets)
 		if err != nil {
 			return nil, err
 		}
-		op.Node = uint32(effect.Nodes[0])
+		o.current.Node = uint32(effect.Nodes[0])
 	}
-	e := new(eviction)
+	var allowed smr.Set
 	for i := range s.replicas {
 		id := s.replicas[i].ID
-		allowed := uint32(id) == op.Node
-		if f.Verb == fault.Drain {
-			allowed = !allowed
-		} else if f.Target.Role == fault.Region {
-			allowed = o.targets.Region(id) == f.Target.Name
-		}
-		if allowed {
-			e.allowed.Add(i)
-		}
-		if allowed && (f.Force || s.canLead(id)) {
-			e.request.Targets.Add(i)
+		inRegion := target.Role == fault.Region && o.targets.Region(id) == target.Name
+		if inRegion || uint32(id) == o.current.Node {
+			allowed.Add(i)
+			delete(o.drainedAt, id)
 		}
 	}
-	if e.request.Targets.Len() == 0 {
+	return o.planEviction(allowed, s)
+}
+
+// planEviction returns the steps that move all leaders to the allowed nodes.
+func (o *Operator) planEviction(allowed smr.Set, s *state) ([]step, error) {
+	e := &eviction{allowed: allowed}
+	for _, id := range allowed.IDs() {
+		if !o.current.Forced && !s.canLead(id) {
+			continue
+		}
+		e.candidates.Add(int(id) - 1)
+		if !o.drained(id) {
+			e.request.Targets.Add(int(id) - 1)
+		}
+	}
+	if e.candidates.Len() == 0 {
 		return nil, errNoSuccessor
 	}
-	if !f.Force {
+	if e.request.Targets.Len() == 0 {
+		o.useDrained(e)
+	}
+	if !o.current.Forced {
 		e.request.MaxIdle = o.responsiveWithin()
 	}
-	op.Targets = numbers(e.request.Targets)
+	o.current.Targets = numbers(e.request.Targets)
 	return []step{e}, nil
+}
+
+// useDrained makes all candidates of e its targets, which ends their earlier drains.
+func (o *Operator) useDrained(e *eviction) {
+	e.request.Targets = e.candidates
+	o.current.Targets = numbers(e.candidates)
+	for _, id := range e.candidates.IDs() {
+		delete(o.drainedAt, id)
+	}
 }
 
 func (e *eviction) poll(o *Operator, s *state) (smr.Time, error) {
@@ -125,6 +198,9 @@ func (e *eviction) poll(o *Operator, s *state) (smr.Time, error) {
 	switch {
 	case remaining == 0:
 		return s.now, nil
+	case s.now >= e.deadline && e.request.Targets != e.candidates:
+		o.useDrained(e)
+		e.deadline = s.now + o.patience() + o.transferLimit()
 	case s.now >= e.deadline:
 		return 0, fmt.Errorf("%d of the groups did not move; the targets may be unresponsive or far behind", remaining)
 	case s.now < e.repeatAt:

@@ -24,6 +24,10 @@ type Options struct {
 	// long in addition to twice the maximum election timeout, before it counts as failed.
 	Grace smr.Time
 
+	// RestartedAt returns when the latest crash of a node ended, relative to the start of the measured period,
+	// or 0. A restart ends a drain. It may be nil.
+	RestartedAt func(smr.NodeID) smr.Time
+
 	// Note receives a description of each operation when it starts and when it ends. It may be nil.
 	Note func(at smr.Time, format string, args ...any)
 }
@@ -35,10 +39,11 @@ type Operator struct {
 	admin   cluster.Administrator // nil if the system is none
 	from    smr.Time              // the start of the measured period
 
-	queue    []fault.Action // the operations that have not started
-	current  *operation     // nil if none is in progress
-	records  []result.Operation
-	evicting smr.Set // the nodes that the current operation has asked to hand over their groups
+	queue     []fault.Action // the operations that have not started
+	current   *operation     // nil if none is in progress
+	records   []result.Operation
+	evicting  smr.Set                 // the nodes that the current operation has asked to hand over their groups
+	drainedAt map[smr.NodeID]smr.Time // when the drain of each node began; see [Operator.drained]
 
 	term      uint64                  // the highest term in which a leader was seen serving
 	requested map[smr.Membership]bool // the initial membership and all that were requested
@@ -59,6 +64,7 @@ func New(s cluster.System, opts Options) (*Operator, error) {
 	}
 	o := &Operator{
 		opts: opts, targets: cluster.Targets{System: s, Regions: opts.Regions},
+		drainedAt: map[smr.NodeID]smr.Time{},
 		requested: map[smr.Membership]bool{opts.Core.InitialMembership(): true},
 	}
 	o.admin, _ = s.(cluster.Administrator)
@@ -178,14 +184,18 @@ func (o *Operator) start(s *state) {
 
 // prepare resolves the target of the current operation, and returns its steps.
 func (o *Operator) prepare(a *fault.Action, s *state) ([]step, error) {
+	if a.Fault.Verb == fault.Drain {
+		return o.planDrain(a, s)
+	}
 	if o.opts.Groups > 1 {
-		return o.planEviction(a, s)
+		return o.planGroupTransfer(a, s)
 	}
 	effect, err := a.Resolve(o.targets)
 	if err != nil {
 		return nil, err
 	}
 	o.current.Node = uint32(effect.Nodes[0])
+	delete(o.drainedAt, effect.Nodes[0])
 	return plan(a.Fault, effect.Nodes[0], s)
 }
 
@@ -264,8 +274,6 @@ func plan(f *fault.Fault, id smr.NodeID, s *state) ([]step, error) {
 			return nil, fmt.Errorf("%v is a learner", id)
 		}
 		return []step{&transfer{to: id}}, nil
-	case fault.Drain:
-		return []step{&drain{from: id}}, nil
 	case fault.Add:
 		return append(join(id), promote), nil
 	case fault.AddLearner:

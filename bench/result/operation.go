@@ -19,6 +19,8 @@ type Operation struct {
 	Node uint32 `json:"node,omitempty"` // the target as resolved; 0 if it never was
 	With uint32 `json:"with,omitempty"` // replace: the new replica
 
+	Nodes []uint32 `json:"nodes,omitempty"` // the targets of a drain, if there are several; Node is then 0
+
 	// These fields are set only in a run with several groups. Node is then 0 for a transfer to a region.
 	Groups  *int     `json:"groups,omitempty"`  // the groups that had to move when it started
 	Targets []uint32 `json:"targets,omitempty"` // the nodes that were to take them

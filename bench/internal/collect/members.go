@@ -33,7 +33,7 @@ func (r *Run) memberships() []measure.Voters {
 // handovers returns the operations that can move the leadership on purpose.
 func (r *Run) handovers() (all []measure.Handover) {
 	for i, op := range r.Operations {
-		if op.At == nil || op.Node == 0 && op.Targets == nil {
+		if op.At == nil || op.Node == 0 && op.Targets == nil && op.Nodes == nil {
 			continue
 		}
 		h := measure.Handover{ID: i, At: r.From + smr.Time(*op.At), Until: r.From + smr.Time(*op.Until)}
@@ -48,7 +48,17 @@ func (r *Run) handovers() (all []measure.Handover) {
 				all = append(all, h)
 			}
 			continue
-		case fault.Remove.String(), fault.Drain.String():
+		case fault.Drain.String():
+			sources := op.Nodes
+			if sources == nil {
+				sources = []uint32{op.Node}
+			}
+			for _, id := range sources {
+				h.From = smr.NodeID(id)
+				all = append(all, h)
+			}
+			continue
+		case fault.Remove.String():
 			h.From = smr.NodeID(op.Node)
 		case fault.Replace.String():
 			if op.CatchUp == nil || !op.CatchUp.Complete {

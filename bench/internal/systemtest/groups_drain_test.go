@@ -1,6 +1,7 @@
 package systemtest
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/consbench/consbench/bench/result"
@@ -23,6 +24,39 @@ func TestDrainOfOneGroup(t *testing.T) {
 	r := groupsResult(t, "groups", "1", "rate", "1k/s", "leader", "1", "fault", "isolate node 2 at 100ms; drain node 1 every 700ms")
 	if r.OperationsNotDone() != 0 || len(r.Elections) != 1 || r.Elections[0].Leader != 3 || r.Elections[0].Operation == nil {
 		t.Errorf("want one handover to n3, got %+v and %+v", r.Operations, r.Elections)
+	}
+}
+
+// TestDrainOfSeveralNodes checks which nodes lead at the end, and that no crash finds a leader on a drained node.
+func TestDrainOfSeveralNodes(t *testing.T) {
+	const crash = "; crash {1,2} at 500ms"
+	for _, c := range []struct {
+		faults string
+		leads  []bool
+	}{
+		{"drain node 1 at 100ms; drain node 2 at 300ms" + crash, []bool{false, false, true, true, true}},
+		{"drain {1,2} at 100ms" + crash, []bool{false, false, true, true, true}},
+		{"drain region east at 100ms", []bool{false, true, false, true, false}},
+		{"drain node 1 at 100ms; crash node 1 at 200ms for 50ms; drain node 2 at 500ms", []bool{true, false, true, true, true}},
+		{"drain {1,2,3} at 100ms; drain {4,5} at 300ms", []bool{true, true, true, false, false}},
+		{"isolate node 5 at 0s; drain {1,2,3} at 400ms; drain node 4 at 600ms", []bool{true, true, true, false, false}},
+	} {
+		for _, groups := range []string{"1", "20"} {
+			r := groupsResult(t, "groups", groups, "nodes", "5", "topology", "east west 2ms", "leader", "1", "rate", "100/s", "fault", c.faults)
+			if r.OperationsNotDone() > 0 || r.Unavailable > 50e6 {
+				t.Errorf("%s, %s groups: the longest gap is %d ns after %+v", c.faults, groups, r.Unavailable, r.Operations)
+			}
+			if r.Groups == nil {
+				if leader := r.Series[len(r.Series)-1].Leader; !c.leads[leader-1] {
+					t.Errorf("%s: n%d leads the only group", c.faults, leader)
+				}
+				continue
+			}
+			leads := lists.Map(ledAtEnd(r), func(n int) bool { return n > 0 })
+			if !slices.Equal(leads, c.leads) || electionsUnderLoad(r) > 0 {
+				t.Errorf("%s: the nodes lead %v after %d unplanned elections", c.faults, ledAtEnd(r), electionsUnderLoad(r))
+			}
+		}
 	}
 }
 
