@@ -26,7 +26,7 @@ type route struct {
 
 	retries *retries // shared by the routes of the group that have the same value of gets
 	gets    bool     // the route sends Gets that bypass the log
-	nearest *nearest // nil unless the route prefers the nearest replica
+	nearest *nearest // nil unless the route prefers the nearest replica; see also [Worker.proposerRoute]
 }
 
 // opened counts a new command.
@@ -76,7 +76,7 @@ func (w *Worker) addRoutes(g *group) {
 		}
 		w.Recent = false // Otherwise some replicas would get no arrivals.
 	case w.Routing == smr.ToAny:
-		g.routes = []route{{to: uint16(cmp.Or(w.First, 1)), retries: g.retries}}
+		g.routes = []route{w.proposerRoute(g)}
 	default: // The route waits for the announcement of a leader.
 		g.routes = []route{{retries: g.retries}}
 	}
@@ -84,6 +84,20 @@ func (w *Worker) addRoutes(g *group) {
 		w.routeGets(g)
 	}
 	w.makeQueues(g, 0)
+}
+
+// proposerRoute returns the route to the single proposer of a leaderless protocol. Several workers may fail over
+// to different replicas, which would then compete forever. They therefore all prefer the replicas in the same order.
+func (w *Worker) proposerRoute(g *group) route {
+	rt := route{to: uint16(cmp.Or(w.First, 1)), retries: g.retries}
+	if w.Workers > 1 {
+		order := []uint16{rt.to}
+		for len(order) < len(g.replicas) {
+			order = append(order, w.members.voterAfter(order[len(order)-1], len(g.replicas)))
+		}
+		rt.nearest = newNearest(order)
+	}
+	return rt
 }
 
 // after returns the replica that a route tries after the given one.
