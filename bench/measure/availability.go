@@ -49,8 +49,9 @@ type Availability struct {
 	stretch smr.Time  // kept is settled once it is full and covers this much time; 0 means never
 
 	// These fields are used only with several groups. Append leaves them out.
-	OfGroups GroupGaps // the gaps of this worker alone
-	Shared   GroupGaps // with several workers, those of their common gaps that this one ended
+	OfGroups GroupGaps  // the gaps of this worker alone
+	Shared   GroupGaps  // with several workers, those of their common gaps that this one ended
+	Shortest []smr.Time // by node number: the shortest response time, or Never
 }
 
 // NewAvailability returns the record of a worker that has no commands in flight.

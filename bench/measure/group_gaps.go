@@ -40,3 +40,21 @@ func (o *Outages) AddGroups(period Gap, workers ...*Availability) {
 	}
 	slices.SortStableFunc(o.gaps, func(a, b Gap) int { return cmp.Compare(a.From, b.From) })
 }
+
+// SlowestNode returns the highest of the nodes' shortest response times to any worker, or 0 with a single group.
+func SlowestNode(workers ...*Availability) (slowest smr.Time) {
+	byNode := map[int]smr.Time{}
+	for _, a := range workers {
+		for node, shortest := range a.Shortest {
+			if other, ok := byNode[node]; !ok || shortest < other {
+				byNode[node] = shortest
+			}
+		}
+	}
+	for _, shortest := range byNode {
+		if shortest != smr.Never {
+			slowest = max(slowest, shortest)
+		}
+	}
+	return slowest
+}

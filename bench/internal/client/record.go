@@ -69,6 +69,12 @@ func (w *Worker) Record() *Record {
 		Ledger: w.Ledger(w.Measured.To()), Shortest: w.shortest, Ended: w.ended(), Gaps: w.Gaps, History: w.History,
 		Kinds: w.kinds, Values: w.verified, Wrong: w.wrong, WriteGaps: w.writeGaps,
 	}
+	for _, shortest := range w.shifts {
+		shortest[allRequests] = min(shortest[readRequests], shortest[writeRequests])
+		for class, a := range w.classGaps {
+			a.Shortest = append(a.Shortest, shortest[class])
+		}
+	}
 	for _, g := range w.groups {
 		w.openOperations(g)
 		part := GroupRecord{Sessions: make([]Session, g.own), Terms: g.terms, Stats: g.stats}

@@ -59,6 +59,7 @@ func (r *Record) appendGroups(dst []byte) []byte {
 	for _, a := range availabilities(r.Gaps, r.Kinds) {
 		dst = packed.AppendList(dst, a.OfGroups.List)
 		dst = packed.AppendList(dst, a.Shared.List)
+		dst = packed.AppendList(dst, a.Shortest)
 	}
 	return dst
 }
@@ -73,6 +74,7 @@ func (r *Record) readGroups(in *packed.Reader, o *Options) {
 	for _, a := range availabilities(r.Gaps, r.Kinds) {
 		a.OfGroups.List = packed.List[measure.Gap](in, nil)
 		a.Shared.List = packed.List[measure.Gap](in, nil)
+		a.Shortest = packed.List[smr.Time](in, nil)
 	}
 }
 

@@ -68,6 +68,11 @@ func (r *Run) outagesIn(seen observation, length smr.Time) *measure.Outages {
 	observed := measure.Gap{To: ended + 1} // only a gap that never ended reaches past ended
 	if r.startedNormally(first) {
 		observed.From = shortest
+		// Groups that are led from a remote region give their first responses later.
+		slowest := measure.SlowestNode(all...)
+		if r.Config.Topology != "" && slowest < length && r.startedNormally(slowest) {
+			observed.From = max(shortest, slowest)
+		}
 	}
 	o := seen.within(observed)
 	end := min(length+shortest, ended)

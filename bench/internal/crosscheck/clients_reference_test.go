@@ -208,6 +208,22 @@ func (r *recording) outagesOfGroups() (all []span) {
 	return all
 }
 
+// slowestNode returns the highest of the nodes' shortest response times.
+func (r *recording) slowestNode() (slowest int64) {
+	for _, node := range r.members() {
+		shortest := never
+		for _, c := range r.commands {
+			if c.by == node && c.answered < r.period {
+				shortest = min(shortest, c.answered-c.due)
+			}
+		}
+		if shortest != never {
+			slowest = max(slowest, shortest)
+		}
+	}
+	return slowest
+}
+
 // asOneGroup returns the recording as if all commands had gone to the same group.
 func (r *recording) asOneGroup() *recording {
 	one := *r
@@ -246,6 +262,12 @@ func (r *recording) gaps() (out []gap) {
 			from = 0
 		}
 		latestFault, inForce = f.from, inForce || f.to >= r.period || f.action == "clock jump"
+	}
+	if slowest := r.slowestNode(); r.cfg.Groups > 1 && r.cfg.Topology != "" && from > 0 {
+		beforeFaults := len(r.faults) == 0 || slowest <= r.faults[0].from
+		if beforeFaults && slowest < r.period && slowest <= int64(r.cfg.ElectionMax) {
+			from = slowest
+		}
 	}
 	usual := 2 * shortest // the longest gap that is no sign of an outage
 	for _, o := range r.outagesOfGroups() {

@@ -41,11 +41,12 @@ func mayHaveLagged(r *result.Run) bool {
 	return len(r.Faults) > 0 || len(r.Operations) > 0 || r.PerCommit.CatchUp > 0
 }
 
-// usesSharedGaps reports whether a metric of r rests on the gaps that several load generators saw in a group.
+// usesSharedGaps reports whether a metric of r rests on the gaps of groups with regions or several load generators.
 func usesSharedGaps(r *result.Run, metric string) bool {
+	metric, _ = measure.SplitRegion(metric)
 	switch metric {
 	case "unavailable", "read.unavailable", "write.unavailable", "operation.pause":
-		return r.Groups != nil && (len(r.Regions) > 1 || r.Groups.Loops > 1)
+		return r.Groups != nil && (len(r.Regions) > 0 || r.Groups.Loops > 1)
 	}
 	return false
 }
