@@ -31,6 +31,8 @@ func (c *Config) Grouping(processors int) command.Groups {
 		Active: min(cmp.Or(c.ActiveGroups, c.Groups), c.Groups),
 		Loops:  min(cmp.Or(c.Loops, processors), c.Groups, maxLoops),
 		Sleep:  c.Sleep,
+
+		FreeLinks: !c.limitsBandwidth() && len(c.Cluster) == 0,
 	}
 }
 
@@ -53,13 +55,19 @@ func (c *Config) FirstLeaders() (ids []smr.NodeID) {
 	return ids
 }
 
+// limitsBandwidth reports whether a setting or a fault limits the bandwidth of a link.
+func (c *Config) limitsBandwidth() bool {
+	schedule, _ := c.Schedule() // Validate reports its errors.
+	limits := func(f fault.Fault) bool { return f.Verb == fault.Slow && f.Amount.Bandwidth > 0 }
+	return c.Bandwidth > 0 || slices.ContainsFunc(schedule, limits)
+}
+
 // needsOneLoop names the setting that rules out several worker loops, each of which has its own connections.
 func (c *Config) needsOneLoop() string {
-	schedule, _ := c.Schedule() // Validate reports its errors.
 	switch {
 	case c.Network == NetworkSim:
 		return "--network sim"
-	case c.Bandwidth > 0 || slices.ContainsFunc(schedule, func(f fault.Fault) bool { return f.Verb == fault.Slow && f.Amount.Bandwidth > 0 }):
+	case c.limitsBandwidth():
 		return "a bandwidth limit"
 	case c.Listen != "":
 		return "--listen"

@@ -25,7 +25,8 @@ const (
 	Bundles      // frames that hosts with several groups have sent
 	IdleMessages // messages of idle groups
 	IdleBytes
-	BundledMessages // messages of all groups
+	BundledMessages     // messages of all groups
+	ProbingMicroseconds // how long hosts held back commands for links that showed no queue
 	numCounters
 )
 
@@ -61,6 +62,8 @@ var Counters = [numCounters]Definition{
 	IdleMessages:    {Name: "idle_messages", Dedicated: true},
 	IdleBytes:       {Name: "idle_bytes", Dedicated: true},
 	BundledMessages: {Name: "bundled_messages", Dedicated: true},
+
+	ProbingMicroseconds: {Name: "probing_microseconds", Dedicated: true},
 }
 
 // Set holds the counters and histograms that replicas record in the measured period. It is not safe

@@ -42,6 +42,7 @@ var severities = map[WarningCode]Severity{
 	WarnNodeErrors:      SeverityQualifies,
 	WarnTermFell:        SeverityQualifies,
 	WarnReadsRefused:    SeverityQualifies,
+	WarnPacing:          SeverityQualifies,
 	WarnGroupLoad:       SeverityQualifies,
 	WarnLeadersMoved:    SeverityQualifies,
 	WarnOther:           SeverityQualifies,

@@ -47,6 +47,7 @@ const (
 	WarnTermFell        WarningCode = "term_fell"        // a node of --exec reported a lower term than before
 	WarnReadsRefused    WarningCode = "reads_refused"    // a follower that used to serve reads refused the final ones
 	WarnGroupLoad       WarningCode = "group_load"       // some groups got less load than the settings suggest
+	WarnPacing          WarningCode = "pacing"           // commands waited while the nodes estimated the capacity of their links
 	WarnLeadersMoved    WarningCode = "leaders_moved"    // the first leaders were replaced before the measured period
 	WarnWrongLeader     WarningCode = "wrong_leader"     // the first leader was not the one that the settings name
 	WarnOther           WarningCode = "other"            // anything else, such as a file that could not be removed

@@ -3,6 +3,7 @@ package collect
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/inject"
@@ -21,6 +22,7 @@ func (r *Run) addGroups(run *result.Run) {
 	if s := r.Outcome.Recorded; s != nil {
 		g.Messages, g.Frames = s.Counters[measure.BundledMessages], s.Counters[measure.Bundles]
 		g.IdleMessages, g.IdleBytes = s.Counters[measure.IdleMessages], s.Counters[measure.IdleBytes]
+		run.Warn(result.WarnPacing, r.pacingDelay(s, run))
 	}
 	run.Groups = g
 	if r.addGroupElections(run); g.NeedlessElections > 0 {
@@ -33,6 +35,18 @@ func (r *Run) addGroups(run *result.Run) {
 	if slices.ContainsFunc(r.Clients.Records(), r.lackedSessions) {
 		run.Warn(result.WarnGroupLoad, "requests waited for a free session of a hot or slow group although no fault was active, and response times include this wait: spread the keys more evenly, lower the load, or use fewer --active-groups")
 	}
+}
+
+// pacingDelay returns a warning if the nodes held back commands for links that showed no queue, for at least
+// a quarter of the longest response time. Otherwise it returns "".
+func (r *Run) pacingDelay(recorded *measure.Set, run *result.Run) string {
+	waited := int64(recorded.Counters[measure.ProbingMicroseconds]) * int64(time.Microsecond)
+	longest := run.Latency.Response.Max
+	if r.Config.Bandwidth > 0 || waited == 0 || longest == nil || waited < *longest/4 {
+		return ""
+	}
+	return fmt.Sprintf("the nodes held back commands for %v in total while they estimated the capacity of their links, "+
+		"and response times include this wait: state the capacity with --bandwidth", rounded(smr.Time(waited)))
 }
 
 // excessActiveGroups returns a warning if the settings ask for more active groups than there are groups.

@@ -14,6 +14,8 @@ type Groups struct {
 	Loops  int // worker loops per node; group g runs on loop g % Loops
 
 	Sleep bool `json:",omitempty"` // idle groups stop their heartbeats and timers
+
+	FreeLinks bool `json:",omitzero"` // the links that the groups share have no bandwidth limit at any time
 }
 
 // MaxGroups is the highest value of Groups.Count.

@@ -42,6 +42,10 @@ func (m *mux) bundle(now smr.Time, g *Group, channel uint8, f *smr.Frame) {
 		m.startBundle(now, f.To, bundleHeader+size)
 	}
 	m.setRoom(f.To, m.links[f.To].room-bundleHeader-size)
+	m.unsent -= size
+	if f.Kind == smr.Election || channel == channelSleep && f.Head[0] == sleepAlarm {
+		m.elections.room -= bundleHeader + size
+	}
 	b := appendHeader(m.bundles[f.To], uint16(g.index), channel, size)
 	m.bundles[f.To] = append(b, f.Head...)
 	if len(f.Body) >= m.limits.LendFrom && f.Place.Block != nil {
@@ -125,7 +129,11 @@ func (m *mux) unbundle(frame *netsim.Mail) bool {
 			at := smr.Time(binary.LittleEndian.Uint64(mail.Data[4:]))
 			l.Echoed(m.now, flow.Echo{Number: uint16(index), Received: binary.LittleEndian.Uint32(mail.Data), At: at})
 		case index < len(m.Groups):
-			m.Groups[index].deliver(&mail)
+			g := m.Groups[index]
+			if g.rd.Leader == smr.None || g.rd.Leader == mail.From {
+				g.heardAt = m.now
+			}
+			g.deliver(&mail)
 			m.agenda.Wake(index)
 		default:
 			return false

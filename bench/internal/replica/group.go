@@ -106,6 +106,7 @@ type Group struct {
 	deadline  smr.Time     // when to call the core's Tick; not before yields
 	wake      smr.Time     // when the group needs an iteration, according to advance
 	durable   wal.Progress // as of the last poll of the log
+	heardAt   smr.Time     // with several groups: when the last message of rd.Leader arrived
 	yields    smr.Time     // until then, it leaves the first election to another replica; 0 if it does not
 	handled   uint64       // admin.received at the last call of advance
 	counted   tally        // see [mux.count]

@@ -48,7 +48,7 @@ func newMux(h *Host, o *Options, p Parts, b *Board) *mux {
 		Host: h, parts: p, board: b, agenda: agenda.New(n), queues: make([]commandQueue, n),
 		bundles: make([][]byte, len(o.Core.Peers)+1), maxFrame: min(o.Core.MaxFrame, o.Limits.Bundle),
 		limits: o.Limits, probes: o.Core.Probes,
-		pacing: newPacing(&o.Core, n), memory: newMemoryBudgets(o),
+		pacing: newPacing(&o.Core, n, o.Groups.FreeLinks), memory: newMemoryBudgets(o),
 	}
 	m.wake = m.agenda.Wake
 	return m
@@ -93,6 +93,7 @@ func (m *mux) turn() (wake smr.Time) {
 	}
 	m.resumeWaiting()
 	m.runGroups()
+	m.pauseForUnsent()
 	m.admitDeferred()
 	wake = m.advanceLog()
 	if m.err != nil {

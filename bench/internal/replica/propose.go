@@ -48,7 +48,9 @@ func (g *Group) propose(now smr.Time) {
 				return
 			}
 		}
-		if g.retries.competes && g.skipApplied() {
+		// A new leader may have inherited a backlog that its clients have also resent.
+		waitedForLink := g.host.mux != nil && g.taken < now
+		if (g.retries.competes || waitedForLink) && g.skipApplied() {
 			continue
 		}
 		if g.contention != nil {

@@ -142,8 +142,9 @@ func (s *sleep) noteActivity() {
 	}
 }
 
-// review follows the core's output in every iteration, and adjusts the group's deadline.
-func (s *sleep) review(now smr.Time) {
+// review follows the core's output in every iteration, and adjusts the group's deadline. ticked says
+// that the core's timers have just run, so that an alarm need not wait for another turn.
+func (s *sleep) review(now smr.Time, ticked bool) {
 	s.noteActivity()
 	switch {
 	case s.leads():
@@ -159,7 +160,7 @@ func (s *sleep) review(now smr.Time) {
 			s.g.deadline = smr.Never
 		}
 	case s.seen.leader == smr.None && s.offerer >= 0:
-		if now >= s.sendAt {
+		if now >= s.sendAt && (ticked || !s.g.timersWait()) {
 			s.alarm(now)
 		}
 		s.g.deadline = min(s.g.deadline, s.sendAt)

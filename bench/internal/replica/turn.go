@@ -101,18 +101,22 @@ func (g *Group) advance() bool {
 		g.administer()
 	}
 	g.propose(now)
-	if now >= g.deadline {
+	timersRun := now >= g.deadline && !g.timersWait()
+	if timersRun {
 		g.core.Tick(now)
 	}
 	g.drain(now)
 	if g.sleep != nil {
-		g.sleep.review(now)
+		g.sleep.review(now, timersRun)
 	}
 	g.snapshot.compact(now)
 	if g.admin.reconfigurer != nil {
 		g.reviewMembers()
 	}
-	g.wake = min(g.send(now), g.deadline, g.durable.Next)
+	g.wake = min(g.send(now), g.durable.Next)
+	if now < g.deadline || !g.timersWait() {
+		g.wake = min(g.wake, g.deadline)
+	}
 	hasRoomAgain := g.stalled && g.state.applied() > applied // for the queued commands
 	if more || hasRoomAgain {
 		g.wake = now

@@ -51,7 +51,7 @@
 // clocks nor the traffic in the other direction matters. Each report corrects the prediction. The
 // estimate of the capacity grows with what the link has delivered, and falls to the delivery rate only
 // while the queue exceeds the target. A delay that outlasts a pause of the senders counts as part of
-// the route.
+// the route. On a link that is known to have no bandwidth limit, the estimate is unlimited whenever there is no queue.
 //
 // # Background traffic
 //

@@ -11,6 +11,9 @@ import (
 // The first and the lowest estimate of a path's capacity, in bytes per second.
 const firstPathRate, minPathRate = 1 << 20, 4 << 10
 
+// freePathRate is the estimate for a link without a bandwidth limit, in bytes per second.
+const freePathRate = 1 << 36
+
 // targetsBetweenPauses limits the capacity that [Path.verify] wastes to about one percent.
 const targetsBetweenPauses = 40
 
@@ -22,6 +25,9 @@ type Path struct {
 
 	rate    int64    // the estimated capacity in bytes per second
 	maxRate int64    // the upper bound of rate
+	free    bool     // the link has no bandwidth limit, so any queue on it is temporary
+	known   bool     // rate comes from the configuration or from a full link, and is not merely a lower bound
+	queued  smr.Time // the queueing delay of the last echo
 	idleAt  smr.Time // when the link will have sent everything at that rate
 	checkAt smr.Time // the first echo after this time corrects idleAt
 	limited bool     // something has had to wait since the queue was last short
@@ -66,8 +72,9 @@ type Echo struct {
 	At       smr.Time // when the frame arrived, on the peer's clock
 }
 
-// NewPath returns the estimator for one peer of a node with the given configuration.
-func NewPath(cfg *smr.Config) Path {
+// NewPath returns the estimator for one peer of a node with the given configuration. free says that the
+// link is known to have no bandwidth limit.
+func NewPath(cfg *smr.Config, free bool) Path {
 	p := Path{
 		target:  max(min(cfg.Heartbeat, cfg.ElectionMin-cfg.Heartbeat)/2, minTarget),
 		timeout: cfg.ElectionMax, rate: firstPathRate, maxRate: math.MaxInt64, base: smr.Never,
@@ -75,9 +82,24 @@ func NewPath(cfg *smr.Config) Path {
 	if cfg.Bandwidth > 0 {
 		p.rate = cfg.Bandwidth
 		p.maxRate = cfg.Bandwidth
+		p.known = true
+	} else if free {
+		p.rate = freePathRate
+		p.free = true
 	}
 	return p
 }
+
+// Capacity returns the estimate in bytes per second, or math.MaxInt64 if no limit has been found.
+func (p *Path) Capacity() int64 {
+	if !p.known || p.free {
+		return math.MaxInt64
+	}
+	return p.rate
+}
+
+// Probing reports whether the link may be faster than the estimate, because it shows no queue.
+func (p *Path) Probing() bool { return p.rate < p.maxRate && p.queued <= p.Target()/4 }
 
 // Reset forgets the frames in flight and the peer's clock. Call it when the connection changes.
 func (p *Path) Reset() {
@@ -97,6 +119,9 @@ func (p *Path) Room(now, delay smr.Time) int {
 	queued := max(p.idleAt-now, 0)
 	return scale(p.rate, max(delay-queued, 0), smr.Time(time.Second))
 }
+
+// Window returns how many bytes an idle link has room for.
+func (p *Path) Window() int { return scale(p.rate, p.Target(), smr.Time(time.Second)) }
 
 // Await records that something waits for room, and returns OpensAt.
 func (p *Path) Await(delay smr.Time) smr.Time {
@@ -121,7 +146,7 @@ func (p *Path) NextMark(now smr.Time, size int) (number uint16, due bool) {
 
 // Send records a frame. marked says whether it carries the number from NextMark.
 func (p *Path) Send(now smr.Time, size int, marked bool) {
-	p.idleAt = max(p.idleAt, now) + p.duration(size)
+	p.idleAt = max(p.idleAt, now) + p.Duration(size)
 	m := &p.next
 	if m.bytes == 0 {
 		m.since = now
@@ -178,6 +203,10 @@ func (p *Path) Echoed(now smr.Time, e Echo) {
 // adjust updates the rate after a burst of the given size has left the queue with the given delay.
 func (p *Path) adjust(now, queued smr.Time, burst int) {
 	target := p.Target()
+	p.queued = queued
+	if p.free && p.Probing() {
+		p.rate = freePathRate
+	}
 	if queued <= target {
 		p.long = longQueue{}
 		p.limited = false
@@ -202,9 +231,11 @@ func (p *Path) adjust(now, queued smr.Time, burst int) {
 		p.setRate(max(p.rate, low))
 	case queued > p.long.delay+target/2:
 		p.setRate(high)
+		p.known = true
 		p.long = longQueue{queued, p.rate, now}
 	case p.limited: // Otherwise the delivery rate may merely be the load.
 		p.setRate(high)
+		p.known = true
 	}
 }
 
@@ -214,7 +245,7 @@ func (p *Path) verify(now smr.Time, m *mark, queued smr.Time) {
 	target := p.Target()
 	if p.verifying && m.sentAt >= p.pausedUntil {
 		p.verifying = false
-		if route := queued - p.duration(m.burst); route > target/2 {
+		if route := queued - p.Duration(m.burst); route > target/2 {
 			p.base += route
 			p.leftAt -= route
 			p.rate = max(p.rate, p.long.rate)
@@ -233,13 +264,14 @@ func (p *Path) verify(now smr.Time, m *mark, queued smr.Time) {
 func (p *Path) predict() {
 	p.idleAt = p.leftAt
 	for _, m := range p.marks.Items() {
-		p.idleAt = max(p.idleAt, m.sentAt) + p.duration(m.bytes)
+		p.idleAt = max(p.idleAt, m.sentAt) + p.Duration(m.bytes)
 	}
-	p.idleAt += p.duration(p.next.bytes)
+	p.idleAt += p.Duration(p.next.bytes)
 }
 
 func (p *Path) setRate(rate int64) { p.rate = min(max(rate, minPathRate), p.maxRate) }
 
-func (p *Path) duration(bytes int) smr.Time {
+// Duration returns how long the given bytes occupy the link.
+func (p *Path) Duration(bytes int) smr.Time {
 	return smr.Time(int64(bytes) * int64(time.Second) / p.rate)
 }
