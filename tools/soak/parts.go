@@ -41,6 +41,11 @@ func allParts() []part {
 		{"flow/loss", systemTests, "TestFlowLoss", sampleFlags, 2000, 125},
 		{"flow/recovery", systemTests, "TestFlowRecovery", sampleFlags, 2000, 250},
 
+		{"relations/links", systemTests, "TestRelationFasterLink", sampleFlags, 2000, 200},
+		{"relations/groups", systemTests, "TestRelationGroupsLikeOne", sampleFlags, 2000, 250},
+		{"relations/healing", systemTests, "TestRelationAfterHealing", sampleFlags, 2000, 100},
+		{"relations/gaps", systemTests, "TestRelationGapsFollowArrivals", sampleFlags, 2000, 500},
+
 		{"slowness/no-fault", systemTests, "TestLongSlownessNoFault", sampleFlags, 2000, 400},
 		{"slowness/replica", systemTests, "TestLongSlownessOneReplica", sampleFlags, 2000, 200},
 		{"slowness/clients", systemTests, "TestLongSlownessClients", sampleFlags, 2000, 200},
@@ -62,6 +67,7 @@ func allParts() []part {
 		{"storage/gibibyte", systemTests, "TestGibibyte(Snapshot|CatchUp)", "-values.large -catchup.large", 1, 1},
 
 		{"measurements/random", "bench/internal/crosscheck", "TestMeasurements", crosscheckFlags, 20_000, 800},
+		{"measurements/groups", "bench/internal/crosscheck", "TestGroupMeasurements", sampleFlags, 5000, 1000},
 		{"measurements/queue", systemTests, "TestQueue", "-cost.samples 4000000", 1, 1},
 		{"compare", "cmd/consbench", "TestLongComparisonProperties", sampleFlags, 250, 10},
 	}...)

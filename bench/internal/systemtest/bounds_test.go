@@ -74,6 +74,8 @@ var pinnedSeeds = map[string][]uint64{
 	// In these, followers refuse reads while a node counts as dead.
 	"TestGroupsSurviveFaults/raft":       {43, 171, 370},
 	"TestGroupsSurviveFaults/multipaxos": {43, 171, 370},
+	// Large entries delay the heartbeats in both directions, so leaders step down.
+	"TestFlowOverloadWithGroups/raft": {34},
 	// Proposers starve, a restart leaves a slot open, or two proposers have a backlog.
 	"TestFlowRecovery/paxos": {255, 437, 1059, 1394, 1431},
 	// A proposer with small windows starves unless it has a share of the open slots.
