@@ -17,7 +17,7 @@ type LiveCluster struct {
 	Nodes    int           // at least 3
 	Verbs    []fault.Verb  // those of [fault.Basic] that it supports; they must include Pause
 	Election time.Duration // its longest election timeout
-	Delay    time.Duration // the longest one-way delay of its links
+	Delay    time.Duration // the longest one-way delay to add to all links; it ends with the other faults
 }
 
 // liveElections is the time in which the episodes of a live case begin, in election timeouts.
@@ -36,7 +36,8 @@ type liveDrawer struct {
 func DrawSchedule(cluster LiveCluster, seed uint64) ([]fault.Fault, time.Duration) {
 	d := newLiveDrawer(cluster, seed)
 	all := []func(at Time) (end Time){
-		d.randomEpisode, d.randomEpisode, d.failover, d.failover, d.staleQuorum, d.restartAll, d.rivalCandidates, d.handOver,
+		d.randomEpisode, d.randomEpisode, d.failover, d.failover, d.staleQuorum, d.restartAll,
+		d.rivalCandidates, d.lateCandidates, d.handOver,
 	}
 	chosen := all
 	if !oneIn(d, 3) { // As in simulation, a bug often needs the same thing to happen twice.
@@ -64,6 +65,9 @@ func DrawSchedule(cluster LiveCluster, seed uint64) ([]fault.Fault, time.Duratio
 	}
 	if len(d.faults) == 0 {
 		d.failover(d.election)
+	}
+	if longest := Time(cluster.Delay); longest > 0 { // Some libraries need a round trip for each entry that they repair.
+		d.add(0, at, "delay %v-%v all", pick(d, longest/2, longest), longest)
 	}
 	at += d.election // Some writes must succeed, however hard the faults were.
 	d.faults = slices.DeleteFunc(d.faults, func(f fault.Fault) bool { return f.At >= smr.Time(at) })
@@ -129,6 +133,14 @@ func (d *liveDrawer) outage(target string) string {
 // others returns all nodes except the focus.
 func (d *liveDrawer) others() fault.Target { return target(0, everyone(d.c.Nodes)&^(1<<(d.focus-1))) }
 
+// halves divides all nodes except the focus into two groups.
+func (d *liveDrawer) halves() (left, right fault.Target) {
+	left, right = d.others(), d.others()
+	middle := len(left.Nodes) / 2
+	left.Nodes, right.Nodes = left.Nodes[:middle], right.Nodes[middle:]
+	return left, right
+}
+
 // randomEpisode draws an episode like those of a simulated case.
 func (d *liveDrawer) randomEpisode(at Time) (end Time) {
 	d.c.Faults = nil
@@ -191,9 +203,7 @@ func (d *liveDrawer) rivalCandidates(at Time) (end Time) {
 		return d.failover(at)
 	}
 	e := d.election
-	others := d.others().Nodes
-	left := fault.Target{Role: fault.Nodes, Nodes: others[:len(others)/2]}
-	right := fault.Target{Role: fault.Nodes, Nodes: others[len(others)/2:]}
+	left, right := d.halves()
 	d.add(at, ms, "crash leader")
 	d.add(at+d.trip(), 2*e, "partition %v | %v", left, right)
 	d.add(at, 2*e, "delay %v node %d -> all", d.around(e/4), d.focus)
@@ -203,6 +213,30 @@ func (d *liveDrawer) rivalCandidates(at Time) (end Time) {
 		}
 	}
 	return at + 2*e
+}
+
+// lateCandidates lets one half of the cluster win an election but send nothing as the leader. The focus then restarts,
+// and the other half campaigns without having heard of that election. A node campaigns as soon as a long pause ends,
+// which makes the times of both elections known.
+func (d *liveDrawer) lateCandidates(at Time) (end Time) {
+	if !d.supports(fault.Partition) || !d.supports(fault.Crash) {
+		return d.failover(at)
+	}
+	e := d.election
+	left, right := d.halves()
+	paused := at + e/3
+	first := paused + e
+	second := first + e
+	end = second + e
+	d.add(at, ms, "crash leader")
+	d.add(at, e, "crash node %d", d.focus)
+	d.add(paused, first-paused, "pause %v", left)
+	d.add(paused, second-paused, "pause %v", right)
+	d.add(paused, end-paused, "partition %v | %v", left, right)
+	d.add(first-ms, e/2, "delay %v node %d -> all", e/4, d.focus)
+	d.add(first+e/5, end-first, "cut %v -> all", left)
+	d.add(second-e/3, ms, "crash node %d", d.focus)
+	return end + e/5
 }
 
 // handOver makes the focus the likely next leader, without restarting it. Many nodes answer only while they lead,

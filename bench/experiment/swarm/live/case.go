@@ -75,8 +75,8 @@ func parse(data []byte) (*Case, error) {
 	return c, err
 }
 
-// The clients of every case. They can have enough requests open to keep sending during an outage.
-const clients, inflight = 16, 64
+// The clients of every case. Few requests are open, because each new leader gets all open reads again.
+const clients, inflight = 4, 4
 
 // config returns the configuration of the case's run, given that of the search.
 func (c *Case) config(cfg config.Config) (config.Config, error) {

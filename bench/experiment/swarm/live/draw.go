@@ -40,8 +40,6 @@ func (s *Search) draw(a *abilities, seed uint64) *Case {
 	}
 	if slices.Contains(a.verbs, fault.Delay) { // On slow links, a fault is likely to interrupt a round of messages.
 		cluster.Delay = s.Base.ElectionMin / 100 * pick[time.Duration](rng, 0, 1, 4, 8, 12)
-		c.set("delay", cluster.Delay)
-		c.set("jitter", pick(rng, 0, cluster.Delay/2))
 	}
 	faults, duration := swarm.DrawSchedule(cluster, seed)
 	c.Faults = lists.Map(faults, fault.Fault.String)
@@ -50,7 +48,8 @@ func (s *Search) draw(a *abilities, seed uint64) *Case {
 	// Few keys make operations conflict. With many, a lost write is not overwritten before it is read.
 	c.set("keys", pick(rng, 1, 3, 3, 8, 8, 30, 200))
 	perElection := pick[float64](rng, 3, 8, 8, 20, 20, 20, 40, 120)
-	c.set("rate", fmt.Sprintf("%.0f/s", perElection/min(a.election, time.Second).Seconds()))
+	rate := perElection / min(a.election, time.Second).Seconds()
+	c.set("rate", fmt.Sprintf("%.0f/s", rate))
 
 	system := s.Base.SystemOf(&s.Protocol)
 	vary := func(needs *capability.Capability, name string, values ...any) {
@@ -58,9 +57,9 @@ func (s *Search) draw(a *abilities, seed uint64) *Case {
 			c.set(name, pick(rng, values...))
 		}
 	}
-	if perElection <= 20 { // Small batches could not keep up with a higher rate.
-		vary(capability.Batching, "batch", 1, 1, 4, s.Base.Batch)
-	}
+	perTrip := rate * 2 * max(cluster.Delay, time.Millisecond).Seconds()
+	smallest := 1 + int(2*perTrip) // A follower must be able to catch up with one batch per round trip.
+	vary(capability.Batching, "batch", smallest, smallest, 4*smallest, s.Base.Batch)
 	vary(capability.PreVote, "pre-vote", false, true)
 	vary(capability.CheckQuorum, "check-quorum", false, false, true)
 	if rng.IntN(8) == 0 {
