@@ -20,7 +20,7 @@ export GOFLAGS := $(filter-out -trimpath,$(shell $(GO) env GOFLAGS)) -trimpath
 export CGO_ENABLED ?= 0
 
 .PHONY: accuracy help run build install test long integration examples libraft short race lint lint-python api vuln fuzz
-.PHONY: bench soak speed prerelease figure16 kill conformance overlay mutants gate-trial exec-trial library-trial table
+.PHONY: bench soak speed prerelease figure16 kill conformance overlay mutants gate-trial exec-trial library-trial live-trial table
 .PHONY: docs cluster browser pages peers places protocols groups disk pictures everywhere dist clean
 
 help: ## print this list
@@ -57,7 +57,7 @@ long: ## run the long simulations
 integration: ## run the tests that use real time, the compiler or other processes
 	$(call tagged,TestIntegration)
 
-examples: ## test the example nodes (needs python3, libraft-dev, libjansson-dev)
+examples: ## test the example nodes (examples/README.md lists the packages)
 	$(GO) test -vet=off -tags long -count=1 -parallel 3 -timeout 20m ./examples
 
 bin/libraft-node: $(wildcard examples/libraft/*.[ch])
@@ -96,6 +96,9 @@ exec-trial: ## test the CI template for --exec on changes to the Python example
 
 library-trial: ## test the default gate on changes to the hashicorp example (slow)
 	$(GO) test -vet=off -tags long -count=1 -timeout 1h -v -run TestIntegrationHashicorpGate ./examples -gate.trial
+
+live-trial: ## run check in real time on ten bugs in the examples (slow)
+	$(GO) test -vet=off -tags long -count=1 -timeout 1h -v -run TestIntegrationLiveTrial ./examples -live.trial $(TRIAL)
 
 table: overlay ## count the seeds needed to detect each deliberate bug (slow)
 	$(GO) run $(MUTANTS) ./cmd/consbench mutants --keys=false --kills 1 --seeds 5000

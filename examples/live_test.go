@@ -1,0 +1,72 @@
+//go:build long && linux
+
+package examples
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"regexp"
+	"testing"
+
+	"github.com/consbench/consbench/bench/builtin"
+	"github.com/consbench/consbench/cmd"
+)
+
+const pySyncObj = "pysyncobj/node.py"
+
+func wantMatches(t *testing.T, out []byte, patterns ...string) {
+	t.Helper()
+	for _, pattern := range patterns {
+		if !regexp.MustCompile(pattern).Match(out) {
+			t.Errorf("the output does not match %q:\n%s", pattern, out)
+		}
+	}
+}
+
+func TestIntegrationLiveCheckPasses(t *testing.T) {
+	node, temporary := hashicorp(t), t.TempDir()
+	t.Setenv("TMPDIR", temporary)
+	out := consbench(t, 0, "check", "--exec", node, "--seeds=2", "--nodes=3", "--save", filepath.Join(temporary, "case.json"))
+	wantMatches(t, out, "no violation in [23] cases in real time", "FAULTS +crash", "LEADERS +[1-9]", "CHECKED +[1-9]",
+		"SKIPPED +loss of unsynced writes")
+	if left, _ := os.ReadDir(temporary); len(left) > 0 {
+		t.Errorf("the search left the files %v", left)
+	}
+}
+
+// PySyncObj 0.3.11 stores neither its term nor its vote. The time limit is far above what the search needs.
+func TestIntegrationLiveCheckFails(t *testing.T) {
+	dir := t.TempDir()
+	saved := filepath.Join(dir, "case.json")
+	out := consbench(t, 3, "check", "--exec", pySyncObj, "--time=5m", "--nodes=3", "--jobs=3", "--save", saved)
+	wantMatches(t, out, "VIOLATION +(one leader per term|linearizable)", `term\s+and\s+vote`, "RECURS +in [0-5] of 5 replays")
+	if _, err := os.Stat(filepath.Join(dir, "case-evidence", "timeline.txt")); err != nil {
+		t.Error(err)
+	}
+	consbench(t, 1, "check", "--replay", saved) // A file alone starts nothing.
+}
+
+func TestIntegrationLiveReplay(t *testing.T) {
+	node := bug{line: `for line in lines:
+            self.replay(json.loads(line))`, replacement: "assert not lines"}.plant(t)
+	saved := filepath.Join(t.TempDir(), "case.json")
+	const restart = `{"schema": "consbench.live-case/v1", "protocol": "exec", "seed": 1,
+		"settings": {"duration": "1m", "rate": "10/s"}, "faults": ["crash all at 0s for 1ms"]}`
+	if err := os.WriteFile(saved, []byte(restart), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	wantMatches(t, consbench(t, 3, "check", "--exec", node, "--replay", saved), "AssertionError", "in 5 of 5 replays")
+}
+
+// PySyncObj needs more than three heartbeats per election timeout.
+func TestIntegrationRejectedTimers(t *testing.T) {
+	for _, command := range []string{"run", "check"} {
+		var out bytes.Buffer
+		args := []string{command, "--exec", pySyncObj, "--election-timeout=150ms-300ms", "--heartbeat=50ms"}
+		if status := cmd.Main(builtin.Protocols(), args, &out, &out); status != 1 {
+			t.Errorf("%s exited with status %d, want 1", command, status)
+		}
+		wantMatches(t, out.Bytes(), `--election-timeout\s+150ms-300ms`, `try\s+--heartbeat\s+15ms`)
+	}
+}
