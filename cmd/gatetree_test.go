@@ -137,7 +137,7 @@ func TestIntegrationGateJudgesTheTree(t *testing.T) {
 		t.Skip("the race detector cannot see into the programs that this test builds")
 	}
 	m := newUserModule(t)
-	const baseline, against = "--baseline baseline.json", "--against HEAD --network sim --duration 300ms --warmup 100ms"
+	const baseline, against = "--baseline baseline.json", "--against HEAD --network sim --duration 300ms --warmup 100ms --seeds 6"
 	m.must(m.binary, "run", "-p", "raft,multipaxos", "-d", "1s", "--fault", "crash leader at 200ms for 100ms", "-o", "baseline.json")
 
 	g, report, stderr := m.gate(m.dir, 0, baseline)
@@ -166,7 +166,7 @@ func TestIntegrationGateJudgesTheTree(t *testing.T) {
 			t.Errorf("a changed default, %s: %v\n%s", args, g.Defaults, report)
 		}
 	}
-	m.gate(m.dir, 0, baseline+" --update")
+	m.gate(m.dir, 0, baseline+" --update --seeds 1")
 	if g, report, _ = m.gate(m.dir, 0, baseline); g.Defaults != nil || g.Coverage.OmittedDefaults != nil {
 		t.Errorf("an accepted default:\n%s", report)
 	}

@@ -80,7 +80,7 @@ func TestIntegrationOnlyTheCommandLineStartsPrograms(t *testing.T) {
 
 	expect(0, "b", "compare a.json exec=./b --pairs 1")
 	expect(0, "b", "gate --baseline a.json --exec ./b")
-	expect(0, "b", "gate --baseline a.json --exec ./b --update")
+	expect(0, "b", "gate --baseline a.json --exec ./b --update --seeds 6")
 
 	expect(0, "a", "elections --exec ./a --trials 2 -o trials.json")
 	expect(2, "", "gate --baseline trials.json", needsFlag)
@@ -96,7 +96,7 @@ func TestIntegrationGateBuildsEachCheckout(t *testing.T) {
 	t.Chdir("it's here")
 	gate := func(status int, build, command, want string) {
 		t.Helper()
-		expectOutput(t, status, append(words("gate --against HEAD"+briefSimulation), "--build", build, "--exec", command), want)
+		expectOutput(t, status, append(words("gate --against HEAD --seeds 1"+briefSimulation), "--build", build, "--exec", command), want)
 	}
 	const build, node = "cp raft.py built.py", "python3 built.py"
 	gate(0, build, "cd . && LEVEL=info "+node, "exec on sim")

@@ -3,6 +3,7 @@ package gate
 import (
 	"context"
 	"errors"
+	"fmt"
 	"runtime"
 	"slices"
 	"sync"
@@ -152,13 +153,32 @@ func (o *Options) countInstructions(ctx context.Context, g *result.Gate, all []*
 	for _, s := range all {
 		skip, skipped := skips[s]
 		if !skipped {
-			rows := exactRows(s.source, s.fresh, lists.Filter(o.Thresholds, s.applies))
-			g.Rows = append(g.Rows, lists.Filter(rows, func(r result.GateRow) bool { return r.Metric == instructions })...)
+			g.Rows = append(g.Rows, s.instructionRows(lists.Filter(o.Thresholds, s.applies))...)
 		} else if !slices.Contains(g.Skipped, skip) {
 			g.Skipped = append(g.Skipped, skip)
 		}
 	}
 	return err
+}
+
+// instructionRows compares the instructions that were counted. If the behaviour has changed, the default limit grows
+// with the simulated events per command, because the rows of the messages and syncs have judged that additional work.
+func (s *simulation) instructionRows(thresholds []stat.Threshold) []result.GateRow {
+	rows := exactRows(s.source, s.fresh, thresholds)
+	rows = lists.Filter(rows, func(r result.GateRow) bool { return r.Metric == instructions })
+	growth := eventsPerCommit(s.fresh)/eventsPerCommit(s.source.File) - 1
+	if s.source.changed && growth > 0 {
+		for _, r := range lists.Filter(lists.Pointers(rows), hasDefaultLimit) {
+			r.Limit = fmt.Sprintf("+%.1f%%", 100*(WorkTolerance+growth))
+			r.Outcome = outcome(*r.Change <= WorkTolerance+growth)
+		}
+	}
+	return rows
+}
+
+func eventsPerCommit(file *result.File) float64 {
+	totals := &file.Runs[0].Totals
+	return float64(totals.Events) / float64(totals.Commits)
 }
 
 var (

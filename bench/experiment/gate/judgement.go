@@ -35,11 +35,12 @@ const (
 
 // judgement compares one metric over the seeds of both sides.
 type judgement struct {
-	metric   measure.Metric
-	old, now []float64 // of the seeds for which both sides have a value
-	bounds   [2]int    // the lower bounds among those, by side
-	lost     int       // how many more seeds have a value on the old side
-	change   stat.Difference
+	metric     measure.Metric
+	old, now   []float64 // of the seeds for which both sides have a value
+	bounds     [2]int    // the lower bounds among those, by side
+	unanswered bool      // a latency includes commands that were never answered
+	lost       int       // how many more seeds have a value on the old side
+	change     stat.Difference
 
 	verdict string  // see [result.GateRow.Judgement]
 	limit   float64 // see [result.GateRow.Margin]
@@ -59,7 +60,9 @@ func pairUp(m measure.Metric, old, now []sample) *judgement {
 		j.now = append(j.now, b.Value)
 		for side, atLeast := range []bool{a.AtLeast, b.AtLeast} {
 			// A latency is a lower bound because of unanswered commands, and their number is judged too.
-			if atLeast && !m.IsLatency() {
+			if atLeast && m.IsLatency() {
+				j.unanswered = true
+			} else if atLeast {
 				j.bounds[side]++
 			}
 		}
@@ -136,6 +139,9 @@ func (j *judgement) store(row *result.GateRow) {
 	row.OldAtLeast = j.bounds[0] > 0
 	row.NewAtLeast = j.bounds[1] > 0
 	row.Note = valueNote(row)
+	if j.unanswered {
+		row.Note = "unanswered commands count with the time that they had waited"
+	}
 	row.Change = change(math.Abs(*row.Old), math.Abs(*row.Old)+*row.New-*row.Old) // heap.growth can be negative.
 	if ratio, err := stat.MeanRatio(j.old, j.now, stat.DefaultConfidence); err == nil && ratio.Bounded() {
 		row.Low = relative(ratio.Low)

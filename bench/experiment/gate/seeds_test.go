@@ -35,6 +35,7 @@ func (b *fakeBuild) run(ctx context.Context, c bench.Config) (*result.File, erro
 		r.Nodes, r.Seed, r.Rep, r.Fingerprint = c.Nodes, c.Seed, 1, c.Fingerprint(r.Protocol)
 		r.Commands = result.Commands{Offered: 1000, Acknowledged: 1000}
 		r.Unavailable = int64(150e6 * (1 + min(random.Float64(), random.Float64())) * (1 + b.outage))
+		r.Latency.Response = result.Latency{Count: 1000, P50: new(int64(1e6)), P90: new(int64(2e6))}
 		r.PerCommit.Messages = 4 * (1 + b.messages)
 		if b.alter != nil {
 			b.alter(c, r)
@@ -131,6 +132,17 @@ func TestChangesAreJudgedOnSeveralSeeds(t *testing.T) {
 		"sometimes much slower": {
 			onFourthSeeds(func(_ *bench.Config, r *result.Run) { r.Unavailable *= 3 }),
 			result.GateInconclusive, "32 seeds cannot rule it out",
+		},
+		"errors that raise the tail": {
+			fakeBuild{alter: func(_ *bench.Config, r *result.Run) {
+				r.Commands.Unknown = 200
+				*r.Latency.Response.P90 *= 100
+			}},
+			result.GateFail, "unknown outcome went from 0 to 200",
+		},
+		"a collapse beside an outage": {
+			fakeBuild{outage: 2, alter: func(_ *bench.Config, r *result.Run) { *r.Latency.Response.P50 *= 50 }},
+			result.GateFail, "more time to respond (median)",
 		},
 		"never recovers": {
 			fakeBuild{alter: func(_ *bench.Config, r *result.Run) { r.UnavailableAtLeast = true }},
@@ -257,6 +269,25 @@ func TestRegressionSkipsSlowerChecks(t *testing.T) {
 	}
 	if omitted := gatereport.NotCovered(g); !strings.Contains(omitted, "real files") {
 		t.Errorf("not covered: %s", omitted)
+	}
+}
+
+func TestInstructionsMayGrowWithTheSimulatedWork(t *testing.T) {
+	counted := func(events uint64, instructions float64) *result.File {
+		file, _ := new(fakeBuild).run(t.Context(), crashRun)
+		file.Runs[0].Totals.Events = events
+		file.Runs[0].Instructions = instructions
+		return file
+	}
+	for _, c := range []struct {
+		changed      bool
+		instructions float64
+		want         string
+	}{{true, 121, "pass"}, {true, 123, "fail"}, {false, 103, "fail"}} {
+		s := simulation{source: &Source{File: counted(10, 100), changed: c.changed}, fresh: counted(12, c.instructions)}
+		if rows := s.instructionRows(nil); len(rows) != 1 || rows[0].Outcome != c.want {
+			t.Errorf("%+v: got %+v", c, rows)
+		}
 	}
 }
 

@@ -13,7 +13,8 @@ import (
 type severity uint8
 
 const (
-	doubled    severity = iota // users see a figure that is at least twice as bad
+	tenfold    severity = iota // several seeds show that a figure other than a tail latency is ten times as bad
+	doubled                    // users see a figure that is at least twice as bad
 	noticeable                 // users see a figure that is at least 5% worse
 	costlier                   // a commit costs at least 5% more
 	minor                      // a detail is at least 25% worse, or a longer outage may be due to the seed
@@ -89,6 +90,8 @@ func rowHarm(r *result.GateRow) Harm {
 	}
 	h := HarmOf(r.Metric, value, ratio)
 	switch {
+	case r.Seeds > 0 && h.severity == doubled && h.factor >= 10 && measure.Lookup(r.Metric).Quantile <= 0.5:
+		h.severity = tenfold
 	case r.Redrawn && h.severity == doubled:
 		h.severity = noticeable
 	case r.Redrawn && h.severity == noticeable:
@@ -120,14 +123,18 @@ func CompareGateRows(a, b *result.GateRow) int {
 	return cmp.Or(cmp.Compare(rank(a), rank(b)), rowHarm(a).Compare(rowHarm(b)))
 }
 
-// promoteOutage moves an outage to the front of sorted rows if they begin with a percentile of the same run, and
-// several seeds judged both alike. A percentile changes manyfold when an outage affects a few more commands.
+// promoteOutage moves an outage or a rise in failed commands to the front of sorted rows, if they begin with a tail
+// latency of the same run that several seeds judged alike. Either makes such a percentile change manyfold.
 func promoteOutage(rows []*result.GateRow) {
-	if len(rows) == 0 || rows[0].Seeds == 0 || rowHarm(rows[0]).concern != measure.ResponseTime {
+	if len(rows) == 0 || rows[0].Seeds == 0 {
+		return
+	}
+	if m := measure.Lookup(rows[0].Metric); m.Concern != measure.ResponseTime || m.Quantile <= 0.5 {
 		return
 	}
 	i := slices.IndexFunc(rows, func(r *result.GateRow) bool {
-		return RunOf(r) == RunOf(rows[0]) && r.Judgement == rows[0].Judgement && longerOutage(r)
+		unserved := longerOutage(r) || rowHarm(r).concern == measure.FailedCommands
+		return RunOf(r) == RunOf(rows[0]) && r.Judgement == rows[0].Judgement && unserved
 	})
 	if i > 0 {
 		outage := rows[i]

@@ -158,6 +158,9 @@ func (g *report) runCounts() doc.Facts {
 			facts[0].Items[0] += "; the gate updated " + doc.Plural(len(g.Baselines)-len(g.Unchanged), "file")
 		}
 	}
+	slices.SortStableFunc(runs, func(a, b run) int {
+		return slices.Index(outcomes, worstOutcome(a)) - slices.Index(outcomes, worstOutcome(b))
+	})
 	for _, group := range lists.GroupBy(runs, worstOutcome) {
 		if group.Key != "pass" {
 			text := doc.Plural(len(group.Values), "run") + g.workloadsOf(group.Values)
