@@ -21,7 +21,7 @@ export CGO_ENABLED ?= 0
 
 .PHONY: accuracy help run build install test long integration examples libraft short race lint lint-python api vuln fuzz
 .PHONY: bench soak speed prerelease figure16 kill conformance overlay mutants gate-trial exec-trial library-trial live-trial table
-.PHONY: docs cluster browser pages peers places protocols groups disk pictures everywhere dist clean
+.PHONY: docs cluster browser pages peers places etcd protocols groups disk pictures everywhere dist clean
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -140,7 +140,7 @@ kill: ## kill and restart replica processes 1,000 times for each protocol (70 mi
 # TEST_SERVERS may name a directory that already has etcd and nats-server.
 SERVERS := $(abspath $(or $(TEST_SERVERS),bin/servers))
 
-conformance: ## test against real etcd, NATS and ZooKeeper clusters (15 minutes)
+conformance: ## test against real etcd, NATS and ZooKeeper clusters (20 minutes)
 ifndef TEST_SERVERS
 	cd tools/servers && $(GO) build -o '$(SERVERS)/etcd' go.etcd.io/etcd/server/v3
 	cd tools/servers && $(GO) build -o '$(SERVERS)/nats-server' github.com/nats-io/nats-server/v2
@@ -172,6 +172,11 @@ places: ## regenerate results/places.md (7 minutes on a quiet machine)
 	cd cmd/consbench-peers && $(GO) build -ldflags '$(LDFLAGS)' -o ../../bin/consbench-peers .
 	-cd tools/servers && $(GO) build -o ../../bin/etcd go.etcd.io/etcd/server/v3 # or that on PATH
 	cd cmd/consbench-peers && PATH="$(CURDIR)/bin:$$PATH" $(GO) run ./places -program ../../bin/consbench-peers -o ../../results/places.md $(PLACES)
+
+etcd: ## regenerate the tables in results/etcd.md (4 minutes on a quiet Linux machine)
+	cd cmd/consbench-peers && $(GO) build -ldflags '$(LDFLAGS)' -o ../../bin/consbench-peers .
+	cd tools/servers && $(GO) build -o ../../bin/etcd go.etcd.io/etcd/server/v3
+	cd cmd/consbench-peers && PATH="$(CURDIR)/bin:$$PATH" $(GO) run ./predictions -program ../../bin/consbench-peers -o ../../results/etcd.md
 
 protocols: ## regenerate results/protocols.md (4 minutes)
 	$(GO) build -o bin/consbench ./cmd/consbench

@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -142,6 +143,19 @@ func TestStartElections(t *testing.T) {
 	_, knowsRounds := values.OfSetting(s, "election.rounds")
 	if s.Trials != 3 || s.Unfinished > 0 || knowsRounds || time.Duration(fastest.Value) < 400*time.Millisecond {
 		t.Errorf("the fastest failover took %v: %+v", time.Duration(fastest.Value), s)
+	}
+}
+
+func TestStartConfirmsAdvice(t *testing.T) {
+	onlyInConformance(t)
+	advice := strings.ReplaceAll(consbench(t, "report", "../consbench/testdata/reports/advise-reads.json"), "\\\n", "")
+	command := regexp.MustCompile(`CONFIRM +consbench-peers (.*)`).FindStringSubmatch(advice)
+	if command == nil {
+		t.Fatalf("the advice has no command:\n%s", advice)
+	}
+	r := measured(t, arguments(command[1])...)[0]
+	if home := r.Regions[1]; r.Nodes != 5 || home.Name != "us-west-1" || *home.ToLeader != 0 {
+		t.Errorf("%s: got %d servers and %+v, want 5 with the leader in us-west-1", command[1], r.Nodes, home)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -12,6 +13,9 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
+
+// confirmingCommand matches the command for real etcd, whose length depends on the settings.
+var confirmingCommand = regexp.MustCompile(`CONFIRM .*\n( .*\n)*`)
 
 // TestAdviceFitsOneScreen also covers advise-wan5.json and advise-islands.json, which an earlier release wrote.
 func TestAdviceFitsOneScreen(t *testing.T) {
@@ -22,8 +26,9 @@ func TestAdviceFitsOneScreen(t *testing.T) {
 	}
 	for _, file := range files {
 		short, long := succeeds(t, "report", file), succeeds(t, "report", "-v", file)
-		if lines, tables := strings.Count(short, "\n"), strings.Count(short, " heartbeat "); lines > 45 || tables != 1 {
-			t.Errorf("%s has %d lines and %d tables, want at most 45 and 1:\n%s", file, lines, tables, short)
+		short = confirmingCommand.ReplaceAllString(short, "")
+		if lines, tables := strings.Count(short, "\n"), strings.Count(short, " heartbeat "); lines > 40 || tables != 1 {
+			t.Errorf("%s has %d lines and %d tables, want at most 40 and 1:\n%s", file, lines, tables, short)
 		}
 		for _, detail := range []string{"nothing fails", "--repeat", "MACHINE"} {
 			if strings.Contains(short, detail) || !strings.Contains(long, detail) {

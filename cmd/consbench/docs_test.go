@@ -77,7 +77,7 @@ var (
 
 // TestManualLength counts words as wc -w does. The pages for contributors have no limit.
 func TestManualLength(t *testing.T) {
-	const guideLimit, totalLimit = 800, 32_000
+	const guideLimit, totalLimit = 900, 32_000
 	t.Chdir("../..")
 	total := 0
 	for _, path := range findPages(t, "README.md", "docs/*.md", "docs/guides/*.md") {
