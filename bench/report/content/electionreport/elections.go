@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/content"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
@@ -306,11 +307,13 @@ func electionConditions(all []result.ElectionSetting) doc.Facts {
 	if syncs := c.VoterLatency(); syncs.Longest() > 0 {
 		parts = append(parts, "a voter's write takes "+wording.Syncs(syncs))
 	}
-	if !slices.ContainsFunc(all, func(s result.ElectionSetting) bool { return s.Config.Heartbeat != c.Heartbeat }) {
+	switch {
+	case allSeries && c.Network == config.NetworkTCP: // Servers state their own timers in their setup.
+	case !slices.ContainsFunc(all, func(s result.ElectionSetting) bool { return s.Config.Heartbeat != c.Heartbeat }):
 		parts = append(parts, "heartbeat "+doc.Short(int64(c.Heartbeat)))
-	} else if c.Heartbeat == c.ElectionMin/2 {
+	case c.Heartbeat == c.ElectionMin/2:
 		parts = append(parts, "heartbeat at half the minimum timeout")
-	} else {
+	default:
 		parts = append(parts, "heartbeat at a tenth of the minimum timeout")
 	}
 	if c.PreVote {
