@@ -62,11 +62,14 @@ func classesOf(get bool) [2]int { return [...]int{allRequests, classOf(get)} }
 
 // asked records n new requests that were due at intended.
 func (g *group) asked(get bool, n int, intended smr.Time) {
+	if n == 0 {
+		return // intended is Never before the load starts.
+	}
 	for _, class := range classesOf(get) {
 		gap := &g.gaps[class]
 		if gap.requests == 0 {
 			gap.since = max(gap.since, intended)
-			if n > 0 && class < len(g.shared) {
+			if class < len(g.shared) {
 				g.shared[class].join(gap.since)
 			}
 		}

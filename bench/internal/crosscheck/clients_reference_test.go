@@ -197,14 +197,14 @@ func (r *recording) outages() []span {
 	return out
 }
 
-// outagesOfGroups returns the outages of each group, in the order of their ends.
+// outagesOfGroups returns the outages of each group, in the order of their starts.
 func (r *recording) outagesOfGroups() (all []span) {
 	for group := range max(r.cfg.Groups, 1) {
 		part := *r
 		part.commands = slices.DeleteFunc(slices.Clone(r.commands), func(c command) bool { return c.group != group })
 		all = append(all, part.outages()...)
 	}
-	slices.SortStableFunc(all, func(a, b span) int { return cmp.Compare(a.to, b.to) })
+	slices.SortStableFunc(all, func(a, b span) int { return cmp.Compare(a.from, b.from) })
 	return all
 }
 
@@ -269,18 +269,31 @@ func (r *recording) gaps() (out []gap) {
 			from = slowest
 		}
 	}
+	outages := r.outagesOfGroups()
+	var last span // the longest outage that is open at the end of the period
+	for i := range outages {
+		o := &outages[i]
+		o.from = max(o.from, from)
+		if o.from < r.period && r.period <= o.to && o.to-o.from > last.to-last.from {
+			last = *o
+		}
+	}
 	usual := 2 * shortest // the longest gap that is no sign of an outage
-	for _, o := range r.outagesOfGroups() {
-		g := gap{span: span{max(o.from, from), min(o.to, to)}}
-		if o.from < r.period && r.period <= o.to {
-			g.unfinished = firstAnswer >= r.period || o.to == r.end || inForce && o.to-g.from > usual
-			if !g.unfinished {
-				g.to = o.to
-			}
+	for _, o := range outages {
+		if latestFault >= last.from || o.to <= latestFault || o.from >= last.from {
+			continue
 		}
-		if o.to > latestFault {
-			usual = max(usual, g.to-g.from)
+		if last.from-o.from < o.from-latestFault { // It starts in the second half of the time between them.
+			o.to = min(o.to, last.from)
 		}
+		usual = max(usual, o.to-o.from)
+	}
+	unfinished := firstAnswer >= r.period || last.to == r.end || inForce && last.to-last.from > usual
+	if !unfinished {
+		to = max(to, last.to)
+	}
+	for _, o := range outages {
+		g := gap{span{o.from, min(o.to, to)}, unfinished && o == last}
 		if g.from < g.to {
 			out = append(out, g)
 		}

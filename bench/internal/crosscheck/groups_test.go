@@ -53,7 +53,8 @@ func TestGroupMeasurements(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a simulation gives the race detector nothing to find")
 	}
-	for _, seed := range seeds.Seeds(seeds.Size(4, 60)) {
+	const earlyOutage = 1102 // A group of a closed loop loses its leader before its first response.
+	for _, seed := range append(seeds.Seeds(seeds.Size(4, 60)), earlyOutage) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			flags := drawGroups(seed)
 			cfg, err := configure(flags)
