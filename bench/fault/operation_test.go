@@ -207,3 +207,16 @@ func TestOutCountsOnlyVoters(t *testing.T) {
 		t.Errorf("got %s and %v, want the four replicas that reach only one voter", got, err)
 	}
 }
+
+func TestDrainLeavesANode(t *testing.T) {
+	limits := Limits{Nodes: 3, Period: 5e9, Verbs: Verbs(), Regions: []string{"east", "east", "east"}}
+	for target, valid := range map[string]bool{"{1,2}": true, "{1,2,3}": false, "region east": false, "{1,4}": false} {
+		faults, err := Parse("drain " + target + " at 1s")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := Validate(faults, limits); (err == nil) != valid {
+			t.Errorf("drain %s: %v", target, err)
+		}
+	}
+}

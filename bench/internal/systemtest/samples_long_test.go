@@ -8,6 +8,10 @@ import "testing"
 func TestLongSamples(t *testing.T) {
 	t.Run("TestClosedFormsByRegion", TestClosedFormsByRegion)
 	t.Run("TestFlowLoss", TestFlowLoss)
+	t.Run("TestRelationFasterLink", TestRelationFasterLink)
+	t.Run("TestRelationGroupsLikeOne", TestRelationGroupsLikeOne)
+	t.Run("TestRelationAfterHealing", TestRelationAfterHealing)
+	t.Run("TestRelationGapsFollowArrivals", TestRelationGapsFollowArrivals)
 	t.Run("TestFlowOverload", TestFlowOverload)
 	t.Run("TestFlowOverloadWithACrash", TestFlowOverloadWithACrash)
 	t.Run("TestFlowOverloadWithCompetingProposers", TestFlowOverloadWithCompetingProposers)

@@ -116,7 +116,7 @@ func TestRunsHaveEachMetric(t *testing.T) {
 	r.Groups = &result.Groups{Count: 9, Active: 2, NeedlessElections: 3, Messages: u(), Frames: u(), IdleMessages: u(), IdleBytes: u(), Slowest: result.SlowestGroup{Offered: 1, Mean: float64(u())}}
 	r.Totals.Recoveries[0].CatchUp = int64(u())
 	r.Faults[0].GroupRecovery = result.Spread{Count: 3, Min: int64(u()), P50: int64(u()), Max: int64(u())}
-	r.Heap = &result.Heap{Live: value(), Growth: value(), Operations: 17}
+	r.Heap = &result.Heap{Live: value(), Growth: value(), Operations: 1009}
 	r.NodeUsage = &result.NodeUsage{CPUPerOperation: ptr(f()), PeakRSS: value()}
 	seen := map[float64]string{}
 	for _, m := range measure.Metrics() {
