@@ -135,7 +135,7 @@ func invalidRuns(runs []namedRun) (out doc.Facts) {
 		text := r.name
 		switch failed := failedChecks(r.Run); {
 		case r.Error != "":
-			text += ": " + r.Error
+			text += ": " + wording.OneLine(r.Error)
 		case len(failed) > 0:
 			text += " (" + doc.And(failed) + ")"
 		}
