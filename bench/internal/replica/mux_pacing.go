@@ -80,8 +80,12 @@ func newPacing(cfg *smr.Config, groups int, free bool) pacing {
 	p.proposers.listed = make([]bool, groups)
 	p.probingSince = smr.Never
 	p.elections = electionPacing{room: math.MaxInt, waiting: waitList{listed: make([]bool, groups)}}
+	newPath := flow.NewPath
+	if free {
+		newPath = flow.NewFreePath
+	}
 	for _, id := range cfg.Peers {
-		p.links[id] = peerLink{Path: flow.NewPath(cfg, free), senders: waitList{listed: make([]bool, groups)}}
+		p.links[id] = peerLink{Path: newPath(cfg), senders: waitList{listed: make([]bool, groups)}}
 		if id != cfg.ID {
 			p.peers = append(p.peers, &p.links[id])
 		}

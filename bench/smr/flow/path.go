@@ -72,9 +72,13 @@ type Echo struct {
 	At       smr.Time // when the frame arrived, on the peer's clock
 }
 
-// NewPath returns the estimator for one peer of a node with the given configuration. free says that the
-// link is known to have no bandwidth limit.
-func NewPath(cfg *smr.Config, free bool) Path {
+// NewPath returns the estimator for one peer of a node with the given configuration.
+func NewPath(cfg *smr.Config) Path { return newPath(cfg, false) }
+
+// NewFreePath is like [NewPath] for a link that is known to have no bandwidth limit.
+func NewFreePath(cfg *smr.Config) Path { return newPath(cfg, true) }
+
+func newPath(cfg *smr.Config, free bool) Path {
 	p := Path{
 		target:  max(min(cfg.Heartbeat, cfg.ElectionMin-cfg.Heartbeat)/2, minTarget),
 		timeout: cfg.ElectionMax, rate: firstPathRate, maxRate: math.MaxInt64, base: smr.Never,

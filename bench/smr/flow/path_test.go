@@ -13,7 +13,7 @@ import (
 func TestPathFollowsTheLink(t *testing.T) {
 	const milli, second, size = smr.Time(time.Millisecond), smr.Time(time.Second), 2 << 10
 	const offset = -smr.Time(time.Hour)
-	p := NewPath(&smr.Config{Heartbeat: 50 * milli, ElectionMin: 150 * milli, ElectionMax: 300 * milli}, false)
+	p := NewPath(&smr.Config{Heartbeat: 50 * milli, ElectionMin: 150 * milli, ElectionMax: 300 * milli})
 	var now, free smr.Time
 	var received uint32
 	var echoes fifo.Queue[Echo]
