@@ -17,9 +17,12 @@ type Case struct {
 	Protocol string `json:"protocol"`
 	Seed     uint64 `json:"seed"` // seeds the timers, delays and losses
 
-	Nodes       int  `json:"nodes"`
-	Groups      int  `json:"groups,omitempty"` // consensus groups on each node; 0 = 1
-	Sleep       bool `json:"sleep,omitempty"`  // with several groups, the idle ones sleep
+	Nodes  int  `json:"nodes"`
+	Groups int  `json:"groups,omitempty"` // consensus groups on each node; 0 = 1
+	Sleep  bool `json:"sleep,omitempty"`  // with several groups, the idle ones sleep
+
+	FreeLinks bool `json:"free_links,omitempty"` // the hosts of several groups know that no link has a bandwidth limit
+
 	ElectionMin Time `json:"election_min"`
 	ElectionMax Time `json:"election_max"`
 	Heartbeat   Time `json:"heartbeat"`

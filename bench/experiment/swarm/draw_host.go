@@ -37,6 +37,7 @@ func (d *drawer) host(p *smr.Protocol) {
 	}
 	d.trials(p)
 	c.Storage = drawStorage(c)
+	c.FreeLinks = c.Groups > 1 && c.Throttle == 0 && c.Seed%3 == 0
 	c.Storage.Segment *= 1 + c.Groups/8 // Each new segment takes syncs, for which all groups wait.
 }
 

@@ -90,7 +90,7 @@ func (c *Case) grouping() command.Groups {
 	if c.Groups <= 1 {
 		return command.Groups{}
 	}
-	return command.Groups{Count: c.Groups, Active: c.activeGroups(), Loops: 1, Sleep: c.Sleep}
+	return command.Groups{Count: c.Groups, Active: c.activeGroups(), Loops: 1, Sleep: c.Sleep, FreeLinks: c.FreeLinks}
 }
 
 // setGroups changes the number of groups, and keeps at least one of them active.
@@ -98,6 +98,7 @@ func (c *Case) setGroups(n int) {
 	c.Groups, c.IdleGroups = n, min(c.IdleGroups, n-1)
 	if n <= 1 {
 		c.Groups, c.IdleGroups, c.Sleep, c.Storage.Separate = 0, 0, false, false
+		c.FreeLinks = false
 	}
 }
 

@@ -115,6 +115,7 @@ func unusual(c *Case) (words []string) {
 	}
 	add(c.Spares > 0, "the voters are at first {%s}", members(1<<c.voters()-1))
 	add(c.Alpha > 0, "a membership change takes effect after %d slots", c.Alpha)
+	add(c.FreeLinks, "the nodes know that their links are unlimited")
 	add(c.Sleep, "groups without commands sleep")
 	add(c.Storage.Separate, "each group has its own log")
 	add(c.Storage.Uneven, "a sync may take as little as %v", c.Sync/10)
