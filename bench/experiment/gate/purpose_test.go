@@ -49,6 +49,7 @@ var purposes = map[string][]purpose{
 	"group-recovery":  {installsSnapshot, has("groups.recovery.last<=1s"), has("restart.catch_up<=1s")},
 	"separate-logs":   {has("recovery.bytes>=1B"), has("groups.recovery.last<=1s")},
 	"transfer":        {has("operation.not_done<=0")},
+	"drain-set":       {has("operation.not_done<=0")},
 	"drain":           {has("operation.not_done<=0")},
 	"membership":      {has("operation.not_done<=0")},
 	"absent-member":   {dropsMessages, has("operation.not_done<=0")},

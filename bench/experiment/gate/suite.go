@@ -96,6 +96,10 @@ var Suite = []Workload{
 	{Name: "transfer", flags: "--rate 2k/s --duration 2s --fault transfer to follower every 200ms"},
 	{Name: "drain", flags: "--groups 24 --rate 2k/s --duration 1s --fault drain leader every 200ms"},
 	{
+		Name:  "drain-set",
+		flags: "--nodes 5 --groups 20 --rate 1k/s --duration 1s --fault drain {1,2} at 200ms; drain node 3 at 600ms",
+	},
+	{
 		Name:  "membership",
 		flags: "--rate 2k/s --duration 2s --fault add node 4 at 100ms; replace follower at 500ms; remove leader at 1s",
 	},
