@@ -159,6 +159,11 @@ func (d *liveDrawer) randomEpisode(at Time) (end Time) {
 // successor fails, with a log that is longer but older.
 func (d *liveDrawer) failover(at Time) (end Time) {
 	for range pick(d, 1, 1, 2, 3) {
+		if d.supports(fault.Cut) && oneIn(d, 3) { // The leader's last entries are replicated without its knowledge.
+			unheard := d.around(d.election / 3)
+			d.add(at, unheard+d.trip(), "cut all -> leader")
+			at += unheard
+		}
 		length := d.around(2 * d.election)
 		d.add(at, length, "%s", d.outage(pick(d, "leader", "minority with leader")))
 		at += length - pick(d, 0, d.trip())
