@@ -37,7 +37,7 @@ func DrawSchedule(cluster LiveCluster, seed uint64) ([]fault.Fault, time.Duratio
 	d := newLiveDrawer(cluster, seed)
 	all := []func(at Time) (end Time){
 		d.randomEpisode, d.randomEpisode, d.failover, d.failover, d.staleQuorum, d.restartAll,
-		d.rivalCandidates, d.lateCandidates, d.handOver,
+		d.rivalCandidates, d.lateCandidates, d.catchUp, d.catchUp,
 	}
 	chosen := all
 	if !oneIn(d, 3) { // As in simulation, a bug often needs the same thing to happen twice.
@@ -155,15 +155,21 @@ func (d *liveDrawer) randomEpisode(at Time) (end Time) {
 	return at + length
 }
 
+// loseAcknowledgements sometimes lets the leader's next entries be replicated without its knowledge.
+func (d *liveDrawer) loseAcknowledgements(at Time) (end Time) {
+	if !d.supports(fault.Cut) || !oneIn(d, 3) {
+		return at
+	}
+	length := d.around(d.election / 3)
+	d.add(at, length+d.trip(), "cut all -> leader")
+	return at + length
+}
+
 // failover removes the leader until another one has probably committed. The old one may return just as its
 // successor fails, with a log that is longer but older.
 func (d *liveDrawer) failover(at Time) (end Time) {
 	for range pick(d, 1, 1, 2, 3) {
-		if d.supports(fault.Cut) && oneIn(d, 3) { // The leader's last entries are replicated without its knowledge.
-			unheard := d.around(d.election / 3)
-			d.add(at, unheard+d.trip(), "cut all -> leader")
-			at += unheard
-		}
+		at = d.loseAcknowledgements(at)
 		length := d.around(2 * d.election)
 		d.add(at, length, "%s", d.outage(pick(d, "leader", "minority with leader")))
 		at += length - pick(d, 0, d.trip())
@@ -244,10 +250,18 @@ func (d *liveDrawer) lateCandidates(at Time) (end Time) {
 	return end + e/5
 }
 
+// catchUp lets the focus fall far behind, catch up from the log or from a snapshot, and then lead.
+func (d *liveDrawer) catchUp(at Time) (end Time) {
+	at = d.loseAcknowledgements(at)
+	lag := d.around(3 * d.election)
+	d.add(at, lag, "%s", d.outage(target(d.focus, 0).String()))
+	return d.handOver(at + lag + d.around(2*d.election))
+}
+
 // handOver makes the focus the likely next leader, without restarting it. Many nodes answer only while they lead,
 // so damage to the state of a follower would otherwise stay hidden.
 func (d *liveDrawer) handOver(at Time) (end Time) {
-	if !d.supports(fault.Crash) || oneIn(d, 3) {
+	if !d.supports(fault.Crash) || oneIn(d, 5) {
 		return d.failover(at)
 	}
 	d.add(at, d.around(d.election/2), "crash %v", d.others())
