@@ -46,7 +46,7 @@ func liveFlags() config.Settings {
 func (k *checking) liveSettings() config.Settings {
 	network := config.Setting{
 		Name: "network", Group: "Real time", FlagOnly: true, Var: &k.network,
-		Help:    "run the nodes of --exec in simulated time (sim) or in real time (inproc); the other flags of this group imply inproc",
+		Help:    "run the nodes of --exec in simulated time (sim) or in real time (inproc); --nodes, --maelstrom and the timer flags imply inproc",
 		Choices: []string{config.NetworkSim, config.NetworkInproc},
 		Example: config.NetworkInproc, DefaultHelp: "sim if the nodes support it",
 	}

@@ -14,7 +14,7 @@ type LiveSearch struct {
 	Undecided    int // those that were UNDECIDED at the first attempt
 	CorrectAlone int // the undecided ones that were CORRECT when repeated alone
 
-	// These count the first attempts.
+	// These include the repeats of undecided cases, but not the replays after a search.
 	Faults        map[string]uint64 // injected faults, by action
 	LeaderChanges uint64            // in the time series of the runs
 	Operations    uint64            // answered operations in the checked histories

@@ -229,7 +229,9 @@ func (s *session) settle(ctx context.Context, a *attempt) {
 	case a.outcome == result.OutcomeIncorrect:
 		s.failure = a
 	case a.outcome == result.OutcomeUndecided:
-		switch alone := s.attempt(ctx, a.c); alone.outcome {
+		alone := s.attempt(ctx, a.c)
+		s.countWork(alone)
+		switch alone.outcome {
 		case result.OutcomeCorrect:
 			s.summary.CorrectAlone++
 			s.warn("undecided", a.c.Seed, "the case was UNDECIDED, but CORRECT when repeated alone: "+a.headline())

@@ -7,7 +7,7 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// count adds an attempt to the summary.
+// count adds the first attempt of a case to the summary.
 func (s *session) count(a *attempt) {
 	t := &s.summary
 	t.Cases++
@@ -17,6 +17,12 @@ func (s *session) count(a *attempt) {
 	case result.OutcomeUndecided:
 		t.Undecided++
 	}
+	s.countWork(a)
+}
+
+// countWork adds what an attempt exercised, and its warnings, to the summary.
+func (s *session) countWork(a *attempt) {
+	t := &s.summary
 	if a.run == nil {
 		return
 	}
