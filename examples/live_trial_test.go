@@ -90,7 +90,7 @@ func skipUnlessLiveTrial(t *testing.T) {
 func findLive(t *testing.T, node string) {
 	t.Chdir(t.TempDir())
 	out := consbench(t, 3, "check", "--exec", node, "--network=inproc", "--time=2m", "--first", *liveFirst)
-	for _, line := range regexp.MustCompile(`(?m)^.*(VIOLATION|CASES|RECURS).*$`).FindAll(out, -1) {
+	for _, line := range regexp.MustCompile(`(?m)^.*(VIOLATION|CASES|elapsed|RECURS).*$`).FindAll(out, -1) {
 		t.Logf("%s", line)
 	}
 }
