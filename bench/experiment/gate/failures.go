@@ -43,12 +43,13 @@ func failureRow(row result.GateRow, old, now failures, outcome stat.Outcome) res
 	row.New = new(now.share())
 	row.Change = change(old.share(), now.share())
 	row.Limit = "no rise"
+	when := "without a fault"
+	if row.Metric == result.FailedAfterFault {
+		row.Limit = fmt.Sprintf("outage+%g", inFlightShare)
+		when = "in runs with a fault"
+	}
 	row.Outcome = outcome.String()
 	if outcome != stat.Pass {
-		when := "without a fault"
-		if row.Metric == result.FailedAfterFault {
-			when = "in runs with a fault"
-		}
 		row.Note = fmt.Sprintf("%d of %d commands failed %s, against %d of %d before",
 			now.failed, now.offered, when, old.failed, old.offered)
 	}

@@ -114,7 +114,7 @@ func TestRunsHaveEachMetric(t *testing.T) {
 		r.Counters[d.Name] = u()
 	}
 	r.Groups = &result.Groups{Count: 9, Active: 2, NeedlessElections: 3, Messages: u(), Frames: u(), IdleMessages: u(), IdleBytes: u(), Slowest: result.SlowestGroup{Offered: 1, Mean: float64(u())}}
-	r.Totals.Recoveries[0].CatchUp = int64(u())
+	r.Totals.Recoveries[0].CatchUp = 987_654_321
 	r.Faults[0].GroupRecovery = result.Spread{Count: 3, Min: int64(u()), P50: int64(u()), Max: int64(u())}
 	r.Heap = &result.Heap{Live: value(), Growth: value(), Operations: 1009}
 	r.NodeUsage = &result.NodeUsage{CPUPerOperation: ptr(f()), PeakRSS: value()}
