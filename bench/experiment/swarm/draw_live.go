@@ -37,7 +37,7 @@ func DrawSchedule(cluster LiveCluster, seed uint64) ([]fault.Fault, time.Duratio
 	d := newLiveDrawer(cluster, seed)
 	all := []func(at Time) (end Time){
 		d.randomEpisode, d.randomEpisode, d.failover, d.failover, d.staleQuorum, d.restartAll,
-		d.rivalCandidates, d.lateCandidates, d.catchUp, d.catchUp,
+		d.rivalCandidates, d.lateCandidates, d.catchUp, d.catchUp, d.longerButOlder, d.repairedLeader,
 	}
 	chosen := all
 	if !oneIn(d, 3) { // As in simulation, a bug often needs the same thing to happen twice.
@@ -256,6 +256,42 @@ func (d *liveDrawer) catchUp(at Time) (end Time) {
 	lag := d.around(3 * d.election)
 	d.add(at, lag, "%s", d.outage(target(d.focus, 0).String()))
 	return d.handOver(at + lag + d.around(2*d.election))
+}
+
+// strandLeader gives the leader many entries that no other node has. Its clients stay with it, because at first no
+// other leader can be elected. It returns when the leader is reconnected, shortly after another one has committed.
+func (d *liveDrawer) strandLeader(at Time) (end Time) {
+	alone := d.around(5 * d.election / 2)
+	replaced := d.election + fraction(d.Rand, d.election/2) + 2*d.trip()
+	d.add(at, alone+replaced, "isolate minority with leader")
+	d.add(at, alone, "isolate all")
+	return at + alone + replaced
+}
+
+// longerButOlder holds an election between a stranded leader and the followers of its successor.
+func (d *liveDrawer) longerButOlder(at Time) (end Time) {
+	if !d.supports(fault.Isolate) {
+		return d.failover(at)
+	}
+	at = d.strandLeader(at)
+	d.add(at-ms, 3*d.election, "isolate leader")
+	if !oneIn(d, 4) { // A follower that knows its commit index may refuse to overwrite entries, which hides the loss.
+		d.add(at, ms, "crash all")
+	}
+	return at + 3*d.election
+}
+
+// repairedLeader leaves the focus with uncommitted entries, of which its successor keeps some and replaces the others.
+// The focus then leads again, which exposes a mistake in the repair of its log.
+func (d *liveDrawer) repairedLeader(at Time) (end Time) {
+	if !d.supports(fault.Isolate) || !d.supports(fault.Cut) {
+		return d.failover(at)
+	}
+	at = d.handOver(at)
+	unacknowledged := d.around(d.election / 2)
+	d.add(at, unacknowledged+ms, "cut all -> leader")
+	at = d.strandLeader(at + unacknowledged)
+	return d.handOver(at + 2*d.election)
 }
 
 // handOver makes the focus the likely next leader, without restarting it. Many nodes answer only while they lead,
