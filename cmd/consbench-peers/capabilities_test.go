@@ -386,3 +386,11 @@ func TestLibrariesRunLiveByDefault(t *testing.T) {
 		}
 	}
 }
+
+// The library of etcd declares that it cannot survive a lost log, so its refusal to restart is no violation.
+func TestLostLogOfEtcdIsNoViolation(t *testing.T) {
+	wantRun(t, []string{
+		"run", "--quiet", "--format=json", "--protocol=etcd", "--rate=200/s", "--duration=300ms",
+		"--fault=disk lose follower at 50ms for 50ms",
+	})
+}

@@ -64,7 +64,12 @@ func (c *Cluster) noteStop(id smr.NodeID) {
 // cannotRecover records that n failed to recover.
 func (c *Cluster) cannotRecover(n *node, err error) {
 	n.disk.gone = err
-	if _, rot := errors.AsType[*wal.RotError](err); rot && !n.disk.corrupted || !rot && !isDeviceError(err) {
+	needsLostLog := n.disk.nonVoter && c.opts.Replica.Protocol.CannotSurvive&smr.LostLogs != 0
+	explained := isDeviceError(err) || needsLostLog
+	if _, rot := errors.AsType[*wal.RotError](err); rot {
+		explained = n.disk.corrupted
+	}
+	if !explained {
 		c.Failed(n.id, err) // no injected damage or device error explains it
 	}
 	c.Stops = append(c.Stops, cluster.Stop{Node: n.id, At: c.driver.Now(), Why: err, Gone: true})
