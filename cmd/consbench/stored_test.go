@@ -117,7 +117,7 @@ func TestStoredScenario(t *testing.T) {
 	}
 	now := exported(t, path)
 	for _, line := range exported(t, was[0]) {
-		mayDiffer := []string{",allocs/", ",cpu/", ",heap.", ",heartbeats/"}
+		mayDiffer := []string{",allocs/", ",cpu/", ",heap.", ",heartbeats/", ",restart.catch_up,"} // The file lacks the last.
 		other := slices.ContainsFunc(mayDiffer, func(metric string) bool { return strings.Contains(line, metric) })
 		if !other && !slices.Contains(now, line) {
 			t.Errorf("%s has %s, but the new run does not", was[0], line)
