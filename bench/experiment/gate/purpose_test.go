@@ -45,6 +45,7 @@ var purposes = map[string][]purpose{
 	"read-failover":   {reads(smr.ReadLease), has("election.first_commit<=1s")},
 	"group-overload":  {has("groups.slowest>=100ms")},
 	"group-slow-link": {hasFault, has("groups.frames>=1/s")},
+	"group-regions":   {has("groups.slowest>=100ms"), has("unavailable<=100ms")},
 	"sleeping-groups": {has("groups.idle_messages<=20/s"), has("groups.recovery.last<=1s")},
 	"group-recovery":  {installsSnapshot, has("groups.recovery.last<=1s"), has("restart.catch_up<=1s")},
 	"separate-logs":   {has("recovery.bytes>=1B"), has("groups.recovery.last<=1s")},

@@ -77,6 +77,7 @@ var Suite = []Workload{
 		Name:  "group-slow-link",
 		flags: "--groups 24 --size 1KiB --rate 2k/s --duration 2s --fault slow 2Mbit/s node 1 <-> node 2 at 200ms for 1500ms",
 	},
+	{Name: "group-regions", flags: "--groups 4 --topology wan5 --rate 1k/s --duration 1s"},
 	{Name: "idle-groups", flags: "--groups 100 --active-groups 2 --rate 200/s --retain 64KiB --duration 10s"},
 	{
 		Name: "sleeping-groups", faults: anyCrash,
