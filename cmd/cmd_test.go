@@ -66,7 +66,12 @@ func fakeRun(what string) func(context.Context, bench.Config, []smr.Protocol, be
 		file := &result.File{Schema: result.Schema, Started: "2025-01-02T03:04:05Z", Config: raw}
 		file.Environment.Version = "v0.1.0"
 		for _, p := range cfg.Protocols {
-			progress(bench.Update{Protocol: p, Phase: bench.Measuring, Elapsed: time.Second, Of: cfg.Duration, Acknowledged: 12345, RatePerSecond: 12345})
+			if progress != nil {
+				progress(bench.Update{
+					Protocol: p, Phase: bench.Measuring, Elapsed: time.Second, Of: cfg.Duration,
+					Acknowledged: 12345, RatePerSecond: 12345,
+				})
+			}
 			file.Runs = append(file.Runs, result.Run{
 				Protocol: p, Network: cfg.Network, Nodes: cfg.Nodes, Seed: cfg.Seed, Fingerprint: "0123456789abcdef", Measured: int64(cfg.Duration),
 				Commands: result.Commands{Offered: 12345, Acknowledged: 12345}, Throughput: 2469,
