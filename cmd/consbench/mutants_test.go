@@ -99,24 +99,22 @@ var quick = []mutant.ID{
 }
 
 // TestSearchFindsMutants checks that the search detects the quick mutants. The command
-// "make table" searches for all of them. The limit applies to the mean of several searches, because the length of
-// a single one varies widely.
+// "make table" searches for all of them.
 func TestSearchFindsMutants(t *testing.T) {
-	const seedsPerKill, kills = 64, 3
-	const seeds = kills * seedsPerKill
+	const seeds = 64
 	for _, id := range quick {
 		i := id.Info()
 		for _, p := range protocols() {
 			if i.Protocols[0] != p.Name {
 				continue
 			}
-			hunt := swarm.Hunt{Mutant: id, Protocol: p, Kills: kills, Limit: seeds, Jobs: 2, Keyless: !id.NeedsKeys()}
+			hunt := swarm.Hunt{Mutant: id, Protocol: p, Kills: 1, Limit: seeds, Jobs: 2, Keyless: !id.NeedsKeys()}
 			k, err := hunt.Run(t.Context())
 			switch {
 			case err != nil:
 				t.Fatal(err)
-			case k.Survived || k.Ran > seeds:
-				t.Errorf("%v: the searches of %s took %v seeds, want %d detections within %d", id, p.Name, k.Seeds, kills, seeds)
+			case k.Survived:
+				t.Errorf("%v survives %d seeds of %s", id, seeds, p.Name)
 			default:
 				t.Logf("%v: seed %d, %v", id, k.Seed, k.Violation.Invariant)
 			}

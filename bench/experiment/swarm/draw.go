@@ -85,6 +85,10 @@ func Draw(p smr.Protocol, seed uint64) *Case {
 	if supports(&p, capability.OutOfOrderCommit) {
 		d.outOfOrder()
 	}
+	if supports(&p, capability.Internals) {
+		d.unsyncedCheckpoints()
+		d.lossySnapshots()
+	}
 	c.exclude(p.CannotSurvive)
 	slices.SortStableFunc(c.Faults, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
 	slices.SortStableFunc(c.Operations, func(a, b Operation) int { return cmp.Compare(a.At, b.At) })

@@ -83,6 +83,33 @@ func (d *drawer) repeatedCrashes() {
 	}
 }
 
+// unsyncedCheckpoints crashes replicas between writing a checkpoint and syncing it. That time is so short that
+// other crashes rarely fall into it. Files need no such help, because their audit crashes copies of the disk.
+func (d *drawer) unsyncedCheckpoints() {
+	c := d.c
+	if c.Sync == 0 || c.Files || !oneIn(d, 3) {
+		return
+	}
+	duringSync := Trigger{On: Checkpoints, Skip: d.IntN(2), Again: 10, After: fraction(d.Rand, c.Sync/2)}
+	c.Faults = append(c.Faults, Fault{Kind: Crash, For: us, Trigger: duringSync})
+}
+
+// lossySnapshots loses messages while a snapshot of many chunks is sent. A receiver reaches its limit on gaps
+// only if both happen together.
+func (d *drawer) lossySnapshots() {
+	c := d.c
+	hasManyChunks := c.stateSize() >= 16*leastPart
+	if c.Limits.Gaps == 0 || !hasManyChunks || !oneIn(d, 2) {
+		return
+	}
+	c.Limits.Chunk = leastPart + c.stateSize()/32
+	c.Limits.StreamWindow = 0
+	c.Retain, c.Compact = 0, 1 // A replica that falls behind then needs a snapshot.
+	c.Faults = append(c.Faults, Fault{Kind: Isolate, Node: d.node(), For: d.around(2 * c.ElectionMax)})
+	duringTransfer := Trigger{On: SnapshotWanted, Again: 10}
+	c.Faults = append(c.Faults, Fault{Kind: Loss, Group: Targets, P: .4, For: c.ElectionMin, Trigger: duringTransfer})
+}
+
 // trials draws the disturbances of the healed cluster.
 func (d *drawer) trials(p *smr.Protocol) {
 	c := d.c

@@ -39,14 +39,11 @@ func TestLongGroupsLosePower(t *testing.T) {
 
 // TestLongGroupCasesReachLimits checks that generated cases pass, and soon reach the limits of the hosts.
 func TestLongGroupCasesReachLimits(t *testing.T) {
-	// Only about one case in 200 reaches the limit on the gaps of a snapshot, so a pinned seed does that.
-	const reachesGapLimit = 824
-	cases := append([]*Case{Draw(raft.Protocol, reachesGapLimit)}, groupCases(raft.Protocol, 200)...)
 	var missing []probe.ID
 	for id := probe.ReplicaSnapshotInSteps; id <= probe.GroupsLeaderLostAsleep; id++ {
 		missing = append(missing, id)
 	}
-	for _, drawn := range cases {
+	for _, drawn := range groupCases(raft.Protocol, 200) {
 		c, err := Parse(drawn.JSON())
 		if err != nil {
 			t.Fatalf("seed %d: %v", drawn.Seed, err)

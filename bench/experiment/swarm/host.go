@@ -14,6 +14,9 @@ import (
 	"github.com/consbench/consbench/bench/smr/invariant"
 )
 
+// leastPart is the smallest size of a part of a snapshot, in bytes.
+const leastPart = 32
+
 // hostLimit describes one field of Case.Limits.
 type hostLimit struct {
 	name    string
@@ -25,7 +28,6 @@ type hostLimit struct {
 // hostLimits lists the limits of the hosts. The choices for snapshots follow the size of the state, so that
 // a snapshot takes several steps, but does not use up the events of the case.
 func (c *Case) hostLimits() []hostLimit {
-	const leastPart = 32
 	l, state := &c.Limits, c.stateSize()
 	parts := []int{leastPart + state/16, leastPart + state/6, leastPart + state/2}
 	entry := command.Size(c.Size)
