@@ -88,6 +88,7 @@ func Draw(p smr.Protocol, seed uint64) *Case {
 	if supports(&p, capability.Internals) {
 		d.unsyncedCheckpoints()
 		d.lossySnapshots()
+		d.drainsOfSets()
 	}
 	c.exclude(p.CannotSurvive)
 	slices.SortStableFunc(c.Faults, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })

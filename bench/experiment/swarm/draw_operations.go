@@ -60,3 +60,14 @@ func (d *drawer) vary(m smr.Membership) smr.Membership {
 	}
 	return m
 }
+
+// drainsOfSets turns some of the orderly transfers and drains into drains of a random set of nodes.
+func (d *drawer) drainsOfSets() {
+	for i := range d.c.Operations {
+		op := &d.c.Operations[i]
+		if (op.Kind == Transfer || op.Kind == Drain) && oneIn(d, 4) {
+			op.Kind, op.Node = Drain, 0
+			op.Side = 1 + d.Uint64N(everyone(d.c.Nodes)-1)
+		}
+	}
+}

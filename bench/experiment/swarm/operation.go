@@ -40,6 +40,7 @@ type Operation struct {
 	At       Time          `json:"at"`
 	Kind     OperationKind `json:"kind"`
 	Node     int           `json:"node,omitempty"`
+	Side     uint64        `json:"side,omitempty"`   // replaces Node in a drain of several nodes; bit i is node i+1
 	Voters   uint64        `json:"voters,omitempty"` // bit i is node i+1
 	Learners uint64        `json:"learners,omitempty"`
 	Wait     Time          `json:"wait,omitempty"`    // how long a direct operation waits for a leader that is ready for it
@@ -107,6 +108,10 @@ func (o *Operation) validate(c *Case) error {
 		return errors.New("at and wait must be between 0 and an hour")
 	case o.Node < 0 || o.Node > c.Nodes:
 		return fmt.Errorf("node must be at most %d", c.Nodes)
+	case o.Side != 0 && (o.Kind != Drain || o.Node != 0):
+		return errors.New("side is allowed only in a drain without node")
+	case o.Side >= everyone(c.Nodes):
+		return fmt.Errorf("side must name some of the %d nodes, but not all", c.Nodes)
 	case o.Kind == DirectChange && !o.membership().Valid(c.Nodes):
 		return fmt.Errorf("voters must not be empty, and voters and learners must be different nodes among the first %d", c.Nodes)
 	}

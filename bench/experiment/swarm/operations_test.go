@@ -1,6 +1,7 @@
 package swarm_test
 
 import (
+	"math/bits"
 	"slices"
 	"strings"
 	"testing"
@@ -51,6 +52,7 @@ func TestOperationCases(t *testing.T) {
 	}
 	for _, p := range protocols {
 		kinds, moments, modes := map[swarm.OperationKind]bool{}, map[swarm.Moment]bool{}, map[smr.ReadMode]bool{}
+		drainsSet := false
 		for seed := range uint64(200) {
 			c := swarm.Draw(p, seed)
 			if len(c.Operations) == 0 {
@@ -65,10 +67,14 @@ func TestOperationCases(t *testing.T) {
 			modes[c.KeyValue.ReadMode] = true
 			for _, o := range c.Operations {
 				kinds[o.Kind], moments[o.On] = true, true
+				drainsSet = drainsSet || bits.OnesCount64(o.Side) > 1
 			}
 			for _, f := range c.Faults {
 				moments[f.On] = true
 			}
+		}
+		if p.Transfers && !drainsSet {
+			t.Errorf("%s draws no drain of several nodes", p.Name)
 		}
 		if p.Transfers && (len(kinds) != 9 || len(moments) != 1+18 || len(modes) != 1+len(smr.ReadModes())) {
 			t.Errorf("%s draws only the operations %v, the moments %v and the read modes %v", p.Name, kinds, moments, modes)
@@ -85,6 +91,36 @@ func TestOrderlyOperations(t *testing.T) {
 	// Add and Replace take two changes each, and one more adds the last replica after healing.
 	if done := strings.Count(text, "OPERATION done"); out.Violation != nil || done != 6 || out.Changes != 8 || out.Transfers != 1 {
 		t.Errorf("violation %v, %d operations done, %d changes, %d transfers", out.Violation, done, out.Changes, out.Transfers)
+	}
+}
+
+// TestDrainOfSet checks that the leadership moves to the only voter outside the set.
+func TestDrainOfSet(t *testing.T) {
+	c := operated(
+		swarm.Operation{Kind: swarm.Drain, Side: 0b011},
+		swarm.Operation{Kind: swarm.Drain, Side: 0b110},
+		swarm.Operation{Kind: swarm.Drain, Side: 0b101},
+	)
+	out, text := transcribe(t, raft.Protocol, c)
+	if out.Violation != nil {
+		t.Fatal(out.Violation)
+	}
+	for _, want := range []string{
+		"n3 is asked to transfer its leadership to n1",
+		"n1 is asked to transfer its leadership to n2",
+	} {
+		if !strings.Contains(text, want) {
+			t.Errorf("the transcript lacks %q", want)
+		}
+	}
+	for _, invalid := range []swarm.Operation{
+		{Kind: swarm.Transfer, Side: 0b011},
+		{Kind: swarm.Drain, Side: 0b011, Node: 3},
+		{Kind: swarm.Drain, Side: 0b11111},
+	} {
+		if err := operated(invalid).Validate(); err == nil || !strings.Contains(err.Error(), "side") {
+			t.Errorf("%+v: got %v, want an error about side", invalid, err)
+		}
 	}
 }
 

@@ -113,6 +113,10 @@ func (o *operator) resolve(op *Operation) *fault.Fault {
 		}
 	}
 	switch {
+	case op.Side != 0:
+		side := smr.Set{op.Side}
+		f.Target = fault.Target{Role: fault.Nodes, Nodes: side.IDs()}
+		return f
 	case id != smr.None:
 	case op.Kind == Transfer:
 		leader := o.run.cluster.Leader()

@@ -24,13 +24,14 @@ func dropBit(nodes uint64, n int) uint64 {
 // operationsWithout takes node n out of the operations of a case.
 func operationsWithout(c *Case, n int) {
 	c.Operations = slices.DeleteFunc(c.Operations, func(o Operation) bool {
-		return o.Node == n || o.Kind == DirectChange && dropBit(o.Voters, n) == 0
+		return o.Node == n || o.Side == 1<<(n-1) || o.Kind == DirectChange && dropBit(o.Voters, n) == 0
 	})
 	for i := range c.Operations {
 		o := &c.Operations[i]
 		if o.Node > n {
 			o.Node--
 		}
+		o.Side = dropBit(o.Side, n)
 		o.Voters, o.Learners = dropBit(o.Voters, n), dropBit(o.Learners, n)
 	}
 }
