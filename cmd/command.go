@@ -156,8 +156,8 @@ func (p program) cobraCommand(k command) *cobra.Command {
 // c are never freed.
 func (p program) registerCompletions(c *cobra.Command, settings config.Settings) {
 	for _, s := range settings {
-		if len(s.Choices) > 0 {
-			_ = c.RegisterFlagCompletionFunc(s.Name, cobra.FixedCompletions(s.Choices, cobra.ShellCompDirectiveNoFileComp))
+		if values := slices.Concat(s.Choices, s.Common); len(values) > 0 {
+			_ = c.RegisterFlagCompletionFunc(s.Name, cobra.FixedCompletions(values, cobra.ShellCompDirectiveNoFileComp))
 		}
 	}
 	if settings.Find("protocol") != nil {

@@ -130,7 +130,8 @@ func (k *electing) settings() config.Settings {
 			Name: "start", Group: "Cluster",
 			Help: "how a trial begins: the leader crashes between two heartbeats (crash), or all replicas start without a leader (fresh). In consbench-peers, a value such as etcd:3 starts real servers and crashes their leader",
 			Kind: "crash|fresh|servers", Example: "fresh", DefaultHelp: "crash",
-			Var: &e.Start,
+			Common: []string{result.StartCrash, result.StartFresh},
+			Var:    &e.Start,
 		},
 		{
 			Name: "logs", Group: "Cluster",

@@ -24,6 +24,7 @@ type Setting struct {
 	Kind     string   // placeholder for the value in the help; if empty, the name of its type
 	Example  string   // a valid value
 	Choices  []string // the allowed values, if there is a fixed list
+	Common   []string // the values that a shell completes, if there is no fixed list
 	Min, Max int      // inclusive range of an integer; unspecified if both are 0
 
 	Default     string // default as a user would type it; empty means the zero value
