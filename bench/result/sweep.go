@@ -73,7 +73,8 @@ type SweepPoint struct {
 	Why       string            `json:"why,omitempty"`      // why the objective was not met
 	Samples   []SweepSample     `json:"samples"`
 
-	Nearest bool `json:"nearest,omitempty"` // as in [Run]
+	Nearest       bool          `json:"nearest,omitempty"`        // as in [Run]
+	ClientRouting ClientRouting `json:"client_routing,omitempty"` // as in [Run]
 
 	// Means holds the arithmetic mean of each metric in Values, if the point has several simulated runs. Older
 	// files lack it.
@@ -195,7 +196,7 @@ func (s *Sweep) Groups() (groups [][]SweepPlace) {
 
 // Side returns the runs of p as a side of a comparison.
 func (p *SweepPoint) Side() Side {
-	side := Side{Config: p.Config, Nearest: p.Nearest, Good: p.Good}
+	side := Side{Config: p.Config, Nearest: p.Nearest, ClientRouting: p.ClientRouting, Good: p.Good}
 	for i := range p.Samples {
 		sample := p.Samples[i].Sample
 		sample.Overload = p.Samples[i].Overload

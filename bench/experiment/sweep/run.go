@@ -323,6 +323,7 @@ func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.S
 	}
 	if s.Status == result.Good {
 		p.Nearest = run.Nearest
+		p.ClientRouting = cmp.Or(p.ClientRouting, run.ClientRouting)
 		if rep == 0 {
 			work, shortfalls := compare.Needs(run)
 			r.pilots[j.SweepPlace] = &pilot{cfg, work, shortfalls}

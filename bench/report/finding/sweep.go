@@ -389,11 +389,11 @@ func (f *Sweep) keyLines(exact bool, group string) [][]*result.Line {
 	return lines
 }
 
-// addCaveats adds the caveats of the comparison of one group. Without verdicts, only the limits of the model matter.
+// addCaveats adds the caveats of the comparison of one group. Without verdicts, only the model and routing matter.
 func (f *Sweep) addCaveats(c *result.Comparison, judged bool) {
 	for _, caveat := range Compare(c).Caveats {
 		limitsVerdicts := slices.Contains([]CaveatKind{Disturbed, StaleReads, Pipes, OwnTimers, UnlabelledHeartbeats, ClosedLoop, LowerBounds}, caveat.Kind)
-		relevant := caveat.Kind.LimitsModel() || judged && limitsVerdicts
+		relevant := caveat.Kind.LimitsModel() || caveat.Kind.AboutRouting() || judged && limitsVerdicts
 		at := slices.IndexFunc(f.Caveats, func(c Caveat) bool { return c.Kind == caveat.Kind })
 		switch {
 		case !relevant:

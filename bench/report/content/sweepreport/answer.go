@@ -193,7 +193,7 @@ func sweepCaveats(f *finding.Sweep) (notes []string) {
 		notes = append(notes, text)
 	}
 	for _, c := range f.Caveats {
-		if !c.Kind.LimitsModel() { // those are in the headline
+		if !c.Kind.LimitsModel() && !c.Kind.AboutRouting() { // those are in the headline
 			notes = append(notes, wording.CaveatText(&f.Comparison, c))
 		}
 	}

@@ -3,6 +3,7 @@ package sweepreport
 import (
 	"encoding/json"
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/consbench/consbench/bench/report/content/internal/contenttest"
@@ -126,6 +127,31 @@ func TestChartsLeaveOutOfferedRate(t *testing.T) {
 		f := settingFigure(&result.Sweep{Over: []result.SweepAxis{{Setting: "delay"}}, Curves: []result.SweepCurve{curve}}).(*doc.Figure)
 		if first := f.Panels[0].Y; len(f.Panels) != c.panels || first.Unit != doc.Nanoseconds {
 			t.Errorf("%s: %d panels that start with %s, want %d that start with a latency", c.name, len(f.Panels), first.Title, c.panels)
+		}
+	}
+}
+
+// TestRoutingCaveat checks that a sweep says once that its curves route differently, and only if they do.
+func TestRoutingCaveat(t *testing.T) {
+	for routing, want := range map[result.ClientRouting]int{result.RoutingSpread: 1, result.RoutingLeader: 0} {
+		core := sweptPoint(t, 1000, 1)
+		server := core
+		server.ClientRouting = routing
+		s := &result.Sweep{
+			Config: core.Config, Repeat: 1,
+			Over: []result.SweepAxis{{Setting: "rate", Values: []string{core.Value}}},
+			Curves: []result.SweepCurve{
+				{Protocol: "raft", Points: []result.SweepPoint{core}},
+				{Protocol: "etcd-server", Points: []result.SweepPoint{server}},
+			},
+		}
+		d, err := Sweep(s, nil, false, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		text := contenttest.Show(t, d, term.Options{Width: 120})
+		if got := strings.Count(text, "do not route alike"); got != want {
+			t.Errorf("%s: the caveat appears %d times, want %d:\n%s", routing, got, want, text)
 		}
 	}
 }
