@@ -19,6 +19,9 @@ type EventLog struct {
 
 // Add appends the events of a Ready.
 func (l *EventLog) Add(events []smr.Event) {
+	if len(events) == 0 {
+		return // With thousands of groups, reading l would be a cache miss.
+	}
 	n := min(len(events), MaxEvents-len(l.Events))
 	l.Events = append(l.Events, events[:n]...)
 	l.Dropped += uint64(len(events) - n)

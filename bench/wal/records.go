@@ -104,7 +104,9 @@ const pageSize = 8
 
 // queue stores the records in reusable pages.
 type queue struct {
-	pages       []*[pageSize]kept
+	// Each page has pageSize records. With a pointer to an array, the check for nil would read the page, and so
+	// every append to one of many groups would wait for a cache miss.
+	pages       [][]kept
 	first, next int // the records are those in between
 }
 
@@ -117,7 +119,7 @@ func (q *queue) add() *kept {
 	if q.next/pageSize == len(q.pages) {
 		more := make([][pageSize]kept, min(len(q.pages)+1, 64)) // A busy log allocates several at once.
 		for i := range more {
-			q.pages = append(q.pages, &more[i])
+			q.pages = append(q.pages, more[i][:])
 		}
 	}
 	q.next++

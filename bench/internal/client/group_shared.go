@@ -11,13 +11,19 @@ import (
 // of them ends a gap. Intersecting their gaps after the run would take memory for every command.
 type sharedGaps struct {
 	once    sync.Once
-	byGroup [][requestClasses]sharedGap
+	byGroup []paddedGaps
+}
+
+// paddedGaps fills whole cache lines, because adjacent groups often belong to different workers.
+type paddedGaps struct {
+	byClass [requestClasses]sharedGap
+	_       [32]byte
 }
 
 // of returns the gaps of a group, by class.
 func (s *sharedGaps) of(number, groups int) *[requestClasses]sharedGap {
-	s.once.Do(func() { s.byGroup = make([][requestClasses]sharedGap, groups) })
-	return &s.byGroup[number]
+	s.once.Do(func() { s.byGroup = make([]paddedGaps, groups) })
+	return &s.byGroup[number].byClass
 }
 
 // sharedGap is an [openGap] of several workers.
