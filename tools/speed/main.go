@@ -1,5 +1,5 @@
 // Command speed checks that the working tree has at least 95% of the fault-free live throughput of a revision, for
-// every built-in protocol, in process and over TCP.
+// every built-in protocol and for many groups, in process and over TCP.
 //
 //	make speed                                   # against the release that the budget refers to
 //	make speed AGAINST=main SPEED='-budget 20m'
@@ -33,6 +33,9 @@ import (
 const (
 	speedBudget = "throughput>=-5%"
 	firstPairs  = 20 // A workload gets more pairs while it is inconclusive.
+
+	// manyGroups do not fit in the processor's cache, so they show costs that a single group hides.
+	manyGroups = 4096
 )
 
 var networks = []string{bench.NetworkInproc, bench.NetworkTCP}
@@ -73,12 +76,13 @@ func run(ctx context.Context, against string, budget time.Duration) (err error) 
 			return err
 		}
 	}
-	named := []string{"protocol", "network", "duration", "warmup", "retain"}
+	named := []string{"protocol", "network", "duration", "warmup"}
 	trial := gate.Trial{Source: against, Old: old.Program(named...), New: now.Program(named...), Now: time.Now}
 	return measure(ctx, os.Stdout, trial, budget)
 }
 
-// workloads returns the load of the gate's live runs for each network and protocol.
+// workloads returns the load of the gate's live runs for each network and protocol, and then many groups of Raft
+// with one client each.
 func workloads() []bench.Config {
 	var all []bench.Config
 	for _, network := range networks {
@@ -91,6 +95,14 @@ func workloads() []bench.Config {
 			cfg.Retain = 1 << 20
 			all = append(all, cfg)
 		}
+	}
+	for _, network := range networks {
+		cfg := bench.Defaults()
+		cfg.Network = network
+		cfg.Groups, cfg.Clients = manyGroups, manyGroups
+		cfg.Duration = time.Second
+		cfg.Warmup = 1500 * time.Millisecond
+		all = append(all, cfg)
 	}
 	return all
 }
@@ -125,6 +137,9 @@ func measure(ctx context.Context, out io.Writer, trial gate.Trial, budget time.D
 			return fmt.Errorf("%s over %s: %w", cfg.Protocols[0], cfg.Network, err)
 		}
 		for _, row := range rows {
+			if cfg.Groups > 1 {
+				row.Run = fmt.Sprintf("%d groups/%s", cfg.Groups, cfg.Network)
+			}
 			printRow(out, row)
 			outcomes[row.Outcome]++
 		}
