@@ -17,8 +17,9 @@
 // that growth exceeds 2% by the same margin.
 //
 // An outage also causes a backlog. In a run with faults, the tests of the rate and of the growth therefore
-// apply to the time after the last fault began or ended, if that is long enough for a failover. Such a run
-// is also overloaded if its response time grew from each quarter to the next. With any kind of load, it
+// apply to the time after the last fault began or ended, if that is long enough for a failover. If it is not,
+// the test of the rate applies to the time before the first fault. Such a run is also overloaded
+// if its response time grew from each quarter to the next. With any kind of load, it
 // stalled if it ended in an outage that is too long for a failover. A lost quorum or split votes can cause
 // that at any load, so reports do not call it overload; see [result.IsStall].
 package overload
@@ -120,6 +121,8 @@ func withFaults(run *result.Run, cfg *config.Config) string {
 		if evidence := fallsBehind(run, cfg, from); evidence != "" {
 			return evidence
 		}
+	} else if evidence := acknowledgesTooFew(run, cfg, 0, firstChange(run)); evidence != "" {
+		return evidence
 	}
 	// A fault that adds a delay raises the response time once, but overload raises it in every quarter.
 	for quarter := range 3 {
@@ -164,6 +167,22 @@ func finalOutage(run *result.Run) int64 {
 	return min(run.Measured-since, run.Unavailable)
 }
 
+// firstChange returns when the first fault or operation began.
+func firstChange(run *result.Run) int64 {
+	first := run.Measured
+	for _, f := range run.Faults {
+		if f.Skipped == "" {
+			first = min(first, f.At)
+		}
+	}
+	for _, op := range run.Operations {
+		if op.At != nil {
+			first = min(first, *op.At)
+		}
+	}
+	return first
+}
+
 // lastChange returns the last time in the measured period at which a fault began or ended.
 func lastChange(run *result.Run) (last int64) {
 	for _, f := range run.Faults {
@@ -180,32 +199,44 @@ func lastChange(run *result.Run) (last int64) {
 
 // fallsBehind tests the rate and the growth of the part of a run that starts at from.
 func fallsBehind(run *result.Run, cfg *config.Config, from int64) string {
+	if evidence := acknowledgesTooFew(run, cfg, from, run.Measured); evidence != "" {
+		return evidence
+	}
 	offered, half, trip := OfferedRate(run), (run.Measured-from)/2, roundTrip(run, cfg)
-	// Until the first commands of the farthest clients are answered, even a healthy run seems to fall behind.
 	startup := responseTrips * trip
-
-	acknowledged, counted := uint64(0), int64(0)
-	for _, i := range run.Series {
-		if i.T >= from+max(half, startup) {
-			acknowledged += i.Acknowledged
-			counted = max(counted, run.Measured-i.T)
-		}
-	}
-	if counted > trip { // responses can come in one batch per round trip
-		// The number of commands that were due in a share of the run has a binomial distribution.
-		share := float64(counted) / float64(run.Measured)
-		chance := noise * math.Sqrt((1-share)/(share*float64(run.Commands.Offered)))
-		rate := float64(acknowledged) / (float64(counted) / 1e9)
-		if rate < (KeepsUp-chance)*offered && !mayBePause(run, cfg, (1-rate/offered)*float64(counted)) {
-			return shortfall(rate, offered)
-		}
-	}
-
 	harmlessRise := max(trip, startup-half/2) // the response times of the regions differ by about a round trip
 	g, known := growth(run, from, 1, 3)
 	rise := g * float64(half)
 	if known && g > growthMargin(run, cfg, half) && rise > float64(harmlessRise) && !mayBePause(run, cfg, rise) {
 		return shortfall((1-g)*offered, offered)
+	}
+	return ""
+}
+
+// acknowledgesTooFew tests the rate in the second half of a part of a run.
+func acknowledgesTooFew(run *result.Run, cfg *config.Config, from, to int64) string {
+	offered, trip := OfferedRate(run), roundTrip(run, cfg)
+	// Until the first commands of the farthest clients are answered, even a healthy run seems to fall behind.
+	start := from + max((to-from)/2, responseTrips*trip)
+
+	acknowledged, counted := uint64(0), int64(0)
+	end := run.Measured
+	for _, i := range slices.Backward(run.Series) {
+		if i.T >= start && end <= to {
+			acknowledged += i.Acknowledged
+			counted += max(end-i.T, 0)
+		}
+		end = min(end, i.T)
+	}
+	if counted <= trip { // responses can come in one batch per round trip
+		return ""
+	}
+	// The number of commands that were due in a share of the run has a binomial distribution.
+	share := float64(counted) / float64(run.Measured)
+	chance := noise * math.Sqrt((1-share)/(share*float64(run.Commands.Offered)))
+	rate := float64(acknowledged) / (float64(counted) / 1e9)
+	if rate < (KeepsUp-chance)*offered && !mayBePause(run, cfg, (1-rate/offered)*float64(counted)) {
+		return shortfall(rate, offered)
 	}
 	return ""
 }
