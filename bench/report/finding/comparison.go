@@ -57,6 +57,7 @@ type Side struct {
 	Doubt *Change
 
 	Hidden []*result.Line // the significant losses that no row shows, in a region or metric that no row marks worse
+	Losses []*result.Line // all significant losses
 	Open   []*result.Line // the rows without a verdict
 }
 
@@ -341,6 +342,7 @@ func (f *Comparison) summarize(side int, judged []*result.Line) {
 			s.Hidden = append(s.Hidden, l)
 		}
 	}
+	s.Losses = lists.Filter(judged, func(l *result.Line) bool { return l.Verdict == stat.Worse.String() })
 	s.Open = lists.Filter(outcomes, isOpen)
 	s.Standing = combineVerdicts(outcomes)
 	s.Costs = combineVerdicts(costs)

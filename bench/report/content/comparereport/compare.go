@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
+	"github.com/consbench/consbench/bench/report/term"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -83,16 +84,33 @@ func comparison(c *result.Comparison, detail Detail) []doc.Section {
 	}
 	f := compare(c)
 	top.Add(wording.Conclusion(f)...)
+	headlineEnd := len(top.Blocks)
 	if len(f.Rows) > 0 {
 		layout := wording.Layout{Live: !c.Exact, Name: rowName}
 		top.Add(layout.Table(f.Sides, f.Rows), doc.Note(answerLegend(c, f)))
 	}
+	alsoWorse := wording.AlsoWorse(f)
+	if all := wording.AllLosses(f); len(all) > 0 && !fitsScreen(top.Blocks, alsoWorse) {
+		top.Blocks = slices.Insert(top.Blocks, headlineEnd, doc.Block(all))
+		alsoWorse = nil
+	}
 	bottlenecks := wording.Bottlenecks(len(c.Sides), func(i int) (string, *result.Bottleneck) { return finding.SideName(c, i), c.Sides[i].Bottleneck() })
-	top.Blocks = append(top.Blocks, slices.Concat(wording.AlsoWorse(f), bottlenecks, excluded(c, f), conditionsOfSides(c, f), wording.Remarks(caveats(c, f, false))))
+	top.Blocks = append(top.Blocks, slices.Concat(alsoWorse, bottlenecks, excluded(c, f), conditionsOfSides(c, f), wording.Remarks(caveats(c, f, false))))
 	if detail == Answer {
 		return []doc.Section{top}
 	}
 	return append([]doc.Section{top}, comparisonDetails(c, f, detail)...)
+}
+
+// fitsScreen reports whether the blocks and the facts after them fit on one screen. Its size is fixed, so that a
+// report has the same order everywhere.
+func fitsScreen(blocks []doc.Block, facts doc.Facts) bool {
+	const columns, lines = 80, 40
+	section := doc.Section{Blocks: slices.Clone(blocks)}
+	section.Add(facts)
+	var text strings.Builder
+	err := term.Write(&text, &doc.Document{Sections: []doc.Section{section}}, term.Options{Width: columns})
+	return err == nil && strings.Count(text.String(), "\n") <= lines
 }
 
 // rowName returns the heading and the name of a row of the main table.

@@ -97,13 +97,23 @@ func SizeOfChange(ratio float64) (size, direction string) {
 }
 
 // AlsoWorse names the significant losses that the table does not show.
-func AlsoWorse(f *finding.Comparison) (out doc.Facts) {
+func AlsoWorse(f *finding.Comparison) doc.Facts {
+	return nameLosses(f, func(s finding.Side) []*result.Line { return s.Hidden })
+}
+
+// AllLosses is like [AlsoWorse], but includes the losses that the table shows.
+func AllLosses(f *finding.Comparison) doc.Facts {
+	return nameLosses(f, func(s finding.Side) []*result.Line { return s.Losses })
+}
+
+func nameLosses(f *finding.Comparison, of func(finding.Side) []*result.Line) doc.Facts {
 	var items []string
 	for _, s := range f.Sides {
 		var places lists.Groups[string, string] // the metrics, by the regions in which they are worse
-		for _, g := range lists.GroupBy(s.Hidden, func(l *result.Line) string { return l.Metric }) {
+		for _, g := range lists.GroupBy(of(s), func(l *result.Line) string { return l.Metric }) {
 			place := ""
-			if regional := lists.Filter(g.Values, func(l *result.Line) bool { return l.Region != "" }); regional != nil {
+			regional := lists.Filter(g.Values, func(l *result.Line) bool { return l.Region != "" })
+			if onlyRegional := len(regional) == len(g.Values); onlyRegional {
 				place = "in " + Briefly(regional) + ", "
 			}
 			places.Add(place, g.Key)
