@@ -5,6 +5,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"io"
 	"math"
 	"math/rand/v2"
 	"os"
@@ -19,11 +20,16 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/compare"
+	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/sample"
+	"github.com/consbench/consbench/cmd"
 )
+
+const noSync = ",fsync=off"
 
 // drawComparison returns the arguments of a comparison in an open loop, without its seed.
 func drawComparison(rng *rand.Rand) (args []string) {
@@ -67,7 +73,7 @@ func drawComparison(rng *rand.Rand) (args []string) {
 			side += ",read-mode=lease"
 		}
 		if disk && rng.IntN(2) == 0 {
-			side += ",fsync=off"
+			side += noSync
 		}
 		// The first side stays healthy, because the planted difference is in its latency.
 		if i > 0 && mix == "" && rng.IntN(2) == 0 {
@@ -91,6 +97,10 @@ func TestLongComparisonProperties(t *testing.T) {
 					t.Logf("replay with -sample.first %d -sample.seeds 1, or run consbench compare %q --seed %d", seed, args, 1000*seed)
 				}
 			}()
+			if line := strings.Join(args, " "); strings.Contains(line, "crash") && strings.Contains(line, noSync) {
+				checkCrashWithoutSync(t, append(args, "--seed", fmt.Sprint(1000*seed)))
+				args = withSyncs(args) // The other properties need valid runs on every seed.
+			}
 			c, text := comparisonOf(t, append(args, "--seed", fmt.Sprint(1000*seed))...)
 			checkSameCommands(t, c)
 			checkFirstScreen(t, c, text)
@@ -122,6 +132,65 @@ func TestLongComparisonProperties(t *testing.T) {
 	sample.Judge(t, sample.Share{Name: "reversed verdicts", Cases: verdicts, Misses: reversed, Limit: 0.01, Strict: true})
 }
 
+// TestLongPinnedComparisons checks comparisons of kinds that the first few seeds do not draw.
+func TestLongPinnedComparisons(t *testing.T) {
+	t.Chdir(t.TempDir())
+	argsOf := func(seed uint64) []string {
+		return append(drawComparison(rand.New(rand.NewPCG(seed, 46))), "--seed", fmt.Sprint(1000*seed))
+	}
+	t.Run("a crash without syncs", func(t *testing.T) { checkCrashWithoutSync(t, argsOf(5)) })
+	for name, seed := range map[string]uint64{"an overload with a late failover": 10, "a long headline": 46} {
+		t.Run(name, func(t *testing.T) {
+			c, text := comparisonOf(t, withSyncs(argsOf(seed))...)
+			checkFirstScreen(t, c, text)
+			checkHeadlineRules(t, c, text)
+		})
+	}
+}
+
+func withSyncs(args []string) []string {
+	return lists.Map(args, func(arg string) string { return strings.ReplaceAll(arg, noSync, "") })
+}
+
+// checkCrashWithoutSync checks a comparison in which a crashed replica forgets what it has acknowledged. No protocol
+// is meant to survive that. Only those sides may have invalid runs, which must be reported and must not be ranked.
+func checkCrashWithoutSync(t *testing.T, args []string) {
+	t.Chdir(t.TempDir())
+	t.Setenv("COLUMNS", "80")
+	var out strings.Builder
+	status := cmd.Main(protocols(), slices.Concat(compareCommand, args), &out, io.Discard)
+	c, text := savedComparison(t), out.String()
+	allValid := true
+	for _, s := range c.Sides {
+		if s.Good == len(s.Samples) {
+			continue
+		}
+		allValid = false
+		if !strings.Contains(s.Name, noSync) {
+			t.Errorf("%s syncs its log, but has invalid runs:\n%s", s.Name, text)
+		}
+	}
+	if allValid != (status == 0) {
+		t.Errorf("status %d does not agree with the runs:\n%s", status, text)
+	}
+	if allValid {
+		checkSameCommands(t, c)
+		checkFirstScreen(t, c, text)
+		checkRatios(t, text)
+		checkHeadlineRules(t, c, text)
+		return
+	}
+	mustMatch(t, text, "LEFT OUT")
+	for _, a := range c.Against {
+		validPairs := min(c.Sides[a.Base].Good, c.Sides[a.Side].Good)
+		for _, l := range a.Lines {
+			if ranked := l.Verdict == "better" || l.Verdict == "worse"; ranked && validPairs < stat.MinPairs {
+				t.Errorf("%s is ranked with at most %d valid pairs:\n%s", l.Metric, validPairs, text)
+			}
+		}
+	}
+}
+
 // losesResponseTime reports whether the report of two sides shows a significant loss in a response time.
 func losesResponseTime(f *finding.Comparison) bool {
 	lines := slices.Clone(f.Sides[1].Hidden)
@@ -132,11 +201,19 @@ func losesResponseTime(f *finding.Comparison) bool {
 	return slices.ContainsFunc(lines, func(l *result.Line) bool { return l.Verdict == "worse" && responseTime.MatchString(l.Metric) })
 }
 
+var compareCommand = []string{"compare", "--quiet", "-o", "c.json"}
+
 // comparisonOf runs consbench compare, and returns its result and its report at 80 columns.
 func comparisonOf(t *testing.T, args ...string) (*result.Comparison, string) {
 	t.Helper()
 	t.Setenv("COLUMNS", "80")
-	text := outputOf(t, slices.Concat([]string{"compare", "--quiet", "-o", "c.json"}, args)...)
+	text := outputOf(t, slices.Concat(compareCommand, args)...)
+	return savedComparison(t), text
+}
+
+// savedComparison reads the result of compareCommand.
+func savedComparison(t *testing.T) *result.Comparison {
+	t.Helper()
 	data, err := os.ReadFile("c.json")
 	c := new(result.Comparison)
 	if err == nil {
@@ -145,7 +222,7 @@ func comparisonOf(t *testing.T, args ...string) (*result.Comparison, string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return c, text
+	return c
 }
 
 func runConfig(ctx context.Context, cfg bench.Config, p bench.Progress) (*result.File, error) {
@@ -276,7 +353,9 @@ func checkFirstScreen(t *testing.T, c *result.Comparison, text string) {
 	lines := strings.Split(text, "\n")
 	screen := strings.Join(lines[:min(len(lines), 40)], "\n")
 	rows := answerRows(t, screen)
-	_, alsoWorse, _ := strings.Cut(strings.Join(strings.Fields(screen), " "), "ALSO WORSE")
+	_, alsoWorse, _ := strings.Cut(screen, "ALSO WORSE")
+	alsoWorse, _, _ = strings.Cut(alsoWorse, "\n\n") // The table may follow.
+	alsoWorse = unwrapped(alsoWorse)
 	for line, verdict := range verdictsOf(c) {
 		words := append(strings.Fields(line), "")
 		side, _ := strconv.Atoi(words[1])
