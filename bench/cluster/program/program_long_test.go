@@ -4,8 +4,8 @@ package program_test
 
 import "testing"
 
-// TestLongBadNodes covers the nodes that take up to the whole time limit to be noticed.
-func TestLongBadNodes(t *testing.T) {
+// TestIntegrationBadNodes covers the nodes that take up to the whole time limit to be noticed.
+func TestIntegrationBadNodes(t *testing.T) {
 	badNodes{
 		{"mute", live, "did not print init_ok within 10s"},
 		{"+status hangs", "rate=100/s", "n3 hangs"},
