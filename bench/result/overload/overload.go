@@ -18,7 +18,7 @@
 //
 // An outage also causes a backlog. In a run with faults, the tests of the rate and of the growth therefore
 // apply to the time after the last fault began or ended, if that is long enough for a failover. If it is not,
-// the test of the rate applies to the time before the first fault. Such a run is also overloaded
+// the test of the rate applies to the time before the first fault. A run with faults is also overloaded
 // if its response time grew from each quarter to the next. With any kind of load, it
 // stalled if it ended in an outage that is too long for a failover. A lost quorum or split votes can cause
 // that at any load, so reports do not call it overload; see [result.IsStall].
