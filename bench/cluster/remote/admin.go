@@ -13,8 +13,8 @@ import (
 // away. If the process is killed in the meantime, the request is lost like any other that a leader
 // had not acted on.
 func (r *Cluster) Request(id smr.NodeID, q replica.Request) error {
-	if !r.opts.Operations {
-		return errors.New("the replicas were started without Options.Operations")
+	if !r.opts.Replica.Operations {
+		return errors.New("the replicas were started without replica.Options.Operations")
 	}
 	r.member(id).host.Ask(msgRequest, encode(q))
 	return nil
@@ -72,7 +72,7 @@ func (n *remoteNode) reportChanges() {
 		case <-n.changes.due:
 		}
 		n.out.Lock()
-		err := n.writeReport(false, !n.cfg.Groups.Many())
+		err := n.writeReport(false, !n.cfg.Replica.Groups.Many())
 		n.out.Unlock()
 		if err != nil {
 			return

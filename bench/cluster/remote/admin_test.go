@@ -24,7 +24,7 @@ func TestIntegrationOperations(t *testing.T) {
 	core.Peers, core.Spares, core.Reconfigures = cluster.Members(5), 2, true
 	// A transfer must finish within the election timeout, also with a busy disk and the race detector.
 	core.ElectionMin, core.ElectionMax = 1000*ms, 2000*ms
-	o.Nodes, o.Operations, o.SyncLatency, o.Storage = 5, true, 0, cluster.Storage{Disk: true, Dir: t.TempDir()}
+	o.Nodes, o.Replica.Operations, o.SyncLatency, o.Storage = 5, true, 0, cluster.Storage{Disk: true, Dir: t.TempDir()}
 	r := start(t, o)
 	operator, err := operate.New(r, operate.Options{Core: *core})
 	if err != nil {

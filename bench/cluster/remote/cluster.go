@@ -36,10 +36,6 @@ type Options struct {
 	cluster.Hardware
 	Report func(error) // receives the errors that networks report; see [tcp.Options]
 
-	// Operations must be set if the run transfers the leadership or changes the membership. The
-	// replicas then report the status that those operations depend on.
-	Operations bool
-
 	// Notify is told when a process goes silent and when it resumes. It is called from any goroutine
 	// and may be nil.
 	Notify func(text string)

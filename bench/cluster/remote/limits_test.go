@@ -5,11 +5,12 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/machine"
 )
 
 func TestNodeRefusesAStateThatDoesNotFit(t *testing.T) {
-	c := nodeConfig{KeyValue: true, Keys: 1 << 20, ValueSize: 1016}
+	c := nodeConfig{Replica: replica.Options{KeyValue: true, Keys: 1 << 20, ValueSize: 1016}}
 	if err := c.checkLimits(machine.Memory{Shared: 3 << 30}); err != nil {
 		t.Error(err)
 	}
@@ -22,11 +23,12 @@ func TestNodeRefusesAStateThatDoesNotFit(t *testing.T) {
 }
 
 func TestNodeRefusesGroupsThatDoNotFit(t *testing.T) {
-	c := nodeConfig{Groups: command.Groups{Count: 60_000, Active: 1000, Loops: 1}}
+	c := nodeConfig{Replica: replica.Options{Groups: command.Groups{Count: 60_000, Active: 1000, Loops: 1}}}
 	if err := c.checkLimits(machine.Memory{Shared: 256 << 20}); err == nil || !strings.Contains(err.Error(), "--groups") {
 		t.Errorf("60,000 groups in 256 MiB: %v", err)
 	}
-	c.Groups.Count, c.KeyValue, c.Keys, c.ValueSize = 1000, true, 1<<20, 1016
+	o := &c.Replica
+	o.Groups.Count, o.KeyValue, o.Keys, o.ValueSize = 1000, true, 1<<20, 1016
 	if err := c.checkLimits(machine.Memory{Shared: 2 << 30}); err != nil {
 		t.Errorf("only a few groups receive a snapshot at once, but: %v", err)
 	}

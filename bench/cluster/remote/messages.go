@@ -3,9 +3,8 @@ package remote
 import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/remote/control"
-	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/bench/synctime"
 	"github.com/consbench/consbench/bench/wal"
 	"github.com/consbench/consbench/netsim"
 )
@@ -28,35 +27,18 @@ const (
 
 // nodeConfig is the complete configuration of a replica process.
 type nodeConfig struct {
-	Protocol    string
-	Core        smr.Config // Seed is the cluster's
-	Sessions    int
-	Keys        int
-	Batch       int
-	BatchBytes  int
-	InMemory    bool
-	Sample      bool
-	SyncLatency smr.Time
-	Syncs       *synctime.Distribution `json:",omitempty"`
-	Storage     cluster.Storage
+	Protocol    string          // the name of Replica.Protocol
+	Replica     replica.Options // Core.Seed is the cluster's
+	Hardware    cluster.Hardware
 	Incarnation int
-
-	KeyValue     bool     `json:",omitempty"`
-	ValueSize    int      `json:",omitempty"`
-	ApplyLatency smr.Time `json:",omitempty"`
-	AnswerBound  int      `json:",omitempty"` // bytes of responses that may wait for one worker's socket
-	Operations   bool     `json:",omitempty"` // see [Options]
-
-	Groups       command.Groups `json:",omitzero"`
-	FirstLeaders []smr.NodeID   `json:",omitempty"`
+	AnswerBound int `json:",omitempty"` // bytes of responses that may wait for one worker's socket
 
 	Cluster string                // name for the handshakes
 	Addrs   map[smr.NodeID]string // where the replicas listen, or should listen
 	Client  string                // where to listen for clients
 	Workers int
-	Seed    uint64      // of the links
-	Link    netsim.Link // the default link
-	Links   []nodeLink  // the links that differ from Link
+	Seed    uint64     // of the links
+	Links   []nodeLink // the links that differ from Hardware.Link
 
 	// GOGC and GOMAXPROCS; 0 keeps the default.
 	GOGC, Processors int

@@ -160,16 +160,16 @@ func (n *remoteNode) configure() {
 	if n.place.Replicas != "" {
 		n.cfg.Addrs[n.id()], n.cfg.Client = n.place.Replicas, n.place.Clients
 	}
-	n.cfg.Storage.Dir = cmp.Or(n.place.Dir, n.cfg.Storage.Dir)
+	n.cfg.Hardware.Storage.Dir = cmp.Or(n.place.Dir, n.cfg.Hardware.Storage.Dir)
 	if n.cfg.GOGC > 0 {
-		debug.SetGCPercent(n.cfg.state().GCPercent(n.cfg.GOGC))
+		debug.SetGCPercent(n.cfg.Replica.Footprint().GCPercent(n.cfg.GOGC))
 	}
 	if n.cfg.Processors > 0 {
 		runtime.GOMAXPROCS(n.cfg.Processors)
 	}
 }
 
-func (n *remoteNode) id() smr.NodeID { return n.cfg.Core.ID }
+func (n *remoteNode) id() smr.NodeID { return n.cfg.Replica.Core.ID }
 
 // open creates the replica and recovers it from its log.
 func (n *remoteNode) open() (reply any, err error) {
@@ -179,17 +179,18 @@ func (n *remoteNode) open() (reply any, err error) {
 	if i < 0 {
 		return nil, fmt.Errorf("this program has no protocol %q", cfg.Protocol)
 	}
-	if err := checkGroups(cfg.Groups); err != nil {
+	cfg.Replica.Protocol = n.known[i]
+	if err := checkGroups(cfg.Replica.Groups); err != nil {
 		return nil, err
 	}
 	if err := cfg.checkLimits(machine.MemoryLimits()); err != nil {
 		return nil, err
 	}
 	clock := clusterClock(cfg.Clock, control.Now)
-	n.driver = driver.NewLive(clock, 1, func(int) bool { return cfg.Link.TakesTime() || cfg.SyncLatency > 0 || cfg.ApplyLatency > 0 })
+	n.driver = driver.NewLive(clock, 1, func(int) bool { return cfg.Hardware.TakesTime() || cfg.Replica.ApplyLatency > 0 })
 	if n.network, err = tcp.New(tcp.Options{
 		Cluster: cfg.Cluster, Protocol: cfg.Protocol, Addrs: cfg.Addrs, Local: []smr.NodeID{n.id()},
-		Seed: cfg.Seed, Link: cfg.Link, MaxFrame: cfg.Core.MaxFrame, Report: n.networkError, TLS: n.place.tls,
+		Seed: cfg.Seed, Link: cfg.Hardware.Link, MaxFrame: cfg.Replica.Core.MaxFrame, Report: n.networkError, TLS: n.place.tls,
 	}); err != nil {
 		return nil, err
 	}
@@ -199,9 +200,9 @@ func (n *remoteNode) open() (reply any, err error) {
 	}
 	addrs := map[smr.NodeID]string{n.id(): cfg.Client}
 	for w := range cfg.Workers {
-		addrs[workerID(len(cfg.Core.Peers), w)] = cfg.Client // workers dial, and are never dialled
+		addrs[workerID(len(cfg.Replica.Core.Peers), w)] = cfg.Client // workers dial, and are never dialled
 	}
-	clients := clientNetwork(cfg.Cluster, cfg.Protocol, addrs, n.id(), cfg.Core.MaxFrame)
+	clients := clientNetwork(cfg.Cluster, cfg.Protocol, addrs, n.id(), cfg.Replica.Core.MaxFrame)
 	clients.Report, clients.TLS, clients.QueueBound = n.networkError, n.place.tls, cfg.AnswerBound
 	if n.clients, err = tcp.New(clients); err != nil {
 		return nil, err
@@ -216,14 +217,14 @@ func (n *remoteNode) open() (reply any, err error) {
 	}
 	var answers []replica.Answers
 	for w := range cfg.Workers {
-		answers = append(answers, answerWriter{n.commands.port, workerID(len(cfg.Core.Peers), w), cfg.Core.MaxFrame})
+		answers = append(answers, answerWriter{n.commands.port, workerID(len(cfg.Replica.Core.Peers), w), cfg.Replica.Core.MaxFrame})
 	}
-	n.events, n.reported = make([]measure.EventLog, cfg.Groups.OnLoop(0)), make([]groupProgress, cfg.Groups.Count)
+	n.events, n.reported = make([]measure.EventLog, cfg.Replica.Groups.OnLoop(0)), make([]groupProgress, cfg.Replica.Groups.Count)
 	logs := cluster.Logs{
-		Node: n.id(), Groups: len(n.events), Latency: cfg.SyncLatency, Syncs: cfg.Syncs, Wake: wake,
+		Node: n.id(), Groups: len(n.events), Latency: cfg.Hardware.SyncLatency, Syncs: cfg.Hardware.Syncs, Wake: wake,
 		Seed: cfg.Seed + uint64(cfg.Incarnation)<<32, // a restarted process must not repeat its latencies
 	}
-	if n.log, err = cfg.Storage.Open(logs); err != nil {
+	if n.log, err = cfg.Hardware.Storage.Open(logs); err != nil {
 		return nil, err
 	}
 	n.devices = append(n.devices, n.log)
@@ -232,11 +233,7 @@ func (n *remoteNode) open() (reply any, err error) {
 	n.watch = measure.WatchStandstill(clock.Now, n.period)
 	cluster.RecordSyncs(n.recorded, n.log, n.period, clock.Now)
 	var recovery wal.Recovery
-	n.replica, recovery, err = replica.NewHost(replica.Devices{Log: n.log, Port: n.port}, replica.Options{
-		Protocol: n.known[i], Core: cfg.Core, Sessions: cfg.Sessions, Keys: cfg.Keys, Batch: cfg.Batch, BatchBytes: cfg.BatchBytes, InMemory: cfg.InMemory, Sample: cfg.Sample,
-		KeyValue: cfg.KeyValue, ValueSize: cfg.ValueSize, ApplyLatency: cfg.ApplyLatency, Operations: cfg.Operations, Groups: cfg.Groups,
-		FirstLeaders: cfg.FirstLeaders,
-	}, replica.Parts{
+	n.replica, recovery, err = replica.NewHost(replica.Devices{Log: n.log, Port: n.port}, cfg.Replica, replica.Parts{
 		Commands: &n.commands, Clients: answers,
 		Clock: clock.Now, Measured: n.period, Digests: check.NewRelay(cfg.Stride, n.mark), Events: n.events, Recorded: n.recorded, Failed: n.failed,
 	}, &n.board, cfg.Incarnation)
@@ -274,7 +271,7 @@ func (n *remoteNode) handle(kind control.Kind, body []byte) (reply []byte, err e
 			return nil, errors.New("the replica has already started")
 		}
 		n.started = true
-		if n.cfg.Operations {
+		if n.cfg.Replica.Operations {
 			n.changes = &changeWatch{due: make(chan struct{}, 1)}
 		}
 		n.driver.Do(0, func() { n.replica.Start(n.driver.Now()) })

@@ -40,7 +40,7 @@ func (n *remoteNode) takeEvents(r *report) {
 	r.events = r.events[:0]
 	for i := range n.events {
 		if log := &n.events[i]; len(log.Events) > 0 {
-			if n.cfg.Groups.Many() {
+			if n.cfg.Replica.Groups.Many() {
 				r.groups.ofEvent = append(r.groups.ofEvent, slices.Repeat([]uint16{uint16(i)}, len(log.Events))...)
 			}
 			r.events, log.Events = append(r.events, log.Events...), log.Events[:0]
@@ -54,7 +54,7 @@ func (n *remoteNode) writeReport(full, visit bool) error {
 	r := &n.outgoing
 	n.driver.Do(0, func() {
 		v := n.board.View()
-		if !n.cfg.Groups.Many() {
+		if !n.cfg.Replica.Groups.Many() {
 			v.Status = n.replica.Groups[0].Status() // The board has only a part of it.
 		}
 		r.groups = groupsPart{leads: v.Leads, ofEvent: r.groups.ofEvent[:0], progress: r.groups.progress[:0]}
@@ -64,7 +64,7 @@ func (n *remoteNode) writeReport(full, visit bool) error {
 		r.Status, r.Applied, r.Chose, r.Halted = v.Status, v.Applied, v.Chose, n.halted
 		r.Executed = v.Executed
 		r.acks = n.board.Acks()
-		if n.cfg.Operations {
+		if n.cfg.Replica.Operations {
 			r.admin = adminStatus{v.Serving, v.Received, v.Members}
 		}
 		n.takeEvents(r)

@@ -1,10 +1,12 @@
 package remote
 
 import (
+	"encoding"
 	"fmt"
 	"hash/crc32"
 	"io"
 	"reflect"
+	"slices"
 	"testing"
 
 	"github.com/consbench/consbench/bench/cluster/remote/control"
@@ -14,7 +16,7 @@ import (
 // TestProtocolNumber fails if a field of a control message changes while control.Protocol stays the same.
 // It cannot see a change of meaning, or one in a type that encodes itself.
 func TestProtocolNumber(t *testing.T) {
-	const protocol, checksum = 4, 0x42280bc0
+	const protocol, checksum = 5, 0xe87dabc
 	layout := crc32.NewIEEE()
 	fmt.Fprintln(layout, int(msgReported), int(msgStatus))
 	for _, message := range []any{
@@ -24,7 +26,8 @@ func TestProtocolNumber(t *testing.T) {
 		describeLayout(layout, reflect.TypeOf(message))
 	}
 	if control.Protocol != protocol || layout.Sum32() != checksum {
-		t.Errorf("the messages of protocol %d have changed; increase control.Protocol, and record it here with the checksum %#x",
+		t.Errorf("the messages of protocol %d have changed; increase control.Protocol if a release has that number, "+
+			"and record it here with the checksum %#x",
 			protocol, layout.Sum32())
 	}
 }
@@ -47,4 +50,36 @@ func describeLayout(w io.Writer, t reflect.Type) {
 			}
 		}
 	}
+}
+
+// TestEveryOptionReachesTheProcess fails if the configuration of a replica process has a field that JSON leaves out.
+// Such a setting would be ignored with --processes and --cluster.
+func TestEveryOptionReachesTheProcess(t *testing.T) {
+	want := []string{
+		"Replica.Protocol",                                                   // The process finds it by name.
+		"Replica.Core.Accesses", "Replica.Core.Memory", "Replica.Core.Share", // The replica sets these.
+		"Replica.Core.Probes.hits", "Hardware.Storage.Testing", // These apply only to simulations.
+	}
+	if got := omittedFields(reflect.TypeFor[nodeConfig](), ""); !slices.Equal(got, want) {
+		t.Errorf("a replica process does not receive the fields\n%v, but only these may be left out:\n%v", got, want)
+	}
+}
+
+// omittedFields returns the paths of the fields of t, and of the structs in it, that JSON does not carry.
+func omittedFields(t reflect.Type, prefix string) (paths []string) {
+	for t.Kind() == reflect.Pointer || t.Kind() == reflect.Slice || t.Kind() == reflect.Map {
+		t = t.Elem()
+	}
+	decodesItself := reflect.PointerTo(t).Implements(reflect.TypeFor[encoding.TextUnmarshaler]())
+	if t.Kind() != reflect.Struct || decodesItself {
+		return nil
+	}
+	for field := range t.Fields() {
+		if !field.IsExported() || field.Tag.Get("json") == "-" {
+			paths = append(paths, prefix+field.Name)
+		} else {
+			paths = append(paths, omittedFields(field.Type, prefix+field.Name+".")...)
+		}
+	}
+	return paths
 }

@@ -63,20 +63,17 @@ func (r *Cluster) anyPort() string {
 func (r *Cluster) spawn(m *member) (ready nodeReady, err error) {
 	o := &r.opts.Replica
 	cfg := nodeConfig{
-		Protocol: o.Protocol.Name, Core: o.Core, Sessions: o.Sessions, Keys: o.Keys, Batch: o.Batch, BatchBytes: o.BatchBytes, InMemory: o.InMemory, Sample: o.Sample,
-		SyncLatency: r.opts.SyncLatency, Syncs: r.opts.Syncs, Storage: r.opts.Storage, Incarnation: m.incarnation,
-		Cluster: r.opts.Cluster, Addrs: r.addrs, Client: r.anyPort(), Workers: r.opts.Clients.Workers,
-		Seed: o.Core.Seed, Link: r.opts.Link,
-		GOGC: r.opts.GOGC, Processors: r.opts.Processors, Clock: r.clock + m.host.clock.Ahead, From: r.opts.Measured.From(), To: r.opts.Measured.To(), Stride: r.Digests().Stride(),
+		Protocol: o.Protocol.Name, Replica: *o, Hardware: r.opts.Hardware, Incarnation: m.incarnation,
+		Cluster: r.opts.Cluster, Addrs: r.addrs, Client: r.anyPort(), Workers: r.opts.Clients.Workers, Seed: o.Core.Seed,
+		GOGC: r.opts.GOGC, Processors: r.opts.Processors, Clock: r.clock + m.host.clock.Ahead,
+		From: r.opts.Measured.From(), To: r.opts.Measured.To(), Stride: r.Digests().Stride(),
 	}
-	cfg.ApplyLatency, cfg.Operations, cfg.KeyValue, cfg.Groups = o.ApplyLatency, r.opts.Operations, o.KeyValue, o.Groups
-	cfg.FirstLeaders = o.FirstLeaders
-	if o.KeyValue || o.Groups.Many() { // The frame size of a group depends on ValueSize.
-		cfg.ValueSize = o.ValueSize
+	if o.KeyValue || o.Groups.Many() {
 		cfg.AnswerBound = max(cluster.CommandBound, cluster.AnswerBound(&r.opts.Clients))
 	}
-	cfg.Core.ID, cfg.Core.Probes = m.id, nil
-	cfg.Core.Prefault = cfg.Core.Prefault && m.incarnation == 0 // prefaulting would delay a restart
+	core := &cfg.Replica.Core
+	core.ID, core.Probes = m.id, nil
+	core.Prefault = core.Prefault && m.incarnation == 0 // prefaulting would delay a restart
 	for k, l := range r.changed {
 		cfg.Links = append(cfg.Links, nodeLink{k.from, k.to, l})
 	}

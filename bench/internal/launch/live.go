@@ -48,7 +48,6 @@ func Processes(run *Setup) (cluster.System, error) {
 	}
 	o.Options, o.Hardware, o.Report = run.clusterOptions(), run.hardware(), run.Connections.report
 	o.Notify, o.Interrupted = run.Notify, run.Interrupted
-	o.Operations = o.Replica.Operations
 	return system(remote.New(o))
 }
 

@@ -10,9 +10,10 @@ import (
 	"github.com/consbench/consbench/bench/wal"
 )
 
-// Options configures a replica. It is the same for every incarnation.
+// Options configures a replica. It is the same for every incarnation. A replica in another process receives
+// the whole value as JSON, and looks up the protocol by its name.
 type Options struct {
-	Protocol   smr.Protocol
+	Protocol   smr.Protocol `json:"-"`
 	Core       smr.Config
 	Sessions   int // the number of client sessions
 	Keys       int
