@@ -178,6 +178,7 @@ type GateSkip struct {
 // Values of [GateSkip.Reason].
 const (
 	SkipRedefined   = "redefined"    // the baseline has an older definition of the metric
+	SkipNewMetric   = "new metric"   // the metric was introduced after the baseline was recorded
 	SkipLowerBounds = "lower bounds" // both values are the same lower bound
 	SkipNoValgrind  = "no valgrind"  // instructions were not counted, because valgrind is not installed
 	SkipNoHeap      = "no heap"      // one side did not measure retained memory; listed once for all runs

@@ -55,6 +55,7 @@ type Expectation struct {
 type Environment struct {
 	Version     string            `json:"version"`
 	Definitions int               `json:"definitions,omitempty"` // version of the metric definitions in that build
+	MetricSet   int               `json:"metric_set,omitempty"`  // the newest set of metrics that the build measured
 	Revision    string            `json:"revision,omitempty"`
 	Modified    bool              `json:"modified,omitempty"` // built with uncommitted changes
 	Go          string            `json:"go"`

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -123,8 +124,13 @@ func TestStoredScenario(t *testing.T) {
 			t.Errorf("%s has %s, but the new run does not", was[0], line)
 		}
 	}
-	if verdict := succeeds(t, "gate", "--quiet", "--baseline", was[0], "--threshold", "heartbeats/commit<=+30%"); !strings.Contains(verdict, "\n125 metrics passed: exit 0") {
-		t.Errorf("the gate must pass 125 metrics of %s:\n%s", was[0], verdict)
+	verdict := succeeds(t, "gate", "--quiet", "--baseline", was[0], "--threshold", "heartbeats/commit<=+30%")
+	passed := 0 // A new metric adds to them if it can be derived from the file.
+	if count := regexp.MustCompile(`\n(\d+) metrics passed: exit 0`).FindStringSubmatch(verdict); count != nil {
+		passed, _ = strconv.Atoi(count[1])
+	}
+	if passed < 125 {
+		t.Errorf("the gate must pass at least 125 metrics of %s:\n%s", was[0], verdict)
 	}
 }
 

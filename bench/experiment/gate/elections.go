@@ -110,7 +110,7 @@ func (t *Trials) Repeat(ctx context.Context, known []smr.Protocol, progress func
 // Exact compares fresh trials with those of the file. A threshold replaces the default tolerance
 // of its metric. It skips the same metrics as [Exact].
 func (t *Trials) Exact(fresh *result.Elections, thresholds []stat.Threshold) ([]result.GateRow, []result.GateSkip) {
-	return setAside(t.rows(fresh, thresholds), renew(t.Name))
+	return setAside(t.rows(fresh, thresholds), &t.File.Environment, renew(t.Name))
 }
 
 func (t *Trials) rows(fresh *result.Elections, thresholds []stat.Threshold) []result.GateRow {
@@ -124,6 +124,9 @@ func (t *Trials) rows(fresh *result.Elections, thresholds []stat.Threshold) []re
 			f := figures{
 				old: ifKnown(values.OfSetting(old, m.Name)), new: ifKnown(values.OfSetting(&fresh.Settings[i], m.Name)),
 				redefined: measure.Corrected(m.Name, t.File.Environment.Definitions),
+			}
+			if predates(&t.File.Environment, m.Name, f.old) {
+				f.old = nil
 			}
 			rows = append(rows, judgeExact(row, f, 0, thresholds)...)
 		}

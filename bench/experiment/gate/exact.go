@@ -186,7 +186,7 @@ func Exact(s *Source, fresh *result.File, thresholds []stat.Threshold) ([]result
 	if s.revision {
 		redefined = otherRevisions
 	}
-	return setAside(exactRows(s, fresh, thresholds), redefined)
+	return setAside(exactRows(s, fresh, thresholds), &s.File.Environment, redefined)
 }
 
 func exactRows(s *Source, fresh *result.File, thresholds []stat.Threshold) (rows []result.GateRow) {
@@ -200,7 +200,7 @@ func exactRows(s *Source, fresh *result.File, thresholds []stat.Threshold) (rows
 		}
 		row := s.row(old)
 		for _, m := range checked(thresholds) {
-			if !m.Exact && !counted(m.Name) || addedSince(old, m.Name, thresholds) {
+			if !m.Exact && !counted(m.Name) {
 				continue
 			}
 			row.Metric, row.Unit = m.Name, m.Unit
@@ -209,18 +209,14 @@ func exactRows(s *Source, fresh *result.File, thresholds []stat.Threshold) (rows
 				redefined: values.Redefined(old, s.File.Environment.Definitions, m.Name),
 				oldHeap:   old.Heap, newHeap: fresh.Runs[i].Heap,
 			}
+			if predates(&s.File.Environment, m.Name, f.old) {
+				f.old = nil
+			}
 			rows = append(rows, judgeExact(row, f, allocLimit(old, m.Name), thresholds)...)
 		}
 		rows = append(rows, expectations(s, old, &fresh.Runs[i])...)
 	}
 	return rows
-}
-
-// addedSince reports whether the release that wrote old may not have recorded a metric for such a run, and no
-// threshold asks for it. A value in this build is then no change.
-func addedSince(old *result.Run, metric string, thresholds []stat.Threshold) bool {
-	named := slices.ContainsFunc(thresholds, func(t stat.Threshold) bool { return t.Metric.Name == metric })
-	return metric == "write.unavailable" && old.Writes == nil && old.WriteOutage == nil && !named
 }
 
 // indexOfRun returns the index of the run in file that repeats old, or -1.

@@ -4,8 +4,10 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
 )
 
 // Notes of rows whose values cannot be compared as usual.
@@ -14,6 +16,7 @@ const (
 	oldIsBound     = "the baseline's value is only a lower bound, because a command or a failover did not finish"
 	bothAreBounds  = "not compared, because both values are only lower bounds: a command or a failover did not finish"
 	otherRevisions = "not compared, because the two revisions define the metric differently"
+	notYetMeasured = "not compared, because the baseline or revision did not measure it"
 )
 
 // renew says that the baseline in a file has an older definition of a metric, and how to renew it.
@@ -36,6 +39,13 @@ func valueNote(r *result.GateRow) string {
 	return ""
 }
 
+// predates reports whether a result is older than a metric, for which it has the figure f or nil. A field that
+// a file lacks is read as 0, so 0 is no evidence of a measurement. Any other value is, because some metrics can be
+// derived from older files.
+func predates(e *result.Environment, metric string, f *values.Figure) bool {
+	return e.MetricSet < measure.IntroducedIn(metric) && (f == nil || f.Value == 0)
+}
+
 // equalBounds reports whether a row has two lower bounds within the default tolerance. They show
 // neither that the metric changed nor that it stayed the same.
 func equalBounds(r *result.GateRow) bool {
@@ -45,7 +55,7 @@ func equalBounds(r *result.GateRow) bool {
 // setAside removes the rows of the exact layer that the default tolerance cannot judge, and returns
 // them as skipped. A relative threshold on a redefined metric is inconclusive instead, because the
 // user asked for that check. redefined is the explanation for a redefined metric.
-func setAside(rows []result.GateRow, redefined string) (kept []result.GateRow, skipped []result.GateSkip) {
+func setAside(rows []result.GateRow, old *result.Environment, redefined string) (kept []result.GateRow, skipped []result.GateSkip) {
 	for _, r := range rows {
 		if r.Redefined && r.Outcome == stat.Inconclusive.String() {
 			r.Note = redefined
@@ -55,8 +65,8 @@ func setAside(rows []result.GateRow, redefined string) (kept []result.GateRow, s
 			skipped = append(skipped, skip(&r, result.SkipRedefined, redefined))
 		case hasDefaultHeapLimit(&r) && (r.Old == nil || r.New == nil):
 			skipped = addSkipped(skipped, skipHeap(&r))
-		case r.Metric == restartCatchUp && r.Old == nil && r.Limit == tolerance: // Earlier releases lack this metric.
-			skipped = append(skipped, skip(&r, "", "not compared, because the baseline or revision did not measure it"))
+		case r.Old == nil && hasDefaultLimit(&r) && predates(old, r.Metric, nil):
+			skipped = append(skipped, skip(&r, result.SkipNewMetric, notYetMeasured))
 		case equalBounds(&r):
 			skipped = append(skipped, skip(&r, result.SkipLowerBounds, bothAreBounds))
 		default:

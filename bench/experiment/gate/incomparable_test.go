@@ -59,6 +59,49 @@ func TestExactLowerBoundsAndDefinitions(t *testing.T) {
 	}
 }
 
+func TestMetricsThatAppearOrDisappear(t *testing.T) {
+	const metric = "write.unavailable"
+	file := func(metricSet int, writes *result.WriteOutage) *result.File {
+		f := outage(5, false, measure.Definitions)
+		f.Environment.MetricSet = metricSet
+		f.Runs[0].WriteOutage = writes
+		return f
+	}
+	set := measure.IntroducedIn(metric)
+	zero, five, nine := &result.WriteOutage{}, &result.WriteOutage{Unavailable: 5}, &result.WriteOutage{Unavailable: 9}
+	for _, c := range []struct {
+		name       string
+		old, fresh *result.File
+		limits     []string
+		want       string // the outcome, or the reason for skipping
+	}{
+		{"an older baseline lacks it", file(set-1, nil), file(set, five), nil, result.SkipNewMetric},
+		{"an older baseline reads as 0", file(set-1, zero), file(set, five), nil, result.SkipNewMetric},
+		{"an older baseline has it", file(set-1, five), file(set, nine), nil, "fail"},
+		{"a threshold asks for it", file(set-1, nil), file(set, five), []string{metric + "<=+5%"}, "fail"},
+		{"a current baseline lacks it", file(set, nil), file(set, five), nil, "fail"},
+		{"a current baseline has 0", file(set, zero), file(set, five), nil, "fail"},
+		{"it disappeared", file(set, five), file(set, nil), nil, "fail"},
+		{"it disappeared since an older baseline", file(set-1, five), file(set, nil), nil, "fail"},
+	} {
+		rows, skipped := gate.Exact(&gate.Source{Name: "b.json", File: c.old}, c.fresh, parse(t, c.limits...))
+		var got []string
+		for _, r := range rows {
+			if r.Metric == metric {
+				got = append(got, r.Outcome)
+			}
+		}
+		for _, s := range skipped {
+			if s.Metric == metric {
+				got = append(got, s.Reason)
+			}
+		}
+		if !slices.Equal(got, []string{c.want}) {
+			t.Errorf("%s: %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
 func TestUpdateNeverCallsALowerBoundUnchanged(t *testing.T) {
 	for _, wasBound := range []bool{false, true} {
 		for _, r := range gate.Changes(&gate.Source{File: outage(5, wasBound, measure.Definitions)}, outage(5, true, measure.Definitions)) {

@@ -139,7 +139,8 @@ func (o *Options) metricsFor(g *result.Gate, c *changedRun) []measure.Metric {
 		hasThreshold := own != nil && !slices.ContainsFunc(own, hasDefaultLimit)
 		withinLimit := counted(m.Name) && !slices.ContainsFunc(own, awaitsJudgement)
 		redefined := values.Redefined(c.first, c.source.File.Environment.Definitions, m.Name)
-		return old.judges(m) && !hasThreshold && !withinLimit && !redefined && !slices.Contains(c.accepted, m.Name)
+		tooNew := predates(&c.source.File.Environment, m.Name, ifKnown(values.Of(c.first, m.Name)))
+		return old.judges(m) && !hasThreshold && !withinLimit && !redefined && !tooNew && !slices.Contains(c.accepted, m.Name)
 	})
 }
 

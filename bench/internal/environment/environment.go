@@ -15,7 +15,8 @@ import (
 func Describe(linked string) result.Environment {
 	have := machine.Available()
 	env := result.Environment{
-		Definitions: measure.Definitions, Go: runtime.Version(), OS: runtime.GOOS, Arch: runtime.GOARCH,
+		Definitions: measure.Definitions, MetricSet: measure.MetricSet,
+		Go: runtime.Version(), OS: runtime.GOOS, Arch: runtime.GOARCH,
 		CPU: machine.CPUModel(), CPUs: have.Allowed, Quota: have.Quota, GOMAXPROCS: runtime.GOMAXPROCS(0),
 		Memory: machine.PhysicalMemory(),
 	}
