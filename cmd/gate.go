@@ -180,7 +180,7 @@ func (k *gating) settings() config.Settings {
 		},
 		{
 			Name: "verbose", Short: "v", FlagOnly: true,
-			Help: "list every run and every metric, not only a summary that fits on one screen",
+			Help: "list every run and every metric, not only a summary",
 			Var:  &k.verbose,
 		},
 	})

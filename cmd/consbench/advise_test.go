@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -14,11 +13,8 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// confirmingCommand matches the command for real etcd, whose length depends on the settings.
-var confirmingCommand = regexp.MustCompile(`CONFIRM .*\n( .*\n)*`)
-
-// TestAdviceFitsOneScreen also covers advise-wan5.json and advise-islands.json, which an earlier release wrote.
-func TestAdviceFitsOneScreen(t *testing.T) {
+// TestBriefAdvice also covers advise-wan5.json and advise-islands.json, which an earlier release wrote.
+func TestBriefAdvice(t *testing.T) {
 	t.Setenv("COLUMNS", "80")
 	files, _ := filepath.Glob(savedReports + "advise-*.json")
 	if len(files) == 0 {
@@ -26,9 +22,8 @@ func TestAdviceFitsOneScreen(t *testing.T) {
 	}
 	for _, file := range files {
 		short, long := succeeds(t, "report", file), succeeds(t, "report", "-v", file)
-		short = confirmingCommand.ReplaceAllString(short, "")
-		if lines, tables := strings.Count(short, "\n"), strings.Count(short, " heartbeat "); lines > 40 || tables != 1 {
-			t.Errorf("%s has %d lines and %d tables, want at most 40 and 1:\n%s", file, lines, tables, short)
+		if tables := strings.Count(short, " heartbeat "); tables != 1 {
+			t.Errorf("%s has %d tables, want 1:\n%s", file, tables, short)
 		}
 		for _, detail := range []string{"nothing fails", "--repeat", "MACHINE"} {
 			if strings.Contains(short, detail) || !strings.Contains(long, detail) {

@@ -33,27 +33,25 @@ func TestLongRunReportOpensWithInstability(t *testing.T) {
 	}
 }
 
-func TestLongRunReportFitsOnScreen(t *testing.T) {
+func TestLongBriefRunReport(t *testing.T) {
 	const crash = " --warmup 0s -d 1s --fault 'crash node 3 at 300ms for 400ms'"
-	const regionsTable = 8 // five regions, their heading and a blank line
 	var names []string
 	for _, p := range protocols() {
 		names = append(names, p.Name)
-		for flags, height := range map[string]int{
-			"--rate 300/s": 40,
-			"--rate 300/s --storage disk --sync-latency 1ms":             40,
-			"--clients 2 --mix ycsb-a --storage disk --sync-latency 1ms": 40,
-			"--rate 100/s --topology wan5":                               40 + regionsTable,
+		for _, flags := range []string{
+			"--rate 300/s",
+			"--rate 300/s --storage disk --sync-latency 1ms",
+			"--clients 2 --mix ycsb-a --storage disk --sync-latency 1ms",
+			"--rate 100/s --topology wan5",
 		} {
-			fitsOnScreen(t, "-p "+p.Name+" "+flags+crash, height, "THROUGHPUT", "LATENCY", "COMMIT", "FAULTS")
+			checkBriefReport(t, "-p "+p.Name+" "+flags+crash, "THROUGHPUT", "LATENCY", "COMMIT", "FAULTS")
 		}
 	}
-	fitsOnScreen(t, "--rate 300/s --groups 20"+crash, 40, "GROUPS", "FAULTS")
-	fitsOnScreen(t, "--rate 300/s --groups 20 -d 1s --fault 'drain node 1 at 300ms'", 40, "ADMIN OPERATIONS")
-	fitsOnScreen(t, "--rate 300/s --mix ycsb-a --read-mode stale"+crash, 40, "STALENESS")
-	fitsOnScreen(t, "--rate 100/s -d 10s --fault 'crash leader every 1s for 500ms'", 40, " elected")
-	fitsOnScreen(t, "--rate 300/s --fault 'transfer to follower at 1s; replace node 2 at 3s'", 40, "ADMIN OPERATIONS")
-	fitsOnScreen(t, "--rate 300/s -p "+strings.Join(names, ",")+crash, 50, "SIDE BY SIDE", "COMMIT")
-	// make run also prints its command.
-	fitsOnScreen(t, "-p raft,multipaxos --fault 'crash leader at 2s for 1s'", 49, " election.elected", "COMMIT")
+	checkBriefReport(t, "--rate 300/s --groups 20"+crash, "GROUPS", "FAULTS")
+	checkBriefReport(t, "--rate 300/s --groups 20 -d 1s --fault 'drain node 1 at 300ms'", "ADMIN OPERATIONS")
+	checkBriefReport(t, "--rate 300/s --mix ycsb-a --read-mode stale"+crash, "STALENESS")
+	checkBriefReport(t, "--rate 100/s -d 10s --fault 'crash leader every 1s for 500ms'", " elected")
+	checkBriefReport(t, "--rate 300/s --fault 'transfer to follower at 1s; replace node 2 at 3s'", "ADMIN OPERATIONS")
+	checkBriefReport(t, "--rate 300/s -p "+strings.Join(names, ",")+crash, "SIDE BY SIDE", "COMMIT")
+	checkBriefReport(t, "-p raft,multipaxos --fault 'crash leader at 2s for 1s'", " election.elected", "COMMIT")
 }

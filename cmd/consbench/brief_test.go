@@ -2,29 +2,32 @@ package main
 
 import (
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 )
 
-// fitsOnScreen runs consbench run with the flags, and checks the size and the labels of its report.
-func fitsOnScreen(t *testing.T, flags string, height int, labels ...string) {
+// sectionStart matches the first lines of the usual tables and of the last section of a run's report.
+var sectionStart = regexp.MustCompile(`^(LATENCY|FAULTS|SIDE BY SIDE|MORE) `)
+
+// checkBriefReport runs consbench run with the flags. It checks that the report starts with the answer, that it
+// fits 80 columns, that its sections are separated, and that it has the labels.
+func checkBriefReport(t *testing.T, flags string, labels ...string) {
 	t.Helper()
 	t.Setenv("COLUMNS", "80")
 	text := succeeds(t, words("run --quiet "+flags)...)
-	counted, inWarning := 0, false
+	if answer, _, _ := strings.Cut(text, "\n\n"); strings.Count(answer, "\n") >= 10 || !strings.HasSuffix(answer, ".") {
+		t.Errorf("run %s: the first ten lines lack the answer:\n%s", flags, text)
+	}
+	previous := ""
 	for line := range strings.Lines(text) {
 		if len(line) > 80+len("\n") {
 			t.Errorf("run %s: this line is too long: %s", flags, line)
 		}
-		inWarning = strings.HasPrefix(line, "WARNING") || inWarning && strings.HasPrefix(line, " ")
-		// The warnings of a live run depend on the machine, and decide whether blank lines are removed.
-		varies := strings.Contains(flags, "--network") && (inWarning || line == "\n")
-		if !varies {
-			counted++
+		if sectionStart.MatchString(line) && previous != "\n" {
+			t.Errorf("run %s: no blank line precedes %q:\n%s", flags, line, text)
 		}
-	}
-	if counted > height {
-		t.Errorf("run %s: %d lines, want at most %d:\n%s", flags, counted, height, text)
+		previous = line
 	}
 	for _, label := range append(labels, "CORRECT ", "RERUN ") {
 		if !strings.Contains(text, "\n"+label) {

@@ -58,7 +58,7 @@ func TestLongMisleadingComparisons(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c, text := comparisonOf(t, argumentsOf("--topology wan5 "+k.args)...)
 			mustMatch(t, strings.Join(strings.Fields(text), " "), k.want...)
-			checkFirstScreen(t, c, text)
+			checkLossesShown(t, c, text)
 			checkRatios(t, text)
 			checkHeadlineRules(t, c, text)
 			if n := strings.Count(text, "\n"); n > 40 {

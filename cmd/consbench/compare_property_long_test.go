@@ -103,7 +103,7 @@ func TestLongComparisonProperties(t *testing.T) {
 			}
 			c, text := comparisonOf(t, append(args, "--seed", fmt.Sprint(1000*seed))...)
 			checkSameCommands(t, c)
-			checkFirstScreen(t, c, text)
+			checkLossesShown(t, c, text)
 			checkRatios(t, text)
 			checkHeadlineRules(t, c, text)
 
@@ -142,7 +142,7 @@ func TestLongPinnedComparisons(t *testing.T) {
 	for name, seed := range map[string]uint64{"an overload with a late failover": 10, "a long headline": 46} {
 		t.Run(name, func(t *testing.T) {
 			c, text := comparisonOf(t, withSyncs(argsOf(seed))...)
-			checkFirstScreen(t, c, text)
+			checkLossesShown(t, c, text)
 			checkHeadlineRules(t, c, text)
 		})
 	}
@@ -175,7 +175,7 @@ func checkCrashWithoutSync(t *testing.T, args []string) {
 	}
 	if allValid {
 		checkSameCommands(t, c)
-		checkFirstScreen(t, c, text)
+		checkLossesShown(t, c, text)
 		checkRatios(t, text)
 		checkHeadlineRules(t, c, text)
 		return
@@ -347,13 +347,11 @@ func answerRows(t *testing.T, text string) (rows []tableRow) {
 	return rows
 }
 
-// checkFirstScreen checks that the report marks or names every significant loss within its first 40 lines, and
+// checkLossesShown checks that the report marks or names every significant loss, and
 // that its first sentence does not call a side with losses better or the same.
-func checkFirstScreen(t *testing.T, c *result.Comparison, text string) {
-	lines := strings.Split(text, "\n")
-	screen := strings.Join(lines[:min(len(lines), 40)], "\n")
-	rows := answerRows(t, screen)
-	_, alsoWorse, _ := strings.Cut(screen, "ALSO WORSE")
+func checkLossesShown(t *testing.T, c *result.Comparison, text string) {
+	rows := answerRows(t, text)
+	_, alsoWorse, _ := strings.Cut(text, "ALSO WORSE")
 	alsoWorse, _, _ = strings.Cut(alsoWorse, "\n\n") // The table may follow.
 	alsoWorse = unwrapped(alsoWorse)
 	for line, verdict := range verdictsOf(c) {
@@ -370,10 +368,10 @@ func checkFirstScreen(t *testing.T, c *result.Comparison, text string) {
 			_, own, _ = strings.Cut(alsoWorse, finding.SideName(c, side)+": ")
 		}
 		if verdict == "worse" && !marked && !strings.Contains(own, metric) {
-			t.Errorf("the loss of %s is not on the first screen:\n%s", line, screen)
+			t.Errorf("the loss of %s is neither marked nor named:\n%s", line, text)
 		}
 		if standing := finding.Compare(c).Sides[side].Standing; verdict == "worse" && !strings.Contains(metric, "/") && standing != finding.Worse && standing != finding.Mixed {
-			t.Errorf("the conclusion hides the loss of %s:\n%s", line, screen)
+			t.Errorf("the conclusion hides the loss of %s:\n%s", line, text)
 		}
 	}
 }

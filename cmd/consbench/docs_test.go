@@ -75,23 +75,6 @@ var (
 	punctuation = regexp.MustCompile(`[^\pL\pN _-]`)
 )
 
-// TestManualLength counts words as wc -w does. The pages for contributors have no limit.
-func TestManualLength(t *testing.T) {
-	const guideLimit, totalLimit = 900, 32_000
-	t.Chdir("../..")
-	total := 0
-	for _, path := range findPages(t, "README.md", "docs/*.md", "docs/guides/*.md") {
-		count := len(strings.Fields(readPage(t, path)))
-		total += count
-		if strings.HasPrefix(path, "docs/guides/") && count > guideLimit {
-			t.Errorf("%s has %d words, want at most %d", path, count, guideLimit)
-		}
-	}
-	if total > totalLimit {
-		t.Errorf("the README, the guides and the reference have %d words, want at most %d", total, totalLimit)
-	}
-}
-
 func TestManualIndexesListEveryPage(t *testing.T) {
 	t.Chdir("../..")
 	for _, dir := range []string{"docs/", "results/"} {

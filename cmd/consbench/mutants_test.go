@@ -260,9 +260,6 @@ func TestMutantsAreFollowed(t *testing.T) {
 	if info, err := os.Stat(path); err != nil || info.Size() > 200_000 {
 		t.Errorf("no small page of the violation: %v", err)
 	}
-	if lines := strings.Count(found, "\n"); lines > 60 {
-		t.Errorf("%d lines, which is more than a screen:\n%s", lines, found)
-	}
 	for _, label := range []string{"\nREPLAY      ", "\nTRANSCRIPT  "} {
 		_, command, _ := strings.Cut(found, label)
 		command, _, _ = strings.Cut(command, "\n")

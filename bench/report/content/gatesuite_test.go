@@ -60,14 +60,14 @@ func suiteGate(t *testing.T, fails, files bool) *result.Gate {
 	return g
 }
 
-// TestSuiteSummary checks that the summary of a whole suite fits on one screen, and what it never omits.
+// TestSuiteSummary checks what the summary of a whole suite never omits.
 func TestSuiteSummary(t *testing.T) {
 	for _, fails := range []bool{false, true} {
 		for _, files := range []bool{false, true} {
 			g := suiteGate(t, fails, files)
 			got := gateText(t, g, false, 80)
-			if strings.Count(got, "\n") > 24 || !strings.HasSuffix(got, fmt.Sprintf(": exit %d\n", g.Exit)) {
-				t.Errorf("too long, or without the exit status at its end:\n%s", got)
+			if !strings.HasSuffix(got, fmt.Sprintf(": exit %d\n", g.Exit)) {
+				t.Errorf("the summary does not end with the exit status:\n%s", got)
 			}
 			wanted := slices.Concat(suiteFeatures, g.Warnings, []string{"0123456789, the merge base with main", "not run: "})
 			if fails {
@@ -97,7 +97,7 @@ func TestSuiteInFull(t *testing.T) {
 	}
 }
 
-// TestWarningsAreNeverDropped checks a gate whose warnings alone fill the screen.
+// TestWarningsAreNeverDropped checks a gate that has many warnings.
 func TestWarningsAreNeverDropped(t *testing.T) {
 	g := suiteGate(t, true, false)
 	g.Warnings = slices.Repeat([]string{"Something is odd."}, 30)

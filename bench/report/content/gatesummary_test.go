@@ -139,9 +139,9 @@ func gateText(t *testing.T, g *result.Gate, all bool, width int) string {
 
 const largeGateHarm = "The longest outage of multipaxos rose by 200%, from 100ms to 300ms"
 
-// TestGateFitsScreen checks that a report has at most 24 lines however much changed, that it still
+// TestGateSummary checks that a report starts with the greatest harm however much changed, that it still
 // mentions what was skipped, and that --verbose has the rest.
-func TestGateFitsScreen(t *testing.T) {
+func TestGateSummary(t *testing.T) {
 	for _, outcome := range []string{"fail", "pass"} {
 		for _, sources := range []int{1, 4, 20} {
 			for _, skipped := range []int{0, 1, 30} {
@@ -149,7 +149,7 @@ func TestGateFitsScreen(t *testing.T) {
 				for _, width := range []int{80, 120} {
 					got := gateText(t, g, false, width)
 					lines := strings.Split(strings.TrimSuffix(got, "\n"), "\n")
-					if len(lines) > 24 || strings.Contains(got, "\nDEFAULT ") != (skipped > 1) || (outcome == "fail") != strings.HasPrefix(got, largeGateHarm) || !strings.Contains(got, "\nEXACT ") ||
+					if strings.Contains(got, "\nDEFAULT ") != (skipped > 1) || (outcome == "fail") != strings.HasPrefix(got, largeGateHarm) || !strings.Contains(got, "\nEXACT ") ||
 						strings.Contains(got, "\nSKIPPED ") != (skipped > 0) || !strings.Contains(got, fmt.Sprintf("exit %d", g.Exit)) {
 						t.Errorf("%s, %d sources, %d skipped, %d columns: %d lines:\n%s", outcome, sources, skipped, width, len(lines), got)
 					}
@@ -177,8 +177,8 @@ func TestGateSummaryInCI(t *testing.T) {
 	}
 	visible, folded, _ := strings.Cut(export.Markdown(g), "<details>")
 	lines = slices.DeleteFunc(strings.Split(visible, "\n"), func(l string) bool { return l == "" })
-	if len(lines) > 24 || lines[1] != largeGateHarm+" (baseline case3)." {
-		t.Errorf("Markdown has %d visible lines:\n%s", len(lines), visible)
+	if lines[1] != largeGateHarm+" (baseline case3)." {
+		t.Errorf("the Markdown does not start with the greatest harm:\n%s", visible)
 	}
 	if rows := strings.Count(folded, "FAIL"); rows < len(g.Rows) || !strings.Contains(folded, "live29.json") {
 		t.Errorf("the folded part of the Markdown has %d of %d rows, or lacks a skipped run", rows, len(g.Rows))

@@ -32,8 +32,8 @@ func TestSideBySideComesFirst(t *testing.T) {
 	}
 	text := contenttest.Show(t, d, term.Options{Width: 80})
 	summary, _, _ := strings.Cut(text, "\nraft, 3 nodes")
-	if !strings.Contains(summary, "\nSIDE BY SIDE ") || !strings.Contains(summary, "consbench compare") || strings.Count(summary, "\n") > 24 {
-		t.Errorf("the summary is not on the first screen:\n%s", text)
+	if !strings.Contains(summary, "\nSIDE BY SIDE ") || !strings.Contains(summary, "consbench compare") {
+		t.Errorf("the summary does not come first:\n%s", text)
 	}
 	page, err := runreport.Runs([]runreport.RunFile{{Name: "x.json", File: f}})
 	if err != nil {

@@ -27,10 +27,6 @@ type Document struct {
 	// Keys is an optional table of key figures, for formats that show it below the findings. It only
 	// repeats information from the sections.
 	Keys *Table
-
-	// Height is the number of lines that the document should have on a terminal, or 0 for any number.
-	// Only blank lines are removed to reach it.
-	Height int
 }
 
 // Ordered returns the sections with the summary first or last.

@@ -98,7 +98,7 @@ type Cell struct {
 // Compare returns the answer of c.
 func Compare(c *result.Comparison) *Comparison { return compare(c, false) }
 
-// CompareBriefly is like [Compare], but leaves out rows that would make the answer longer than a screen.
+// CompareBriefly is like [Compare], but leaves out the less important rows of a long table.
 func CompareBriefly(c *result.Comparison) *Comparison { return compare(c, true) }
 
 func compare(c *result.Comparison, brief bool) *Comparison {

@@ -50,7 +50,7 @@ func Write(w io.Writer, d *doc.Document, o Options) error {
 	for _, s := range d.Ordered(false) {
 		p.section(s)
 	}
-	_, err := io.WriteString(w, fit(p.out.String(), d.Height))
+	_, err := io.WriteString(w, p.out.String())
 	return err
 }
 

@@ -1,24 +1,8 @@
 package term
 
 import (
-	"strings"
-
 	"github.com/consbench/consbench/bench/support/columns"
 )
-
-// fit removes blank lines from text, the last ones first, until it has at most height lines. If
-// that is not enough, it returns text unchanged.
-func fit(text string, height int) string {
-	excess := strings.Count(text, "\n") - height
-	if excess > strings.Count(text, "\n\n") {
-		return text
-	}
-	for range excess {
-		i := strings.LastIndex(text, "\n\n")
-		text = text[:i] + text[i+1:]
-	}
-	return text
-}
 
 // fill puts as many parts on a line as fit, with a gap between them.
 func fill(parts []string, room int) (lines []string) {

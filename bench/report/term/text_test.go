@@ -20,12 +20,3 @@ func TestCommand(t *testing.T) {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }
-
-func TestFit(t *testing.T) {
-	const text = "a\n\nb\n\nc\n"
-	for height, want := range []string{text, text, text, "a\nb\nc\n", "a\n\nb\nc\n", text, text} {
-		if got := fit(text, height); got != want {
-			t.Errorf("height %d: %q, want %q", height, got, want)
-		}
-	}
-}

@@ -11,7 +11,6 @@ import (
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
-	"github.com/consbench/consbench/bench/report/term"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -71,6 +70,10 @@ func comparisonTitle(c *result.Comparison) string {
 	return doc.And(sides[1:]) + " against " + sides[0]
 }
 
+// longTable is the number of rows above which a loss is easy to miss in the main table. All losses are then
+// named before the table.
+const longTable = 20
+
 // comparison returns the answer, whose last block holds its facts, and then the sections with the details.
 func comparison(c *result.Comparison, detail Detail) []doc.Section {
 	// The first section always ends with facts, even if there are none, because Comparison appends to them.
@@ -90,7 +93,7 @@ func comparison(c *result.Comparison, detail Detail) []doc.Section {
 		top.Add(layout.Table(f.Sides, f.Rows), doc.Note(answerLegend(c, f)))
 	}
 	alsoWorse := wording.AlsoWorse(f)
-	if all := wording.AllLosses(f); len(all) > 0 && !fitsScreen(top.Blocks, alsoWorse) {
+	if all := wording.AllLosses(f); len(all) > 0 && len(f.Rows) > longTable {
 		top.Blocks = slices.Insert(top.Blocks, headlineEnd, doc.Block(all))
 		alsoWorse = nil
 	}
@@ -100,17 +103,6 @@ func comparison(c *result.Comparison, detail Detail) []doc.Section {
 		return []doc.Section{top}
 	}
 	return append([]doc.Section{top}, comparisonDetails(c, f, detail)...)
-}
-
-// fitsScreen reports whether the blocks and the facts after them fit on one screen. Its size is fixed, so that a
-// report has the same order everywhere.
-func fitsScreen(blocks []doc.Block, facts doc.Facts) bool {
-	const columns, lines = 80, 40
-	section := doc.Section{Blocks: slices.Clone(blocks)}
-	section.Add(facts)
-	var text strings.Builder
-	err := term.Write(&text, &doc.Document{Sections: []doc.Section{section}}, term.Options{Width: columns})
-	return err == nil && strings.Count(text.String(), "\n") <= lines
 }
 
 // rowName returns the heading and the name of a row of the main table.

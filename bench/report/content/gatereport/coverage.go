@@ -46,15 +46,11 @@ func WarningTexts(g *result.Gate) []string {
 }
 
 // warnings returns the serious warnings of a gate, followed by the functions that did not run. If there are more than
-// lines of those, the last line counts the rest. lines must be positive.
+// lines of those, the last line counts the rest. lines must be at least 2.
 func warnings(g *result.Gate, lines int) (facts doc.Facts) {
 	texts := slices.Concat(g.Warnings, lists.Map(NotRun(g), NotRunText))
 	if hidden := len(NotRun(g)) - lines + 1; hidden > 1 {
-		noun := "more changed function"
-		if lines == 1 {
-			noun = "changed function"
-		}
-		texts = append(texts[:len(texts)-hidden], "not run: "+doc.Plural(hidden, noun)+"; --verbose lists them")
+		texts = append(texts[:len(texts)-hidden], "not run: "+doc.Plural(hidden, "more changed function")+"; --verbose lists them")
 	}
 	facts = wording.SeriousWarnings(g.RunWarnings)
 	for _, text := range texts {
@@ -68,18 +64,17 @@ func NotCovered(g *result.Gate) string {
 	if g.Coverage == nil {
 		return ""
 	}
-	return strings.ReplaceAll(strings.Join(omitted(g.Coverage, true), "; "), "\u00a0", " ")
+	return strings.ReplaceAll(strings.Join(omitted(g.Coverage), "; "), "\u00a0", " ")
 }
 
-// coverage says what a gate did and did not check. If byProtocol is false, it does not say for which
-// protocols a feature was not covered.
-func coverage(c *result.GateCoverage, byProtocol bool) doc.Facts {
+// coverage says what a gate did and did not check.
+func coverage(c *result.GateCoverage) doc.Facts {
 	if c == nil {
 		return nil
 	}
 	return slices.Concat(
 		doc.Labeled("Covered", covered(c)),
-		doc.Doubt.Labeled("Not covered", strings.Join(omitted(c, byProtocol), "; ")))
+		doc.Doubt.Labeled("Not covered", strings.Join(omitted(c), "; ")))
 }
 
 // covered lists the protocols and networks that a gate checked, and says whether it checked CPU time.
@@ -99,7 +94,7 @@ func covered(c *result.GateCoverage) string {
 
 // omitted returns lists of what a gate did not check. The first applies to all covered protocols, and each
 // of the others begins with the protocols to which it applies.
-func omitted(c *result.GateCoverage, byProtocol bool) (parts []string) {
+func omitted(c *result.GateCoverage) (parts []string) {
 	general := slices.Concat(c.OmittedProtocols, c.OmittedNetworks)
 	if len(c.OmittedDefaults) > 0 {
 		general = append(general, "defaults")
@@ -111,13 +106,10 @@ func omitted(c *result.GateCoverage, byProtocol bool) (parts []string) {
 	}
 	var specific lists.Groups[string, string] // the features that were omitted for each set of protocols
 	for _, f := range features {
-		switch {
-		case len(f.Protocols) == 0 || len(f.Protocols) >= len(c.Protocols):
+		if len(f.Protocols) == 0 || len(f.Protocols) >= len(c.Protocols) {
 			general = append(general, f.Name)
-		case byProtocol:
+		} else {
 			specific.Add(doc.And(f.Protocols), f.Name)
-		default:
-			specific.Add("some protocols", f.Name)
 		}
 	}
 	if len(general) > 0 {

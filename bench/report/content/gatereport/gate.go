@@ -55,7 +55,7 @@ func newReport(g *result.Gate) *report {
 }
 
 // Gate returns the report of a gate: its finding, the metrics that failed or were inconclusive, and the
-// number that passed. If that does not fit on one screen, the report is a summary of the greatest harms.
+// number that passed. If there are many of those or many runs, the report is a summary of the greatest harms.
 // If all is set, it lists every run and every metric, however long that is.
 func Gate(g *result.Gate, all bool) *doc.Document {
 	r := newReport(g)
@@ -65,13 +65,17 @@ func Gate(g *result.Gate, all bool) *doc.Document {
 	return r.bySource(all)
 }
 
-// needsSummary reports whether a report with a section for each source would not fit on one screen.
+// maxListed is the largest total of runs, decisive metrics, skipped comparisons and functions that did not run
+// for which the default report has a section for each source.
+const maxListed = 10
+
+// needsSummary reports whether a report with a section for each source would bury the greatest harms.
 func (g *report) needsSummary() bool {
 	if len(g.Tests) > 0 {
 		return false
 	}
 	runs := lists.SumOf(g.sources, func(s source) int { return len(s) })
-	return runs > screenLines || !fitsScreen(g.bySource(false))
+	return runs+len(g.found.Decisive)+len(g.Skipped)+len(NotRun(g.Gate)) > maxListed
 }
 
 // bySource returns a report with a section for each baseline and revision.
@@ -97,7 +101,7 @@ func (g *report) bySource(all bool) *doc.Document {
 
 // allRemarks returns every warning of a gate, all that it skipped and its coverage.
 func (g *report) allRemarks() doc.Facts {
-	return slices.Concat(warnings(g.Gate, math.MaxInt), gateSkipped(g.Skipped), coverage(g.Coverage, true))
+	return slices.Concat(warnings(g.Gate, math.MaxInt), gateSkipped(g.Skipped), coverage(g.Coverage))
 }
 
 // exactNote defines the label of simulated runs.

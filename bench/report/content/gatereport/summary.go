@@ -7,103 +7,45 @@ import (
 
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
-	"github.com/consbench/consbench/bench/report/term"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// The size of the screen that the summary of a gate fits on.
+// The summary of a gate names at most this many items of each kind, and counts the others. It always shows all
+// warnings, and all features that were not covered.
 const (
-	screenLines   = 24
-	screenColumns = 80
+	maxDefaults = 2  // changed defaults, with their values
+	maxHarms    = 6  // metrics in the table
+	maxRunLines = 8  // sources, and runs that did not pass
+	maxNotRun   = 10 // changed functions that did not run
+	maxSkipped  = 2  // reasons for skipping
 )
 
-// maxDefaults is the largest number of changed defaults for which a summary gives the values.
-const maxDefaults = 2
-
-// fitsScreen reports whether the text of d fits on one screen. The screen has a fixed size, so that a
-// gate has the same summary on every terminal and in every format.
-func fitsScreen(d *doc.Document) bool {
-	var text strings.Builder
-	err := term.Write(&text, d, term.Options{Width: screenColumns})
-	return err == nil && strings.Count(text.String(), "\n") <= screenLines
-}
-
-// runDetail is how much the summary of a gate says about its runs.
-type runDetail uint8
-
-const (
-	noRuns     runDetail = iota
-	countRuns            // the number of runs, and the workloads that did not pass
-	failedRuns           // each source, and each run that did not pass
-	allRuns              // each source and each run
-)
-
-// summaryDetail is how much the summary of a gate shows. It always shows all warnings, and the names of all
-// features that were not covered.
-type summaryDetail struct {
-	rows       int // metrics in the table
-	runs       runDetail
-	notRun     int  // lines for the changed functions that did not run
-	skipped    bool // the reasons for skipping
-	byProtocol bool // the protocols for which each feature was not covered
-}
-
-// summaryLevels lists the summaries from the most detailed to the least detailed.
-var summaryLevels = []summaryDetail{
-	{rows: 6, runs: allRuns, notRun: 10, skipped: true, byProtocol: true},
-	{rows: 6, runs: failedRuns, notRun: 10, skipped: true, byProtocol: true},
-	{rows: 6, runs: failedRuns, notRun: 10, byProtocol: true},
-	{rows: 4, runs: failedRuns, notRun: 10, byProtocol: true},
-	{rows: 6, runs: countRuns, notRun: 10, skipped: true, byProtocol: true},
-	{rows: 6, runs: countRuns, notRun: 10, byProtocol: true},
-	{rows: 6, runs: countRuns, notRun: 6, byProtocol: true},
-	{rows: 4, runs: countRuns, notRun: 4, byProtocol: true},
-	{rows: 4, runs: countRuns, notRun: 4},
-	{rows: 3, runs: countRuns, notRun: 2},
-	{rows: 3, runs: noRuns, notRun: 2},
-	{rows: 1, runs: noRuns, notRun: 2},
-	{rows: 1, runs: noRuns, notRun: 1},
-	{rows: 0, runs: noRuns, notRun: 1},
-}
-
-// summary returns the most detailed summary of a gate that fits on one screen. If the warnings leave no room
-// for any, it returns the shortest.
-func (g *report) summary() (d *doc.Document) {
-	for _, level := range summaryLevels {
-		d = g.summarize(level)
-		if fitsScreen(d) {
-			break
-		}
-	}
-	return d
-}
-
-func (g *report) summarize(level summaryDetail) *doc.Document {
+// summary returns the report of a gate that has too many runs or changes to list them all.
+func (g *report) summary() *doc.Document {
 	body := gateDefaults(g.Gate)
 	if len(g.Defaults) > maxDefaults {
 		names := lists.Map(g.Defaults, func(d result.GateDefault) string { return d.Setting })
 		body[0].Blocks = []doc.Block{doc.Doubt.Labeled("Default", doc.And(names)+" changed, and the gate measured the effect")}
 	}
-	if shown := g.found.Decisive[:min(g.found.Leading, level.rows)]; len(shown) > 0 {
+	if shown := g.found.Decisive[:min(g.found.Leading, maxHarms)]; len(shown) > 0 {
 		body = append(body, doc.Section{Name: "Most harmful changes", Blocks: g.harmTable(shown)})
 	}
 	runs := doc.Section{Name: "Runs"}
-	switch level.runs {
-	case countRuns:
+	if list := g.runList(); len(list) <= maxRunLines {
+		runs.Add(list)
+	} else {
 		runs.Add(g.runCounts())
-	case failedRuns, allRuns:
-		runs.Add(g.runList(level.runs == allRuns))
 	}
-	if level.runs != noRuns && slices.ContainsFunc(g.sources, source.isExact) {
+	if slices.ContainsFunc(g.sources, source.isExact) {
 		runs.Add(exactNote)
 	}
 	runs.Add(doc.Note("this is a summary; --verbose lists every run and every metric"))
 	skipped := briefSkipped(g.Skipped)
-	if level.skipped {
+	if len(g.Skipped) <= maxSkipped {
 		skipped = gateSkipped(g.Skipped)
 	}
-	remarks := slices.Concat(warnings(g.Gate, level.notRun), skipped, coverage(g.Coverage, level.byProtocol))
+	remarks := slices.Concat(warnings(g.Gate, maxNotRun), skipped, coverage(g.Coverage))
 	return g.document(append(body, runs), remarks)
 }
 
@@ -119,14 +61,14 @@ func (g *report) rank(runs ...run) int {
 	return best
 }
 
-// runList returns a line for each source and for its runs, the source with the greatest harm first. It omits
-// the runs that passed unless withPassed is set.
-func (g *report) runList(withPassed bool) (facts doc.Facts) {
+// runList returns a line for each source and for each of its runs that did not pass, the source with the
+// greatest harm first.
+func (g *report) runList() (facts doc.Facts) {
 	sources := slices.Clone(g.sources)
 	slices.SortStableFunc(sources, func(a, b source) int { return cmp.Compare(g.rank(a...), g.rank(b...)) })
 	for _, s := range sources {
 		for i, f := range g.overview(s) {
-			if i == 0 || withPassed || f.Tone != doc.Good {
+			if i == 0 || f.Tone != doc.Good {
 				f.Items = f.Items[:1]
 				facts = append(facts, f)
 			}

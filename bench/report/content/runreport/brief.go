@@ -10,23 +10,17 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// The size of the brief report.
-const (
-	heightOfOne     = 40 // lines for one run
-	heightOfSeveral = 49 // leaves one of 50 lines for the command
-	briefFaults     = 4  // more faults are summarized
-)
+// briefFaults is the largest number of faults that the brief report lists. More faults are summarized.
+const briefFaults = 4
 
-// Brief returns the default terminal report of "consbench run". It is designed to fit on one screen,
-// but it includes every warning and the full explanation of a run that is not valid.
+// Brief returns the default terminal report of "consbench run". It leaves out the details, but it includes
+// every warning and the full explanation of a run that is not valid.
 func Brief(f *result.File, rerun []string) (*doc.Document, error) {
 	d, runs, err := beginReport(f)
 	if err != nil {
 		return nil, err
 	}
-	d.Height = heightOfOne
 	if len(runs) > 1 {
-		d.Height = heightOfSeveral
 		d.Sections = append(d.Sections, briefOverview(runs))
 	}
 	for _, r := range runs {
