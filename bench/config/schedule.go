@@ -91,7 +91,7 @@ func nameRegions(all []fault.Fault, m *topology.Matrix) {
 // survives returns an error if a replica could not recover from a fault in the schedule.
 func (c *Config) survives(all []fault.Fault) error {
 	for _, f := range all {
-		if c.Processes && c.Storage == "memory" && f.Verb == fault.Crash {
+		if c.Processes && c.Storage == "memory" && f.Verb.Subject() == fault.OnProcess {
 			return errors.New("with --processes, a crash kills the replica's process and loses its in-memory log; add --storage disk")
 		}
 	}

@@ -6,144 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
-
-// Verb is the kind of a fault, such as crash or partition.
-type Verb uint8
-
-// The verbs of the grammar.
-const (
-	Crash Verb = iota
-	Pause
-	Isolate
-	Partition
-	Cut
-	Delay
-	Loss
-	Duplicate
-	Reorder
-	Slow
-	DiskStall
-	DiskSlow
-	DiskFull
-	DiskFail
-	DiskCorrupt
-	DiskLose
-	ClockDrift
-	ClockJump
-	CPUSlow
-
-	// Operations; see [Verb.Operation].
-	Transfer
-	Add
-	AddLearner
-	Promote
-	Remove
-	Replace
-	Drain
-)
-
-// shape is the kind of target that a verb takes.
-type shape uint8
-
-const (
-	nodes       shape = iota // a target
-	groups                   // targets between bars
-	link                     // target -> target
-	linkOrNodes              // either
-)
-
-// amountKind is what a verb takes before its target.
-type amountKind uint8
-
-const (
-	nothing amountKind = iota
-	aTime
-	aTimeRange
-	aSignedTime
-	aPercent
-	aSignedPercent
-	aBandwidth
-	aFactor
-)
-
-type verbInfo struct {
-	name    string
-	shape   shape
-	amount  amountKind
-	instant bool // a one-time event that is never undone
-	needs   *capability.Capability
-}
-
-var verbs = [...]verbInfo{
-	Crash:       {name: "crash", needs: capability.Crashes},
-	Pause:       {name: "pause", needs: capability.Pauses},
-	Isolate:     {name: "isolate", needs: capability.Isolation},
-	Partition:   {name: "partition", shape: groups, needs: capability.LinkModels},
-	Cut:         {name: "cut", shape: link, needs: capability.LinkModels},
-	Delay:       {name: "delay", shape: linkOrNodes, amount: aTimeRange, needs: capability.LinkModels},
-	Loss:        {name: "loss", shape: linkOrNodes, amount: aPercent, needs: capability.MessageFaults},
-	Duplicate:   {name: "duplicate", shape: linkOrNodes, amount: aPercent, needs: capability.MessageFaults},
-	Reorder:     {name: "reorder", shape: linkOrNodes, amount: aPercent, needs: capability.MessageFaults},
-	Slow:        {name: "slow", shape: linkOrNodes, amount: aBandwidth, needs: capability.LinkModels},
-	DiskStall:   {name: "disk stall", needs: capability.DiskFaults},
-	DiskSlow:    {name: "disk slow", amount: aTime, needs: capability.DiskFaults},
-	DiskFull:    {name: "disk full", needs: capability.DiskFaults},
-	DiskFail:    {name: "disk fail", needs: capability.DiskFaults},
-	DiskCorrupt: {name: "disk corrupt", instant: true, needs: capability.DiskFaults},
-	DiskLose:    {name: "disk lose", needs: capability.DiskFaults},
-	ClockDrift:  {name: "clock drift", amount: aSignedPercent, needs: capability.ClockFaults},
-	ClockJump:   {name: "clock jump", amount: aSignedTime, instant: true, needs: capability.ClockFaults},
-	CPUSlow:     {name: "cpu slow", amount: aFactor, needs: capability.CostModels},
-	Transfer:    {name: "transfer", instant: true, needs: capability.Transfers},
-	Add:         {name: "add", instant: true, needs: capability.MembershipChanges},
-	AddLearner:  {name: "add learner", instant: true, needs: capability.MembershipChanges},
-	Promote:     {name: "promote", instant: true, needs: capability.MembershipChanges},
-	Remove:      {name: "remove", instant: true, needs: capability.MembershipChanges},
-	Replace:     {name: "replace", instant: true, needs: capability.MembershipChanges},
-	Drain:       {name: "drain", instant: true, needs: capability.Transfers},
-}
-
-// Verbs returns all verbs.
-func Verbs() (all []Verb) {
-	for v := range Verb(len(verbs)) {
-		all = append(all, v)
-	}
-	return all
-}
-
-// Needs returns the capability that a system must have for the verb.
-func (v Verb) Needs() *capability.Capability { return verbs[v].needs }
-
-// Operation reports whether the verb is a planned operation instead of a fault: a leadership
-// transfer or a membership change.
-func (v Verb) Operation() bool { return v >= Transfer }
-
-// ChangesMembers reports whether the verb is a membership change.
-func (v Verb) ChangesMembers() bool { return v.Operation() && !v.MovesLeader() }
-
-// MovesLeader reports whether the verb is a leadership transfer, either to a node or away from one.
-func (v Verb) MovesLeader() bool { return v == Transfer || v == Drain }
-
-func (v Verb) String() string {
-	if int(v) < len(verbs) {
-		return verbs[v].name
-	}
-	return "verb(" + strconv.Itoa(int(v)) + ")"
-}
-
-// Stops reports whether the verb stops the affected replicas, either immediately or at their next
-// write, so that they lose their volatile state.
-func (v Verb) Stops() bool {
-	return v == Crash || v == DiskLose || v == DiskFull || v == DiskFail
-}
-
-// Instant reports whether the verb is a one-time event that has no duration and is never undone.
-func (v Verb) Instant() bool { return verbs[v].instant }
 
 // Amount is the magnitude of a fault. The verb determines which fields are used.
 type Amount struct {
@@ -257,6 +123,11 @@ type Fault struct {
 	For         smr.Time // duration; 0 means until the end of the period, or see UntilHealed
 	UntilHealed bool     // until a command sent after the start is acknowledged
 	Jitter      smr.Time // maximum random delay of each occurrence, inclusive
+}
+
+// Silences reports whether f lets no message pass over its links.
+func (f Fault) Silences() bool {
+	return f.Verb.Impact() == Cuts || f.Verb.Impact() == Drops && f.Amount.Probability() >= 1
 }
 
 // String returns the canonical form of f, which parses to an equal Fault.

@@ -99,11 +99,10 @@ func (e *Effect) Hits(f *Fault, id smr.NodeID, members []smr.NodeID) bool {
 // crash, pause or stop at their next write, and those that no longer have two-way links to a
 // majority of the voters. Callers use it to find out whether a fault removes the leader.
 func (e *Effect) Out(verb Verb, members []smr.NodeID) []smr.NodeID {
-	switch verb {
-	case Crash, Pause, DiskLose, DiskFull, DiskFail:
+	if verb.Stops() || verb.Impact() == Suspends {
 		return e.Nodes
-	case Isolate, Partition, Cut:
-	default:
+	}
+	if verb.Impact() != Cuts {
 		return nil
 	}
 	silent := map[[2]smr.NodeID]bool{}

@@ -26,10 +26,10 @@ type Limits struct {
 var Basic = []Verb{Crash, Pause, Isolate, Partition, Cut, Delay, Loss, Duplicate, Reorder, Slow}
 
 // Disk lists the verbs that affect a replica's storage.
-var Disk = []Verb{DiskStall, DiskSlow, DiskFull, DiskFail, DiskCorrupt, DiskLose}
+var Disk = lists.Filter(Verbs(), func(v Verb) bool { return v.Subject() == OnStorage })
 
 // Operations lists the verbs that are operations; see [Verb.Operation].
-var Operations = []Verb{Transfer, Add, AddLearner, Promote, Remove, Replace, Drain}
+var Operations = lists.Filter(Verbs(), Verb.Operation)
 
 // MaxInstances is the maximum total number of fault occurrences in a schedule.
 const MaxInstances = 100_000

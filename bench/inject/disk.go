@@ -13,6 +13,15 @@ var diskKinds = map[fault.Verb]wal.FaultKind{
 	fault.DiskFail: wal.Fail, fault.DiskCorrupt: wal.Corrupt, fault.DiskLose: wal.Lose,
 }
 
+// diskKind returns the fault of a log that implements a verb.
+func diskKind(v fault.Verb) wal.FaultKind {
+	kind, known := diskKinds[v]
+	if !known {
+		panic("inject: no fault of a log implements " + v.String())
+	}
+	return kind
+}
+
 type diskFault struct {
 	id   smr.NodeID
 	kind wal.FaultKind
@@ -31,10 +40,10 @@ func newDisks() disks {
 
 // injectDisk starts a disk fault on one replica.
 func (j *Injector) injectDisk(a *Applied, id smr.NodeID) {
-	f := wal.Fault{Kind: diskKinds[a.Action.Fault.Verb], Seed: a.Action.Seed}
+	f := wal.Fault{Kind: diskKind(a.Action.Fault.Verb), Seed: a.Action.Seed}
 	switch f.Kind {
 	case wal.Lose: // the replica stays down until the fault ends
-		j.down[fault.Crash][id]++
+		j.down[cluster.ReplicaCrash][id]++
 		f.Seed = 0
 	case wal.Slow:
 		j.disks.slow[id] += a.Action.Fault.Amount.Min
@@ -52,7 +61,7 @@ func (j *Injector) tryDisk(a *Applied, id smr.NodeID, f wal.Fault) {
 
 // healDisk ends a disk fault on one replica, and restarts the replica if the fault stopped it.
 func (j *Injector) healDisk(a *Applied, id smr.NodeID) {
-	k := diskFault{id, diskKinds[a.Action.Fault.Verb]}
+	k := diskFault{id, diskKind(a.Action.Fault.Verb)}
 	j.disks.count[k]--
 	switch {
 	case k.kind == wal.Lose:
@@ -81,7 +90,7 @@ func (j *Injector) RestartDue(id smr.NodeID) bool { return j.disks.restartDue[id
 func (j *Injector) RestartStopped() {
 	for id := smr.NodeID(1); int(id) <= j.nodes; id++ {
 		d := &j.disks
-		if d.restartDue[id] && !j.system.Replicas()[id-1].Up && j.down[fault.Crash][id] == 0 && d.count[diskFault{id, wal.Full}]+d.count[diskFault{id, wal.Fail}] == 0 {
+		if d.restartDue[id] && !j.system.Replicas()[id-1].Up && j.down[cluster.ReplicaCrash][id] == 0 && d.count[diskFault{id, wal.Full}]+d.count[diskFault{id, wal.Fail}] == 0 {
 			delete(d.restartDue, id)
 			j.restart(id)
 		}

@@ -29,10 +29,10 @@ type Injector struct {
 	due     smr.Time // scheduled time of the action that is being sent early; 0 means now
 	actions []fault.Action
 
-	active []*Applied                        // in order of their start
-	all    []*Applied                        // the same, including those that have ended
-	down   map[fault.Verb]map[smr.NodeID]int // for Crash and Pause: the number of active faults on each replica
-	jumped []smr.NodeID                      // replicas whose clocks have jumped
+	active []*Applied                               // in order of their start
+	all    []*Applied                               // the same, including those that have ended
+	down   map[cluster.FaultKind]map[smr.NodeID]int // the number of active crashes and pauses of each replica
+	jumped []smr.NodeID                             // replicas whose clocks have jumped
 	disks  disks
 
 	longest smr.Time
@@ -86,8 +86,8 @@ func New(s cluster.System, o Options) (*Injector, error) {
 		system: s, clients: s.Workload(), nodes: len(s.Replicas()), note: o.Note,
 		Targets: cluster.Targets{System: s, Leaderless: o.Leaderless, Regions: cfg.NodeRegions()},
 		actions: slices.DeleteFunc(fault.Expand(o.Schedule, smr.Time(cfg.Duration), cfg.Seed), isOperation),
-		down:    map[fault.Verb]map[smr.NodeID]int{fault.Crash: {}, fault.Pause: {}}, disks: newDisks(),
-		longest: longest,
+		down:    map[cluster.FaultKind]map[smr.NodeID]int{cluster.ReplicaCrash: {}, cluster.ReplicaPause: {}},
+		disks:   newDisks(), longest: longest,
 	}, nil
 }
 
@@ -120,7 +120,7 @@ func (j *Injector) Applied() []*Applied { return j.all }
 // It returns 0 if none has ended.
 func (j *Injector) RestartedAt(id smr.NodeID) (at smr.Time) {
 	for _, a := range j.all {
-		crashed := a.Action.Fault.Verb == fault.Crash && slices.Contains(a.Effect.Nodes, id)
+		crashed := a.Action.Fault.Verb.Subject() == fault.OnProcess && slices.Contains(a.Effect.Nodes, id)
 		if crashed && a.Record.Until != nil {
 			at = max(at, smr.Time(*a.Record.Until))
 		}
@@ -247,11 +247,10 @@ func (j *Injector) EndAll() {
 
 // inject starts a fault on its links and replicas.
 func (j *Injector) inject(a *Applied) {
-	verb := a.Action.Fault.Verb
 	for _, f := range Parts(a.Action.Fault, &a.Effect) {
 		switch f.Kind {
 		case cluster.ReplicaCrash, cluster.ReplicaPause:
-			if j.down[verb][f.Node]++; j.down[verb][f.Node] == 1 {
+			if j.down[f.Kind][f.Node]++; j.down[f.Kind][f.Node] == 1 {
 				j.try(a, f)
 			}
 		case cluster.DiskFailure:
@@ -289,7 +288,7 @@ func (j *Injector) heal(a *Applied) {
 		case cluster.ReplicaCrash:
 			j.endCrash(f.Node)
 		case cluster.ReplicaPause:
-			if j.down[fault.Pause][f.Node]--; j.down[fault.Pause][f.Node] == 0 {
+			if j.down[cluster.ReplicaPause][f.Node]--; j.down[cluster.ReplicaPause][f.Node] == 0 {
 				_ = j.undo(f)
 			}
 		case cluster.DiskFailure:
@@ -304,7 +303,7 @@ func (j *Injector) heal(a *Applied) {
 
 // endCrash removes one of the faults that keep a replica down, and restarts it after the last.
 func (j *Injector) endCrash(id smr.NodeID) {
-	if j.down[fault.Crash][id]--; j.down[fault.Crash][id] == 0 {
+	if j.down[cluster.ReplicaCrash][id]--; j.down[cluster.ReplicaCrash][id] == 0 {
 		j.restart(id)
 	}
 }
@@ -312,7 +311,7 @@ func (j *Injector) endCrash(id smr.NodeID) {
 // restart restarts a replica that is down. If recovery fails, the replica stays down and the
 // verdict gives the reason.
 func (j *Injector) restart(id smr.NodeID) {
-	if j.undo(cluster.Fault{Kind: cluster.ReplicaCrash, Node: id}) == nil && j.down[fault.Pause][id] > 0 {
+	if j.undo(cluster.Fault{Kind: cluster.ReplicaCrash, Node: id}) == nil && j.down[cluster.ReplicaPause][id] > 0 {
 		_ = j.system.Inject(cluster.Fault{Kind: cluster.ReplicaPause, Node: id})
 	}
 }

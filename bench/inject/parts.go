@@ -16,7 +16,7 @@ func Parts(f *fault.Fault, e *fault.Effect) (parts []cluster.Fault) {
 		}
 		return parts
 	case cluster.DiskFailure:
-		part.Disk = wal.Fault{Kind: diskKinds[f.Verb], Extra: f.Amount.Min}
+		part.Disk = wal.Fault{Kind: diskKind(f.Verb), Extra: f.Amount.Min}
 	case cluster.ClockDrift:
 		part.Drift = f.Amount.Probability()
 	case cluster.ClockJump:
@@ -30,23 +30,25 @@ func Parts(f *fault.Fault, e *fault.Effect) (parts []cluster.Fault) {
 	return parts
 }
 
-// KindOf returns the kind of system fault that implements a verb of the schedule.
+// kinds maps the subject of a verb to the kind of system fault that acts on it.
+var kinds = map[fault.Subject]cluster.FaultKind{
+	fault.OnProcess:   cluster.ReplicaCrash,
+	fault.OnExecution: cluster.ReplicaPause,
+	fault.OnLinks:     cluster.LinkFailure,
+	fault.OnStorage:   cluster.DiskFailure,
+	fault.OnClockRate: cluster.ClockDrift,
+	fault.OnClockTime: cluster.ClockJump,
+	fault.OnProcessor: cluster.SlowProcessor,
+}
+
+// KindOf returns the kind of system fault that implements a verb of the schedule. It panics for an
+// operation, which is not injected.
 func KindOf(v fault.Verb) cluster.FaultKind {
-	switch v {
-	case fault.Crash:
-		return cluster.ReplicaCrash
-	case fault.Pause:
-		return cluster.ReplicaPause
-	case fault.DiskStall, fault.DiskSlow, fault.DiskFull, fault.DiskFail, fault.DiskCorrupt, fault.DiskLose:
-		return cluster.DiskFailure
-	case fault.ClockDrift:
-		return cluster.ClockDrift
-	case fault.ClockJump:
-		return cluster.ClockJump
-	case fault.CPUSlow:
-		return cluster.SlowProcessor
+	kind, known := kinds[v.Subject()]
+	if !known {
+		panic("inject: no kind of system fault implements " + v.String())
 	}
-	return cluster.LinkFailure
+	return kind
 }
 
 // linkFault returns the effect of f on one link.
@@ -63,7 +65,10 @@ func linkFault(f *fault.Fault, l fault.Link) cluster.Fault {
 		out.Link.Reorder = f.Amount.Probability()
 	case fault.Slow:
 		out.Link.Bandwidth = f.Amount.Bandwidth
-	default: // isolate, partition, cut
+	default:
+		if f.Verb.Impact() != fault.Cuts {
+			panic("inject: no link fault implements " + f.Verb.String())
+		}
 		out.Link.Cut = true
 	}
 	return out

@@ -94,18 +94,20 @@ func (r *Run) electionFault(a *inject.Applied) (f measure.Fault, matters bool) {
 	if a.Until != smr.Never {
 		f.Until = r.From + a.Until
 	}
-	switch scheduled := a.Action.Fault; scheduled.Verb {
-	case fault.Duplicate, fault.DiskCorrupt: // a replica that cannot restart is among the stops
+	scheduled := a.Action.Fault
+	switch scheduled.Verb.Impact() {
+	case fault.Harmless: // a replica that cannot restart with a corrupt log is among the stops
 		return f, false
-	case fault.Crash, fault.DiskLose:
+	case fault.Kills:
 		f.Kind = measure.Crashes
-	case fault.Pause, fault.DiskFull, fault.DiskFail, fault.Isolate, fault.Partition, fault.Cut:
+	case fault.Suspends, fault.FailsWrites, fault.Cuts:
 		f.Kind = measure.Disables
-	case fault.Loss:
-		if scheduled.Amount.Probability() >= 1 {
+	case fault.Drops, fault.Impairs, fault.BlocksWrites:
+		if scheduled.Silences() {
 			f.Kind = measure.Disables
 		}
-	case fault.ClockJump: // a clock that is set back stands still for that long
+	}
+	if scheduled.Verb == fault.ClockJump { // a clock that is set back stands still for that long
 		f.Until = min(f.At+max(0, -scheduled.Amount.Min), r.To)
 	}
 	f.Links = lists.Map(a.Effect.Links, func(l fault.Link) [2]smr.NodeID { return [2]smr.NodeID{l.From, l.To} })

@@ -99,18 +99,12 @@ func (r *Run) hub(gap measure.Gap, writing bool) smr.NodeID {
 		if s.Record.Skipped != "" || smr.Time(s.Record.At) > at || s.Until <= at {
 			continue
 		}
-		switch verb := s.Action.Fault.Verb; verb {
-		case fault.Crash, fault.Pause, fault.DiskStall, fault.DiskLose:
-			if verb == fault.DiskStall && !writing {
-				continue
-			}
+		switch impact := s.Action.Fault.Verb.Impact(); {
+		case impact == fault.Kills, impact == fault.Suspends, impact == fault.BlocksWrites && writing:
 			for _, id := range s.Effect.Nodes {
 				down[id] = true
 			}
-		case fault.Isolate, fault.Partition, fault.Cut, fault.Loss:
-			if verb == fault.Loss && s.Action.Fault.Amount.Probability() < 1 {
-				continue
-			}
+		case s.Action.Fault.Silences():
 			for _, l := range s.Effect.Links {
 				cut[l] = true
 			}

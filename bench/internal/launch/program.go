@@ -9,7 +9,6 @@ import (
 	"github.com/consbench/consbench/bench/cluster/program"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/fault"
-	"github.com/consbench/consbench/bench/inject"
 )
 
 // Program starts the nodes of --exec. A simulation first runs once without a result, and the system
@@ -52,7 +51,7 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 		if f.Verb == fault.Loss || f.Verb == fault.Duplicate || f.Verb == fault.Reorder {
 			o.NeedsMessages = "--fault"
 		}
-		o.NeedsRestarts = o.NeedsRestarts || f.Verb == fault.Crash && (f.For > 0 || f.UntilHealed)
+		o.NeedsRestarts = o.NeedsRestarts || f.Verb.Subject() == fault.OnProcess && (f.For > 0 || f.UntilHealed)
 	}
 	o.NeedsNetwork = o.NeedsCallers || !o.Link.Perfect()
 	return system(program.New(o))
@@ -60,6 +59,6 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 
 // linksDiffer reports whether a proxy must keep the links between different nodes apart.
 func (run *Setup) linksDiffer() bool {
-	isLinkFault := func(f fault.Fault) bool { return inject.KindOf(f.Verb) == cluster.LinkFailure }
+	isLinkFault := func(f fault.Fault) bool { return f.Verb.Subject() == fault.OnLinks }
 	return run.Plan.Links() != nil || run.Plan.Bandwidth > 0 || slices.ContainsFunc(run.Schedule, isLinkFault)
 }
