@@ -7,32 +7,33 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
-// backend says how to start the replicas of a protocol, and what their result lacks. Package capability says what
-// they support.
+// backend is a protocol on the backend that runs it. Its capabilities say what the run can do and observe.
 type backend struct {
+	capability.System
 	start launch.Func
-
-	opaque bool           // the replicas do not report their messages, log records or elections
-	hidden result.Aspects // what the run can neither observe nor control
 }
+
+// hidden returns the aspects that the run can neither observe nor control.
+func (b backend) hidden() result.Aspects { return result.HiddenBy(b.Backend) }
 
 // chooseBackend returns the backend that runs protocol p in a configuration.
 func chooseBackend(c *Config, p *smr.Protocol) backend {
-	switch c.SystemOf(p).Backend {
+	b := backend{System: c.SystemOf(p)}
+	switch b.Backend {
 	case capability.Simulation:
-		return backend{start: launch.Simulation}
+		b.start = launch.Simulation
 	case capability.InProcess:
-		return backend{start: launch.InProcess}
+		b.start = launch.InProcess
 	case capability.Processes, capability.Remote:
-		return backend{start: launch.Processes}
+		b.start = launch.Processes
 	case capability.Library:
-		return backend{start: launch.Library, opaque: true}
+		b.start = launch.Library
 	case capability.SimulatedProgram, capability.LiveProgram:
-		hidden := result.Aspects{result.AspectStorage, result.AspectProcesses, result.AspectInternals}
-		return backend{start: launch.Program, hidden: hidden}
+		b.start = launch.Program
 	case capability.StartedServers, capability.ExistingServers:
-		return backend{start: launch.External, hidden: result.AllAspects()}
+		b.start = launch.External
 	default:
 		panic("bench: a backend has no start function")
 	}
+	return b
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/inject"
 	"github.com/consbench/consbench/bench/internal/collect"
@@ -24,7 +25,7 @@ func (r *runner) finish(p period, end ending) (*result.Run, error) {
 		*r.options.Explore = r.explored(last.outcome)
 	}
 	var warnings []string
-	if !r.backend.hidden.Has(result.AspectStorage) {
+	if r.backend.Has(capability.OwnProcesses) {
 		warnings = r.bounds.MeasureAgain(r.cfg.Config, r.logs.Path())
 	}
 	run := r.recorded(p, end, last).Result(v)
@@ -138,8 +139,8 @@ func (r *runner) recorded(p period, end ending, last stopped) *collect.Run {
 		Outcome:  last.outcome,
 		Replicas: last.replicas,
 		Faults:   last.faults,
-		Opaque:   r.backend.opaque || last.outcome.Opaque,
-		Hidden:   slices.Concat(r.backend.hidden, last.outcome.Hidden),
+		Backend:  r.backend.Backend,
+		Hidden:   slices.Concat(r.backend.hidden(), last.outcome.Hidden),
 
 		ClockStep: hardware.Floors(r.cfg.Dir).Clock,
 		Logs:      r.logs.Path(),

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/measure"
@@ -146,7 +147,7 @@ func (r *runner) groupsLed() (led []int) {
 
 // observeCatchUps looks at the replicas if they can restart and report their progress.
 func (r *runner) observeCatchUps() {
-	if len(r.schedule) > 0 && !r.backend.hidden.Has(result.AspectInternals) {
+	if len(r.schedule) > 0 && r.backend.Has(capability.Commits) {
 		r.catchUps.Observe(r.clients.Now(), r.system.Replicas())
 	}
 }

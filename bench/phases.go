@@ -6,6 +6,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/inject"
 	"github.com/consbench/consbench/bench/internal/diagnose"
@@ -14,7 +15,6 @@ import (
 	"github.com/consbench/consbench/bench/internal/resources"
 	"github.com/consbench/consbench/bench/internal/retained"
 	"github.com/consbench/consbench/bench/operate"
-	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -55,7 +55,7 @@ func (r *runner) prepare() (err error) {
 	if err := resources.CheckDescriptors(r.cfg, resources.DescriptorLimit()); err != nil {
 		return err
 	}
-	if !r.backend.hidden.Has(result.AspectStorage) {
+	if r.backend.Has(capability.OwnProcesses) {
 		if r.logs, err = launch.MakeLogFiles(r.cfg, r.protocol.Name); err != nil {
 			return err
 		}
@@ -64,11 +64,10 @@ func (r *runner) prepare() (err error) {
 		}
 	}
 	r.evidence = evidence.New(r.cfg, &r.protocol, r.now)
-	if r.backend.opaque || r.backend.hidden.Has(result.AspectInternals) { // Cores have transcripts and traces instead.
+	if !r.backend.Has(capability.Internals) { // Cores have transcripts and traces instead.
 		r.evidence.UseFolder(r.options.EvidenceDir)
 	}
-	simulatesCores := r.cfg.Network == NetworkSim && !r.backend.hidden.Has(result.AspectInternals)
-	if r.options.Heap && simulatesCores {
+	if r.options.Heap && r.backend.Has(capability.RetainedHeap) {
 		r.heap = retained.NewMeter()
 	}
 	return nil
@@ -182,6 +181,6 @@ func (r *runner) warmUp(ctx context.Context) error {
 func (r *runner) stalled() diagnose.Cluster {
 	return diagnose.Cluster{
 		Plan: r.cfg, Protocol: &r.protocol, System: r.system,
-		Hidden: r.backend.hidden, Refused: r.connections.Refused(),
+		Hidden: r.backend.hidden(), Refused: r.connections.Refused(),
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/internal/diagnose"
 	"github.com/consbench/consbench/bench/internal/launch"
 	"github.com/consbench/consbench/bench/internal/plan"
@@ -53,7 +54,7 @@ func (o Options) Run(ctx context.Context, cfg Config, known []smr.Protocol, prog
 	}
 	defer debug.SetGCPercent(debug.SetGCPercent(cfg.GOGC))
 	hasReplicas := slices.ContainsFunc(cfg.Protocols, func(name string) bool {
-		return !chooseBackend(&cfg, cfg.Protocol(known, name)).hidden.Has(result.AspectProcesses)
+		return cfg.SystemOf(cfg.Protocol(known, name)).Has(capability.OwnProcesses)
 	})
 	if cfg.Network != NetworkSim && hasReplicas { // the client of an external cluster has no logs to sync
 		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(plan.Of(&cfg).Processors(machine.Available())))
@@ -87,7 +88,7 @@ func (o Options) runAll(
 		debug.SetGCPercent(plan.Of(&cfg).GCPercent(protocol))
 		runtime.GC() // each run starts with an empty heap whose pages are already mapped
 		run, err := o.runOne(ctx, &cfg, *protocol, progress)
-		if protocol.Service != nil { // launch.External may have lowered the setting
+		if !cfg.SystemOf(protocol).Has(capability.HostedReplicas) { // a run that only sends load may have lowered the setting
 			recordClientGOGC(&file.Environment, debug.SetGCPercent(cfg.GOGC))
 		}
 		if launch.HasNetworks && cfg.Elsewhere() { // drivers and fault commands may repeat a secret in any text

@@ -65,7 +65,7 @@ func (r *runner) abandon(err error) error {
 		err = fmt.Errorf("%w; %v", err, leftover)
 	}
 	if health.Worse() {
-		return &unhealthyError{err, health, r.backend.hidden}
+		return &unhealthyError{err, health, r.backend.hidden()}
 	}
 	return err
 }

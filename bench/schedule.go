@@ -3,9 +3,9 @@ package bench
 import (
 	"time"
 
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/operate"
-	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -23,7 +23,7 @@ func (r *runner) operatorOptions() operate.Options {
 
 		RestartedAt: r.faults.RestartedAt,
 	}
-	if r.backend.hidden.Has(result.AspectTimers) {
+	if !r.backend.Has(capability.HostedReplicas) {
 		o.Grace = defaultTransferLimit
 	}
 	return o

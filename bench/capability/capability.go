@@ -106,6 +106,9 @@ type gap struct {
 // On reports whether backend b has the capability, at least for some protocols.
 func (c *Capability) On(b Backend) bool { return b.In(c.on) }
 
+// Backends returns the set of backends that have the capability, at least for some protocols.
+func (c *Capability) Backends() Backend { return c.on }
+
 // An Effect says what happens to a setting if a system lacks a capability that the setting needs.
 type Effect uint8
 

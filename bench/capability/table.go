@@ -256,8 +256,16 @@ var (
 	).onlyIf(changesMembers, Refused, "does not support membership changes")
 )
 
-// What a run can observe.
+// What a run can observe. Package result derives from these rows what it stores about a backend.
 var (
+	// HostedReplicas are replicas that the run configures and whose status it follows.
+	HostedReplicas = define(Cores|Library|Programs,
+		refused(External, "is observed only by its clients"))
+
+	// OwnProcesses means that the replicas run in processes of this program, and keep their logs where it tells them to.
+	OwnProcesses = define(Cores|Library,
+		refused(Programs|External, "runs in its own processes"))
+
 	// Internals are the steps and the log records of a replica.
 	Internals = define(Cores,
 		refused(Library|Programs|External, "does not expose the inside of its replicas"))

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/fault"
@@ -25,7 +26,7 @@ type Run struct {
 	Config   *config.Config
 	Protocol *smr.Protocol
 	Started  time.Time
-	Opaque   bool           // see [result.Run]
+	Backend  capability.Backend
 	Hidden   result.Aspects // what the system does not let the run observe or control
 
 	Clients  *cluster.Clients
@@ -76,7 +77,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	run := &result.Run{
 		Protocol: r.Protocol.Name, Network: r.Config.Network, Nodes: r.Config.Nodes, Seed: r.Config.Seed, Rep: 1,
 		Leaderless: r.Protocol.Leaderless, Nearest: r.Protocol.Nearest,
-		Setup: append(slices.Clip(r.Protocol.Setup), r.Outcome.Setup...), Opaque: r.Opaque,
+		Setup:       append(slices.Clip(r.Protocol.Setup), r.Outcome.Setup...),
 		Fingerprint: r.Config.Fingerprint(r.Protocol.Name),
 		Measured:    int64(length), Interrupted: r.Interrupted, Aborted: r.Aborted,
 		Commands: result.Commands{
@@ -95,7 +96,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 		Copying:     r.Copying,
 		Verdict:     verdict,
 	}
-	run.Hide(r.Hidden)
+	run.SetBackend(r.Backend, r.Outcome.Hidden, r.Outcome.Opaque)
 	run.UnavailableAtLeast = outages.Unfinished(0, smr.Never)
 	if seconds := time.Duration(length).Seconds(); seconds > 0 {
 		run.Throughput = float64(ledger.Throughput) / seconds

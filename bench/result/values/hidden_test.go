@@ -4,6 +4,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/consbench/consbench/bench/capability"
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 )
 
@@ -26,4 +29,23 @@ func TestHiddenValuesAreUnknown(t *testing.T) {
 	r.Totals.Fsyncs, r.Opaque = 1, true
 	check(true, "fsyncs/commit fsyncs/op")
 	check(false, "messages/commit wire_bytes/op")
+}
+
+// TestResultsIdentifyTheirBackend fails if a stored result of one backend would get the metrics of another.
+func TestResultsIdentifyTheirBackend(t *testing.T) {
+	for b := capability.Backend(1); b.In(capability.All); b <<= 1 {
+		r := &result.Run{Network: config.NetworkTCP}
+		if capability.SimulatedTime.On(b) {
+			r.Network = config.NetworkSim
+		}
+		r.SetBackend(b, nil, false)
+		if !b.In(r.Backends()) {
+			t.Errorf("a result of backend %b is read as one of %b", b, r.Backends())
+		}
+		for metric := range ofRuns {
+			if needed := measure.Needs(metric); needed != nil && needed.On(r.Backends()) != needed.On(b) {
+				t.Errorf("a result of backend %b does not say whether it has %s", b, metric)
+			}
+		}
+	}
 }

@@ -4,11 +4,8 @@
 package values
 
 import (
-	"github.com/consbench/consbench/bench/capability"
-	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/smr"
 	"strings"
 )
 
@@ -21,29 +18,10 @@ func Of(r *result.Run, metric string) (f Figure, known bool) {
 	if read == nil || part == nil || r.Error != "" || r.AbortedInWarmup() {
 		return Figure{}, false
 	}
-	if needed := measure.Needs(name); needed != nil && !needed.On(backendOf(r)) {
+	if needed := measure.Needs(name); needed != nil && !needed.On(r.Backends()) {
 		return Figure{}, false // The run may have stored a 0.
 	}
 	return read(part)
-}
-
-// backendOf returns the backend of a run, or the set of backends that its result does not tell apart.
-func backendOf(r *result.Run) capability.Backend {
-	program := r.Protocol == smr.ExecName || r.Hidden.Has(result.AspectInternals)
-	simulated := r.Network == config.NetworkSim
-	switch {
-	case r.Service:
-		return capability.External
-	case program && simulated:
-		return capability.SimulatedProgram
-	case program:
-		return capability.LiveProgram
-	case r.Opaque:
-		return capability.Library
-	case simulated:
-		return capability.Simulation
-	}
-	return capability.InProcess | capability.Processes | capability.Remote
 }
 
 // OfRun is like [Of], but returns only the value, which may be a lower bound. Use [Of] to show a
