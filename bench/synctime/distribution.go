@@ -17,6 +17,7 @@ import (
 // In the zero Distribution, every latency is 0.
 type Distribution struct {
 	points []point // neither the percentages nor the latencies decrease
+	source source  // known only if the distribution was read from a file; it is not stored with it
 }
 
 // point says that a percentage of the syncs take no longer than a latency.
@@ -27,7 +28,7 @@ type point struct {
 
 // Uniform returns the uniform distribution from lo to hi, where 0 <= lo <= hi.
 func Uniform(lo, hi time.Duration) *Distribution {
-	return &Distribution{[]point{{0, lo}, {100, hi}}}
+	return &Distribution{points: []point{{0, lo}, {100, hi}}}
 }
 
 // fromPoints checks the order of points. Two of them have the same percentage if no latency lies between them.
@@ -42,7 +43,7 @@ func fromPoints(points []point) (*Distribution, error) {
 		}
 		previous = p
 	}
-	return &Distribution{points}, nil
+	return &Distribution{points: points}, nil
 }
 
 // Percentile returns the latency that the given percentage of the syncs do not exceed.
@@ -80,6 +81,12 @@ func (d *Distribution) Fixed() bool { return d.Percentile(0) == d.Longest() && d
 func (d *Distribution) Coarse() bool {
 	return len(d.points) > 1 && d.points[0].latency == 0 && d.points[1].percent > 50
 }
+
+// stallFactor is how many times longer than the median a sync must take to count as a stall.
+const stallFactor = 10
+
+// Stalls reports whether some syncs take far longer than most.
+func (d *Distribution) Stalls() bool { return d.Longest() > stallFactor*d.Percentile(50) }
 
 // ShareAbove returns the share of the syncs, from 0 to 1, that take longer than limit. It includes all of
 // [Distribution.Unbounded], so it is an upper bound if limit exceeds [Distribution.Longest].

@@ -15,11 +15,14 @@ import (
 // etcdBucket is the name of the buckets of etcd's histogram of WAL fsync latency.
 const etcdBucket = "etcd_disk_wal_fsync_duration_seconds_bucket"
 
+// etcd2Bucket is the name that etcd 2 used for them.
+const etcd2Bucket = "etcd_wal_fsync_durations_seconds_bucket"
+
 // maxCount keeps the sums of the counts finite.
 const maxCount = 1e18
 
 var (
-	bucketSample = regexp.MustCompile(etcdBucket + `\s*\{([^}\n]*)\}?\s*(\S*)`)
+	bucketSample = regexp.MustCompile(`(?:` + etcdBucket + `|` + etcd2Bucket + `)\s*\{([^}\n]*)\}?\s*(\S*)`)
 	boundLabel   = regexp.MustCompile(`(?:^|,)\s*le\s*=\s*"([^"]*)"`)
 )
 
@@ -30,12 +33,32 @@ type bucket struct {
 	offset  int // of the last of them in the text
 }
 
+// histogramSum holds the sum of the buckets of all servers, by their bounds in seconds.
+type histogramSum map[float64]bucket
+
+// add adds a bucket of one server, and reports whether its bound and its count are valid.
+func (h histogramSum) add(boundText, countText string, offset int) (valid bool) {
+	bound, _ := strconv.ParseFloat(boundText, 64) // invalid text gives 0
+	count, err := strconv.ParseFloat(countText, 64)
+	valid = err == nil && bound > 0 && count >= 0 && count < maxCount
+	if valid {
+		sum := h[bound]
+		h[bound] = bucket{count: sum.count + count, servers: sum.servers + 1, offset: offset}
+	}
+	return valid
+}
+
 // parseEtcd reads the histograms of one or more etcd servers in Prometheus's text format, and pools them.
 func parseEtcd(text string) (*Distribution, error) {
 	buckets, err := readBuckets(text)
 	if err != nil {
 		return nil, err
 	}
+	return fromBuckets(buckets, text)
+}
+
+// fromBuckets checks a histogram that was read from text, and returns its distribution.
+func fromBuckets(buckets histogramSum, text string) (*Distribution, error) {
 	all, complete := buckets[math.Inf(1)]
 	if !complete || len(buckets) < 2 {
 		return nil, fmt.Errorf(`the histogram is incomplete: include every line from %s{le="0.001"} to le="+Inf"`, etcdBucket)
@@ -62,28 +85,27 @@ func parseEtcd(text string) (*Distribution, error) {
 		}
 		below = b.count
 	}
-	return fromPoints(points)
+	d, err := fromPoints(points)
+	if err != nil {
+		return nil, err
+	}
+	d.source.syncs = uint64(math.Ceil(min(all.count, maxCount)))
+	return d, nil
 }
 
-// readBuckets returns the buckets by their bounds in seconds. A sample may follow a prefix, as in the output of grep.
-func readBuckets(text string) (map[float64]bucket, error) {
-	buckets := map[float64]bucket{}
+// readBuckets reads Prometheus's text format. A sample may follow a prefix, as in the output of grep.
+func readBuckets(text string) (histogramSum, error) {
+	buckets := histogramSum{}
 	for _, at := range bucketSample.FindAllStringSubmatchIndex(text, -1) {
 		if isComment := strings.HasSuffix(strings.TrimRight(text[:at[0]], " \t"), "#"); isComment {
 			continue
 		}
 		sample, labels, value := text[at[0]:at[1]], text[at[2]:at[3]], text[at[4]:at[5]]
-		var bound float64
-		if label := boundLabel.FindStringSubmatch(labels); label != nil {
-			bound, _ = strconv.ParseFloat(label[1], 64) // invalid text gives 0
-		}
-		count, err := strconv.ParseFloat(value, 64)
-		if valid := err == nil && bound > 0 && count >= 0 && count < maxCount; !valid {
+		label := boundLabel.FindStringSubmatch(labels)
+		if label == nil || !buckets.add(label[1], value, at[0]) {
 			return nil, errorAt(text, at[0], `%.200q is not a histogram bucket with a bound and a count, `+
 				`such as %s{le="0.002"} 17`, sample, etcdBucket)
 		}
-		sum := buckets[bound]
-		buckets[bound] = bucket{count: sum.count + count, servers: sum.servers + 1, offset: at[0]}
 	}
 	return buckets, nil
 }

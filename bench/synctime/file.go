@@ -86,12 +86,14 @@ var pasted = strings.NewReplacer("\u00a0", " ", "“", `"`, "”", `"`)
 // parseMeasurement recognizes the format of a file by its content.
 func parseMeasurement(data []byte) (*Distribution, error) {
 	text := pasted.Replace(string(textfile.Decode(data)))
-	isEtcd := strings.Contains(text, etcdBucket)
+	isEtcd := strings.Contains(text, etcdBucket) || strings.Contains(text, etcd2Bucket)
 	isFioJSON := strings.Contains(text, fioVersionKey)
 	isFioText := strings.Contains(text, " percentiles (") || strings.Contains(text, "(groupid=")
 	switch {
 	case isEtcd && (isFioJSON || isFioText):
 		return nil, errors.New("has both etcd's metrics and fio's output; keep one of them")
+	case strings.Contains(text, prometheusResultKey):
+		return parsePrometheus(text)
 	case isEtcd:
 		return parseEtcd(text)
 	case isFioJSON:

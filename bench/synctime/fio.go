@@ -25,10 +25,18 @@ var (
 		"keep one, or run fio with --group_reporting")
 )
 
-// fioJob is the part of a job in fio's JSON output that describes its syncs.
+// fioJob is the part of a job in fio's JSON output that describes its syncs and how they were measured.
 type fioJob struct {
+	Depths map[string]float64 `json:"iodepth_level"` // the percentage of the requests at each queue depth
+	Write  struct {
+		Count   uint64 `json:"total_ios"`
+		Latency struct {
+			Mean float64 `json:"mean"`
+		} `json:"lat_ns"`
+	} `json:"write"`
 	Sync struct {
 		Latency struct {
+			Count      uint64             `json:"N"`
 			Min        float64            `json:"min"`
 			Max        float64            `json:"max"`
 			Percentile map[string]float64 `json:"percentile"`
@@ -36,7 +44,20 @@ type fioJob struct {
 	} `json:"sync"`
 }
 
-// jsonStart skips the messages that fio prints before its JSON.
+// mostlyQueued reports whether the percentage of the requests at queue depth 1 shows that requests overlapped.
+func mostlyQueued(percentAlone float64) bool { return percentAlone < 50 }
+
+func (j *fioJob) source() source {
+	alone, knowsDepth := j.Depths["1"]
+	return source{
+		syncs:     cmp.Or(j.Sync.Latency.Count, j.Write.Count), // there is at most one sync per write
+		writes:    j.Write.Count,
+		meanWrite: nanoseconds(j.Write.Latency.Mean),
+		queued:    knowsDepth && mostlyQueued(alone),
+	}
+}
+
+// jsonStart skips the messages that precede JSON.
 var jsonStart = regexp.MustCompile(`\{\s*"`)
 
 func parseFioJSON(text string) (*Distribution, error) {
@@ -73,13 +94,18 @@ func parseFioJSON(text string) (*Distribution, error) {
 		}
 	}
 	slices.SortFunc(points, func(a, b point) int { return cmp.Compare(a.percent, b.percent) })
-	return fromFio(points, nanoseconds(syncs.Min), nanoseconds(syncs.Max))
+	return fromFio(points, nanoseconds(syncs.Min), nanoseconds(syncs.Max), jobs[0].source())
 }
 
 var (
 	fioHeading    = regexp.MustCompile(`sync\s+percentiles\s+\(([num]sec)\)`)
 	fioExtremes   = regexp.MustCompile(`sync\s+\(([num]sec)\):\s*min=\s*(\d+\.?\d*)([kM]?),\s*max=\s*(\d+\.?\d*)([kM]?),`)
 	fioPercentile = regexp.MustCompile(`(\d+\.\d+)th=\[\s*(\d+)\s*\]`)
+
+	fioIssued     = regexp.MustCompile(`issued\s+rwts:\s*total=\d+,(\d+),\d+,(\d+)`)
+	fioMeanWrite  = regexp.MustCompile(`(?s)write:\s*IOPS=.*?\slat\s+\(([num]sec)\):\s*min=[^,]*,[^,]*,\s*avg=\s*(\d+\.?\d*)([kM]?)`)
+	fioDepthOne   = regexp.MustCompile(`IO\s+depths\s*:\s*1=(\d+\.?\d*)%`)
+	fioQueueDepth = regexp.MustCompile(`ioengine=\w*(?:aio|uring)\w*,\s*iodepth=(\d+)`) // other engines ignore it
 
 	// fioFactors has the nanoseconds of each unit, and the values of the suffixes with which fio shortens a number.
 	fioFactors = map[string]float64{"nsec": 1, "usec": 1e3, "msec": 1e6, "": 1, "k": 1e3, "M": 1e6}
@@ -108,7 +134,26 @@ func parseFioText(text string) (*Distribution, error) {
 	if m := fioExtremes.FindStringSubmatch(text[:at[0]]); m != nil {
 		shortest, longest = fioLatency(m[2], m[3], m[1]), fioLatency(m[4], m[5], m[1])
 	}
-	return fromFio(points, shortest, longest)
+	return fromFio(points, shortest, longest, sourceOfFioText(text))
+}
+
+// sourceOfFioText reads how the syncs were measured. An excerpt may lack any of the lines that tell it.
+func sourceOfFioText(text string) (s source) {
+	if m := fioIssued.FindStringSubmatch(text); m != nil {
+		s.writes, _ = strconv.ParseUint(m[1], 10, 32) // the patterns admit only numbers
+		syncs, _ := strconv.ParseUint(m[2], 10, 32)
+		s.syncs = cmp.Or(syncs, s.writes) // fio does not count fdatasync here
+	}
+	if m := fioMeanWrite.FindStringSubmatch(text); m != nil {
+		s.meanWrite = fioLatency(m[2], m[3], m[1])
+	}
+	if m := fioDepthOne.FindStringSubmatch(text); m != nil {
+		alone, _ := strconv.ParseFloat(m[1], 64)
+		s.queued = mostlyQueued(alone)
+	} else if m := fioQueueDepth.FindStringSubmatch(text); m != nil {
+		s.queued = m[1] != "1"
+	}
+	return s
 }
 
 func fioLatency(number, suffix, unit string) time.Duration {
@@ -117,7 +162,7 @@ func fioLatency(number, suffix, unit string) time.Duration {
 }
 
 // fromFio combines fio's percentiles with its minimum and maximum, which are 0 if they are not known.
-func fromFio(points []point, shortest, longest time.Duration) (*Distribution, error) {
+func fromFio(points []point, shortest, longest time.Duration, from source) (*Distribution, error) {
 	if len(points) == 0 {
 		return nil, errNoSyncs
 	}
@@ -140,5 +185,6 @@ func fromFio(points []point, shortest, longest time.Duration) (*Distribution, er
 		return nil, fmt.Errorf("the median sync took %dns, so fio did not wait for a disk; "+
 			"run it with --ioengine=sync, without --direct, and with a --directory on the disk", median)
 	}
+	d.source = from
 	return d, nil
 }
