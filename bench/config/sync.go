@@ -2,8 +2,10 @@ package config
 
 import (
 	"cmp"
+	"fmt"
 	"time"
 
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/synctime"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -35,6 +37,63 @@ func (c *Config) SyncNote() string {
 	}
 	return c.SyncFile + ": most syncs are in the first bucket, so the disk may be much faster than simulated; " +
 		"measure it with fio"
+}
+
+// SyncFlaws returns a warning for each reason why the measurement of the sync latency may misrepresent its disk.
+func (c *Config) SyncFlaws() []string {
+	if c.Elsewhere() {
+		return nil
+	}
+	name := cmp.Or(c.SyncFile, "--sync-latency") // a pipe has no lasting name
+	return lists.Map(c.Syncs().Flaws(), func(flaw string) string { return name + ": " + flaw })
+}
+
+const (
+	// The commands that share a sync are one sample of the disk, so a run must also span enough syncs.
+	fixedSyncs = 10
+	drawnSyncs = 1000 // ten of them lie beyond the p99
+
+	mostCommandsForDisk = 500_000 // no run is lengthened beyond this for the sake of the disk
+)
+
+// DiskSpan returns how long a run must be for its percentiles to represent the disk. Commands meet long syncs
+// more often than short ones, so the syncs are weighted by their duration.
+func (c *Config) DiskSpan() time.Duration {
+	if d := c.SyncDistribution; d != nil {
+		return (drawnSyncs * d.TimeWeightedMean()).Round(time.Second)
+	}
+	return (fixedSyncs * c.SyncLatency).Round(time.Second)
+}
+
+// AffordableDiskSpan returns the part of [Config.DiskSpan] that an experiment simulates at a rate of commands
+// per second.
+func (c *Config) AffordableDiskSpan(rate float64) time.Duration {
+	return min(c.DiskSpan(), time.Duration(mostCommandsForDisk/max(rate, 1))*time.Second)
+}
+
+// MissesStalls reports whether the disk has rare stalls that a run of this duration cannot represent.
+func (c *Config) MissesStalls() bool {
+	return c.Syncs().Stalls() && !c.Elsewhere() && c.Duration < c.DiskSpan()
+}
+
+// DurationForStalls returns the duration to which an experiment lengthens a run that offers rate commands per
+// second. It is c.Duration unless the run misses stalls.
+func (c *Config) DurationForStalls(rate float64) time.Duration {
+	if !c.MissesStalls() {
+		return c.Duration
+	}
+	return max(c.Duration, c.AffordableDiskSpan(rate))
+}
+
+// StallNote returns a warning if the run misses stalls, and otherwise "".
+func (c *Config) StallNote() string {
+	if !c.MissesStalls() {
+		return ""
+	}
+	return fmt.Sprintf("a run of %s is too short for this disk's rare stalls of up to %s, "+
+		"so latency and throughput depend on whether it happened to meet one; use -d %s",
+		workload.FormatDuration(c.Duration), workload.FormatDuration(c.Syncs().Longest().Round(100*time.Microsecond)),
+		workload.FormatDuration(c.DiskSpan()))
 }
 
 func (c *Config) validateSyncs(v *validation) {

@@ -16,6 +16,8 @@ var severities = map[WarningCode]Severity{
 	WarnTranscript: SeverityMinor,
 
 	WarnReplicaStopped:  SeverityQualifies,
+	WarnTooShort:        SeverityQualifies,
+	WarnDiskMeasurement: SeverityQualifies,
 	WarnRouter:          SeverityQualifies,
 	WarnUnanswered:      SeverityQualifies,
 	WarnUnsent:          SeverityQualifies,

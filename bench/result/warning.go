@@ -18,6 +18,8 @@ type WarningCode string
 const (
 	WarnPartial         WarningCode = "partial"          // the run was interrupted or aborted, or lost its records
 	WarnFewSamples      WarningCode = "few_samples"      // there were too few responses for some percentiles
+	WarnTooShort        WarningCode = "too_short"        // the run cannot represent the rare stalls of its simulated disk
+	WarnDiskMeasurement WarningCode = "disk_measurement" // the file of --sync-latency may misrepresent its disk
 	WarnUnanswered      WarningCode = "unanswered"       // some commands were never acknowledged
 	WarnUnsent          WarningCode = "unsent"           // some commands were never sent to a replica
 	WarnImprecise       WarningCode = "imprecise"        // throughput or latency has a known error

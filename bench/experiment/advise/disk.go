@@ -12,14 +12,6 @@ import (
 // of about a minute, and its commands outlast the drain of a run.
 const slowestDisk = 4 * time.Second
 
-const (
-	// The commands that share a sync are one sample of the disk, so a run must also span enough syncs.
-	fixedSyncs = 10
-	drawnSyncs = 1000 // ten of them lie beyond the p99
-
-	mostCommands = 500_000 // no run is lengthened beyond this for the sake of the disk
-)
-
 // CheckDisk returns an error if the syncs of cfg are too slow for any advice.
 func CheckDisk(cfg *bench.Config) error {
 	if slow := cfg.SlowSync(); slow > slowestDisk {
@@ -40,20 +32,10 @@ func describeDisk(cfg *bench.Config) result.Disk {
 	}
 }
 
-// diskSpan returns how long a run must be for its percentiles to represent the disk. Commands meet long syncs
-// more often than short ones, so the syncs are weighted by their duration.
-func diskSpan(cfg *bench.Config) time.Duration {
-	if d := cfg.SyncDistribution; d != nil {
-		return (drawnSyncs * d.TimeWeightedMean()).Round(time.Second)
-	}
-	return (fixedSyncs * cfg.SyncLatency).Round(time.Second)
-}
-
 // planDisk sets the least duration of the runs in a steady state, and notes if that is too short for the disk.
 func (a *advisor) planDisk() {
-	needed := diskSpan(&a.base)
-	affordable := time.Duration(mostCommands/max(a.base.Rate, 1)) * time.Second
-	a.steady = max(shortest, min(needed, affordable))
+	needed := a.base.DiskSpan()
+	a.steady = max(shortest, a.base.AffordableDiskSpan(a.base.Rate))
 	if a.steady < needed {
 		a.advice.Notes = append(a.advice.Notes, fmt.Sprintf("The p99 is uncertain, because this disk needs runs of %s, "+
 			"and they lasted %s. Lower --rate for longer runs.", duration(needed), duration(a.steady)))

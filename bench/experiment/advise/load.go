@@ -33,7 +33,7 @@ func (a *advisor) load() error {
 		a.advice.Notes = append(a.advice.Notes, "The maximum load was not measured, because responses take no time under light load, so there is no p99 to double. Add --cost.")
 		return nil
 	}
-	length := max(time.Second, diskSpan(&a.base))
+	length := max(time.Second, a.base.DiskSpan())
 	if length > longestProbe {
 		a.advice.Notes = append(a.advice.Notes, "The maximum load was not measured, because this disk needs runs of "+
 			duration(length)+". Use consbench sweep with that --duration.")

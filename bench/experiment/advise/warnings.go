@@ -19,11 +19,11 @@ func (a *advisor) countWarnings() []result.CountedWarning {
 			source += " with a fault"
 		}
 		for _, run := range lists.Pointers(side.File.Runs) {
-			counter.Add(source, run.CodedWarnings())
+			counter.Add(source, run.CodedWarnings(), result.WarnTooShort) // planDisk has its own note
 		}
 	}
 	if a.atMaxLoad != nil { // The report names the bottleneck, and gives the offered rate instead of the throughput.
-		counter.AddSide("the maximum load", a.atMaxLoad.Side(), result.WarnSaturated, result.WarnImprecise)
+		counter.AddSide("the maximum load", a.atMaxLoad.Side(), result.WarnSaturated, result.WarnImprecise, result.WarnTooShort)
 	}
 	return counter.Counts()
 }

@@ -73,6 +73,7 @@ func (r *runner) simulate() error {
 		if j.file != nil && len(j.file.Runs) > 0 {
 			if s := SampleOf(&j.file.Runs[0], &r.sides[j.side].Config, 0); s.Status == result.Good {
 				p.observe(&j.file.Runs[0], &s)
+				p.rate = max(p.rate, LoadOf(&j.file.Runs[0], &r.sides[j.side].Config))
 			}
 		}
 	}
@@ -113,6 +114,9 @@ func (r *runner) simulate() error {
 // before.
 func (r *runner) lengthen(p *pilot) bool {
 	cfg := r.sides[0].Config
+	for i := range r.sides { // All sides get one duration, so the busiest one limits it.
+		p.forStalls = max(p.forStalls, r.sides[i].Config.DurationForStalls(p.rate))
+	}
 	longer := p.lengthen(cfg.Duration, cfg.Warmup)
 	if longer == cfg.Duration {
 		return false

@@ -1,10 +1,12 @@
 package compare
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 )
@@ -45,7 +47,13 @@ type pilot struct {
 	// shortfalls holds, for each percentile that the report shows, the factor by which the runs must be
 	// longer so that every seed has enough samples for it.
 	shortfalls []float64
+
+	rate      float64       // the highest [LoadOf] of the runs
+	forStalls time.Duration // the duration that the rare stalls of the disks call for
 }
+
+// LoadOf returns the commands per second that a run of cfg offers. run is its pilot.
+func LoadOf(run *result.Run, cfg *config.Config) float64 { return cmp.Or(cfg.Rate, run.Throughput) }
 
 // observe adds a good run to the pilot.
 func (p *pilot) observe(run *result.Run, s *result.Sample) {
@@ -91,10 +99,17 @@ func byKind(response, read, write *result.Latency) map[string]*result.Latency {
 // seedWork returns the work of one seed.
 func (p *pilot) seedWork() float64 { return p.work + startWork*float64(p.runs) }
 
-// lengthen returns the duration, in whole seconds, that gives enough samples to as many percentiles as the
-// budget allows. It returns the pilot's duration if that is enough or no longer one helps. It scales the
-// pilot's work to the result.
+// lengthen returns the duration that the runs need for enough samples and for the stalls of the disk. The budget
+// limits only the former. It scales the pilot's work to the result.
 func (p *pilot) lengthen(duration, warmup time.Duration) time.Duration {
+	longer := max(p.forSamples(duration, warmup), p.forStalls)
+	p.work *= float64(longer+warmup) / float64(duration+warmup)
+	return longer
+}
+
+// forSamples returns the duration, in whole seconds, that gives enough samples to as many percentiles as the
+// budget allows. It returns the pilot's duration if that is enough or no longer one helps.
+func (p *pilot) forSamples(duration, warmup time.Duration) time.Duration {
 	slices.Sort(p.shortfalls)
 	for _, factor := range slices.Backward(p.shortfalls) {
 		if factor <= 1 {
@@ -103,7 +118,6 @@ func (p *pilot) lengthen(duration, warmup time.Duration) time.Duration {
 		longer := time.Duration(math.Ceil(factor*duration.Seconds())) * time.Second
 		scaled := *p
 		if scaled.work *= float64(longer+warmup) / float64(duration+warmup); scaled.seedWork()*stat.MinPairs <= budget {
-			*p = scaled
 			return longer
 		}
 	}

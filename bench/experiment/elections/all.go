@@ -77,9 +77,15 @@ func All(ctx context.Context, settings []Config, o Options) (*result.Elections, 
 }
 
 // warningsOf returns the warnings that apply to all trials of a setting.
-func warningsOf(c *Config, p *smr.Protocol) []result.Warning {
+func warningsOf(c *Config, p *smr.Protocol) (warnings []result.Warning) {
 	if text := result.FixedTimeoutWarning(p, c.ElectionMin, c.ElectionMax); text != "" && p.Service == nil {
-		return []result.Warning{{Code: result.WarnTimers, Text: text}}
+		warnings = append(warnings, result.Warning{Code: result.WarnTimers, Text: text})
 	}
-	return nil
+	if p.Service != nil { // The servers use real disks.
+		return warnings
+	}
+	for _, text := range c.Place().SyncFlaws() {
+		warnings = append(warnings, result.Warning{Code: result.WarnDiskMeasurement, Text: text})
+	}
+	return warnings
 }

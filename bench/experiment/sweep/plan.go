@@ -27,6 +27,7 @@ type pilot struct {
 	config     bench.Config
 	work       float64
 	shortfalls []float64
+	rate       float64 // see [compare.LoadOf]
 }
 
 // batch is a set of points that get the same seeds and the same duration.
@@ -90,9 +91,25 @@ func (r *runner) plan() []*batch {
 	for _, b := range all {
 		if r.o.ChooseDuration && b.complete { // a run that is not good is never discarded
 			left -= b.lengthen(left)
+			r.lengthenForStalls(b)
 		}
 	}
 	return all
+}
+
+// lengthenForStalls gives the runs of b the duration that the rare stalls of their disks call for, whatever the
+// budget is. The points share one duration, so the busiest one limits it.
+func (r *runner) lengthenForStalls(b *batch) {
+	rate := 0.0
+	for _, at := range b.points {
+		rate = max(rate, r.pilots[at].rate)
+	}
+	for _, at := range b.points {
+		cfg := &r.pilots[at].config
+		if longer := cfg.DurationForStalls(rate); longer > cfg.Duration {
+			b.duration = max(b.duration, longer)
+		}
+	}
 }
 
 // lengthen sets the duration, in whole seconds, that gives enough samples to as many percentiles as the

@@ -36,7 +36,7 @@ func TestPlan(t *testing.T) {
 				c.change(i, &cfg)
 			}
 			r.file.Curves = append(r.file.Curves, result.SweepCurve{Protocol: protocol, Points: []result.SweepPoint{{Value: "1"}}})
-			r.pilots[result.SweepPlace{Curve: i}] = &pilot{cfg, c.work, []float64{c.shortfall}}
+			r.pilots[result.SweepPlace{Curve: i}] = &pilot{config: cfg, work: c.work, shortfalls: []float64{c.shortfall}}
 		}
 		points := 0
 		for _, b := range r.plan() {

@@ -49,7 +49,7 @@ type Options struct {
 	EndFirst  bool             // a search tries the end of the range first, because that is likely to meet the objective
 	Metrics   []measure.Metric // get verdicts in addition to the key metrics
 	// ChooseSeeds and ChooseDuration let a simulated sweep add seeds and lengthen runs, as far as its budget
-	// allows. ChooseDuration is only for runs without a schedule. A search ignores both.
+	// allows. ChooseDuration is only for runs without a schedule. A search uses it only for stalls of the disk.
 	ChooseSeeds, ChooseDuration bool
 	// Run executes one run, as [bench.Run] does.
 	Run      func(context.Context, bench.Config, bench.Progress) (*result.File, error)
@@ -326,7 +326,7 @@ func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.S
 		p.ClientRouting = cmp.Or(p.ClientRouting, run.ClientRouting)
 		if rep == 0 {
 			work, shortfalls := compare.Needs(run)
-			r.pilots[j.SweepPlace] = &pilot{cfg, work, shortfalls}
+			r.pilots[j.SweepPlace] = &pilot{cfg, work, shortfalls, compare.LoadOf(run, &cfg)}
 			r.work[name] = work + float64(run.Commands.Offered)*float64(cfg.Size)/bytesPerUnit
 		}
 	}
@@ -353,6 +353,9 @@ func (r *runner) sample(ctx context.Context, name string, cfg *bench.Config, rep
 	const retries = 2 // the first estimate may rest on very few samples
 	for try := 0; try < retries && stretch && err == nil && run.Err() == nil && overload.Evidence(run, cfg) == ""; try++ {
 		longer := sampledDuration(run, cfg, r.o.Objective)
+		if r.virtual && r.o.ChooseDuration {
+			longer = max(longer, cfg.DurationForStalls(compare.LoadOf(run, cfg)))
+		}
 		if longer == cfg.Duration {
 			break
 		}

@@ -114,6 +114,8 @@ func (r *Run) warn(run *result.Run, l *client.Ledger) {
 	}
 	run.Warn(result.WarnTopology, r.Config.MatrixNote())
 	run.Warn(result.WarnImprecise, r.Config.SyncNote())
+	run.Warn(result.WarnDiskMeasurement, r.Config.SyncFlaws()...)
+	run.Warn(result.WarnTooShort, r.Config.StallNote())
 	if r.Config.Transcript != nil && run.Covers(result.AspectInternals) {
 		warn(result.WarnTranscript, "allocations and CPU time include the cost of writing the transcript")
 	}

@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"slices"
 	"time"
 
 	"github.com/consbench/consbench/bench/result"
@@ -20,6 +21,8 @@ type EtcdDisk struct {
 	AtMost     bool
 
 	Slow bool // the p99 exceeds [EtcdSyncLimit]
+
+	Unreliable bool // the measurement may misrepresent the disk
 }
 
 // LosesLeaders reports whether some syncs are known to outlast the timeout.
@@ -33,6 +36,9 @@ func etcdDisk(a *result.Advice) *EtcdDisk {
 	d := &EtcdDisk{
 		Timeout: time.Duration(a.Timers[a.Timer].ElectionMin),
 		Slow:    time.Duration(max(a.Disk.P50, a.Disk.P99)) > EtcdSyncLimit,
+		Unreliable: slices.ContainsFunc(a.RunWarnings, func(w result.CountedWarning) bool {
+			return w.Code == result.WarnDiskMeasurement
+		}),
 	}
 	if syncs := a.Disk.Distribution; syncs != nil {
 		d.Outlasting = syncs.ShareAbove(d.Timeout)

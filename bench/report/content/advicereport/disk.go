@@ -10,10 +10,12 @@ import (
 	"github.com/consbench/consbench/bench/report/finding"
 )
 
-// diskProblem returns the sentences of the headline that blame the disk, or "".
+// diskProblem returns the sentences of the headline that blame the disk or its measurement, or "".
 func (t *report) diskProblem() string {
 	switch d := t.f.Etcd; {
 	case d == nil:
+	case d.Unreliable:
+		return "The measurement of the disk is unreliable, so repeat it before you judge the disk or use these figures."
 	case d.LosesLeaders():
 		return "The disk is the problem: etcd can lose its leader even with these timers. Use a faster or dedicated disk."
 	case d.Slow:

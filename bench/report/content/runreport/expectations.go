@@ -6,10 +6,12 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // expectations returns the outcome of the scenario's expectations. The figures of a run that is not
@@ -24,7 +26,10 @@ func expectations(file *result.File) []doc.Block {
 	if several {
 		t.Columns = append(t.Columns, doc.Column{Name: "seed", Optional: 1})
 	}
+	c, _ := config.Read(file.Config) // The report has already read it.
+	runs := nameRuns([]RunFile{{File: file, config: c}})
 	missed, void := 0, 0
+	var uncertain []string // the reasons to doubt the expectations that were met
 	for i := range list {
 		x := &list[i]
 		first := doc.Cell{Text: "met", Tone: doc.Good}
@@ -34,6 +39,9 @@ func expectations(file *result.File) []doc.Block {
 		} else if !x.Met {
 			missed++
 			first = doc.Cell{Text: "MISSED", Tone: doc.Bad}
+		} else if reasons := doubtsAbout(x, runs); len(reasons) > 0 {
+			uncertain = append(uncertain, reasons...)
+			first = doc.Cell{Text: "met, but uncertain", Tone: doc.Doubt}
 		}
 		row := []doc.Cell{first, doc.Words(x.Protocol), doc.Words(x.Threshold), doc.Words(Found(x))}
 		if several {
@@ -41,7 +49,7 @@ func expectations(file *result.File) []doc.Block {
 		}
 		t.Rows = append(t.Rows, row)
 	}
-	invalid := voidRuns(nameRuns([]RunFile{{File: file}}))
+	invalid := voidRuns(runs)
 	f := doc.Fact{Label: "Expected", Tone: doc.Bad}
 	switch n := len(list); {
 	case missed == 0 && void > 0:
@@ -60,6 +68,10 @@ func expectations(file *result.File) []doc.Block {
 	}
 	if void > 0 {
 		f.Items = append(f.Items, fmt.Sprintf("%d of %s cannot be judged, because a run did not pass the correctness checks", void, doc.Plural(len(list), "expectation")))
+	}
+	if len(uncertain) > 0 {
+		f.Tone = max(f.Tone, doc.Doubt)
+		f.Items = append(f.Items, "uncertain, because "+doc.And(lists.Unique(uncertain)))
 	}
 	return []doc.Block{doc.Facts{f}, t}
 }
