@@ -67,12 +67,16 @@ type Fate struct {
 
 	Delay  smr.Time // the delay that was drawn
 	Waited smr.Time // how much longer the frame takes because it must not overtake an earlier one
+
+	To           smr.NodeID // the receiver, if the bandwidth is limited
+	Transmission smr.Time   // how long the frame occupies the link
 }
 
 // Line applies a Link to the frames of one directed link. It holds the link's random number
 // generator and timing state. It is not safe for concurrent use.
 type Line struct {
 	link Link
+	to   smr.NodeID
 	pcg  rand.PCG
 	rng  *rand.Rand
 	free smr.Time // when the sender finishes transmitting the queued bytes
@@ -82,7 +86,7 @@ type Line struct {
 // NewLine returns a perfect line. Its random decisions depend only on seed, from, to and
 // the frames sent over it.
 func NewLine(seed uint64, from, to smr.NodeID) *Line {
-	l := new(Line)
+	l := &Line{to: to}
 	l.pcg.Seed(seed, uint64(from)<<32|uint64(to))
 	l.rng = rand.New(&l.pcg)
 	return l
@@ -157,6 +161,7 @@ func (l *Line) Send(now smr.Time, size int) (f Fate) {
 		}
 		sent += smr.Time(length)
 		l.free = sent
+		f.To, f.Transmission = l.to, smr.Time(length)
 	}
 	f.Copies = 1
 	if k.Duplicate > 0 && l.rng.Float64() < k.Duplicate {

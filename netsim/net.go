@@ -138,13 +138,19 @@ type Stats struct {
 	Duplicated                    uint64 // extra copies created by the link model
 	Dropped                       [Reasons]uint64
 	Delay, Waited                 uint64 // sums of [Fate.Delay] and [Fate.Waited] over the frames sent, in nanoseconds
+
+	// Transmitting holds the sum of [Fate.Transmission] for the link to each replica, by its ID.
+	Transmitting [smr.MaxNodes + 1]uint64
 }
 
-// Count adds the duplicates and the delay of a frame that the link model did not drop.
+// Count adds the duplicates and the times of a frame that the link model did not drop.
 func (s *Stats) Count(f *Fate) {
 	s.Duplicated += uint64(f.Copies - 1)
 	s.Delay += uint64(f.Delay)
 	s.Waited += uint64(f.Waited)
+	if f.To <= smr.MaxNodes {
+		s.Transmitting[f.To] += uint64(f.Transmission)
+	}
 }
 
 // Add adds t to s.
@@ -158,6 +164,9 @@ func (s *Stats) Add(t Stats) {
 	s.Waited += t.Waited
 	for i, n := range t.Dropped {
 		s.Dropped[i] += n
+	}
+	for id, n := range t.Transmitting {
+		s.Transmitting[id] += n
 	}
 }
 

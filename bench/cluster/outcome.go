@@ -34,6 +34,9 @@ type Outcome struct {
 	Pollers     int             // number of goroutines that polled sockets; 0 if none did
 	Spun        smr.Time        // how long they polled without finding work in the measured period
 
+	Hosts []Host // the parts of Recorded
+	Loops []Loop // the event loops of a live run, as far as they were observed
+
 	// Checks are the checks of a backend that cannot inspect the replicas. If there are any, they
 	// replace the checks of States, Digests, Problems and Restarts.
 	Checks     []result.Check
@@ -53,6 +56,19 @@ type Outcome struct {
 	// AddFacts fills in the fields of the result that only this backend knows. It is called when the
 	// common figures are complete. It may be nil.
 	AddFacts func(*result.Run)
+}
+
+// Host holds the measurements of a node, or of one of its worker loops.
+type Host struct {
+	Node     smr.NodeID
+	Recorded *measure.Set
+}
+
+// Loop describes the work of an event loop, which can use at most one processor.
+type Loop struct {
+	Busy    float64    // the share of the measured period in which it had work
+	Node    smr.NodeID // the replica that did most of that work, if one did
+	Clients bool       // the load generator did most of it
 }
 
 // Group is the final state of one consensus group. Its fields are like those of an [Outcome].

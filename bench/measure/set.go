@@ -27,6 +27,19 @@ const (
 	IdleBytes
 	BundledMessages     // messages of all groups
 	ProbingMicroseconds // how long hosts held back commands for links that showed no queue
+
+	// Nanoseconds in which a group had commands that it could not propose, by reason.
+	WindowWait // its core had too much in flight
+	LinkWait   // flow control had found a queue on the way to a quorum
+	ApplyWait  // its state machine had a backlog, or too many values to return
+
+	// Nanoseconds in which a resource of a host was busy, while that host was not merely a follower.
+	BusiestLink       // the busiest of its outgoing links with a bandwidth limit
+	QuorumLink        // the same, among the least busy links that form a quorum
+	ProposerCPU       // its CPU under a cost model
+	ProposerInterface // the busier direction of its network interface under a cost model
+
+	LoopBusy // nanoseconds in which the event loop of a replica in its own process was busy
 	numCounters
 )
 
@@ -64,6 +77,15 @@ var Counters = [numCounters]Definition{
 	BundledMessages: {Name: "bundled_messages", Dedicated: true},
 
 	ProbingMicroseconds: {Name: "probing_microseconds", Dedicated: true},
+
+	WindowWait:        {Name: "window_wait", Dedicated: true},
+	LinkWait:          {Name: "link_wait", Dedicated: true},
+	ApplyWait:         {Name: "apply_wait", Dedicated: true},
+	BusiestLink:       {Name: "busiest_link", Dedicated: true},
+	QuorumLink:        {Name: "quorum_link", Dedicated: true},
+	ProposerCPU:       {Name: "proposer_cpu", Dedicated: true},
+	ProposerInterface: {Name: "proposer_interface", Dedicated: true},
+	LoopBusy:          {Name: "loop_busy", Dedicated: true},
 }
 
 // Set holds the counters and histograms that replicas record in the measured period. It is not safe

@@ -6,32 +6,56 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/workload"
 )
 
-// Resource is something whose capacity a cost model limits.
+// Resource is something that can limit throughput.
 type Resource string
 
-// The resources of a cost model.
+// The resources of a cost model. In a live run, the CPUs are real.
 const (
 	ResourceCPU        Resource = "cpu"         // the CPU of a replica
 	ResourceInterface  Resource = "interface"   // the network interface of a replica, in its busier direction
-	ResourceSharedCPUs Resource = "shared_cpus" // all CPUs of --cores together
+	ResourceSharedCPUs Resource = "shared_cpus" // all CPUs of --cores together, or CPUs that run several replicas or clients
 )
 
-// Saturation is the utilization from which a resource counts as saturated.
+// The other resources that [Run.Limit] can name.
+const (
+	ResourceRate      Resource = "rate"           // the offered rate of an open loop
+	ResourceClients   Resource = "clients"        // the commands that the clients may have in flight
+	ResourceWindow    Resource = "window"         // the bytes that a proposer may have in flight
+	ResourceLink      Resource = "link"           // the bandwidth of a link between replicas
+	ResourceDisk      Resource = "disk"           // the log devices of a quorum
+	ResourceApply     Resource = "apply"          // the state machine
+	ResourceGenerator Resource = "load_generator" // the CPU of a load generator
+	ResourceUnknown   Resource = "unknown"        // the evidence is missing
+)
+
+// IsLoad reports whether r is a property of the workload. Throughput then says nothing about capacity.
+func (r Resource) IsLoad() bool { return r == ResourceRate || r == ResourceClients }
+
+// Saturation is the utilization from which a resource of a cost model counts as saturated.
 const Saturation = 0.95
 
-// Bottleneck describes the busiest resource of a run with a cost model. A utilization is the share of
-// the measured period in which a resource was busy.
+// Bottleneck names a resource, with the evidence. In [Run.Limit] it is what limited the throughput. In [Cost] it
+// is the busiest resource of the cost model, even if that limited nothing. A utilization is the share of the
+// measured period in which a resource was busy.
 type Bottleneck struct {
 	Resource  Resource `json:"resource"`
-	Node      uint32   `json:"node,omitempty"`   // the replica that has the resource; 0 for shared CPUs
-	Leader    bool     `json:"leader,omitempty"` // that replica was the leader throughout the period
-	Saturated bool     `json:"saturated"`        // the utilization of the resource is at least [Saturation]
-	CPU       float64  `json:"cpu"`              // utilization of that replica's CPU, or of the shared CPUs
-	Interface float64  `json:"interface"`        // utilization of that replica's interface; for shared CPUs, of the busiest one
+	Node      uint32   `json:"node,omitempty"`   // the replica that has the resource; 0 if no single one has it
+	Leader    bool     `json:"leader,omitempty"` // that replica was the leader throughout the period; without Node, the resource is that of each leader in turn
+	Saturated bool     `json:"saturated"`        // in Cost, the utilization is at least [Saturation]; in Limit, the resource is neither the load nor unknown
+	CPU       float64  `json:"cpu"`              // with a cost model, utilization of that replica's CPU, or of the shared CPUs
+	Interface float64  `json:"interface"`        // with a cost model, utilization of that replica's interface; for shared CPUs, of the busiest one
 
 	Bypassed int `json:"bypassed,omitempty"` // the number of saturated followers that a quorum does not need, which are left out
+
+	// Only Limit has these fields. Its shares are those of the time outside outages.
+	Amount  float64  `json:"amount,omitempty"`   // the commands per second, the clients, the bytes of the window or the link's bytes per second, if known
+	Busy    float64  `json:"busy,omitempty"`     // utilization of the resource; if that is the load, of Busiest
+	Waiting float64  `json:"waiting,omitempty"`  // the share of the time in which a proposer held commands back for the resource
+	Busiest Resource `json:"busiest,omitempty"`  // if the load is the limit, the resource with the highest utilization
+	FreeCPU bool     `json:"free_cpu,omitempty"` // the run was simulated, and work took no time
 }
 
 // Utilization returns the utilization of the busiest resource. It is 0 if b is nil.
@@ -39,27 +63,76 @@ func (b *Bottleneck) Utilization() float64 {
 	if b == nil {
 		return 0
 	}
-	return max(b.CPU, b.Interface)
+	return max(b.CPU, b.Interface, b.Busy)
 }
 
-// String returns a phrase such as "the leader's interface (100%; CPU 42%)".
-func (b *Bottleneck) String() string {
-	cpu, nic := fmt.Sprintf("%.0f%%", 100*b.CPU), fmt.Sprintf("%.0f%%", 100*b.Interface)
-	whose := fmt.Sprintf("n%d's", b.Node)
+// Is reports whether b names one of the resources. It returns false if b is nil.
+func (b *Bottleneck) Is(resources ...Resource) bool {
+	return b != nil && slices.Contains(resources, b.Resource)
+}
+
+// Name returns a phrase without measurements, such as "the 64 clients" or "the leader's interface".
+func (b *Bottleneck) Name() string {
+	whose := "a replica's"
 	if b.Leader {
 		whose = "the leader's"
+	} else if b.Node != 0 {
+		whose = fmt.Sprintf("n%d's", b.Node)
 	}
+	switch b.Resource {
+	case ResourceRate:
+		return "the offered rate"
+	case ResourceClients:
+		switch b.Amount {
+		case 0:
+			return "the clients"
+		case 1:
+			return "the single client"
+		}
+		return "the " + workload.Count(uint64(b.Amount)) + " clients"
+	case ResourceWindow:
+		if b.Amount == 0 {
+			return "the window"
+		}
+		return fmt.Sprintf("the window of %v", workload.Size(b.Amount))
+	case ResourceLink:
+		if b.Amount == 0 {
+			return whose + " link"
+		}
+		return fmt.Sprintf("%s link of %v", whose, workload.Bandwidth(b.Amount))
+	case ResourceDisk:
+		return "the disks"
+	case ResourceApply:
+		return "the state machine"
+	case ResourceGenerator:
+		return "the load generator's CPU"
+	case ResourceSharedCPUs:
+		return "the shared CPUs"
+	case ResourceInterface:
+		return whose + " interface"
+	case ResourceCPU:
+		return whose + " CPU"
+	}
+	return "unknown"
+}
+
+// String returns the name with its evidence, such as "the leader's interface (100%; CPU 42%)".
+func (b *Bottleneck) String() string {
 	switch {
+	case b.Resource.IsLoad(), b.Resource == ResourceUnknown:
+		return b.Name()
 	case !b.Saturated && b.Bypassed > 0:
 		return fmt.Sprintf("no CPU or interface of the quorum is saturated (at most %.0f%%)", max(1, 100*b.Utilization()))
 	case !b.Saturated:
 		return fmt.Sprintf("no CPU or interface is saturated (at most %.0f%%)", max(1, 100*b.Utilization()))
-	case b.Resource == ResourceSharedCPUs:
-		return "the shared CPUs (" + cpu + "; interface " + nic + ")"
-	case b.Resource == ResourceInterface:
-		return whose + " interface (" + nic + "; CPU " + cpu + ")"
+	case b.isModelled() && b.Resource == ResourceInterface:
+		return fmt.Sprintf("%s (%.0f%%; CPU %.0f%%)", b.Name(), 100*b.Interface, 100*b.CPU)
+	case b.isModelled():
+		return fmt.Sprintf("%s (%.0f%%; interface %.0f%%)", b.Name(), 100*b.CPU, 100*b.Interface)
+	case b.Busy == 0:
+		return fmt.Sprintf("%s (full %.0f%% of the time)", b.Name(), 100*b.Waiting)
 	}
-	return whose + " CPU (" + cpu + "; interface " + nic + ")"
+	return fmt.Sprintf("%s (%.0f%% busy)", b.Name(), 100*b.Busy)
 }
 
 // Bottleneck returns the busiest resource of r, or nil if r has no cost model.

@@ -202,6 +202,7 @@ type Sample struct {
 
 	Hidden     Aspects     `json:"hidden,omitempty"`     // as in [Run]
 	Bottleneck *Bottleneck `json:"bottleneck,omitempty"` // only for a good run with a cost model
+	Limit      *Bottleneck `json:"limit,omitempty"`      // as in [Run]; only for a good run
 
 	// Only a run with a topology has these fields.
 	Leaders []uint32       `json:"leaders,omitempty"` // the node that won each election, in order

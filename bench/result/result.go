@@ -138,6 +138,7 @@ type Run struct {
 	Goodput      float64     `json:"goodput_per_s"`
 	Copying      float64     `json:"floor_per_s,omitempty"`             // copy-only upper bound on throughput; 0 if not measured
 	Instructions float64     `json:"instructions_per_commit,omitempty"` // CPU instructions of the whole process, if a gate counted them
+	Limit        *Bottleneck `json:"limit,omitempty"`                   // what limited the throughput; nil in older files
 	Latency      Latencies   `json:"latency_ns"`
 	Decisions    *Decisions  `json:"decisions,omitempty"`
 	Reads        *Kind       `json:"reads,omitempty"`     // nil if the workload has no reads

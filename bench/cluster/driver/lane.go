@@ -19,7 +19,11 @@ type loop struct {
 	polls bool     // the loop polls its actors' sockets
 	now   smr.Time // the end of the last iteration, which saves a clock reading at the start of the next round
 	ended atomic.Bool
-	_     [64]byte // keeps the loops out of each other's cache lines
+
+	measured atomic.Pointer[measure.Period] // nil unless the loop counts its work
+	busy     Busy
+
+	_ [64]byte // keeps the loops out of each other's cache lines
 }
 
 // Occupation estimates by sampling how busy an event loop is in the measured period.
@@ -46,6 +50,8 @@ type task struct {
 	_      [112]byte            // All loops read the fields above, so they get their own pair of cache lines.
 	ready  atomic.Bool          // Wake was called since the last iteration started
 
+	number int // of the actor
+
 	actor Actor          // nil while none is installed; actor, mail and due belong to the loop
 	mail  netsim.Fetcher // the actor, if it implements Fetcher
 	due   smr.Time       // time of the next iteration unless Wake is called
@@ -71,6 +77,8 @@ func (l *loop) run() {
 // whether any ran.
 func (l *loop) round(now smr.Time) (next smr.Time, worked bool) {
 	next = smr.Never
+	period := l.measured.Load()
+	began, counts := now, period != nil && period.Has(now)
 	for _, t := range l.tasks {
 		if t.loop.Load() != l {
 			continue
@@ -88,10 +96,16 @@ func (l *loop) round(now smr.Time) (next smr.Time, worked bool) {
 		}
 		if t.ready.Load() || now >= t.due {
 			t.turn(now)
-			now, worked = l.clock.Now(), true
-			l.now = now
+			l.now = l.clock.Now()
+			if counts {
+				l.busy.ByActor[t.number] += l.now - now
+			}
+			now, worked = l.now, true
 		}
 		next = min(next, t.due)
+	}
+	if worked && counts {
+		l.busy.Total += now - began
 	}
 	return next, worked
 }

@@ -61,7 +61,7 @@ func (d *Live) newLoop(o park.Options) *loop {
 func (d *Live) newTasks(n int, l *loop) []*task {
 	tasks := make([]*task, n)
 	for i := range tasks {
-		tasks[i] = &task{due: smr.Never}
+		tasks[i] = &task{number: len(d.tasks) + i, due: smr.Never}
 		tasks[i].loop.Store(l)
 		tasks[i].wanted.Store(l)
 	}

@@ -148,6 +148,9 @@ func start(o Options, d driver.Driver, sim *netsim.Sim, network networks) (*Clus
 	c := newCluster(o, d, sim, network)
 	targets := make([]client.Target, o.hosts())
 	c.charge(&o)
+	if live, ok := d.(liveDriver); ok {
+		live.Measure(o.Measured)
+	}
 	for i, n := range c.nodes {
 		n.box = o.NewCommandBox()
 		targets[i] = n.target(d.Waker(i))

@@ -7,6 +7,8 @@ import (
 	"github.com/consbench/consbench/bench/cluster/driver"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Totals sums the counters of all replicas over all incarnations. Commits, Entries and Duplicates
@@ -64,6 +66,7 @@ func (c *Cluster) Stop() *cluster.Outcome {
 	o := &cluster.Outcome{Recorded: measure.NewSet(measure.NewLazyHistogram)}
 	for _, n := range c.nodes {
 		o.Recorded.Merge(n.recorded)
+		o.Hosts = append(o.Hosts, cluster.Host{Node: n.id, Recorded: n.recorded})
 		if n.cpu != nil {
 			o.ReplicaWork = append(o.ReplicaWork, workOf(n.cpu))
 		}
@@ -77,6 +80,9 @@ func (c *Cluster) Stop() *cluster.Outcome {
 	if d, ok := c.driver.(*driver.Polling); ok {
 		c.reportPolling(d, o)
 	}
+	if d, ok := c.driver.(liveDriver); ok {
+		o.Loops = lists.Map(d.Busy(), c.loopOf)
+	}
 	names, groups := c.Groups()
 	o.Names = names
 	o.SetGroups(groups)
@@ -84,6 +90,35 @@ func (c *Cluster) Stop() *cluster.Outcome {
 		o.ClientWork = append(o.ClientWork, workOf(cpu))
 	}
 	return o
+}
+
+// liveDriver is a driver whose event loops run in real time.
+type liveDriver interface {
+	Measure(*measure.Period)
+	Busy() []driver.Busy
+}
+
+// loopOf says how busy an event loop was, and who caused at least two thirds of its work.
+func (c *Cluster) loopOf(busy driver.Busy) (l cluster.Loop) {
+	if period := c.opts.Measured; period.To() > period.From() {
+		l.Busy = float64(busy.Total) / float64(period.To()-period.From())
+	}
+	var all smr.Time
+	byNode := map[smr.NodeID]smr.Time{} // None stands for the clients
+	for actor, t := range busy.ByActor {
+		all += t
+		if actor < len(c.nodes) {
+			byNode[c.nodes[actor].id] += t
+		} else {
+			byNode[smr.None] += t
+		}
+	}
+	for id, t := range byNode {
+		if 3*t > 2*all {
+			l.Node, l.Clients = id, id == smr.None
+		}
+	}
+	return l
 }
 
 // Groups returns the names of the members that are up, and the state of every group. It reads state that

@@ -100,6 +100,7 @@ type remoteNode struct {
 	refusals []string
 
 	// These fields are guarded by out.
+	busy     smr.Time     // the work of the event loop up to the last full report
 	spare    *measure.Set // swapped with recorded, and empty between reports
 	reports  int
 	outgoing report
@@ -230,6 +231,7 @@ func (n *remoteNode) open() (reply any, err error) {
 	n.devices = append(n.devices, n.log)
 	n.period = measure.NewPeriod()
 	n.period.Set(cfg.From, cfg.To)
+	n.driver.Measure(n.period)
 	n.watch = measure.WatchStandstill(clock.Now, n.period)
 	cluster.RecordSyncs(n.recorded, n.log, n.period, clock.Now)
 	var recovery wal.Recovery

@@ -69,6 +69,9 @@ func (n *remoteNode) writeReport(full, visit bool) error {
 		}
 		n.takeEvents(r)
 		if full {
+			busy := n.driver.Busy()[0].Total
+			n.recorded.Counters[measure.LoopBusy] += uint64(busy - n.busy)
+			n.busy = busy
 			*n.recorded, *n.spare = *n.spare, *n.recorded
 		}
 	})

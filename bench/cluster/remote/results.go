@@ -105,6 +105,9 @@ func (r *Cluster) Stop() *cluster.Outcome {
 		o.Warn(result.WarnLoadGenerator, fmt.Sprintf(
 			"the clients were busy %.0f%% of the time: load generators on other machines (--load) may increase throughput", 100*r.work.Share()))
 	}
+	if r.work.Samples >= minSamples {
+		o.Loops = append(o.Loops, cluster.Loop{Busy: r.work.Share(), Clients: true})
+	}
 	o.Warn(result.WarnSuspended, r.silences.list()...)
 	var machines []result.Machine
 	groups := make([]cluster.Group, len(r.members[0].groups))
@@ -122,6 +125,7 @@ func (r *Cluster) Stop() *cluster.Outcome {
 			machines = append(machines, m.host.machine(m.id))
 		}
 		o.Recorded.Merge(m.recorded)
+		o.Hosts = append(o.Hosts, cluster.Host{Node: m.id, Recorded: m.recorded})
 	}
 	o.SetGroups(groups)
 	o.AddFacts = func(run *result.Run) { run.Machines = machines }

@@ -132,6 +132,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	if r.Outcome.AddFacts != nil {
 		r.Outcome.AddFacts(run)
 	}
+	run.Limit = r.limit(run)
 	r.warn(run, &ledger)
 	run.Warn(result.WarnProbeLoad, probeWarning(run.Probes))
 	run.Warn(result.WarnStalledDisks, r.hungDisks(stalls)...)

@@ -55,7 +55,7 @@ func (r *Run) bottleneck(c *result.Cost, period float64) *result.Bottleneck {
 	}
 	b := all[i]
 	b.Bypassed = i
-	b.Leader = r.Protocol.Routing().HasLeader() && r.Leader == smr.NodeID(b.Node) && !slices.ContainsFunc(r.Leaders, func(id smr.NodeID) bool { return id != r.Leader })
+	b.Leader = r.ledThroughout(smr.NodeID(b.Node))
 	if cores := int64(r.Config.Cores); cores > 0 {
 		busy := lists.SumOf(slices.Concat(c.Replicas, c.Clients), func(w result.Work) int64 { return w.Busy })
 		if share(busy/cores) > b.Utilization() {
@@ -64,6 +64,12 @@ func (r *Run) bottleneck(c *result.Cost, period float64) *result.Bottleneck {
 	}
 	b.Saturated = b.Utilization() >= result.Saturation
 	return &b
+}
+
+// ledThroughout reports whether a replica was the leader for the whole measured period.
+func (r *Run) ledThroughout(node smr.NodeID) bool {
+	replaced := slices.ContainsFunc(r.Leaders, func(id smr.NodeID) bool { return id != node })
+	return r.Protocol.Routing().HasLeader() && r.Leader == node && !replaced
 }
 
 // saturation returns a warning if a resource was busy all the time, and "" otherwise. That need not be

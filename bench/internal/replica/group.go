@@ -115,6 +115,7 @@ type Group struct {
 	inbound    []byte       // commands taken and not yet proposed
 	taken      smr.Time     // when inbound left the mailbox
 	stalled    bool         // the core or the state machine had no room for inbound in this iteration
+	wait       wait         // since when it has had none
 	gets       int          // the Gets in pending proposals; an underestimate after a proposal was lost
 	proposed   smr.Account  // the bytes of pending proposals if there are several groups; an underestimate like gets
 	tags       tagRing      // the proposals that are neither applied nor lost

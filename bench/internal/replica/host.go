@@ -29,6 +29,7 @@ type Host struct {
 	now         smr.Time                     // the time of the current iteration; it never decreases
 	err         error                        // the log's failure; once it is set, the host stays stopped
 	peerChanged func(id smr.NodeID, up bool) // the port's callback; it is stored so that iterations do not allocate
+	usage       usage
 }
 
 // NewHost creates an incarnation of a node and recovers its groups from the log. Incarnations are
@@ -102,6 +103,7 @@ func (h *Host) Turn(now smr.Time) (wake smr.Time) {
 		return smr.Never
 	}
 	h.now = max(h.now, now) // It may advance further; see refreshLeaseClock.
+	h.sampleUsage()
 	more := h.receive()
 	if h.mux != nil {
 		wake = smr.Never

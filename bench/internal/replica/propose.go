@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/probe"
 )
@@ -16,6 +17,7 @@ func (g *Group) propose(now smr.Time) {
 		if len(g.inbound) == 0 {
 			g.inbound = g.Commands.Swap()
 			if len(g.inbound) == 0 {
+				g.wait.active = false // Any commands that waited were retries of applied ones.
 				return
 			}
 			g.taken = g.Clock() // Some commands may have arrived after the iteration began.
@@ -29,14 +31,14 @@ func (g *Group) propose(now smr.Time) {
 		}
 		backlogged := g.slow != nil && g.slow.full(now)
 		if backlogged || g.gets*g.ValueSize >= g.Limits.ValuesInFlight {
-			g.stalled = true
+			g.stall(now, measure.ApplyWait)
 			return
 		}
 		limit := g.BatchBytes
 		if g.pacer != nil {
 			limit = min(limit, g.pacer.Room())
 			if limit == 0 {
-				g.stalled = true
+				g.stall(now, measure.LinkWait)
 				g.contention.congested(now)
 				return
 			}
@@ -44,7 +46,7 @@ func (g *Group) propose(now smr.Time) {
 		if m := g.host.mux; m != nil {
 			limit = min(limit, m.roomFor(g))
 			if limit == 0 {
-				g.stalled = true
+				g.stall(now, g.waitInMux())
 				return
 			}
 		}
@@ -63,6 +65,9 @@ func (g *Group) propose(now smr.Time) {
 		err := g.core.Propose(now, tag, g.inbound[:n])
 		switch {
 		case err == nil:
+			if g.wait.active {
+				g.endWait(now)
+			}
 			if g.slow != nil {
 				g.slow.admit(now, g.inbound[:n])
 			}
@@ -76,7 +81,7 @@ func (g *Group) propose(now smr.Time) {
 			}
 		case errors.Is(err, smr.ErrFull):
 			g.tags.undo()
-			g.stalled = true
+			g.stall(now, measure.WindowWait)
 			g.Core.Probes.Hit(probe.ReplicaStalled)
 			return
 		case errors.Is(err, smr.ErrNotLeader):
@@ -128,6 +133,7 @@ func (g *Group) batch(limit int) (bytes, commands, gets int) {
 // refuse rejects all queued commands with one notice to each client.
 func (g *Group) refuse() {
 	g.retries.forget()
+	g.wait.active = false
 	for len(g.inbound) > 0 {
 		g.inbound = g.Commands.Swap()
 	}

@@ -97,12 +97,21 @@ func comparison(c *result.Comparison, detail Detail) []doc.Section {
 		top.Blocks = slices.Insert(top.Blocks, headlineEnd, doc.Block(all))
 		alsoWorse = nil
 	}
-	bottlenecks := wording.Bottlenecks(len(c.Sides), func(i int) (string, *result.Bottleneck) { return finding.SideName(c, i), c.Sides[i].Bottleneck() })
-	top.Blocks = append(top.Blocks, slices.Concat(alsoWorse, bottlenecks, excluded(c, f), conditionsOfSides(c, f), wording.Remarks(caveats(c, f, false))))
+	top.Blocks = append(top.Blocks, slices.Concat(alsoWorse, bottlenecks(c), excluded(c, f), conditionsOfSides(c, f), wording.Remarks(caveats(c, f, false))))
 	if detail == Answer {
 		return []doc.Section{top}
 	}
 	return append([]doc.Section{top}, comparisonDetails(c, f, detail)...)
+}
+
+// bottlenecks names what limited the throughput of each side.
+func bottlenecks(c *result.Comparison) doc.Facts {
+	all := make([]wording.Limited, len(c.Sides))
+	for i := range c.Sides {
+		cfg, _ := config.Read(c.Sides[i].Config) // A damaged one only changes the advice.
+		all[i] = wording.Limited{Name: finding.SideName(c, i), Config: &cfg, Limit: c.Sides[i].Limit()}
+	}
+	return wording.Bottlenecks(all, nil)
 }
 
 // rowName returns the heading and the name of a row of the main table.

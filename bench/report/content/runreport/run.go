@@ -64,11 +64,20 @@ func beginReport(f *result.File) (*doc.Document, []namedRun, error) {
 // overview returns a section with the conditions of several runs and their side-by-side table.
 func overview(runs []namedRun) doc.Section {
 	s := doc.Section{Title: protocolsOf(runs) + ", " + conditions(runs[0].file, false)}
-	s.Add(sideBySide(runs), executionNote(runs))
+	s.Add(sideBySide(runs), executionNote(runs), bottlenecks(runs))
 	if isRepeated(runs) {
 		s.Add(doc.Note("ranges show the minimum and maximum over the runs; use --output to save every run"))
 	}
 	return s
+}
+
+// bottlenecks names what limited the valid runs of each family.
+func bottlenecks(runs []namedRun) doc.Facts {
+	return wording.Bottlenecks(lists.Map(groupByFamily(runs), func(family []namedRun) wording.Limited {
+		valid := lists.Filter(family, namedRun.valid)
+		limits := lists.Map(valid, func(r namedRun) *result.Bottleneck { return r.KnownLimit() })
+		return wording.Limited{Name: runsName(family), Config: &family[0].file.config, Limit: result.TypicalBottleneck(limits)}
+	}), nil)
 }
 
 // needsSection reports whether something happened to the run that a table of several runs cannot explain.
@@ -159,7 +168,7 @@ func run(c *config.Config, e *result.Environment, r *result.Run) doc.Section {
 }
 
 // throughput returns the rate of acknowledgements and what limited it.
-func throughput(c *config.Config, r *result.Run) doc.Fact {
+func throughput(c *config.Config, r *result.Run) doc.Facts {
 	k := &r.Commands
 	got := rate(r, r.Throughput) + " commands/s"
 	if c.Rate > 0 && r.Measured > 0 {
@@ -176,19 +185,15 @@ func throughput(c *config.Config, r *result.Run) doc.Fact {
 		over = "over " + doc.Short(r.Measured/1e7*1e7) + " of " + doc.Short(int64(c.Duration)) + ": ended early"
 	}
 	items := []string{got, over, "goodput " + rate(r, r.Goodput) + "/s (answered within " + doc.Short(int64(c.Timeout)) + ")"}
-	if b := r.Bottleneck(); b != nil {
-		items = append(items, wording.Limit(b))
-	}
 	if share, known := values.OfRun(r, "throughput/floor"); known {
 		items = append(items, fmt.Sprintf("%s × the copy-only upper bound of %s/s (measured with this run)", wording.Ratio(share), rate(r, r.Copying)))
 	}
-	return doc.Fact{Label: "Throughput", Items: items}
+	return append(doc.Labeled("Throughput", items...), wording.Bottleneck(c, r.KnownLimit())...)
 }
 
 func load(c *config.Config, r *result.Run) doc.Facts {
 	k := &r.Commands
 	out := doc.Facts{
-		throughput(c, r),
 		{Label: "Commands", Items: append([]string{doc.Count(k.Offered) + " offered", doc.Count(k.Acknowledged) + " acknowledged"},
 			counted(k.Refused, "refused", k.TimedOut, "never sent", k.Unknown, "with unknown outcome", k.Late, "late", k.Retried, "retries",
 				k.Duplicates, "duplicates ignored", r.Totals.Overflowed, "messages dropped by full queues")...)},
@@ -196,7 +201,7 @@ func load(c *config.Config, r *result.Run) doc.Facts {
 	if r.Routing().HasLeader() && r.Covers(result.AspectTimers) {
 		out = append(out, doc.Fact{Label: "Timers", Items: timers(c)})
 	}
-	return slices.Concat(out, routing(r), serverRouting(c, r), fastPath(c, r), syncModel(c, r))
+	return slices.Concat(throughput(c, r), out, routing(r), serverRouting(c, r), fastPath(c, r), syncModel(c, r))
 }
 
 // syncModel states the limits of a sync latency that varies.

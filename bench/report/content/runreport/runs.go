@@ -59,8 +59,7 @@ func Runs(files []RunFile) (*doc.Document, error) {
 	}
 	top.Add(wording.Opening(findingOfOnlyRun(runs)).Blocks...)
 	top.Add(caveatsOfRuns(runs)...)
-	groups := groupByFamily(runs)
-	top.Add(wording.Bottlenecks(len(groups), func(i int) (string, *result.Bottleneck) { return groups[i][0].name, groups[i][0].Bottleneck() }))
+	top.Add(bottlenecks(runs))
 	for i := range files {
 		top.Add(doc.Note(conditions(&files[i], len(files) > 1)))
 	}

@@ -70,13 +70,7 @@ func sweepFindings(s *result.Sweep, verbose bool) (out doc.Facts) {
 	if !verbose && knees != nil && !slices.ContainsFunc(s.Curves, func(c result.SweepCurve) bool { return c.Knee != nil && c.Knee.Edge == "" }) {
 		knees = []string{"none in this range"}
 	}
-	out = append(out, wording.Bottlenecks(len(s.Curves), func(i int) (string, *result.Bottleneck) {
-		at, b := s.Curves[i].Bottleneck()
-		if b == nil {
-			return "", nil
-		}
-		return s.CurveName(&s.Curves[i]) + " at " + at.Value, b
-	})...)
+	out = append(out, bottlenecks(s)...)
 	out.Add("Knee", knees...)
 	if more := len(invalid) - wording.MaxNamed; more > 0 && !verbose {
 		invalid = append(invalid[:wording.MaxNamed], doc.Fact{Items: []string{"--verbose lists " + doc.Plural(more, "more point") + " with runs that are left out"}})

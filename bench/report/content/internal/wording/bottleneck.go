@@ -1,33 +1,160 @@
 package wording
 
 import (
+	"fmt"
+	"slices"
+
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// Bottlenecks names what limits the modelled throughput of n sides or curves. The function of returns the
-// name and the bottleneck of each, which is nil without a cost model. Those that saturate nothing share one item.
-func Bottlenecks(n int, of func(i int) (string, *result.Bottleneck)) doc.Facts {
-	var items, idle []string
-	var busiest *result.Bottleneck // of the idle ones
-	for i := range n {
-		switch name, b := of(i); {
-		case b == nil:
-		case b.Saturated:
-			items = append(items, name+": "+b.String())
-		default:
-			if idle = append(idle, name); b.Utilization() >= busiest.Utilization() {
-				busiest = b
-			}
+// BottleneckLabel labels what limited a throughput.
+const BottleneckLabel = "Bottleneck"
+
+// Bottleneck names what limited the throughput of a run of c, with the evidence and the flag that changes it. It
+// returns nil if b is nil, as it is in older files.
+func Bottleneck(c *config.Config, b *result.Bottleneck) doc.Facts {
+	if b == nil {
+		return nil
+	}
+	return doc.Labeled(BottleneckLabel, withRemedy(Cause(b)+busiest(b), c, b))
+}
+
+// EndOfSearch says what ended a search, given the bottleneck of the runs of c that missed its objective.
+func EndOfSearch(c *config.Config, b *result.Bottleneck) string {
+	if b.Resource.IsLoad() {
+		return "the objective ended the search before the cluster fell behind" + busiest(b)
+	}
+	return withRemedy(Cause(b), c, b)
+}
+
+// busiest returns the evidence that the cluster had room for more load, or "" if no resource was measurably busy.
+func busiest(b *result.Bottleneck) string {
+	noun := resourceNouns[b.Busiest]
+	if noun == "" || b.Busy < 0.005 {
+		return ""
+	}
+	return fmt.Sprintf(" (%s was %.0f%% busy)", noun, 100*b.Busy)
+}
+
+// resourceNouns names the values of [result.Bottleneck.Busiest].
+var resourceNouns = map[result.Resource]string{
+	result.ResourceCPU:        "a replica's CPU",
+	result.ResourceInterface:  "a network interface",
+	result.ResourceSharedCPUs: "the shared CPU capacity",
+	result.ResourceGenerator:  "the load generator's CPU",
+	result.ResourceLink:       "a link",
+	result.ResourceDisk:       "a disk",
+	result.ResourceApply:      "the state machine",
+}
+
+// Cause returns a phrase for a bottleneck and its evidence.
+func Cause(b *result.Bottleneck) string {
+	if b.Resource.IsLoad() {
+		return b.String() + ", not the cluster"
+	}
+	return b.String()
+}
+
+// withRemedy appends to text what changes the bottleneck b of a run of c.
+func withRemedy(text string, c *config.Config, b *result.Bottleneck) string {
+	if remedy := remedy(c, b); remedy != "" {
+		return text + "; " + remedy
+	}
+	return text
+}
+
+func remedy(c *config.Config, b *result.Bottleneck) string {
+	simulated := c.Network == config.NetworkSim
+	switch {
+	case b.Resource.IsLoad() && b.FreeCPU && b.Busiest == "":
+		if c.Groups > 1 || c.Exec != "" { // They have no cost model.
+			return fmt.Sprintf("CPU time is not simulated (for capacity, raise --%s with --network tcp)", b.Resource)
+		}
+		return fmt.Sprintf("CPU time is not simulated (for capacity, raise --%s with --network tcp or --cost epyc)", b.Resource)
+	case b.Resource.IsLoad():
+		return "raise --" + string(b.Resource)
+	case b.Is(result.ResourceUnknown):
+		return "the measurements show no limit, so test whether more load raises the throughput"
+	case !b.Saturated:
+		return ""
+	}
+	switch b.Resource {
+	case result.ResourceWindow:
+		return "raise --window"
+	case result.ResourceLink:
+		if b.Amount == 0 { // A fault or a real network sets the bandwidth.
+			return "use a faster link, or a smaller --size"
+		}
+		return "raise --bandwidth, or lower --size"
+	case result.ResourceDisk:
+		return diskRemedy(c)
+	case result.ResourceApply:
+		return "lower --apply-latency"
+	case result.ResourceInterface:
+		return "lower --size, or use a faster interface in --cost"
+	case result.ResourceGenerator:
+		if len(c.Cluster) > 0 || c.Processes {
+			return "add load generators with --load"
+		}
+		return "give it more or faster CPUs"
+	case result.ResourceSharedCPUs:
+		if simulated {
+			return "raise --cores"
 		}
 	}
-	switch {
-	case len(idle) == n && n > 0:
-		items = []string{busiest.String()}
-	case len(idle) > 0:
-		items = append(items, doc.And(idle)+": "+busiest.String())
+	if simulated {
+		return "use a faster CPU in --cost, or form larger batches with more load"
 	}
-	return doc.Labeled("Bottleneck", items...)
+	return "use faster CPUs or separate machines (--cluster), or form larger batches with more load"
+}
+
+func diskRemedy(c *config.Config) string {
+	switch {
+	case c.Fsync != "always":
+		return "lower --size, or put a faster disk under --dir"
+	case c.Network == config.NetworkSim:
+		return "use --fsync batch, or lower --sync-latency"
+	}
+	return "use --fsync batch, or put a faster disk under --dir"
+}
+
+// Limited is a run, a side or a point with what limited its throughput.
+type Limited struct {
+	Name   string
+	Config *config.Config
+	Limit  *result.Bottleneck // nil if it is not known
+}
+
+// Bottlenecks names the bottlenecks of several sides, one line for each kind. join lists the sides with the
+// given indexes; if it is nil, their names are listed.
+func Bottlenecks(all []Limited, join func(indexes []int) string) doc.Facts {
+	if join == nil {
+		join = func(indexes []int) string {
+			return doc.And(lists.Map(indexes, func(i int) string { return all[i].Name }))
+		}
+	}
+	var kinds [][]int
+	for i, l := range all {
+		if l.Limit == nil {
+			continue
+		}
+		if k := slices.IndexFunc(kinds, func(kind []int) bool { return l.Limit.SameKind(all[kind[0]].Limit) }); k >= 0 {
+			kinds[k] = append(kinds[k], i)
+		} else {
+			kinds = append(kinds, []int{i})
+		}
+	}
+	return LabeledLines(BottleneckLabel, doc.Plain, lists.Map(kinds, func(kind []int) string {
+		b := result.TypicalBottleneck(lists.Map(kind, func(i int) *result.Bottleneck { return all[i].Limit }))
+		text := withRemedy(Cause(b), all[kind[0]].Config, b)
+		if len(kind) == len(all) {
+			return text
+		}
+		return join(kind) + ": " + text
+	}))
 }
 
 // Limit returns the phrase that follows a modelled throughput, such as "bottleneck: n2's CPU (99%; interface 8%)".

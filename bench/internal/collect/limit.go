@@ -1,0 +1,180 @@
+package collect
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/overload"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// Thresholds of the diagnosis, which docs/bottlenecks.md describes.
+const (
+	// exhausted is the utilization from which a resource is the limit. More load could then raise
+	// throughput by about a tenth at most.
+	exhausted = 0.9
+	// heldBack is the share of the time for which commands must have waited at a proposer.
+	heldBack = 0.5
+)
+
+// diagnosis finds what limited the throughput of a run.
+type diagnosis struct {
+	*Run
+	run     *result.Run
+	serving float64 // the nanoseconds of the measured period outside outages
+}
+
+// limit returns [result.Run.Limit]. The other figures of run must be complete.
+func (r *Run) limit(run *result.Run) *result.Bottleneck {
+	d := diagnosis{Run: r, run: run, serving: float64(run.Measured) - float64(r.outageTime(run))}
+	b := result.Bottleneck{Resource: result.ResourceUnknown}
+	if d.serving > 0 && run.Throughput > 0 {
+		b = d.decide()
+	}
+	b.Saturated = !b.Resource.IsLoad() && b.Resource != result.ResourceUnknown
+	b.FreeCPU = r.Config.Network == config.NetworkSim && r.Config.Cost == ""
+	return &b
+}
+
+// outageTime returns for how long faults and operations kept the whole cluster from responding.
+func (r *Run) outageTime(run *result.Run) (sum smr.Time) {
+	if len(r.injected())+len(r.Operations) == 0 && !r.Config.Cold {
+		return 0
+	}
+	ordinary := smr.Time(r.Config.Heartbeat) // Responses that come in batches leave gaps of up to a round trip.
+	if fastest := run.Latency.Service.Min; fastest != nil {
+		ordinary = max(ordinary, 3*smr.Time(*fastest), 2*smr.Time(r.Config.Trip()))
+	}
+	length := r.To - r.From
+	seen := r.seenBy(r.Clients.Records(), length)
+	seen.together = true
+	for _, gap := range seen.within(measure.Gap{To: length}).Gaps(ordinary) {
+		sum += gap.Length()
+	}
+	return sum
+}
+
+// decide names the limit. A cluster that keeps up with an open loop is limited by the rate, however busy it is.
+// Otherwise an exhausted resource comes before a full window, because its queue is what fills the window.
+func (d *diagnosis) decide() result.Bottleneck {
+	busiest := d.busiest()
+	load := func(resource result.Resource, amount float64) result.Bottleneck {
+		return result.Bottleneck{Resource: resource, Amount: amount, Busiest: busiest.Resource, Busy: busiest.Busy}
+	}
+	openLoop := d.Config.Rate > 0
+	evidence := overload.Evidence(d.run, d.Config)
+	overloaded := evidence != "" && !result.IsStall(evidence)
+	servedShare := d.run.Throughput * float64(d.run.Measured) / d.serving / overload.OfferedRate(d.run)
+	if openLoop && !overloaded && servedShare >= exhausted {
+		return load(result.ResourceRate, d.Config.Rate)
+	}
+	if busiest.Busy >= exhausted {
+		return busiest
+	}
+	if b, held := d.heldCommands(); held {
+		return b
+	}
+	clientsFull := d.inFlight >= exhausted*float64(d.Config.Clients*d.Config.Inflight)
+	switch {
+	case openLoop && !overloaded && !clientsFull: // The period ended while many commands were on their way.
+		return load(result.ResourceRate, d.Config.Rate)
+	case (!openLoop || clientsFull) && d.seesAllResources():
+		return load(result.ResourceClients, float64(d.Config.Clients))
+	}
+	return result.Bottleneck{Resource: result.ResourceUnknown}
+}
+
+// seesAllResources reports whether the measurements can rule out every resource of the cluster.
+func (d *diagnosis) seesAllResources() bool {
+	return len(d.Outcome.Hosts) > 0 && d.run.Covers(result.AspectInternals) && !d.shortOfProcessors()
+}
+
+// busiest returns the resource with the highest utilization, or the zero value if none was busy. A resource with
+// a fixed capacity comes before a CPU if both are exhausted, because a CPU does less work per command under load.
+func (d *diagnosis) busiest() result.Bottleneck {
+	byUtilization := func(a, b result.Bottleneck) int { return cmp.Compare(a.Busy, b.Busy) }
+	b := slices.MaxFunc([]result.Bottleneck{{}, d.link(), d.disks(), d.stateMachine()}, byUtilization)
+	if b.Busy >= exhausted {
+		return b
+	}
+	return slices.MaxFunc(append([]result.Bottleneck{b}, d.processors()...), byUtilization)
+}
+
+// heldCommands returns what the proposers held commands back for, if they did so for most of the time.
+func (d *diagnosis) heldCommands() (b result.Bottleneck, held bool) {
+	window, link, apply := d.waiting(measure.WindowWait), d.waiting(measure.LinkWait), d.waiting(measure.ApplyWait)
+	switch {
+	case window+link+apply < heldBack:
+		return b, false
+	case window >= max(link, apply):
+		return result.Bottleneck{Resource: result.ResourceWindow, Amount: float64(d.Config.Window), Waiting: window}, true
+	case link >= apply && d.mayLimitLinks():
+		b = d.link()
+		b.Busy, b.Waiting = 0, link
+		return b, true
+	case apply > link && d.Config.ApplyLatency > 0:
+		return result.Bottleneck{Resource: result.ResourceApply, Waiting: apply}, true
+	}
+	return result.Bottleneck{Resource: result.ResourceUnknown}, true
+}
+
+// share returns a time as a share of the time outside outages.
+func (d *diagnosis) share(nanoseconds float64) float64 { return min(1, nanoseconds/d.serving) }
+
+// hasOneProposer reports whether one replica at a time proposes all commands.
+func (d *diagnosis) hasOneProposer() bool {
+	return d.Protocol.Routing().HasLeader() && !d.Groups.Many()
+}
+
+// ofProposer returns a counter of the leader, or of the host with its highest value, as a bottleneck whose
+// utilization is that counter's share of the time.
+func (d *diagnosis) ofProposer(resource result.Resource, counter measure.CounterID) result.Bottleneck {
+	b := result.Bottleneck{Resource: resource, Leader: d.hasOneProposer()}
+	for _, h := range d.Outcome.Hosts {
+		switch busy := d.share(float64(h.Recorded.Counters[counter])); {
+		case b.Leader:
+			b.Busy = min(1, b.Busy+busy)
+		case busy > b.Busy:
+			b.Busy, b.Node = busy, uint32(h.Node)
+		}
+	}
+	return b
+}
+
+// waiting returns the share of the time in which a proposer held commands back for one reason. With several
+// groups, it is the mean over the active ones.
+func (d *diagnosis) waiting(reason measure.CounterID) float64 {
+	if d.Groups.Many() && d.Outcome.Recorded != nil {
+		return d.share(float64(d.Outcome.Recorded.Counters[reason]) / float64(d.Groups.Active))
+	}
+	return d.ofProposer("", reason).Busy
+}
+
+// stateMachine returns the utilization of the state machine under --apply-latency. Each group has its own.
+func (d *diagnosis) stateMachine() result.Bottleneck {
+	writes := d.run.Throughput
+	if reads := d.run.Reads; reads != nil {
+		writes -= reads.Throughput
+	}
+	busy := writes * float64(d.run.Measured) * d.Config.ApplyLatency.Seconds() / float64(max(d.Groups.Active, 1))
+	return result.Bottleneck{Resource: result.ResourceApply, Busy: d.share(busy)}
+}
+
+// quorumOf returns the highest utilization within the least busy quorum. Replicas that were idle are left out.
+func (d *diagnosis) quorumOf(byNode map[smr.NodeID]float64) float64 {
+	var all []float64
+	for _, busy := range byNode {
+		all = append(all, busy)
+	}
+	all = lists.Filter(all, func(busy float64) bool { return busy > 0 })
+	if len(all) == 0 {
+		return 0
+	}
+	slices.Sort(all)
+	_, quorum := d.Config.Quorums()
+	return all[min(quorum, len(all))-1]
+}

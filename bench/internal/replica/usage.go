@@ -1,0 +1,101 @@
+package replica
+
+import (
+	"slices"
+	"time"
+
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// This file records the evidence from which a run names its bottleneck: what queued commands waited for,
+// and how busy the resources of a proposer were. None of it affects what the replica does.
+
+// wait is a time in which a group has had commands that it could not propose.
+type wait struct {
+	active bool
+	reason measure.CounterID // the counter of the latest reason
+	since  smr.Time
+}
+
+// stall notes that the queued commands must wait, for the reason that the given counter measures.
+func (g *Group) stall(now smr.Time, reason measure.CounterID) {
+	g.stalled = true
+	if !g.wait.active {
+		g.wait = wait{active: true, since: now}
+	}
+	g.wait.reason = reason
+}
+
+// endWait records the part of a wait that lies in the measured period. It is called when a proposal has
+// ended the wait. One that outlasted an election timeout was an outage, and says nothing about capacity.
+func (g *Group) endWait(now smr.Time) {
+	w := &g.wait
+	w.active = false
+	measured := min(now, g.Measured.To()) - max(w.since, g.Measured.From())
+	if measured > 0 && now-w.since <= g.Core.ElectionMax {
+		g.Recorded.Counters[w.reason] += uint64(measured)
+	}
+}
+
+// waitInMux returns the reason for which the host of several groups has no room for a proposal of g.
+func (g *Group) waitInMux() measure.CounterID {
+	if g.proposed.Used() >= g.proposed.Limit() {
+		return measure.WindowWait
+	}
+	return measure.LinkWait
+}
+
+// usageInterval is how often a host samples its usage. A crash loses at most one interval.
+const usageInterval = smr.Time(20 * time.Millisecond)
+
+// usage holds the cumulative busy times of a host at its last sample.
+type usage struct {
+	measuring bool     // the last sample was taken in the measured period
+	next      smr.Time // when the next one is due
+
+	links                   []uint64 // by position in Core.Peers
+	added                   []uint64 // scratch; the same since the sample before
+	cpu, sending, receiving smr.Time
+}
+
+// sampleUsage takes a sample at both ends of the measured period, and at intervals within it.
+func (h *Host) sampleUsage() {
+	measuring := h.Groups[0].Measured.Has(h.now)
+	if u := &h.usage; measuring != u.measuring || measuring && h.now >= u.next {
+		h.recordUsage()
+		u.measuring, u.next = measuring, h.now+usageInterval
+	}
+}
+
+// recordUsage records the busy times since the last sample, unless the host is only a follower. The
+// counters of all hosts therefore add up to those of the leader, even if leadership moves.
+func (h *Host) recordUsage() {
+	g, u := h.Groups[0], &h.usage
+	proposes := h.mux != nil || g.Protocol.Routing().MayPropose(g.id, g.rd.Leader)
+	record := func(id measure.CounterID, busy smr.Time) {
+		if u.measuring && proposes {
+			g.Recorded.Counters[id] += uint64(busy)
+		}
+	}
+	if g.CPU != nil && g.CPU.Charges() {
+		cpu, sending := g.CPU.Busy()
+		receiving := g.CPU.Receiving()
+		record(measure.ProposerCPU, cpu-u.cpu)
+		record(measure.ProposerInterface, max(sending-u.sending, receiving-u.receiving))
+		u.cpu, u.sending, u.receiving = cpu, sending, receiving
+	}
+	peers := g.Core.Peers
+	if u.links == nil {
+		u.links, u.added = make([]uint64, len(peers)), make([]uint64, len(peers))
+	}
+	stats := h.devices.Port.Stats()
+	for i, id := range peers {
+		u.added[i] = stats.Transmitting[id] - u.links[i]
+		u.links[i] = stats.Transmitting[id]
+	}
+	slices.Sort(u.added) // The first element stands for the host itself, which has no link.
+	_, quorum := g.Core.Quorums()
+	record(measure.BusiestLink, smr.Time(u.added[len(peers)-1]))
+	record(measure.QuorumLink, smr.Time(u.added[min(quorum, len(peers))-1]))
+}

@@ -1,0 +1,75 @@
+package sweepreport
+
+import (
+	"slices"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/report/content/internal/wording"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// bottlenecks names what limited the throughput of each point or, in a search, what ended it.
+func bottlenecks(s *result.Sweep) doc.Facts {
+	if len(s.Objective) > 0 {
+		return wording.LabeledLines(wording.BottleneckLabel, doc.Plain, endsOfSearches(s))
+	}
+	var all []wording.Limited
+	var places []result.SweepPlace
+	for c := range s.Curves {
+		for i := range s.Curves[c].Points {
+			p := &s.Curves[c].Points[i]
+			cfg, _ := config.Read(p.Config) // A damaged one only changes the advice.
+			all = append(all, wording.Limited{Config: &cfg, Limit: p.Limit()})
+			places = append(places, result.SweepPlace{Curve: c, Point: i})
+		}
+	}
+	return wording.Bottlenecks(all, func(indexes []int) string {
+		return namePoints(s, lists.Map(indexes, func(i int) result.SweepPlace { return places[i] }))
+	})
+}
+
+// namePoints lists points of s, such as "raft and paxos at 1 to 64, and epaxos at 1".
+func namePoints(s *result.Sweep, places []result.SweepPlace) string {
+	var ranges []string
+	curves := map[string][]string{} // by range
+	for c := range s.Curves {
+		own := lists.Filter(places, func(p result.SweepPlace) bool { return p.Curve == c })
+		if len(own) == 0 {
+			continue
+		}
+		values := lists.Map(own, func(p result.SweepPlace) string { return s.Point(p).Value })
+		at := doc.And(values)
+		consecutive := own[len(own)-1].Point-own[0].Point == len(own)-1
+		if consecutive && len(own) > 2 && s.Point(own[0]).Number != nil {
+			at = values[0] + " to " + values[len(values)-1]
+		}
+		if !slices.Contains(ranges, at) {
+			ranges = append(ranges, at)
+		}
+		curves[at] = append(curves[at], s.CurveName(&s.Curves[c]))
+	}
+	return doc.And(lists.Map(ranges, func(at string) string {
+		if len(curves[at]) == len(s.Curves) {
+			return s.Over[0].Setting + " " + at
+		}
+		return doc.And(curves[at]) + " at " + at
+	}))
+}
+
+// endsOfSearches says for each curve what limited the cluster at the lowest value that missed the objective.
+func endsOfSearches(s *result.Sweep) (lines []string) {
+	for _, c := range lists.Pointers(s.Curves) {
+		if c.Found == nil {
+			continue
+		}
+		if p := c.PointAt(c.Found.Above); p.Limit() != nil {
+			cfg, _ := config.Read(p.Config) // A damaged one only changes the advice.
+			lines = append(lines, s.CurveName(c)+" at "+p.Value+": "+wording.EndOfSearch(&cfg, p.Limit()))
+		} else if p := c.PointAt(c.Found.Value); p.Limit() != nil {
+			lines = append(lines, s.CurveName(c)+" at "+p.Value+": "+wording.Cause(p.Limit()))
+		}
+	}
+	return lines
+}

@@ -1,0 +1,66 @@
+package result
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// SameKind reports whether b and other name the same kind of resource, on whichever replica.
+func (b *Bottleneck) SameKind(other *Bottleneck) bool {
+	if !b.Saturated && !other.Saturated && b.isModelled() && other.isModelled() { // Both only say that nothing is saturated.
+		return true
+	}
+	return b.Resource == other.Resource && b.Saturated == other.Saturated
+}
+
+// isModelled reports whether b has the utilizations of a cost model.
+func (b *Bottleneck) isModelled() bool { return b.CPU > 0 || b.Interface > 0 }
+
+// TypicalBottleneck summarizes bottlenecks, of which some may be nil. It returns the one with the median
+// utilization among those of the most frequent kind, without the details in which they differ. If they only say
+// that nothing is saturated, it returns the busiest. It returns nil if there are none.
+func TypicalBottleneck(all []*Bottleneck) *Bottleneck {
+	all = lists.Filter(all, func(b *Bottleneck) bool { return b != nil })
+	if len(all) == 0 {
+		return nil
+	}
+	frequent := slices.MaxFunc(all, func(a, b *Bottleneck) int { return cmp.Compare(lists.Count(all, a.SameKind), lists.Count(all, b.SameKind)) })
+	all = lists.Filter(all, frequent.SameKind)
+	slices.SortStableFunc(all, func(a, b *Bottleneck) int { return cmp.Compare(a.Utilization(), b.Utilization()) })
+	typical := *all[len(all)/2]
+	if !typical.Saturated && typical.isModelled() {
+		typical = *all[len(all)-1]
+	}
+	for _, b := range all {
+		if b.Amount != typical.Amount {
+			typical.Amount = 0
+		}
+		if b.Node != typical.Node {
+			typical.Node = 0
+		}
+		typical.Leader = typical.Leader && b.Leader
+		typical.FreeCPU = typical.FreeCPU && b.FreeCPU
+		typical.Busiest = cmp.Or(typical.Busiest, b.Busiest)
+	}
+	return &typical
+}
+
+// KnownLimit returns Limit or, for a run of an older file, the busiest resource of its cost model. It may return nil.
+func (r *Run) KnownLimit() *Bottleneck { return cmp.Or(r.Limit, r.Bottleneck()) }
+
+func (s *Sample) knownLimit() *Bottleneck { return cmp.Or(s.Limit, s.Bottleneck) }
+
+// Limit returns what limited most good runs of s; see [TypicalBottleneck] and [Run.KnownLimit].
+func (s *Side) Limit() *Bottleneck {
+	return TypicalBottleneck(lists.Map(lists.Pointers(s.Samples), (*Sample).knownLimit))
+}
+
+// Limit is like [Side.Limit]. It returns nil if p is nil.
+func (p *SweepPoint) Limit() *Bottleneck {
+	if p == nil {
+		return nil
+	}
+	return TypicalBottleneck(lists.Map(p.Samples, func(s SweepSample) *Bottleneck { return s.knownLimit() }))
+}
