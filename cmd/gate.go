@@ -196,17 +196,19 @@ func (k *gating) run(ctx context.Context, ex *execution, cfg bench.Config) (*out
 	if !o.SelfTest && o.Exec == "" {
 		switch status, done, err := k.delegate(ctx, ex); {
 		case err != nil:
-			return k.report(ex, o.Unchecked(err), []error{err}), nil
+			return k.report(ex, gate.Unchecked(o, err), []error{err}), nil
 		case done && status != exitGood:
 			return nil, &failure{status, nil}
 		case done:
 			return nil, nil
 		}
 	}
-	baselines, err := o.ReadBaselines(k.baselines)
-	if err := errors.Join(err, o.ReadAccepted(k.accept)); err != nil {
+	baselines, err := gate.ReadBaselines(o, k.baselines)
+	accepted, acceptErr := gate.ReadAccepted(o, k.accept)
+	if err := errors.Join(err, acceptErr); err != nil {
 		return nil, err
 	}
+	o.Accepted = accepted
 	o.Run = runBench(bench.Options{Heap: true, Notify: p.notice})
 	o.WarnOfChanges = k.changes == "warn"
 	o.Tree = workingTree
@@ -220,7 +222,7 @@ func (k *gating) run(ctx context.Context, ex *execution, cfg bench.Config) (*out
 	if k.save != "" {
 		return k.saveSuite(ctx, ex)
 	}
-	g, errs := o.Check(ctx, baselines)
+	g, errs := gate.Check(ctx, o, baselines)
 	if g.Verdict == result.GateMisused {
 		return nil, errors.Join(errs...) // a usage error has no report
 	}
@@ -229,10 +231,10 @@ func (k *gating) run(ctx context.Context, ex *execution, cfg bench.Config) (*out
 
 // saveSuite saves the standard suite as baselines. It has a report only if it replaced figures.
 func (k *gating) saveSuite(ctx context.Context, ex *execution) (*outcome, error) {
-	g, err := k.options.Save(ctx, k.save)
+	g, err := gate.Save(ctx, &k.options, k.save)
 	ex.progress.done()
 	if err != nil {
-		if g = k.options.Unchecked(err); g.Verdict == result.GateMisused {
+		if g = gate.Unchecked(&k.options, err); g.Verdict == result.GateMisused {
 			return nil, err
 		}
 		return nil, &failure{k.status(g, ex.status()), err}

@@ -119,6 +119,11 @@ type GateRow struct {
 	Name     ConfigName `json:"name,omitempty"`     // the configuration; absent in older files
 	Workload string     `json:"workload,omitempty"` // the name of the run in the standard suite, if Source is a revision
 
+	// These fields let a program use a row without parsing Run and Limit. [Gate.Upgrade] sets them for older files.
+	Protocol  string    `json:"protocol,omitempty"`
+	Elections bool      `json:"elections,omitempty"` // the run is a setting of consbench elections
+	LimitKind LimitKind `json:"limit_kind,omitempty"`
+
 	OldAtLeast bool `json:"old_at_least,omitempty"` // Old is only a lower bound
 	NewAtLeast bool `json:"new_at_least,omitempty"` // New is only a lower bound
 	Redefined  bool `json:"redefined,omitempty"`    // Old has an older definition of the metric, so Change is null
@@ -131,6 +136,23 @@ type GateRow struct {
 	// harm that the seeds had to rule out.
 	Margin *float64 `json:"margin,omitempty"`
 }
+
+// LimitKind says what the limit of a [GateRow] restricts.
+type LimitKind string
+
+// Kinds of limits.
+const (
+	LimitNone      LimitKind = ""          // the row compares no values
+	LimitUnchanged LimitKind = "unchanged" // the default for a simulated metric that the seed determines
+	LimitIncrease  LimitKind = "increase"  // the default for simulated allocations, memory and instructions
+	LimitRelative  LimitKind = "relative"  // a threshold on the change
+	LimitReversed  LimitKind = "reversed"  // a threshold that demands a change, or that limits an improvement
+	LimitAbsolute  LimitKind = "absolute"  // a threshold or an expectation on the new value
+	LimitFailures  LimitKind = "failures"  // no significant rise in the share of failed commands
+)
+
+// IsDefault reports whether k is a default limit of simulated runs.
+func (k LimitKind) IsDefault() bool { return k == LimitUnchanged || k == LimitIncrease }
 
 // Values of [GateRow.Judgement].
 const (

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/experiment/gate/revision"
@@ -13,11 +12,17 @@ import (
 	"github.com/consbench/consbench/bench/result"
 )
 
-// against builds the revision o.Against and checks this build against it. Simulated runs are
+// revisionGate runs the stages of --against.
+type revisionGate struct {
+	*Options
+	exact *exactLayer
+}
+
+// against builds the revision and checks this build against it. Simulated runs are
 // compared exactly, and live runs in interleaved pairs.
-func (o *Options) against(ctx context.Context, g *result.Gate) []error {
+func (r *revisionGate) against(ctx context.Context, g *ledger) []error {
 	parent := ctx
-	ctx, cancel := o.preparation(parent)
+	ctx, cancel := preparation(parent, r.Budget)
 	defer cancel()
 	stage := ""
 	// fail records err, if any, in the verdict. kind classifies an error that wraps no error of this package.
@@ -28,43 +33,43 @@ func (o *Options) against(ctx context.Context, g *result.Gate) []error {
 		if ctx.Err() != nil {
 			err, kind = whyStopped(ctx, stage, err), nil
 		}
-		Blame(g, errors.Join(append(kind, err)...))
+		Blame(g.Gate, errors.Join(append(kind, err)...))
 		return []error{err}
 	}
 	enter := func(next string) {
 		stage = next
-		o.Progress.Stage(stage)
+		r.Progress.Stage(stage)
 	}
-	enter("comparing the source with " + o.Against)
-	old, err := revision.CheckOut(ctx, o.Against)
+	enter("comparing the source with " + r.Against)
+	old, err := revision.CheckOut(ctx, r.Against)
 	if err != nil {
 		return fail(err, usageOrBuild(err))
 	}
-	defer o.remove(old)
-	g.Against, g.Revision = o.Against, old.Commit
+	defer r.remove(old)
+	g.Against, g.Revision = r.Against, old.Commit
 	g.MergeBase = old.MergeBase
 	g.Warnings = append(g.Warnings, old.Warnings...)
-	if o.Expect != nil && o.Config.Network != bench.NetworkSim {
-		g.Skipped = append(g.Skipped, result.GateSkip{Source: o.Scenario, Run: "expectations", Why: "not checked for live runs; use consbench run to check them"})
+	if r.Expect != nil && r.Config.Network != bench.NetworkSim {
+		g.Skipped = append(g.Skipped, result.GateSkip{Source: r.Scenario, Run: "expectations", Why: "not checked for live runs; use consbench run to check them"})
 	}
-	if o.Exec != "" {
-		sides, err := o.preparePrograms(ctx, g, old, enter)
+	if r.Exec != "" {
+		sides, err := r.preparePrograms(ctx, g, old, enter)
 		if err != nil {
 			return fail(err)
 		}
 		ctx = parent // the budget limits the live runs
-		return fail(o.compareProgramsLive(ctx, g, sides))
+		return fail(liveLayer{r.Options}.compareProgramsLive(ctx, g, sides))
 	}
-	now, err := o.Tree(ctx)
+	now, err := r.Tree(ctx)
 	if err != nil {
 		return fail(err, errTree)
 	}
-	defer o.remove(now)
-	if o.onlyRelativeLimits() && revision.SameProgram(ctx, now, old) {
-		g.Rows = append(g.Rows, Same(o.Against))
+	defer r.remove(now)
+	if r.onlyRelativeLimits() && revision.SameProgram(ctx, now, old) {
+		g.add(sameProgram(r.Against))
 		return nil
 	}
-	enter("building " + o.Against)
+	enter("building " + r.Against)
 	if err := old.Build(ctx); err != nil {
 		return fail(err, ErrBuild)
 	}
@@ -74,41 +79,57 @@ func (o *Options) against(ctx context.Context, g *result.Gate) []error {
 		return fail(err, errTree)
 	}
 
-	enter("simulating " + o.Against)
-	shared, changed, err := probe(ctx, old, o.Config.Protocols)
+	enter("simulating " + r.Against)
+	shared, changed, err := probe(ctx, old, r.Config.Protocols)
 	if err != nil {
-		return fail(brokenRun(o.Against, err))
+		return fail(brokenRun(r.Against, err))
 	}
 	noteDefaults(g, changed)
-	if !slices.Contains(o.Named, "protocol") {
-		for _, p := range o.Config.Protocols {
-			if !slices.Contains(shared, p) {
-				g.Skipped = append(g.Skipped, result.GateSkip{Source: o.Against, Run: p, Why: "the revision does not have this protocol"})
-			}
-		}
-		o.Config.Protocols, o.Simulated.Protocols = shared, shared
+	if !slices.Contains(r.Named, "protocol") {
+		r.narrow(g, shared)
 	}
-	named := append([]string{"protocol", "network", "duration", "warmup", "retain"}, o.Named...) // the gate sets these itself
-	simulations := o.simulations(o.Simulated, named)
-	if len(changed) > 0 && !o.Suite { // the suite has failovers of its own
-		failover := failoverRun(o.Config.Protocols)
+	named := append([]string{"protocol", "network", "duration", "warmup", "retain"}, r.Named...) // the gate sets these itself
+	simulations := suite{r.Options}.simulations(r.Simulated, named)
+	if len(changed) > 0 && !r.Suite { // the suite has failovers of its own
+		failover := failoverRun(r.Config.Protocols)
 		simulations = append(simulations, perProtocol("defaults", failover, []string{"protocol", "duration"})...)
 	}
 	runOld := notingDefaults(g, old)
 	runNew := func(named ...string) Program { return now.Program(named...) }
 	enter("simulating both builds")
-	if err := o.simulate(ctx, simulations, runOld, runNew); err != nil {
+	if err := r.simulate(ctx, simulations, runOld, runNew); err != nil {
 		return fail(err)
 	}
-	if err := o.judge(ctx, g, simulations); err != nil {
+	if err := r.exact.judge(ctx, g, simulations); err != nil {
 		return fail(err)
 	}
 	enter("checking the changed code")
-	if err := o.checkChangedCode(ctx, g, compared(simulations), named, old, now); err != nil {
+	if err := r.checkChangedCode(ctx, g, compared(simulations), named, old, now); err != nil {
 		return fail(err)
 	}
 	ctx = parent // the budget limits the live runs
-	return fail(o.compareLive(ctx, g, runOld(named...), runNew(named...), Defaults(), o.Budget))
+	return fail(liveLayer{r.Options}.compareLive(ctx, g, runOld(named...), runNew(named...), Defaults(), r.Budget))
+}
+
+// narrow continues with a copy of the options that has only the protocols of both sides.
+func (r *revisionGate) narrow(g *ledger, shared []string) {
+	for _, p := range r.Config.Protocols {
+		if !slices.Contains(shared, p) {
+			g.lacking = append(g.lacking, p)
+			g.Skipped = append(g.Skipped, result.GateSkip{Source: r.Against, Run: p, Why: "the revision does not have this protocol"})
+		}
+	}
+	narrowed := *r.Options
+	narrowed.Config.Protocols, narrowed.Simulated.Protocols = shared, shared
+	r.Options = &narrowed
+}
+
+// sameProgram returns the check for a revision that is the same program as this build.
+func sameProgram(revision string) *check {
+	return &check{
+		run: runID{layer: result.LayerSource, source: revision, title: "program"}, metric: sameSource, outcome: outcomePass,
+		note: "the same program as this build: only comments or files that are not compiled differ",
+	}
 }
 
 // usageOrBuild classifies an error from preparing a revision.
@@ -124,87 +145,17 @@ type usageError struct{ error }
 
 func (usageError) Is(target error) bool { return target == ErrUsage }
 
-// compareRuns adds the comparisons of the runs of s with those of fresh to g.
-func (o *Options) compareRuns(ctx context.Context, g *result.Gate, s *Source, fresh *result.File, thresholds []stat.Threshold) error {
-	rows, skipped := Exact(s, fresh, thresholds)
-	if o.Update {
-		rows, skipped = Changes(s, fresh), nil
-	}
-	failing, err := o.simulatedFailures(ctx, s, fresh)
-	if err != nil {
-		return err
-	}
-	rows = append(rows, failing...)
-	for i := range rows {
-		rows[i].Workload = s.workload
-	}
-	g.Rows = append(g.Rows, rows...)
-	o.noteChanges(g, len(g.Rows)-len(rows), s, fresh)
-	g.Skipped = addSkipped(g.Skipped, skipped...)
-	o.noteFeatures(&s.Config, fresh.Runs)
-	o.countSimulated(s, fresh)
-	return nil
-}
-
-// compareLive compares the two sides in live runs that fit in budget. The thresholds apply unless the user gave
-// any for live runs.
-func (o *Options) compareLive(
-	ctx context.Context, g *result.Gate, old, now Program, thresholds []stat.Threshold, budget time.Duration,
-) error {
-	if o.hasLiveThresholds() {
-		if o.Config.Network != bench.NetworkSim {
-			g.Warnings = append(g.Warnings, replacedLiveLimits(thresholds))
-		}
-		thresholds = nil
-	}
-	for _, t := range o.Thresholds {
-		if VirtualOnly(t.Metric.Name) {
-			g.Skipped = append(g.Skipped, result.GateSkip{Source: o.Against, Run: "live runs", Why: t.Metric.Name + " is checked only in simulation, because live runs cannot reproduce it"})
-			continue
-		}
-		thresholds = append(thresholds, t)
-	}
-	if o.Config.Network == bench.NetworkSim || o.skipsLiveRuns(g) {
-		return nil
-	}
-	bench.Floors(o.Config.Dir) // measure the hardware now, so that it does not delay the first pair
-	trial := Trial{
-		Source: o.Against, Config: o.Config, Old: old, New: now,
-		Thresholds: thresholds, Pairs: o.Pairs, Deadline: time.Now().Add(budget), Progress: o.Progress.Pair,
-	}
-	rows, err := o.measure(ctx, g, trial)
-	if !o.hasLiveThresholds() {
-		rows = skipRedefined(g, rows)
-	}
-	g.Rows = append(g.Rows, rows...)
-	return err
-}
-
-// hasLiveThresholds reports whether any of the user's thresholds applies to live runs.
-func (o *Options) hasLiveThresholds() bool {
-	return slices.ContainsFunc(o.Thresholds, func(t stat.Threshold) bool { return !VirtualOnly(t.Metric.Name) })
-}
-
-// skipsLiveRuns reports whether a regression has been confirmed, and then lists the live runs as skipped.
-func (o *Options) skipsLiveRuns(g *result.Gate) bool {
-	if !regressed(g) {
-		return false
-	}
-	skipAfterRegression(g, o.Against, "live runs", "")
-	return true
-}
-
 // remove deletes a binary and its checkout.
-func (o *Options) remove(b *revision.Binary) {
+func (r *revisionGate) remove(b *revision.Binary) {
 	if err := b.Remove(); err != nil {
-		o.Progress.Warn("--against: " + err.Error())
+		r.Progress.Warn("--against: " + err.Error())
 	}
 }
 
 // onlyRelativeLimits reports whether all limits are relative to the revision. An identical program
 // cannot exceed such limits, so nothing needs to run.
-func (o *Options) onlyRelativeLimits() bool {
-	return o.Expect == nil && !slices.ContainsFunc(o.Thresholds, func(t stat.Threshold) bool { return !t.Relative })
+func (r *revisionGate) onlyRelativeLimits() bool {
+	return r.Expect == nil && !slices.ContainsFunc(r.Thresholds, func(t stat.Threshold) bool { return !t.Relative })
 }
 
 // brokenRun wraps [ErrBroken] around the error of a run, unless the run was interrupted.

@@ -13,7 +13,6 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Baseline is a result file of consbench run or consbench elections to check against.
@@ -27,54 +26,55 @@ type Baseline struct {
 
 	// repeat runs the baseline again and adds the comparisons to the gate. With --update, these list the
 	// changes, and replacement is the new content of the file, or nil if the file is up to date.
-	repeat func(context.Context, *result.Gate) (replacement any, err error)
+	repeat func(context.Context, *exactLayer, *ledger) (replacement any, err error)
 }
 
-func (o *Options) runsBaseline(s *Source) Baseline {
-	return Baseline{s.Name, s.Virtual(), s.Skipped(), s.followsDefaults, s.changedDefaults, func(ctx context.Context, g *result.Gate) (any, error) {
-		fresh, err := Repeat(ctx, s, o.Run, o.Protocols, o.Progress.Run)
+func runsBaseline(s *Source) Baseline {
+	return Baseline{s.Name, s.Virtual(), s.Skipped(), s.followsDefaults, s.changedDefaults, func(ctx context.Context, x *exactLayer, g *ledger) (any, error) {
+		fresh, err := Repeat(ctx, s, x.Run, x.Protocols, x.Progress.Run)
 		if err != nil {
 			return nil, err
 		}
-		o.unrun = append(o.unrun, s.File.Unsaved...)
+		g.unrun = append(g.unrun, s.File.Unsaved...)
 		var replacement any
-		if o.Update {
+		if x.Update {
 			fresh = s.Replacement(fresh)
-			if write, err := o.renew(ctx, s, fresh); err != nil {
+			if write, err := (recorder{x.Options}).renew(ctx, s, fresh); err != nil {
 				return nil, err
 			} else if write {
 				replacement = fresh
 			}
 		}
-		return replacement, o.compareRuns(ctx, g, s, fresh, o.Thresholds)
+		return replacement, x.compareRuns(ctx, g, s, fresh, x.Thresholds)
 	}}
 }
 
-func (o *Options) electionsBaseline(t *Trials) Baseline {
-	return Baseline{t.Name, t.Virtual(), t.Skipped(), false, nil, func(ctx context.Context, g *result.Gate) (any, error) {
-		fresh, err := t.Repeat(ctx, o.Protocols, o.Progress.Trials)
+func electionsBaseline(t *Trials) Baseline {
+	return Baseline{t.Name, t.Virtual(), t.Skipped(), false, nil, func(ctx context.Context, x *exactLayer, g *ledger) (any, error) {
+		fresh, err := t.Repeat(ctx, x.Protocols, x.Progress.Trials)
 		switch {
 		case err != nil:
 			return nil, err
-		case o.Update:
-			rows := t.Changes(fresh)
-			g.Rows = append(g.Rows, rows...)
+		case x.Update:
+			checks := t.changes(fresh)
+			g.add(checks...)
 			current := t.Usable() == nil && t.File.Environment.Definitions == fresh.Environment.Definitions
-			if current && !slices.ContainsFunc(rows, func(r result.GateRow) bool { return r.Outcome == Changed }) {
+			if current && !slices.ContainsFunc(checks, func(c *check) bool { return c.outcome == outcomeChanged }) {
 				return nil, nil
 			}
 			return t.Replacement(fresh), nil
 		}
-		rows, skipped := t.Exact(fresh, o.Thresholds)
-		o.markRest(lists.Pointers(rows), result.JudgedInconclusive) // The trials have only one seed.
-		g.Rows, g.Skipped = append(g.Rows, rows...), append(g.Skipped, skipped...)
+		checks, skipped := t.compare(fresh, x.Thresholds)
+		x.markRest(checks, result.JudgedInconclusive) // The trials have only one seed.
+		g.add(checks...)
+		g.Skipped = append(g.Skipped, skipped...)
 		return nil, nil
 	}}
 }
 
 // ReadBaselines reads and validates the named files and directories. The error lists the problems
 // of all files.
-func (o *Options) ReadBaselines(names []string) (all []Baseline, _ error) {
+func ReadBaselines(o *Options, names []string) (all []Baseline, _ error) {
 	var paths []string
 	var errs []error
 	for _, path := range names {
@@ -85,10 +85,10 @@ func (o *Options) ReadBaselines(names []string) (all []Baseline, _ error) {
 	var trials []Trials
 	for _, path := range paths {
 		if result.HoldsElections(path) {
-			t, err := o.readElections(path)
+			t, err := readElections(o, path)
 			trials, errs = append(trials, t), append(errs, err)
 		} else {
-			s, err := o.readRuns(path)
+			s, err := readRuns(o, path)
 			sources, errs = append(sources, s), append(errs, err)
 		}
 	}
@@ -97,11 +97,11 @@ func (o *Options) ReadBaselines(names []string) (all []Baseline, _ error) {
 	}
 	hasProgram := false
 	for i := range sources {
-		all = append(all, o.runsBaseline(&sources[i]))
+		all = append(all, runsBaseline(&sources[i]))
 		hasProgram = hasProgram || sources[i].Config.RunsProgram() && sources[i].Virtual() > 0
 	}
 	for i := range trials {
-		all = append(all, o.electionsBaseline(&trials[i]))
+		all = append(all, electionsBaseline(&trials[i]))
 		hasProgram = hasProgram || slices.ContainsFunc(trials[i].simulated(), func(s *result.ElectionSetting) bool { return s.Config.Protocol == smr.ExecName })
 	}
 	switch {
@@ -121,7 +121,7 @@ func (o *Options) ReadBaselines(names []string) (all []Baseline, _ error) {
 
 // readRuns reads a result file of consbench run. With --update, the file only needs a valid
 // configuration, because its results are about to be replaced.
-func (o *Options) readRuns(path string) (Source, error) {
+func readRuns(o *Options, path string) (Source, error) {
 	load, stored := result.Load, bench.Stored
 	if o.Update {
 		load = result.LoadLeniently
@@ -147,7 +147,7 @@ func (o *Options) readRuns(path string) (Source, error) {
 }
 
 // readElections reads a result file of consbench elections.
-func (o *Options) readElections(path string) (Trials, error) {
+func readElections(o *Options, path string) (Trials, error) {
 	file, err := result.LoadElections(path)
 	if err != nil {
 		return Trials{}, err
@@ -178,52 +178,52 @@ func resultFiles(path string) ([]string, error) {
 
 // repeat runs the baselines again and adds the comparisons to g. With --update it replaces the
 // files, but only if all of them were repeated successfully.
-func (o *Options) repeat(ctx context.Context, g *result.Gate, baselines []Baseline) []error {
+func (x *exactLayer) repeat(ctx context.Context, g *ledger, baselines []Baseline) []error {
 	var errs []error
 	var replace []func() error
 	for _, b := range baselines {
 		g.Baselines = append(g.Baselines, b.name)
-		if !o.Update {
+		if !x.Update {
 			g.Skipped = append(g.Skipped, b.skipped...)
 		}
 		if b.simulated == 0 {
 			continue
 		}
 		noteDefaults(g, b.changedDefaults)
-		if !b.followsDefaults && !o.Update && o.Against == "" {
+		if !b.followsDefaults && !x.Update && x.Against == "" {
 			g.Coverage.OmittedDefaults = append(g.Coverage.OmittedDefaults, b.name)
 		}
 		var save func(file any) error
-		if o.Update {
+		if x.Update {
 			var err error
-			if save, err = o.Open(b.name); err != nil {
+			if save, err = x.Open(b.name); err != nil {
 				errs = append(errs, fmt.Errorf("--update: %w", err))
-				Blame(g, ErrReplace)
+				Blame(g.Gate, ErrReplace)
 				continue
 			}
 		}
-		replacement, err := b.repeat(ctx, g)
+		replacement, err := b.repeat(ctx, x, g)
 		if err != nil {
 			errs = append(errs, err)
-			if Blame(g, err); g.Interrupted {
+			if Blame(g.Gate, err); g.Interrupted {
 				break
 			}
 			continue
 		}
-		if replacement == nil && o.Update {
+		if replacement == nil && x.Update {
 			g.Unchanged = append(g.Unchanged, b.name)
 		} else {
 			replace = append(replace, func() error { return save(replacement) })
 		}
 	}
 	if !g.Interrupted {
-		if err := o.judgeChanges(ctx, g); err != nil {
+		if err := x.judgeChanges(ctx, g); err != nil {
 			errs = append(errs, err)
-			Blame(g, err)
+			Blame(g.Gate, err)
 		}
 	}
 	switch {
-	case !o.Update:
+	case !x.Update:
 		return errs
 	case len(errs) > 0:
 		return append(errs, errors.New("--update: no baseline was replaced"))
@@ -231,7 +231,7 @@ func (o *Options) repeat(ctx context.Context, g *result.Gate, baselines []Baseli
 	for _, one := range replace {
 		if err := one(); err != nil {
 			errs = append(errs, fmt.Errorf("--update: %w", err))
-			Blame(g, ErrReplace)
+			Blame(g.Gate, ErrReplace)
 		}
 	}
 	if len(errs) == 0 {

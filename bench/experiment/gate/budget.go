@@ -10,7 +10,6 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/measure/stat"
-	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -22,13 +21,13 @@ const PreparationLimit = 30 * time.Minute
 var errPreparation = errors.New("the builds, simulated runs and instruction counts exceeded their time limit")
 
 // preparation returns the context for all that precedes the live runs.
-func (o *Options) preparation(parent context.Context) (context.Context, context.CancelFunc) {
-	limit := max(PreparationLimit, o.Budget)
+func preparation(parent context.Context, budget time.Duration) (context.Context, context.CancelFunc) {
+	limit := max(PreparationLimit, budget)
 	return context.WithTimeoutCause(parent, limit, fmt.Errorf("%w of %v", errPreparation, workload.Duration(limit)))
 }
 
 // whyStopped returns the error to report if a stage failed with err under a context from
-// [Options.preparation]. A stage cannot tell the time limit from a signal.
+// [preparation]. A stage cannot tell the time limit from a signal.
 func whyStopped(ctx context.Context, stage string, err error) error {
 	switch cause := context.Cause(ctx); {
 	case cause == nil || errors.Is(err, ErrIncorrect):
@@ -39,33 +38,33 @@ func whyStopped(ctx context.Context, stage string, err error) error {
 	return bench.ErrInterrupted
 }
 
-// measure runs a trial with [Measured]. If the deadline leaves a protocol with too few pairs for any
+// measure runs a trial as [Measured] does. If the deadline leaves a protocol with too few pairs for any
 // comparison, it records that in g and returns an error that wraps [ErrBudget].
-func (o *Options) measure(ctx context.Context, g *result.Gate, t Trial) ([]result.GateRow, error) {
-	t.Old = o.countingLive(t.Source, t.Old)
-	t.New = o.countingLive("this build", t.New)
-	t.known = o.Protocols
-	rows, err := Measured(ctx, t)
-	failed := slices.ContainsFunc(rows, func(r result.GateRow) bool { return r.Outcome == stat.Fail.String() })
+func (l liveLayer) measure(ctx context.Context, g *ledger, t Trial) ([]*check, error) {
+	t.Old = g.countingLive(t.Source, t.Old)
+	t.New = g.countingLive("this build", t.New)
+	t.known = l.Protocols
+	checks, err := t.checks(ctx)
+	failed := slices.ContainsFunc(checks, (*check).failed)
 	if failed || err != nil && !errors.Is(err, ErrBudget) { // the trial ended for another reason
-		return rows, err
+		return checks, err
 	}
-	g.Unmeasured = unmeasured(t.Config.Protocols, rows)
+	g.Unmeasured = unmeasured(t.Config.Protocols, checks)
 	if len(g.Unmeasured) == 0 {
-		return rows, err
+		return checks, err
 	}
 	if err == nil {
 		err = fmt.Errorf("%w: fewer than %d pairs of live runs were compared for %s", ErrBudget, stat.MinPairs, strings.Join(g.Unmeasured, ", "))
 	}
-	return rows, fmt.Errorf("--budget %v: %w; increase it, for example to --budget %v",
-		workload.Duration(o.Budget), err, workload.Duration(max(DefaultBudget, 2*o.Budget)))
+	return checks, fmt.Errorf("--budget %v: %w; increase it, for example to --budget %v",
+		workload.Duration(l.Budget), err, workload.Duration(max(DefaultBudget, 2*l.Budget)))
 }
 
-// unmeasured returns the protocols that have no row with enough pairs for a comparison.
-func unmeasured(protocols []string, rows []result.GateRow) []string {
+// unmeasured returns the protocols that have no check with enough pairs for a comparison.
+func unmeasured(protocols []string, checks []*check) []string {
 	return slices.DeleteFunc(slices.Clone(protocols), func(p string) bool {
-		return slices.ContainsFunc(rows, func(r result.GateRow) bool {
-			return strings.HasPrefix(r.Run, p+"/") && r.Pairs >= stat.MinPairs
+		return slices.ContainsFunc(checks, func(c *check) bool {
+			return c.run.protocol == p && c.pairs >= stat.MinPairs
 		})
 	})
 }

@@ -29,7 +29,7 @@ func TestNoTime(t *testing.T) {
 		"incorrect":           {[]error{late, gate.ErrIncorrect}, row(stat.Fail), result.GateIncorrect},
 		"interrupted":         {[]error{late, bench.ErrInterrupted}, nil, result.GateInterrupted},
 	} {
-		g := gate.New()
+		g := new(result.Gate)
 		g.Rows = c.rows
 		for _, err := range c.errs {
 			gate.Blame(g, err)

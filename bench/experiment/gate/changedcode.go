@@ -3,7 +3,6 @@ package gate
 import (
 	"context"
 	"errors"
-	"fmt"
 	"runtime"
 	"slices"
 	"sync"
@@ -20,26 +19,26 @@ import (
 // checkChangedCode counts the instructions of the simulations that the changes can affect, and finds the changed
 // code that did not run. It starts with the primary workload of the protocols that use a changed package, and skips
 // what remains after a confirmed regression. live names the settings of the live runs.
-func (o *Options) checkChangedCode(
-	ctx context.Context, g *result.Gate, all []*simulation, live []string, old, now *revision.Binary,
+func (r *revisionGate) checkChangedCode(
+	ctx context.Context, g *ledger, all []*simulation, live []string, old, now *revision.Binary,
 ) error {
 	changes, compareErr := revision.Compare(ctx, old, now)
-	limits := lists.Filter(o.Thresholds, limitsInstructions)
+	limits := lists.Filter(r.Thresholds, limitsInstructions)
 	near := lists.Filter(all, func(s *simulation) bool {
-		return compareErr != nil || limits != nil || changes.Affects(config.Find(o.Protocols, s.protocol()), o.Protocols)
+		return compareErr != nil || limits != nil || changes.Affects(config.Find(r.Protocols, s.protocol()), r.Protocols)
 	})
 	first := lists.Filter(near, (*simulation).primary)
 	rest := slices.DeleteFunc(slices.Clone(near), (*simulation).primary)
-	if err := o.countInstructions(ctx, g, first, old, now); err != nil {
+	if err := r.countInstructions(ctx, g, first, old, now); err != nil {
 		return err
 	}
 	switch {
-	case regressed(g):
-		skipAfterRegression(g, o.Against, "the search for code that did not run", "")
+	case g.regressed():
+		g.skipAfterRegression(r.Against, "the search for code that did not run", "")
 	case compareErr != nil:
 		warnUntraced(g, compareErr)
 	default:
-		reaching, err := o.traceChanges(ctx, g, all, live, changes, now)
+		reaching, err := r.traceChanges(ctx, g, all, live, changes, now)
 		if err != nil {
 			return err
 		}
@@ -51,23 +50,23 @@ func (o *Options) checkChangedCode(
 	for _, s := range all {
 		if s.primary() && !slices.Contains(first, s) && !slices.Contains(rest, s) {
 			why := "instructions were not counted, because its runs use no changed package"
-			g.Skipped = append(g.Skipped, result.GateSkip{Source: o.Against, Run: s.protocol(), Why: why})
+			g.Skipped = append(g.Skipped, result.GateSkip{Source: r.Against, Run: s.protocol(), Why: why})
 		}
 	}
 	for batch := range slices.Chunk(rest, 2*runtime.GOMAXPROCS(0)) {
-		if err := o.countInstructions(ctx, g, batch, old, now); err != nil {
+		if err := r.countInstructions(ctx, g, batch, old, now); err != nil {
 			return err
 		}
 	}
-	if regressed(g) {
+	if g.regressed() {
 		return nil
 	}
-	return o.matchThresholds(all, limits)
+	return r.exact.matchThresholds(all, limits)
 }
 
 func limitsInstructions(t stat.Threshold) bool { return t.Metric.Name == instructions }
 
-func warnUntraced(g *result.Gate, err error) {
+func warnUntraced(g *ledger, err error) {
 	g.Warnings = append(g.Warnings, "The gate could not find out which changed functions ran: "+err.Error()+".")
 }
 
@@ -76,17 +75,17 @@ func warnUntraced(g *result.Gate, err error) {
 //
 // It returns the simulations that execute a changed function. If it cannot trace the changes,
 // it warns and returns all. The only error is [bench.ErrInterrupted].
-func (o *Options) traceChanges(
-	ctx context.Context, g *result.Gate, all []*simulation, live []string, changes *revision.Changes, now *revision.Binary,
+func (r *revisionGate) traceChanges(
+	ctx context.Context, g *ledger, all []*simulation, live []string, changes *revision.Changes, now *revision.Binary,
 ) ([]*simulation, error) {
 	if len(changes.Packages()) == 0 {
 		return nil, nil
 	}
 	traced := slices.Clone(all)
-	if o.Config.Network != bench.NetworkSim {
-		traced = append(traced, perProtocol("live", o.Config, live)...)
+	if r.Config.Network != bench.NetworkSim {
+		traced = append(traced, perProtocol("live", r.Config, live)...)
 	}
-	reaching, err := o.trace(ctx, g, traced, changes, now)
+	reaching, err := r.trace(ctx, g, traced, changes, now)
 	switch {
 	case ctx.Err() != nil:
 		return nil, bench.ErrInterrupted
@@ -98,8 +97,8 @@ func (o *Options) traceChanges(
 }
 
 // trace sets g.Coverage.NotRun, and returns the runs that executed a changed function.
-func (o *Options) trace(
-	ctx context.Context, g *result.Gate, runs []*simulation, changes *revision.Changes, now *revision.Binary,
+func (r *revisionGate) trace(
+	ctx context.Context, g *ledger, runs []*simulation, changes *revision.Changes, now *revision.Binary,
 ) (reaching []*simulation, _ error) {
 	covered, err := now.Instrument(ctx, changes.Packages())
 	if err != nil {
@@ -107,7 +106,7 @@ func (o *Options) trace(
 	}
 	var mutex sync.Mutex
 	total := revision.Profile{}
-	err = o.forEach(ctx, "tracing the changed code", runs, func(ctx context.Context, s *simulation) error {
+	err = r.forEach(ctx, "tracing the changed code", runs, func(ctx context.Context, s *simulation) error {
 		profile, err := covered.Profile(ctx, s.named, s.config)
 		mutex.Lock()
 		defer mutex.Unlock()
@@ -131,29 +130,29 @@ const (
 
 // countInstructions compares the instructions per command of both sides. It records in g what it
 // could not count. The only error is [bench.ErrInterrupted].
-func (o *Options) countInstructions(ctx context.Context, g *result.Gate, all []*simulation, old, now *revision.Binary) error {
-	if regressed(g) {
+func (r *revisionGate) countInstructions(ctx context.Context, g *ledger, all []*simulation, old, now *revision.Binary) error {
+	if g.regressed() {
 		for _, s := range all {
-			skipAfterRegression(g, o.Against, "instruction counts", s.title())
+			g.skipAfterRegression(r.Against, "instruction counts", s.title())
 		}
 		return nil
 	}
 	var mutex sync.Mutex
 	skips := map[*simulation]result.GateSkip{}
-	err := o.forEach(ctx, "counting instructions", all, func(ctx context.Context, s *simulation) error {
+	err := r.forEach(ctx, "counting instructions", all, func(ctx context.Context, s *simulation) error {
 		err := s.countInstructions(ctx, old, now)
 		if err == nil || errors.Is(err, bench.ErrInterrupted) {
 			return err
 		}
 		mutex.Lock()
 		defer mutex.Unlock()
-		skips[s] = o.uncounted(s, err)
+		skips[s] = r.uncounted(s, err)
 		return nil
 	})
 	for _, s := range all {
 		skip, skipped := skips[s]
 		if !skipped {
-			g.Rows = append(g.Rows, s.instructionRows(lists.Filter(o.Thresholds, s.applies))...)
+			g.add(s.instructionChecks(lists.Filter(r.Thresholds, s.applies))...)
 		} else if !slices.Contains(g.Skipped, skip) {
 			g.Skipped = append(g.Skipped, skip)
 		}
@@ -161,19 +160,18 @@ func (o *Options) countInstructions(ctx context.Context, g *result.Gate, all []*
 	return err
 }
 
-// instructionRows compares the instructions that were counted. If the behaviour has changed, the default limit grows
-// with the simulated events per command, because the rows of the messages and syncs have judged that additional work.
-func (s *simulation) instructionRows(thresholds []stat.Threshold) []result.GateRow {
-	rows := exactRows(s.source, s.fresh, thresholds)
-	rows = lists.Filter(rows, func(r result.GateRow) bool { return r.Metric == instructions })
+// instructionChecks compares the instructions that were counted. If the behaviour has changed, the default limit
+// grows with the simulated events per command, because the checks of messages and syncs have judged that additional work.
+func (s *simulation) instructionChecks(thresholds []stat.Threshold) []*check {
+	checks := lists.Filter(s.source.checks(s.fresh, thresholds), func(c *check) bool { return c.metric.Name == instructions })
 	growth := eventsPerCommit(s.fresh)/eventsPerCommit(s.source.File) - 1
 	if s.source.changed && growth > 0 {
-		for _, r := range lists.Filter(lists.Pointers(rows), hasDefaultLimit) {
-			r.Limit = fmt.Sprintf("+%.1f%%", 100*(WorkTolerance+growth))
-			r.Outcome = outcome(*r.Change <= WorkTolerance+growth)
+		for _, c := range lists.Filter(checks, (*check).hasDefaultLimit) {
+			c.limit = increaseOf(WorkTolerance + growth)
+			c.outcome = passIf(*c.change <= c.limit.slack)
 		}
 	}
-	return rows
+	return checks
 }
 
 func eventsPerCommit(file *result.File) float64 {
@@ -211,13 +209,13 @@ func (s *simulation) countInstructions(ctx context.Context, old, now *revision.B
 }
 
 // uncounted explains why the instructions of s were not counted.
-func (o *Options) uncounted(s *simulation, err error) result.GateSkip {
-	skip := result.GateSkip{Source: o.Against, Run: "instructions"}
+func (r *revisionGate) uncounted(s *simulation, err error) result.GateSkip {
+	skip := result.GateSkip{Source: r.Against, Run: "instructions"}
 	switch {
 	case errors.Is(err, revision.ErrNoValgrind):
 		skip.Reason = result.SkipNoValgrind
 		skip.Why = err.Error() + ", so CPU time rests on live runs alone"
-		if o.Config.Network == bench.NetworkSim {
+		if r.Config.Network == bench.NetworkSim {
 			skip.Why = err.Error() + ", so CPU time was not checked"
 		}
 	case errors.Is(err, errSchedule):

@@ -2,43 +2,42 @@ package gate
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
-	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// cover derives from the rows of g what the gate did and did not check.
-func (o *Options) cover(g *result.Gate) {
+// cover derives from the checks what the gate did and did not check.
+func (g *ledger) cover(o *Options) {
 	c := g.Coverage
 	var protocols, networks, timed, decided []string
 	same, failed := false, false
-	for i := range g.Rows {
-		r := &g.Rows[i]
-		protocol, _, _ := strings.Cut(r.Run, "/")
+	for _, k := range g.checks {
+		protocol := k.run.protocol
 		switch {
-		case r.Layer == result.LayerSource:
+		case k.run.layer == result.LayerSource:
 			same = true
-		case r.Layer == result.LayerExact:
+		case k.run.layer == result.LayerExact:
 			protocols, networks = append(protocols, protocol), append(networks, bench.NetworkSim)
-			if r.Metric == instructions {
+			if k.metric.Name == instructions {
 				timed = append(timed, protocol)
 			}
-		case r.Outcome != stat.Inconclusive.String(): // live runs that decided nothing cover nothing
+		case k.outcome != outcomeInconclusive: // live runs that decided nothing cover nothing
 			protocols, decided = append(protocols, protocol), append(decided, protocol)
-			failed = failed || r.Outcome == stat.Fail.String()
+			failed = failed || k.failed()
 			limitedByCPU := o.Exec == "" || o.Config.LongestTrip() == 0
-			if r.Metric == "node_cpu/op" || limitedByCPU && showsCPUTime(r.Metric) {
+			if k.metric.Name == "node_cpu/op" || limitedByCPU && showsCPUTime(k.metric) {
 				timed = append(timed, protocol)
 			}
 		}
 	}
-	undecided := slices.ContainsFunc(o.Config.Protocols, func(p string) bool { return !slices.Contains(decided, p) })
+	undecided := slices.ContainsFunc(o.Config.Protocols, func(p string) bool {
+		return !slices.Contains(decided, p) && !slices.Contains(g.lacking, p)
+	})
 	if failed || decided != nil && !undecided {
 		networks = append(networks, o.Config.Network)
 	}
@@ -61,7 +60,8 @@ func (o *Options) cover(g *result.Gate) {
 		c.OmittedNetworks = slices.DeleteFunc(c.OmittedNetworks, func(n string) bool { return n == bench.NetworkTCP })
 	}
 	if !same {
-		c.OmittedFeatures = slices.Concat(o.omittedFeatures(c.Protocols), o.omittedFiles(c.Protocols, decided), o.unrun)
+		c.OmittedFeatures = slices.Concat(
+			suite{o}.omittedFeatures(c.Protocols, g.used), suite{o}.omittedFiles(c.Protocols, decided), g.unrun)
 	}
 	c.CPUTimeProtocols, _ = split(known, timed)
 	c.CPUTime = len(c.Protocols) > 0 && len(c.CPUTimeProtocols) == len(c.Protocols)
@@ -69,11 +69,11 @@ func (o *Options) cover(g *result.Gate) {
 
 // omittedFiles returns "real files" for the protocols that had no conclusive live run on disk. A simulation only
 // models the disk.
-func (o *Options) omittedFiles(protocols, live []string) []result.GateFeature {
+func (s suite) omittedFiles(protocols, live []string) []result.GateFeature {
 	disk := lists.Find(Suite, func(w Workload) bool { return w.Name == "disk" })
 	missing := lists.Filter(protocols, func(p string) bool {
-		covered := o.Config.Storage == config.StorageDisk && slices.Contains(live, p)
-		return !covered && p != smr.ExecName && o.accepts(p, disk)
+		covered := s.Config.Storage == config.StorageDisk && slices.Contains(live, p)
+		return !covered && p != smr.ExecName && s.accepts(p, disk)
 	})
 	if missing == nil {
 		return nil
@@ -82,18 +82,17 @@ func (o *Options) omittedFiles(protocols, live []string) []result.GateFeature {
 }
 
 // noteUnrun records that the protocols have no usable run of a workload on the old side.
-func (o *Options) noteUnrun(workload string, protocols ...string) {
+func (g *ledger) noteUnrun(workload string, protocols ...string) {
 	name := "workload " + workload
-	if noted := lists.Find(o.unrun, func(f result.GateFeature) bool { return f.Name == name }); noted != nil {
+	if noted := lists.Find(g.unrun, func(f result.GateFeature) bool { return f.Name == name }); noted != nil {
 		noted.Protocols = lists.Unique(slices.Concat(noted.Protocols, protocols))
 	} else if len(protocols) > 0 {
-		o.unrun = append(o.unrun, result.GateFeature{Name: name, Protocols: protocols})
+		g.unrun = append(g.unrun, result.GateFeature{Name: name, Protocols: protocols})
 	}
 }
 
 // showsCPUTime reports whether slower code changes a metric of a live run.
-func showsCPUTime(metric string) bool {
-	m := measure.Lookup(metric)
+func showsCPUTime(m measure.Metric) bool {
 	isThroughput := m.Kind == measure.CommandRate && m.Better == measure.Higher
 	return isThroughput || m.IsLatency() || m.Kind == measure.ProcessCPU
 }

@@ -52,7 +52,7 @@ func (s *Source) rerun() []string {
 
 // noteDefaults records changed defaults in g. It records a setting once, although a default that follows
 // other settings has different values in different workloads.
-func noteDefaults(g *result.Gate, changed []config.Difference) {
+func noteDefaults(g *ledger, changed []config.Difference) {
 	for _, d := range changed {
 		if !slices.ContainsFunc(g.Defaults, func(noted result.GateDefault) bool { return noted.Setting == d.Name }) {
 			g.Defaults = append(g.Defaults, result.GateDefault{Setting: d.Name, Old: d.Old, New: d.New})
@@ -61,7 +61,7 @@ func noteDefaults(g *result.Gate, changed []config.Difference) {
 }
 
 // notingDefaults returns the side of a revision. Its runs record in g the defaults that differ from this build's.
-func notingDefaults(g *result.Gate, old *revision.Binary) side {
+func notingDefaults(g *ledger, old *revision.Binary) side {
 	var mutex sync.Mutex
 	return func(named ...string) Program {
 		return func(ctx context.Context, c bench.Config) (*result.File, error) {

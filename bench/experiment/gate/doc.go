@@ -1,6 +1,9 @@
 // Package gate checks a build for regressions against a baseline file or a git revision.
-// [Options.Check] is the entry point. It returns a [result.Gate] with one row for each metric of
+// [Check] is the entry point. It returns a [result.Gate] with one row for each metric of
 // each run, which bench/report formats.
+//
+// [Options] is the input, and a ledger collects the findings. Each finding is a check: a run, a metric, a limit and an
+// outcome. The stages decide on checks, which become rows only when the gate has finished.
 //
 // # Exact layer
 //

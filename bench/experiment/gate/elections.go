@@ -107,37 +107,34 @@ func (t *Trials) Repeat(ctx context.Context, known []smr.Protocol, progress func
 	return fresh, nil
 }
 
-// Exact compares fresh trials with those of the file. A threshold replaces the default tolerance
-// of its metric. It skips the same metrics as [Exact].
-func (t *Trials) Exact(fresh *result.Elections, thresholds []stat.Threshold) ([]result.GateRow, []result.GateSkip) {
-	return setAside(t.rows(fresh, thresholds), &t.File.Environment, renew(t.Name))
+// compare checks fresh trials against those of the file, as [Source.compare] does with runs.
+func (t *Trials) compare(fresh *result.Elections, thresholds []stat.Threshold) ([]*check, []result.GateSkip) {
+	return setAside(t.checks(fresh, thresholds), renew(t.Name))
 }
 
-func (t *Trials) rows(fresh *result.Elections, thresholds []stat.Threshold) []result.GateRow {
-	var rows []result.GateRow
+func (t *Trials) checks(fresh *result.Elections, thresholds []stat.Threshold) (checks []*check) {
 	for i, old := range t.simulated() {
+		run := runID{
+			layer: result.LayerExact, source: t.Name, protocol: old.Config.Protocol, elections: true,
+			title: old.Config.Name(), name: old.Config.ConfigName(),
+		}
 		for _, m := range measure.Metrics() {
 			if m.Kind != measure.PerFailover {
 				continue
 			}
-			row := result.GateRow{Layer: result.LayerExact, Source: t.Name, Run: old.Config.Name(), Name: old.Config.ConfigName(), Metric: m.Name, Unit: m.Unit}
 			f := figures{
 				old: ifKnown(values.OfSetting(old, m.Name)), new: ifKnown(values.OfSetting(&fresh.Settings[i], m.Name)),
 				redefined: measure.Corrected(m.Name, t.File.Environment.Definitions),
 			}
-			if predates(&t.File.Environment, m.Name, f.old) {
-				f.old = nil
-			}
-			rows = append(rows, judgeExact(row, f, 0, thresholds)...)
+			f.allowForAge(&t.File.Environment, m.Name)
+			checks = append(checks, judgeExact(check{run: run, metric: m}, f, 0, thresholds)...)
 		}
 	}
-	return rows
+	return checks
 }
 
-// Changes returns the rows for --update.
-func (t *Trials) Changes(fresh *result.Elections) []result.GateRow {
-	return changed(t.rows(fresh, nil))
-}
+// changes returns the checks for --update.
+func (t *Trials) changes(fresh *result.Elections) []*check { return markChanges(t.checks(fresh, nil)) }
 
 // has reports whether any simulated setting has a value for metric.
 func (t *Trials) has(metric string) bool {

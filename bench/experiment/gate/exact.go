@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"math"
@@ -24,8 +25,6 @@ const (
 	WorkTolerance  = 0.02  // relative increase in instructions per command
 	AllocSlack     = 1000  // additional allocations per run, if that is more; covers the runtime's own
 )
-
-var tolerance = fmt.Sprintf("+-%g%%", 100*Tolerance)
 
 const (
 	allocs         = "allocs/commit"
@@ -176,47 +175,71 @@ func matchesRegion(sources []Source, t stat.Threshold) error {
 	return nil
 }
 
-// Exact compares the simulated runs of fresh with those of s. A threshold replaces the default
+// exactLayer compares simulated runs, and judges those that have changed on further seeds.
+type exactLayer struct {
+	*Options
+	changed []*changedRun // those that [exactLayer.judgeChanges] has yet to see
+}
+
+// compareRuns adds the comparisons of the runs of s with those of fresh to g.
+func (x *exactLayer) compareRuns(
+	ctx context.Context, g *ledger, s *Source, fresh *result.File, thresholds []stat.Threshold,
+) error {
+	checks, skipped := s.compare(fresh, thresholds)
+	if x.Update {
+		checks, skipped = s.changes(fresh), nil
+	}
+	failing, err := x.simulatedFailures(ctx, s, fresh)
+	if err != nil {
+		return err
+	}
+	checks = append(checks, failing...)
+	g.add(checks...)
+	x.noteChanges(checks, s, fresh)
+	g.Skipped = addSkipped(g.Skipped, skipped...)
+	g.noteFeatures(&s.Config, fresh.Runs)
+	g.countSimulated(s, fresh)
+	return nil
+}
+
+// compare checks the simulated runs of fresh against those of s. A threshold replaces the default
 // tolerance of its metric. A metric of a single region is checked only if a threshold names it.
 //
-// A metric is skipped if it differs but was redefined after the baseline was recorded, or if both
-// values are the same lower bound.
-func Exact(s *Source, fresh *result.File, thresholds []stat.Threshold) ([]result.GateRow, []result.GateSkip) {
+// A metric is skipped if it was introduced after the baseline was recorded, if it differs but was redefined since
+// then, or if both values are the same lower bound.
+func (s *Source) compare(fresh *result.File, thresholds []stat.Threshold) ([]*check, []result.GateSkip) {
 	redefined := renew(s.Name)
 	if s.revision {
 		redefined = otherRevisions
 	}
-	return setAside(exactRows(s, fresh, thresholds), &s.File.Environment, redefined)
+	return setAside(s.checks(fresh, thresholds), redefined)
 }
 
-func exactRows(s *Source, fresh *result.File, thresholds []stat.Threshold) (rows []result.GateRow) {
+// checks is like compare, but skips nothing.
+func (s *Source) checks(fresh *result.File, thresholds []stat.Threshold) (checks []*check) {
 	for _, old := range s.simulated() {
+		run := s.runID(old)
 		i := indexOfRun(fresh, old)
 		if i < 0 {
-			rows = append(rows, result.GateRow{
-				Layer: result.LayerExact, Source: s.Name, Run: s.title(old), Name: s.File.ConfigName(old), Metric: "run", Outcome: stat.Fail.String(), Note: "the baseline has this run, but this build did not produce it",
-			})
+			const note = "the baseline has this run, but this build did not produce it"
+			checks = append(checks, &check{run: run, metric: missingRun, outcome: outcomeFail, note: note})
 			continue
 		}
-		row := s.row(old)
 		for _, m := range checked(thresholds) {
 			if !m.Exact && !counted(m.Name) {
 				continue
 			}
-			row.Metric, row.Unit = m.Name, m.Unit
 			f := figures{
 				old: ifKnown(values.Of(old, m.Name)), new: ifKnown(values.Of(&fresh.Runs[i], m.Name)),
 				redefined: values.Redefined(old, s.File.Environment.Definitions, m.Name),
 				oldHeap:   old.Heap, newHeap: fresh.Runs[i].Heap,
 			}
-			if predates(&s.File.Environment, m.Name, f.old) {
-				f.old = nil
-			}
-			rows = append(rows, judgeExact(row, f, allocLimit(old, m.Name), thresholds)...)
+			f.allowForAge(&s.File.Environment, m.Name)
+			checks = append(checks, judgeExact(check{run: run, metric: m}, f, allocLimit(old, m.Name), thresholds)...)
 		}
-		rows = append(rows, expectations(s, old, &fresh.Runs[i])...)
+		checks = append(checks, expectations(s, old, &fresh.Runs[i])...)
 	}
-	return rows
+	return checks
 }
 
 // indexOfRun returns the index of the run in file that repeats old, or -1.
@@ -226,10 +249,11 @@ func indexOfRun(file *result.File, old *result.Run) int {
 	})
 }
 
-// row returns a row without a metric for a run of s.
-func (s *Source) row(r *result.Run) result.GateRow {
-	return result.GateRow{
-		Layer: result.LayerExact, Source: s.Name, Workload: s.workload, Run: s.title(r), Name: s.File.ConfigName(r),
+// runID identifies a run of s.
+func (s *Source) runID(r *result.Run) runID {
+	return runID{
+		layer: result.LayerExact, source: s.Name, workload: s.workload, protocol: r.Protocol,
+		title: s.title(r), name: s.File.ConfigName(r),
 	}
 }
 
@@ -239,30 +263,26 @@ func checked(thresholds []stat.Threshold) []measure.Metric {
 	return lists.Unique(append(measure.Metrics(), limited...))
 }
 
-// Changes returns the rows for --update. Any difference counts as a change, however small, except
-// that allocations and retained memory must differ by more than their tolerance in either direction.
-func Changes(s *Source, fresh *result.File) []result.GateRow {
-	return changed(exactRows(s, fresh, nil))
-}
+// changes returns the checks for --update.
+func (s *Source) changes(fresh *result.File) []*check { return markChanges(s.checks(fresh, nil)) }
 
-func changed(rows []result.GateRow) []result.GateRow {
-	rows = slices.DeleteFunc(rows, func(r result.GateRow) bool { // equal lower bounds are not known to be unchanged
-		return r.OldAtLeast && r.NewAtLeast && *r.Old == *r.New
+// markChanges counts any difference as a change, however small, except that allocations and retained memory must
+// differ by more than their tolerance in either direction.
+func markChanges(checks []*check) []*check {
+	checks = slices.DeleteFunc(checks, func(c *check) bool { // equal lower bounds are not known to be unchanged
+		return c.oldIsBound() && c.newIsBound() && c.old.Value == c.new.Value
 	})
-	for i := range rows {
-		r := &rows[i]
-		same := r.Change != nil && *r.Change == 0 && r.OldAtLeast == r.NewAtLeast
-		if isAllocs(r.Metric) && r.Old != nil && r.New != nil {
-			same = r.Outcome == stat.Pass.String() && r.Note != allocsFell
+	for _, c := range checks {
+		same := c.change != nil && *c.change == 0 && c.oldIsBound() == c.newIsBound()
+		if isAllocs(c.metric.Name) && c.bothKnown() || isHeap(c.metric.Name) {
+			same = c.outcome == outcomePass && !c.fell
 		}
-		if isHeap(r.Metric) {
-			same = r.Outcome == stat.Pass.String() && r.Note != heapFell
-		}
-		if r.Outcome = stat.Pass.String(); !same {
-			r.Outcome = Changed
+		c.outcome = outcomeChanged
+		if same {
+			c.outcome = outcomePass
 		}
 	}
-	return rows
+	return checks
 }
 
 // Replacement returns the new content of the baseline: fresh, plus the live runs of s.
@@ -274,9 +294,6 @@ func (s *Source) Replacement(fresh *result.File) *result.File {
 	return &out
 }
 
-// allocsFell is the note of a row whose allocations fell by more than they may rise.
-const allocsFell = "this build allocates less"
-
 // allocLimit returns the number of additional allocations per command that a run may make.
 func allocLimit(r *result.Run, metric string) float64 {
 	commands := r.Totals.Commits
@@ -286,110 +303,59 @@ func allocLimit(r *result.Run, metric string) float64 {
 	return max(AllocTolerance, math.Ceil(100*AllocSlack/float64(max(commands, 1)))/100)
 }
 
-// figures holds a metric of the baseline and of this build. A figure is nil if it is unknown.
-type figures struct {
-	old, new  *values.Figure
-	redefined bool // old has an older definition of the metric
-
-	oldHeap, newHeap *result.Heap // of the two runs; nil if it was not measured
-}
-
-func ifKnown(f values.Figure, known bool) *values.Figure {
-	if !known {
-		return nil
-	}
-	return &f
-}
-
-// equal reports whether both figures are known, are of the same kind and agree within [Tolerance].
-func (f figures) equal() bool {
-	return f.old != nil && f.new != nil && f.old.AtLeast == f.new.AtLeast && math.Abs(f.new.Value-f.old.Value) <= Tolerance*math.Abs(f.old.Value)
-}
-
-// store sets the values of row. A new definition matters only if the figures differ.
-func (f figures) store(row *result.GateRow) {
-	if f.old != nil {
-		row.Old, row.OldAtLeast = &f.old.Value, f.old.AtLeast
-	}
-	if f.new != nil {
-		row.New, row.NewAtLeast = &f.new.Value, f.new.AtLeast
-	}
-	if row.Redefined = f.redefined && !f.equal(); f.old != nil && f.new != nil && !row.Redefined {
-		row.Change = change(f.old.Value, f.new.Value)
-	}
-	if row.Metric == heapGrowth && f.old != nil && f.new != nil && f.old.Value != 0 {
-		row.Change = new((f.new.Value - f.old.Value) / math.Abs(f.old.Value)) // Either value may be negative.
-	}
-}
-
-// change returns the relative change, or nil if the value grew from zero.
-func change(before, now float64) *float64 {
-	if before == now {
-		return new(0.0)
-	}
-	return relative(now / before)
-}
-
-// judgeExact completes row with the figures, a limit and an outcome. It returns one row for each
+// judgeExact completes c with the figures, a limit and an outcome. It returns one check for each
 // threshold that applies to the metric, and none if neither figure is known. Allocations may grow by
 // allocated per command.
-func judgeExact(row result.GateRow, f figures, allocated float64, thresholds []stat.Threshold) []result.GateRow {
+func judgeExact(c check, f figures, allocated float64, thresholds []stat.Threshold) (checks []*check) {
 	if f.old == nil && f.new == nil {
 		return nil
 	}
-	f.store(&row)
-	row.Note = valueNote(&row)
-	var rows []result.GateRow
+	c.setFigures(f)
+	c.note = c.valueNote()
 	for _, t := range thresholds {
-		if t.Metric.Name == row.Metric {
-			rows = append(rows, judgeThreshold(row, f, t))
+		if t.Metric.Name == c.metric.Name {
+			checks = append(checks, judgeThreshold(c, t))
 		}
 	}
-	if rows != nil {
-		return rows
+	if checks != nil {
+		return checks
 	}
-	ok := row.Old != nil && row.New != nil
-	switch row.Metric {
+	switch c.metric.Name {
 	case allocs, allocsPerOp:
-		row.Limit = fmt.Sprintf("+%g/cmd", allocated)
-		if ok && *row.New < *row.Old-allocated {
-			row.Note = allocsFell
-		}
-		ok = ok && *row.New <= *row.Old+allocated
+		c.judgeCost(allocated, "this build allocates less")
 	case heapLive, heapGrowth:
-		row.Limit, ok = judgeHeap(&row, f.oldHeap, f.newHeap)
+		c.judgeHeap()
 	case instructions:
-		row.Limit = fmt.Sprintf("+%g%%", 100*WorkTolerance)
-		ok = ok && *row.New <= *row.Old*(1+WorkTolerance)
+		c.limit = increaseOf(WorkTolerance)
+		c.outcome = passIf(f.bothKnown() && f.new.Value <= f.old.Value*(1+WorkTolerance))
 	default:
-		row.Limit = tolerance
-		ok = f.equal()
+		c.limit = unchanged
+		c.outcome = passIf(f.equal())
 	}
-	row.Outcome = outcome(ok)
-	return []result.GateRow{row}
+	return []*check{&c}
 }
 
-func judgeThreshold(row result.GateRow, f figures, t stat.Threshold) result.GateRow {
-	row.Limit = limit(t)
+// judgeCost lets a cost rise by slack. If it fell by more than that, c gets the given note.
+func (c *check) judgeCost(slack float64, fellNote string) {
+	c.limit = increaseOf(slack)
+	c.outcome = passIf(c.bothKnown() && c.new.Value <= c.old.Value+slack)
+	c.fell = c.bothKnown() && c.new.Value < c.old.Value-slack
+	if c.fell {
+		c.note = fellNote
+	}
+}
+
+func judgeThreshold(c check, t stat.Threshold) *check {
+	c.limit = limitOf(t)
 	switch {
-	case f.new == nil, f.new.AtLeast && !t.AtLeast:
-		row.Outcome = outcome(false)
+	case c.new == nil, c.new.AtLeast && !t.AtLeast:
+		c.outcome = outcomeFail
 	case !t.Relative:
-		row.Outcome = outcome(f.new.Meets(t))
-	case row.Redefined:
-		row.Outcome = stat.Inconclusive.String()
+		c.outcome = passIf(c.new.Meets(t))
+	case c.redefined:
+		c.outcome = outcomeInconclusive
 	default:
-		row.Outcome = outcome(f.old != nil && f.new.MeetsAgainst(*f.old, t))
+		c.outcome = passIf(c.old != nil && c.new.MeetsAgainst(*c.old, t))
 	}
-	return row
-}
-
-// limit formats a threshold without its metric, such as <=+5%.
-func limit(t stat.Threshold) string { return strings.TrimPrefix(t.String(), t.Metric.Name) }
-
-func outcome(ok bool) string {
-	if ok {
-		return stat.Pass.String()
-	}
-	return stat.Fail.String()
+	return &c
 }

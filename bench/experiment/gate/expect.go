@@ -19,8 +19,8 @@ func Expect(r *result.Run, t stat.Threshold) result.Expectation {
 	return x
 }
 
-// expectations returns a row for each expectation that s records for the run old.
-func expectations(s *Source, old, fresh *result.Run) (rows []result.GateRow) {
+// expectations returns a check for each expectation that s records for the run old.
+func expectations(s *Source, old, fresh *result.Run) (checks []*check) {
 	for _, was := range s.File.Expectations {
 		if was.Protocol != old.Protocol || was.Seed != old.Seed {
 			continue
@@ -30,20 +30,17 @@ func expectations(s *Source, old, fresh *result.Run) (rows []result.GateRow) {
 			continue // Usable reports this
 		}
 		now := Expect(fresh, t)
-		row := result.GateRow{
-			Layer: result.LayerExact, Source: s.Name, Run: s.title(old), Name: s.File.ConfigName(old), Metric: was.Metric, Unit: t.Metric.Unit,
-			Limit: limit(t), Outcome: outcome(now.Met),
-		}
+		c := &check{run: s.runID(old), metric: t.Metric, limit: limitOf(t), outcome: passIf(now.Met)}
 		if !now.Met {
-			row.Note = "an expectation of the scenario was not met"
+			c.note = "an expectation of the scenario was not met"
 		}
-		figures{
+		c.setFigures(figures{
 			old: found(&was), new: found(&now),
 			redefined: values.Redefined(old, s.File.Environment.Definitions, was.Metric),
-		}.store(&row)
-		rows = append(rows, row)
+		})
+		checks = append(checks, c)
 	}
-	return rows
+	return checks
 }
 
 // found returns the figure that an expectation was checked against, or nil if there was none.

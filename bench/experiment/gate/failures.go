@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -36,61 +37,52 @@ func (f *failures) add(more failures) {
 
 func (f failures) share() float64 { return float64(f.failed) / float64(max(f.offered, 1)) }
 
-// failureRow completes a row that compares the shares of failed commands.
-func failureRow(row result.GateRow, old, now failures, outcome stat.Outcome) result.GateRow {
-	row.Unit = measure.Count
-	row.Old = new(old.share())
-	row.New = new(now.share())
-	row.Change = change(old.share(), now.share())
-	row.Limit = "no rise"
+// failureCheck returns a check that compares the shares of failed commands.
+func failureCheck(run runID, metric measure.Metric, old, now failures, o outcome) *check {
+	c := &check{run: run, metric: metric, limit: limit{kind: result.LimitFailures}, outcome: o}
+	c.setFigures(figures{old: &values.Figure{Value: old.share()}, new: &values.Figure{Value: now.share()}})
 	when := "without a fault"
-	if row.Metric == result.FailedAfterFault {
-		row.Limit = fmt.Sprintf("outage+%g", inFlightShare)
+	if metric == failedAfterFault {
 		when = "in runs with a fault"
 	}
-	row.Outcome = outcome.String()
-	if outcome != stat.Pass {
-		row.Note = fmt.Sprintf("%d of %d commands failed %s, against %d of %d before",
+	if o != outcomePass {
+		c.note = fmt.Sprintf("%d of %d commands failed %s, against %d of %d before",
 			now.failed, now.offered, when, old.failed, old.offered)
 	}
-	return row
+	return c
 }
 
-// simulatedFailures returns a failed row for each simulated run of a program in which significantly more
+// simulatedFailures returns a failed check for each simulated run of a program in which significantly more
 // commands fail than in s. If the runs have faults, it repeats this build's without them. The count of s
 // still includes its faults, which makes the test conservative.
-func (o *Options) simulatedFailures(ctx context.Context, s *Source, fresh *result.File) ([]result.GateRow, error) {
-	var rows []result.GateRow
+func (x *exactLayer) simulatedFailures(ctx context.Context, s *Source, fresh *result.File) ([]*check, error) {
+	var checks []*check
 	for _, before := range s.simulated() {
 		i := slices.IndexFunc(fresh.Runs, func(r result.Run) bool {
 			return r.Protocol == smr.ExecName && r.Protocol == before.Protocol && r.Seed == before.Seed
 		})
-		if i < 0 || o.Update {
+		if i < 0 || x.Update {
 			continue
 		}
 		old := failuresOf(before)
 		now := failuresOf(&fresh.Runs[i])
 		if len(s.Config.Faults) > 0 && now.share() > old.share() {
 			quiet := *s
-			quiet.Config = s.Config.Only(o.Protocols, smr.ExecName)
+			quiet.Config = s.Config.Only(x.Protocols, smr.ExecName)
 			quiet.Config.Faults = nil
 			quiet.Config.Seed = before.Seed
 			quiet.Config.Repeat = 0
-			file, err := Repeat(ctx, &quiet, o.Run, o.Protocols, o.Progress.Run)
+			file, err := Repeat(ctx, &quiet, x.Run, x.Protocols, x.Progress.Run)
 			if err != nil {
 				return nil, err
 			}
 			now = failuresOf(&file.Runs[0])
 		}
 		if fisher(old, now) <= failureLevel {
-			row := result.GateRow{
-				Layer: result.LayerExact, Source: s.Name, Run: s.title(before), Name: s.File.ConfigName(before),
-				Metric: result.FailedShare,
-			}
-			rows = append(rows, failureRow(row, old, now, stat.Fail))
+			checks = append(checks, failureCheck(s.runID(before), failedShare, old, now, outcomeFail))
 		}
 	}
-	return rows, nil
+	return checks, nil
 }
 
 // fisher returns the p-value of Fisher's exact test for a higher share of failed commands in now. That is the
@@ -183,21 +175,16 @@ func (t *failureTest) outcome() stat.Outcome {
 	return stat.Pass
 }
 
-// liveFailures returns the row for the failed commands of a trial whose programs test has observed. It adds
+// liveFailures returns the check for the failed commands of a trial whose programs test has observed. It adds
 // pairs while the test is inconclusive and the trial has time. If the trial has faults and suggests a rise, it
 // starts the test again with pairs that have none, unless the test allows for the faults.
-func liveFailures(ctx context.Context, t Trial, test *failureTest) ([]result.GateRow, error) {
-	row := result.GateRow{
-		Layer: result.LayerMeasured, Source: t.Source, Batches: 1,
-		Run:  fmt.Sprintf("%s/%d/%s", smr.ExecName, t.Config.Nodes, t.Config.Network),
-		Name: result.NameOfRun(smr.ExecName, t.Config.Network, t.Config.Nodes, t.Config.JSON()),
-	}
-	row.Metric = result.FailedShare
+func liveFailures(ctx context.Context, t Trial, test *failureTest) ([]*check, error) {
+	metric := failedShare
 	if test.afterFault {
-		row.Metric = result.FailedAfterFault
+		metric = failedAfterFault
 	} else if len(t.Config.Faults) > 0 {
 		if test.outcome() == stat.Pass {
-			return nil, nil // The shares include the faults, so the row would not show what it names.
+			return nil, nil // The shares include the faults, so the check would not show what it names.
 		}
 		t.Config.Faults = nil
 		*test = failureTest{}
@@ -214,6 +201,7 @@ func liveFailures(ctx context.Context, t Trial, test *failureTest) ([]result.Gat
 			return nil, err
 		}
 	}
-	row.Pairs = test.pairs
-	return []result.GateRow{failureRow(row, test.total[0], test.total[1], outcome())}, nil
+	c := failureCheck(t.runID(smr.ExecName), metric, test.total[0], test.total[1], outcomeOf(outcome()))
+	c.pairs, c.batches = test.pairs, 1
+	return []*check{c}, nil
 }

@@ -83,12 +83,12 @@ func TestRiseInFailedCommands(t *testing.T) {
 		{"more outside a fault", crash, failing(0, 5), failing(50, 5), true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			check := func(rows []result.GateRow, err error) {
+			verify := func(checks []*check, err error) {
 				t.Helper()
-				g := result.Gate{Rows: rows}
+				g := result.Gate{Rows: rowsOf(checks)}
 				Conclude(&g)
 				if err != nil || (g.Failed > 0) != c.fails || g.Inconclusive > 0 {
-					t.Errorf("got %+v and %v", rows, err)
+					t.Errorf("got %+v and %v", g.Rows, err)
 				}
 			}
 			cfg := bench.Config{Protocols: []string{smr.ExecName}, Network: bench.NetworkSim, Faults: c.faults}
@@ -98,7 +98,7 @@ func TestRiseInFailedCommands(t *testing.T) {
 			o.Run = func(ctx context.Context, r bench.Config, _ []smr.Protocol, _ bench.Progress) (*result.File, error) {
 				return c.now(ctx, r)
 			}
-			check(o.simulatedFailures(t.Context(), &Source{File: before, Config: cfg}, fresh))
+			verify((&exactLayer{Options: &o}).simulatedFailures(t.Context(), &Source{File: before, Config: cfg}, fresh))
 
 			var test failureTest
 			trial := Trial{Config: cfg, Deadline: time.Now().Add(time.Hour)}
@@ -109,7 +109,7 @@ func TestRiseInFailedCommands(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			check(liveFailures(t.Context(), trial, &test))
+			verify(liveFailures(t.Context(), trial, &test))
 		})
 	}
 }

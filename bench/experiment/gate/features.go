@@ -90,23 +90,23 @@ func overloaded(c *bench.Config, r *result.Run) bool {
 type featureUse struct{ feature, protocol string }
 
 // noteFeatures records the features that the compared runs of a configuration used.
-func (o *Options) noteFeatures(c *bench.Config, runs []result.Run) {
+func (g *ledger) noteFeatures(c *bench.Config, runs []result.Run) {
 	for i := range runs {
 		for _, f := range features {
 			if f.usedBy(c, &runs[i]) {
-				o.used = append(o.used, featureUse{f.name, runs[i].Protocol})
+				g.used = append(g.used, featureUse{f.name, runs[i].Protocol})
 			}
 		}
 	}
 }
 
 // omittedFeatures returns the features that the protocols have and that no compared run used.
-func (o *Options) omittedFeatures(protocols []string) (omitted []result.GateFeature) {
+func (s suite) omittedFeatures(protocols []string, used []featureUse) (omitted []result.GateFeature) {
 	for _, f := range features {
 		w := lists.Find(Suite, func(w Workload) bool { return w.Name == f.workload })
 		missing := lists.Filter(protocols, func(p string) bool {
 			hidden := f.internal && p == smr.ExecName
-			return !hidden && !slices.Contains(o.used, featureUse{f.name, p}) && o.accepts(p, w)
+			return !hidden && !slices.Contains(used, featureUse{f.name, p}) && s.accepts(p, w)
 		})
 		if len(missing) > 0 {
 			omitted = append(omitted, result.GateFeature{Name: f.name, Protocols: missing})

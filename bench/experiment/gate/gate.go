@@ -23,8 +23,8 @@ const Changed = "changed"
 // DefaultBudget is the default time limit for the live runs of a gate.
 const DefaultBudget = 5 * time.Minute
 
-// Options describe what a gate checks. Fields that are named after a flag of consbench gate have
-// the meaning of that flag.
+// Options describe what a gate checks. The gate never changes them. Fields that are named after a flag of
+// consbench gate have the meaning of that flag.
 type Options struct {
 	Protocols  []smr.Protocol
 	Run        Runner // runs a benchmark in this process, with [bench.Options.Heap]
@@ -41,6 +41,7 @@ type Options struct {
 	Open func(path string) (save func(file any) error, err error)
 
 	Against  string
+	Accepted []*Source // the baselines of --accept, from [ReadAccepted]
 	SelfTest bool
 	Pairs    int
 	Budget   time.Duration // limits only the live runs; see [PreparationLimit]
@@ -58,12 +59,6 @@ type Options struct {
 	Scenario  string       // name of the scenario that Expect belongs to
 	// Expect evaluates the scenario's expectations on a result. It is nil if there are none.
 	Expect func(*result.File) []result.Expectation
-
-	used     []featureUse         // by the runs that have been compared
-	changed  []*changedRun        // those that [Options.judgeChanges] has yet to see
-	accepted []*Source            // the baselines of --accept
-	unrun    []result.GateFeature // the workloads that the old side lacks
-	warnings result.WarningCounter
 }
 
 // Progress holds the callbacks through which a gate reports what it is doing. All must be set.
@@ -76,33 +71,33 @@ type Progress struct {
 	Pair   func(done, of int, protocols string)     // a pair of live runs begins
 }
 
-// Check runs the gate on the baselines from [Options.ReadBaselines] and on the revision, or runs
+// Check runs the gate on the baselines from [ReadBaselines] and on the revision, or runs
 // the self-test. It returns the verdict and the errors that occurred.
-func (o *Options) Check(ctx context.Context, baselines []Baseline) (g *result.Gate, errs []error) {
-	if err := o.buildProgram(ctx); err != nil {
-		return o.Unchecked(err), []error{err}
+func Check(ctx context.Context, o *Options, baselines []Baseline) (_ *result.Gate, errs []error) {
+	if err := buildProgram(ctx, o); err != nil {
+		return Unchecked(o, err), []error{err}
 	}
-	g = New()
-	o.warnIfStale(ctx, g)
+	g := newLedger()
+	warnIfStale(ctx, o, g)
+	exact := &exactLayer{Options: o}
 	if !o.SelfTest {
-		errs = o.repeat(ctx, g, baselines)
-	} else if err := o.selfTest(ctx, g); err != nil {
-		Blame(g, err)
+		errs = exact.repeat(ctx, g, baselines)
+	} else if err := selfTest(ctx, o, g); err != nil {
+		Blame(g.Gate, err)
 		errs = append(errs, err)
 	}
 	if o.Against != "" && g.Verdict != result.GateInterrupted {
-		errs = append(errs, o.against(ctx, g)...)
+		errs = append(errs, (&revisionGate{Options: o, exact: exact}).against(ctx, g)...)
 		if len(o.Replacing) > 0 {
 			g.Warnings = append(g.Warnings, "Because of "+doc.And(o.Replacing)+", one workload replaces the standard suite and its faults.")
 		}
 	}
-	g.Warnings = append(g.Warnings, thresholdWarnings(o.Thresholds, g.Rows)...)
-	o.conclude(g)
-	return g, errs
+	g.Warnings = append(g.Warnings, thresholdWarnings(o.Thresholds, g.checks)...)
+	return g.conclude(o), errs
 }
 
 // buildProgram runs the command of --build in the working tree, if there is one.
-func (o *Options) buildProgram(ctx context.Context) error {
+func buildProgram(ctx context.Context, o *Options) error {
 	if o.Build != "" {
 		o.Progress.Stage("building the working tree")
 	}
@@ -110,38 +105,10 @@ func (o *Options) buildProgram(ctx context.Context) error {
 }
 
 // Unchecked returns the verdict of a gate that could not start because the working tree did not build.
-func (o *Options) Unchecked(err error) *result.Gate {
-	g := New()
-	Blame(g, errors.Join(err, errTree))
-	o.conclude(g)
-	return g
-}
-
-func (o *Options) conclude(g *result.Gate) {
-	g.RunWarnings = o.warnings.Counts()
-	Conclude(g)
-	if o.SelfTest {
-		g.Coverage = nil // it checks the gate, not a build
-	} else {
-		o.cover(g)
-	}
-}
-
-// New returns a gate result without rows.
-func New() *result.Gate {
-	c := bench.Defaults()
-	return &result.Gate{
-		Schema: result.GateSchema, Started: time.Now().UTC().Format(time.RFC3339), Environment: bench.Describe(&c),
-		Baselines: []string{}, Rows: []result.GateRow{}, Skipped: []result.GateSkip{}, Coverage: &result.GateCoverage{},
-	}
-}
-
-// Same returns the row for a revision that is the same program as this build.
-func Same(revision string) result.GateRow {
-	return result.GateRow{
-		Layer: result.LayerSource, Source: revision, Run: "program", Metric: "source", Outcome: stat.Pass.String(),
-		Note: "the same program as this build: only comments or files that are not compiled differ",
-	}
+func Unchecked(o *Options, err error) *result.Gate {
+	g := newLedger()
+	Blame(g.Gate, errors.Join(err, errTree))
+	return g.conclude(o)
 }
 
 // Conclude counts the rows and derives the verdict from them.

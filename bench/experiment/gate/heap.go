@@ -1,7 +1,6 @@
 package gate
 
 import (
-	"fmt"
 	"math"
 	"slices"
 
@@ -39,32 +38,16 @@ func allowedGrowth(old *result.Heap) float64 {
 	return max(growthSlack, growthTolerance*math.Abs(float64(old.Growth)))
 }
 
-// heapFell is the note of a row whose value fell by more than it may rise.
-const heapFell = "this build retains less memory"
-
-// judgeHeap returns the default limit of a row of a heap metric, and whether the row meets it. Faster
-// growth passes if the heap ends up no larger, because the build then only allocates its buffers later.
-func judgeHeap(row *result.GateRow, old, fresh *result.Heap) (limit string, ok bool) {
-	slack := heapSlack(old, row.Metric)
-	limit = fmt.Sprintf("+%.3gB/op", slack)
-	if row.Metric == heapLive {
-		limit = fmt.Sprintf("+%.1fMB", slack/1e6)
-	} else if slack >= 100 {
-		limit = fmt.Sprintf("+%.0fB/op", slack)
+// judgeHeap applies the default limit of a heap metric. Faster growth passes if the heap ends up no larger,
+// because the build then only allocates its buffers later.
+func (c *check) judgeHeap() {
+	c.judgeCost(heapSlack(c.oldHeap, c.metric.Name), "this build retains less memory")
+	if c.metric.Name != heapGrowth || !c.bothKnown() {
+		return
 	}
-	if row.Old == nil || row.New == nil {
-		return limit, false
+	if float64(c.newHeap.Live-c.oldHeap.Live) <= allowedGrowth(c.oldHeap) {
+		c.outcome = outcomePass
 	}
-	if *row.New < *row.Old-slack {
-		row.Note = heapFell
-	}
-	endsNoLarger := float64(fresh.Live-old.Live) <= allowedGrowth(old)
-	return limit, *row.New <= *row.Old+slack || row.Metric == heapGrowth && endsNoLarger
-}
-
-// hasDefaultHeapLimit reports whether [judgeHeap] judged a row. The limit of a threshold begins with < or >.
-func hasDefaultHeapLimit(r *result.GateRow) bool {
-	return isHeap(r.Metric) && len(r.Limit) > 0 && r.Limit[0] == '+'
 }
 
 // Why retained memory was not compared.
@@ -73,11 +56,11 @@ const (
 	noNewHeap = "retained memory was not compared, because this build did not measure it; is GOGC=off set?"
 )
 
-// skipHeap returns the entry for a row that lacks a value of a heap metric. It names no run, because one
+// skipHeap returns the entry for a check that lacks a value of a heap metric. It names no run, because one
 // entry stands for all of them.
-func skipHeap(r *result.GateRow) result.GateSkip {
-	skip := result.GateSkip{Source: r.Source, Run: "memory", Why: noOldHeap, Reason: result.SkipNoHeap}
-	if r.New == nil {
+func skipHeap(c *check) result.GateSkip {
+	skip := result.GateSkip{Source: c.run.source, Run: "memory", Why: noOldHeap, Reason: result.SkipNoHeap}
+	if c.new == nil {
 		skip.Why = noNewHeap
 	}
 	return skip

@@ -5,12 +5,11 @@ import (
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
-	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 )
 
-// Notes of rows whose values cannot be compared as usual.
+// Notes of checks whose values cannot be compared as usual.
 const (
 	newIsBound     = "this build's value is only a lower bound, because a command or a failover did not finish"
 	oldIsBound     = "the baseline's value is only a lower bound, because a command or a failover did not finish"
@@ -24,16 +23,16 @@ func renew(path string) string {
 	return result.DefinitionCorrected + "; renew it with " + config.Program() + " gate --baseline " + config.Quote(path) + " --update"
 }
 
-// valueNote returns the note for a row with a missing value or a lower bound, or "" if it has neither.
-func valueNote(r *result.GateRow) string {
+// valueNote returns the note for a missing value or a lower bound, or "" if f has neither.
+func (f figures) valueNote() string {
 	switch {
-	case r.Old == nil:
+	case f.old == nil:
 		return "the baseline has no value for this metric"
-	case r.New == nil:
+	case f.new == nil:
 		return "this build has no value for this metric"
-	case r.NewAtLeast:
+	case f.new.AtLeast:
 		return newIsBound
-	case r.OldAtLeast:
+	case f.old.AtLeast:
 		return oldIsBound
 	}
 	return ""
@@ -46,47 +45,55 @@ func predates(e *result.Environment, metric string, f *values.Figure) bool {
 	return e.MetricSet < measure.IntroducedIn(metric) && (f == nil || f.Value == 0)
 }
 
-// equalBounds reports whether a row has two lower bounds within the default tolerance. They show
-// neither that the metric changed nor that it stayed the same.
-func equalBounds(r *result.GateRow) bool {
-	return r.Limit == tolerance && r.OldAtLeast && r.NewAtLeast && r.Outcome == stat.Pass.String()
+// allowForAge discards the old figure if its result, which was recorded in e, predates the metric.
+func (f *figures) allowForAge(e *result.Environment, metric string) {
+	if predates(e, metric, f.old) {
+		f.old = nil
+		f.tooNew = true
+	}
 }
 
-// setAside removes the rows of the exact layer that the default tolerance cannot judge, and returns
+// equalBounds reports whether c has two lower bounds within the default tolerance. They show
+// neither that the metric changed nor that it stayed the same.
+func (c *check) equalBounds() bool {
+	return c.limit == unchanged && c.oldIsBound() && c.newIsBound() && c.outcome == outcomePass
+}
+
+// setAside removes the checks of the exact layer that the default tolerance cannot judge, and returns
 // them as skipped. A relative threshold on a redefined metric is inconclusive instead, because the
 // user asked for that check. redefined is the explanation for a redefined metric.
-func setAside(rows []result.GateRow, old *result.Environment, redefined string) (kept []result.GateRow, skipped []result.GateSkip) {
-	for _, r := range rows {
-		if r.Redefined && r.Outcome == stat.Inconclusive.String() {
-			r.Note = redefined
+func setAside(checks []*check, redefined string) (kept []*check, skipped []result.GateSkip) {
+	for _, c := range checks {
+		if c.redefined && c.outcome == outcomeInconclusive {
+			c.note = redefined
 		}
 		switch {
-		case r.Redefined && r.Limit == tolerance:
-			skipped = append(skipped, skip(&r, result.SkipRedefined, redefined))
-		case hasDefaultHeapLimit(&r) && (r.Old == nil || r.New == nil):
-			skipped = addSkipped(skipped, skipHeap(&r))
-		case r.Old == nil && hasDefaultLimit(&r) && predates(old, r.Metric, nil):
-			skipped = append(skipped, skip(&r, result.SkipNewMetric, notYetMeasured))
-		case equalBounds(&r):
-			skipped = append(skipped, skip(&r, result.SkipLowerBounds, bothAreBounds))
+		case c.redefined && c.limit == unchanged:
+			skipped = append(skipped, c.skip(result.SkipRedefined, redefined))
+		case isHeap(c.metric.Name) && c.hasDefaultLimit() && !c.bothKnown():
+			skipped = addSkipped(skipped, skipHeap(c))
+		case c.tooNew && c.hasDefaultLimit():
+			skipped = append(skipped, c.skip(result.SkipNewMetric, notYetMeasured))
+		case c.equalBounds():
+			skipped = append(skipped, c.skip(result.SkipLowerBounds, bothAreBounds))
 		default:
-			kept = append(kept, r)
+			kept = append(kept, c)
 		}
 	}
 	return kept, skipped
 }
 
-// skipRedefined moves the live rows of redefined metrics from rows to g.Skipped. It is for the
+// skipRedefined moves the live checks of redefined metrics to g.Skipped. It is for the
 // default limits, which must not make the gate inconclusive against every older revision.
-func skipRedefined(g *result.Gate, rows []result.GateRow) []result.GateRow {
-	return slices.DeleteFunc(rows, func(r result.GateRow) bool {
-		if r.Redefined {
-			g.Skipped = append(g.Skipped, skip(&r, result.SkipRedefined, otherRevisions))
+func skipRedefined(g *ledger, checks []*check) []*check {
+	return slices.DeleteFunc(checks, func(c *check) bool {
+		if c.redefined {
+			g.Skipped = append(g.Skipped, c.skip(result.SkipRedefined, otherRevisions))
 		}
-		return r.Redefined
+		return c.redefined
 	})
 }
 
-func skip(r *result.GateRow, reason, why string) result.GateSkip {
-	return result.GateSkip{Source: r.Source, Run: r.Run, Metric: r.Metric, Why: why, Reason: reason}
+func (c *check) skip(reason, why string) result.GateSkip {
+	return result.GateSkip{Source: c.run.source, Run: c.run.title, Metric: c.metric.Name, Why: why, Reason: reason}
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -42,7 +43,7 @@ type judgement struct {
 	lost       int       // how many more seeds have a value on the old side
 	change     stat.Difference
 
-	verdict string  // see [result.GateRow.Judgement]
+	verdict meaning
 	limit   float64 // see [result.GateRow.Margin]
 	open    bool    // further seeds could change the verdict
 }
@@ -125,27 +126,24 @@ func (j *judgement) decide(tolerance, margin, p, level float64) {
 	}
 }
 
-// store replaces the figures of the first seed in row with those of all seeds.
-func (j *judgement) store(row *result.GateRow) {
-	row.Judgement = j.verdict
+// store replaces the figures of the first seed in c with those of all seeds.
+func (j *judgement) store(c *check) {
+	c.meaning = j.verdict
 	if len(j.old) < stat.MinPairs {
-		row.Note = "most seeds of this build have no value for this metric"
+		c.note = "most seeds of this build have no value for this metric"
 		return
 	}
-	row.Seeds = len(j.old)
-	row.Margin = &j.limit
-	row.Old = new(stat.Mean(j.old))
-	row.New = new(stat.Mean(j.now))
-	row.OldAtLeast = j.bounds[0] > 0
-	row.NewAtLeast = j.bounds[1] > 0
-	row.Note = valueNote(row)
+	before, now := stat.Mean(j.old), stat.Mean(j.now)
+	c.seeds = len(j.old)
+	c.margin = &j.limit
+	c.old = &values.Figure{Value: before, AtLeast: j.bounds[0] > 0}
+	c.new = &values.Figure{Value: now, AtLeast: j.bounds[1] > 0}
+	c.note = c.valueNote()
 	if j.unanswered {
-		row.Note = "unanswered commands count with the time that they had waited"
+		c.note = "unanswered commands count with the time that they had waited"
 	}
-	row.Change = change(math.Abs(*row.Old), math.Abs(*row.Old)+*row.New-*row.Old) // heap.growth can be negative.
+	c.change = change(math.Abs(before), math.Abs(before)+now-before) // heap.growth can be negative.
 	if ratio, err := stat.MeanRatio(j.old, j.now, stat.DefaultConfidence); err == nil && ratio.Bounded() {
-		row.Low = relative(ratio.Low)
-		row.High = relative(ratio.High)
-		row.Confidence = ratio.Confidence
+		c.interval = interval{relative(ratio.Low), relative(ratio.High), ratio.Confidence}
 	}
 }

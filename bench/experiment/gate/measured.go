@@ -87,14 +87,6 @@ func (s *series) add(more *series) {
 	s.redefined, s.precision = s.redefined || more.redefined, more.precision
 }
 
-// limitCheck is a limit on one metric of one protocol, with its current outcome.
-type limitCheck struct {
-	limit stat.Threshold
-	row   result.GateRow
-}
-
-func (h *limitCheck) is(o stat.Outcome) bool { return h.row.Outcome == o.String() }
-
 // Measured runs both programs in pairs, alternating their order, and checks the new one against
 // the thresholds. While a limit is inconclusive and time remains, it adds pairs according to a
 // [schedule] that is fixed in advance. A metric fails only if it also fails in a second batch, and the
@@ -103,6 +95,12 @@ func (h *limitCheck) is(o stat.Outcome) bool { return h.row.Outcome == o.String(
 // The error is [bench.ErrInterrupted], or wraps [ErrIncorrect], [ErrBroken], [ErrNothing] or
 // [ErrBudget]. The rows then cover the pairs evaluated so far.
 func Measured(ctx context.Context, t Trial) ([]result.GateRow, error) {
+	checks, err := t.checks(ctx)
+	return rowsOf(checks), err
+}
+
+// checks implements [Measured].
+func (t Trial) checks(ctx context.Context) ([]*check, error) {
 	if t.Now == nil {
 		t.Now = time.Now
 	}
@@ -128,7 +126,7 @@ func Measured(ctx context.Context, t Trial) ([]result.GateRow, error) {
 	}
 	for _, p := range t.Config.Protocols {
 		s := &stream{protocol: p, values: batch{}, next: x.first, looks: x.looks, last: each}
-		s.checks = lists.Map(t.Thresholds, func(l stat.Threshold) *limitCheck { return &limitCheck{limit: l} })
+		s.checks = lists.Map(t.Thresholds, func(l stat.Threshold) *check { return &check{limit: limitOf(l)} })
 		x.streams = append(x.streams, s)
 	}
 	err := x.run(ctx)
@@ -138,15 +136,8 @@ func Measured(ctx context.Context, t Trial) ([]result.GateRow, error) {
 			t.confirm(h, s.checks[i], s, stopped)
 		}
 	}
-	var rows []result.GateRow
-	for _, s := range x.streams[:n] {
-		for _, h := range s.checks {
-			if h.row.Metric != "" {
-				rows = append(rows, h.row)
-			}
-		}
-	}
-	return rows, err
+	checks := lists.FlatMap(x.streams[:n], func(s *stream) []*check { return s.checks })
+	return lists.Filter(checks, func(c *check) bool { return c.outcome != outcomePending }), err
 }
 
 // pair runs a protocol once on either side. i decides which side runs first.
@@ -214,18 +205,24 @@ func (t *Trial) one(ctx context.Context, c bench.Config, side int) (*result.File
 	return file, nil
 }
 
-// judge checks one metric of one protocol against a limit at the given confidence level.
-func (t *Trial) judge(protocol string, l stat.Threshold, s series, confidence float64) result.GateRow {
-	before, now := stat.Summarize(s.old).Median, stat.Summarize(s.new).Median
-	row := result.GateRow{
-		Layer: result.LayerMeasured, Source: t.Source, Run: fmt.Sprintf("%s/%d/%s", protocol, t.Config.Nodes, t.Config.Network),
-		Name:   result.NameOfRun(protocol, t.Config.Network, t.Config.Nodes, t.Config.JSON()),
-		Metric: l.Metric.Name, Unit: l.Metric.Unit, Limit: limit(l), Old: &before, New: &now, Pairs: len(s.new), Batches: 1,
-		OldAtLeast: s.oldAtLeast, NewAtLeast: s.newAtLeast, Redefined: s.redefined,
+// runID identifies the live runs of a protocol.
+func (t *Trial) runID(protocol string) runID {
+	return runID{
+		layer: result.LayerMeasured, source: t.Source, protocol: protocol,
+		title: fmt.Sprintf("%s/%d/%s", protocol, t.Config.Nodes, t.Config.Network),
+		name:  result.NameOfRun(protocol, t.Config.Network, t.Config.Nodes, t.Config.JSON()),
 	}
+}
+
+// judge checks one metric of one protocol against a limit at the given confidence level.
+func (t *Trial) judge(protocol string, l stat.Threshold, s series, confidence float64) check {
+	c := check{run: t.runID(protocol), metric: l.Metric, limit: limitOf(l), pairs: len(s.new), batches: 1}
+	c.old = &values.Figure{Value: stat.Summarize(s.old).Median, AtLeast: s.oldAtLeast}
+	c.new = &values.Figure{Value: stat.Summarize(s.new).Median, AtLeast: s.newAtLeast}
+	c.redefined = s.redefined
 	if s.redefined && l.Relative {
-		row.Outcome, row.Note = stat.Inconclusive.String(), otherRevisions
-		return row
+		c.outcome, c.note = outcomeInconclusive, otherRevisions
+		return c
 	}
 	ratio, err := stat.Paired(s.old, s.new, confidence)
 	estimate := ratio
@@ -233,45 +230,44 @@ func (t *Trial) judge(protocol string, l stat.Threshold, s series, confidence fl
 		estimate, err = stat.Single(s.new, confidence)
 	}
 	if err != nil {
-		row.Outcome, row.Note = stat.Inconclusive.String(), err.Error()
-		return row
+		c.outcome, c.note = outcomeInconclusive, err.Error()
+		return c
 	}
 	if !l.Relative {
 		l = l.Widen(s.precision)
 	}
 	if !s.redefined {
-		row.Change = relative(ratio.Value)
+		c.change = relative(ratio.Value)
 	}
 	if s.oldAtLeast || s.newAtLeast {
-		row.Outcome, row.Note = s.despiteBounds(l, l.Evaluate(estimate, stat.DefaultPower)).String(), valueNote(&row)
-		return row
+		c.outcome = outcomeOf(s.despiteBounds(l, l.Evaluate(estimate, stat.DefaultPower)))
+		c.note = c.valueNote()
+		return c
 	}
 	if ratio.Bounded() && !s.redefined {
-		row.Confidence = confidence
-		row.Low, row.High = relative(ratio.Low), relative(ratio.High)
+		c.interval = interval{relative(ratio.Low), relative(ratio.High), confidence}
 	}
 	v := l.Catches(ratio, batches, stat.DefaultPower)
 	if math.IsNaN(v) { // the limit is absolute or demands an improvement
 		v = ratio.Visible(stat.DefaultPower)
 	}
 	if !math.IsInf(v, 0) {
-		row.Visible = &v
+		c.visible = &v
 	}
-	outcome := l.Evaluate(estimate, stat.DefaultPower)
-	row.Outcome = outcome.String()
-	if outcome != stat.Inconclusive {
-		return row
+	c.outcome = outcomeOf(l.Evaluate(estimate, stat.DefaultPower))
+	if c.outcome != outcomeInconclusive {
+		return c
 	}
 	if change := math.Abs(l.Limit - 1); l.Relative && change > 0 {
-		row.Needs = ratio.PairsFor(change, stat.DefaultPower)
-		if row.Needs <= len(s.new) && row.Needs > 0 {
-			row.Needs = 2 * len(s.new)
+		c.needs = ratio.PairsFor(change, stat.DefaultPower)
+		if c.needs <= len(s.new) && c.needs > 0 {
+			c.needs = 2 * len(s.new)
 		}
 	}
 	if len(s.new) < t.Pairs {
-		row.Note = fmt.Sprintf("--budget allowed only %d of %d pairs", len(s.new), t.Pairs)
+		c.note = fmt.Sprintf("--budget allowed only %d of %d pairs", len(s.new), t.Pairs)
 	}
-	return row
+	return c
 }
 
 // despiteBounds returns outcome if it holds whatever the true values behind the lower bounds are, and
@@ -297,28 +293,28 @@ func relative(ratio float64) *float64 {
 // confirm combines a failure in the first batch with the outcome of the second. If the second
 // batch does not fail, the pooled pairs can pass or be inconclusive.
 // stopped says that another failure ended the trial.
-func (t *Trial) confirm(h, second *limitCheck, s *stream, stopped bool) {
-	if second.row.Metric == "" || len(s.values[h.limit.Metric.Name].new) < stat.MinPairs {
-		h.row.Outcome, h.row.Note = stat.Inconclusive.String(), "failed in the first batch of pairs, but --budget left no time for a second"
+func (t *Trial) confirm(h, second *check, s *stream, stopped bool) {
+	if second.outcome == outcomePending || len(s.values[h.metric.Name].new) < stat.MinPairs {
+		h.outcome, h.note = outcomeInconclusive, "failed in the first batch of pairs, but --budget left no time for a second"
 		if stopped {
-			h.row.Note = "failed in the first batch of pairs; the gate confirmed another failure and stopped before the second"
+			h.note = "failed in the first batch of pairs; the gate confirmed another failure and stopped before the second"
 		}
 		return
 	}
-	if second.is(stat.Fail) {
-		h.row = second.row
-		h.row.Note, h.row.Batches = "failed in two batches of pairs", batches
+	if second.failed() {
+		*h = *second
+		h.note, h.batches = "failed in two batches of pairs", batches
 		return
 	}
-	h.row = t.pooled(s, h.limit)
-	if h.is(stat.Fail) {
-		h.row.Outcome = stat.Inconclusive.String()
+	*h = t.pooled(s, h.limit.threshold)
+	if h.failed() {
+		h.outcome = outcomeInconclusive
 	}
-	h.row.Note, h.row.Batches = "failed in the first batch of pairs but not in the second", batches
+	h.note, h.batches = "failed in the first batch of pairs but not in the second", batches
 }
 
 // pooled judges a limit on the pairs of the second batch s and of its first batch together.
-func (t *Trial) pooled(s *stream, l stat.Threshold) result.GateRow {
+func (t *Trial) pooled(s *stream, l stat.Threshold) check {
 	var both series
 	both.add(s.first.values[l.Metric.Name])
 	both.add(s.values[l.Metric.Name])

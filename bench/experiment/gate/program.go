@@ -17,25 +17,25 @@ type programs struct {
 
 // preparePrograms builds the revision's program, and checks that it is not the working tree's. On the simulated
 // network, it also compares the two programs. It calls enter at the start of each stage.
-func (o *Options) preparePrograms(
-	ctx context.Context, g *result.Gate, old *revision.Binary, enter func(stage string),
+func (r *revisionGate) preparePrograms(
+	ctx context.Context, g *ledger, old *revision.Binary, enter func(stage string),
 ) (programs, error) {
-	enter("building " + o.Against)
-	prepared, err := old.PrepareProgram(ctx, o.Build, o.Exec)
+	enter("building " + r.Against)
+	prepared, err := old.PrepareProgram(ctx, r.Build, r.Exec)
 	if err != nil {
 		return programs{}, classified{err, usageOrBuild(err)}
 	}
 	enter("starting both programs")
-	sides := programs{old: o.program(prepared.Command), now: o.program(o.Exec)}
-	sides.measurable, err = o.checkDistinct(ctx, g, prepared)
+	sides := programs{old: execProgram(r.Options, prepared.Command), now: execProgram(r.Options, r.Exec)}
+	sides.measurable, err = r.checkDistinct(ctx, g, prepared)
 	if err != nil {
 		return programs{}, usageError{err}
 	}
-	if o.Config.Network != bench.NetworkSim {
+	if r.Config.Network != bench.NetworkSim {
 		return sides, nil
 	}
 	enter("simulating both programs")
-	return sides, o.simulatePrograms(ctx, g, sides.old)
+	return sides, r.simulatePrograms(ctx, g, sides.old)
 }
 
 // classified is an error that keeps its message and counts as kind for [Blame].
@@ -46,8 +46,8 @@ type classified struct {
 
 func (c classified) Unwrap() []error { return []error{c.error, c.kind} }
 
-// program returns the side of a gate whose nodes a shell command starts.
-func (o *Options) program(command string) Program {
+// execProgram returns the side of a gate whose nodes a shell command starts.
+func execProgram(o *Options, command string) Program {
 	return func(ctx context.Context, c bench.Config) (*result.File, error) {
 		c.Exec = command
 		return o.Run(ctx, c, []smr.Protocol{smr.Exec(command)}, nil)
@@ -55,13 +55,13 @@ func (o *Options) program(command string) Program {
 }
 
 // simulatePrograms compares the simulated runs of the revision's program and of the working tree's.
-func (o *Options) simulatePrograms(ctx context.Context, g *result.Gate, old Program) error {
+func (r *revisionGate) simulatePrograms(ctx context.Context, g *ledger, old Program) error {
 	anySettings := func(p Program) side {
 		return func(...string) Program { return p }
 	}
-	simulations := o.simulations(o.Config, nil)
-	if err := o.simulate(ctx, simulations, anySettings(old), anySettings(o.program(o.Exec))); err != nil {
+	simulations := suite{r.Options}.simulations(r.Config, nil)
+	if err := r.simulate(ctx, simulations, anySettings(old), anySettings(execProgram(r.Options, r.Exec))); err != nil {
 		return err
 	}
-	return o.judge(ctx, g, simulations)
+	return r.exact.judge(ctx, g, simulations)
 }

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench"
-	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 )
 
@@ -29,13 +28,13 @@ var (
 )
 
 // steadyLimits returns the default limits on the figures that are known, and lists the others in g as skipped.
-func (o *Options) steadyLimits(g *result.Gate, m measurable) []string {
+func (l liveLayer) steadyLimits(g *ledger, m measurable) []string {
 	limits := programLimits
 	add := func(known bool, more []string, figures, whyUnknown string) {
 		if known {
 			limits = slices.Concat(limits, more)
-		} else if !o.hasLiveThresholds() {
-			g.Skipped = append(g.Skipped, result.GateSkip{Source: o.Against, Run: "steady load", Metric: figures, Why: whyUnknown})
+		} else if !hasLiveThresholds(l.Thresholds) {
+			g.Skipped = append(g.Skipped, result.GateSkip{Source: l.Against, Run: "steady load", Metric: figures, Why: whyUnknown})
 		}
 	}
 	add(!m.opaque, messageLimits, "messages/commit", "messages cannot be counted for nodes that open their own connections")
@@ -48,32 +47,32 @@ func (o *Options) steadyLimits(g *result.Gate, m measurable) []string {
 
 // compareProgramsLive compares the two programs in live runs, unless the network is simulated. With the standard
 // suite and the default limits, the steady load gets half of the budget, and failovers get the rest.
-func (o *Options) compareProgramsLive(ctx context.Context, g *result.Gate, sides programs) error {
-	if o.Config.Network == bench.NetworkSim || o.skipsLiveRuns(g) {
+func (l liveLayer) compareProgramsLive(ctx context.Context, g *ledger, sides programs) error {
+	if l.Config.Network == bench.NetworkSim || l.skipsLiveRuns(g) {
 		return nil
 	}
-	limits := o.steadyLimits(g, sides.measurable)
+	limits := l.steadyLimits(g, sides.measurable)
 	var test failureTest
 	trial := Trial{
-		Source: o.Against, Config: o.Config, Old: test.observe(0, sides.old), New: test.observe(1, sides.now),
-		Pairs: o.Pairs, Deadline: time.Now().Add(o.Budget), Progress: o.Progress.Pair,
+		Source: l.Against, Config: l.Config, Old: test.observe(0, sides.old), New: test.observe(1, sides.now),
+		Pairs: l.Pairs, Deadline: time.Now().Add(l.Budget), Progress: l.Progress.Pair,
 	}
 	afterFault := failureTest{afterFault: true}
 	withoutFaults := trial
-	if len(o.Config.Faults) > 0 {
+	if len(l.Config.Faults) > 0 {
 		trial.Old = afterFault.observe(0, trial.Old)
 		trial.New = afterFault.observe(1, trial.New)
 	}
-	withFailover := o.Suite && !o.hasLiveThresholds()
-	budget := o.Budget
+	withFailover := l.Suite && !hasLiveThresholds(l.Thresholds)
+	budget := l.Budget
 	if withFailover {
 		budget /= 2
 	}
-	steadyErr := o.compareLive(ctx, g, trial.Old, trial.New, mustParse(limits...), budget)
+	steadyErr := l.compareLive(ctx, g, trial.Old, trial.New, mustParse(limits...), budget)
 	if steadyErr != nil && !errors.Is(steadyErr, ErrBudget) {
 		return steadyErr
 	}
-	if len(o.Config.Faults) > 0 {
+	if len(l.Config.Faults) > 0 {
 		if err := addFailures(ctx, g, trial, &afterFault, ""); err != nil {
 			return err
 		}
@@ -85,21 +84,21 @@ func (o *Options) compareProgramsLive(ctx context.Context, g *result.Gate, sides
 		return steadyErr
 	}
 	for _, f := range liveFaults {
-		if regressed(g) {
-			skipAfterRegression(g, o.Against, "live failovers", f.workload)
-		} else if err := o.compareFailovers(ctx, g, trial, sides, f); err != nil {
+		if g.regressed() {
+			g.skipAfterRegression(l.Against, "live failovers", f.workload)
+		} else if err := l.compareFailovers(ctx, g, trial, sides, f); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// addFailures adds the row of [liveFailures] to g.
-func addFailures(ctx context.Context, g *result.Gate, t Trial, test *failureTest, workload string) error {
-	rows, err := liveFailures(ctx, t, test)
-	for _, row := range rows {
-		row.Workload = workload
-		g.Rows = append(g.Rows, row)
+// addFailures adds the check of [liveFailures] to g.
+func addFailures(ctx context.Context, g *ledger, t Trial, test *failureTest, workload string) error {
+	checks, err := liveFailures(ctx, t, test)
+	for _, c := range checks {
+		c.run.workload = workload
+		g.add(c)
 	}
 	return err
 }
@@ -109,7 +108,7 @@ type liveFault struct{ workload, fault string }
 
 var liveFaults = []liveFault{{"crash", "crash leader"}, {"partition", "isolate leader"}}
 
-// The live failover runs last from shortestFailover to longestFailover, times [Options.timeScale].
+// The live failover runs last from shortestFailover to longestFailover, times [suite.timeScale].
 // A node may have timeouts of its own.
 const (
 	shortestFailover = time.Second
@@ -145,15 +144,16 @@ func (f *failovers) measure(ctx context.Context, c bench.Config, limit time.Dura
 
 // compareFailovers repeats a trial with a fault, and compares the outages and the failed commands. It skips them if
 // the revision's program does not recover from that fault.
-func (o *Options) compareFailovers(ctx context.Context, g *result.Gate, t Trial, sides programs, f liveFault) error {
+func (l liveLayer) compareFailovers(ctx context.Context, g *ledger, t Trial, sides programs, f liveFault) error {
+	timeScale := suite{l.Options}.timeScale()
 	t.Thresholds = mustParse(failoverLimits...)
 	t.Config.Faults = []string{f.fault + " at 100ms"}
-	t.Config.Duration = shortestFailover * o.timeScale()
+	t.Config.Duration = shortestFailover * timeScale
 	t.Config.Delay = time.Millisecond // A long delay causes split votes, which add noise.
 	old := failovers{run: sides.old, duration: t.Config.Duration}
 	now := failovers{run: sides.now, duration: t.Config.Duration}
 	t.Old = func(ctx context.Context, c bench.Config) (*result.File, error) {
-		return old.measure(ctx, c, longestFailover*o.timeScale())
+		return old.measure(ctx, c, longestFailover*timeScale)
 	}
 	t.New = func(ctx context.Context, c bench.Config) (*result.File, error) {
 		return now.measure(ctx, c, 4*old.duration) // A lower bound of this size already exceeds the limit.
@@ -167,29 +167,29 @@ func (o *Options) compareFailovers(ctx context.Context, g *result.Gate, t Trial,
 		if err != nil {
 			why = fmt.Sprintf("%q did not work with the revision's program: %v", f.fault, err)
 		}
-		g.Skipped = append(g.Skipped, result.GateSkip{Source: o.Against, Run: "failover", Why: why})
-		o.noteUnrun(f.workload, t.Config.Protocols...)
+		g.Skipped = append(g.Skipped, result.GateSkip{Source: l.Against, Run: "failover", Why: why})
+		g.noteUnrun(f.workload, t.Config.Protocols...)
 		return nil
 	}
 	now.duration = old.duration
 	test := failureTest{afterFault: true}
 	t.Old = test.observe(0, t.Old)
 	t.New = test.observe(1, t.New)
-	rows, err := o.measure(ctx, g, t)
+	checks, err := l.measure(ctx, g, t)
 	if errors.Is(err, ErrBudget) && f != liveFaults[0] { // One kind of failover is enough for a verdict.
 		g.Unmeasured = nil
 		g.Warnings = append(g.Warnings, fmt.Sprintf("--budget left no time for the live runs with %q.", f.fault))
-		o.noteUnrun(f.workload, t.Config.Protocols...)
+		g.noteUnrun(f.workload, t.Config.Protocols...)
 		return nil
 	}
-	for _, row := range rows {
-		row.Workload = f.workload
-		g.Rows = append(g.Rows, row)
-		if row.Outcome != stat.Inconclusive.String() {
-			o.noteFeatures(&t.Config, file.Runs)
+	for _, c := range checks {
+		c.run.workload = f.workload
+		g.add(c)
+		if c.outcome != outcomeInconclusive {
+			g.noteFeatures(&t.Config, file.Runs)
 		}
 	}
-	if err != nil || regressed(g) {
+	if err != nil || g.regressed() {
 		return err
 	}
 	return addFailures(ctx, g, t, &test, f.workload)

@@ -45,7 +45,7 @@ func TestCrashTimeVariesBetweenPairs(t *testing.T) {
 	}
 	o := Options{Suite: true, Pairs: 10, Budget: time.Hour}
 	o.Config = bench.Config{Protocols: []string{smr.ExecName}, Network: bench.NetworkInproc}
-	err := o.compareProgramsLive(t.Context(), new(result.Gate), programs{old: run, now: run})
+	err := liveLayer{&o}.compareProgramsLive(t.Context(), newLedger(), programs{old: run, now: run})
 	if err != nil || len(warmups) < 5 {
 		t.Errorf("got the warm-ups %v and the error %v, want five different ones", warmups, err)
 	}
@@ -72,11 +72,10 @@ func TestDefaultLiveGateOfProgram(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			o := Options{Suite: true, Pairs: 10, Budget: time.Hour}
 			o.Config = bench.Config{Protocols: []string{smr.ExecName}, Network: bench.NetworkInproc}
-			g := new(result.Gate)
-			err := o.compareProgramsLive(t.Context(), g, programs{old: c.old.run, now: c.now.run, measurable: measurable{hasUsage: true}})
-			open := lists.Filter(g.Rows, func(r result.GateRow) bool { return r.Outcome != stat.Pass.String() })
+			g := newLedger()
+			err := liveLayer{&o}.compareProgramsLive(t.Context(), g, programs{old: c.old.run, now: c.now.run, measurable: measurable{hasUsage: true}})
+			open := lists.Filter(g.finish().Rows, func(r result.GateRow) bool { return r.Outcome != stat.Pass.String() })
 			metrics := lists.Map(open, func(r result.GateRow) string { return r.Metric })
-			Conclude(g)
 			if err != nil || !slices.Equal(metrics, c.fails) || g.Inconclusive > 0 || len(g.Skipped) != c.skipped {
 				t.Errorf("got %+v, skipped %+v, and the error %v", open, g.Skipped, err)
 			}
@@ -100,11 +99,11 @@ func TestFailedCommandsAfterALiveFault(t *testing.T) {
 			// A threshold for simulated runs must not remove any live run.
 			o := Options{Suite: true, Pairs: 10, Budget: time.Hour, Thresholds: mustParse("response.max<=+5%")}
 			o.Config = bench.Config{Protocols: []string{smr.ExecName}, Network: bench.NetworkInproc}
-			g := new(result.Gate)
-			err := o.compareProgramsLive(t.Context(), g, programs{old: usual.run, now: now})
-			failed := lists.Filter(lists.Pointers(g.Rows), isRegression)
-			found := len(failed) == 1 && failed[0].Workload == f.workload && failed[0].Metric == result.FailedAfterFault
-			if err != nil || found != fails || g.Rows[0].Metric != "response.p50" {
+			g := newLedger()
+			err := liveLayer{&o}.compareProgramsLive(t.Context(), g, programs{old: usual.run, now: now})
+			failed := lists.Filter(g.checks, (*check).isRegression)
+			found := len(failed) == 1 && failed[0].run.workload == f.workload && failed[0].metric == failedAfterFault
+			if err != nil || found != fails || g.finish().Rows[0].Metric != "response.p50" {
 				t.Errorf("%s, %+v: got %+v and the error %v", f.fault, node, g.Rows, err)
 			}
 		}

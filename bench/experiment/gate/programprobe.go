@@ -7,7 +7,6 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/cluster/program"
 	"github.com/consbench/consbench/bench/experiment/gate/revision"
-	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -27,7 +26,7 @@ type measurable struct {
 
 // probeProgram runs a program briefly, and looks at its processes once they serve requests. It learns nothing
 // from a run that fails earlier, and leaves the error to the runs that are compared.
-func (o *Options) probeProgram(ctx context.Context, command, network string) (p probed) {
+func probeProgram(ctx context.Context, o *Options, command, network string) (p probed) {
 	c := plainRun([]string{smr.ExecName}, "exec", command, "network", network, "nodes", strconv.Itoa(o.Config.Nodes),
 		"rate", "200/s", "warmup", "0s", "duration", "50ms")
 	c.Dir = o.Config.Dir
@@ -49,11 +48,11 @@ func (o *Options) probeProgram(ctx context.Context, command, network string) (p 
 
 // checkDistinct returns an error if the revision and the working tree run the same program. It also reports
 // which figures are known on both sides.
-func (o *Options) checkDistinct(
-	ctx context.Context, g *result.Gate, prepared *revision.Prepared,
+func (r *revisionGate) checkDistinct(
+	ctx context.Context, g *ledger, prepared *revision.Prepared,
 ) (measurable, error) {
-	old := o.probeProgram(ctx, prepared.Command, o.Config.Network)
-	now := o.probeProgram(ctx, o.Exec, o.Config.Network)
+	old := probeProgram(ctx, r.Options, prepared.Command, r.Config.Network)
+	now := probeProgram(ctx, r.Options, r.Exec, r.Config.Network)
 	if err := prepared.CheckDistinct(old.code, now.code); err != nil {
 		return measurable{}, err
 	}
@@ -69,7 +68,7 @@ func (o *Options) checkDistinct(
 }
 
 // warnIfStale adds a warning to g if the gate does not build the program, and a source file is newer.
-func (o *Options) warnIfStale(ctx context.Context, g *result.Gate) {
+func warnIfStale(ctx context.Context, o *Options, g *ledger) {
 	if o.Exec == "" || o.Build != "" {
 		return
 	}
@@ -77,7 +76,7 @@ func (o *Options) warnIfStale(ctx context.Context, g *result.Gate) {
 	if o.Against != "" {
 		network = o.Config.Network
 	}
-	warning := revision.StaleWarning(ctx, o.probeProgram(ctx, o.Exec, network).code, o.Exec)
+	warning := revision.StaleWarning(ctx, probeProgram(ctx, o, o.Exec, network).code, o.Exec)
 	if warning != "" {
 		g.Warnings = append(g.Warnings, warning)
 	}

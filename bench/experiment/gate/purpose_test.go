@@ -74,7 +74,7 @@ func TestWorkloadsDoWhatTheirNamesSay(t *testing.T) {
 				wanted = append(wanted, f.usedBy)
 			}
 		}
-		s, err := o.readRuns(filepath.Join(savedSuite, w.Name+".json"))
+		s, err := readRuns(o, filepath.Join(savedSuite, w.Name+".json"))
 		if err != nil || wanted == nil {
 			t.Fatalf("%s has %d purposes: %v", w.Name, len(wanted), err)
 		}

@@ -58,7 +58,7 @@ func plan(pairs, most, protocols int, round, left time.Duration) schedule {
 // A stream is one batch of pairs of one protocol while it is being measured.
 type stream struct {
 	protocol string
-	checks   []*limitCheck
+	checks   []*check
 	values   batch
 	seeds    uint64 // added to the seed, so that no two batches of a protocol share one
 	pairs    int    // measured so far
@@ -69,26 +69,26 @@ type stream struct {
 
 	// A second batch repeats the checks that failed in a first batch.
 	first  *stream
-	failed []*limitCheck
+	failed []*check
 	match  int // pairs that the first batch had then
 }
 
 // open reports whether more pairs could decide one of the stream's limits.
 func (s *stream) open() bool {
-	return s.looks > 0 && (s.judged == 0 || slices.ContainsFunc(s.checks, func(h *limitCheck) bool {
-		return h.is(stat.Inconclusive) && !h.row.Redefined && !h.row.OldAtLeast && !h.row.NewAtLeast
+	return s.looks > 0 && (s.judged == 0 || slices.ContainsFunc(s.checks, func(h *check) bool {
+		return h.outcome == outcomeInconclusive && !h.redefined && !h.oldIsBound() && !h.newIsBound()
 	}))
 }
 
 // confirmed reports whether s is a second batch in which a limit failed again.
 func (s *stream) confirmed() bool {
-	return s.first != nil && slices.ContainsFunc(s.checks, func(h *limitCheck) bool { return h.is(stat.Fail) })
+	return s.first != nil && slices.ContainsFunc(s.checks, (*check).failed)
 }
 
 // largest returns the largest change among the failures that a second batch repeats.
 func (s *stream) largest() (most float64) {
 	for _, h := range s.failed {
-		if c := h.row.Change; c != nil {
+		if c := h.change; c != nil {
 			most = max(most, math.Abs(math.Log1p(*c)))
 		}
 	}
@@ -183,22 +183,22 @@ func (x *session) lookAtAll(chosen func(*stream) bool) {
 // look evaluates the undecided limits of a stream, and starts a second batch for those that fail in a
 // first one.
 func (x *session) look(s *stream) {
-	var failed, retries []*limitCheck
+	var failed, retries []*check
 	for _, h := range s.checks {
-		values := s.values[h.limit.Metric.Name]
-		if values == nil || h.row.Metric != "" && !h.is(stat.Inconclusive) {
+		values := s.values[h.limit.threshold.Metric.Name]
+		if values == nil || h.outcome == outcomePass || h.failed() {
 			continue
 		}
-		earlier := h.row.Visible
-		h.row = x.judge(s.protocol, h.limit, *values, 1-x.level)
-		if x.late && earlier != nil && h.row.Visible != nil { // there is no time for an equally long second batch
-			h.row.Visible = earlier
+		earlier := h.visible
+		*h = x.judge(s.protocol, h.limit.threshold, *values, 1-x.level)
+		if x.late && earlier != nil && h.visible != nil { // there is no time for an equally long second batch
+			h.visible = earlier
 		}
-		if h.is(stat.Pass) && s.first != nil && x.pooled(s, h.limit).Outcome != stat.Pass.String() {
-			h.row.Outcome = stat.Inconclusive.String() // the batches disagree, so the second one continues
+		if h.outcome == outcomePass && s.first != nil && x.pooled(s, h.limit.threshold).outcome != outcomePass {
+			h.outcome = outcomeInconclusive // the batches disagree, so the second one continues
 		}
-		if h.is(stat.Fail) && s.first == nil {
-			failed, retries = append(failed, h), append(retries, &limitCheck{limit: h.limit})
+		if h.failed() && s.first == nil {
+			failed, retries = append(failed, h), append(retries, &check{limit: h.limit})
 		}
 	}
 	s.judged = s.pairs

@@ -86,11 +86,11 @@ func (b *fakeBuild) update(t *testing.T, path string) *result.Gate {
 
 func checkFile(t *testing.T, o *Options, path string) *result.Gate {
 	t.Helper()
-	baselines, err := o.ReadBaselines([]string{path})
+	baselines, err := ReadBaselines(o, []string{path})
 	if err != nil {
 		t.Fatal(err)
 	}
-	g, errs := o.Check(t.Context(), baselines)
+	g, errs := Check(t.Context(), o, baselines)
 	if errs != nil {
 		t.Log(errs)
 	}
@@ -99,13 +99,12 @@ func checkFile(t *testing.T, o *Options, path string) *result.Gate {
 
 // checkRevision compares the simulated runs of two builds.
 func checkRevision(t *testing.T, o *Options, old, now *fakeBuild) *result.Gate {
-	g := New()
+	g := newLedger()
 	all := perProtocol("crash", crashRun, nil)
-	if err := errors.Join(o.simulate(t.Context(), all, old.side, now.side), o.judge(t.Context(), g, all)); err != nil {
-		Blame(g, err)
+	if err := errors.Join((&revisionGate{Options: o}).simulate(t.Context(), all, old.side, now.side), (&exactLayer{Options: o}).judge(t.Context(), g, all)); err != nil {
+		Blame(g.Gate, err)
 	}
-	Conclude(g)
-	return g
+	return g.finish()
 }
 
 func TestChangesAreJudgedOnSeveralSeeds(t *testing.T) {
@@ -238,7 +237,8 @@ func TestAcceptExcusesOnlyWhatIsRecorded(t *testing.T) {
 	} {
 		o := c.now.options()
 		o.Thresholds = mustParse(c.thresholds...)
-		if err := o.ReadAccepted([]string{tradeOff.baseline(t, c.recorded)}); err != nil {
+		var err error
+		if o.Accepted, err = ReadAccepted(o, []string{tradeOff.baseline(t, c.recorded)}); err != nil {
 			t.Fatal(err)
 		}
 		if g := checkRevision(t, o, new(fakeBuild), &c.now); g.Verdict != c.want {
@@ -251,23 +251,25 @@ func TestRegressionSkipsSlowerChecks(t *testing.T) {
 	dir := t.TempDir()
 	o := new(fakeBuild).options()
 	o.Seeds, o.Named, o.Config.Storage = 6, []string{"storage"}, "disk"
-	if _, err := o.Save(t.Context(), dir); err != nil {
+	if _, err := Save(t.Context(), o, dir); err != nil {
 		t.Fatal(err)
 	}
 	o = (&fakeBuild{messages: 1}).options()
-	g := checkFile(t, o, dir)
-	if !regressed(g) {
-		t.Fatalf("%s: %s", g.Verdict, gatereport.Harm(g))
+	baselines, readErr := ReadBaselines(o, []string{dir})
+	g := newLedger()
+	if errs := (&exactLayer{Options: o}).repeat(t.Context(), g, baselines); readErr != nil || !g.regressed() {
+		t.Fatalf("no regression; the errors are %v and %v", readErr, errs)
 	}
 	o.Config.Network = bench.NetworkTCP
 	err := errors.Join( // Neither has a program to run.
-		o.countInstructions(t.Context(), g, perProtocol(steady, crashRun, nil), nil, nil),
-		o.compareLive(t.Context(), g, nil, nil, Defaults(), DefaultBudget))
+		(&revisionGate{Options: o}).countInstructions(t.Context(), g, perProtocol(steady, crashRun, nil), nil, nil),
+		(liveLayer{o}).compareLive(t.Context(), g, nil, nil, Defaults(), DefaultBudget))
+	g.conclude(o)
 	checks := lists.Distinct(g.Skipped, func(s result.GateSkip) string { return s.Check })
 	if err != nil || g.Failed != alwaysJudged || !slices.Equal(checks, []string{"further seeds", "instruction counts", "live runs"}) {
 		t.Errorf("%d rows failed, skipped %q, error %v", g.Failed, checks, err)
 	}
-	if omitted := gatereport.NotCovered(g); !strings.Contains(omitted, "real files") {
+	if omitted := gatereport.NotCovered(g.Gate); !strings.Contains(omitted, "real files") {
 		t.Errorf("not covered: %s", omitted)
 	}
 }
@@ -285,7 +287,7 @@ func TestInstructionsMayGrowWithTheSimulatedWork(t *testing.T) {
 		want         string
 	}{{true, 121, "pass"}, {true, 123, "fail"}, {false, 103, "fail"}} {
 		s := simulation{source: &Source{File: counted(10, 100), changed: c.changed}, fresh: counted(12, c.instructions)}
-		if rows := s.instructionRows(nil); len(rows) != 1 || rows[0].Outcome != c.want {
+		if rows := rowsOf(s.instructionChecks(nil)); len(rows) != 1 || rows[0].Outcome != c.want {
 			t.Errorf("%+v: got %+v", c, rows)
 		}
 	}

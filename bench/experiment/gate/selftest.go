@@ -7,18 +7,16 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench"
-	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
 // selfTest injects each [Flaw] and checks that the gate fails, and checks that the gate does not
 // fail without a flaw.
-func (o *Options) selfTest(ctx context.Context, g *result.Gate) error {
+func selfTest(ctx context.Context, o *Options, g *ledger) error {
 	const stage = "running the self-test in simulation"
 	o.Progress.Stage(stage)
-	limited, cancel := o.preparation(ctx)
+	limited, cancel := preparation(ctx, o.Budget)
 	defer cancel()
 	file, err := o.Run(limited, o.Simulated, o.Protocols, o.Progress.Run)
 	if err != nil {
@@ -28,12 +26,12 @@ func (o *Options) selfTest(ctx context.Context, g *result.Gate) error {
 	if err := s.Usable(); err != nil {
 		return err
 	}
-	record := func(t result.GateTest, rows []result.GateRow, expected string) {
-		for _, r := range lists.Pointers(rows) {
+	record := func(t result.GateTest, checks []*check, expected string) {
+		for _, c := range checks {
 			// The leak also allocates, which must not count as detecting it.
-			shows := r.Metric == expected || t.Row == nil && expected != heapGrowth
-			if r.Outcome == stat.Fail.String() && shows {
-				t.Row = r
+			shows := c.metric.Name == expected || t.Row == nil && expected != heapGrowth
+			if c.failed() && shows {
+				t.Row = new(c.row())
 			}
 		}
 		t.Caught = (t.Flaw == "") == (t.Row == nil)
@@ -50,8 +48,8 @@ func (o *Options) selfTest(ctx context.Context, g *result.Gate) error {
 		if err != nil {
 			return whyStopped(limited, stage, err)
 		}
-		rows, _ := Exact(s, fresh, nil)
-		record(result.GateTest{Layer: result.LayerExact, Flaw: c.what}, rows, c.metric)
+		checks, _ := s.compare(fresh, nil)
+		record(result.GateTest{Layer: result.LayerExact, Flaw: c.what}, checks, c.metric)
 	}
 	if o.Config.Network != bench.NetworkSim {
 		deadline := time.Now().Add(o.Budget)
@@ -59,14 +57,14 @@ func (o *Options) selfTest(ctx context.Context, g *result.Gate) error {
 			flaw Flaw
 			what string
 		}{{None, ""}, {Slow, workload.FormatDuration(Burn) + " more"}} {
-			rows, err := o.measure(ctx, g, Trial{
-				Source: "self-test", Config: o.Config, Old: o.inProcess(None), New: o.inProcess(c.flaw), Thresholds: Defaults(),
+			checks, err := liveLayer{o}.measure(ctx, g, Trial{
+				Source: "self-test", Config: o.Config, Old: inProcess(o, None), New: inProcess(o, c.flaw), Thresholds: Defaults(),
 				Pairs: o.Pairs, Deadline: time.Now().Add(time.Until(deadline) / time.Duration(2-i)), Progress: o.Progress.Pair,
 			})
 			if err != nil {
 				return err
 			}
-			record(result.GateTest{Layer: result.LayerMeasured, Flaw: c.what}, rows, "throughput")
+			record(result.GateTest{Layer: result.LayerMeasured, Flaw: c.what}, checks, "throughput")
 		}
 	}
 	g.Verdict = result.GateCaught
@@ -78,7 +76,7 @@ func (o *Options) selfTest(ctx context.Context, g *result.Gate) error {
 }
 
 // inProcess returns a [Program] that runs the protocols with a flaw in this process.
-func (o *Options) inProcess(flaw Flaw) Program {
+func inProcess(o *Options, flaw Flaw) Program {
 	known := flaw.With(o.Protocols)
 	return func(ctx context.Context, cfg bench.Config) (*result.File, error) {
 		return o.Run(ctx, cfg, known, nil)

@@ -52,19 +52,19 @@ func perProtocol(workload string, c bench.Config, named []string) []*simulation 
 }
 
 // simulations returns the runs of the standard suite, or else those of the user's workload c.
-func (o *Options) simulations(c bench.Config, named []string) []*simulation {
-	if !o.Suite {
+func (s suite) simulations(c bench.Config, named []string) []*simulation {
+	if !s.Suite {
 		return lists.FlatMap(c.Protocols, func(protocol string) []*simulation {
-			return perProtocol("", c.Only(o.Protocols, protocol), named)
+			return perProtocol("", c.Only(s.Protocols, protocol), named)
 		})
 	}
-	return lists.FlatMap(o.suiteRuns(), func(run suiteRun) []*simulation {
+	return lists.FlatMap(s.runs(), func(run suiteRun) []*simulation {
 		return perProtocol(run.workload, run.config, lists.Filter(config.RunSettings.Names(), run.input.IsSet))
 	})
 }
 
 // forEach calls do for the simulations in parallel, and stops at the first error.
-func (o *Options) forEach(
+func (r *revisionGate) forEach(
 	ctx context.Context, stage string, all []*simulation, do func(context.Context, *simulation) error,
 ) error {
 	group, ctx := errgroup.WithContext(ctx)
@@ -78,7 +78,7 @@ func (o *Options) forEach(
 				return bench.ErrInterrupted
 			}
 			progress.Lock()
-			o.Progress.Step(fmt.Sprintf("%s: %s (%d of %d)", stage, s.title(), i+1, len(all)))
+			r.Progress.Step(fmt.Sprintf("%s: %s (%d of %d)", stage, s.title(), i+1, len(all)))
 			progress.Unlock()
 			return do(ctx, s)
 		})
@@ -94,10 +94,10 @@ type side func(named ...string) Program
 // A revision may lack a feature, or have a bug in it that the working tree fixes. If it has no usable run
 // of a workload other than the primary one, that workload is skipped. The working tree then need not complete it
 // either, but it must not be incorrect.
-func (o *Options) simulate(ctx context.Context, all []*simulation, old, now side) error {
-	return o.forEach(ctx, "simulating", all, func(ctx context.Context, s *simulation) error {
+func (r *revisionGate) simulate(ctx context.Context, all []*simulation, old, now side) error {
+	return r.forEach(ctx, "simulating", all, func(ctx context.Context, s *simulation) error {
 		var err error
-		s.source, err = revisionSource(ctx, o.Against, old(s.named...), s.config)
+		s.source, err = revisionSource(ctx, r.Against, old(s.named...), s.config)
 		switch {
 		case err == nil:
 			s.source.workload = s.workload
@@ -140,36 +140,36 @@ func compared(all []*simulation) []*simulation {
 
 // judge adds the comparisons of the simulations to g. It checks the working tree against the revision's runs,
 // the thresholds and the scenario's expectations. A threshold that matches none of its runs is a usage error.
-func (o *Options) judge(ctx context.Context, g *result.Gate, all []*simulation) error {
+func (x *exactLayer) judge(ctx context.Context, g *ledger, all []*simulation) error {
 	// Instructions are counted later, and only for builds of consbench.
-	thresholds := lists.Filter(o.Thresholds, func(t stat.Threshold) bool { return !limitsInstructions(t) || o.Exec != "" })
-	if err := o.matchThresholds(compared(all), thresholds); err != nil {
+	thresholds := lists.Filter(x.Thresholds, func(t stat.Threshold) bool { return !limitsInstructions(t) || x.Exec != "" })
+	if err := x.matchThresholds(compared(all), thresholds); err != nil {
 		return err
 	}
 	for _, s := range all {
 		if s.source == nil {
-			g.Skipped = append(g.Skipped, result.GateSkip{Source: o.Against, Run: s.title(), Why: s.skip})
-			o.noteUnrun(s.workload, s.protocol())
+			g.Skipped = append(g.Skipped, result.GateSkip{Source: x.Against, Run: s.title(), Why: s.skip})
+			g.noteUnrun(s.workload, s.protocol())
 			continue
 		}
-		if o.Expect != nil && o.Config.Network == bench.NetworkSim && s.primary() {
-			s.source.File.Expectations = o.Expect(s.source.File)
+		if x.Expect != nil && x.Config.Network == bench.NetworkSim && s.primary() {
+			s.source.File.Expectations = x.Expect(s.source.File)
 		}
-		if err := o.compareRuns(ctx, g, s.source, s.fresh, lists.Filter(o.Thresholds, s.applies)); err != nil {
+		if err := x.compareRuns(ctx, g, s.source, s.fresh, lists.Filter(x.Thresholds, s.applies)); err != nil {
 			return err
 		}
 	}
-	return o.judgeChanges(ctx, g)
+	return x.judgeChanges(ctx, g)
 }
 
 // applies reports whether a threshold applies to s.
 func (s *simulation) applies(t stat.Threshold) bool { return t.Relative || s.primary() }
 
 // matchThresholds returns a usage error for each threshold that neither a simulation nor a live run can check.
-func (o *Options) matchThresholds(all []*simulation, thresholds []stat.Threshold) error {
+func (x *exactLayer) matchThresholds(all []*simulation, thresholds []stat.Threshold) error {
 	var errs []error
 	for _, t := range thresholds {
-		if o.Config.Network != bench.NetworkSim && !VirtualOnly(t.Metric.Name) {
+		if x.Config.Network != bench.NetworkSim && !VirtualOnly(t.Metric.Name) {
 			continue
 		}
 		limited := slices.DeleteFunc(slices.Clone(all), func(s *simulation) bool { return !s.applies(t) })

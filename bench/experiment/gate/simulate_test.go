@@ -58,16 +58,16 @@ func TestUnusableRunsOfTheSuite(t *testing.T) {
 		all := perProtocol(c.workload, o.Config, nil)
 		old := func(...string) Program { return scripted(c.old) }
 		now := func(...string) Program { return scripted(c.now) }
-		err := o.simulate(t.Context(), all, old, now)
+		err := (&revisionGate{Options: o}).simulate(t.Context(), all, old, now)
 		if !errors.Is(err, c.want) {
 			t.Errorf("case %d: error %v, want %v", i, err, c.want)
 		}
 		if err != nil {
 			continue
 		}
-		g := New()
-		if err := o.judge(t.Context(), g, all); err != nil || len(g.Rows) > 0 || len(g.Skipped) != len(all) {
-			t.Errorf("case %d: error %v, %d rows, skipped %v", i, err, len(g.Rows), g.Skipped)
+		g := newLedger()
+		if err := (&exactLayer{Options: o}).judge(t.Context(), g, all); err != nil || len(g.checks) > 0 || len(g.Skipped) != len(all) {
+			t.Errorf("case %d: error %v, %d rows, skipped %v", i, err, len(g.checks), g.Skipped)
 		}
 	}
 }
@@ -92,7 +92,7 @@ func save(t *testing.T, change func(*bench.Config, *result.Run)) (saved map[stri
 			return os.WriteFile(path, nil, 0o644)
 		}, nil
 	}
-	_, err := o.Save(t.Context(), t.TempDir())
+	_, err := Save(t.Context(), o, t.TempDir())
 	return saved, warned, err
 }
 

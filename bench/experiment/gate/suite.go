@@ -167,16 +167,19 @@ var suiteSettings = []string{
 // KeepsSuite reports whether a gate that is given the named run setting still runs the standard suite.
 func KeepsSuite(setting string) bool { return slices.Contains(suiteSettings, setting) }
 
+// suite adapts the standard suite to the protocols and the settings of a gate.
+type suite struct{ *Options }
+
 // input returns the settings of a workload for the protocols.
-func (o *Options) input(w *Workload, protocols []string) *config.Input {
+func (s suite) input(w *Workload, protocols []string) *config.Input {
 	common := append(splitFlags(commonFlags), "protocol", strings.Join(protocols, ","))
-	if o.Exec != "" {
-		common = append(common, "exec", o.Exec)
+	if s.Exec != "" {
+		common = append(common, "exec", s.Exec)
 	} else {
 		common = append(common, "retain", smallLog)
 	}
-	common = append(common, o.timerFlags()...)
-	return config.NewInput(config.RunSettings).With(common...).With(splitFlags(w.scaled(o.timeScale()))...)
+	common = append(common, s.timerFlags()...)
+	return config.NewInput(config.RunSettings).With(common...).With(splitFlags(w.scaled(s.timeScale()))...)
 }
 
 // splitFlags returns the flags of a workload as alternating names and values.
@@ -190,12 +193,12 @@ func splitFlags(text string) (flags []string) {
 
 // accepts reports whether a protocol has the features that w uses, and is meant to survive its faults.
 // Validation looks up the needs of each setting and fault in package capability.
-func (o *Options) accepts(protocol string, w *Workload) bool {
-	p := config.Find(o.Protocols, protocol)
+func (s suite) accepts(protocol string, w *Workload) bool {
+	p := config.Find(s.Protocols, protocol)
 	if p == nil || p.CannotSurvive&w.faults != 0 {
 		return false
 	}
-	_, err := o.input(w, []string{protocol}).Config(o.Protocols)
+	_, err := s.input(w, []string{protocol}).Config(s.Protocols)
 	return err == nil
 }
 
@@ -206,26 +209,26 @@ type suiteRun struct {
 	config   bench.Config
 }
 
-// suiteRuns returns the workloads of the suite that at least one of the gate's protocols accepts. If the user set
+// runs returns the workloads of the suite that at least one of the gate's protocols accepts. If the user set
 // --storage, it leaves out those that use the other storage, and applies the setting to the steady workload.
-func (o *Options) suiteRuns() (runs []suiteRun) {
-	suite := Suite
-	if o.Exec != "" {
-		suite = programSuite
+func (s suite) runs() (runs []suiteRun) {
+	workloads := Suite
+	if s.Exec != "" {
+		workloads = programSuite
 	}
-	narrowed := slices.Contains(o.Named, "storage")
-	for i := range suite {
-		w := &suite[i]
-		protocols := slices.DeleteFunc(slices.Clone(o.Config.Protocols), func(p string) bool { return !o.accepts(p, w) })
+	narrowed := slices.Contains(s.Named, "storage")
+	for i := range workloads {
+		w := &workloads[i]
+		protocols := slices.DeleteFunc(slices.Clone(s.Config.Protocols), func(p string) bool { return !s.accepts(p, w) })
 		if len(protocols) == 0 || narrowed && w.Name == steadyOnDisk {
 			continue
 		}
-		in := o.input(w, protocols).With("seed", strconv.FormatUint(o.Config.Seed, 10))
+		in := s.input(w, protocols).With("seed", strconv.FormatUint(s.Config.Seed, 10))
 		if narrowed && w.Name == steady {
-			in = in.With("storage", o.Config.Storage)
+			in = in.With("storage", s.Config.Storage)
 		}
 		c, _ := in.Resolve() // accepts has validated it
-		if !narrowed || c.Storage == o.Config.Storage {
+		if !narrowed || c.Storage == s.Config.Storage {
 			runs = append(runs, suiteRun{workload: w.Name, input: in, config: c})
 		}
 	}

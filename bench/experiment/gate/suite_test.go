@@ -25,23 +25,25 @@ func suiteOptions(protocols ...smr.Protocol) *Options {
 }
 
 func workloadNames(o *Options) []string {
-	return lists.Map(o.suiteRuns(), func(run suiteRun) string { return run.workload })
+	return lists.Map((suite{o}).runs(), func(run suiteRun) string { return run.workload })
 }
 
 func featureNames(omitted []result.GateFeature) []string {
 	return lists.Map(omitted, func(f result.GateFeature) string { return f.Name })
 }
 
-// noteSaved records the features of the saved workloads, as a gate does when it has repeated them.
-func noteSaved(t *testing.T, o *Options, workloads ...string) {
+// usedIn returns the features that the saved workloads use.
+func usedIn(t *testing.T, o *Options, workloads ...string) []featureUse {
 	t.Helper()
+	g := newLedger()
 	for _, name := range workloads {
-		s, err := o.readRuns(filepath.Join(savedSuite, name+".json"))
+		s, err := readRuns(o, filepath.Join(savedSuite, name+".json"))
 		if err != nil {
 			t.Fatal(err)
 		}
-		o.noteFeatures(&s.Config, s.File.Runs)
+		g.noteFeatures(&s.Config, s.File.Runs)
 	}
+	return g.used
 }
 
 // A workload with an invalid flag would be left out silently, as if no protocol had its feature.
@@ -60,27 +62,27 @@ func TestEveryWorkloadIsAccepted(t *testing.T) {
 // The baselines of this repository are the suite, and it uses every feature of every protocol.
 func TestSavedSuite(t *testing.T) {
 	o := suiteOptions(builtin.Protocols()...)
-	for _, run := range o.suiteRuns() {
+	for _, run := range (suite{o}).runs() {
 		file, err := result.Load(filepath.Join(savedSuite, run.workload+".json"))
 		if err != nil || !slices.Equal(file.Rerun, config.Command("run", run.input.RunFlags())) {
 			t.Fatalf("%s is outdated (%v); run consbench gate --save results/baseline --update", run.workload, err)
 		}
 	}
-	noteSaved(t, o, workloadNames(o)...)
-	if omitted := o.omittedFeatures(o.Config.Protocols); omitted != nil {
+	used := usedIn(t, o, workloadNames(o)...)
+	if omitted := (suite{o}).omittedFeatures(o.Config.Protocols, used); omitted != nil {
 		t.Errorf("the suite omits %v", omitted)
 	}
 }
 
 func TestOmittedFeatures(t *testing.T) {
 	o := suiteOptions(builtin.Protocols()...)
-	noteSaved(t, o, steady)
-	if got := o.omittedFeatures([]string{"raft", "mencius"}); len(got) != len(features) {
+	used := usedIn(t, o, steady)
+	if got := (suite{o}).omittedFeatures([]string{"raft", "mencius"}, used); len(got) != len(features) {
 		t.Errorf("a steady load omits only %v", featureNames(got))
 	}
-	noteSaved(t, o, "log-catch-up", "regions", "disk")
+	used = usedIn(t, o, steady, "log-catch-up", "regions", "disk")
 	want := []string{"stale reads", "failover", "snapshot catch-up", "overload"}
-	if got := featureNames(o.omittedFeatures([]string{"epaxos"})); !slices.Equal(got, want) {
+	if got := featureNames((suite{o}).omittedFeatures([]string{"epaxos"}, used)); !slices.Equal(got, want) {
 		t.Errorf("omitted for epaxos: %v, want %v", got, want)
 	}
 }
@@ -104,7 +106,7 @@ func TestStorageNarrowsTheSuite(t *testing.T) {
 		o := suiteOptions(raft.Protocol)
 		o.Named = []string{"storage"}
 		o.Config.Storage = storage
-		for _, run := range o.suiteRuns() {
+		for _, run := range (suite{o}).runs() {
 			total++
 			if run.config.Storage != storage {
 				t.Errorf("--storage %s runs %s with %s", storage, run.workload, run.config.Storage)
@@ -118,7 +120,7 @@ func TestStorageNarrowsTheSuite(t *testing.T) {
 
 func TestAbsoluteThresholdsApplyToTheSteadyLoad(t *testing.T) {
 	limits := mustParse("response.p99<=5ms", "response.p99<=+5%")
-	for _, s := range suiteOptions(raft.Protocol).simulations(bench.Config{}, nil) {
+	for _, s := range (suite{suiteOptions(raft.Protocol)}).simulations(bench.Config{}, nil) {
 		want := limits[1:]
 		if s.workload == steady {
 			want = limits
@@ -137,10 +139,10 @@ func TestTimersScaleTheSuite(t *testing.T) {
 			o = suiteOptions(smr.Exec(command))
 			o.Exec = command
 		}
-		usual := o.suiteRuns()
+		usual := suite{o}.runs()
 		o.Named = lists.Filter([]string{"election-timeout", "heartbeat"}, KeepsSuite)
 		o.Config.ElectionMin, o.Config.ElectionMax, o.Config.Heartbeat = time.Second, 1500*time.Millisecond, time.Second/10
-		scaled := o.suiteRuns()
+		scaled := suite{o}.runs()
 		if len(scaled) != len(usual) {
 			t.Fatalf("only %v remain", workloadNames(o))
 		}

@@ -13,8 +13,8 @@ import (
 )
 
 // thresholdWarnings returns a warning for each threshold that is probably reversed, and one that names the
-// simulated metrics in rows whose default limit a threshold replaced.
-func thresholdWarnings(thresholds []stat.Threshold, rows []result.GateRow) (warnings []string) {
+// simulated metrics in checks whose default limit a threshold replaced.
+func thresholdWarnings(thresholds []stat.Threshold, checks []*check) (warnings []string) {
 	var replaced []string
 	for _, t := range thresholds {
 		if likely := t.Likely(); likely != t {
@@ -26,8 +26,8 @@ func thresholdWarnings(thresholds []stat.Threshold, rows []result.GateRow) (warn
 				config.Quote(t.String()), effect, config.Quote(likely.String())))
 		}
 		_, region := measure.SplitRegion(t.Metric.Name) // a regional metric has no default limit
-		simulated := slices.ContainsFunc(rows, func(r result.GateRow) bool {
-			return r.Layer == result.LayerExact && r.Metric == t.Metric.Name
+		simulated := slices.ContainsFunc(checks, func(c *check) bool {
+			return c.run.layer == result.LayerExact && c.metric.Name == t.Metric.Name
 		})
 		if simulated && region == "" {
 			replaced = append(replaced, t.Metric.Name)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 )
 
@@ -38,19 +39,20 @@ func TestReversedThresholds(t *testing.T) {
 }
 
 func TestReplacedLimits(t *testing.T) {
-	rows := []result.GateRow{
-		{Layer: result.LayerExact, Metric: "response.p99"}, {Layer: result.LayerMeasured, Metric: "cpu/commit"},
+	checks := []*check{
+		{run: runID{layer: result.LayerExact}, metric: measure.Lookup("response.p99")},
+		{run: runID{layer: result.LayerMeasured}, metric: measure.Lookup("cpu/commit")},
 	}
-	got := thresholdWarnings(mustParse("p99<=+5%", "p99<=2ms", "cpu/commit<=+5%"), rows)
+	got := thresholdWarnings(mustParse("p99<=+5%", "p99<=2ms", "cpu/commit<=+5%"), checks)
 	if len(got) != 1 || !strings.HasSuffix(got[0], "replaces the default limit of response.p99.") {
 		t.Errorf("simulated runs: %q", got)
 	}
 
 	o := Options{Thresholds: mustParse("p99<=+5%")}
 	o.Config.Network = bench.NetworkInproc
-	g := New()
-	g.Rows = []result.GateRow{{Outcome: "fail"}} // so that nothing runs
-	err := o.compareLive(context.Background(), g, nil, nil, Defaults(), o.Budget)
+	g := newLedger()
+	g.add(&check{outcome: outcomeFail}) // so that nothing runs
+	err := liveLayer{&o}.compareLive(context.Background(), g, nil, nil, Defaults(), o.Budget)
 	if err != nil || len(g.Warnings) != 1 || !strings.Contains(g.Warnings[0], "all default limits: throughput>=-3%") {
 		t.Errorf("live runs: %q, %v", g.Warnings, err)
 	}

@@ -14,23 +14,23 @@ import (
 const suiteTimeout = 300 * time.Millisecond
 
 // timerFlags returns the timers that the user set, as alternating names and values.
-func (o *Options) timerFlags() (flags []string) {
-	if slices.Contains(o.Named, "election-timeout") {
-		timeouts := workload.Range{Min: &o.Config.ElectionMin, Max: &o.Config.ElectionMax}
+func (s suite) timerFlags() (flags []string) {
+	if slices.Contains(s.Named, "election-timeout") {
+		timeouts := workload.Range{Min: &s.Config.ElectionMin, Max: &s.Config.ElectionMax}
 		flags = append(flags, "election-timeout", timeouts.String())
 	}
-	if slices.Contains(o.Named, "heartbeat") {
-		flags = append(flags, "heartbeat", workload.FormatDuration(o.Config.Heartbeat))
+	if slices.Contains(s.Named, "heartbeat") {
+		flags = append(flags, "heartbeat", workload.FormatDuration(s.Config.Heartbeat))
 	}
 	return flags
 }
 
 // timeScale returns the whole factor by which the user's timers lengthen a workload with faults.
-func (o *Options) timeScale() time.Duration {
-	if o.timerFlags() == nil {
+func (s suite) timeScale() time.Duration {
+	if s.timerFlags() == nil {
 		return 1
 	}
-	return max(1, (o.Config.ElectionMax+suiteTimeout-1)/suiteTimeout)
+	return max(1, (s.Config.ElectionMax+suiteTimeout-1)/suiteTimeout)
 }
 
 var (

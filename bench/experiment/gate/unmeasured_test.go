@@ -45,12 +45,12 @@ func TestUnmeasured(t *testing.T) {
 		}
 		trial := Trial{Old: program(false), New: program(c.slower), Thresholds: Defaults()[:1], Pairs: 20, Deadline: now.Add(c.budget), Now: func() time.Time { return now }}
 		trial.Config.Protocols = both
-		o, g := Options{Budget: c.budget}, New()
-		rows, err := o.measure(t.Context(), g, trial)
-		if g.Rows = append(rows, result.GateRow{Layer: result.LayerExact, Outcome: "pass"}); err != nil {
-			Blame(g, err)
+		o, g := Options{Budget: c.budget}, newLedger()
+		checks, err := liveLayer{&o}.measure(t.Context(), g, trial)
+		if g.checks = append(checks, &check{outcome: outcomePass}); err != nil {
+			Blame(g.Gate, err)
 		}
-		if Conclude(g); !slices.Equal(g.Unmeasured, c.unmeasured) || g.Verdict != c.verdict || errors.Is(err, ErrBudget) != (c.unmeasured != nil) {
+		if g.finish(); !slices.Equal(g.Unmeasured, c.unmeasured) || g.Verdict != c.verdict || errors.Is(err, ErrBudget) != (c.unmeasured != nil) {
 			t.Errorf("%s: verdict %s, unmeasured %v, error %v; want %s and %v", name, g.Verdict, g.Unmeasured, err, c.verdict, c.unmeasured)
 		}
 	}
@@ -60,7 +60,7 @@ func TestUnmeasured(t *testing.T) {
 func TestPreparationLimit(t *testing.T) {
 	for budget, want := range map[time.Duration]time.Duration{time.Nanosecond: PreparationLimit, 5 * time.Hour: 5 * time.Hour} {
 		before := time.Now()
-		ctx, cancel := (&Options{Budget: budget}).preparation(t.Context())
+		ctx, cancel := preparation(t.Context(), budget)
 		if deadline, _ := ctx.Deadline(); deadline.Before(before.Add(want)) || deadline.After(time.Now().Add(want)) {
 			t.Errorf("budget %v: the limit is %v, want %v", budget, deadline.Sub(before), want)
 		}
@@ -79,9 +79,9 @@ func TestWhyStopped(t *testing.T) {
 	} {
 		ctx, cancel := context.WithCancelCause(t.Context())
 		cancel(c.cause)
-		g, err := New(), whyStopped(ctx, "building main", c.err)
-		Blame(g, err)
-		if Conclude(g); g.Verdict != c.verdict || !strings.Contains(err.Error(), c.says) {
+		g, err := newLedger(), whyStopped(ctx, "building main", c.err)
+		Blame(g.Gate, err)
+		if g.finish(); g.Verdict != c.verdict || !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%v, %v: verdict %s and error %q, want %s and %q", c.cause, c.err, g.Verdict, err, c.verdict, c.says)
 		}
 	}
@@ -94,8 +94,8 @@ func TestNoValgrind(t *testing.T) {
 		o := Options{Progress: Progress{Step: func(string) {}}}
 		o.Config.Network = network
 		all := perProtocol("", bench.Config{Protocols: []string{"raft", "epaxos"}}, nil)
-		g := New()
-		err := o.countInstructions(t.Context(), g, all, nil, nil)
+		g := newLedger()
+		err := (&revisionGate{Options: &o}).countInstructions(t.Context(), g, all, nil, nil)
 		if err != nil || len(g.Skipped) != 1 || g.Skipped[0].Reason != result.SkipNoValgrind || !strings.HasSuffix(g.Skipped[0].Why, says) {
 			t.Errorf("%s: skipped %+v, error %v", network, g.Skipped, err)
 		}

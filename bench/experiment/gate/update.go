@@ -8,31 +8,33 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
-	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// seeds returns the most seeds that a workload runs.
-func (o *Options) seeds() int { return cmp.Or(o.Seeds, DefaultSeeds) }
+// mostSeeds returns the most seeds that a workload runs.
+func mostSeeds(o *Options) int { return cmp.Or(o.Seeds, DefaultSeeds) }
+
+// recorder produces the content of baseline files.
+type recorder struct{ *Options }
 
 // renew completes next, the new content of the baseline s, with the figures of further seeds. A protocol whose
 // figures have not changed keeps what the file has, so that the diff shows only what was accepted. It reports whether
 // the file needs to be written.
-func (o *Options) renew(ctx context.Context, s *Source, next *result.File) (write bool, _ error) {
-	current := o.isCurrent(s, next)
-	changes := Changes(s, next)
+func (w recorder) renew(ctx context.Context, s *Source, next *result.File) (write bool, _ error) {
+	current := w.isCurrent(s, next)
+	changes := s.changes(next)
 	write = !current
 	for _, protocol := range s.Config.Protocols {
-		changed := !current || slices.ContainsFunc(changes, func(r result.GateRow) bool {
-			return r.Outcome == Changed && finding.ProtocolOf(&r) == protocol
+		changed := !current || slices.ContainsFunc(changes, func(c *check) bool {
+			return c.outcome == outcomeChanged && c.run.protocol == protocol
 		})
 		have := samplesOf(next, protocol)
 		if !changed {
 			have = s.samples(protocol)
 			keepRuns(s, next, protocol)
 		}
-		samples, err := o.recordSeeds(ctx, s, next, protocol, have)
+		samples, err := w.recordSeeds(ctx, s, next, protocol, have)
 		if err != nil {
 			return false, err
 		}
@@ -45,12 +47,12 @@ func (o *Options) renew(ctx context.Context, s *Source, next *result.File) (writ
 }
 
 // isCurrent reports whether the file of s is a valid baseline, which differs from next at most in its figures.
-func (o *Options) isCurrent(s *Source, next *result.File) bool {
+func (w recorder) isCurrent(s *Source, next *result.File) bool {
 	file, err := result.Load(s.Name)
 	if err != nil || s.Usable() != nil {
 		return false
 	}
-	stored, err := bench.Stored(file, o.Protocols)
+	stored, err := bench.Stored(file, w.Protocols)
 	sameSettings := err == nil && config.Differences(stored, s.Config) == nil
 	sameFlags := len(file.Rerun) > 0 == (len(next.Rerun) > 0) &&
 		slices.Equal(config.NamedIn(file.Rerun), config.NamedIn(next.Rerun))
@@ -69,27 +71,27 @@ func keepRuns(s *Source, next *result.File, protocol string) {
 
 // recordSeeds adds to the samples of a protocol as many seeds as their variation requires. Those that a file
 // already has are enough, unless the user asks for a number of seeds.
-func (o *Options) recordSeeds(
+func (w recorder) recordSeeds(
 	ctx context.Context, s *Source, file *result.File, protocol string, have []sample,
 ) ([]sample, error) {
 	first := lists.Find(file.Runs, func(r result.Run) bool { return r.Protocol == protocol })
-	if first == nil || o.Seeds == 0 && seedLooks(len(have)) != nil {
+	if first == nil || w.Seeds == 0 && seedLooks(len(have)) != nil {
 		return have, nil
 	}
-	side := sampler{name: s.Name, config: s.Config.Only(o.Protocols, protocol), run: o.inProcess(None), samples: have}
+	side := sampler{name: s.Name, config: s.Config.Only(w.Protocols, protocol), run: inProcess(w.Options, None), samples: have}
 	side.tolerates = func(_ int, err error) bool {
 		if incomplete(err) {
-			o.Progress.Warn("warning: not saved: " + err.Error())
+			w.Progress.Warn("warning: not saved: " + err.Error())
 		}
 		return incomplete(err)
 	}
-	for _, n := range seedLooks(o.seeds()) {
-		o.Progress.Stage("simulating further seeds of " + protocol + " for " + s.Name)
+	for _, n := range seedLooks(mostSeeds(w.Options)) {
+		w.Progress.Stage("simulating further seeds of " + protocol + " for " + s.Name)
 		if err := side.extend(ctx, n); err != nil {
 			return nil, err
 		}
 		recorded := reference{config: &side.config, run: first, samples: side.samples}
-		if o.Seeds <= DefaultSeeds && recorded.enough() {
+		if w.Seeds <= DefaultSeeds && recorded.enough() {
 			break
 		}
 	}

@@ -15,7 +15,7 @@ import (
 var suiteWarnings = []result.WarningCode{result.WarnNoConflicts, result.WarnLinkOrder}
 
 // countSimulated counts the warnings of the simulated runs that were made to compare this build with s.
-func (o *Options) countSimulated(s *Source, fresh *result.File) {
+func (g *ledger) countSimulated(s *Source, fresh *result.File) {
 	var expected []result.WarningCode
 	workload := s.workload
 	if !s.revision { // --save names each baseline after its workload
@@ -26,7 +26,7 @@ func (o *Options) countSimulated(s *Source, fresh *result.File) {
 	}
 	count := func(file *result.File, suffix string) {
 		for _, run := range lists.Pointers(file.Runs) {
-			o.warnings.Add(strings.TrimSpace(run.Protocol+" "+workload)+suffix, run.CodedWarnings(), expected...)
+			g.runWarnings.Add(strings.TrimSpace(run.Protocol+" "+workload)+suffix, run.CodedWarnings(), expected...)
 		}
 	}
 	count(fresh, "")
@@ -36,7 +36,7 @@ func (o *Options) countSimulated(s *Source, fresh *result.File) {
 }
 
 // countingLive returns a program that also counts the warnings of its correct runs. name says which side it is.
-func (o *Options) countingLive(name string, program Program) Program {
+func (g *ledger) countingLive(name string, program Program) Program {
 	return func(ctx context.Context, c bench.Config) (*result.File, error) {
 		file, err := program(ctx, c)
 		if err != nil {
@@ -44,7 +44,7 @@ func (o *Options) countingLive(name string, program Program) Program {
 		}
 		for _, run := range lists.Pointers(file.Runs) {
 			if run.Outcome() == result.OutcomeCorrect {
-				o.warnings.Add(name+" (live)", run.CodedWarnings())
+				g.runWarnings.Add(name+" (live)", run.CodedWarnings())
 			}
 		}
 		return file, nil

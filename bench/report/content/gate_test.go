@@ -62,7 +62,7 @@ func gates() map[string]*result.Gate {
 	}
 	odd := exact("raft\x1b[31m/3/sim", "messages/commit", "1", 1e-7, 1.00001e-7)
 	odd.Source, odd.Note = strings.Repeat("very long name ", 10), "two\nlines"
-	return map[string]*result.Gate{
+	all := map[string]*result.Gate{
 		"gate-fail":  fails,
 		"gate-pass":  {Rows: []result.GateRow{exact("raft/3/sim", "throughput", "1/s", 33_536, 33_536)}, Passed: 1, Verdict: "pass"},
 		"gate-empty": {Verdict: "inconclusive", Exit: 4, Why: "no time for live runs (--budget)"},
@@ -75,6 +75,10 @@ func gates() map[string]*result.Gate {
 			{Layer: result.LayerExact, Flaw: "one more allocation"},
 		}},
 	}
+	for _, g := range all {
+		g.Upgrade()
+	}
+	return all
 }
 
 func TestGateGolden(t *testing.T) {
@@ -106,7 +110,11 @@ func TestValuesAgreeWithChange(t *testing.T) {
 		{exact, "ns", "+-0.1%", 1_004_000, 1_006_000, .002, "1.004ms 1.006ms +0.20%"},
 		{exact, "1", "+-0.1%", 4, 5, .25, "4 5 +25.0%"},
 	} {
-		r := &result.GateRow{Layer: c.layer, Unit: c.unit, Limit: c.limit, Old: &c.old, New: &c.now, Change: &c.change}
+		g := result.Gate{Rows: []result.GateRow{
+			{Layer: c.layer, Unit: c.unit, Limit: c.limit, Old: &c.old, New: &c.now, Change: &c.change},
+		}}
+		g.Upgrade()
+		r := &g.Rows[0]
 		before, now := gatereport.Values(r)
 		change := gatereport.Change(r)
 		if got := before + " " + now + " " + change.Unit.Format(change.Value); got != c.want {

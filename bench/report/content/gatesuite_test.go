@@ -57,6 +57,7 @@ func suiteGate(t *testing.T, fails, files bool) *result.Gate {
 	if fails {
 		g.Verdict, g.Exit, g.Failed = result.GateFail, 99, len(g.Rows)-g.Passed
 	}
+	g.Upgrade()
 	return g
 }
 

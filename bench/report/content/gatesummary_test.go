@@ -86,6 +86,7 @@ func TestGateOpensWithGreatestHarm(t *testing.T) {
 		for range 2 { // the order of the rows must not matter
 			slices.Reverse(c.rows)
 			g := &result.Gate{Rows: c.rows, Failed: len(c.rows), Verdict: result.GateFail, Exit: 99}
+			g.Upgrade()
 			if got := contenttest.Show(t, gatereport.Gate(g, false), term.Options{Width: 80}); !strings.HasPrefix(got, c.want) {
 				t.Errorf("%s: want the start %q:\n%s", name, c.want, got)
 			}
@@ -128,6 +129,7 @@ func largeGate(t *testing.T, sources, skipped int, outcome string) *result.Gate 
 	if g.Passed = len(g.Rows); outcome == "fail" {
 		g.Passed, g.Failed, g.Exit = 0, len(g.Rows), 99
 	}
+	g.Upgrade()
 	return g
 }
 

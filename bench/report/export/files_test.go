@@ -100,11 +100,13 @@ func gateFile() *result.Gate {
 	row := func(metric, outcome string, old, now float64) result.GateRow {
 		return result.GateRow{
 			Layer: result.LayerExact, Source: "results/base.json", Run: "raft/3/sim", Metric: metric, Unit: "1",
+			Protocol: "raft", LimitKind: result.LimitUnchanged,
 			Old: &old, New: &now, Change: ptr(now/old - 1), Limit: "+-0.1%", Outcome: outcome,
 		}
 	}
 	live := row("throughput", "inconclusive", 1e6, 9.9e5)
 	live.Layer, live.Source, live.Run, live.Unit, live.Limit = result.LayerMeasured, "main", "raft/3/inproc", "1/s", ">=-3%"
+	live.LimitKind = result.LimitRelative
 	live.Low, live.High, live.Pairs, live.Needs = ptr(-.05), ptr(.03), 20, 80
 	return &result.Gate{
 		Schema: result.GateSchema, Started: "2025-01-02T03:04:05Z", Environment: resultFile().Environment,

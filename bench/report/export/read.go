@@ -108,6 +108,7 @@ func (d *Document) parse(data []byte) (err error) {
 	case result.GateSchema:
 		d.Gate = new(result.Gate)
 		err = result.Unmarshal(data, d.Gate)
+		d.Gate.Upgrade()
 	case result.ElectionsSchema:
 		d.Elections, err = result.ParseElections(data)
 	case result.SweepSchema:

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
@@ -98,7 +97,7 @@ func mayBeWorse(r *result.GateRow) bool {
 // only by the costs of its own workload.
 func mayCause(r, harm *result.GateRow) bool {
 	related := harm.Layer == result.LayerMeasured || sameWorkload(r, harm)
-	return related && ProtocolOf(r) == ProtocolOf(harm) && rowHarm(r).severity == costlier
+	return related && r.Protocol == harm.Protocol && rowHarm(r).severity == costlier
 }
 
 // Count returns the number of rows with the given outcome. Of these, it also counts the side effects:
@@ -157,7 +156,7 @@ func weighFigures(r *result.GateRow) weight {
 	switch {
 	case r.Redrawn && !longerOutage(r):
 		return redrawn
-	case !known || r.Old == nil || r.New == nil || !strings.HasPrefix(r.Limit, "+"):
+	case !known || r.Old == nil || r.New == nil || !r.LimitKind.IsDefault():
 		return broken
 	case r.Redefined, r.NewAtLeast: // not known to be better
 		return broken
@@ -170,12 +169,6 @@ func weighFigures(r *result.GateRow) weight {
 // moved reports whether the metric of a row changed by more than its limit.
 func moved(r *result.GateRow) bool {
 	return r.Outcome == "fail" || r.Outcome == "changed" || r.Judgement != ""
-}
-
-// ProtocolOf returns the protocol of the run of a row.
-func ProtocolOf(r *result.GateRow) string {
-	protocol, _, _ := strings.Cut(r.Run, "/")
-	return protocol
 }
 
 // causes lists the costs from the closest to the root cause of a change to the most indirect.
@@ -204,8 +197,8 @@ func similarRows(first *result.GateRow, rows []*result.GateRow) *GateChange {
 		if !similar(r, first) {
 			continue
 		}
-		if p := ProtocolOf(r); !slices.Contains(c.Protocols, p) {
-			c.Protocols = append(c.Protocols, p)
+		if !slices.Contains(c.Protocols, r.Protocol) {
+			c.Protocols = append(c.Protocols, r.Protocol)
 		}
 		if r.Change != nil && math.Abs(*r.Change) < math.Abs(*c.Least.Change) {
 			c.Least = r

@@ -232,7 +232,7 @@ func (g *report) overview(runs source) doc.Facts {
 		return outcomeTones[first.Outcome].Labeled("Source", first.Source+" is "+first.Note)
 	}
 	what := doc.Plural(len(runs), "simulated run")
-	if strings.Contains(first.Run, "/elections ") {
+	if first.Elections {
 		what = doc.Plural(len(runs), "election setting")
 	}
 	label := "Exact"

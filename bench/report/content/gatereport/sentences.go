@@ -153,11 +153,11 @@ func describeChange(c *finding.GateChange) string {
 		return metric + " is no longer measured"
 	case limitsValue(first):
 		return metric + " is " + now + ", which misses the limit " + first.Limit
-	case first.Change != nil && missesUnusualLimit(first):
+	case first.Change != nil && first.LimitKind == result.LimitReversed: // It can fail although nothing got worse.
 		return metric + " changed by " + doc.Change.Format(*first.Change) + ", which misses the limit " + first.Limit
 	case lostCommands[first.Metric] != "" && first.Old != nil:
 		before, now := Values(c.Largest)
-		return "With " + finding.ProtocolOf(c.Largest) + ", the number of " + lostCommands[first.Metric] +
+		return "With " + c.Largest.Protocol + ", the number of " + lostCommands[first.Metric] +
 			" went from " + before + " to " + now
 	case first.Metric == result.FailedShare:
 		return "With " + who + ", the share of commands that fail without a fault rose from " + before + " to " + now
@@ -169,13 +169,6 @@ func describeChange(c *finding.GateChange) string {
 		return metric + " is " + now + ", but was zero or missing before"
 	}
 	return describeRatio(c)
-}
-
-// missesUnusualLimit reports whether the limit of a row is a threshold that demands a change or that limits an
-// improvement. Such a row can fail although nothing got worse.
-func missesUnusualLimit(r *result.GateRow) bool {
-	t, err := stat.ParseThreshold(r.Metric + r.Limit)
-	return err == nil && t.Likely() != t
 }
 
 // describeRatio is like describeChange for rows whose relative change is known.

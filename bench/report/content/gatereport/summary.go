@@ -185,7 +185,7 @@ func (g *report) shortRunName(r *result.GateRow) string {
 	case strings.Contains(r.Run, " "): // a seed or settings distinguish it from the workload's other runs
 		return r.Run + " " + workloadOf(r)
 	}
-	return finding.ProtocolOf(r) + " " + workloadOf(r)
+	return r.Protocol + " " + workloadOf(r)
 }
 
 // briefSkipped counts what was not compared. Only a missing valgrind, missing figures of retained memory and

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"strconv"
-	"strings"
 
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
@@ -15,9 +14,7 @@ import (
 const pairedNote = "in live runs, before is a median, and now is that median with the change within pairs applied"
 
 // limitsValue reports whether the limit of a row applies to its new value, such as <=2ms, and not to its change.
-func limitsValue(r *result.GateRow) bool {
-	return strings.IndexAny(r.Limit, "<>") == 0 && !strings.HasSuffix(r.Limit, "%")
-}
+func limitsValue(r *result.GateRow) bool { return r.LimitKind == result.LimitAbsolute }
 
 // hasRatio reports whether both values of a row are known exactly and can be compared.
 func hasRatio(r *result.GateRow) bool {

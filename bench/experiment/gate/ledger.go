@@ -1,0 +1,60 @@
+package gate
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/result"
+)
+
+// ledger collects what a gate has found so far. The rows of its result stay empty until [ledger.finish].
+type ledger struct {
+	*result.Gate
+	checks []*check
+
+	used        []featureUse         // by the runs that have been compared
+	unrun       []result.GateFeature // the workloads that the old side lacks
+	lacking     []string             // the protocols that the revision lacks
+	runWarnings result.WarningCounter
+}
+
+func newLedger() *ledger {
+	c := bench.Defaults()
+	return &ledger{Gate: &result.Gate{
+		Schema: result.GateSchema, Started: time.Now().UTC().Format(time.RFC3339), Environment: bench.Describe(&c),
+		Baselines: []string{}, Rows: []result.GateRow{}, Skipped: []result.GateSkip{}, Coverage: &result.GateCoverage{},
+	}}
+}
+
+func (g *ledger) add(checks ...*check) { g.checks = append(g.checks, checks...) }
+
+// regressed reports whether there is a confirmed regression. All changed runs must have been judged.
+func (g *ledger) regressed() bool { return slices.ContainsFunc(g.checks, (*check).isRegression) }
+
+// skipAfterRegression lists a stage that could no longer change the verdict. run may be empty.
+func (g *ledger) skipAfterRegression(source, stage, run string) {
+	g.Skipped = append(g.Skipped, result.GateSkip{
+		Source: source, Run: strings.TrimSpace(run), Check: stage,
+		Reason: result.SkipAfterRegression, Why: stage + ": skipped, because a regression was already confirmed",
+	})
+}
+
+// finish turns the checks into rows, and returns the result with its verdict.
+func (g *ledger) finish() *result.Gate {
+	g.Rows = append([]result.GateRow{}, rowsOf(g.checks)...)
+	Conclude(g.Gate)
+	return g.Gate
+}
+
+// conclude is like finish, and adds the warnings of the runs and what the gate has covered.
+func (g *ledger) conclude(o *Options) *result.Gate {
+	g.RunWarnings = g.runWarnings.Counts()
+	if o.SelfTest {
+		g.Coverage = nil // it checks the gate, not a build
+	} else {
+		g.cover(o)
+	}
+	return g.finish()
+}
