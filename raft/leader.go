@@ -103,6 +103,7 @@ func (c *core) handleAppendReply(now smr.Time, from int, m *appendReply) error {
 		p.match = m.match
 		p.next = max(p.next, m.match+1)
 	}
+	p.matchEnd = c.log.end(p.match)
 	current := m.seq > p.reset // the append was sent after the last state change
 	switch base := c.log.base(); {
 	case p.state == snapshot:

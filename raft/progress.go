@@ -30,6 +30,9 @@ type progress struct {
 	next  uint64        // probing: next index to try; replicate: first unsent entry; snapshot: first entry in memory
 	sent  uint64        // entries up to this index were already sent or precede this term
 
+	matchEnd  uint64 // raftLog.end of match at the last reply; the entry may have been released since
+	announced uint64 // the highest commit index that the peer can learn from the appends sent so far
+
 	replies   uint64   // see smr.ProgressReporter
 	repliedAt smr.Time // when the peer last replied, or when this server was elected
 

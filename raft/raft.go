@@ -2,7 +2,6 @@ package raft
 
 import (
 	"fmt"
-	"math"
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/flow"
@@ -422,8 +421,8 @@ func (c *core) reportLostProposals() {
 }
 
 // shrink releases applied, durable entries from the in-memory log. It normally keeps the
-// last Spare bytes and the entries that another server may still need, which a follower
-// limits to Retain bytes. When space is low, it releases those too.
+// last Spare bytes and the entries that another server may still need, up to Retain bytes
+// and half of the log's slots. When space is low, it releases those too.
 //
 // Entries that follow a snapshot in progress are kept, because the checkpoint needs them
 // and the log on disk cannot shrink without one. With force, which means that the log is
@@ -435,12 +434,14 @@ func (c *core) shrink(force bool) {
 		top = min(top, c.pins.lowest()-1)
 	}
 	wanted := c.wanted()
-	retain := c.retention()
+	retain := c.cfg.RetainLimit()
+	retainSlots := (l.w.Limit() - l.base()) / 2
 	// If an entry must be kept, so must all later ones.
 	to := lastWhere(l.base(), top, func(i uint64) bool {
 		rest := l.bytes(i, l.applied)
 		unneeded := i < wanted || rest >= retain
-		if unneeded && rest >= c.cfg.Spare() {
+		tooManySlots := l.applied-i >= retainSlots
+		if tooManySlots || (unneeded && rest >= c.cfg.Spare()) {
 			return true
 		}
 		return c.lowOnSpace(l.bytes(l.base(), i-1), i-1-l.base())
@@ -460,21 +461,6 @@ func (c *core) shrink(force bool) {
 			}
 		}
 	}
-}
-
-// retention returns how many bytes of applied entries may be kept for other servers. A leader may fill its
-// log, except for the part that it would have to borrow from other groups.
-func (c *core) retention() int {
-	s := c.cfg.Share
-	switch {
-	case s != nil && c.role == smr.Leader:
-		return max(s.Retained.Limit(), c.cfg.Retain+s.Window+2*c.cfg.MaxFrame)
-	case s != nil:
-		return s.Retained.Limit()
-	case c.role == smr.Leader:
-		return math.MaxInt
-	}
-	return c.cfg.Retain
 }
 
 // lowOnSpace reports whether a full load of new proposals might not fit, even after the

@@ -64,11 +64,18 @@ func (c *core) sendAppends(now smr.Time, rd *smr.Ready) (more bool) {
 			c.reached(probe.RaftSnapshotWanted)
 			rd.SnapshotTo = append(rd.SnapshotTo, p.id)
 		}
-		if p.heartbeatDue {
+		if p.heartbeatDue || (c.cfg.AnnouncesCommits() && c.awaitsCommit(now, p)) {
 			c.sendAppend(now, rd, p, smr.Heartbeat, p.link.Send(now, 0), p.next-1, nil)
+			p.announced = min(c.log.commit, p.next-1)
 		}
 	}
 	return more
+}
+
+// awaitsCommit reports whether a heartbeat would let a working peer commit more of its entries.
+func (c *core) awaitsCommit(now smr.Time, p *peer) bool {
+	working := p.state == replicate && now-p.repliedAt < c.cfg.ElectionMin
+	return working && p.announced < min(c.log.commit, p.next-1)
 }
 
 // sendMissing resends the entries that the peer has reported as missing, as far as flow control
@@ -92,13 +99,11 @@ func (c *core) sendMissing(now smr.Time, rd *smr.Ready, p *peer, budget int) int
 // sendNew pipelines the entries from p.next onward, as far as flow control and the budget of
 // bytes allow. It returns the rest of the budget.
 func (c *core) sendNew(now smr.Time, rd *smr.Ready, p *peer, budget int) int {
-	// A peer that has not acknowledged entries that are already released is far behind or
-	// down. It is sent no more entries until it replies.
-	if p.state != replicate || p.match < c.log.base() {
+	if p.state != replicate {
 		return budget
 	}
 	for budget > 0 && p.next <= c.log.last() {
-		inFlight := c.log.bytes(p.match, p.next-1) // includes entries that wait for the peer's disk
+		inFlight := int(c.log.end(p.next-1) - p.matchEnd) // includes entries that wait for the peer's disk
 		if inFlight >= c.cfg.Inflight {
 			c.reached(probe.RaftFlightFull)
 			break
@@ -132,6 +137,7 @@ func (c *core) sendEntries(now smr.Time, rd *smr.Ready, p *peer, lo, hi uint64, 
 		seq := p.link.Send(now, len(run))
 		c.sendAppend(now, rd, p, kind, seq, lo-1, run)
 	}
+	p.announced = max(p.announced, min(c.log.commit, next-1))
 	p.sent = max(p.sent, next-1)
 	return len(run), next
 }

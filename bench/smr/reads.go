@@ -24,8 +24,8 @@ const (
 	// and responds once it has applied that index (section 6.4).
 	ReadFollower ReadMode = "follower"
 
-	// ReadStale serves a read from the state of any replica, however old that state is. It does
-	// not involve the core.
+	// ReadStale serves a read from the state of any replica, however old that state is. The core
+	// sees no reads, but see [Config.AnnouncesCommits].
 	ReadStale ReadMode = "stale"
 )
 
@@ -51,6 +51,10 @@ func (p *Protocol) ServesReads(m ReadMode) bool {
 	}
 	return !m.OutsideLog() || slices.Contains(p.ReadModes, m)
 }
+
+// AnnouncesCommits reports whether a core should tell its peers of a commit at once, because they serve
+// stale reads. Otherwise the news may wait for the next entry or heartbeat, which saves messages.
+func (c *Config) AnnouncesCommits() bool { return c.ReadMode == ReadStale }
 
 // LeaseTime returns how long a lease lasts on the leader's clock. It starts when the leader
 // sends a message that a quorum then acknowledges. Each voter in that quorum refuses to help

@@ -178,6 +178,15 @@ type Config struct {
 // again. The number is much smaller than Retain, so that the log stays in the CPU cache.
 func (c *Config) Spare() int { return c.Retain / 16 }
 
+// RetainLimit returns how many bytes of applied entries a replica may now keep for lagging peers. That is
+// Retain, unless several groups share it.
+func (c *Config) RetainLimit() int {
+	if c.Share != nil {
+		return c.Share.Retained.Limit()
+	}
+	return c.Retain
+}
+
 // Overhead is the number of bytes of MaxFrame reserved for a protocol's own headers. The
 // data of one entry is at most MaxFrame - Overhead bytes.
 const Overhead = 256

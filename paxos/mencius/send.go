@@ -319,6 +319,9 @@ func (c *replica) needsReply(i int) bool {
 		if noticeDue || skipsDue {
 			p.hurry(smr.Replication)
 		}
+		if skipped > 0 && c.cfg.AnnouncesCommits() { // The peer cannot apply later slots without the skips.
+			p.hurry(smr.Heartbeat)
+		}
 		if c.top > t.top && c.mayMiss(i, c.top) {
 			p.hurry(smr.Replication)
 		}

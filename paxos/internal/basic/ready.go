@@ -69,6 +69,8 @@ func (c *replica) sendMessages(now smr.Time, rd *smr.Ready) {
 			c.send(now, rd, i, smr.Heartbeat, nil, nil, nil)
 		case c.urgent && p.noticed < c.noticed, c.noticed-p.noticed > maxNotices/2: // no other message carried the notices
 			c.send(now, rd, i, smr.CatchUp, nil, nil, nil)
+		case c.cfg.AnnouncesCommits() && p.noticed < c.noticed && c.responsive(now, i):
+			c.send(now, rd, i, smr.Heartbeat, nil, nil, nil)
 		}
 		c.finishMessages(i)
 	}

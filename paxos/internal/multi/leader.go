@@ -36,6 +36,7 @@ type progress struct {
 	next         uint64   // the next slot to send for the first time; always above acked
 	sentEnd      uint64   // the end of slot next-1
 	known        uint64   // the peer's commit index
+	announced    uint64   // the highest commit index that the peer can learn from the accepts sent so far
 	replies      uint64   // see smr.ProgressReporter
 	gaps         []span   // the gaps that the peer reported last
 	snapshot     bool     // the peer needs slots that have left the in-memory log

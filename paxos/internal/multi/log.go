@@ -144,11 +144,7 @@ func (m *MultiPaxos) Applied(index uint64) {
 	first := m.win.First()
 	retained := m.retained
 	wanted := m.wanted()
-	limit := m.cfg.Retain
-	share := m.cfg.Share
-	if share != nil {
-		limit = share.Retained.Limit()
-	}
+	limit := m.cfg.RetainLimit()
 	for first <= m.applied {
 		tooManyBytes := retained > limit
 		tooManySlots := m.applied-first >= m.ring/2
@@ -166,7 +162,7 @@ func (m *MultiPaxos) Applied(index uint64) {
 		first++
 	}
 	m.release(first - 1)
-	if share != nil {
+	if share := m.cfg.Share; share != nil {
 		share.Retained.Use(retained)
 	}
 }

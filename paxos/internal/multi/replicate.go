@@ -35,10 +35,16 @@ func (m *MultiPaxos) sendAccepts(now smr.Time, rd *smr.Ready) {
 		if i == m.self || p.status == outsider {
 			continue
 		}
-		if !p.down && !p.snapshot && p.status != joining {
+		// A peer that was already down at the election has never replied. The others get slots at once.
+		silent := now-p.repliedAt >= m.cfg.ElectionMin
+		absent := p.down || (silent && p.replies == 0)
+		if !absent && !p.snapshot && p.status != joining {
 			m.sendInherited(now, rd, p)
 			m.fillGaps(now, rd, p)
 			m.sendNew(now, rd, p)
+			if m.cfg.AnnouncesCommits() && !silent && p.announced < min(m.commit, p.next-1) {
+				p.heartbeatDue = true
+			}
 		}
 		if p.heartbeatDue {
 			m.sendAccept(now, rd, p, smr.Heartbeat, nil, nil)
@@ -165,6 +171,7 @@ func (m *MultiPaxos) sendAccept(now smr.Time, rd *smr.Ready, p *peer, kind smr.K
 func (m *MultiPaxos) acceptHead(now smr.Time, p *peer, kind smr.Kind, seq uint64) message {
 	p.heartbeatDue = false
 	p.sentAt = now
+	p.announced = min(m.commit, p.next-1)
 	var flags uint8
 	if m.cfg.Reconfigures && m.isSettled() {
 		flags = flagSettled
