@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/async"
+	"github.com/consbench/consbench/bench/wal"
 )
 
 // ending is the state of a run after the drain.
@@ -42,7 +43,7 @@ func (r *runner) drain(interruption context.Context, interrupted bool) (ending, 
 			err = nil // see withoutRecords
 		}
 	}
-	end := ending{settled: settled, interrupted: interrupted, stats: r.system.Stats()}
+	end := ending{settled: settled, interrupted: interrupted, stats: r.stats()}
 	if r.watch != nil {
 		end.standstill = r.watch.Longest()
 	}
@@ -115,7 +116,8 @@ func (r *runner) settle(ctx context.Context) (settled bool, err error) {
 		if err != nil {
 			return false, err
 		}
-		if !ok && r.cfg.ApplyLatency > 0 && r.applied() > applied { // a slow state machine is still catching up
+		hasSlowPart := r.cfg.ApplyLatency > 0 || r.cfg.Policy() == wal.Always
+		if !ok && hasSlowPart && r.applied() > applied { // a state machine or a disk is still working off its backlog
 			applied, end = r.applied(), end+r.patience()
 			continue
 		}

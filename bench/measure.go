@@ -34,9 +34,16 @@ type period struct {
 // nextStep returns the end of the first step of the time series whose leader has not been recorded.
 func (p *period) nextStep() smr.Time { return p.from + smr.Time(len(p.leaders)+1)*step }
 
+// stats returns the counters of the system, together with what the queues of its clients have dropped.
+func (r *runner) stats() cluster.Stats {
+	s := r.system.Stats()
+	s.Overflowed += r.clients.Overflowed.Load()
+	return s
+}
+
 // measure runs the measured period and injects its faults. An interruption ends it early.
 func (r *runner) measure(ctx context.Context) (period, error) {
-	p := period{atStart: r.system.Stats()}
+	p := period{atStart: r.stats()}
 	wall := time.Now()
 	load := machine.LoadNow()
 	p.from = r.clients.Soonest()
@@ -80,7 +87,7 @@ func (r *runner) measure(ctx context.Context) (period, error) {
 	r.clients.Unload()
 
 	p.wall = time.Since(wall)
-	p.atEnd = r.system.Stats()
+	p.atEnd = r.stats()
 	p.processors = machine.Available()
 	p.load = machine.LoadNow().Since(load)
 	sampling := r.heap.Spent()

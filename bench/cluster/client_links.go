@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"slices"
+	"time"
 
 	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/internal/replica"
@@ -13,6 +14,7 @@ import (
 // clientLinks delays commands and responses between clients and distant replicas. It is one actor
 // with a modelled line per direction, so that neither end knows about the distance and the delay is
 // the same on every network. Like a client connection, a line neither loses nor reorders data.
+// If a replica's mailbox is full, the commands wait in the line, and further ones at the client.
 // Faults affect only the links between replicas.
 type clientLinks struct {
 	distance Distance
@@ -28,9 +30,15 @@ type clientLinks struct {
 type clientLink struct {
 	line  *netsim.Line
 	from  *mailbox.Box // data sent since the last iteration
-	to    replica.Answers
+	to    BoxSender
 	queue DelayQueue
+
+	commands bool // it leads to a replica
+	blocked  bool // commands are due, but the replica has no room for them
 }
+
+// FullRetry is how long commands wait before they are offered again to a queue that was full.
+const FullRetry = smr.Time(time.Millisecond)
 
 // Distance returns the one-way delay between the clients of a worker and a replica.
 type Distance = func(worker int, node smr.NodeID) netsim.Dist
@@ -48,8 +56,9 @@ func (l *Clients) Connect(o *Options, targets []client.Target, distance Distance
 	for i := range o.Clients.Workers {
 		w, box := l.NewWorker(o, distant.commands(i, targets))
 		workers = append(workers, w)
+		toWorker := BoxSender{Box: box, Wake: l.driver.Waker(l.first + i), Overflowed: l.Overflowed}
 		for n := range targets {
-			answers[n] = append(answers[n], distant.answers(i, smr.NodeID(n%o.Nodes+1), BoxSender{Box: box, Wake: l.driver.Waker(l.first + i)}))
+			answers[n] = append(answers[n], distant.answers(i, smr.NodeID(n%o.Nodes+1), toWorker))
 		}
 	}
 	if distant != nil {
@@ -80,14 +89,14 @@ func (l *clientLinks) answers(worker int, node smr.NodeID, direct BoxSender) rep
 	if l == nil || l.distance(worker, node) == (netsim.Dist{}) {
 		return direct
 	}
-	return BoxSender{Box: l.add(worker, node, 1, l.answerBound, direct), Wake: l.wake}
+	return BoxSender{Box: l.add(worker, node, 1, l.answerBound, direct), Wake: l.wake, Overflowed: direct.Overflowed}
 }
 
-func (l *clientLinks) add(worker int, node smr.NodeID, direction uint32, bound int, to replica.Answers) *mailbox.Box {
+func (l *clientLinks) add(worker int, node smr.NodeID, direction uint32, bound int, to BoxSender) *mailbox.Box {
 	// Clients have no node IDs, so their lines are numbered after the highest possible one.
 	line := netsim.NewLine(l.seed, smr.NodeID(2*worker+smr.MaxNodes+1)+smr.NodeID(direction), node)
 	line.Set(netsim.Link{Delay: l.distance(worker, node)})
-	link := &clientLink{line: line, from: mailbox.New(1<<12, bound), to: to}
+	link := &clientLink{line: line, from: mailbox.New(1<<12, bound), to: to, commands: direction == 0}
 	l.links = append(l.links, link)
 	return link.from
 }
@@ -97,10 +106,36 @@ func (l *clientLinks) add(worker int, node smr.NodeID, direction uint32, bound i
 func (l *clientLinks) Turn(now smr.Time) (wake smr.Time) {
 	wake = smr.Never
 	for _, link := range l.links {
-		if sent := link.from.Swap(); len(sent) > 0 {
-			link.queue.Add(link.line.Send(now, len(sent)).Due[0], sent, link.to)
-		}
-		wake = min(wake, link.queue.Deliver(now))
+		wake = min(wake, link.turn(now))
 	}
 	return wake
+}
+
+func (k *clientLink) turn(now smr.Time) (wake smr.Time) {
+	if k.blocked {
+		if wake = k.deliverCommands(now); k.blocked {
+			return wake
+		}
+	}
+	if sent := k.from.Swap(); len(sent) > 0 {
+		k.queue.Add(k.line.Send(now, len(sent)).Due[0], sent, &k.to)
+	}
+	if k.commands {
+		return k.deliverCommands(now)
+	}
+	return k.queue.Deliver(now)
+}
+
+// deliverCommands passes the commands that are due to the replica, as far as it has room.
+func (k *clientLink) deliverCommands(now smr.Time) (wake smr.Time) {
+	before := k.queue.Size()
+	next := k.queue.DeliverCommands(now, k.to.Box)
+	if k.queue.Size() < before {
+		k.to.Wake.Wake()
+	}
+	k.blocked = next <= now
+	if k.blocked {
+		return now + FullRetry
+	}
+	return next
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/consbench/consbench/bench/cluster/driver"
@@ -40,13 +41,16 @@ type Clients struct {
 	// Audits are further operations of such a backend, which are exempt from sampling.
 	Audits []check.Operation
 
+	// Overflowed counts the messages between these clients and the replicas that a full queue has dropped.
+	Overflowed *atomic.Uint64
+
 	FindFrozen func() *FrozenError // see [Clients.Frozen]; may be nil
 }
 
 // NewClients returns clients without workers. The workers that [Clients.NewWorker] adds are the
 // actors of d from number first on.
 func NewClients(o *Options, d driver.Driver, first int) Clients {
-	return Clients{driver: d, control: o.Client.Control, first: first, measured: o.Measured}
+	return Clients{driver: d, control: o.Client.Control, first: first, measured: o.Measured, Overflowed: new(atomic.Uint64)}
 }
 
 // RemoteWorkers are workers in other processes. Each method returns after the workers have executed
@@ -267,19 +271,24 @@ func (l *Clients) Records() []*client.Record {
 
 // BoxSender appends to a mailbox and wakes its reader.
 type BoxSender struct {
-	Box  *mailbox.Box
-	Wake netsim.Waker
+	Box        *mailbox.Box
+	Wake       netsim.Waker
+	Overflowed *atomic.Uint64 // see [Clients]
 }
 
-// Send implements [replica.Answers]. If the mailbox is full, the response is dropped and the client
-// retries.
+// Send implements [replica.Answers]. If the mailbox is full, the responses are dropped and counted, and
+// the client retries.
 func (s BoxSender) Send(answers []byte) {
-	s.Box.Append(answers, nil)
+	if !s.Box.Append(answers, nil) {
+		s.Overflowed.Add(1)
+	}
 	s.Wake.Wake()
 }
 
 // Idle returns clients without workers on a simulated clock. It is for tests.
-func Idle() *Clients { return &Clients{driver: driver.NewSimulated(netsim.NewSim(), 0)} }
+func Idle() *Clients {
+	return &Clients{driver: driver.NewSimulated(netsim.NewSim(), 0), Overflowed: new(atomic.Uint64)}
+}
 
 // FirstCommands returns the length of the longest prefix of data that holds at most count whole
 // commands and fits into size bytes. The prefix always includes the first command.

@@ -3,6 +3,7 @@ package cluster
 import (
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/netsim/mailbox"
 )
 
 // DelayQueue is a first-in, first-out queue that holds bytes until they are due.
@@ -48,6 +49,30 @@ func (q *DelayQueue) Deliver(now smr.Time) (next smr.Time) {
 		return smr.Never
 	}
 	return q.chunks[q.done].due
+}
+
+// DeliverCommands is like Deliver for a queue of commands, which it appends to box. It leaves those that do not
+// fit in the queue, so next may not be after now.
+func (q *DelayQueue) DeliverCommands(now smr.Time, box *mailbox.Box) (next smr.Time) {
+	const piece = 1 << 20 // A larger chunk might never fit, because other clients also fill the box.
+	defer q.Compact()
+	for q.done < len(q.chunks) {
+		c := &q.chunks[q.done]
+		if c.due > now {
+			return c.due
+		}
+		data := q.data[q.read : q.read+c.size]
+		n := FirstCommands(data, piece, piece)
+		if !box.Append(data[:n], nil) {
+			return c.due
+		}
+		q.read += n
+		c.size -= n
+		if c.size == 0 {
+			q.done++
+		}
+	}
+	return smr.Never
 }
 
 // Compact reuses the space of the removed chunks if that is most of the buffer.

@@ -1,9 +1,14 @@
 package cluster
 
 import (
+	"bytes"
+	"sync/atomic"
 	"testing"
 
+	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/netsim"
+	"github.com/consbench/consbench/netsim/mailbox"
 )
 
 // sink keeps what arrives.
@@ -47,5 +52,46 @@ func TestDelayQueue(t *testing.T) {
 	q.Add(now, []byte{1}, &s)
 	if q.Clear(); q.Size() != 0 || q.Deliver(smr.Never) != smr.Never {
 		t.Error("something waits in a queue that was cleared")
+	}
+}
+
+type noWaker struct{}
+
+func (noWaker) Wake() {}
+
+// TestFullMailboxHoldsTheLink sends a distant replica more commands than its mailbox and the link can hold.
+func TestFullMailboxHoldsTheLink(t *testing.T) {
+	const payload, bound = 512 << 10, 4 << 20
+	box := mailbox.New(0, bound)
+	links := &clientLinks{distance: func(int, smr.NodeID) netsim.Dist { return netsim.Dist{Base: 3 * FullRetry} }}
+	from := links.add(0, 1, 0, bound, BoxSender{Box: box, Wake: noWaker{}})
+	var sent, received []byte
+	now := smr.Time(0)
+	for ; now < 100*FullRetry; now += FullRetry {
+		from.Begin()
+		if dst := from.Reserve(command.Size(payload)); dst != nil {
+			command.PutHead(dst, 0, uint64(now), 0, command.Write, payload)
+			sent = append(sent, dst...)
+		}
+		from.Commit()
+		links.Turn(now)
+	}
+	if len(sent) > 3*bound {
+		t.Errorf("the link has taken %d bytes although the replica takes none", len(sent))
+	}
+	for ; now != smr.Never; now = links.Turn(now) {
+		received = append(received, box.Swap()...)
+	}
+	if received = append(received, box.Swap()...); !bytes.Equal(received, sent) {
+		t.Errorf("%d bytes were sent and %d arrived, want the same bytes", len(sent), len(received))
+	}
+}
+
+func TestDroppedResponsesAreCounted(t *testing.T) {
+	s := BoxSender{Box: mailbox.New(0, 10), Wake: noWaker{}, Overflowed: new(atomic.Uint64)}
+	s.Send(make([]byte, 8))
+	s.Send(make([]byte, 8))
+	if got := s.Overflowed.Load(); got != 1 {
+		t.Errorf("%d drops were counted, want 1", got)
 	}
 }

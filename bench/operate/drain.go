@@ -87,6 +87,10 @@ func (d *drain) poll(o *Operator, s *state) (smr.Time, error) {
 		if d.to != smr.None && o.drained(d.to) {
 			d.to = cmp.Or(s.successor(preferred), d.to)
 		}
+		if d.to != smr.None && o.applying(s, d.to) {
+			ready := func(id smr.NodeID) bool { return preferred(id) && !o.applying(s, id) }
+			d.to = cmp.Or(s.successor(ready), d.to)
+		}
 		if d.to == smr.None {
 			return 0, errNoSuccessor
 		}
@@ -119,6 +123,7 @@ type eviction struct {
 	allowed    smr.Set // the nodes that may lead afterwards
 	candidates smr.Set // those that can take groups; the drained ones are targets only as a last resort
 	request    replica.Eviction
+	ready      smr.Set  // the targets of request that were not applying at the last poll
 	remaining  int      // the lowest number so far of groups that the allowed nodes do not lead
 	deadline   smr.Time // when it fails unless that number falls; 0 before the first poll
 	repeatAt   smr.Time // when to repeat the request, which a node forgets if it restarts
@@ -191,26 +196,33 @@ func (e *eviction) poll(o *Operator, s *state) (smr.Time, error) {
 	if first {
 		o.current.Groups = new(remaining)
 	}
+	if remaining == 0 {
+		return s.now, nil
+	}
 	if first || remaining < e.remaining {
 		e.remaining = remaining
 		e.deadline = s.now + o.patience() + o.transferLimit()
 	}
+	if err := e.findReady(o, s); err != nil {
+		return 0, err
+	}
 	switch {
-	case remaining == 0:
-		return s.now, nil
 	case s.now >= e.deadline && e.request.Targets != e.candidates:
 		o.useDrained(e)
 		e.deadline = s.now + o.patience() + o.transferLimit()
+		return e.poll(o, s)
 	case s.now >= e.deadline:
 		return 0, fmt.Errorf("%d of the groups did not move; the targets may be unresponsive or far behind", remaining)
 	case s.now < e.repeatAt:
 		return smr.Never, nil
 	}
 	e.repeatAt = s.now + o.opts.Core.Heartbeat
+	request := replica.Request{Evict: e.request}
+	request.Evict.Targets = e.ready
 	for i := range s.replicas {
 		if r := &s.replicas[i]; r.Live && !e.allowed.Has(i) {
 			o.evicting.Add(i)
-			if err := o.admin.Request(r.ID, replica.Request{Evict: e.request}); err != nil {
+			if err := o.admin.Request(r.ID, request); err != nil {
 				return 0, err
 			}
 		}
@@ -218,7 +230,30 @@ func (e *eviction) poll(o *Operator, s *state) (smr.Time, error) {
 	return smr.Never, nil
 }
 
+// findReady updates e.ready. While no target is ready, the groups stay where they are, and the deadline is postponed.
+func (e *eviction) findReady(o *Operator, s *state) error {
+	var ready smr.Set
+	targets := e.request.Targets.IDs()
+	for _, id := range targets {
+		if !o.applying(s, id) {
+			ready.Add(int(id) - 1)
+		}
+	}
+	if ready != e.ready {
+		e.ready = ready
+		e.repeatAt = s.now
+	}
+	if ready.Len() > 0 {
+		return nil
+	}
+	e.deadline = s.now + o.patience() + o.transferLimit()
+	return o.awaitApplying(s, targets...)
+}
+
 func (e *eviction) waiting() string {
+	if e.deadline != 0 && e.ready.Len() == 0 {
+		return stillApplying(e.request.Targets.IDs()[0])
+	}
 	return fmt.Sprintf("%d of the groups had not moved", e.remaining)
 }
 

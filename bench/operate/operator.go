@@ -54,6 +54,8 @@ type Operator struct {
 type operation struct {
 	result.Operation
 	steps []step // the remaining steps; the first is in progress
+
+	behind map[smr.NodeID]applyProgress // see [Operator.applying]
 }
 
 // New returns an Operator for s. It returns an error if the schedule has an operation and s is not
@@ -172,7 +174,7 @@ func (o *Operator) observe() *state {
 func (o *Operator) start(s *state) {
 	a := o.queue[0]
 	o.queue = o.queue[1:]
-	op := &operation{Operation: newRecord(&a)}
+	op := &operation{Operation: newRecord(&a), behind: map[smr.NodeID]applyProgress{}}
 	op.At, o.current = new(int64(s.now-o.from)), op
 	var err error
 	op.steps, err = o.prepare(&a, s)
@@ -284,7 +286,7 @@ func plan(f *fault.Fault, id smr.NodeID, s *state) ([]step, error) {
 		}
 		return []step{newCatchUp(id, s), promote}, nil
 	case fault.Remove:
-		return []step{remove}, nil
+		return []step{newLeave(id), remove}, nil
 	}
 	if m.Contains(f.With) {
 		return nil, fmt.Errorf("%v is already a member", f.With)
@@ -293,5 +295,5 @@ func plan(f *fault.Fault, id smr.NodeID, s *state) ([]step, error) {
 	if m.Votes(id) {
 		swap = &change{voter: f.With, edit: func(m smr.Membership) smr.Membership { return m.WithVoter(f.With).Without(id) }}
 	}
-	return append(join(f.With), swap), nil
+	return append(join(f.With), newLeave(id), swap), nil
 }

@@ -41,6 +41,15 @@ func (t *transfer) poll(o *Operator, s *state) (smr.Time, error) {
 		if ok, err := t.guard.passes(o, s, t.to, s.members.Voters); !ok {
 			return smr.Never, err
 		}
+		// The status of a target in another process may be older than its acknowledgements.
+		target := &s.replicas[t.to-1].View
+		if l.View.AppliedBy != 0 && target.Last < t.guard.goal {
+			return smr.Never, nil
+		}
+		if o.applying(s, t.to) {
+			t.guard.waiting = stillApplying(t.to)
+			return smr.Never, o.awaitApplying(s, t.to)
+		}
 		t.term, t.deadline = l.View.Term, s.now+o.transferLimit()
 		return smr.Never, o.admin.Request(l.ID, replica.Request{Transfer: t.to})
 	case l.ID == t.to:

@@ -126,11 +126,16 @@ func (w *writer) flush() {
 func (w *writer) enqueue(header, head, body []byte) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if len(w.rest)+len(w.queue)+len(header)+len(head)+len(body) > w.conn.port.net.opt.QueueBound {
+	if !w.fits(len(header) + len(head) + len(body)) {
 		return false
 	}
 	w.add(header, head, body)
 	return true
+}
+
+// fits reports whether the overflow queue has room for size more bytes. It is called under mu.
+func (w *writer) fits(size int) bool {
+	return len(w.rest)+len(w.queue)+size <= w.conn.port.net.opt.QueueBound
 }
 
 // add copies parts to the overflow queue. It is called under mu.

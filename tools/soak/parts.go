@@ -45,6 +45,9 @@ func allParts() []part {
 		{"relations/groups", systemTests, "TestRelationGroupsLikeOne", sampleFlags, 2000, 250},
 		{"relations/healing", systemTests, "TestRelationAfterHealing", sampleFlags, 2000, 100},
 		{"relations/gaps", systemTests, "TestRelationGapsFollowArrivals", sampleFlags, 2000, 500},
+		{"relations/burst", systemTests, "TestRelationBurstTakesItsBacklog", sampleFlags, 200, 10},
+		{"relations/handover", systemTests, "TestRelationHandoverBeatsCrash", sampleFlags, 2000, 250},
+		{"relations/catch-up", systemTests, "TestRelationSameCatchUp", sampleFlags, 2000, 250},
 
 		{"slowness/no-fault", systemTests, "TestLongSlownessNoFault", sampleFlags, 2000, 400},
 		{"slowness/replica", systemTests, "TestLongSlownessOneReplica", sampleFlags, 2000, 200},

@@ -21,6 +21,8 @@ type endpoint struct {
 	wake    driver.WakeChannel
 	clients replica.Answers
 	final   *finalWrite // shared by all nodes
+
+	overflowed *atomic.Uint64 // see [cluster.Clients]
 }
 
 // send passes responses to the clients.

@@ -49,12 +49,13 @@ func New(o cluster.Options, launch smr.StartReplica) (*Cluster, error) {
 	c.opts.Lean = o.Lean || o.Replica.Groups.Many()
 	c.nodes = lists.Map(cluster.Members(o.Nodes), func(id smr.NodeID) *node { return &node{id: id} })
 	var targets []client.Target
-	toClients := &cluster.BoxSender{Wake: d.Waker(0)}
+	toClients := &cluster.BoxSender{Wake: d.Waker(0), Overflowed: c.Overflowed}
 	for number := range max(o.Replica.Groups.Count, 1) {
 		c.finals = append(c.finals, new(finalWrite))
 		for _, n := range c.nodes {
 			e := endpoint{id: n.id, number: number, box: c.opts.NewCommandBox(), wake: make(driver.WakeChannel, 1), clients: toClients}
 			e.final = c.finals[number]
+			e.overflowed = c.Overflowed
 			n.endpoints = append(n.endpoints, e)
 			targets = append(targets, client.Target{Box: e.box, Wake: e.wake})
 		}

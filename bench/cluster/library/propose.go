@@ -55,8 +55,8 @@ func (g *group) poll() {
 // serve proposes commands to the library until ctx ends. If reads is not nil, the Gets go there instead.
 func (g *group) serve(ctx context.Context, reads *reader) {
 	var (
-		rest   []byte           // without reads: commands that have left the mailbox and wait for room
-		writes fifo.Queue[byte] // likewise with reads, which must not wait behind them
+		rest   []byte           // commands that have left the mailbox and wait for room
+		writes fifo.Queue[byte] // with reads: the other commands, so that Gets do not wait behind them
 	)
 	for {
 		select {
@@ -65,8 +65,14 @@ func (g *group) serve(ctx context.Context, reads *reader) {
 		case <-g.wake:
 		}
 		if reads != nil {
-			reads.divert(g.box.Swap(), &writes)
-			writes.Drop(g.propose(writes.Items()))
+			if rest = reads.divert(rest, &writes); len(rest) == 0 {
+				rest = reads.divert(g.box.Swap(), &writes)
+			}
+			proposed := g.propose(writes.Items())
+			writes.Drop(proposed)
+			if len(rest) > 0 && proposed > 0 {
+				g.wake.Wake()
+			}
 		} else if rest = rest[g.propose(rest):]; len(rest) == 0 {
 			rest = g.box.Swap()
 			rest = rest[g.propose(rest):]

@@ -29,7 +29,7 @@ type get struct {
 // reader serves the Gets that bypass the log, for one incarnation of a replica. One read barrier is
 // in progress at a time, and all Gets that arrive meanwhile share the next one.
 //
-// Like a mailbox, it drops the Gets that do not fit, and clients retry them.
+// Gets beyond the limit can only be retries. They are dropped and counted.
 type reader struct {
 	replica  *group
 	barrier  smr.ReadBarrier // nil in stale mode
@@ -63,28 +63,32 @@ func newReader(o *replica.Options, g *group) (*reader, error) {
 	return r, nil
 }
 
-// divert queues the Gets in data, and adds the other commands to writes as far as they fit.
-func (r *reader) divert(data []byte, writes *fifo.Queue[byte]) {
+// divert queues the Gets in data, and adds the other commands to writes. It stops at one for which there is no
+// room, and returns the rest.
+func (r *reader) divert(data []byte, writes *fifo.Queue[byte]) (rest []byte) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	var c command.Command
-	for len(data) > 0 {
+	for len(data) > 0 && rest == nil {
 		size, err := c.Decode(data)
 		switch {
 		case err != nil:
 			panic("library: a client sent a malformed command")
+		case c.Op != command.Get && writes.Len()+size > cluster.CommandBound:
+			rest = data
 		case c.Op != command.Get:
-			if writes.Len()+size <= cluster.CommandBound {
-				writes.Push(data[:size]...)
-			}
+			writes.Push(data[:size]...)
 		case len(r.waiting) < r.limit:
 			r.waiting = append(r.waiting, get{c.Session, c.Key, c.Seq})
+		default:
+			r.replica.overflowed.Add(1)
 		}
 		data = data[size:]
 	}
 	if len(r.waiting) > 0 {
 		r.wake.Wake()
 	}
+	return rest
 }
 
 // run serves Gets until ctx ends.

@@ -35,7 +35,7 @@ type clientPort struct {
 	sending cluster.DelayQueue // responses on the interface
 	backlog cluster.DelayQueue // responses that wait until sending holds less than window
 	window  int                // in bytes
-	bound   int                // on the bytes of all responses; further ones are dropped, and the clients retry
+	bound   int                // on the bytes of all responses; further ones are dropped and counted
 }
 
 func newClientPort(n *node, o *Options, wake netsim.Waker) *clientPort {
@@ -115,6 +115,7 @@ type portAnswers struct {
 // Send implements [replica.Answers].
 func (a portAnswers) Send(data []byte) {
 	if a.sending.Size()+a.backlog.Size()+len(data) > a.bound {
+		a.node.cluster.Overflowed.Add(1)
 		return
 	}
 	for ready := a.node.cpu.Now(); len(data) > 0; {

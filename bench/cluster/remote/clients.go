@@ -98,6 +98,7 @@ type connectedWorker struct {
 	valid     client.Options // those of the worker, but with the sessions of one group
 	answers   *mailbox.Box
 	boxes     []*mailbox.Box // commands for replica n are at index n-1
+	unsent    [][]byte       // like boxes; commands that have left the box and wait for room in the connection
 	network   *tcp.Network
 	port      netsim.Port
 	connected netsim.Table[bool]
@@ -130,6 +131,7 @@ func connectWorker(o *Options, l *cluster.Clients, d *driver.Live, i int, placeh
 		return nil, err
 	}
 	s := &connectedWorker{worker: w, valid: w.Options, answers: answers, boxes: boxes, network: network, port: port, max: o.Replica.Core.MaxFrame}
+	s.unsent = make([][]byte, len(boxes))
 	if w.Groups.Many() {
 		s.valid.Sessions, _ = o.Clients.PerGroup()
 	}
@@ -142,22 +144,41 @@ func (s *connectedWorker) Turn(now smr.Time) (wake smr.Time) {
 	s.port.PeerChanges(func(id smr.NodeID, up bool) { s.connected.Put(id, up) })
 	s.port.Poll(now)
 	for m, ok := s.port.Next(); ok; m, ok = s.port.Next() {
-		if m.Channel == channelClient && areAnswers(m.Data, uint32(m.From), len(s.boxes), &s.valid) {
-			s.answers.Append(m.Data, nil) // if the mailbox is full, the client retries
-		} else {
+		if m.Channel != channelClient || !areAnswers(m.Data, uint32(m.From), len(s.boxes), &s.valid) {
 			s.malformed++
+		} else if !s.answers.Append(m.Data, nil) {
+			s.worker.Turn(now) // This empties the mailbox, which is larger than a frame.
+			s.answers.Append(m.Data, nil)
 		}
 	}
 	wake = s.worker.Turn(now)
-	for i, box := range s.boxes {
-		for rest := box.Swap(); len(rest) > 0; {
-			n := cluster.FirstCommands(rest, len(rest), s.max)
-			s.port.Send(now, smr.NodeID(i+1), channelClient, nil, rest[:n])
-			rest = rest[n:]
+	for i := range s.boxes {
+		if !s.sendCommands(now, i) {
+			wake = min(wake, now+cluster.FullRetry)
 		}
 	}
 	s.port.Flush(now)
 	return min(wake, s.port.Due())
+}
+
+// sendCommands sends the commands in box i, and reports whether the connection had room for all of them.
+func (s *connectedWorker) sendCommands(now smr.Time, i int) bool {
+	to := smr.NodeID(i + 1)
+	for {
+		if len(s.unsent[i]) == 0 {
+			s.unsent[i] = s.boxes[i].Swap()
+		}
+		rest := s.unsent[i]
+		if len(rest) == 0 {
+			return true
+		}
+		n := cluster.FirstCommands(rest, len(rest), s.max)
+		if tcp.Full(s.port, to, n) {
+			return false
+		}
+		s.port.Send(now, to, channelClient, nil, rest[:n])
+		s.unsent[i] = rest[n:]
+	}
 }
 
 // areAnswers reports whether data consists of whole, valid responses from replica from to the given

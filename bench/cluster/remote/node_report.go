@@ -6,6 +6,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/remote/control"
 	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/netsim"
 )
 
 // groupsPerReport limits the cost of reports. A process with k times as many groups visits them for
@@ -27,6 +28,7 @@ func (n *remoteNode) visitGroups(r *report) {
 	r.Totals = cluster.StateTotals(n.replica.States()...)
 	r.Totals.AddReplica(&counters, n.log.Stats(), &network)
 	r.Totals.Malformed += n.commands.malformed
+	r.Totals.Overflowed += n.commands.port.Stats().Dropped[netsim.DropFull]
 	for i := range n.reported {
 		g := n.replica.Groups[i]
 		if p := progressOf(i, g.Status(), g.State().Index); p != n.reported[i] || n.halted {
@@ -65,7 +67,7 @@ func (n *remoteNode) writeReport(full, visit bool) error {
 		r.Executed = v.Executed
 		r.acks = n.board.Acks()
 		if n.cfg.Replica.Operations {
-			r.admin = adminStatus{v.Serving, v.Received, v.Members}
+			r.admin = adminStatus{v.Serving, v.Received, v.Members, v.AppliedBy}
 		}
 		n.takeEvents(r)
 		if full {

@@ -92,13 +92,15 @@ type adminStatus struct {
 	Serving  smr.Time
 	Received uint64 // by this process
 	Members  replica.Members
+
+	AppliedBy smr.Time
 }
 
 // view returns the reported status of the replica.
 func (r *report) view() replica.View {
 	return replica.View{
 		Status: r.Status, Applied: r.Applied, Executed: r.Executed, Chose: r.Chose, Leads: r.groups.leads,
-		Serving: r.admin.Serving, Received: r.admin.Received, Members: r.admin.Members,
+		Serving: r.admin.Serving, Received: r.admin.Received, Members: r.admin.Members, AppliedBy: r.admin.AppliedBy,
 	}
 }
 

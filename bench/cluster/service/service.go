@@ -166,7 +166,7 @@ func New(o Options) (*Cluster, error) {
 	c.calls.box, c.calls.perform = o.NewCommandBox(), c.perform
 	for i := range o.Clients.Workers {
 		worker, answers := c.NewWorker(&o.Options, []client.Target{{Box: c.calls.box, Wake: &c.calls}})
-		c.answers = append(c.answers, cluster.BoxSender{Box: answers, Wake: d.Waker(i)})
+		c.answers = append(c.answers, cluster.BoxSender{Box: answers, Wake: d.Waker(i), Overflowed: c.Overflowed})
 		d.Do(i, func() { d.Set(i, worker) })
 	}
 	c.watchMembers()

@@ -15,6 +15,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/wal"
 )
 
 // Func starts a system, without load.
@@ -83,6 +84,7 @@ func (run *Setup) clusterOptions() cluster.Options {
 			KeyValue: cfg.KeyValue(), ValueSize: cfg.Size, ApplyLatency: smr.Time(cfg.ApplyLatency),
 			InMemory: cfg.Network != config.NetworkSim && cfg.Storage == config.StorageMemory,
 			Sample:   cfg.Network != config.NetworkSim && !cfg.VerifyAll,
+			SyncEach: cfg.Storage == config.StorageDisk && cfg.Policy() == wal.Always,
 
 			Operations: slices.ContainsFunc(run.Schedule, func(f fault.Fault) bool { return f.Verb.Operation() }),
 		},

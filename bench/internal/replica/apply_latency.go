@@ -25,6 +25,7 @@ const (
 // backlog of a follower.
 type slowApplier struct {
 	g       *Group
+	board   *Board // of the host
 	entries fifo.Queue[heldEntry]
 	data    fifo.Queue[byte] // the data of the entries, one after the other
 
@@ -42,7 +43,10 @@ type heldEntry struct {
 // newSlowApplier returns the applier of g and limits the size of its batches.
 func newSlowApplier(g *Group) *slowApplier {
 	g.Batch = min(g.Batch, max(1, int(maxEntryApplyTime/g.ApplyLatency)))
-	return &slowApplier{g: g}
+	if m := g.host.mux; m != nil {
+		return &slowApplier{g: g, board: m.board}
+	}
+	return &slowApplier{g: g, board: g.board}
 }
 
 // duration returns the time that it takes to apply the commands in data. Reads take no time, and
@@ -54,6 +58,9 @@ func (a *slowApplier) duration(data []byte) smr.Time {
 // hold queues a copy of a committed entry.
 func (a *slowApplier) hold(now smr.Time, e smr.Entry) {
 	a.committed = max(a.committed, now) + a.duration(e.Data)
+	if int64(a.committed) > a.board.appliedBy.Load() {
+		a.board.appliedBy.Store(int64(a.committed))
+	}
 	a.data.Push(e.Data...)
 	size := len(e.Data)
 	e.Data = nil
@@ -80,6 +87,11 @@ func (a *slowApplier) skipBacklog() {
 	if a != nil && a.applyUntil(smr.Never) {
 		a.committed = a.g.host.now
 		a.g.core.Applied(a.g.state.applied())
+		var appliedBy smr.Time
+		for _, g := range a.g.host.Groups {
+			appliedBy = max(appliedBy, g.slow.committed)
+		}
+		a.board.appliedBy.Store(int64(appliedBy))
 	}
 }
 

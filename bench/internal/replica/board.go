@@ -20,6 +20,8 @@ type Board struct {
 	leads    atomic.Uint64
 	chose    atomic.Int64 // when it last responded to a command that it proposed
 
+	appliedBy atomic.Int64
+
 	serving  atomic.Int64
 	received atomic.Uint64
 	members  atomic.Pointer[Members] // nil unless the membership may change
@@ -30,8 +32,8 @@ type Board struct {
 
 // View is a copy of a Board. Its fields may come from consecutive iterations.
 //
-// With several groups, only Leads, Last, Commit, Applied and Executed are set, to their sums over the groups.
-// Executed is then a checksum of the term and the applied index of each group.
+// With several groups, only AppliedBy is set, and Leads, Last, Commit, Applied and Executed, which are sums over
+// the groups. Executed is then a checksum of the term and the applied index of each group.
 type View struct {
 	smr.Status
 	Applied uint64
@@ -42,6 +44,10 @@ type View struct {
 	Serving  smr.Time `json:",omitzero"` // when it started to serve as the leader of Term; 0 if it does not
 	Received uint64   `json:",omitzero"` // bytes from peers in all incarnations; 0 unless the membership may change
 	Members  Members  `json:",omitzero"` // zero unless the membership may change
+
+	// AppliedBy is when the state machines of all groups will have applied the entries that are known to be
+	// committed. It is 0 unless Options.ApplyLatency is set.
+	AppliedBy smr.Time `json:",omitzero"`
 }
 
 // View reads the board.
@@ -61,6 +67,8 @@ func (b *Board) View() View {
 		Executed: b.executed.Load(),
 		Serving:  smr.Time(b.serving.Load()),
 		Received: b.received.Load(),
+
+		AppliedBy: smr.Time(b.appliedBy.Load()),
 	}
 	if m := b.members.Load(); m != nil {
 		v.Members = *m
@@ -78,6 +86,7 @@ func (b *Board) Down() {
 	b.executed.Store(0)
 	b.leads.Store(0)
 	b.serving.Store(0)
+	b.appliedBy.Store(0)
 	b.members.Store(nil)
 }
 

@@ -23,6 +23,8 @@ type Options struct {
 	// InMemory is set if the log is kept in memory. Snapshots are then taken more often,
 	// because they need no disk write and a shorter log fits the CPU cache better.
 	InMemory bool
+	// SyncEach is set if each record has its own sync. See sync_each.go.
+	SyncEach bool
 	// Inflight is the maximum number of commands in flight per client, or 0 for command.WindowSize.
 	// A session keeps that many results, so a lower value makes snapshots smaller. It changes their
 	// layout, and must therefore be 0 if they are stored on disk.
@@ -125,6 +127,7 @@ type Group struct {
 	sleep      *sleep       // nil unless Groups.Sleep is set
 	answers    []byte       // the encoded responses that are not sent yet
 	sorted     [][]byte     // scratch; the answers by client, if there are several
+	syncs      singleSyncs  // unused unless SyncEach is set
 	snapshot   snapshotter
 	admin      admin
 	membership membership

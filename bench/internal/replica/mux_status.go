@@ -49,4 +49,5 @@ func (v *View) Add(w View) {
 	v.Commit += w.Commit
 	v.Applied += w.Applied
 	v.Executed += w.Executed
+	v.AppliedBy = max(v.AppliedBy, w.AppliedBy)
 }

@@ -14,6 +14,9 @@ func (g *Group) drain(now smr.Time) {
 		g.core.Ready(now, rd)
 		if len(rd.Records) > 0 {
 			g.log.Append(now, rd.Number, rd.Sync, rd.Baseline, rd.Records)
+			if rd.Sync != smr.SyncNone {
+				g.syncs.requested = rd.Number
+			}
 			if rd.Baseline {
 				g.snapshot.rebased(rd.Records)
 			}

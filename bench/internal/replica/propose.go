@@ -34,6 +34,11 @@ func (g *Group) propose(now smr.Time) {
 			g.stall(now, measure.ApplyWait)
 			return
 		}
+		if g.SyncEach && g.awaitsSync() {
+			g.stalled = true
+			g.wait.active = false // The time counts as that of the disk.
+			return
+		}
 		limit := g.BatchBytes
 		if g.pacer != nil {
 			limit = min(limit, g.pacer.Room())
@@ -78,6 +83,9 @@ func (g *Group) propose(now smr.Time) {
 			}
 			if g.CPU != nil {
 				g.CPU.Proposed(commands, n)
+			}
+			if g.SyncEach {
+				g.logProposal(now, tag)
 			}
 		case errors.Is(err, smr.ErrFull):
 			g.tags.undo()

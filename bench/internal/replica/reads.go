@@ -40,7 +40,8 @@ type read struct {
 // reader serves the Gets that bypass the log. It empties the replica's mailbox in every
 // iteration, so that Gets neither wait behind writes nor are rejected together with them.
 //
-// Like a mailbox, it drops the commands that do not fit, and clients retry them.
+// If Limits.HeldWrites is reached, all later commands stay in the mailbox until there is room. Gets beyond the
+// limit can only be retries. They are dropped and counted.
 type reader struct {
 	g       *Group
 	mailbox Commands
@@ -52,6 +53,7 @@ type reader struct {
 	confirmed fifo.Queue[read] // Gets that wait for their read index to be applied
 
 	writes, proposing []byte // the other commands, before and after Swap
+	unsorted          []byte // commands from the mailbox that follow a write for which there is no room
 
 	event watch.Event // reused
 }
@@ -83,12 +85,15 @@ func (rr *reader) take() (more bool) {
 	before := rr.requested.Len()
 	bytes := 0
 	for bytes < g.Limits.MailPerTurn {
-		data := rr.mailbox.Swap()
+		data := rr.unsorted
 		if len(data) == 0 {
+			data = rr.mailbox.Swap()
+		}
+		rr.unsorted = rr.split(data)
+		bytes += len(data) - len(rr.unsorted)
+		if len(data) == 0 || len(rr.unsorted) > 0 {
 			break
 		}
-		rr.split(data)
-		bytes += len(data)
 	}
 	if added := rr.requested.Items()[before:]; len(added) > 0 {
 		g.refreshLeaseClock()
@@ -104,8 +109,12 @@ func (rr *reader) take() (more bool) {
 	return bytes >= g.Limits.MailPerTurn
 }
 
-// split queues the Gets in data and sets the other commands aside.
-func (rr *reader) split(data []byte) {
+// resumes reports whether commands are waiting for room, and there is room now.
+func (rr *reader) resumes() bool { return len(rr.unsorted) > 0 && len(rr.writes) == 0 }
+
+// split queues the Gets in data and sets the other commands aside. It stops at a write for which there is no
+// room, and returns the rest.
+func (rr *reader) split(data []byte) (rest []byte) {
 	g := rr.g
 	queue := &rr.requested
 	awaits := uint64(rr.tag + 1)
@@ -119,20 +128,24 @@ func (rr *reader) split(data []byte) {
 		switch {
 		case err != nil:
 			g.counters.Malformed++
-			return
+			return nil
 		case c.Op != command.Get:
-			if len(rr.writes)+size <= g.Limits.HeldWrites {
-				rr.writes = append(rr.writes, data[:size]...)
+			if len(rr.writes) > 0 && len(rr.writes)+size > g.Limits.HeldWrites {
+				return data
 			}
+			rr.writes = append(rr.writes, data[:size]...)
 		case !g.Accepts(&c):
 			g.counters.Malformed++
 		case g.membership.outside:
 			rr.refuse(read{session: c.Session, seq: c.Seq})
 		case rr.requested.Len()+rr.confirmed.Len() < rr.limit:
 			queue.Push(read{session: c.Session, key: c.Key, seq: c.Seq, awaits: awaits})
+		default:
+			g.counters.Overflowed++
 		}
 		data = data[size:]
 	}
+	return nil
 }
 
 // Accepts reports whether a replica with these options can execute c.

@@ -181,6 +181,16 @@ func TestReadQueuesAreBounded(t *testing.T) {
 	if got := len(r.reader.writes); got > maxHeldWrites {
 		t.Errorf("%d bytes of writes wait, want at most %d", got, maxHeldWrites)
 	}
+	if r.host.Counters().Overflowed == 0 {
+		t.Error("the dropped reads were not counted")
+	}
+	r.core.rejects = nil
+	for range 3 {
+		r.step()
+	}
+	if len(r.reader.unsorted) > 0 || r.box.Len() > 0 {
+		t.Error("the writes that had no room are still waiting")
+	}
 }
 
 func TestLargeValuesTakeSeveralIterations(t *testing.T) {

@@ -40,6 +40,9 @@ func (g *Group) deliver(m *netsim.Mail) {
 			g.askForValues(m.From)
 		} else {
 			ok = smr.Step(g.core, now, m.From, m.Data, m.Body) == nil
+			if g.SyncEach {
+				g.logSeparately(now)
+			}
 		}
 	case channelChunk:
 		ok = g.snapshot.chunk(now, m.From, m.Data)
@@ -118,7 +121,7 @@ func (g *Group) advance() bool {
 		g.wake = min(g.wake, g.deadline)
 	}
 	hasRoomAgain := g.stalled && g.state.applied() > applied // for the queued commands
-	if more || hasRoomAgain {
+	if more || hasRoomAgain || (g.reader != nil && g.reader.resumes()) {
 		g.wake = now
 	}
 	return true

@@ -201,3 +201,90 @@ func TestRelationGapsFollowArrivals(t *testing.T) {
 		c.judgeSimilar("the longest gap", time.Duration(r.Unavailable), time.Duration(longest)+4*c.Jitter+2*c.SyncLatency)
 	})
 }
+
+// TestRelationBurstTakesItsBacklog checks that, without faults, no command of a burst is retried, and that the last one
+// waits about as long as the window needs for all of them. The burst is larger than a replica's queues.
+func TestRelationBurstTakesItsBacklog(t *testing.T) {
+	eachRelationCase(t, protocols, 1, func(c *relationCase) {
+		const size, window = 128 << 10, 8 << 20
+		commands := oneOf(c.flowCase, 400, 800)
+		c.set("size", fmt.Sprintf("%dB", size))
+		c.set("window", fmt.Sprintf("%dB", window))
+		c.set("warmup", "0s")
+		if c.protocol.Routing().HasLeader() && c.IntN(2) == 0 {
+			c.set("groups", oneOf(c.flowCase, 2, 5))
+		}
+		if c.protocol.ServesReads(smr.ReadIndex) && c.IntN(2) == 0 {
+			c.set("read-mode", "index")
+			c.set("read-ratio", "10%")
+			c.set("keys", 20)
+		}
+		single := time.Duration(*c.run(nil, "rate", "20/s", "duration", "2s").Latency.Response.Max)
+		r := c.run(nil, "phase", "steady 20/s for 1s", "phase", fmt.Sprintf("burst %d every 1s for 100ms", commands),
+			"phase", "steady 20/s for 1s")
+		if r.Commands.Retried > 0 || r.Totals.Overflowed > 0 {
+			c.Errorf("%d commands were retried and %d messages dropped, want none", r.Commands.Retried, r.Totals.Overflowed)
+		}
+		rounds := time.Duration(1 + commands*size/window)
+		c.judgeSimilar("the longest response time", time.Duration(*r.Latency.Response.Max), rounds*single)
+	})
+}
+
+// TestRelationHandoverBeatsCrash checks that a planned handover pauses the clients for much less time than a crash
+// of the leader, also if a follower's state machine is far behind.
+func TestRelationHandoverBeatsCrash(t *testing.T) {
+	eachRelationCase(t, builtin.WithLeader(), 4, func(c *relationCase) {
+		timeout := configFromFlags(c.T, c.flags).ElectionMax
+		interval := timeout / 200
+		c.set("leader", 1)
+		c.set("rate", fmt.Sprintf("%.0f/s", 1/interval.Seconds()))
+		c.set("duration", 16*timeout)
+		operation := oneOf(c.flowCase, "drain node 1", "transfer to node 2", "transfer to node 3", "remove node 1")
+		if operation != "remove node 1" && c.IntN(2) == 0 {
+			c.set("groups", oneOf(c.flowCase, 2, 4))
+			c.set("sleep", c.IntN(2) == 0)
+		}
+		crash := time.Duration(c.run(nil, "fault", fmt.Sprintf("crash node 1 at %v", timeout)).Unavailable)
+		if c.IntN(2) == 0 {
+			c.set("apply-latency", interval/2)
+			c.set("fault", fmt.Sprintf("pause node %d at %v for %v", 2+c.IntN(2), timeout, 4*timeout))
+		}
+		o := c.run(nil, "fault", fmt.Sprintf("%s at %v", operation, 11*timeout/2)).Operations[0]
+		if o.Status != result.OperationDone {
+			c.Fatalf("the operation is %s: %s", o.Status, o.Reason)
+		}
+		pause := time.Duration(*o.Pause)
+		c.judge(atMost(pause, crash/2, crash), "the handover paused the clients for %v, and a crash for %v", pause, crash)
+	})
+}
+
+// TestRelationSameCatchUp checks that a follower that has missed much more or much less than --retain catches up in
+// the same way, and in about the same time, with every protocol that has a leader.
+func TestRelationSameCatchUp(t *testing.T) {
+	all := builtin.WithLeader()
+	eachRelationCase(t, all[:1], 6, func(c *relationCase) {
+		const size, commands = 1 << 10, 1000 // that the follower misses
+		outage := 4 * configFromFlags(c.T, c.flags).ElectionMax
+		retain := oneOf(c.flowCase, size*commands/8, size*commands/2, 2*size*commands, 8*size*commands)
+		c.set("leader", 1)
+		c.set("size", fmt.Sprintf("%dB", size))
+		c.set("read-ratio", "0%")
+		c.set("keys", oneOf(c.flowCase, 100, 3000))
+		c.set("rate", fmt.Sprintf("%.0f/s", commands/outage.Seconds()))
+		c.set("bandwidth", fmt.Sprintf("%.0fB/s", 20*size*commands/outage.Seconds()))
+		c.set("duration", 3*outage)
+		c.set("groups", oneOf(c.flowCase, 1, 1, 4))
+		c.set("fault", fmt.Sprintf("crash node 3 at %v for %v", outage/4, outage))
+		var times []time.Duration
+		for _, p := range all {
+			c.flags[slices.Index(c.flags, "protocol")+1] = p.Name
+			r := c.run(nil, "retain", fmt.Sprintf("%dB", retain))
+			if needed := retain < size*commands; needed != (r.Totals.Installs > 0) {
+				c.Errorf("%s sent %d snapshots after an outage of %d bytes, with --retain %d", p.Name, r.Totals.Installs, size*commands, retain)
+			}
+			times = append(times, time.Duration(r.Totals.Recoveries[0].CatchUp))
+		}
+		// The protocols need different numbers of round trips to find out what the follower lacks.
+		c.judgeSimilar("the longest catch-up", slices.Max(times), slices.Min(times)+c.Heartbeat+2*c.LongestTrip())
+	})
+}
