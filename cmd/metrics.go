@@ -14,6 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/columns"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -25,7 +26,13 @@ const metricsAbout = `Print the definitions of all metrics, or of those whose na
 In a run with a topology, a metric can be restricted to the clients in one
 region, as in response.p99@eu-west-1. This works for response.*, service.*,
 read.*, write.*, offered and acknowledged. It works for unavailable if clients
-use the nearest replica, as in mencius and epaxos.`
+use the nearest replica, as in mencius and epaxos.
+
+In a run with faults, operations or phases, a metric can be restricted to a
+period, as in response.p50@after. The periods are before (until the first fault
+or operation), after (the last period), and phase1, phase2 and so on. This works
+for throughput, offered, acknowledged and the latencies response.*, read.*,
+write.* and commit.*.`
 
 func (p program) metricsCommand() command {
 	return command{
@@ -76,14 +83,25 @@ func chosen(words []string) ([]measure.Metric, error) {
 	return slices.DeleteFunc(all, func(m measure.Metric) bool { return !wanted[m.Name] }), errors.Join(errs...)
 }
 
-// checkRegion returns an error if m names a region for which the runs of cfg will not have it. It
-// leaves mistakes in the topology to the validation of cfg.
+// checkRegion returns an error if m names a region or a period for which the runs of cfg will not have it.
+// It leaves mistakes in the topology to the validation of cfg.
 func (p program) checkRegion(m measure.Metric, cfg *config.Config) error {
 	metric, region := measure.SplitRegion(m.Name)
 	if region == "" || len(cfg.ValidateRegions()) > 0 {
 		return nil
 	}
 	world := cfg.World()
+	isRegion := world != nil && slices.Contains(world.Regions, region)
+	if measure.IsPeriod(region) && !isRegion {
+		return checkPeriod(m, cfg)
+	}
+	if isRegion && !measure.HasRegions(metric) {
+		return fmt.Errorf("%s: %s is a region of the topology, and %s is not measured per region", m.Name, region, metric)
+	}
+	if world == nil && len(cfg.Faults)+len(cfg.Phases) > 0 {
+		return fmt.Errorf("%s: %q is not a period, and the run has no topology with regions; "+
+			"the periods are before, after, phase1, phase2 and so on", m.Name, region)
+	}
 	if world == nil {
 		return fmt.Errorf("%s names a region, but the run has no topology; add one, such as --topology wan5", m.Name)
 	}
@@ -101,6 +119,28 @@ func (p program) checkRegion(m measure.Metric, cfg *config.Config) error {
 		}
 	}
 	return nil
+}
+
+// checkPeriod returns an error if no run of cfg can have m, which names a period.
+func checkPeriod(m measure.Metric, cfg *config.Config) error {
+	metric, period := measure.SplitRegion(m.Name)
+	if !measure.HasPeriods(metric) {
+		return measure.NotPerPeriod(metric)
+	}
+	switch period {
+	case measure.Before, measure.After:
+		lastPhaseIsAfter := period == measure.After && len(cfg.Phases) > 0
+		if len(cfg.Faults) == 0 && !lastPhaseIsAfter {
+			return fmt.Errorf("%s names a period, but the run has no fault or operation; add one with --fault", m.Name)
+		}
+		return nil
+	}
+	for i := range cfg.Phases {
+		if period == measure.PhaseName(i+1) {
+			return nil
+		}
+	}
+	return fmt.Errorf("%s names a phase that the run does not have; it has %s (see --phase)", m.Name, doc.Plural(len(cfg.Phases), "phase"))
 }
 
 // checkRegions applies [program.checkRegion] to the thresholds and metrics that a flag gives.

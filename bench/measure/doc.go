@@ -5,7 +5,7 @@
 //	Histogram     records the latencies of one worker; histograms are merged, never averaged
 //	Series        holds acknowledgements and quantiles for each interval
 //	Availability  finds the periods in which clients waited but nothing was acknowledged
-//	ResponseLog   keeps single response times, for windows that are known only after the run
+//	ResponseLog   keeps single response times, for periods and windows that are known only after the run
 //	ElectionLog   derives the phases of each election from events and faults
 //	Costs         counts the messages, bytes and syncs of one replica
 //	InFlight      averages the commands in flight over time, for checking Little's law
@@ -20,8 +20,8 @@
 // # Workers
 //
 // Each worker has its own Histogram, SeriesWorker and Availability, which only its goroutine may
-// use. They do not allocate in steady state, except for a few large blocks in a run with transfers or
-// membership changes. They are merged after the workers stop. Only the SeriesWorkers synchronise during a
+// use. They do not allocate in steady state, except for a few large blocks in a run with faults,
+// operations or phases. They are merged after the workers stop. Only the SeriesWorkers synchronise during a
 // run, by taking a lock once per interval.
 //
 // No value is dropped silently. Values that are out of range or over a limit are counted, and

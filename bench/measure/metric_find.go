@@ -25,9 +25,9 @@ var aliases = func() map[string]string {
 	return a
 }()
 
-// Find returns the metric with the given name or alias. A region may follow it, as in p99@eu-west-1,
-// and is then part of the metric's name. Find does not check that the region exists. The error for an
-// unknown name suggests the closest known one.
+// Find returns the metric with the given name or alias. A region or a period may follow it, as in
+// p99@eu-west-1 or p99@after, and is then part of the metric's name. Find does not check that it exists. The error
+// for an unknown name suggests the closest known one.
 func Find(name string) (Metric, error) {
 	name, region, regional := strings.Cut(name, "@")
 	m, known := byName[cmp.Or(aliases[name], name)]

@@ -22,12 +22,24 @@ var keysWithReads = []string{
 	"stale_reads", "staleness.max", "messages/op", "wire_bytes/op", "log_bytes/op", "allocs/op", "cpu/op",
 }
 
+// AfterKeys returns the key metrics of the last period. Only runs with faults or operations have them. They
+// distinguish a worse steady state from a longer outage, so they omit the tail, which an outage's backlog raises.
+func AfterKeys(reads bool) []string {
+	if reads {
+		return []string{"throughput@after", "read.p50@after", "write.p50@after"}
+	}
+	return []string{"throughput@after", "response.p50@after"}
+}
+
 // IsKey reports whether comparisons show the metric by default, for some workload.
 func IsKey(name string) bool { return IsKeyFor(name, false) || IsKeyFor(name, true) }
 
 // IsKeyFor is like [IsKey] for a workload with or without reads.
 func IsKeyFor(name string, reads bool) bool {
 	if slices.Contains(operationKeys, name) || slices.Contains(decisionKeys, name) || name == "groups.recovery.last" {
+		return true
+	}
+	if slices.Contains(AfterKeys(reads), name) {
 		return true
 	}
 	if reads {

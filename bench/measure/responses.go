@@ -16,6 +16,7 @@ const (
 	spareBlocks  = 32 // available at any time, for bursts
 	pacedBlocks  = 64 // these become available one by one over the measured period
 	mostHalvings = 40
+	rateChecks   = 1024 // how often in the measured period a log compares its sampling rate with the load
 )
 
 // response stands for commands with the same due time and the same response time.
@@ -24,6 +25,7 @@ type response struct {
 	Count      uint32
 	Halvings   uint8 // the entry was kept with a probability of 1 in 2^Halvings
 	Unanswered bool  // Time is how long the commands had waited when the client gave up
+	Get        bool  // the commands are reads
 }
 
 func (r *response) weight() float64 { return float64(uint64(r.Count) << r.Halvings) }
@@ -31,13 +33,20 @@ func (r *response) weight() float64 { return float64(uint64(r.Count) << r.Halvin
 // ResponseLog records when each command of one worker was due and how long it took. It gives the
 // response times in windows that are known only after the run, such as a membership change. Memory use
 // is bounded: a worker with more than about half a million responses keeps a random sample of them.
+//
+// A replica uses one for commit latencies. A command is then due when the replica takes it from its queue.
 type ResponseLog struct {
 	period   smr.Time // the length of the measured period
 	began    smr.Time // when the first recorded command was due
 	full     [][]response
 	block    []response
+	blocks   int // the number of blocks that have filled up, including those that Take removed
+	taken    int // the entries that Take removed from the current block; they still count towards its size
 	halvings uint8
 	random   uint64
+
+	nextCheck smr.Time // when the sampling rate is next compared with the load, or Never
+	arrived   int      // the entries that were offered since the previous comparison
 }
 
 // NewResponseLog returns an empty log for a measured period of the given length.
@@ -45,37 +54,61 @@ func NewResponseLog(period smr.Time) *ResponseLog {
 	return &ResponseLog{period: period, began: smr.Never, block: make([]response, 0, blockEntries)}
 }
 
-// Answered records n commands that were due at due and acknowledged at now.
-func (l *ResponseLog) Answered(now, due smr.Time, n int) {
-	l.add(response{Due: due, Time: max(now-due, 0), Count: uint32(n)})
+// KeepSamplingRate stops l from raising its sampling rate when the load drops. The figures of operations rest on
+// a rate that only falls.
+func (l *ResponseLog) KeepSamplingRate() { l.nextCheck = smr.Never }
+
+// Answered records n commands that were due at due and acknowledged at now. get says whether they are reads.
+func (l *ResponseLog) Answered(now, due smr.Time, n int, get bool) {
+	l.add(response{Due: due, Time: max(now-due, 0), Count: uint32(n), Get: get})
 }
 
 // GaveUp records a command that was due at due and has no acknowledgement at now.
-func (l *ResponseLog) GaveUp(now, due smr.Time) {
-	l.add(response{Due: due, Time: max(now-due, 0), Count: 1, Unanswered: true})
+func (l *ResponseLog) GaveUp(now, due smr.Time, get bool) {
+	l.add(response{Due: due, Time: max(now-due, 0), Count: 1, Unanswered: true, Get: get})
 }
 
 func (l *ResponseLog) add(r response) {
 	l.began = min(l.began, r.Due)
-	for len(l.block) == blockEntries {
+	if r.Due >= l.nextCheck {
+		l.followLoad(r.Due)
+	}
+	l.arrived++
+	for len(l.block)+l.taken == blockEntries {
 		l.makeRoom(r.Due - l.began)
 	}
-	if r.Halvings = l.halvings; l.keeps(r.Halvings) {
+	further := max(l.halvings, r.Halvings) - r.Halvings // An entry from another log may be a sample already.
+	if l.keeps(further) {
+		r.Halvings += further
 		l.block = append(l.block, r)
 	}
+}
+
+// followLoad raises the sampling rate if it fills the blocks much more slowly than they become available. A light
+// load would otherwise have too few samples after a heavy one.
+func (l *ResponseLog) followLoad(now smr.Time) {
+	const affordable = blockEntries * pacedBlocks / rateChecks // entries per check
+	for l.halvings > 0 && l.arrived>>l.halvings < affordable/4 {
+		l.halvings--
+	}
+	l.arrived = 0
+	l.nextCheck = now + l.period/rateChecks
 }
 
 // makeRoom starts a new block if one is available after the elapsed time. Otherwise it halves the
 // sampling rate, beginning with the current block.
 func (l *ResponseLog) makeRoom(elapsed smr.Time) {
-	if len(l.full) < spareBlocks+int(elapsed/(l.period/pacedBlocks+1)) {
+	if l.blocks < spareBlocks+int(elapsed/(l.period/pacedBlocks+1)) {
 		l.full, l.block = append(l.full, l.block), make([]response, 0, blockEntries)
+		l.blocks++
+		l.taken = 0
 		return
 	}
 	l.halvings++
-	l.block = slices.DeleteFunc(l.block, func(response) bool { return !l.keeps(1) })
+	l.taken /= 2
+	l.block = slices.DeleteFunc(l.block, func(e response) bool { return e.Halvings < l.halvings && !l.keeps(1) })
 	for i := range l.block {
-		l.block[i].Halvings++
+		l.block[i].Halvings = max(l.block[i].Halvings, l.halvings)
 	}
 }
 
@@ -88,10 +121,33 @@ func (l *ResponseLog) keeps(halvings uint8) bool {
 
 func (l *ResponseLog) entries() []response { return append(slices.Concat(l.full...), l.block...) }
 
+// Take moves the entries to a new log, which cannot record. l continues to sample as if it still had them.
+func (l *ResponseLog) Take() *ResponseLog {
+	part := &ResponseLog{full: l.full, block: slices.Clone(l.block)}
+	l.taken += len(l.block)
+	l.full, l.block = nil, l.block[:0]
+	return part
+}
+
+// joinedWith returns a log that shares the entries of l and of other, which may be nil. It cannot record.
+func (l *ResponseLog) joinedWith(other *ResponseLog) *ResponseLog {
+	if other == nil {
+		return l
+	}
+	return &ResponseLog{full: slices.Concat(l.full, other.full, [][]response{other.block}), block: l.block}
+}
+
+// Add records the entries of another log, or a sample of them.
+func (l *ResponseLog) Add(other *ResponseLog) {
+	for _, e := range other.entries() {
+		l.add(e)
+	}
+}
+
 // Append appends l in its binary form.
 func (l *ResponseLog) Append(dst []byte) []byte { return packed.AppendList(dst, l.entries()) }
 
-// ReadResponseLog decodes the output of Append. The result may only be passed to [NewResponses].
+// ReadResponseLog decodes the output of Append. The result cannot record.
 func ReadResponseLog(r *packed.Reader) *ResponseLog {
 	l := &ResponseLog{block: packed.List[response](r, nil)}
 	r.Refuse(slices.ContainsFunc(l.block, func(e response) bool { return e.Time < 0 || e.Count == 0 || e.Halvings > mostHalvings }))
@@ -106,7 +162,11 @@ type Responses struct {
 
 // NewResponses merges the logs of the workers, and makes their times relative to start.
 func NewResponses(start smr.Time, workers ...*ResponseLog) *Responses {
-	r := &Responses{all: lists.FlatMap(workers, (*ResponseLog).entries)}
+	var blocks [][]response
+	for _, l := range workers {
+		blocks = append(append(blocks, l.full...), l.block)
+	}
+	r := &Responses{all: slices.Concat(blocks...)}
 	for i := range r.all {
 		r.all[i].Due -= start
 		r.slowest = max(r.slowest, r.all[i].Time)
@@ -136,12 +196,17 @@ func (r *Responses) Overlapping(from, to smr.Time) Window {
 	return r.window(from-r.slowest, to, func(e *response) bool { return e.Due+e.Time >= from })
 }
 
+// firstDue returns the index of the first entry that was due at t or later.
+func (r *Responses) firstDue(t smr.Time) int {
+	i, _ := slices.BinarySearchFunc(r.all, t, func(e response, t smr.Time) int { return cmp.Compare(e.Due, t) })
+	return i
+}
+
 // window summarises the chosen commands among those that were due in [from, to).
 func (r *Responses) window(from, to smr.Time, chosen func(*response) bool) (w Window) {
-	i, _ := slices.BinarySearchFunc(r.all, from, func(e response, t smr.Time) int { return cmp.Compare(e.Due, t) })
 	var in []response
 	total := 0.0
-	for ; i < len(r.all) && r.all[i].Due < to; i++ {
+	for i := r.firstDue(from); i < len(r.all) && r.all[i].Due < to; i++ {
 		e := &r.all[i]
 		if !chosen(e) {
 			continue

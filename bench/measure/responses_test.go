@@ -22,10 +22,10 @@ func sent(t *testing.T, l *ResponseLog) *ResponseLog {
 func TestResponseWindows(t *testing.T) {
 	const start = 5000
 	a, b := NewResponseLog(1000), NewResponseLog(1000)
-	a.Answered(start+20, start+10, 990)
-	a.Answered(start+130, start+90, 9) // spans time 100
-	b.Answered(start+400, start+150, 1)
-	b.GaveUp(start+900, start+300)
+	a.Answered(start+20, start+10, 990, false)
+	a.Answered(start+130, start+90, 9, false) // spans time 100
+	b.Answered(start+400, start+150, 1, false)
+	b.GaveUp(start+900, start+300, false)
 	r := NewResponses(start, a, sent(t, b))
 	for i, c := range []struct{ got, want Window }{
 		{r.Within(0, 100), Window{Count: 990, P99: 10, Max: 10, End: 20}},
@@ -46,7 +46,7 @@ func TestSampledResponses(t *testing.T) {
 	const n, slow = 1_000_000, 30_000
 	l := NewResponseLog(n)
 	for due := range smr.Time(n) {
-		l.Answered(due+max(slow-due, 1), due, 1)
+		l.Answered(due+max(slow-due, 1), due, 1, false)
 	}
 	w := NewResponses(0, l).Overlapping(0, n)
 	if !w.Sampled || w.Count > (spareBlocks+pacedBlocks+1)*blockEntries {

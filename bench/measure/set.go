@@ -93,6 +93,7 @@ var Counters = [numCounters]Definition{
 type Set struct {
 	Counters   [numCounters]uint64
 	Histograms [numHistograms]*Histogram
+	Commits    *ResponseLog // the samples of [CommitLatency]; nil unless the run is divided into periods
 }
 
 // NewSet returns an empty set whose histograms are created by histogram.
@@ -109,12 +110,15 @@ func (s *Set) HasDecisions() bool {
 	return s.Counters[DecidedEntries] > 0 || s.Histograms[ExecutionLatency].Count() > 0
 }
 
-// Merge adds what other has recorded.
+// Merge adds what other has recorded. Neither set may record commits afterwards.
 func (s *Set) Merge(other *Set) {
 	for id, n := range other.Counters {
 		s.Counters[id] += n
 	}
 	for id, h := range other.Histograms {
 		s.Histograms[id].Merge(h)
+	}
+	if other.Commits != nil {
+		s.Commits = other.Commits.joinedWith(s.Commits)
 	}
 }

@@ -161,6 +161,11 @@ type Run struct {
 	// and every unavailability is the longest of any one group.
 	Groups *Groups `json:"groups,omitempty"`
 
+	// Periods divide the measured period of a run with faults, operations or phases, in the order of their starts.
+	// CombinedPeriods has the figures for each name that covers several of them. Older files have neither.
+	Periods         []Period `json:"periods,omitempty"`
+	CombinedPeriods []Period `json:"combined_periods,omitempty"`
+
 	Faults        []Fault        `json:"faults"`
 	Operations    []Operation    `json:"operations,omitempty"`
 	Elections     []Election     `json:"elections"`
@@ -286,6 +291,10 @@ type Latency struct {
 
 	Unanswered   uint64 `json:"unanswered,omitempty"`    // the part of Count that was never answered
 	ShortestWait *int64 `json:"shortest_wait,omitempty"` // the least that an unanswered command had waited
+
+	// Sampled is set if the figures of a [Period] rest on a random sample of Count commands. Max is then a lower
+	// bound and Min an upper bound, and HDR counts each command for all that it represents.
+	Sampled bool `json:"sampled,omitempty"`
 
 	clockStep int64 // the resolution of a coarse clock, or 0; see [Run.SetClockStep]
 }

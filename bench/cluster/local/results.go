@@ -148,3 +148,11 @@ func (c *Cluster) Simulated() uint64 {
 	}
 	return c.sim.Fired()
 }
+
+// CommitLogBytes returns the memory of the single commit latencies that the replicas of a simulation have kept.
+func (c *Cluster) CommitLogBytes() (bytes int64) {
+	for _, n := range c.nodes {
+		bytes += n.recorded.Commits.Bytes()
+	}
+	return bytes
+}

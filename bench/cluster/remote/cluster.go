@@ -150,7 +150,11 @@ func New(o Options) (*Cluster, error) {
 	r.FindFrozen = r.frozen
 	for _, id := range o.Replica.Core.Peers {
 		groups := slices.Repeat([]memberGroup{{events: measure.EventLog{Node: id}}}, max(o.Replica.Groups.Count, 1))
-		r.members = append(r.members, &member{id: id, recorded: measure.NewSet(measure.NewHistogram), groups: groups})
+		recorded := measure.NewSet(measure.NewHistogram)
+		if o.Replica.Divided > 0 {
+			recorded.Commits = measure.NewResponseLog(o.Replica.Divided)
+		}
+		r.members = append(r.members, &member{id: id, recorded: recorded, groups: groups})
 	}
 	if err := r.start(); err != nil {
 		r.Close()

@@ -75,6 +75,9 @@ func (n *remoteNode) writeReport(full, visit bool) error {
 			n.recorded.Counters[measure.LoopBusy] += uint64(busy - n.busy)
 			n.busy = busy
 			*n.recorded, *n.spare = *n.spare, *n.recorded
+			if log := n.spare.Commits; log != nil { // The log stays with the replica, because it paces its sampling.
+				n.recorded.Commits, n.spare.Commits = log, log.Take()
+			}
 		}
 	})
 	n.mu.Lock()

@@ -23,6 +23,7 @@ type report struct {
 	refusals []string // rejected handshakes
 	counters [len(measure.Counters)]uint64
 	samples  [len(measure.Histograms)][]byte // sparse histograms
+	commits  []byte                          // a [measure.ResponseLog] in binary form; empty if the run has no periods
 	acks     []replica.Ack                   // its memory is not reused
 	admin    adminStatus                     // zero in a run without operations
 	groups   groupsPart
@@ -58,6 +59,11 @@ func (r *report) take(s *measure.Set) {
 			h.Reset()
 		}
 	}
+	r.commits = r.commits[:0]
+	if s.Commits != nil {
+		r.commits = s.Commits.Append(r.commits)
+		s.Commits = nil
+	}
 }
 
 // merge adds the report's measurements to s.
@@ -70,6 +76,15 @@ func (r *report) merge(s *measure.Set) error {
 			return err
 		}
 	}
+	if s.Commits == nil || len(r.commits) == 0 {
+		return nil
+	}
+	in := packed.NewReader(r.commits)
+	commits := measure.ReadResponseLog(in)
+	if err := in.End(); err != nil {
+		return err
+	}
+	s.Commits.Add(commits)
 	return nil
 }
 
@@ -124,6 +139,7 @@ func (r *report) append(dst []byte) []byte {
 		dst = packed.AppendList(dst, h)
 	}
 	dst = packed.Append(dst, &r.counters)
+	dst = packed.AppendList(dst, r.commits)
 	dst = packed.AppendList(dst, r.points)
 	dst = packed.AppendList(dst, r.acks)
 	dst = packed.Append(dst, &r.admin)
@@ -142,6 +158,7 @@ func (r *report) read(data []byte) error {
 		r.samples[i] = packed.List(in, r.samples[i])
 	}
 	in.Read(&r.counters)
+	r.commits = packed.List(in, r.commits)
 	r.points = packed.List(in, r.points)
 	r.acks = packed.List[replica.Ack](in, nil)
 	in.Read(&r.admin)

@@ -88,7 +88,7 @@ func against(c *result.Comparison, base, side int) result.Against {
 			drafts = append(drafts, d)
 		}
 	}
-	drafts = append(drafts, b.regions(reads)...)
+	drafts = slices.Concat(drafts, b.after(reads), b.regions(reads))
 	b.decide(drafts, isKey)
 	reweighted := b.reweighted()
 	for _, d := range drafts {

@@ -13,10 +13,14 @@ import (
 )
 
 // SampleWithRegions is like [SampleOf], but for a run with a topology it also stores the response
-// times of each region and the winners of the elections.
+// times of each region and the winners of the elections. It also stores the state after any faults.
 func SampleWithRegions(run *result.Run, cfg *config.Config, pair int) result.Sample {
 	s := SampleOf(run, cfg, pair)
-	if s.Status != result.Good || len(run.Regions) == 0 {
+	if s.Status != result.Good {
+		return s
+	}
+	addAfter(&s, run)
+	if len(run.Regions) == 0 {
 		return s
 	}
 	s.Leaders = run.Winners()

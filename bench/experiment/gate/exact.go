@@ -147,32 +147,34 @@ func Matches(sources []Source, thresholds []stat.Threshold, trials ...Trials) []
 }
 
 // matchesRegion returns an error if t names a region in which no simulated run has clients, or if a run
-// that has clients there lacks the metric.
+// that has clients there lacks the metric. It does the same for a period.
 func matchesRegion(sources []Source, t stat.Threshold) error {
 	_, region := measure.SplitRegion(t.Metric.Name)
 	if region == "" {
 		return nil
 	}
-	var regions []string
+	var scopes, regions []string
 	for i := range sources {
 		s := &sources[i]
 		for _, r := range s.simulated() {
-			for k := range r.Regions {
-				name := r.Regions[k].Name
-				if _, known := values.Of(r, t.Metric.Name); name == region && !known {
-					return fmt.Errorf("%s: %s has no value for %s, because the run has too few samples or does not measure it", s.Name, s.title(r), t.Metric.Name)
-				}
-				regions = append(regions, name)
+			ownRegions := lists.Map(r.Regions, func(g result.Region) string { return g.Name })
+			ownScopes := append(r.PeriodNames(), ownRegions...)
+			if _, known := values.Of(r, t.Metric.Name); slices.Contains(ownScopes, region) && !known {
+				return fmt.Errorf("%s: %s has no value for %s, because the run has too few samples or does not measure it", s.Name, s.title(r), t.Metric.Name)
 			}
+			scopes, regions = append(scopes, ownScopes...), append(regions, ownRegions...)
 		}
 	}
 	switch {
+	case slices.Contains(scopes, region):
+		return nil
+	case measure.IsPeriod(region):
+		return fmt.Errorf("no simulated run has the period %q; create the baseline with consbench run and --fault or --phase, "+
+			"or renew it if an older version saved it", region)
 	case len(regions) == 0:
 		return errors.New("no simulated run has regions; create the baseline with consbench run --topology")
-	case !slices.Contains(regions, region):
-		return fmt.Errorf("no simulated run has clients in %q; the regions with clients are %s", region, strings.Join(lists.Unique(regions), ", "))
 	}
-	return nil
+	return fmt.Errorf("no simulated run has clients in %q; the regions with clients are %s", region, strings.Join(lists.Unique(regions), ", "))
 }
 
 // exactLayer compares simulated runs, and judges those that have changed on further seeds.

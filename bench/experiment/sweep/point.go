@@ -23,15 +23,15 @@ func sampleOf(run *result.Run, cfg *bench.Config, rep int) result.SweepSample {
 		s.Offered = overload.OfferedRate(run)
 		s.Backlog = max(0, (s.Offered-run.Throughput)*float64(run.Measured)/1e9)
 		s.Busy = s.Bottleneck.Utilization()
-		for _, m := range values.Regional(run) {
+		for _, m := range values.Scoped(run) {
 			compare.AddValue(&s.Sample, run, m.Name)
 		}
 	}
 	return s
 }
 
-// addRegional adds the metrics of single regions that o names to a good sample, with the number of responses in
-// those regions.
+// addRegional adds the metrics of single regions or periods that o names to a good sample, with the number of
+// responses in them.
 func addRegional(s *result.Sample, run *result.Run, o *Options) {
 	metrics := slices.Clone(o.Metrics)
 	for _, t := range o.Objective {

@@ -155,7 +155,7 @@ func (w *Worker) done(g *group, now smr.Time, from uint16, session uint32, seq, 
 func (w *Worker) abandon(g *group, now smr.Time, n int, session uint32, seq uint64) {
 	if o := &g.slots[n]; o.measured {
 		w.ledger.Unknown++
-		w.ledger.giveUp(now, o.intended, o.first)
+		w.ledger.giveUp(false, now, o.intended, o.first)
 		w.kinds.giveUp(false, now, o.intended, o.first)
 		g.stats.giveUp(now, o.intended)
 	}

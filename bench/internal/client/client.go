@@ -45,9 +45,11 @@ type Options struct {
 	First   smr.NodeID // the initial replica with smr.ToAny; None means the first
 	Spread  bool       // with smr.ToAny, distribute the sessions over all replicas
 
-	// Detailed is the length of the measured period in a run with transfers or membership changes, and
-	// otherwise 0. The worker then keeps single response times and short gaps.
-	Detailed smr.Time
+	// Divided is the length of the measured period in a run that faults, operations or phases divide into
+	// periods, and otherwise 0. The worker then keeps single response times.
+	Divided smr.Time
+	// Operations is set if the run has transfers or membership changes. The worker then also keeps short gaps.
+	Operations bool
 
 	Groups  command.Groups `json:",omitzero"`
 	PerLoop bool           `json:",omitzero"` // worker i runs on worker loop i, and prefers the groups of that loop
@@ -226,7 +228,7 @@ func NewWorker(o Options, p Parts) *Worker {
 	for number, sessions := range o.groupSizes() {
 		w.groups = append(w.groups, w.newGroup(number, sessions, uint32(number*perGroup)))
 	}
-	if o.Detailed > 0 {
+	if o.Divided > 0 {
 		w.keepDetails()
 	}
 	if o.Conflicts != nil {

@@ -77,8 +77,8 @@ func (k *Kinds) giveUp(get bool, now, intended, sent smr.Time) {
 }
 
 // unservedKind counts an arrival that never found a client as the request that it would have
-// become.
-func (w *Worker) unservedKind(now, intended smr.Time) {
+// become, and reports whether that is a Get.
+func (w *Worker) unservedKind(now, intended smr.Time) (get bool) {
 	r := w.draw(0)
 	if r.modifies {
 		w.mixer.updatesOf(0).push(r.key)
@@ -88,4 +88,5 @@ func (w *Worker) unservedKind(now, intended smr.Time) {
 	}
 	w.kinds.of(r.get).Issued++
 	w.kinds.giveUp(r.get, now, intended, smr.Never)
+	return r.get
 }

@@ -26,7 +26,7 @@ type Ledger struct {
 	Response, Service *measure.Histogram
 	Lateness          *measure.Histogram // open loop: the load generator's delay in sending a command that had a free client
 
-	Log *measure.ResponseLog // the samples of Response; nil unless Options.Detailed is set, and not merged by Add
+	Log *measure.ResponseLog // the samples of Response; nil unless Options.Divided is set, and not merged by Add
 }
 
 // Counts holds the counters of a [Ledger].
@@ -57,11 +57,11 @@ func (c *Counts) Unanswered() uint64 { return c.Refused + c.TimedOut + c.Unknown
 
 // giveUp records the wait of a command that has no acknowledgement at now and will not get one.
 // sent is Never if the command was never sent.
-func (l *Ledger) giveUp(now, intended, sent smr.Time) {
+func (l *Ledger) giveUp(get bool, now, intended, sent smr.Time) {
 	wait := max(now-intended, 0)
 	l.Response.Record(wait)
 	if l.Log != nil {
-		l.Log.GaveUp(now, intended)
+		l.Log.GaveUp(now, intended, get)
 	}
 	l.ShortestResponse = min(l.ShortestResponse, wait)
 	l.OldestDue = min(l.OldestDue, intended)
@@ -91,13 +91,17 @@ func newLedger(histogram func() *measure.Histogram) Ledger {
 	}
 }
 
-// keepDetails makes the worker record what is needed to measure single operations.
+// keepDetails makes the worker record what is needed to measure single periods and operations.
 func (w *Worker) keepDetails() {
-	w.ledger.Log = measure.NewResponseLog(w.Detailed)
-	w.Gaps.KeepShortGaps(w.Detailed)
+	w.ledger.Log = measure.NewResponseLog(w.Divided)
+	if !w.Operations {
+		return
+	}
+	w.ledger.Log.KeepSamplingRate()
+	w.Gaps.KeepShortGaps(w.Divided)
 	if w.kinds != nil {
-		w.kinds.Read.Gaps.KeepShortGaps(w.Detailed)
-		w.kinds.Write.Gaps.KeepShortGaps(w.Detailed)
+		w.kinds.Read.Gaps.KeepShortGaps(w.Divided)
+		w.kinds.Write.Gaps.KeepShortGaps(w.Divided)
 	}
 }
 
@@ -145,10 +149,11 @@ func (w *Worker) Ledger(until smr.Time) Ledger {
 			w.begin(smr.Time(w.Control.from.Load()))
 		}
 		for ; w.next < until; w.next = w.arrivals.Next() {
-			l.giveUp(end, w.next, smr.Never)
+			get := false
 			if w.kinds != nil {
-				w.unservedKind(end, w.next)
+				get = w.unservedKind(end, w.next)
 			}
+			l.giveUp(get, end, w.next, smr.Never)
 			l.Issued++
 			l.TimedOut++
 		}
@@ -169,7 +174,7 @@ func (w *Worker) giveUpAll(g *group, l *Ledger, end smr.Time) {
 		if o.state == free || !o.measured {
 			continue
 		}
-		l.giveUp(end, o.intended, o.first)
+		l.giveUp(o.op == command.Get, end, o.intended, o.first)
 		g.stats.giveUp(end, o.intended)
 		w.kinds.giveUp(o.op == command.Get, end, o.intended, o.first)
 		switch {
@@ -183,7 +188,7 @@ func (w *Worker) giveUpAll(g *group, l *Ledger, end smr.Time) {
 	}
 	for _, a := range g.queue.Items() {
 		if w.Measured.Has(a.intended) {
-			l.giveUp(end, a.intended, smr.Never)
+			l.giveUp(a.get, end, a.intended, smr.Never)
 			g.stats.giveUp(end, a.intended)
 			w.kinds.giveUp(a.get, end, a.intended, smr.Never)
 			l.Issued++

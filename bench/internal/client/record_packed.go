@@ -140,7 +140,7 @@ func ReadRecord(data []byte, o *Options) (*Record, error) {
 			return bad(err)
 		}
 	}
-	if o.Detailed > 0 {
+	if o.Divided > 0 {
 		l.Log = measure.ReadResponseLog(in)
 	}
 	in.Read(&r.Shortest)

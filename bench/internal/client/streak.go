@@ -113,7 +113,7 @@ func (w *Worker) count(g *group, now smr.Time) {
 		w.ledger.Service.RecordN(now-r.first, int(n))
 		if w.ledger.Log != nil {
 			for _, d := range due {
-				w.ledger.Log.Answered(now, d.Start, d.N)
+				w.ledger.Log.Answered(now, d.Start, d.N, r.get)
 			}
 		}
 	}

@@ -108,7 +108,9 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	stalls := cmp.Or(ofWrites, outages) // reads can succeed while nothing is committed
 	run.Livelocks = r.livelocks(stalls)
 	elections := r.elections(run, ledger.Terms)
-	r.operations(run, outages, ofReads, ofWrites)
+	responses := r.responses()
+	r.operations(run, responses, outages, ofReads, ofWrites)
+	r.addPeriods(run, &ledger, responses, stalls)
 	run.Distributions = r.distributions(elections, run)
 	if run.Reads != nil && !r.Config.ReadMode.OutsideLog() && run.Covers(result.AspectCommits) && run.Covers(result.AspectInternals) {
 		totals.Commits += run.Reads.Acknowledged // the state machine cannot tell a read from its retries
@@ -198,17 +200,20 @@ func withUnanswered(l result.Latency, n uint64, shortest smr.Time) result.Latenc
 	return l
 }
 
-func latency(h *measure.Histogram) result.Latency {
-	l := result.Latency{Count: h.Count(), Overflow: h.Overflow(), HDR: h.Encode()}
+func latency(h *measure.Histogram) result.Latency { return latencyOfSample(h, h.Count()) }
+
+// latencyOfSample summarizes a histogram that rests on count samples, each of which it may hold several times.
+func latencyOfSample(h *measure.Histogram, count uint64) result.Latency {
+	l := result.Latency{Count: count, Overflow: h.Overflow(), HDR: h.Encode()}
 	if h.Count() == 0 {
 		return l
 	}
 	l.Min, l.Max, l.Mean = new(int64(h.Min())), new(int64(h.Max())), new(h.Mean())
 	quantile := func(q float64) *int64 {
-		v, enough := h.Quantile(q)
-		if !enough {
+		if !measure.Enough(count, q) {
 			return nil
 		}
+		v, _ := h.Quantile(q)
 		return new(int64(v))
 	}
 	l.P50, l.P90, l.P99, l.P999, l.P9999 = quantile(.5), quantile(.9), quantile(.99), quantile(.999), quantile(.9999)

@@ -25,11 +25,34 @@ func (r *Run) livelocks(o *measure.Outages) (out []result.Livelock) {
 		return nil
 	}
 	for _, gap := range r.endless(o) {
-		if r.hub(gap, true) != smr.None {
+		gap.To = r.stableLeaderSince(gap)
+		if gap.Length() >= endless*smr.Time(r.Config.ElectionMax) && r.hub(gap, true) != smr.None {
 			out = append(out, r.livelock(gap))
 		}
 	}
 	return out
+}
+
+// stableLeaderSince returns when the last election in a gap was won, if its winner then led for more than an
+// election timeout and until the end of the gap. The rest of the gap has another cause than elections, such as a
+// backlog that the leader must apply. Without such a leader, it returns the end of the gap.
+func (r *Run) stableLeaderSince(gap measure.Gap) smr.Time {
+	from, to := r.From+gap.From, r.From+gap.To
+	won, winner := from, smr.None
+	for _, log := range r.Outcome.Elections {
+		for _, e := range log.Events {
+			if e.Type == smr.Elected && won <= e.Time && e.Time < to {
+				won, winner = e.Time, log.Node
+			}
+		}
+	}
+	_, step := r.Series.Span()
+	lastStep := min(int(gap.To/step), len(r.Leaders)-1)
+	stillLeads := winner != smr.None && lastStep >= 0 && r.Leaders[lastStep] == winner
+	if !stillLeads || to-won <= smr.Time(r.Config.ElectionMax) {
+		return gap.To
+	}
+	return won - r.From
 }
 
 // endless returns the outages that lasted for many election timeouts, not counting the time in which

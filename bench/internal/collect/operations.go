@@ -25,12 +25,12 @@ type impact struct {
 }
 
 // operations adds the pauses and response times to the operations of run, which must already have its
-// faults and elections. The outages of reads and of writes may be nil.
-func (r *Run) operations(run *result.Run, all, reads, writes *measure.Outages) {
+// faults and elections. responses and the outages of reads and of writes may be nil.
+func (r *Run) operations(run *result.Run, responses *measure.Responses, all, reads, writes *measure.Outages) {
 	if len(run.Operations) == 0 || run.Commands.Offered == 0 {
 		return
 	}
-	m := impact{run: run, outages: []*measure.Outages{all}, responses: r.responses(), manyGroups: r.Groups.Many()}
+	m := impact{run: run, outages: []*measure.Outages{all}, responses: responses, manyGroups: r.Groups.Many()}
 	if reads != nil && writes != nil {
 		m.outages = []*measure.Outages{reads, writes, all}
 	}

@@ -92,12 +92,16 @@ const (
 	neverExecuted      = "a decided command that its replica did not execute"
 	bothPaths          = "commits on both the fast and the slow path"
 	regionalOutage     = "a region with a longer outage than the cluster"
+	outagePeriod       = "a period that ends with an outage"
+	pooledPeriod       = "pooled periods"
+	combinedPeriod     = "a name for several periods"
 )
 
 var situations = []string{
 	noResult, noResponse, unansweredCommands, unsentCommands, finishedFailover, unfinishedFailover, harmlessFault, needlessElection, undecided,
 	unansweredReads, readOnlyFailover, weightedRegions,
 	exactCommits, lateExecution, neverExecuted, bothPaths, regionalOutage,
+	outagePeriod, pooledPeriod, combinedPeriod,
 	string(newEntry), string(repeatedEntry), string(missedEntry),
 	readsIn(smr.ReadLog), readsIn(smr.ReadIndex), readsIn(smr.ReadLease), readsIn(smr.ReadFollower), readsIn(smr.ReadStale),
 }
@@ -152,6 +156,7 @@ func check(t *testing.T, flags []string, withCommands bool, changes ...func(*con
 		c.checkTraffic()
 		c.checkRegionOutages()
 		c.checkFaults()
+		c.checkPeriods()
 		c.checkElections()
 		c.checkRelations()
 	}

@@ -65,7 +65,7 @@ func TestGroupMeasurements(t *testing.T) {
 			if err != nil {
 				t.Fatalf("consbench run %s: %v", commandLine(flags), err)
 			}
-			c := &checker{recording: r}
+			c := &checker{recording: r, seen: map[string]bool{}}
 			c.compare(c.counts())
 			c.compare(c.latencies(c.offered()))
 			c.compare(figures{"unavailable": c.unavailable()})
@@ -77,6 +77,7 @@ func TestGroupMeasurements(t *testing.T) {
 				}
 			}
 			c.checkFaults()
+			c.checkPeriods()
 			if len(c.problems) > 0 {
 				t.Errorf("%s\nThe run:\n  consbench run %s", strings.Join(c.problems, "\n"), commandLine(flags))
 			}

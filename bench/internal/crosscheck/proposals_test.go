@@ -101,6 +101,10 @@ func proposalFigures(proposals []*proposal) (all figures, commits, executions in
 	return all, len(commit), len(execution)
 }
 
+// knowsCommitStarts reports whether commands left the queue when they were proposed. With a cost model, a
+// replica's time runs ahead of its core's.
+func (c *checker) knowsCommitStarts() bool { return !c.log.stalled && c.cfg.Cost == "" }
+
 // checkProposals checks the figures that replicas measure. If the time at which commands left the queue is
 // unknown, it checks only that the number of samples lies between the possible extremes.
 func (c *checker) checkProposals() {
@@ -114,7 +118,7 @@ func (c *checker) checkProposals() {
 	}
 	want, commits, executions := proposalFigures(c.log.proposedIn(c.start, c.start+c.period))
 	mostCommits, mostExecutions := commits, executions
-	if c.log.stalled || c.cfg.Cost != "" { // With a cost model, a replica's time runs ahead of its core's.
+	if !c.knowsCommitStarts() {
 		_, mostCommits, mostExecutions = proposalFigures(c.log.proposedIn(c.start, never))
 		if c.cfg.Cost != "" {
 			commits, executions = 0, 0

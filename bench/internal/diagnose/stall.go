@@ -44,14 +44,24 @@ func (c Cluster) stalled(phase result.Stall, text string) error {
 func (c Cluster) NoLeader(waited smr.Time) error {
 	if c.Protocol.Command != "" { // The nodes may have a leader that consbench cannot see.
 		return c.stalled(result.StalledInElection, fmt.Sprintf("the cluster made no progress: the first write, of key 0, did not succeed within %v%s",
-			time.Duration(waited).Round(time.Second), whyUnstable(c.Plan.Config, c.Protocol)))
+			time.Duration(waited).Round(time.Second), c.whyNoLeader()))
 	}
 	if led := cluster.Led(c.System.Replicas()); led > 0 {
 		return c.stalled(result.StalledInElection, fmt.Sprintf("only %d of %d groups had a leader after %v; use fewer --groups, or raise --heartbeat and --election-timeout",
-			led, c.Plan.Groups, time.Duration(waited).Round(time.Second)))
+			led, c.Plan.Groups, time.Duration(waited).Round(time.Second))+c.whyNoLeader())
 	}
 	return c.stalled(result.StalledInElection, fmt.Sprintf("the cluster made no progress: no leader was elected within %v of its start%s",
-		time.Duration(waited).Round(time.Second), whyUnstable(c.Plan.Config, c.Protocol)))
+		time.Duration(waited).Round(time.Second), c.whyNoLeader()))
+}
+
+// whyNoLeader returns a suffix for an error message with the known causes of elections that fail.
+func (c Cluster) whyNoLeader() string {
+	causes := whyUnstable(c.Plan.Config, c.Protocol)
+	canSplit := c.Plan.Nodes > 1 && !c.Hidden.Has(result.AspectTimers)
+	if fixed := result.FixedTimeoutWarning(c.Protocol, c.Plan.ElectionMin, c.Plan.ElectionMax); fixed != "" && canSplit {
+		causes += "; " + fixed
+	}
+	return causes
 }
 
 // Progress is the highest term and the highest applied index of any replica.
@@ -93,6 +103,9 @@ func (c Cluster) Unsettled(first, unloaded Progress, waited smr.Time) error {
 	case rejection != nil:
 		text += "; the warm-up commands fail at every endpoint, and the last error was: " + rejection.Error()
 	case unstable != "": // The load is not the likely cause.
+	case len(c.Plan.Phases) > 0:
+		text += fmt.Sprintf("; warm-up commands are still waiting: the warm-up uses the rate of the first phase with commands, %v; "+
+			"if that exceeds the cluster's capacity, start with a lighter --phase, or skip the warm-up with --warmup 0s", c.Plan.OpeningRate())
 	case c.Plan.Rate > 0:
 		text += "; warm-up commands are still waiting: if --rate exceeds the cluster's capacity, lower --rate or --warmup"
 	case now.applied > unloaded.applied:

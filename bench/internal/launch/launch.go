@@ -87,6 +87,7 @@ func (run *Setup) clusterOptions() cluster.Options {
 			SyncEach: cfg.Storage == config.StorageDisk && cfg.Policy() == wal.Always,
 
 			Operations: slices.ContainsFunc(run.Schedule, func(f fault.Fault) bool { return f.Verb.Operation() }),
+			Divided:    cfg.Divided(),
 		},
 		Clients:  cfg.ClientOptions(p),
 		Client:   client.Parts{Payloads: cfg.Payloads(), Control: new(client.Control), Trace: run.Trace},

@@ -99,7 +99,8 @@ func (c Plan) ClientOptions(p *smr.Protocol) client.Options {
 		Timeout:    smr.Time(c.Timeout),
 		RetryAfter: max(smr.Time(c.ElectionMax), 5*smr.Time(c.Trip())+4*smr.Time(c.SlowSync())) + 2*smr.Time(c.ApplyLatency),
 		Routing:    p.Routing(), Spread: c.Proposers == "all", First: c.FirstLeader(),
-		Burst: c.burst(), Detailed: c.detailed(), Groups: c.GroupLayout(), PerLoop: c.workerPerLoop(),
+		Burst: c.burst(), Groups: c.GroupLayout(), PerLoop: c.workerPerLoop(),
+		Divided: c.Divided(), Operations: c.hasOperations(),
 	}
 	if p.Library != nil { // Its loops are not visible, so each group has its own command queues.
 		o.Workers, o.PerLoop, o.Groups.Loops = 1, false, o.Groups.Active
@@ -117,13 +118,18 @@ func (c Plan) FirstCandidate(p *smr.Protocol) smr.NodeID {
 	return c.FirstLeader()
 }
 
-// detailed returns [client.Options.Detailed].
-func (c Plan) detailed() smr.Time {
-	schedule, _ := c.Schedule() // the run has parsed it before
-	if slices.ContainsFunc(schedule, func(f fault.Fault) bool { return f.Verb.Operation() }) {
-		return smr.Time(c.Duration)
+// Divided returns [client.Options.Divided].
+func (c Plan) Divided() smr.Time {
+	if len(c.Faults) == 0 && len(c.Phases) == 0 {
+		return 0
 	}
-	return 0
+	return smr.Time(c.Duration)
+}
+
+// hasOperations reports whether the schedule has transfers or membership changes.
+func (c Plan) hasOperations() bool {
+	schedule, _ := c.Schedule() // the run has parsed it before
+	return slices.ContainsFunc(schedule, func(f fault.Fault) bool { return f.Verb.Operation() })
 }
 
 // Payloads returns the source of command payloads.

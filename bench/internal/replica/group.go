@@ -38,6 +38,9 @@ type Options struct {
 	ApplyLatency smr.Time
 	// Operations is set if the run has leadership transfers or membership changes; see [Board.Acks].
 	Operations bool
+	// Divided is the length of the measured period if faults, operations or phases divide it into periods, and
+	// otherwise 0. The replica then keeps single commit latencies.
+	Divided smr.Time
 
 	// With several Groups, Sessions is the number in each group; see also [Options.ForGroup].
 	Groups command.Groups

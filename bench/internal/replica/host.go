@@ -43,6 +43,9 @@ func NewHost(d Devices, o Options, p Parts, b *Board, incarnation int) (*Host, w
 	if p.Recorded == nil {
 		p.Recorded = measure.NewSet(measure.NewLazyHistogram)
 	}
+	if o.Divided > 0 && p.Recorded.Commits == nil {
+		p.Recorded.Commits = measure.NewResponseLog(o.Divided)
+	}
 	if o.Groups.Many() {
 		h.mux = newMux(h, &o, p, b)
 	}

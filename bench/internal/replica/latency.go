@@ -15,9 +15,17 @@ func (g *Group) recordDecisions(decided []smr.Decision) {
 		}
 		p.decided = true
 		if g.Measured.Has(p.taken) {
-			g.Recorded.Histograms[measure.CommitLatency].RecordN(now-p.taken, int(p.commands))
+			g.recordCommits(now, p.taken, int(p.commands))
 			g.countDecision(d.Path, uint64(p.commands))
 		}
+	}
+}
+
+// recordCommits records the commit latency of n commands that left the queue at taken.
+func (g *Group) recordCommits(now, taken smr.Time, n int) {
+	g.Recorded.Histograms[measure.CommitLatency].RecordN(now-taken, n)
+	if log := g.Recorded.Commits; log != nil && n > 0 {
+		log.Answered(now, taken, n, false)
 	}
 }
 
@@ -74,7 +82,7 @@ func (g *Group) flushApplied() {
 	case a.decided:
 		g.Recorded.Histograms[measure.ExecutionLatency].RecordN(now-a.taken, int(a.commands))
 	default:
-		g.Recorded.Histograms[measure.CommitLatency].RecordN(now-a.taken, int(a.commands))
+		g.recordCommits(now, a.taken, int(a.commands))
 	}
 	a.commands = 0
 }

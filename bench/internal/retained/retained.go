@@ -65,7 +65,7 @@ func (m *Meter) read(system cluster.System) *sample {
 	bytes := measure.LiveHeap() - m.empty
 	bytes -= clients.RecordedBytes()
 	if c, ok := system.(*local.Cluster); ok {
-		bytes -= c.Digests().Bytes()
+		bytes -= c.Digests().Bytes() + c.CommitLogBytes()
 	}
 	spent := measure.ReadUsage().Sub(before)
 	m.spent.Allocs += spent.Allocs

@@ -68,6 +68,11 @@ func inRegion(benchmark, region string) string {
 	return benchmarkPrefix + "region=" + result.NameWord(region) + "/" + strings.TrimPrefix(benchmark, benchmarkPrefix)
 }
 
+// inPeriod returns the name of the benchmark for one period.
+func inPeriod(benchmark, period string) string {
+	return benchmarkPrefix + "period=" + result.NameWord(period) + "/" + strings.TrimPrefix(benchmark, benchmarkPrefix)
+}
+
 // atLeast begins the unit of a lower bound, such as at-least-p99-ns.
 const atLeast = "at-least-"
 
@@ -144,6 +149,10 @@ func (b *benchmarks) runs(o *output, d *Document, gomaxprocs int) {
 				})
 			}
 		}
+		for _, period := range r.PeriodNames() {
+			figure := func(metric string) (values.Figure, bool) { return values.Of(r, measure.InRegion(metric, period)) }
+			b.add(inPeriod(name, period), r.NamedPeriod(period).Acknowledged, r.Network == "sim", figure)
+		}
 	}
 }
 
@@ -167,6 +176,14 @@ func (b *benchmarks) comparison(o *output, d *Document, gomaxprocs int) {
 				v, known := r.Values[metric]
 				return values.Figure{Value: v, AtLeast: slices.Contains(r.AtLeast, metric)}, known
 			})
+			hasAfter := func(metric string) bool { _, known := r.Values[metric]; return known }
+			if slices.ContainsFunc(measure.AfterKeys(false), hasAfter) {
+				b.add(inPeriod(name, measure.After), 1, d.Comparison.Exact, func(metric string) (values.Figure, bool) {
+					metric = measure.InRegion(metric, measure.After)
+					v, known := r.Values[metric]
+					return values.Figure{Value: v, AtLeast: slices.Contains(r.AtLeast, metric)}, known
+				})
+			}
 			for _, g := range r.Regions {
 				b.add(inRegion(name, g.Name), 1, d.Comparison.Exact, func(metric string) (values.Figure, bool) {
 					statistic := strings.TrimPrefix(metric, "response.")

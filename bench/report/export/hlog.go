@@ -57,14 +57,14 @@ func writeHlog(o *output, docs []Document, _ Options) error {
 	return err
 }
 
-// distribution is one kind of latency, of a run or of one of its regions.
+// distribution is one kind of latency, of a run or of one of its regions or periods.
 type distribution struct {
 	kind    string // such as response or response@eu-west-1
 	path    string // in the JSON of the run
 	latency *result.Latency
 }
 
-// distributions returns the latencies of r, followed by those of each region. Some may be nil.
+// distributions returns the latencies of r, followed by those of each region and named period. Some may be nil.
 func distributions(r *result.Run) (all []distribution) {
 	add := func(path, region string, l result.Latencies) {
 		kinds := []string{"response", "service", "commit", "execution", "read", "write"}
@@ -81,6 +81,15 @@ func distributions(r *result.Run) (all []distribution) {
 			add(fmt.Sprintf("regions[%d]", i), g.Name, result.Latencies{Response: g.Response, Service: g.Service, Read: g.Read, Write: g.Write})
 		}
 	}
+	addPeriods := func(key string, periods []result.Period) {
+		for i := range periods {
+			for _, name := range periods[i].Names {
+				add(fmt.Sprintf("%s[%d]", key, i), name, periods[i].Latencies())
+			}
+		}
+	}
+	addPeriods("combined_periods", r.CombinedPeriods)
+	addPeriods("periods", r.Periods)
 	return all
 }
 

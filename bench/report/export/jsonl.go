@@ -144,12 +144,12 @@ func gateLines(d *Document) []any {
 	return lists.Map(d.Gate.Rows, func(r result.GateRow) any { return gateLine{d.Name, r} })
 }
 
-// metricLines returns a line for each run and metric, including the metrics of each region.
+// metricLines returns a line for each run and metric, including the metrics of each region and named period.
 func metricLines(d *Document) (lines []any) {
 	for i := range d.Result.Runs {
 		r := &d.Result.Runs[i]
 		name := nameField{d.Result.ConfigName(r)}
-		for _, m := range append(measure.Metrics(), values.Regional(r)...) {
+		for _, m := range append(measure.Metrics(), values.Scoped(r)...) {
 			lines = append(lines, metricLine{fieldsOf(d.Name, r), metricFieldsOf(m, m.Exact && r.Network == "sim"), valueFieldsOf(values.Of(r, m.Name)), name})
 		}
 	}

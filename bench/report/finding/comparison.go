@@ -243,10 +243,12 @@ func (f *Comparison) shorten() {
 func (f *Comparison) sortRows() {
 	settings := lists.Distinct(f.Rows, func(r Row) string { return r.Setting })
 	metrics := measure.Metrics()
+	position := func(r Row) int { return slices.Index(metrics, measure.Lookup(r.Metric.Name)) }
 	slices.SortStableFunc(f.Rows, func(a, b Row) int {
 		return cmp.Or(
 			cmp.Compare(slices.Index(settings, a.Setting), slices.Index(settings, b.Setting)),
-			cmp.Compare(slices.Index(metrics, a.Metric), slices.Index(metrics, b.Metric)),
+			cmp.Compare(position(a), position(b)),
+			cmp.Compare(a.Metric.Name, b.Metric.Name), // A period follows the whole run.
 			totalFirst(a, b))
 	})
 }

@@ -5,8 +5,10 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/overload"
+	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -20,6 +22,7 @@ const (
 	EndPartialOutage                 // an outage of one region, or of reads or writes alone, had not ended
 	EndInFailover                    // a failover of the cluster, or of one of its groups, had not finished
 	EndOverloaded                    // the cluster was falling behind its load
+	EndCatchingUp                    // responses were as slow as in EndSlow, but the cluster was working off a backlog
 	EndSlow                          // responses took more than [SlowFactor] times as long as before the first fault
 )
 
@@ -37,6 +40,8 @@ func EndStateOf(c *config.Config, r *result.Run) EndState {
 		return EndInFailover
 	case c.Rate > 0 && overload.Evidence(r, c) != "":
 		return EndOverloaded
+	case endsSlow(c, r) && overload.CatchingUp(r, c):
+		return EndCatchingUp
 	case endsSlow(c, r):
 		return EndSlow
 	}
@@ -91,4 +96,28 @@ func endsSlow(c *config.Config, r *result.Run) bool {
 	}
 	limit := max(SlowFactor*slices.Max(before), int64(c.ElectionMax))
 	return slices.Min(after[len(after)-2:]) > limit
+}
+
+// SlowTakeover returns the first failover in which a slow state machine explains why the new leader acknowledged
+// nothing for more than an election timeout, and the nanoseconds of that wait. It returns nil if there is none.
+func SlowTakeover(c *config.Config, r *result.Run) (*result.Election, values.Figure) {
+	if c.ApplyLatency == 0 {
+		return nil, values.Figure{}
+	}
+	for i := range r.Elections {
+		e := &r.Elections[i]
+		end := cmp.Or(e.FirstCommit, e.Until)
+		if e.Crash == nil || e.Elected == nil || end == nil {
+			continue
+		}
+		mayExplainWait := func(f result.Fault) bool {
+			overlaps := f.Skipped == "" && f.At < *end && (f.Until == nil || *f.Until > *e.Elected)
+			slowsCommits := f.Amount != "" || f.Action == fault.DiskStall.String()
+			return overlaps && (f.At > *e.Elected || slowsCommits)
+		}
+		if wait := *end - *e.Elected; wait > int64(c.ElectionMax) && !slices.ContainsFunc(r.Faults, mayExplainWait) {
+			return e, values.Figure{Value: float64(wait), AtLeast: e.FirstCommit == nil}
+		}
+	}
+	return nil, values.Figure{}
 }

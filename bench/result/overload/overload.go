@@ -17,9 +17,9 @@
 // that growth exceeds 2% by the same margin.
 //
 // An outage also causes a backlog. In a run with faults, the tests of the rate and of the growth therefore
-// apply to the time after the last fault began or ended, if that is long enough for a failover. If it is not,
-// the test of the rate applies to the time before the first fault. A run with faults is also overloaded
-// if its response time grew from each quarter to the next. With any kind of load, it
+// apply to the time after the last fault began or ended and after its outage, if that is long enough for a
+// failover. If it is not, the test of the rate applies to the time before the first fault. A run with faults is
+// also overloaded if its response time grew from each quarter to the next. With any kind of load, it
 // stalled if it ended in an outage that is too long for a failover. A lost quorum or split votes can cause
 // that at any load, so reports do not call it overload; see [result.IsStall].
 package overload
@@ -88,6 +88,15 @@ func Probed(run *result.Run) string {
 func Suspected(run *result.Run, cfg *config.Config) bool {
 	g, known := growth(run, 0, 1, 3)
 	return known && g > growthMargin(run, cfg, run.Measured/2)
+}
+
+// CatchingUp reports whether the backlog of an open loop was shrinking after the last fault and its outage. The
+// response time then falls, and more commands are acknowledged than are offered.
+func CatchingUp(run *result.Run, cfg *config.Config) bool {
+	from := lastChange(run)
+	g, known := growth(run, from, 1, 3)
+	rate, _ := acknowledgedRate(run, from+(run.Measured-from)/2, run.Measured)
+	return cfg.Rate > 0 && known && g < 0 && rate > OfferedRate(run)
 }
 
 // failoverTime returns the nanoseconds that a failover may take. It may need a second election.
@@ -183,13 +192,17 @@ func firstChange(run *result.Run) int64 {
 	return first
 }
 
-// lastChange returns the last time in the measured period at which a fault began or ended.
+// lastChange returns the last time in the measured period at which a fault began or ended, or at which
+// the outage that followed it ended.
 func lastChange(run *result.Run) (last int64) {
 	for _, f := range run.Faults {
 		if f.Skipped != "" {
 			continue
 		}
 		last = max(last, f.At)
+		if resumed := f.At + f.Unavailable; resumed < run.Measured {
+			last = max(last, resumed)
+		}
 		if f.Until != nil && *f.Until < run.Measured {
 			last = max(last, *f.Until)
 		}
@@ -218,27 +231,35 @@ func acknowledgesTooFew(run *result.Run, cfg *config.Config, from, to int64) str
 	offered, trip := OfferedRate(run), roundTrip(run, cfg)
 	// Until the first commands of the farthest clients are answered, even a healthy run seems to fall behind.
 	start := from + max((to-from)/2, responseTrips*trip)
-
-	acknowledged, counted := uint64(0), int64(0)
-	end := run.Measured
-	for _, i := range slices.Backward(run.Series) {
-		if i.T >= start && end <= to {
-			acknowledged += i.Acknowledged
-			counted += max(end-i.T, 0)
-		}
-		end = min(end, i.T)
-	}
+	rate, counted := acknowledgedRate(run, start, to)
 	if counted <= trip { // responses can come in one batch per round trip
 		return ""
 	}
 	// The number of commands that were due in a share of the run has a binomial distribution.
 	share := float64(counted) / float64(run.Measured)
 	chance := noise * math.Sqrt((1-share)/(share*float64(run.Commands.Offered)))
-	rate := float64(acknowledged) / (float64(counted) / 1e9)
 	if rate < (KeepsUp-chance)*offered && !mayBePause(run, cfg, (1-rate/offered)*float64(counted)) {
 		return shortfall(rate, offered)
 	}
 	return ""
+}
+
+// acknowledgedRate returns the acknowledgements per second in the intervals of the series that lie between two times,
+// and the nanoseconds that those intervals cover.
+func acknowledgedRate(run *result.Run, from, to int64) (rate float64, counted int64) {
+	var acknowledged uint64
+	end := run.Measured
+	for _, i := range slices.Backward(run.Series) {
+		if i.T >= from && end <= to {
+			acknowledged += i.Acknowledged
+			counted += max(end-i.T, 0)
+		}
+		end = min(end, i.T)
+	}
+	if counted == 0 {
+		return 0, 0
+	}
+	return float64(acknowledged) / (float64(counted) / 1e9), counted
 }
 
 // mayBePause reports whether a pause of the machine explains why a live run fell lag nanoseconds behind in its

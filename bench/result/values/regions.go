@@ -7,27 +7,38 @@ import (
 	"github.com/consbench/consbench/bench/result"
 )
 
-// Regional returns the metrics of each client region of r, with names such as response.p99@eu-west-1.
-// As with the metrics of the whole run, r need not have a value for all of them.
-func Regional(r *result.Run) (all []measure.Metric) {
-	metrics := slices.DeleteFunc(measure.Metrics(), func(m measure.Metric) bool { return !measure.HasRegions(m.Name) })
-	for i := range r.Regions {
-		if region := r.Regions[i].Name; region != "" {
-			for _, m := range metrics {
-				m.Name = measure.InRegion(m.Name, region)
+// Scoped returns the metrics of each client region and each named period of r, with names such as
+// response.p99@eu-west-1 and response.p99@after. As with the metrics of the whole run, r need not have a value for
+// all of them.
+func Scoped(r *result.Run) (all []measure.Metric) {
+	add := func(scope string, has func(metric string) bool) {
+		for _, m := range measure.Metrics() {
+			if has(m.Name) {
+				m.Name = measure.InRegion(m.Name, scope)
 				all = append(all, m)
 			}
 		}
 	}
+	for i := range r.Regions {
+		if region := r.Regions[i].Name; region != "" {
+			add(region, measure.HasRegions)
+		}
+	}
+	for _, period := range r.PeriodNames() {
+		add(period, measure.HasPeriods)
+	}
 	return all
 }
 
-// Scope returns the part of r that a metric covers. That is r itself, unless the metric names a region.
-// It is then a run that holds only the results of that region's clients, or nil if r has no such results.
+// Scope returns the part of r that a metric covers. That is r itself, unless the metric names a region or a period.
+// It is then a run that holds only the results of that region or period, or nil if r has no such results.
 func Scope(r *result.Run, metric string) *result.Run {
 	metric, region := measure.SplitRegion(metric)
 	if region == "" {
 		return r
+	}
+	if p := r.NamedPeriod(region); p != nil {
+		return periodScope(p, metric)
 	}
 	i := slices.IndexFunc(r.Regions, func(g result.Region) bool { return g.Name == region })
 	if i < 0 || !measure.HasRegions(metric) {
@@ -42,6 +53,20 @@ func Scope(r *result.Run, metric string) *result.Run {
 	if g.Unavailable != nil {
 		part.Unavailable, part.UnavailableAtLeast = *g.Unavailable, g.UnavailableAtLeast
 	} else if metric == "unavailable" {
+		return nil
+	}
+	return part
+}
+
+// periodScope is [Scope] for a period.
+func periodScope(p *result.Period, metric string) *result.Run {
+	if !measure.HasPeriods(metric) {
+		return nil
+	}
+	part := &result.Run{Commands: result.Commands{Offered: p.Offered, Acknowledged: p.Acknowledged}, Latency: p.Latencies()}
+	if p.Throughput != nil {
+		part.Throughput = *p.Throughput
+	} else if metric == "throughput" {
 		return nil
 	}
 	return part

@@ -35,7 +35,7 @@ func TestRegionalMetrics(t *testing.T) {
 			t.Errorf("%s is %+v (known: %v), want %v", name, f, known, want)
 		}
 	}
-	for _, m := range Regional(r) {
+	for _, m := range Scoped(r) {
 		if found, err := measure.Find(m.Name); err != nil || found != m {
 			t.Errorf("Find(%q) = %v, %v", m.Name, found, err)
 		}

@@ -368,10 +368,13 @@ func OfLatency(l *result.Latency, statistic string) (f Figure, known bool) {
 		stored := map[string]*int64{"p50": l.P50, "p90": l.P90, "p99": l.P99, "p99.9": l.P999, "p99.99": l.P9999}
 		f.Value, known = orUnknown(stored[statistic])
 	}
-	if !known || !l.Resolves(f.Value) {
+	if !known || !l.Resolves(f.Value) || l.Sampled && statistic == "min" {
 		return Figure{}, false
 	}
 	f.AtLeast = l.AtLeast(f.Value) || l.Unanswered > 0 && (statistic == "mean" || statistic == "max")
+	if l.Sampled && statistic == "max" { // The sample may lack the longest time.
+		f.AtLeast = true
+	}
 	return f, true
 }
 

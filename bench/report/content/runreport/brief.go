@@ -52,7 +52,8 @@ func briefRun(named namedRun) doc.Section {
 	s.Add(briefLatency(named)...)
 	s.Add(briefHistograms(named)...)
 	s.Add(briefRegions(r), generators(r))
-	s.Add(operationBlocks(r, r.Groups == nil)...) // The figures of groups leave no room for the response times.
+	s.Add(operationBlocks(r)...)
+	s.Add(periodBlocks(c, r, briefPeriods)...)
 	s.Add(faultTable(r, briefFaults)...)
 	s.Add(faultNotes(r)...)
 	s.Add(endpoints(r)...)

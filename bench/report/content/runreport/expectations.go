@@ -86,7 +86,10 @@ func Found(x *result.Expectation) string {
 	m := measure.Lookup(x.Metric)
 	medianFailover := m.Kind == measure.PerFailover && m.Quantile == 0.5 // one failover is enough
 	needsSamples := m.Statistic == measure.Percentile && !medianFailover
+	_, scope := measure.SplitRegion(x.Metric)
 	switch {
+	case x.Value == nil && measure.IsPeriod(scope):
+		return "too few samples, or no such period"
 	case x.Value == nil && strings.HasPrefix(x.Metric, "operation.p99"):
 		return "no operation had 1,000 samples"
 	case x.Value == nil && strings.HasPrefix(x.Metric, "execution.p"):

@@ -143,6 +143,9 @@ func sideBySide(runs []namedRun) *doc.Table {
 		}
 		t.AddKnown(doc.Words(m.Name), lists.Map(groups, func(g []namedRun) doc.Cell { return groupCell(g, m) }))
 	}
+	for _, m := range periodMedians(reads) {
+		t.AddKnown(doc.Words(m.Name), lists.Map(groups, func(g []namedRun) doc.Cell { return groupCell(g, m) }))
+	}
 	t.Rows = append(t.Rows, append([]doc.Cell{doc.Words("verdict")}, lists.Map(groups, groupVerdict)...))
 	return t
 }

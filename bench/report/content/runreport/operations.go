@@ -14,22 +14,13 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// operationBlocks describes the transfers and membership changes of a run, and the response times around
-// them if latencies is set.
-func operationBlocks(r *result.Run, latencies bool) []doc.Block {
+// operationBlocks describes the transfers and membership changes of a run.
+func operationBlocks(r *result.Run) []doc.Block {
 	if len(r.Operations) == 0 {
 		return nil
 	}
 	shown := r.Operations[:min(len(r.Operations), 2*listed)]
 	out := []doc.Block{operationsTable(r, shown), notShown(len(r.Operations) - len(shown))}
-	if t := operationLatencies(r, shown); latencies && len(t.Rows) > 0 {
-		out = append(out, t, doc.Note("before: since the last fault, election or operation; during: the commands that waited at any time in the operation; a p99 needs 1,000 samples"))
-	}
-	if latencies && slices.ContainsFunc(shown, func(o result.Operation) bool {
-		return o.During != nil && (o.During.Sampled || o.Before != nil && o.Before.Sampled)
-	}) {
-		out = append(out, doc.Note("the run had too many commands to keep them all, so these figures rest on a random sample"))
-	}
 	for i := range shown {
 		if o := &shown[i]; o.Status == result.OperationDone && o.Reason != "" {
 			out = append(out, doc.Note(operationAt(o)+": "+o.Reason))
@@ -78,20 +69,6 @@ func operationsTable(r *result.Run, shown []result.Operation) *doc.Table {
 			operationCell(r, o, "operation.catch_up"), operationCell(r, o, "operation.catch_up_bytes"), operationCell(r, o, "operation.pause")})
 	}
 	t.Compact()
-	return t
-}
-
-// operationLatencies returns the response times around each operation.
-func operationLatencies(r *result.Run, shown []result.Operation) *doc.Table {
-	t := &doc.Table{Title: "Response time", Columns: []doc.Column{{}, {Name: "p99 before"}, {Name: "samples", Optional: 1},
-		{Name: "p99 during"}, {Name: "samples"}, {Name: "ratio", Optional: 2}, {Name: "max during"}}}
-	samples := func(w *result.Window) doc.Cell { return doc.Cell{Value: float64(w.Count), Unit: doc.Whole} }
-	for i := range shown {
-		if o := &shown[i]; o.Before != nil && o.During != nil {
-			t.Rows = append(t.Rows, []doc.Cell{doc.Words(o.Name()), operationCell(r, o, "operation.p99_before"), samples(o.Before),
-				operationCell(r, o, "operation.p99_during"), samples(o.During), operationCell(r, o, "operation.p99_ratio"), operationCell(r, o, "operation.max_during")})
-		}
-	}
 	return t
 }
 
@@ -249,7 +226,7 @@ func operationAlarms(runs []namedRun) (alarms []string) {
 // operationsOfRuns returns the operations of each run.
 func operationsOfRuns(runs []namedRun) (out []doc.Block) {
 	for _, r := range runs {
-		blocks := operationBlocks(r.Run, true)
+		blocks := operationBlocks(r.Run)
 		for _, t := range doc.Only[*doc.Table](blocks) {
 			if len(runs) > 1 {
 				t.Title, t.Folded = r.name+": "+strings.ToLower(t.Title), len(runs) > wording.MaxNamed

@@ -159,7 +159,8 @@ func run(c *config.Config, e *result.Environment, r *result.Run) doc.Section {
 	}
 	s.Add(regions(r), generators(r))
 	s.Add(groupTables(r)...)
-	s.Add(operationBlocks(r, true)...)
+	s.Add(operationBlocks(r)...)
+	s.Add(periodBlocks(c, r, allPeriods)...)
 	s.Add(faults(r)...)
 	s.Add(endpoints(r)...)
 	s.Add(doc.Labeled("Leader", leaderMoves(c, r)...))

@@ -76,6 +76,7 @@ func Runs(files []RunFile) (*doc.Document, error) {
 	}
 	addEvents := func() {
 		add("Over time", timeFigures(runs)...)
+		add("Periods", periodsOfRuns(runs)...)
 		add("Operations", operationsOfRuns(runs)...)
 		add("Failures", failures(runs)...)
 	}
@@ -138,6 +139,8 @@ func findingOfOnlyRun(runs []namedRun) (finding, caveat string) {
 	if wait := longestWait(r); wait != "" {
 		finding += " The longest response time was " + wait + "."
 	}
+	c := &runs[0].file.config
+	finding = wording.Sentences(finding, findingOfTakeover(c, r), findingOfPeriods(c, r))
 	return wording.Sentences(finding, findingOfOperations(r)), caveat
 }
 

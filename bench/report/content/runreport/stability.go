@@ -14,6 +14,7 @@ var endStates = map[finding.EndState]string{
 	finding.EndInOutage:      "an outage had not ended",
 	finding.EndPartialOutage: "some clients were still not being served",
 	finding.EndInFailover:    "a failover had not finished",
+	finding.EndCatchingUp:    "its backlog was shrinking, but was not gone",
 	finding.EndSlow:          fmt.Sprintf("the slowest responses still took more than %d times as long as before the first fault", finding.SlowFactor),
 }
 

@@ -1,0 +1,194 @@
+package collect
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// This file divides the measured period into spans; see "Periods" in docs/metrics.md. All times are relative to the
+// start of the measured period.
+
+// disturbance is one occurrence of a fault or an operation.
+type disturbance struct {
+	measure.Gap
+	name    string // the same for all occurrences of one that repeats
+	repeats bool
+}
+
+// span is the time between two consecutive boundaries. A period consists of one span, or of several equal ones.
+type span struct {
+	measure.Gap
+	phase   int
+	inForce []string
+	outage  bool
+	before  bool // it precedes the first disturbance
+	// stage changes at every boundary that does not repeat. Only spans of the same stage are pooled.
+	stage int
+}
+
+// disturbances returns the injected faults and the started operations in the order of their starts.
+func (r *Run) disturbances(operations []result.Operation) (all []disturbance) {
+	for _, f := range r.injected() {
+		d := disturbance{Gap: measure.Gap{From: smr.Time(f.Record.At), To: smr.Never}, repeats: f.Action.Fault.Every > 0}
+		if f.Record.Until != nil {
+			d.To = smr.Time(*f.Record.Until)
+		}
+		target := f.Record.Target
+		if d.repeats {
+			target = f.Record.Role
+		}
+		d.name = strings.Join(strings.Fields(f.Record.Action+" "+f.Record.Amount+" "+target), " ")
+		all = append(all, d)
+	}
+	schedule, _ := r.Config.Schedule() // the run has parsed it before
+	repeating := lists.Filter(schedule, func(f fault.Fault) bool { return f.Every > 0 })
+	for _, op := range operations {
+		if op.At == nil {
+			continue
+		}
+		d := disturbance{Gap: measure.Gap{From: smr.Time(*op.At), To: smr.Time(*op.Until)}}
+		if op.During != nil { // It extends to the first acknowledgement of a new leader.
+			d.To = smr.Time(op.During.Until)
+		}
+		d.repeats = slices.ContainsFunc(repeating, func(f fault.Fault) bool {
+			return f.Verb.String() == op.Action && f.Target.String() == op.Role
+		})
+		if d.repeats {
+			op.Node = 0 // Name then uses the target as written in the schedule.
+		}
+		d.name = op.Name()
+		all = append(all, d)
+	}
+	all = lists.Filter(all, func(d disturbance) bool { return d.From < r.To-r.From })
+	slices.SortStableFunc(all, func(a, b disturbance) int { return cmp.Compare(a.From, b.From) })
+	return all
+}
+
+// phaseStarts returns the start of each phase.
+func (r *Run) phaseStarts() (starts []smr.Time) {
+	var at smr.Time
+	for _, phase := range r.Config.Load() {
+		starts = append(starts, at)
+		at += smr.Time(phase.For)
+	}
+	return starts
+}
+
+// spans divides the measured period. It returns nil if the run had neither phases nor disturbances. shortest is
+// the shortest response time.
+func (r *Run) spans(operations []result.Operation, gaps *measure.Outages, shortest smr.Time) []span {
+	length := r.To - r.From
+	waiting, phases := r.disturbances(operations), r.phaseStarts()
+	if length <= 0 || len(waiting)+len(phases) == 0 {
+		return nil
+	}
+	scheduled, unique := slices.Clone(phases), slices.Clone(phases)
+	firstDisturbance := smr.Time(0)
+	for i, d := range waiting {
+		scheduled = append(scheduled, d.From, d.To)
+		if !d.repeats {
+			unique = append(unique, d.From, d.To)
+		}
+		if i == 0 {
+			firstDisturbance = d.From
+			unique = append(unique, d.From)
+		}
+	}
+	scheduled, unique = boundaries(scheduled, length), boundaries(unique, length)
+
+	least := max(min(smr.Time(r.Config.ElectionMin)/2, certainOutage), 2*shortest)
+	outages := outagesAmong(gaps, scheduled, least)
+	ends := lists.Map(outages, func(g measure.Gap) smr.Time { return g.To })
+	starts := boundaries(slices.Concat(scheduled, ends), length)
+
+	spans := make([]span, len(starts))
+	var active []disturbance
+	for i, from := range starts {
+		s := &spans[i]
+		s.Gap = measure.Gap{From: from, To: length}
+		if i+1 < len(starts) {
+			s.To = starts[i+1]
+		}
+		s.phase, s.stage, s.before = passed(phases, from), passed(unique, from), from < firstDisturbance
+		for len(waiting) > 0 && waiting[0].From <= from {
+			active, waiting = append(active, waiting[0]), waiting[1:]
+		}
+		active = slices.DeleteFunc(active, func(d disturbance) bool { return d.To <= from })
+		s.inForce = lists.Map(active, func(d disturbance) string { return d.name })
+		if next := passed(ends, from); next < len(outages) {
+			// The gap of a fault starts slightly before the fault, which does not make the previous span an outage.
+			s.outage = outages[next].To == s.To || 2*(s.To-outages[next].From) > s.Length()
+		}
+	}
+	spans[len(spans)-1].stage++ // The last span is the period "after", and is never pooled.
+	return spans
+}
+
+// boundaries returns 0 and the distinct times that lie inside a measured period, in ascending order.
+func boundaries(times []smr.Time, length smr.Time) []smr.Time {
+	inside := lists.Filter(times, func(t smr.Time) bool { return 0 < t && t < length })
+	inside = append(inside, 0)
+	slices.Sort(inside)
+	return slices.Compact(inside)
+}
+
+// passed returns how many of the ascending times are not later than t.
+func passed(times []smr.Time, t smr.Time) int {
+	n, _ := slices.BinarySearch(times, t+1)
+	return n
+}
+
+// Limits that distinguish an outage from the ordinary wait for the next response.
+const (
+	certainOutage = smr.Time(100 * time.Millisecond) // long enough, whatever the election timeout is
+	usualRank     = 4                                // a gap that occurs this often under the same conditions is ordinary
+)
+
+// outagesAmong returns the gaps of at least the given length that stand out from the others that end between the
+// same two scheduled boundaries. A slow disk, for example, makes all gaps long without causing an outage. The
+// overlapping outages of several groups are joined, so the result is sorted by both ends.
+func outagesAmong(gaps *measure.Outages, scheduled []smr.Time, least smr.Time) (joined []measure.Gap) {
+	var outages []measure.Gap
+	interval := func(g measure.Gap) int { return passed(scheduled, g.To-1) }
+	for _, group := range lists.GroupBy(gaps.Gaps(least/2), interval) {
+		usual := usualGap(group.Values)
+		for _, g := range group.Values {
+			if g.Length() >= least && g.Length() > 2*usual {
+				outages = append(outages, g)
+			}
+		}
+	}
+	slices.SortFunc(outages, func(a, b measure.Gap) int { return cmp.Compare(a.From, b.From) })
+	for _, g := range outages {
+		if last := len(joined) - 1; last >= 0 && g.From < joined[last].To {
+			joined[last].To = max(joined[last].To, g.To)
+		} else {
+			joined = append(joined, g)
+		}
+	}
+	return joined
+}
+
+// usualGap returns the length of the gap of rank [usualRank], or 0 if there are fewer. It skips a gap that overlaps
+// a longer one, because that is the same event in another group.
+func usualGap(gaps []measure.Gap) smr.Time {
+	longerFirst := func(a, b measure.Gap) int { return cmp.Compare(b.Length(), a.Length()) }
+	var longest []measure.Gap
+	for _, g := range slices.SortedStableFunc(slices.Values(gaps), longerFirst) {
+		if slices.ContainsFunc(longest, func(other measure.Gap) bool { return g.From < other.To && other.From < g.To }) {
+			continue
+		}
+		if longest = append(longest, g); len(longest) == usualRank {
+			return g.Length()
+		}
+	}
+	return 0
+}

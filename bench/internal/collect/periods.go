@@ -1,0 +1,181 @@
+package collect
+
+import (
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/consbench/consbench/bench/internal/client"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// divider computes the figures of any set of spans of a run.
+type divider struct {
+	spans     []span
+	outcomes  []measure.Outcomes // by span
+	shortest  smr.Time           // the shortest response time, by which the window of the throughput is shifted
+	responses *measure.Responses
+	commits   *measure.Responses // nil if the replicas do not record them
+	hasReads  bool
+	histogram *measure.Histogram // reused, so that memory does not grow with the number of periods
+}
+
+// addPeriods adds the periods to run, which must already have its series and its operations. gaps are those of the
+// commands that need the log. responses is nil if the workers did not record them.
+func (r *Run) addPeriods(run *result.Run, l *client.Ledger, responses *measure.Responses, gaps *measure.Outages) {
+	if responses == nil {
+		return
+	}
+	d := divider{responses: responses, hasReads: run.Reads != nil, histogram: measure.NewLazyHistogram()}
+	if shortest := r.seenBy(r.Clients.Records(), r.To-r.From).shortest; shortest != smr.Never {
+		d.shortest = shortest
+	}
+	if d.spans = r.spans(run.Operations, gaps, d.shortest); d.spans == nil {
+		return
+	}
+	if recorded := r.Outcome.Recorded; recorded != nil && recorded.Commits != nil {
+		d.commits = measure.NewResponses(r.From, recorded.Commits)
+	}
+	d.count(run, l)
+
+	rowOf := make([]int, len(d.spans))
+	pools := d.pools()
+	for row, members := range pools {
+		first := &d.spans[members[0]]
+		p := d.period(members)
+		p.Occurrences = len(members)
+		p.Phase, p.InForce, p.Outage = first.phase, first.inForce, first.outage
+		run.Periods = append(run.Periods, p)
+		for _, i := range members {
+			rowOf[i] = row
+		}
+	}
+	world := r.Config.World()
+	for _, named := range d.named() {
+		name, members := named.Key, named.Values
+		if world != nil && slices.Contains(world.Regions, name) {
+			continue // The name already means a region.
+		}
+		if row := rowOf[members[0]]; slices.Equal(members, pools[row]) {
+			run.Periods[row].Names = append(run.Periods[row].Names, name)
+			continue
+		}
+		p := d.period(members)
+		p.Names = []string{name}
+		run.CombinedPeriods = append(run.CombinedPeriods, p)
+	}
+}
+
+// count sets d.outcomes.
+func (d *divider) count(run *result.Run, l *client.Ledger) {
+	total := measure.Outcomes{
+		Acknowledged: l.Acknowledged, Unanswered: l.Unanswered(),
+		Completed: lists.SumOf(run.Series, func(i result.Interval) uint64 { return i.Acknowledged }),
+	}
+	starts := lists.Map(d.spans, func(s span) smr.Time { return s.From })
+	d.outcomes = d.responses.Split(starts, smr.Time(run.Measured), total)
+	// The throughput of the run also counts the acknowledgements shortly after the measured period.
+	d.outcomes[len(d.spans)-1].Completed += l.Throughput - min(total.Completed, l.Throughput)
+}
+
+// pools returns the indexes of the spans of each period, in the order of the periods' starts.
+func (d *divider) pools() (pools [][]int) {
+	type conditions struct {
+		stage   int
+		inForce string
+		outage  bool
+	}
+	rows := map[conditions]int{}
+	for i, s := range d.spans {
+		key := conditions{s.stage, strings.Join(slices.Sorted(slices.Values(s.inForce)), ";"), s.outage}
+		row, exists := rows[key]
+		if !exists {
+			row = len(pools)
+			rows[key] = row
+			pools = append(pools, nil)
+		}
+		pools[row] = append(pools[row], i)
+	}
+	return pools
+}
+
+// named returns the indexes of the spans that each name selects.
+func (d *divider) named() (names lists.Groups[string, int]) {
+	for i, s := range d.spans {
+		if s.before {
+			names.Add(measure.Before, i)
+		}
+		if s.phase > 0 {
+			names.Add(measure.PhaseName(s.phase), i)
+		}
+	}
+	names.Add(measure.After, len(d.spans)-1)
+	return names
+}
+
+// period returns the figures of the spans with the given ascending indexes.
+func (d *divider) period(members []int) result.Period {
+	last := members[len(members)-1]
+	p := result.Period{From: int64(d.spans[members[0]].From), Until: int64(d.spans[last].To), Occurrences: 1}
+	var due []measure.Gap
+	var window smr.Time // the part of the run's window of throughput
+	for _, i := range members {
+		s, o := d.spans[i].Gap, d.outcomes[i]
+		p.Length += int64(s.Length())
+		p.Offered += o.Acknowledged + o.Unanswered
+		p.Acknowledged += o.Acknowledged
+		p.Completed += o.Completed
+		if i == len(d.spans)-1 {
+			window += s.To + d.shortest - max(s.From, d.shortest)
+			s.To = smr.Never // An interruption ends the period before the clients notice it.
+		} else {
+			window += max(s.To-max(s.From, d.shortest), 0)
+		}
+		due = append(due, s)
+	}
+	if window > 0 {
+		p.Throughput = new(float64(p.Completed) / time.Duration(window).Seconds())
+	}
+	if d.commits != nil {
+		p.Commit = d.latency(d.commits, measure.AllCommands, due)
+	}
+	p.Response = d.latency(d.responses, measure.AllCommands, due)
+	if !d.hasReads {
+		p.Steady = d.isSteady(&p, p.Response, measure.AllCommands)
+		return p
+	}
+	p.Read = d.latency(d.responses, measure.OnlyReads, due)
+	p.Write = d.latency(d.responses, measure.OnlyWrites, due)
+	writesAreSteady := p.Write == nil || d.isSteady(&p, p.Write, measure.OnlyWrites)
+	p.Steady = writesAreSteady && d.isSteady(&p, p.Read, measure.OnlyReads)
+	return p
+}
+
+// latency returns the distribution of the selected commands that were due in the given times, or nil if there are none.
+func (d *divider) latency(times *measure.Responses, selected measure.Commands, due []measure.Gap) *result.Latency {
+	basis := times.Record(d.histogram, selected, due...)
+	if basis.Count == 0 {
+		return nil
+	}
+	l := withUnanswered(latencyOfSample(d.histogram, basis.Count), basis.Unanswered, basis.ShortestWait)
+	l.Sampled = basis.Sampled
+	return &l
+}
+
+// steadyTolerance is the relative difference of two medians up to which a period is [result.Period.Steady].
+const steadyTolerance = 0.2
+
+// isSteady reports whether the last quarter of p has about the same median as l, which covers all of p.
+func (d *divider) isSteady(p *result.Period, l *result.Latency, selected measure.Commands) bool {
+	if l == nil || l.P50 == nil || p.Length != p.Until-p.From {
+		return false
+	}
+	quarter := measure.Gap{From: smr.Time(p.Until - p.Length/4), To: smr.Time(p.Until)}
+	basis := d.responses.Record(d.histogram, selected, quarter)
+	median, _ := d.histogram.Quantile(.5)
+	return measure.Enough(basis.Count, .5) && math.Abs(float64(int64(median)-*l.P50)) <= steadyTolerance*float64(*l.P50)
+}

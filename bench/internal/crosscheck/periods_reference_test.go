@@ -1,0 +1,196 @@
+package crosscheck
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+)
+
+// This file recomputes the periods from the definitions in docs/metrics.md. It must not import any
+// package of consbench.
+
+// piece is the time between two consecutive boundaries of periods.
+type piece struct {
+	span
+	outage bool
+}
+
+// schedule is what the configuration says about the periods.
+type schedule struct {
+	phases  []span
+	repeats map[int]bool   // by the number of a fault
+	names   map[int]string // likewise; the occurrences of a repeating fault have the same name
+}
+
+// scheduledTimes returns the starts of the phases, and the starts and ends of the faults that include selects.
+func (r *recording) scheduledTimes(s schedule, include func(fault) bool) (times []int64) {
+	for _, phase := range s.phases {
+		times = append(times, phase.from)
+	}
+	for _, f := range r.faults {
+		if include(f) {
+			times = append(times, f.from, f.to)
+		}
+	}
+	return slices.DeleteFunc(times, func(t int64) bool { return t >= r.period })
+}
+
+// between reports whether one of times lies in [from, to).
+func between(times []int64, from, to int64) bool {
+	return slices.ContainsFunc(times, func(t int64) bool { return from <= t && t < to })
+}
+
+func (s span) length() int64            { return s.to - s.from }
+func (s span) has(t int64) bool         { return s.from <= t && t < s.to }
+func (s span) overlaps(other span) bool { return s.from < other.to && other.from < s.to }
+
+// shortestResponse returns the shortest response time of all clients, or 0.
+func (r *recording) shortestResponse() int64 {
+	shortest := never
+	for _, shift := range r.shifts() {
+		shortest = min(shortest, shift)
+	}
+	return shortest % never
+}
+
+// periodOutages returns the gaps that count as outages. Those of different groups may overlap.
+func (r *recording) periodOutages(scheduled []int64) (outages []span) {
+	gaps := r.gaps()
+	if r.hasReads && r.hasWrites {
+		gaps = r.only(false).gaps()
+	}
+	slices.SortStableFunc(gaps, func(a, b gap) int { return cmp.Compare(b.length(), a.length()) })
+	least := max(min(int64(r.cfg.ElectionMin)/2, 100e6), 2*r.shortestResponse())
+	for _, g := range gaps {
+		if g.length() < least {
+			break
+		}
+		var longest []span // of the gaps that end between the same two scheduled times
+		for _, other := range gaps {
+			sameInterval := !between(scheduled, min(g.to, other.to), max(g.to, other.to))
+			if len(longest) < 4 && sameInterval && !slices.ContainsFunc(longest, other.overlaps) {
+				longest = append(longest, other.span)
+			}
+		}
+		if len(longest) < 4 || g.length() > 2*longest[3].length() {
+			outages = append(outages, g.span)
+		}
+	}
+	return outages
+}
+
+// pieces divides the measured period.
+func (r *recording) pieces(s schedule) (all []piece) {
+	times := append(r.scheduledTimes(s, func(fault) bool { return true }), 0)
+	outages := r.periodOutages(times)
+	for changed := true; changed; { // Extend each outage over those that it overlaps.
+		changed = false
+		for i, a := range outages {
+			for _, b := range outages {
+				if joined := (span{min(a.from, b.from), max(a.to, b.to)}); a.overlaps(b) && joined != a {
+					outages[i], a, changed = joined, joined, true
+				}
+			}
+		}
+	}
+	for _, o := range outages {
+		times = append(times, min(o.to, r.period))
+	}
+	times = slices.Compact(slices.Sorted(slices.Values(append(times, r.period))))
+	for i, to := range times[1:] {
+		p := piece{span: span{times[i], to}}
+		for _, o := range outages {
+			covered := min(o.to, p.to) - max(o.from, p.from)
+			p.outage = p.outage || o.to == p.to || 2*covered > p.length()
+		}
+		all = append(all, p)
+	}
+	return all
+}
+
+// periods returns the pieces of each row of the report.
+func (r *recording) periods(s schedule) (rows [][]piece) {
+	if len(s.phases)+len(r.faults) == 0 {
+		return nil
+	}
+	once := r.scheduledTimes(s, func(f fault) bool { return !s.repeats[f.number] })
+	if len(r.faults) > 0 {
+		once = append(once, r.faults[0].from)
+	}
+	inForce := func(p piece) (names []string) {
+		for _, f := range r.faults {
+			if f.has(p.from) {
+				names = append(names, s.names[f.number])
+			}
+		}
+		return slices.Sorted(slices.Values(names))
+	}
+	for _, p := range r.pieces(s) {
+		row := slices.IndexFunc(rows, func(row []piece) bool {
+			first := row[0]
+			return first.outage == p.outage && slices.Equal(inForce(first), inForce(p)) && !between(once, first.from+1, p.from+1)
+		})
+		if row < 0 || p.to == r.period {
+			rows = append(rows, []piece{p})
+		} else {
+			rows[row] = append(rows[row], p)
+		}
+	}
+	return rows
+}
+
+// namedPeriods returns the time that each name of a period selects.
+func (r *recording) namedPeriods(s schedule, rows [][]piece) map[string]span {
+	named := map[string]span{}
+	if len(rows) > 0 {
+		named["after"] = rows[len(rows)-1][0].span
+	}
+	if len(r.faults) > 0 && r.faults[0].from > 0 {
+		named["before"] = span{0, r.faults[0].from}
+	}
+	for i, phase := range s.phases {
+		named[fmt.Sprint("phase", i+1)] = phase
+	}
+	return named
+}
+
+// periodFigures returns the clients' figures for some pieces.
+func (r *recording) periodFigures(pieces []piece) figures {
+	in := func(t int64) bool { return slices.ContainsFunc(pieces, func(p piece) bool { return p.has(t) }) }
+	due := slices.DeleteFunc(r.offered(), func(c command) bool { return !in(c.due) })
+	acknowledged, samples := 0, map[string][]sample{}
+	for _, c := range due {
+		if c.answered != never {
+			acknowledged++
+		}
+		s := sample{r.stoppedWaiting(c) - c.due, c.answered == never}
+		samples["response"] = append(samples["response"], s)
+		if c.get {
+			samples["read"] = append(samples["read"], s)
+		} else if r.hasReads {
+			samples["write"] = append(samples["write"], s)
+		}
+	}
+	all := figures{"offered": exactly(len(due)), "acknowledged": exactly(acknowledged)}
+	for _, latency := range []string{"response", "read", "write"} {
+		all.summarize(latency, samples[latency], latencyQuantiles, histogramPrecision)
+	}
+
+	shifts := map[bool]map[int]int64{true: r.only(true).shifts(), false: r.only(false).shifts()}
+	completed := 0
+	for _, c := range r.offered() {
+		shift := shifts[c.get][c.worker]
+		if shift <= c.answered && c.answered < r.period+shift && in(min(c.answered, r.period-1)) {
+			completed++
+		}
+	}
+	shortest, window := r.shortestResponse(), int64(0)
+	for _, p := range pieces {
+		if p.to == r.period {
+			p.to += shortest
+		}
+		window += max(p.to-max(p.from, shortest), 0)
+	}
+	all["throughput"] = figure{value: float64(completed) / (float64(window) / 1e9), known: window > 0, tolerance: 1e-9}
+	return all
+}

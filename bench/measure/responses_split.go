@@ -1,0 +1,118 @@
+package measure
+
+import (
+	"math"
+	"slices"
+
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// Outcomes counts commands of a span of time.
+type Outcomes struct {
+	Acknowledged, Unanswered uint64 // the commands that were due in the span
+	Completed                uint64 // the commands that were acknowledged in the span, whenever they were due
+}
+
+// tally is a number of commands, which is an estimate as far as it rests on a sample.
+type tally struct{ exact, estimated uint64 }
+
+func (t *tally) add(e *response) {
+	if e.Halvings == 0 {
+		t.exact += uint64(e.Count)
+	} else {
+		t.estimated += uint64(e.Count) << e.Halvings
+	}
+}
+
+// Split counts the commands of consecutive spans. starts are their ascending starts, and the last span ends at
+// end. total holds the true sums, to which the estimates from a random sample are scaled.
+func (r *Responses) Split(starts []smr.Time, end smr.Time, total Outcomes) []Outcomes {
+	spanAt := func(t smr.Time) int {
+		next, _ := slices.BinarySearch(starts, t+1)
+		return max(next-1, 0)
+	}
+	n := len(starts)
+	acknowledged, unanswered, completed := make([]tally, n), make([]tally, n), make([]tally, n)
+	for i := range r.all {
+		e := &r.all[i]
+		if e.Unanswered {
+			unanswered[spanAt(e.Due)].add(e)
+			continue
+		}
+		acknowledged[spanAt(e.Due)].add(e)
+		if at := e.Due + e.Time; at < end {
+			completed[spanAt(at)].add(e)
+		}
+	}
+	scaleEstimates(acknowledged, total.Acknowledged)
+	scaleEstimates(unanswered, total.Unanswered)
+	scaleEstimates(completed, total.Completed)
+	spans := make([]Outcomes, n)
+	for i := range spans {
+		spans[i] = Outcomes{
+			Acknowledged: acknowledged[i].exact + acknowledged[i].estimated,
+			Unanswered:   unanswered[i].exact + unanswered[i].estimated,
+			Completed:    completed[i].exact + completed[i].estimated,
+		}
+	}
+	return spans
+}
+
+// scaleEstimates multiplies all estimates by the same factor, so that the tallies add up to total.
+func scaleEstimates(tallies []tally, total uint64) {
+	var sum tally
+	for _, t := range tallies {
+		sum.exact += t.exact
+		sum.estimated += t.estimated
+	}
+	if sum.estimated == 0 {
+		return
+	}
+	factor := float64(total-min(sum.exact, total)) / float64(sum.estimated)
+	var unscaled, scaled uint64 // Rounding the running sum keeps the errors from adding up.
+	for i := range tallies {
+		unscaled += tallies[i].estimated
+		next := uint64(math.Round(float64(unscaled) * factor))
+		tallies[i].estimated = next - scaled
+		scaled = next
+	}
+}
+
+// Commands selects reads, writes or both.
+type Commands uint8
+
+// The selections of commands.
+const (
+	AllCommands Commands = iota
+	OnlyReads
+	OnlyWrites
+)
+
+// Basis describes the samples behind a histogram that [Responses.Record] has filled.
+type Basis struct {
+	Count        uint64   // the commands that the log kept
+	Sampled      bool     // they are a random sample, and the histogram counts each for all that it represents
+	Unanswered   uint64   // the part of Count that counts with the time it had waited
+	ShortestWait smr.Time // the least that one of those had waited, or Never
+}
+
+// Record replaces the contents of h with the times of the selected commands that were due in one of the spans.
+func (r *Responses) Record(h *Histogram, selected Commands, spans ...Gap) Basis {
+	h.Reset()
+	b := Basis{ShortestWait: smr.Never}
+	for _, span := range spans {
+		for _, e := range r.all[r.firstDue(span.From):r.firstDue(span.To)] {
+			if selected != AllCommands && e.Get != (selected == OnlyReads) {
+				continue
+			}
+			h.RecordN(e.Time, int(e.weight()))
+			b.Count += uint64(e.Count)
+			b.Sampled = b.Sampled || e.Halvings > 0
+			if e.Unanswered {
+				b.Unanswered += uint64(e.Count)
+				b.ShortestWait = min(b.ShortestWait, e.Time)
+			}
+		}
+	}
+	return b
+}

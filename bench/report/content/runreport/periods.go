@@ -1,0 +1,191 @@
+package runreport
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/report/content/internal/wording"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// The most rows of the table of periods in the brief report, and in the others.
+const (
+	briefPeriods = 10
+	allPeriods   = 50
+)
+
+// periodBlocks returns the table of the periods of a run, with its notes. If there are more than limit periods, it
+// shows the first ones and the last.
+func periodBlocks(c *config.Config, r *result.Run, limit int) []doc.Block {
+	shown := r.Periods
+	if len(shown) == 0 {
+		return nil
+	}
+	if len(shown) > limit {
+		shown = append(slices.Clone(shown[:limit-1]), shown[len(shown)-1])
+	}
+	latencies := periodLatencies(r)
+	t := &doc.Table{Title: "Periods", Columns: []doc.Column{
+		{Least: periodLabelWidth + 1}, {Name: "from"}, {Name: "length"}, {Name: "through\u00adput"},
+		{Name: "offered", Optional: doc.WideOnly},
+	}}
+	for _, l := range latencies {
+		t.Columns = append(t.Columns, l.Column)
+	}
+	sampled := false
+	for i := range shown {
+		p := &shown[i]
+		var throughput doc.Cell
+		if p.Throughput != nil {
+			throughput = doc.Words(rate(r, *p.Throughput) + "/s")
+		}
+		label, note := periodLabel(c, p)
+		t.Notes = append(t.Notes, note)
+		row := []doc.Cell{
+			doc.Words(label), {Value: float64(p.From), Unit: doc.Instant}, doc.Words(doc.Duration(float64(p.Length))),
+			throughput, {Value: float64(p.Offered), Unit: doc.Whole},
+		}
+		for _, column := range latencies {
+			var cell doc.Cell
+			if l := p.NamedLatency(column.latency); l != nil {
+				cell = latencyCell(l, column.statistic)
+				sampled = sampled || l.Sampled
+			}
+			row = append(row, cell)
+		}
+		t.Rows = append(t.Rows, row)
+	}
+	t.Compact()
+	out := []doc.Block{t, notShown(len(r.Periods) - len(shown))}
+	if sampled {
+		out = append(out, doc.Note("the run had too many commands to keep them all, so the periods rest on a random sample"))
+	}
+	return out
+}
+
+// periodColumn is a column of the table of periods that shows a statistic of a latency.
+type periodColumn struct {
+	doc.Column
+	latency, statistic string
+}
+
+// periodLatencies returns the columns of latencies. With reads, those of reads and writes replace the response time.
+func periodLatencies(r *result.Run) []periodColumn {
+	column := func(latency, statistic string, optional int) periodColumn {
+		return periodColumn{doc.Column{Name: latency + " " + statistic, Optional: optional}, latency, statistic}
+	}
+	commits := []periodColumn{column("commit", "p50", 1), column("commit", "p99", doc.WideOnly+1)}
+	if r.Reads != nil {
+		return append([]periodColumn{
+			column("read", "p50", 0), column("read", "p99", doc.WideOnly+2),
+			column("write", "p50", 0), column("write", "p99", doc.WideOnly+2), column("response", "max", doc.WideOnly+3),
+		}, commits...)
+	}
+	responses := []periodColumn{column("response", "p50", 0), column("response", "p99", 3), column("response", "max", 2)}
+	for i := 1; i < len(responses); i++ {
+		responses[i].Name = responses[i].statistic // as in the table of regions
+	}
+	return append(responses, commits...)
+}
+
+// periodLabelWidth is the widest label that leaves room for the figures in 80 columns.
+const periodLabelWidth = 17
+
+// periodLabel returns the first cell of a period's row. It has the names that select the period in a metric, and
+// what was in force. If that is too long, it moves to a note.
+func periodLabel(c *config.Config, p *result.Period) (label, note string) {
+	names := slices.Clone(p.Names)
+	if p.Outage {
+		names = append(names, "outage")
+	}
+	var conditions []string
+	if 0 < p.Phase && p.Phase <= len(c.Phases) {
+		load, _, _ := strings.Cut(c.Phases[p.Phase-1], " for ")
+		conditions = append(conditions, load)
+	}
+	conditions = append(conditions, p.InForce...)
+	if len(names)+len(conditions) == 0 {
+		conditions = []string{"no fault"}
+	}
+	title := strings.Join(names, ", ")
+	if title == "" {
+		title = conditions[len(conditions)-1] // the one that began last
+	}
+	if p.Occurrences > 1 {
+		conditions = append(conditions, doc.Count(uint64(p.Occurrences))+" times")
+	}
+	details := strings.Join(conditions, ", ")
+	label = details
+	if len(names) > 0 {
+		label = strings.TrimSuffix(title+": "+details, ": ")
+	}
+	if len(label) <= periodLabelWidth || details == "" {
+		return label, ""
+	}
+	return title, details
+}
+
+// periodsOfRuns returns the periods of each run.
+func periodsOfRuns(runs []namedRun) (out []doc.Block) {
+	for _, r := range runs {
+		blocks := periodBlocks(&r.file.config, r.Run, allPeriods)
+		for _, t := range doc.Only[*doc.Table](blocks) {
+			t.Title = ""
+			if len(runs) > 1 {
+				t.Title, t.Folded = r.name, len(runs) > wording.MaxNamed
+			}
+			r.linkRows(t)
+		}
+		out = append(out, blocks...)
+	}
+	return out
+}
+
+// periodMedians returns the metrics of periods that a table of several runs shows.
+func periodMedians(reads bool) (metrics []measure.Metric) {
+	latencies := []string{"response"}
+	if reads {
+		latencies = []string{"read", "write"}
+	}
+	for _, latency := range latencies {
+		for _, period := range []string{measure.Before, measure.After} {
+			m, _ := measure.Find(measure.InRegion(latency+".p50", period))
+			metrics = append(metrics, m)
+		}
+	}
+	return metrics
+}
+
+// findingOfPeriods names the medians that a fault or an operation changed for the rest of a run, or returns "".
+func findingOfPeriods(c *config.Config, r *result.Run) string {
+	return wording.Sentences(lists.Map(finding.LastingChanges(c, r), func(change finding.LastingChange) string {
+		when := "From " + doc.Seconds(change.Since.From) + " on"
+		switch {
+		case change.Failover && len(r.Failovers()) == 1:
+			when = "After the failover"
+		case change.Failover:
+			when = "After the failover that ended at " + doc.Seconds(change.Since.From)
+		}
+		subject := "response time"
+		if change.Latency != "response" {
+			subject += " of " + change.Latency + "s"
+		}
+		return fmt.Sprintf("%s, the median %s was %s instead of %s.", when, subject, wording.Time(change.After), wording.Time(change.Before))
+	})...)
+}
+
+// findingOfTakeover explains an outage that continued long after the election, or returns "".
+func findingOfTakeover(c *config.Config, r *result.Run) string {
+	e, wait := finding.SlowTakeover(c, r)
+	if e == nil {
+		return ""
+	}
+	return fmt.Sprintf("The new leader, n%d, was elected after %s, but then spent %s applying its backlog (--apply-latency %s).",
+		e.Leader, doc.Duration(float64(*e.Elected-*e.Crash)), wording.Time(wait), doc.Short(int64(c.ApplyLatency)))
+}

@@ -1,0 +1,148 @@
+package finding
+
+import (
+	"slices"
+
+	"github.com/HdrHistogram/hdrhistogram-go"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/workload"
+)
+
+// LastingChange is a median that had another value at the end of a run than before its first fault or operation.
+type LastingChange struct {
+	Latency       string // response, read or write
+	Before, After values.Figure
+	Since         *result.Period // the first of the periods that lead up to the end with the new median
+	Failover      bool           // that period began when a failover ended
+}
+
+// The evidence that a lasting change needs.
+const (
+	lastingFactor     = 1.2 // between the two medians of a simulation
+	lastingFactorLive = 1.5 // the medians of a live run also vary with the load of the machine
+	// With this many samples, the 95% confidence interval of a median lies between p40 and p60.
+	lastingSamples   = 100
+	lastingResponses = 10 // the least length of a period, in multiples of its median
+)
+
+// LastingChanges returns the medians whose change the samples support. Both periods must be steady and have the same
+// load, and their medians must be clearly apart.
+func LastingChanges(c *config.Config, r *result.Run) (changes []LastingChange) {
+	before, after := lastBefore(r), r.NamedPeriod(measure.After)
+	if before == nil || after == nil || !before.Steady || !after.Steady || after.Outage {
+		return nil
+	}
+	if !sameLoad(c, before, after) || len(after.InForce) > 0 && hasRepeatingFault(c) {
+		return nil
+	}
+	factor := lastingFactor
+	if r.Network != config.NetworkSim {
+		factor = lastingFactorLive
+	}
+	latencies := []string{"response"}
+	if r.Reads != nil { // A median over both kinds describes neither.
+		latencies = []string{"read", "write"}
+	}
+	for _, name := range latencies {
+		was, knownBefore := reliableMedian(before, name)
+		is, knownAfter := reliableMedian(after, name)
+		if !knownBefore || !knownAfter || within(factor, was.Value, is.Value) {
+			continue
+		}
+		lower, higher := before.NamedLatency(name), after.NamedLatency(name)
+		if is.Value < was.Value {
+			lower, higher = higher, lower
+		}
+		if mediansApart(lower, higher) {
+			since := onset(r, name, is.Value)
+			changes = append(changes, LastingChange{
+				Latency: name, Before: was, After: is, Since: &r.Periods[since], Failover: followsFailover(r, since),
+			})
+		}
+	}
+	return changes
+}
+
+// lastBefore returns the period that ends at the first fault or operation, or nil if there is none.
+func lastBefore(r *result.Run) *result.Period {
+	if before := r.NamedPeriod(measure.Before); before != nil {
+		for i := range r.Periods {
+			if r.Periods[i].Until == before.Until {
+				return &r.Periods[i]
+			}
+		}
+	}
+	return nil
+}
+
+// sameLoad reports whether two periods had the same constant load, so that the load does not explain a change.
+func sameLoad(c *config.Config, a, b *result.Period) bool {
+	phases := c.Load()
+	if len(phases) == 0 {
+		return true
+	}
+	if min(a.Phase, b.Phase) < 1 || max(a.Phase, b.Phase) > len(phases) {
+		return false
+	}
+	x, y := phases[a.Phase-1], phases[b.Phase-1]
+	return x.Kind == workload.Steady && y.Kind == workload.Steady && x.From == y.From
+}
+
+// hasRepeatingFault reports whether a fault comes and goes, so that the end of the run may only be one occurrence.
+func hasRepeatingFault(c *config.Config) bool {
+	schedule, _ := c.Schedule() // the run has validated it
+	return slices.ContainsFunc(schedule, func(f fault.Fault) bool { return f.Every > 0 })
+}
+
+// reliableMedian returns the median of a latency of p, if p is long enough and has enough samples to rely on it.
+func reliableMedian(p *result.Period, name string) (median values.Figure, reliable bool) {
+	l := p.NamedLatency(name)
+	if l == nil || l.Count < lastingSamples {
+		return median, false
+	}
+	median, known := values.OfLatency(l, "p50")
+	return median, known && !median.AtLeast && float64(p.Length) >= lastingResponses*median.Value
+}
+
+// within reports whether neither of two values exceeds the other by more than a factor.
+func within(factor, a, b float64) bool { return max(a, b) <= factor*min(a, b) }
+
+// mediansApart reports whether the confidence intervals of two medians do not overlap. They do overlap if a median
+// only moves between two modes, such as those of two regions.
+func mediansApart(lower, higher *result.Latency) bool {
+	low, lowErr := hdrhistogram.Decode([]byte(lower.HDR))
+	high, highErr := hdrhistogram.Decode([]byte(higher.HDR))
+	return lowErr == nil && highErr == nil && measure.ValueAt(low, .6) < measure.ValueAt(high, .4)
+}
+
+// onset returns the index of the first period from which a latency kept its final median, apart from outages.
+func onset(r *result.Run, name string, final float64) int {
+	first := len(r.Periods) - 1
+	for i := first - 1; i >= 0 && r.Periods[i].Occurrences == 1; i-- {
+		if r.Periods[i].Outage {
+			continue
+		}
+		l := r.Periods[i].NamedLatency(name)
+		if l == nil || l.P50 == nil || !within(lastingFactor, float64(*l.P50), final) {
+			break
+		}
+		first = i
+	}
+	return first
+}
+
+// followsFailover reports whether the period before period i was an outage in which a fault led to a new leader.
+func followsFailover(r *result.Run, i int) bool {
+	if i == 0 || !r.Periods[i-1].Outage {
+		return false
+	}
+	outage := &r.Periods[i-1]
+	return slices.ContainsFunc(r.Elections, func(e result.Election) bool {
+		return e.Crash != nil && e.Elected != nil && outage.From <= *e.Elected && *e.Elected <= outage.Until
+	})
+}
