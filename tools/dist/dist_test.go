@@ -132,7 +132,7 @@ func mainJob(t *testing.T, program string, args ...string) {
 // plays has a program that was installed write a page. env is all that it knows of its surroundings.
 func plays(t *testing.T, program string, env ...string) {
 	t.Helper()
-	for _, run := range []string{"raft-election", "--protocol=epaxos"} { // a small and a large precomputed run
+	for _, run := range []string{"paxos-no-majority", "--protocol=epaxos"} { // a small and a large precomputed run
 		c := exec.Command(program, "play", run, "--html", "page.html")
 		c.Dir = t.TempDir()
 		c.Env = append(env, "HOME="+c.Dir)

@@ -11,13 +11,15 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/play"
+	"github.com/consbench/consbench/bench/play/lessons"
 	"github.com/consbench/consbench/bench/play/program"
 	"github.com/consbench/consbench/bench/smr"
 )
 
 // Precompute simulates the run with the flags args and makes the page open with it, so that the page can
 // show it before the simulator has loaded. topic names its lesson, if any. If around is positive, the page
-// opens at that time of the measured period. The run may use only p.Protocols.
+// opens at that time of the measured period. The run may use only p.Protocols and [lessons.FirstValue],
+// which every simulator includes.
 func (p *Page) Precompute(protocols []smr.Protocol, args []string, topic string, around smr.Time) error {
 	for {
 		var first struct {
@@ -36,7 +38,7 @@ func (p *Page) Precompute(protocols []smr.Protocol, args []string, topic string,
 			return errors.New(first.Error)
 		}
 		for _, trace := range first.Traces {
-			if !slices.Contains(p.Protocols, trace.Protocol) {
+			if !slices.Contains(p.Protocols, trace.Protocol) && trace.Protocol != lessons.FirstValue.Name {
 				return fmt.Errorf("the page's simulator does not include %s; use consbench run --transcript to see its messages", trace.Protocol)
 			}
 		}
