@@ -131,6 +131,20 @@ func failedProtocols(g result.Gate, metric string) string {
 	return strings.Join(slices.Compact(names), " ")
 }
 
+// TestIntegrationGateInForeignClone checks a clone that another user owns, as in most CI containers.
+func TestIntegrationGateInForeignClone(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the race detector cannot see into the programs that this test builds")
+	}
+	m := newUserModule(t)
+	m.must("go", "build", "-trimpath", "-buildvcs=true", "-o", m.binary, "./tool")
+	t.Setenv("GIT_TEST_ASSUME_DIFFERENT_OWNER", "1") // git has this for its own tests
+	status, _, stderr := m.run(m.dir, m.binary, "gate", "--against", "HEAD")
+	if status != exitFailed || !strings.Contains(stderr, "--add safe.directory") || strings.Contains(stderr, "buildvcs") {
+		t.Errorf("got status %d, want %d and git's hint:\n%s", status, exitFailed, stderr)
+	}
+}
+
 // TestIntegrationGateJudgesTheTree changes a working tree and checks it with a binary that is never rebuilt.
 func TestIntegrationGateJudgesTheTree(t *testing.T) {
 	if testing.Short() {

@@ -53,6 +53,9 @@ func Current(ctx context.Context, path string, building func()) (*Binary, error)
 	if _, err := exec.LookPath("go"); err != nil {
 		return nil, fmt.Errorf("this binary may not match the source in %s, and go is not on the PATH to build it; install Go, or run the gate outside the source tree to check the binary itself", module)
 	}
+	if err := checkOwnership(ctx, module); err != nil && setting(info, "vcs") != "" {
+		return nil, err // The go command would fail to read the revision, and hide the reason.
+	}
 	building()
 	b, err := newBinary("the working tree")
 	if err != nil {
@@ -75,6 +78,15 @@ func Current(ctx context.Context, path string, building func()) (*Binary, error)
 		return nil, errors.Join(fmt.Errorf("the working tree does not build: %w", err), b.Remove())
 	}
 	return b, nil
+}
+
+// checkOwnership returns git's message if it refuses to work in dir because another user owns the repository.
+func checkOwnership(ctx context.Context, dir string) error {
+	_, err := output(ctx, dir, "git", "rev-parse", "--show-toplevel")
+	if err != nil && strings.Contains(err.Error(), "safe.directory") { // The setting's name is in every translation.
+		return fmt.Errorf("git: %w", err)
+	}
+	return nil
 }
 
 // WorkingTree returns the working tree of the current git repository, for [Binary.Build] to compile
