@@ -35,12 +35,20 @@ func TestIntegrationLiveCheckPasses(t *testing.T) {
 	}
 }
 
+// forgottenTerm matches the violations that a second leader in one term can cause. The library identifies an entry
+// by its index and term, so that leader can also give a request the result of another one, or no result.
+const forgottenTerm = `VIOLATION +(one leader per term|linearizable|` +
+	`nodes sound:[\s\S]*(lin-kv\s+does\s+not\s+allow|'NoneType'\s+object\s+is\s+not\s+a\s+mapping))`
+
 // PySyncObj 0.3.11 stores neither its term nor its vote. The time limit is far above what the search needs.
 func TestIntegrationLiveCheckFails(t *testing.T) {
 	dir := t.TempDir()
 	saved := filepath.Join(dir, "case.json")
 	out := consbench(t, 3, "check", "--exec", pySyncObj, "--time=5m", "--nodes=3", "--jobs=3", "--save", saved)
-	wantMatches(t, out, "VIOLATION +(one leader per term|linearizable)", `term\s+and\s+vote`, "RECURS +in [0-5] of 5 replays")
+	wantMatches(t, out, forgottenTerm, "RECURS +in [0-5] of 5 replays")
+	if !bytes.Contains(out, []byte("nodes sound:")) { // A run that a node ends has no warnings.
+		wantMatches(t, out, `term\s+and\s+vote`)
+	}
 	if _, err := os.Stat(filepath.Join(dir, "case-evidence", "timeline.txt")); err != nil {
 		t.Error(err)
 	}
