@@ -56,9 +56,17 @@ func TestInstall(t *testing.T) {
 	plays(t, filepath.Join(bin, "consbench"), append(c.Env, "GOCACHE="+env[2])...) // builds the program of the page
 }
 
-// TestMakeInstall installs into a staging directory whose name has a space.
+// TestMakeInstall installs into a staging directory whose name has a space. It then uses every topic, every
+// scenario and every example in the help. With -short, it leaves out the expensive examples.
 func TestMakeInstall(t *testing.T) {
-	staging := filepath.Join(t.TempDir(), "staging area")
-	shell(t, sourceDir, "make", "install", "DESTDIR="+staging, "PREFIX=/opt", "VERSION="+version)
-	checkInstalled(t, filepath.Join(staging, "opt/bin"), filepath.Join(staging, "opt/share/consbench"))
+	bin := installation(*installedBin)
+	if bin == "" {
+		staging := filepath.Join(t.TempDir(), "staging area")
+		shell(t, sourceDir, "make", "install", "DESTDIR="+staging, "PREFIX=/opt", "VERSION="+version)
+		checkInstalled(t, filepath.Join(staging, "opt/bin"), filepath.Join(staging, "opt/share/consbench"))
+		bin = installation(filepath.Join(staging, "opt/bin"))
+	}
+	t.Run("topics", bin.checkTopics)
+	t.Run("scenarios", bin.checkScenarios)
+	t.Run("examples", bin.checkExamples)
 }
