@@ -42,7 +42,7 @@ func liveFlags() config.Settings {
 	}
 }
 
-// liveSettings returns --network, --start and [liveFlags].
+// liveSettings returns --network, --start, --pre-vote and [liveFlags].
 func (k *checking) liveSettings() config.Settings {
 	network := config.Setting{
 		Name: "network", Group: "Real time", FlagOnly: true, Var: &k.network,
@@ -50,7 +50,7 @@ func (k *checking) liveSettings() config.Settings {
 		Choices: []string{config.NetworkSim, config.NetworkInproc},
 		Example: config.NetworkInproc, DefaultHelp: "sim if the nodes support it",
 	}
-	return append(config.Settings{network, k.startSetting()}, liveFlags()...)
+	return append(config.Settings{network, k.startSetting(), serverPreVoteSetting()}, liveFlags()...)
 }
 
 // wantsRealTime reports whether a flag selects real time.
@@ -63,6 +63,8 @@ func (k *checking) liveErrors() (errs flagErrors) {
 	const needsExec = "needs --exec, because other protocols are checked only in simulation"
 	errs.addIf(k.network == config.NetworkInproc && k.exec == "", "network", needsExec)
 	errs.addIf(k.IsSet("network") && k.IsSet("replay"), "network", "cannot be combined with --replay, because the file defines the case")
+	errs.addIf(k.IsSet("pre-vote") && k.start == "", "pre-vote", "needs --start, because other searches choose it for each case")
+	errs.addIf(k.IsSet("pre-vote") && k.IsSet("replay"), "pre-vote", "cannot be combined with --replay, because the file defines the case")
 	for _, name := range lists.Filter(liveFlags().Names(), k.IsSet) {
 		errs.addIf(k.exec == "" && k.start == "", name, needsExec)
 		errs.addIf(k.network == config.NetworkSim, name, "applies only in real time; remove --network sim")
@@ -87,7 +89,7 @@ func (k *checking) liveConfig() (config.Config, error) {
 		in.AssignFlag("exec", k.exec)
 	}
 	given, _ := k.Resolve()
-	for _, s := range liveFlags() {
+	for _, s := range append(liveFlags(), serverPreVoteSetting()) {
 		if k.IsSet(s.Name) {
 			in.AssignFlag(s.Name, s.Value(&given).String())
 		}

@@ -21,6 +21,15 @@ func (k *checking) startSetting() config.Setting {
 	}
 }
 
+// serverPreVoteSetting returns the flag --pre-vote of check.
+func serverPreVoteSetting() config.Setting {
+	s := config.RunSettings.Find("pre-vote")
+	return config.Setting{
+		Name: s.Name, Group: "Real time", FlagOnly: true, Example: s.Example, Default: s.Default, Field: s.Field,
+		Help: "let the servers of --start hold a pre-vote before an election",
+	}
+}
+
 // chosenServers returns the protocol of --start as the only one to check.
 func (k *checking) chosenServers() ([]smr.Protocol, error) {
 	if k.start == "" {

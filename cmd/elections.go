@@ -270,7 +270,7 @@ func (k *electing) expand(c *invocation) (settings []elections.Config, published
 				}
 			}
 			if k.servers != nil && name == k.servers.Name {
-				settings = append(settings, onServers(c, one))
+				settings = append(settings, k.onServers(c, one))
 				continue
 			}
 			if p := config.Find(c.protocols, name); p != nil && p.Service != nil { // Its check asks for --start.

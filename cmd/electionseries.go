@@ -43,7 +43,11 @@ func (k *electing) chooseServers(c *invocation) error {
 	if !slices.Contains(k.names, k.servers.Name) {
 		k.names = append(k.names, k.servers.Name)
 	}
-	for _, name := range []string{"network", "pre-vote", "check-quorum"} {
+	inapplicable := []string{"network", "check-quorum"}
+	if !k.servers.Service.PreVote {
+		inapplicable = append(inapplicable, "pre-vote")
+	}
+	for _, name := range inapplicable {
 		errs.addIf(c.HasFlag(name) && len(k.names) == 1, name, "applies only to the protocols in --protocol, not to the servers of --start; remove it")
 	}
 	errs.addIf(k.exec != "", "exec", "cannot be combined with servers from --start; run the two separately")
@@ -51,9 +55,11 @@ func (k *electing) chooseServers(c *invocation) error {
 }
 
 // onServers returns the setting for the servers of --start, which have their own network and election options.
-func onServers(c *invocation, one elections.Config) elections.Config {
+// Unlike the simulated protocols, servers that have pre-vote use it by default, as they do in production.
+func (k *electing) onServers(c *invocation, one elections.Config) elections.Config {
 	one.Network = bench.NetworkTCP
-	one.PreVote, one.CheckQuorum = false, false
+	one.PreVote = k.servers.Service.PreVote && (one.PreVote || !c.IsSet("pre-vote"))
+	one.CheckQuorum = false
 	if !c.IsSet("trials") {
 		one.Trials = seriesTrials
 	}

@@ -157,9 +157,10 @@ var (
 	Timers = define(Cores|Library|Programs|StartedServers,
 		ignored(ExistingServers, "keeps the timers that its servers were started with"))
 
-	PreVote = define(Cores|Library|Programs,
-		ignored(External, "has its own election settings"),
-	).onlyIf(hasLeader, Ignored, "has no leader elections")
+	PreVote = define(Cores|Library|Programs|StartedServers,
+		ignored(ExistingServers, "has its own election settings"),
+	).onlyIf(hasLeader, Ignored, "has no leader elections").
+		onlyIf(func(p *smr.Protocol) bool { return p.Service == nil || p.Service.PreVote }, Ignored, "has its own election settings")
 
 	CheckQuorum = define(Cores|Library|Programs,
 		ignored(External, "has its own election settings"),

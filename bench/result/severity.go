@@ -40,6 +40,7 @@ var severities = map[WarningCode]Severity{
 	WarnElectionsCut:    SeverityQualifies,
 	WarnOperation:       SeverityQualifies,
 	WarnExternalCluster: SeverityQualifies,
+	WarnEnvironment:     SeverityQualifies,
 	WarnProbeLoad:       SeverityQualifies,
 	WarnNodeErrors:      SeverityQualifies,
 	WarnTermFell:        SeverityQualifies,

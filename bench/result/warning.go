@@ -43,6 +43,7 @@ const (
 	WarnElectionsCut    WarningCode = "elections_cut"    // later elections are not reported
 	WarnOperation       WarningCode = "operation"        // an operation did not complete
 	WarnExternalCluster WarningCode = "external_cluster" // a problem with an external cluster
+	WarnEnvironment     WarningCode = "environment"      // variables were removed from the environment of started servers
 	WarnProbeLoad       WarningCode = "probe_load"       // the probes added more than 5% to the load of an external cluster
 	WarnRouter          WarningCode = "router"           // routing the messages of --exec limited the run
 	WarnNodeErrors      WarningCode = "node_errors"      // the nodes of --exec answered requests with errors

@@ -173,6 +173,9 @@ type ServiceType struct {
 	// has the given value. It may be nil.
 	ElectionTimeouts func(electionMin Time) (shortest, longest Time)
 
+	// PreVote is true if those servers follow ServerConfig.PreVote.
+	PreVote bool
+
 	// RetryWindow is how long after its first attempt a call of Service.Create can be repeated
 	// without taking effect twice. Zero means that there is no limit.
 	RetryWindow Time
@@ -261,6 +264,9 @@ type ServerConfig struct {
 
 	// Heartbeat is the interval between the leader's heartbeats.
 	Heartbeat Time
+
+	// PreVote says whether a server holds a pre-vote before it starts an election.
+	PreVote bool
 }
 
 // Dialed returns the host:port at which the other servers reach each server. A server must dial and announce
@@ -279,6 +285,14 @@ type Server struct {
 
 	// Args holds the command-line arguments.
 	Args []string
+
+	// Unset lists the environment variables that the server must not inherit, because they would select
+	// another configuration or files outside ServerConfig.Dir. They are patterns in the syntax of
+	// [path.Match]. The run warns about those that are set.
+	Unset []string
+
+	// Env holds variables in the form NAME=value that are added to the server's environment.
+	Env []string
 
 	// Endpoint is the server's client address, in the format of ServiceConfig.Endpoints.
 	Endpoint string

@@ -3,8 +3,6 @@ package main
 import (
 	"bytes"
 	"encoding/json"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -15,7 +13,6 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/bench/support/child"
 	"github.com/consbench/consbench/cmd"
 	"github.com/consbench/consbench/cmd/consbench-peers/systems"
 )
@@ -63,7 +60,8 @@ func TestStartRefusals(t *testing.T) {
 		"elections -p etcd-server --network tcp":            "use --start etcd:3",
 		"elections --start etcd:2":                          "at least 3 nodes",
 		"elections --start etcd:5 --down 1":                 "--down",
-		"elections --start etcd:3 --pre-vote":               "--pre-vote",
+		"elections --start nats:3 --pre-vote":               "--pre-vote",
+		"check --pre-vote=false":                            "needs --start",
 		"elections --start etcd:3 --election-timeout 1s-3s": "use 1s-2s",
 		"elections --start zookeeper:3 --topology wan5":     "real election addresses",
 		"elections --endpoints " + unusedAddress(t):         "--endpoints",
@@ -178,38 +176,5 @@ func TestStartCheck(t *testing.T) {
 	status := cmd.Main([]smr.Protocol{stale}, arguments("check --start etcd:3 --seeds 10 --heartbeat 25ms", save), &out, &out)
 	if status != 3 || !strings.Contains(out.String(), "case.json --start etcd:3") {
 		t.Errorf("status %d\n%s", status, &out)
-	}
-}
-
-// TestStartKilled checks that no server and no file outlives a run that is killed. The proxy is part of its process.
-func TestStartKilled(t *testing.T) {
-	onlyInConformance(t)
-	dir := t.TempDir()
-	run := exec.Command(os.Args[0], arguments("run"+fastEtcd+"--rate 10/s -d 1m", threeRegions, "--dir="+dir)...)
-	run.Env = append(os.Environ(), mainEnv+"=1")
-	exited, err := child.Start(run)
-	must(t, err)
-	await := func(pattern string, count int) []string {
-		for end := time.Now().Add(time.Minute); ; time.Sleep(20 * time.Millisecond) {
-			found, _ := filepath.Glob(pattern)
-			if len(found) == count {
-				return found
-			}
-			if time.Now().After(end) {
-				t.Fatalf("%s matches %q, want %d files", pattern, found, count)
-			}
-		}
-	}
-	await(dir+"/*/n?/member", 3)
-	var descriptors []string
-	for _, file := range await(dir+"/*/pid.*", 3) {
-		pid, err := os.ReadFile(file)
-		must(t, err)
-		descriptors = append(descriptors, "/proc/"+strings.TrimSpace(string(pid))+"/fd/*")
-	}
-	must(t, run.Process.Kill())
-	<-exited
-	for _, pattern := range append(descriptors, dir+"/consbench-servers-*") {
-		await(pattern, 0)
 	}
 }

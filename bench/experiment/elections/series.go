@@ -123,7 +123,7 @@ func runSeries(ctx context.Context, c Config, p smr.Protocol, progress func(done
 // seriesWarnings are the warnings of a run that also concern the times of its failovers.
 var seriesWarnings = []result.WarningCode{
 	result.WarnSuspended, result.WarnDisturbed, result.WarnSaturated, result.WarnThrottled,
-	result.WarnExternalCluster, result.WarnTermFell, result.WarnOther,
+	result.WarnExternalCluster, result.WarnEnvironment, result.WarnTermFell, result.WarnOther,
 }
 
 // add adds the first failovers of a run. It returns an error instead if the run violated a correctness check.

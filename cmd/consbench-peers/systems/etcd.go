@@ -6,8 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
-	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
@@ -22,7 +20,7 @@ var Etcd = smr.Protocol{
 	Name: "etcd-server",
 	Doc:  "an external etcd cluster; use --system etcd --endpoints ... or --start etcd:3",
 	Service: &smr.ServiceType{
-		Connect: connectEtcd, Server: etcdServer,
+		Connect: connectEtcd, Server: etcdServer, PreVote: true,
 		ElectionTimeouts: func(t smr.Time) (shortest, longest smr.Time) { return t, 2 * t },
 		Reads:            []smr.Consistency{{Name: "linearizable", Linearizable: true}, {Name: "serializable"}},
 		// Any member serves a linearizable read after a ReadIndex round of the leader.
@@ -201,23 +199,4 @@ func (e *etcd) Remove(ctx context.Context, prefix string) error {
 			return e.request(ctx, etcdDeleteRange, &pb.DeleteRangeRequest{Key: page[0].Key, RangeEnd: etcdKeyAfter(page)}, new(pb.DeleteRangeResponse))
 		})
 	})
-}
-
-// etcdServer returns the command that starts one member of a local cluster.
-func etcdServer(c smr.ServerConfig) smr.Server {
-	var peers []string
-	for i, peer := range c.Dialed() {
-		peers = append(peers, fmt.Sprintf("%v=http://%s", smr.NodeID(i+1), peer))
-	}
-	client, peer := "http://"+c.Clients[c.ID-1], "http://"+c.Peers[c.ID-1]
-	ms := func(t smr.Time) string { return fmt.Sprint(time.Duration(t).Milliseconds()) }
-	setup := fmt.Sprintf("every write is synced before it is acknowledged; heartbeat %v, election timeout %v-%v",
-		time.Duration(c.Heartbeat), time.Duration(c.ElectionMin), 2*time.Duration(c.ElectionMin))
-	return smr.Server{Program: "etcd", Endpoint: client, Setup: setup, Args: []string{
-		"--name=" + c.ID.String(), "--data-dir=" + c.Dir, "--log-level=warn",
-		"--listen-client-urls=" + client, "--advertise-client-urls=" + client,
-		"--listen-peer-urls=" + peer, "--initial-advertise-peer-urls=http://" + c.Dialed()[c.ID-1],
-		"--initial-cluster=" + strings.Join(peers, ","),
-		"--heartbeat-interval=" + ms(c.Heartbeat), "--election-timeout=" + ms(c.ElectionMin),
-	}}
 }

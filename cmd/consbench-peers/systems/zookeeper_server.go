@@ -3,6 +3,7 @@ package systems
 import (
 	"fmt"
 	"net"
+	"os"
 	"os/exec"
 	"strconv"
 	"strings"
@@ -10,6 +11,13 @@ import (
 
 	"github.com/consbench/consbench/bench/smr"
 )
+
+// zooKeeperForeignVariables would make zkServer.sh use other files or ports than those of its run.
+var zooKeeperForeignVariables = []string{"ZOOCFG*", "ZOOPIDFILE", "ZOO_DATA*", "ZOO_LOG_DIR", "ZOO_LOG_FILE", "JMXPORT"}
+
+// zooKeeperJVMFlags keep a server's files in its working directory, which is removed after the run. Debian's script
+// ignores ZOO_LOG_DIR, and a JVM that is killed would leave its counters in /tmp/hsperfdata_USER.
+const zooKeeperJVMFlags = "-Dzookeeper.log.dir=. -XX:+PerfDisableSharedMem"
 
 // zooKeeperServer describes one server of an ensemble that is started for a run. A follower abandons
 // a silent leader after syncLimit ticks, but it notices a closed connection immediately.
@@ -24,6 +32,8 @@ func zooKeeperServer(c smr.ServerConfig) smr.Server {
 	}
 	return smr.Server{
 		Program: zooKeeperProgram(), Args: []string{"start-foreground", c.Dir + "/zoo.cfg"}, Endpoint: c.Clients[c.ID-1],
+		Unset: zooKeeperForeignVariables,
+		Env:   []string{"ZOO_LOG_DIR=" + c.Dir, "SERVER_JVMFLAGS=" + zooKeeperJVMFlags + " " + os.Getenv("SERVER_JVMFLAGS")},
 		Files: map[string]string{"zoo.cfg": b.String(), "myid": fmt.Sprintln(uint32(c.ID))},
 		Setup: fmt.Sprintf("every write is synced before it is acknowledged; followers abandon an unresponsive leader after %d ticks of %d ms", ticks, tick),
 	}

@@ -39,6 +39,7 @@ type Options struct {
 	Nodes                  int
 	Dir                    string // parent of their data directory; empty uses the temporary directory
 	ElectionMin, Heartbeat smr.Time
+	PreVote                bool
 	Network                *NetworkOptions // nil lets the servers connect directly
 }
 
@@ -58,9 +59,14 @@ func Start(command func(smr.ServerConfig) smr.Server, o Options) (*Local, error)
 	return l, nil
 }
 
-// endAll returns a shell command that kills all servers and removes their directory.
+// endAll returns a shell command that kills the process groups of all servers and removes their directory. A
+// server that is being killed may still create a file, so a failed removal is repeated.
 func endAll(dir string) string {
-	return fmt.Sprintf(`for pid in $(cat %s/pid.* 2>/dev/null); do kill -9 $pid 2>/dev/null; done; rm -rf %[1]s`, Quote(dir))
+	const script = `for pid in $(cat %[1]s/pid.* 2>/dev/null); do
+	kill -s KILL -- "-$pid" 2>/dev/null || kill -s KILL "$pid" 2>/dev/null
+done
+rm -rf %[1]s 2>/dev/null || { sleep 1; rm -rf %[1]s; }`
+	return fmt.Sprintf(script, Quote(dir))
 }
 
 func (l *Local) start(command func(smr.ServerConfig) smr.Server, o Options) error {
@@ -82,7 +88,7 @@ func (l *Local) start(command func(smr.ServerConfig) smr.Server, o Options) erro
 		c := smr.ServerConfig{
 			ID: smr.NodeID(i + 1), Clients: ports[:o.Nodes], Peers: peers, Advertised: advertised, Votes: ports[2*o.Nodes:],
 			Dir:         filepath.Join(l.dir, fmt.Sprint("n", i+1)),
-			ElectionMin: o.ElectionMin, Heartbeat: o.Heartbeat,
+			ElectionMin: o.ElectionMin, Heartbeat: o.Heartbeat, PreVote: o.PreVote,
 		}
 		if err := os.Mkdir(c.Dir, 0o700); err != nil {
 			return err
@@ -117,12 +123,14 @@ func (l *Local) Network() *Network { return l.network }
 // Setup returns the description of the servers for reports.
 func (l *Local) Setup() string { return l.all[0].Setup }
 
-// launch starts the process of a server.
+// launch starts a server in its own process group. All signals go to that group, because the program may be a
+// script that runs the server as its child.
 func (l *Local) launch(id smr.NodeID) error {
 	s := l.all[id-1]
 	s.log.Restarted()
 	cmd := exec.Command(s.Program, s.Args...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = l.dir, s.log, s.log
+	cmd.Env, _ = environment(&s.Server, cmd.Environ())
 	cmd.WaitDelay = time.Second // A child of the server may keep its output open.
 	gone, err := child.Start(cmd)
 	if err != nil {
@@ -140,7 +148,7 @@ func (l *Local) pidFile(id smr.NodeID) string { return filepath.Join(l.dir, fmt.
 // kill kills a server and waits until it has exited.
 func (l *Local) kill(id smr.NodeID) {
 	if s := l.all[id-1]; s.cmd != nil {
-		_ = s.cmd.Process.Kill() // an error means that it has already exited
+		_ = child.KillGroup(s.cmd.Process) // an error means that it has already exited
 		<-s.gone
 		s.cmd = nil
 		_ = os.Remove(l.pidFile(id)) // the PID may be reused
@@ -180,7 +188,7 @@ func (l *Local) Supports(kind cluster.FaultKind) bool {
 // Strike implements [service.Servers].
 func (l *Local) Strike(kind cluster.FaultKind, id smr.NodeID, _ string) error {
 	if kind == cluster.ReplicaPause {
-		return l.all[id-1].cmd.Process.Signal(child.Pause)
+		return child.SignalGroup(l.all[id-1].cmd.Process, child.Pause)
 	}
 	l.kill(id)
 	return nil
@@ -189,7 +197,7 @@ func (l *Local) Strike(kind cluster.FaultKind, id smr.NodeID, _ string) error {
 // Restore implements [service.Servers].
 func (l *Local) Restore(kind cluster.FaultKind, id smr.NodeID) error {
 	if kind == cluster.ReplicaPause {
-		return l.all[id-1].cmd.Process.Signal(child.Resume)
+		return child.SignalGroup(l.all[id-1].cmd.Process, child.Resume)
 	}
 	return l.launch(id)
 }

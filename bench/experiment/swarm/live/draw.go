@@ -26,6 +26,9 @@ func (s *Search) newCase(seed uint64) *Case {
 	for _, name := range []string{"nodes", "election-timeout", "heartbeat"} {
 		settings[name] = config.RunSettings.Find(name).Value(&s.Base).String()
 	}
+	if !s.Base.PreVote {
+		settings["pre-vote"] = "false"
+	}
 	return &Case{Schema: Schema, Protocol: s.Protocol.Name, Seed: seed, Settings: settings, Faults: []string{}}
 }
 
@@ -60,7 +63,9 @@ func (s *Search) draw(a *abilities, seed uint64) *Case {
 	perTrip := rate * 2 * max(cluster.Delay, time.Millisecond).Seconds()
 	smallest := 1 + int(2*perTrip) // A follower must be able to catch up with one batch per round trip.
 	vary(capability.Batching, "batch", smallest, smallest, 4*smallest, s.Base.Batch)
-	vary(capability.PreVote, "pre-vote", false, true)
+	if s.Base.Start == "" { // Started servers keep the user's choice.
+		vary(capability.PreVote, "pre-vote", false, true)
+	}
 	vary(capability.CheckQuorum, "check-quorum", false, false, true)
 	if rng.IntN(8) == 0 {
 		vary(capability.StorageChoice, "storage", config.StorageDisk)

@@ -20,6 +20,9 @@ func (s *session) count(a *attempt) {
 	s.countWork(a)
 }
 
+// searchWarnings are the warnings of a run that matter to a search. The others concern the figures.
+var searchWarnings = []result.WarningCode{result.WarnTermFell, result.WarnReadsRefused, result.WarnEnvironment}
+
 // countWork adds what an attempt exercised, and its warnings, to the summary.
 func (s *session) countWork(a *attempt) {
 	t := &s.summary
@@ -33,7 +36,7 @@ func (s *session) countWork(a *attempt) {
 		s.omit(o)
 	}
 	for _, w := range a.run.CodedWarnings() {
-		if w.Code == result.WarnTermFell || w.Code == result.WarnReadsRefused { // The others concern the figures.
+		if slices.Contains(searchWarnings, w.Code) {
 			s.warn(string(w.Code), a.c.Seed, w.Text)
 		}
 	}

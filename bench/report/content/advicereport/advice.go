@@ -183,21 +183,23 @@ func (t *report) deployment() (out doc.Facts) {
 		"--heartbeat " + workload.FormatDuration(time.Duration(timers.Heartbeat)) + " --election-timeout " + timeoutRange(timers.ElectionMin, timers.ElectionMax),
 	}})
 	if best.Protocol == "raft" {
-		out = append(out, raftSettings(&timers)...)
+		out = append(out, raftSettings(&timers, usedPreVote(best.Usual))...)
 		out = append(out, confirmation(best.Usual, &timers)...)
 	}
 	return out
 }
 
-// raftSettings returns timers in the syntax of etcd and Consul.
-func raftSettings(timers *result.AdvisedTimers) doc.Facts {
+// raftSettings returns timers in the syntax of etcd and Consul. It states pre-vote, which etcd leaves off before 3.5.
+func raftSettings(timers *result.AdvisedTimers, preVote bool) doc.Facts {
+	etcd := fmt.Sprintf("--heartbeat-interval=%d --election-timeout=%d --pre-vote=%t",
+		timers.Heartbeat/1e6, timers.ElectionMin/1e6, preVote)
 	multiplier := (timers.ElectionMin + 1e9 - 1) / 1e9
 	consul := fmt.Sprintf("performance { raft_multiplier = %d }", multiplier)
 	if multiplier > maxMultiplier {
 		consul = fmt.Sprintf("does not support timeouts this long: the maximum raft_multiplier is %d", maxMultiplier)
 	}
 	return doc.Facts{
-		{Label: "etcd", Items: []string{fmt.Sprintf("--heartbeat-interval=%d --election-timeout=%d", timers.Heartbeat/1e6, timers.ElectionMin/1e6)}},
+		{Label: "etcd", Items: []string{etcd}},
 		{Label: "Consul", Items: []string{consul}},
 	}
 }

@@ -14,9 +14,16 @@ import (
 
 // confirmedSettings are the settings of a recommendation that also apply to real etcd servers.
 var confirmedSettings = []string{
-	"start", "election-timeout", "heartbeat",
+	"start", "election-timeout", "heartbeat", "pre-vote",
 	"topology", "replica-regions", "client-regions", "leader", "delay", "jitter", "bandwidth",
 	"rate", "arrival", "clients", "inflight", "size", "mix", "read-ratio", "read-mode", "key-distribution", "conflicts", "keys",
+}
+
+// usedPreVote reports whether runs had pre-vote. It assumes the default for an older result that lacks their
+// configuration.
+func usedPreVote(runs *result.AdvisedRun) bool {
+	cfg, err := config.Read(runs.Config)
+	return err != nil || cfg.Nodes < 1 || cfg.PreVote
 }
 
 // confirmation returns the command that repeats the runs of a recommendation on local etcd servers. It returns

@@ -139,7 +139,7 @@ func (t *report) timers() (blocks []doc.Block) {
 	blocks = []doc.Block{table, doc.Note("Each row summarizes " + doc.Count(uint64(t.Outages.Settings[0].Trials)) + " leader crashes in an idle cluster, until the next commit " + t.refer(t.Outages.Rerun) +
 		". A timeout shorter than ten heartbeat intervals leaves no margin for machine or network pauses.")}
 	if main := &t.f.Options[t.f.Main]; t.f.Main != 0 && main.Protocol == "raft" {
-		blocks = append(blocks, raftSettings(&t.Timers[t.Timer]))
+		blocks = append(blocks, raftSettings(&t.Timers[t.Timer], t.Outages.Settings[0].Config.PreVote))
 	}
 	return blocks
 }
