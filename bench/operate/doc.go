@@ -26,7 +26,8 @@
 //
 // Unless it is forced, a transfer or a change of the voters waits until the leader has seen the
 // replicas that it depends on acknowledge the log, and is refused if they are unresponsive. The section
-// "Unresponsive replicas" of docs/contributing/architecture.md has the rules.
+// "Unresponsive replicas" of docs/contributing/architecture.md has the rules. A handover also avoids or
+// awaits a target whose state machine is far behind; see "A slow state machine" there.
 //
 // The caller polls the operator about once per millisecond, and each step starts at such a poll. The
 // end of a transfer or a change is the time at which the leader saw it complete.
