@@ -40,6 +40,11 @@ const (
 	ProposerInterface // the busier direction of its network interface under a cost model
 
 	LoopBusy // nanoseconds in which the event loop of a replica in its own process was busy
+
+	// Nanoseconds that commands spent in a stage, summed over all commands up to the end of the drain.
+	TimeWaiting    // from reaching the node until the core accepted them
+	TimeCommitting // from then until they were known to be committed
+	TimeExecuting  // from then until they were answered
 	numCounters
 )
 
@@ -86,6 +91,10 @@ var Counters = [numCounters]Definition{
 	ProposerCPU:       {Name: "proposer_cpu", Dedicated: true},
 	ProposerInterface: {Name: "proposer_interface", Dedicated: true},
 	LoopBusy:          {Name: "loop_busy", Dedicated: true},
+
+	TimeWaiting:    {Name: "time_waiting", Dedicated: true},
+	TimeCommitting: {Name: "time_committing", Dedicated: true},
+	TimeExecuting:  {Name: "time_executing", Dedicated: true},
 }
 
 // Set holds the counters and histograms that replicas record in the measured period. It is not safe

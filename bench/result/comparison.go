@@ -200,6 +200,7 @@ type Sample struct {
 	// fault or no known leader, and in older files.
 	HitLeader *bool `json:"hit_leader,omitempty"`
 
+	Parts      *Parts      `json:"parts_ns,omitempty"`   // as in [Run]
 	Hidden     Aspects     `json:"hidden,omitempty"`     // as in [Run]
 	Bottleneck *Bottleneck `json:"bottleneck,omitempty"` // only for a good run with a cost model
 	Limit      *Bottleneck `json:"limit,omitempty"`      // as in [Run]; only for a good run

@@ -140,6 +140,7 @@ type Run struct {
 	Instructions float64     `json:"instructions_per_commit,omitempty"` // CPU instructions of the whole process, if a gate counted them
 	Limit        *Bottleneck `json:"limit,omitempty"`                   // what limited the throughput; nil in older files
 	Latency      Latencies   `json:"latency_ns"`
+	Parts        *Parts      `json:"parts_ns,omitempty"` // nil if the run cannot divide its mean response time
 	Decisions    *Decisions  `json:"decisions,omitempty"`
 	Reads        *Kind       `json:"reads,omitempty"`     // nil if the workload has no reads
 	Writes       *Kind       `json:"writes,omitempty"`    // nil unless the workload has both reads and writes

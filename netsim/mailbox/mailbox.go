@@ -21,6 +21,8 @@ package mailbox
 import (
 	"sync"
 	"sync/atomic"
+
+	"github.com/consbench/consbench/bench/smr"
 )
 
 // Box is a bounded queue of bytes with many writers and one reader.
@@ -29,10 +31,14 @@ type Box struct {
 	in    []byte // being filled; guarded by mu
 	bound int
 
-	full atomic.Bool // in is not empty; the reader can check this without the lock
-	_    [64]byte    // keeps out off the writers' cache line
-	out  []byte      // being read; only the reader uses it
-	_    [64]byte    // and off that of the next Box
+	clock    func() smr.Time // nil unless arrivals are timed
+	arrivals Arrivals        // of the committed bytes of in; guarded by mu
+
+	full    atomic.Bool // in is not empty; the reader can check this without the lock
+	_       [64]byte    // keeps out off the writers' cache line
+	out     []byte      // being read; only the reader uses it
+	arrived smr.Time    // the mean time at which the bytes of out were committed
+	_       [64]byte    // and off that of the next Box
 }
 
 // pageSize is the distance between the bytes that New touches.
@@ -42,7 +48,7 @@ const pageSize = 4 << 10
 // initial bytes for each buffer immediately.
 func New(initial, bound int) *Box {
 	initial = min(initial, bound)
-	return &Box{in: touched(initial), out: touched(initial), bound: bound}
+	return &Box{in: touched(initial), out: touched(initial), bound: bound, arrived: smr.Never}
 }
 
 func touched(n int) []byte {
@@ -52,6 +58,13 @@ func touched(n int) []byte {
 	}
 	return b[:0]
 }
+
+// TimeArrivals makes the box read clock once per Commit, for [Box.Arrived]. It must be called before the box is used.
+func (b *Box) TimeArrivals(clock func() smr.Time) { b.clock = clock }
+
+// Arrived returns the mean time at which the bytes of the last Swap were committed. It returns Never unless
+// arrivals are timed. Only the reader may call it.
+func (b *Box) Arrived() smr.Time { return b.arrived }
 
 // Begin locks the box for Reserve. The caller must do nothing slow before Commit.
 func (b *Box) Begin() { b.mu.Lock() }
@@ -81,6 +94,9 @@ func (b *Box) grow(n int) bool {
 
 // Commit unlocks the box and makes the reserved bytes available to the reader.
 func (b *Box) Commit() {
+	if b.clock != nil {
+		b.arrivals.Add(b.clock(), len(b.in)-b.arrivals.bytes)
+	}
 	if len(b.in) > 0 && !b.full.Load() {
 		b.full.Store(true)
 	}
@@ -121,7 +137,10 @@ func (b *Box) Swap() []byte {
 	}
 	b.mu.Lock()
 	b.in, b.out = b.out[:0], b.in
+	arrivals := b.arrivals
+	b.arrivals = Arrivals{}
 	b.full.Store(false)
 	b.mu.Unlock()
+	b.arrived = arrivals.Mean()
 	return b.out
 }

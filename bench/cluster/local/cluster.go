@@ -153,6 +153,7 @@ func start(o Options, d driver.Driver, sim *netsim.Sim, network networks) (*Clus
 	}
 	for i, n := range c.nodes {
 		n.box = o.NewCommandBox()
+		n.box.TimeArrivals(d.Now)
 		targets[i] = n.target(d.Waker(i))
 	}
 	workers, answers := c.Connect(&o.Options, targets, o.Distance)

@@ -162,6 +162,7 @@ func SampleOf(run *result.Run, cfg *bench.Config, pair int) result.Sample {
 		return s
 	}
 	s.Overload = overload.Evidence(run, cfg)
+	s.Parts = run.Parts
 	s.Bottleneck, s.Limit, s.Hidden = run.Bottleneck(), run.Limit, run.Hidden
 	s.Values, s.Elections, s.Never, s.Waited = map[string]float64{}, map[string][]int64{}, map[string]int{}, map[string][]int64{}
 	s.Faults = lists.Count(run.Faults, func(f result.Fault) bool { return f.Skipped == "" })

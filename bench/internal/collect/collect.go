@@ -136,6 +136,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	}
 	run.Limit = r.limit(run)
 	r.warn(run, &ledger)
+	run.Parts = r.parts(run, &ledger)
 	run.Warn(result.WarnProbeLoad, probeWarning(run.Probes))
 	run.Warn(result.WarnStalledDisks, r.hungDisks(stalls)...)
 	run.Warn(result.WarnElectionsCut, r.droppedEvents()...)

@@ -61,6 +61,9 @@ func (a *slowApplier) hold(now smr.Time, e smr.Entry) {
 	if int64(a.committed) > a.board.appliedBy.Load() {
 		a.board.appliedBy.Store(int64(a.committed))
 	}
+	if p := a.g.tags.find(e.Tag); p != nil {
+		p.chosen = min(p.chosen, now)
+	}
 	a.data.Push(e.Data...)
 	size := len(e.Data)
 	e.Data = nil

@@ -14,6 +14,7 @@ func (g *Group) recordDecisions(decided []smr.Decision) {
 			panic("replica: the core decided a proposal that is not pending, or decided it twice")
 		}
 		p.decided = true
+		p.chosen = now
 		if g.Measured.Has(p.taken) {
 			g.recordCommits(now, p.taken, int(p.commands))
 			g.countDecision(d.Path, uint64(p.commands))
@@ -45,17 +46,18 @@ func (g *Group) countDecision(path smr.Path, commands uint64) {
 // recordApplied records the latency of a proposal whose commands were just applied or answered early. That
 // is its execution latency if the core has reported its decision, and otherwise its commit latency.
 //
-// Reading the clock costs more than applying a small entry. Consecutive proposals that left the mailbox
+// Reading the clock costs more than applying a small entry. Consecutive proposals that passed all stages
 // together therefore share one reading, until they have [timedTogether] commands. Where applying takes
 // simulated time, every proposal has its own reading.
 func (g *Group) recordApplied(p proposal, commands int) {
 	a := &g.untimed
-	if a.taken != p.taken || a.decided != p.decided {
+	if a.stages != p.stages || a.decided != p.decided {
 		g.flushApplied()
-		a.taken = p.taken
+		a.stages = p.stages
 		a.decided = p.decided
 	}
 	a.commands += int32(commands)
+	a.duplicates += min(p.duplicates, int32(commands))
 	if a.commands >= timedTogether || g.CPU != nil || g.slow != nil {
 		g.flushApplied()
 	}
@@ -84,5 +86,7 @@ func (g *Group) flushApplied() {
 	default:
 		g.recordCommits(now, a.taken, int(a.commands))
 	}
+	g.recordParts(a, now)
 	a.commands = 0
+	a.duplicates = 0
 }

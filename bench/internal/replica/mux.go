@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/smr/arena"
 	"github.com/consbench/consbench/bench/smr/fifo"
 	"github.com/consbench/consbench/bench/smr/probe"
+	"github.com/consbench/consbench/netsim/mailbox"
 )
 
 // mux is the part of a host that divides its input and its time among several groups.
@@ -164,14 +165,22 @@ func (m *mux) align(g *Group, wake smr.Time) smr.Time {
 type commandQueue struct {
 	in, out []byte
 	total   *int // mux.queued
+
+	arrivals mailbox.Arrivals // of in
+	arrived  smr.Time         // the mean arrival of out
 }
 
 // Swap implements [Commands].
 func (q *commandQueue) Swap() []byte {
 	*q.total -= len(q.out)
 	q.in, q.out = q.out[:0], q.in
+	q.arrived = q.arrivals.Mean()
+	q.arrivals = mailbox.Arrivals{}
 	return q.out
 }
+
+// Arrived implements [timedCommands].
+func (q *commandQueue) Arrived() smr.Time { return q.arrived }
 
 // sortCommands moves the host's commands to the queues of their groups. It reports whether those are full.
 func (m *mux) sortCommands() (blocked bool) {
@@ -181,9 +190,11 @@ func (m *mux) sortCommands() (blocked bool) {
 			return false
 		}
 		m.queued += len(data)
+		arrived := arrivalOf(m.parts.Commands, m.now)
 		for len(data) > 0 {
 			index, commands, rest := command.CutGroup(data, command.Len)
 			m.queues[index].in = append(m.queues[index].in, commands...)
+			m.queues[index].arrivals.Add(arrived, len(commands))
 			data = rest
 			m.agenda.Wake(index)
 		}

@@ -151,6 +151,7 @@ func (g *Group) apply(e *smr.Entry) {
 		n -= g.early.dropRepeats(e.Index, start)
 	}
 	if n > 0 {
+		p.duplicates = int32(done.duplicates)
 		g.recordApplied(p, n)
 	}
 	if g.CPU != nil && g.CPU.Charges() {

@@ -66,7 +66,7 @@ func (g *Group) propose(now smr.Time) {
 		n, commands, gets := g.batch(limit)
 		// Commit latency runs from when the commands left the mailbox, also if the
 		// core had no room for them then.
-		tag := g.tags.add(g.taken, commands)
+		tag := g.tags.add(g.stagesOfInbound(now), commands)
 		err := g.core.Propose(now, tag, g.inbound[:n])
 		switch {
 		case err == nil:

@@ -9,6 +9,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/fifo"
 	"github.com/consbench/consbench/bench/smr/watch"
+	"github.com/consbench/consbench/netsim/mailbox"
 )
 
 const (
@@ -52,8 +53,10 @@ type reader struct {
 	requested fifo.Queue[read] // Gets that wait for a read index
 	confirmed fifo.Queue[read] // Gets that wait for their read index to be applied
 
-	writes, proposing []byte // the other commands, before and after Swap
-	unsorted          []byte // commands from the mailbox that follow a write for which there is no room
+	writes, proposing []byte           // the other commands, before and after Swap
+	arrivals          mailbox.Arrivals // of writes
+	arrived           smr.Time         // the mean arrival of proposing
+	unsorted          []byte           // commands from the mailbox that follow a write for which there is no room
 
 	event watch.Event // reused
 }
@@ -75,8 +78,13 @@ func newReader(g *Group) (*reader, error) {
 // Swap implements [Commands]. It returns the commands other than Gets.
 func (rr *reader) Swap() []byte {
 	rr.writes, rr.proposing = rr.proposing[:0], rr.writes
+	rr.arrived = rr.arrivals.Mean()
+	rr.arrivals = mailbox.Arrivals{}
 	return rr.proposing
 }
+
+// Arrived implements [timedCommands].
+func (rr *reader) Arrived() smr.Time { return rr.arrived }
 
 // take empties the mailbox and requests one read index for all new Gets. It reports whether more
 // commands may be queued.
@@ -89,7 +97,9 @@ func (rr *reader) take() (more bool) {
 		if len(data) == 0 {
 			data = rr.mailbox.Swap()
 		}
+		held := len(rr.writes)
 		rr.unsorted = rr.split(data)
+		rr.arrivals.Add(arrivalOf(rr.mailbox, g.host.now), len(rr.writes)-held)
 		bytes += len(data) - len(rr.unsorted)
 		if len(data) == 0 || len(rr.unsorted) > 0 {
 			break

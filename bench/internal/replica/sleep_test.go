@@ -96,7 +96,7 @@ func (c *sleepingCluster) isolate(id smr.NodeID) {
 // write commits an empty entry in group 0.
 func (c *sleepingCluster) write() {
 	g := c.replica(1)
-	if err := g.core.Propose(c.sim.Now(), g.tags.add(0, 0), nil); err != nil {
+	if err := g.core.Propose(c.sim.Now(), g.tags.add(stages{}, 0), nil); err != nil {
 		c.Fatal(err)
 	}
 	g.host.mux.wake(0)

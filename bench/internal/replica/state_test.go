@@ -179,7 +179,7 @@ func TestTagsEndOnceInAnyOrder(t *testing.T) {
 	open := map[smr.Tag]smr.Time{}
 	for i := range smr.Time(20_000) {
 		if rng.IntN(100) < 60 || len(open) == 0 {
-			tag := r.add(i, int(i%7))
+			tag := r.add(stages{taken: i}, int(i%7))
 			if rng.IntN(20) == 0 {
 				r.undo()
 				continue

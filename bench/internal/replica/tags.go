@@ -4,10 +4,11 @@ import "github.com/consbench/consbench/bench/smr"
 
 // proposal is what a replica remembers about one of its proposals until it is applied or lost.
 type proposal struct {
-	taken    smr.Time // when its commands left the mailbox
-	commands int32
-	pending  bool
-	decided  bool // the core has listed it in Ready.Decided
+	stages
+	commands   int32
+	duplicates int32 // how many of the commands had been applied before; known once the proposal is applied
+	pending    bool
+	decided    bool // the core has listed it in Ready.Decided
 }
 
 // tagRing holds the proposals that are in flight. Tags are consecutive and complete almost in
@@ -26,7 +27,7 @@ func (t *tagRing) init() {
 func (t *tagRing) slot(tag smr.Tag) *proposal { return &t.ring[tag&smr.Tag(len(t.ring)-1)] }
 
 // add returns the tag for a new proposal.
-func (t *tagRing) add(taken smr.Time, commands int) smr.Tag {
+func (t *tagRing) add(times stages, commands int) smr.Tag {
 	if int(t.next-t.first) == len(t.ring) {
 		old := *t
 		t.ring = make([]proposal, 2*len(t.ring))
@@ -35,7 +36,7 @@ func (t *tagRing) add(taken smr.Time, commands int) smr.Tag {
 		}
 	}
 	tag := t.next
-	*t.slot(tag) = proposal{taken: taken, commands: int32(commands), pending: true}
+	*t.slot(tag) = proposal{stages: times, commands: int32(commands), pending: true}
 	t.next++
 	return tag
 }

@@ -40,6 +40,7 @@ const (
 	Stages                          // a bar for each row, in parts that end at the values of its columns with Stage
 	Bars                            // a group for each row, and in it a bar for each value; groups have scales of their own
 	ScaledBars                      // like Bars, but all groups share one scale
+	Stacked                         // a bar for each row, in parts whose lengths are the values of its columns with Stage
 )
 
 // Column describes the heading, alignment and priority of a table column.
@@ -60,7 +61,7 @@ type Column struct {
 	// the notes. Its name may be broken after punctuation.
 	Annotated bool
 
-	Stage bool  // its times share a starting point with the other stages of the row
+	Stage bool  // its times are segments of the bars of a [Stages] or [Stacked] chart
 	Style Style // the style of its bars in a chart
 }
 

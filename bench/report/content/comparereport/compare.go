@@ -97,7 +97,7 @@ func comparison(c *result.Comparison, detail Detail) []doc.Section {
 		top.Blocks = slices.Insert(top.Blocks, headlineEnd, doc.Block(all))
 		alsoWorse = nil
 	}
-	top.Blocks = append(top.Blocks, slices.Concat(alsoWorse, bottlenecks(c), excluded(c, f), conditionsOfSides(c, f), wording.Remarks(caveats(c, f, false))))
+	top.Blocks = append(top.Blocks, slices.Concat(alsoWorse, bottlenecks(c), wording.PartDifferences(c), excluded(c, f), conditionsOfSides(c, f), wording.Remarks(caveats(c, f, false))))
 	if detail == Answer {
 		return []doc.Section{top}
 	}

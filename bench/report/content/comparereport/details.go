@@ -70,6 +70,13 @@ func regionCharts(f *finding.Comparison) (out []doc.Block) {
 // comparisonDetails returns the sections that follow the answer in a verbose report.
 func comparisonDetails(c *result.Comparison, f *finding.Comparison, detail Detail) []doc.Section {
 	sections := []doc.Section{{Name: "Verdicts", Blocks: append([]doc.Block{sides(c)}, ratioTables(c, detail)...)}}
+	var parts []wording.NamedParts
+	for i := range c.Sides {
+		parts = append(parts, wording.NamedParts{Name: f.Sides[i].Name, Parts: c.Sides[i].Parts()})
+	}
+	if blocks := wording.PartsTable(parts); len(blocks) > 0 {
+		sections = append(sections, doc.Section{Name: "Time spent", Blocks: blocks})
+	}
 	if blocks := regionsOfComparison(c, f); len(blocks) > 0 {
 		sections = append(sections, doc.Section{Name: "Regions", Blocks: blocks})
 	}

@@ -65,7 +65,7 @@ func briefRun(named namedRun) doc.Section {
 	return s
 }
 
-// briefExpectations is like [expectations], but lists only those that were not met.
+// briefExpectations is like [expectations], but omits those that were met without a doubt.
 func briefExpectations(f *result.File) []doc.Block {
 	blocks := expectations(f)
 	for _, t := range doc.Only[*doc.Table](blocks) {

@@ -28,6 +28,7 @@ func Run(f *result.File, rerun []string) (*doc.Document, error) {
 		if repeated {
 			s.Add(histograms(maxBars, runs...)...)
 		}
+		s.Add(partsOfRuns(runs)...)
 		s.Add(caveatsOfRuns(runs)...)
 		s.Add(doc.Text(seeWarnings(runs)))
 		d.Sections = append(d.Sections, s)
@@ -108,6 +109,7 @@ func runsOpening(files []RunFile, runs []namedRun) doc.Section {
 		alarms = append(alarms, subject+" missed "+f.Items[0]+".")
 	}
 	finding, caveat := findingOfOnlyRun(runs)
+	finding = wording.Sentences(finding, diskDoubts(runs))
 	if finding != "" {
 		finding = wording.Sentences(finding, seeWarnings(runs))
 	}
@@ -154,6 +156,7 @@ func run(c *config.Config, e *result.Environment, r *result.Run) doc.Section {
 	s.Add(load(c, r))
 	s.Add(readsAndWrites(r)...)
 	s.Add(latency(c, r)...)
+	s.Add(wording.PartsTable([]wording.NamedParts{{Name: r.Protocol, Parts: r.Parts}})...)
 	if r.Latency.Response.Count > 0 {
 		s.Add(histograms(maxBars, namedRun{Run: r})...)
 	}

@@ -58,6 +58,7 @@ func Runs(files []RunFile) (*doc.Document, error) {
 		top.Add(doc.Finding(text))
 	}
 	top.Add(wording.Opening(findingOfOnlyRun(runs)).Blocks...)
+	top.Add(doc.Finding(diskDoubts(runs)))
 	top.Add(caveatsOfRuns(runs)...)
 	top.Add(bottlenecks(runs))
 	for i := range files {
@@ -86,6 +87,7 @@ func Runs(files []RunFile) (*doc.Document, error) {
 	}
 	add("Reads and writes", readsAndWritesOfRuns(runs)...)
 	add("Latency", append(latencyFigures(runs), warningsOfRuns(runs, lacksSamples))...)
+	add("Time spent", partsOfRuns(runs)...)
 	add("Histograms", histograms(maxBars, runs...)...)
 	if !eventful {
 		addEvents()

@@ -60,7 +60,7 @@ func Chart(tables []*doc.Table, id string) Drawing {
 		switch c.kind {
 		case doc.Changes:
 			c.changes(t)
-		case doc.Stages:
+		case doc.Stages, doc.Stacked:
 			c.phases(t, max(3, maxStageRows/len(tables)))
 		case doc.Bars, doc.ScaledBars:
 			c.bars(t)
@@ -139,7 +139,12 @@ func (c *chart) phases(t *doc.Table, most int) {
 				continue
 			}
 			// A stage that ended before an earlier one has no part. Of the stages that did not end, only the first has one.
-			if last = x.Unit != ""; last && x.Value >= r.at && !atLeast {
+			last = x.Unit != ""
+			switch {
+			case c.kind == doc.Stacked && x.Value > 0:
+				r.at += x.Value
+				r.parts = append(r.parts, part{r.at, stage})
+			case c.kind == doc.Stages && last && x.Value >= r.at && !atLeast:
 				atLeast = x.AtLeast
 				r.at = x.Value
 				r.parts = append(r.parts, part{x.Value, stage})
