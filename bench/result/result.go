@@ -343,6 +343,10 @@ type Fault struct {
 	// are hidden have it, and only if the outage ended.
 	Resumed *int64 `json:"resumed_ns,omitempty"`
 
+	// SyncsHeld is how long no sync of a target of a power loss had returned before it. The writes of that time were
+	// lost. It is 0 if consbench writes the logs itself, and then discards exactly what was not synced.
+	SyncsHeld int64 `json:"syncs_held_ns,omitempty"`
+
 	// HitLeader says whether the leader was one of the targets, at either end of a link, or in the minority of a
 	// partition. It is omitted if the fault was skipped, and in older files.
 	HitLeader *bool `json:"hit_leader,omitempty"`
