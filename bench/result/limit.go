@@ -19,18 +19,20 @@ func (b *Bottleneck) SameKind(other *Bottleneck) bool {
 func (b *Bottleneck) isModelled() bool { return b.CPU > 0 || b.Interface > 0 }
 
 // TypicalBottleneck summarizes bottlenecks, of which some may be nil. It returns the one with the median
-// utilization among those of the most frequent kind, without the details in which they differ. If they only say
-// that nothing is saturated, it returns the busiest. It returns nil if there are none.
+// utilization among those of the most frequent kind, without the details in which they differ. If no resource
+// was saturated, it returns the busiest. It returns nil if there are none.
 func TypicalBottleneck(all []*Bottleneck) *Bottleneck {
 	all = lists.Filter(all, func(b *Bottleneck) bool { return b != nil })
 	if len(all) == 0 {
 		return nil
 	}
-	frequent := slices.MaxFunc(all, func(a, b *Bottleneck) int { return cmp.Compare(lists.Count(all, a.SameKind), lists.Count(all, b.SameKind)) })
+	frequent := slices.MaxFunc(all, func(a, b *Bottleneck) int {
+		return cmp.Compare(lists.Count(all, a.SameKind), lists.Count(all, b.SameKind))
+	})
 	all = lists.Filter(all, frequent.SameKind)
 	slices.SortStableFunc(all, func(a, b *Bottleneck) int { return cmp.Compare(a.Utilization(), b.Utilization()) })
 	typical := *all[len(all)/2]
-	if !typical.Saturated && typical.isModelled() {
+	if !typical.Saturated {
 		typical = *all[len(all)-1]
 	}
 	for _, b := range all {
@@ -42,7 +44,6 @@ func TypicalBottleneck(all []*Bottleneck) *Bottleneck {
 		}
 		typical.Leader = typical.Leader && b.Leader
 		typical.FreeCPU = typical.FreeCPU && b.FreeCPU
-		typical.Busiest = cmp.Or(typical.Busiest, b.Busiest)
 	}
 	return &typical
 }

@@ -71,6 +71,7 @@ func allParts() []part {
 
 		{"measurements/random", "bench/internal/crosscheck", "TestMeasurements", crosscheckFlags, 20_000, 800},
 		{"measurements/groups", "bench/internal/crosscheck", "TestGroupMeasurements", sampleFlags, 5000, 1000},
+		{"measurements/bottleneck", systemTests, "TestBottleneckByIntervention", sampleFlags, 1000, 100},
 		{"measurements/queue", systemTests, "TestQueue", "-cost.samples 4000000", 1, 1},
 		{"compare", "cmd/consbench", "TestLongComparisonProperties", sampleFlags, 250, 10},
 	}...)

@@ -339,10 +339,11 @@ const diskBusy = 0.9
 
 // costless reports whether no resource limits the throughput of one of the sides, so that
 // throughput does not measure its capacity. That is the case in simulation without a cost model or
-// a bandwidth limit, unless the disks are saturated.
+// a bandwidth limit, unless the bottleneck is a resource of the cluster, or the disks never rest.
 func (b *both) costless() bool {
 	for i, cfg := range b.configs {
-		if cfg.RanksThroughput() {
+		limit := result.TypicalBottleneck(lists.Map(b.pairs, func(p [2]*result.Sample) *result.Bottleneck { return p[i].Limit }))
+		if cfg.RanksThroughput() || limit != nil && limit.Saturated {
 			continue
 		}
 		var busy []float64 // of a replica's disk, mean

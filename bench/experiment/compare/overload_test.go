@@ -97,18 +97,22 @@ func TestLimitsOfTheModel(t *testing.T) {
 	nothing := func(*config.Config) {}
 	disk := func(c *config.Config) { c.Storage, c.SyncLatency, c.Groups = config.StorageDisk, time.Millisecond, 4 }
 	cost := func(c *config.Config) { c.Cost = "epyc" }
+	fullLinks := func(c *config.Config) { c.Bandwidth, c.Duration = 200_000, time.Second }
 	noBatches := func(c *config.Config) { c.Batch = 1 }
 	for name, test := range map[string]struct {
 		both, second change
 		want         kinds
 	}{
-		"separate logs":       {disk, func(c *config.Config) { c.GroupLog = config.GroupLogSeparate }, kinds{finding.IndependentSyncs}},
-		"timed syncs":         {disk, func(c *config.Config) { c.Fsync = "off" }, nil},
-		"free syncs":          {nothing, func(c *config.Config) { c.Storage = config.StorageDisk }, kinds{finding.FreeSyncs}},
-		"batches":             {nothing, noBatches, kinds{finding.FreeWork}},
-		"batches with a cost": {cost, noBatches, nil},
-		"groups":              {nothing, func(c *config.Config) { c.Groups = 2 }, kinds{finding.FreeGroupWork}},
-		"garbage collection":  {nothing, func(c *config.Config) { c.GOGC = 200 }, kinds{finding.LiveOnlySetting}},
+		"separate logs":               {disk, func(c *config.Config) { c.GroupLog = config.GroupLogSeparate }, kinds{finding.IndependentSyncs, finding.HiddenByClosedLoop}},
+		"timed syncs":                 {disk, func(c *config.Config) { c.Fsync = "off" }, nil},
+		"free syncs":                  {nothing, func(c *config.Config) { c.Storage = config.StorageDisk }, kinds{finding.FreeSyncs}},
+		"batches":                     {nothing, noBatches, kinds{finding.FreeWork}},
+		"batches with a cost":         {cost, noBatches, kinds{finding.HiddenByClosedLoop}},
+		"groups":                      {nothing, func(c *config.Config) { c.Groups = 2 }, kinds{finding.FreeGroupWork}},
+		"more replicas":               {nothing, func(c *config.Config) { c.Nodes = 5 }, kinds{finding.FreeWork}},
+		"larger commands":             {nothing, func(c *config.Config) { c.Size *= 2 }, kinds{finding.FreeBandwidth}},
+		"more replicas on full links": {fullLinks, func(c *config.Config) { c.Nodes = 5 }, nil},
+		"garbage collection":          {nothing, func(c *config.Config) { c.GOGC = 200 }, kinds{finding.LiveOnlySetting}},
 	} {
 		first := virtual("raft")
 		first.Config.Duration = 100 * time.Millisecond

@@ -2,9 +2,11 @@ package collect
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/inject"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/overload"
@@ -17,6 +19,9 @@ const (
 	// exhausted is the utilization from which a resource is the limit. More load could then raise
 	// throughput by about a tenth at most.
 	exhausted = 0.9
+	// dominant is the utilization from which a resource is the limit if no commands were held back. If clients
+	// send in step, twice as many raise throughput by the factor 2/(1+u), which is about 1.1 at this utilization.
+	dominant = 0.8
 	// heldBack is the share of the time for which commands must have waited at a proposer.
 	heldBack = 0.5
 )
@@ -53,9 +58,18 @@ func (r *Run) outageTime(run *result.Run) (sum smr.Time) {
 	seen := r.seenBy(r.Clients.Records(), length)
 	seen.together = true
 	for _, gap := range seen.within(measure.Gap{To: length}).Gaps(ordinary) {
-		sum += gap.Length()
+		if r.mayBeOutage(gap) {
+			sum += gap.Length()
+		}
 	}
 	return sum
+}
+
+// mayBeOutage reports whether a fault, an operation or a cold start can explain a gap. An election may follow a fault's end.
+func (r *Run) mayBeOutage(gap measure.Gap) bool {
+	election := smr.Time(r.Config.ElectionMax)
+	overlaps := func(f *inject.Applied) bool { return gap.To > smr.Time(f.Record.At) && gap.From-election < f.Until }
+	return slices.ContainsFunc(r.injected(), overlaps) || len(r.Operations) > 0 || r.Config.Cold && gap.From < election
 }
 
 // decide names the limit. A cluster that keeps up with an open loop is limited by the rate, however busy it is.
@@ -77,6 +91,9 @@ func (d *diagnosis) decide() result.Bottleneck {
 	}
 	if b, held := d.heldCommands(); held {
 		return b
+	}
+	if busiest.Busy >= dominant {
+		return busiest
 	}
 	clientsFull := d.inFlight >= exhausted*float64(d.Config.Clients*d.Config.Inflight)
 	switch {
@@ -166,15 +183,10 @@ func (d *diagnosis) stateMachine() result.Bottleneck {
 
 // quorumOf returns the highest utilization within the least busy quorum. Replicas that were idle are left out.
 func (d *diagnosis) quorumOf(byNode map[smr.NodeID]float64) float64 {
-	var all []float64
-	for _, busy := range byNode {
-		all = append(all, busy)
-	}
-	all = lists.Filter(all, func(busy float64) bool { return busy > 0 })
+	all := lists.Filter(slices.Sorted(maps.Values(byNode)), func(busy float64) bool { return busy > 0 })
 	if len(all) == 0 {
 		return 0
 	}
-	slices.Sort(all)
 	_, quorum := d.Config.Quorums()
 	return all[min(quorum, len(all))-1]
 }

@@ -77,7 +77,8 @@ func (d *diagnosis) processors() []result.Bottleneck {
 // passing it around keeps a CPU busy.
 func (d *diagnosis) hasSingleCommand() bool { return d.Config.Clients*d.Config.Inflight == 1 }
 
-// modelledProcessors returns the busiest resource of the cost model, and that of the leaders if there were several.
+// modelledProcessors returns the busiest resource of the cost model, the CPU of the load generator, and the
+// resources of the leaders if there were several.
 func (d *diagnosis) modelledProcessors() []result.Bottleneck {
 	busiest := d.run.Bottleneck()
 	if busiest == nil {
@@ -89,14 +90,16 @@ func (d *diagnosis) modelledProcessors() []result.Bottleneck {
 	if b.Resource == result.ResourceInterface {
 		b.Busy = b.Interface
 	}
+	generator := lists.MaxOf(d.run.Cost.Clients, func(w result.Work) int64 { return w.Busy })
+	all := []result.Bottleneck{{Resource: result.ResourceGenerator, Busy: d.share(float64(generator))}, b}
 	if !d.hasOneProposer() || len(d.run.Elections) == 0 {
-		return []result.Bottleneck{b}
+		return all
 	}
 	cpu := d.ofProposer(result.ResourceCPU, measure.ProposerCPU)
 	nic := d.ofProposer(result.ResourceInterface, measure.ProposerInterface)
 	cpu.CPU, cpu.Interface = cpu.Busy, nic.Busy
 	nic.CPU, nic.Interface = cpu.Busy, nic.Busy
-	return []result.Bottleneck{b, nic, cpu}
+	return append(all, nic, cpu)
 }
 
 // eventLoops returns the utilization of the event loops of a live run.
@@ -119,24 +122,49 @@ func (d *diagnosis) eventLoops() (all []result.Bottleneck) {
 }
 
 // machine returns the utilization of all CPUs of this machine, if it runs the replicas or is only a load generator.
-// Other programs count if the run has started them, or if it has used more CPU time than they have.
+// Unrelated programs count only if the run has used more CPU time than they have.
 func (d *diagnosis) machine() result.Bottleneck {
 	if d.Wall <= 0 || len(d.run.Machines) > 0 {
 		return result.Bottleneck{}
 	}
 	own, processors := d.utilization()
+	if d.spinsForTimers() {
+		own = min(own, lists.SumOf(d.eventLoops(), func(b result.Bottleneck) float64 { return b.Busy })/processors)
+	}
 	generator := result.Bottleneck{Resource: result.ResourceGenerator, Busy: d.share(own * float64(d.run.Measured))}
 	if onlySendsLoad(d.run) && (d.Config.Start == "" || generator.Busy >= exhausted) {
 		return generator
 	}
-	all := own*processors/d.Processors.Usable() + d.foreign()
-	if !d.run.Covers(result.AspectProcesses) || 2*d.foreign() < all {
-		own = max(own, all)
+	used := own*processors/d.Processors.Usable() + d.startedPrograms()
+	if unrelated := d.foreign() - d.startedPrograms(); unrelated < used {
+		used += max(unrelated, 0)
 	}
-	return result.Bottleneck{Resource: result.ResourceSharedCPUs, Busy: d.share(own * float64(d.run.Measured))}
+	return result.Bottleneck{Resource: result.ResourceSharedCPUs, Busy: d.share(max(own, used) * float64(d.run.Measured))}
+}
+
+// spinsForTimers reports whether the event loops need precise timers. They use CPU time while they wait for those.
+func (d *diagnosis) spinsForTimers() bool {
+	c := d.Config
+	return len(d.Outcome.Hosts) > 0 && (c.Rate > 0 || c.Trip() > 0 || c.Bandwidth > 0 || c.SyncLatency > 0 || c.ApplyLatency > 0)
+}
+
+// startedPrograms returns the share of the CPUs that replicas in other programs used. Unless the operating system
+// reports that, it assumes that they caused all foreign load.
+func (d *diagnosis) startedPrograms() float64 {
+	switch {
+	case d.run.Covers(result.AspectProcesses):
+		return 0
+	case d.Before.Nodes != nil && d.NodesAtEnd != nil:
+		return float64(d.NodesAtEnd.CPU-d.Before.Nodes.CPU) / float64(d.Wall) / d.Processors.Usable()
+	}
+	return d.foreign()
 }
 
 // shortOfProcessors reports whether other programs took so much of the CPUs that commands may have waited for one.
 func (d *diagnosis) shortOfProcessors() bool {
-	return d.Config.Network != config.NetworkSim && len(d.run.Machines) == 0 && !d.hasSingleCommand() && d.foreign() > heldBack
+	if d.Config.Network == config.NetworkSim || len(d.run.Machines) > 0 || d.hasSingleCommand() || d.Wall <= 0 {
+		return false
+	}
+	own := float64(d.CPU) / float64(d.Wall) / d.Processors.Usable()
+	return d.foreign() > own && own+d.foreign() >= exhausted
 }

@@ -170,7 +170,7 @@ func Advise(a *result.Advice) *Advice {
 			f.Reasons = append(f.Reasons, f.reason(i))
 		}
 	}
-	f.Caveats = modelLimits([]config.Config{configOf(&result.Side{Config: f.Options[0].Usual.Config})})
+	f.Caveats = modelLimits([]config.Config{configOf(&result.Side{Config: f.Options[0].Usual.Config})}, nil)
 	f.Warnings = a.RunWarnings
 	f.LargestLoss = f.largestLoss(f.Losses)
 	return f

@@ -14,6 +14,8 @@ type Caveat struct {
 	Kind  CaveatKind
 	Sides []int // the sides that it applies to, if not to the whole comparison
 	N, Of int   // the counts that some kinds have
+
+	Setting string // the setting that HiddenByClosedLoop is about
 }
 
 // CaveatKind identifies a caveat.
@@ -27,6 +29,8 @@ const (
 	DrawnSyncs                             // the latency of each sync is drawn independently
 	FreeWork                               // the sides differ in how much work they do, which takes no time
 	FreeGroupWork                          // the same with several groups, which rule out a cost model
+	FreeBandwidth                          // the sides differ in how many bytes they send, which takes no time
+	HiddenByClosedLoop                     // the clients limit all sides, which differ in a setting for capacity
 	LiveOnlySetting                        // the sides differ in a setting that affects only live runs
 	NoPauses                               // the sides differ in their election timeouts, which simulated replicas never miss by accident
 	NoFailover                             // the sides differ in their timers, but no fault caused a failover
@@ -53,7 +57,7 @@ const (
 	Details // not a caveat; the kinds that follow explain the method
 
 	OfferedRate     // throughput equals the offered rate
-	NoCostModel     // throughput is not ranked, because work takes no time
+	NoCostModel     // throughput is not ranked, because no simulated resource limits that of the sides
 	ZeroLatency     // some clients get their responses in no time
 	Redefined       // a metric has different definitions on two sides
 	Nearest         // the sides' clients use the nearest replica
@@ -94,9 +98,13 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 		return sampled && bothRan && unpaired
 	})
 	if c.Exact && sampled {
-		out = append(out, modelLimits(configs)...)
+		out = append(out, modelLimits(configs, c.Sides)...)
 	} else {
 		add(DrawnSyncs, slices.ContainsFunc(configs, drawsSyncs))
+	}
+	isFree := func(c Caveat) bool { return c.Kind == FreeSyncs || c.Kind == FreeWork || c.Kind == FreeGroupWork }
+	if !slices.ContainsFunc(out, isFree) { // Otherwise an open loop would not show the effect either.
+		out = append(out, hiddenByClosedLoop(configs, c.Sides)...)
 	}
 	add(NoFailover, timersUntested(configs, c.Sides))
 	counted := slices.ContainsFunc(f.Warnings, func(w result.CountedWarning) bool { return w.Code == result.WarnDisturbed })
@@ -119,7 +127,7 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 	for i := range c.Sides {
 		never := lists.SumOf(c.Sides[i].Samples, func(s result.Sample) int { return s.Never["election.first_commit"] })
 		if never > 0 {
-			out = append(out, Caveat{UnfinishedFailovers, []int{i}, never, c.Sides[i].Failovers()})
+			out = append(out, Caveat{Kind: UnfinishedFailovers, Sides: []int{i}, N: never, Of: c.Sides[i].Failovers()})
 		}
 	}
 	sides(LowerBounds, func(_ int, s *result.Side) bool {
@@ -149,7 +157,11 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 	})
 
 	add(OfferedRate, verdict(result.OfferedRate))
-	add(NoCostModel, verdict(result.NotRanked))
+	notRanked := verdict(result.NotRanked)
+	sides(NoCostModel, func(i int, s *result.Side) bool {
+		limit := s.Limit()
+		return notRanked && !configs[i].RanksThroughput() && (limit == nil || !limit.Saturated)
+	})
 	add(ZeroLatency, slices.ContainsFunc(f.Rows, func(r Row) bool {
 		return r.Region != "" && slices.ContainsFunc(r.Cells, func(c Cell) bool { return c.Known && c.Value == 0 })
 	}))

@@ -12,12 +12,15 @@ import (
 // workload that leaves out what the sides differ in.
 func (k CaveatKind) LimitsModel() bool {
 	return slices.Contains([]CaveatKind{
-		FreeSyncs, IndependentSyncs, DrawnSyncs, FreeWork, FreeGroupWork, LiveOnlySetting, NoPauses, NoFailover, NoConflicts,
+		FreeSyncs, IndependentSyncs, DrawnSyncs, FreeWork, FreeGroupWork, FreeBandwidth, HiddenByClosedLoop,
+		LiveOnlySetting, NoPauses, NoFailover, NoConflicts,
 	}, k)
 }
 
 // modelLimits returns the caveats for simulations of configs whose settings have effects that are not simulated.
-func modelLimits(configs []config.Config) (out []Caveat) {
+// sides holds their runs, if there are any.
+func modelLimits(configs []config.Config, sides []result.Side) []Caveat {
+	out := freeCosts(configs, sides)
 	differ := func(settings ...string) bool {
 		return slices.ContainsFunc(settings, func(name string) bool { return differIn(configs, name) })
 	}
@@ -27,18 +30,10 @@ func modelLimits(configs []config.Config) (out []Caveat) {
 			out = append(out, Caveat{Kind: kind})
 		}
 	}
-	syncsToDisk := some(func(c config.Config) bool { return c.Storage == config.StorageDisk && c.Durable() })
-	timesSyncs := some(func(c config.Config) bool { return c.SyncLatency > 0 })
-	timesWork := some(func(c config.Config) bool { return c.Cost != "" })
 	separateLogs := some(func(c config.Config) bool { return c.GroupLog == config.GroupLogSeparate && c.Groups > 1 })
 
-	add(FreeSyncs, !timesSyncs && (syncsToDisk || differ("storage")))
 	add(IndependentSyncs, separateLogs)
 	add(DrawnSyncs, some(drawsSyncs))
-	differsInWork := differ("batch", "size", "groups", "active-groups", "sleep", "rate", "clients", "inflight")
-	hasGroups := some(func(c config.Config) bool { return c.Groups > 1 })
-	add(FreeWork, differsInWork && !timesWork && !hasGroups)
-	add(FreeGroupWork, differsInWork && hasGroups)
 	add(LiveOnlySetting, differ("gogc", "verify-all"))
 	add(NoPauses, differ("election-timeout") && chosenSettings(configs)["election-timeout"])
 	return out

@@ -78,10 +78,11 @@ func OfSweep(s *result.Sweep, metrics []measure.Metric) *Sweep {
 		f.addFound(s)
 	}
 	configs := f.describe(s)
+	sides := lists.Map(namedPoints(s), namedPoint.Side)
 	if s.Exact {
-		f.Caveats = modelLimits(configs)
+		f.Caveats = modelLimits(configs, sides)
 	}
-	if timersUntested(configs, lists.Map(namedPoints(s), namedPoint.Side)) {
+	if timersUntested(configs, sides) {
 		f.Caveats = append(f.Caveats, Caveat{Kind: NoFailover})
 	}
 	if slices.ContainsFunc(configs, func(c config.Config) bool { return ThriftyMatters(&c, c.Protocols...) }) {

@@ -1,6 +1,7 @@
 package sweepreport
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/consbench/consbench/bench/config"
@@ -25,9 +26,25 @@ func bottlenecks(s *result.Sweep) doc.Facts {
 			places = append(places, result.SweepPlace{Curve: c, Point: i})
 		}
 	}
-	return wording.Bottlenecks(all, func(indexes []int) string {
+	named := wording.Bottlenecks(all, func(indexes []int) string {
 		return namePoints(s, lists.Map(indexes, func(i int) result.SweepPlace { return places[i] }))
 	})
+	return append(named, randomShortfall(s, all, places)...)
+}
+
+// randomShortfall explains why the throughput of points that kept up is visibly below their rate.
+func randomShortfall(s *result.Sweep, all []wording.Limited, places []result.SweepPlace) doc.Facts {
+	shortfall := 0.0
+	for i, l := range all {
+		if offered := s.Point(places[i]).Offered; offered != nil && l.Limit.Is(result.ResourceRate) && l.Config.Rate > 0 {
+			shortfall = max(shortfall, 1-*offered/l.Config.Rate)
+		}
+	}
+	if shortfall < 0.01 {
+		return nil
+	}
+	text := fmt.Sprintf("the random arrivals offered up to %.0f%% fewer commands than the rate, so that difference is not a loss", 100*shortfall)
+	return doc.Facts{{Items: []string{text}}}
 }
 
 // namePoints lists points of s, such as "raft and paxos at 1 to 64, and epaxos at 1".

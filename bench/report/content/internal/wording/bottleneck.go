@@ -19,15 +19,19 @@ func Bottleneck(c *config.Config, b *result.Bottleneck) doc.Facts {
 	if b == nil {
 		return nil
 	}
-	return doc.Labeled(BottleneckLabel, withRemedy(Cause(b)+busiest(b), c, b))
+	return doc.Labeled(BottleneckLabel, withRemedy(Cause(b), c, b))
 }
 
 // EndOfSearch says what ended a search, given the bottleneck of the runs of c that missed its objective.
 func EndOfSearch(c *config.Config, b *result.Bottleneck) string {
-	if b.Resource.IsLoad() {
-		return "the objective ended the search before the cluster fell behind" + busiest(b)
+	switch {
+	case !b.Resource.IsLoad():
+		return withRemedy(Cause(b), c, b)
+	case b.Busy >= result.Saturation:
+		full := result.Bottleneck{Resource: b.Busiest, Saturated: true}
+		return withRemedy(fmt.Sprintf("%s (%.0f%% busy)", resourceNouns[b.Busiest], 100*b.Busy), c, &full)
 	}
-	return withRemedy(Cause(b), c, b)
+	return "the objective ended the search before the cluster fell behind" + busiest(b)
 }
 
 // busiest returns the evidence that the cluster had room for more load, or "" if no resource was measurably busy.
@@ -52,10 +56,13 @@ var resourceNouns = map[result.Resource]string{
 
 // Cause returns a phrase for a bottleneck and its evidence.
 func Cause(b *result.Bottleneck) string {
-	if b.Resource.IsLoad() {
-		return b.String() + ", not the cluster"
+	switch {
+	case !b.Resource.IsLoad():
+		return b.String()
+	case b.Busy >= result.Saturation:
+		return b.String() + ", with little or no room for more" + busiest(b)
 	}
-	return b.String()
+	return b.String() + ", not the cluster" + busiest(b)
 }
 
 // withRemedy appends to text what changes the bottleneck b of a run of c.
@@ -69,15 +76,15 @@ func withRemedy(text string, c *config.Config, b *result.Bottleneck) string {
 func remedy(c *config.Config, b *result.Bottleneck) string {
 	simulated := c.Network == config.NetworkSim
 	switch {
-	case b.Resource.IsLoad() && b.FreeCPU && b.Busiest == "":
+	case b.Resource.IsLoad() && b.FreeCPU:
 		if c.Groups > 1 || c.Exec != "" { // They have no cost model.
 			return fmt.Sprintf("CPU time is not simulated (for capacity, raise --%s with --network tcp)", b.Resource)
 		}
 		return fmt.Sprintf("CPU time is not simulated (for capacity, raise --%s with --network tcp or --cost epyc)", b.Resource)
 	case b.Resource.IsLoad():
-		return "raise --" + string(b.Resource)
+		return "raise --" + string(b.Resource) // The resources are named like their flags.
 	case b.Is(result.ResourceUnknown):
-		return "the measurements show no limit, so test whether more load raises the throughput"
+		return "no measured resource was exhausted, so test whether more load raises the throughput"
 	case !b.Saturated:
 		return ""
 	}
@@ -85,7 +92,7 @@ func remedy(c *config.Config, b *result.Bottleneck) string {
 	case result.ResourceWindow:
 		return "raise --window"
 	case result.ResourceLink:
-		if b.Amount == 0 { // A fault or a real network sets the bandwidth.
+		if c.Bandwidth == 0 { // A fault or a real network sets the bandwidth.
 			return "use a faster link, or a smaller --size"
 		}
 		return "raise --bandwidth, or lower --size"
@@ -105,10 +112,16 @@ func remedy(c *config.Config, b *result.Bottleneck) string {
 			return "raise --cores"
 		}
 	}
+	hardware := "use faster CPUs, or separate machines with --cluster"
 	if simulated {
-		return "use a faster CPU in --cost, or form larger batches with more load"
+		hardware = "use a faster CPU in --cost"
+	} else if c.Elsewhere() || c.Exec != "" || len(c.Cluster) > 0 {
+		hardware = "use more or faster CPUs"
 	}
-	return "use faster CPUs or separate machines (--cluster), or form larger batches with more load"
+	if c.Rate == 0 && c.Batch > 1 {
+		return "more --clients may still help, because batches grow; otherwise " + hardware
+	}
+	return hardware
 }
 
 func diskRemedy(c *config.Config) string {

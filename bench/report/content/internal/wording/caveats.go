@@ -20,8 +20,10 @@ var caveats = map[finding.CaveatKind]string{
 	finding.FreeSyncs:            "Simulated disk writes and syncs take no time here, so their cost is missing. Set --sync-latency, or use --network tcp.",
 	finding.IndependentSyncs:     "Simulated logs do not compete for a disk, so separate logs can be far slower than shown. Use --network tcp --storage disk.",
 	finding.DrawnSyncs:           DrawnSyncs,
-	finding.FreeWork:             "CPU time is not simulated here, so the cost of more or larger messages is missing. Add --cost epyc, or use --network tcp.",
+	finding.FreeWork:             "CPU time is not simulated here, so the cost of more messages or entries is missing. Add --cost epyc, or use --network tcp.",
 	finding.FreeGroupWork:        "CPU time is not simulated for groups, so the cost of more messages and the gain from more CPUs are missing. Use --network tcp.",
+	finding.FreeBandwidth:        "Bandwidth is unlimited here, so the cost of sending more bytes is missing. Set --bandwidth.",
+	finding.HiddenByClosedLoop:   "The closed loop hides the effect of --{setting}: its clients wait for responses and send together, so they never reach the capacity of a side. Use --rate.",
 	finding.LiveOnlySetting:      "--gogc and --verify-all do not affect simulated time. Use --network tcp to see what they cost.",
 	finding.NoPauses:             "Real machines pause, so a short election timeout causes needless elections that are missing here. See consbench advise.",
 	finding.NoFailover:           "The timers differ, but no failover ran, so their effect on outages is missing. Add --fault 'crash leader at 1s'.",
@@ -45,7 +47,7 @@ var caveats = map[finding.CaveatKind]string{
 	finding.LeaderClients:        "The sides do not route alike. The clients of {sides} use the leader instead of the nearest replica.",
 	finding.ElectedLeader:        "The leader of {sides} cannot be placed, so its region varies between runs and sides. Latencies can therefore differ by chance.",
 	finding.OfferedRate:          "\"offered rate\" means that both sides kept up with the load, so throughput does not show their capacity.",
-	finding.NoCostModel:          "Throughput is not ranked, because a simulation without --cost does not model CPU time.",
+	finding.NoCostModel:          "Throughput is not ranked, because no simulated resource limits that of {sides}. CPU time is not simulated without --cost.",
 	finding.ZeroLatency:          "A latency of 0 means that the clients are next to the replica. Work takes no time in a simulation without --cost.",
 	finding.Redefined:            "\"redefined\" means that a side was recorded with an older definition of the metric.",
 	finding.Nearest:              "The clients of {sides} use the nearest replica and fail over to the next one. Their commit latency is not comparable with a leader's, which leaves out the clients' trip to the leader.",
@@ -61,6 +63,6 @@ func CaveatText(f *finding.Comparison, c finding.Caveat) string {
 		panic(fmt.Sprint("content: no text for the caveat ", c.Kind))
 	}
 	sides := doc.And(lists.Map(c.Sides, func(side int) string { return f.Sides[side].Name }))
-	return strings.NewReplacer("{sides}", sides, "{base}", f.Sides[0].Name,
+	return strings.NewReplacer("{sides}", sides, "{setting}", c.Setting, "{base}", f.Sides[0].Name,
 		"{n}", strconv.Itoa(c.N), "{rounded}", strconv.Itoa(stat.TwoDigits(c.N)), "{all}", strconv.Itoa(c.Of)).Replace(text)
 }
