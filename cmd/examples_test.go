@@ -64,6 +64,10 @@ func withoutAction(k command) command {
 	}
 	k.prepare = nil
 	k.run = func(in *invocation) error {
+		if strings.HasPrefix(k.use, "run ") {
+			_, err := in.Config(in.protocols)
+			return err
+		}
 		_, errs := in.Resolve()
 		return errors.Join(errs...)
 	}

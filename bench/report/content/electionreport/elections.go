@@ -316,7 +316,11 @@ func electionConditions(all []result.ElectionSetting) doc.Facts {
 	default:
 		parts = append(parts, "heartbeat at a tenth of the minimum timeout")
 	}
-	if c.PreVote {
+	hasPreVote := func(s result.ElectionSetting) bool { // Servers have another default, which their setup states.
+		isServers := s.Series != nil && s.Config.Network == config.NetworkTCP
+		return s.Config.PreVote && !isServers
+	}
+	if slices.ContainsFunc(all, hasPreVote) {
 		parts = append(parts, "pre-vote")
 	}
 	if c.CheckQuorum {
