@@ -34,6 +34,9 @@ const builtEnv = "CONSBENCH_WORKING_TREE_BUILD"
 // ErrForeign reports that the working tree contains a different program than the running binary.
 var ErrForeign = errors.New("this binary is not the program in the working tree")
 
+// ErrOwner reports that git refuses to read the repository.
+var ErrOwner = errors.New("another user owns the repository")
+
 // Current makes sure that a gate judges the working tree around the current directory. It returns a
 // new build of that tree if the binary at path is not one; the caller must run it instead and call
 // Remove. It returns nil if the binary is up to date, or if there is no source tree to judge. It calls
@@ -84,7 +87,7 @@ func Current(ctx context.Context, path string, building func()) (*Binary, error)
 func checkOwnership(ctx context.Context, dir string) error {
 	_, err := output(ctx, dir, "git", "rev-parse", "--show-toplevel")
 	if err != nil && strings.Contains(err.Error(), "safe.directory") { // The setting's name is in every translation.
-		return fmt.Errorf("git: %w", err)
+		return fmt.Errorf("%w: git: %w", ErrOwner, err)
 	}
 	return nil
 }
