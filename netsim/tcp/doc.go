@@ -29,17 +29,17 @@
 // both with one writev. Send writes a large body immediately, because it cannot retain it.
 //
 // These writes never block. Bytes that the socket does not accept go to a bounded overflow
-// queue, which a goroutine drains. While that queue is not empty, all frames go through
-// it, which preserves their order. A frame that does not fit is dropped whole and counted.
-// With TLS, all frames go through the queue.
+// queue, which a goroutine drains. It also retains large bodies that were lent. While that
+// queue is not empty, all frames go through it, which preserves their order. A frame that
+// does not fit is dropped whole and counted. With TLS, all frames are copied to the queue.
 //
 // # Receiving
 //
 // One goroutine per connection reads into large buffers called chunks, verifies the frames
 // and passes the complete ones to the port, which reads them in place. An incomplete frame
-// at the end of a chunk is moved to the start of the next one. A connection has a fixed
-// number of chunks. When the port holds all of them, reading stops, and TCP flow control
-// slows the sender down.
+// at the end of a chunk is moved to the start of the next one. Reads end early enough that
+// little of a large frame has to be moved. A connection has a fixed number of chunks. When
+// the port holds all of them, reading stops, and TCP flow control slows the sender down.
 //
 // On Linux and macOS a port is a [netsim.Fetcher]. The event loop can then read the sockets
 // and drain the queues between iterations, without waking another goroutine. TLS

@@ -62,13 +62,13 @@ func TestReaderDoesNotTrustClaims(t *testing.T) {
 	}
 	var r reader
 	r.init(&conn{port: &port{net: &Network{opt: o}}})
-	if got := len(r.take(headerSize, MaxFrameSize, true).mem); got != o.ChunkSize {
+	if got := len(r.take(headerSize, MaxFrameSize).mem); got != o.ChunkSize {
 		t.Errorf("20 bytes came, which claim 1 GiB: %d bytes allocated", got)
 	}
-	if got := len(r.take(1<<20, MaxFrameSize, true).mem); got != 2<<20 {
+	if got := len(r.take(1<<20, MaxFrameSize).mem); got != 2<<20 {
 		t.Errorf("1 MiB came of 1 GiB: %d bytes allocated", got)
 	}
-	if got := len(r.take(1<<20, 1<<20+5, true).mem); got != 1<<20+5 {
+	if got := len(r.take(1<<20, 1<<20+5).mem); got != 1<<20+5 {
 		t.Errorf("1 MiB came of little more: %d bytes allocated", got)
 	}
 }

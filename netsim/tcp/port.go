@@ -162,8 +162,11 @@ func (p *port) deliver(c *conn, s segment) {
 	}
 }
 
+// hasUnread reports whether Next has not reached the end of the segments that Poll has collected.
+func (p *port) hasUnread() bool { return len(p.rest) > 0 || p.next < len(p.taken) }
+
 func (p *port) Poll(now smr.Time) {
-	unread := len(p.rest) > 0 || p.next < len(p.taken) || p.held.Due() <= p.now
+	unread := p.hasUnread() || p.held.Due() <= p.now
 	p.now = max(p.now, now)
 	if p.retime.Load() {
 		p.retime.Store(false)
@@ -253,7 +256,7 @@ func (p *port) Send(now smr.Time, to smr.NodeID, channel uint8, head, body []byt
 	p.Lend(now, to, channel, head, body, arena.Place{})
 }
 
-// Lend implements netsim.Lender. It retains the body no longer than until Flush.
+// Lend implements netsim.Lender. It retains the body until the socket has accepted it.
 func (p *port) Lend(now smr.Time, to smr.NodeID, channel uint8, head, body []byte, at arena.Place) {
 	size := len(head) + len(body)
 	p.stats.SentFrames++

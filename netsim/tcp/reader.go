@@ -15,6 +15,9 @@ import (
 // minRead is the minimum free space in a chunk that is worth a read.
 const minRead = 16 << 10
 
+// readsPerFetch limits the reads from one socket between two event-loop iterations. They fill about two chunks.
+const readsPerFetch = 4
+
 // chunk is a read buffer. The reader owns it until it retires the chunk. The port then owns
 // it until it has read the last segment.
 type chunk struct {
@@ -47,6 +50,7 @@ type reader struct {
 	end     int
 	need    int   // total size of that frame, as far as it is known
 	largest int   // largest frame completed over several reads; headers are trusted up to this size
+	more    bool  // the last read filled its buffer, so the socket may have more data
 	err     error // the error that ended reading
 
 	readSocket func(fd uintptr) // callback for conn.raw, allocated once
@@ -55,8 +59,11 @@ type reader struct {
 func (r *reader) init(c *conn) {
 	r.conn, r.freed.L = c, &r.mu
 	r.readSocket = func(fd uintptr) {
-		if r.read(fd); r.chunk == nil { // the chunk is full, but the socket may have more data
+		for range readsPerFetch {
 			r.read(fd)
+			if !r.more {
+				return
+			}
 		}
 	}
 }
@@ -72,9 +79,17 @@ func (r *reader) run() {
 	}
 	r.reading.Lock()
 	defer r.reading.Unlock()
-	for r.err == nil && r.makeRoom(true) {
+	for open := true; open && r.err == nil; {
+		if !r.makeRoom() {
+			// Polling event loops run this goroutine only now and then. If it kept the lock, fetch could
+			// not read in the meantime, and this replica would fall behind the others.
+			r.reading.Unlock()
+			open = r.awaitChunk()
+			r.reading.Lock()
+			continue
+		}
 		if c.raw == nil {
-			r.handleRead(c.stream.Read(r.chunk.mem[r.end:]))
+			r.handleRead(c.stream.Read(r.space()))
 			continue
 		}
 		r.reading.Unlock()
@@ -103,24 +118,40 @@ func (r *reader) fetch() {
 
 // read reads once, without waiting for the socket or for a chunk. It reports false if the socket is empty.
 func (r *reader) read(fd uintptr) bool {
-	if r.err != nil || !r.makeRoom(false) {
+	r.more = false
+	if r.err != nil || !r.makeRoom() {
 		return true
 	}
-	n, err := readNow(fd, r.chunk.mem[r.end:])
+	space := r.space()
+	n, err := readNow(fd, space)
 	if n == 0 && err == nil {
 		return false
 	}
+	r.more = n == len(space)
 	r.handleRead(n, err)
 	return true
 }
 
+// reserve returns how many bytes at the end of a chunk of the given size serve only to complete a frame.
+// A large frame that began there would not fit, and would have to be moved to the next chunk.
+func (r *reader) reserve(size int) int { return min(r.largest, size/2) }
+
+// space returns the part of the chunk that the next read may fill. It includes the header of the frame
+// after the incomplete one, which tells take how large the next chunk must be.
+func (r *reader) space() []byte {
+	size := len(r.chunk.mem)
+	frameEnd := r.end - len(r.partial) + r.need
+	limit := max(size-r.reserve(size), frameEnd+headerSize)
+	return r.chunk.mem[r.end:min(limit, size)]
+}
+
 // makeRoom gets a chunk to read into if there is none, and reports whether it succeeded;
 // see take.
-func (r *reader) makeRoom(wait bool) bool {
+func (r *reader) makeRoom() bool {
 	if r.chunk != nil {
 		return true
 	}
-	if r.chunk = r.take(len(r.partial), r.need, wait); r.chunk == nil {
+	if r.chunk = r.take(len(r.partial), r.need); r.chunk == nil {
 		return false
 	}
 	r.end = copy(r.chunk.mem, r.partial) // this may be the old chunk again; copy handles overlap
@@ -162,45 +193,52 @@ func (r *reader) retire(size, cut, end, need int) bool {
 	if cut+need > size { // the frame does not fit: move it now, unless its size is not trusted yet
 		return need <= max(r.conn.port.net.opt.ChunkSize, r.largest) || end == size
 	}
-	return size-end < minRead && end-cut < minRead
+	used := size-end < minRead || size-end <= r.reserve(size)
+	return used && end-cut < minRead
 }
 
 // take returns a chunk for an incomplete frame of need bytes, of which have bytes were
 // received. If need exceeds the size of all earlier frames, take does not trust it, and
 // allocates only twice the received size or ChunkSize. It returns nil if the connection is
-// closed, or if the port holds all chunks and wait is false.
-func (r *reader) take(have, need int, wait bool) *chunk {
+// closed, or if the port holds all chunks.
+func (r *reader) take(have, need int) *chunk {
 	opt := &r.conn.port.net.opt
 	size := max(opt.ChunkSize, min(need, max(2*have, r.largest)))
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for !r.stopped {
-		for i := len(r.free) - 1; i >= 0; i-- {
-			if ch := r.free[i]; len(ch.mem) >= size {
-				r.free = append(r.free[:i], r.free[i+1:]...)
-				return ch
-			}
+	if r.stopped {
+		return nil
+	}
+	for i := len(r.free) - 1; i >= 0; i-- {
+		if ch := r.free[i]; len(ch.mem) >= size {
+			r.free = append(r.free[:i], r.free[i+1:]...)
+			return ch
 		}
-		if len(r.free) > 0 && r.made == opt.Chunks {
-			r.free = r.free[1:] // all free chunks are too small, so replace one
-			r.made--
-		}
-		if r.made < opt.Chunks {
-			r.made++
-			return &chunk{make([]byte, size), r}
-		}
-		// The port returns chunks when it polls. It may need two polls: one to collect the
-		// segments and one to return their chunks.
-		if !wait {
-			r.conn.port.waker.Wake()
-			break
-		}
+	}
+	if len(r.free) > 0 && r.made == opt.Chunks {
+		r.free = r.free[1:] // all free chunks are too small, so replace one
+		r.made--
+	}
+	if r.made < opt.Chunks {
+		r.made++
+		return &chunk{make([]byte, size), r}
+	}
+	r.conn.port.waker.Wake() // The port returns chunks when it polls.
+	return nil
+}
+
+// awaitChunk waits until the port has returned a chunk, and reports whether the connection is still open.
+func (r *reader) awaitChunk() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if len(r.free) == 0 && !r.stopped {
+		// The port may need two polls: one to collect the segments and one to return their chunks.
 		r.conn.port.starving.Add(1)
 		r.conn.port.waker.Wake()
 		r.freed.Wait()
 		r.conn.port.starving.Add(-1)
 	}
-	return nil
+	return !r.stopped
 }
 
 // returnChunk makes a chunk available again after the port has read it.

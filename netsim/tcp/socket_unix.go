@@ -77,7 +77,8 @@ func (p *port) Fetch() {
 		if fd.Revents&unix.POLLOUT != 0 {
 			s.conns[i].out.drainNow()
 		}
-		if fd.Revents&^unix.POLLOUT != 0 {
+		// Frames that were read long before their turn would have left the processor's cache by then.
+		if fd.Revents&^unix.POLLOUT != 0 && !p.hasUnread() {
 			s.conns[i].in.fetch()
 		}
 	}

@@ -39,22 +39,20 @@ type writer struct {
 	copied  []byte           // headers, heads and small bodies
 	cut     int
 	parts   [][]byte       // alternately a slice of copied and a large body; fewer than maxParts
-	held    []*arena.Block // retained blocks of those bodies
+	held    []*arena.Block // the retained block of each body, or nil if it was not lent
 	dirty   bool           // this writer is in port.dirty
 	written int            // bytes of parts that the socket has accepted
 
 	// Callbacks for conn.raw, allocated once instead of on every call.
 	writeParts, writeQueue func(fd uintptr)
 
-	// The overflow queue holds the bytes that the socket did not accept: rest, followed by
-	// queue. Only the event loop sets busy, which is cleared when the socket has accepted
-	// everything. While it is set, new frames go directly to the queue.
+	// The overflow queue holds the bytes that the socket did not accept. Only the event loop
+	// sets busy, which is cleared when the socket has accepted everything. While it is set,
+	// new frames go directly to the queue.
 	busy   atomic.Bool
 	mu     sync.Mutex
 	filled sync.Cond
-	batch  []byte // the previous queue, which is being written
-	rest   []byte // unwritten part of batch
-	queue  []byte
+	queue  overflow
 	dead   bool
 }
 
@@ -74,7 +72,7 @@ func (w *writer) send(f *outgoing) bool {
 	header := w.header[:]
 	putHeader(header, len(f.head)+len(f.body), f.channel, f.hold, f.reordered, f.stamped, f.head)
 	if w.busy.Load() {
-		return w.enqueue(header, f.head, f.body)
+		return w.enqueue(header, f)
 	}
 	w.copied = append(append(w.copied, header...), f.head...)
 	if len(f.body) < directSize {
@@ -84,11 +82,12 @@ func (w *writer) send(f *outgoing) bool {
 		return true
 	}
 	w.parts, w.cut = append(w.parts, w.copied[w.cut:], f.body), len(w.copied)
+	w.held = append(w.held, f.block)
+	if f.block != nil {
+		f.block.Hold()
+	}
 	if f.block == nil || len(w.parts) == maxParts {
 		w.flush()
-	} else {
-		f.block.Hold()
-		w.held = append(w.held, f.block)
 	}
 	return true
 }
@@ -105,60 +104,81 @@ func (w *writer) flush() {
 	if w.written = 0; w.conn.raw != nil {
 		_ = w.conn.raw.Control(w.writeParts) // an error means that the connection is already closed
 	}
-	left, n := w.parts, w.written
-	for len(left) > 0 && n >= len(left[0]) {
-		left, n = left[1:], n-len(left[0])
-	}
-	if len(left) > 0 {
-		left[0] = left[0][n:]
-		w.mu.Lock()
-		w.add(left...)
-		w.mu.Unlock()
-	}
+	w.queueUnwritten()
 	for _, b := range w.held {
-		b.Release()
+		if b != nil {
+			b.Release()
+		}
 	}
 	clear(w.parts)
 	w.copied, w.cut, w.parts, w.held = w.copied[:0], 0, w.parts[:0], w.held[:0]
 }
 
-// enqueue appends a frame to the overflow queue, and reports whether there was room.
-func (w *writer) enqueue(header, head, body []byte) bool {
+// queueUnwritten adds the bytes of parts that the socket has not accepted to the overflow queue.
+func (w *writer) queueUnwritten() {
+	first, skip := 0, w.written
+	for first < len(w.parts) && skip >= len(w.parts[first]) {
+		skip -= len(w.parts[first])
+		first++
+	}
+	if first == len(w.parts) {
+		return
+	}
+	w.parts[first] = w.parts[first][skip:]
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if !w.fits(len(header) + len(head) + len(body)) {
+	for i := first; i < len(w.parts); i++ {
+		var block *arena.Block
+		if isBody := i%2 == 1; isBody {
+			block = w.held[i/2]
+		}
+		w.add(w.parts[i], block)
+	}
+}
+
+// enqueue appends a frame to the overflow queue, and reports whether there was room.
+func (w *writer) enqueue(header []byte, f *outgoing) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if !w.fits(len(header) + len(f.head) + len(f.body)) {
 		return false
 	}
-	w.add(header, head, body)
+	w.add(header, nil)
+	w.add(f.head, nil)
+	if len(f.body) < directSize {
+		w.add(f.body, nil)
+	} else {
+		w.add(f.body, f.block)
+	}
 	return true
 }
 
 // fits reports whether the overflow queue has room for size more bytes. It is called under mu.
 func (w *writer) fits(size int) bool {
-	return len(w.rest)+len(w.queue)+size <= w.conn.port.net.opt.QueueBound
+	return w.queue.size+size <= w.conn.port.net.opt.QueueBound
 }
 
-// add copies parts to the overflow queue. It is called under mu.
-func (w *writer) add(parts ...[]byte) {
+// add appends data to the overflow queue; see [overflow.add]. It is called under mu.
+func (w *writer) add(data []byte, block *arena.Block) {
 	if w.dead {
 		return // lost with the connection, like the data in the socket
 	}
-	for _, part := range parts {
-		w.queue = append(w.queue, part...)
+	if w.conn.raw == nil { // Without writev, a retained body would cost an extra write for its header.
+		block = nil
 	}
+	w.queue.add(data, block)
 	if !w.busy.Swap(true) {
 		w.filled.Signal()
 	}
 }
 
-// next refills rest from the queue if it is empty, and reports whether there is data to
-// write. It is called under mu.
+// next reports whether there is data to write, and clears busy if there is none. It is called
+// under mu.
 func (w *writer) next() bool {
-	if len(w.rest) == 0 {
-		w.batch, w.rest, w.queue = w.queue, w.queue, w.batch[:0]
-		w.busy.Store(len(w.rest) > 0)
+	if w.queue.size == 0 {
+		w.busy.Store(false)
 	}
-	return len(w.rest) > 0
+	return w.queue.size > 0
 }
 
 // run writes the overflow queue whenever it is not empty, and kills the connection if a
@@ -176,11 +196,12 @@ func (w *writer) run() {
 			w.mu.Unlock()
 			err = c.raw.Write(drain)
 			w.mu.Lock()
-		default: // without raw, no other goroutine changes rest
+		default: // without raw, no other goroutine removes bytes from the queue
+			data := w.queue.pieces.Front().data
 			w.mu.Unlock()
-			_, err = c.stream.Write(w.rest)
+			_, err = c.stream.Write(data)
 			w.mu.Lock()
-			w.rest = nil
+			w.queue.remove(len(data))
 		}
 	}
 }
@@ -190,12 +211,14 @@ func (w *writer) run() {
 func (w *writer) drain(fd uintptr) (done bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	var parts [maxParts][]byte
 	for !w.dead && w.next() {
-		n, err := writeNow(fd, w.rest)
+		n, err := writeNow(fd, w.queue.front(parts[:0])...)
 		if n == 0 && err == nil {
 			return false
 		}
-		w.rest, w.dead = w.rest[n:], err != nil
+		w.queue.remove(n)
+		w.dead = err != nil
 	}
 	return true
 }

@@ -87,11 +87,19 @@ func listen(c plan.Plan) string {
 // use neighbouring ports.
 func tcpOptions(c plan.Plan, p *smr.Protocol) (tcp.Options, error) {
 	addrs, err := tcp.Addresses(listen(c), c.CoreConfig().Peers)
-	return tcp.Options{
+	o := tcp.Options{
 		Cluster: fmt.Sprintf("consbench-%d-%d", os.Getpid(), c.Seed), Protocol: p.Name,
 		Addrs: addrs, Seed: c.Seed, Link: c.Link(), MaxFrame: c.MaxMessage(),
-	}, err
+	}
+	if c.Pollers() > 0 {
+		o.Chunks = polledChunks
+	}
+	return o, err
 }
+
+// polledChunks is the number of read buffers of a connection that an event loop polls. The loop reads when it
+// needs input, so more buffers would only move a backlog out of the socket and out of the processor's cache.
+const polledChunks = 4
 
 // remoteOptions returns the options for replicas in separate processes. The cluster name is random,
 // so that other programs cannot complete a handshake.
