@@ -142,21 +142,33 @@ func (c Plan) Payloads() *workload.Payloads {
 
 // burst returns how many new commands the clients submit before they wake the replicas. If
 // everything stays in one processor's cache, a burst fills one message, or several if each holds
-// few commands. It is larger if a message costs a system call, and largest if many commands should
-// share one sync.
+// few commands. It is larger if a message costs a system call, as long as the leader still finds it in
+// the cache. It is largest if many commands should share one sync.
 func (c Plan) burst() int {
+	const cachedMessages = 8
 	size := command.Size(c.Size)
 	full := max(config.FullMessage/size, 1) // commands
+	cached := full * max(cachedMessages*config.FullMessage/(full*size), 1)
 	switch {
 	case c.Network == config.NetworkSim || c.Storage == config.StorageDisk || c.SyncLatency > 0:
 		return client.DefaultBurst
-	case c.Network == config.NetworkTCP && c.Rate > 0: // An open loop that has fallen behind fills its last message too.
-		return min((512+full-1)/full*full, client.DefaultBurst)
 	case c.Network == config.NetworkTCP:
-		return 512
+		return min(c.socketBurst(full), cached)
 	}
-	frames := max(min(32/full, 8*config.FullMessage/(full*size)), 1)
-	return min(full*frames, client.DefaultBurst)
+	return min(full*max(32/full, 1), cached, client.DefaultBurst)
+}
+
+// socketBurst returns the burst over TCP if full commands fill a message. From a deep queue, a burst takes whole
+// messages, and at least as many as one system call writes. A closed loop needs clients for two such bursts,
+// so that the leader and the followers work at the same time.
+func (c Plan) socketBurst(full int) int {
+	const least, messagesPerWrite = 512, 4
+	messages := max((least+full-1)/full, messagesPerWrite)
+	deep := min(messages*full, client.DefaultBurst)
+	if c.Rate > 0 || c.Clients*c.Inflight >= 2*deep {
+		return deep
+	}
+	return least
 }
 
 // Together reports whether one goroutine runs all replicas and clients. On the in-process network

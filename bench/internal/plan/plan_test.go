@@ -85,6 +85,26 @@ func TestBurst(t *testing.T) {
 	}
 }
 
+// TestBurstOverTCP checks that a burst of large commands stays in the processor's cache, and that small
+// commands still share their system calls.
+func TestBurstOverTCP(t *testing.T) {
+	for _, want := range []struct {
+		size, clients int
+		rate          float64
+		burst         int
+	}{
+		{256, 1024, 0, 512}, {256, 16384, 0, 936}, {256, 1024, 8e6, 936}, {16, 16384, 0, 1024}, {1000, 1024, 0, 512},
+		{4 << 10, 1024, 0, 120}, {64 << 10, 1024, 0, 7}, {64 << 10, 1024, 1e5, 7}, {1 << 20, 16, 0, 1},
+	} {
+		c := config.Defaults()
+		c.Network, c.Inflight = config.NetworkTCP, 1
+		c.Size, c.Clients, c.Rate = want.size, want.clients, want.rate
+		if got := Of(&c).burst(); got != want.burst {
+			t.Errorf("%+v: a burst has %d commands", want, got)
+		}
+	}
+}
+
 func TestLoadGeneratorsAreSpreadOverLoops(t *testing.T) {
 	for loops, want := range map[int]int{2: 2, 64: 64, 96: 64} {
 		c := config.Config{Network: config.NetworkTCP, Nodes: 3, Clients: 64, Groups: 1000, Loops: loops}
