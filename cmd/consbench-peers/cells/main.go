@@ -38,6 +38,7 @@ type cell struct {
 	unbatched bool   // each entry holds one command
 	groups    int    // 0 means one
 	mix       string // a YCSB workload, whose reads use ReadIndex
+	large     bool   // it has large commands or a deep queue, and compares only largeSides
 
 	variants []string // with several groups: the settings that can be dragonboat's best, the likeliest first
 	brief    bool     // only the first variant runs
@@ -51,13 +52,22 @@ const overload = 8_000_000
 // paced reports whether the offered rate determines the throughput.
 func (c *cell) paced() bool { return c.rate > 0 && c.rate < overload }
 
+// protocols returns the implementations that a cell with one group compares.
+func (c *cell) protocols() []string {
+	if c.large {
+		return largeSides
+	}
+	return sides
+}
+
 // sides returns the arguments of the comparison. With several groups, dragonboat is the only library, and
 // runs with each of the settings that can be its best.
 func (c *cell) sides() []string {
 	if c.groups == 0 {
-		return lists.Map(sides, func(side string) string {
+		return lists.Map(c.protocols(), func(side string) string {
 			builtin := side == "raft" || side == "multipaxos"
-			if builtin || c.load < manyClients {
+			heapGrows := c.load >= manyClients || c.large
+			if builtin || !heapGrows {
 				return side
 			}
 			return fmt.Sprintf("%s:warmup=%v", side, longWarmup)
@@ -74,8 +84,8 @@ func (c *cell) sides() []string {
 	return all
 }
 
-// With many clients, the libraries' heaps grow for several seconds. A long warm-up keeps the resulting
-// page faults out of the measured period.
+// With many clients or large commands, the libraries' heaps grow for several seconds. A long warm-up keeps
+// the resulting page faults out of the measured period.
 const (
 	manyClients  = 1024
 	longWarmup   = 4 * time.Second
@@ -129,6 +139,14 @@ var mixCells = []cell{
 	{name: "disk, YCSB B", disk: true, nodes: 3, size: 1000, load: 1024, mix: "ycsb-b"},
 }
 
+// largeCells make up the fourth part of the page.
+var largeCells = []cell{
+	{name: "TCP, 64 KiB", large: true, tcp: true, nodes: 3, size: 64 << 10, load: 1024},
+	{name: "in process, 64 KiB", large: true, nodes: 3, size: 64 << 10, load: 1024},
+	{name: "TCP, 1 MiB, 16 clients", large: true, tcp: true, nodes: 3, size: 1 << 20, load: 16},
+	{name: "TCP, 16,384 clients", large: true, tcp: true, nodes: 3, size: 256, load: 16384},
+}
+
 // softSettings tunes dragonboat for many groups. The library reads it from the working directory.
 //
 //go:embed dragonboat-soft-settings.json
@@ -141,6 +159,7 @@ func main() {
 	pairs := flag.Int("pairs", 6, "runs per protocol and configuration, or twice as many under overload; confidence intervals need at least 6")
 	length := flag.Duration("d", time.Second, "measured period of each run; the copy-only upper bound needs at least 1s")
 	only := flag.String("only", "", "measure only the configurations whose names contain this `text`")
+	part := flag.String("part", "", "measure only this `part` of the page: "+strings.Join(partNames, ", "))
 	brief := flag.Bool("brief", false, "with several groups, run only one variant of dragonboat")
 	keep := flag.String("keep", "", "`directory` that keeps each configuration's result, so that an interrupted measurement can continue")
 	flag.Parse()
@@ -148,11 +167,13 @@ func main() {
 		fmt.Fprintln(os.Stderr, "cells: -program PATH is required, and positional arguments are not accepted")
 		os.Exit(2)
 	}
+	chosen, err := choose(*part, *only)
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "cells:", err)
+		os.Exit(2)
+	}
 	var done []measured
-	for _, c := range slices.Concat(cells, groupCells, mixCells) {
-		if !strings.Contains(c.name, *only) {
-			continue
-		}
+	for _, c := range chosen {
 		c.brief = *brief
 		fmt.Fprintf(os.Stderr, "%s  %s\n", time.Now().Format(time.TimeOnly), c.name)
 		comparison, err := c.kept(*keep, func() (*result.Comparison, error) { return c.measure(*path, *dir, *pairs, *length) })
@@ -165,10 +186,23 @@ func main() {
 			os.Exit(1)
 		}
 	}
-	if done == nil {
-		fmt.Fprintf(os.Stderr, "cells: -only: no configuration has %q in its name\n", *only)
-		os.Exit(2)
+}
+
+// choose returns the cells of a part whose names contain text. An empty part means all parts.
+func choose(part, text string) ([]cell, error) {
+	if part != "" && !slices.Contains(partNames, part) {
+		return nil, fmt.Errorf("-part: there is no part %q; use one of %s", part, strings.Join(partNames, ", "))
 	}
+	// The cells with several groups change GODEBUG, so the large cells run before them.
+	all := slices.Concat(cells, largeCells, groupCells, mixCells)
+	chosen := lists.Filter(all, func(c cell) bool {
+		inPart := part == "" || part == partNames[c.part()]
+		return inPart && strings.Contains(c.name, text)
+	})
+	if len(chosen) == 0 {
+		return nil, fmt.Errorf("-only: no configuration has %q in its name", text)
+	}
+	return chosen, nil
 }
 
 // kept returns the cell's result from dir, or measures it and saves it there. With an empty dir it only measures.
@@ -195,10 +229,14 @@ func (c *cell) kept(dir string, measure func() (*result.Comparison, error)) (*re
 	return comparison, atomicfile.WriteFile(path, text)
 }
 
-// These markers separate the three parts of the page. Each part names its own machine and version.
+// partNames are the values of -part, in the order of the page.
+var partNames = []string{"basic", "groups", "ycsb", "large"}
+
+// These markers separate the parts of the page. Each part names its own machine and version.
 const (
 	groupsMarker = "\n<!-- many groups -->\n\n"
 	mixMarker    = "\n<!-- YCSB -->\n\n"
+	largeMarker  = "\n<!-- large commands -->\n\n"
 )
 
 // part returns the position of the part of the page that shows c.
@@ -208,6 +246,8 @@ func (c *cell) part() int {
 		return 1
 	case c.mix != "":
 		return 2
+	case c.large:
+		return 3
 	}
 	return 0
 }
@@ -218,16 +258,18 @@ func write(path string, done []measured) error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	rest, mixes, _ := strings.Cut(string(old), mixMarker)
+	rest, large, _ := strings.Cut(string(old), largeMarker)
+	rest, mixes, _ := strings.Cut(rest, mixMarker)
 	one, many, _ := strings.Cut(rest, groupsMarker)
-	parts := []string{one, many, mixes}
+	parts := []string{one, many, mixes, large}
 	current := done[len(done)-1].part()
 	samePart := lists.Filter(done, func(m measured) bool { return m.part() == current })
 	parts[current], err = program.Markdown("Raft and Multi-Paxos", page(samePart))
 	if err != nil {
 		return err
 	}
-	return atomicfile.WriteFile(path, []byte(parts[0]+groupsMarker+parts[1]+mixMarker+parts[2]))
+	text := parts[0] + groupsMarker + parts[1] + mixMarker + parts[2] + largeMarker + parts[3]
+	return atomicfile.WriteFile(path, []byte(text))
 }
 
 // measure compares all sides in a cell.

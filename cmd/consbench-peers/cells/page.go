@@ -16,15 +16,23 @@ import (
 // sides lists the protocols in each comparison. The first one is compared with each of the others.
 var sides = []string{"raft", "etcd-node", "hashicorp", "dragonboat", "etcd", "multipaxos"}
 
-// libraries lists the sides that have their own event loops, transports and logs.
-var libraries = []string{"etcd-node", "hashicorp", "dragonboat"}
+// largeSides replaces sides with large commands and deep queues.
+var largeSides = []string{"raft", "etcd-node", "hashicorp"}
+
+// libraries lists the sides that have their own event loops, transports and logs, with their names in a sentence.
+var libraries = []struct{ side, name string }{
+	{"etcd-node", "etcd's Raft library"}, {"hashicorp", "hashicorp/raft"}, {"dragonboat", "dragonboat"},
+}
 
 // The method of each part of the page.
 const (
 	oneGroupMethod = "A configuration with a rate is an open loop. " +
 		"With 1,024 clients, the libraries warm up for %v, so that their heaps have grown; raft and multipaxos keep the default warm-up. Under overload, all sides have the long warm-up. " +
 		"etcd-node, hashicorp and dragonboat have their own event loops, transports and logs. etcd is the same library as etcd-node, but it uses consbench's networks and logs, as raft does."
-	mixMethod    = "The YCSB workloads have 1,000 keys with values of 1,000 B, and their reads use ReadIndex. "
+	mixMethod   = "The YCSB workloads have 1,000 keys with values of 1,000 B, and their reads use ReadIndex. "
+	largeMethod = "The libraries warm up for %v, so that their heaps have grown; raft keeps the default warm-up. " +
+		"They have their own event loops, transports and logs. Dragonboat is not measured in this part. " +
+		"docs/contributing/profiles.md explains what limits these workloads."
 	groupsMethod = "raft and multipaxos use their default settings and warm up for %v. Dragonboat is tuned as cmd/consbench-peers/README.md describes, and the details list its variants with their warm-ups. " +
 		"If several variants ran, its column shows the one with the highest throughput. A discarded first run maps the heap, and GODEBUG=madvdontneed=0 keeps it mapped. " +
 		"Dragonboat's authors measure it on three servers with 22 cores each, where the ratios may be very different."
@@ -51,6 +59,10 @@ func page(done []measured) *doc.Document {
 	if last.mix != "" {
 		title = "YCSB, compared with third-party libraries"
 		method = mixMethod + method
+	}
+	if last.large {
+		title = "large commands and deep queues, compared with third-party libraries"
+		method = fmt.Sprintf(largeMethod, longWarmup)
 	}
 	if last.groups > 0 {
 		title, method, bound = "many groups, compared with dragonboat", fmt.Sprintf(groupsMethod, ownWarmup), ""
@@ -283,7 +295,7 @@ func (m *measured) table() *doc.Table {
 	for i, side := range m.sides() {
 		row := []doc.Cell{doc.Words(side)}
 		if m.groups == 0 { // There are no variants to tell apart.
-			row[0] = doc.Words(sides[i])
+			row[0] = doc.Words(m.protocols()[i])
 		}
 		for _, f := range figures {
 			row = append(row, m.cellOf(side, f.metric, f.unit))
@@ -308,7 +320,13 @@ func (m *measured) table() *doc.Table {
 // is slower.
 func summarizeThroughput(done []measured) (finding string, facts doc.Facts) {
 	ofAll, told := map[string]int{}, false
-	for _, side := range libraries {
+	var names []string
+	for _, library := range libraries {
+		side := library.side
+		if !slices.Contains(done[0].protocols(), side) {
+			continue
+		}
+		names = append(names, library.name)
 		var all []float64
 		var behind []string
 		ahead, worst := 0, ""
@@ -347,7 +365,8 @@ func summarizeThroughput(done []measured) (finding string, facts doc.Facts) {
 			all++
 		}
 	}
-	return fmt.Sprintf("raft has significantly higher throughput than each of etcd's Raft library, hashicorp/raft and dragonboat in %d of %s.", all, doc.Plural(len(done), "configuration")), facts
+	return fmt.Sprintf("raft has significantly higher throughput than each of %s in %d of %s.",
+		doc.And(names), all, doc.Plural(len(done), "configuration")), facts
 }
 
 // reason splits raft's lead over etcd-node into two factors: the networks and logs, and the protocol

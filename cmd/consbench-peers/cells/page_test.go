@@ -132,16 +132,57 @@ func TestPartsOfThePage(t *testing.T) {
 	more := invented(t, &groupCells[len(groupCells)-1], 6, nil)
 	mix := invented(t, &mixCells[0], 6, nil)
 	otherMix := invented(t, &mixCells[1], 6, nil)
-	for _, done := range [][]measured{{one}, {one, mix, otherMix}, {one, many}, {many, more}, {one}} {
+	large := invented(t, &largeCells[0], 6, nil)
+	for _, done := range [][]measured{{one}, {large}, {one, mix, otherMix}, {one, many}, {many, more}, {one}} {
 		if err := write(path, done); err != nil {
 			t.Fatal(err)
 		}
 	}
 	text, err := os.ReadFile(path)
 	for _, want := range []string{"| in process, 48 groups | 1,002/s | 0.25 | 4.0 <sub>4.0-4.0</sub> | 1.00", "| in process | 1,002/s", more.name + " | 1,002/s",
-		mix.name + " | 1,002/s", "in 0 of 1 configuration."} {
+		mix.name + " | 1,002/s", large.name + " | 1,002/s", "dragonboat in 0 of 1 configuration."} {
 		if n := strings.Count(strings.ReplaceAll(string(text), "\u00a0", " "), want); n != 1 {
 			t.Errorf("%q occurs %d times (%v) in\n%s", want, n, err, text)
+		}
+	}
+}
+
+// TestLargePart checks that the part with large commands can be measured alone, keeps the published parts, and
+// makes no claim about a library that it has not measured.
+func TestLargePart(t *testing.T) {
+	chosen, err := choose("large", "")
+	if err != nil || len(chosen) != len(largeCells) {
+		t.Fatalf("%d cells, error: %v", len(chosen), err)
+	}
+	if _, err := choose("huge", ""); err == nil {
+		t.Error("an unknown part was accepted")
+	}
+	published, err := os.ReadFile("../../../results/peers.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	path := filepath.Join(t.TempDir(), "peers.md")
+	if err := os.WriteFile(path, published, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	m := invented(t, &chosen[0], 6, map[string]float64{"etcd-node": .5, "hashicorp": .25})
+	if err := write(path, []measured{m}); err != nil {
+		t.Fatal(err)
+	}
+	text, err := os.ReadFile(path)
+	before, _, _ := strings.Cut(string(published), largeMarker)
+	others, large, _ := strings.Cut(string(text), largeMarker)
+	if err != nil || others != before {
+		t.Errorf("the other parts have changed; error: %v", err)
+	}
+	for _, want := range []string{
+		"than each of etcd's Raft library and hashicorp/raft in 1 of 1 configuration.",
+		"| raft | fraction of upper bound | × etcd-node | × hashicorp |\n",
+		"| TCP, 64 KiB | 1,002/s | 0.25 | 2.0 <sub>2.0-2.0</sub> | 4.0 <sub>",
+		"| hashicorp | 251/s |",
+	} {
+		if !strings.Contains(strings.ReplaceAll(large, "\u00a0", " "), want) {
+			t.Errorf("no %q in\n%s", want, large)
 		}
 	}
 }
