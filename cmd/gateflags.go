@@ -243,7 +243,8 @@ const gateEnding = `
 Without --threshold, the limits for live runs are throughput>=-3%,
 response.p50<=+5% and response.p99<=+5%. Run consbench metrics to list the
 metrics that a threshold can use. With a topology, a threshold can name a
-region, as in 'p99@eu-west-1<=+5%'.
+region, as in 'p99@eu-west-1<=+5%'. With faults or phases, it can name a period,
+as in 'p50@after<=+5%'.
 
 Exit status: 0 passed, 99 failed, 4 inconclusive, 3 a run was INCORRECT,
 2 usage error or unusable baseline, 1 a build or run failed, 130 interrupted.

@@ -21,13 +21,21 @@ type LastingChange struct {
 	Failover      bool           // that period began when a failover ended
 }
 
-// The evidence that a lasting change needs.
+// separation is how far apart two medians must be.
+type separation struct {
+	factor float64 // between the medians
+	margin float64 // the quantiles this far from the medians must not overlap either
+}
+
+var (
+	simulatedEvidence = separation{factor: 1.2, margin: .1}  // p40 to p60 is the 95% confidence interval of 100 samples
+	liveEvidence      = separation{factor: 1.5, margin: .25} // a live median also varies with the state of the machine
+)
+
+// The least that a period needs for a lasting change.
 const (
-	lastingFactor     = 1.2 // between the two medians of a simulation
-	lastingFactorLive = 1.5 // the medians of a live run also vary with the load of the machine
-	// With this many samples, the 95% confidence interval of a median lies between p40 and p60.
 	lastingSamples   = 100
-	lastingResponses = 10 // the least length of a period, in multiples of its median
+	lastingResponses = 10 // its length, in multiples of its median
 )
 
 // LastingChanges returns the medians whose change the samples support. Both periods must be steady and have the same
@@ -40,9 +48,12 @@ func LastingChanges(c *config.Config, r *result.Run) (changes []LastingChange) {
 	if !sameLoad(c, before, after) || len(after.InForce) > 0 && hasRepeatingFault(c) {
 		return nil
 	}
-	factor := lastingFactor
+	if r.Warned(result.WarnDisturbed) || r.Warned(result.WarnThrottled) { // The machine may be the cause.
+		return nil
+	}
+	needed := simulatedEvidence
 	if r.Network != config.NetworkSim {
-		factor = lastingFactorLive
+		needed = liveEvidence
 	}
 	latencies := []string{"response"}
 	if r.Reads != nil { // A median over both kinds describes neither.
@@ -51,14 +62,14 @@ func LastingChanges(c *config.Config, r *result.Run) (changes []LastingChange) {
 	for _, name := range latencies {
 		was, knownBefore := reliableMedian(before, name)
 		is, knownAfter := reliableMedian(after, name)
-		if !knownBefore || !knownAfter || within(factor, was.Value, is.Value) {
+		if !knownBefore || !knownAfter || within(needed.factor, was.Value, is.Value) {
 			continue
 		}
 		lower, higher := before.NamedLatency(name), after.NamedLatency(name)
 		if is.Value < was.Value {
 			lower, higher = higher, lower
 		}
-		if mediansApart(lower, higher) {
+		if mediansApart(lower, higher, needed.margin) {
 			since := onset(r, name, is.Value)
 			changes = append(changes, LastingChange{
 				Latency: name, Before: was, After: is, Since: &r.Periods[since], Failover: followsFailover(r, since),
@@ -112,12 +123,12 @@ func reliableMedian(p *result.Period, name string) (median values.Figure, reliab
 // within reports whether neither of two values exceeds the other by more than a factor.
 func within(factor, a, b float64) bool { return max(a, b) <= factor*min(a, b) }
 
-// mediansApart reports whether the confidence intervals of two medians do not overlap. They do overlap if a median
+// mediansApart reports whether the quantiles around two medians do not overlap. They do overlap if a median
 // only moves between two modes, such as those of two regions.
-func mediansApart(lower, higher *result.Latency) bool {
+func mediansApart(lower, higher *result.Latency, margin float64) bool {
 	low, lowErr := hdrhistogram.Decode([]byte(lower.HDR))
 	high, highErr := hdrhistogram.Decode([]byte(higher.HDR))
-	return lowErr == nil && highErr == nil && measure.ValueAt(low, .6) < measure.ValueAt(high, .4)
+	return lowErr == nil && highErr == nil && measure.ValueAt(low, .5+margin) < measure.ValueAt(high, .5-margin)
 }
 
 // onset returns the index of the first period from which a latency kept its final median, apart from outages.
@@ -128,7 +139,7 @@ func onset(r *result.Run, name string, final float64) int {
 			continue
 		}
 		l := r.Periods[i].NamedLatency(name)
-		if l == nil || l.P50 == nil || !within(lastingFactor, float64(*l.P50), final) {
+		if l == nil || l.P50 == nil || !within(simulatedEvidence.factor, float64(*l.P50), final) {
 			break
 		}
 		first = i

@@ -29,6 +29,16 @@ func TestOperationsGolden(t *testing.T) {
 			Changes: []result.MembershipChange{{At: *at(61), Voters: []uint32{2, 3, 4}, Learners: []uint32{5}}}},
 		{Action: "remove", Role: "leader", Status: result.OperationNotStarted, Reason: "an earlier operation was still in progress", Intended: *at(80)},
 	}
+	period := func(from, until int64, inForce []string, names ...string) result.Period {
+		return result.Period{
+			Names: names, From: from, Until: until, Length: until - from, Occurrences: 1, InForce: inForce, Throughput: new(2000.0),
+			Response: &result.Latency{Count: 2000, P50: new(int64(2e6)), P99: new(int64(3e6)), Max: new(int64(4e6))},
+		}
+	}
+	r.Periods = []result.Period{
+		period(0, *at(20), nil, "before"), period(*at(20), *at(40), []string{"replace n1 with n4"}),
+		period(*at(40), *at(60), nil), period(*at(60), *at(100), []string{"add n5"}, "after"),
+	}
 	r.Elections = []result.Election{{Operation: new(0), Leader: 2, Term: 2, Rounds: 1, Elected: new(*at(10) + 3e6), FirstCommit: new(*at(10) + 6e6)}}
 	for _, width := range []int{80, 120} {
 		contenttest.Golden(t, fmt.Sprintf("run-operations-%d.txt", width), showRun(t, f, term.Options{Width: width}))

@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/columns"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -32,7 +33,7 @@ func periodBlocks(c *config.Config, r *result.Run, limit int) []doc.Block {
 	}
 	latencies := periodLatencies(r)
 	t := &doc.Table{Title: "Periods", Columns: []doc.Column{
-		{Least: periodLabelWidth + 1}, {Name: "from"}, {Name: "length"}, {Name: "through\u00adput"},
+		{}, {Name: "from"}, {Name: "length"}, {Name: "through\u00adput"},
 		{Name: "offered", Optional: doc.WideOnly},
 	}}
 	for _, l := range latencies {
@@ -95,7 +96,7 @@ func periodLatencies(r *result.Run) []periodColumn {
 }
 
 // periodLabelWidth is the widest label that leaves room for the figures in 80 columns.
-const periodLabelWidth = 17
+const periodLabelWidth = 19
 
 // periodLabel returns the first cell of a period's row. It has the names that select the period in a metric, and
 // what was in force. If that is too long, it moves to a note.
@@ -115,7 +116,7 @@ func periodLabel(c *config.Config, p *result.Period) (label, note string) {
 	}
 	title := strings.Join(names, ", ")
 	if title == "" {
-		title = conditions[len(conditions)-1] // the one that began last
+		title = columns.Clip(conditions[len(conditions)-1], periodLabelWidth) // the one that began last
 	}
 	if p.Occurrences > 1 {
 		conditions = append(conditions, doc.Count(uint64(p.Occurrences))+" times")
