@@ -39,6 +39,7 @@ var purposes = map[string][]purpose{
 	steady:            {has("acknowledged>=50000"), has("retried<=0")},
 	steadyOnDisk:      {usesDisk},
 	"loss":            {dropsMessages},
+	"no-batching":     {has("throughput<=5050/s")},
 	"uneven-syncs":    {has("response.p99>=5ms")},
 	"slow-apply":      {has("response.p90>=3ms")},
 	"proposers":       {dropsMessages, has("commands/entry<=8")},

@@ -50,6 +50,7 @@ var Suite = []Workload{
 		Name: "loss", faults: smr.Losses,
 		flags: "--nodes 5 --clients 8 --batch 1 --loss 1% --sync-latency 500us --retain 64KiB --duration 2s",
 	},
+	{Name: "no-batching", flags: "--batch 1 --fsync always --clients 16 --duration 1s" + onDisk},
 	{Name: "uneven-syncs", flags: "--sync-latency 100us-5ms --rate 2k/s --duration 1s"},
 	{Name: "values", flags: "--mix ycsb-a --duration 2s"},
 	{Name: "slow-apply", flags: "--mix ycsb-f --conflicts 10% --apply-latency 100us --duration 1s"},
