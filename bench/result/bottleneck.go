@@ -52,9 +52,9 @@ type Bottleneck struct {
 
 	// Only Limit has these fields. Its shares are those of the time outside outages.
 	Amount  float64  `json:"amount,omitempty"`   // the commands per second, the clients, the bytes of the window or the link's bytes per second, if known
-	Busy    float64  `json:"busy,omitempty"`     // utilization of the resource; if that is the load, of Busiest
+	Busy    float64  `json:"busy,omitempty"`     // utilization of the resource; if there is a Busiest, of that
 	Waiting float64  `json:"waiting,omitempty"`  // the share of the time in which a proposer held commands back for the resource
-	Busiest Resource `json:"busiest,omitempty"`  // if the load is the limit, the resource with the highest utilization
+	Busiest Resource `json:"busiest,omitempty"`  // if the limit is the load or unknown, the resource with the highest utilization
 	FreeCPU bool     `json:"free_cpu,omitempty"` // the run was simulated, and work took no time
 }
 

@@ -76,7 +76,7 @@ func (r *Run) mayBeOutage(gap measure.Gap) bool {
 // Otherwise an exhausted resource comes before a full window, because its queue is what fills the window.
 func (d *diagnosis) decide() result.Bottleneck {
 	busiest := d.busiest()
-	load := func(resource result.Resource, amount float64) result.Bottleneck {
+	besidesBusiest := func(resource result.Resource, amount float64) result.Bottleneck {
 		return result.Bottleneck{Resource: resource, Amount: amount, Busiest: busiest.Resource, Busy: busiest.Busy}
 	}
 	openLoop := d.Config.Rate > 0
@@ -84,7 +84,7 @@ func (d *diagnosis) decide() result.Bottleneck {
 	overloaded := evidence != "" && !result.IsStall(evidence)
 	servedShare := d.run.Throughput * float64(d.run.Measured) / d.serving / overload.OfferedRate(d.run)
 	if openLoop && !overloaded && servedShare >= exhausted {
-		return load(result.ResourceRate, d.Config.Rate)
+		return besidesBusiest(result.ResourceRate, d.Config.Rate)
 	}
 	if busiest.Busy >= exhausted {
 		return busiest
@@ -98,11 +98,11 @@ func (d *diagnosis) decide() result.Bottleneck {
 	clientsFull := d.inFlight >= exhausted*float64(d.Config.Clients*d.Config.Inflight)
 	switch {
 	case openLoop && !overloaded && !clientsFull: // The period ended while many commands were on their way.
-		return load(result.ResourceRate, d.Config.Rate)
+		return besidesBusiest(result.ResourceRate, d.Config.Rate)
 	case (!openLoop || clientsFull) && d.seesAllResources():
-		return load(result.ResourceClients, float64(d.Config.Clients))
+		return besidesBusiest(result.ResourceClients, float64(d.Config.Clients))
 	}
-	return result.Bottleneck{Resource: result.ResourceUnknown}
+	return besidesBusiest(result.ResourceUnknown, 0)
 }
 
 // seesAllResources reports whether the measurements can rule out every resource of the cluster.

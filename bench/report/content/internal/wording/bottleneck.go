@@ -34,7 +34,7 @@ func EndOfSearch(c *config.Config, b *result.Bottleneck) string {
 	return "the objective ended the search before the cluster fell behind" + busiest(b)
 }
 
-// busiest returns the evidence that the cluster had room for more load, or "" if no resource was measurably busy.
+// busiest names the resource that came closest to being the limit, or returns "" if none was measurably busy.
 func busiest(b *result.Bottleneck) string {
 	noun := resourceNouns[b.Busiest]
 	if noun == "" || b.Busy < 0.005 {
@@ -58,7 +58,7 @@ var resourceNouns = map[result.Resource]string{
 func Cause(b *result.Bottleneck) string {
 	switch {
 	case !b.Resource.IsLoad():
-		return b.String()
+		return b.String() + busiest(b)
 	case b.Busy >= result.Saturation:
 		return b.String() + ", with little or no room for more" + busiest(b)
 	}
@@ -113,12 +113,13 @@ func remedy(c *config.Config, b *result.Bottleneck) string {
 		}
 	}
 	hardware := "use faster CPUs, or separate machines with --cluster"
+	otherProgram := c.Elsewhere() || c.Exec != ""
 	if simulated {
 		hardware = "use a faster CPU in --cost"
-	} else if c.Elsewhere() || c.Exec != "" || len(c.Cluster) > 0 {
+	} else if otherProgram || len(c.Cluster) > 0 {
 		hardware = "use more or faster CPUs"
 	}
-	if c.Rate == 0 && c.Batch > 1 {
+	if c.Rate == 0 && c.Batch > 1 && !otherProgram {
 		return "more --clients may still help, because batches grow; otherwise " + hardware
 	}
 	return hardware

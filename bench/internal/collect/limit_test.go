@@ -1,0 +1,45 @@
+package collect
+
+import (
+	"testing"
+	"time"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/machine"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// TestLimitOfLiveClosedLoop checks that the clients are blamed only if the measurements rule out everything else.
+func TestLimitOfLiveClosedLoop(t *testing.T) {
+	const second = smr.Time(time.Second)
+	for name, test := range map[string]struct {
+		change func(*Run)
+		want   result.Resource
+	}{
+		"idle resources":   {func(*Run) {}, result.ResourceClients},
+		"a busy replica":   {func(r *Run) { r.Outcome.Loops = []cluster.Loop{{Busy: 0.97, Node: 2}} }, result.ResourceCPU},
+		"busy clients":     {func(r *Run) { r.Outcome.Loops = []cluster.Loop{{Busy: 0.97, Clients: true}} }, result.ResourceGenerator},
+		"a busy process":   {func(r *Run) { r.Outcome.Hosts[0].Recorded.Counters[measure.LoopBusy] = uint64(second) }, result.ResourceCPU},
+		"a full machine":   {func(r *Run) { r.CPU = 2 * second }, result.ResourceSharedCPUs},
+		"spinning timers":  {func(r *Run) { r.CPU, r.Config.Delay = 2*second, time.Millisecond }, result.ResourceClients},
+		"other programs":   {func(r *Run) { r.Load.Busy = 2 * time.Second }, result.ResourceUnknown},
+		"a hidden cluster": {func(r *Run) { r.Outcome.Hosts, r.Hidden = nil, result.AllAspects() }, result.ResourceUnknown},
+		"a busy driver":    {func(r *Run) { r.Outcome.Hosts, r.Hidden, r.CPU = nil, result.AllAspects(), 2*second }, result.ResourceGenerator},
+	} {
+		r := &Run{
+			Config:   &config.Config{Network: config.NetworkTCP, Processes: true, Nodes: 3, Clients: 64, Inflight: 1},
+			Protocol: new(smr.Protocol),
+			Outcome:  &cluster.Outcome{Hosts: []cluster.Host{{Node: 1, Recorded: measure.NewSet(measure.NewLazyHistogram)}}},
+			Wall:     time.Second, CPU: second / 5, Processors: machine.Processors{Allowed: 2},
+		}
+		test.change(r)
+		run := &result.Run{Measured: int64(second), Throughput: 1000, Commands: result.Commands{Offered: 1000}}
+		run.Hide(r.Hidden)
+		if got := r.limit(run); got.Resource != test.want {
+			t.Errorf("%s: got %+v, want %s", name, *got, test.want)
+		}
+	}
+}
