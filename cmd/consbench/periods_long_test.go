@@ -3,9 +3,14 @@
 package main
 
 import (
+	"encoding/json"
 	"math"
+	"os"
+	"path/filepath"
+	"slices"
 	"testing"
 
+	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 )
 
@@ -21,5 +26,27 @@ func TestLongSampledPeriods(t *testing.T) {
 	}
 	if _, known := values.Of(r, "response.p99@phase2"); !known {
 		t.Error("the light load has too few samples for a p99")
+	}
+}
+
+// TestLongCompareRanksTheLastPeriod compares a longer outage and a worse steady state with the same base.
+func TestLongCompareRanksTheLastPeriod(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "comparison.json")
+	runLine(t, 0, "compare raft raft:election-timeout=600ms-700ms raft:sync-latency=2ms --rate 200/s -d 2s --warmup 100ms "+
+		"--fault 'crash leader at 500ms' --pairs 8 -o '"+path+"'", "response.p50@after")
+	data, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var c result.Comparison
+	if err := json.Unmarshal(data, &c); err != nil {
+		t.Fatal(err)
+	}
+	for side, wantWorse := range []bool{false, true} {
+		lines := c.Against[side].Lines
+		i := slices.IndexFunc(lines, func(l result.Line) bool { return l.Metric == "response.p50@after" })
+		if i < 0 || (lines[i].Verdict == "worse") != wantWorse {
+			t.Errorf("side %d: line %d of %+v", side+1, i, lines)
+		}
 	}
 }
