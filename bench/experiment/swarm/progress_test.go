@@ -108,6 +108,7 @@ func TestStallIsExplained(t *testing.T) {
 func TestStallOfOneGroupIsExplained(t *testing.T) {
 	c := patientCase()
 	c.Groups, c.Sessions, c.Size, c.Load, c.Span = 3, 3, maxPayload, 500*ms, 500*ms
+	c.Retain = 64 << 10 // Otherwise snapshots would keep the stalled replica up to date.
 	p := raft.Protocol
 	p.New = func(cfg smr.Config) (smr.Core, error) {
 		if cfg.Share != nil && cfg.Share.Group == 2 {
