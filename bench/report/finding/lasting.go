@@ -6,7 +6,6 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/consbench/consbench/bench/config"
-	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
@@ -107,7 +106,12 @@ func sameLoad(c *config.Config, a, b *result.Period) bool {
 // hasRepeatingFault reports whether a fault comes and goes, so that the end of the run may only be one occurrence.
 func hasRepeatingFault(c *config.Config) bool {
 	schedule, _ := c.Schedule() // the run has validated it
-	return slices.ContainsFunc(schedule, func(f fault.Fault) bool { return f.Every > 0 })
+	for _, f := range schedule {
+		if f.Every > 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // reliableMedian returns the median of a latency of p, if p is long enough and has enough samples to rely on it.

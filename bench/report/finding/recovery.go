@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/config"
-	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/result/values"
@@ -98,6 +97,9 @@ func endsSlow(c *config.Config, r *result.Run) bool {
 	return slices.Min(after[len(after)-2:]) > limit
 }
 
+// diskStall is the action that results store for a stalled disk.
+const diskStall = "disk stall"
+
 // SlowTakeover returns the first failover in which a slow state machine explains why the new leader acknowledged
 // nothing for more than an election timeout, and the nanoseconds of that wait. It returns nil if there is none.
 func SlowTakeover(c *config.Config, r *result.Run) (*result.Election, values.Figure) {
@@ -112,7 +114,7 @@ func SlowTakeover(c *config.Config, r *result.Run) (*result.Election, values.Fig
 		}
 		mayExplainWait := func(f result.Fault) bool {
 			overlaps := f.Skipped == "" && f.At < *end && (f.Until == nil || *f.Until > *e.Elected)
-			slowsCommits := f.Amount != "" || f.Action == fault.DiskStall.String()
+			slowsCommits := f.Amount != "" || f.Action == diskStall
 			return overlaps && (f.At > *e.Elected || slowsCommits)
 		}
 		if wait := *end - *e.Elected; wait > int64(c.ElectionMax) && !slices.ContainsFunc(r.Faults, mayExplainWait) {
