@@ -11,6 +11,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
@@ -21,6 +22,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/export"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/suggest"
 )
 
@@ -39,7 +41,7 @@ type gating struct {
 func (p program) gateCommand() command {
 	k, out := &gating{inconclusive: "fail", changes: "fail", options: gate.Options{Budget: gate.DefaultBudget, Pairs: livePairs}}, &output{saves: "the verdict"}
 	return command{
-		use: "gate --against REV [SCENARIO] | --baseline FILE | --self-test", short: "check for regressions against a baseline or a git revision",
+		use: "gate --save DIR | --baseline DIR | --against REV [SCENARIO]", short: "check for regressions against a baseline or a git revision",
 		about: gateAbout, examples: gateExamples, ending: gateEnding,
 		groups:        append([]string{"Gate", "Output"}, config.Groups...),
 		output:        out,
@@ -84,7 +86,7 @@ func (k *gating) runSettings() config.Settings {
 	return config.RunSettings.With(func(s *config.Setting) {
 		switch s.Name {
 		case "protocol":
-			s.DefaultHelp = "every protocol that exists in both revisions, if --against is set"
+			s.DefaultHelp = "every protocol of the baselines, or of both revisions"
 		case "exec":
 			s.Group, s.Help = "Gate", "check the program that this shell command starts as a node, instead of a build of consbench (see docs/exec.md)"
 		case "network":
@@ -137,6 +139,12 @@ func (k *gating) settings() config.Settings {
 			Help:    "limit on a metric, such as 'p99<=+5%' or 'p99<=2ms' (repeatable). Without this flag, the gate applies default limits. In live runs, your thresholds replace all of those limits. In simulation, a threshold replaces only the default limit of its own metric",
 			Example: "p99<=+5%",
 			Var:     (*thresholdsValue)(&k.options.Thresholds),
+		},
+		{
+			Name:    "allow",
+			Help:    "with --against, accept a trade-off in live runs: replace the default limit of one metric, and keep all others (repeatable)",
+			Example: "unavailable<=+150%",
+			Var:     (*thresholdsValue)(&k.options.Allow),
 		},
 		switchSetting(&k.options.Update, "update", "rerun the baselines, show the changes and overwrite the files that changed"),
 		{
@@ -203,13 +211,16 @@ func (k *gating) run(ctx context.Context, ex *execution, cfg bench.Config) (*out
 			return nil, nil
 		}
 	}
+	if !k.live() && k.save == "" && k.HasFlag("protocol") {
+		o.Only = cfg.Protocols
+	}
 	baselines, err := gate.ReadBaselines(o, k.baselines)
 	accepted, acceptErr := gate.ReadAccepted(o, k.accept)
 	if err := errors.Join(err, acceptErr); err != nil {
 		return nil, err
 	}
 	o.Accepted = accepted
-	o.Run = runBench(bench.Options{Heap: true, Notify: p.notice})
+	o.Run = keepingEvidence(runBench(bench.Options{Heap: true, Notify: p.notice}), ex.evidence())
 	o.WarnOfChanges = k.changes == "warn"
 	o.Tree = workingTree
 	o.Open = openBaseline
@@ -229,6 +240,19 @@ func (k *gating) run(ctx context.Context, ex *execution, cfg bench.Config) (*out
 	return k.report(ex, g, errs), nil
 }
 
+// keepingEvidence makes the runs of a gate write their evidence beside its result, whose path without the
+// extension is prefix. It numbers the runs, because many of them have the same protocol and seed.
+func keepingEvidence(run gate.Runner, prefix string) gate.Runner {
+	if prefix == "" {
+		return run
+	}
+	var runs atomic.Int64
+	return func(ctx context.Context, c bench.Config, known []smr.Protocol, progress bench.Progress) (*result.File, error) {
+		c.Evidence = fmt.Sprintf("%s.%d", prefix, runs.Add(1))
+		return run(ctx, c, known, progress)
+	}
+}
+
 // saveSuite saves the standard suite as baselines. It has a report only if it replaced figures.
 func (k *gating) saveSuite(ctx context.Context, ex *execution) (*outcome, error) {
 	g, err := gate.Save(ctx, &k.options, k.save)
@@ -246,22 +270,25 @@ func (k *gating) saveSuite(ctx context.Context, ex *execution) (*outcome, error)
 	case saved == 0:
 		_, err = fmt.Fprintf(k.stdout, "Nothing changed, so no baseline in %s was written.\n", k.save)
 	default:
-		_, err = fmt.Fprintf(k.stdout, "Saved %s in %s. Commit them, and check a change with:\n  %s gate --baseline %s\n",
-			doc.Plural(saved, "baseline"), k.save, config.Program(), strings.Join(k.baselineArguments(), " "))
+		_, err = fmt.Fprintf(k.stdout, "Saved %s in %s. Commit them, and check a change with:\n  %s --changes warn\n",
+			doc.Plural(saved, "baseline"), k.save, strings.Join(k.baselineCommand(k.save), " "))
 	}
 	return nil, err
 }
 
-// baselineArguments returns the quoted arguments after --baseline that check the baselines of --save.
-func (k *gating) baselineArguments() []string {
-	arguments := []string{config.Quote(k.save)}
+// baselineCommand returns the command that checks baselines, in parts that must not be wrapped.
+func (k *gating) baselineCommand(paths ...string) []string {
+	command := config.Command("gate")
+	for _, path := range paths {
+		command = append(command, "--baseline "+config.Quote(path))
+	}
 	if k.options.Build != "" {
-		arguments = append(arguments, "--build", config.Quote(k.options.Build))
+		command = append(command, "--build "+config.Quote(k.options.Build))
 	}
 	if k.options.Exec != "" {
-		arguments = append(arguments, "--exec", config.Quote(k.options.Exec))
+		command = append(command, "--exec "+config.Quote(k.options.Exec))
 	}
-	return arguments
+	return command
 }
 
 // delegate runs the command with a new build of the working tree if this binary is not such a build.
@@ -288,6 +315,9 @@ func (k *gating) delegate(ctx context.Context, ex *execution) (status int, done 
 func (k *gating) report(ex *execution, g *result.Gate, errs []error) *outcome {
 	g.Rerun = ex.loops.appendFlag(k.commandLine("gate", k.CommandFlags(), k.RunFlags()))
 	g.Exit = k.status(g, ex.status())
+	if len(g.Outdated) > 0 && g.Verdict != result.GateIncorrect {
+		g.Renew = append(k.baselineCommand(k.baselines...), "--update")
+	}
 	if err := export.GitHub(k.stderr, os.Getenv, g); err != nil {
 		say(k.stderr, err.Error()) // this does not change the verdict
 	}

@@ -74,6 +74,28 @@ func (k *gating) checkSave() (errs flagErrors) {
 	return errs
 }
 
+// checkAllow validates --allow.
+func (k *gating) checkAllow(cfg *bench.Config) (errs flagErrors) {
+	if len(k.options.Allow) == 0 {
+		return nil
+	}
+	errs.addIf(k.options.Against == "" || cfg.Network == bench.NetworkSim, "allow",
+		"applies only to the live runs of --against; to accept a change in a baseline, use --update")
+	replacesAll := slices.ContainsFunc(k.options.Thresholds, func(t stat.Threshold) bool { return !gate.VirtualOnly(t.Metric.Name) })
+	errs.addIf(replacesAll, "allow", "cannot be combined with --threshold, which replaces all default limits of live runs")
+	limited := gate.LiveMetrics(cfg.Exec != "")
+	var seen []string
+	for _, t := range k.options.Allow {
+		name := t.Metric.Name
+		errs.addIf(!slices.Contains(limited, name), "allow", "%s has no default limit in live runs; use one of %s",
+			name, strings.Join(limited, ", "))
+		errs.addIf(t.Likely() != t, "allow", "%s does not limit a regression; write %s", t, config.Quote(t.Likely().String()))
+		errs.addIf(slices.Contains(seen, name), "allow", "%s is given twice", name)
+		seen = append(seen, name)
+	}
+	return errs
+}
+
 // check validates the flags and returns the configuration for --against and --self-test.
 func (k *gating) check(out *output) (bench.Config, error) {
 	cfg, err := k.Config(k.protocols)
@@ -83,6 +105,7 @@ func (k *gating) check(out *output) (bench.Config, error) {
 	}
 	errs := append(flagErrors{err}, k.checkProgram(&cfg)...)
 	errs = append(errs, k.checkSave()...)
+	errs = append(errs, k.checkAllow(&cfg)...)
 	if err == nil && k.options.Against != "" {
 		errs = append(errs, k.checkRegions("threshold", &cfg, k.options.Thresholds), k.checkExpectedRegions())
 	}
@@ -112,8 +135,10 @@ func (k *gating) check(out *output) (bench.Config, error) {
 		"%v is too short: two batches of %d pairs, at %v per run including the warm-up, take %v plus startup time",
 		workload.Duration(k.options.Budget), stat.MinPairs, workload.Duration(cfg.Duration+cfg.Warmup), workload.Duration(least))
 	if !k.live() && len(k.baselines) > 0 {
+		errs.addIf(k.options.Update && k.HasFlag("protocol"), "protocol",
+			"cannot be combined with --baseline and --update, which keep the protocols that have not changed anyway")
 		given := lists.Map(k.RunFlags(), func(f config.Flag) string { return "--" + f.Setting.Name })
-		if given = slices.DeleteFunc(given, func(flag string) bool { return flag == "--exec" }); len(given) > 0 {
+		if given = slices.DeleteFunc(given, func(flag string) bool { return flag == "--exec" || flag == "--protocol" }); len(given) > 0 {
 			errs = append(errs, fmt.Errorf("%s: a baseline contains its own configuration; the flags of run apply only to --against and --self-test", strings.Join(given, ", ")))
 		}
 	}
@@ -182,6 +207,10 @@ The report starts with the most serious regression. It ends with the protocols,
 networks and features that were not tested. If the running consbench binary was
 not built from the working tree, the gate builds the tree and checks that build.
 
+In any language, save baselines once with --save and commit them. Check each
+change with --baseline, and accept an intended one with --update. --against is
+an optional addition that also finds slower code.
+
 The standard suite is a set of short simulations that together use every feature
 of a protocol, such as reads, groups, failover and snapshots. --against runs it
 by default, and --save writes it to a directory of baselines. --protocol and
@@ -189,8 +218,8 @@ by default, and --save writes it to a directory of baselines. --protocol and
 Longer timers lengthen its faults. A SCENARIO or any other flag that describes
 the load or the cluster replaces the suite.
 
---baseline repeats the simulated runs in a result file, using the settings that
-were chosen for those runs. Most simulated metrics depend only on the code and
+--baseline repeats the simulated runs in a result file or directory, with their
+own settings. --protocol selects some of them, unless --against is set. Most simulated metrics depend only on the code and
 the seed, and each of these must stay within 0.1% of the baseline. Allocations
 and retained memory vary slightly, and have wider limits for an increase.
 Use --update to accept a change. Outside a source tree, there is nothing to
@@ -222,7 +251,9 @@ the command starts in each checkout, after --build. The runs are live unless you
 add --network sim. By default they have --rate 200/s --delay 25ms --pairs 10, and
 further runs crash or isolate the leader. The live limits cover the response
 time, messages, CPU time, memory and the outage (see docs/exec.md). The gate
-always fails if significantly more commands fail than an outage explains.
+always fails if significantly more commands fail than an outage explains. If
+--baseline or --accept names a saved suite, that suite judges the outages, and
+the live faults are skipped. --allow relaxes one live limit.
 
 --budget limits only the live runs. Builds, simulated runs and instruction
 counts may together take 30 minutes, or as long as --budget if that is longer.
@@ -231,11 +262,12 @@ If they take more time, the exit status is 1.
 In both modes, the report lists each setting whose default value has changed.
 Unless that setting was given explicitly, the working tree runs with the new
 default. A new default that makes a metric worse can therefore fail the gate.
-The flags of consbench run apply only to --against and --self-test.`
+The other flags of consbench run apply only to --against and --self-test.`
 
-const gateExamples = `  consbench gate --against main
-  consbench gate --save baselines
+const gateExamples = `  consbench gate --save baselines
   consbench gate --baseline baselines --changes warn
+  consbench gate --baseline baselines --update
+  consbench gate --against main
   consbench gate --against main leader-crash -p raft --network tcp
   consbench gate --against main --build make --exec ./my-node`
 

@@ -139,7 +139,10 @@ func TestIntegrationGateInForeignClone(t *testing.T) {
 	m := newUserModule(t)
 	m.must("go", "build", "-trimpath", "-buildvcs=true", "-o", m.binary, "./tool")
 	t.Setenv("GIT_TEST_ASSUME_DIFFERENT_OWNER", "1") // git has this for its own tests
-	status, _, stderr := m.run(m.dir, m.binary, "gate", "--against", "HEAD")
+	status, report, stderr := m.run(m.dir, m.binary, "gate", "--against", "HEAD")
+	if !strings.Contains(report, "another user owns the repository") {
+		t.Errorf("the report gives another reason:\n%s", report)
+	}
 	if status != exitFailed || !strings.Contains(stderr, "--add safe.directory") || strings.Contains(stderr, "buildvcs") {
 		t.Errorf("got status %d, want %d and git's hint:\n%s", status, exitFailed, stderr)
 	}

@@ -18,6 +18,9 @@ type Gate struct {
 
 	Unchanged []string `json:"unchanged_baselines,omitempty"` // the files that --update did not need to write
 
+	Outdated []string `json:"outdated_baselines,omitempty"` // the files from which this build differs
+	Renew    []string `json:"renew,omitempty"`              // command that updates them, split like Rerun
+
 	Coverage *GateCoverage `json:"coverage,omitempty"`         // nil in a self-test and in older files
 	Defaults []GateDefault `json:"changed_defaults,omitempty"` // each side ran with its own value
 
@@ -205,6 +208,7 @@ const (
 	SkipNoValgrind  = "no valgrind"  // instructions were not counted, because valgrind is not installed
 	SkipNoHeap      = "no heap"      // one side did not measure retained memory; listed once for all runs
 
+	SkipSavedSuite      = "saved suite"        // live faults were not run, because baselines judge the outages
 	SkipAfterRegression = "after a regression" // the check could no longer change the verdict
 )
 

@@ -16,6 +16,7 @@ import (
 type revisionGate struct {
 	*Options
 	exact *exactLayer
+	saved []*Source // the baselines of --baseline and --accept
 }
 
 // against builds the revision and checks this build against it. Simulated runs are
@@ -58,7 +59,7 @@ func (r *revisionGate) against(ctx context.Context, g *ledger) []error {
 			return fail(err)
 		}
 		ctx = parent // the budget limits the live runs
-		return fail(liveLayer{r.Options}.compareProgramsLive(ctx, g, sides))
+		return fail(liveLayer{r.Options}.compareProgramsLive(ctx, g, sides, r.saved...))
 	}
 	now, err := r.Tree(ctx)
 	if err != nil {

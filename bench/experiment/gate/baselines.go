@@ -11,18 +11,19 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Baseline is a result file of consbench run or consbench elections to check against.
 type Baseline struct {
-	name      string
-	simulated int               // number of simulated runs or settings; only these can be repeated
-	skipped   []result.GateSkip // the live runs or settings
-
-	followsDefaults bool // see [Source]
-	changedDefaults []config.Difference
+	name        string
+	source      *Source           // nil if the file holds elections
+	inDirectory bool              // the user named its directory
+	simulated   int               // number of simulated runs or settings; only these can be repeated
+	skipped     []result.GateSkip // the live runs or settings
 
 	// repeat runs the baseline again and adds the comparisons to the gate. With --update, these list the
 	// changes, and replacement is the new content of the file, or nil if the file is up to date.
@@ -30,7 +31,7 @@ type Baseline struct {
 }
 
 func runsBaseline(s *Source) Baseline {
-	return Baseline{s.Name, s.Virtual(), s.Skipped(), s.followsDefaults, s.changedDefaults, func(ctx context.Context, x *exactLayer, g *ledger) (any, error) {
+	return Baseline{name: s.Name, source: s, simulated: s.Virtual(), skipped: s.Skipped(), repeat: func(ctx context.Context, x *exactLayer, g *ledger) (any, error) {
 		fresh, err := Repeat(ctx, s, x.Run, x.Protocols, x.Progress.Run)
 		if err != nil {
 			return nil, err
@@ -50,7 +51,7 @@ func runsBaseline(s *Source) Baseline {
 }
 
 func electionsBaseline(t *Trials) Baseline {
-	return Baseline{t.Name, t.Virtual(), t.Skipped(), false, nil, func(ctx context.Context, x *exactLayer, g *ledger) (any, error) {
+	return Baseline{name: t.Name, simulated: t.Virtual(), skipped: t.Skipped(), repeat: func(ctx context.Context, x *exactLayer, g *ledger) (any, error) {
 		fresh, err := t.Repeat(ctx, x.Protocols, x.Progress.Trials)
 		switch {
 		case err != nil:
@@ -83,7 +84,7 @@ func ReadBaselines(o *Options, names []string) (all []Baseline, _ error) {
 	}
 	var sources []Source
 	var trials []Trials
-	for _, path := range paths {
+	for _, path := range lists.Unique(paths) {
 		if result.HoldsElections(path) {
 			t, err := readElections(o, path)
 			trials, errs = append(trials, t), append(errs, err)
@@ -95,6 +96,9 @@ func ReadBaselines(o *Options, names []string) (all []Baseline, _ error) {
 	if err := errors.Join(errs...); err != nil || len(paths) == 0 {
 		return nil, err
 	}
+	if err := selectProtocols(o, sources, trials); err != nil {
+		return nil, err
+	}
 	hasProgram := false
 	for i := range sources {
 		all = append(all, runsBaseline(&sources[i]))
@@ -103,6 +107,9 @@ func ReadBaselines(o *Options, names []string) (all []Baseline, _ error) {
 	for i := range trials {
 		all = append(all, electionsBaseline(&trials[i]))
 		hasProgram = hasProgram || slices.ContainsFunc(trials[i].simulated(), func(s *result.ElectionSetting) bool { return s.Config.Protocol == smr.ExecName })
+	}
+	for i := range all {
+		all[i].inDirectory = !slices.Contains(names, all[i].name)
 	}
 	switch {
 	case o.Exec != "" && !hasProgram:
@@ -117,6 +124,34 @@ func ReadBaselines(o *Options, names []string) (all []Baseline, _ error) {
 		errs = Matches(sources, o.Thresholds, trials...)
 	}
 	return all, errors.Join(errs...)
+}
+
+// selectProtocols removes from the baselines the runs of all protocols but o.Only, unless that is nil.
+func selectProtocols(o *Options, sources []Source, trials []Trials) error {
+	if o.Only == nil {
+		return nil
+	}
+	var stored []string
+	other := func(protocol string) bool {
+		stored = append(stored, protocol)
+		return !slices.Contains(o.Only, protocol)
+	}
+	for _, s := range lists.Pointers(sources) {
+		s.File.Runs = slices.DeleteFunc(s.File.Runs, func(r result.Run) bool { return other(r.Protocol) })
+		s.Config.Protocols = slices.DeleteFunc(s.Config.Protocols, other)
+		if len(s.Config.Protocols) == 1 {
+			s.Config = s.Config.Only(o.Protocols, s.Config.Protocols[0])
+		}
+	}
+	for _, t := range trials {
+		t.File.Settings = slices.DeleteFunc(t.File.Settings, func(s result.ElectionSetting) bool { return other(s.Config.Protocol) })
+	}
+	for _, protocol := range o.Only {
+		if !slices.Contains(stored, protocol) {
+			return fmt.Errorf("--protocol: no baseline has a run of %s; they have %s", protocol, doc.And(lists.Unique(stored)))
+		}
+	}
+	return nil
 }
 
 // readRuns reads a result file of consbench run. With --update, the file only needs a valid
@@ -189,8 +224,10 @@ func (x *exactLayer) repeat(ctx context.Context, g *ledger, baselines []Baseline
 		if b.simulated == 0 {
 			continue
 		}
-		noteDefaults(g, b.changedDefaults)
-		if !b.followsDefaults && !x.Update && x.Against == "" {
+		if b.source != nil {
+			noteDefaults(g, b.source.changedDefaults)
+		}
+		if followsDefaults := b.source != nil && b.source.followsDefaults; !followsDefaults && !x.Update && x.Against == "" {
 			g.Coverage.OmittedDefaults = append(g.Coverage.OmittedDefaults, b.name)
 		}
 		var save func(file any) error

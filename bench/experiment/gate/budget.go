@@ -10,6 +10,7 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -41,8 +42,12 @@ func whyStopped(ctx context.Context, stage string, err error) error {
 // measure runs a trial as [Measured] does. If the deadline leaves a protocol with too few pairs for any
 // comparison, it records that in g and returns an error that wraps [ErrBudget].
 func (l liveLayer) measure(ctx context.Context, g *ledger, t Trial) ([]*check, error) {
-	t.Old = g.countingLive(t.Source, t.Old)
-	t.New = g.countingLive("this build", t.New)
+	var expected []result.WarningCode
+	if l.Suite {
+		expected = suiteWarnings
+	}
+	t.Old = g.countingLive(t.Source, t.Old, expected)
+	t.New = g.countingLive("this build", t.New, expected)
 	t.known = l.Protocols
 	checks, err := t.checks(ctx)
 	failed := slices.ContainsFunc(checks, (*check).failed)

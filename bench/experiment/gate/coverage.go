@@ -83,13 +83,16 @@ func (s suite) omittedFiles(protocols, live []string) []result.GateFeature {
 
 // noteUnrun records that the protocols have no usable run of a workload on the old side.
 func (g *ledger) noteUnrun(workload string, protocols ...string) {
-	name := "workload " + workload
+	name := unrunName(workload)
 	if noted := lists.Find(g.unrun, func(f result.GateFeature) bool { return f.Name == name }); noted != nil {
 		noted.Protocols = lists.Unique(slices.Concat(noted.Protocols, protocols))
 	} else if len(protocols) > 0 {
 		g.unrun = append(g.unrun, result.GateFeature{Name: name, Protocols: protocols})
 	}
 }
+
+// unrunName returns the name under which a workload is listed as not covered.
+func unrunName(workload string) string { return "workload " + workload }
 
 // showsCPUTime reports whether slower code changes a metric of a live run.
 func showsCPUTime(m measure.Metric) bool {

@@ -33,6 +33,8 @@
 // The budget limits only this layer. If it is too short to compare a protocol at all, the result lists
 // that protocol as unmeasured, and the gate cannot pass.
 //
+// For a program of --exec, further live runs crash or isolate the leader, unless a saved suite has those workloads.
+//
 // # Defaults and coverage
 //
 // Each side uses its own defaults for the settings that the user did not set, so a changed default is

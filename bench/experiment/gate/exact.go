@@ -197,7 +197,7 @@ func (x *exactLayer) compareRuns(
 	}
 	checks = append(checks, failing...)
 	g.add(checks...)
-	x.noteChanges(checks, s, fresh)
+	x.noteChanges(g, checks, s, fresh)
 	g.Skipped = addSkipped(g.Skipped, skipped...)
 	g.noteFeatures(&s.Config, fresh.Runs)
 	g.countSimulated(s, fresh)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/consbench/consbench/bench"
@@ -29,9 +30,12 @@ type Options struct {
 	Protocols  []smr.Protocol
 	Run        Runner // runs a benchmark in this process, with [bench.Options.Heap]
 	Thresholds []stat.Threshold
+	Allow      []stat.Threshold // each replaces the default live limit of its metric
 	Progress   Progress
 
 	Exec, Build string // Protocols must include smr.Exec(Exec) if Exec is set
+
+	Only []string // the protocols of the baselines that are repeated; nil means all
 
 	Seeds         int  // 0 means [DefaultSeeds], or all that a baseline has
 	WarnOfChanges bool // --changes warn
@@ -41,7 +45,7 @@ type Options struct {
 	Open func(path string) (save func(file any) error, err error)
 
 	Against  string
-	Accepted []*Source // the baselines of --accept, from [ReadAccepted]
+	Accepted []Baseline // of --accept, from [ReadAccepted]
 	SelfTest bool
 	Pairs    int
 	Budget   time.Duration // limits only the live runs; see [PreparationLimit]
@@ -82,12 +86,15 @@ func Check(ctx context.Context, o *Options, baselines []Baseline) (_ *result.Gat
 	exact := &exactLayer{Options: o}
 	if !o.SelfTest {
 		errs = exact.repeat(ctx, g, baselines)
+		warnOfMissingWorkloads(o, g, baselines)
 	} else if err := selfTest(ctx, o, g); err != nil {
 		Blame(g.Gate, err)
 		errs = append(errs, err)
 	}
 	if o.Against != "" && g.Verdict != result.GateInterrupted {
-		errs = append(errs, (&revisionGate{Options: o, exact: exact}).against(ctx, g)...)
+		saved := sourcesOf(slices.Concat(baselines, o.Accepted))
+		errs = append(errs, (&revisionGate{Options: o, exact: exact, saved: saved}).against(ctx, g)...)
+		g.explainIgnored(o.Accepted)
 		if len(o.Replacing) > 0 {
 			g.Warnings = append(g.Warnings, "Because of "+doc.And(o.Replacing)+", one workload replaces the standard suite and its faults.")
 		}
@@ -155,7 +162,10 @@ func Blame(g *result.Gate, err error) {
 
 // briefReason summarizes the error that prevented a verdict, for the last line of the report.
 func briefReason(err error) string {
-	for _, kind := range []error{ErrBudget, errPreparation, errUndecided, revision.ErrForeign, errTree, ErrBuild, ErrReplace} {
+	kinds := []error{
+		ErrBudget, errPreparation, errUndecided, revision.ErrForeign, revision.ErrOwner, errTree, ErrBuild, ErrReplace,
+	}
+	for _, kind := range kinds {
 		if errors.Is(err, kind) {
 			return cmp.Or(briefReasons[kind], kind.Error())
 		}
@@ -226,6 +236,9 @@ func checkRuns(name string, file *result.File) error {
 			err := fmt.Errorf("%s: %s: %w", name, r.Name(), ErrIncorrect)
 			for _, c := range lists.Filter(r.Verdict.Checks, result.Check.Violated) {
 				err = fmt.Errorf("%w: %s: %s", err, c.Name, c.Detail)
+			}
+			if path := cmp.Or(r.Verdict.Evidence, r.Verdict.Trace); path != "" {
+				err = fmt.Errorf("%w; see %s", err, path)
 			}
 			errs = append(errs, err)
 		case o == result.OutcomeUndecided:

@@ -17,12 +17,13 @@ type ledger struct {
 	used        []featureUse         // by the runs that have been compared
 	unrun       []result.GateFeature // the workloads that the old side lacks
 	lacking     []string             // the protocols that the revision lacks
+	uses        map[*Source]use      // of the baselines of --accept; one that is missing was not needed
 	runWarnings result.WarningCounter
 }
 
 func newLedger() *ledger {
 	c := bench.Defaults()
-	return &ledger{Gate: &result.Gate{
+	return &ledger{uses: map[*Source]use{}, Gate: &result.Gate{
 		Schema: result.GateSchema, Started: time.Now().UTC().Format(time.RFC3339), Environment: bench.Describe(&c),
 		Baselines: []string{}, Rows: []result.GateRow{}, Skipped: []result.GateSkip{}, Coverage: &result.GateCoverage{},
 	}}
@@ -51,6 +52,9 @@ func (g *ledger) finish() *result.Gate {
 // conclude is like finish, and adds the warnings of the runs and what the gate has covered.
 func (g *ledger) conclude(o *Options) *result.Gate {
 	g.RunWarnings = g.runWarnings.Counts()
+	if !o.Update {
+		g.noteOutdated()
+	}
 	if o.SelfTest {
 		g.Coverage = nil // it checks the gate, not a build
 	} else {

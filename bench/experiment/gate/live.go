@@ -2,12 +2,14 @@ package gate
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // liveLayer compares the two sides in live runs.
@@ -18,6 +20,7 @@ type liveLayer struct{ *Options }
 func (l liveLayer) compareLive(
 	ctx context.Context, g *ledger, old, now Program, thresholds []stat.Threshold, budget time.Duration,
 ) error {
+	thresholds = l.allowing(g, thresholds)
 	if hasLiveThresholds(l.Thresholds) {
 		if l.Config.Network != bench.NetworkSim {
 			g.Warnings = append(g.Warnings, replacedLiveLimits(thresholds))
@@ -45,6 +48,31 @@ func (l liveLayer) compareLive(
 	}
 	g.add(checks...)
 	return err
+}
+
+// allowing returns default limits, with those of --allow in place of the ones for the same metrics.
+func (l liveLayer) allowing(g *ledger, defaults []stat.Threshold) []stat.Threshold {
+	return lists.Map(defaults, func(usual stat.Threshold) stat.Threshold {
+		allowed := lists.Find(l.Allow, func(t stat.Threshold) bool { return t.Metric == usual.Metric })
+		if allowed == nil {
+			return usual
+		}
+		warning := fmt.Sprintf("--allow replaces the default limit %s with %s. Remove it once the change is merged.", usual, allowed)
+		if !slices.Contains(g.Warnings, warning) {
+			g.Warnings = append(g.Warnings, warning)
+		}
+		return *allowed
+	})
+}
+
+// LiveMetrics returns the metrics that have a default limit in the live runs of a program of --exec, or else of
+// a build of consbench.
+func LiveMetrics(program bool) []string {
+	limits := Defaults()
+	if program {
+		limits = mustParse(slices.Concat(programLimits, messageLimits, byteLimits, usageLimits, failoverLimits)...)
+	}
+	return lists.Map(limits, func(t stat.Threshold) string { return t.Metric.Name })
 }
 
 // hasLiveThresholds reports whether any of the user's thresholds applies to live runs.

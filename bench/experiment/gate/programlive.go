@@ -9,6 +9,7 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
 )
 
 // The default limits for live runs of a program. Its throughput and tail latency have none, because they
@@ -46,8 +47,9 @@ func (l liveLayer) steadyLimits(g *ledger, m measurable) []string {
 }
 
 // compareProgramsLive compares the two programs in live runs, unless the network is simulated. With the standard
-// suite and the default limits, the steady load gets half of the budget, and failovers get the rest.
-func (l liveLayer) compareProgramsLive(ctx context.Context, g *ledger, sides programs) error {
+// suite and the default limits, the steady load gets half of the budget, and failovers get the rest. It
+// leaves out the failovers that a saved baseline judges.
+func (l liveLayer) compareProgramsLive(ctx context.Context, g *ledger, sides programs, saved ...*Source) error {
 	if l.Config.Network == bench.NetworkSim || l.skipsLiveRuns(g) {
 		return nil
 	}
@@ -63,9 +65,12 @@ func (l liveLayer) compareProgramsLive(ctx context.Context, g *ledger, sides pro
 		trial.Old = afterFault.observe(0, trial.Old)
 		trial.New = afterFault.observe(1, trial.New)
 	}
-	withFailover := l.Suite && !hasLiveThresholds(l.Thresholds)
+	var faults []liveFault
+	if l.Suite && !hasLiveThresholds(l.Thresholds) {
+		faults = unsavedFaults(g, saved)
+	}
 	budget := l.Budget
-	if withFailover {
+	if faults != nil {
 		budget /= 2
 	}
 	steadyErr := l.compareLive(ctx, g, trial.Old, trial.New, mustParse(limits...), budget)
@@ -80,10 +85,10 @@ func (l liveLayer) compareProgramsLive(ctx context.Context, g *ledger, sides pro
 	if err := addFailures(ctx, g, withoutFaults, &test, ""); err != nil {
 		return err
 	}
-	if steadyErr != nil || !withFailover {
+	if steadyErr != nil {
 		return steadyErr
 	}
-	for _, f := range liveFaults {
+	for _, f := range faults {
 		if g.regressed() {
 			g.skipAfterRegression(l.Against, "live failovers", f.workload)
 		} else if err := l.compareFailovers(ctx, g, trial, sides, f); err != nil {
@@ -107,6 +112,30 @@ func addFailures(ctx context.Context, g *ledger, t Trial, test *failureTest, wor
 type liveFault struct{ workload, fault string }
 
 var liveFaults = []liveFault{{"crash", "crash leader"}, {"partition", "isolate leader"}}
+
+// unsavedFaults returns the live faults whose workload is not among the saved baselines, and lists the others
+// in g as skipped. A simulation judges an outage more precisely, and --update can accept a longer one.
+func unsavedFaults(g *ledger, saved []*Source) (faults []liveFault) {
+	var judges []string
+	for _, f := range liveFaults {
+		i := slices.IndexFunc(saved, func(s *Source) bool {
+			return s.workloadName() == f.workload && slices.ContainsFunc(s.simulated(), func(r *result.Run) bool {
+				return r.Protocol == smr.ExecName && failsOver(&s.Config, r)
+			})
+		})
+		if i < 0 {
+			faults = append(faults, f)
+			continue
+		}
+		g.uses[saved[i]] = applied
+		judges = append(judges, saved[i].Name)
+	}
+	if judges != nil {
+		why := "live faults were not run, because gate --baseline judges the outages with " + listFiles(judges)
+		g.Skipped = append(g.Skipped, result.GateSkip{Source: g.Against, Run: "failover", Why: why, Reason: result.SkipSavedSuite})
+	}
+	return faults
+}
 
 // The live failover runs last from shortestFailover to longestFailover, times [suite.timeScale].
 // A node may have timeouts of its own.
@@ -146,7 +175,7 @@ func (f *failovers) measure(ctx context.Context, c bench.Config, limit time.Dura
 // the revision's program does not recover from that fault.
 func (l liveLayer) compareFailovers(ctx context.Context, g *ledger, t Trial, sides programs, f liveFault) error {
 	timeScale := suite{l.Options}.timeScale()
-	t.Thresholds = mustParse(failoverLimits...)
+	t.Thresholds = l.allowing(g, mustParse(failoverLimits...))
 	t.Config.Faults = []string{f.fault + " at 100ms"}
 	t.Config.Duration = shortestFailover * timeScale
 	t.Config.Delay = time.Millisecond // A long delay causes split votes, which add noise.

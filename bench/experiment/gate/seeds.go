@@ -31,14 +31,14 @@ type changedRun struct {
 }
 
 // noteChanges finds the changed runs of s, which has the given checks, for [exactLayer.judgeChanges].
-func (x *exactLayer) noteChanges(checks []*check, s *Source, fresh *result.File) {
+func (x *exactLayer) noteChanges(g *ledger, checks []*check, s *Source, fresh *result.File) {
 	for _, runs := range lists.GroupBy(s.simulated(), func(r *result.Run) string { return r.Protocol }) {
 		protocol := runs.Key
 		c := &changedRun{source: s, first: runs.Values[0]}
 		c.checks = lists.Filter(checks, func(k *check) bool { return k.run.protocol == protocol })
 		s.changed = s.changed || slices.ContainsFunc(c.checks, (*check).differs)
 		config := s.Config.Only(x.Protocols, protocol)
-		c.accepted = x.accept(c.checks, config, fresh)
+		c.accepted = x.accept(g, c.checks, config, fresh)
 		if !slices.ContainsFunc(c.checks, (*check).differs) {
 			continue
 		}

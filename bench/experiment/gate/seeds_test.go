@@ -104,6 +104,7 @@ func checkRevision(t *testing.T, o *Options, old, now *fakeBuild) *result.Gate {
 	if err := errors.Join((&revisionGate{Options: o}).simulate(t.Context(), all, old.side, now.side), (&exactLayer{Options: o}).judge(t.Context(), g, all)); err != nil {
 		Blame(g.Gate, err)
 	}
+	g.explainIgnored(o.Accepted)
 	return g.finish()
 }
 
@@ -130,7 +131,7 @@ func TestChangesAreJudgedOnSeveralSeeds(t *testing.T) {
 		"sometimes stalled":    {onFourthSeeds(stalled), result.GateFail, ""},
 		"sometimes much slower": {
 			onFourthSeeds(func(_ *bench.Config, r *result.Run) { r.Unavailable *= 3 }),
-			result.GateInconclusive, "32 seeds cannot rule it out",
+			result.GateInconclusive, "32 seeds cannot show whether the longest outage of raft",
 		},
 		"errors that raise the tail": {
 			fakeBuild{alter: func(_ *bench.Config, r *result.Run) {
@@ -145,12 +146,14 @@ func TestChangesAreJudgedOnSeveralSeeds(t *testing.T) {
 		},
 		"never recovers": {
 			fakeBuild{alter: func(_ *bench.Config, r *result.Run) { r.UnavailableAtLeast = true }},
-			result.GateInconclusive, "cannot rule it out",
+			result.GateInconclusive, "cannot show whether",
 		},
 	} {
 		now := &c.now
 		for _, g := range []*result.Gate{checkFile(t, now.options(), path), checkRevision(t, now.options(), new(fakeBuild), now)} {
-			if says := gatereport.Harm(g); g.Verdict != c.verdict || !strings.Contains(says, c.says) {
+			says := gatereport.Harm(g)
+			undecided := strings.HasPrefix(says, "Undecided: ") && strings.Contains(says, "More seeds") && !strings.Contains(says, "rose")
+			if g.Verdict != c.verdict || !strings.Contains(says, c.says) || undecided != (c.verdict == result.GateInconclusive) {
 				t.Errorf("%s: %s: %s", name, g.Verdict, says)
 			}
 		}
@@ -228,12 +231,13 @@ func TestAcceptExcusesOnlyWhatIsRecorded(t *testing.T) {
 		now        fakeBuild
 		thresholds []string
 		want       string
+		ignored    string // why
 	}{
-		"recorded":         {crashRun, tradeOff, nil, result.GatePass},
-		"another workload": {plainRun([]string{"raft"}), tradeOff, nil, result.GateFail},
-		"other figures":    {crashRun, fakeBuild{outage: 2}, nil, result.GateFail},
-		"more allocations": {crashRun, wasteful, nil, result.GateFail},
-		"a threshold":      {crashRun, tradeOff, []string{"unavailable<=+5%"}, result.GateFail},
+		"recorded":         {crashRun, tradeOff, nil, result.GatePass, ""},
+		"another workload": {plainRun([]string{"raft"}), tradeOff, nil, result.GateFail, "crash.json, because no simulated run"},
+		"other figures":    {crashRun, fakeBuild{outage: 2}, nil, result.GateFail, "crash.json, because this build has other figures"},
+		"more allocations": {crashRun, wasteful, nil, result.GateFail, ""},
+		"a threshold":      {crashRun, tradeOff, []string{"unavailable<=+5%"}, result.GateFail, ""},
 	} {
 		o := c.now.options()
 		o.Thresholds = mustParse(c.thresholds...)
@@ -241,8 +245,10 @@ func TestAcceptExcusesOnlyWhatIsRecorded(t *testing.T) {
 		if o.Accepted, err = ReadAccepted(o, []string{tradeOff.baseline(t, c.recorded)}); err != nil {
 			t.Fatal(err)
 		}
-		if g := checkRevision(t, o, new(fakeBuild), &c.now); g.Verdict != c.want {
-			t.Errorf("%s: got %s, want %s", name, g.Verdict, c.want)
+		g := checkRevision(t, o, new(fakeBuild), &c.now)
+		warning := strings.Join(g.Warnings, "")
+		if g.Verdict != c.want || !strings.Contains(warning, c.ignored) || (warning == "") != (c.ignored == "") {
+			t.Errorf("%s: got %s with the warning %q, want %s", name, g.Verdict, warning, c.want)
 		}
 	}
 }

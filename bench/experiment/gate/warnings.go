@@ -2,7 +2,6 @@ package gate
 
 import (
 	"context"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -12,15 +11,14 @@ import (
 )
 
 // suiteWarnings follow from the design of the standard workloads, which users cannot change.
-var suiteWarnings = []result.WarningCode{result.WarnNoConflicts, result.WarnLinkOrder}
+var suiteWarnings = []result.WarningCode{
+	result.WarnNoConflicts, result.WarnLinkOrder, result.WarnImprecise, result.WarnTooShort,
+}
 
 // countSimulated counts the warnings of the simulated runs that were made to compare this build with s.
 func (g *ledger) countSimulated(s *Source, fresh *result.File) {
 	var expected []result.WarningCode
-	workload := s.workload
-	if !s.revision { // --save names each baseline after its workload
-		workload = strings.TrimSuffix(filepath.Base(s.Name), ".json")
-	}
+	workload := s.workloadName()
 	if slices.ContainsFunc(Suite, func(w Workload) bool { return w.Name == workload }) {
 		expected = suiteWarnings
 	}
@@ -36,7 +34,7 @@ func (g *ledger) countSimulated(s *Source, fresh *result.File) {
 }
 
 // countingLive returns a program that also counts the warnings of its correct runs. name says which side it is.
-func (g *ledger) countingLive(name string, program Program) Program {
+func (g *ledger) countingLive(name string, program Program, expected []result.WarningCode) Program {
 	return func(ctx context.Context, c bench.Config) (*result.File, error) {
 		file, err := program(ctx, c)
 		if err != nil {
@@ -44,7 +42,7 @@ func (g *ledger) countingLive(name string, program Program) Program {
 		}
 		for _, run := range lists.Pointers(file.Runs) {
 			if run.Outcome() == result.OutcomeCorrect {
-				g.runWarnings.Add(name+" (live)", run.CodedWarnings())
+				g.runWarnings.Add(name+" (live)", run.CodedWarnings(), expected...)
 			}
 		}
 		return file, nil

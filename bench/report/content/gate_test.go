@@ -219,7 +219,8 @@ func TestGateAdvice(t *testing.T) {
 		row.NewAtLeast = bounded
 		g := &result.Gate{Rows: []result.GateRow{row}, Verdict: result.GateInconclusive, Exit: 4}
 		out := contenttest.Show(t, gatereport.Gate(g, false), term.Options{Width: 80})
-		if strings.Contains(out, "a larger --budget") == bounded {
+		out = strings.Join(strings.Fields(out), " ")
+		if !strings.HasPrefix(out, "Undecided: ") || strings.Contains(out, "A larger --budget") == bounded {
 			t.Errorf("lower bound %t:\n%s", bounded, out)
 		}
 	}

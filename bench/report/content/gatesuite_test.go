@@ -90,7 +90,7 @@ func TestSuiteSummary(t *testing.T) {
 func TestSuiteInFull(t *testing.T) {
 	g := suiteGate(t, true, false)
 	for name, text := range map[string]string{"--verbose": gateText(t, g, true, 80), "Markdown": export.Markdown(g)} {
-		for _, want := range []string{"not run: raft/transfer.go timeoutNow15", "epaxos/3/sim snapshot-catch-up24"} {
+		for _, want := range []string{"not run: raft/transfer.go timeoutNow15", "snapshot-catch-up24"} {
 			if !strings.Contains(text, want) {
 				t.Errorf("%s lacks %q", name, want)
 			}

@@ -74,6 +74,10 @@ func TestGateOpensWithGreatestHarm(t *testing.T) {
 			"The longest pause during an operation of raft rose by 1,960%"},
 		"a leak before its allocations": {[]result.GateRow{row("allocs/commit", .1, 1.1), row("heap.growth", 0, 192)},
 			"The heap of raft grows by 192B per operation"},
+		"a far larger cost before allocations": {[]result.GateRow{row("allocs/commit", 1, 5), row("catch_up/commit", 1, 33)},
+			"raft sends 3,200% more catch-up messages"},
+		"a far larger cost before a slight one": {[]result.GateRow{row("messages/commit", 4, 4.4), row("log_bytes/commit", 1, 9)},
+			"raft writes 800% more log bytes"},
 		"memory before a slight change": {[]result.GateRow{row("response.p99", 2e6, 2.01e6), row("heap.live", 1e6, 1.2e6)},
 			"raft retains 20% more memory."},
 		"a share of failed commands before throughput": {[]result.GateRow{slower, failing},
@@ -182,7 +186,23 @@ func TestGateSummaryInCI(t *testing.T) {
 	if lines[1] != largeGateHarm+" (baseline case3)." {
 		t.Errorf("the Markdown does not start with the greatest harm:\n%s", visible)
 	}
-	if rows := strings.Count(folded, "FAIL"); rows < len(g.Rows) || !strings.Contains(folded, "live29.json") {
-		t.Errorf("the folded part of the Markdown has %d of %d rows, or lacks a skipped run", rows, len(g.Rows))
+	if rows := strings.Count(visible+folded, "| **FAIL** |") + strings.Count(visible+folded, "| FAIL |"); rows != len(g.Rows) || !strings.Contains(folded, "live29.json") {
+		t.Errorf("the Markdown has %d of %d rows, or lacks a skipped run", rows, len(g.Rows))
+	}
+}
+
+func TestJobSummaryCountsPassingRows(t *testing.T) {
+	text := export.Markdown(suiteGate(t, false, true))
+	if strings.Contains(text, "response.p50") || !strings.Contains(text, "250 metrics passed") {
+		t.Errorf("the summary must count the rows that passed, and not list them:\n%s", text)
+	}
+}
+
+func TestMarginOfATinyValue(t *testing.T) {
+	row := failedRow(t, "unavailable", 20e3, 100e6)
+	for margin, want := range map[float64]string{1e3: "+5.0%", 15e6: "+15.0ms"} {
+		if row.Margin = &margin; gatereport.Margin(&row) != want {
+			t.Errorf("got %s, want %s", gatereport.Margin(&row), want)
+		}
 	}
 }

@@ -55,6 +55,9 @@ func writeAnnotations(w io.Writer, g *result.Gate) error {
 		}
 		add(level, cause, gatereport.Conclusion(g))
 	}
+	if text := outdated(g); text != "" {
+		add("warning", "outdated baselines", text)
+	}
 	if commit := gatereport.MergeBase(g); commit != "" {
 		add("notice", "merge base", commit)
 	}
@@ -98,6 +101,15 @@ func writeAnnotations(w io.Writer, g *result.Gate) error {
 		}
 	}
 	return nil
+}
+
+// outdated returns the warning about outdated baselines with the command that renews them, or "".
+func outdated(g *result.Gate) string {
+	text := gatereport.Outdated(g)
+	if text == "" || g.Renew == nil {
+		return text
+	}
+	return text + " Run: " + strings.Join(g.Renew, " ")
 }
 
 type annotation struct {

@@ -38,7 +38,11 @@ func gateSuites(d *Document) (suites []junitSuite) {
 		r := &g.Rows[i]
 		suite := strings.TrimSuffix(r.Layer+": "+r.Source+": "+r.Workload, ": ")
 		class := junitSource(r.Source) + gatereport.RunName(r) + junitSettings(r.Name)
-		c := one(suite, class, strings.TrimSpace(r.Metric+" "+r.Limit))
+		name := r.Metric
+		if !r.LimitKind.IsDefault() { // The limit of a default check depends on the baseline and on the seeds.
+			name = strings.TrimSpace(name + " " + r.Limit)
+		}
+		c := one(suite, class, name)
 		switch {
 		case r.Outcome == passed:
 		case intended(g):
@@ -63,6 +67,9 @@ func gateSuites(d *Document) (suites []junitSuite) {
 	}
 	for _, text := range gatereport.WarningTexts(g) {
 		remark("warning", text)
+	}
+	if text := outdated(g); text != "" {
+		remark("outdated baselines", text)
 	}
 	for _, f := range gatereport.NotRun(g) {
 		remark(gatereport.NotRunText(f), fmt.Sprintf("%s:%d: no workload executed this changed code", f.File, f.Line))

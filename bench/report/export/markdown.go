@@ -51,11 +51,25 @@ func (d *Document) TellInFull(rerun []string) (*doc.Document, error) {
 	case Result:
 		return runreport.Runs([]runreport.RunFile{{Name: d.Name, File: d.Result, Rerun: rerun}})
 	case Verdict:
-		report := gatereport.Gate(d.Gate, false)
-		report.Sections = append(append(report.Sections, gatereport.InFull(d.Gate)...), content.MeasuredOn(&d.Gate.Environment, rerun))
-		return report, nil
+		return gateInFull(d.Gate, rerun, true), nil
 	}
 	return d.Tell(rerun, true)
+}
+
+// gateInFull returns the report of a gate with its folded sections; see [gatereport.InFull].
+func gateInFull(g *result.Gate, rerun []string, everyRow bool) *doc.Document {
+	report := gatereport.Gate(g, false)
+	report.Sections = append(report.Sections, gatereport.InFull(g, everyRow)...)
+	report.Sections = append(report.Sections, content.MeasuredOn(&g.Environment, rerun))
+	return report
+}
+
+// tellInMarkdown is like [Document.TellInFull], but only counts the rows of a gate that passed.
+func (d *Document) tellInMarkdown() (*doc.Document, error) {
+	if d.Kind() == Verdict {
+		return gateInFull(d.Gate, nil, false), nil
+	}
+	return d.TellInFull(nil)
 }
 
 // writeMarkdown writes documents that GitHub renders.
@@ -72,7 +86,7 @@ func writeMarkdown(o *output, docs []Document, _ Options) error {
 }
 
 func markdown(w io.Writer, d *Document) error {
-	report, err := d.TellInFull(nil)
+	report, err := d.tellInMarkdown()
 	if err != nil {
 		return err
 	}

@@ -100,22 +100,6 @@ func mayCause(r, harm *result.GateRow) bool {
 	return related && r.Protocol == harm.Protocol && rowHarm(r).severity == costlier
 }
 
-// Count returns the number of rows with the given outcome. Of these, it also counts the side effects:
-// those that are not worse, and those within the variation between seeds.
-func (f *Gate) Count(rows []*result.GateRow, outcome string) (all, notWorse, withinSeeds int) {
-	var sideEffects [broken + 1]int
-	for _, r := range rows {
-		if r.Outcome != outcome {
-			continue
-		}
-		all++
-		if moved(r) && !f.Decides(r) {
-			sideEffects[weigh(r)]++
-		}
-	}
-	return all, sideEffects[improved], sideEffects[redrawn]
-}
-
 // weight ranks how much a row that did not pass contributes to the verdict.
 type weight uint8
 
@@ -174,7 +158,7 @@ func moved(r *result.GateRow) bool {
 // causes lists the costs from the closest to the root cause of a change to the most indirect.
 var causes = []string{
 	"heap.growth", // a leak also allocates, but the allocations do not explain it
-	"messages/commit", "fsyncs/commit", "allocs/commit", "log_bytes/commit", "wire_bytes/commit", "catch_up/commit", "instructions/commit", "cpu/commit",
+	"messages/commit", "fsyncs/commit", "catch_up/commit", "allocs/commit", "log_bytes/commit", "wire_bytes/commit", "instructions/commit", "cpu/commit",
 	"messages/op", "fsyncs/op", "allocs/op", "log_bytes/op", "wire_bytes/op", "cpu/op", "node_cpu/op",
 	"heap.live", "node_peak_rss",
 }
@@ -184,6 +168,15 @@ var causes = []string{
 func rootCause(rows []*result.GateRow) *result.GateRow {
 	place := func(r *result.GateRow) uint { return uint(slices.Index(causes, r.Metric)) } // unlisted costs come last
 	costs := slices.DeleteFunc(slices.Clone(rows), func(r *result.GateRow) bool { return rowHarm(r).concern != measure.ResourceUse })
+	largest := 0.0 // of the finite increases
+	for _, r := range costs {
+		if factor := rowHarm(r).factor; !math.IsInf(factor, 0) {
+			largest = max(largest, factor-1)
+		}
+	}
+	if largest >= 1 { // A cost that has barely risen does not explain one that has doubled.
+		costs = slices.DeleteFunc(costs, func(r *result.GateRow) bool { return rowHarm(r).factor-1 < largest/10 })
+	}
 	return slices.MinFunc(costs, func(a, b *result.GateRow) int {
 		return cmp.Or(cmp.Compare(rowHarm(a).severity, rowHarm(b).severity), cmp.Compare(place(a), place(b)))
 	})

@@ -113,8 +113,14 @@ func (g *report) document(body []doc.Section, remarks doc.Facts) *doc.Document {
 	d := &doc.Document{Kind: "Gate"}
 	d.Title, d.Tone = gateTitle(g.Gate)
 	top := wording.Opening(g.opening(), "")
-	if cause := g.found.Cause; cause != nil {
+	if cause := g.found.Cause; cause != nil && cause.Row.Judgement != result.JudgedInconclusive && g.Verdict != result.GateInconclusive {
 		top.Add(doc.Finding("Possible cause: " + describeChange(cause) + "."))
+	}
+	if text := Outdated(g.Gate); text != "" {
+		top.Add(doc.Text(text))
+	}
+	if g.Renew != nil {
+		remarks = append(remarks, g.renewal())
 	}
 	end := doc.Section{Summary: true}
 	end.Add(slices.Concat(doc.Labeled("Revision", MergeBase(g.Gate)), remarks), g.advice())
@@ -127,19 +133,26 @@ func (g *report) document(body []doc.Section, remarks doc.Facts) *doc.Document {
 	return d
 }
 
+// renewal returns the command that makes this build the baseline.
+func (g *report) renewal() doc.Fact {
+	label := "To renew"
+	if g.Exit != 0 {
+		label = "To accept"
+	}
+	return doc.Fact{Label: label, Items: g.Renew, Command: true}
+}
+
 // opening returns the first paragraph of the report of a gate.
 func (g *report) opening() string {
 	// A harmless change does not explain why a gate has no verdict.
-	unexplained := g.found.NotWorse && !slices.Contains([]string{result.GatePass, result.GateFail, result.GateUpdated}, g.Verdict)
+	unexplained := g.found.NotWorse && !slices.Contains(
+		[]string{result.GatePass, result.GateFail, result.GateUpdated, result.GateInconclusive}, g.Verdict)
 	if harm := g.harm(); harm != "" && len(g.Tests) == 0 && !unexplained {
 		return harm
 	}
 	title, _ := gateTitle(g.Gate)
-	switch rows := lists.Filter(g.found.Decisive, func(r *result.GateRow) bool { return r.Judgement == "" }); {
-	case g.Verdict == result.GatePass:
+	if g.Verdict == result.GatePass {
 		return title + ": no compared metric is outside its limit."
-	case g.Verdict == result.GateInconclusive && len(rows) > 0:
-		return "The gate could not decide whether " + rows[0].Metric + " of " + RunName(rows[0]) + " is within its limit."
 	}
 	return title + "."
 }
@@ -148,11 +161,15 @@ func (g *report) opening() string {
 func RunName(r *result.GateRow) string { return strings.TrimSpace(r.Run + " " + r.Workload) }
 
 // InFull returns what [Gate] omits, in folded sections. The long tables come last, because GitHub truncates a
-// job summary.
-func InFull(g *result.Gate) []doc.Section {
+// job summary. Unless everyRow is set, they have only the further rows that explain the verdict, and the gains.
+func InFull(g *result.Gate, everyRow bool) []doc.Section {
 	var out []doc.Section
+	name := "Details"
+	if everyRow {
+		name = "All compared metrics"
+	}
 	add := func(title string, blocks ...doc.Block) {
-		out = append(out, doc.Section{Title: title, Name: "All compared metrics", Folded: true, Blocks: blocks})
+		out = append(out, doc.Section{Title: title, Name: name, Folded: true, Blocks: blocks})
 	}
 	r := newReport(g)
 	summarized := r.needsSummary()
@@ -165,6 +182,12 @@ func InFull(g *result.Gate) []doc.Section {
 	if summarized && len(g.Defaults) > maxDefaults {
 		add("Changed defaults", gateDefaults(g)[0].Blocks...)
 	}
+	if !everyRow {
+		if further := r.furtherChanges(); len(further) > 0 {
+			add("Further changes", r.harmTable(further)...)
+		}
+		return out
+	}
 	for _, s := range r.sources {
 		if !summarized && s.first().Layer == result.LayerMeasured { // a short report lists every measured metric
 			continue
@@ -174,6 +197,19 @@ func InFull(g *result.Gate) []doc.Section {
 		}
 	}
 	return out
+}
+
+// furtherChanges returns the decisive rows and the confirmed gains that the default report does not show.
+func (g *report) furtherChanges() []*result.GateRow {
+	shown := g.found.Decisive
+	if g.needsSummary() {
+		shown = g.greatestHarms()
+	}
+	gains := lists.Filter(lists.Pointers(g.Rows), func(r *result.GateRow) bool {
+		return r.Judgement == result.JudgedBetter && !g.found.Decides(r)
+	})
+	further := slices.Concat(g.found.Decisive[len(shown):], gains)
+	return slices.DeleteFunc(further, func(r *result.GateRow) bool { return r.Judgement == result.JudgedEqual })
 }
 
 // gateTitles gives the title and tone for each verdict.
@@ -253,28 +289,25 @@ func (g *report) overview(runs source) doc.Facts {
 	return facts
 }
 
-// gateRun summarizes a run: its worst outcome, the number of metrics with that outcome, and how many
-// of those are only side effects.
+// gateRun summarizes a run: its worst outcome, and how many metrics of its table have that outcome. It counts the
+// changes that the table omits separately.
 func gateRun(rows run, f *finding.Gate) doc.Fact {
+	outcome := worstOutcome(rows)
+	decisive := lists.Count(rows, func(r *result.GateRow) bool { return r.Outcome == outcome && f.Decides(r) })
+	others := lists.Count(rows, func(r *result.GateRow) bool { return r.Outcome != "pass" && !f.Decides(r) })
 	metrics := doc.Plural(len(rows), "metric")
-	for _, outcome := range outcomes {
-		n, notWorse, redrawn := f.Count(rows, outcome)
-		if n == 0 {
-			continue
-		}
-		if outcome != "pass" {
-			metrics = strconv.Itoa(n) + " of " + metrics
-		}
-		items := []string{RunName(rows[0]) + ": " + metrics}
-		if notWorse > 0 {
-			items = append(items, strconv.Itoa(notWorse)+" of them not worse")
-		}
-		if redrawn > 0 {
-			items = append(items, strconv.Itoa(redrawn)+" "+WithinSeeds)
-		}
-		return doc.Fact{Label: " " + outcome, Tone: outcomeTones[outcome], Items: items}
+	var remark []string
+	switch {
+	case decisive > 0 && others > 0:
+		remark = []string{strconv.Itoa(others) + " more changed without deciding the verdict"}
+		fallthrough
+	case decisive > 0:
+		metrics = strconv.Itoa(decisive) + " of " + metrics
+	case others > 0:
+		metrics = strconv.Itoa(others) + " of " + metrics + " changed without deciding the verdict"
 	}
-	return doc.Fact{Label: " other", Items: []string{RunName(rows[0]) + ": " + metrics}} // written by a newer version
+	items := append([]string{RunName(rows[0]) + ": " + metrics}, remark...)
+	return doc.Fact{Label: " " + outcome, Tone: outcomeTones[outcome], Items: items}
 }
 
 var changesChart = doc.Chart{Kind: doc.Changes, Title: "Changes", Caption: "Points show changes and lines show their confidence intervals. Squares failed, triangles passed and diamonds are inconclusive."}
@@ -411,7 +444,7 @@ func gateSkipped(skipped []result.GateSkip) (out doc.Facts) {
 	for _, s := range skipped {
 		switch {
 		case s.Reason == result.SkipAfterRegression:
-		case s.Reason == result.SkipNoValgrind:
+		case s.Reason == result.SkipNoValgrind, s.Reason == result.SkipSavedSuite:
 			add(s.Why)
 		case s.Metric == "":
 			add(s.Source + ": " + s.Run + ": " + s.Why)

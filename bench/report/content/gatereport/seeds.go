@@ -24,16 +24,17 @@ func outcomeCell(r *result.GateRow) doc.Cell {
 	return cell
 }
 
-// Margin formats the margin of a row that has one, as a change in the worse direction.
+// Margin formats the margin of a row that has one, as a change in the worse direction. A margin that exceeds
+// the old value is shown in the unit of the metric, because its percentage would mean little.
 func Margin(r *result.GateRow) string {
-	if *r.Old == 0 {
-		return "+" + doc.Unit(r.Unit).Format(*r.Margin)
-	}
-	share := *r.Margin / math.Abs(*r.Old)
+	sign, direction := "+", 1.0
 	if measure.Lookup(r.Metric).Better == measure.Higher {
-		share = -share
+		sign, direction = "-", -1
 	}
-	return doc.Change.Format(share)
+	if *r.Margin >= math.Abs(*r.Old) {
+		return sign + doc.Unit(r.Unit).Format(*r.Margin)
+	}
+	return doc.Change.Format(direction * *r.Margin / math.Abs(*r.Old))
 }
 
 // seedNotes defines the figures of the rows that were judged on several seeds.

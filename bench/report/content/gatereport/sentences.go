@@ -3,11 +3,9 @@ package gatereport
 import (
 	"math"
 	"path"
-	"slices"
 	"strings"
 
 	"github.com/consbench/consbench/bench/measure"
-	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
@@ -70,13 +68,15 @@ var lostCommands = map[string]string{"unknown": "commands with an unknown outcom
 	"operation.not_done": "operations that did not complete"}
 
 // Harm describes the greatest harm to users that a gate found or an update accepted, and says where it
-// occurred. It returns "" if every run was correct and no row failed or changed.
+// occurred. It returns "" if every run was correct, the gate has a verdict and no row failed or changed.
 func Harm(g *result.Gate) string { return newReport(g).harm() }
 
 func (g *report) harm() string {
 	switch c := g.found.Harm; {
 	case g.Verdict == result.GateIncorrect:
 		return "A run was INCORRECT: it failed a correctness check."
+	case g.Verdict == result.GateInconclusive:
+		return g.undecided()
 	case g.found.Redrawn:
 		return "The order of events changed, but every metric stayed " + WithinSeeds + "."
 	case g.found.NotWorse && g.found.Gain == nil:
@@ -87,6 +87,8 @@ func (g *report) harm() string {
 		return ""
 	case c.Row.Redrawn:
 		return describeChange(c) + g.place(c.Row) + ". Runs with other seeds vary as much, so this may be a side effect."
+	case c.Row.Judgement == result.JudgedInconclusive && c.Row.Seeds > 0:
+		return "Figures changed, but " + g.doubt(c.Row) + g.gain()
 	default:
 		return describeChange(c) + g.place(c.Row) + "." + g.qualification(c.Row) + g.gain()
 	}
@@ -99,10 +101,8 @@ func (g *report) qualification(r *result.GateRow) string {
 		return " The baselines of --accept record this change."
 	case r.Judgement != result.JudgedInconclusive || g.Verdict == result.GateUpdated:
 		return ""
-	case r.Seeds == 0:
-		return " One seed cannot show whether anything is worse."
 	}
-	return " Nothing is confirmed to be worse, but " + doc.Plural(r.Seeds, "seed") + " cannot rule it out."
+	return " One seed cannot show whether anything is worse."
 }
 
 // gain returns a further sentence about the greatest confirmed gain, or "".
@@ -236,28 +236,25 @@ func gateDefaults(g *result.Gate) []doc.Section {
 	return []doc.Section{{Name: "Changed defaults", Blocks: []doc.Block{facts}}}
 }
 
-// advice says what to do about an inconclusive verdict, or a failure although nothing is worse.
+// advice says what changes the exit status of an inconclusive gate, or of a failure although nothing is worse.
 func (g *report) advice() doc.Block {
-	if g.Verdict == result.GateFail && g.found.NotWorse {
+	switch {
+	case g.Verdict == result.GateFail && g.found.NotWorse:
 		return doc.Note("any change fails the gate; " + doc.Keep("--changes warn") + " lets this one pass")
-	}
-	if g.Verdict != result.GateInconclusive || g.Exit == 0 {
+	case g.Verdict != result.GateInconclusive || g.Exit == 0:
 		return nil
+	case len(g.Unmeasured) > 0:
+		return doc.Note(doc.Keep("--inconclusive warn") + " does not excuse a protocol without live runs")
+	case g.HasUndecidedChange():
+		return doc.Note("to accept the change without a verdict, renew the baselines with --update")
 	}
-	if len(g.Unmeasured) > 0 {
-		return doc.Note("no live runs were compared for " + doc.And(g.Unmeasured) + ", which " + doc.Keep("--inconclusive warn") + " does not excuse; use a larger --budget")
-	}
-	if g.HasUndecidedChange() {
-		return doc.Note("more --seeds on both sides may give a verdict; to accept the change, renew the baselines with --update")
-	}
-	advice := "a larger --budget or a quieter machine may give a verdict"
-	if slices.ContainsFunc(g.Rows, isIncomparable) {
-		advice = "lower bounds and redefined metrics stay inconclusive with any --budget"
-	}
-	return doc.Note(advice + "; " + doc.Keep("--inconclusive warn") + " makes an inconclusive gate exit with status 0")
+	return doc.Note(doc.Keep("--inconclusive warn") + " makes an inconclusive gate exit with status 0")
 }
 
-// isIncomparable reports whether a row is inconclusive for a reason that more pairs of runs cannot remove.
-func isIncomparable(r result.GateRow) bool {
-	return r.Outcome == stat.Inconclusive.String() && (r.Redefined || r.OldAtLeast || r.NewAtLeast)
+// Outdated says that a gate passed although its baselines differ from this build. It returns "" if that is not so.
+func Outdated(g *result.Gate) string {
+	if len(g.Outdated) == 0 || g.Exit != 0 {
+		return ""
+	}
+	return "The baselines are out of date. Renew and commit them, or a later revert of this change may pass unnoticed."
 }

@@ -28,7 +28,7 @@ func (g *report) summary() *doc.Document {
 		names := lists.Map(g.Defaults, func(d result.GateDefault) string { return d.Setting })
 		body[0].Blocks = []doc.Block{doc.Doubt.Labeled("Default", doc.And(names)+" changed, and the gate measured the effect")}
 	}
-	if shown := g.found.Decisive[:min(g.found.Leading, maxHarms)]; len(shown) > 0 {
+	if shown := g.greatestHarms(); len(shown) > 0 {
 		body = append(body, doc.Section{Name: "Most harmful changes", Blocks: g.harmTable(shown)})
 	}
 	runs := doc.Section{Name: "Runs"}
@@ -47,6 +47,11 @@ func (g *report) summary() *doc.Document {
 	}
 	remarks := slices.Concat(warnings(g.Gate, maxNotRun), skipped, coverage(g.Coverage))
 	return g.document(append(body, runs), remarks)
+}
+
+// greatestHarms returns the rows that a summary shows.
+func (g *report) greatestHarms() []*result.GateRow {
+	return g.found.Decisive[:min(g.found.Leading, maxHarms)]
 }
 
 // rank returns the position of the most harmful row of the runs among the decisive rows. Runs without such a
@@ -188,11 +193,11 @@ func (g *report) shortRunName(r *result.GateRow) string {
 	return r.Protocol + " " + workloadOf(r)
 }
 
-// briefSkipped counts what was not compared. Only a missing valgrind, missing figures of retained memory and
-// the checks after a regression keep their own lines, because they weaken the whole gate.
+// briefSkipped counts what was not compared. Only a missing valgrind, missing figures of retained memory,
+// live faults and the checks after a regression keep their own lines, because they weaken the whole gate.
 func briefSkipped(skipped []result.GateSkip) doc.Facts {
 	affectsAll := func(s result.GateSkip) bool {
-		return s.Reason == result.SkipNoValgrind || s.Reason == result.SkipNoHeap || s.Reason == result.SkipAfterRegression
+		return slices.Contains([]string{result.SkipNoValgrind, result.SkipNoHeap, result.SkipSavedSuite, result.SkipAfterRegression}, s.Reason)
 	}
 	out := gateSkipped(lists.Filter(skipped, affectsAll))
 	skipped = slices.DeleteFunc(slices.Clone(skipped), affectsAll)

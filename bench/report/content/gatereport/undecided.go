@@ -1,0 +1,68 @@
+package gatereport
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// undecided returns the opening of an inconclusive gate: what is unknown, and what would decide it. It states no
+// change as a fact.
+func (g *report) undecided() string {
+	open := lists.Filter(g.found.Decisive, func(r *result.GateRow) bool { return r.Outcome == stat.Inconclusive.String() })
+	switch {
+	case len(g.Unmeasured) > 0:
+		return "Undecided: no live runs were compared for " + doc.And(g.Unmeasured) + ". A larger --budget would decide it."
+	case len(open) == 0:
+		return "Undecided: the gate did not finish its comparisons. A larger --budget would decide it."
+	case open[0].Judgement == result.JudgedInconclusive:
+		return "Undecided: " + g.doubt(open[0]) + " " + g.moreSeeds(open[0])
+	}
+	r := open[0]
+	question := "Undecided: the gate cannot tell whether " + r.Metric + " of " + RunName(r) + " is within its limit. "
+	switch {
+	case r.Redefined:
+		return question + "An absolute threshold, or a newer baseline or revision, would decide it."
+	case r.OldAtLeast || r.NewAtLeast:
+		return question + "Runs in which every command and failover finishes would decide it; try a longer --duration."
+	}
+	return question + "A larger --budget or a quieter machine may decide it."
+}
+
+// doubt says what the seeds of a changed row leave open.
+func (g *report) doubt(r *result.GateRow) string {
+	subject := r.Metric
+	if wait := waits[r.Metric]; wait != "" {
+		subject = "the " + wait
+	}
+	question := " cannot show whether " + subject + " of " + r.Protocol + g.place(r) + " is worse."
+	if r.Seeds == 0 {
+		return "too few seeds have a value, so the gate" + question
+	}
+	text := doc.Plural(r.Seeds, "seed") + question
+	if r.Low != nil && r.High != nil {
+		text += " Its change is between " + doc.Change.Format(*r.Low) + " and " + doc.Change.Format(*r.High) + "."
+	}
+	return text
+}
+
+// moreSeeds says how to get more seeds for an undecided row.
+func (g *report) moreSeeds(r *result.GateRow) string {
+	const least, most = 100, 1000 // A baseline stores all seeds only if --seeds is above its default.
+	seeds := doc.Keep("--seeds " + strconv.Itoa(min(most, max(least, 4*r.Seeds))))
+	switch {
+	case r.Elections:
+		return "Election trials have only one seed, so only a --threshold would decide it."
+	case r.Seeds >= most:
+		return "A --threshold on that metric would decide it."
+	case !slices.Contains(g.Baselines, r.Source):
+		return "More seeds may decide it: repeat the gate with " + seeds + "."
+	case r.Seeds == 0:
+		return "More seeds may decide it: run --update on the unchanged code."
+	}
+	return "More seeds may decide it: run --update " + seeds + " on the unchanged code."
+}
