@@ -270,7 +270,7 @@ func verdictsOf(c *result.Comparison) map[string]string {
 			lines = append(lines, &a.Regions[k])
 		}
 		for _, l := range lines {
-			if isAllocation := strings.HasPrefix(l.Metric, "allocs/"); !isAllocation && (l.Verdict == "better" || l.Verdict == "worse") {
+			if isAllocation := strings.HasPrefix(l.Metric, "allocs/"); !isAllocation && l.Ranked() && !finding.IsPause(l, lines) {
 				found[fmt.Sprint("side ", a.Side, " ", l.Metric, " ", l.Region)] = l.Verdict
 			}
 		}

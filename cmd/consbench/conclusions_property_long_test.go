@@ -84,18 +84,15 @@ func checkLosses(t *testing.T, lines []result.Line, report string) (losses int) 
 		return max(a.Value/b.Value, b.Value/a.Value)
 	}
 	for _, l := range lines {
-		if l.Verdict != "worse" || !observed.MatchString(l.Metric) {
+		if l.Verdict != "worse" || !observed.MatchString(l.Metric) || finding.IsPause(&l, lists.Pointers(lines)) {
 			continue
 		}
 		losses++
 		m := measure.Lookup(l.Metric)
 		standsFor := func(other result.Line) bool {
 			kind := measure.Lookup(other.Metric).Kind
-			_, figure := finding.Values(&other)
-			_, own := finding.Values(&l)
 			sameKind := kind == m.Kind && m.Unit != measure.Count || kind == measure.PerFailover && m.Kind == measure.LongestGap
-			explainsPause := m.Kind == measure.LongestGap && kind == measure.ClientLatency && own.Value <= max(50e6, 3*figure.Value)
-			return named(other) && (sameKind && 2*size(other) >= size(l) || explainsPause)
+			return named(other) && sameKind && 2*size(other) >= size(l)
 		}
 		if !named(l) && !slices.ContainsFunc(lines, standsFor) || !regexp.MustCompile(`LOSS .*\d`).MatchString(report) {
 			t.Errorf("the loss in %s is missing from:\n%s", l.Metric, report)

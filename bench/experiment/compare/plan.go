@@ -128,9 +128,15 @@ func (p *pilot) forSamples(duration, warmup time.Duration) time.Duration {
 func (p *pilot) seeds() int {
 	wanted := usualSeeds
 	if p.faults {
-		wanted = max(usualSeeds, min(faultSeeds, enoughFailovers/max(p.failovers, 1)))
+		wanted = SeedsWithFaults(p.failovers)
 	}
 	return max(stat.MinPairs, min(wanted, int(budget/max(p.seedWork(), 1))))
+}
+
+// SeedsWithFaults returns the number of seeds that runs with faults get if the budget allows. failovers is the number
+// that one run has.
+func SeedsWithFaults(failovers int) int {
+	return max(usualSeeds, min(faultSeeds, enoughFailovers/max(failovers, 1)))
 }
 
 // seedsForFailovers returns the number of seeds that should give [result.MinElections] failovers per side,

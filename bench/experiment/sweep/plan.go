@@ -8,8 +8,10 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/experiment/compare"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // The first seed of a simulated sweep is its pilot. The pilot's counts of commands and events decide which points
@@ -28,6 +30,8 @@ type pilot struct {
 	work       float64
 	shortfalls []float64
 	rate       float64 // see [compare.LoadOf]
+
+	faults, failovers int
 }
 
 // batch is a set of points that get the same seeds and the same duration.
@@ -88,6 +92,9 @@ func (r *runner) plan() []*batch {
 			b.seeds, left, runs = stat.MinPairs, left-more*b.work, runs+more*len(b.points)
 		}
 	}
+	if r.o.ChooseSeeds {
+		left -= r.addSeedsForFaults(all, left, MaxRuns-runs)
+	}
 	for _, b := range all {
 		if r.o.ChooseDuration && b.complete { // a run that is not good is never discarded
 			left -= b.lengthen(left)
@@ -95,6 +102,33 @@ func (r *runner) plan() []*batch {
 		}
 	}
 	return all
+}
+
+// addSeedsForFaults gives the compared batches with faults the seeds that a comparison would have, and returns the
+// additional work. They share the budget and the spare runs equally. As in a comparison, the seeds that
+// [result.MinElections] calls for may exceed the budget.
+func (r *runner) addSeedsForFaults(all []*batch, budget float64, spareRuns int) (work float64) {
+	hasFaults := func(at result.SweepPlace) bool { return r.pilots[at].faults > 0 }
+	faulty := lists.Filter(all, func(b *batch) bool {
+		return b.complete && b.seeds >= stat.MinPairs && slices.ContainsFunc(b.points, hasFaults)
+	})
+	for _, b := range faulty {
+		failovers := 0 // the fewest of the points that have any
+		for _, at := range b.points {
+			if n := r.pilots[at].failovers; n > 0 && (failovers == 0 || n < failovers) {
+				failovers = n
+			}
+		}
+		affordable := b.seeds + int(budget/float64(len(faulty))/b.work)
+		seeds := min(compare.SeedsWithFaults(failovers), affordable)
+		if failovers > 0 {
+			seeds = max(seeds, (result.MinElections+failovers-1)/failovers)
+		}
+		added := min(max(seeds-b.seeds, 0), spareRuns/len(faulty)/len(b.points))
+		b.seeds += added
+		work += float64(added) * b.work
+	}
+	return work
 }
 
 // lengthenForStalls gives the runs of b the duration that the rare stalls of their disks call for, whatever the

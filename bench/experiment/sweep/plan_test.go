@@ -49,3 +49,26 @@ func TestPlan(t *testing.T) {
 		}
 	}
 }
+
+func TestPlanAddsSeedsForFaults(t *testing.T) {
+	for name, c := range map[string]struct {
+		work            float64
+		failovers, want int
+	}{
+		"one failover per run":         {1e4, 1, 100},
+		"many failovers per run":       {1e4, 50, 12},
+		"30 failovers exceed a budget": {1e6, 1, 30},
+		"a budget without failovers":   {1e6, 0, 9},
+	} {
+		r := &runner{o: Options{Repeat: 1, ChooseSeeds: true}, file: &result.Sweep{}, pilots: map[result.SweepPlace]*pilot{}}
+		for i, protocol := range []string{"a", "b"} {
+			cfg := bench.Defaults()
+			cfg.Jitter = time.Millisecond
+			r.file.Curves = append(r.file.Curves, result.SweepCurve{Protocol: protocol, Points: []result.SweepPoint{{Value: "1"}}})
+			r.pilots[result.SweepPlace{Curve: i}] = &pilot{config: cfg, work: c.work, faults: 1, failovers: c.failovers}
+		}
+		if got := r.plan()[0].seeds; got != c.want {
+			t.Errorf("%s: %d seeds, want %d", name, got, c.want)
+		}
+	}
+}

@@ -29,6 +29,8 @@ type Comparison struct {
 	// DefaultLeader says that the leader's region was not chosen, and that the answer may change with it.
 	DefaultLeader bool
 
+	Untried []Condition // the conditions that no side ran under
+
 	Caveats  []Caveat
 	Warnings []result.CountedWarning // of the runs that the answer rests on
 }
@@ -93,6 +95,7 @@ type Cell struct {
 
 	Overloaded bool // Value is a latency of a side that was not in a steady state
 	Stalled    bool // that side ended in an outage
+	Pause      bool // Value and that of the base are ordinary pauses between responses, and not outages
 }
 
 // Compare returns the answer of c.
@@ -130,18 +133,24 @@ func compare(c *result.Comparison, brief bool) *Comparison {
 	}
 	chosen := chosenSettings(configs)
 	for _, d := range c.Differences {
-		if chosen[d.Option] || len(chosen) == 0 {
+		switch {
+		case chosen[d.Option] || len(chosen) == 0:
 			f.Named = append(f.Named, d)
-		} else {
+		case d.Option == "clients" && !slices.ContainsFunc(configs, isClosedLoop):
+			// In an open loop, the clients only carry the load, and their number follows from it.
+		default:
 			f.Derived = append(f.Derived, d)
 		}
 	}
+	f.Untried = untried(configs)
 	hasLeaderRegion := slices.ContainsFunc(f.Sides, func(s Side) bool { return s.Leader != "" })
 	mayDiffer := slices.ContainsFunc(f.Sides, func(s Side) bool { return s.Standing > Same })
 	f.DefaultLeader = !chosen["leader"] && hasLeaderRegion && mayDiffer
 	f.Caveats = caveats(c, f, configs)
 	return f
 }
+
+func isClosedLoop(c config.Config) bool { return c.Rate == 0 && len(c.Phases) == 0 }
 
 // configOf returns the configuration of a side. It is empty for election trials and in a damaged file.
 func configOf(s *result.Side) config.Config {
@@ -182,8 +191,30 @@ func SideOf(c *result.Comparison, i int) Side {
 	return side
 }
 
-// SideName returns the name of a side, with its letter if another side has the same name.
-func SideName(c *result.Comparison, i int) string { return c.SideName(i) }
+// SideName returns the name of a side, with its letter if another side has the same name. It leaves out the
+// [SharedSource].
+func SideName(c *result.Comparison, i int) string {
+	if source := SharedSource(c); source != "" {
+		return strings.TrimPrefix(c.SideName(i), source+":")
+	}
+	return c.SideName(i)
+}
+
+// SharedSource returns the scenario or file that the names of all sides start with, as in leader-crash:raft and
+// leader-crash:epaxos. It returns "" if there is none.
+func SharedSource(c *result.Comparison) string {
+	sources := lists.Distinct(c.Sides, func(s result.Side) string {
+		at := strings.Index(s.Name, ":"+s.Protocol)
+		if at < 0 || s.Protocol == "" || s.Name[:at] == s.Protocol { // exec:exec=./node has no source
+			return ""
+		}
+		return s.Name[:at]
+	})
+	if len(sources) != 1 {
+		return ""
+	}
+	return sources[0]
+}
 
 // chosenSettings returns the names of the settings that do not have their default in some configuration.
 func chosenSettings(configs []config.Config) map[string]bool {
@@ -212,7 +243,7 @@ func (f *Comparison) addRows(c *result.Comparison, a *result.Against) (judged []
 		m, err := measure.Find(l.Metric)
 		repeatsOutage := l.Metric == "election.first_commit" && a.Setting == "" && slices.ContainsFunc(c.Against, hasOutages)
 		regionalDetail := l.Region != "" && !strings.HasSuffix(l.Metric, ".p50")
-		variant := slices.Contains(further, l) && !deservesRow(l, a)
+		variant := slices.Contains(further, l) && !deservesRow(l)
 		if err != nil || slices.Contains(secondary, l.Metric) || repeatsOutage || regionalDetail || variant {
 			continue
 		}
@@ -327,6 +358,7 @@ func scaled(base Cell, l *result.Line) Cell {
 // summarize derives the standing and the largest changes of a side from its judged lines.
 func (f *Comparison) summarize(side int, judged []*result.Line) {
 	s := &f.Sides[side]
+	judged = f.withoutPauses(side, judged)
 	var outcomes, costs []*result.Line
 	for _, l := range judged {
 		shown := slices.ContainsFunc(f.Rows, func(r Row) bool { return r.Cells[side].Line == l })
@@ -355,6 +387,20 @@ func (f *Comparison) summarize(side int, judged []*result.Line) {
 	s.Saving = f.largest(costs, stat.Better)
 	s.Cost = f.largest(costs, stat.Worse)
 	s.Doubt = f.largest(lists.Filter(outcomes, mayBeLarge), stat.CannotTell)
+}
+
+// withoutPauses returns the judged lines of a side, except those that rank the ordinary pauses between responses.
+// It marks the cells of those.
+func (f *Comparison) withoutPauses(side int, judged []*result.Line) []*result.Line {
+	pauses := lists.Filter(judged, func(l *result.Line) bool {
+		return l.Ranked() && IsPause(l, lists.Filter(judged, func(peer *result.Line) bool { return f.GroupOf[peer] == f.GroupOf[l] }))
+	})
+	for _, r := range f.Rows {
+		if cell := &r.Cells[side]; slices.Contains(pauses, cell.Line) {
+			cell.Pause = true
+		}
+	}
+	return lists.Filter(judged, func(l *result.Line) bool { return !slices.Contains(pauses, l) })
 }
 
 // isOpen reports whether the data of a line is inconclusive.

@@ -27,7 +27,7 @@ func KeyLines(c *result.Comparison, a *result.Against) []*result.Line {
 	var rows []string // an outcome that gets a row needs a line for every side
 	for _, other := range lists.Pointers(c.Against) {
 		for _, l := range furtherOutcomes(c, other) {
-			if deservesRow(l, other) {
+			if deservesRow(l) {
 				rows = append(rows, l.Metric)
 			}
 		}
@@ -38,13 +38,14 @@ func KeyLines(c *result.Comparison, a *result.Against) []*result.Line {
 }
 
 // deservesRow reports whether a further outcome is more than another statistic of what the table already has.
-func deservesRow(l *result.Line, a *result.Against) bool {
+func deservesRow(l *result.Line) bool {
 	m := measure.Lookup(l.Metric)
-	return m.Statistic == 0 && m.Kind != measure.CommandRate && !isPause(l, lists.Pointers(a.Lines))
+	return m.Statistic == 0 && m.Kind != measure.CommandRate
 }
 
-// isPause reports whether l compares the ordinary pauses between responses, which follow from the response time.
-func isPause(l *result.Line, peers []*result.Line) bool {
+// IsPause reports whether l compares the ordinary pauses between responses, which follow from the response time.
+// peers are lines that compare the same runs.
+func IsPause(l *result.Line, peers []*result.Line) bool {
 	return measure.Lookup(l.Metric).Kind == measure.LongestGap && !isOutage(l, peers)
 }
 
@@ -55,14 +56,14 @@ func furtherOutcomes(c *result.Comparison, a *result.Against) []*result.Line {
 	}
 	usual := usualLines(c, a)
 	return lists.Filter(lists.Pointers(a.Lines), func(l *result.Line) bool {
-		if !l.Ranked() || !measure.Lookup(l.Metric).IsOutcome() {
+		if !l.Ranked() || !measure.Lookup(l.Metric).IsOutcome() || IsPause(l, usual) {
 			return false
 		}
 		subject := subjectOf(l, usual)
 		standsFor := func(key *result.Line) bool {
 			other := subjectOf(key, usual)
 			related := subject == other || subject == "response" && (other == "read" || other == "write")
-			similar := isPause(l, usual) || factorOf(l) <= muchLarger*factorOf(key)
+			similar := factorOf(l) <= muchLarger*factorOf(key)
 			return related && similar && key.Verdict == l.Verdict
 		}
 		return !slices.ContainsFunc(usual, standsFor)
@@ -78,7 +79,7 @@ func subjectOf(l *result.Line, peers []*result.Line) string {
 		return "throughput"
 	case m.Kind == measure.PerFailover, isOutage(l, peers):
 		return "outage"
-	case isPause(l, peers):
+	case IsPause(l, peers):
 		return "response"
 	}
 	family, _, _ := strings.Cut(m.Name, ".")

@@ -78,6 +78,7 @@ func OfSweep(s *result.Sweep, metrics []measure.Metric) *Sweep {
 		f.addFound(s)
 	}
 	configs := f.describe(s)
+	f.Untried = untried(configs)
 	sides := lists.Map(namedPoints(s), namedPoint.Side)
 	if s.Exact {
 		f.Caveats = modelLimits(configs, sides)

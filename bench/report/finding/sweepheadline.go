@@ -17,7 +17,7 @@ func (f *Sweep) headline(judged [][]*result.Line) *Comparison {
 	if len(f.Sides) <= mostHeadlineSides || f.protocols {
 		return &f.Comparison
 	}
-	merged := &Comparison{GroupOf: map[*result.Line]string{}, Workload: f.Workload, Warnings: f.Warnings}
+	merged := &Comparison{GroupOf: map[*result.Line]string{}, Workload: f.Workload, Warnings: f.Warnings, Untried: f.Untried}
 	var points []*result.SweepPoint
 	for side := 1; side < len(f.Sides); side++ {
 		where := func(group string) string { return strings.TrimSpace(f.Sides[side].Name + " " + group) }

@@ -25,7 +25,7 @@ func (t *report) headline() []doc.Block {
 	}
 	text = wording.Sentences(text, t.diskProblem())
 	facts := doc.Labeled("Guarantees", doc.List(guarantees(best.Guarantees)...))
-	facts = append(facts, wording.LabeledLines("Why", doc.Plain, lists.Map(t.f.Reasons, t.reason))...)
+	facts = append(facts, wording.LabeledLines("Why", doc.Plain, t.reasons())...)
 	if l := t.f.LargestLoss; l != nil {
 		other := &t.f.Options[l.Option]
 		loss := figures(l.Aspect, best.Cell(l.Aspect), other.Cell(l.Aspect)) + " for " + other.Name()
@@ -62,12 +62,27 @@ func guarantees(g finding.Guarantees) (phrases []string) {
 var objections = map[finding.Objection]string{
 	finding.Slower:           "is slower",
 	finding.NotMuchFaster:    "is not clearly 10% faster",
-	finding.AssumesConflicts: "is faster at an assumed conflict rate (set --conflicts or --mix)",
+	finding.AssumesConflicts: "is faster, but at a guessed conflict rate (set --conflicts or --mix)",
 	finding.FallsBehind:      "is overloaded",
 	finding.FewerReplicas:    "is smaller",
 	finding.NoFaster:         "is not clearly faster",
 	finding.RanksLower:       "is no better by its round-trip times",
 	finding.OnlyCompared:     "is shown only for comparison",
+}
+
+// reasons returns the reason against each other option. If a protocol without a leader looks faster, the rule that
+// excludes it comes first.
+func (t *report) reasons() []string {
+	lines := lists.Map(t.f.Reasons, t.reason)
+	looksFaster := func(r finding.Reason) bool {
+		return r.Objection == finding.AssumesConflicts || r.Objection == finding.NotMuchFaster
+	}
+	if t.f.Options[0].Leaderless || !slices.ContainsFunc(t.f.Reasons, looksFaster) {
+		return lines
+	}
+	rule := t.f.Options[0].Protocol + " is the default, because its latency does not depend on conflicts. " +
+		"A protocol without a leader replaces it only if it is clearly 10% faster at your conflict rate."
+	return slices.Insert(lines, 0, rule)
 }
 
 // reason fills in the template "OPTION (GUARANTEES THAT DIFFER) OBJECTION: METRIC ITS FIGURE vs THE OTHER FIGURE".

@@ -190,6 +190,11 @@ func leftOut(s *result.Side) string {
 
 // conditionsOfSides states the load, the leaders, and the differences that the names of the sides do not show.
 func conditionsOfSides(c *result.Comparison, f *finding.Comparison) (out doc.Facts) {
+	if c.Sides[0].File == "" {
+		out.Add("Scenario", finding.SharedSource(c))
+	} else {
+		out.Add("File", finding.SharedSource(c))
+	}
 	if cfg, err := config.Read(c.Sides[0].Config); err == nil && cfg.Nodes > 0 && c.Sides[0].Trials == 0 {
 		out = append(out, doc.Fact{Label: "Load", Items: []string{loadOfSides(&cfg, f)}})
 	}
@@ -199,7 +204,7 @@ func conditionsOfSides(c *result.Comparison, f *finding.Comparison) (out doc.Fac
 	})
 	describe := func(d result.Difference) string { return "--" + d.Option + " " + strings.Join(d.Values, " vs ") }
 	out.Add("Different", lists.Map(named, describe)...)
-	out.Add("Derived", lists.Map(f.Derived, describe)...)
+	out = append(out, wording.DerivedSettings(lists.Map(f.Derived, describe))...)
 	if reached := upperBoundShares(c, f); len(reached) > 0 {
 		out = append(out, doc.Fact{Label: "Floor", Items: append(reached, "(throughput as a fraction of the copy-only upper bound; medians)")})
 	}

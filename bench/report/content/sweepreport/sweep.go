@@ -151,8 +151,7 @@ func sweepConditions(s *result.Sweep, f *finding.Sweep) doc.Facts {
 		}
 		derived = append(derived, "--"+d.Option+" "+text)
 	}
-	out.Add("Derived", derived...)
-	return out
+	return append(out, wording.DerivedSettings(derived)...)
 }
 
 // sweepCurve returns the table of one curve. verbose adds the backlog and the power.

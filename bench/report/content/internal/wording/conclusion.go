@@ -37,9 +37,14 @@ func Conclusion(f *finding.Comparison, ownLimits ...doc.Fact) []doc.Block {
 	case slices.ContainsFunc(f.Warnings, invalidates) && lists.Count(others, isRanked) == 0:
 		return headline("Nothing is ranked, because too many runs did not measure what was asked for.", nil)
 	case lists.Count(others, isIdentical) == len(others) && len(limits) == 0:
-		return headline("Compared with "+f.Sides[0].Name+", the figures of "+names+" are identical.", nil)
+		return headline("Compared with "+f.Sides[0].Name+", the figures of "+names+" are identical.", notTried(f))
 	}
-	return headline(Sentences(workloads, "Compared with "+f.Sides[0].Name+", the largest differences of "+names+" are:"), largestChanges(f.Sides[0], others))
+	guarantees := ""
+	if slices.ContainsFunc(limits, func(limit doc.Fact) bool { return limit.Label == guaranteesLabel }) {
+		guarantees = "Their guarantees differ."
+	}
+	changes := append(largestChanges(f.Sides[0], others), notTried(f)...)
+	return headline(Sentences(workloads, answer(f.Sides[0], others), guarantees), changes)
 }
 
 func sideNames(sides []finding.Side) []string {
@@ -115,11 +120,7 @@ func ChangeText(c *finding.Change) string {
 	if c.Setting != "" {
 		text += " at " + c.Setting + ":" // it may end with a number
 	}
-	figure := func(f finding.Cell) string {
-		cell := Cell(c.Metric, f.Value, c.Line.MeanA == nil)
-		return doc.Bound(cell.Unit.Format(cell.Value), f.AtLeast)
-	}
-	figures := figure(c.Base) + " to " + figure(c.Side)
+	figures := changedFigures(c)
 	switch {
 	case c.Line.AllMessages != nil:
 		return "all messages " + RatioInWords(*c.Line.AllMessages) + " (" + text + " " + doc.Keep(figures) + ")"
@@ -127,6 +128,15 @@ func ChangeText(c *finding.Change) string {
 		return text + " from " + figures
 	}
 	return text + " " + doc.Keep(PercentChange(c.Line)) + " (" + doc.Keep(figures) + ")"
+}
+
+// changedFigures returns a text such as "132ms to 143ms".
+func changedFigures(c *finding.Change) string {
+	figure := func(f finding.Cell) string {
+		cell := Cell(c.Metric, f.Value, c.Line.MeanA == nil)
+		return doc.Bound(cell.Unit.Format(cell.Value), f.AtLeast)
+	}
+	return figure(c.Base) + " to " + figure(c.Side)
 }
 
 // Limits returns what a reader must know before any ranking: the invalid runs, the guarantees that differ, the
@@ -162,6 +172,8 @@ func Limits(f *finding.Comparison) doc.Facts {
 	return slices.Concat(out, LabeledLines("Routing", doc.Doubt, routes), LabeledLines("Model", doc.Doubt, models))
 }
 
+const guaranteesLabel = "Guarantees"
+
 // DifferentGuarantees returns a line for each guarantee that is known to differ between the sides.
 func DifferentGuarantees(sides []finding.Side) doc.Facts {
 	var lines []string
@@ -188,7 +200,7 @@ func DifferentGuarantees(sides []finding.Side) doc.Facts {
 		add("region failures tolerated", func(g finding.Guarantees) string { return count(g.Regions) })
 	}
 	add("reads", func(g finding.Guarantees) string { return string(g.Reads) })
-	return LabeledLines("Guarantees", doc.Doubt, lines)
+	return LabeledLines(guaranteesLabel, doc.Doubt, lines)
 }
 
 // LeaderHits says in how many runs of each side a fault hit the leader. If it did so only in some, the outage of

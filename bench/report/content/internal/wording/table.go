@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
@@ -58,8 +59,28 @@ type Runs struct {
 	Means        bool // the figures that were not compared are means, not medians
 }
 
-// Legend says what the figures of rows are, such as "means of 6 seeds".
+// Legend says what the figures of rows are, such as "means of 6 seeds", and explains the rows that count failed
+// commands.
 func Legend(rows []finding.Row, runs Runs) string {
+	text := sampleInWords(rows, runs)
+	for _, m := range lists.Distinct(rows, func(r finding.Row) measure.Metric { return r.Metric }) {
+		if plain := plainNames[m.Name]; plain != "" && m.Kind == measure.FailureCount {
+			text += "; " + m.Name + ": " + plain
+		}
+	}
+	return text
+}
+
+// DerivedSettings lists the settings that differ although the user did not set them.
+func DerivedSettings(settings []string) doc.Facts {
+	if len(settings) == 0 {
+		return nil
+	}
+	return doc.Labeled("Derived", append(settings, "(defaults that follow from the other settings)")...)
+}
+
+// sampleInWords names the statistic of the figures of rows, and the number of runs behind them.
+func sampleInWords(rows []finding.Row, runs Runs) string {
 	hasLine := func(is func(*result.Line) bool) bool {
 		cells := lists.FlatMap(rows, func(r finding.Row) []finding.Cell { return r.Cells })
 		return slices.ContainsFunc(cells, func(c finding.Cell) bool { return c.Line != nil && is(c.Line) })

@@ -145,6 +145,9 @@ func JudgedFigure(m measure.Metric, f finding.Cell, live bool) doc.Cell {
 	if f.Line != nil {
 		c.Tone, c.Note = ToneOf(f.Line), VerdictInShort(f.Line)
 	}
+	if f.Pause {
+		c.Tone, c.Note = doc.Plain, "no outage"
+	}
 	if f.Overloaded {
 		c.Tone, c.Note = doc.Doubt, result.Overloaded
 	}

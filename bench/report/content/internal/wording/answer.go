@@ -1,0 +1,142 @@
+package wording
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// mostInSentence is the number of sides above which the first sentence names only the extremes.
+const mostInSentence = 2
+
+// answer returns the sentence that says which sides are better or worse than the base, in what, and by how much.
+func answer(base finding.Side, others []finding.Side) string {
+	opening := "Compared with " + base.Name + ", "
+	differing := lists.Filter(others, differs)
+	if len(differing) == 0 {
+		names := doc.And(FewOrCount(sideNames(others), MaxNamed, "other side"))
+		return opening + names + " " + withoutDifference(others) + "."
+	}
+	if len(others) > mostInSentence {
+		return opening + extremes(differing) + "."
+	}
+	clauses := lists.Map(others, func(s finding.Side) string { return s.Name + " " + standing(s) })
+	return opening + strings.Join(clauses, "; ") + "."
+}
+
+// differs reports whether clients would notice a significant difference between s and the base.
+func differs(s finding.Side) bool { return s.Gain != nil || s.Loss != nil }
+
+// standing returns the predicate of a sentence about one side, such as "did worse in throughput (-20%)".
+func standing(s finding.Side) string {
+	switch {
+	case s.Gain != nil && s.Loss != nil:
+		return "did better in " + changeInWords(s.Gain) + " but worse in " + changeInWords(s.Loss)
+	case s.Gain != nil:
+		return "did better in " + changeInWords(s.Gain)
+	case s.Loss != nil:
+		return "did worse in " + changeInWords(s.Loss)
+	}
+	return withoutDifference([]finding.Side{s})
+}
+
+// withoutDifference returns the predicate for sides that have neither a gain nor a loss.
+func withoutDifference(sides []finding.Side) string {
+	isUndecided := func(s finding.Side) bool { return s.Standing == finding.Undecided }
+	switch {
+	case !slices.ContainsFunc(sides, isRanked):
+		return "could not be ranked"
+	case slices.ContainsFunc(sides, isUndecided):
+		return "may differ, but these runs cannot tell"
+	}
+	return "showed no significant difference for clients"
+}
+
+// extremes names the largest gain and the largest loss among sides.
+func extremes(sides []finding.Side) string {
+	var clauses []string
+	add := func(verb string, change func(finding.Side) *finding.Change) {
+		changed := lists.Filter(sides, func(s finding.Side) bool { return change(s) != nil })
+		if len(changed) == 0 {
+			return
+		}
+		most := slices.MaxFunc(changed, func(a, b finding.Side) int { return cmp.Compare(change(a).Factor(), change(b).Factor()) })
+		clauses = append(clauses, most.Name+" "+verb+" most, in "+changeInWords(change(most)))
+	}
+	add("gained", func(s finding.Side) *finding.Change { return s.Gain })
+	add("lost", func(s finding.Side) *finding.Change { return s.Loss })
+	return strings.Join(clauses, "; ")
+}
+
+// changeInWords describes a change, as in "median response time in eu-west-1 (+8%)".
+func changeInWords(c *finding.Change) string {
+	text := MetricInWords(c.Line.Metric)
+	if c.Line.Region != "" {
+		text += " in " + c.Line.Region
+	}
+	if c.Setting != "" {
+		text += " at " + c.Setting
+	}
+	size := PercentChange(c.Line)
+	if c.Line.Ratio == nil || *c.Line.Ratio == 0 {
+		size = changedFigures(c)
+	}
+	return text + " (" + doc.Keep(size) + ")"
+}
+
+// plainNames holds the plain names of the metrics that are not statistics of a latency.
+var plainNames = map[string]string{
+	"unavailable":           "outage time",
+	"read.unavailable":      "outage time of reads",
+	"write.unavailable":     "outage time of writes",
+	"election.unavailable":  "outage time per failover",
+	"election.first_commit": "failover time",
+	"needless_elections":    "needless elections",
+	"late":                  "commands answered after the timeout",
+	"refused":               "refused commands",
+	"timed_out":             "commands never sent",
+	"unknown":               "unanswered commands",
+}
+
+// latencyNames holds the plain names of the families of latencies.
+var latencyNames = map[string]string{
+	"response": "response time", "read": "read time", "write": "write time",
+	"commit": "commit latency", "execution": "execution latency",
+}
+
+// MetricInWords returns the name of a metric for a sentence, such as "median response time". A metric without a
+// plain name keeps its own.
+func MetricInWords(metric string) string {
+	if whole, isAfter := strings.CutSuffix(metric, "@"+measure.After); isAfter {
+		return MetricInWords(whole) + " after the faults"
+	}
+	family, statistic, _ := strings.Cut(metric, ".")
+	latency := latencyNames[family]
+	if latency == "" || measure.Lookup(metric).Statistic == 0 {
+		return cmp.Or(plainNames[metric], metric)
+	}
+	switch statistic {
+	case "p50":
+		statistic = "median"
+	case "max":
+		statistic = "longest"
+	}
+	return statistic + " " + latency
+}
+
+// notTried names the conditions that a comparison without any difference left out.
+func notTried(f *finding.Comparison) doc.Facts {
+	if len(f.Untried) == 0 || slices.ContainsFunc(f.Sides, differs) {
+		return nil
+	}
+	names := map[finding.Condition]string{
+		finding.Faults: "faults", finding.Regions: "several regions", finding.LimitedCPU: "limited CPU time",
+	}
+	conditions := lists.Map(f.Untried, func(c finding.Condition) string { return names[c] })
+	return doc.Labeled("Not tried", doc.And(conditions)+"; use compare with "+doc.Keep("--scenarios standard"))
+}

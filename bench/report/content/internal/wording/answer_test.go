@@ -1,0 +1,58 @@
+package wording
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
+	"github.com/consbench/consbench/bench/result"
+)
+
+// line returns the comparison of a metric whose figures are given in milliseconds.
+func line(metric string, base, side float64, verdict string) result.Line {
+	middle := func(ms float64) result.Middle { return result.Middle{Count: 6, Median: ms * 1e6} }
+	return result.Line{Metric: metric, A: middle(base), B: middle(side), Ratio: new(side / base), Verdict: verdict}
+}
+
+func TestFirstSentence(t *testing.T) {
+	same := line("response.p50", 2, 2.01, "same")
+	slower := line("response.p50", 2, 2.5, "worse")
+	for want, sides := range map[string][][]result.Line{
+		"b did worse in median response time (+25%).": {{slower}},
+		"b did better in outage time (-33%) but worse in median response time (+25%).": {
+			{slower, line("unavailable", 300, 200, "better")},
+		},
+		"b showed no significant difference for clients.":                                             {{same, line("unavailable", 2.33, 1.47, "better")}},
+		"b may differ, but these runs cannot tell.":                                                   {{line("response.p50", 2, 3, "cannot tell")}},
+		"b showed no significant difference for clients; c did worse in median response time (+25%).": {{same}, {slower}},
+		"d gained most, in p99 response time (4.0× lower); c lost most, in median response time (+50%).": {
+			{slower}, {line("response.p50", 2, 3, "worse")}, {line("response.p99", 8, 2, "better")},
+		},
+	} {
+		for _, faults := range []int{0, 1} {
+			c := &result.Comparison{Sides: []result.Side{{Name: "a", Samples: []result.Sample{{Faults: faults}}}}}
+			for i, lines := range sides {
+				c.Sides = append(c.Sides, result.Side{Name: string(rune('b' + i))})
+				c.Against = append(c.Against, result.Against{Side: i + 1, Pairs: 6, Lines: lines})
+			}
+			got := string(Conclusion(finding.Compare(c))[0].(doc.Finding))
+			if got = strings.ReplaceAll(got, "\u00a0", " "); got != "Compared with a, "+want {
+				t.Errorf("with %d faults, got %q, want %q", faults, got, want)
+			}
+		}
+	}
+}
+
+func TestSideNamesOmitTheSharedScenario(t *testing.T) {
+	for names, want := range map[[2]string]string{
+		{"leader-crash:raft", "leader-crash:epaxos,batch=1"}: "epaxos,batch=1",
+		{"leader-crash:raft", "wan:epaxos"}:                  "wan:epaxos",
+		{"raft:batch=1", "epaxos:batch=1"}:                   "epaxos:batch=1",
+	} {
+		c := &result.Comparison{Sides: []result.Side{{Name: names[0], Protocol: "raft"}, {Name: names[1], Protocol: "epaxos"}}}
+		if got := finding.SideName(c, 1); got != want {
+			t.Errorf("%q: got %q, want %q", names, got, want)
+		}
+	}
+}
