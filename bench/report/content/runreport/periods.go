@@ -141,7 +141,6 @@ func periodsOfRuns(runs []namedRun) (out []doc.Block) {
 			if len(runs) > 1 {
 				t.Title, t.Folded = r.name, len(runs) > wording.MaxNamed
 			}
-			r.linkRows(t)
 		}
 		out = append(out, blocks...)
 	}
