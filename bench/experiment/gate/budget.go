@@ -44,7 +44,7 @@ func whyStopped(ctx context.Context, stage string, err error) error {
 func (l liveLayer) measure(ctx context.Context, g *ledger, t Trial) ([]*check, error) {
 	var expected []result.WarningCode
 	if l.Suite {
-		expected = suiteWarnings
+		expected = liveSuiteWarnings
 	}
 	t.Old = g.countingLive(t.Source, t.Old, expected)
 	t.New = g.countingLive("this build", t.New, expected)

@@ -7,10 +7,12 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/builtin"
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/raft"
 )
 
 type purpose = func(*bench.Config, *result.Run) bool
@@ -30,39 +32,54 @@ func losesLog(_ *bench.Config, r *result.Run) bool { return len(r.Totals.NonVote
 
 func hasFault(_ *bench.Config, r *result.Run) bool { return len(r.Faults) > 0 }
 
+func usesCostModel(_ *bench.Config, r *result.Run) bool { return r.Bottleneck() != nil }
+
+func limitedBy(resource result.Resource) purpose {
+	return func(_ *bench.Config, r *result.Run) bool { return r.Limit != nil && r.Limit.Resource == resource }
+}
+
 func restarts(least int) purpose {
 	return func(_ *bench.Config, r *result.Run) bool { return len(r.Totals.Recoveries) >= least }
 }
 
 // purposes says what each run of a workload must show, in addition to the features that name that workload.
 var purposes = map[string][]purpose{
-	steady:            {has("acknowledged>=50000"), has("retried<=0")},
-	steadyOnDisk:      {usesDisk},
-	"loss":            {dropsMessages},
-	"no-batching":     {has("throughput<=5050/s")},
-	"uneven-syncs":    {has("response.p99>=5ms")},
-	"slow-apply":      {has("response.p90>=3ms")},
-	"proposers":       {dropsMessages, has("commands/entry<=8")},
-	"read-failover":   {reads(smr.ReadLease), has("election.first_commit<=1s")},
-	"group-overload":  {has("groups.slowest>=100ms")},
-	"group-slow-link": {hasFault, has("groups.frames>=1/s")},
-	"group-regions":   {has("groups.slowest>=100ms"), has("unavailable<=100ms")},
-	"sleeping-groups": {has("groups.idle_messages<=20/s"), has("groups.recovery.last<=1s")},
-	"group-recovery":  {installsSnapshot, has("groups.recovery.last<=1s"), has("restart.catch_up<=1s")},
-	"separate-logs":   {has("recovery.bytes>=1B"), has("groups.recovery.last<=1s")},
-	"transfer":        {has("operation.not_done<=0")},
-	"drain-set":       {has("operation.not_done<=0")},
-	"drain":           {has("operation.not_done<=0")},
-	"membership":      {has("operation.not_done<=0")},
-	"absent-member":   {dropsMessages, has("operation.not_done<=0")},
-	"crash":           {restarts(4), has("restart.catch_up>=1ms")},
-	"two-crashes":     {failsOver, restarts(6)},
-	"partition":       {failsOver, dropsMessages},
-	"full-window":     {failsOver, has("response.p99>=200ms")},
-	"slow-replica":    {hasFault},
-	"snapshot":        {has("restart.catch_up>=10ms")},
-	"lost-log":        {losesLog},
-	"restart":         {restarts(3), has("recovery.bytes>=1B")},
+	steady:             {has("acknowledged>=50000"), has("retried<=0")},
+	steadyOnDisk:       {usesDisk},
+	"loss":             {dropsMessages},
+	"no-batching":      {has("throughput<=5050/s")},
+	"uneven-syncs":     {has("response.p99>=5ms")},
+	"slow-apply":       {has("response.p90>=3ms")},
+	"proposers":        {dropsMessages, has("commands/entry<=8")},
+	"read-failover":    {reads(smr.ReadLease), has("election.first_commit<=1s")},
+	"group-overload":   {has("groups.slowest>=100ms")},
+	"group-slow-link":  {hasFault, has("groups.frames>=1/s")},
+	"group-regions":    {has("groups.slowest>=100ms"), has("unavailable<=100ms")},
+	"sleeping-groups":  {has("groups.idle_messages<=20/s"), has("groups.recovery.last<=1s")},
+	"group-recovery":   {installsSnapshot, has("groups.recovery.last<=1s"), has("restart.catch_up<=1s")},
+	"separate-logs":    {has("recovery.bytes>=1B"), has("groups.recovery.last<=1s")},
+	"transfer":         {has("operation.not_done<=0")},
+	"drain-set":        {has("operation.not_done<=0")},
+	"drain":            {has("operation.not_done<=0")},
+	"membership":       {has("operation.not_done<=0")},
+	"absent-member":    {dropsMessages, has("operation.not_done<=0")},
+	"crash":            {restarts(4), has("restart.catch_up>=1ms")},
+	"two-crashes":      {failsOver, restarts(6)},
+	"partition":        {failsOver, dropsMessages},
+	"full-window":      {failsOver, has("response.p99>=200ms")},
+	"slow-replica":     {hasFault},
+	"snapshot":         {has("restart.catch_up>=10ms")},
+	"lost-log":         {losesLog},
+	"group-commit":     {has("records/sync>=1"), has("response.p50<=20ms")},
+	"small-window":     {limitedBy(result.ResourceWindow)},
+	"busy-apply":       {limitedBy(result.ResourceApply)},
+	"busy-cpu":         {usesCostModel},
+	"busy-interface":   {usesCostModel},
+	"shared-cpu":       {usesCostModel},
+	"small-alpha":      {has("operation.not_done<=0")},
+	"no-pre-vote":      {failsOver, dropsMessages, restarts(3)},
+	"flexible-quorums": {failsOver},
+	"restart":          {restarts(3), has("recovery.bytes>=1B")},
 }
 
 // TestWorkloadsDoWhatTheirNamesSay reads the saved suite, which the gate in CI keeps equal to the code.
@@ -87,6 +104,54 @@ func TestWorkloadsDoWhatTheirNamesSay(t *testing.T) {
 				if !shows(&s.Config, r) {
 					t.Errorf("%s of %s misses purpose %d", w.Name, r.Protocol, i+1)
 				}
+			}
+		}
+	}
+}
+
+// A load generator limits only live runs, so it has no workload.
+func TestEachBottleneckLimitsAWorkload(t *testing.T) {
+	o := suiteOptions(raft.Protocol)
+	runs := suite{o}.runs()
+	for resource, workload := range map[result.Resource]string{
+		result.ResourceRate:       "group-commit",
+		result.ResourceClients:    "disk",
+		result.ResourceWindow:     "small-window",
+		result.ResourceLink:       "group-overload",
+		result.ResourceDisk:       "no-batching",
+		result.ResourceApply:      "busy-apply",
+		result.ResourceCPU:        "busy-cpu",
+		result.ResourceInterface:  "busy-interface",
+		result.ResourceSharedCPUs: "shared-cpu",
+	} {
+		run := lists.Find(runs, func(run suiteRun) bool { return run.workload == workload })
+		file, err := bench.Run(t.Context(), run.config, o.Protocols, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r := &file.Runs[0]; !limitedBy(resource)(&run.config, r) {
+			t.Errorf("%s is limited by %+v, want %s", workload, r.Limit, resource)
+		}
+	}
+}
+
+// TestEachOptionIsOnAndOff checks that each protocol runs with two values of each of its options.
+func TestEachOptionIsOnAndOff(t *testing.T) {
+	options := map[*capability.Capability]func(*bench.Config) any{
+		capability.PreVote:          func(c *bench.Config) any { return c.PreVote },
+		capability.CheckQuorum:      func(c *bench.Config) any { return c.CheckQuorum },
+		capability.FlexibleQuorums:  func(c *bench.Config) any { return c.Q1 },
+		capability.OutOfOrderCommit: func(c *bench.Config) any { return c.OutOfOrder },
+		capability.ManyProposers:    func(c *bench.Config) any { return c.Proposers },
+		capability.Alpha:            func(c *bench.Config) any { return c.Alpha },
+		capability.SleepingGroups:   func(c *bench.Config) any { return c.Sleep },
+	}
+	for _, p := range builtin.Protocols() {
+		runs := suite{suiteOptions(p)}.runs()
+		for option, valueIn := range options {
+			seen := lists.Distinct(runs, func(run suiteRun) any { return valueIn(&run.config) })
+			if capability.Simulated(&p).Has(option) && len(seen) < 2 {
+				t.Errorf("%s has the value %v of an option in all workloads", p.Name, seen)
 			}
 		}
 	}

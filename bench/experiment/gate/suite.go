@@ -34,6 +34,7 @@ const smallLog = "1MiB"
 const (
 	onDisk      = " --storage disk --sync-latency 200us"
 	mostlyReads = " --mix ycsb-b --size 100B --retain 64KiB"
+	modelled    = " --cost example --batch 1"
 	anyCrash    = smr.Crashes | smr.LeaderCrashes
 )
 
@@ -62,6 +63,15 @@ var Suite = []Workload{
 		flags: "--size 4KiB --bandwidth 10Mbit/s " +
 			"--phase steady 100/s for 500ms --phase steady 2k/s for 1s --phase steady 100/s for 12s",
 	},
+
+	// The first needs many records per sync, and each of the others saturates one resource.
+	// A cost model reaches a steady state within milliseconds.
+	{Name: "group-commit", flags: "--storage disk --sync-latency 1ms --rate 5k/s --duration 1s"},
+	{Name: "small-window", flags: "--window 256KiB --size 4KiB --delay 10ms --clients 512 --duration 1s"},
+	{Name: "busy-apply", flags: "--apply-latency 100us --clients 256 --duration 1s"},
+	{Name: "busy-cpu", flags: "--clients 32 --delay 10us --warmup 10ms --duration 30ms" + modelled},
+	{Name: "busy-interface", flags: "--size 16KiB --delay 50us --warmup 20ms --duration 50ms" + modelled},
+	{Name: "shared-cpu", flags: "--cores 1 --clients 256 --delay 10us --warmup 10ms --duration 30ms" + modelled},
 
 	{Name: "index-reads", flags: "--read-mode index --duration 2s" + mostlyReads},
 	{Name: "lease-reads", flags: "--read-mode lease --topology wan5 --rate 10k/s --duration 2s" + mostlyReads},
@@ -106,6 +116,10 @@ var Suite = []Workload{
 		flags: "--rate 2k/s --duration 2s --fault add node 4 at 100ms; replace follower at 500ms; remove leader at 1s",
 	},
 	{
+		Name:  "small-alpha",
+		flags: "--alpha 8 --rate 2k/s --duration 1s --fault add node 4 at 100ms; remove leader at 500ms",
+	},
+	{
 		Name: "absent-member", faults: smr.Cuts,
 		flags: "--leader 1 --read-mode follower --mix ycsb-a --rate 2k/s --duration 3s " +
 			"--fault isolate node 3 at 100ms for 1500ms; remove node 3 at 200ms; add learner 4 at 1s; promote node 4 at 2s",
@@ -119,6 +133,15 @@ var Suite = []Workload{
 		Name: "two-crashes", faults: anyCrash | smr.Losses,
 		flags: "--nodes 5 --rate 2k/s --conflicts 50% --loss 2% --duration 3s " +
 			"--fault crash minority with leader every 800ms for 400ms",
+	},
+	{ // A follower with an outdated log returns as the leader crashes, and campaigns although it cannot win.
+		Name: "no-pre-vote", faults: anyCrash | smr.Cuts,
+		flags: "--pre-vote false --check-quorum false --rate 200/s --duration 6s " +
+			"--fault isolate follower at 100ms every 1500ms for 300ms; crash leader at 400ms every 1500ms for 900ms",
+	},
+	{
+		Name: "flexible-quorums", faults: anyCrash,
+		flags: "--nodes 5 --q1 4 --q2 2 --rate 1k/s --duration 1s --fault crash leader at 300ms for 400ms",
 	},
 	{
 		Name: "partition", faults: smr.Cuts,

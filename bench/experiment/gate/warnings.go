@@ -12,8 +12,11 @@ import (
 
 // suiteWarnings follow from the design of the standard workloads, which users cannot change.
 var suiteWarnings = []result.WarningCode{
-	result.WarnNoConflicts, result.WarnLinkOrder, result.WarnImprecise, result.WarnTooShort,
+	result.WarnNoConflicts, result.WarnLinkOrder, result.WarnImprecise, result.WarnTooShort, result.WarnSaturated,
 }
+
+// liveSuiteWarnings follow from the default duration of live runs.
+var liveSuiteWarnings = []result.WarningCode{result.WarnImprecise}
 
 // countSimulated counts the warnings of the simulated runs that were made to compare this build with s.
 func (g *ledger) countSimulated(s *Source, fresh *result.File) {
