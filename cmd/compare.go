@@ -87,7 +87,7 @@ func (k *comparing) runSettings() config.Settings {
 			s.Help, s.DefaultHelp = "comma-separated protocols to run a scenario with", "from the scenario"
 		case "duration":
 			s.DefaultLive(pairDuration, hasSchedule)
-			s.DefaultHelp = "5s in simulation, or longer if a percentile needs more samples; " + workload.FormatDuration(pairDuration) + " in live runs"
+			s.DefaultHelp = "5s in simulation, or longer if a percentile needs more samples; " + workload.FormatDuration(pairDuration) + " or ten round trips in live runs"
 		case "rate":
 			s.DefaultHelp = config.RegionalRate.String() + " with --topology, unless the load is set otherwise"
 		case "warmup":
@@ -176,6 +176,9 @@ func (k *comparing) check(c *invocation) error {
 
 // run runs the comparison and builds its report.
 func (k *comparing) run(ctx context.Context, ex *execution, c *invocation, sides []compare.Side) (*outcome, error) {
+	if err := findServers(sides, c.protocols); err != nil {
+		return nil, failed(err)
+	}
 	if !c.IsSet("pairs") {
 		if k.pairs = livePairs; sides[0].Config.Network == bench.NetworkSim {
 			k.pairs = max(simulatedPairs, k.repeat)

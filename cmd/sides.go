@@ -165,6 +165,10 @@ func (k *comparing) sides(c *invocation) ([]compare.Side, error) {
 			}
 		}
 	}
+	if k.anyDuration && len(errs) == 0 {
+		setsWarmup := func(in *config.Input) bool { return in.IsSet("warmup") }
+		suitLinks(sides, !slices.ContainsFunc(fresh, setsWarmup))
+	}
 	return sides, errors.Join(errs...)
 }
 

@@ -1,0 +1,63 @@
+//go:build !js
+
+package cmd
+
+import (
+	"fmt"
+	"os/exec"
+	"time"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/experiment/compare"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// The least default duration and warm-up of a live run, in round trips between its most distant nodes. In a shorter
+// run, most commands of a distant client would still be in flight at the end.
+const (
+	pairTrips   = 10
+	warmupTrips = 2
+)
+
+// suitLinks lengthens the default duration of live sides with slow links, and their warm-up if chooseWarmup is set.
+// All sides get the same values, so that they remain comparable.
+func suitLinks(sides []compare.Side, chooseWarmup bool) {
+	var trip time.Duration
+	for i := range sides {
+		trip = max(trip, sides[i].Config.Trip())
+	}
+	atLeast := func(value *time.Duration, least time.Duration) {
+		const unit = 100 * time.Millisecond
+		*value = max(*value, (least + unit - 1).Truncate(unit))
+	}
+	for i := range sides {
+		c := &sides[i].Config
+		if c.Network == config.NetworkSim {
+			continue
+		}
+		atLeast(&c.Duration, pairTrips*trip)
+		if chooseWarmup {
+			atLeast(&c.Warmup, warmupTrips*trip)
+		}
+	}
+}
+
+// findServers returns an error if the program of a side with --start is not installed, so that no other side runs
+// in vain.
+func findServers(sides []compare.Side, known []smr.Protocol) error {
+	for _, side := range sides {
+		if side.File != nil || side.Config.Start == "" {
+			continue
+		}
+		service := side.Config.Protocol(known, side.Config.Protocols[0]).Service
+		if service == nil {
+			continue
+		}
+		addresses := []string{"127.0.0.1:0"}
+		server := service.Server(smr.ServerConfig{ID: 1, Clients: addresses, Peers: addresses, Votes: addresses})
+		if _, err := exec.LookPath(server.Program); err != nil {
+			return fmt.Errorf("%s: %s is not on PATH: install it, or use --endpoints to connect to a running cluster", side.Name, server.Program)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,24 @@
+package cmd
+
+import (
+	"testing"
+	"time"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/experiment/compare"
+)
+
+func TestDefaultDurationSuitsTheSlowestLink(t *testing.T) {
+	for delay, want := range map[time.Duration]time.Duration{0: pairDuration, time.Millisecond: pairDuration, 123 * time.Millisecond: 2500 * time.Millisecond} {
+		near := config.Config{Network: config.NetworkTCP, Duration: pairDuration, Warmup: pairWarmup}
+		far := near
+		far.Delay = delay
+		sides := []compare.Side{{Config: near}, {Config: far}}
+		suitLinks(sides, true)
+		for _, s := range sides {
+			if c := s.Config; c.Duration != want || c.Warmup < 2*far.Trip() {
+				t.Errorf("with a delay of %v, a side runs for %v after %v, want %v", delay, c.Duration, c.Warmup, want)
+			}
+		}
+	}
+}
