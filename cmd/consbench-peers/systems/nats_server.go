@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os/exec"
+	"slices"
 	"strings"
 	"time"
 
@@ -28,9 +29,14 @@ func natsServer(c smr.ServerConfig) smr.Server {
 // for synced writes, so that a server that cannot provide them fails to start.
 func natsServerOfVersion(c smr.ServerConfig, version string) smr.Server {
 	sync, durability := ", sync_interval: always", "every message is synced before it is acknowledged (sync_interval: always)"
-	var major, minor int
-	if _, err := fmt.Sscanf(version, "nats-server: v%d.%d", &major, &minor); err == nil && major == 2 && minor < 10 {
+	var v [3]int
+	_, err := fmt.Sscanf(version, "nats-server: v%d.%d.%d", &v[0], &v[1], &v[2])
+	isBefore := func(release ...int) bool { return err == nil && slices.Compare(v[:], release) < 0 }
+	switch {
+	case isBefore(2, 10, 0):
 		sync, durability = "", "messages are acknowledged before they are synced, because NATS has no sync_interval before version 2.10"
+	case isBefore(2, 10, 23) && len(c.Peers) > 1:
+		durability = "messages may be acknowledged before they are synced, because the Raft log of NATS ignores sync_interval before version 2.10.23"
 	}
 	config := fmt.Sprintf("server_name: %v\nlisten: %q\njetstream { store_dir: %q%s }\n", c.ID, c.Clients[c.ID-1], c.Dir, sync)
 	if len(c.Peers) > 1 { // a JetStream cluster needs at least two servers

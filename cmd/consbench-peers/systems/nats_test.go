@@ -90,4 +90,10 @@ func TestNATSServerStatesItsDurability(t *testing.T) {
 			t.Errorf("%q: got %q with the configuration\n%s", version, s.Setup, s.Files["nats.conf"])
 		}
 	}
+	c.Peers = append(c.Peers, "a:3")
+	for version, synced := range map[string]bool{"nats-server: v2.10.22\n": false, "nats-server: v2.10.23\n": true, "nats-server: v2.11.0\n": true} {
+		if s := natsServerOfVersion(c, version); strings.Contains(s.Setup, "every message is synced") != synced {
+			t.Errorf("%q: a cluster has the setup %q", version, s.Setup)
+		}
+	}
 }
