@@ -19,14 +19,14 @@ import (
 )
 
 // saveEvidence writes the evidence folder of a run that is not CORRECT. An interruption alone needs no evidence.
-func (r *runner) saveEvidence(run *result.Run, o *cluster.Outcome) {
+func (r *runner) saveEvidence(run *result.Run, last stopped) {
 	failed := run.Outcome() == result.OutcomeIncorrect || !run.Verdict.Correct && !run.Interrupted
 	wanted := failed || r.options.KeepEvidence
 	if !launch.HasNetworks || !r.evidence.UsesFolder() || !wanted {
 		return
 	}
 	var err error
-	run.Verdict.Evidence, run.Verdict.Stderr, err = r.saveFolder(o, evidence.Findings(run))
+	run.Verdict.Evidence, run.Verdict.Stderr, err = r.saveFolder(last.outcome, evidence.Findings(run, last.excerpt))
 	if err != nil {
 		run.Warn(result.WarnOther, err.Error())
 	}

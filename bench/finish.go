@@ -35,7 +35,7 @@ func (r *runner) finish(p period, end ending) (*result.Run, error) {
 	if f := r.clients.Frozen(); f != nil {
 		run.Warn(result.WarnSuspended, "a process froze, and the figures may include the time in which it was silent: "+f.Error())
 	}
-	r.saveEvidence(run, last.outcome)
+	r.saveEvidence(run, last)
 	if err := r.evidence.SaveTrace(&run.Verdict, p.from, p.to, last.faults); err != nil {
 		run.Warn(result.WarnOther, err.Error())
 	}
@@ -62,6 +62,7 @@ type stopped struct {
 	replicas []cluster.ReplicaStatus
 	outcome  *cluster.Outcome
 	faults   []*inject.Applied
+	excerpt  string // see [verdict.Run.Excerpt]
 }
 
 // stop stops the system.
@@ -103,6 +104,7 @@ func (r *runner) judge(p period, end ending) (result.Verdict, stopped) {
 		}
 	}
 	v := judged.Decide()
+	last.excerpt = judged.Excerpt
 	r.evidence.NoteViolations(&v)
 	return v, last
 }

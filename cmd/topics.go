@@ -67,8 +67,11 @@ same fault schedule. The schedule can also hold planned operations, which
 transfer the leadership or change the membership.
 
 Actions:
-  crash TARGET                 stop the replica and discard its unsynced writes;
-                               it restarts from its log when the fault ends
+  crash TARGET                 stop the replica, which loses its unsynced writes
+                               if it runs in this process; it restarts from its
+                               log when the fault ends
+  power-loss TARGET            a crash that also makes the nodes of --exec and
+                               the servers of --start lose unsynced writes
   pause TARGET                 suspend the replica; inbound messages queue up,
                                and are dropped when the queue is full
   isolate TARGET               cut every link to and from the replica

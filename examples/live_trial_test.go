@@ -13,7 +13,7 @@ import (
 )
 
 var (
-	liveTrial = flag.Bool("live.trial", false, "run check in real time on ten bugs, for up to two minutes each")
+	liveTrial = flag.Bool("live.trial", false, "run check in real time on fifteen bugs, for up to two minutes each")
 	liveFirst = flag.String("live.first", "1", "the first seed of that trial")
 )
 
@@ -64,6 +64,54 @@ var liveHashicorpBugs = []struct {
 	{"log kept only in memory", slices.Concat(frequentSnapshots, []edit{
 		{"start.go", "NewLogCache(cachedEntries, storage)", "NewLogCache(cachedEntries, raft.NewInmemStore())"},
 	})},
+}
+
+var (
+	noSync = bug{"no sync", `            if self.fsync:
+                os.fsync(self.file)
+`, ""}
+	durabilityBugs = []bug{
+		{"sync after the reply", `                self.flush()  # The followers sync while the leader does.`,
+			`                for dest, body, kind in self.after_sync:
+                    self.send(dest, body, kind)
+                self.after_sync.clear()
+                self.flush()`},
+		{"vote not synced", `            if self.fsync:`, `            if self.fsync and any("entries" in record for record in self.unsynced):`},
+		{"only the leader syncs", `            self.storage.sync()`, `            wanted = self.storage.fsync
+            self.storage.fsync = wanted and self.role == "leader"
+            self.storage.sync()
+            self.storage.fsync = wanted`},
+		{"sync before the flush", `            self.file.flush()
+            if self.fsync:
+                os.fsync(self.file)`, `            if self.fsync:
+                os.fsync(self.file)
+            self.file.flush()`},
+	}
+	hashicorpNoSync = []edit{{"start.go", "NoSync: !opts.Fsync", "NoSync: true"}}
+)
+
+// TestIntegrationLiveTrialOfDurability has five bugs that only a power loss shows. It may miss one of them.
+func TestIntegrationLiveTrialOfDurability(t *testing.T) {
+	var missed []string
+	for _, b := range durabilityBugs {
+		t.Run(b.name, func(t *testing.T) {
+			node := b.plant(t)
+			skipUnlessLiveTrial(t)
+			if !findLive(t, node) {
+				missed = append(missed, b.name)
+			}
+		})
+	}
+	t.Run("no sync", func(t *testing.T) {
+		applyEdits(t, copyHashicorp(t), hashicorpNoSync)
+		skipUnlessLiveTrial(t)
+		if !findLive(t, hashicorpVariant(t, hashicorpNoSync)) {
+			missed = append(missed, "no sync")
+		}
+	})
+	if len(missed) > 1 {
+		t.Errorf("the search missed %q, want at most one bug", missed)
+	}
 }
 
 // mostMissed is how many of the bugs a trial may miss. Some need a timing that a search in real time seldom meets.

@@ -98,9 +98,9 @@ var (
 		refused(Programs, "decides when to sync"),
 		ignored(External, "has its own storage"))
 
-	SyncLatency = define(Cores|Programs,
+	SyncLatency = define(Cores|Programs|StartedServers,
 		refused(Library, "uses its own log, whose syncs cannot be delayed"),
-		ignored(External, "has its own storage"))
+		ignored(ExistingServers, "has its own storage"))
 
 	LocalDirectory = define(oneProcess|Processes|Library|Programs|External,
 		refused(Remote, "uses the --dir of each remote node"))
@@ -236,10 +236,22 @@ var (
 		refused(Library, ownNetwork),
 	).unlessStarted(bypassesProxy)
 
+	// PowerLosses are crashes that discard unsynced writes.
+	PowerLosses = define(oneProcess|LiveProgram|StartedServers,
+		refused(separate, "cannot discard the unsynced writes of a killed process").instead("use a crash, or "+useOneProcess),
+		refused(SimulatedProgram, "cannot lose unsynced writes in simulation").instead("use --network inproc, or a crash"),
+		refused(Library|ExistingServers, "writes its own files, whose unsynced writes cannot be discarded").instead("use a crash instead"))
+
+	// SlowDisks delay or stall syncs, and DiskFaults are the other faults of a disk.
+	SlowDisks = define(oneProcess|LiveProgram|StartedServers,
+		refused(separate, "cannot inject disk faults").instead(useOneProcess),
+		refused(SimulatedProgram, "does not sync in simulation").instead("use --network inproc, a pause or --sync-latency instead"),
+		refused(Library, "writes its own files"),
+		refused(ExistingServers, "writes its own files").instead(useStart))
+
 	DiskFaults = define(oneProcess,
 		refused(separate, "cannot inject disk faults").instead(useOneProcess),
-		refused(Programs, "writes its own files").instead("use a pause or --sync-latency instead"),
-		refused(Library|External, "writes its own files"))
+		refused(Library|Programs|External, "writes its own files"))
 
 	ClockFaults = define(oneProcess|SimulatedProgram,
 		refused(separate, "cannot inject clock faults").instead(useOneProcess),

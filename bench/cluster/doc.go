@@ -10,6 +10,8 @@
 //	program  one process per replica, in any language (--exec)
 //	service  the servers of an external cluster
 //
+// Package internal/disks gives the last two slow disks and power losses.
+//
 // Package driver schedules the clients of every backend, and the replicas of local and remote.
 // Package nodelog keeps the output of programs and servers.
 // Package bench chooses the backend for a run, and declares which aspects of the system it hides.

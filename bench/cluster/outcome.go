@@ -43,7 +43,11 @@ type Outcome struct {
 	ViolatedAt map[string]smr.Time // when a check was violated, by its name, if that is known
 	Omissions  []result.Omission   // what the backend could not check in full
 	NoHistory  string              // why the clients kept no history of the keys; empty if they did
+	Rejected   []check.Operation   // the latest writes that are not in the history, because they were said to have no effect
 	WeakReads  string              // names the setting that allows stale reads; empty if that is --read-mode
+
+	// ContradictedAt is the time of the earlier event that a violation in ViolatedAt contradicts, if that is known.
+	ContradictedAt map[string]smr.Time
 
 	// Hidden and Opaque add to what the backend always hides, if that depends on the replicas.
 	Hidden result.Aspects

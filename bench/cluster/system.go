@@ -44,6 +44,8 @@ type Stats struct {
 	Totals
 	measure.Usage
 	Nodes *NodeUsage // nil unless the operating system reports it for the nodes of --exec
+
+	Servers *NodeUsage // the same for the servers of --start
 }
 
 // NodeUsage is the resource usage of the processes that --exec started, including their children and the
@@ -57,7 +59,7 @@ type NodeUsage struct {
 type FaultKind uint8
 
 const (
-	ReplicaCrash  FaultKind = iota // the replica stops and loses everything that it had not synced
+	ReplicaCrash  FaultKind = iota // the replica stops and loses its volatile state
 	ReplicaPause                   // the replica stops running but keeps its state
 	LinkFailure                    // Link is applied to the link from Node to To
 	DiskFailure                    // Disk is applied to the replica's log device
@@ -78,6 +80,9 @@ type Fault struct {
 	Drift    float64   // fraction of true time that the clock gains; negative if it loses
 	Jump     smr.Time  // if negative, the clock stands still for that long instead of going back
 	Slowdown float64   // factor on the time that work takes; replaces the active one
+
+	// PowerLoss says that a crash must also discard the unsynced writes that would survive the end of a process.
+	PowerLoss bool
 }
 
 // Ahead is implemented by a system that needs advance notice to start or end a fault on time.

@@ -58,6 +58,14 @@ func (c *Config) missingForFaults() map[fault.Verb]string {
 	if c.Start != "" && runtime.GOOS == "windows" {
 		missing[fault.Pause] = "Windows cannot pause the servers of --start; use a crash instead"
 	}
+	for _, verb := range []fault.Verb{fault.PowerLoss, fault.DiskStall, fault.DiskSlow} {
+		switch ofPrograms := c.Network != NetworkSim && (c.Exec != "" || c.Start != ""); {
+		case ofPrograms && runtime.GOOS != "linux":
+			missing[verb] = "only Linux lets consbench intercept the syncs of a program; use a crash or a pause instead"
+		case ofPrograms && c.Exec != "" && c.Storage != StorageDisk:
+			missing[verb] = "the nodes of --exec are told to sync only with --storage disk; add that flag"
+		}
+	}
 	needsCommand := func(verb fault.Verb, command, example string) {
 		if len(c.Endpoints) > 0 && command == "" {
 			missing[verb] = "an external cluster needs shell commands for this fault, such as " + example

@@ -20,7 +20,7 @@
 //
 //	Schedule  = Fault { ";" [ Fault ] } .
 //	Fault     = ( Action | Operation ) { Clause } .
-//	Action    = ( "crash" | "pause" | "isolate" ) Target
+//	Action    = ( "crash" | "power-loss" | "pause" | "isolate" ) Target
 //	          | "partition" Target { "|" Target }
 //	          | "cut" Link
 //	          | "delay" ( Time | Time "-" Time ) ( Link | Target )

@@ -37,6 +37,7 @@ const (
 	Remove
 	Replace
 	Drain
+	PowerLoss
 
 	numVerbs
 )
@@ -109,6 +110,7 @@ type verbInfo struct {
 
 var verbs = [numVerbs]verbInfo{
 	Crash:       {name: "crash", on: OnProcess, impact: Kills, needs: capability.Crashes},
+	PowerLoss:   {name: "power-loss", on: OnProcess, impact: Kills, needs: capability.PowerLosses},
 	Pause:       {name: "pause", on: OnExecution, impact: Suspends, needs: capability.Pauses},
 	Isolate:     {name: "isolate", on: OnLinks, impact: Cuts, needs: capability.Isolation},
 	Partition:   {name: "partition", on: OnLinks, impact: Cuts, needs: capability.LinkModels, shape: groups},
@@ -118,8 +120,8 @@ var verbs = [numVerbs]verbInfo{
 	Duplicate:   {name: "duplicate", on: OnLinks, impact: Harmless, needs: capability.MessageFaults, shape: linkOrNodes, amount: aPercent},
 	Reorder:     {name: "reorder", on: OnLinks, impact: Impairs, needs: capability.MessageFaults, shape: linkOrNodes, amount: aPercent},
 	Slow:        {name: "slow", on: OnLinks, impact: Impairs, needs: capability.LinkModels, shape: linkOrNodes, amount: aBandwidth},
-	DiskStall:   {name: "disk stall", on: OnStorage, impact: BlocksWrites, needs: capability.DiskFaults},
-	DiskSlow:    {name: "disk slow", on: OnStorage, impact: Impairs, needs: capability.DiskFaults, amount: aTime},
+	DiskStall:   {name: "disk stall", on: OnStorage, impact: BlocksWrites, needs: capability.SlowDisks},
+	DiskSlow:    {name: "disk slow", on: OnStorage, impact: Impairs, needs: capability.SlowDisks, amount: aTime},
 	DiskFull:    {name: "disk full", on: OnStorage, impact: FailsWrites, needs: capability.DiskFaults},
 	DiskFail:    {name: "disk fail", on: OnStorage, impact: FailsWrites, needs: capability.DiskFaults},
 	DiskCorrupt: {name: "disk corrupt", on: OnStorage, impact: Harmless, needs: capability.DiskFaults, instant: true},

@@ -31,11 +31,12 @@ type diskFault struct {
 type disks struct {
 	count      map[diskFault]int
 	slow       map[smr.NodeID]smr.Time // delay added to each sync by all faults together
+	stalledAt  map[smr.NodeID]smr.Time // when the latest stall had begun
 	restartDue map[smr.NodeID]bool     // a fault has ended that stopped the replica, or may still stop it
 }
 
 func newDisks() disks {
-	return disks{make(map[diskFault]int), make(map[smr.NodeID]smr.Time), make(map[smr.NodeID]bool)}
+	return disks{make(map[diskFault]int), make(map[smr.NodeID]smr.Time), make(map[smr.NodeID]smr.Time), make(map[smr.NodeID]bool)}
 }
 
 // injectDisk starts a disk fault on one replica.
@@ -53,6 +54,9 @@ func (j *Injector) injectDisk(a *Applied, id smr.NodeID) {
 	}
 	j.disks.count[diskFault{id, f.Kind}]++
 	j.tryDisk(a, id, f)
+	if f.Kind == wal.Stall && j.disks.count[diskFault{id, f.Kind}] == 1 {
+		j.disks.stalledAt[id] = j.now()
+	}
 }
 
 func (j *Injector) tryDisk(a *Applied, id smr.NodeID, f wal.Fault) {

@@ -34,6 +34,7 @@ type Injector struct {
 	down   map[cluster.FaultKind]map[smr.NodeID]int // the number of active crashes and pauses of each replica
 	jumped []smr.NodeID                             // replicas whose clocks have jumped
 	disks  disks
+	holds  holds
 
 	longest smr.Time
 }
@@ -81,13 +82,14 @@ func New(s cluster.System, o Options) (*Injector, error) {
 	if o.Nearest {
 		standIn = max(cfg.FirstLeader(), 1)
 	}
+	actions := slices.DeleteFunc(fault.Expand(o.Schedule, smr.Time(cfg.Duration), cfg.Seed), isOperation)
 	return &Injector{
 		ahead: ahead, standIn: standIn,
 		system: s, clients: s.Workload(), nodes: len(s.Replicas()), note: o.Note,
 		Targets: cluster.Targets{System: s, Leaderless: o.Leaderless, Regions: cfg.NodeRegions()},
-		actions: slices.DeleteFunc(fault.Expand(o.Schedule, smr.Time(cfg.Duration), cfg.Seed), isOperation),
-		down:    map[cluster.FaultKind]map[smr.NodeID]int{cluster.ReplicaCrash: {}, cluster.ReplicaPause: {}},
-		disks:   newDisks(), longest: longest,
+		actions: actions, holds: newHolds(s, actions),
+		down:  map[cluster.FaultKind]map[smr.NodeID]int{cluster.ReplicaCrash: {}, cluster.ReplicaPause: {}},
+		disks: newDisks(), longest: longest,
 	}, nil
 }
 
@@ -136,7 +138,8 @@ func (j *Injector) Next() smr.Time {
 	if len(j.actions) == 0 {
 		return smr.Never
 	}
-	return j.from + j.actions[0].At - j.ahead
+	next := &j.actions[0]
+	return min(max(j.from+next.At-j.ahead, j.heldEnough(next)), j.nextHold())
 }
 
 // now returns the time at which the current action takes effect.
@@ -144,6 +147,10 @@ func (j *Injector) now() smr.Time { return max(j.clients.Now(), j.due) }
 
 // Step executes the next action, which starts or ends a fault.
 func (j *Injector) Step() {
+	if j.nextHold() == j.Next() {
+		j.beginHold()
+		return
+	}
 	a := j.actions[0]
 	j.actions = j.actions[1:]
 	if j.ahead > 0 {
@@ -158,7 +165,7 @@ func (j *Injector) Step() {
 	}
 	f := &Applied{Action: a, Until: smr.Never, Record: record(&a, j.now()-j.from)}
 	j.all = append(j.all, f)
-	effect, err := a.Resolve(j)
+	effect, err := j.resolve(a)
 	if err != nil {
 		f.Record.Skipped = err.Error()
 		f.untimely = errors.Is(err, fault.ErrNoLeader) || errors.Is(err, fault.ErrNobody)
@@ -180,7 +187,9 @@ func (j *Injector) Step() {
 		j.active = append(j.active, f)
 	}
 	j.note(j.now(), "FAULT: %s", f)
+	f.Record.SyncsHeld = int64(j.heldFor(f))
 	j.inject(f)
+	j.endHold(a.ID)
 }
 
 // Excused reports whether f is a skipped occurrence that a repeating fault must expect: other
@@ -235,6 +244,7 @@ func (j *Injector) EndAll() {
 			j.note(j.now(), "FAULT: %s", f)
 		}
 	}
+	j.cancelHolds()
 	for _, f := range slices.Backward(slices.Clone(j.active)) {
 		j.heal(f)
 	}

@@ -26,7 +26,12 @@ type notebook struct {
 	refuses error    // what Inject returns
 	reading smr.Time // how long a replica that restarts reads its log
 	notes   []string
+
+	hold    smr.Time // see [cluster.SyncHolder]
+	copying smr.Time // how long it takes to begin a disk fault
 }
+
+func (n *notebook) SyncHold() smr.Time { return n.hold }
 
 func (n *notebook) Workload() *cluster.Clients { return n.clients }
 
@@ -61,6 +66,9 @@ func (n *notebook) Inject(f cluster.Fault) error {
 	n.note("begin", f)
 	if f.Kind == cluster.ReplicaCrash {
 		n.down[f.Node-1] = true
+	}
+	if f.Kind == cluster.DiskFailure && n.copying > 0 {
+		_, _ = n.clients.Await(context.Background(), n.clients.Now()+n.copying, nil)
 	}
 	return n.refuses
 }
@@ -193,6 +201,37 @@ func TestLeaderAmongEqualReplicas(t *testing.T) {
 		}
 		if len(got) != 4 || !slices.Equal(got[:3], want) || got[3] == want[0] {
 			t.Errorf("--leader %q: the faults hit the nodes %v, want %v and then another", leader, got, want)
+		}
+	}
+}
+
+func TestSyncsAreHeldBeforeAPowerLoss(t *testing.T) {
+	const loss = "power-loss node 2 at 500ms for 200ms"
+	for _, c := range []struct {
+		name          string
+		hold, copying smr.Time
+		faults        string
+		want          string
+		held          smr.Time
+	}{
+		{"without a hold", 0, 0, loss, "500ms begin crash, 700ms end crash", 0},
+		{"on time", 100 * ms, 10 * ms, loss, "400ms begin stall, 500ms begin crash, 500ms end stall, 700ms end crash", 90 * ms},
+		{"slow copy", 100 * ms, 120 * ms, loss, "400ms begin stall, 570ms begin crash, 570ms end stall, 700ms end crash", 50 * ms},
+		{
+			"after a stall", 100 * ms, 0, "disk stall node 2 at 200ms for 300ms; " + loss,
+			"200ms begin stall, 400ms begin stall, 500ms begin crash, 500ms end stall, 700ms end crash", 300 * ms,
+		},
+		{"too late", 100 * ms, 120 * ms, "power-loss node 2 at 990ms", "890ms begin stall, 1.01s end stall", 0},
+	} {
+		n := &notebook{hold: c.hold, copying: c.copying}
+		j, err := play(t, n, c.faults)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := strings.NewReplacer(" n2", "", fmt.Sprintf("disk %d", wal.Stall), "stall").Replace(strings.Join(n.notes, ", "))
+		held := smr.Time(j.Applied()[len(j.Applied())-1].Record.SyncsHeld)
+		if got != c.want || held != c.held {
+			t.Errorf("%s: got %q after a hold of %v, want %q after %v", c.name, got, held, c.want, c.held)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 func (j *Injector) Withhold() []fault.Action {
 	actions := j.actions
 	j.actions = nil
+	j.cancelHolds()
 	return actions
 }
 

@@ -265,6 +265,10 @@ type ServerConfig struct {
 	// Heartbeat is the interval between the leader's heartbeats.
 	Heartbeat Time
 
+	// Explore is set if the run searches for bugs. Such a run has only a few hundred writes, so the server should
+	// take and send snapshots every few entries. It should also log its elections.
+	Explore bool
+
 	// PreVote says whether a server holds a pre-vote before it starts an election.
 	PreVote bool
 }

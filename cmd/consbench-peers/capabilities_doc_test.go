@@ -58,8 +58,11 @@ func manualTable() string {
 	}
 	add("`--transcript`", capability.Transcripts)
 	for _, verb := range fault.Verbs() {
-		first, _, _ := strings.Cut(verb.String(), " ")
-		add("`"+first+"`", verb.Needs())
+		name := verb.String()
+		if verb.Subject() != fault.OnStorage { // Only the faults of disks differ after their first word.
+			name, _, _ = strings.Cut(name, " ")
+		}
+		add("`"+name+"`", verb.Needs())
 	}
 	for _, m := range measure.Metrics() {
 		name := m.Name

@@ -114,7 +114,9 @@ var faultUses = map[fault.Verb]string{
 	fault.Duplicate:   "duplicate 5% follower at 50ms for 50ms",
 	fault.Reorder:     "reorder 5% follower at 50ms for 50ms",
 	fault.Slow:        "slow 1MB/s follower at 50ms for 50ms",
-	fault.DiskSlow:    "disk slow 1ms follower at 50ms for 50ms",
+	fault.DiskSlow:    "disk slow 1ms follower at 50ms for 50ms --storage disk",
+	fault.DiskStall:   "disk stall follower at 50ms for 50ms --storage disk",
+	fault.PowerLoss:   "power-loss follower at 50ms for 50ms --storage disk",
 	fault.DiskCorrupt: "disk corrupt follower at 50ms --storage disk",
 	fault.ClockDrift:  "clock drift 5% follower at 50ms for 50ms",
 	fault.ClockJump:   "clock jump 10ms follower at 50ms",
@@ -297,6 +299,10 @@ func (w *walk) refusal(r row, c *config.Config) *capability.Gap {
 }
 
 func (w *walk) cell(t *testing.T, r row) {
+	interceptsSyncs := r.needs == capability.PowerLosses || r.needs == capability.SlowDisks
+	if interceptsSyncs && w.backend.In(capability.LiveProgram|capability.StartedServers) && runtime.GOOS != "linux" {
+		t.Skip("this fault needs Linux")
+	}
 	args, in := w.command(r.flags)
 	c, _ := in.Resolve()
 	if c.SystemOf(w.system.Protocol).Backend != w.backend {

@@ -60,6 +60,7 @@ func (n *node) answered(now smr.Time, m *message) error {
 	case r.Op == command.Read || slices.Contains(definite, code):
 		r.to.audited(&r, false)
 		c.failed.add(&r, m)
+		n.keepRejected(now, r)
 		n.reject(now, &r)
 		return nil
 	default:
@@ -79,6 +80,24 @@ func (n *node) answered(now smr.Time, m *message) error {
 	r.to.audited(&r, true)
 	n.acknowledge(&r)
 	return nil
+}
+
+// maxRejected is the number of rejected writes at which the gateway forgets the older half.
+const maxRejected = 1 << 14
+
+// keepRejected remembers a write that is said to have had no effect, in case its value shows up.
+func (n *node) keepRejected(now smr.Time, r request) {
+	c := n.cluster
+	if r.Op == command.Read {
+		return
+	}
+	if len(c.rejectedWrites) == maxRejected {
+		c.rejectedWrites = slices.Delete(c.rejectedWrites, 0, maxRejected/2)
+	}
+	r.Return = now
+	o := r.Checked(0)
+	o.Node = n.id
+	c.rejectedWrites = append(c.rejectedWrites, o)
 }
 
 // reject handles a request that had no effect.

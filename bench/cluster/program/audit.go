@@ -58,6 +58,9 @@ func (n *node) sendAimedRead(now smr.Time) {
 	}
 	n.aim = aim{left: n.aim.left - 1, next: now + n.aim.pause, pause: 2 * n.aim.pause}
 	n.ask(now, command.Read, key)
+	if c.opts.Explore && c.proof == nil {
+		n.sendAimedUpdate(now)
+	}
 }
 
 // takesRequests reports whether the node has started, and has room for more input.

@@ -13,12 +13,15 @@ import (
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/driver"
+	"github.com/consbench/consbench/bench/cluster/internal/disks"
+	"github.com/consbench/consbench/bench/cluster/internal/usage"
 	"github.com/consbench/consbench/bench/cluster/nodelog"
 	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/watch"
 	"github.com/consbench/consbench/bench/support/child"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/wal"
 	"github.com/consbench/consbench/netsim"
 	"github.com/consbench/consbench/netsim/inproc"
@@ -31,6 +34,8 @@ type Options struct {
 	cluster.Hardware
 	Links    func(from, to smr.NodeID) netsim.Link // the link of each pair of nodes; nil uses Link for all
 	Distance cluster.Distance                      // nil means none
+
+	Disks cluster.DiskControl // only in real time
 
 	Simulated bool
 	Maelstrom bool       // the names, the envelopes and init are exactly those of Maelstrom
@@ -72,6 +77,7 @@ type Cluster struct {
 	sim     *netsim.Sim // nil in real time
 	network netsim.Network
 	nodes   []*node
+	disks   *disks.Set
 	failure atomic.Pointer[error] // the first error of a node, which ends the run
 
 	extensions []Extension // those that all nodes have declared so far
@@ -83,7 +89,7 @@ type Cluster struct {
 	leadership
 	transport
 	totals    cluster.Totals // without the counters of open ports
-	crashed   usageMeter     // the usage of the incarnations that have crashed
+	crashed   usage.Meter    // the usage of the incarnations that have crashed
 	envelopes uint64         // the number of messages that have been given an id
 	finishing bool           // Freeze has been called
 	impaired  int            // the number of active link faults
@@ -149,7 +155,7 @@ func NewManual(o Options, d driver.Driver, network netsim.Network) (_ *Cluster, 
 	}
 	c := &Cluster{
 		Clients: cluster.NewClients(&o.Options, d, o.Nodes),
-		opts:    o, driver: d, network: network, gateway: newGateway(&o), leadership: leadership{winners: map[uint64]smr.NodeID{}},
+		opts:    o, driver: d, network: network, gateway: newGateway(&o), leadership: leadership{winners: map[uint64]winner{}},
 	}
 	c.Supervise, c.Observed = c.Err, client.NewLazyHistory(&o.Clients, o.Histories)
 	c.reading.cluster, c.writing.cluster, c.blocked.cluster = c, c, c
@@ -162,9 +168,13 @@ func NewManual(o Options, d driver.Driver, network netsim.Network) (_ *Cluster, 
 		return nil, err
 	}
 	c.removeDirs = remove
+	dirs := lists.Map(o.Replica.Core.Peers, func(id smr.NodeID) string { return filepath.Join(dir, id.String()) })
+	if c.disks, err = disks.New(o.Disks, dirs); err != nil {
+		return nil, errors.Join(err, remove())
+	}
 	for i, id := range o.Replica.Core.Peers {
 		c.nodes = append(c.nodes, &node{
-			cluster: c, id: id, name: c.nodeName(id), dir: filepath.Join(dir, id.String()), waker: d.Waker(i),
+			cluster: c, id: id, name: c.nodeName(id), dir: dirs[i], waker: d.Waker(i),
 			commands: o.NewCommandBox(), clock: cluster.NewClock(), events: measure.EventLog{Node: id},
 		})
 		c.nodes[i].stderr = nodelog.New(c.nodes[i].dir+".log", c.nodes[i].logTime)
@@ -189,7 +199,7 @@ func (c *Cluster) Err() error {
 	if err := c.failure.Load(); err != nil {
 		return *err
 	}
-	return nil
+	return c.disks.Err()
 }
 
 // NodeError reports a node that exited, hung or broke the node protocol.

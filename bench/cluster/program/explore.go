@@ -25,9 +25,24 @@ func (c *Cluster) explore(now smr.Time, n *node, key uint32) {
 	}
 	if n == c.leader && c.markers.readIn != c.term { // The final proof may reach only the last leader.
 		c.markers.readIn = c.term
+		for _, other := range c.nodes {
+			if other != n && other.status.Role == smr.Leader { // It does not know yet that it has been deposed.
+				other.suspect()
+			}
+		}
 		step := 1 + c.markers.count/leaderReads
 		for marker := c.markers.count; marker > 0; marker -= step {
 			n.ask(now, command.Read, uint32(c.opts.Clients.Keys+marker))
 		}
+	}
+}
+
+// sendAimedUpdate follows an aimed read with a write or a compare-and-swap, if the node may believe that it leads. A
+// deposed or resumed leader may acknowledge the write without a quorum, or compare with a value that is out of date.
+func (n *node) sendAimedUpdate(now smr.Time) {
+	c := n.cluster
+	if n.status.Role == smr.Leader || !c.Uses(Status) {
+		op := [...]command.Op{command.Write, command.CompareAndSwap}[n.aim.left%2]
+		n.ask(now, op, c.written)
 	}
 }

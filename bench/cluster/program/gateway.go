@@ -1,6 +1,7 @@
 package program
 
 import (
+	"github.com/consbench/consbench/bench/internal/check"
 	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/smr"
@@ -10,21 +11,22 @@ import (
 // and rely on the replicas to apply each one once. Nodes do not promise that, so the gateway sends a write
 // again only after a definite error. Each request writes its own msg_id, which makes all values unique.
 type gateway struct {
-	pending      map[uint64]request // by msg_id; a request stays here after its client has given up
-	oldest, last uint64             // the range of those IDs
-	sent         map[ticket]uint64  // the last request of each unfinished command
-	finished     [][2]command.Seen  // by session: its writes and its Gets
-	values       []uint64           // by key: the value that was last seen
-	stamp        smr.Time           // the last time in the history
-	examined     int                // the length of the history at the last look of Violated
-	writes       int                // acknowledged
-	written      uint32             // the key of the last of them
-	retries      uint64             // in the measured period
-	clientsWrote bool               // a write or a compare-and-swap of a client has been sent
-	gaveUp       bool               // see [Cluster.GiveUpOnWrites]
-	failed       errorAnswers
-	markers      markers
-	proof        *finalProof // nil until it begins
+	pending        map[uint64]request // by msg_id; a request stays here after its client has given up
+	oldest, last   uint64             // the range of those IDs
+	sent           map[ticket]uint64  // the last request of each unfinished command
+	finished       [][2]command.Seen  // by session: its writes and its Gets
+	values         []uint64           // by key: the value that was last seen
+	stamp          smr.Time           // the last time in the history
+	examined       int                // the length of the history at the last look of Violated
+	writes         int                // acknowledged
+	written        uint32             // the key of the last of them
+	retries        uint64             // in the measured period
+	clientsWrote   bool               // a write or a compare-and-swap of a client has been sent
+	gaveUp         bool               // see [Cluster.GiveUpOnWrites]
+	failed         errorAnswers
+	rejectedWrites []check.Operation // see [cluster.Outcome.Rejected]
+	markers        markers
+	proof          *finalProof // nil until it begins
 
 	probing  bool     // probes are sent until one succeeds
 	progress smr.Time // when a command last succeeded, or the clients began to wait

@@ -16,9 +16,9 @@ type leadership struct {
 	announcedAt smr.Time
 	first       smr.NodeID // the leader when the measured period began
 
-	winners map[uint64]smr.NodeID // by term, from status messages
-	rivalry string                // describes the first term with two leaders
-	rivalAt smr.Time              // when the second one was elected
+	winners map[uint64]winner // by term, from status messages
+	rivalry string            // describes the first term with two leaders
+	rivalAt [2]smr.Time       // when each of them was elected
 
 	// Without status messages: the node that made the last rounds, and how many it made in a row.
 	talker   *node
@@ -65,14 +65,20 @@ func (n *node) setStatus(now smr.Time, m *message) error {
 	return nil
 }
 
+// winner is the leader of a term, and when it last reported its election.
+type winner struct {
+	id smr.NodeID
+	at smr.Time
+}
+
 // elected checks that a term has only one leader, and announces it.
 func (c *Cluster) elected(now smr.Time, n *node) {
 	term := n.status.Term
-	if other := c.winners[term]; other != smr.None && other != n.id && c.rivalry == "" {
-		c.rivalry = fmt.Sprintf("%v became the leader of term %d, but %v had already won that term", n.id, term, other)
-		c.rivalAt = now
+	if other := c.winners[term]; other.id != smr.None && other.id != n.id && c.rivalry == "" {
+		c.rivalry = fmt.Sprintf("%v became the leader of term %d, but %v had already won that term", n.id, term, other.id)
+		c.rivalAt = [2]smr.Time{other.at, now}
 	}
-	c.winners[term] = n.id
+	c.winners[term] = winner{n.id, now}
 	if c.leader == nil || term >= c.term {
 		c.announce(n, max(term, 1))
 	}

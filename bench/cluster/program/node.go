@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"sync/atomic"
 
 	"github.com/consbench/consbench/bench/cluster"
@@ -80,7 +81,8 @@ func (n *node) open() {
 	port, err := c.network.Open(n.id, n.waker)
 	err = cmp.Or(err, os.MkdirAll(n.dir, 0o700))
 	if err == nil {
-		n.process, err = c.opts.Pool.get(c.opts.Replica.Protocol.Command, n.stderr)
+		start := func(cmd *exec.Cmd) (<-chan struct{}, error) { return c.disks.Start(n.id, cmd) }
+		n.process, err = c.opts.Pool.get(c.opts.Replica.Protocol.Command, n.stderr, start)
 	}
 	n.port = port
 	if err != nil {
@@ -112,6 +114,7 @@ func (n *node) crash() {
 	} else {
 		n.process.kill()
 	}
+	c.disks.Killed(n.id) // Only a simulation keeps processes in a pool, and it has no disks.
 	if n.pipes != nil {
 		n.pipes.running.Wait()
 	}
@@ -341,6 +344,7 @@ func (n *node) handle(now smr.Time, line []byte) error {
 		return n.setStatus(now, &m)
 	case m.is("sync"):
 		c.totals.Fsyncs++
+		c.disks.LeaveLatencyToNodes()
 		n.syncedAt = now + n.syncLatency()
 	case m.is("idle"):
 		wake, ok := m.integer("wake")

@@ -15,6 +15,7 @@ import (
 func (c *Cluster) Stop() *cluster.Outcome {
 	o := &cluster.Outcome{Proof: c.Proof()}
 	c.end()
+	o.Rejected = c.rejectedWrites
 	c.forget(0)
 	for _, e := range c.extensions {
 		o.Extensions = append(o.Extensions, string(e))
@@ -41,8 +42,12 @@ func (c *Cluster) Stop() *cluster.Outcome {
 		o.Hidden, o.Setup = append(o.Hidden, result.AspectTimers), append(o.Setup, "the nodes use their own timeouts")
 	}
 	c.reportTransport(o)
-	if c.opts.SyncLatency > 0 && c.totals.Fsyncs == 0 {
-		o.Warn(result.WarnNotDurable, "--sync-latency had no effect, because the nodes reported no sync")
+	if c.opts.SyncLatency > 0 && c.totals.Fsyncs == 0 && c.disks.Syncs() == 0 {
+		text := "--sync-latency had no effect, because the nodes reported no sync"
+		if c.disks != nil && !c.opts.Storage.Disk {
+			text += " and called none; --storage disk tells them to sync"
+		}
+		o.Warn(result.WarnNotDurable, text)
 	}
 	if c.opts.Storage.Disk && !c.Uses(DataDir) {
 		o.Warn(result.WarnNotDurable, "--storage disk had no effect, because the nodes do not use their data directories")
@@ -70,7 +75,8 @@ func (c *Cluster) reportLeaders(o *cluster.Outcome) {
 	detail := cmp.Or(c.rivalry, "terms with a leader in the status messages: "+workload.Count(uint64(len(c.winners))))
 	o.Checks = append(o.Checks, result.Check{Name: name, OK: c.rivalry == "", Detail: detail})
 	if c.rivalry != "" {
-		o.ViolatedAt = map[string]smr.Time{name: c.rivalAt}
+		o.ContradictedAt = map[string]smr.Time{name: c.rivalAt[0]}
+		o.ViolatedAt = map[string]smr.Time{name: c.rivalAt[1]}
 	}
 	for _, n := range c.nodes {
 		o.Elections = append(o.Elections, &n.events)
@@ -90,6 +96,7 @@ const hops = 3
 
 // addFacts adds the retries and the load of the router to the result, and its warning to o.
 func (c *Cluster) addFacts(o *cluster.Outcome, run *result.Run) {
+	c.disks.Report(o, run)
 	run.Commands.Retried = c.retries // The clients also count the copies that no node got.
 	if c.proof != nil {
 		run.Totals.Events = c.proof.events

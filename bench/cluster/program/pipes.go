@@ -65,8 +65,10 @@ func (p *process) exchange(input, output []byte, last string) ([]byte, error) {
 
 // errSilent is the error of a node that has not printed an expected type of message.
 func errSilent(expected string) error {
-	return fmt.Errorf("did not print %s within %v; check that it ends each message with a newline and flushes stdout", expected, patience)
+	return fmt.Errorf("did not print %s within %v; %s", expected, patience, flushAdvice)
 }
+
+const flushAdvice = "check that it ends each message with a newline and flushes stdout"
 
 // queue holds the lines that one goroutine passes to another, and measures how long they wait.
 type queue struct {

@@ -30,8 +30,11 @@ type process struct {
 // maxLine is the longest line that a node may print, in bytes.
 const maxLine = 16 << 20
 
+// A starter starts a command like [child.Start].
+type starter func(*exec.Cmd) (exited <-chan struct{}, err error)
+
 // startProcess starts a shell command, and copies its stderr to log.
-func startProcess(command string, log io.Writer) (*process, error) {
+func startProcess(command string, log io.Writer, start starter) (*process, error) {
 	script, _ := child.ShellScript(command)
 	p := &process{cmd: exec.Command("/bin/sh", "-c", script)}
 	var stdin, stdout, stderr, lifeline *os.File // the ends that the process gets
@@ -46,7 +49,7 @@ func startProcess(command string, log io.Writer) (*process, error) {
 	p.cmd.Stderr = stderr
 	err := cmp.Or(errs[:]...)
 	if err == nil {
-		p.exited, err = child.Start(p.cmd)
+		p.exited, err = start(p.cmd)
 	}
 	if err != nil {
 		closeAll(p.stdin, p.stdout, p.lifeline, logged)
@@ -97,7 +100,7 @@ type Pool chan *process
 func NewPool() Pool { return make(Pool, 256) }
 
 // get returns an idle process or a new one. Only a process that will not be reused copies its stderr to log.
-func (pool Pool) get(command string, log io.Writer) (*process, error) {
+func (pool Pool) get(command string, log io.Writer, start starter) (*process, error) {
 	if pool != nil {
 		log = io.Discard
 	}
@@ -105,7 +108,7 @@ func (pool Pool) get(command string, log io.Writer) (*process, error) {
 	case p := <-pool:
 		return p, nil
 	default:
-		return startProcess(command, log)
+		return startProcess(command, log, start)
 	}
 }
 

@@ -72,13 +72,33 @@ func (c *Cluster) Leader() smr.NodeID { return cluster.Leader(c.Replicas(), smr.
 // Supports implements [cluster.System].
 func (c *Cluster) Supports(kind cluster.FaultKind) bool {
 	clock := kind == cluster.ClockDrift || kind == cluster.ClockJump
-	return kind == cluster.ReplicaCrash || kind == cluster.ReplicaPause || kind == cluster.LinkFailure || clock && c.opts.Simulated
+	basic := kind == cluster.ReplicaCrash || kind == cluster.ReplicaPause || kind == cluster.LinkFailure
+	return basic || clock && c.opts.Simulated || c.disks.Supports(kind)
+}
+
+// SyncHold implements [cluster.SyncHolder].
+func (c *Cluster) SyncHold() smr.Time { return c.disks.Hold() }
+
+// injectDisk starts a disk fault. A stall may copy the node's files, so it must not block the event loop.
+func (c *Cluster) injectDisk(f cluster.Fault) error {
+	var paused bool
+	c.do(func() {
+		n := c.nodes[f.Node-1]
+		n.confirmTerm(c.Now())
+		paused = n.paused
+	})
+	err := c.disks.Inject(f, paused)
+	c.do(func() { c.markers.due = true })
+	return err
 }
 
 // Inject implements [cluster.System].
 func (c *Cluster) Inject(f cluster.Fault) error {
 	if !c.Supports(f.Kind) {
 		return cluster.ErrUnsupported
+	}
+	if f.Kind == cluster.DiskFailure {
+		return c.injectDisk(f)
 	}
 	c.do(func() {
 		n := c.nodes[f.Node-1]
@@ -88,6 +108,7 @@ func (c *Cluster) Inject(f cluster.Fault) error {
 			c.release()
 			n.tell(watch.Event{Kind: watch.Crashed})
 			n.recordUsage()
+			c.disks.Crashing(f)
 			n.crash()
 		case cluster.ReplicaPause:
 			n.confirmTerm(c.Now())
@@ -123,6 +144,9 @@ func (c *Cluster) Heal(f cluster.Fault) error {
 			c.impaired--
 			c.nodes[f.To-1].suspect()
 			c.Repair(f.Node, f.To, f.Link)
+		case cluster.DiskFailure:
+			n.terms.since = c.Now()
+			c.disks.Heal(f)
 		case cluster.ClockDrift, cluster.ClockJump:
 			n.clock.Heal(c.Now(), f)
 			n.waker.Wake()
@@ -140,10 +164,13 @@ func (n *node) setPaused(paused bool, signal syscall.Signal) {
 	n.waker.Wake()
 }
 
-// faulty reports whether a crash, a pause or a link fault is active.
+// faulty reports whether a crash, a pause, a disk fault or a link fault is active.
 func (c *Cluster) faulty() bool {
-	return c.impaired > 0 || slices.ContainsFunc(c.nodes, func(n *node) bool { return n.paused || n.process == nil })
+	return c.impaired > 0 || slices.ContainsFunc(c.nodes, func(n *node) bool { return n.hindered() || n.process == nil })
 }
+
+// hindered reports whether a fault may keep a running node from doing its work.
+func (n *node) hindered() bool { return n.paused || n.cluster.disks.Impaired(n.id) }
 
 // bypassed reports whether the nodes appear to reach each other without consbench.
 func (c *Cluster) bypassed() bool {
@@ -157,6 +184,9 @@ func (c *Cluster) Stats() cluster.Stats {
 	s := cluster.Stats{Usage: measure.ReadUsage(), Nodes: c.nodeUsage()}
 	c.do(func() {
 		s.Totals = c.totals
+		if s.Totals.Fsyncs == 0 { // The nodes do not report their syncs.
+			s.Totals.Fsyncs = c.disks.Syncs()
+		}
 		c.addProxyStats(&s.Totals)
 		for _, n := range c.nodes {
 			n.addStats(&s.Totals)

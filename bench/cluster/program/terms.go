@@ -23,7 +23,7 @@ const timeToStore = smr.Time(500 * time.Millisecond)
 // A pre-candidate may report the term that it asks for.
 func (n *node) confirmTerm(now smr.Time) {
 	t := &n.terms
-	hadTime := !n.paused && now-t.since >= timeToStore+2*n.cluster.opts.SyncLatency
+	hadTime := !n.hindered() && now-t.since >= timeToStore+2*n.cluster.opts.SyncLatency
 	stored := n.status.Role == smr.Leader || hadTime && n.status.Role != smr.PreCandidate
 	if stored && n.status.Term > t.stored {
 		t.stored, t.storedIn = n.status.Term, n.life

@@ -1,27 +1,14 @@
 package program
 
-import "github.com/consbench/consbench/bench/cluster"
-
-// usageMeter adds up the resources that the processes of the nodes have used.
-type usageMeter struct {
-	sum        cluster.NodeUsage
-	incomplete bool // the operating system did not report the usage of some node
-}
-
-// add adds the usage of the running incarnation of a node, whose first process has the given ID.
-func (m *usageMeter) add(pid int) {
-	usage, err := readUsage(pid)
-	if err != nil {
-		m.incomplete = true
-	}
-	m.sum.CPU += usage.CPU
-	m.sum.PeakRSS = max(m.sum.PeakRSS, usage.PeakRSS)
-}
+import (
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/internal/usage"
+)
 
 // recordUsage keeps the usage of an incarnation that is about to crash.
 func (n *node) recordUsage() {
 	if c := n.cluster; n.process != nil && !c.opts.Simulated {
-		c.crashed.add(n.process.cmd.Process.Pid)
+		c.crashed.Add(n.process.cmd.Process.Pid)
 	}
 }
 
@@ -32,7 +19,7 @@ func (c *Cluster) nodeUsage() *cluster.NodeUsage {
 	if c.opts.Simulated {
 		return nil
 	}
-	var meter usageMeter
+	var meter usage.Meter
 	var running []int
 	c.do(func() {
 		meter = c.crashed
@@ -43,10 +30,7 @@ func (c *Cluster) nodeUsage() *cluster.NodeUsage {
 		}
 	})
 	for _, pid := range running { // This is outside the event loop, so that it delays no message.
-		meter.add(pid)
+		meter.Add(pid)
 	}
-	if meter.incomplete {
-		return nil
-	}
-	return &meter.sum
+	return meter.Total()
 }

@@ -6,7 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/consbench/consbench/bench/cluster/internal/usage"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/child"
 )
 
 // TestUsageIncludesChildren runs a shell that holds 8 MB and has used CPU time behind several wrappers.
@@ -30,7 +32,7 @@ func TestUsageIncludesChildren(t *testing.T) {
 			if _, err := exec.LookPath("setsid"); err != nil {
 				t.Skip(err)
 			}
-			p, err := startProcess("sh -c 'exec 4<&0; "+c.script+"'", io.Discard)
+			p, err := startProcess("sh -c 'exec 4<&0; "+c.script+"'", io.Discard, child.Start)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -39,7 +41,7 @@ func TestUsageIncludesChildren(t *testing.T) {
 			if !p.lines.Scan() {
 				t.Fatal(p.whyClosed())
 			}
-			usage, err := readUsage(p.cmd.Process.Pid)
+			usage, err := usage.Read(p.cmd.Process.Pid)
 			if err != nil || usage.CPU < smr.Time(c.cpu) || usage.PeakRSS < c.rss {
 				t.Errorf("got %+v and %v, want at least %v and %d bytes", usage, err, c.cpu, c.rss)
 			}
@@ -48,7 +50,7 @@ func TestUsageIncludesChildren(t *testing.T) {
 }
 
 func TestUsageSurvivesCrash(t *testing.T) {
-	p, err := startProcess("sh -c 'echo ready; read line'", io.Discard)
+	p, err := startProcess("sh -c 'echo ready; read line'", io.Discard, child.Start)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -57,11 +59,11 @@ func TestUsageSurvivesCrash(t *testing.T) {
 	n := &node{cluster: c, incarnation: incarnation{process: p}}
 	n.recordUsage()
 	p.kill()
-	if m := c.crashed; m.incomplete || m.sum.CPU <= 0 || m.sum.PeakRSS <= 0 {
+	if m := c.crashed.Total(); m == nil || m.CPU <= 0 || m.PeakRSS <= 0 {
 		t.Errorf("the crashed incarnation used %+v", m)
 	}
 	n.recordUsage()
-	if !c.crashed.incomplete {
+	if c.crashed.Total() != nil {
 		t.Error("the usage of a process that no longer exists is known")
 	}
 }

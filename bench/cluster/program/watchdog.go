@@ -43,12 +43,12 @@ func (n *node) supervise(now smr.Time) error {
 	// Under a fault, a correct node may have nothing to say.
 	owesNothing := n.initialized && (!n.asked || n.printed > 0 || n.cluster.faulty())
 	n.silent++
-	if n.paused || owesNothing {
+	if n.hindered() || owesNothing {
 		n.silent = 0
 	}
 	writes := n.pipes.writes.Load()
 	n.unread++
-	if n.paused || writes%2 == 0 || writes != n.writes {
+	if n.hindered() || writes%2 == 0 || writes != n.writes {
 		n.unread = 0
 	}
 	n.excess = max(0, n.excess+n.printed-perCheck-perInput*len(n.cluster.nodes)*n.given)
@@ -59,11 +59,20 @@ func (n *node) supervise(now smr.Time) error {
 	case n.unread > checks:
 		return fmt.Errorf("has not read its stdin for %v", patience)
 	case n.silent > checks && !n.initialized:
-		return errSilent("init_ok")
+		return fmt.Errorf("did not print init_ok within %v; %s", patience, n.cluster.whySilentAtStart())
 	case n.silent > checks:
 		return fmt.Errorf("hangs: it has printed nothing for %v since a request, although no fault is active", patience)
 	}
 	return nil
+}
+
+// whySilentAtStart returns the likely reasons why a node in real time has not answered init.
+func (c *Cluster) whySilentAtStart() string {
+	const slow = "it may start too slowly on this machine"
+	if c.declaredBy != smr.None { // Another node has answered.
+		return slow
+	}
+	return slow + "; otherwise, " + flushAdvice
 }
 
 // countStep returns an error if a simulated node keeps running while time stands still, or nearly so.

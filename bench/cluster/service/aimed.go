@@ -74,6 +74,23 @@ func (c *Cluster) aimAt(target int, id smr.NodeID) {
 			return
 		}
 		c.running.Go(func() { _ = c.auditKey(c.endpoints[target].probe, id, marker) }) // A faulty member may fail.
+		if c.opts.Explore {
+			c.running.Go(func() { c.auditUpdates(c.endpoints[target], id, marker) })
+		}
+	}
+}
+
+// auditUpdates sends a member two updates, which a deposed or resumed leader might answer without a quorum. Creating
+// a marker again is a compare-and-set that must fail. The final reads find a new marker that is acknowledged but lost.
+func (c *Cluster) auditUpdates(e *endpoint, id smr.NodeID, marker storedKey) {
+	c.running.Go(func() { _, _ = c.writeMarker(e) })
+	ctx, cancel := context.WithTimeout(c.ctx, c.withTrips(attemptLimit))
+	defer cancel()
+	revision, err := e.probe.Create(ctx, marker.name, c.opts.Client.Payloads.At(0, c.valueSize(c.markerSession())))
+	e.probe.sent.write(err)
+	if err == nil && revision != marker.revision {
+		text := fmt.Sprintf("a compare-and-set of %s at %v missed a write that had been acknowledged", marker.name, id)
+		c.audits.stale.CompareAndSwap(nil, &staleRead{c.Now(), text})
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/internal/disks"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -25,6 +26,24 @@ type Servers interface {
 	Close() error
 }
 
+// startedServers are [Servers] whose processes belong to the run.
+type startedServers interface {
+	Disks() *disks.Set
+	DiskWarning() string
+	Usage() *cluster.NodeUsage
+}
+
+// disks returns the disks of the servers, or nil if the run does not control them.
+func (c *Cluster) disks() *disks.Set {
+	if started, ok := c.opts.Servers.(startedServers); ok {
+		return started.Disks()
+	}
+	return nil
+}
+
+// SyncHold implements [cluster.SyncHolder].
+func (c *Cluster) SyncHold() smr.Time { return c.disks().Hold() }
+
 type downKey struct {
 	id   smr.NodeID
 	kind cluster.FaultKind
@@ -32,7 +51,7 @@ type downKey struct {
 
 // Supports implements [cluster.System].
 func (c *Cluster) Supports(kind cluster.FaultKind) bool {
-	return c.opts.Servers.Supports(kind) || kind == cluster.LinkFailure && c.opts.Network != nil
+	return c.opts.Servers.Supports(kind) || kind == cluster.LinkFailure && c.opts.Network != nil || c.disks().Supports(kind)
 }
 
 // Inject implements [cluster.System].
@@ -43,6 +62,9 @@ func (c *Cluster) Inject(f cluster.Fault) error {
 		return nil
 	case !c.Supports(f.Kind) || f.Kind == cluster.LinkFailure && f.Link != (cluster.LinkFault{Cut: true}):
 		return cluster.ErrUnsupported
+	case f.Kind == cluster.DiskFailure:
+		defer c.suspect(f.Node)
+		return c.disks().Inject(f, c.isDown(cluster.ReplicaPause, f.Node))
 	case f.Kind == cluster.LinkFailure:
 		c.cut[[2]smr.NodeID{f.Node, f.To}]++
 		return c.disconnect()
@@ -54,6 +76,7 @@ func (c *Cluster) Inject(f cluster.Fault) error {
 		if err := c.restore(cluster.ReplicaPause, f.Node); err != nil {
 			return err
 		}
+		c.disks().Crashing(f)
 	}
 	return c.inject(f.Kind, f.Node)
 }
@@ -67,6 +90,10 @@ func (c *Cluster) Heal(f cluster.Fault) error {
 	if f.Kind == cluster.LinkFailure {
 		c.cut[[2]smr.NodeID{f.Node, f.To}]--
 		return c.disconnect()
+	}
+	if f.Kind == cluster.DiskFailure {
+		c.disks().Heal(f)
+		return nil
 	}
 	return c.restore(f.Kind, f.Node)
 }

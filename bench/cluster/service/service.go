@@ -330,8 +330,14 @@ func (c *Cluster) Freeze() bool {
 	return c.Settled()
 }
 
-// Stats implements [cluster.System]. The servers' own work is unknown.
-func (c *Cluster) Stats() cluster.Stats { return cluster.Stats{Usage: measure.ReadUsage()} }
+// Stats implements [cluster.System]. The work of servers that were not started for the run is unknown.
+func (c *Cluster) Stats() cluster.Stats {
+	s := cluster.Stats{Usage: measure.ReadUsage()}
+	if started, ok := c.opts.Servers.(startedServers); ok {
+		s.Fsyncs, s.Servers = started.Disks().Syncs(), started.Usage()
+	}
+	return s
+}
 
 // Stop implements [cluster.System]. It reads back the keys that the run wrote, and removes them.
 func (c *Cluster) Stop() *cluster.Outcome {
@@ -372,6 +378,9 @@ func (c *Cluster) Stop() *cluster.Outcome {
 		o.Warn(result.WarnExternalCluster, (*err).Error())
 	}
 	o.Warn(result.WarnExternalCluster, c.memberWarnings()...)
+	if started, ok := c.opts.Servers.(startedServers); ok && started.DiskWarning() != "" {
+		o.Warn(result.WarnOther, started.DiskWarning())
+	}
 	c.faultResults(o)
 	c.outcome = o
 	c.conclude(o).addChecks(o, len(replicas))
@@ -383,6 +392,7 @@ func (c *Cluster) Stop() *cluster.Outcome {
 		for _, id := range members.Learners.IDs() {
 			run.NonVoters = append(run.NonVoters, uint32(id))
 		}
+		c.disks().Report(o, run)
 		run.ClientRouting = c.clientRouting()
 		run.Commands.Retried += c.retried.Load()
 		run.Sent = &result.Sent{Load: c.sent.load.total(), Probe: c.sent.probe.total(), Preload: c.sent.preload.total()}

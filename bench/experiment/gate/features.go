@@ -66,7 +66,7 @@ func installsSnapshot(_ *bench.Config, r *result.Run) bool { return r.Totals.Ins
 
 // outages returns the injected faults that took replicas out of service.
 func outages(r *result.Run) []result.Fault {
-	actions := lists.Map([]fault.Verb{fault.Crash, fault.Pause, fault.Isolate, fault.Partition}, fault.Verb.String)
+	actions := lists.Map([]fault.Verb{fault.Crash, fault.PowerLoss, fault.Pause, fault.Isolate, fault.Partition}, fault.Verb.String)
 	return lists.Filter(r.Faults, func(f result.Fault) bool { return f.Skipped == "" && slices.Contains(actions, f.Action) })
 }
 

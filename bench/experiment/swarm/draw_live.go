@@ -15,10 +15,13 @@ import (
 // LiveCluster describes a cluster in real time to [DrawSchedule].
 type LiveCluster struct {
 	Nodes    int           // at least 3
-	Verbs    []fault.Verb  // those of [fault.Basic] that it supports; they must include Pause
+	Verbs    []fault.Verb  // those of [fault.Basic] and [LiveDiskVerbs] that it supports; they must include Pause
 	Election time.Duration // its longest election timeout
 	Delay    time.Duration // the longest one-way delay to add to all links; it ends with the other faults
 }
+
+// LiveDiskVerbs are the faults of a live case that need control of the disks. A cluster has all of them or none.
+var LiveDiskVerbs = []fault.Verb{fault.PowerLoss, fault.DiskStall, fault.DiskSlow}
 
 // liveElections is the time in which the episodes of a live case begin, in election timeouts.
 const liveElections = 14
@@ -44,8 +47,14 @@ func DrawSchedule(cluster LiveCluster, seed uint64) ([]fault.Fault, time.Duratio
 		d.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
 		chosen = all[:3]
 	}
+	losesPower := d.supports(fault.PowerLoss)
+	if losesPower { // Other cases cover the other faults, so most episodes of this one lose power.
+		chosen = []func(at Time) (end Time){
+			pick(d, chosen...), d.blackout, d.forgetfulQuorum, d.forgetfulQuorum, d.forgottenElection,
+		}
+	}
 	span := liveElections * d.election
-	churns := oneIn(d, 4)
+	churns := oneIn(d, 4) && !losesPower
 	if churns {
 		span /= 7
 	}
@@ -62,6 +71,9 @@ func DrawSchedule(cluster LiveCluster, seed uint64) ([]fault.Fault, time.Duratio
 	}
 	if oneIn(d, 3) {
 		d.add(0, at, "%s %d%% all", pick(d, "loss", "loss", "duplicate", "reorder"), pick(d, 5, 15, 30))
+	}
+	if d.supports(fault.DiskSlow) && oneIn(d, 3) {
+		d.add(0, at, "disk slow %v %s", d.around(d.election/40), pick(d, "all", "all", "any"))
 	}
 	if len(d.faults) == 0 {
 		d.failover(d.election)
@@ -125,7 +137,8 @@ func (d *liveDrawer) add(at, length Time, format string, args ...any) {
 
 // outage draws a supported action that takes a target out of service.
 func (d *liveDrawer) outage(target string) string {
-	formats := []string{"crash %s", "crash %s", "pause %s", "isolate %s", "partition %s", "partition %s", "cut %s -> all"}
+	formats := []string{"crash %s", "crash %s", "pause %s", "isolate %s", "partition %s", "partition %s", "cut %s -> all",
+		"power-loss %s", "disk stall %s"}
 	actions := lists.Map(formats, func(format string) string { return fmt.Sprintf(format, target) })
 	return pick(d, lists.Filter(actions, func(action string) bool { return d.supports(scripted(action, 0, 0).Verb) })...)
 }
@@ -205,6 +218,38 @@ func (d *liveDrawer) restartAll(at Time) (end Time) {
 		d.add(at, ms, "crash all")
 	}
 	return at + 2*d.election
+}
+
+// blackout cuts the power of all nodes at once. Their disks may stall first, so that more writes are at stake.
+func (d *liveDrawer) blackout(at Time) (end Time) {
+	if oneIn(d, 2) {
+		stall := d.around(d.election)
+		d.add(at, stall, "disk stall all")
+		at += stall
+	}
+	d.add(at, ms, "power-loss all")
+	return at + 3*d.election
+}
+
+// forgetfulQuorum cuts the power of a majority that has acknowledged the leader's latest entries, and removes the
+// leader. The next leader has those entries only if its voters had synced them.
+func (d *liveDrawer) forgetfulQuorum(at Time) (end Time) {
+	at += d.election // The syncs are held before that, and a write must commit meanwhile.
+	away := 2*d.election + d.around(d.election)
+	d.add(at, d.trip(), "power-loss majority without leader")
+	d.add(at, away, "%s leader", pick(d, "crash", "pause"))
+	return at + away
+}
+
+// forgottenElection holds an election while no sync completes, and then cuts the power. A node that acts on a term or
+// a vote before it is durable lets that term have a second leader.
+func (d *liveDrawer) forgottenElection(at Time) (end Time) {
+	idle := at + 2*d.trip() + d.election/10 // The followers have synced the last entries by then.
+	lost := idle + d.election + d.around(d.election/2)
+	d.add(at, lost-at, "crash leader")
+	d.add(idle, lost-idle, "disk stall all")
+	d.add(lost, ms, "power-loss all")
+	return lost + 3*d.election
 }
 
 // rivalCandidates starts an election in which two halves of the cluster can reach only the focus. The votes of the

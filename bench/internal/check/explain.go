@@ -18,6 +18,7 @@ type Misfit struct {
 	Operations []Operation // the operations on Key that were called before the one at At returned, sorted by Call
 	At         int         // the index of the offending operation; the history before its response is linearizable
 	Origin     int64       // the time from which descriptions and diagrams count
+	Rejected   []Operation // writes that are not in the history, because an error said that they had no effect
 	part       bool        // the history lacks operations
 }
 
@@ -62,7 +63,7 @@ func (m *Misfit) Why() string {
 	} else if i >= 0 {
 		return fmt.Sprintf("it returned %s, but %s had overwritten that value before this operation started", found, ValueName(m.Operations[i].ID))
 	}
-	if odd.Found != 0 && odd.Found != Unreported && !m.part && !slices.ContainsFunc(m.Operations, func(o Operation) bool { return !o.OnlyReads() && o.ID == odd.Found }) {
+	if odd.Found != 0 && odd.Found != Unreported && !m.part && m.Source() == nil {
 		return fmt.Sprintf("it returned %s, but no client had tried to write that value yet", found)
 	}
 	return ""

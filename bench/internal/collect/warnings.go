@@ -33,11 +33,23 @@ const (
 
 // foreign is the share of the processors that this program could use and others kept busy
 // within the measured period; 0 if that is not known.
-func (r *Run) foreign() float64 {
+func (r *Run) foreign() float64 { return r.busyBeyond(r.CPU) }
+
+// unrelated is like foreign, but leaves out the servers that the run has started. known is false if the other
+// programs may be the replicas.
+func (r *Run) unrelated(run *result.Run) (share float64, known bool) {
+	if before, after := r.Before.Servers, r.After.Servers; before != nil && after != nil {
+		return r.busyBeyond(r.CPU + after.CPU - before.CPU), true
+	}
+	return r.foreign(), run.Covers(result.AspectProcesses)
+}
+
+// busyBeyond returns the share of the usable processors that was busy with more than the given CPU time.
+func (r *Run) busyBeyond(own smr.Time) float64 {
 	if r.Load.Busy <= 0 || r.Wall < shortest {
 		return 0
 	}
-	others := float64(r.Load.Busy-time.Duration(r.CPU)) / float64(r.Wall)
+	others := float64(r.Load.Busy-time.Duration(own)) / float64(r.Wall)
 	usable := r.Processors.Usable()
 	spare := float64(r.Processors.Allowed) - usable // a quota leaves them to others
 	return min(max((others-spare)/usable, 0), 1)
@@ -157,7 +169,7 @@ func (r *Run) warn(run *result.Run, l *client.Ledger) {
 		if n := r.Load.Throttled; n > 0 {
 			warn(result.WarnThrottled, "the kernel throttled this program in %d of %d scheduling periods because it used up its CPU quota of %.3g processors: this affects the figures", n, r.Load.Periods, r.Processors.Quota)
 		}
-		if share := r.foreign(); share > foreignLoad && run.Covers(result.AspectProcesses) { // otherwise they may be the servers
+		if share, known := r.unrelated(run); known && share > foreignLoad {
 			warn(result.WarnDisturbed, "other programs kept %.0f%% of the processors busy during the run: this affects the figures", 100*share)
 		}
 		if run.SetClockStep(r.ClockStep) {

@@ -86,16 +86,31 @@ type Contents struct {
 	Redact   func(string) string // removes secrets from a text
 }
 
-// Findings returns the verdict of a run, the checks that it did not pass, what was not checked, and its warnings.
-func Findings(run *result.Run) []string {
+// aboutFigures are the warnings that only qualify the figures of a run. They cannot explain a violation.
+var aboutFigures = []result.WarningCode{
+	result.WarnFewSamples, result.WarnTooShort, result.WarnDiskMeasurement, result.WarnRouter, result.WarnUnanswered,
+	result.WarnUnsent, result.WarnImprecise, result.WarnLittlesLaw, result.WarnNoConflicts, result.WarnTimers,
+	result.WarnTopology, result.WarnLinkOrder, result.WarnQueueFull, result.WarnSaturated, result.WarnThrottled,
+	result.WarnDisturbed, result.WarnLoadGenerator, result.WarnLateFault, result.WarnProbeLoad, result.WarnPacing,
+	result.WarnNodeErrors, result.WarnWrongLeader,
+}
+
+// Findings returns the verdict of a run, the checks that it did not pass, an excerpt of its history if there is one,
+// its warnings and what was not checked. A slow machine can explain an UNDECIDED run, so that keeps all its warnings.
+func Findings(run *result.Run, excerpt string) []string {
 	all := []string{"The run is " + run.Verdict.Word() + "."}
 	for _, c := range run.Verdict.Checks {
 		if !c.OK {
 			all = append(all, fmt.Sprintf("The check %q did not pass: %s", c.Name, c.Detail))
 		}
 	}
-	for _, text := range run.Warnings {
-		all = append(all, "Warning: "+text)
+	if excerpt != "" {
+		all = append(all, excerpt)
+	}
+	for _, w := range run.CodedWarnings() {
+		if run.Outcome() != result.OutcomeIncorrect || !slices.Contains(aboutFigures, w.Code) {
+			all = append(all, "Warning: "+w.Text)
+		}
 	}
 	for _, o := range run.Verdict.Omissions {
 		all = append(all, fmt.Sprintf("The check of %s was %s: %s", o.Check, o.Extent, o.Reason))

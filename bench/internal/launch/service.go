@@ -35,7 +35,7 @@ func External(run *Setup) (_ cluster.System, err error) {
 	if c.Start != "" {
 		local, err := servers.Start(p.Service.Server, servers.Options{
 			Nodes: c.Nodes, Dir: c.Dir, ElectionMin: o.Replica.Core.ElectionMin, Heartbeat: o.Replica.Core.Heartbeat,
-			PreVote: c.PreVote, Network: run.serverNetwork(),
+			PreVote: c.PreVote, Network: run.serverNetwork(), Disks: run.diskControl(), Explore: run.Explore,
 		})
 		if err != nil {
 			return nil, err

@@ -2,15 +2,67 @@ package verdict
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 )
 
 // circumstances returns the end of the explanation of a violation, given its time on the cluster's clock.
 func (r *Run) circumstances(at smr.Time) string {
-	return "; " + FaultsAt(r.Faults, at-r.From, r.To-r.From) + " (times count from the start of the measured period)"
+	return "; " + FaultsAt(r.Faults, at-r.From, r.To-r.From) + clockNote
+}
+
+const clockNote = " (times count from the start of the measured period)"
+
+// circumstancesSince is like circumstances, for a violation that consists of two operations or events. since is when the first
+// one began.
+func (r *Run) circumstancesSince(since, at smr.Time) string {
+	between := faultsBetween(r.Faults, since-r.From, at-r.From, r.To-r.From)
+	if between == "" {
+		return r.circumstances(at)
+	}
+	return "; the faults in between were " + between + clockNote
+}
+
+// mostListed is the number of faults that an explanation names.
+const mostListed = 8
+
+// faultsBetween lists the faults that were active at any time between from and to, in a measured period of the given
+// length. Those that end a process come first, because a run may have many others that only delay messages.
+func faultsBetween(faults []result.Fault, from, to, length smr.Time) string {
+	var stopping, others []string
+	for _, f := range faults {
+		end := endOf(&f, length)
+		if f.Skipped != "" || smr.Time(f.At) > to || end < from {
+			continue
+		}
+		text := fmt.Sprintf("%q from %.3fms to %.3fms", nameOf(&f), float64(f.At)/1e6, float64(end)/1e6)
+		if slices.ContainsFunc(fault.Verbs(), func(v fault.Verb) bool { return v.Stops() && v.String() == f.Action }) {
+			stopping = append(stopping, text)
+		} else {
+			others = append(others, text)
+		}
+	}
+	all := append(stopping, others...)
+	if more := len(all) - mostListed; more > 0 {
+		all = append(all[:mostListed], fmt.Sprintf("and %d more in the timeline", more))
+	}
+	return strings.Join(all, ", ")
+}
+
+func nameOf(f *result.Fault) string {
+	return strings.TrimSpace(f.Action + " " + f.Target + " " + f.Amount)
+}
+
+// endOf returns when a fault ended in a measured period of the given length.
+func endOf(f *result.Fault, length smr.Time) smr.Time {
+	if f.Until == nil {
+		return length
+	}
+	return smr.Time(*f.Until)
 }
 
 // FaultsAt names the faults that were active at a time in a measured period of the given length, or else the one
@@ -20,11 +72,7 @@ func FaultsAt(faults []result.Fault, at, length smr.Time) string {
 	var last string
 	var lastEnd smr.Time
 	for _, f := range faults {
-		name := strings.TrimSpace(f.Action + " " + f.Target + " " + f.Amount)
-		end := length
-		if f.Until != nil {
-			end = smr.Time(*f.Until)
-		}
+		name, end := nameOf(&f), endOf(&f, length)
 		switch {
 		case f.Skipped != "" || smr.Time(f.At) > at:
 		case at <= end:

@@ -112,8 +112,17 @@ func (r *Run) explainMisfit(covered *coverage) result.Check {
 	r.Found = cmp.Or(r.Found, smr.Time(o.Return))
 	var c result.Check
 	if r.HasFolder {
-		odd.Origin = int64(r.From)
-		c = failed(linearizable, "%s%s", covered.describe(), r.circumstances(smr.Time(o.Return)))
+		odd.Origin, odd.Rejected = int64(r.From), r.Outcome.Rejected
+		r.Excerpt = odd.Excerpt()
+		text := covered.describe()
+		if provenance := odd.Provenance(); provenance != "" {
+			text += "; " + provenance
+		}
+		since := o.Call
+		if earlier := odd.Contradicted(); earlier != nil {
+			since = min(since, earlier.Call)
+		}
+		c = failed(linearizable, "%s%s", text, r.circumstancesSince(smr.Time(since), smr.Time(o.Return)))
 	} else if read := odd.StaleRead(); read != "" {
 		c = failed(linearizable, "stale read: %s (times count from the start of the cluster, and the measured period began at %.3fms)", read, float64(r.From)/1e6)
 	} else {

@@ -47,6 +47,9 @@ type Run struct {
 	// name the faults. Otherwise they use the clock of transcripts and traces.
 	HasFolder bool
 
+	// Excerpt is set by Decide if the run has a folder and is not linearizable; see [check.Misfit.Excerpt].
+	Excerpt string
+
 	// Explain writes a file that explains why a check failed, and returns its path.
 	Explain func(kind string, content func(io.Writer) error) (path string, err error)
 
@@ -64,7 +67,11 @@ func (r *Run) Decide() result.Verdict {
 		v.Checks, r.omissions = slices.Clone(r.Outcome.Checks), slices.Clone(r.Outcome.Omissions)
 		for i, c := range v.Checks {
 			if at, known := r.Outcome.ViolatedAt[c.Name]; known {
-				v.Checks[i].Detail += fmt.Sprintf("; that was at %.3fms%s", float64(at-r.From)/1e6, r.circumstances(at))
+				circumstances := r.circumstances(at)
+				if since, known := r.Outcome.ContradictedAt[c.Name]; known {
+					circumstances = r.circumstancesSince(since, at)
+				}
+				v.Checks[i].Detail += fmt.Sprintf("; that was at %.3fms%s", float64(at-r.From)/1e6, circumstances)
 			}
 		}
 	} else {

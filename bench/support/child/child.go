@@ -13,7 +13,11 @@ import (
 // Start starts cmd in its own process group, so that signals from the terminal reach only this process.
 // On Linux, the kernel kills the child when this process ends. The caller must not call cmd.Wait: the
 // returned channel is closed when that has returned, and cmd.ProcessState then has the outcome.
-func Start(cmd *exec.Cmd) (<-chan struct{}, error) {
+func Start(cmd *exec.Cmd) (<-chan struct{}, error) { return StartFrom(cmd, nil) }
+
+// StartFrom is like [Start], but first calls prepare, unless it is nil, on the thread that starts the child. prepare
+// may give that thread attributes for the child to inherit, because no other goroutine will run on it.
+func StartFrom(cmd *exec.Cmd, prepare func() error) (<-chan struct{}, error) {
 	cmd.SysProcAttr = OwnGroup()
 	killWithParent(cmd.SysProcAttr)
 	started, exited := make(chan error), make(chan struct{})
@@ -21,7 +25,12 @@ func Start(cmd *exec.Cmd) (<-chan struct{}, error) {
 		// Linux sends the parent-death signal when the thread that started a process ends, even if
 		// the parent process is still running.
 		runtime.LockOSThread()
-		defer runtime.UnlockOSThread()
+		if prepare == nil {
+			defer runtime.UnlockOSThread()
+		} else if err := prepare(); err != nil {
+			started <- err
+			return
+		}
 		started <- cmd.Start()
 		_ = cmd.Wait()
 		close(exited)

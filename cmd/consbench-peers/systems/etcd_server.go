@@ -1,11 +1,15 @@
 package systems
 
 import (
+	"bytes"
+	"context"
 	"fmt"
 	"os"
+	"os/exec"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -29,17 +33,37 @@ func etcdServer(c smr.ServerConfig) smr.Server {
 	client, peer := "http://"+c.Clients[c.ID-1], "http://"+c.Peers[c.ID-1]
 	ms := func(t smr.Time) string { return fmt.Sprint(time.Duration(t).Milliseconds()) }
 	args := []string{
-		"--name=" + c.ID.String(), "--data-dir=" + c.Dir, "--log-level=warn",
+		"--name=" + c.ID.String(), "--data-dir=" + c.Dir,
 		"--listen-client-urls=" + client, "--advertise-client-urls=" + client,
 		"--listen-peer-urls=" + peer, "--initial-advertise-peer-urls=http://" + c.Dialed()[c.ID-1],
 		"--initial-cluster=" + strings.Join(peers, ","),
 		"--heartbeat-interval=" + ms(c.Heartbeat), "--election-timeout=" + ms(c.ElectionMin),
 		"--pre-vote=" + strconv.FormatBool(c.PreVote), // Its default changed in version 3.5.
 	}
+	if c.Explore {
+		args = append(args, etcdSearchFlags()...)
+	} else {
+		args = append(args, "--log-level=warn")
+	}
 	// etcd refuses to start if a flag is also set by its variable.
 	unset := slices.Concat(etcdForeignVariables, lists.Map(args, etcdVariable))
 	return smr.Server{Program: "etcd", Args: args, Unset: unset, Endpoint: client, Setup: etcdSetup(c)}
 }
+
+// etcdSearchFlags make a member log its elections, and take a snapshot every 20 entries. It sends one only to a
+// follower that lacks more than the last 5,000 entries, unless its version has a flag for that number.
+var etcdSearchFlags = sync.OnceValue(func() []string {
+	flags := []string{"--log-level=info", "--snapshot-count=20"}
+	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	defer cancel()
+	help, _ := exec.CommandContext(ctx, "etcd", "--help").CombinedOutput() // Starting the server reports any error.
+	for _, flag := range []string{"--snapshot-catchup-entries", "--experimental-snapshot-catchup-entries"} {
+		if bytes.Contains(help, []byte(flag)) {
+			return append(flags, flag+"=5")
+		}
+	}
+	return flags
+})
 
 // etcdVariable returns the name of the environment variable for an argument such as --data-dir=d.
 func etcdVariable(arg string) string {

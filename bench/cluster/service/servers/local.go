@@ -1,6 +1,7 @@
 package servers
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -9,6 +10,8 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/internal/disks"
+	"github.com/consbench/consbench/bench/cluster/internal/usage"
 	"github.com/consbench/consbench/bench/cluster/nodelog"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/async"
@@ -24,6 +27,10 @@ type Local struct {
 	network *Network // nil if the servers connect directly
 	ports   cluster.Reservation
 	began   time.Time
+	disks   *disks.Set
+	killed  usage.Meter // the usage of the processes that have been killed
+
+	diskWarning string
 }
 
 // server is one server across its restarts.
@@ -40,6 +47,8 @@ type Options struct {
 	Dir                    string // parent of their data directory; empty uses the temporary directory
 	ElectionMin, Heartbeat smr.Time
 	PreVote                bool
+	Disks                  cluster.DiskControl
+	Explore                bool            // see [smr.ServerConfig]
 	Network                *NetworkOptions // nil lets the servers connect directly
 }
 
@@ -84,11 +93,12 @@ func (l *Local) start(command func(smr.ServerConfig) smr.Server, o Options) erro
 		}
 		advertised = l.network.advertised
 	}
+	var dirs []string
 	for i := range o.Nodes {
 		c := smr.ServerConfig{
 			ID: smr.NodeID(i + 1), Clients: ports[:o.Nodes], Peers: peers, Advertised: advertised, Votes: ports[2*o.Nodes:],
 			Dir:         filepath.Join(l.dir, fmt.Sprint("n", i+1)),
-			ElectionMin: o.ElectionMin, Heartbeat: o.Heartbeat, PreVote: o.PreVote,
+			ElectionMin: o.ElectionMin, Heartbeat: o.Heartbeat, PreVote: o.PreVote, Explore: o.Explore,
 		}
 		if err := os.Mkdir(c.Dir, 0o700); err != nil {
 			return err
@@ -102,7 +112,11 @@ func (l *Local) start(command func(smr.ServerConfig) smr.Server, o Options) erro
 				return err
 			}
 		}
-		l.all = append(l.all, s)
+		l.all, dirs = append(l.all, s), append(dirs, c.Dir)
+	}
+	l.diskWarning = disks.LatencyWarning(o.Disks)
+	if l.disks, err = disks.New(o.Disks, dirs); err != nil {
+		return err
 	}
 	for i := range l.all {
 		if err := l.launch(smr.NodeID(i + 1)); err != nil {
@@ -120,6 +134,23 @@ func (l *Local) Endpoints() []string {
 // Network returns the network between the servers, or nil if they connect directly.
 func (l *Local) Network() *Network { return l.network }
 
+// Disks returns the disks of the servers, or nil if the run does not control them.
+func (l *Local) Disks() *disks.Set { return l.disks }
+
+// DiskWarning returns why the servers lack the sync latency of the run, or "".
+func (l *Local) DiskWarning() string { return l.diskWarning }
+
+// Usage returns what all processes of the servers have used so far, or nil if that is unknown.
+func (l *Local) Usage() *cluster.NodeUsage {
+	meter := l.killed
+	for _, s := range l.all {
+		if s.cmd != nil {
+			meter.Add(s.cmd.Process.Pid)
+		}
+	}
+	return meter.Total()
+}
+
 // Setup returns the description of the servers for reports.
 func (l *Local) Setup() string { return l.all[0].Setup }
 
@@ -132,7 +163,7 @@ func (l *Local) launch(id smr.NodeID) error {
 	cmd.Dir, cmd.Stdout, cmd.Stderr = l.dir, s.log, s.log
 	cmd.Env, _ = environment(&s.Server, cmd.Environ())
 	cmd.WaitDelay = time.Second // A child of the server may keep its output open.
-	gone, err := child.Start(cmd)
+	gone, err := l.disks.Start(id, cmd)
 	if err != nil {
 		return fmt.Errorf("%v: %w", id, err)
 	}
@@ -150,6 +181,7 @@ func (l *Local) kill(id smr.NodeID) {
 	if s := l.all[id-1]; s.cmd != nil {
 		_ = child.KillGroup(s.cmd.Process) // an error means that it has already exited
 		<-s.gone
+		l.disks.Killed(id)
 		s.cmd = nil
 		_ = os.Remove(l.pidFile(id)) // the PID may be reused
 		if l.network != nil {
@@ -167,9 +199,9 @@ func (l *Local) Err() error {
 		}
 	}
 	if l.network != nil {
-		return l.network.err()
+		return cmp.Or(l.disks.Err(), l.network.err())
 	}
-	return nil
+	return l.disks.Err()
 }
 
 // Logs returns the output of each server.
@@ -189,6 +221,9 @@ func (l *Local) Supports(kind cluster.FaultKind) bool {
 func (l *Local) Strike(kind cluster.FaultKind, id smr.NodeID, _ string) error {
 	if kind == cluster.ReplicaPause {
 		return child.SignalGroup(l.all[id-1].cmd.Process, child.Pause)
+	}
+	if cmd := l.all[id-1].cmd; cmd != nil {
+		l.killed.Add(cmd.Process.Pid)
 	}
 	l.kill(id)
 	return nil

@@ -2,11 +2,13 @@ package live
 
 import (
 	"context"
+	"errors"
 	"runtime"
 	"slices"
 	"time"
 
 	"github.com/consbench/consbench/bench/capability"
+	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/program"
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/result"
@@ -16,6 +18,7 @@ import (
 // abilities determine the cases that suit a system.
 type abilities struct {
 	verbs    []fault.Verb
+	disks    bool          // cases may also have [swarm.LiveDiskVerbs]
 	election time.Duration // the longest election timeout, to which the faults are scaled
 }
 
@@ -36,6 +39,12 @@ func (s *session) discover(ctx context.Context) (*abilities, error) {
 		a.election = s.measureElection(ctx)
 	}
 	s.summary.Election = a.election
+	if reason := s.whyNoDisks(ctx, a); reason != "" {
+		s.skip(diskChecks, reason)
+	} else {
+		a.disks = true
+	}
+	s.skip("torn writes, disk errors, clock faults and membership changes", "they need access to the inside of a node")
 	return a, nil
 }
 
@@ -62,9 +71,32 @@ func (s *session) supportedVerbs(first *attempt) []fault.Verb {
 	if isProgram && !declares(program.DataDir) {
 		omit("crashes", "the nodes do not use their data directories", fault.Crash)
 	}
-	s.skip("loss of unsynced writes, disk and clock faults, and membership changes",
-		"they need access to the inside of a node")
 	return verbs
+}
+
+// diskChecks names what a search omits if it cannot control the disks.
+const diskChecks = "loss of unsynced writes, and slow and stalled disks"
+
+// whyNoDisks returns why the cases cannot have [swarm.LiveDiskVerbs], or "" if they can. Only a run shows whether the
+// kernel and the nodes allow them.
+func (s *session) whyNoDisks(ctx context.Context, a *abilities) string {
+	if !slices.Contains(a.verbs, fault.Crash) {
+		return "the nodes do not use their data directories"
+	}
+	if runtime.GOOS != "linux" {
+		return "they need Linux"
+	}
+	c := s.newCase(0)
+	s.useDisks(c)
+	c.Faults = []string{"power-loss any at 250ms for 1ms"}
+	probe := s.attempt(ctx, c)
+	if errors.Is(probe.err, cluster.ErrDiskControl) {
+		return probe.diskRefusal()
+	}
+	if probe.outcome != result.OutcomeCorrect {
+		s.settle(ctx, probe)
+	}
+	return ""
 }
 
 // maxElection is the longest election timeout that a search tries for nodes with their own timers.

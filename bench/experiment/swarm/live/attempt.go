@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/program"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -74,6 +75,12 @@ func (a *attempt) judge() {
 func (a *attempt) wasLate(limit time.Duration) bool {
 	late := func(f result.Fault) bool { return time.Duration(f.At-f.Intended) > limit }
 	return a.run != nil && 2*lists.Count(a.run.Faults, late) > len(a.run.Faults)
+}
+
+// diskRefusal returns why the disk faults of an attempt were refused.
+func (a *attempt) diskRefusal() string {
+	_, reason, _ := strings.Cut(a.headline(), cluster.ErrDiskControl.Error()+": ")
+	return reason
 }
 
 // headline returns the first line of the reason.

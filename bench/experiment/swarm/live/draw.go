@@ -32,11 +32,23 @@ func (s *Search) newCase(seed uint64) *Case {
 	return &Case{Schema: Schema, Protocol: s.Protocol.Name, Seed: seed, Settings: settings, Faults: []string{}}
 }
 
+// useDisks tells the nodes of a case to sync. Started servers always do.
+func (s *Search) useDisks(c *Case) {
+	if s.Base.SystemOf(&s.Protocol).Has(capability.StorageChoice) {
+		c.set("storage", config.StorageDisk)
+	}
+}
+
 // draw returns the case of a seed.
 func (s *Search) draw(a *abilities, seed uint64) *Case {
 	rng := rand.New(rand.NewPCG(seed, streamSettings))
 	c := s.newCase(seed)
 	cluster := swarm.LiveCluster{Nodes: s.Base.Nodes, Verbs: a.verbs, Election: a.election}
+	hasDisks := a.disks && seed%2 == 1 // Real syncs slow the nodes down, so every other case keeps to the other faults.
+	if hasDisks {
+		cluster.Verbs = slices.Concat(a.verbs, swarm.LiveDiskVerbs)
+		s.useDisks(c)
+	}
 	if s.VaryNodes {
 		cluster.Nodes = pick(rng, 5, 5, 4, 3, 3, 3, 3, 3, 3, 3)
 		c.set("nodes", cluster.Nodes)
@@ -51,6 +63,9 @@ func (s *Search) draw(a *abilities, seed uint64) *Case {
 	// Few keys make operations conflict. With many, a lost write is not overwritten before it is read.
 	c.set("keys", pick(rng, 1, 3, 3, 8, 8, 30, 200))
 	perElection := pick[float64](rng, 3, 8, 8, 20, 20, 20, 40, 120)
+	if hasDisks { // A write must commit while the syncs are held, which is for a quarter of an election timeout.
+		perElection = max(perElection, 20)
+	}
 	rate := perElection / min(a.election, time.Second).Seconds()
 	c.set("rate", fmt.Sprintf("%.0f/s", rate))
 

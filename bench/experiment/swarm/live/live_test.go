@@ -4,18 +4,24 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"reflect"
+	"runtime"
 	"slices"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/program"
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/experiment/swarm"
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -34,17 +40,19 @@ func encode(c *Case) []byte {
 
 func TestCasesAreValid(t *testing.T) {
 	s := newSearch()
-	sets := [][]fault.Verb{fault.Basic, fault.Basic[1:], {fault.Crash, fault.Pause}, {fault.Pause}}
+	sets := [][]fault.Verb{{fault.Crash, fault.Pause}, fault.Basic, fault.Basic[1:], {fault.Pause}}
 	elections := []time.Duration{10 * time.Millisecond, 400 * time.Millisecond, maxElection}
 	for seed := range uint64(60) {
-		a := &abilities{verbs: sets[seed%4], election: elections[seed%3]}
+		a := &abilities{verbs: sets[seed%4], election: elections[seed%3], disks: seed%4 < 2 && runtime.GOOS == "linux"}
 		c := s.draw(a, seed)
 		cfg, err := c.config(s.Base)
 		if err := errors.Join(err, cfg.Validate([]smr.Protocol{s.Protocol})); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
 		faults, _ := cfg.Schedule()
-		unsupported := func(f fault.Fault) bool { return !slices.Contains(a.verbs, f.Verb) }
+		unsupported := func(f fault.Fault) bool {
+			return !slices.Contains(a.verbs, f.Verb) && !(a.disks && slices.Contains(swarm.LiveDiskVerbs, f.Verb))
+		}
 		if len(faults) == 0 || slices.ContainsFunc(faults, unsupported) {
 			t.Fatalf("seed %d has the faults %q, want some of %v", seed, c.Faults, a.verbs)
 		}
@@ -151,5 +159,63 @@ func TestFaultsFollowOwnTimers(t *testing.T) {
 	}
 	if got, err := s.run(t.Context()); err != nil || got.Election < failover/2 || got.Election > failover {
 		t.Errorf("got %+v, %v", got, err)
+	}
+}
+
+// slowSearch returns a search whose cases are undecided while more than limit of them run at once.
+func slowSearch(t *testing.T, limit int32) *session {
+	s := &session{Search: newSearch()}
+	s.Base.Dir, s.Jobs = t.TempDir(), 8
+	var running atomic.Int32
+	s.execute = func(context.Context, *Case, bench.Options) (*result.Run, error) {
+		running.Add(1)
+		defer running.Add(-1)
+		time.Sleep(5 * time.Second)
+		crowded := running.Load() > limit
+		time.Sleep(5 * time.Second)
+		return verdict(result.Check{OK: !crowded, Undecided: crowded})()
+	}
+	return s
+}
+
+func TestSearchStartsWithFewCases(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		if got, err := slowSearch(t, firstJobs).run(t.Context()); err != nil || got.Passed < firstJobs {
+			t.Errorf("got %+v, %v", got, err)
+		}
+	})
+}
+
+func TestSearchThatPassesNothingFails(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := slowSearch(t, 1)
+		s.Seeds = 2
+		if got, err := s.run(t.Context()); !errors.Is(err, errNothingPassed) {
+			t.Errorf("got %+v, %v", got, err)
+		}
+	})
+}
+
+func TestSearchContinuesWithoutRefusedDiskFaults(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("a search has disk faults only on Linux")
+	}
+	for _, firstRefused := range []uint64{0, 1} {
+		synctest.Test(t, func(t *testing.T) {
+			s := &session{Search: newSearch()}
+			s.Base.Dir, s.Seeds = t.TempDir(), 20
+			s.execute = func(_ context.Context, c *Case, o bench.Options) (*result.Run, error) {
+				o.Explore.Extensions = []string{string(program.DataDir)}
+				if c.Seed >= firstRefused && strings.Contains(strings.Join(c.Faults, ";"), "power-loss") {
+					return nil, fmt.Errorf("--fault: %w: n1 uses io_uring", cluster.ErrDiskControl)
+				}
+				return verdict(result.Check{OK: true})()
+			}
+			got, err := s.run(t.Context())
+			explains := func(o result.Omission) bool { return o.Check == diskChecks && o.Reason == "n1 uses io_uring" }
+			if err != nil || got.Failure != nil || !slices.ContainsFunc(got.Omissions, explains) {
+				t.Errorf("got %+v, %v", got, err)
+			}
+		})
 	}
 }

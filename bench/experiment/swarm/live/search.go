@@ -8,6 +8,7 @@ package live
 import (
 	"cmp"
 	"context"
+	"errors"
 	"iter"
 	"runtime"
 	"runtime/debug"
@@ -16,11 +17,13 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/internal/parallel"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/async"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/wal"
 )
 
@@ -32,6 +35,13 @@ const DefaultTime = 2 * time.Minute
 
 // DefaultJobs returns the number of cases that run at once by default.
 func DefaultJobs() int { return min(4*runtime.GOMAXPROCS(0), 16) }
+
+// firstJobs is the number of cases that run at once until some have finished in time.
+const firstJobs = 2
+
+// errNothingPassed is the error of a search that has no violation, but no evidence of correctness either.
+var errNothingPassed = errors.New("no case passed at its first attempt, so nothing was shown to be correct; " +
+	"this machine may be too slow or too busy, so try --jobs 1 or a longer --election-timeout")
 
 // Search runs random cases of one system until the first violation.
 type Search struct {
@@ -77,13 +87,16 @@ func (s *session) run(ctx context.Context) (*result.LiveSearch, error) {
 	s.dir, s.began = dir, time.Now()
 	s.summary = result.LiveSearch{Protocol: s.Protocol.Name, Faults: map[string]uint64{}}
 	s.summary.Jobs = parallel.NewLimiter(s.Jobs).Workers(parallel.Unmeasured)
-	s.jobs = s.summary.Jobs
+	s.jobs = min(firstJobs, s.summary.Jobs)
 	if s.Replay != nil {
 		err = s.replay(ctx)
 	} else {
 		err = s.search(ctx)
 	}
 	err = cmp.Or(context.Cause(ctx), err)
+	if err == nil && s.failure == nil && s.summary.Passed == 0 {
+		err = errNothingPassed
+	}
 	if s.summary.Cases == 0 {
 		return nil, err
 	}
@@ -111,6 +124,11 @@ func (s *session) search(ctx context.Context) error {
 			return s.draw(abilities, s.First+started-1)
 		}
 		for a := range s.concurrently(ctx, next) {
+			if errors.Is(a.err, cluster.ErrDiskControl) { // A node may use a call such as O_SYNC only now and then.
+				abilities.disks = false
+				s.omit(result.Omission{Check: diskChecks, Extent: result.OmissionSampled, Reason: a.diskRefusal()})
+				continue
+			}
 			if a.outcome == result.OutcomeUndecided {
 				undecided = append(undecided, a)
 				continue
@@ -146,6 +164,9 @@ func (s *session) replay(ctx context.Context) error {
 		return first.err
 	}
 	attempts := s.repeat(ctx, s.Replay)
+	if refused := lists.Find(attempts, func(a *attempt) bool { return errors.Is(a.err, cluster.ErrDiskControl) }); refused != nil {
+		return (*refused).err
+	}
 	if i := slices.IndexFunc(attempts, func(a *attempt) bool { return a.outcome == result.OutcomeIncorrect }); i >= 0 {
 		s.failure = attempts[i]
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
@@ -77,10 +78,24 @@ func faultNotes(r *result.Run) (out []doc.Block) {
 			out = append(out, doc.Note(fmt.Sprintf("n%d %s at %s because of the injected fault \"%s\": %s", s.Node, what, doc.Seconds(s.At), f.Action, s.Why)))
 		}
 	}
+	if text := heldSyncs(r.Faults); text != "" {
+		out = append(out, doc.Note(text))
+	}
 	if f, known := values.Of(r, "restart.catch_up"); known {
 		out = append(out, doc.Note("the longest catch-up of a restarted replica took "+wording.Time(f)))
 	}
 	return out
+}
+
+// heldSyncs says how much the power losses of programs could discard, or returns "" if there were none.
+func heldSyncs(faults []result.Fault) string {
+	held := lists.Map(faults, func(f result.Fault) float64 { return float64(f.SyncsHeld) })
+	held = lists.Filter(held, func(ns float64) bool { return ns > 0 })
+	if len(held) == 0 {
+		return ""
+	}
+	times := slices.Compact([]string{doc.Duration(slices.Min(held)), doc.Duration(slices.Max(held))})
+	return "syncs were held for " + strings.Join(times, " to ") + " before a power loss, and only the writes of that time were lost"
 }
 
 // unavailable returns the longest outage, or nil if there was neither an outage nor a reason for one.

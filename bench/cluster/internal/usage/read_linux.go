@@ -1,4 +1,4 @@
-package program
+package usage
 
 import (
 	"bytes"
@@ -14,8 +14,8 @@ import (
 	"github.com/consbench/consbench/bench/support/child"
 )
 
-// readUsage returns the usage of the process group that leader leads, and of all its descendants.
-func readUsage(leader int) (cluster.NodeUsage, error) {
+// Read returns the usage of the process group that leader leads, and of all its descendants.
+func Read(leader int) (cluster.NodeUsage, error) {
 	var sum cluster.NodeUsage
 	pids, err := child.Tree(leader)
 	if err != nil {

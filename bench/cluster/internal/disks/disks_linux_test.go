@@ -1,0 +1,273 @@
+//go:build long && (amd64 || arm64)
+
+package disks
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/support/child"
+	"github.com/consbench/consbench/bench/synctime"
+	"github.com/consbench/consbench/bench/wal"
+)
+
+// nodeEnv makes the test program act as a node in the current directory.
+const nodeEnv = "CONSBENCH_TEST_DISK_NODE"
+
+func TestMain(m *testing.M) {
+	if os.Getenv(nodeEnv) == "" {
+		os.Exit(m.Run())
+	}
+	log, _ := os.OpenFile("log", os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o600)
+	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
+		step := lines.Text()
+		go func() { // A held sync must not keep the other threads from being stopped.
+			perform(step, log)
+			fmt.Println(step)
+		}()
+	}
+}
+
+// perform makes the system call of a step. Any other step is appended to the log.
+func perform(step string, log *os.File) {
+	fd := int(log.Fd())
+	switch step {
+	case "fsync":
+		_ = unix.Fsync(fd)
+	case "fdatasync":
+		_ = unix.Fdatasync(fd)
+	case "msync":
+		memory, _ := unix.Mmap(fd, 0, 1, unix.PROT_READ, unix.MAP_SHARED)
+		_ = unix.Msync(memory, unix.MS_SYNC)
+	case "sync_file_range":
+		_ = unix.SyncFileRange(fd, 0, 0, unix.SYNC_FILE_RANGE_WAIT_AFTER)
+	case "O_SYNC":
+		_, _ = unix.Open("log", unix.O_WRONLY|unix.O_SYNC, 0)
+	case "O_DSYNC":
+		_, _ = unix.Openat2(unix.AT_FDCWD, "log", &unix.OpenHow{Flags: unix.O_WRONLY | unix.O_DSYNC})
+	case "RWF_DSYNC":
+		_, _ = unix.Pwritev2(fd, [][]byte{{}}, 0, unix.RWF_DSYNC)
+	case "io_uring":
+		_, _, _ = unix.Syscall(unix.SYS_IO_URING_SETUP, 0, 0, 0)
+	case "process group":
+		touch := exec.Command("touch", "other")
+		touch.SysProcAttr = child.OwnGroup()
+		_ = touch.Run()
+	case "rename":
+		_ = os.Rename("log", "renamed")
+	default:
+		_, _ = log.WriteString(step)
+	}
+}
+
+// testNode is a node of a Set with one disk.
+type testNode struct {
+	*Set
+	t      *testing.T
+	dir    string
+	cmd    *exec.Cmd
+	exited <-chan struct{}
+	input  io.Writer
+	done   *bufio.Scanner
+}
+
+var stall = cluster.Fault{Kind: cluster.DiskFailure, Node: 1, Disk: wal.Fault{Kind: wal.Stall}}
+
+func newTestNode(t *testing.T, latency *synctime.Distribution) *testNode {
+	if err := available(); err != nil {
+		t.Skip(err)
+	}
+	n := &testNode{t: t, dir: filepath.Join(t.TempDir(), "n1")}
+	n.must(os.Mkdir(n.dir, 0o700))
+	measured := measure.NewPeriod()
+	measured.Set(0, 1)
+	var err error
+	n.Set, err = New(cluster.DiskControl{Faults: true, Hold: 1, Latency: latency, Measured: measured}, []string{n.dir})
+	n.must(err)
+	t.Cleanup(func() { n.kill(false) })
+	return n
+}
+
+func (n *testNode) must(err error) {
+	n.t.Helper()
+	if err != nil {
+		n.t.Fatal(err)
+	}
+}
+
+// start starts the node in a directory, as the child of a shell.
+func (n *testNode) start(dir string) {
+	program, err := os.Executable()
+	n.must(err)
+	n.cmd = exec.Command("/bin/sh", "-c", `"$0"; :`, program)
+	n.cmd.Dir, n.cmd.Env = dir, append(os.Environ(), nodeEnv+"=1")
+	n.input, err = n.cmd.StdinPipe()
+	n.must(err)
+	output, err := n.cmd.StdoutPipe()
+	n.must(err)
+	n.done = bufio.NewScanner(output)
+	n.exited, err = n.Start(1, n.cmd)
+	n.must(err)
+}
+
+// await checks which step completes next.
+func (n *testNode) await(step string) {
+	n.t.Helper()
+	if !n.done.Scan() || n.done.Text() != step {
+		n.t.Fatalf("the node completed %q, want %q", n.done.Text(), step)
+	}
+}
+
+func (n *testNode) do(steps ...string) {
+	n.t.Helper()
+	for _, step := range steps {
+		fmt.Fprintln(n.input, step)
+		n.await(step)
+	}
+}
+
+// beginSync returns when the disk has suspended a sync.
+func (n *testNode) beginSync(step string) {
+	before := n.Syncs()
+	fmt.Fprintln(n.input, step)
+	for began := time.Now(); n.Syncs() == before; time.Sleep(time.Millisecond) {
+		if time.Since(began) > time.Minute {
+			n.t.Fatalf("%s was not intercepted", step)
+		}
+	}
+}
+
+func (n *testNode) kill(powerLoss bool) {
+	if n.cmd != nil {
+		n.Crashing(cluster.Fault{Kind: cluster.ReplicaCrash, Node: 1, PowerLoss: powerLoss})
+		_ = child.KillGroup(n.cmd.Process)
+		<-n.exited
+		n.Killed(1)
+		n.cmd = nil
+	}
+}
+
+func (n *testNode) wantLog(want string) {
+	n.t.Helper()
+	if got, err := os.ReadFile(filepath.Join(n.dir, "log")); string(got) != want {
+		n.t.Errorf("the log is %q (%v), want %q", got, err, want)
+	}
+	if left, _ := os.ReadDir(filepath.Dir(n.dir)); len(left) != 1 {
+		n.t.Errorf("a copy is left: %v", left)
+	}
+}
+
+func TestIntegrationStallHoldsEverySync(t *testing.T) {
+	n := newTestNode(t, nil)
+	n.start(n.dir)
+	for _, sync := range []string{"fsync", "fdatasync", "msync", "sync_file_range"} {
+		n.do("a", sync)
+		n.must(n.Inject(stall, false))
+		n.beginSync(sync)
+		n.do("b", "c") // They would not complete first if the sync had returned.
+		n.Heal(stall)
+		n.await(sync)
+	}
+	n.must(n.Err())
+}
+
+func TestIntegrationSyncsAreDelayed(t *testing.T) {
+	const latency, extra = 30 * time.Millisecond, 40 * time.Millisecond
+	n := newTestNode(t, synctime.Uniform(latency, latency))
+	n.start(n.dir)
+	n.do("a")
+	n.must(n.Inject(cluster.Fault{Node: 1, Disk: wal.Fault{Kind: wal.Slow, Extra: 40e6}}, false))
+	began := time.Now()
+	n.do("fsync")
+	if took := time.Since(began); took < latency+extra {
+		t.Errorf("the sync took %v, want at least %v", took, latency+extra)
+	}
+}
+
+func TestIntegrationPowerLossKeepsWhatPrecededTheStall(t *testing.T) {
+	n := newTestNode(t, nil)
+	n.start(n.dir)
+	n.do("a", "fsync", "b")
+	n.must(n.Inject(cluster.Fault{Node: 1, Disk: wal.Fault{Kind: wal.Slow, Extra: 3600e9}}, false))
+	n.beginSync("fsync") // The node is copied while one of its threads cannot be stopped.
+	n.must(n.Inject(stall, false))
+	n.do("c", "rename")
+	n.kill(true)
+	n.wantLog("ab")
+
+	n.start(n.dir) // The stall continues, and a crash keeps what was written.
+	n.do("d")
+	n.kill(false)
+	n.wantLog("abd")
+
+	n.start(n.dir)
+	n.do("e")
+	n.kill(true)
+	n.wantLog("abd")
+	n.must(errors.Join(append(n.uncopied, n.Err())...))
+}
+
+func TestIntegrationUnseenDurabilityIsRefused(t *testing.T) {
+	for _, step := range []string{"O_SYNC", "O_DSYNC", "RWF_DSYNC", "io_uring", "process group"} {
+		n := newTestNode(t, nil)
+		n.start(n.dir)
+		n.do("a")
+		n.must(n.Inject(stall, false))
+		n.do(step, "b")
+		n.kill(true)
+		n.wantLog("ab")
+		if err := n.Err(); !errors.Is(err, cluster.ErrDiskControl) || !strings.Contains(err.Error(), step) {
+			t.Errorf("after %s, the error is %v", step, err)
+		}
+	}
+}
+
+// A program in a container has no filter, although the command that starts the container has one.
+func TestIntegrationFilesOfOtherProcessesAreKept(t *testing.T) {
+	n := newTestNode(t, nil)
+	n.start(t.TempDir())
+	n.do("a")
+	n.must(n.Inject(stall, false))
+	n.must(os.WriteFile(filepath.Join(n.dir, "log"), []byte("synced"), 0o600))
+	n.kill(true)
+	n.wantLog("synced")
+	if err := n.Err(); !errors.Is(err, cluster.ErrDiskControl) {
+		t.Errorf("the error is %v", err)
+	}
+}
+
+func TestCopyKeepsHolesAndLinks(t *testing.T) {
+	from, to := t.TempDir(), filepath.Join(t.TempDir(), "copy")
+	file, err := os.Create(filepath.Join(from, "sparse"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = file.WriteAt([]byte("data"), 1<<20)
+	err = errors.Join(err, file.Truncate(3<<20), file.Close(),
+		os.Link(file.Name(), filepath.Join(from, "hard")), os.Symlink("sparse", filepath.Join(from, "soft")),
+		unix.Mkfifo(filepath.Join(from, "pipe"), 0o600), copyTree(from, to))
+	if err != nil {
+		t.Fatal(err)
+	}
+	want, _ := os.ReadFile(file.Name())
+	if got, err := os.ReadFile(filepath.Join(to, "soft")); string(got) != string(want) {
+		t.Errorf("the copy has %d bytes that differ from the %d of the file; error: %v", len(got), len(want), err)
+	}
+	sparse, _ := os.Stat(filepath.Join(to, "sparse"))
+	hard, _ := os.Stat(filepath.Join(to, "hard"))
+	if !os.SameFile(sparse, hard) {
+		t.Error("the copy has two files instead of a hard link")
+	}
+}

@@ -1,0 +1,202 @@
+package disks
+
+import (
+	"fmt"
+	"os/exec"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/child"
+	"github.com/consbench/consbench/bench/synctime"
+	"github.com/consbench/consbench/bench/wal"
+	"github.com/consbench/consbench/bench/workload"
+)
+
+// Set holds the disks of a cluster. It is safe for concurrent use. A nil Set intercepts nothing, and has no faults.
+type Set struct {
+	control cluster.DiskControl
+	disks   []*disk
+
+	selfDelayed atomic.Bool           // see [Set.LeaveLatencyToNodes]
+	syncs       atomic.Uint64         // of all disks
+	unfollowed  atomic.Pointer[error] // the first reason why a disk does not control all durable writes
+
+	mu       sync.Mutex
+	losses   int     // the number of times that a node has lost power
+	uncopied []error // why some of them were only a crash
+}
+
+// New returns the disks of the nodes that keep their data in dirs, in the order of their IDs. It returns nil if the
+// run needs no control. A sync latency alone is optional, so New also returns nil if this system cannot apply it.
+func New(control cluster.DiskControl, dirs []string) (*Set, error) {
+	if !control.Faults && control.Latency == nil {
+		return nil, nil
+	}
+	if err := available(); err != nil {
+		if control.Faults {
+			return nil, fmt.Errorf("--fault: %w: %w", cluster.ErrDiskControl, err)
+		}
+		return nil, nil
+	}
+	s := &Set{control: control}
+	for i, dir := range dirs {
+		d := &disk{set: s, id: smr.NodeID(i + 1), dir: dir}
+		if control.Latency != nil {
+			d.latencies = control.Latency.Stream(control.Seed, uint64(d.id))
+		}
+		s.disks = append(s.disks, d)
+	}
+	return s, nil
+}
+
+// LatencyWarning returns a warning if control has a sync latency that this system cannot apply, and otherwise "".
+func LatencyWarning(control cluster.DiskControl) string {
+	if control.Latency == nil || available() == nil {
+		return ""
+	}
+	return "--sync-latency had no effect on the servers, because " + available().Error()
+}
+
+// Start starts the process of a node, like [child.Start]. The caller must call [Set.Killed] after it has killed it.
+func (s *Set) Start(id smr.NodeID, cmd *exec.Cmd) (exited <-chan struct{}, err error) {
+	if s == nil {
+		return child.Start(cmd)
+	}
+	return s.disks[id-1].start(cmd)
+}
+
+// Killed waits for the end of a node's process group, and discards its unsynced writes if it has lost power.
+func (s *Set) Killed(id smr.NodeID) {
+	if s != nil {
+		s.disks[id-1].killed()
+	}
+}
+
+// Supports reports whether the disks can inject a kind of fault.
+func (s *Set) Supports(kind cluster.FaultKind) bool { return s != nil && kind == cluster.DiskFailure }
+
+// Inject starts a disk fault. paused says that a fault has stopped the node's processes.
+func (s *Set) Inject(f cluster.Fault, paused bool) error {
+	switch {
+	case s != nil && f.Disk.Kind == wal.Stall:
+		s.disks[f.Node-1].stall(paused)
+	case s != nil && f.Disk.Kind == wal.Slow:
+		s.disks[f.Node-1].slow(time.Duration(f.Disk.Extra))
+	default:
+		return cluster.ErrUnsupported
+	}
+	return nil
+}
+
+// Heal ends a disk fault.
+func (s *Set) Heal(f cluster.Fault) {
+	switch {
+	case s != nil && f.Disk.Kind == wal.Stall:
+		s.disks[f.Node-1].resume()
+	case s != nil && f.Disk.Kind == wal.Slow:
+		s.disks[f.Node-1].slow(0)
+	}
+}
+
+// Crashing must be called before a node is killed for f. If f is a power loss, [Set.Killed] discards what the node has
+// written since its disk stalled.
+func (s *Set) Crashing(f cluster.Fault) {
+	if s != nil && f.PowerLoss {
+		s.disks[f.Node-1].cutPower()
+	}
+}
+
+// Hold returns the value for [cluster.SyncHolder].
+func (s *Set) Hold() smr.Time {
+	if s == nil {
+		return 0
+	}
+	return s.control.Hold
+}
+
+// Impaired reports whether the disk of a node is stalled or slow.
+func (s *Set) Impaired(id smr.NodeID) bool { return s != nil && s.disks[id-1].impaired() }
+
+// LeaveLatencyToNodes stops applying the sync latency, because the nodes report their syncs and get it that way.
+func (s *Set) LeaveLatencyToNodes() {
+	if s != nil {
+		s.selfDelayed.Store(true)
+	}
+}
+
+// Syncs returns the number of syncs that the nodes have called since the start of the measured period.
+func (s *Set) Syncs() uint64 {
+	if s == nil {
+		return 0
+	}
+	return s.syncs.Load()
+}
+
+// Err returns an error if the run has disk faults that cannot work for its nodes.
+func (s *Set) Err() error {
+	if s == nil || !s.control.Faults {
+		return nil
+	}
+	if err := s.unfollowed.Load(); err != nil {
+		return fmt.Errorf("--fault: %w: %w", cluster.ErrDiskControl, *err)
+	}
+	return nil
+}
+
+// Report adds what the disks did to a result whose totals include [Set.Syncs].
+func (s *Set) Report(o *cluster.Outcome, run *result.Run) {
+	if s == nil {
+		return
+	}
+	if !s.selfDelayed.Load() {
+		text := "the nodes called " + workload.Count(run.Totals.Fsyncs) + " syncs"
+		if s.control.Latency != nil {
+			text += ", each delayed by " + describe(s.control.Latency) + " in addition to the real disk"
+		}
+		run.Setup = append(run.Setup, text)
+	}
+	unfollowed := s.unfollowed.Load()
+	onlyReads := run.Reads != nil && run.Writes == nil
+	shouldSync := s.control.Faults || !s.selfDelayed.Load() // Reporting a sync is enough for a sync latency.
+	switch {
+	case unfollowed != nil && !s.selfDelayed.Load():
+		o.Warn(result.WarnOther, fmt.Sprintf("consbench did not delay every durable write: %v", *unfollowed))
+	case shouldSync && s.Syncs() == 0 && run.Commands.Acknowledged > 0 && !onlyReads:
+		o.Warn(result.WarnNotDurable, fmt.Sprintf("NOT DURABLE: %s commands were acknowledged, "+
+			"but the processes of the nodes called no sync", workload.Count(run.Commands.Acknowledged)))
+	}
+	s.reportLosses(run)
+}
+
+// describe returns a sync latency for a report.
+func describe(latency *synctime.Distribution) string {
+	if latency.Fixed() {
+		return workload.FormatDuration(latency.Longest())
+	}
+	return fmt.Sprintf("a drawn time with a mean of %v", latency.Mean().Round(10*time.Microsecond))
+}
+
+// reportLosses records the power losses that could discard nothing.
+func (s *Set) reportLosses(run *result.Run) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.uncopied) > 0 {
+		reason := fmt.Sprintf("in %d of %d power losses, a node kept all its files, because %v", len(s.uncopied), s.losses, s.uncopied[0])
+		omission := result.Omission{Check: "loss of unsynced writes", Extent: result.OmissionSampled, Reason: reason}
+		run.Verdict.Omissions = append(run.Verdict.Omissions, omission)
+	}
+}
+
+// recordLoss counts a power loss. uncopied says why it discarded nothing, and is otherwise nil.
+func (s *Set) recordLoss(uncopied error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.losses++
+	if uncopied != nil {
+		s.uncopied = append(s.uncopied, uncopied)
+	}
+}

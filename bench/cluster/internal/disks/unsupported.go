@@ -1,0 +1,24 @@
+//go:build !linux || !(amd64 || arm64)
+
+package disks
+
+import (
+	"errors"
+	"os/exec"
+)
+
+var errPlatform = errors.New("that needs Linux on amd64 or arm64")
+
+// group is never created on this system, because [New] calls available first.
+type group struct{}
+
+func available() error { return errPlatform }
+
+func startGroup(*exec.Cmd, *disk) (*group, <-chan struct{}, error) { return nil, nil, errPlatform }
+
+func copyTree(_, _ string) error { return errPlatform }
+
+func (*group) serve()       {}
+func (*group) stop() error  { return errPlatform }
+func (*group) resume()      {}
+func (*group) close() error { return errPlatform }

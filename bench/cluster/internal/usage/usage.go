@@ -1,0 +1,28 @@
+// Package usage measures the CPU time and the memory of the processes that a run has started as its nodes.
+package usage
+
+import "github.com/consbench/consbench/bench/cluster"
+
+// Meter adds up the resources that the processes of the nodes have used.
+type Meter struct {
+	sum        cluster.NodeUsage
+	incomplete bool // the operating system did not report the usage of some node
+}
+
+// Add adds the usage of the running incarnation of a node, whose first process has the given ID.
+func (m *Meter) Add(pid int) {
+	usage, err := Read(pid)
+	if err != nil {
+		m.incomplete = true
+	}
+	m.sum.CPU += usage.CPU
+	m.sum.PeakRSS = max(m.sum.PeakRSS, usage.PeakRSS)
+}
+
+// Total returns the usage of all that were added, or nil if it is unknown.
+func (m *Meter) Total() *cluster.NodeUsage {
+	if m.incomplete {
+		return nil
+	}
+	return new(m.sum)
+}
