@@ -184,7 +184,7 @@ func (t *report) deployment() (out doc.Facts) {
 	}})
 	if best.Protocol == "raft" {
 		out = append(out, raftSettings(&timers, usedPreVote(best.Usual))...)
-		out = append(out, confirmation(best.Usual, &timers)...)
+		out = append(out, t.confirmation(best, &timers)...)
 	}
 	return out
 }

@@ -8,8 +8,10 @@ import (
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/workload"
 )
 
 // confirmedSettings are the settings of a recommendation that also apply to real etcd servers.
@@ -17,6 +19,7 @@ var confirmedSettings = []string{
 	"start", "election-timeout", "heartbeat", "pre-vote",
 	"topology", "replica-regions", "client-regions", "leader", "delay", "jitter", "bandwidth",
 	"rate", "arrival", "clients", "inflight", "size", "mix", "read-ratio", "read-mode", "key-distribution", "conflicts", "keys",
+	"sync-latency", "duration", "fault",
 }
 
 // usedPreVote reports whether runs had pre-vote. It assumes the default for an older result that lacks their
@@ -26,10 +29,17 @@ func usedPreVote(runs *result.AdvisedRun) bool {
 	return err != nil || cfg.Nodes < 1 || cfg.PreVote
 }
 
-// confirmation returns the command that repeats the runs of a recommendation on local etcd servers. It returns
-// nothing for an older result that lacks their configuration.
-func confirmation(runs *result.AdvisedRun, timers *result.AdvisedTimers) doc.Facts {
-	cfg, err := config.Read(runs.Config)
+// The leader of a confirming run crashes after beforeCrash. The run then lasts for several election timeouts, which
+// allows for a split vote.
+const (
+	beforeCrash        = 15 * time.Second
+	timeoutsAfterCrash = 3
+)
+
+// confirmation returns the command that tests a recommendation on local etcd servers, and what it should measure. It
+// returns nothing for an older result that lacks the configuration of the runs.
+func (t *report) confirmation(option *finding.Option, timers *result.AdvisedTimers) doc.Facts {
+	cfg, err := config.Read(option.Usual.Config)
 	if err != nil || cfg.Nodes < 1 || cfg.Nodes > config.MaxServers {
 		return nil
 	}
@@ -47,6 +57,8 @@ func confirmation(runs *result.AdvisedRun, timers *result.AdvisedTimers) doc.Fac
 	cfg.Start, cfg.System, cfg.Network = fmt.Sprintf("etcd:%d", cfg.Nodes), "etcd", config.NetworkTCP
 	cfg.Heartbeat = time.Duration(timers.Heartbeat)
 	cfg.ElectionMin, cfg.ElectionMax = time.Duration(timers.ElectionMin), time.Duration(timers.ElectionMax)
+	cfg.Duration = beforeCrash + timeoutsAfterCrash*cfg.ElectionMax
+	cfg.Faults = []string{"crash leader at " + workload.FormatDuration(beforeCrash)}
 	command := []string{"consbench-peers", "run"}
 	for _, flag := range config.RerunFlags(cfg) {
 		if slices.Contains(confirmedSettings, flag.Setting.Name) {
@@ -57,5 +69,31 @@ func confirmation(runs *result.AdvisedRun, timers *result.AdvisedTimers) doc.Fac
 	if differences != nil {
 		out = append(out, doc.Fact{Items: []string{"That run differs, because " + doc.And(differences) + "."}})
 	}
+	out.Add("Predicted", t.prediction(option)...)
 	return out
+}
+
+// prediction returns the simulated figures that a confirming run measures too.
+func (t *report) prediction(option *finding.Option) (items []string) {
+	var usual []string
+	for _, percentile := range []string{"p50", "p99"} {
+		if s, known := option.Usual.Values["response."+percentile]; known {
+			usual = append(usual, percentile+" "+doc.Bound(doc.Duration(s.Average().Value), s.Average().AtLeast))
+		}
+	}
+	if usual != nil {
+		items = append(items, doc.And(usual)+" before the crash")
+	}
+	if option.Crash == nil {
+		return items
+	}
+	if s, known := option.Crash.Values[t.f.Outage]; known {
+		outage := "an outage"
+		if t.f.Outage == "write.unavailable" {
+			outage = "a write outage"
+		}
+		items = append(items, fmt.Sprintf("%s of %s to %s in %s",
+			outage, doc.Duration(s.Low), doc.Bound(doc.Duration(s.High), s.HighAtLeast), doc.Plural(s.Count, "seed")))
+	}
+	return items
 }
