@@ -161,7 +161,7 @@ docs: pictures ## regenerate the output and pictures shown in the docs
 pages: ## build the lessons as a static site in pages/
 	$(GO) run ./cmd/consbench explain --pages pages
 
-peers: ## regenerate results/peers.md (95 minutes on a quiet machine)
+peers: ## regenerate results/peers.md (100 minutes on a quiet machine)
 	cd cmd/consbench-peers && $(GO) build -ldflags '$(LDFLAGS)' -o ../../bin/consbench-peers . && \
 	$(GO) run ./cells -program ../../bin/consbench-peers -o ../../results/peers.md $(CELLS)
 
