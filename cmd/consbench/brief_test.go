@@ -16,7 +16,11 @@ func checkBriefReport(t *testing.T, flags string, labels ...string) {
 	t.Helper()
 	t.Setenv("COLUMNS", "80")
 	text := succeeds(t, words("run --quiet "+flags)...)
-	if answer, _, _ := strings.Cut(text, "\n\n"); strings.Count(answer, "\n") >= 10 || !strings.HasSuffix(answer, ".") {
+	answer, _, hasSeveralRuns := strings.Cut(text, "\nSIDE BY SIDE ") // Their answer is that table.
+	if !hasSeveralRuns {
+		answer, _, _ = strings.Cut(text, "\n\n")
+	}
+	if strings.Count(answer, "\n") >= 9 || !hasSeveralRuns && !strings.HasSuffix(answer, ".") {
 		t.Errorf("run %s: the first ten lines lack the answer:\n%s", flags, text)
 	}
 	previous := ""

@@ -61,9 +61,6 @@ func TestLongMisleadingComparisons(t *testing.T) {
 			checkLossesShown(t, c, text)
 			checkRatios(t, text)
 			checkHeadlineRules(t, c, text)
-			if n := strings.Count(text, "\n"); n > 40 {
-				t.Errorf("the report has %d lines:\n%s", n, text)
-			}
 		})
 	}
 }

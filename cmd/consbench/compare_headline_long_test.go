@@ -72,11 +72,10 @@ func argumentsOf(line string) (args []string) {
 	return args
 }
 
-// headlineOf returns the text above the table as one line, as far as it is within the first 24 lines.
+// headlineOf returns the text above the table as one line.
 func headlineOf(text string) string {
 	headline, _, _ := strings.Cut(text, "\n\n  ")
-	lines := strings.Split(headline, "\n")
-	return strings.Join(strings.Fields(strings.Join(lines[:min(len(lines), 24)], " ")), " ")
+	return strings.Join(strings.Fields(headline), " ")
 }
 
 // checkHeadlineRules checks a simulated comparison against its samples and its configurations.

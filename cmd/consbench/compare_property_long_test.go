@@ -347,13 +347,18 @@ func answerRows(t *testing.T, text string) (rows []tableRow) {
 	return rows
 }
 
-// checkLossesShown checks that the report marks or names every significant loss, and
-// that its first sentence does not call a side with losses better or the same.
+// admitsLoss matches the words with which the first sentence of a comparison reports a loss.
+var admitsLoss = regexp.MustCompile(`worse in|lost most`)
+
+// checkLossesShown checks that the report marks or names every significant loss, that its first ten lines mention
+// one, and that it does not call a side with losses better or the same.
 func checkLossesShown(t *testing.T, c *result.Comparison, text string) {
 	rows := answerRows(t, text)
 	_, alsoWorse, _ := strings.Cut(text, "ALSO WORSE")
 	alsoWorse, _, _ = strings.Cut(alsoWorse, "\n\n") // The table may follow.
 	alsoWorse = unwrapped(alsoWorse)
+	lines := strings.Split(text, "\n")
+	firstTenLines := unwrapped(strings.Join(lines[:min(len(lines), 10)], "\n"))
 	for line, verdict := range verdictsOf(c) {
 		words := append(strings.Fields(line), "")
 		side, _ := strconv.Atoi(words[1])
@@ -372,6 +377,9 @@ func checkLossesShown(t *testing.T, c *result.Comparison, text string) {
 		}
 		if standing := finding.Compare(c).Sides[side].Standing; verdict == "worse" && !strings.Contains(metric, "/") && standing != finding.Worse && standing != finding.Mixed {
 			t.Errorf("the conclusion hides the loss of %s:\n%s", line, text)
+		}
+		if verdict == "worse" && !strings.Contains(metric, "/") && !admitsLoss.MatchString(firstTenLines) {
+			t.Errorf("the first ten lines do not mention a loss, although %s is one:\n%s", line, text)
 		}
 	}
 }

@@ -45,18 +45,21 @@ func WarningTexts(g *result.Gate) []string {
 	return slices.Concat(g.Warnings, lists.Map(serious, wording.CountedText))
 }
 
-// warnings returns the serious warnings of a gate, followed by the functions that did not run. If there are more than
-// lines of those, the last line counts the rest. lines must be at least 2.
-func warnings(g *result.Gate, lines int) (facts doc.Facts) {
-	texts := slices.Concat(g.Warnings, lists.Map(NotRun(g), NotRunText))
+// warnings returns the warnings of a gate, and the serious ones of its runs.
+func warnings(g *result.Gate) doc.Facts {
+	return append(wording.SeriousWarnings(g.RunWarnings), lists.Map(g.Warnings, asWarning)...)
+}
+
+func asWarning(text string) doc.Fact { return wording.Warning("Warning", text) }
+
+// notRunWarnings lists the changed functions that did not run. If there are more than lines of those, the last line
+// counts the rest. lines must be at least 2.
+func notRunWarnings(g *result.Gate, lines int) doc.Facts {
+	texts := lists.Map(NotRun(g), NotRunText)
 	if hidden := len(NotRun(g)) - lines + 1; hidden > 1 {
 		texts = append(texts[:len(texts)-hidden], "not run: "+doc.Plural(hidden, "more changed function")+"; --verbose lists them")
 	}
-	facts = wording.SeriousWarnings(g.RunWarnings)
-	for _, text := range texts {
-		facts = append(facts, wording.Warning("Warning", text))
-	}
-	return facts
+	return lists.Map(texts, asWarning)
 }
 
 // NotCovered lists what a gate did not check in one line. It returns "" if there is nothing to list.

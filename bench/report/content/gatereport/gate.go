@@ -99,16 +99,16 @@ func (g *report) bySource(all bool) *doc.Document {
 	return g.document(body, g.allRemarks())
 }
 
-// allRemarks returns every warning of a gate, all that it skipped and its coverage.
+// allRemarks returns all code that a gate did not run, all that it skipped and its coverage.
 func (g *report) allRemarks() doc.Facts {
-	return slices.Concat(warnings(g.Gate, math.MaxInt), gateSkipped(g.Skipped), coverage(g.Coverage))
+	return slices.Concat(notRunWarnings(g.Gate, math.MaxInt), gateSkipped(g.Skipped), coverage(g.Coverage))
 }
 
 // exactNote defines the label of simulated runs.
 const exactNote = doc.Note("an exact comparison uses simulated runs, which have no measurement noise")
 
-// document puts the sections of body between the finding and the conclusion of a gate. The remarks precede
-// the conclusion.
+// document puts the sections of body between the finding and the conclusion of a gate. The warnings follow the
+// finding, and the remarks precede the conclusion.
 func (g *report) document(body []doc.Section, remarks doc.Facts) *doc.Document {
 	d := &doc.Document{Kind: "Gate"}
 	d.Title, d.Tone = gateTitle(g.Gate)
@@ -119,6 +119,7 @@ func (g *report) document(body []doc.Section, remarks doc.Facts) *doc.Document {
 	if text := Outdated(g.Gate); text != "" {
 		top.Add(doc.Text(text))
 	}
+	top.Add(warnings(g.Gate))
 	if g.Renew != nil {
 		remarks = append(remarks, g.renewal())
 	}

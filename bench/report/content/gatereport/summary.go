@@ -45,7 +45,7 @@ func (g *report) summary() *doc.Document {
 	if len(g.Skipped) <= maxSkipped {
 		skipped = gateSkipped(g.Skipped)
 	}
-	remarks := slices.Concat(warnings(g.Gate, maxNotRun), skipped, coverage(g.Coverage))
+	remarks := slices.Concat(notRunWarnings(g.Gate, maxNotRun), skipped, coverage(g.Coverage))
 	return g.document(append(body, runs), remarks)
 }
 
