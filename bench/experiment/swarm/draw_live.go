@@ -242,14 +242,15 @@ func (d *liveDrawer) forgetfulQuorum(at Time) (end Time) {
 }
 
 // forgottenElection holds an election while no sync completes, and then cuts the power. A node that acts on a term or
-// a vote before it is durable lets that term have a second leader.
+// a vote before it is durable lets that term have a second leader. The winner stays away, so that it cannot win again.
 func (d *liveDrawer) forgottenElection(at Time) (end Time) {
 	idle := at + 2*d.trip() + d.election/10 // The followers have synced the last entries by then.
 	lost := idle + d.election + d.around(d.election/2)
-	d.add(at, lost-at, "crash leader")
+	d.add(at, lost-at+d.trip(), "crash leader")
 	d.add(idle, lost-idle, "disk stall all")
+	d.add(lost, 3*d.election, "crash leader")
 	d.add(lost, ms, "power-loss all")
-	return lost + 3*d.election
+	return lost + 4*d.election
 }
 
 // rivalCandidates starts an election in which two halves of the cluster can reach only the focus. The votes of the
