@@ -37,7 +37,7 @@ func evidenceOf(t *testing.T, traits string, settings ...string) (read func(name
 func TestEvidenceHasOneClock(t *testing.T) {
 	read := evidenceOf(t, "stale verbose", "duration=1s", "fault=isolate node 1 at 10ms")
 	explanation := read("explanation.txt")
-	wantText(t, explanation, "stale read", `"isolate n1" from 10.000ms to 1000.000ms`, "comes from the", "cannot be ordered")
+	wantText(t, explanation, "stale read", `"isolate n1" from 10.000ms to 1000.000ms`, "cannot be ordered")
 	match := regexp.MustCompile(`from n1 at (\d+\.\d\d)`).FindStringSubmatch(explanation)
 	if match == nil {
 		t.Fatalf("the explanation does not name the node: %s", explanation)

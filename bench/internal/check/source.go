@@ -50,28 +50,44 @@ func (m *Misfit) Provenance() string {
 		ValueName(w.ID), kind, w.words(), w.Client, m.Time(w.Call), outcome)
 }
 
-// Contradicted returns the earlier operation that the one at At most directly contradicts, or nil if there is none.
-// That is its rival, or else the last write that was acknowledged before it began, or else its source.
-func (m *Misfit) Contradicted() *Operation {
-	if i := m.Rival(); i >= 0 {
-		return &m.Operations[i]
-	}
-	odd, source := &m.Operations[m.At], m.Source()
-	for i := range slices.Backward(m.Operations) {
+// Contradicted returns the earlier operations that the one at At contradicts, in the order of their calls: its rival,
+// and the first and the last write after its source that were acknowledged before it began.
+func (m *Misfit) Contradicted() (earlier []*Operation) {
+	odd, source, rival := &m.Operations[m.At], m.Source(), m.Rival()
+	var missed []int
+	for i := range m.Operations {
 		w := &m.Operations[i]
 		isNewer := source == nil || w.Call > source.Call
 		if w.wrote() && w.Return < odd.Call && isNewer {
-			return w
+			missed = append(missed, i)
 		}
 	}
-	return source
+	if odd.Found == Unreported && len(missed) > 0 { // A failed compare-and-swap does not say which writes it has seen.
+		missed = missed[len(missed)-1:]
+	}
+	for i := range m.Operations {
+		if i == rival || len(missed) > 0 && (i == missed[0] || i == missed[len(missed)-1]) {
+			earlier = append(earlier, &m.Operations[i])
+		}
+	}
+	return earlier
+}
+
+// Since returns the call of the earliest operation that takes part in the violation. That is its source only if it
+// contradicts no other operation.
+func (m *Misfit) Since() int64 {
+	first := cmp.Or(m.Source(), &m.Operations[m.At])
+	if earlier := m.Contradicted(); len(earlier) > 0 {
+		first = earlier[0]
+	}
+	return min(first.Call, m.Operations[m.At].Call)
 }
 
 // excerptRows is the number of operations before the violation that [Misfit.Excerpt] shows in any case.
 const excerptRows = 6
 
 // Excerpt returns a table of the operations on the key that matter most: the source of the value, the contradicted
-// operation, and those just before the one at At.
+// operations, and those just before the one at At.
 func (m *Misfit) Excerpt() string {
 	odd := &m.Operations[m.At]
 	rows := slices.Clone(m.Operations[max(0, m.At-excerptRows) : m.At+1])
@@ -85,7 +101,9 @@ func (m *Misfit) Excerpt() string {
 			rows = append(rows, *o)
 		}
 	}
-	mark(m.Contradicted(), "is contradicted")
+	for _, o := range m.Contradicted() {
+		mark(o, "is contradicted")
+	}
 	mark(m.Source(), "is the source of the value")
 	mark(odd, "cannot be ordered")
 	slices.SortStableFunc(rows, func(a, b Operation) int { return cmp.Compare(a.Call, b.Call) })

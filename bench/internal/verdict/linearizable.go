@@ -118,11 +118,7 @@ func (r *Run) explainMisfit(covered *coverage) result.Check {
 		if provenance := odd.Provenance(); provenance != "" {
 			text += "; " + provenance
 		}
-		since := o.Call
-		if earlier := odd.Contradicted(); earlier != nil {
-			since = min(since, earlier.Call)
-		}
-		c = failed(linearizable, "%s%s", text, r.circumstancesSince(smr.Time(since), smr.Time(o.Return)))
+		c = failed(linearizable, "%s%s", text, r.circumstancesSince(smr.Time(odd.Since()), smr.Time(o.Return)))
 	} else if read := odd.StaleRead(); read != "" {
 		c = failed(linearizable, "stale read: %s (times count from the start of the cluster, and the measured period began at %.3fms)", read, float64(r.From)/1e6)
 	} else {
