@@ -61,7 +61,7 @@ func TestIntegrationPowerLossFindsAMissingSync(t *testing.T) {
 func TestIntegrationSlowDisks(t *testing.T) {
 	const latency = 30 * time.Millisecond
 	for _, flag := range []string{"--sync-latency=30ms", "--fault=disk slow 30ms all at 0s"} {
-		r := run(t, 0, hashicorp(t), onDisk(t, flag, "--rate=10/s", "--duration=2s")...)
+		r := run(t, 0, hashicorp(t), onDisk(t, flag, "--rate=40/s", "--duration=2s")...)
 		if median := time.Duration(*r.Latency.Response.P50); median < latency || r.Totals.Fsyncs == 0 {
 			t.Errorf("with %s, the median is %v after %d syncs", flag, median, r.Totals.Fsyncs)
 		}
