@@ -4,13 +4,13 @@
 # If your go.mod replaces consbench with a local clone, run go mod vendor and commit vendor/,
 # because the runner has no such clone. See consbench's docs/protocol.md#steps.
 #
-# The "exact" job repeats the simulated runs in committed baseline files, which
-# consbench gate --save PATH creates. Simulation is deterministic, so a slow or noisy runner
+# The "exact" job repeats the standard suite, which consbench gate --save PATH records in
+# baselines that you commit. Simulation is deterministic, so a slow or noisy runner
 # cannot make this job fail. A workload that changed passes if several seeds show that it is
 # better or equal. To accept one that is worse, run consbench gate --baseline PATH --update and
 # commit the files. Give the same PATH to --accept in the "live" job, which then accepts it too.
 #
-# The "live" job builds the target branch without the pull request. It simulates the standard
+# The "live" job is optional. It builds the target branch without the pull request, simulates the standard
 # suite in both builds and names the changed code that did not run. Then it runs both builds in
 # interleaved pairs: every protocol over TCP, then one protocol with its log on disk. The live
 # runs of each command take at most GATE_BUDGET, and stop earlier once there is a verdict.
@@ -21,7 +21,7 @@
 #
 # consbench gate detects GitHub Actions. It annotates the pull request with the cause of a
 # failure and adds a table to the job summary. The last two steps of each job upload the
-# verdict as JSON and as JUnit XML.
+# verdict as JSON and as JUnit XML, and the evidence of an incorrect run.
 name: consbench
 
 on:

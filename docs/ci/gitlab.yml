@@ -13,7 +13,7 @@
     - test ! -s gate.json || bin/consbench export --to junit gate.json -o gate.xml
   artifacts:
     when: always
-    paths: [gate.json]
+    paths: [gate.*] # the result, and the evidence of an incorrect run
     reports:
       junit: gate.xml
 
@@ -30,7 +30,7 @@ consbench-exact:
   allow_failure:
     exit_codes: 75 # the last line of each job uses this status to show a noisy result as a warning
 
-# These jobs compare with the target branch in a merged results pipeline, and otherwise with the merge base.
+# These optional jobs compare with the target branch in a merged results pipeline, and otherwise with the merge base.
 consbench-live:
   extends: .consbench-against
   script:

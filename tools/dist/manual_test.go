@@ -58,19 +58,29 @@ func checkInstalled(t *testing.T, bin, manual string) {
 	}
 }
 
-// checkTemplates runs the download steps of the CI templates for --exec, with an archive and with the
-// binary from its unpacked copy.
+// checkTemplates runs the download in the CI templates for --exec, with an archive and with the
+// binary from its unpacked copy. A wrong checksum must install nothing.
 func checkTemplates(t *testing.T, archive, unpacked string) {
 	binary := filepath.Join(unpacked, "consbench")
 	templates := shell(t, filepath.Join(unpacked, "docs/ci/exec"), "cat", "github.yml", "gitlab.yml")
-	steps := regexp.MustCompile(`(?s)download=.*?chmod [^\n]*`).FindAllString(templates, -1)
-	if len(steps) != 3 {
-		t.Fatalf("found %d download steps, want 3", len(steps))
+	steps := regexp.MustCompile(`(?s)binary=.*?rm -rf [^\n]*`).FindAllString(templates, -1)
+	if len(steps) != 2 {
+		t.Fatalf("found %d steps that install consbench, want 2", len(steps))
 	}
-	for _, step := range lists.Unique(steps) {
+	for _, step := range steps {
 		for _, source := range []string{archive, binary} {
 			dir := t.TempDir()
-			shell(t, dir, "env", "RUNNER_TEMP="+dir, "BINARY_URL=file://"+source, "bash", "-eo", "pipefail", "-c", step)
+			install := func(checksum string) ([]byte, error) {
+				return exec.Command("env", "RUNNER_TEMP="+dir, "CI_PROJECT_DIR="+dir, "TMPDIR="+dir, "BINARY_URL=file://"+source,
+					"BINARY_SHA256="+checksum, "bash", "-eo", "pipefail", "-c", step).CombinedOutput()
+			}
+			if _, err := install(strings.Repeat("0", 64)); err == nil {
+				t.Errorf("%s was installed with a wrong checksum", source)
+			}
+			checksum, _, _ := strings.Cut(shell(t, dir, "sha256sum", source), " ")
+			if out, err := install(checksum); err != nil || strings.Contains(string(out), "cached") {
+				t.Fatalf("%s: %v\n%s", source, err, out)
+			}
 			shell(t, dir, "./consbench", "version")
 			shell(t, dir, "cmp", "consbench", binary)
 		}

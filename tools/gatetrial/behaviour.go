@@ -64,6 +64,17 @@ var behaviourChanges = []change{
 		pairs: replace("raft/replicate.go", "if inFlight >= c.cfg.Inflight {", "if inFlight >= min(c.cfg.Inflight, 32<<10) {"),
 	},
 	{
+		name: "small-syncs", area: raftArea, kind: sync, harm: slowerAnswers,
+		what: "the log syncs at most four records at a time",
+		pairs: replace("bench/wal/disk.go", "r, d.opts.Policy == Always)", "r, d.opts.Policy == Always || d.stats.Records%4 == 3)") +
+			replace("bench/wal/disk.go", "d.opts.Policy == Always && n > 0", "n > 0"),
+	},
+	{
+		name: "vote-restarts-timer", area: raftArea, kind: failover, harm: longerOutage,
+		what:  "a refused vote restarts the election timer too",
+		pairs: replace("raft/follower.go", "p.voteRound = m.round", "p.voteRound = m.round; c.election.Restart(now)"),
+	},
+	{
 		name: "python-late", area: pythonArea, kind: failover, harm: longerOutage,
 		what:  "election timeouts are a quarter longer",
 		pairs: pythonTimeout("self.random.randint(*self.timeouts) * 5 // 4"),

@@ -11,13 +11,14 @@ import (
 
 // change is one pull request of the trial.
 type change struct {
-	name  string
-	area  string // the part of the program that it changes
-	kind  kind
-	what  string // a description in Markdown
-	short bool   // the short trial includes it, so its verdict must not depend on noise
-	pairs string // the edits, in the format of package pairs
-	harm  string // with -judge, a pattern that the first three lines of the report must match
+	name   string
+	area   string // the part of the program that it changes
+	kind   kind
+	what   string // a description in Markdown
+	short  bool   // the short trial includes it, so its verdict must not depend on noise
+	pairs  string // the edits, in the format of package pairs
+	harm   string // with -judge, a pattern that the first three lines of the report must match
+	accept string // a shell command that updates the baselines in the pull request
 
 	gate  string   // if set, the trial runs only consbench gate with these flags, not the jobs of the template
 	busy  int      // number of busy processes that compete with that gate

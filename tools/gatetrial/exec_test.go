@@ -15,46 +15,72 @@ import (
 )
 
 var (
-	repeatExec = flag.Int("exec.repeat", 1, "number of times to try each change to the Python example; each simulated baseline has another seed")
-	execJob    = flag.String("exec.job", "exact", "job of the template to try: exact, or live, which depends on timing")
+	execChanges = flag.String("exec.changes", "^slow catch-up$", "`pattern` that selects the changes to the Python example; . selects all")
+	execJob     = flag.String("exec.job", "exact", "job of the template to try: exact, or live, which depends on timing")
+	execQuick   = flag.Bool("exec.quick", false, "save only six seeds, which is enough for a large regression")
+	execSaved   = flag.String("exec.baselines", "", "absolute path of a `directory` with the saved suite of the example, which saves time")
+	execSeeds   = flag.Int("exec.reseedings", 0, "number of further ways to seed the example's random numbers")
 )
 
-// nodeChanges are pull requests to the Python example.
-var nodeChanges = []struct {
+// nodeChange is a pull request to the Python example.
+type nodeChange struct {
 	name     string
 	jobs     []string
 	metric   string // must rise beyond its limit; empty for a harmless change
 	old, new string
-}{
-	{"a comment", []string{"exact", "live"}, "", "    # Replication", "    # Log replication"},
-	{"one more message per commit", []string{"exact"}, "messages/commit",
-		"    def execute(self, request: Json) -> Json:", `    def on_notice(self, src, body):
+	accepted bool // the pull request updates the baselines
+}
+
+const (
+	drawTimeout = "self.random.randint(*self.timeouts)"
+	seedRandom  = `random.Random(options.get("seed"))`
+)
+
+var (
+	exactJob = []string{"exact"}
+	liveJob  = []string{"live"}
+	bothJobs = []string{"exact", "live"}
+)
+
+var nodeChanges = []nodeChange{
+	{
+		name: "slow catch-up", jobs: bothJobs, metric: "catch_up/commit",
+		old: "self.log[index:index + self.batch]", new: `self.log[index:index + (1 if kind == "catch-up" else self.batch)]`,
+	},
+	{name: "reseeded", jobs: bothJobs, old: seedRandom, new: `random.Random(str(options.get("seed")) + self.id)`},
+	{name: "accepted timeout", jobs: bothJobs, old: drawTimeout, new: drawTimeout + " * 2", accepted: true},
+	{name: "a comment", jobs: bothJobs, old: "    # Replication", new: "    # Log replication"},
+	{
+		name: "one more message per commit", jobs: exactJob, metric: "messages/commit",
+		old: "    def execute(self, request: Json) -> Json:", new: `    def on_notice(self, src, body):
         pass
     def execute(self, request):
         if self.role == "leader":
-            self.send(self.peers[0], {"type": "notice", "term": self.storage.term})`},
-	{"failover slower by 10%", []string{"exact"}, "election.first_commit",
-		"        self.deadline = self.now + self.random.randint(*self.timeouts)",
-		"        self.deadline = self.now + self.random.randint(*self.timeouts) * 11 // 10"},
-	{"election timeout doubled", []string{"live"}, "unavailable",
-		"        self.deadline = self.now + self.random.randint(*self.timeouts)",
-		"        self.deadline = self.now + self.random.randint(*self.timeouts) * 2"},
-	{"doubled memory", []string{"live"}, "node_peak_rss", "class Storage:", `BALLAST = b"x" * 15_000_000
-class Storage:`},
-	{"doubled messages", []string{"live"}, "messages/commit",
-		"        self.send(peer, body, kind)", "        self.send(peer, body, kind)\n        self.send(peer, body, kind)"},
-	// The extra messages are labelled as heartbeats, so that only the response time can fail.
-	{"one more round trip", []string{"live"}, "response.p50",
-		"    def on_request(self, client: str, request: Json) -> None:", `    def on_request(self, client, request):
+            self.send(self.peers[0], {"type": "notice", "term": self.storage.term})`,
+	},
+	{name: "failover slower by 10%", jobs: exactJob, metric: "election.first_commit", old: drawTimeout, new: drawTimeout + " * 11 // 10"},
+	{name: "election timeout doubled", jobs: bothJobs, metric: "unavailable", old: drawTimeout, new: drawTimeout + " * 2"},
+	{
+		name: "doubled memory", jobs: liveJob, metric: "node_peak_rss",
+		old: "class Storage:", new: "BALLAST = b\"x\" * 15_000_000\nclass Storage:",
+	},
+	{
+		name: "doubled messages", jobs: liveJob, metric: "messages/commit",
+		old: "        self.send(peer, body, kind)", new: "        self.send(peer, body, kind)\n        self.send(peer, body, kind)",
+	},
+	{ // The extra messages are labelled as heartbeats, so that the messages per commit do not fail.
+		name: "one more round trip", jobs: liveJob, metric: "response.p50",
+		old: "    def on_request(self, client: str, request: Json) -> None:", new: `    def on_request(self, client, request):
         self.send(self.peers[0], {"type": "ping", "term": 0, "held": [client, request]}, "heartbeat")
     def on_ping(self, src, body):
         self.send(src, {**body, "type": "pong"}, "heartbeat")
     def on_pong(self, src, body):
-        client, request = body["held"]`},
+        client, request = body["held"]`,
+	},
 }
 
-// TestLongExecTemplate runs a job of the template for nodes in any language, in a repository that holds
-// only the Python example and its baseline.
+// TestLongExecTemplate runs a job of the template for nodes in any language, in a repository that holds only the
+// Python example. It sets only the source of consbench, which is a copy of the working tree.
 func TestLongExecTemplate(t *testing.T) {
 	ctx, bin, path := t.Context(), t.TempDir(), filepath.Join(root, execTemplate)
 	must := func(err error) {
@@ -63,43 +89,70 @@ func TestLongExecTemplate(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	shell := func(dir, script string) {
-		t.Helper()
-		if out, err := command(ctx, dir, "sh", "-c", script, bin).CombinedOutput(); err != nil {
-			t.Fatalf("%s: %v\n%s", script, err, out)
-		}
-	}
-	shell(root, `go build -o "$0" ./cmd/consbench`)
-	shell(bin, `mkdir release && ln consbench release && tar -c release | gzip -1 >release.tar.gz`)
 	jobs, err := readJobs(path)
 	must(err)
 	at := slices.IndexFunc(jobs, func(j *job) bool { return j.name == *execJob })
-	baseline := regexp.MustCompile(`(?m)^#   (consbench .*)\n#   (consbench .*)`).FindStringSubmatch(read(t, path))
-	if at < 0 || baseline == nil {
-		t.Fatalf("%s lacks the job %s or the command for its baseline", path, *execJob)
+	commands := regexp.MustCompile(`(?m)^#   (consbench .*)`).FindAllStringSubmatch(read(t, path), -1)
+	if at < 0 || len(commands) != 2 {
+		t.Fatalf("%s lacks the job %s, or the commands that save and update the baselines", path, *execJob)
 	}
-	for _, s := range jobs[at].Steps { // the lines marked "your"
-		s.Env["BINARY_URL"], s.Env["BUILD_COMMAND"], s.Env["NODE_COMMAND"] = "file://"+bin+"/release.tar.gz", "", "./raft.py"
+	install := jobs[at].Steps[0]
+	variables := fmt.Sprintf("PATH='%s':$PATH BUILD_COMMAND='%s' NODE_COMMAND='%s'; ",
+		bin, install.Env["BUILD_COMMAND"], install.Env["NODE_COMMAND"])
+	save, update := variables+commands[0][1], variables+commands[1][1]
+	if *execQuick {
+		save += " --seeds 6"
 	}
-	for i := range *repeatExec {
-		s, err := newScratch(ctx, filepath.Join(root, "examples/python"), t.TempDir())
-		must(err)
-		shell(s.origin, fmt.Sprintf(`NODE_COMMAND=./raft.py; "$0"/%s --seed %d && "$0"/%s --seeds 6`, baseline[1], 42+i, baseline[2]))
-		must(git(ctx, s.origin, "add --all", "commit -m baseline"))
-		for _, c := range nodeChanges {
-			if !slices.Contains(c.jobs, *execJob) {
-				continue
-			}
-			pair := "@@ raft.py\n-" + c.old + "\n+" + strings.ReplaceAll(c.new, "\n", "\n+")
-			o, err := try(ctx, s, jobs[at:at+1], change{name: c.name, pairs: pair}, maxBudget)
-			must(err)
-			r := o.last()
-			t.Logf("%s: exit %d after %v. %s", c.name, r.status, o.took.Round(time.Second), o.firstLine())
-			if c.metric == "" && r.status != 0 || c.metric != "" && (r.status != exitFailed || !rose(t, s, c.metric)) {
-				t.Errorf("%s, repetition %d: wrong verdict\n%s%s", c.name, i+1, r.report, r.messages)
-			}
+	if *execSaved != "" {
+		save = "cp -R '" + *execSaved + "' baselines"
+	}
+
+	source, err := newScratch(ctx, root, t.TempDir())
+	must(err)
+	s, err := newScratch(ctx, filepath.Join(root, "examples/python"), t.TempDir())
+	must(err)
+	for _, script := range []string{install.Run, save} { // The jobs then find that build in their cache.
+		shell := command(ctx, s.origin, "bash", "-ec", script)
+		shell.Env = append(shell.Env, "RUNNER_TEMP="+bin, "SOURCE_URL="+source.origin, "SOURCE_REVISION=main")
+		if out, err := shell.CombinedOutput(); err != nil {
+			t.Fatalf("%s: %v\n%s", script, err, out)
 		}
 	}
+	s.cached = filepath.Join(bin, "consbench")
+	must(git(ctx, s.origin, "add --all", "commit -m baselines"))
+
+	propose := func(c nodeChange) *gateResult {
+		pull := change{name: c.name, pairs: replace("raft.py", c.old, strings.ReplaceAll(c.new, "\n", "\n+"))}
+		if c.accepted {
+			pull.accept = update
+		}
+		o, err := try(ctx, s, jobs[at:at+1], pull, maxBudget)
+		must(err)
+		t.Logf("%s: exit %d after %v. %s", c.name, o.last().status, o.took.Round(time.Second), firstLines(o.last().report, 3))
+		return o.last()
+	}
+	chosen := regexp.MustCompile(*execChanges)
+	for _, c := range nodeChanges {
+		if !slices.Contains(c.jobs, *execJob) || !chosen.MatchString(c.name) {
+			continue
+		}
+		r := propose(c)
+		if c.metric == "" && r.status != 0 || c.metric != "" && (r.status != exitFailed || !rose(t, s, c.metric)) {
+			t.Errorf("%s: wrong verdict\n%s%s", c.name, r.report, r.messages)
+		}
+	}
+	undecided := 0
+	for i := range *execSeeds {
+		seed := fmt.Sprintf(`random.Random(str(options.get("seed")) + "/%d")`, i)
+		switch r := propose(nodeChange{name: fmt.Sprint("reseeding ", i+1), old: seedRandom, new: seed}); r.status {
+		case 0:
+		case exitInconclusive:
+			undecided++
+		default:
+			t.Errorf("%s: wrong verdict\n%s%s", seed, r.report, r.messages)
+		}
+	}
+	t.Logf("%d of %d further reseedings are undecided", undecided, *execSeeds)
 }
 
 // rose reports whether a metric failed the last gate with a higher value than before.

@@ -149,6 +149,41 @@ func checkTemplatesAgree(t *testing.T, template string, files int) {
 	}
 }
 
+// TestTemplatesKeepResults checks that all templates upload the result with its evidence, and excuse noisy live runs.
+func TestTemplatesKeepResults(t *testing.T) {
+	upload := regexp.MustCompile(`(path: |paths: \[|artifacts: ')gate\.\*`)
+	for _, name := range strings.Fields("github.yml gitlab.yml Jenkinsfile exec/github.yml exec/gitlab.yml") {
+		text := read(t, filepath.Join(root, "docs/ci", name))
+		if !upload.MatchString(text) {
+			t.Errorf("%s does not upload gate.*", name)
+		}
+		for _, found := range gateCommand.FindAllStringSubmatch(text, -1) {
+			command, file := found[0], found[1]
+			isLive, excusesNoise := strings.Contains(command, "--against"), strings.Contains(command, "--inconclusive warn")
+			if !strings.HasPrefix(file, "gate.") || isLive != excusesNoise || !strings.Contains(command, "--changes warn") {
+				t.Errorf("%s runs %s", name, command)
+			}
+		}
+	}
+}
+
+// TestTemplatesPinOneRevision checks that the templates for --exec build the same commit of this repository.
+func TestTemplatesPinOneRevision(t *testing.T) {
+	pin := regexp.MustCompile(`SOURCE_REVISION: ([0-9a-f]{40}) `)
+	github := pin.FindStringSubmatch(read(t, filepath.Join(root, execTemplate)))
+	gitlab := pin.FindStringSubmatch(read(t, filepath.Join(root, "docs/ci/exec/gitlab.yml")))
+	if github == nil || !slices.Equal(github, gitlab) {
+		t.Fatalf("the templates pin %q and %q", github, gitlab)
+	}
+	shallow, err := gitCommand(t.Context(), root, "rev-parse", "--is-shallow-repository").Output()
+	if err != nil || strings.TrimSpace(string(shallow)) != "false" {
+		t.Skip("the history of the repository is not available")
+	}
+	if err := git(t.Context(), root, "merge-base --is-ancestor "+github[1]+" HEAD"); err != nil {
+		t.Errorf("%s is not in the history: %v", github[1], err)
+	}
+}
+
 // fakeWorkflow runs a fake gate in two jobs. The file consbench stands for the program under test.
 const fakeWorkflow = `
 env:

@@ -60,9 +60,7 @@ func (o *options) record(ctx context.Context, dir, area string) error {
 	}
 	script := `./consbench gate --save "$0" --protocol raft`
 	if area == pythonArea {
-		script = `mkdir "$0"
-			./consbench run --exec "$1" --network sim --rate 200/s -d 2s --fault 'crash leader at 1s' -o "$0/crash.json"
-			./consbench gate --baseline "$0" --exec "$1" --update`
+		script = `./consbench gate --save "$0" --exec "$1"`
 	}
 	_, err := child.Output(command(ctx, dir, "sh", "-ec", script, area, pythonCommand))
 	return err

@@ -22,12 +22,13 @@ type scratch struct {
 	origin    string // the repository; main holds a copy of the working tree
 	workspace string // the checkout of the running job
 	temp      string // $RUNNER_TEMP
+	cached    string // if set, a consbench binary that each job finds in its cache
 }
 
 // newScratch copies the working tree at root, without the files that git ignores, into a new
 // repository in dir.
 func newScratch(ctx context.Context, root, dir string) (*scratch, error) {
-	s := &scratch{filepath.Join(dir, "origin"), filepath.Join(dir, "workspace"), filepath.Join(dir, "temp")}
+	s := &scratch{origin: filepath.Join(dir, "origin"), workspace: filepath.Join(dir, "workspace"), temp: filepath.Join(dir, "temp")}
 	names, err := child.Output(command(ctx, root, "git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"))
 	if err != nil {
 		return nil, fmt.Errorf("listing the files of %s with git: %w", root, err)
@@ -59,6 +60,11 @@ func (s *scratch) propose(ctx context.Context, c *change) error {
 			return err
 		}
 	}
+	if c.accept != "" {
+		if _, err := child.Output(command(ctx, s.origin, "sh", "-ec", c.accept)); err != nil {
+			return err
+		}
+	}
 	return git(ctx, s.origin, "commit --all --allow-empty -m change", "checkout -B merge main", "merge --no-ff -m merge change")
 }
 
@@ -68,6 +74,11 @@ func (s *scratch) propose(ctx context.Context, c *change) error {
 func (s *scratch) run(ctx context.Context, j *job, budget time.Duration) ([]gateResult, error) {
 	for _, dir := range []string{s.workspace, s.temp} {
 		if err := errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o755)); err != nil {
+			return nil, err
+		}
+	}
+	if s.cached != "" {
+		if err := os.Symlink(s.cached, filepath.Join(s.temp, "consbench")); err != nil {
 			return nil, err
 		}
 	}

@@ -92,7 +92,7 @@ func (j *job) prepare(global map[string]string) error {
 		switch {
 		case action == "actions/checkout":
 			j.depth = cmp.Or(s.With["fetch-depth"], "1")
-		case action == "actions/setup-go", action == "actions/upload-artifact":
+		case action == "actions/setup-go", action == "actions/cache", action == "actions/upload-artifact":
 		case action != "":
 			return fmt.Errorf("the trial cannot run the action %s", s.Uses)
 		case strings.Contains(s.Run, "apt-get") && !s.isGate(): // The trial does not install packages on this machine.

@@ -1,19 +1,23 @@
-# A GitHub Actions workflow that checks a node in any language for regressions (see docs/exec.md).
-# Copy it to .github/workflows/consbench.yml, edit the lines marked "your", and add the steps that
-# install your compiler. It does not need Go.
+# A GitHub Actions workflow that checks a node in any language for regressions (see docs/guides/gate.md).
+# Copy it to .github/workflows/consbench.yml and set SOURCE_URL. For a node other than the Python
+# example, also edit the other lines marked "your", and add the steps that install your compiler.
 #
-# The "exact" job is for a node with the simulation extension; otherwise delete it. A noisy runner
-# cannot make it fail. Create its baseline with these commands, and commit the file:
+# The "exact" job repeats the standard suite in simulated time, so a noisy runner cannot make it
+# fail. A change passes if it is better or equal. Create the baselines once, and commit them:
 #
-#   consbench run --exec "$NODE_COMMAND" --network sim --rate 200/s -d 2s --fault 'crash leader at 1s' -o baseline.json
-#   consbench gate --baseline baseline.json --exec "$NODE_COMMAND" --update
+#   consbench gate --save baselines --build "$BUILD_COMMAND" --exec "$NODE_COMMAND"
 #
-# The second command adds further seeds, so that a change passes if it is better or equal. To accept
-# one that is worse, run that command and commit the file again.
+# To accept a change that is worse, run this command and commit the files in the same pull request:
 #
-# The "live" job works with any node. It runs the target branch and the pull request alternately in
-# real time. It limits the median response time, the messages per commit, the CPU time, the memory, the
-# share of failed commands and the outage after a crash or an isolation of the leader.
+#   consbench gate --baseline baselines --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" --update
+#
+# The "live" job is optional. It runs the target branch and the pull request alternately in real
+# time, and limits the median response time, the messages per commit, the CPU time, the memory and
+# the share of failed commands. A noisy result is only a warning.
+#
+# For a node without simulated time, delete the "exact" job, and "--baseline baselines" in the
+# "live" job. That job then also crashes and isolates the leader. To accept a trade-off, add a
+# flag such as --allow 'unavailable<=+150%' for that pull request.
 name: consbench
 
 on:
@@ -23,9 +27,13 @@ permissions:
   contents: read
 
 env:
-  BINARY_URL: https://example.com/consbench_linux_amd64.tar.gz # your copy of the release archive, or of the binary
-  BUILD_COMMAND: cargo build --release # your build command, or "" for a script
-  NODE_COMMAND: target/release/my-node # your node, relative to the repository
+  SOURCE_URL: "" # your Git URL of consbench
+  SOURCE_REVISION: f14d303c62a3b103b5fd96922f66a704d56ba978 # Save the baselines with this commit of consbench.
+  # To download consbench instead of building it, set these two, and delete the step setup-go.
+  BINARY_URL: "" # a copy of the Linux archive, or of the binary
+  BINARY_SHA256: ""
+  BUILD_COMMAND: "" # your build command, such as cargo build --release
+  NODE_COMMAND: ./raft.py # your node, relative to the repository
 
 jobs:
   exact:
@@ -33,20 +41,53 @@ jobs:
     timeout-minutes: 20
     steps:
       - uses: actions/checkout@v7
-      - name: Download
+      - &cache
+        uses: actions/cache@v5
+        with:
+          path: ${{ runner.temp }}/consbench
+          key: consbench-${{ runner.os }}-${{ runner.arch }}-${{ env.SOURCE_REVISION }}-${{ env.BINARY_SHA256 }}
+      - &go
+        uses: actions/setup-go@v7
+        with:
+          go-version: "1.26"
+          cache: false
+      - &install
+        name: Install consbench
         run: |
-          download=$(mktemp)
-          curl -fsSL "$BINARY_URL" -o "$download"
-          if member=$(tar -tzf "$download" 2>/dev/null | grep -x '[^/]*/consbench'); then
-            tar -xzOf "$download" "$member" >"$RUNNER_TEMP/consbench"
-            rm "$download"
+          binary="$RUNNER_TEMP/consbench"
+          work=$(mktemp -d)
+          if [ -x "$binary" ]; then
+            echo "Using the cached consbench."
+          elif [ -n "$BINARY_URL" ]; then
+            curl -fsSL "$BINARY_URL" -o "$work/file"
+            echo "${BINARY_SHA256:?set it to the checksum of BINARY_URL}  $work/file" | sha256sum -c -
+            if member=$(tar -tzf "$work/file" 2>/dev/null | grep -x '[^/]*/consbench'); then
+              tar -xzOf "$work/file" "$member" >"$binary"
+            else
+              cp "$work/file" "$binary"
+            fi
+            chmod +x "$binary"
           else
-            mv "$download" "$RUNNER_TEMP/consbench"
+            git clone --quiet --no-checkout "${SOURCE_URL:?set it to your Git URL of consbench}" "$work"
+            git -C "$work" checkout --quiet "$SOURCE_REVISION"
+            CGO_ENABLED=0 go build -C "$work" -trimpath -o "$binary" ./cmd/consbench
           fi
-          chmod +x "$RUNNER_TEMP/consbench"
+          rm -rf "$work"
       - name: Gate
         run: |
-          "$RUNNER_TEMP/consbench" gate --baseline baseline.json --changes warn --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" -o gate.json
+          "$RUNNER_TEMP/consbench" gate --baseline baselines --changes warn --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" -o gate.json
+      - &export
+        name: Export
+        if: always()
+        run: |
+          test ! -s gate.json || "$RUNNER_TEMP/consbench" export --to junit gate.json -o gate.xml
+      - &upload
+        uses: actions/upload-artifact@v7
+        if: always()
+        with:
+          name: consbench-${{ github.job }}
+          path: gate.* # the result, and the evidence of an incorrect run
+          if-no-files-found: ignore
 
   live:
     runs-on: ubuntu-latest
@@ -57,17 +98,11 @@ jobs:
       - uses: actions/checkout@v7
         with:
           fetch-depth: 2 # HEAD^1 is the target branch without the pull request
-      - name: Download
-        run: |
-          download=$(mktemp)
-          curl -fsSL "$BINARY_URL" -o "$download"
-          if member=$(tar -tzf "$download" 2>/dev/null | grep -x '[^/]*/consbench'); then
-            tar -xzOf "$download" "$member" >"$RUNNER_TEMP/consbench"
-            rm "$download"
-          else
-            mv "$download" "$RUNNER_TEMP/consbench"
-          fi
-          chmod +x "$RUNNER_TEMP/consbench"
+      - *cache
+      - *go
+      - *install
       - name: Gate
         run: |
-          "$RUNNER_TEMP/consbench" gate --against HEAD^1 --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" --budget "$GATE_BUDGET" -o gate.json
+          "$RUNNER_TEMP/consbench" gate --against HEAD^1 --baseline baselines --changes warn --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" --budget "$GATE_BUDGET" --inconclusive warn -o gate.json
+      - *export
+      - *upload

@@ -1,41 +1,74 @@
-# GitLab CI jobs that check a node in any language for regressions (see docs/exec.md). Add them to
-# .gitlab-ci.yml and edit the lines marked "your". The comments in github.yml explain the jobs.
+# GitLab CI jobs that check a node in any language for regressions (see docs/guides/gate.md). Add them
+# to .gitlab-ci.yml and set SOURCE_URL. For a node other than the Python example, also edit the other
+# lines marked "your". The comments in github.yml explain the jobs.
 .consbench:
-  image: rust:1 # your image, with git, curl and tar
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
   variables:
-    BINARY_URL: https://example.com/consbench_linux_amd64.tar.gz # your copy of the release archive, or of the binary
-    BUILD_COMMAND: cargo build --release # your build command, or "" for a script
-    NODE_COMMAND: target/release/my-node # your node, relative to the repository
-    GATE_BUDGET: 10m
-    GIT_DEPTH: 0 # fetch the full history, which must contain the revision to build
+    SOURCE_URL: "" # your Git URL of consbench
+    SOURCE_REVISION: f14d303c62a3b103b5fd96922f66a704d56ba978 # Save the baselines with this commit of consbench.
+    # To download consbench instead of building it, set these two.
+    BINARY_URL: "" # a copy of the Linux archive, or of the binary
+    BINARY_SHA256: ""
+    BUILD_COMMAND: "" # your build command, such as cargo build --release
+    NODE_COMMAND: ./raft.py # your node, relative to the repository
+
+consbench-install:
+  extends: .consbench
+  image: golang:1.26
+  cache:
+    key: consbench-$SOURCE_REVISION-$BINARY_SHA256
+    paths: [consbench]
+  script:
+    - |
+      binary="$CI_PROJECT_DIR/consbench"
+      work=$(mktemp -d)
+      if [ -x "$binary" ]; then
+        echo "Using the cached consbench."
+      elif [ -n "$BINARY_URL" ]; then
+        curl -fsSL "$BINARY_URL" -o "$work/file"
+        echo "${BINARY_SHA256:?set it to the checksum of BINARY_URL}  $work/file" | sha256sum -c -
+        if member=$(tar -tzf "$work/file" 2>/dev/null | grep -x '[^/]*/consbench'); then
+          tar -xzOf "$work/file" "$member" >"$binary"
+        else
+          cp "$work/file" "$binary"
+        fi
+        chmod +x "$binary"
+      else
+        git clone --quiet --no-checkout "${SOURCE_URL:?set it to your Git URL of consbench}" "$work"
+        git -C "$work" checkout --quiet "$SOURCE_REVISION"
+        CGO_ENABLED=0 go build -C "$work" -trimpath -o "$binary" ./cmd/consbench
+      fi
+      rm -rf "$work"
+  artifacts:
+    paths: [consbench]
+
+.consbench-gate:
+  extends: .consbench
+  image: python:3 # your image, with git
+  needs: [consbench-install]
   before_script:
     - git config --global --add safe.directory "$CI_PROJECT_DIR" # the clone may belong to another user
-    - |
-      download=$(mktemp)
-      curl -fsSL "$BINARY_URL" -o "$download"
-      if member=$(tar -tzf "$download" 2>/dev/null | grep -x '[^/]*/consbench'); then
-        tar -xzOf "$download" "$member" >consbench
-        rm "$download"
-      else
-        mv "$download" consbench
-      fi
-      chmod +x consbench
   after_script:
     - test ! -s gate.json || ./consbench export --to junit gate.json -o gate.xml
   artifacts:
     when: always
-    paths: [gate.json]
+    paths: [gate.*] # the result, and the evidence of an incorrect run
     reports:
       junit: gate.xml
 
 consbench-exact:
-  extends: .consbench
+  extends: .consbench-gate
   script:
-    - ./consbench gate --baseline baseline.json --changes warn --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" -o gate.json
+    - ./consbench gate --baseline baselines --changes warn --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" -o gate.json
 
 consbench-live:
-  extends: .consbench
+  extends: .consbench-gate
+  variables:
+    GATE_BUDGET: 10m
+    GIT_DEPTH: 0 # fetch the full history, which must contain the revision to build
+  allow_failure:
+    exit_codes: 75 # the last line uses this status to show a noisy result as a warning
   script:
-    - ./consbench gate --against "${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}" --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" --budget "$GATE_BUDGET" -o gate.json
+    - ./consbench gate --against "${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}" --baseline baselines --changes warn --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" --budget "$GATE_BUDGET" --inconclusive warn -o gate.json
+    - if grep -q '"verdict":.*"inconclusive"' gate.json; then exit 75; fi
