@@ -120,7 +120,7 @@ func (g *report) document(body []doc.Section, remarks doc.Facts) *doc.Document {
 		top.Add(doc.Text(text))
 	}
 	top.Add(warnings(g.Gate))
-	if g.Renew != nil {
+	if len(g.Renew) > 1 && g.Renew[1] == "gate" { // A stored file must not make the report recommend another command.
 		remarks = append(remarks, g.renewal())
 	}
 	end := doc.Section{Summary: true}
@@ -140,7 +140,7 @@ func (g *report) renewal() doc.Fact {
 	if g.Exit != 0 {
 		label = "To accept"
 	}
-	return doc.Fact{Label: label, Items: g.Renew, Command: true}
+	return doc.Fact{Label: label, Items: lists.Map(g.Renew, doc.Clean), Command: true}
 }
 
 // opening returns the first paragraph of the report of a gate.
