@@ -42,6 +42,7 @@ func hasFaults(c *config.Config) bool { return len(c.Faults) > 0 }
 type comparing struct {
 	pairs        int
 	all, verbose bool
+	scenarioList string // the value of --scenarios
 
 	scenarios   bool // at least one side is a scenario
 	repeat      int  // the highest repeat count of any side
@@ -59,6 +60,9 @@ func (p program) compareCommand() command {
 		settings:     slices.Concat(k.runSettings(), out.settings(), k.settings()),
 		completeArgs: p.completeSides,
 		prepare: func(c *invocation) (action, error) {
+			if c.IsSet("scenarios") {
+				return k.prepareTable(c, out)
+			}
 			if areSweeps(c.args) {
 				return k.sweeps(c, out)
 			}
@@ -105,6 +109,12 @@ func (k *comparing) settings() config.Settings {
 			Example: "40", DefaultHelp: "6 to 12 in simulation, or up to 100 with faults; 20 in live runs",
 			Var: &k.pairs,
 		},
+		{
+			Name: "scenarios", FlagOnly: true,
+			Help: "compare the sides in each of these comma-separated scenarios, and show one row for each. \"standard\" stands for a set of loads and faults that suits all protocols",
+			Kind: "list", Example: scenario.StandardName,
+			Var: &k.scenarioList,
+		},
 		verboseSetting(&k.verbose,
 			"add the ratios with their intervals, the other latencies of each region, the method and the machine"),
 		switchSetting(&k.all, "all", "like --verbose, with all metrics instead of the key ones"),
@@ -130,6 +140,7 @@ tell". Runs that are not CORRECT are left out, and the report says how many ther
 were.`
 
 const compareExamples = `  consbench compare raft multipaxos paxos
+  consbench compare raft multipaxos --scenarios standard
   consbench compare multipaxos mencius epaxos --topology wan5 --mix ycsb-a
   consbench compare raft:nodes=3 raft:nodes=5 --topology wan5
   consbench compare raft raft:batch=1,heartbeat=20ms --network inproc
@@ -213,7 +224,9 @@ func (k *comparing) outcome(file *result.Comparison, rerun []string) *outcome {
 // judgeComparison returns the exit status of a comparison and the errors that explain it.
 func judgeComparison(c *result.Comparison, signalled int) (int, []error) {
 	p := problems{}
-	for _, s := range c.Sides {
+	sides := lists.FlatMap(c.PerScenario(), func(c *result.Comparison) []result.Side { return c.Sides })
+	against := lists.FlatMap(c.PerScenario(), func(c *result.Comparison) []result.Against { return c.Against })
+	for _, s := range sides {
 		for i := range s.Samples {
 			p.addSafety(s.Name, &s.Samples[i])
 		}
@@ -226,10 +239,12 @@ func judgeComparison(c *result.Comparison, signalled int) (int, []error) {
 	}
 	switch {
 	case len(p[result.OutcomeIncorrect]) > 0:
+	case c.Interrupted && len(c.Scenarios) > 0:
+		p.add(result.OutcomeInterrupted, "interrupted after %d of %d scenarios", len(c.PerScenario()), len(c.Scenarios))
 	case c.Interrupted:
 		p.add(result.OutcomeInterrupted, "interrupted after %d of %d pairs", c.Against[0].Pairs, c.Pairs)
-	case !slices.ContainsFunc(c.Against, func(a result.Against) bool { return a.Pairs > 0 }):
-		for _, s := range c.Sides {
+	case !slices.ContainsFunc(against, func(a result.Against) bool { return a.Pairs > 0 }):
+		for _, s := range sides {
 			if i := slices.IndexFunc(s.Samples, func(s result.Sample) bool { return s.Status == result.Failed && !s.Aborted && s.Unhealthy == "" }); i >= 0 {
 				p.add(result.OutcomeFailed, "%s: %s", s.Name, s.Samples[i].Detail)
 			}

@@ -44,6 +44,9 @@ func fill(v reflect.Value, s string, depth int) {
 		if v.Type().Elem().Kind() == reflect.Uint8 {
 			return // raw JSON
 		}
+		if v.Type().Elem() == reflect.TypeFor[result.ScenarioRow]() {
+			return // a row holds another comparison, so filling it would not end
+		}
 		v.Set(reflect.MakeSlice(v.Type(), 2, 2))
 		for i := range 2 {
 			fill(v.Index(i), s, depth+1)
@@ -135,10 +138,17 @@ func hostile(t testing.TB, s string) []*resultFile {
 			p.Values["throughput"], p.Values["response.p99"] = result.Middle{Count: 1, Median: float64(1000 * (j + 1))}, result.Middle{Count: 1, Median: float64(1e6 * (j + 1))}
 		}
 	}
+	row, table := *c, *c
+	row.Rerun = []string{"x"}
+	table.Scenarios = []result.ScenarioRow{
+		{Scenario: s, Doc: s, Outcome: s, Unable: []string{"", ""}, Scaled: s, Comparison: &row},
+		{Scenario: s, Outcome: s, Unable: []string{"", s}},
+	}
 	settings := []content.Setting{{Name: s, Value: s}}
 	return []*resultFile{
 		{export.Document{Name: s, Result: r}, []string{s, s}, settings, nil}, {export.Document{Name: s, Comparison: c}, nil, settings, nil},
 		{Document: export.Document{Name: s, Elections: e}}, {Document: export.Document{Name: s, Gate: g}}, {export.Document{Name: s, Sweep: k}, nil, settings, nil},
+		{Document: export.Document{Name: s, Comparison: &table}},
 	}
 }
 

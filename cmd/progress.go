@@ -27,6 +27,7 @@ type progress struct {
 	last    time.Time
 	shown   bool
 	ending  func() bool // a signal has asked the run to end
+	prefix  string      // precedes each update, to say which part of a longer experiment is running
 
 	stderr  io.Writer  // for notices, which --quiet does not suppress
 	writing sync.Mutex // guards the output and shown, because notices come from any goroutine
@@ -49,9 +50,9 @@ func newProgress(w io.Writer, quiet bool, ending func() bool) *progress {
 // update reports the state of a run.
 func (p *progress) update(u bench.Update) {
 	if p.columns > 0 {
-		p.note(describe(u, true))
+		p.note(p.prefix + describe(u, true))
 	} else {
-		p.tell(describe(u, false))
+		p.tell(p.prefix + describe(u, false))
 	}
 }
 

@@ -203,6 +203,7 @@ from a YAML file such as this one:
   expect:
     - unavailable<=500ms
     - raft: messages/commit<=10
+  outcome: response.p99              # decides its row in compare --scenarios
 
 Keys have the names of the flags of consbench run, except that network.kind is
 --network, storage.kind is --storage and workload.phases is --phase. Unknown keys,

@@ -38,15 +38,39 @@ type Comparison struct {
 	Rerun       []string     `json:"rerun,omitempty"` // command that repeats it, split into parts that must not be wrapped
 
 	RunWarnings []CountedWarning `json:"run_warnings,omitempty"`
+
+	// Scenarios is set if the sides were compared in several scenarios. The samples and verdicts are then in its rows,
+	// and Sides has only the names, the counts of runs and the configurations in the first scenario.
+	Scenarios []ScenarioRow `json:"scenarios,omitempty"`
 }
 
-// SideName returns the name of side i, with its letter if another side has the same name.
+// SideName returns the name of side i, with its letter if another side has the same name. It leaves out
+// [Comparison.SharedSource].
 func (c *Comparison) SideName(i int) string {
 	name := c.Sides[i].Name
 	if lists.Count(c.Sides, func(s Side) bool { return s.Name == name }) > 1 {
 		name += " (" + Letter(i) + ")"
 	}
+	if source := c.SharedSource(); source != "" {
+		return strings.TrimPrefix(name, source+":")
+	}
 	return name
+}
+
+// SharedSource returns the scenario or file that the names of all sides start with, as in leader-crash:raft and
+// leader-crash:epaxos. It returns "" if there is none.
+func (c *Comparison) SharedSource() string {
+	sources := lists.Distinct(c.Sides, func(s Side) string {
+		at := strings.Index(s.Name, ":"+s.Protocol)
+		if at < 0 || s.Protocol == "" || s.Name[:at] == s.Protocol { // exec:exec=./node has no source
+			return ""
+		}
+		return s.Name[:at]
+	})
+	if len(sources) != 1 {
+		return ""
+	}
+	return sources[0]
 }
 
 // Side is one side of a comparison: a protocol with its settings, or a result file.
@@ -192,6 +216,8 @@ type Sample struct {
 	Caused    int                `json:"elections_caused"`    // elections caused by faults
 
 	Overload string `json:"overload,omitempty"` // the evidence that the run was overloaded or never recovered from a fault
+
+	UntilHealed bool `json:"until_healed,omitempty"` // an outage ended only when its fault did
 
 	Warnings     []string      `json:"warnings,omitempty"`      // as in [Run]
 	WarningCodes []WarningCode `json:"warning_codes,omitempty"` // the code of each warning

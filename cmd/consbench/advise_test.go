@@ -22,7 +22,7 @@ func TestBriefAdvice(t *testing.T) {
 	}
 	for _, file := range files {
 		short, long := succeeds(t, "report", file), succeeds(t, "report", "-v", file)
-		if tables := strings.Count(short, " heartbeat "); tables != 1 {
+		if tables := strings.Count(short, "\n ("); tables != 1 { // a wide table has several parts, but one legend
 			t.Errorf("%s has %d tables, want 1:\n%s", file, tables, short)
 		}
 		for _, detail := range []string{"nothing fails", "--repeat", "MACHINE"} {

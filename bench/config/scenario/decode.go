@@ -16,6 +16,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/suggest"
@@ -85,6 +86,7 @@ type Expected struct {
 type Scenario struct {
 	Name     string // name of the built-in scenario or of the file
 	Doc      string
+	Outcome  string // the metric that decides the scenario in a comparison; "" selects the default
 	Settings []Setting
 	Expect   []Expected
 	Text     []byte // contents of the file, in UTF-8
@@ -252,7 +254,7 @@ func clip(s string) string {
 }
 
 // sections lists the top-level keys in order. A key that is not itself a setting contains settings.
-var sections = []string{"doc", "protocols", "seed", "repeat", "cluster", "timers", "network", "storage", "workload", "faults", "expect"}
+var sections = []string{"doc", "protocols", "seed", "repeat", "cluster", "timers", "network", "storage", "workload", "faults", "expect", "outcome"}
 
 // keysOf returns the keys of a section, or the top-level keys for "".
 func keysOf(section string) (keys []string) {
@@ -300,6 +302,8 @@ func (d *decoder) object(n *yaml.Node, section string) {
 			d.at(key, below, "unknown key%s", cmp.Or(hint(key.Value, names), "; the valid keys are "+strings.Join(names, ", ")))
 		case below == "doc":
 			d.Doc, _ = d.value(value, nil, below)
+		case below == "outcome":
+			d.outcome(value, below)
 		case below == "expect":
 			d.each(value, below, d.expectation)
 		case settingAt(below) == nil:
@@ -307,6 +311,21 @@ func (d *decoder) object(n *yaml.Node, section string) {
 		default:
 			d.setting(value, settingAt(below), below)
 		}
+	}
+}
+
+// outcome reads the metric that decides the scenario in a comparison.
+func (d *decoder) outcome(n *yaml.Node, path string) {
+	if !d.plain(n, yaml.ScalarNode, path, ", such as response.p99") {
+		return
+	}
+	switch m, err := measure.Find(clip(n.Value)); {
+	case err != nil:
+		d.at(n, path, "%v", err)
+	case m.Better == measure.Neither:
+		d.at(n, path, "%s is neither better nor worse when it is higher; use a metric such as response.p99", m.Name)
+	default:
+		d.Outcome = m.Name
 	}
 }
 

@@ -30,6 +30,18 @@ func Names() (out []string) {
 	return out
 }
 
+// StandardName stands for the scenarios of [Standard] in a list of scenarios.
+const StandardName = "standard"
+
+// Standard returns the names of the built-in scenarios that every built-in protocol can run, and in which the order
+// of the regions does not matter.
+func Standard() []string {
+	return []string{
+		"steady", "three-regions", "capacity", "leader-crash", "follower-crash", "partition-minority", "constrained",
+		"flapping-link", "slow-follower", "lossy-link", "overload",
+	}
+}
+
 // Builtin returns the built-in scenario with the given name, or nil if there is none.
 func Builtin(name string) *Scenario {
 	text, err := builtin.ReadFile("builtin/" + name + ".yaml")

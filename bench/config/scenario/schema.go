@@ -37,6 +37,10 @@ var kinds = map[string]object{
 func Schema() []byte {
 	top := object{
 		"doc": object{"type": "string", "description": "A one-line description of the scenario."},
+		"outcome": object{
+			"type": "string", "examples": []string{"response.p99"},
+			"description": "The metric that decides the scenario in consbench compare --scenarios. The default is unavailable with faults, and otherwise response.p50.",
+		},
 		"expect": object{"type": "array", "description": "Thresholds that every run must meet. The exit status is 99 if one is missed.", "items": object{
 			"description": "A threshold, optionally under a key that lists the protocols it applies to, such as \"raft, multipaxos\". consbench metrics lists the metrics. With a topology, a region may follow the metric after an @.", "examples": []string{"unavailable<=500ms", "p99@eu-west-1<=250ms"},
 			"anyOf": []object{{"type": "string"}, {"type": "object", "minProperties": 1, "maxProperties": 1, "additionalProperties": object{"type": "string"}}},

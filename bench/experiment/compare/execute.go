@@ -188,6 +188,7 @@ func (r *runner) record(j *job) {
 		run := &j.file.Runs[0]
 		r.unhealthy = run.Health.Worse()
 		s := SampleWithRegions(run, &r.sides[j.side].Config, j.pair)
+		s.UntilHealed = outageUntilHealed(run, &r.sides[j.side].Config)
 		if j.shared {
 			DropProcessWide(&s)
 		}

@@ -47,6 +47,9 @@ func populate(v reflect.Value, s string, depth int) {
 		if v.Type().Elem().Kind() == reflect.Uint8 {
 			return // raw JSON
 		}
+		if v.Type().Elem() == reflect.TypeFor[result.ScenarioRow]() {
+			return // a row holds another comparison, so filling it would not end
+		}
 		v.Set(reflect.MakeSlice(v.Type(), 2, 2))
 		for i := range 2 {
 			populate(v.Index(i), s, depth+1)

@@ -48,7 +48,9 @@ func writeGobench(o *output, docs []Document, _ Options) error {
 		}
 		switch d.Kind() {
 		case Comparison:
-			b.comparison(o, d, e.GOMAXPROCS)
+			for _, c := range d.Comparison.PerScenario() {
+				b.comparison(o, &Document{Name: d.Name, Comparison: c}, e.GOMAXPROCS)
+			}
 		case Elections:
 			b.elections(d)
 		default:

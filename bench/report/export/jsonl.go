@@ -172,14 +172,17 @@ func seriesLines(d *Document) (lines []any) {
 }
 
 // comparedLines returns a line for each metric of each pair of sides. The name of a regional metric includes its region.
-func comparedLines(d *Document) (lines []any) {
-	c := d.Comparison
+func comparedLines(d *Document) []any {
+	return lists.FlatMap(d.Comparison.PerScenario(), func(c *result.Comparison) []any { return linesOfComparison(d.Name, c) })
+}
+
+func linesOfComparison(file string, c *result.Comparison) (lines []any) {
 	for _, a := range c.Against {
 		base, side := comparedNames(c, &a)
 		for _, l := range slices.Concat(a.Lines, a.Regions) {
 			l.Metric = measure.InRegion(l.Metric, l.Region)
 			m, _ := measure.Find(l.Metric) // an unknown metric has no unit
-			lines = append(lines, comparedLine{d.Name, c.Sides[a.Base].Name, c.Sides[a.Side].Name, a.Pairs, m.Unit, l.Method == "exact", a.Setting, l, base, side})
+			lines = append(lines, comparedLine{file, c.Sides[a.Base].Name, c.Sides[a.Side].Name, a.Pairs, m.Unit, l.Method == "exact", a.Setting, l, base, side})
 		}
 	}
 	return lines

@@ -47,6 +47,9 @@ func (d *Document) Tell(rerun []string, verbose bool) (*doc.Document, error) {
 func (d *Document) TellInFull(rerun []string) (*doc.Document, error) {
 	switch d.Kind() {
 	case Comparison:
+		if len(d.Comparison.Scenarios) > 0 {
+			break // its verbose report has a folded section for each scenario
+		}
 		return comparereport.Page(cmp.Or(d.Judged, d.Comparison), rerun), nil
 	case Result:
 		return runreport.Runs([]runreport.RunFile{{Name: d.Name, File: d.Result, Rerun: rerun}})

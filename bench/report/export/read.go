@@ -152,6 +152,17 @@ func checkComparison(c *result.Comparison) error {
 	if len(c.Sides) == 0 {
 		return errors.New("sides: the list is empty, so there is nothing to compare")
 	}
+	for i, row := range c.Scenarios {
+		if len(row.Unable) != len(c.Sides) {
+			return fmt.Errorf("scenarios[%d].unable: the list must have one entry for each side", i)
+		}
+		if row.Comparison == nil {
+			continue
+		}
+		if err := checkComparison(row.Comparison); err != nil {
+			return fmt.Errorf("scenarios[%d].comparison.%w", i, err)
+		}
+	}
 	return nil
 }
 

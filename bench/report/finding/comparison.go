@@ -191,30 +191,8 @@ func SideOf(c *result.Comparison, i int) Side {
 	return side
 }
 
-// SideName returns the name of a side, with its letter if another side has the same name. It leaves out the
-// [SharedSource].
-func SideName(c *result.Comparison, i int) string {
-	if source := SharedSource(c); source != "" {
-		return strings.TrimPrefix(c.SideName(i), source+":")
-	}
-	return c.SideName(i)
-}
-
-// SharedSource returns the scenario or file that the names of all sides start with, as in leader-crash:raft and
-// leader-crash:epaxos. It returns "" if there is none.
-func SharedSource(c *result.Comparison) string {
-	sources := lists.Distinct(c.Sides, func(s result.Side) string {
-		at := strings.Index(s.Name, ":"+s.Protocol)
-		if at < 0 || s.Protocol == "" || s.Name[:at] == s.Protocol { // exec:exec=./node has no source
-			return ""
-		}
-		return s.Name[:at]
-	})
-	if len(sources) != 1 {
-		return ""
-	}
-	return sources[0]
-}
+// SideName returns the name of a side, with its letter if another side has the same name.
+func SideName(c *result.Comparison, i int) string { return c.SideName(i) }
 
 // chosenSettings returns the names of the settings that do not have their default in some configuration.
 func chosenSettings(configs []config.Config) map[string]bool {

@@ -1,4 +1,5 @@
 doc: Every link drops, duplicates and reorders some messages.
+outcome: response.p99
 protocols: [raft, multipaxos]
 cluster: {nodes: 5}
 network: {loss: 1%}

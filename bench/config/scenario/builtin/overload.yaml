@@ -1,4 +1,5 @@
 doc: The load rises to three times the capacity of the links and then falls. The backlog must drain.
+outcome: response.p99
 protocols: [raft, multipaxos]
 workload:
   phases:

@@ -1,4 +1,5 @@
 doc: One follower has slow links in both directions. A majority is still fast, so clients should not notice.
+outcome: response.p99
 protocols: [raft, multipaxos]
 cluster: {nodes: 5}
 workload: {rate: 2k/s, duration: 8s}

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
@@ -30,9 +29,8 @@ func Advice(a *result.Advice, verbose bool) *doc.Document {
 		facts = append(facts, doc.Fact{Label: "Rerun", Items: a.Rerun, Command: true})
 	}
 	answer := doc.Section{Name: "Answer"}
-	table := t.table()
 	answer.Add(t.headline()...)
-	answer.Add(table, doc.Note(t.legend(table)), facts)
+	answer.Add(t.table(), doc.Note(t.legend()), facts)
 	return &doc.Document{Kind: "Advice", Title: "Replica placement and settings", Sections: append([]doc.Section{answer}, details...)}
 }
 
@@ -73,56 +71,20 @@ func (t *report) table() *doc.Table {
 	return table
 }
 
-// The marks that can follow a figure of the table.
-const (
-	markFraction   = "/"
-	markNoVerdict  = "?"
-	markFewSamples = "few"
-	markOverloaded = "over"
-	markStalled    = "down"
-)
-
-// shorten replaces the verdict of a cell by at most four characters, so that five options fit in 80 columns.
+// shorten gives each time its own unit, because one unit for the whole row would need more digits.
 func shorten(r finding.Row, side int, cell *doc.Cell) {
-	figure := r.Cells[side]
-	if figure.Known {
-		cell.Text = timeOf(figure) // a unit for the whole row would need more digits
+	if figure := r.Cells[side]; figure.Known {
+		cell.Text = timeOf(figure)
 	}
-	switch l := figure.Line; {
-	case l == nil:
-	case l.Lacks == result.LacksSamples:
-		*cell = doc.Cell{Note: markFewSamples}
-	case figure.Stalled:
-		cell.Note = markStalled
-	case figure.Overloaded:
-		cell.Note = markOverloaded
-	case side == 0 || !figure.Known || l.Verdict == stat.Same.String():
+	if l := r.Cells[side].Line; l != nil && l.Lacks == result.LacksSamples {
+		*cell = doc.Cell{Note: l.Lacks}
+	} else if side == 0 && !r.Cells[side].Overloaded && !r.Cells[side].Stalled {
 		cell.Note = ""
-	case l.Ranked():
-		cell.Note = shortChange(l)
-	default:
-		cell.Note = markNoVerdict
 	}
 }
 
-// shortChange returns the size of a significant change in a time, such as +16%, 2.5× or /46.
-func shortChange(l *result.Line) string {
-	const largest = 999 // a larger factor would be too wide
-	if l.Ratio == nil || max(*l.Ratio, 1 / *l.Ratio) > largest {
-		if l.Verdict == stat.Better.String() {
-			return "less"
-		}
-		return "more"
-	}
-	size, direction := wording.SizeOfChange(*l.Ratio)
-	if direction != "" && *l.Ratio < 1 {
-		return markFraction + strings.TrimSuffix(size, "×")
-	}
-	return size
-}
-
-// legend says what the figures of the table are, and explains the marks that it has.
-func (t *report) legend(table *doc.Table) string {
+// legend says what the figures of the table are.
+func (t *report) legend() string {
 	first := &t.f.Options[0]
 	seeds := first.Usual.Values["response.p50"].Count
 	text := wording.Legend(t.f.Rows, wording.Runs{Most: seeds})
@@ -134,17 +96,7 @@ func (t *report) legend(table *doc.Table) string {
 	if !t.f.Tested {
 		return text + "; rerun this older result for regions and verdicts"
 	}
-	explain := func(mark, meaning string) {
-		if slices.ContainsFunc(slices.Concat(table.Rows...), func(c doc.Cell) bool { return strings.HasPrefix(c.Note, mark) }) {
-			text += "; " + meaning
-		}
-	}
-	explain(markFraction, "/2: half of column 1")
-	explain(markNoVerdict, "?: no verdict")
-	explain(markFewSamples, "few: too few samples")
-	explain(markOverloaded, "over: overloaded")
-	explain(markStalled, "down: ended in an outage")
-	return text
+	return text + "; verdicts are against the first column"
 }
 
 // alsoBetter names the losses of the recommended option that the table does not show.

@@ -38,6 +38,9 @@ func DetailOf(verbose, all bool) Detail {
 
 // Comparison returns the report of a comparison. rerun is the command that repeats it, or nil.
 func Comparison(c *result.Comparison, detail Detail, rerun []string) *doc.Document {
+	if len(c.Scenarios) > 0 {
+		return scenarios(c, detail, rerun)
+	}
 	d := &doc.Document{Kind: "Comparison", Title: comparisonTitle(c), Sections: comparison(c, detail)}
 	if detail > Answer || !c.Exact { // the machine does not affect a simulation
 		d.Sections = append(d.Sections, content.MeasuredOn(&c.Environment, rerun))
@@ -191,9 +194,9 @@ func leftOut(s *result.Side) string {
 // conditionsOfSides states the load, the leaders, and the differences that the names of the sides do not show.
 func conditionsOfSides(c *result.Comparison, f *finding.Comparison) (out doc.Facts) {
 	if c.Sides[0].File == "" {
-		out.Add("Scenario", finding.SharedSource(c))
+		out.Add("Scenario", c.SharedSource())
 	} else {
-		out.Add("File", finding.SharedSource(c))
+		out.Add("File", c.SharedSource())
 	}
 	if cfg, err := config.Read(c.Sides[0].Config); err == nil && cfg.Nodes > 0 && c.Sides[0].Trials == 0 {
 		out = append(out, doc.Fact{Label: "Load", Items: []string{loadOfSides(&cfg, f)}})

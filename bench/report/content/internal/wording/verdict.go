@@ -109,24 +109,30 @@ func AllLosses(f *finding.Comparison) doc.Facts {
 func nameLosses(f *finding.Comparison, of func(finding.Side) []*result.Line) doc.Facts {
 	var items []string
 	for _, s := range f.Sides {
-		var places lists.Groups[string, string] // the metrics, by the regions in which they are worse
-		for _, g := range lists.GroupBy(of(s), func(l *result.Line) string { return l.Metric }) {
-			place := ""
-			regional := lists.Filter(g.Values, func(l *result.Line) bool { return l.Region != "" })
-			if onlyRegional := len(regional) == len(g.Values); onlyRegional {
-				place = "in " + Briefly(regional) + ", "
-			}
-			places.Add(place, g.Key)
-		}
-		losses := lists.Map(places, func(g lists.Group[string, string]) string { return g.Key + strings.Join(g.Values, ", ") })
-		if len(losses) > 0 && len(f.Sides) > 2 {
-			losses[0] = s.Name + ": " + losses[0]
-		}
-		if len(losses) > 0 {
-			items = append(items, strings.Join(losses, "; "))
+		switch losses := Losses(of(s)); {
+		case losses == "":
+		case len(f.Sides) > 2:
+			items = append(items, s.Name+": "+losses)
+		default:
+			items = append(items, losses)
 		}
 	}
 	return doc.Bad.Labeled("Also worse", items...)
+}
+
+// Losses names the metrics of lines, and the regions of those that are not worse over all clients.
+func Losses(lines []*result.Line) string {
+	var places lists.Groups[string, string] // the metrics, by the regions in which they are worse
+	for _, g := range lists.GroupBy(lines, func(l *result.Line) string { return l.Metric }) {
+		place := ""
+		regional := lists.Filter(g.Values, func(l *result.Line) bool { return l.Region != "" })
+		if onlyRegional := len(regional) == len(g.Values); onlyRegional {
+			place = "in " + Briefly(regional) + ", "
+		}
+		places.Add(place, g.Key)
+	}
+	losses := lists.Map(places, func(g lists.Group[string, string]) string { return g.Key + strings.Join(g.Values, ", ") })
+	return strings.Join(losses, "; ")
 }
 
 // FigureOf returns the cell for a side's figure, which is empty if the figure is not known.

@@ -1,0 +1,285 @@
+package comparereport
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/report/content"
+	"github.com/consbench/consbench/bench/report/content/internal/wording"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// scenarioReport builds the report of a comparison in several scenarios.
+type scenarioReport struct {
+	*result.Comparison
+	results [][]finding.ScenarioResult // by side and then by row; nil for the first side
+}
+
+// scenarios returns the report of a comparison in several scenarios. From [Verbose] on, the report of each scenario
+// follows the table.
+func scenarios(c *result.Comparison, detail Detail, rerun []string) *doc.Document {
+	r := scenarioReport{c, make([][]finding.ScenarioResult, len(c.Sides))}
+	for side := 1; side < len(c.Sides); side++ {
+		r.results[side] = finding.InScenarios(c, side)
+	}
+	top := doc.Section{Name: "Answer"}
+	top.Add(r.conclusion()...)
+	top.Add(r.table(), doc.Note(r.legend()))
+	top.Add(slices.Concat(r.otherLosses(), r.omissions(), r.qualifications()), r.commands())
+	d := &doc.Document{Kind: "Comparison", Title: comparisonTitle(c), Sections: []doc.Section{top}}
+	if detail == Answer && c.Exact { // the machine does not affect a simulation
+		if rerun != nil {
+			d.Sections[0].Add(doc.Facts{{Label: "Rerun", Items: rerun, Command: true}})
+		}
+		return d
+	}
+	for _, row := range c.Scenarios {
+		if row.Comparison != nil && detail > Answer {
+			d.Sections = append(d.Sections, scenarioDetails(row, detail))
+		}
+	}
+	d.Sections = append(d.Sections, content.MeasuredOn(&c.Environment, rerun))
+	return d
+}
+
+// scenarioDetails returns the answer and the ratios of one scenario.
+func scenarioDetails(row result.ScenarioRow, detail Detail) doc.Section {
+	s := doc.Section{Title: row.Scenario, Folded: true}
+	s.Add(doc.Text(row.Doc))
+	for _, block := range comparison(row.Comparison, Answer)[0].Blocks {
+		if sentence, is := block.(doc.Finding); is { // a page would move it to the top
+			block = doc.Text(sentence)
+		}
+		s.Add(block)
+	}
+	s.Add(ratioTables(row.Comparison, detail)...)
+	return s
+}
+
+// conclusion returns a paragraph for each later side, which says where it wins and loses against the first one.
+func (r *scenarioReport) conclusion() (blocks []doc.Block) {
+	for side := range r.Sides {
+		if r.Sides[side].Incorrect > 0 {
+			text := "At least one run of " + r.SideName(side) + " was INCORRECT. Only the other runs are compared."
+			blocks = append(blocks, doc.Finding(text))
+		}
+	}
+	for side := 1; side < len(r.Sides); side++ {
+		blocks = append(blocks, doc.Finding(r.summary(side)))
+	}
+	return blocks
+}
+
+// summary names the scenarios that a side and the first one each win, and counts the others.
+func (r *scenarioReport) summary(side int) string {
+	where := func(standing finding.Standing) []string {
+		matching := lists.Filter(r.results[side], func(s finding.ScenarioResult) bool { return s.Standing == standing })
+		return lists.Map(matching, func(s finding.ScenarioResult) string { return s.Row.Scenario })
+	}
+	wins := func(side int, scenarios []string) string {
+		if len(scenarios) == 0 {
+			return r.SideName(side) + " wins in no scenario."
+		}
+		return r.SideName(side) + " wins in " + doc.And(scenarios) + "."
+	}
+	var counts []string
+	count := func(word string, standing finding.Standing) {
+		if n := len(where(standing)); n > 0 {
+			counts = append(counts, fmt.Sprint(word, " in ", n))
+		}
+	}
+	count("equal", finding.Same)
+	count("undecided", finding.Undecided)
+	count("not compared", finding.Unranked)
+	text := wording.Sentences(wins(side, where(finding.Better)), wins(0, where(finding.Worse)))
+	if len(where(finding.Better))+len(where(finding.Worse)) == 0 {
+		text = "Neither " + r.SideName(side) + " nor " + r.SideName(0) + " wins in any scenario."
+	}
+	if counts != nil {
+		text += " They are " + doc.And(counts) + " of " + doc.Plural(len(r.Scenarios), "scenario") + "."
+	}
+	return text
+}
+
+// table returns the table with a row for each scenario and a column for each side.
+func (r *scenarioReport) table() *doc.Table {
+	t := &doc.Table{ByRow: true, Columns: []doc.Column{{Name: "scenario"}, {Name: "outcome", Words: true}}}
+	for side := range r.Sides {
+		t.Columns = append(t.Columns, doc.Column{Name: r.SideName(side), Style: doc.Style(side + 1), Annotated: true})
+	}
+	for i, row := range r.Scenarios {
+		base := doc.Words("not run")
+		var others []doc.Cell
+		for _, results := range r.results[1:] {
+			s := &results[i]
+			others = append(others, judgedOutcome(s))
+			if s.Change != nil && s.Change.Base.Known {
+				base = outcomeFigure(s, 0, s.Change.Base)
+			} else if row.Comparison != nil && base.Unit == "" {
+				base = doc.Words("no figure")
+			}
+		}
+		t.Rows = append(t.Rows, append([]doc.Cell{doc.Words(row.Scenario), doc.Words(row.Outcome), base}, others...))
+	}
+	return t
+}
+
+// outcomeFigure returns the cell for the figure of the first side (0) or the other side (1) of s.
+func outcomeFigure(s *finding.ScenarioResult, side int, figure finding.Cell) doc.Cell {
+	if s.MostlyHealed(side) {
+		return doc.Words("until healed")
+	}
+	cell := wording.JudgedFigure(s.Change.Metric, figure, !s.Row.Comparison.Exact)
+	if !figure.Known {
+		cell.Text = "no figure"
+	}
+	return cell
+}
+
+// judgedOutcome returns the cell for the figure and the verdict of a later side.
+func judgedOutcome(s *finding.ScenarioResult) doc.Cell {
+	switch {
+	case !s.Ran:
+		return doc.Words("not run")
+	case s.Change == nil:
+		return doc.Words("no figure")
+	}
+	cell := outcomeFigure(s, 1, s.Change.Side)
+	switch l := s.Change.Line; {
+	case s.Healed == [2]int{}:
+	case s.Standing == finding.Same:
+		cell.Note = "same"
+	default: // a ratio would only reflect the length of the fault
+		cell.Tone, cell.Note = wording.ToneOf(l), l.Verdict
+	}
+	return cell
+}
+
+// legend says what the figures of the table are.
+func (r *scenarioReport) legend() string {
+	var rows []finding.Row
+	var pairs []int
+	healed := false
+	for _, s := range slices.Concat(r.results...) {
+		if s.Change != nil {
+			rows = append(rows, finding.Row{Metric: s.Change.Metric, Cells: []finding.Cell{s.Change.Side}})
+			pairs = append(pairs, s.Pairs)
+			healed = healed || s.MostlyHealed(0) || s.MostlyHealed(1)
+		}
+	}
+	if rows == nil {
+		return ""
+	}
+	text := wording.Legend(rows, wording.Runs{Fewest: slices.Min(pairs), Most: slices.Max(pairs), Live: !r.Exact})
+	if healed {
+		text += "; until healed: the outage lasted as long as the fault"
+	}
+	return text + "; verdicts are against " + r.SideName(0) + ", and allow for the number of scenarios"
+}
+
+// otherLosses names the significant losses to clients that the table does not show.
+func (r *scenarioReport) otherLosses() doc.Facts {
+	var lines []string
+	for side := 1; side < len(r.Sides); side++ {
+		names := [2]string{r.SideName(0), r.SideName(side)}
+		if len(r.Sides) > 2 {
+			names[0] += " against " + names[1]
+		}
+		for _, s := range r.results[side] {
+			for i, losses := range s.OtherLosses {
+				if len(losses) > 0 {
+					lines = append(lines, names[i]+" in "+s.Row.Scenario+": "+wording.Losses(losses))
+				}
+			}
+		}
+	}
+	return wording.LabeledLines("Also worse", doc.Bad, lines)
+}
+
+// omissions says which sides did not run a scenario and why, which loads were scaled, and which runs were left out.
+func (r *scenarioReport) omissions() doc.Facts {
+	var notRun, scaled, excluded lists.Groups[string, string] // the scenarios, by what is said about them
+	for _, row := range r.Scenarios {
+		var sides lists.Groups[string, string] // by reason
+		for side, reason := range row.Unable {
+			if reason != "" {
+				sides.Add(reason, r.SideName(side))
+			}
+		}
+		for _, g := range sides {
+			if len(g.Values) < len(r.Sides) {
+				g.Key = doc.And(g.Values) + ": " + g.Key
+			}
+			notRun.Add(g.Key, row.Scenario)
+		}
+		if row.Comparison == nil {
+			continue
+		}
+		if row.Scaled != "" {
+			scaled.Add(row.Scaled, row.Scenario)
+		}
+		for i := range row.Comparison.Sides {
+			if text := leftOut(&row.Comparison.Sides[i]); text != "" {
+				excluded.Add(finding.SideName(row.Comparison, i)+": "+text, row.Scenario)
+			}
+		}
+	}
+	return slices.Concat(
+		wording.LabeledLines("Not run", doc.Doubt, r.byScenario(notRun)),
+		wording.LabeledLines("Scaled", doc.Doubt, r.byScenario(scaled)),
+		wording.LabeledLines("Left out", doc.Bad, r.byScenario(excluded)))
+}
+
+// qualifications returns what limits the verdicts of the scenarios, and their serious warnings. Each text appears once.
+func (r *scenarioReport) qualifications() (out doc.Facts) {
+	type statement struct{ text, scenario string }
+	var labels lists.Groups[string, statement]
+	for _, row := range r.Scenarios {
+		if row.Comparison == nil {
+			continue
+		}
+		f, label := finding.Compare(row.Comparison), ""
+		if measure.Lookup(row.Outcome).Kind == measure.CommandRate { // such a scenario is meant to saturate the cluster
+			f.Warnings = lists.Filter(f.Warnings, func(w result.CountedWarning) bool { return w.Code != result.WarnSaturated })
+		}
+		for _, fact := range slices.Concat(wording.Limits(f), wording.Qualifications(f)) {
+			label = cmp.Or(fact.Label, label)
+			labels.Add(label, statement{fact.Text(), row.Scenario})
+		}
+	}
+	for _, g := range labels {
+		var texts lists.Groups[string, string]
+		for _, s := range g.Values {
+			texts.Add(s.text, s.scenario)
+		}
+		out = append(out, wording.LabeledLines(g.Key, doc.Doubt, r.byScenario(texts))...)
+	}
+	return out
+}
+
+// byScenario returns a line for each text, which starts with the scenarios that it applies to.
+func (r *scenarioReport) byScenario(texts lists.Groups[string, string]) []string {
+	return lists.Map(texts, func(g lists.Group[string, string]) string {
+		if len(g.Values) == len(r.Scenarios) && len(g.Values) > 1 {
+			return "all scenarios: " + g.Key
+		}
+		return strings.Join(g.Values, ", ") + ": " + g.Key
+	})
+}
+
+// commands returns the command that shows the details of each row.
+func (r *scenarioReport) commands() (out doc.Facts) {
+	for _, c := range r.PerScenario() {
+		out = append(out, doc.Fact{Items: c.Rerun, Command: true})
+	}
+	if len(out) > 0 {
+		out[0].Label = "Details"
+	}
+	return out
+}

@@ -1,0 +1,245 @@
+//go:build !js
+
+package cmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/config/scenario"
+	"github.com/consbench/consbench/bench/experiment/compare"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// programRate is the highest load, in commands per second, of a simulated scenario in which a program takes part.
+// It leaves enough samples for a p99 in five seconds or more.
+const programRate = 250
+
+// plannedRow is a scenario of compare --scenarios before it runs. It is an ordinary comparison with its own arguments.
+type plannedRow struct {
+	result.ScenarioRow
+	options comparing
+	call    invocation
+	sides   []compare.Side // those that can run; fewer than two if the row is skipped
+	errs    []error        // by side of the table, why it cannot run
+}
+
+// prepareTable checks the command line of compare --scenarios, and plans its rows.
+func (k *comparing) prepareTable(c *invocation, out *output) (action, error) {
+	scenarios, err := loadScenarios(k.scenarioList)
+	if err = errors.Join(err, c.Locate(k.checkTable(c), k.check(c), out.check(c.Input))); err != nil {
+		return nil, err
+	}
+	rows := lists.Map(scenarios, func(s *scenario.Scenario) *plannedRow { return k.planRow(c, s) })
+	sides := make([]compare.Side, len(c.args))
+	for i, arg := range c.args {
+		first := lists.Find(rows, func(r *plannedRow) bool { return r.errs[i] == nil })
+		if first == nil { // the mistake is in the side or the flags, and not in a scenario
+			return nil, rows[0].errs[i]
+		}
+		earlier := lists.Count((*first).errs[:i], func(err error) bool { return err == nil })
+		sides[i] = compare.Side{Name: config.RedactSide(arg), Config: (*first).sides[earlier].Config}
+	}
+	for _, row := range rows {
+		c.noEffect = append(c.noEffect, row.call.noEffect...)
+	}
+	return func(ctx context.Context, ex *execution) (*outcome, error) { return k.runTable(ctx, ex, c, sides, rows) }, nil
+}
+
+// loadScenarios reads the value of --scenarios.
+func loadScenarios(list string) (scenarios []*scenario.Scenario, _ error) {
+	var names []string
+	for name := range strings.SplitSeq(list, ",") {
+		if name = strings.TrimSpace(name); name == scenario.StandardName {
+			names = append(names, scenario.Standard()...)
+		} else {
+			names = append(names, name)
+		}
+	}
+	var errs []error
+	for _, name := range lists.Unique(names) {
+		s, err := scenario.Load(name)
+		if !isScenario(name) {
+			err = fmt.Errorf("--scenarios: %q is not %s, a built-in scenario or a file that ends in .yaml%s",
+				name, scenario.StandardName, config.ProtocolHint(name, append(scenario.Names(), scenario.StandardName)))
+		}
+		scenarios, errs = append(scenarios, s), append(errs, err)
+	}
+	return scenarios, errors.Join(errs...)
+}
+
+// checkTable refuses the sides and flags that contradict --scenarios.
+func (k *comparing) checkTable(c *invocation) error {
+	var errs flagErrors
+	errs.addIf(c.IsSet("fault"), "fault", "would replace the faults of every scenario; put it into a scenario file instead")
+	if len(c.args) < 2 {
+		errs = append(errs, compare.Check(nil))
+	}
+	for _, arg := range c.args {
+		side, err := parseSide(arg, c.protocols)
+		if err == nil && (side.scenario != nil || side.recorded != nil) {
+			err = fmt.Errorf("%s: with --scenarios, each side must be a protocol or a program, such as raft:batch=1", arg)
+		}
+		errs = append(errs, err)
+	}
+	return errors.Join(errs...)
+}
+
+// planRow finds the sides that can run a scenario.
+func (k *comparing) planRow(c *invocation, s *scenario.Scenario) *plannedRow {
+	row := &plannedRow{errs: make([]error, len(c.args))}
+	row.Scenario, row.Doc = s.Name, s.Doc
+	args := lists.Map(c.args, func(arg string) string { return sideInScenario(s.Name, arg) })
+	// prepare reads the sides with the given arguments, as the command of the row would.
+	prepare := func(args ...string) (err error) {
+		row.options, row.call = *k, *c
+		row.call.args = args
+		row.sides, err = row.options.sides(&row.call)
+		c.warned = row.call.warned
+		if err = c.Locate(err); err == nil && len(args) > 1 {
+			err = compare.Check(row.sides)
+		}
+		return err
+	}
+	if prepare(args...) != nil {
+		row.errs[0] = prepare(args[0])
+		for i := 1; i < len(args); i++ {
+			if row.errs[i] = prepare(args[i]); row.errs[i] == nil && row.errs[0] == nil {
+				row.errs[i] = prepare(args[0], args[i]) // a side can change the defaults of the other
+			}
+		}
+	}
+	var able []string
+	for i, err := range row.errs {
+		row.Unable = append(row.Unable, reasonOf(err))
+		if err == nil {
+			able = append(able, args[i])
+		}
+	}
+	if err := prepare(able...); err != nil {
+		row.refuse(err)
+	}
+	own := config.NewInput(config.RunSettings)
+	s.Assign(own)
+	cfg, _ := own.Resolve()
+	row.Outcome = compare.Outcome(s.Outcome, &cfg)
+	if scaled := row.scaleForPrograms(c, able); scaled != nil {
+		if err := prepare(scaled...); err != nil {
+			row.refuse(err)
+		}
+	}
+	return row
+}
+
+// sideInScenario returns the argument that runs a side in a scenario, such as wan:raft,batch=1 for raft:batch=1.
+func sideInScenario(name, side string) string {
+	if strings.HasPrefix(side, "exec=") {
+		return name + ":" + side
+	}
+	return name + ":" + strings.Replace(side, ":", ",", 1)
+}
+
+// reasonOf returns the first line of err, or "" for nil.
+func reasonOf(err error) string {
+	if err == nil {
+		return ""
+	}
+	reason, _, _ := strings.Cut(err.Error(), "\n")
+	return reason
+}
+
+// refuse marks all remaining sides as unable to run.
+func (row *plannedRow) refuse(err error) {
+	for i := range row.errs {
+		if row.errs[i] == nil {
+			row.errs[i] = err
+		}
+	}
+	row.skip(reasonOf(err))
+}
+
+// skip gives all remaining sides the reason why the row does not run.
+func (row *plannedRow) skip(reason string) {
+	for i := range row.Unable {
+		if row.Unable[i] == "" {
+			row.Unable[i] = reason
+		}
+	}
+}
+
+func (row *plannedRow) canRun() bool { return row.Unable[0] == "" && len(row.sides) > 1 }
+
+// scaleForPrograms returns args with a lower load if a program is simulated, which takes about 100 times as long as a
+// built-in protocol. It skips a row whose load cannot be lowered without changing what it tests. It returns nil if
+// the arguments stay as they are, as they do if the user has set the load.
+func (row *plannedRow) scaleForPrograms(c *invocation, args []string) []string {
+	isSimulatedProgram := func(s compare.Side) bool { return s.Config.RunsProgram() && s.Config.Network == bench.NetworkSim }
+	if !row.canRun() || !slices.ContainsFunc(row.sides, isSimulatedProgram) {
+		return nil
+	}
+	if slices.ContainsFunc([]string{"rate", "clients", "phase"}, c.IsSet) {
+		return nil
+	}
+	cfg := &row.sides[0].Config
+	slowsLinks := slices.ContainsFunc(cfg.Faults, func(fault string) bool { return strings.HasPrefix(fault, "slow ") })
+	switch {
+	case cfg.Rate > 0 && cfg.Rate <= programRate:
+		return nil
+	case cfg.Rate == 0 || len(cfg.Phases) > 0 || cfg.RanksThroughput() || slowsLinks:
+		row.skip("it needs its full load, which a simulated program would take too long for")
+		return nil
+	}
+	row.Scaled = fmt.Sprintf("all sides get %d commands per second, because programs simulate slowly", programRate)
+	return lists.Map(args, func(arg string) string { return fmt.Sprintf("%s,rate=%d/s", arg, programRate) })
+}
+
+// runTable runs the rows, and builds the report. An interruption keeps the rows that have finished.
+func (k *comparing) runTable(ctx context.Context, ex *execution, c *invocation, sides []compare.Side, rows []*plannedRow) (*outcome, error) {
+	started := time.Now()
+	stopped := "" // why no further row runs
+	for i, row := range rows {
+		if stopped != "" {
+			row.skip(stopped)
+		}
+		if !row.canRun() {
+			continue
+		}
+		ex.progress.prefix = fmt.Sprintf("scenario %d of %d, ", i+1, len(rows))
+		o, err := row.options.run(ctx, ex, &row.call, row.sides)
+		if err != nil {
+			return nil, err
+		}
+		file := o.file.(*result.Comparison)
+		file.Rerun = slices.DeleteFunc(file.Rerun, func(part string) bool { return strings.HasPrefix(part, "--scenarios ") })
+		row.Comparison = file
+		switch {
+		case slices.ContainsFunc(file.Sides, leftUnhealthy):
+			stopped = "an earlier run left the cluster unhealthy"
+		case file.Interrupted:
+			stopped = interruptedRow
+			if !slices.ContainsFunc(file.Sides, func(s result.Side) bool { return s.Incorrect > 0 }) {
+				row.Comparison = nil
+				row.skip(stopped)
+			}
+		}
+	}
+	table := compare.Table(sides, lists.Map(rows, func(r *plannedRow) result.ScenarioRow { return r.ScenarioRow }), started)
+	table.Interrupted = stopped == interruptedRow
+	o := k.outcome(table, c.commandLine("compare", c.RunFlags(), c.CommandFlags()))
+	o.status, o.messages = judgeComparison(table, ex.status())
+	return o, nil
+}
+
+// interruptedRow is the reason for the rows that an interruption left out.
+const interruptedRow = "the comparison was interrupted"
+
+func leftUnhealthy(s result.Side) bool {
+	return slices.ContainsFunc(s.Samples, func(s result.Sample) bool { return s.Unhealthy != "" })
+}
