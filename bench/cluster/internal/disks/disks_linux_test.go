@@ -86,9 +86,6 @@ type testNode struct {
 var stall = cluster.Fault{Kind: cluster.DiskFailure, Node: 1, Disk: wal.Fault{Kind: wal.Stall}}
 
 func newTestNode(t *testing.T, latency *synctime.Distribution) *testNode {
-	if err := available(); err != nil {
-		t.Skip(err)
-	}
 	n := &testNode{t: t, dir: filepath.Join(t.TempDir(), "n1")}
 	n.must(os.Mkdir(n.dir, 0o700))
 	measured := measure.NewPeriod()
