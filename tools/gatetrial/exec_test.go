@@ -44,7 +44,7 @@ var (
 
 var nodeChanges = []nodeChange{
 	{
-		name: "slow catch-up", jobs: bothJobs, metric: "catch_up/commit",
+		name: "slow catch-up", jobs: bothJobs, metric: "wire_bytes/commit",
 		old: "self.log[index:index + self.batch]", new: `self.log[index:index + (1 if kind == "catch-up" else self.batch)]`,
 	},
 	{name: "reseeded", jobs: bothJobs, old: seedRandom, new: `random.Random(str(options.get("seed")) + self.id)`},
