@@ -24,7 +24,7 @@ import (
 type exporting struct {
 	*invocation
 	format string
-	series bool
+	data   export.Options
 	path   string // -o; "" and "-" = stdout
 }
 
@@ -42,7 +42,10 @@ func (p program) exportCommand() command {
 				Kind: "format", Example: "csv", Choices: export.Formats(),
 				Var: &k.format,
 			},
-			switchSetting(&k.series, "series", "export the time series of each run instead of its metrics (csv and jsonl only)"),
+			switchSetting(&k.data.Series, "series", "export the time series of each run instead of its metrics (csv and jsonl only)"),
+			switchSetting(&k.data.Histograms, "histograms",
+				"export the buckets of each latency histogram, with their cumulative share (csv and jsonl only)"),
+			switchSetting(&k.data.Samples, "samples", "export each trial that elections --samples saved (csv and jsonl only)"),
 			{
 				Name: "output", Short: "o", FlagOnly: true,
 				Help: "write to this file (- for standard output)",
@@ -70,6 +73,7 @@ read standard input.`
 
 const exportExamples = `  consbench export --to csv result.json -o result.csv
   consbench export --to csv --series result.json | head
+  consbench export --to csv --histograms result.json -o buckets.csv
   consbench export --to gobench old.json >old.txt   # for benchstat
   consbench export --to junit gate.json -o junit.xml
   consbench export --to markdown results/*.json >>"$GITHUB_STEP_SUMMARY"`
@@ -90,6 +94,9 @@ func (k *exporting) check() error {
 	var errs flagErrors
 	errs.addIf(k.format == "", "to", "needs a format: %s", strings.Join(export.Formats(), ", "))
 	errs.addIf(k.IsSet("output") && k.path == "", "output", "needs a file name, such as result.csv")
+	errs.addIf(k.data.Histograms && k.data.Series, "histograms", "cannot be combined with --series; export them separately")
+	errs.addIf(k.data.Samples && (k.data.Series || k.data.Histograms), "samples",
+		"cannot be combined with --series or --histograms; export them separately")
 	errs = append(errs, readable("export", k.args)...)
 	return k.Check(errs...)
 }
@@ -135,12 +142,11 @@ func (k *exporting) run() error {
 	for i := range docs {
 		rejudge(&docs[i])
 	}
-	opt := export.Options{Series: k.series}
-	if err := export.Check(k.format, docs, opt); err != nil {
+	if err := export.Check(k.format, docs, k.data); err != nil {
 		return err
 	}
 	var out bytes.Buffer
-	notes, err := export.Write(&out, k.format, docs, opt)
+	notes, err := export.Write(&out, k.format, docs, k.data)
 	if err != nil {
 		return failed(err)
 	}

@@ -14,7 +14,7 @@ import (
 
 // writeCSV writes a header and the lines of docs, as RFC 4180 specifies.
 func writeCSV(o *output, docs []Document, opt Options) error {
-	zero, lines := linesOf(docs, opt)
+	zero, lines := linesOf(o, docs, opt)
 	records := [][]string{lists.Map(fields(zero), func(f field) string { return f.name })}
 	for _, line := range lines {
 		records = append(records, lists.Map(fields(line), field.text))

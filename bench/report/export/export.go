@@ -15,7 +15,23 @@ import (
 
 // Options of an export.
 type Options struct {
-	Series bool // the time series of the runs instead of their metrics
+	// At most one of these is set. Each selects data to export instead of the metrics.
+	Series     bool // the time series of runs
+	Histograms bool // the buckets of the histograms of runs, or of the sides of a comparison
+	Samples    bool // the trials of elections
+}
+
+// data returns the name of the data that o selects and the kinds of files that have it, or "" for metrics.
+func (o Options) data() (name string, kinds []Kind) {
+	switch {
+	case o.Series:
+		return "time series", []Kind{Result}
+	case o.Histograms:
+		return "histogram buckets", []Kind{Result, Comparison}
+	case o.Samples:
+		return "election trials", []Kind{Elections}
+	}
+	return "", nil
 }
 
 // format is one row of the table of formats.
@@ -23,7 +39,7 @@ type format struct {
 	name   string
 	about  string // the description in the help text
 	kinds  []Kind // the kinds of files that it supports
-	series bool   // can show time series
+	series bool   // can show time series, buckets and trials
 	mixed  bool   // takes files of several kinds at once
 	write  func(*output, []Document, Options) error
 }
@@ -68,8 +84,9 @@ func Check(name string, docs []Document, o Options) error {
 	if err != nil {
 		return err
 	}
-	if o.Series && !f.series {
-		return fmt.Errorf("the %s format does not support time series; use one of: %s", name, list(func(f format) bool { return f.series }))
+	data, kindsWithData := o.data()
+	if data != "" && !f.series {
+		return fmt.Errorf("the %s format does not support %s; use one of: %s", name, data, list(func(f format) bool { return f.series }))
 	}
 	var errs []error
 	for i := range docs {
@@ -78,8 +95,12 @@ func Check(name string, docs []Document, o Options) error {
 		case !slices.Contains(f.kinds, kind):
 			errs = append(errs, fmt.Errorf("%s is %s, which the %s format does not support; use one of: %s",
 				d.Name, kind, name, list(func(f format) bool { return slices.Contains(f.kinds, kind) })))
-		case o.Series && kind != Result:
-			errs = append(errs, fmt.Errorf("%s is %s, which has no time series", d.Name, kind))
+		case o.Histograms && kind == Elections:
+			errs = append(errs, fmt.Errorf("%s is %s, which has no %s; use --samples to export its trials", d.Name, kind, data))
+		case data != "" && !slices.Contains(kindsWithData, kind):
+			errs = append(errs, fmt.Errorf("%s is %s, which has no %s", d.Name, kind, data))
+		case o.Samples && slices.ContainsFunc(d.Elections.Settings, lacksSamples):
+			errs = append(errs, fmt.Errorf("%s has no %s; run consbench elections again with --samples", d.Name, data))
 		case !f.mixed && kind != docs[0].Kind():
 			errs = append(errs, fmt.Errorf("%s is %s and %s is %s; the %s format cannot mix them, so export them separately",
 				docs[0].Name, docs[0].Kind(), d.Name, kind, name))

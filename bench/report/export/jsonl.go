@@ -98,12 +98,18 @@ type gateLine struct {
 
 // linesOf returns the lines that the csv and jsonl formats have for docs, which are all of one kind. zero is an
 // empty line of their type.
-func linesOf(docs []Document, o Options) (zero any, lines []any) {
+func linesOf(out *output, docs []Document, o Options) (zero any, lines []any) {
 	zero, of := metricLine{}, metricLines
 	switch {
 	case o.Series:
 		zero, of = seriesLine{}, seriesLines
+	case o.Samples:
+		zero, of = trialLine{}, trialLines
 	case len(docs) == 0:
+	case o.Histograms && docs[0].Kind() == Comparison:
+		zero, of = sideBucketLine{}, out.sideBucketLines
+	case o.Histograms:
+		zero, of = bucketLine{}, out.bucketLines
 	case docs[0].Kind() == Comparison:
 		zero, of = comparedLine{}, comparedLines
 	case docs[0].Kind() == Verdict:
@@ -119,7 +125,7 @@ func linesOf(docs []Document, o Options) (zero any, lines []any) {
 // writeJSONL writes each line as JSON. It also escapes the non-ASCII characters that could control a terminal
 // or reorder text, which encoding/json does not. They occur only in strings.
 func writeJSONL(o *output, docs []Document, opt Options) error {
-	_, lines := linesOf(docs, opt)
+	_, lines := linesOf(o, docs, opt)
 	for _, line := range lines {
 		text, err := json.Marshal(line)
 		if err != nil {
