@@ -278,7 +278,7 @@ Help topics ({{.CommandPath}} help <topic>):
   {{rpad .Name .NamePadding}} {{.Short}}{{end}}{{end}}
 {{- end}}
 
-Use "{{.CommandPath}} <command> --help" for details about a command.
+Use "{{.CommandPath}} <command> -h" for a summary, or --help for all details.
 {{- if not .HasParent}}
 The manual starts at docs/README.md in a release or in the source tree.
 {{- end}}
@@ -323,7 +323,7 @@ func commandNames(c *cobra.Command) []string {
 
 // orHelp returns hint, or a pointer to the help of c if hint is empty.
 func orHelp(hint string, c *cobra.Command) string {
-	return cmp.Or(hint, "; see "+c.CommandPath()+" --help")
+	return cmp.Or(hint, "; see "+c.CommandPath()+" -h")
 }
 
 // flagError rewrites a pflag error as one line that suggests a fix.

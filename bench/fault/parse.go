@@ -308,6 +308,8 @@ func (p *parser) target(what string) (g Target, err error) {
 	case "region":
 		name, err := p.regionName("region eu-west-1", clauseWords)
 		return Target{Role: Region, Name: name}, err
+	case "zone", "az", "dc", "datacenter", "site", "rack":
+		return g, p.errorAt(t, `a place with replicas is called a region: write "region eu-west-1", with a name from --topology`)
 	default:
 		if shortNode.MatchString(word) {
 			p.i--

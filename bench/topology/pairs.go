@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
+	"unicode"
 )
 
 // Patterns for the words of the column headings in a table of pairs.
@@ -32,11 +34,22 @@ func ends(header []cell, body [][]cell) (from, to int) {
 		if i > 0 && isSummary(row[0], row[1]) {
 			continue
 		}
-		if missing(row[0].text) || missing(row[1].text) || isTime(row[0].text) || isTime(row[1].text) {
+		if !startsWithPair(row) {
 			return -1, -1
 		}
 	}
 	return 0, 1
+}
+
+// startsWithPair reports whether the first two cells of a row name regions. A word that can also stand for a
+// missing time, such as x or na, is a name if the row has a time.
+func startsWithPair(row []cell) bool {
+	hasTime := slices.ContainsFunc(row[2:], func(c cell) bool { return isTime(c.text) })
+	isName := func(c cell) bool {
+		isWord := strings.ContainsFunc(c.text, unicode.IsLetter)
+		return !isTime(c.text) && (!missing(c.text) || isWord && hasTime)
+	}
+	return isName(row[0]) && isName(row[1])
 }
 
 // namedEnds returns the columns whose headings name the source and the destination, or -1.

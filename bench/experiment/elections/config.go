@@ -60,7 +60,7 @@ func Check(c *Config, p *smr.Protocol) error {
 	longestSync := max(c.CandidateLatency().Longest(), c.VoterLatency().Longest())
 	add(p.Service != nil && !c.Live(), "protocol", "%s needs local servers; use --start %s:3", p.Name, config.SystemName(p))
 	add(!capability.CanSimulate(p) && p.Service == nil, "protocol", "%s runs only in real time and does not report election events; choose another protocol", p.Name)
-	add(!p.Routing().HasLeader(), "protocol", "%s has no leader elections, because any replica may propose; choose another protocol", p.Name)
+	add(!p.Routing().HasLeader(), "protocol", "%s has no leader elections, because any replica may propose; choose a protocol with a leader, such as -p multipaxos", p.Name)
 	if p.Command != "" {
 		add(c.Logs == result.LogsDistinct, "logs", "the logs of --exec cannot be arranged; use equal")
 		add(longestSync > 0, "exec", "a node does not say what a sync is for; remove --sync-latency, --candidate-persist and --voter-persist, or use consbench run --sync-latency")

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -34,11 +35,14 @@ type Threshold struct {
 // ParseThreshold reads a metric, <= or >=, and a limit: a signed percentage
 // relative to the other side (p99<=+5%, throughput>=-3%) or a value with its unit
 // (p99<=2ms, throughput>=10k/s, wire_bytes/commit<=1KiB, messages/commit<=4).
-// Metric names and aliases are those of [measure.Find].
+// Metric names and aliases are those of [measure.Find], and p(99) means p99.
 func ParseThreshold(s string) (Threshold, error) { return parseThreshold(s, true) }
 
 // ParseLimit is like [ParseThreshold] but accepts only absolute limits.
 func ParseLimit(s string) (Threshold, error) { return parseThreshold(s, false) }
+
+// k6Percentile matches a percentile in the syntax of k6, such as p(99).
+var k6Percentile = regexp.MustCompile(`p\(([0-9.]+)\)`)
 
 func parseThreshold(s string, sides bool) (Threshold, error) {
 	var t Threshold
@@ -50,10 +54,14 @@ func parseThreshold(s string, sides bool) (Threshold, error) {
 		such, orChange = "p99<=+5%", ", or a relative change, such as +5%"
 	}
 	at := strings.IndexAny(s, "<>=!")
+	if isStrict := at > 0 && (s[at] == '<' || s[at] == '>') && !strings.Contains(s, "="); isStrict {
+		return bad("a value that equals the limit passes, so write '%s=%s'", s[:at+1], s[at+1:])
+	}
 	if at < 0 || at+1 >= len(s) || s[at+1] != '=' || s[at] != '<' && s[at] != '>' {
 		return bad("needs <= or >= between a metric and its limit, such as %s", such)
 	}
 	name, limit := strings.TrimSpace(s[:at]), strings.TrimSpace(s[at+2:])
+	name = k6Percentile.ReplaceAllString(name, "p$1")
 	t.AtLeast = s[at] == '>'
 	var err error
 	if t.Metric, err = measure.Find(name); err != nil {
