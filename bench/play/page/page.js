@@ -164,6 +164,10 @@ class Page {
     for (const f of trace.faults) if (!others.includes(f.text + f.from)) bars.push({ from: timeline.place(f.from), to: f.to >= trace.to ? end : timeline.place(f.to), kind: "fault", text: f.text });
     /** Where the last bar of each row ends. */
     const rows = /** @type {number[]} */ ([]), e = make("div", { class: "strip" });
+    if (this.traces.length > 1) { // the first row names the protocol
+      rows.push(Infinity);
+      e.append(make("span", { class: "protocol" }, trace.protocol));
+    }
     for (const { from, to, kind, text } of bars) {
       let row = rows.findIndex((last) => last <= from);
       if (row < 0) row = rows.length;
