@@ -70,6 +70,7 @@ type checking struct {
 	transcript string
 	save       string
 	reach      bool
+	verbose    bool
 
 	runner   swarm.Runner
 	realTime bool      // the program of --exec is not simulated
@@ -154,6 +155,7 @@ func (k *checking) settings() config.Settings {
 		fileSetting(&k.transcript, "transcript", "run.txt",
 			"write a transcript of the run to this file; '-' means standard output"),
 		fileSetting(&k.save, "save", "case.json", "save the failing case to this file instead of PROTOCOL-SEED.json"),
+		verboseSetting(&k.verbose, "also show the speed of a simulated search, and how many commands, faults and crashes it had"),
 		switchSetting(&k.reach, "reach",
 			"list the pairs of features and faults that no case combined, and fail unless every coverage probe is reached. A probe is a code path that the protocol's author marked as one that tests must run"),
 	}
@@ -280,7 +282,7 @@ func (k *checking) search(ctx context.Context, chosen []smr.Protocol, progress *
 		if i > 0 {
 			fmt.Fprintln(k.stdout)
 		}
-		if err := write(k.stdout, content.Check(tally.Result(), k.reach)); err != nil {
+		if err := write(k.stdout, content.Check(tally.Result(), content.CheckDetail{Counters: k.verbose, Pairs: k.reach})); err != nil {
 			return err
 		}
 		if n := len(tally.Warned); n > 0 {

@@ -36,6 +36,7 @@ type command struct {
 	use, short              string                 // shown in the list of commands
 	about, examples, ending string                 // sections of the help
 	intro                   func(width int) string // help text above the flags; may be nil
+	aliases                 []string               // other names of the command
 	groups                  []string               // headings under which the help groups the flags; nil for a single list
 
 	commands []command // subcommands; a command with subcommands sets none of the fields below
@@ -107,6 +108,7 @@ func (p program) cobraCommand(k command) *cobra.Command {
 	in := &invocation{program: p, Input: config.NewInput(settings)}
 	c := &cobra.Command{
 		Use: k.use, Short: k.short, Long: k.about, Example: k.examples, // for manual pages; the help is writeHelp
+		Aliases:           k.aliases,
 		ValidArgsFunction: cobra.NoFileCompletions,
 		Args: func(c *cobra.Command, args []string) error {
 			return in.withExecAdvice(args, k.refuseArgs(c, args))
@@ -235,7 +237,11 @@ func (v flagValue) Set(s string) error {
 			s = filepath.Join(home, rest)
 		}
 	}
-	v.input.AssignFlag(v.setting.Name, s)
+	name := v.setting.Name
+	if isSweep := v.input.Settings.Find("over") != nil; isSweep && name == "nodes" && strings.Contains(s, ",") {
+		name, s = "over", "nodes="+s
+	}
+	v.input.AssignFlag(name, s)
 	return nil // invalid values are reported later, together with all other errors
 }
 

@@ -50,7 +50,7 @@ type comparing struct {
 }
 
 func (p program) compareCommand() command {
-	k, out := &comparing{}, &output{saves: "the comparison and all samples"}
+	k, out := &comparing{}, &output{saves: "the comparison and all samples", hasCharts: true}
 	return command{
 		use: "compare A B [C ...] [flags]", short: "compare protocols, settings, scenarios or saved results",
 		about: compareAbout, examples: compareExamples, ending: compareEnding,

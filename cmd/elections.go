@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -31,6 +32,7 @@ type electing struct {
 	config   elections.Config // common to all settings, except for the fields below
 	names    []string
 	exec     string
+	sizes    sizesValue
 	networks []string
 	timeouts rangesValue
 	place    config.Config // the regions of the replicas, and their sync latency
@@ -41,7 +43,7 @@ type electing struct {
 }
 
 func (p program) electionsCommand() command {
-	k, out := &electing{config: elections.Defaults()}, &output{hasPlots: true}
+	k, out := &electing{config: elections.Defaults()}, &output{hasPlots: true, hasCharts: true}
 	k.config.Protocol = defaultProtocol(p.protocols)
 	return command{
 		use: "elections [flags]", short: "measure the distribution of failover times",
@@ -63,6 +65,7 @@ func (p program) electionsCommand() command {
 func (k *electing) settings() config.Settings {
 	e := &k.config
 	k.names, k.networks = []string{e.Protocol}, []string{bench.NetworkSim}
+	k.sizes = sizesValue{e.Nodes}
 	k.timeouts = rangesValue{{e.ElectionMin, e.ElectionMax}}
 	logs := []string{result.LogsEqual, result.LogsDistinct}
 	delay := &workload.Range{Min: &e.DelayMin, Max: &e.DelayMax}
@@ -85,7 +88,7 @@ func (k *electing) settings() config.Settings {
 		},
 		{
 			Name: "trials", Group: "Trials",
-			Help:    "number of trials for each combination of protocol, network and timeout range",
+			Help:    "number of trials for each combination of protocol, size, network and timeout range",
 			Example: "10000", DefaultHelp: "1000 in simulation, 200 in live runs, 50 with servers or a live --exec; with --figure16, 10000",
 			Var: &e.Trials,
 		},
@@ -116,9 +119,9 @@ func (k *electing) settings() config.Settings {
 		},
 		{
 			Name: "nodes", Short: "n", Group: "Cluster",
-			Help:    "number of replicas",
-			Example: "5", DefaultHelp: "5",
-			Var: &e.Nodes,
+			Help:    "number of replicas; separate several numbers with commas to compare them",
+			Example: "3,5,7", DefaultHelp: "5",
+			Var: &k.sizes,
 		},
 		{
 			Name: "down", Group: "Cluster",
@@ -205,6 +208,7 @@ heard from it, and the first command is committed.`
 
 const electionsExamples = `  consbench elections
   consbench elections --figure16
+  consbench elections -p raft,multipaxos -n 3,5,7 --svg elections.svg
   consbench elections -p raft,multipaxos --logs distinct --trials 10000
   consbench elections --election-timeout 150ms-300ms,50ms-100ms --delay 5ms
   consbench elections --start fresh --delay 30ms-40ms -o elections.json
@@ -225,11 +229,29 @@ Exit status: 0 success, 99 the results differ from Figure 16, 1 failure,
 `
 
 // figureFlags are the flags that can be combined with --figure16.
-var figureFlags = []string{"figure16", "trials", "seed", "protocol", "samples", "output", "html", "store", "format", "color", "plot", "quiet", "cpuprofile", "memprofile"}
+var figureFlags = []string{"figure16", "trials", "seed", "protocol", "samples", "output", "html", "svg", "store", "format", "color", "plot", "quiet", "cpuprofile", "memprofile"}
 
-// expand returns one setting for each combination of protocol, timeout range and network. The error
+// expand returns one setting for each combination of protocol, size, timeout range and network. The error
 // lists all problems with them.
 func (k *electing) expand(c *invocation) (settings []elections.Config, published []result.Published, err error) {
+	var errs []error
+	for _, nodes := range k.sizes {
+		sized := *k // The defaults of other flags depend on the size.
+		sized.config.Nodes = nodes
+		some, references, err := sized.expandSize(c)
+		settings, published = append(settings, some...), append(published, references...)
+		errs = append(errs, config.Flatten(err)...)
+	}
+	byProtocol := lists.GroupBy(settings, func(s elections.Config) string { return s.Protocol })
+	settings = nil
+	for _, same := range byProtocol {
+		settings = append(settings, same.Values...)
+	}
+	return settings, published, errors.Join(errs...)
+}
+
+// expandSize is like expand for the size in k.config.
+func (k *electing) expandSize(c *invocation) (settings []elections.Config, published []result.Published, err error) {
 	var errs flagErrors
 	if k.figure16 {
 		for _, s := range c.Settings {
@@ -413,3 +435,25 @@ func (v *rangesValue) String() string {
 	return strings.Join(lists.Map(*v, func(r [2]time.Duration) string { return workload.FormatRange(r[0], r[1]) }), ",")
 }
 func (*rangesValue) Type() string { return "ranges" }
+
+// sizesValue is a flag value: a comma-separated list of cluster sizes.
+type sizesValue []int
+
+func (v *sizesValue) Set(s string) error {
+	var list []int
+	for _, one := range strings.Split(s, ",") {
+		var nodes int
+		if err := (&config.Setting{Var: &nodes}).Value(nil).Set(strings.TrimSpace(one)); err != nil {
+			return err
+		}
+		if slices.Contains(list, nodes) {
+			return fmt.Errorf("%d is given twice", nodes)
+		}
+		list = append(list, nodes)
+	}
+	*v = list
+	return nil
+}
+
+func (v *sizesValue) String() string { return strings.Join(lists.Map(*v, strconv.Itoa), ",") }
+func (*sizesValue) Type() string     { return "numbers" }

@@ -37,6 +37,7 @@ type execution struct {
 	progress     *progress
 	target       *target      // nil: nothing is saved
 	page         *target      // nil: no HTML report is written to a file
+	charts       *chartTarget // nil: no charts are written
 	store        *store.Store // nil: nothing is stored
 	stopProfiles func() error
 	stderr       io.Writer
@@ -53,6 +54,9 @@ func (o *output) begin(parent context.Context, stderr io.Writer) (context.Contex
 		return nil, nil, err
 	}
 	if ex.page, err = openOutput("html", o.html, "report.html"); err != nil {
+		return nil, nil, err
+	}
+	if ex.charts, err = openCharts(o.svg); err != nil {
 		return nil, nil, err
 	}
 	if dir := cmp.Or(o.store, os.Getenv(storeEnv)); dir != "" && !o.isModel {
@@ -86,7 +90,7 @@ func (p program) execute(parent context.Context, do action, out *output) error {
 		return err
 	}
 	unsaved := o.save(ex.target, func(w io.Writer) error { return result.Write(w, o.file) })
-	unwritten := errors.Join(unsaved, ex.keep(o.file), p.show(o, out), ex.savePage(o, out))
+	unwritten := errors.Join(unsaved, ex.keep(o.file), p.show(o, out), ex.savePage(o, out), ex.saveCharts(o, out))
 	if hint := formatHint(out.path, o.file); hint != "" && unsaved == nil {
 		say(p.stderr, hint)
 	}

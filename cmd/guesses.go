@@ -66,6 +66,9 @@ func formatHint(path string, file any) string {
 	switch strings.ToLower(filepath.Ext(path)) {
 	case ".csv":
 		return hint("CSV", hasRows, "consbench export --to csv "+saved)
+	case ".svg", ".png", ".pdf", ".jpg", ".jpeg", ".eps":
+		chart := strings.TrimSuffix(path, filepath.Ext(path)) + "-chart.svg"
+		return hint("a chart", hasRows, "consbench report "+saved+" --svg "+config.Quote(chart))
 	case ".md":
 		return hint("Markdown", hasPage, "consbench export --to markdown "+saved)
 	case ".html", ".htm":

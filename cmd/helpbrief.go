@@ -22,12 +22,12 @@ const (
 // commonFlags names the most used flags of each command that has more than briefFlags. The brief
 // help adds --verbose if the command has it.
 var commonFlags = map[string]string{
-	"run":              "protocol nodes network topology rate clients duration mix fault output html",
+	"run":              "protocol nodes network topology rate clients duration fault output html svg",
 	"play":             "protocol nodes topology delay clients duration mix propose fault seed html open",
 	"advise":           "topology disk protocol nodes replica-regions client-regions delay rate mix output html",
-	"compare":          "nodes network topology rate clients duration mix fault pairs output html",
-	"elections":        "protocol nodes network election-timeout heartbeat pre-vote delay topology trials figure16 output html",
-	"sweep":            "over find-max metrics protocol network topology cost duration repeat output html",
+	"compare":          "nodes network topology rate clients duration fault pairs output html svg",
+	"elections":        "protocol nodes network election-timeout heartbeat delay topology trials figure16 output html svg",
+	"sweep":            "over find-max metrics protocol network topology cost duration output html svg",
 	"check":            "protocol exec seeds first time replay save",
 	"gate":             "against baseline save threshold update exec protocol network budget inconclusive output",
 	"scenario explain": "protocol nodes network topology delay rate clients duration mix storage fault seed",

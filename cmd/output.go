@@ -19,6 +19,7 @@ import (
 type output struct {
 	path   string // -o; "-" = stdout, "" = nowhere
 	html   string // --html; "-" = stdout, "" = no page
+	svg    string // --svg; "" = no charts
 	store  string // directory of results; "" = as the environment says, or none
 	format string
 	color  string
@@ -28,10 +29,11 @@ type output struct {
 	cpuProfile, memProfile string
 
 	// Properties of the command.
-	saves    string // in the help of --output; "" = the result
-	hasPlots bool   // tables have plots
-	isModel  bool   // the output is a cost model, which the store does not accept
-	isText   bool   // the output is streamed text, with no result file or table
+	saves     string // in the help of --output; "" = the result
+	hasPlots  bool   // tables have plots
+	hasCharts bool   // the command has --svg
+	isModel   bool   // the output is a cost model, which the store does not accept
+	isText    bool   // the output is streamed text, with no result file or table
 }
 
 var (
@@ -64,6 +66,9 @@ func (o *output) settings() (all config.Settings) {
 		config.Setting{Name: "cpuprofile", Example: "cpuprofile.out", Hidden: true, Writes: true, Var: &o.cpuProfile},
 		config.Setting{Name: "memprofile", Example: "memprofile.out", Hidden: true, Writes: true, Var: &o.memProfile},
 	)
+	if o.hasCharts {
+		all = append(all, o.svgSetting())
+	}
 	if o.hasPlots {
 		all = append(all, o.plotSetting())
 	}
@@ -118,7 +123,7 @@ func (o *output) check(in *config.Input) error {
 	case o.path == "-":
 		o.format = "json"
 	}
-	return nil
+	return o.checkSVG(in)
 }
 
 // sharesPage returns the name of another flag that writes to the file of --html, or "".

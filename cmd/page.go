@@ -51,9 +51,17 @@ func rejudge(d *export.Document) {
 	}
 }
 
-// writePage writes one HTML page for files. All runs share one document, and every other result
-// gets its own.
+// writePage writes one HTML page for files.
 func writePage(w io.Writer, files []*resultFile) error {
+	all, err := pageDocuments(files)
+	if err != nil {
+		return err
+	}
+	return web.Write(w, all...)
+}
+
+// pageDocuments returns the documents of a page. All runs share one, and every other result gets its own.
+func pageDocuments(files []*resultFile) ([]*doc.Document, error) {
 	var all []*doc.Document
 	var runs []runreport.RunFile
 	for _, f := range files {
@@ -64,7 +72,7 @@ func writePage(w io.Writer, files []*resultFile) error {
 	if len(runs) > 0 {
 		d, err := runreport.Runs(runs)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		all = append(all, d)
 	}
@@ -74,18 +82,26 @@ func writePage(w io.Writer, files []*resultFile) error {
 		}
 		d, err := f.TellInFull(f.Rerun)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		started, environment := f.Origin()
 		d.Sections = append(d.Sections, content.Origin(f.Name, started, environment, f.Settings))
 		all = append(all, d)
 	}
-	return web.Write(w, all...)
+	return all, nil
 }
 
 // writePage writes the page that "consbench report --html" would write for the saved outcome. For an
 // outcome that report cannot read, such as a cost model, the page shows the text report.
 func (o *outcome) writePage(w io.Writer, out *output) error {
+	if f := o.resultFile(out); f != nil {
+		return writePage(w, []*resultFile{f})
+	}
+	return web.Write(w, o.document)
+}
+
+// resultFile returns the outcome as report would read it from its file, or nil if report cannot read it.
+func (o *outcome) resultFile(out *output) *resultFile {
 	f := export.Document{Name: "this result"}
 	if out.path != "" && out.path != "-" {
 		f.Name = out.path
@@ -104,7 +120,7 @@ func (o *outcome) writePage(w io.Writer, out *output) error {
 	case *result.Advice:
 		f.Advice = file
 	default:
-		return web.Write(w, o.document)
+		return nil
 	}
-	return writePage(w, []*resultFile{newResultFile(f)})
+	return newResultFile(f)
 }

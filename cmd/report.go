@@ -18,8 +18,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/experiment/sweep"
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/play/page"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/report/term"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/store"
@@ -32,6 +35,7 @@ type reporting struct {
 	*invocation
 	html    string // the file to write; - = stdout, "" = tables
 	store   string // directory where results go by their IDs; "" = CONSBENCH_STORE, or results
+	metrics []string
 	open    bool
 	play    bool
 	verbose bool
@@ -39,7 +43,7 @@ type reporting struct {
 }
 
 func (p program) reportCommand() command {
-	k := &reporting{}
+	k := &reporting{out: output{hasCharts: true}}
 	return command{
 		use: "report FILE... [flags]", short: "show saved results as tables or as an HTML page with charts",
 		about: reportAbout, examples: reportExamples, ending: reportEnding,
@@ -48,6 +52,13 @@ func (p program) reportCommand() command {
 		},
 		settings: config.Settings{
 			fileSetting(&k.html, "html", "report.html", "write an HTML report to this file (- for standard output)"),
+			k.out.svgSetting(),
+			{
+				Name: "metrics", FlagOnly: true,
+				Help: "metrics to show in the tables and charts of a sweep",
+				Kind: "names", Example: "commit.p99,messages/commit",
+				Var: &k.metrics,
+			},
 			{
 				Name: "store", FlagOnly: true,
 				Help: "directory in which to look up result IDs",
@@ -75,7 +86,7 @@ func (p program) reportCommand() command {
 const reportAbout = `Show results that were saved with -o by run, advise, compare, elections, sweep
 or gate. By default, report prints the same tables as the original command. With
 --html it writes one self-contained page with charts, in which runs from several
-files are overlaid.
+files are overlaid. With --svg it writes the main chart of that page.
 
 FILE is a result file, - for standard input, or the ID or path of a result in
 the store (see consbench history).`
@@ -83,6 +94,7 @@ the store (see consbench history).`
 const reportExamples = `  consbench report result.json
   consbench report result.json --html report.html --open
   consbench report result.json --html report.html --play --open
+  consbench report sweep.json --metrics commit.p99 --svg chart.svg
   consbench report before.json after.json --html both.html
   consbench report 3fa9c1d2 --store results --html report.html
   consbench run -p raft,paxos -o - | consbench report - --html - >report.html`
@@ -100,6 +112,13 @@ func (k *reporting) check(args []string) error {
 	errs.addIf(k.open && (k.html == "" || k.html == "-"), "open", "needs an HTML report to open; add --html report.html")
 	errs.addIf(k.play && (k.html == "" || k.html == "-"), "play", "needs an HTML report to link from; add --html report.html")
 	errs.addIf(k.IsSet("store") && k.store == "", "store", "needs a directory, such as results")
+	if err := k.out.checkSVG(k.Input); err != nil {
+		errs = append(errs, err)
+	}
+	for _, name := range k.metrics {
+		_, err := measure.Find(name)
+		errs.addIf(err != nil, "metrics", "%v", err)
+	}
 	errs = append(errs, readable("report", args)...)
 	for _, a := range args {
 		if strings.HasSuffix(a, ".html") && k.html == "" {
@@ -115,12 +134,24 @@ func (k *reporting) run() error {
 	if err != nil {
 		return err
 	}
+	charts, err := openCharts(k.out.svg)
+	if err != nil {
+		return err
+	}
 	paths, errs := k.paths(k.args)
 	docs, err := readDocuments(paths, k.stdin)
 	if err := errors.Join(append(errs, err)...); err != nil {
 		return failed(err)
 	}
 	files := lists.Map(docs, newResultFile)
+	if err := errors.Join(lists.Map(files, k.selectMetrics)...); err != nil {
+		return err
+	}
+	if charts != nil {
+		if err := charts.write(files, k.stderr, k.out.quiet); err != nil || k.html == "" {
+			return err
+		}
+	}
 	if k.play {
 		if err := k.writePlayed(files); err != nil {
 			return err
@@ -154,6 +185,20 @@ func (k *reporting) run() error {
 	}
 	if k.open {
 		return browse(target.path, k.stderr)
+	}
+	return nil
+}
+
+// selectMetrics makes the reports of a sweep show the metrics of --metrics, with their verdicts.
+func (k *reporting) selectMetrics(f *resultFile) error {
+	if len(k.metrics) == 0 {
+		return nil
+	}
+	if f.Sweep == nil {
+		return fmt.Errorf("--metrics: applies only to sweeps, and %s is %s", f.Name, f.Kind())
+	}
+	if err := sweep.Select(f.Sweep, finding.MetricsNamed(k.metrics...)); err != nil {
+		return fmt.Errorf("--metrics: %s: %w", f.Name, err)
 	}
 	return nil
 }

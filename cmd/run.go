@@ -61,7 +61,7 @@ func (p program) runCommand() command {
 	var limits limitsValue
 	verboseFlag := verboseSetting(&verbose, "print the full report of each run, with its timeline, its costs and the machine")
 	verboseFlag.Group = "Output"
-	out := &output{hasPlots: true}
+	out := &output{hasPlots: true, hasCharts: true}
 	return command{
 		use: "run [SCENARIO] [flags]", short: "run a benchmark with a workload and optional faults",
 		about: runAbout, examples: runExamples, intro: p.listProtocols, ending: runEnding,

@@ -22,7 +22,7 @@ func (p program) scenarioCommand() command {
 		use: "scenario", short: "list, print, check and explain scenario files",
 		about: scenarioAbout, examples: scenarioExamples,
 		commands: []command{
-			{use: "ls", short: "list the built-in scenarios", run: listScenarios},
+			{use: "ls", aliases: []string{"list"}, short: "list the built-in scenarios", run: listScenarios},
 			{
 				use: "show NAME", short: "print a built-in scenario as a starting point for your own",
 				completeArgs: completeScenarios, run: showScenario,

@@ -13,8 +13,10 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/sweep"
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/content/sweepreport"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -43,7 +45,7 @@ type sweeping struct {
 const sweepAbout = `Run a benchmark for each value of one or two settings. The report is a table of
 throughput and latency that compares the curves with the first one. It names the
 load at which latency starts to rise (the knee) and the load at which the
-cluster is overloaded. --verbose adds plots and a table for each curve.
+cluster is overloaded. A plot follows. --verbose adds a table for each curve.
 
 With --find-max, the sweep instead searches for the highest value of one setting
 at which the run meets an objective, such as a latency limit.`
@@ -53,6 +55,7 @@ const sweepExamples = `  consbench sweep -p raft,multipaxos --over clients=1..10
   consbench sweep --cost epyc --over rate=10k..1M:log8
   consbench sweep --network tcp --over clients=1,4,16 --over size=64B,16KiB
   consbench sweep --over nodes=3,5,7,9 --over delay=1ms,10ms
+  consbench sweep --over nodes=3,5,7 --metrics commit.p99 --svg nodes.svg
   consbench sweep --network inproc --find-max 'p99<=5ms' --over rate=10k..2M`
 
 const sweepGrammar = `
@@ -82,7 +85,7 @@ left the cluster UNHEALTHY.
 `
 
 func (p program) sweepCommand() command {
-	k, out := &sweeping{jobs: runtime.GOMAXPROCS(0)}, &output{saves: "the sweep and all samples", hasPlots: true}
+	k, out := &sweeping{jobs: runtime.GOMAXPROCS(0)}, &output{saves: "the sweep and all samples", hasPlots: true, hasCharts: true}
 	return command{
 		use: "sweep --over SETTING=VALUES [flags]", short: "vary a setting and plot throughput and latency",
 		about: sweepAbout, examples: sweepExamples, ending: sweepEnding,
@@ -149,11 +152,11 @@ func (k *sweeping) settings() config.Settings {
 		},
 		{
 			Name: "metrics", FlagOnly: true,
-			Help: "metrics to show in the tables instead of throughput and latency",
+			Help: "metrics to show in the tables and charts instead of throughput and latency",
 			Kind: "names", Example: "throughput,p99,messages/commit",
 			Var: &k.metrics,
 		},
-		verboseSetting(&k.verbose, "also show plots, a table for each curve, and the machine"),
+		verboseSetting(&k.verbose, "also show a table for each curve and the machine"),
 		{
 			Name: "jobs", Aside: true,
 			Help:    "number of simulated runs to execute in parallel, as far as memory allows",
@@ -174,6 +177,7 @@ func (k *sweeping) run(ctx context.Context, ex *execution, o sweep.Options) (*ou
 		return nil, failed(err)
 	}
 	out := &outcome{file: file}
+	file.Metrics = lists.Map(o.Metrics, func(m measure.Metric) string { return m.Name })
 	file.Rerun = keepSweepDefaults(file, config.Command("sweep", k.CommandFlags(), config.RerunFlags(o.Base)))
 	file.Rerun = ex.loops.appendFlag(file.Rerun)
 	file.Notes = append(file.Notes, ex.loops.notes()...)

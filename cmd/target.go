@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/consbench/consbench/bench/support/atomicfile"
@@ -66,15 +67,26 @@ func openOutput(flag, path, example string) (*target, error) {
 	return t, t.checkPage()
 }
 
-// checkPage keeps --html from replacing a file that is not an HTML page, so that a mistyped name cannot
+// protectedFormats has, by flag, the only kind of file that the flag may replace, and how such a file starts.
+var protectedFormats = map[string]struct {
+	name   string
+	starts []string
+}{
+	"html": {"an HTML page", []string{"<!doctype html", "<html"}},
+	"svg":  {"an SVG file", []string{"<svg"}},
+}
+
+// checkPage keeps --html and --svg from replacing a file of another format, so that a mistyped name cannot
 // destroy data.
 func (t *target) checkPage() error {
-	if t.flag != "html" || !t.hasContent() {
+	format, protected := protectedFormats[t.flag]
+	if !protected || !t.hasContent() {
 		return nil
 	}
 	text, err := headOf(t.path)
-	if text = strings.ToLower(text); text != "" && !strings.HasPrefix(text, "<!doctype html") && !strings.HasPrefix(text, "<html") {
-		err = fmt.Errorf("%s exists and is not an HTML page; choose another name or remove the file", t.path)
+	startsWith := func(start string) bool { return strings.HasPrefix(strings.ToLower(text), start) }
+	if text != "" && !slices.ContainsFunc(format.starts, startsWith) {
+		err = fmt.Errorf("%s exists and is not %s; choose another name or remove the file", t.path, format.name)
 	}
 	return failedFlag(t.flag, err)
 }

@@ -31,6 +31,9 @@ type Sweep struct {
 	Rerun       []string        `json:"rerun,omitempty"` // command that repeats it, split into parts that must not be wrapped
 
 	RunWarnings []CountedWarning `json:"run_warnings,omitempty"`
+
+	// Metrics are those of --metrics, which reports show instead of the default ones.
+	Metrics []string `json:"metrics,omitempty"`
 }
 
 // NoteNoCostModel is among the notes of a sweep over the load if nothing limits the throughput.

@@ -33,6 +33,7 @@ var commands = map[string][]string{
 	"regions":    {"run", "--topology", "wan5", "--clients", "20", "-d", "4s", "--quiet"},
 	"comparison": {"compare", "raft", "multipaxos", "--delay", "5ms", "-d", "2s", "--pairs", "7", "--quiet"},
 	"elections":  {"elections", "-p", "raft,multipaxos", "--election-timeout", "150ms-300ms,150ms-160ms", "--trials", "400", "--quiet"},
+	"sizes":      {"elections", "-p", "raft,multipaxos", "-n", "3,5,7", "--trials", "200", "--quiet"},
 	"one":        {"elections", "--trials", "1000", "--quiet"},
 	"sweep":      {"sweep", "-p", "raft,multipaxos", "--cost", "example", "--over", "clients=1,16,256,1024", "-d", "300ms", "--warmup", "100ms", "--quiet"},
 	"live":       {"run", "-p", "raft,multipaxos", "--network", "inproc", "--clients", "8", "-d", "1s", "--warmup", "100ms", "--fault", "crash leader at 400ms for 200ms", "--quiet"},

@@ -27,6 +27,11 @@ func (s *Electing) settings() []*result.ElectionSetting {
 	return lists.Filter(lists.Pointers(s.File.Settings), func(e *result.ElectionSetting) bool { return e.Config.Protocol == s.Protocol })
 }
 
+// hasSeveralSizes reports whether the timeouts alone cannot identify the settings of a side.
+func hasSeveralSizes(s *Electing) bool {
+	return len(lists.Distinct(s.settings(), func(e *result.ElectionSetting) int { return e.Config.Nodes })) > 1
+}
+
 // Elections compares election trials setting by setting. It pairs settings that have the same
 // configuration, then settings that have the same timeouts, and finally the last remaining setting
 // of each side.
@@ -62,6 +67,10 @@ func Elections(sides []Electing) (*result.Comparison, error) {
 		pairs, lone := match(sides[0].settings(), sides[i].settings())
 		for _, p := range pairs {
 			a := result.Against{Base: 0, Side: i, Pairs: min(p[0].Trials, p[1].Trials), Setting: timeouts(p), Lines: trialLines(c, p, &know)}
+			if hasSeveralSizes(&sides[0]) || hasSeveralSizes(&sides[i]) {
+				sizes := lists.Distinct(p[:], func(s *result.ElectionSetting) string { return fmt.Sprint("n=", s.Config.Nodes) })
+				a.Setting += ", " + strings.Join(sizes, " vs ")
+			}
 			a.BaseName, a.SideName = p[0].Config.ConfigName(), p[1].Config.ConfigName()
 			for k := range a.Lines {
 				if x, y := c.Sides[0].Definitions, c.Sides[i].Definitions; x != y && measure.Corrected(a.Lines[k].Metric, min(x, y)) {

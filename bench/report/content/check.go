@@ -10,9 +10,14 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// Check returns the report of "consbench check" for one protocol. If listPairs is set, it names the
-// pairs of features that were not reached, instead of only counting them.
-func Check(t *result.Search, listPairs bool) *doc.Document {
+// CheckDetail selects the optional parts of the report of a check.
+type CheckDetail struct {
+	Counters bool // the speed, and the numbers of commands, faults and crashes
+	Pairs    bool // the names of the pairs of features that were not reached, which are otherwise only counted
+}
+
+// Check returns the report of "consbench check" for one protocol. It always says what was skipped.
+func Check(t *result.Search, detail CheckDetail) *doc.Document {
 	verdict := "no violation in"
 	if t.Violation {
 		verdict = "VIOLATION after"
@@ -27,6 +32,21 @@ func Check(t *result.Search, listPairs bool) *doc.Document {
 	if t.TimedOut {
 		title += " (time limit reached)"
 	}
+	var facts doc.Facts
+	if detail.Counters {
+		facts = counters(t)
+	}
+	if !t.Violation { // a violation ends the search early, so its coverage is meaningless
+		facts = append(facts, covered(t, detail.Pairs)...)
+		facts = append(facts, wording.Omitted(t.Omissions)...)
+	}
+	s := doc.Section{Title: title}
+	s.Add(facts)
+	return &doc.Document{Kind: "Check", Title: t.Protocol, Sections: []doc.Section{s}}
+}
+
+// counters says how much work a search did, and which faults it injected.
+func counters(t *result.Search) doc.Facts {
 	facts := doc.Facts{
 		{Label: "Speed", Items: []string{
 			doc.Count(uint64(float64(t.Seeds)/max(t.Elapsed.Seconds(), 1e-9))) + " seeds/s", doc.Count(t.Events) + " events",
@@ -38,22 +58,21 @@ func Check(t *result.Search, listPairs bool) *doc.Document {
 	if t.Chosen > 0 { // The logs of a program are not visible.
 		facts[1].Items = append(facts[1].Items, doc.Count(t.Chosen)+" entries chosen")
 	}
-	if !t.Violation { // a violation ends the search early, so its coverage is meaningless
-		facts = append(facts, covered(t, listPairs)...)
-		facts = append(facts, wording.Omitted(t.Omissions)...)
+	if t.Violation {
+		return facts
 	}
-	return &doc.Document{Kind: "Check", Title: t.Protocol, Sections: []doc.Section{{Title: title, Blocks: []doc.Block{facts}}}}
-}
-
-// covered lists the injected faults and the coverage probes that were not reached.
-func covered(t *result.Search, listPairs bool) doc.Facts {
 	count := func(c result.SearchCount) string { return c.Name + " " + doc.Count(c.Count) }
 	faults, crashes := lists.Map(t.Faults, count), lists.Map(t.Crashes, count)
-	all, missing := t.Probes, t.Unreached
-	facts := doc.Facts{{Label: "Faults", Items: []string{doc.List(faults...)}}}
+	facts = append(facts, doc.Fact{Label: "Faults", Items: []string{doc.List(faults...)}})
 	if len(crashes) > 0 {
 		facts = append(facts, doc.Fact{Label: "Crashes", Items: []string{"within an event-loop iteration: " + doc.List(crashes...)}})
 	}
+	return facts
+}
+
+// covered lists the coverage probes and the pairs of features that were not reached.
+func covered(t *result.Search, listPairs bool) (facts doc.Facts) {
+	all, missing := t.Probes, t.Unreached
 	if all > 0 {
 		facts = append(facts, doc.Fact{Label: "Places", Items: []string{fmt.Sprintf("%d of %d coverage probes reached", all-len(missing), all)}})
 	}

@@ -134,7 +134,7 @@ func documents(t *testing.T) map[string]*doc.Document {
 		Faults: []result.SearchCount{{Name: "crash", Count: 12}}, Crashes: []result.SearchCount{{Name: "turn-ends", Count: 3}},
 		Probes: 2, Unreached: []result.SearchProbe{{Name: foreign, Meaning: foreign}},
 		Pairs: 2, UnreachedPairs: []string{"lease reads + disk lose"},
-	}, true)
+	}, content.CheckDetail{Counters: true, Pairs: true})
 	return all
 }
 

@@ -58,7 +58,7 @@ func TestTimelineComesFirst(t *testing.T) {
 		"operation": {func(r *result.Run) {
 			r.Faults, r.Operations = nil, []result.Operation{{Action: "transfer", Status: result.OperationNotStarted}}
 		}, "Over time"},
-		"neither": {func(r *result.Run) { r.Faults = nil }, "Latency"},
+		"neither": {func(r *result.Run) { r.Faults = nil }, "Histogram"},
 	} {
 		f := contenttest.File(t, contenttest.OpenLoop(), contenttest.SimRun(t, "raft", 1))
 		c.change(&f.Runs[0])

@@ -27,6 +27,9 @@ type Document struct {
 	// Keys is an optional table of key figures, for formats that show it below the findings. It only
 	// repeats information from the sections.
 	Keys *Table
+
+	// Conditions says what was measured, for charts that are shown without the rest of the document.
+	Conditions []string
 }
 
 // Ordered returns the sections with the summary first or last.
@@ -163,6 +166,7 @@ const (
 // same title also share their vertical scale.
 type Figure struct {
 	Title, Caption string
+	Heading        string // replaces Title where there is room for a longer one; may be empty
 	Description    string // the text alternative; it defaults to Caption
 
 	// Extra marks a figure that repeats a table of the document. A terminal draws it only if all
@@ -222,6 +226,9 @@ type Curve struct {
 	Faint  bool     // an uncertain continuation of the curve with the same name, or a reference curve
 	Texts  []string // a label for each point; if nil, points have no markers and show their values
 	Mark   int      // the 1-based index of the point to emphasize, or 0
+
+	// Low and High are nil, or hold the interval around each Y. A point has none unless Low < High.
+	Low, High []float64
 }
 
 // Lane is a row of events of one kind.

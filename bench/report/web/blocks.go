@@ -140,7 +140,7 @@ func (m *maker) figure(f *doc.Figure) block {
 	if values == nil {
 		values = points(f)
 	}
-	return block{Figure: &drawing{id, f.Title, strings.TrimSpace(f.Caption + " " + d.Note), d, newTable(values, "", f.Title)}}
+	return block{Figure: &drawing{id, cmp.Or(f.Heading, f.Title), strings.TrimSpace(f.Caption + " " + d.Note), d, newTable(values, "", f.Title)}}
 }
 
 // chart draws the tables of a section that share a chart, nil if they have no values for it. If there is

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"html/template"
 	"io"
 	"strings"
 
@@ -19,14 +20,24 @@ func ChartSVG(w io.Writer, t *doc.Table) error {
 
 // writeSVG adds the namespace and the styles that the drawing would otherwise get from its page.
 func writeSVG(w io.Writer, d figure.Drawing) error {
+	const frame = "svg { box-sizing: border-box; padding: 1%; overflow: visible; background: var(--paper); font-family: var(--plain); }\n"
+	_, err := io.WriteString(w, svgFile(d.Wide, Colors+frame+drawingRules()))
+	return err
+}
+
+// drawingRules returns the lines of the page's style sheet that apply to the elements of a drawing.
+func drawingRules() string {
 	var css strings.Builder
-	css.WriteString(Colors + "svg { box-sizing: border-box; padding: 1%; overflow: visible; background: var(--paper); font-family: var(--plain); }\n")
 	for line := range strings.Lines(rules) {
 		if strings.HasPrefix(line, "svg .") || strings.HasPrefix(line, "svg text") {
 			css.WriteString(line)
 		}
 	}
-	start, rest, _ := strings.Cut(string(d.Wide), ">")
-	_, err := io.WriteString(w, start+` xmlns="http://www.w3.org/2000/svg"><style>`+css.String()+"</style>"+rest+"\n")
-	return err
+	return css.String()
+}
+
+// svgFile adds the namespace and a style sheet to a drawing.
+func svgFile(drawing template.HTML, css string) string {
+	start, rest, _ := strings.Cut(string(drawing), ">")
+	return start + ` xmlns="http://www.w3.org/2000/svg"><style>` + css + "</style>" + rest + "\n"
 }

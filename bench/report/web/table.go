@@ -83,6 +83,9 @@ func points(f *doc.Figure) *doc.Table {
 	const rows = 60
 	t := &doc.Table{Columns: []doc.Column{{Name: f.X.Title}}}
 	curves := slices.Concat(lists.Map(f.Panels, func(p doc.Panel) []doc.Curve { return p.Curves })...)
+	if slices.ContainsFunc(curves, func(c doc.Curve) bool { return c.Texts != nil }) {
+		return markedPoints(f)
+	}
 	for _, p := range f.Panels {
 		for _, c := range p.Curves {
 			t.Columns = append(t.Columns, doc.Column{Name: cmp.Or(c.Name, p.Title, p.Y.Title)})
@@ -95,6 +98,28 @@ func points(f *doc.Figure) *doc.Table {
 				if !math.IsNaN(c.Y[i]) {
 					t.Rows[i][len(t.Columns)-1] = doc.Cell{Value: c.Y[i], Unit: cmp.Or(p.Y.Unit, doc.One)}
 				}
+			}
+		}
+	}
+	return t
+}
+
+// markedPoints returns a row for each point of f, with its interval. Unlike [points], it suits curves that have
+// different positions.
+func markedPoints(f *doc.Figure) *doc.Table {
+	t := &doc.Table{ByRow: true, Columns: []doc.Column{{Name: "curve"}, {Name: f.X.Title}, {Name: "quantity", Words: true}, {Name: "value"}}}
+	for _, p := range f.Panels {
+		for _, c := range p.Curves {
+			for i, y := range c.Y {
+				if math.IsNaN(y) {
+					continue
+				}
+				value := doc.Cell{Value: y, Unit: cmp.Or(p.Y.Unit, doc.One)}
+				if c.Low != nil && c.Low[i] < c.High[i] {
+					value.Low, value.High = c.Low[i], c.High[i]
+				}
+				at := doc.Words(cmp.Or(f.X.Unit, doc.One).Format(c.X[i]))
+				t.Rows = append(t.Rows, []doc.Cell{doc.Words(c.Name), at, doc.Words(p.Y.Title), value})
 			}
 		}
 	}

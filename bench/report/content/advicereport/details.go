@@ -23,7 +23,7 @@ func (t *report) details() []doc.Section {
 		figures.Add(doc.Note("The maximum load is the rate at which p99 is twice as high as under light load " + t.refer(l.More) + "."))
 	}
 	figures.Add(wording.MinorWarnings(t.RunWarnings))
-	more := doc.Section{Title: "Commands that reproduce the measurements"}
+	more := doc.Section{Title: "Commands that reproduce the measurements", Name: "Commands", Folded: true}
 	more.Add(t.commands)
 	return []doc.Section{figures, more, content.MeasuredOn(&t.Environment, t.Rerun)}
 }

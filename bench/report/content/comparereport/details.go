@@ -20,7 +20,15 @@ import (
 // Page is like [Comparison] for a page. It has the charts and every level of detail.
 func Page(c *result.Comparison, rerun []string) *doc.Document {
 	d, f := Comparison(c, Verbose, rerun), finding.Compare(c)
-	charts := doc.Section{Name: "Latency", Blocks: slices.Concat(distributionsOfSides(c, f), regionCharts(f))}
+	for _, side := range sides(c) {
+		d.Conditions = append(d.Conditions, side.Label+": "+side.Text())
+	}
+	distributions := distributionsOfSides(c, f)
+	if len(distributions) > 0 { // The main chart belongs to the answer.
+		d.Sections[0].Add(distributions[0])
+		distributions = distributions[1:]
+	}
+	charts := doc.Section{Name: "Latency", Blocks: slices.Concat(distributions, regionCharts(f))}
 	if len(charts.Blocks) > 0 {
 		d.Sections = slices.Insert(d.Sections, 1, charts)
 	}

@@ -24,28 +24,33 @@ func Elections(e *result.Elections, rerun []string) *doc.Document {
 	top, s := doc.Section{}, doc.Section{Name: "Times"}
 	all := e.Settings
 	top.Add(wording.SeriousWarnings(e.RunWarnings))
+	var conditions doc.Facts
 	if len(all) > 0 {
-		top.Add(append(electionConditions(all), seriesConditions(all)...))
+		conditions = append(electionConditions(all), seriesConditions(all)...)
+		top.Add(conditions)
 		if all[0].Config.Place().SyncDistribution != nil {
 			top.Add(doc.Note(wording.DrawnSyncs))
 		}
 	}
+	s.Add(publishedFigure(all), sizeFigure(all))
 	if published := lists.Filter(all, isPublished); published != nil {
 		s.Add(publishedTable(published)...)
 	} else {
 		for i := range all {
-			s.Add(phases(&all[i])...)
+			s.Add(phases(all, &all[i])...)
 		}
 		if len(all) > 1 {
 			s.Add(settings(all), liveAgainstSimulated(all))
 		}
 	}
-	s.Add(trialsFigure(all), publishedFigure(all))
+	s.Add(histograms(all)...)
+	s.Add(trialsFigure(all))
 	s.Add(wording.Interrupted(e.Interrupted))
 	protocols := lists.Distinct(all, func(s result.ElectionSetting) string { return s.Config.Protocol })
 	return &doc.Document{
 		Kind: "Elections", Title: doc.And(protocols), Keys: keysOfElections(e),
-		Sections: []doc.Section{wording.Opening(electionsFinding(all), electionsCaveat(e)), top, s, content.MeasuredOn(&e.Environment, rerun)},
+		Conditions: lists.Map(conditions, func(f doc.Fact) string { return f.Text() }),
+		Sections:   []doc.Section{wording.Opening(electionsFinding(all), electionsCaveat(e)), top, s, content.MeasuredOn(&e.Environment, rerun)},
 	}
 }
 
@@ -64,7 +69,7 @@ func electionsFinding(all []result.ElectionSetting) string {
 		var list []namedTime
 		for i := range all {
 			if f, known := values.OfSetting(&all[i], metric); known {
-				list = append(list, namedTime{shortSettingName(all, i), f})
+				list = append(list, namedTime{shortSettingName(all, &all[i].Config), f})
 			}
 		}
 		if len(list) > 0 {
@@ -97,14 +102,13 @@ func listTimes(list []namedTime) string {
 }
 
 // shortSettingName is like settingName, but omits the timeout range if all settings share it.
-func shortSettingName(all []result.ElectionSetting, i int) string {
-	c := &all[i].Config
+func shortSettingName(all []result.ElectionSetting, c *result.ElectionConfig) string {
 	for k := range all {
 		if o := &all[k].Config; o.ElectionMin != c.ElectionMin || o.ElectionMax != c.ElectionMax {
-			return settingName(c)
+			return settingName(all, c)
 		}
 	}
-	return strings.TrimSpace(c.Protocol + " " + c.Network)
+	return wording.Sentences(c.Protocol, c.Network, sizeName(all, c))
 }
 
 // electionsCaveat reports unfinished trials and an interruption.
@@ -152,8 +156,8 @@ const (
 )
 
 // phases returns the table of election phases for one setting.
-func phases(s *result.ElectionSetting) []doc.Block {
-	t := &doc.Table{Columns: []doc.Column{{Name: doc.Keep(settingName(&s.Config))}, {Name: "p50"}, {Name: "p90"}, {Name: "p99"}, {Name: "p99.9", Optional: 1}, {Name: "max"}, {Name: "mean"}}}
+func phases(all []result.ElectionSetting, s *result.ElectionSetting) []doc.Block {
+	t := &doc.Table{Columns: []doc.Column{{Name: doc.Keep(settingName(all, &s.Config))}, {Name: "p50"}, {Name: "p90"}, {Name: "p99"}, {Name: "p99.9", Optional: 1}, {Name: "max"}, {Name: "mean"}}}
 	for _, phase := range phaseNames {
 		if s.OnlyFirstCommit() && phase != "first commit" {
 			continue
@@ -201,7 +205,7 @@ func settings(all []result.ElectionSetting) *doc.Table {
 	}}
 	for i := range all {
 		s := &all[i]
-		row := []doc.Cell{doc.Words(settingName(&s.Config))}
+		row := []doc.Cell{doc.Words(settingName(all, &s.Config))}
 		for _, phase := range phaseNames {
 			row = append(row, trialsCell(s, phase, ""))
 		}
@@ -215,55 +219,13 @@ func settings(all []result.ElectionSetting) *doc.Table {
 	return t
 }
 
-// trialsFigure plots the distribution of each phase for a single setting. For several settings, it
-// plots the announced phase of each.
-func trialsFigure(all []result.ElectionSetting) doc.Block {
-	f := &doc.Figure{Title: "Trials", Caption: "The fraction of trials that finished within each time. A curve ends where fewer than ten trials took longer.", X: doc.Axis{Title: "time until a leader is announced", Unit: doc.Nanoseconds, Scale: doc.Log}}
-	p := doc.Panel{Y: doc.Axis{Title: "fraction of trials", Unit: doc.Share, Scale: doc.Tail}}
-	if len(all) == 1 {
-		f.X.Title = "time to each phase, " + settingName(&all[0].Config)
-		for i, ph := range phasesOf(&all[0]) {
-			p.Curves = append(p.Curves, distribution(phaseNames[i], all[0].Trials, ph))
-		}
-	} else {
-		for i := range all {
-			phase := &all[i].Phases.Announced
-			if hidesPhases(all) {
-				phase, f.X.Title = &all[i].Phases.FirstCommit, "time until the first commit"
-			}
-			c := distribution(settingName(&all[i].Config), all[i].Trials, phase)
-			c.Style = doc.Style(i + 1)
-			p.Curves = append(p.Curves, c)
-		}
-	}
-	p.Curves = slices.DeleteFunc(p.Curves, func(c doc.Curve) bool { return len(c.X) == 0 })
-	if len(p.Curves) == 0 {
-		return nil
-	}
-	f.Panels = []doc.Panel{p}
-	return f
-}
-
-// distribution returns the cumulative distribution of a phase. It omits quantiles with fewer than ten
-// trials above them.
-func distribution(name string, trials int, ph *result.Phase) doc.Curve {
-	c := doc.Curve{Name: name}
-	add := func(share float64, t *int64) {
-		if t != nil && float64(trials)*(1-share) >= 10-1e-6 {
-			c.X, c.Y = append(c.X, float64(*t)), append(c.Y, share)
-		}
-	}
-	for i, q := range ph.Quantiles {
-		add(float64(i)/100, q)
-	}
-	add(.999, ph.P999)
-	return c
-}
-
 // electionConditions describes what the trials of all settings share. all must not be empty.
 func electionConditions(all []result.ElectionSetting) doc.Facts {
 	c := &all[0].Config
 	parts := []string{trialsOf(all), doc.Plural(c.Nodes, "server")}
+	if several := sizes(all); len(several) > 1 {
+		parts[1] = doc.And(lists.Map(several, strconv.Itoa)) + " servers"
+	}
 	if c.Down > 0 {
 		parts = append(parts, fmt.Sprintf("%d down from the start", c.Down))
 	}
@@ -283,10 +245,10 @@ func electionConditions(all []result.ElectionSetting) doc.Facts {
 	}
 	if place := c.Place(); c.Topology != "" {
 		regions := wording.ReplicaRegions(place)
-		if parts = append(parts, "in "+c.Topology); len(regions) <= maxRegions {
+		if parts = append(parts, "in "+c.Topology); len(regions) <= maxRegions && len(sizes(all)) == 1 {
 			parts = append(parts, lists.Unique(regions)...)
 		}
-		if at := int(place.FirstLeader()); at > 0 && at <= len(regions) {
+		if at := int(place.FirstLeader()); at > 0 && at <= len(regions) && sameLeader(all) {
 			parts = append(parts, "leader in "+regions[at-1])
 		}
 	} else {
@@ -311,6 +273,8 @@ func electionConditions(all []result.ElectionSetting) doc.Facts {
 	case allSeries && c.Network == config.NetworkTCP: // Servers state their own timers in their setup.
 	case !slices.ContainsFunc(all, func(s result.ElectionSetting) bool { return s.Config.Heartbeat != c.Heartbeat }):
 		parts = append(parts, "heartbeat "+doc.Short(int64(c.Heartbeat)))
+	case c.Topology != "" && len(sizes(all)) > 1 && c.Heartbeat != c.ElectionMin/2:
+		parts = append(parts, "heartbeat derived from the regions of each size")
 	case c.Heartbeat == c.ElectionMin/2:
 		parts = append(parts, "heartbeat at half the minimum timeout")
 	default:
@@ -338,20 +302,20 @@ func electionConditions(all []result.ElectionSetting) doc.Facts {
 	return append(out, doc.Fact{Items: []string{doc.List(details...)}})
 }
 
+// sameLeader reports whether all settings start with the same leader.
+func sameLeader(all []result.ElectionSetting) bool {
+	return len(lists.Distinct(all, func(s result.ElectionSetting) string { return s.Config.Leader })) == 1
+}
+
 // seriesConditions describes the settings whose trials were successive failovers of real processes.
 func seriesConditions(all []result.ElectionSetting) (out doc.Facts) {
 	for i := range all {
 		if series := all[i].Series; series != nil {
-			load := fmt.Sprintf("%s: successive failovers under %.0f writes/s", shortSettingName(all, i), series.Rate)
+			load := fmt.Sprintf("%s: successive failovers under %.0f writes/s", shortSettingName(all, &all[i].Config), series.Rate)
 			out.Add("Setup", append([]string{load}, series.Setup...)...)
 		}
 	}
 	return out
-}
-
-// hidesPhases reports whether the first commit is the only phase that all settings have.
-func hidesPhases(all []result.ElectionSetting) bool {
-	return slices.ContainsFunc(all, func(s result.ElectionSetting) bool { return s.OnlyFirstCommit() })
 }
 
 // trialsOf gives the number of trials per setting, which can differ between simulated and live
@@ -381,9 +345,23 @@ func mostTrials(all []result.ElectionSetting) (simulated, live int) {
 	return simulated, live
 }
 
-// settingName identifies a setting by its protocol, its network if it is live, and its timeout range.
-func settingName(c *result.ElectionConfig) string {
-	return wording.Sentences(c.Protocol, c.Network, workload.FormatRange(c.ElectionMin, c.ElectionMax))
+// settingName identifies a setting by its protocol, its network if it is live, its size if all has several,
+// and its timeout range.
+func settingName(all []result.ElectionSetting, c *result.ElectionConfig) string {
+	return wording.Sentences(c.Protocol, c.Network, sizeName(all, c), workload.FormatRange(c.ElectionMin, c.ElectionMax))
+}
+
+// sizeName returns the size of a cluster, such as n=5, or "" if all settings have that size.
+func sizeName(all []result.ElectionSetting, c *result.ElectionConfig) string {
+	if len(sizes(all)) < 2 {
+		return ""
+	}
+	return "n=" + strconv.Itoa(c.Nodes)
+}
+
+// sizes returns the distinct cluster sizes.
+func sizes(all []result.ElectionSetting) []int {
+	return lists.Distinct(all, func(s result.ElectionSetting) int { return s.Config.Nodes })
 }
 
 func phasesOf(s *result.ElectionSetting) [4]*result.Phase {
@@ -411,12 +389,12 @@ func liveAgainstSimulated(all []result.ElectionSetting) (out doc.Facts) {
 			simulated := phasesOf(&all[j])
 			for k, ph := range phasesOf(&all[i]) {
 				if ph.P50 == nil || simulated[k].P50 == nil {
-					apart = append(apart, settingName(&all[i].Config)+" "+phaseNames[k]+" is unknown")
+					apart = append(apart, settingName(all, &all[i].Config)+" "+phaseNames[k]+" is unknown")
 					continue
 				}
 				off := float64(*ph.P50 - *simulated[k].P50)
 				if math.Abs(off) > max(liveShare*float64(*simulated[k].P50), liveTime) {
-					apart = append(apart, fmt.Sprintf("%s %s %+.1f%%", settingName(&all[i].Config), phaseNames[k], 100*off/float64(*simulated[k].P50)))
+					apart = append(apart, fmt.Sprintf("%s %s %+.1f%%", settingName(all, &all[i].Config), phaseNames[k], 100*off/float64(*simulated[k].P50)))
 					continue
 				}
 				held++
@@ -436,23 +414,22 @@ func liveAgainstSimulated(all []result.ElectionSetting) (out doc.Facts) {
 	return out
 }
 
-// keysOfElections returns, for each setting, the time until every running server had heard from the
-// leader.
+// keysOfElections returns, for each setting, the time of the phase that the report is about.
 func keysOfElections(e *result.Elections) *doc.Table {
 	if len(e.Settings) == 0 || len(e.Settings) > wording.MaxKeyRows {
 		return nil
 	}
-	k := &doc.Table{Title: "Time until every running server had heard from the final leader.",
+	k := &doc.Table{Title: "Time until the first commit of a new leader.",
 		Columns: []doc.Column{{Name: "setting"}, {Name: "median"}, {Name: "p99"}, {Name: "split votes"}}}
-	phase := "announced"
-	if hidesPhases(e.Settings) {
-		phase, k.Title = "first commit", "Time until the first commit of a new leader."
+	all, phase := e.Settings, "first commit"
+	if slices.ContainsFunc(all, isPublished) {
+		phase, k.Title = "announced", "Time until every running server had heard from the final leader."
 	}
-	for i := range e.Settings {
-		s := &e.Settings[i]
-		name := doc.Cell{Text: settingName(&s.Config), Style: doc.Style(i + 1)}
-		if len(e.Settings) == 1 {
-			name.Style = 0 // the figure then has a curve per phase, not per setting
+	for i := range all {
+		s := &all[i]
+		name := doc.Cell{Text: settingName(all, &s.Config), Style: doc.Style(i + 1)}
+		if len(all) == 1 || len(sizes(all)) > 1 {
+			name.Style = 0 // the curves of the first figure are then not the settings
 		}
 		k.Rows = append(k.Rows, []doc.Cell{name, trialsCell(s, phase, ""), trialsCell(s, phase, ".p99"), trialsCount(s, "split_votes", doc.Share)})
 	}

@@ -225,6 +225,9 @@ func costsOfRuns(runs []namedRun) doc.Block {
 		per, t.Chart.Title = "/op", "Cost per operation"
 		t.Chart.Caption = "Cluster-wide totals divided by the number of acknowledged reads and writes. Each cost has its own scale, which starts at 0."
 	}
+	if len(groups) == 1 { // All of its bars would be full.
+		t.Title, t.Folded, t.Chart = t.Chart.Title, false, doc.Chart{}
+	}
 	for _, m := range measure.Metrics() {
 		name, is := strings.CutSuffix(m.Name, per)
 		if !is {

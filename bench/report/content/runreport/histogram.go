@@ -14,17 +14,18 @@ import (
 // histogramKind is a latency that reports show as a histogram.
 type histogramKind struct {
 	title string
+	name  string                            // in a chart
 	of    func(*result.Run) *result.Latency // has no samples if the run did not measure it
 }
 
 var (
-	commitLatency = histogramKind{"Commit", func(r *result.Run) *result.Latency {
+	commitLatency = histogramKind{"Commit", "Commit latency", func(r *result.Run) *result.Latency {
 		if !measuresCommits(r) {
 			return new(result.Latency)
 		}
 		return &r.Latency.Commit
 	}}
-	responseTime = histogramKind{"Response", func(r *result.Run) *result.Latency { return &r.Latency.Response }}
+	responseTime = histogramKind{"Response", "Response time", func(r *result.Run) *result.Latency { return &r.Latency.Response }}
 )
 
 // measuresCommits reports whether the backend of a run can measure the commit latency.
@@ -63,11 +64,70 @@ func briefHistograms(r namedRun) []doc.Block {
 // overviewHistogram returns the histogram of the commit latencies of several runs. If one of them has only
 // response times, it returns the histogram of those.
 func overviewHistogram(runs []namedRun) doc.Block {
+	return histogram(mainLatency(runs), briefBars, runs)
+}
+
+// mainLatency returns the commit latency, or the response time if one of the runs has only that.
+func mainLatency(runs []namedRun) histogramKind {
 	lacksCommits := func(r namedRun) bool { return commitLatency.of(r.Run).Count == 0 && r.Commands.Acknowledged > 0 }
 	if slices.ContainsFunc(runs, lacksCommits) {
-		return histogram(responseTime, briefBars, runs)
+		return responseTime
 	}
-	return histogram(commitLatency, briefBars, runs)
+	return commitLatency
+}
+
+// pooledLatencies returns a latency of the runs that represent a family.
+func pooledLatencies(kind histogramKind, family []namedRun) []*result.Latency {
+	return lists.Map(representative(family), func(r namedRun) *result.Latency { return kind.of(r.Run) })
+}
+
+// histogramFigure plots the histograms of the main latency of all runs on one axis. It returns nil if there are
+// no samples.
+func histogramFigure(runs []namedRun) doc.Block {
+	kind, families := mainLatency(runs), groupByFamily(runs)
+	distributions := lists.Map(families, func(g []namedRun) []*result.Latency { return pooledLatencies(kind, g) })
+	rows, err := buckets(math.MaxInt, distributions...)
+	if err != nil || len(rows) == 0 { // The table of the histogram reports the error.
+		return nil
+	}
+	p := doc.Panel{Y: doc.Axis{Title: "share of commands", Unit: doc.Share}}
+	for k, family := range families {
+		if total(rows, k) > 0 {
+			c := outline(rows, k)
+			c.Name, c.Style = runsName(family), family[0].style
+			p.Curves = append(p.Curves, c)
+		}
+	}
+	f := &doc.Figure{
+		Title:   kind.name + " histogram",
+		Caption: "The share of commands in each bucket. The buckets are logarithmic, with 20 for each factor of ten.",
+		X:       doc.Axis{Title: strings.ToLower(kind.name), Unit: doc.Nanoseconds, Scale: doc.Log},
+		Panels:  []doc.Panel{p},
+	}
+	if slices.ContainsFunc(slices.Concat(distributions...), func(l *result.Latency) bool { return l.Unanswered > 0 }) {
+		f.Caption += " Unanswered commands count with the time that they had waited, which is a lower bound."
+	}
+	f.Values, _ = histogram(kind, maxBars, runs).(*doc.Table)
+	return f
+}
+
+// outline returns the shares of distribution k as steps, with an empty margin on both sides.
+func outline(rows []bucket, k int) doc.Curve {
+	const margin = 1.25
+	c := doc.Curve{Area: true}
+	add := func(from, share float64) { c.X, c.Y = append(c.X, from), append(c.Y, share) }
+	all := float64(total(rows, k))
+	add(rows[0].from/margin, 0)
+	for i, b := range rows {
+		if gapBefore(rows, i) {
+			add(rows[i-1].to, 0)
+		}
+		add(b.from, float64(b.counts[k])/all)
+	}
+	end := rows[len(rows)-1].to
+	add(end, 0)
+	add(end*margin, 0)
+	return c
 }
 
 // histogram returns a latency as a table of about limit rows, or nil if it has no samples. Runs that differ only
@@ -76,8 +136,7 @@ func histogram(kind histogramKind, limit int, runs []namedRun) doc.Block {
 	t := &doc.Table{Title: kind.title, Columns: []doc.Column{{}}}
 	var distributions [][]*result.Latency
 	for _, g := range groupByFamily(runs) {
-		pooled := lists.Map(representative(g), func(r namedRun) *result.Latency { return kind.of(r.Run) })
-		distributions = append(distributions, pooled)
+		distributions = append(distributions, pooledLatencies(kind, g))
 		t.Columns = append(t.Columns, doc.Column{Name: doc.Keep(runsName(g))}, doc.Column{})
 	}
 	if len(runs) == 1 {

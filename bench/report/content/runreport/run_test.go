@@ -143,7 +143,7 @@ func TestOmissionsAreShown(t *testing.T) {
 		"correct":   verdict(new(config.Config), good),
 		"incorrect": verdict(new(config.Config), bad),
 		"table":     checks([]namedRun{{Run: good}})[0],
-		"check":     content.Check(&result.Search{Omissions: list}, false).Sections[0].Blocks[0],
+		"check":     content.Check(&result.Search{Omissions: list}, content.CheckDetail{}).Sections[0].Blocks[0],
 	} {
 		for _, want := range []string{"entry data", "sampled", "the reason"} {
 			if !strings.Contains(fmt.Sprint(shown), want) {

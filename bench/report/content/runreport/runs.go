@@ -62,7 +62,9 @@ func Runs(files []RunFile) (*doc.Document, error) {
 	top.Add(caveatsOfRuns(runs)...)
 	top.Add(bottlenecks(runs))
 	for i := range files {
-		top.Add(doc.Note(conditions(&files[i], len(files) > 1)))
+		text := conditions(&files[i], len(files) > 1)
+		top.Add(doc.Note(text))
+		d.Conditions = append(d.Conditions, text)
 	}
 	top.Add(slices.Concat(differences(files), machineDifferences(files), definitionDifferences(files), warningsOfRuns(runs, affectsFigures)))
 	d.Sections = []doc.Section{top}
@@ -85,10 +87,11 @@ func Runs(files []RunFile) (*doc.Document, error) {
 	if eventful {
 		addEvents()
 	}
+	add("Histogram", histogramFigure(runs))
 	add("Reads and writes", readsAndWritesOfRuns(runs)...)
 	add("Latency", append(latencyFigures(runs), warningsOfRuns(runs, lacksSamples))...)
 	add("Time spent", partsOfRuns(runs)...)
-	add("Histograms", histograms(maxBars, runs...)...)
+	add("Buckets", histograms(maxBars, runs...)...)
 	if !eventful {
 		addEvents()
 	}

@@ -24,12 +24,17 @@ const fewSamplesMark = "n/a"
 // sweptWithReads replaces swept if any point has reads.
 var sweptWithReads = []string{"throughput", "response.mean", "read.p50", "read.p99", "write.p50", "write.p99"}
 
-// Sweep returns the report of a sweep: its conclusion, one table and the conditions. With verbose, it adds a
-// table for each curve, the plots and the machine. metrics selects the figures; nil selects the default ones.
+// Sweep returns the report of a sweep: its conclusion, a table, a plot and the conditions. With verbose, it adds a
+// table for each curve and the machine. metrics selects the figures; nil selects those that the sweep saved, or
+// else the default ones.
 func Sweep(s *result.Sweep, metrics []measure.Metric, verbose bool, rerun []string) (*doc.Document, error) {
 	if _, err := config.Read(s.Config); err != nil {
 		return nil, fmt.Errorf("cannot read the configuration in the sweep: %w", err)
 	}
+	if metrics == nil {
+		metrics = finding.MetricsNamed(s.Metrics...)
+	}
+	charts, bars := figures(s, metrics), wordCharts(s, metrics)
 	f, axis := finding.OfSweep(s, metrics), s.Over[0].Setting
 	top, details := doc.Section{}, doc.Section{Name: "Curves"}
 	if verbose {
@@ -56,6 +61,13 @@ func Sweep(s *result.Sweep, metrics []measure.Metric, verbose bool, rerun []stri
 		top.Add(sweepTable(s, f))
 	}
 	top.Add(sweepLegend(f, s.Exact))
+	if len(charts) > 0 {
+		top.Add(charts[0])
+		charts = charts[1:]
+	}
+	if verbose {
+		top.Add(bars...)
+	}
 	notes := append(sweepCaveats(f), wording.NotesBesides(s.Notes, f.Headline.Warnings)...)
 	lacksCPUTime := func(c finding.Caveat) bool { return c.Kind == finding.FreeWork || c.Kind == finding.FreeGroupWork }
 	if slices.ContainsFunc(f.Caveats, lacksCPUTime) { // the headline says it
@@ -63,6 +75,7 @@ func Sweep(s *result.Sweep, metrics []measure.Metric, verbose bool, rerun []stri
 	}
 	facts := slices.Concat(wording.AlsoWorse(f.Headline), sweepFindings(s, verbose), sweepConditions(s, f), wording.Remarks(notes))
 	d := &doc.Document{Kind: "Sweep", Title: sweepTitle(s)}
+	d.Conditions = lists.Map(slices.Concat(sweepConditions(s, f), wording.Remarks(notes)), labeled)
 	if f.Judged == 0 { // otherwise the largest changes must follow the first sentence
 		d.Keys = keysOfSweep(s)
 	}
@@ -77,7 +90,10 @@ func Sweep(s *result.Sweep, metrics []measure.Metric, verbose bool, rerun []stri
 				details.Add(sweepCurve(s, &s.Curves[i], metrics, true))
 			}
 		}
-		details.Add(curvesNote(s), hiddenLosses(f, axis), wording.MinorWarnings(f.Headline.Warnings), loadFigure(s), settingFigure(s))
+		details.Add(curvesNote(s), hiddenLosses(f, axis), wording.MinorWarnings(f.Headline.Warnings))
+		for _, chart := range charts {
+			details.Add(chart)
+		}
 		d.Sections = append(d.Sections, details)
 	}
 	if verbose || !s.Exact {
@@ -85,6 +101,9 @@ func Sweep(s *result.Sweep, metrics []measure.Metric, verbose bool, rerun []stri
 	}
 	return d, nil
 }
+
+// labeled returns the text of a fact after its label, if it has one.
+func labeled(f doc.Fact) string { return strings.TrimPrefix(f.Label+": "+f.Text(), ": ") }
 
 // curveMetrics returns the default columns of the table of a curve.
 func curveMetrics(s *result.Sweep) []measure.Metric {

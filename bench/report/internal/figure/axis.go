@@ -66,9 +66,12 @@ type tick struct {
 	text string
 }
 
+// tickRoom returns the largest number of intervals that an axis with about n ticks may have.
+func tickRoom(n int) float64 { return 1.4 * float64(n) }
+
 // ticks returns about n ticks.
 func (x *axis) ticks(n int) (out []tick) {
-	for _, t := range x.Ticks(1.4 * float64(n)) {
+	for _, t := range x.Ticks(tickRoom(n)) {
 		out = append(out, tick{x.pos(t.Value), tickText(t.Value/x.tick, t.Step/x.tick)})
 	}
 	return out

@@ -15,6 +15,7 @@ type canvas struct {
 	ID          string
 	Title, Desc string
 	H           float64
+	Left, Top   float64 // the margins before the origin
 	Items       []item
 	places      string // the formatted x values of the last curve
 	note        string // see Drawing.Note
@@ -168,7 +169,7 @@ func marker(style int, x, y, r float64) string {
 	return "M" + u(x-r) + " " + u(y) + "a" + u(r) + " " + u(r) + " 0 1 0 " + u(2*r) + " 0a" + u(r) + " " + u(r) + " 0 1 0 " + u(-2*r) + " 0Z"
 }
 
-var svg = template.Must(template.New("svg").Parse(`<svg class="{{.Size}}" viewBox="0 0 {{.Width}} {{.Height}}" role="img" aria-labelledby="{{.ID}}-t" aria-describedby="{{.ID}}-d" tabindex="0">
+var svg = template.Must(template.New("svg").Parse(`<svg class="{{.Size}}" viewBox="{{.ViewBox}}" role="img" aria-labelledby="{{.ID}}-t" aria-describedby="{{.ID}}-d" tabindex="0">
 <title id="{{.ID}}-t">{{.Title}}</title><desc id="{{.ID}}-d">{{.Desc}}</desc>
 {{range .Items}}{{if eq .Kind "line"}}<line class="{{.Class}}" x1="{{.X}}" y1="{{.Y}}" x2="{{.X2}}" y2="{{.Y2}}"/>
 {{- else if eq .Kind "text"}}<text class="{{.Class}}" x="{{.X}}" y="{{.Y}}"{{with .Anchor}} text-anchor="{{.}}"{{end}}>{{.Text}}</text>
@@ -180,8 +181,10 @@ var svg = template.Must(template.New("svg").Parse(`<svg class="{{.Size}}" viewBo
 {{- else}}</g>
 {{- end}}{{end}}</svg>`))
 
-func (c *canvas) Width() string  { return u(c.W) }
-func (c *canvas) Height() string { return u(c.H) }
+// ViewBox returns the visible area. The left margin is repeated on the right.
+func (c *canvas) ViewBox() string {
+	return strings.Join([]string{u(0 - c.Left), u(0 - c.Top), u(c.W + 2*c.Left), u(c.H + c.Top)}, " ")
+}
 
 func (c *canvas) html() template.HTML {
 	var b strings.Builder

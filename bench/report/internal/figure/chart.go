@@ -187,7 +187,7 @@ func (c *chart) bars(t *doc.Table) {
 			}
 			c.axis.Unit = x.Unit
 			name := strings.ReplaceAll(column.Name, "\u00a0", " ")
-			g.rows = append(g.rows, bar{name: name, value: texts[i][k+1], label: g.title + ", " + name + ": " + texts[i][k+1], style: styleOf(column.Style, k), at: x.Value})
+			g.rows = append(g.rows, bar{name: name, value: texts[i][k+1], label: g.title + ", " + name + ": " + texts[i][k+1], style: styleOf(column.Style, k), at: x.Value, low: x.Low, high: x.High})
 		}
 		c.groups = append(c.groups, g)
 	}
@@ -326,6 +326,11 @@ func (k *chart) row(c *canvas, r *bar, x *axis, y float64) {
 			c.rect(class(kind, p.stage), from, y-barHeight/2, max(to-from, .8), barHeight)
 			from = max(from, to)
 		}
+	}
+	if r.low < r.high && x.Shows(r.low) && x.Shows(r.high) {
+		low, high := x.pos(r.low), x.pos(r.high)
+		c.path("event", "M"+u(low)+" "+u(y)+"H"+u(high)+"M"+u(low)+" "+u(y-4)+"v8M"+u(high)+" "+u(y-4)+"v8")
+		from = max(from, high)
 	}
 	c.text("value", "start", from+6, y+4, r.value)
 	c.close()

@@ -31,6 +31,9 @@ func (p *panel) curve(c *canvas, k int, x, y *axis) (e end, ok bool) {
 		at := [2]float64{x.pos(v.X[i]), y.pos(v.Y[i])}
 		pieces.Add(i-len(points), at)
 		points = append(points, at)
+		if v.Low != nil && v.Low[i] < v.High[i] && y.Shows(v.High[i]) {
+			c.interval(v.style, at[0], v.Low[i], v.High[i], y)
+		}
 		if v.Texts != nil {
 			values = append(values, strings.ReplaceAll(v.Texts[i], "|", "/"))
 		} else {
@@ -75,6 +78,16 @@ func (p *panel) curve(c *canvas, k int, x, y *axis) (e end, ok bool) {
 	c.path(class("dot", v.style), dots)
 	last := points[len(points)-1]
 	return end{last[0], last[1], last[1], v.family(), v.Name, v.style}, true
+}
+
+// interval draws a vertical error bar at x. A lower end that the axis cannot show extends to its bottom.
+func (c *canvas) interval(style int, x, low, high float64, y *axis) {
+	bottom, top := y.at, y.pos(high)
+	if y.Shows(low) {
+		bottom = y.pos(low)
+	}
+	caps := "M" + u(x-4) + " " + u(bottom) + "h8M" + u(x-4) + " " + u(top) + "h8"
+	c.path(class("interval", style), "M"+u(x)+" "+u(bottom)+"V"+u(top)+caps)
 }
 
 // above counts the other styles that are drawn after curve k and have a point near at.

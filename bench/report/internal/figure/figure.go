@@ -20,6 +20,8 @@ const Styles = 6
 type Drawing struct {
 	Wide, Narrow template.HTML
 	Note         string // explains any omitted or downsampled data; may be empty
+
+	in func(size) *canvas // draws it again
 }
 
 // size has the properties that differ between the two drawings of a figure.
@@ -27,13 +29,16 @@ type size struct {
 	Size    string  // its CSS class
 	W       float64 // the width in SVG user units; text is 12 units high
 	narrow  bool
-	ticks   int // how many fit on the horizontal axis of a chart
-	letters int // the maximum in the name of a chart's row
+	printed bool // curves get a legend with their dashes and markers, because there may be no color
+	ticks   int  // how many fit on the horizontal axis of a chart
+	letters int  // the maximum in the name of a chart's row
 }
+
+var wideSize = size{Size: "wide", W: 800, ticks: 7, letters: 34}
 
 // Draw draws f. id must be unique on the page and consist of letters, digits and dashes.
 func Draw(f *doc.Figure, id string) Drawing {
-	return draw(id, f.Title, cmp.Or(f.Description, f.Caption, f.Title), func(c *canvas) { newPlot(f, c).draw(c) })
+	return draw(id, cmp.Or(f.Heading, f.Title), cmp.Or(f.Description, f.Caption, f.Title), func(c *canvas) { newPlot(f, c).draw(c) })
 }
 
 // draw makes both sizes of a drawing.
@@ -43,9 +48,9 @@ func draw(id, title, description string, onto func(*canvas)) Drawing {
 		onto(c)
 		return c
 	}
-	wide := in(size{Size: "wide", W: 800, ticks: 7, letters: 34})
+	wide := in(wideSize)
 	narrow := in(size{Size: "narrow", W: 400, narrow: true, ticks: 4, letters: 24})
-	return Drawing{wide.html(), narrow.html(), wide.note}
+	return Drawing{wide.html(), narrow.html(), wide.note, in}
 }
 
 // styleOf returns s as a zero-based style. Without one, the kth curve or bar gets style k.
@@ -110,6 +115,13 @@ type curve struct {
 	style int
 }
 
+// extent returns the values and the ends of the intervals, which the vertical axis must cover. A lower end of 0 is
+// left out, because it would break a logarithmic axis.
+func (v *curve) extent() []float64 {
+	ends := lists.Filter(slices.Concat(v.Low, v.High), func(end float64) bool { return end > 0 })
+	return slices.Concat(v.Y, ends)
+}
+
 func (v *curve) family() string { return cmp.Or(v.Family, v.Name) }
 
 // maxPoints returns how many points of a curve are drawn. It is lower for many panels and for the
@@ -124,7 +136,7 @@ func maxPoints(panels int, narrow bool) int {
 
 // newPlot prepares f for c, and notes there if it downsamples a curve.
 func newPlot(f *doc.Figure, c *canvas) *plot {
-	p := &plot{Figure: f}
+	p := &plot{Figure: f, legend: c.printed}
 	most := maxPoints(len(f.Panels), c.narrow)
 	for i := range f.Panels {
 		d := &f.Panels[i]
@@ -152,9 +164,9 @@ func newPlot(f *doc.Figure, c *canvas) *plot {
 func panelHeight(f *doc.Figure) float64 {
 	switch {
 	case len(f.Panels) > 1 && len(f.Panels[0].Curves) > 1:
-		return 130
+		return 170
 	case len(f.Panels) > 1 || f.X.Unit == doc.Instant:
-		return 74
+		return 120
 	}
 	return 260
 }
@@ -204,7 +216,16 @@ func (p *plot) draw(c *canvas) {
 		y = c.legend(names, y)
 	}
 	x := newAxis(p.X, false, lists.Map(curvesOf(p.panels), func(v curve) []float64 { return v.X })...)
-	x.lay(left, c.W-right, 0, 0)
+	if p.X.Scale == doc.Linear && p.X.To == 0 {
+		x.Cover(tickRoom(c.ticks + 1))
+	}
+	hasIntervals := slices.ContainsFunc(curvesOf(p.panels), func(v curve) bool { return v.Low != nil })
+	startsAtZero := x.At(0) == 0
+	padding := 0.0
+	if hasIntervals && !startsAtZero {
+		padding = .03 // keeps markers and intervals away from the labels of the vertical axis
+	}
+	x.lay(left, c.W-right, padding, padding)
 	for i := range p.panels {
 		panel := &p.panels[i]
 		y += row
@@ -217,13 +238,16 @@ func (p *plot) draw(c *canvas) {
 		if i == 0 || ys[i].title != ys[i-1].title {
 			c.text("axis", "start", after, y-2, ys[i].title)
 		}
-		noted := len(panel.lanes) > 0 && !(i > 0 && len(p.panels) > maxAnnotated && sameSpans(panel.lanes, p.panels[i-1].lanes))
-		if noted {
-			y += row - 3
+		repeatsLanes := i > 0 && len(p.panels) > maxAnnotated && sameSpans(panel.lanes, p.panels[i-1].lanes)
+		if !repeatsLanes {
+			for _, events := range panel.periods(x) {
+				y += laneHeight
+				c.lane(events, x, y+2)
+			}
 		}
 		y += 8
 		ys[i].at, ys[i].to = y+panel.height, y
-		panel.draw(c, x, ys[i], len(names) > 0 && !p.legend, noted)
+		panel.draw(c, x, ys[i], len(names) > 0 && !p.legend)
 		y += panel.height + panel.bars(c, x, y+panel.height) + panelGap
 	}
 	c.xAxis(x, y-panelGap)
@@ -235,7 +259,8 @@ func (p *plot) verticals() []*axis {
 	var out []*axis
 	for _, one := range p.panels {
 		sharing := lists.Filter(p.panels, func(other panel) bool { return other.Y.Title == one.Y.Title })
-		y := newAxis(one.Y, true, lists.Map(curvesOf(sharing), func(v curve) []float64 { return v.Y })...)
+		y := newAxis(one.Y, true, lists.Map(lists.Pointers(curvesOf(sharing)), (*curve).extent)...)
+		y.Cover(tickRoom(maxYTicks(one.height)))
 		low := 0.0
 		if y.Kind == doc.Log {
 			low = .04
@@ -247,7 +272,7 @@ func (p *plot) verticals() []*axis {
 }
 
 // maxYTicks returns how many ticks fit on a vertical axis.
-func maxYTicks(height float64) int { return max(2, int(height/45)) }
+func maxYTicks(height float64) int { return max(3, int(height/45)) }
 
 // sameSpans reports whether two panels have the same lanes, and can therefore share their labels.
 func sameSpans(a, b []doc.Lane) bool {
@@ -256,14 +281,14 @@ func sameSpans(a, b []doc.Lane) bool {
 	})
 }
 
-func (p *panel) draw(c *canvas, x, y *axis, named, noted bool) {
+func (p *panel) draw(c *canvas, x, y *axis, named bool) {
 	group := "panel"
 	if p.Title != "" && len(p.curves) == 1 {
 		group = "panel strip" // a single curve needs no dash pattern
 	}
 	c.open(group, p.Title, "")
 	c.Items[len(c.Items)-1].Link = p.Link
-	p.background(c, x, y, noted)
+	p.background(c, x, y)
 	var ends []end
 	for i, v := range p.curves {
 		e, ok := p.curve(c, i, x, y)
@@ -307,18 +332,16 @@ func (p *panel) bars(c *canvas, x *axis, top float64) (height float64) {
 
 // background draws the lanes and the grid of a panel, behind its curves. Intervals become bands, and
 // instants become vertical lines with a triangle at the bottom.
-func (p *panel) background(c *canvas, x, y *axis, noted bool) {
+func (p *panel) background(c *canvas, x, y *axis) {
 	top, bottom := y.to, y.at
 	var shades, lines, feet strings.Builder
 	var lasted, instants []string
-	named := math.Inf(-1) // the right edge of the last label
 	for _, l := range p.lanes {
 		for _, s := range l.Spans {
 			if s.Sign != 0 || !x.Shows(s.From) || !x.Shows(s.To) {
 				continue
 			}
-			text := cmp.Or(s.Name, l.Name)
-			label := text
+			label := cmp.Or(s.Name, l.Name)
 			if s.Text != "" {
 				label += ", " + s.Text
 			}
@@ -334,11 +357,6 @@ func (p *panel) background(c *canvas, x, y *axis, noted bool) {
 			}
 			shades.WriteString("M" + u(from) + " " + u(top) + "H" + u(max(to, from+1.5)) + "V" + u(bottom) + "H" + u(from) + "Z")
 			lasted = append(lasted, label)
-			text = clip(text, 24)
-			if at := min(from, c.W-textWidth(text)*.86); noted && at > named {
-				c.text("note", "start", at, top-4, text)
-				named = at + textWidth(text)*.86 + 6
-			}
 		}
 	}
 	c.marks("band", shades.String(), lasted)

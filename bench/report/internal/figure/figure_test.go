@@ -287,3 +287,35 @@ func TestManyStyles(t *testing.T) {
 		last = size
 	}
 }
+
+// TestAxesCoverData checks that the ticks of a vertical axis enclose all values.
+func TestAxesCoverData(t *testing.T) {
+	for _, scale := range []doc.Scale{doc.Linear, doc.Log} {
+		for v := 1.07; v < 1e7; v *= 1.31 {
+			f := &doc.Figure{X: doc.Axis{Unit: doc.Instant}, Panels: []doc.Panel{{
+				Y: doc.Axis{Scale: scale}, Curves: []doc.Curve{{X: []float64{0, 1}, Y: []float64{v, 29_000}}},
+			}}}
+			p := newPlot(f, new(canvas))
+			y := p.verticals()[0]
+			ticks := y.Ticks(tickRoom(maxYTicks(p.panels[0].height)))
+			if ticks[0].Value > min(v, 29_000) || ticks[len(ticks)-1].Value < max(v, 29_000) {
+				t.Errorf("%v and 29,000 have the ticks %v", v, ticks)
+			}
+		}
+	}
+}
+
+// TestLanes checks that events share a lane only if they do not overlap.
+func TestLanes(t *testing.T) {
+	w, _ := drawn(t, &doc.Figure{
+		Panels: []doc.Panel{{Curves: []doc.Curve{{X: []float64{0, 10}, Y: []float64{1, 1}}}}},
+		Lanes: []doc.Lane{
+			{Name: "crash", Spans: []doc.Span{{From: 1, To: 4}, {From: 6, To: 7}}},
+			{Name: "pause", Spans: []doc.Span{{From: 2, To: 5}}},
+		},
+	})
+	y := regexp.MustCompile(`<rect class="lane" x="[^"]*" y="([^"]*)"`).FindAllStringSubmatch(w, -1)
+	if len(y) != 3 || y[0][1] != y[1][1] || y[0][1] == y[2][1] || !strings.Contains(w, ">pause<") {
+		t.Errorf("lanes at %q in\n%s", y, w)
+	}
+}

@@ -16,6 +16,10 @@ type Scale struct {
 	lo, hi float64 // the range, in transformed coordinates
 	zero   float64 // the coordinate of 0 on a logarithmic scale; NaN if 0 is not among the values
 	whole  bool    // ticks must be whole numbers
+
+	// Cover fixes the ticks, so that later padding does not change them.
+	step   float64
+	digits []float64
 }
 
 // Fit returns a scale for axis a that contains all values, ignoring those that it cannot show.
@@ -97,6 +101,77 @@ func (s *Scale) Shows(v float64) bool { return finite(s.transform(v)) }
 // At returns the position of v. Values within the range have positions from 0 to 1.
 func (s *Scale) At(v float64) float64 { return (s.transform(v) - s.lo) / (s.hi - s.lo) }
 
+// rounding is the tolerance within which a value counts as equal to a tick.
+const rounding = 1e-9
+
+// Cover widens the range to the next ticks, so that no value lies beyond the last label. room is as for
+// [Scale.Ticks].
+func (s *Scale) Cover(room float64) {
+	switch {
+	case s.Most <= 0:
+	case s.Kind == doc.Linear:
+		s.step = s.linearStep(room)
+		s.include(math.Floor(s.lo/s.step+rounding) * s.step)
+		s.include(math.Ceil(s.hi/s.step-rounding) * s.step)
+	case s.Kind == doc.Log:
+		s.digits = s.logDigits(room)
+		if !s.Shows(0) {
+			below, _ := around(s.Least, s.digits)
+			s.include(below)
+		}
+		_, above := around(s.Most, s.digits)
+		s.include(above)
+	}
+}
+
+// around returns the nearest values on both sides of v that are one of digits times a power of ten.
+func around(v float64, digits []float64) (below, above float64) {
+	power := math.Pow(10, math.Floor(math.Log10(v)))
+	below, above = power, 10*power
+	for _, d := range digits {
+		if d*power <= v {
+			below = d * power
+		}
+		if d*power >= v {
+			above = min(above, d*power)
+		}
+	}
+	return below, above
+}
+
+// linearStep returns the distance between the ticks of a linear scale.
+func (s *Scale) linearStep(room float64) float64 {
+	if s.step > 0 {
+		return s.step
+	}
+	step := RoundUp((s.hi - s.lo) / max(room, 1))
+	if s.whole {
+		return max(step, 1)
+	}
+	return step
+}
+
+// logStart returns the coordinate at which logarithmic ticks start. The gap after 0 has none.
+func (s *Scale) logStart() float64 {
+	if s.Shows(0) {
+		return math.Log10(s.Least)
+	}
+	return s.lo
+}
+
+// logDigits returns the first digits of the ticks in each decade.
+func (s *Scale) logDigits(room float64) []float64 {
+	switch decades := s.hi - s.logStart(); {
+	case s.digits != nil:
+		return s.digits
+	case 3*decades <= 1.15*room:
+		return []float64{1, 2, 5}
+	case 2*decades <= room:
+		return []float64{1, 3}
+	}
+	return []float64{1}
+}
+
 // Tick is a value to label on an axis.
 type Tick struct {
 	Value float64
@@ -107,7 +182,6 @@ type Tick struct {
 // most room intervals, and a logarithmic one into about that many but at least one per decade. A tail
 // scale has ticks at 0, 0.5, 0.9, 0.99 and so on.
 func (s *Scale) Ticks(room float64) (out []Tick) {
-	const rounding = 1e-9
 	add := func(v, step float64) {
 		if at := s.At(v); at >= -rounding && at <= 1+rounding {
 			out = append(out, Tick{v, step})
@@ -122,16 +196,7 @@ func (s *Scale) Ticks(room float64) (out []Tick) {
 		}
 	case doc.Log:
 		add(0, 1)
-		lo, digits := s.lo, []float64{1}
-		if s.Shows(0) { // no ticks in the gap after 0
-			lo = math.Log10(s.Least)
-		}
-		switch decades := s.hi - lo; {
-		case 3*decades <= 1.15*room:
-			digits = []float64{1, 2, 5}
-		case 2*decades <= room:
-			digits = []float64{1, 3}
-		}
+		lo, digits := s.logStart(), s.logDigits(room)
 		for e := math.Floor(lo); e <= s.hi+rounding; e++ {
 			for _, d := range digits {
 				if v := d * math.Pow(10, e); math.Log10(v) >= lo-rounding {
@@ -140,19 +205,16 @@ func (s *Scale) Ticks(room float64) (out []Tick) {
 			}
 		}
 	default:
-		step := roundUp((s.hi - s.lo) / max(room, 1))
-		if s.whole {
-			step = max(step, 1)
-		}
-		for i := range int(room) + 2 {
+		step := s.linearStep(room)
+		for i := range int(room) + 3 {
 			add((math.Ceil(s.lo/step-rounding)+float64(i))*step, step)
 		}
 	}
 	return out
 }
 
-// roundUp returns the smallest number at or above x that is 1, 2 or 5 times a power of ten.
-func roundUp(x float64) float64 {
+// RoundUp returns the smallest number at or above x that is 1, 2 or 5 times a power of ten.
+func RoundUp(x float64) float64 {
 	power := math.Pow(10, math.Floor(math.Log10(x)))
 	for _, d := range []float64{1, 2, 5} {
 		if x <= d*power*(1+1e-9) {

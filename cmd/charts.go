@@ -1,0 +1,153 @@
+//go:build !js
+
+package cmd
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/web"
+	"github.com/consbench/consbench/bench/support/fserr"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// pictureExtensions are those of formats that users may expect a chart in.
+var pictureExtensions = []string{".png", ".pdf", ".jpg", ".jpeg", ".eps"}
+
+func (o *output) svgSetting() config.Setting {
+	return config.Setting{
+		Name: "svg", FlagOnly: true,
+		Help: "write the main chart to this SVG file. A directory, such as charts/, gets all charts. An existing file is overwritten only if it is an SVG file",
+		Kind: "file", Example: "chart.svg", Var: &o.svg,
+	}
+}
+
+// checkSVG reports what is wrong with the value of --svg.
+func (o *output) checkSVG(in *config.Input) error {
+	if !o.hasCharts || !in.IsSet("svg") {
+		return nil
+	}
+	var errs flagErrors
+	errs.addIf(o.svg == "" || o.svg == "-", "svg", "needs a file name, such as chart.svg, or a directory, such as charts/")
+	if extension := filepath.Ext(o.svg); slices.Contains(pictureExtensions, strings.ToLower(extension)) {
+		errs.addIf(true, "svg", "writes only SVG; use --svg %s, and convert the file with a program such as rsvg-convert",
+			config.Quote(strings.TrimSuffix(o.svg, extension)+".svg"))
+	}
+	for _, a := range in.Written() {
+		errs.addIf(samePath(a.Value, o.svg), "svg", "is the same file as --%s; choose another name, such as chart.svg", a.Name)
+	}
+	return errors.Join(errs...)
+}
+
+// chartTarget is the destination of --svg: a file for the main chart, or a directory for all charts.
+type chartTarget struct {
+	path string
+	file *target // nil for a directory
+}
+
+// openCharts checks that charts can be written to path, and creates it if it ends in a separator. It returns nil
+// if path is empty.
+func openCharts(path string) (*chartTarget, error) {
+	if path == "" {
+		return nil, nil
+	}
+	if os.IsPathSeparator(path[len(path)-1]) {
+		if err := os.MkdirAll(path, 0o777); err != nil {
+			return nil, failedFlag("svg", fmt.Errorf("%s: %w", path, fserr.Cause(err)))
+		}
+	}
+	if info, err := os.Stat(path); err == nil && info.IsDir() {
+		_, err := openTarget(filepath.Join(path, "chart.svg"))
+		return &chartTarget{path: path}, failedFlag("svg", err)
+	}
+	file, err := openOutput("svg", path, "chart.svg")
+	return &chartTarget{path, file}, err
+}
+
+// write writes the charts of files, and names what it wrote unless quiet is set.
+func (t *chartTarget) write(files []*resultFile, stderr io.Writer, quiet bool) error {
+	documents, err := pageDocuments(files)
+	if err != nil {
+		return failedFlag("svg", err)
+	}
+	charts := lists.FlatMap(documents, chartsOf)
+	written := t.path
+	switch {
+	case len(charts) == 0:
+		return failedFlag("svg", errors.New("the result has too few values for a chart, so none was written"))
+	case t.file != nil && len(documents) > 1:
+		return failedFlag("svg", errors.New("only runs can share a chart; name a directory, such as charts/"))
+	case t.file != nil:
+		err = deliver(t.file, nil, contentOf(charts[0].SVG))
+	default:
+		written = doc.Plural(len(charts), "chart") + " to " + t.path
+		err = t.writeAll(charts)
+	}
+	if err == nil && !quiet {
+		say(stderr, "wrote "+written)
+	}
+	return err
+}
+
+// chartLabels are the labels of the facts that a chart repeats from any part of its report, in lower case.
+var chartLabels = []string{"invalid", "incorrect", "undecided", "failed", "aborted", "interrupted", "machine"}
+
+// chartsOf returns the charts of d. They are shown without their report, so they repeat its machine, its invalid
+// runs and the caveats of its answer.
+func chartsOf(d *doc.Document) []web.Chart {
+	for _, s := range d.Sections {
+		isAnswer := s.Name == "" && s.Title == ""
+		for _, f := range slices.Concat(doc.Only[doc.Facts](s.Blocks)...) {
+			isCaveat := isAnswer && f.Tone == doc.Doubt
+			if !f.Alarm && (isCaveat || slices.Contains(chartLabels, strings.ToLower(f.Label))) {
+				d.Conditions = append(d.Conditions, strings.TrimPrefix(f.Label+": "+f.Text(), ": "))
+			}
+		}
+	}
+	d.Conditions = lists.Unique(d.Conditions)
+	return web.Charts(d)
+}
+
+// longestStem keeps the names of charts within the limits of file systems.
+const longestStem = 100
+
+var notInFileName = regexp.MustCompile(`[^a-z0-9]+`)
+
+// writeAll writes each chart to a file in the directory that is named after its title.
+func (t *chartTarget) writeAll(charts []web.Chart) error {
+	taken := map[string]bool{}
+	for _, chart := range charts {
+		stem := strings.Trim(notInFileName.ReplaceAllString(strings.ToLower(chart.Title), "-"), "-")
+		stem = stem[:min(len(stem), longestStem)]
+		name := stem
+		for n := 2; taken[name]; n++ {
+			name = stem + "-" + strconv.Itoa(n)
+		}
+		taken[name] = true
+		file, err := openOutput("svg", filepath.Join(t.path, name+".svg"), "chart.svg")
+		if err != nil {
+			return err
+		}
+		if err := deliver(file, nil, contentOf(chart.SVG)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// saveCharts writes the charts of an outcome to the destination of --svg.
+func (ex *execution) saveCharts(o *outcome, out *output) error {
+	if ex.charts == nil {
+		return nil
+	}
+	return ex.charts.write([]*resultFile{o.resultFile(out)}, ex.stderr, out.quiet)
+}
