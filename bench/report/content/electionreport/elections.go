@@ -157,7 +157,11 @@ const (
 
 // phases returns the table of election phases for one setting.
 func phases(all []result.ElectionSetting, s *result.ElectionSetting) []doc.Block {
-	t := &doc.Table{Columns: []doc.Column{{Name: doc.Keep(settingName(all, &s.Config))}, {Name: "p50"}, {Name: "p90"}, {Name: "p99"}, {Name: "p99.9", Optional: 1}, {Name: "max"}, {Name: "mean"}}}
+	name := settingName(all, &s.Config)
+	if len(sizes(all)) > 1 { // The full name is too long for a narrow page.
+		name = shortSettingName(all, &s.Config)
+	}
+	t := &doc.Table{Columns: []doc.Column{{Name: doc.Keep(name)}, {Name: "p50"}, {Name: "p90"}, {Name: "p99"}, {Name: "p99.9", Optional: 1}, {Name: "max"}, {Name: "mean"}}}
 	for _, phase := range phaseNames {
 		if s.OnlyFirstCommit() && phase != "first commit" {
 			continue
