@@ -80,7 +80,7 @@ func runGuideCommands(t *testing.T, dir, commands string) string {
 	// No guide shows output that depends on the number of seeds in a baseline, and the default takes minutes.
 	commands = strings.NewReplacer("gate --save", "gate --seeds 6 --save", " --update", " --update --seeds 6").Replace(commands)
 	var messages strings.Builder
-	shell := exec.Command("sh", "-ec", strings.ReplaceAll(commands, "/usr/share/consbench", `"$CHECKOUT"`))
+	shell := exec.Command("sh", "-ec", strings.ReplaceAll(commands, "~/.local/share/consbench", `"$CHECKOUT"`))
 	shell.Dir = dir
 	shell.Stderr = &messages
 	out, err := shell.Output()
