@@ -119,7 +119,8 @@ const hovered = `(() => {
 			seen.add(tip.textContent);
 			if (!/\d/.test(aloud.textContent)) out.push(name + ": not read out after " + key);
 		}
-		if (seen.size < 2) out.push(name + ": keys do not move");
+		const isSingleBar = svg.querySelectorAll("[data-m]").length === 1;
+		if (seen.size < 2 && !isSingleBar) out.push(name + ": keys do not move");
 		const box = tip.getBoundingClientRect(), wide = document.documentElement.clientWidth;
 		if (box.left < -1 || box.right > wide + 1) out.push(name + ": the value is over the edge");
 		svg.dispatchEvent(new KeyboardEvent("keydown", { key: "Escape", bubbles: true }));

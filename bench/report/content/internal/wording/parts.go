@@ -35,8 +35,8 @@ func PartsTable(rows []NamedParts) []doc.Block {
 	t := &doc.Table{Title: "Time spent", Columns: []doc.Column{{}}, Chart: doc.Chart{
 		Kind: doc.Stacked, Title: "Where the time goes", Caption: "The parts of the mean response time, which add up to it.",
 	}}
-	for _, name := range partNames {
-		t.Columns = append(t.Columns, doc.Column{Name: name.column, Stage: true})
+	for _, name := range partNames { // A narrow page hides these columns, whose values its chart also shows.
+		t.Columns = append(t.Columns, doc.Column{Name: name.column, Stage: true, Optional: 1})
 	}
 	t.Columns = append(t.Columns, doc.Column{Name: "mean"})
 	for _, r := range rows {
