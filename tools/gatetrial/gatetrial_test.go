@@ -175,12 +175,8 @@ func TestTemplatesPinOneRevision(t *testing.T) {
 	if github == nil || !slices.Equal(github, gitlab) {
 		t.Fatalf("the templates pin %q and %q", github, gitlab)
 	}
-	shallow, err := gitCommand(t.Context(), root, "rev-parse", "--is-shallow-repository").Output()
-	if err != nil || strings.TrimSpace(string(shallow)) != "false" {
-		t.Skip("the history of the repository is not available")
-	}
 	if err := git(t.Context(), root, "merge-base --is-ancestor "+github[1]+" HEAD"); err != nil {
-		t.Errorf("%s is not in the history: %v", github[1], err)
+		t.Errorf("%s is not in the history; in a shallow clone, run git fetch --unshallow: %v", github[1], err)
 	}
 }
 

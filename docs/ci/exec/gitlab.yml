@@ -6,7 +6,7 @@
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
   variables:
     SOURCE_URL: "" # your Git URL of consbench
-    SOURCE_REVISION: f14d303c62a3b103b5fd96922f66a704d56ba978 # Save the baselines with this commit of consbench.
+    SOURCE_REVISION: 52b39748e89fd84a66ad2956ce9e079dc153f2d0 # Save the baselines with this commit of consbench.
     # To download consbench instead of building it, set these two.
     BINARY_URL: "" # a copy of the Linux archive, or of the binary
     BINARY_SHA256: ""
