@@ -125,11 +125,13 @@ func TestStartKilled(t *testing.T) {
 	await("the files are removed", func() bool { return len(filesIn(t, dir)) == 0 })
 }
 
-// TestStartPreVote checks what each command passes to etcd. The program on the PATH only records its arguments.
+// TestStartPreVote checks what each command passes to etcd. The program on the PATH only records the arguments
+// with which a server is started.
 func TestStartPreVote(t *testing.T) {
 	dir := t.TempDir()
 	args := filepath.Join(dir, "args")
-	must(t, os.WriteFile(filepath.Join(dir, "etcd"), []byte("#!/bin/sh\necho \"$@\" >>'"+args+"'\nexit 1\n"), 0o700))
+	script := "#!/bin/sh\n[ \"$1\" = --help ] || echo \"$@\" >>'" + args + "'\nexit 1\n"
+	must(t, os.WriteFile(filepath.Join(dir, "etcd"), []byte(script), 0o700))
 	t.Setenv("PATH", dir+string(os.PathListSeparator)+os.Getenv("PATH"))
 	t.Chdir(dir)
 	for _, command := range []string{"run", "compare etcd-server etcd-server:size=8B", "sweep --over clients=1,2", "elections", "check"} {
