@@ -55,7 +55,7 @@ func TestExcerpt(t *testing.T) {
 
 var (
 	machine     = regexp.MustCompile(`(?ms)^(MACHINE|FLOORS) .*?(^\S|\z)`)
-	allocations = regexp.MustCompile(`[<\d.]+ allocations|[\d.]+[mun]?s CPU|allocs/commit.*`)
+	allocations = regexp.MustCompile(`[<\d.]+ allocations|[\d.]+[mun]?s CPU|allocs/(commit|op).*`)
 	blanks      = regexp.MustCompile(`\s+`)
 )
 

@@ -27,7 +27,7 @@ func TestLongReportedFacts(t *testing.T) {
 		{command: distant + "-p raft,multipaxos", want: `COMMIT raft multipaxos 63-71ms`, not: "RESPONSE"},
 		{command: distant + "--repeat 2", want: `COMMIT raft 63-71ms`, not: "RESPONSE"},
 		{command: distant + "--repeat 2 -v", want: `COMMIT raft 63-71ms .* RESPONSE raft 140-160ms`},
-		{command: distant + "--html -", want: `Histograms.*>Commit<.*63.71.*>Response<.*140.160`},
+		{command: distant + "--html -", want: `Buckets.*>Commit<.*63.71.*>Response<.*140.160`},
 		{command: run + "--read-mode lease", want: `RESPONSE share`, not: "COMMIT share"},
 		{command: run + "--read-mode lease --repeat 2", want: `RESPONSE raft`, not: "COMMIT raft"},
 		{

@@ -159,6 +159,9 @@ func doubled(cfg bench.Config, resource result.Resource) bench.Config {
 
 // TestBottleneckByIntervention draws one case for each seed and protocol. Consecutive seeds take the candidates in turn.
 func TestBottleneckByIntervention(t *testing.T) {
+	if testing.Short() {
+		t.Skip("short tests skip simulated runs, so the sample would be empty")
+	}
 	seeds := sample.Seeds(sample.Size(2, 20))
 	large := len(seeds) >= 2*len(candidates) // A smaller sample is allowed more misses by chance.
 	weak := sample.Share{Name: "doubling the bottleneck gains 10%", Limit: diagnosisMissing, Strict: large}
