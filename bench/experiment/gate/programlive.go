@@ -174,7 +174,7 @@ func (f *failovers) measure(ctx context.Context, c bench.Config, limit time.Dura
 // compareFailovers repeats a trial with a fault, and compares the outages and the failed commands. It skips them if
 // the revision's program does not recover from that fault.
 func (l liveLayer) compareFailovers(ctx context.Context, g *ledger, t Trial, sides programs, f liveFault) error {
-	timeScale := suite{l.Options}.timeScale()
+	timeScale := suite(l).timeScale()
 	t.Thresholds = l.allowing(g, mustParse(failoverLimits...))
 	t.Config.Faults = []string{f.fault + " at 100ms"}
 	t.Config.Duration = shortestFailover * timeScale
