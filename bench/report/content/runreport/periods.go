@@ -34,7 +34,6 @@ func periodBlocks(c *config.Config, r *result.Run, limit int) []doc.Block {
 	latencies := periodLatencies(r)
 	t := &doc.Table{Title: "Periods", Columns: []doc.Column{
 		{}, {Name: "from"}, {Name: "length"}, {Name: "through\u00adput"},
-		{Name: "offered", Optional: doc.WideOnly},
 	}}
 	for _, l := range latencies {
 		t.Columns = append(t.Columns, l.Column)
@@ -46,11 +45,11 @@ func periodBlocks(c *config.Config, r *result.Run, limit int) []doc.Block {
 		if p.Throughput != nil {
 			throughput = doc.Words(rate(r, *p.Throughput) + "/s")
 		}
-		label, note := periodLabel(c, p)
+		label, note := periodLabel(c, r, p)
 		t.Notes = append(t.Notes, note)
 		row := []doc.Cell{
 			doc.Words(label), {Value: float64(p.From), Unit: doc.Instant}, doc.Words(doc.Duration(float64(p.Length))),
-			throughput, {Value: float64(p.Offered), Unit: doc.Whole},
+			throughput,
 		}
 		for _, column := range latencies {
 			var cell doc.Cell
@@ -100,9 +99,13 @@ const periodLabelWidth = 19
 
 // periodLabel returns the first cell of a period's row. It has the names that select the period in a metric, and
 // what was in force. If that is too long, it moves to a note.
-func periodLabel(c *config.Config, p *result.Period) (label, note string) {
+func periodLabel(c *config.Config, r *result.Run, p *result.Period) (label, note string) {
 	names := slices.Clone(p.Names)
-	if p.Outage {
+	mostlyServed := p.Throughput != nil && *p.Throughput > r.Throughput/2
+	switch {
+	case p.Outage && mostlyServed: // The outage began late in the period, or affected only some groups.
+		names = append(names, "partial outage")
+	case p.Outage:
 		names = append(names, "outage")
 	}
 	var conditions []string

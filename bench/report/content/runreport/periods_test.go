@@ -1,0 +1,29 @@
+package runreport
+
+import (
+	"testing"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/result"
+)
+
+// TestPeriodLabelOfOutage checks that a period that served most of the load is not called an outage.
+func TestPeriodLabelOfOutage(t *testing.T) {
+	var run result.Run
+	run.Throughput = 1000
+	for _, test := range []struct {
+		outage     bool
+		throughput float64
+		want       string
+	}{
+		{outage: true, throughput: 0, want: "outage"},
+		{outage: true, throughput: 500, want: "outage"},
+		{outage: true, throughput: 900, want: "partial outage"},
+		{outage: false, throughput: 900, want: "no fault"},
+	} {
+		period := result.Period{Outage: test.outage, Throughput: &test.throughput}
+		if label, _ := periodLabel(&config.Config{}, &run, &period); label != test.want {
+			t.Errorf("outage %t at %.0f/s: the label is %q, want %q", test.outage, test.throughput, label, test.want)
+		}
+	}
+}
