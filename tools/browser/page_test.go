@@ -61,7 +61,7 @@ const pale = `(() => {
 
 // empty lists figures in whose visible drawing nothing is marked.
 const empty = `[...document.querySelectorAll("figure")].filter((f) => {
-	const svg = [...f.querySelectorAll("svg")].filter((e) => getComputedStyle(e).display !== "none");
+	const svg = [...f.querySelectorAll("svg:not(.inline)")].filter((e) => getComputedStyle(e).display !== "none");
 	return svg.length !== 1 || !svg[0].querySelector("path[data-l], [data-m]") || !svg[0].querySelector("title").textContent || !svg[0].querySelector("desc").textContent;
 }).map((f) => f.querySelector("h3").textContent)`
 
@@ -266,7 +266,7 @@ func TestNoScript(t *testing.T) {
 			}
 		}
 		var left int
-		if b.ask(`[...document.querySelectorAll("figure")].filter((f) => f.querySelectorAll("svg").length !== 2 || f.querySelector("details") && !f.querySelector("details td")).length`, &left); left != 0 {
+		if b.ask(`[...document.querySelectorAll("figure")].filter((f) => f.querySelectorAll("svg:not(.inline)").length !== 2 || f.querySelector("details") && !f.querySelector("details td")).length`, &left); left != 0 {
 			t.Errorf("%d px: %d figures lack a drawing or a table", width, left)
 		}
 	}
