@@ -55,7 +55,9 @@ func (bin installation) command(dir, script string) *exec.Cmd {
 	}
 	path := strings.Join([]string{string(bin), filepath.Join(dir, "bin"), os.Getenv("PATH")}, string(os.PathListSeparator))
 	c.Env = append(slices.DeleteFunc(c.Environ(), isSetting),
-		"PATH="+path, "COLUMNS=200", "SOURCE="+absoluteSource(), "GITHUB_STEP_SUMMARY="+filepath.Join(dir, "summary.md"))
+		"PATH="+path, "COLUMNS=200", "SOURCE="+absoluteSource(),
+		"TMPDIR="+filepath.Dir(dir), // The test removes it. Go would ignore a go.mod in TMPDIR itself.
+		"GITHUB_STEP_SUMMARY="+filepath.Join(dir, "summary.md"))
 	return c
 }
 
@@ -237,6 +239,7 @@ var exampleInputs = []struct{ neededBy, file, script string }{
 	{`raft-123\.json`, "raft-123.json", `set -- "$SOURCE"/bench/experiment/swarm/testdata/failed/raft-*.json; cp "$1" $FILE`},
 	{`compare mine\.yaml`, "mine.yaml", `printf 'workload: {clients: 16}\n' >$FILE`},
 	{`(report|play|csv|series) result\.json`, "result.json", saveResult},
+	{`report sweep\.json`, "sweep.json", `consbench sweep --over clients=1,4,16 -d 200ms -o $FILE`},
 	{`old\.json`, "old.json", saveResult},
 	{`new\.json`, "new.json", saveResult},
 	{`before\.json`, "before.json", saveResult},
