@@ -160,12 +160,18 @@ func (c Plan) burst() int {
 
 // socketBurst returns the burst over TCP if full commands fill a message. From a deep queue, a burst takes whole
 // messages, and at least as many as one system call writes. A closed loop needs clients for two such bursts,
-// so that the leader and the followers work at the same time.
+// so that the leader and the followers work at the same time. Several groups divide a burst among themselves, so
+// a larger one would fill no message and only make the commands wait.
 func (c Plan) socketBurst(full int) int {
 	const least, messagesPerWrite = 512, 4
-	messages := max((least+full-1)/full, messagesPerWrite)
+	single := c.Groups <= 1
+	messages := (least + full - 1) / full
+	if single {
+		messages = max(messages, messagesPerWrite)
+	}
 	deep := min(messages*full, client.DefaultBurst)
-	if c.Rate > 0 || c.Clients*c.Inflight >= 2*deep {
+	hasTwoBursts := single && c.Clients*c.Inflight >= 2*deep
+	if c.Rate > 0 || hasTwoBursts {
 		return deep
 	}
 	return least

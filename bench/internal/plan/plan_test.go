@@ -105,6 +105,18 @@ func TestBurstOverTCP(t *testing.T) {
 	}
 }
 
+// TestBurstOfGroupsOverTCP checks that many clients do not enlarge a burst that is divided among groups.
+func TestBurstOfGroupsOverTCP(t *testing.T) {
+	for rate, want := range map[float64]int{0: 512, 1e5: 702} {
+		c := config.Defaults()
+		c.Network, c.Inflight = config.NetworkTCP, 1
+		c.Groups, c.Clients, c.Rate = 4096, 4096, rate
+		if got := Of(&c).burst(); got != want {
+			t.Errorf("at a rate of %v, a burst has %d commands, want %d", rate, got, want)
+		}
+	}
+}
+
 func TestLoadGeneratorsAreSpreadOverLoops(t *testing.T) {
 	for loops, want := range map[int]int{2: 2, 64: 64, 96: 64} {
 		c := config.Config{Network: config.NetworkTCP, Nodes: 3, Clients: 64, Groups: 1000, Loops: loops}
