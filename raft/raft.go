@@ -35,6 +35,10 @@ const unlogged = ^uint64(0)
 
 // core is one Raft server.
 type core struct {
+	// ids holds cfg.Peers of a small cluster. Every message looks up its sender there, and with thousands of
+	// groups, a separate allocation would cost a cache miss each time.
+	ids [7]smr.NodeID
+
 	cfg     smr.Config // constant after New; Q1 and Q2 are 0
 	self    int        // position of ID in cfg.Peers
 	peers   []peer     // indexed like cfg.Peers; the element at self is unused
@@ -105,7 +109,6 @@ func New(cfg smr.Config) (smr.Core, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	cfg.Peers = append([]smr.NodeID(nil), cfg.Peers...)
 	c := &core{
 		cfg: cfg, self: cfg.Position(cfg.ID),
 		peers:    make([]peer, len(cfg.Peers)),
@@ -113,6 +116,7 @@ func New(cfg smr.Config) (smr.Core, error) {
 		reads:   readindex.New(&cfg),
 		checkAt: smr.Never, blockedAt: smr.Never, markAt: smr.Never,
 	}
+	c.cfg.Peers = append(c.ids[:0], cfg.Peers...)
 	for i, id := range cfg.Peers {
 		c.peers[i].id = id
 		c.peers[i].link = flow.NewLink(&cfg)

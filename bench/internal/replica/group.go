@@ -102,9 +102,10 @@ type Group struct {
 	log    wal.GroupLog
 	id     smr.NodeID // the same as Core.ID
 	core   smr.Core
-	pacer  smr.Pacer // nil if the core has no flow control
-	state  *State    // used only through the methods that machine.go lists
-	board  *Board    // the host's board, or a private one if the cluster has several groups
+	syncs  *singleSyncs // nil unless SyncEach is set; it is tested for every message, so it is next to core
+	pacer  smr.Pacer    // nil if the core has no flow control
+	state  *State       // used only through the methods that machine.go lists
+	board  *Board       // the host's board, or a private one if the cluster has several groups
 
 	restarted bool         // it is not the first incarnation
 	rd        smr.Ready    // the core's latest output; each call of Ready overwrites it
@@ -130,7 +131,6 @@ type Group struct {
 	sleep      *sleep       // nil unless Groups.Sleep is set
 	answers    []byte       // the encoded responses that are not sent yet
 	sorted     [][]byte     // scratch; the answers by client, if there are several
-	syncs      singleSyncs  // unused unless SyncEach is set
 	snapshot   snapshotter
 	admin      admin
 	membership membership
@@ -147,6 +147,9 @@ type Group struct {
 // open creates the core and the state of a new group, and recovers them from the log; see [NewHost].
 func (g *Group) open(incarnation int) (wal.Recovery, error) {
 	o := &g.Options
+	if o.SyncEach {
+		g.syncs = new(singleSyncs)
+	}
 	o.Core.Seed = incarnationSeed(o.Core.Seed, o.Core.ID, incarnation)
 	o.Core.Accesses = command.Accesses
 	o.Core.Prefault = o.Core.Prefault && !o.startsAsSpare()

@@ -14,7 +14,7 @@ func (g *Group) drain(now smr.Time) {
 		g.core.Ready(now, rd)
 		if len(rd.Records) > 0 {
 			g.log.Append(now, rd.Number, rd.Sync, rd.Baseline, rd.Records)
-			if rd.Sync != smr.SyncNone {
+			if g.syncs != nil && rd.Sync != smr.SyncNone {
 				g.syncs.requested = rd.Number
 			}
 			if rd.Baseline {

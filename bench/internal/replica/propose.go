@@ -34,7 +34,7 @@ func (g *Group) propose(now smr.Time) {
 			g.stall(now, measure.ApplyWait)
 			return
 		}
-		if g.SyncEach && g.awaitsSync() {
+		if g.syncs != nil && g.awaitsSync() {
 			g.stalled = true
 			g.wait.active = false // The time counts as that of the disk.
 			return
@@ -84,7 +84,7 @@ func (g *Group) propose(now smr.Time) {
 			if g.CPU != nil {
 				g.CPU.Proposed(commands, n)
 			}
-			if g.SyncEach {
+			if g.syncs != nil {
 				g.logProposal(now, tag)
 			}
 		case errors.Is(err, smr.ErrFull):

@@ -21,7 +21,7 @@ type tagRing struct {
 
 func (t *tagRing) init() {
 	t.next, t.first = 1, 1
-	t.ring = make([]proposal, 16)
+	t.ring = make([]proposal, 2) // Thousands of groups with few proposals each then need little cache.
 }
 
 func (t *tagRing) slot(tag smr.Tag) *proposal { return &t.ring[tag&smr.Tag(len(t.ring)-1)] }

@@ -40,7 +40,7 @@ func (g *Group) deliver(m *netsim.Mail) {
 			g.askForValues(m.From)
 		} else {
 			ok = smr.Step(g.core, now, m.From, m.Data, m.Body) == nil
-			if g.SyncEach {
+			if g.syncs != nil {
 				g.logSeparately(now)
 			}
 		}
