@@ -31,6 +31,11 @@ func (c flawedClient) Create(ctx context.Context, key string, value []byte) (uin
 	if c.flaw == "refuses writes" && c.restarted() {
 		return 0, smr.ErrRefused
 	}
+	if c.flaw == "compares locally" && !c.up(3) && c.config.Endpoints[0] == "host3" {
+		if item, err := c.memory.Read(ctx, key, ""); err == nil && item.Revision > 0 {
+			return item.Revision + 1, nil // The key is created again, as if it did not exist.
+		}
+	}
 	return c.addressedClient.Create(ctx, key, value)
 }
 
@@ -42,7 +47,7 @@ func (c flawedClient) Read(ctx context.Context, key, consistency string) (smr.It
 	return c.addressedClient.Read(ctx, key, consistency)
 }
 
-// The clients only write, and the fault lasts to the end. Only the aimed reads and the final proof can show a flaw.
+// The clients only write, and the fault lasts to the end. Only aimed operations and the final proof can show a flaw.
 func TestIntegrationServiceFinalProof(t *testing.T) {
 	for _, test := range []struct {
 		flaw string
@@ -53,6 +58,8 @@ func TestIntegrationServiceFinalProof(t *testing.T) {
 		{"refuses writes", result.OutcomeUndecided, "accepted no write"},
 		{"lacks data", result.OutcomeIncorrect, `the last fault, "crash n3", had ended`},
 		{"reads locally", result.OutcomeIncorrect, `the fault "crash n3" had been active`},
+		{"compares locally", result.OutcomeIncorrect, "a compare-and-set of"},
+		{"none in a search", result.OutcomeCorrect, ""},
 	} {
 		t.Run(test.flaw, func(t *testing.T) {
 			t.Parallel()
@@ -70,6 +77,9 @@ func TestIntegrationServiceFinalProof(t *testing.T) {
 			c.Faults = []string{"crash node 3 at 0s"}
 			c.Service.Kill, c.Service.Restart = "touch "+dir+"/{node}", "mv "+dir+"/{node} "+dir+"/restarted"
 			o := bench.Options{EvidenceDir: filepath.Join(dir, "evidence"), KeepEvidence: true}
+			if test.flaw == "compares locally" || test.flaw == "none in a search" { // Only a search aims updates.
+				o.Explore = new(bench.Exploration)
+			}
 			f, err := o.Run(t.Context(), c, []smr.Protocol{protocol}, nil)
 			if err != nil {
 				t.Fatal(err)
