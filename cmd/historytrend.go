@@ -102,7 +102,10 @@ func (h *history) results(s *store.Store, entries []store.Entry, asked bool) ([]
 				bad[v]++
 				continue
 			}
-			r.Latency.Response.HDR, r.Series = "", nil // nobody asks for them here
+			r.Series = nil // It is large, and no metric reads it.
+			if !asked {    // Only a percentile such as p95 needs the histogram.
+				r.Latency.Response.HDR = ""
+			}
 			virtual := r.Network == bench.NetworkSim
 			out = append(out, trend.Result{
 				ID: e.Short(), Revision: e.Revision, Modified: e.Modified, Started: e.Started,

@@ -66,8 +66,11 @@ func chosen(words []string) ([]measure.Metric, error) {
 	for _, word := range words {
 		m, err := measure.Find(strings.ToLower(word))
 		if err == nil {
-			name, _ := measure.SplitRegion(m.Name)
-			wanted[name] = true
+			m = measure.Lookup(m.Name)
+			if !measure.IsRegistered(m.Name) && !wanted[m.Name] {
+				all = append(all, m)
+			}
+			wanted[m.Name] = true
 			continue
 		}
 		some := false
@@ -103,7 +106,8 @@ func (p program) checkRegion(m measure.Metric, cfg *config.Config) error {
 			"the periods are before, after, phase1, phase2 and so on", m.Name, region)
 	}
 	if world == nil {
-		return fmt.Errorf("%s names a region, but the run has no topology; add one, such as --topology wan5", m.Name)
+		return fmt.Errorf("%s names a region or a period, but the run has neither; add a topology, such as "+
+			"--topology wan5, or a fault or phase for the periods before, after, phase1 and so on", m.Name)
 	}
 	regions := lists.Map(cfg.ClientPlaces(), func(at int) string { return world.Regions[at] })
 	valid := "the regions with clients are " + strings.Join(regions, ", ")

@@ -6,7 +6,9 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 	edits "github.com/consbench/consbench/bench/support/suggest"
 	"maps"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -30,7 +32,7 @@ var aliases = func() map[string]string {
 // for an unknown name suggests the closest known one.
 func Find(name string) (Metric, error) {
 	name, region, regional := strings.Cut(name, "@")
-	m, known := byName[cmp.Or(aliases[name], name)]
+	m, known := named(cmp.Or(aliases[name], name))
 	switch {
 	case !known:
 		return Metric{}, fmt.Errorf("unknown metric %q%s", name, nearest(name))
@@ -38,6 +40,40 @@ func Find(name string) (Metric, error) {
 		return m.in(region)
 	}
 	return m, nil
+}
+
+// percentileName matches a percentile below 100, and captures its optional family and its number.
+var percentileName = regexp.MustCompile(`^(?:([a-z_]+)\.)?p([0-9]{1,2}(?:\.[0-9]{1,6})?)$`)
+
+// named returns a metric of the registry, or any other percentile of a latency. Results store the histogram of each
+// latency, so those need no entries.
+func named(name string) (m Metric, known bool) {
+	if m, known = byName[name]; known {
+		return m, true
+	}
+	parts := percentileName.FindStringSubmatch(name)
+	if parts == nil {
+		return Metric{}, false
+	}
+	family := cmp.Or(parts[1], "response")
+	percent, _ := strconv.ParseFloat(parts[2], 64) // The pattern admits only numbers.
+	number := strconv.FormatFloat(percent, 'f', -1, 64)
+	if m, known = byName[family+".p"+number]; known {
+		return m, true
+	}
+	if m, known = byName[family+".p95"]; !known || percent == 0 {
+		return Metric{}, false
+	}
+	m.Name = family + ".p" + number
+	m.Quantile = percent / 100
+	m.Doc = strings.Replace(m.Doc, "95th percentile", "Percentile "+number, 1)
+	return m, true
+}
+
+// IsRegistered reports whether [Metrics] lists a name. It does not list regions, periods or unusual percentiles.
+func IsRegistered(name string) bool {
+	_, listed := byName[name]
+	return listed
 }
 
 // nearest returns a suggestion to append to the error for an unknown metric.
@@ -73,7 +109,7 @@ var byName = func() map[string]Metric {
 // newer version may have written, gives a [Detail] without other properties. Use [Find] for a user's input.
 func Lookup(name string) Metric {
 	name, _ = SplitRegion(name)
-	if m, known := byName[name]; known {
+	if m, known := named(name); known {
 		return m
 	}
 	return Metric{Name: name, Concern: Detail}

@@ -49,7 +49,7 @@ func TestFind(t *testing.T) {
 	}
 	for in, want := range map[string]string{
 		"troughput":      `unknown metric "troughput": did you mean throughput?`,
-		"p98":            `unknown metric "p98": did you mean p90?`,
+		"p999":           `unknown metric "p999": did you mean p99?`,
 		"responce.p99":   "did you mean response.p99?",
 		"mesages/commit": "did you mean messages/commit?",
 		"first_commit":   "did you mean election.first_commit?",

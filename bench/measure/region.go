@@ -52,7 +52,7 @@ func IsPeriod(name string) bool {
 func HasPeriods(metric string) bool {
 	switch family, _, _ := strings.Cut(metric, "."); family {
 	case "response", "read", "write", "commit":
-		return byName[metric].IsLatency()
+		return Lookup(metric).IsLatency()
 	case "throughput", "offered", "acknowledged":
 		return true
 	}

@@ -23,3 +23,29 @@ func TestRunThresholds(t *testing.T) {
 		prints(t, 2, run+"--threshold "+invalid)
 	}
 }
+
+// TestThresholdsAsPeopleTypeThem uses a fixed delay, so that every response takes exactly 2 ms.
+func TestThresholdsAsPeopleTypeThem(t *testing.T) {
+	const run = "run -d 200ms --jitter 0 --threshold "
+	for _, met := range []string{"p(99)<2.1ms", "p75<=2ms", "commit.p99.5<2.1ms", "unknown<1", "throughput>31k/s"} {
+		runLine(t, 0, run+met, "expectation was met")
+	}
+	for _, missed := range []string{"p99<2ms", "p75<=1.9ms", "unknown<0", "throughput>32k/s"} {
+		runLine(t, 99, run+missed, "MISSED")
+	}
+	runLine(t, 99, run+"p99.95<=1s", "too few samples")
+}
+
+func TestAnyPercentileInOtherCommands(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const fixed = " -d 200ms --jitter 0 --quiet"
+	mustMatch(t, runLine(t, 0, "sweep --over nodes=3,5 --metrics p75 -o sweep.json"+fixed), `p75`, `5 2\.00ms`)
+	runLine(t, 0, "export --to csv sweep.json", "response.p75")
+	runLine(t, 0, "metrics p75", "response.p75", "Percentile 75")
+
+	runLine(t, 0, "run --store store"+fixed)
+	runLine(t, 0, "run -o run.json --store store"+fixed)
+	runLine(t, 0, "gate --baseline run.json --quiet --threshold p75<2.1ms")
+	runLine(t, 99, "gate --baseline run.json --quiet --threshold p75<2ms", "response.p75")
+	runLine(t, 0, "history trend p75 p95 --store store", "response.p75", "2.00ms")
+}

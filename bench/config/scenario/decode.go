@@ -324,6 +324,8 @@ func (d *decoder) outcome(n *yaml.Node, path string) {
 		d.at(n, path, "%v", err)
 	case m.Better == measure.Neither:
 		d.at(n, path, "%s is neither better nor worse when it is higher; use a metric such as response.p99", m.Name)
+	case !measure.IsRegistered(measure.Lookup(m.Name).Name):
+		d.at(n, path, "comparisons do not have %s; use a percentile that consbench metrics lists, such as response.p90", m.Name)
 	default:
 		d.Outcome = m.Name
 	}

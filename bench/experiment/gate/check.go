@@ -127,10 +127,8 @@ func (l limit) format(m measure.Metric) string {
 		return "no rise"
 	case l.kind == result.LimitIncrease:
 		return formatIncrease(m.Name, l.slack)
-	case l.threshold.AtLeast:
-		return ">=" + l.threshold.LimitString()
 	}
-	return "<=" + l.threshold.LimitString()
+	return l.threshold.Operator() + l.threshold.LimitString()
 }
 
 func formatIncrease(metric string, slack float64) string {

@@ -259,7 +259,7 @@ func (s *Source) runID(r *result.Run) runID {
 	}
 }
 
-// checked returns the metrics of the registry, followed by the regional ones that thresholds name.
+// checked returns the metrics of the registry, followed by any others that thresholds name.
 func checked(thresholds []stat.Threshold) []measure.Metric {
 	limited := lists.Map(thresholds, func(t stat.Threshold) measure.Metric { return t.Metric })
 	return lists.Unique(append(measure.Metrics(), limited...))

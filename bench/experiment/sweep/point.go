@@ -31,7 +31,7 @@ func sampleOf(run *result.Run, cfg *bench.Config, rep int) result.SweepSample {
 }
 
 // addRegional adds the metrics of single regions or periods that o names to a good sample, with the number of
-// responses in them.
+// responses in them. It also adds the percentiles that the registry does not list.
 func addRegional(s *result.Sample, run *result.Run, o *Options) {
 	metrics := slices.Clone(o.Metrics)
 	for _, t := range o.Objective {
@@ -39,7 +39,7 @@ func addRegional(s *result.Sample, run *result.Run, o *Options) {
 	}
 	for _, m := range metrics {
 		_, region := measure.SplitRegion(m.Name)
-		if region != "" && s.Status == result.Good {
+		if !measure.IsRegistered(m.Name) && s.Status == result.Good {
 			compare.AddValue(s, run, m.Name)
 			compare.AddValue(s, run, measure.InRegion("acknowledged", region))
 		}

@@ -30,9 +30,10 @@ type Threshold struct {
 	AtLeast  bool    // the operator is >= instead of <=
 	Relative bool    // Limit is a ratio to the baseline, such as 1.05 for +5%
 	Limit    float64 // in the metric's unit, unless Relative
+	Strict   bool    // the operator is < or >, so a value that equals the limit fails
 }
 
-// ParseThreshold reads a metric, <= or >=, and a limit: a signed percentage
+// ParseThreshold reads a metric, one of <=, >=, < and >, and a limit: a signed percentage
 // relative to the other side (p99<=+5%, throughput>=-3%) or a value with its unit
 // (p99<=2ms, throughput>=10k/s, wire_bytes/commit<=1KiB, messages/commit<=4).
 // Metric names and aliases are those of [measure.Find], and p(99) means p99.
@@ -54,13 +55,13 @@ func parseThreshold(s string, sides bool) (Threshold, error) {
 		such, orChange = "p99<=+5%", ", or a relative change, such as +5%"
 	}
 	at := strings.IndexAny(s, "<>=!")
-	if isStrict := at > 0 && (s[at] == '<' || s[at] == '>') && !strings.Contains(s, "="); isStrict {
-		return bad("a value that equals the limit passes, so write '%s=%s'", s[:at+1], s[at+1:])
-	}
-	if at < 0 || at+1 >= len(s) || s[at+1] != '=' || s[at] != '<' && s[at] != '>' {
+	if at < 0 || s[at] != '<' && s[at] != '>' {
 		return bad("needs <= or >= between a metric and its limit, such as %s", such)
 	}
-	name, limit := strings.TrimSpace(s[:at]), strings.TrimSpace(s[at+2:])
+	limit, inclusive := strings.CutPrefix(s[at+1:], "=")
+	limit = strings.TrimSpace(limit)
+	t.Strict = !inclusive
+	name := strings.TrimSpace(s[:at])
 	name = k6Percentile.ReplaceAllString(name, "p$1")
 	t.AtLeast = s[at] == '>'
 	var err error
@@ -119,12 +120,18 @@ var examples = map[string]string{measure.Nanoseconds: "2ms", measure.PerSecond: 
 func example(m measure.Metric) string { return cmp.Or(examples[m.Unit], "4") }
 
 // String is the canonical form; it parses to an equal threshold.
-func (t Threshold) String() string {
-	op := "<="
+func (t Threshold) String() string { return t.Metric.Name + t.Operator() + t.LimitString() }
+
+// Operator returns <=, >=, < or >.
+func (t Threshold) Operator() string {
+	op := "<"
 	if t.AtLeast {
-		op = ">="
+		op = ">"
 	}
-	return t.Metric.Name + op + t.LimitString()
+	if t.Strict {
+		return op
+	}
+	return op + "="
 }
 
 // LimitString is the limit alone: +5% or 2ms.
@@ -175,15 +182,23 @@ const slack = 1e-9
 
 // within reports whether v meets the limit.
 func (t Threshold) within(v float64) bool {
-	if t.AtLeast {
+	switch {
+	case t.Strict && t.AtLeast:
+		return v > t.Limit*(1+slack)
+	case t.Strict:
+		return v < t.Limit*(1-slack)
+	case t.AtLeast:
 		return v >= t.Limit*(1-slack)
 	}
 	return v <= t.Limit*(1+slack)
 }
 
 // Widen returns t with its limit relaxed by precision, the relative error of the values that it is
-// checked against.
+// checked against. A strict limit stays as it is, because a value that equals it must still fail.
 func (t Threshold) Widen(precision float64) Threshold {
+	if t.Strict {
+		return t
+	}
 	if t.AtLeast {
 		precision = -precision
 	}

@@ -91,11 +91,11 @@ func TestParseThreshold(t *testing.T) {
 	for s, want := range map[string]string{
 		"":                      "needs <= or >=",
 		"p99":                   "needs <= or >=",
-		"p99<5%":                "write 'p99<=5%'",
+		"p99<5%":                "needs a sign",
 		"p99==5%":               "needs <= or >=",
 		"p(99.9)<=":             "the limit is missing",
 		"p99<=":                 "the limit is missing",
-		"p98<=+5%":              "did you mean",
+		"p999<=+5%":             "did you mean",
 		"troughput>=-3%":        "did you mean throughput?",
 		"p99<=5%":               "a relative limit needs a sign",
 		"p99<=-100%":            "must be above -100%",

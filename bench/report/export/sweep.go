@@ -5,13 +5,11 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // sweepLine is a metric of a point.
@@ -61,7 +59,7 @@ func sweepLines(d *Document) (lines []any) {
 			if len(s.Over) > 1 {
 				line.Setting2, line.Value2 = s.Over[1].Setting, c.At
 			}
-			for _, m := range append(measure.Metrics(), regionalMetrics(p)...) {
+			for _, m := range append(measure.Metrics(), unlistedMetrics(p)...) {
 				if v, known := p.Values[m.Name]; known {
 					line.metricFields = metricFieldsOf(m, s.Exact && m.Exact)
 					line.Count, line.AtLeast = v.Count, v.AtLeast
@@ -77,10 +75,9 @@ func sweepLines(d *Document) (lines []any) {
 	return lines
 }
 
-// regionalMetrics returns the metrics of single regions that a point has, ordered by name.
-func regionalMetrics(p *result.SweepPoint) []measure.Metric {
-	isRegional := func(name string) bool { return strings.Contains(name, "@") }
-	return finding.MetricsNamed(lists.Filter(slices.Sorted(maps.Keys(p.Values)), isRegional)...)
+// unlistedMetrics returns the metrics of a point that the registry does not list, ordered by name.
+func unlistedMetrics(p *result.SweepPoint) []measure.Metric {
+	return finding.MetricsNamed(slices.DeleteFunc(slices.Sorted(maps.Keys(p.Values)), measure.IsRegistered)...)
 }
 
 // checkSweep validates the indexes and metric names that reports rely on.

@@ -2,6 +2,7 @@ package values
 
 import (
 	"cmp"
+	"strings"
 	"time"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
@@ -324,9 +325,13 @@ var statistics = []string{"min", "mean", "p50", "p90", "p95", "p99", "p99.9", "p
 // latency adds the metrics of a distribution of latencies.
 func latency(m map[string]ofRun, name string) {
 	for _, statistic := range statistics {
-		m[name+"."+statistic] = func(r *result.Run) (Figure, bool) {
-			return OfLatency(cmp.Or(r.NamedLatency(name), new(result.Latency)), statistic)
-		}
+		m[name+"."+statistic] = latencyStatistic(name, statistic)
+	}
+}
+
+func latencyStatistic(name, statistic string) ofRun {
+	return func(r *result.Run) (Figure, bool) {
+		return OfLatency(cmp.Or(r.NamedLatency(name), new(result.Latency)), statistic)
 	}
 }
 
@@ -362,11 +367,8 @@ func OfLatency(l *result.Latency, statistic string) (f Figure, known bool) {
 		f, known = exact(orUnknown(l.Mean))
 	case "max":
 		f, known = exact(orUnknown(l.Max))
-	case "p95":
-		f.Value, known = quantile(l, .95)
 	default:
-		stored := map[string]*int64{"p50": l.P50, "p90": l.P90, "p99": l.P99, "p99.9": l.P999, "p99.99": l.P9999}
-		f.Value, known = orUnknown(stored[statistic])
+		f.Value, known = percentile(l, statistic)
 	}
 	if !known || !l.Resolves(f.Value) || l.Sampled && statistic == "min" {
 		return Figure{}, false
@@ -376,6 +378,31 @@ func OfLatency(l *result.Latency, statistic string) (f Figure, known bool) {
 		f.AtLeast = true
 	}
 	return f, true
+}
+
+// percentile reads a statistic such as p99 or p75.
+func percentile(l *result.Latency, statistic string) (float64, bool) {
+	fields := map[string]*int64{"p50": l.P50, "p90": l.P90, "p99": l.P99, "p99.9": l.P999, "p99.99": l.P9999}
+	if field, stored := fields[statistic]; stored {
+		return orUnknown(field)
+	}
+	m := measure.Lookup("response." + statistic)
+	if m.Statistic != measure.Percentile {
+		return 0, false
+	}
+	return quantile(l, m.Quantile)
+}
+
+// readerOf returns how a run has a metric, or nil if there is no such metric.
+func readerOf(name string) ofRun {
+	if read := ofRuns[name]; read != nil || measure.Lookup(name).Statistic != measure.Percentile {
+		return read
+	}
+	family, statistic, _ := strings.Cut(name, ".")
+	if family == "staleness" {
+		return staleness(statistic)
+	}
+	return latencyStatistic(family, statistic)
 }
 
 // quantile reads a quantile that has no field in results from their histogram.

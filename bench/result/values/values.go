@@ -14,7 +14,7 @@ import (
 // model the metric.
 func Of(r *result.Run, metric string) (f Figure, known bool) {
 	name, _ := measure.SplitRegion(metric)
-	read, part := ofRuns[name], Scope(r, metric)
+	read, part := readerOf(name), Scope(r, metric)
 	if read == nil || part == nil || r.Error != "" || r.AbortedInWarmup() {
 		return Figure{}, false
 	}

@@ -10,4 +10,4 @@ faults:
   - crash leeder at 2s
   - crash leader
 expect:
-  - p99<5ms
+  - p99=5ms
