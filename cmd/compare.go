@@ -225,7 +225,6 @@ func (k *comparing) outcome(file *result.Comparison, rerun []string) *outcome {
 func judgeComparison(c *result.Comparison, signalled int) (int, []error) {
 	p := problems{}
 	sides := lists.FlatMap(c.PerScenario(), func(c *result.Comparison) []result.Side { return c.Sides })
-	against := lists.FlatMap(c.PerScenario(), func(c *result.Comparison) []result.Against { return c.Against })
 	for _, s := range sides {
 		for i := range s.Samples {
 			p.addSafety(s.Name, &s.Samples[i])
@@ -243,15 +242,28 @@ func judgeComparison(c *result.Comparison, signalled int) (int, []error) {
 		p.add(result.OutcomeInterrupted, "interrupted after %d of %d scenarios", len(c.PerScenario()), len(c.Scenarios))
 	case c.Interrupted:
 		p.add(result.OutcomeInterrupted, "interrupted after %d of %d pairs", c.Against[0].Pairs, c.Pairs)
-	case !slices.ContainsFunc(against, func(a result.Against) bool { return a.Pairs > 0 }):
-		for _, s := range sides {
-			if i := slices.IndexFunc(s.Samples, func(s result.Sample) bool { return s.Status == result.Failed && !s.Aborted && s.Unhealthy == "" }); i >= 0 {
-				p.add(result.OutcomeFailed, "%s: %s", s.Name, s.Samples[i].Detail)
-			}
-		}
+	case len(c.PerScenario()) == 0:
 		p.add(result.OutcomeFailed, "nothing could be compared")
+	default:
+		for _, row := range c.PerScenario() {
+			p.addUncompared(row)
+		}
 	}
 	return p.exit(signalled)
+}
+
+// addUncompared reports a comparison in which no pair of runs succeeded, with the first error of each side.
+func (p problems) addUncompared(c *result.Comparison) {
+	if slices.ContainsFunc(c.Against, func(a result.Against) bool { return a.Pairs > 0 }) {
+		return
+	}
+	failed := func(s result.Sample) bool { return s.Status == result.Failed && !s.Aborted && s.Unhealthy == "" }
+	for _, s := range c.Sides {
+		if i := slices.IndexFunc(s.Samples, failed); i >= 0 {
+			p.add(result.OutcomeFailed, "%s: %s", s.Name, s.Samples[i].Detail)
+		}
+	}
+	p.add(result.OutcomeFailed, "nothing could be compared")
 }
 
 // rerun returns the command that repeats a comparison.
