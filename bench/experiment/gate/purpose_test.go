@@ -79,6 +79,7 @@ var purposes = map[string][]purpose{
 	"small-alpha":      {has("operation.not_done<=0")},
 	"no-pre-vote":      {failsOver, dropsMessages, restarts(3)},
 	"flexible-quorums": {failsOver},
+	"power-loss":       {has("response.p50@before<=5ms"), has("response.p50@after>=9ms")},
 	"restart":          {restarts(3), has("recovery.bytes>=1B")},
 }
 

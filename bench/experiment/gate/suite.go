@@ -165,6 +165,10 @@ var Suite = []Workload{
 		Name: "lost-log", faults: smr.LostLogs,
 		flags: "--mix ycsb-a --rate 2k/s --duration 2s --fault disk lose follower at 500ms for 300ms" + onDisk,
 	},
+	{ // The quorum needs the slow disk in the last period.
+		Name: "power-loss", faults: anyCrash,
+		flags: "--rate 1k/s --duration 2s --fault disk slow 5ms follower at 300ms; power-loss leader at 800ms" + onDisk,
+	},
 	{
 		Name: "restart", faults: anyCrash,
 		flags: "--read-ratio 10% --size 32KiB --keys 20 --rate 500/s --duration 2s " +
