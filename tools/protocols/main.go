@@ -68,7 +68,7 @@ func generate(program, root, commit string, groups, disk bool, only *regexp.Rege
 func runStudies(run runner) (studies []*study, err error) {
 	l := newLab(run)
 	sections := []func(*lab) *study{
-		decision, placement, regions, commitOrder, load, conflicts, faults, reads, throughput,
+		decision, placement, regions, commitOrder, load, conflicts, reads, throughput,
 		differences, againstModel, menciusExperiment, epaxosExperiment,
 	}
 	for _, f := range sections {

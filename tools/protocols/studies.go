@@ -142,34 +142,6 @@ func crashIn(region string) traffic {
 	return t
 }
 
-// faults measures the effect of one crashed or slow replica.
-func faults(l *lab) *study {
-	s := &study{
-		title: "One crashed or slow replica", file: "faults",
-		method: "A crash stops the replica of a region for the rest of the run, and the clients in that region keep sending. " +
-			"In Mencius and EPaxos, they [wait before they move](../docs/faults.md#clients-in-a-failover) to another replica, " +
-			"whereas a new leader announces itself to the clients of Raft and Multi-Paxos. " +
-			"These waits depend on our clients and on the election timeout, which is 4 to 8 times the longest round trip after rounding that up to a multiple of 50 ms. They are not lower bounds for the protocols. " +
-			"The longest wait does not show how many clients are affected, so the tables by region follow it. Their means depend on the length of the run.\n\n" +
-			"A slow replica has 100 ms added to every message to or from its peers, from the start of the measurement.",
-	}
-	best, worst := fiveRegions.leaders(l)
-	longest := newTables("crashed replica", "Longest wait of any client")[0]
-	slow := newTables("slow replica", "Mean response time with a slow replica")[0]
-	s.tables = []*table{longest}
-	slow.add(l.row("none", "response.mean", doc.Nanoseconds, fiveRegions.compare(l, best, usualTraffic)))
-	for _, c := range []struct{ name, region string }{{best + " (the leader)", best}, {worst, worst}} {
-		crashed := fiveRegions.compare(l, best, crashIn(c.region))
-		longest.add(l.row(c.name, "response.max", doc.Nanoseconds, crashed))
-		s.tables = append(s.tables, l.byRegion("Mean response time from 1 s before to 5 s after the crash of "+c.name, "response.mean", crashed))
-
-		delayed := fiveRegions.compare(l, best, usualTraffic.with("--fault", "delay 100ms region "+c.region+" at 0s"))
-		slow.add(l.row(c.name, "response.mean", doc.Nanoseconds, delayed))
-	}
-	s.tables = append(s.tables, slow)
-	return s
-}
-
 // reads compares reads through the log with reads under a lease.
 func reads(l *lab) *study {
 	best, _ := fiveRegions.leaders(l)
