@@ -49,10 +49,10 @@ func TestLongBriefRunReport(t *testing.T) {
 		}
 	}
 	checkBriefReport(t, "--rate 300/s --groups 20"+crash, "GROUPS", "FAULTS")
-	checkBriefReport(t, "--rate 300/s --groups 20 -d 1s --fault 'drain node 1 at 300ms'", "ADMIN OPERATIONS")
+	checkBriefReport(t, "--rate 300/s --groups 20 -d 1s --fault 'drain node 1 at 300ms'", "PERIODS")
 	checkBriefReport(t, "--rate 300/s --mix ycsb-a --read-mode stale"+crash, "STALENESS")
 	checkBriefReport(t, "--rate 100/s -d 10s --fault 'crash leader every 1s for 500ms'", " elected")
-	checkBriefReport(t, "--rate 300/s --fault 'transfer to follower at 1s; replace node 2 at 3s'", "ADMIN OPERATIONS")
+	checkBriefReport(t, "--rate 300/s --fault 'transfer to follower at 1s; replace node 2 at 3s'", "PERIODS")
 	checkBriefReport(t, "--rate 300/s -p "+strings.Join(names, ",")+crash, "SIDE BY SIDE", "COMMIT")
 	checkBriefReport(t, "-p raft,multipaxos --fault 'crash leader at 2s for 1s'", " election.elected", "COMMIT")
 }

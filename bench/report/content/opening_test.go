@@ -1,6 +1,7 @@
 package content_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -39,12 +40,18 @@ func TestSideBySideComesFirst(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	var findings []string
 	for _, s := range append(d.Sections, page.Sections...) {
 		for _, b := range s.Blocks {
 			if finding, is := b.(doc.Finding); is {
-				t.Errorf("the report has the finding %q", finding)
+				findings = append(findings, string(finding))
 			}
 		}
+	}
+	const ranges = "In these 2 runs, throughput was 9,971 commands per second, and the median response time was " +
+		"1.90ms to 3.81ms. The longest time without an acknowledgement was 240ms to 480ms."
+	if !slices.Equal(findings, []string{ranges, ranges}) {
+		t.Errorf("the report and the page must give ranges and name no winner, but they have the findings %q", findings)
 	}
 }
 

@@ -231,12 +231,24 @@ func (p *printer) split(cols []column, notes []string) {
 		lines = lines[n:]
 		if r < len(notes) && notes[r] != "" {
 			indent := strings.Repeat(" ", cols[0].width+between)
-			p.line("", indent+p.paint(dim, columns.Clip(p.text(notes[r]), p.Width-len(indent))))
+			for _, l := range noteLines(p.text(notes[r]), p.Width-len(indent)) {
+				p.line("", indent+p.paint(dim, l))
+			}
 		}
 	}
 	if each > 1 {
 		p.note(fmt.Sprintf("%s: a sign is the mean of %d values", last.heading, each))
 	}
+}
+
+// noteLines wraps the note of a row, and cuts it off after three lines.
+func noteLines(note string, room int) []string {
+	const most = 3
+	lines := columns.Wrap(note, room)
+	if len(lines) > most {
+		lines = append(lines[:most-1], strings.Join(lines[most-1:], " "))
+	}
+	return lists.Map(lines, func(l string) string { return columns.Clip(l, room) })
 }
 
 // grid lays cols out as lines, without borders.

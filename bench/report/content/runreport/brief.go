@@ -44,7 +44,7 @@ func Brief(f *result.File, rerun []string) (*doc.Document, error) {
 func briefRun(named namedRun) doc.Section {
 	c, r := &named.file.config, named.Run
 	if r.Error != "" || r.AbortedInWarmup() { // There are no figures to leave out.
-		return run(c, &named.file.Environment, r)
+		return run(named)
 	}
 	s := doc.Section{Title: doc.List(wording.Texts(wording.Headline(c, r))...)}
 	s.Add(slices.Concat(throughput(c, r), unavailable(r), fastPath(c, r), slowestGroup(r),
@@ -52,8 +52,7 @@ func briefRun(named namedRun) doc.Section {
 	s.Add(briefLatency(named)...)
 	s.Add(briefHistograms(named)...)
 	s.Add(briefRegions(r), generators(r))
-	s.Add(operationBlocks(r)...)
-	s.Add(periodBlocks(c, r, briefPeriods)...)
+	s.Add(periodBlocks(named, briefPeriods)...)
 	s.Add(faultTable(r, briefFaults)...)
 	s.Add(faultNotes(r)...)
 	s.Add(endpoints(r)...)

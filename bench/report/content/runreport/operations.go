@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
@@ -14,13 +13,14 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// operationBlocks describes the transfers and membership changes of a run.
-func operationBlocks(r *result.Run) []doc.Block {
+// operationBlocks says what the table of the given periods does not say about the transfers and membership changes
+// of a run.
+func operationBlocks(r *result.Run, periods []result.Period) []doc.Block {
 	if len(r.Operations) == 0 {
 		return nil
 	}
 	shown := r.Operations[:min(len(r.Operations), 2*listed)]
-	out := []doc.Block{operationsTable(r, shown), notShown(len(r.Operations) - len(shown))}
+	out := operationsWithoutRow(r, periods)
 	for i := range shown {
 		if o := &shown[i]; o.Status == result.OperationDone && o.Reason != "" {
 			out = append(out, doc.Note(operationAt(o)+": "+o.Reason))
@@ -40,36 +40,47 @@ func operationBlocks(r *result.Run) []doc.Block {
 // operationAt names an operation and its start.
 func operationAt(o *result.Operation) string { return o.Name() + " at " + doc.Seconds(o.Start()) }
 
-// operationCell returns the cell for a metric of one operation.
-func operationCell(r *result.Run, o *result.Operation, metric string) doc.Cell {
-	f, known := values.OfOperation(r, o, metric)
-	m, _ := measure.Find(metric)
-	switch unit := m.Unit; {
-	case !known || unit == measure.Nanoseconds:
-		return wording.FigureCell(f, known)
-	case unit == measure.Bytes:
-		return doc.Words(doc.Bound(formatBytes(f.Value), f.AtLeast))
+// operationFigures returns the figures that an operation has, such as "longest pause 2.38ms".
+func operationFigures(r *result.Run, o *result.Operation) (figures []string) {
+	duration, known := values.OfOperation(r, o, "operation.duration")
+	if o.Status != result.OperationDone {
+		figures = append(figures, string(o.Status))
+	} else if known {
+		figures = append(figures, "took "+wording.Time(duration))
 	}
-	return doc.Words(doc.Bound(wording.Ratio(f.Value), f.AtLeast))
+	if o.Groups != nil {
+		figures = append(figures, doc.Plural(*o.Groups, "group"))
+	}
+	if catchUp, known := values.OfOperation(r, o, "operation.catch_up"); known {
+		text := "catch-up " + wording.Time(catchUp)
+		if bytes, known := values.OfOperation(r, o, "operation.catch_up_bytes"); known {
+			text += " (" + doc.Bound(formatBytes(bytes.Value), bytes.AtLeast) + ")"
+		}
+		figures = append(figures, text)
+	}
+	if pause, known := values.OfOperation(r, o, "operation.pause"); known {
+		figures = append(figures, "longest pause "+wording.Time(pause))
+	}
+	return figures
 }
 
-func operationsTable(r *result.Run, shown []result.Operation) *doc.Table {
-	t := &doc.Table{Title: "Admin operations", Columns: []doc.Column{{}, {Name: "at"}, {Name: "groups"}, {Name: "duration"}, {Name: "catch-up"}, {Name: "catch-up bytes"}, {Name: "longest pause"}}}
-	for i := range shown {
-		o := &shown[i]
-		duration := operationCell(r, o, "operation.duration")
-		if o.Status != result.OperationDone {
-			duration = doc.Cell{Text: string(o.Status), Tone: doc.Bad}
-		}
-		var groups doc.Cell
-		if o.Groups != nil {
-			groups = whole(*o.Groups)
-		}
-		t.Rows = append(t.Rows, []doc.Cell{doc.Words(o.Name()), {Value: float64(o.Start()), Unit: doc.Instant}, groups, duration,
-			operationCell(r, o, "operation.catch_up"), operationCell(r, o, "operation.catch_up_bytes"), operationCell(r, o, "operation.pause")})
-	}
-	t.Compact()
-	return t
+// begins reports whether an operation is in force from the start of a period that is not pooled.
+func begins(o *result.Operation, p *result.Period) bool {
+	return o.At != nil && *o.At == p.From && p.Occurrences == 1 && slices.Contains(p.InForce, o.Name())
+}
+
+// operationsWithoutRow returns the figures of the operations that began none of the given periods. Older results
+// have no periods at all.
+func operationsWithoutRow(r *result.Run, periods []result.Period) []doc.Block {
+	others := lists.Filter(r.Operations, func(o result.Operation) bool {
+		hasRow := slices.ContainsFunc(periods, func(p result.Period) bool { return begins(&o, &p) })
+		return o.At != nil && !hasRow
+	})
+	shown := others[:min(len(others), 2*listed)]
+	facts := lists.Map(shown, func(o result.Operation) doc.Fact {
+		return doc.Fact{Label: "Operation", Items: []string{operationAt(&o) + ": " + strings.Join(operationFigures(r, &o), ", ")}}
+	})
+	return []doc.Block{doc.Facts(facts), notShown(len(others) - len(shown))}
 }
 
 // faultDuring returns the first fault that was injected during an operation, or nil.
@@ -221,19 +232,4 @@ func operationAlarms(runs []namedRun) (alarms []string) {
 		}
 	}
 	return alarms
-}
-
-// operationsOfRuns returns the operations of each run.
-func operationsOfRuns(runs []namedRun) (out []doc.Block) {
-	for _, r := range runs {
-		blocks := operationBlocks(r.Run)
-		for _, t := range doc.Only[*doc.Table](blocks) {
-			if len(runs) > 1 {
-				t.Title, t.Folded = r.name+": "+strings.ToLower(t.Title), len(runs) > wording.MaxNamed
-			}
-			r.linkRows(t)
-		}
-		out = append(out, blocks...)
-	}
-	return out
 }

@@ -21,12 +21,13 @@ const (
 	allPeriods   = 50
 )
 
-// periodBlocks returns the table of the periods of a run, with its notes. If there are more than limit periods, it
-// shows the first ones and the last.
-func periodBlocks(c *config.Config, r *result.Run, limit int) []doc.Block {
+// periodBlocks returns the table of the periods and operations of a run, with its notes. If there are more than limit
+// periods, it shows the first ones and the last.
+func periodBlocks(named namedRun, limit int) []doc.Block {
+	c, r := &named.file.config, named.Run
 	shown := r.Periods
 	if len(shown) == 0 {
-		return nil
+		return operationBlocks(r, nil)
 	}
 	if len(shown) > limit {
 		shown = append(slices.Clone(shown[:limit-1]), shown[len(shown)-1])
@@ -46,9 +47,14 @@ func periodBlocks(c *config.Config, r *result.Run, limit int) []doc.Block {
 			throughput = doc.Words(rate(r, *p.Throughput) + "/s")
 		}
 		label, note := periodLabel(c, r, p)
+		name := doc.Words(label)
+		if o := lists.Find(r.Operations, func(o result.Operation) bool { return begins(&o, p) }); o != nil {
+			name.Link = named.link(p.From)
+			note = withOperation(note, r, o)
+		}
 		t.Notes = append(t.Notes, note)
 		row := []doc.Cell{
-			doc.Words(label), {Value: float64(p.From), Unit: doc.Instant}, doc.Words(doc.Duration(float64(p.Length))),
+			name, {Value: float64(p.From), Unit: doc.Instant}, doc.Words(doc.Duration(float64(p.Length))),
 			throughput,
 		}
 		for _, column := range latencies {
@@ -66,7 +72,16 @@ func periodBlocks(c *config.Config, r *result.Run, limit int) []doc.Block {
 	if sampled {
 		out = append(out, doc.Note("the run had too many commands to keep them all, so the periods rest on a random sample"))
 	}
-	return out
+	return append(out, operationBlocks(r, shown)...)
+}
+
+// withOperation adds the figures of the operation that began a period to the note of its row.
+func withOperation(note string, r *result.Run, o *result.Operation) string {
+	figures := strings.Join(operationFigures(r, o), ", ")
+	if note == "" {
+		return figures
+	}
+	return note + ": " + figures
 }
 
 // periodColumn is a column of the table of periods that shows a statistic of a latency.
@@ -135,10 +150,10 @@ func periodLabel(c *config.Config, r *result.Run, p *result.Period) (label, note
 	return title, details
 }
 
-// periodsOfRuns returns the periods of each run.
+// periodsOfRuns returns the periods and operations of each run.
 func periodsOfRuns(runs []namedRun) (out []doc.Block) {
 	for _, r := range runs {
-		blocks := periodBlocks(&r.file.config, r.Run, allPeriods)
+		blocks := periodBlocks(r, allPeriods)
 		for _, t := range doc.Only[*doc.Table](blocks) {
 			t.Title = ""
 			if len(runs) > 1 {

@@ -35,7 +35,7 @@ func Run(f *result.File, rerun []string) (*doc.Document, error) {
 	}
 	for _, r := range runs {
 		if !repeated || r.needsSection() {
-			d.Sections = append(d.Sections, run(&r.file.config, &f.Environment, r.Run))
+			d.Sections = append(d.Sections, run(r))
 		}
 	}
 	sum := doc.Section{Summary: true}
@@ -108,9 +108,9 @@ func runsOpening(files []RunFile, runs []namedRun) doc.Section {
 	for _, f := range missed(files) {
 		alarms = append(alarms, subject+" missed "+f.Items[0]+".")
 	}
-	finding, caveat := findingOfOnlyRun(runs)
+	finding, caveat := findingOfRuns(runs)
 	finding = wording.Sentences(finding, diskDoubts(runs))
-	if finding != "" {
+	if finding != "" && len(runs) == 1 { // The table of several runs refers to the warnings.
 		finding = wording.Sentences(finding, seeWarnings(runs))
 	}
 	if len(alarms) > 0 {
@@ -142,7 +142,8 @@ func whyInvalid(r *namedRun) string {
 	return text
 }
 
-func run(c *config.Config, e *result.Environment, r *result.Run) doc.Section {
+func run(named namedRun) doc.Section {
+	c, e, r := &named.file.config, &named.file.Environment, named.Run
 	s := doc.Section{Title: doc.List(wording.Texts(wording.Headline(c, r))...)}
 	if r.Error != "" {
 		s.Add(append(doc.Facts{{Label: "Failed", Tone: doc.Bad, Items: []string{wording.OneLine(r.Error)}}}, append(health(r), warnings(r)...)...))
@@ -162,8 +163,7 @@ func run(c *config.Config, e *result.Environment, r *result.Run) doc.Section {
 	}
 	s.Add(regions(r), generators(r))
 	s.Add(groupTables(r)...)
-	s.Add(operationBlocks(r)...)
-	s.Add(periodBlocks(c, r, allPeriods)...)
+	s.Add(periodBlocks(named, allPeriods)...)
 	s.Add(faults(r)...)
 	s.Add(endpoints(r)...)
 	s.Add(doc.Labeled("Leader", leaderMoves(c, r)...))

@@ -57,7 +57,7 @@ func Runs(files []RunFile) (*doc.Document, error) {
 	for _, text := range append(stabilityAlarms(runs), operationAlarms(runs)...) {
 		top.Add(doc.Finding(text))
 	}
-	top.Add(wording.Opening(findingOfOnlyRun(runs)).Blocks...)
+	top.Add(wording.Opening(findingOfRuns(runs)).Blocks...)
 	top.Add(doc.Finding(diskDoubts(runs)))
 	top.Add(caveatsOfRuns(runs)...)
 	top.Add(bottlenecks(runs))
@@ -80,7 +80,6 @@ func Runs(files []RunFile) (*doc.Document, error) {
 	addEvents := func() {
 		add("Over time", timeFigures(runs)...)
 		add("Periods", periodsOfRuns(runs)...)
-		add("Operations", operationsOfRuns(runs)...)
 		add("Failures", failures(runs)...)
 	}
 	eventful := slices.ContainsFunc(runs, func(r namedRun) bool { return applied(r.Run)+len(r.Operations) > 0 })
@@ -130,10 +129,12 @@ func definitionDifferences(files []RunFile) doc.Facts {
 	return nil
 }
 
-// findingOfOnlyRun gives the throughput, the response time and the longest outage of a single valid
-// run. Several runs have no finding, because a table shows their figures.
-func findingOfOnlyRun(runs []namedRun) (finding, caveat string) {
-	if len(runs) != 1 || !runs[0].valid() {
+// findingOfRuns gives the throughput, the response time and the longest outage of the valid runs.
+func findingOfRuns(runs []namedRun) (finding, caveat string) {
+	if len(runs) > 1 {
+		return rangesOfRuns(runs), ""
+	}
+	if len(runs) == 0 || !runs[0].valid() {
 		return "", ""
 	}
 	r := runs[0].Run

@@ -65,7 +65,7 @@ func TestFinding(t *testing.T) {
 		r := single()
 		c.change(r)
 		runs := nameRuns(fileOf(r))
-		if got := contenttest.FactLines(invalidRuns(runs)) + contenttest.FactLines(safetyFacts(runs)) + wording.Sentences(findingOfOnlyRun(runs)); got != c.want {
+		if got := contenttest.FactLines(invalidRuns(runs)) + contenttest.FactLines(safetyFacts(runs)) + wording.Sentences(findingOfRuns(runs)); got != c.want {
 			t.Errorf("%q, want %q", got, c.want)
 		}
 	}

@@ -1,0 +1,48 @@
+package runreport
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/consbench/consbench/bench/report/content/internal/wording"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/result/values"
+)
+
+// rangesOfRuns gives the range of the main figures of several runs. It names no winner, because single runs
+// cannot show one. It returns "" unless all runs are valid and complete, and have acknowledged a command.
+func rangesOfRuns(runs []namedRun) string {
+	if slices.ContainsFunc(runs, func(r namedRun) bool { return r.needsSection() || r.Commands.Acknowledged == 0 }) {
+		return ""
+	}
+	perSecond := func(f values.Figure) string { return rate(runs[0].Run, f.Value) }
+	text := "In these " + doc.Plural(len(runs), "run") + ", throughput was " + rangeOf(runs, "throughput", perSecond) +
+		" commands per second"
+	if median := rangeOf(runs, "response.p50", wording.Time); median != "" {
+		text += ", and the median response time was " + median
+	}
+	text += "."
+	allHadFaults := !slices.ContainsFunc(runs, func(r namedRun) bool { return applied(r.Run) == 0 })
+	if gap := rangeOf(runs, "unavailable", wording.Time); gap != "" && allHadFaults {
+		text += " The longest time without an acknowledgement was " + gap + inOneGroup(runs[0].Run) + "."
+	}
+	return text
+}
+
+// rangeOf returns the lowest and the highest figure for a metric, or "" if a run has none.
+func rangeOf(runs []namedRun, metric string, format func(values.Figure) string) string {
+	var figures []values.Figure
+	for _, r := range runs {
+		f, known := values.Of(r.Run, metric)
+		if !known {
+			return ""
+		}
+		figures = append(figures, f)
+	}
+	slices.SortFunc(figures, func(a, b values.Figure) int { return cmp.Compare(a.Value, b.Value) })
+	lowest, highest := format(figures[0]), format(figures[len(figures)-1])
+	if lowest == highest {
+		return lowest
+	}
+	return lowest + " to " + highest
+}
