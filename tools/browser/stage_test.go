@@ -108,8 +108,8 @@ func TestStageTopics(t *testing.T) {
 	}
 	for i, topic := range topics {
 		width := 400 + 880*(i%2)
+		// SetValue sends the change event. A second one would open the topic again, possibly after the first click.
 		b.do(chromedp.EmulateViewport(int64(width), 900), chromedp.SetValue("#topic", "topic="+topic, chromedp.ByQuery))
-		b.ask(`document.querySelector("#topic").dispatchEvent(new Event("change"))`, nil)
 		b.await(fmt.Sprintf(`page.link.topic === %q`, topic))
 		var steps int
 		b.ask(`page.story ? page.story.steps.length : 0`, &steps)
