@@ -103,12 +103,23 @@ func listTimes(list []namedTime) string {
 
 // shortSettingName is like settingName, but omits the timeout range if all settings share it.
 func shortSettingName(all []result.ElectionSetting, c *result.ElectionConfig) string {
-	for k := range all {
-		if o := &all[k].Config; o.ElectionMin != c.ElectionMin || o.ElectionMax != c.ElectionMax {
-			return settingName(all, c)
-		}
+	if !shareTimeout(all) {
+		return settingName(all, c)
 	}
 	return wording.Sentences(c.Protocol, c.Network, sizeName(all, c))
+}
+
+// shareTimeout reports whether all settings have the same range of election timeouts.
+func shareTimeout(all []result.ElectionSetting) bool {
+	return !slices.ContainsFunc(all, func(s result.ElectionSetting) bool {
+		return s.Config.ElectionMin != all[0].Config.ElectionMin || s.Config.ElectionMax != all[0].Config.ElectionMax
+	})
+}
+
+// onlySizesDiffer reports whether there are several cluster sizes with one timeout range. The conditions then name
+// that range, which leaves room for the sizes in the names of the settings.
+func onlySizesDiffer(all []result.ElectionSetting) bool {
+	return len(sizes(all)) > 1 && shareTimeout(all)
 }
 
 // electionsCaveat reports unfinished trials and an interruption.
@@ -158,9 +169,6 @@ const (
 // phases returns the table of election phases for one setting.
 func phases(all []result.ElectionSetting, s *result.ElectionSetting) []doc.Block {
 	name := settingName(all, &s.Config)
-	if len(sizes(all)) > 1 { // The full name is too long for a narrow page.
-		name = shortSettingName(all, &s.Config)
-	}
 	t := &doc.Table{Columns: []doc.Column{{Name: doc.Keep(name)}, {Name: "p50"}, {Name: "p90"}, {Name: "p99"}, {Name: "p99.9", Optional: 1}, {Name: "max"}, {Name: "mean"}}}
 	for _, phase := range phaseNames {
 		if s.OnlyFirstCommit() && phase != "first commit" {
@@ -229,6 +237,9 @@ func electionConditions(all []result.ElectionSetting) doc.Facts {
 	parts := []string{trialsOf(all), doc.Plural(c.Nodes, "server")}
 	if several := sizes(all); len(several) > 1 {
 		parts[1] = doc.And(lists.Map(several, strconv.Itoa)) + " servers"
+	}
+	if onlySizesDiffer(all) {
+		parts = append(parts, "election timeout "+workload.FormatRange(c.ElectionMin, c.ElectionMax))
 	}
 	if c.Down > 0 {
 		parts = append(parts, fmt.Sprintf("%d down from the start", c.Down))
@@ -352,6 +363,9 @@ func mostTrials(all []result.ElectionSetting) (simulated, live int) {
 // settingName identifies a setting by its protocol, its network if it is live, its size if all has several,
 // and its timeout range.
 func settingName(all []result.ElectionSetting, c *result.ElectionConfig) string {
+	if onlySizesDiffer(all) {
+		return shortSettingName(all, c)
+	}
 	return wording.Sentences(c.Protocol, c.Network, sizeName(all, c), workload.FormatRange(c.ElectionMin, c.ElectionMax))
 }
 

@@ -82,7 +82,7 @@ func sizeFigure(all []result.ElectionSetting) doc.Block {
 		}
 		return systemName(s) + " " + timeoutRange(s)
 	})
-	if len(ranges) == 1 || rangeFollowsSize {
+	if !onlySizesDiffer(all) && (len(ranges) == 1 || rangeFollowsSize) { // The conditions name a shared range.
 		f.Caption += " Election timeout: " + doc.List(ranges...) + "."
 	}
 	median := doc.Panel{Y: doc.Axis{Title: "median", Unit: doc.Nanoseconds}}
