@@ -83,7 +83,7 @@ func (t *chartTarget) write(files []*resultFile, stderr io.Writer, quiet bool) e
 	written := t.path
 	switch {
 	case len(charts) == 0:
-		return failedFlag("svg", errors.New("the result has no chart, because it has too few values or is a table of scenarios"))
+		return failedFlag("svg", errors.New("the result has no chart, because it has too few values"))
 	case t.file != nil && len(documents) > 1:
 		return failedFlag("svg", errors.New("only runs can share a chart; name a directory, such as charts/"))
 	case t.file != nil:

@@ -50,6 +50,9 @@ func TestCompareInScenarios(t *testing.T) {
 	if again := runLine(t, 0, "report t.json"); again != text {
 		t.Errorf("the saved table reads\n%s\nand not\n%s", again, text)
 	}
+	runLine(t, 0, "report t.json --svg t.svg")
+	chart, _ := os.ReadFile("t.svg")
+	mustMatch(t, string(chart), `>crash.yaml: unavailable<`, `ms \(worse`, `>until healed<`)
 	runLine(t, 0, "export t.json --to csv", "crash.yaml:raft,")
 	runLine(t, 0, "export t.json --to markdown", "raft wins in crash.yaml")
 

@@ -23,6 +23,10 @@ func Page(c *result.Comparison, rerun []string) *doc.Document {
 	for _, side := range sides(c) {
 		d.Conditions = append(d.Conditions, side.Label+": "+side.Text())
 	}
+	if len(c.Sides) > 0 && len(c.Scenarios) == 0 {
+		first, _ := config.Read(c.Sides[0].Config) // The differences above cover the other sides.
+		d.Conditions = append(d.Conditions, wording.Schedule(&first)...)
+	}
 	distributions := distributionsOfSides(c, f)
 	if len(distributions) > 0 { // The main chart belongs to the answer.
 		d.Sections[0].Add(distributions[0])

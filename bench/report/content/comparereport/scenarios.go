@@ -33,6 +33,7 @@ func scenarios(c *result.Comparison, detail Detail, rerun []string) *doc.Documen
 	top.Add(r.table(), doc.Note(r.legend()))
 	top.Add(slices.Concat(r.otherLosses(), r.omissions(), r.qualifications()), r.commands())
 	d := &doc.Document{Kind: "Comparison", Title: comparisonTitle(c), Sections: []doc.Section{top}}
+	d.Conditions = []string{r.legend()}
 	if detail == Answer && c.Exact { // the machine does not affect a simulation
 		if rerun != nil {
 			d.Sections[0].Add(doc.Facts{{Label: "Rerun", Items: rerun, Command: true}})
@@ -110,6 +111,11 @@ func (r *scenarioReport) summary(side int) string {
 // table returns the table with a row for each scenario and a column for each side.
 func (r *scenarioReport) table() *doc.Table {
 	t := &doc.Table{ByRow: true, Columns: []doc.Column{{Name: "scenario"}, {Name: "outcome", Words: true}}}
+	t.Chart = doc.Chart{
+		Kind: doc.Bars, Title: "The outcome of each scenario",
+		Caption: "Each scenario has its own scale, which starts at 0. A longer bar is worse, except for throughput. " +
+			"An outage that lasted until the fault was healed has no bar, and is the worst outcome.",
+	}
 	for side := range r.Sides {
 		t.Columns = append(t.Columns, doc.Column{Name: r.SideName(side), Style: doc.Style(side + 1), Annotated: true})
 	}

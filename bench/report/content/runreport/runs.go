@@ -65,6 +65,7 @@ func Runs(files []RunFile) (*doc.Document, error) {
 		text := conditions(&files[i], len(files) > 1)
 		top.Add(doc.Note(text))
 		d.Conditions = append(d.Conditions, text)
+		d.Conditions = append(d.Conditions, wording.Schedule(&files[i].config)...)
 	}
 	top.Add(slices.Concat(differences(files), machineDifferences(files), definitionDifferences(files), warningsOfRuns(runs, affectsFigures)))
 	d.Sections = []doc.Section{top}

@@ -76,6 +76,8 @@ func Sweep(s *result.Sweep, metrics []measure.Metric, verbose bool, rerun []stri
 	facts := slices.Concat(wording.AlsoWorse(f.Headline), sweepFindings(s, verbose), sweepConditions(s, f), wording.Remarks(notes))
 	d := &doc.Document{Kind: "Sweep", Title: sweepTitle(s)}
 	d.Conditions = lists.Map(slices.Concat(sweepConditions(s, f), wording.Remarks(notes)), labeled)
+	base, _ := config.Read(s.Config) // the zero value if it cannot be read
+	d.Conditions = append(d.Conditions, wording.Schedule(&base)...)
 	if f.Judged == 0 { // otherwise the largest changes must follow the first sentence
 		d.Keys = keysOfSweep(s)
 	}

@@ -182,12 +182,24 @@ func (c *chart) bars(t *doc.Table) {
 		g := group{title: cells[0].Text}
 		for k := range cells[1:] {
 			x, column := &cells[k+1], &t.Columns[k+1]
-			if x.Unit == "" {
+			b := bar{value: texts[i][k+1], style: styleOf(column.Style, k), at: x.Value, low: x.Low, high: x.High}
+			switch {
+			case column.Words:
+				g.title += ": " + x.Text
+				continue
+			case x.Unit != "":
+				c.axis.Unit = x.Unit
+			case column.Annotated && x.Text != "":
+				b.at = math.NaN() // The words take the place of a bar.
+			default:
 				continue
 			}
-			c.axis.Unit = x.Unit
-			name := strings.ReplaceAll(column.Name, "\u00a0", " ")
-			g.rows = append(g.rows, bar{name: name, value: texts[i][k+1], label: g.title + ", " + name + ": " + texts[i][k+1], style: styleOf(column.Style, k), at: x.Value, low: x.Low, high: x.High})
+			if column.Annotated && x.Note != "" {
+				b.value += " (" + x.Note + ")"
+			}
+			b.name = strings.ReplaceAll(column.Name, "\u00a0", " ")
+			b.label = g.title + ", " + b.name + ": " + b.value
+			g.rows = append(g.rows, b)
 		}
 		c.groups = append(c.groups, g)
 	}
@@ -200,7 +212,9 @@ func values(groups []group) []float64 {
 	var all []float64
 	for _, g := range groups {
 		for _, r := range g.rows {
-			all = append(all, r.at)
+			if !math.IsNaN(r.at) {
+				all = append(all, r.at)
+			}
 			if r.low < r.high {
 				all = append(all, r.low, r.high)
 			}
