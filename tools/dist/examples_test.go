@@ -180,11 +180,8 @@ func (bin installation) runExample(t *testing.T, dir, example string) {
 	script = strings.ReplaceAll(script, "3fa9c1d2", `"$(cat run-id)"`)
 	c, began := bin.command(dir, script), time.Now()
 	out, err := c.CombinedOutput()
-	const brokenPipe, inconclusive = 141, 4
-	status := c.ProcessState.ExitCode()
-	stoppedByHead := strings.HasSuffix(example, "| head") && status == brokenPipe
-	tooNoisy := strings.Contains(example, "gate --against") && status == inconclusive // That depends on the machine.
-	if err != nil && !stoppedByHead && !tooNoisy {
+	const brokenPipe = 141
+	if stoppedByHead := strings.HasSuffix(example, "| head") && c.ProcessState.ExitCode() == brokenPipe; err != nil && !stoppedByHead {
 		t.Errorf("%s: %v\n%.4000s", example, err, out)
 		return
 	}
