@@ -120,6 +120,11 @@ type failureTest struct {
 // inFlightShare is the share of a short run's commands whose failure a fault explains without an outage.
 const inFlightShare = 0.05
 
+// outageShare returns the longest outage of a run of c, as a share of the measured period.
+func outageShare(c *bench.Config, r *result.Run) float64 {
+	return float64(r.Unavailable) / float64(max(c.Duration, 1))
+}
+
 // explained returns by how much the share of failed commands of one side may exceed that of the other.
 func (t *failureTest) explained(side int) float64 {
 	if !t.afterFault {
@@ -133,7 +138,7 @@ func (t *failureTest) observe(side int, run Program) Program {
 	return func(ctx context.Context, c bench.Config) (*result.File, error) {
 		file, err := run(ctx, c)
 		if err == nil && len(file.Runs) == 1 {
-			t.outage[side] = float64(file.Runs[0].Unavailable) / float64(max(c.Duration, 1))
+			t.outage[side] = outageShare(&c, &file.Runs[0])
 			t.add(side, failuresOf(&file.Runs[0]))
 		}
 		return file, err

@@ -18,16 +18,30 @@ var suiteWarnings = []result.WarningCode{
 // liveSuiteWarnings follow from the default duration of live runs.
 var liveSuiteWarnings = []result.WarningCode{result.WarnImprecise}
 
+// expectedWarnings returns the warnings that a run of s has by design. It returns nil unless s is a standard workload.
+func expectedWarnings(s *Source, run *result.Run) []result.WarningCode {
+	workloads := Suite
+	if s.Config.RunsProgram() {
+		workloads = programSuite
+	}
+	if !slices.ContainsFunc(workloads, func(w Workload) bool { return w.Name == s.workloadName() }) {
+		return nil
+	}
+	// Clients do not repeat a command whose outcome is unknown to a program, so an outage leaves some unanswered.
+	hasOutage := s.Config.RunsProgram() && len(s.Config.Faults) > 0
+	if hasOutage && failuresOf(run).share() <= inFlightShare+outageShare(&s.Config, run) {
+		return append(slices.Clone(suiteWarnings), result.WarnUnanswered)
+	}
+	return suiteWarnings
+}
+
 // countSimulated counts the warnings of the simulated runs that were made to compare this build with s.
 func (g *ledger) countSimulated(s *Source, fresh *result.File) {
-	var expected []result.WarningCode
 	workload := s.workloadName()
-	if slices.ContainsFunc(Suite, func(w Workload) bool { return w.Name == workload }) {
-		expected = suiteWarnings
-	}
 	count := func(file *result.File, suffix string) {
 		for _, run := range lists.Pointers(file.Runs) {
-			g.runWarnings.Add(strings.TrimSpace(run.Protocol+" "+workload)+suffix, run.CodedWarnings(), expected...)
+			name := strings.TrimSpace(run.Protocol+" "+workload) + suffix
+			g.runWarnings.Add(name, run.CodedWarnings(), expectedWarnings(s, run)...)
 		}
 	}
 	count(fresh, "")

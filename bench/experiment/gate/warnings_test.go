@@ -6,6 +6,7 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
 )
 
 func TestWarningsOfLiveRunsReachTheResult(t *testing.T) {
@@ -36,6 +37,36 @@ func TestOnlyTheSuiteExpectsWarnings(t *testing.T) {
 		g.countSimulated(&Source{Name: name}, file)
 		if w := g.runWarnings.Counts(); len(w) != 1 || w[0].Serious() != serious {
 			t.Errorf("%s: got %+v, want one warning for which Serious is %v", name, w, serious)
+		}
+	}
+}
+
+func TestOnlyAnOutageOfAProgramExplainsUnansweredCommands(t *testing.T) {
+	crash := []string{"crash leader at 500ms"}
+	for _, c := range []struct {
+		file, protocol string
+		faults         []string
+		unanswered     uint64 // of 100, with an outage for a tenth of the run
+		serious        bool
+	}{
+		{"crash.json", smr.ExecName, crash, 14, false},
+		{"needed-follower.json", smr.ExecName, crash, 14, false},
+		{"crash.json", smr.ExecName, crash, 16, true},
+		{"steady.json", smr.ExecName, nil, 1, true},
+		{"mine.json", smr.ExecName, crash, 1, true},
+		{"crash.json", "raft", crash, 1, true},
+	} {
+		s := &Source{Name: c.file}
+		s.Config = bench.Config{Protocols: []string{c.protocol}, Faults: c.faults, Duration: 3 * time.Second}
+		s.Config.Exec = "./node"
+		run := result.Run{Unavailable: int64(300 * time.Millisecond)}
+		run.Commands.Offered = 100
+		run.Commands.Acknowledged = 100 - c.unanswered
+		run.Warn(result.WarnUnanswered, "some commands were never acknowledged")
+		g := newLedger()
+		g.countSimulated(s, &result.File{Runs: []result.Run{run}})
+		if w := g.runWarnings.Counts(); len(w) != 1 || w[0].Serious() != c.serious {
+			t.Errorf("%+v: got %+v", c, w)
 		}
 	}
 }
