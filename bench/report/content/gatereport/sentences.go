@@ -1,6 +1,7 @@
 package gatereport
 
 import (
+	"fmt"
 	"math"
 	"path"
 	"strings"
@@ -48,6 +49,12 @@ var phrases = map[string]struct{ words, less string }{
 	"groups.frames":       {"send{s} % frames per second", "fewer"},
 	"heartbeats/commit":   {"send{s} % heartbeats per commit", "fewer"},
 }
+
+// manyfold is the factor from which a sentence gives an increase as a multiple instead of a percentage.
+const manyfold = 10
+
+// asMuch completes a multiple, given the word of a phrase for a decrease.
+var asMuch = map[string]string{"fewer": "as many", "less": "as much"}
 
 // waits names the times for which no user is served. A sentence about one gives its values, because a
 // percentage does not say how long users wait.
@@ -148,6 +155,9 @@ func describeChange(c *finding.GateChange) string {
 	case first.Redefined:
 		return metric + " has a new definition"
 	case first.New != nil && first.Old != nil && (first.OldAtLeast || first.NewAtLeast):
+		if wait := waits[first.Metric]; wait != "" {
+			return "The " + wait + " of " + who + " went from " + before + " to " + now
+		}
 		return metric + " was " + before + " and is " + now
 	case first.New == nil:
 		return metric + " is no longer measured"
@@ -197,15 +207,18 @@ func describeRatio(c *finding.GateChange) string {
 	if !known {
 		return who + ": " + metric + verb + by
 	}
-	more := "more"
-	if fell {
-		more = phrase.less
+	size := by + " more"
+	switch factor := 1 + *c.Row.Change; {
+	case fell:
+		size = by + " " + phrase.less
+	case factor >= manyfold && !varies && measure.Lookup(metric).Kind != measure.Allocations:
+		size = fmt.Sprintf("%.0f times %s", factor, asMuch[phrase.less])
 	}
 	ending := ""
 	if len(c.Protocols) == 1 {
 		ending = "s"
 	}
-	return who + " " + strings.NewReplacer("{s}", ending, "%", by+" "+more).Replace(phrase.words)
+	return who + " " + strings.NewReplacer("{s}", ending, "%", size).Replace(phrase.words)
 }
 
 // amount returns the size of the change in a row, without a sign.
