@@ -55,6 +55,31 @@ func TestSideBySideComesFirst(t *testing.T) {
 	}
 }
 
+func TestOpeningOfSeveralRunsSaysThatTheLoadIsTheLimit(t *testing.T) {
+	load := &result.Bottleneck{Resource: result.ResourceRate}
+	nearlyFull := &result.Bottleneck{Resource: result.ResourceRate, Busiest: result.ResourceDisk, Busy: 0.97}
+	disk := &result.Bottleneck{Resource: result.ResourceDisk, Saturated: true}
+	for _, c := range []struct {
+		first, second *result.Bottleneck
+		want          string
+	}{
+		{load, load, "3.81ms. The load set this throughput, so it is not the cluster's capacity. The longest"},
+		{load, disk, "3.81ms. In 1 of them, the load set the throughput, so"},
+		{nearlyFull, disk, "3.81ms. The longest"},
+	} {
+		f := contenttest.File(t, contenttest.OpenLoop(), contenttest.SimRun(t, "raft", 1), contenttest.SimRun(t, "paxos", 2))
+		f.Runs[0].Limit = c.first
+		f.Runs[1].Limit = c.second
+		d, err := runreport.Run(f, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := firstParagraph(t, d, 80); !strings.Contains(got, c.want) {
+			t.Errorf("the report opens with %q, which lacks %q", got, c.want)
+		}
+	}
+}
+
 // TestTimelineComesFirst checks that a page starts with the timeline if a run had faults or operations.
 func TestTimelineComesFirst(t *testing.T) {
 	for name, c := range map[string]struct {

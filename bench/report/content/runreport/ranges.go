@@ -2,11 +2,14 @@ package runreport
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // rangesOfRuns gives the range of the main figures of several runs. It names no winner, because single runs
@@ -21,12 +24,27 @@ func rangesOfRuns(runs []namedRun) string {
 	if median := rangeOf(runs, "response.p50", wording.Time); median != "" {
 		text += ", and the median response time was " + median
 	}
-	text += "."
+	text = wording.Sentences(text+".", limitedByLoad(runs))
 	allHadFaults := !slices.ContainsFunc(runs, func(r namedRun) bool { return applied(r.Run) == 0 })
 	if gap := rangeOf(runs, "unavailable", wording.Time); gap != "" && allHadFaults {
 		text += " The longest time without an acknowledgement was " + gap + inOneGroup(runs[0].Run) + "."
 	}
 	return text
+}
+
+// limitedByLoad keeps a reader from taking a throughput for capacity. It returns "" if the load limited no run.
+func limitedByLoad(runs []namedRun) string {
+	limited := lists.Count(runs, func(r namedRun) bool {
+		limit := r.KnownLimit()
+		return limit != nil && limit.Resource.IsLoad() && limit.Busy < result.Saturation
+	})
+	switch limited {
+	case 0:
+		return ""
+	case len(runs):
+		return "The load set this throughput, so it is not the cluster's capacity."
+	}
+	return fmt.Sprintf("In %d of them, the load set the throughput, so it is not the cluster's capacity.", limited)
 }
 
 // rangeOf returns the lowest and the highest figure for a metric, or "" if a run has none.
