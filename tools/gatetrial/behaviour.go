@@ -12,8 +12,8 @@ const pythonNode = "examples/python/raft.py"
 // Patterns for [change.harm].
 const (
 	longerOutage  = `outage|failover time|groups\.recovery`
-	moreMessages  = `more messages|more bytes`
-	slowerAnswers = `more time to|response\.|fewer commands per second`
+	moreMessages  = `(more|as many) (messages|bytes)`
+	slowerAnswers = `(more|as much) time to|response\.|fewer commands per second`
 )
 
 // replace returns the pair that replaces a part of one line.

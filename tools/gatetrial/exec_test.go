@@ -44,7 +44,7 @@ var (
 
 var nodeChanges = []nodeChange{
 	{
-		name: "slow catch-up", jobs: bothJobs, metric: "wire_bytes/commit",
+		name: "slow catch-up", jobs: bothJobs, metric: "unavailable",
 		old: "self.log[index:index + self.batch]", new: `self.log[index:index + (1 if kind == "catch-up" else self.batch)]`,
 	},
 	{name: "reseeded", jobs: bothJobs, old: seedRandom, new: `random.Random(str(options.get("seed")) + self.id)`},
@@ -79,72 +79,112 @@ var nodeChanges = []nodeChange{
 	},
 }
 
-// TestLongExecTemplate runs a job of the template for nodes in any language, in a repository that holds only the
+// TestLongExecTemplate runs a job of the templates for nodes in any language, in a repository that holds only the
 // Python example. It sets only the source of consbench, which is a copy of the working tree.
 func TestLongExecTemplate(t *testing.T) {
-	ctx, bin, path := t.Context(), t.TempDir(), filepath.Join(root, execTemplate)
-	must := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
+	commands := regexp.MustCompile(`(?m)^#   (consbench .*)`).FindAllStringSubmatch(read(t, filepath.Join(root, execTemplate)), -1)
+	if len(commands) != 2 {
+		t.Fatalf("%s lacks the commands that save and update the baselines", execTemplate)
 	}
-	jobs, err := readJobs(path)
-	must(err)
-	at := slices.IndexFunc(jobs, func(j *job) bool { return j.name == *execJob })
-	commands := regexp.MustCompile(`(?m)^#   (consbench .*)`).FindAllStringSubmatch(read(t, path), -1)
-	if at < 0 || len(commands) != 2 {
-		t.Fatalf("%s lacks the job %s, or the commands that save and update the baselines", path, *execJob)
-	}
-	install := jobs[at].Steps[0]
-	variables := fmt.Sprintf("PATH='%s':$PATH BUILD_COMMAND='%s' NODE_COMMAND='%s'; ",
-		bin, install.Env["BUILD_COMMAND"], install.Env["NODE_COMMAND"])
-	save, update := variables+commands[0][1], variables+commands[1][1]
+	save, update := commands[0][1], commands[1][1]
 	if *execQuick {
 		save += " --seeds 6"
 	}
 	if *execSaved != "" {
 		save = "cp -R '" + *execSaved + "' baselines"
 	}
+	source, err := newScratch(t.Context(), root, t.TempDir())
+	must(t, err)
+	s, err := newScratch(t.Context(), filepath.Join(root, "examples/python"), t.TempDir())
+	must(t, err)
 
-	source, err := newScratch(ctx, root, t.TempDir())
-	must(err)
-	s, err := newScratch(ctx, filepath.Join(root, "examples/python"), t.TempDir())
-	must(err)
-	for _, script := range []string{install.Run, save} { // The jobs then find that build in their cache.
-		shell := command(ctx, s.origin, "bash", "-ec", script)
-		shell.Env = append(shell.Env, "RUNNER_TEMP="+bin, "SOURCE_URL="+source.origin, "SOURCE_REVISION=main")
-		if out, err := shell.CombinedOutput(); err != nil {
-			t.Fatalf("%s: %v\n%s", script, err, out)
-		}
-	}
-	s.cached = filepath.Join(bin, "consbench")
-	must(git(ctx, s.origin, "add --all", "commit -m baselines"))
+	github := install(t, s, source, execTemplate, update)
+	github.shell(t, github.variables+save)
+	must(t, git(t.Context(), s.origin, "add --all", "commit -m baselines"))
+	t.Run("github", github.tryChanges)
+	t.Run("gitlab", func(t *testing.T) { install(t, s, source, execGitLabTemplate, update).tryChanges(t) })
+	t.Run("reseedings", github.tryReseedings)
+}
 
-	propose := func(c nodeChange) *gateResult {
-		pull := change{name: c.name, pairs: replace("raft.py", c.old, strings.ReplaceAll(c.new, "\n", "\n+"))}
-		if c.accepted {
-			pull.accept = update
-		}
-		o, err := try(ctx, s, jobs[at:at+1], pull, maxBudget)
-		must(err)
-		t.Logf("%s: exit %d after %v. %s", c.name, o.last().status, o.took.Round(time.Second), firstLines(o.last().report, 3))
-		return o.last()
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
 	}
+}
+
+// team is a repository that uses one of the templates.
+type team struct {
+	scratch
+	job       *job
+	variables string // shell commands that set the template's variables and the path, as a developer would
+	update    string // the command that renews the baselines
+}
+
+// install runs the first step of a template, which builds consbench from source. Jobs then find that build in their cache.
+func install(t *testing.T, s, source *scratch, template, update string) *team {
+	jobs, err := readJobs(filepath.Join(root, template))
+	must(t, err)
+	at := slices.IndexFunc(jobs, func(j *job) bool { return j.name == *execJob })
+	if at < 0 {
+		t.Fatalf("%s lacks the job %s", template, *execJob)
+	}
+	bin := t.TempDir()
+	first := jobs[at].Steps[0]
+	m := &team{scratch: *s, job: jobs[at], update: update}
+	m.cached = filepath.Join(bin, "consbench")
+	m.variables = fmt.Sprintf("PATH='%s':$PATH BUILD_COMMAND='%s' NODE_COMMAND='%s'; ",
+		bin, first.Env["BUILD_COMMAND"], first.Env["NODE_COMMAND"])
+	m.shell(t, first.Run, "RUNNER_TEMP="+bin, "CI_PROJECT_DIR="+bin, "SOURCE_URL="+source.origin, "SOURCE_REVISION=main")
+	return m
+}
+
+// shell runs a script in the team's repository.
+func (m *team) shell(t *testing.T, script string, variables ...string) {
+	cmd := command(t.Context(), m.origin, "bash", "-ec", script)
+	cmd.Env = append(cmd.Env, variables...)
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%s: %v\n%s", script, err, out)
+	}
+}
+
+// gate runs the job on a pull request, and returns the result of its gate.
+func (m *team) gate(t *testing.T, c nodeChange) *gateResult {
+	pull := change{name: c.name, pairs: replace("raft.py", c.old, strings.ReplaceAll(c.new, "\n", "\n+"))}
+	if c.accepted {
+		pull.accept = m.variables + m.update
+	}
+	o, err := try(t.Context(), &m.scratch, []*job{m.job}, pull, maxBudget)
+	must(t, err)
+	t.Logf("%s: exit %d after %v. %s", c.name, o.last().status, o.took.Round(time.Second), firstLines(o.last().report, 3))
+	if exported := read(t, filepath.Join(m.workspace, "gate.xml")); !strings.Contains(exported, "<testsuite") {
+		t.Errorf("%s: the job exported no JUnit report", c.name)
+	}
+	return o.last()
+}
+
+func (m *team) tryChanges(t *testing.T) {
 	chosen := regexp.MustCompile(*execChanges)
 	for _, c := range nodeChanges {
 		if !slices.Contains(c.jobs, *execJob) || !chosen.MatchString(c.name) {
 			continue
 		}
-		r := propose(c)
-		if c.metric == "" && r.status != 0 || c.metric != "" && (r.status != exitFailed || !rose(t, s, c.metric)) {
+		r := m.gate(t, c)
+		expected := r.status == 0
+		if c.metric != "" {
+			expected = r.status == exitFailed && rose(t, &m.scratch, c.metric)
+		}
+		if !expected {
 			t.Errorf("%s: wrong verdict\n%s%s", c.name, r.report, r.messages)
 		}
 	}
+}
+
+func (m *team) tryReseedings(t *testing.T) {
 	undecided := 0
 	for i := range *execSeeds {
 		seed := fmt.Sprintf(`random.Random(str(options.get("seed")) + "/%d")`, i)
-		switch r := propose(nodeChange{name: fmt.Sprint("reseeding ", i+1), old: seedRandom, new: seed}); r.status {
+		switch r := m.gate(t, nodeChange{name: fmt.Sprint("reseeding ", i+1), old: seedRandom, new: seed}); r.status {
 		case 0:
 		case exitInconclusive:
 			undecided++
@@ -159,11 +199,11 @@ func TestLongExecTemplate(t *testing.T) {
 func rose(t *testing.T, s *scratch, metric string) bool {
 	type row struct {
 		Metric, Outcome string
-		Change          float64
+		Old, New        float64
 	}
 	var file struct{ Rows []row }
 	if err := json.Unmarshal([]byte(read(t, filepath.Join(s.workspace, "gate.json"))), &file); err != nil {
 		t.Fatal(err)
 	}
-	return slices.ContainsFunc(file.Rows, func(r row) bool { return r.Metric == metric && r.Outcome == "fail" && r.Change > 0 })
+	return slices.ContainsFunc(file.Rows, func(r row) bool { return r.Metric == metric && r.Outcome == "fail" && r.New > r.Old })
 }

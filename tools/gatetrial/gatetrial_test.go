@@ -15,8 +15,9 @@ import (
 )
 
 const (
-	root         = "../.."
-	execTemplate = "docs/ci/exec/github.yml"
+	root               = "../.."
+	execTemplate       = "docs/ci/exec/github.yml"
+	execGitLabTemplate = "docs/ci/exec/gitlab.yml"
 )
 
 func write(t *testing.T, path, text string) string {
@@ -171,7 +172,7 @@ func TestTemplatesKeepResults(t *testing.T) {
 func TestTemplatesPinOneRevision(t *testing.T) {
 	pin := regexp.MustCompile(`SOURCE_REVISION: ([0-9a-f]{40}) `)
 	github := pin.FindStringSubmatch(read(t, filepath.Join(root, execTemplate)))
-	gitlab := pin.FindStringSubmatch(read(t, filepath.Join(root, "docs/ci/exec/gitlab.yml")))
+	gitlab := pin.FindStringSubmatch(read(t, filepath.Join(root, execGitLabTemplate)))
 	if github == nil || !slices.Equal(github, gitlab) {
 		t.Fatalf("the templates pin %q and %q", github, gitlab)
 	}
@@ -241,7 +242,7 @@ func TestTrial(t *testing.T) {
 			if err := git(t.Context(), dir, "init"); err != nil {
 				t.Fatal(err)
 			}
-			o := options{root: dir, budget: cmp.Or(c.budget, 7*time.Second), changes: []change{{name: "c", kind: c.kind, pairs: "@@ consbench\n-true\n+" + c.edit}}}
+			o := options{root: dir, template: template, budget: cmp.Or(c.budget, 7*time.Second), changes: []change{{name: "c", kind: c.kind, pairs: "@@ consbench\n-true\n+" + c.edit}}}
 			var out, log bytes.Buffer
 			err := o.run(t.Context(), &out, &log)
 			if (err == nil) != (c.err == "") || err != nil && !strings.Contains(err.Error(), c.err) {
@@ -251,6 +252,46 @@ func TestTrial(t *testing.T) {
 				t.Errorf("the table lacks %q:\n%s", c.row, &out)
 			}
 		})
+	}
+}
+
+// TestGitLabTemplate runs the jobs of the template for other languages with a fake consbench in their cache.
+func TestGitLabTemplate(t *testing.T) {
+	jobs, err := readJobs(filepath.Join(root, execGitLabTemplate))
+	if err != nil {
+		t.Fatal(err)
+	}
+	const fake = `#!/bin/bash
+file=${!#}
+finish() { echo "{\"verdict\": \"$1\"}" >$file; exit $2; }
+[ $1 = gate ] || { cp gate.json $file; exit; }
+[ $2 = --against ] || finish pass 0
+[ $3 = $(git rev-parse HEAD^1) ] || exit 2
+`
+	for ending, want := range map[string]string{
+		"finish pass 0":         "passed",
+		"finish inconclusive 0": "exit 0, inconclusive in live",
+		"finish fail 99":        "FALSE ALARM in live",
+		"finish inconclusive 4": "ERROR in live: exit 4",
+	} {
+		s, err := newScratch(t.Context(), filepath.Join(root, "examples/python"), t.TempDir())
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.cached = filepath.Join(t.TempDir(), "consbench")
+		if err := os.WriteFile(s.cached, []byte(fake+ending), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		o, err := try(t.Context(), s, jobs, change{kind: noCode}, time.Minute)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, _ := o.result(false); got != want {
+			t.Errorf("%s: got %q, want %q\n%s", ending, got, want, o.last().messages)
+		}
+		if exported := read(t, filepath.Join(s.workspace, "gate.xml")); !strings.Contains(exported, o.last().verdict) {
+			t.Errorf("%s: the job exported %q", ending, exported)
+		}
 	}
 }
 

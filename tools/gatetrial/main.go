@@ -1,6 +1,6 @@
 // Command gatetrial tests the CI templates of consbench gate on pull requests whose effect is known.
 // It copies the working tree to a temporary repository, commits one change at a time, and runs the
-// jobs of docs/ci/github.yml on it. The gate must fail every harmful change, and exit 0 for every
+// jobs of a template for GitHub or GitLab on it. The gate must fail every harmful change, and exit 0 for every
 // harmless one. A change can also name a gate command of its own, which then replaces the jobs.
 //
 //	make gate-trial                          # all changes
@@ -32,6 +32,7 @@ import (
 // options holds the command line and the conditions of the trial.
 type options struct {
 	root     string
+	template string // relative to root
 	changes  []change
 	budget   time.Duration
 	verbose  bool
@@ -44,6 +45,7 @@ type options struct {
 func main() {
 	var o options
 	flag.StringVar(&o.root, "root", "../..", "root `directory` of the repository")
+	flag.StringVar(&o.template, "template", template, "`file` with the jobs, relative to the root: github.yml or gitlab.yml")
 	flag.DurationVar(&o.budget, "budget", 2*time.Minute, "initial $"+budgetVariable+" of a live gate; a gate of one protocol gets a third")
 	flag.BoolVar(&o.verbose, "v", false, "print every report of the gate, not only the unexpected ones")
 	short := flag.Bool("short", false, "try only a few changes whose results do not depend on noise")
@@ -74,7 +76,7 @@ func main() {
 
 // run runs the trial. It writes the table to out, and its progress to log.
 func (o *options) run(ctx context.Context, out, log io.Writer) error {
-	jobs, err := readJobs(filepath.Join(o.root, template))
+	jobs, err := readJobs(filepath.Join(o.root, o.template))
 	if err != nil {
 		return err
 	}

@@ -16,13 +16,14 @@ import (
 	"github.com/consbench/consbench/bench/support/child"
 )
 
-// scratch is a temporary directory that stands in for GitHub: it holds a repository with a pull request,
+// scratch is a temporary directory that stands in for GitHub or GitLab: it holds a repository with a pull request,
 // and the workspace of a runner.
 type scratch struct {
 	origin    string // the repository; main holds a copy of the working tree
 	workspace string // the checkout of the running job
 	temp      string // $RUNNER_TEMP
 	cached    string // if set, a consbench binary that each job finds in its cache
+	target    string // the commit of main when the last change was proposed
 }
 
 // newScratch copies the working tree at root, without the files that git ignores, into a new
@@ -51,6 +52,11 @@ func (s *scratch) propose(ctx context.Context, c *change) error {
 	if err := git(ctx, s.origin, "checkout -B change main"); err != nil {
 		return err
 	}
+	target, err := child.Output(gitCommand(ctx, s.origin, "rev-parse", "main"))
+	if err != nil {
+		return err
+	}
+	s.target = strings.TrimSpace(string(target))
 	files, err := c.edit(s.origin)
 	if err != nil {
 		return err
@@ -77,17 +83,18 @@ func (s *scratch) run(ctx context.Context, j *job, budget time.Duration) ([]gate
 			return nil, err
 		}
 	}
-	if s.cached != "" {
-		if err := os.Symlink(s.cached, filepath.Join(s.temp, "consbench")); err != nil {
-			return nil, err
-		}
-	}
 	clone := "clone --no-local --branch merge ../origin ."
 	if j.depth != "0" {
 		clone += " --depth " + j.depth
 	}
 	if err := git(ctx, s.workspace, clone); err != nil {
 		return nil, err
+	}
+	variables, cache := s.runner(j)
+	if s.cached != "" {
+		if err := os.Symlink(s.cached, filepath.Join(cache, "consbench")); err != nil {
+			return nil, err
+		}
 	}
 	var results []gateResult
 	failed := false
@@ -105,8 +112,8 @@ func (s *scratch) run(ctx context.Context, j *job, budget time.Duration) ([]gate
 		for name, value := range st.Env {
 			cmd.Env = append(cmd.Env, name+"="+value)
 		}
-		cmd.Env = append(cmd.Env, "CI=true", "GITHUB_ACTIONS=true", "GITHUB_STEP_SUMMARY="+filepath.Join(s.temp, "summary.md"),
-			"RUNNER_TEMP="+s.temp, budgetVariable+"="+limit.String())
+		cmd.Env = append(cmd.Env, variables...)
+		cmd.Env = append(cmd.Env, "CI=true", budgetVariable+"="+limit.String())
 		busy := 0
 		if st.isGate() {
 			busy = j.busy
@@ -119,15 +126,32 @@ func (s *scratch) run(ctx context.Context, j *job, budget time.Duration) ([]gate
 		case st.isGate() && (err == nil || errors.As(err, &exit)):
 			r := gateResult{job: j.name, status: cmd.ProcessState.ExitCode(), report: stdout.String(), messages: stderr.String()}
 			r.read(filepath.Join(s.workspace, st.resultFile()))
+			if r.status == j.warning {
+				r.status = 0
+			}
 			if len(results) > 0 {
 				r.job += " (" + st.Name + ")"
 			}
-			results, failed = append(results, r), err != nil
+			results, failed = append(results, r), r.status != 0
 		case err != nil:
 			return nil, fmt.Errorf("job %s: %s: %w\n%s%s", j.name, strings.TrimSpace(st.Run), err, &stdout, &stderr)
 		}
 	}
 	return results, nil
+}
+
+// runner returns the variables that the CI system of a job sets, and the directory in which it restores the cache.
+func (s *scratch) runner(j *job) (variables []string, cache string) {
+	if !j.gitLab {
+		summary := filepath.Join(s.temp, "summary.md")
+		return []string{"GITHUB_ACTIONS=true", "GITHUB_STEP_SUMMARY=" + summary, "RUNNER_TEMP=" + s.temp}, s.temp
+	}
+	return []string{
+		"GITLAB_CI=true",
+		"CI_PROJECT_DIR=" + s.workspace,
+		"CI_MERGE_REQUEST_TARGET_BRANCH_SHA=" + s.target,
+		"GIT_CONFIG_GLOBAL=" + filepath.Join(s.temp, "gitconfig"), // The jobs must not change the user's configuration.
+	}, s.workspace
 }
 
 // runBeside runs cmd while a number of other processes keep the CPUs busy.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,7 +16,7 @@ import (
 )
 
 const (
-	// template is the workflow whose commands the trial runs, relative to the root of the repository.
+	// template is the workflow whose commands the trial runs by default, relative to the root of the repository.
 	template = "docs/ci/github.yml"
 	// budgetVariable holds the time budget of the live job. It is the only setting that the trial overrides.
 	budgetVariable = "GATE_BUDGET"
@@ -40,6 +41,9 @@ type job struct {
 	name  string
 	depth string // the number of commits that the job checks out; "0" means all
 	busy  int    // the number of busy processes that compete with the job's gates
+
+	gitLab  bool // the job is from a GitLab CI file
+	warning int  // if set, the exit status that GitLab shows as a warning instead of a failure
 }
 
 // ownJob returns the job of a change that names its own gate command.
@@ -55,18 +59,42 @@ type step struct {
 	With, Env           map[string]string
 }
 
-// readJobs returns the jobs of the workflow at path, sorted by name. Only steps that run commands
+// readJobs returns the jobs of the template at path, sorted by name. Only steps that run commands
 // remain, and the Env of each step includes the variables of its job and of the workflow.
 func readJobs(path string) ([]*job, error) {
-	text, err := os.ReadFile(path)
+	read := readGitHubJobs
+	if filepath.Base(path) == "gitlab.yml" {
+		read = readGitLabJobs
+	}
+	jobs, err := read(path)
 	if err != nil {
 		return nil, err
 	}
-	var w workflow
+	hasBudget := func(s step) bool { return s.isGate() && strings.Contains(s.Run, "$"+budgetVariable) }
+	if !slices.ContainsFunc(jobs, func(j *job) bool { return slices.ContainsFunc(j.Steps, hasBudget) }) {
+		return nil, fmt.Errorf("%s: no job takes the budget of the gate from $%s", path, budgetVariable)
+	}
+	return jobs, nil
+}
+
+// decodeFile reads a YAML file into out, and rejects the keys that out does not have.
+func decodeFile(path string, out any) error {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
 	decoder := yaml.NewDecoder(bytes.NewReader(text))
 	decoder.KnownFields(true)
-	if err := decoder.Decode(&w); err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
+	if err := decoder.Decode(out); err != nil {
+		return fmt.Errorf("%s: %w", path, err)
+	}
+	return nil
+}
+
+func readGitHubJobs(path string) ([]*job, error) {
+	var w workflow
+	if err := decodeFile(path, &w); err != nil {
+		return nil, err
 	}
 	var jobs []*job
 	for _, name := range slices.Sorted(maps.Keys(w.Jobs)) {
@@ -77,11 +105,12 @@ func readJobs(path string) ([]*job, error) {
 		}
 		jobs = append(jobs, j)
 	}
-	hasBudget := func(s step) bool { return s.isGate() && strings.Contains(s.Run, "$"+budgetVariable) }
-	if !slices.ContainsFunc(jobs, func(j *job) bool { return slices.ContainsFunc(j.Steps, hasBudget) }) {
-		return nil, fmt.Errorf("%s: no job takes the budget of the gate from $%s", path, budgetVariable)
-	}
 	return jobs, nil
+}
+
+// installsPackage reports whether a command is left out, because the trial does not install packages on this machine.
+func installsPackage(command string) bool {
+	return strings.Contains(command, "apt-get") && !gateCommand.MatchString(command)
 }
 
 // prepare removes the steps that set up a GitHub runner or upload files, and checks the others.
@@ -95,7 +124,7 @@ func (j *job) prepare(global map[string]string) error {
 		case action == "actions/setup-go", action == "actions/cache", action == "actions/upload-artifact":
 		case action != "":
 			return fmt.Errorf("the trial cannot run the action %s", s.Uses)
-		case strings.Contains(s.Run, "apt-get") && !s.isGate(): // The trial does not install packages on this machine.
+		case installsPackage(s.Run):
 		case s.If != "" && s.If != "always()":
 			return fmt.Errorf("the trial cannot evaluate the condition %s", s.If)
 		case strings.Contains(s.Run, "${{"):
