@@ -27,10 +27,11 @@ func expectedWarnings(s *Source, run *result.Run) []result.WarningCode {
 	if !slices.ContainsFunc(workloads, func(w Workload) bool { return w.Name == s.workloadName() }) {
 		return nil
 	}
-	// Clients do not repeat a command whose outcome is unknown to a program, so an outage leaves some unanswered.
+	// Clients never resend a write to a program, so an outage leaves some unanswered. Those were in flight but add
+	// nothing to the throughput, so Little's law does not hold either.
 	hasOutage := s.Config.RunsProgram() && len(s.Config.Faults) > 0
 	if hasOutage && failuresOf(run).share() <= inFlightShare+outageShare(&s.Config, run) {
-		return append(slices.Clone(suiteWarnings), result.WarnUnanswered)
+		return append(slices.Clone(suiteWarnings), result.WarnUnanswered, result.WarnLittlesLaw)
 	}
 	return suiteWarnings
 }

@@ -63,9 +63,10 @@ func TestOnlyAnOutageOfAProgramExplainsUnansweredCommands(t *testing.T) {
 		run.Commands.Offered = 100
 		run.Commands.Acknowledged = 100 - c.unanswered
 		run.Warn(result.WarnUnanswered, "some commands were never acknowledged")
+		run.Warn(result.WarnLittlesLaw, "Little's law is off")
 		g := newLedger()
 		g.countSimulated(s, &result.File{Runs: []result.Run{run}})
-		if w := g.runWarnings.Counts(); len(w) != 1 || w[0].Serious() != c.serious {
+		if w := g.runWarnings.Counts(); len(w) != 2 || w[0].Serious() != c.serious || w[1].Serious() != c.serious {
 			t.Errorf("%+v: got %+v", c, w)
 		}
 	}
