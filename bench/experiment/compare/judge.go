@@ -283,9 +283,11 @@ func (b *both) values(m measure.Metric, of func(s, other *result.Sample) (values
 		b.estimatePairs(d, paired)
 	}
 	if d.Verdict != result.OneSided && m.Kind == measure.CommandRate && !b.fellBehind() {
-		if b.limited(0) && b.limited(1) {
+		switch keptUp := b.limited(0) && b.limited(1); {
+		case keptUp && (b.missedDeadlines(0, m) || b.missedDeadlines(1, m)): // The offered rate does not set this goodput.
+		case keptUp:
 			d.Verdict, d.Lacks, d.Needed = result.OfferedRate, "", 0
-		} else if d.Verdict != stat.Same.String() && b.costless() {
+		case d.Verdict != stat.Same.String() && b.costless():
 			d.Verdict, d.Lacks, d.Needed = result.NotRanked, "", 0
 		}
 	}
@@ -376,6 +378,20 @@ func (b *both) limited(side int) bool {
 		}
 	}
 	return cfg.Rate > 0 && stat.Summarize(shares).Median >= overload.KeepsUp
+}
+
+// missedDeadlines reports whether m is a goodput that late responses keep below the throughput of a side.
+func (b *both) missedDeadlines(side int, m measure.Metric) bool {
+	kind, isGoodput := strings.CutSuffix(m.Name, "goodput")
+	if !isGoodput {
+		return false
+	}
+	var inTime, all float64
+	for _, p := range b.pairs {
+		inTime += p[side].Values[m.Name]
+		all += p[side].Values[kind+"throughput"]
+	}
+	return inTime < overload.KeepsUp*all
 }
 
 // measured stores an estimate with a confidence interval in d. [both.decide] sets the verdict
