@@ -183,9 +183,8 @@ var programSuite = []Workload{
 	{Name: "partition", flags: "--rate 200/s --duration 4s --fault isolate leader at 500ms for 2s"},
 	{Name: "log-catch-up", flags: "--rate 200/s --duration 2s --fault isolate follower at 200ms for 500ms"},
 	{ // The follower lacks several batches when the quorum needs it, so the time of its catch-up is part of the outage.
-		Name: "needed-follower",
-		flags: "--rate 200/s --batch 32 --delay 5ms --duration 3s " +
-			"--fault isolate follower at 200ms for 1s; isolate leader at 1200ms",
+		Name:  "needed-follower",
+		flags: "--rate 200/s --batch 32 --duration 3s --fault isolate follower at 200ms for 1s; isolate leader at 1200ms",
 	},
 	{Name: "loss", flags: "--rate 200/s --loss 1% --duration 2s"},
 	{Name: "regions", flags: "--topology wan5 --rate 100/s --duration 2s"},
