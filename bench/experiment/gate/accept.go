@@ -49,7 +49,10 @@ const (
 // part of a saved suite, so an unmatched baseline gets a warning only if it might have changed the verdict.
 func (g *ledger) explainIgnored(accepted []Baseline) {
 	compared := slices.ContainsFunc(g.checks, func(c *check) bool { return c.run.layer != result.LayerSource })
-	unexcused := slices.ContainsFunc(g.checks, func(c *check) bool { return c.failed() || c.outcome == outcomeInconclusive })
+	unexcused := slices.ContainsFunc(g.checks, func(c *check) bool {
+		excusable := c.run.layer == result.LayerExact && c.metric.Name != instructions
+		return excusable && (c.failed() || c.outcome == outcomeInconclusive)
+	})
 	const otherCode = "this build has other figures; renew them with --update"
 	var ignored lists.Groups[string, string] // the files, by reason
 	for _, b := range accepted {

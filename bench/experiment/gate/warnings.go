@@ -15,8 +15,8 @@ var suiteWarnings = []result.WarningCode{
 	result.WarnNoConflicts, result.WarnLinkOrder, result.WarnImprecise, result.WarnTooShort, result.WarnSaturated,
 }
 
-// liveSuiteWarnings follow from the default duration of live runs.
-var liveSuiteWarnings = []result.WarningCode{result.WarnImprecise}
+// liveSuiteWarnings follow from the default load and duration of live runs.
+var liveSuiteWarnings = []result.WarningCode{result.WarnNoConflicts, result.WarnImprecise}
 
 // expectedWarnings returns the warnings that a run of s has by design. It returns nil unless s is a standard workload.
 func expectedWarnings(s *Source, run *result.Run) []result.WarningCode {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -68,6 +69,46 @@ func TestOnlyAnOutageOfAProgramExplainsUnansweredCommands(t *testing.T) {
 		g.countSimulated(s, &result.File{Runs: []result.Run{run}})
 		if w := g.runWarnings.Counts(); len(w) != 2 || w[0].Serious() != c.serious || w[1].Serious() != c.serious {
 			t.Errorf("%+v: got %+v", c, w)
+		}
+	}
+}
+
+func TestLiveRunsOfTheSuiteExpectNoConflicts(t *testing.T) {
+	keyless := scripted(func(_ *bench.Config, r *result.Run) {
+		r.Throughput = 100
+		r.Warn(result.WarnNoConflicts, result.NoConflictsWarning)
+	})
+	for _, standard := range []bool{true, false} {
+		o, g := quietSuite(), newLedger()
+		o.Suite = standard
+		trial := Trial{
+			Source: "main", Config: bench.Config{Protocols: []string{"raft"}}, Old: keyless, New: keyless,
+			Thresholds: Defaults()[:1], Pairs: 6, Looks: 1, Deadline: time.Now().Add(time.Hour), Progress: func(int, int, string) {},
+		}
+		if _, err := (liveLayer{o}).measure(t.Context(), g, trial); err != nil {
+			t.Fatal(err)
+		}
+		if w := g.runWarnings.Counts(); len(w) != 1 || w[0].Serious() == standard {
+			t.Errorf("standard suite %t: got %+v", standard, w)
+		}
+	}
+}
+
+// --accept cannot excuse live runs or instruction counts, so their results are no reason to warn about it.
+func TestUnmatchedBaselinesWarnOnlyIfTheyCouldHaveHelped(t *testing.T) {
+	for _, c := range []struct {
+		layer, metric string
+		warnings      int
+	}{
+		{result.LayerExact, "throughput", 1},
+		{result.LayerExact, instructions, 0},
+		{result.LayerMeasured, "throughput", 0},
+	} {
+		g := newLedger()
+		g.add(&check{run: runID{layer: c.layer}, metric: measure.Lookup(c.metric), outcome: outcomeInconclusive})
+		g.explainIgnored([]Baseline{{name: "crash.json", source: &Source{}}})
+		if len(g.Warnings) != c.warnings || len(g.Skipped) != 1-c.warnings {
+			t.Errorf("%+v: got the warnings %q and the skips %v", c, g.Warnings, g.Skipped)
 		}
 	}
 }
