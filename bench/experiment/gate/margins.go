@@ -3,6 +3,7 @@ package gate
 import (
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/consbench/consbench/bench"
@@ -87,6 +88,40 @@ func (r *reference) tolerance(m measure.Metric) float64 {
 		least = share * mean(r.samples, "unavailable")
 	}
 	return max(least, share*math.Abs(mean(r.samples, m.Name)))
+}
+
+// allowance returns the rise in the mean of a cost that follows from a gain in another metric. It adds to the
+// tolerance and to the margin.
+func (r *reference) allowance(m measure.Metric, old, now []sample) float64 {
+	var before, after float64
+	switch {
+	case m.Name == "groups.frames": // More commands per second need more frames.
+		before = mean(old, "throughput")
+		after = mean(now, "throughput")
+	case strings.HasSuffix(m.Name, "/commit") || strings.HasSuffix(m.Name, "/op"):
+		// The commands that wait for an outage share a few batches, so a shorter outage leaves more to send one by one.
+		before = r.servingTime(old)
+		after = r.servingTime(now)
+	}
+	if before <= 0 || after <= before {
+		return 0
+	}
+	return (after/before - 1) * mean(old, m.Name)
+}
+
+// servingTime estimates the nanoseconds of a run that are not in an outage. Samples have only the longest outage, so
+// it assumes that the others relate to that one as in the first run. It returns 0 if that run has no outage.
+func (r *reference) servingTime(samples []sample) float64 {
+	var all int64
+	for _, f := range r.run.Faults {
+		all += f.Unavailable
+	}
+	if all == 0 || r.run.Unavailable == 0 {
+		return 0
+	}
+	perLongest := float64(all) / float64(r.run.Unavailable)
+	duration := float64(r.config.Duration)
+	return max(duration-perLongest*mean(samples, "unavailable"), duration/2) // The limit keeps the allowance below 100%.
 }
 
 // margin returns the harm that the seeds must rule out for a metric to be equal, in the unit of the metric.

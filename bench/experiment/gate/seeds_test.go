@@ -35,6 +35,7 @@ func (b *fakeBuild) run(ctx context.Context, c bench.Config) (*result.File, erro
 		r.Nodes, r.Seed, r.Rep, r.Fingerprint = c.Nodes, c.Seed, 1, c.Fingerprint(r.Protocol)
 		r.Commands = result.Commands{Offered: 1000, Acknowledged: 1000}
 		r.Unavailable = int64(150e6 * (1 + min(random.Float64(), random.Float64())) * (1 + b.outage))
+		r.Faults = []result.Fault{{Action: "crash", Unavailable: r.Unavailable}}
 		r.Latency.Response = result.Latency{Count: 1000, P50: new(int64(1e6)), P90: new(int64(2e6))}
 		r.PerCommit.Messages = 4 * (1 + b.messages)
 		if b.alter != nil {
@@ -124,11 +125,16 @@ func TestChangesAreJudgedOnSeveralSeeds(t *testing.T) {
 	}{
 		"other random numbers": {fakeBuild{stream: 1}, result.GatePass, "No simulated workload is worse. Figures changed"},
 		"faster":               {fakeBuild{outage: -0.5}, result.GatePass, "is worse. Largest gain: the longest outage of raft fell by 50%"},
-		"slightly slower":      {fakeBuild{outage: 0.1}, result.GateFail, "The longest outage of raft rose by 10%"},
-		"slower and reseeded":  {fakeBuild{stream: 1, outage: 0.4}, result.GateFail, "The longest outage of raft rose"},
-		"a trade-off":          {fakeBuild{outage: 1, messages: -0.25}, result.GateFail, ". Largest gain: raft sends 25% fewer"},
-		"sometimes incorrect":  {onFourthSeeds(incorrect), result.GateIncorrect, "INCORRECT"},
-		"sometimes stalled":    {onFourthSeeds(stalled), result.GateFail, ""},
+		"faster, so with fewer commands in one batch": {
+			fakeBuild{outage: -0.5, messages: 0.07}, result.GatePass, "Largest gain: the longest outage of raft fell by 50%",
+		},
+		"more messages alone":           {fakeBuild{messages: 0.07}, result.GateFail, "raft sends 7.0% more messages"},
+		"faster, but far more messages": {fakeBuild{outage: -0.5, messages: 0.15}, result.GateFail, "raft sends 15% more messages"},
+		"slightly slower":               {fakeBuild{outage: 0.1}, result.GateFail, "The longest outage of raft rose by 10%"},
+		"slower and reseeded":           {fakeBuild{stream: 1, outage: 0.4}, result.GateFail, "The longest outage of raft rose"},
+		"a trade-off":                   {fakeBuild{outage: 1, messages: -0.25}, result.GateFail, ". Largest gain: raft sends 25% fewer"},
+		"sometimes incorrect":           {onFourthSeeds(incorrect), result.GateIncorrect, "INCORRECT"},
+		"sometimes stalled":             {onFourthSeeds(stalled), result.GateFail, ""},
 		"sometimes much slower": {
 			onFourthSeeds(func(_ *bench.Config, r *result.Run) { r.Unavailable *= 3 }),
 			result.GateInconclusive, "32 seeds cannot show whether the longest outage of raft",
