@@ -88,8 +88,13 @@ func (r *reference) compare(metrics []measure.Metric, now []sample, level float6
 	}
 	adjusted := stat.Holm(lists.Map(all, func(j *judgement) float64 { return j.change.P }))
 	for i, j := range all {
-		allowance := r.allowance(j.metric, old, now)
-		j.decide(r.tolerance(j.metric)+allowance, r.margin(j.metric)+allowance, adjusted[i], level)
+		allowance := 0.0
+		if before := mean(old, "throughput"); j.metric.Name == "groups.frames" && before > 0 {
+			gain := max(0, mean(now, "throughput")/before-1) // More commands per second need more frames.
+			allowance = gain * mean(old, j.metric.Name)
+		}
+		tolerance := r.tolerance(j.metric) + allowance + r.lostBatching(j.metric, old, now)
+		j.decide(tolerance, r.margin(j.metric)+allowance, adjusted[i], level)
 	}
 	return all
 }

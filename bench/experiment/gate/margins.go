@@ -90,20 +90,12 @@ func (r *reference) tolerance(m measure.Metric) float64 {
 	return max(least, share*math.Abs(mean(r.samples, m.Name)))
 }
 
-// allowance returns the rise in the mean of a cost that follows from a gain in another metric. It adds to the
-// tolerance and to the margin.
-func (r *reference) allowance(m measure.Metric, old, now []sample) float64 {
-	var before, after float64
-	switch {
-	case m.Name == "groups.frames": // More commands per second need more frames.
-		before = mean(old, "throughput")
-		after = mean(now, "throughput")
-	case strings.HasSuffix(m.Name, "/commit") || strings.HasSuffix(m.Name, "/op"):
-		// The commands that wait for an outage share a few batches, so a shorter outage leaves more to send one by one.
-		before = r.servingTime(old)
-		after = r.servingTime(now)
-	}
-	if before <= 0 || after <= before {
+// lostBatching returns the rise in a cost per command that shorter outages explain, which adds to its tolerance. The
+// commands that wait for an outage share a few batches, so a shorter one leaves more to send one by one.
+func (r *reference) lostBatching(m measure.Metric, old, now []sample) float64 {
+	perCommand := strings.HasSuffix(m.Name, "/commit") || strings.HasSuffix(m.Name, "/op")
+	before, after := r.servingTime(old), r.servingTime(now)
+	if !perCommand || after <= before {
 		return 0
 	}
 	return (after/before - 1) * mean(old, m.Name)
@@ -121,7 +113,7 @@ func (r *reference) servingTime(samples []sample) float64 {
 	}
 	perLongest := float64(all) / float64(r.run.Unavailable)
 	duration := float64(r.config.Duration)
-	return max(duration-perLongest*mean(samples, "unavailable"), duration/2) // The limit keeps the allowance below 100%.
+	return max(duration-perLongest*mean(samples, "unavailable"), duration/2) // The limit keeps the rise below 100%.
 }
 
 // margin returns the harm that the seeds must rule out for a metric to be equal, in the unit of the metric.
