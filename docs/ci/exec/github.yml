@@ -28,7 +28,7 @@ permissions:
 
 env:
   SOURCE_URL: "" # your Git URL of consbench
-  SOURCE_REVISION: 338befda51d053907bc4894716d0d30c28d6b0b5 # Save the baselines with this commit of consbench.
+  SOURCE_REVISION: 5313a55c0d9bf3237a3647a31b761aa5e5c47bc1 # Save the baselines with this commit of consbench.
   # To download consbench instead of building it, set these two, and delete the step setup-go.
   BINARY_URL: "" # a copy of the Linux archive, or of the binary
   BINARY_SHA256: ""
