@@ -11,7 +11,7 @@ PREFIX  ?= /usr/local
 TRIAL   ?= # arguments of tools/gatetrial, such as -short
 TIME    ?= # how long make soak runs, such as 30m
 SOAK    ?= # flags of tools/soak, such as -only flow
-AGAINST ?= 3635d88d
+AGAINST ?= 23f75d66
 SPEED   ?= # flags of tools/speed, such as -budget 40m
 
 # All targets compile as a release and the gate do, so that they share their compiled packages with each other, with
