@@ -3,8 +3,9 @@
 //	make soak TIME=30m                       # continue for half an hour
 //	make soak SOAK='-only flow -first 5001'  # some of the parts, on other seeds
 //
-// Each part in parts.go is divided into shards of about a minute, and the parts take turns. The result of a shard is
-// saved under the hash of its test binary and arguments, so a later soak of the same code runs only what is missing.
+// Each part in parts.go is divided into shards of at most about a minute, and all parts get the same time. The first
+// seed follows from the commit. The result of a shard is saved under the hash of its test binary and arguments, so a
+// later soak of the same code and seeds runs only what is missing.
 //
 // The exit status is 0 if nothing has failed, even if parts are incomplete. It is 1 if a shard or a part has failed,
 // 2 for a usage error, and 130 after an interruption.
@@ -47,9 +48,9 @@ func main() {
 func parseFlags(args []string) (*soak, error) {
 	s := &soak{out: os.Stdout, progress: os.Stderr}
 	flags := flag.NewFlagSet("soak", flag.ExitOnError)
-	flags.DurationVar(&s.limit, "time", 0, "start no shard after this time, such as 30m (default: run all shards)")
+	flags.DurationVar(&s.limit, "time", 0, "time to divide among the parts, such as 30m (default: run all shards)")
 	flags.IntVar(&s.jobs, "jobs", runtime.GOMAXPROCS(0), "number of shards to run in parallel")
-	flags.Uint64Var(&s.first, "first", 1, "first seed of each part")
+	flags.Uint64Var(&s.first, "first", 0, "first seed of each part (default: derived from the commit)")
 	only := flags.String("only", "", "run only the parts whose names match this regular `expression`")
 	root := flags.String("root", "..", "root `directory` of the repository")
 	if err := flags.Parse(args); err != nil {
@@ -62,8 +63,6 @@ func parseFlags(args []string) (*soak, error) {
 		return nil, errors.New("-time must be positive, such as 30m")
 	case s.jobs < 1:
 		return nil, errors.New("-jobs must be at least 1")
-	case s.first < 1:
-		return nil, errors.New("-first must be at least 1")
 	}
 	selected, err := regexp.Compile(*only)
 	if err != nil {
@@ -72,6 +71,12 @@ func parseFlags(args []string) (*soak, error) {
 	s.parts = lists.Filter(allParts(), func(p part) bool { return selected.MatchString(p.name) })
 	if len(s.parts) == 0 {
 		return nil, fmt.Errorf("-only: no part matches %q; tools/soak/parts.go lists their names", *only)
+	}
+	if s.first == 0 {
+		if s.first, err = firstSeedIn(*root); err != nil {
+			fmt.Fprintln(s.progress, "soak: the commit is unknown, so the first seed is 1; -first selects another:", err)
+			s.first = 1
+		}
 	}
 	s.root, err = filepath.Abs(*root)
 	s.dir = filepath.Join(s.root, "bin", "soak")

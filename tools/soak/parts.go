@@ -4,12 +4,12 @@ import "github.com/consbench/consbench/bench/builtin"
 
 // A part is one test of the soak, with the number of seeds that completes it.
 type part struct {
-	name     string
-	dir      string // the directory of the test's package
-	test     string // a regular expression for the whole name of the test or subtest
-	flags    string // the test's flags, in which {first} and {seeds} stand for the seeds of a shard
-	seeds    int    // 1 if the test takes no seeds
-	perShard int    // the seeds that one CPU runs in about a minute
+	name      string
+	dir       string // the directory of the test's package
+	test      string // a regular expression for the whole name of the test or subtest
+	flags     string // the test's flags, in which {first} and {seeds} stand for the seeds of a shard
+	seeds     int    // 1 if the test takes no seeds
+	perMinute int    // the seeds that one CPU runs in about a minute
 }
 
 const (
@@ -21,7 +21,7 @@ const (
 	crosscheckFlags = "-crosscheck.seed {first} -crosscheck.configs {seeds}"
 )
 
-// allParts returns the parts in the order of their turns.
+// allParts returns the parts in the order of the summary.
 func allParts() []part {
 	var parts []part
 	for _, p := range builtin.Protocols() {

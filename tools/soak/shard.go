@@ -22,7 +22,6 @@ import (
 type shard struct {
 	part   part
 	binary binary
-	round  int // the position among the shards of its part
 	first  uint64
 	seeds  int
 
@@ -35,6 +34,7 @@ type result struct {
 	Failure string          `json:"failure,omitempty"`
 	Reports []sample.Report `json:"reports,omitempty"`
 	CPU     time.Duration   `json:"cpu_ns"`
+	Elapsed time.Duration   `json:"elapsed_ns"`
 }
 
 // passingLine matches the lines of verbose output that only list the tests.
@@ -45,6 +45,11 @@ func (s *shard) String() string {
 }
 
 func (s *shard) finished() bool { return s.result != nil }
+
+// nominalTime returns the time that the shard should take on a quiet machine.
+func (s *shard) nominalTime() time.Duration {
+	return time.Minute * time.Duration(s.seeds) / time.Duration(s.part.perMinute)
+}
 
 func (s *shard) logPath() string { return s.stem + ".log" }
 
@@ -84,6 +89,7 @@ func (s *shard) run(ctx context.Context, scratch string) error {
 	test := exec.CommandContext(ctx, s.binary.path, args...)
 	test.Dir = s.binary.dir
 	test.Env = append(os.Environ(), "GOMAXPROCS=1", "TMPDIR="+scratch)
+	start := time.Now()
 	output, err := test.CombinedOutput()
 	if ctx.Err() != nil {
 		return ctx.Err()
@@ -92,7 +98,7 @@ func (s *shard) run(ctx context.Context, scratch string) error {
 		return err
 	}
 
-	r := &result{CPU: test.ProcessState.UserTime() + test.ProcessState.SystemTime()}
+	r := &result{CPU: test.ProcessState.UserTime() + test.ProcessState.SystemTime(), Elapsed: time.Since(start)}
 	switch {
 	case err != nil:
 		r.Failure = "FAILED"

@@ -89,17 +89,18 @@ func (s *soak) build(ctx context.Context, scratch string) (map[string]binary, er
 	return binaries, nil
 }
 
-// plan returns all shards with their saved results. The first shards of all parts come before any second one.
+// plan returns all shards with their saved results. The first seed also chooses the part that comes first, so that
+// short soaks of different commits skip different parts.
 func (s *soak) plan(binaries map[string]binary) ([]*shard, error) {
 	var shards []*shard
-	for _, p := range s.parts {
-		for offset := 0; offset < p.seeds; offset += p.perShard {
+	firstPart := s.first / seedsPerCommit % uint64(len(s.parts))
+	for _, p := range slices.Concat(s.parts[firstPart:], s.parts[:firstPart]) {
+		for offset := 0; offset < p.seeds; offset += p.shardSeeds(offset) {
 			next := &shard{
 				part:   p,
 				binary: binaries[p.dir],
-				round:  offset / p.perShard,
 				first:  s.first + uint64(offset),
-				seeds:  min(p.perShard, p.seeds-offset),
+				seeds:  p.shardSeeds(offset),
 			}
 			if err := next.load(s.dir); err != nil {
 				return nil, err
@@ -107,29 +108,33 @@ func (s *soak) plan(binaries map[string]binary) ([]*shard, error) {
 			shards = append(shards, next)
 		}
 	}
-	slices.SortStableFunc(shards, func(a, b *shard) int { return cmp.Compare(a.round, b.round) })
 	return shards, nil
 }
 
-// runMissing runs the shards without a result in their order, until the time is up. A failed shard does not stop it.
+// runMissing runs the shards without a result until the time is up. A failed shard does not stop it.
 func (s *soak) runMissing(ctx context.Context, shards []*shard, scratch string) error {
-	missing := slices.DeleteFunc(slices.Clone(shards), (*shard).finished)
-	fmt.Fprintf(s.progress, "%d of %d shards have already run on this code\n", len(shards)-len(missing), len(shards))
+	turns := newSchedule(shards)
+	missing := len(turns.waiting)
+	fmt.Fprintf(s.progress, "%d of %d shards have already run on this code\n", len(shards)-missing, len(shards))
 	start := time.Now()
-	var printing sync.Mutex
+	var mu sync.Mutex // guards turns and s.progress
 	jobs, ctx := errgroup.WithContext(ctx)
 	jobs.SetLimit(s.jobs)
-	for i, next := range missing {
+	for i := range missing {
 		jobs.Go(func() error {
 			timeIsUp := s.limit != 0 && time.Since(start) >= s.limit
 			if timeIsUp && i > 0 { // Every invocation makes progress.
 				return nil
 			}
+			mu.Lock()
+			next := turns.take()
+			mu.Unlock()
 			if err := next.run(ctx, scratch); err != nil {
 				return fmt.Errorf("%v: %w", next, err)
 			}
-			printing.Lock()
-			defer printing.Unlock()
+			mu.Lock()
+			defer mu.Unlock()
+			turns.finish(next)
 			fmt.Fprintf(s.progress, "%v: %s (%.0f CPU-seconds)\n", next, cmp.Or(next.result.Failure, "ok"), next.result.CPU.Seconds())
 			return nil
 		})

@@ -75,11 +75,12 @@ func TestResume(t *testing.T) {
 		version byte
 		want    string
 	}{
-		{t.Context(), 1, "a 100 of 450 100 0 incomplete b 0 of 450"},
-		{t.Context(), 1, "1 of 10 shards have already run on this code b, seeds 1 to 100: ok"},
-		{interrupted, 1, "2 of 2 parts are incomplete, and 2 of 10 shards have run"},
-		{t.Context(), 1, "a, seeds 101 to 200: ok"},
-		{t.Context(), 2, "0 of 10 shards have already run on this code a, seeds 1 to 100: ok"},
+		{t.Context(), 1, "a 8 of 450 8 0 incomplete b 0 of 450 0 - skipped"},
+		{interrupted, 1, "before it reached these parts: b 2 of 2 parts"},
+		{t.Context(), 1, "1 of 22 shards have already run on this code b, seeds 1 to 8: ok"},
+		{interrupted, 1, "2 of 2 parts are incomplete, and 2 of 22 shards have run"},
+		{t.Context(), 1, "seeds 9 to 16: ok"},
+		{t.Context(), 2, "0 of 22 shards have already run on this code a, seeds 1 to 8: ok"},
 	} {
 		if out, err := runFake(step.ctx, t, s, step.version); err != nil || !strings.Contains(out, step.want) {
 			t.Fatalf("step %d: want %q, got error %v and:\n%s", i, step.want, err, out)
@@ -96,7 +97,7 @@ func TestVerdicts(t *testing.T) {
 		{fakePart("chance", "-fake.miss 60"), false, "450 of 450 450 7 passed raft 450 7 1.6%"},
 		// No single shard has significantly too many misses.
 		{fakePart("misses", "-fake.miss 30"), true, "raft: 15 of 450 cases missed"},
-		{fakePart("collapse", "-fake.fail 450"), true, "-run '^TestFake$' -sample.shard -sample.first 401 -sample.seeds 50"},
+		{fakePart("collapse", "-fake.fail 450"), true, "-run '^TestFake$' -sample.shard -sample.first 372 -sample.seeds 79"},
 		{fakePart("reached", "-fake.reach 222"), false, "passed"},
 		{fakePart("unreached", "-fake.reach 451"), true, "no seed reached the rare path"},
 		{part{"renamed", ".", "TestGone", "", 1, 1}, true, "TestGone is missing"},

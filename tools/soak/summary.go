@@ -110,7 +110,7 @@ miss, and counts each seed as one case.
 func summarize(out io.Writer, parts []part, shards []*shard) error {
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "PART\tSEEDS\tCASES\tMISSES\tRESULT")
-	var failures, failedParts []string
+	var failures, failedParts, skipped []string
 	incomplete := 0
 	for _, p := range parts {
 		t := totalOf(p, shards)
@@ -118,6 +118,10 @@ func summarize(out io.Writer, parts []part, shards []*shard) error {
 		if !t.complete() {
 			status = "incomplete"
 			incomplete++
+		}
+		if t.seeds == 0 {
+			status = "skipped"
+			skipped = append(skipped, p.name)
 		}
 		if reasons := t.failures(); len(reasons) > 0 {
 			status = "FAILED"
@@ -130,6 +134,10 @@ func summarize(out io.Writer, parts []part, shards []*shard) error {
 		return err
 	}
 	fmt.Fprint(out, legend)
+	fmt.Fprintf(out, "\nThe first seed of each part is %d.\n", shards[0].first)
+	if len(skipped) > 0 {
+		fmt.Fprintf(out, "\nThe soak ended before it reached these parts:\n  %s\n", strings.Join(skipped, "\n  "))
+	}
 	if incomplete > 0 {
 		finished := len(lists.Filter(shards, (*shard).finished))
 		fmt.Fprintf(out, "\n%d of %d parts are incomplete, and %d of %d shards have run.\nRun the same command to continue.\n",
