@@ -104,10 +104,12 @@ var chartLabels = []string{"invalid", "incorrect", "undecided", "failed", "abort
 // chartsOf returns the charts of d. They are shown without their report, so they repeat its machine, its invalid
 // runs and the caveats of its answer.
 func chartsOf(d *doc.Document) []web.Chart {
-	for _, s := range d.Sections {
-		isAnswer := s.Name == "" && s.Title == ""
+	for i, s := range d.Sections {
+		isAnswer := i == 0 || s.Name == "" && s.Title == ""
+		isCaveat := false
 		for _, f := range slices.Concat(doc.Only[doc.Facts](s.Blocks)...) {
-			isCaveat := isAnswer && f.Tone == doc.Doubt
+			continuesCaveat := isCaveat && f.Label == ""
+			isCaveat = isAnswer && f.Tone == doc.Doubt || continuesCaveat
 			if !f.Alarm && (isCaveat || slices.Contains(chartLabels, strings.ToLower(f.Label))) {
 				d.Conditions = append(d.Conditions, strings.TrimPrefix(f.Label+": "+f.Text(), ": "))
 			}

@@ -17,6 +17,7 @@ import (
 	"github.com/consbench/consbench/bench/config/scenario"
 	"github.com/consbench/consbench/bench/play/lessons"
 	"github.com/consbench/consbench/bench/report/content/runreport"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -163,6 +164,9 @@ func (in *invocation) executeRun(
 		return nil, failed(runErr)
 	case file == nil:
 		return nil, failed(errors.New("the run produced no result"))
+	}
+	for _, r := range lists.Pointers(file.Runs) {
+		r.Findings = finding.Serious(&cfg, r)
 	}
 	file.Expectations = evaluate(expected, file)
 	file.Rerun = config.Command("run", config.RerunFlags(cfg), in.CommandFlags())

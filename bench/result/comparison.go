@@ -14,8 +14,9 @@ const ComparisonSchema = "consbench.comparison/v1"
 
 // ComparisonRules is the current value of [Comparison.Rules]. Since version 1, no verdict rests on one
 // seed or on unequal workloads, and regions have verdicts. Since version 2, all outcomes share one
-// significance level. A report judges the samples of an older file again.
-const ComparisonRules = 2
+// significance level. Since version 3, equal figures need as many seeds as different ones. A report judges the
+// samples of an older file again.
+const ComparisonRules = 3
 
 // Comparison is the result of consbench compare: the runs of each side and the statistical
 // comparison of the sides.
@@ -221,6 +222,7 @@ type Sample struct {
 
 	Warnings     []string      `json:"warnings,omitempty"`      // as in [Run]
 	WarningCodes []WarningCode `json:"warning_codes,omitempty"` // the code of each warning
+	Findings     []Finding     `json:"findings,omitempty"`      // as in [Run], except what Overload states
 
 	// HitLeader says whether a fault targeted a leader or caused an election. It is nil if the run had no
 	// fault or no known leader, and in older files.

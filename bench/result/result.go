@@ -188,6 +188,9 @@ type Run struct {
 	Verdict      Verdict       `json:"verdict"`
 	Warnings     []string      `json:"warnings"`
 	WarningCodes []WarningCode `json:"warning_codes,omitempty"` // the code of each warning; see [Run.CodedWarnings]
+
+	// Findings is set by the run command, for other programs. Reports ignore it and assess the run themselves.
+	Findings []Finding `json:"findings,omitempty"`
 }
 
 // Stall names a phase before the measured period that a cluster did not complete. Such a run has an

@@ -1,5 +1,7 @@
 package result
 
+import "cmp"
+
 // Severity says what a warning of a run means for the conclusion of an experiment that includes the run.
 type Severity string
 
@@ -56,8 +58,5 @@ var severities = map[WarningCode]Severity{
 
 // Severity returns the severity of the warnings with this code. A code from a newer release qualifies a conclusion.
 func (c WarningCode) Severity() Severity {
-	if severity, declared := severities[c]; declared {
-		return severity
-	}
-	return SeverityQualifies
+	return cmp.Or(severities[c], findingSeverities[c], SeverityQualifies)
 }

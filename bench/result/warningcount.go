@@ -47,6 +47,9 @@ var quantity = regexp.MustCompile(`\d([.,]?[\dA-Za-zµ])*`)
 func (c *WarningCounter) Add(source string, warnings []Warning, expected ...WarningCode) {
 	for _, w := range warnings {
 		kind := warningKind{code: w.Code, severity: w.Code.Severity(), words: quantity.ReplaceAllString(w.Text, "")}
+		if w.Code.IsFinding() { // Its words also vary with its evidence.
+			kind.words = ""
+		}
 		if slices.Contains(expected, w.Code) {
 			kind.severity = SeverityMinor
 		}
@@ -59,7 +62,7 @@ func (c *WarningCounter) Add(source string, warnings []Warning, expected ...Warn
 func (c *WarningCounter) AddSide(source string, side Side, expected ...WarningCode) {
 	for _, s := range lists.Pointers(side.Samples) {
 		if s.Status == Good {
-			c.Add(source, s.CodedWarnings(), expected...)
+			c.Add(source, WithFindings(s.Findings, s.CodedWarnings()), expected...)
 		}
 	}
 }

@@ -52,7 +52,7 @@ func TestLongHeadlines(t *testing.T) {
 		},
 		"heartbeats are a cost": {
 			"raft raft:heartbeat=2ms --rate 500/s",
-			[]string{`GAIN none found LOSS none found ADDED COST all messages \+61%`},
+			[]string{`no significant difference for clients.* ADDED COST all messages \+61%`},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

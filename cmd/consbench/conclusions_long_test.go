@@ -82,7 +82,7 @@ func TestLongRunsWithAnotherLeaderGiveNoVerdict(t *testing.T) {
 	}
 	for pairs, want := range map[int][]string{
 		8:  {"^Nothing is ranked", `response.p50 \S+ \S+ invalid`},
-		12: {"GAIN none found LOSS none found", `response.p50 \S+ \S+ same`, "means of 6 seeds"},
+		12: {"no significant difference for clients", `response.p50 \S+ \S+ same`, "means of 6 seeds"},
 	} {
 		c, err := compare.Run(t.Context(), sides, compare.Options{Pairs: pairs, Run: run})
 		if err != nil {

@@ -89,13 +89,15 @@ func TestPeriodsMatchSeparateRuns(t *testing.T) {
 
 func TestLastingChangeNeedsEvidence(t *testing.T) {
 	const slow = "delay 5ms all at 1s"
+	const slight = "delay 500us all at 1s" // Its period does not count as degraded.
+	runLine(t, 0, "run --rate 500/s -d 2s --fault '"+slight+"'", "From 1.00s on, the median response time was ")
 	runLine(t, 0, "run --rate 500/s -d 2s --fault '"+slow+"'", "From 1.00s on, the median response time was 1")
 	runLine(t, 0, "run --rate 500/s -d 2s --mix ycsb-a --fault '"+slow+"'", "the median response time of writes was 1")
 	for name, flags := range map[string]string{
-		"healed":        "--rate 500/s -d 2s --fault '" + slow + " for 500ms'",
+		"healed":        "--rate 500/s -d 2s --fault '" + slight + " for 500ms'",
 		"no effect":     "--rate 500/s -d 2s --fault 'crash leader at 1s'",
-		"few samples":   "--rate 40/s -d 2s --fault '" + slow + "'",
-		"repeating":     "--rate 500/s -d 2s --fault 'delay 5ms all at 500ms every 1s for 600ms'",
+		"few samples":   "--rate 40/s -d 2s --fault '" + slight + "'",
+		"repeating":     "--rate 500/s -d 2s --fault 'delay 500us all at 500ms every 1s for 600ms'",
 		"another load":  "--phase 'steady 500/s for 1s; steady 900/s for 1s' --fault '" + slow + "'",
 		"still growing": "--rate 1100/s -d 2s --warmup 0s --apply-latency 1ms --fault 'crash follower at 1s'",
 	} {

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -19,7 +20,8 @@ func (a *advisor) countWarnings() []result.CountedWarning {
 			source += " with a fault"
 		}
 		for _, run := range lists.Pointers(side.File.Runs) {
-			counter.Add(source, run.CodedWarnings(), result.WarnTooShort) // planDisk has its own note
+			// planDisk has its own note on the duration, and the table shows the response times after a crash.
+			counter.Add(source, finding.Warnings(&side.Config, run), result.WarnTooShort, result.FindingDegraded)
 		}
 	}
 	if a.atMaxLoad != nil { // The report names the bottleneck, and gives the offered rate instead of the throughput.

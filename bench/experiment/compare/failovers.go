@@ -119,6 +119,9 @@ func (b *both) elections(m measure.Metric) *draft {
 		}
 		fill(&d.Line, "exact", stat.Exact(1, 1))
 		d.Verdict = stat.Same.String()
+		if len(all[0]) < result.MinElections && !b.provesEqual() {
+			d.Verdict, d.Lacks, d.Needed = stat.CannotTell.String(), result.LacksSeeds, stat.MinPairs
+		}
 	case isTail:
 		e, err := stat.QuantileRatio(f.groups, q, b.confidence())
 		d.measured("bootstrap", e, err)

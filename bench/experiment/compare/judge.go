@@ -294,8 +294,8 @@ func (b *both) values(m measure.Metric, of func(s, other *result.Sample) (values
 	return d
 }
 
-// exactly compares simulated pairs without a statistical test. That gives a verdict only if the values
-// of each pair are equal, or if nothing in the runs is random.
+// exactly compares simulated pairs without a statistical test. That gives a verdict only if nothing in the runs is
+// random, or if the values of each pair are equal and [both.provesEqual] holds.
 func (b *both) exactly(d *draft, paired [2][]float64) {
 	e := stat.ExactOver(paired[0], paired[1])
 	d.average(paired)
@@ -303,9 +303,21 @@ func (b *both) exactly(d *draft, paired [2][]float64) {
 	fill(&d.Line, "exact", e)
 	d.Verdict = e.Verdict(d.metric.Better, b.c.Tolerance).String()
 	random := b.configs[0].Random() || b.configs[1].Random() || d.Verdict == stat.CannotTell.String()
-	if random && !slices.Equal(paired[0], paired[1]) {
+	equal := slices.Equal(paired[0], paired[1]) && b.provesEqual()
+	if random && !equal {
 		d.Verdict, d.Lacks, d.Needed = stat.CannotTell.String(), result.LacksSeeds, stat.MinPairs
 	}
+}
+
+// provesEqual reports whether equal figures in all pairs show that the sides are equal. With few seeds, they can be
+// chance, for example if the same replica times out first on both sides. Two recordings of the same runs are exempt.
+func (b *both) provesEqual() bool {
+	if len(b.pairs) >= stat.MinPairs {
+		return true
+	}
+	sameSettings := b.configs[0].Fingerprint(b.sides[0].Protocol) == b.configs[1].Fingerprint(b.sides[1].Protocol)
+	differs := func(p [2]*result.Sample) bool { return p[0].Values["response.mean"] != p[1].Values["response.mean"] }
+	return sameSettings && !slices.ContainsFunc(b.pairs, differs)
 }
 
 // usesMeans reports whether the figures are means, so that an outcome in a minority of the runs counts in full.

@@ -13,6 +13,7 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/result/values"
@@ -162,6 +163,10 @@ func SampleOf(run *result.Run, cfg *bench.Config, pair int) result.Sample {
 		return s
 	}
 	s.Overload = overload.Evidence(run, cfg)
+	s.Findings = slices.DeleteFunc(finding.Serious(cfg, run), func(f result.Finding) bool {
+		// Verdicts depend on Overload, so reports state these findings from there.
+		return f.Code == result.FindingOverloaded || f.Code == result.FindingUnrecovered && result.IsStall(s.Overload)
+	})
 	s.Parts = run.Parts
 	s.Bottleneck, s.Limit, s.Hidden = run.Bottleneck(), run.Limit, run.Hidden
 	s.Values, s.Elections, s.Never, s.Waited = map[string]float64{}, map[string][]int64{}, map[string]int{}, map[string][]int64{}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -13,6 +14,7 @@ import (
 // suiteWarnings follow from the design of the standard workloads, which users cannot change.
 var suiteWarnings = []result.WarningCode{
 	result.WarnNoConflicts, result.WarnLinkOrder, result.WarnImprecise, result.WarnTooShort, result.WarnSaturated,
+	result.FindingOverloaded, result.FindingDegraded,
 }
 
 // liveSuiteWarnings follow from the default load and duration of live runs.
@@ -42,7 +44,7 @@ func (g *ledger) countSimulated(s *Source, fresh *result.File) {
 	count := func(file *result.File, suffix string) {
 		for _, run := range lists.Pointers(file.Runs) {
 			name := strings.TrimSpace(run.Protocol+" "+workload) + suffix
-			g.runWarnings.Add(name, run.CodedWarnings(), expectedWarnings(s, run)...)
+			g.runWarnings.Add(name, finding.Warnings(&s.Config, run), expectedWarnings(s, run)...)
 		}
 	}
 	count(fresh, "")
@@ -60,7 +62,7 @@ func (g *ledger) countingLive(name string, program Program, expected []result.Wa
 		}
 		for _, run := range lists.Pointers(file.Runs) {
 			if run.Outcome() == result.OutcomeCorrect {
-				g.runWarnings.Add(name+" (live)", run.CodedWarnings(), expected...)
+				g.runWarnings.Add(name+" (live)", finding.Warnings(&c, run), expected...)
 			}
 		}
 		return file, nil

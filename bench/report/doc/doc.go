@@ -30,6 +30,8 @@ type Document struct {
 
 	// Conditions says what was measured, for charts that are shown without the rest of the document.
 	Conditions []string
+	// Problems repeats for such charts the sentences that qualify their figures.
+	Problems []string
 }
 
 // Ordered returns the sections with the summary first or last.

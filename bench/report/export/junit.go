@@ -8,8 +8,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/content/runreport"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -159,11 +161,12 @@ func runSuite(d *Document, r *result.Run) junitSuite {
 			"seed", strconv.FormatUint(r.Seed, 10), "rep", strconv.Itoa(r.Rep), "fingerprint", r.Fingerprint, "name", string(configName),
 		), environment(&d.Result.Environment)...),
 	}
-	out := lists.Map(r.Warnings, doc.Clean)
+	cfg, _ := config.Read(d.Result.Config) // A damaged one only hides some findings.
+	out := lists.Map(finding.Warnings(&cfg, r), func(w result.Warning) string { return doc.Clean(w.Text) })
 	for _, o := range r.Verdict.Omissions {
 		out = append(out, doc.Clean(o.Extent+": "+o.Check+": "+o.Reason))
 	}
-	if r.Interrupted && r.Aborted == "" { // an aborted run has a warning and a case of its own
+	if r.Interrupted && r.Aborted == "" && !r.Warned(result.WarnPartial) { // an aborted run has a case of its own
 		out = append(out, "interrupted: the run is shorter than requested")
 	}
 	s.Out = strings.Join(out, "\n")

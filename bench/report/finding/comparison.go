@@ -384,6 +384,9 @@ func (f *Comparison) withoutPauses(side int, judged []*result.Line) []*result.Li
 // isOpen reports whether the data of a line is inconclusive.
 func isOpen(l *result.Line) bool { return l.Verdict == stat.CannotTell.String() }
 
+// lacksSeeds reports whether a line has too few seeds to rule out even a large difference.
+func lacksSeeds(l *result.Line) bool { return l.Lacks == result.LacksSeeds }
+
 // marksRegion reports whether a row says that a side is worse in the region and the kind of operation of l.
 func (f *Comparison) marksRegion(side int, l *result.Line) bool {
 	kind, _, _ := strings.Cut(l.Metric, ".")
@@ -407,7 +410,7 @@ func combineVerdicts(lines []*result.Line) Standing {
 		return Better
 	case has(stat.Worse):
 		return Worse
-	case slices.ContainsFunc(lines, mayBeLarge):
+	case slices.ContainsFunc(lines, mayBeLarge), slices.ContainsFunc(lines, lacksSeeds):
 		return Undecided
 	case has(stat.CannotTell):
 		return Unclear

@@ -38,7 +38,9 @@ func freeCosts(configs []config.Config, sides []result.Side) (out []Caveat) {
 	}
 	entries := spread(sides, func(values map[string]float64) float64 { return values["commands/entry"] })
 	loadsDiffer := differIn(configs, "rate") || differIn(configs, "clients") || differIn(configs, "inflight")
-	worksDiffer := max(messages, entries) >= costsDiffer || loadsDiffer
+	// Readers take the throughput of a closed loop for a capacity, which always depends on CPU time.
+	workMatters := some(isClosedLoop) || slices.ContainsFunc(sides, workCouldShow)
+	worksDiffer := max(messages, entries) >= costsDiffer && workMatters || loadsDiffer
 	timesWork := some(func(c config.Config) bool { return c.Cost != "" })
 	switch {
 	case hasGroups && (worksDiffer || differIn(configs, "groups")):
@@ -54,6 +56,21 @@ func freeCosts(configs []config.Config, sides []result.Side) (out []Caveat) {
 		out = append(out, Caveat{Kind: FreeBandwidth})
 	}
 	return out
+}
+
+// workCouldShow reports whether CPU time could noticeably change the figures of a side, if it were simulated.
+func workCouldShow(side result.Side) bool {
+	const (
+		// The CPU time of a message, in nanoseconds. It is about that of one system call on each end.
+		messageTime = 5e3
+		// A smaller share of one CPU causes no queue, and a smaller share of a response time is no noticeable change.
+		negligible = noticeableChange - 1
+	)
+	return slices.ContainsFunc(side.Samples, func(s result.Sample) bool {
+		work := messageTime * (1 + perCommand("messages")(s.Values)) // with the client's request
+		busy := work * s.Values["throughput"] / 1e9
+		return s.Status == result.Good && (busy > negligible || work > negligible*s.Values["response.p50"])
+	})
 }
 
 // perCommand returns a function that reads a cost per acknowledged command from the values of a sample.

@@ -7,18 +7,11 @@ import (
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/workload"
 )
-
-// LastingChange is a median that had another value at the end of a run than before its first fault or operation.
-type LastingChange struct {
-	Latency       string // response, read or write
-	Before, After values.Figure
-	Since         *result.Period // the first of the periods that lead up to the end with the new median
-	Failover      bool           // that period began when a failover ended
-}
 
 // separation is how far apart two medians must be.
 type separation struct {
@@ -37,9 +30,14 @@ const (
 	lastingResponses = 10 // its length, in multiples of its median
 )
 
-// LastingChanges returns the medians whose change the samples support. Both periods must be steady and have the same
-// load, and their medians must be clearly apart.
-func LastingChanges(c *config.Config, r *result.Run) (changes []LastingChange) {
+// lastingChanges finds the changes of [finalMedians] that [degraded] does not state.
+func lastingChanges(c *config.Config, r *result.Run) []Finding {
+	return slices.DeleteFunc(finalMedians(c, r), func(f Finding) bool { return worsening(f) >= degradedFactor })
+}
+
+// finalMedians returns the medians that had another value at the end of a run than before its first fault or
+// operation. Both periods must be steady and have the same load, and their medians must be clearly apart.
+func finalMedians(c *config.Config, r *result.Run) (changes []Finding) {
 	before, after := lastBefore(r), r.NamedPeriod(measure.After)
 	if before == nil || after == nil || !before.Steady || !after.Steady || after.Outage {
 		return nil
@@ -54,11 +52,7 @@ func LastingChanges(c *config.Config, r *result.Run) (changes []LastingChange) {
 	if r.Network != config.NetworkSim {
 		needed = liveEvidence
 	}
-	latencies := []string{"response"}
-	if r.Reads != nil { // A median over both kinds describes neither.
-		latencies = []string{"read", "write"}
-	}
-	for _, name := range latencies {
+	for _, name := range latenciesOf(r) {
 		was, knownBefore := reliableMedian(before, name)
 		is, knownAfter := reliableMedian(after, name)
 		if !knownBefore || !knownAfter || within(needed.factor, was.Value, is.Value) {
@@ -70,12 +64,33 @@ func LastingChanges(c *config.Config, r *result.Run) (changes []LastingChange) {
 		}
 		if mediansApart(lower, higher, needed.margin) {
 			since := onset(r, name, is.Value)
-			changes = append(changes, LastingChange{
-				Latency: name, Before: was, After: is, Since: &r.Periods[since], Failover: followsFailover(r, since),
+			changes = append(changes, Finding{
+				Metrics: []string{name + ".p50"}, From: r.Periods[since].From, Until: r.Measured,
+				Evidence: Evidence{Before: was, Value: is, Subject: sinceText(r, since)},
 			})
 		}
 	}
 	return changes
+}
+
+// latenciesOf names the latencies that describe what the clients of a run saw.
+func latenciesOf(r *result.Run) []string {
+	if r.Reads != nil { // A median over both kinds describes neither.
+		return []string{"read", "write"}
+	}
+	return []string{"response"}
+}
+
+// sinceText names the time from the start of period i to the end of the run.
+func sinceText(r *result.Run, i int) string {
+	start := doc.Seconds(r.Periods[i].From)
+	switch {
+	case !followsFailover(r, i):
+		return "from " + start + " on"
+	case len(r.Failovers()) == 1:
+		return "after the failover"
+	}
+	return "after the failover that ended at " + start
 }
 
 // lastBefore returns the period that ends at the first fault or operation, or nil if there is none.

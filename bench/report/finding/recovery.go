@@ -2,62 +2,102 @@ package finding
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// EndState is the state of a cluster at the end of the measured period.
-type EndState uint8
+// slowFactor is the growth of the longest response time above which a cluster has not recovered. The longest
+// response of an interval is noisy, so a smaller factor would often be chance.
+const slowFactor = 10
 
-// States of a cluster. The first that applies describes it.
-const (
-	EndRecovered     EndState = iota // none of the others applies
-	EndInOutage                      // an outage had not ended
-	EndPartialOutage                 // an outage of one region, or of reads or writes alone, had not ended
-	EndInFailover                    // a failover of the cluster, or of one of its groups, had not finished
-	EndOverloaded                    // the cluster was falling behind its load
-	EndCatchingUp                    // responses were as slow as in EndSlow, but the cluster was working off a backlog
-	EndSlow                          // responses took more than [SlowFactor] times as long as before the first fault
-)
-
-// SlowFactor is the growth of the longest response time above which a cluster has not recovered.
-const SlowFactor = 10
-
-// EndStateOf decides whether the cluster of a complete run had recovered.
-func EndStateOf(c *config.Config, r *result.Run) EndState {
+// unrecovered finds an outage or a failover that continued at the end of a complete run.
+func unrecovered(c *config.Config, r *result.Run) []Finding {
+	f := Finding{Metrics: []string{"unavailable"}}
 	switch {
-	case r.UnavailableAtLeast:
-		return EndInOutage
+	case r.Interrupted:
+		return nil
+	case endsInOutage(c, r):
+		f.Detail = "an outage had not ended"
 	case endsInPartialOutage(c, r):
-		return EndPartialOutage
+		f.Detail = "some clients were still not being served"
 	case endsInFailover(r):
-		return EndInFailover
-	case c.Rate > 0 && overload.Evidence(r, c) != "":
-		return EndOverloaded
-	case endsSlow(c, r) && overload.CatchingUp(r, c):
-		return EndCatchingUp
-	case endsSlow(c, r):
-		return EndSlow
+		f.Detail = "a failover had not finished"
+	default:
+		return nil
 	}
-	return EndRecovered
+	if last := r.NamedPeriod(measure.After); last != nil {
+		f.From = last.From
+	}
+	return []Finding{f}
 }
 
+// overloaded finds that a cluster fell behind its load, unless a final outage explains that.
+func overloaded(c *config.Config, r *result.Run) []Finding {
+	if c.Rate == 0 || r.Interrupted || unrecovered(c, r) != nil {
+		return nil
+	}
+	evidence := overload.Evidence(r, c)
+	if evidence == "" {
+		return nil
+	}
+	return []Finding{{Metrics: []string{"throughput"}, Evidence: Evidence{Detail: evidence}}}
+}
+
+// slowRecovery finds slow responses at the end of a run that was neither in an outage nor overloaded.
+func slowRecovery(c *config.Config, r *result.Run) []Finding {
+	if r.Interrupted || !endsSlow(c, r) || unrecovered(c, r) != nil || overloaded(c, r) != nil {
+		return nil
+	}
+	detail := fmt.Sprintf("the slowest responses still took more than %d times as long as before the first fault", slowFactor)
+	if overload.CatchingUp(r, c) {
+		detail = "its backlog was shrinking, but was not gone"
+	}
+	return []Finding{{Metrics: []string{"response.max"}, Evidence: Evidence{Detail: detail}}}
+}
+
+// endsInOutage reports whether a run ended in an outage. A lower bound for its longest gap does not prove that,
+// because the end of the run can also cut off an ordinary gap.
+func endsInOutage(c *config.Config, r *result.Run) bool {
+	gap := r.Unavailable
+	if last := lists.Find(r.Faults, func(f result.Fault) bool { return f.UnavailableAtLeast }); last != nil {
+		gap = last.Unavailable
+	}
+	return r.UnavailableAtLeast && isFinalOutage(c, r, gap)
+}
+
+// isFinalOutage reports whether a gap that was open at the end of a run is more than an ordinary one.
+func isFinalOutage(c *config.Config, r *result.Run, gap int64) bool {
+	last := r.NamedPeriod(measure.After)
+	return last == nil || last.Outage || gap > ordinaryGap(c, r)
+}
+
+// endsInPartialOutage reports whether an outage of one region, or of reads or writes alone, had not ended.
 func endsInPartialOutage(c *config.Config, r *result.Run) bool {
+	var open []int64 // the gaps that are lower bounds
 	for _, k := range []*result.Kind{r.Reads, r.Writes} {
 		// In a closed loop, a lower bound can also mean that the clients were waiting for the other kind.
 		if k != nil && k.UnavailableAtLeast && c.Rate > 0 {
-			return true
+			open = append(open, k.Unavailable)
 		}
 	}
 	if o := r.WriteOutage; o != nil && o.UnavailableAtLeast && c.Rate > 0 {
-		return true
+		open = append(open, o.Unavailable)
 	}
-	return slices.ContainsFunc(r.Regions, func(g result.Region) bool { return g.UnavailableAtLeast })
+	for _, g := range r.Regions {
+		if g.UnavailableAtLeast && g.Unavailable != nil {
+			open = append(open, *g.Unavailable)
+		}
+	}
+	return len(open) > 0 && isFinalOutage(c, r, slices.Max(open))
 }
 
 func endsInFailover(r *result.Run) bool {
@@ -76,7 +116,7 @@ func endsInFailover(r *result.Run) bool {
 // the first interval after an outage always has its delayed commands. Response times below the
 // election timeout are never slow, because noise or a more distant leader can cause them.
 func endsSlow(c *config.Config, r *result.Run) bool {
-	first := lists.Find(r.Faults, func(f result.Fault) bool { return f.Skipped == "" })
+	first := lists.Find(r.Faults, wasInjected)
 	if first == nil || len(c.Phases) > 0 { // With phases, a higher load may be the cause.
 		return false
 	}
@@ -93,18 +133,18 @@ func endsSlow(c *config.Config, r *result.Run) bool {
 	if len(before) == 0 || len(after) < 2 {
 		return false
 	}
-	limit := max(SlowFactor*slices.Max(before), int64(c.ElectionMax))
+	limit := max(slowFactor*slices.Max(before), int64(c.ElectionMax))
 	return slices.Min(after[len(after)-2:]) > limit
 }
 
 // diskStall is the action that results store for a stalled disk.
 const diskStall = "disk stall"
 
-// SlowTakeover returns the first failover in which a slow state machine explains why the new leader acknowledged
-// nothing for more than an election timeout, and the nanoseconds of that wait. It returns nil if there is none.
-func SlowTakeover(c *config.Config, r *result.Run) (*result.Election, values.Figure) {
+// slowTakeover finds the first failover in which a slow state machine explains why the new leader acknowledged
+// nothing for more than an election timeout. Its value is that wait.
+func slowTakeover(c *config.Config, r *result.Run) []Finding {
 	if c.ApplyLatency == 0 {
-		return nil, values.Figure{}
+		return nil
 	}
 	for i := range r.Elections {
 		e := &r.Elections[i]
@@ -118,8 +158,13 @@ func SlowTakeover(c *config.Config, r *result.Run) (*result.Election, values.Fig
 			return overlaps && (f.At > *e.Elected || slowsCommits)
 		}
 		if wait := *end - *e.Elected; wait > int64(c.ElectionMax) && !slices.ContainsFunc(r.Faults, mayExplainWait) {
-			return e, values.Figure{Value: float64(wait), AtLeast: e.FirstCommit == nil}
+			return []Finding{{Metrics: []string{"election.first_commit"}, From: *e.Elected, Until: *end, Evidence: Evidence{
+				Value:   values.Figure{Value: float64(wait), AtLeast: e.FirstCommit == nil},
+				Before:  values.Figure{Value: float64(*e.Elected - *e.Crash)},
+				Subject: smr.NodeID(e.Leader).String(),
+				Detail:  "--apply-latency " + doc.Short(int64(c.ApplyLatency)),
+			}}}
 		}
 	}
-	return nil, values.Figure{}
+	return nil
 }

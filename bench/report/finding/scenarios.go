@@ -14,10 +14,15 @@ type ScenarioResult struct {
 	Row *result.ScenarioRow
 	Ran bool // both sides ran, although they may have no valid pair
 
-	// Standing is Better, Worse, Same, Undecided or Unranked. It rests on the outcome of the row alone.
+	// Standing is Better, Worse, Same, Undecided or Unranked, according to Change. It is Mixed if one side has the
+	// shorter outage, but Wait does not confirm that its clients wait less.
 	Standing Standing
+	// Outcome is that of the row. If that is an outage and neither side had one, it is the mean response time.
+	Outcome string
 	// Change holds the figures of the outcome. It is nil if the side did not run, or if neither has the metric.
 	Change *Change
+	// Wait compares the longest response times, if an outage may leave out the clients of a failed replica.
+	Wait *Change
 	// Healed counts, for the first side and this one, the runs whose outage ended only when the fault did.
 	Healed [2]int
 	Pairs  int
@@ -32,43 +37,64 @@ func InScenarios(c *result.Comparison, side int) []ScenarioResult {
 }
 
 func inScenario(row *result.ScenarioRow, side int) ScenarioResult {
-	r := ScenarioResult{Row: row}
+	r := ScenarioResult{Row: row, Outcome: row.Outcome}
 	a := row.Against(side)
 	if a == nil {
 		return r
 	}
 	c, lines := row.Comparison, lists.Pointers(a.Lines)
 	r.Ran, r.Pairs = true, a.Pairs
-	for _, l := range slices.Concat(lines, lists.Pointers(a.Regions)) {
-		if measure.InRegion(l.Metric, l.Region) == row.Outcome {
-			r.Change = new(Comparison).ChangeOf(l)
-		}
+	r.Change = changeIn(a, row.Outcome)
+	if r.Change != nil && r.Change.Metric.Kind == measure.LongestGap {
+		r.examineOutages(a)
 	}
 	for _, l := range append(KeyLines(c, a), lists.Pointers(a.Regions)...) {
 		m, _ := measure.Find(l.Metric)
+		shown := r.Change != nil && l == r.Change.Line || r.Wait != nil && l == r.Wait.Line
 		switch {
-		case r.Change != nil && l == r.Change.Line, m.IsCost(), IsPause(l, lines):
+		case shown, m.IsCost(), IsPause(l, lines):
 		case l.Verdict == stat.Better.String():
 			r.OtherLosses[0] = append(r.OtherLosses[0], l)
 		case l.Verdict == stat.Worse.String():
 			r.OtherLosses[1] = append(r.OtherLosses[1], l)
 		}
 	}
-	if r.Change == nil {
-		return r
+	if r.Change != nil {
+		r.Standing = r.standing()
 	}
-	if r.Change.Metric.Kind == measure.LongestGap {
-		for _, pair := range result.GoodPairs(&c.Sides[a.Base], &c.Sides[a.Side]) {
-			for i, sample := range pair {
-				if sample.UntilHealed {
-					r.Healed[i]++
-				}
+	return r
+}
+
+// changeIn returns the change in a metric, or nil if neither side has it.
+func changeIn(a *result.Against, metric string) *Change {
+	for _, l := range slices.Concat(lists.Pointers(a.Lines), lists.Pointers(a.Regions)) {
+		if measure.InRegion(l.Metric, l.Region) == metric {
+			return new(Comparison).ChangeOf(l)
+		}
+	}
+	return nil
+}
+
+// examineOutages adds what the lengths of the outages alone would hide.
+func (r *ScenarioResult) examineOutages(a *result.Against) {
+	base, side := &r.Row.Comparison.Sides[a.Base], &r.Row.Comparison.Sides[a.Side]
+	for _, pair := range result.GoodPairs(base, side) {
+		for i, sample := range pair {
+			if sample.UntilHealed {
+				r.Healed[i]++
 			}
 		}
-		r.Change.Side.Pause = IsPause(r.Change.Line, lines) && r.Healed == [2]int{}
 	}
-	r.Standing = r.standing()
-	return r
+	l := r.Change.Line
+	winnerHasOwnClients := l.Verdict == stat.Better.String() && side.Nearest || l.Verdict == stat.Worse.String() && base.Nearest
+	switch {
+	case IsPause(l, lists.Pointers(a.Lines)) && r.Healed == [2]int{}:
+		// Unlike a percentile, the mean shows a fault that affects any share of the commands.
+		r.Outcome = "response.mean"
+		r.Change = changeIn(a, r.Outcome)
+	case winnerHasOwnClients:
+		r.Wait = changeIn(a, "response.max")
+	}
 }
 
 // MostlyHealed reports whether only healing ended the outage in most runs of the first side (0) or of this one (1).
@@ -76,9 +102,14 @@ func (r *ScenarioResult) MostlyHealed(side int) bool { return 2*r.Healed[side] >
 
 func (r *ScenarioResult) standing() Standing {
 	l := r.Change.Line
+	allHealed := r.Healed == [2]int{r.Pairs, r.Pairs}
 	switch {
-	case r.Change.Side.Pause, r.Healed == [2]int{r.Pairs, r.Pairs}, l.Verdict == stat.Same.String():
+	case allHealed && r.Pairs < stat.MinPairs:
+		return Undecided
+	case allHealed, l.Verdict == stat.Same.String():
 		return Same
+	case r.Wait != nil && r.Wait.Line.Verdict != l.Verdict:
+		return Mixed
 	case l.Verdict == stat.Better.String():
 		return Better
 	case l.Verdict == stat.Worse.String():

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Chart is a chart of a document as an SVG file that can be used on its own.
@@ -15,7 +16,7 @@ type Chart struct {
 }
 
 // Charts returns the charts of d in the order of its page, so that the main chart is the first. Each has its
-// title, its caption, and the alarms and conditions of d.
+// title, its caption, and the alarms, problems and conditions of d.
 func Charts(d *doc.Document) (charts []Chart) {
 	d.Clean()
 	a := new(maker).article(d)
@@ -24,9 +25,10 @@ func Charts(d *doc.Document) (charts []Chart) {
 		blocks = append(blocks, s.Blocks...)
 	}
 	style := printStyle()
+	alarms := slices.Concat(a.Alarms, lists.Map(d.Problems, doc.Clean))
 	for _, b := range blocks {
 		if f := b.Figure; f != nil {
-			drawing := f.Standalone(a.Alarms, slices.Concat([]string{f.Caption}, d.Conditions))
+			drawing := f.Standalone(alarms, slices.Concat([]string{f.Caption}, d.Conditions))
 			charts = append(charts, Chart{f.Title, []byte(svgFile(drawing, style))})
 		}
 	}

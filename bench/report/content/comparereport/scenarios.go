@@ -99,16 +99,43 @@ func (r *scenarioReport) summary(side int) string {
 	count("undecided", finding.Undecided)
 	count("not compared", finding.Unranked)
 	text := wording.Sentences(wins(side, where(finding.Better)), wins(0, where(finding.Worse)))
-	if len(where(finding.Better))+len(where(finding.Worse)) == 0 {
+	both := r.SideName(side) + " and " + r.SideName(0)
+	switch {
+	case len(where(finding.Better))+len(where(finding.Worse)) > 0:
+	case len(where(finding.Unranked)) == len(r.Scenarios):
+		return both + " could not be compared in any scenario."
+	case len(where(finding.Same))+len(where(finding.Mixed)) == 0:
+		text = both + " may differ, but these runs cannot tell."
+	default:
 		text = "Neither " + r.SideName(side) + " nor " + r.SideName(0) + " wins in any scenario."
 	}
+	text = wording.Sentences(text, r.shorterOutages(side))
 	if counts != nil {
 		text += " They are " + doc.And(counts) + " of " + doc.Plural(len(r.Scenarios), "scenario") + "."
 	}
 	return text
 }
 
-// table returns the table with a row for each scenario and a column for each side.
+// shorterOutages names the scenarios in which a shorter outage is not a win, or returns "".
+func (r *scenarioReport) shorterOutages(side int) (text string) {
+	var scenarios lists.Groups[int, string] // by the side with the shorter outage
+	for _, s := range r.results[side] {
+		switch {
+		case s.Standing != finding.Mixed:
+		case s.Change.Side.Value < s.Change.Base.Value:
+			scenarios.Add(side, s.Row.Scenario)
+		default:
+			scenarios.Add(0, s.Row.Scenario)
+		}
+	}
+	for _, g := range scenarios {
+		text = wording.Sentences(text, fmt.Sprintf("In %s, %s has the shorter outage, but the longest wait of its clients "+
+			"is not significantly shorter.", doc.And(g.Values), r.SideName(g.Key)))
+	}
+	return text
+}
+
+// table returns the table with a row for each outcome of a scenario, and a column for each side.
 func (r *scenarioReport) table() *doc.Table {
 	t := &doc.Table{ByRow: true, Columns: []doc.Column{{Name: "scenario"}, {Name: "outcome", Words: true}}}
 	t.Chart = doc.Chart{
@@ -119,21 +146,42 @@ func (r *scenarioReport) table() *doc.Table {
 	for side := range r.Sides {
 		t.Columns = append(t.Columns, doc.Column{Name: r.SideName(side), Style: doc.Style(side + 1), Annotated: true})
 	}
-	for i, row := range r.Scenarios {
-		base := doc.Words("not run")
-		var others []doc.Cell
-		for _, results := range r.results[1:] {
-			s := &results[i]
-			others = append(others, judgedOutcome(s))
-			if s.Change != nil && s.Change.Base.Known {
-				base = outcomeFigure(s, 0, s.Change.Base)
-			} else if row.Comparison != nil && base.Unit == "" {
-				base = doc.Words("no figure")
+	for i := range r.Scenarios {
+		var outcomes lists.Groups[string, sideResult]
+		for side := 1; side < len(r.Sides); side++ {
+			s := r.results[side][i]
+			outcomes.Add(s.Outcome, sideResult{side, s})
+			if s.Wait != nil {
+				wait := finding.ScenarioResult{Row: s.Row, Ran: true, Change: s.Wait, Pairs: s.Pairs}
+				outcomes.Add(s.Wait.Line.Metric, sideResult{side, wait})
 			}
 		}
-		t.Rows = append(t.Rows, append([]doc.Cell{doc.Words(row.Scenario), doc.Words(row.Outcome), base}, others...))
+		for _, g := range outcomes {
+			t.Rows = append(t.Rows, r.row(g.Key, g.Values))
+		}
 	}
 	return t
+}
+
+// sideResult is the result of a later side in one scenario.
+type sideResult struct {
+	side int
+	finding.ScenarioResult
+}
+
+// row returns the row for one outcome of a scenario. The cells of the sides with other outcomes stay empty.
+func (r *scenarioReport) row(outcome string, results []sideResult) []doc.Cell {
+	cells := make([]doc.Cell, len(r.Sides))
+	cells[0] = doc.Words("not run")
+	for _, s := range results {
+		cells[s.side] = judgedOutcome(&s.ScenarioResult)
+		if s.Change != nil && s.Change.Base.Known {
+			cells[0] = outcomeFigure(&s.ScenarioResult, 0, s.Change.Base)
+		} else if s.Row.Comparison != nil && cells[0].Unit == "" {
+			cells[0] = doc.Words("no figure")
+		}
+	}
+	return append([]doc.Cell{doc.Words(results[0].Row.Scenario), doc.Words(outcome)}, cells...)
 }
 
 // outcomeFigure returns the cell for the figure of the first side (0) or the other side (1) of s.
@@ -171,11 +219,12 @@ func judgedOutcome(s *finding.ScenarioResult) doc.Cell {
 func (r *scenarioReport) legend() string {
 	var rows []finding.Row
 	var pairs []int
-	healed := false
+	healed, replaced := false, false
 	for _, s := range slices.Concat(r.results...) {
 		if s.Change != nil {
 			rows = append(rows, finding.Row{Metric: s.Change.Metric, Cells: []finding.Cell{s.Change.Side}})
 			pairs = append(pairs, s.Pairs)
+			replaced = replaced || s.Outcome != s.Row.Outcome
 			healed = healed || s.MostlyHealed(0) || s.MostlyHealed(1)
 		}
 	}
@@ -183,6 +232,9 @@ func (r *scenarioReport) legend() string {
 		return ""
 	}
 	text := wording.Legend(rows, wording.Runs{Fewest: slices.Min(pairs), Most: slices.Max(pairs), Live: !r.Exact})
+	if replaced {
+		text += "; response.mean decides where neither side had an outage"
+	}
 	if healed {
 		text += "; until healed: the outage lasted as long as the fault"
 	}

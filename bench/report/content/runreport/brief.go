@@ -29,7 +29,7 @@ func Brief(f *result.File, rerun []string) (*doc.Document, error) {
 		}
 	}
 	end := doc.Section{Summary: true}
-	end.Add(latencyFigure(runs), wording.Interrupted(f.Interrupted))
+	end.Add(latencyFigure(runs))
 	end.Add(briefExpectations(f)...)
 	last := doc.Labeled("More", "--verbose adds the timeline, the costs and the machine")
 	if len(rerun) > 0 {

@@ -26,7 +26,7 @@ func TestCaveatsOfRuns(t *testing.T) {
 		{[]*result.Run{of("raft", 1, good), of("raft", 2, good)}, "[]"},
 		{[]*result.Run{of("raft", 1, good), of("paxos", 1, bad)}, "[]"},
 		{[]*result.Run{of("raft", 1, good), of("paxos", 1, good)}, "[" + useCompare + "]"},
-		{[]*result.Run{of("raft", 1, good), of("paxos", 1, cut)}, "[The figures of paxos cover only a part of the duration. " + useCompare + "]"},
+		{[]*result.Run{of("raft", 1, good), of("paxos", 1, cut)}, "[" + useCompare + "]"},
 		{[]*result.Run{of("raft", 1, good), of("raft", 2, bad)}, "[A median ignores invalid and interrupted runs, unless there are no others.]"},
 	} {
 		if got := fmt.Sprint(caveatsOfRuns(nameRuns(fileOf(c.runs...)))); got != c.want {

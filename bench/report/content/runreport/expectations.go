@@ -120,3 +120,17 @@ func missed(files []RunFile) doc.Facts {
 	text := fmt.Sprintf("%d of %s: %s", len(what), doc.Plural(n, "expectation"), strings.Join(what[:min(len(what), wording.MaxNamed)], ", "))
 	return doc.Facts{{Label: "Missed", Tone: doc.Bad, Alarm: true, Items: []string{text}}}
 }
+
+// doubtsAbout returns the reasons why the run of an expectation cannot support the figure that it judged.
+func doubtsAbout(x *result.Expectation, runs []namedRun) (reasons []string) {
+	r := lists.Find(runs, func(r namedRun) bool { return r.Protocol == x.Protocol && r.Seed == x.Seed })
+	if r == nil {
+		return nil
+	}
+	for _, f := range r.findings {
+		if reason := f.Doubts(measure.Lookup(x.Metric)); reason != "" {
+			reasons = append(reasons, reason)
+		}
+	}
+	return reasons
+}

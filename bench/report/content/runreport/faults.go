@@ -106,7 +106,7 @@ func unavailable(r *result.Run) doc.Facts {
 	}
 	text := wording.Time(f) + ": the longest time without an acknowledgement" + inOneGroup(r)
 	if f.AtLeast {
-		text += "; an outage had not ended"
+		text += "; a gap was still open at the end"
 	}
 	facts := doc.Labeled("Unavailable", text)
 	if writes, longer := longerWriteOutage(r); longer {

@@ -50,14 +50,6 @@ func whenAborted(r *result.Run) string {
 	return " to protect the cluster"
 }
 
-// howCut returns the word for what ended a partial run.
-func howCut(r *result.Run) string {
-	if r.Aborted != "" {
-		return "aborted"
-	}
-	return "interrupted"
-}
-
 // safetyFacts returns the alarms of [safetyAlarms] for a report that has no section for each run.
 // They include the repair steps.
 func safetyFacts(runs []namedRun) (out doc.Facts) {

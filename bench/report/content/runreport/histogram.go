@@ -2,6 +2,7 @@ package runreport
 
 import (
 	"math"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -33,9 +34,16 @@ func measuresCommits(r *result.Run) bool {
 	return r.Covers(result.AspectCommits) && r.Covers(result.AspectInternals)
 }
 
-// histograms returns the histograms of the commit latency and the response time, each with its own buckets.
+// histograms returns the histograms of the commit latency and the response time, each with its own buckets. If they
+// are equal, one table stands for both.
 func histograms(limit int, runs ...namedRun) []doc.Block {
-	return []doc.Block{histogram(commitLatency, limit, runs), histogram(responseTime, limit, runs)}
+	blocks := []doc.Block{histogram(commitLatency, limit, runs), histogram(responseTime, limit, runs)}
+	tables := doc.Only[*doc.Table](blocks)
+	if len(tables) == 2 && reflect.DeepEqual(tables[0].Rows, tables[1].Rows) {
+		tables[0].Title = "Commit and response"
+		return blocks[:1]
+	}
+	return blocks
 }
 
 // briefHistograms returns both histograms of a run side by side.

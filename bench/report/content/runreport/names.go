@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -17,14 +18,18 @@ type namedRun struct {
 	name   string // unique within the document
 	family string // the protocol, if the runs differ only by seed; otherwise ""
 	style  doc.Style
+
+	findings []finding.Finding
 }
 
-// nameRuns gives each run the shortest unique name.
+// nameRuns assesses each run, and gives it the shortest unique name.
 func nameRuns(files []RunFile) []namedRun {
 	var out []namedRun
 	for i := range files {
 		for k := range files[i].Runs {
-			out = append(out, namedRun{Run: &files[i].Runs[k], file: &files[i], style: doc.Style(len(out) + 1)})
+			r := namedRun{Run: &files[i].Runs[k], file: &files[i], style: doc.Style(len(out) + 1)}
+			r.findings = finding.Assess(&r.file.config, r.Run)
+			out = append(out, r)
 		}
 	}
 	if len(files) == 1 && repeatsSeeds(out) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
@@ -23,12 +24,12 @@ func operationBlocks(r *result.Run, periods []result.Period) []doc.Block {
 	out := operationsWithoutRow(r, periods)
 	for i := range shown {
 		if o := &shown[i]; o.Status == result.OperationDone && o.Reason != "" {
-			out = append(out, doc.Note(operationAt(o)+": "+o.Reason))
+			out = append(out, doc.Note(finding.OperationAt(o)+": "+o.Reason))
 		} else if f := faultDuring(r, o); f != nil {
-			out = append(out, doc.Note(fmt.Sprintf("%s: its figures include the effect of the %s at %s", operationAt(o), f.Action, doc.Seconds(f.At))))
+			out = append(out, doc.Note(fmt.Sprintf("%s: its figures include the effect of the %s at %s", finding.OperationAt(o), f.Action, doc.Seconds(f.At))))
 		}
 		if shown[i].Forced {
-			out = append(out, doc.Note(operationAt(&shown[i])+" was forced, so it was not checked for unresponsive replicas"))
+			out = append(out, doc.Note(finding.OperationAt(&shown[i])+" was forced, so it was not checked for unresponsive replicas"))
 		}
 	}
 	if slices.ContainsFunc(r.Operations, func(o result.Operation) bool { return o.Unchecked }) {
@@ -36,9 +37,6 @@ func operationBlocks(r *result.Run, periods []result.Period) []doc.Block {
 	}
 	return append(out, slices.Concat(notDone(r), handovers(r), finalMembers(r)))
 }
-
-// operationAt names an operation and its start.
-func operationAt(o *result.Operation) string { return o.Name() + " at " + doc.Seconds(o.Start()) }
 
 // operationFigures returns the figures that an operation has, such as "longest pause 2.38ms".
 func operationFigures(r *result.Run, o *result.Operation) (figures []string) {
@@ -78,7 +76,7 @@ func operationsWithoutRow(r *result.Run, periods []result.Period) []doc.Block {
 	})
 	shown := others[:min(len(others), 2*listed)]
 	facts := lists.Map(shown, func(o result.Operation) doc.Fact {
-		return doc.Fact{Label: "Operation", Items: []string{operationAt(&o) + ": " + strings.Join(operationFigures(r, &o), ", ")}}
+		return doc.Fact{Label: "Operation", Items: []string{finding.OperationAt(&o) + ": " + strings.Join(operationFigures(r, &o), ", ")}}
 	})
 	return []doc.Block{doc.Facts(facts), notShown(len(others) - len(shown))}
 }
@@ -92,32 +90,10 @@ func faultDuring(r *result.Run, o *result.Operation) *result.Fault {
 func notDone(r *result.Run) (facts doc.Facts) {
 	for i := range r.Operations {
 		if o := &r.Operations[i]; o.Status != result.OperationDone && len(facts) < listed {
-			facts = append(facts, doc.Fact{Label: "Not done", Tone: doc.Bad, Items: []string{operationAt(o) + " " + howItEnded(o) + ": " + o.Reason}})
+			facts = append(facts, doc.Fact{Label: "Not done", Tone: doc.Bad, Items: []string{finding.OperationAt(o) + " " + finding.HowItEnded(o) + ": " + o.Reason}})
 		}
 	}
 	return facts
-}
-
-// howItEnded is the predicate of a sentence about an operation.
-func howItEnded(o *result.Operation) string {
-	if o.At == nil {
-		return "did not start"
-	}
-	took := doc.Duration(float64(*o.Until - *o.At))
-	switch o.Status {
-	case result.OperationDone:
-		return "took " + took
-	case result.OperationUnfinished:
-		return "was unfinished after " + took
-	}
-	verb := "failed"
-	if o.Status == result.OperationRefused {
-		verb = "was refused"
-	}
-	if *o.Until == *o.At {
-		return verb + " immediately"
-	}
-	return verb + " after " + took
 }
 
 // handovers lists the elections that operations caused.
@@ -199,37 +175,19 @@ func memberLanes(r *result.Run) (lanes []doc.Lane) {
 	return lanes
 }
 
-// findingOfOperations summarizes the operations of a run in one sentence, or returns "".
+// findingOfOperations summarizes the operations of a run in one sentence. It returns "" unless all are done.
 func findingOfOperations(r *result.Run) string {
 	n := len(r.Operations)
-	if o := lists.Find(r.Operations, func(o result.Operation) bool { return o.Status != result.OperationDone }); o != nil {
-		if n == 1 {
-			return fmt.Sprintf("The operation did not complete: %s %s.", operationAt(o), howItEnded(o))
-		}
-		return fmt.Sprintf("%d of %s did not complete: %s %s.", r.OperationsNotDone(), doc.Plural(n, "operation"), operationAt(o), howItEnded(o))
-	}
 	duration, known := values.Of(r, "operation.duration")
-	if !known {
+	if !known || r.OperationsNotDone() > 0 {
 		return ""
 	}
 	text := fmt.Sprintf("The longest of %d operations took %s", n, wording.Time(duration))
 	if n == 1 {
-		text = "The operation (" + operationAt(&r.Operations[0]) + ") took " + wording.Time(duration)
+		text = "The operation (" + finding.OperationAt(&r.Operations[0]) + ") took " + wording.Time(duration)
 	}
 	if pause, known := values.Of(r, "operation.pause"); known {
 		text += ", and the longest pause for clients was " + wording.Time(pause) + inOneGroup(r)
 	}
 	return text + "."
-}
-
-// operationAlarms returns a sentence for each of the first valid runs with an operation that is not done.
-// The finding of a single run says that itself.
-func operationAlarms(runs []namedRun) (alarms []string) {
-	for i := range runs {
-		if r := &runs[i]; len(runs) > 1 && len(alarms) < wording.MaxNamed && r.valid() && r.OperationsNotDone() > 0 {
-			finding := findingOfOperations(r.Run)
-			alarms = append(alarms, "With "+r.name+", "+strings.ToLower(finding[:1])+finding[1:])
-		}
-	}
-	return alarms
 }

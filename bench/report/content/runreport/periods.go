@@ -1,7 +1,6 @@
 package runreport
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -9,7 +8,6 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
-	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/columns"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -178,32 +176,4 @@ func periodMedians(reads bool) (metrics []measure.Metric) {
 		}
 	}
 	return metrics
-}
-
-// findingOfPeriods names the medians that a fault or an operation changed for the rest of a run, or returns "".
-func findingOfPeriods(c *config.Config, r *result.Run) string {
-	return wording.Sentences(lists.Map(finding.LastingChanges(c, r), func(change finding.LastingChange) string {
-		when := "From " + doc.Seconds(change.Since.From) + " on"
-		switch {
-		case change.Failover && len(r.Failovers()) == 1:
-			when = "After the failover"
-		case change.Failover:
-			when = "After the failover that ended at " + doc.Seconds(change.Since.From)
-		}
-		subject := "response time"
-		if change.Latency != "response" {
-			subject += " of " + change.Latency + "s"
-		}
-		return fmt.Sprintf("%s, the median %s was %s instead of %s.", when, subject, wording.Time(change.After), wording.Time(change.Before))
-	})...)
-}
-
-// findingOfTakeover explains an outage that continued long after the election, or returns "".
-func findingOfTakeover(c *config.Config, r *result.Run) string {
-	e, wait := finding.SlowTakeover(c, r)
-	if e == nil {
-		return ""
-	}
-	return fmt.Sprintf("The new leader, n%d, was elected after %s, but then spent %s applying its backlog (--apply-latency %s).",
-		e.Leader, doc.Duration(float64(*e.Elected-*e.Crash)), wording.Time(wait), doc.Short(int64(c.ApplyLatency)))
 }

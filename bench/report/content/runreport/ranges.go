@@ -26,7 +26,8 @@ func rangesOfRuns(runs []namedRun) string {
 	}
 	text = wording.Sentences(text+".", limitedByLoad(runs))
 	allHadFaults := !slices.ContainsFunc(runs, func(r namedRun) bool { return applied(r.Run) == 0 })
-	if gap := rangeOf(runs, "unavailable", wording.Time); gap != "" && allHadFaults {
+	someHadOutage := slices.ContainsFunc(runs, namedRun.hadOutage)
+	if gap := rangeOf(runs, "unavailable", wording.Time); gap != "" && allHadFaults && someHadOutage {
 		text += " The longest time without an acknowledgement was " + gap + inOneGroup(runs[0].Run) + "."
 	}
 	return text

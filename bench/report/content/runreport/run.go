@@ -4,11 +4,11 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -40,7 +40,6 @@ func Run(f *result.File, rerun []string) (*doc.Document, error) {
 	}
 	sum := doc.Section{Summary: true}
 	sum.Add(latencyFigure(runs))
-	sum.Add(wording.Interrupted(f.Interrupted))
 	sum.Add(roundTripsOfRuns(runs)...)
 	if repeated {
 		sum.Add(warningsOfRuns(runs, anyWarning))
@@ -84,64 +83,6 @@ func bottlenecks(runs []namedRun) doc.Facts {
 // needsSection reports whether something happened to the run that a table of several runs cannot explain.
 func (r namedRun) needsSection() bool { return !r.valid() || r.Interrupted || r.unhealthy() }
 
-// runsOpening returns the first section of a text report. Invalid runs, unstable clusters and missed
-// expectations come before any figure.
-func runsOpening(files []RunFile, runs []namedRun) doc.Section {
-	if len(runs) == 0 {
-		return wording.Opening("Nothing was measured.", "")
-	}
-	var alarms []string
-	void := voidRuns(runs)
-	if len(void) > 0 {
-		alarms = append(alarms, whyInvalid(&void[0]))
-	}
-	if len(void) > 1 {
-		alarms = append(alarms, "The results of "+someOf(void[1:], runs)+" are not valid either.")
-	}
-	alarms = append(alarms, safetyAlarms(runs)...)
-	alarms = append(alarms, stabilityAlarms(runs)...)
-	alarms = append(alarms, operationAlarms(runs)...)
-	subject := "The scenario"
-	if files[0].Scenario == "" {
-		subject = "The benchmark"
-	}
-	for _, f := range missed(files) {
-		alarms = append(alarms, subject+" missed "+f.Items[0]+".")
-	}
-	finding, caveat := findingOfRuns(runs)
-	finding = wording.Sentences(finding, diskDoubts(runs))
-	if finding != "" && len(runs) == 1 { // The table of several runs refers to the warnings.
-		finding = wording.Sentences(finding, seeWarnings(runs))
-	}
-	if len(alarms) > 0 {
-		return wording.Opening(wording.Sentences(alarms...), wording.Sentences(finding, caveat))
-	}
-	return wording.Opening(finding, caveat)
-}
-
-// seeWarnings refers the reader to the warnings that affect the figures. It returns "" if there are none.
-func seeWarnings(runs []namedRun) string {
-	switch len(warningsOfRuns(runs, affectsFigures)) {
-	case 0:
-		return ""
-	case 1:
-		return "See the warning below."
-	}
-	return "See the warnings below."
-}
-
-// whyInvalid explains why the results of a run are not valid.
-func whyInvalid(r *namedRun) string {
-	if r.Outcome() != result.OutcomeIncorrect && r.Error != "" {
-		return "The run of " + r.name + " failed: " + strings.TrimSuffix(wording.OneLine(r.Error), ".") + "."
-	}
-	text := "The run of " + r.name + " is " + r.Verdict.Word() + ", so its results are not valid."
-	if failed := failedChecks(r.Run); len(failed) > 0 {
-		text += " It did not pass " + doc.Plural(len(failed), "check") + ": " + doc.And(failed) + "."
-	}
-	return text
-}
-
 func run(named namedRun) doc.Section {
 	c, e, r := &named.file.config, &named.file.Environment, named.Run
 	s := doc.Section{Title: doc.List(wording.Texts(wording.Headline(c, r))...)}
@@ -184,7 +125,7 @@ func throughput(c *config.Config, r *result.Run) doc.Facts {
 	}
 	over := "over " + doc.Short(r.Measured)
 	if r.Interrupted {
-		over = "over " + doc.Short(r.Measured/1e7*1e7) + " of " + doc.Short(int64(c.Duration)) + ": " + howCut(r)
+		over = "over " + doc.Short(r.Measured/1e7*1e7) + " of " + doc.Short(int64(c.Duration))
 	} else if r.Outcome() == result.OutcomeUndecided && r.Measured > 0 && r.Measured < int64(c.Duration) {
 		over = "over " + doc.Short(r.Measured/1e7*1e7) + " of " + doc.Short(int64(c.Duration)) + ": ended early"
 	}
@@ -292,10 +233,18 @@ func latency(c *config.Config, r *result.Run) (out []doc.Block) {
 	if n := r.Latency.Response.Unanswered; n > 0 {
 		out = append(out, doc.Note("> marks a lower bound: "+unanswered(n)))
 	}
-	if c.Rate == 0 && len(r.Faults)+len(r.Operations) > 0 {
+	if c.Rate == 0 && delayedClients(c, r) {
 		out = append(out, doc.Note("closed-loop clients send nothing during an outage, so the quantiles understate the delay that an outage causes; use --rate to keep sending"))
 	}
 	return append(out, notes...)
+}
+
+// delayedClients reports whether a fault or an operation may have kept clients waiting for longer than usual.
+func delayedClients(c *config.Config, r *result.Run) bool {
+	delays := func(f finding.Finding) bool {
+		return f.Code == result.FindingOutage || f.Code == result.FindingDegraded
+	}
+	return len(r.Operations) > 0 || partialOutages(r) || slices.ContainsFunc(finding.Assess(c, r), delays)
 }
 
 // unanswered explains how n unanswered commands enter a latency distribution.

@@ -12,8 +12,8 @@ import (
 	"github.com/consbench/consbench/bench/report/content"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -54,11 +54,9 @@ func Runs(files []RunFile) (*doc.Document, error) {
 	top := doc.Section{Summary: true}
 	alarms := append(invalidRuns(runs), missed(files)...)
 	top.Add(alarms, safetyFacts(runs))
-	for _, text := range append(stabilityAlarms(runs), operationAlarms(runs)...) {
-		top.Add(doc.Finding(text))
-	}
-	top.Add(wording.Opening(findingOfRuns(runs)).Blocks...)
-	top.Add(doc.Finding(diskDoubts(runs)))
+	top.Add(opening(runs, nil, "").Blocks...)
+	top.Add(interruption(files, runs))
+	d.Problems = sentences(runs, func(f finding.Finding) bool { return isProblem(f) && f.Code.IsFinding() })
 	top.Add(caveatsOfRuns(runs)...)
 	top.Add(bottlenecks(runs))
 	for i := range files {
@@ -130,27 +128,6 @@ func definitionDifferences(files []RunFile) doc.Facts {
 	return nil
 }
 
-// findingOfRuns gives the throughput, the response time and the longest outage of the valid runs.
-func findingOfRuns(runs []namedRun) (finding, caveat string) {
-	if len(runs) > 1 {
-		return rangesOfRuns(runs), ""
-	}
-	if len(runs) == 0 || !runs[0].valid() {
-		return "", ""
-	}
-	r := runs[0].Run
-	if r.Interrupted && !r.AbortedInWarmup() {
-		caveat = "The run was " + howCut(r) + ", so these figures cover only a part of it."
-	}
-	finding = findingOfRun(r)
-	if wait := longestWait(r); wait != "" {
-		finding += " The longest response time was " + wait + "."
-	}
-	c := &runs[0].file.config
-	finding = wording.Sentences(finding, findingOfTakeover(c, r), findingOfPeriods(c, r))
-	return wording.Sentences(finding, findingOfOperations(r)), caveat
-}
-
 // useCompare follows every table of runs that a reader might take for a comparison.
 const useCompare = "To test whether a difference is more than chance, use consbench compare."
 
@@ -161,15 +138,12 @@ func caveatsOfRuns(runs []namedRun) []doc.Block {
 	}
 	valid := lists.Filter(runs, namedRun.valid)
 	partial := lists.Filter(valid, func(r namedRun) bool { return r.Interrupted })
-	var cut, excluded string
-	if len(partial) > 0 {
-		cut = "The figures of " + someOf(partial, runs) + " cover only a part of the duration."
-	}
+	var excluded string
 	if isRepeated(runs) && len(valid)-len(partial) < len(runs) {
 		excluded = "A median ignores invalid and interrupted runs, unless there are no others."
 	}
 	var s doc.Section
-	s.Add(doc.Text(wording.Sentences(cut, excluded, skippedFaults(runs), winnersOfRuns(runs), thriftyNote(valid))))
+	s.Add(doc.Text(wording.Sentences(excluded, skippedFaults(runs), winnersOfRuns(runs), thriftyNote(valid))))
 	if r := lists.Find(valid, func(r namedRun) bool { return r.file.config.SyncDistribution != nil }); r != nil {
 		s.Add(syncModel(&r.file.config, r.Run))
 	}
@@ -199,46 +173,6 @@ func skippedFaults(runs []namedRun) string {
 		return fmt.Sprintf("Some faults were skipped, so the number of injected faults varies from %d to %d per run.", slices.Min(counts), slices.Max(counts))
 	}
 	return "Some faults were skipped, so the number of injected faults differs: " + strings.Join(parts, ", ") + "."
-}
-
-func findingOfRun(r *result.Run) string {
-	if r.AbortedInWarmup() {
-		return "Nothing was measured."
-	}
-	if r.Commands.Acknowledged == 0 {
-		return "No command was acknowledged."
-	}
-	text := "Throughput was " + rate(r, r.Throughput) + " commands per second."
-	if r.Reads != nil {
-		if text = wording.Sentences(text, findingOfKinds(r)); applied(r) > 0 {
-			text = wording.Sentences(text, outagesOfKinds(r))
-		}
-		return text
-	}
-	text = wording.Sentences(text, medianAndTail(r, "response", "Response time was"))
-	n := applied(r)
-	if n == 0 {
-		return text
-	}
-	worst := slices.MaxFunc(lists.Filter(r.Faults, wasApplied), func(a, b result.Fault) int { return cmp.Compare(a.Unavailable, b.Unavailable) })
-	what := fmt.Sprintf("(%s at %s), no command was acknowledged for %s%s.", strings.TrimSpace(worst.Action+" "+worst.Target), doc.Seconds(worst.At), wording.Time(values.Outage(&worst)), inOneGroup(r))
-	if n > 1 {
-		return text + fmt.Sprintf(" After the worst of %d faults ", n) + what
-	}
-	return text + " Around the fault " + what
-}
-
-// medianAndTail completes a sentence with the median and the p99 of a latency. It returns "" if the median is unknown.
-func medianAndTail(r *result.Run, latency, start string) string {
-	p50, known := values.Of(r, latency+".p50")
-	if !known {
-		return ""
-	}
-	text := start + " " + wording.Time(p50) + " at the median"
-	if p99, known := values.Of(r, latency+".p99"); known {
-		text += " and " + wording.Time(p99) + " at p99"
-	}
-	return text + "."
 }
 
 // failures returns the fault table of each run.

@@ -1,6 +1,7 @@
 package runreport
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -46,16 +47,16 @@ func TestFinding(t *testing.T) {
 		want   string
 	}{
 		{func(*result.Run) {}, "Throughput was 12,345 commands per second. Response time was 2.00ms at the median and 3.00ms at p99. After the worst of 2 faults (crash n3 at 1.00s), no command was acknowledged for 171ms."},
-		{func(r *result.Run) { r.Faults = r.Faults[1:] }, "Throughput was 12,345 commands per second. Response time was 2.00ms at the median and 3.00ms at p99. Around the fault (crash n2 at 2.00s), no command was acknowledged for 1.00ms."},
+		{func(r *result.Run) { r.Faults = r.Faults[:1] }, "Throughput was 12,345 commands per second. Response time was 2.00ms at the median and 3.00ms at p99. Around the fault (crash n3 at 1.00s), no command was acknowledged for 171ms."},
 		{func(r *result.Run) { r.Faults, r.Latency.Response.P99 = nil, nil }, "Throughput was 12,345 commands per second. Response time was 2.00ms at the median."},
 		{func(r *result.Run) { r.Commands.Acknowledged = 0 }, "No command was acknowledged."},
 		{func(r *result.Run) { r.Error = "disk full" }, "FAILED: raft: disk full: the results are not valid"},
 		{func(r *result.Run) { r.Verdict = result.Verdict{} }, "UNCHECKED: raft: the results are not valid"},
-		{func(r *result.Run) { r.Interrupted, r.Faults, r.Latency.Response.P50 = true, nil, nil }, "Throughput was 12,345 commands per second. The run was interrupted, so these figures cover only a part of it."},
+		{func(r *result.Run) { r.Interrupted, r.Faults, r.Latency.Response.P50 = true, nil, nil }, "Throughput was 12,345 commands per second."},
 		{func(r *result.Run) {
 			r.Interrupted, r.Aborted, r.Measured, r.Faults, r.Latency.Response.P50 = true, "quota", 1e9, nil, nil
 		}, "ABORTED: raft: the load was stopped to protect the cluster" +
-			"Throughput was 12,345 commands per second. The run was aborted, so these figures cover only a part of it."},
+			"Throughput was 12,345 commands per second."},
 		{func(r *result.Run) { r.Interrupted, r.Aborted, r.Measured = true, "quota", 0 },
 			"ABORTED: raft: the load was stopped in the warm-up to protect the cluster" + "Nothing was measured."},
 		{func(r *result.Run) {
@@ -65,7 +66,8 @@ func TestFinding(t *testing.T) {
 		r := single()
 		c.change(r)
 		runs := nameRuns(fileOf(r))
-		if got := contenttest.FactLines(invalidRuns(runs)) + contenttest.FactLines(safetyFacts(runs)) + wording.Sentences(findingOfRuns(runs)); got != c.want {
+		alarms := contenttest.FactLines(invalidRuns(runs)) + contenttest.FactLines(safetyFacts(runs))
+		if got := alarms + strings.Trim(fmt.Sprint(opening(runs, nil, "").Blocks), "[]"); got != c.want {
 			t.Errorf("%q, want %q", got, c.want)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -108,7 +109,7 @@ func timeline(r *result.Run) *doc.Figure {
 	}
 	for i := range r.Operations {
 		if o := &r.Operations[i]; o.At != nil {
-			happened("operation", *o.At, max(*o.Until, *o.At+1), o.Name(), "started at "+doc.Seconds(*o.At)+" and "+howItEnded(o))
+			happened("operation", *o.At, max(*o.Until, *o.At+1), o.Name(), "started at "+doc.Seconds(*o.At)+" and "+finding.HowItEnded(o))
 		}
 	}
 	for _, e := range r.Elections {

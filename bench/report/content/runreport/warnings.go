@@ -16,10 +16,17 @@ import (
 )
 
 func warnings(r *result.Run) (out doc.Facts) {
-	for i, w := range r.Warnings {
-		out = append(out, doc.Fact{Label: "Warning " + strconv.Itoa(i+1), Tone: doc.Doubt, Items: []string{w}})
+	for i, w := range listedWarnings(r) {
+		out = append(out, doc.Fact{Label: "Warning " + strconv.Itoa(i+1), Tone: doc.Doubt, Items: []string{w.Text}})
 	}
 	return out
+}
+
+// listedWarnings returns the warnings of a run, except the one that [interruption] states.
+func listedWarnings(r *result.Run) []result.Warning {
+	return slices.DeleteFunc(r.CodedWarnings(), func(w result.Warning) bool {
+		return w.Code == result.WarnPartial && wasSignalled(r)
+	})
 }
 
 // Filters for [warningsOfRuns]. Too few samples only leave a quantile blank, and do not affect the
@@ -31,7 +38,7 @@ func affectsFigures(w result.Warning) bool { return !lacksSamples(w) }
 // warningsOfRuns returns the selected warnings of all runs. A warning that several runs share appears once.
 func warningsOfRuns(runs []namedRun, selected func(result.Warning) bool) doc.Facts {
 	texts := mergeTexts(runs, func(r namedRun) []string {
-		return lists.Map(lists.Filter(r.CodedWarnings(), selected), func(w result.Warning) string {
+		return lists.Map(lists.Filter(listedWarnings(r.Run), selected), func(w result.Warning) string {
 			if len(runs) > 1 && lacksSamples(w) { // the counts differ
 				return "there were too few responses for some quantiles, which are left blank"
 			}

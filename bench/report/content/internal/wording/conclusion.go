@@ -43,7 +43,7 @@ func Conclusion(f *finding.Comparison, ownLimits ...doc.Fact) []doc.Block {
 	if slices.ContainsFunc(limits, func(limit doc.Fact) bool { return limit.Label == guaranteesLabel }) {
 		guarantees = "Their guarantees differ."
 	}
-	changes := append(largestChanges(f.Sides[0], others), notTried(f)...)
+	changes := append(largestChanges(others), notTried(f)...)
 	return headline(Sentences(workloads, answer(f.Sides[0], others), guarantees), changes)
 }
 
@@ -58,25 +58,16 @@ func isIdentical(s finding.Side) bool {
 }
 
 // largestChanges returns the facts that name the largest changes of each side.
-func largestChanges(base finding.Side, sides []finding.Side) doc.Facts {
-	orNone := func(s finding.Side, c *finding.Change) string {
-		switch {
-		case c != nil && c.Wait != nil:
+func largestChanges(sides []finding.Side) doc.Facts {
+	withWait := func(c *finding.Change) string {
+		if c != nil && c.Wait != nil {
 			return ChangeText(c) + ", with " + ChangeText(c.Wait)
-		case c != nil:
-			return ChangeText(c)
-		case !isRanked(s):
-			return "not ranked"
-		case s.Standing == finding.Undecided:
-			return "these runs cannot tell"
-		case s.Guarantees != base.Guarantees:
-			return "none found in performance"
 		}
-		return "none found"
+		return ChangeText(c)
 	}
 	return slices.Concat(
-		perSide("Gain", sides, func(s finding.Side) string { return orNone(s, s.Gain) }),
-		perSide("Loss", sides, func(s finding.Side) string { return orNone(s, s.Loss) }),
+		perSide("Gain", sides, func(s finding.Side) string { return withWait(s.Gain) }),
+		perSide("Loss", sides, func(s finding.Side) string { return withWait(s.Loss) }),
 		perSide("Cause", sides, decisiveWinners),
 		perSide("Added cost", sides, func(s finding.Side) string { return ChangeText(s.Cost) }),
 		perSide("Saved cost", sides, func(s finding.Side) string { return ChangeText(s.Saving) }),

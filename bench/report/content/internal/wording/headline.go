@@ -105,6 +105,9 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 	if c.Read != "" {
 		add(aboutOther, c.Read+" reads")
 	}
+	for _, text := range otherSettings(c) {
+		add(aboutOther, text)
+	}
 	add(AboutSeed, "seed "+strconv.FormatUint(r.Seed, 10))
 	return parts
 }

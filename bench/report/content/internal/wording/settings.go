@@ -1,0 +1,52 @@
+package wording
+
+import (
+	"slices"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// wordedSettings are the settings that [Headline] puts in words, or that a report states beside its figures.
+var wordedSettings = []string{
+	"protocol", "nodes", "groups", "active-groups", "sleep", "loops", "group-log", "q1", "q2", "out-of-order",
+	"network", "processes", "topology", "delay", "jitter", "loss", "bandwidth", "cost", "cores",
+	"storage", "fsync", "sync-latency", "phase", "rate", "arrival", "propose", "cold-start", "size",
+	"keys", "conflicts", "key-distribution", "mix", "read-ratio", "read-mode", "max-clock-drift", "apply-latency", "read",
+	"seed", "repeat", "duration", "fault",
+}
+
+// accessSettings say where a system and its files are, and how to reach them. They do not describe the benchmark,
+// and some are private.
+var accessSettings = []string{
+	"exec", "start", "system", "endpoints", "cluster", "load", "listen", "dir", "keep", "key-prefix", "storage-limit",
+	"certs", "insecure", "cacert", "cert", "key", "insecure-skip-tls-verify", "user", "credentials",
+}
+
+// otherSettings returns the flags of all other settings that differ from their defaults, so that a headline cannot
+// miss a new setting.
+func otherSettings(c *config.Config) (flags []string) {
+	if c.Nodes <= 0 || c.Nodes > smr.MaxNodes { // a damaged file
+		return nil
+	}
+	omitted := slices.Concat(wordedSettings, accessSettings)
+	if c.Rate == 0 && len(c.Phases) == 0 {
+		omitted = append(omitted, "clients", "inflight") // They describe a closed loop.
+	}
+	if c.Network == config.NetworkSim {
+		omitted = append(omitted, "gogc", "verify-all", "check") // They take no simulated time.
+	}
+	for _, f := range config.RerunFlags(*c) {
+		name := "--" + f.Setting.Name
+		switch {
+		case slices.Contains(omitted, f.Setting.Name), f.Value == "":
+		case f.Value == "true":
+			flags = append(flags, name)
+		case f.Value == "false":
+			flags = append(flags, name+"=false")
+		default:
+			flags = append(flags, name+" "+f.Value)
+		}
+	}
+	return flags
+}

@@ -1,0 +1,193 @@
+package runreport
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/consbench/consbench/bench/report/content/internal/wording"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// opening returns the start of every report of runs. The alarms and the serious findings come before any figure, and
+// the other findings follow the figures. ending is a last sentence about the figures, or "".
+func opening(runs []namedRun, alarms []string, ending string) doc.Section {
+	problems := wording.Sentences(append(alarms, sentences(runs, isProblem)...)...)
+	// The figures of several runs, and those of reads and writes, include their outages.
+	outagesStated := len(runs) > 1 || allHaveReads(runs)
+	remarks := sentences(runs, func(f finding.Finding) bool {
+		return !f.Stored && !f.Serious() && !(outagesStated && f.Code == result.FindingOutage)
+	})
+	var figures string
+	switch {
+	case len(runs) == 0:
+		figures = "Nothing was measured."
+	case len(runs) > 1:
+		figures = wording.Sentences(rangesOfRuns(runs), wording.Sentences(remarks...))
+	case runs[0].valid():
+		r := runs[0]
+		if wait := longestWait(r.Run); wait != "" {
+			remarks = append(remarks, "The longest response time was "+wait+".")
+		}
+		figures = wording.Sentences(figuresOfRun(r), wording.Sentences(remarks...), findingOfOperations(r.Run), ending)
+	}
+	if problems == "" {
+		return wording.Opening(figures, "")
+	}
+	return wording.Opening(problems, figures)
+}
+
+// isProblem selects the findings that come first. The warnings of a run have their own lines.
+func isProblem(f finding.Finding) bool { return f.Serious() && !f.Stored }
+
+// sentences states the selected findings of runs in the order of their harm. A finding that several runs share
+// appears once, with the figures of the first.
+func sentences(runs []namedRun, selected func(finding.Finding) bool) (out []string) {
+	type occurrence struct {
+		finding.Finding
+		run namedRun
+	}
+	var all []occurrence
+	for _, r := range runs {
+		for _, f := range lists.Filter(r.findings, selected) {
+			all = append(all, occurrence{f, r})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b occurrence) int { return cmp.Compare(a.Rank(), b.Rank()) })
+	// Protocols can differ greatly in a finding, so only repetitions share a sentence despite different figures.
+	repetitions := lists.GroupBy(all, func(o occurrence) string {
+		if o.run.family == "" {
+			return o.Text()
+		}
+		return fmt.Sprint(o.run.family, o.Code, o.Metrics)
+	})
+	for _, g := range repetitions {
+		first := g.Values[0]
+		text := first.Text()
+		if len(runs) == 1 {
+			out = append(out, strings.ToUpper(text[:1])+text[1:]+".")
+			continue
+		}
+		affected := lists.Filter(runs, func(r namedRun) bool {
+			return slices.ContainsFunc(g.Values, func(o occurrence) bool { return o.run.Run == r.Run })
+		})
+		subject := someOf(affected, runs)
+		if slices.ContainsFunc(g.Values, func(o occurrence) bool { return o.Text() != text }) {
+			subject += fmt.Sprintf(" (for example seed %d)", first.run.Seed)
+		}
+		out = append(out, "With "+subject+", "+text+".")
+	}
+	return out
+}
+
+// runsOpening returns the first section of a text report, which states in sentences what a page shows as alarms.
+func runsOpening(files []RunFile, runs []namedRun) doc.Section {
+	var alarms []string
+	void := voidRuns(runs)
+	if len(void) > 0 {
+		alarms = append(alarms, whyInvalid(&void[0]))
+	}
+	if len(void) > 1 {
+		alarms = append(alarms, "The results of "+someOf(void[1:], runs)+" are not valid either.")
+	}
+	alarms = append(alarms, safetyAlarms(runs)...)
+	subject := "The scenario"
+	if files[0].Scenario == "" {
+		subject = "The benchmark"
+	}
+	for _, f := range missed(files) {
+		alarms = append(alarms, subject+" missed "+f.Items[0]+".")
+	}
+	s := opening(runs, alarms, seeWarnings(runs))
+	s.Add(interruption(files, runs))
+	return s
+}
+
+// interruption returns the only statement of a report about an interruption, or nil if there was none.
+func interruption(files []RunFile, runs []namedRun) doc.Block {
+	texts := mergeTexts(runs, func(r namedRun) []string {
+		if !wasSignalled(r.Run) {
+			return nil
+		}
+		measured := time.Duration(r.Measured).Round(time.Millisecond)
+		return []string{fmt.Sprintf("the figures cover only %v of %v", measured, r.file.config.Duration)}
+	})
+	if len(texts) == 0 { // The signal may have come between two runs.
+		return wording.Interrupted(slices.ContainsFunc(files, func(f RunFile) bool { return f.Interrupted }))
+	}
+	return doc.Doubt.Labeled("Interrupted", texts...)
+}
+
+// wasSignalled reports whether a signal cut the figures of a run short.
+func wasSignalled(r *result.Run) bool { return r.Interrupted && r.Aborted == "" && r.Error == "" }
+
+// figuresOfRun gives the throughput and the response time of a valid run, and says if its faults caused no outage.
+func figuresOfRun(named namedRun) string {
+	r := named.Run
+	if r.AbortedInWarmup() {
+		return "Nothing was measured."
+	}
+	if r.Commands.Acknowledged == 0 {
+		return "No command was acknowledged."
+	}
+	latencies := medianAndTail(r, "response", "Response time was")
+	if r.Reads != nil {
+		latencies = findingOfKinds(r)
+	}
+	var outages string
+	switch n := applied(r); {
+	case named.hadOutage():
+		outages = outagesOfKinds(r)
+	case n == 1:
+		outages = "The cluster kept responding after the fault (" + finding.FaultAt(lists.Find(r.Faults, wasApplied)) + ")."
+	case n > 1:
+		outages = fmt.Sprintf("The cluster kept responding after each of the %d faults.", n)
+	}
+	return wording.Sentences("Throughput was "+rate(r, r.Throughput)+" commands per second.", latencies, outages)
+}
+
+func (r namedRun) hadOutage() bool {
+	return slices.ContainsFunc(r.findings, func(f finding.Finding) bool { return f.Code == result.FindingOutage })
+}
+
+// medianAndTail completes a sentence with the median and the p99 of a latency. It returns "" if the median is unknown.
+func medianAndTail(r *result.Run, latency, start string) string {
+	p50, known := values.Of(r, latency+".p50")
+	if !known {
+		return ""
+	}
+	text := start + " " + wording.Time(p50) + " at the median"
+	if p99, known := values.Of(r, latency+".p99"); known {
+		text += " and " + wording.Time(p99) + " at p99"
+	}
+	return text + "."
+}
+
+// seeWarnings refers the reader to the warnings that affect the figures. It returns "" if there are none.
+func seeWarnings(runs []namedRun) string {
+	switch len(warningsOfRuns(runs, affectsFigures)) {
+	case 0:
+		return ""
+	case 1:
+		return "See the warning below."
+	}
+	return "See the warnings below."
+}
+
+// whyInvalid explains why the results of a run are not valid.
+func whyInvalid(r *namedRun) string {
+	if r.Outcome() != result.OutcomeIncorrect && r.Error != "" {
+		return "The run of " + r.name + " failed: " + strings.TrimSuffix(wording.OneLine(r.Error), ".") + "."
+	}
+	text := "The run of " + r.name + " is " + r.Verdict.Word() + ", so its results are not valid."
+	if failed := failedChecks(r.Run); len(failed) > 0 {
+		text += " It did not pass " + doc.Plural(len(failed), "check") + ": " + doc.And(failed) + "."
+	}
+	return text
+}

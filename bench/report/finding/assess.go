@@ -1,0 +1,125 @@
+package finding
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
+)
+
+// Finding is a conclusion about one run.
+type Finding struct {
+	Code     result.WarningCode
+	Severity result.Severity
+	Metrics  []string // the metrics that show it; nil if there are none
+
+	// From and Until are the period that it concerns, in nanoseconds since the start of the measured period.
+	From, Until int64
+
+	Evidence
+
+	// Stored marks a warning that the run recorded itself. Its text is in Detail.
+	Stored bool
+}
+
+// Evidence supports a finding. Each kind of finding sets only the fields that it needs.
+type Evidence struct {
+	Value  values.Figure // what was observed, in the unit of the first metric
+	Before values.Figure // what Value is compared with
+	Count  int           // of the events concerned, such as elections
+
+	Subject string // names the fault, the replica or the period
+	Detail  string // a phrase with further evidence, or with the remedy
+}
+
+// Assess returns the findings of a run of c in the order of their harm to users, followed by the run's warnings.
+// The figures of a run that is not valid show nothing, so it has only its warnings.
+func Assess(c *config.Config, r *result.Run) (findings []Finding) {
+	add := func(code result.WarningCode, f Finding) {
+		f.Code, f.Severity = code, code.Severity()
+		f.Until = cmp.Or(f.Until, r.Measured)
+		findings = append(findings, f)
+	}
+	if r.Error == "" && r.Verdict.Correct {
+		for _, k := range kinds {
+			for _, f := range k.detect(c, r) {
+				add(k.code, f)
+			}
+		}
+	}
+	for _, w := range r.CodedWarnings() {
+		add(w.Code, Finding{Evidence: Evidence{Detail: w.Text}, Stored: true})
+	}
+	return findings
+}
+
+// Serious returns the serious findings of a run of c that none of its warnings states, as results store them.
+func Serious(c *config.Config, r *result.Run) (serious []result.Finding) {
+	for _, f := range Assess(c, r) {
+		if f.Serious() && !r.Warned(f.Code) {
+			serious = append(serious, result.Finding{Code: f.Code, Text: f.Text()})
+		}
+	}
+	return serious
+}
+
+// Warnings returns the serious findings and the warnings of a run of c, which is what an experiment counts.
+func Warnings(c *config.Config, r *result.Run) []result.Warning {
+	return result.WithFindings(Serious(c, r), r.CodedWarnings())
+}
+
+// Serious reports whether f qualifies or invalidates a conclusion that rests on its run.
+func (f Finding) Serious() bool { return f.Severity != result.SeverityMinor }
+
+// Rank is the position of f in the order of [Assess]. It orders the findings of different runs.
+func (f Finding) Rank() int {
+	if f.Stored {
+		return len(kinds)
+	}
+	return slices.IndexFunc(kinds, func(k kind) bool { return k.code == f.Code })
+}
+
+// Text states f in a clause that has neither a capital letter at its start nor a full stop.
+func (f Finding) Text() string {
+	if f.Stored {
+		return f.Detail
+	}
+	return kinds[f.Rank()].text(f)
+}
+
+// Doubts returns the reason why the run of f cannot support its figure for a metric, or "" if f gives none.
+func (f Finding) Doubts(m measure.Metric) string {
+	isRate := m.Kind == measure.CommandRate
+	isElapsedTime := m.Unit == measure.Nanoseconds && !m.IsCost()
+	dependsOnDisk := isRate || isElapsedTime || m.Kind == measure.FailureCount
+	switch {
+	case f.Code == result.WarnDiskMeasurement && dependsOnDisk:
+		return unreliableDisk
+	case f.Code == result.WarnTooShort && dependsOnDisk:
+		return missesStalls
+	case f.Code == result.FindingOverloaded && m.Kind == measure.ClientLatency:
+		return "the latencies grow with the length of the run"
+	case (f.Code == result.WarnImprecise || f.Code == result.WarnLittlesLaw) && isRate:
+		return "a warning applies to the throughput"
+	}
+	return ""
+}
+
+// unreliableMeasurement promotes [result.WarnDiskMeasurement] to the opening of a report.
+func unreliableMeasurement(_ *config.Config, r *result.Run) []Finding {
+	if !r.Warned(result.WarnDiskMeasurement) {
+		return nil
+	}
+	return []Finding{{}}
+}
+
+// tooShort promotes [result.WarnTooShort] to the opening of a report. Its value is the duration that the run needs.
+func tooShort(c *config.Config, r *result.Run) []Finding {
+	if !r.Warned(result.WarnTooShort) {
+		return nil
+	}
+	return []Finding{{Evidence: Evidence{Value: values.Figure{Value: float64(c.DiskSpan())}}}}
+}

@@ -1,0 +1,115 @@
+package finding
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+const (
+	// degradedFactor is how many times worse than before the faults a period must be to count as degraded. The
+	// figures of the whole run then describe neither time.
+	degradedFactor = 2
+	// liveDegradedFactor replaces it for a live period that may not be steady, because other work on the machine can
+	// halve its speed for a while.
+	liveDegradedFactor = 5
+	// degradedResponses is the least length of a degraded period, in median response times before the faults. In a
+	// shorter one, the throughput depends on where its ends fall between two batches.
+	degradedResponses = 10
+	// briefestDegradation is the least length in any case. It leaves out the pause of a leadership transfer.
+	briefestDegradation = 100 * time.Millisecond
+)
+
+// degraded finds the worst period for the throughput of a closed loop and for each median, if that period was
+// far worse than the time before the first fault or operation. Outages and overload have their own findings.
+func degraded(c *config.Config, r *result.Run) (found []Finding) {
+	before := lastBefore(r)
+	if before == nil {
+		return nil
+	}
+	final := finalMedians(c, r)
+	candidates := lists.Filter(final, func(f Finding) bool { return worsening(f) >= degradedFactor })
+	factor := float64(degradedFactor)
+	if r.Network != config.NetworkSim {
+		factor = liveDegradedFactor
+	}
+	if overloaded(c, r) == nil {
+		for i := range r.Periods {
+			for _, f := range changesInPeriod(c, r, before, i) {
+				covers := func(lasting Finding) bool { return lasting.Metrics[0] == f.Metrics[0] && lasting.From <= f.From }
+				if worsening(f) >= factor && !slices.ContainsFunc(final, covers) {
+					candidates = append(candidates, f)
+				}
+			}
+		}
+	}
+	for _, g := range lists.GroupBy(candidates, func(f Finding) string { return f.Metrics[0] }) {
+		worst := slices.MaxFunc(g.Values, func(a, b Finding) int { return cmp.Compare(worsening(a), worsening(b)) })
+		found = append(found, worst)
+		// A change that lasts matters even if an earlier period was worse.
+		if first := g.Values[0]; first.Until >= r.Measured && first.From != worst.From {
+			found = append(found, first)
+		}
+	}
+	return found
+}
+
+// changesInPeriod returns the figures of period i that can be compared with those before the faults.
+func changesInPeriod(c *config.Config, r *result.Run, before *result.Period, i int) (changes []Finding) {
+	p := &r.Periods[i]
+	usual, known := reliableMedian(before, "response")
+	length := float64(p.Length) / float64(max(p.Occurrences, 1))
+	longEnough := known && length >= max(degradedResponses*usual.Value, float64(briefestDegradation))
+	if p.From < before.Until || p.Outage || !longEnough || !sameLoad(c, before, p) {
+		return nil
+	}
+	add := func(metric string, was, is values.Figure) {
+		evidence := Evidence{Before: was, Value: is, Subject: periodText(r, i)}
+		changes = append(changes, Finding{Metrics: []string{metric}, From: p.From, Until: p.Until, Evidence: evidence})
+	}
+	if isClosedLoop(*c) && before.Throughput != nil && p.Throughput != nil {
+		add("throughput", values.Figure{Value: *before.Throughput}, values.Figure{Value: *p.Throughput})
+	}
+	for _, name := range latenciesOf(r) {
+		earlier, later := before.NamedLatency(name), p.NamedLatency(name)
+		if earlier == nil || later == nil {
+			continue
+		}
+		was, knownBefore := values.OfLatency(earlier, "p50")
+		is, knownNow := values.OfLatency(later, "p50")
+		// The periods may have few samples, so they need the wider margin.
+		rose := knownBefore && knownNow && is.Value >= degradedFactor*was.Value
+		if rose && mediansApart(earlier, later, liveEvidence.margin) {
+			add(name+".p50", was, is)
+		}
+	}
+	return changes
+}
+
+// periodText names the time of period i.
+func periodText(r *result.Run, i int) string {
+	p := &r.Periods[i]
+	span := "from " + doc.Seconds(p.From) + " to " + doc.Seconds(p.Until)
+	switch {
+	case p.Occurrences > 1:
+		return "in " + doc.Plural(p.Occurrences, "period") + " " + span
+	case p.Until >= r.Measured:
+		return sinceText(r, i)
+	}
+	return span
+}
+
+// worsening returns how many times worse the value of f is than the one before.
+func worsening(f Finding) float64 {
+	if measure.Lookup(f.Metrics[0]).Better == measure.Higher {
+		return f.Before.Value / f.Value.Value
+	}
+	return f.Value.Value / f.Before.Value
+}

@@ -1,0 +1,82 @@
+package finding
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
+)
+
+// kind says how the findings with one code are detected and worded.
+type kind struct {
+	code   result.WarningCode
+	detect func(*config.Config, *result.Run) []Finding // [Assess] adds the code and the severity
+	text   func(Finding) string
+}
+
+// Phrases that several texts share.
+const (
+	notRecovered   = "the cluster had not recovered at the end of the run: "
+	uncertain      = "the figures are uncertain, because "
+	missesStalls   = "the run is too short for the rare stalls of its disk"
+	unreliableDisk = "the measurement of the disk is unreliable"
+)
+
+// kinds lists the findings in the order of their harm to users. A cause follows its effect.
+var kinds = []kind{
+	{result.FindingUnrecovered, unrecovered, func(f Finding) string { return notRecovered + f.Detail }},
+	{result.FindingLivelock, livelock, func(f Finding) string {
+		return "the elections were in a livelock for " + timeText(f.Value)
+	}},
+	{result.FindingShortTimeout, shortTimeout, func(f Finding) string {
+		return fmt.Sprintf("the election timeout is too short for the fault (%s), which allows round trips of %s; "+
+			"raise --election-timeout to %s", f.Subject, timeText(f.Value), f.Detail)
+	}},
+	{result.FindingOverloaded, overloaded, func(Finding) string {
+		return "the cluster did not keep up with the load, so its latencies grow with the length of the run"
+	}},
+	{result.FindingSlowRecovery, slowRecovery, func(f Finding) string { return notRecovered + f.Detail }},
+	{result.FindingDegraded, degraded, changeText},
+	{result.FindingNeedlessElections, needlessElections, func(f Finding) string {
+		return "the cluster held " + doc.Plural(f.Count, "election") + " " + f.Detail
+	}},
+	{result.WarnOperation, incompleteOperations, func(f Finding) string {
+		return f.Subject + " did not complete: " + f.Detail
+	}},
+	{result.WarnDiskMeasurement, unreliableMeasurement, func(Finding) string { return uncertain + unreliableDisk }},
+	{result.WarnTooShort, tooShort, func(f Finding) string {
+		return uncertain + missesStalls + ". It needs -d " + doc.Short(int64(f.Value.Value))
+	}},
+
+	{result.FindingOutage, worstOutage, func(f Finding) string {
+		when := "around the fault"
+		if f.Count > 1 {
+			when = fmt.Sprintf("after the worst of %d faults", f.Count)
+		}
+		return fmt.Sprintf("%s (%s), no command was acknowledged for %s%s", when, f.Subject, timeText(f.Value), f.Detail)
+	}},
+	{result.FindingSlowTakeover, slowTakeover, func(f Finding) string {
+		return fmt.Sprintf("the new leader, %s, was elected after %s, but then spent %s applying its backlog (%s)",
+			f.Subject, timeText(f.Before), timeText(f.Value), f.Detail)
+	}},
+	{result.FindingLastingChange, lastingChanges, changeText},
+}
+
+// changeText words a figure of a period that differs from the one before the faults.
+func changeText(f Finding) string {
+	family, _, _ := strings.Cut(f.Metrics[0], ".")
+	name := "response time"
+	switch family {
+	case "throughput":
+		return fmt.Sprintf("%s, throughput was %s/s instead of %s/s",
+			f.Subject, doc.Number(f.Value.Value), doc.Number(f.Before.Value))
+	case "read", "write":
+		name += " of " + family + "s"
+	}
+	return fmt.Sprintf("%s, the median %s was %s instead of %s", f.Subject, name, timeText(f.Value), timeText(f.Before))
+}
+
+func timeText(f values.Figure) string { return doc.Bound(doc.Duration(f.Value), f.AtLeast) }

@@ -1,0 +1,48 @@
+package finding
+
+import (
+	"fmt"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// incompleteOperations finds the operations that are not done, and describes the first.
+func incompleteOperations(_ *config.Config, r *result.Run) []Finding {
+	first := lists.Find(r.Operations, func(o result.Operation) bool { return o.Status != result.OperationDone })
+	if first == nil {
+		return nil
+	}
+	e := Evidence{Count: r.OperationsNotDone(), Subject: "the operation", Detail: OperationAt(first) + " " + HowItEnded(first)}
+	if n := len(r.Operations); n > 1 {
+		e.Subject = fmt.Sprintf("%d of %d operations", e.Count, n)
+	}
+	return []Finding{{From: first.Start(), Evidence: e}}
+}
+
+// OperationAt names an operation and its start.
+func OperationAt(o *result.Operation) string { return o.Name() + " at " + doc.Seconds(o.Start()) }
+
+// HowItEnded is the predicate of a sentence about an operation.
+func HowItEnded(o *result.Operation) string {
+	if o.At == nil {
+		return "did not start"
+	}
+	took := doc.Duration(float64(*o.Until - *o.At))
+	switch o.Status {
+	case result.OperationDone:
+		return "took " + took
+	case result.OperationUnfinished:
+		return "was unfinished after " + took
+	}
+	verb := "failed"
+	if o.Status == result.OperationRefused {
+		verb = "was refused"
+	}
+	if *o.Until == *o.At {
+		return verb + " immediately"
+	}
+	return verb + " after " + took
+}

@@ -1,0 +1,47 @@
+package result
+
+import "github.com/consbench/consbench/bench/support/lists"
+
+// Codes of findings. A warning records what only the runner could observe, whereas a finding follows from the figures
+// of a run. Each code needs a row in findingSeverities, and docs/reading.md lists them too.
+const (
+	FindingUnrecovered       WarningCode = "unrecovered"        // the run ended in an outage or a failover
+	FindingLivelock          WarningCode = "livelock"           // see [Livelock]
+	FindingShortTimeout      WarningCode = "short_timeout"      // a fault's delay was too long for the election timeout
+	FindingOverloaded        WarningCode = "overloaded"         // the cluster fell behind its load
+	FindingSlowRecovery      WarningCode = "slow_recovery"      // responses were still slow at the end
+	FindingDegraded          WarningCode = "degraded"           // a period was far worse than the time before the faults
+	FindingNeedlessElections WarningCode = "needless_elections" // a healthy leader was replaced
+	FindingOutage            WarningCode = "outage"             // a fault caused an outage
+	FindingSlowTakeover      WarningCode = "slow_takeover"      // a new leader first had to apply its backlog
+	FindingLastingChange     WarningCode = "lasting_change"     // a median improved, or rose moderately, until the end
+)
+
+// findingSeverities has a row for each code of a finding.
+var findingSeverities = map[WarningCode]Severity{
+	FindingUnrecovered:       SeverityQualifies,
+	FindingLivelock:          SeverityQualifies,
+	FindingShortTimeout:      SeverityQualifies,
+	FindingOverloaded:        SeverityQualifies,
+	FindingSlowRecovery:      SeverityQualifies,
+	FindingDegraded:          SeverityQualifies,
+	FindingNeedlessElections: SeverityQualifies,
+
+	FindingOutage:        SeverityMinor,
+	FindingSlowTakeover:  SeverityMinor,
+	FindingLastingChange: SeverityMinor,
+}
+
+// Finding is a serious conclusion about a run that none of its warnings states.
+type Finding struct {
+	Code WarningCode `json:"code"`
+	Text string      `json:"text"`
+}
+
+// IsFinding reports whether c is the code of a finding, and not that of a warning.
+func (c WarningCode) IsFinding() bool { return findingSeverities[c] != "" }
+
+// WithFindings returns findings in the form of warnings, followed by the given warnings.
+func WithFindings(findings []Finding, warnings []Warning) []Warning {
+	return append(lists.Map(findings, func(f Finding) Warning { return Warning(f) }), warnings...)
+}
