@@ -70,6 +70,11 @@ func fromBuckets(buckets histogramSum, text string) (*Distribution, error) {
 	below := 0.0
 	for _, bound := range slices.Sorted(maps.Keys(buckets)) {
 		b := buckets[bound]
+		if nearlyEqual(b.count, all.count) {
+			b.count = all.count
+		} else if nearlyEqual(b.count, below) {
+			b.count = below
+		}
 		latency := nanoseconds(bound * float64(time.Second))
 		switch {
 		case b.servers != all.servers:
@@ -92,6 +97,12 @@ func fromBuckets(buckets histogramSum, text string) (*Distribution, error) {
 	d.source.syncs = uint64(math.Ceil(min(all.count, maxCount)))
 	return d, nil
 }
+
+// roundingError is the relative difference between two buckets that Prometheus's histogram_quantile ignores. Sums of
+// rates have such errors.
+const roundingError = 1e-12
+
+func nearlyEqual(a, b float64) bool { return math.Abs(a-b) < roundingError*(a+b) }
 
 // readBuckets reads Prometheus's text format. A sample may follow a prefix, as in the output of grep.
 func readBuckets(text string) (histogramSum, error) {
