@@ -179,7 +179,7 @@ func (k *electing) settings() config.Settings {
 		ofRun("topology", "place the replicas in regions, and derive the delays and timers from the round-trip times between the regions. The value is wan5 or wan9 (five or nine AWS regions), or a topology file"),
 		ofRun("replica-regions", "regions of the replicas, separated by commas"),
 		ofRun("leader", "the leader that crashes, as a replica number or a region"),
-		ofRun("sync-latency", "time that candidates and voters need to sync their logs: a duration, a range, "+
+		ofRun("sync-latency", "time that a replica needs to sync its log: a duration, a range, "+
 			"or a file with etcd's metrics or fio's output"),
 		{
 			Name: "candidate-persist", Group: "Times",

@@ -39,6 +39,8 @@ func TestElectionsAgain(t *testing.T) {
 		"--topology wan5 --jitter 50ms --heartbeat 250ms --election-timeout 1s-2s",
 		"-n 7 --down 2 --start fresh --logs distinct --candidate-persist 1ms-2ms --voter-persist 3ms --give-up 5s",
 		"--sync-latency 1ms-5ms",
+		"--sync-latency 2ms",
+		"--sync-latency 2ms --voter-persist 0s",
 		"--sync-latency 1ms-5ms --voter-persist 0s",
 		"--sync-latency 1ms-5ms --candidate-persist 0s",
 	} {

@@ -157,8 +157,9 @@ func electionsAgain(e *result.Elections) []string {
 	have.settle(func(string) bool { return false })
 	have.config.Jitter = 0
 	have.place.Topology, have.place.ReplicaRegions = "", nil
+	have.place.SyncLatency, have.place.SyncDistribution, have.place.SyncFile = 0, nil, ""
+	have.config.SetSyncs(&want.place, true, true)
 	if want.place.SyncDistribution != nil { // Whoever does not use it needs a flag, even for 0s.
-		have.place.SyncDistribution, have.place.SyncFile = nil, ""
 		if want.config.CandidateSyncs == nil {
 			have.config.CandidatePersistMax = -1
 		}

@@ -68,6 +68,10 @@ type ElectionConfig struct {
 	VoterSyncs     *synctime.Distribution `json:"voter_syncs,omitempty"`
 	SyncFile       string                 `json:"sync_file,omitempty"` // where they were read from
 
+	// EntrySyncs is the latency of all other syncs, such as those of the first commit. With it, a log syncs once at a
+	// time, as in a run. If it is nil, those syncs take no time and the others overlap, as in the Raft paper.
+	EntrySyncs *synctime.Distribution `json:"entry_syncs,omitempty"`
+
 	PreVote     bool          `json:"pre_vote"`
 	CheckQuorum bool          `json:"check_quorum"`
 	GiveUp      time.Duration `json:"give_up_ns"` // a trial that takes longer is unfinished
@@ -82,14 +86,18 @@ type ElectionConfig struct {
 
 // Place returns a run configuration that holds only the placement of the servers and their distribution of syncs.
 func (c *ElectionConfig) Place() *config.Config {
-	return &config.Config{
+	place := &config.Config{
 		Nodes: c.Nodes, Delay: c.DelayMax, Topology: c.Topology, Matrix: c.Matrix, Leader: c.Leader,
 		ReplicaRegions:   strings.FieldsFunc(c.ReplicaRegions, func(r rune) bool { return r == ',' }),
 		SyncDistribution: cmp.Or(c.CandidateSyncs, c.VoterSyncs), SyncFile: c.SyncFile,
 	}
+	if c.EntrySyncs != nil {
+		place.SetSyncs(c.EntrySyncs, c.SyncFile)
+	}
+	return place
 }
 
-// SetSyncs gives the candidates, the voters or both the sync latency of a run.
+// SetSyncs gives the sync latency of a run to the entries, and optionally to the candidates and the voters.
 func (c *ElectionConfig) SetSyncs(run *config.Config, candidates, voters bool) {
 	fixed := run.SyncLatency
 	if run.SyncDistribution != nil {
@@ -100,6 +108,9 @@ func (c *ElectionConfig) SetSyncs(run *config.Config, candidates, voters bool) {
 	}
 	if voters {
 		c.VoterPersist, c.VoterSyncs = fixed, run.SyncDistribution
+	}
+	if syncs := run.Syncs(); syncs.Longest() > 0 {
+		c.EntrySyncs = syncs
 	}
 	c.SyncFile = run.SyncFile
 }
@@ -112,6 +123,11 @@ func (c *ElectionConfig) CandidateLatency() *synctime.Distribution {
 // VoterLatency returns the distribution of a voter's syncs, whichever field sets it.
 func (c *ElectionConfig) VoterLatency() *synctime.Distribution {
 	return cmp.Or(c.VoterSyncs, synctime.Uniform(c.VoterPersist, c.VoterPersist))
+}
+
+// EntryLatency returns the distribution of all other syncs.
+func (c *ElectionConfig) EntryLatency() *synctime.Distribution {
+	return cmp.Or(c.EntrySyncs, synctime.Uniform(0, 0))
 }
 
 // Live reports whether the trials run in real time, and so are not deterministic.
@@ -153,6 +169,7 @@ var ElectionOptions = []ElectionOption{
 	{"topology", func(c *ElectionConfig) string { return cmp.Or(c.Topology, "none") }},
 	{"replica-regions", func(c *ElectionConfig) string { return cmp.Or(c.ReplicaRegions, "all") }},
 	{"leader", func(c *ElectionConfig) string { return cmp.Or(c.Leader, "any") }},
+	{"sync-latency", func(c *ElectionConfig) string { return c.EntryLatency().String() }},
 	{"candidate-persist", func(c *ElectionConfig) string { return c.CandidateLatency().String() }},
 	{"voter-persist", func(c *ElectionConfig) string { return c.VoterLatency().String() }},
 	{"pre-vote", func(c *ElectionConfig) string { return strconv.FormatBool(c.PreVote) }},

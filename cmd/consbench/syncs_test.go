@@ -27,8 +27,8 @@ func TestMeasuredDisk(t *testing.T) {
 	// The flag of a role overrides --sync-latency.
 	const trial = "elections --trials 1 --quiet "
 	prints(trial+"--sync-latency 3ms --format json", `"candidate_persist_max_ns": 3000000, "voter_persist_ns": 3000000`)
-	prints(trial+"--sync-latency 1ms-5ms --voter-persist 0s", "candidate's write takes 1ms-5ms, heartbeat")
-	prints(trial+"--sync-latency fio.txt --candidate-persist 1ms -o trial.json", "takes 1ms, a voter's write takes p50")
+	prints(trial+"--sync-latency 1ms-5ms --voter-persist 0s", "a sync takes 1ms-5ms, a voter's write takes 0")
+	prints(trial+"--sync-latency fio.txt --candidate-persist 1ms -o trial.json", "a candidate's write takes 1ms, heartbeat")
 
 	// The stored distribution counts, and not what the file holds now.
 	if err := os.Rename("fio.txt", "etcd.txt"); err != nil {

@@ -8,19 +8,22 @@ import (
 	"github.com/consbench/consbench/bench/wal"
 )
 
-// device is the log of a replica. Only two kinds of write take time: a candidate's and a voter's.
-// Writes overlap, but each is confirmed only after all earlier ones, because [smr.Core.Persisted]
+// device is the log of a replica. Each kind of sync has its own latency. Without Config.EntrySyncs,
+// writes overlap, but each is confirmed only after all earlier ones, because [smr.Core.Persisted]
 // covers every Ready up to the given number.
 type device struct {
 	wal.LargeLog // supplies the methods that trials do not need: snapshots and disk faults
 	runner       *runner
 
-	campaigns, votes *synctime.Stream // the latencies of the two kinds; nil without a distribution
+	campaigns, votes, entries *synctime.Stream // the latencies of each kind; nil without a distribution
 
 	data    []byte // records, each preceded by its length as a uint32
 	base    int    // offset of the latest checkpoint
 	pending []write
 	done    write // the latest durable write
+
+	// With Config.EntrySyncs, when the latest sync begins and ends.
+	begins, ends smr.Time
 }
 
 // write is the records of one Ready.
@@ -33,6 +36,7 @@ type write struct {
 func (d *device) reset() {
 	d.data, d.pending = d.data[:0], d.pending[:0]
 	d.base, d.done = 0, write{}
+	d.begins, d.ends = 0, 0
 }
 
 // seed starts the latencies of the device of a replica for a new trial.
@@ -43,6 +47,21 @@ func (d *device) seed(seed uint64, id smr.NodeID) {
 	if syncs := d.runner.cfg.VoterSyncs; syncs != nil {
 		d.votes = syncs.Stream(seed, 2*uint64(id)+1)
 	}
+	if syncs := d.runner.cfg.EntrySyncs; syncs != nil {
+		d.entries = syncs.Stream(seed, 2*(smr.MaxNodes+uint64(id)))
+	}
+}
+
+// endOfSync returns when a sync that is requested at now ends.
+func (d *device) endOfSync(now smr.Time, sync smr.SyncKind) smr.Time {
+	if d.entries == nil || sync == smr.SyncNone {
+		return now + d.runner.writeTime(d, sync)
+	}
+	if sharesNextSync := d.begins > now; !sharesNextSync {
+		d.begins = max(now, d.ends)
+		d.ends = d.begins + d.runner.writeTime(d, sync)
+	}
+	return d.ends
 }
 
 // Append implements [wal.Log].
@@ -54,7 +73,7 @@ func (d *device) Append(now smr.Time, number uint64, sync smr.SyncKind, baseline
 		d.data = binary.LittleEndian.AppendUint32(d.data, uint32(len(r.Head)+len(r.Body)))
 		d.data = append(append(d.data, r.Head...), r.Body...)
 	}
-	at := now + d.runner.writeTime(d, sync)
+	at := d.endOfSync(now, sync)
 	if n := len(d.pending); n > 0 {
 		at = max(at, d.pending[n-1].at)
 	}

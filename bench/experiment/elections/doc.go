@@ -16,9 +16,9 @@
 //     one more follower is blocked, in random order. With a fresh start, all replicas then restart
 //     from their logs.
 //
-// Two kinds of durable write can take time. A [smr.SyncCampaign] write delays a candidate's
-// requests, and a [smr.SyncVote] write delays a granted vote or promise. Other writes take no time,
-// and writes overlap. The logs of package wal treat all kinds of sync alike, so trials use a log
+// Each kind of durable write has its own latency. A [smr.SyncCampaign] write delays a candidate's
+// requests, and a [smr.SyncVote] write delays a granted vote or promise. Config.EntrySyncs
+// covers the others. The logs of package wal treat all kinds of sync alike, so trials use a log
 // device of their own. The cores restart their election timers when a candidacy begins or a vote is
 // granted, not when the write completes.
 //

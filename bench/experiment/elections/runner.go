@@ -215,6 +215,8 @@ func (r *runner) writeTime(d *device, sync smr.SyncKind) smr.Time {
 		return d.votes.Next()
 	case sync == smr.SyncCampaign && d.campaigns != nil:
 		return d.campaigns.Next()
+	case sync == smr.SyncEntries && d.entries != nil:
+		return d.entries.Next()
 	case sync == smr.SyncVote:
 		return smr.Time(r.cfg.VoterPersist)
 	case sync == smr.SyncCampaign:

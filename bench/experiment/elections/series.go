@@ -65,7 +65,7 @@ func checkSeries(c *Config, p *smr.Protocol) error {
 	add(c.GiveUp > seriesLength, "give-up", "in real time, a trial of %s can take at most %s", p.Name, workload.FormatDuration(seriesLength))
 	if p.Service != nil {
 		add(c.Logs != result.LogsEqual, "logs", "the logs of %s cannot be arranged; use equal", p.Name)
-		add(max(c.CandidateLatency().Longest(), c.VoterLatency().Longest()) > 0, "start",
+		add(max(c.CandidateLatency().Longest(), c.VoterLatency().Longest(), c.EntryLatency().Longest()) > 0, "start",
 			"the servers use a real disk; remove --sync-latency, --candidate-persist and --voter-persist")
 		shortest, longest := ServerTimeouts(p, c.ElectionMin, c.ElectionMax)
 		add(shortest != c.ElectionMin || longest != c.ElectionMax, "election-timeout", "%s cannot have the range %s; use %s",

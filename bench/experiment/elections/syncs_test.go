@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/elections"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/synctime"
@@ -31,5 +32,20 @@ func TestDrawnSyncs(t *testing.T) {
 	mean, variance := stat.Mean(times), stat.Mean(squares)
 	if !(math.Abs(mean/wantMean-1) < .05 && math.Abs(variance/wantVariance-1) < .15) {
 		t.Errorf("mean %g and variance %g, want %g and %g", mean, variance, wantMean, wantVariance)
+	}
+}
+
+// The first command waits for the sync of the new leader's no-op, and then for its own, as it does in a run.
+func TestFirstCommitWaitsForItsSyncs(t *testing.T) {
+	const sync = 20 * time.Millisecond
+	c := setting(func(c *elections.Config) {
+		c.Nodes, c.Trials, c.DelayMin, c.DelayMax = 3, 10, 0, 0
+		c.ElectionMax = c.ElectionMin + 10*time.Second
+		c.SetSyncs(&config.Config{SyncLatency: sync}, true, true)
+	})
+	for _, s := range run(t, c, raft.Protocol) {
+		if took := time.Duration(s.FirstCommit - s.Elected); took != 2*sync {
+			t.Errorf("the first commit came %v after the election, want %v", took, 2*sync)
+		}
 	}
 }

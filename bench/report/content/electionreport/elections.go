@@ -278,10 +278,14 @@ func electionConditions(all []result.ElectionSetting) doc.Facts {
 	if c.Bandwidth > 0 {
 		parts = append(parts, workload.Bandwidth(c.Bandwidth).String()+" links")
 	}
-	if syncs := c.CandidateLatency(); syncs.Longest() > 0 {
+	usual := c.EntryLatency()
+	if usual.Longest() > 0 {
+		parts = append(parts, "a sync takes "+wording.Syncs(usual))
+	}
+	if syncs := c.CandidateLatency(); syncs.String() != usual.String() {
 		parts = append(parts, "a candidate's write takes "+wording.Syncs(syncs))
 	}
-	if syncs := c.VoterLatency(); syncs.Longest() > 0 {
+	if syncs := c.VoterLatency(); syncs.String() != usual.String() {
 		parts = append(parts, "a voter's write takes "+wording.Syncs(syncs))
 	}
 	switch {
