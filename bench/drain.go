@@ -116,7 +116,7 @@ func (r *runner) settle(ctx context.Context) (settled bool, err error) {
 		if err != nil {
 			return false, err
 		}
-		hasSlowPart := r.cfg.ApplyLatency > 0 || r.cfg.Policy() == wal.Always
+		hasSlowPart := r.cfg.ApplyLatency > 0 || r.cfg.Policy() == wal.Always || r.cfg.DiskBandwidth > 0
 		if !ok && hasSlowPart && r.applied() > applied { // a state machine or a disk is still working off its backlog
 			applied, end = r.applied(), end+r.patience()
 			continue
@@ -136,7 +136,7 @@ func (r *runner) settle(ctx context.Context) (settled bool, err error) {
 // patience returns how long the replicas may take to settle, including the time for which faults
 // can delay a message or a write, and the time to send a snapshot.
 func (r *runner) patience() smr.Time {
-	return settleLimit + r.faults.LongestDelay() + smr.Time(r.cfg.ApplyLatency+r.cfg.CatchUpTime(&r.protocol))
+	return settleLimit + r.faults.LongestDelay() + smr.Time(r.cfg.ApplyLatency+r.cfg.ExtraWait()+r.cfg.CatchUpTime(&r.protocol))
 }
 
 // applied returns the sum of the applied indexes of all replicas.

@@ -19,7 +19,7 @@ func (r *runner) operatorOptions() operate.Options {
 	o := operate.Options{
 		Core: cfg.CoreConfig(), Regions: cfg.NodeRegions(), Groups: cfg.Groups, Note: r.evidence.Note,
 		Actions: fault.Expand(r.schedule, smr.Time(cfg.Duration), cfg.Seed),
-		Grace:   smr.Time(cfg.Trip()+cfg.SlowSync()) + r.faults.LongestDelay(),
+		Grace:   smr.Time(cfg.Trip()+cfg.SlowSync()+cfg.ExtraWait()) + r.faults.LongestDelay(),
 
 		RestartedAt: r.faults.RestartedAt,
 	}

@@ -57,6 +57,11 @@ var (
 		refused(LiveProgram, "has no transcript in real time").instead(useSimulation),
 		refused(Library|External, "does not report its events"))
 
+	// ServerModels are the settings that make a simulated replica, its disk and its clients resemble a real deployment.
+	ServerModels = define(Simulation,
+		refused(liveCores, "models this only in simulation").instead(useSimulation),
+		refused(Library|Programs|External, "is measured as it is, and cannot be modelled"))
+
 	CostModels = define(Simulation,
 		refused(liveCores, "does real work, so it has no cost model").instead(useSimulation),
 		refused(Library|Programs|External, "does work that cannot be modelled"))

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"path/filepath"
+	"time"
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/probe"
@@ -44,6 +45,8 @@ type Logs struct {
 	Seed      uint64                 // of the run
 	Probes    *probe.Set
 	Shared    *wal.Shared
+	Segment   int64         // the default size of a simulated segment in bytes; 0 leaves it to package wal
+	Throttle  *wal.Throttle // the bandwidth of the simulated disk; nil means no limit
 }
 
 // latencies returns the sync latencies of log i, or nil if they are fixed.
@@ -53,6 +56,14 @@ func (l Logs) latencies(i int) wal.Latencies {
 	}
 	device := uint64(l.Node) | uint64(l.Loop)<<16 | uint64(i)<<32
 	return l.Syncs.Stream(l.Seed, device)
+}
+
+// DatabaseLatencies returns the sync latencies of a further file on the disk of the logs.
+func (l Logs) DatabaseLatencies() wal.Latencies {
+	if l.Syncs == nil {
+		l.Syncs = synctime.Uniform(time.Duration(l.Latency), time.Duration(l.Latency))
+	}
+	return l.latencies(l.Groups) // No log has that number.
 }
 
 // Open opens the logs that l describes.
@@ -82,11 +93,12 @@ func (s Storage) open(l Logs, i int, o wal.Options) (wal.LargeLog, error) {
 		log.Latencies = l.latencies(i)
 		return log, nil
 	case l.Simulated:
-		o.Segment = cmp.Or(s.Testing.Segment, o.Segment)
+		o.Segment = cmp.Or(s.Testing.Segment, o.Segment, l.Segment)
 		o.Limits = s.Testing.Limits
 		seed := l.Seed<<8 + uint64(l.Node) + uint64(i)<<16
 		return wal.NewSimulated(o, wal.Model{
 			Sync: l.Latency, Latencies: l.latencies(i), Jitter: s.Testing.Jitter, Seed: seed, Crashes: s.Testing.Crashes,
+			Throttle: l.Throttle,
 		}), nil
 	}
 	dir := filepath.Join(s.Dir, l.Node.String())

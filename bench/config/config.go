@@ -10,6 +10,7 @@
 //	members.go        derives the replicas of a run from the membership changes in its schedule
 //	groups.go         holds the limits of runs with several consensus groups
 //	workload.go       gives the variants of an experiment the same workload
+//	server.go         holds the settings that model a real server, and the defaults of --like
 //	exec.go           holds the settings of runs whose nodes are other programs
 //	json.go           encodes the configuration for result files
 //	rerun.go          builds the command line that reproduces a configuration
@@ -127,6 +128,13 @@ type Config struct {
 	// A sync latency that varies; see [Config.SetSyncs].
 	SyncDistribution *synctime.Distribution `json:"sync_distribution,omitempty"`
 	SyncFile         string                 `json:"sync_file,omitempty"` // where it was read from; not part of the fingerprint
+
+	// The model of a real server in simulation.
+	Like          string         `json:"like,omitempty"`                       // the server that has supplied the defaults; it has no other effect
+	BlockingSync  bool           `json:"blocking_sync,omitempty"`              // a replica handles no input and no timer while its log syncs
+	DatabaseSync  time.Duration  `json:"db_sync_interval_ns,omitempty"`        // between the commits of the state machine's database; 0 means no database
+	DiskBandwidth int64          `json:"disk_bandwidth_bytes_per_s,omitempty"` // of each node; 0 means unlimited
+	ClientDelay   *time.Duration `json:"client_delay_ns,omitempty"`            // one way, to a replica in the same region; nil leaves it to the topology
 
 	// The cost model, which makes work take time in simulation.
 	Cost      string      `json:"cost,omitempty"`       // a built-in model or a file name; if empty, work takes no time

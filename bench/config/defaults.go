@@ -167,7 +167,9 @@ func defaultKeys(c *Config, _ IsSet) {
 }
 
 func defaultElectionTimeout(c *Config, _ IsSet) {
-	if c.Elsewhere() {
+	if c.Like == LikeEtcd {
+		c.ElectionMin, c.ElectionMax = serviceElectionMin, 2*serviceElectionMin
+	} else if c.Elsewhere() {
 		c.ElectionMin = max(serviceElectionMin, serviceHeartbeats*serverHeartbeat(c))
 		c.ElectionMax = 2 * c.ElectionMin
 	} else if c.Regions() > 0 {
@@ -176,7 +178,9 @@ func defaultElectionTimeout(c *Config, _ IsSet) {
 }
 
 func defaultHeartbeat(c *Config, _ IsSet) {
-	if c.Elsewhere() {
+	if c.Like == LikeEtcd {
+		c.Heartbeat = serviceHeartbeat
+	} else if c.Elsewhere() {
 		c.Heartbeat = serverHeartbeat(c)
 	} else if c.Regions() > 0 {
 		c.Heartbeat = regionalHeartbeat(c)

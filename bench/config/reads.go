@@ -43,6 +43,7 @@ var readSettings = Settings{
 		Needs: lists.Map(smr.ReadModes(), func(mode smr.ReadMode) Need {
 			return Need{Capability: capability.Reads(mode), Value: string(mode)}
 		}),
+		Derive: defaultReadMode,
 	},
 	{
 		Name: "read-ratio", Group: GroupReads, Key: "workload.read-ratio",

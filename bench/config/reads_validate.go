@@ -76,11 +76,11 @@ func (c *Config) instantReads() (why string, is bool) {
 	}
 	m := c.World()
 	if m == nil {
-		return "clients are next to the replicas", true
+		return "clients are next to the replicas", c.LocalTrip() == 0
 	}
 	for _, at := range c.ClientPlaces() {
 		for _, home := range m.Occupied(c.Replicas()) { // any replica may become the leader
-			if at >= 0 && m.OneWay(at, home)+m.OneWay(home, at) == 0 {
+			if at >= 0 && c.ClientTrip(m, at, home) == 0 {
 				return "the topology has no delay for clients in " + m.Regions[at], true
 			}
 		}

@@ -12,13 +12,13 @@ import (
 )
 
 // Groups lists the headings of the run settings in the help, in order.
-var Groups = []string{"Cluster", "Network", "Machines", "Workload", GroupReads, "Timers", "Faults", GroupService}
+var Groups = []string{"Cluster", "Network", GroupServer, "Machines", "Workload", GroupReads, "Timers", "Faults", GroupService}
 
 // RunSettings lists the settings of a run. The help, the rerun command and the computation of
 // defaults all follow this order, so a setting must come after those that its default depends on.
-// This is why the settings for programs, external clusters and reads, and cluster, topology and phase come first.
+// This is why the settings for programs, external clusters, servers and reads, and cluster, topology and phase come first.
 // Defaults may also depend on the faults, which are always known by then.
-var RunSettings = slices.Concat(Settings{execSetting, maelstromSetting}, serviceSettings, readSettings, Settings{
+var RunSettings = slices.Concat(Settings{execSetting, maelstromSetting}, serviceSettings, serverSettings, readSettings, Settings{
 	{
 		Name: "cluster", Group: "Machines",
 		Help: "comma-separated addresses of remote nodes, which run one replica each. Addresses after the first --nodes are spares for the replicas that --fault adds. Start each node with 'consbench node'",

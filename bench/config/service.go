@@ -220,9 +220,10 @@ const (
 	serviceHeartbeats  = 5 // etcd refuses an election timeout of fewer heartbeat intervals
 )
 
-// defaultStorage selects disk storage in a run with an external cluster, to match its durability.
+// defaultStorage selects disk storage in a run with an external cluster, to match its durability, and
+// in one that limits the bandwidth of the disk.
 func defaultStorage(c *Config, _ IsSet) {
-	if c.Elsewhere() {
+	if c.Elsewhere() || c.DiskBandwidth > 0 {
 		c.Storage = StorageDisk
 	}
 }

@@ -63,6 +63,7 @@ func (c *Config) Validate(known []smr.Protocol) error {
 	c.validateStorage(&v)
 	c.validateCost(&v)
 	c.validateSyncs(&v)
+	c.validateServer(&v)
 	v.refuse(c.GOGC < 1, "gogc", "%d is not a positive percentage", c.GOGC)
 	return errors.Join(v...)
 }
@@ -186,7 +187,7 @@ func (c *Config) simulatedClosedLoop() bool {
 // instant reports whether the run is a simulated closed loop in which nothing takes time, so that
 // simulated time would never advance. flag names the responsible setting, and why describes it.
 func (c *Config) instant() (flag, why string, is bool) {
-	timeless := c.simulatedClosedLoop() && c.SyncLatency == 0 && c.Cost == ""
+	timeless := c.simulatedClosedLoop() && c.SyncLatency == 0 && c.Cost == "" && c.DiskBandwidth == 0 && c.LocalTrip() == 0
 	_, q2 := c.Quorums()
 	switch {
 	case !timeless:

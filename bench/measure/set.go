@@ -39,7 +39,8 @@ const (
 	ProposerCPU       // its CPU under a cost model
 	ProposerInterface // the busier direction of its network interface under a cost model
 
-	LoopBusy // nanoseconds in which the event loop of a replica in its own process was busy
+	LoopBusy    // nanoseconds in which the event loop of a replica in its own process was busy
+	DiskWriting // nanoseconds in which a simulated disk with a bandwidth limit transferred data
 
 	// Nanoseconds that commands spent in a stage, summed over all commands up to the end of the drain.
 	TimeWaiting    // from reaching the node until the core accepted them
@@ -91,6 +92,7 @@ var Counters = [numCounters]Definition{
 	ProposerCPU:       {Name: "proposer_cpu", Dedicated: true},
 	ProposerInterface: {Name: "proposer_interface", Dedicated: true},
 	LoopBusy:          {Name: "loop_busy", Dedicated: true},
+	DiskWriting:       {Name: "disk_writing", Dedicated: true},
 
 	TimeWaiting:    {Name: "time_waiting", Dedicated: true},
 	TimeCommitting: {Name: "time_committing", Dedicated: true},

@@ -8,6 +8,9 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
+// FileSegment is the default size of a segment on a real device, in bytes.
+const FileSegment = 16 << 20
+
 // Options configures a [Disk].
 type Options struct {
 	Policy  Policy // when to sync
@@ -45,6 +48,7 @@ type Model struct {
 	Seed      uint64   // seeds the jitter and the log's ID
 	Crashes   Crashes
 	Latencies Latencies // if not nil, it replaces Sync
+	Throttle  *Throttle // if not nil, it replaces Bandwidth, which limits each queue of the device separately
 }
 
 // Latencies is a source of sync latencies for one simulated device.
@@ -210,8 +214,10 @@ func (d *simDevice) begin(l *simLane, now smr.Time) {
 	l.cost = 0
 	switch o.kind {
 	case opWrite:
-		if d.model.Bandwidth > 0 {
-			l.cost = smr.Time(float64(len(o.data)) / float64(d.model.Bandwidth) * 1e9)
+		if d.model.Throttle != nil {
+			l.cost = d.model.Throttle.Reserve(now, len(o.data))
+		} else if d.model.Bandwidth > 0 {
+			l.cost = transferTime(len(o.data), d.model.Bandwidth)
 		}
 	case opSync, opSyncDir:
 		l.cost = nextLatency(d.model.Sync, d.model.Latencies) + d.fault.slow

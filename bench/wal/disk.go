@@ -105,7 +105,7 @@ func NewSimulated(o Options, m Model) *Disk {
 // dir contains files but no log, or if another process is using it.
 func Open(dir string, o Options) (*Disk, error) {
 	if o.Segment == 0 {
-		o.Segment = 16 << 20
+		o.Segment = FileSegment
 	}
 	s, err := openDir(dir, o.Owner, max(o.Groups, 1))
 	if err != nil {

@@ -31,6 +31,8 @@ type node struct {
 	log   wal.Store
 	box   *mailbox.Box // commands
 
+	database *replica.Database // the same as log, or nil if there is no database
+
 	current     *replica.Host // nil while it is down
 	port        netsim.Port
 	connections *connectedPort // nil unless Options.Connections is set
@@ -209,7 +211,7 @@ func (c *Cluster) open(n *node) (err error) {
 		o.Protocol.New = onClock(&n.clock, o.Protocol.New, first && n.incarnation == 0)
 	}
 	at := c.driver.Now()
-	devices := replica.Devices{Log: n.log, Port: c.chargePort(n)}
+	devices := replica.Devices{Log: n.log, Port: c.chargePort(n), Blocking: c.opts.Disks.Blocking, Database: n.database}
 	parts := replica.Parts{
 		Commands: n.box, Clients: n.clients,
 		Clock: c.clock(n), CPU: n.cpu, Measured: c.opts.Measured, Digests: c.Digests(),

@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/internal/replica"
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/wal"
 )
@@ -143,6 +145,7 @@ func (c *Cluster) openLogs() (err error) {
 		logs := cluster.Logs{
 			Node: n.id, Loop: n.loop, Groups: len(n.events), Latency: c.opts.SyncLatency, Syncs: c.opts.Syncs,
 			Simulated: c.sim != nil, Seed: core.Seed, Probes: core.Probes, Shared: shared,
+			Segment: c.opts.Disks.Segment, Throttle: c.throttle(n),
 		}
 		if c.sim == nil {
 			logs.Wake = c.driver.Waker(i)
@@ -154,7 +157,25 @@ func (c *Cluster) openLogs() (err error) {
 			n.log = wal.Audit(n.log, logs.Groups, core.Seed<<8+uint64(n.id), func(err error) { c.Failed(n.id, err) })
 			n.disk.torn = testing.Crashes != wal.Crashes{}
 		}
+		if interval := c.opts.Disks.DatabaseSync; interval > 0 {
+			n.database = &replica.Database{
+				Store: n.log, Interval: interval, Latencies: logs.DatabaseLatencies(), Throttle: logs.Throttle,
+			}
+			n.log = n.database
+		}
 		cluster.RecordSyncs(n.recorded, n.log, c.opts.Measured, c.driver.Now)
 	}
 	return nil
+}
+
+// throttle returns the bandwidth limit of n's disk, or nil if there is none.
+func (c *Cluster) throttle(n *node) *wal.Throttle {
+	if c.opts.Disks.Bandwidth == 0 {
+		return nil
+	}
+	period := c.opts.Measured
+	return wal.NewThrottle(c.opts.Disks.Bandwidth, func(from, to smr.Time) {
+		measured := min(to, period.To()) - max(from, period.From())
+		n.recorded.Counters[measure.DiskWriting] += uint64(max(measured, 0))
+	})
 }

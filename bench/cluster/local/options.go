@@ -19,6 +19,8 @@ type Options struct {
 	CrashPoints bool                                          // enables [Cluster.CrashAt]
 	First       smr.NodeID                                    // the replica that campaigns first; None leaves it to the election timers
 
+	Disks SimulatedDisks
+
 	Cost  *cost.Model // the simulated time that work takes; with nil, work takes no time
 	Cores int         // processors shared by replicas and clients; 0 gives each replica its own and makes clients free
 	Meter bool        // count work and the CPU time that it takes; the process must run on one processor
@@ -45,6 +47,14 @@ type Options struct {
 	// sockets, unless Together is set. Each needs a processor, and actors must not block. With 0,
 	// each actor has its own goroutine.
 	Pollers int
+}
+
+// SimulatedDisks holds the settings of the disks that only a simulation supports.
+type SimulatedDisks struct {
+	Blocking     bool     // see [replica.Devices]
+	DatabaseSync smr.Time // the interval of each node's [replica.Database]; 0 if there is none
+	Bandwidth    int64    // bytes that each disk writes per second; 0 means unlimited
+	Segment      int64    // see [cluster.Logs]
 }
 
 // hosts returns the number of worker loops of all nodes together.

@@ -140,6 +140,8 @@ func (c *Case) Validate() error {
 		return bad("max_frame, inflight, retain and compact", "at most 64 MiB and not negative")
 	case c.OutOfOrder && c.KeyValue.ApplyLatency > 0:
 		return bad("out_of_order", "false if key_value.apply_latency is set")
+	case c.OutOfOrder && c.Storage.Database > 0:
+		return bad("out_of_order", "false if storage.database is set")
 	case c.Throttle < 0:
 		return bad("throttle", "at least 0")
 	case c.Batch < 1 || c.Batch > 1<<16:

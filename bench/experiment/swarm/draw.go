@@ -89,6 +89,7 @@ func Draw(p smr.Protocol, seed uint64) *Case {
 		d.unsyncedCheckpoints()
 		d.lossySnapshots()
 		d.drainsOfSets()
+		d.server(&p)
 	}
 	c.exclude(p.CannotSurvive)
 	slices.SortStableFunc(c.Faults, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })

@@ -89,6 +89,7 @@ func (c *Case) validateHost() error {
 // withHost adds the groups and the other settings of the hosts to o.
 func (r *run) withHost(o local.Options) local.Options {
 	o.Replica.Limits, o.Connections = r.Limits, r.Connections
+	o.Disks = local.SimulatedDisks{Blocking: r.Storage.Blocking, DatabaseSync: smr.Time(r.Storage.Database)}
 	o.Followed, o.AtSnapshot = r.followed, r.checkState
 	o.MissedWake = func(g *replica.Group, work string) {
 		r.failIn(g.Number, invariant.Progress, g.Core.ID, "missed a wake-up, and waits although it has %s", work)

@@ -22,18 +22,19 @@ const (
 	sleepingGroups   = "sleeping groups"
 	outOfOrderCommit = "out-of-order commit"
 	slowApply        = "slow apply"
+	database         = "database"
 )
 
 // excludes reports whether no case can have both f and a later feature. A case has only one read mode,
 // leases assume that no clock jumps, several groups have a fixed membership, and out-of-order commit
-// does not support an apply latency.
+// does not support an apply latency or a database.
 func (f feature) excludes(later feature) bool {
 	switch later.name {
 	case string(Jump):
 		return f.mode == smr.ReadLease
 	case severalGroups, sleepingGroups:
 		return f.name == membershipChange
-	case slowApply:
+	case slowApply, database:
 		return f.name == outOfOrderCommit
 	}
 	return f.mode != "" && later.mode != ""
@@ -62,6 +63,8 @@ func features(p *smr.Protocol, c *Case, o *Outcome) (all []feature) {
 	add("one key", true, c.Keys == 1)
 	add(outOfOrderCommit, supports(p, capability.OutOfOrderCommit), c.OutOfOrder)
 	add(slowApply, supports(p, capability.ApplyLatency), c.KeyValue.ApplyLatency > 0)
+	add("blocking syncs", core && Pause.suits(p), c.Storage.Blocking)
+	add(database, core && Loss.suits(p), c.Storage.Database > 0)
 	for _, mode := range smr.ReadModes() {
 		all = append(all, feature{string(mode) + " reads", mode, supports(p, capability.Reads(mode)), c.KeyValue.ReadMode == mode})
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // Storage holds the settings of the logs and their devices. Zero selects the default. All fields
-// except Separate and Uneven apply only to a case with files.
+// except Separate, Uneven, Blocking and Database apply only to a case with files.
 type Storage struct {
 	Separate bool        `json:"separate,omitempty"`  // each group has its own log
 	Uneven   bool        `json:"uneven,omitempty"`    // each sync takes from a tenth of [Case.Sync] to all of it
@@ -21,6 +21,9 @@ type Storage struct {
 	Segment  int         `json:"segment,omitempty"`   // bytes
 	Limits   wal.Limits  `json:"limits,omitzero"`
 	Crashes  wal.Crashes `json:"crashes,omitzero"`
+
+	Blocking bool `json:"blocking,omitempty"` // a replica handles no input and no timer while its log syncs
+	Database Time `json:"database,omitempty"` // the interval at which the state machine commits its database; 0 = never
 }
 
 // leastSegment is the smallest segment size of a case, in bytes.
@@ -65,7 +68,26 @@ func drawStorage(c *Case) Storage {
 	return s
 }
 
+// serverEvery is the distance between the seeds whose cases may have [Storage.Blocking] or [Storage.Database].
+const serverEvery = 11
+
+// server draws blocking syncs and a database. To a core, the first is a series of pauses, and a database that hangs
+// causes the loss of messages.
+func (d *drawer) server(p *smr.Protocol) {
+	c := d.c
+	if c.Seed%serverEvery != 0 {
+		return
+	}
+	c.Storage.Blocking = Pause.suits(p) && !oneIn(d, 3)
+	if Loss.suits(p) && !c.OutOfOrder && !oneIn(d, 3) {
+		c.Storage.Database = pick(d, ms+c.Sync, c.Heartbeat, c.ElectionMax)
+	}
+}
+
 func (s Storage) validate() error {
+	if s.Database < 0 || s.Database > maxSpan {
+		return errors.New("case: storage.database must be between 0 and an hour")
+	}
 	if s.Segment != 0 && (s.Segment < leastSegment || s.Segment > maxBytes) {
 		return errors.New("case: storage.segment must be 0, or between 128 bytes and 64 MiB")
 	}

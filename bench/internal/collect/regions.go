@@ -13,7 +13,7 @@ func (r *Run) region(worker int, l *client.Ledger) result.Region {
 		Name: m.Regions[at], Clients: records[0].Clients, Offered: l.Issued, Acknowledged: l.Acknowledged,
 		Response: response(l), Service: service(l),
 	}
-	roundTrip := func(to smr.NodeID) int64 { return int64(m.OneWay(at, m.Of(to)) + m.OneWay(m.Of(to), at)) }
+	roundTrip := func(to smr.NodeID) int64 { return int64(r.Config.ClientTrip(m, at, m.Of(to))) }
 	if r.Leader != smr.None {
 		out.ToLeader = new(roundTrip(r.Leader))
 	}

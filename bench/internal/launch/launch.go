@@ -124,6 +124,11 @@ func (run *Setup) localOptions() local.Options {
 		Clocks: disturbsClocks(run.Schedule), First: cfg.FirstCandidate(&run.Protocol),
 		Cost: cfg.Work(), Cores: cfg.Cores, Meter: cfg.Meter,
 		Together: cfg.Together(), Pollers: cfg.Pollers(),
+		// A new segment takes two syncs, so smaller segments than those of live runs would limit the throughput.
+		Disks: local.SimulatedDisks{Blocking: cfg.BlockingSync, Bandwidth: cfg.DiskBandwidth, Segment: wal.FileSegment},
+	}
+	if cfg.Durable() {
+		o.Disks.DatabaseSync = smr.Time(cfg.DatabaseSync)
 	}
 	run.Evidence.Attach(&o)
 	return o

@@ -97,7 +97,7 @@ func (c Plan) ClientOptions(p *smr.Protocol) client.Options {
 		Rate: c.OpeningRate(), Arrival: c.Arrival, Phases: c.Load(), Recent: c.Network != config.NetworkSim,
 		Mix: c.Operations(), ReadMode: c.ReadMode, OneProcess: len(c.Generators) == 0,
 		Timeout:    smr.Time(c.Timeout),
-		RetryAfter: max(smr.Time(c.ElectionMax), 5*smr.Time(c.Trip())+4*smr.Time(c.SlowSync())) + 2*smr.Time(c.ApplyLatency),
+		RetryAfter: max(smr.Time(c.ElectionMax), 5*smr.Time(c.Trip())+4*smr.Time(c.SlowSync())) + 2*smr.Time(c.ApplyLatency+c.ExtraWait()),
 		Routing:    p.Routing(), Spread: c.Proposers == "all", First: c.FirstLeader(),
 		Burst: c.burst(), Groups: c.GroupLayout(), PerLoop: c.workerPerLoop(),
 		Divided: c.Divided(), Operations: c.hasOperations(),
@@ -257,15 +257,17 @@ func (c Plan) Links() func(from, to smr.NodeID) netsim.Link {
 }
 
 // Distances returns the one-way delay between each worker's clients and each replica, or nil if
-// there is no topology. For an asymmetric matrix it is the mean of both directions.
+// there is none. For an asymmetric matrix it is the mean of both directions.
 func (c Plan) Distances() func(worker int, node smr.NodeID) netsim.Dist {
 	m := c.World()
-	if m == nil || c.Colocated {
+	if c.Colocated || (m == nil && c.LocalTrip() == 0) {
 		return nil
+	}
+	if m == nil {
+		return func(int, smr.NodeID) netsim.Dist { return c.delayOf(smr.Time(*c.ClientDelay)) }
 	}
 	places := c.ClientPlaces()
 	return func(worker int, node smr.NodeID) netsim.Dist {
-		at, to := places[worker], m.Of(node)
-		return c.delayOf((m.OneWay(at, to) + m.OneWay(to, at)) / 2)
+		return c.delayOf(c.ClientTrip(m, places[worker], m.Of(node)) / 2)
 	}
 }

@@ -59,7 +59,7 @@ func (m *mux) unfinished(g *Group, up func(smr.NodeID) bool) string {
 // returned. The next heartbeat would hide such a missed wake-up. It is for simulations, in which no input
 // arrives during an iteration.
 func (h *Host) AuditTurn(wake smr.Time, missed func(g *Group, work string)) {
-	if wake <= h.now || h.Stopped() {
+	if wake <= h.now || h.Stopped() || h.blocked {
 		return
 	}
 	for _, g := range h.Groups {
@@ -72,6 +72,7 @@ func (h *Host) AuditTurn(wake smr.Time, missed func(g *Group, work string)) {
 // dueBefore names work that the group could do before wake, or returns "".
 func (g *Group) dueBefore(wake smr.Time) string {
 	now, m := g.host.now, g.host.mux
+	mayRead := g.reader != nil && !g.host.devices.Database.committing()
 	longestAlignment := g.host.heartbeat/4 + 1
 	switch {
 	case g.handled != g.admin.received:
@@ -82,7 +83,7 @@ func (g *Group) dueBefore(wake smr.Time) string {
 		return "an earlier timer"
 	case min(g.durable.Next, g.snapshot.wake(now)) < wake-longestAlignment:
 		return "a write to continue"
-	case g.reader != nil && g.reader.confirmed.Len() > 0 && g.reader.confirmed.Items()[0].awaits <= g.state.applied():
+	case mayRead && g.reader.confirmed.Len() > 0 && g.reader.confirmed.Items()[0].awaits <= g.state.applied():
 		return "reads to serve"
 	case m == nil:
 		return ""

@@ -46,7 +46,7 @@ type View struct {
 	Members  Members  `json:",omitzero"` // zero unless the membership may change
 
 	// AppliedBy is when the state machines of all groups will have applied the entries that are known to be
-	// committed. It is 0 unless Options.ApplyLatency is set.
+	// committed. It is 0 without Options.ApplyLatency and a [Database].
 	AppliedBy smr.Time `json:",omitzero"`
 }
 

@@ -26,7 +26,7 @@
 //
 // An iteration never blocks. Its start time is an argument, and it reads the clock only to
 // measure commit latency and to time leases. The same code therefore runs in live runs and in
-// simulation.
+// simulation. A simulation can model an event loop that waits for its syncs (blocking.go).
 //
 // # Several groups
 //
@@ -41,7 +41,8 @@
 //
 // # The state machine
 //
-// The group uses its [State] only through the methods that machine.go lists.
+// The group uses its [State] only through the methods that machine.go lists. A simulation can also
+// charge it for the commits of a database (database.go).
 //
 // # Snapshots
 //

@@ -113,6 +113,7 @@ type Group struct {
 	deadline  smr.Time     // when to call the core's Tick; not before yields
 	wake      smr.Time     // when the group needs an iteration, according to advance
 	durable   wal.Progress // as of the last poll of the log
+	blocksOn  uint64       // the Ready whose sync blocks the host, or 0
 	heardAt   smr.Time     // with several groups: when the last message of rd.Leader arrived
 	yields    smr.Time     // until then, it leaves the first election to another replica; 0 if it does not
 	handled   uint64       // admin.received at the last call of advance
@@ -127,7 +128,7 @@ type Group struct {
 	tags       tagRing      // the proposals that are neither applied nor lost
 	retries    *retryFilter // the commands that were queued, so that their retries are not proposed
 	reader     *reader      // nil unless Gets bypass the log
-	slow       *slowApplier // nil unless ApplyLatency is set
+	slow       *slowApplier // nil without ApplyLatency and a Database
 	sleep      *sleep       // nil unless Groups.Sleep is set
 	answers    []byte       // the encoded responses that are not sent yet
 	sorted     [][]byte     // scratch; the answers by client, if there are several
@@ -195,7 +196,7 @@ func (g *Group) open(incarnation int) (wal.Recovery, error) {
 			return recovery, err
 		}
 	}
-	if g.ApplyLatency > 0 {
+	if g.ApplyLatency > 0 || g.host.devices.Database != nil {
 		g.slow = newSlowApplier(g)
 	}
 	if g.Core.OutOfOrder {

@@ -15,6 +15,10 @@ import (
 type Devices struct {
 	Port netsim.Port
 	Log  wal.Store
+
+	// These apply only to simulations.
+	Blocking bool      // the host handles no input and no timer while Log syncs; see blocking.go
+	Database *Database // nil if the state machines do not write to the disk
 }
 
 // Host is one incarnation of a node, or of one of its worker loops. It owns the devices and the event loop,
@@ -30,6 +34,8 @@ type Host struct {
 	err         error                        // the log's failure; once it is set, the host stays stopped
 	peerChanged func(id smr.NodeID, up bool) // the port's callback; it is stored so that iterations do not allocate
 	usage       usage
+	syncing     []*Group // with Devices.Blocking, the groups whose syncs the host waits for
+	blocked     bool     // the last iteration has only waited for them
 }
 
 // NewHost creates an incarnation of a node and recovers its groups from the log. Incarnations are
@@ -107,6 +113,21 @@ func (h *Host) Turn(now smr.Time) (wake smr.Time) {
 	}
 	h.now = max(h.now, now) // It may advance further; see refreshLeaseClock.
 	h.sampleUsage()
+	database := h.devices.Database
+	if database != nil {
+		h.advanceDatabase()
+	}
+	if len(h.syncing) > 0 {
+		wake = h.pollSyncs()
+	}
+	if h.Stopped() {
+		return smr.Never
+	}
+	h.blocked = len(h.syncing) > 0
+	if h.blocked {
+		wake = min(wake, h.runStateMachines())
+		return min(wake, database.wake())
+	}
 	more := h.receive()
 	if h.mux != nil {
 		wake = smr.Never
@@ -128,7 +149,7 @@ func (h *Host) Turn(now smr.Time) (wake smr.Time) {
 	case more || wake == h.now:
 		return h.now
 	}
-	return min(wake, h.devices.Port.Due())
+	return min(wake, h.devices.Port.Due(), database.wake())
 }
 
 // mailPerTurn limits the bytes of inbound messages processed in one iteration. A replica

@@ -9,13 +9,16 @@ import (
 // drain processes the core's output until there is none left.
 func (g *Group) drain(now smr.Time) {
 	rd := &g.rd
-	silent := g.snapshot.hangs(now)
+	silent := g.snapshot.hangs(now) || (g.slow != nil && g.slow.database.hangs(now, &g.Core))
 	for again := true; again; {
 		g.core.Ready(now, rd)
 		if len(rd.Records) > 0 {
 			g.log.Append(now, rd.Number, rd.Sync, rd.Baseline, rd.Records)
 			if g.syncs != nil && rd.Sync != smr.SyncNone {
 				g.syncs.requested = rd.Number
+			}
+			if g.host.devices.Blocking && rd.Sync != smr.SyncNone {
+				g.host.blockOn(g, rd.Number)
 			}
 			if rd.Baseline {
 				g.snapshot.rebased(rd.Records)

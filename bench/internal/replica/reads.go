@@ -218,6 +218,9 @@ func (rr *reader) serve() (more bool) {
 		rr.confirmed.Drop(rr.confirmed.Len())
 		return false
 	}
+	if g.host.devices.Database.committing() {
+		return false
+	}
 	start := len(g.answers)
 	for _, get := range rr.confirmed.Items() {
 		if get.awaits > g.state.applied() {

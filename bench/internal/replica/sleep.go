@@ -128,6 +128,7 @@ func (s *sleep) noteActivity() {
 	busy := false
 	if status.Role == smr.Leader {
 		busy = len(g.inbound) > 0 || !s.core.Quiet()
+		busy = busy || (s.host.devices.Database.committing() && g.awaitsStateMachine()) // The commit may hang.
 		if g.reader != nil {
 			current.read = g.reader.tag
 		}

@@ -145,7 +145,7 @@ func withFaults(run *result.Run, cfg *config.Config) string {
 
 // roundTrip returns the nanoseconds of the longest round trip with a sync, including any delay of a fault.
 func roundTrip(run *result.Run, cfg *config.Config) int64 {
-	trip := int64(cfg.Trip() + cfg.SlowSync() + cfg.ApplyLatency)
+	trip := int64(cfg.Trip() + cfg.SlowSync() + cfg.ApplyLatency + cfg.ExtraWait())
 	for i := range run.Regions { // clients may be farther away than any replica
 		if l := &run.Regions[i].Response; l.Min != nil && !l.AtLeast(float64(*l.Min)) {
 			trip = max(trip, *l.Min/2) // a response takes about two round trips
