@@ -23,7 +23,8 @@ set. The report also estimates failover time and maximum load. It recommends a
 protocol too, unless you name one with --protocol.`
 
 const adviseExamples = `  consbench advise --topology regions.csv --sync-latency 2ms
-  consbench advise --topology wan5 --protocol raft         # for etcd or Consul
+  consbench advise --topology wan5 --protocol raft         # for Consul
+  consbench advise --like etcd --topology zones.csv --sync-latency metrics.txt
   consbench advise --topology 'rome oslo 45ms; rome bonn 20ms; oslo bonn 30ms'
   consbench advise --topology wan9 --client-regions eu-west-1 --loss 0.1%
   consbench advise --topology wan9 --mix ycsb-b --read-mode lease
@@ -44,7 +45,7 @@ var (
 	advised = []string{
 		"protocol", "topology", "replica-regions", "client-regions", "delay", "jitter", "loss", "bandwidth", "cost", "nodes", "rate", "arrival", "size", "seed",
 		"mix", "read-mode", "read-ratio", "key-distribution", "max-clock-drift", "apply-latency", "keys", "conflicts",
-		"sync-latency",
+		"sync-latency", "like", "blocking-sync", "db-sync-interval", "disk-bandwidth", "client-delay",
 	}
 	chosenByAdvise = []string{
 		"leader", "network", "processes", "proposers", "listen", "clients", "phase", "duration", "warmup", "cold-start", "propose", "repeat",
@@ -62,7 +63,7 @@ func (p program) adviseCommand() command {
 	return command{
 		use: "advise [flags]", short: "recommend replica placement, cluster size and timeouts",
 		about: adviseAbout, examples: adviseExamples, ending: adviseEnding,
-		groups: []string{"Cluster", "Network", "Workload", config.GroupReads, "Output"},
+		groups: []string{"Cluster", "Network", config.GroupServer, "Workload", config.GroupReads, "Output"},
 		settings: slices.Concat(adviseSettings(), config.Settings{diskSetting(disk)}, out.settings(), grouped("Output", config.Settings{
 			verboseSetting(verbose, "add all placements, timeouts and failures, the commands that reproduce them, and the machine"),
 		})),
@@ -120,13 +121,14 @@ func (in *invocation) chooseProtocols(o *advise.Options, base *bench.Config) err
 			wanted = append(wanted, in.protocols[i])
 		}
 	}
+	addsOthers := !in.IsSet("protocol") && base.Like == "" // A real server has no choice of protocols.
 	var usable []string
 	for _, p := range in.protocols {
 		if _, leftOut := advise.Choose([]smr.Protocol{p}); leftOut != nil {
 			continue
 		}
 		usable = append(usable, p.Name)
-		if !in.IsSet("protocol") && !slices.Contains(base.Protocols, p.Name) && (p.Routing() == smr.ToNearest || p.Name == "multipaxos" && p.ServesReads(base.ReadMode)) {
+		if addsOthers && !slices.Contains(base.Protocols, p.Name) && (p.Routing() == smr.ToNearest || p.Name == "multipaxos" && p.ServesReads(base.ReadMode)) {
 			wanted = append(wanted, p)
 		}
 	}

@@ -41,6 +41,9 @@ type Advice struct {
 
 	Alternatives []AdvisedAlternative `json:"alternatives,omitempty"` // the protocols without a leader
 
+	// Etcd repeats the recommended placement of Raft with --like etcd. It is nil if that would change nothing.
+	Etcd *AdvisedEtcd `json:"etcd,omitempty"`
+
 	RunWarnings []CountedWarning `json:"run_warnings,omitempty"`
 }
 
@@ -149,6 +152,12 @@ type AdvisedLoad struct {
 
 	Bottleneck *Bottleneck `json:"bottleneck,omitempty"` // at Rate
 	Fresh      *FreshRuns  `json:"fresh,omitempty"`      // as in [SweepFound]
+}
+
+// AdvisedEtcd holds the runs that predict real etcd servers.
+type AdvisedEtcd struct {
+	Usual AdvisedRun `json:"usual"` // without faults
+	Crash AdvisedRun `json:"crash"` // the leader crashes
 }
 
 // AdvisedRival compares the requested protocol with another one in the same placement.

@@ -124,6 +124,7 @@ type advisor struct {
 func (a *advisor) candidates() error {
 	a.alternatives() // this comes first, because their timers affect the duration of every run with a failure
 	a.rival()
+	a.etcd()
 	a.checkArrivals(&a.Main, &a.advice.Places[a.advice.Place].AdvisedRun, a.chosen)
 	a.start(a.load)
 	a.start(a.cases)

@@ -34,7 +34,7 @@ func (a *advisor) assumeConflicts() {
 
 // mayCommitOutOfOrder reports whether p has out-of-order commit, and the user's settings allow it.
 func (a *advisor) mayCommitOutOfOrder(p *smr.Protocol) bool {
-	return p.CommitsOutOfOrder && a.base.ApplyLatency == 0
+	return p.CommitsOutOfOrder && a.base.ApplyLatency == 0 && a.base.DatabaseSync == 0
 }
 
 // commitsOutOfOrder reports whether the runs of p use out-of-order commit. Without keys, that would

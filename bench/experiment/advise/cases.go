@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/sweep"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -141,4 +142,21 @@ func (a *advisor) rival() {
 	own, heartbeat := slices.Concat(a.place, a.settingsOf(a.Rival)), time.Duration(place.Heartbeat)
 	a.respond(&r.Response[1], "simulating "+a.Rival.Name, withTimers(own, heartbeat, defaultFactor)...)
 	a.failure(r.Crash, "simulating a crash with "+a.Rival.Name, withTimers(own, heartbeat, a.factor), withLeader.crash(), seeds)
+}
+
+// etcd starts to simulate the recommendation as etcd would run it, unless the other runs already do.
+func (a *advisor) etcd() {
+	mode := a.base.ReadMode
+	lacksReadMode := a.base.Operations().HasReads() && (mode == smr.ReadLease || !mode.OutsideLog())
+	syncsDiffer := a.base.Like == "" && a.base.SyncsTakeTime()
+	if a.Main.Name != "raft" || (!lacksReadMode && !syncsDiffer) {
+		return
+	}
+	own := append(slices.Clone(a.chosen), "like", config.LikeEtcd)
+	if lacksReadMode {
+		own = append(own, "read-mode", string(smr.ReadIndex), "max-clock-drift", "0%")
+	}
+	a.advice.Etcd = new(result.AdvisedEtcd)
+	a.respond(&a.advice.Etcd.Usual, "predicting etcd", own...)
+	a.failure(&a.advice.Etcd.Crash, "predicting a crash of etcd", own, withLeader.crash(), seeds)
 }

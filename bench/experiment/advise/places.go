@@ -53,7 +53,7 @@ func (a *advisor) places() error {
 				regions := a.regions(p.Homes)
 				one := result.AdvisedPlace{Nodes: n, Regions: regions, Commit: int64(p.Commit)}
 				if p.Lost != placement.Never {
-					one.Lost = new(int64(p.Lost + 2*a.base.SyncLatency)) // a write may have to wait for the one before it
+					one.Lost = new(int64(p.Lost + 2*a.base.SyncLatency + a.base.ExtraWait())) // a write may have to wait for the one before it
 				}
 				add(one, []string{"replica-regions", strings.Join(regions[:min(n, len(sites))], ","), "nodes", strconv.Itoa(n)})
 			}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
@@ -213,6 +214,10 @@ func (t *report) estimates(verbose bool) (out doc.Facts) {
 		load = append(load, assumedConflicts(t.Conflicts))
 	}
 	out.Add("Load", strings.Join(load, ", "))
+	if cfg, err := config.Read(t.f.Options[0].Usual.Config); err == nil && cfg.Like != "" {
+		cfg.Heartbeat, cfg.ElectionMin = 0, 0 // The advice has its own timers.
+		out = append(out, wording.Like(&cfg)...)
+	}
 	return out
 }
 

@@ -19,7 +19,7 @@ var confirmedSettings = []string{
 	"start", "election-timeout", "heartbeat", "pre-vote",
 	"topology", "replica-regions", "client-regions", "leader", "delay", "jitter", "bandwidth",
 	"rate", "arrival", "clients", "inflight", "size", "mix", "read-ratio", "read-mode", "key-distribution", "conflicts", "keys",
-	"sync-latency", "duration", "fault",
+	"sync-latency", "duration", "fault", "probe-interval",
 }
 
 // usedPreVote reports whether runs had pre-vote. It assumes the default for an older result that lacks their
@@ -36,6 +36,9 @@ const (
 	timeoutsAfterCrash = 3
 )
 
+// rareProbes is the probe interval on a slow disk. Probes are writes, and clients would wait for their syncs.
+const rareProbes = time.Second
+
 // confirmation returns the command that tests a recommendation on local etcd servers, and what it should measure. It
 // returns nothing for an older result that lacks the configuration of the runs.
 func (t *report) confirmation(option *finding.Option, timers *result.AdvisedTimers) doc.Facts {
@@ -44,12 +47,22 @@ func (t *report) confirmation(option *finding.Option, timers *result.AdvisedTime
 		return nil
 	}
 	var differences []string
-	if cfg.ReadMode == smr.ReadLease || cfg.KeyValue() && !cfg.ReadMode.OutsideLog() {
+	if cfg.ReadMode == smr.ReadLease || cfg.Operations().HasReads() && !cfg.ReadMode.OutsideLog() {
 		differences = append(differences, fmt.Sprintf("etcd has no %s reads", cmp.Or(cfg.ReadMode, smr.ReadLog)))
 		cfg.ReadMode = smr.ReadIndex
 	}
 	if cfg.Loss > 0 {
 		differences = append(differences, "its TCP connections lose nothing")
+	}
+	if cfg.DiskBandwidth > 0 {
+		differences = append(differences, "it has no --disk-bandwidth")
+	}
+	if cfg.ClientDelay != nil {
+		differences = append(differences, "it has no --client-delay")
+	}
+	cfg.Like = "" // The command must name the settings that it has supplied.
+	if cfg.SyncLatency > 0 {
+		cfg.ProbeInterval = rareProbes
 	}
 	if cfg.Conflicts != nil && !cfg.KeyValue() { // They matter only to the protocols without a leader.
 		cfg.Conflicts, cfg.Keys = nil, 0
@@ -69,25 +82,31 @@ func (t *report) confirmation(option *finding.Option, timers *result.AdvisedTime
 	if differences != nil {
 		out = append(out, doc.Fact{Items: []string{"That run differs, because " + doc.And(differences) + "."}})
 	}
-	out.Add("Predicted", t.prediction(option)...)
+	predicted := t.prediction(option.Usual, option.Crash)
+	if t.Etcd != nil {
+		predicted = append(t.prediction(&t.Etcd.Usual, &t.Etcd.Crash), "unlike the table, this models etcd's syncs and reads (--like etcd)")
+	}
+	out.Add("Predicted", predicted...)
 	return out
 }
 
 // prediction returns the simulated figures that a confirming run measures too.
-func (t *report) prediction(option *finding.Option) (items []string) {
+func (t *report) prediction(faultFree, crash *result.AdvisedRun) (items []string) {
 	var usual []string
 	for _, percentile := range []string{"p50", "p99"} {
-		if s, known := option.Usual.Values["response."+percentile]; known {
+		if s, known := faultFree.Values["response."+percentile]; known {
 			usual = append(usual, percentile+" "+doc.Bound(doc.Duration(s.Average().Value), s.Average().AtLeast))
 		}
 	}
-	if usual != nil {
+	if faultFree.Overloaded {
+		items = append(items, "the servers do not keep up with this load")
+	} else if usual != nil {
 		items = append(items, doc.And(usual)+" before the crash")
 	}
-	if option.Crash == nil {
+	if crash == nil {
 		return items
 	}
-	if s, known := option.Crash.Values[t.f.Outage]; known {
+	if s, known := crash.Values[t.f.Outage]; known {
 		outage := "an outage"
 		if t.f.Outage == "write.unavailable" {
 			outage = "a write outage"

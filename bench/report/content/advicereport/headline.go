@@ -11,6 +11,9 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
+// twoSites holds for any number of replicas, because at most one of two sites has a majority.
+const twoSites = "Two sites cannot survive the loss of the larger one; that needs a third site."
+
 // headline returns the recommendation, its guarantees, the reason against each other option, and its largest loss.
 func (t *report) headline() []doc.Block {
 	best := &t.f.Options[0]
@@ -22,6 +25,9 @@ func (t *report) headline() []doc.Block {
 		text = fmt.Sprintf("Nothing is recommended, because %s stopped responding in runs without faults.", best.Protocol)
 	} else if best.Usual.Overloaded {
 		text = fmt.Sprintf("Nothing is recommended, because %s is overloaded. Its latencies grow with the length of the run. Lower --rate or --size.", best.Protocol)
+	}
+	if t.Regions == 2 {
+		text = wording.Sentences(twoSites, "With these two, "+strings.ToLower(text[:1])+text[1:])
 	}
 	text = wording.Sentences(text, t.diskProblem())
 	facts := doc.Labeled("Guarantees", doc.List(guarantees(best.Guarantees)...))
@@ -101,7 +107,8 @@ func (t *report) reason(r finding.Reason) string {
 	}
 	text += " " + objections[r.Objection]
 	against := &t.f.Options[r.Against]
-	if !r.Own.Known || !r.Other.Known || against.Usual.Overloaded {
+	bothInstant := r.Own.Value == 0 && r.Other.Value == 0 // The topology has no delay within a site.
+	if !r.Own.Known || !r.Other.Known || bothInstant || against.Usual.Overloaded {
 		return text
 	}
 	text += ": " + figures(r.Aspect, r.Own, r.Other)
