@@ -120,11 +120,15 @@ func (c *core) handleAppendReply(now smr.Time, from int, m *appendReply) error {
 	case p.state == probing && current:
 		p.become(replicate, c.resumeAt(p, m))
 	}
+	shortest := p.link.ShortestTrip()
 	if p.link.Acked(now, m.seq) {
 		p.link.Report(p.outstanding(m.gaps))
 		if c.reads.Leases() && !p.nonVoter {
 			c.reads.Acknowledged(from, p.link.EchoSentAt())
 		}
+	}
+	if p.link.ShortestTrip() < shortest {
+		c.allowForDistances()
 	}
 	if m.match > c.log.commit {
 		c.advanceCommit(now)

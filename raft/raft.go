@@ -79,6 +79,7 @@ type core struct {
 	serving   bool           // leader: the no-op is committed
 	checkAt   smr.Time       // leader: earliest time at which the quorum can be lost
 	wroteAt   smr.Time       // last time the disk completed a write or had no entries waiting
+	readyAt   smr.Time       // the time of the last Ready; Applied is not given the time
 	unwanted  uint64         // no server needs the entries up to this index, unless it loses its disk
 	blockedAt smr.Time       // when a proposal first found the log full because the disk lagged behind the commit index; else Never
 
@@ -426,7 +427,8 @@ func (c *core) reportLostProposals() {
 
 // shrink releases applied, durable entries from the in-memory log. It normally keeps the
 // last Spare bytes and the entries that another server may still need, up to Retain bytes
-// and half of the log's slots. When space is low, it releases those too.
+// and half of the log's slots. A leader keeps PromptReserve bytes more for followers that reply
+// promptly. When space is low, it releases those too.
 //
 // Entries that follow a snapshot in progress are kept, because the checkpoint needs them
 // and the log on disk cannot shrink without one. With force, which means that the log is
@@ -443,7 +445,7 @@ func (c *core) shrink(force bool) {
 	// If an entry must be kept, so must all later ones.
 	to := lastWhere(l.base(), top, func(i uint64) bool {
 		rest := l.bytes(i, l.applied)
-		unneeded := i < wanted || rest >= retain
+		unneeded := i < wanted || (rest >= retain && !c.reserved(i, rest-retain))
 		tooManySlots := l.applied-i >= retainSlots
 		if tooManySlots || (unneeded && rest >= c.cfg.Spare()) {
 			return true
@@ -465,6 +467,22 @@ func (c *core) shrink(force bool) {
 			}
 		}
 	}
+}
+
+// reserved reports whether a leader keeps entry i, which lies excess bytes beyond the retained log,
+// for a follower that replies promptly.
+func (c *core) reserved(i uint64, excess int) bool {
+	if c.role != smr.Leader || excess >= c.cfg.PromptReserve() {
+		return false
+	}
+	for k := range c.peers {
+		p := &c.peers[k]
+		prompt := p.replies > 0 && c.readyAt-p.repliedAt < c.cfg.ElectionMin
+		if prompt && p.status == member && p.state != snapshot && p.match < i {
+			return true
+		}
+	}
+	return false
 }
 
 // lowOnSpace reports whether a full load of new proposals might not fit, even after the

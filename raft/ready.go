@@ -28,6 +28,7 @@ func (c *core) Ready(now smr.Time, rd *smr.Ready) {
 		rd.More = c.committed(rd)
 		return
 	}
+	c.readyAt = now
 	c.proposeNoop()
 	if c.cfg.Reconfigures && c.role == smr.Leader {
 		c.advanceChange(now)

@@ -39,6 +39,17 @@ func (c *core) roomAmong(voters *smr.Set) int {
 	return a.Room(needed)
 }
 
+// allowForDistances updates the upper bounds of the peers' windows after a shorter round trip was measured.
+func (c *core) allowForDistances() {
+	nearest := smr.Never
+	for i := range c.peers {
+		nearest = min(nearest, c.peers[i].link.ShortestTrip())
+	}
+	for i := range c.peers {
+		c.peers[i].link.AllowForDistance(&c.cfg, nearest)
+	}
+}
+
 // sendAppends sends entries and heartbeats to the peers. It reports whether the size limit
 // of a Ready left entries unsent.
 func (c *core) sendAppends(now smr.Time, rd *smr.Ready) (more bool) {
@@ -102,9 +113,10 @@ func (c *core) sendNew(now smr.Time, rd *smr.Ready, p *peer, budget int) int {
 	if p.state != replicate {
 		return budget
 	}
+	limit := max(c.cfg.Inflight, p.link.Window())
 	for budget > 0 && p.next <= c.log.last() {
 		inFlight := int(c.log.end(p.next-1) - p.matchEnd) // includes entries that wait for the peer's disk
-		if inFlight >= c.cfg.Inflight {
+		if inFlight >= limit {
 			c.reached(probe.RaftFlightFull)
 			break
 		}
@@ -112,7 +124,7 @@ func (c *core) sendNew(now smr.Time, rd *smr.Ready, p *peer, budget int) int {
 			c.reached(probe.RaftLinkFull)
 			break
 		}
-		size, next := c.sendEntries(now, rd, p, p.next, c.log.last(), c.cfg.Inflight-inFlight)
+		size, next := c.sendEntries(now, rd, p, p.next, c.log.last(), limit-inFlight)
 		p.next = next
 		budget -= size
 	}

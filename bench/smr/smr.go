@@ -120,7 +120,7 @@ type Config struct {
 	Bandwidth int64 `json:",omitempty"`
 
 	// Retain is the number of bytes of committed entries to keep in memory for lagging peers.
-	// A peer that falls further behind needs a snapshot. See also [Config.Spare].
+	// A peer that falls further behind needs a snapshot. See also [Config.Spare] and [Config.PromptReserve].
 	Retain int
 
 	// Prefault asks the core to write to every page of its in-memory log at startup. The
@@ -185,6 +185,16 @@ func (c *Config) RetainLimit() int {
 		return c.Share.Retained.Limit()
 	}
 	return c.Retain
+}
+
+// PromptReserve returns how many bytes beyond [Config.RetainLimit] a leader keeps for followers that have
+// replied within ElectionMin. It is one window, because a quorum can commit that much before a healthy
+// follower acknowledges any of it.
+func (c *Config) PromptReserve() int {
+	if c.Share != nil {
+		return c.Share.Window
+	}
+	return c.Inflight
 }
 
 // Overhead is the number of bytes of MaxFrame reserved for a protocol's own headers. The

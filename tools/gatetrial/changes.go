@@ -61,7 +61,7 @@ var changes = []change{
 		what: "the leader waits for a reply before it sends more entries",
 		pairs: `
 @@ raft/replicate.go
--if inFlight >= c.cfg.Inflight {
+-if inFlight >= limit {
 +if inFlight > 0 {
 `,
 	},

@@ -24,6 +24,10 @@
 // after all, and the queue counts as gone. A link that is almost idle keeps its window, because its
 // delivery rate says nothing about its capacity.
 //
+// A leader may commit Inflight bytes in each round trip to its nearest follower. A more distant follower
+// with the same window would fall behind without limit, however much of the log the leader kept.
+// [Link.AllowForDistance] therefore raises the upper bound of its window with its round-trip time.
+//
 // # Message size
 //
 // A follower restarts its election timer only when a whole message has arrived. [Link.Chunk]

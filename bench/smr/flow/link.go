@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -15,6 +16,9 @@ const (
 	// minTarget is the lowest target delay. A live run has scheduling delays of several
 	// milliseconds, which must not count as a queue.
 	minTarget = 20 * smr.Time(time.Millisecond)
+	// minDetour is the smallest difference between the shortest round trips of two links that counts as
+	// distance. Jitter and scheduling cause smaller ones on a local network.
+	minDetour = 250 * smr.Time(time.Microsecond)
 )
 
 // Link is a sender's flow control for one peer. Create it with [NewLink]. What it has learned
@@ -22,7 +26,8 @@ const (
 type Link struct {
 	target    smr.Time // the queueing delay that the window aims for
 	chunkTime smr.Time // how long one message may occupy the link
-	maxWindow int      // the upper bound of window; constant after NewLink
+	inflight  int      // smr.Config.Inflight
+	maxWindow int      // the upper bound of window; it exceeds inflight only after AllowForDistance
 	maxChunk  int      // the upper bound of chunk; constant after NewLink
 
 	budget *smr.Budget // nil unless other groups use the same link
@@ -50,7 +55,7 @@ func NewLink(cfg *smr.Config) Link {
 	l := Link{
 		target:    max(2*cfg.Heartbeat, minTarget),
 		chunkTime: max(min(cfg.Heartbeat, cfg.ElectionMin-cfg.Heartbeat)/2, 1),
-		maxWindow: cfg.Inflight, window: cfg.Inflight,
+		inflight:  cfg.Inflight, maxWindow: cfg.Inflight, window: cfg.Inflight,
 		maxChunk: cfg.MaxFrame - smr.Overhead,
 	}
 	l.setChunk(firstChunk)
@@ -89,8 +94,24 @@ func (l *Link) InFlight() int { return int(l.sent - l.acked) }
 // Window returns the current limit on the bytes in flight.
 func (l *Link) Window() int { return l.window }
 
-// Congested reports whether the window is below its maximum.
-func (l *Link) Congested() bool { return l.window != l.maxWindow }
+// Congested reports whether the window is below smr.Config.Inflight.
+func (l *Link) Congested() bool { return l.window < l.inflight }
+
+// ShortestTrip returns the shortest round-trip time so far, or smr.Never if none has been measured.
+func (l *Link) ShortestTrip() smr.Time { return cmp.Or(l.delay.least, smr.Never) }
+
+// AllowForDistance lets the window of a distant follower grow beyond cfg.Inflight; see the package
+// documentation. nearest is the lowest [Link.ShortestTrip] among the leader's links.
+func (l *Link) AllowForDistance(cfg *smr.Config, nearest smr.Time) {
+	extra := 0
+	if detour := l.delay.least - nearest; detour >= minDetour {
+		// Half of this lets the follower keep up, and the other half lets it reduce a backlog.
+		extra = scale(int64(l.inflight), 2*detour, nearest)
+	}
+	// The leader could not resend more than it keeps, and the follower's log could not hold more.
+	l.maxWindow = l.inflight + min(extra, cfg.Retain+cfg.PromptReserve())
+	l.window = min(l.window, l.maxWindow)
+}
 
 // Chunk returns the size that the body of a message should not exceed.
 func (l *Link) Chunk() int {
@@ -191,7 +212,7 @@ func (l *Link) measure(now smr.Time, m *message, bytes uint64, held smr.Time) {
 		held = max(rtt-l.delay.latest, 0)
 	}
 	step := l.target / 2
-	if l.window < l.maxWindow {
+	if l.Congested() {
 		// A limited link carries about one window per round trip. If it is very slow or loses
 		// replies, the time to send these bytes explains a larger increase.
 		step = max(step, 2*l.RoundTrip()*smr.Time(min(bytes, uint64(l.window)))/smr.Time(l.window))

@@ -203,6 +203,7 @@ func (m *MultiPaxos) stepAccepted(now smr.Time, pos int, in *message) {
 	}
 	p.repliedAt = now
 	p.replies++
+	shortest := p.link.ShortestTrip()
 	m.advanceAcked(pos, min(in.slot, m.last))
 	for _, s := range in.spans {
 		m.acceptedBy(pos, max(s.lo, m.base+1), s.hi)
@@ -225,6 +226,9 @@ func (m *MultiPaxos) stepAccepted(now smr.Time, pos int, in *message) {
 		}
 	} else {
 		m.reached(probe.MultiAcceptedOvertaken)
+	}
+	if p.link.ShortestTrip() < shortest {
+		m.allowForDistances()
 	}
 	if p.snapshot && m.holdsUpTo(p)+1 >= m.win.First() {
 		p.snapshot = false

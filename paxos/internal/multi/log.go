@@ -17,6 +17,7 @@ type storage struct {
 	persisted uint64                    // all Readys up to this number are durable; at most number
 	durable   uint64                    // all slots up to here are durable; advanceDurable updates it on demand
 	wroteAt   smr.Time                  // when the disk last completed a write or had no entries pending
+	readyAt   smr.Time                  // the time of the last Ready; Applied is not given the time
 	blockedAt smr.Time                  // since when proposals are refused because the local disk is behind; otherwise Never
 
 	dirtyLo, dirtyHi uint64 // this range contains every slot that is not yet logged (Number 0)
@@ -65,13 +66,17 @@ func (m *MultiPaxos) advanceDurable() {
 	}
 }
 
-// put fills or overwrites a slot. If there is no room, it first releases the applied entries that
-// were retained for other replicas. It returns nil if there is still no room.
+// put fills or overwrites a slot. If there is no room, it releases as many of the entries that
+// were retained for other replicas as it must. It returns nil if there is still no room.
 func (m *MultiPaxos) put(tag smr.Tag, e *window.Encoded) *window.Slot[slotState] {
 	slot := m.win.Keep(tag, e)
-	if slot == nil && e.Index >= m.win.First() {
+	for slot == nil && e.Index >= m.win.First() {
 		m.reached(probe.MultiRoomMade)
-		m.release(m.applied)
+		first := m.win.First()
+		m.release(min(first, m.applied))
+		if m.win.First() == first {
+			return nil
+		}
 		slot = m.win.Keep(tag, e)
 	}
 	if slot != nil {
@@ -133,6 +138,22 @@ func (m *MultiPaxos) wanted() uint64 {
 	return m.unwanted + 1
 }
 
+// reserved reports whether a leader keeps slot s, which lies excess bytes beyond the retained log,
+// for a follower that replies promptly.
+func (m *MultiPaxos) reserved(s uint64, excess int) bool {
+	if m.role != smr.Leader || excess > m.cfg.PromptReserve() {
+		return false
+	}
+	for i := range m.peers {
+		p := &m.peers[i]
+		prompt := p.replies > 0 && m.readyAt-p.repliedAt < m.cfg.ElectionMin
+		if prompt && p.status.isMember() && !p.snapshot && m.holdsUpTo(p) < s {
+			return true
+		}
+	}
+	return false
+}
+
 // Applied implements smr.Core.
 func (m *MultiPaxos) Applied(index uint64) {
 	if index > m.delivered {
@@ -146,7 +167,7 @@ func (m *MultiPaxos) Applied(index uint64) {
 	wanted := m.wanted()
 	limit := m.cfg.RetainLimit()
 	for first <= m.applied {
-		tooManyBytes := retained > limit
+		tooManyBytes := retained > limit && !m.reserved(first, retained-limit)
 		tooManySlots := m.applied-first >= m.ring/2
 		unneeded := retained > m.cfg.Spare() && first < wanted
 		if !tooManyBytes && !tooManySlots && !unneeded {

@@ -10,6 +10,7 @@ func (m *MultiPaxos) Ready(now smr.Time, rd *smr.Ready) {
 	rd.Reset()
 	m.heads = m.heads[:0]
 	if m.started {
+		m.readyAt = now
 		if m.entriesNumber <= m.persisted {
 			m.wroteAt = now
 		}

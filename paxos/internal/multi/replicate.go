@@ -27,6 +27,17 @@ func (m *MultiPaxos) Room() int {
 	return a.Room(e.q2 - 1)
 }
 
+// allowForDistances updates the upper bounds of the peers' windows after a shorter round trip was measured.
+func (m *MultiPaxos) allowForDistances() {
+	nearest := smr.Never
+	for i := range m.peers {
+		nearest = min(nearest, m.peers[i].link.ShortestTrip())
+	}
+	for i := range m.peers {
+		m.peers[i].link.AllowForDistance(&m.cfg, nearest)
+	}
+}
+
 // sendAccepts is phase 2a. It sends each peer the slots that it lacks and then the new slots, or a
 // heartbeat if one is due and there is nothing else to send.
 func (m *MultiPaxos) sendAccepts(now smr.Time, rd *smr.Ready) {
@@ -69,20 +80,21 @@ func (m *MultiPaxos) sendInherited(now smr.Time, rd *smr.Ready, p *peer) {
 // sendNew pipelines the slots that the peer has not been sent yet, as far as the window allows.
 // The slots above the peer's first gap are limited too, because it must keep them in memory.
 func (m *MultiPaxos) sendNew(now smr.Time, rd *smr.Ready, p *peer) {
+	limit := max(m.cfg.Inflight, p.link.Window())
 	for p.next <= m.last {
 		if p.next < m.win.First() {
 			p.snapshot = true
 			return
 		}
 		unacked := p.sentEnd - p.ackedEnd
-		if !p.link.Open() || unacked >= uint64(m.cfg.Inflight) || p.next-p.acked > m.ring/4 {
+		if !p.link.Open() || unacked >= uint64(limit) || p.next-p.acked > m.ring/4 {
 			return
 		}
 		kind := smr.Replication
 		if p.next <= p.backlog {
 			kind = smr.CatchUp
 		}
-		run, next := m.win.Run(p.next, m.last, min(p.link.Chunk(), m.cfg.Inflight-int(unacked)))
+		run, next := m.win.Run(p.next, m.last, min(p.link.Chunk(), limit-int(unacked)))
 		p.next = next
 		p.sentEnd = m.win.At(next - 1).X.end
 		m.sendAccept(now, rd, p, kind, nil, run)
