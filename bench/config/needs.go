@@ -104,6 +104,9 @@ func (c *Config) checkNeeds(known []smr.Protocol, s *Setting) error {
 			continue
 		}
 		if refusal := c.Refusal(known, need.Capability); refusal != "" {
+			if s.Name == "read-mode" && c.Like != "" {
+				refusal += ", or override the reads of --like with --read-mode log"
+			}
 			return wrong(s.Name, "%s", refusal)
 		}
 	}

@@ -109,9 +109,13 @@ func (c *Config) LikeFlags() (flags []Flag) {
 
 // SyncsTakeTime reports whether a setting or a fault gives the simulated syncs a duration.
 func (c *Config) SyncsTakeTime() bool {
+	return c.Durable() && (c.SyncLatency > 0 || c.DiskBandwidth > 0 || c.SlowsDisks())
+}
+
+// SlowsDisks reports whether a fault slows down or stalls a disk.
+func (c *Config) SlowsDisks() bool {
 	faults, _ := fault.Parse(strings.Join(c.Faults, "; ")) // Schedule reports syntax errors.
-	slowed := slices.ContainsFunc(faults, func(f fault.Fault) bool { return f.Verb.Needs() == capability.SlowDisks })
-	return c.Durable() && (c.SyncLatency > 0 || c.DiskBandwidth > 0 || slowed)
+	return slices.ContainsFunc(faults, func(f fault.Fault) bool { return f.Verb.Needs() == capability.SlowDisks })
 }
 
 func withInstantSyncs(c *Config) string {

@@ -215,3 +215,18 @@ func TestLongAdvisedFailoverUsesTheNetwork(t *testing.T) {
 		t.Errorf("the mean failover takes %g ns with loss, and %g ns without", with, without)
 	}
 }
+
+// TestLongAdviceForEtcdInTwoSites checks that the prediction for etcd has its blocking syncs, even without --like.
+func TestLongAdviceForEtcdInTwoSites(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "advice.json")
+	report := runLine(t, 0, "advise --quiet --topology 'east west 2ms' --client-regions east -p raft -n 3 "+
+		"--sync-latency 10ms-30ms -o '"+file+"'", "(--like etcd)")
+	if !strings.HasPrefix(report, "Two sites cannot survive the loss of the larger one") {
+		t.Errorf("the report does not start with the limit of two sites: %s", report)
+	}
+	a := savedResult[result.Advice](t, file)
+	ideal, etcd := a.Places[a.Place].Values["response.p50"].Median, a.Etcd.Usual.Values["response.p50"].Median
+	if etcd < 1.3*ideal {
+		t.Errorf("the median is %g ns for etcd and %g ns without its model", etcd, ideal)
+	}
+}

@@ -80,3 +80,17 @@ func TestServerSettingsAreRefused(t *testing.T) {
 	runLine(t, 2, "run --disk-bandwidth 1MB/s --storage memory", "use --storage disk")
 	runLine(t, 2, "run -p mencius --out-of-order --like etcd", "--db-sync-interval 0s")
 }
+
+func TestReportsStateTheServerModel(t *testing.T) {
+	const (
+		slowLeader = " --rate 100/s -d 1s --fault 'disk slow 50ms leader at 0s'"
+		hidden     = "Servers with blocking syncs differ"
+	)
+	for _, command := range []string{"run", "run -p epaxos,raft", "compare raft multipaxos --pairs 6"} {
+		runLine(t, 0, command+slowLeader, hidden)
+		lacks(t, runLine(t, 0, command+slowLeader+" --like etcd", "like etcd"), hidden)
+	}
+	lacks(t, runLine(t, 0, "run --rate 100/s -d 1s --delay 2ms --fault 'disk slow 50ms follower at 0s'", "no client delay"), hidden)
+	runLine(t, 0, "run --like etcd --mix ycsb-b --heartbeat 200ms --rate 100/s -d 1s",
+		"LIKE ETCD --blocking-sync, --db-sync-interval 100ms, --election-timeout 1s-2s, --pre-vote, --read-mode index")
+}

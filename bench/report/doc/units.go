@@ -215,6 +215,9 @@ func quantile(q float64) string {
 // Range shows a range of times in the unit of its lower end: 1-2ms.
 func Range(from, to float64) string {
 	u := unitFor([]float64{from})
+	if from == 0 {
+		u = unitFor([]float64{to})
+	}
 	short := func(x float64) string { return strconv.FormatFloat(x/u.ns, 'g', 4, 64) }
 	return short(from) + "-" + short(to) + u.name
 }

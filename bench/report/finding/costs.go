@@ -18,7 +18,7 @@ func freeCosts(configs []config.Config, sides []result.Side) (out []Caveat) {
 	some := func(is func(config.Config) bool) bool { return slices.ContainsFunc(configs, is) }
 	sides = lists.Filter(sides, func(s result.Side) bool { return s.Good > 0 && !s.Hides(result.AspectInternals) })
 
-	timesSyncs := some(func(c config.Config) bool { return c.SyncLatency > 0 })
+	timesSyncs := some(func(c config.Config) bool { return c.SyncLatency > 0 || c.DiskBandwidth > 0 })
 	usesDisk := some(func(c config.Config) bool { return c.Storage == config.StorageDisk })
 	syncsToDisk := some(func(c config.Config) bool { return c.Storage == config.StorageDisk && c.Durable() })
 	if !timesSyncs && (syncsToDisk || usesDisk && spread(sides, perCommand("fsyncs")) >= costsDiffer) {
@@ -100,7 +100,7 @@ func spread(sides []result.Side, of func(values map[string]float64) float64) flo
 }
 
 // capacitySettings are the settings that change how much a cluster can do, but little else.
-var capacitySettings = []string{"fsync", "group-log", "window", "batch", "bandwidth", "cores", "loops"}
+var capacitySettings = []string{"fsync", "group-log", "window", "batch", "bandwidth", "disk-bandwidth", "cores", "loops"}
 
 // hiddenByClosedLoop returns a caveat if the sides differ in a setting for capacity, but all have about the same
 // throughput, because their clients limit it.

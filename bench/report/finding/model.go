@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -13,7 +14,7 @@ import (
 func (k CaveatKind) LimitsModel() bool {
 	return slices.Contains([]CaveatKind{
 		FreeSyncs, IndependentSyncs, DrawnSyncs, FreeWork, FreeGroupWork, FreeBandwidth, HiddenByClosedLoop,
-		LiveOnlySetting, NoPauses, NoFailover, NoConflicts,
+		HiddenDisk, LiveOnlySetting, NoPauses, NoFailover, NoConflicts,
 	}, k)
 }
 
@@ -34,9 +35,26 @@ func modelLimits(configs []config.Config, sides []result.Side) []Caveat {
 
 	add(IndependentSyncs, separateLogs)
 	add(DrawnSyncs, some(drawsSyncs))
+	hitLeader := slices.ContainsFunc(sides, func(s result.Side) bool { return leaderHitsOf(&s).Hits > 0 })
+	add(HiddenDisk, hitLeader && !some(waitsForDisk) && some(func(c config.Config) bool { return c.SlowsDisks() }))
 	add(LiveOnlySetting, differ("gogc", "verify-all"))
 	add(NoPauses, differ("election-timeout") && chosenSettings(configs)["election-timeout"])
 	return out
+}
+
+// waitsForDisk reports whether a leader's own disk delays its clients even if a quorum of followers is faster.
+func waitsForDisk(c config.Config) bool { return c.BlockingSync || c.DatabaseSync > 0 }
+
+// HidLeadersDisk reports whether the followers in a run formed a quorum while the disk of their leader was slow.
+func HidLeadersDisk(c *config.Config, r *result.Run) bool {
+	if waitsForDisk(*c) || r.Leaderless || !r.Covers(result.AspectInternals) {
+		return false
+	}
+	_, quorum := c.Quorums()
+	return slices.ContainsFunc(r.Faults, func(f result.Fault) bool {
+		slowsDisk := f.Action == fault.DiskSlow.String() || f.Action == fault.DiskStall.String()
+		return slowsDisk && f.HitLeader != nil && *f.HitLeader && r.Nodes-len(f.Nodes) >= quorum
+	})
 }
 
 func drawsSyncs(c config.Config) bool { return c.SyncDistribution != nil && !c.Elsewhere() }

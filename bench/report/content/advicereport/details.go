@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/content"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
@@ -163,5 +164,10 @@ func (t *report) failures() []doc.Block {
 		}
 		table.Rows = append(table.Rows, t.failureRow(name, t.NoDisk))
 	}
-	return []doc.Block{table, doc.Note("These runs are for " + t.f.Options[t.f.Main].Name() + ".")}
+	main := &t.f.Options[t.f.Main]
+	note := "These runs are for " + main.Name() + "."
+	if cfg, err := config.Read(main.Usual.Config); err == nil && !main.Leaderless && !cfg.BlockingSync {
+		note = wording.Sentences(note, wording.HiddenDisk)
+	}
+	return []doc.Block{table, doc.Note(note)}
 }

@@ -149,12 +149,16 @@ func load(c *config.Config, r *result.Run) doc.Facts {
 	return slices.Concat(throughput(c, r), out, routing(r), serverRouting(c, r), fastPath(c, r), syncModel(c, r))
 }
 
-// syncModel states the limits of a sync latency that varies.
+// syncModel states what --like has set, and the limits of the model of the disks.
 func syncModel(c *config.Config, r *result.Run) doc.Facts {
-	if c.SyncDistribution == nil || !r.Covers(result.AspectStorage) {
-		return nil
+	var limits []string
+	if finding.HidLeadersDisk(c, r) {
+		limits = append(limits, wording.HiddenDisk)
 	}
-	return doc.Labeled("Model", wording.DrawnSyncs)
+	if c.SyncDistribution != nil && r.Covers(result.AspectStorage) {
+		limits = append(limits, wording.DrawnSyncs)
+	}
+	return slices.Concat(wording.Like(c), wording.LabeledLines("Model", doc.Plain, limits))
 }
 
 // timers lists the settings that determine when elections start.

@@ -144,9 +144,13 @@ func caveatsOfRuns(runs []namedRun) []doc.Block {
 	}
 	var s doc.Section
 	s.Add(doc.Text(wording.Sentences(excluded, skippedFaults(runs), winnersOfRuns(runs), thriftyNote(valid))))
-	if r := lists.Find(valid, func(r namedRun) bool { return r.file.config.SyncDistribution != nil }); r != nil {
-		s.Add(syncModel(&r.file.config, r.Run))
+	var model doc.Facts
+	for _, r := range valid {
+		if own := syncModel(&r.file.config, r.Run); len(own) > len(model) {
+			model = own
+		}
 	}
+	s.Add(model)
 	if len(groupByFamily(valid)) > 1 {
 		s.Add(doc.Text(useCompare))
 	}

@@ -6,6 +6,10 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
+// HiddenDisk is the note of every report in which the leader did not wait for its slow disk.
+const HiddenDisk = "These replicas keep working while they sync, so a quorum can hide the leader's slow disk. " +
+	"Servers with blocking syncs differ; simulate them with --like etcd or --blocking-sync."
+
 // Like lists the settings that --like has supplied, and says what it leaves out. It is empty without that flag.
 func Like(c *config.Config) doc.Facts {
 	if c.Like == "" {

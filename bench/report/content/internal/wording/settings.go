@@ -39,6 +39,8 @@ func otherSettings(c *config.Config) (flags []string) {
 	for _, f := range config.RerunFlags(*c) {
 		name := "--" + f.Setting.Name
 		switch {
+		case name == "--delay" && c.Delay > 0 && c.Network == config.NetworkSim && c.ClientDelay == nil:
+			flags = append(flags, "no client delay") // Users who describe their network expect it to include the clients.
 		case slices.Contains(omitted, f.Setting.Name), f.Value == "":
 		case f.Value == "true":
 			flags = append(flags, name)
