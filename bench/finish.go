@@ -133,6 +133,7 @@ func (r *runner) recorded(p period, end ending, last stopped) *collect.Run {
 		Wall:       p.wall,
 		Processors: p.processors,
 		Load:       p.load,
+		Activity:   p.activity,
 
 		After:       end.stats,
 		Interrupted: end.interrupted,

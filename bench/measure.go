@@ -7,6 +7,7 @@ import (
 
 	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/internal/activity"
 	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
@@ -29,6 +30,7 @@ type period struct {
 	wall           time.Duration
 	processors     machine.Processors
 	load           machine.Load
+	activity       *activity.Log
 }
 
 // nextStep returns the end of the first step of the time series whose leader has not been recorded.
@@ -43,6 +45,8 @@ func (r *runner) stats() cluster.Stats {
 
 // measure runs the measured period and injects its faults. An interruption ends it early.
 func (r *runner) measure(ctx context.Context) (period, error) {
+	r.sampler = r.newActivitySampler()
+	r.heap.Exclude(r.sampler.bytes)
 	p := period{atStart: r.stats()}
 	wall := time.Now()
 	load := machine.LoadNow()
@@ -72,6 +76,7 @@ func (r *runner) measure(ctx context.Context) (period, error) {
 	if err := follow(ctx, &p); err != nil {
 		return p, err
 	}
+	p.activity = r.sampler.finish(max(r.clients.Now()-p.from, 0))
 	if reason := abortOf(ctx); reason != nil && (p.interrupted || p.to == p.from) {
 		p.interrupted = true
 		p.aborted = reason.Error()
@@ -103,6 +108,7 @@ func (r *runner) followSchedule(ctx context.Context, p *period) error {
 		return err
 	}
 	length := p.to - p.from
+	wait := r.waitAndSample(ctx, p.from)
 	for now := p.from; now < p.to; now = r.clients.Now() {
 		r.report.measuring(now-p.from, length, r.clients.Acknowledged())
 		r.heap.Sample(r.system, now-p.from, length)
@@ -112,6 +118,7 @@ func (r *runner) followSchedule(ctx context.Context, p *period) error {
 		r.faults.RestartStopped()
 		for r.faults.Next() <= now && r.clients.Now() < p.to { // restarting a live replica takes time
 			r.faults.Step()
+			r.sampler.noteFault()
 		}
 		r.observeCatchUps()
 		for r.nextProposal() <= now {
@@ -121,7 +128,7 @@ func (r *runner) followSchedule(ctx context.Context, p *period) error {
 			p.leaders = append(p.leaders, r.reportedLeader())
 		}
 		next := min(p.to, r.faults.Next(), r.operator.Next(), r.nextProposal(), p.nextStep())
-		if _, err := r.clients.Await(ctx, next, r.pollingCatchUps(r.poller())); err != nil {
+		if _, err := wait(next, r.pollingCatchUps(r.poller())); err != nil {
 			p.interrupted = r.clients.Frozen() == nil
 			p.to = max(p.from, min(p.to, r.clients.Now()))
 			r.measured.Set(p.from, p.to)

@@ -49,6 +49,7 @@ type runner struct {
 	faults      *inject.Injector
 	operator    *operate.Operator
 
+	sampler   *activitySampler // set when the measured period begins
 	catchUps  collect.CatchUps
 	proposals []workload.Proposal // remaining --propose values, in time order
 	proposed  []uint32            // sessions of the values already proposed

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/doc"
@@ -30,9 +31,9 @@ use the nearest replica, as in mencius and epaxos.
 
 In a run with faults, operations or phases, a metric can be restricted to a
 period, as in response.p50@after. The periods are before (until the first fault
-or operation), after (the last period), and phase1, phase2 and so on. This works
-for throughput, offered, acknowledged and the latencies response.*, read.*,
-write.* and commit.*.`
+or operation), during (while a fault that later ends is in force), after (the
+last period), and phase1, phase2 and so on. This works for throughput, offered,
+acknowledged and the latencies response.*, read.*, write.* and commit.*.`
 
 func (p program) metricsCommand() command {
 	return command{
@@ -103,11 +104,11 @@ func (p program) checkRegion(m measure.Metric, cfg *config.Config) error {
 	}
 	if world == nil && len(cfg.Faults)+len(cfg.Phases) > 0 {
 		return fmt.Errorf("%s: %q is not a period, and the run has no topology with regions; "+
-			"the periods are before, after, phase1, phase2 and so on", m.Name, region)
+			"the periods are before, during, after, phase1, phase2 and so on", m.Name, region)
 	}
 	if world == nil {
 		return fmt.Errorf("%s names a region or a period, but the run has neither; add a topology, such as "+
-			"--topology wan5, or a fault or phase for the periods before, after, phase1 and so on", m.Name)
+			"--topology wan5, or a fault or phase for the periods before, during, after, phase1 and so on", m.Name)
 	}
 	regions := lists.Map(cfg.ClientPlaces(), func(at int) string { return world.Regions[at] })
 	valid := "the regions with clients are " + strings.Join(regions, ", ")
@@ -132,6 +133,14 @@ func checkPeriod(m measure.Metric, cfg *config.Config) error {
 		return measure.NotPerPeriod(metric)
 	}
 	switch period {
+	case measure.During:
+		schedule, err := cfg.Schedule() // The validation of cfg reports an error.
+		ends := func(a fault.Action) bool { return a.Undo && a.At < smr.Time(cfg.Duration) || a.Fault.UntilHealed }
+		if err == nil && !slices.ContainsFunc(fault.Expand(schedule, smr.Time(cfg.Duration), cfg.Seed), ends) {
+			return fmt.Errorf("%s needs a fault that ends within the run, such as --fault 'crash leader at 1s for 2s'; "+
+				"for one that lasts, use %s@after", m.Name, metric)
+		}
+		return nil
 	case measure.Before, measure.After:
 		lastPhaseIsAfter := period == measure.After && len(cfg.Phases) > 0
 		if len(cfg.Faults) == 0 && !lastPhaseIsAfter {

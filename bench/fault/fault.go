@@ -146,7 +146,7 @@ func (f Fault) String() string {
 // Where returns the target part of the canonical form, such as "leader", "node 1 -> node 3" or
 // "{1,2} | {3,4,5}".
 func (f Fault) Where() string {
-	if f.Verb == Partition {
+	if f.Verb.takesGroups() {
 		return strings.Join(lists.Map(f.Groups, Target.String), " | ")
 	}
 	if f.Arrow != NoLink {
@@ -202,7 +202,7 @@ func (f Fault) when() string {
 
 // targets lists the targets that the fault names.
 func (f Fault) targets() []Target {
-	if f.Verb == Partition {
+	if f.Verb.takesGroups() {
 		return f.Groups
 	}
 	if f.Arrow != NoLink {

@@ -66,7 +66,7 @@ func (a *Action) Resolve(v View) (Effect, error) {
 		if err == nil {
 			e.Text = set(e.Nodes)
 		}
-	case f.Verb == Partition:
+	case f.Verb.takesGroups():
 		err = c.partition(f.Groups, &e)
 	case f.Arrow != NoLink:
 		err = c.link(f, &e)
@@ -74,7 +74,7 @@ func (a *Action) Resolve(v View) (Effect, error) {
 		e.Nodes, err = c.choose(f.Target, nil)
 		if err == nil {
 			e.Text = set(e.Nodes)
-			if f.Verb == Isolate || verbs[f.Verb].shape == linkOrNodes {
+			if f.Verb.Subject() == OnLinks {
 				touches := func(l Link) bool { return slices.Contains(e.Nodes, l.From) || slices.Contains(e.Nodes, l.To) }
 				e.Links = lists.Filter(links(v.Members(), v.Members()), touches)
 			}
@@ -87,7 +87,7 @@ func (a *Action) Resolve(v View) (Effect, error) {
 // ends, and a partition targets the replicas that it leaves without a majority.
 func (e *Effect) Hits(f *Fault, id smr.NodeID, members []smr.NodeID) bool {
 	switch {
-	case f.Verb == Partition:
+	case f.Verb.takesGroups():
 		return slices.Contains(e.Out(f.Verb, members), id)
 	case f.Arrow != NoLink:
 		return slices.ContainsFunc(e.Links, func(l Link) bool { return l.From == id || l.To == id })

@@ -178,3 +178,18 @@ func (v Verb) Stops() bool { return v.Impact() == Kills || v.Impact() == FailsWr
 
 // Instant reports whether the verb is a one-time event that has no duration and is never undone.
 func (v Verb) Instant() bool { return verbs[v].instant }
+
+// AddsLatency reports whether the verb adds its amount to the time of each message or sync.
+func (v Verb) AddsLatency() bool { return verbs[v].amount == aTime || verbs[v].amount == aTimeRange }
+
+// LimitsBandwidth reports whether the amount of the verb is the bandwidth of its links.
+func (v Verb) LimitsBandwidth() bool { return verbs[v].amount == aBandwidth }
+
+// LosesPower reports whether the verb also discards the unsynced writes that would survive the end of a process.
+func (v Verb) LosesPower() bool { return v.Needs() == capability.PowerLosses }
+
+// ChangesClock reports whether the verb acts on the speed or the time of a clock.
+func (v Verb) ChangesClock() bool { return v.Subject() == OnClockRate || v.Subject() == OnClockTime }
+
+// takesGroups reports whether the targets of the verb are the sides of a partition.
+func (v Verb) takesGroups() bool { return v < numVerbs && verbs[v].shape == groups }

@@ -124,7 +124,8 @@ func (m Metric) DependsOnDuration() bool {
 //	4  counts the entries that a replica has missed, and their acknowledgements, as catch-up
 //	5  ends a group's gap with an acknowledgement to any load generator of the process; this affects
 //	   only some runs, so package values decides it and not [Corrected]
-const Definitions = 5
+//	6  counts a command that a fault interrupts in the period of that fault; package values decides this too
+const Definitions = 6
 
 // Corrected reports whether the definition of a metric has changed since the given version of
 // [Definitions].

@@ -35,6 +35,7 @@ func HasRegions(metric string) bool {
 // The names of the periods that do not belong to a phase.
 const (
 	Before = "before" // until the first fault or operation
+	During = "during" // while a fault is in force that ends within the measured period
 	After  = "after"  // the last period
 )
 
@@ -45,7 +46,7 @@ var phaseName = regexp.MustCompile(`^phase[1-9][0-9]*$`)
 
 // IsPeriod reports whether a period can have the given name. A region may have the same one.
 func IsPeriod(name string) bool {
-	return name == Before || name == After || phaseName.MatchString(name)
+	return name == Before || name == During || name == After || phaseName.MatchString(name)
 }
 
 // HasPeriods reports whether results also have a metric of the registry for each period.
@@ -73,7 +74,7 @@ func (m Metric) in(region string) (Metric, error) {
 		return Metric{}, NotPerPeriod(m.Name)
 	case !HasRegions(m.Name) && HasPeriods(m.Name):
 		return Metric{}, fmt.Errorf("%s is not measured per region, and %q is not a period; the periods are "+
-			"before, after, phase1, phase2 and so on", m.Name, region)
+			"before, during, after, phase1, phase2 and so on", m.Name, region)
 	case !HasRegions(m.Name):
 		return Metric{}, fmt.Errorf("%s is not measured per region; a region can follow only response.*, service.*, read.*, write.*, offered, acknowledged and unavailable", m.Name)
 	case region == "":

@@ -1,6 +1,7 @@
 package measure
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -115,4 +116,42 @@ func (r *Responses) Record(h *Histogram, selected Commands, spans ...Gap) Basis 
 		}
 	}
 	return b
+}
+
+// Moved returns a copy of r in which each command keeps its response time, but counts as due at the time that move
+// returns. end is when the command was answered or given up.
+func (r *Responses) Moved(move func(due, end smr.Time) smr.Time) *Responses {
+	moved := &Responses{all: slices.Clone(r.all), slowest: r.slowest}
+	for i, e := range r.all {
+		moved.all[i].Due = move(e.Due, e.Due+e.Time)
+	}
+	slices.SortFunc(moved.all, func(a, b response) int { return cmp.Compare(a.Due, b.Due) })
+	return moved
+}
+
+// Waits returns the ascending, disjoint times in which a command was waiting that took longer than limit.
+func (r *Responses) Waits(limit smr.Time) (times []Gap) {
+	for _, e := range r.all {
+		if e.Time <= limit {
+			continue
+		}
+		if last := len(times) - 1; last >= 0 && e.Due <= times[last].To {
+			times[last].To = max(times[last].To, e.Due+e.Time)
+		} else {
+			times = append(times, Gap{e.Due, e.Due + e.Time})
+		}
+	}
+	return times
+}
+
+// WritesAnswered estimates how many writes were acknowledged within one or more ascending, disjoint spans.
+func (r *Responses) WritesAnswered(spans []Gap) (n float64) {
+	for _, e := range r.all[r.firstDue(spans[0].From-r.slowest):r.firstDue(spans[len(spans)-1].To)] {
+		at := e.Due + e.Time
+		i, _ := slices.BinarySearchFunc(spans, at+1, func(s Gap, t smr.Time) int { return cmp.Compare(s.To, t) })
+		if within := i < len(spans) && spans[i].From <= at; within && !e.Get && !e.Unanswered {
+			n += e.weight()
+		}
+	}
+	return n
 }

@@ -28,6 +28,7 @@ const (
 	ResourceDisk      Resource = "disk"           // the log devices of a quorum
 	ResourceApply     Resource = "apply"          // the state machine
 	ResourceGenerator Resource = "load_generator" // the CPU of a load generator
+	ResourceOutage    Resource = "outage"         // the cluster, or some of its groups, acknowledged no writes
 	ResourceUnknown   Resource = "unknown"        // the evidence is missing
 )
 
@@ -44,7 +45,7 @@ type Bottleneck struct {
 	Resource  Resource `json:"resource"`
 	Node      uint32   `json:"node,omitempty"`   // the replica that has the resource; 0 if no single one has it
 	Leader    bool     `json:"leader,omitempty"` // that replica was the leader throughout the period; without Node, the resource is that of each leader in turn
-	Saturated bool     `json:"saturated"`        // in Cost, the utilization is at least [Saturation]; in Limit, the resource is neither the load nor unknown
+	Saturated bool     `json:"saturated"`        // in Cost, the utilization is at least [Saturation]; in Limit, the resource is not the load, an outage or unknown
 	CPU       float64  `json:"cpu"`              // with a cost model, utilization of that replica's CPU, or of the shared CPUs
 	Interface float64  `json:"interface"`        // with a cost model, utilization of that replica's interface; for shared CPUs, of the busiest one
 
@@ -56,7 +57,31 @@ type Bottleneck struct {
 	Waiting float64  `json:"waiting,omitempty"`  // the share of the time in which a proposer held commands back for the resource
 	Busiest Resource `json:"busiest,omitempty"`  // if the limit is the load or unknown, the resource with the highest utilization
 	FreeCPU bool     `json:"free_cpu,omitempty"` // the run was simulated, and work took no time
+
+	// Batches is set if the resource, or else Busiest, is a CPU that would do less work per command under more
+	// load. Its utilization then does not show how much room is left.
+	Batches bool `json:"batches,omitempty"`
+	// SyncBound is set if the load was the limit, and syncs made up most of the response time of writes.
+	SyncBound bool `json:"sync_bound,omitempty"`
+
+	// The limit held for Length nanoseconds between From and Until. All are 0 if it held for the whole run.
+	From   int64 `json:"from_ns,omitempty"`
+	Until  int64 `json:"until_ns,omitempty"`
+	Length int64 `json:"length_ns,omitempty"`
+	// Otherwise is the limit of the other periods of a run whose limit is an outage. It may be nil.
+	Otherwise *Bottleneck `json:"otherwise,omitempty"`
 }
+
+// WhileServing returns what limited the cluster outside outages, or b itself if that is not known. b may be nil.
+func (b *Bottleneck) WhileServing() *Bottleneck {
+	if b == nil {
+		return nil
+	}
+	return cmp.Or(b.Otherwise, b)
+}
+
+// NearlyFull reports whether the busiest resource could have taken little more load.
+func (b *Bottleneck) NearlyFull() bool { return b.Busy >= Saturation && !b.Batches }
 
 // Utilization returns the utilization of the busiest resource. It is 0 if b is nil.
 func (b *Bottleneck) Utilization() float64 {
@@ -102,6 +127,8 @@ func (b *Bottleneck) Name() string {
 		return fmt.Sprintf("%s link of %v", whose, workload.Bandwidth(b.Amount))
 	case ResourceDisk:
 		return "the disks"
+	case ResourceOutage:
+		return "an outage"
 	case ResourceApply:
 		return "the state machine"
 	case ResourceGenerator:
@@ -119,7 +146,7 @@ func (b *Bottleneck) Name() string {
 // String returns the name with its evidence, such as "the leader's interface (100%; CPU 42%)".
 func (b *Bottleneck) String() string {
 	switch {
-	case b.Resource.IsLoad(), b.Resource == ResourceUnknown:
+	case b.Resource.IsLoad(), b.Is(ResourceUnknown, ResourceOutage):
 		return b.Name()
 	case !b.Saturated && b.Bypassed > 0:
 		return fmt.Sprintf("no CPU or interface of the quorum is saturated (at most %.0f%%)", max(1, 100*b.Utilization()))

@@ -12,7 +12,8 @@ func (b *Bottleneck) SameKind(other *Bottleneck) bool {
 	if !b.Saturated && !other.Saturated && b.isModelled() && other.isModelled() { // Both only say that nothing is saturated.
 		return true
 	}
-	return b.Resource == other.Resource && b.Saturated == other.Saturated
+	return b.Resource == other.Resource && b.Saturated == other.Saturated &&
+		b.WhileServing().Resource == other.WhileServing().Resource
 }
 
 // isModelled reports whether b has the utilizations of a cost model.
@@ -44,7 +45,15 @@ func TypicalBottleneck(all []*Bottleneck) *Bottleneck {
 		}
 		typical.Leader = typical.Leader && b.Leader
 		typical.FreeCPU = typical.FreeCPU && b.FreeCPU
+		typical.Batches = typical.Batches && b.Batches
+		typical.SyncBound = typical.SyncBound && b.SyncBound
+		typical.From = min(typical.From, b.From)
+		typical.Until = max(typical.Until, b.Until)
 	}
+	if slices.ContainsFunc(all, func(b *Bottleneck) bool { return b.Until == 0 }) {
+		typical.From, typical.Until, typical.Length = 0, 0, 0
+	}
+	typical.Otherwise = TypicalBottleneck(lists.Map(all, func(b *Bottleneck) *Bottleneck { return b.Otherwise }))
 	return &typical
 }
 

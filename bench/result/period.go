@@ -9,7 +9,7 @@ import (
 // Period is a part of the measured period in which the same phase, faults and operations were in force. The
 // section "Periods" of docs/metrics.md defines its ends and its figures.
 type Period struct {
-	// Names are the names that select exactly this period in a metric: before, after, phase1 and so on.
+	// Names are the names that select exactly this period in a metric: before, during, after, phase1 and so on.
 	Names []string `json:"names,omitempty"`
 
 	From   int64 `json:"from_ns"`
@@ -22,7 +22,7 @@ type Period struct {
 	InForce []string `json:"in_force,omitempty"` // the faults and operations, in the order of their starts
 	Outage  bool     `json:"outage,omitempty"`   // it ended with the end of an outage, or during one
 
-	Offered      uint64   `json:"offered"`          // the commands that were due in it
+	Offered      uint64   `json:"offered"`          // the commands that belong to it
 	Acknowledged uint64   `json:"acknowledged"`     // the part of Offered that was ever acknowledged
 	Completed    uint64   `json:"completed"`        // the acknowledgements that count towards its throughput
 	Throughput   *float64 `json:"throughput_per_s"` // null if it ended before any response could arrive
@@ -36,7 +36,15 @@ type Period struct {
 	// Steady is set if the median response time of its last quarter was within 20% of that of the whole period.
 	// With reads, that must hold for reads and for writes.
 	Steady bool `json:"steady,omitempty"`
+
+	// Limit is what limited its throughput. It is nil if the period is too short to diagnose, in
+	// [Run.CombinedPeriods] and in older files.
+	Limit *Bottleneck `json:"limit,omitempty"`
 }
+
+// PartlyLimited reports whether the limit of p held for clearly less than its length. A backlog takes some time to
+// form, so four fifths count as all.
+func (p *Period) PartlyLimited() bool { return p.Limit != nil && 5*p.Limit.Length < 4*p.Length }
 
 // NamedPeriod returns the period that a name selects, or nil if it did not occur.
 func (r *Run) NamedPeriod(name string) *Period {

@@ -1,6 +1,8 @@
 package driver
 
 import (
+	"slices"
+
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -27,4 +29,14 @@ func (d *Live) Busy() []Busy {
 		all[i] = l.busy
 	}
 	return all
+}
+
+// Loops returns the number of event loops.
+func (d *Live) Loops() int { return len(d.loops) }
+
+// LoopOf returns the index of the event loop that runs an actor, and how long that loop has worked. It must be called
+// within Do for that actor.
+func (d *Live) LoopOf(actor int) (index int, busy smr.Time) {
+	l := d.tasks[actor].loop.Load()
+	return slices.Index(d.loops, l), l.busy.Total
 }

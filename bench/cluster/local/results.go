@@ -96,6 +96,8 @@ func (c *Cluster) Stop() *cluster.Outcome {
 type liveDriver interface {
 	Measure(*measure.Period)
 	Busy() []driver.Busy
+	Loops() int
+	LoopOf(actor int) (index int, busy smr.Time)
 }
 
 // loopOf says how busy an event loop was, and who caused at least two thirds of its work.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/internal/activity"
 	"github.com/consbench/consbench/bench/internal/check"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
@@ -72,6 +73,19 @@ func (r *Cluster) Totals() cluster.Totals {
 
 // Stats implements [cluster.System].
 func (r *Cluster) Stats() cluster.Stats { return cluster.Stats{Totals: r.Totals(), Usage: r.usage()} }
+
+// ReadActivity implements [activity.Source]. The counts are those of the replicas' last reports.
+func (r *Cluster) ReadActivity(reading *activity.Reading) {
+	if reading.Hosts == nil {
+		reading.Hosts = make([]activity.Counts, len(r.members))
+	}
+	for i, m := range r.members {
+		m.mu.Lock()
+		reading.Hosts[i].SetRecorded(m.recorded)
+		reading.Hosts[i][activity.ProcessTime] = float64(m.before.CPU + m.spent.CPU)
+		m.mu.Unlock()
+	}
+}
 
 // usage returns the resources used by this process, the load generators and the replicas, as of
 // their last reports.

@@ -13,6 +13,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/inject"
+	"github.com/consbench/consbench/bench/internal/activity"
 	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/machine"
@@ -34,6 +35,7 @@ type Run struct {
 	Replicas []cluster.ReplicaStatus // at the end
 	Faults   []*inject.Applied
 	Series   *measure.Series
+	Activity *activity.Log // nil unless the periods are to be diagnosed
 
 	Operations []result.Operation // as the operator recorded them; Result adds what the clients saw
 
@@ -110,7 +112,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	elections := r.elections(run, ledger.Terms)
 	responses := r.responses()
 	r.operations(run, responses, outages, ofReads, ofWrites)
-	r.addPeriods(run, &ledger, responses, stalls)
+	periods := r.addPeriods(run, &ledger, responses, stalls)
 	run.Distributions = r.distributions(elections, run)
 	if run.Reads != nil && !r.Config.ReadMode.OutsideLog() && run.Covers(result.AspectCommits) && run.Covers(result.AspectInternals) {
 		totals.Commits += run.Reads.Acknowledged // the state machine cannot tell a read from its retries
@@ -134,7 +136,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	if r.Outcome.AddFacts != nil {
 		r.Outcome.AddFacts(run)
 	}
-	run.Limit = r.limit(run)
+	run.Limit = r.limit(run, periods)
 	r.warn(run, &ledger)
 	run.Parts = r.parts(run, &ledger)
 	run.Warn(result.WarnProbeLoad, probeWarning(run.Probes))

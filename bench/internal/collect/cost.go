@@ -23,7 +23,9 @@ func (r *Run) cost(measured int64) *result.Cost {
 	if r.Config.Network != config.NetworkSim {
 		c.CPU = int64(r.CPU)
 	} else if measured > 0 {
-		c.Bottleneck = r.bottleneck(c, float64(measured))
+		c.Bottleneck = r.bottleneck(c, float64(measured), r.onlyLeader(), func(i int) bool {
+			return r.Replicas[i].Live && c.Replicas[i].Done.Turns > 0
+		})
 	}
 	return c
 }
@@ -33,8 +35,9 @@ func workOf(w cluster.ProcessorWork) result.Work {
 }
 
 // bottleneck finds the busiest resource that commands wait for in a simulated run. A leader does not wait
-// for the slowest followers, unless they serve clients or the others are too few for a quorum.
-func (r *Run) bottleneck(c *result.Cost, period float64) *result.Bottleneck {
+// for the slowest followers, unless they serve clients or the others are too few for a quorum. tookPart reports
+// whether the replica with an index counts towards a quorum.
+func (r *Run) bottleneck(c *result.Cost, period float64, leader smr.NodeID, tookPart func(int) bool) *result.Bottleneck {
 	share := func(ns int64) float64 { return min(1, float64(ns)/period) } // an interruption shortens the period
 	_, quorum := r.Config.Quorums()
 	var all []result.Bottleneck
@@ -44,7 +47,7 @@ func (r *Run) bottleneck(c *result.Cost, period float64) *result.Bottleneck {
 		if b.Interface >= b.CPU {
 			b.Resource = result.ResourceInterface
 		}
-		if all, anyInterface = append(all, b), max(anyInterface, b.Interface); r.Replicas[i].Live && w.Done.Turns > 0 {
+		if all, anyInterface = append(all, b), max(anyInterface, b.Interface); tookPart(i) {
 			spare++
 		}
 	}
@@ -55,7 +58,7 @@ func (r *Run) bottleneck(c *result.Cost, period float64) *result.Bottleneck {
 	}
 	b := all[i]
 	b.Bypassed = i
-	b.Leader = r.ledThroughout(smr.NodeID(b.Node))
+	b.Leader = smr.NodeID(b.Node) == leader
 	if cores := int64(r.Config.Cores); cores > 0 {
 		busy := lists.SumOf(slices.Concat(c.Replicas, c.Clients), func(w result.Work) int64 { return w.Busy })
 		if share(busy/cores) > b.Utilization() {
@@ -66,10 +69,13 @@ func (r *Run) bottleneck(c *result.Cost, period float64) *result.Bottleneck {
 	return &b
 }
 
-// ledThroughout reports whether a replica was the leader for the whole measured period.
-func (r *Run) ledThroughout(node smr.NodeID) bool {
-	replaced := slices.ContainsFunc(r.Leaders, func(id smr.NodeID) bool { return id != node })
-	return r.Protocol.Routing().HasLeader() && r.Leader == node && !replaced
+// onlyLeader returns the replica that was the leader for the whole measured period, or None.
+func (r *Run) onlyLeader() smr.NodeID {
+	replaced := slices.ContainsFunc(r.Leaders, func(id smr.NodeID) bool { return id != r.Leader })
+	if replaced || !r.Protocol.Routing().HasLeader() {
+		return smr.None
+	}
+	return r.Leader
 }
 
 // saturation returns a warning if a resource was busy all the time, and "" otherwise. That need not be
@@ -78,6 +84,9 @@ func (r *Run) saturation(run *result.Run) string {
 	b := run.Bottleneck()
 	if b == nil || !b.Saturated || time.Duration(run.Measured) < time.Millisecond {
 		return ""
+	}
+	if limit := run.Limit.WhileServing(); limit.Is(result.ResourceRate) && limit.Batches {
+		return "" // The CPU kept up, and may have much room left.
 	}
 	return fmt.Sprintf("the load saturates %v under --cost %s: throughput can grow only through larger batches, if at all", b, r.Config.Cost)
 }

@@ -4,9 +4,12 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"time"
 
+	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/inject"
+	"github.com/consbench/consbench/bench/internal/activity"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/overload"
@@ -26,22 +29,98 @@ const (
 	heldBack = 0.5
 )
 
-// diagnosis finds what limited the throughput of a run.
+// diagnosis finds what limited the throughput in a whole run, or in a part of its time.
 type diagnosis struct {
 	*Run
 	run     *result.Run
-	serving float64 // the nanoseconds of the measured period outside outages
+	serving float64 // the nanoseconds of that time outside outages
+	stretch float64 // the whole of that time divided by serving
+
+	counts   *activity.Reading
+	loops    []cluster.Loop     // those that are not among the counts of the hosts; Busy is a share of serving
+	spins    bool               // the event loops use CPU time while they wait
+	modelled *result.Bottleneck // the busiest resource of the cost model, or nil
+	leader   smr.NodeID         // None unless one replica led all the time
+
+	writes      float64 // the acknowledged writes
+	writeTime   float64 // their mean response time in nanoseconds
+	outstanding float64 // the mean number of commands that awaited a response
+	keptUp      bool    // an open loop got responses to nearly all commands that were due
+	overloaded  bool    // an open loop had a backlog
 }
 
-// limit returns [result.Run.Limit]. The other figures of run must be complete.
-func (r *Run) limit(run *result.Run) *result.Bottleneck {
-	d := diagnosis{Run: r, run: run, serving: float64(run.Measured) - float64(r.outageTime(run))}
-	b := result.Bottleneck{Resource: result.ResourceUnknown}
-	if d.serving > 0 && run.Throughput > 0 {
-		b = d.decide()
+// limit returns [result.Run.Limit], and sets the limits of the periods, if there are any. The other figures of run must be
+// complete.
+func (r *Run) limit(run *result.Run, periods *divider) *result.Bottleneck {
+	d := r.diagnosisOfRun(run)
+	evidence := overload.Evidence(run, r.Config)
+	d.overloaded = evidence != "" && !result.IsStall(evidence)
+	if periods != nil && r.Activity != nil {
+		d.diagnosePeriods(periods)
+		load := result.ResourceClients
+		if r.Config.Rate > 0 {
+			load = result.ResourceRate
+		}
+		// A slight overload may show only over several periods.
+		if b := limitOfPeriods(run.Periods, load); b != nil && (evidence == "" || !b.Is(load)) {
+			return b
+		}
 	}
-	b.Saturated = !b.Resource.IsLoad() && b.Resource != result.ResourceUnknown
-	b.FreeCPU = r.Config.Network == config.NetworkSim && r.Config.Cost == ""
+	switch {
+	case result.IsStall(evidence):
+		return d.complete(result.Bottleneck{Resource: result.ResourceOutage})
+	case d.serving <= 0 || run.Throughput == 0:
+		return d.complete(result.Bottleneck{Resource: result.ResourceUnknown})
+	}
+	return d.complete(d.decide())
+}
+
+// diagnosisOfRun collects the evidence of the whole measured period.
+func (r *Run) diagnosisOfRun(run *result.Run) *diagnosis {
+	d := &diagnosis{
+		Run: r, run: run, serving: float64(run.Measured) - float64(r.outageTime(run)),
+		counts: &activity.Reading{Hosts: make([]activity.Counts, len(r.Outcome.Hosts))},
+		spins:  r.spinsForTimers(), modelled: run.Bottleneck(), leader: r.onlyLeader(),
+		writeTime: meanWriteTime(run.Latency), outstanding: r.inFlight,
+	}
+	d.stretch = float64(run.Measured) / max(d.serving, 1)
+	d.keptUp = run.Throughput*d.stretch >= exhausted*overload.OfferedRate(run)
+	writeRate := run.Throughput
+	if run.Reads != nil {
+		writeRate -= run.Reads.Throughput
+	}
+	d.writes = writeRate * time.Duration(run.Measured).Seconds()
+	for i, h := range r.Outcome.Hosts {
+		d.counts.Hosts[i].SetRecorded(h.Recorded)
+	}
+	for _, w := range r.Outcome.ClientWork {
+		d.counts.Clients = append(d.counts.Clients, activity.Counts{activity.CPU: float64(w.Busy)})
+	}
+	generators := lists.Map(r.load, func(g result.Generator) cluster.Loop { return cluster.Loop{Clients: true, Busy: g.Busy} })
+	for _, l := range slices.Concat(r.Outcome.Loops, generators) {
+		l.Busy = d.stretched(l.Busy)
+		d.loops = append(d.loops, l)
+	}
+	return d
+}
+
+// meanWriteTime returns the mean response time of writes in nanoseconds, or 0 if there were none.
+func meanWriteTime(l result.Latencies) float64 {
+	if l.Read == nil {
+		l.Write = &l.Response
+	}
+	if l.Write == nil || l.Write.Mean == nil {
+		return 0
+	}
+	return *l.Write.Mean
+}
+
+// complete adds to b what follows from its resource.
+func (d *diagnosis) complete(b result.Bottleneck) *result.Bottleneck {
+	b.Saturated = !b.Resource.IsLoad() && !b.Is(result.ResourceUnknown, result.ResourceOutage)
+	b.FreeCPU = d.Config.Network == config.NetworkSim && d.Config.Cost == ""
+	b.Batches = d.batches(cmp.Or(b.Busiest, b.Resource))
+	b.SyncBound = b.Resource.IsLoad() && d.isSyncBound()
 	return &b
 }
 
@@ -80,10 +159,7 @@ func (d *diagnosis) decide() result.Bottleneck {
 		return result.Bottleneck{Resource: resource, Amount: amount, Busiest: busiest.Resource, Busy: busiest.Busy}
 	}
 	openLoop := d.Config.Rate > 0
-	evidence := overload.Evidence(d.run, d.Config)
-	overloaded := evidence != "" && !result.IsStall(evidence)
-	servedShare := d.run.Throughput * float64(d.run.Measured) / d.serving / overload.OfferedRate(d.run)
-	if openLoop && !overloaded && servedShare >= exhausted {
+	if openLoop && !d.overloaded && (d.keptUp || busiest.Busy >= dominant && d.batches(busiest.Resource)) {
 		return besidesBusiest(result.ResourceRate, d.Config.Rate)
 	}
 	if busiest.Busy >= exhausted {
@@ -95,9 +171,9 @@ func (d *diagnosis) decide() result.Bottleneck {
 	if busiest.Busy >= dominant {
 		return busiest
 	}
-	clientsFull := d.inFlight >= exhausted*float64(d.Config.Clients*d.Config.Inflight)
+	clientsFull := d.outstanding >= exhausted*float64(d.Config.Clients*d.Config.Inflight)
 	switch {
-	case openLoop && !overloaded && !clientsFull: // The period ended while many commands were on their way.
+	case openLoop && !d.overloaded && !clientsFull: // The period ended while many commands were on their way.
 		return besidesBusiest(result.ResourceRate, d.Config.Rate)
 	case (!openLoop || clientsFull) && d.seesAllResources():
 		return besidesBusiest(result.ResourceClients, float64(d.Config.Clients))
@@ -142,6 +218,9 @@ func (d *diagnosis) heldCommands() (b result.Bottleneck, held bool) {
 // share returns a time as a share of the time outside outages.
 func (d *diagnosis) share(nanoseconds float64) float64 { return min(1, nanoseconds/d.serving) }
 
+// stretched converts a share of the whole time into a share of the time outside outages.
+func (d *diagnosis) stretched(share float64) float64 { return min(1, share*d.stretch) }
+
 // hasOneProposer reports whether one replica at a time proposes all commands.
 func (d *diagnosis) hasOneProposer() bool {
 	return d.Protocol.Routing().HasLeader() && !d.Groups.Many()
@@ -151,8 +230,8 @@ func (d *diagnosis) hasOneProposer() bool {
 // utilization is that counter's share of the time.
 func (d *diagnosis) ofProposer(resource result.Resource, counter measure.CounterID) result.Bottleneck {
 	b := result.Bottleneck{Resource: resource, Leader: d.hasOneProposer()}
-	for _, h := range d.Outcome.Hosts {
-		switch busy := d.share(float64(h.Recorded.Counters[counter])); {
+	for i, h := range d.Outcome.Hosts {
+		switch busy := d.share(d.counts.Hosts[i][counter]); {
 		case b.Leader:
 			b.Busy = min(1, b.Busy+busy)
 		case busy > b.Busy:
@@ -162,22 +241,23 @@ func (d *diagnosis) ofProposer(resource result.Resource, counter measure.Counter
 	return b
 }
 
+// ofAllHosts returns the sum of a count.
+func (d *diagnosis) ofAllHosts(id measure.CounterID) float64 {
+	return lists.SumOf(d.counts.Hosts, func(c activity.Counts) float64 { return c[id] })
+}
+
 // waiting returns the share of the time in which a proposer held commands back for one reason. With several
 // groups, it is the mean over the active ones.
 func (d *diagnosis) waiting(reason measure.CounterID) float64 {
-	if d.Groups.Many() && d.Outcome.Recorded != nil {
-		return d.share(float64(d.Outcome.Recorded.Counters[reason]) / float64(d.Groups.Active))
+	if d.Groups.Many() {
+		return d.share(d.ofAllHosts(reason) / float64(d.Groups.Active))
 	}
 	return d.ofProposer("", reason).Busy
 }
 
 // stateMachine returns the utilization of the state machine under --apply-latency. Each group has its own.
 func (d *diagnosis) stateMachine() result.Bottleneck {
-	writes := d.run.Throughput
-	if reads := d.run.Reads; reads != nil {
-		writes -= reads.Throughput
-	}
-	busy := writes * float64(d.run.Measured) * d.Config.ApplyLatency.Seconds() / float64(max(d.Groups.Active, 1))
+	busy := d.writes * float64(d.Config.ApplyLatency) / float64(max(d.Groups.Active, 1))
 	return result.Bottleneck{Resource: result.ResourceApply, Busy: d.share(busy)}
 }
 

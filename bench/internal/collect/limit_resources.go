@@ -5,8 +5,9 @@ import (
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/config"
-	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/cost"
 	"github.com/consbench/consbench/bench/inject"
+	"github.com/consbench/consbench/bench/internal/activity"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -26,7 +27,7 @@ func (d *diagnosis) link() result.Bottleneck {
 
 // slowedLinks reports whether a fault reduced the bandwidth of some link.
 func (d *diagnosis) slowedLinks() bool {
-	return slices.ContainsFunc(d.injected(), func(f *inject.Applied) bool { return f.Action.Fault.Verb == fault.Slow })
+	return slices.ContainsFunc(d.injected(), func(f *inject.Applied) bool { return f.Action.Fault.Verb.LimitsBandwidth() })
 }
 
 // mayLimitLinks reports whether some link had a finite bandwidth. Flow control also finds the queues of slow replicas.
@@ -40,18 +41,33 @@ const bulkSync = 1 << 20
 // disks returns the utilization of the log devices of a quorum. A log with group commit is busy all the time at
 // almost any load, and still has room, because more commands would share each sync. It counts only if its syncs are bulky.
 func (d *diagnosis) disks() result.Bottleneck {
-	byNode := map[smr.NodeID]float64{}
-	if s := d.run.Storage; s != nil {
-		bulky := d.Config.Network != config.NetworkSim && s.Bytes.Mean >= bulkSync
-		if d.Config.Policy() == wal.Always || bulky {
-			for _, h := range d.Outcome.Hosts {
-				if syncs := h.Recorded.Histograms[measure.SyncTime]; syncs.Count() > 0 {
-					byNode[h.Node] = max(byNode[h.Node], d.share(syncs.Mean()*float64(syncs.Count())/d.logsPerHost()))
-				}
-			}
-		}
+	b := result.Bottleneck{Resource: result.ResourceDisk}
+	bulky := d.Config.Network != config.NetworkSim && d.ofAllHosts(activity.SyncBytes) >= bulkSync*d.ofAllHosts(activity.Syncs)
+	if d.run.Storage != nil && (d.Config.Policy() == wal.Always || bulky) {
+		b.Busy = d.ofNeededDisks(func(c *activity.Counts) float64 { return d.share(c[activity.SyncTime] / d.logsPerHost()) })
 	}
-	return result.Bottleneck{Resource: result.ResourceDisk, Busy: d.quorumOf(byNode)}
+	return b
+}
+
+// ofNeededDisks returns the highest value of a figure among the disks that commands must wait for.
+func (d *diagnosis) ofNeededDisks(figure func(*activity.Counts) float64) float64 {
+	byNode := map[smr.NodeID]float64{}
+	for i, h := range d.Outcome.Hosts {
+		byNode[h.Node] = max(byNode[h.Node], figure(&d.counts.Hosts[i]))
+	}
+	return d.quorumOf(byNode)
+}
+
+// isSyncBound reports whether syncs made up more than half of the response time of writes.
+func (d *diagnosis) isSyncBound() bool {
+	if d.writeTime == 0 || d.Config.Policy() == wal.Off {
+		return false
+	}
+	syncing := d.ofNeededDisks(func(c *activity.Counts) float64 { return c[activity.SyncTime] / max(c[activity.Syncs], 1) })
+	if d.Config.Topology == "" { // A sync is timed from its first write, so the later ones wait for less.
+		syncing = min(syncing, d.writeTime-float64(2*d.Config.Delay))
+	}
+	return syncing > d.writeTime/2
 }
 
 // logsPerHost returns the number of logs that a host syncs in parallel.
@@ -80,19 +96,18 @@ func (d *diagnosis) hasSingleCommand() bool { return d.Config.Clients*d.Config.I
 // modelledProcessors returns the busiest resource of the cost model, the CPU of the load generator, and the
 // resources of the leaders if there were several.
 func (d *diagnosis) modelledProcessors() []result.Bottleneck {
-	busiest := d.run.Bottleneck()
-	if busiest == nil {
+	if d.modelled == nil {
 		return nil
 	}
-	b, period := *busiest, float64(d.run.Measured)
-	b.CPU, b.Interface = d.share(b.CPU*period), d.share(b.Interface*period)
+	b := *d.modelled
+	b.CPU, b.Interface = d.stretched(b.CPU), d.stretched(b.Interface)
 	b.Busy = b.CPU
 	if b.Resource == result.ResourceInterface {
 		b.Busy = b.Interface
 	}
-	generator := lists.MaxOf(d.run.Cost.Clients, func(w result.Work) int64 { return w.Busy })
-	all := []result.Bottleneck{{Resource: result.ResourceGenerator, Busy: d.share(float64(generator))}, b}
-	if !d.hasOneProposer() || len(d.run.Elections) == 0 {
+	generator := lists.MaxOf(d.counts.Clients, func(c activity.Counts) float64 { return c[activity.CPU] })
+	all := []result.Bottleneck{{Resource: result.ResourceGenerator, Busy: d.share(generator)}, b}
+	if !d.hasOneProposer() || d.leader != smr.None {
 		return all
 	}
 	cpu := d.ofProposer(result.ResourceCPU, measure.ProposerCPU)
@@ -102,19 +117,54 @@ func (d *diagnosis) modelledProcessors() []result.Bottleneck {
 	return append(all, nic, cpu)
 }
 
+// busiestModelled returns the busiest resource of the cost model according to d.counts.
+func (d *diagnosis) busiestModelled() *result.Bottleneck {
+	work := func(c activity.Counts) result.Work {
+		return result.Work{
+			Busy: int64(c[activity.CPU]), Sending: int64(c[activity.Sending]), Receiving: int64(c[activity.Receiving]),
+			Done: cost.Work{Proposed: uint64(c[activity.Proposed])},
+		}
+	}
+	c := &result.Cost{Replicas: lists.Map(d.counts.Hosts, work), Clients: lists.Map(d.counts.Clients, work)}
+	return d.bottleneck(c, d.serving, d.leader, func(i int) bool { return c.Replicas[i].Busy > 0 })
+}
+
+// batches reports whether a resource is a CPU that would do less work per command under more load, because more commands
+// would share its iterations and messages. They cannot if commands are already queueing.
+func (d *diagnosis) batches(resource result.Resource) bool {
+	isCPU := resource == result.ResourceCPU || resource == result.ResourceSharedCPUs
+	if _, held := d.heldCommands(); held || d.overloaded {
+		return false
+	}
+	if d.modelled == nil {
+		return isCPU || resource == result.ResourceGenerator
+	}
+	var all cost.Work
+	for i, w := range d.run.Cost.Replicas {
+		if d.modelled.Node == 0 || d.modelled.Node == uint32(i+1) {
+			all.Add(&w.Done)
+		}
+	}
+	shared := cost.Work{Turns: all.Turns, Received: all.Received, Sent: all.Sent}
+	if 2*all.Applied <= all.Entries*uint64(d.Config.Batch) { // The entries have room to double.
+		shared.Entries = all.Entries
+	}
+	model := d.Config.Work().For(d.Protocol.Name, d.Config.Nodes)
+	return isCPU && model.Cost(&shared) > (1-dominant)*model.Cost(&all)
+}
+
 // eventLoops returns the utilization of the event loops of a live run.
 func (d *diagnosis) eventLoops() (all []result.Bottleneck) {
-	loops := slices.Clone(d.Outcome.Loops)
-	for _, h := range d.Outcome.Hosts {
-		loops = append(loops, cluster.Loop{Node: h.Node, Busy: float64(h.Recorded.Counters[measure.LoopBusy]) / float64(d.run.Measured)})
+	loops := slices.Clone(d.loops)
+	for i, h := range d.Outcome.Hosts {
+		loops = append(loops, cluster.Loop{Node: h.Node, Busy: d.share(d.counts.Hosts[i][measure.LoopBusy])})
 	}
-	loops = append(loops, lists.Map(d.load, func(g result.Generator) cluster.Loop { return cluster.Loop{Clients: true, Busy: g.Busy} })...)
 	for _, l := range loops {
-		b := result.Bottleneck{Resource: result.ResourceSharedCPUs, Busy: d.share(l.Busy * float64(d.run.Measured))}
+		b := result.Bottleneck{Resource: result.ResourceSharedCPUs, Busy: l.Busy}
 		if l.Clients {
 			b.Resource = result.ResourceGenerator
 		} else if l.Node != smr.None {
-			b.Resource, b.Node, b.Leader = result.ResourceCPU, uint32(l.Node), d.ledThroughout(l.Node)
+			b.Resource, b.Node, b.Leader = result.ResourceCPU, uint32(l.Node), l.Node == d.leader
 		}
 		all = append(all, b)
 	}
@@ -128,10 +178,10 @@ func (d *diagnosis) machine() result.Bottleneck {
 		return result.Bottleneck{}
 	}
 	own, processors := d.utilization()
-	if d.spinsForTimers() {
+	if d.spins {
 		own = min(own, lists.SumOf(d.eventLoops(), func(b result.Bottleneck) float64 { return b.Busy })/processors)
 	}
-	generator := result.Bottleneck{Resource: result.ResourceGenerator, Busy: d.share(own * float64(d.run.Measured))}
+	generator := result.Bottleneck{Resource: result.ResourceGenerator, Busy: d.stretched(own)}
 	if onlySendsLoad(d.run) && (d.Config.Start == "" || generator.Busy >= exhausted) {
 		return generator
 	}
@@ -139,13 +189,13 @@ func (d *diagnosis) machine() result.Bottleneck {
 	if unrelated := d.foreign() - d.startedPrograms(); unrelated < used {
 		used += max(unrelated, 0)
 	}
-	return result.Bottleneck{Resource: result.ResourceSharedCPUs, Busy: d.share(max(own, used) * float64(d.run.Measured))}
+	return result.Bottleneck{Resource: result.ResourceSharedCPUs, Busy: d.stretched(max(own, used))}
 }
 
 // spinsForTimers reports whether the event loops need precise timers. They use CPU time while they wait for those.
-func (d *diagnosis) spinsForTimers() bool {
-	c := d.Config
-	return len(d.Outcome.Hosts) > 0 && (c.Rate > 0 || c.Trip() > 0 || c.Bandwidth > 0 || c.SyncLatency > 0 || c.ApplyLatency > 0)
+func (r *Run) spinsForTimers() bool {
+	c := r.Config
+	return len(r.Outcome.Hosts) > 0 && (c.Rate > 0 || c.Trip() > 0 || c.Bandwidth > 0 || c.SyncLatency > 0 || c.ApplyLatency > 0)
 }
 
 // startedPrograms returns the share of the CPUs that replicas in other programs used. Unless the operating system

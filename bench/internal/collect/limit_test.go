@@ -38,7 +38,7 @@ func TestLimitOfLiveClosedLoop(t *testing.T) {
 		test.change(r)
 		run := &result.Run{Measured: int64(second), Throughput: 1000, Commands: result.Commands{Offered: 1000}}
 		run.Hide(r.Hidden)
-		if got := r.limit(run); got.Resource != test.want {
+		if got := r.limit(run, nil); got.Resource != test.want {
 			t.Errorf("%s: got %+v, want %s", name, *got, test.want)
 		}
 	}

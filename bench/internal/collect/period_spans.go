@@ -21,15 +21,18 @@ type disturbance struct {
 	measure.Gap
 	name    string // the same for all occurrences of one that repeats
 	repeats bool
+	heals   bool // it is a fault that ends within the measured period
 }
 
 // span is the time between two consecutive boundaries. A period consists of one span, or of several equal ones.
 type span struct {
 	measure.Gap
-	phase   int
-	inForce []string
-	outage  bool
-	before  bool // it precedes the first disturbance
+	phase     int
+	inForce   []string
+	outage    bool
+	before    bool // it precedes the first disturbance
+	during    bool // a fault that heals is in force
+	disturbed bool // a disturbance begins at its start
 	// stage changes at every boundary that does not repeat. Only spans of the same stage are pooled.
 	stage int
 }
@@ -40,6 +43,7 @@ func (r *Run) disturbances(operations []result.Operation) (all []disturbance) {
 		d := disturbance{Gap: measure.Gap{From: smr.Time(f.Record.At), To: smr.Never}, repeats: f.Action.Fault.Every > 0}
 		if f.Record.Until != nil {
 			d.To = smr.Time(*f.Record.Until)
+			d.heals = d.To < r.To-r.From
 		}
 		target := f.Record.Target
 		if d.repeats {
@@ -82,13 +86,13 @@ func (r *Run) phaseStarts() (starts []smr.Time) {
 	return starts
 }
 
-// spans divides the measured period. It returns nil if the run had neither phases nor disturbances. shortest is
-// the shortest response time.
-func (r *Run) spans(operations []result.Operation, gaps *measure.Outages, shortest smr.Time) []span {
+// spans divides the measured period, and also returns its outages. It returns nil if the run had neither phases nor
+// disturbances. shortest is the shortest response time.
+func (r *Run) spans(operations []result.Operation, gaps *measure.Outages, shortest smr.Time) ([]span, []measure.Gap) {
 	length := r.To - r.From
 	waiting, phases := r.disturbances(operations), r.phaseStarts()
 	if length <= 0 || len(waiting)+len(phases) == 0 {
-		return nil
+		return nil, nil
 	}
 	scheduled, unique := slices.Clone(phases), slices.Clone(phases)
 	firstDisturbance := smr.Time(0)
@@ -120,16 +124,51 @@ func (r *Run) spans(operations []result.Operation, gaps *measure.Outages, shorte
 		s.phase, s.stage, s.before = passed(phases, from), passed(unique, from), from < firstDisturbance
 		for len(waiting) > 0 && waiting[0].From <= from {
 			active, waiting = append(active, waiting[0]), waiting[1:]
+			s.disturbed = true
 		}
 		active = slices.DeleteFunc(active, func(d disturbance) bool { return d.To <= from })
 		s.inForce = lists.Map(active, func(d disturbance) string { return d.name })
+		s.during = slices.ContainsFunc(active, func(d disturbance) bool { return d.heals })
 		if next := passed(ends, from); next < len(outages) {
 			// The gap of a fault starts slightly before the fault, which does not make the previous span an outage.
 			s.outage = outages[next].To == s.To || 2*(s.To-outages[next].From) > s.Length()
 		}
 	}
 	spans[len(spans)-1].stage++ // The last span is the period "after", and is never pooled.
-	return spans
+	return spans, outages
+}
+
+// assignment returns the function that decides to which span a command belongs. It takes the times at which the
+// command was due and ended, and returns a time in that span.
+//
+// A command belongs to the first outage that it meets, or else to the last disturbance that began while it was in flight.
+// Only an outage takes it out of its phase, so that a harmless fault cannot hide the backlog of an earlier spike.
+func assignment(spans []span) func(due, end smr.Time) smr.Time {
+	var starts, outages, disturbances []smr.Time
+	phaseEnds := make([]smr.Time, spans[len(spans)-1].phase+1)
+	for _, s := range spans {
+		starts = append(starts, s.From)
+		phaseEnds[s.phase] = s.To
+		if s.outage {
+			outages = append(outages, s.From)
+		}
+		if s.disturbed {
+			disturbances = append(disturbances, s.From)
+		}
+	}
+	return func(due, end smr.Time) smr.Time {
+		own := &spans[max(passed(starts, due)-1, 0)]
+		if own.outage || end <= own.To {
+			return due
+		}
+		if next := passed(outages, due); next < len(outages) && outages[next] < end {
+			return outages[next]
+		}
+		if begun := passed(disturbances, min(end, phaseEnds[own.phase])-1); begun > 0 {
+			return max(due, disturbances[begun-1])
+		}
+		return due
+	}
 }
 
 // boundaries returns 0 and the distinct times that lie inside a measured period, in ascending order.

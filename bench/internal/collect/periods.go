@@ -17,28 +17,33 @@ import (
 type divider struct {
 	spans     []span
 	outcomes  []measure.Outcomes // by span
-	shortest  smr.Time           // the shortest response time, by which the window of the throughput is shifted
+	due       []uint64           // by span, the commands that were due in it, wherever they belong
+	outages   []measure.Gap
+	shortest  smr.Time // the shortest response time, by which the window of the throughput is shifted
 	responses *measure.Responses
-	commits   *measure.Responses // nil if the replicas do not record them
+	assigned  *measure.Responses // the same, with each command moved to the span to which it belongs
+	commits   *measure.Responses // moved likewise; nil if the replicas do not record them
 	hasReads  bool
 	histogram *measure.Histogram // reused, so that memory does not grow with the number of periods
 }
 
 // addPeriods adds the periods to run, which must already have its series and its operations. gaps are those of the
-// commands that need the log. responses is nil if the workers did not record them.
-func (r *Run) addPeriods(run *result.Run, l *client.Ledger, responses *measure.Responses, gaps *measure.Outages) {
+// commands that need the log. responses is nil if the workers did not record them. The result is nil without periods.
+func (r *Run) addPeriods(run *result.Run, l *client.Ledger, responses *measure.Responses, gaps *measure.Outages) *divider {
 	if responses == nil {
-		return
+		return nil
 	}
-	d := divider{responses: responses, hasReads: run.Reads != nil, histogram: measure.NewLazyHistogram()}
+	d := &divider{responses: responses, hasReads: run.Reads != nil, histogram: measure.NewLazyHistogram()}
 	if shortest := r.seenBy(r.Clients.Records(), r.To-r.From).shortest; shortest != smr.Never {
 		d.shortest = shortest
 	}
-	if d.spans = r.spans(run.Operations, gaps, d.shortest); d.spans == nil {
-		return
+	if d.spans, d.outages = r.spans(run.Operations, gaps, d.shortest); d.spans == nil {
+		return nil
 	}
+	assign := assignment(d.spans)
+	d.assigned = responses.Moved(assign)
 	if recorded := r.Outcome.Recorded; recorded != nil && recorded.Commits != nil {
-		d.commits = measure.NewResponses(r.From, recorded.Commits)
+		d.commits = measure.NewResponses(r.From, recorded.Commits).Moved(assign)
 	}
 	d.count(run, l)
 
@@ -68,16 +73,21 @@ func (r *Run) addPeriods(run *result.Run, l *client.Ledger, responses *measure.R
 		p.Names = []string{name}
 		run.CombinedPeriods = append(run.CombinedPeriods, p)
 	}
+	return d
 }
 
-// count sets d.outcomes.
+// count sets d.outcomes and d.due.
 func (d *divider) count(run *result.Run, l *client.Ledger) {
 	total := measure.Outcomes{
 		Acknowledged: l.Acknowledged, Unanswered: l.Unanswered(),
 		Completed: lists.SumOf(run.Series, func(i result.Interval) uint64 { return i.Acknowledged }),
 	}
 	starts := lists.Map(d.spans, func(s span) smr.Time { return s.From })
-	d.outcomes = d.responses.Split(starts, smr.Time(run.Measured), total)
+	d.outcomes = d.assigned.Split(starts, smr.Time(run.Measured), total)
+	for i, unmoved := range d.responses.Split(starts, smr.Time(run.Measured), total) {
+		d.outcomes[i].Completed = unmoved.Completed
+		d.due = append(d.due, unmoved.Acknowledged+unmoved.Unanswered)
+	}
 	// The throughput of the run also counts the acknowledgements shortly after the measured period.
 	d.outcomes[len(d.spans)-1].Completed += l.Throughput - min(total.Completed, l.Throughput)
 }
@@ -108,6 +118,9 @@ func (d *divider) named() (names lists.Groups[string, int]) {
 	for i, s := range d.spans {
 		if s.before {
 			names.Add(measure.Before, i)
+		}
+		if s.during {
+			names.Add(measure.During, i)
 		}
 		if s.phase > 0 {
 			names.Add(measure.PhaseName(s.phase), i)
@@ -143,13 +156,13 @@ func (d *divider) period(members []int) result.Period {
 	if d.commits != nil {
 		p.Commit = d.latency(d.commits, measure.AllCommands, due)
 	}
-	p.Response = d.latency(d.responses, measure.AllCommands, due)
+	p.Response = d.latency(d.assigned, measure.AllCommands, due)
 	if !d.hasReads {
 		p.Steady = d.isSteady(&p, p.Response, measure.AllCommands)
 		return p
 	}
-	p.Read = d.latency(d.responses, measure.OnlyReads, due)
-	p.Write = d.latency(d.responses, measure.OnlyWrites, due)
+	p.Read = d.latency(d.assigned, measure.OnlyReads, due)
+	p.Write = d.latency(d.assigned, measure.OnlyWrites, due)
 	writesAreSteady := p.Write == nil || d.isSteady(&p, p.Write, measure.OnlyWrites)
 	p.Steady = writesAreSteady && d.isSteady(&p, p.Read, measure.OnlyReads)
 	return p
@@ -175,7 +188,7 @@ func (d *divider) isSteady(p *result.Period, l *result.Latency, selected measure
 		return false
 	}
 	quarter := measure.Gap{From: smr.Time(p.Until - p.Length/4), To: smr.Time(p.Until)}
-	basis := d.responses.Record(d.histogram, selected, quarter)
+	basis := d.assigned.Record(d.histogram, selected, quarter)
 	median, _ := d.histogram.Quantile(.5)
 	return measure.Enough(basis.Count, .5) && math.Abs(float64(int64(median)-*l.P50)) <= steadyTolerance*float64(*l.P50)
 }

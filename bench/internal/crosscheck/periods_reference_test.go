@@ -140,24 +140,52 @@ func (r *recording) periods(s schedule) (rows [][]piece) {
 }
 
 // namedPeriods returns the time that each name of a period selects.
-func (r *recording) namedPeriods(s schedule, rows [][]piece) map[string]span {
-	named := map[string]span{}
+func (r *recording) namedPeriods(s schedule, rows [][]piece) map[string][]piece {
+	named := map[string][]piece{}
 	if len(rows) > 0 {
-		named["after"] = rows[len(rows)-1][0].span
+		named["after"] = rows[len(rows)-1]
 	}
 	if len(r.faults) > 0 && r.faults[0].from > 0 {
-		named["before"] = span{0, r.faults[0].from}
+		named["before"] = []piece{{span: span{0, r.faults[0].from}}}
 	}
 	for i, phase := range s.phases {
-		named[fmt.Sprint("phase", i+1)] = phase
+		named[fmt.Sprint("phase", i+1)] = []piece{{span: phase}}
+	}
+	for _, p := range slices.Concat(rows...) {
+		if slices.ContainsFunc(r.faults, func(f fault) bool { return f.has(p.from) && f.to < r.period }) {
+			named["during"] = append(named["during"], p)
+		}
 	}
 	return named
 }
 
+// membership reports whether a command or a proposal that was in flight for some time belongs to one of some pieces.
+type membership func(inFlight span, pieces []piece) bool
+
+// membership follows a command through the pieces that begin while it is in flight.
+func (r *recording) membership(s schedule) membership {
+	all := r.pieces(s)
+	return func(inFlight span, pieces []piece) bool {
+		var home piece
+		for _, p := range all {
+			if p.has(inFlight.from) {
+				home = p
+			} else if inFlight.has(p.from) && !home.outage {
+				faultBegins := slices.ContainsFunc(r.faults, func(f fault) bool { return f.from == p.from })
+				otherPhase := slices.ContainsFunc(s.phases, func(phase span) bool { return phase.has(p.from) != phase.has(inFlight.from) })
+				if p.outage || faultBegins && !otherPhase {
+					home = p
+				}
+			}
+		}
+		return slices.ContainsFunc(pieces, func(p piece) bool { return p.has(home.from) })
+	}
+}
+
 // periodFigures returns the clients' figures for some pieces.
-func (r *recording) periodFigures(pieces []piece) figures {
+func (r *recording) periodFigures(pieces []piece, belongs membership) figures {
 	in := func(t int64) bool { return slices.ContainsFunc(pieces, func(p piece) bool { return p.has(t) }) }
-	due := slices.DeleteFunc(r.offered(), func(c command) bool { return !in(c.due) })
+	due := slices.DeleteFunc(r.offered(), func(c command) bool { return !belongs(span{c.due, r.stoppedWaiting(c)}, pieces) })
 	acknowledged, samples := 0, map[string][]sample{}
 	for _, c := range due {
 		if c.answered != never {

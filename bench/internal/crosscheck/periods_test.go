@@ -55,8 +55,9 @@ func (c *checker) checkPeriods() {
 		c.errorf("the periods differ:\n    reported:  %s\n    reference: %s", got, want)
 		return
 	}
+	belongs := c.membership(s)
 	for i, row := range rows {
-		c.comparePeriod(fmt.Sprint("period ", i), c.run.Periods[i], row)
+		c.comparePeriod(fmt.Sprint("period ", i), c.run.Periods[i], row, belongs)
 	}
 	named := c.namedPeriods(s, rows)
 	if names := c.run.PeriodNames(); len(names) != len(named) {
@@ -66,7 +67,7 @@ func (c *checker) checkPeriods() {
 		if p := c.run.NamedPeriod(name); p == nil {
 			c.errorf("no period is named %s", name)
 		} else {
-			c.comparePeriod(name, *p, []piece{{span: times}})
+			c.comparePeriod(name, *p, times, belongs)
 		}
 	}
 	c.saw(combinedPeriod, len(c.run.CombinedPeriods) > 0)
@@ -76,15 +77,14 @@ func (c *checker) checkPeriods() {
 }
 
 // comparePeriod checks the metrics of one period. It gives the period a name, because most rows have none.
-func (c *checker) comparePeriod(title string, p result.Period, pieces []piece) {
-	reference := c.periodFigures(pieces)
+func (c *checker) comparePeriod(title string, p result.Period, pieces []piece, belongs membership) {
+	reference := c.periodFigures(pieces, belongs)
 	if c.cfg.Groups > 1 {
 		delete(reference, "throughput") // The reference does not give each node's responses their own shift.
 	} else if c.knowsCommitStarts() {
-		var proposals []*proposal
-		for _, piece := range pieces {
-			proposals = append(proposals, c.log.proposedIn(c.start+piece.from, c.start+piece.to)...)
-		}
+		proposals := slices.DeleteFunc(c.log.proposedIn(c.start, c.start+c.period), func(p *proposal) bool {
+			return !belongs(span{p.proposed - c.start, min(p.decided, p.applied) - c.start}, pieces)
+		})
 		ofReplicas, _, _ := proposalFigures(proposals)
 		for name, f := range ofReplicas {
 			if strings.HasPrefix(name, "commit.") {

@@ -28,6 +28,7 @@ type Meter struct {
 	empty       int64  // the live heap before the system started
 	middle, end *sample
 	spent       measure.Usage // on the samples
+	excluded    func() int64  // may be nil
 }
 
 // sample is the live heap at one point of the measured period.
@@ -45,6 +46,13 @@ func NewMeter() *Meter {
 		return nil
 	}
 	return &Meter{run: run, empty: measure.LiveHeap()}
+}
+
+// Exclude leaves a further record of the run out of the heap. bytes returns its current size.
+func (m *Meter) Exclude(bytes func() int64) {
+	if m != nil {
+		m.excluded = bytes
+	}
 }
 
 // Sample measures the heap the first time that half of the measured period has passed, and at its end.
@@ -66,6 +74,9 @@ func (m *Meter) read(system cluster.System) *sample {
 	bytes -= clients.RecordedBytes()
 	if c, ok := system.(*local.Cluster); ok {
 		bytes -= c.Digests().Bytes() + c.CommitLogBytes()
+	}
+	if m.excluded != nil {
+		bytes -= m.excluded()
 	}
 	spent := measure.ReadUsage().Sub(before)
 	m.spent.Allocs += spent.Allocs

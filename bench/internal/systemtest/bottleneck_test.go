@@ -1,6 +1,7 @@
 package systemtest
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -10,15 +11,21 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/cost"
+	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/sample"
+	"github.com/consbench/consbench/bench/workload"
 )
 
 // These tests check the diagnosis of a run by intervention: if it names the limit, twice as much of that resource
-// must raise the throughput. They use nothing of the diagnosis but the name.
+// must help in the time that it names. They use nothing else of the diagnosis.
 
 const (
 	leastGain        = 1.1 // of the throughput, when the limit is doubled
+	leastRelief      = 1.5 // the factor by which the waiting in an open loop must fall instead, because its arrivals are fixed
 	diagnosisMissing = 0.1 // the share of the runs that may gain less, and the share that may be unknown
 )
 
@@ -42,13 +49,15 @@ type limitCase struct {
 func (c *limitCase) between(lo, hi float64) float64 { return lo * math.Pow(hi/lo, c.Float64()) }
 
 // drawLimitCase draws a run in which the capacity of scarce is a sixth to five quarters of the demand, so that some
-// cases are close to the point at which the limit changes. Other resources may be finite too.
-func drawLimitCase(f *flowCase, seed uint64, scarce result.Resource) bench.Config {
+// cases are close to the point at which the limit changes. Other resources may be finite too. Half of the
+// cases use verb, and half of the open loops have phases.
+func drawLimitCase(f *flowCase, seed uint64, scarce result.Resource, verb fault.Verb) bench.Config {
 	c := &limitCase{relationCase: relationCase{flowCase: f}, size: oneOf(f, 64, 256, 1024), nodes: oneOf(f, 3, 3, 5)}
 	c.set("protocol", c.protocol.Name)
 	c.set("seed", seed)
 	c.set("retain", "4MiB")
-	c.drawNetwork()
+	hasFault := c.IntN(2) == 0
+	c.drawNetwork(hasFault && verb.ChangesMembers())
 	clients := oneOf(f, 8, 32, 64, 128)
 	if scarce == result.ResourceWindow {
 		clients, c.size = oneOf(f, 64, 128), oneOf(f, 8<<10, 16<<10) // The smallest window is about 64 KiB.
@@ -56,28 +65,40 @@ func drawLimitCase(f *flowCase, seed uint64, scarce result.Resource) bench.Confi
 	c.set("size", fmt.Sprintf("%dB", c.size))
 	c.demand = float64(clients) / c.trip.Seconds()
 	openLoop := scarce == result.ResourceRate || scarce != result.ResourceClients && c.IntN(2) == 0
-	if openLoop {
+	duration := max(400*time.Millisecond, 30*c.trip)
+	hasPhases := openLoop && c.IntN(2) == 0
+	if hasFault || hasPhases {
+		duration = 1500 * time.Millisecond
+	}
+	switch {
+	case hasPhases:
+		c.drawPhases(duration / 3)
+	case openLoop:
 		c.set("rate", fmt.Sprintf("%.0f/s", c.demand))
-	} else {
+		c.set("duration", duration)
+	default:
 		c.set("clients", clients)
+		c.set("duration", duration)
 	}
 	c.provide(scarce, c.demand/c.between(0.8, 6))
 	if other := oneOf(f, candidates...); other != scarce && other != result.ResourceWindow && c.model == nil {
 		c.provide(other, c.demand*c.between(2, 10))
 	}
-	duration := max(400*time.Millisecond, 30*c.trip)
+	if hasFault {
+		entry, needed := exampleOf(verb, oneOf(f, "", " for 500ms"))
+		c.flags = append(c.flags, needed...)
+		c.set("fault", entry)
+	}
+	verbAllowsGroups := !hasFault || !verb.Operation() && verb.Subject() != fault.OnProcessor
 	switch variant := c.IntN(8); {
-	case variant == 0:
-		duration = max(2*duration, 1500*time.Millisecond)
-		c.set("fault", fmt.Sprintf("crash leader at %v for %v", duration/3, duration/3))
-	case variant == 1:
+	case variant < 2:
 		c.set("mix", "ycsb-a")
 		c.set("keys", 100)
-	case variant == 2 && c.model == nil && slices.Contains(withLeader, c.protocol.Name):
+		c.set("read-mode", oneOf(f, lists.Filter([]smr.ReadMode{smr.ReadLog, smr.ReadIndex}, c.protocol.ServesReads)...))
+	case variant == 2 && c.model == nil && verbAllowsGroups && slices.Contains(withLeader, c.protocol.Name):
 		c.set("groups", 4)
 	}
-	c.set("warmup", duration/4)
-	c.set("duration", duration)
+	c.set("warmup", max(100*time.Millisecond, 8*c.trip))
 	cfg := configFromFlags(c.T, c.flags)
 	cfg.Drain = 2 * time.Minute
 	if c.model != nil {
@@ -86,8 +107,10 @@ func drawLimitCase(f *flowCase, seed uint64, scarce result.Resource) bench.Confi
 	return cfg
 }
 
-func (c *limitCase) drawNetwork() {
-	if c.IntN(4) == 0 {
+func (c *limitCase) drawNetwork(threeLocalNodes bool) {
+	if threeLocalNodes {
+		c.nodes = 3
+	} else if c.IntN(4) == 0 {
 		c.set("topology", "east west 60ms; east north 20ms; west north 70ms")
 		c.nodes, c.trip = 3, 50*time.Millisecond
 		return
@@ -97,6 +120,21 @@ func (c *limitCase) drawNetwork() {
 	c.set("delay", delay)
 	c.set("jitter", oneOf(c.flowCase, 0, delay/5))
 	c.trip = 2 * delay
+}
+
+// drawPhases draws three phases of the given length. One of them reaches the demand, and the others are light.
+func (c *limitCase) drawPhases(length time.Duration) {
+	heavy := c.IntN(3)
+	for i := range 3 {
+		load := fmt.Sprintf("steady %.0f/s", c.demand/10)
+		if i == heavy {
+			load = oneOf(c.flowCase,
+				fmt.Sprintf("steady %.0f/s", c.demand),
+				fmt.Sprintf("ramp %.0f/s to %.0f/s", c.demand/10, c.demand),
+				fmt.Sprintf("burst %.0f", c.demand*length.Seconds()/4))
+		}
+		c.set("phase", fmt.Sprintf("%s for %v", load, length))
+	}
 }
 
 // provide gives a resource a capacity of about the given commands per second.
@@ -127,14 +165,30 @@ func (c *limitCase) provide(resource result.Resource, capacity float64) {
 	}
 }
 
-// doubled returns cfg with twice as much of a resource.
+// doubled returns cfg with twice as much of a resource, also where a fault limits it. For an outage, it removes the faults.
 func doubled(cfg bench.Config, resource result.Resource) bench.Config {
-	if cfg.CostModel != nil {
-		cfg.CostModel = new(*cfg.CostModel)
+	if model := cfg.Work(); model != nil {
+		cfg.Cost, cfg.CostModel = "drawn.json", new(*model.For(cfg.Protocols[0], cfg.Nodes))
 	}
+	schedule, _ := cfg.Schedule()
+	cfg.Faults = lists.Map(schedule, func(f fault.Fault) string {
+		if resource == result.ResourceLink {
+			f.Amount.Bandwidth *= 2
+		} else if resource == result.ResourceDisk && f.Verb.Subject() == fault.OnStorage {
+			f.Amount.Min, f.Amount.Max = f.Amount.Min/2, f.Amount.Max/2
+		}
+		return f.String()
+	})
 	switch m := cfg.CostModel; resource {
 	case result.ResourceRate:
 		cfg.Rate *= 2
+		cfg.Phases = lists.Map(cfg.Load(), func(p workload.Phase) string {
+			p.From, p.To, p.Count = 2*p.From, 2*p.To, 2*p.Count
+			return p.String()
+		})
+		cfg.FollowPhases()
+	case result.ResourceOutage:
+		cfg.Faults = nil
 	case result.ResourceClients:
 		cfg.Clients *= 2
 	case result.ResourceWindow:
@@ -147,6 +201,7 @@ func doubled(cfg bench.Config, resource result.Resource) bench.Config {
 		cfg.ApplyLatency /= 2
 	case result.ResourceCPU:
 		m.Propose, m.Apply, m.Send, m.Receive = m.Propose/2, m.Apply/2, m.Send/2, m.Receive/2
+		m.Turn, m.Entry = m.Turn/2, m.Entry/2
 	case result.ResourceInterface:
 		m.Bandwidth *= 2
 	case result.ResourceSharedCPUs:
@@ -157,7 +212,66 @@ func doubled(cfg bench.Config, resource result.Resource) bench.Config {
 	return cfg
 }
 
-// TestBottleneckByIntervention draws one case for each seed and protocol. Consecutive seeds take the candidates in turn.
+// timedRun is a run with the times of its acknowledged commands, as their clients saw them.
+type timedRun struct {
+	*result.Run
+	commands []commandTimes
+}
+
+// commandTimes holds nanoseconds since the start of the measured period.
+type commandTimes struct{ due, answered int64 }
+
+func runTimed(t *testing.T, cfg bench.Config) (r timedRun) {
+	began, due := smr.Never, map[client.Event]smr.Time{}
+	r.Run = runTraced(t.Context(), t, cfg, func(e client.Event) {
+		id := client.Event{Worker: e.Worker, Group: e.Group, Session: e.Session, Seq: e.Seq, Get: e.Get}
+		switch at, inFlight := due[id]; {
+		case e.Kind == client.Began:
+			began = e.At
+		case e.Kind == client.Assigned && e.At >= began:
+			due[id] = e.At
+		case e.Kind == client.Answered && inFlight:
+			r.commands = append(r.commands, commandTimes{int64(at - began), int64(e.At - began)})
+			delete(due, id)
+		}
+	})
+	return r
+}
+
+// within returns the acknowledgements, and the nanoseconds for which commands waited, in the time that b names.
+func (r timedRun) within(b *result.Bottleneck) (acknowledged, waited float64) {
+	until := cmp.Or(b.Until, r.Measured)
+	for _, c := range r.commands {
+		if b.From <= c.answered && c.answered < until {
+			acknowledged++
+		}
+		waited += float64(max(min(c.answered, until)-max(c.due, b.From), 0))
+	}
+	return acknowledged, waited
+}
+
+// refute returns the evidence against the limit of a run of cfg, or "" if the interventions confirm it.
+func refute(t *testing.T, cfg bench.Config, before timedRun, scarce result.Resource) string {
+	limit := before.Limit
+	served, waited := before.within(limit)
+	servedAfter, waitedAfter := runTimed(t, doubled(cfg, limit.Resource)).within(limit)
+	drainsSooner := cfg.Rate > 0 && limit.Until > 0 && waited > leastRelief*waitedAfter
+	if servedAfter <= leastGain*served && !drainsSooner {
+		return fmt.Sprintf("doubling it multiplies the throughput by %.2f and the waiting by %.2f", servedAfter/served, waitedAfter/waited)
+	}
+	// A higher rate also helps a run that was overloaded for only a part of its time, so that does not clear the cluster.
+	if limit.Is(result.ResourceRate) && !scarce.IsLoad() && !limit.NearlyFull() {
+		const noticeable = float64(25 * time.Millisecond) // per command; more than any resource takes without a queue
+		_, waitedAfter = runTimed(t, doubled(cfg, scarce)).within(limit)
+		if waited > 2*waitedAfter && waited-waitedAfter > noticeable*served {
+			return fmt.Sprintf("doubling the scarce resource multiplies the waiting by %.2f", waitedAfter/waited)
+		}
+	}
+	return ""
+}
+
+// TestBottleneckByIntervention draws one case for each seed and protocol. Consecutive seeds take the candidates and the
+// verbs in turn.
 func TestBottleneckByIntervention(t *testing.T) {
 	if testing.Short() {
 		t.Skip("short tests skip simulated runs, so the sample would be empty")
@@ -168,11 +282,14 @@ func TestBottleneckByIntervention(t *testing.T) {
 	unknown := sample.Share{Name: "the bottleneck is known", Limit: diagnosisMissing, Strict: large}
 	named := map[result.Resource]int{}
 	for i, p := range protocols {
+		verbs := lists.Filter(fault.Verbs(), func(v fault.Verb) bool { return !v.Operation() || slices.Contains(withOperations, p.Name) })
 		for _, seed := range seeds {
 			t.Run(fmt.Sprintf("%s/%d", p.Name, seed), func(t *testing.T) {
 				scarce := candidates[(int(seed)+2*i)%len(candidates)]
-				cfg := drawLimitCase(&flowCase{T: t, Rand: rand.New(rand.NewPCG(seed, uint64(i))), protocol: p}, seed, scarce)
-				before := runReplayable(t.Context(), t, cfg)
+				shift := int(seed) / len(candidates) // lets every verb meet every candidate
+				verb := verbs[(int(seed)+shift+7*i)%len(verbs)]
+				cfg := drawLimitCase(&flowCase{T: t, Rand: rand.New(rand.NewPCG(seed, uint64(i))), protocol: p}, seed, scarce, verb)
+				before := runTimed(t, cfg)
 				limit := before.Limit.Resource
 				named[limit]++
 				unknown.Cases++
@@ -182,11 +299,10 @@ func TestBottleneckByIntervention(t *testing.T) {
 					return
 				}
 				weak.Cases++
-				after := runReplayable(t.Context(), t, doubled(cfg, limit))
-				if gain := after.Throughput / before.Throughput; gain < leastGain {
+				if evidence := refute(t, cfg, before, scarce); evidence != "" {
 					weak.Misses++
-					t.Logf("%s is scarce, and doubling %+v multiplies the throughput by %.2f; replay: %s; model: %+v",
-						scarce, *before.Limit, gain, replayCommand(cfg), cfg.CostModel)
+					t.Logf("%s is scarce, and the limit is %+v, but %s; replay: %s; model: %+v",
+						scarce, *before.Limit, evidence, replayCommand(cfg), cfg.CostModel)
 				}
 			})
 		}
@@ -194,7 +310,7 @@ func TestBottleneckByIntervention(t *testing.T) {
 	t.Log("named:", named)
 	sample.Judge(t, weak)
 	sample.Judge(t, unknown)
-	for _, candidate := range candidates {
+	for _, candidate := range append(slices.Clone(candidates), result.ResourceOutage) {
 		if named[candidate] == 0 && large {
 			t.Errorf("no run was limited by %s", candidate)
 		}

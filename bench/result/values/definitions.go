@@ -1,6 +1,7 @@
 package values
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/consbench/consbench/bench/measure"
@@ -19,11 +20,18 @@ const missedAsCatchUp = 4
 // measure the gaps of a group together.
 const sharedGroupGaps = 5
 
+// interruptedCommands is the first version of [measure.Definitions] in which a command that a fault interrupts
+// belongs to the period of that fault.
+const interruptedCommands = 6
+
 // Redefined reports whether a metric of r, which was recorded with the given version of
 // [measure.Definitions], has another meaning than it has today. Such a value must not be compared
 // with a current one.
 func Redefined(r *result.Run, definitions int, metric string) bool {
 	if definitions < sharedGroupGaps && usesSharedGaps(r, metric) {
+		return true
+	}
+	if definitions < interruptedCommands && dependsOnInterruptions(r, metric) {
 		return true
 	}
 	latency := strings.HasPrefix(metric, "response.") || strings.HasPrefix(metric, "service.")
@@ -49,4 +57,11 @@ func usesSharedGaps(r *result.Run, metric string) bool {
 		return r.Groups != nil && (len(r.Regions) > 0 || r.Groups.Loops > 1)
 	}
 	return false
+}
+
+// dependsOnInterruptions reports whether a metric of r covers the commands of a period, and r may have interrupted some.
+func dependsOnInterruptions(r *result.Run, metric string) bool {
+	metric, scope := measure.SplitRegion(metric)
+	hadOutage := slices.ContainsFunc(r.Periods, func(p result.Period) bool { return p.Outage })
+	return measure.IsPeriod(scope) && metric != "throughput" && (hadOutage || len(r.Faults)+len(r.Operations) > 0)
 }

@@ -27,18 +27,24 @@ func EndOfSearch(c *config.Config, b *result.Bottleneck) string {
 	switch {
 	case !b.Resource.IsLoad():
 		return withRemedy(Cause(b), c, b)
-	case b.Busy >= result.Saturation:
+	case b.NearlyFull():
 		full := result.Bottleneck{Resource: b.Busiest, Saturated: true}
 		return withRemedy(fmt.Sprintf("%s (%.0f%% busy)", resourceNouns[b.Busiest], 100*b.Busy), c, &full)
 	}
 	return "the objective ended the search before the cluster fell behind" + busiest(b)
 }
 
+// seemsFull is the utilization from which a reader would conclude that the load cannot double.
+const seemsFull = 0.5
+
 // busiest names the resource that came closest to being the limit, or returns "" if none was measurably busy.
 func busiest(b *result.Bottleneck) string {
 	noun := resourceNouns[b.Busiest]
 	if noun == "" || b.Busy < 0.005 {
 		return ""
+	}
+	if b.Batches && b.Busy >= seemsFull {
+		return fmt.Sprintf(" (%s was %.0f%% busy, but more load makes batches larger and cheaper)", noun, 100*b.Busy)
 	}
 	return fmt.Sprintf(" (%s was %.0f%% busy)", noun, 100*b.Busy)
 }
@@ -54,15 +60,40 @@ var resourceNouns = map[result.Resource]string{
 	result.ResourceApply:      "the state machine",
 }
 
-// Cause returns a phrase for a bottleneck and its evidence.
+// Cause returns a phrase for a bottleneck, its evidence and its time.
 func Cause(b *result.Bottleneck) string {
 	switch {
-	case !b.Resource.IsLoad():
-		return b.String() + busiest(b)
-	case b.Busy >= result.Saturation:
+	case b.Otherwise != nil && b.Otherwise.Resource.IsLoad():
+		return b.String() + when(b) + "; otherwise " + b.Otherwise.Name() + syncs(b.Otherwise)
+	case b.Otherwise != nil:
+		return b.String() + when(b) + "; otherwise " + Cause(b.Otherwise)
+	case b.SyncBound:
+		return b.String() + busiest(b) + syncs(b)
+	case !b.Resource.IsLoad(), b.Until > 0:
+		return b.String() + when(b) + busiest(b)
+	case b.NearlyFull():
 		return b.String() + ", with little or no room for more" + busiest(b)
 	}
 	return b.String() + ", not the cluster" + busiest(b)
+}
+
+// when says at which time b held, or returns "" if that was the whole run.
+func when(b *result.Bottleneck) string {
+	switch {
+	case b.Until == 0:
+		return ""
+	case b.Length < b.Until-b.From: // It held several times, or b summarizes several runs.
+		return fmt.Sprintf(" between %s and %s", doc.Seconds(b.From), doc.Seconds(b.Until))
+	}
+	return fmt.Sprintf(" from %s to %s", doc.Seconds(b.From), doc.Seconds(b.Until))
+}
+
+// syncs returns a clause for [result.Bottleneck.SyncBound], or "".
+func syncs(b *result.Bottleneck) string {
+	if !b.SyncBound {
+		return ""
+	}
+	return ", but syncs made up most of the response time of writes" + when(b)
 }
 
 // withRemedy appends to text what changes the bottleneck b of a run of c.
@@ -73,20 +104,54 @@ func withRemedy(text string, c *config.Config, b *result.Bottleneck) string {
 	return text
 }
 
+// moreLoad returns the advice that leads from a run of c to the capacity of its cluster.
+func moreLoad(c *config.Config) string {
+	external := len(c.Endpoints) > 0 // It may serve other users, so --clients max is refused.
+	switch {
+	case external && c.Rate > 0:
+		return "raise --rate"
+	case external:
+		return "raise --clients"
+	case len(c.Phases) > 0:
+		return "use --clients max instead of --phase"
+	case c.Rate > 0:
+		return "use --clients max instead of --rate"
+	}
+	return "use --clients max"
+}
+
+// loadRemedy is [remedy] for a run that its load limited.
+func loadRemedy(c *config.Config, b *result.Bottleneck) string {
+	advice := "for capacity, " + moreLoad(c)
+	hasOtherLimit := c.Bandwidth > 0 || c.ApplyLatency > 0 || c.Fsync == "always"
+	switch {
+	case c.Rate > 0 && b.Is(result.ResourceClients):
+		return "raise --clients"
+	case len(c.Faults) > 0: // Such a run does not ask for the capacity.
+		return ""
+	case !b.FreeCPU || hasOtherLimit:
+		return advice
+	case c.Groups > 1 || c.Exec != "": // They have no cost model.
+		return advice + " with --network tcp"
+	}
+	return advice + " with --network tcp or --cost epyc"
+}
+
+// remedy says what changes the bottleneck b of a run of c, or returns "".
 func remedy(c *config.Config, b *result.Bottleneck) string {
 	simulated := c.Network == config.NetworkSim
+	b = b.WhileServing()
 	switch {
-	case b.Resource.IsLoad() && b.FreeCPU:
-		if c.Groups > 1 || c.Exec != "" { // They have no cost model.
-			return fmt.Sprintf("CPU time is not simulated (for capacity, raise --%s with --network tcp)", b.Resource)
-		}
-		return fmt.Sprintf("CPU time is not simulated (for capacity, raise --%s with --network tcp or --cost epyc)", b.Resource)
 	case b.Resource.IsLoad():
-		return "raise --" + string(b.Resource) // The resources are named like their flags.
+		return loadRemedy(c, b)
+	case b.Is(result.ResourceUnknown) && (c.Rate > 0 || len(c.Faults) > 0):
+		return "no measured resource was exhausted"
 	case b.Is(result.ResourceUnknown):
-		return "no measured resource was exhausted, so test whether more load raises the throughput"
+		return "no measured resource was exhausted, so " + moreLoad(c) + " to test for more throughput"
 	case !b.Saturated:
 		return ""
+	case b.Batches:
+		return "more load may still raise the throughput, because batches grow, so " + moreLoad(c)
 	}
 	switch b.Resource {
 	case result.ResourceWindow:
@@ -112,17 +177,13 @@ func remedy(c *config.Config, b *result.Bottleneck) string {
 			return "raise --cores"
 		}
 	}
-	hardware := "use faster CPUs, or separate machines with --cluster"
-	otherProgram := c.Elsewhere() || c.Exec != ""
-	if simulated {
-		hardware = "use a faster CPU in --cost"
-	} else if otherProgram || len(c.Cluster) > 0 {
-		hardware = "use more or faster CPUs"
+	switch {
+	case simulated:
+		return "use a faster CPU in --cost"
+	case c.Elsewhere() || c.Exec != "" || len(c.Cluster) > 0:
+		return "use more or faster CPUs"
 	}
-	if c.Rate == 0 && c.Batch > 1 && !otherProgram {
-		return "more --clients may still help, because batches grow; otherwise " + hardware
-	}
-	return hardware
+	return "use faster CPUs, or separate machines with --cluster"
 }
 
 func diskRemedy(c *config.Config) string {
@@ -177,4 +238,24 @@ func Limit(b *result.Bottleneck) string {
 		return "bottleneck: " + b.String()
 	}
 	return b.String()
+}
+
+// PeriodLimit names the bottleneck of a period in a word or two. It returns "" if p has none.
+func PeriodLimit(p *result.Period) string {
+	if p.Limit == nil {
+		return ""
+	}
+	name := string(p.Limit.Resource)
+	switch p.Limit.Resource {
+	case result.ResourceCPU:
+		name = "CPU"
+	case result.ResourceSharedCPUs:
+		name = "CPUs"
+	case result.ResourceGenerator:
+		name = "client CPU"
+	}
+	if p.PartlyLimited() {
+		return "partly " + name
+	}
+	return name
 }

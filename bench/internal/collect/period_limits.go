@@ -1,0 +1,224 @@
+package collect
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/internal/activity"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/overload"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// This file diagnoses each period, and chooses the one that stands for the run; see docs/bottlenecks.md.
+
+// The shortest times that are diagnosed. Each spans at least two updates of the replicas' counts.
+const (
+	simulatedResolution = smr.Time(50 * time.Millisecond)
+	liveResolution      = smr.Time(200 * time.Millisecond)
+)
+
+// periodDiagnoser diagnoses the periods of a run.
+type periodDiagnoser struct {
+	*divider
+	whole      *diagnosis
+	resolution smr.Time      // the shortest time that it diagnoses
+	unqueued   smr.Time      // a command that takes longer has waited in a queue
+	backlogs   []measure.Gap // the times in which such commands of an open loop were waiting
+}
+
+// diagnosePeriods sets the limit of each period of the run.
+func (d *diagnosis) diagnosePeriods(periods *divider) {
+	g := periodDiagnoser{divider: periods, whole: d, resolution: liveResolution}
+	if d.Config.Network == config.NetworkSim {
+		g.resolution = simulatedResolution
+	}
+	g.resolution = max(g.resolution, 3*g.shortest) // Responses can come in one batch per round trip.
+	g.unqueued = max(g.resolution, smr.Time(overload.Unqueued(d.run, d.Config)))
+	if d.Config.Rate > 0 {
+		g.backlogs = g.responses.Waits(g.unqueued)
+	}
+	for row, members := range g.pools() {
+		p := &d.run.Periods[row]
+		p.Limit = g.limitOf(p, members)
+	}
+}
+
+// limitOf returns the limit of p, which consists of the spans with the given indexes, or nil if p is too short.
+func (g *periodDiagnoser) limitOf(p *result.Period, members []int) *result.Bottleneck {
+	times := lists.Map(members, func(i int) measure.Gap { return g.spans[i].Gap })
+	down := intersection(times, g.outages)
+	hasOutage := p.Outage || totalLength(down) >= certainOutage
+	mostlyDown := 2*totalLength(down) > totalLength(times) && !g.whole.Groups.Many() // Other groups may have been busy.
+
+	var limit *result.Bottleneck
+	if !mostlyDown && totalLength(times) >= g.resolution {
+		due := lists.SumOf(members, func(i int) uint64 { return g.due[i] })
+		limit = g.whileServing(p, times, float64(due))
+	}
+	if hasOutage && (limit == nil || !limit.Saturated) {
+		return during(g.whole.complete(result.Bottleneck{Resource: result.ResourceOutage}), down)
+	}
+	return limit
+}
+
+// whileServing diagnoses p, in which the given number of commands were due. A ramp, a burst or an earlier outage may
+// exhaust a resource for only a part of a period, so the times with a backlog are examined first.
+func (g *periodDiagnoser) whileServing(p *result.Period, times []measure.Gap, due float64) *result.Bottleneck {
+	backlog := intersection(times, g.backlogs)
+	hasBacklog := totalLength(backlog) >= g.resolution
+	if hasBacklog {
+		d := g.diagnosisOf(p, backlog)
+		d.overloaded = true
+		if b := d.complete(d.decide()); b.Saturated || b.Is(result.ResourceClients) {
+			return during(b, backlog)
+		}
+	}
+	d := g.diagnosisOf(p, times)
+	d.keptUp = float64(p.Completed) >= exhausted*due
+	onTheirWay := due * float64(g.unqueued) * float64(len(times)) / d.serving // at most, at the ends of the spans
+	d.overloaded = hasBacklog && float64(p.Completed) < overload.KeepsUp*(due-onTheirWay)-1
+	return during(d.complete(d.decide()), times)
+}
+
+// diagnosisOf collects the evidence of some times within p.
+func (g *periodDiagnoser) diagnosisOf(p *result.Period, times []measure.Gap) *diagnosis {
+	whole := g.whole
+	d := &diagnosis{run: whole.run, serving: float64(totalLength(times)), stretch: 1, counts: whole.Activity.During(times)}
+	d.Run = whole.withCPUTimes(d.counts, d.serving)
+	d.leader = whole.leaderDuring(times)
+	d.spins = whole.spins || whole.Outcome.Pollers > 0 // The time spent polling is known only for the whole run.
+	d.loops = slices.Clone(whole.loops)
+	for i := range d.counts.Loops {
+		d.loops[i].Busy = d.share(d.counts.Loops[i][measure.LoopBusy])
+	}
+	if whole.modelled != nil {
+		d.modelled = d.busiestModelled()
+	}
+	if d.Config.ApplyLatency > 0 {
+		d.writes = g.responses.WritesAnswered(times)
+	}
+	d.writeTime = meanWriteTime(p.Latencies())
+	d.outstanding = waitingTime(p) / d.serving
+	return d
+}
+
+// withCPUTimes returns a copy of r in which the real CPUs are as busy throughout as they were in the time that counts
+// cover, which is given in nanoseconds. If the load of other programs was not sampled, it is taken to be constant.
+func (r *Run) withCPUTimes(counts *activity.Reading, length float64) *Run {
+	scale := float64(r.Wall) / length
+	ofHosts := lists.SumOf(counts.Hosts, func(c activity.Counts) float64 { return c[activity.ProcessTime] })
+	part := *r
+	part.CPU = smr.Time(scale * (counts.Runner[activity.ProcessTime] + ofHosts))
+	if all := counts.Runner[activity.MachineTime]; all > 0 {
+		part.Load.Busy = time.Duration(scale * all)
+	} else if r.Load.Busy > 0 {
+		part.Load.Busy += time.Duration(part.CPU - r.CPU)
+	}
+	if r.Before.Nodes != nil && r.NodesAtEnd != nil { // The nodes of --exec caused any change in the other load.
+		part.NodesAtEnd = new(*r.NodesAtEnd)
+		part.NodesAtEnd.CPU += smr.Time(part.Load.Busy-r.Load.Busy) - (part.CPU - r.CPU)
+	}
+	part.Outcome = new(*r.Outcome)
+	part.Outcome.Spun = 0
+	return &part
+}
+
+// leaderDuring returns the replica that led at all ends of the series' intervals within times, or None.
+func (d *diagnosis) leaderDuring(times []measure.Gap) smr.NodeID {
+	if d.leader != smr.None || !d.hasOneProposer() {
+		return d.leader
+	}
+	_, step := d.Series.Span()
+	var seen []smr.NodeID
+	for _, t := range times {
+		for i := t.From / step; (i+1)*step < t.To && int(i) < len(d.Leaders); i++ {
+			seen = append(seen, d.Leaders[i])
+		}
+	}
+	if len(slices.Compact(seen)) != 1 {
+		return smr.None
+	}
+	return seen[0]
+}
+
+// limitOfPeriods returns the limit of the period that harmed clients most. It names the ordinary load, which is the
+// rate or the clients, only if all diagnosed periods do. It returns nil if there are none.
+func limitOfPeriods(periods []result.Period, load result.Resource) *result.Bottleneck {
+	periods = lists.Filter(periods, func(p result.Period) bool { return p.Limit != nil })
+	if len(periods) == 0 {
+		return nil
+	}
+	candidates := lists.Filter(periods, func(p result.Period) bool { return !p.Limit.Is(load) })
+	if len(candidates) == 0 {
+		candidates = periods
+	}
+	worst := *mostHarmful(candidates, periods).Limit
+	if worst.Is(load) {
+		closest := slices.MaxFunc(periods, func(a, b result.Period) int { return cmp.Compare(a.Limit.Busy, b.Limit.Busy) }).Limit
+		worst.Busiest, worst.Busy, worst.Batches = closest.Busiest, closest.Busy, closest.Batches
+	}
+	differs := func(p result.Period) bool {
+		return !p.Limit.Is(worst.Resource) || p.PartlyLimited() || worst.SyncBound && !p.Limit.SyncBound
+	}
+	if !slices.ContainsFunc(periods, differs) {
+		worst.From, worst.Until, worst.Length = 0, 0, 0
+	}
+	if worst.Is(result.ResourceOutage) {
+		serving := lists.Filter(periods, func(p result.Period) bool { return !p.Limit.Is(result.ResourceOutage) })
+		worst.Otherwise = limitOfPeriods(serving, load)
+	}
+	return &worst
+}
+
+// attainable is the share of the best period's response time that counts as unavoidable. The rest counts as harm,
+// so that a brief outage does not outweigh a resource that was exhausted for the whole run.
+const attainable = 0.9
+
+// mostHarmful returns the candidate whose commands waited longest in total, beyond the response time of the best of
+// all periods. In a closed loop, that is proportional to the commands that were not sent.
+func mostHarmful(candidates, all []result.Period) result.Period {
+	best := float64(smr.Never)
+	for _, p := range all {
+		if p.Response != nil {
+			best = min(best, *p.Response.Mean)
+		}
+	}
+	harm := func(p *result.Period) float64 { return waitingTime(p) - float64(attainable*best*float64(p.Offered)) }
+	return slices.MaxFunc(candidates, func(a, b result.Period) int { return cmp.Compare(harm(&a), harm(&b)) })
+}
+
+// waitingTime returns the sum of the response times of the commands of p, in nanoseconds.
+func waitingTime(p *result.Period) float64 {
+	if p.Response == nil {
+		return 0
+	}
+	return float64(*p.Response.Mean * float64(p.Offered))
+}
+
+// during notes in b that it holds for the given ascending times, and returns it.
+func during(b *result.Bottleneck, times []measure.Gap) *result.Bottleneck {
+	b.From, b.Until, b.Length = int64(times[0].From), int64(times[len(times)-1].To), int64(totalLength(times))
+	return b
+}
+
+func totalLength(times []measure.Gap) smr.Time { return lists.SumOf(times, measure.Gap.Length) }
+
+// intersection returns the times that lie in both lists, each of which is ascending and without overlaps.
+func intersection(a, b []measure.Gap) (both []measure.Gap) {
+	for len(a) > 0 && len(b) > 0 {
+		if common := (measure.Gap{From: max(a[0].From, b[0].From), To: min(a[0].To, b[0].To)}); common.Length() > 0 {
+			both = append(both, common)
+		}
+		if a[0].To < b[0].To {
+			a = a[1:]
+		} else {
+			b = b[1:]
+		}
+	}
+	return both
+}
