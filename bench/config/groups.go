@@ -58,7 +58,7 @@ func (c *Config) FirstLeaders() (ids []smr.NodeID) {
 // limitsBandwidth reports whether a setting or a fault limits the bandwidth of a link.
 func (c *Config) limitsBandwidth() bool {
 	schedule, _ := c.Schedule() // Validate reports its errors.
-	limits := func(f fault.Fault) bool { return f.Verb == fault.Slow && f.Amount.Bandwidth > 0 }
+	limits := func(f fault.Fault) bool { return f.Verb.LimitsBandwidth() && f.Amount.Bandwidth > 0 }
 	return c.Bandwidth > 0 || slices.ContainsFunc(schedule, limits)
 }
 

@@ -191,5 +191,8 @@ func (v Verb) LosesPower() bool { return v.Needs() == capability.PowerLosses }
 // ChangesClock reports whether the verb acts on the speed or the time of a clock.
 func (v Verb) ChangesClock() bool { return v.Subject() == OnClockRate || v.Subject() == OnClockTime }
 
+// NeedsArrow reports whether the target of the verb is always a link, and never a replica.
+func (v Verb) NeedsArrow() bool { return verbs[v].shape == link }
+
 // takesGroups reports whether the targets of the verb are the sides of a partition.
 func (v Verb) takesGroups() bool { return v < numVerbs && verbs[v].shape == groups }

@@ -66,7 +66,7 @@ func New(s cluster.System, o Options) (*Injector, error) {
 	longest := smr.Time(0)
 	for i := range o.Schedule {
 		f := &o.Schedule[i]
-		if f.Verb == fault.Delay || f.Verb == fault.DiskSlow {
+		if f.Verb.AddsLatency() {
 			longest += f.Amount.Max
 		}
 	}
@@ -330,7 +330,7 @@ func (j *Injector) restart(id smr.NodeID) {
 func (j *Injector) setSlowdown(a *Applied, id smr.NodeID) {
 	factor := 1.0
 	for _, f := range j.active {
-		if f.Action.Fault.Verb != fault.CPUSlow {
+		if f.Action.Fault.Verb.Subject() != fault.OnProcessor {
 			continue
 		}
 		for _, slowed := range f.Effect.Nodes {

@@ -8,7 +8,7 @@ import (
 
 // Parts returns the system faults that implement f, one for each link or replica that it affects.
 func Parts(f *fault.Fault, e *fault.Effect) (parts []cluster.Fault) {
-	part := cluster.Fault{Kind: KindOf(f.Verb), PowerLoss: f.Verb == fault.PowerLoss}
+	part := cluster.Fault{Kind: KindOf(f.Verb), PowerLoss: f.Verb.LosesPower()}
 	switch part.Kind {
 	case cluster.LinkFailure:
 		for _, l := range e.Links {

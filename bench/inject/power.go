@@ -22,7 +22,7 @@ func newHolds(s cluster.System, actions []fault.Action) holds {
 	h := holds{active: map[int]fault.Effect{}}
 	if holder, ok := s.(cluster.SyncHolder); ok && holder.SyncHold() > 0 {
 		h.length = holder.SyncHold()
-		h.pending = lists.Filter(actions, func(a fault.Action) bool { return a.Fault.Verb == fault.PowerLoss && !a.Undo })
+		h.pending = lists.Filter(actions, func(a fault.Action) bool { return a.Fault.Verb.LosesPower() && !a.Undo })
 	}
 	return h
 }

@@ -66,7 +66,10 @@ func installsSnapshot(_ *bench.Config, r *result.Run) bool { return r.Totals.Ins
 
 // outages returns the injected faults that took replicas out of service.
 func outages(r *result.Run) []result.Fault {
-	actions := lists.Map([]fault.Verb{fault.Crash, fault.PowerLoss, fault.Pause, fault.Isolate, fault.Partition}, fault.Verb.String)
+	takesOut := func(v fault.Verb) bool {
+		return v.Subject() == fault.OnProcess || v.Impact() == fault.Suspends || v.Impact() == fault.Cuts && !v.NeedsArrow()
+	}
+	actions := lists.Map(lists.Filter(fault.Verbs(), takesOut), fault.Verb.String)
 	return lists.Filter(r.Faults, func(f result.Fault) bool { return f.Skipped == "" && slices.Contains(actions, f.Action) })
 }
 

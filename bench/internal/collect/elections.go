@@ -69,7 +69,7 @@ func (r *Run) electionLog(terms []client.FirstCommit) *measure.ElectionLog {
 		}
 		f.ID = i
 		log.Faults = append(log.Faults, f)
-		if a.Action.Fault.Verb == fault.DiskLose { // the replica returns without a vote
+		if v := a.Action.Fault.Verb; v.Subject() == fault.OnStorage && v.Impact() == fault.Kills { // the replica returns without a vote
 			f.Kind, f.Until = measure.Disqualifies, smr.Never
 			log.Faults = append(log.Faults, f)
 		}
@@ -107,7 +107,7 @@ func (r *Run) electionFault(a *inject.Applied) (f measure.Fault, matters bool) {
 			f.Kind = measure.Disables
 		}
 	}
-	if scheduled.Verb == fault.ClockJump { // a clock that is set back stands still for that long
+	if scheduled.Verb.Subject() == fault.OnClockTime { // a clock that is set back stands still for that long
 		f.Until = min(f.At+max(0, -scheduled.Amount.Min), r.To)
 	}
 	f.Links = lists.Map(a.Effect.Links, func(l fault.Link) [2]smr.NodeID { return [2]smr.NodeID{l.From, l.To} })

@@ -97,7 +97,7 @@ func (p route) explain(slowest route) string {
 
 // slowedBy returns the slower of p and the route under the fault f.
 func (p route) slowedBy(f *fault.Fault) route {
-	if f.Verb == fault.Slow && (p.link == 0 || f.Amount.Bandwidth < p.link) {
+	if f.Verb.LimitsBandwidth() && (p.link == 0 || f.Amount.Bandwidth < p.link) {
 		p.link, p.fault = f.Amount.Bandwidth, true
 	}
 	return p
@@ -152,7 +152,7 @@ func (r *Run) routeBefore(e *result.Election) (route, bool) {
 		return p, false
 	case e.Fault != nil:
 		f := r.Faults[*e.Fault].Action.Fault
-		return p.slowedBy(f), f.Verb == fault.Slow
+		return p.slowedBy(f), f.Verb.LimitsBandwidth()
 	case e.Crash != nil: // the leader stopped by itself
 		return p, false
 	}

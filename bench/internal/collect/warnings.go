@@ -88,7 +88,7 @@ func (r *Run) syncTime() time.Duration {
 	sync, _ := r.Outcome.Recorded.Histograms[measure.SyncTime].Quantile(.5)
 	slower := smr.Time(0)
 	for _, f := range r.Faults {
-		if f.Record.Skipped == "" && f.Action.Fault.Verb == fault.DiskSlow {
+		if v := f.Action.Fault.Verb; f.Record.Skipped == "" && v.Subject() == fault.OnStorage && v.AddsLatency() {
 			slower = max(slower, f.Action.Fault.Amount.Max)
 		}
 	}

@@ -25,11 +25,11 @@ func (run *Setup) diskControl() (d cluster.DiskControl) {
 		d.Latency, d.Seed = c.Syncs(), c.Seed
 	}
 	for _, f := range run.Schedule {
-		if f.Verb == fault.PowerLoss {
+		if f.Verb.LosesPower() {
 			// A write must be able to commit during the hold, which should not cause an election by itself.
 			d.Hold = smr.Time(max(shortestHold, c.ElectionMin/2) + c.Trip())
 		}
-		d.Faults = d.Faults || f.Verb == fault.PowerLoss || f.Verb.Subject() == fault.OnStorage
+		d.Faults = d.Faults || f.Verb.LosesPower() || f.Verb.Subject() == fault.OnStorage
 	}
 	return d
 }

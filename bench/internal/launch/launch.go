@@ -136,5 +136,5 @@ func (run *Setup) localOptions() local.Options {
 
 // disturbsClocks reports whether a schedule contains clock faults.
 func disturbsClocks(faults []fault.Fault) bool {
-	return slices.ContainsFunc(faults, func(f fault.Fault) bool { return f.Verb == fault.ClockDrift || f.Verb == fault.ClockJump })
+	return slices.ContainsFunc(faults, func(f fault.Fault) bool { return f.Verb.ChangesClock() })
 }

@@ -5,6 +5,7 @@ package launch
 import (
 	"slices"
 
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/program"
 	"github.com/consbench/consbench/bench/config"
@@ -48,7 +49,7 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 		o.NeedsMessages = "--loss"
 	}
 	for _, f := range run.Schedule {
-		if f.Verb == fault.Loss || f.Verb == fault.Duplicate || f.Verb == fault.Reorder {
+		if f.Verb.Needs() == capability.MessageFaults {
 			o.NeedsMessages = "--fault"
 		}
 		o.NeedsRestarts = o.NeedsRestarts || f.Verb.Subject() == fault.OnProcess && (f.For > 0 || f.UntilHealed)

@@ -135,7 +135,7 @@ func (run *Setup) safety() service.Safety {
 		s.Rate = c.Rate
 	}
 	for _, f := range run.Schedule {
-		if f.Verb != fault.Pause || f.Target.Role != fault.Follower || f.UntilHealed {
+		if f.Verb.Impact() != fault.Suspends || f.Target.Role != fault.Follower || f.UntilHealed {
 			continue
 		}
 		length := c.Duration - time.Duration(f.At+f.Jitter)

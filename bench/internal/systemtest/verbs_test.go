@@ -55,7 +55,7 @@ func exampleOf(v fault.Verb, clause string) (entry string, flags []string) {
 // has no effect shows that the comparison can fail.
 func TestEveryVerbChangesARun(t *testing.T) {
 	changesRun := func(t *testing.T, entry string, needed []string) bool {
-		flags := append([]string{"protocol", "raft", "rate", "100/s", "warmup", "50ms", "duration", "1500ms"}, needed...)
+		flags := append([]string{"protocol", "raft", "rate", "40/s", "warmup", "50ms", "duration", "1500ms"}, needed...)
 		behaviour := func(r *result.Run) []any { return []any{r.Latency.Response.HDR, r.Totals.Frames} }
 		without := runReplayable(t.Context(), t, configFromFlags(t, flags))
 		with := runReplayable(t.Context(), t, configFromFlags(t, append(flags, "fault", entry)))

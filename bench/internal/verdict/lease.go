@@ -25,7 +25,8 @@ type ClockFault struct {
 
 // Add records an injected fault if it affects a clock.
 func (l *Lease) Add(f *fault.Fault, record result.Fault) {
-	if record.Skipped == "" && (f.Verb == fault.ClockDrift && f.Amount.Percent != 0 || f.Verb == fault.ClockJump) {
+	drifts := f.Verb.Subject() == fault.OnClockRate && f.Amount.Percent != 0
+	if record.Skipped == "" && (drifts || f.Verb.Subject() == fault.OnClockTime) {
 		l.Clocks = append(l.Clocks, ClockFault{record, f.Amount.Percent / 100})
 	}
 }

@@ -32,7 +32,6 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/config"
-	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/workload"
@@ -154,7 +153,7 @@ func roundTrip(run *result.Run, cfg *config.Config) int64 {
 	var added int64
 	schedule, _ := cfg.Schedule() // the run has validated it
 	for _, f := range schedule {
-		if f.Verb == fault.Delay || f.Verb == fault.DiskSlow {
+		if f.Verb.AddsLatency() {
 			added = max(added, int64(f.Amount.Max))
 		}
 	}

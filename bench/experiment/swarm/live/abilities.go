@@ -59,7 +59,7 @@ func (s *session) supportedVerbs(first *attempt) []fault.Verb {
 	declares := func(e program.Extension) bool { return slices.Contains(first.seen.Extensions, string(e)) }
 	isProgram := system.Backend.In(capability.Programs)
 	usesTCP := declares(program.Proxy) || !isProgram
-	onLinks := lists.Filter(fault.Basic, func(v fault.Verb) bool { return v != fault.Crash && v != fault.Pause })
+	onLinks := lists.Filter(fault.Basic, func(v fault.Verb) bool { return v.Subject() == fault.OnLinks })
 	switch {
 	case !system.Has(capability.LinkModels), first.run.Opaque && !usesTCP:
 		omit("link faults", "the messages between the nodes do not pass through consbench", onLinks...)
