@@ -227,6 +227,12 @@ func (c *CPU) Work() Work { return c.work }
 // measured period.
 func (c *CPU) Busy() (cpu, nic smr.Time) { return c.busy.time(), c.out.time() }
 
+// Pending returns the parts of [CPU.Busy] and [CPU.Receiving] that lie in [now, to). Work is counted when it is queued.
+func (c *CPU) Pending(now, to smr.Time) (cpu, sending, receiving smr.Time) {
+	until := func(free int64) smr.Time { return max(min(ns(free), to)-now, 0) }
+	return until(max(c.at, c.busy.counted)), until(max(c.out.free, c.out.counted)), until(max(c.in.free, c.in.counted))
+}
+
 // Host is a set of processors shared by several [CPU] values. A replica or client that has work
 // waits for a free processor. Waiters are served in the order in which the simulator retries them.
 type Host struct{ free []smr.Time }

@@ -52,7 +52,7 @@ type Bottleneck struct {
 	Bypassed int `json:"bypassed,omitempty"` // the number of saturated followers that a quorum does not need, which are left out
 
 	// Only Limit has these fields. Its shares are those of the time outside outages.
-	Amount  float64  `json:"amount,omitempty"`   // the commands per second, the clients, the bytes of the window or the link's bytes per second, if known
+	Amount  float64  `json:"amount,omitempty"`   // the commands per second, the clients, the bytes of the window or the bytes per second of a link or disk, if known
 	Busy    float64  `json:"busy,omitempty"`     // utilization of the resource; if there is a Busiest, of that
 	Waiting float64  `json:"waiting,omitempty"`  // the share of the time in which a proposer held commands back for the resource
 	Busiest Resource `json:"busiest,omitempty"`  // if the limit is the load or unknown, the resource with the highest utilization
@@ -126,6 +126,9 @@ func (b *Bottleneck) Name() string {
 		}
 		return fmt.Sprintf("%s link of %v", whose, workload.Bandwidth(b.Amount))
 	case ResourceDisk:
+		if b.Amount > 0 {
+			return fmt.Sprintf("the disks of %v", workload.Bandwidth(b.Amount))
+		}
 		return "the disks"
 	case ResourceOutage:
 		return "an outage"

@@ -84,3 +84,11 @@ func TestBusyCPUThatBatchesHasRoom(t *testing.T) {
 	lacks(t, report, "no room", "saturates")
 	runLine(t, 0, "run --apply-latency 1ms --rate 970/s --arrival constant -d 1s", "little or no room")
 }
+
+func TestBottleneckNamesTheDisk(t *testing.T) {
+	const run, syncs = "run -d 1s --warmup 100ms ", "syncs made up most of the response time"
+	runLine(t, 0, run+"--disk-bandwidth 2MB/s --sync-latency 1ms --size 4KiB --rate 1k/s", "BOTTLENECK the disks of ", "raise --disk-bandwidth")
+	runLine(t, 0, run+"--sync-latency 10ms", syncs)
+	runLine(t, 0, run+"--rate 200/s --blocking-sync --sync-latency 100us --fault 'disk slow 20ms leader at 0s'", syncs)
+	lacks(t, runLine(t, 0, run+"--rate 200/s --blocking-sync --sync-latency 500us"), syncs)
+}

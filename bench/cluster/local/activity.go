@@ -15,14 +15,15 @@ func (c *Cluster) ReadActivity(r *activity.Reading) {
 		c.readLiveActivity(live, r)
 		return
 	}
+	now, end := c.driver.Now(), c.opts.Measured.To()
 	for i, n := range c.nodes {
 		r.Hosts[i].SetRecorded(n.recorded)
 		if n.cpu != nil {
-			r.Hosts[i].SetCPU(n.cpu)
+			r.Hosts[i].SetCPU(n.cpu, now, end)
 		}
 	}
 	for i, cpu := range c.clients {
-		r.Clients[i].SetCPU(cpu)
+		r.Clients[i].SetCPU(cpu, now, end)
 	}
 }
 

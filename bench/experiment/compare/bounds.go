@@ -36,6 +36,9 @@ func Redefined(s *result.Sample, definitions int, metric string) bool {
 		run.Groups = new(result.Groups) // A sample does not record the worker loops.
 		run.Regions = make([]result.Region, len(s.Regions))
 	}
+	if _, scope := measure.SplitRegion(metric); scope == measure.After && s.Faults == 0 {
+		run.Operations = make([]result.Operation, 1) // A sample has this period only after a fault or an operation.
+	}
 	return values.Redefined(&run, definitions, metric)
 }
 

@@ -40,10 +40,13 @@ func (c *Counts) SetRecorded(s *measure.Set) {
 	c[SyncBytes] = s.Histograms[measure.SyncBytes].Mean() * c[Syncs]
 }
 
-// SetCPU copies the counts of a modelled CPU.
-func (c *Counts) SetCPU(cpu *cost.CPU) {
+// SetCPU copies the counts of a modelled CPU up to now. end is the end of the measured period.
+func (c *Counts) SetCPU(cpu *cost.CPU, now, end smr.Time) {
 	busy, sending := cpu.Busy()
-	c[CPU], c[Sending], c[Receiving] = float64(busy), float64(sending), float64(cpu.Receiving())
+	toWork, toSend, toReceive := cpu.Pending(now, end)
+	c[CPU] = float64(busy - toWork)
+	c[Sending] = float64(sending - toSend)
+	c[Receiving] = float64(cpu.Receiving() - toReceive)
 	c[Proposed] = float64(cpu.Work().Proposed)
 }
 

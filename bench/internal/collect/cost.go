@@ -53,7 +53,8 @@ func (r *Run) bottleneck(c *result.Cost, period float64, leader smr.NodeID, took
 	}
 	slices.SortStableFunc(all, func(a, b result.Bottleneck) int { return cmp.Compare(b.Utilization(), a.Utilization()) })
 	i := 0
-	for r.Protocol.Routing().HasLeader() && i < spare && all[i].Utilization() >= result.Saturation && c.Replicas[all[i].Node-1].Done.Proposed == 0 {
+	follows := func(node uint32) bool { return smr.NodeID(node) != leader && c.Replicas[node-1].Done.Proposed == 0 }
+	for r.Protocol.Routing().HasLeader() && i < spare && all[i].Utilization() >= result.Saturation && follows(all[i].Node) {
 		i++
 	}
 	b := all[i]

@@ -144,11 +144,15 @@ func (r *Run) outageTime(run *result.Run) (sum smr.Time) {
 	return sum
 }
 
-// mayBeOutage reports whether a fault, an operation or a cold start can explain a gap. An election may follow a fault's end.
+// mayBeOutage reports whether a fault, an operation or a cold start can explain a gap.
 func (r *Run) mayBeOutage(gap measure.Gap) bool {
-	election := smr.Time(r.Config.ElectionMax)
-	overlaps := func(f *inject.Applied) bool { return gap.To > smr.Time(f.Record.At) && gap.From-election < f.Until }
-	return slices.ContainsFunc(r.injected(), overlaps) || len(r.Operations) > 0 || r.Config.Cold && gap.From < election
+	byFault := slices.ContainsFunc(r.injected(), func(f *inject.Applied) bool { return r.mayCause(f, gap) })
+	return byFault || len(r.Operations) > 0 || r.Config.Cold && gap.From < smr.Time(r.Config.ElectionMax)
+}
+
+// mayCause reports whether a gap overlaps a fault, or the election that may follow its end.
+func (r *Run) mayCause(f *inject.Applied, gap measure.Gap) bool {
+	return gap.To > smr.Time(f.Record.At) && gap.From-smr.Time(r.Config.ElectionMax) < f.Until
 }
 
 // decide names the limit. A cluster that keeps up with an open loop is limited by the rate, however busy it is.

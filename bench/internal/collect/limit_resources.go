@@ -46,6 +46,10 @@ func (d *diagnosis) disks() result.Bottleneck {
 	if d.run.Storage != nil && (d.Config.Policy() == wal.Always || bulky) {
 		b.Busy = d.ofNeededDisks(func(c *activity.Counts) float64 { return d.share(c[activity.SyncTime] / d.logsPerHost()) })
 	}
+	writing := d.ofNeededDisks(func(c *activity.Counts) float64 { return d.share(c[measure.DiskWriting]) })
+	if writing > b.Busy/2 { // The bytes take most of the time of a sync.
+		b.Busy, b.Amount = max(b.Busy, writing), float64(d.Config.DiskBandwidth)
+	}
 	return b
 }
 
@@ -54,6 +58,9 @@ func (d *diagnosis) ofNeededDisks(figure func(*activity.Counts) float64) float64
 	byNode := map[smr.NodeID]float64{}
 	for i, h := range d.Outcome.Hosts {
 		byNode[h.Node] = max(byNode[h.Node], figure(&d.counts.Hosts[i]))
+	}
+	if d.Config.BlockingSync || d.Config.DatabaseSync > 0 { // The leader then waits for its own disk.
+		return max(d.quorumOf(byNode), byNode[d.leader])
 	}
 	return d.quorumOf(byNode)
 }
@@ -64,8 +71,12 @@ func (d *diagnosis) isSyncBound() bool {
 		return false
 	}
 	syncing := d.ofNeededDisks(func(c *activity.Counts) float64 { return c[activity.SyncTime] / max(c[activity.Syncs], 1) })
-	if d.Config.Topology == "" { // A sync is timed from its first write, so the later ones wait for less.
-		syncing = min(syncing, d.writeTime-float64(2*d.Config.Delay))
+	if d.Config.BlockingSync {
+		const inTurn = 3 // the sync in progress at the leader, the command's own, and the one that delays its commit
+		syncing *= inTurn
+	}
+	if d.Config.Topology == "" { // The estimate is an upper bound, and the round trips give another.
+		syncing = min(syncing, d.writeTime-float64(2*d.Config.Delay+d.Config.LocalTrip()))
 	}
 	return syncing > d.writeTime/2
 }

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/inject"
 	"github.com/consbench/consbench/bench/internal/activity"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
@@ -61,9 +63,26 @@ func (g *periodDiagnoser) limitOf(p *result.Period, members []int) *result.Bottl
 		limit = g.whileServing(p, times, float64(due))
 	}
 	if hasOutage && (limit == nil || !limit.Saturated) {
-		return during(g.whole.complete(result.Bottleneck{Resource: result.ResourceOutage}), down)
+		return during(g.causeOfGaps(p, down), down)
 	}
 	return limit
+}
+
+// causeOfGaps diagnoses the times in p without acknowledgements. They are an outage, unless no fault blocked the cluster
+// and a resource was working on a large batch. A batch passes through the resources in turn, so half of the time suffices.
+func (g *periodDiagnoser) causeOfGaps(p *result.Period, down []measure.Gap) *result.Bottleneck {
+	d := g.diagnosisOf(p, down)
+	d.overloaded = true
+	overall := measure.Gap{From: down[0].From, To: down[len(down)-1].To}
+	blocks := func(f *inject.Applied) bool {
+		impact := f.Action.Fault.Verb.Impact()
+		return impact != fault.Harmless && impact != fault.Impairs && d.mayCause(f, overall)
+	}
+	simulated := d.Config.Network == config.NetworkSim // Real CPUs can be busy with retries during any outage.
+	if b := d.busiest(); b.Busy >= heldBack && simulated && !slices.ContainsFunc(d.injected(), blocks) {
+		return d.complete(b)
+	}
+	return d.complete(result.Bottleneck{Resource: result.ResourceOutage})
 }
 
 // whileServing diagnoses p, in which the given number of commands were due. A ramp, a burst or an earlier outage may

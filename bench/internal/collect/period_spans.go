@@ -149,11 +149,11 @@ func assignment(spans []span) func(due, end smr.Time) smr.Time {
 	for _, s := range spans {
 		starts = append(starts, s.From)
 		phaseEnds[s.phase] = s.To
-		if s.outage {
-			outages = append(outages, s.From)
-		}
 		if s.disturbed {
 			disturbances = append(disturbances, s.From)
+		}
+		if s.outage && len(disturbances) > 0 { // Only the load can have caused an earlier one.
+			outages = append(outages, s.From)
 		}
 	}
 	return func(due, end smr.Time) smr.Time {

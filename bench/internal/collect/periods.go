@@ -188,7 +188,7 @@ func (d *divider) isSteady(p *result.Period, l *result.Latency, selected measure
 		return false
 	}
 	quarter := measure.Gap{From: smr.Time(p.Until - p.Length/4), To: smr.Time(p.Until)}
-	basis := d.assigned.Record(d.histogram, selected, quarter)
+	basis := d.responses.Record(d.histogram, selected, quarter) // Without the interrupted commands, a queue would seem shorter.
 	median, _ := d.histogram.Quantile(.5)
 	return measure.Enough(basis.Count, .5) && math.Abs(float64(int64(median)-*l.P50)) <= steadyTolerance*float64(*l.P50)
 }

@@ -173,7 +173,8 @@ func (r *recording) membership(s schedule) membership {
 			} else if inFlight.has(p.from) && !home.outage {
 				faultBegins := slices.ContainsFunc(r.faults, func(f fault) bool { return f.from == p.from })
 				otherPhase := slices.ContainsFunc(s.phases, func(phase span) bool { return phase.has(p.from) != phase.has(inFlight.from) })
-				if p.outage || faultBegins && !otherPhase {
+				followsFault := len(r.faults) > 0 && r.faults[0].from <= p.from
+				if p.outage && followsFault || faultBegins && !otherPhase {
 					home = p
 				}
 			}

@@ -147,6 +147,10 @@ func (c *limitCase) provide(resource result.Resource, capacity float64) {
 		c.set("bandwidth", fmt.Sprintf("%.0fB/s", max(bytes, 50_000)))
 	case result.ResourceDisk:
 		c.set("storage", "disk")
+		if c.IntN(2) == 0 {
+			c.set("disk-bandwidth", fmt.Sprintf("%.0fB/s", max(bytes, 100_000)))
+			return
+		}
 		c.set("fsync", "always")
 		c.set("batch", oneOf(c.flowCase, 1, 2))
 		c.set("sync-latency", min(time.Duration(each), 10*time.Millisecond))
@@ -197,6 +201,7 @@ func doubled(cfg bench.Config, resource result.Resource) bench.Config {
 		cfg.Bandwidth *= 2
 	case result.ResourceDisk:
 		cfg.SyncLatency /= 2
+		cfg.DiskBandwidth *= 2
 	case result.ResourceApply:
 		cfg.ApplyLatency /= 2
 	case result.ResourceCPU:

@@ -26,7 +26,7 @@ func freeCosts(configs []config.Config, sides []result.Side) (out []Caveat) {
 	}
 
 	limits := lists.Map(lists.Pointers(sides), (*result.Side).Limit)
-	if !slices.ContainsFunc(limits, func(b *result.Bottleneck) bool { return b == nil || !b.Saturated }) {
+	if !slices.ContainsFunc(limits, func(b *result.Bottleneck) bool { return b == nil || !b.WhileServing().Saturated }) {
 		return out
 	}
 	hasGroups := some(func(c config.Config) bool { return c.Groups > 1 })
@@ -107,7 +107,7 @@ var capacitySettings = []string{"fsync", "group-log", "window", "batch", "bandwi
 func hiddenByClosedLoop(configs []config.Config, sides []result.Side) []Caveat {
 	const alike = 1.05
 	setting := lists.Find(capacitySettings, func(name string) bool { return differIn(configs, name) })
-	limitedByClients := func(s result.Side) bool { return s.Limit().Is(result.ResourceClients) }
+	limitedByClients := func(s result.Side) bool { return s.Limit().WhileServing().Is(result.ResourceClients) }
 	throughput := func(values map[string]float64) float64 { return values["throughput"] }
 	if setting == nil || configs[0].Rate > 0 || lists.Count(sides, limitedByClients) < len(sides) || spread(sides, throughput) > alike {
 		return nil

@@ -1,7 +1,6 @@
 package values
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/consbench/consbench/bench/measure"
@@ -62,6 +61,5 @@ func usesSharedGaps(r *result.Run, metric string) bool {
 // dependsOnInterruptions reports whether a metric of r covers the commands of a period, and r may have interrupted some.
 func dependsOnInterruptions(r *result.Run, metric string) bool {
 	metric, scope := measure.SplitRegion(metric)
-	hadOutage := slices.ContainsFunc(r.Periods, func(p result.Period) bool { return p.Outage })
-	return measure.IsPeriod(scope) && metric != "throughput" && (hadOutage || len(r.Faults)+len(r.Operations) > 0)
+	return measure.IsPeriod(scope) && metric != "throughput" && len(r.Faults)+len(r.Operations) > 0
 }

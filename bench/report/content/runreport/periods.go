@@ -37,6 +37,7 @@ func periodBlocks(named namedRun, limit int) []doc.Block {
 	for _, l := range latencies {
 		t.Columns = append(t.Columns, l.Column)
 	}
+	t.Columns = append(t.Columns, doc.Column{Name: "bottle\u00adneck", Words: true})
 	sampled := false
 	for i := range shown {
 		p := &shown[i]
@@ -63,7 +64,7 @@ func periodBlocks(named namedRun, limit int) []doc.Block {
 			}
 			row = append(row, cell)
 		}
-		t.Rows = append(t.Rows, row)
+		t.Rows = append(t.Rows, append(row, doc.Words(wording.PeriodLimit(p))))
 	}
 	t.Compact()
 	out := []doc.Block{t, notShown(len(r.Periods) - len(shown))}
@@ -93,14 +94,17 @@ func periodLatencies(r *result.Run) []periodColumn {
 	column := func(latency, statistic string, optional int) periodColumn {
 		return periodColumn{doc.Column{Name: latency + " " + statistic, Optional: optional}, latency, statistic}
 	}
-	commits := []periodColumn{column("commit", "p50", 1), column("commit", "p99", doc.WideOnly+1)}
+	commits := []periodColumn{column("commit", "p50", 2), column("commit", "p99", doc.WideOnly+1)}
 	if r.Reads != nil {
 		return append([]periodColumn{
 			column("read", "p50", 0), column("read", "p99", doc.WideOnly+2),
 			column("write", "p50", 0), column("write", "p99", doc.WideOnly+2), column("response", "max", doc.WideOnly+3),
 		}, commits...)
 	}
-	responses := []periodColumn{column("response", "p50", 0), column("response", "p99", 3), column("response", "max", 2)}
+	responses := []periodColumn{column("response", "p50", 0), column("response", "p99", 1), column("response", "max", 3)}
+	if slices.ContainsFunc(r.Periods, func(p result.Period) bool { return p.Latencies().Response.P99 != nil }) {
+		responses[2].Optional += doc.WideOnly // 80 columns have room for one figure of the tail.
+	}
 	for i := 1; i < len(responses); i++ {
 		responses[i].Name = responses[i].statistic // as in the table of regions
 	}

@@ -37,7 +37,10 @@ func rangesOfRuns(runs []namedRun) string {
 func limitedByLoad(runs []namedRun) string {
 	limited := lists.Count(runs, func(r namedRun) bool {
 		limit := r.KnownLimit()
-		return limit != nil && limit.Resource.IsLoad() && limit.Busy < result.Saturation
+		if limit.Is(result.ResourceOutage) && 10*outageLength(r.Run) < r.Measured { // It hardly changed the throughput.
+			limit = limit.WhileServing()
+		}
+		return limit != nil && limit.Resource.IsLoad() && !limit.NearlyFull()
 	})
 	switch limited {
 	case 0:
@@ -46,6 +49,16 @@ func limitedByLoad(runs []namedRun) string {
 		return "The load set this throughput, so it is not the cluster's capacity."
 	}
 	return fmt.Sprintf("In %d of them, the load set the throughput, so it is not the cluster's capacity.", limited)
+}
+
+// outageLength returns the nanoseconds for which outages limited the periods of r.
+func outageLength(r *result.Run) (sum int64) {
+	for _, p := range r.Periods {
+		if p.Limit.Is(result.ResourceOutage) {
+			sum += p.Limit.Length
+		}
+	}
+	return sum
 }
 
 // rangeOf returns the lowest and the highest figure for a metric, or "" if a run has none.

@@ -275,7 +275,8 @@ func pointProblems(pt *result.SweepPoint) (words []string) {
 func sweepMark(c *result.SweepCurve, i int) string {
 	pt := &c.Points[i]
 	words := pointProblems(pt)
-	if pt.Overload == "" && pt.Busy >= result.Saturation {
+	mayHaveRoom := pt.Limit() != nil && pt.Limit().Batches
+	if pt.Overload == "" && pt.Busy >= result.Saturation && !mayHaveRoom {
 		words = append(words, "saturated")
 	}
 	if pt.Met != nil {

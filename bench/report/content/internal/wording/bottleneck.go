@@ -113,9 +113,9 @@ func moreLoad(c *config.Config) string {
 	case external:
 		return "raise --clients"
 	case len(c.Phases) > 0:
-		return "use --clients max instead of --phase"
+		return "replace --phase with --clients max"
 	case c.Rate > 0:
-		return "use --clients max instead of --rate"
+		return "replace --rate with --clients max"
 	}
 	return "use --clients max"
 }
@@ -123,7 +123,7 @@ func moreLoad(c *config.Config) string {
 // loadRemedy is [remedy] for a run that its load limited.
 func loadRemedy(c *config.Config, b *result.Bottleneck) string {
 	advice := "for capacity, " + moreLoad(c)
-	hasOtherLimit := c.Bandwidth > 0 || c.ApplyLatency > 0 || c.Fsync == "always"
+	hasOtherLimit := c.Bandwidth > 0 || c.DiskBandwidth > 0 || c.ApplyLatency > 0 || c.Fsync == "always"
 	switch {
 	case c.Rate > 0 && b.Is(result.ResourceClients):
 		return "raise --clients"
@@ -132,9 +132,9 @@ func loadRemedy(c *config.Config, b *result.Bottleneck) string {
 	case !b.FreeCPU || hasOtherLimit:
 		return advice
 	case c.Groups > 1 || c.Exec != "": // They have no cost model.
-		return advice + " with --network tcp"
+		return advice + " and add --network tcp"
 	}
-	return advice + " with --network tcp or --cost epyc"
+	return advice + " and add --network tcp or --cost epyc"
 }
 
 // remedy says what changes the bottleneck b of a run of c, or returns "".
@@ -162,7 +162,7 @@ func remedy(c *config.Config, b *result.Bottleneck) string {
 		}
 		return "raise --bandwidth, or lower --size"
 	case result.ResourceDisk:
-		return diskRemedy(c)
+		return diskRemedy(c, b)
 	case result.ResourceApply:
 		return "lower --apply-latency"
 	case result.ResourceInterface:
@@ -186,8 +186,10 @@ func remedy(c *config.Config, b *result.Bottleneck) string {
 	return "use faster CPUs, or separate machines with --cluster"
 }
 
-func diskRemedy(c *config.Config) string {
+func diskRemedy(c *config.Config, b *result.Bottleneck) string {
 	switch {
+	case b.Amount > 0, c.DiskBandwidth > 0 && c.Fsync != "always":
+		return "raise --disk-bandwidth, or lower --size"
 	case c.Fsync != "always":
 		return "lower --size, or put a faster disk under --dir"
 	case c.Network == config.NetworkSim:
