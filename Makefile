@@ -11,6 +11,7 @@ PREFIX  ?= /usr/local
 TRIAL   ?= # arguments of tools/gatetrial, such as -short
 TIME    ?= # how long make soak runs, such as 30m
 SOAK    ?= # flags of tools/soak, such as -only flow
+ALL     ?= # 1 adds the tests in .ci/variants
 AGAINST ?= 23f75d66
 SPEED   ?= # flags of tools/speed, such as -budget 40m
 
@@ -46,19 +47,23 @@ PARALLEL = $(shell echo $$((2 * $$(getconf _NPROCESSORS_ONLN))))
 test: ## run the unit tests, scripts, golden files and a few random seeds
 	$(GO) test -vet=off -p $(PARALLEL) ./...
 
+# skip is the flag that leaves out the tests that .ci/variants lists for the target. Its argument is a further pattern.
+variants = $(shell awk '$$1 == "$@" { gsub("/", "$$/^", $$2); printf "|^%s$$", $$2 }' .ci/variants)
+skip = -skip '$(or $(1),^$$)$(if $(strip $(ALL)),,$(variants))'
+
 # $(call tagged,TestLong) runs the tests with that prefix, and builds only the packages that have one.
-tagged = $(GO) test -vet=off -tags long -timeout 1h -run '^$(1)' \
+tagged = $(GO) test -vet=off -tags long -timeout 1h -run '^$(1)' $(call skip) \
   $(sort $(dir $(shell grep -rl --include='*_test.go' --exclude-dir=consbench-peers '^func $(1)' ./bench ./cmd ./netsim ./paxos ./raft)))
 
 long: ## run the long simulations
 	$(call tagged,TestLong)
-	$(GO) test -vet=off -run TestMeasurements ./bench/internal/crosscheck -crosscheck.configs 1000
+	$(GO) test -vet=off -run TestMeasurements ./bench/internal/crosscheck -crosscheck.configs $(if $(strip $(ALL)),1000,300)
 
 integration: ## run the tests that use real time, the compiler or other processes
 	$(call tagged,TestIntegration)
 
 examples: ## test the example nodes (examples/README.md lists the packages)
-	$(GO) test -vet=off -tags long -count=1 -parallel 3 -timeout 20m ./examples
+	$(GO) test -vet=off -tags long -count=1 -parallel 3 -timeout 20m $(call skip) ./examples
 
 bin/libraft-node: $(wildcard examples/libraft/*.[ch])
 	@mkdir -p bin
@@ -75,7 +80,7 @@ concurrent = $(sort $(dir $(shell grep -rlE --include='*.go' --exclude-dir=consb
   '^\s*go [a-zA-Z]|"sync(/atomic)?"|errgroup"' ./bench ./cmd ./netsim ./paxos ./raft)))
 
 race: ## run the tests that have concurrency with the race detector
-	CGO_ENABLED=1 $(GO) test -race -short -vet=off -tags long -skip '^TestLong' $(concurrent)
+	CGO_ENABLED=1 $(GO) test -race -short -vet=off -tags long -timeout 1h $(call skip,^TestLong) $(concurrent)
 
 # The deliberate bugs are inserted at build time by an overlay.
 MUTANTS := -tags mutants -overlay bin/overlay/overlay.json
@@ -84,7 +89,7 @@ overlay:
 	@$(GO) run ./bench/support/mutant/overlay >/dev/null
 
 mutants: overlay ## check that the deliberate bugs are detected
-	$(GO) test $(MUTANTS) -vet=off -run Mutants -count=1 ./cmd/consbench ./bench/experiment/swarm ./bench/play
+	$(GO) test $(MUTANTS) -vet=off -run Mutants -count=1 -timeout 1h ./cmd/consbench ./bench/experiment/swarm ./bench/play
 # No bug is enabled here, but this build overwrites released memory, which exposes its reuse.
 	$(GO) run $(MUTANTS) ./cmd/consbench check --seeds 1000 --quiet --save /dev/null
 
@@ -92,7 +97,7 @@ gate-trial: ## test the CI templates on harmful and harmless changes (slow)
 	cd tools/gatetrial && $(GO) run . $(TRIAL)
 
 exec-trial: ## test the CI template for --exec on changes to the Python example
-	cd tools/gatetrial && $(GO) test -tags long -count=1 -timeout 1h -v -run TestLongExecTemplate . $(TRIAL)
+	cd tools/gatetrial && $(GO) test -tags long -count=1 -timeout 1h -v -run TestLongExecTemplate $(call skip) . $(TRIAL)
 
 library-trial: ## test the default gate on changes to the hashicorp example (slow)
 	$(GO) test -vet=off -tags long -count=1 -timeout 1h -v -run TestIntegrationHashicorpGate ./examples -gate.trial
@@ -132,7 +137,8 @@ speed: ## compare live throughput with the revision AGAINST (20 minutes)
 
 prerelease: ## run the checks that are too slow for CI (several hours)
 	$(GO) test -C tools/dist -vet=off -count=1 -timeout 2h .
-	$(MAKE) -j1 --keep-going fuzz browser gate-trial library-trial conformance everywhere speed
+	$(MAKE) -j1 --keep-going ALL=1 long integration race examples exec-trial \
+	  fuzz browser gate-trial library-trial conformance everywhere speed
 
 kill: ## kill and restart replica processes 1,000 times for each protocol (70 minutes)
 	$(GO) test -tags long -count=1 -timeout 3h -v -run 'TestIntegrationKill(Groups)?$$' ./bench/cluster/remote -kill.cycles 1000
