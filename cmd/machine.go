@@ -26,7 +26,8 @@ The reports of runs in real time also show these bounds.
 The COPYING section gives an upper bound on throughput. It comes from a
 copy-only benchmark, which runs three replicas in one process. These replicas
 only copy, acknowledge and apply commands. There are no elections, checksums or
-lost messages.`
+lost messages. With a --size of 8KiB or more, a further row shows the bound for
+replicas that also verify a checksum of each command.`
 
 const machineExamples = `  consbench machine
   consbench machine --dir /var/lib/etcd    # measure the disk that etcd uses
@@ -89,11 +90,24 @@ const copyTime = 250 * time.Millisecond
 // copyEverywhere measures the copy-only upper bound in process, over TCP, and with logs on disk.
 func copyEverywhere(cfg *config.Config) (copies []content.Copying, err error) {
 	for _, place := range []struct {
-		name string
-		tcp  bool
-		dir  string
-	}{{"in process", false, ""}, {"over TCP", true, ""}, {"in process, logs on disk", false, cmp.Or(cfg.Dir, os.TempDir())}} {
-		r, err := copyonly.Copy(copyonly.Options{Nodes: 3, Size: cfg.Size, Clients: cfg.Clients, TCP: place.tcp, Dir: place.dir, For: copyTime})
+		name      string
+		tcp       bool
+		dir       string
+		checksums bool
+	}{
+		{name: "in process"},
+		{name: "in process, with checksums", checksums: true},
+		{name: "over TCP", tcp: true},
+		{name: "in process, logs on disk", dir: cmp.Or(cfg.Dir, os.TempDir())},
+	} {
+		o := copyonly.Options{
+			Nodes: 3, Size: cfg.Size, Clients: cfg.Clients, For: copyTime,
+			TCP: place.tcp, Dir: place.dir, Checksums: place.checksums,
+		}
+		if o.Checksums && !o.Large() {
+			continue
+		}
+		r, err := copyonly.Copy(o)
 		if err != nil {
 			return nil, fmt.Errorf("copy-only benchmark (%s): %w", place.name, err)
 		}

@@ -14,7 +14,6 @@ const (
 	floorSyncs = 64                    // syncs per file when the log device is measured
 	copyFor    = 20 * time.Millisecond // duration of the copy-only measurement; three times as long changes little
 	copyLeast  = time.Second           // shortest measured period that justifies that measurement
-	copyMemory = 64 << 20              // maximum bytes of copy-only logs; more would take too long to write
 )
 
 // copying returns the options for measuring the copy-only upper bound, and whether the bound
@@ -29,7 +28,7 @@ func copying(c *config.Config, logs string) (o copyonly.Options, ok bool) {
 	perfectLinks := c.Delay == 0 && c.Jitter == 0 && c.Loss == 0 && c.Bandwidth == 0 && c.Topology == ""
 	fullSpeed := c.Rate == 0 && len(c.Faults) == 0 && perfectLinks && c.SyncLatency == 0
 	sameWork := c.Durable() && !c.Operations().HasReads() && c.Groups <= 1
-	affordable := c.Duration >= copyLeast && o.Memory() <= copyMemory
+	affordable := c.Duration >= copyLeast && o.Memory() <= copyonly.MaxMemory
 	return o, liveHere && fullSpeed && sameWork && affordable
 }
 

@@ -27,14 +27,14 @@ func TestFailedFloorIsAWarning(t *testing.T) {
 // Replicas copy beside a run that is as fast as it can be, and beside no other.
 func TestCopying(t *testing.T) {
 	for name, change := range map[string]func(*config.Config){
-		"":             func(*config.Config) {},
+		"":             func(c *config.Config) { c.Clients, c.Size = 10_000, 64<<10 },
 		"virtual time": func(c *config.Config) { c.Network = config.NetworkSim },
 		"a rate":       func(c *config.Config) { c.Rate = 1000 },
 		"a fault":      func(c *config.Config) { c.Faults = []string{"crash leader at 1s for 1s"} },
 		"a delay":      func(c *config.Config) { c.Delay = time.Millisecond },
 		"no syncs":     func(c *config.Config) { c.Storage, c.Fsync = config.StorageDisk, "off" },
 		"little time":  func(c *config.Config) { c.Duration = 100 * time.Millisecond },
-		"much memory":  func(c *config.Config) { c.Clients, c.Size = 10_000, 64<<10 },
+		"much memory":  func(c *config.Config) { c.Nodes, c.Size = 33, 1<<20 },
 	} {
 		cfg := config.Defaults()
 		cfg.Network, cfg.Delay, cfg.Jitter = config.NetworkTCP, 0, 0

@@ -1,11 +1,12 @@
 // Package copyonly measures the copy-only upper bound: the throughput of replicas in one process that
 // do only the work that every replicated log must do. Clients write commands to the leader's log, each
 // follower copies them to its own log, a majority acknowledges them, and every replica applies them in
-// order. There are no terms, elections, lost messages or checksums. The gap between this bound and a
-// real protocol is the cost of the protocol's guarantees and of its implementation.
+// order. There are no terms, elections, lost messages or, by default, checksums. The gap between this bound
+// and a real protocol is the cost of the protocol's guarantees and of its implementation.
 package copyonly
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -21,6 +22,7 @@ import (
 	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/crc32c"
 	"github.com/consbench/consbench/bench/support/monotonic"
 	"github.com/consbench/consbench/bench/wal"
 )
@@ -33,13 +35,31 @@ type Options struct {
 	TCP     bool          // followers copy from loopback sockets, not out of the leader's memory
 	Dir     string        // a command counts when a majority has synced it to a file here; "" = memory
 	For     time.Duration // how long to measure each schedule, at least
+
+	// Checksums makes the leader compute, and each follower verify, a checksum while it copies a command.
+	// It needs large commands in process, because real replicas have one checksum for many small commands.
+	Checksums bool
 }
 
-// Memory returns the total size of the logs in bytes. If Dir is set, their files have the same size.
+// Large reports whether the commands are so large that copying them takes nearly all of the time.
+func (o *Options) Large() bool { return o.Size >= largeSize }
+
+// Memory returns the largest total size of the logs in bytes. If Dir is set, their files have the same size.
 func (o *Options) Memory() int { return o.Nodes * o.slots() * command.Size(o.Size) }
 
-// slots is how many commands a log holds.
-func (o *Options) slots() int { return max(ringBytes/command.Size(o.Size), 2*o.Clients) }
+// slots is how many commands a log holds at most. If memory allows, all clients can have a command in flight.
+func (o *Options) slots() int {
+	affordable := max(MaxMemory/o.Nodes/command.Size(o.Size), leastSlots)
+	return o.slotsFor(min(o.Clients, affordable/2))
+}
+
+// slotsFor is how many commands a log must hold for so many in flight. It is twice as many, because
+// followers learn of a commit only with the next commands.
+func (o *Options) slotsFor(inFlight int) int { return max(ringBytes/command.Size(o.Size), 2*inFlight) }
+
+// MaxMemory is the size in bytes up to which the logs together grow with the number of clients. Further
+// clients wait, as they do for a real leader's window. More memory would take too long to write.
+const MaxMemory = 64 << 20
 
 // Result is the measured throughput and latency.
 type Result struct {
@@ -51,6 +71,9 @@ const (
 	ringBytes = 1 << 20 // of each log: one that stays in the processor's cache
 	pageSize  = 4 << 10 // bytes
 
+	largeSize  = 8 << 10 // bytes of payload; a real entry holds only a few such commands
+	leastSlots = 4       // two commands in flight let the leader and the followers work at the same time
+
 	rounds  = 32 // commands of each client over TCP, whose connections begin slowly
 	longest = 5  // times Options.For, to wait for these
 )
@@ -60,6 +83,9 @@ const (
 func Copy(o Options) (Result, error) {
 	if o.Nodes < 1 || o.Size < 0 || o.Size > command.MaxPayload || o.Clients < 1 || o.For <= 0 {
 		return Result{}, fmt.Errorf("copy-only benchmark: invalid options: %d replicas, %d clients, %d-byte payloads, duration %v", o.Nodes, o.Clients, o.Size, o.For)
+	}
+	if o.Checksums && (o.TCP || !o.Large()) {
+		return Result{}, fmt.Errorf("copy-only benchmark: checksums need payloads of at least %d bytes in process", largeSize)
 	}
 	var best Result
 	for _, s := range o.schedules(machine.AtOnce()) {
@@ -78,7 +104,10 @@ func Copy(o Options) (Result, error) {
 func (o Options) measure(s schedule) (Result, error) {
 	o.For = max(o.For, s.least)
 	size := command.Size(o.Size)
-	c := &cluster{Options: o, burst: s.burst, size: size, slots: uint64(o.slots()), clients: newBell()}
+	c := &cluster{Options: o, burst: s.burst, size: size, slots: uint64(cmp.Or(s.slots, o.slots())), clients: newBell()}
+	if o.Checksums {
+		c.sums = make([]uint32, c.slots)
+	}
 	defer c.close()
 	for range o.Nodes {
 		r := &replica{cluster: c, bell: newBell(), disk: newBell(), log: make([]byte, c.slots*uint64(size)), last: make([]uint64, o.Clients)}
@@ -109,6 +138,7 @@ type cluster struct {
 	replicas []*replica
 	clients  bell
 	burst    uint64
+	sums     []uint32 // the checksum of the payload in each slot of the leader; nil without Checksums
 
 	leaderTurn func()      // that the clients take in place of sleeping; nil: the leader has a goroutine
 	sockets    []io.Closer // to be closed when no goroutine uses them any more
@@ -259,7 +289,10 @@ func (r *replica) wrote(to uint64) {
 	}
 }
 
-var errOrder = errors.New("copy-only benchmark: a command was lost or duplicated")
+var (
+	errOrder    = errors.New("copy-only benchmark: a command was lost or duplicated")
+	errChecksum = errors.New("copy-only benchmark: a checksum does not match")
+)
 
 // apply applies the commands below to, which must follow one another for each client.
 func (r *replica) apply(to uint64) {
@@ -277,8 +310,29 @@ func (r *replica) apply(to uint64) {
 
 // copyFrom copies the commands below to that r lacks.
 func (r *replica) copyFrom(leader *replica, to uint64) {
-	_ = leader.spans(r.written.Load(), to, func(at int64, b []byte) error { copy(r.log[at:], b); return nil })
+	if err := leader.spans(r.written.Load(), to, r.store); err != nil {
+		r.stop(err)
+		return
+	}
 	r.wrote(to)
+}
+
+// store copies whole commands to an offset in the log, and verifies their checksums if they have any.
+func (r *replica) store(offset int64, commands []byte) error {
+	if !r.Checksums {
+		copy(r.log[offset:], commands)
+		return nil
+	}
+	at := int(offset)
+	for b := range slices.Chunk(commands, r.size) {
+		copy(r.log[at:], b[:command.HeaderSize])
+		payload := b[command.HeaderSize:][:r.Size]
+		if crc32c.Copy(r.log[at+command.HeaderSize:], payload) != r.sums[at/r.size] {
+			return errChecksum
+		}
+		at += r.size
+	}
+	return nil
 }
 
 // follow copies out of the leader's log, whose bytes stay until every replica has applied them.
@@ -336,12 +390,13 @@ func (c *cluster) lead() {
 	}
 }
 
-// enough reports whether a measurement has run long enough and completed enough commands.
+// enough reports whether a measurement has run long enough and completed enough commands. With large
+// commands, most clients wait, so a number of commands for each says nothing about the connections.
 func (o *Options) enough(now smr.Time, done uint64) bool {
 	if now < smr.Time(o.For) || done == 0 {
 		return false
 	}
-	return !o.TCP || done >= rounds*uint64(o.Clients) || now >= longest*smr.Time(o.For)
+	return !o.TCP || o.Large() || done >= rounds*uint64(o.Clients) || now >= longest*smr.Time(o.For)
 }
 
 // load runs the clients. Each has one command in flight, and they send in the order of their
@@ -354,6 +409,9 @@ func (c *cluster) load(warmUp smr.Time) Result {
 		due    smr.Time
 	}
 	clients, payload := make([]client, c.Clients), make([]byte, c.Size)
+	for i := range payload {
+		payload[i] = byte(i) // Untouched pages would all map to one page of zeros, which is faster to read.
+	}
 	sender, answered := 0, 0 // the clients that come next
 	next := func(i int) int {
 		if i+1 == len(clients) {
@@ -363,12 +421,13 @@ func (c *cluster) load(warmUp smr.Time) Result {
 	}
 	latencies := measure.NewHistogram()
 	sent, done := uint64(0), uint64(0)
+	inFlight := min(uint64(c.Clients), c.slots/2)
 	limit := func() uint64 { // of sent: a command needs an idle client, and a slot that nobody reads any more
 		low := leader.applied.Load()
 		for _, f := range c.replicas[1:] {
 			low = min(low, f.applied.Load())
 		}
-		return min(done+uint64(c.Clients), low+c.slots)
+		return min(done+inFlight, low+c.slots)
 	}
 	start := monotonic.Now()
 	now := smr.Time(0)
@@ -393,7 +452,11 @@ func (c *cluster) load(warmUp smr.Time) Result {
 			b := leader.log[sent%c.slots*uint64(c.size):][:c.size]
 			binary.LittleEndian.PutUint64(b, uint64(sender))
 			binary.LittleEndian.PutUint64(b[8:], k.number)
-			copy(b[command.HeaderSize:], payload)
+			if c.Checksums {
+				c.sums[sent%c.slots] = crc32c.Copy(b[command.HeaderSize:], payload)
+			} else {
+				copy(b[command.HeaderSize:], payload)
+			}
 		}
 		if sent > first {
 			leader.wrote(sent)

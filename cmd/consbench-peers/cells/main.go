@@ -19,6 +19,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/consbench/consbench/bench/machine/copyonly"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/atomicfile"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -141,7 +142,7 @@ var mixCells = []cell{
 
 // largeCells make up the fourth part of the page.
 var largeCells = []cell{
-	{name: "TCP, 64 KiB", large: true, tcp: true, nodes: 3, size: 64 << 10, load: 1024},
+	{name: "TCP, 48 KiB, 2,048 clients", large: true, tcp: true, nodes: 3, size: 48 << 10, load: 2048},
 	{name: "in process, 64 KiB", large: true, nodes: 3, size: 64 << 10, load: 1024},
 	{name: "TCP, 1 MiB, 16 clients", large: true, tcp: true, nodes: 3, size: 1 << 20, load: 16},
 	{name: "TCP, 16,384 clients", large: true, tcp: true, nodes: 3, size: 256, load: 16384},
@@ -316,5 +317,33 @@ func (c *cell) measure(path, dir string, pairs int, length time.Duration) (*resu
 		args = append(args, "--clients", fmt.Sprint(c.load))
 	}
 	comparison := new(result.Comparison)
-	return comparison, program.Result(path, temporary, comparison, args...)
+	if err := program.Result(path, temporary, comparison, args...); err != nil {
+		return nil, err
+	}
+	return comparison, c.addChecksumBound(comparison)
+}
+
+// checksumBound names the upper bound with checksums among the values of raft's samples, where -keep saves it.
+const checksumBound = "floor.checksums"
+
+// addChecksumBound measures the upper bound with checksums for each of raft's runs, if the cell has large commands
+// in process. Like the bound of a run, it is the faster of two measurements of 20 ms per strategy.
+func (c *cell) addChecksumBound(comparison *result.Comparison) error {
+	o := copyonly.Options{Nodes: c.nodes, Size: c.size, Clients: c.load, For: 20 * time.Millisecond, Checksums: true}
+	if c.tcp || c.disk || !o.Large() {
+		return nil
+	}
+	for range 2 {
+		for _, s := range comparison.Sides[0].Samples {
+			if s.Status != result.Good {
+				continue
+			}
+			bound, err := copyonly.Copy(o)
+			if err != nil {
+				return err
+			}
+			s.Values[checksumBound] = max(s.Values[checksumBound], bound.PerSecond)
+		}
+	}
+	return nil
 }

@@ -63,6 +63,7 @@ func page(done []measured) *doc.Document {
 	if last.large {
 		title = "large commands and deep queues, compared with third-party libraries"
 		method = fmt.Sprintf(largeMethod, longWarmup)
+		bound += "In the bound with checksums, which is measured only in process, they also verify a CRC-32C of each command, as raft does. "
 	}
 	if last.groups > 0 {
 		title, method, bound = "many groups, compared with dragonboat", fmt.Sprintf(groupsMethod, ownWarmup), ""
@@ -187,9 +188,9 @@ func (m *measured) line(side, metric string) *result.Line {
 // median returns the median over a side's valid runs. The copy-only upper bound is a property of the
 // machine, so it is taken over the runs of all sides. Fractions of it are then proportional to throughput.
 func (m *measured) median(side, metric string) (float64, bool) {
-	if metric == "throughput/floor" {
+	if bound, isFraction := strings.CutPrefix(metric, "throughput/"); isFraction {
 		throughput, a := m.median(side, "throughput")
-		floor, b := m.median(side, "floor")
+		floor, b := m.median(side, bound)
 		return throughput / floor, a && b
 	}
 	var all []float64
@@ -229,7 +230,7 @@ func leads(done []measured, metric string, unit doc.Unit) *doc.Table {
 	t := &doc.Table{Columns: []doc.Column{{}, {Name: sides[0]}}}
 	throughput := metric == "throughput"
 	if throughput {
-		t.Columns = append(t.Columns, doc.Column{Name: "fraction of upper bound"})
+		t.Columns = append(t.Columns, doc.Column{Name: "fraction of upper bound"}, doc.Column{Name: "fraction of bound with checksums"})
 	}
 	for _, side := range sides[1:] {
 		t.Columns = append(t.Columns, doc.Column{Name: "× " + side})
@@ -238,6 +239,7 @@ func leads(done []measured, metric string, unit doc.Unit) *doc.Table {
 		row := []doc.Cell{doc.Words(m.name), m.cellOf(sides[0], metric, unit)}
 		if throughput {
 			row = append(row, m.cellOf(sides[0], "throughput/floor", doc.Ratio))
+			row = append(row, m.cellOf(sides[0], "throughput/"+checksumBound, doc.Ratio))
 		}
 		for _, side := range sides[1:] {
 			cell := doc.Cell{}
@@ -286,7 +288,7 @@ var figures = []struct {
 	{"allocs/commit", "allocations per command", doc.One},
 }
 
-// table returns a table with a row for each side and one for the copy-only upper bound.
+// table returns a table with a row for each side and one for each upper bound.
 func (m *measured) table() *doc.Table {
 	t := &doc.Table{Columns: []doc.Column{{}}}
 	for _, f := range figures {
@@ -306,9 +308,12 @@ func (m *measured) table() *doc.Table {
 		}
 		t.Rows = append(t.Rows, row)
 	}
-	if _, known := m.median("", "floor"); known {
+	for _, bound := range []struct{ metric, name string }{{"floor", "upper bound"}, {checksumBound, "bound with checksums"}} {
+		if _, known := m.median(sides[0], bound.metric); !known {
+			continue
+		}
 		row := make([]doc.Cell, len(t.Columns))
-		row[0], row[1] = doc.Words("upper bound"), m.cellOf("", "floor", doc.PerSecond)
+		row[0], row[1] = doc.Words(bound.name), m.cellOf(sides[0], bound.metric, doc.PerSecond)
 		t.Rows = append(t.Rows, row)
 	}
 	t.Compact()

@@ -178,7 +178,7 @@ func TestLargePart(t *testing.T) {
 	for _, want := range []string{
 		"than each of etcd's Raft library and hashicorp/raft in 1 of 1 configuration.",
 		"| raft | fraction of upper bound | × etcd-node | × hashicorp |\n",
-		"| TCP, 64 KiB | 1,002/s | 0.25 | 2.0 <sub>2.0-2.0</sub> | 4.0 <sub>",
+		"| TCP, 48 KiB, 2,048 clients | 1,002/s | 0.25 | 2.0 <sub>2.0-2.0</sub> | 4.0 <sub>",
 		"| hashicorp | 251/s |",
 	} {
 		if !strings.Contains(strings.ReplaceAll(large, "\u00a0", " "), want) {
@@ -208,6 +208,30 @@ func TestKeptResultIsReused(t *testing.T) {
 		})
 		if err != nil || calls != 1 || written(t, measured{m.cell, got}) != written(t, m) {
 			t.Fatalf("the page differs, or the cell was measured %d times; error: %v", calls, err)
+		}
+	}
+}
+
+// TestChecksumBound checks that the bound with checksums is measured and shown for large commands in process only.
+func TestChecksumBound(t *testing.T) {
+	for _, c := range largeCells {
+		m := invented(t, &c, 1, nil)
+		if err := c.addChecksumBound(m.Comparison); err != nil {
+			t.Fatal(err)
+		}
+		values := m.Sides[0].Samples[0].Values
+		if has := values[checksumBound] > 0; has == c.tcp {
+			t.Errorf("%s has a bound of %v", c.name, values[checksumBound])
+		}
+		if c.tcp {
+			continue
+		}
+		values[checksumBound] = 2000
+		text := written(t, m)
+		for _, want := range []string{c.name + " | 1,000/s | 0.25 | 0.50 |", "| bound with checksums | 2,000/s |"} {
+			if !strings.Contains(text, want) {
+				t.Errorf("no %q in\n%s", want, text)
+			}
 		}
 	}
 }
