@@ -1,6 +1,8 @@
 package cluster
 
 import (
+	"cmp"
+
 	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/measure"
@@ -20,6 +22,9 @@ type Options struct {
 	Measured  *measure.Period
 	Series    *measure.Series
 	Histories int // maximum number of operations in a worker's history; 0 records no history
+
+	// QueueBytes, if not 0, replaces CommandBound in [Options.NewCommandBox].
+	QueueBytes int
 
 	// CheckAll checks every operation for linearizability as it completes, instead of recording a
 	// history. It needs a simulated driver.
@@ -54,10 +59,11 @@ const CommandBound = 32 << 20
 
 // NewCommandBox returns a mailbox for the commands that are sent to one replica.
 func (o *Options) NewCommandBox() *mailbox.Box {
+	bound := cmp.Or(o.QueueBytes, CommandBound)
 	if o.Lean {
-		return mailbox.New(4<<10, CommandBound)
+		return mailbox.New(4<<10, bound)
 	}
-	return mailbox.New(1<<20, CommandBound)
+	return mailbox.New(1<<20, bound)
 }
 
 // NewHistogram returns an empty histogram, which allocates on demand if o.Lean is set.
