@@ -2,6 +2,7 @@ package raft
 
 import (
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/flow"
 	"github.com/consbench/consbench/bench/smr/probe"
 	"github.com/consbench/consbench/bench/smr/timer"
 	"github.com/consbench/consbench/bench/smr/window"
@@ -66,7 +67,7 @@ func (c *core) handleAppend(now smr.Time, from int, m *appendEntries, entries []
 	a.sent = max(a.sent, m.prevIndex+uint64(len(entries)))
 	if !ok { // an earlier append was lost or is late
 		c.reached(probe.RaftAppendEarly)
-		c.early.add(m.prevTerm, entries, c.cfg.Inflight)
+		c.early.add(m.prevTerm, entries, flow.LargestWindow(&c.cfg))
 		a.due = true
 		a.kind = smr.CatchUp
 		return nil

@@ -41,11 +41,12 @@ func TestEarlyEntriesDoNotOutliveTheirLeader(t *testing.T) {
 func TestReorderBufferIsBounded(t *testing.T) {
 	l := newLone(t, plain(3))
 	l.append(2, 0, 0, 0, 5)
-	for prev := uint64(2); prev < uint64(l.cfg.Inflight)/8; prev += 2 {
+	limit := flow.LargestWindow(&l.cfg)
+	for prev := uint64(2); prev < uint64(limit)/8; prev += 2 {
 		l.append(2, prev, 5, 0, 5)
 	}
-	if got := l.core.early.bytes; got > l.cfg.Inflight || got < l.cfg.Inflight/2 {
-		t.Errorf("the buffer has %d bytes; the limit is %d", got, l.cfg.Inflight)
+	if got := l.core.early.bytes; got > limit || got < limit/2 {
+		t.Errorf("the buffer has %d bytes; the limit is %d", got, limit)
 	}
 	if got := len(l.frames[len(l.frames)-1].Head); got != appendReplySize+flow.MaxGaps*gapSize {
 		t.Errorf("the reply has %d bytes", got)

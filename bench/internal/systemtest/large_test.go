@@ -77,3 +77,17 @@ func TestReserveForPromptFollowers(t *testing.T) {
 		}
 	}
 }
+
+// TestDistantFollowerWithLoss checks that a distant follower can hold its whole window while it waits for a lost entry.
+func TestDistantFollowerWithLoss(t *testing.T) {
+	for _, protocol := range withLeader {
+		r := run(t, configFromFlags(t, []string{
+			"protocol", protocol, "topology", "wan5", "loss", "1%", "clients", "256",
+			"size", "4KiB", "window", "512KiB", "retain", "1MiB", "duration", "5s",
+		}))
+		resent, sent := r.Totals.FrameBytes[smr.CatchUp.String()], r.Totals.FrameBytes[smr.Replication.String()]
+		if r.Totals.Installs > 0 {
+			t.Errorf("%s: %d snapshots, %d bytes of catch-up and %d of replication", protocol, r.Totals.Installs, resent, sent)
+		}
+	}
+}

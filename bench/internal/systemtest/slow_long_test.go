@@ -125,6 +125,7 @@ func TestLongASlowFollowerTakesBoundedMemory(t *testing.T) {
 			allocated := func(d time.Duration) (result.Run, float64) {
 				c := beside(p, slow)
 				c.Size, c.Duration, c.Faults = 4<<10, d, []string{slow}
+				c.Window = 256 << 10 // One window per slow sync must be far less than the load.
 				var before, after runtime.MemStats
 				runtime.ReadMemStats(&before)
 				r := run(t, c)

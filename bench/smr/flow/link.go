@@ -108,10 +108,13 @@ func (l *Link) AllowForDistance(cfg *smr.Config, nearest smr.Time) {
 		// Half of this lets the follower keep up, and the other half lets it reduce a backlog.
 		extra = scale(int64(l.inflight), 2*detour, nearest)
 	}
-	// The leader could not resend more than it keeps, and the follower's log could not hold more.
-	l.maxWindow = l.inflight + min(extra, cfg.Retain+cfg.PromptReserve())
+	l.maxWindow = l.inflight + min(extra, LargestWindow(cfg)-l.inflight)
 	l.window = min(l.window, l.maxWindow)
 }
+
+// LargestWindow returns the most bytes that a leader has in flight to a follower at any distance. The leader
+// could not resend more, and the follower's log could not hold more.
+func LargestWindow(cfg *smr.Config) int { return cfg.Inflight + cfg.Retain + cfg.PromptReserve() }
 
 // Chunk returns the size that the body of a message should not exceed.
 func (l *Link) Chunk() int {
