@@ -46,6 +46,9 @@ func fileSays(t *testing.T, path, words string) {
 }
 
 func TestSeriousFindingsReachEveryOutput(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates for about a second or more")
+	}
 	for _, c := range seriousFindings {
 		t.Run(string(c.code), func(t *testing.T) {
 			t.Chdir(t.TempDir())
@@ -78,6 +81,9 @@ func TestSeriousFindingsReachEveryOutput(t *testing.T) {
 }
 
 func TestOpeningOfRuns(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates for about a second or more")
+	}
 	const leases = "--rate 500/s --read-ratio 90% --read-mode lease --sync-latency 1ms "
 	for name, c := range map[string]struct {
 		flags, want string
@@ -89,6 +95,8 @@ func TestOpeningOfRuns(t *testing.T) {
 			`^From 0.50s to 1.50s, throughput was 1\d\d/s instead of`, nil},
 		"change in several runs": {"-p raft,multipaxos --rate 500/s -d 6s --fault 'delay 50ms all at 4s'",
 			`^With raft.*multipaxos, from 4.\d+s on, the median response time was 102ms instead of 1.9`, nil},
+		"change in many runs": {"-p raft,paxos,mencius --rate 300/s -d 2s --fault 'delay 20ms all at 1s'",
+			`^With raft, paxos and mencius \(shown for mencius\), [^,]*, the median [^,]* In these 3 runs`, []string{"CPU time"}},
 		"change in repeated runs": {"--repeat 3 --rate 500/s -d 2s --fault 'delay 5ms all at 1s'",
 			`^With raft[^,]*, from 1.00s on, the median response time was \S+ instead of \S+ In these 3 runs`, nil},
 		"ordinary gap at the end": {leases + "--fault 'disk slow 100ms all at 2s'",
@@ -100,7 +108,7 @@ func TestOpeningOfRuns(t *testing.T) {
 		"short outage": {"--rate 1k/s -d 1s --fault 'pause leader at 500ms for 30ms'",
 			`^Throughput was .* no command was acknowledged for [23]\d\.\dms`, nil},
 		"timeout shorter than a delay": {livelocked + " --rate 1k/s",
-			`livelock .* too short .* raise --election-timeout to 565ms-1.13s`, nil},
+			`livelock .* too short .* raise --election-timeout to 565ms-1.13s`, []string{"raise --rate", "not the cluster"}},
 		"recommended timeout": {livelocked + " --election-timeout 565ms-1.13s",
 			`no command was acknowledged for \d`, []string{"livelock", "too short"}},
 		"changed settings": {"-d 100ms --clients 2 --batch 1 --pre-vote=false --gogc 200",
@@ -127,6 +135,9 @@ func TestScenarioWithoutOutage(t *testing.T) {
 }
 
 func TestShorterOutageIsNoWinIfClientsStillWait(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates for about a second or more")
+	}
 	text := runLine(t, 0, "compare raft epaxos --scenarios leader-crash --pairs 6",
 		"epaxos has the shorter outage, but the longest wait", "leader-crash response.max")
 	lacks(t, text, "epaxos wins in leader-crash")

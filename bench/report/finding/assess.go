@@ -82,6 +82,14 @@ func (f Finding) Rank() int {
 	return slices.IndexFunc(kinds, func(k kind) bool { return k.code == f.Code })
 }
 
+// Extent orders the findings of one kind. It is higher for a worse one.
+func (f Finding) Extent() float64 {
+	if f.Code == result.FindingDegraded || f.Code == result.FindingLastingChange {
+		return worsening(f)
+	}
+	return cmp.Or(f.Value.Value, float64(f.Count))
+}
+
 // Text states f in a clause that has neither a capital letter at its start nor a full stop.
 func (f Finding) Text() string {
 	if f.Stored {

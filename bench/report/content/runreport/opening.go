@@ -1,7 +1,6 @@
 package runreport
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -45,46 +44,6 @@ func opening(runs []namedRun, alarms []string, ending string) doc.Section {
 
 // isProblem selects the findings that come first. The warnings of a run have their own lines.
 func isProblem(f finding.Finding) bool { return f.Serious() && !f.Stored }
-
-// sentences states the selected findings of runs in the order of their harm. A finding that several runs share
-// appears once, with the figures of the first.
-func sentences(runs []namedRun, selected func(finding.Finding) bool) (out []string) {
-	type occurrence struct {
-		finding.Finding
-		run namedRun
-	}
-	var all []occurrence
-	for _, r := range runs {
-		for _, f := range lists.Filter(r.findings, selected) {
-			all = append(all, occurrence{f, r})
-		}
-	}
-	slices.SortStableFunc(all, func(a, b occurrence) int { return cmp.Compare(a.Rank(), b.Rank()) })
-	// Protocols can differ greatly in a finding, so only repetitions share a sentence despite different figures.
-	repetitions := lists.GroupBy(all, func(o occurrence) string {
-		if o.run.family == "" {
-			return o.Text()
-		}
-		return fmt.Sprint(o.run.family, o.Code, o.Metrics)
-	})
-	for _, g := range repetitions {
-		first := g.Values[0]
-		text := first.Text()
-		if len(runs) == 1 {
-			out = append(out, strings.ToUpper(text[:1])+text[1:]+".")
-			continue
-		}
-		affected := lists.Filter(runs, func(r namedRun) bool {
-			return slices.ContainsFunc(g.Values, func(o occurrence) bool { return o.run.Run == r.Run })
-		})
-		subject := someOf(affected, runs)
-		if slices.ContainsFunc(g.Values, func(o occurrence) bool { return o.Text() != text }) {
-			subject += fmt.Sprintf(" (for example seed %d)", first.run.Seed)
-		}
-		out = append(out, "With "+subject+", "+text+".")
-	}
-	return out
-}
 
 // runsOpening returns the first section of a text report, which states in sentences what a page shows as alarms.
 func runsOpening(files []RunFile, runs []namedRun) doc.Section {
@@ -144,6 +103,7 @@ func figuresOfRun(named namedRun) string {
 	switch n := applied(r); {
 	case named.hadOutage():
 		outages = outagesOfKinds(r)
+	case named.has(result.FindingDegraded): // The opening has already said what the faults did.
 	case n == 1:
 		outages = "The cluster kept responding after the fault (" + finding.FaultAt(lists.Find(r.Faults, wasApplied)) + ")."
 	case n > 1:
@@ -152,9 +112,7 @@ func figuresOfRun(named namedRun) string {
 	return wording.Sentences("Throughput was "+rate(r, r.Throughput)+" commands per second.", latencies, outages)
 }
 
-func (r namedRun) hadOutage() bool {
-	return slices.ContainsFunc(r.findings, func(f finding.Finding) bool { return f.Code == result.FindingOutage })
-}
+func (r namedRun) hadOutage() bool { return r.has(result.FindingOutage) }
 
 // medianAndTail completes a sentence with the median and the p99 of a latency. It returns "" if the median is unknown.
 func medianAndTail(r *result.Run, latency, start string) string {
