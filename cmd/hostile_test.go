@@ -58,7 +58,8 @@ func fill(v reflect.Value, s string, depth int) {
 		v.SetMapIndex(reflect.ValueOf(s), e)
 	case reflect.Struct:
 		for i := range v.NumField() {
-			if v.Type().Field(i).IsExported() { // no file can set the others
+			recursive := v.Field(i).Type() == reflect.PointerTo(v.Type())
+			if !recursive && v.Type().Field(i).IsExported() { // no file can set a hidden field
 				fill(v.Field(i), s, depth+1)
 			}
 		}

@@ -26,6 +26,10 @@ func TestBottleneckOfTheWorstPeriod(t *testing.T) {
 			"BOTTLENECK an outage from 1.00s to 4.00s; otherwise the offered rate", []result.Resource{"rate", "outage"},
 		},
 		{
+			"--rate 500/s -d 4s --fault 'crash majority at 1s; delay 1ms all at 2s'",
+			"BOTTLENECK an outage from 1.00s to 4.00s", []result.Resource{"rate", "outage", "outage"},
+		},
+		{
 			"--size 4KiB -d 1s --warmup 100ms --fault 'slow 4MB/s leader at 600ms'",
 			"BOTTLENECK the leader's link (", []result.Resource{"clients", "link"},
 		},

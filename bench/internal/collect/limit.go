@@ -119,7 +119,7 @@ func meanWriteTime(l result.Latencies) float64 {
 func (d *diagnosis) complete(b result.Bottleneck) *result.Bottleneck {
 	b.Saturated = !b.Resource.IsLoad() && !b.Is(result.ResourceUnknown, result.ResourceOutage)
 	b.FreeCPU = d.Config.Network == config.NetworkSim && d.Config.Cost == ""
-	b.Batches = d.batches(cmp.Or(b.Busiest, b.Resource))
+	b.Batches = !b.Is(result.ResourceUnknown) && d.batches(cmp.Or(b.Busiest, b.Resource))
 	b.SyncBound = b.Resource.IsLoad() && d.isSyncBound()
 	return &b
 }

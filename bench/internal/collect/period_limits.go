@@ -159,6 +159,10 @@ func (d *diagnosis) leaderDuring(times []measure.Gap) smr.NodeID {
 			seen = append(seen, d.Leaders[i])
 		}
 	}
+	if seen == nil { // The times are shorter than an interval, so the latest observation counts.
+		observed := append([]smr.NodeID{d.Leader}, d.Leaders...)
+		return observed[min(int(times[0].From/step), len(d.Leaders))]
+	}
 	if len(slices.Compact(seen)) != 1 {
 		return smr.None
 	}
@@ -176,10 +180,18 @@ func limitOfPeriods(periods []result.Period, load result.Resource) *result.Bottl
 	if len(candidates) == 0 {
 		candidates = periods
 	}
+	// In a closed loop, an unknown limit is no sign of trouble. Systems that hide their resources always have one.
+	known := lists.Filter(candidates, func(p result.Period) bool { return !p.Limit.Is(result.ResourceUnknown) })
+	if load == result.ResourceClients && len(known) > 0 {
+		candidates = known
+	}
 	worst := *mostHarmful(candidates, periods).Limit
 	if worst.Is(load) {
 		closest := slices.MaxFunc(periods, func(a, b result.Period) int { return cmp.Compare(a.Limit.Busy, b.Limit.Busy) }).Limit
 		worst.Busiest, worst.Busy, worst.Batches = closest.Busiest, closest.Busy, closest.Batches
+	}
+	if worst.Is(result.ResourceOutage) {
+		extendOutage(&worst, periods)
 	}
 	differs := func(p result.Period) bool {
 		return !p.Limit.Is(worst.Resource) || p.PartlyLimited() || worst.SyncBound && !p.Limit.SyncBound
@@ -192,6 +204,20 @@ func limitOfPeriods(periods []result.Period, load result.Resource) *result.Bottl
 		worst.Otherwise = limitOfPeriods(serving, load)
 	}
 	return &worst
+}
+
+// extendOutage extends b over the adjacent periods in which the same outage had begun or continued.
+func extendOutage(b *result.Bottleneck, periods []result.Period) {
+	for _, p := range periods {
+		if next := p.Limit; next.Is(result.ResourceOutage) && next.From == b.Until {
+			b.Until, b.Length = next.Until, b.Length+next.Length
+		}
+	}
+	for _, p := range slices.Backward(periods) {
+		if previous := p.Limit; previous.Is(result.ResourceOutage) && previous.Until == b.From {
+			b.From, b.Length = previous.From, b.Length+previous.Length
+		}
+	}
 }
 
 // attainable is the share of the best period's response time that counts as unavoidable. The rest counts as harm,

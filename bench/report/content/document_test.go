@@ -61,7 +61,9 @@ func populate(v reflect.Value, s string, depth int) {
 		v.SetMapIndex(reflect.ValueOf(s), e)
 	case reflect.Struct:
 		for i := range v.NumField() {
-			if field := v.Type().Field(i); field.IsExported() && field.Tag.Get("json") != "-" { // no file can set the others
+			field := v.Type().Field(i)
+			recursive := field.Type == reflect.PointerTo(v.Type())
+			if !recursive && field.IsExported() && field.Tag.Get("json") != "-" { // no file can set a hidden field
 				populate(v.Field(i), s, depth+1)
 			}
 		}

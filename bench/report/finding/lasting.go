@@ -106,7 +106,11 @@ func lastBefore(r *result.Run) *result.Period {
 }
 
 // sameLoad reports whether two periods had the same constant load, so that the load does not explain a change.
+// It does explain one if an open loop had a backlog at the same resource in both.
 func sameLoad(c *config.Config, a, b *result.Period) bool {
+	if c.Rate > 0 && a.Limit != nil && a.Limit.Saturated && b.Limit.Is(a.Limit.Resource) {
+		return false
+	}
 	phases := c.Load()
 	if len(phases) == 0 {
 		return true

@@ -102,7 +102,8 @@ func periodLatencies(r *result.Run) []periodColumn {
 		}, commits...)
 	}
 	responses := []periodColumn{column("response", "p50", 0), column("response", "p99", 1), column("response", "max", 3)}
-	if slices.ContainsFunc(r.Periods, func(p result.Period) bool { return p.Latencies().Response.P99 != nil }) {
+	fillsAllColumns := func(p result.Period) bool { return p.Limit != nil && p.Latencies().Response.P99 != nil }
+	if slices.ContainsFunc(r.Periods, fillsAllColumns) {
 		responses[2].Optional += doc.WideOnly // 80 columns have room for one figure of the tail.
 	}
 	for i := 1; i < len(responses); i++ {
