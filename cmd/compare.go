@@ -47,6 +47,7 @@ type comparing struct {
 	scenarios   bool // at least one side is a scenario
 	repeat      int  // the highest repeat count of any side
 	anyDuration bool // nothing fixes the duration of the runs
+	anyWarmup   bool // nothing fixes their warm-up
 }
 
 func (p program) compareCommand() command {
@@ -142,6 +143,7 @@ were.`
 const compareExamples = `  consbench compare raft multipaxos paxos
   consbench compare raft multipaxos --scenarios standard
   consbench compare multipaxos mencius epaxos --topology wan5 --mix ycsb-a
+  consbench compare raft epaxos -n 5 --cost epyc --clients max
   consbench compare raft:nodes=3 raft:nodes=5 --topology wan5
   consbench compare raft raft:batch=1,heartbeat=20ms --network inproc
   consbench compare raft multipaxos --fault 'crash leader every 1s for 300ms'
@@ -189,6 +191,9 @@ func (k *comparing) check(c *invocation) error {
 func (k *comparing) run(ctx context.Context, ex *execution, c *invocation, sides []compare.Side) (*outcome, error) {
 	if err := findServers(sides, c.protocols); err != nil {
 		return nil, failed(err)
+	}
+	if err := k.saturateSides(ctx, ex, c, sides); err != nil {
+		return nil, err
 	}
 	if !c.IsSet("pairs") {
 		if k.pairs = livePairs; sides[0].Config.Network == bench.NetworkSim {

@@ -129,6 +129,7 @@ func (k *comparing) planRow(c *invocation, s *scenario.Scenario) *plannedRow {
 	own := config.NewInput(config.RunSettings)
 	s.Assign(own)
 	cfg, _ := own.Resolve()
+	cfg.Saturate = len(row.sides) > 0 && row.sides[0].Config.Saturate // A flag may replace the load of the scenario.
 	row.Outcome = compare.Outcome(s.Outcome, &cfg)
 	if scaled := row.scaleForPrograms(c, able); scaled != nil {
 		if err := prepare(scaled...); err != nil {
@@ -213,6 +214,11 @@ func (k *comparing) runTable(ctx context.Context, ex *execution, c *invocation, 
 		}
 		ex.progress.prefix = fmt.Sprintf("scenario %d of %d, ", i+1, len(rows))
 		o, err := row.options.run(ctx, ex, &row.call, row.sides)
+		if err != nil && ctx.Err() != nil { // The search of --clients max was interrupted.
+			stopped = interruptedRow
+			row.skip(stopped)
+			continue
+		}
 		if err != nil {
 			return nil, err
 		}

@@ -89,9 +89,7 @@ func diffRuns(found []*store.Entry, files [2]export.Document) (all []*result.Com
 			if err != nil {
 				return nil, fmt.Errorf("%s: config: %w", e.Path, err)
 			}
-			cfg = cfg.Without(files[i].Result.SkippedBy(p))
-			cfg.Protocols = []string{p}
-			sides = append(sides, compare.Side{Name: e.Short() + ":" + p, Path: e.Path, File: files[i].Result, Config: cfg})
+			sides = append(sides, compare.Recorded(e.Short()+":"+p, e.Path, files[i].Result, cfg, p))
 		}
 		c, err := compare.Run(context.Background(), sides, compare.Options{Differences: differences(sides)})
 		if err != nil {

@@ -59,6 +59,9 @@ func (ex *execution) runner(known []smr.Protocol) runFunc {
 		} else {
 			ex.refusals.started.Store(true)
 		}
+		if cfg.Saturate && file != nil && len(file.Runs) > 0 {
+			file.Runs[0].ExpectSaturation()
+		}
 		return file, err
 	}
 }

@@ -188,7 +188,8 @@ func (k *playing) what() (w played, err error) {
 	default:
 		return k.ofResult(k.args[0])
 	}
-	cfg, err := k.runConfig(k.requireSim())
+	given, _ := k.Resolve()
+	cfg, err := k.runConfig(k.requireSim(), given.RefuseSearch())
 	if err != nil {
 		return w, err
 	}

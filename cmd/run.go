@@ -46,6 +46,7 @@ the correctness checks. --verbose adds a timeline and the cost of each commit.`
 
 const runExamples = `  consbench run
   consbench run -p raft,paxos -n 5 -d 30s --fault 'crash leader every 3s for 1s'
+  consbench run -p raft,multipaxos --network tcp --clients max
   consbench run --network tcp --rate 10k/s -d 10s -o result.json
   consbench run -p multipaxos -n 5 --q1 4 --q2 2 --delay 10ms`
 
@@ -148,6 +149,15 @@ func (in *invocation) executeRun(
 ) (*outcome, error) {
 	adoptFloors(cfg.Dir)
 	cfg.Evidence = ex.evidence()
+	var capacities []*result.Capacity // by protocol
+	flags := in.RunFlags()
+	if cfg.Saturate {
+		var err error
+		if capacities, err = in.saturateRun(ctx, ex, &cfg); err != nil {
+			return reportProbe(err)
+		}
+		flags = in.flagsAfterSearch(&cfg)
+	}
 	var file *result.File
 	var runErr error
 	err := withTranscript(transcript, in.stdout, func(w io.Writer) {
@@ -166,13 +176,17 @@ func (in *invocation) executeRun(
 		return nil, failed(errors.New("the run produced no result"))
 	}
 	for _, r := range lists.Pointers(file.Runs) {
+		if capacities != nil {
+			r.Capacity = capacities[slices.Index(cfg.Protocols, r.Protocol)]
+			r.ExpectSaturation()
+		}
 		r.Findings = finding.Serious(&cfg, r)
 	}
 	file.Expectations = evaluate(expected, file)
 	file.Rerun = config.Command("run", config.RerunFlags(cfg), in.CommandFlags())
 	if in.scenario != nil {
 		file.Scenario = in.scenario.Name
-		file.Rerun = in.commandLine("run", in.RunFlags(), in.CommandFlags())
+		file.Rerun = in.commandLine("run", flags, in.CommandFlags())
 	}
 	ex.loops.add(&cfg)
 	file.Rerun = ex.loops.appendFlag(file.Rerun)

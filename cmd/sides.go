@@ -165,9 +165,9 @@ func (k *comparing) sides(c *invocation) ([]compare.Side, error) {
 			}
 		}
 	}
+	k.anyWarmup = !slices.ContainsFunc(fresh, func(in *config.Input) bool { return in.IsSet("warmup") })
 	if k.anyDuration && len(errs) == 0 {
-		setsWarmup := func(in *config.Input) bool { return in.IsSet("warmup") }
-		suitLinks(sides, !slices.ContainsFunc(fresh, setsWarmup))
+		suitLinks(sides, k.anyWarmup)
 	}
 	return sides, errors.Join(errs...)
 }
@@ -288,15 +288,13 @@ func readSide(arg string, protocols []smr.Protocol) (compare.Side, error) {
 	if err != nil {
 		return compare.Side{}, cmp.Or(notASide(path), withSideAdvice(path, err))
 	}
-	s := compare.Side{Name: arg, Path: path, File: file}
-	if s.Config, err = config.Read(file.Config); err != nil {
+	cfg, err := config.Read(file.Config)
+	if err != nil {
 		return compare.Side{}, fmt.Errorf("%s: config: %w", path, err)
 	}
 	have := lists.Distinct(file.Runs, func(r result.Run) string { return r.Protocol })
 	protocol, err = selectProtocol(path, protocol, have)
-	s.Config = s.Config.Without(file.SkippedBy(protocol))
-	s.Config.Protocols = []string{protocol}
-	return s, err
+	return compare.Recorded(arg, path, file, cfg, protocol), err
 }
 
 // selectProtocol returns the protocol that a side selects from those of a file. wanted may be empty if the file

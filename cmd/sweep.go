@@ -54,6 +54,7 @@ const sweepExamples = `  consbench sweep -p raft,multipaxos --over clients=1..10
   consbench sweep --network inproc --over rate=10k..1M:log8
   consbench sweep --cost epyc --over rate=10k..1M:log8
   consbench sweep --network tcp --over clients=1,4,16 --over size=64B,16KiB
+  consbench sweep --over nodes=3,5,7 --cost epyc --clients max
   consbench sweep --over nodes=3,5,7,9 --over delay=1ms,10ms
   consbench sweep --over nodes=3,5,7 --metrics commit.p99 --svg nodes.svg
   consbench sweep --network inproc --find-max 'p99<=5ms' --over rate=10k..2M`
@@ -178,7 +179,11 @@ func (k *sweeping) run(ctx context.Context, ex *execution, o sweep.Options) (*ou
 	}
 	out := &outcome{file: file}
 	file.Metrics = lists.Map(o.Metrics, func(m measure.Metric) string { return m.Name })
-	file.Rerun = keepSweepDefaults(file, config.Command("sweep", k.CommandFlags(), config.RerunFlags(o.Base)))
+	flags := config.RerunFlags(o.Base)
+	if o.Base.Saturate { // A search chooses the duration and the warm-up unless a flag sets them, even to their defaults.
+		flags = k.With("seed", fmt.Sprint(o.Base.Seed)).RunFlags()
+	}
+	file.Rerun = keepSweepDefaults(file, config.Command("sweep", k.CommandFlags(), flags))
 	file.Rerun = ex.loops.appendFlag(file.Rerun)
 	file.Notes = append(file.Notes, ex.loops.notes()...)
 	if out.document, err = sweepreport.Sweep(file, o.Metrics, k.verbose, file.Rerun); err != nil {

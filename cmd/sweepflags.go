@@ -130,6 +130,7 @@ func (k *sweeping) options(out *output) (o sweep.Options, err error) {
 	o.Curves = k.curves(o.Over)
 	o.Base, _ = k.Resolve() // it may now have an open loop
 	o.ChooseSeeds = !k.IsSet("repeat")
+	o.ChooseWarmup = !k.IsSet("warmup") && !k.decides("warmup")
 	o.ChooseDuration = !slices.ContainsFunc(scheduleSettings, func(name string) bool {
 		return k.IsSet(name) || slices.ContainsFunc(o.Over, func(a sweep.Axis) bool { return a.Setting == name })
 	}) &&

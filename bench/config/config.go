@@ -74,6 +74,11 @@ type Config struct {
 	Payload   string   `json:"payload,omitempty"` // payload of each command: random or name
 	Propose   []string `json:"propose,omitempty"` // manual proposals in canonical form
 
+	// Saturate stands for --clients max: the command searches for Clients before it starts the run.
+	Saturate bool `json:"saturate,omitempty"`
+	// ClientsByProtocol gives each protocol its own clients; see [Config.WithClientsOf]. Clients is then the highest number.
+	ClientsByProtocol map[string]int `json:"clients_by_protocol,omitempty"`
+
 	// Conflicts is the share of commands, from 0 to 1, that go to one hot key. All other commands use
 	// keys that belong to their client. If it is nil, all clients draw from all keys.
 	Conflicts *float64 `json:"conflicts,omitempty"`

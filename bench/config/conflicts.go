@@ -39,6 +39,9 @@ const (
 // each command that can be in flight.
 func (c *Config) conflictKeys() int {
 	open := min(max(c.Clients, 0), maxClients) * min(max(c.Inflight, 0), maxInflight)
+	if c.Saturate { // The keys must suffice for every probe.
+		open = maxKeyedClients
+	}
 	open = min(open, maxOpenCommands)
 	if c.Rate == 0 { // An open loop has far fewer commands in flight than it could have.
 		open = max(open, min(keysPerOpenCommand*open, spareKeysLimit))

@@ -13,7 +13,7 @@ import (
 // Fingerprint returns a hash that is equal for comparable runs. It covers the protocol and the
 // whole configuration, except for the fields that only say where and how the run executes.
 func (c *Config) Fingerprint(protocol string) string {
-	comparable := *c
+	comparable := c.WithClientsOf(protocol)
 	comparable.Protocols = []string{protocol}
 	comparable.Repeat = 0                                                   // each run has its own seed
 	comparable.Check = ""                                                   // a run with keys is checked in either case

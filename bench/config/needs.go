@@ -185,5 +185,5 @@ func (c Config) Only(known []smr.Protocol, protocol string) Config {
 		c = c.Without(c.SkippedBy(p))
 	}
 	c.Protocols = []string{protocol}
-	return c
+	return c.WithClientsOf(protocol)
 }

@@ -37,6 +37,9 @@ func (in *Input) Resolve() (Config, []error) {
 	if c.Exec != "" {
 		c.addProtocol(smr.ExecName, in.IsSet)
 	}
+	if len(c.Protocols) == 1 {
+		c = c.WithClientsOf(c.Protocols[0])
+	}
 	return c, errs
 }
 

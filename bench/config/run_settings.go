@@ -341,10 +341,11 @@ var RunSettings = slices.Concat(Settings{execSetting, maelstromSetting}, service
 	},
 	{
 		Name: "clients", Group: "Workload", Key: "workload.clients",
-		Help: "closed loop: number of clients, each of which waits for a response before it sends again",
+		Help: "closed loop: number of clients, each of which waits for a response before it sends again. 'max' finds the number that saturates the cluster, and so measures its capacity",
+		Kind: "number|max",
 		Min:  1, Max: 1048576, Example: "64", Default: "64",
 		Replaces: []string{"rate", "phase", "arrival"},
-		Field:    func(c *Config) any { return &c.Clients },
+		Field:    func(c *Config) any { return clientsValue{c} },
 		Needs:    needsNothing,
 		Derive:   defaultClients,
 	},

@@ -115,5 +115,5 @@ func (c Config) Repetition(i int) (protocol string, cfg Config, rep int) {
 	rep = i%c.Repetitions() + 1
 	protocol = c.Protocols[i/c.Repetitions()]
 	c.Seed += uint64(rep - 1)
-	return protocol, c, rep
+	return protocol, c.WithClientsOf(protocol), rep
 }

@@ -42,6 +42,7 @@ func (c *Config) Validate(known []smr.Protocol) error {
 	c.validateCluster(&v)
 	c.validateMachines(&v)
 	c.validateWorkload(&v)
+	c.validateClients(&v)
 	c.validateKeyValue(&v)
 	c.validateConflicts(&v)
 	c.validateWindow(&v)

@@ -45,7 +45,8 @@ func parse(args []string, protocols []smr.Protocol) (cfg bench.Config, around sm
 	if in.IsSet("around") {
 		shown = max(shown, 1) // 0 means the whole run
 	}
-	cfg, err = in.Config(protocols)
+	cfg, _ = in.Resolve()
+	cfg, err = in.Config(protocols, cfg.RefuseSearch())
 	return cfg, smr.Time(shown), err
 }
 

@@ -85,6 +85,7 @@ type Side struct {
 	Nearest  bool            `json:"nearest,omitempty"` // as in [Run]
 
 	ClientRouting ClientRouting `json:"client_routing,omitempty"` // as in [Run]
+	Capacity      *Capacity     `json:"capacity,omitempty"`       // as in [Run]
 
 	Definitions int      `json:"definitions,omitempty"` // version of the metric definitions, as in [Environment]
 	Good        int      `json:"good"`                  // this and the next four count runs (for elections, settings) by status
@@ -295,14 +296,15 @@ const (
 	OtherWorkload = "other workload" // the sides were given different workloads
 	Overloaded    = "overloaded"     // a side was not in a steady state, so the figure depends on the length of its runs
 	Invalid       = "invalid"        // too few pairs are free of warnings with [SeverityInvalidates]
-	NotRanked     = "not ranked"     // throughput in a simulation where work takes no time
+	NotRanked     = "not ranked"     // the load, and not the cluster, limited the lower throughput
 )
 
 // Values of [Line.Lacks] that do not vary.
 const (
-	LacksSamples    = "few samples" // too few commands or failovers for the percentile
-	LacksSeeds      = "few seeds"   // a random simulation ran with too few seeds for a confidence interval
-	LacksLowerBound = "lower bound" // a value is only a lower bound
+	LacksSamples    = "few samples"   // too few commands or failovers for the percentile
+	LacksSeeds      = "few seeds"     // a random simulation ran with too few seeds for a confidence interval
+	LacksPrecision  = "search margin" // the searches of --clients max can explain the difference
+	LacksLowerBound = "lower bound"   // a value is only a lower bound
 )
 
 // Line compares one metric between two sides. Ratio is B divided by A, and Low and High are its

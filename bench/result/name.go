@@ -54,6 +54,13 @@ func NameOfRun(protocol, network string, nodes int, config json.RawMessage) Conf
 		reference["clients"], reference["inflight"] = 1024.0, 64.0
 	}
 	c.drop("protocols", "network", "nodes", "system", "exec", "seed", "repeat", "dir", "keep", "listen", "certs")
+	if counts, ok := c["clients_by_protocol"].(map[string]any); ok {
+		c["clients"] = counts[protocol]
+	}
+	if c["saturate"] == true {
+		c["clients"] = "max"
+	}
+	c.drop("clients_by_protocol", "saturate")
 	c.drop("check") // a run with keys is checked in either case
 	for _, addresses := range []string{"cluster", "load", "endpoints"} {
 		if list, ok := c[addresses].([]any); ok {

@@ -130,6 +130,9 @@ type Run struct {
 	// Health is the state of an external cluster after the run.
 	Health Health `json:"health,omitempty"`
 
+	// Capacity is the search that chose the clients of this run. It is nil without --clients max.
+	Capacity *Capacity `json:"capacity,omitempty"`
+
 	// SkippedSettings names the settings of the file that are options of its other protocols. This run had their defaults.
 	SkippedSettings []string `json:"skipped_settings,omitempty"`
 

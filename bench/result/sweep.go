@@ -78,6 +78,7 @@ type SweepPoint struct {
 
 	Nearest       bool          `json:"nearest,omitempty"`        // as in [Run]
 	ClientRouting ClientRouting `json:"client_routing,omitempty"` // as in [Run]
+	Capacity      *Capacity     `json:"capacity,omitempty"`       // as in [Run]
 
 	// Means holds the arithmetic mean of each metric in Values, if the point has several simulated runs. Older
 	// files lack it.
@@ -199,7 +200,7 @@ func (s *Sweep) Groups() (groups [][]SweepPlace) {
 
 // Side returns the runs of p as a side of a comparison.
 func (p *SweepPoint) Side() Side {
-	side := Side{Config: p.Config, Nearest: p.Nearest, ClientRouting: p.ClientRouting, Good: p.Good}
+	side := Side{Config: p.Config, Nearest: p.Nearest, ClientRouting: p.ClientRouting, Capacity: p.Capacity, Good: p.Good}
 	for i := range p.Samples {
 		sample := p.Samples[i].Sample
 		sample.Overload = p.Samples[i].Overload

@@ -63,6 +63,9 @@ func Schema() []byte {
 		if s.Name == "sync-latency" { // it may name a file
 			delete(p, "pattern")
 		}
+		if s.Name == "clients" {
+			p["type"], p["pattern"] = []string{"integer", "string"}, `^(max|.+=.+)$`
+		}
 		if s.Name == "leader" {
 			p["type"] = orNumber
 		}

@@ -129,6 +129,7 @@ func (b *both) qualify(d *draft, reweighted, otherWorkload bool) {
 	if b.redefined(l.Metric) {
 		allowForDefinitions(l)
 	}
+	b.allowForSearches(d)
 	b.allowForRouting(d)
 	b.allowForPipes(d)
 	b.allowForOverload(d)
@@ -287,7 +288,7 @@ func (b *both) values(m measure.Metric, of func(s, other *result.Sample) (values
 		case keptUp && (b.missedDeadlines(0, m) || b.missedDeadlines(1, m)): // The offered rate does not set this goodput.
 		case keptUp:
 			d.Verdict, d.Lacks, d.Needed = result.OfferedRate, "", 0
-		case d.Verdict != stat.Same.String() && b.costless():
+		case d.Verdict != stat.Same.String() && b.slowerHasRoom(&d.Line):
 			d.Verdict, d.Lacks, d.Needed = result.NotRanked, "", 0
 		}
 	}
@@ -345,31 +346,6 @@ func (b *both) estimatePairs(d *draft, paired [2][]float64) {
 func (d *draft) average(sides [2][]float64) {
 	d.MeanA, d.MeanB = new(stat.Mean(sides[0])), new(stat.Mean(sides[1]))
 	d.Arithmetic = true
-}
-
-// diskBusy is the disk utilization above which the disks, not the number of clients, determine the
-// throughput.
-const diskBusy = 0.9
-
-// costless reports whether no resource limits the throughput of one of the sides, so that
-// throughput does not measure its capacity. That is the case in simulation without a cost model or
-// a bandwidth limit, unless the bottleneck is a resource of the cluster, or the disks never rest.
-func (b *both) costless() bool {
-	for i, cfg := range b.configs {
-		limit := result.TypicalBottleneck(lists.Map(b.pairs, func(p [2]*result.Sample) *result.Bottleneck { return p[i].Limit }))
-		if cfg.RanksThroughput() || limit != nil && limit.Saturated {
-			continue
-		}
-		var busy []float64 // of a replica's disk, mean
-		for _, p := range b.pairs {
-			v := p[i].Values
-			busy = append(busy, costOf(v, "fsyncs")*v["throughput"]*cfg.SyncLatency.Seconds()/float64(cfg.Nodes))
-		}
-		if stat.Summarize(busy).Median < diskBusy {
-			return true
-		}
-	}
-	return false
 }
 
 // costOf returns a cost per acknowledged command, such as fsyncs, from the values of a sample.

@@ -28,6 +28,19 @@ type Side struct {
 	Config bench.Config // must have exactly one protocol
 	Path   string       // path of File
 	File   *result.File // if set, these recorded runs are used and the side is not run
+
+	Capacity *result.Capacity // the search that chose its clients, or nil
+}
+
+// Recorded returns the side of the runs of one protocol in a file. cfg is the configuration of the file.
+func Recorded(name, path string, file *result.File, cfg bench.Config, protocol string) Side {
+	s := Side{Name: name, Path: path, File: file}
+	s.Config = cfg.Without(file.SkippedBy(protocol)).WithClientsOf(protocol)
+	s.Config.Protocols = []string{protocol}
+	if run := lists.Find(file.Runs, func(r result.Run) bool { return r.Protocol == protocol }); run != nil {
+		s.Capacity, s.Config.Saturate = run.Capacity, run.Capacity != nil
+	}
+	return s
 }
 
 // Options configure a comparison.
@@ -86,6 +99,7 @@ func Run(ctx context.Context, sides []Side, o Options) (*result.Comparison, erro
 		}
 		r.c.Sides = append(r.c.Sides, result.Side{
 			Definitions: definitions, Name: s.Name, File: s.Path, Protocol: s.Config.Protocols[0], Network: s.Config.Network, Config: s.Config.JSON(), Samples: []result.Sample{},
+			Capacity: s.Capacity,
 		})
 	}
 	for i := range sides {

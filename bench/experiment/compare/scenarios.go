@@ -16,6 +16,9 @@ func Outcome(declared string, cfg *bench.Config) string {
 	if len(cfg.Faults) > 0 {
 		return cmp.Or(declared, "unavailable")
 	}
+	if cfg.Saturate { // Response times at different loads are not ranked.
+		return "throughput"
+	}
 	return cmp.Or(declared, "response.p50")
 }
 

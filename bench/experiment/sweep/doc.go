@@ -65,4 +65,9 @@
 //
 // A random simulation instead repeats its bounds with a batch of seeds, and then tests its result on
 // seeds that had no part in choosing it (see confirm.go).
+//
+// # Capacity
+//
+// [FindCapacities] is the search of --clients max, which a sweep also runs for each of its points.
+// docs/capacity.md describes the method.
 package sweep

@@ -97,7 +97,9 @@ func (r *runner) plan() []*batch {
 	}
 	for _, b := range all {
 		if r.o.ChooseDuration && b.complete { // a run that is not good is never discarded
-			left -= b.lengthen(left)
+			if !b.config.Saturate { // Otherwise each point has its own duration.
+				left -= b.lengthen(left)
+			}
 			r.lengthenForStalls(b)
 		}
 	}

@@ -51,6 +51,8 @@ type Options struct {
 	// ChooseSeeds and ChooseDuration let a simulated sweep add seeds and lengthen runs, as far as its budget
 	// allows. ChooseDuration is only for runs without a schedule. A search uses it only for stalls of the disk.
 	ChooseSeeds, ChooseDuration bool
+	// ChooseWarmup lets --clients max set the warm-up of each point; see [SuitPeak].
+	ChooseWarmup bool
 	// Run executes one run, as [bench.Run] does.
 	Run      func(context.Context, bench.Config, bench.Progress) (*result.File, error)
 	Progress func(Progress)
@@ -72,6 +74,7 @@ func Run(ctx context.Context, o Options) (*result.Sweep, error) {
 	r.pilots = map[result.SweepPlace]*pilot{}
 	r.work = map[string]float64{}
 	r.probed = map[string]string{}
+	r.capacities = map[string]func() (*result.Capacity, error){}
 	r.limiter = parallel.NewLimiter(r.workers())
 	for _, a := range o.Over {
 		axis := result.SweepAxis{Setting: a.Setting, Kind: a.Kind.String(), From: a.From.Text, To: a.To.Text}
@@ -143,6 +146,9 @@ type runner struct {
 	// The work of the first run of each point, and what its probe found, by the name of the point.
 	work   map[string]float64
 	probed map[string]string
+
+	// capacities holds the search of --clients max for each point, by its name. Each searches only once.
+	capacities map[string]func() (*result.Capacity, error)
 
 	longest time.Duration // the duration of the longest run that was lengthened
 }
@@ -298,6 +304,10 @@ func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.S
 	cfg, err := r.o.Curves[curve].Config(v)
 	var s result.SweepSample
 	var run *result.Run
+	var capacity *result.Capacity
+	if err == nil && cfg.Saturate {
+		capacity, err = r.saturate(ctx, name, &cfg)
+	}
 	if err == nil {
 		cfg.Repeat, cfg.Duration = 1, cmp.Or(j.duration, cfg.Duration)
 		cfg.Seed += uint64(rep)
@@ -308,6 +318,9 @@ func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.S
 		return bench.ErrInterrupted
 	case err != nil:
 		s.Sample = result.Sample{Pair: rep, Seed: cfg.Seed, Status: result.Failed, Detail: err.Error()}
+		if _, incorrect := errors.AsType[*IncorrectProbe](err); incorrect {
+			s.Status = result.Incorrect
+		}
 	}
 	if r.virtual {
 		compare.DropProcessWide(&s.Sample)
@@ -319,7 +332,7 @@ func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.S
 	p := point()
 	if len(p.Config) == 0 {
 		cfg.Seed -= uint64(rep)
-		p.Config = cfg.JSON()
+		p.Config, p.Capacity = cfg.JSON(), capacity
 	}
 	if s.Status == result.Good {
 		p.Nearest = run.Nearest
@@ -337,6 +350,24 @@ func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.S
 	r.mu.Unlock()
 	r.report(name)
 	return nil
+}
+
+// saturate applies the search of --clients max to the configuration of a point. All runs of the point share one search.
+func (r *runner) saturate(ctx context.Context, name string, cfg *bench.Config) (*result.Capacity, error) {
+	r.mu.Lock()
+	search := r.capacities[name]
+	if search == nil {
+		search = sync.OnceValues(func() (*result.Capacity, error) { return r.findCapacity(ctx, name, *cfg) })
+		r.capacities[name] = search
+	}
+	r.mu.Unlock()
+	found, err := search()
+	if err != nil {
+		return nil, err
+	}
+	cfg.Clients = found.Clients
+	SuitPeak(cfg, []*result.Capacity{found}, r.o.ChooseDuration, r.o.ChooseWarmup)
+	return found, nil
 }
 
 // sample measures cfg. In a search it may lengthen cfg first, or run it again for longer.
@@ -419,6 +450,15 @@ func (r *runner) settleOverload(ctx context.Context, name string, s *result.Swee
 
 // execute waits for its turn and runs cfg once.
 func (r *runner) execute(ctx context.Context, name string, cfg bench.Config) (*result.Run, error) {
+	file, err := r.executeFile(ctx, name, cfg)
+	if err != nil {
+		return nil, err
+	}
+	return &file.Runs[0], nil
+}
+
+// executeFile is like execute, but returns the whole result.
+func (r *runner) executeFile(ctx context.Context, name string, cfg bench.Config) (*result.File, error) {
 	release := r.limiter.Acquire(parallel.RunMemory(&cfg))
 	if ctx.Err() != nil {
 		release()
@@ -438,5 +478,5 @@ func (r *runner) execute(ctx context.Context, name string, cfg bench.Config) (*r
 	if r.file.Environment.Go == "" {
 		r.file.Environment = file.Environment
 	}
-	return &file.Runs[0], nil
+	return file, nil
 }

@@ -53,12 +53,13 @@ const (
 	Rejudged                               // the file has the verdicts of older rules, which the report does not show
 	SpreadClients                          // only these sides spread their clients over servers that have a leader
 	LeaderClients                          // the clients of these external clusters use the leader, and others use the nearest replica
+	OwnLoads                               // --clients max gave the sides different numbers of clients
 	ElectedLeader                          // the regions of these sides' leaders were left to chance
 
 	Details // not a caveat; the kinds that follow explain the method
 
 	OfferedRate     // throughput equals the offered rate
-	NoCostModel     // throughput is not ranked, because no simulated resource limits that of the sides
+	Unsaturated     // throughput is not ranked, because the load limits that of the sides
 	ZeroLatency     // some clients get their responses in no time
 	Redefined       // a metric has different definitions on two sides
 	Nearest         // the sides' clients use the nearest replica
@@ -134,6 +135,7 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 	sides(LowerBounds, func(_ int, s *result.Side) bool {
 		return slices.ContainsFunc(s.Samples, func(s result.Sample) bool { return len(s.AtLeast) > 0 })
 	})
+	add(OwnLoads, haveOwnLoads(configs))
 	add(FewSeeds, cell(func(l *result.Line) bool { return l.Lacks == result.LacksSeeds }))
 	needed := 0
 	for _, s := range f.Sides {
@@ -159,9 +161,9 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 
 	add(OfferedRate, verdict(result.OfferedRate))
 	notRanked := verdict(result.NotRanked)
-	sides(NoCostModel, func(i int, s *result.Side) bool {
-		limit := s.Limit()
-		return notRanked && !configs[i].RanksThroughput() && (limit == nil || !limit.Saturated)
+	sides(Unsaturated, func(_ int, s *result.Side) bool {
+		limit := s.Limit().WhileServing()
+		return notRanked && (limit == nil || !limit.Saturated)
 	})
 	add(ZeroLatency, slices.ContainsFunc(f.Rows, func(r Row) bool {
 		return r.Region != "" && slices.ContainsFunc(r.Cells, func(c Cell) bool { return c.Known && c.Value == 0 })
@@ -173,6 +175,20 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 	sides(Executes, func(_ int, s *result.Side) bool { return applies && has(s, "execution.max") })
 	add(UnlikeElections, c.Exact && sampled && cell(func(l *result.Line) bool { return l.Metric == "election.unavailable" }))
 	return out
+}
+
+// haveOwnLoads reports whether searches gave the configurations different numbers of clients.
+func haveOwnLoads(configs []config.Config) bool {
+	searched := lists.Filter(configs, func(c config.Config) bool { return c.Saturate })
+	return len(lists.Distinct(searched, func(c config.Config) int { return c.Clients })) > 1
+}
+
+// missesCapacity reports whether the clients limited all sides, whose capacity --clients max could compare. A
+// comparison with faults asks another question.
+func missesCapacity(configs []config.Config, sides []result.Side) bool {
+	isExempt := func(c config.Config) bool { return c.Saturate || !c.CanSaturate() || c.Rate > 0 || len(c.Faults) > 0 }
+	hasOtherLimit := func(s result.Side) bool { return !s.Limit().Is(result.ResourceClients) }
+	return !slices.ContainsFunc(configs, isExempt) && !slices.ContainsFunc(sides, hasOtherLimit)
 }
 
 // ThriftyMatters reports whether protocols include EPaxos, and c gives it three replicas and commands that can

@@ -29,6 +29,9 @@ type Comparison struct {
 	// DefaultLeader says that the leader's region was not chosen, and that the answer may change with it.
 	DefaultLeader bool
 
+	// MissesCapacity says that the clients limited all sides, although the cluster could have.
+	MissesCapacity bool
+
 	Untried []Condition // the conditions that no side ran under
 
 	Caveats  []Caveat
@@ -143,6 +146,7 @@ func compare(c *result.Comparison, brief bool) *Comparison {
 		}
 	}
 	f.Untried = untried(configs)
+	f.MissesCapacity = missesCapacity(configs, c.Sides)
 	hasLeaderRegion := slices.ContainsFunc(f.Sides, func(s Side) bool { return s.Leader != "" })
 	mayDiffer := slices.ContainsFunc(f.Sides, func(s Side) bool { return s.Standing > Same })
 	f.DefaultLeader = !chosen["leader"] && hasLeaderRegion && mayDiffer

@@ -83,6 +83,10 @@ func OfSweep(s *result.Sweep, metrics []measure.Metric) *Sweep {
 	if s.Exact {
 		f.Caveats = modelLimits(configs, sides)
 	}
+	f.MissesCapacity = missesCapacity(configs, sides)
+	if haveOwnLoads(configs) {
+		f.Caveats = append(f.Caveats, Caveat{Kind: OwnLoads})
+	}
 	if timersUntested(configs, sides) {
 		f.Caveats = append(f.Caveats, Caveat{Kind: NoFailover})
 	}
@@ -94,7 +98,7 @@ func OfSweep(s *result.Sweep, metrics []measure.Metric) *Sweep {
 		// so its row gives way to the details of regions and faults.
 		limited := len(s.Objective) > 0 || slices.ContainsFunc(configs, func(c config.Config) bool {
 			plainClosedLoop := c.Rate == 0 && c.Topology == "" && len(c.Faults) == 0
-			return c.RanksThroughput() || plainClosedLoop
+			return c.RanksThroughput() || c.Saturate || plainClosedLoop
 		})
 		metrics = f.usualMetrics(s, limited || configs == nil)
 		if slices.ContainsFunc(configs, func(c config.Config) bool { return len(c.Faults) > 0 }) && len(s.Objective) == 0 {
@@ -227,6 +231,7 @@ func (f *Sweep) describe(s *result.Sweep) (configs []config.Config) {
 		setting := &config.RunSettings[i]
 		d := result.Difference{Option: setting.Name, Values: lists.Distinct(lists.Pointers(configs), setting.InWords)}
 		implied := lists.Count(lists.Pointers(configs), setting.Implied) == len(configs)
+		implied = implied || configs[0].Saturate && d.Option == "warmup" // It follows the duration of each point.
 		if len(d.Values) > 1 && !implied && !swept(d.Option) && !slices.Contains([]string{"protocol", "dir", "listen", "repeat", "duration"}, d.Option) {
 			f.Derived = append(f.Derived, d)
 		}

@@ -89,12 +89,15 @@ func comparison(c *result.Comparison, detail Detail) []doc.Section {
 		compare = finding.CompareBriefly
 	}
 	f := compare(c)
-	top.Add(wording.Conclusion(f)...)
+	peaks := wording.PeaksOf(c.Sides, c.SideName)
+	top.Add(wording.Conclusion(f, peaks.Caveats()...)...)
+	top.Add(peaks.Figure())
 	headlineEnd := len(top.Blocks)
 	if len(f.Rows) > 0 {
 		layout := wording.Layout{Live: !c.Exact, Name: rowName}
 		top.Add(layout.Table(f.Sides, f.Rows), doc.Note(answerLegend(c, f)))
 	}
+	top.Add(peaks.Table())
 	alsoWorse := wording.AlsoWorse(f)
 	if all := wording.AllLosses(f); len(all) > 0 && len(f.Rows) > longTable {
 		top.Blocks = slices.Insert(top.Blocks, headlineEnd, doc.Block(all))

@@ -26,6 +26,7 @@ type namedRun struct {
 func nameRuns(files []RunFile) []namedRun {
 	var out []namedRun
 	for i := range files {
+		files[i].config.Saturate = slices.ContainsFunc(files[i].Runs, hadSearch) // The file stores only the chosen numbers.
 		for k := range files[i].Runs {
 			r := namedRun{Run: &files[i].Runs[k], file: &files[i], style: doc.Style(len(out) + 1)}
 			r.findings = finding.Assess(&r.file.config, r.Run)

@@ -1,6 +1,7 @@
 package runreport
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -65,6 +66,8 @@ func runsOpening(files []RunFile, runs []namedRun) doc.Section {
 	}
 	s := opening(runs, alarms, seeWarnings(runs))
 	s.Add(interruption(files, runs))
+	searched := peaks(runs)
+	s.Add(searched.Caveats(), searched.Table(), searched.Figure())
 	return s
 }
 
@@ -109,7 +112,8 @@ func figuresOfRun(named namedRun) string {
 	case n > 1:
 		outages = fmt.Sprintf("The cluster kept responding after each of the %d faults.", n)
 	}
-	return wording.Sentences("Throughput was "+rate(r, r.Throughput)+" commands per second.", latencies, outages)
+	throughput := cmp.Or(peakSentence([]namedRun{named}), "Throughput was "+rate(r, r.Throughput)+" commands per second.")
+	return wording.Sentences(throughput, latencies, outages)
 }
 
 func (r namedRun) hadOutage() bool { return r.has(result.FindingOutage) }

@@ -18,6 +18,9 @@ func rangesOfRuns(runs []namedRun) string {
 	if slices.ContainsFunc(runs, func(r namedRun) bool { return r.needsSection() || r.Commands.Acknowledged == 0 }) {
 		return ""
 	}
+	if text := peakSentence(runs); text != "" {
+		return text
+	}
 	perSecond := func(f values.Figure) string { return rate(runs[0].Run, f.Value) }
 	text := "In these " + doc.Plural(len(runs), "run") + ", throughput was " + rangeOf(runs, "throughput", perSecond) +
 		" commands per second"

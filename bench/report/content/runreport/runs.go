@@ -58,7 +58,8 @@ func Runs(files []RunFile) (*doc.Document, error) {
 	top.Add(interruption(files, runs))
 	d.Problems = sentences(runs, func(f finding.Finding) bool { return isProblem(f) && f.Code.IsFinding() })
 	top.Add(caveatsOfRuns(runs)...)
-	top.Add(bottlenecks(runs))
+	searched := peaks(runs)
+	top.Add(searched.Caveats(), bottlenecks(runs))
 	for i := range files {
 		text := conditions(&files[i], len(files) > 1)
 		top.Add(doc.Note(text))
@@ -76,6 +77,7 @@ func Runs(files []RunFile) (*doc.Document, error) {
 	if len(alarms) > 0 {
 		add("Correctness", checks(runs)...)
 	}
+	add("Capacity", searched.Figure(), searched.Table())
 	addEvents := func() {
 		add("Over time", timeFigures(runs)...)
 		add("Periods", periodsOfRuns(runs)...)

@@ -39,9 +39,9 @@ func loadFigure(s *result.Sweep) doc.Block {
 func figures(s *result.Sweep, metrics []measure.Metric) (all []*doc.Figure) {
 	bySetting := settingFigure(s, metrics)
 	if len(metrics) > 0 {
-		all = doc.Only[*doc.Figure]([]doc.Block{bySetting, loadFigure(s)})
+		all = doc.Only[*doc.Figure]([]doc.Block{bySetting, loadFigure(s), peaksOf(s).Figure()})
 	} else {
-		all = doc.Only[*doc.Figure]([]doc.Block{loadFigure(s), bySetting})
+		all = doc.Only[*doc.Figure]([]doc.Block{peaksOf(s).Figure(), loadFigure(s), bySetting})
 	}
 	for i, f := range all {
 		f.Extra = i > 0 || len(s.Objective) > 0

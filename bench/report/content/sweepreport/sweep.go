@@ -40,7 +40,8 @@ func Sweep(s *result.Sweep, metrics []measure.Metric, verbose bool, rerun []stri
 	if verbose {
 		f.Headline.Warnings = s.CountWarnings(false)
 	}
-	top.Add(headline(f, sweepConclusion(s, f), append(overloads(s, verbose), stalls(s)...))...)
+	peaks := peaksOf(s)
+	top.Add(headline(f, sweepConclusion(s, f), slices.Concat(overloads(s, verbose), stalls(s), peaks.Caveats()))...)
 	if len(metrics) == 0 {
 		metrics = curveMetrics(s)
 	}
@@ -60,7 +61,7 @@ func Sweep(s *result.Sweep, metrics []measure.Metric, verbose bool, rerun []stri
 	default:
 		top.Add(sweepTable(s, f))
 	}
-	top.Add(sweepLegend(f, s.Exact))
+	top.Add(sweepLegend(f, s.Exact), peaks.Table())
 	if len(charts) > 0 {
 		top.Add(charts[0])
 		charts = charts[1:]

@@ -15,17 +15,22 @@ import (
 const mostInSentence = 2
 
 // answer returns the sentence that says which sides are better or worse than the base, in what, and by how much.
-func answer(base finding.Side, others []finding.Side) string {
+func answer(f *finding.Comparison) string {
+	base, others := f.Sides[0], f.Sides[1:]
+	scope := "for clients"
+	if f.MissesCapacity {
+		scope = "in response time"
+	}
 	opening := "Compared with " + base.Name + ", "
 	differing := lists.Filter(others, differs)
 	if len(differing) == 0 {
 		names := doc.And(FewOrCount(sideNames(others), MaxNamed, "other side"))
-		return opening + names + " " + withoutDifference(others) + "."
+		return opening + names + " " + withoutDifference(others, scope) + "."
 	}
 	if len(others) > mostInSentence {
 		return opening + extremes(differing) + "."
 	}
-	clauses := lists.Map(others, func(s finding.Side) string { return s.Name + " " + standing(s) })
+	clauses := lists.Map(others, func(s finding.Side) string { return s.Name + " " + standing(s, scope) })
 	return opening + strings.Join(clauses, "; ") + "."
 }
 
@@ -33,7 +38,7 @@ func answer(base finding.Side, others []finding.Side) string {
 func differs(s finding.Side) bool { return s.Gain != nil || s.Loss != nil }
 
 // standing returns the predicate of a sentence about one side, such as "did worse in throughput (-20%)".
-func standing(s finding.Side) string {
+func standing(s finding.Side, scope string) string {
 	switch {
 	case s.Gain != nil && s.Loss != nil:
 		return "did better in " + changeInWords(s.Gain) + " but worse in " + changeInWords(s.Loss)
@@ -42,11 +47,11 @@ func standing(s finding.Side) string {
 	case s.Loss != nil:
 		return "did worse in " + changeInWords(s.Loss)
 	}
-	return withoutDifference([]finding.Side{s})
+	return withoutDifference([]finding.Side{s}, scope)
 }
 
-// withoutDifference returns the predicate for sides that have neither a gain nor a loss.
-func withoutDifference(sides []finding.Side) string {
+// withoutDifference returns the predicate for sides that have neither a gain nor a loss. scope says in what.
+func withoutDifference(sides []finding.Side, scope string) string {
 	isUndecided := func(s finding.Side) bool { return s.Standing == finding.Undecided }
 	switch {
 	case !slices.ContainsFunc(sides, isRanked):
@@ -54,7 +59,7 @@ func withoutDifference(sides []finding.Side) string {
 	case slices.ContainsFunc(sides, isUndecided):
 		return "may differ, but these runs cannot tell"
 	}
-	return "showed no significant difference for clients"
+	return "showed no significant difference " + scope
 }
 
 // extremes names the largest gain and the largest loss among sides.

@@ -123,13 +123,12 @@ func moreLoad(c *config.Config) string {
 // loadRemedy is [remedy] for a run that its load limited.
 func loadRemedy(c *config.Config, b *result.Bottleneck) string {
 	advice := "for capacity, " + moreLoad(c)
-	hasOtherLimit := c.Bandwidth > 0 || c.DiskBandwidth > 0 || c.ApplyLatency > 0 || c.Fsync == "always"
 	switch {
 	case c.Rate > 0 && b.Is(result.ResourceClients):
 		return "raise --clients"
-	case len(c.Faults) > 0: // Such a run does not ask for the capacity.
+	case len(c.Faults) > 0, c.Saturate: // Such a run does not ask for the capacity, or has searched for it.
 		return ""
-	case !b.FreeCPU || hasOtherLimit:
+	case !b.FreeCPU || c.CanSaturate():
 		return advice
 	case c.Groups > 1 || c.Exec != "": // They have no cost model.
 		return advice + " and add --network tcp"
@@ -144,13 +143,13 @@ func remedy(c *config.Config, b *result.Bottleneck) string {
 	switch {
 	case b.Resource.IsLoad():
 		return loadRemedy(c, b)
-	case b.Is(result.ResourceUnknown) && (c.Rate > 0 || len(c.Faults) > 0):
+	case b.Is(result.ResourceUnknown) && (c.Rate > 0 || len(c.Faults) > 0 || c.Saturate):
 		return "no measured resource was exhausted"
 	case b.Is(result.ResourceUnknown):
 		return "no measured resource was exhausted, so " + moreLoad(c) + " to test for more throughput"
 	case !b.Saturated:
 		return ""
-	case b.Batches:
+	case b.Batches && !c.Saturate:
 		return "more load may still raise the throughput, because batches grow, so " + moreLoad(c)
 	}
 	switch b.Resource {

@@ -39,12 +39,16 @@ func Conclusion(f *finding.Comparison, ownLimits ...doc.Fact) []doc.Block {
 	case lists.Count(others, isIdentical) == len(others) && len(limits) == 0:
 		return headline("Compared with "+f.Sides[0].Name+", the figures of "+names+" are identical.", notTried(f))
 	}
+	capacity := ""
+	if f.MissesCapacity {
+		capacity = "To compare capacity, use " + doc.Keep("--clients max") + "."
+	}
 	guarantees := ""
 	if slices.ContainsFunc(limits, func(limit doc.Fact) bool { return limit.Label == guaranteesLabel }) {
 		guarantees = "Their guarantees differ."
 	}
 	changes := append(largestChanges(others), notTried(f)...)
-	return headline(Sentences(workloads, answer(f.Sides[0], others), guarantees), changes)
+	return headline(Sentences(workloads, answer(f), guarantees, capacity), changes)
 }
 
 func sideNames(sides []finding.Side) []string {

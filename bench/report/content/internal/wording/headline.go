@@ -78,6 +78,11 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 		add(AboutLoad, "open loop "+doc.Number(c.Rate)+"/s "+c.Arrival)
 	} else if c.Clients > 0 {
 		loop := "closed loop " + doc.Plural(c.Clients, "client")
+		if c.Saturate {
+			loop = "closed loop max clients"
+		} else if len(c.ClientsByProtocol) > 0 {
+			loop = "closed loop clients " + config.RunSettings.Find("clients").Value(c).String()
+		}
 		if c.Inflight > 1 {
 			loop += " x " + strconv.Itoa(c.Inflight)
 		}

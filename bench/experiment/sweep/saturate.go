@@ -1,0 +1,256 @@
+package sweep
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/experiment/internal/parallel"
+	"github.com/consbench/consbench/bench/machine"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/workload"
+)
+
+// The steps of the search of --clients max.
+const (
+	// clientStep multiplies the clients from one probe to the next. Doubling would take twice as many probes, and
+	// its gains would be harder to distinguish from noise.
+	clientStep = 4
+	// leastGrowth is the gain over the best earlier probe below which a step is flat.
+	leastGrowth = 1.1
+	// Noise or a pause in the growth of batches can cause one flat step, so a second one confirms it. That is left out
+	// if it would take long: from longResponse, or from manyInFlight simulated commands.
+	longResponse = 50 * time.Millisecond
+	manyInFlight = 4096
+	// pipelineBatches keep every stage of a cluster busy: receiving, replicating to each follower and applying.
+	pipelineBatches = 8
+)
+
+var errLongQueue = errors.New("the search stopped before more clients would wait longer than --timeout")
+
+// IncorrectProbe is the error of a search in which a probe failed a correctness check.
+type IncorrectProbe struct {
+	Config bench.Config
+	File   *result.File // has one run
+}
+
+func (e *IncorrectProbe) Error() string {
+	rerun := strings.Join(config.Command("run", config.RerunFlags(e.Config)), " ")
+	return fmt.Sprintf("a probe of --clients max was INCORRECT: %s; repeat it with %s", e.File.Runs[0].Reason(), rerun)
+}
+
+// Unwrap returns the [result.OutcomeError] of the probe.
+func (e *IncorrectProbe) Unwrap() error { return e.File.Runs[0].Err() }
+
+// FindCapacities runs the search of --clients max for each configuration, which must have one protocol. names label
+// the searches in progress reports. It uses only Run, Progress and Jobs of o. The error is an [IncorrectProbe] or
+// [bench.ErrInterrupted].
+func FindCapacities(ctx context.Context, o Options, names []string, configs []bench.Config) ([]*result.Capacity, error) {
+	r := &runner{o: o, virtual: configs[0].Network == bench.NetworkSim, file: &result.Sweep{}}
+	r.limiter = parallel.NewLimiter(r.workers())
+	if r.virtual { // See Run.
+		defer debug.SetGCPercent(debug.SetGCPercent(configs[0].GOGC))
+	}
+	found := make([]*result.Capacity, len(configs))
+	err := r.each(ctx, len(configs), func(i int) (err error) {
+		found[i], err = r.findCapacity(ctx, names[i], configs[i])
+		return err
+	})
+	if ctx.Err() != nil {
+		return nil, bench.ErrInterrupted
+	}
+	return found, err
+}
+
+// capacitySearch raises the clients of one configuration until its throughput stops growing.
+type capacitySearch struct {
+	*runner
+	name   string
+	config bench.Config // of the probes, except for their clients and their length
+	probes []result.CapacityProbe
+}
+
+// findCapacity searches for the clients that saturate cfg. A probe that fails only ends the search, because the run
+// that follows reports any problem that does not come from the load.
+func (r *runner) findCapacity(ctx context.Context, name string, cfg bench.Config) (*result.Capacity, error) {
+	s := &capacitySearch{runner: r, name: name, config: withoutEvents(cfg), probes: []result.CapacityProbe{}}
+	found := &result.Capacity{Clients: max(cfg.FewestClients(), len(cfg.Generators))}
+	saturated, err := s.climb(ctx, found.Clients)
+	if !saturated {
+		found.AtLeast = err.Error()
+	}
+	if saturated && !isFatal(err) || errors.Is(err, errLongQueue) {
+		err = s.refine(ctx)
+	}
+	if isFatal(err) {
+		return nil, err
+	}
+	found.Probes = s.probes
+	if len(s.probes) > 0 {
+		found.Clients = s.chosen().Clients
+	}
+	if saturated && s.best().Limit == result.ResourceGenerator {
+		found.AtLeast = "the load generator was saturated first"
+	}
+	return found, nil
+}
+
+// isFatal reports whether the error of a probe leaves its search without a result.
+func isFatal(err error) bool {
+	_, incorrect := errors.AsType[*IncorrectProbe](err)
+	return incorrect || errors.Is(err, bench.ErrInterrupted)
+}
+
+// withoutEvents returns cfg for one run in a steady state, which leaves no files behind.
+func withoutEvents(cfg bench.Config) bench.Config {
+	cfg.Faults, cfg.Propose, cfg.Cold = nil, nil, false
+	cfg.Cluster = cfg.Cluster[:min(len(cfg.Cluster), cfg.Nodes)] // The other nodes would join later.
+	cfg.Saturate, cfg.Repeat = false, 0
+	cfg.Keep, cfg.Transcript = false, nil
+	return cfg
+}
+
+// climb multiplies the clients until the throughput stops growing or a probe fails, as one with more clients than
+// a run allows does. It reports whether the last step showed the cluster to be saturated. If not, err says why.
+func (s *capacitySearch) climb(ctx context.Context, clients int) (saturated bool, err error) {
+	best, wasFlat := 0.0, false
+	for ; ; clients *= clientStep {
+		p, err := s.probe(ctx, clients)
+		if err != nil {
+			return saturated, err
+		}
+		flat := p.Throughput < leastGrowth*best && !s.maySendInStep(p)
+		saturated = flat && p.Limit != result.ResourceClients
+		isCostly := time.Duration(p.Response) >= longResponse || s.virtual && clients*s.config.Inflight >= manyInFlight
+		if flat && wasFlat || saturated && isCostly {
+			return true, nil
+		}
+		// A live cluster whose responses miss their deadline can take minutes to drain, because clients send again.
+		isQueueing := p.Throughput < best*clientStep/2
+		if !s.virtual && isQueueing && clientStep*time.Duration(p.Response) > s.config.Timeout {
+			return false, errLongQueue
+		}
+		best, wasFlat = max(best, p.Throughput), flat
+	}
+}
+
+// maySendInStep reports whether the commands of a probe may have passed through the cluster together, which leaves
+// each resource idle for a part of the time. The throughput then levels off, but grows again with more batches.
+func (s *capacitySearch) maySendInStep(p result.CapacityProbe) bool {
+	cfg := &s.config
+	perBatch := max(1, min(cfg.Batch, cfg.BatchBytes/max(cfg.Size, 1)))
+	hasIdleTime := p.Limit == result.ResourceClients || s.virtual && p.Busy < result.Saturation
+	return hasIdleTime && p.Clients*cfg.Inflight < pipelineBatches*perBatch
+}
+
+// refine halves the step below the chosen probe. If the throughput falls after the best probe, the peak may lie in
+// the step above that one, so it is halved too.
+func (s *capacitySearch) refine(ctx context.Context) error {
+	best, chosen := s.best(), s.chosen()
+	if next := slices.Index(s.probes, best) + 1; next < len(s.probes) && !s.isClose(s.probes[next]) {
+		if _, err := s.probe(ctx, 2*best.Clients); err != nil {
+			return err
+		}
+	}
+	if chosen == s.probes[0] || !s.isClose(chosen) {
+		return nil
+	}
+	_, err := s.probe(ctx, chosen.Clients/2)
+	return err
+}
+
+func (s *capacitySearch) best() result.CapacityProbe {
+	return slices.MaxFunc(s.probes, func(a, b result.CapacityProbe) int { return cmp.Compare(a.Throughput, b.Throughput) })
+}
+
+func (s *capacitySearch) isClose(p result.CapacityProbe) bool {
+	return p.Throughput >= (1-result.CapacityMargin(s.virtual))*s.best().Throughput
+}
+
+// chosen returns the probe with the fewest clients that came close to the best one. It prefers one that its clients
+// did not limit, so that the final run shows the limit of the cluster.
+func (s *capacitySearch) chosen() result.CapacityProbe {
+	nearPeak := lists.Filter(s.probes, s.isClose)
+	showsLimit := func(p result.CapacityProbe) bool { return p.Limit != result.ResourceClients }
+	return *cmp.Or(lists.Find(nearPeak, showsLimit), &nearPeak[0])
+}
+
+// probe measures a number of clients, and adds the result to the probes.
+func (s *capacitySearch) probe(ctx context.Context, clients int) (result.CapacityProbe, error) {
+	at := lists.Count(s.probes, func(p result.CapacityProbe) bool { return p.Clients < clients })
+	var expected result.CapacityProbe
+	if at > 0 {
+		expected = s.probes[at-1]
+		expected.Response *= 2 // It grows by a factor between 1 and clientStep.
+	}
+	duration := probeLength(&s.config, expected)
+	p, err := s.measure(ctx, clients, duration)
+	// Only the first probe has nothing to estimate its length from.
+	if needed := probeLength(&s.config, p); err == nil && at == 0 && needed > clientStep*duration {
+		p, err = s.measure(ctx, clients, needed)
+	}
+	if err == nil && s.mayBeCold(p) {
+		p, err = s.measure(ctx, clients, 2*duration)
+	}
+	if err == nil {
+		s.probes = slices.Insert(s.probes, at, p)
+	}
+	return p, err
+}
+
+// mayBeCold reports whether a live probe is worth repeating before it counts as flat. The first run with more clients
+// pays for touching new memory, which can halve the throughput of a short run.
+func (s *capacitySearch) mayBeCold(p result.CapacityProbe) bool {
+	if s.virtual || len(s.probes) == 0 || time.Duration(p.Response) >= longResponse {
+		return false
+	}
+	hasMostClients := p.Clients > s.probes[len(s.probes)-1].Clients
+	return hasMostClients && p.Throughput < leastGrowth*s.best().Throughput
+}
+
+// measure executes one probe. Its errors are worded for [result.Capacity.AtLeast], unless they are fatal.
+func (s *capacitySearch) measure(ctx context.Context, clients int, duration time.Duration) (p result.CapacityProbe, _ error) {
+	cfg := s.config
+	cfg.Clients, cfg.Duration, cfg.Warmup = clients, duration, duration/warmupDivisor
+	load := "--clients " + workload.Count(uint64(clients))
+	status := s.name + "  finding the peak: " + load
+	if len(s.probes) > 0 {
+		status += ", best so far " + workload.Count(uint64(s.best().Throughput)) + "/s"
+	}
+	file, err := s.executeFile(ctx, status, cfg)
+	_, lacksMemory := errors.AsType[*machine.MemoryError](err)
+	refusal, isRefused := errors.AsType[*config.FieldError](err)
+	switch {
+	case err == nil && file.Runs[0].Outcome() == result.OutcomeIncorrect:
+		return p, &IncorrectProbe{cfg, file}
+	case ctx.Err() != nil:
+		return p, bench.ErrInterrupted
+	case lacksMemory:
+		return p, fmt.Errorf("%s needs more memory than this machine has", load)
+	case isRefused:
+		return p, fmt.Errorf("%s is not possible (%w)", load, refusal)
+	case err != nil:
+		return p, fmt.Errorf("the probe with %s failed (%w)", load, err)
+	}
+	run := &file.Runs[0]
+	if run.Err() != nil || run.Latency.Response.Mean == nil {
+		return p, fmt.Errorf("the probe with %s has no valid result (%s)", load, cmp.Or(run.Reason(), "no response"))
+	}
+	p = result.CapacityProbe{
+		Clients: clients, Measured: run.Measured, Throughput: run.Throughput,
+		Response: *run.Latency.Response.Mean, Limit: run.Limit.Resource,
+		Busy: max(run.Limit.Utilization(), run.Limit.Waiting),
+	}
+	if run.Warned(result.WarnLoadGenerator) || run.Warned(result.WarnRouter) {
+		p.Limit = result.ResourceGenerator
+	}
+	return p, nil
+}

@@ -1,0 +1,144 @@
+package wording
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/cost"
+	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/workload"
+)
+
+// Peak is a protocol, a side or a point whose clients --clients max chose.
+type Peak struct {
+	Limited
+	Search *result.Capacity
+	Style  doc.Style
+
+	// Throughputs and Responses hold the throughput and the mean response time of each valid run after the search.
+	Throughputs, Responses []float64
+}
+
+// isMeasured reports whether the runs after the search show the peak. With faults or a cold start, only the probes do.
+func (p Peak) isMeasured() bool {
+	return len(p.Config.Faults) == 0 && !p.Config.Cold && len(p.Responses) > 0
+}
+
+// unsteadyShare is the share of its probe's throughput below which a peak is doubtful. The noise of a quiet machine
+// rarely explains such a difference.
+const unsteadyShare = 0.8
+
+// Peaks holds the peaks of a report. Its methods return empty blocks if there are none.
+type Peaks []Peak
+
+// PeaksOf returns the peaks of the sides that had a search. name names a side by its index.
+func PeaksOf(sides []result.Side, name func(int) string) (all Peaks) {
+	for i, s := range lists.Pointers(sides) {
+		if s.Capacity.Chosen() == nil || s.Good == 0 {
+			continue
+		}
+		cfg, _ := config.Read(s.Config) // A damaged one only changes the notes.
+		p := Peak{Limited: Limited{Name: name(i), Config: &cfg, Limit: s.Limit()}, Search: s.Capacity, Style: doc.Style(i + 1)}
+		for _, sample := range s.Samples {
+			if mean, known := sample.Values["response.mean"]; known {
+				p.Responses = append(p.Responses, mean)
+				p.Throughputs = append(p.Throughputs, sample.Values["throughput"])
+			}
+		}
+		all = append(all, p)
+	}
+	return all
+}
+
+// Table shows the chosen clients, and the response times at the peak and under a light load.
+func (all Peaks) Table() doc.Block {
+	if len(all) == 0 {
+		return nil
+	}
+	t := &doc.Table{
+		Title:   "At the peak",
+		Columns: []doc.Column{{}, {Name: "clients"}, {Name: doc.Keep("mean response")}, {Name: doc.Keep("under light load")}},
+	}
+	for _, p := range all {
+		response := p.Search.Chosen().Response
+		if p.isMeasured() {
+			response = stat.Summarize(p.Responses).Median
+		}
+		t.Rows = append(t.Rows, []doc.Cell{
+			doc.Words(p.Name),
+			{Value: float64(p.Search.Clients), Unit: doc.Whole},
+			{Value: response, Unit: doc.Nanoseconds},
+			{Value: p.Search.Probes[0].Response, Unit: doc.Nanoseconds},
+		})
+	}
+	return t
+}
+
+// Caveats says which peaks are only lower bounds or unsteady, and what a modelled peak is the capacity of.
+func (all Peaks) Caveats() doc.Facts {
+	var bounds, unsteady, models []string
+	for _, p := range lists.Filter(all, Peak.isMeasured) {
+		if probed := p.Search.Chosen().Throughput; stat.Summarize(p.Throughputs).Median < unsteadyShare*probed {
+			unsteady = append(unsteady,
+				"A probe of "+p.Name+" reached "+doc.Number(doc.FourDigits(probed))+"/s with the same clients, so its peak varies.")
+		}
+	}
+	bounded := lists.Filter(all, func(p Peak) bool { return p.Search.IsLowerBound() })
+	for _, g := range lists.GroupBy(bounded, func(p Peak) string { return p.Search.AtLeast }) {
+		names := doc.And(lists.Map(g.Values, func(p Peak) string { return p.Name }))
+		bounds = append(bounds, "The capacity of "+names+" may be higher, because "+OneLine(g.Key)+".")
+	}
+	simulated := lists.Filter(all, func(p Peak) bool { return p.Config.Work() != nil })
+	for _, g := range lists.GroupBy(simulated, func(p Peak) string { return p.Config.Cost }) {
+		models = append(models, whoseCapacity(g.Values))
+	}
+	return slices.Concat(LabeledLines("At least", doc.Doubt, bounds), LabeledLines("Unsteady", doc.Doubt, unsteady),
+		LabeledLines("Model", doc.Doubt, models))
+}
+
+// whoseCapacity says what the cost model that the peaks share describes.
+func whoseCapacity(peaks []Peak) string {
+	c := peaks[0].Config
+	network := "an assumed network interface"
+	if slices.ContainsFunc(peaks, func(p Peak) bool { return p.Limit.WhileServing().Is(result.ResourceInterface) }) {
+		network += fmt.Sprintf(" of %v", workload.Bandwidth(c.Work().Bandwidth))
+	}
+	if c.CostModel != nil || c.Cost != cost.Recommended {
+		return "This is the capacity of the costs in " + c.Cost + " with " + network + ", and not a measurement of a service."
+	}
+	return c.Cost + " describes the protocol cores of consbench with an empty state machine and " + network +
+		", and not a service such as etcd."
+}
+
+// Figure plots the response time of the probes against their throughput.
+func (all Peaks) Figure() doc.Block {
+	panel := doc.Panel{Y: doc.Axis{Title: "mean response time", Unit: doc.Nanoseconds, Scale: doc.Log}}
+	for _, p := range all {
+		curve := doc.Curve{Name: p.Name, Style: p.Style}
+		for i, probe := range p.Search.Probes {
+			text := fmt.Sprintf("%s: %s/s, %s",
+				doc.Plural(probe.Clients, "client"), doc.Number(doc.FourDigits(probe.Throughput)), doc.Duration(probe.Response))
+			if probe.Clients == p.Search.Clients {
+				curve.Mark = i + 1
+			}
+			curve.X, curve.Y = append(curve.X, probe.Throughput), append(curve.Y, probe.Response)
+			curve.Texts = append(curve.Texts, text)
+		}
+		if len(curve.X) > 1 {
+			panel.Curves = append(panel.Curves, curve)
+		}
+	}
+	if panel.Curves == nil {
+		return nil
+	}
+	return &doc.Figure{
+		Title: "Capacity", Heading: "mean response time against throughput", Extra: true,
+		Caption: "Each point is a short run without faults, with more clients than the one before. " +
+			"The marked point has the clients that were chosen for the measurement.",
+		X: doc.Axis{Title: "throughput", Unit: doc.PerSecond}, Panels: []doc.Panel{panel},
+	}
+}

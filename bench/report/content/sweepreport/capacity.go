@@ -1,0 +1,25 @@
+package sweepreport
+
+import (
+	"strings"
+
+	"github.com/consbench/consbench/bench/report/content/internal/wording"
+	"github.com/consbench/consbench/bench/result"
+)
+
+// peaksOf returns the peaks of the points of a sweep with --clients max.
+func peaksOf(s *result.Sweep) wording.Peaks {
+	var sides []result.Side
+	for _, c := range s.Curves {
+		curve := ""
+		if len(s.Curves) > 1 {
+			curve = s.CurveName(&c)
+		}
+		for _, p := range c.Points {
+			side := p.Side()
+			side.Name = strings.TrimSpace(curve + " " + s.Over[0].Setting + "=" + p.Value)
+			sides = append(sides, side)
+		}
+	}
+	return wording.PeaksOf(sides, func(i int) string { return sides[i].Name })
+}
