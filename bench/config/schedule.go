@@ -4,6 +4,7 @@ import (
 	"errors"
 	"runtime"
 
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/cost"
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/smr"
@@ -49,32 +50,39 @@ func (c *Config) ValidateFaults(all []fault.Fault, nodes int) error {
 // message that says what is missing.
 func (c *Config) missingForFaults() map[fault.Verb]string {
 	missing := map[fault.Verb]string{}
-	if c.Cost == "" {
-		missing[fault.CPUSlow] = "slowing a CPU needs a cost model; use --network sim with --cost, such as --cost " + cost.Recommended
-	}
-	if c.Storage != StorageDisk {
-		missing[fault.DiskCorrupt] = "logs in memory have no checksums to detect corruption; add --storage disk"
-	}
-	if c.Start != "" && runtime.GOOS == "windows" {
-		missing[fault.Pause] = "Windows cannot pause the servers of --start; use a crash instead"
-	}
-	for _, verb := range []fault.Verb{fault.PowerLoss, fault.DiskStall, fault.DiskSlow} {
-		switch ofPrograms := c.Network != NetworkSim && (c.Exec != "" || c.Start != ""); {
-		case ofPrograms && runtime.GOOS != "linux":
-			missing[verb] = "only Linux lets consbench intercept the syncs of a program; use a crash or a pause instead"
-		case ofPrograms && c.Exec != "" && c.Storage != StorageDisk:
-			missing[verb] = "the nodes of --exec are told to sync only with --storage disk; add that flag"
+	for _, verb := range fault.Verbs() {
+		if text := c.missingFor(verb); text != "" {
+			missing[verb] = text
 		}
 	}
-	needsCommand := func(verb fault.Verb, command, example string) {
-		if len(c.Endpoints) > 0 && command == "" {
-			missing[verb] = "an external cluster needs shell commands for this fault, such as " + example
-		}
-	}
-	needsCommand(fault.Crash, c.Service.Kill, "--kill 'docker kill {node}' --restart 'docker start {node}'")
-	needsCommand(fault.Pause, c.Service.Pause, "--pause 'docker pause {node}' --resume 'docker unpause {node}'")
-	needsCommand(fault.Isolate, c.Service.Disconnect, "--disconnect COMMAND --reconnect COMMAND")
 	return missing
+}
+
+// missingFor returns the message of [Config.missingForFaults] for one verb, or "".
+func (c *Config) missingFor(verb fault.Verb) string {
+	const needsCommands = "an external cluster needs shell commands for this fault, such as "
+	needs, external := verb.Needs(), len(c.Endpoints) > 0
+	ofPrograms := c.Network != NetworkSim && (c.Exec != "" || c.Start != "")
+	interceptsSyncs := ofPrograms && (verb.LosesPower() || needs == capability.SlowDisks)
+	switch {
+	case needs == capability.Crashes && external && c.Service.Kill == "":
+		return needsCommands + "--kill 'docker kill {node}' --restart 'docker start {node}'"
+	case needs == capability.Pauses && external && c.Service.Pause == "":
+		return needsCommands + "--pause 'docker pause {node}' --resume 'docker unpause {node}'"
+	case needs == capability.Isolation && external && c.Service.Disconnect == "":
+		return needsCommands + "--disconnect COMMAND --reconnect COMMAND"
+	case needs == capability.Pauses && c.Start != "" && runtime.GOOS == "windows":
+		return "Windows cannot pause the servers of --start; use a crash instead"
+	case needs == capability.CostModels && c.Cost == "":
+		return "slowing a CPU needs a cost model; use --network sim with --cost, such as --cost " + cost.Recommended
+	case verb == fault.DiskCorrupt && c.Storage != StorageDisk:
+		return "logs in memory have no checksums to detect corruption; add --storage disk"
+	case interceptsSyncs && runtime.GOOS != "linux":
+		return "only Linux lets consbench intercept the syncs of a program; use a crash or a pause instead"
+	case interceptsSyncs && c.Exec != "" && c.Storage != StorageDisk:
+		return "the nodes of --exec are told to sync only with --storage disk; add that flag"
+	}
+	return ""
 }
 
 // nameRegions replaces alternative spellings of regions in faults with the topology's names.

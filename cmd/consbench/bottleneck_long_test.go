@@ -63,6 +63,7 @@ func TestIntegrationLiveBottlenecks(t *testing.T) {
 		"--network tcp --clients 1":       {result.ResourceClients},
 		"--network inproc --clients 1024": processors,
 		"--network tcp --storage disk --fsync always --batch 1 --clients 16 --fault 'disk slow 10ms all at 0s' --dir " + t.TempDir(): {result.ResourceDisk},
+		"--network tcp --rate 2k/s --fault 'slow 1Mbit/s leader at 400ms'":                                                           {result.ResourceLink},
 		"--network tcp --bandwidth 1Mbit/s": {result.ResourceLink},
 	} {
 		path := filepath.Join(t.TempDir(), "result.json")
