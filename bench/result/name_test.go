@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/synctime"
@@ -80,7 +81,9 @@ func eachFieldChanges[T any](t *testing.T, base T, ignored string, name func(T) 
 		value := map[reflect.Kind]string{reflect.Bool: "true", reflect.String: `"x"`, reflect.Slice: `["x"]`, reflect.Pointer: "{}"}[field.Type.Kind()]
 		v := reflect.ValueOf(&c).Elem().Field(i)
 		switch {
-		case value == "" || field.Type == reflect.TypeFor[*float64]():
+		case field.Name == "ClientsByProtocol":
+			value = `{"raft":78}`
+		case value == "" || field.Type == reflect.TypeFor[*float64]() || field.Type == reflect.TypeFor[*time.Duration]():
 			value = "77"
 		case field.Type == reflect.TypeFor[*synctime.Distribution]():
 			value = `"1ms-5ms"`

@@ -123,7 +123,7 @@ func (all Peaks) Figure() doc.Block {
 			text := fmt.Sprintf("%s: %s/s, %s",
 				doc.Plural(probe.Clients, "client"), doc.Number(doc.FourDigits(probe.Throughput)), doc.Duration(probe.Response))
 			if probe.Clients == p.Search.Clients {
-				curve.Mark = i + 1
+				curve.Mark, text = i+1, "chosen, "+text
 			}
 			curve.X, curve.Y = append(curve.X, probe.Throughput), append(curve.Y, probe.Response)
 			curve.Texts = append(curve.Texts, text)
@@ -137,8 +137,7 @@ func (all Peaks) Figure() doc.Block {
 	}
 	return &doc.Figure{
 		Title: "Capacity", Heading: "mean response time against throughput", Extra: true,
-		Caption: "Each point is a short run without faults, with more clients than the one before. " +
-			"The marked point has the clients that were chosen for the measurement.",
+		Caption: "Each point is a short run without faults, with more clients than the one before.",
 		X: doc.Axis{Title: "throughput", Unit: doc.PerSecond}, Panels: []doc.Panel{panel},
 	}
 }
