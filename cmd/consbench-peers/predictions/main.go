@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/async"
 	"github.com/consbench/consbench/cmd/consbench-peers/program"
@@ -39,7 +40,7 @@ func (p placement) command(name string, flags ...string) []string {
 
 func (p placement) start() string { return fmt.Sprintf("--start=etcd:%d", len(p.regions)) }
 
-// clusters is the number of etcd clusters whose failovers are measured side by side.
+// clusters is the number of etcd clusters that are measured side by side.
 const clusters = 3
 
 // measurements are the results that the page shows.
@@ -54,19 +55,33 @@ func main() {
 	out := flag.String("o", "etcd.md", "the `page` whose tables are replaced")
 	duration := flag.Duration("d", 15*time.Second, "length of the run in each placement")
 	trials := flag.Int("trials", 34, "number of failovers in each of three clusters")
+	only := flag.String("only", "", "the `part` to measure: disks or regions (default both)")
 	flag.Parse()
 	if flag.NArg() > 0 || *path == "" {
 		fmt.Fprintln(os.Stderr, "predictions: -program PATH is required, and positional arguments are not accepted")
 		os.Exit(2)
 	}
-	if err := updatePage(*out, func() (*measurements, error) { return measure(*path, *duration, *trials) }); err != nil {
-		fmt.Fprintln(os.Stderr, "predictions:", err)
-		os.Exit(1)
+	parts := map[string]func() ([]doc.Section, error){
+		"disks":   func() ([]doc.Section, error) { return measureDisks(*path) },
+		"regions": func() ([]doc.Section, error) { return measureRegions(*path, *duration, *trials) },
+	}
+	if *only != "" && parts[*only] == nil {
+		fmt.Fprintf(os.Stderr, "predictions: -only %q is not disks or regions\n", *only)
+		os.Exit(2)
+	}
+	for name, measure := range parts {
+		if *only != "" && *only != name {
+			continue
+		}
+		if err := updatePage(*out, name, measure); err != nil {
+			fmt.Fprintln(os.Stderr, "predictions:", err)
+			os.Exit(1)
+		}
 	}
 }
 
-// measure runs all commands. Only the machine's fsync latency passes from a real run to its prediction.
-func measure(path string, duration time.Duration, trials int) (*measurements, error) {
+// measureRegions runs the placements. Only the machine's fsync latency passes from a real run to its prediction.
+func measureRegions(path string, duration time.Duration, trials int) ([]doc.Section, error) {
 	m := &measurements{predicted: make([]result.File, len(placements)), actual: make([]result.File, len(placements))}
 	run := func(into any, args []string, more ...string) error {
 		return program.Result(path, "", into, slices.Concat(args, more)...)
@@ -92,5 +107,8 @@ func measure(path string, duration time.Duration, trials int) (*measurements, er
 	async.Each(errs, func(i int, _ error) {
 		errs[i] = run(&m.actualFailovers[i], args, placements[0].start(), "--trials", strconv.Itoa(trials), "--seed", strconv.Itoa(i+1))
 	})
-	return m, errors.Join(errs...)
+	if err := errors.Join(errs...); err != nil {
+		return nil, err
+	}
+	return m.sections(), nil
 }

@@ -17,33 +17,40 @@ import (
 	"github.com/consbench/consbench/cmd/consbench-peers/program"
 )
 
-// marker precedes the generated part of the page.
-const marker = "<!-- make etcd writes the rest of this page. -->\n"
+// endMarker follows each generated part of the page.
+const endMarker = "\n<!-- end -->\n"
 
-// updatePage replaces what follows the marker in a page.
-func updatePage(path string, measure func() (*measurements, error)) error {
+// updatePage replaces one generated part of a page.
+func updatePage(path, part string, measure func() ([]doc.Section, error)) error {
 	page, err := os.ReadFile(path)
 	if err != nil {
 		return err
 	}
-	introduction, _, found := strings.Cut(string(page), marker)
+	marker := "<!-- make etcd ONLY=" + part + " -->\n"
+	before, rest, _ := strings.Cut(string(page), marker)
+	_, after, found := strings.Cut(rest, endMarker)
 	if !found {
-		return fmt.Errorf("%s lacks the line %q", path, marker)
+		return fmt.Errorf("%s lacks the lines %q and %q", path, marker, endMarker)
 	}
-	m, err := measure()
+	sections, err := measure()
 	if err != nil {
 		return err
 	}
-	text, err := program.Markdown("etcd", &doc.Document{Sections: []doc.Section{
-		{Title: "Median response time", Blocks: []doc.Block{m.responses()}},
-		{Title: "Time from a crash to the first commit", Blocks: []doc.Block{m.failovers(), doc.Labeled("Warnings", m.warnings()...)}},
-		content.MeasuredOn(&m.actual[0].Environment, nil),
-	}})
+	text, err := program.Markdown("etcd", &doc.Document{Sections: sections})
 	if err != nil {
 		return err
 	}
 	_, withoutTitle, _ := strings.Cut(text, "\n")
-	return atomicfile.WriteFile(path, []byte(introduction+marker+withoutTitle))
+	subsections := strings.ReplaceAll(withoutTitle, "\n## ", "\n### ")
+	return atomicfile.WriteFile(path, []byte(before+marker+subsections+endMarker+after))
+}
+
+func (m *measurements) sections() []doc.Section {
+	return []doc.Section{
+		{Title: "Median response time", Blocks: []doc.Block{m.responses()}},
+		{Title: "Time from a crash to the first commit", Blocks: []doc.Block{m.failovers(), doc.Labeled("Warnings", m.warnings()...)}},
+		content.MeasuredOn(&m.actual[0].Environment, nil),
+	}
 }
 
 func milliseconds(ns float64) doc.Cell { return doc.Words(fmt.Sprintf("%.1f ms", ns/1e6)) }
