@@ -24,7 +24,7 @@ protocol too, unless you name one with --protocol.`
 
 const adviseExamples = `  consbench advise --topology regions.csv --sync-latency 2ms
   consbench advise --topology wan5 --protocol raft         # for Consul
-  consbench advise --like etcd --topology zones.csv --sync-latency metrics.txt
+  consbench advise --like etcd --topology regions.csv --sync-latency fio.json
   consbench advise --topology 'rome oslo 45ms; rome bonn 20ms; oslo bonn 30ms'
   consbench advise --topology wan9 --client-regions eu-west-1 --loss 0.1%
   consbench advise --topology wan9 --mix ycsb-b --read-mode lease

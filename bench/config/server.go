@@ -55,7 +55,7 @@ var serverSettings = Settings{
 		Name: "disk-bandwidth", Group: GroupServer, Key: "storage.bandwidth",
 		Help:    "write bandwidth of each replica's disk, such as 125MB/s; it selects --storage disk",
 		Example: "125MB/s", Default: "0", DefaultHelp: "unlimited",
-		Field: func(c *Config) any { return (*workload.Bandwidth)(&c.DiskBandwidth) },
+		Field: func(c *Config) any { return byteRate{(*workload.Bandwidth)(&c.DiskBandwidth)} },
 		Needs: needs(capability.ServerModels),
 	},
 	{
@@ -173,6 +173,16 @@ func (c *Config) validateServer(v *validation) {
 	if d := c.ClientDelay; d != nil {
 		v.refuse(*d < 0 || *d > time.Minute, "client-delay", "%v is out of range: use 0s to 1m", workload.FormatDuration(*d))
 	}
+}
+
+// byteRate is a bandwidth that is printed in bytes, as is usual for disks.
+type byteRate struct{ *workload.Bandwidth }
+
+func (v byteRate) String() string {
+	if *v.Bandwidth == 0 {
+		return "0"
+	}
+	return workload.Size(*v.Bandwidth).String() + "/s"
 }
 
 // optionalDuration is a duration for which 0s differs from no value.

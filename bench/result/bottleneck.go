@@ -127,7 +127,7 @@ func (b *Bottleneck) Name() string {
 		return fmt.Sprintf("%s link of %v", whose, workload.Bandwidth(b.Amount))
 	case ResourceDisk:
 		if b.Amount > 0 {
-			return fmt.Sprintf("the disks of %v", workload.Bandwidth(b.Amount))
+			return fmt.Sprintf("the disks of %v/s", workload.Size(b.Amount))
 		}
 		return "the disks"
 	case ResourceOutage:

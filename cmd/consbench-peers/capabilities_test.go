@@ -93,6 +93,8 @@ var settingUses = map[string]string{
 	"q1":               "--q1 3",
 	"alpha":            "--alpha 8 --fault remove follower at 50ms",
 	"sync-latency":     "--sync-latency 100us --storage memory",
+	"blocking-sync":    "--blocking-sync true --sync-latency 100us --storage memory",
+	"db-sync-interval": "--db-sync-interval 100ms --sync-latency 100us --storage memory",
 	"jitter":           "--jitter 100us --delay 1ms",
 	"cores":            "--cores 2 --cost epyc",
 	"election-timeout": "--election-timeout 500ms-1s",
