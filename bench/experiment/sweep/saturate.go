@@ -121,16 +121,15 @@ func withoutEvents(cfg bench.Config) bench.Config {
 // climb multiplies the clients until the throughput stops growing or a probe fails, as one with more clients than
 // a run allows does. It reports whether the last step showed the cluster to be saturated. If not, err says why.
 func (s *capacitySearch) climb(ctx context.Context, clients int) (saturated bool, err error) {
-	best, wasFlat := 0.0, false
+	best := 0.0
 	for ; ; clients *= clientStep {
 		p, err := s.probe(ctx, clients)
 		if err != nil {
 			return saturated, err
 		}
 		flat := p.Throughput < leastGrowth*best && !s.maySendInStep(p)
-		saturated = flat && p.Limit != result.ResourceClients
 		isCostly := time.Duration(p.Response) >= longResponse || s.virtual && clients*s.config.Inflight >= manyInFlight
-		if flat && wasFlat || saturated && isCostly {
+		if flat && (saturated || isCostly) {
 			return true, nil
 		}
 		// A live cluster whose responses miss their deadline can take minutes to drain, because clients send again.
@@ -138,7 +137,7 @@ func (s *capacitySearch) climb(ctx context.Context, clients int) (saturated bool
 		if !s.virtual && isQueueing && clientStep*time.Duration(p.Response) > s.config.Timeout {
 			return false, errLongQueue
 		}
-		best, wasFlat = max(best, p.Throughput), flat
+		best, saturated = max(best, p.Throughput), flat
 	}
 }
 
@@ -148,7 +147,8 @@ func (s *capacitySearch) maySendInStep(p result.CapacityProbe) bool {
 	cfg := &s.config
 	perBatch := max(1, min(cfg.Batch, cfg.BatchBytes/max(cfg.Size, 1)))
 	hasIdleTime := p.Limit == result.ResourceClients || s.virtual && p.Busy < result.Saturation
-	return hasIdleTime && p.Clients*cfg.Inflight < pipelineBatches*perBatch
+	isLate := time.Duration(p.Response) > cfg.Timeout // A gain that needs still longer queues is of no use.
+	return hasIdleTime && !isLate && p.Clients*cfg.Inflight < pipelineBatches*perBatch
 }
 
 // refine halves the step below the chosen probe. If the throughput falls after the best probe, the peak may lie in

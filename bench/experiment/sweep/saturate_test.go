@@ -131,7 +131,7 @@ func drawLimited(rng *rand.Rand, protocol string, scarce result.Resource) (cfg b
 		switch protocol {
 		case "mencius", "epaxos": // Each replica sends its share of the commands.
 			capacity *= float64(cfg.Nodes)
-		case "paxos": // It decides one entry at a time, so its links rest for two round trips after each.
+		case "paxos": // Its links can be idle between its phases, so the formula is only an upper bound.
 			capacity = 0
 		}
 	case result.ResourceApply:
