@@ -79,7 +79,9 @@ func (g *periodDiagnoser) causeOfGaps(p *result.Period, down []measure.Gap) *res
 		return impact != fault.Harmless && impact != fault.Impairs && d.mayCause(f, overall)
 	}
 	simulated := d.Config.Network == config.NetworkSim // Real CPUs can be busy with retries during any outage.
-	if b := d.busiest(); b.Busy >= heldBack && simulated && !slices.ContainsFunc(d.injected(), blocks) {
+	b := d.busiest()
+	responsesWaited := b.Is(result.ResourceGenerator) && b.Busy >= exhausted // A modelled one works only on responses.
+	if simulated && b.Busy >= heldBack && (responsesWaited || !slices.ContainsFunc(d.injected(), blocks)) {
 		return d.complete(b)
 	}
 	return d.complete(result.Bottleneck{Resource: result.ResourceOutage})
