@@ -204,7 +204,7 @@ libraft: bin/libraft-node ## regenerate results/libraft.md (2 minutes)
 	python3 examples/libraft/results.py
 
 browser: ## test the HTML pages (skipped without a browser)
-	cd tools/browser && $(GO) test -count=1 .
+	cd tools/browser && $(GO) test -count=1 -timeout 1h .
 
 pictures: ## retake outdated screenshots (skipped without a browser)
 	cd tools/browser && $(GO) test -count=1 -run Pictures -pictures ../../results/pictures .

@@ -73,6 +73,7 @@ func allParts() []part {
 		{"measurements/groups", "bench/internal/crosscheck", "TestGroupMeasurements", sampleFlags, 5000, 1000},
 		{"measurements/bottleneck", systemTests, "TestBottleneckByIntervention", sampleFlags, 1000, 100},
 		{"measurements/queue", systemTests, "TestQueue", "-cost.samples 4000000", 1, 1},
+		{"capacity", "bench/experiment/sweep", "TestCapacityOfDrawnSimulations", sampleFlags, 200, 15},
 		{"compare", "cmd/consbench", "TestLongComparisonProperties", sampleFlags, 250, 10},
 	}...)
 }
