@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // soak holds the options of one invocation.
@@ -94,7 +96,11 @@ func (s *soak) build(ctx context.Context, scratch string) (map[string]binary, er
 func (s *soak) plan(binaries map[string]binary) ([]*shard, error) {
 	var shards []*shard
 	firstPart := s.first / seedsPerCommit % uint64(len(s.parts))
-	for _, p := range slices.Concat(s.parts[firstPart:], s.parts[:firstPart]) {
+	rotated := slices.Concat(s.parts[firstPart:], s.parts[:firstPart])
+	// A part without seeds cannot be divided, and would delay the first shards of the others by minutes.
+	divisible := lists.Filter(rotated, func(p part) bool { return p.seeds > 1 })
+	whole := lists.Filter(rotated, func(p part) bool { return p.seeds == 1 })
+	for _, p := range slices.Concat(divisible, whole) {
 		for offset := 0; offset < p.seeds; offset += p.shardSeeds(offset) {
 			next := &shard{
 				part:   p,
