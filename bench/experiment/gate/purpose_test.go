@@ -73,6 +73,8 @@ var purposes = map[string][]purpose{
 	"group-commit":     {has("records/sync>=1"), has("response.p50<=20ms")},
 	"small-window":     {limitedBy(result.ResourceWindow)},
 	"busy-apply":       {limitedBy(result.ResourceApply)},
+	"busy-disk":        {limitedBy(result.ResourceDisk)},
+	"like-etcd":        {has("response.p50>=10ms")},
 	"busy-cpu":         {usesCostModel},
 	"busy-interface":   {usesCostModel},
 	"shared-cpu":       {usesCostModel},
