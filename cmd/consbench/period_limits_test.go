@@ -96,3 +96,10 @@ func TestBottleneckNamesTheDisk(t *testing.T) {
 	runLine(t, 0, run+"--rate 200/s --blocking-sync --sync-latency 100us --fault 'disk slow 20ms leader at 0s'", syncs)
 	lacks(t, runLine(t, 0, run+"--rate 200/s --blocking-sync --sync-latency 500us"), syncs)
 }
+
+// TestDistantGroupsHaveNoOutage has so few commands that each response of a group ends a gap.
+func TestDistantGroupsHaveNoOutage(t *testing.T) {
+	const load = "run -p multipaxos --groups 20 --topology wan5 --rate 17/s -d 4s --warmup 0s "
+	lacks(t, runLine(t, 0, load+"--fault 'delay 1ms node 2 at 1s for 300ms'", "BOTTLENECK the offered rate"), "outage")
+	runLine(t, 0, load+"--fault 'crash node 2 at 1s'", "BOTTLENECK an outage")
+}

@@ -109,6 +109,11 @@ func (r *Run) spans(operations []result.Operation, gaps *measure.Outages, shorte
 	scheduled, unique = boundaries(scheduled, length), boundaries(unique, length)
 
 	least := max(min(smr.Time(r.Config.ElectionMin)/2, certainOutage), 2*shortest)
+	if r.Groups.Many() && r.Config.Topology != "" {
+		// A group with few commands is silent for a whole response time. For a distant client, that is a round trip to
+		// the leader and one to its quorum, which is far more than the shortest response of any group.
+		least = max(least, 2*smr.Time(r.Config.Trip()))
+	}
 	outages := outagesAmong(gaps, scheduled, least)
 	ends := lists.Map(outages, func(g measure.Gap) smr.Time { return g.To })
 	starts := boundaries(slices.Concat(scheduled, ends), length)
@@ -197,7 +202,7 @@ const (
 func outagesAmong(gaps *measure.Outages, scheduled []smr.Time, least smr.Time) (joined []measure.Gap) {
 	var outages []measure.Gap
 	interval := func(g measure.Gap) int { return passed(scheduled, g.To-1) }
-	for _, group := range lists.GroupBy(gaps.Gaps(least/2), interval) {
+	for _, group := range lists.GroupBy(outermost(gaps.Gaps(least/2)), interval) {
 		usual := usualGap(group.Values)
 		for _, g := range group.Values {
 			if g.Length() >= least && g.Length() > 2*usual {
@@ -214,6 +219,18 @@ func outagesAmong(gaps *measure.Outages, scheduled []smr.Time, least smr.Time) (
 		}
 	}
 	return joined
+}
+
+// outermost sorts gaps, and returns those that do not lie within another. Only several groups have nested gaps. They
+// must not affect the outages, because the workers do not keep all of them.
+func outermost(gaps []measure.Gap) (outer []measure.Gap) {
+	slices.SortFunc(gaps, func(a, b measure.Gap) int { return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(b.To, a.To)) })
+	for _, g := range gaps {
+		if len(outer) == 0 || g.To > outer[len(outer)-1].To {
+			outer = append(outer, g)
+		}
+	}
+	return outer
 }
 
 // usualGap returns the length of the gap of rank [usualRank], or 0 if there are fewer. It skips a gap that overlaps

@@ -53,8 +53,9 @@ func TestGroupMeasurements(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a simulation gives the race detector nothing to find")
 	}
-	const earlyOutage = 1102 // A group of a closed loop loses its leader before its first response.
-	for _, seed := range append(seeds.Seeds(seeds.Size(4, 60)), earlyOutage) {
+	const earlyOutage = 1102       // A group of a closed loop loses its leader before its first response.
+	const nestedGaps = 44519700035 // Gaps that lie within others decided where an outage ended.
+	for _, seed := range append(seeds.Seeds(seeds.Size(4, 60)), earlyOutage, nestedGaps) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			flags := drawGroups(seed)
 			cfg, err := configure(flags)

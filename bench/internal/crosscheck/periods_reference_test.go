@@ -61,14 +61,24 @@ func (r *recording) periodOutages(scheduled []int64) (outages []span) {
 	}
 	slices.SortStableFunc(gaps, func(a, b gap) int { return cmp.Compare(b.length(), a.length()) })
 	least := max(min(int64(r.cfg.ElectionMin)/2, 100e6), 2*r.shortestResponse())
+	if r.cfg.Groups > 1 && r.cfg.Topology != "" {
+		least = max(least, 2*int64(r.cfg.Trip()))
+	}
+	isNested := func(g gap) bool {
+		contains := func(other gap) bool { return other.span != g.span && other.from <= g.from && g.to <= other.to }
+		return slices.ContainsFunc(gaps, contains)
+	}
 	for _, g := range gaps {
 		if g.length() < least {
 			break
 		}
+		if isNested(g) {
+			continue
+		}
 		var longest []span // of the gaps that end between the same two scheduled times
 		for _, other := range gaps {
 			sameInterval := !between(scheduled, min(g.to, other.to), max(g.to, other.to))
-			if len(longest) < 4 && sameInterval && !slices.ContainsFunc(longest, other.overlaps) {
+			if len(longest) < 4 && sameInterval && !slices.ContainsFunc(longest, other.overlaps) && !isNested(other) {
 				longest = append(longest, other.span)
 			}
 		}
