@@ -102,7 +102,7 @@ func (g *periodDiagnoser) whileServing(p *result.Period, times []measure.Gap, du
 	d := g.diagnosisOf(p, times)
 	d.keptUp = float64(p.Completed) >= exhausted*due
 	onTheirWay := due * float64(g.unqueued) * float64(len(times)) / d.serving // at most, at the ends of the spans
-	d.overloaded = hasBacklog && float64(p.Completed) < overload.KeepsUp*(due-onTheirWay)-1
+	d.overloaded = hasBacklog && float64(p.Completed) < float64(overload.KeepsUp*(due-onTheirWay))-1
 	return during(d.complete(d.decide()), times)
 }
 
