@@ -139,8 +139,8 @@ func TestStoredScenario(t *testing.T) {
 func TestStoredDefinitions(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "now.json")
-	// Without jitter nothing is random, so one seed gives verdicts.
-	succeeds(t, "run", "--cost", "example", "--delay", "1ms", "-d", "300ms", "--warmup", "100ms", "--clients", "8", "--quiet", "-o", path)
+	// Without jitter nothing is random, so one seed gives verdicts. Throughput is ranked only if the cluster limits it.
+	succeeds(t, "run", "--apply-latency", "1ms", "--delay", "1ms", "-d", "300ms", "--warmup", "100ms", "--clients", "8", "--quiet", "-o", path)
 	now, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
