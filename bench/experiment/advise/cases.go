@@ -144,6 +144,9 @@ func (a *advisor) rival() {
 	a.failure(r.Crash, "simulating a crash with "+a.Rival.Name, withTimers(own, heartbeat, a.factor), withLeader.crash(), seeds)
 }
 
+// rangeSeeds give a range of outages that a further run misses with a probability of 2/(rangeSeeds+1), which is 5%.
+const rangeSeeds = 39
+
 // etcd starts to simulate the recommendation as etcd would run it, unless the other runs already do.
 func (a *advisor) etcd() {
 	mode := a.base.ReadMode
@@ -158,5 +161,5 @@ func (a *advisor) etcd() {
 	}
 	a.advice.Etcd = new(result.AdvisedEtcd)
 	a.respond(&a.advice.Etcd.Usual, "predicting etcd", own...)
-	a.failure(&a.advice.Etcd.Crash, "predicting a crash of etcd", own, withLeader.crash(), seeds)
+	a.failure(&a.advice.Etcd.Crash, "predicting a crash of etcd", own, withLeader.crash(), rangeSeeds)
 }
