@@ -79,9 +79,6 @@ type row struct {
 
 // settingUses has the flags for the settings whose example is not enough, or names something outside the test.
 var settingUses = map[string]string{
-	"blocking-sync":    "--blocking-sync true --sync-latency 1ms",
-	"db-sync-interval": "--db-sync-interval 100ms --sync-latency 1ms",
-
 	"cluster":          "--cluster {nodes}",
 	"load":             "--load {generator}",
 	"listen":           "--listen {listen} --network tcp",
