@@ -203,7 +203,14 @@ func (a *advisor) respond(into *result.AdvisedRun, now string, settings ...strin
 	if r := a.advice.Reads; r != nil && r.Share < 1 {
 		commands = min(max(commands, tailSamples/min(r.Share, 1-r.Share)), mostSamples)
 	}
-	a.run(into, now, latencies, slices.Concat(settings, []string{"duration", a.atLeast(commands, a.steady), "repeat", strconv.Itoa(a.responseSeeds)})...)
+	length := a.steady
+	predictsEtcd := a.advice.Etcd != nil && into == &a.advice.Etcd.Usual
+	if a.base.DatabaseSync > 0 || predictsEtcd {
+		// With a database, responses pause for up to three syncs. That must be at most 2% of a run.
+		const leastSyncs = 150
+		length = max(length, (leastSyncs * a.base.SyncLatency).Round(time.Second))
+	}
+	a.run(into, now, latencies, slices.Concat(settings, []string{"duration", a.atLeast(commands, length), "repeat", strconv.Itoa(a.responseSeeds)})...)
 }
 
 // sideOf returns the runs of cfg as a side of a comparison.

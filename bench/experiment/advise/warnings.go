@@ -16,6 +16,9 @@ func (a *advisor) countWarnings() []result.CountedWarning {
 	for _, command := range slices.Sorted(maps.Keys(a.sides)) {
 		side := a.sides[command]
 		source := fmt.Sprintf("%s x%d", side.Name, side.Config.Nodes)
+		if side.Config.Like != a.base.Like {
+			source += " like " + side.Config.Like
+		}
 		if len(side.Config.Faults) > 0 {
 			source += " with a fault"
 		}
