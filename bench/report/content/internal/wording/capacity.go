@@ -138,6 +138,6 @@ func (all Peaks) Figure() doc.Block {
 	return &doc.Figure{
 		Title: "Capacity", Heading: "mean response time against throughput", Extra: true,
 		Caption: "Each point is a short run without faults, with more clients than the one before.",
-		X: doc.Axis{Title: "throughput", Unit: doc.PerSecond}, Panels: []doc.Panel{panel},
+		X:       doc.Axis{Title: "throughput", Unit: doc.PerSecond}, Panels: []doc.Panel{panel},
 	}
 }
