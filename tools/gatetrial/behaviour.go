@@ -55,13 +55,13 @@ var behaviourChanges = []change{
 	{
 		name: "slow-catch-up", area: raftArea, kind: roundTrip, harm: `catch.up`,
 		what: "a follower that is behind gets 4 KiB per round trip",
-		pairs: replace("raft/replicate.go", "if inFlight >= c.cfg.Inflight {", "if inFlight >= c.cfg.Inflight || p.next <= p.backlog && inFlight > 0 {") +
+		pairs: replace("raft/replicate.go", "if inFlight >= limit {", "if inFlight >= limit || p.next <= p.backlog && inFlight > 0 {") +
 			replace("raft/replicate.go", "run, next := c.log.w.Run(", "if lo <= p.backlog { limit = min(limit, 4096) }; run, next := c.log.w.Run("),
 	},
 	{
 		name: "small-window", area: raftArea, kind: roundTrip, harm: slowerAnswers,
 		what:  "at most 32 KiB are in flight to a follower",
-		pairs: replace("raft/replicate.go", "if inFlight >= c.cfg.Inflight {", "if inFlight >= min(c.cfg.Inflight, 32<<10) {"),
+		pairs: replace("raft/replicate.go", "if inFlight >= limit {", "if inFlight >= min(limit, 32<<10) {"),
 	},
 	{
 		name: "small-syncs", area: raftArea, kind: sync, harm: slowerAnswers,
