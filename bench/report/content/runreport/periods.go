@@ -37,7 +37,7 @@ func periodBlocks(named namedRun, limit int) []doc.Block {
 	for _, l := range latencies {
 		t.Columns = append(t.Columns, l.Column)
 	}
-	t.Columns = append(t.Columns, doc.Column{Name: "bottle\u00adneck", Words: true})
+	t.Columns = append(t.Columns, doc.Column{Name: "bottle\u00adneck", Words: true, Optional: 1})
 	sampled := false
 	for i := range shown {
 		p := &shown[i]
