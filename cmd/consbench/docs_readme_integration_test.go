@@ -13,6 +13,9 @@ import (
 // tableCommand matches the command in a row of the README's table of uses.
 var tableCommand = regexp.MustCompile("\\| `(consbench [^`]+)` \\|$")
 
+// commandWithAnswer matches a command in the README that is directly followed by a line of its output.
+var commandWithAnswer = regexp.MustCompile("(?m)^    (consbench .*\n)\n```\n(.*)\n```$")
+
 // copyCheckout copies the source into the current directory, and commits it on the branch main.
 const copyCheckout = `
 for name in go.mod go.sum .gitignore bench cmd docs examples netsim paxos raft; do cp -R "$CHECKOUT/$name" .; done
@@ -21,7 +24,7 @@ git add --all
 git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit --quiet --message=source
 `
 
-// TestIntegrationReadmeCommands runs the README's table of commands, as written and in order, in a new repository.
+// TestIntegrationReadmeCommands runs the README's commands as written. Those of its table run in a new repository.
 func TestIntegrationReadmeCommands(t *testing.T) {
 	installAsUser(t)
 	browser := t.TempDir()
@@ -33,6 +36,14 @@ func TestIntegrationReadmeCommands(t *testing.T) {
 	t.Setenv("PATH", browser+":"+os.Getenv("PATH"))
 	t.Setenv("TMPDIR", t.TempDir()) // The page of --open outlives the command.
 	dir := t.TempDir()
+	runGuideCommands(t, dir, "mkdir results\ncp -R \"$CHECKOUT/results/baseline\" results\n")
+	uses := commandWithAnswer.FindAllStringSubmatch(readPage(t, "README.md"), -1)
+	if len(uses) == 0 {
+		t.Error("README.md has no command with an answer")
+	}
+	for _, use := range uses {
+		mustMatch(t, runGuideCommands(t, dir, use[1]), regexp.QuoteMeta(use[2]))
+	}
 	runGuideCommands(t, dir, copyCheckout)
 
 	_, table, found := strings.Cut(readPage(t, "README.md"), "| To | Run |\n|---|---|\n")

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"math"
+	"slices"
 
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/content"
@@ -114,6 +115,7 @@ func page(all []outcome) *doc.Document {
 		}
 	}
 	top := doc.Section{}
+	top.Add(medianOutages(all))
 	top.Add(doc.Finding(fmt.Sprintf("The period of unavailability after a leader crash matches the simulation to within 15%% or 10 ms in %d of %s.", agreeing, doc.Plural(compared, "setup"))), facts)
 	top.Add(t, doc.Note("Times are medians with 95% confidence intervals. The unavailable column is the longest gap between acknowledgements at each crash; the other times are measured from the crash. "+
 		"Bold marks a time that differs from the simulation by more than both 15% and 10 ms."))
@@ -128,6 +130,23 @@ func page(all []outcome) *doc.Document {
 			"A kill is skipped if no leader is known at that moment, so a setup can have fewer of them. " +
 			"The live setups of consbench run at the same time, and etcd runs alone.")}},
 		content.MeasuredOn(&env, nil)}}
+}
+
+// medianOutages states the median outage of the simulation, and the range of those of the other setups.
+func medianOutages(all []outcome) doc.Finding {
+	outage := &stages[len(stages)-1]
+	var live []float64
+	for i := 1; i < len(all); i++ {
+		if median, _, _, n := all[i].median(outage); n > 0 {
+			live = append(live, median)
+		}
+	}
+	simulated, _, _, n := all[0].median(outage)
+	if n == 0 || len(live) == 0 {
+		return ""
+	}
+	return doc.Finding(fmt.Sprintf("After the leader crashes, the median outage is %s in simulation, and %s to %s in real time.",
+		doc.Duration(simulated), doc.Duration(slices.Min(live)), doc.Duration(slices.Max(live))))
 }
 
 // difference describes how much a setup differs from the simulation, and in which stage. It returns nil if
