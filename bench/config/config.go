@@ -70,7 +70,8 @@ type Config struct {
 	Check     string   `json:"check,omitempty"`      // linearizable or empty; a run with Keys is checked in either case
 	VerifyAll bool     `json:"verify_all,omitempty"` // verify every applied entry in a live run, as a simulation always does
 	Keys      int      `json:"keys"`
-	Size      int      `json:"size"`
+	Size      int      `json:"size"`              // of each payload; with Sizes, the largest one
+	Sizes     string   `json:"sizes,omitempty"`   // a range or weighted sizes in canonical form; empty means a single size
 	Payload   string   `json:"payload,omitempty"` // payload of each command: random or name
 	Propose   []string `json:"propose,omitempty"` // manual proposals in canonical form
 

@@ -311,6 +311,6 @@ func (c *Config) validateServiceKeyValue(v *validation, service *smr.ServiceType
 		return
 	}
 	v.refuse(c.Read != "", "read", "cannot be combined with --%s; remove --read, and choose the consistency with --read-mode", c.keyValueFlag())
-	v.refuse(c.Size < leastServiceValue, "size", "a key-value workload on an external cluster needs at least %dB, to store the version of each value", leastServiceValue)
+	v.refuse(c.SmallestSize() < leastServiceValue, "size", "a key-value workload on an external cluster needs at least %dB, to store the version of each value", leastServiceValue)
 	v.refuse(len(service.Reads) == 0, c.keyValueFlag(), "the external system has no reads; remove this setting")
 }

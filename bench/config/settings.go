@@ -180,20 +180,22 @@ func Canonical(setting, value string) string {
 
 // SplitSettings splits the settings of a side of a comparison, such as batch=1,heartbeat=20ms, at commas. The
 // value of a list, of exec or of fault goes on until the name of another setting, as in
-// client-regions=paris=3,oslo=1,batch=1.
+// client-regions=paris=3,oslo=1,batch=1. That of size goes on while sizes follow.
 func SplitSettings(text string) (settings []string) {
-	inList := false
+	inList, inSizes := false, false
 	for part := range strings.SplitSeq(text, ",") {
 		name, _, valued := CutSetting(part)
 		s := RunSettings.Find(name)
 		startsSetting := s != nil && (valued || s.IsSwitch())
-		if inList && !startsSetting {
+		isSize := strings.IndexAny(strings.TrimSpace(part), ".0123456789") == 0
+		if (inList && !startsSetting) || (inSizes && isSize) {
 			settings[len(settings)-1] += "," + part
 			continue
 		}
 		settings = append(settings, part)
 		allowsCommas := s != nil && (s.Value(new(Config)).Type() == "list" || name == "exec" || name == "fault")
 		inList = valued && allowsCommas
+		inSizes = valued && name == "size"
 	}
 	return settings
 }

@@ -120,9 +120,10 @@ func (c *Config) validateWorkload(v *validation) {
 	v.refuse(c.Keys < 0 || c.Keys > maxKeys, "keys", "%d is out of range: use 0 to %d", c.Keys, maxKeys)
 	v.refuse(c.Keys > 0 && c.Clients > maxKeyedClients,
 		"keys", "a run with keys supports at most %d clients, because it keeps the latest results of each one", maxKeyedClients)
-	v.refuse(c.Size < 0 || c.Size > maxPayload, "size", "%v is out of range: use 0B to 1MiB", workload.Size(c.Size))
+	c.validateSize(v)
 	v.refuse(c.Payload != "" && c.Payload != "random" && c.Payload != PayloadName, "payload", "%q is not random or name", c.Payload)
-	v.refuse(c.Payload == PayloadName && c.Size < workload.NamedSize, "size", "%v is too small for --payload name; use at least %v", workload.Size(c.Size), workload.Size(workload.NamedSize))
+	v.refuse(c.Payload == PayloadName && c.SmallestSize() < workload.NamedSize, "size",
+		"%v is too small for --payload name; use at least %v", workload.Size(c.SmallestSize()), workload.Size(workload.NamedSize))
 	v.refuse(c.Cold && c.Warmup != 0, "warmup", "%s cannot be combined with --cold-start, which measures from the start of the cluster", duration(c.Warmup))
 	v.refuse(c.Duration <= 0 || c.Duration > 24*time.Hour, "duration", "%s is out of range: use 1ns to 24h", duration(c.Duration))
 	v.refuse(c.Warmup < 0 || c.Warmup > time.Hour, "warmup", "%v is out of range: use 0s to 1h", duration(c.Warmup))

@@ -156,7 +156,7 @@ func WorkloadDifferences(a, b *Config) (names []string) {
 // Random reports whether the seed can affect the figures of a simulated run.
 func (c *Config) Random() bool {
 	randomNetwork := c.Jitter > 0 || c.Loss > 0
-	randomLoad := c.Keys > 0 || (c.Rate > 0 && c.Arrival != "constant")
+	randomLoad := c.Keys > 0 || c.Sizes != "" || (c.Rate > 0 && c.Arrival != "constant")
 	randomLeader := c.Cold || (c.Topology != "" && c.Leader == "")
 	return randomNetwork || randomLoad || randomLeader || len(c.Faults) > 0 || c.Proposers == "all"
 }

@@ -37,6 +37,9 @@ func (r *Run) latencies() []*Latency {
 		region := &r.Regions[i]
 		all = append(all, &region.Response, &region.Service, region.Read, region.Write)
 	}
+	for i := range r.Sizes {
+		all = append(all, &r.Sizes[i].Response)
+	}
 	for _, p := range slices.Concat(r.Periods, r.CombinedPeriods) {
 		all = append(all, p.Response, p.Read, p.Write, p.Commit)
 	}

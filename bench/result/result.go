@@ -150,6 +150,7 @@ type Run struct {
 	Staleness    *Staleness  `json:"staleness,omitempty"` // only in stale mode
 	Series       []Interval  `json:"series"`
 	Regions      []Region    `json:"regions,omitempty"`    // results by client region, in a run with a topology
+	Sizes        []SizeClass `json:"sizes,omitempty"`      // results by payload size, in a run with weighted sizes
 	Generators   []Generator `json:"load,omitempty"`       // results by remote load generator
 	Endpoints    []Endpoint  `json:"endpoints,omitempty"`  // results by endpoint of an external cluster
 	Sent         *Sent       `json:"sent,omitempty"`       // operations sent to an external cluster

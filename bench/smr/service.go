@@ -226,7 +226,7 @@ type ServiceConfig struct {
 	// from the cluster. The benchmark sets it to measure a single endpoint.
 	Pinned bool
 
-	// ValueSize is the size in bytes of the values that the run writes.
+	// ValueSize is the size in bytes of the values that the run writes, or the largest one if they differ.
 	ValueSize int
 
 	// Consistency names the level at which the clients read. It is empty if they only write.

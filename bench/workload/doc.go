@@ -23,6 +23,8 @@
 // A key-value workload is described by a [Mix], from which a [Chooser] draws operations and keys.
 // [Conflicts] chooses the keys instead if the workload has a fixed conflict rate.
 //
+// [Sizes] gives each command its payload size if they differ.
+//
 // # Units
 //
 // [Rate], [Size], [Bandwidth], [Duration] and [Range] parse user input and format values so that
@@ -30,7 +32,7 @@
 // one. These types implement the Value interface of github.com/spf13/pflag and convert to and
 // from the plain types in a configuration:
 //
-//	flags.Var((*workload.Size)(&cfg.Size), "size", "payload size of each command")
+//	flags.Var((*workload.Size)(&cfg.Window), "window", "bytes in flight")
 //	flags.Var((*workload.Duration)(&cfg.Delay), "delay", "one-way message delay")
 //	flags.Var(&workload.Range{&cfg.ElectionMin, &cfg.ElectionMax}, "election-timeout", "...")
 package workload

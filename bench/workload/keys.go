@@ -17,6 +17,7 @@ const (
 	streamKeys      = 0xa5a5_0002
 	streamPayload   = 0xa5a5_0003
 	streamConflicts = 0xa5a5_0004
+	streamSizes     = 0xa5a5_0010
 )
 
 // Keys chooses keys uniformly from 0 to n-1.

@@ -59,7 +59,18 @@ func (c *loadConfig) validate() error {
 		o.Keys < 0 || o.Conflicts != nil && *o.Conflicts < 1 && o.Keys <= o.Sessions || o.Rate < 0 || c.Histories < 0 || c.Nodes < 1 || c.Nodes > smr.MaxNodes || c.Period <= 0 || c.Step <= 0 {
 		return fmt.Errorf("%w: invalid load generator configuration", control.ErrMessage)
 	}
+	if err := checkSizes(o.Sizes, o.Size); err != nil {
+		return err
+	}
 	return checkGroups(o.Groups)
+}
+
+// checkSizes rejects mixed sizes that no run would send.
+func checkSizes(sizes workload.Sizes, largest int) error {
+	if sizes != nil && !sizes.Within(min(largest, command.MaxPayload)) {
+		return fmt.Errorf("%w: invalid payload sizes", control.ErrMessage)
+	}
+	return nil
 }
 
 // loadRequest says when to send commands and which period is measured.

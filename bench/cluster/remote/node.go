@@ -184,6 +184,9 @@ func (n *remoteNode) open() (reply any, err error) {
 	if err := checkGroups(cfg.Replica.Groups); err != nil {
 		return nil, err
 	}
+	if err := checkSizes(cfg.Replica.Mixed.Sizes, cfg.Replica.ValueSize); err != nil {
+		return nil, err
+	}
 	if err := cfg.checkLimits(machine.MemoryLimits()); err != nil {
 		return nil, err
 	}

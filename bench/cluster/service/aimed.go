@@ -86,7 +86,7 @@ func (c *Cluster) auditUpdates(e *endpoint, id smr.NodeID, marker storedKey) {
 	c.running.Go(func() { _, _ = c.writeMarker(e) })
 	ctx, cancel := context.WithTimeout(c.ctx, c.withTrips(attemptLimit))
 	defer cancel()
-	revision, err := e.probe.Create(ctx, marker.name, c.opts.Client.Payloads.At(0, c.valueSize(c.markerSession())))
+	revision, err := e.probe.Create(ctx, marker.name, c.opts.Client.Payloads.At(0, c.valueSize(c.markerSession(), 0)))
 	e.probe.sent.write(err)
 	if err == nil && revision != marker.revision {
 		text := fmt.Sprintf("a compare-and-set of %s at %v missed a write that had been acknowledged", marker.name, id)
@@ -99,7 +99,7 @@ func (c *Cluster) writeMarker(e *endpoint) (storedKey, error) {
 	ctx, cancel := context.WithTimeout(c.ctx, c.withTrips(attemptLimit))
 	defer cancel()
 	session, seq := c.markerSession(), c.audits.markers.Add(1)
-	err := c.create(ctx, e.probe, session, seq, c.valueSize(session))
+	err := c.create(ctx, e.probe, session, seq, c.valueSize(session, seq))
 	if err != nil && !errors.Is(err, smr.ErrNotApplied) {
 		e.mu.Lock()
 		defer e.mu.Unlock()

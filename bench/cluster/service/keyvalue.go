@@ -67,7 +67,7 @@ func (c *Cluster) isWeak(one *call) bool { return one.Op == command.Get && !c.kv
 
 // initial returns the stored form of a key's preloaded value.
 func (c *Cluster) initial(key uint32) []byte {
-	value := make([]byte, c.opts.Clients.Size)
+	value := make([]byte, c.opts.Clients.InitialSize(0, key))
 	command.PutInitial(value, key)
 	clear(value[:versionSize])
 	return value

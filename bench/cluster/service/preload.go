@@ -26,7 +26,7 @@ func (c *Cluster) preload() {
 		if !c.safety.quota.admit() {
 			return
 		}
-		one := call{Command: command.Command{Session: session}, size: c.valueSize(session), preload: true}
+		one := call{Command: command.Command{Session: session}, size: c.valueSize(session, 0), preload: true}
 		if _, known := c.execute(c.ctx, &one); !known && c.ctx.Err() == nil {
 			c.fail(fmt.Errorf("could not write the key %s before the run", c.key(one.ID())))
 		}

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -62,10 +63,10 @@ func probeRation(elapsed smr.Time, requests uint64) uint64 {
 // probeSession returns the session whose keys the probes use. It belongs to no client.
 func (c *Cluster) probeSession() uint32 { return uint32(c.opts.sessions()) }
 
-// valueSize returns the size of the values in the keys that belong to one session.
-func (c *Cluster) valueSize(session uint32) int {
+// valueSize returns the size of the value in the key that belongs to one command.
+func (c *Cluster) valueSize(session uint32, seq uint64) int {
 	if session < c.probeSession() {
-		return c.opts.Clients.Size
+		return c.opts.Clients.SizeOf(command.ID(session, seq))
 	}
 	_, size := c.opts.probeBudget()
 	return size
@@ -228,7 +229,7 @@ func (c *Cluster) probeOnce(to connection, seq uint64) error {
 	if c.opts.Read != nil {
 		return c.read(ctx, to, c.probeSession())
 	}
-	return c.create(ctx, to, c.probeSession(), seq, c.valueSize(c.probeSession()))
+	return c.create(ctx, to, c.probeSession(), seq, c.valueSize(c.probeSession(), seq))
 }
 
 // probeResults returns the load that the probes added. All clients and probes must have stopped.
@@ -237,11 +238,11 @@ func (c *Cluster) probeResults() *result.Probes {
 	if slices.ContainsFunc(c.endpoints, func(e *endpoint) bool { return !e.seen.doubted }) {
 		c.stopWaiting(false) // an outage is unfinished only if every endpoint failed its probe
 	}
-	out := &result.Probes{Count: p.sent, Reads: c.opts.Read != nil, ValueSize: c.valueSize(c.probeSession()), Resolution: int64(p.resolution)}
+	out := &result.Probes{Count: p.sent, Reads: c.opts.Read != nil, ValueSize: c.valueSize(c.probeSession(), 0), Resolution: int64(p.resolution)}
 	load := lists.SumOf(c.endpoints, func(e *endpoint) uint64 { return e.seen.requests }) // the clients' attempts of the same kind
 	if load > 0 {
 		added, keySize := float64(p.sent)/float64(load), len(c.key(0))
-		out.AddedRequests, out.AddedBytes = &added, new(added*float64(keySize+out.ValueSize)/float64(keySize+c.opts.Clients.Size))
+		out.AddedRequests, out.AddedBytes = &added, new(added*float64(keySize+out.ValueSize)/(float64(keySize)+c.opts.Clients.MeanSize()))
 	}
 	return out
 }

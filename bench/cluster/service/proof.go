@@ -147,7 +147,7 @@ func (c *Cluster) prove(s smr.Service) *proof {
 			p.Repeated++
 		case item.Writes != 1:
 			problem("%s was written %d times", item.Key, item.Writes)
-		case p.Values && !bytes.Equal(item.Value, c.opts.Client.Payloads.At(id, c.valueSize(k.Session))):
+		case p.Values && !bytes.Equal(item.Value, c.opts.Client.Payloads.At(id, c.valueSize(k.Session, k.Seq))):
 			problem("%s holds another value than the one that was written", item.Key)
 		case revision == nil || *revision == 0:
 			p.Unheard++
@@ -205,7 +205,7 @@ func (c *Cluster) prove(s smr.Service) *proof {
 // intact reports whether a shared key holds exactly what the writer that its value names has written.
 func (c *Cluster) intact(item smr.Item) bool {
 	if id := writerOf(item.Value); id != 0 {
-		return bytes.Equal(item.Value, c.value(id, c.opts.Clients.Size))
+		return bytes.Equal(item.Value, c.value(id, c.opts.Clients.SizeOf(id)))
 	}
 	key, err := strconv.ParseUint(strings.TrimPrefix(item.Key, c.opts.Prefix+"key"), 16, 32)
 	return c.kv != nil && err == nil && bytes.Equal(item.Value, c.initial(uint32(key)))

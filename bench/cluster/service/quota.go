@@ -217,6 +217,9 @@ func (c *Cluster) checkQuota(ctx context.Context) error {
 		if c.kv != nil {
 			including, flags = "the preload, "+including, "lower --keys, --rate, --size, --duration or --warmup"
 		}
+		if c.opts.Clients.Sizes != nil {
+			including += ", if each has the largest size"
+		}
 		return fmt.Errorf("the run would add about %s (%d writes, including %s) to the %s, which exceeds %d%% of %s; %s",
 			bytesText(need), writes, including, q.initialUse(), stopPercent, q.name(), q.advice(flags))
 	}

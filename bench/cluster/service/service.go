@@ -292,7 +292,7 @@ func (c *Cluster) overwrite(ctx context.Context, s smr.Service, key string, one 
 		}
 		f.end(key, value, start, []byte{}, true, err) // the previous value is unknown, not missing
 	case one.Op == command.CompareAndSwap:
-		expected := c.value(one.Expect, one.size)
+		expected := c.value(one.Expect, c.opts.Clients.SizeOf(one.Expect))
 		before, err = s.(smr.Register).Swap(ctx, key, expected, value)
 		f.end(key, value, start, before, bytes.Equal(before, expected), err)
 	default:

@@ -63,6 +63,11 @@ func Schema() []byte {
 		if s.Name == "sync-latency" { // it may name a file
 			delete(p, "pattern")
 		}
+		if s.Name == "size" {
+			const size = `(0|[0-9.]+([KMGkmg][Ii]?)?[Bb])`
+			const class = size + `( ?- ?` + size + `)?( ?= ?[0-9.]+%?)?`
+			p["pattern"] = `^` + class + `(, ?` + class + `)*$`
+		}
 		if s.Name == "clients" {
 			p["type"], p["pattern"] = []string{"integer", "string"}, `^(max|.+=.+)$`
 		}

@@ -65,7 +65,8 @@ type Case struct {
 	Sessions int     `json:"sessions"`
 	Workers  int     `json:"workers,omitempty"` // load generators that share the sessions; 0 = 1
 	Open     int     `json:"open"`              // maximum commands in flight per session
-	Size     int     `json:"size"`              // payload bytes
+	Size     int     `json:"size"`              // payload bytes; with Sizes, the largest
+	Sizes    string  `json:"sizes,omitempty"`   // mixed sizes, as for --size
 	Keys     int     `json:"keys"`              // 0 = commands without keys
 	Rate     float64 `json:"rate"`              // commands a second; 0 = closed loop
 	Retry    Time    `json:"retry"`             // timeout after which a client retries
@@ -167,7 +168,7 @@ func (c *Case) Validate() error {
 			return fmt.Errorf("case: faults[%d]: a %s fault requires \"files\": true", i, k)
 		}
 	}
-	for _, validate := range []func() error{c.validateKeyValue, core.Validate, c.validateRecovery, c.validateLasting, c.validateOperations, c.validateGroups, c.Storage.validate, c.validateHost, c.validateTrials} {
+	for _, validate := range []func() error{c.validateKeyValue, core.Validate, c.validateRecovery, c.validateLasting, c.validateOperations, c.validateGroups, c.Storage.validate, c.validateHost, c.validateTrials, c.validateSizes} {
 		if err := validate(); err != nil {
 			return err
 		}

@@ -90,6 +90,7 @@ func Draw(p smr.Protocol, seed uint64) *Case {
 		d.lossySnapshots()
 		d.drainsOfSets()
 		d.server(&p)
+		d.mixedSizes()
 	}
 	c.exclude(p.CannotSurvive)
 	slices.SortStableFunc(c.Faults, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })

@@ -279,6 +279,7 @@ func (r *run) options() local.Options {
 	if c.EveryVoter {
 		sessions++
 	}
+	sizes := c.sizeMix()
 	return local.Options{
 		Options: cluster.Options{
 			Nodes: c.Nodes,
@@ -286,10 +287,10 @@ func (r *run) options() local.Options {
 				Protocol: r.wrap(r.protocol), Core: core, Sessions: sessions, Keys: c.Keys,
 				Batch: c.Batch, BatchBytes: max(command.Size(c.Size), c.MaxFrame-smr.Overhead), Compact: c.Compact,
 				KeyValue: c.KeyValue.ReadMode != "", ValueSize: c.Size, ApplyLatency: smr.Time(c.KeyValue.ApplyLatency),
-				SyncEach: c.Storage.SyncEach,
+				SyncEach: c.Storage.SyncEach, Mixed: replica.MixedSizes{Sizes: sizes, Seed: c.Seed},
 			},
 			Clients: client.Options{
-				Workers: 1, Sessions: c.Sessions, Inflight: c.Open, Size: c.Size, Keys: c.Keys, Seed: c.Seed,
+				Workers: 1, Sessions: c.Sessions, Inflight: c.Open, Size: c.Size, Sizes: sizes, Keys: c.Keys, Seed: c.Seed,
 				Rate: workload.Rate(c.Rate), Arrival: arrival, Timeout: smr.Time(time.Second), RetryAfter: smr.Time(c.Retry),
 				Routing: r.protocol.Routing(), Spread: c.Spread,
 				Mix: c.KeyValue.operations(), ReadMode: c.KeyValue.ReadMode, Sticky: c.KeyValue.Sticky,

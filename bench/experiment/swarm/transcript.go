@@ -126,6 +126,7 @@ func unusual(c *Case) (words []string) {
 	add(c.OutOfOrder, "out-of-order commit is on")
 	add(c.Q1 > 0 || c.Q2 > 0, "the election quorum is %d and the replication quorum is %d", c.Q1, c.Q2)
 	add(c.Bandwidth > 0, "each link carries %d bytes per second, and %g commands of %d bytes arrive per second", c.Bandwidth, c.Rate, c.Size)
+	add(c.Sizes != "", "the sizes of the commands are %s", c.Sizes)
 	k := &c.KeyValue
 	add(k.ReadMode != "", "%.0f%% of the operations are reads in %s mode", 100*k.ReadRatio, k.ReadMode)
 	add(k.MaxClockDrift > 0, "leases allow for a clock drift of %.3g%%", 100*k.MaxClockDrift)

@@ -90,7 +90,19 @@ func ParseAxis(s string, kind func(setting string) (Kind, error)) (Axis, error) 
 }
 
 func (a *Axis) list(s string) error {
-	for _, text := range strings.Split(s, ",") {
+	texts := strings.Split(s, ",")
+	if a.Setting == "size" && strings.ContainsAny(workload.ShortDashes(s), "=-") {
+		a.Kind = Word // Mixed sizes have no order.
+		texts = workload.SplitSizes(s)
+		for i, text := range texts {
+			sizes, err := workload.ParseSizes(text)
+			if err != nil {
+				return err
+			}
+			texts[i] = sizes.String()
+		}
+	}
+	for _, text := range texts {
 		text = strings.TrimSpace(text)
 		if text == "" {
 			return fmt.Errorf("%q contains an empty value", s)

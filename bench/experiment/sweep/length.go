@@ -25,7 +25,7 @@ const (
 )
 
 // affordable returns the number of commands up to which a simulated run is lengthened for precision.
-func affordable(cfg *bench.Config) float64 { return searchBytes / float64(max(cfg.Size, 1)) }
+func affordable(cfg *bench.Config) float64 { return searchBytes / max(cfg.MeanSize(), 1) }
 
 // roundUp converts seconds to a multiple of 100ms that is at most longest.
 func roundUp(seconds float64, longest time.Duration) time.Duration {

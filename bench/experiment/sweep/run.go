@@ -340,7 +340,7 @@ func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.S
 		if rep == 0 {
 			work, shortfalls := compare.Needs(run)
 			r.pilots[j.SweepPlace] = &pilot{cfg, work, shortfalls, compare.LoadOf(run, &cfg), s.Faults, s.Caused}
-			r.work[name] = work + float64(run.Commands.Offered)*float64(cfg.Size)/bytesPerUnit
+			r.work[name] = work + float64(run.Commands.Offered)*cfg.MeanSize()/bytesPerUnit
 		}
 	}
 	p.Samples = append(p.Samples, s)

@@ -145,7 +145,7 @@ func (s *capacitySearch) climb(ctx context.Context, clients int) (saturated bool
 // each resource idle for a part of the time. The throughput then levels off, but grows again with more batches.
 func (s *capacitySearch) maySendInStep(p result.CapacityProbe) bool {
 	cfg := &s.config
-	perBatch := max(1, min(cfg.Batch, cfg.BatchBytes/max(cfg.Size, 1)))
+	perBatch := max(1, min(cfg.Batch, cfg.BatchBytes/max(int(cfg.MeanSize()), 1)))
 	hasIdleTime := p.Limit == result.ResourceClients || s.virtual && p.Busy < result.Saturation
 	isLate := time.Duration(p.Response) > cfg.Timeout // A gain that needs still longer queues is of no use.
 	return hasIdleTime && !isLate && p.Clients*cfg.Inflight < pipelineBatches*perBatch

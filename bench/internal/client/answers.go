@@ -137,6 +137,9 @@ func (w *Worker) done(g *group, now smr.Time, from uint16, session uint32, seq, 
 	} else {
 		w.abandon(g, now, n, session, seq)
 	}
+	if w.ledger.BySize != nil {
+		w.recordBySize(command.ID(g.firstSession+session, seq), o, now, known)
+	}
 	full := !s.hasRoom()
 	s.acked.Add(seq)
 	if full && s.hasRoom() {

@@ -20,11 +20,13 @@ type Options struct {
 	Sessions        int   // the total over all workers
 	Weights         []int // each worker's share of the sessions and arrivals; nil means equal shares
 	Inflight        int   // the maximum number of in-flight commands per session
-	Size            int   // payload bytes
+	Size            int   // payload bytes; with Sizes, the largest
 	Keys            int
 	Conflicts       *float64 // the share of commands on the hot key; nil means that Mix or Keys alone determine the keys
 	Seed            uint64
 	Burst           int // the maximum number of new commands per iteration (see burst); 0 means DefaultBurst
+
+	Sizes workload.Sizes `json:",omitzero"` // nil if all payloads have the same size; see [Options.SizeOf]
 
 	Mix        workload.Mix // the operations of a key-value workload; zero for other workloads
 	ReadMode   smr.ReadMode // how the replicas serve Gets
@@ -77,7 +79,7 @@ const DefaultBurst = 1024
 func (o *Options) burst(replicas int) int {
 	const messageBytes, cachedBytes = 64 << 10, 256 << 10
 	burst := cmp.Or(o.Burst, DefaultBurst)
-	size := command.Size(o.Size)
+	size := command.Size(int(o.MeanSize()))
 	if o.Routing != smr.ToNearest || burst*size > messageBytes {
 		return burst
 	}
@@ -214,6 +216,10 @@ func NewWorker(o Options, p Parts) *Worker {
 		shortest:  smr.Never,
 		ledger:    newLedger(p.Histogram),
 		members:   allMembers(nodes),
+	}
+	if o.Sizes != nil {
+		w.Recent = false // Otherwise the timing of the responses would decide the IDs, and so the sizes, of the arrivals.
+		w.ledger.BySize = o.newSizeLedgers(p.Histogram)
 	}
 	if o.Mix.HasReads() {
 		w.kinds = newKinds(p.Histogram)

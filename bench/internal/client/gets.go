@@ -173,11 +173,12 @@ func (w *Worker) value(g *group, now smr.Time, a *command.Answer, value []byte) 
 // initial value. Whether it is the right version is a question for the linearizability check.
 func (w *Worker) verify(g *group, now smr.Time, a *command.Answer, key uint32, value []byte) {
 	w.verified++
-	switch {
-	case len(value) != w.Size:
-	case a.Result == 0 && command.IsInitial(value, w.Groups.LocalKey(key)):
-		return
-	case a.Result != 0 && bytes.Equal(value, w.Payloads.At(g.uniqueID(a.Result), w.Size)):
+	if a.Result == 0 {
+		local := w.Groups.LocalKey(key)
+		if len(value) == w.InitialSize(g.number, local) && command.IsInitial(value, local) {
+			return
+		}
+	} else if id := g.uniqueID(a.Result); bytes.Equal(value, w.Payloads.At(id, w.SizeOf(id))) {
 		return
 	}
 	if w.wrong.Count == 0 {

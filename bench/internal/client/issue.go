@@ -146,6 +146,9 @@ func (w *Worker) openRequest(g *group, i int, r request, intended, now smr.Time)
 	o.op = command.Write
 	if w.values != nil {
 		o.op = w.operation(command.ID(w.id(g, i), s.next))
+		if w.SizeOf(command.ID(g.firstSession+w.id(g, i), s.next)) < command.ExpectSize && o.op == command.CompareAndSwap {
+			o.op = command.Write // The payload has no room for the expected value.
+		}
 		o.expect = w.values[o.key-1]
 		if w.writeGaps != nil {
 			w.writeOpened(o.op, intended, now)
@@ -155,13 +158,9 @@ func (w *Worker) openRequest(g *group, i int, r request, intended, now smr.Time)
 }
 
 // operation is what the command id does with its key: in 8 commands 3 reads, 3 writes
-// and, if the payload has room for them, 2 compare-and-swaps.
+// and 2 compare-and-swaps.
 func (w *Worker) operation(id uint64) command.Op {
-	op := operations[id*0x9e3779b97f4a7c15>>61] // Fibonacci hashing
-	if w.Size < command.ExpectSize && op == command.CompareAndSwap {
-		return command.Write
-	}
-	return op
+	return operations[id*0x9e3779b97f4a7c15>>61] // Fibonacci hashing
 }
 
 var operations = [8]command.Op{

@@ -26,6 +26,8 @@ type Ledger struct {
 	Response, Service *measure.Histogram
 	Lateness          *measure.Histogram // open loop: the load generator's delay in sending a command that had a free client
 
+	BySize []SizeLedger // for each class of Options.Sizes; nil unless there are several
+
 	Log *measure.ResponseLog // the samples of Response; nil unless Options.Divided is set, and not merged by Add
 }
 
@@ -133,6 +135,9 @@ func (l *Ledger) Add(m *Ledger) {
 	l.Response.Merge(m.Response)
 	l.Service.Merge(m.Service)
 	l.Lateness.Merge(m.Lateness)
+	for i := range l.BySize {
+		l.BySize[i].add(&m.BySize[i])
+	}
 }
 
 // Ledger returns the final statistics. It counts the commands still in flight, and the
@@ -154,6 +159,7 @@ func (w *Worker) Ledger(until smr.Time) Ledger {
 				get = w.unservedKind(end, w.next)
 			}
 			l.giveUp(get, end, w.next, smr.Never)
+			w.unservedBySize(get, end, w.next)
 			l.Issued++
 			l.TimedOut++
 		}
@@ -177,6 +183,10 @@ func (w *Worker) giveUpAll(g *group, l *Ledger, end smr.Time) {
 		l.giveUp(o.op == command.Get, end, o.intended, o.first)
 		g.stats.giveUp(end, o.intended)
 		w.kinds.giveUp(o.op == command.Get, end, o.intended, o.first)
+		if l.BySize != nil {
+			row := n / w.Inflight
+			w.recordBySize(command.ID(g.firstSession+w.id(g, row), w.seq(&g.sessions[row], n)), o, end, false)
+		}
 		switch {
 		case o.first == smr.Never:
 			l.TimedOut++
@@ -189,6 +199,7 @@ func (w *Worker) giveUpAll(g *group, l *Ledger, end smr.Time) {
 	for _, a := range g.queue.Items() {
 		if w.Measured.Has(a.intended) {
 			l.giveUp(a.get, end, a.intended, smr.Never)
+			w.unservedBySize(a.get, end, a.intended)
 			g.stats.giveUp(end, a.intended)
 			w.kinds.giveUp(a.get, end, a.intended, smr.Never)
 			l.Issued++

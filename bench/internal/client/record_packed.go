@@ -22,6 +22,9 @@ func (r *Record) Append(dst []byte) []byte {
 	for _, h := range l.histograms() {
 		dst = packed.AppendList(dst, (*h).AppendSparse(nil))
 	}
+	for i := range l.BySize {
+		dst = l.BySize[i].append(dst)
+	}
 	if l.Log != nil {
 		dst = l.Log.Append(dst)
 	}
@@ -137,6 +140,12 @@ func ReadRecord(data []byte, o *Options) (*Record, error) {
 	for _, h := range l.histograms() {
 		*h = measure.NewHistogram()
 		if err := (*h).MergeSparse(packed.List[byte](in, nil)); err != nil {
+			return bad(err)
+		}
+	}
+	l.BySize = o.newSizeLedgers(nil)
+	for i := range l.BySize {
+		if err := l.BySize[i].read(in); err != nil {
 			return bad(err)
 		}
 	}

@@ -34,14 +34,15 @@ func (w *Worker) send(g *group, i, n int, seq uint64, now smr.Time) bool {
 		return false
 	}
 	o := &g.slots[n]
-	dst := w.hold(g, rt.to).Reserve(command.Size(w.Size))
+	id := uint32(i*w.Workers + w.Worker)
+	size := w.SizeOf(command.ID(g.firstSession+id, seq))
+	dst := w.hold(g, rt.to).Reserve(command.Size(size))
 	if dst == nil {
 		return false
 	}
-	id := uint32(i*w.Workers + w.Worker)
-	// This repeats [Worker.encode], which is too large to be inlined.
-	command.PutHead(dst, id, g.tagged(seq), w.Groups.LocalKey(o.key), o.op, w.Size)
-	copy(dst[command.HeaderSize:], w.Payloads.At(command.ID(g.firstSession+id, seq), w.Size))
+	// This repeats a part of [Worker.putCopy], because a shared function would be too large to be inlined.
+	command.PutHead(dst, id, g.tagged(seq), w.Groups.LocalKey(o.key), o.op, size)
+	copy(dst[command.HeaderSize:], w.Payloads.At(command.ID(g.firstSession+id, seq), size))
 	if o.op == command.CompareAndSwap {
 		command.PutExpect(dst, o.expect)
 	}
@@ -68,22 +69,18 @@ func (w *Worker) putCopy(g *group, to uint16, session uint32, seq uint64, o *slo
 	if o.op == command.Get {
 		return w.putGet(g, to, session, seq, o.key)
 	}
-	dst := w.hold(g, to).Reserve(command.Size(w.Size))
+	size := w.SizeOf(command.ID(g.firstSession+session, seq))
+	dst := w.hold(g, to).Reserve(command.Size(size))
 	if dst == nil {
 		return false
 	}
-	w.encode(g, dst, session, seq, o)
-	g.touched[to-1] = true
-	return true
-}
-
-// encode writes the command in o, which is not a Get, to dst.
-func (w *Worker) encode(g *group, dst []byte, session uint32, seq uint64, o *slot) {
-	command.PutHead(dst, session, g.tagged(seq), w.Groups.LocalKey(o.key), o.op, w.Size)
-	copy(dst[command.HeaderSize:], w.Payloads.At(command.ID(g.firstSession+session, seq), w.Size))
+	command.PutHead(dst, session, g.tagged(seq), w.Groups.LocalKey(o.key), o.op, size)
+	copy(dst[command.HeaderSize:], w.Payloads.At(command.ID(g.firstSession+session, seq), size))
 	if o.op == command.CompareAndSwap {
 		command.PutExpect(dst, o.expect)
 	}
+	g.touched[to-1] = true
+	return true
 }
 
 // maxHold is how many commands are written under one lock of a replica's box.

@@ -94,6 +94,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 		Elections:   []result.Election{},
 		Unavailable: int64(outages.Longest()),
 		Regions:     r.regions,
+		Sizes:       r.sizes(&ledger),
 		Generators:  r.load,
 		Copying:     r.Copying,
 		Verdict:     verdict,

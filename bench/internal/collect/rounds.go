@@ -30,7 +30,7 @@ func (r *Run) coarseThroughput(run *result.Run, l *client.Ledger) string {
 // aboveCapacity warns if throughput exceeds what a link can carry, and the responses that are counted
 // after the end of the period can explain it.
 func (r *Run) aboveCapacity(run *result.Run) string {
-	capacity := float64(r.Config.Bandwidth) / float64(r.Config.Size)
+	capacity := float64(r.Config.Bandwidth) / r.Config.MeanSize()
 	if r.Config.Bandwidth == 0 || r.Config.Nodes == 1 || r.changesMembers() || r.Groups.Many() || writeThroughput(run) <= (1+throughputTolerance)*capacity {
 		return ""
 	}

@@ -117,6 +117,11 @@ func PutHead(dst []byte, session uint32, seq uint64, key uint32, op Op, n int) {
 // PutExpect writes into the payload of a CompareAndSwap what it expects.
 func PutExpect(dst []byte, expect uint64) { binary.LittleEndian.PutUint64(dst[HeaderSize:], expect) }
 
+// Payload returns the payload of the well-formed command at the start of data, without its padding.
+func Payload(data []byte) []byte {
+	return data[HeaderSize : HeaderSize+int(binary.LittleEndian.Uint32(data[4:]))]
+}
+
 // ErrMalformed is returned for bytes that are not a sequence of commands.
 var ErrMalformed = errors.New("command: malformed")
 

@@ -52,6 +52,16 @@ func ValueOf(src []byte) []byte {
 	return src[valueHeaderSize:][:binary.LittleEndian.Uint64(src[AnswerSize:])]
 }
 
+// ValueBytes returns the total size of the values in a sequence of complete responses.
+func ValueBytes(answers []byte) (bytes int) {
+	for ; len(answers) > 0; answers = answers[AnswerLen(answers):] {
+		if Status(answers[0]) == Value {
+			bytes += len(ValueOf(answers))
+		}
+	}
+	return bytes
+}
+
 // initialWord returns the 8 bytes at the given offset of a key's initial value.
 func initialWord(key uint32, offset int) uint64 {
 	return (uint64(key)<<32 | uint64(offset)) * 0x9e3779b97f4a7c15

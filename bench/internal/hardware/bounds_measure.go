@@ -19,7 +19,7 @@ const (
 // copying returns the options for measuring the copy-only upper bound, and whether the bound
 // applies. It does not apply if the offered load or the links determine the throughput, or to
 // reads, which do not copy a payload to every replica. It is no bound for several groups, whose
-// leaders work in parallel.
+// leaders work in parallel, and it is measured only for a single size.
 func copying(c *config.Config, logs string) (o copyonly.Options, ok bool) {
 	o = copyonly.Options{
 		Nodes: c.Nodes, Size: c.Size, Clients: c.Clients, TCP: c.Network == config.NetworkTCP, For: copyFor, Dir: logs,
@@ -27,7 +27,7 @@ func copying(c *config.Config, logs string) (o copyonly.Options, ok bool) {
 	liveHere := c.Network != config.NetworkSim && len(c.Cluster) == 0
 	perfectLinks := c.Delay == 0 && c.Jitter == 0 && c.Loss == 0 && c.Bandwidth == 0 && c.Topology == ""
 	fullSpeed := c.Rate == 0 && len(c.Faults) == 0 && perfectLinks && c.SyncLatency == 0
-	sameWork := c.Durable() && !c.Operations().HasReads() && c.Groups <= 1
+	sameWork := c.Durable() && !c.Operations().HasReads() && c.Groups <= 1 && c.Sizes == ""
 	affordable := c.Duration >= copyLeast && o.Memory() <= copyonly.MaxMemory
 	return o, liveHere && fullSpeed && sameWork && affordable
 }

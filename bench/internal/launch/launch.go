@@ -82,6 +82,7 @@ func (run *Setup) clusterOptions() cluster.Options {
 			Protocol: *p, Core: cfg.CoreConfig(),
 			Sessions: cfg.ClientSessions() + len(cfg.Propose), Keys: cfg.Keys, Batch: cfg.Batch, BatchBytes: cfg.BatchBytes,
 			KeyValue: cfg.KeyValue(), ValueSize: cfg.Size, ApplyLatency: smr.Time(cfg.ApplyLatency),
+			Mixed:    replica.MixedSizes{Sizes: cfg.SizeMix(), Seed: cfg.Seed},
 			InMemory: cfg.Network != config.NetworkSim && cfg.Storage == config.StorageMemory,
 			Sample:   cfg.Network != config.NetworkSim && !cfg.VerifyAll,
 			SyncEach: cfg.Storage == config.StorageDisk && cfg.Policy() == wal.Always,

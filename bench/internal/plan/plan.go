@@ -95,7 +95,7 @@ func (c Plan) ClientOptions(p *smr.Protocol) client.Options {
 	o := client.Options{
 		Workers: c.Workers(), Weights: c.ClientWeights(), Sessions: c.Clients, Inflight: c.Inflight, Size: c.Size, Keys: c.Keys, Conflicts: c.Conflicts, Seed: c.Seed,
 		Rate: c.OpeningRate(), Arrival: c.Arrival, Phases: c.Load(), Recent: c.Network != config.NetworkSim,
-		Mix: c.Operations(), ReadMode: c.ReadMode, OneProcess: len(c.Generators) == 0,
+		Sizes: c.SizeMix(), Mix: c.Operations(), ReadMode: c.ReadMode, OneProcess: len(c.Generators) == 0,
 		Timeout:    smr.Time(c.Timeout),
 		RetryAfter: max(smr.Time(c.ElectionMax), 5*smr.Time(c.Trip())+4*smr.Time(c.SlowSync())) + 2*smr.Time(c.ApplyLatency+c.ExtraWait()),
 		Routing:    p.Routing(), Spread: c.Proposers == "all", First: c.FirstLeader(),
@@ -146,7 +146,7 @@ func (c Plan) Payloads() *workload.Payloads {
 // the cache. It is largest if many commands should share one sync.
 func (c Plan) burst() int {
 	const cachedMessages = 8
-	size := command.Size(c.Size)
+	size := command.Size(int(c.MeanSize()))
 	full := max(config.FullMessage/size, 1) // commands
 	cached := full * max(cachedMessages*config.FullMessage/(full*size), 1)
 	switch {
@@ -228,7 +228,7 @@ func (c Plan) hasLightLoad() bool {
 	for _, p := range c.Load() {
 		peak = max(peak, float64(p.From), float64(p.To))
 	}
-	size := command.Size(max(c.Size, 256)) // smaller commands are barely cheaper
+	size := command.Size(max(int(c.MeanSize()), 256)) // smaller commands are barely cheaper
 	return peak > 0 && peak*float64(c.Replicas()*size) <= lightLoad
 }
 

@@ -23,7 +23,7 @@ func (c Plan) QueueBytes(p *smr.Protocol) int {
 	perfectLinks := c.Delay == 0 && c.Jitter == 0 && c.Loss == 0 && c.Bandwidth == 0 && c.Topology == ""
 	noWaits := c.SyncLatency == 0 && c.ApplyLatency == 0 && c.ExtraWait() == 0
 	fullSpeed := c.Rate == 0 && len(c.Faults) == 0 && perfectLinks && noWaits
-	large := c.Size >= largeCommand && leastQueued*command.Size(c.Size) <= cachedQueue
+	large := c.SmallestSize() >= largeCommand && leastQueued*command.Size(c.Size) <= cachedQueue
 	// Reads, manual proposals and other groups would compete with the writes for room in the queue.
 	onlyLargeWrites := large && !c.Operations().HasReads() && len(c.Propose) == 0 && c.Groups <= 1
 	if !polled || !fullSpeed || !onlyLargeWrites || !p.Routing().HasLeader() {

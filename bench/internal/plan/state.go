@@ -20,7 +20,7 @@ func (c Plan) Footprint() replica.Footprint {
 	if !c.KeyValue() || c.System != "" {
 		return 0
 	}
-	return replica.FootprintOf(c.Keys, c.Size)
+	return replica.FootprintOf(c.Keys, int(c.MeanSize()))
 }
 
 // LocalState is like state, but returns 0 if the replicas run on other machines. Those check their
@@ -43,6 +43,9 @@ func (c Plan) GCPercent(p *smr.Protocol) int {
 // CatchUpTime returns a generous bound on the time to send a snapshot to one replica.
 func (c Plan) CatchUpTime(p *smr.Protocol) time.Duration {
 	state := c.state(p)
+	if state > 0 && c.Sizes != "" {
+		state += replica.FootprintOf(min(c.Keys, 8), c.Size) // A few large values can take a small state far above its mean.
+	}
 	if c.Bandwidth > 0 {
 		const sessionBytes = 600 // at most, for a client's session and the results of its last commands
 		bytes := int64(state) + int64(c.Clients)*sessionBytes

@@ -17,7 +17,7 @@ func (o *Options) Footprint() Footprint {
 	if !o.KeyValue {
 		return 0
 	}
-	return FootprintOf(o.Keys, o.ValueSize)
+	return FootprintOf(o.Keys, o.meanValueSize())
 }
 
 // Memory returns the bytes of memory that a replica needs for the state, for the log and the

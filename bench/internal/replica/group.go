@@ -34,6 +34,8 @@ type Options struct {
 	// KeyValue is set if each key holds a value of ValueSize bytes, which a Get returns.
 	KeyValue  bool
 	ValueSize int
+	// Mixed is set if the values differ in size. ValueSize is then the largest.
+	Mixed MixedSizes `json:",omitzero"`
 	// ApplyLatency is how long the state machine takes to apply each write.
 	ApplyLatency smr.Time
 	// Operations is set if the run has leadership transfers or membership changes; see [Board.Acks].

@@ -133,8 +133,8 @@ func (g *Group) apply(e *smr.Entry) {
 	gets := done.gets
 	if g.CPU != nil {
 		bytes := len(e.Data)
-		if e.Tag != 0 {
-			bytes += gets * g.ValueSize // Only the proposer copies the values.
+		if e.Tag != 0 && gets > 0 {
+			bytes += command.ValueBytes(answers[start:]) // Only the proposer copies the values.
 		}
 		g.CPU.Applied(n, bytes)
 	}

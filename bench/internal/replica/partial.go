@@ -73,7 +73,7 @@ func (s *State) applyPartial(e *smr.Entry, want bool, answers []byte) ([]byte, e
 		if int(c.Session) >= len(s.Sessions) || int(c.Key) > len(s.Keys) {
 			return answers, fmt.Errorf("instance %d: session %d, key %d: %w", e.Instance, c.Session, c.Key, command.ErrMalformed)
 		}
-		payload := data[command.HeaderSize:size]
+		payload := command.Payload(data)
 		data = data[size:]
 		if c.Op == command.Get && s.values != nil {
 			content = fold(content, c.ID())

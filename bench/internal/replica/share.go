@@ -28,6 +28,7 @@ func (o Options) ForGroup(number int) Options {
 		o.ValueSize = 0
 		core.Inflight = 0
 	}
+	o.Mixed.group = number
 	o.Keys = int(o.Groups.LocalKey(uint32(o.Keys)))
 	core.Seed = fold(core.Seed, uint64(number))
 	core.Prefault = false

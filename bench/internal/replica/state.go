@@ -84,7 +84,7 @@ func (o *Options) NewState() *State {
 func (o *Options) unloadedState() *State {
 	s := o.stateWithoutValues()
 	if o.KeyValue {
-		s.values = newValues(o.Keys, o.ValueSize, cmp.Or(o.Limits.ValueBlock, segmentBytes))
+		s.values = newValues(o.Keys, o.meanValueSize(), cmp.Or(o.Limits.ValueBlock, segmentBytes), o.Mixed)
 	}
 	return s
 }
@@ -118,7 +118,7 @@ func (s *State) blank() *State {
 	b.group = s.group
 	b.digests = s.digests
 	if s.values != nil {
-		b.values = newValues(s.values.keys, s.values.size, s.values.block)
+		b.values = s.values.blank()
 	}
 	if s.partial != nil {
 		b.partial = newPartial(len(s.Sessions), len(s.Keys))

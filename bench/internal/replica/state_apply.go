@@ -56,7 +56,7 @@ func (s *State) applyCommands(index uint64, data []byte, want bool, answers []by
 		if int(id) >= len(s.Sessions) || int(key) > len(s.Keys) {
 			return answers, fmt.Errorf("entry %d: session %d, key %d: %w", index, id, key, command.ErrMalformed)
 		}
-		payload := data[command.HeaderSize:size]
+		payload := command.Payload(data)
 		data = data[size:]
 		if c.Op == command.Get && s.values != nil {
 			s.Gets++

@@ -7,7 +7,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/command"
 )
 
-// A section is an array in a [State]. Snapshots treat the state as numbered records of fixed sizes,
+// A section is an array in a [State]. Snapshots treat the state as numbered records,
 // so that they can track and send the changes of every array in the same way.
 type section uint8
 
@@ -24,7 +24,7 @@ const sessionSize = 24
 // layout numbers the records of all sections consecutively, from 1.
 type layout struct {
 	first [sections + 1]uint32 // the number of each section's first record; the last element ends them
-	size  [sections]int        // the bytes in one record
+	size  [sections]int        // the bytes in one record; see also [State.hasMixedRecords]
 }
 
 func (s *State) layout() layout {
@@ -93,9 +93,27 @@ func (s *State) appendRecords(dst []byte, sec section, from, to int) []byte {
 		return appendWords(dst, s.Keys[from:to]...)
 	}
 	for i := from; i < to; i++ {
-		dst = append(appendWords(dst, s.Keys[i]), s.values.get(uint32(i+1))...)
+		dst = s.values.appendRecord(dst, s.Keys[i], s.values.get(uint32(i+1)))
 	}
 	return dst
+}
+
+// appendRecord appends the record of a key.
+func (v *values) appendRecord(dst []byte, version uint64, value []byte) []byte {
+	dst = binary.LittleEndian.AppendUint64(dst, version)
+	if v.mixed != nil {
+		dst = binary.LittleEndian.AppendUint32(dst, uint32(len(value)))
+	}
+	return append(dst, value...)
+}
+
+// loadRecord stores the value in the record at the start of b. It returns the version, and the rest of b.
+func (v *values) loadRecord(b []byte, key uint32) (version uint64, rest []byte) {
+	if v.mixed == nil {
+		return word(b, 0), b[8+copy(v.get(key), b[8:]):]
+	}
+	value := v.mixed.resize(key, int(binary.LittleEndian.Uint32(b[8:])))
+	return word(b, 0), b[mixedHeadSize+copy(value, b[mixedHeadSize:]):]
 }
 
 func appendSessions(dst []byte, sessions []Session) []byte {
@@ -125,8 +143,7 @@ func (s *State) loadRecords(b []byte, sec section, from, to int) []byte {
 	}
 	s.values.extend(uint32(to))
 	for i := from; i < to; i++ {
-		s.Keys[i] = word(b, 0)
-		b = b[8+copy(s.values.get(uint32(i+1)), b[8:]):]
+		s.Keys[i], b = s.values.loadRecord(b, uint32(i+1))
 	}
 	return b
 }

@@ -21,6 +21,7 @@ import (
 //	counters: index | digest | commands | duplicates | gets | executed | commands in the overflow  (u64 each)
 //	overflow: per command: ID u64, result u64                          (only with a partial order)
 //
+// If the values differ in size, the header has their mean size, and each record of a key states its own.
 // The checksum covers the whole stream. stream_legacy.go reads the formats of earlier releases.
 const (
 	streamMagic  = "CBS3"
@@ -120,6 +121,9 @@ func (e *encoder) appendRuns(dst []byte, n int) []byte {
 		count := 0
 		room := n - (len(dst) - start)
 		most := min(l.count(sec)-i, (room-1)/l.size[sec]+1)
+		if e.state.hasMixedRecords(sec) {
+			most = e.mixedRunLength(first, room)
+		}
 		e.cursor = first
 		for count < most && e.pending.remove(e.cursor) {
 			e.cursor++
@@ -134,6 +138,16 @@ func (e *encoder) appendRuns(dst []byte, n int) []byte {
 	e.length += uint64(len(dst) - start)
 	e.sum = crc32c.Update(e.sum, dst[start:])
 	return dst
+}
+
+// mixedRunLength returns how many consecutive pending keys, starting at first, fill room bytes.
+func (e *encoder) mixedRunLength(first uint32, room int) (count int) {
+	v := e.state.values
+	for key := first; room > 0 && int(key) <= v.keys && e.pending.next(key) == key; key++ {
+		room -= v.mixed.recordSize(key)
+		count++
+	}
+	return count
 }
 
 // finish appends the end of a complete stream, which is then a snapshot of the current state.

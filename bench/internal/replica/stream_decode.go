@@ -26,7 +26,9 @@ const (
 	unitHeader streamUnit = iota
 	unitRun
 	unitRecord
-	unitEnd // the metadata and the counters
+	unitMixedHead  // the version and the size of a value, if the sizes differ
+	unitMixedValue // that value, unless it is empty
+	unitEnd        // the metadata and the counters
 	unitOverflow
 	unitSum
 	unitNone // the stream has ended
@@ -111,12 +113,13 @@ func (d *decoder) decode(b []byte) error {
 		sec, i := d.layout.locate(d.next)
 		n := len(b) / d.size
 		s.loadRecords(b, sec, i, i+n)
-		d.next += uint32(n)
-		d.left -= n
-		d.loaded = max(d.loaded, d.next-1)
-		if d.left == 0 {
-			d.unit, d.size = unitRun, runHeader
-		}
+		d.advance(n)
+	case unitMixedHead:
+		return d.beginMixedRecord(word(b, 0), le.Uint32(b[8:]))
+	case unitMixedValue:
+		copy(s.values.get(d.next), b)
+		d.unit, d.size = unitMixedHead, mixedHeadSize
+		d.advance(1)
 	case unitEnd:
 		return d.end(b)
 	case unitOverflow:
@@ -127,6 +130,32 @@ func (d *decoder) decode(b []byte) error {
 			return fmt.Errorf("%w: checksum does not match", ErrImage)
 		}
 		d.unit = unitNone
+	}
+	return nil
+}
+
+// advance moves past n records of the current run.
+func (d *decoder) advance(n int) {
+	d.next += uint32(n)
+	d.left -= n
+	d.loaded = max(d.loaded, d.next-1)
+	if d.left == 0 {
+		d.unit, d.size = unitRun, runHeader
+	}
+}
+
+// beginMixedRecord processes what precedes the value of the next key.
+func (d *decoder) beginMixedRecord(version uint64, size uint32) error {
+	m := d.state.values.mixed
+	if size > uint32(m.Sizes.Largest()) {
+		return fmt.Errorf("%w: key %d has a value of %d bytes", ErrImage, d.next, size)
+	}
+	d.state.Keys[d.next-1] = version
+	m.resize(d.next, int(size))
+	if size == 0 {
+		d.advance(1)
+	} else {
+		d.unit, d.size = unitMixedValue, int(size)
 	}
 	return nil
 }
@@ -143,6 +172,9 @@ func (d *decoder) beginRun(first, count uint32) error {
 		if sec, i := d.layout.locate(first); uint64(count) <= uint64(d.layout.count(sec)-i) {
 			d.unit = unitRecord
 			d.size = d.layout.size[sec]
+			if d.state.hasMixedRecords(sec) {
+				d.unit, d.size = unitMixedHead, mixedHeadSize
+			}
 			d.next = first
 			d.left = int(count)
 			return nil

@@ -20,7 +20,7 @@ type frozen struct {
 	values    *values  // nil unless the state is a key-value state
 	versions  []uint64 // shared with State.Keys
 	preserved keySet   // the keys that have a record in undo
-	undo      [][]byte // blocks of records: key u32, version u64, value
+	undo      [][]byte // blocks of entries: key u32, and the record of that key
 }
 
 // freeze takes a snapshot of s. It reuses the memory of a released snapshot if there is one.
@@ -63,14 +63,16 @@ func (f *frozen) preserve(key uint32, version uint64, value []byte) {
 	}
 	n := len(f.undo)
 	size := 12 + len(value)
+	if f.values.mixed != nil {
+		size = 4 + mixedHeadSize + len(value)
+	}
 	if n == 0 || len(f.undo[n-1])+size > cap(f.undo[n-1]) {
 		f.undo = slices.Grow(f.undo, 1)[:n+1] // This finds the blocks of an earlier snapshot.
 		block := min(undoBlock, f.values.block)
 		f.undo[n] = slices.Grow(f.undo[n][:0], min(max(block/size, 1), f.values.keys)*size)
 		n++
 	}
-	le := binary.LittleEndian
-	f.undo[n-1] = append(le.AppendUint64(le.AppendUint32(f.undo[n-1], key), version), value...)
+	f.undo[n-1] = f.values.appendRecord(binary.LittleEndian.AppendUint32(f.undo[n-1], key), version, value)
 }
 
 func (f *frozen) forget() {
@@ -107,13 +109,10 @@ func (s *State) thaw(index uint64, f *frozen) (meta []byte, err error) {
 
 // revertValues undoes the writes since the snapshot was taken.
 func (f *frozen) revertValues() {
-	le := binary.LittleEndian
-	v := f.values
 	for _, block := range f.undo {
-		for ; len(block) > 0; block = block[12+v.size:] {
-			key := le.Uint32(block)
-			f.versions[key-1] = le.Uint64(block[4:])
-			copy(v.get(key), block[12:])
+		for len(block) > 0 {
+			key := binary.LittleEndian.Uint32(block)
+			f.versions[key-1], block = f.values.loadRecord(block[4:], key)
 		}
 	}
 	f.forget()

@@ -18,11 +18,26 @@ type values struct {
 	block      int      // see segmentBytes
 	shift      int      // a segment holds 1<<shift values
 	segments   [][]byte // allocated as the keys are loaded
+
+	mixed *mixedValues // replaces segments if the values differ in size; size is then their mean
 }
 
 // newValues returns a store without memory for its values. See preload and extend.
-func newValues(keys, size, block int) *values {
-	return &values{keys: keys, size: size, block: block, shift: max(0, bits.Len(uint(block/max(size, 1)))-1)}
+func newValues(keys, size, block int, mixed MixedSizes) *values {
+	v := &values{keys: keys, size: size, block: block, shift: max(0, bits.Len(uint(block/max(size, 1)))-1)}
+	if mixed.Sizes != nil {
+		v.mixed = &mixedValues{MixedSizes: mixed, byKey: make([][]byte, keys)}
+	}
+	return v
+}
+
+// blank returns a new store for the same keys and sizes.
+func (v *values) blank() *values {
+	var mixed MixedSizes
+	if v.mixed != nil {
+		mixed = v.mixed.MixedSizes
+	}
+	return newValues(v.keys, v.size, v.block, mixed)
 }
 
 // extend allocates memory for the keys up to last.
@@ -34,6 +49,12 @@ func (v *values) extend(last uint32) {
 
 // preload gives every key its initial value.
 func (v *values) preload() {
+	if m := v.mixed; m != nil {
+		for key := uint32(1); int(key) <= v.keys; key++ {
+			command.PutInitial(m.resize(key, m.Sizes.Initial(m.Seed, m.group, key)), key)
+		}
+		return
+	}
 	v.extend(uint32(v.keys))
 	for key := uint32(1); int(key) <= v.keys; key++ {
 		command.PutInitial(v.get(key), key)
@@ -42,6 +63,9 @@ func (v *values) preload() {
 
 func (v *values) get(key uint32) []byte {
 	i := int(key - 1)
+	if v.mixed != nil {
+		return v.mixed.byKey[i]
+	}
 	return v.segments[i>>v.shift][i&(1<<v.shift-1)*v.size:][:v.size]
 }
 
@@ -51,10 +75,13 @@ func (s *State) setValue(key uint32, previous uint64, value []byte) {
 	for _, f := range s.frozen {
 		f.preserve(key, previous, stored)
 	}
+	if m := s.values.mixed; m != nil {
+		stored = m.resize(key, len(value))
+	}
 	copy(stored, value)
 }
 
-// bytes returns the size of all versions and values.
+// bytes returns the size of all versions and values. It is an estimate if their sizes differ.
 func (v *values) bytes() int { return v.keys * (8 + v.size) }
 
 // ValuesSum returns a checksum of the version and the value of every key, or 0 if the workload is
@@ -66,6 +93,11 @@ func (s *State) ValuesSum() uint32 {
 	var sum uint32
 	for _, segment := range s.values.segments {
 		sum = crc32c.Update(sum, segment)
+	}
+	if m := s.values.mixed; m != nil {
+		for _, value := range m.byKey {
+			sum = crc32c.Update(sum+uint32(len(value)), value)
+		}
 	}
 	versions := make([]byte, 0, 4<<10)
 	for _, version := range s.Keys {

@@ -130,7 +130,7 @@ func linkMemory(c plan.Plan, p *smr.Protocol) int64 {
 	if c.ReadMode != smr.ReadStale && c.ReadMode != smr.ReadFollower && c.Proposers != "all" && !nearest {
 		direct = atLeader
 	}
-	all := int64(c.Clients-direct) * int64(c.Inflight) * int64(c.Size)
+	all := int64(c.Clients-direct) * int64(c.Inflight) * int64(c.MeanSize())
 	values := int64(float64(all) * c.Operations().ReadShare())
 	return all - values + min(values, cluster.MaxWaitingValues) // Further responses may be dropped.
 }
@@ -144,7 +144,7 @@ func logMemory(c plan.Plan) int64 {
 	case c.Storage != config.StorageMemory || c.Loss > 0 || c.Cost != "" || c.Proposers == "all" || c.Groups > 1: // the throughput of a group is unknown
 		return 0
 	}
-	size := float64(command.Size(c.Size))
+	size := float64(command.Size(int(c.MeanSize())))
 	healthy, offered := c.Warmup, float64(float64(c.OpeningRate())*c.Warmup.Seconds())
 	if len(c.Faults) == 0 {
 		healthy, offered = healthy+c.Duration, offered+float64(c.Rate*c.Duration.Seconds())

@@ -50,6 +50,7 @@ func briefRun(named namedRun) doc.Section {
 	s.Add(slices.Concat(throughput(c, r), unavailable(r), fastPath(c, r), slowestGroup(r),
 		doc.Labeled("Staleness", staleness(r)...), syncModel(c, r)))
 	s.Add(briefLatency(named)...)
+	s.Add(responseBySize(named)...)
 	s.Add(briefHistograms(named)...)
 	s.Add(briefRegions(r), generators(r))
 	s.Add(periodBlocks(named, briefPeriods)...)

@@ -68,6 +68,7 @@ func overview(runs []namedRun) doc.Section {
 	if isRepeated(runs) {
 		s.Add(doc.Note("ranges show the minimum and maximum over the runs; use --output to save every run"))
 	}
+	s.Add(responseBySize(runs...)...)
 	return s
 }
 
@@ -98,6 +99,7 @@ func run(named namedRun) doc.Section {
 	s.Add(load(c, r))
 	s.Add(readsAndWrites(r)...)
 	s.Add(latency(c, r)...)
+	s.Add(responseBySize(named)...)
 	s.Add(wording.PartsTable([]wording.NamedParts{{Name: r.Protocol, Parts: r.Parts}})...)
 	if r.Latency.Response.Count > 0 {
 		s.Add(histograms(maxBars, namedRun{Run: r})...)

@@ -90,6 +90,7 @@ func Runs(files []RunFile) (*doc.Document, error) {
 	add("Histogram", histogramFigure(runs))
 	add("Reads and writes", readsAndWritesOfRuns(runs)...)
 	add("Latency", append(latencyFigures(runs), warningsOfRuns(runs, lacksSamples))...)
+	add("Sizes", responseBySize(runs...)...)
 	add("Time spent", partsOfRuns(runs)...)
 	add("Buckets", histograms(maxBars, runs...)...)
 	if !eventful {

@@ -94,7 +94,7 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 	if c.Cold {
 		add(aboutOther, "cold start")
 	}
-	add(aboutOther, workload.Size(c.Size).String()+" payload")
+	add(aboutOther, c.SizeText()+" payload")
 	if c.Conflicts != nil {
 		add(aboutOther, doc.Plural(c.Keys, "key"))
 		add(aboutOther, config.RunSettings.Find("conflicts").Value(c).String()+" conflicts")
