@@ -9,12 +9,17 @@ import (
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/workload"
 )
 
 // recorded is a worker that has had answers, late ones, silence and commands left open.
 func recorded(t *testing.T, seed uint64) *bed {
 	rng := rand.New(rand.NewPCG(seed, 0))
-	b := newBed(t, Options{Sessions: 40, Inflight: 3, Keys: 5, Size: 16})
+	o := Options{Sessions: 40, Inflight: 3, Keys: 5, Size: 16}
+	if seed%2 == 1 {
+		o.Sizes, _ = workload.ParseSizes("1B=1,16B=1")
+	}
+	b := newBed(t, o)
 	b.History = NewHistory(&Options{Keys: 5}, 500)
 	b.serving(2, 3)
 	b.Control.Start(0, 9_000)
@@ -44,6 +49,13 @@ func TestARecordTravels(t *testing.T) {
 		got, err := ReadRecord(r.Append(nil), &b.Options)
 		if err != nil {
 			t.Fatal(err)
+		}
+		for i := range b.Sizes {
+			sent, read := r.Ledger.BySize[i], got.Ledger.BySize[i]
+			sameWaits := sent.Unanswered == read.Unanswered && sent.ShortestWait == read.ShortestWait
+			if !sameWaits || sent.Response.Count() == 0 || sent.Response.Encode() != read.Response.Encode() {
+				t.Errorf("seed %d: size %d: %+v has become %+v", seed, i, sent, read)
+			}
 		}
 		for _, p := range [][2]any{
 			{r.Sessions, got.Sessions}, {r.ByHand, got.ByHand}, {r.Shortest, got.Shortest}, {r.ID(3), got.ID(3)},

@@ -102,13 +102,14 @@ func (c *checker) checkResources() {
 	if m == nil {
 		return
 	}
-	for _, k := range c.commands { // Both the request and the response were transferred between these two times.
+	smallest := c.cfg.SmallestSize() // No event gives the size of a value that was read.
+	for _, k := range c.commands {   // Both the request and the response were transferred between these two times.
 		if k.answered == never {
 			continue
 		}
-		request, response := wire.Size(c.cfg.Size), wire.AnswerSize
+		request, response := wire.Size(k.size), wire.AnswerSize
 		if k.get {
-			request, response = wire.Size(0), wire.ValueAnswerSize(c.cfg.Size)
+			request, response = wire.Size(0), wire.ValueAnswerSize(smallest)
 		}
 		add := func(f *flow, bytes int) {
 			f.entered = append(f.entered, transfer{c.start + k.sent, int64(bytes)})

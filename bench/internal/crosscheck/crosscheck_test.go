@@ -87,6 +87,7 @@ const (
 	unansweredReads    = "unanswered reads"
 	readOnlyFailover   = "a failover in a run without writes"
 	weightedRegions    = "regions with weights"
+	weightedSizes      = "sizes with weights"
 	exactCommits       = "commit latencies that the reference knows exactly"
 	lateExecution      = "commands that waited between commit and execution"
 	neverExecuted      = "a decided command that its replica did not execute"
@@ -99,7 +100,7 @@ const (
 
 var situations = []string{
 	noResult, noResponse, unansweredCommands, unsentCommands, finishedFailover, unfinishedFailover, harmlessFault, needlessElection, undecided,
-	unansweredReads, readOnlyFailover, weightedRegions,
+	unansweredReads, readOnlyFailover, weightedRegions, weightedSizes,
 	exactCommits, lateExecution, neverExecuted, bothPaths, regionalOutage,
 	outagePeriod, pooledPeriod, combinedPeriod,
 	string(newEntry), string(repeatedEntry), string(missedEntry),
@@ -152,6 +153,7 @@ func check(t *testing.T, flags []string, withCommands bool, changes ...func(*con
 		c.compare(c.latencies(c.offered()))
 		c.compare(figures{"unavailable": c.unavailable()})
 		c.compare(c.kindFigures())
+		c.checkSizes()
 		c.checkProposals()
 		c.checkTraffic()
 		c.checkRegionOutages()

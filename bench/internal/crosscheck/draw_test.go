@@ -20,6 +20,7 @@ type drawer struct {
 
 	protocol smr.Protocol
 	nodes    int
+	size     int           // the mean payload in bytes
 	scale    time.Duration // the shortest election timeout
 	trip     time.Duration // a typical round trip between replicas
 	capacity float64       // commands per second
@@ -46,6 +47,9 @@ func draw(seed uint64) []string {
 	}
 	if d.protocol.PartialOrder != nil && !d.has("keys") && d.chance(.6) {
 		d.set("conflicts", pick(d, "0%", "10%", "50%", "100%"))
+	}
+	if d.chance(.3) {
+		d.mixedSizes(d.size)
 	}
 	return d.flags
 }
@@ -142,12 +146,12 @@ func (d *drawer) network() {
 	if d.chance(.1) {
 		d.set("loss", pick(d, "0.1%", "1%", "10%"))
 	}
-	size := pick(d, 16, 64, 256, 256, 1024, 1024, 4096, 16384)
-	d.set("size", fmt.Sprintf("%dB", size))
-	d.capacity = d.between(30, min(3000, 1e6/float64(size)))
+	d.size = pick(d, 16, 64, 256, 256, 1024, 1024, 4096, 16384)
+	d.set("size", fmt.Sprintf("%dB", d.size))
+	d.capacity = d.between(30, min(3000, 1e6/float64(d.size)))
 	if d.chance(.45) {
 		const overhead = 100 // bytes of headers per command, roughly
-		d.set("bandwidth", fmt.Sprintf("%dB/s", int(d.capacity*float64(size+overhead))))
+		d.set("bandwidth", fmt.Sprintf("%dB/s", int(d.capacity*float64(d.size+overhead))))
 	}
 }
 

@@ -45,6 +45,9 @@ func drawGroups(seed uint64) []string {
 	for range d.IntN(3) {
 		d.set("fault", d.fault())
 	}
+	if seed%4 == 1 {
+		d.mixedSizes(256)
+	}
 	return d.flags
 }
 
@@ -77,6 +80,7 @@ func TestGroupMeasurements(t *testing.T) {
 					c.compare(figures{name: f})
 				}
 			}
+			c.checkSizes()
 			c.checkFaults()
 			c.checkPeriods()
 			if len(c.problems) > 0 {

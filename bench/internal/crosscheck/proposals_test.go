@@ -20,9 +20,16 @@ type proposal struct {
 type proposalLog struct {
 	proposals []*proposal
 	open      map[proposalID]*proposal
+	payloads  map[uint64]payload // by the ID of a command that is not a Get
 	// stalled is set if a core ever had no room for a proposal. A replica then holds commands that it has
 	// already taken from its queue, and no event shows when it took them.
 	stalled bool
+}
+
+// payload describes a command as a core received it.
+type payload struct {
+	size  int
+	reads bool
 }
 
 type proposalID struct {
@@ -39,9 +46,12 @@ func (l *proposalLog) observe(e *watch.Event) {
 	case watch.Proposed:
 		p := &proposal{proposed: int64(e.At), decided: never, applied: never}
 		for data := e.Data; len(data) > 0; p.commands++ {
-			_, size, err := wire.Next(data)
+			c, size, err := wire.Next(data)
 			if err != nil {
 				panic(err)
+			}
+			if c.Op != wire.Get {
+				l.payloads[c.ID()] = payload{len(wire.Payload(data)), c.Op == wire.Read}
 			}
 			data = data[size:]
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/builtin"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/internal/client"
+	wire "github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/watch"
@@ -47,6 +48,8 @@ const never = int64(1) << 62
 type command struct {
 	worker    int
 	group     int
+	id        uint64 // 0 until a client takes it
+	size      int    // of its payload, unless it is a Get
 	warmUp    bool
 	get       bool
 	blocked   bool // it had to wait for a free client
@@ -126,6 +129,7 @@ func record(cfg config.Config) (*recording, error) {
 	var start smr.Time
 	warmUp := 0 // the number of events before the measured period
 	r.log.open = map[proposalID]*proposal{}
+	r.log.payloads = map[uint64]payload{}
 	r.work = workLog{map[[2]smr.NodeID]*flow{}, map[[2]int][]iteration{}}
 	r.traffic = newTrafficLog(cfg.Protocols[0])
 	cfg.Watch = func(e *watch.Event) {
@@ -184,6 +188,7 @@ func (r *recording) follow(events []client.Event, warmUp int, start int64) {
 	add := func(worker int, due int64, warmUp, get bool) {
 		r.commands = append(r.commands, command{worker: worker, warmUp: warmUp, get: get, due: due, assigned: never, sent: never, answered: never, abandoned: never})
 	}
+	sizes := client.Options{Size: r.cfg.Size, Sizes: r.cfg.SizeMix(), Seed: r.cfg.Seed}
 	for n, e := range events {
 		at, key := int64(e.At)-start, id{e.Session, e.Seq, e.Get}
 		i, isOpen := open[key]
@@ -198,6 +203,8 @@ func (r *recording) follow(events []client.Event, warmUp int, start int64) {
 			add(e.Worker, at, n < warmUp, e.Get)
 			c := &r.commands[len(r.commands)-1]
 			c.group = e.Group
+			c.id = wire.ID(e.Session, e.Seq)
+			c.size = sizes.SizeOf(c.id)
 			c.assigned = int64(e.Assigned) - start
 			c.blocked = r.cfg.Rate > 0 && c.assigned > c.due
 		case e.Kind == client.Unserved:

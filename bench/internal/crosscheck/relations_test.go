@@ -105,7 +105,7 @@ func (c *checker) checkCapacity() {
 			proposers[k.by] = true
 		}
 	}
-	capacity := float64(len(proposers)) * float64(c.cfg.Bandwidth) / float64(c.cfg.Size)
+	capacity := float64(len(proposers)) * float64(c.cfg.Bandwidth) / writes.countedSize()
 	if !config.Find(protocols, c.cfg.Protocols[0]).LogMatching { // Paxos can choose each slot with another quorum
 		capacity *= float64(c.cfg.Nodes-1) / float64(c.quorum()-1)
 	}

@@ -46,8 +46,8 @@ func execute(t *testing.T, s *State, entries ...smr.Entry) map[smr.Instance]uint
 	return results
 }
 
-// workload returns instances with reads, writes and commands without a key. Some are retries.
-func workload(rng *rand.Rand, o *Options, n int) []smr.Entry {
+// partialLoad returns instances with reads, writes and commands without a key. Some are retries.
+func partialLoad(rng *rand.Rand, o *Options, n int) []smr.Entry {
 	var commands []command.Command
 	var next [2][3]uint64 // Gets are numbered separately.
 	for range n {
@@ -92,7 +92,7 @@ func TestAllowedOrdersGiveTheSameState(t *testing.T) {
 	for seed := range uint64(12) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			rng, o := rand.New(rand.NewPCG(seed, 0)), unordered([]int{0, 5, 40}[seed%3], seed%3 > 0 && seed%2 == 0)
-			entries, digests, names := workload(rng, o, 1200), check.NewDigests(), []string{"n1", "n2"}
+			entries, digests, names := partialLoad(rng, o, 1200), check.NewDigests(), []string{"n1", "n2"}
 			a, b := o.NewState(), o.NewState()
 			a.attach(1, 0, digests)
 			want := execute(t, a, entries...)

@@ -11,7 +11,7 @@ func TestStreamTracksEverySection(t *testing.T) {
 	for seed := range uint64(40) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		o := unordered(20, seed%2 == 0)
-		entries := workload(rng, o, 600)
+		entries := partialLoad(rng, o, 600)
 		if seed%4 < 2 {
 			entries = reorder(rng, entries)
 		} else {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/workload"
 )
 
 // writer applies random writes to a key-value state.
@@ -22,12 +23,33 @@ func newWriter(seed uint64, keys, size int) *writer {
 	return &writer{o.NewState(), o, rand.New(rand.NewPCG(seed, 0))}
 }
 
+// newMixedWriter returns a writer whose values have any length up to size.
+func newMixedWriter(seed uint64, keys, size int) *writer {
+	w := newWriter(seed, keys, size)
+	w.options.Mixed = MixedSizes{Sizes: workload.Sizes{{Max: size, Weight: workload.TotalWeight}}, Seed: seed}
+	w.State = w.options.NewState()
+	return w
+}
+
+type writerMaker func(seed uint64, keys, size int) *writer
+
+// withBothWriters runs a test with values of one size and of mixed sizes.
+func withBothWriters(t *testing.T, test func(*testing.T, writerMaker)) {
+	t.Run("single", func(t *testing.T) { test(t, newWriter) })
+	t.Run("mixed", func(t *testing.T) { test(t, newMixedWriter) })
+}
+
 func (w *writer) write(n int) {
-	data := make([]byte, command.Size(w.values.size))
+	buffer := make([]byte, command.Size(w.options.ValueSize))
 	for range n {
+		size := w.options.ValueSize
+		if w.values.mixed != nil {
+			size = w.rng.IntN(size + 1)
+		}
+		data := buffer[:command.Size(size)]
 		c := command.Command{Op: command.Write, Seq: w.Sessions[0].Seen.Base, Key: 1 + w.rng.Uint32N(uint32(len(w.Keys)))}
-		command.Put(data, c, w.values.size)
-		command.PutInitial(data[command.HeaderSize:][:w.values.size], w.rng.Uint32())
+		command.Put(data, c, size)
+		command.PutInitial(data[command.HeaderSize:][:size], w.rng.Uint32())
 		if _, err := w.Apply(&smr.Entry{Index: w.Index + 1, Data: data}, false, nil); err != nil {
 			panic(err)
 		}
@@ -35,6 +57,10 @@ func (w *writer) write(n int) {
 }
 
 func TestStreamIncludesConcurrentWrites(t *testing.T) {
+	withBothWriters(t, testStreamIncludesConcurrentWrites)
+}
+
+func testStreamIncludesConcurrentWrites(t *testing.T, newWriter writerMaker) {
 	for seed := range uint64(200) {
 		rng := rand.New(rand.NewPCG(seed, 1))
 		w := newWriter(seed, []int{1, 63, 64, 65, 300}[seed%5], []int{0, 1, 24, 100}[seed%4])
@@ -62,7 +88,9 @@ func TestStreamIncludesConcurrentWrites(t *testing.T) {
 	}
 }
 
-func TestDamagedStreamIsRefused(t *testing.T) {
+func TestDamagedStreamIsRefused(t *testing.T) { withBothWriters(t, testDamagedStreamIsRefused) }
+
+func testDamagedStreamIsRefused(t *testing.T, newWriter writerMaker) {
 	w := newWriter(1, 5, 9)
 	w.write(7)
 	image, s := w.AppendImage(nil), w.options.NewState()
@@ -82,6 +110,10 @@ func TestDamagedStreamIsRefused(t *testing.T) {
 }
 
 func TestFrozenSnapshotExcludesLaterWrites(t *testing.T) {
+	withBothWriters(t, testFrozenSnapshotExcludesLaterWrites)
+}
+
+func testFrozenSnapshotExcludesLaterWrites(t *testing.T, newWriter writerMaker) {
 	w := newWriter(1, 2000, 100)
 	for round := range 6 {
 		w.write(50)
@@ -112,7 +144,9 @@ func TestFrozenSnapshotExcludesLaterWrites(t *testing.T) {
 	}
 }
 
-func TestSummaryCoversValues(t *testing.T) {
+func TestSummaryCoversValues(t *testing.T) { withBothWriters(t, testSummaryCoversValues) }
+
+func testSummaryCoversValues(t *testing.T, newWriter writerMaker) {
 	w := newWriter(1, 3000, 1000)
 	w.write(20)
 	read := func() *State {
@@ -124,7 +158,16 @@ func TestSummaryCoversValues(t *testing.T) {
 		return s
 	}
 	before := read().ValuesSum()
-	if w.values.get(3000)[999] ^= 1; read().ValuesSum() == before {
+	last := w.values.get(3000)
+	if last[len(last)-1] ^= 1; read().ValuesSum() == before {
 		t.Error("the summary does not depend on the last byte of the last value")
+	}
+}
+
+func TestMixedSnapshotFollowsTheMeanSize(t *testing.T) {
+	w := newMixedWriter(1, 1000, 2000)
+	w.write(1000)
+	if n := len(w.AppendImage(nil)); n < 950_000 || n > 1_080_000 {
+		t.Errorf("1000 values with a mean of 1000 bytes take %d bytes", n)
 	}
 }

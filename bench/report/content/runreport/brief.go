@@ -135,6 +135,7 @@ func briefOverview(runs []namedRun) doc.Section {
 			}
 		}
 	}
+	s.Add(responseBySize(runs...)...)
 	s.Add(caveatsOfRuns(runs)...)
 	for _, g := range groupByFamily(runs) {
 		switch {

@@ -28,6 +28,7 @@ func Run(f *result.File, rerun []string) (*doc.Document, error) {
 		if repeated {
 			s.Add(histograms(maxBars, runs...)...)
 		}
+		s.Add(responseBySize(runs...)...)
 		s.Add(partsOfRuns(runs)...)
 		s.Add(caveatsOfRuns(runs)...)
 		s.Add(doc.Text(seeWarnings(runs)))
@@ -68,7 +69,6 @@ func overview(runs []namedRun) doc.Section {
 	if isRepeated(runs) {
 		s.Add(doc.Note("ranges show the minimum and maximum over the runs; use --output to save every run"))
 	}
-	s.Add(responseBySize(runs...)...)
 	return s
 }
 
