@@ -68,6 +68,7 @@ func (p program) adviseCommand() command {
 			verboseSetting(verbose, "add all placements, timeouts and failures, the commands that reproduce them, and the machine"),
 		})),
 		output:           out,
+		allByDefault:     true,
 		ignoresVariables: func(name string) bool { return slices.Contains(chosenByAdvise, name) },
 		prepare: func(c *invocation) (action, error) {
 			o := advise.Options{Nodes: []int{3, 5}, Config: c.advisedConfig(disk, "")}

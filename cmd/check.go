@@ -166,7 +166,7 @@ func (k *checking) chosen() ([]smr.Protocol, error) {
 	if k.IsSet("start") {
 		return k.chosenServers()
 	}
-	if k.names = k.withExec(k.names); len(k.names) == 0 || len(k.names) == 1 && k.names[0] == "all" {
+	if k.names = k.withExec(k.names); len(k.names) == 0 || k.meansAll(k.names) {
 		if chosen := lists.Filter(k.protocols, func(p smr.Protocol) bool { return capability.CanSimulate(&p) }); len(chosen) > 0 {
 			k.omitted = config.ProtocolNames(lists.Filter(k.protocols, func(p smr.Protocol) bool { return !capability.CanSimulate(&p) }))
 			return chosen, nil

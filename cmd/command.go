@@ -45,6 +45,7 @@ type command struct {
 	output   *output         // where the result goes; its settings are among the others
 
 	takesScenario    bool                      // the argument is a scenario that supplies settings
+	allByDefault     bool                      // without --protocol or a scenario, the command uses all protocols that apply
 	checkArgs        func(args []string) error // may be nil
 	completeArgs     completion                // nil if the command takes no arguments or a scenario
 	ignoresVariables func(setting string) bool // reports the settings that environment variables cannot set; may be nil
@@ -66,6 +67,8 @@ type invocation struct {
 	scenario *scenario.Scenario // nil: none
 	warned   []string           // the warnings about settings that were printed
 	noEffect []string           // the warnings about settings without an effect; printed if the command line is valid
+
+	allProtocols bool // --protocol was "all"
 }
 
 // warnOfMisreadings prints a warning for each value in settings that may not mean what the user intended, such as a
@@ -125,6 +128,8 @@ func (p program) cobraCommand(k command) *cobra.Command {
 				return err
 			}
 			in.warnOfMisreadings(in.Input)
+			in.warnOfResult(in.scenario, in.Input)
+			in.expandAll(&k)
 			if k.run != nil {
 				return k.run(in)
 			}

@@ -5,9 +5,11 @@ package cmd
 import (
 	"context"
 	"errors"
+	"fmt"
 	"runtime"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -48,6 +50,9 @@ type comparing struct {
 	repeat      int  // the highest repeat count of any side
 	anyDuration bool // nothing fixes the duration of the runs
 	anyWarmup   bool // nothing fixes their warm-up
+
+	results []string // the saved results that serve as scenarios
+	matched []string // see [result.Comparison.Matched]
 }
 
 func (p program) compareCommand() command {
@@ -61,6 +66,9 @@ func (p program) compareCommand() command {
 		settings:     slices.Concat(k.runSettings(), out.settings(), k.settings()),
 		completeArgs: p.completeSides,
 		prepare: func(c *invocation) (action, error) {
+			if c.meansAll(c.args) && !scenario.Is(c.args[0]) {
+				c.args = c.ableProtocols(c.Input)
+			}
 			if c.IsSet("scenarios") {
 				return k.prepareTable(c, out)
 			}
@@ -75,7 +83,9 @@ func (p program) compareCommand() command {
 				err = errors.Join(err, c.CheckDir())
 			}
 			if err = c.Locate(err, k.check(c), out.check(c.Input)); err == nil {
-				err = compare.Check(sides)
+				if err = compare.Check(sides); err != nil && k.matched != nil {
+					err = fmt.Errorf("%w; to give all sides the file's settings, run: %s", err, strings.Join(k.matched, " "))
+				}
 			}
 			return func(ctx context.Context, ex *execution) (*outcome, error) { return k.run(ctx, ex, c, sides) }, err
 		},
@@ -162,6 +172,8 @@ Sides:
   mine.yaml:raft,batch=1       a scenario with another protocol or settings
   result.json                  a result saved with consbench run -o
   result.json:paxos            one protocol from a result that has several
+  result.json:nodes=5          its settings with a change, such as this one or
+                               protocol=paxos; all results are then run again
   elections.json:raft          a result of consbench elections; all other sides
                                must also be election results
   sweep.json                   a result of consbench sweep; there must be
@@ -216,6 +228,10 @@ func (k *comparing) run(ctx context.Context, ex *execution, c *invocation, sides
 		ex.loops.conflict = true // A flag overrides the value in a scenario.
 	}
 	file.Notes = append(file.Notes, ex.loops.notes()...)
+	for _, name := range lists.Unique(k.results) {
+		file.Notes = append(file.Notes, "The settings of "+name+" were run again; its saved figures are not used.")
+	}
+	file.Matched = k.matched
 	o := k.outcome(file, ex.loops.appendFlag(k.rerun(c, sides)))
 	o.status, o.messages = judgeComparison(file, ex.status())
 	return o, nil

@@ -66,8 +66,8 @@ func loadScenarios(list string) (scenarios []*scenario.Scenario, _ error) {
 	var errs []error
 	for _, name := range lists.Unique(names) {
 		s, err := scenario.Load(name)
-		if !isScenario(name) {
-			err = fmt.Errorf("--scenarios: %q is not %s, a built-in scenario or a file that ends in .yaml%s",
+		if !isScenario(name) && !isRunResult(name) {
+			err = fmt.Errorf("--scenarios: %q is not %s, a built-in scenario, a result of run or a file that ends in .yaml%s",
 				name, scenario.StandardName, config.ProtocolHint(name, append(scenario.Names(), scenario.StandardName)))
 		}
 		scenarios, errs = append(scenarios, s), append(errs, err)
@@ -83,7 +83,7 @@ func (k *comparing) checkTable(c *invocation) error {
 		errs = append(errs, compare.Check(nil))
 	}
 	for _, arg := range c.args {
-		side, err := parseSide(arg, c.protocols)
+		side, err := parseSide(arg, c.protocols, c.runsResultsAgain())
 		if err == nil && (side.scenario != nil || side.recorded != nil) {
 			err = fmt.Errorf("%s: with --scenarios, each side must be a protocol or a program, such as raft:batch=1", arg)
 		}
@@ -96,7 +96,7 @@ func (k *comparing) checkTable(c *invocation) error {
 func (k *comparing) planRow(c *invocation, s *scenario.Scenario) *plannedRow {
 	row := &plannedRow{errs: make([]error, len(c.args))}
 	row.Scenario, row.Doc = s.Name, s.Doc
-	args := lists.Map(c.args, func(arg string) string { return sideInScenario(s.Name, arg) })
+	args := lists.Map(c.args, func(arg string) string { return sideInScenario(s, arg) })
 	// prepare reads the sides with the given arguments, as the command of the row would.
 	prepare := func(args ...string) (err error) {
 		row.options, row.call = *k, *c
@@ -140,11 +140,14 @@ func (k *comparing) planRow(c *invocation, s *scenario.Scenario) *plannedRow {
 }
 
 // sideInScenario returns the argument that runs a side in a scenario, such as wan:raft,batch=1 for raft:batch=1.
-func sideInScenario(name, side string) string {
+func sideInScenario(s *scenario.Scenario, side string) string {
 	if strings.HasPrefix(side, "exec=") {
-		return name + ":" + side
+		return s.Name + ":" + side
 	}
-	return name + ":" + strings.Replace(side, ":", ",", 1)
+	if s.Result != nil && !strings.Contains(side, ":") { // The protocol alone would select its saved runs.
+		side = "protocol=" + side
+	}
+	return s.Name + ":" + strings.Replace(side, ":", ",", 1)
 }
 
 // reasonOf returns the first line of err, or "" for nil.

@@ -53,6 +53,10 @@ func (p program) electionsCommand() command {
 		output:           out,
 		ignoresVariables: func(name string) bool { return k.figure16 && !slices.Contains(figureFlags, name) },
 		prepare: func(c *invocation) (action, error) {
+			if c.meansAll(k.names) {
+				elects := func(p smr.Protocol) bool { return p.Routing() == smr.ToLeader }
+				k.names = config.ProtocolNames(lists.Filter(c.ownProtocols(false), elects))
+			}
 			settings, published, err := k.expand(c)
 			return func(ctx context.Context, ex *execution) (*outcome, error) {
 					return k.run(ctx, ex, c, settings, published)

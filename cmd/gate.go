@@ -46,6 +46,7 @@ func (p program) gateCommand() command {
 		groups:        append([]string{"Gate", "Output"}, config.Groups...),
 		output:        out,
 		takesScenario: true,
+		allByDefault:  true,
 		checkArgs: func(args []string) error {
 			switch {
 			case len(args) == 0:
@@ -56,7 +57,7 @@ func (p program) gateCommand() command {
 				return fmt.Errorf("%s: --save runs only the standard suite; to create a baseline from a scenario, use consbench run %s -o baseline.json", args[0], config.Quote(args[0]))
 			case isScenario(args[0]) && !k.live():
 				return fmt.Errorf("%s: a scenario needs --against, because a baseline contains its own configuration; to create a baseline from it, use consbench run %s -o baseline.json", args[0], config.Quote(args[0]))
-			case isScenario(args[0]):
+			case isScenario(args[0]), len(args) == 1 && k.live() && isRunResult(args[0]):
 				return nil
 			case suggest.Of(args[0], scenario.Names()) != "":
 				return fmt.Errorf("unexpected argument %q: did you mean the scenario %s?", args[0], suggest.Of(args[0], scenario.Names()))

@@ -103,7 +103,7 @@ func (k *gating) check(out *output) (bench.Config, error) {
 	if err == nil && (k.options.Against != "" || k.options.SelfTest) {
 		err = bench.CheckMemory(cfg, k.protocols)
 	}
-	errs := append(flagErrors{err, cfg.RefuseSearch()}, k.checkProgram(&cfg)...)
+	errs := append(flagErrors{err, cfg.RefuseSearch(), k.checkRestoredFiles()}, k.checkProgram(&cfg)...)
 	errs = append(errs, k.checkSave()...)
 	errs = append(errs, k.checkAllow(&cfg)...)
 	if err == nil && k.options.Against != "" {

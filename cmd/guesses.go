@@ -12,6 +12,7 @@ import (
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/suggest"
 )
 
 // guesses maps flags that users know from other tools, or from other commands, to what they mean here.
@@ -27,10 +28,39 @@ var guesses = []struct {
 	{[]string{"latency"}, []string{"delay"}},
 	{[]string{"replicas", "servers"}, []string{"nodes"}},
 	{[]string{"expect", "slo"}, []string{"threshold", "find-max"}},
+	{[]string{"workload", "P"}, []string{"mix"}},
+	{[]string{"value-size", "val-size", "payload-size", "record-size", "fieldlength"}, []string{"size"}},
+	{[]string{"time", "runtime", "time-limit", "maxexecutiontime"}, []string{"duration"}},
+	{[]string{"total", "requests", "operationcount"}, []string{"duration, which limits a run by time"}},
+	{[]string{"records", "recordcount", "key-space-size"}, []string{"keys"}},
+	{[]string{"nemesis"}, []string{"fault"}},
+	{[]string{"node-count"}, []string{"nodes"}},
+	{[]string{"bin"}, []string{"exec"}},
+}
+
+// offValues holds the values that turn off the settings that are not switches.
+var offValues = map[string]string{
+	"fsync": "off", "color": "never", "plot": "none", "fault": "none", "warmup": "0s", "jitter": "0s", "batch": "1",
 }
 
 // guessHint returns the end of an error about an unknown flag, or "" if its name is not a common guess.
 func guessHint(c *cobra.Command, name string) string {
+	for _, prefix := range []string{"no-", "disable-"} {
+		rest, negates := strings.CutPrefix(name, prefix)
+		flag := c.Flags().Lookup(suggest.Of(rest, flagNames(c)))
+		if !negates || flag == nil {
+			continue
+		}
+		if flag.Value.Type() == "bool" {
+			return "; did you mean --" + flag.Name + "=false?"
+		}
+		if value := offValues[flag.Name]; value != "" {
+			return "; did you mean --" + flag.Name + " " + value + "?"
+		}
+	}
+	if slices.Contains([]string{"scenario", "config", "file", "from", "f"}, name) && strings.Contains(c.Use, "[SCENARIO]") {
+		return "; give the scenario or result as an argument, without a flag"
+	}
 	for _, g := range guesses {
 		if !slices.Contains(g.names, name) {
 			continue

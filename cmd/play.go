@@ -180,16 +180,17 @@ func (k *playing) what() (w played, err error) {
 			return w, fmt.Errorf("play: the topic %s defines its own settings; remove --%s, or change the settings on the page", k.args[0], flags[0].Setting.Name)
 		}
 		return played{args: lesson.Args, topic: lesson.Name}, nil
-	case scenario.Is(k.args[0]) && !isJSON(k.args[0]):
+	case scenario.Is(k.args[0]) && !isJSON(k.args[0]), len(k.RunFlags()) > 0 && isRunResult(k.args[0]):
 		if k.scenario, err = scenario.Load(k.args[0]); err != nil {
 			return w, err
 		}
 		k.scenario.Assign(k.Input)
+		k.warnOfResult(k.scenario, k.Input)
 	default:
 		return k.ofResult(k.args[0])
 	}
 	given, _ := k.Resolve()
-	cfg, err := k.runConfig(k.requireSim(), given.RefuseSearch())
+	cfg, err := k.runConfig(k.requireSim(), given.RefuseSearch(), k.checkRestoredFiles())
 	if err != nil {
 		return w, err
 	}

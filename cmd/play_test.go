@@ -51,6 +51,7 @@ func TestPlayed(t *testing.T) {
 		{[]string{"--rate=50/s"}, "--rate=50/s --cold-start=true", 0},
 		{[]string{"leader-crash"}, "--fault=crash", 2e9},
 		{[]string{result}, "--clients=2 --fault=crash", 300e6},
+		{[]string{result, "--clients=5"}, "--clients=5 --fault=crash", 300e6},
 		{[]string{"raft-election"}, "--cold-start", 0},
 	} {
 		got, err := playedWith(t, c.args...)
@@ -72,7 +73,6 @@ func TestPlayed(t *testing.T) {
 		"--network=tcp":            "only simulated runs",
 		"nothing-of-that-name":     notFound,
 		"raft-election --nodes=5":  "remove --nodes",
-		result + " --clients=5":    "remove --clients",
 		"raft-election raft-yield": "at most one topic",
 	} {
 		if _, err := playedWith(t, strings.Fields(args)...); err == nil || !regexp.MustCompile(want).MatchString(err.Error()) {

@@ -25,7 +25,7 @@ func TestRefusedValues(t *testing.T) {
 		"compare raft raft --dir " + file:       "is not a directory",
 		"gate --against HEAD --dir " + file:     "is not a directory",
 		"metrics nonesuch":                      `unknown metric "nonesuch"`,
-		"metrics response.p999":                 "did you mean",
+		"metrics response.q99":                  "did you mean",
 		"compare raft multipaxos:q2=0":          "0 is not a valid quorum size",
 		"metrics throughput nonesuch.throughpt": "unknown metric",
 	} {

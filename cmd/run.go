@@ -42,7 +42,10 @@ var runBench = func(o bench.Options) benchFunc {
 
 const runAbout = `Run one or more protocols, one after another, with the same workload, seed and
 faults. The report shows latency, throughput, failover times and the result of
-the correctness checks. --verbose adds a timeline and the cost of each commit.`
+the correctness checks. --verbose adds a timeline and the cost of each commit.
+
+SCENARIO is a built-in scenario, a scenario file or a result that was saved with
+-o. Flags override its settings.`
 
 const runExamples = `  consbench run
   consbench run -p raft,paxos -n 5 -d 30s --fault 'crash leader every 3s for 1s'
@@ -184,7 +187,8 @@ func (in *invocation) executeRun(
 	}
 	file.Expectations = evaluate(expected, file)
 	file.Rerun = config.Command("run", config.RerunFlags(cfg), in.CommandFlags())
-	if in.scenario != nil {
+	// Flags can repeat a result without it, unless it has supplied the contents of a file.
+	if in.scenario != nil && (in.scenario.Result == nil || in.RestoredFiles() != nil) {
 		file.Scenario = in.scenario.Name
 		file.Rerun = in.commandLine("run", flags, in.CommandFlags())
 	}

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -24,7 +25,7 @@ func (p program) scenarioCommand() command {
 		commands: []command{
 			{use: "ls", aliases: []string{"list"}, short: "list the built-in scenarios", run: listScenarios},
 			{
-				use: "show NAME", short: "print a built-in scenario as a starting point for your own",
+				use: "show NAME", short: "print a built-in scenario or a result as a scenario file",
 				completeArgs: completeScenarios, run: showScenario,
 			},
 			{
@@ -75,6 +76,7 @@ func validateScenarios(in *invocation) error {
 	for _, arg := range in.args {
 		s, err := scenario.Load(arg)
 		if err == nil {
+			in.warnOfResult(s, in.Input)
 			err = check(s, in.protocols)
 		}
 		if err != nil {
@@ -130,7 +132,7 @@ func (c *invocation) explain(cfg *config.Config) error {
 			if from.Source == config.FromDefault && (v == "" || v == "0") && s.DefaultHelp != "" {
 				v, _, _ = strings.Cut(s.DefaultHelp, ";")
 			}
-			rows = append(rows, [3]string{s.Name, cmp.Or(v, "-"), text})
+			rows = append(rows, [3]string{s.Name, doc.Clean(cmp.Or(v, "-")), text})
 		}
 	}
 	wide := [2]int{}
@@ -160,8 +162,9 @@ func (c *invocation) explain(cfg *config.Config) error {
 
 // check validates the combination of settings in a scenario.
 func check(s *scenario.Scenario, protocols []smr.Protocol) error {
-	c := invocation{program: program{protocols: protocols}, Input: config.NewInput(config.RunSettings), scenario: s}
+	c := invocation{program: program{protocols: protocols, stderr: io.Discard}, Input: config.NewInput(config.RunSettings), scenario: s}
 	s.Assign(c.Input)
+	c.expandAll(new(command))
 	_, err := c.runConfig()
 	return err
 }

@@ -32,8 +32,9 @@ type sideArg struct {
 	recorded *compare.Side      // nil unless the argument is a result file
 }
 
-// parseSide parses a side and loads the scenario or file that it names.
-func parseSide(arg string, protocols []smr.Protocol) (sideArg, error) {
+// parseSide parses a side and loads the scenario or file that it names. If runAgain is set, a result
+// is loaded as a scenario.
+func parseSide(arg string, protocols []smr.Protocol, runAgain bool) (sideArg, error) {
 	isProtocol := func(name string) bool { return name == smr.ExecName || config.Find(protocols, name) != nil }
 	if strings.HasPrefix(arg, "exec=") { // short for exec:exec=
 		return sideArg{arg: arg, protocol: smr.ExecName, settings: config.SplitSettings(arg)}, nil
@@ -42,7 +43,10 @@ func parseSide(arg string, protocols []smr.Protocol) (sideArg, error) {
 		return sideArg{arg: arg, protocol: name, settings: settings}, nil
 	}
 	for i := range len(arg) + 1 { // leader-crash:raft,batch=1
-		if i < len(arg) && arg[i] != ':' || !isScenario(arg[:i]) {
+		if i < len(arg) && arg[i] != ':' {
+			continue
+		}
+		if suppliesSettings := isScenario(arg[:i]) || runAgain && isRunResult(arg[:i]); !suppliesSettings {
 			continue
 		}
 		s, err := scenario.Load(arg[:i])
@@ -56,12 +60,21 @@ func parseSide(arg string, protocols []smr.Protocol) (sideArg, error) {
 				n.protocol, n.settings = first, n.settings[1:]
 			} else if strings.HasPrefix(first, "exec=") {
 				n.protocol = smr.ExecName
+			} else if at := slices.IndexFunc(n.settings, setsProtocol); at >= 0 {
+				_, n.protocol, _ = config.CutSetting(n.settings[at])
+				n.settings = slices.Delete(n.settings, at, at+1)
 			}
 		}
 		return n, nil
 	}
 	side, err := readSide(arg, protocols)
 	return sideArg{arg: arg, recorded: &side}, err
+}
+
+// setsProtocol reports whether a setting of a side names one protocol, as protocol=raft does.
+func setsProtocol(setting string) bool {
+	name, value, _ := config.CutSetting(setting)
+	return name == "protocol" && value != "" && !strings.Contains(value, ",")
 }
 
 // separate splits a side such as raft:batch=1,heartbeat=20ms into its name and settings.
@@ -83,14 +96,15 @@ func isScenario(name string) bool {
 func (k *comparing) sides(c *invocation) ([]compare.Side, error) {
 	var all []sideArg
 	var errs []error
+	runAgain := c.runsResultsAgain()
 	for _, arg := range c.args {
-		n, err := parseSide(arg, c.protocols)
+		n, err := parseSide(arg, c.protocols, runAgain)
 		k.scenarios = k.scenarios || n.scenario != nil
 		var several *severalError
 		switch {
 		case errors.As(err, &several) && len(c.args) == 1:
 			for _, p := range several.have {
-				one, err := parseSide(arg+":"+p, c.protocols)
+				one, err := parseSide(arg+":"+p, c.protocols, runAgain)
 				all, errs = append(all, one), append(errs, err)
 			}
 		case err != nil:
@@ -120,6 +134,10 @@ func (k *comparing) sides(c *invocation) ([]compare.Side, error) {
 		} else {
 			inputs[i], own[i] = c.sideInput(n, seed)
 			c.warnOfMisreadings(inputs[i])
+			c.warnOfResult(n.scenario, inputs[i])
+		}
+		if n.scenario != nil && n.scenario.Result != nil {
+			k.results = append(k.results, n.scenario.Name)
 		}
 	}
 	fresh := slices.DeleteFunc(slices.Clone(inputs), func(in *config.Input) bool { return in == nil })
@@ -165,6 +183,7 @@ func (k *comparing) sides(c *invocation) ([]compare.Side, error) {
 			}
 		}
 	}
+	k.matched = c.findDropped(all, inputs, sides)
 	k.anyWarmup = !slices.ContainsFunc(fresh, func(in *config.Input) bool { return in.IsSet("warmup") })
 	if k.anyDuration && len(errs) == 0 {
 		suitLinks(sides, k.anyWarmup)
@@ -203,6 +222,9 @@ func (n *sideArg) input(c *invocation, own ...string) *config.Input {
 // sidePerProtocol returns one side for each protocol of a scenario, or of --protocol if it is set.
 func sidePerProtocol(c *invocation, n sideArg) (list []sideArg, _ error) {
 	cfg, _ := n.input(c).Resolve()
+	if c.allProtocols || c.meansAll(cfg.Protocols) {
+		cfg.Protocols = c.ableProtocols(n.input(c))
+	}
 	if len(cfg.Protocols) > 1 && len(c.args) > 1 {
 		return nil, &severalError{n.scenario.Name, cfg.Protocols}
 	}
@@ -293,7 +315,12 @@ func readSide(arg string, protocols []smr.Protocol) (compare.Side, error) {
 		return compare.Side{}, fmt.Errorf("%s: config: %w", path, err)
 	}
 	have := lists.Distinct(file.Runs, func(r result.Run) string { return r.Protocol })
+	isOther := config.Find(protocols, protocol) != nil && !slices.Contains(have, protocol)
+	advice := config.Quote(path + ":protocol=" + protocol)
 	protocol, err = selectProtocol(path, protocol, have)
+	if isOther {
+		err = fmt.Errorf("%w; to run it with the file's settings, write %s", err, advice)
+	}
 	return compare.Recorded(arg, path, file, cfg, protocol), err
 }
 
@@ -314,6 +341,9 @@ func selectProtocol(path, wanted string, have []string) (string, error) {
 func unknownSide(arg string, protocols []smr.Protocol) error {
 	name, _ := separate(arg)
 	names := config.ProtocolNames(protocols)
+	if strings.HasSuffix(name, ".json") {
+		return fmt.Errorf("%s: no such file", name)
+	}
 	if strings.HasSuffix(arg, ".json") || strings.ContainsRune(arg, os.PathSeparator) {
 		return fmt.Errorf("%s: no such file", arg)
 	}

@@ -14,6 +14,8 @@
 //	exec.go           holds the settings of runs whose nodes are other programs
 //	json.go           encodes the configuration for result files
 //	rerun.go          builds the command line that reproduces a configuration
+//	saved.go          takes the settings of a run from a saved result
+//	spelling.go       accepts other spellings of the choices of a setting
 //	secrets.go        knows which settings hold secrets, and how to show their values
 package config
 

@@ -45,7 +45,7 @@ func LoadCost(name string) (*cost.Model, error) {
 // name exists, and "" otherwise. A name from a scenario is looked up in scenarioDir.
 func (in *Input) ShadowedCost(scenarioDir string) string {
 	for _, a := range in.assigned {
-		if a.Name != "cost" || cost.Builtin(a.Value) == nil {
+		if a.Name != "cost" || a.saved != nil || cost.Builtin(a.Value) == nil {
 			continue
 		}
 		path := a.Value

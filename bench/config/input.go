@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/suggest"
 )
 
@@ -47,7 +48,19 @@ type Assignment struct {
 	// returns the zero Origin if the message is not about this value.
 	Locate func(msg string) Origin
 
-	err error // error from setting a command-specific variable
+	err   error   // error from setting a command-specific variable
+	saved *Config // the configuration that Value describes, or nil; see [restorer]
+}
+
+// apply gives v the value of a.
+func (a *Assignment) apply(v Value) error {
+	if r, ok := v.(restorer); ok && a.saved != nil {
+		return r.restore(a.saved)
+	}
+	if a.Name == "fault" && a.Value == noFaults {
+		return nil
+	}
+	return v.Set(a.Value)
 }
 
 // Input holds the values given for the settings of a command, as text and with their origins. It
@@ -75,7 +88,9 @@ func (in *Input) Assign(a Assignment) {
 			return
 		}
 	}
-	if s := in.Settings.Find(a.Name); s.Var != nil { // set it only once, or a repeatable flag would collect duplicates
+	s := in.Settings.Find(a.Name)
+	a.Value = s.spelling(a.Value)
+	if s.Var != nil { // set it only once, or a repeatable flag would collect duplicates
 		a.err = s.Value(nil).Set(a.Value)
 	}
 	in.assigned = append(in.assigned, a)
@@ -175,13 +190,10 @@ func (in *Input) Variant(flags ...string) *Input {
 		out.varied = append(out.varied, flags[i])
 	}
 	own := func(name string) bool { return slices.Contains(out.varied, name) }
-	drop := func(name string) {
-		out.assigned = slices.DeleteFunc(out.assigned, func(a Assignment) bool { return a.Name == name })
-	}
 	if own("protocol") && !slices.Contains(flags, smr.ExecName) { // neither the protocol nor the setting
-		drop("exec")
+		out.Unset("exec")
 		if !own("maelstrom") {
-			drop("maelstrom")
+			out.Unset("maelstrom")
 		}
 	}
 	if !own("read-ratio") && !own("read-mode") {
@@ -189,10 +201,10 @@ func (in *Input) Variant(flags ...string) *Input {
 	}
 	c, _ := out.Resolve()
 	if own("read-ratio") && !c.Operations().HasReads() {
-		drop("read-mode")
-		drop("max-clock-drift")
+		out.Unset("read-mode")
+		out.Unset("max-clock-drift")
 	} else if own("read-mode") && !own("max-clock-drift") && c.ReadMode != smr.ReadLease {
-		drop("max-clock-drift")
+		out.Unset("max-clock-drift")
 	}
 	return out
 }
@@ -205,6 +217,26 @@ func (in *Input) Origin(name string) Origin {
 		}
 	}
 	return Origin{}
+}
+
+// Text returns the first value that was given for a setting, or "" if there is none.
+func (in *Input) Text(name string) string {
+	if a := lists.Find(in.assigned, func(a Assignment) bool { return a.Name == name }); a != nil {
+		return a.Value
+	}
+	return ""
+}
+
+// SetText replaces the value of a setting that is set, and keeps its origin.
+func (in *Input) SetText(name, value string) {
+	origin := in.Origin(name)
+	in.Unset(name)
+	in.Assign(Assignment{Name: name, Value: value, Origin: origin})
+}
+
+// Unset returns a run setting to its default.
+func (in *Input) Unset(name string) {
+	in.assigned = slices.DeleteFunc(in.assigned, func(a Assignment) bool { return a.Name == name })
 }
 
 // IsSet reports whether a source gave a setting a value.

@@ -3,6 +3,7 @@ package config
 import (
 	"bytes"
 	"encoding/json"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -28,6 +29,21 @@ func Read(raw json.RawMessage) (c Config, err error) {
 		err = json.Unmarshal(raw, &c)
 	}
 	return c, err
+}
+
+// UnusableKeys returns the keys of a stored configuration that no setting of this build can reproduce. They are
+// unknown, or change a value that has no flag.
+func UnusableKeys(raw json.RawMessage) []string {
+	var keys map[string]json.RawMessage
+	_ = json.Unmarshal(raw, &keys) // [Read] reports the error.
+	c, _ := Read(raw)
+	changed := map[string]bool{"drain_ns": c.Drain != drainTime, "batch_bytes": c.BatchBytes != batchBytes}
+	for _, f := range reflect.VisibleFields(reflect.TypeFor[Config]()) {
+		if name, _ := field(f); !changed[name] {
+			delete(keys, name)
+		}
+	}
+	return slices.Sorted(maps.Keys(keys))
 }
 
 // MarshalJSON omits optional fields (those tagged omitempty) that have their default value, even if

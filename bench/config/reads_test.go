@@ -37,11 +37,11 @@ func validConfig(t *testing.T, in *Input) Config {
 func TestReadSettingsAreRefused(t *testing.T) {
 	for settings, want := range map[string]string{
 		"mix=ycsb-e":                                    "--mix: ycsb-e needs range scans",
-		"mix=ycsbb read-mode=index":                     `did you mean "ycsb-b"?`,
+		"mix=yscb-b read-mode=index":                    `did you mean "ycsb-b"?`,
 		"read-ratio=95 read-mode=index":                 "--read-ratio: 95 needs a percent sign; did you mean 95%?",
 		"read-ratio=101%":                               "is not a percentage from 0% to 100%",
 		"read-mode=leases max-clock-drift=1%":           `did you mean "lease"?`,
-		"key-distribution=zipf":                         `did you mean "zipfian"?`,
+		"key-distribution=zipfan":                       `did you mean "zipfian"?`,
 		"apply-latency=2m":                              "--apply-latency: 2m is out of range",
 		"mix=ycsb-a keys=0":                             "--keys: a key-value workload needs at least one key",
 		"max-clock-drift=1%":                            "add --read-mode lease",

@@ -29,7 +29,10 @@ func (f Flag) String() string {
 // RerunFlags returns the flags of consbench run that reproduce c. It omits a flag whose value is
 // already the default, given the faults and the flags before it. The seed is always included, because its default
 // may differ in another version.
-func RerunFlags(c Config) (flags []Flag) {
+func RerunFlags(c Config) []Flag { return rerunFlags(c, func(*Setting) bool { return true }) }
+
+// rerunFlags is like [RerunFlags] for a command line that can have only the usable settings.
+func rerunFlags(c Config, usable func(*Setting) bool) (flags []Flag) {
 	in := NewInput(RunSettings)
 	for _, text := range c.Faults { // the defaults of earlier flags depend on the replicas that they add
 		in.AssignFlag("fault", text)
@@ -44,12 +47,13 @@ func RerunFlags(c Config) (flags []Flag) {
 			}
 			continue
 		}
-		if want.String() == s.Value(&so).String() && s.Name != "seed" || s.Aside {
+		isDefault := want.String() == s.Value(&so).String() && s.Name != "seed"
+		if isDefault || s.Aside || !usable(s) {
 			continue
 		}
 		for _, value := range occurrences(want) {
 			flags = append(flags, Flag{s, value})
-			in.AssignFlag(s.Name, value)
+			in.assignFrom(&c, Flag{s, value}, Origin{Source: FromFlag})
 		}
 		so, _ = in.Resolve()
 	}
@@ -74,6 +78,9 @@ func (in *Input) flags(wanted func(*Setting) bool) (flags []Flag) {
 		s := &in.Settings[i]
 		if !wanted(s) || in.Origin(s.Name).Source < FromEnvironment {
 			continue
+		}
+		if s.Name == "fault" && s.Var == nil && len(c.Faults) == 0 {
+			flags = append(flags, Flag{s, noFaults})
 		}
 		for _, value := range occurrences(s.Value(&c)) {
 			flags = append(flags, Flag{s, value})

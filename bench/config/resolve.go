@@ -9,7 +9,6 @@ import (
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/fserr"
-	"github.com/consbench/consbench/bench/support/suggest"
 )
 
 // Resolve builds a configuration from the assigned values and the defaults. It returns a
@@ -20,7 +19,7 @@ func (in *Input) Resolve() (Config, []error) {
 	for _, a := range in.assigned {
 		err := a.err
 		if s := in.Settings.Find(a.Name); s.Var == nil {
-			err = s.Value(&c).Set(a.Value)
+			err = a.apply(s.Value(&c))
 		}
 		for _, one := range Flatten(err) {
 			errs = append(errs, &FieldError{Flag: a.Name, Msg: one.Error(), unread: true})
@@ -140,7 +139,7 @@ func (in *Input) withHints(c *Config, err error) []error {
 			continue
 		}
 		if value := s.Value(c).String(); !slices.Contains(s.Choices, value) {
-			errs[i] = &FieldError{Flag: f.Flag, Msg: f.Msg + suggest.Hint(value, s.Choices), After: f.After}
+			errs[i] = &FieldError{Flag: f.Flag, Msg: f.Msg + s.ChoiceHint(value), After: f.After}
 		}
 	}
 	return errs

@@ -72,7 +72,7 @@ var RunSettings = slices.Concat(Settings{execSetting, maelstromSetting}, service
 	},
 	{
 		Name: "protocol", Short: "p", Group: "Cluster", Key: "protocols",
-		Help: "comma-separated protocols to run, one after another",
+		Help: "comma-separated protocols to run, one after another, or 'all'",
 		Kind: "names", Example: "raft,multipaxos", Default: "raft",
 		Field: func(c *Config) any { return &c.Protocols },
 		Needs: needsNothing,

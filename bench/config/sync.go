@@ -116,5 +116,10 @@ func (v syncValue) Set(s string) error {
 	}
 	return err
 }
+
+func (v syncValue) restore(saved *Config) error {
+	v.c.SyncLatency, v.c.SyncDistribution, v.c.SyncFile = saved.SyncLatency, saved.SyncDistribution, saved.SyncFile
+	return nil
+}
 func (v syncValue) String() string { return cmp.Or(v.c.SyncFile, v.c.Syncs().String()) }
 func (syncValue) Type() string     { return "duration" }

@@ -149,6 +149,16 @@ func (v topologyValue) Set(s string) error {
 	}
 	return nil
 }
+
+func (v topologyValue) restore(saved *Config) error {
+	if saved.Matrix != nil {
+		if err := saved.Matrix.Validate(); err != nil { // Defaults are derived from it before the run is validated.
+			return err
+		}
+	}
+	v.c.Topology, v.c.Matrix = saved.Topology, saved.Matrix
+	return nil
+}
 func (v topologyValue) String() string { return v.c.Topology }
 func (topologyValue) Type() string     { return "name" }
 
@@ -168,6 +178,11 @@ func (v costValue) Set(s string) error {
 	if cost.Builtin(s) == nil {
 		v.c.CostModel = m
 	}
+	return nil
+}
+
+func (v costValue) restore(saved *Config) error {
+	v.c.Cost, v.c.CostModel = saved.Cost, saved.CostModel
 	return nil
 }
 

@@ -107,7 +107,7 @@ func (in *Input) adoptWorkload(c *Config) {
 	}
 	for _, f := range RerunFlags(*c) {
 		if name := f.Setting.Name; slices.Contains(workloadSettings, name) && name != "client-regions" {
-			in.Assign(Assignment{Name: name, Value: f.Value, Origin: Origin{Source: FromFile, Text: "--" + name + " of the saved result"}})
+			in.assignFrom(c, f, Origin{Source: FromFile, Text: "--" + name + " of the saved result"})
 		}
 	}
 }

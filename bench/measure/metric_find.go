@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 )
 
 // aliases are other names of a metric. A bare quantile is one of response latency.
@@ -17,6 +18,7 @@ var aliases = func() map[string]string {
 	a := map[string]string{
 		"min": "response.min", "mean": "response.mean", "max": "response.max",
 		"commits/s": "throughput", "failover": "election.first_commit",
+		"tps": "throughput", "qps": "throughput", "rps": "throughput", "ops/s": "throughput",
 	}
 	for _, q := range quantiles {
 		a[q.name] = "response." + q.name
@@ -33,6 +35,9 @@ var aliases = func() map[string]string {
 func Find(name string) (Metric, error) {
 	name, region, regional := strings.Cut(name, "@")
 	m, known := named(cmp.Or(aliases[name], name))
+	if !known {
+		m, known = respelled(name)
+	}
 	switch {
 	case !known:
 		return Metric{}, fmt.Errorf("unknown metric %q%s", name, nearest(name))
@@ -41,6 +46,48 @@ func Find(name string) (Metric, error) {
 	}
 	return m, nil
 }
+
+// spellings rewrites, in this order, the names that other tools give to latencies and their statistics.
+var spellings = []struct {
+	other *regexp.Regexp
+	own   string
+}{
+	{regexp.MustCompile(`^(latency|response_time)[._]`), "response."},
+	{regexp.MustCompile(`\bp\(([0-9.]+)\)$`), "p$1"},
+	{regexp.MustCompile(`(^|[a-z]\.)([0-9.]+)(%|th)$`), "${1}p$2"},
+	{regexp.MustCompile(`\bp(9[0-9])_?([0-9]+)$`), "p$1.$2"},
+	{regexp.MustCompile(`\b(p100(\.0+)?|maximum)$`), "max"},
+	{regexp.MustCompile(`\bminimum$`), "min"},
+	{regexp.MustCompile(`\b(med|median)$`), "p50"},
+	{regexp.MustCompile(`\b(avg|average)$`), "mean"},
+}
+
+// respell returns a name in lower case and with this package's words.
+func respell(name string) string {
+	name = strings.ToLower(name)
+	for _, s := range spellings {
+		name = s.other.ReplaceAllString(name, s.own)
+	}
+	return name
+}
+
+// respelled is like [named], but also accepts aliases and other spellings.
+func respelled(name string) (m Metric, known bool) {
+	name = respell(name)
+	return named(cmp.Or(aliases[name], name))
+}
+
+// equivalents names the metrics for words that have no exact counterpart.
+var equivalents = map[string]string{
+	"latency":           "a statistic of the response time, such as p50 or p99",
+	"http_req_duration": "a statistic of the response time, such as p50 or p99",
+	"errors":            "late, refused, timed_out or unknown",
+	"downtime":          "unavailable",
+	"outage":            "unavailable",
+}
+
+// finalStatistic matches the statistic at the end of a name.
+var finalStatistic = regexp.MustCompile(`\b(p[0-9][0-9.]*|min|mean|max)$`)
 
 // percentileName matches a percentile below 100, and captures its optional family and its number.
 var percentileName = regexp.MustCompile(`^(?:([a-z_]+)\.)?p([0-9]{1,2}(?:\.[0-9]{1,6})?)$`)
@@ -76,13 +123,26 @@ func IsRegistered(name string) bool {
 	return listed
 }
 
-// nearest returns a suggestion to append to the error for an unknown metric.
+// nearest returns a suggestion to append to the error for an unknown metric. It never suggests another statistic,
+// which would change the meaning of a threshold.
 func nearest(name string) string {
-	lower := strings.ToLower(name)
+	lower := respell(name)
+	if equivalent := equivalents[lower]; equivalent != "" {
+		return ": use " + equivalent
+	}
+	statistic := finalStatistic.FindString(lower)
 	known := lists.Map(registry, func(m Metric) string { return m.Name })
 	known = append(known, slices.Sorted(maps.Keys(aliases))...) // make the suggestion independent of map order
 	best, least := "", len(name)/3+2
 	for _, k := range known {
+		if statistic != "" {
+			k = finalStatistic.ReplaceAllString(k, statistic)
+			if _, exists := named(cmp.Or(aliases[k], k)); !exists || !strings.HasSuffix(k, statistic) {
+				continue
+			}
+		} else if strings.ContainsAny(lower, "0123456789") && digitsOf(lower) != digitsOf(k) {
+			continue
+		}
 		d := edits.Distance(lower, k)
 		if _, short, found := strings.Cut(k, "."); found && d > 1 { // first_commit for election.first_commit
 			d = min(d, 1+edits.Distance(lower, short))
@@ -96,6 +156,9 @@ func nearest(name string) string {
 	}
 	return fmt.Sprintf(": did you mean %s?", best)
 }
+
+// digitsOf returns the digits in s.
+func digitsOf(s string) string { return string(lists.Filter([]rune(s), unicode.IsDigit)) }
 
 var byName = func() map[string]Metric {
 	all := map[string]Metric{}

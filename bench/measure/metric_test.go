@@ -42,20 +42,27 @@ func TestRegistry(t *testing.T) {
 func TestFind(t *testing.T) {
 	for alias, want := range map[string]string{
 		"p99": "response.p99", "p50": "response.p50", "election.detected.p50": "election.detected", "commits/s": "throughput",
+		"p999": "response.p99.9", "P9999": "response.p99.99", "commit.p995": "commit.p99.5", "p99_9": "response.p99.9",
+		"p100": "response.max", "p(100)": "response.max", "med": "response.p50", "read.avg": "read.mean",
+		"99.9%": "response.p99.9", "commit.95th": "commit.p95", "latency.p99": "response.p99", "Goodput": "goodput",
+		"election.detected.median": "election.detected", "p999@Paris": "response.p99.9@Paris", "qps": "throughput",
 	} {
 		if m, err := Find(alias); err != nil || m.Name != want {
 			t.Errorf("%s: %s, %v", alias, m.Name, err)
 		}
 	}
 	for in, want := range map[string]string{
-		"troughput":      `unknown metric "troughput": did you mean throughput?`,
-		"p999":           `unknown metric "p999": did you mean p99?`,
-		"responce.p99":   "did you mean response.p99?",
-		"mesages/commit": "did you mean messages/commit?",
-		"first_commit":   "did you mean election.first_commit?",
-		"Goodput":        "did you mean goodput?",
-		"beauty":         "consbench metrics lists them",
-		"":               "consbench metrics lists them",
+		"troughput":            `unknown metric "troughput": did you mean throughput?`,
+		"comit.p998":           "did you mean commit.p99.8?",
+		"p500":                 "consbench metrics lists them",
+		"election.elected.p95": "consbench metrics lists them",
+		"q999":                 "did you mean p99.9?",
+		"latency":              "such as p50 or p99",
+		"responce.p99":         "did you mean response.p99?",
+		"mesages/commit":       "did you mean messages/commit?",
+		"first_commit":         "did you mean election.first_commit?",
+		"beauty":               "consbench metrics lists them",
+		"":                     "consbench metrics lists them",
 	} {
 		if _, err := Find(in); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v; want %q", in, err, want)

@@ -40,6 +40,9 @@ type Comparison struct {
 
 	RunWarnings []CountedWarning `json:"run_warnings,omitempty"`
 
+	// Matched is the command that gives all sides the settings of the saved one. It is set if a side has dropped any.
+	Matched []string `json:"matched,omitempty"`
+
 	// Scenarios is set if the sides were compared in several scenarios. The samples and verdicts are then in its rows,
 	// and Sides has only the names, the counts of runs and the configurations in the first scenario.
 	Scenarios []ScenarioRow `json:"scenarios,omitempty"`
@@ -53,7 +56,7 @@ func (c *Comparison) SideName(i int) string {
 		name += " (" + Letter(i) + ")"
 	}
 	if source := c.SharedSource(); source != "" {
-		return strings.TrimPrefix(name, source+":")
+		return strings.TrimPrefix(strings.TrimPrefix(name, source+":"), "protocol=")
 	}
 	return name
 }
@@ -62,7 +65,7 @@ func (c *Comparison) SideName(i int) string {
 // leader-crash:epaxos. It returns "" if there is none.
 func (c *Comparison) SharedSource() string {
 	sources := lists.Distinct(c.Sides, func(s Side) string {
-		at := strings.Index(s.Name, ":"+s.Protocol)
+		at := max(strings.Index(s.Name, ":"+s.Protocol), strings.Index(s.Name, ":protocol="+s.Protocol))
 		if at < 0 || s.Protocol == "" || s.Name[:at] == s.Protocol { // exec:exec=./node has no source
 			return ""
 		}
@@ -98,9 +101,17 @@ type Side struct {
 
 	NoConflicts bool `json:"no_conflicts,omitempty"` // its runs had [WarnNoConflicts]
 
+	// Dropped lists the flags of the first saved side that this side lacks, although the user did not change them.
+	Dropped []string `json:"dropped,omitempty"`
+
 	// Histograms holds the latencies of all good runs together, encoded like [Latency.HDR]. Its keys are
 	// response, or read and write.
 	Histograms map[string]string `json:"histograms,omitempty"`
+}
+
+// DropsFaults reports whether s ran without the faults of a saved side; see [Side.Dropped].
+func (s *Side) DropsFaults() bool {
+	return slices.ContainsFunc(s.Dropped, func(flag string) bool { return strings.HasPrefix(flag, "--fault ") })
 }
 
 // Failovers returns the number of elections that faults caused in the good runs of s.

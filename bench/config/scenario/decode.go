@@ -92,6 +92,7 @@ type Scenario struct {
 	Text     []byte // contents of the file, in UTF-8
 	Dir      string // directory for resolving relative file names; "" if the source has none
 	Builtin  bool
+	Result   *Result // the saved run that replaces Settings, or nil
 }
 
 // decoder reads one file.
@@ -453,7 +454,7 @@ func (d *decoder) value(n *yaml.Node, s *config.Setting, path string) (string, b
 	default:
 		err := check(s, n.ShortTag(), text)
 		if err == nil && s != nil && len(s.Choices) > 0 && !slices.Contains(s.Choices, text) {
-			err = fmt.Errorf("%q is not one of %s%s", clip(text), strings.Join(s.Choices, ", "), suggest.Hint(text, s.Choices))
+			err = fmt.Errorf("%q is not one of %s%s", clip(text), strings.Join(s.Choices, ", "), s.ChoiceHint(text))
 		}
 		if err == nil {
 			return text, true

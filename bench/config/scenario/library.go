@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"bytes"
 	"cmp"
 	"embed"
 	"errors"
@@ -8,11 +9,11 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/support/suggest"
+	"github.com/consbench/consbench/bench/support/textfile"
 )
 
 //go:embed builtin/*.yaml
@@ -67,7 +68,7 @@ func Is(arg string) bool {
 }
 
 // Load returns the built-in scenario named arg, or else reads the file arg. Use ./name for a file
-// that has the name of a built-in scenario.
+// that has the name of a built-in scenario. The file may also be a result of consbench run.
 func Load(arg string) (*Scenario, error) {
 	if s := Builtin(arg); s != nil {
 		return s, nil
@@ -89,11 +90,18 @@ func Load(arg string) (*Scenario, error) {
 		return nil, fmt.Errorf("%s is a directory, not a scenario file", arg)
 	}
 	text, err := io.ReadAll(io.LimitReader(f, MaxSize+1))
+	if err == nil && bytes.HasPrefix(bytes.TrimSpace(textfile.Decode(text)), []byte("{")) {
+		whole, err := textfile.ReadAll(io.MultiReader(bytes.NewReader(text), f), maxResultSize, "a result file")
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", arg, err)
+		}
+		if whole = textfile.Decode(whole); ofResult.Match(whole) {
+			return parseResult(arg, whole)
+		}
+	}
 	switch {
 	case err != nil:
 		return nil, err
-	case ofResult.Match(text):
-		return nil, fmt.Errorf("%s is a result file, not a scenario; the command that repeats it is under the key \"rerun\" at the end of the file", arg)
 	case info.Mode().IsRegular() && info.Size() > MaxSize:
 		text = make([]byte, MaxSize+1) // too large; Parse rejects it by size alone
 	}
@@ -105,12 +113,12 @@ func Load(arg string) (*Scenario, error) {
 	return s, err
 }
 
-// ofResult matches the start of a result file.
-var ofResult = regexp.MustCompile(`^\s*\{\s*"schema":\s*"consbench\.`)
-
 // Assign adds the settings of the scenario to in. Relative file names are resolved against the
 // directory of the scenario, so that the files can be kept together and run from anywhere.
 func (s *Scenario) Assign(in *config.Input) {
+	if s.Result != nil {
+		in.AssignSaved(s.Name, s.Result.configFor(in))
+	}
 	for _, set := range s.Settings {
 		value := set.Value
 		if config.NamesFile(set.Option, value) && !filepath.IsAbs(value) {

@@ -145,23 +145,6 @@ func TestLargeFiles(t *testing.T) {
 	}
 }
 
-// TestResults: results that are given for scenarios are told as such, not key by key, however large.
-func TestResults(t *testing.T) {
-	files, err := filepath.Glob("../../../results/baseline/*.json")
-	if err != nil || len(files) == 0 {
-		t.Fatal(files, err)
-	}
-	large := filepath.Join(t.TempDir(), "large.json")
-	if err := os.WriteFile(large, []byte(`{"schema":"consbench.sweep/v1"`+strings.Repeat(" ", MaxSize)+"}"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	for _, path := range append(files, large) {
-		if _, err := Load(path); err == nil || !strings.HasPrefix(err.Error(), path+" is a result file, not a scenario") {
-			t.Errorf("%.200v", err)
-		}
-	}
-}
-
 func FuzzParse(f *testing.F) {
 	for _, name := range Names() {
 		f.Add(string(Builtin(name).Text))

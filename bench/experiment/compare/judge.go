@@ -69,6 +69,9 @@ func against(c *result.Comparison, base, side int) result.Against {
 		return a
 	}
 	a.Workload = config.WorkloadDifferences(&b.configs[0], &b.configs[1])
+	if c.Sides[a.Base].DropsFaults() != c.Sides[a.Side].DropsFaults() {
+		a.Workload = append(a.Workload, "fault")
+	}
 	reads := b.offers(0, "read") && b.offers(1, "read")
 	isKey := func(d *draft) bool {
 		return d.Region != "" || measure.IsKeyFor(d.Metric, reads) || slices.Contains(result.OutageTails, d.Metric)

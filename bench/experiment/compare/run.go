@@ -30,6 +30,7 @@ type Side struct {
 	File   *result.File // if set, these recorded runs are used and the side is not run
 
 	Capacity *result.Capacity // the search that chose its clients, or nil
+	Dropped  []string         // see [result.Side.Dropped]
 }
 
 // Recorded returns the side of the runs of one protocol in a file. cfg is the configuration of the file.
@@ -99,7 +100,7 @@ func Run(ctx context.Context, sides []Side, o Options) (*result.Comparison, erro
 		}
 		r.c.Sides = append(r.c.Sides, result.Side{
 			Definitions: definitions, Name: s.Name, File: s.Path, Protocol: s.Config.Protocols[0], Network: s.Config.Network, Config: s.Config.JSON(), Samples: []result.Sample{},
-			Capacity: s.Capacity,
+			Capacity: s.Capacity, Dropped: s.Dropped,
 		})
 	}
 	for i := range sides {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"math"
-	"regexp"
 	"strconv"
 	"strings"
 
@@ -36,14 +35,11 @@ type Threshold struct {
 // ParseThreshold reads a metric, one of <=, >=, < and >, and a limit: a signed percentage
 // relative to the other side (p99<=+5%, throughput>=-3%) or a value with its unit
 // (p99<=2ms, throughput>=10k/s, wire_bytes/commit<=1KiB, messages/commit<=4).
-// Metric names and aliases are those of [measure.Find], and p(99) means p99.
+// Metric names and aliases are those of [measure.Find].
 func ParseThreshold(s string) (Threshold, error) { return parseThreshold(s, true) }
 
 // ParseLimit is like [ParseThreshold] but accepts only absolute limits.
 func ParseLimit(s string) (Threshold, error) { return parseThreshold(s, false) }
-
-// k6Percentile matches a percentile in the syntax of k6, such as p(99).
-var k6Percentile = regexp.MustCompile(`p\(([0-9.]+)\)`)
 
 func parseThreshold(s string, sides bool) (Threshold, error) {
 	var t Threshold
@@ -62,7 +58,6 @@ func parseThreshold(s string, sides bool) (Threshold, error) {
 	limit = strings.TrimSpace(limit)
 	t.Strict = !inclusive
 	name := strings.TrimSpace(s[:at])
-	name = k6Percentile.ReplaceAllString(name, "p$1")
 	t.AtLeast = s[at] == '>'
 	var err error
 	if t.Metric, err = measure.Find(name); err != nil {

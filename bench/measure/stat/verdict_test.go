@@ -95,7 +95,6 @@ func TestParseThreshold(t *testing.T) {
 		"p99==5%":               "needs <= or >=",
 		"p(99.9)<=":             "the limit is missing",
 		"p99<=":                 "the limit is missing",
-		"p999<=+5%":             "did you mean",
 		"troughput>=-3%":        "did you mean throughput?",
 		"p99<=5%":               "a relative limit needs a sign",
 		"p99<=-100%":            "must be above -100%",

@@ -40,7 +40,7 @@ func TestRegionalMetrics(t *testing.T) {
 			t.Errorf("Find(%q) = %v, %v", m.Name, found, err)
 		}
 	}
-	for name, want := range map[string]string{"commit.p50@near": "not measured per region", "p99@": "is missing", "p999@near": `unknown metric "p999"`} {
+	for name, want := range map[string]string{"commit.p50@near": "not measured per region", "p99@": "is missing", "q99@near": `unknown metric "q99"`} {
 		if _, err := measure.Find(name); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("Find(%q): %v, want %q", name, err, want)
 		}

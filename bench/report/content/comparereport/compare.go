@@ -90,7 +90,7 @@ func comparison(c *result.Comparison, detail Detail) []doc.Section {
 	}
 	f := compare(c)
 	peaks := wording.PeaksOf(c.Sides, c.SideName)
-	top.Add(wording.Conclusion(f, peaks.Caveats()...)...)
+	top.Add(withDropped(c, wording.Conclusion(f, peaks.Caveats()...))...)
 	top.Add(peaks.Figure())
 	headlineEnd := len(top.Blocks)
 	if len(f.Rows) > 0 {

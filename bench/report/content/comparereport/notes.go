@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
+	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -44,4 +45,26 @@ func notesOnMethod(c *result.Comparison, f *finding.Comparison) []string {
 	return append(notes,
 		fmt.Sprintf("\"same\" means that the ratio is within %[1]s of 1, and that each end of its confidence interval is within %[1]s of the ratio or of 1. \"better\" and \"worse\" mean that the ratio is more than %[1]s from 1 and that the difference is significant. The test allows for the number of sides, metrics and regions (Holm's method).", wording.Share(c.Tolerance)),
 		fmt.Sprintf("MDE is the minimum detectable effect, the smallest change that this comparison would detect %s of the time. \"needs\" estimates how many pairs, or failovers per side, would give a verdict.", wording.Share(c.Power)))
+}
+
+// withDropped starts the conclusion with the settings of a saved side that other sides lack, and adds the command
+// that gives all sides those settings.
+func withDropped(c *result.Comparison, conclusion []doc.Block) []doc.Block {
+	saved := slices.IndexFunc(c.Sides, func(s result.Side) bool { return s.File != "" })
+	var sides lists.Groups[string, string] // their names, by the flags that they lack
+	for i, s := range c.Sides {
+		if len(s.Dropped) > 0 {
+			sides.Add(doc.And(s.Dropped), c.SideName(i))
+		}
+	}
+	compares := len(c.Matched) > 1 && c.Matched[1] == "compare" // A file must not recommend another command.
+	if saved < 0 || len(sides) == 0 || !compares {
+		return conclusion
+	}
+	sentences := lists.Map(sides, func(g lists.Group[string, string]) string {
+		return fmt.Sprintf("%s ran with %s, but %s did not.", c.SideName(saved), g.Key, doc.And(g.Values))
+	})
+	sentences = append(sentences, string(conclusion[0].(doc.Finding)))
+	command := doc.Facts{{Label: "To match", Tone: doc.Doubt, Items: c.Matched, Command: true}}
+	return append([]doc.Block{doc.Finding(wording.Sentences(sentences...)), command}, conclusion[1:]...)
 }
