@@ -67,6 +67,7 @@ integration: ## run the tests that use real time, the compiler or other processe
 
 examples: ## test the example nodes (examples/README.md lists the packages)
 	$(GO) test -vet=off -tags long -count=1 -parallel 3 -timeout 20m $(call skip) ./examples
+	$(GO) test -C examples/raftlab -vet=off ./node
 
 bin/libraft-node: $(wildcard examples/libraft/*.[ch])
 	@mkdir -p bin

@@ -70,6 +70,14 @@ func followGuide(t *testing.T, path string) {
 	}))
 }
 
+// onLabFixture replaces the reader's Raft lab with a fixture, and shortens the commands that run it in real time.
+var onLabFixture = strings.NewReplacer(
+	"~/6.5840", `"$CHECKOUT"/examples/raftlab/testdata/lab`,
+	"elections --exec ./lab-node", "elections --trials 2 --exec ./lab-node",
+	"compare raft exec=./lab-node", "compare --pairs 1 raft exec=./lab-node",
+	"check --exec './lab-node", "check --seeds 1 --nodes 3 --exec './lab-node",
+)
+
 // runGuideCommands runs one block of commands in dir, and returns their standard output.
 func runGuideCommands(t *testing.T, dir, commands string) string {
 	t.Helper()
@@ -79,6 +87,7 @@ func runGuideCommands(t *testing.T, dir, commands string) string {
 	}
 	// No guide shows output that depends on the number of seeds in a baseline, and the default takes minutes.
 	commands = strings.NewReplacer("gate --save", "gate --seeds 6 --save", " --update", " --update --seeds 6").Replace(commands)
+	commands = onLabFixture.Replace(commands)
 	var messages strings.Builder
 	shell := exec.Command("sh", "-ec", strings.ReplaceAll(commands, "~/.local/share/consbench", `"$CHECKOUT"`))
 	shell.Dir = dir

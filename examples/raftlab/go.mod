@@ -1,0 +1,3 @@
+module github.com/consbench/consbench/examples/raftlab
+
+go 1.22
