@@ -204,6 +204,10 @@ func (k *comparing) run(ctx context.Context, ex *execution, c *invocation, sides
 	if err := findServers(sides, c.protocols); err != nil {
 		return nil, failed(err)
 	}
+	// In a table, the scenarios choose the links, and many rows rank another metric.
+	if warning := compare.PipesWarning(sides, c.protocols); warning != "" && !c.IsSet("scenarios") {
+		ex.progress.notice(warning)
+	}
 	if err := k.saturateSides(ctx, ex, c, sides); err != nil {
 		return nil, err
 	}

@@ -392,7 +392,8 @@ func (p program) checkTrials(c *elections.Config) error {
 func (k *electing) run(ctx context.Context, ex *execution, c *invocation, settings []elections.Config, published []result.Published) (*outcome, error) {
 	file, err := elections.All(ctx, settings, elections.Options{
 		Protocols: c.protocols, Published: published, Raw: k.raw,
-		Progress: func(setting, done int) { ex.progress.setting(&settings[setting], done) },
+		ChosenTimers: c.IsSet("election-timeout") || c.IsSet("heartbeat"),
+		Progress:     func(setting, done int) { ex.progress.setting(&settings[setting], done) },
 	})
 	if file == nil && k.needsRealTime(ctx, c) {
 		return k.runInRealTime(ctx, ex, c)
@@ -413,7 +414,11 @@ func (k *electing) run(ctx context.Context, ex *execution, c *invocation, settin
 
 // setting reports how many trials of a setting are done.
 func (p *progress) setting(c *result.ElectionConfig, done int) {
-	p.tell(fmt.Sprintf("%s %s  %s of %s trials", c.Protocol, workload.FormatRange(c.ElectionMin, c.ElectionMax), workload.Count(uint64(done)), workload.Count(uint64(c.Trials))))
+	name := c.Protocol
+	if mayHaveOwnTimers := c.Protocol == smr.ExecName && c.Live(); !mayHaveOwnTimers {
+		name += " " + workload.FormatRange(c.ElectionMin, c.ElectionMax)
+	}
+	p.tell(fmt.Sprintf("%s  %s of %s trials", name, workload.Count(uint64(done)), workload.Count(uint64(c.Trials))))
 }
 
 // rangesValue is a flag value: a comma-separated list of duration ranges.

@@ -23,6 +23,9 @@ func TestIntegrationElectionsInRealTime(t *testing.T) {
 			t.Fatal(err)
 		}
 		s := &e.Settings[0]
+		if s.OwnTimers() != (name == "hashicorp") {
+			t.Errorf("%s is labelled %q", name, s.Timeouts())
+		}
 		slowest, _ := values.OfSetting(s, "election.first_commit.max")
 		if s.Series == nil || s.Trials != 2 || s.Unfinished > 0 || time.Duration(slowest.Value) < 200*time.Millisecond {
 			t.Errorf("%s: the slowest failover took %v: %+v", name, time.Duration(slowest.Value), s)

@@ -206,6 +206,32 @@ type ElectionSeries struct {
 
 	// OnlyFirstCommit means that the other phases, the rounds and the split votes could not be observed.
 	OnlyFirstCommit bool `json:"only_first_commit,omitempty"`
+	// OwnTimers means that the nodes did not promise to use the timeouts and the heartbeat of the configuration.
+	OwnTimers bool `json:"own_timers,omitempty"`
+}
+
+// OwnTimers reports whether the nodes chose their timeouts and their heartbeat themselves.
+func (s *ElectionSetting) OwnTimers() bool { return s.Series != nil && s.Series.OwnTimers }
+
+// Timeouts names the election timeouts that applied: a range such as "150ms-300ms", or "own timers".
+func (s *ElectionSetting) Timeouts() string {
+	if s.OwnTimers() {
+		return "own timers"
+	}
+	return workload.FormatRange(s.Config.ElectionMin, s.Config.ElectionMax)
+}
+
+// TimeoutsAmong is like Timeouts, but adds the range that nodes with their own timers were offered if it
+// distinguishes s from another setting. Such nodes may derive their timers from it.
+func (s *ElectionSetting) TimeoutsAmong(all []ElectionSetting) string {
+	offered := workload.FormatRange(s.Config.ElectionMin, s.Config.ElectionMax)
+	for _, other := range all {
+		differs := offered != workload.FormatRange(other.Config.ElectionMin, other.Config.ElectionMax)
+		if differs && s.OwnTimers() && other.OwnTimers() {
+			return s.Timeouts() + " (offered " + offered + ")"
+		}
+	}
+	return s.Timeouts()
 }
 
 // OnlyFirstCommit reports whether the first commit is all that is known about the trials.

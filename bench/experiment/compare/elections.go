@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -66,7 +67,8 @@ func Elections(sides []Electing) (*result.Comparison, error) {
 	for i := 1; i < len(sides); i++ {
 		pairs, lone := match(sides[0].settings(), sides[i].settings())
 		for _, p := range pairs {
-			a := result.Against{Base: 0, Side: i, Pairs: min(p[0].Trials, p[1].Trials), Setting: timeouts(p), Lines: trialLines(c, p, &know)}
+			a := result.Against{Base: 0, Side: i, Pairs: min(p[0].Trials, p[1].Trials), Lines: trialLines(c, p, &know)}
+			a.Setting = timeouts(p, slices.Concat(sides[0].File.Settings, sides[i].File.Settings))
 			if hasSeveralSizes(&sides[0]) || hasSeveralSizes(&sides[i]) {
 				sizes := lists.Distinct(p[:], func(s *result.ElectionSetting) string { return fmt.Sprint("n=", s.Config.Nodes) })
 				a.Setting += ", " + strings.Join(sizes, " vs ")
@@ -160,16 +162,16 @@ func network(list []*result.ElectionSetting) string {
 func live(p [2]*result.ElectionSetting) bool { return p[0].Config.Live() || p[1].Config.Live() }
 
 // timeouts is the range of timeouts of a pair, and where it is live its networks.
-func timeouts(p [2]*result.ElectionSetting) string {
-	of := func(c *result.ElectionConfig) string {
-		text := workload.FormatRange(c.ElectionMin, c.ElectionMax)
+func timeouts(p [2]*result.ElectionSetting, all []result.ElectionSetting) string {
+	of := func(s *result.ElectionSetting) string {
+		text := s.TimeoutsAmong(all)
 		if live(p) {
-			text += " " + cmp.Or(c.Network, "sim")
+			text += " " + cmp.Or(s.Config.Network, "sim")
 		}
 		return text
 	}
-	a := of(&p[0].Config)
-	if b := of(&p[1].Config); a != b {
+	a := of(p[0])
+	if b := of(p[1]); a != b {
 		a += " and " + b
 	}
 	return a

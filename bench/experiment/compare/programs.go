@@ -3,11 +3,17 @@ package compare
 import (
 	"math"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/consbench/consbench/bench/capability"
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/workload"
 )
 
 const (
@@ -37,8 +43,7 @@ func (b *both) pipesExplain(d *draft) bool {
 	}
 	isOutage := d.metric.Kind == measure.LongestGap || d.metric.Kind == measure.PerFailover
 	for _, cfg := range b.configs {
-		delayDominates := b.c.Exact || cfg.LongestTrip()+cfg.SyncLatency >= dominantDelay
-		if !isOutage && (!delayDominates || cfg.Bandwidth > 0 || cfg.Cost != "") {
+		if !isOutage && len(changesToRankResponses(&cfg, b.c.Exact)) > 0 {
 			return true
 		}
 	}
@@ -48,4 +53,49 @@ func (b *both) pipesExplain(d *draft) bool {
 	}
 	differs := d.Verdict == stat.Better.String() || d.Verdict == stat.Worse.String()
 	return !b.c.Exact && differs && math.Abs(d.A.Median-d.B.Median) <= allowance
+}
+
+// changesToRankResponses lists what must change in cfg before a program's response times can be ranked against those
+// of a built-in protocol.
+func changesToRankResponses(cfg *config.Config, simulated bool) (changes []string) {
+	if !simulated && cfg.LongestTrip()+cfg.SyncLatency < dominantDelay {
+		change := "use --delay " + workload.FormatDuration(dominantDelay/2) + " or more"
+		if cfg.Topology != "" {
+			change += " instead of --topology"
+		}
+		changes = append(changes, change)
+	}
+	if cfg.Bandwidth > 0 {
+		changes = append(changes, "remove --bandwidth")
+	}
+	if cfg.Cost != "" {
+		changes = append(changes, "remove --cost")
+	}
+	return changes
+}
+
+// PipesWarning returns a warning, with the remedy, if the response times of the sides will not be comparable because
+// only some of them are programs. Otherwise, and if no side has to run, it returns "".
+func PipesWarning(sides []Side, known []smr.Protocol) string {
+	isProgramAndBuiltIn := func(a, b *Side) bool {
+		hasCommits := func(s capability.System) bool { return s.Has(capability.Commits) }
+		return a.Config.RunsProgram() && slices.ContainsFunc(b.Config.Systems(known), hasCommits)
+	}
+	var changes []string
+	base := &sides[0]
+	for _, side := range sides[1:] {
+		hasToRun := base.File == nil || side.File == nil
+		mixed := isProgramAndBuiltIn(base, &side) || isProgramAndBuiltIn(&side, base)
+		if !hasToRun || !mixed {
+			continue
+		}
+		for _, cfg := range []*config.Config{&base.Config, &side.Config} {
+			changes = append(changes, changesToRankResponses(cfg, cfg.Network == config.NetworkSim)...)
+		}
+	}
+	if len(changes) == 0 {
+		return ""
+	}
+	return "response times will not be comparable, because only programs send their messages through pipes as JSON; " +
+		"to compare them, " + strings.Join(lists.Unique(changes), " and ")
 }

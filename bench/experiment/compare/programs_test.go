@@ -1,9 +1,11 @@
 package compare
 
 import (
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/consbench/consbench/bench/builtin"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
@@ -31,6 +33,8 @@ func TestPipesAreNotRanked(t *testing.T) {
 		{distant, 1, "response.p50", 20 * ms, 20.1 * ms, "same"},
 		{distant, 1, "response.p50", 70 * ms, 80 * ms, unranked},
 		{distant, 1, "response.p50", 20 * ms, 40 * ms, "worse"},
+		{config.Config{Network: "inproc", Delay: 4 * time.Millisecond}, 1, "response.p50", 8 * ms, 40 * ms, unranked},
+		{config.Config{Network: "inproc", Delay: 5 * time.Millisecond}, 1, "response.p50", 10 * ms, 40 * ms, "worse"},
 		{config.Config{Network: "sim"}, 1, "response.p50", 1 * ms, 2 * ms, "worse"},
 		{config.Config{Network: "sim", Bandwidth: 1000}, 1, "response.p50", 1 * ms, 2 * ms, unranked},
 	} {
@@ -55,6 +59,30 @@ func TestPipesAreNotRanked(t *testing.T) {
 		}
 		if got != c.want {
 			t.Errorf("%s of %g and %g on %s with %d programs: %q, want %q", c.metric, c.a, c.b, c.cfg.Network, c.programs, got, c.want)
+		}
+	}
+}
+
+func TestPipesWarning(t *testing.T) {
+	for _, c := range []struct {
+		cfg    config.Config
+		base   string
+		remedy string // empty if there must be no warning
+	}{
+		{config.Config{Network: "inproc"}, "raft", "use --delay 5ms or more"},
+		{config.Config{Network: "inproc", Bandwidth: 1000}, "raft", "use --delay 5ms or more and remove --bandwidth"},
+		{config.Config{Network: "inproc", Delay: 5 * time.Millisecond}, "raft", ""},
+		{config.Config{Network: "inproc", SyncLatency: 10 * time.Millisecond}, "raft", ""},
+		{config.Config{Network: "inproc"}, "exec", ""},
+		{config.Config{Network: "sim"}, "raft", ""},
+		{config.Config{Network: "sim", Cost: "epyc"}, "raft", "remove --cost"},
+	} {
+		c.cfg.Exec = "./node"
+		sides := []Side{{Config: c.cfg}, {Config: c.cfg}}
+		sides[0].Config.Protocols, sides[1].Config.Protocols = []string{c.base}, []string{"exec"}
+		warning := PipesWarning(sides, builtin.Protocols())
+		if _, remedy, _ := strings.Cut(warning, "to compare them, "); remedy != c.remedy {
+			t.Errorf("%s against a program on %s: the warning is %q, want the remedy %q", c.base, c.cfg.Network, warning, c.remedy)
 		}
 	}
 }

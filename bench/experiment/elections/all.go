@@ -9,7 +9,6 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/bench/workload"
 )
 
 // Options configure [All].
@@ -18,6 +17,8 @@ type Options struct {
 	Published []result.Published // the published distribution of each setting; may be nil
 	Raw       bool               // keep the samples
 	Progress  func(setting, done int)
+
+	ChosenTimers bool // the user has set the timeouts or the heartbeat, and is warned if they did not apply
 }
 
 // All runs the trials of each setting in turn. The settings must have passed [Check]. If ctx ends
@@ -55,15 +56,16 @@ func All(ctx context.Context, settings []Config, o Options) (*result.Elections, 
 		}
 		if len(samples) > 0 {
 			s := Summarize(c, samples, o.Raw)
-			found := warningsOf(&c, protocol)
+			var found []result.Warning
 			if failovers != nil {
 				failovers.amend(&s)
-				found = append(found, failovers.warnings...)
+				found = failovers.warnings
 			}
+			found = append(o.warningsOf(&s, protocol), found...)
 			if o.Published != nil {
 				s.Published = new(Hold(o.Published[i], samples))
 			} else { // the user did not choose the timeouts of a published setting
-				warnings.Add(c.Protocol+" "+workload.FormatRange(c.ElectionMin, c.ElectionMax), found)
+				warnings.Add(c.Protocol+" "+s.Timeouts(), found)
 				file.RunWarnings = warnings.Counts()
 			}
 			file.Settings = append(file.Settings, s)
@@ -77,9 +79,14 @@ func All(ctx context.Context, settings []Config, o Options) (*result.Elections, 
 }
 
 // warningsOf returns the warnings that apply to all trials of a setting.
-func warningsOf(c *Config, p *smr.Protocol) (warnings []result.Warning) {
-	if text := result.FixedTimeoutWarning(p, c.ElectionMin, c.ElectionMax); text != "" && p.Service == nil {
+func (o *Options) warningsOf(s *result.ElectionSetting, p *smr.Protocol) (warnings []result.Warning) {
+	c := &s.Config
+	switch fixed := result.FixedTimeoutWarning(p, c.ElectionMin, c.ElectionMax); {
+	case s.OwnTimers() && o.ChosenTimers:
+		const text = "the nodes do not declare the extension timers, so they may have ignored --election-timeout and --heartbeat"
 		warnings = append(warnings, result.Warning{Code: result.WarnTimers, Text: text})
+	case fixed != "" && p.Service == nil && !s.OwnTimers():
+		warnings = append(warnings, result.Warning{Code: result.WarnTimers, Text: fixed})
 	}
 	if p.Service != nil { // The servers use real disks.
 		return warnings

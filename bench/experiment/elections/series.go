@@ -138,10 +138,7 @@ func (s *series) add(run *result.Run, count int, giveUp time.Duration) error {
 	}
 	matters := func(w result.Warning) bool { return slices.Contains(seriesWarnings, w.Code) }
 	s.warnings = append(s.warnings, lists.Filter(run.CodedWarnings(), matters)...)
-	if run.Hidden.Has(result.AspectTimers) { // Only the nodes of --exec list what they hide.
-		const text = "the nodes use their own timeouts, so the range and the heartbeat in this report did not apply"
-		s.warnings = append(s.warnings, result.Warning{Code: result.WarnTimers, Text: text})
-	}
+	s.OwnTimers = run.Hidden.Has(result.AspectTimers) // Only the nodes of --exec list what they hide.
 	s.Setup = run.Setup
 	inTime := func(took *int64) smr.Time {
 		if took == nil || time.Duration(*took) > giveUp {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/smr"
 )
 
 func TestSeriesWithHiddenElections(t *testing.T) {
@@ -32,6 +33,23 @@ func TestSeriesWithHiddenElections(t *testing.T) {
 	for _, metric := range []string{"election.detected.max", "election.elected.mean", "election.rounds", "election.split_votes"} {
 		if f, known := values.OfSetting(&summary, metric); known {
 			t.Errorf("%s is %+v, but it was not observed", metric, f)
+		}
+	}
+}
+
+func TestOwnTimersWarnOnlyIfOthersWereChosen(t *testing.T) {
+	var s series
+	run := &result.Run{Hidden: result.Aspects{result.AspectTimers}, Verdict: result.Verdict{Correct: true}}
+	if err := s.add(run, 0, time.Second); err != nil {
+		t.Fatal(err)
+	}
+	var summary result.ElectionSetting
+	s.amend(&summary)
+	for chosen, want := range map[bool]int{false: 0, true: 1} {
+		o := Options{ChosenTimers: chosen}
+		warnings := append(o.warningsOf(&summary, new(smr.Exec("./node"))), s.warnings...)
+		if len(warnings) != want || !summary.OwnTimers() {
+			t.Errorf("chosen timers %t: the label is %q, and the warnings are %v", chosen, summary.Timeouts(), warnings)
 		}
 	}
 }

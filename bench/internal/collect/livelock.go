@@ -26,8 +26,12 @@ func (r *Run) livelocks(o *measure.Outages) (out []result.Livelock) {
 	}
 	for _, gap := range r.endless(o) {
 		gap.To = r.stableLeaderSince(gap)
-		if gap.Length() >= endless*smr.Time(r.Config.ElectionMax) && r.hub(gap, true) != smr.None {
-			out = append(out, r.livelock(gap))
+		if gap.Length() < endless*smr.Time(r.Config.ElectionMax) || r.hub(gap, true) == smr.None {
+			continue
+		}
+		// The length of the nodes' own timeouts is unknown, so they are counted.
+		if l := r.livelock(gap); !r.Hidden.Has(result.AspectTimers) || l.Timeouts >= endless {
+			out = append(out, l)
 		}
 	}
 	return out

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
@@ -37,7 +39,39 @@ func unrecovered(c *config.Config, r *result.Run) []Finding {
 	if last := r.NamedPeriod(measure.After); last != nil {
 		f.From = last.From
 	}
+	if longer := durationForOwnTimers(r); longer > 0 {
+		f.Detail += fmt.Sprintf("; the nodes' own election timeout may need a longer run, so try --duration %.0fs", longer.Seconds())
+	}
 	return []Finding{f}
+}
+
+// durationForOwnTimers returns a duration that should include the last failover, if nodes with their own timers lost
+// their leader and were not seen to time out before the end of the run. Otherwise it returns 0.
+func durationForOwnTimers(r *result.Run) time.Duration {
+	leavesNoQuorum := func(f result.Fault) bool {
+		stopsNodes := f.Action == fault.Crash.String() || f.Action == fault.Pause.String()
+		return stopsNodes && f.Until == nil && 2*len(f.Nodes) >= r.Nodes
+	}
+	if !r.Hidden.Has(result.AspectTimers) || slices.ContainsFunc(r.Faults, leavesNoQuorum) {
+		return 0
+	}
+	twiceTheWait := func(from, until int64) time.Duration {
+		end := max(from+2*(until-from), 2*r.Measured)
+		return (time.Duration(end) + time.Second - 1).Truncate(time.Second)
+	}
+	for _, e := range r.Elections {
+		waitedUntil := cmp.Or(e.Detected, e.Until)
+		if e.Crash != nil && waitedUntil != nil && *waitedUntil >= r.Measured {
+			return twiceTheWait(*e.Crash, *cmp.Or(e.FirstCommit, waitedUntil))
+		}
+	}
+	for _, f := range r.Faults {
+		hitLeader := f.HitLeader != nil && *f.HitLeader
+		if hitLeader && f.UnavailableAtLeast && !r.Covers(result.AspectElections) {
+			return twiceTheWait(f.At, r.Measured)
+		}
+	}
+	return 0
 }
 
 // overloaded finds that a cluster fell behind its load, unless a final outage explains that.

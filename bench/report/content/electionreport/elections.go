@@ -69,7 +69,7 @@ func electionsFinding(all []result.ElectionSetting) string {
 		var list []namedTime
 		for i := range all {
 			if f, known := values.OfSetting(&all[i], metric); known {
-				list = append(list, namedTime{shortSettingName(all, &all[i].Config), f})
+				list = append(list, namedTime{shortSettingName(all, &all[i]), f})
 			}
 		}
 		if len(list) > 0 {
@@ -102,17 +102,18 @@ func listTimes(list []namedTime) string {
 }
 
 // shortSettingName is like settingName, but omits the timeout range if all settings share it.
-func shortSettingName(all []result.ElectionSetting, c *result.ElectionConfig) string {
+func shortSettingName(all []result.ElectionSetting, s *result.ElectionSetting) string {
 	if !shareTimeout(all) {
-		return settingName(all, c)
+		return settingName(all, s)
 	}
-	return wording.Sentences(c.Protocol, c.Network, sizeName(all, c))
+	return wording.Sentences(systemName(*s), sizeName(all, &s.Config))
 }
 
 // shareTimeout reports whether all settings have the same range of election timeouts.
 func shareTimeout(all []result.ElectionSetting) bool {
 	return !slices.ContainsFunc(all, func(s result.ElectionSetting) bool {
-		return s.Config.ElectionMin != all[0].Config.ElectionMin || s.Config.ElectionMax != all[0].Config.ElectionMax
+		hasOtherRange := s.Config.ElectionMin != all[0].Config.ElectionMin || s.Config.ElectionMax != all[0].Config.ElectionMax
+		return hasOtherRange || s.OwnTimers() != all[0].OwnTimers()
 	})
 }
 
@@ -168,7 +169,7 @@ const (
 
 // phases returns the table of election phases for one setting.
 func phases(all []result.ElectionSetting, s *result.ElectionSetting) []doc.Block {
-	name := settingName(all, &s.Config)
+	name := settingName(all, s)
 	t := &doc.Table{Columns: []doc.Column{{Name: doc.Keep(name)}, {Name: "p50"}, {Name: "p90"}, {Name: "p99"}, {Name: "p99.9", Optional: 1}, {Name: "max"}, {Name: "mean"}}}
 	for _, phase := range phaseNames {
 		if s.OnlyFirstCommit() && phase != "first commit" {
@@ -217,7 +218,7 @@ func settings(all []result.ElectionSetting) *doc.Table {
 	}}
 	for i := range all {
 		s := &all[i]
-		row := []doc.Cell{doc.Words(settingName(all, &s.Config))}
+		row := []doc.Cell{doc.Words(settingName(all, s))}
 		for _, phase := range phaseNames {
 			row = append(row, trialsCell(s, phase, ""))
 		}
@@ -238,7 +239,8 @@ func electionConditions(all []result.ElectionSetting) doc.Facts {
 	if several := sizes(all); len(several) > 1 {
 		parts[1] = doc.And(lists.Map(several, strconv.Itoa)) + " servers"
 	}
-	if onlySizesDiffer(all) {
+	allOwnTimers := !slices.ContainsFunc(all, func(s result.ElectionSetting) bool { return !s.OwnTimers() })
+	if onlySizesDiffer(all) && !allOwnTimers {
 		parts = append(parts, "election timeout "+workload.FormatRange(c.ElectionMin, c.ElectionMax))
 	}
 	if c.Down > 0 {
@@ -289,7 +291,7 @@ func electionConditions(all []result.ElectionSetting) doc.Facts {
 		parts = append(parts, "a voter's write takes "+wording.Syncs(syncs))
 	}
 	switch {
-	case allSeries && c.Network == config.NetworkTCP: // Servers state their own timers in their setup.
+	case allOwnTimers, allSeries && c.Network == config.NetworkTCP: // The setup describes these timers.
 	case !slices.ContainsFunc(all, func(s result.ElectionSetting) bool { return s.Config.Heartbeat != c.Heartbeat }):
 		parts = append(parts, "heartbeat "+doc.Short(int64(c.Heartbeat)))
 	case c.Topology != "" && len(sizes(all)) > 1 && c.Heartbeat != c.ElectionMin/2:
@@ -330,7 +332,7 @@ func sameLeader(all []result.ElectionSetting) bool {
 func seriesConditions(all []result.ElectionSetting) (out doc.Facts) {
 	for i := range all {
 		if series := all[i].Series; series != nil {
-			load := fmt.Sprintf("%s: successive failovers under %.0f writes/s", shortSettingName(all, &all[i].Config), series.Rate)
+			load := fmt.Sprintf("%s: successive failovers under %.0f writes/s", shortSettingName(all, &all[i]), series.Rate)
 			out.Add("Setup", append([]string{load}, series.Setup...)...)
 		}
 	}
@@ -366,11 +368,11 @@ func mostTrials(all []result.ElectionSetting) (simulated, live int) {
 
 // settingName identifies a setting by its protocol, its network if it is live, its size if all has several,
 // and its timeout range.
-func settingName(all []result.ElectionSetting, c *result.ElectionConfig) string {
+func settingName(all []result.ElectionSetting, s *result.ElectionSetting) string {
 	if onlySizesDiffer(all) {
-		return shortSettingName(all, c)
+		return shortSettingName(all, s)
 	}
-	return wording.Sentences(c.Protocol, c.Network, sizeName(all, c), workload.FormatRange(c.ElectionMin, c.ElectionMax))
+	return wording.Sentences(systemName(*s), sizeName(all, &s.Config), s.TimeoutsAmong(all))
 }
 
 // sizeName returns the size of a cluster, such as n=5, or "" if all settings have that size.
@@ -411,12 +413,12 @@ func liveAgainstSimulated(all []result.ElectionSetting) (out doc.Facts) {
 			simulated := phasesOf(&all[j])
 			for k, ph := range phasesOf(&all[i]) {
 				if ph.P50 == nil || simulated[k].P50 == nil {
-					apart = append(apart, settingName(all, &all[i].Config)+" "+phaseNames[k]+" is unknown")
+					apart = append(apart, settingName(all, &all[i])+" "+phaseNames[k]+" is unknown")
 					continue
 				}
 				off := float64(*ph.P50 - *simulated[k].P50)
 				if math.Abs(off) > max(liveShare*float64(*simulated[k].P50), liveTime) {
-					apart = append(apart, fmt.Sprintf("%s %s %+.1f%%", settingName(all, &all[i].Config), phaseNames[k], 100*off/float64(*simulated[k].P50)))
+					apart = append(apart, fmt.Sprintf("%s %s %+.1f%%", settingName(all, &all[i]), phaseNames[k], 100*off/float64(*simulated[k].P50)))
 					continue
 				}
 				held++
@@ -449,7 +451,7 @@ func keysOfElections(e *result.Elections) *doc.Table {
 	}
 	for i := range all {
 		s := &all[i]
-		name := doc.Cell{Text: settingName(all, &s.Config), Style: doc.Style(i + 1)}
+		name := doc.Cell{Text: settingName(all, s), Style: doc.Style(i + 1)}
 		if len(all) == 1 || len(sizes(all)) > 1 {
 			name.Style = 0 // the curves of the first figure are then not the settings
 		}

@@ -149,3 +149,29 @@ func TestElectionsLiveOfFew(t *testing.T) {
 		t.Errorf("%d live trials without medians: tones %v, want one mismatch", fewTrials, got)
 	}
 }
+
+func TestOwnTimersAreNotLabelledWithARange(t *testing.T) {
+	own := func(nodes int, shortest time.Duration) result.ElectionSetting {
+		s := trialSetting("exec", shortest, 2*shortest, false)
+		s.Config.Network, s.Config.Nodes = "inproc", nodes
+		s.Series = &result.ElectionSeries{Rate: 100, OwnTimers: true}
+		return s
+	}
+	const usual = 150 * time.Millisecond
+	for _, c := range []struct {
+		file           *result.Elections
+		want, unwanted string
+	}{
+		{trialFile(own(3, usual)), "exec inproc own timers", "150ms-300ms"},
+		{trialFile(own(3, usual)), "3 servers", "heartbeat"},
+		{trialFile(own(3, usual), own(5, usual)), "exec inproc n=5", "150ms-300ms"},
+		{trialFile(trialSetting("raft", usual, 2*usual, false), own(5, usual)), "for raft 150ms-300ms", "inproc 150ms-300ms"},
+		{trialFile(own(3, usual), own(3, time.Second)), "own timers (offered 1s-2s)", "inproc 1s-2s"},
+	} {
+		shown := contenttest.Show(t, Elections(c.file, nil), term.Options{Width: 120})
+		words := strings.Join(strings.Fields(shown), " ")
+		if !strings.Contains(words, c.want) || strings.Contains(words, c.unwanted) {
+			t.Errorf("want %q and not %q in:\n%s", c.want, c.unwanted, shown)
+		}
+	}
+}

@@ -10,7 +10,6 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
-	"github.com/consbench/consbench/bench/workload"
 )
 
 // trialsFigure plots the distribution of each phase for a single setting. For several settings, it
@@ -24,7 +23,7 @@ func trialsFigure(all []result.ElectionSetting) doc.Block {
 	}
 	p := doc.Panel{Y: doc.Axis{Title: "fraction of trials", Unit: doc.Share, Scale: doc.Tail}}
 	if len(all) == 1 {
-		f.X.Title = "time to each phase, " + settingName(all, &all[0].Config)
+		f.X.Title = "time to each phase, " + settingName(all, &all[0])
 		for i, ph := range phasesOf(&all[0]) {
 			p.Curves = append(p.Curves, distribution(phaseNames[i], all[0].Trials, ph))
 		}
@@ -34,7 +33,7 @@ func trialsFigure(all []result.ElectionSetting) doc.Block {
 			if !published {
 				phase, f.X.Title = &all[i].Phases.FirstCommit, "time until the first commit"
 			}
-			c := distribution(settingName(all, &all[i].Config), all[i].Trials, phase)
+			c := distribution(settingName(all, &all[i]), all[i].Trials, phase)
 			c.Style = doc.Style(i + 1)
 			p.Curves = append(p.Curves, c)
 		}
@@ -74,6 +73,7 @@ func sizeFigure(all []result.ElectionSetting) doc.Block {
 		Caption: "Time until the first commit of a new leader. Bars are 95% confidence intervals. " +
 			"A point is missing if it has too few trials or depends on an unfinished one.",
 	}
+	timeoutRange := func(s result.ElectionSetting) string { return s.TimeoutsAmong(all) }
 	ranges := lists.Distinct(all, timeoutRange)
 	rangeFollowsSize := all[0].Config.Topology != "" && len(all) == len(sizes(all))*len(lists.Distinct(all, systemName))
 	series := lists.GroupBy(all, func(s result.ElectionSetting) string {
@@ -105,10 +105,6 @@ func sizeFigure(all []result.ElectionSetting) doc.Block {
 
 func systemName(s result.ElectionSetting) string {
 	return wording.Sentences(s.Config.Protocol, s.Config.Network)
-}
-
-func timeoutRange(s result.ElectionSetting) string {
-	return workload.FormatRange(s.Config.ElectionMin, s.Config.ElectionMax)
 }
 
 // curveBySize adds a point for each setting to c. metric is the given percentile of the first commit. A value that

@@ -32,7 +32,7 @@ func histograms(all []result.ElectionSetting) (out []doc.Block) {
 	for some := range slices.Chunk(settings, histogramColumns) {
 		t := &doc.Table{Title: "First commit", Columns: []doc.Column{{}}}
 		for _, s := range some {
-			t.Columns = append(t.Columns, doc.Column{Name: shortSettingName(all, &s.Config)}, doc.Column{})
+			t.Columns = append(t.Columns, doc.Column{Name: shortSettingName(all, s)}, doc.Column{})
 		}
 		if len(all) == 1 {
 			t.Columns[1].Name = "trials"

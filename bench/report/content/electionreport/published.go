@@ -21,7 +21,7 @@ func publishedTable(all []result.ElectionSetting) (out []doc.Block) {
 		s := &all[i]
 		p := s.Published
 		source = p.Source
-		name := settingName(all, &s.Config)
+		name := settingName(all, s)
 		tone := doc.Plain
 		if !p.OK {
 			tone, missed = doc.Bad, append(missed, name)
@@ -68,7 +68,7 @@ func publishedFigure(all []result.ElectionSetting) doc.Block {
 		if s.Published == nil {
 			continue
 		}
-		c := distribution(settingName(all, &s.Config), s.Trials, &s.Phases.Announced)
+		c := distribution(settingName(all, s), s.Trials, &s.Phases.Announced)
 		c.Style = doc.Style(i + 1)
 		other := doc.Curve{Name: c.Name + ", as published", Family: c.Name, Style: c.Style, Faint: true}
 		for k, t := range s.Published.Quantiles {

@@ -33,7 +33,7 @@ var caveats = map[finding.CaveatKind]string{
 	finding.StaleReads:           "The reads of {sides} are not linearizable.",
 	finding.NoConflicts:          "No commands conflict, which is the best case for {sides}; see --conflicts and --mix.",
 	finding.NotThrifty:           NotThrifty,
-	finding.Pipes:                "Only the messages of {sides} pass through pipes as JSON, so throughput, CPU time and bytes are not ranked. Neither are differences in response time that this could explain. Live runs show round trips only with --topology or --delay 10ms.",
+	finding.Pipes:                "Only the messages of {sides} pass through pipes as JSON, so throughput, CPU time and bytes are not ranked. Neither are differences in response time that this could explain. Live runs show round trips only with --topology, or --delay 5ms or more.",
 	finding.OwnTimers:            "The nodes of {sides} use their own timeouts, which affect failover times and message counts.",
 	finding.UnlabelledHeartbeats: "No message of {sides} was labelled as a heartbeat, so messages/commit includes any heartbeats.",
 	finding.ClosedLoop:           "In a closed loop, faster regions send more of the commands, and clients send in step. Use --rate to compare at equal load.",
