@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/sheet"
 	"github.com/consbench/consbench/bench/support/suggest"
 )
 
@@ -29,7 +30,7 @@ func (p *parser) matrix() (*Matrix, error) {
 		m.RTT = append(m.RTT, slices.Repeat([]time.Duration{unknown}, n))
 	}
 	index := func(name string) int {
-		if i := slices.IndexFunc(p.regions, func(c cell) bool { return c.text == name }); i >= 0 {
+		if i := slices.IndexFunc(p.regions, func(c cell) bool { return c.Text == name }); i >= 0 {
 			return i
 		}
 		return m.Index(name)
@@ -37,20 +38,20 @@ func (p *parser) matrix() (*Matrix, error) {
 	var unmatched []unmatchedRow
 	inOrder, last, row, line := true, 0, -1, 0
 	for _, e := range p.entries {
-		if e.from.line != line {
+		if e.from.Line != line {
 			row++
-			line = e.from.line
+			line = e.from.Line
 		}
-		from, to := index(e.from.text), index(e.to.text)
+		from, to := index(e.from.Text), index(e.to.Text)
 		if from < 0 {
-			if isTime(e.rtt.text) && !slices.ContainsFunc(unmatched, func(s unmatchedRow) bool { return s.text == e.from.text }) {
+			if isTime(e.rtt.Text) && !slices.ContainsFunc(unmatched, func(s unmatchedRow) bool { return s.Text == e.from.Text }) {
 				unmatched = append(unmatched, unmatchedRow{e.from, row})
 			}
 			continue
 		}
 		inOrder = inOrder && from >= last
 		last = from
-		if missing(e.rtt.text) {
+		if sheet.Missing(e.rtt.Text) {
 			continue
 		}
 		rtt, err := p.time(e.rtt)
@@ -58,7 +59,7 @@ func (p *parser) matrix() (*Matrix, error) {
 			return nil, err
 		}
 		if old := m.RTT[from][to]; old != unknown && old != rtt {
-			return nil, e.rtt.wrong("conflicting time from %s to %s: an earlier entry has %v", m.Regions[from], m.Regions[to], old)
+			return nil, e.rtt.Errorf("conflicting time from %s to %s: an earlier entry has %v", m.Regions[from], m.Regions[to], old)
 		}
 		m.RTT[from][to] = rtt
 	}
@@ -85,11 +86,11 @@ func (p *parser) matrix() (*Matrix, error) {
 // named returns a matrix that has the region names but no times.
 func (p *parser) named() (*Matrix, error) {
 	if len(p.regions) > MaxRegions {
-		return nil, p.regions[MaxRegions].wrong("%d regions exceed the limit of %d", len(p.regions), MaxRegions)
+		return nil, p.regions[MaxRegions].Errorf("%d regions exceed the limit of %d", len(p.regions), MaxRegions)
 	}
 	m, labels := &Matrix{}, []string(nil)
 	for _, name := range []func(string) string{shortName, oneWord} {
-		m.Regions = lists.Map(p.regions, func(c cell) string { return name(c.text) })
+		m.Regions = lists.Map(p.regions, func(c cell) string { return name(c.Text) })
 		if sorted := slices.Sorted(slices.Values(m.Regions)); len(slices.Compact(sorted)) == len(m.Regions) {
 			break // or else several have the same code
 		}
@@ -97,13 +98,13 @@ func (p *parser) named() (*Matrix, error) {
 	for i, c := range p.regions {
 		switch {
 		case !validName(m.Regions[i]):
-			return nil, c.wrong("%q is not a valid region name; use up to 64 letters and digits", c.text)
+			return nil, c.Errorf("%q is not a valid region name; use up to 64 letters and digits", c.Text)
 		case slices.Contains(m.Regions[:i], m.Regions[i]):
-			return nil, c.wrong("%s is named twice", c.text)
+			return nil, c.Errorf("%s is named twice", c.Text)
 		}
 		p.places[m.Regions[i]] = c
-		labels = append(labels, strings.Join(strings.Fields(c.text), " "))
-		if m.Regions[i] != oneWord(c.text) {
+		labels = append(labels, strings.Join(strings.Fields(c.Text), " "))
+		if m.Regions[i] != oneWord(c.Text) {
 			m.Labels = labels[:0] // there is a code
 		}
 	}
@@ -127,14 +128,14 @@ func (p *parser) complete(m *Matrix, unmatched []unmatchedRow) error {
 		}
 	}
 	for _, s := range unmatched {
-		hint := suggest.Hint(s.text, without)
+		hint := suggest.Hint(s.Text, without)
 		if s.row < len(m.Regions) && slices.Contains(without, m.Regions[s.row]) {
 			hint = fmt.Sprintf("; if it is %s, use the same name for the row and the column", m.Regions[s.row])
 		}
 		if hint != "" {
-			return s.wrong("%q does not match any column%s", s.text, hint)
+			return s.Errorf("%q does not match any column%s", s.Text, hint)
 		}
-		p.left = append(p.left, s.text+" (no column)")
+		p.left = append(p.left, s.Text+" (no column)")
 	}
 	if !half && !p.listed {
 		for _, name := range without {
@@ -148,7 +149,7 @@ func (p *parser) complete(m *Matrix, unmatched []unmatchedRow) error {
 			break
 		}
 		if other != "" {
-			return p.places[worst].wrong("no time between %s and %s in either direction; add one, or remove one of the two regions", worst, other)
+			return p.places[worst].Errorf("no time between %s and %s in either direction; add one, or remove one of the two regions", worst, other)
 		}
 		p.left = append(p.left, fmt.Sprintf("%s (%d times missing)", worst, gaps))
 		m.drop(worst)

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/consbench/consbench/bench/support/sheet"
 )
 
 // Patterns for the words of the column headings in a table of pairs.
@@ -44,10 +46,10 @@ func ends(header []cell, body [][]cell) (from, to int) {
 // startsWithPair reports whether the first two cells of a row name regions. A word that can also stand for a
 // missing time, such as x or na, is a name if the row has a time.
 func startsWithPair(row []cell) bool {
-	hasTime := slices.ContainsFunc(row[2:], func(c cell) bool { return isTime(c.text) })
+	hasTime := slices.ContainsFunc(row[2:], func(c cell) bool { return isTime(c.Text) })
 	isName := func(c cell) bool {
-		isWord := strings.ContainsFunc(c.text, unicode.IsLetter)
-		return !isTime(c.text) && (!missing(c.text) || isWord && hasTime)
+		isWord := strings.ContainsFunc(c.Text, unicode.IsLetter)
+		return !isTime(c.Text) && (!sheet.Missing(c.Text) || isWord && hasTime)
 	}
 	return isName(row[0]) && isName(row[1])
 }
@@ -55,7 +57,7 @@ func startsWithPair(row []cell) bool {
 // namedEnds returns the columns whose headings name the source and the destination, or -1.
 func namedEnds(header []cell) (from, to int) {
 	column := func(known *regexp.Regexp) int {
-		return slices.IndexFunc(header, func(c cell) bool { return known.MatchString(words(c.text)) })
+		return slices.IndexFunc(header, func(c cell) bool { return known.MatchString(words(c.Text)) })
 	}
 	from, to = column(fromColumn), column(toColumn)
 	if from >= 0 && to >= 0 && from != to {
@@ -69,13 +71,13 @@ func (p *parser) pairs(header []cell, body [][]cell, from, to int) error {
 	first := body[0][0]
 	at, best, numbers := -1, 0, 0
 	for i := range body[0] {
-		if i == from || i == to || !slices.ContainsFunc(body, func(row []cell) bool { return isTime(row[i].text) }) {
+		if i == from || i == to || !slices.ContainsFunc(body, func(row []cell) bool { return isTime(row[i].Text) }) {
 			continue
 		}
 		score := 1
 		if header != nil {
 			for known, worth := range map[*regexp.Regexp]int{tripColumn: 4, oneWay: 1, meanColumn: 2, elseColumn: -4} {
-				if known.MatchString(words(header[i].text)) {
+				if known.MatchString(words(header[i].Text)) {
 					score += worth
 				}
 			}
@@ -86,26 +88,26 @@ func (p *parser) pairs(header []cell, body [][]cell, from, to int) error {
 		}
 	}
 	if at < 0 || numbers > 1 && best <= 1 {
-		return first.wrong("cannot determine which column has the round-trip times; add a header line such as from,to,ms")
+		return first.Errorf("cannot determine which column has the round-trip times; add a header line such as from,to,ms")
 	}
 	if numbers > 1 {
-		p.note("times are taken from the column %s", header[at].text)
+		p.note("times are taken from the column %s", header[at].Text)
 	}
 	if header != nil {
-		p.heading(header[at].text)
+		p.heading(header[at].Text)
 	}
 	p.listed = true
-	body = slices.DeleteFunc(slices.Clone(body), func(row []cell) bool { return filled(row) == 1 }) // a remark below, such as (3 rows)
+	body = slices.DeleteFunc(slices.Clone(body), func(row []cell) bool { return sheet.Filled(row) == 1 }) // a remark below, such as (3 rows)
 	seen := map[string]bool{}
 	add := func(c cell) {
-		if key := cmp.Or(letters(shortName(c.text)), c.text); !seen[key] {
+		if key := cmp.Or(letters(shortName(c.Text)), c.Text); !seen[key] {
 			seen[key] = true
 			p.regions = append(p.regions, c)
 		}
 	}
 	for _, row := range body {
 		if isSummary(row[from], row[to]) {
-			p.left = append(p.left, fmt.Sprintf("line %d (a summary)", row[from].line))
+			p.left = append(p.left, fmt.Sprintf("line %d (a summary)", row[from].Line))
 			continue
 		}
 		p.entries = append(p.entries, entry{row[from], row[to], row[at]})
@@ -115,15 +117,15 @@ func (p *parser) pairs(header []cell, body [][]cell, from, to int) error {
 		add(e.to)
 	}
 	if len(p.entries) == 0 {
-		return first.wrong(noTimes)
+		return first.Errorf(noTimes)
 	}
 	return nil
 }
 
 // isSummary reports whether a row has a label such as Total in place of its two regions.
 func isSummary(from, to cell) bool {
-	if missing(from.text) {
-		return summary.MatchString(to.text)
+	if sheet.Missing(from.Text) {
+		return summary.MatchString(to.Text)
 	}
-	return summary.MatchString(from.text) && missing(to.text)
+	return summary.MatchString(from.Text) && sheet.Missing(to.Text)
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/sheet"
 	"github.com/consbench/consbench/bench/support/textfile"
 )
 
@@ -52,20 +53,20 @@ func (p *parser) note(format string, args ...any) {
 }
 
 func (p *parser) parse(t *table) error {
-	if len(t.rows) == 0 {
+	if len(t.Rows) == 0 {
 		return fmt.Errorf("1:1: the file is empty; its first line must name the regions, as in region,paris,tokyo")
 	}
-	if t.more {
+	if t.More {
 		p.note("only the first table is read")
 	}
 	header, body := t.header()
-	for _, row := range t.rows[:len(t.rows)-len(body)] {
-		if filled(row) == 1 { // a title
-			p.heading(row[slices.IndexFunc(row, func(c cell) bool { return c.text != "" })].text)
+	for _, row := range t.Rows[:len(t.Rows)-len(body)] {
+		if sheet.Filled(row) == 1 { // a title
+			p.heading(row[slices.IndexFunc(row, func(c cell) bool { return c.Text != "" })].Text)
 		}
 	}
 	if len(body) == 0 {
-		return t.rows[0][0].wrong(noTimes)
+		return t.Rows[0][0].Errorf(noTimes)
 	}
 	var err error
 	if from, to := ends(header, body); from >= 0 {
@@ -82,54 +83,42 @@ func (p *parser) parse(t *table) error {
 		return err
 	}
 	all := lists.Map(p.entries, func(e entry) cell { return e.rtt })
-	return p.marks(all, t.separator)
-}
-
-func filled(row []cell) int {
-	return lists.Count(row, func(c cell) bool { return c.text != "" })
+	return p.marks(all, t.Separator)
 }
 
 // header finds the row that names the columns, nil if there is none, and the rows below it. Rows
 // above it are titles.
 func (t *table) header() (header []cell, body [][]cell) {
-	texts := func(row []cell) int {
-		return lists.Count(row, func(c cell) bool { return !missing(c.text) })
-	}
-	first := slices.IndexFunc(t.rows, func(row []cell) bool {
-		return slices.ContainsFunc(row, func(c cell) bool { return isTime(c.text) })
+	first := slices.IndexFunc(t.Rows, func(row []cell) bool {
+		return slices.ContainsFunc(row, func(c cell) bool { return isTime(c.Text) })
 	})
 	if first < 0 {
-		first = len(t.rows)
+		first = len(t.Rows)
 	}
-	at := -1
-	for i, row := range t.rows[:first] {
-		if n := texts(row); n > 1 && (at < 0 || n > texts(t.rows[at])) {
-			at = i
-		}
-	}
+	at := t.Header(first)
 	if at < 0 && t.numbered(first) {
 		at = first
 	}
 	if at < 0 {
-		return nil, t.rows[first:]
+		return nil, t.Rows[first:]
 	}
-	return t.rows[at], t.rows[at+1:]
+	return t.Rows[at], t.Rows[at+1:]
 }
 
 // numbered reports whether a row names the regions by numbers, and the rows below begin with them.
 func (t *table) numbered(at int) bool {
-	if at+1 >= len(t.rows) || len(t.rows[at]) < 2 || isTime(t.rows[at][0].text) {
+	if at+1 >= len(t.Rows) || len(t.Rows[at]) < 2 || isTime(t.Rows[at][0].Text) {
 		return false
 	}
-	first, err := strconv.Atoi(t.rows[at][1].text)
-	for i, c := range t.rows[at][1:] {
-		n, e := strconv.Atoi(c.text)
+	first, err := strconv.Atoi(t.Rows[at][1].Text)
+	for i, c := range t.Rows[at][1:] {
+		n, e := strconv.Atoi(c.Text)
 		row := at + 1 + i
-		rowNameDiffers := row < len(t.rows) && t.rows[row][0].text != c.text
+		rowNameDiffers := row < len(t.Rows) && t.Rows[row][0].Text != c.Text
 		if err != nil || e != nil || rowNameDiffers {
 			return false
 		}
-		if t.rows[at][0].text == "" && (first > 1 || n != first+i) {
+		if t.Rows[at][0].Text == "" && (first > 1 || n != first+i) {
 			return false // a matrix without names and without times on its diagonal may look like that
 		}
 	}
@@ -141,11 +130,11 @@ func (p *parser) square(t *table, header []cell, body [][]cell) error {
 	if header != nil {
 		header, body = p.columns(header, body)
 	}
-	named := len(header) > 1 && isTime(header[1].text) // by numbers
+	named := len(header) > 1 && isTime(header[1].Text) // by numbers
 	for _, row := range body {
-		named = named || !missing(row[0].text) && !isTime(row[0].text)
+		named = named || !sheet.Missing(row[0].Text) && !isTime(row[0].Text)
 	}
-	if !named && header != nil && len(body) == len(header)-1 && !slices.ContainsFunc(body, func(row []cell) bool { return row[0].text != "" }) {
+	if !named && header != nil && len(body) == len(header)-1 && !slices.ContainsFunc(body, func(row []cell) bool { return row[0].Text != "" }) {
 		header = header[1:] // the column of names is empty: the rows are in the order of the columns
 		for i, row := range body {
 			body[i] = row[1:]
@@ -164,29 +153,29 @@ func (p *parser) square(t *table, header []cell, body [][]cell) error {
 	width := len(body[0])
 	switch {
 	case header == nil && width-from != len(body):
-		return body[0][0].wrong("found %d rows of %d times but no header; add one such as region,paris,tokyo", len(body), width-from)
+		return body[0][0].Errorf("found %d rows of %d times but no header; add one such as region,paris,tokyo", len(body), width-from)
 	case header == nil && named:
 		for _, row := range body {
 			p.regions = append(p.regions, row[0])
 		}
 	case header == nil:
 		for i, row := range body {
-			p.regions = append(p.regions, cell{strconv.Itoa(i + 1), row[0].line, row[0].column})
+			p.regions = append(p.regions, cell{Text: strconv.Itoa(i + 1), Line: row[0].Line, Column: row[0].Column})
 		}
 		p.note("the regions have no names and are numbered 1 to %d", len(body))
-	case named && header[width-1].text == "" && slices.ContainsFunc(body, func(row []cell) bool { return row[0].text == header[0].text }):
+	case named && header[width-1].Text == "" && slices.ContainsFunc(body, func(row []cell) bool { return row[0].Text == header[0].Text }):
 		p.regions = header[:width-1] // R leaves out the corner
 	default:
 		p.regions = header[from:]
 		if named {
-			p.heading(header[0].text)
+			p.heading(header[0].Text)
 		}
 	}
 	if len(p.regions) == 0 {
-		return body[0][0].wrong(noTimes)
+		return body[0][0].Errorf(noTimes)
 	}
 	if !named && len(body) != len(p.regions) {
-		return body[0][0].wrong("found %d unnamed rows for %d regions", len(body), len(p.regions))
+		return body[0][0].Errorf("found %d unnamed rows for %d regions", len(body), len(p.regions))
 	}
 	for i, row := range body {
 		name := row[0]
@@ -212,8 +201,8 @@ func (p *parser) columns(header []cell, body [][]cell) ([]cell, [][]cell) {
 		}
 	}
 	for j := len(header) - 1; j > 0; j-- {
-		title := rows[0][j].text
-		if summary.MatchString(title) || !slices.ContainsFunc(rows[1:], func(row []cell) bool { return isTime(row[j].text) || row[0].text == title }) {
+		title := rows[0][j].Text
+		if summary.MatchString(title) || !slices.ContainsFunc(rows[1:], func(row []cell) bool { return isTime(row[j].Text) || row[0].Text == title }) {
 			if title != "" {
 				p.left = append(p.left, "column "+title)
 			}
@@ -229,7 +218,7 @@ func (p *parser) columns(header []cell, body [][]cell) ([]cell, [][]cell) {
 func nameColumn(header []cell, body [][]cell) int {
 	for i := range header {
 		other := func(row []cell) bool {
-			return missing(row[i].text) || !slices.ContainsFunc(header, func(c cell) bool { return c.text == row[i].text })
+			return sheet.Missing(row[i].Text) || !slices.ContainsFunc(header, func(c cell) bool { return c.Text == row[i].Text })
 		}
 		if !slices.ContainsFunc(body, other) {
 			return i
@@ -241,12 +230,14 @@ func nameColumn(header []cell, body [][]cell) int {
 // fromComment returns the column names from the comment above the table, where numpy.savetxt writes
 // them.
 func (t *table) fromComment(body [][]cell, from int) []cell {
-	names := t.comment
+	names := t.Comment
 	if len(names) == len(body[0])-1 && from == 1 {
 		names = slices.Insert(slices.Clone(names), 0, "")
 	}
-	if len(names) != len(body[0]) || from == 1 && !slices.Contains(names, body[0][0].text) {
+	if len(names) != len(body[0]) || from == 1 && !slices.Contains(names, body[0][0].Text) {
 		return nil
 	}
-	return lists.Map(names, func(name string) cell { return cell{strings.TrimSpace(name), body[0][0].line, 1} })
+	return lists.Map(names, func(name string) cell {
+		return cell{Text: strings.TrimSpace(name), Line: body[0][0].Line, Column: 1}
+	})
 }

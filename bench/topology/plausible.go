@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/consbench/consbench/bench/support/sheet"
 )
 
 // Bounds on the longest round trip of a table whose times are plausibly in milliseconds.
@@ -18,8 +20,8 @@ func (p *parser) checkScale(m *Matrix) {
 		return
 	}
 	hasUnit := func(e entry) bool {
-		parts := number.FindStringSubmatch(e.rtt.text)
-		return parts != nil && parts[3] != ""
+		n, ok := sheet.SplitNumber(e.rtt.Text)
+		return ok && n.Unit != ""
 	}
 	switch longest := m.Longest(len(m.Regions)); {
 	case longest > surprisinglyLong:
