@@ -29,6 +29,9 @@ type activitySampler struct {
 	next       smr.Time   // when a sample is due; like all its times, relative to the start of the measured period
 	phaseEnds  []smr.Time // those that have not passed
 	boundaries int        // the samples that faults have asked for
+
+	responseTime smr.Time // the longest of the interval that last asked for a sample
+	changes      int      // the samples that response times have asked for
 }
 
 // newActivitySampler returns a sampler that records nothing unless the run will have periods.
@@ -84,6 +87,18 @@ func (s *activitySampler) noteFault() {
 	if s.boundaries < boundarySamples {
 		s.boundaries++
 		s.next = 0
+	}
+}
+
+// noteResponseTime makes a sample due if the longest response time has doubled or halved. An overload may then have
+// begun or ended, and in a long trace it can be much shorter than the regular interval.
+func (s *activitySampler) noteResponseTime(longest smr.Time) {
+	const harmless = smr.Time(25 * time.Millisecond) // half of the shortest wait that counts as a queue
+	longest = max(longest, harmless)
+	changed := longest > 2*s.responseTime || 2*longest < s.responseTime
+	if changed && s.changes < boundarySamples {
+		s.changes++
+		s.responseTime, s.next = longest, 0
 	}
 }
 

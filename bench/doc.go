@@ -42,6 +42,7 @@
 //
 //	builtin              the list of the built-in protocols
 //	fault                the fault schedule and its syntax
+//	loadtrace            recorded loads, and the readers of their CSV files and Prometheus replies
 //	measure              histograms, statistics and the registry of metrics
 //	synctime             distributions of sync latency, and the readers of etcd's and fio's measurements
 //

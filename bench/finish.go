@@ -157,7 +157,8 @@ func (r *runner) recorded(p period, end ending, last stopped) *collect.Run {
 func (r *runner) withoutRecords(p period, end ending, f *cluster.FrozenError) *result.Run {
 	r.system.Stop()
 	// A generator reports an interval shortly after its end, so the last one may be incomplete.
-	complete := min(f.LastReport-step, p.to) - p.from
+	interval := seriesStep(r.cfg.Config)
+	complete := min(f.LastReport-interval, p.to) - p.from
 	unknown := stopped{outcome: new(cluster.Outcome)}
-	return r.recorded(p, end, unknown).SeriesOnly(max(complete, 0)/step*step, f)
+	return r.recorded(p, end, unknown).SeriesOnly(max(complete, 0)/interval*interval, f)
 }

@@ -18,6 +18,7 @@ import (
 // period is what the runner observed in the measured period. collect.Run describes the fields.
 type period struct {
 	from, to    smr.Time
+	step        smr.Time // of the time series
 	interrupted bool
 	aborted     string
 
@@ -34,7 +35,15 @@ type period struct {
 }
 
 // nextStep returns the end of the first step of the time series whose leader has not been recorded.
-func (p *period) nextStep() smr.Time { return p.from + smr.Time(len(p.leaders)+1)*step }
+func (p *period) nextStep() smr.Time { return p.from + smr.Time(len(p.leaders)+1)*p.step }
+
+// latestLeader returns the leader that was recorded last.
+func (p *period) latestLeader() smr.NodeID {
+	if len(p.leaders) == 0 {
+		return p.leader
+	}
+	return p.leaders[len(p.leaders)-1]
+}
 
 // stats returns the counters of the system, together with what the queues of its clients have dropped.
 func (r *runner) stats() cluster.Stats {
@@ -47,7 +56,8 @@ func (r *runner) stats() cluster.Stats {
 func (r *runner) measure(ctx context.Context) (period, error) {
 	r.sampler = r.newActivitySampler()
 	r.heap.Exclude(r.sampler.bytes)
-	p := period{atStart: r.stats()}
+	r.watchOutages()
+	p := period{atStart: r.stats(), step: seriesStep(r.cfg.Config)}
 	wall := time.Now()
 	load := machine.LoadNow()
 	p.from = r.clients.Soonest()
@@ -76,6 +86,7 @@ func (r *runner) measure(ctx context.Context) (period, error) {
 	if err := follow(ctx, &p); err != nil {
 		return p, err
 	}
+	r.reportOutages()
 	p.activity = r.sampler.finish(max(r.clients.Now()-p.from, 0))
 	if reason := abortOf(ctx); reason != nil && (p.interrupted || p.to == p.from) {
 		p.interrupted = true
@@ -110,7 +121,11 @@ func (r *runner) followSchedule(ctx context.Context, p *period) error {
 	length := p.to - p.from
 	wait := r.waitAndSample(ctx, p.from)
 	for now := p.from; now < p.to; now = r.clients.Now() {
-		r.report.measuring(now-p.from, length, r.clients.Acknowledged())
+		r.reportOutages()
+		r.report.measuring(now-p.from, length, r.clients.Acknowledged(), p.latestLeader(), r.series)
+		if r.cfg.RateTrace != nil {
+			r.sampler.noteResponseTime(r.series.LatestMax())
+		}
 		r.heap.Sample(r.system, now-p.from, length)
 		if err := r.connections.Err(r.cfg); err != nil {
 			return err
@@ -127,7 +142,7 @@ func (r *runner) followSchedule(ctx context.Context, p *period) error {
 		for p.nextStep() <= now {
 			p.leaders = append(p.leaders, r.reportedLeader())
 		}
-		next := min(p.to, r.faults.Next(), r.operator.Next(), r.nextProposal(), p.nextStep())
+		next := min(p.to, r.faults.Next(), r.operator.Next(), r.nextProposal(), p.nextStep(), now+step)
 		if _, err := wait(next, r.pollingCatchUps(r.poller())); err != nil {
 			p.interrupted = r.clients.Frozen() == nil
 			p.to = max(p.from, min(p.to, r.clients.Now()))

@@ -12,6 +12,10 @@ type Options struct {
 	// it is also called while the run is blocked, so it must be safe for concurrent use. It may be nil.
 	Notify func(text string)
 
+	// Events, if it is not nil, receives faults, operations and the ends of outages as they happen. It is called from
+	// the same goroutine as [Progress], whose updates then include recent response times.
+	Events func(Event)
+
 	// Heap measures the retained memory of simulated runs; see result.Heap. That forces garbage collections
 	// and reads the heap of the whole process, so the caller must do nothing else meanwhile. Runs that
 	// overlap get no such figures.

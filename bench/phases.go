@@ -102,7 +102,7 @@ func (r *runner) start(ctx context.Context, abort context.CancelCauseFunc) (err 
 	}
 	r.clients = r.system.Workload()
 	r.faults, err = inject.New(r.system, inject.Options{
-		Config: r.cfg.Config, Schedule: r.schedule, Note: r.evidence.Note,
+		Config: r.cfg.Config, Schedule: r.schedule, Note: r.note,
 		Leaderless: r.protocol.Leaderless, Nearest: r.protocol.Nearest,
 	})
 	if err != nil {

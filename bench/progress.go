@@ -3,6 +3,7 @@ package bench
 import (
 	"time"
 
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -29,6 +30,11 @@ type Update struct {
 	Elapsed, Of   time.Duration // time spent in this phase, and its length or limit, on the run's clock
 	Acknowledged  uint64        // commands acknowledged so far in the measured period
 	RatePerSecond float64       // commands acknowledged per second since the last update
+
+	// P99 and Longest describe recent response times; see [Options.Events]. Each is 0 if there were too few responses.
+	P99, Longest time.Duration
+	// Leader is None if there is none or it is unknown, and with several groups.
+	Leader smr.NodeID
 }
 
 // updateEvery is the minimum time between two updates within a phase.
@@ -51,12 +57,16 @@ func (r *reporter) phase(p Phase, elapsed, of smr.Time) {
 	}
 }
 
-// measuring reports the number of commands acknowledged so far.
-func (r *reporter) measuring(elapsed, of smr.Time, acknowledged uint64) {
+// measuring reports the number of commands acknowledged so far, their recent response times and the leader.
+func (r *reporter) measuring(elapsed, of smr.Time, acknowledged uint64, leader smr.NodeID, series *measure.Series) {
 	if !r.due(Measuring) {
 		return
 	}
 	u := Update{Phase: Measuring, Elapsed: time.Duration(elapsed), Of: time.Duration(of), Acknowledged: acknowledged}
+	u.Leader = leader
+	if tail := series.Recent(); acknowledged > r.last.Acknowledged { // In an outage, earlier responses would mislead.
+		u.P99, u.Longest = time.Duration(tail.P99), time.Duration(tail.Max)
+	}
 	before := time.Duration(0)
 	if r.last.Phase == Measuring {
 		before = r.last.Elapsed

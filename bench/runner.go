@@ -50,6 +50,7 @@ type runner struct {
 	operator    *operate.Operator
 
 	sampler   *activitySampler // set when the measured period begins
+	outages   outageWatch
 	catchUps  collect.CatchUps
 	proposals []workload.Proposal // remaining --propose values, in time order
 	proposed  []uint32            // sessions of the values already proposed
@@ -65,8 +66,11 @@ func newRunner(cfg *Config, p smr.Protocol, o Options, progress Progress) *runne
 		started:   time.Now(),
 		report:    reporter{progress: progress, last: Update{Protocol: p.Name}},
 		measured:  measure.NewPeriod(),
-		series:    measure.NewSeries(smr.Time(cfg.Duration), step),
+		series:    measure.NewSeries(smr.Time(cfg.Duration), seriesStep(cfg)),
 		proposals: cfg.Proposals(),
+	}
+	if o.Events != nil {
+		r.series.KeepRecent()
 	}
 	r.cfg.Colocated = o.Failovers != nil
 	slices.SortStableFunc(r.proposals, func(a, b workload.Proposal) int { return cmp.Compare(a.At, b.At) })
@@ -81,8 +85,17 @@ func (r *runner) now() smr.Time {
 	return r.clients.Now()
 }
 
-// step is the interval of the time series, and how often the runner checks on the cluster.
+// step is the usual interval of the time series, and how often the runner checks on the cluster.
 const step = smr.Time(100 * time.Millisecond)
+
+// seriesStep returns the interval of the time series. With the usual one, two runs of a trace of one day would exceed
+// the size limit of a result file.
+func seriesStep(cfg *Config) smr.Time {
+	if cfg.RateTrace != nil && cfg.Duration > time.Hour {
+		return smr.Time(time.Second)
+	}
+	return step
+}
 
 // Limits on waiting. They are generous, because reaching one ends the run.
 const (

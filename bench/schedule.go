@@ -17,7 +17,7 @@ const defaultTransferLimit = smr.Time(10 * time.Second)
 func (r *runner) operatorOptions() operate.Options {
 	cfg := r.cfg
 	o := operate.Options{
-		Core: cfg.CoreConfig(), Regions: cfg.NodeRegions(), Groups: cfg.Groups, Note: r.evidence.Note,
+		Core: cfg.CoreConfig(), Regions: cfg.NodeRegions(), Groups: cfg.Groups, Note: r.note,
 		Actions: fault.Expand(r.schedule, smr.Time(cfg.Duration), cfg.Seed),
 		Grace:   smr.Time(cfg.Trip()+cfg.SlowSync()+cfg.ExtraWait()) + r.faults.LongestDelay(),
 

@@ -49,7 +49,7 @@ var (
 	}
 	chosenByAdvise = []string{
 		"leader", "network", "processes", "proposers", "listen", "clients", "phase", "duration", "warmup", "cold-start", "propose", "repeat",
-		"election-timeout", "heartbeat", "fault", "out-of-order",
+		"election-timeout", "heartbeat", "fault", "out-of-order", "rate-file",
 	}
 )
 

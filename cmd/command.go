@@ -141,6 +141,10 @@ func (p program) cobraCommand(k command) *cobra.Command {
 				return err
 			}
 			in.warn(in.noEffect...)
+			if in.IsSet("rate-file") {
+				cfg, _ := in.Resolve()
+				in.warn(longTraceWarnings(&cfg)...)
+			}
 			return withinMemory(c.Context(), func(ctx context.Context) error { return p.execute(ctx, do, k.output) })
 		},
 	}

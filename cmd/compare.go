@@ -35,8 +35,8 @@ const (
 	pairWarmup   = 200 * time.Millisecond
 )
 
-// hasSchedule reports whether a run has phases or faults, which need the full duration.
-func hasSchedule(c *config.Config) bool { return len(c.Phases) > 0 || hasFaults(c) }
+// hasSchedule reports whether a run has a varying load or faults, which need the full duration.
+func hasSchedule(c *config.Config) bool { return c.LoadVaries() || hasFaults(c) }
 
 func hasFaults(c *config.Config) bool { return len(c.Faults) > 0 }
 
@@ -322,6 +322,12 @@ func differences(sides []compare.Side) []result.Difference {
 			d.Values = append(d.Values, s.InWords(&sides[i].Config))
 			if value := s.Value(&sides[i].Config).String(); sides[i].File == nil && config.Redact(s.Name, value) != value {
 				secretValues = append(secretValues, value)
+			}
+		}
+		if s.Name == "rate-file" { // Only the content counts.
+			contents := lists.Map(sides, func(side compare.Side) string { return side.Config.TraceSummary() })
+			if len(lists.Unique(contents)) != len(lists.Unique(d.Values)) {
+				d.Values = contents
 			}
 		}
 		if s.Name == "sync-latency" && len(lists.Unique(d.Values)) == 1 { // one file may have changed between the runs

@@ -188,7 +188,7 @@ func (row *plannedRow) scaleForPrograms(c *invocation, args []string) []string {
 	if !row.canRun() || !slices.ContainsFunc(row.sides, isSimulatedProgram) {
 		return nil
 	}
-	if slices.ContainsFunc([]string{"rate", "clients", "phase"}, c.IsSet) {
+	if slices.ContainsFunc([]string{"rate", "clients", "phase", "rate-file"}, c.IsSet) {
 		return nil
 	}
 	cfg := &row.sides[0].Config
@@ -196,7 +196,7 @@ func (row *plannedRow) scaleForPrograms(c *invocation, args []string) []string {
 	switch {
 	case cfg.Rate > 0 && cfg.Rate <= programRate:
 		return nil
-	case cfg.Rate == 0 || len(cfg.Phases) > 0 || cfg.RanksThroughput() || slowsLinks:
+	case cfg.Rate == 0 || cfg.LoadVaries() || cfg.RanksThroughput() || slowsLinks:
 		row.skip("it needs its full load, which a simulated program would take too long for")
 		return nil
 	}

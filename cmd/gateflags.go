@@ -157,7 +157,7 @@ func (k *gating) check(out *output) (bench.Config, error) {
 // simulated returns the configuration for the simulated runs that accompany the live runs of cfg.
 func (k *gating) simulated(cfg bench.Config) bench.Config {
 	own := []string{"network", bench.NetworkSim, "warmup", workload.FormatDuration(cfg.Warmup), "retain", workload.Size(cfg.Retain).String()}
-	if k.scenario == nil && len(cfg.Faults)+len(cfg.Phases) == 0 && !k.IsSet("duration") {
+	if k.scenario == nil && !hasSchedule(&cfg) && !k.IsSet("duration") {
 		own = append(own, "duration", simulatedDuration.String())
 	}
 	if cfg.Loops > 1 { // A simulation has only one.

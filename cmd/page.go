@@ -27,7 +27,7 @@ type resultFile struct {
 // newResultFile adds to d its rerun command and, for the result of a run, its settings.
 func newResultFile(d export.Document) *resultFile {
 	rejudge(&d)
-	f := &resultFile{Document: d, Rerun: withoutLostSyncFiles(&d, rerunOf(&d))}
+	f := &resultFile{Document: d, Rerun: withoutLostFiles(&d, rerunOf(&d))}
 	if f.Result == nil {
 		return f
 	}

@@ -12,22 +12,34 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/workload"
 )
 
 // plainEvery is the interval between progress lines when standard error is not a terminal.
 const plainEvery = 10 * time.Second
 
+// wideProgress is the number of columns that have room for a bar beside the response time and the leader.
+const wideProgress = 110
+
+// briefRun is the time for which a terminal holds back events. The report of a shorter run follows at once and lists
+// them anyway. Elsewhere they are held back until the first progress line.
+const briefRun = time.Second
+
 // progress reports the state of a run on standard error. On a terminal it overwrites one line;
 // otherwise it prints a line every plainEvery.
 type progress struct {
-	w       io.Writer
-	columns int // of the terminal; 0: not one
-	now     func() time.Time
-	last    time.Time
-	shown   bool
-	ending  func() bool // a signal has asked the run to end
-	prefix  string      // precedes each update, to say which part of a longer experiment is running
+	w        io.Writer
+	columns  int // of the terminal; 0: not one
+	now      func() time.Time
+	last     time.Time
+	shown    bool
+	detailed bool        // an update has had a leader or a response time
+	ending   func() bool // a signal has asked the run to end
+	prefix   string      // precedes each update, to say which part of a longer experiment is running
+
+	eventsFrom time.Time     // when the run has lasted long enough to print events
+	held       []bench.Event // those that have not been printed
 
 	stderr  io.Writer  // for notices, which --quiet does not suppress
 	writing sync.Mutex // guards the output and shown, because notices come from any goroutine
@@ -49,11 +61,44 @@ func newProgress(w io.Writer, quiet bool, ending func() bool) *progress {
 
 // update reports the state of a run.
 func (p *progress) update(u bench.Update) {
-	if p.columns > 0 {
-		p.note(p.prefix + describe(u, true))
-	} else {
+	p.printEvents()
+	if p.columns == 0 {
 		p.tell(p.prefix + describe(u, false))
+		return
 	}
+	p.detailed = p.detailed || u.Leader != smr.None || u.Longest > 0
+	line := p.prefix + describe(u, !p.detailed || p.columns >= wideProgress)
+	if p.detailed && len(line) >= p.columns { // The total matters least.
+		line = strings.Replace(line, workload.Count(u.Acknowledged)+" commands, ", "", 1)
+	}
+	p.note(line)
+}
+
+// events returns the function that receives the events of a run, or nil with --quiet.
+func (p *progress) events() func(bench.Event) {
+	if p.w == nil {
+		return nil
+	}
+	p.eventsFrom = p.now().Add(briefRun)
+	if p.columns == 0 {
+		p.eventsFrom = p.last.Add(plainEvery)
+	}
+	return func(e bench.Event) {
+		p.held = append(p.held, e)
+		p.printEvents()
+	}
+}
+
+// printEvents prints a permanent line for each event that is held, unless the run is still brief.
+func (p *progress) printEvents() {
+	if len(p.held) == 0 || p.now().Before(p.eventsFrom) {
+		return
+	}
+	for _, e := range p.held {
+		at := workload.FormatDuration(e.At.Round(time.Millisecond))
+		p.printLine(p.w, e.Protocol+"  at "+at+"  "+e.Text)
+	}
+	p.held = p.held[:0]
 }
 
 // tell reports progress. It may be called often, because it limits the rate of output.
@@ -129,6 +174,14 @@ func describe(u bench.Update, bar bool) string {
 	}
 	if u.Phase == bench.Measuring {
 		parts = append(parts, workload.Count(u.Acknowledged)+" commands, "+workload.Count(uint64(max(u.RatePerSecond, 0)+0.5))+"/s")
+	}
+	if u.P99 > 0 {
+		parts = append(parts, "p99 "+doc.Duration(float64(u.P99)))
+	} else if u.Longest > 0 {
+		parts = append(parts, "max "+doc.Duration(float64(u.Longest)))
+	}
+	if u.Leader != smr.None {
+		parts = append(parts, "leader "+u.Leader.String())
 	}
 	return strings.Join(parts, "  ")
 }

@@ -98,7 +98,7 @@ func keepSweepDefaults(s *result.Sweep, rerun []string) []string {
 				slices.ContainsFunc(rerun, func(part string) bool { return part == "--"+name || strings.HasPrefix(part, "--"+name+" ") })
 		})
 	}
-	if has("topology") && cfg.Clients > 0 && !has("rate", "clients", "inflight", "phase", "propose") {
+	if has("topology") && cfg.Clients > 0 && !has("rate", "clients", "inflight", "phase", "rate-file", "propose") {
 		rerun = append(rerun, fmt.Sprint("--clients ", cfg.Clients))
 	}
 	if !s.Exact || len(s.Objective) > 0 {
@@ -114,7 +114,7 @@ func keepSweepDefaults(s *result.Sweep, rerun []string) []string {
 }
 
 // scheduleSettings are the settings with which a sweep does not choose the duration of its runs.
-var scheduleSettings = []string{"duration", "phase", "fault", "propose", "cold-start"}
+var scheduleSettings = []string{"duration", "phase", "rate-file", "fault", "propose", "cold-start"}
 
 // sweepAgain is the command of a sweep.
 func sweepAgain(s *result.Sweep) []string {

@@ -12,9 +12,12 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// withoutLostSyncFiles returns the command that repeats f. If its flags name a file with sync latencies that is
-// gone or has changed, they get the stored distribution instead.
-func withoutLostSyncFiles(f *export.Document, rerun []string) []string {
+// longestTypedTrace is the length up to which a report spells out a trace.
+const longestTypedTrace = 2000
+
+// withoutLostFiles returns the command that repeats f. If its flags name a file with sync latencies or a
+// trace that is gone or has changed, they get the stored content instead.
+func withoutLostFiles(f *export.Document, rerun []string) []string {
 	rerun = slices.Clone(rerun)
 	for _, raw := range storedConfigs(f) {
 		c, _ := config.Read(raw)
@@ -22,6 +25,11 @@ func withoutLostSyncFiles(f *export.Document, rerun []string) []string {
 			namesFile := part == "--sync-latency "+config.Quote(c.SyncFile) || part == "--disk "+config.Quote(c.SyncFile)
 			if namesFile && !c.Syncs().IsIn(c.SyncFile) {
 				rerun[i] = "--sync-latency " + config.Quote(c.Syncs().String())
+			}
+			trace := c.RateTrace.String()
+			namesTrace := part == "--rate-file "+config.Quote(c.RateFile)
+			if namesTrace && len(trace) <= longestTypedTrace && !c.RateTrace.IsIn(c.RateFile) {
+				rerun[i] = "--rate-file " + config.Quote(trace)
 			}
 		}
 	}

@@ -165,7 +165,7 @@ func (in *invocation) executeRun(
 	var runErr error
 	err := withTranscript(transcript, in.stdout, func(w io.Writer) {
 		cfg.Transcript = w
-		run := runBench(bench.Options{Heap: true, Notify: ex.progress.notice})
+		run := runBench(bench.Options{Heap: true, Notify: ex.progress.notice, Events: ex.progress.events()})
 		file, runErr = run(ctx, cfg, in.known(), ex.progress.update)
 	})
 	if err != nil && runErr == nil {

@@ -31,6 +31,7 @@ var unswept = map[string]string{
 	"dir":       "it does not affect the measurements", "keep": "it does not affect the measurements",
 	"propose":         "use --propose to propose the same values at every point",
 	"phase":           "its values contain commas and spaces",
+	"rate-file":       "use --rate-file to replay the same load at every point",
 	"client-regions":  "its values contain commas",
 	"replica-regions": "its values contain commas",
 	"network":         "simulated and live runs cannot share a curve; run one sweep per network",

@@ -137,6 +137,33 @@ func TestProgressInPlace(t *testing.T) {
 	}
 }
 
+// Events wait for the first progress line, so that a brief run prints nothing.
+func TestProgressEvents(t *testing.T) {
+	var out bytes.Buffer
+	p := newProgress(&out, false, func() bool { return false })
+	now := p.last
+	p.now = func() time.Time { return now }
+	detailed := update
+	detailed.P99, detailed.Leader = 2500*time.Microsecond, 2
+	report := p.events()
+	report(bench.Event{Protocol: "raft", At: time.Second, Text: "first"})
+	if p.update(detailed); out.Len() > 0 {
+		t.Errorf("a brief run printed %q", out.String())
+	}
+	now = now.Add(plainEvery)
+	p.update(detailed)
+	report(bench.Event{Protocol: "raft", At: time.Minute, Text: "second"})
+	p.columns = 70
+	p.update(detailed)
+	want := "raft  at 1s  first\n" +
+		"raft  measuring  2.3s of 5s  23,456 commands, 10,023/s  p99 2.50ms  leader n2\n" +
+		"raft  at 1m  second\n" +
+		"\rraft  measuring  2.3s of 5s  10,023/s  p99 2.50ms  leader n2\x1b[K"
+	if got := out.String(); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestProgressQuiet(t *testing.T) {
 	var out bytes.Buffer
 	p := newProgress(&out, true, func() bool { return false })

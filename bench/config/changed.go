@@ -17,6 +17,7 @@ type Difference struct {
 // stores its files and listens, and the command of its program.
 func Differences(old, now Config) (all []Difference) {
 	old.SyncFile, now.SyncFile = "", "" // only the content counts
+	old.RateFile, now.RateFile = "", ""
 	add := func(name, a, b string) {
 		if a != b {
 			all = append(all, Difference{name, a, b})
@@ -38,6 +39,7 @@ func (c Config) WithDefaults(named []string) (Config, error) {
 	d := Defaults()
 	// These may come from files that no longer exist, so they are copied instead of parsed.
 	d.Topology, d.Matrix, d.Cost, d.CostModel = c.Topology, c.Matrix, c.Cost, c.CostModel
+	d.RateTrace, d.RateFile = c.RateTrace, c.RateFile
 	if c.SyncDistribution != nil {
 		d.SetSyncs(c.SyncDistribution, c.SyncFile)
 	}

@@ -24,6 +24,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/cost"
+	"github.com/consbench/consbench/bench/loadtrace"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/watch"
 	"github.com/consbench/consbench/bench/synctime"
@@ -76,6 +77,10 @@ type Config struct {
 	Sizes     string   `json:"sizes,omitempty"`   // a range or weighted sizes in canonical form; empty means a single size
 	Payload   string   `json:"payload,omitempty"` // payload of each command: random or name
 	Propose   []string `json:"propose,omitempty"` // manual proposals in canonical form
+
+	// A recorded load; see [Config.SetRateTrace]. Rate is then its mean over Duration.
+	RateTrace *loadtrace.Trace `json:"rate_trace,omitempty"`
+	RateFile  string           `json:"rate_file,omitempty"` // where it was read from; not part of the fingerprint
 
 	// Saturate stands for --clients max: the command searches for Clients before it starts the run.
 	Saturate bool `json:"saturate,omitempty"`

@@ -86,7 +86,10 @@ func defaultJitter(c *Config, isSet IsSet) {
 	}
 }
 
-func followPhases(c *Config, _ IsSet) { c.FollowPhases() }
+func followLoad(c *Config, isSet IsSet) {
+	c.FollowPhases()
+	c.followTrace(isSet)
+}
 
 // regionalDuration is the default duration of a simulated key-value workload in a closed loop across
 // regions, without a cost model. In five seconds, a distant region would send too few writes for a median. It
@@ -97,8 +100,8 @@ const (
 	regionalReads    = 0.95
 )
 
-func defaultDuration(c *Config, _ IsSet) {
-	c.FollowPhases()
+func defaultDuration(c *Config, isSet IsSet) {
+	followLoad(c, isSet)
 	hasEnoughWrites := c.KeyValue() && c.ReadRatio <= regionalReads
 	simulatesRegions := c.Network == NetworkSim && c.Topology != ""
 	closedLoop := c.Rate == 0 && len(c.Phases) == 0
@@ -116,8 +119,12 @@ func defaultClients(c *Config, _ IsSet) {
 		}
 		return
 	}
+	rate := c.Rate
+	if t := c.RateTrace; t != nil {
+		_, rate = t.Rates(0, t.Length())
+	}
 	c.Clients = 1024
-	for float64(c.Clients*openInflight) < c.Rate && c.Clients < 1<<14 {
+	for float64(c.Clients*openInflight) < rate && c.Clients < 1<<14 {
 		c.Clients *= 2
 	}
 }

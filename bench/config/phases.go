@@ -27,16 +27,19 @@ func (c *Config) FollowPhases() {
 	}
 }
 
-// OpeningRate returns the arrival rate of the warm-up. With phases, this is the rate of the first
-// phase in which commands arrive.
+// OpeningRate returns the arrival rate of the warm-up. With phases or a trace, this is the rate of the first
+// phase or row in which commands arrive.
 func (c *Config) OpeningRate() workload.Rate {
-	if phases := c.Load(); len(phases) > 0 {
+	if phases := c.Arrivals(); len(phases) > 0 {
 		return workload.OpeningRate(phases)
 	}
 	return workload.Rate(c.Rate)
 }
 
 func (c *Config) validatePhases() (errs []error) {
+	if c.RateTrace != nil {
+		return Flatten(c.validateTrace())
+	}
 	if len(c.Phases) > workload.MaxPhases {
 		return []error{wrong("phase", "%d phases exceed the limit of %d", len(c.Phases), workload.MaxPhases)}
 	}

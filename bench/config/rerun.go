@@ -40,6 +40,9 @@ func rerunFlags(c Config, usable func(*Setting) bool) (flags []Flag) {
 	so, _ := in.Resolve()
 	for i := range RunSettings {
 		s := &RunSettings[i]
+		if s.Name == "rate" && c.RateTrace != nil { // It follows from the duration, which comes later.
+			continue
+		}
 		want := s.Value(&c)
 		if s.Name == "fault" {
 			for _, text := range c.Faults {
@@ -109,7 +112,7 @@ func Command(name string, flags ...[]Flag) []string {
 // Arguments returns the unquoted arguments that give another consbench run process the
 // configuration c.
 func Arguments(c Config) []string {
-	c.SyncFile = "" // the other process gets the distribution itself, because it may not have the file
+	c.SyncFile, c.RateFile = "", "" // the other process gets their contents, because it may not have the files
 	return lists.Map(RerunFlags(c), func(f Flag) string { return "--" + f.Setting.Name + "=" + f.Value })
 }
 

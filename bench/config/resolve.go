@@ -99,7 +99,17 @@ func (in *Input) checkLoad(r *refusals) {
 			r.refused[name] = true
 		}
 	}
-	if in.IsSet("arrival") && !in.IsSet("rate") && !in.IsSet("phase") {
+	for _, name := range []string{"rate", "clients", "phase"} {
+		if both("rate-file", name) {
+			r.errs = append(r.errs, fmt.Errorf("%s and %s cannot be combined: a recorded load is an open loop with its own rates",
+				in.Origin("rate-file").Text, in.Origin(name).Text))
+			r.refused[name] = true
+		}
+	}
+	if r.refused["rate-file"] { // The times of faults cannot be checked without the length of the trace.
+		r.refused["duration"] = true
+	}
+	if in.IsSet("arrival") && !slices.ContainsFunc([]string{"rate", "phase", "rate-file"}, in.IsSet) {
 		r.add("arrival", errors.New("applies only to an open loop; add --rate, such as --rate 10k/s"))
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/cost"
+	"github.com/consbench/consbench/bench/loadtrace"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/synctime"
 	"github.com/consbench/consbench/bench/topology"
@@ -137,6 +138,8 @@ func (s *Setting) InWords(c *Config) string {
 	switch {
 	case s.Applies != nil && !s.Applies(c):
 		return "none"
+	case s.Name == "rate-file" && c.RateFile == "":
+		return c.TraceSummary()
 	case !s.meansUnset(value):
 		return Redact(s.Name, value)
 	case s.DefaultHelp == "" || s.DefaultHelp == "-":
@@ -162,6 +165,8 @@ func NamesFile(setting, value string) bool {
 	switch setting {
 	case "topology":
 		return value != "" && topology.Builtin(value) == nil && !topology.Typed(value)
+	case "rate-file":
+		return value != "" && !loadtrace.Typed(value)
 	case "cost":
 		return value != "" && value != "none" && cost.Builtin(value) == nil
 	case "sync-latency", "disk":

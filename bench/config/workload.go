@@ -12,7 +12,7 @@ import (
 // workloadSettings are the settings that decide which commands are sent, from where and when.
 var workloadSettings = []string{
 	"mix", "read-ratio", "conflicts", "key-distribution", "phase", "client-regions", "propose", "rate", "clients", "arrival",
-	"inflight", "payload", "size", "check", "keys", "duration", "cold-start",
+	"inflight", "payload", "size", "check", "keys", "duration", "cold-start", "rate-file",
 }
 
 // RegionalRate is the load that [OpenLoopAcrossRegions] chooses, in commands per second. It is close
@@ -44,7 +44,7 @@ func resolved(inputs []*Input) []Config {
 // has a topology and none of them sets the load. In a closed loop, regions with faster responses send
 // more commands, so the variants would not be compared at equal load.
 func OpenLoopAcrossRegions(variants []*Input) {
-	if anySets(variants, "topology") && !anySets(variants, "rate", "clients", "inflight", "phase", "propose") {
+	if anySets(variants, "topology") && !anySets(variants, "rate", "clients", "inflight", "phase", "rate-file", "propose") {
 		for _, in := range variants {
 			in.share("rate", RegionalRate.String())
 		}
@@ -81,7 +81,7 @@ func ShareWorkload(variants []*Input, stored *Config) {
 	if stored != nil {
 		first = stored
 	}
-	if slices.ContainsFunc(configs, func(c Config) bool { return c.Duration != configs[0].Duration }) && !anySets(variants, "duration", "phase") {
+	if slices.ContainsFunc(configs, func(c Config) bool { return c.Duration != configs[0].Duration }) && !anySets(variants, "duration", "phase", "rate-file") {
 		for _, in := range variants {
 			in.share("duration", workload.FormatDuration(configs[0].Duration))
 		}
@@ -137,6 +137,8 @@ func WorkloadDifferences(a, b *Config) (names []string) {
 		switch name {
 		case "mix":
 			differs = differs && a.Operations() != b.Operations()
+		case "rate-file":
+			differs = a.RateTrace.String() != b.RateTrace.String()
 		case "duration":
 			differs = differs && len(a.Faults)+len(b.Faults) > 0
 		case "client-regions": // clients without a topology are in no region

@@ -93,6 +93,25 @@ func (a *Availability) Acknowledged(now smr.Time) {
 	a.last, a.first, a.more = now, Gap{}, a.more[:0]
 }
 
+// Waited returns for how long the worker has been waiting for an acknowledgement at now.
+func (a *Availability) Waited(now smr.Time) smr.Time {
+	if !a.asking {
+		return 0
+	}
+	return now - max(a.since, a.last)
+}
+
+// Since returns a copy of a for [NewOutages], with the gaps of at least the given length that ended after t.
+func (a *Availability) Since(t, least smr.Time) *Availability {
+	part := &Availability{last: a.last, asking: a.asking, since: a.since, first: a.first, more: slices.Clone(a.more)}
+	stored := a.kept
+	if n := len(a.settled); n > 0 { // The latest gaps may have been settled just now.
+		stored = slices.Concat(a.settled[n-1], a.kept)
+	}
+	part.kept = lists.Filter(stored, func(q quiet) bool { return q.To > t && q.Length() >= least })
+	return part
+}
+
 // FirstAcknowledged returns the time of the first acknowledgement, or Never if there was none.
 func (a *Availability) FirstAcknowledged() smr.Time { return a.opened }
 

@@ -155,3 +155,33 @@ func (r *Responses) WritesAnswered(spans []Gap) (n float64) {
 	}
 	return n
 }
+
+// Slot summarizes the commands that were due in an interval.
+type Slot struct {
+	From   smr.Time
+	Median smr.Time // of the response times, by nearest rank
+}
+
+// Slots divides the time into intervals of the given width, and returns those in which a selected command was due.
+func (r *Responses) Slots(width smr.Time, selected Commands) (slots []Slot) {
+	var due []response
+	for next := r.firstDue(0); next < len(r.all); {
+		from := r.all[next].Due / width * width
+		due = due[:0]
+		rank := 0.0
+		for ; next < len(r.all) && r.all[next].Due < from+width; next++ {
+			if e := r.all[next]; selected == AllCommands || e.Get == (selected == OnlyReads) {
+				due = append(due, e)
+				rank += float64(e.weight() / 2)
+			}
+		}
+		slices.SortFunc(due, func(a, b response) int { return cmp.Compare(a.Time, b.Time) })
+		for _, e := range due {
+			if rank -= e.weight(); rank <= 0 {
+				slots = append(slots, Slot{From: from, Median: e.Time})
+				break
+			}
+		}
+	}
+	return slots
+}

@@ -33,6 +33,7 @@ type Series struct {
 	workers []*SeriesWorker
 	free    []*Histogram
 	late    uint64
+	recent  recentTail
 	relay   func(i int, h *Histogram) // if not nil, receives each interval instead of rows
 }
 
@@ -192,6 +193,8 @@ func (s *Series) close(i int) {
 			r.p99 = v
 		}
 		r.max = h.Max()
+		from := smr.Time(s.closed) * s.step
+		s.recent.add(Gap{from, from + s.step}, r, h)
 		h.Reset()
 		s.free = append(s.free, h)
 		*place = nil

@@ -9,6 +9,7 @@ const (
 	FindingLivelock          WarningCode = "livelock"           // see [Livelock]
 	FindingShortTimeout      WarningCode = "short_timeout"      // a fault's delay was too long for the election timeout
 	FindingOverloaded        WarningCode = "overloaded"         // the cluster fell behind its load
+	FindingFellBehind        WarningCode = "fell_behind"        // the cluster fell behind a part of a recorded load
 	FindingSlowRecovery      WarningCode = "slow_recovery"      // responses were still slow at the end
 	FindingDegraded          WarningCode = "degraded"           // a period was far worse than the time before the faults
 	FindingNeedlessElections WarningCode = "needless_elections" // a healthy leader was replaced
@@ -23,6 +24,7 @@ var findingSeverities = map[WarningCode]Severity{
 	FindingLivelock:          SeverityQualifies,
 	FindingShortTimeout:      SeverityQualifies,
 	FindingOverloaded:        SeverityQualifies,
+	FindingFellBehind:        SeverityQualifies,
 	FindingSlowRecovery:      SeverityQualifies,
 	FindingDegraded:          SeverityQualifies,
 	FindingNeedlessElections: SeverityQualifies,

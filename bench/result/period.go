@@ -15,12 +15,15 @@ type Period struct {
 	From   int64 `json:"from_ns"`
 	Until  int64 `json:"until_ns"`
 	Length int64 `json:"length_ns"` // less than Until - From if other periods lie between its occurrences
-	// Occurrences is the number of spans of time that were pooled, because a fault or an operation repeats.
+	// Occurrences is the number of spans of time that were pooled, because a fault, an operation or an overload repeats.
 	Occurrences int `json:"occurrences"`
 
 	Phase   int      `json:"phase,omitempty"`    // the number of the phase, from 1
 	InForce []string `json:"in_force,omitempty"` // the faults and operations, in the order of their starts
 	Outage  bool     `json:"outage,omitempty"`   // it ended with the end of an outage, or during one
+
+	// Overload is set if the cluster was behind a recorded load.
+	Overload bool `json:"overload,omitempty"`
 
 	Offered      uint64   `json:"offered"`          // the commands that belong to it
 	Acknowledged uint64   `json:"acknowledged"`     // the part of Offered that was ever acknowledged

@@ -28,6 +28,7 @@ const (
 	WarnNoConflicts     WarningCode = "no_conflicts"     // the protocol orders only conflicting commands, and had none
 	WarnTimers          WarningCode = "timers"           // the election timeout or the heartbeat does not suit the run
 	WarnTopology        WarningCode = "topology"         // round-trip times were inferred or look wrong
+	WarnRateFile        WarningCode = "rate_file"        // the file of --rate-file may hold a counter, or has uneven rows
 	WarnLinkOrder       WarningCode = "link_order"       // in-order delivery added to the delay of messages
 	WarnQueueFull       WarningCode = "queue_full"       // messages were dropped because a queue was full
 	WarnSaturated       WarningCode = "saturated"        // a processor or a network interface was saturated

@@ -25,6 +25,7 @@ var seriousFindings = []struct {
 	{result.FindingLivelock, livelocked, "were in a livelock", ""},
 	{result.FindingShortTimeout, livelocked, "election timeout is too short", ""},
 	{result.FindingOverloaded, "--apply-latency 2ms --rate 1k/s -d 1s", "did not keep up", " grow"},
+	{result.FindingFellBehind, "--apply-latency 2ms --rate-file 'every 500ms: 100 900 100 100'", "fell behind the recorded", ""},
 	{result.FindingSlowRecovery, "--apply-latency 2ms --rate 400/s -d 3s --fault 'pause all at 500ms for 1s'", "backlog was shrinking", ""},
 	{result.FindingDegraded, "--clients 2 -d 1s --fault 'delay 10ms all at 500ms'", "0.50s on, throughput was", ""},
 	{result.FindingNeedlessElections, "--rate 200/s -d 2s --pre-vote=false --fault 'isolate follower at 100ms for 1s'", "cluster held 1 election", ""},

@@ -187,7 +187,7 @@ var (
 func (s *simulation) countInstructions(ctx context.Context, old, now *revision.Binary) error {
 	c := s.config
 	if s.workload == "" {
-		if len(c.Faults)+len(c.Phases) > 0 {
+		if len(c.Faults) > 0 || c.LoadVaries() {
 			return errSchedule
 		}
 		c.Duration = countedDuration

@@ -7,6 +7,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/internal/replica"
+	"github.com/consbench/consbench/bench/loadtrace"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -71,6 +72,8 @@ type Case struct {
 	Rate     float64 `json:"rate"`              // commands a second; 0 = closed loop
 	Retry    Time    `json:"retry"`             // timeout after which a client retries
 	Spread   bool    `json:"spread"`            // without a leader, spread the sessions over all replicas
+
+	RateTrace *loadtrace.Trace `json:"rate_trace,omitempty"` // replaces Rate in the phase with faults
 
 	KeyValue KeyValue `json:"key_value,omitzero"` // zero = the replicas store no values
 
@@ -153,6 +156,8 @@ func (c *Case) Validate() error {
 		return bad("size and keys", "in range: size from 0 to 1024, keys from 0 to 65536")
 	case !(c.Rate >= 0 && c.Rate <= 1e6) || c.Retry <= 0 || c.Retry > maxSpan:
 		return bad("rate and retry", "in range: rate from 0 to 1000000, retry above 0 and at most an hour")
+	case !c.traceIsValid():
+		return bad("rate_trace", "absent if rate is 0 or bandwidth is set, and have no rate above 1000000")
 	case c.Load < 0 || c.Load > maxSpan || c.Span < 0 || c.Span > maxSpan:
 		return bad("load and span", "between 0 and an hour")
 	case c.Patience < 0 || c.Patience > maxSpan || c.ExtraReads < 0 || c.ExtraReads > maxSpan:

@@ -92,6 +92,7 @@ func Draw(p smr.Protocol, seed uint64) *Case {
 		d.server(&p)
 		d.mixedSizes()
 	}
+	c.drawTrace()
 	c.exclude(p.CannotSurvive)
 	slices.SortStableFunc(c.Faults, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
 	slices.SortStableFunc(c.Operations, func(a, b Operation) int { return cmp.Compare(a.At, b.At) })

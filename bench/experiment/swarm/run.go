@@ -272,6 +272,7 @@ func (r *run) options() local.Options {
 	core.Probes = &r.out.Probes
 	delay := netsim.Uniform(smr.Time(c.DelayMin+c.DelayMax)/2, smr.Time(c.DelayMax-c.DelayMin)/2)
 	arrival, parts := "poisson", client.Parts{Payloads: payloads(), Control: new(client.Control)}
+	parts.PhasesFirst = true
 	if r.monitor != nil {
 		arrival, parts.Trace = "constant", r.monitor.Command
 	}
@@ -292,7 +293,7 @@ func (r *run) options() local.Options {
 			Clients: client.Options{
 				Workers: 1, Sessions: c.Sessions, Inflight: c.Open, Size: c.Size, Sizes: sizes, Keys: c.Keys, Seed: c.Seed,
 				Rate: workload.Rate(c.Rate), Arrival: arrival, Timeout: smr.Time(time.Second), RetryAfter: smr.Time(c.Retry),
-				Routing: r.protocol.Routing(), Spread: c.Spread,
+				Routing: r.protocol.Routing(), Spread: c.Spread, Phases: c.RateTrace.Phases(),
 				Mix: c.KeyValue.operations(), ReadMode: c.KeyValue.ReadMode, Sticky: c.KeyValue.Sticky,
 			},
 			Client:   parts,

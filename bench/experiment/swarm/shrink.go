@@ -329,7 +329,8 @@ var options = []func(*Case){
 	func(c *Case) { c.Heartbeat = c.ElectionMin / 2 },
 	func(c *Case) { c.Retry = 2 * c.ElectionMax },
 	func(c *Case) { c.Sessions, c.Open = 1, 1 },
-	func(c *Case) { c.Rate = 0 },
+	func(c *Case) { c.RateTrace = nil },
+	func(c *Case) { c.Rate, c.RateTrace = 0, nil },
 	func(c *Case) {
 		if !slices.ContainsFunc(c.Faults, func(f Fault) bool { return f.Kind == DiskTear || f.Kind == DiskCorrupt }) {
 			c.Files = false

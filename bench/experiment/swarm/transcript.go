@@ -125,6 +125,7 @@ func unusual(c *Case) (words []string) {
 	add(c.CheckQuorum, "check-quorum is on")
 	add(c.OutOfOrder, "out-of-order commit is on")
 	add(c.Q1 > 0 || c.Q2 > 0, "the election quorum is %d and the replication quorum is %d", c.Q1, c.Q2)
+	add(c.RateTrace != nil, "until the faults are healed, the commands per second change %v", c.RateTrace)
 	add(c.Bandwidth > 0, "each link carries %d bytes per second, and %g commands of %d bytes arrive per second", c.Bandwidth, c.Rate, c.Size)
 	add(c.Sizes != "", "the sizes of the commands are %s", c.Sizes)
 	k := &c.KeyValue

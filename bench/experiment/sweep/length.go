@@ -35,7 +35,7 @@ func roundUp(seconds float64, longest time.Duration) time.Duration {
 // stretchable reports whether a longer run of cfg would answer the same question. That is not so if
 // the run follows a schedule, or if the objective limits a count, which grows with the duration.
 func stretchable(cfg *bench.Config, objective []stat.Threshold) bool {
-	return len(objective) > 0 && len(cfg.Phases) == 0 && len(cfg.Faults) == 0 && len(cfg.Propose) == 0 &&
+	return len(objective) > 0 && !cfg.LoadVaries() && len(cfg.Faults) == 0 && len(cfg.Propose) == 0 &&
 		!slices.ContainsFunc(objective, func(t stat.Threshold) bool { return t.Metric.Unit == measure.Count && t.Limit > 0 })
 }
 

@@ -406,7 +406,7 @@ func (r *runner) sample(ctx context.Context, name string, cfg *bench.Config, rep
 	}
 	s := sampleOf(run, cfg, rep)
 	addRegional(&s.Sample, run, &r.o)
-	if s.Status == result.Good && r.virtual && cfg.Rate > 0 && len(cfg.Phases) == 0 {
+	if s.Status == result.Good && r.virtual && cfg.Rate > 0 && !cfg.LoadVaries() {
 		err = r.settleOverload(ctx, name, &s, run, cfg)
 	}
 	return s, run, err

@@ -2,6 +2,7 @@ package client
 
 import (
 	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -24,9 +25,26 @@ func (w *Worker) answers(now smr.Time) smr.Time {
 		w.Progress.Served.Store(int64(w.served))
 	}
 	if from := w.Measured.From(); done && now >= from {
-		w.Gaps.Acknowledged(now - from)
+		w.endWait(w.Gaps, now-from)
 	}
 	return now
+}
+
+// endWait records an acknowledgement in gaps, and updates [Progress.LongestWait].
+func (w *Worker) endWait(gaps *measure.Availability, at smr.Time) {
+	if waited := int64(gaps.Waited(at)); waited > w.Progress.LongestWait.Load() {
+		w.Progress.LongestWait.Store(waited)
+	}
+	gaps.Acknowledged(at)
+}
+
+// CommitGaps returns the gaps of the writes in a workload with reads and writes, and otherwise those of all commands.
+// Only the worker's own goroutine may use them.
+func (w *Worker) CommitGaps() *measure.Availability {
+	if w.kinds != nil && w.Mix.ReadShare() < 1 {
+		return w.kinds.Write.Gaps
+	}
+	return w.Gaps
 }
 
 // process processes responses to g, and reports whether any command was acknowledged

@@ -109,6 +109,9 @@ type Parts struct {
 	// WatchWrites records the gaps of the writes alone, if the commands on keys include reads that are not Gets.
 	WatchWrites bool
 
+	// PhasesFirst applies Options.Phases to the first load, for a run without a measured period.
+	PhasesFirst bool
+
 	Histogram func() *measure.Histogram // of latencies; nil = measure.NewHistogram
 }
 
@@ -148,6 +151,7 @@ func (c *Control) Stop(now smr.Time) { c.until.Store(min(int64(now), c.until.Loa
 type Progress struct {
 	Acknowledged atomic.Uint64 // within the measured period
 	Served       atomic.Int64  // when the latest-sent of all acknowledged commands was first sent; for Gets, see [Worker.proof]
+	LongestWait  atomic.Int64  // the longest gap that an acknowledgement has ended since a reader reset this to 0
 }
 
 // Worker is the load generator of one goroutine.
@@ -324,7 +328,8 @@ func (w *Worker) begin(from smr.Time) {
 	seed := w.Seed + uint64(w.Worker)<<32 + w.epoch
 	share := workload.NewShare(w.Worker, w.Workers, w.Weights)
 	var err error
-	if len(w.Phases) > 0 && from == w.Measured.From() {
+	followsPhases := from == w.Measured.From() || w.PhasesFirst && w.epoch == 1
+	if len(w.Phases) > 0 && followsPhases {
 		w.arrivals, err = workload.NewSharedPacer(w.Arrival, from, w.Phases, seed, share)
 	} else {
 		w.arrivals, err = workload.NewSharedArrivals(w.Arrival, from, w.Rate, seed, share)

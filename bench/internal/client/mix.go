@@ -159,7 +159,7 @@ func (w *Worker) mixedAnswers(g *group, now smr.Time, data []byte) bool {
 			w.kinds.Read.Gaps.Acknowledged(now - from)
 		}
 		if written {
-			w.kinds.Write.Gaps.Acknowledged(now - from)
+			w.endWait(w.kinds.Write.Gaps, now-from)
 		}
 	}
 	return read || written

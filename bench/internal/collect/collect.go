@@ -138,6 +138,9 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 		r.Outcome.AddFacts(run)
 	}
 	run.Limit = r.limit(run, periods)
+	if len(run.Periods) == 1 && run.Periods[0].Names == nil && r.Config.RateTrace != nil && !run.Periods[0].Overload {
+		run.Periods = nil // Nothing has divided the trace, so the period only served to find the limit.
+	}
 	r.warn(run, &ledger)
 	run.Parts = r.parts(run, &ledger)
 	run.Warn(result.WarnProbeLoad, probeWarning(run.Probes))

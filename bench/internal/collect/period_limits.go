@@ -27,20 +27,13 @@ const (
 // periodDiagnoser diagnoses the periods of a run.
 type periodDiagnoser struct {
 	*divider
-	whole      *diagnosis
-	resolution smr.Time      // the shortest time that it diagnoses
-	unqueued   smr.Time      // a command that takes longer has waited in a queue
-	backlogs   []measure.Gap // the times in which such commands of an open loop were waiting
+	whole    *diagnosis
+	backlogs []measure.Gap // the times in which such commands of an open loop were waiting
 }
 
 // diagnosePeriods sets the limit of each period of the run.
 func (d *diagnosis) diagnosePeriods(periods *divider) {
-	g := periodDiagnoser{divider: periods, whole: d, resolution: liveResolution}
-	if d.Config.Network == config.NetworkSim {
-		g.resolution = simulatedResolution
-	}
-	g.resolution = max(g.resolution, 3*g.shortest) // Responses can come in one batch per round trip.
-	g.unqueued = max(g.resolution, smr.Time(overload.Unqueued(d.run, d.Config)))
+	g := periodDiagnoser{divider: periods, whole: d}
 	if d.Config.Rate > 0 {
 		g.backlogs = g.responses.Waits(g.unqueued)
 	}

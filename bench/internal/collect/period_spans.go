@@ -30,6 +30,8 @@ type span struct {
 	phase     int
 	inForce   []string
 	outage    bool
+	overload  bool
+	after     bool // only overloads divide the time from its start to the end of the run
 	before    bool // it precedes the first disturbance
 	during    bool // a fault that heals is in force
 	disturbed bool // a disturbance begins at its start
@@ -86,12 +88,13 @@ func (r *Run) phaseStarts() (starts []smr.Time) {
 	return starts
 }
 
-// spans divides the measured period, and also returns its outages. It returns nil if the run had neither phases nor
-// disturbances. shortest is the shortest response time.
-func (r *Run) spans(operations []result.Operation, gaps *measure.Outages, shortest smr.Time) ([]span, []measure.Gap) {
+// spans divides the measured period, and also returns its outages. It returns nil if the run had neither a varying
+// load nor disturbances.
+func (r *Run) spans(operations []result.Operation, gaps *measure.Outages, times *divider) ([]span, []measure.Gap) {
 	length := r.To - r.From
 	waiting, phases := r.disturbances(operations), r.phaseStarts()
-	if length <= 0 || len(waiting)+len(phases) == 0 {
+	hasSchedule := len(waiting)+len(phases) > 0
+	if length <= 0 || !hasSchedule && r.Config.RateTrace == nil {
 		return nil, nil
 	}
 	scheduled, unique := slices.Clone(phases), slices.Clone(phases)
@@ -108,7 +111,7 @@ func (r *Run) spans(operations []result.Operation, gaps *measure.Outages, shorte
 	}
 	scheduled, unique = boundaries(scheduled, length), boundaries(unique, length)
 
-	least := max(min(smr.Time(r.Config.ElectionMin)/2, certainOutage), 2*shortest)
+	least := max(min(smr.Time(r.Config.ElectionMin)/2, certainOutage), 2*times.shortest)
 	if r.Groups.Many() && r.Config.Topology != "" {
 		// A group with few commands is silent for a whole response time. For a distant client, that is a round trip to
 		// the leader and one to its quorum, which is far more than the shortest response of any group.
@@ -117,6 +120,17 @@ func (r *Run) spans(operations []result.Operation, gaps *measure.Outages, shorte
 	outages := outagesAmong(gaps, scheduled, least)
 	ends := lists.Map(outages, func(g measure.Gap) smr.Time { return g.To })
 	starts := boundaries(slices.Concat(scheduled, ends), length)
+	after := starts[len(starts)-1]
+
+	var overloadEdges []smr.Time
+	if r.Config.RateTrace != nil {
+		ofFaults := lists.Filter(outages, func(g measure.Gap) bool { return hasSchedule && g.To > firstDisturbance })
+		overloadEdges = times.overloadEdges(ofFaults)
+		starts = boundaries(slices.Concat(starts, overloadEdges), length)
+		if len(overloadEdges) <= 2*mostListedOverloads {
+			unique = boundaries(slices.Concat(unique, overloadEdges), length)
+		}
+	}
 
 	spans := make([]span, len(starts))
 	var active []disturbance
@@ -127,6 +141,8 @@ func (r *Run) spans(operations []result.Operation, gaps *measure.Outages, shorte
 			s.To = starts[i+1]
 		}
 		s.phase, s.stage, s.before = passed(phases, from), passed(unique, from), from < firstDisturbance
+		s.after = hasSchedule && from >= after
+		s.overload = passed(overloadEdges, from)%2 == 1
 		for len(waiting) > 0 && waiting[0].From <= from {
 			active, waiting = append(active, waiting[0]), waiting[1:]
 			s.disturbed = true
@@ -139,7 +155,7 @@ func (r *Run) spans(operations []result.Operation, gaps *measure.Outages, shorte
 			s.outage = outages[next].To == s.To || 2*(s.To-outages[next].From) > s.Length()
 		}
 	}
-	spans[len(spans)-1].stage++ // The last span is the period "after", and is never pooled.
+	spans[len(spans)-1].stage++ // The last span shows how the run ended, and is never pooled.
 	return spans, outages
 }
 

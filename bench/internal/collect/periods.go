@@ -6,25 +6,29 @@ import (
 	"strings"
 	"time"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // divider computes the figures of any set of spans of a run.
 type divider struct {
-	spans     []span
-	outcomes  []measure.Outcomes // by span
-	due       []uint64           // by span, the commands that were due in it, wherever they belong
-	outages   []measure.Gap
-	shortest  smr.Time // the shortest response time, by which the window of the throughput is shifted
-	responses *measure.Responses
-	assigned  *measure.Responses // the same, with each command moved to the span to which it belongs
-	commits   *measure.Responses // moved likewise; nil if the replicas do not record them
-	hasReads  bool
-	histogram *measure.Histogram // reused, so that memory does not grow with the number of periods
+	spans      []span
+	outcomes   []measure.Outcomes // by span
+	due        []uint64           // by span, the commands that were due in it, wherever they belong
+	outages    []measure.Gap
+	shortest   smr.Time // the shortest response time, by which the window of the throughput is shifted
+	resolution smr.Time // the shortest time that is diagnosed
+	unqueued   smr.Time // a command that takes longer has waited in a queue
+	responses  *measure.Responses
+	assigned   *measure.Responses // the same, with each command moved to the span to which it belongs
+	commits    *measure.Responses // moved likewise; nil if the replicas do not record them
+	hasReads   bool
+	histogram  *measure.Histogram // reused, so that memory does not grow with the number of periods
 }
 
 // addPeriods adds the periods to run, which must already have its series and its operations. gaps are those of the
@@ -37,7 +41,13 @@ func (r *Run) addPeriods(run *result.Run, l *client.Ledger, responses *measure.R
 	if shortest := r.seenBy(r.Clients.Records(), r.To-r.From).shortest; shortest != smr.Never {
 		d.shortest = shortest
 	}
-	if d.spans, d.outages = r.spans(run.Operations, gaps, d.shortest); d.spans == nil {
+	d.resolution = liveResolution
+	if r.Config.Network == config.NetworkSim {
+		d.resolution = simulatedResolution
+	}
+	d.resolution = max(d.resolution, 3*d.shortest) // Responses can come in one batch per round trip.
+	d.unqueued = max(d.resolution, smr.Time(overload.Unqueued(run, r.Config)))
+	if d.spans, d.outages = r.spans(run.Operations, gaps, d); d.spans == nil {
 		return nil
 	}
 	assign := assignment(d.spans)
@@ -54,6 +64,7 @@ func (r *Run) addPeriods(run *result.Run, l *client.Ledger, responses *measure.R
 		p := d.period(members)
 		p.Occurrences = len(members)
 		p.Phase, p.InForce, p.Outage = first.phase, first.inForce, first.outage
+		p.Overload = first.overload
 		run.Periods = append(run.Periods, p)
 		for _, i := range members {
 			rowOf[i] = row
@@ -95,13 +106,14 @@ func (d *divider) count(run *result.Run, l *client.Ledger) {
 // pools returns the indexes of the spans of each period, in the order of the periods' starts.
 func (d *divider) pools() (pools [][]int) {
 	type conditions struct {
-		stage   int
-		inForce string
-		outage  bool
+		stage    int
+		inForce  string
+		outage   bool
+		overload bool
 	}
 	rows := map[conditions]int{}
 	for i, s := range d.spans {
-		key := conditions{s.stage, strings.Join(slices.Sorted(slices.Values(s.inForce)), ";"), s.outage}
+		key := conditions{s.stage, strings.Join(slices.Sorted(slices.Values(s.inForce)), ";"), s.outage, s.overload}
 		row, exists := rows[key]
 		if !exists {
 			row = len(pools)
@@ -125,8 +137,10 @@ func (d *divider) named() (names lists.Groups[string, int]) {
 		if s.phase > 0 {
 			names.Add(measure.PhaseName(s.phase), i)
 		}
+		if s.after {
+			names.Add(measure.After, i)
+		}
 	}
-	names.Add(measure.After, len(d.spans)-1)
 	return names
 }
 

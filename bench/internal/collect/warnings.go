@@ -125,6 +125,7 @@ func (r *Run) warn(run *result.Run, l *client.Ledger) {
 		run.Warn(result.WarnTimers, r.fixedTimeout())
 	}
 	run.Warn(result.WarnTopology, r.Config.MatrixNote())
+	run.Warn(result.WarnRateFile, r.Config.TraceWarnings()...)
 	run.Warn(result.WarnImprecise, r.Config.SyncNote())
 	run.Warn(result.WarnDiskMeasurement, r.Config.SyncFlaws()...)
 	run.Warn(result.WarnTooShort, r.Config.StallNote())

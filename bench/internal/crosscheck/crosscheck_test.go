@@ -94,6 +94,7 @@ const (
 	bothPaths          = "commits on both the fast and the slow path"
 	regionalOutage     = "a region with a longer outage than the cluster"
 	outagePeriod       = "a period that ends with an outage"
+	overloadPeriod     = "an overload in a recorded load"
 	pooledPeriod       = "pooled periods"
 	combinedPeriod     = "a name for several periods"
 )
@@ -102,7 +103,7 @@ var situations = []string{
 	noResult, noResponse, unansweredCommands, unsentCommands, finishedFailover, unfinishedFailover, harmlessFault, needlessElection, undecided,
 	unansweredReads, readOnlyFailover, weightedRegions, weightedSizes,
 	exactCommits, lateExecution, neverExecuted, bothPaths, regionalOutage,
-	outagePeriod, pooledPeriod, combinedPeriod,
+	outagePeriod, overloadPeriod, pooledPeriod, combinedPeriod,
 	string(newEntry), string(repeatedEntry), string(missedEntry),
 	readsIn(smr.ReadLog), readsIn(smr.ReadIndex), readsIn(smr.ReadLease), readsIn(smr.ReadFollower), readsIn(smr.ReadStale),
 }
@@ -158,6 +159,7 @@ func check(t *testing.T, flags []string, withCommands bool, changes ...func(*con
 		c.checkTraffic()
 		c.checkRegionOutages()
 		c.checkFaults()
+		c.checkArrivals()
 		c.checkPeriods()
 		c.checkElections()
 		c.checkRelations()

@@ -51,6 +51,9 @@ func draw(seed uint64) []string {
 	if d.chance(.3) {
 		d.mixedSizes(d.size)
 	}
+	if d.has("rate") && d.chance(.3) {
+		d.trace()
+	}
 	return d.flags
 }
 

@@ -12,7 +12,8 @@ import (
 // piece is the time between two consecutive boundaries of periods.
 type piece struct {
 	span
-	outage bool
+	outage, overload bool
+	after            bool // no boundary but those of overloads follows its start
 }
 
 // schedule is what the configuration says about the periods.
@@ -20,6 +21,8 @@ type schedule struct {
 	phases  []span
 	repeats map[int]bool   // by the number of a fault
 	names   map[int]string // likewise; the occurrences of a repeating fault have the same name
+
+	unqueued int64 // with a recorded load, the longest response time without a queue; otherwise 0
 }
 
 // scheduledTimes returns the starts of the phases, and the starts and ends of the faults that include selects.
@@ -89,8 +92,39 @@ func (r *recording) periodOutages(scheduled []int64) (outages []span) {
 	return outages
 }
 
-// pieces divides the measured period.
-func (r *recording) pieces(s schedule) (all []piece) {
+// overloads returns the times in which the cluster was behind a recorded load.
+func (r *recording) overloads(s schedule, outages []span) (all []span) {
+	const slot = 100e6
+	hasWrites := slices.ContainsFunc(r.offered(), func(c command) bool { return !c.get })
+	waits := map[int64][]int64{} // by the start of the slot
+	for _, c := range r.offered() {
+		if c.get != hasWrites {
+			waits[c.due/slot*slot] = append(waits[c.due/slot*slot], r.stoppedWaiting(c)-c.due)
+		}
+	}
+	var queued []span
+	for from := int64(0); from < r.period && s.unqueued > 0; from += slot {
+		if w := slices.Sorted(slices.Values(waits[from])); len(w) > 0 && w[(len(w)-1)/2] > s.unqueued {
+			queued = append(queued, span{from, from + slot + w[(len(w)-1)/2]})
+		}
+	}
+	for len(queued) > 0 {
+		first, whole, grew := queued[0], queued[0], false
+		for ; len(queued) > 0 && queued[0].from <= whole.to; queued = queued[1:] {
+			q := queued[0]
+			explains := func(o span) bool { return o.overlaps(q) && len(r.faults) > 0 && o.to > r.faults[0].from }
+			grew = grew || q.length()-first.length() > s.unqueued && !slices.ContainsFunc(outages, explains)
+			whole.to = max(whole.to, q.to)
+		}
+		if grew && whole.length() >= 500e6 {
+			all = append(all, whole)
+		}
+	}
+	return all
+}
+
+// pieces divides the measured period, and also returns its overloads.
+func (r *recording) pieces(s schedule) (all []piece, overloads []span) {
 	times := append(r.scheduledTimes(s, func(fault) bool { return true }), 0)
 	outages := r.periodOutages(times)
 	for changed := true; changed; { // Extend each outage over those that it overlaps.
@@ -106,26 +140,39 @@ func (r *recording) pieces(s schedule) (all []piece) {
 	for _, o := range outages {
 		times = append(times, min(o.to, r.period))
 	}
+	others := slices.Clone(times)
+	overloads = r.overloads(s, outages)
+	for _, o := range overloads {
+		times = append(times, o.from, min(o.to, r.period))
+	}
 	times = slices.Compact(slices.Sorted(slices.Values(append(times, r.period))))
 	for i, to := range times[1:] {
-		p := piece{span: span{times[i], to}}
+		p := piece{span: span{times[i], to}, after: !between(others, times[i]+1, r.period)}
+		p.overload = slices.ContainsFunc(overloads, p.overlaps)
 		for _, o := range outages {
 			covered := min(o.to, p.to) - max(o.from, p.from)
 			p.outage = p.outage || o.to == p.to || 2*covered > p.length()
 		}
 		all = append(all, p)
 	}
-	return all
+	return all, overloads
 }
 
 // periods returns the pieces of each row of the report.
 func (r *recording) periods(s schedule) (rows [][]piece) {
-	if len(s.phases)+len(r.faults) == 0 {
+	pieces, overloads := r.pieces(s)
+	traceIsDivided := s.unqueued > 0 && (len(pieces) > 1 || len(overloads) > 0)
+	if len(s.phases)+len(r.faults) == 0 && !traceIsDivided {
 		return nil
 	}
 	once := r.scheduledTimes(s, func(f fault) bool { return !s.repeats[f.number] })
 	if len(r.faults) > 0 {
 		once = append(once, r.faults[0].from)
+	}
+	if len(overloads) <= 4 {
+		for _, o := range overloads {
+			once = append(once, o.from, o.to)
+		}
 	}
 	inForce := func(p piece) (names []string) {
 		for _, f := range r.faults {
@@ -135,10 +182,11 @@ func (r *recording) periods(s schedule) (rows [][]piece) {
 		}
 		return slices.Sorted(slices.Values(names))
 	}
-	for _, p := range r.pieces(s) {
+	for _, p := range pieces {
 		row := slices.IndexFunc(rows, func(row []piece) bool {
 			first := row[0]
-			return first.outage == p.outage && slices.Equal(inForce(first), inForce(p)) && !between(once, first.from+1, p.from+1)
+			sameState := first.outage == p.outage && first.overload == p.overload
+			return sameState && slices.Equal(inForce(first), inForce(p)) && !between(once, first.from+1, p.from+1)
 		})
 		if row < 0 || p.to == r.period {
 			rows = append(rows, []piece{p})
@@ -152,9 +200,6 @@ func (r *recording) periods(s schedule) (rows [][]piece) {
 // namedPeriods returns the time that each name of a period selects.
 func (r *recording) namedPeriods(s schedule, rows [][]piece) map[string][]piece {
 	named := map[string][]piece{}
-	if len(rows) > 0 {
-		named["after"] = rows[len(rows)-1]
-	}
 	if len(r.faults) > 0 && r.faults[0].from > 0 {
 		named["before"] = []piece{{span: span{0, r.faults[0].from}}}
 	}
@@ -162,6 +207,9 @@ func (r *recording) namedPeriods(s schedule, rows [][]piece) map[string][]piece 
 		named[fmt.Sprint("phase", i+1)] = []piece{{span: phase}}
 	}
 	for _, p := range slices.Concat(rows...) {
+		if p.after && len(s.phases)+len(r.faults) > 0 {
+			named["after"] = append(named["after"], p)
+		}
 		if slices.ContainsFunc(r.faults, func(f fault) bool { return f.has(p.from) && f.to < r.period }) {
 			named["during"] = append(named["during"], p)
 		}
@@ -174,7 +222,7 @@ type membership func(inFlight span, pieces []piece) bool
 
 // membership follows a command through the pieces that begin while it is in flight.
 func (r *recording) membership(s schedule) membership {
-	all := r.pieces(s)
+	all, _ := r.pieces(s)
 	return func(inFlight span, pieces []piece) bool {
 		var home piece
 		for _, p := range all {

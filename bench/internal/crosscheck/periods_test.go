@@ -8,12 +8,16 @@ import (
 
 	faults "github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/smr"
 )
 
 // schedule reads the phases and the repeating faults from the configuration.
 func (c *checker) schedule() schedule {
 	s := schedule{repeats: map[int]bool{}, names: map[int]string{}}
+	if c.cfg.RateTrace != nil {
+		s.unqueued = max(50e6, 3*c.shortestResponse(), int64(overload.Unqueued(c.run, &c.cfg)))
+	}
 	var at int64
 	for _, phase := range c.cfg.Load() {
 		s.phases = append(s.phases, span{at, at + int64(phase.For)})
@@ -37,17 +41,19 @@ func (c *checker) schedule() schedule {
 func (c *checker) checkPeriods() {
 	s := c.schedule()
 	rows := c.periods(s)
-	const format = "{%s to %s, %s in %d pieces, outage: %v}"
+	const format = "{%s to %s, %s in %d pieces, outage: %v, overload: %v}"
 	var got, want []string
 	for _, p := range c.run.Periods {
-		got = append(got, fmt.Sprintf(format, ns(p.From), ns(p.Until), ns(p.Length), p.Occurrences, p.Outage))
+		got = append(got, fmt.Sprintf(format, ns(p.From), ns(p.Until), ns(p.Length), p.Occurrences, p.Outage, p.Overload))
 	}
 	for _, row := range rows {
 		var length int64
 		for _, p := range row {
 			length += p.length()
 		}
-		want = append(want, fmt.Sprintf(format, ns(row[0].from), ns(row[len(row)-1].to), ns(length), len(row), row[0].outage))
+		want = append(want, fmt.Sprintf(format, ns(row[0].from), ns(row[len(row)-1].to), ns(length), len(row),
+			row[0].outage, row[0].overload))
+		c.saw(overloadPeriod, row[0].overload)
 		c.saw(pooledPeriod, len(row) > 1)
 		c.saw(outagePeriod, row[0].outage)
 	}

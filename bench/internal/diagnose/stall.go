@@ -106,6 +106,9 @@ func (c Cluster) Unsettled(first, unloaded Progress, waited smr.Time) error {
 	case len(c.Plan.Phases) > 0:
 		text += fmt.Sprintf("; warm-up commands are still waiting: the warm-up uses the rate of the first phase with commands, %v; "+
 			"if that exceeds the cluster's capacity, start with a lighter --phase, or skip the warm-up with --warmup 0s", c.Plan.OpeningRate())
+	case c.Plan.RateTrace != nil:
+		text += fmt.Sprintf("; warm-up commands are still waiting: the warm-up uses the first rate of the trace, %v; "+
+			"if that exceeds the cluster's capacity, skip the warm-up with --warmup 0s", c.Plan.OpeningRate())
 	case c.Plan.Rate > 0:
 		text += "; warm-up commands are still waiting: if --rate exceeds the cluster's capacity, lower --rate or --warmup"
 	case now.applied > unloaded.applied:

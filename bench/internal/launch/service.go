@@ -131,7 +131,7 @@ func (run *Setup) safety() service.Safety {
 		warmup := float64(float64(c.OpeningRate()) * c.Warmup.Seconds())
 		s.Commands = uint64(math.Ceil(measured + warmup))
 	}
-	if len(c.Load()) == 0 {
+	if !c.LoadVaries() {
 		s.Rate = c.Rate
 	}
 	for _, f := range run.Schedule {

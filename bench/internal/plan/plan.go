@@ -94,7 +94,7 @@ func (c Plan) workerPerLoop() bool {
 func (c Plan) ClientOptions(p *smr.Protocol) client.Options {
 	o := client.Options{
 		Workers: c.Workers(), Weights: c.ClientWeights(), Sessions: c.Clients, Inflight: c.Inflight, Size: c.Size, Keys: c.Keys, Conflicts: c.Conflicts, Seed: c.Seed,
-		Rate: c.OpeningRate(), Arrival: c.Arrival, Phases: c.Load(), Recent: c.Network != config.NetworkSim,
+		Rate: c.OpeningRate(), Arrival: c.Arrival, Phases: c.Arrivals(), Recent: c.Network != config.NetworkSim,
 		Sizes: c.SizeMix(), Mix: c.Operations(), ReadMode: c.ReadMode, OneProcess: len(c.Generators) == 0,
 		Timeout:    smr.Time(c.Timeout),
 		RetryAfter: max(smr.Time(c.ElectionMax), 5*smr.Time(c.Trip())+4*smr.Time(c.SlowSync())) + 2*smr.Time(c.ApplyLatency+c.ExtraWait()),
@@ -120,7 +120,7 @@ func (c Plan) FirstCandidate(p *smr.Protocol) smr.NodeID {
 
 // Divided returns [client.Options.Divided].
 func (c Plan) Divided() smr.Time {
-	if len(c.Faults) == 0 && len(c.Phases) == 0 {
+	if len(c.Faults) == 0 && !c.LoadVaries() {
 		return 0
 	}
 	return smr.Time(c.Duration)
@@ -225,7 +225,7 @@ func (c Plan) pollersOn(processors int) int {
 // hasLightLoad reports whether the run is an open loop that stays within [lightLoad].
 func (c Plan) hasLightLoad() bool {
 	peak := c.Rate
-	for _, p := range c.Load() {
+	for _, p := range c.Arrivals() {
 		peak = max(peak, float64(p.From), float64(p.To))
 	}
 	size := command.Size(max(int(c.MeanSize()), 256)) // smaller commands are barely cheaper

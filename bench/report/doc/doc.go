@@ -223,7 +223,7 @@ type Curve struct {
 	Family string // the shared name of all curves with this style; it defaults to Name
 	Style  Style
 	X, Y   []float64
-	Area   bool     // each value holds until the next point, and the area below is filled
+	Area   bool     // each value holds until the next point, and the area below is filled unless it is Faint
 	Step   bool     // each value holds until the next point
 	Faint  bool     // an uncertain continuation of the curve with the same name, or a reference curve
 	Texts  []string // a label for each point; if nil, points have no markers and show their values

@@ -38,6 +38,9 @@ var kinds = []kind{
 	{result.FindingOverloaded, overloaded, func(Finding) string {
 		return "the cluster did not keep up with the load, so its latencies grow with the length of the run"
 	}},
+	{result.FindingFellBehind, fellBehind, func(f Finding) string {
+		return "the cluster fell behind the recorded load " + f.Subject + ", and the response time rose to " + timeText(f.Value)
+	}},
 	{result.FindingSlowRecovery, slowRecovery, func(f Finding) string { return notRecovered + f.Detail }},
 	{result.FindingDegraded, degraded, changeText},
 	{result.FindingNeedlessElections, needlessElections, func(f Finding) string {

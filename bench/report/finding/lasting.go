@@ -2,6 +2,7 @@ package finding
 
 import (
 	"slices"
+	"time"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
@@ -105,11 +106,20 @@ func lastBefore(r *result.Run) *result.Period {
 	return nil
 }
 
+// similarRates is the factor within which two parts of a recorded load count as the same load.
+const similarRates = 1.1
+
 // sameLoad reports whether two periods had the same constant load, so that the load does not explain a change.
 // It does explain one if an open loop had a backlog at the same resource in both.
 func sameLoad(c *config.Config, a, b *result.Period) bool {
 	if c.Rate > 0 && a.Limit != nil && a.Limit.Saturated && b.Limit.Is(a.Limit.Resource) {
 		return false
+	}
+	if c.RateTrace != nil {
+		meanOfA, peakOfA := c.RateTrace.Rates(time.Duration(a.From), time.Duration(a.Until))
+		meanOfB, peakOfB := c.RateTrace.Rates(time.Duration(b.From), time.Duration(b.Until))
+		similar := within(similarRates, meanOfA, meanOfB) && within(similarRates, peakOfA, peakOfB)
+		return similar && !a.Overload && !b.Overload
 	}
 	phases := c.Load()
 	if len(phases) == 0 {

@@ -86,6 +86,32 @@ func overloaded(c *config.Config, r *result.Run) []Finding {
 	return []Finding{{Metrics: []string{"throughput"}, Evidence: Evidence{Detail: evidence}}}
 }
 
+// fellBehind finds the periods in which a recorded load overloaded the cluster. Its value is their longest response time.
+func fellBehind(_ *config.Config, r *result.Run) []Finding {
+	periods := lists.Filter(r.Periods, func(p result.Period) bool { return p.Overload })
+	if len(periods) == 0 {
+		return nil
+	}
+	f := Finding{Metrics: []string{"response.max"}, From: periods[0].From}
+	var length int64
+	for _, p := range periods {
+		f.Until = max(f.Until, p.Until)
+		length += p.Length
+		if longest, known := values.OfLatency(new(p.Latencies().Response), "max"); known && longest.Value > f.Value.Value {
+			f.Value = longest
+		}
+	}
+	from, until := doc.Seconds(f.From), doc.Seconds(f.Until)
+	if f.Until >= r.Measured {
+		until = "the end of the run"
+	}
+	f.Subject = "from " + from + " to " + until
+	if length < f.Until-f.From {
+		f.Subject = "for a total of " + doc.Duration(float64(length)) + " between " + from + " and " + until
+	}
+	return []Finding{f}
+}
+
 // slowRecovery finds slow responses at the end of a run that was neither in an outage nor overloaded.
 func slowRecovery(c *config.Config, r *result.Run) []Finding {
 	if r.Interrupted || !endsSlow(c, r) || unrecovered(c, r) != nil || overloaded(c, r) != nil {
@@ -151,7 +177,7 @@ func endsInFailover(r *result.Run) bool {
 // election timeout are never slow, because noise or a more distant leader can cause them.
 func endsSlow(c *config.Config, r *result.Run) bool {
 	first := lists.Find(r.Faults, wasInjected)
-	if first == nil || len(c.Phases) > 0 { // With phases, a higher load may be the cause.
+	if first == nil || c.LoadVaries() { // A higher load may be the cause.
 		return false
 	}
 	var before, after []int64

@@ -8,7 +8,7 @@
 //
 // A run is therefore overloaded if its second half acknowledges less than 98% of the offered rate,
 // by a margin of three standard deviations of Poisson arrivals, or if more than one command in a
-// thousand never gets a response. A load with phases is not stationary and is not
+// thousand never gets a response. A load with phases or a trace is not stationary and is not
 // classified in this way. A closed loop cannot be overloaded, because it waits for responses.
 //
 // Counting responses is unreliable just above the capacity, because they then come in large
@@ -50,7 +50,7 @@ const (
 
 // Stationary reports whether cfg offers the same open-loop load under the same conditions throughout.
 func Stationary(cfg *config.Config) bool {
-	return cfg.Rate > 0 && len(cfg.Phases) == 0 && len(cfg.Faults) == 0
+	return cfg.Rate > 0 && !cfg.LoadVaries() && len(cfg.Faults) == 0
 }
 
 // Evidence describes how a run of cfg was overloaded or failed to recover. It returns "" if there is no
@@ -122,7 +122,7 @@ func withFaults(run *result.Run, cfg *config.Config) string {
 	if evidence := stall(run, cfg); evidence != "" {
 		return evidence
 	}
-	if cfg.Rate == 0 || len(cfg.Phases) > 0 {
+	if cfg.Rate == 0 || cfg.LoadVaries() {
 		return ""
 	}
 	if from := lastChange(run); run.Measured-from >= failoverTime(run, cfg) {

@@ -182,6 +182,9 @@ func LacksProtocol(err error) bool {
 	return ok && exit.ExitCode() == exitUsage && strings.Contains(err.Error(), "--protocol: ")
 }
 
+// longestArgument is half of the longest command line on Windows, which has the lowest limit.
+const longestArgument = 16 << 10
+
 // runUnder runs cfg as [Binary.Program] does, but under a wrapper command, such as valgrind, and with
 // additional environment variables.
 func (b *Binary) runUnder(ctx context.Context, command, env, named []string, cfg bench.Config) (*result.File, error) {
@@ -190,6 +193,18 @@ func (b *Binary) runUnder(ctx context.Context, command, env, named []string, cfg
 		return nil, err
 	}
 	args := config.ExplicitArguments(cfg, named)
+	if trace := cfg.RateTrace.String(); len(trace) > longestArgument {
+		dir, err := os.MkdirTemp("", "consbench-trace-")
+		if err != nil {
+			return nil, err
+		}
+		defer os.RemoveAll(dir)
+		path := filepath.Join(dir, "rates.txt")
+		if err := os.WriteFile(path, []byte(trace), 0o600); err != nil {
+			return nil, err
+		}
+		args[slices.Index(args, "--rate-file="+trace)] = "--rate-file=" + path
+	}
 	command = slices.Concat(command, []string{b.Path, "run", "--format=json", "--quiet"}, args)
 	c := exec.CommandContext(ctx, command[0], command[1:]...)
 	c.Env = append(append(slices.DeleteFunc(os.Environ(), config.IsVariable), FloorsEnv+"="+string(floors)), env...)

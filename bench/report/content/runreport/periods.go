@@ -126,6 +126,9 @@ func periodLabel(c *config.Config, r *result.Run, p *result.Period) (label, note
 	case p.Outage:
 		names = append(names, "outage")
 	}
+	if p.Overload {
+		names = append(names, "overload")
+	}
 	var conditions []string
 	if 0 < p.Phase && p.Phase <= len(c.Phases) {
 		load, _, _ := strings.Cut(c.Phases[p.Phase-1], " for ")
@@ -134,6 +137,9 @@ func periodLabel(c *config.Config, r *result.Run, p *result.Period) (label, note
 	conditions = append(conditions, p.InForce...)
 	if len(names)+len(conditions) == 0 {
 		conditions = []string{"no fault"}
+		if c.RateTrace != nil {
+			conditions = []string{"no overload"}
+		}
 	}
 	title := strings.Join(names, ", ")
 	if title == "" {

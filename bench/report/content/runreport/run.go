@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
@@ -89,7 +90,7 @@ func run(named namedRun) doc.Section {
 	s := doc.Section{Title: doc.List(wording.Texts(wording.Headline(c, r))...)}
 	if r.Error != "" {
 		s.Add(append(doc.Facts{{Label: "Failed", Tone: doc.Bad, Items: []string{wording.OneLine(r.Error)}}}, append(health(r), warnings(r)...)...))
-		s.Add(overTime(r))
+		s.Add(overTime(c, r))
 		return s
 	}
 	if r.AbortedInWarmup() {
@@ -110,7 +111,7 @@ func run(named namedRun) doc.Section {
 	s.Add(faults(r)...)
 	s.Add(endpoints(r)...)
 	s.Add(doc.Labeled("Leader", leaderMoves(c, r)...))
-	s.Add(overTime(r), costs(c, e, r), machines(r), slices.Concat(verdict(c, r), health(r), warnings(r)))
+	s.Add(overTime(c, r), costs(c, e, r), machines(r), slices.Concat(verdict(c, r), health(r), warnings(r)))
 	return s
 }
 
@@ -119,7 +120,11 @@ func throughput(c *config.Config, r *result.Run) doc.Facts {
 	k := &r.Commands
 	got := rate(r, r.Throughput) + " commands/s"
 	if c.Rate > 0 && r.Measured > 0 {
-		offered, asked := rate(r, float64(k.Offered)/(float64(r.Measured)/1e9)), rate(r, c.Rate)
+		target := c.Rate
+		if c.RateTrace != nil { // The run may have ended early.
+			target, _ = c.RateTrace.Rates(0, time.Duration(r.Measured))
+		}
+		offered, asked := rate(r, float64(k.Offered)/(float64(r.Measured)/1e9)), rate(r, target)
 		got += " of " + offered + "/s offered"
 		if offered != asked {
 			got += " (target: " + asked + "/s)" // Poisson arrivals only approximate the target

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
@@ -19,7 +20,7 @@ const timelinePanels = 4
 
 // overTime returns the timeline of a run with throughput and the longest response time. For older
 // files, which lack that series, it uses p99.
-func overTime(r *result.Run) doc.Block {
+func overTime(c *config.Config, r *result.Run) doc.Block {
 	f := timeline(r)
 	if f == nil {
 		return nil
@@ -29,6 +30,7 @@ func overTime(r *result.Run) doc.Block {
 		latency = f.Panels[2]
 	}
 	f.Panels = []doc.Panel{f.Panels[0], latency}
+	addOfferedPanel(f, c, r)
 	return f
 }
 
@@ -152,6 +154,9 @@ func timeFigures(runs []namedRun) (out []doc.Block) {
 			shaded = "faults and operations"
 		}
 		bounds = bounds || r.Series[len(r.Series)-1].Unanswered > 0
+		if addOfferedCurve(&f.Panels[0], r) && !strings.Contains(all[0].Caption, offeredCaption) {
+			all[0].Caption += offeredCaption
+		}
 		for k, p := range f.Panels {
 			if k > 0 && !drawable(&p) {
 				continue

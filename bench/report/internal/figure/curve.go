@@ -53,7 +53,7 @@ func (p *panel) curve(c *canvas, k int, x, y *axis) (e end, ok bool) {
 			dots += marker(0, first[0], first[1], 2.5)
 		}
 	}
-	if v.Area {
+	if v.Area && !v.Faint {
 		c.path(class("area", v.style), area)
 	}
 	kind := "curve"

@@ -108,10 +108,14 @@ func withRemedy(text string, c *config.Config, b *result.Bottleneck) string {
 func moreLoad(c *config.Config) string {
 	external := len(c.Endpoints) > 0 // It may serve other users, so --clients max is refused.
 	switch {
+	case external && c.RateTrace != nil:
+		return "replace --rate-file with a higher --rate"
 	case external && c.Rate > 0:
 		return "raise --rate"
 	case external:
 		return "raise --clients"
+	case c.RateTrace != nil:
+		return "replace --rate-file with --clients max"
 	case len(c.Phases) > 0:
 		return "replace --phase with --clients max"
 	case c.Rate > 0:

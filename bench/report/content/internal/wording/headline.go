@@ -74,6 +74,9 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 	}
 	if n := len(c.Phases); n > 0 {
 		add(AboutLoad, "open loop in "+doc.Plural(n, "phase")+" "+c.Arrival)
+	} else if c.RateTrace != nil {
+		_, peak := c.RateTrace.Rates(0, c.Duration)
+		add(AboutLoad, "recorded load mean "+doc.Number(c.Rate)+"/s peak "+doc.Number(peak)+"/s "+c.Arrival)
 	} else if c.Rate > 0 {
 		add(AboutLoad, "open loop "+doc.Number(c.Rate)+"/s "+c.Arrival)
 	} else if c.Clients > 0 {

@@ -1,0 +1,60 @@
+package cluster
+
+import (
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// GapWatch finds the times without any acknowledgement while a run is in progress. Its times are relative to the
+// start of the measured period.
+type GapWatch struct {
+	clients *Clients
+	least   smr.Time
+	seen    smr.Time // the end of the latest gap that was returned
+
+	// Load generators in other processes report only their counts.
+	acknowledged uint64
+	served       smr.Time // the latest poll that found a new acknowledgement or no waiting command
+}
+
+// WatchGaps returns a watch for gaps of at least the given length.
+func (l *Clients) WatchGaps(least smr.Time) *GapWatch { return &GapWatch{clients: l, least: least} }
+
+// Poll returns the gaps that have ended since the previous call. It interrupts the workers only if one of them has
+// waited that long. With remote load generators, the ends of a gap are the times of two calls.
+func (g *GapWatch) Poll(now smr.Time) []measure.Gap {
+	l := g.clients
+	if l.Remote != nil {
+		return g.pollRemote(now)
+	}
+	var longest smr.Time
+	for _, w := range l.workers {
+		longest = max(longest, smr.Time(w.Progress.LongestWait.Swap(0)))
+	}
+	if longest < g.least {
+		return nil
+	}
+	records := make([]*measure.Availability, len(l.workers))
+	for i, w := range l.workers {
+		l.driver.Do(l.first+i, func() { records[i] = w.CommitGaps().Since(g.seen, g.least) })
+	}
+	gaps := measure.NewOutages(measure.Gap{From: g.seen, To: smr.Never}, records...).Gaps(g.least)
+	ended := lists.Filter(gaps, func(gap measure.Gap) bool { return gap.To < smr.Never })
+	if len(ended) > 0 {
+		g.seen = ended[len(ended)-1].To
+	}
+	return ended
+}
+
+func (g *GapWatch) pollRemote(now smr.Time) (ended []measure.Gap) {
+	open, acknowledged, _ := g.clients.Remote.Progress(false)
+	resumed := acknowledged > g.acknowledged
+	if resumed && now-g.served >= g.least {
+		ended = []measure.Gap{{From: g.served, To: now}}
+	}
+	if resumed || open == 0 {
+		g.served, g.acknowledged = now, acknowledged
+	}
+	return ended
+}

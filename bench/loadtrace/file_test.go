@@ -1,0 +1,202 @@
+package loadtrace
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/workload"
+)
+
+func reply(values string) string {
+	return `{"status":"success","data":{"resultType":"matrix","result":[{"metric":{},"values":[` + values + `]}]}}`
+}
+
+// withTimes returns a table with the rates of [spellings].
+func withTimes(heading, a, b, c string) string {
+	return fmt.Sprintf("%s;rate\n%s;1500\n%s;0\n%s;2.5\n", heading, a, b, c)
+}
+
+const spelled = "every 1m: 1500 0 2.5"
+
+// spellings are files that all hold the trace spelled.
+var spellings = map[string]string{
+	"no header": "0,1500\n60,0\n120,2.5",
+	"Grafana, formatted": "\ufeff\"Time\",\"rate(a{path=\"\"/h\"\"}[1m])\"\r\n2026-03-14 09:30:00,1.50K req/s\r\n" +
+		"2026-03-14 09:31:00,0 req/s\r\n2026-03-14 09:32:00,2.50 req/s",
+	"Grafana, raw":         "sep=,\r\n\"Time\",\"200\"\r\n1773480600000,1500\r\n1773480660000,0\r\n1773480720000,2.5",
+	"series named by host": "Time,10.0.0.1:2379\n0,1.50 K\n60,0\n120,150 ops/m\n",
+	"series as rows": "Series;Time;Value\n10.0.0.1:2379;2026-03-29T01:59:00+01:00;1500\n" +
+		"10.0.0.1:2379;2026-03-29T03:00:00+02:00;0\n10.0.0.1:2379;2026-03-29T03:01:00+02:00;2.5\n",
+	"German spreadsheet": "Last;;\n;;\nDatum;Zeit;Rate\n14.03.2026;09:30;1.500\n14.03.2026;09:31;0\n14.03.2026;09:32;2,5\n",
+	"title and total":    "Load test\nHost,db1\nminute,requests per minute\n0,90000\n1,0\n2,150\nTotal,90150\n",
+	"pandas":             ",time,rps\n0,0,1500\n1,60,0\n2,120,2.5\n",
+	"rates first":        "rps\ttime\n1500\t0\n0\t60\n2.5\t120\n",
+	"newest first":       "120 2.5\n60 0\n0 1.5e3\n",
+	"UTF-16":             "\xff\xfe" + strings.Join(strings.Split("0\t1500\n60\t0\n120\t2.5\n", ""), "\x00") + "\x00",
+	"durations":          withTimes("t", "30s", "1m30s", "2.5 min"),
+	"unit in heading":    withTimes("elapsedMs", "0", "60000", "120000"),
+	"Unix seconds":       withTimes("t", "1773480600.1", "1773480660.1", "1773480720.1"),
+	"Unix nanoseconds":   withTimes("t", "1773480600000000000", "1773480660000000000", "1773480720000000000"),
+	"serial dates":       withTimes("t", "46095.5", "46095.500694", "46095.501389"),
+	"past midnight":      withTimes("t", "23:59", "0:00", "0:01"),
+	"month first":        withTimes("t", "3/4/26 11:59 PM", "3/5/26 12:00 AM", "3/5/26 12:01 AM"),
+	"day first":          withTimes("t", "03/04/2026 23:59", "04/04/2026 00:00", "04/04/2026 00:01"),
+	"Prometheus":         reply(`[1773480600.781,"1500"],[1773480660.781,"0"],[1773480720.781,"2.5"]`),
+	"typed":              spelled + "\n",
+}
+
+func TestSpellings(t *testing.T) {
+	for name, text := range spellings {
+		if got, err := parseFile([]byte(text)); err != nil || got.String() != spelled {
+			t.Errorf("%s: got %v and the error %v", name, got, err)
+		}
+	}
+}
+
+func TestRefusals(t *testing.T) {
+	for text, want := range map[string]string{
+		"":                                 "1:1: the file is empty",
+		"rate\n5\n6":                       "1:1: found no columns",
+		"t,r\n0,5":                         "1:1: a trace needs at least two rows",
+		"t,r\n0,5\n1,5\n3,5\n4,5":          "4:1: there is a gap of 2s",
+		"t,r\n0,5\n1,\n2,5":                "3:3: there is a gap",
+		"t,r\n0,NaN\n1,5\n2,5":             "2:3: there is a gap",
+		"s,t,r\na,0,\na,1,5\na,2,5":        "2:5: there is a gap",
+		"t,r\n0,5\n1,5\n2,":                "4:3: there is a gap",
+		"t,r\n0,5\n1,-2":                   "3:1: the rate -2 is negative",
+		"t,r\n0,5\n1,5e9":                  "3:1: the rate 5e+09 is out of range",
+		"t,r\n0,0\n1,0":                    "2:1: all rates are 0",
+		"t,a,b\n0,1,2\n1,1,2":              `1:5: both the column "a" and the column "b"`,
+		"t,r\n0,5\n1,5\n1,6":               "4:1: the time 1 is not later than 1",
+		"t,r\n0,5\nsoon,5\n2,5":            `3:1: "soon" is not a time`,
+		"t,r\n0,5 MB/s\n1,6 MB/s":          `2:3: "5 MB/s" is not a rate`,
+		"t,r\n0,5 ms\n1,6 ms":              `2:3: "5 ms" is not a rate`,
+		"t;r\n0;1,500\n1;900":              `2:3: "1,500" is ambiguous`,
+		"hour,r\n0,5\n25,5":                "3:1: the trace lasts longer than 48h",
+		`{"error":"bad step"}`:             "1:1: the query failed",
+		`{"data":{"resultType":"vector"}}`: "1:1: this JSON is not the reply",
+		"{\n\"data\":]":                    "2:8: the JSON is not valid",
+
+		reply(""):                                   "1:1: the reply has no values",
+		reply(`]},{"values":[`):                     "1:1: the reply has 2 series",
+		reply("[0,\"1\"],\n[15,\"NaN\"]"):           `2:1: [15,"NaN"] is not`,
+		reply("[0,\"1\"],\n[1,\"1\"],\n [9,\"1\"]"): "3:2: there is a gap of 8s",
+		strings.Repeat("1,1\n", maxLines+1):         "1:1: the trace has more than 200,000 rows",
+	} {
+		if _, err := parseFile([]byte(text)); err == nil || !strings.HasPrefix(err.Error(), want) {
+			t.Errorf("%.80q: got %v, want %s", text, err, want)
+		}
+	}
+}
+
+func TestWarnings(t *testing.T) {
+	for text, want := range map[string]string{
+		"0,10\n1,20\n2,20\n3,35":  "may be a counter",
+		"0,10\n1,20\n2,30\n3,0":   "",
+		"0,10\n1,10\n2,10\n3,10":  "",
+		"0,10\n10,90\n15,5\n45,5": "between 5s and 30s apart",
+	} {
+		trace, err := parseFile([]byte(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Join(trace.Warnings(), "\n"); !strings.Contains(got, want) || want == "" && got != "" {
+			t.Errorf("%q: got %q, want %q", text, got, want)
+		}
+	}
+}
+
+func TestRates(t *testing.T) {
+	trace, _ := Parse("every 2s: 900 100; every 1s: 0 400 700")
+	if mean, peak := trace.Rates(2*time.Second, 6*time.Second); mean != 150 || peak != 400 {
+		t.Errorf("got the mean %v and the peak %v, want 150 and 400", mean, peak)
+	}
+}
+
+func TestLoadNoticesChangedFile(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "load.csv")
+	for _, rate := range []string{"7", "8"} {
+		if err := os.WriteFile(path, []byte("0,1\n1,"+rate), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if trace, err := Load(path); trace.String() != "every 1s: 1 "+rate {
+			t.Errorf("got %v and the error %v", trace, err)
+		}
+	}
+}
+
+func TestDayOfRows(t *testing.T) {
+	if testing.Short() {
+		t.Skip("parses several megabytes")
+	}
+	read := func(rows int) (*Trace, uint64) {
+		var data []byte
+		for i := range rows {
+			data = fmt.Appendf(data, "%s,%d.5\n", time.Unix(int64(i), 0).UTC().Format(time.DateTime), i%7)
+		}
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		trace, err := parseFile(data)
+		runtime.ReadMemStats(&after)
+		if err != nil || trace.Length() != time.Duration(rows)*time.Second {
+			t.Fatalf("%d rows: got %.40s and the error %v", rows, trace, err)
+		}
+		return trace, after.TotalAlloc - before.TotalAlloc
+	}
+	_, ofTenth := read(8_640)
+	trace, ofDay := read(86_401)
+	if ofDay > 13*ofTenth {
+		t.Errorf("ten times the rows allocated %d bytes instead of %d", ofDay, ofTenth)
+	}
+	pacer, _ := workload.NewPacer(workload.ArrivalPoisson, 0, trace.Phases(), 1, 0, 1)
+	var until smr.Time
+	replayHour := func() {
+		for until += smr.Time(time.Hour); pacer.Next() < until; {
+		}
+	}
+	if allocs := testing.AllocsPerRun(20, replayHour); allocs > 0 {
+		t.Errorf("the arrivals of an hour made %v allocations", allocs)
+	}
+}
+
+// checkParse checks that a file is refused, or gives a trace that survives being stored.
+func checkParse(t *testing.T, data []byte) {
+	defer func() {
+		if p := recover(); p != nil {
+			t.Errorf("%q: panic: %v", data, p)
+		}
+	}()
+	if trace, err := parseFile(data); err == nil {
+		if again, err := Parse(trace.String()); again.String() != trace.String() {
+			t.Errorf("%q: %v was restored as %v with the error %v", data, trace, again, err)
+		}
+	}
+}
+
+func TestDamagedFiles(t *testing.T) {
+	const alphabet = "0159.,;:-e\"\n []{}#|"
+	for _, text := range spellings {
+		rng := rand.New(rand.NewPCG(1, uint64(len(text))))
+		for range 100 {
+			data := []byte(text[:len(text)-rng.IntN(len(text)/2)])
+			for range rng.IntN(4) {
+				data[rng.IntN(len(data))] = alphabet[rng.IntN(len(alphabet))]
+			}
+			checkParse(t, data)
+		}
+	}
+}
+
+func FuzzParseFile(f *testing.F) {
+	for _, text := range spellings {
+		f.Add([]byte(text))
+	}
+	f.Fuzz(checkParse)
+}

@@ -1,0 +1,153 @@
+package loadtrace
+
+import (
+	"math"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/consbench/consbench/bench/support/sheet"
+)
+
+const day = 24 * time.Hour
+
+// The ranges in which a number without a unit is a date.
+const (
+	earliestUnix, latestUnix     = 5e8, 5e9       // seconds since 1970, for the years 1985 to 2128
+	earliestSerial, latestSerial = 36_526, 73_051 // a spreadsheet's days since 1900, for the years 2000 to 2099
+	longestSerialStep            = 0.05           // a little more than an hour, and too short for a step in seconds
+)
+
+var (
+	hasClock   = regexp.MustCompile(`(^|[ T])\d\d?:\d\d($|\D)`)
+	dateOnly   = regexp.MustCompile(`^\d+[-/.]\d+[-/.]\d+$`)
+	namedMonth = regexp.MustCompile(`^\pL{3,9} \d\d?,? \d{4}`)
+	word       = regexp.MustCompile(`\p{Lu}?\p{Ll}+|\p{Lu}+`)
+
+	// plainDate removes the differences between spellings that the layouts do not cover.
+	plainDate = strings.NewReplacer(", ", " ", " @ ", " ", "\u00a0", " ", "\u202f", " ", "am", "AM", "pm", "PM")
+)
+
+// The parts of the layouts of dates. The parser accepts a fraction after the seconds.
+var (
+	dateLayouts = []string{
+		"", "2006-1-2 ", "2006-1-2T", "2006/1/2 ", "2006.1.2 ", "2.1.2006 ", "2.1.06 ", "1/2/2006 ", "2/1/2006 ",
+		"1/2/06 ", "2/1/06 ", "1-2-2006 ", "2-1-2006 ", "2-Jan-2006 ", "2-Jan-06 ", "2 Jan 2006 ", "Jan 2 2006 ",
+		"2 January 2006 ", "January 2 2006 ",
+	}
+	clockLayouts = []string{"15:04:05", "15:04", "3:04:05 PM", "3:04 PM"}
+	zoneLayouts  = []string{"", "Z07:00", "Z0700", "Z07", " Z07:00", " Z0700", " MST", " Z0700 MST"}
+)
+
+// timeUnit returns the unit of time with the given name, or 0.
+func timeUnit(name string) time.Duration {
+	switch strings.ToLower(name) {
+	case "ns", "nanos", "nanoseconds":
+		return time.Nanosecond
+	case "us", "µs", "μs", "micros", "microseconds":
+		return time.Microsecond
+	case "ms", "msec", "millis", "milliseconds":
+		return time.Millisecond
+	case "s", "sec", "secs", "second", "seconds":
+		return time.Second
+	case "m", "min", "mins", "minute", "minutes":
+		return time.Minute
+	case "h", "hr", "hrs", "hour", "hours":
+		return time.Hour
+	case "day", "days":
+		return day
+	}
+	return 0
+}
+
+func notTime(c sheet.Cell) error {
+	return c.Errorf("%.40q is not a time; write all times alike, as offsets such as 90 or 1m30s, as Unix times, "+
+		"or as dates such as 2026-03-14 09:30:00", c.Text)
+}
+
+// readTimes returns the times of a column. Only their differences have a meaning.
+func readTimes(c column, decimal string) ([]time.Time, error) {
+	if c.hasClocks() {
+		return readDates(c.cells)
+	}
+	plainUnit, precision := unitOfColumn(c, decimal)
+	times := make([]time.Time, len(c.cells))
+	for i, cell := range c.cells {
+		offset, err := time.ParseDuration(cell.Text)
+		if value, name, isNumber := readNumber(cell.Text, decimal); isNumber {
+			unit := plainUnit
+			if name != "" {
+				unit = timeUnit(name)
+			}
+			if unit == 0 || math.Abs(value)*unit.Seconds() > latestSerial*day.Seconds() {
+				return nil, notTime(cell)
+			}
+			whole, fraction := math.Modf(value)
+			offset = time.Duration(whole)*unit + time.Duration(fraction*float64(unit))
+		} else if err != nil {
+			return nil, notTime(cell)
+		}
+		times[i] = time.Time{}.Add(offset.Round(precision))
+	}
+	return times, nil
+}
+
+// unitOfColumn returns the unit of the plain numbers in a column of times, and the precision that removes their
+// rounding errors.
+func unitOfColumn(c column, decimal string) (unit, precision time.Duration) {
+	for _, name := range word.FindAllString(c.heading.Text, -1) {
+		if unit = timeUnit(name); unit > 0 {
+			return unit, time.Microsecond
+		}
+	}
+	first, _, _ := readNumber(c.cells[0].Text, decimal)
+	for unit = time.Second; unit > 0; unit /= 1000 {
+		if seconds := first * unit.Seconds(); earliestUnix <= seconds && seconds < latestUnix {
+			return unit, time.Microsecond
+		}
+	}
+	if len(c.cells) > 1 && earliestSerial <= first && first < latestSerial {
+		if second, _, _ := readNumber(c.cells[1].Text, decimal); math.Abs(second-first) < longestSerialStep {
+			return day, time.Second
+		}
+	}
+	return time.Second, time.Microsecond
+}
+
+// readDates reads cells that all have the same layout. If the day and the month can be swapped, it takes the reading
+// that covers less time, because the other one would exceed [MaxLength].
+func readDates(cells []sheet.Cell) ([]time.Time, error) {
+	span := func(times []time.Time) time.Duration { return times[len(times)-1].Sub(times[0]).Abs() }
+	var best []time.Time
+	for _, date := range dateLayouts {
+		for _, clock := range clockLayouts {
+			for _, zone := range zoneLayouts {
+				times := readLayout(cells, date+clock+zone, date != "")
+				isShorter := len(times) == len(best) && len(times) > 0 && span(times) < span(best)
+				if len(times) > len(best) || isShorter {
+					best = times
+				}
+			}
+		}
+	}
+	if len(best) < len(cells) {
+		return nil, notTime(cells[len(best)])
+	}
+	return best, nil
+}
+
+// readLayout returns the times of the cells before the first one that does not have the layout. A time without a date
+// is on the day that puts it nearest to the previous one, so that a trace can pass midnight.
+func readLayout(cells []sheet.Cell, layout string, hasDate bool) (times []time.Time) {
+	for i, cell := range cells {
+		at, err := time.ParseInLocation(layout, plainDate.Replace(cell.Text), time.UTC)
+		if err != nil {
+			break
+		}
+		if !hasDate && i > 0 {
+			at = at.Add(times[i-1].Sub(at).Round(day))
+		}
+		times = append(times, at)
+	}
+	return times
+}

@@ -1,0 +1,191 @@
+// Package loadtrace reads recorded loads: tables of times and rates, and the replies of Prometheus range queries.
+package loadtrace
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/consbench/consbench/bench/workload"
+)
+
+// Limits of a trace.
+const (
+	MaxRows   = 200_000
+	MaxLength = 48 * time.Hour
+	maxRate   = 1e9 // commands per second
+)
+
+var (
+	errTooManyRows = fmt.Errorf("the trace has more than %s rows, which is the limit; "+
+		"export a shorter time or a longer step", workload.Count(MaxRows))
+	errTooLong = fmt.Errorf("the trace lasts longer than %s, which is the limit; export a shorter time",
+		workload.FormatDuration(MaxLength))
+)
+
+// Trace is a sequence of rates, each of which holds for some time. It never changes once it has been created.
+type Trace struct {
+	rows []workload.Phase // each is steady or a pause
+	ends []time.Duration  // of each row
+	text string
+}
+
+// add appends a row to a trace that is being created.
+func (t *Trace) add(rate float64, length time.Duration) error {
+	switch {
+	case len(t.rows) == MaxRows:
+		return errTooManyRows
+	case length > MaxLength-t.Length():
+		return errTooLong
+	case rate < 0:
+		return fmt.Errorf("the rate %g is negative; use 0 for a time without commands", rate)
+	case !(rate <= maxRate):
+		return fmt.Errorf("the rate %g is out of range: use 0 to 1000M/s; if it is a counter, export its rate", rate)
+	}
+	row := workload.Phase{Kind: workload.Pause, For: length}
+	if rate > 0 {
+		row.Kind, row.From = workload.Steady, workload.Rate(rate)
+	}
+	t.ends = append(t.ends, t.Length()+length)
+	t.rows = append(t.rows, row)
+	return nil
+}
+
+// finish completes a trace after its last row.
+func (t *Trace) finish() (*Trace, error) {
+	if workload.OpeningRate(t.rows) == 0 {
+		return nil, errors.New("all rates are 0, so no command would be sent")
+	}
+	var text []byte
+	for i, row := range t.rows {
+		if i == 0 || row.For != t.rows[i-1].For {
+			text = fmt.Appendf(text, "; every %s:", workload.FormatDuration(row.For))
+		}
+		text = append(text, ' ')
+		text = strconv.AppendFloat(text, float64(row.From), 'g', -1, 64)
+	}
+	t.text = strings.TrimPrefix(string(text), "; ")
+	return t, nil
+}
+
+// Typed reports whether a value is meant for [Parse], and is not the name of a file.
+func Typed(value string) bool {
+	return strings.HasPrefix(value, "every ") && strings.Contains(value, ":")
+}
+
+// Parse reads a trace such as "every 1s: 100 250 0; every 5s: 80". The rates are in commands per second.
+func Parse(text string) (*Trace, error) {
+	const example = "'every 10s: 100 2500 300'"
+	t := new(Trace)
+	for part := range strings.SplitSeq(text, ";") {
+		head, rates, _ := strings.Cut(strings.TrimSpace(part), ":")
+		interval, hasKeyword := strings.CutPrefix(head, "every ")
+		length, err := time.ParseDuration(strings.TrimSpace(interval))
+		if !hasKeyword || err != nil || length <= 0 || rates == "" {
+			return nil, fmt.Errorf("%.40q is not an interval with rates, such as %s", part, example)
+		}
+		for word := range strings.FieldsSeq(rates) {
+			rate, err := strconv.ParseFloat(word, 64)
+			if err != nil {
+				return nil, fmt.Errorf("%.40q is not a plain number of commands per second, as in %s", word, example)
+			}
+			if err := t.add(rate, length); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return t.finish()
+}
+
+// String returns the text from which [Parse] reads an equal trace. It is empty if t is nil.
+func (t *Trace) String() string {
+	if t == nil {
+		return ""
+	}
+	return t.text
+}
+
+// MarshalText implements encoding.TextMarshaler.
+func (t *Trace) MarshalText() ([]byte, error) { return []byte(t.text), nil }
+
+// UnmarshalText implements encoding.TextUnmarshaler.
+func (t *Trace) UnmarshalText(text []byte) error {
+	parsed, err := Parse(string(text))
+	if err == nil {
+		*t = *parsed
+	}
+	return err
+}
+
+// Phases returns one phase for each row, or nil if t is nil. The caller must not change them.
+func (t *Trace) Phases() []workload.Phase {
+	if t == nil {
+		return nil
+	}
+	return t.rows
+}
+
+// Length returns the time that the trace covers.
+func (t *Trace) Length() time.Duration {
+	if len(t.ends) == 0 {
+		return 0
+	}
+	return t.ends[len(t.ends)-1]
+}
+
+// Rates returns the mean and the highest rate in [from, to), in commands per second.
+func (t *Trace) Rates(from, to time.Duration) (mean, peak float64) {
+	if to <= from {
+		return 0, 0
+	}
+	commands := 0.0
+	i, _ := slices.BinarySearch(t.ends, from+1)
+	for at := from; at < to && i < len(t.rows); i++ {
+		rate, end := float64(t.rows[i].From), min(t.ends[i], to)
+		commands += float64(rate * (end - at).Seconds())
+		peak = max(peak, rate)
+		at = end
+	}
+	return commands / (to - from).Seconds(), peak
+}
+
+// Warnings returns the reasons why t may not be the load that its author meant.
+func (t *Trace) Warnings() (warnings []string) {
+	if t.resemblesCounter() {
+		warnings = append(warnings, "the values only rise, apart from any resets, so they may be a counter and not rates; "+
+			"if so, export its rate, as in rate(requests_total[1m])")
+	}
+	shortest, longest := MaxLength, time.Duration(0)
+	for _, row := range t.rows {
+		shortest, longest = min(shortest, row.For), max(longest, row.For)
+	}
+	if longest >= 2*shortest {
+		warnings = append(warnings, fmt.Sprintf("the rows are between %s and %s apart, and each rate holds until the next row",
+			workload.FormatDuration(shortest), workload.FormatDuration(longest)))
+	}
+	return warnings
+}
+
+// resemblesCounter reports whether the values rise repeatedly, and fall only in rare resets.
+func (t *Trace) resemblesCounter() bool {
+	const (
+		leastRises    = 2
+		risesPerReset = 20
+		resetFactor   = 10 // A counter starts again near 0.
+	)
+	rises, resets := 0, 0
+	for i := 1; i < len(t.rows); i++ {
+		switch before, now := t.rows[i-1].From, t.rows[i].From; {
+		case now > before:
+			rises++
+		case now < before/resetFactor:
+			resets++
+		case now < before:
+			return false
+		}
+	}
+	return rises >= leastRises+risesPerReset*resets
+}

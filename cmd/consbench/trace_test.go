@@ -1,0 +1,115 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/builtin"
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+func writeTrace(t *testing.T, rates ...int) {
+	t.Helper()
+	text := "time,requests per second\n"
+	for second, rate := range rates {
+		text += fmt.Sprintf("2026-03-14 09:30:%02d,%d\n", second, rate)
+	}
+	if err := os.WriteFile("load.csv", []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestRateFile(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeTrace(t, 100, 0, 300, 50)
+	const flags = "--rate-file load.csv --arrival constant "
+	r, _ := runWithReport(t, flags+"--verbose", "commands offered")
+	if r.Commands.Offered != 450 || r.Measured != 4e9 || len(r.Periods) > 0 {
+		t.Errorf("got %d commands in %d ns and %d periods", r.Commands.Offered, r.Measured, len(r.Periods))
+	}
+	runLine(t, 0, "run "+flags+"-d 2.5s --threshold offered>=250 --threshold offered<=250 -o saved.json --html page.html")
+	fileSays(t, "page.html", "the recorded load offered")
+	runLine(t, 2, "run "+flags+"-d 5s", "which lasts 4s")
+	runLine(t, 2, "run "+flags+"--rate 5/s", "cannot be combined")
+	runLine(t, 2, "run "+flags+"-o load.csv", "would be overwritten")
+
+	writeTrace(t, 10, 20, 30)
+	runLine(t, 0, "run "+flags, "may be a counter")
+	writeTrace(t, 10, -20, 30)
+	runLine(t, 2, "run "+flags, "load.csv:3:1: the rate -20 is negative")
+
+	// The result holds the trace, so the file no longer matters.
+	runLine(t, 0, "gate --baseline saved.json")
+	runLine(t, 0, "run saved.json --nodes 5 --threshold offered>=250 --threshold offered<=250")
+	runLine(t, 0, "report saved.json", "--rate-file 'every 1s: 100 0 300 50'")
+}
+
+func TestOverloadsDivideTrace(t *testing.T) {
+	const flags = "--apply-latency 2ms --arrival constant --rate-file "
+	isOverload := func(p result.Period) bool { return p.Overload }
+
+	// The capacity is 500/s. The spike leaves 400 commands, which take one second to drain.
+	r, _ := runWithReport(t, flags+"'every 1s: 100 900 100 100'", "fell behind")
+	p := lists.Find(r.Periods, isOverload)
+	if len(r.Periods) != 3 || p == nil || !p.Limit.Is(result.ResourceApply) {
+		t.Fatalf("got the periods %+v", r.Periods)
+	}
+	if p.From < 1e9 || p.From > 1.1e9 || p.Until < 2.9e9 || p.Until > 3.1e9 {
+		t.Errorf("the overload lasted from %d to %d ns, want about 1s to 3s", p.From, p.Until)
+	}
+
+	r, _ = runWithReport(t, flags+"'every 1s: 300 350 300 300 300' --fault 'pause all at 1s for 1s'", "outage")
+	if slices.ContainsFunc(r.Periods, isOverload) {
+		t.Error("the backlog of an outage counts as an overload")
+	}
+
+	// A limit on the time after a fault must not miss an overload in that time.
+	runLine(t, 99, "run "+flags+"'every 1s: 100 900 100 100' --fault 'crash follower at 500ms' --threshold p50@after<=50ms")
+}
+
+// The events of a run agree with its result, and do not change it.
+func TestEvents(t *testing.T) {
+	known := builtin.Where(func(smr.Protocol) bool { return true })
+	for _, flags := range []string{"", "topology wan5", "read-mode stale read-ratio 50%", "protocol multipaxos"} {
+		in := config.NewInput(config.RunSettings).Variant(strings.Fields(flags + " rate 100/s duration 8s")...)
+		in.AssignFlag("fault", "crash leader at 1s for 5s")
+		cfg, err := in.Config(known)
+		if err != nil {
+			t.Fatal(err)
+		}
+		run := func(events func(bench.Event)) *result.Run {
+			file, err := bench.Options{Events: events}.Run(context.Background(), cfg, known, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			return &file.Runs[0]
+		}
+		var got []string
+		r := run(func(e bench.Event) { got = append(got, fmt.Sprint(e.At, " ", e.Text)) })
+		outage := time.Duration(r.Unavailable)
+		if r.Writes != nil {
+			outage = time.Duration(r.Writes.Unavailable)
+		}
+		want := []string{
+			"1s FAULT: crash " + r.Faults[0].Target,
+			fmt.Sprint(time.Duration(r.Periods[1].Until), " OUTAGE ends after ", outage.Round(time.Millisecond)),
+			"6s FAULT ends: crash " + r.Faults[0].Target,
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: got %q, want %q", flags, got, want)
+		}
+		if !reflect.DeepEqual(r.Series, run(nil).Series) {
+			t.Errorf("%s: the events changed the run", flags)
+		}
+	}
+}
