@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"sort"
+	"time"
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -15,6 +16,11 @@ const (
 	keptQuiet = 4096
 	askSpans  = 256
 )
+
+// alwaysKept is the length above which a quiet interval is never dropped. Under a light load, thousands of idle
+// intervals are longer than an outage, and would otherwise displace it. The idle ones must be kept too, because they
+// show that the outage of another worker was one of the whole cluster.
+const alwaysKept = smr.Time(50 * time.Millisecond)
 
 // Gap is an interval in which clients were waiting but no command was acknowledged.
 type Gap struct{ From, To smr.Time }
@@ -32,7 +38,7 @@ type quiet struct {
 
 // Availability records the availability of the cluster as one worker saw it. The worker reports
 // whether it has commands in flight and when one is acknowledged, with non-decreasing times. Only
-// the longest quiet intervals are stored, so memory use is bounded.
+// the longest quiet intervals and those above [alwaysKept] are stored, so memory use does not grow with the load.
 type Availability struct {
 	last   smr.Time // time of the last acknowledgement
 	opened smr.Time // time of the first acknowledgement, or Never
@@ -128,7 +134,9 @@ func (a *Availability) span(g Gap) {
 }
 
 func (a *Availability) makeRoom() {
-	if a.stretch > 0 && a.last-a.kept[0].From >= a.stretch {
+	long := lists.Count(a.kept, func(q quiet) bool { return q.Length() > alwaysKept })
+	coversStretch := a.stretch > 0 && a.last-a.kept[0].From >= a.stretch
+	if coversStretch || 2*long >= len(a.kept) {
 		a.settled, a.kept = append(a.settled, a.kept), make([]quiet, 0, keptQuiet)
 	} else {
 		a.prune()

@@ -147,3 +147,22 @@ func TestMemoryOfAvailabilityIsBounded(t *testing.T) {
 		}
 	}
 }
+
+func TestIdleTimesDoNotDisplaceOutage(t *testing.T) {
+	waiting, idle := NewAvailability(), NewAvailability()
+	request := func(a *Availability, from, to smr.Time) {
+		a.Asking(from, true)
+		a.Acknowledged(to)
+		a.Asking(to, false)
+	}
+	request(waiting, 0, 90*ms)
+	request(idle, 99*ms, 100*ms)
+	const end = 3 * keptQuiet * s
+	for now := s; now < end; now += s {
+		request(waiting, now, now+ms)
+		request(idle, now, now+ms)
+	}
+	if got := NewOutages(Gap{To: end}, waiting, idle).Longest(); got != 90*ms {
+		t.Errorf("unavailable for %v, want 90ms", got)
+	}
+}
