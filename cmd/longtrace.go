@@ -12,7 +12,7 @@ import (
 
 // The rough time that a simulation needs for each replica.
 const (
-	timePerCommand         = time.Microsecond
+	timePerCommand         = 2 * time.Microsecond
 	timePerSimulatedSecond = 30 * time.Microsecond
 )
 

@@ -69,7 +69,7 @@ func parseFile(data []byte) (*Trace, error) {
 	switch {
 	case content == "":
 		return nil, fileStart.Errorf("the file is empty; %s", tableAdvice)
-	case content[0] == '{':
+	case content[0] == '{', bytes.Contains(data, []byte(`"resultType"`)):
 		return parsePrometheus(data)
 	case Typed(content):
 		t, err := Parse(content)

@@ -70,6 +70,7 @@ func TestRefusals(t *testing.T) {
 		"t,r\n0,NaN\n1,5\n2,5":             "2:3: there is a gap",
 		"s,t,r\na,0,\na,1,5\na,2,5":        "2:5: there is a gap",
 		"t,r\n0,5\n1,5\n2,":                "4:3: there is a gap",
+		"t,r\n0,#DIV/0!\n1,5\n2,5":         `2:3: "#DIV/0!" is not a rate`,
 		"t,r\n0,5\n1,-2":                   "3:1: the rate -2 is negative",
 		"t,r\n0,5\n1,5e9":                  "3:1: the rate 5e+09 is out of range",
 		"t,r\n0,0\n1,0":                    "2:1: all rates are 0",

@@ -85,8 +85,8 @@ func dataColumns(table *sheet.Table) (columns []column, title string) {
 	if first < 0 {
 		return nil, ""
 	}
-	// A row of data may lack its rate. It must be reported, and not skipped like a title.
-	for first > 0 && lacksValue(rows[first-1], rows[first]) {
+	// A row of data may have a missing or invalid rate. It must be reported, and not skipped like a title.
+	for first > 0 && isDamagedData(rows[first-1], rows[first]) {
 		first--
 	}
 	header := table.Header(first)
@@ -116,16 +116,15 @@ func dataColumns(table *sheet.Table) (columns []column, title string) {
 	return columns, title
 }
 
-// lacksValue reports whether row is like the next one, which holds data, except that a value is missing.
-func lacksValue(row, next []sheet.Cell) bool {
+// isDamagedData reports whether the first value in row is of the same kind as in the next row, which holds data.
+func isDamagedData(row, next []sheet.Cell) bool {
 	hasLetters := func(c sheet.Cell) bool { return strings.ContainsFunc(c.Text, unicode.IsLetter) }
 	for i, c := range row {
-		alike := isValue(c) && hasLetters(c) == hasLetters(next[i])
-		if isValue(next[i]) && !alike && !isMissing(c) {
-			return false
+		if isValue(next[i]) && !isMissing(c) {
+			return isValue(c) && hasLetters(c) == hasLetters(next[i])
 		}
 	}
-	return slices.ContainsFunc(row, isValue)
+	return false
 }
 
 // isMissing reports whether a cell has no value. Grafana writes "undefined" into some.
