@@ -10,7 +10,7 @@ import (
 )
 
 // offeredCaption explains the curve that [addOfferedCurve] adds.
-const offeredCaption = " The faint line is the rate that the recorded load offered."
+const offeredCaption = " The dotted line is the rate that the recorded load offered."
 
 // offeredCurve returns the mean rate of the trace of c in each interval of the curve of acknowledgements.
 func offeredCurve(c *config.Config, r *result.Run, acknowledged *doc.Curve) doc.Curve {
@@ -32,7 +32,7 @@ func addOfferedCurve(p *doc.Panel, r *namedRun) bool {
 		return false
 	}
 	offered := offeredCurve(&r.file.config, r.Run, &p.Curves[0])
-	offered.Name, offered.Faint = "offered", true
+	offered.Style, offered.Faint = r.style, true
 	p.Curves = append(p.Curves, offered)
 	return true
 }

@@ -133,6 +133,9 @@ func (d *drawing) panel(f *doc.Figure, p *doc.Panel) []string {
 	if _, some := extent(p.Curves, values); !ok || !some || up.most == 0 {
 		return nil
 	}
+	if p.Curves[0].Area {
+		up.most = max(up.most, p.Y.To)
+	}
 	y, rows := newAxis(&p.Y, up, true), d.rows
 	if y.shares != nil {
 		rows = int(y.Most) + 1
