@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/consbench/consbench/bench/internal/check"
 	"github.com/consbench/consbench/bench/internal/command"
@@ -82,45 +81,6 @@ func (n *node) answered(now smr.Time, m *message) error {
 	return nil
 }
 
-// maxRejected is the number of rejected writes at which the gateway forgets the older half.
-const maxRejected = 1 << 14
-
-// keepRejected remembers a write that is said to have had no effect, in case its value shows up.
-func (n *node) keepRejected(now smr.Time, r request) {
-	c := n.cluster
-	if r.Op == command.Read {
-		return
-	}
-	if len(c.rejectedWrites) == maxRejected {
-		c.rejectedWrites = slices.Delete(c.rejectedWrites, 0, maxRejected/2)
-	}
-	r.Return = now
-	o := r.Checked(0)
-	o.Node = n.id
-	c.rejectedWrites = append(c.rejectedWrites, o)
-}
-
-// reject handles a request that had no effect.
-func (n *node) reject(now smr.Time, r *request) {
-	if r.Key == 0 && n.cluster.Uses(Status) { // A new leader may not be ready yet.
-		r.to.probeAt = now + smr.Time(time.Millisecond)
-	}
-	r.to.rejected = r.to.rejected || n.cluster.sent[r.ticket] == r.ID
-	if r.to != n {
-		r.to.reportRejections()
-	}
-}
-
-// reportRejections makes the clients resend the commands that the node has rejected.
-func (n *node) reportRejections() {
-	if n.rejected && n.status.Role == smr.Leader && n.cluster.Uses(Status) {
-		n.notify(command.Answer{Status: command.Lost}) // They should stay with it.
-	} else if n.rejected {
-		n.notify(command.Answer{Status: command.NotLeader, Node: uint32(n.status.Leader)})
-	}
-	n.rejected = false
-}
-
 // giveUp handles a request whose outcome will never be known. A client resends a read by itself.
 func (n *node) giveUp(r *request) {
 	if r.Op == command.Read {
@@ -152,8 +112,11 @@ func (n *node) acknowledge(r *request) {
 	if c.opts.Written != nil && value == r.ID {
 		c.opts.Written(n.id, r.term < c.term)
 	}
+	n.endSearch(r)
 	if r.Key == 0 {
-		c.probed(r.Return, n)
+		if r.Op == command.Write {
+			c.probed(r.Return, n)
+		}
 		return
 	}
 	c.totals.Commits++
@@ -167,7 +130,7 @@ func (n *node) acknowledge(r *request) {
 	}
 	if r.ticket != (ticket{}) {
 		c.progress = r.Return
-		n.finish(r, command.Done)
+		n.responder(r).finish(r, command.Done)
 	}
 	if value == r.ID {
 		c.audit(r.Return, n, r.Key)
@@ -178,6 +141,9 @@ func (n *node) acknowledge(r *request) {
 func (c *Cluster) probed(now smr.Time, n *node) {
 	if c.probing {
 		c.checkRoute(n.id)
+	}
+	if n == c.leader && n.status.Role == smr.Leader {
+		c.announcedAt = now
 	}
 	if c.leader == nil || c.stalled(now) && now-c.announcedAt > c.opts.Clients.RetryAfter { // The traffic shows no better node.
 		c.presume(n)
@@ -192,11 +158,19 @@ func (n *node) finish(r *request, status command.Status) {
 		return
 	}
 	delete(c.sent, r.ticket)
-	if r.ticket.get == 1 { // The client verifies a value that only the history knows, so it gets the initial one.
+	n.respond(r, status)
+}
+
+// respond sends a response to the client of a request.
+func (n *node) respond(r *request, status command.Status) {
+	c, cmd := n.cluster, command.Named(r.ticket.id)
+	if r.ticket.get == 1 && status == command.Done {
+		// The client verifies a value that only the history knows, so it gets the initial one.
 		command.PutInitial(c.value, r.Key)
 		c.answer = command.AppendValue(c.answer[:0], uint32(n.id), cmd.Session, cmd.Seq, 0, c.value)
 	} else {
-		c.answer = command.Answer{Status: status, From: uint32(n.id), Session: cmd.Session, Seq: cmd.Seq}.Append(c.answer[:0])
+		a := command.Answer{Status: status, From: uint32(n.id), Session: cmd.Session, Seq: cmd.Seq, Result: uint64(r.ticket.get)}
+		c.answer = a.Append(c.answer[:0])
 	}
 	n.clients[int(cmd.Session)%len(n.clients)].Send(c.answer)
 }

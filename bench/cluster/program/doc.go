@@ -11,6 +11,7 @@
 //	node.go      the iteration of one node: delivering its input and routing its output
 //	gateway.go   the requests of clients, and their history
 //	answers.go   the answers of nodes
+//	refusals.go  requests that had no effect, and when clients leave a node
 //	audit.go     the gateway's own reads during a run
 //	proof.go     the final write and reads
 //	terms.go     noticing that the term of a node has fallen

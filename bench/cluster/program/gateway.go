@@ -28,6 +28,8 @@ type gateway struct {
 	markers        markers
 	proof          *finalProof // nil until it begins
 
+	readSearch, writeSearch search
+
 	probing  bool     // probes are sent until one succeeds
 	progress smr.Time // when a command last succeeded, or the clients began to wait
 

@@ -11,9 +11,10 @@ import (
 
 // leadership is what the cluster knows about its leaders.
 type leadership struct {
-	leader      *node  // the last one that was announced to the clients; nil if there is none
-	term        uint64 // of that announcement
-	announcedAt smr.Time
+	leader      *node      // the last one that was announced to the clients; nil if there is none
+	term        uint64     // of that announcement
+	announcedAt smr.Time   // or when it last served a probe
+	servedIn    uint64     // the last term whose leader has served a client
 	first       smr.NodeID // the leader when the measured period began
 
 	winners map[uint64]winner // by term, from status messages
@@ -131,10 +132,15 @@ func (n *node) sentTo(peer smr.NodeID) {
 // presume takes a node for the leader, unless the nodes report their status.
 func (c *Cluster) presume(n *node) {
 	if !c.Uses(Status) && (c.leader != n || n.status.Role != smr.Leader) {
-		if c.leader != nil {
-			c.leader.status.Role = smr.Follower
-		}
-		n.status = smr.Status{Role: smr.Leader, Term: c.term + 1}
-		c.announce(n, c.term+1)
+		c.appoint(n)
 	}
+}
+
+// appoint takes a node without status messages for the leader of a new term.
+func (c *Cluster) appoint(n *node) {
+	if c.leader != nil {
+		c.leader.status.Role = smr.Follower
+	}
+	n.status = smr.Status{Role: smr.Leader, Term: c.term + 1}
+	c.announce(n, c.term+1)
 }

@@ -49,17 +49,14 @@ func (c *Cluster) choose(ctx context.Context, one *call, failures int) *endpoint
 	if one.Op == command.Get {
 		return c.routeGet(ctx, one, failures)
 	}
-	return c.route(ctx, one.Session, failures)
+	return c.route(ctx, one, failures)
 }
 
 // preferred returns the leader's endpoint. For a read that any member serves, and while no working leader is known,
 // it returns the nearest endpoint that works. It returns nil if none works.
 func (c *Cluster) preferred(one *call) *endpoint {
 	works := func(e *endpoint) bool {
-		if c.isWeak(one) {
-			return !e.unreadable.Load()
-		}
-		return !e.failing.Load() || e.invited.Load()
+		return c.accepts(e, one) || !c.isWeak(one) && e.invited.Load()
 	}
 	best := c.leaderEndpoint()
 	anyMember := c.opts.NearestReads && c.isRead(one)

@@ -33,6 +33,9 @@ type endpoint struct {
 	// unreadable is like failing, for Gets that need no quorum. Any success clears it.
 	unreadable atomic.Bool
 
+	// New reads and new writes ignore failing and unreadable until this many more of their kind have been refused.
+	toleratedReads, toleratedWrites atomic.Int32
+
 	mu         sync.Mutex
 	available  *measure.Availability
 	served     smr.Time // when a client's attempt last succeeded
@@ -134,16 +137,16 @@ func (c *Cluster) closeEndpoints() error {
 // times. Each client has its own endpoint, and uses the others while that one is failing. If all
 // are failing, route waits for a trial or a recovery, so the rate of attempts during an outage does
 // not depend on the number of waiting commands. It returns nil if ctx ends first.
-func (c *Cluster) route(ctx context.Context, session uint32, failures int) *endpoint {
+func (c *Cluster) route(ctx context.Context, one *call, failures int) *endpoint {
 	n := len(c.endpoints)
-	turn := int(session) + failures
+	turn := int(one.Session) + failures
 	own := c.endpoints[turn%n]
 	for ctx.Err() == nil {
-		if !own.failing.Load() || own.invited.CompareAndSwap(true, false) {
+		if c.accepts(own, one) || own.invited.CompareAndSwap(true, false) {
 			return own
 		}
 		recovered := *c.recovered.Load()
-		working := lists.Filter(c.endpoints, func(e *endpoint) bool { return !e.failing.Load() })
+		working := lists.Filter(c.endpoints, func(e *endpoint) bool { return c.accepts(e, one) })
 		if len(working) > 0 {
 			return working[turn/n%len(working)]
 		}

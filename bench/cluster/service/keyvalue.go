@@ -118,18 +118,18 @@ func (c *Cluster) routeGet(ctx context.Context, one *call, failures int) *endpoi
 			return nil
 		}
 		for i := range n {
-			if e := c.endpoints[(turn+i)%n]; !e.unreadable.Load() {
+			if e := c.endpoints[(turn+i)%n]; c.accepts(e, one) {
 				return e
 			}
 		}
 		return c.endpoints[turn%n]
 	}
 	if c.kv.atLeader && failures == 0 {
-		if e := c.leaderEndpoint(); e != nil && !e.failing.Load() {
+		if e := c.leaderEndpoint(); e != nil && c.accepts(e, one) {
 			return e
 		}
 	}
-	return c.route(ctx, one.Session, failures)
+	return c.route(ctx, one, failures)
 }
 
 // leaderEndpoint returns the endpoint of the member that was last seen as the leader, or nil.

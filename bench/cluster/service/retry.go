@@ -52,6 +52,8 @@ func (c *Cluster) execute(run context.Context, one *call) (found uint64, known b
 		if run.Err() != nil {
 			return 0, false
 		}
+		c.updateTolerance(e, one, began, err)
+		one.failed = err != nil
 		if c.isWeak(one) {
 			c.attemptedWeak(e, began, err)
 		} else {

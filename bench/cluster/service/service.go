@@ -125,6 +125,7 @@ type call struct {
 	command.Command
 	size    int    // payload size
 	preload bool   // it creates a key before the run
+	failed  bool   // one of its attempts has failed
 	answer  []byte // the encoded response; its memory is reused for the next command
 }
 

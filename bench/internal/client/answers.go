@@ -90,6 +90,8 @@ func (w *Worker) notice(g *group, now smr.Time, a *command.Answer, data []byte) 
 		}
 		w.applyNotice(g, uint16(a.From), unknown)
 		g.suspectLoss(now, g.retries, uint16(a.From), now)
+	case command.Deferred:
+		w.deferCommand(g, now, a)
 	case command.Members:
 		w.learnMembers(g, now, a, data)
 	case command.Unknown:
@@ -245,6 +247,36 @@ func (w *Worker) redirect(g *group, now smr.Time, from, leader uint16) {
 	}
 }
 
+// deferCommand handles the refusal of one command. The route stays with its replica, so no other command waits.
+func (w *Worker) deferCommand(g *group, now smr.Time, a *command.Answer) {
+	from, row := uint16(a.From), w.row(a.Session)
+	if isGet := a.Result == 1; isGet {
+		row += g.own
+	}
+	if row >= len(g.sessions) {
+		return
+	}
+	s := &g.sessions[row]
+	if a.Seq >= s.next || s.acked.Has(a.Seq) {
+		return
+	}
+	rt := &g.routes[s.route]
+	o := &g.slots[row*w.Inflight+int(a.Seq%uint64(w.Inflight))]
+	if o.attempted == from {
+		o.outcome = rejected
+	}
+	if o.to == from && o.state == sent {
+		o.state = deferred
+		o.doublings = 0
+		g.scanAt = min(g.scanAt, now+w.shortestPause())
+	}
+	if from == rt.to {
+		rt.retries.replicas[from].heard = now
+	} else {
+		w.refusedBy(g, now, rt, from, 0) // It may have been a probe.
+	}
+}
+
 // refusedBy moves a route to another replica if its current one has refused a request. The number of
 // moves without progress is limited, so refusals cannot cause a busy loop.
 func (w *Worker) refusedBy(g *group, now smr.Time, rt *route, from, leader uint16) {
@@ -290,7 +322,7 @@ func (w *Worker) applyNotice(g *group, replica uint16, reported outcome) {
 			if o.attempted == replica && o.outcome == pending {
 				o.outcome = reported
 			}
-			waitsForReplica := o.to == replica && (o.state == sent || o.state == waiting)
+			waitsForReplica := o.to == replica && (o.state == sent || o.state == waiting || o.state == deferred)
 			if reported == rejected && waitsForReplica {
 				o.state = refused
 				w.enqueue(g, n)

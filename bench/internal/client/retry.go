@@ -197,8 +197,8 @@ func (w *Worker) probe(g *group, now smr.Time, rt *route) {
 	rt.to = current
 	if rt.tried == current {
 		o.repeated = false
-	} else if before.state == sent {
-		o.to, o.last = before.to, before.last // The command still waits for that attempt.
+	} else if before.state == sent || before.state == deferred {
+		o.to, o.last, o.state = before.to, before.last, before.state // The command still waits for that attempt.
 	}
 }
 
@@ -239,6 +239,10 @@ func (w *Worker) overdue(g *group, now smr.Time, rt *route, o *slot) bool {
 	age := now - o.last
 	overtaken := p.newest > o.last
 	switch {
+	case o.state == deferred:
+		g.scanAt = min(g.scanAt, now+w.shortestPause())
+		refusedFor := o.last - o.first
+		return age >= min(refusedFor/2, w.RetryAfter/2)
 	case o.to != rt.to && min(age, now-p.heard) >= w.RetryAfter: // Its route has left a silent replica.
 		return true
 	case o.last < p.lost:
@@ -250,6 +254,9 @@ func (w *Worker) overdue(g *group, now smr.Time, rt *route, o *slot) bool {
 	}
 	return overtaken && age>>o.doublings >= max(2*w.RetryAfter, 8*rt.meanResponse)
 }
+
+// shortestPause returns the interval at which deferred commands are considered for resending.
+func (w *Worker) shortestPause() smr.Time { return max(w.RetryAfter/32, 1) }
 
 // suspectLoss records that a replica may have lost any command that was sent before the given time.
 // Most of them may still be queued there, so [Worker.overdue] decides for each one.

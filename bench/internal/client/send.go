@@ -139,14 +139,14 @@ func (w *Worker) resend(g *group, unsent *ring, now smr.Time) {
 	}
 }
 
-// requeueIf queues for resending each sent command for which selected returns true.
+// requeueIf queues for resending each sent or deferred command for which selected returns true.
 func (w *Worker) requeueIf(g *group, selected func(n int, o *slot) bool) {
 	for i := range g.sessions {
 		if s := &g.sessions[i]; s.acked.Base == s.next {
 			continue // Most sessions of an open loop have no open command.
 		}
 		for n := i * w.Inflight; n < (i+1)*w.Inflight; n++ {
-			if o := &g.slots[n]; o.state == sent && selected(n, o) {
+			if o := &g.slots[n]; (o.state == sent || o.state == deferred) && selected(n, o) {
 				o.state = waiting
 				w.enqueue(g, n)
 			}

@@ -33,10 +33,11 @@ func (s *session) advance(inflight int) {
 type slotState uint8
 
 const (
-	free    slotState = iota // no command
-	waiting                  // to be sent, for the first time or again
-	sent                     // handed to a replica, no answer yet
-	refused                  // refused by the replica that it waited for; to be sent again
+	free     slotState = iota // no command
+	waiting                   // to be sent, for the first time or again
+	sent                      // handed to a replica, no answer yet
+	refused                   // refused by the replica that it waited for; to be sent again
+	deferred                  // refused by a replica that serves others; to be sent again after a pause
 )
 
 // outcome is what a replica has reported about an attempt that it has not acknowledged.

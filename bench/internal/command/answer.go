@@ -6,7 +6,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
-// Status is the type of a response. Done, Unknown, Value and Refused refer to one command. The
+// Status is the type of a response. Done, Unknown, Value, Refused and Deferred refer to one command. The
 // others are notices about a replica. They apply to everything that the client has sent to it,
 // except for Gets that bypass the log.
 type Status uint8
@@ -20,6 +20,7 @@ const (
 	Value                   // The Get was served, and Result is the version of the value that follows.
 	Refused                 // From cannot serve the Get. Try Node, unless it is 0.
 	Members                 // The membership that follows is in force at Index. If From is a learner in it, From has applied Index.
+	Deferred                // From has rejected only this command, which is a Get if Result is 1. Resend it later.
 )
 
 // Answer is a replica's response to a client.
@@ -51,6 +52,11 @@ func (a Answer) Append(dst []byte) []byte {
 	switch a.Status {
 	case Done:
 		return AppendDone(dst, a.From, a.Session, a.Seq, a.Result)
+	case Deferred:
+		at := len(dst)
+		dst = AppendDone(dst, a.From, a.Session, a.Seq, a.Result)
+		dst[at] = byte(Deferred)
+		return dst
 	case Unknown, Refused:
 		at := len(dst)
 		dst = AppendDone(dst, a.From, a.Session, a.Seq, uint64(a.Node))
@@ -101,7 +107,7 @@ func (a *Answer) Read(src []byte) {
 func ReadAnswer(src []byte) Answer {
 	from, session, seq, result, _ := ReadDone(src)
 	switch status := Status(src[0]); status {
-	case Done, Value:
+	case Done, Value, Deferred:
 		return Answer{Status: status, From: from, Session: session, Seq: seq, Result: result}
 	case Unknown:
 		return Answer{Status: status, From: from, Session: session, Seq: seq}

@@ -1,0 +1,125 @@
+package program
+
+import (
+	"slices"
+	"time"
+
+	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// A definite error does not say whether the node refuses one request or all of them. Clients therefore leave a node
+// only if its status says that it does not lead, or if another node serves what it refuses.
+
+// maxRejected is the number of rejected writes at which the gateway forgets the older half.
+const maxRejected = 1 << 14
+
+// keepRejected remembers a write that is said to have had no effect, in case its value shows up.
+func (n *node) keepRejected(now smr.Time, r request) {
+	c := n.cluster
+	if r.Op == command.Read {
+		return
+	}
+	if len(c.rejectedWrites) == maxRejected {
+		c.rejectedWrites = slices.Delete(c.rejectedWrites, 0, maxRejected/2)
+	}
+	r.Return = now
+	o := r.Checked(0)
+	o.Node = n.id
+	c.rejectedWrites = append(c.rejectedWrites, o)
+}
+
+// reject handles a request that had no effect.
+func (n *node) reject(now smr.Time, r *request) {
+	c := n.cluster
+	if r.Key == 0 && c.Uses(Status) { // A new leader may not be ready yet.
+		r.to.probeAt = now + smr.Time(time.Millisecond)
+	}
+	switch {
+	case c.sent[r.ticket] != r.ID: // No client waits for it.
+	case !c.Uses(Status):
+		r.to.respond(r, command.Deferred)
+		c.searchIfDue(now, r)
+	case r.to.status.Role == smr.Leader:
+		r.to.respond(r, command.Deferred)
+	default:
+		r.to.rejected = true
+	}
+	if r.to != n {
+		r.to.reportRejections()
+	}
+}
+
+// reportRejections makes the clients resend the commands that the node has rejected.
+func (n *node) reportRejections() {
+	if n.rejected && n.status.Role == smr.Leader && n.cluster.Uses(Status) {
+		n.notify(command.Answer{Status: command.Lost}) // They should stay with it.
+	} else if n.rejected {
+		n.notify(command.Answer{Status: command.NotLeader, Node: uint32(n.status.Leader)})
+	}
+	n.rejected = false
+}
+
+// search looks for a better node while one without status messages refuses all reads, or all writes.
+type search struct {
+	refuser *node    // nil if the clients' last request of that kind succeeded
+	dueAt   smr.Time // when all nodes get the next probe
+	after   uint64   // the probes have a higher msg_id; 0 until one is sent
+}
+
+// searchFor returns the search for the kind of r, and the operation of its probes.
+func (c *Cluster) searchFor(r *request) (*search, command.Op) {
+	if r.Op == command.Read {
+		return &c.readSearch, command.Read
+	}
+	return &c.writeSearch, command.Write
+}
+
+// searchIfDue probes all nodes if requests like r have only been refused for half of the clients' retry timeout.
+func (c *Cluster) searchIfDue(now smr.Time, r *request) {
+	s, op := c.searchFor(r)
+	next := now + c.opts.Clients.RetryAfter/2
+	if s.refuser == nil {
+		s.dueAt = next
+	}
+	s.refuser = r.to
+	if now < s.dueAt || len(c.nodes) == 1 || c.proof != nil {
+		return
+	}
+	s.dueAt = next
+	if s.after == 0 {
+		s.after = c.last
+	}
+	for _, n := range c.nodes {
+		if n.takesRequests() {
+			n.ask(now, op, 0)
+		}
+	}
+}
+
+// endSearch is called when n has served r. The clients move to the first node that serves a probe of a search.
+func (n *node) endSearch(r *request) {
+	c := n.cluster
+	s, _ := c.searchFor(r)
+	isProbe := r.Key == 0 && s.after != 0 && r.ID > s.after
+	if isProbe && (n != s.refuser || n != c.leader) {
+		c.appoint(n)
+	}
+	if isProbe || r.ticket != (ticket{}) {
+		*s = search{}
+	}
+}
+
+// responder returns the node that the client of r is told has served it. After the leader has dropped a request, a
+// follower may serve the retry. The other clients must not move there, because forwarding would delay them.
+func (n *node) responder(r *request) *node {
+	c := n.cluster
+	if n == c.leader {
+		c.servedIn = c.term
+	}
+	leaderServes := c.servedIn == c.term && r.term == c.term && (c.Uses(Status) || c.inferred)
+	if n.follows() && leaderServes && !c.faulty() {
+		return c.leader
+	}
+	return n
+}
