@@ -13,3 +13,7 @@ const (
 	OmissionSkipped = "skipped" // it was not checked
 	OmissionSampled = "sampled" // only a sample was checked
 )
+
+// CheckCompareAndSet is the [Omission.Check] of a program that does not support that operation. It is also the metric
+// of the row of a gate for a program that has lost it.
+const CheckCompareAndSet = "compare-and-set"

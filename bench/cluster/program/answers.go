@@ -48,6 +48,8 @@ func (n *node) answered(now smr.Time, m *message) error {
 		r.Found = r.Expect
 	case succeeded:
 		r.Found = check.Unreported
+	case m.is("error") && code == codeUnsupported && r.Op == command.CompareAndSwap:
+		return n.replaceSwap(now, &r)
 	case !m.is("error") || code == codeUnsupported || code == codeMalformed:
 		return fmt.Errorf("an answer to a %v that lin-kv does not allow", r.Op)
 	case code == codeAbsent && r.Op != command.Write:
@@ -66,6 +68,12 @@ func (n *node) answered(now smr.Time, m *message) error {
 		c.failed.add(&r, m)
 		n.giveUp(&r)
 		return nil
+	}
+	if r.Op == command.CompareAndSwap && r.Found != 0 {
+		c.swaps.executed = true
+		if c.swaps.unsupported {
+			return errSomeSwaps
+		}
 	}
 	r.Return = c.tick(now)
 	if c.isFinal(&r) {

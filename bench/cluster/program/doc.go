@@ -12,6 +12,7 @@
 //	gateway.go   the requests of clients, and their history
 //	answers.go   the answers of nodes
 //	refusals.go  requests that had no effect, and when clients leave a node
+//	swaps.go     nodes without compare-and-set
 //	audit.go     the gateway's own reads during a run
 //	proof.go     the final write and reads
 //	terms.go     noticing that the term of a node has fallen

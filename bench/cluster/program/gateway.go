@@ -26,6 +26,7 @@ type gateway struct {
 	failed         errorAnswers
 	rejectedWrites []check.Operation // see [cluster.Outcome.Rejected]
 	markers        markers
+	swaps          swaps
 	proof          *finalProof // nil until it begins
 
 	readSearch, writeSearch search
@@ -146,8 +147,8 @@ func (c *Cluster) hopeless(now smr.Time, r *request) bool {
 // request sends a request to the node, and returns its msg_id.
 func (n *node) request(now smr.Time, t ticket, op command.Op, key uint32) uint64 {
 	c := n.cluster
-	if op == command.CompareAndSwap && c.values[key] == 0 {
-		op = command.Write // lin-kv cannot expect an absent key.
+	if op == command.CompareAndSwap && (c.swaps.unsupported || c.values[key] == 0) { // lin-kv cannot expect an absent key.
+		op = command.Write
 	}
 	c.last++
 	r := request{ticket: t, to: n, life: n.life, term: c.term}

@@ -24,15 +24,32 @@ import (
 const failureLevel = 0.01
 
 // failures counts the commands that were offered, and those of them that were never acknowledged.
-type failures struct{ failed, offered uint64 }
+type failures struct {
+	failed, offered uint64
+	lacksSwaps      bool // the program has refused compare-and-set, so writes replaced those commands
+}
 
 func failuresOf(r *result.Run) failures {
-	return failures{failed: r.Commands.Offered - r.Commands.Acknowledged, offered: r.Commands.Offered}
+	isSwap := func(o result.Omission) bool { return o.Check == result.CheckCompareAndSet }
+	return failures{
+		failed: r.Commands.Offered - r.Commands.Acknowledged, offered: r.Commands.Offered,
+		lacksSwaps: slices.ContainsFunc(r.Verdict.Omissions, isSwap),
+	}
+}
+
+// lostSwaps returns a failed check if only the old program supports compare-and-set, and otherwise none.
+func lostSwaps(run runID, old, now failures) []*check {
+	if old.lacksSwaps || !now.lacksSwaps {
+		return nil
+	}
+	const note = "the nodes now answer cas with error 10"
+	return []*check{{run: run, metric: measure.Metric{Name: result.CheckCompareAndSet}, outcome: outcomeFail, note: note}}
 }
 
 func (f *failures) add(more failures) {
 	f.failed += more.failed
 	f.offered += more.offered
+	f.lacksSwaps = f.lacksSwaps || more.lacksSwaps
 }
 
 func (f failures) share() float64 { return float64(f.failed) / float64(max(f.offered, 1)) }
@@ -66,6 +83,7 @@ func (x *exactLayer) simulatedFailures(ctx context.Context, s *Source, fresh *re
 		}
 		old := failuresOf(before)
 		now := failuresOf(&fresh.Runs[i])
+		checks = append(checks, lostSwaps(s.runID(before), old, now)...)
 		if len(s.Config.Faults) > 0 && now.share() > old.share() {
 			quiet := *s
 			quiet.Config = s.Config.Only(x.Protocols, smr.ExecName)
@@ -184,6 +202,9 @@ func (t *failureTest) outcome() stat.Outcome {
 // pairs while the test is inconclusive and the trial has time. If the trial has faults and suggests a rise, it
 // starts the test again with pairs that have none, unless the test allows for the faults.
 func liveFailures(ctx context.Context, t Trial, test *failureTest) ([]*check, error) {
+	if lost := lostSwaps(t.runID(smr.ExecName), test.total[0], test.total[1]); lost != nil && !test.afterFault {
+		return lost, nil
+	}
 	metric := failedShare
 	if test.afterFault {
 		metric = failedAfterFault

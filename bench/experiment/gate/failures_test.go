@@ -68,6 +68,13 @@ func failing(always, inFaults uint64) Program {
 	}
 }
 
+// withoutSwaps is a program that does not support compare-and-set.
+func withoutSwaps(ctx context.Context, c bench.Config) (*result.File, error) {
+	file, err := failing(0, 0)(ctx, c)
+	file.Runs[0].Verdict.Omissions = []result.Omission{{Check: result.CheckCompareAndSet}}
+	return file, err
+}
+
 func TestRiseInFailedCommands(t *testing.T) {
 	crash := []string{"crash leader at 1s"}
 	for _, c := range []struct {
@@ -79,6 +86,10 @@ func TestRiseInFailedCommands(t *testing.T) {
 		{"unchanged", nil, failing(50, 0), failing(50, 0), false},
 		{"fewer", nil, failing(50, 0), failing(0, 0), false},
 		{"more", nil, failing(0, 0), failing(50, 0), true},
+		{"loses cas", nil, failing(0, 0), withoutSwaps, true},
+		{"loses cas with a fault", crash, failing(0, 0), withoutSwaps, true},
+		{"never had cas", nil, withoutSwaps, withoutSwaps, false},
+		{"gains cas", nil, withoutSwaps, failing(0, 0), false},
 		{"more during a fault", crash, failing(0, 5), failing(0, 50), false},
 		{"more outside a fault", crash, failing(0, 5), failing(50, 5), true},
 	} {

@@ -40,7 +40,7 @@ func (h Harm) Compare(o Harm) int {
 // concernOf returns the concern of a row of a gate. Some kinds of rows have no metric in the registry.
 func concernOf(m measure.Metric, value float64) measure.Concern {
 	switch {
-	case m.Name == "run":
+	case m.Name == "run" || m.Name == result.CheckCompareAndSet:
 		return measure.MissingRun
 	case m.Name == result.FailedShare || m.Name == result.FailedAfterFault:
 		return measure.Outage

@@ -152,6 +152,8 @@ func describeChange(c *finding.GateChange) string {
 	switch {
 	case first.Metric == "run":
 		return who + " is in the baseline but did not run"
+	case first.Metric == result.CheckCompareAndSet:
+		return who + " no longer supports compare-and-set"
 	case first.Redefined:
 		return metric + " has a new definition"
 	case first.New != nil && first.Old != nil && (first.OldAtLeast || first.NewAtLeast):
