@@ -110,6 +110,7 @@ func (k *checking) settings() config.Settings {
 			Var: &k.names,
 		},
 		execSetting(&k.exec, ""),
+		staleSetting(""),
 		{
 			Name: "seeds", Replaces: []string{"seed"},
 			Help:    "number of seeds per protocol; if you give --time without --seeds, there is no limit",
@@ -186,8 +187,9 @@ func (k *checking) chosen() ([]smr.Protocol, error) {
 
 // validate returns the protocols to check, or all errors in the command line.
 func (k *checking) validate() ([]smr.Protocol, error) {
+	staleErr := k.allowStaleReads()
 	chosen, err := k.chosen()
-	errs := append(flagErrors{err}, k.liveErrors()...)
+	errs := append(flagErrors{err, staleErr}, k.liveErrors()...)
 	errs.addIf(k.seeds < 1 && k.IsSet("seeds"), "seeds", "must be positive, such as 1000")
 	errs.addIf(k.jobs < 1 || k.jobs > 1024, "jobs", "must be between 1 and 1024")
 	errs.addIf(k.time < 0 || k.time == 0 && k.IsSet("time"), "time", "must be positive, such as 10m")

@@ -69,7 +69,11 @@ func execFlag(p smr.Protocol) string {
 	if p.Command == "" {
 		return ""
 	}
-	return " --exec " + config.Quote(p.Command)
+	flags := " --exec " + config.Quote(p.Command)
+	if p.ServesReads(smr.ReadStale) {
+		flags += " --read-mode stale"
+	}
+	return flags
 }
 
 // one runs one case and prints its outcome. again is the command that repeats it.

@@ -88,6 +88,9 @@ func (k *checking) liveConfig() (config.Config, error) {
 	} else {
 		in.AssignFlag("exec", k.exec)
 	}
+	if k.HasFlag("read-mode") {
+		in.AssignFlag("read-mode", string(smr.ReadStale))
+	}
 	given, _ := k.Resolve()
 	for _, s := range append(liveFlags(), serverPreVoteSetting()) {
 		if k.IsSet(s.Name) {

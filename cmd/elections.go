@@ -57,11 +57,12 @@ func (p program) electionsCommand() command {
 				elects := func(p smr.Protocol) bool { return p.Routing() == smr.ToLeader }
 				k.names = config.ProtocolNames(lists.Filter(c.ownProtocols(false), elects))
 			}
+			staleErr := c.allowStaleReads()
 			settings, published, err := k.expand(c)
 			return func(ctx context.Context, ex *execution) (*outcome, error) {
 					return k.run(ctx, ex, c, settings, published)
 				},
-				c.Check(err, out.check(c.Input))
+				c.Check(err, staleErr, out.check(c.Input))
 		},
 	}
 }
@@ -115,6 +116,7 @@ func (k *electing) settings() config.Settings {
 			Var: &k.names,
 		},
 		execSetting(&k.exec, "Cluster"),
+		staleSetting("Cluster"),
 		{
 			Name: "network", Group: "Cluster",
 			Help: "networks to compare, separated by commas; 'inproc' and 'tcp' run in real time",

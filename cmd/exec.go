@@ -51,6 +51,28 @@ func execSetting(command *string, group string) config.Setting {
 	}
 }
 
+// staleSetting returns the setting --read-mode for a command with [execSetting]; see [invocation.allowStaleReads].
+func staleSetting(group string) config.Setting {
+	stale := string(smr.ReadStale)
+	return config.Setting{
+		Name: "read-mode", Group: group, FlagOnly: true, Kind: "mode", Example: stale, Choices: []string{stale}, Var: new(string),
+		Help: "with 'stale', the nodes of --exec may answer reads with old values",
+	}
+}
+
+// allowStaleReads applies [staleSetting] to the protocol of --exec.
+func (in *invocation) allowStaleReads() error {
+	if !in.HasFlag("read-mode") {
+		return nil
+	}
+	p := config.Find(in.protocols, smr.ExecName)
+	if p == nil {
+		return &config.FieldError{Flag: "read-mode", Msg: "applies only to your own nodes; add --exec or remove this flag"}
+	}
+	p.ReadModes = []smr.ReadMode{smr.ReadStale}
+	return nil
+}
+
 // withExec returns the protocols that a command with [execSetting] runs, given the value of --protocol.
 func (in *invocation) withExec(names []string) []string {
 	switch {

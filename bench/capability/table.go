@@ -144,6 +144,10 @@ func Reads(mode smr.ReadMode) *Capability {
 		modes := lists.Map(lists.Filter(smr.ReadModes(), p.ServesReads), func(m smr.ReadMode) string { return string(m) })
 		return fmt.Sprintf("has no %s reads, only %s", mode, cmp.Or(strings.Join(modes, ", "), "its default reads"))
 	}
+	if mode == smr.ReadStale { // For a program, the mode only says where clients read and what is checked.
+		allows := func(p *smr.Protocol) bool { return p.Command != "" || serves(p) }
+		return define(All).onlyIfExplained(allows, Refused, reason)
+	}
 	return define(Cores|Library|External,
 		refused(Programs, "decides how to serve reads").instead("use --read-ratio or --mix instead"),
 	).onlyIfExplained(serves, Refused, reason)

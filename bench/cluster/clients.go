@@ -38,6 +38,8 @@ type Clients struct {
 	// Observed is the history of a backend that sends its own values to the replicas. It replaces the
 	// histories of the workers. It may be nil.
 	Observed *client.History
+	// ObservedStale is set if the reads in Observed may be stale.
+	ObservedStale bool
 	// Audits are further operations of such a backend, which are exempt from sampling.
 	Audits []check.Operation
 

@@ -61,6 +61,7 @@ func (l *Clients) History() (history check.History, part client.Sample) {
 			if part.Has(o.Key, o.Call) {
 				checked := o.Checked(w.Unsure)
 				checked.Node = w.History.NodeOf(&o)
+				checked.Stale = l.ObservedStale && checked.OnlyReads()
 				history.Operations = append(history.Operations, checked)
 			}
 		}

@@ -6,6 +6,17 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
+// StaleAdvice returns the end of the explanation of a violation that is an outdated read of a program, or "".
+func (l *Clients) StaleAdvice(m *check.Misfit) string {
+	switch {
+	case l.Observed == nil || m.StaleRead() == "":
+		return ""
+	case l.ObservedStale:
+		return "; a final read must be current even with --read-mode stale, because its node had caught up with a later write"
+	}
+	return "; if reads may be stale by design, add --read-mode stale"
+}
+
 // StaleReads is the outcome of examining the Gets of a run in stale mode.
 type StaleReads struct {
 	*check.Staleness

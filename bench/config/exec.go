@@ -33,6 +33,9 @@ var ErrNoProgram = errors.New("exec needs --exec COMMAND on the command line; co
 // execSize is the size in bytes of a value in the node protocol, which is an integer.
 const execSize = 8
 
+// execReadRatio is the default share of reads with --read-mode. The keys of a program are absent until clients write them.
+const execReadRatio = 0.5
+
 // Protocol returns the protocol in known that a run of c uses for name, or nil if there is none.
 // [Config.Exec] only selects among the commands in known, so a stored configuration cannot start a
 // program by itself.

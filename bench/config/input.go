@@ -196,11 +196,12 @@ func (in *Input) Variant(flags ...string) *Input {
 			out.Unset("maelstrom")
 		}
 	}
-	if !own("read-ratio") && !own("read-mode") {
+	leavesProgram := in.IsSet("exec") && !out.IsSet("exec") // A program has a read mode even without reads.
+	if !own("read-ratio") && !own("read-mode") && !leavesProgram {
 		return out
 	}
 	c, _ := out.Resolve()
-	if own("read-ratio") && !c.Operations().HasReads() {
+	if (own("read-ratio") || leavesProgram) && !c.Operations().HasReads() && !c.RunsProgram() {
 		out.Unset("read-mode")
 		out.Unset("max-clock-drift")
 	} else if own("read-mode") && !own("max-clock-drift") && c.ReadMode != smr.ReadLease {

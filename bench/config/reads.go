@@ -48,7 +48,7 @@ var readSettings = Settings{
 	{
 		Name: "read-ratio", Group: GroupReads, Key: "workload.read-ratio",
 		Help: "run a key-value workload in which this share of the operations are reads",
-		Kind: "percent", Example: "95%", DefaultHelp: "set by --mix; 100% with only --read-mode",
+		Kind: "percent", Example: "95%", DefaultHelp: "set by --mix; with only --read-mode, 100%, or 50% with --exec",
 		Field:  func(c *Config) any { return (*percent)(&c.ReadRatio) },
 		Needs:  needsNothing,
 		Derive: defaultReadRatio,
@@ -144,6 +144,8 @@ func (c *Config) Operations() workload.Mix {
 func defaultReadRatio(c *Config, _ IsSet) {
 	if named, ok := workload.NamedMix(c.Mix); ok {
 		c.ReadRatio = named.Reads
+	} else if c.ReadMode != "" && c.Exec != "" {
+		c.ReadRatio = execReadRatio
 	} else if c.ReadMode != "" {
 		c.ReadRatio = 1
 	}

@@ -42,7 +42,8 @@ func (c *Config) validateKeyValue(v *validation) {
 	}
 	v.refuse(c.Keys == 0, "keys", "a key-value workload needs at least one key; omit --keys for the default of %d", ycsbRecords)
 	v.refuse(len(c.Propose) > 0, "propose", "cannot be combined with a key-value workload; remove --%s", c.keyValueFlag())
-	v.refuse(c.ReadMode != "" && knownMix && !c.Operations().HasReads(),
+	hasReads := c.Operations().HasReads() || c.RunsProgram() // consbench itself reads from a program.
+	v.refuse(c.ReadMode != "" && knownMix && !hasReads,
 		"read-mode", "has no effect, because the workload has no reads; raise --read-ratio or remove --read-mode")
 }
 

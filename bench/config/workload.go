@@ -69,9 +69,13 @@ func ShareWorkload(variants []*Input, stored *Config) {
 	}
 	choosesMix := func(in *Input) bool { return in.IsSet("mix") || in.IsSet("read-ratio") }
 	if slices.ContainsFunc(variants, func(in *Input) bool { return in.IsSet("read-mode") && !choosesMix(in) }) {
+		ratio := percent(1)
+		if anySets(variants, "exec") {
+			ratio = execReadRatio
+		}
 		for _, in := range variants {
 			if !choosesMix(in) {
-				in.share("read-ratio", "100%")
+				in.share("read-ratio", ratio.String())
 			}
 		}
 	}

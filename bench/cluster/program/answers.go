@@ -77,8 +77,7 @@ func (n *node) answered(now smr.Time, m *message) error {
 	}
 	r.Return = c.tick(now)
 	if c.isFinal(&r) {
-		n.observe(&r)
-		c.finalSucceeded(&r)
+		n.finalAnswered(&r)
 		return nil
 	}
 	if !r.isAudit() {
@@ -100,13 +99,15 @@ func (n *node) giveUp(r *request) {
 	}
 }
 
-// observe adds a request that the node has answered or abandoned to the history. Key 0 has none.
+// observe adds a request that the node has answered or abandoned to the history. The keys of the probes
+// and of the final write have none.
 func (n *node) observe(r *request) {
 	switch c := n.cluster; {
-	case r.Key == 0:
+	case r.Key == 0 || r.Key == c.finalKey():
 	case c.isMarker(r.Key) || c.isFinal(r):
 		o := r.Checked(0)
 		o.Node = n.id
+		o.Stale = c.ObservedStale && o.OnlyReads() && !r.settled
 		c.Audits = append(c.Audits, o)
 	default:
 		c.Observed.AddAt(r.Operation, n.id)
@@ -133,7 +134,12 @@ func (n *node) acknowledge(r *request) {
 		c.markers.latest = max(c.markers.latest, r.Key)
 		return
 	}
-	if value != check.Unreported {
+	if c.isStaleGet(r.ticket) {
+		n.servedStaleGet(r)
+		return
+	}
+	mayBeStale := c.ObservedStale && r.Op == command.Read
+	if value != check.Unreported && !mayBeStale {
 		c.values[r.Key] = value
 	}
 	if r.ticket != (ticket{}) {

@@ -8,7 +8,7 @@ import (
 
 // Clients use only the leader, so the gateway reads at the other nodes itself. Periodic audits go to each node in
 // turn. Aimed reads go to the nodes that may have old data. Only live runs have aimed reads and markers, because
-// they would change the figures of stored simulations.
+// they would change the figures of stored simulations. With stale reads, simulations have markers too.
 
 // markers are the keys after those of the clients. Each is written once: just after a fault has begun, or at the
 // start of a run with restarts. A node that loses or misses this write cannot hide that behind later ones, as it
@@ -70,9 +70,12 @@ func (n *node) takesRequests() bool {
 
 // ask sends one of the gateway's own requests from outside the node's iteration. The watchdog does not wait for
 // the answer, because a correct node may drop a request during a fault and then have nothing to print.
-func (n *node) ask(now smr.Time, op command.Op, key uint32) {
+func (n *node) ask(now smr.Time, op command.Op, key uint32) { n.askFor(now, ticket{}, op, key) }
+
+// askFor is like ask, for a request whose answer goes to a client.
+func (n *node) askFor(now smr.Time, t ticket, op command.Op, key uint32) {
 	asked := n.asked
-	n.request(now, ticket{}, op, key)
+	n.request(now, t, op, key)
 	n.asked = asked
 	n.waker.Wake()
 }
@@ -87,7 +90,7 @@ func (c *Cluster) audit(now smr.Time, n *node, key uint32) {
 	if c.opts.Explore {
 		c.explore(now, n, key)
 	}
-	if c.markers.due && c.markers.count < maxMarkers && !c.opts.Simulated {
+	if c.markers.due && c.markers.count < maxMarkers && (!c.opts.Simulated || c.ObservedStale) {
 		c.markers.due = false
 		c.markers.count++
 		n.ask(now, command.Write, uint32(c.opts.Clients.Keys+c.markers.count))

@@ -157,7 +157,10 @@ func NewManual(o Options, d driver.Driver, network netsim.Network) (_ *Cluster, 
 		Clients: cluster.NewClients(&o.Options, d, o.Nodes),
 		opts:    o, driver: d, network: network, gateway: newGateway(&o), leadership: leadership{winners: map[uint64]winner{}},
 	}
-	c.Supervise, c.Observed = c.Err, client.NewLazyHistory(&o.Clients, o.Histories)
+	observed := o.Clients
+	observed.ReadMode = "" // Stale reads stay in the history, because the writes do not name the values that they replace.
+	c.Supervise, c.Observed = c.Err, client.NewLazyHistory(&observed, o.Histories)
+	c.ObservedStale = o.Clients.ReadMode == smr.ReadStale
 	c.reading.cluster, c.writing.cluster, c.blocked.cluster = c, c, c
 	parent, err := filepath.Abs(cmp.Or(o.Dir, os.TempDir())) // A node may change its directory.
 	if err != nil {

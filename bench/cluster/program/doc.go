@@ -13,6 +13,7 @@
 //	answers.go   the answers of nodes
 //	refusals.go  requests that had no effect, and when clients leave a node
 //	swaps.go     nodes without compare-and-set
+//	stale.go     nodes whose reads may be stale
 //	audit.go     the gateway's own reads during a run
 //	proof.go     the final write and reads
 //	terms.go     noticing that the term of a node has fallen

@@ -14,6 +14,7 @@ type gateway struct {
 	pending        map[uint64]request // by msg_id; a request stays here after its client has given up
 	oldest, last   uint64             // the range of those IDs
 	sent           map[ticket]uint64  // the last request of each unfinished command
+	staleGets      int                // the number of those commands that are stale reads
 	finished       [][2]command.Seen  // by session: its writes and its Gets
 	values         []uint64           // by key: the value that was last seen
 	stamp          smr.Time           // the last time in the history
@@ -52,6 +53,7 @@ type request struct {
 	term   uint64 // of the cluster, when it was sent
 
 	atFollower bool // it is an audit of a node that was a follower
+	settled    bool // it is a final read that must be current, even if other reads may be stale
 }
 
 // isAudit reports whether r is one of the gateway's own reads, or the write of a marker.
@@ -118,12 +120,18 @@ func (n *node) submit(now smr.Time, cmd *command.Command) {
 	earlier, repeated := c.sent[t]
 	switch r, open := c.pending[earlier]; {
 	case c.finished[cmd.Session][t.get].Has(cmd.Seq):
+		if c.isStaleGet(t) { // The clients try whether a nearer node is back.
+			n.askFor(now, t, cmd.Op, cmd.Key)
+		}
 	case !open || r.Op == command.Read:
 		if repeated && c.opts.Measured.Has(now) {
 			c.retries++
 		}
-		if len(c.sent) == 0 {
+		if !c.needsLeader() {
 			c.progress = now
+		}
+		if !repeated && c.isStaleGet(t) {
+			c.staleGets++
 		}
 		c.sent[t] = n.request(now, t, cmd.Op, cmd.Key)
 	case c.hopeless(now, &r):
@@ -131,9 +139,12 @@ func (n *node) submit(now smr.Time, cmd *command.Command) {
 	}
 }
 
+// needsLeader reports whether a client waits for a command other than a stale read.
+func (g *gateway) needsLeader() bool { return len(g.sent) > g.staleGets }
+
 // stalled reports whether the clients have waited for their retry timeout without any success.
 func (c *Cluster) stalled(now smr.Time) bool {
-	return len(c.sent) > 0 && now-c.progress > c.opts.Clients.RetryAfter
+	return c.needsLeader() && now-c.progress > c.opts.Clients.RetryAfter
 }
 
 // hopeless reports whether a client that wants to resend a write should give up on it. An inferred change

@@ -64,7 +64,8 @@ type incarnation struct {
 	probeAt     smr.Time // the earliest time of its next probe
 	audit       uint32   // the key that it is to be asked for; 0 if there is none
 	aim         aim
-	rejected    bool // it has rejected a request, and the clients do not know yet
+	readsUntil  smr.Time // until then, it is taken to serve stale reads
+	rejected    bool     // it has rejected a request, and the clients do not know yet
 
 	reportsStatus bool // it has declared [Status]
 	traffic

@@ -32,6 +32,7 @@ func (c *Cluster) Stop() *cluster.Outcome {
 	c.reportLeaders(o)
 	c.reportErrors(o)
 	c.reportSwaps(o)
+	c.reportStale(o)
 	c.reportRefusals(o)
 	if text := c.PartialExtensions(); text != "" {
 		o.Warn(result.WarnOther, text)

@@ -13,13 +13,14 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// finalProof is the state of the final proof. It writes key 0, and then reads the written keys at every node.
+// finalProof is the state of the final proof. It writes [Cluster.finalKey], and then reads the written keys at every node.
 type finalProof struct {
 	cluster.Proof
 	after     uint64 // its requests have a higher msg_id
 	events    uint64 // of the simulator when it began
 	writtenAt smr.Time
 	succeeded int
+	latest    map[uint32]uint64 // with stale reads: the highest acknowledged value of each key
 }
 
 // readBack is the progress of the final proof at one node.
@@ -28,6 +29,8 @@ type readBack struct {
 	waiting int      // the reads of the last batch that have not succeeded
 	retryAt smr.Time // when the next request is sent even if some are waiting
 	last    reply
+
+	settlesAt smr.Time // with stale reads: when its values must be current; 0 until it has returned the final write
 }
 
 // reply is how a node has answered a read of the final proof.
@@ -38,6 +41,7 @@ const (
 	replyServed
 	replyRefused // with a definite error
 	replyFailed  // with another error
+	replyBehind  // with a value that may be stale
 )
 
 const (
@@ -90,6 +94,10 @@ func (c *Cluster) beginProof() {
 	withValue := lists.Count(c.values, func(value uint64) bool { return value != 0 })
 	p.Keys = len(keys)
 	p.AllKeys = max(len(written), withValue) + c.markers.count
+	if c.ObservedStale {
+		p.latest = c.latestWrites()
+		keys = slices.Insert(keys, 0, c.finalKey())
+	}
 	for _, n := range running {
 		n.final = &readBack{unread: slices.Clone(keys)}
 	}
@@ -111,7 +119,7 @@ func (n *node) sendFinal(now smr.Time) {
 	if !c.proof.Written {
 		if n.status.Role == smr.Leader || !c.Uses(Status) {
 			f.waiting = 1
-			n.ask(now, command.Write, 0)
+			n.ask(now, command.Write, c.finalKey())
 		}
 		return
 	}
@@ -122,6 +130,17 @@ func (n *node) sendFinal(now smr.Time) {
 	f.waiting = min(size, len(f.unread))
 	for _, key := range f.unread[:f.waiting] {
 		n.ask(now, command.Read, key)
+	}
+}
+
+// finalAnswered handles an answer to a request of the proof that is not an error.
+func (n *node) finalAnswered(r *request) {
+	c := n.cluster
+	mayBeStale := c.ObservedStale && r.Op == command.Read
+	r.settled = mayBeStale && r.to.settles(r)
+	n.observe(r)
+	if r.settled || !mayBeStale {
+		c.finalSucceeded(r)
 	}
 }
 
@@ -138,7 +157,7 @@ func (c *Cluster) finalSucceeded(r *request) {
 				n.final.waiting = 0
 			}
 		}
-	case slices.Contains(f.unread, r.Key):
+	case r.Op == command.Read && slices.Contains(f.unread, r.Key):
 		p.succeeded++
 		f.unread = slices.DeleteFunc(f.unread, func(key uint32) bool { return key == r.Key })
 		f.waiting = max(f.waiting-1, 0)

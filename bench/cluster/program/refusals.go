@@ -37,6 +37,8 @@ func (n *node) reject(now smr.Time, r *request) {
 	}
 	switch {
 	case c.sent[r.ticket] != r.ID: // No client waits for it.
+	case c.isStaleGet(r.ticket):
+		r.to.rejectStaleGet(now, r)
 	case !c.Uses(Status):
 		r.to.respond(r, command.Deferred)
 		c.searchIfDue(now, r)

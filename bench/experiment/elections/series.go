@@ -38,6 +38,9 @@ func seriesConfig(c *Config, p *smr.Protocol) bench.Config {
 		in = in.With("start", fmt.Sprintf("%s:%d", config.SystemName(p), c.Nodes))
 	} else {
 		in = in.With("exec", p.Command, "read-ratio", "0%", "keys", "100")
+		if p.ServesReads(smr.ReadStale) {
+			in = in.With("read-mode", string(smr.ReadStale))
+		}
 	}
 	run, _ := in.Resolve() // Only the number of servers can be invalid, and then the run does not pass validation.
 	run.Nodes, run.Network, run.Seed, run.Duration = c.Nodes, c.Network, c.Seed, seriesLength+c.GiveUp

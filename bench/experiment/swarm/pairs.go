@@ -67,7 +67,7 @@ func features(p *smr.Protocol, c *Case, o *Outcome) (all []feature) {
 	add("blocking syncs", core && Pause.suits(p), c.Storage.Blocking)
 	add(database, core && Loss.suits(p), c.Storage.Database > 0)
 	for _, mode := range smr.ReadModes() {
-		all = append(all, feature{string(mode) + " reads", mode, supports(p, capability.Reads(mode)), c.KeyValue.ReadMode == mode})
+		all = append(all, feature{string(mode) + " reads", mode, core && supports(p, capability.Reads(mode)), c.KeyValue.ReadMode == mode})
 	}
 	for _, k := range Kinds {
 		add(string(k), k.suits(p), o.Faults[k] > 0)

@@ -77,6 +77,9 @@ func (d *drawer) fitProgram(p *smr.Protocol) {
 func (r *run) programOptions() program.Options {
 	base := r.options()
 	o := program.Options{Options: base.Options, Hardware: base.Hardware, Simulated: true, NeedsTimers: true, Audit: 2}
+	if r.protocol.ServesReads(smr.ReadStale) {
+		o.Clients.ReadMode = smr.ReadStale
+	}
 	o.Histories = programInputs
 	o.Pool = r.runner.Pool
 	o.Journal = r.runner.journal
@@ -143,7 +146,11 @@ func (r *run) prove() error {
 		_, done := r.program.Prove()
 		return done
 	}
-	if _, err := r.await(r.cluster.Now()+r.patience(), done); err != nil {
+	limit := r.patience()
+	if r.program.ObservedStale { // The nodes must also catch up and settle.
+		limit += limit + program.SettleElections*smr.Time(r.ElectionMax)
+	}
+	if _, err := r.await(r.cluster.Now()+limit, done); err != nil {
 		return err
 	}
 	if failure := r.program.Proof().Failure(); failure != "" {

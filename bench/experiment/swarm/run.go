@@ -502,6 +502,10 @@ func (r *run) differ(d check.Divergence) {
 // checkOrder fails if one of the clients' operations cannot be linearized. misfit may be nil.
 func (r *run) checkOrder(misfit *check.Misfit, operations uint64) {
 	if r.out.Misfit = misfit; misfit != nil {
-		r.fail(invariant.Linearizable, smr.None, "no order of the %d operations explains what the clients saw", operations)
+		advice := ""
+		if r.program != nil {
+			advice = r.program.StaleAdvice(misfit)
+		}
+		r.fail(invariant.Linearizable, smr.None, "no order of the %d operations explains what the clients saw%s", operations, advice)
 	}
 }

@@ -71,7 +71,7 @@ func (m *Misfit) last(n int) (start uint64, kept []Operation) {
 		case wrote && !o.OnlyReads():
 			shown[o.ID] = true
 			kept = append(kept, o)
-		case found && o.Return >= 0 && !o.writes():
+		case found && o.Return >= 0 && !o.writes() && !o.Stale:
 			kept = append(kept, o)
 		}
 	}

@@ -73,7 +73,7 @@ func (m *Misfit) Why() string {
 // that had been replaced before it started. Otherwise it returns "".
 func (m *Misfit) StaleRead() string {
 	odd := &m.Operations[m.At]
-	if !odd.OnlyReads() {
+	if !odd.OnlyReads() || odd.Stale {
 		return ""
 	}
 	version := "version " + ValueName(odd.Found)

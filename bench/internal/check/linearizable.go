@@ -17,6 +17,7 @@ type Operation struct {
 	Node         smr.NodeID // that answered, or was asked if none did; None if that is unknown
 	ID           uint64
 	Op           command.Op
+	Stale        bool   // it is a read that may return any value that its key has had; [Stream] does not support it
 	Expect       uint64 // of a compare-and-swap
 	Call, Return int64  // ns
 	Found        uint64
@@ -150,6 +151,8 @@ func (h *History) order() (order []value, ok bool) {
 				open[value{o.Key, o.ID}] = o
 			}
 		case o.Mismatched():
+		case o.Stale:
+			v.all[v.of(o.Key, o.Found)].reads.add(span{always, o.Return})
 		case o.Found == Unreported:
 			w := v.of(o.Key, o.ID)
 			v.all[w].written, v.all[w].first, v.all[w].write = true, true, span{o.Call, o.Return}

@@ -12,7 +12,7 @@ import (
 func (h *History) LostWrite(m *Misfit) string {
 	odd := &m.Operations[m.At]
 	nodeIsUnknown := odd.Node == 0
-	if odd.Found == Unreported || nodeIsUnknown && odd.Found != 0 {
+	if odd.Stale || odd.Found == Unreported || nodeIsUnknown && odd.Found != 0 {
 		return ""
 	}
 	var lost *Operation
@@ -30,7 +30,7 @@ func (h *History) LostWrite(m *Misfit) string {
 	absent := map[uint32]bool{}
 	changed, confirmed := false, false
 	for _, o := range h.Operations {
-		if o.Return < odd.Return {
+		if o.Return < odd.Return || o.Stale && !others[o.Found] {
 			continue
 		}
 		sameKey := o.Key == odd.Key

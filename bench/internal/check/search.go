@@ -22,7 +22,7 @@ func (h *History) search() bool {
 		}
 	}
 	for _, o := range h.Operations {
-		if all, ok := keys[o.Key]; ok && len(all) <= maxSearched && (o.Return >= 0 || !o.OnlyReads()) {
+		if all, ok := keys[o.Key]; ok && !o.Stale && len(all) <= maxSearched && (o.Return >= 0 || !o.OnlyReads()) {
 			keys[o.Key] = append(all, o)
 		}
 	}

@@ -58,7 +58,7 @@ func (m *Misfit) Contradicted() (earlier []*Operation) {
 	for i := range m.Operations {
 		w := &m.Operations[i]
 		isNewer := source == nil || w.Call > source.Call
-		if w.wrote() && w.Return < odd.Call && isNewer {
+		if w.wrote() && w.Return < odd.Call && isNewer && !odd.Stale {
 			missed = append(missed, i)
 		}
 	}

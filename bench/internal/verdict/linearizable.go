@@ -34,6 +34,8 @@ func (r *Run) checkLinearizable() result.Check {
 	}
 	if stale := r.Clients.StaleReads(); stale != nil {
 		r.exemptReads(&c, stale)
+	} else if r.Clients.ObservedStale {
+		c.scope = "apart from stale reads: " + c.scope
 	}
 	switch {
 	case c.misfit != nil:
@@ -131,6 +133,7 @@ func (r *Run) explainMisfit(covered *coverage) result.Check {
 	if o.OnlyReads() {
 		c.Detail += r.Lease.cause(smr.Time(o.Return) - r.From)
 	}
+	c.Detail += r.Clients.StaleAdvice(odd)
 	path, err := r.Explain(check.DiagramFile, odd.Draw)
 	if err != nil {
 		c.Detail += fmt.Sprintf(" (could not write the diagram: %v)", err)
