@@ -29,6 +29,8 @@ func TestMain(m *testing.M) {
 	switch {
 	case len(os.Args) > 1 && os.Args[1] == "node":
 		serve(os.Args[2:])
+	case len(os.Args) > 1 && os.Args[1] == "store":
+		serveStore(os.Args[2:])
 	case len(os.Args) > 1 && os.Args[1] == "tcp":
 		serveTCP(os.Args[2], os.Args[3], os.Args[4])
 	case len(os.Args) > 1 && os.Args[1] == "run":

@@ -17,10 +17,10 @@ func TestFisher(t *testing.T) {
 		old, now failures
 		want     float64
 	}{
-		{failures{0, 4}, failures{4, 4}, 1.0 / 70},
-		{failures{1, 4}, failures{3, 4}, 17.0 / 70},
-		{failures{3, 4}, failures{0, 4}, 1},
-		{failures{0, 0}, failures{0, 0}, 1},
+		{failures{failed: 0, offered: 4}, failures{failed: 4, offered: 4}, 1.0 / 70},
+		{failures{failed: 1, offered: 4}, failures{failed: 3, offered: 4}, 17.0 / 70},
+		{failures{failed: 3, offered: 4}, failures{failed: 0, offered: 4}, 1},
+		{failures{failed: 0, offered: 0}, failures{failed: 0, offered: 0}, 1},
 	} {
 		if got := fisher(c.old, c.now); math.Abs(got-c.want) > 1e-9 {
 			t.Errorf("%v against %v: got %v, want %v", c.now, c.old, got, c.want)
