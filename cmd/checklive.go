@@ -38,6 +38,7 @@ func liveFlags() config.Settings {
 		flag("nodes", "number of nodes in every case, 3 to 9", "3 to 5"),
 		flag("election-timeout", "range of the nodes' election timeouts, to which the faults are scaled", "10 to 20 heartbeats"),
 		flag("heartbeat", "interval between the leader's heartbeats", "30ms, or a tenth of the shortest --election-timeout"),
+		flag("size", "size of the values, as in run", "8B with --exec, and otherwise 256B"),
 		flag("maelstrom", "use Maelstrom's exact message format", ""),
 	}
 }
@@ -46,7 +47,7 @@ func liveFlags() config.Settings {
 func (k *checking) liveSettings() config.Settings {
 	network := config.Setting{
 		Name: "network", Group: "Real time", FlagOnly: true, Var: &k.network,
-		Help:    "run the nodes of --exec in simulated time (sim) or in real time (inproc); --nodes, --maelstrom and the timer flags imply inproc",
+		Help:    "run the nodes of --exec in simulated time (sim) or in real time (inproc); --nodes, --size, --maelstrom and the timer flags imply inproc",
 		Choices: []string{config.NetworkSim, config.NetworkInproc},
 		Example: config.NetworkInproc, DefaultHelp: "sim if the nodes support it",
 	}

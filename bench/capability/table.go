@@ -118,9 +118,9 @@ var (
 
 // The workload and the state machine.
 var (
-	// Payloads are commands of any size and content, with or without a key.
+	// Payloads are commands of any content, with or without a key.
 	Payloads = define(Cores|Library|External,
-		refused(Programs, "supports only operations on keys, with integer values of 8B"))
+		refused(Programs, "supports only operations on keys, with values that consbench chooses"))
 
 	ManualProposals = define(Simulation,
 		refused(liveCores, "cannot propose a value at an exact time").instead(useSimulation),

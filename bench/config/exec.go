@@ -33,6 +33,12 @@ var ErrNoProgram = errors.New("exec needs --exec COMMAND on the command line; co
 // execSize is the size in bytes of a value in the node protocol, which is an integer.
 const execSize = 8
 
+// maxExecSize is the size of the largest value of a program. A line of the node protocol has room for several.
+const maxExecSize = 1 << 20
+
+// NeedsSizedValues reports whether a program gets strings of --size bytes instead of integers.
+func (c *Config) NeedsSizedValues() bool { return c.Size != execSize || c.Sizes != "" }
+
 // execReadRatio is the default share of reads with --read-mode. The keys of a program are absent until clients write them.
 const execReadRatio = 0.5
 
@@ -80,6 +86,10 @@ func (c *Config) validateExec(v *validation) {
 		return
 	}
 	v.refuse(c.Elsewhere(), "system", "with --exec, an external cluster needs another network; run the two separately")
+	v.refuse(c.SmallestSize() < execSize || c.Size > maxExecSize, "size",
+		"%s is out of range for --exec: use %v to %v", c.SizeText(), workload.Size(execSize), workload.Size(maxExecSize))
+	v.refuse(c.Maelstrom && c.NeedsSizedValues(), "size",
+		"needs an extension that Maelstrom's init does not offer; use --size 8B or remove --maelstrom")
 	v.refuse(c.Maelstrom && c.Network == NetworkSim, "maelstrom",
 		"with --exec, simulation needs an extension that Maelstrom's init does not offer; use --network inproc")
 }

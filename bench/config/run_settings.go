@@ -385,7 +385,7 @@ var RunSettings = slices.Concat(Settings{execSetting, maelstromSetting}, service
 		Help:    "payload size of each command: one size, a range such as 100B-4KiB, or weighted sizes such as 200B=95%,50KiB=5%",
 		Example: "256B", Default: "256B", DefaultHelp: "256B; with --mix, 1000B; with --payload name, 16B",
 		Field:  func(c *Config) any { return sizeValue{c} },
-		Needs:  []Need{{Capability: capability.Payloads, When: func(c *Config) bool { return c.Size != execSize || c.Sizes != "" }}},
+		Needs:  needsNothing,
 		Derive: defaultSize,
 	},
 	{

@@ -42,6 +42,7 @@ type options struct {
 	ElectionMin time.Duration     `json:"election_min"`
 	PreVote     bool              `json:"pre_vote"`
 	Batch       int               `json:"batch"`
+	ValueSize   int               `json:"value_size"`
 }
 
 // node is one server.
@@ -66,7 +67,7 @@ func run(direct bool) error {
 	if err := input.Decode(&first); err != nil {
 		return err
 	}
-	n := &node{id: first.Body.NodeID, store: store{values: map[uint64]uint64{}}}
+	n := &node{id: first.Body.NodeID, store: store{values: map[uint64]value{}}}
 	opts, network := first.Body.Options, "proxy"
 	if direct {
 		network = "transport"
@@ -79,7 +80,11 @@ func run(direct bool) error {
 	if err := n.start(first.Body.NodeIDs, opts, status); err != nil {
 		return fmt.Errorf("cannot start: %v", err)
 	}
-	n.send(first.Src, answer{Type: "init_ok", InReplyTo: first.Body.MsgID, Extensions: []string{"data_dir", "status", network}})
+	extensions := []string{"data_dir", "status", network}
+	if opts.ValueSize > 0 {
+		extensions = append(extensions, "sized_values")
+	}
+	n.send(first.Src, answer{Type: "init_ok", InReplyTo: first.Body.MsgID, Extensions: extensions})
 	status.start()
 	for {
 		var m message[request]

@@ -8,21 +8,24 @@ import (
 	"github.com/hashicorp/raft"
 )
 
+// value is a number, or a string with the extension sized_values.
+type value any
+
 // request is a read, a write or a compare-and-swap. Its JSON is also the content of a log entry.
 type request struct {
 	Type  string `json:"type"`
 	MsgID uint64 `json:"msg_id"`
 	Key   uint64 `json:"key"`
-	Value uint64 `json:"value,omitempty"`
-	From  uint64 `json:"from,omitempty"`
-	To    uint64 `json:"to,omitempty"`
+	Value value  `json:"value,omitempty"`
+	From  value  `json:"from,omitempty"`
+	To    value  `json:"to,omitempty"`
 }
 
 // answer is the body of a message to a client.
 type answer struct {
 	Type       string   `json:"type"`
 	InReplyTo  uint64   `json:"in_reply_to"`
-	Value      *uint64  `json:"value,omitempty"`
+	Value      *value   `json:"value,omitempty"`
 	Code       int      `json:"code,omitempty"`
 	Text       string   `json:"text,omitempty"`
 	Extensions []string `json:"extensions,omitempty"`
@@ -41,7 +44,7 @@ const (
 func failure(code int, text string) answer { return answer{Type: "error", Code: code, Text: text} }
 
 // store is the state machine. It needs no lock, because the library never calls its methods concurrently.
-type store struct{ values map[uint64]uint64 }
+type store struct{ values map[uint64]value }
 
 // Apply implements [raft.FSM]. It returns an answer.
 func (s *store) Apply(entry *raft.Log) any {

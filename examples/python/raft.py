@@ -22,6 +22,7 @@ Entry = list[Any]  # [term, client, request], as JSON has no tuples
 Role = Literal["follower", "candidate", "leader"]
 
 EXTENSIONS = ["data_dir", "status", "timers", "simulation", "reuse"]
+BATCH_BYTES = 1 << 20  # This keeps a message with large values within the limit of a line.
 MS = 1_000_000  # All times are in nanoseconds.
 encode = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
 
@@ -95,11 +96,13 @@ class Node:
         self.timeouts = options.get("election_min", 150 * MS), options.get("election_max", 300 * MS)
         self.heartbeat: int = options.get("heartbeat", 50 * MS)
         self.batch: int = options.get("batch", 64)
+        if "value_size" in options:
+            self.batch = max(1, min(self.batch, BATCH_BYTES // options["value_size"]))
         self.now, self.random = now, random.Random(options.get("seed"))
         self.storage = Storage(options.get("data_dir"), options.get("fsync", False))
         self.log = self.storage.log
         self.commit = 0
-        self.values: dict[int, int] = {}
+        self.values: dict[int, int | str] = {}
         self.votes: set[str] = set()
         self.next: dict[str, int] = {}
         self.match: dict[str, int] = {}
@@ -111,6 +114,8 @@ class Node:
         answer: Json = {"type": "init_ok"}
         if options:
             answer["extensions"] = EXTENSIONS
+        if "value_size" in options:
+            answer["extensions"] = EXTENSIONS + ["sized_values"]
         self.reply(init["src"], body, answer)
         self.flush()
         self.become("follower", None)

@@ -40,9 +40,8 @@ func (n *node) answered(now smr.Time, m *message) error {
 	code, _ := m.integer("code")
 	switch succeeded := m.is(successes[r.Op]); {
 	case succeeded && r.Op == command.Read:
-		r.Found, ok = m.integer("value")
-		if !ok && m.field("value") != nil {
-			return errors.New("a value that is not a number that consbench could have written")
+		if err := n.readValue(now, &r, m); err != nil {
+			return err
 		}
 	case succeeded && r.Op == command.CompareAndSwap:
 		r.Found = r.Expect
@@ -104,6 +103,7 @@ func (n *node) giveUp(r *request) {
 func (n *node) observe(r *request) {
 	switch c := n.cluster; {
 	case r.Key == 0 || r.Key == c.finalKey():
+	case r.damaged: // It has no version; see [Cluster.reportValues].
 	case c.isMarker(r.Key) || c.isFinal(r):
 		o := r.Checked(0)
 		o.Node = n.id
@@ -139,8 +139,11 @@ func (n *node) acknowledge(r *request) {
 		return
 	}
 	mayBeStale := c.ObservedStale && r.Op == command.Read
-	if value != check.Unreported && !mayBeStale {
+	if value != check.Unreported && !mayBeStale && !r.damaged {
 		c.values[r.Key] = value
+		if c.sized != nil {
+			c.sized.lengths[r.Key] = r.size
+		}
 	}
 	if r.ticket != (ticket{}) {
 		c.progress = r.Return
@@ -180,8 +183,9 @@ func (n *node) respond(r *request, status command.Status) {
 	c, cmd := n.cluster, command.Named(r.ticket.id)
 	if r.ticket.get == 1 && status == command.Done {
 		// The client verifies a value that only the history knows, so it gets the initial one.
-		command.PutInitial(c.value, r.Key)
-		c.answer = command.AppendValue(c.answer[:0], uint32(n.id), cmd.Session, cmd.Seq, 0, c.value)
+		value := c.value[:c.opts.Clients.InitialSize(0, r.Key)]
+		command.PutInitial(value, r.Key)
+		c.answer = command.AppendValue(c.answer[:0], uint32(n.id), cmd.Session, cmd.Seq, 0, value)
 	} else {
 		a := command.Answer{Status: status, From: uint32(n.id), Session: cmd.Session, Seq: cmd.Seq, Result: uint64(r.ticket.get)}
 		c.answer = a.Append(c.answer[:0])

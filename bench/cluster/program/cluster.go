@@ -42,6 +42,9 @@ type Options struct {
 	Dir       string     // the parent of the data directories; empty means the system's temporary directory
 	First     smr.NodeID // the node that gets to campaign before the others start; may be None
 
+	// SmallestValue is the size of the smallest value in bytes, or 0 if the values are integers; see [SizedValues].
+	SmallestValue int
+
 	// Audit is the number of acknowledged writes after which the last one's key is read at another node.
 	// Clients use only the leader, so they would not notice stale reads elsewhere. Each new leader is
 	// asked for that key too, because the last write is the most likely one to be lost.
@@ -244,6 +247,8 @@ func (c *Cluster) declare(id smr.NodeID, body []byte) error {
 		c.refuse(lacks+"its elections cannot be observed; use --network inproc to measure only the first commit", Status)
 	case o.NeedsTimers && !c.Uses(Timers):
 		c.refuse(lacks+"it would ignore the timeouts on which this command relies", Timers)
+	case c.sized != nil && !c.Uses(SizedValues):
+		c.refuse("%w", ErrNoSizedValues)
 	case o.NeedsRestarts && !c.Uses(DataDir):
 		c.refuse("--fault: "+lacks+"a restart would lose its log; use a pause, such as 'pause leader at 2s for 1s', or a lasting crash, such as 'crash leader at 2s'", DataDir)
 	case c.Uses(Transport) || c.Uses(Proxy):

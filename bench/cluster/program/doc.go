@@ -14,6 +14,7 @@
 //	refusals.go  requests that had no effect, and when clients leave a node
 //	swaps.go     nodes without compare-and-set
 //	stale.go     nodes whose reads may be stale
+//	values.go    values of any size
 //	audit.go     the gateway's own reads during a run
 //	proof.go     the final write and reads
 //	terms.go     noticing that the term of a node has fallen

@@ -27,6 +27,7 @@ type gateway struct {
 	failed         errorAnswers
 	rejectedWrites []check.Operation // see [cluster.Outcome.Rejected]
 	markers        markers
+	sized          *sizedValues // nil if the values are integers
 	swaps          swaps
 	proof          *finalProof // nil until it begins
 
@@ -51,8 +52,10 @@ type request struct {
 	to     *node
 	life   int    // of that node
 	term   uint64 // of the cluster, when it was sent
+	size   int    // of the value that it writes or has read; 0 if the values are integers
 
 	atFollower bool // it is an audit of a node that was a follower
+	damaged    bool // it has read bytes that no request wrote
 	settled    bool // it is a final read that must be current, even if other reads may be stale
 }
 
@@ -66,6 +69,7 @@ func newGateway(o *Options) gateway {
 	return gateway{
 		pending: map[uint64]request{}, sent: map[ticket]uint64{}, last: initID, markers: markers{due: o.NeedsRestarts},
 		finished: make([][2]command.Seen, o.Replica.Sessions), values: make([]uint64, o.Clients.Keys+1), value: make([]byte, o.Clients.Size),
+		sized: newSizedValues(o),
 	}
 }
 
@@ -171,12 +175,15 @@ func (n *node) request(now smr.Time, t ticket, op command.Op, key uint32) uint64
 	}
 	b := append(append(c.body[:0], `{"type":"`...), op.String()...)
 	b = appendNumber(appendNumber(b, `","msg_id":`, r.ID), `,"key":`, uint64(key))
+	var seenSize int
+	r.size, seenSize = c.valueSizes(&r)
 	switch op {
 	case command.Write:
-		b = appendNumber(b, `,"value":`, r.ID)
+		b = c.sized.appendValue(b, `,"value":`, r.ID, r.size)
 	case command.CompareAndSwap:
 		r.Expect = c.values[key]
-		b = appendNumber(appendNumber(b, `,"from":`, r.Expect), `,"to":`, r.ID)
+		b = c.sized.appendValue(b, `,"from":`, r.Expect, seenSize)
+		b = c.sized.appendValue(b, `,"to":`, r.ID, r.size)
 	}
 	c.body, c.name = append(b, '}'), appendNumber(c.name[:0], "c", uint64(r.Session))
 	n.note("is asked ", c.body)

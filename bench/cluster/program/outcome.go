@@ -13,7 +13,7 @@ import (
 
 // Stop implements [cluster.System].
 func (c *Cluster) Stop() *cluster.Outcome {
-	o := &cluster.Outcome{Proof: c.Proof()}
+	o := &cluster.Outcome{Proof: c.Proof(), ViolatedAt: map[string]smr.Time{}}
 	c.end()
 	o.Rejected = c.rejectedWrites
 	c.forget(0)
@@ -33,6 +33,7 @@ func (c *Cluster) Stop() *cluster.Outcome {
 	c.reportErrors(o)
 	c.reportSwaps(o)
 	c.reportStale(o)
+	c.reportValues(o)
 	c.reportRefusals(o)
 	if text := c.PartialExtensions(); text != "" {
 		o.Warn(result.WarnOther, text)
@@ -78,7 +79,7 @@ func (c *Cluster) reportLeaders(o *cluster.Outcome) {
 	o.Checks = append(o.Checks, result.Check{Name: name, OK: c.rivalry == "", Detail: detail})
 	if c.rivalry != "" {
 		o.ContradictedAt = map[string]smr.Time{name: c.rivalAt[0]}
-		o.ViolatedAt = map[string]smr.Time{name: c.rivalAt[1]}
+		o.ViolatedAt[name] = c.rivalAt[1]
 	}
 	for _, n := range c.nodes {
 		o.Elections = append(o.Elections, &n.events)

@@ -9,7 +9,7 @@ import (
 
 // dispensable lists the extensions that consbench can ignore in a node that declares them. The others
 // change the route of the node's messages, so delays, faults and counts would apply to only some links.
-var dispensable = []Extension{DataDir, Status, Timers, Simulation, Reuse}
+var dispensable = []Extension{DataDir, Status, Timers, Simulation, Reuse, SizedValues}
 
 // agree reduces the extensions of the cluster to those that n has declared too. Its error describes them.
 func (c *Cluster) agree(n *node, declared []Extension) error {

@@ -180,8 +180,14 @@ func (s *store) request(src string, b storeBody) {
 		reply(0, storeBody{Type: "read_ok", Value: json.RawMessage("999999")})
 	default:
 		delay := s.delay(isRead)
+		if s.has("weighs") {
+			delay = time.Duration(len(b.Value)+len(b.To)) * time.Microsecond
+		}
 		if ofClient && s.log != nil {
 			fmt.Fprintln(s.log, b.Type, int64(delay))
+			if b.Type != "read" {
+				fmt.Fprintln(s.log, "size", len(b.Value)+len(b.To)-len(`""`))
+			}
 		}
 		reply(delay, s.execute(b))
 	}
@@ -204,7 +210,7 @@ func (s *store) execute(b storeBody) storeBody {
 	case value == nil:
 		return storeBody{Type: "error", Code: 20}
 	case b.Type == "read":
-		return storeBody{Type: "read_ok", Value: value}
+		return storeBody{Type: "read_ok", Value: s.damage(value)}
 	case !slices.Equal(value, b.From):
 		return storeBody{Type: "error", Code: 22}
 	default:
@@ -221,4 +227,16 @@ func (s *store) execute(b storeBody) storeBody {
 		}
 	}
 	return storeBody{Type: b.Type + "_ok"}
+}
+
+// damage returns a stored string as a read returns it.
+func (s *store) damage(value json.RawMessage) json.RawMessage {
+	value = slices.Clone(value)
+	switch last := len(value) - 2; {
+	case s.has("flips"):
+		value[last] ^= 'a' - 'A'
+	case s.has("truncates") && last > 100:
+		value = append(value[:101], '"')
+	}
+	return value
 }

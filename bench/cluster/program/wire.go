@@ -144,16 +144,17 @@ type Extension string
 
 // The extensions; see docs/node-protocol.md.
 const (
-	DataDir    Extension = "data_dir"
-	Status     Extension = "status"
-	Timers     Extension = "timers"
-	Transport  Extension = "transport"
-	Proxy      Extension = "proxy"
-	Simulation Extension = "simulation"
-	Reuse      Extension = "reuse"
+	DataDir     Extension = "data_dir"
+	Status      Extension = "status"
+	Timers      Extension = "timers"
+	Transport   Extension = "transport"
+	Proxy       Extension = "proxy"
+	Simulation  Extension = "simulation"
+	Reuse       Extension = "reuse"
+	SizedValues Extension = "sized_values"
 )
 
-var allExtensions = []Extension{DataDir, Status, Timers, Transport, Proxy, Simulation, Reuse}
+var allExtensions = []Extension{DataDir, Status, Timers, Transport, Proxy, Simulation, Reuse, SizedValues}
 
 // initID is the msg_id of init. Requests are numbered after it.
 const initID = 1
@@ -167,6 +168,9 @@ func (n *node) initBody() []byte {
 		"seed":         rand.NewPCG(core.Seed, uint64(n.id)<<32|uint64(n.life)).Uint64() >> 11,
 		"election_min": core.ElectionMin, "election_max": core.ElectionMax, "heartbeat": core.Heartbeat,
 		"batch": o.Replica.Batch, "pre_vote": core.PreVote, "check_quorum": core.CheckQuorum,
+	}
+	if n.cluster.sized != nil {
+		offer["value_size"] = o.Clients.Size
 	}
 	var names []string
 	for _, id := range core.Peers {

@@ -44,6 +44,9 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 		Maelstrom: c.Maelstrom, Disks: run.diskControl(),
 	}
 	o.Record = run.Evidence.Record
+	if c.NeedsSizedValues() {
+		o.SmallestValue = c.SmallestSize()
+	}
 	o.NeedsCallers = run.linksDiffer()
 	if c.Loss > 0 {
 		o.NeedsMessages = "--loss"

@@ -26,7 +26,7 @@ func (r *Run) checkValues() []result.Check {
 		}
 	}
 	switch {
-	case !reads || r.Clients.Observed != nil: // The values of such a backend are only versions.
+	case !reads || r.Clients.Observed != nil: // Such a backend verifies its own values.
 		return nil
 	case wrong == 0:
 		return []result.Check{passed(name, "in the whole run, %s reads returned exactly the bytes of their version", workload.Count(checked))}

@@ -30,7 +30,7 @@ type Case struct {
 
 // caseSettings lists the settings that a case may have. None of them starts a program or names a server.
 var caseSettings = []string{
-	"nodes", "duration", "rate", "keys", "batch", "delay", "jitter", "storage",
+	"nodes", "duration", "rate", "keys", "batch", "delay", "jitter", "storage", "size",
 	"election-timeout", "heartbeat", "pre-vote", "check-quorum",
 }
 

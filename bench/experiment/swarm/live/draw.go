@@ -26,6 +26,10 @@ func (s *Search) newCase(seed uint64) *Case {
 	for _, name := range []string{"nodes", "election-timeout", "heartbeat"} {
 		settings[name] = config.RunSettings.Find(name).Value(&s.Base).String()
 	}
+	usual, _ := config.NewInput(config.RunSettings).With("exec", s.Base.Exec).Resolve()
+	if size := s.Base.SizeText(); size != usual.SizeText() {
+		settings["size"] = size
+	}
 	if !s.Base.PreVote {
 		settings["pre-vote"] = "false"
 	}
