@@ -208,7 +208,7 @@ func (n *node) simulatedTurn(now smr.Time) (wake smr.Time, err error) {
 		n.write(now, []byte(harness), []byte(`{"type":"tick"}`))
 	}
 	n.stepAt.Store(int64(now))
-	n.output, err = n.process.exchange(n.input, n.output[:0], last)
+	n.output, err = n.process.exchange(n.input, n.output[:0], last, maxOutput+n.cluster.sized.allowance())
 	if n.cluster.opts.Pool == nil {
 		n.process.stderrPipe.flush()
 	}

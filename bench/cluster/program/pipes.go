@@ -29,8 +29,8 @@ const patience = 10 * time.Second
 const smallestPipe = 4096
 
 // exchange writes one step of input in simulation, and appends the node's lines to output, up to and
-// including the first one whose type is last.
-func (p *process) exchange(input, output []byte, last string) ([]byte, error) {
+// including the first one whose type is last. They may have up to limit bytes.
+func (p *process) exchange(input, output []byte, last string, limit int) ([]byte, error) {
 	_ = p.stdout.SetReadDeadline(time.Now().Add(patience))
 	_ = p.stdin.SetWriteDeadline(time.Now().Add(patience))
 	if len(input) > smallestPipe { // The node may fill stdout before it has read everything.
@@ -43,8 +43,8 @@ func (p *process) exchange(input, output []byte, last string) ([]byte, error) {
 	for p.lines.Scan() {
 		line := p.lines.Bytes()
 		output = append(append(output, line...), '\n')
-		if len(output) > maxOutput {
-			return nil, fmt.Errorf("floods: it printed more than %v without %s", workload.Size(maxOutput), last)
+		if len(output) > limit {
+			return nil, fmt.Errorf("floods: it printed more than %v without %s", workload.Size(limit), last)
 		}
 		if last == "init_ok" {
 			if m, err := parse(line); err != nil || number('c', m.dest) > 0 {

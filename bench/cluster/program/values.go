@@ -47,6 +47,16 @@ func newSizedValues(o *Options) *sizedValues {
 	return &sizedValues{letters: letters, smallest: o.SmallestValue, largest: o.Clients.Size, lengths: make([]int, o.Clients.Keys+1)}
 }
 
+// allowance returns the further bytes that a node may print in one simulated step, because it passes the values of all
+// open requests to its peers. s is nil if the values are integers.
+func (s *sizedValues) allowance() int {
+	const values, most = 4096, 256 << 20
+	if s == nil {
+		return 0
+	}
+	return values * min(s.largest, most/values)
+}
+
 // appendText appends the value of a write, without quotes. It exceeds size only if id has more digits.
 func (s *sizedValues) appendText(dst []byte, id uint64, size int) []byte {
 	end := len(dst) + size
