@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench"
+	nodes "github.com/consbench/consbench/bench/cluster/program"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/config/scenario"
 	"github.com/consbench/consbench/bench/experiment/compare"
@@ -25,6 +26,7 @@ const programRate = 250
 // plannedRow is a scenario of compare --scenarios before it runs. It is an ordinary comparison with its own arguments.
 type plannedRow struct {
 	result.ScenarioRow
+	source  *scenario.Scenario
 	options comparing
 	call    invocation
 	sides   []compare.Side // those that can run; fewer than two if the row is skipped
@@ -37,7 +39,7 @@ func (k *comparing) prepareTable(c *invocation, out *output) (action, error) {
 	if err = errors.Join(err, c.Locate(k.checkTable(c), k.check(c), out.check(c.Input))); err != nil {
 		return nil, err
 	}
-	rows := lists.Map(scenarios, func(s *scenario.Scenario) *plannedRow { return k.planRow(c, s) })
+	rows := lists.Map(scenarios, func(s *scenario.Scenario) *plannedRow { return k.planRow(c, s, nil) })
 	sides := make([]compare.Side, len(c.args))
 	for i, arg := range c.args {
 		first := lists.Find(rows, func(r *plannedRow) bool { return r.errs[i] == nil })
@@ -92,9 +94,9 @@ func (k *comparing) checkTable(c *invocation) error {
 	return errors.Join(errs...)
 }
 
-// planRow finds the sides that can run a scenario.
-func (k *comparing) planRow(c *invocation, s *scenario.Scenario) *plannedRow {
-	row := &plannedRow{errs: make([]error, len(c.args))}
+// planRow finds the sides that can run a scenario. unsized lists the programs that are known to have only integer values.
+func (k *comparing) planRow(c *invocation, s *scenario.Scenario, unsized []string) *plannedRow {
+	row := &plannedRow{source: s, errs: make([]error, len(c.args))}
 	row.Scenario, row.Doc = s.Name, s.Doc
 	args := lists.Map(c.args, func(arg string) string { return sideInScenario(s, arg) })
 	// prepare reads the sides with the given arguments, as the command of the row would.
@@ -105,6 +107,10 @@ func (k *comparing) planRow(c *invocation, s *scenario.Scenario) *plannedRow {
 		c.warned = row.call.warned
 		if err = c.Locate(err); err == nil && len(args) > 1 {
 			err = compare.Check(row.sides)
+		}
+		lacksSizes := func(s compare.Side) bool { return needsSizedValues(s) && slices.Contains(unsized, s.Config.Exec) }
+		if err == nil && slices.ContainsFunc(row.sides, lacksSizes) {
+			return nodes.ErrNoSizedValues
 		}
 		return err
 	}
@@ -137,6 +143,30 @@ func (k *comparing) planRow(c *invocation, s *scenario.Scenario) *plannedRow {
 		}
 	}
 	return row
+}
+
+func needsSizedValues(s compare.Side) bool {
+	return s.Config.RunsProgram() && s.Config.NeedsSizedValues()
+}
+
+// unsizedPrograms returns the programs that cannot have the size of the row's values, which only their nodes can tell.
+// It starts them briefly, and leaves any other error to the runs of the row.
+func (row *plannedRow) unsizedPrograms(ctx context.Context) (commands []string) {
+	if !row.canRun() {
+		return nil
+	}
+	for _, side := range lists.Filter(row.sides, needsSizedValues) {
+		c := &side.Config
+		brief, _ := config.NewInput(config.RunSettings).With(
+			"exec", c.Exec, "network", c.Network, "size", c.SizeText(), "rate", "100/s", "warmup", "0s", "duration", "100ms").Resolve()
+		brief.Nodes = c.Nodes
+		brief.ElectionMin, brief.ElectionMax, brief.Heartbeat = c.ElectionMin, c.ElectionMax, c.Heartbeat
+		brief.ReadMode = c.ReadMode
+		if _, err := bench.Run(ctx, brief, row.call.protocols, nil); errors.Is(err, nodes.ErrNoSizedValues) {
+			commands = append(commands, c.Exec)
+		}
+	}
+	return commands
 }
 
 // sideInScenario returns the argument that runs a side in a scenario, such as wan:raft,batch=1 for raft:batch=1.
@@ -211,6 +241,9 @@ func (k *comparing) runTable(ctx context.Context, ex *execution, c *invocation, 
 	for i, row := range rows {
 		if stopped != "" {
 			row.skip(stopped)
+		}
+		if unsized := row.unsizedPrograms(ctx); unsized != nil {
+			*row = *k.planRow(c, row.source, unsized)
 		}
 		if !row.canRun() {
 			continue

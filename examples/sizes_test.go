@@ -1,8 +1,10 @@
-//go:build long && unix
+//go:build long && linux
 
 package examples
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"testing"
 
@@ -18,4 +20,15 @@ func TestIntegrationSizedValues(t *testing.T) {
 			t.Errorf("%s: got the checks %+v and the sizes %+v", node, r.Verdict.Checks, r.Sizes)
 		}
 	}
+}
+
+func TestIntegrationScenarioSkipsANodeWithoutSizedValues(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "large.yaml")
+	const scenario = "workload: {size: 1KiB, rate: 100/s, warmup: 0s, duration: 200ms}\n"
+	if err := os.WriteFile(path, []byte(scenario), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	out := consbench(t, 0, "compare", "raft", "exec="+libraft(t), "exec="+python(t, pythonSource),
+		"--scenarios", path, "--network=sim", "--pairs=1")
+	wantMatches(t, out, `NOT RUN[\s\S]*libraft-node:\s+--size[\s\S]*sized_values`)
 }
