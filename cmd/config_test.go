@@ -216,7 +216,7 @@ func TestOptionsCoverConfig(t *testing.T) {
 		c := bench.Defaults()
 		c.Rate = 1
 		before := c
-		for _, s := range []string{o.Example, "7", "7s", "1s-2s", "7B", "zzz", "false", "true", "7/s", "7%", "max", "raft=7"} {
+		for _, s := range []string{o.Example, "7", "7s", "1s-2s", "7B", "1B-7B", "zzz", "false", "true", "7/s", "7%", "max", "raft=7"} {
 			_ = o.Value(&c).Set(s)
 			a, b := reflect.ValueOf(before), reflect.ValueOf(c)
 			for i := range a.NumField() {

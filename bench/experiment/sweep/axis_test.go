@@ -44,6 +44,7 @@ func TestParseAxis(t *testing.T) {
 		"loss=0%..5%:lin6":        "0% 1% 2% 3% 4% 5%",
 		"loss=0.1%..10%:log3":     "0.1% 1% 10%",
 		"storage=memory,disk":     "memory disk",
+		"size=2B=5%,1B=95%,1B-9B": "1B=95%,2B=5% 1B-9B",
 		"rate=1k..1M":             "1k/s..1M/s",
 		"rate = 1k .. 1M":         "1k/s..1M/s",
 		"clients=1000..10000":     "1000..10000",
