@@ -98,24 +98,40 @@ func (t *chartTarget) write(files []*resultFile, stderr io.Writer, quiet bool) e
 	return err
 }
 
-// chartLabels are the labels of the facts that a chart repeats from any part of its report, in lower case.
-var chartLabels = []string{"invalid", "incorrect", "undecided", "failed", "aborted", "interrupted", "machine"}
+// The labels of facts that matter to charts, in lower case.
+var (
+	invalidLabels = []string{"invalid", "incorrect", "undecided", "failed", "aborted", "interrupted"}
+	remarkLabels  = []string{"model", "partial", "scaled"} // caveats that are not findings about the runs
+)
 
 // chartsOf returns the charts of d. They are shown without their report, so they repeat its machine, its invalid
 // runs and the caveats of its answer.
 func chartsOf(d *doc.Document) []web.Chart {
+	var invalid, caveats []string
 	for i, s := range d.Sections {
 		isAnswer := i == 0 || s.Name == "" && s.Title == ""
-		isCaveat := false
+		var first doc.Fact // A fact without a label continues the last one with a label.
 		for _, f := range slices.Concat(doc.Only[doc.Facts](s.Blocks)...) {
-			continuesCaveat := isCaveat && f.Label == ""
-			isCaveat = isAnswer && f.Tone == doc.Doubt || continuesCaveat
-			if !f.Alarm && (isCaveat || slices.Contains(chartLabels, strings.ToLower(f.Label))) {
-				d.Conditions = append(d.Conditions, strings.TrimPrefix(f.Label+": "+f.Text(), ": "))
+			if f.Label != "" {
+				first = f
+			}
+			text := strings.TrimPrefix(f.Label+": "+f.Text(), ": ")
+			switch label := strings.ToLower(f.Label); {
+			case f.Alarm:
+			case label == "machine":
+				d.Conditions = append(d.Conditions, text)
+			case slices.Contains(invalidLabels, label):
+				invalid = append(invalid, text)
+			case !isAnswer || first.Tone != doc.Doubt && f.Tone != doc.Doubt:
+			case slices.Contains(remarkLabels, strings.ToLower(first.Label)):
+				d.Remarks = append(d.Remarks, text)
+			default:
+				caveats = append(caveats, text)
 			}
 		}
 	}
 	d.Conditions = lists.Unique(d.Conditions)
+	d.Warnings = lists.Unique(slices.Concat(invalid, caveats))
 	return web.Charts(d)
 }
 
@@ -128,7 +144,7 @@ var notInFileName = regexp.MustCompile(`[^a-z0-9]+`)
 func (t *chartTarget) writeAll(charts []web.Chart) error {
 	taken := map[string]bool{}
 	for _, chart := range charts {
-		stem := strings.Trim(notInFileName.ReplaceAllString(strings.ToLower(chart.Title), "-"), "-")
+		stem := strings.Trim(notInFileName.ReplaceAllString(strings.ToLower(chart.Name), "-"), "-")
 		stem = stem[:min(len(stem), longestStem)]
 		name := stem
 		for n := 2; taken[name]; n++ {

@@ -97,3 +97,15 @@ func (r *Run) Failovers() (all []Failover) {
 	}
 	return all
 }
+
+// Gap is an interval in which commands were waiting and none was acknowledged. In a run with several groups, it is
+// that of one group.
+type Gap struct {
+	From    int64  `json:"from_ns"`
+	Until   int64  `json:"until_ns"`
+	Of      string `json:"of,omitempty"`       // "reads" or "writes" if it considers only those
+	AtLeast bool   `json:"at_least,omitempty"` // it had not ended
+}
+
+// Length returns the length of the gap in nanoseconds.
+func (g Gap) Length() int64 { return g.Until - g.From }

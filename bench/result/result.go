@@ -178,6 +178,7 @@ type Run struct {
 	Unavailable   int64          `json:"unavailable_ns"`
 	WriteOutage   *WriteOutage   `json:"write_outage,omitempty"`
 	Livelocks     []Livelock     `json:"livelocks,omitempty"`
+	Gaps          []Gap          `json:"gaps,omitempty"` // those that may be outages; absent in older files
 
 	// UnavailableAtLeast marks Unavailable as a lower bound, because an outage had not ended.
 	UnavailableAtLeast bool `json:"unavailable_at_least,omitempty"`

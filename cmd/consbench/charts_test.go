@@ -3,14 +3,18 @@ package main
 import (
 	"bytes"
 	"encoding/csv"
+	"encoding/json"
 	"encoding/xml"
+	"errors"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
+	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -128,4 +132,113 @@ func TestElectionsBySize(t *testing.T) {
 	if svg := string(bytesOf(t, chart)); strings.Contains(svg, "<b>") || !strings.Contains(svg, "&lt;b&gt;&amp;raft") {
 		t.Errorf("the name is not text in:\n%s", svg)
 	}
+}
+
+// chartOf runs a command, which saves result.json and chart.svg in a new working directory. It returns the report
+// and the visible texts of the chart.
+func chartOf(t *testing.T, command string) (report, texts string) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("simulates many runs")
+	}
+	t.Chdir(t.TempDir())
+	report = runLine(t, 0, command+" --quiet -o result.json --svg chart.svg")
+	return report, chartTexts(t, "chart.svg")
+}
+
+// dropToZero matches the values of a curve that is 0 once between two rates.
+var dropToZero = regexp.MustCompile(`data-l="[^"]*\d\d[\d.]*/s(\|0/s)+\|\d\d`)
+
+func TestChartsShowOutages(t *testing.T) {
+	const crash = "-d 2s --fault 'crash leader at 1s' "
+	for name, c := range map[string]struct {
+		flags, label, metric string
+		complete             bool // no command at all was acknowledged
+	}{
+		"long run":     {"-d 5m --fault 'crash leader at 150s for 1s'", "outage of ", "unavailable", true},
+		"short outage": {"-d 2s --fault 'pause leader at 1s for 40ms'", "outage of ", "unavailable", true},
+		"repeated":     {"-d 9s --fault 'crash leader every 1s for 500ms'", "outage of ", "unavailable", true},
+		"unfinished":   {"-d 2s --fault 'crash majority at 1s'", "outage of >", "unavailable", false},
+		"one group":    {crash + "--groups 3", "outage of ", "unavailable", false},
+		"some clients": {crash + "-p epaxos", "some clients waited ", "response.max", false},
+		"only writes": {"-d 3s --read-ratio 90% --read-mode stale --sync-latency 1ms --fault 'disk stall all at 1s for 1s'",
+			"no writes for ", "write.unavailable", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			_, texts := chartOf(t, "run --rate 200/s "+c.flags)
+			saved, err := result.Parse(bytesOf(t, "result.json"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			length, _ := values.OfRun(&saved.Runs[0], c.metric)
+			label := c.label + doc.Duration(length)
+			mustMatch(t, texts, label)
+			if drops := dropToZero.Match(bytesOf(t, "chart.svg")); drops != c.complete {
+				t.Errorf("the throughput drops to 0 and returns: %v, want %v", drops, c.complete)
+			}
+			runLine(t, 0, "report --verbose result.json", label)
+			if !c.complete {
+				return
+			}
+			mustMatch(t, texts, `n\d \(leader\)`)
+			older := regexp.MustCompile(`"gaps": *\[[^\]]*\],`).ReplaceAll(bytesOf(t, "result.json"), nil)
+			if err := os.WriteFile("older.json", older, 0o600); err != nil || bytes.Contains(older, []byte(`"gaps"`)) {
+				t.Fatalf("cannot write a file without gaps: %v", err)
+			}
+			runLine(t, 0, "report --verbose older.json", label)
+		})
+	}
+	for _, harmless := range []string{"crash follower at 1s", "delay 40ms all at 1s"} {
+		_, texts := chartOf(t, "run --leader 1 --clients 1 -d 3s --fault '"+harmless+"'")
+		lacks(t, texts, "outage of", "(leader)")
+	}
+}
+
+func TestMainChartOfSweep(t *testing.T) {
+	const crash = " --rate 100/s -d 2s --fault 'crash leader at 500ms'"
+	for flags, want := range map[string]string{
+		"election-timeout=300ms-600ms,150ms-300ms" + crash:           `(?s)150ms-300ms\n300ms-600ms\n.*Outage time by election timeout`,
+		"pre-vote=true,false" + crash:                                "Outage time by use of pre-vote",
+		"nodes=3,5 -p raft,epaxos" + crash:                           "Outage time and longest response time by cluster size",
+		"nodes=3,5 -d 1s --clients 1 --fault 'crash all at 500ms'":   "An arrow marks a lower bound",
+		"nodes=3,5 -d 1s --rate 99/s --fault 'crash follower at 0s'": "Mean response time by cluster size",
+		"clients=1,2 -d 200ms --metrics p50":                         "Median response time against throughput",
+		"clients=1,2 -d 200ms --metrics p50,wire_bytes/commit":       "Median response time and wire bytes per commit by number",
+	} {
+		_, texts := chartOf(t, "sweep --repeat 1 --over "+flags)
+		mustMatch(t, texts, want)
+	}
+}
+
+// TestChartAgreesWithTable changes the means of a saved sweep, as further runs without a partner do.
+func TestChartAgreesWithTable(t *testing.T) {
+	report, _ := chartOf(t, "sweep --over delay=1ms,5ms --repeat 6 --rate 100/s -d 2s --fault 'crash leader at 500ms'")
+	row := regexp.MustCompile(`unavailable 1ms (\d+ms) 5ms (\d+ms)`).FindStringSubmatch(report)
+	saved := new(result.Sweep)
+	err := json.Unmarshal(bytesOf(t, "result.json"), saved)
+	if err != nil || row == nil {
+		t.Fatalf("error %v, report:\n%s", err, report)
+	}
+	for _, p := range saved.Curves[0].Points {
+		p.Means["unavailable"] = result.Average{Value: 1e9}
+	}
+	data, err := json.Marshal(saved)
+	if err := errors.Join(err, os.WriteFile("result.json", data, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	runLine(t, 0, "report result.json", row[0])
+	runLine(t, 0, "report result.json --svg chart.svg")
+	mustMatch(t, string(bytesOf(t, "chart.svg")), `data-l="[^"]*unavailable `+row[1]+`\|[^"]*unavailable `+row[2])
+}
+
+func TestChartFitsOnSlide(t *testing.T) {
+	_, texts := chartOf(t, "sweep -p raft,multipaxos --over batch=1,2 --repeat 1 "+livelocked)
+	svg := string(bytesOf(t, "chart.svg"))
+	mustMatch(t, texts, "livelock")
+	mustMatch(t, texts, `3\snodes`)
+	lacks(t, texts, "raise", "--repeat")
+	mustMatch(t, svg, `<desc[^<]*raise --election-timeout`)
+	mustMatch(t, svg, `^<svg[^>]* width="832" height="[345]\d\d[."]`)
+	mustMatch(t, svg, `<path class="curve s1" fill="none" stroke="#b34700" stroke-dasharray="9 4"`)
+	lacks(t, svg, "<style", "var(")
 }

@@ -69,7 +69,7 @@ func TestLongComparisonPage(t *testing.T) {
 	t.Chdir(t.TempDir())
 	comparisonOf(t, "raft", "epaxos", "--topology", "wan5", "--mix", "ycsb-a", "--pairs", "6", "-d", "2s")
 	page := outputOf(t, "report", "c.json", "--html", "-")
-	for _, want := range []string{"Read latency", "Write latency", "read.p50 by region", "write.p50 by region", "Round trip (ms)", "All metrics"} {
+	for _, want := range []string{"Read latency", "Write latency", "Median read time by region", "Median write time by region", "Round trip (ms)", "All metrics"} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page lacks %q", want)
 		}

@@ -52,7 +52,7 @@ func TestCompareInScenarios(t *testing.T) {
 	}
 	runLine(t, 0, "report t.json --svg t.svg")
 	chart, _ := os.ReadFile("t.svg")
-	mustMatch(t, string(chart), `>crash.yaml: unavailable<`, `ms \(worse`, `>until healed<`)
+	mustMatch(t, string(chart), `>crash.yaml: outage time<`, `ms \(worse`, `>until healed<`)
 	runLine(t, 0, "export t.json --to csv", "crash.yaml:raft,")
 	runLine(t, 0, "export t.json --to markdown", "raft wins in crash.yaml")
 

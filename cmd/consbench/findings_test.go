@@ -32,7 +32,11 @@ var seriousFindings = []struct {
 	{result.WarnOperation, "--rate 200/s -d 1s --leader 1 --fault 'crash node 2 at 0s; transfer to node 2 at 500ms'", "did not complete", ""},
 }
 
-var markup = regexp.MustCompile(`(<[^>]*>|[\s\x{a0}])+`)
+// onCharts has the words that replace those of a comparison on its chart, which leaves out the explanation.
+var onCharts = map[[2]string]string{{"compare", "in an outage"}: "Stalled:", {"compare", " grow"}: "Overloaded:"}
+
+// markup matches what a reader does not see.
+var markup = regexp.MustCompile(`(<desc[^<]*|<[^>]*>|[\s\x{a0}])+`)
 
 // fileSays checks that the text of a file has the given words.
 func fileSays(t *testing.T, path, words string) {
@@ -61,7 +65,7 @@ func TestSeriousFindingsReachEveryOutput(t *testing.T) {
 				runLine(t, 0, "export --to markdown "+name+".json", words)
 				if name != "gate" { // It has no chart.
 					runLine(t, 0, fmt.Sprintf("report %s.json --svg %[1]s.svg", name))
-					fileSays(t, name+".svg", words)
+					fileSays(t, name+".svg", cmp.Or(onCharts[[2]string{name, words}], words))
 				}
 			}
 			flags := " --warmup 50ms " + c.flags

@@ -77,8 +77,7 @@ func (s *study) writePlot(dir string) error {
 	if err := s.plot(&svg); err != nil {
 		return err
 	}
-	// In an image, vertical padding would push the lowest labels over the edge.
-	return atomicfile.WriteFile(dir+"/"+s.file+".svg", []byte(strings.Replace(svg.String(), "</style>", "svg { padding: 0 1%; }\n</style>", 1)))
+	return atomicfile.WriteFile(dir+"/"+s.file+".svg", []byte(svg.String()))
 }
 
 // page returns the text of the page. It names the commit that was measured.
@@ -118,7 +117,9 @@ func (s *study) figures(dir string) string {
 // plot writes the plot of the study as SVG.
 func (s *study) plot(w io.Writer) error {
 	if s.x == nil {
-		return web.ChartSVG(w, s.tables[0].chart())
+		bars := s.tables[0].chart()
+		bars.Chart.Title = s.title
+		return web.ChartSVG(w, bars)
 	}
 	return web.FigureSVG(w, &doc.Figure{Title: s.title, X: *s.x, Panels: []doc.Panel{s.tables[0].panel(), s.tables[1].panel()}})
 }

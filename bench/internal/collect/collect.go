@@ -107,12 +107,16 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	}
 	addRecorded(run, r.Outcome.Recorded)
 	ofReads, ofWrites := r.readsAndWrites(run)
-	run.WriteOutage = r.writeOutage()
+	writeOutage, writeGaps := r.writeOutage()
+	run.WriteOutage = writeOutage
 	stalls := cmp.Or(ofWrites, outages) // reads can succeed while nothing is committed
 	run.Livelocks = r.livelocks(stalls)
 	elections := r.elections(run, ledger.Terms)
 	responses := r.responses()
 	r.operations(run, responses, outages, ofReads, ofWrites)
+	r.addGaps(run, outages, "")
+	r.addGaps(run, ofReads, "reads")
+	r.addGaps(run, cmp.Or(ofWrites, writeGaps), "writes")
 	periods := r.addPeriods(run, &ledger, responses, stalls)
 	run.Distributions = r.distributions(elections, run)
 	if run.Reads != nil && !r.Config.ReadMode.OutsideLog() && run.Covers(result.AspectCommits) && run.Covers(result.AspectInternals) {

@@ -1,6 +1,7 @@
 package collect
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/consbench/consbench/bench/config"
@@ -9,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // observation is what a group of workers saw of the availability of the cluster.
@@ -146,4 +148,40 @@ func (r *Run) resumed(f *inject.Applied, o *measure.Outages, next smr.Time) *int
 		return nil
 	}
 	return new(int64(longest.To))
+}
+
+// spareGaps is the number of gaps of one kind that a result can have besides one for each fault and operation.
+const spareGaps = 500
+
+// addGaps adds to run the gaps of o that may be outages: the long ones, and the longest of each fault and operation.
+// o may be nil, and kind is the value of [result.Gap.Of].
+func (r *Run) addGaps(run *result.Run, o *measure.Outages, kind string) {
+	if o == nil {
+		return
+	}
+	reported := map[int64]bool{}
+	for _, f := range run.Faults {
+		reported[f.Unavailable] = true
+	}
+	for _, op := range run.Operations {
+		if op.Pause != nil {
+			reported[*op.Pause] = true
+		}
+	}
+	shortest := r.seenBy(r.Clients.Records(), r.To-r.From).shortest
+	if shortest == smr.Never {
+		shortest = 0
+	}
+	long := r.shortestOutage(shortest)
+	gaps := lists.Filter(o.Gaps(2*shortest), func(g measure.Gap) bool {
+		return g.Length() >= long || reported[int64(g.Length())]
+	})
+	gaps = outermost(gaps)
+	if most := spareGaps + len(run.Faults) + len(run.Operations); len(gaps) > most {
+		slices.SortStableFunc(gaps, func(a, b measure.Gap) int { return cmp.Compare(b.Length(), a.Length()) })
+		gaps = outermost(gaps[:most]) // in the order of time again
+	}
+	for _, g := range gaps {
+		run.Gaps = append(run.Gaps, result.Gap{From: int64(g.From), Until: int64(g.To), Of: kind, AtLeast: o.IsUnfinished(g)})
+	}
 }

@@ -111,13 +111,7 @@ func (r *Run) spans(operations []result.Operation, gaps *measure.Outages, times 
 	}
 	scheduled, unique = boundaries(scheduled, length), boundaries(unique, length)
 
-	least := max(min(smr.Time(r.Config.ElectionMin)/2, certainOutage), 2*times.shortest)
-	if r.Groups.Many() && r.Config.Topology != "" {
-		// A group with few commands is silent for a whole response time. For a distant client, that is a round trip to
-		// the leader and one to its quorum, which is far more than the shortest response of any group.
-		least = max(least, 2*smr.Time(r.Config.Trip()))
-	}
-	outages := outagesAmong(gaps, scheduled, least)
+	outages := outagesAmong(gaps, scheduled, r.shortestOutage(times.shortest))
 	ends := lists.Map(outages, func(g measure.Gap) smr.Time { return g.To })
 	starts := boundaries(slices.Concat(scheduled, ends), length)
 	after := starts[len(starts)-1]
@@ -211,6 +205,17 @@ const (
 	certainOutage = smr.Time(100 * time.Millisecond) // long enough, whatever the election timeout is
 	usualRank     = 4                                // a gap that occurs this often under the same conditions is ordinary
 )
+
+// shortestOutage returns the length from which a gap can be an outage. shortest is the shortest response time.
+func (r *Run) shortestOutage(shortest smr.Time) smr.Time {
+	least := max(min(smr.Time(r.Config.ElectionMin)/2, certainOutage), 2*shortest)
+	if r.Groups.Many() && r.Config.Topology != "" {
+		// A group with few commands is silent for a whole response time. For a distant client, that is a round trip to
+		// the leader and one to its quorum, which is far more than the shortest response of any group.
+		least = max(least, 2*smr.Time(r.Config.Trip()))
+	}
+	return least
+}
 
 // outagesAmong returns the gaps of at least the given length that stand out from the others that end between the
 // same two scheduled boundaries. A slow disk, for example, makes all gaps long without causing an outage. The

@@ -41,12 +41,12 @@ func (r *Run) readsAndWrites(run *result.Run) (ofReads, ofWrites *measure.Outage
 	return ofReads, ofWrites
 }
 
-// writeOutage returns the outage of the writes in a workload whose reads have no separate results, or nil if the
-// clients did not record it.
-func (r *Run) writeOutage() *result.WriteOutage {
+// writeOutage returns the outage of the writes in a workload whose reads have no separate results, and their gaps.
+// Both are nil if the clients did not record them.
+func (r *Run) writeOutage() (*result.WriteOutage, *measure.Outages) {
 	records := r.Clients.Records()
 	if len(records) == 0 || records[0].WriteGaps == nil {
-		return nil
+		return nil, nil
 	}
 	length := r.To - r.From
 	seen := r.seenBy(records, length)
@@ -59,7 +59,7 @@ func (r *Run) writeOutage() *result.WriteOutage {
 	return &result.WriteOutage{
 		Unavailable:        int64(outages.Longest()),
 		UnavailableAtLeast: outages.Unfinished(0, smr.Never) || blocked,
-	}
+	}, outages
 }
 
 // kind returns the results, the response times and the outages of one kind of operation, over the

@@ -32,6 +32,10 @@ type Document struct {
 	Conditions []string
 	// Problems repeats for such charts the sentences that qualify their figures.
 	Problems []string
+	// Warnings are further reasons to doubt such charts, which show the first sentence of each.
+	Warnings []string
+	// Remarks go only into the description of such charts.
+	Remarks []string
 }
 
 // Ordered returns the sections with the summary first or last.
@@ -170,6 +174,8 @@ type Figure struct {
 	Title, Caption string
 	Heading        string // replaces Title where there is room for a longer one; may be empty
 	Description    string // the text alternative; it defaults to Caption
+	Key            string // replaces Caption where there is little room; may be empty
+	File           string // names the file of the figure instead of its heading; may be empty
 
 	// Extra marks a figure that repeats a table of the document. A terminal draws it only if all
 	// plots are requested.
@@ -194,6 +200,21 @@ type Axis struct {
 	Unit  Unit
 	To    float64 // the axis reaches at least this far
 	Scale Scale
+	Ticks []Tick // if not nil, the only labels of a horizontal axis, in ascending order
+}
+
+// Tick is a named position on an axis.
+type Tick struct {
+	Value float64
+	Text  string
+}
+
+// Format returns the text of the tick at v, or else v in the unit of the axis.
+func (a *Axis) Format(v float64) string {
+	if t := lists.Find(a.Ticks, func(t Tick) bool { return t.Value == v }); t != nil {
+		return t.Text
+	}
+	return cmp.Or(a.Unit, One).Format(v)
 }
 
 // Scale maps values to positions on an axis.
@@ -231,6 +252,10 @@ type Curve struct {
 
 	// Low and High are nil, or hold the interval around each Y. A point has none unless Low < High.
 	Low, High []float64
+	// AtLeast is nil, or says for each Y whether it is a lower bound.
+	AtLeast []bool
+	// Zero holds the intervals in which an area is 0, in ascending order. They can be shorter than its steps.
+	Zero []Span
 }
 
 // Lane is a row of events of one kind.
@@ -238,6 +263,13 @@ type Lane struct {
 	Name  string
 	Spans []Span
 	Bar   bool // its spans are the states of one thing, and are drawn in a row of their own
+	// Outages marks spans that must stand out however short they are. Only the longest is labeled.
+	Outages bool
+}
+
+// Longest returns the longest span. The lane must have one.
+func (l *Lane) Longest() Span {
+	return slices.MaxFunc(l.Spans, func(a, b Span) int { return cmp.Compare(a.To-a.From, b.To-b.From) })
 }
 
 // Span is one event, from From (inclusive) to To (exclusive). Where both are equal it is an instant.

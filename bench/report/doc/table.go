@@ -29,6 +29,10 @@ type Table struct {
 type Chart struct {
 	Kind           ChartKind // 0 means no chart
 	Title, Caption string
+	File           string // as in [Figure]
+
+	// InWords, if not nil, rewords the text cells that go into the titles of groups of bars.
+	InWords func(string) string
 }
 
 // ChartKind is a kind of chart.

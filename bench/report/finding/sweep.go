@@ -322,23 +322,14 @@ func (f *Sweep) fill(exact bool, metrics []measure.Metric) {
 	}
 	for _, m := range metrics {
 		for _, group := range f.Groups {
-			row := Row{Setting: group, Metric: m, Cells: make([]Cell, len(f.Sides))}
+			row := f.row(m, group)
 			for side, p := range f.Points[group] {
-				if side == 0 || p == nil || p.Against == nil {
-					continue
+				cell := row.Cells[side]
+				if cell.Line != nil {
+					count(side, group, cell.Line)
 				}
-				is := func(l result.Line) bool { return measure.InRegion(l.Metric, l.Region) == m.Name }
-				if l := cmp.Or(lists.Find(p.Against.Lines, is), lists.Find(p.Against.Regions, is)); l != nil {
-					row.Cells[side].Line = l
-					count(side, group, l)
-				}
-			}
-			row.setValues()
-			for side, p := range f.Points[group] {
-				if c := &row.Cells[side]; p != nil && !c.Known {
-					v, known := p.Average(m.Name)
-					c.Value, c.Known, c.AtLeast = v.Value, known, v.AtLeast
-					f.FewSamples = f.FewSamples || LacksSamples(p, m.Name)
+				if p != nil && !cell.Known && LacksSamples(p, m.Name) {
+					f.FewSamples = true
 				}
 			}
 			f.Rows = append(f.Rows, row)
@@ -350,6 +341,35 @@ func (f *Sweep) fill(exact bool, metrics []measure.Metric) {
 	}
 	f.Headline = f.headline(judged)
 	f.DefaultLeader = f.DefaultLeader && slices.ContainsFunc(f.Sides, func(s Side) bool { return s.Standing > Same })
+}
+
+// row returns the figures of a metric in a group. Those with a verdict come from the paired runs.
+func (f *Sweep) row(m measure.Metric, group string) Row {
+	row := Row{Setting: group, Metric: m, Cells: make([]Cell, len(f.Sides))}
+	is := func(l result.Line) bool { return measure.InRegion(l.Metric, l.Region) == m.Name }
+	for side, p := range f.Points[group] {
+		if side > 0 && p != nil && p.Against != nil {
+			row.Cells[side].Line = cmp.Or(lists.Find(p.Against.Lines, is), lists.Find(p.Against.Regions, is))
+		}
+	}
+	row.setValues()
+	for side, p := range f.Points[group] {
+		if c := &row.Cells[side]; p != nil && !c.Known {
+			v, known := p.Average(m.Name)
+			c.Value, c.Known, c.AtLeast = v.Value, known, v.AtLeast
+		}
+	}
+	return row
+}
+
+// Figure returns the figure that the table has for a metric at p, or would have if it showed the metric.
+func (f *Sweep) Figure(p *result.SweepPoint, metric string) Cell {
+	for _, group := range f.Groups {
+		if side := slices.Index(f.Points[group], p); side >= 0 {
+			return f.row(measure.Metric{Name: metric}, group).Cells[side]
+		}
+	}
+	return CellOf(p.Average(metric))
 }
 
 // keyLines returns the lines of a group that count towards the standing of each side. It also records whether

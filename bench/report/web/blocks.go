@@ -35,6 +35,8 @@ type drawing struct {
 	ID, Title, Caption string
 	figure.Drawing
 	Values *table
+
+	key, file string // see [doc.Figure]
 }
 
 // fold is shown when a reader opens it.
@@ -140,7 +142,10 @@ func (m *maker) figure(f *doc.Figure) block {
 	if values == nil {
 		values = points(f)
 	}
-	return block{Figure: &drawing{id, cmp.Or(f.Heading, f.Title), strings.TrimSpace(f.Caption + " " + d.Note), d, newTable(values, "", f.Title)}}
+	return block{Figure: &drawing{
+		ID: id, Title: cmp.Or(f.Heading, f.Title), Caption: strings.TrimSpace(f.Caption + " " + d.Note),
+		Drawing: d, Values: newTable(values, "", f.Title), key: f.Key, file: f.File,
+	}}
 }
 
 // chart draws the tables of a section that share a chart, nil if they have no values for it. If there is
@@ -153,6 +158,7 @@ func (m *maker) chart(s *doc.Section, title string) *drawing {
 		return nil
 	}
 	out := &drawing{ID: id, Title: title, Caption: strings.TrimSpace(tables[0].Chart.Caption + " " + d.Note), Drawing: d}
+	out.file = tables[0].Chart.File
 	if len(tables) == 1 && tables[0].Folded {
 		out.Values = newTable(tables[0], "", title)
 	}

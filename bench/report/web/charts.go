@@ -1,22 +1,24 @@
 package web
 
 import (
+	"cmp"
+	"io"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/internal/figure"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Chart is a chart of a document as an SVG file that can be used on its own.
 type Chart struct {
-	Title string
-	SVG   []byte
+	Name string // the words from which the name of its file is made
+	SVG  []byte
 }
 
 // Charts returns the charts of d in the order of its page, so that the main chart is the first. Each has its
-// title, its caption, and the alarms, problems and conditions of d.
+// title, its key, and the alarms, problems, warnings and conditions of d. Advice is only in its description.
 func Charts(d *doc.Document) (charts []Chart) {
 	d.Clean()
 	a := new(maker).article(d)
@@ -24,32 +26,36 @@ func Charts(d *doc.Document) (charts []Chart) {
 	for _, s := range a.Sections {
 		blocks = append(blocks, s.Blocks...)
 	}
-	style := printStyle()
-	alarms := slices.Concat(a.Alarms, lists.Map(d.Problems, doc.Clean))
+	texts := figure.Texts{
+		Alarms:     slices.Concat(a.Alarms, lists.Map(d.Problems, firstStatement)),
+		Warnings:   lists.Map(d.Warnings, firstStatement),
+		Conditions: d.Conditions,
+	}
 	for _, b := range blocks {
 		if f := b.Figure; f != nil {
-			drawing := f.Standalone(alarms, slices.Concat([]string{f.Caption}, d.Conditions))
-			charts = append(charts, Chart{f.Title, []byte(svgFile(drawing, style))})
+			texts.Key = cmp.Or(f.key, f.Caption)
+			texts.Description = slices.Concat([]string{f.Caption}, a.Alarms, d.Problems, d.Warnings, d.Conditions, d.Remarks)
+			charts = append(charts, Chart{cmp.Or(f.file, f.Title), svgFile(f.Standalone(texts))})
 		}
 	}
 	return charts
 }
 
-// standaloneRules style the parts of a chart that a page shows as HTML.
-const standaloneRules = `svg text { font-family: Helvetica, Arial, sans-serif; }
-svg .paper { fill: var(--paper); } svg .heading { font-size: 16px; font-weight: 600; fill: var(--ink); }
-svg .alarm { font-weight: 600; fill: var(--bad); }
-`
+// elaboration matches the start of a second sentence, or of a clause that gives advice.
+var elaboration = regexp.MustCompile(`\. [A-Z]|[;:] (add|use|set|see|try|pass|raise|lower) `)
 
-var customProperty = regexp.MustCompile(`(--\w+): ([^;]+);`)
+// firstStatement returns a warning without the explanation and the advice that follow it.
+func firstStatement(text string) string { return elaboration.Split(text, 2)[0] }
 
-// printStyle returns the style sheet of a chart on white paper. It has the colors of the light theme as plain
-// values, because programs other than browsers often lack custom properties.
-func printStyle() string {
-	light, _, _ := strings.Cut(Colors, "@media")
-	values := []string{"var(--paper)", "#fff"}
-	for _, property := range customProperty.FindAllStringSubmatch(light, -1) {
-		values = append(values, "var("+property[1]+")", property[2])
-	}
-	return strings.NewReplacer(values...).Replace(drawingRules() + standaloneRules)
+// FigureSVG writes f with its title as an SVG file.
+func FigureSVG(w io.Writer, f *doc.Figure) error { return writeSVG(w, figure.Draw(f, "figure")) }
+
+// ChartSVG is like [FigureSVG] for the chart of a table, which must have values.
+func ChartSVG(w io.Writer, t *doc.Table) error {
+	return writeSVG(w, figure.Chart([]*doc.Table{t}, "chart"))
+}
+
+func writeSVG(w io.Writer, d figure.Drawing) error {
+	_, err := w.Write(svgFile(d.Standalone(figure.Texts{})))
+	return err
 }

@@ -114,11 +114,11 @@ func markedPoints(f *doc.Figure) *doc.Table {
 				if math.IsNaN(y) {
 					continue
 				}
-				value := doc.Cell{Value: y, Unit: cmp.Or(p.Y.Unit, doc.One)}
+				value := doc.Cell{Value: y, Unit: cmp.Or(p.Y.Unit, doc.One), AtLeast: c.AtLeast != nil && c.AtLeast[i]}
 				if c.Low != nil && c.Low[i] < c.High[i] {
 					value.Low, value.High = c.Low[i], c.High[i]
 				}
-				at := doc.Words(cmp.Or(f.X.Unit, doc.One).Format(c.X[i]))
+				at := doc.Words(f.X.Format(c.X[i]))
 				t.Rows = append(t.Rows, []doc.Cell{doc.Words(c.Name), at, doc.Words(p.Y.Title), value})
 			}
 		}

@@ -66,7 +66,8 @@ func regionCharts(f *finding.Comparison) (out []doc.Block) {
 		}
 		if t == nil {
 			t = &doc.Table{Title: r.Metric.Name, Folded: true, Columns: wording.SideColumns("", f.Sides, false), Chart: doc.Chart{
-				Kind: doc.ScaledBars, Title: r.Metric.Name + " by region", Caption: "The median latency of the clients in each region.",
+				Kind: doc.ScaledBars, Title: wording.Title(wording.MetricOnChart(r.Metric.Name)) + " by region",
+				File: r.Metric.Name + " by region", Caption: "The median latency of the clients in each region.",
 			}}
 			out = append(out, t)
 		}

@@ -139,7 +139,7 @@ func (r *scenarioReport) shorterOutages(side int) (text string) {
 func (r *scenarioReport) table() *doc.Table {
 	t := &doc.Table{ByRow: true, Columns: []doc.Column{{Name: "scenario"}, {Name: "outcome", Words: true}}}
 	t.Chart = doc.Chart{
-		Kind: doc.Bars, Title: "The outcome of each scenario",
+		Kind: doc.Bars, Title: "The outcome of each scenario", InWords: wording.MetricOnChart,
 		Caption: "Each scenario has its own scale, which starts at 0. A longer bar is worse, except for throughput. " +
 			"An outage that lasted until the fault was healed has no bar, and is the worst outcome.",
 	}

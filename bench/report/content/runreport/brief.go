@@ -97,7 +97,7 @@ func briefRegions(r *result.Run) *doc.Table {
 
 // timelineOnRequest returns the timeline as a figure that is drawn only if all plots are requested.
 func timelineOnRequest(r namedRun) doc.Block {
-	f, exists := overTime(&r.file.config, r.Run).(*doc.Figure)
+	f, exists := overTime(r).(*doc.Figure)
 	if !exists {
 		return nil
 	}

@@ -90,7 +90,7 @@ func run(named namedRun) doc.Section {
 	s := doc.Section{Title: doc.List(wording.Texts(wording.Headline(c, r))...)}
 	if r.Error != "" {
 		s.Add(append(doc.Facts{{Label: "Failed", Tone: doc.Bad, Items: []string{wording.OneLine(r.Error)}}}, append(health(r), warnings(r)...)...))
-		s.Add(overTime(c, r))
+		s.Add(overTime(named))
 		return s
 	}
 	if r.AbortedInWarmup() {
@@ -111,7 +111,7 @@ func run(named namedRun) doc.Section {
 	s.Add(faults(r)...)
 	s.Add(endpoints(r)...)
 	s.Add(doc.Labeled("Leader", leaderMoves(c, r)...))
-	s.Add(overTime(c, r), costs(c, e, r), machines(r), slices.Concat(verdict(c, r), health(r), warnings(r)))
+	s.Add(overTime(named), costs(c, e, r), machines(r), slices.Concat(verdict(c, r), health(r), warnings(r)))
 	return s
 }
 

@@ -4,9 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
-	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
@@ -20,17 +18,18 @@ const timelinePanels = 4
 
 // overTime returns the timeline of a run with throughput and the longest response time. For older
 // files, which lack that series, it uses p99.
-func overTime(c *config.Config, r *result.Run) doc.Block {
-	f := timeline(r)
+func overTime(r namedRun) doc.Block {
+	f := timeline(r.Run)
 	if f == nil {
 		return nil
 	}
+	addOutages(f, r)
 	latency := f.Panels[1]
 	if !drawable(&latency) && drawable(&f.Panels[2]) {
 		latency = f.Panels[2]
 	}
 	f.Panels = []doc.Panel{f.Panels[0], latency}
-	addOfferedPanel(f, c, r)
+	addOfferedPanel(f, &r.file.config, r.Run)
 	return f
 }
 
@@ -107,7 +106,7 @@ func timeline(r *result.Run) *doc.Figure {
 		if x.Until != nil {
 			until = *x.Until
 		}
-		happened(x.Action, x.At, until, strings.TrimSpace(x.Action+" "+x.Target), when+"; no acknowledgement for "+wording.Time(values.Outage(&x))+inOneGroup(r))
+		happened(x.Action, x.At, until, faultLabel(r, &x), when+"; no acknowledgement for "+wording.Time(values.Outage(&x))+inOneGroup(r))
 	}
 	for i := range r.Operations {
 		if o := &r.Operations[i]; o.At != nil {
@@ -141,12 +140,15 @@ func timeFigures(runs []namedRun) (out []doc.Block) {
 		{Title: "Groups without a leader", Caption: "The highest number of groups that had no serving leader at once in each interval, apart from planned handovers."},
 	}
 	shaded, events, elections, bounds, bars := "faults", false, false, false, false
+	outages := false
 	for i := range runs {
 		r := &runs[i]
 		f := timeline(r.Run)
 		if r.Error != "" || f == nil {
 			continue
 		}
+		addOutages(f, *r)
+		outages = outages || slices.ContainsFunc(f.Lanes, func(l doc.Lane) bool { return l.Outages })
 		events = events || len(r.Faults)+len(r.Elections)+len(r.Operations) > 0
 		elections = elections || !hasOwnClients(r.Run) && r.Groups == nil
 		bars = bars || slices.ContainsFunc(f.Lanes, func(l doc.Lane) bool { return l.Bar })
@@ -154,8 +156,8 @@ func timeFigures(runs []namedRun) (out []doc.Block) {
 			shaded = "faults and operations"
 		}
 		bounds = bounds || r.Series[len(r.Series)-1].Unanswered > 0
-		if addOfferedCurve(&f.Panels[0], r) && !strings.Contains(all[0].Caption, offeredCaption) {
-			all[0].Caption += offeredCaption
+		if addOfferedCurve(&f.Panels[0], r) {
+			all[0].Key = offeredCaption
 		}
 		for k, p := range f.Panels {
 			if k > 0 && !drawable(&p) {
@@ -170,7 +172,7 @@ func timeFigures(runs []namedRun) (out []doc.Block) {
 		}
 	}
 	if bounds {
-		all[1].Caption += " If commands were never answered, the last point is a lower bound that includes their wait."
+		all[1].Key = " If commands were never answered, the last point is a lower bound that includes their wait."
 	}
 	for _, f := range all {
 		if len(f.Panels) == 0 {
@@ -180,14 +182,18 @@ func timeFigures(runs []namedRun) (out []doc.Block) {
 			f.Caption += " All runs have the same scale."
 		}
 		if events {
-			f.Caption += " Shaded areas are " + shaded + "."
+			f.Key += " Shaded areas are " + shaded + "."
+		}
+		if outages {
+			f.Key += " Outages are red, and the longest is labeled."
 		}
 		if events && elections {
-			f.Caption += " A vertical line with a triangle marks the election of a leader."
+			f.Key += " A triangle marks the election of a leader."
 		}
 		if bars {
-			f.Caption += " The bars show the replicas that joined or left: solid while a voter, and faint while a learner."
+			f.Key += " The bars show the replicas that joined or left: solid while a voter, and faint while a learner."
 		}
+		f.Caption += f.Key
 		if slices.ContainsFunc(f.Panels, func(p doc.Panel) bool { return p.Link != "" }) {
 			f.Caption += " Click a point to replay the run from that time."
 		}

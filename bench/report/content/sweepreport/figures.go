@@ -1,128 +1,204 @@
 package sweepreport
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/workload"
 )
 
-// loadFigure plots latency against throughput for each curve of the sweep.
-func loadFigure(s *result.Sweep) doc.Block {
-	if len(s.Objective) > 0 || !isLoad(s.Over[0].Setting) {
-		return nil // a search clusters its points, and other settings do not vary the load
-	}
-	latency, name := sweptLatency(s)
-	f := &doc.Figure{
-		Title: "Load", Heading: name + " against throughput",
-		Caption: "Each point is one value of " + s.Over[0].Setting + ", and the line joins the values in order. " + pointsCaption(s),
-		X:       doc.Axis{Title: "throughput", Unit: doc.PerSecond},
-	}
-	p := doc.Panel{Y: doc.Axis{Title: name, Unit: doc.Nanoseconds, Scale: doc.Log}}
-	for i := range s.Curves {
-		p.Curves = append(p.Curves, sweptCurves(s, i, plotted("throughput"), latency)...)
-	}
-	if !slices.ContainsFunc(p.Curves, func(c doc.Curve) bool { return len(c.X) >= 3 }) {
-		return nil
-	}
-	f.Panels = []doc.Panel{p}
-	return f
+// plotter makes the charts of a sweep. It takes their values from the answer, so that they equal those of the table.
+type plotter struct {
+	*result.Sweep
+	answer *finding.Sweep
 }
 
-// figures returns the charts of a sweep. The first is the main one, which a terminal draws by default. metrics are
-// those that the user chose, if any.
-func figures(s *result.Sweep, metrics []measure.Metric) (all []*doc.Figure) {
-	bySetting := settingFigure(s, metrics)
-	if len(metrics) > 0 {
-		all = doc.Only[*doc.Figure]([]doc.Block{bySetting, loadFigure(s), peaksOf(s).Figure()})
+// charts returns the figures of a sweep, or bar charts if its values have no order. The first is the main one, which a
+// terminal draws by default. chosen are the metrics that the user chose, if any.
+func (s plotter) charts(chosen []measure.Metric) (figures []*doc.Figure, bars []doc.Block) {
+	usual := usualSeries(s.Sweep)
+	peaks := peaksOf(s.Sweep).Figure()
+	var blocks []doc.Block
+	if len(chosen) == 0 {
+		outages := lists.Map(finding.OutageMetrics(s.Sweep), seriesOf)
+		blocks = []doc.Block{peaks, s.settingFigure(outages), s.loadFigure(usual[:1], 3), s.settingFigure(usual)}
+		bars = s.wordCharts(slices.Concat(outages, usual))
 	} else {
-		all = doc.Only[*doc.Figure]([]doc.Block{peaksOf(s).Figure(), loadFigure(s), bySetting})
+		all := lists.Map(chosen, seriesOf)
+		others := lists.Filter(all, func(one series) bool { return one.metric != "throughput" })
+		blocks = []doc.Block{s.settingFigure(all), s.loadFigure(usual[:1], 3), peaks}
+		if len(others) > 0 && lists.Count(others, series.isLatency) == len(others) {
+			blocks = []doc.Block{s.loadFigure(others, 2), s.settingFigure(all), peaks}
+		}
+		bars = s.wordCharts(all)
 	}
-	for i, f := range all {
+	figures = doc.Only[*doc.Figure](blocks)
+	for i, f := range figures {
 		f.Extra = i > 0 || len(s.Objective) > 0
 	}
-	return all
+	return figures, bars
 }
 
 // series is a metric and the axis that shows it.
 type series struct {
 	metric string
 	axis   doc.Axis
+	file   string // its part in the name of a chart's file
 }
 
-// seriesOf returns the series of metrics. Without any, it returns the latency, and the throughput unless that only
-// repeats the offered rate.
-func seriesOf(s *result.Sweep, metrics []measure.Metric) []series {
-	if len(metrics) > 0 {
-		return lists.Map(metrics, func(m measure.Metric) series {
-			axis := doc.Axis{Title: m.Name, Unit: doc.Unit(m.Unit)}
-			if m.Unit == measure.Nanoseconds {
-				axis.Scale = doc.Log
-			}
-			return series{m.Name, axis}
-		})
+func seriesOf(m measure.Metric) series {
+	axis := doc.Axis{Title: wording.MetricOnChart(m.Name), Unit: doc.Unit(m.Unit)}
+	if m.Unit == measure.Nanoseconds {
+		axis.Scale = doc.Log
 	}
-	latency, name := sweptLatency(s)
-	all := []series{{latency, doc.Axis{Title: name, Unit: doc.Nanoseconds, Scale: doc.Log}}}
+	return series{m.Name, axis, m.Name}
+}
+
+// isLatency reports whether the series is a time that commands take.
+func (one series) isLatency() bool {
+	family, _, _ := strings.Cut(one.metric, ".")
+	ofCommands := slices.Contains([]string{"response", "service", "read", "write", "commit", "execution"}, family)
+	return ofCommands && measure.Lookup(one.metric).Statistic != 0
+}
+
+// usualSeries returns the latency, and the throughput unless that only repeats the offered rate.
+func usualSeries(s *result.Sweep) []series {
+	latency := seriesOf(measure.Lookup(sweptLatency(s)))
+	latency.file = latency.axis.Title
 	if slices.ContainsFunc(allPoints(s), limitsThroughput) {
-		all = append(all, series{"throughput", doc.Axis{Title: "throughput", Unit: doc.PerSecond}})
+		return []series{latency, seriesOf(measure.Lookup("throughput"))}
 	}
-	return all
+	return []series{latency}
 }
 
-// settingFigure plots a panel for each series against the swept setting, if that is numeric.
-func settingFigure(s *result.Sweep, metrics []measure.Metric) doc.Block {
+// position returns the place of a point on the horizontal axis, if it has one.
+type position func(*result.SweepPoint) (float64, bool)
+
+// plot returns a figure with a panel for each series that has a curve of at least the given number of points. Its
+// heading and its file name list those series.
+func (s plotter) plot(all []series, x position, fewest int) *doc.Figure {
+	f := &doc.Figure{Caption: pointsCaption(s.Sweep)}
+	var drawn []series
+	for _, one := range all {
+		panel := doc.Panel{Y: one.axis}
+		for i := range s.Curves {
+			panel.Curves = append(panel.Curves, s.sweptCurves(i, x, one.metric)...)
+		}
+		if slices.ContainsFunc(panel.Curves, func(c doc.Curve) bool { return len(c.X) >= fewest }) {
+			f.Panels = append(f.Panels, panel)
+			drawn = append(drawn, one)
+		} else {
+			f.Caption += " There are too few values to draw " + one.axis.Title + "."
+		}
+	}
+	curves := lists.FlatMap(f.Panels, func(p doc.Panel) []doc.Curve { return p.Curves })
+	if slices.ContainsFunc(curves, func(c doc.Curve) bool { return c.Faint }) {
+		f.Caption += " A line is dotted from its first overloaded or stalled point."
+	}
+	if slices.ContainsFunc(curves, func(c doc.Curve) bool { return slices.Contains(c.AtLeast, true) }) {
+		f.Caption += " An arrow marks a lower bound."
+	}
+	f.Heading = wording.Title(doc.And(lists.Map(drawn, func(one series) string { return one.axis.Title })))
+	f.File = doc.And(lists.Map(drawn, func(one series) string { return one.file }))
+	return f
+}
+
+// loadFigure plots latencies against throughput, if some curve has at least the given number of points.
+func (s plotter) loadFigure(latencies []series, fewest int) doc.Block {
+	if len(s.Objective) > 0 || !isLoad(s.Over[0].Setting) {
+		return nil // a search clusters its points, and other settings do not vary the load
+	}
+	throughput := func(p *result.SweepPoint) (float64, bool) {
+		v := s.answer.Figure(p, "throughput")
+		return v.Value, v.Known
+	}
+	f := s.plot(latencies, throughput, fewest)
+	if f.Panels == nil {
+		return nil
+	}
+	f.Title = "Load"
+	f.Heading += " against throughput"
+	f.File = f.Heading
+	f.Key = f.Caption
+	f.Caption = "Each point is one value of " + s.Over[0].Setting + ", and the line joins the values in order. " + f.Caption
+	f.X = doc.Axis{Title: "throughput", Unit: doc.PerSecond}
+	return f
+}
+
+// settingFigure plots a panel for each series against the swept setting, if its values are numbers or ranges.
+func (s plotter) settingFigure(all []series) doc.Block {
 	kinds := map[string]doc.Unit{"duration": doc.Nanoseconds, "rate": doc.PerSecond, "size": doc.Bytes, "share": doc.Share, "whole": doc.Whole, "bandwidth": doc.PerSecond}
 	axis := &s.Over[0]
-	f := &doc.Figure{
-		Title: "Over " + axis.Setting, Caption: pointsCaption(s),
-		X: doc.Axis{Title: axis.Setting, Unit: kinds[axis.Kind], Scale: doc.Log},
-	}
+	ticks := rangeTicks(axis)
 	number := func(p *result.SweepPoint) (float64, bool) {
+		if t := lists.Find(ticks, func(t doc.Tick) bool { return t.Text == p.Value }); t != nil {
+			return t.Value, true
+		}
 		if p.Number == nil {
 			return 0, false
 		}
 		return *p.Number, true
 	}
-	for _, one := range seriesOf(s, metrics) {
-		panel := doc.Panel{Y: one.axis}
-		for i := range s.Curves {
-			panel.Curves = append(panel.Curves, sweptCurves(s, i, number, one.metric)...)
-		}
-		if slices.ContainsFunc(panel.Curves, func(c doc.Curve) bool { return len(c.X) >= 2 }) {
-			f.Panels = append(f.Panels, panel)
-		} else {
-			f.Caption += " There are too few values to draw " + one.axis.Title + "."
-		}
-	}
+	f := s.plot(all, number, 2)
 	if f.Panels == nil {
 		return nil
 	}
-	f.Heading = doc.And(lists.Map(f.Panels, func(p doc.Panel) string { return p.Y.Title })) + " by " + axis.Setting
+	f.Title = "Over " + axis.Setting
+	f.Heading += " by " + wording.SettingOnChart(axis.Setting)
+	f.File += " by " + axis.Setting
+	f.X = doc.Axis{Title: axis.Setting, Unit: kinds[axis.Kind], Scale: doc.Log, Ticks: ticks}
 	return f
 }
 
-// wordCharts returns a bar chart for each series, if the values of the swept setting are words.
-func wordCharts(s *result.Sweep, metrics []measure.Metric) (out []doc.Block) {
-	axis := &s.Over[0]
+// rangeTicks places values such as 150ms-300ms at their midpoints. It returns nil unless the axis has several ranges of
+// times, each with its own midpoint.
+func rangeTicks(axis *result.SweepAxis) (ticks []doc.Tick) {
 	if axis.Kind != "word" {
 		return nil
 	}
-	for _, one := range seriesOf(s, metrics) {
-		title := one.axis.Title + " by " + axis.Setting
+	for _, text := range axis.Values {
+		var low, high time.Duration
+		if err := (&workload.Range{Min: &low, Max: &high}).Set(text); err != nil {
+			return nil
+		}
+		ticks = append(ticks, doc.Tick{Value: float64(low+high) / 2, Text: text})
+	}
+	if len(lists.Distinct(ticks, func(t doc.Tick) float64 { return t.Value })) < max(len(ticks), 2) {
+		return nil
+	}
+	slices.SortFunc(ticks, func(a, b doc.Tick) int { return cmp.Compare(a.Value, b.Value) })
+	return ticks
+}
+
+// wordCharts returns a bar chart for each series, if the values of the swept setting are words that give no curve.
+func (s plotter) wordCharts(all []series) (out []doc.Block) {
+	axis := &s.Over[0]
+	if axis.Kind != "word" || s.settingFigure(all) != nil {
+		return nil
+	}
+	for _, one := range all {
 		t := &doc.Table{Title: one.axis.Title, Folded: true, Columns: []doc.Column{{}}}
-		t.Chart = doc.Chart{Kind: doc.ScaledBars, Title: title, Caption: pointsCaption(s)}
+		t.Chart = doc.Chart{
+			Kind: doc.ScaledBars, Title: wording.Title(one.axis.Title) + " by " + wording.SettingOnChart(axis.Setting),
+			Caption: pointsCaption(s.Sweep), File: one.file + " by " + axis.Setting,
+		}
 		for i := range s.Curves {
 			t.Columns = append(t.Columns, doc.Column{Name: s.CurveName(&s.Curves[i]), Style: doc.Style(i + 1)})
 		}
 		for _, value := range axis.Values {
 			t.AddKnown(doc.Words(value), lists.Map(s.Curves, func(c result.SweepCurve) doc.Cell {
-				return one.cell(s, c.PointAt(value))
+				return s.cell(c.PointAt(value), one.metric)
 			}))
 		}
 		out = append(out, t)
@@ -130,17 +206,17 @@ func wordCharts(s *result.Sweep, metrics []measure.Metric) (out []doc.Block) {
 	return out
 }
 
-// cell returns the value of a series at p with its interval. p may be nil.
-func (one series) cell(s *result.Sweep, p *result.SweepPoint) doc.Cell {
+// cell returns the value of a metric at p with its interval. It has no unit if p is nil or lacks the metric.
+func (s plotter) cell(p *result.SweepPoint, metric string) doc.Cell {
 	if p == nil {
 		return doc.Cell{}
 	}
-	v, known := p.Average(one.metric)
-	if !known {
+	v := s.answer.Figure(p, metric)
+	if !v.Known {
 		return doc.Cell{}
 	}
-	c := doc.Cell{Value: v.Value, AtLeast: v.AtLeast, Unit: one.axis.Unit}
-	if low, high := interval(s, p, one.metric); low < high && !v.AtLeast {
+	c := doc.Cell{Value: v.Value, AtLeast: v.AtLeast, Unit: doc.Unit(measure.Lookup(metric).Unit)}
+	if low, high := interval(s.Sweep, p, metric); low < high && !v.AtLeast {
 		c.Low, c.High = low, high
 	}
 	return c
@@ -185,9 +261,6 @@ func pointsCaption(s *result.Sweep) string {
 		}
 		text = "A value from several runs is their " + statistic(s) + ", and its error bar shows " + bars + "."
 	}
-	if s.Over[0].Kind != "word" && slices.ContainsFunc(points, func(p *result.SweepPoint) bool { return p.Overload != "" }) {
-		text += " A line is dotted from its first overloaded or stalled point, and lower bounds are not drawn."
-	}
 	return text
 }
 
@@ -206,46 +279,43 @@ func average(p *result.SweepPoint, metric string) float64 {
 
 // sweptLatency chooses the latency metric to plot: response.p99, or the mean if most points have too
 // few samples for p99.
-func sweptLatency(s *result.Sweep) (metric, name string) {
+func sweptLatency(s *result.Sweep) string {
 	good := lists.Filter(allPoints(s), func(p *result.SweepPoint) bool { return p.Good > 0 })
 	known := lists.Count(good, func(p *result.SweepPoint) bool { return p.Values["response.p99"].Count > 0 })
 	if 2*known < len(good) {
-		return "response.mean", "mean response time"
+		return "response.mean"
 	}
-	return "response.p99", "p99 response time"
-}
-
-// plotted returns a function that reads the average of a metric at a point. A lower bound is not
-// plotted, because it would look like a measurement.
-func plotted(metric string) func(*result.SweepPoint) (float64, bool) {
-	return func(p *result.SweepPoint) (float64, bool) {
-		v, known := p.Average(metric)
-		return v.Value, known && !v.AtLeast
-	}
+	return "response.p99"
 }
 
 // sweptCurves converts curve i of a sweep for plotting. The points from the first overload onward form
 // a second, faint curve.
-func sweptCurves(s *result.Sweep, i int, x func(*result.SweepPoint) (float64, bool), metric string) []doc.Curve {
+func (s plotter) sweptCurves(i int, x position, metric string) []doc.Curve {
 	c := &s.Curves[i]
 	sure := doc.Curve{Name: s.CurveName(c), Style: doc.Style(i + 1), Texts: []string{}}
 	over := sure
 	over.Faint = true
-	add := func(to *doc.Curve, x, y, low, high float64, text string) {
-		to.X, to.Y, to.Texts = append(to.X, x), append(to.Y, y), append(to.Texts, text)
-		to.Low, to.High = append(to.Low, low), append(to.High, high)
+	add := func(to *doc.Curve, x float64, y doc.Cell, text string) {
+		to.X, to.Y, to.Texts = append(to.X, x), append(to.Y, y.Value), append(to.Texts, text)
+		to.Low, to.High = append(to.Low, y.Low), append(to.High, y.High)
+		to.AtLeast = append(to.AtLeast, y.AtLeast)
 	}
-	for j := range c.Points {
-		p := &c.Points[j]
-		px, known := x(p)
-		py, both := plotted(metric)(p)
-		if !known || !both {
+	points := lists.Pointers(c.Points)
+	if ticks := rangeTicks(&s.Over[0]); ticks != nil { // Ranges are stored in the order in which they were given.
+		points = lists.Map(ticks, func(t doc.Tick) *result.SweepPoint { return c.PointAt(t.Text) })
+	}
+	for j, p := range points {
+		y := s.cell(p, metric)
+		if y.Unit == "" {
 			continue
 		}
-		text := pointText(s, p, metric)
-		low, high := interval(s, p, metric)
+		px, known := x(p)
+		if !known {
+			continue
+		}
+		text := s.pointText(p, metric)
 		if p.Overload == "" && len(over.X) == 0 {
-			add(&sure, px, py, low, high, text)
+			add(&sure, px, y, text)
 			if k := c.Knee; k != nil && k.Edge == "" && k.Point == j {
 				sure.Mark = len(sure.X)
 				sure.Texts[sure.Mark-1] = "knee at " + text
@@ -253,9 +323,9 @@ func sweptCurves(s *result.Sweep, i int, x func(*result.SweepPoint) (float64, bo
 			continue
 		}
 		if n := len(sure.X); n > 0 && len(over.X) == 0 { // joined to the point before
-			add(&over, sure.X[n-1], sure.Y[n-1], 0, 0, sure.Texts[n-1])
+			add(&over, sure.X[n-1], doc.Cell{Value: sure.Y[n-1], AtLeast: sure.AtLeast[n-1]}, sure.Texts[n-1])
 		}
-		add(&over, px, py, low, high, text)
+		add(&over, px, y, text)
 	}
 	switch {
 	case len(over.X) == 0:
@@ -268,16 +338,16 @@ func sweptCurves(s *result.Sweep, i int, x func(*result.SweepPoint) (float64, bo
 }
 
 // pointText returns the tooltip of a point in a plot of metric.
-func pointText(s *result.Sweep, p *result.SweepPoint, metric string) string {
+func (s plotter) pointText(p *result.SweepPoint, metric string) string {
 	text := s.Over[0].Setting + " " + p.Value
-	if v, known := plotted("throughput")(p); known {
-		text += ": " + doc.Number(doc.FourDigits(v)) + "/s"
+	if v := s.answer.Figure(p, "throughput"); v.Known {
+		text += ": " + doc.Number(doc.FourDigits(v.Value)) + "/s"
 	}
-	if v, known := plotted("response.p99")(p); known {
-		text += ", p99 " + doc.Duration(v)
+	if v := s.answer.Figure(p, "response.p99"); v.Known {
+		text += ", p99 " + doc.Bound(doc.Duration(v.Value), v.AtLeast)
 	}
-	if v, known := plotted(metric)(p); known && metric != "throughput" && metric != "response.p99" {
-		text += ", " + metric + " " + doc.Unit(measure.Lookup(metric).Unit).Format(v)
+	if v := s.cell(p, metric); metric != "throughput" && metric != "response.p99" {
+		text += ", " + metric + " " + doc.Bound(v.Unit.Format(v.Value), v.AtLeast)
 	}
 	if p.Overload != "" {
 		text += ", " + p.Unsteadiness() + ": " + p.Overload

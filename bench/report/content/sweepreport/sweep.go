@@ -34,8 +34,8 @@ func Sweep(s *result.Sweep, metrics []measure.Metric, verbose bool, rerun []stri
 	if metrics == nil {
 		metrics = finding.MetricsNamed(s.Metrics...)
 	}
-	charts, bars := figures(s, metrics), wordCharts(s, metrics)
 	f, axis := finding.OfSweep(s, metrics), s.Over[0].Setting
+	charts, bars := plotter{s, f}.charts(metrics)
 	top, details := doc.Section{}, doc.Section{Name: "Curves"}
 	if verbose {
 		f.Headline.Warnings = s.CountWarnings(false)
@@ -76,7 +76,8 @@ func Sweep(s *result.Sweep, metrics []measure.Metric, verbose bool, rerun []stri
 	}
 	facts := slices.Concat(wording.AlsoWorse(f.Headline), sweepFindings(s, verbose), sweepConditions(s, f), wording.Remarks(notes))
 	d := &doc.Document{Kind: "Sweep", Title: sweepTitle(s)}
-	d.Conditions = lists.Map(slices.Concat(sweepConditions(s, f), wording.Remarks(notes)), labeled)
+	d.Conditions = lists.Map(sweepConditions(s, f), labeled)
+	d.Remarks = notes
 	base, _ := config.Read(s.Config) // the zero value if it cannot be read
 	d.Conditions = append(d.Conditions, wording.Schedule(&base)...)
 	if f.Judged == 0 { // otherwise the largest changes must follow the first sentence

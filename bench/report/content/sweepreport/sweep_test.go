@@ -8,6 +8,7 @@ import (
 
 	"github.com/consbench/consbench/bench/report/content/internal/contenttest"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/report/term"
 	"github.com/consbench/consbench/bench/result"
 )
@@ -124,7 +125,8 @@ func TestChartsLeaveOutOfferedRate(t *testing.T) {
 		panels int
 	}{{"steady", sweptPoint(t, 5000, 1), 1}, {"overloaded", sweptPoint(t, 12_000, 1), 2}, {"closed loop", closedLoop, 2}} {
 		curve := result.SweepCurve{Points: []result.SweepPoint{sweptPoint(t, 1000, 1), c.last}}
-		f := settingFigure(&result.Sweep{Over: []result.SweepAxis{{Setting: "delay"}}, Curves: []result.SweepCurve{curve}}, nil).(*doc.Figure)
+		s := &result.Sweep{Over: []result.SweepAxis{{Setting: "delay"}}, Curves: []result.SweepCurve{curve}}
+		f := plotter{s, finding.OfSweep(s, nil)}.settingFigure(usualSeries(s)).(*doc.Figure)
 		if first := f.Panels[0].Y; len(f.Panels) != c.panels || first.Unit != doc.Nanoseconds {
 			t.Errorf("%s: %d panels that start with %s, want %d that start with a latency", c.name, len(f.Panels), first.Title, c.panels)
 		}

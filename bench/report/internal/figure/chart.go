@@ -184,6 +184,9 @@ func (c *chart) bars(t *doc.Table) {
 			x, column := &cells[k+1], &t.Columns[k+1]
 			b := bar{value: texts[i][k+1], style: styleOf(column.Style, k), at: x.Value, low: x.Low, high: x.High}
 			switch {
+			case column.Words && t.Chart.InWords != nil:
+				g.title += ": " + t.Chart.InWords(x.Text)
+				continue
 			case column.Words:
 				g.title += ": " + x.Text
 				continue

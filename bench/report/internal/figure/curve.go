@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"sort"
 	"strings"
 
 	"github.com/consbench/consbench/bench/report/doc"
@@ -34,12 +35,15 @@ func (p *panel) curve(c *canvas, k int, x, y *axis) (e end, ok bool) {
 		if v.Low != nil && v.Low[i] < v.High[i] && y.Shows(v.High[i]) {
 			c.interval(v.style, at[0], v.Low[i], v.High[i], y)
 		}
+		if v.AtLeast != nil && v.AtLeast[i] { // an arrow that points up
+			c.path(class("interval", v.style), "M"+u(at[0])+" "+u(at[1])+"v-16m-4 5l4-5l4 5")
+		}
 		if v.Texts != nil {
 			values = append(values, strings.ReplaceAll(v.Texts[i], "|", "/"))
 		} else {
-			values = append(values, y.unit.Format(v.Y[i]))
+			values = append(values, y.of.Format(v.Y[i]))
 		}
-		places = append(places, x.unit.Format(v.X[i]))
+		places = append(places, x.of.Format(v.X[i]))
 	}
 	if len(points) == 0 {
 		return e, false
@@ -195,6 +199,32 @@ func extend(v *doc.Curve, to float64) {
 	if n := len(v.X); v.Area && n > 0 && v.X[n-1] < to {
 		v.X, v.Y = append(v.X[:n:n], to), append(v.Y[:n:n], v.Y[n-1])
 	}
+}
+
+// applyZero adds steps to an area, so that it is 0 in the intervals of v.Zero.
+func applyZero(v *doc.Curve) {
+	if len(v.Zero) == 0 || len(v.X) == 0 {
+		return
+	}
+	steps := slices.Clone(v.X)
+	for _, s := range v.Zero {
+		steps = append(steps, s.From, s.To)
+	}
+	steps = lists.Filter(steps, func(x float64) bool { return v.X[0] <= x && x <= v.X[len(v.X)-1] })
+	slices.Sort(steps)
+	steps = slices.Compact(steps)
+	values := make([]float64, len(steps))
+	remaining := v.Zero
+	for i, x := range steps {
+		for len(remaining) > 0 && remaining[0].To <= x {
+			remaining = remaining[1:]
+		}
+		if len(remaining) == 0 || x < remaining[0].From {
+			next := sort.Search(len(v.X), func(k int) bool { return v.X[k] > x })
+			values[i] = v.Y[max(next-1, 0)]
+		}
+	}
+	v.X, v.Y = steps, values
 }
 
 // Reduce downsamples v to no more than most points. It merges neighbouring points into their mean for

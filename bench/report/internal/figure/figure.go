@@ -104,9 +104,10 @@ type plot struct {
 // panel is a panel of a plot, with downsampled curves.
 type panel struct {
 	*doc.Panel
-	height float64
-	curves []curve
-	lanes  []doc.Lane
+	height  float64
+	curves  []curve
+	lanes   []doc.Lane // without those of outages
+	outages []doc.Lane
 }
 
 // curve is a curve of a panel, with a zero-based style.
@@ -140,7 +141,17 @@ func newPlot(f *doc.Figure, c *canvas) *plot {
 	most := maxPoints(len(f.Panels), c.narrow)
 	for i := range f.Panels {
 		d := &f.Panels[i]
-		n := panel{Panel: d, height: panelHeight(f), lanes: slices.Concat(f.Lanes, d.Lanes)}
+		n := panel{Panel: d, height: panelHeight(f)}
+		if c.printed && len(f.Panels) == 1 {
+			n.height = fullHeight
+		}
+		for _, l := range slices.Concat(f.Lanes, d.Lanes) {
+			if l.Outages {
+				n.outages = append(n.outages, l)
+			} else {
+				n.lanes = append(n.lanes, l)
+			}
+		}
 		for k, v := range d.Curves {
 			extend(&v, f.X.To)
 			if step := Reduce(&v, most); step > 0 {
@@ -150,6 +161,8 @@ func newPlot(f *doc.Figure, c *canvas) *plot {
 				}
 				c.note = "The data is downsampled to one point every " + unit.Format(step) + ". Areas show the mean and lines show the maximum."
 			}
+			extend(&v, f.X.To) // Downsampling may have merged the last point.
+			applyZero(&v)
 			n.curves = append(n.curves, curve{v, styleOf(v.Style, k)})
 		}
 		// Curves of shares all end at the same height, so labels at their ends would overlap.
@@ -160,6 +173,9 @@ func newPlot(f *doc.Figure, c *canvas) *plot {
 	return p
 }
 
+// fullHeight is the height of a panel that is the subject of its figure.
+const fullHeight = 260
+
 // panelHeight returns the height of each panel of f. A single panel is usually the tallest.
 func panelHeight(f *doc.Figure) float64 {
 	switch {
@@ -168,7 +184,7 @@ func panelHeight(f *doc.Figure) float64 {
 	case len(f.Panels) > 1 || f.X.Unit == doc.Instant:
 		return 120
 	}
-	return 260
+	return fullHeight
 }
 
 type name struct {
@@ -225,6 +241,9 @@ func (p *plot) draw(c *canvas) {
 	if hasIntervals && !startsAtZero {
 		padding = .03 // keeps markers and intervals away from the labels of the vertical axis
 	}
+	if p.X.Ticks != nil {
+		padding = .12 // makes room for the outermost names
+	}
 	x.lay(left, c.W-right, padding, padding)
 	for i := range p.panels {
 		panel := &p.panels[i]
@@ -244,6 +263,10 @@ func (p *plot) draw(c *canvas) {
 				y += laneHeight
 				c.lane(events, x, y+2)
 			}
+		}
+		for _, l := range panel.outages {
+			y += laneHeight
+			c.outageLane(&l, x, y+2)
 		}
 		y += 8
 		ys[i].at, ys[i].to = y+panel.height, y
@@ -360,6 +383,10 @@ func (p *panel) background(c *canvas, x, y *axis) {
 		}
 	}
 	c.marks("band", shades.String(), lasted)
+	for _, l := range p.outages {
+		labels := lists.Map(l.Spans, func(s doc.Span) string { return s.Name + ", " + s.Text })
+		c.marks("band outage", outagePath(&l, x, top, bottom), labels)
+	}
 	grid := ""
 	for _, t := range y.ticks(maxYTicks(p.height)) {
 		grid += "M" + u(x.at) + " " + u(t.pos) + "H" + u(x.to)

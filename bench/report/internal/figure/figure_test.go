@@ -155,7 +155,10 @@ func TestTicks(t *testing.T) {
 		title string
 	}{
 		{doc.Axis{}, []float64{0, 10}, 5, "0 2 4 6 8 10", ""},
-		{doc.Axis{Unit: doc.PerSecond, Title: "throughput"}, []float64{0, 469_752}, 2, "0 200,000 400,000", "throughput, per second"},
+		{doc.Axis{Unit: doc.PerSecond, Title: "throughput"}, []float64{0, 469_752}, 2, "0 200k 400k", "throughput, per second"},
+		{doc.Axis{Scale: doc.Log}, []float64{8e5, 1.8e6}, 4, "800k 1.0M 1.2M 1.4M 1.6M 1.8M", ""},
+		{doc.Axis{Unit: doc.Instant}, []float64{600e9}, 4, "0 2 4 6 8 10", "minutes"},
+		{doc.Axis{Unit: doc.Instant}, []float64{24 * 3600e9}, 4, "0 5 10 15 20", "hours"},
 		{doc.Axis{Unit: doc.Nanoseconds}, []float64{0, 2.4e6}, 4, "0 0.5 1.0 1.5 2.0", "ms"},
 		{doc.Axis{Scale: doc.Log, Unit: doc.Nanoseconds}, []float64{1e6, 1e9}, 4, "1 10 100 1,000", "ms, logarithmic"},
 		{doc.Axis{Unit: doc.Whole, Scale: doc.Log}, []float64{3, 5}, 8, "3 4 5", ""},

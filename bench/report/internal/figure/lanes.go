@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/consbench/consbench/bench/report/doc"
 )
@@ -42,11 +43,33 @@ func (c *canvas) lane(events []doc.Span, x *axis, y float64) {
 	for _, s := range events {
 		from, to := max(x.pos(s.From), x.at), min(x.pos(s.To), x.to)
 		c.rect("lane", from, y-thick, max(to-from, 1.5), thick)
-		text := clip(s.Name, 24)
+		text := clip(s.Name, 40)
 		width := textWidth(text) * noteScale
 		if at := min(from, c.W-width); at > named {
 			c.text("note", "start", at, y-thick-3, text)
 			named = at + width + 6
 		}
 	}
+}
+
+// outageLane draws outages as bars that end at height y, and labels the longest.
+func (c *canvas) outageLane(l *doc.Lane, x *axis, y float64) {
+	const thick = 4
+	c.path("flag outage", outagePath(l, x, y-thick, y))
+	longest := l.Longest()
+	left := min(x.pos(longest.From), c.W-bold*textWidth(longest.Name))
+	c.text("name outage", "start", max(left, 0), y-thick-3, longest.Name)
+}
+
+// outagePath returns a rectangle between two heights for each outage. It widens those that would be hard to see.
+func outagePath(l *doc.Lane, x *axis, top, bottom float64) string {
+	// Many short outages must not merge into what looks like a long one.
+	narrowest := min(4, (x.to-x.at)/float64(4*len(l.Spans)))
+	var path strings.Builder
+	for _, s := range l.Spans {
+		from, to := max(x.pos(s.From), x.at), min(x.pos(s.To), x.to)
+		extra := max(narrowest-(to-from), 0) / 2
+		path.WriteString("M" + u(from-extra) + " " + u(top) + "H" + u(to+extra) + "V" + u(bottom) + "H" + u(from-extra) + "Z")
+	}
+	return path.String()
 }

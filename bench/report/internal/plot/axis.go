@@ -18,7 +18,7 @@ import (
 type axis struct {
 	scale.Scale
 	shares []float64 // the ticks of a tail axis; nil for other axes
-	unit   doc.Unit
+	of     *doc.Axis
 }
 
 // logRatio is the ratio of the largest to the smallest value above which an axis can be logarithmic.
@@ -27,7 +27,7 @@ const logRatio = 5
 
 // newAxis returns an axis that contains values.
 func newAxis(a *doc.Axis, values span, vertical bool) axis {
-	x := axis{unit: a.Unit}
+	x := axis{of: a}
 	if a.Scale != doc.Tail {
 		x.Scale = scale.Fit(*a, vertical, logRatio, values.least, values.positive, values.most)
 		return x
@@ -83,6 +83,9 @@ func (a *axis) ticks(room int) []float64 {
 	if a.shares != nil {
 		return a.shares[:int(a.Most)+1]
 	}
+	if a.of.Ticks != nil {
+		return lists.Map(a.of.Ticks, func(t doc.Tick) float64 { return t.Value })
+	}
 	return lists.Map(a.Ticks(float64(room)), func(t scale.Tick) float64 { return t.Value })
 }
 
@@ -121,7 +124,10 @@ func (a *axis) beside(rows int) []string {
 
 // name formats the value of a tick compactly.
 func (a *axis) name(v float64) string {
-	switch a.unit {
+	if a.of.Ticks != nil {
+		return a.of.Format(v)
+	}
+	switch a.of.Unit {
 	case doc.Share, doc.Quantile:
 		return strconv.FormatFloat(math.Round(1e8*v)/1e6, 'f', -1, 64) + "%"
 	case doc.Nanoseconds:
@@ -132,7 +138,7 @@ func (a *axis) name(v float64) string {
 		}
 		return amount(v) + "/s"
 	}
-	return a.unit.Format(v)
+	return a.of.Format(v)
 }
 
 // duration names a time in ns.

@@ -67,6 +67,10 @@ func (d *drawing) draw(f *doc.Figure, first bool) (lines []string) {
 	lines = append(lines, d.x.below(d.cols, gutter-1, d.frame)...)
 	for _, l := range f.Lanes {
 		lines = append(lines, trim(right(d.o.text(l.Name), gutter-2)+"  "+lane(&l, &d.x, d.cols)))
+		if l.Outages {
+			longest := l.Longest()
+			lines = append(lines, strings.Repeat(" ", gutter)+columns.Clip(d.o.text(longest.Name+", "+longest.Text), d.o.Width-gutter))
+		}
 	}
 	return slices.Concat(lines, d.signs(f), d.legend())
 }
@@ -218,8 +222,12 @@ func (c *canvas) curve(k *doc.Curve, number int, x, y *axis) {
 			point = 'o'
 		}
 		for j := range k.Y {
+			sign := point
+			if k.AtLeast != nil && k.AtLeast[j] {
+				sign = '^'
+			}
 			if drawable(k.X[j]) && drawable(k.Y[j]) {
-				c.put(x.at(k.X[j]), y.at(k.Y[j]), point, number)
+				c.put(x.at(k.X[j]), y.at(k.Y[j]), sign, number)
 			}
 		}
 	case c.curves == 1:
@@ -258,6 +266,9 @@ func (d *drawing) legend() []string {
 		case mark != "":
 			add(i, mark)
 		}
+	}
+	if slices.ContainsFunc(d.curves, func(c doc.Curve) bool { return slices.Contains(c.AtLeast, true) }) {
+		add(nobody, "^ lower bound")
 	}
 	if d.several {
 		add(nobody, "* overlapping curves")

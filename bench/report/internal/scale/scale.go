@@ -4,14 +4,16 @@ package scale
 
 import (
 	"math"
+	"time"
 
 	"github.com/consbench/consbench/bench/report/doc"
 )
 
 // Scale maps a range of values to positions from 0 to 1.
 type Scale struct {
-	Kind        doc.Scale // Linear if a logarithmic scale was requested for a narrow range
-	Least, Most float64   // the smallest positive value (+Inf if there is none) and the largest value
+	Kind        doc.Scale     // Linear if a logarithmic scale was requested for a narrow range
+	Least, Most float64       // the smallest positive value (+Inf if there is none) and the largest value
+	Clock       time.Duration // a minute or an hour if the ticks of a long time are multiples of that; otherwise 0
 
 	lo, hi float64 // the range, in transformed coordinates
 	zero   float64 // the coordinate of 0 on a logarithmic scale; NaN if 0 is not among the values
@@ -45,6 +47,13 @@ func Fit(a doc.Axis, vertical bool, logRatio float64, values ...float64) Scale {
 	}
 	if s.Kind == doc.Linear && (vertical || a.Scale == doc.Linear) {
 		s.include(0)
+	}
+	if isTime := a.Unit == doc.Nanoseconds || a.Unit == doc.Instant; isTime && s.Kind == doc.Linear {
+		for _, unit := range []time.Duration{time.Minute, time.Hour} {
+			if s.Most >= float64(3*unit) {
+				s.Clock = unit
+			}
+		}
 	}
 	if a.To > 0 {
 		s.include(a.To)
@@ -144,7 +153,8 @@ func (s *Scale) linearStep(room float64) float64 {
 	if s.step > 0 {
 		return s.step
 	}
-	step := RoundUp((s.hi - s.lo) / max(room, 1))
+	unit := float64(max(s.Clock, 1))
+	step := unit * RoundUp((s.hi-s.lo)/max(room, 1)/unit)
 	if s.whole {
 		return max(step, 1)
 	}

@@ -136,7 +136,7 @@ func (all Peaks) Figure() doc.Block {
 		return nil
 	}
 	return &doc.Figure{
-		Title: "Capacity", Heading: "mean response time against throughput", Extra: true,
+		Title: "Capacity", Heading: "Mean response time against throughput", Extra: true,
 		Caption: "Each point is a short run without faults, with more clients than the one before.",
 		X:       doc.Axis{Title: "throughput", Unit: doc.PerSecond}, Panels: []doc.Panel{panel},
 	}

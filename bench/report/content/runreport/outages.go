@@ -1,0 +1,88 @@
+package runreport
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// addOutages adds the outages of a run to its timeline. They are drawn from their own intervals, because the mean
+// throughput of a longer interval can hide them.
+func addOutages(f *doc.Figure, r namedRun) {
+	lane := doc.Lane{Name: "outage", Outages: true}
+	throughput := &f.Panels[0].Curves[0]
+	waits := longWaits(r)
+	outages := finding.Outages(&r.file.config, r.Run)
+	anyPartial := len(waits) > 0 || slices.ContainsFunc(outages, func(g result.Gap) bool { return g.Of != "" })
+	for _, g := range outages {
+		// While some commands wait, every pause between the arrivals of the others is a gap.
+		isPause := anyPartial && g.Of == "" && g.Length() < int64(r.file.config.ElectionMin)/2
+		if isPause || g.From >= r.Measured {
+			continue
+		}
+		name := "outage of "
+		if g.Of != "" {
+			name = "no " + g.Of + " for "
+		}
+		span := doc.Span{
+			From: float64(g.From), To: float64(g.Until), Text: "from " + doc.Seconds(g.From),
+			Name: name + doc.Bound(doc.Duration(float64(g.Length())), g.AtLeast) + inOneGroup(r.Run),
+		}
+		lane.Spans = append(lane.Spans, span)
+		if g.Of == "" && r.Groups == nil {
+			throughput.Zero = append(throughput.Zero, span)
+		}
+	}
+	lane.Spans = append(lane.Spans, waits...)
+	if len(lane.Spans) > 0 {
+		f.Lanes = append(f.Lanes, lane)
+	}
+}
+
+// longWaits returns the times after a fault in which the clients of one replica waited while others were served.
+// The time series gives their lengths exactly, and their positions to within one interval.
+func longWaits(r namedRun) (spans []doc.Span) {
+	first := lists.Find(r.Faults, wasApplied)
+	if !partialOutages(r.Run) || r.Latency.Response.P50 == nil {
+		return nil
+	}
+	const standsOut = 3
+	least := max(standsOut*(*r.Latency.Response.P50), int64(r.file.config.ElectionMin)/2, 2*r.Unavailable)
+	for _, s := range r.Series {
+		if s.T < first.At || s.Longest == nil || *s.Longest < least {
+			continue
+		}
+		from := max(s.T-*s.Longest, first.At)
+		span := doc.Span{
+			From: float64(from), To: float64(from + *s.Longest), Text: "from about " + doc.Seconds(from),
+			Name: "some clients waited " + doc.Bound(doc.Duration(float64(*s.Longest)), s.Unanswered > 0),
+		}
+		switch last := len(spans) - 1; {
+		case last < 0 || span.From >= spans[last].To:
+			spans = append(spans, span)
+		case span.To-span.From > spans[last].To-spans[last].From:
+			spans[last] = span
+		}
+	}
+	return spans
+}
+
+// faultLabel names a fault in a chart, and says whether it hit the leader.
+func faultLabel(r *result.Run, f *result.Fault) string {
+	label := strings.TrimSpace(f.Action + " " + f.Target)
+	hitLeader := f.Role == "leader" // Older files have only the role.
+	if f.HitLeader != nil {
+		hitLeader = *f.HitLeader
+	}
+	switch {
+	case !hitLeader || !r.Routing().HasLeader() || r.Groups != nil:
+		return label
+	case len(f.Nodes) == 1:
+		return label + " (leader)"
+	}
+	return label + " (hits the leader)"
+}
