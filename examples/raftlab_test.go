@@ -95,16 +95,16 @@ func readTree(t *testing.T, dir string) map[string]string {
 // The first leader must catch up from a snapshot or from the log, and then all nodes must recover from their files.
 // The verdict requires them to serve the written values at the end.
 func TestIntegrationLabLayouts(t *testing.T) {
-	for _, c := range []struct{ name, script, path string }{
-		{"2021", labOf2021, "."},
-		{"2021 without snapshots", labOf2021 + withoutSnapshots, "raft"},
-		{"2023", "", ".."},
-		{"2025", labOf2025, "raft1"},
+	for _, c := range []struct{ name, script, path, size string }{
+		{"2021", labOf2021, ".", "8B"},
+		{"2021 without snapshots", labOf2021 + withoutSnapshots, "raft", "8B"},
+		{"2023", "", "..", "16B-1KiB"},
+		{"2025", labOf2025, "raft1", "8B"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			r := run(t, 0, labNode(t, c.script, c.path)+" --snapshot-every 10", "--rate=50/s", "--warmup=200ms",
-				"--duration=4s", "--fault=crash leader at 200ms for 1500ms; crash all at 3s for 100ms")
+				"--size", c.size, "--duration=4s", "--fault=crash leader at 200ms for 1500ms; crash all at 3s for 100ms")
 			hasAllPhases := func(f result.Failover) bool {
 				return f.Detected != nil && f.Elected != nil && f.Announced != nil && f.FirstCommit != nil
 			}

@@ -5,6 +5,7 @@ import (
 	"encoding/gob"
 	"math/rand/v2"
 	"reflect"
+	"runtime/debug"
 	"strings"
 	"sync"
 	"time"
@@ -73,6 +74,12 @@ func (n *network) handle(raft Raft, from string, call rpc) {
 	decode("the arguments of "+call.Method, call.Data, args.Interface())
 	seen := describe(call.Method, args.Elem())
 	seen.from = from
+	defer func() { // Reports quote only the end of stderr, so the reason must follow the stack.
+		if reason := recover(); reason != nil {
+			debug.PrintStack()
+			fail("%s panicked: %v", call.Method, reason)
+		}
+	}()
 	handler.Call([]reflect.Value{args.Elem(), reply})
 	n.observe(seen)
 	n.send(from, seen.kind, rpc{Call: call.Call, Data: encode("the reply of "+call.Method, reply.Interface())})

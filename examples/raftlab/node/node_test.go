@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"math/rand/v2"
 	"os"
+	"os/exec"
 	"reflect"
 	"testing"
 	"time"
@@ -161,6 +162,25 @@ func TestCallWithLostAndDuplicatedMessages(t *testing.T) {
 		var reply int
 		if ok := n.call("end", "Raft.Double", 21, &reply); ok != (copies > 0) || ok != (reply == 42) {
 			t.Errorf("with %d copies of each message, Call returned %t and the reply %d", copies, ok, reply)
+		}
+	}
+}
+
+// Each case runs in a copy of the test program, because it ends the process.
+func TestMissingEntriesEndTheNode(t *testing.T) {
+	cases := map[string]ApplyMsg{
+		"index 2 after index 0":    {CommandValid: true, CommandIndex: 2},
+		"data of an earlier index": {SnapshotValid: true, SnapshotIndex: 2, Snapshot: encode("", state{Applied: 1})},
+	}
+	if m, isCopy := cases[os.Getenv("RAFTLAB_CASE")]; isCopy {
+		newService(&fakeRaft{installs: true}, nil, 0).apply(m)
+		return
+	}
+	for want := range cases {
+		t.Setenv("RAFTLAB_CASE", want)
+		output, err := exec.Command(os.Args[0], "-test.run", t.Name()).CombinedOutput()
+		if err == nil || !bytes.Contains(output, []byte(want)) {
+			t.Errorf("want a failure with %q, got %v and %q", want, err, output)
 		}
 	}
 }

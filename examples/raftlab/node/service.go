@@ -81,8 +81,12 @@ func (s *service) submit(client string, r request) {
 func (s *service) apply(m ApplyMsg) {
 	switch {
 	case m.SnapshotValid:
-		if s.mayInstall(m) {
-			s.restore(m.Snapshot)
+		if !s.mayInstall(m) {
+			return
+		}
+		s.restore(m.Snapshot)
+		if s.Applied < m.SnapshotIndex {
+			fail("applyCh delivered a snapshot with SnapshotIndex %d, but with the data of an earlier index", m.SnapshotIndex)
 		}
 	case !m.CommandValid || m.CommandIndex <= s.Applied:
 	case m.CommandIndex > s.Applied+1:
