@@ -98,8 +98,8 @@ func TestIntegrationLabLayouts(t *testing.T) {
 	for _, c := range []struct{ name, script, path, size string }{
 		{"2021", labOf2021, ".", "8B"},
 		{"2021 without snapshots", labOf2021 + withoutSnapshots, "raft", "8B"},
-		{"2023", "", "..", "16B-1KiB"},
-		{"2025", labOf2025, "raft1", "8B"},
+		{"2023", "", "..", "8B"},
+		{"2025", labOf2025, "raft1", "16B-1KiB"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
