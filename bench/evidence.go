@@ -62,6 +62,7 @@ func (r *runner) explainError(err error) error {
 func (r *runner) saveFolder(o *cluster.Outcome, findings []string) (path string, logs []string, err error) {
 	secrets := r.cfg.Secrets(os.Environ())
 	c := evidence.Contents{Findings: findings, Version: ProgramVersion(), From: r.measured.From(), Redact: secrets.Redact}
+	c.Findings = append(c.Findings, o.Evidence...)
 	c.Logs, _ = r.system.(nodelog.Source)
 	if r.cfg.Keys > 0 && o.NoHistory == "" {
 		history, _ := r.clients.History()

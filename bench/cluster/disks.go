@@ -21,8 +21,13 @@ type DiskControl struct {
 // ErrDiskControl is wrapped by the error of a run whose disk faults cannot work on this system or with its programs.
 var ErrDiskControl = errors.New("consbench cannot inject disk faults or power losses")
 
-// SyncHolder is implemented by a system that can discard only what a replica has written while its disk was stalled.
+// SyncHolder is implemented by a system that can discard the unsynced writes of a replica only while its disk is stalled.
 type SyncHolder interface {
-	// SyncHold returns how long before a power loss the disks of its targets must stall.
+	// SyncHold returns how long before a power loss the disks of its targets must stall. If that is 0, the other
+	// methods must not be called.
 	SyncHold() smr.Time
+	// ExpectStall announces, by the same time, that the disk of a replica will probably stall.
+	ExpectStall(smr.NodeID)
+	// HoldSyncs holds the syncs of a replica at once, whereas injecting a stall takes time. That stall must follow.
+	HoldSyncs(smr.NodeID)
 }

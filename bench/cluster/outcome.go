@@ -57,6 +57,7 @@ type Outcome struct {
 
 	Warnings []result.Warning
 	Setup    []string // facts about the deployment, for reports
+	Evidence []string // further paragraphs for the explanation of a failed run
 	// AddFacts fills in the fields of the result that only this backend knows. It is called when the
 	// common figures are complete. It may be nil.
 	AddFacts func(*result.Run)

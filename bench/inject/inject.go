@@ -139,7 +139,7 @@ func (j *Injector) Next() smr.Time {
 		return smr.Never
 	}
 	next := &j.actions[0]
-	return min(max(j.from+next.At-j.ahead, j.heldEnough(next)), j.nextHold())
+	return min(max(j.from+next.At-j.ahead, j.heldEnough(next)), j.nextHold(), j.nextAnnouncement())
 }
 
 // now returns the time at which the current action takes effect.
@@ -147,6 +147,10 @@ func (j *Injector) now() smr.Time { return max(j.clients.Now(), j.due) }
 
 // Step executes the next action, which starts or ends a fault.
 func (j *Injector) Step() {
+	if j.nextAnnouncement() == j.Next() {
+		j.announceStall()
+		return
+	}
 	if j.nextHold() == j.Next() {
 		j.beginHold()
 		return
@@ -257,6 +261,9 @@ func (j *Injector) EndAll() {
 
 // inject starts a fault on its links and replicas.
 func (j *Injector) inject(a *Applied) {
+	if a.Action.Fault.Verb == fault.DiskStall {
+		j.holds.holdTogether(a.Effect.Nodes)
+	}
 	for _, f := range Parts(a.Action.Fault, &a.Effect) {
 		switch f.Kind {
 		case cluster.ReplicaCrash, cluster.ReplicaPause:

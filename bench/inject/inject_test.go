@@ -29,9 +29,18 @@ type notebook struct {
 
 	hold    smr.Time // see [cluster.SyncHolder]
 	copying smr.Time // how long it takes to begin a disk fault
+	notices []string // the calls of ExpectStall and HoldSyncs
 }
 
 func (n *notebook) SyncHold() smr.Time { return n.hold }
+
+func (n *notebook) ExpectStall(id smr.NodeID) { n.notice("expect", id) }
+
+func (n *notebook) HoldSyncs(id smr.NodeID) { n.notice("hold", id) }
+
+func (n *notebook) notice(what string, id smr.NodeID) {
+	n.notices = append(n.notices, fmt.Sprintf("%v %s %v", time.Duration(n.clients.Now()), what, id))
+}
 
 func (n *notebook) Workload() *cluster.Clients { return n.clients }
 
@@ -202,6 +211,20 @@ func TestLeaderAmongEqualReplicas(t *testing.T) {
 		if len(got) != 4 || !slices.Equal(got[:3], want) || got[3] == want[0] {
 			t.Errorf("--leader %q: the faults hit the nodes %v, want %v and then another", leader, got, want)
 		}
+	}
+}
+
+func TestStallsAreAnnouncedAndBeginTogether(t *testing.T) {
+	n := &notebook{hold: 100 * ms, copying: 10 * ms}
+	if _, err := play(t, n, "disk stall node 2 at 150ms for 50ms; power-loss all at 500ms for 200ms"); err != nil {
+		t.Fatal(err)
+	}
+	want := []string{
+		"50ms expect n2", "150ms hold n2",
+		"300ms expect n1", "300ms expect n2", "300ms expect n3", "400ms hold n1", "400ms hold n2", "400ms hold n3",
+	}
+	if !slices.Equal(n.notices, want) {
+		t.Errorf("got %q, want %q", n.notices, want)
 	}
 }
 

@@ -1,6 +1,7 @@
 package inject
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -13,18 +14,54 @@ import (
 // holds are the stalls that precede the power losses of a [cluster.SyncHolder]. A power loss chooses its targets
 // when its hold begins.
 type holds struct {
-	length  smr.Time
-	pending []fault.Action       // the power losses whose holds have not begun
-	active  map[int]fault.Effect // by the ID of the action
+	system      cluster.SyncHolder
+	length      smr.Time
+	unannounced []fault.Action       // the power losses and the stalls before them, in the order in which their disks stall
+	pending     []fault.Action       // the power losses whose holds have not begun
+	active      map[int]fault.Effect // by the ID of the action
 }
 
 func newHolds(s cluster.System, actions []fault.Action) holds {
 	h := holds{active: map[int]fault.Effect{}}
 	if holder, ok := s.(cluster.SyncHolder); ok && holder.SyncHold() > 0 {
-		h.length = holder.SyncHold()
+		h.system, h.length = holder, holder.SyncHold()
 		h.pending = lists.Filter(actions, func(a fault.Action) bool { return a.Fault.Verb.LosesPower() && !a.Undo })
 	}
+	if len(h.pending) > 0 {
+		last := h.pending[len(h.pending)-1].At
+		stalls := lists.Filter(actions, func(a fault.Action) bool { return a.Fault.Verb == fault.DiskStall && !a.Undo && a.At < last })
+		h.unannounced = slices.Concat(stalls, h.pending)
+		slices.SortStableFunc(h.unannounced, func(a, b fault.Action) int { return cmp.Compare(h.stallOf(a), h.stallOf(b)) })
+	}
 	return h
+}
+
+// stallOf returns when a stall or a power loss is scheduled to stall its disks.
+func (h *holds) stallOf(a fault.Action) smr.Time {
+	if a.Fault.Verb.LosesPower() {
+		return max(0, a.At-h.length)
+	}
+	return a.At
+}
+
+// nextAnnouncement returns when the system must be told of the next stall, or Never.
+func (j *Injector) nextAnnouncement() smr.Time {
+	h := &j.holds
+	if len(h.unannounced) == 0 {
+		return smr.Never
+	}
+	return j.from + max(0, h.stallOf(h.unannounced[0])-h.length)
+}
+
+// announceStall tells the system the targets that the next stall would have now.
+func (j *Injector) announceStall() {
+	a := j.holds.unannounced[0]
+	j.holds.unannounced = j.holds.unannounced[1:]
+	if effect, err := a.Resolve(j); err == nil {
+		for _, id := range effect.Nodes {
+			j.holds.system.ExpectStall(id)
+		}
+	}
 }
 
 // nextHold returns when the next hold begins, or Never.
@@ -32,7 +69,7 @@ func (j *Injector) nextHold() smr.Time {
 	if len(j.holds.pending) == 0 {
 		return smr.Never
 	}
-	return j.from + max(0, j.holds.pending[0].At-j.holds.length)
+	return j.from + j.holds.stallOf(j.holds.pending[0])
 }
 
 // holdStall returns the fault that a hold consists of. It is not part of the result.
@@ -50,8 +87,19 @@ func (j *Injector) beginHold() {
 	}
 	j.holds.active[a.ID] = effect
 	j.note(j.now(), "the syncs of %s are held for a power loss", effect.Text)
+	j.holds.holdTogether(effect.Nodes)
 	for _, id := range effect.Nodes {
 		j.injectDisk(holdStall(), id)
+	}
+}
+
+// holdTogether holds the syncs of all targets of a stall. Otherwise the later ones would make durable what the first
+// one is about to lose.
+func (h *holds) holdTogether(targets []smr.NodeID) {
+	if h.system != nil {
+		for _, id := range targets {
+			h.system.HoldSyncs(id)
+		}
 	}
 }
 
@@ -97,7 +145,7 @@ func (j *Injector) endHold(action int) {
 
 // cancelHolds ends the holds whose power losses will not happen.
 func (j *Injector) cancelHolds() {
-	j.holds.pending = nil
+	j.holds.pending, j.holds.unannounced = nil, nil
 	for _, action := range slices.Sorted(maps.Keys(j.holds.active)) {
 		j.endHold(action)
 	}

@@ -355,6 +355,10 @@ type Fault struct {
 	// lost. It is 0 if consbench writes the logs itself, and then discards exactly what was not synced.
 	SyncsHeld int64 `json:"syncs_held_ns,omitempty"`
 
+	// Discarded is the number of bytes in the files of the targets that were missing or different after a power loss.
+	// Only programs and started servers have it, and older files lack it.
+	Discarded *int64 `json:"discarded_bytes,omitempty"`
+
 	// HitLeader says whether the leader was one of the targets, at either end of a link, or in the minority of a
 	// partition. It is omitted if the fault was skipped, and in older files.
 	HitLeader *bool `json:"hit_leader,omitempty"`

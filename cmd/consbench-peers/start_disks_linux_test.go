@@ -40,7 +40,8 @@ func TestStartFindsAMissingSync(t *testing.T) {
 	var out bytes.Buffer
 	// Several servers may lose different entries, which makes etcd panic before a client sees the loss.
 	oneServer := strings.Replace(fastEtcd, "etcd:3", "etcd:1", 1)
-	args := arguments("run"+oneServer+"--rate 50/s --warmup 0s -d 2s --dir "+dir, stalledBlackout)
+	t.Chdir(dir) // A relative --dir must lead the server to the directory that loses power.
+	args := arguments("run"+oneServer+"--rate 50/s --warmup 0s -d 2s --dir .", stalledBlackout)
 	if status := cmd.Main(protocols(), args, &out, &out); status != 3 {
 		t.Errorf("got the status %d, want 3:\n%s", status, &out)
 	}

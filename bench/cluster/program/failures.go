@@ -127,7 +127,11 @@ func (n *node) fail(err error) {
 	if advice := n.advice(err); advice != "" {
 		text += "\n" + advice
 	}
-	c.refuse("%w", &NodeError{Node: n.id, Text: text, ExitStatus: n.process.cmd.ProcessState.ExitCode(), Starved: starved})
+	var failure error = &NodeError{Node: n.id, Text: text, ExitStatus: n.process.cmd.ProcessState.ExitCode(), Starved: starved}
+	if hasExited := !n.process.wasKilled(); hasExited || starved {
+		failure = c.disks.Blame(n.id, failure)
+	}
+	c.refuse("%w", failure)
 }
 
 // wasKilled reports whether SIGKILL has ended the process.

@@ -55,6 +55,7 @@ func (c *Cluster) Stop() *cluster.Outcome {
 	if c.opts.Storage.Disk && !c.Uses(DataDir) {
 		o.Warn(result.WarnNotDurable, "--storage disk had no effect, because the nodes do not use their data directories")
 	}
+	o.Evidence = c.disks.Evidence()
 	o.AddFacts = func(run *result.Run) { c.addFacts(o, run) }
 	return o
 }

@@ -79,6 +79,12 @@ func (c *Cluster) Supports(kind cluster.FaultKind) bool {
 // SyncHold implements [cluster.SyncHolder].
 func (c *Cluster) SyncHold() smr.Time { return c.disks.Hold() }
 
+// ExpectStall implements [cluster.SyncHolder].
+func (c *Cluster) ExpectStall(id smr.NodeID) { c.disks.ExpectStall(id) }
+
+// HoldSyncs implements [cluster.SyncHolder].
+func (c *Cluster) HoldSyncs(id smr.NodeID) { c.disks.HoldSyncs(id) }
+
 // injectDisk starts a disk fault. A stall may copy the node's files, so it must not block the event loop.
 func (c *Cluster) injectDisk(f cluster.Fault) error {
 	var paused bool
@@ -108,7 +114,7 @@ func (c *Cluster) Inject(f cluster.Fault) error {
 			c.release()
 			n.tell(watch.Event{Kind: watch.Crashed})
 			n.recordUsage()
-			c.disks.Crashing(f)
+			c.disks.Crashing(f, c.Now())
 			n.crash()
 		case cluster.ReplicaPause:
 			n.confirmTerm(c.Now())
@@ -213,4 +219,5 @@ func (c *Cluster) end() {
 		}
 	})
 	c.driver.Stop()
+	c.disks.Wait()
 }

@@ -44,6 +44,12 @@ func (c *Cluster) disks() *disks.Set {
 // SyncHold implements [cluster.SyncHolder].
 func (c *Cluster) SyncHold() smr.Time { return c.disks().Hold() }
 
+// ExpectStall implements [cluster.SyncHolder].
+func (c *Cluster) ExpectStall(id smr.NodeID) { c.disks().ExpectStall(id) }
+
+// HoldSyncs implements [cluster.SyncHolder].
+func (c *Cluster) HoldSyncs(id smr.NodeID) { c.disks().HoldSyncs(id) }
+
 type downKey struct {
 	id   smr.NodeID
 	kind cluster.FaultKind
@@ -76,7 +82,7 @@ func (c *Cluster) Inject(f cluster.Fault) error {
 		if err := c.restore(cluster.ReplicaPause, f.Node); err != nil {
 			return err
 		}
-		c.disks().Crashing(f)
+		c.disks().Crashing(f, c.Now())
 	}
 	return c.inject(f.Kind, f.Node)
 }

@@ -387,6 +387,7 @@ func (c *Cluster) Stop() *cluster.Outcome {
 	c.conclude(o).addChecks(o, len(replicas))
 	c.reportAudits(o)
 	c.verifyReconnection(o)
+	o.Evidence = c.disks().Evidence()
 	o.AddFacts = func(run *result.Run) {
 		members := cluster.Membership(replicas)
 		run.Nodes = members.Voters.Len()

@@ -4,51 +4,56 @@ package disks
 
 import (
 	"errors"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"time"
-
-	"golang.org/x/sys/unix"
 )
 
-// copyTree copies a directory to a path that does not exist yet. It keeps modes, modification times, links and holes.
-func copyTree(from, to string) error { return copyEntry(from, to, map[uint64]string{}) }
+// copyDurable creates the directory that a power loss would leave now, at a path that does not exist yet. The node
+// must be stopped. It returns the names of the files that may have kept unsynced writes.
+func (t *tracker) copyDurable(to string) (inexact []string, err error) {
+	c := treeCopy{tracker: t, names: map[fileID]int{}, copies: map[fileID]string{}}
+	eachFile(t.dir, func(_ string, info fs.FileInfo) { c.names[idOf(info)]++ })
+	err = c.copyEntry(t.dir, to)
+	return c.inexact, err
+}
 
-// copyEntry copies a file of any type. copies has the path of the copy of each inode so far.
-func copyEntry(from, to string, copies map[uint64]string) error {
+// treeCopy is the state of [tracker.copyDurable].
+type treeCopy struct {
+	*tracker
+	names   map[fileID]int    // the number of links to each file within the directory
+	copies  map[fileID]string // the path of the copy of each file so far
+	inexact []string
+}
+
+// copyEntry copies a file of any type. It keeps owners, modes, attributes, modification times, links and holes.
+func (c *treeCopy) copyEntry(from, to string) error {
 	info, err := os.Lstat(from)
 	if err != nil {
 		return err
 	}
-	stat := info.Sys().(*syscall.Stat_t)
-	if first := copies[stat.Ino]; first != "" && info.Mode().IsRegular() {
+	if first := c.copies[idOf(info)]; first != "" && !info.IsDir() {
 		return os.Link(first, to)
 	}
-	copies[stat.Ino] = to
+	c.copies[idOf(info)] = to
 	switch info.Mode().Type() {
-	case fs.ModeSymlink:
-		target, err := os.Readlink(from)
-		if err != nil {
+	case 0:
+		return c.copyFile(from, to, info)
+	case fs.ModeDir:
+		if err := c.copyChildren(from, to); err != nil {
 			return err
 		}
-		return os.Symlink(target, to)
-	case fs.ModeDir:
-		err = copyChildren(from, to, copies)
-	case 0:
-		err = copyData(from, to, info.Size())
-	default: // a socket or a named pipe
-		err = os.NewSyscallError("mknod", unix.Mknod(to, stat.Mode, 0))
+		attributes, err := readAttributes(from)
+		return errors.Join(err, setMetadata(to, info, attributes, info.ModTime()))
 	}
-	if err != nil {
-		return err
-	}
-	return errors.Join(os.Chmod(to, info.Mode()), os.Chtimes(to, time.Time{}, info.ModTime()))
+	// A symbolic link, a socket or a named pipe has no data that could change.
+	return os.Link(from, to)
 }
 
-func copyChildren(from, to string, copies map[uint64]string) error {
+func (c *treeCopy) copyChildren(from, to string) error {
 	entries, err := os.ReadDir(from)
 	if err != nil {
 		return err
@@ -57,39 +62,56 @@ func copyChildren(from, to string, copies map[uint64]string) error {
 		return err
 	}
 	for _, entry := range entries {
-		if err := copyEntry(filepath.Join(from, entry.Name()), filepath.Join(to, entry.Name()), copies); err != nil {
+		if err := c.copyEntry(filepath.Join(from, entry.Name()), filepath.Join(to, entry.Name())); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// copyData copies a regular file. It skips holes, because the node is stopped meanwhile, and etcd preallocates 128 MB.
-func copyData(from, to string, size int64) (err error) {
-	source, err := os.Open(from)
+// copyFile creates a regular file with the durable contents of another.
+func (c *treeCopy) copyFile(from, to string, info fs.FileInfo) error {
+	name := strings.TrimPrefix(from, c.dir+"/")
+	if linksOf(info) > c.names[idOf(info)] { // It also has a name outside the directory, so it must stay as it is.
+		c.inexact = append(c.inexact, name)
+		return os.Link(from, to)
+	}
+	file := c.current(info)
+	if file != nil && file.contents != nil {
+		return createFile(to, info, file.contents)
+	}
+	present, err := openContents(from)
 	if err != nil {
 		return err
 	}
-	defer source.Close()
-	target, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	defer present.close()
+	if c.neverSynced(from, info) {
+		return createFile(to, info, &contents{modified: present.modified, attributes: present.attributes})
+	}
+	isUnchanged := file != nil && file.info.Size() == info.Size() && file.info.ModTime().Equal(info.ModTime())
+	if !isUnchanged && info.Size() > 0 {
+		c.inexact = append(c.inexact, name)
+	}
+	return createFile(to, info, present)
+}
+
+// createFile creates a file with the owner and the mode of info.
+func createFile(path string, info fs.FileInfo, c *contents) error {
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, target.Close()) }()
-	for end := int64(0); end < size; {
-		start, err := source.Seek(end, unix.SEEK_DATA)
-		if errors.Is(err, unix.ENXIO) { // The rest is a hole.
-			break
-		}
-		if err == nil {
-			end, err = source.Seek(start, unix.SEEK_HOLE)
-		}
-		if err == nil {
-			_, err = io.Copy(io.NewOffsetWriter(target, start), io.NewSectionReader(source, start, end-start))
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return target.Truncate(size)
+	return errors.Join(c.writeTo(file), file.Close(), setMetadata(path, info, c.attributes, c.modified))
+}
+
+// setMetadata completes a copy. The order matters: a change of owner clears some modes and attributes, and the mode
+// may forbid setting attributes.
+func setMetadata(path string, info fs.FileInfo, a attributes, modified time.Time) error {
+	stat := info.Sys().(*syscall.Stat_t)
+	return errors.Join(
+		os.Chown(path, int(stat.Uid), int(stat.Gid)),
+		a.writeTo(path),
+		os.Chmod(path, info.Mode()),
+		os.Chtimes(path, time.Time{}, modified),
+	)
 }

@@ -1,15 +1,16 @@
 package disks
 
 import (
-	"errors"
+	"cmp"
 	"fmt"
-	"os"
 	"os/exec"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/synctime"
+	"github.com/consbench/consbench/netsim/park"
 )
 
 // disk is the disk of one node, across its restarts.
@@ -20,36 +21,61 @@ type disk struct {
 	latencies *synctime.Stream // nil if the run has no sync latency
 
 	// These fields belong to the goroutine that starts and kills the node, and injects its faults.
-	copied    bool  // there is a copy of the directory from the current stall
-	uncopied  error // why the current stall has no copy
-	powerless bool  // the node is about to be killed by a power loss
+	copied    bool           // there is a copy of the directory from the current stall
+	uncopied  error          // why the current stall has no copy
+	inexact   []string       // the files of the copy that may have unsynced writes
+	loss      *loss          // the power loss that is about to kill the node, or nil
+	comparing sync.WaitGroup // for the goroutine that finds what the last power loss discarded
 
-	mu       sync.Mutex
-	group    *group // nil while the node is down
-	stalled  bool
-	extra    time.Duration
-	waiting  map[*call]bool // the suspended syncs; true if their delay has passed
-	creating bool           // a process with the filter has created a file in dir
+	// releasing is held while a sync is recorded and released, so none proceeds once a stall has begun. It is locked
+	// before mu, which is never held during a copy.
+	releasing sync.Mutex
+	tracker   *tracker // nil while the node is down, and in a run without power losses
+
+	mu            sync.Mutex
+	group         *group       // nil while the node is down
+	releaser      *park.Parker // wakes the goroutine that releases the syncs of group
+	stalled       bool
+	held          bool // a stall is about to begin, and already holds the syncs
+	extra         time.Duration
+	waiting       []*call   // the suspended syncs
+	creating      bool      // a process with the filter has created a file in dir
+	expectedUntil time.Time // see [disk.expectStall]
+	copyDue       bool      // the tracker has yet to prepare for that stall
 }
 
 // call is a suspended sync.
 type call struct {
-	thread  int
-	proceed func()
+	thread     int
+	descriptor int32    // of its file, or allFiles
+	due        smr.Time // the end of its delay
+	proceed    func()
 }
 
+// allFiles takes the place of the descriptor of a sync that names no single file.
+const allFiles = -1
+
 func (d *disk) start(cmd *exec.Cmd) (exited <-chan struct{}, err error) {
+	d.comparing.Wait()
+	d.releasing.Lock()
+	defer d.releasing.Unlock()
+	if d.set.control.Hold > 0 {
+		d.tracker = newTracker(d.dir, &d.set.untracked, d.expectsStall())
+	}
 	if d.isStalled() {
 		d.takeCopy(nil, false)
 	}
 	g, exited, err := startGroup(cmd, d)
 	if err != nil {
+		d.dropTracker()
 		return nil, err
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.group, d.waiting = g, map[*call]bool{}
+	d.group = g
+	d.releaser = park.New(d.set.clock, park.Options{Precise: true, Yields: -1}) // Go's timers can be 1 ms late.
 	go g.serve()
+	go d.releaseAll(g, d.releaser)
 	return exited, nil
 }
 
@@ -60,48 +86,80 @@ func (d *disk) suspend(g *group, c *call) {
 	if g != d.group {
 		return
 	}
-	if d.set.control.Measured.From() != smr.Never {
+	d.set.sawSync.Store(true)
+	if d.set.isMeasuring() {
 		d.set.syncs.Add(1)
 	}
-	delay := d.extra
+	c.due = d.set.clock.Now() + smr.Time(d.extra)
 	if d.latencies != nil && !d.set.selfDelayed.Load() {
-		delay += time.Duration(d.latencies.Next())
+		c.due += d.latencies.Next()
 	}
-	d.waiting[c] = delay == 0
-	if delay == 0 {
-		d.release()
-		return
-	}
-	time.AfterFunc(delay, func() {
-		d.mu.Lock()
-		defer d.mu.Unlock()
-		if g == d.group {
-			d.waiting[c] = true
-			d.release()
-		}
-	})
+	d.waiting = append(d.waiting, c)
+	d.releaser.Wake()
 }
 
-// release lets the syncs proceed whose delay has passed. The caller holds d.mu, so none proceeds once stalled is set.
-func (d *disk) release() {
-	for c, due := range d.waiting {
-		if due && !d.stalled {
-			delete(d.waiting, c)
-			c.proceed()
+// releaseAll releases the syncs of g until it has been killed. Another goroutine receives them, because a signal can
+// interrupt a call that has not been received yet.
+func (d *disk) releaseAll(g *group, parker *park.Parker) {
+	defer parker.Close()
+	for {
+		next, isRunning := d.releaseNext(g)
+		if !isRunning {
+			return
 		}
+		parker.Park(next)
 	}
+}
+
+// releaseNext lets at most one sync proceed, and returns when to call it again.
+func (d *disk) releaseNext(g *group) (next smr.Time, isRunning bool) {
+	d.releasing.Lock()
+	defer d.releasing.Unlock()
+	d.mu.Lock()
+	if g != d.group {
+		d.mu.Unlock()
+		return smr.Never, false
+	}
+	c, next := d.takeDue()
+	copyDue := d.copyDue
+	d.copyDue = false
+	d.mu.Unlock()
+
+	if d.tracker != nil {
+		began := time.Now()
+		if c != nil {
+			d.tracker.recordSync(c, d.expectsStall())
+		}
+		if copyDue {
+			d.tracker.copyUnknown()
+		}
+		d.set.recordCopying(time.Since(began))
+	}
+	if c != nil {
+		c.proceed()
+	}
+	return next, true
+}
+
+// takeDue returns when the first waiting sync may proceed. If that time has come, it also removes and returns that
+// sync. The caller holds d.mu.
+func (d *disk) takeDue() (*call, smr.Time) {
+	if d.stalled || d.held || len(d.waiting) == 0 {
+		return nil, smr.Never
+	}
+	first := slices.MinFunc(d.waiting, func(a, b *call) int { return cmp.Compare(a.due, b.due) })
+	if first.due > d.set.clock.Now() {
+		return nil, first.due
+	}
+	d.waiting = slices.DeleteFunc(d.waiting, func(c *call) bool { return c == first })
+	return first, first.due
 }
 
 // holds reports whether a thread is suspended in a sync.
 func (d *disk) holds(thread int) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	for c := range d.waiting {
-		if c.thread == thread {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(d.waiting, func(c *call) bool { return c.thread == thread })
 }
 
 // sawCreation records that a process with the filter creates a file in the directory.
@@ -134,11 +192,20 @@ func (d *disk) slow(extra time.Duration) {
 	d.extra = extra
 }
 
+func (d *disk) hold() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.held = true
+}
+
 // stall holds all further syncs. If the node may lose power, it also copies what the disk holds now.
 func (d *disk) stall(paused bool) {
+	d.releasing.Lock()
+	defer d.releasing.Unlock()
 	d.mu.Lock()
 	g, wasStalled := d.group, d.stalled
-	d.stalled = true
+	d.stalled, d.held = true, false
+	d.expectedUntil, d.copyDue = time.Time{}, false
 	d.mu.Unlock()
 	if g != nil && !wasStalled {
 		d.takeCopy(g, paused)
@@ -148,85 +215,32 @@ func (d *disk) stall(paused bool) {
 func (d *disk) resume() {
 	d.mu.Lock()
 	d.stalled = false
-	d.release()
+	if d.group != nil {
+		d.releaser.Wake()
+	}
 	d.mu.Unlock()
 	d.dropCopy()
 }
 
-func (d *disk) copyDir() string { return d.dir + ".synced" }
-
-// takeCopy copies the directory while the processes of g, which may be nil, are stopped.
-func (d *disk) takeCopy(g *group, paused bool) {
-	if d.set.control.Hold == 0 {
-		return
-	}
-	d.dropCopy()
-	if g != nil {
-		if !paused {
-			defer g.resume()
-		}
-		if d.uncopied = g.stop(); d.uncopied != nil {
-			return
-		}
-	}
-	if err := copyTree(d.dir, d.copyDir()); err != nil {
-		d.dropCopy()
-		d.uncopied = fmt.Errorf("the directory of %v could not be copied: %w", d.id, err)
-		return
-	}
-	d.copied = true
-}
-
-// dropCopy removes the copy. If that fails, the next copy fails too, and the run removes the parent directory.
-func (d *disk) dropCopy() {
-	_ = os.RemoveAll(d.copyDir())
-	d.copied, d.uncopied = false, nil
-}
-
-func (d *disk) cutPower() {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.powerless = d.group != nil
-}
-
 func (d *disk) killed() {
+	d.releasing.Lock()
+	defer d.releasing.Unlock()
 	d.mu.Lock()
-	g, creating, powerless := d.group, d.creating, d.powerless
-	d.group, d.waiting, d.powerless = nil, nil, false
+	g, releaser, creating, loss := d.group, d.releaser, d.creating, d.loss
+	d.group, d.waiting, d.loss = nil, nil, nil
 	d.mu.Unlock()
 	if g == nil {
 		return
 	}
+	releaser.Wake()
 	err := g.close()
-	if powerless {
+	if loss != nil {
 		if err == nil {
-			err = d.restore(creating)
+			err = d.restore(loss, creating)
 		}
-		d.set.recordLoss(err)
+		loss.uncopied = err
+		d.set.recordLoss(loss)
 	}
 	d.dropCopy()
-}
-
-// restore replaces the directory with its copy, unless the result might be a state that no power loss could leave.
-func (d *disk) restore(creating bool) error {
-	if files, _ := os.ReadDir(d.dir); len(files) > 0 && !creating {
-		d.cannotFollow("has files that none of its own processes created, as if it ran in a container")
-	}
-	switch unfollowed := d.set.unfollowed.Load(); {
-	case unfollowed != nil:
-		return *unfollowed
-	case d.uncopied != nil:
-		return d.uncopied
-	case !d.copied:
-		return errors.New("the fault found its target too late to hold the syncs")
-	}
-	lost := d.dir + ".lost"
-	if err := os.Rename(d.dir, lost); err != nil {
-		return err
-	}
-	if err := os.Rename(d.copyDir(), d.dir); err != nil {
-		return errors.Join(err, os.Rename(lost, d.dir))
-	}
-	_ = os.RemoveAll(lost) // The run removes the parent directory.
-	return nil
+	d.dropTracker()
 }

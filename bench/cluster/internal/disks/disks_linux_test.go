@@ -18,7 +18,9 @@ import (
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/child"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/synctime"
 	"github.com/consbench/consbench/bench/wal"
 )
@@ -60,7 +62,11 @@ func perform(step string, log *os.File) {
 	case "RWF_DSYNC":
 		_, _ = unix.Pwritev2(fd, [][]byte{{}}, 0, unix.RWF_DSYNC)
 	case "io_uring":
-		_, _, _ = unix.Syscall(unix.SYS_IO_URING_SETUP, 0, 0, 0)
+		_, _, errno := unix.Syscall(unix.SYS_IO_URING_SETUP, 0, 0, 0)
+		_, _ = log.WriteString(errno.Error())
+	case "synchronous devices":
+		_, _ = unix.Open("/dev/null", unix.O_WRONLY|unix.O_DSYNC, 0)
+		_, _ = unix.Open("/dev/stdout", unix.O_WRONLY|unix.O_SYNC, 0)
 	case "process group":
 		touch := exec.Command("touch", "other")
 		touch.SysProcAttr = child.OwnGroup()
@@ -148,10 +154,11 @@ func (n *testNode) beginSync(step string) {
 
 func (n *testNode) kill(powerLoss bool) {
 	if n.cmd != nil {
-		n.Crashing(cluster.Fault{Kind: cluster.ReplicaCrash, Node: 1, PowerLoss: powerLoss})
+		n.Crashing(cluster.Fault{Kind: cluster.ReplicaCrash, Node: 1, PowerLoss: powerLoss}, 0)
 		_ = child.KillGroup(n.cmd.Process)
 		<-n.exited
 		n.Killed(1)
+		n.Wait()
 		n.cmd = nil
 	}
 }
@@ -193,7 +200,7 @@ func TestIntegrationSyncsAreDelayed(t *testing.T) {
 	}
 }
 
-func TestIntegrationPowerLossKeepsWhatPrecededTheStall(t *testing.T) {
+func TestIntegrationPowerLossKeepsWhatWasSynced(t *testing.T) {
 	n := newTestNode(t, nil)
 	n.start(n.dir)
 	n.do("a", "fsync", "b")
@@ -202,22 +209,25 @@ func TestIntegrationPowerLossKeepsWhatPrecededTheStall(t *testing.T) {
 	n.must(n.Inject(stall, false))
 	n.do("c", "rename")
 	n.kill(true)
-	n.wantLog("ab")
+	n.wantLog("a")
 
 	n.start(n.dir) // The stall continues, and a crash keeps what was written.
 	n.do("d")
 	n.kill(false)
-	n.wantLog("abd")
+	n.wantLog("ad")
 
 	n.start(n.dir)
 	n.do("e")
 	n.kill(true)
-	n.wantLog("abd")
-	n.must(errors.Join(append(n.uncopied, n.Err())...))
+	n.wantLog("ad")
+	n.must(n.Err())
+	if omission, has := omissionOf(n.losses); has {
+		t.Errorf("got the omission %+v", omission)
+	}
 }
 
 func TestIntegrationUnseenDurabilityIsRefused(t *testing.T) {
-	for _, step := range []string{"O_SYNC", "O_DSYNC", "RWF_DSYNC", "io_uring", "process group"} {
+	for _, step := range []string{"O_SYNC", "O_DSYNC", "RWF_DSYNC", "process group"} {
 		n := newTestNode(t, nil)
 		n.start(n.dir)
 		n.do("a")
@@ -245,26 +255,38 @@ func TestIntegrationFilesOfOtherProcessesAreKept(t *testing.T) {
 	}
 }
 
-func TestCopyKeepsHolesAndLinks(t *testing.T) {
-	from, to := t.TempDir(), filepath.Join(t.TempDir(), "copy")
-	file, err := os.Create(filepath.Join(from, "sparse"))
-	if err != nil {
-		t.Fatal(err)
+func TestIntegrationHarmlessCallsAreAccepted(t *testing.T) {
+	n := newTestNode(t, nil)
+	n.start(n.dir)
+	n.do("synchronous devices", "io_uring")
+	n.must(n.Err())
+	n.wantLog(unix.ENOSYS.Error())
+}
+
+func TestIntegrationOnlyPowerLossesNeedCopies(t *testing.T) {
+	for _, hold := range []smr.Time{0, 1} {
+		n := newTestNode(t, nil)
+		n.control.Hold = hold
+		n.start(n.dir)
+		n.do("a", "fsync")
+		n.must(n.Inject(stall, false))
+		entries, _ := os.ReadDir(filepath.Dir(n.dir))
+		if copies := len(entries) - 1 + openCopies(); (copies > 0) != (hold > 0) {
+			t.Errorf("with a hold of %v, there are %d copies", hold, copies)
+		}
+		n.kill(hold > 0)
+		n.wantLog("a")
+		if openCopies() > 0 {
+			t.Error("a copy has outlived the node")
+		}
 	}
-	_, err = file.WriteAt([]byte("data"), 1<<20)
-	err = errors.Join(err, file.Truncate(3<<20), file.Close(),
-		os.Link(file.Name(), filepath.Join(from, "hard")), os.Symlink("sparse", filepath.Join(from, "soft")),
-		unix.Mkfifo(filepath.Join(from, "pipe"), 0o600), copyTree(from, to))
-	if err != nil {
-		t.Fatal(err)
-	}
-	want, _ := os.ReadFile(file.Name())
-	if got, err := os.ReadFile(filepath.Join(to, "soft")); string(got) != string(want) {
-		t.Errorf("the copy has %d bytes that differ from the %d of the file; error: %v", len(got), len(want), err)
-	}
-	sparse, _ := os.Stat(filepath.Join(to, "sparse"))
-	hard, _ := os.Stat(filepath.Join(to, "hard"))
-	if !os.SameFile(sparse, hard) {
-		t.Error("the copy has two files instead of a hard link")
-	}
+}
+
+// openCopies returns the number of copies of small files that this process has.
+func openCopies() int {
+	descriptors, _ := filepath.Glob("/proc/self/fd/*")
+	return lists.Count(descriptors, func(path string) bool {
+		target, _ := os.Readlink(path)
+		return strings.HasPrefix(target, "/memfd:copy")
+	})
 }

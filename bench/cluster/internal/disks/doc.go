@@ -6,15 +6,18 @@
 //
 // # Power loss
 //
-// A power loss needs no model of the file system:
+// A power loss takes four steps:
 //
-//  1. A stall begins, so no further sync starts.
-//  2. The node's processes are stopped, its directory is copied, and they continue.
-//  3. Later in that stall, the node is killed, and the copy replaces the directory.
+//  1. Before a sync proceeds, a tracker copies its file. For a large file, it only notes the sync, until a stall is
+//     announced. It then copies that file at once, and again at each sync.
+//  2. A stall begins, so no further sync starts.
+//  3. The node's processes are stopped while its directory is copied. Each file gets the contents of its latest copy.
+//     A new file that was never synced is empty, and any other file without a valid copy stays as it is.
+//  4. Later in that stall, the node is killed, and the copy replaces the directory.
 //
-// A real power loss could leave this state: everything that was written before the copy had reached the disk,
-// and nothing later had. Every sync that returned was called before the copy, so a correct node has
-// acknowledged nothing that depends on the lost writes.
+// A real power loss could leave this state, because Linux does not order the unsynced writes of different files. Each
+// file has contents from no earlier than the start of its last sync, and the names are later than every sync, so a
+// correct node has acknowledged nothing that depends on the lost writes.
 //
 // The argument fails if a node can make data durable in another way, or if a process without the filter writes its
 // files. The disk then keeps all files, as a crash does, and reports an error that wraps [cluster.ErrDiskControl].

@@ -33,7 +33,7 @@ type callData struct {
 type response struct {
 	id    uint64
 	_     int64
-	_     int32
+	errno int32 // negated
 	flags uint32
 }
 
@@ -48,9 +48,10 @@ const (
 type action uint8
 
 const (
-	syncs    action = iota // it suspends the call
-	opens                  // it looks at the flags and the path
-	bypasses               // it reports that it cannot follow the node
+	syncsFile action = iota // it suspends the call, whose first argument is a descriptor
+	syncsAll                // it suspends the call, which counts for all files
+	opens                   // it looks at the flags and the path
+	bypasses                // it reports that it cannot follow the node
 )
 
 // A rule selects the calls that the filter reports.
@@ -69,13 +70,13 @@ func rules(losesPower bool) []rule {
 		opening |= unix.O_CREAT
 	}
 	all := []rule{
-		{number: unix.SYS_FSYNC, action: syncs},
-		{number: unix.SYS_FDATASYNC, action: syncs},
-		{number: unix.SYS_SYNC, action: syncs},
-		{number: unix.SYS_SYNCFS, action: syncs},
-		{number: unix.SYS_MSYNC, action: syncs, arg: 2, flags: unix.MS_SYNC},
+		{number: unix.SYS_FSYNC, action: syncsFile},
+		{number: unix.SYS_FDATASYNC, action: syncsFile},
+		{number: unix.SYS_SYNC, action: syncsAll},
+		{number: unix.SYS_SYNCFS, action: syncsAll},
+		{number: unix.SYS_MSYNC, action: syncsAll, arg: 2, flags: unix.MS_SYNC},
 		// This call promises no durability, but some programs rely on it for data that they overwrite.
-		{number: unix.SYS_SYNC_FILE_RANGE, action: syncs, arg: 3, flags: unix.SYNC_FILE_RANGE_WAIT_AFTER},
+		{number: unix.SYS_SYNC_FILE_RANGE, action: syncsFile, arg: 3, flags: unix.SYNC_FILE_RANGE_WAIT_AFTER},
 
 		{number: unix.SYS_OPENAT, action: opens, arg: 2, flags: opening},
 		{number: unix.SYS_OPENAT2, action: opens}, // Its flags are in memory, which a filter cannot read.

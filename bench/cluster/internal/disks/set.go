@@ -14,20 +14,30 @@ import (
 	"github.com/consbench/consbench/bench/synctime"
 	"github.com/consbench/consbench/bench/wal"
 	"github.com/consbench/consbench/bench/workload"
+	"github.com/consbench/consbench/netsim/park"
 )
 
 // Set holds the disks of a cluster. It is safe for concurrent use. A nil Set intercepts nothing, and has no faults.
 type Set struct {
 	control cluster.DiskControl
 	disks   []*disk
+	clock   *park.Clock
 
 	selfDelayed atomic.Bool           // see [Set.LeaveLatencyToNodes]
 	syncs       atomic.Uint64         // of all disks
 	unfollowed  atomic.Pointer[error] // the first reason why a disk does not control all durable writes
 
-	mu       sync.Mutex
-	losses   int     // the number of times that a node has lost power
-	uncopied []error // why some of them were only a crash
+	sawSync           atomic.Bool // a node has called a sync
+	deniedRing        atomic.Bool // a node has asked for an io_uring, and got none
+	deniedRingAtStart atomic.Bool // that happened before the measured period
+
+	// untracked maps each file that was synced without being tracked, such as one outside the directory of the
+	// calling node, to the time of that sync.
+	untracked sync.Map
+
+	mu          sync.Mutex
+	losses      []*loss
+	longestCopy time.Duration // for which a tracker kept the syncs of its node waiting
 }
 
 // New returns the disks of the nodes that keep their data in dirs, in the order of their IDs. It returns nil if the
@@ -42,7 +52,7 @@ func New(control cluster.DiskControl, dirs []string) (*Set, error) {
 		}
 		return nil, nil
 	}
-	s := &Set{control: control}
+	s := &Set{control: control, clock: park.NewClock()}
 	for i, dir := range dirs {
 		d := &disk{set: s, id: smr.NodeID(i + 1), dir: dir}
 		if control.Latency != nil {
@@ -102,13 +112,31 @@ func (s *Set) Heal(f cluster.Fault) {
 	}
 }
 
-// Crashing must be called before a node is killed for f. If f is a power loss, [Set.Killed] discards what the node has
-// written since its disk stalled.
-func (s *Set) Crashing(f cluster.Fault) {
+// ExpectStall implements the method of [cluster.SyncHolder].
+func (s *Set) ExpectStall(id smr.NodeID) { s.disks[id-1].expectStall() }
+
+// HoldSyncs implements the method of [cluster.SyncHolder].
+func (s *Set) HoldSyncs(id smr.NodeID) { s.disks[id-1].hold() }
+
+// Crashing must be called before a node is killed for f, with the time of the cluster. If f is a power loss,
+// [Set.Killed] discards what the node has not synced.
+func (s *Set) Crashing(f cluster.Fault, now smr.Time) {
 	if s != nil && f.PowerLoss {
-		s.disks[f.Node-1].cutPower()
+		s.disks[f.Node-1].cutPower(&loss{node: f.Node, at: now - s.control.Measured.From(), wallTime: time.Now()})
 	}
 }
+
+// Wait returns when the disks no longer use the directories of the nodes that have been killed.
+func (s *Set) Wait() {
+	if s != nil {
+		for _, d := range s.disks {
+			d.comparing.Wait()
+		}
+	}
+}
+
+// isMeasuring reports whether the measured period has begun.
+func (s *Set) isMeasuring() bool { return s.control.Measured.From() != smr.Never }
 
 // Hold returns the value for [cluster.SyncHolder].
 func (s *Set) Hold() smr.Time {
@@ -169,7 +197,11 @@ func (s *Set) Report(o *cluster.Outcome, run *result.Run) {
 		o.Warn(result.WarnNotDurable, fmt.Sprintf("NOT DURABLE: %s commands were acknowledged, "+
 			"but the processes of the nodes called no sync", workload.Count(run.Commands.Acknowledged)))
 	}
-	s.reportLosses(run)
+	if s.deniedRing.Load() {
+		run.Setup = append(run.Setup, ringDenial)
+	}
+	s.reportCopying(run)
+	s.reportLosses(o, run)
 }
 
 // describe returns a sync latency for a report.
@@ -180,23 +212,21 @@ func describe(latency *synctime.Distribution) string {
 	return fmt.Sprintf("a drawn time with a mean of %v", latency.Mean().Round(10*time.Microsecond))
 }
 
-// reportLosses records the power losses that could discard nothing.
-func (s *Set) reportLosses(run *result.Run) {
+// recordCopying records that a tracker has kept the syncs of its node waiting.
+func (s *Set) recordCopying(took time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if len(s.uncopied) > 0 {
-		reason := fmt.Sprintf("in %d of %d power losses, a node kept all its files, because %v", len(s.uncopied), s.losses, s.uncopied[0])
-		omission := result.Omission{Check: "loss of unsynced writes", Extent: result.OmissionSampled, Reason: reason}
-		run.Verdict.Omissions = append(run.Verdict.Omissions, omission)
+	if s.isMeasuring() {
+		s.longestCopy = max(s.longestCopy, took)
 	}
 }
 
-// recordLoss counts a power loss. uncopied says why it discarded nothing, and is otherwise nil.
-func (s *Set) recordLoss(uncopied error) {
+// reportCopying says how much the copies may have added to the latencies of a run, if that is noticeable.
+func (s *Set) reportCopying(run *result.Run) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.losses++
-	if uncopied != nil {
-		s.uncopied = append(s.uncopied, uncopied)
+	if s.longestCopy >= time.Millisecond {
+		longest := workload.FormatDuration(s.longestCopy.Round(time.Millisecond))
+		run.Setup = append(run.Setup, "copying files for the power losses delayed syncs by up to "+longest)
 	}
 }

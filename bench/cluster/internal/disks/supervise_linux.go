@@ -7,6 +7,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"time"
@@ -55,12 +56,12 @@ func (g *group) drain(listener uintptr) {
 
 // handle decides about one call. Whatever it reports is recorded before the call takes effect.
 func (g *group) handle(listener uintptr, n *notification) {
-	proceed := func() {
-		answer := response{id: n.id, flags: unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE}
+	send := func(answer response) {
 		_ = g.raw.Control(func(listener uintptr) {
 			_ = ioctl(listener, unix.SECCOMP_IOCTL_NOTIF_SEND, &answer) // It fails if the thread has been killed.
 		})
 	}
+	proceed := func() { send(response{id: n.id, flags: unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE}) }
 	// What is known about a thread is valid only if its call is still suspended afterwards.
 	report := func(what string) {
 		if ioctl(listener, unix.SECCOMP_IOCTL_NOTIF_ID_VALID, &n.id) == nil {
@@ -77,8 +78,15 @@ func (g *group) handle(listener uintptr, n *notification) {
 	switch {
 	case r == nil || n.data.arch != nativeArch():
 		report("makes the system calls of another architecture")
-	case r.action == syncs:
-		g.disk.suspend(g, &call{int(n.thread), proceed})
+	case r.action == syncsFile:
+		g.disk.suspend(g, &call{thread: int(n.thread), descriptor: int32(n.data.args[0]), proceed: proceed})
+		return
+	case r.action == syncsAll:
+		g.disk.suspend(g, &call{thread: int(n.thread), descriptor: allFiles, proceed: proceed})
+		return
+	case r.number == unix.SYS_IO_URING_SETUP && g.disk.set.control.Faults: // Many programs can do without it.
+		g.disk.set.recordRingDenial()
+		send(response{id: n.id, errno: -int32(unix.ENOSYS)})
 		return
 	case r.action == bypasses:
 		report("uses " + r.name + unseen)
@@ -86,7 +94,7 @@ func (g *group) handle(listener uintptr, n *notification) {
 		switch file, err := readOpen(n); {
 		case err != nil:
 			report("opens files with flags that consbench cannot read: " + err.Error())
-		case file.flags&unix.O_SYNC != 0:
+		case file.flags&unix.O_SYNC != 0 && file.mayStore(n.thread):
 			report("uses " + syncOpen + unseen)
 		case file.flags&unix.O_CREAT != 0 && g.isInDirectory(n.thread, file):
 			g.disk.sawCreation()
@@ -117,8 +125,8 @@ func readOpen(n *notification) (openCall, error) {
 	return openCall{unix.AT_FDCWD, args[0], args[1]}, nil
 }
 
-// isInDirectory reports whether the file that a thread opens is known to be in the node's directory.
-func (g *group) isInDirectory(thread uint32, file openCall) bool {
+// resolve returns a path by which this process reaches the file that a thread opens.
+func (file openCall) resolve(thread uint32) string {
 	buffer := make([]byte, unix.PathMax)
 	_ = readMemory(thread, file.path, buffer) // The readable memory may end soon after the path.
 	name, _, _ := bytes.Cut(buffer, []byte{0})
@@ -130,7 +138,30 @@ func (g *group) isInDirectory(thread uint32, file openCall) bool {
 	default:
 		path = fmt.Sprintf("/proc/%d/fd/%d/%s", thread, file.dir, path)
 	}
-	parent, _ := filepath.Split(path)
+	return path
+}
+
+// mayStore reports whether the descriptor that a thread opens may write to storage, unlike one of /dev/null or a pipe.
+func (file openCall) mayStore(thread uint32) bool {
+	if file.flags&unix.O_ACCMODE == unix.O_RDONLY {
+		return false
+	}
+	var info fs.FileInfo
+	var err error
+	switch path := file.resolve(thread); path {
+	case "/dev/stdout":
+		info, err = os.Stat(fmt.Sprintf("/proc/%d/fd/1", thread))
+	case "/dev/stderr":
+		info, err = os.Stat(fmt.Sprintf("/proc/%d/fd/2", thread))
+	default: // A link such as /dev/fd/3 would lead to a file of this process.
+		info, err = os.Lstat(path)
+	}
+	return err != nil || info.Mode()&(fs.ModeCharDevice|fs.ModeNamedPipe|fs.ModeSocket) == 0
+}
+
+// isInDirectory reports whether the file that a thread opens is known to be in the node's directory.
+func (g *group) isInDirectory(thread uint32, file openCall) bool {
+	parent, _ := filepath.Split(file.resolve(thread))
 	parent, parentErr := filepath.EvalSymlinks(parent)
 	dir, dirErr := filepath.EvalSymlinks(g.disk.dir)
 	relative, err := filepath.Rel(dir, parent)

@@ -54,7 +54,11 @@ type Options struct {
 
 // Start starts servers that keep their data in a new directory.
 func Start(command func(smr.ServerConfig) smr.Server, o Options) (*Local, error) {
-	dir, err := os.MkdirTemp(o.Dir, "consbench-servers-")
+	parent, err := filepath.Abs(cmp.Or(o.Dir, os.TempDir())) // The servers run in another directory.
+	if err != nil {
+		return nil, err
+	}
+	dir, err := os.MkdirTemp(parent, "consbench-servers-")
 	if err != nil {
 		return nil, err
 	}
@@ -195,7 +199,8 @@ func (l *Local) kill(id smr.NodeID) {
 func (l *Local) Err() error {
 	for i, s := range l.all {
 		if s.cmd != nil && async.IsClosed(s.gone) {
-			return fmt.Errorf("%s of n%d exited unexpectedly (%v); its last output was:\n%s", s.Program, i+1, s.cmd.ProcessState, s.log.LastLines(5))
+			failure := fmt.Errorf("%s of n%d exited unexpectedly (%v); its last output was:\n%s", s.Program, i+1, s.cmd.ProcessState, s.log.LastLines(5))
+			return l.disks.Blame(smr.NodeID(i+1), failure)
 		}
 	}
 	if l.network != nil {
@@ -246,6 +251,7 @@ func (l *Local) Close() error {
 	if l.network != nil {
 		l.network.close()
 	}
+	l.disks.Wait()
 	l.ports.Release()
 	return l.guard.release()
 }

@@ -87,7 +87,7 @@ func faultNotes(r *result.Run) (out []doc.Block) {
 	return out
 }
 
-// heldSyncs says how much the power losses of programs could discard, or returns "" if there were none.
+// heldSyncs says how much the power losses of programs discarded, or returns "" if there were none.
 func heldSyncs(faults []result.Fault) string {
 	held := lists.Map(faults, func(f result.Fault) float64 { return float64(f.SyncsHeld) })
 	held = lists.Filter(held, func(ns float64) bool { return ns > 0 })
@@ -95,7 +95,19 @@ func heldSyncs(faults []result.Fault) string {
 		return ""
 	}
 	times := slices.Compact([]string{doc.Duration(slices.Min(held)), doc.Duration(slices.Max(held))})
-	return "syncs were held for " + strings.Join(times, " to ") + " before a power loss, and only the writes of that time were lost"
+	text := "syncs were held for " + strings.Join(times, " to ") + " before a power loss"
+	counted := lists.Filter(faults, func(f result.Fault) bool { return f.Discarded != nil })
+	if len(counted) == 0 { // The result is from a release that did not track files.
+		return text + ", and only the writes of that time were lost"
+	}
+	var discarded int64
+	for _, f := range counted {
+		discarded += *f.Discarded
+	}
+	if discarded == 0 {
+		return text + ", and no data was discarded"
+	}
+	return text + ", and " + doc.Count(uint64(discarded)) + " B of unsynced data were discarded in all"
 }
 
 // unavailable returns the longest outage, or nil if there was neither an outage nor a reason for one.
