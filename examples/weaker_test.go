@@ -22,6 +22,8 @@ func TestIntegrationWeakerStore(t *testing.T) {
 	if r.Reads.Acknowledged == 0 || r.Writes.Acknowledged == 0 {
 		t.Errorf("got the reads %+v and the writes %+v, want some of each", r.Reads, r.Writes)
 	}
+	out := consbench(t, 0, "compare", "raft", "exec="+node, stale, "--network=sim", "--rate=50/s", "--duration=200ms", "--pairs=1")
+	wantMatches(t, out, `reads\s+of\s+(raft\s+and\s+exec|(all|both)\s)`, `50%\s+reads`)
 	check := []string{"check", "--exec", node, "--seeds=2", "--shrink=false", "--save", filepath.Join(t.TempDir(), "case.json")}
 	wantMatches(t, consbench(t, exitIncorrect, check...), `add\s+--read-mode\s+stale`)
 	wantMatches(t, consbench(t, 0, append(check, stale)...), "compare-and-set", `linearizable\s+reads`)

@@ -32,15 +32,15 @@ func (c *Cluster) accepts(e *endpoint, one *call) bool {
 	return !failing.Load() || !one.failed && c.tolerance(e, one).Load() > 0
 }
 
-// updateTolerance records the result of an attempt that began at the given time.
-func (c *Cluster) updateTolerance(e *endpoint, one *call, began smr.Time, err error) {
+// updateTolerance records the result of an attempt that took the given time.
+func (c *Cluster) updateTolerance(e *endpoint, one *call, took time.Duration, err error) {
 	switch {
 	case err == nil:
 		e.toleratedReads.Store(toleratedRefusals)
 		if !c.isWeak(one) { // Such a read does not show that the endpoint can write.
 			e.toleratedWrites.Store(toleratedRefusals)
 		}
-	case !errors.Is(err, smr.ErrNotApplied) || time.Duration(c.Now()-began) > c.withTrips(promptRefusal):
+	case !errors.Is(err, smr.ErrNotApplied) || took > c.withTrips(promptRefusal):
 		e.toleratedReads.Store(0)
 		e.toleratedWrites.Store(0)
 	case !one.failed:

@@ -52,7 +52,7 @@ func (c *Cluster) execute(run context.Context, one *call) (found uint64, known b
 		if run.Err() != nil {
 			return 0, false
 		}
-		c.updateTolerance(e, one, began, err)
+		c.updateTolerance(e, one, time.Duration(c.Now()-began), err)
 		one.failed = err != nil
 		if c.isWeak(one) {
 			c.attemptedWeak(e, began, err)

@@ -13,12 +13,17 @@ import (
 // throttled is a memory that refuses or drops every fifth read, once the run has started.
 type throttled struct {
 	*memory
-	drops bool
-	reads atomic.Uint64
+	servers int
+	drops   bool
+	reads   atomic.Uint64
+}
+
+func (s *throttled) Members(ctx context.Context) []smr.Member {
+	return s.memory.Members(ctx)[:s.servers]
 }
 
 func (s *throttled) Read(ctx context.Context, key, consistency string) (smr.Item, error) {
-	if n := s.reads.Add(1); n < 20 || n > 200 || n%5 != 0 {
+	if n := s.reads.Add(1); n < 20 || s.drops && n > 200 || n%5 != 0 {
 		return s.memory.Read(ctx, key, consistency)
 	}
 	if s.drops {
@@ -34,17 +39,22 @@ func TestServiceRefusalDelaysOnlyItsCommand(t *testing.T) {
 		clients   int
 		drops     bool
 	}{
-		{[]string{"a"}, 4, false},
-		{[]string{"a", "b", "c"}, 12, false},
+		{[]string{"a"}, 1, false},
+		{[]string{"a", "b", "c"}, 3, false},
 		{[]string{"a"}, 48, true},
 	} {
 		s := &throttled{memory: &memory{keys: map[string]*smr.Item{}, latency: 10 * time.Millisecond}, drops: test.drops}
+		s.servers = len(test.endpoints)
 		protocol := smr.Protocol{Name: "memory-server", Service: &smr.ServiceType{
 			Connect: func(smr.ServiceConfig) (smr.Service, error) { return s, nil },
 			Reads:   []smr.Consistency{{Name: "strong", Linearizable: true}},
 		}}
 		c := memoryConfig()
 		c.Endpoints, c.Clients = test.endpoints, test.clients
+		if !test.drops {
+			c.Inflight = 16 // A response then frees several places, so writes start just after a refusal.
+		}
+		c.Nodes = len(c.Endpoints)
 		c.Keys, c.ReadRatio = 10, 0.5
 		c.Warmup, c.Duration = 0, 2*time.Second
 		s.inSimulatedTime(t, func(t *testing.T) {

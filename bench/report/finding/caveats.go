@@ -114,7 +114,7 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 		out = append(out, Caveat{Kind: Disturbed, N: n, Of: of})
 	}
 	sides(NotInterleaved, func(_ int, s *result.Side) bool { return !c.Exact && s.File != "" && len(s.Samples) > 0 })
-	sides(StaleReads, func(_ int, s *result.Side) bool { return has(s, "stale_reads") })
+	sides(StaleReads, func(i int, s *result.Side) bool { return has(s, "stale_reads") || consistencyOf(&configs[i]) == Stale })
 	sides(NoConflicts, func(_ int, s *result.Side) bool { return s.NoConflicts })
 	sides(NotThrifty, func(i int, s *result.Side) bool { return ThriftyMatters(&configs[i], s.Protocol) })
 	builtIn := slices.ContainsFunc(c.Sides, func(s result.Side) bool { return s.Good > 0 && !s.Hides(result.AspectInternals) })
