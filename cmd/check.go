@@ -77,6 +77,8 @@ type checking struct {
 	omitted  []string  // protocols that the default leaves out
 	began    time.Time // when --time started to count
 	waiting  int       // the number of protocols after the current one
+
+	summary doc.Section // the answers and caveats so far, for --format markdown
 }
 
 func (p program) checkCommand() command {
@@ -85,13 +87,18 @@ func (p program) checkCommand() command {
 	return command{
 		use: "check [flags]", short: "find bugs by simulating random clusters and faults",
 		about: checkAbout, examples: checkExamples, ending: checkEnding,
-		settings: slices.Concat(k.settings(), k.liveSettings(), out.settings()),
+		settings: slices.Concat(k.settings(), k.liveSettings(), config.Settings{out.textFormatSetting()}, out.settings()),
 		output:   out,
 		prepare: func(c *invocation) (action, error) {
 			k.invocation = c
 			chosen, err := k.validate()
 			return func(ctx context.Context, ex *execution) (*outcome, error) {
-				err := k.run(ctx, ex, chosen)
+				var err error
+				if out.format == "markdown" {
+					err = k.inMarkdown(func() error { return k.run(ctx, ex, chosen) })
+				} else {
+					err = k.run(ctx, ex, chosen)
+				}
 				if err != nil && ex.came() {
 					err = &failure{ex.status(), errors.New("interrupted")}
 				}
@@ -284,7 +291,7 @@ func (k *checking) search(ctx context.Context, chosen []smr.Protocol, progress *
 		if i > 0 {
 			fmt.Fprintln(k.stdout)
 		}
-		if err := write(k.stdout, content.Check(tally.Result(), content.CheckDetail{Counters: k.verbose, Pairs: k.reach})); err != nil {
+		if err := k.printSearch(content.Check(tally.Result(), content.CheckDetail{Counters: k.verbose, Pairs: k.reach})); err != nil {
 			return err
 		}
 		if n := len(tally.Warned); n > 0 {

@@ -93,6 +93,7 @@ func (k *checking) one(ctx context.Context, p smr.Protocol, c *swarm.Case, again
 	}
 	if out.Violation == nil {
 		fmt.Fprintln(k.stdout, "no violation")
+		k.summary.Add(doc.Finding(fmt.Sprintf("%s: no violation in seed %d.", p.Name, c.Seed)))
 		return nil
 	}
 	saver := k.saver(p, c, again, shrink)
@@ -187,6 +188,7 @@ func (k *checking) printSaved(saved *counterexample.Saved) {
 // printLabelled prints text after a label of up to 11 columns. It wraps only the first line.
 func (k *checking) printLabelled(label, text string) {
 	first, stack, _ := strings.Cut(text, "\n")
+	k.summary.Add(doc.Labeled(strings.ToLower(label), first))
 	for _, line := range columns.Wrap(first, 68) {
 		fmt.Fprintf(k.stdout, "%-11s %s\n", label, line)
 		label = ""

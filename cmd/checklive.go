@@ -166,7 +166,7 @@ func (k *checking) runLive(ctx context.Context, s *live.Search, progress *progre
 	if summary == nil {
 		return failed(err)
 	}
-	if err := write(k.stdout, content.LiveCheck(summary)); err != nil {
+	if err := k.printSearch(content.LiveCheck(summary)); err != nil {
 		return err
 	}
 	for _, w := range summary.Warnings {

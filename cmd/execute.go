@@ -168,6 +168,11 @@ func (p program) show(o *outcome, out *output) error {
 	if out.html == "-" {
 		return wrote(o.writePage(p.stdout, out))
 	}
+	if out.format == "markdown" {
+		if f := o.resultFile(out); f != nil {
+			return wrote(f.WriteMarkdown(p.stdout, markdownName, out.detailed))
+		}
+	}
 	return out.print(p.stdout, o.file, o.document)
 }
 

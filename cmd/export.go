@@ -140,7 +140,7 @@ func (k *exporting) run() error {
 		return failed(err)
 	}
 	for i := range docs {
-		rejudge(&docs[i])
+		docs[i] = newResultFile(docs[i]).Document
 	}
 	if err := export.Check(k.format, docs, k.data); err != nil {
 		return err

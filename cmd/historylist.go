@@ -77,6 +77,9 @@ func (h *history) show(in *invocation) error {
 	if h.out.format == "json" {
 		return wrote(result.Write(h.stdout, f.Content()))
 	}
+	if h.out.format == "markdown" {
+		return wrote(f.WriteMarkdown(h.stdout, markdownName, h.verbose))
+	}
 	d, err := f.Tell(f.Rerun, h.verbose)
 	if err != nil {
 		return failed(err)

@@ -13,7 +13,6 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/content/historyreport"
-	"github.com/consbench/consbench/bench/report/term"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/store"
 	"github.com/consbench/consbench/bench/result/trend"
@@ -56,7 +55,9 @@ func (h *history) trend(in *invocation) error {
 	case h.out.format == "json":
 		err = result.Write(h.stdout, trendFile(series, &chosen))
 	case len(series) > 0:
-		err = term.Write(h.stdout, historyreport.Trends(series), h.out.terminal(h.stdout))
+		if err := h.out.print(h.stdout, nil, historyreport.Trends(series)); err != nil {
+			return err
+		}
 	case len(chosen.Results) < len(results):
 		say(h.stderr, fmt.Sprintf("there is no trend to show: no correct run of %s in %s has these metrics", chosen.Branch, s.Dir()))
 	default:

@@ -147,8 +147,8 @@ func hostile(t testing.TB, s string) []*resultFile {
 	}
 	settings := []content.Setting{{Name: s, Value: s}}
 	return []*resultFile{
-		{export.Document{Name: s, Result: r}, []string{s, s}, settings, nil}, {export.Document{Name: s, Comparison: c}, nil, settings, nil},
-		{Document: export.Document{Name: s, Elections: e}}, {Document: export.Document{Name: s, Gate: g}}, {export.Document{Name: s, Sweep: k}, nil, settings, nil},
+		{export.Document{Name: s, Result: r, Rerun: []string{s, s}}, settings, nil}, {export.Document{Name: s, Comparison: c}, settings, nil},
+		{Document: export.Document{Name: s, Elections: e}}, {Document: export.Document{Name: s, Gate: g}}, {export.Document{Name: s, Sweep: k}, settings, nil},
 		{Document: export.Document{Name: s, Comparison: &table}},
 	}
 }
@@ -303,7 +303,7 @@ func markdown(t *testing.T, name, text string) {
 	t.Helper()
 	harmless(t, name, text)
 	columns := 0
-	for line := range strings.Lines(text) {
+	for line := range strings.Lines(webtest.OutsideCode(text)) {
 		line = strings.NewReplacer("<sub>", "", "</sub>", "", "<details><summary>", "", "</summary>", "", "</details>", "").Replace(line) // its own
 		for _, bad := range []string{"<", "](", "`", "javascript:hacked", "@everyone", "https://", "www.evil"} {
 			if strings.Contains(line, bad) {

@@ -36,10 +36,11 @@ const machineExamples = `  consbench machine
 func (p program) machineCommand() command {
 	cfg := bench.Defaults()
 	cfg.Network, cfg.Clients = bench.NetworkInproc, 1024
+	var out output
 	return command{
 		use: "machine [flags]", short: "measure this machine's latency and throughput limits",
 		about: machineAbout, examples: machineExamples,
-		groups: []string{"Machine"},
+		groups: []string{"Machine", "Output"},
 		settings: config.Settings{
 			{
 				Name: "dir", Group: "Machine",
@@ -59,6 +60,7 @@ func (p program) machineCommand() command {
 				Example: "4KiB", DefaultHelp: "256B",
 				Var: (*workload.Size)(&cfg.Size),
 			},
+			out.textFormatSetting(),
 		},
 		run: func(in *invocation) error {
 			if err := in.Check(cfg.Validate(in.protocols)); err != nil {
@@ -79,7 +81,7 @@ func (p program) machineCommand() command {
 			if err != nil {
 				return err
 			}
-			return write(in.stdout, content.Machine(&env, cfg.Dir, copies))
+			return out.print(in.stdout, nil, content.Machine(&env, cfg.Dir, copies))
 		},
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/term"
+	"github.com/consbench/consbench/bench/report/web"
 	"github.com/consbench/consbench/bench/result"
 )
 
@@ -26,6 +27,8 @@ type output struct {
 	plot   string
 	quiet  bool
 
+	detailed bool // --verbose or --all adds the folded details to Markdown
+
 	cpuProfile, memProfile string
 
 	// Properties of the command.
@@ -37,7 +40,7 @@ type output struct {
 }
 
 var (
-	formats    = []string{"table", "json"}
+	formats    = []string{"table", "json", "markdown"}
 	colorModes = []string{"auto", "always", "never"}
 	plotModes  = []string{"auto", "unicode", "ascii", "none"}
 )
@@ -81,9 +84,17 @@ func (o *output) settings() (all config.Settings) {
 func (o *output) formatSetting() config.Setting {
 	o.format = "table"
 	return config.Setting{
-		Name: "format", FlagOnly: true, Help: "format of standard output",
-		Kind: "table|json", Example: "json", Default: "table", Choices: formats, Var: &o.format,
+		Name: "format", FlagOnly: true, Help: "format of standard output; markdown is a summary for a pull request",
+		Kind: "table|json|markdown", Example: "json", Default: "table", Choices: formats, Var: &o.format,
 	}
+}
+
+// textFormatSetting is --format for a command that has no JSON output.
+func (o *output) textFormatSetting() config.Setting {
+	s := o.formatSetting()
+	s.Kind, s.Example, s.Choices = "table|markdown", "markdown", []string{"table", "markdown"}
+	s.Group, s.Aside = "Output", true
+	return s
 }
 
 func (o *output) colorSetting() config.Setting {
@@ -104,6 +115,7 @@ func (o *output) plotSetting() config.Setting {
 
 // check reports what is wrong with the flags of output.
 func (o *output) check(in *config.Input) error {
+	o.detailed = in.Text("verbose") == "true" || in.Text("all") == "true"
 	wrong := func(name, msg string) error { return &config.FieldError{Flag: name, Msg: msg} }
 	switch {
 	case in.IsSet("output") && o.path == "":
@@ -118,8 +130,8 @@ func (o *output) check(in *config.Input) error {
 		return wrong("html", "the HTML report cannot share standard output with --format or --output -; name a file, such as report.html")
 	case o.sharesPage(in) != "":
 		return wrong("html", "is the same file as --"+o.sharesPage(in)+"; choose another name, such as report.html")
-	case o.path == "-" && in.IsSet("format") && o.format == "table":
-		return wrong("output", "the JSON result and --format table cannot both go to standard output; name a file, such as result.json")
+	case o.path == "-" && in.IsSet("format") && o.format != "json":
+		return wrong("output", "the JSON result and --format "+o.format+" cannot both go to standard output; name a file, such as result.json")
 	case o.path == "-":
 		o.format = "json"
 	}
@@ -153,8 +165,14 @@ func (o *output) print(stdout io.Writer, file any, report *doc.Document) error {
 	if o.format == "json" {
 		return wrote(result.Write(stdout, file))
 	}
+	if o.format == "markdown" {
+		return wrote(web.Markdown(stdout, markdownName, report))
+	}
 	return wrote(term.Write(stdout, report, o.terminal(stdout)))
 }
+
+// markdownName starts the heading of a report in Markdown that does not come from a file.
+const markdownName = "consbench"
 
 // write prints a document with the default appearance.
 func write(w io.Writer, d *doc.Document) error { return new(output).print(w, nil, d) }

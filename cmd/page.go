@@ -19,7 +19,6 @@ import (
 // resultFile is a loaded result with the command and settings that produced it.
 type resultFile struct {
 	export.Document
-	Rerun    []string // the command that repeats it, in parts to keep on one line
 	Settings []content.Setting
 	Play     func(*result.Run) string // see runreport.RunFile
 }
@@ -27,7 +26,8 @@ type resultFile struct {
 // newResultFile adds to d its rerun command and, for the result of a run, its settings.
 func newResultFile(d export.Document) *resultFile {
 	rejudge(&d)
-	f := &resultFile{Document: d, Rerun: withoutLostFiles(&d, rerunOf(&d))}
+	d.Rerun = withoutLostFiles(&d, rerunOf(&d))
+	f := &resultFile{Document: d}
 	if f.Result == nil {
 		return f
 	}

@@ -69,6 +69,7 @@ func (p program) reportCommand() command {
 			switchSetting(&k.play, "play",
 				"also write an HTML page that replays the run step by step (such as report.play.html). In the report, each outage, slow response and failed check then has a link to that page"),
 			verboseSetting(&k.verbose, "show the details that the command which wrote the file shows with --verbose"),
+			k.out.textFormatSetting(),
 			k.out.colorSetting(),
 			k.out.plotSetting(),
 			switchSetting(&k.out.quiet, "quiet", "do not print the names of written files"),
@@ -111,6 +112,8 @@ func (k *reporting) check(args []string) error {
 	errs.addIf(k.IsSet("html") && k.html == "", "html", "needs a file name, such as report.html")
 	errs.addIf(k.open && (k.html == "" || k.html == "-"), "open", "needs an HTML report to open; add --html report.html")
 	errs.addIf(k.play && (k.html == "" || k.html == "-"), "play", "needs an HTML report to link from; add --html report.html")
+	errs.addIf(k.IsSet("format") && (k.html != "" || k.out.svg != ""), "format",
+		"applies to the printed report, which --html and --svg replace; use a separate command")
 	errs.addIf(k.IsSet("store") && k.store == "", "store", "needs a directory, such as results")
 	if err := k.out.checkSVG(k.Input); err != nil {
 		errs = append(errs, err)
@@ -162,6 +165,12 @@ func (k *reporting) run() error {
 		for i, f := range files {
 			if i > 0 {
 				fmt.Fprintln(&out)
+			}
+			if k.out.format == "markdown" {
+				if err := f.WriteMarkdown(&out, f.Name, k.verbose); err != nil {
+					return failed(err)
+				}
+				continue
 			}
 			if len(files) > 1 {
 				fmt.Fprintf(&out, "== %s\n\n", doc.Clean(f.Name))

@@ -46,11 +46,11 @@ func (in *invocation) warnOfResult(s *scenario.Scenario, settings *config.Input)
 }
 
 // checkRestoredFiles returns an error for each input file of which only a result has the contents. It is for the
-// commands that pass their settings to another program as flags, which can hold only a sync latency in full.
+// commands that pass their settings to another program as flags, which cannot hold a topology or a cost model.
 func (in *invocation) checkRestoredFiles() error {
 	var errs flagErrors
 	for _, name := range in.RestoredFiles() {
-		errs.addIf(name != "sync-latency", name, "this command needs the file itself; name it with --%s", name)
+		errs.addIf(name == "topology" || name == "cost", name, "this command needs the file itself; name it with --%s", name)
 	}
 	return errors.Join(errs...)
 }

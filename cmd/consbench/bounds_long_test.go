@@ -26,7 +26,7 @@ func TestLongLowerBoundsInEveryOutput(t *testing.T) {
 	prints(t, 0, "export --to gobench r.json", `\t\d+ at-least-max-ns`)
 	prints(t, 0, "export --to hlog r.json", `^# [\d,]+ response latencies are lower bounds`)
 	prints(t, 0, "export --to junit r.json", `found &gt;\d`)
-	prints(t, 0, "export --to markdown r.json", `at the median and &#62;\d`)
+	prints(t, 0, "export --to markdown r.json", `at the median and .>\d`)
 	prints(t, 0, "report r.json --html page.html")
 	if page, err := os.ReadFile("page.html"); err != nil || !bytes.Contains(page, []byte("at the median and &gt;")) {
 		t.Errorf("the page shows no lower bound (%v)", err)

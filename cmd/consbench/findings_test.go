@@ -63,6 +63,7 @@ func TestSeriousFindingsReachEveryOutput(t *testing.T) {
 				fileSays(t, name+".html", words)
 				runLine(t, 0, "report --verbose "+name+".json", words)
 				runLine(t, 0, "export --to markdown "+name+".json", words)
+				runLine(t, 0, "report --format markdown "+name+".json", words)
 				if name != "gate" { // It has no chart.
 					runLine(t, 0, fmt.Sprintf("report %s.json --svg %[1]s.svg", name))
 					fileSays(t, name+".svg", cmp.Or(onCharts[[2]string{name, words}], words))

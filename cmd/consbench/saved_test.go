@@ -32,6 +32,9 @@ func answers(t *testing.T, status int, command string, wanted ...string) string 
 
 // TestResultIsReproduced checks that a result gives the same figures again, without the files that its run read.
 func TestResultIsReproduced(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a simulation gives the race detector nothing to find")
+	}
 	cost, err := os.ReadFile(stored + "cost.json")
 	if err != nil {
 		t.Fatal(err)
@@ -41,6 +44,7 @@ func TestResultIsReproduced(t *testing.T) {
 		{"--rate 200/s -d 1s -p all -n 5 --q1 4 --q2 2 --seed 7 --repeat 2", ""},
 		{"--rate 200/s -d 1s --topology input --mix workloadb", "a b 60ms\na c 20ms\nb c 70ms\n"},
 		{"--rate 200/s -d 1s --size 200B=95%,50KiB=5% --bandwidth 100Mbit/s", ""},
+		{"--rate-file input --size 100B-4KiB", "time,rate\n0,100\n1,333.3\n2,50\n"},
 		{"--clients 2 -d 1s --cost input --storage disk --fsync always --sync-latency 1ms-3ms", string(cost)},
 	} {
 		if err := os.WriteFile("input", []byte(c.input), 0o600); err != nil {
@@ -81,6 +85,9 @@ func TestResultsOfTheFirstReleaseRun(t *testing.T) {
 }
 
 func TestCompareChangedResult(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a simulation gives the race detector nothing to find")
+	}
 	t.Chdir(t.TempDir())
 	succeeds(t, "run", "--rate", "100/s", "-d", "1s", "--fault", "crash leader at 200ms", "-o", "theirs.json")
 	const again = "The settings of theirs.json were run again"

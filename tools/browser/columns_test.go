@@ -21,7 +21,7 @@ const unreachable = `(async () => {
 	const problems = [];
 	let buttons = 0;
 	for (const e of all(".scroll")) {
-		const hidden = () => all("thead th", e).filter((th) => !th.checkVisibility()).map((th) => th.textContent.replaceAll("\u00ad", ""));
+		const hidden = () => all("thead th", e).filter((th) => !th.checkVisibility()).map((th) => th.textContent);
 		const button = e.nextElementSibling?.querySelector(":scope.more button"), hint = e.nextElementSibling?.querySelector(":scope.more span");
 		const checkHint = () => {
 			if (scrolls(e) !== !!hint?.checkVisibility()) problems.push(e.ariaLabel + ": scrolls is " + scrolls(e) + ", but the hint says otherwise");

@@ -5,8 +5,7 @@
 // and Markdown.
 //
 // Text in a document has no markup or colors. It may contain µs, ± and ×, which a renderer replaces if
-// it must write ASCII. A no-break space (U+00A0) keeps two words on one line, and a soft hyphen
-// (U+00AD) marks where a column name may be broken.
+// it must write ASCII. A no-break space (U+00A0) keeps two words on one line.
 package doc
 
 import (
@@ -118,6 +117,14 @@ func (t Tone) Labeled(label string, items ...string) Facts {
 		return nil
 	}
 	return Facts{{Label: label, Tone: t, Items: items}}
+}
+
+// Command returns one fact with the words of a shell command, or no fact if there are none.
+func Command(label string, words []string) Facts {
+	if len(words) == 0 {
+		return nil
+	}
+	return Facts{{Label: label, Items: words, Command: true}}
 }
 
 // Add appends a fact with the items, unless they have no text.

@@ -59,5 +59,5 @@ func Clean(s string) string {
 }
 
 // unprintable reports whether r must be escaped, which includes the characters that reorder text. Documents
-// use no-break spaces and soft hyphens to control line breaks.
-func unprintable(r rune) bool { return !unicode.IsPrint(r) && r != '\u00a0' && r != '\u00ad' }
+// use no-break spaces to control line breaks.
+func unprintable(r rune) bool { return !unicode.IsPrint(r) && r != '\u00a0' }

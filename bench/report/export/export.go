@@ -55,7 +55,7 @@ var formats = []format{
 		[]Kind{Result, Comparison, Elections}, false, false, writeGobench},
 	{"junit", "JUnit XML with the checks and expectations of each run, or the metrics of a gate",
 		[]Kind{Result, Verdict}, false, true, writeJUnit},
-	{"markdown", "tables in GitHub-flavored Markdown",
+	{"markdown", "a summary in GitHub-flavored Markdown, with the details folded",
 		[]Kind{Result, Comparison, Verdict, Elections, Sweep, Advice}, false, true, writeMarkdown},
 }
 
@@ -122,6 +122,9 @@ func Write(w io.Writer, name string, docs []Document, o Options) (notes []string
 	}
 	f, _ := find(name)
 	var out output
+	for i := range docs {
+		out.noteSkippedScenarios(&docs[i])
+	}
 	if err := f.write(&out, docs, o); err != nil {
 		return nil, err
 	}
@@ -137,6 +140,20 @@ type output struct {
 
 func (o *output) note(format string, args ...any) {
 	o.notes = append(o.notes, fmt.Sprintf(format, args...))
+}
+
+// noteSkippedScenarios adds a note for each side that did not run a scenario of a table.
+func (o *output) noteSkippedScenarios(d *Document) {
+	if d.Comparison == nil {
+		return
+	}
+	for _, row := range d.Comparison.Scenarios {
+		for _, reason := range lists.Unique(row.Unable) {
+			if reason != "" {
+				o.note("%s: %s was not run by all sides: %s", d.Name, row.Scenario, reason)
+			}
+		}
+	}
 }
 
 func (o *output) print(format string, args ...any) { fmt.Fprintf(o, format, args...) }

@@ -12,6 +12,7 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/report/web/webtest"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 )
@@ -208,11 +209,11 @@ func TestGobench(t *testing.T) {
 func TestMarkdown(t *testing.T) {
 	for kind, want := range map[Kind][]string{
 		Result: {
-			"### r.json: raft, paxos and multipaxos\n", "**INCORRECT: paxos &#35;&#8203;2 (logs agree): the results are not valid**\n",
+			"### r.json: raft, paxos and multipaxos\n", "**INCORRECT: paxos `#2` (logs agree): the results are not valid**\n",
 			"| throughput | 1,000/s |",
 		},
 		Comparison: {
-			"### c.json: ", "**Left out: raft&#58;&#8203;batch=1: out of 1 run, 1 INCORRECT (seed 7: logs agree: no)**\n",
+			"### c.json: ", "**Left out: `raft:batch=1`: out of 1 run, 1 INCORRECT (seed 7: logs agree: no)**\n",
 			"| throughput | **worse** | 1,000,000/s | 400,000/s | 0.400 <sub>0.390-0.410</sub> | 2.0% |\n",
 			"<summary>All metrics</summary>",
 		},
@@ -345,18 +346,12 @@ var inert = map[string]func(t *testing.T, name, text string, d Document){
 		}
 	},
 	"markdown": func(t *testing.T, name, text string, d Document) {
+		text = webtest.OutsideCode(text)
 		columns(t, text)
 		for _, ours := range []string{"<details>", "</details>", "<summary>", "</summary>", "<sub>", "</sub>", "**"} {
 			text = strings.ReplaceAll(text, ours, "")
 		}
-		label := "" // the last line that was no code
 		for l := range strings.Lines(text) {
-			if strings.HasPrefix(l, "    ") && strings.HasSuffix(label, ":") && !strings.HasPrefix(label, "- ") {
-				continue // a command, as code: below an item of a list it would be text
-			}
-			if strings.TrimSpace(l) != "" {
-				label = strings.TrimRight(l, "\n")
-			}
 			l = strings.TrimLeft(strings.TrimSpace(l), "# ")
 			if strings.ContainsAny(l, "`*<>[]\\$~@") || strings.Contains(l, "://") || strings.Contains(l, "www.") ||
 				strings.Contains(strings.ReplaceAll(l, "&#", ""), "&") || strings.Contains(strings.ReplaceAll(l, "&#", ""), "#") {

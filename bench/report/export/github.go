@@ -145,7 +145,7 @@ func appendSummary(path, markdown string) error {
 	return nil
 }
 
-const cutOff = "\n</details>\n\n(truncated to GitHub's limit of 1 MiB)\n"
+const cutOff = "\n</details>\n</details>\n\n(truncated to GitHub's limit of 1 MiB)\n"
 
 // fit cuts text at the end of a line so that it takes at most room bytes.
 func fit(text string, room int64) string {

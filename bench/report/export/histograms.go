@@ -7,6 +7,7 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -52,9 +53,11 @@ func (o *output) bucketLines(d *Document) (lines []any) {
 	return lines
 }
 
-// sideBucketLines returns a line for each bucket of each histogram of each side.
+// sideBucketLines returns a line for each bucket of each histogram of each side. In a table of scenarios, the name of a
+// side starts with its scenario.
 func (o *output) sideBucketLines(d *Document) (lines []any) {
-	for _, side := range d.Comparison.Sides {
+	sides := lists.FlatMap(d.Comparison.PerScenario(), func(c *result.Comparison) []result.Side { return c.Sides })
+	for _, side := range sides {
 		if len(side.Histograms) == 0 {
 			o.note("%s: omitted %s because it has no histograms", d.Name, side.Name)
 		}

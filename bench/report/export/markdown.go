@@ -54,25 +54,73 @@ func (d *Document) TellInFull(rerun []string) (*doc.Document, error) {
 	case Result:
 		return runreport.Runs([]runreport.RunFile{{Name: d.Name, File: d.Result, Rerun: rerun}})
 	case Verdict:
-		return gateInFull(d.Gate, rerun, true), nil
+		return gateInFull(d.Gate, rerun), nil
 	}
 	return d.Tell(rerun, true)
 }
 
 // gateInFull returns the report of a gate with its folded sections; see [gatereport.InFull].
-func gateInFull(g *result.Gate, rerun []string, everyRow bool) *doc.Document {
+func gateInFull(g *result.Gate, rerun []string) *doc.Document {
 	report := gatereport.Gate(g, false)
-	report.Sections = append(report.Sections, gatereport.InFull(g, everyRow)...)
+	report.Sections = append(report.Sections, gatereport.InFull(g, true)...)
 	report.Sections = append(report.Sections, content.MeasuredOn(&g.Environment, rerun))
 	return report
 }
 
-// tellInMarkdown is like [Document.TellInFull], but only counts the rows of a gate that passed.
-func (d *Document) tellInMarkdown() (*doc.Document, error) {
-	if d.Kind() == Verdict {
-		return gateInFull(d.Gate, nil, false), nil
+// summary returns the part of the report that belongs in a pull request.
+func (d *Document) summary() (*doc.Document, error) {
+	switch d.Kind() {
+	case Result:
+		return runreport.Summary(runreport.RunFile{Name: d.Name, File: d.Result, Rerun: d.Rerun})
+	case Comparison:
+		return comparereport.Summary(cmp.Or(d.Judged, d.Comparison), d.Rerun), nil
+	case Sweep:
+		return sweepreport.Summary(d.Sweep, d.Rerun)
+	case Elections:
+		return electionreport.Summary(d.Elections, d.Rerun), nil
+	case Verdict: // Its report is already a summary, and each of its tables may hold a failure.
+		report := gatereport.Gate(d.Gate, false)
+		report.Sections = append(report.Sections, doc.Section{Blocks: []doc.Block{doc.Command("Rerun", d.Rerun)}})
+		return report, nil
 	}
-	return d.TellInFull(nil)
+	report, err := d.Tell(d.Rerun, false)
+	if err != nil {
+		return nil, err
+	}
+	return content.Summary(report, nil), nil
+}
+
+// details returns the sections of the full report. It only counts the rows of a gate that passed.
+func (d *Document) details() (sections []doc.Section, _ error) {
+	if d.Kind() == Verdict {
+		sections = append(gatereport.InFull(d.Gate, false), content.MeasuredOn(&d.Gate.Environment, nil))
+	} else {
+		report, err := d.TellInFull(nil)
+		if err != nil {
+			return nil, err
+		}
+		sections = report.Sections
+	}
+	if names := nameSection(d); len(names.Blocks) > 0 {
+		sections = append(sections, names)
+	}
+	return sections, nil
+}
+
+// WriteMarkdown writes the answer, one table, the conditions and the command, under a heading that starts with name.
+// If detailed is set, the full report follows in a folded block.
+func (d *Document) WriteMarkdown(w io.Writer, name string, detailed bool) error {
+	summary, err := d.summary()
+	if err != nil {
+		return err
+	}
+	var details []doc.Section
+	if detailed {
+		if details, err = d.details(); err != nil {
+			return err
+		}
+	}
+	return web.Markdown(w, name, summary, details...)
 }
 
 // writeMarkdown writes documents that GitHub renders.
@@ -81,28 +129,18 @@ func writeMarkdown(o *output, docs []Document, _ Options) error {
 		if i > 0 {
 			o.print("\n")
 		}
-		if err := markdown(o, &docs[i]); err != nil {
+		if err := docs[i].WriteMarkdown(o, docs[i].Name, true); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func markdown(w io.Writer, d *Document) error {
-	report, err := d.tellInMarkdown()
-	if err != nil {
-		return err
-	}
-	if names := nameSection(d); len(names.Blocks) > 0 {
-		report.Sections = append(report.Sections, names)
-	}
-	return web.Markdown(w, d.Name, report)
-}
-
 // Markdown shows the verdict of a gate for a job summary or a pull request.
 func Markdown(g *result.Gate) string {
 	var b strings.Builder
-	if err := markdown(&b, &Document{Name: "consbench", Gate: g}); err != nil {
+	d := Document{Gate: g, Rerun: g.Rerun}
+	if err := d.WriteMarkdown(&b, "consbench", true); err != nil {
 		panic("export: " + err.Error()) // gates have no configuration that could be wrong, and writes go to memory
 	}
 	return b.String()

@@ -91,11 +91,13 @@ func nameSection(d *Document) doc.Section {
 			add("Run", d.Result.ConfigName(&d.Result.Runs[i]))
 		}
 	case Comparison:
-		for i := range d.Comparison.Against {
-			a := &d.Comparison.Against[i]
-			base, side := comparedNames(d.Comparison, a)
-			add("Side "+result.Letter(a.Base), base)
-			add("Side "+result.Letter(a.Side), side)
+		for _, c := range d.Comparison.PerScenario() {
+			for i := range c.Against {
+				a := &c.Against[i]
+				base, side := comparedNames(c, a)
+				add("Side "+result.Letter(a.Base), base)
+				add("Side "+result.Letter(a.Side), side)
+			}
 		}
 	case Elections:
 		for i := range d.Elections.Settings {

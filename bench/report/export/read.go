@@ -37,6 +37,8 @@ type Document struct {
 	Sweep      *result.Sweep
 	Advice     *result.Advice
 
+	Rerun []string // the command that repeats it, in parts to keep on one line; may be nil
+
 	// Judged is Comparison with the verdicts of the current rules. If it is set, reports show it instead.
 	Judged *result.Comparison
 }

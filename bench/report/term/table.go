@@ -28,7 +28,8 @@ type column struct {
 	heading string
 	texts   []string
 	cells   []doc.Cell
-	width   int // of the widest line
+	width   int  // of the widest line
+	inList  bool // its rows have an ID, so their texts need not stay different
 }
 
 // table writes t within the line width. If t is too wide, it first moves small print below the values,
@@ -46,7 +47,7 @@ func (p *printer) table(t *doc.Table) {
 				break
 			}
 			if cols[i].Optional < doc.WideOnly {
-				omitted = append(omitted, strings.ReplaceAll(p.text(cols[i].Name), "\u00ad", ""))
+				omitted = append(omitted, p.text(cols[i].Name))
 			}
 			cols = slices.Delete(cols, i, i+1)
 		}
@@ -72,7 +73,7 @@ func (p *printer) columns(t *doc.Table, below bool) []column {
 		if head.Optional >= doc.WideOnly && p.Width < wide || p.Plots == None && len(t.Rows) > 0 && t.Rows[0][c].Unit == doc.Sparkline {
 			continue
 		}
-		col, widest := column{Column: head}, 0
+		col, widest := column{Column: head, inList: t.List}, 0
 		for r := range t.Rows {
 			widest = max(widest, columns.Width(p.text(texts[r][c])))
 		}
@@ -117,12 +118,12 @@ func (p *printer) columns(t *doc.Table, below bool) []column {
 	return cols
 }
 
-// heading breaks the name of a column so that it is hardly wider than its cells.
+// heading breaks the name of a column between its words if it is wider than its cells.
 func heading(name string, cells int) string {
 	if columns.Width(name) <= cells {
-		return strings.ReplaceAll(name, "\u00ad", "")
+		return name
 	}
-	return strings.NewReplacer("\u00ad", "-\n", " ", "\n").Replace(name)
+	return strings.ReplaceAll(name, " ", "\n")
 }
 
 // breakName breaks a name such as raft:batch=1,heartbeat=20ms after : , = and / into lines that
@@ -137,8 +138,10 @@ func breakName(name string, width int) string {
 func (c *column) cut(width int) {
 	c.width = width
 	c.heading = columns.Clip(c.heading, width)
-	for i := range c.texts {
-		c.texts[i] = columns.Clip(c.texts[i], width)
+	if c.inList {
+		c.texts = lists.Map(c.texts, func(text string) string { return columns.Clip(text, width) })
+	} else {
+		c.texts = columns.ClipApart(c.texts, width)
 	}
 }
 

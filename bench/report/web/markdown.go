@@ -10,11 +10,11 @@ import (
 )
 
 // Markdown writes d as GitHub-flavored Markdown: alarms, the conclusion and the key figures, followed
-// by the sections without their plots. name is the name of the result file.
-func Markdown(w io.Writer, name string, d *doc.Document) error {
+// by the sections without their plots. name is the name of the result file. details follow in one folded block.
+func Markdown(w io.Writer, name string, d *doc.Document, details ...doc.Section) error {
 	d.Clean()
 	m := &markdown{}
-	m.line("### %s", escape(doc.Clean(name)+": "+d.Title))
+	m.line("### %s", escape(doc.Clean(name)+": "+cmp.Or(d.Title, d.Kind)))
 	m.gap()
 	m.top(d)
 	if d.Keys != nil {
@@ -22,6 +22,14 @@ func Markdown(w io.Writer, name string, d *doc.Document) error {
 	}
 	for _, s := range d.Ordered(true) {
 		m.section(s)
+	}
+	if len(details) > 0 {
+		(&doc.Document{Sections: details}).Clean()
+		m.fold("Details", func() {
+			for i := range details {
+				m.section(&details[i])
+			}
+		})
 	}
 	_, err := io.WriteString(w, strings.TrimRight(m.out.String(), "\n")+"\n")
 	return err
@@ -52,7 +60,7 @@ func (m *markdown) top(d *doc.Document) {
 				}
 			}
 		case doc.Finding:
-			m.line("%s\n", escape(string(b)))
+			m.line("%s\n", paragraph(string(b)))
 		}
 	}
 }
@@ -82,7 +90,7 @@ func (m *markdown) section(s *doc.Section) {
 
 // fold hides what write writes until a reader opens it.
 func (m *markdown) fold(title string, write func()) {
-	m.line("<details><summary>%s</summary>\n", escape(title))
+	m.line("<details><summary>%s</summary>\n", escapeInHTML(title))
 	write()
 	m.line("</details>\n")
 }
@@ -91,7 +99,7 @@ func (m *markdown) blocks(s *doc.Section) {
 	for _, b := range s.Blocks {
 		switch b := b.(type) {
 		case doc.Text:
-			m.line("%s", escape(string(b)))
+			m.line("%s", paragraph(string(b)))
 		case doc.Note:
 			m.line("(%s)", escape(string(b)))
 		case doc.Facts:
@@ -109,18 +117,32 @@ func (m *markdown) blocks(s *doc.Section) {
 	}
 }
 
+// facts writes a list. A fact without a label continues the one before it.
 func (m *markdown) facts(list doc.Facts) {
+	inCode, indent := false, ""
 	for _, f := range list {
-		switch label := escape(capital(f.Label)); {
-		case f.Alarm: // stands at the top
-		case f.Command: // as code
+		if f.Alarm { // It stands at the top.
+			continue
+		}
+		label := paragraph(capital(f.Label))
+		if inCode && !f.Command {
 			m.gap()
-			m.line("%s:\n\n    %s\n", label, strings.Join(f.Items, " "))
+		}
+		switch {
+		case f.Command:
+			if label != "" || !inCode { // Directly below a list, an indented line would not be code.
+				m.gap()
+				m.line("%s:\n", cmp.Or(label, "Command"))
+			}
+			m.line("    %s", strings.Join(f.Items, " "))
+			indent = ""
 		case label == "":
-			m.line("- %s", escape(f.Text()))
+			m.line("%s- %s", indent, paragraph(f.Text()))
 		default:
 			m.line("- %s: %s", strong(f.Tone, label), escape(f.Text()))
+			indent = "  "
 		}
+		inCode = f.Command
 	}
 }
 
@@ -157,8 +179,11 @@ func (m *markdown) table(t *doc.Table) {
 		for _, i := range shown {
 			c := &t.Rows[r][i]
 			text := strong(c.Tone, escape(texts[i]))
+			if c.Nested {
+				text = "\u00a0\u00a0" + text
+			}
 			if note := c.SmallPrint(); note != "" {
-				text = strings.TrimSpace(text + " <sub>" + escape(note) + "</sub>")
+				text = strings.TrimPrefix(text+" <sub>"+escape(note)+"</sub>", " ")
 			}
 			cells = append(cells, text)
 		}
@@ -176,37 +201,4 @@ func strong(t doc.Tone, s string) string {
 		return s
 	}
 	return "**" + s + "**"
-}
-
-// escape makes s appear literally in GitHub's Markdown, including in table cells. Special characters
-// become character references. GitHub detects links, mentions and emojis after rendering, so a
-// zero-width space follows each character that could start one.
-func escape(s string) string {
-	const signs = "\\`*_[]<>#|~&$@:"
-	s = strings.ReplaceAll(s, "\u00ad", "")
-	var b strings.Builder
-	for i, r := range s {
-		next := byte(' ')
-		if i+1 < len(s) {
-			next = s[i+1]
-		}
-		switch {
-		case r == '_' && i > 0 && alphanumeric(s[i-1]) && alphanumeric(next), r == ':' && next == ' ': // no markup there
-			b.WriteRune(r)
-		case r < 0x80 && strings.IndexByte(signs, byte(r)) >= 0:
-			fmt.Fprintf(&b, "&#%d;", r)
-			if strings.IndexByte("@#:", byte(r)) >= 0 && next != ' ' {
-				b.WriteString("&#8203;")
-			}
-		case r == '.' && i >= 3 && strings.EqualFold(s[i-3:i], "www"):
-			b.WriteString("&#8203;.")
-		default:
-			b.WriteRune(r)
-		}
-	}
-	return b.String()
-}
-
-func alphanumeric(c byte) bool {
-	return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9'
 }

@@ -61,7 +61,7 @@
     more.className = "more";
     more.appendChild(document.createElement("span")).textContent = "Scroll sideways for more columns \u2192";
     e.after(more);
-    const names = [...e.querySelectorAll("thead .spare")].map((th) => th.textContent.replaceAll("\u00ad", ""));
+    const names = [...e.querySelectorAll("thead .spare")].map((th) => th.textContent);
     if (!names.length) return;
     const button = more.appendChild(document.createElement("button"));
     const toggle = () => {

@@ -124,7 +124,7 @@ func TestMarkdown(t *testing.T) {
 		{Summary: true, Blocks: []doc.Block{doc.Finding("1 failed."), doc.Note("small")}},
 	}}
 	err := Markdown(&b, "@me.json", d)
-	const want = `### &#64;&#8203;me.json: The gate failed
+	const want = `### ´@me.json´: The gate failed
 
 **Left out: a run**
 
@@ -136,9 +136,9 @@ func TestMarkdown(t *testing.T) {
 
 (small)
 
-#### a&#42;b&#42;
+#### ´a*b*´
 
-- **Fail**: &#91;x&#93;(y); &#60;b&#62;
+- **Fail**: ´[x](y)´; ´<b>´
 
 Rerun:
 
@@ -146,7 +146,7 @@ Rerun:
 
 | Metric | |
 |---|---:|
-| a&#124;b | 2.00ms <sub>±1%</sub> |
+| <code>a&#124;b</code> | 2.00ms <sub>±1%</sub> |
 | <sub>below</sub> | |
 
 <details><summary>More</summary>
@@ -155,7 +155,7 @@ text
 
 </details>
 `
-	if got := b.String(); err != nil || got != want {
+	if got := strings.ReplaceAll(b.String(), "`", "´"); err != nil || got != want {
 		t.Errorf("%v\n%s\nwant\n%s", err, got, want)
 	}
 }

@@ -51,6 +51,27 @@ func Comparison(c *result.Comparison, detail Detail, rerun []string) *doc.Docume
 	return d
 }
 
+// Summary returns the [content.Summary] of a comparison.
+func Summary(c *result.Comparison, rerun []string) *doc.Document {
+	var conditions doc.Facts
+	switch {
+	case len(c.Sides) == 0:
+	case len(c.Scenarios) > 0:
+		conditions.Add("Conditions", "those of each scenario, with --network "+c.Sides[0].Network)
+	default:
+		if cfg, err := config.Read(c.Sides[0].Config); err == nil && cfg.Nodes > 0 && c.Sides[0].Trials == 0 {
+			run := &result.Run{Protocol: c.Sides[0].Protocol, Nodes: cfg.Nodes, Network: cfg.Network}
+			if c.Sides[0].Hides(result.AspectStorage) {
+				cfg.Storage = ""
+			}
+			texts := wording.Texts(wording.Headline(&cfg, run), wording.AboutLoad, wording.AboutSeed)
+			conditions = wording.Conditions(doc.List(texts...), &cfg)
+			conditions[0].Label = "First side"
+		}
+	}
+	return content.Summary(Comparison(c, Answer, rerun), conditions)
+}
+
 // Comparisons is like [Comparison] for several comparisons that ran on the same machine.
 func Comparisons(list []*result.Comparison, detail Detail) *doc.Document {
 	d := &doc.Document{Title: "Comparisons"}

@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/columns"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -24,6 +25,7 @@ type scenarioReport struct {
 // scenarios returns the report of a comparison in several scenarios. From [Verbose] on, the report of each scenario
 // follows the table.
 func scenarios(c *result.Comparison, detail Detail, rerun []string) *doc.Document {
+	c = withLabels(c)
 	r := scenarioReport{c, make([][]finding.ScenarioResult, len(c.Sides))}
 	for side := 1; side < len(c.Sides); side++ {
 		r.results[side] = finding.InScenarios(c, side)
@@ -47,6 +49,29 @@ func scenarios(c *result.Comparison, detail Detail, rerun []string) *doc.Documen
 	}
 	d.Sections = append(d.Sections, content.MeasuredOn(&c.Environment, rerun))
 	return d
+}
+
+// labelWidth is the room for the name of a scenario in a table with two sides.
+const labelWidth = 26
+
+// withLabels returns a copy of c in which long paths of scenarios are shortened to what tells them apart. The commands
+// of the report still have the whole paths.
+func withLabels(c *result.Comparison) *result.Comparison {
+	paths := lists.Map(c.Scenarios, func(row result.ScenarioRow) string { return row.Scenario })
+	fileName := func(path string) string { return path[strings.LastIndexAny(path, `/\`)+1:] }
+	labels := lists.Map(paths, func(path string) string {
+		namesakes := lists.Count(paths, func(other string) bool { return fileName(other) == fileName(path) })
+		if columns.Width(path) > labelWidth && namesakes == 1 {
+			return fileName(path)
+		}
+		return path
+	})
+	labeled := *c
+	labeled.Scenarios = slices.Clone(c.Scenarios)
+	for i, label := range columns.ClipApart(labels, labelWidth) {
+		labeled.Scenarios[i].Scenario = label
+	}
+	return &labeled
 }
 
 // scenarioDetails returns the answer and the ratios of one scenario.

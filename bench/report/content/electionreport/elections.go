@@ -54,6 +54,17 @@ func Elections(e *result.Elections, rerun []string) *doc.Document {
 	}
 }
 
+// Summary returns the [content.Summary] of election trials.
+func Summary(e *result.Elections, rerun []string) *doc.Document {
+	d := Elections(e, rerun)
+	if slices.ContainsFunc(e.Settings, isPublished) {
+		d.Keys = nil // The first table has the verdicts.
+	} else if len(e.Settings) > wording.MaxKeyRows {
+		d.Keys = settings(e.Settings)
+	}
+	return content.Summary(d, nil)
+}
+
 // electionsFinding summarizes the trials: how many published distributions they match or, if there are
 // none, the time until the first commit.
 func electionsFinding(all []result.ElectionSetting) string {
@@ -212,7 +223,7 @@ func settings(all []result.ElectionSetting) *doc.Table {
 		{Name: "first commit", Stage: true},
 		{Name: "rounds", Optional: 2},
 		{Name: "split votes"},
-		{Name: "unfin\u00adished"},
+		{Name: "unfinished"},
 	}, Chart: doc.Chart{
 		Kind: doc.Stages, Title: "Medians by phase", Caption: "Each segment ends at the time by which half of the trials had completed that phase.",
 	}}

@@ -17,7 +17,7 @@ func endpoints(r *result.Run) []doc.Block {
 		return probes(r)
 	}
 	t := &doc.Table{Title: "Endpoints", Columns: []doc.Column{{Least: 21}, {Name: "member", Words: true, Least: 10}, {Name: "attempts"}, {Name: "errors"},
-		{Name: "probes", Optional: 1}, {Name: "probe errors"}, {Name: "unavail\u00adable"}}}
+		{Name: "probes", Optional: 1}, {Name: "probe errors"}, {Name: "longest gap"}}}
 	whole := func(n uint64) doc.Cell { return doc.Cell{Value: float64(n), Unit: doc.Whole} }
 	var (
 		notes   []doc.Block

@@ -168,7 +168,7 @@ func livelock(l *result.Livelock) string {
 // from the fault.
 func list(r *result.Run, limit int) []doc.Block {
 	t := &doc.Table{Title: "Faults", Columns: []doc.Column{{}, {Name: "at"}, {Name: "detected", Stage: true}, {Name: "elected", Stage: true},
-		{Name: "announced", Optional: 1, Stage: true}, {Name: "first commit", Stage: true}, {Name: "unavail\u00adable"},
+		{Name: "announced", Optional: 1, Stage: true}, {Name: "first commit", Stage: true}, {Name: "longest gap"},
 		{Name: "rounds", Optional: 2}, {Name: "leader", Optional: doc.WideOnly}},
 		Chart: doc.Chart{Kind: doc.Stages, Title: "Failover by phase", Caption: "Each bar starts at the fault that removed the leader."}}
 	rows, unfinished := values.Changes(r), false

@@ -67,7 +67,7 @@ func slowestGroup(r *result.Run) doc.Facts {
 // groupFaults returns a table of how the groups recovered from each fault, or from the worst of many.
 func groupFaults(r *result.Run, limit int) []doc.Block {
 	t := &doc.Table{Title: "Faults", Columns: []doc.Column{{}, {Name: "at"}, {Name: "leaders lost"}, {Name: "not recovered"},
-		{Name: "first", Optional: 1}, {Name: "median"}, {Name: "last"}, {Name: "unavail\u00adable"}}}
+		{Name: "first", Optional: 1}, {Name: "median"}, {Name: "last"}, {Name: "longest gap"}}}
 	out, shown := []doc.Block{t}, lists.Filter(r.Faults, wasApplied)
 	if len(shown) > limit {
 		out = append(out, doc.Note(fmt.Sprintf("these are the worst %d of %d faults; use --output to save them all", limit, len(shown))))

@@ -32,12 +32,12 @@ func periodBlocks(named namedRun, limit int) []doc.Block {
 	}
 	latencies := periodLatencies(r)
 	t := &doc.Table{Title: "Periods", Columns: []doc.Column{
-		{}, {Name: "from"}, {Name: "length"}, {Name: "through\u00adput"},
+		{}, {Name: "from"}, {Name: "length"}, {Name: "achieved rate"},
 	}}
 	for _, l := range latencies {
 		t.Columns = append(t.Columns, l.Column)
 	}
-	t.Columns = append(t.Columns, doc.Column{Name: "bottle\u00adneck", Words: true, Optional: 1})
+	t.Columns = append(t.Columns, doc.Column{Name: "limited by", Words: true, Optional: 1})
 	sampled := false
 	for i := range shown {
 		p := &shown[i]

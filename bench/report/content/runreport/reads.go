@@ -77,7 +77,7 @@ func readsAndWrites(r *result.Run) []doc.Block {
 		return nil
 	}
 	t := &doc.Table{Title: "Operations", Columns: []doc.Column{
-		{}, {Name: "offered", Optional: 3}, {Name: "acknow\u00adledged", Optional: 2}, {Name: "through\u00adput"}, {Name: "goodput", Optional: 1}, {Name: "unavail\u00adable"},
+		{}, {Name: "offered", Optional: 3}, {Name: "acknowledged", Optional: 2}, {Name: "throughput"}, {Name: "goodput", Optional: 1}, {Name: "longest gap"},
 	}}
 	for _, k := range kindsOfRun(r) {
 		t.Rows = append(t.Rows, []doc.Cell{

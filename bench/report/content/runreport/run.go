@@ -281,7 +281,7 @@ func regions(r *result.Run) *doc.Table {
 	if r.Reads != nil {
 		return kindsByRegion(r)
 	}
-	t := &doc.Table{Title: "Regions", Columns: []doc.Column{{}, {Name: "clients"}, {Name: "acknow\u00adledged", Optional: 1}, {Name: distanceHeading(r)},
+	t := &doc.Table{Title: "Regions", Columns: []doc.Column{{}, {Name: "clients"}, {Name: "acknowledged", Optional: 1}, {Name: distanceHeading(r)},
 		{Name: "response min"}, {Name: "p50"}, {Name: "p99", Optional: 3}, {Name: "max"}, {Name: "mean", Optional: 2}}}
 	if partialOutages(r) {
 		t.Columns = append(t.Columns, doc.Column{Name: "outage"})
@@ -306,7 +306,7 @@ func regions(r *result.Run) *doc.Table {
 
 // generators returns the table of remote load generators.
 func generators(r *result.Run) *doc.Table {
-	t := &doc.Table{Title: "Load generators", Columns: []doc.Column{{}, {Name: "clients"}, {Name: "acknow\u00adledged"},
+	t := &doc.Table{Title: "Load generators", Columns: []doc.Column{{}, {Name: "clients"}, {Name: "acknowledged"},
 		{Name: "response p50"}, {Name: "p99"}, {Name: "max", Optional: 1}, {Name: "busy"}, {Name: "max\u00a0clock error", Optional: 2}}}
 	for i := range r.Generators {
 		g := &r.Generators[i]

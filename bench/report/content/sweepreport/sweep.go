@@ -106,6 +106,17 @@ func Sweep(s *result.Sweep, metrics []measure.Metric, verbose bool, rerun []stri
 	return d, nil
 }
 
+// Summary returns the [content.Summary] of a sweep.
+func Summary(s *result.Sweep, rerun []string) (*doc.Document, error) {
+	d, err := Sweep(s, nil, false, rerun)
+	if err != nil {
+		return nil, err
+	}
+	d.Keys = nil // The first table has all points.
+	base, _ := config.Read(s.Config)
+	return content.Summary(d, doc.Labeled("Schedule", wording.Schedule(&base)...)), nil
+}
+
 // labeled returns the text of a fact after its label, if it has one.
 func labeled(f doc.Fact) string { return strings.TrimPrefix(f.Label+": "+f.Text(), ": ") }
 

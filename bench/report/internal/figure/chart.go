@@ -123,7 +123,7 @@ func (c *chart) phases(t *doc.Table, most int) {
 	c.axis = doc.Axis{Title: "time", Unit: doc.Nanoseconds}
 	for i, column := range lists.Filter(t.Columns, func(c doc.Column) bool { return c.Stage }) {
 		if i == len(c.stages) {
-			c.stages = append(c.stages, strings.ReplaceAll(column.Name, "\u00ad", ""))
+			c.stages = append(c.stages, column.Name)
 		}
 	}
 	for _, cells := range t.Rows {

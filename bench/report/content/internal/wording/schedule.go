@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/support/columns"
 )
 
@@ -19,4 +20,9 @@ func Schedule(c *config.Config) (lines []string) {
 	add("Phases", c.Phases)
 	add("Faults", c.Faults)
 	return lines
+}
+
+// Conditions returns the facts that give a headline and the [Schedule] of c.
+func Conditions(headline string, c *config.Config) doc.Facts {
+	return LabeledLines("Conditions", doc.Plain, append([]string{headline}, Schedule(c)...))
 }
