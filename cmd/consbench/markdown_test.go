@@ -70,6 +70,8 @@ func TestTableOfScenariosIsComplete(t *testing.T) {
 	}
 	answers(t, 0, "compare raft paxos --pairs 1 -o t.json --scenarios "+strings.Join(paths, ","),
 		"scenario outcome raft paxos ..old/.. response.p50", " ..new/.. response.p50", " other.yaml response.p50")
+	answers(t, 0, "compare --pairs 1 --svg sides.svg "+paths[0]+" "+paths[1])
+	fileSays(t, "sides.svg", " ..new/.. ")
 	buckets := succeeds(t, "export", "--to", "csv", "--histograms", "t.json")
 	if complete := strings.Count(buckets, ",1\r\n"); complete != 6 || !strings.Contains(buckets, paths[1]+":paxos,response,") {
 		t.Errorf("%d histograms reach a share of 1, want one for each scenario and side:\n%s", complete, buckets)

@@ -178,10 +178,6 @@ func list(r *result.Run, limit int) []doc.Block {
 	if len(rows) == 0 {
 		return nil
 	}
-	hasElection := slices.ContainsFunc(rows, func(c values.Change) bool { return c.Election != nil })
-	if !hasElection { // The table is narrow, so its heading fits on one line.
-		t.Columns[6].Name = "unavailable"
-	}
 	more := max(0, len(rows)-limit)
 	for _, c := range rows[:len(rows)-more] {
 		row := make([]doc.Cell, len(t.Columns))

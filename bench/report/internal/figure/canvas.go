@@ -7,6 +7,9 @@ import (
 	"strconv"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/consbench/consbench/bench/support/columns"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // canvas collects the elements of a drawing. Lengths are in SVG user units, and y grows downwards.
@@ -61,6 +64,19 @@ func textWidth(s string) float64 {
 
 // clip shortens s to the width of n typical letters.
 func clip(s string, n int) string { return fit(s, letter*float64(max(n, 1))) }
+
+// shortNames returns a replacement for each name if [clip] would make different ones equal, and otherwise nil.
+func shortNames(names []string, n int) map[string]string {
+	names = lists.Unique(names)
+	if len(lists.Distinct(names, func(s string) string { return clip(s, n) })) == len(names) {
+		return nil
+	}
+	short := map[string]string{}
+	for i, text := range columns.ClipApart(names, n) {
+		short[names[i]] = text
+	}
+	return short
+}
 
 // fit shortens s to the width room, with an ellipsis.
 func fit(s string, room float64) string {

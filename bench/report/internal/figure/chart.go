@@ -235,7 +235,8 @@ func (k *chart) draw(c *canvas) {
 			value = max(value, textWidth(r.value))
 		}
 	}
-	left = min(left, c.W*.42)
+	const nameShare = .42 // of the width, at most
+	left = min(left, c.W*nameShare)
 	right := c.W - max(value+10, 14)
 	y := 6.0
 	if len(k.stages) > 0 {
@@ -277,9 +278,12 @@ func (k *chart) draw(c *canvas) {
 			x = newAxis(doc.Axis{}, false, values([]group{g}))
 			x.lay(left, right, 0, 0)
 		}
-		for i := range g.rows {
+		names := lists.Map(g.rows, func(r bar) string { return r.name })
+		short := shortNames(names, min(c.letters, int((c.W*nameShare-8)/letter)))
+		for _, r := range g.rows {
+			r.name = cmp.Or(short[r.name], r.name)
 			y += rowHeight
-			k.row(c, &g.rows[i], x, y-rowHeight/2)
+			k.row(c, &r, x, y-rowHeight/2)
 		}
 		y += 3
 	}

@@ -155,8 +155,10 @@ func (c *canvas) labels(ends []end, right, top, bottom float64) {
 func (c *canvas) legend(names []name, y float64) float64 {
 	x := 0.0
 	y += row
+	const letters = 40
+	short := shortNames(textsOf(names), letters)
 	for _, n := range names {
-		text := clip(n.text, 40)
+		text := clip(cmp.Or(short[n.text], n.text), letters)
 		width := 30 + bold*textWidth(text) + 14
 		if x > 0 && x+width > c.W {
 			x, y = 0, y+row+2

@@ -170,6 +170,7 @@ func newPlot(f *doc.Figure, c *canvas) *plot {
 		p.panels = append(p.panels, n)
 	}
 	p.legend = p.legend || float64(len(p.names()))*row > panelHeight(f)+row
+	p.legend = p.legend || shortNames(textsOf(p.names()), longestName) != nil // A legend has more room.
 	return p
 }
 
@@ -191,6 +192,8 @@ type name struct {
 	text  string
 	style int
 }
+
+func textsOf(names []name) []string { return lists.Map(names, func(n name) string { return n.text }) }
 
 // names returns the distinct names and styles of the curves, in legend order.
 func (p *plot) names() []name {
