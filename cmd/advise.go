@@ -74,7 +74,11 @@ func (p program) adviseCommand() command {
 			o := advise.Options{Nodes: []int{3, 5}, Config: c.advisedConfig(disk, "")}
 			var errs flagErrors
 			for _, name := range chosenByAdvise {
-				errs.addIf(c.IsSet(name), name, "cannot be set, because advise chooses it; remove the flag")
+				why := "cannot be set, because advise chooses it; remove the flag"
+				if name == "rate-file" {
+					why = "advise needs a constant load; give the peak of the trace as --rate"
+				}
+				errs.addIf(c.IsSet(name), name, why)
 			}
 			errs.addIf(c.HasFlag("disk") && c.HasFlag("sync-latency"), "disk", "is another name for --sync-latency; remove one of them")
 			given, _ := c.Resolve()

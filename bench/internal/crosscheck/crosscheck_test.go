@@ -94,7 +94,6 @@ const (
 	bothPaths          = "commits on both the fast and the slow path"
 	regionalOutage     = "a region with a longer outage than the cluster"
 	outagePeriod       = "a period that ends with an outage"
-	overloadPeriod     = "an overload in a recorded load"
 	pooledPeriod       = "pooled periods"
 	combinedPeriod     = "a name for several periods"
 )
@@ -103,7 +102,7 @@ var situations = []string{
 	noResult, noResponse, unansweredCommands, unsentCommands, finishedFailover, unfinishedFailover, harmlessFault, needlessElection, undecided,
 	unansweredReads, readOnlyFailover, weightedRegions, weightedSizes,
 	exactCommits, lateExecution, neverExecuted, bothPaths, regionalOutage,
-	outagePeriod, overloadPeriod, pooledPeriod, combinedPeriod,
+	outagePeriod, pooledPeriod, combinedPeriod,
 	string(newEntry), string(repeatedEntry), string(missedEntry),
 	readsIn(smr.ReadLog), readsIn(smr.ReadIndex), readsIn(smr.ReadLease), readsIn(smr.ReadFollower), readsIn(smr.ReadStale),
 }

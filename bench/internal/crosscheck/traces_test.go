@@ -11,6 +11,9 @@ import (
 	"time"
 )
 
+// overloadPeriod is the situation that [TestOverloadedTraces] must reach.
+const overloadPeriod = "an overload in a recorded load"
+
 // trace replaces a constant rate with a recorded load of the same duration.
 func (d *drawer) trace() {
 	rate, _ := strconv.ParseFloat(strings.TrimSuffix(d.value("rate"), "/s"), 64)
