@@ -58,7 +58,11 @@ func (r *runner) watchOutages() {
 	if r.clients.Remote != nil {
 		least += 2 * step // Both the status of a load generator and the poll can be a step late.
 	}
-	r.outages.gaps = r.clients.WatchGaps(least)
+	openLoops := 0
+	if c.Rate > 0 {
+		openLoops = len(c.Generators)
+	}
+	r.outages.gaps = r.clients.WatchGaps(least, openLoops)
 }
 
 // reportOutages reports the outages that have ended since its previous call.

@@ -14,12 +14,17 @@ type GapWatch struct {
 	seen    smr.Time // the end of the latest gap that was returned
 
 	// Load generators in other processes report only their counts.
+	openLoops    int // Each counts its next arrival as an open command.
 	acknowledged uint64
 	served       smr.Time // the latest poll that found a new acknowledgement or no waiting command
+	polled       smr.Time // the latest poll
 }
 
-// WatchGaps returns a watch for gaps of at least the given length.
-func (l *Clients) WatchGaps(least smr.Time) *GapWatch { return &GapWatch{clients: l, least: least} }
+// WatchGaps returns a watch for gaps of at least the given length. openLoops is the number of remote load
+// generators that send an open loop.
+func (l *Clients) WatchGaps(least smr.Time, openLoops int) *GapWatch {
+	return &GapWatch{clients: l, least: least, openLoops: openLoops}
+}
 
 // Poll returns the gaps that have ended since the previous call. It interrupts the workers only if one of them has
 // waited that long. With remote load generators, the ends of a gap are the times of two calls.
@@ -50,10 +55,12 @@ func (g *GapWatch) Poll(now smr.Time) []measure.Gap {
 func (g *GapWatch) pollRemote(now smr.Time) (ended []measure.Gap) {
 	open, acknowledged, _ := g.clients.Remote.Progress(false)
 	resumed := acknowledged > g.acknowledged
-	if resumed && now-g.served >= g.least {
+	sawWait := g.polled-g.served >= g.least/2 // A late poll alone does not show a gap.
+	g.polled = now
+	if resumed && sawWait && now-g.served >= g.least {
 		ended = []measure.Gap{{From: g.served, To: now}}
 	}
-	if resumed || open == 0 {
+	if resumed || open <= g.openLoops {
 		g.served, g.acknowledged = now, acknowledged
 	}
 	return ended
