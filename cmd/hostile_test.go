@@ -87,6 +87,7 @@ func hostile(t testing.TB, s string) []*resultFile {
 	hdr := encoded()
 	var cfg bench.Config
 	fill(reflect.ValueOf(&cfg).Elem(), s, 0)
+	cfg.RateTrace = nil // It holds no text, and an empty one cannot be read.
 	raw, err := json.Marshal(&cfg)
 	if err != nil {
 		t.Fatal(err)
