@@ -145,7 +145,10 @@ func (c Plan) Payloads() *workload.Payloads {
 // few commands. It is larger if a message costs a system call, as long as the leader still finds it in
 // the cache. It is largest if many commands should share one sync.
 func (c Plan) burst() int {
-	const cachedMessages = 8
+	cachedMessages := 8
+	if c.Network == config.NetworkInproc {
+		cachedMessages = 4 // The followers' copies share the leader's cache.
+	}
 	size := command.Size(int(c.MeanSize()))
 	full := max(config.FullMessage/size, 1) // commands
 	cached := full * max(cachedMessages*config.FullMessage/(full*size), 1)

@@ -79,7 +79,7 @@ func TestBurst(t *testing.T) {
 		if burst < 1 || burst%entry != 0 && burst != client.DefaultBurst {
 			t.Errorf("%d commands of %d bytes at a time, %d make an entry", burst, size, entry)
 		}
-		if bytes := burst * command.Size(size); burst > entry && bytes > 8*c.BatchBytes {
+		if bytes := burst * command.Size(size); burst > entry && bytes > 4*c.BatchBytes {
 			t.Errorf("%d commands of %d bytes at a time leave the cache", burst, size)
 		}
 	}
