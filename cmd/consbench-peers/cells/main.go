@@ -233,8 +233,11 @@ func (c *cell) kept(dir string, measure func() (*result.Comparison, error)) (*re
 // partNames are the values of -part, in the order of the page.
 var partNames = []string{"basic", "groups", "ycsb", "large"}
 
+const pageTitle = "Raft and Multi-Paxos"
+
 // These markers separate the parts of the page. Each part names its own machine and version.
 const (
+	basicMarker  = "\n<!-- one group -->\n\n"
 	groupsMarker = "\n<!-- many groups -->\n\n"
 	mixMarker    = "\n<!-- YCSB -->\n\n"
 	largeMarker  = "\n<!-- large commands -->\n\n"
@@ -253,7 +256,7 @@ func (c *cell) part() int {
 	return 0
 }
 
-// write replaces the part of the page to which the last cell belongs, and keeps the other parts.
+// write replaces the part of the page to which the last cell belongs, and the summary. It keeps the other parts.
 func write(path string, done []measured) error {
 	old, err := os.ReadFile(path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -261,15 +264,21 @@ func write(path string, done []measured) error {
 	}
 	rest, large, _ := strings.Cut(string(old), largeMarker)
 	rest, mixes, _ := strings.Cut(rest, mixMarker)
-	one, many, _ := strings.Cut(rest, groupsMarker)
+	rest, many, _ := strings.Cut(rest, groupsMarker)
+	_, one, _ := strings.Cut(rest, basicMarker)
 	parts := []string{one, many, mixes, large}
 	current := done[len(done)-1].part()
 	samePart := lists.Filter(done, func(m measured) bool { return m.part() == current })
-	parts[current], err = program.Markdown("Raft and Multi-Paxos", page(samePart))
+	part, err := program.Markdown(pageTitle, page(samePart))
 	if err != nil {
 		return err
 	}
-	text := parts[0] + groupsMarker + parts[1] + mixMarker + parts[2] + largeMarker + parts[3]
+	parts[current] = "#" + strings.ReplaceAll(part, "\n#", "\n##") // Its headings are one level below the summary's.
+	top, err := program.Markdown(pageTitle, summary(parts))
+	if err != nil {
+		return err
+	}
+	text := top + basicMarker + parts[0] + groupsMarker + parts[1] + mixMarker + parts[2] + largeMarker + parts[3]
 	return atomicfile.WriteFile(path, []byte(text))
 }
 

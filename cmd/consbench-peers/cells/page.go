@@ -19,10 +19,8 @@ var sides = []string{"raft", "etcd-node", "hashicorp", "dragonboat", "etcd", "mu
 // largeSides replaces sides with large commands and deep queues.
 var largeSides = []string{"raft", "etcd-node", "hashicorp"}
 
-// libraries lists the sides that have their own event loops, transports and logs, with their names in a sentence.
-var libraries = []struct{ side, name string }{
-	{"etcd-node", "etcd's Raft library"}, {"hashicorp", "hashicorp/raft"}, {"dragonboat", "dragonboat"},
-}
+// libraries lists the sides that have their own event loops, transports and logs.
+var libraries = []string{"etcd-node", "hashicorp", "dragonboat"}
 
 // The method of each part of the page.
 const (
@@ -55,7 +53,7 @@ func page(done []measured) *doc.Document {
 	}
 	saturated := slices.DeleteFunc(slices.Clone(done), func(m measured) bool { return m.paced() })
 	top := doc.Section{}
-	title, method, bound := "comparison with third-party libraries", fmt.Sprintf(oneGroupMethod, longWarmup), "The upper bound is the throughput of replicas that only copy, acknowledge and apply commands. "
+	title, method, bound := "writes to one group", fmt.Sprintf(oneGroupMethod, longWarmup), "The upper bound is the throughput of replicas that only copy, acknowledge and apply commands. "
 	if last.mix != "" {
 		title = "YCSB, compared with third-party libraries"
 		method = mixMethod + method
@@ -67,12 +65,6 @@ func page(done []measured) *doc.Document {
 	}
 	if last.groups > 0 {
 		title, method, bound = "many groups, compared with dragonboat", fmt.Sprintf(groupsMethod, ownWarmup), ""
-	} else if len(saturated) > 0 {
-		finding, facts := summarizeThroughput(saturated)
-		top.Add(doc.Finding(finding))
-		if facts != nil {
-			top.Add(append(facts, reason(saturated)...))
-		}
 	}
 	top.Add(doc.Text(fmt.Sprintf("Each configuration has %s interleaved runs per implementation, each lasting %s. "+
 		"Replicas and clients share one process. Unless its name says otherwise, a configuration has 3 nodes, 256 B commands and 1,024 clients in closed loops, and an entry holds up to 1,024 commands. %s",
@@ -84,6 +76,9 @@ func page(done []measured) *doc.Document {
 			doc.Note("The raft column is the median number of commands acknowledged per second. " + bound +
 				"Each × column is raft's median divided by that implementation's, with a 95% confidence interval from the paired runs if there are at least 6 runs. Bold means that raft is significantly slower."),
 		}})
+		if breakdown := reason(saturated); breakdown != nil {
+			d.Sections[len(d.Sections)-1].Add(breakdown)
+		}
 	}
 	d.Sections = append(d.Sections, doc.Section{Title: "Response time, 99th percentile", Blocks: []doc.Block{
 		leads(done, "response.p99", doc.Nanoseconds),
@@ -320,60 +315,6 @@ func (m *measured) table() *doc.Table {
 	return t
 }
 
-// summarizeThroughput summarizes the throughput results. The finding counts the cells in which raft is faster than
-// every library. There is one fact per library, which also names raft's worst cell and those in which it
-// is slower.
-func summarizeThroughput(done []measured) (finding string, facts doc.Facts) {
-	ofAll, told := map[string]int{}, false
-	var names []string
-	for _, library := range libraries {
-		side := library.side
-		if !slices.Contains(done[0].protocols(), side) {
-			continue
-		}
-		names = append(names, library.name)
-		var all []float64
-		var behind []string
-		ahead, worst := 0, ""
-		for _, m := range done {
-			l, known := m.lead(side, "throughput")
-			if !known {
-				continue
-			}
-			told = told || l.low > 0
-			if all = append(all, l.times); l.times == slices.Min(all) {
-				worst = m.name
-			}
-			switch {
-			case l.ahead():
-				ahead++
-				ofAll[m.name]++
-			case l.behind():
-				behind = append(behind, fmt.Sprintf("%q (%s times)", m.name, times(l.times)))
-			}
-		}
-		f := doc.Fact{Label: "Compared with " + side, Items: []string{fmt.Sprintf("raft is significantly faster in %d of %s", ahead, doc.Plural(len(done), "configuration"))}}
-		if len(all) > 0 {
-			f.Items = append(f.Items, fmt.Sprintf("over all of them, it has %s (in %q) to %s times the throughput", times(slices.Min(all)), worst, times(slices.Max(all))))
-		}
-		if len(behind) > 0 {
-			f.Items = append(f.Items, "raft is slower in "+doc.List(behind...))
-		}
-		facts = append(facts, f)
-	}
-	if !told {
-		return "There are too few runs to determine which implementation is faster.", nil
-	}
-	all := 0
-	for _, libraries := range ofAll {
-		if libraries == len(facts) {
-			all++
-		}
-	}
-	return fmt.Sprintf("raft has significantly higher throughput than each of %s in %d of %s.",
-		doc.And(names), all, doc.Plural(len(done), "configuration")), facts
-}
-
 // reason splits raft's lead over etcd-node into two factors: the networks and logs, and the protocol
 // implementation. The etcd side separates them, because it runs etcd's library on consbench's networks and logs.
 func reason(done []measured) doc.Facts {
@@ -383,7 +324,7 @@ func reason(done []measured) doc.Facts {
 		own, b := m.lead("etcd", "throughput")
 		mine, c := m.median("raft", "cpu/commit")
 		theirs, d := m.median(m.best("etcd-node"), "cpu/commit")
-		if a && b && c && d {
+		if a && b && c && d && whole.low > 0 {
 			around, core, cpu = append(around, whole.times/own.times), append(core, own.times), append(cpu, mine/theirs)
 		}
 	}

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"os"
@@ -14,8 +13,6 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/experiment/compare"
 	"github.com/consbench/consbench/bench/measure/stat"
-	"github.com/consbench/consbench/bench/report/doc"
-	"github.com/consbench/consbench/bench/report/web"
 	"github.com/consbench/consbench/bench/result"
 )
 
@@ -46,11 +43,15 @@ func invented(t *testing.T, c *cell, pairs int, multiples map[string]float64) me
 
 func written(t *testing.T, done ...measured) string {
 	t.Helper()
-	var out bytes.Buffer
-	if err := web.Markdown(&out, "Raft", page(done)); err != nil {
+	path := filepath.Join(t.TempDir(), "peers.md")
+	if err := write(path, done); err != nil {
 		t.Fatal(err)
 	}
-	return strings.ReplaceAll(out.String(), "\u00a0", " ")
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return strings.ReplaceAll(string(text), "\u00a0", " ")
 }
 
 // TestPage checks that the page reports both where raft is faster and where it is slower.
@@ -59,10 +60,11 @@ func TestPage(t *testing.T) {
 	mixed := map[string]float64{"multipaxos": 1, "etcd-node": 2, "hashicorp": 1, "dragonboat": .1, "etcd": 1}
 	text := written(t, invented(t, &cells[0], 6, slower), invented(t, &cells[10], 6, mixed), invented(t, &cells[len(cells)-1], 6, mixed))
 	for _, want := range []string{
-		"dragonboat in 1 of 2 configurations.",
-		"Compared with etcd-node: raft is significantly faster in 1 of 2 configurations; over all of them, it has 0.50 (in \"disk, 1 client\") to 4.0 times the throughput; raft is slower in \"disk, 1 client\" (0.50 times)",
-		"Compared with hashicorp: raft is significantly faster in 1 of 2 configurations; over all of them, it has 1.00 (in \"disk, 1 client\") to 2.0 times",
-		"Compared with dragonboat: raft is significantly faster in 2 of 2 configurations;",
+		"Our Raft has 0.50 to 4.0 times the throughput of etcd's",
+		"significantly faster in 1 of 2 configurations.",
+		"| etcd-node | 0.50 to 4.0 times | disk, 1 client | 2 | 1 | 1 |",
+		"| hashicorp | 1.00 to 2.0 times | disk, 1 client | 2 | 1 | 0 |",
+		"| dragonboat | 10 to 10 times | in process | 2 | 2 | 0 |",
 		"| in process | 1,002/s | 0.25 | 4.0 <sub>4.0-4.0</sub> | 2.0 <sub>2.0-2.0</sub> | 10 <sub>10-10</sub> | 2.0 <sub>2.0-2.0</sub> | 1.00 <sub>1.00-1.00</sub> |",
 		"| disk, 1 client | 1,002/s | 0.25 | **0.50** <sub>0.50-0.50</sub> |",
 		"| dragonboat | dragonboat v1 |",
@@ -114,13 +116,8 @@ func TestOneUpperBoundPerCell(t *testing.T) {
 
 func TestPageOfFewRuns(t *testing.T) {
 	m := invented(t, &cells[0], 2, nil)
-	if text := written(t, m); !strings.Contains(text, "too few runs") {
-		t.Error(text)
-	}
-	for _, b := range page([]measured{m}).Sections[0].Blocks {
-		if facts, ok := b.(doc.Facts); ok {
-			t.Errorf("the summary draws conclusions from two runs: %+v", facts)
-		}
+	if text := written(t, m); !strings.Contains(text, "too few runs") || strings.Contains(text, "Breakdown") {
+		t.Errorf("the page draws conclusions from two runs:\n%s", text)
 	}
 }
 
@@ -140,7 +137,8 @@ func TestPartsOfThePage(t *testing.T) {
 	}
 	text, err := os.ReadFile(path)
 	for _, want := range []string{"| in process, 48 groups | 1,002/s | 0.25 | 4.0 <sub>4.0-4.0</sub> | 1.00", "| in process | 1,002/s", more.name + " | 1,002/s",
-		mix.name + " | 1,002/s", large.name + " | 1,002/s", "dragonboat in 0 of 1 configuration."} {
+		mix.name + " | 1,002/s", large.name + " | 1,002/s", "faster in 0 of 4 configurations.",
+		"| dragonboat | 1.00 to 1.00 times | in process | 3 |", "| dragonboat, with many groups | 1.00 to 4.0 times |"} {
 		if n := strings.Count(strings.ReplaceAll(string(text), "\u00a0", " "), want); n != 1 {
 			t.Errorf("%q occurs %d times (%v) in\n%s", want, n, err, text)
 		}
@@ -172,11 +170,11 @@ func TestLargePart(t *testing.T) {
 	text, err := os.ReadFile(path)
 	before, _, _ := strings.Cut(string(published), largeMarker)
 	others, large, _ := strings.Cut(string(text), largeMarker)
-	if err != nil || others != before {
+	_, before, _ = strings.Cut(before, basicMarker)
+	if err != nil || before == "" || !strings.HasSuffix(others, basicMarker+before) {
 		t.Errorf("the other parts have changed; error: %v", err)
 	}
 	for _, want := range []string{
-		"than each of etcd's Raft library and hashicorp/raft in 1 of 1 configuration.",
 		"| raft | fraction of upper bound | × etcd-node | × hashicorp |\n",
 		"| TCP, 48 KiB, 2,048 clients | 1,002/s | 0.25 | 2.0 <sub>2.0-2.0</sub> | 4.0 <sub>",
 		"| hashicorp | 251/s |",
