@@ -44,6 +44,7 @@ func savedSuiteOf(o *Options, first *Source) suite {
 
 // warnOfMissingWorkloads names the workloads of today's suite that a saved suite lacks.
 func warnOfMissingWorkloads(o *Options, g *ledger, baselines []Baseline) {
+	const maxNamed = 2
 	for _, b := range baselines {
 		if !b.inDirectory || b.source == nil || b.source.workloadName() != steady {
 			continue
@@ -63,8 +64,12 @@ func warnOfMissingWorkloads(o *Options, g *ledger, baselines []Baseline) {
 		if missing == nil {
 			continue
 		}
+		count := doc.Plural(len(missing), "workload")
+		if len(missing) > maxNamed+1 {
+			missing = append(missing[:maxNamed], strconv.Itoa(len(missing)-maxNamed)+" more")
+		}
 		g.Warnings = append(g.Warnings, fmt.Sprintf("%s lacks %s of the standard suite: %s. To add them, run %s on the unchanged code.",
-			dir, doc.Plural(len(missing), "workload"), doc.And(missing), saved.saveCommand(dir, o)))
+			dir, count, doc.And(missing), saved.saveCommand(dir, o)))
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Workload is one short simulation of a suite.
@@ -15,6 +16,8 @@ type Workload struct {
 	Name   string
 	flags  string     // of consbench run, without quotes; a value ends at the next flag
 	faults smr.Faults // the faults that a protocol must survive to run the workload
+
+	conditions combination // if set, they replace flags
 }
 
 // steady is the name of the first workload of a suite. It has the load of the live runs, so it is the only
@@ -39,10 +42,13 @@ const (
 )
 
 // Suite is the standard suite. A protocol runs the workloads whose settings it accepts.
+var Suite = slices.Concat(featureWorkloads, lists.Map(combinations(), combination.workload))
+
+// featureWorkloads use each feature, mostly on its own.
 //
 // TestIntegrationSuiteCoverage checks that the suite runs every function on the ordinary path of a feature. Faults
 // and operations repeat where they can, so that slower code on their paths shows in the instruction count.
-var Suite = []Workload{
+var featureWorkloads = []Workload{
 	// 64 clients send over 100,000 commands, which is enough for the strict limit on allocations.
 	{Name: steady, flags: "--duration 4s"},
 	{Name: steadyOnDisk, flags: "--duration 4s --storage disk"},
@@ -190,6 +196,11 @@ var programSuite = []Workload{
 	},
 	{Name: "loss", flags: "--rate 200/s --loss 1% --duration 2s"},
 	{Name: "regions", flags: "--topology wan5 --rate 100/s --duration 2s"},
+
+	// Runs of programs are slow, so three workloads must do for the combinations. Only the last needs extensions.
+	combination{longDelay, messageLoss, fiveNodes, leaderCrash}.workload(),
+	combination{longDelay, messageLoss, highRate, followerLag}.workload(),
+	combination{largeCommands, longDelay, messageLoss, slowSyncs}.workload(),
 }
 
 // suiteSettings are the run settings that keep the suite. Any other one describes a workload of the user's own.
@@ -213,7 +224,11 @@ func (s suite) input(w *Workload, protocols []string) *config.Input {
 		common = append(common, "retain", smallLog)
 	}
 	common = append(common, s.timerFlags()...)
-	return config.NewInput(config.RunSettings).With(common...).With(splitFlags(w.scaled(s.timeScale()))...)
+	in := config.NewInput(config.RunSettings).With(common...)
+	if w.conditions != nil {
+		return in.With(w.conditions.settings(s.timeScale(), s.Exec != "")...)
+	}
+	return in.With(splitFlags(w.scaled(s.timeScale()))...)
 }
 
 // splitFlags returns the flags of a workload as alternating names and values.
