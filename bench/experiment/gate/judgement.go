@@ -1,6 +1,8 @@
 package gate
 
 import (
+	"cmp"
+	"fmt"
 	"math"
 
 	"github.com/consbench/consbench/bench/measure"
@@ -37,7 +39,7 @@ const (
 // judgement compares one metric over the seeds of both sides.
 type judgement struct {
 	metric     measure.Metric
-	old, now   []float64 // of the seeds for which both sides have a value
+	old, now   []float64 // of the seeds for which both sides have a value; see also addUnpaired
 	bounds     [2]int    // the lower bounds among those, by side
 	unanswered bool      // a latency includes commands that were never answered
 	lost       int       // how many more seeds have a value on the old side
@@ -74,7 +76,8 @@ func pairUp(m measure.Metric, old, now []sample) *judgement {
 // compare judges the metrics on the first len(now) seeds, with the paired t-test and Holm's correction. level is the
 // significance level for all of them together. last says that no further seeds follow.
 func (r *reference) compare(metrics []measure.Metric, now []sample, level float64, last bool) (all []*judgement) {
-	old := r.samples[:len(now)]
+	pairs := min(len(now), len(r.samples))
+	old, now, unpaired := r.samples[:pairs], now[:pairs], now[pairs:]
 	confidence := earlyConfidence
 	if last {
 		confidence = stat.DefaultConfidence
@@ -82,6 +85,7 @@ func (r *reference) compare(metrics []measure.Metric, now []sample, level float6
 	for _, m := range metrics {
 		j := pairUp(m, old, now)
 		j.change = stat.MeanDifference(j.old, j.now, confidence)
+		j.addUnpaired(known(unpaired, m.Name), confidence)
 		if len(j.old) >= stat.MinPairs || j.lost > len(now)/2 {
 			all = append(all, j)
 		}
@@ -144,7 +148,13 @@ func (j *judgement) store(c *check) {
 		c.note = "unanswered commands count with the time that they had waited"
 	}
 	c.change = change(math.Abs(before), math.Abs(before)+now-before) // heap.growth can be negative.
-	if ratio, err := stat.MeanRatio(j.old, j.now, stat.DefaultConfidence); err == nil && ratio.Bounded() {
+	if len(j.now) > len(j.old) {
+		c.note = cmp.Or(c.note, fmt.Sprintf("the mean of this build is over %d seeds", len(j.now)))
+		if before > 0 {
+			low, high := now-j.change.HalfWidth, now+j.change.HalfWidth
+			c.interval = interval{relative(low / before), relative(high / before), stat.DefaultConfidence}
+		}
+	} else if ratio, err := stat.MeanRatio(j.old, j.now, stat.DefaultConfidence); err == nil && ratio.Bounded() {
 		c.interval = interval{relative(ratio.Low), relative(ratio.High), ratio.Confidence}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -84,7 +85,8 @@ func (r *reference) tolerance(m measure.Metric) float64 {
 		least = failedTolerance * float64(r.run.Commands.Offered)
 	case m.Kind == measure.LongestGap || m.Statistic == measure.Maximum || m.Name == restartCatchUp:
 		least = gapTolerance
-	case m.Kind == measure.ClientLatency && m.Quantile > 0.5: // It jumps when an outage affects a few more commands.
+	case m.Kind == measure.ClientLatency && m.Quantile > 0.5 && mean(r.samples, "unavailable") >= finding.ShortestOutage:
+		// It jumps when an outage affects a few more commands. The gaps of a healthy run have no such effect.
 		least = share * mean(r.samples, "unavailable")
 	}
 	return max(least, share*math.Abs(mean(r.samples, m.Name)))

@@ -77,7 +77,7 @@ func (x *exactLayer) judgeChanges(ctx context.Context, g *ledger) error {
 			g.skipAfterRegression(c.source.Name, "further seeds", c.first.Protocol+" "+c.source.workload)
 		default:
 			x.Progress.Stage(fmt.Sprintf("comparing further seeds: %s (%d of %d)", c.first.Protocol, i+1, len(all)))
-			judgements, err := c.compare(ctx, c.metrics(), looks, significance/float64(len(all)*len(looks)))
+			judgements, err := x.judgeRun(ctx, c, looks, significance/float64(len(all)), confirmed)
 			if err != nil {
 				return err
 			}
@@ -86,6 +86,22 @@ func (x *exactLayer) judgeChanges(ctx context.Context, g *ledger) error {
 		}
 	}
 	return nil
+}
+
+// judgeRun compares c at each look, and once more if it is then a suspect. These tests share the significance level.
+// confirmed says that the gate fails anyway.
+func (x *exactLayer) judgeRun(
+	ctx context.Context, c *changedRun, looks []int, level float64, confirmed bool,
+) ([]*judgement, error) {
+	if x.Update || x.Seeds > 0 || confirmed {
+		return c.compare(ctx, c.metrics(), looks, level/float64(len(looks)))
+	}
+	level /= float64(len(looks) + 1)
+	judgements, err := c.compare(ctx, c.metrics(), looks, level)
+	if err != nil || !isSuspect(judgements) {
+		return judgements, err
+	}
+	return c.retest(ctx, level)
 }
 
 // seedsFor returns the most seeds on which both sides of c can be compared.
@@ -140,7 +156,8 @@ func (c *changedRun) compare(
 	return all, nil
 }
 
-// extend gives both sides n samples. This build must complete each seed that the old side completes.
+// extend gives both sides n samples, except that a file keeps those that it has. This build must complete each seed
+// that the old side completes.
 func (c *changedRun) extend(ctx context.Context, n int) error {
 	failures := make([]error, n)
 	c.now.tolerates = func(i int, err error) bool {
@@ -150,6 +167,9 @@ func (c *changedRun) extend(ctx context.Context, n int) error {
 	group, ctx := errgroup.WithContext(ctx)
 	limiter := parallel.NewLimiter(2)
 	for _, side := range []*sampler{&c.old, &c.now} {
+		if side.run == nil {
+			continue
+		}
 		release := limiter.Acquire(max(parallel.RunMemory(&side.config), parallel.Unmeasured))
 		group.Go(func() error {
 			defer release()
@@ -160,7 +180,7 @@ func (c *changedRun) extend(ctx context.Context, n int) error {
 		return err
 	}
 	for i, err := range failures {
-		if err != nil && len(c.old.samples[i]) > 0 {
+		if err != nil && i < len(c.old.samples) && len(c.old.samples[i]) > 0 {
 			return err
 		}
 	}

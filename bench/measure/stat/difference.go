@@ -2,7 +2,7 @@ package stat
 
 import "math"
 
-// Difference is the mean of the differences within pairs, in the unit of the values.
+// Difference is the difference between two means, in the unit of the values.
 type Difference struct {
 	Mean      float64
 	HalfWidth float64 // of the confidence interval; +Inf if there are too few pairs
@@ -18,9 +18,29 @@ func MeanDifference(a, b []float64, confidence float64) Difference {
 	}
 	differences := residuals(a, b, 1)
 	standardError := deviation(differences) / math.Sqrt(float64(n))
-	d := Difference{Mean: Mean(differences), HalfWidth: standardError * studentQuantile((1+confidence)/2, n-1), P: 1}
-	if d.Mean != 0 {
-		d.P = studentP(math.Abs(d.Mean)/standardError, n-1)
+	return testDifference(Mean(differences), standardError, n-1, confidence)
+}
+
+// UnpairedDifference estimates the mean of b minus that of a from independent samples. It is conservative: it takes
+// the larger of Welch's and the pooled standard error, and the degrees of freedom of the smaller sample. Welch's alone
+// is too small if that sample happens to lack a rare value. Fewer than [MinPairs] values get no estimate.
+func UnpairedDifference(a, b []float64, confidence float64) Difference {
+	n := min(len(a), len(b))
+	if n < MinPairs {
+		return Difference{HalfWidth: math.Inf(1), P: 1}
+	}
+	sizeA, sizeB := float64(len(a)), float64(len(b))
+	varianceA, varianceB := math.Pow(deviation(a), 2), math.Pow(deviation(b), 2)
+	pooled := (float64((sizeA-1)*varianceA) + float64((sizeB-1)*varianceB)) / (sizeA + sizeB - 2)
+	standardError := math.Sqrt(max(varianceA/sizeA+varianceB/sizeB, pooled/sizeA+pooled/sizeB))
+	return testDifference(Mean(b)-Mean(a), standardError, n-1, confidence)
+}
+
+// testDifference applies the t-test to a difference.
+func testDifference(mean, standardError float64, freedom int, confidence float64) Difference {
+	d := Difference{Mean: mean, HalfWidth: standardError * studentQuantile((1+confidence)/2, freedom), P: 1}
+	if mean != 0 {
+		d.P = studentP(math.Abs(mean)/standardError, freedom)
 	}
 	return d
 }
