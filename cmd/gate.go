@@ -316,7 +316,7 @@ func (k *gating) delegate(ctx context.Context, ex *execution) (status int, done 
 func (k *gating) report(ex *execution, g *result.Gate, errs []error) *outcome {
 	g.Rerun = ex.loops.appendFlag(k.commandLine("gate", k.CommandFlags(), k.RunFlags()))
 	g.Exit = k.status(g, ex.status())
-	if len(g.Outdated) > 0 && g.Verdict != result.GateIncorrect {
+	if len(g.Outdated)+len(g.OtherVersions) > 0 && g.Verdict != result.GateIncorrect {
 		g.Renew = append(k.baselineCommand(k.baselines...), "--update")
 	}
 	if err := export.GitHub(k.stderr, os.Getenv, g); err != nil {

@@ -21,6 +21,9 @@ type Gate struct {
 	Outdated []string `json:"outdated_baselines,omitempty"` // the files from which this build differs
 	Renew    []string `json:"renew,omitempty"`              // command that updates them, split like Rerun
 
+	// OtherVersions names the other versions of consbench that recorded baselines, unless consbench is under test.
+	OtherVersions []string `json:"other_versions,omitempty"`
+
 	Coverage *GateCoverage `json:"coverage,omitempty"`         // nil in a self-test and in older files
 	Defaults []GateDefault `json:"changed_defaults,omitempty"` // each side ran with its own value
 

@@ -20,7 +20,8 @@ import (
 // Baseline is a result file of consbench run or consbench elections to check against.
 type Baseline struct {
 	name        string
-	source      *Source           // nil if the file holds elections
+	source      *Source // nil if the file holds elections
+	recordedIn  *result.Environment
 	inDirectory bool              // the user named its directory
 	simulated   int               // number of simulated runs or settings; only these can be repeated
 	skipped     []result.GateSkip // the live runs or settings
@@ -31,7 +32,7 @@ type Baseline struct {
 }
 
 func runsBaseline(s *Source) Baseline {
-	return Baseline{name: s.Name, source: s, simulated: s.Virtual(), skipped: s.Skipped(), repeat: func(ctx context.Context, x *exactLayer, g *ledger) (any, error) {
+	return Baseline{name: s.Name, source: s, recordedIn: &s.File.Environment, simulated: s.Virtual(), skipped: s.Skipped(), repeat: func(ctx context.Context, x *exactLayer, g *ledger) (any, error) {
 		fresh, err := Repeat(ctx, s, x.Run, x.Protocols, x.Progress.Run)
 		if err != nil {
 			return nil, err
@@ -51,7 +52,7 @@ func runsBaseline(s *Source) Baseline {
 }
 
 func electionsBaseline(t *Trials) Baseline {
-	return Baseline{name: t.Name, simulated: t.Virtual(), skipped: t.Skipped(), repeat: func(ctx context.Context, x *exactLayer, g *ledger) (any, error) {
+	return Baseline{name: t.Name, recordedIn: &t.File.Environment, simulated: t.Virtual(), skipped: t.Skipped(), repeat: func(ctx context.Context, x *exactLayer, g *ledger) (any, error) {
 		fresh, err := t.Repeat(ctx, x.Protocols, x.Progress.Trials)
 		switch {
 		case err != nil:
@@ -59,7 +60,8 @@ func electionsBaseline(t *Trials) Baseline {
 		case x.Update:
 			checks := t.changes(fresh)
 			g.add(checks...)
-			current := t.Usable() == nil && t.File.Environment.Definitions == fresh.Environment.Definitions
+			current := t.Usable() == nil && t.File.Environment.Definitions == fresh.Environment.Definitions &&
+				!upgraded(ctx, x.Options, &t.File.Environment, &fresh.Environment)
 			if current && !slices.ContainsFunc(checks, func(c *check) bool { return c.outcome == outcomeChanged }) {
 				return nil, nil
 			}

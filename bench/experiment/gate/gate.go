@@ -86,6 +86,7 @@ func Check(ctx context.Context, o *Options, baselines []Baseline) (_ *result.Gat
 	exact := &exactLayer{Options: o}
 	if !o.SelfTest {
 		errs = exact.repeat(ctx, g, baselines)
+		g.noteOtherVersions(ctx, o, baselines)
 		warnOfMissingWorkloads(o, g, baselines)
 	} else if err := selfTest(ctx, o, g); err != nil {
 		Blame(g.Gate, err)

@@ -24,7 +24,7 @@ type recorder struct{ *Options }
 func (w recorder) renew(ctx context.Context, s *Source, next *result.File) (write bool, _ error) {
 	current := w.isCurrent(s, next)
 	changes := s.changes(next)
-	write = !current
+	write = !current || upgraded(ctx, w.Options, &s.File.Environment, &next.Environment)
 	for _, protocol := range s.Config.Protocols {
 		changed := !current || slices.ContainsFunc(changes, func(c *check) bool {
 			return c.outcome == outcomeChanged && c.run.protocol == protocol

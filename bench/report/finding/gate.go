@@ -20,7 +20,7 @@ type Gate struct {
 
 	Harm     *GateChange // the greatest harm; nil if Redrawn or NotWorse is set, or if no row failed or changed
 	Cause    *GateChange // the cost per commit that may explain Harm, or nil
-	Gain     *GateChange // the greatest gain that several seeds confirmed, or nil
+	Gain     *GateChange // the greatest gain that several seeds confirmed and that is no side effect of a harm, or nil
 	NotWorse bool        // simulated runs changed, and several seeds showed that none is worse
 	Redrawn  bool        // metrics changed, but all stayed within the variation between seeds
 
@@ -65,7 +65,11 @@ func ExplainGate(g *result.Gate) *Gate {
 	for _, r := range f.Decisive {
 		f.decisive[r] = true
 	}
-	if gains, _ := byHarm(lists.Filter(all, isBetter)); gains != nil {
+	harms := lists.Filter(f.Decisive, func(r *result.GateRow) bool { return r.Judgement == result.JudgedWorse })
+	isGain := func(r *result.GateRow) bool {
+		return isBetter(r) && !slices.ContainsFunc(harms, func(harm *result.GateRow) bool { return mayFollow(r, harm) })
+	}
+	if gains, _ := byHarm(lists.Filter(all, isGain)); gains != nil {
 		f.Gain = similarRows(gains[0], gains)
 	}
 	switch rows := lists.Filter(f.Decisive, moved); {
@@ -88,6 +92,19 @@ func ExplainGate(g *result.Gate) *Gate {
 }
 
 func isBetter(r *result.GateRow) bool { return r.Judgement == result.JudgedBetter }
+
+// mayFollow reports whether a gain may be a side effect of a harm. Commands that wait share batches, which lowers
+// their costs in any workload. Within one run, work that is late or not done also makes the rest faster. A higher
+// cost has no such effects on clients, so their gain is then a real trade-off.
+func mayFollow(gain, harm *result.GateRow) bool {
+	sameRun := RunOf(gain) == RunOf(harm)
+	concern := rowHarm(gain).concern
+	helpsClients := concern != measure.ResourceUse && concern != measure.Detail
+	if rowHarm(harm).concern == measure.ResourceUse {
+		return sameRun && !helpsClients
+	}
+	return sameRun || gain.Protocol == harm.Protocol && !helpsClients
+}
 
 func mayBeWorse(r *result.GateRow) bool {
 	return !isBetter(r) && r.Judgement != result.JudgedEqual && r.Judgement != result.JudgedDetail

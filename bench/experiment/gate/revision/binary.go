@@ -113,7 +113,7 @@ func readModule(dir string) (path string, usesConsbench bool, _ error) {
 			path = strings.Trim(words[1], `"`)
 		}
 	}
-	return path, bytes.Contains(text, []byte(ownModule)), nil
+	return path, bytes.Contains(text, []byte(OwnModule)), nil
 }
 
 // output runs a command and returns its standard output. If the command fails, the error holds the

@@ -12,7 +12,7 @@ import (
 )
 
 func TestAffectedProtocols(t *testing.T) {
-	const root = ownModule + "/"
+	const root = OwnModule + "/"
 	known := []smr.Protocol{raft.Protocol, mencius.Protocol, epaxos.Protocol, {Name: "unknown"}}
 	packages := map[string]packageInputs{
 		root + "bench":         {deps: []string{root + "wal"}},

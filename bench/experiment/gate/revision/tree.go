@@ -24,8 +24,8 @@ import (
 	"github.com/consbench/consbench/bench/wal"
 )
 
-// ownModule is the path of the consbench module.
-const ownModule = "github.com/consbench/consbench"
+// OwnModule is the path of the consbench module.
+const OwnModule = "github.com/consbench/consbench"
 
 // builtEnv holds the path of a binary that a gate has just built from the working tree, so that this
 // binary does not repeat the check.
@@ -81,6 +81,16 @@ func Current(ctx context.Context, path string, building func()) (*Binary, error)
 		return nil, errors.Join(fmt.Errorf("the working tree does not build: %w", err), b.Remove())
 	}
 	return b, nil
+}
+
+// InOwnSource reports whether this binary is consbench itself, and the current directory is in its source tree.
+func InOwnSource(ctx context.Context) bool {
+	info, ok := debug.ReadBuildInfo()
+	if !ok || info.Main.Path != OwnModule {
+		return false
+	}
+	module, err := findSource(ctx, info)
+	return err == nil && module != ""
 }
 
 // checkOwnership returns git's message if it refuses to work in dir because another user owns the repository.
@@ -215,7 +225,7 @@ func findProgram(dir string) (found string) {
 				return nil
 			}
 			for _, imported := range file.Imports {
-				if imported.Path.Value == `"`+ownModule+`/cmd"` {
+				if imported.Path.Value == `"`+OwnModule+`/cmd"` {
 					found = filepath.Dir(path)
 					return filepath.SkipAll
 				}
@@ -247,7 +257,7 @@ func builtFromHead(ctx context.Context, info *debug.BuildInfo, dir string) bool 
 func originalFlags(info *debug.BuildInfo) (flags, env []string) {
 	ldflags := setting(info, "-ldflags")
 	if ldflags == "" && bench.Version != "" { // with -trimpath, the build info omits -ldflags
-		ldflags = "-s -w -X " + ownModule + "/bench.Version=" + bench.Version // as in make build
+		ldflags = "-s -w -X " + OwnModule + "/bench.Version=" + bench.Version // as in make build
 	}
 	vcs := "false"
 	if setting(info, "vcs") != "" {

@@ -42,7 +42,42 @@ func NotRunText(f result.GateFunction) string {
 // WarningTexts returns the warnings of a gate, and the serious ones of its runs.
 func WarningTexts(g *result.Gate) []string {
 	serious := lists.Filter(g.RunWarnings, result.CountedWarning.Serious)
-	return slices.Concat(g.Warnings, lists.Map(serious, wording.CountedText))
+	texts := slices.Concat(g.Warnings, lists.Map(serious, wording.CountedText))
+	if text := otherVersions(g); text != "" {
+		return slices.Insert(texts, 0, text)
+	}
+	return texts
+}
+
+// otherVersions says that the baselines come from another version of consbench. It returns "" if they do not.
+func otherVersions(g *result.Gate) string {
+	if len(g.OtherVersions) == 0 {
+		return ""
+	}
+	text := "The baselines come from another version of consbench (" + doc.And(g.OtherVersions) + ")"
+	if len(g.Outdated) > 0 {
+		text += ", so the differences may be due to consbench and not to your code"
+	}
+	return text + ". Renew them on the unchanged code."
+}
+
+// withCPUTime adds to the first sentence of a pass that the gate did not measure CPU time, if that is so. Slower
+// code passes every simulation.
+func (g *report) withCPUTime(opening string) string {
+	c := g.Coverage
+	if g.Verdict != result.GatePass || c == nil || c.CPUTime {
+		return opening
+	}
+	subject := "CPU time"
+	if len(c.CPUTimeProtocols) > 0 {
+		subject = "the CPU time of " + doc.And(untimed(c))
+	}
+	return strings.TrimSpace(strings.Replace(opening+" ", ". ", ", but "+subject+" was not measured. ", 1))
+}
+
+// untimed returns the covered protocols whose CPU time was not judged.
+func untimed(c *result.GateCoverage) []string {
+	return lists.Filter(c.Protocols, func(p string) bool { return !slices.Contains(c.CPUTimeProtocols, p) })
 }
 
 // warnings returns the warnings of a gate, and the serious ones of its runs.
@@ -104,8 +139,7 @@ func omitted(c *result.GateCoverage) (parts []string) {
 	}
 	features := c.OmittedFeatures
 	if !c.CPUTime {
-		untimed := lists.Filter(c.Protocols, func(p string) bool { return !slices.Contains(c.CPUTimeProtocols, p) })
-		features = slices.Concat([]result.GateFeature{{Name: "CPU time", Protocols: untimed}}, features)
+		features = slices.Concat([]result.GateFeature{{Name: "CPU time", Protocols: untimed(c)}}, features)
 	}
 	var specific lists.Groups[string, string] // the features that were omitted for each set of protocols
 	for _, f := range features {

@@ -81,12 +81,26 @@ func (g *report) needsSummary() bool {
 // bySource returns a report with a section for each baseline and revision.
 func (g *report) bySource(all bool) *doc.Document {
 	body := gateDefaults(g.Gate)
+	sources := g.sources
+	var passed doc.Facts
+	if !all {
+		sources, passed = g.countPassed()
+	}
 	defined := false
-	for _, runs := range g.sources {
+	for _, runs := range sources {
 		s := g.section(runs, all)
 		if runs.isExact() && !defined {
 			s.Blocks = slices.Insert(s.Blocks, 1, doc.Block(exactNote))
 			defined = true
+		}
+		body = append(body, s)
+	}
+	if passed != nil {
+		s := doc.Section{Name: "Other baselines"}
+		s.Add(passed)
+		if !defined {
+			s.Name = "Baselines"
+			s.Add(exactNote)
 		}
 		body = append(body, s)
 	}
@@ -97,6 +111,23 @@ func (g *report) bySource(all bool) *doc.Document {
 		return g.document(body, append(wording.MinorWarnings(g.RunWarnings), g.allRemarks()...))
 	}
 	return g.document(body, g.allRemarks())
+}
+
+// countPassed counts the baselines in which every metric passed, if there are several. It returns the other sources.
+func (g *report) countPassed() (others []source, count doc.Facts) {
+	passes := func(s source) bool {
+		return s.isExact() && s.first().Source != g.Against && worstOutcome(slices.Concat(s...)) == "pass"
+	}
+	others = slices.Clone(g.sources)
+	passed := lists.Count(others, passes)
+	if passed < 2 {
+		return others, nil
+	}
+	outcome := " passed"
+	if g.Verdict == result.GateUpdated {
+		outcome = " kept their figures"
+	}
+	return slices.DeleteFunc(others, passes), doc.Labeled("Exact", doc.Plural(passed, "baseline")+outcome)
 }
 
 // allRemarks returns all code that a gate did not run, all that it skipped and its coverage.
@@ -112,7 +143,16 @@ const exactNote = doc.Note("an exact comparison uses simulated runs, which have 
 func (g *report) document(body []doc.Section, remarks doc.Facts) *doc.Document {
 	d := &doc.Document{Kind: "Gate"}
 	d.Title, d.Tone = gateTitle(g.Gate)
-	top := wording.Opening(g.opening(), "")
+	top := wording.Opening(g.withCPUTime(g.opening()), "")
+	canRenew := len(g.Renew) > 1 && g.Renew[1] == "gate" // A stored file must not make the report recommend another command.
+	if text := otherVersions(g.Gate); text != "" {
+		top.Add(doc.Text(text))
+		if canRenew {
+			top.Add(doc.Facts{g.renewal()})
+		}
+	} else if canRenew {
+		remarks = append(remarks, g.renewal())
+	}
 	if cause := g.found.Cause; cause != nil && cause.Row.Judgement != result.JudgedInconclusive && g.Verdict != result.GateInconclusive {
 		top.Add(doc.Finding("Possible cause: " + describeChange(cause) + "."))
 	}
@@ -120,9 +160,6 @@ func (g *report) document(body []doc.Section, remarks doc.Facts) *doc.Document {
 		top.Add(doc.Text(text))
 	}
 	top.Add(warnings(g.Gate))
-	if len(g.Renew) > 1 && g.Renew[1] == "gate" { // A stored file must not make the report recommend another command.
-		remarks = append(remarks, g.renewal())
-	}
 	end := doc.Section{Summary: true}
 	end.Add(slices.Concat(doc.Labeled("Revision", MergeBase(g.Gate)), remarks), g.advice())
 	conclusion := Conclusion(g.Gate)
@@ -137,7 +174,7 @@ func (g *report) document(body []doc.Section, remarks doc.Facts) *doc.Document {
 // renewal returns the command that makes this build the baseline.
 func (g *report) renewal() doc.Fact {
 	label := "To renew"
-	if g.Exit != 0 {
+	if g.Exit != 0 && len(g.OtherVersions) == 0 {
 		label = "To accept"
 	}
 	return doc.Fact{Label: label, Items: lists.Map(g.Renew, doc.Clean), Command: true}

@@ -268,7 +268,7 @@ func (g *report) advice() doc.Block {
 
 // Outdated says that a gate passed although its baselines differ from this build. It returns "" if that is not so.
 func Outdated(g *result.Gate) string {
-	if len(g.Outdated) == 0 || g.Exit != 0 {
+	if len(g.Outdated) == 0 || g.Exit != 0 || len(g.OtherVersions) > 0 { // The last has a message of its own.
 		return ""
 	}
 	return "The baselines are out of date. Renew and commit them, or a later revert of this change may pass unnoticed."

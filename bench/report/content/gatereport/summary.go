@@ -67,9 +67,9 @@ func (g *report) rank(runs ...run) int {
 }
 
 // runList returns a line for each source and for each of its runs that did not pass, the source with the
-// greatest harm first.
+// greatest harm first. It only counts the baselines that passed.
 func (g *report) runList() (facts doc.Facts) {
-	sources := slices.Clone(g.sources)
+	sources, passed := g.countPassed()
 	slices.SortStableFunc(sources, func(a, b source) int { return cmp.Compare(g.rank(a...), g.rank(b...)) })
 	for _, s := range sources {
 		for i, f := range g.overview(s) {
@@ -79,7 +79,7 @@ func (g *report) runList() (facts doc.Facts) {
 			}
 		}
 	}
-	return facts
+	return append(facts, passed...)
 }
 
 // runCounts counts the simulated runs of all sources and those that did not pass. The other sources keep their
