@@ -120,7 +120,8 @@ const (
 func (c combination) settings(factor time.Duration, program bool) (flags []string) {
 	set := func(name, value string) { flags = append(flags, name, value) }
 	rate := lowCommandRate
-	if c.has(highRate) || c.has(closedLoop) {
+	heavy := c.has(highRate) || c.has(closedLoop)
+	if heavy {
 		rate = highCommandRate
 	}
 	if program {
@@ -143,7 +144,9 @@ func (c combination) settings(factor time.Duration, program bool) (flags []strin
 		commitTime = 2 * longTrip
 	}
 	if c.has(slowSyncs) {
-		set("storage", config.StorageDisk)
+		if !heavy && !program { // A simulated disk would make a heavy load several times as slow to run.
+			set("storage", config.StorageDisk)
+		}
 		set("sync-latency", workload.FormatDuration(syncTime))
 		commitTime += syncTime
 	}
@@ -162,7 +165,11 @@ func (c combination) settings(factor time.Duration, program bool) (flags []strin
 	if mode, reads := readModes[c.on(readAxis)]; reads {
 		set("read-ratio", "50%")
 		set("read-mode", string(mode))
-		set("keys", "100")
+		keys := "100"
+		if c.has(replacement) && !heavy { // The state must reach the new member in time, even on a narrow link.
+			keys = "10"
+		}
+		set("keys", keys)
 		meanSize /= 2
 	}
 	if c.has(narrowLinks) {

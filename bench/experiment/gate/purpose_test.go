@@ -85,11 +85,38 @@ var purposes = map[string][]purpose{
 	"restart":          {restarts(3), has("recovery.bytes>=1B")},
 }
 
+func answersAll(_ *bench.Config, r *result.Run) bool { return failuresOf(r).failed == 0 }
+
+// conditionPurposes says what each run with a condition must show.
+var conditionPurposes = map[condition][]purpose{
+	longDelay:     {has("response.p90>=38ms")},
+	messageLoss:   {dropsMessages},
+	slowSyncs:     {has("response.p90>=5ms")},
+	highRate:      {has("throughput>=1000/s")},
+	logReads:      {reads(smr.ReadLog)},
+	indexReads:    {reads(smr.ReadIndex)},
+	leaseReads:    {reads(smr.ReadLease)},
+	followerReads: {reads(smr.ReadFollower)},
+	leaderCrash:   {failsOver},
+	followerLag:   {catchesUpFromLog},
+	followerCrash: {func(c *bench.Config, r *result.Run) bool {
+		return installsSnapshot(c, r) || r.Protocol == "epaxos" // It can still repair this outage from its log.
+	}},
+	transfers:   {has("operation.not_done<=0")},
+	replacement: {has("operation.not_done<=0")},
+}
+
 // TestWorkloadsDoWhatTheirNamesSay reads the saved suite, which the gate in CI keeps equal to the code.
 func TestWorkloadsDoWhatTheirNamesSay(t *testing.T) {
 	o := suiteOptions(builtin.Protocols()...)
 	for _, w := range Suite {
 		wanted := slices.Clone(purposes[w.Name])
+		if w.conditions != nil {
+			wanted = append(wanted, answersAll)
+		}
+		for _, k := range w.conditions {
+			wanted = append(wanted, conditionPurposes[k]...)
+		}
 		for _, f := range features {
 			if f.workload == w.Name {
 				wanted = append(wanted, f.usedBy)

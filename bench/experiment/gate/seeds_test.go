@@ -132,12 +132,12 @@ func TestChangesAreJudgedOnSeveralSeeds(t *testing.T) {
 		"faster, but far more messages": {fakeBuild{outage: -0.5, messages: 0.15}, result.GateFail, "raft sends 15% more messages"},
 		"slightly slower":               {fakeBuild{outage: 0.1}, result.GateFail, "The longest outage of raft rose by 10%"},
 		"slower and reseeded":           {fakeBuild{stream: 1, outage: 0.4}, result.GateFail, "The longest outage of raft rose"},
-		"a trade-off":                   {fakeBuild{outage: 1, messages: -0.25}, result.GateFail, ". Largest gain: raft sends 25% fewer"},
+		"a trade-off":                   {fakeBuild{outage: -0.5, messages: 1}, result.GateFail, ". Largest gain: the longest outage"},
 		"sometimes incorrect":           {onFourthSeeds(incorrect), result.GateIncorrect, "INCORRECT"},
 		"sometimes stalled":             {onFourthSeeds(stalled), result.GateFail, ""},
 		"sometimes much slower": {
 			onFourthSeeds(func(_ *bench.Config, r *result.Run) { r.Unavailable *= 3 }),
-			result.GateInconclusive, "32 seeds cannot show whether the longest outage of raft",
+			result.GateFail, "The longest outage of raft rose",
 		},
 		"errors that raise the tail": {
 			fakeBuild{alter: func(_ *bench.Config, r *result.Run) {
@@ -170,6 +170,10 @@ func TestChangesAreJudgedOnSeveralSeeds(t *testing.T) {
 		}
 	}
 
+	batching := &fakeBuild{outage: 1, messages: -0.25}
+	if says := gatereport.Harm(checkFile(t, batching.options(), path)); strings.Contains(says, "gain") {
+		t.Errorf("a side effect counts as a gain: %s", says)
+	}
 	same := new(fakeBuild)
 	if g := checkFile(t, same.options(), path); g.Verdict != result.GatePass || same.runs != 1 {
 		t.Errorf("an unchanged build: %s after %d runs", g.Verdict, same.runs)
