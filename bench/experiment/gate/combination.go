@@ -133,6 +133,9 @@ func (c combination) settings(factor time.Duration, program bool) (flags []strin
 	if schedule := c.schedule(factor, program); schedule != "" {
 		set("fault", schedule)
 		duration = factor * 1500 * time.Millisecond
+		if c.hasSlowOperation() {
+			duration += factor * time.Second
+		}
 		rate = max(1, rate/int(factor))
 	}
 	set("duration", workload.FormatDuration(duration))
@@ -166,7 +169,7 @@ func (c combination) settings(factor time.Duration, program bool) (flags []strin
 		set("read-ratio", "50%")
 		set("read-mode", string(mode))
 		keys := "100"
-		if c.has(replacement) && !heavy { // The state must reach the new member in time, even on a narrow link.
+		if c.hasSlowOperation() { // A small state reaches a new member in time.
 			keys = "10"
 		}
 		set("keys", keys)
@@ -183,6 +186,13 @@ func (c combination) settings(factor time.Duration, program bool) (flags []strin
 		set("nodes", "5")
 	}
 	return flags
+}
+
+// hasSlowOperation reports whether an operation competes with a backlog for a narrow link. It then needs more time to
+// complete with every seed.
+func (c combination) hasSlowOperation() bool {
+	transfersUnderLoad := c.has(transfers) && c.has(highRate)
+	return c.has(narrowLinks) && (c.has(replacement) || transfersUnderLoad)
 }
 
 // size returns the value of --size, or "" for the default, and the mean size of a write in bytes.
@@ -219,7 +229,11 @@ func (c combination) schedule(factor time.Duration, program bool) string {
 	case followerCrash:
 		return fmt.Sprintf("crash follower at %s for %s", start, length)
 	case transfers:
-		return fmt.Sprintf("transfer to follower at %s every %s", start, workload.FormatDuration(factor*450*time.Millisecond))
+		interval := 450 * time.Millisecond
+		if c.hasSlowOperation() {
+			interval *= 3
+		}
+		return fmt.Sprintf("transfer to follower at %s every %s", start, workload.FormatDuration(factor*interval))
 	case replacement:
 		return "replace follower at " + start
 	}

@@ -69,6 +69,7 @@ var purposes = map[string][]purpose{
 	"full-window":      {failsOver, has("response.p99>=200ms")},
 	"slow-replica":     {hasFault},
 	"snapshot":         {has("restart.catch_up>=10ms")},
+	"rate-trace":       {answersAll, func(c *bench.Config, _ *result.Run) bool { return c.RateTrace != nil }},
 	"lost-log":         {losesLog},
 	"group-commit":     {has("records/sync>=1"), has("response.p50<=20ms")},
 	"small-window":     {limitedBy(result.ResourceWindow)},
@@ -89,6 +90,7 @@ func answersAll(_ *bench.Config, r *result.Run) bool { return failuresOf(r).fail
 
 // conditionPurposes says what each run with a condition must show.
 var conditionPurposes = map[condition][]purpose{
+	mixedSizes:    {func(_ *bench.Config, r *result.Run) bool { return len(r.Sizes) == 2 }},
 	longDelay:     {has("response.p90>=38ms")},
 	messageLoss:   {dropsMessages},
 	slowSyncs:     {has("response.p90>=5ms")},

@@ -70,6 +70,10 @@ var featureWorkloads = []Workload{
 		flags: "--size 4KiB --bandwidth 10Mbit/s " +
 			"--phase steady 100/s for 500ms --phase steady 2k/s for 1s --phase steady 100/s for 12s",
 	},
+	{ // The burst exceeds the bandwidth, and follows a time without commands.
+		Name:  "rate-trace",
+		flags: "--rate-file every 250ms: 1000 0 4000 500 500 500 --size 100B-4KiB --delay 10ms --bandwidth 50Mbit/s",
+	},
 
 	// The first needs many records per sync, and each of the others saturates one resource.
 	// A cost model reaches a steady state within milliseconds.

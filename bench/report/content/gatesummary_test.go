@@ -208,3 +208,37 @@ func TestMarginOfATinyValue(t *testing.T) {
 		}
 	}
 }
+
+func TestGateCountsPassesAndQualifiesItsVerdict(t *testing.T) {
+	g := &result.Gate{Verdict: result.GatePass, Coverage: &result.GateCoverage{Protocols: []string{"raft"}}}
+	add := func(name, outcome string, now float64) {
+		r := failedRow(t, "messages/commit", 4, now)
+		r.Source, r.Outcome = name+".json", outcome
+		g.Rows = append(g.Rows, r)
+	}
+	expect := func(wanted ...string) {
+		t.Helper()
+		g.Upgrade()
+		report := contenttest.Show(t, gatereport.Gate(g, false), term.Options{Width: 80})
+		for _, want := range wanted {
+			if !strings.Contains(strings.Join(strings.Fields(report), " "), want) || strings.Contains(report, "quiet") {
+				t.Errorf("want %q, and no name of a passing file:\n%s", want, report)
+			}
+		}
+	}
+	for i := range 9 {
+		add(fmt.Sprint("quiet", i), "pass", 4)
+	}
+	expect("outside its limit, but CPU time was not measured. EXACT 9 baselines passed")
+	g.Coverage.CPUTime = true
+	expect("outside its limit. EXACT")
+
+	const long = "large+delay+loss+narrow+sync+busy+failover"
+	add(long, "fail", 5)
+	g.Verdict, g.Exit = result.GateFail, 99
+	g.Outdated, g.OtherVersions = []string{long}, []string{"v1"}
+	g.Renew = []string{"consbench", "gate", "--update"}
+	expect("9 baselines passed", "raft [1]", "[1] "+long,
+		long+"). The baselines come from another version of consbench (v1), so",
+		"on the unchanged code. TO RENEW consbench gate --update")
+}

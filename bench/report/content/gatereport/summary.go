@@ -3,6 +3,7 @@ package gatereport
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/consbench/consbench/bench/report/doc"
@@ -160,7 +161,13 @@ func (g *report) harmTable(rows []*result.GateRow) []doc.Block {
 	if rows[0].Judgement == result.JudgedEqual {
 		t.Columns[len(t.Columns)-1].Optional = 0
 	}
+	var footnotes []string
 	for _, r := range rows {
+		name := g.shortRunName(r)
+		if workload := workloadOf(r); len(workload) > maxWorkloadName && strings.HasSuffix(name, workload) {
+			footnotes = lists.Unique(append(footnotes, workload))
+			name = strings.TrimSuffix(name, workload) + footnoteMark(slices.Index(footnotes, workload))
+		}
 		outcome := outcomeCell(r)
 		if r.Redrawn {
 			outcome.Text += "*"
@@ -171,15 +178,24 @@ func (g *report) harmTable(rows []*result.GateRow) []doc.Block {
 		}
 		before, now := Values(r)
 		t.Rows = append(t.Rows, []doc.Cell{
-			doc.Words(r.Metric), outcome, doc.Words(g.shortRunName(r)),
+			doc.Words(r.Metric), outcome, doc.Words(name),
 			doc.Words(before), doc.Words(now), Change(r), gateLimit(r),
 		})
 	}
 	t.Compact()
 	var s doc.Section
 	s.Add(t, doc.Note(strings.Join(lists.Unique(notes), "; ")))
+	for i, workload := range footnotes {
+		s.Add(doc.Note(footnoteMark(i) + " " + workload))
+	}
 	return s.Blocks
 }
+
+// maxWorkloadName is the longest name that fits a table of 80 columns. Longer ones go below the table, because they
+// often differ only at the end.
+const maxWorkloadName = 20
+
+func footnoteMark(index int) string { return "[" + strconv.Itoa(index+1) + "]" }
 
 // shortRunName returns the name of a row's run for the summary. If the gate has several workloads, the workload
 // replaces the number of nodes and the network.
