@@ -137,7 +137,7 @@ func TestChangesAreJudgedOnSeveralSeeds(t *testing.T) {
 		"sometimes stalled":             {onFourthSeeds(stalled), result.GateFail, ""},
 		"sometimes much slower": {
 			onFourthSeeds(func(_ *bench.Config, r *result.Run) { r.Unavailable *= 3 }),
-			result.GateFail, "The longest outage of raft rose",
+			result.GateInconclusive, "32 seeds cannot show whether the longest outage of raft",
 		},
 		"errors that raise the tail": {
 			fakeBuild{alter: func(_ *bench.Config, r *result.Run) {
@@ -156,7 +156,9 @@ func TestChangesAreJudgedOnSeveralSeeds(t *testing.T) {
 		},
 	} {
 		now := &c.now
-		for _, g := range []*result.Gate{checkFile(t, now.options(), path), checkRevision(t, now.options(), new(fakeBuild), now)} {
+		limited := now.options()
+		limited.Seeds = DefaultSeeds // Otherwise a revision could decide more than a file.
+		for _, g := range []*result.Gate{checkFile(t, now.options(), path), checkRevision(t, limited, new(fakeBuild), now)} {
 			says := gatereport.Harm(g)
 			undecided := strings.HasPrefix(says, "Undecided: ") && strings.Contains(says, "More seeds") && !strings.Contains(says, "rose")
 			if g.Verdict != c.verdict || !strings.Contains(says, c.says) || undecided != (c.verdict == result.GateInconclusive) {

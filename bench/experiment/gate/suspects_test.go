@@ -25,6 +25,14 @@ func TestSuspectsGetMoreSeeds(t *testing.T) {
 			}
 		}
 	}
+	oftenSlow := &fakeBuild{stream: 1, alter: func(c *bench.Config, r *result.Run) {
+		if c.Seed%4 == 0 {
+			r.Unavailable *= 3
+		}
+	}}
+	if g := checkRevision(t, oftenSlow.options(), new(fakeBuild), oftenSlow); g.Verdict != result.GateFail {
+		t.Errorf("a harm in every fourth seed: %s", g.Verdict)
+	}
 }
 
 func TestOnlyAnOutageWidensTheMarginOfATail(t *testing.T) {
