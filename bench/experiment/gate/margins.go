@@ -134,6 +134,9 @@ func (r *reference) leastMargin(m measure.Metric) float64 {
 
 // enough reports whether the seeds so far would show that a build with other random numbers is equal.
 func (r *reference) enough() bool {
+	if r.config.Loss > 0 && len(r.samples) < DefaultSeeds/2 { // A few seeds often lack the rare, costly losses.
+		return false
+	}
 	// Two standard errors are for the confidence interval, and three for the chance difference itself.
 	const standardErrors = 5
 	return !slices.ContainsFunc(judgedMetrics, func(m measure.Metric) bool {

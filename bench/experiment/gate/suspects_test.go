@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/consbench/consbench/bench"
@@ -41,6 +42,27 @@ func TestOnlyAnOutageWidensTheMarginOfATail(t *testing.T) {
 		old.samples = []sample{{"write.p99": {Value: 5e6}, "unavailable": {Value: gap}}}
 		if got := old.margin(measure.Lookup("write.p99")); got != want {
 			t.Errorf("with a longest gap of %g ns, the margin is %g ns, want %g", gap, got, want)
+		}
+	}
+}
+
+func TestOnlyARareEventIsExcused(t *testing.T) {
+	metric := measure.Lookup("needless_elections")
+	samples := func(seeds, affected int) []sample {
+		all := slices.Repeat([]sample{{metric.Name: {}}}, seeds)
+		for i := range affected {
+			all[i*seeds/affected] = sample{metric.Name: {Value: 1}}
+		}
+		return all
+	}
+	old := reference{config: &crashRun, run: new(result.Run), samples: samples(32, 0)}
+	for _, c := range []struct {
+		seeds, affected int
+		want            meaning
+	}{{32, 1, result.JudgedInconclusive}, {128, 4, result.JudgedEqual}, {128, 5, result.JudgedInconclusive}} {
+		got := old.compare([]measure.Metric{metric}, samples(c.seeds, c.affected), 0.001, true)[0].verdict
+		if got != c.want {
+			t.Errorf("an event in %d of %d seeds is %s, want %s", c.affected, c.seeds, got, c.want)
 		}
 	}
 }
