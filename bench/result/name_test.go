@@ -29,6 +29,7 @@ func TestConfigNamesAreFixed(t *testing.T) {
 		`"topology":"wan5","delay_ns":0,"jitter_ns":0`:     "topology=wan5",
 		`"cluster":["a:1","b:1","c:1"],"certs":"x"`:        "cluster=3",
 		`"faults":["crash 1 at 1s","crash a_b+c at 2s"]`:   "faults=crash_1_at_1s+crash_a%5Fb%2Bc_at_2s",
+		`"rate_file":"a.csv","rate_trace":"every 1s: 5 7"`: "rate-trace=every_1s%3A_5_7",
 		`"a_later_setting":false`:                          "a-later-setting=false",
 		`"cost":"a.json","cost_model":{"x":1,"y":2}`:       "cost=e54f126491fe7ac5",
 		`"cost":"b.json","cost_model":{"y":2, "x":1.0}`:    "cost=e54f126491fe7ac5",
@@ -65,7 +66,7 @@ func TestConfigNamesAreFixed(t *testing.T) {
 func TestEverySettingChangesTheName(t *testing.T) {
 	run := config.Defaults()
 	run.Network = config.NetworkTCP
-	eachFieldChanges(t, run, "Protocols Seed Repeat Check System Exec Dir Keep Listen Certs SyncFile", func(c config.Config) ConfigName {
+	eachFieldChanges(t, run, "Protocols Seed Repeat Check System Exec Dir Keep Listen Certs SyncFile RateFile", func(c config.Config) ConfigName {
 		return NameOfRun("raft", c.Network, c.Nodes, c.JSON())
 	})
 	eachFieldChanges(t, ElectionConfig{}, "Trials Seed SyncFile", func(c ElectionConfig) ConfigName { return c.ConfigName() })
@@ -87,6 +88,8 @@ func eachFieldChanges[T any](t *testing.T, base T, ignored string, name func(T) 
 			value = "77"
 		case field.Type == reflect.TypeFor[*synctime.Distribution]():
 			value = `"1ms-5ms"`
+		case field.Name == "RateTrace":
+			value = `"every 1s: 100 200"`
 		case value == "true" && v.Bool():
 			value = "false"
 		}
