@@ -58,7 +58,9 @@ func TestEveryOptionReachesTheProcess(t *testing.T) {
 	want := []string{
 		"Replica.Protocol",                                                   // The process finds it by name.
 		"Replica.Core.Accesses", "Replica.Core.Memory", "Replica.Core.Share", // The replica sets these.
-		"Replica.Core.Probes.hits", "Hardware.Storage.Testing", // These apply only to simulations.
+		"Replica.Core.Probes.hits", // It applies only to simulations.
+		"Replica.Mixed.group",      // The replica sets it for each group.
+		"Hardware.Storage.Testing", // It applies only to simulations.
 	}
 	if got := omittedFields(reflect.TypeFor[nodeConfig](), ""); !slices.Equal(got, want) {
 		t.Errorf("a replica process does not receive the fields\n%v, but only these may be left out:\n%v", got, want)
