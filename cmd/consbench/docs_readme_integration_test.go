@@ -13,8 +13,8 @@ import (
 // tableCommand matches the command in a row of the README's table of uses.
 var tableCommand = regexp.MustCompile("\\| `(consbench [^`]+)` \\|$")
 
-// commandWithAnswer matches a command in the README that is directly followed by a line of its output.
-var commandWithAnswer = regexp.MustCompile("(?m)^    (consbench .*\n)\n```\n(.*)\n```$")
+// commandWithAnswer matches a command in the README that is directly followed by some lines of its output.
+var commandWithAnswer = regexp.MustCompile("(?m)^    (consbench .*\n)\n```\n([^`]+)\n```$")
 
 // copyCheckout copies the source into the current directory, and commits it on the branch main.
 const copyCheckout = `
