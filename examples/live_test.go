@@ -40,12 +40,16 @@ func TestIntegrationLiveCheckPasses(t *testing.T) {
 const forgottenTerm = `VIOLATION +(one leader per term|linearizable|` +
 	`nodes sound:[\s\S]*(lin-kv\s+does\s+not\s+allow|'NoneType'\s+object\s+is\s+not\s+a\s+mapping))`
 
-// PySyncObj 0.3.11 stores neither its term nor its vote. The time limit is far above what the search needs.
+// emptyJournal matches the failure to restart after a power loss has emptied a journal that was never synced.
+const emptyJournal = `VIOLATION +nodes sound:[\s\S]*cannot\s+mmap\s+an\s+empty\s+file`
+
+// PySyncObj 0.3.11 stores neither its term nor its vote, and does not sync its journal. The search ends at whichever
+// shows first. The time limit is far above what it needs.
 func TestIntegrationLiveCheckFails(t *testing.T) {
 	dir := t.TempDir()
 	saved := filepath.Join(dir, "case.json")
 	out := consbench(t, 3, "check", "--exec", pySyncObj, "--time=5m", "--nodes=3", "--jobs=3", "--save", saved)
-	wantMatches(t, out, forgottenTerm, "RECURS +in [0-5] of 5 replays")
+	wantMatches(t, out, forgottenTerm+"|"+emptyJournal, "RECURS +in [0-5] of 5 replays")
 	if !bytes.Contains(out, []byte("nodes sound:")) { // A run that a node ends has no warnings.
 		wantMatches(t, out, `term\s+and\s+vote`)
 	}
