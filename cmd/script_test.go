@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/consbench/consbench/bench/measure"
 )
 
 // Starting a process costs more than most commands of the scripts do, so "status N consbench ..." calls
@@ -52,6 +54,8 @@ func runScripts(t *testing.T, slow bool) {
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"status": status, "replace": replace, "ls": list},
 		Setup: func(e *testscript.Env) error {
 			e.Setenv("NOT_FOUND", notFound)
+			const build = `"version": "(devel)", "definitions": %d, "metric_set": %d`
+			e.Setenv("THIS_BUILD", fmt.Sprintf(build, measure.Definitions, measure.MetricSet))
 			script, err := os.ReadFile(filepath.Join(dir, strings.TrimPrefix(filepath.Base(e.WorkDir), "script-")+".txtar"))
 			var names []string
 			for _, m := range assignment.FindAllStringSubmatch(strings.Join(e.Vars, "\n")+"\n"+string(script), -1) {
