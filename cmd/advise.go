@@ -78,7 +78,7 @@ func (p program) adviseCommand() command {
 				if name == "rate-file" {
 					why = "advise needs a constant load; give the peak of the trace as --rate"
 				}
-				errs.addIf(c.IsSet(name), name, why)
+				errs.addIf(c.IsSet(name), name, "%s", why)
 			}
 			errs.addIf(c.HasFlag("disk") && c.HasFlag("sync-latency"), "disk", "is another name for --sync-latency; remove one of them")
 			given, _ := c.Resolve()
