@@ -101,7 +101,7 @@ var quick = []mutant.ID{
 // TestSearchFindsMutants checks that the search detects the quick mutants. The command
 // "make table" searches for all of them.
 func TestSearchFindsMutants(t *testing.T) {
-	const seeds = 64
+	const seeds = 128
 	for _, id := range quick {
 		i := id.Info()
 		for _, p := range protocols() {
