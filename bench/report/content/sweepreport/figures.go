@@ -38,8 +38,9 @@ func (s plotter) charts(chosen []measure.Metric) (figures []*doc.Figure, bars []
 		all := lists.Map(chosen, seriesOf)
 		others := lists.Filter(all, func(one series) bool { return one.metric != "throughput" })
 		blocks = []doc.Block{s.settingFigure(all), s.loadFigure(usual[:1], 3), peaks}
-		if len(others) > 0 && lists.Count(others, series.isLatency) == len(others) {
-			blocks = []doc.Block{s.loadFigure(others, 2), s.settingFigure(all), peaks}
+		onlyLatencies := lists.Count(others, series.isLatency) == len(others)
+		if overLoad := s.loadFigure(others, 2); onlyLatencies && overLoad != nil {
+			blocks = []doc.Block{overLoad, s.settingFigure(all), peaks}
 		}
 		bars = s.wordCharts(all)
 	}
