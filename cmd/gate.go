@@ -221,7 +221,9 @@ func (k *gating) run(ctx context.Context, ex *execution, cfg bench.Config) (*out
 		return nil, err
 	}
 	o.Accepted = accepted
-	o.Run = keepingEvidence(runBench(bench.Options{Heap: true, Notify: p.notice}), ex.evidence())
+	var runs atomic.Int64
+	o.Run = keepingEvidence(runBench(bench.Options{Heap: true, Notify: p.notice}), ex.evidence(), &runs)
+	o.RunWithoutHeap = keepingEvidence(runBench(bench.Options{Notify: p.notice}), ex.evidence(), &runs)
 	o.WarnOfChanges = k.changes == "warn"
 	o.Tree = workingTree
 	o.Open = openBaseline
@@ -242,12 +244,11 @@ func (k *gating) run(ctx context.Context, ex *execution, cfg bench.Config) (*out
 }
 
 // keepingEvidence makes the runs of a gate write their evidence beside its result, whose path without the
-// extension is prefix. It numbers the runs, because many of them have the same protocol and seed.
-func keepingEvidence(run gate.Runner, prefix string) gate.Runner {
+// extension is prefix. It numbers them in runs, because many of them have the same protocol and seed.
+func keepingEvidence(run gate.Runner, prefix string, runs *atomic.Int64) gate.Runner {
 	if prefix == "" {
 		return run
 	}
-	var runs atomic.Int64
 	return func(ctx context.Context, c bench.Config, known []smr.Protocol, progress bench.Progress) (*result.File, error) {
 		c.Evidence = fmt.Sprintf("%s.%d", prefix, runs.Add(1))
 		return run(ctx, c, known, progress)

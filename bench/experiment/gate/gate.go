@@ -33,6 +33,10 @@ type Options struct {
 	Allow      []stat.Threshold // each replaces the default live limit of its metric
 	Progress   Progress
 
+	// RunWithoutHeap, if it is not nil, replaces Run where memory is not judged. Measuring the heap forces garbage
+	// collections, which take a third of the time of a short run.
+	RunWithoutHeap Runner
+
 	Exec, Build string // Protocols must include smr.Exec(Exec) if Exec is set
 
 	Only []string // the protocols of the baselines that are repeated; nil means all

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"math"
-	"slices"
 
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
@@ -100,7 +99,6 @@ func (r *reference) compare(metrics []measure.Metric, now []sample, level float6
 		}
 		tolerance := r.tolerance(j.metric) + allowance + r.lostBatching(j.metric, old, now)
 		j.decide(tolerance, r.margin(j.metric)+allowance, adjusted[i], level)
-		j.excuseRareEvent(known(slices.Concat(now, unpaired), j.metric.Name))
 	}
 	return all
 }

@@ -44,7 +44,7 @@ func (x *exactLayer) noteChanges(g *ledger, checks []*check, s *Source, fresh *r
 		}
 		c.old = sampler{name: s.Name, config: config, run: s.runOld, samples: s.samples(protocol)}
 		c.old.tolerates = func(_ int, err error) bool { return !errors.Is(err, bench.ErrInterrupted) }
-		c.now = sampler{name: s.Name, config: config, run: inProcess(x.Options, None)}
+		c.now = sampler{name: s.Name, config: config, run: x.programFor(c.metrics())}
 		c.now.samples = (&Source{File: fresh}).samples(protocol)
 		if s.revision {
 			c.now.name = workingTreeName(s.workload)
@@ -52,6 +52,16 @@ func (x *exactLayer) noteChanges(g *ledger, checks []*check, s *Source, fresh *r
 		}
 		x.changed = append(x.changed, c)
 	}
+}
+
+// programFor returns the fastest program of this build that measures the metrics.
+func (x *exactLayer) programFor(metrics []measure.Metric) Program {
+	o := *x.Options
+	judgesMemory := slices.ContainsFunc(metrics, func(m measure.Metric) bool { return counted(m.Name) })
+	if o.RunWithoutHeap != nil && !judgesMemory {
+		o.Run = o.RunWithoutHeap
+	}
+	return inProcess(&o, None)
 }
 
 // judgeChanges compares the runs that have changed since its last call on further seeds, the most harmed first.

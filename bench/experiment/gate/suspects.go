@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // A suspect is a run that is still undecided after the usual seeds. Among a hundred changed runs, chance alone often
@@ -20,6 +20,24 @@ func isSuspect(judgements []*judgement) bool {
 		return slices.ContainsFunc(judgements, func(j *judgement) bool { return j.verdict == m })
 	}
 	return has(result.JudgedInconclusive) && !has(result.JudgedWorse)
+}
+
+// seedsInAdvance returns the number of seeds that a baseline stores of a run that varies much in the usual seeds. A
+// file cannot add seeds when the run becomes a suspect, so it has more of them for the runs that often do.
+func (r *reference) seedsInAdvance() int {
+	// A learner catches up once. In a few of 100 seeds, it needs another round, and many times the usual bytes.
+	if known(r.samples, "operation.catch_up") != nil {
+		return suspectSeeds
+	}
+	// A percentile has a value only in the seeds with enough commands.
+	hasFewValues := func(m measure.Metric) bool {
+		values := len(known(r.samples, m.Name))
+		return values >= stat.MinPairs && values < DefaultSeeds/2
+	}
+	if slices.ContainsFunc(judgedMetrics, hasFewValues) {
+		return 2 * DefaultSeeds
+	}
+	return DefaultSeeds
 }
 
 // retest judges a suspect again on more seeds. A baseline file cannot run any, so only this build does then.
@@ -37,19 +55,5 @@ func (j *judgement) addUnpaired(further []float64, confidence float64) {
 	if change := stat.UnpairedDifference(j.old, all, confidence); change.HalfWidth < j.change.HalfWidth {
 		j.now = all
 		j.change = change
-	}
-}
-
-// excuseRareEvent decides a count that is 0 in all old seeds, such as that of needless elections. Its margin is 0, so a
-// single event would leave it undecided with any number of seeds. It is equal if the seeds of a suspect show that the
-// event is too rare to be expected in a baseline. now holds the values of all seeds of this build.
-func (j *judgement) excuseRareEvent(now []float64) {
-	if j.verdict != result.JudgedInconclusive || j.limit != 0 || len(now) < suspectSeeds {
-		return
-	}
-	affected := lists.Count(now, func(value float64) bool { return value != 0 })
-	if affected*DefaultSeeds <= len(now) {
-		j.verdict = result.JudgedEqual
-		j.open = false
 	}
 }

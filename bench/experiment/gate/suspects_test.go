@@ -46,23 +46,66 @@ func TestOnlyAnOutageWidensTheMarginOfATail(t *testing.T) {
 	}
 }
 
-func TestOnlyARareEventIsExcused(t *testing.T) {
+func TestARareEventIsNotEqual(t *testing.T) {
 	metric := measure.Lookup("needless_elections")
-	samples := func(seeds, affected int) []sample {
-		all := slices.Repeat([]sample{{metric.Name: {}}}, seeds)
-		for i := range affected {
-			all[i*seeds/affected] = sample{metric.Name: {Value: 1}}
-		}
-		return all
+	none := []sample{{metric.Name: {}}}
+	old := reference{config: &crashRun, run: new(result.Run), samples: slices.Repeat(none, DefaultSeeds)}
+	now := slices.Repeat(none, suspectSeeds)
+	now[0] = sample{metric.Name: {Value: 1}}
+	if got := old.compare([]measure.Metric{metric}, now, 0.001, true)[0].verdict; got != result.JudgedInconclusive {
+		t.Errorf("an event that no old seed has is %s", got)
 	}
-	old := reference{config: &crashRun, run: new(result.Run), samples: samples(32, 0)}
-	for _, c := range []struct {
-		seeds, affected int
-		want            meaning
-	}{{32, 1, result.JudgedInconclusive}, {128, 4, result.JudgedEqual}, {128, 5, result.JudgedInconclusive}} {
-		got := old.compare([]measure.Metric{metric}, samples(c.seeds, c.affected), 0.001, true)[0].verdict
-		if got != c.want {
-			t.Errorf("an event in %d of %d seeds is %s, want %s", c.affected, c.seeds, got, c.want)
+}
+
+func TestBaselinesHaveMoreSeedsOfLikelySuspects(t *testing.T) {
+	addLearner := func(_ *bench.Config, r *result.Run) {
+		catchUp := &result.CatchUp{Time: 1e6, Bytes: 1000, Complete: true}
+		r.Operations = []result.Operation{{Status: "done", CatchUp: catchUp}}
+	}
+	addSomeTails := func(c *bench.Config, r *result.Run) {
+		if c.Seed%4 == 0 {
+			r.Latency.Response.P99 = new(int64(3e6))
+		}
+	}
+	for name, c := range map[string]struct {
+		alter       func(*bench.Config, *result.Run)
+		limit, want int
+	}{
+		"a failover":                {nil, 0, 32},
+		"a percentile in few seeds": {addSomeTails, 0, 64},
+		"a learner":                 {addLearner, 0, 128},
+		"a learner with --seeds":    {addLearner, 32, 32},
+	} {
+		build := &fakeBuild{alter: c.alter}
+		path := build.baseline(t, crashRun)
+		o := build.options()
+		o.Update = true
+		o.Seeds = c.limit
+		checkFile(t, o, path)
+		file, err := result.Load(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := file.Seeds[0].Count; got != c.want {
+			t.Errorf("%s: the baseline has %d seeds, want %d", name, got, c.want)
+		}
+	}
+}
+
+func TestFurtherSeedsMeasureTheHeapOnlyIfItIsJudged(t *testing.T) {
+	retaining := func(bytes int64) func(*bench.Config, *result.Run) {
+		return func(_ *bench.Config, r *result.Run) { r.Heap = &result.Heap{Live: bytes} }
+	}
+	old := &fakeBuild{alter: retaining(100e6)}
+	path := old.baseline(t, crashRun)
+	old.update(t, path)
+	for bytes, want := range map[int64]string{100e6: result.GatePass, 200e6: result.GateFail} {
+		withoutHeap := &fakeBuild{stream: 1}
+		o := (&fakeBuild{stream: 1, alter: retaining(bytes)}).options()
+		o.RunWithoutHeap = withoutHeap.options().Run
+		g := checkFile(t, o, path)
+		if skipped := withoutHeap.runs > 0; g.Verdict != want || skipped != (want == result.GatePass) {
+			t.Errorf("with %d bytes: got %s and %d runs without the heap, want %s", bytes, g.Verdict, withoutHeap.runs, want)
 		}
 	}
 }

@@ -85,14 +85,20 @@ func (w recorder) recordSeeds(
 		}
 		return incomplete(err)
 	}
+	recorded := reference{config: &side.config, run: first}
 	for _, n := range seedLooks(mostSeeds(w.Options)) {
 		w.Progress.Stage("simulating further seeds of " + protocol + " for " + s.Name)
 		if err := side.extend(ctx, n); err != nil {
 			return nil, err
 		}
-		recorded := reference{config: &side.config, run: first, samples: side.samples}
+		recorded.samples = side.samples
 		if w.Seeds <= DefaultSeeds && recorded.enough() {
-			break
+			return side.samples, nil
+		}
+	}
+	if w.Seeds == 0 && w.Exec == "" { // The runs of a program are too slow for more seeds.
+		if err := side.extend(ctx, recorded.seedsInAdvance()); err != nil {
+			return nil, err
 		}
 	}
 	return side.samples, nil
