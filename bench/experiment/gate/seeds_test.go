@@ -235,6 +235,17 @@ func TestUpdateWritesOnlyChanges(t *testing.T) {
 	}
 }
 
+func TestUpdateReplacesAnOperationWithoutTimes(t *testing.T) {
+	damaged := &fakeBuild{alter: func(_ *bench.Config, r *result.Run) {
+		r.Operations = []result.Operation{{Status: result.OperationDone}}
+	}}
+	path := damaged.baseline(t, crashRun)
+	new(fakeBuild).update(t, path)
+	if _, err := result.Load(path); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestAcceptExcusesOnlyWhatIsRecorded(t *testing.T) {
 	tradeOff := fakeBuild{outage: 1}
 	wasteful := fakeBuild{outage: 1, alter: func(_ *bench.Config, r *result.Run) { r.PerCommit.Allocs = 1e6 }}

@@ -44,6 +44,9 @@ func operationDuration(r *result.Run, o *result.Operation) (Figure, bool) {
 	if o.Status != result.OperationDone {
 		return Figure{Value: float64(max(r.Measured-o.Start(), 0)), AtLeast: true}, true
 	}
+	if o.At == nil || o.Until == nil { // The gate reads an invalid baseline in order to replace it.
+		return Figure{}, false
+	}
 	return Figure{Value: float64(*o.Until - *o.At)}, true
 }
 
