@@ -1,9 +1,12 @@
 package main
 
+import "fmt"
+
 // The areas of the changes in behaviour. Each has its own baselines.
 const (
-	raftArea   = "Raft"
-	pythonArea = "Python"
+	raftArea       = "Raft"
+	multiPaxosArea = "Multi-Paxos"
+	pythonArea     = "Python"
 )
 
 // pythonNode is the example that the changes in pythonArea edit.
@@ -23,6 +26,23 @@ func replace(file, old, with string) string { return "@@ " + file + "\n-" + old 
 func raftTimer(statement string) string {
 	return replace("raft/raft.go", "c := &core{", "own := cfg; "+statement+"; c := &core{") +
 		replace("raft/raft.go", "timer.NewElection(&cfg)", "timer.NewElection(&own)")
+}
+
+// reseedings returns n changes for each of Raft and Multi-Paxos that give the election timer other random numbers.
+func reseedings(n int) (all []change) {
+	const what = "the election timer has another seed"
+	for i := 1; i <= n; i++ {
+		statement := fmt.Sprintf("own.Seed ^= %d * 0x5bd1e995", i)
+		ownConfig := "func() *smr.Config { own := cfg; " + statement + "; return &own }()"
+		all = append(all, change{
+			name: fmt.Sprint("raft-", i), area: raftArea, kind: randomShift, what: what,
+			pairs: raftTimer(statement),
+		}, change{
+			name: fmt.Sprint("multipaxos-", i), area: multiPaxosArea, kind: randomShift, what: what,
+			pairs: replace("paxos/internal/multi/replica.go", "NewElection(&cfg)", "NewElection("+ownConfig+")"),
+		})
+	}
+	return all
 }
 
 // pythonTimeout returns the pair that draws the example's election timeout with another expression.

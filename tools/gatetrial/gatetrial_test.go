@@ -74,7 +74,7 @@ func TestChangesCompile(t *testing.T) {
 }
 
 func TestBehaviourChangesApply(t *testing.T) {
-	for _, c := range slices.Concat(behaviourChanges, combinedChanges) {
+	for _, c := range slices.Concat(behaviourChanges, combinedChanges, reseedings(1)) {
 		if files, err := c.edit(root); err != nil || len(files) == 0 || c.harmful() != (c.harm != "") {
 			t.Errorf("%s edits %d files and expects the harm %q: %v", c.name, len(files), c.harm, err)
 		}

@@ -59,7 +59,10 @@ func (o *options) record(ctx context.Context, dir, area string) error {
 		return err
 	}
 	script := `./consbench gate --save "$0" --protocol raft`
-	if area == pythonArea {
+	switch area {
+	case multiPaxosArea:
+		script = `./consbench gate --save "$0" --protocol multipaxos`
+	case pythonArea:
 		script = `./consbench gate --save "$0" --exec "$1"`
 	}
 	_, err := child.Output(command(ctx, dir, "sh", "-ec", script, area, pythonCommand))

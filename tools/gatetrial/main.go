@@ -7,6 +7,7 @@
 //	make gate-trial TRIAL=-short             # the changes that .ci/run tries
 //	make gate-trial TRIAL='-v raft-quorum'   # one change, with the gate's reports
 //	make gate-trial TRIAL=-judge             # the changes of behaviour.go and combined.go, against baselines
+//	make gate-trial TRIAL='-reseedings 10'   # harmless changes of the random numbers, against baselines
 //
 // The exit status is 0 if every change had the expected result, 1 if not, and 2 for a usage error.
 // The changes are in changes.go.
@@ -51,6 +52,7 @@ func main() {
 	short := flag.Bool("short", false, "try only a few changes whose results do not depend on noise")
 	flag.BoolVar(&o.behaviour, "judge", false, "judge changes in behaviour against baselines, instead of running the jobs")
 	flag.StringVar(&o.keep, "keep", "", "with -judge, an existing `directory` outside the repository that keeps the baselines and verdicts")
+	reseeded := flag.Int("reseedings", 0, "judge this `number` of reseedings of each of Raft and Multi-Paxos instead")
 	flag.Usage = func() {
 		fmt.Fprintln(os.Stderr, "Usage: gatetrial [flags] [CHANGE...]")
 		flag.PrintDefaults()
@@ -59,6 +61,10 @@ func main() {
 	all := changes
 	if o.behaviour {
 		all = slices.Concat(behaviourChanges, combinedChanges)
+	}
+	if *reseeded > 0 {
+		o.behaviour = true
+		all = reseedings(*reseeded)
 	}
 	var err error
 	if o.changes, err = choose(all, flag.Args(), *short); err != nil {
