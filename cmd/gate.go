@@ -164,7 +164,7 @@ func (k *gating) settings() config.Settings {
 		{
 			Name: "seeds", FlagOnly: true,
 			Help:    "most seeds that a baseline stores, and on which a changed workload is compared",
-			Example: "100", DefaultHelp: "32, or all that a baseline has",
+			Example: "100", DefaultHelp: "32 to 128, or all that a baseline has",
 			Var: &k.options.Seeds,
 		},
 		switchSetting(&k.options.SelfTest, "self-test",

@@ -25,8 +25,9 @@ func isSuspect(judgements []*judgement) bool {
 // seedsInAdvance returns the number of seeds that a baseline stores of a run that varies much in the usual seeds. A
 // file cannot add seeds when the run becomes a suspect, so it has more of them for the runs that often do.
 func (r *reference) seedsInAdvance() int {
-	// A learner catches up once. In a few of 100 seeds, it needs another round, and many times the usual bytes.
-	if known(r.samples, "operation.catch_up") != nil {
+	// A learner catches up once. In a few of 100 seeds, a loss or a large command multiplies its time and its bytes.
+	irregular := r.config.Loss > 0 || r.config.Sizes != ""
+	if irregular && known(r.samples, "operation.catch_up") != nil {
 		return suspectSeeds
 	}
 	// A percentile has a value only in the seeds with enough commands.

@@ -60,7 +60,7 @@ func TestARareEventIsNotEqual(t *testing.T) {
 func TestBaselinesHaveMoreSeedsOfLikelySuspects(t *testing.T) {
 	addLearner := func(_ *bench.Config, r *result.Run) {
 		catchUp := &result.CatchUp{Time: 1e6, Bytes: 1000, Complete: true}
-		r.Operations = []result.Operation{{Status: "done", CatchUp: catchUp}}
+		r.Operations = []result.Operation{{Status: "done", At: new(int64(0)), Until: new(int64(1e6)), CatchUp: catchUp}}
 	}
 	addSomeTails := func(c *bench.Config, r *result.Run) {
 		if c.Seed%4 == 0 {
@@ -69,15 +69,19 @@ func TestBaselinesHaveMoreSeedsOfLikelySuspects(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		alter       func(*bench.Config, *result.Run)
+		loss        float64
 		limit, want int
 	}{
-		"a failover":                {nil, 0, 32},
-		"a percentile in few seeds": {addSomeTails, 0, 64},
-		"a learner":                 {addLearner, 0, 128},
-		"a learner with --seeds":    {addLearner, 32, 32},
+		"a failover":                {nil, 0.01, 0, 32},
+		"a percentile in few seeds": {addSomeTails, 0, 0, 64},
+		"a learner":                 {addLearner, 0, 0, 32},
+		"a learner with loss":       {addLearner, 0.01, 0, 128},
+		"a learner with --seeds":    {addLearner, 0.01, 32, 32},
 	} {
 		build := &fakeBuild{alter: c.alter}
-		path := build.baseline(t, crashRun)
+		config := crashRun
+		config.Loss = c.loss
+		path := build.baseline(t, config)
 		o := build.options()
 		o.Update = true
 		o.Seeds = c.limit
