@@ -136,6 +136,11 @@ func (c combination) settings(factor time.Duration, program bool) (flags []strin
 		if c.hasSlowOperation() {
 			duration += factor * time.Second
 		}
+		// A simple program can take a second to fail over. The median would jump if that were half of the run.
+		if program && c.has(leaderCrash) {
+			duration *= 2
+			rate /= 2
+		}
 		rate = max(1, rate/int(factor))
 	}
 	set("duration", workload.FormatDuration(duration))
