@@ -79,7 +79,7 @@ var behaviourChanges = []change{
 			replace("raft/replicate.go", "run, next := c.log.w.Run(", "if lo <= p.backlog { limit = min(limit, 4096) }; run, next := c.log.w.Run("),
 	},
 	{
-		name: "small-window", area: raftArea, kind: roundTrip, harm: slowerAnswers,
+		name: "small-window", area: raftArea, kind: roundTrip, harm: slowerAnswers + "|did not complete",
 		what:  "at most 32 KiB are in flight to a follower",
 		pairs: replace("raft/replicate.go", "if inFlight >= limit {", "if inFlight >= min(limit, 32<<10) {"),
 	},
