@@ -35,7 +35,7 @@ var (
 
 	// expensive matches the examples that take more than a few seconds, and those that need their results.
 	expensive = regexp.MustCompile(`^consbench(-peers)? (advise|calibrate|sweep|gate|machine|load)\b|` +
-		`^consbench check$|--(seeds|time|trials|figure16|pages|cost|load)\b|` +
+		`^consbench check$|--(seeds|time|trials|figure16|pages|cost|load|scenarios)\b|` +
 		`^consbench (compare|elections) .*--(network|topology|fault|protocol)\b|-d [0-9]{2}s|--clients max`)
 
 	// systemDirectory matches the start of a path that an example must not use on the machine of the test.

@@ -17,7 +17,7 @@ import (
 var (
 	execChanges = flag.String("exec.changes", "^slow catch-up$", "`pattern` that selects the changes to the Python example; . selects all")
 	execJob     = flag.String("exec.job", "exact", "job of the template to try: exact, or live, which depends on timing")
-	execQuick   = flag.Bool("exec.quick", false, "save only six seeds, which is enough for a large regression")
+	execQuick   = flag.Bool("exec.quick", false, "save only the seeds that show the slow catch-up")
 	execSaved   = flag.String("exec.baselines", "", "absolute path of a `directory` with the saved suite of the example, which saves time")
 	execSeeds   = flag.Int("exec.reseedings", 0, "number of further ways to seed the example's random numbers")
 )
@@ -88,7 +88,8 @@ func TestLongExecTemplate(t *testing.T) {
 	}
 	save, update := commands[0][1], commands[1][1]
 	if *execQuick {
-		save += " --seeds 6"
+		updateOne := strings.Replace(update, "--baseline baselines", "--baseline baselines/needed-follower.json", 1)
+		save += " --seeds 1; " + updateOne + " --seeds 6"
 	}
 	if *execSaved != "" {
 		save = "cp -R '" + *execSaved + "' baselines"

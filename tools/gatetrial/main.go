@@ -37,6 +37,7 @@ type options struct {
 	changes  []change
 	budget   time.Duration
 	verbose  bool
+	short    bool
 	valgrind bool // it is installed
 
 	behaviour bool
@@ -49,7 +50,7 @@ func main() {
 	flag.StringVar(&o.template, "template", template, "`file` with the jobs, relative to the root: github.yml or gitlab.yml")
 	flag.DurationVar(&o.budget, "budget", 2*time.Minute, "initial $"+budgetVariable+" of a live gate; a gate of one protocol gets a third")
 	flag.BoolVar(&o.verbose, "v", false, "print every report of the gate, not only the unexpected ones")
-	short := flag.Bool("short", false, "try only a few changes whose results do not depend on noise")
+	flag.BoolVar(&o.short, "short", false, "try only a few changes whose results do not depend on noise, and a few baselines")
 	flag.BoolVar(&o.behaviour, "judge", false, "judge changes in behaviour against baselines, instead of running the jobs")
 	flag.StringVar(&o.keep, "keep", "", "with -judge, an existing `directory` outside the repository that keeps the baselines and verdicts")
 	reseeded := flag.Int("reseedings", 0, "judge this `number` of reseedings of each of Raft and Multi-Paxos instead")
@@ -67,7 +68,7 @@ func main() {
 		all = reseedings(*reseeded)
 	}
 	var err error
-	if o.changes, err = choose(all, flag.Args(), *short); err != nil {
+	if o.changes, err = choose(all, flag.Args(), o.short); err != nil {
 		fmt.Fprintln(os.Stderr, "gatetrial:", err)
 		os.Exit(2)
 	}
@@ -110,6 +111,11 @@ func (o *options) run(ctx context.Context, out, log io.Writer) error {
 	s, err := newScratch(ctx, o.root, dir)
 	if err != nil {
 		return err
+	}
+	if o.short {
+		if err := s.keepFewBaselines(ctx); err != nil {
+			return err
+		}
 	}
 
 	// A gate that fails everything, for example because a baseline is outdated, would seem to catch

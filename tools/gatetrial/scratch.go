@@ -46,6 +46,16 @@ func newScratch(ctx context.Context, root, dir string) (*scratch, error) {
 	return s, git(ctx, s.origin, "commit -m main", "reset --hard")
 }
 
+// keepFewBaselines removes all but three baselines from main. The gate stage of .ci/run checks the whole suite, so a
+// short trial need not repeat it for each change.
+func (s *scratch) keepFewBaselines(ctx context.Context) error {
+	remove := "rm -r results/baseline"
+	for _, kept := range []string{"steady", "crash", "large+failover"} {
+		remove += " :!results/baseline/" + kept + ".json"
+	}
+	return git(ctx, s.origin, remove, "commit -m baselines")
+}
+
 // propose commits a change on a branch from main, and merges it on the branch "merge", as GitHub does
 // for a pull request.
 func (s *scratch) propose(ctx context.Context, c *change) error {
