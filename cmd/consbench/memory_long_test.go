@@ -19,6 +19,7 @@ func TestLongSimulationMemory(t *testing.T) {
 		250: {"--rate", "10k/s", "-d", "31s", "--fault", "crash follower every 100ms for 20ms"},
 	} {
 		run := exec.Command(program, append([]string{"run", "--quiet"}, args...)...)
+		run.Env = append(os.Environ(), "GODEBUG=") // The setting of .ci/run keeps freed pages resident.
 		if err := run.Start(); err != nil {
 			t.Fatal(err)
 		}

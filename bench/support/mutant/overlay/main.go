@@ -28,6 +28,7 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -61,7 +62,7 @@ func write() (string, error) {
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 			return "", err
 		}
-		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
+		if err := update(path, []byte(text)); err != nil {
 			return "", err
 		}
 		overlay.Replace[filepath.Join(root, name)] = path
@@ -71,5 +72,13 @@ func write() (string, error) {
 		return "", err
 	}
 	path := filepath.Join(dir, "overlay.json")
-	return path, os.WriteFile(path, data, 0o644)
+	return path, update(path, data)
+}
+
+// update writes a file unless it already has the content, because another stage of CI may be compiling it.
+func update(path string, content []byte) error {
+	if old, err := os.ReadFile(path); err == nil && bytes.Equal(old, content) {
+		return nil
+	}
+	return os.WriteFile(path, content, 0o644)
 }
