@@ -28,7 +28,7 @@ permissions:
 
 env:
   SOURCE_URL: "" # your Git URL of consbench
-  SOURCE_REVISION: 9897a7a5c4a6a1ca88ac3af3d0ef6ea11a0cdf7c # Save the baselines with this commit of consbench.
+  SOURCE_REVISION: fc5dffbf0cbb20badffc843c53cc99bcc8e3cc35 # Save the baselines with this commit of consbench.
   # To download consbench instead of building it, set these two, and delete the step setup-go.
   BINARY_URL: "" # a copy of the Linux archive, or of the binary
   BINARY_SHA256: ""
