@@ -66,6 +66,15 @@ func TestIntegrationOperations(t *testing.T) {
 	r.Crash(4)
 	crashed := r.Acknowledged()
 	await("commits without n4", func() bool { return r.Acknowledged() > crashed+500 })
+	// The leader's report can be older than the clients' acknowledgements, and n4 would then still seem responsive.
+	await("a report without n4", func() bool {
+		for _, replica := range r.Replicas() {
+			if replica.Acks != nil && replica.Acks[3].Idle > core.ElectionMin/2 {
+				return true
+			}
+		}
+		return false
+	})
 	if op := run("transfer to node 4 at 0s"); op.Status != result.OperationRefused {
 		t.Fatalf("transfer to a process that was killed: %+v", op)
 	}
