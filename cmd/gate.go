@@ -244,7 +244,7 @@ func (k *gating) run(ctx context.Context, ex *execution, cfg bench.Config) (*out
 }
 
 // keepingEvidence makes the runs of a gate write their evidence beside its result, whose path without the
-// extension is prefix. It numbers them in runs, because many of them have the same protocol and seed.
+// extension is prefix. The counter numbers the runs, because many of them have the same protocol and seed.
 func keepingEvidence(run gate.Runner, prefix string, runs *atomic.Int64) gate.Runner {
 	if prefix == "" {
 		return run
