@@ -153,6 +153,7 @@ func TestIntegrationGateJudgesTheTree(t *testing.T) {
 	if testing.Short() {
 		t.Skip("the race detector cannot see into the programs that this test builds")
 	}
+	t.Setenv("GOFLAGS", os.Getenv("GOFLAGS")+" -ldflags=-w") // The build info does not record this flag.
 	m := newUserModule(t)
 	const baseline, against = "--baseline baseline.json", "--against HEAD --network sim --duration 300ms --warmup 100ms --seeds 6"
 	m.must(m.binary, "run", "-p", "raft,multipaxos", "-d", "1s", "--fault", "crash leader at 200ms for 100ms", "-o", "baseline.json")

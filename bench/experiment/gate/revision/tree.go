@@ -266,7 +266,12 @@ func originalFlags(info *debug.BuildInfo) (flags, env []string) {
 	if setting(info, "vcs.modified") == "false" { // ignore untracked files that were added after the build
 		env = []string{"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=status.showUntrackedFiles", "GIT_CONFIG_VALUE_0=no"}
 	}
-	return append(tags(info), "-buildvcs="+vcs, fmt.Sprint("-trimpath=", setting(info, "-trimpath") == "true"), "-ldflags="+ldflags), env
+	trimmed := setting(info, "-trimpath") == "true"
+	flags = append(tags(info), "-buildvcs="+vcs, fmt.Sprint("-trimpath=", trimmed))
+	if trimmed && ldflags == "" { // The linker flags are unknown. Those in GOFLAGS probably applied to the binary too.
+		return flags, env
+	}
+	return append(flags, "-ldflags="+ldflags), env
 }
 
 // tags returns the flag that selects the build tags of a binary, if it has any.
