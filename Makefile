@@ -31,7 +31,7 @@ help: ## print this list
 run: ## simulate a leader crash in Raft and Multi-Paxos, and measure their capacity
 	$(GO) build -o bin/consbench ./cmd/consbench
 	bin/consbench run -p raft,multipaxos --fault 'crash leader at 2s for 1s'
-	bin/consbench run -p raft,multipaxos --network tcp --clients max -d 200ms --warmup 100ms || test $$? -ne 3
+	bin/consbench run -p raft,multipaxos --network tcp --clients max -d 200ms || test $$? -ne 3
 
 build: ## build bin/consbench and the simulator for its HTML pages
 	$(GO) build -ldflags '$(LDFLAGS)' -o bin/consbench ./cmd/consbench
