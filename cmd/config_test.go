@@ -160,7 +160,7 @@ func checkReruns(t *testing.T, seed uint64, n int) {
 		"arrival": {"poisson", "constant"}, "inflight": {"1", "64", "3"}, "size": {"0", "1B", "256B", "64KiB"}, "keys": {"0", "12"}, "check": {"linearizable"}, "verify-all": {"true", "false"},
 		"duration": {"1ns", "90s", "1h30m"}, "warmup": {"0", "3s"}, "timeout": {"1s", "1ms"},
 		"election-timeout": {"150ms-300ms", "1s", "12ms-24ms"}, "heartbeat": {"1ms", "50ms"}, "pre-vote": {"true", "false"}, "check-quorum": {"true", "false"},
-		"like": {"etcd"}, "blocking-sync": {"true", "false"}, "db-sync-interval": {"0", "1s"}, "disk-bandwidth": {"0", "1MB/s"}, "client-delay": {"0", "1ms"},
+		"packets": {"none", "cubic"}, "like": {"etcd"}, "blocking-sync": {"true", "false"}, "db-sync-interval": {"0", "1s"}, "disk-bandwidth": {"0", "1MB/s"}, "client-delay": {"0", "1ms"},
 		"cost": {"none", "example"}, "cores": {"0", "2"}, "out-of-order": {"false"},
 		"topology": {"wan5", "wan9"}, "replica-regions": {"us-east-1", "eu-west-1,us-east-1,us-west-2"}, "client-regions": {"us-east-1", "us-east-1,eu-west-1"}, "leader": {"2", "us-east-1"}, "repeat": {"1", "3"},
 		"propose": {"red at 0s", "red at 0s; blue to node 2 at 0s"}, "payload": {"random", "name"}, "cold-start": {"true", "false"},

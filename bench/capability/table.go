@@ -79,7 +79,16 @@ var (
 	MessageFaults = define(Cores|Programs,
 		refused(Library|ExistingServers, ownNetwork),
 		refused(StartedServers, "uses TCP connections, whose bytes cannot be lost, duplicated or reordered").
-			instead("use a fault such as delay, slow, cut or isolate instead"))
+			instead("add --packets cubic, or use a fault such as delay, slow, cut or isolate instead"))
+
+	// Packets are links that carry IP packets below TCP.
+	Packets = define(InProcess|LiveProgram|StartedServers,
+		refused(Simulation, "does not model TCP").instead(useTCP),
+		refused(SimulatedProgram, "has no TCP connections in simulation").instead("use --network inproc"),
+		refused(separate, "cannot intercept the packets of its replicas").instead(useOneProcess),
+		refused(Library, ownNetwork),
+		refused(ExistingServers, ownNetwork).instead(useStart),
+	).unlessStarted(bypassesProxy)
 
 	Regions = define(oneProcess|Programs|StartedServers,
 		refused(separate, "cannot place replicas in regions").instead(useOneProcess),

@@ -116,6 +116,10 @@ type Config struct {
 
 	Bandwidth int64 `json:"bandwidth_bytes_per_s,omitempty"` // per link and direction; 0 means unlimited
 
+	// Packets names a TCP congestion control, such as cubic. If it is set, the link settings and link faults apply
+	// to the IP packets between the replicas instead of to whole messages.
+	Packets string `json:"packets,omitempty"`
+
 	// With a topology, delays come from a matrix of regions instead of from Delay.
 	Topology       string           `json:"topology,omitempty"`        // wan5, wan9, a file name or a list of round-trip times
 	Matrix         *topology.Matrix `json:"matrix,omitempty"`          // the parsed matrix, unless Topology is built in

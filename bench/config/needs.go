@@ -70,6 +70,9 @@ func anyHas(systems []capability.System, needed *capability.Capability) bool {
 
 // Refusal returns why the run cannot use a capability and what to do about it, or "" if it can.
 func (c *Config) Refusal(known []smr.Protocol, needed *capability.Capability) string {
+	if needed == capability.MessageFaults && c.Packets != "" {
+		needed = capability.LinkModels // Every modelled link can then lose, duplicate and reorder packets.
+	}
 	systems := c.Systems(known)
 	for _, system := range systems {
 		gap := system.Gap(needed)

@@ -302,6 +302,7 @@ var RunSettings = slices.Concat(Settings{execSetting, maelstromSetting}, service
 		Field: func(c *Config) any { return (*workload.Bandwidth)(&c.Bandwidth) },
 		Needs: needs(capability.LinkModels),
 	},
+	packetsSetting,
 	{
 		Name: "cost", Group: "Network", Key: "network.cost",
 		Help: "cost model that gives simulated replicas limited CPU and network capacity; epyc is built in, and so is the older model example",

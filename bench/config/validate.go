@@ -38,6 +38,7 @@ func (c *Config) Validate(known []smr.Protocol) error {
 		}
 		c.validateProtocols(&v, known)
 		c.validateNeeds(&v, known)
+		c.validatePackets(&v, known)
 	}
 	c.validateCluster(&v)
 	c.validateMachines(&v)

@@ -1,0 +1,59 @@
+package config
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/consbench/consbench/bench/capability"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// packetsSetting moves the link settings and link faults below TCP.
+var packetsSetting = Setting{
+	Name: "packets", Group: "Network", Key: "network.packets",
+	Help: "apply delay, loss, bandwidth and link faults to IP packets instead of whole messages, " +
+		"and use this TCP congestion control; a live run needs Linux (see docs/packets.md)",
+	Kind: "none|cubic|bbr|reno", Common: []string{noPackets, "cubic", "bbr", "reno"},
+	Example: "cubic", Default: noPackets,
+	Field: func(c *Config) any { return (*congestionControl)(&c.Packets) },
+	Needs: needs(capability.Packets),
+}
+
+// noPackets is the value of --packets with which links carry whole messages.
+const noPackets = "none"
+
+// congestionControl is the value of --packets. Only the kernel knows which names exist.
+type congestionControl string
+
+func (v *congestionControl) Set(s string) error {
+	const maxLength = 15 // Linux's TCP_CA_NAME_MAX, without the final zero
+	name := strings.ToLower(s)
+	if name == noPackets {
+		*v = ""
+		return nil
+	}
+	otherCharacters := strings.Trim(name, "abcdefghijklmnopqrstuvwxyz0123456789_")
+	if name == "" || len(name) > maxLength || otherCharacters != "" {
+		return fmt.Errorf("%q is not the name of a congestion control; use cubic, bbr, reno or none", s)
+	}
+	*v = congestionControl(name)
+	return nil
+}
+
+func (v *congestionControl) String() string { return cmp.Or(string(*v), noPackets) }
+func (*congestionControl) Type() string     { return "name" }
+
+// validatePackets refuses --packets for replicas that have no TCP connections.
+func (c *Config) validatePackets(v *validation, known []smr.Protocol) {
+	if c.Packets == "" {
+		return
+	}
+	for _, system := range c.Systems(known) {
+		if system.Backend == capability.InProcess && c.Network != NetworkTCP {
+			v.refuse(true, "packets", "%s sends no packets with --network %s; use --network tcp",
+				system.Protocol.Name, c.Network)
+			return
+		}
+	}
+}
