@@ -23,6 +23,9 @@ type Options struct {
 	Series    *measure.Series
 	Histories int // maximum number of operations in a worker's history; 0 records no history
 
+	// Packets names a TCP congestion control. If it is set, the links carry IP packets instead of whole messages.
+	Packets string
+
 	// QueueBytes, if not 0, replaces CommandBound in [Options.NewCommandBox].
 	QueueBytes int
 

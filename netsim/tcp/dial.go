@@ -59,6 +59,9 @@ func (p *port) dial(q *peer, addr string) (*conn, error) {
 	opt := &p.net.opt
 	d := Dialer(opt.HandshakeTimeout)
 	d.KeepAlive = -1
+	if opt.Source != nil {
+		d.LocalAddr = &net.TCPAddr{IP: opt.Source(p.id)}
+	}
 	nc, err := d.DialContext(p.ctx, "tcp", addr)
 	if err != nil {
 		return nil, err

@@ -28,6 +28,9 @@ type Options struct {
 	ChunkSize  int // size of a read buffer; default 256 KiB
 	Chunks     int // read buffers per connection; default 16, at least 2
 
+	// Source, if not nil, returns the IP address from which a local node dials.
+	Source func(smr.NodeID) net.IP
+
 	TLS *TLS // applies to all connections; nil disables TLS
 
 	HandshakeTimeout       time.Duration // includes the TLS handshake; default 2 s

@@ -93,7 +93,7 @@ func (run *Setup) clusterOptions() cluster.Options {
 		Clients:  cfg.ClientOptions(p),
 		Client:   client.Parts{Payloads: cfg.Payloads(), Control: new(client.Control), Trace: run.Trace},
 		Measured: run.Measured, Series: run.Series, Lean: run.Lean, Explore: run.Explore,
-		QueueBytes: cfg.QueueBytes(p),
+		QueueBytes: cfg.QueueBytes(p), Packets: cfg.Packets,
 	}
 	window := cfg.Inflight
 	if o.Replica.Groups = cfg.GroupLayout(); o.Replica.Groups.Many() {
