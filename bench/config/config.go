@@ -78,6 +78,10 @@ type Config struct {
 	Payload   string   `json:"payload,omitempty"` // payload of each command: random or name
 	Propose   []string `json:"propose,omitempty"` // manual proposals in canonical form
 
+	// In a closed loop, a client pauses after each response for a time that is drawn uniformly from this range.
+	ThinkMin time.Duration `json:"think_min_ns,omitempty"`
+	ThinkMax time.Duration `json:"think_max_ns,omitempty"`
+
 	// A recorded load; see [Config.SetRateTrace]. Rate is then its mean over Duration.
 	RateTrace *loadtrace.Trace `json:"rate_trace,omitempty"`
 	RateFile  string           `json:"rate_file,omitempty"` // where it was read from; not part of the fingerprint

@@ -64,7 +64,7 @@ func (c *Config) keyValueFlag() string {
 // nothing but reads that take no time. why says what makes the reads instant.
 func (c *Config) instantReads() (why string, is bool) {
 	mostlyBypassesLog := c.ReadMode.OutsideLog() && c.ReadRatio > maxInstantReads
-	if !c.simulatedClosedLoop() || c.Cost != "" || !mostlyBypassesLog {
+	if !c.simulatedClosedLoop() || c.Cost != "" || !mostlyBypassesLog || c.pausesLimitLoad() {
 		return "", false
 	}
 	core := smr.Config{Peers: make([]smr.NodeID, max(c.Nodes, 0)), Q1: c.Q1, Q2: c.Q2}

@@ -359,6 +359,7 @@ var RunSettings = slices.Concat(Settings{execSetting, maelstromSetting}, service
 		Needs:    needsNothing,
 		Derive:   defaultClients,
 	},
+	thinkSetting,
 	{
 		Name: "arrival", Group: "Workload", Key: "workload.arrival",
 		Help: "how an open loop spaces its commands: randomly ('poisson') or evenly ('constant')",

@@ -66,6 +66,7 @@ func (c *Config) Validate(known []smr.Protocol) error {
 	c.validateCost(&v)
 	c.validateSyncs(&v)
 	c.validateServer(&v)
+	c.validateThinkTime(&v)
 	v.refuse(c.GOGC < 1, "gogc", "%d is not a positive percentage", c.GOGC)
 	return errors.Join(v...)
 }
@@ -194,7 +195,7 @@ func (c *Config) instant() (flag, why string, is bool) {
 	timeless := c.simulatedClosedLoop() && c.SyncLatency == 0 && c.Cost == "" && c.DiskBandwidth == 0 && c.LocalTrip() == 0
 	_, q2 := c.Quorums()
 	switch {
-	case !timeless:
+	case !timeless || c.pausesLimitLoad():
 		return "", "", false
 	case c.Nodes == 1:
 		return "nodes", "one node", true

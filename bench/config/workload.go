@@ -12,7 +12,7 @@ import (
 // workloadSettings are the settings that decide which commands are sent, from where and when.
 var workloadSettings = []string{
 	"mix", "read-ratio", "conflicts", "key-distribution", "phase", "client-regions", "propose", "rate", "clients", "arrival",
-	"inflight", "payload", "size", "check", "keys", "duration", "cold-start", "rate-file",
+	"inflight", "payload", "size", "check", "keys", "duration", "cold-start", "rate-file", "think-time",
 }
 
 // RegionalRate is the load that [OpenLoopAcrossRegions] chooses, in commands per second. It is close
@@ -44,7 +44,8 @@ func resolved(inputs []*Input) []Config {
 // has a topology and none of them sets the load. In a closed loop, regions with faster responses send
 // more commands, so the variants would not be compared at equal load.
 func OpenLoopAcrossRegions(variants []*Input) {
-	if anySets(variants, "topology") && !anySets(variants, "rate", "clients", "inflight", "phase", "rate-file", "propose") {
+	setsLoad := anySets(variants, "rate", "clients", "inflight", "think-time", "phase", "rate-file", "propose")
+	if anySets(variants, "topology") && !setsLoad {
 		for _, in := range variants {
 			in.share("rate", RegionalRate.String())
 		}
@@ -80,6 +81,7 @@ func ShareWorkload(variants []*Input, stored *Config) {
 		}
 	}
 	shareExecDefaults(variants, stored)
+	shareThinkTime(variants, stored)
 	configs := resolved(variants)
 	first := &configs[0]
 	if stored != nil {
@@ -162,7 +164,8 @@ func WorkloadDifferences(a, b *Config) (names []string) {
 // Random reports whether the seed can affect the figures of a simulated run.
 func (c *Config) Random() bool {
 	randomNetwork := c.Jitter > 0 || c.Loss > 0
-	randomLoad := c.Keys > 0 || c.Sizes != "" || (c.Rate > 0 && c.Arrival != "constant")
+	randomLoad := c.Keys > 0 || c.Sizes != "" || (c.Rate > 0 && c.Arrival != "constant") || c.MeanPause() > 0
+	randomDisk := c.SyncDistribution != nil
 	randomLeader := c.Cold || (c.Topology != "" && c.Leader == "")
-	return randomNetwork || randomLoad || randomLeader || len(c.Faults) > 0 || c.Proposers == "all"
+	return randomNetwork || randomLoad || randomDisk || randomLeader || len(c.Faults) > 0 || c.Proposers == "all"
 }

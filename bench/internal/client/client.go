@@ -38,6 +38,8 @@ type Options struct {
 	Phases  []workload.Phase // the phases of the measured period, for all workers; if empty, Rate applies
 	Recent  bool             // arrivals take the last freed client, which is in the CPU cache, not each in turn
 
+	ThinkMin, ThinkMax smr.Time `json:",omitzero"` // closed loop: the range of the pause after each response
+
 	Timeout    smr.Time // a command's deadline, for goodput
 	RetryAfter smr.Time // the retry timeout, from which all waits of the retry policy are derived
 
@@ -174,6 +176,7 @@ type Worker struct {
 	classGaps []*measure.Availability    // see [availabilities]
 
 	selfPaced bool           // it is a closed loop in which each session is a client
+	thinker   *thinker       // nil unless it is a closed loop with a think time
 	keys      *workload.Keys // nil without keys, and in a key-value workload
 	conflicts *conflicts     // nil unless Options.Conflicts is set
 	values    []uint64       // the last known value of each key, which a compare-and-swap expects; nil if keys is
@@ -237,6 +240,9 @@ func NewWorker(o Options, p Parts) *Worker {
 	}
 	for number, sessions := range o.groupSizes() {
 		w.groups = append(w.groups, w.newGroup(number, sessions, uint32(number*perGroup)))
+	}
+	if o.Rate == 0 && o.ThinkMax > 0 {
+		w.thinker = w.newThinker()
 	}
 	if o.Divided > 0 {
 		w.keepDetails()
@@ -321,6 +327,9 @@ func (w *Worker) begin(from smr.Time) {
 	}
 	for i := range w.Groups.Active {
 		w.agenda.Wake(i)
+	}
+	if w.thinker != nil {
+		w.thinker.restart(w.groups)
 	}
 	if w.Rate == 0 {
 		return

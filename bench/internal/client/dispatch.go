@@ -89,6 +89,9 @@ func (w *Worker) dispatchDue(now, until smr.Time) (wake smr.Time) {
 		return w.issueOpenLoop(now, until)
 	}
 	runs, start := w.closedLoopRuns(now, until)
+	if runs && w.thinker != nil {
+		return w.dispatchAfterPauses(now)
+	}
 	for runs && w.hasFreeClient() {
 		w.dispatch(now)
 	}
@@ -110,7 +113,11 @@ func (w *Worker) runGroups(now, until smr.Time) (wake smr.Time) {
 		if !w.dispatches() {
 			before := w.open
 			due = w.issueClosedLoop(g, now, until)
-			g.asked(false, w.open-before, w.next)
+			since := w.next
+			if w.thinker != nil { // A pause is not a wait for the group.
+				since = now
+			}
+			g.asked(false, w.open-before, since)
 		}
 		for g.queue.Len() > 0 && g.ready.len() > 0 {
 			a := g.queue.Pop()

@@ -4,7 +4,8 @@
 //
 // Each client is a session with a sliding window of Inflight commands, which starts at its
 // oldest unacknowledged command. In a closed loop, a client sends its next command as soon
-// as its window has room. In an open loop, an arrival process sets each command's intended
+// as its window has room, or after a pause (think.go).
+// In an open loop, an arrival process sets each command's intended
 // send time, independently of the responses. A command that finds no free client waits, and
 // its response time is still measured from the intended time. This avoids coordinated
 // omission.

@@ -22,6 +22,9 @@ func (w *Worker) issueClosedLoop(g *group, now, until smr.Time) (wake smr.Time) 
 	if runs, start := w.closedLoopRuns(now, until); !runs {
 		return start
 	}
+	if w.thinker != nil {
+		return w.issueAfterPauses(g, now)
+	}
 	for n := 0; g.ready.len() > 0; n++ {
 		if n == w.Burst {
 			return now

@@ -24,7 +24,7 @@ type Ledger struct {
 	InFlight measure.InFlight
 
 	Response, Service *measure.Histogram
-	Lateness          *measure.Histogram // open loop: the load generator's delay in sending a command that had a free client
+	Lateness          *measure.Histogram // the load generator's delay in sending an arrival that had a free client, or in ending a pause
 
 	BySize []SizeLedger // for each class of Options.Sizes; nil unless there are several
 

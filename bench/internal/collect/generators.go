@@ -13,14 +13,31 @@ import (
 // generator is what the load generator of a worker has seen; the ledger is its own.
 func (r *Run) generator(worker int, record *client.Record, l *client.Ledger) result.Generator {
 	g := r.generators[worker]
-	if p99, _ := l.Lateness.Quantile(.99); time.Duration(p99) > lateAfter {
-		r.late = append(r.late, fmt.Sprintf("load generator %s sent commands late by %v at p99 (%v at most): response times include this delay",
-			g.Address, rounded(p99), rounded(l.Lateness.Max())))
-	}
+	r.late = append(r.late, r.lateness("load generator "+g.Address, l.Lateness))
 	return result.Generator{
 		Address: g.Address, Machine: g.Machine, Clients: record.Clients, Offered: l.Issued, Acknowledged: l.Acknowledged,
 		Response: response(l), Clock: int64(record.Unsure), Busy: g.Busy,
 	}
+}
+
+// pauseTolerance is the share by which late timers may lengthen the mean pause of --think-time without a warning.
+const pauseTolerance = 0.1
+
+// lateness returns a warning if the named load generator did not keep its schedule, and otherwise "".
+func (r *Run) lateness(who string, late *measure.Histogram) string {
+	if pause := smr.Time(r.Config.MeanPause()); pause > 0 {
+		if late.Mean() <= pauseTolerance*float64(pause) {
+			return ""
+		}
+		return fmt.Sprintf("%s could not keep --think-time: its pauses took %v on average instead of %v, "+
+			"so the clients sent less often", who, rounded(pause+smr.Time(late.Mean())), rounded(pause))
+	}
+	p99, _ := late.Quantile(.99)
+	if time.Duration(p99) <= lateAfter {
+		return ""
+	}
+	return fmt.Sprintf("%s sent commands late by %v at p99 (%v at most): response times include this delay",
+		who, rounded(p99), rounded(late.Max()))
 }
 
 // largestError is by how much a clock may be off before that is worth a warning.

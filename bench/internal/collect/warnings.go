@@ -150,8 +150,8 @@ func (r *Run) warn(run *result.Run, l *client.Ledger) {
 	}
 	if len(r.load) > 0 {
 		r.limits(run)
-	} else if p99, _ := l.Lateness.Quantile(.99); live && time.Duration(p99) > lateAfter {
-		warn(result.WarnLoadGenerator, "the load generator sent commands late by %v at p99 (%v at most): response times include this delay", rounded(p99), rounded(l.Lateness.Max()))
+	} else if live {
+		run.Warn(result.WarnLoadGenerator, r.lateness("the load generator", l.Lateness))
 	}
 	if n := run.Commands.TimedOut; n > 0 {
 		warn(result.WarnUnsent, "%s commands were never sent to a replica: there were too few clients, or the offered rate exceeded the cluster's capacity", workload.Count(n))

@@ -26,7 +26,7 @@ func copying(c *config.Config, logs string) (o copyonly.Options, ok bool) {
 	}
 	liveHere := c.Network != config.NetworkSim && len(c.Cluster) == 0
 	perfectLinks := c.Delay == 0 && c.Jitter == 0 && c.Loss == 0 && c.Bandwidth == 0 && c.Topology == ""
-	fullSpeed := c.Rate == 0 && len(c.Faults) == 0 && perfectLinks && c.SyncLatency == 0
+	fullSpeed := c.Rate == 0 && c.ThinkMax == 0 && len(c.Faults) == 0 && perfectLinks && c.SyncLatency == 0
 	sameWork := c.Durable() && !c.Operations().HasReads() && c.Groups <= 1 && c.Sizes == ""
 	affordable := c.Duration >= copyLeast && o.Memory() <= copyonly.MaxMemory
 	return o, liveHere && fullSpeed && sameWork && affordable

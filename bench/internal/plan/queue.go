@@ -21,7 +21,7 @@ func (c Plan) QueueBytes(p *smr.Protocol) int {
 	external := c.Processes || len(c.Cluster) > 0 || c.Exec != "" || p.Service != nil || p.Library != nil
 	polled := c.Pollers() > 0 && !external // On the in-process network, no queue builds up.
 	perfectLinks := c.Delay == 0 && c.Jitter == 0 && c.Loss == 0 && c.Bandwidth == 0 && c.Topology == ""
-	noWaits := c.SyncLatency == 0 && c.ApplyLatency == 0 && c.ExtraWait() == 0
+	noWaits := c.SyncLatency == 0 && c.ApplyLatency == 0 && c.ExtraWait() == 0 && c.ThinkMax == 0
 	fullSpeed := c.Rate == 0 && len(c.Faults) == 0 && perfectLinks && noWaits
 	large := c.SmallestSize() >= largeCommand && leastQueued*command.Size(c.Size) <= cachedQueue
 	// Reads, manual proposals and other groups would compete with the writes for room in the queue.

@@ -150,7 +150,7 @@ func logMemory(c plan.Plan) int64 {
 		healthy, offered = healthy+c.Duration, offered+float64(c.Rate*c.Duration.Seconds())
 	}
 	// Paxos needs two round trips to commit. Four leave room for the clients' links and for retries.
-	rounds := float64(healthy) / float64(max(4*(c.Trip()+c.SyncLatency), time.Microsecond))
+	rounds := float64(healthy) / float64(max(4*(c.Trip()+c.SyncLatency)+c.MeanPause(), time.Microsecond))
 	round := min(float64(c.Clients)*float64(c.Inflight)*size, float64(c.Window))
 	logged := rounds * round
 	if c.Rate > 0 {

@@ -1,0 +1,75 @@
+package config
+
+import (
+	"slices"
+	"time"
+
+	"github.com/consbench/consbench/bench/workload"
+)
+
+// separatingPause is the longest pause of [IndependentClients]. It is enough for a sync to begin between the commands
+// of two clients, and too short to lower the throughput by itself.
+const separatingPause = 10 * time.Microsecond
+
+// IndependentClients is a value of --think-time that only keeps the clients from sending at the same instant.
+const IndependentClients = "0s-10us"
+
+var thinkSetting = Setting{
+	Name: "think-time", Group: "Workload", Key: "workload.think-time",
+	Help: "closed loop: pause of a client after each response, as a duration or a range. It is not part of the " +
+		"response time. Without it, clients that are answered together also send together",
+	Kind: "time|range", Example: "1ms-5ms", Default: "0s", DefaultHelp: "0s; " + IndependentClients + " with blocking syncs",
+	Field: func(c *Config) any { return &workload.Range{Min: &c.ThinkMin, Max: &c.ThinkMax} },
+	Needs: needsNothing,
+	Derive: func(c *Config, _ IsSet) {
+		if c.PausesByDefault() {
+			c.ThinkMax = separatingPause
+		}
+	},
+	Unused: func(c *Config) string {
+		if c.closedLoop() {
+			return ""
+		}
+		return "without a closed loop (--clients)"
+	},
+}
+
+func (c *Config) closedLoop() bool { return c.Rate == 0 && c.RateTrace == nil && c.Clients > 0 }
+
+// PausesByDefault reports whether the default of --think-time is [IndependentClients]. With blocking syncs,
+// simultaneous clients would wait for one sync, whereas real ones wait for two or three.
+func (c *Config) PausesByDefault() bool { return c.BlockingSync && c.closedLoop() && c.SyncsTakeTime() }
+
+// MeanPause returns the mean of --think-time. It is 0 in an open loop.
+func (c *Config) MeanPause() time.Duration {
+	if !c.closedLoop() {
+		return 0
+	}
+	return (c.ThinkMin + c.ThinkMax + 1) / 2
+}
+
+// pausesLimitLoad reports whether the pauses are meant to limit the rate of the clients, and not just to separate them.
+func (c *Config) pausesLimitLoad() bool { return c.ThinkMax > separatingPause }
+
+// shareThinkTime makes the clients of all variants independent if that is the default of one of them. Otherwise a
+// comparison would attribute the effect of the pauses to the blocking syncs. stored is as in [ShareWorkload]; its
+// runs are not repeated, so a variant that differs from it is reported as another workload.
+func shareThinkTime(variants []*Input, stored *Config) {
+	configs := resolved(variants)
+	pauses := func(c Config) bool { return c.PausesByDefault() }
+	storedPauses := stored != nil && pauses(*stored) && stored.ThinkMax == separatingPause
+	somePause := storedPauses || slices.ContainsFunc(configs, pauses)
+	if anySets(variants, "think-time") || !somePause {
+		return
+	}
+	for i, in := range variants {
+		if configs[i].closedLoop() && !pauses(configs[i]) {
+			in.share("think-time", IndependentClients)
+		}
+	}
+}
+
+func (c *Config) validateThinkTime(v *validation) {
+	v.refuse(c.ThinkMin < 0 || c.ThinkMin > c.ThinkMax || c.ThinkMax > time.Minute,
+		"think-time", "%s is out of range: use 0s to 1m", workload.FormatRange(c.ThinkMin, c.ThinkMax))
+}
