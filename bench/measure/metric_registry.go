@@ -103,6 +103,10 @@ var registry = func() []Metric {
 		define("fsyncs/op", Count, Lower, true, Cost, ResourceUse, "Log writes made durable, summed over all replicas,"+perOperation),
 		define("allocs/op", Count, Lower, false, Allocations, ResourceUse, "Heap objects allocated by the whole process"+perOperation),
 		define("cpu/op", Nanoseconds, Lower, false, ProcessCPU, ResourceUse, "User and system CPU time of the whole process"+perOperation),
+		define("tcp.retransmitted", Count, Neither, true, Other, Detail, "Fraction of the TCP segments with data between "+
+			"replicas that were retransmissions, with --packets or with --cluster on Linux."),
+		define("tcp.limited", Count, Neither, true, Other, Detail, "Fraction of the measured period in which TCP held back "+
+			"data on a link that a proposer needed, with --packets or with --cluster on Linux."),
 		define("heap.live", Bytes, Lower, false, Cost, ResourceUse, "Live heap of the replicas and clients of a simulated run at the "+
 			"end of the measured period, after a forced garbage collection. Only run and gate measure it."),
 		define("heap.growth", Bytes, Lower, false, Cost, ResourceUse, "Growth of heap.live in the second half of the measured period, "+

@@ -12,6 +12,7 @@ import (
 // claim to have measured everything in that set.
 var introduced = [...][]string{
 	1: {"restart.catch_up", "write.unavailable"},
+	2: {"tcp.*"},
 }
 
 // MetricSet is the newest set of metrics, and is stored in results. Unlike a change of [Definitions], a new set

@@ -46,6 +46,16 @@ const (
 	TimeWaiting    // from reaching the node until the core accepted them
 	TimeCommitting // from then until they were known to be committed
 	TimeExecuting  // from then until they were answered
+
+	// The sums of netsim.TCPStats over the links of a host.
+	TCPSegments
+	TCPRetransmitted
+	TCPAbandoned
+
+	// Nanoseconds in which TCP held back data on a link that a proposer needed, by netsim.TCPLimit.
+	TCPCongestion
+	TCPSendBuffer
+	TCPReceiveWindow
 	numCounters
 )
 
@@ -97,6 +107,13 @@ var Counters = [numCounters]Definition{
 	TimeWaiting:    {Name: "time_waiting", Dedicated: true},
 	TimeCommitting: {Name: "time_committing", Dedicated: true},
 	TimeExecuting:  {Name: "time_executing", Dedicated: true},
+
+	TCPSegments:      {Name: "tcp_segments", Dedicated: true},
+	TCPRetransmitted: {Name: "tcp_retransmitted", Dedicated: true},
+	TCPAbandoned:     {Name: "tcp_abandoned", Dedicated: true},
+	TCPCongestion:    {Name: "tcp_congestion", Dedicated: true},
+	TCPSendBuffer:    {Name: "tcp_send_buffer", Dedicated: true},
+	TCPReceiveWindow: {Name: "tcp_receive_window", Dedicated: true},
 }
 
 // Set holds the counters and histograms that replicas record in the measured period. It is not safe

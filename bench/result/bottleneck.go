@@ -32,6 +32,18 @@ const (
 	ResourceUnknown   Resource = "unknown"        // the evidence is missing
 )
 
+// The reasons for which TCP can limit a link. Their utilization is the share of the time in which it held back data.
+const (
+	ResourceTCPCongestion    Resource = "tcp_congestion"     // the sender's congestion control
+	ResourceTCPSendBuffer    Resource = "tcp_send_buffer"    // the sender's socket buffer
+	ResourceTCPReceiveWindow Resource = "tcp_receive_window" // the room in the receiver's socket buffer
+)
+
+// IsTCP reports whether r is a limit of a TCP connection.
+func (r Resource) IsTCP() bool {
+	return r == ResourceTCPCongestion || r == ResourceTCPSendBuffer || r == ResourceTCPReceiveWindow
+}
+
 // IsLoad reports whether r is a property of the workload. Throughput then says nothing about capacity.
 func (r Resource) IsLoad() bool { return r == ResourceRate || r == ResourceClients }
 
@@ -125,6 +137,12 @@ func (b *Bottleneck) Name() string {
 			return whose + " link"
 		}
 		return fmt.Sprintf("%s link of %v", whose, workload.Bandwidth(b.Amount))
+	case ResourceTCPCongestion:
+		return "TCP's congestion control on " + whose + " links"
+	case ResourceTCPSendBuffer:
+		return "TCP's send buffer on " + whose + " links"
+	case ResourceTCPReceiveWindow:
+		return "TCP's receive window on " + whose + " links"
 	case ResourceDisk:
 		if b.Amount > 0 {
 			return fmt.Sprintf("the disks of %v/s", workload.Size(b.Amount))
@@ -159,6 +177,8 @@ func (b *Bottleneck) String() string {
 		return fmt.Sprintf("%s (%.0f%%; CPU %.0f%%)", b.Name(), 100*b.Interface, 100*b.CPU)
 	case b.isModelled():
 		return fmt.Sprintf("%s (%.0f%%; interface %.0f%%)", b.Name(), 100*b.CPU, 100*b.Interface)
+	case b.Resource.IsTCP():
+		return fmt.Sprintf("%s (data waited %.0f%% of the time)", b.Name(), 100*b.Busy)
 	case b.Busy == 0:
 		return fmt.Sprintf("%s (full %.0f%% of the time)", b.Name(), 100*b.Waiting)
 	}

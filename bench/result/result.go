@@ -157,6 +157,7 @@ type Run struct {
 	Probes       *Probes     `json:"probes,omitempty"`     // load that the probes added to an external cluster
 	ClientCPU    *ClientCPU  `json:"client_cpu,omitempty"` // CPU use of the load generator of an external cluster
 	NodeUsage    *NodeUsage  `json:"node_usage,omitempty"` // CPU time and memory of the nodes of --exec
+	TCP          *TCP        `json:"tcp,omitempty"`        // the replicas' connections, with --packets or --cluster
 
 	// Histograms and Counters hold, by name, the replicas' measurements that have no field of their own.
 	Histograms map[string]*Latency `json:"histograms_ns,omitempty"`

@@ -24,16 +24,23 @@ type conn struct {
 
 	in  reader
 	out writer
+
+	// Only port.watch uses these fields once the connection is attached.
+	state  stateReader
+	health health
 }
 
 // newConn creates the state of a connection. start launches its goroutines.
 func newConn(p *port, q *peer, sock *net.TCPConn, stream net.Conn) (*conn, error) {
 	c := &conn{port: p, peer: q, sock: sock, stream: stream, over: make(chan struct{})}
+	raw, err := sock.SyscallConn()
+	if err != nil {
+		return nil, err
+	}
+	c.state.init(raw)
+	c.detectFailure()
 	if nonblocking && stream == net.Conn(sock) {
-		var err error
-		if c.raw, err = sock.SyscallConn(); err != nil {
-			return nil, err
-		}
+		c.raw = raw
 		if err = c.raw.Control(func(fd uintptr) { c.fd = fd }); err != nil {
 			return nil, err
 		}

@@ -14,6 +14,11 @@
 // would. While a port is closed, the Network keeps its address and resets incoming
 // connections.
 //
+// Both ends send TCP keepalives, and reset a connection whose data or keepalives stay
+// unacknowledged for [netsim.TCPDeadAfter]. The peer's kernel acknowledges them, so an idle or
+// paused process keeps its connections. On Linux, one goroutine per port applies this rule to
+// samples of TCP_INFO, which also yield the [netsim.TCPStats]. Elsewhere, socket options apply it.
+//
 // # Untrusted clients
 //
 // With [Options].TLS, a connection starts with a TLS handshake in which both ends

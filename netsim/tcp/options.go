@@ -60,9 +60,9 @@ func (o *Options) complete() error {
 	o.QueueBound = cmp.Or(o.QueueBound, 32<<20)
 	o.ChunkSize = cmp.Or(o.ChunkSize, 256<<10)
 	o.Chunks = cmp.Or(o.Chunks, 16)
-	o.HandshakeTimeout = cmp.Or(o.HandshakeTimeout, 2*time.Second)
-	o.BackoffMin = cmp.Or(o.BackoffMin, time.Millisecond)
-	o.BackoffMax = cmp.Or(o.BackoffMax, 100*time.Millisecond)
+	o.HandshakeTimeout = cmp.Or(o.HandshakeTimeout, netsim.TCPDialTimeout)
+	o.BackoffMin = cmp.Or(o.BackoffMin, netsim.TCPRedialMin)
+	o.BackoffMax = cmp.Or(o.BackoffMax, netsim.TCPRedialMax)
 	if o.Report == nil {
 		o.Report = func(error) {}
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"net"
+	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -58,6 +59,9 @@ type peer struct {
 	reported bool   // event loop only: the state that PeerChanges last reported
 	flapped  bool   // guarded by port.mu: the connection went down since then
 	seq      uint64 // guarded by port.mu: sequence number of the newest attached connection
+
+	sampled   netsim.TCPStats // only port.watch uses it
+	published netsim.TCPStats // guarded by port.mu: a copy of sampled
 }
 
 // newPort is called under n.mu.
@@ -76,8 +80,11 @@ func newPort(n *Network, id smr.NodeID, w netsim.Waker) *port {
 	return p
 }
 
-// start dials the peers with lower ids.
+// start dials the peers with lower ids, and watches the connections where their state can be read.
 func (p *port) start() {
+	if runtime.GOOS == "linux" {
+		p.wg.Go(p.watch)
+	}
 	for id, q := range p.peers.All() {
 		if id < p.id {
 			p.wg.Go(func() { p.dialLoop(q) })

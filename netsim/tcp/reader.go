@@ -180,10 +180,10 @@ func (r *reader) handleRead(n int, err error) {
 	}
 }
 
-// isClosed reports whether err only means that the connection was closed.
+// isClosed reports whether err only means that the connection was closed, or that the kernel has given it up.
 func isClosed(err error) bool {
 	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || // the latter occurs inside a TLS record
-		errors.Is(err, net.ErrClosed) || sockerr.Is(err, syscall.ECONNRESET)
+		errors.Is(err, net.ErrClosed) || sockerr.Is(err, syscall.ECONNRESET) || sockerr.Is(err, syscall.ETIMEDOUT)
 }
 
 // retire reports whether reading should continue in another chunk. The current chunk has

@@ -212,6 +212,7 @@ func (c *Cluster) open(n *node) (err error) {
 	}
 	at := c.driver.Now()
 	devices := replica.Devices{Log: n.log, Port: c.chargePort(n), Blocking: c.opts.Disks.Blocking, Database: n.database}
+	devices.TCP, _ = n.port.(netsim.TCPReporter)
 	parts := replica.Parts{
 		Commands: n.box, Clients: n.clients,
 		Clock: c.clock(n), CPU: n.cpu, Measured: c.opts.Measured, Digests: c.Digests(),

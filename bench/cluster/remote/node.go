@@ -238,7 +238,9 @@ func (n *remoteNode) open() (reply any, err error) {
 	n.watch = measure.WatchStandstill(clock.Now, n.period)
 	cluster.RecordSyncs(n.recorded, n.log, n.period, clock.Now)
 	var recovery wal.Recovery
-	n.replica, recovery, err = replica.NewHost(replica.Devices{Log: n.log, Port: n.port}, cfg.Replica, replica.Parts{
+	devices := replica.Devices{Log: n.log, Port: n.port}
+	devices.TCP, _ = n.port.(netsim.TCPReporter)
+	n.replica, recovery, err = replica.NewHost(devices, cfg.Replica, replica.Parts{
 		Commands: &n.commands, Clients: answers,
 		Clock: clock.Now, Measured: n.period, Digests: check.NewRelay(cfg.Stride, n.mark), Events: n.events, Recorded: n.recorded, Failed: n.failed,
 	}, &n.board, cfg.Incarnation)

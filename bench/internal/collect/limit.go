@@ -198,7 +198,11 @@ func (d *diagnosis) busiest() result.Bottleneck {
 	if b.Busy >= exhausted {
 		return b
 	}
-	return slices.MaxFunc(append([]result.Bottleneck{b}, d.processors()...), byUtilization)
+	b = slices.MaxFunc(append([]result.Bottleneck{b}, d.processors()...), byUtilization)
+	if b.Busy >= exhausted { // TCP also holds back data for a full link or a busy receiver.
+		return b
+	}
+	return slices.MaxFunc([]result.Bottleneck{b, d.tcp()}, byUtilization)
 }
 
 // heldCommands returns what the proposers held commands back for, if they did so for most of the time.
@@ -209,6 +213,8 @@ func (d *diagnosis) heldCommands() (b result.Bottleneck, held bool) {
 		return b, false
 	case window >= max(link, apply):
 		return result.Bottleneck{Resource: result.ResourceWindow, Amount: float64(d.Config.Window), Waiting: window}, true
+	case link >= apply && d.tcp().Busy >= heldBack && d.link().Busy < dominant:
+		return d.tcp(), true
 	case link >= apply && d.mayLimitLinks():
 		b = d.link()
 		b.Busy, b.Waiting = 0, link

@@ -15,6 +15,14 @@ import (
 // TestLimitOfLiveClosedLoop checks that the clients are blamed only if the measurements rule out everything else.
 func TestLimitOfLiveClosedLoop(t *testing.T) {
 	const second = smr.Time(time.Second)
+	waitsFor := func(reason measure.CounterID, packets string, loops ...cluster.Loop) func(*Run) {
+		return func(r *Run) {
+			r.Config.Packets, r.Outcome.Loops = packets, loops
+			r.Outcome.Recorded = r.Outcome.Hosts[0].Recorded
+			r.Outcome.Recorded.Counters[measure.TCPSegments] = 1000
+			r.Outcome.Recorded.Counters[reason] = uint64(second)
+		}
+	}
 	for name, test := range map[string]struct {
 		change func(*Run)
 		want   result.Resource
@@ -28,6 +36,12 @@ func TestLimitOfLiveClosedLoop(t *testing.T) {
 		"other programs":   {func(r *Run) { r.Load.Busy = 2 * time.Second }, result.ResourceUnknown},
 		"a hidden cluster": {func(r *Run) { r.Outcome.Hosts, r.Hidden = nil, result.AllAspects() }, result.ResourceUnknown},
 		"a busy driver":    {func(r *Run) { r.Outcome.Hosts, r.Hidden, r.CPU = nil, result.AllAspects(), 2*second }, result.ResourceGenerator},
+
+		"congestion":       {waitsFor(measure.TCPCongestion, "cubic"), result.ResourceTCPCongestion},
+		"a send buffer":    {waitsFor(measure.TCPSendBuffer, "cubic"), result.ResourceTCPSendBuffer},
+		"a receive window": {waitsFor(measure.TCPReceiveWindow, "cubic"), result.ResourceTCPReceiveWindow},
+		"a busy receiver":  {waitsFor(measure.TCPReceiveWindow, "cubic", cluster.Loop{Busy: 0.95, Node: 2}), result.ResourceCPU},
+		"TCP on loopback":  {waitsFor(measure.TCPCongestion, ""), result.ResourceClients},
 	} {
 		r := &Run{
 			Config:   &config.Config{Network: config.NetworkTCP, Processes: true, Nodes: 3, Clients: 64, Inflight: 1},
@@ -38,6 +52,7 @@ func TestLimitOfLiveClosedLoop(t *testing.T) {
 		test.change(r)
 		run := &result.Run{Measured: int64(second), Throughput: 1000, Commands: result.Commands{Offered: 1000}}
 		run.Hide(r.Hidden)
+		run.TCP = r.tcpFigures(run)
 		if got := r.limit(run, nil); got.Resource != test.want {
 			t.Errorf("%s: got %+v, want %s", name, *got, test.want)
 		}

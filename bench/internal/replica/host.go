@@ -15,6 +15,7 @@ import (
 type Devices struct {
 	Port netsim.Port
 	Log  wal.Store
+	TCP  netsim.TCPReporter // nil unless the links of Port are TCP connections
 
 	// These apply only to simulations.
 	Blocking bool      // the host handles no input and no timer while Log syncs; see blocking.go

@@ -57,6 +57,7 @@ type usage struct {
 	links                   []uint64 // by position in Core.Peers
 	added                   []uint64 // scratch; the same since the sample before
 	cpu, sending, receiving smr.Time
+	tcp                     tcpUsage
 }
 
 // sampleUsage takes a sample at both ends of the measured period, and at intervals within it.
@@ -84,6 +85,9 @@ func (h *Host) recordUsage() {
 		record(measure.ProposerCPU, cpu-u.cpu)
 		record(measure.ProposerInterface, max(sending-u.sending, receiving-u.receiving))
 		u.cpu, u.sending, u.receiving = cpu, sending, receiving
+	}
+	if h.devices.TCP != nil {
+		h.recordTCP(proposes)
 	}
 	peers := g.Core.Peers
 	if u.links == nil {

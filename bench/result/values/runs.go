@@ -44,6 +44,8 @@ var ofRuns = func() map[string]ofRun {
 		"cpu/commit":        cpuTime(perCommit(func(p *result.PerCommit) float64 { return p.CPU })),
 		"commands/entry":    commandsPerEntry,
 		"fast_path":         fastPath,
+		"tcp.retransmitted": ofTCP((*result.TCP).RetransmittedShare),
+		"tcp.limited":       ofTCP((*result.TCP).Limited),
 
 		"messages/op":   observed(perOperation(func(p *result.PerOperation) float64 { return p.Messages })),
 		"wire_bytes/op": wireBytes(perOperation(func(p *result.PerOperation) float64 { return p.WireBytes })),
@@ -259,6 +261,15 @@ func syncs(read exactOfRun) exactOfRun {
 			return read(r)
 		}
 		return internal(observed(read))(r)
+	}
+}
+
+func ofTCP(read func(*result.TCP) float64) exactOfRun {
+	return func(r *result.Run) (float64, bool) {
+		if r.TCP == nil {
+			return 0, false
+		}
+		return read(r.TCP), true
 	}
 }
 

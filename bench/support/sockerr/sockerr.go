@@ -15,6 +15,7 @@ var winsock = map[syscall.Errno][]syscall.Errno{
 	syscall.ECONNRESET:    {10053, 10054}, // WSAECONNABORTED, WSAECONNRESET
 	syscall.ENOBUFS:       {10055},        // WSAENOBUFS
 	syscall.ENOTCONN:      {10057},        // WSAENOTCONN
+	syscall.ETIMEDOUT:     {10052, 10060}, // WSAENETRESET, which keepalives cause, and WSAETIMEDOUT
 	syscall.ECONNREFUSED:  {10061},        // WSAECONNREFUSED
 }
 

@@ -32,6 +32,7 @@ func costs(c *config.Config, e *result.Environment, r *result.Run) doc.Facts {
 		cost.Items = append(cost.Items, doc.Number(batch)+" commands per entry")
 	}
 	out := slices.Concat(doc.Facts{cost}, readMessages(r), catchUp(r))
+	out.Add("TCP", tcpFigures(r.TCP)...)
 	out.Add("Node usage", nodeUsage(r)...)
 	out.Add("Busy", busy(r)...)
 	if r.Storage != nil {

@@ -43,6 +43,9 @@ func busiest(b *result.Bottleneck) string {
 	if noun == "" || b.Busy < 0.005 {
 		return ""
 	}
+	if b.Busiest.IsTCP() {
+		return fmt.Sprintf(" (data waited for %s %.0f%% of the time)", noun, 100*b.Busy)
+	}
 	if b.Batches && b.Busy >= seemsFull {
 		return fmt.Sprintf(" (%s was %.0f%% busy, but more load makes batches larger and cheaper)", noun, 100*b.Busy)
 	}
@@ -58,6 +61,10 @@ var resourceNouns = map[result.Resource]string{
 	result.ResourceLink:       "a link",
 	result.ResourceDisk:       "a disk",
 	result.ResourceApply:      "the state machine",
+
+	result.ResourceTCPCongestion:    "TCP's congestion control",
+	result.ResourceTCPSendBuffer:    "TCP's send buffer",
+	result.ResourceTCPReceiveWindow: "TCP's receive window",
 }
 
 // Cause returns a phrase for a bottleneck, its evidence and its time.
@@ -164,6 +171,12 @@ func remedy(c *config.Config, b *result.Bottleneck) string {
 			return "use a faster link, or a smaller --size"
 		}
 		return "raise --bandwidth, or lower --size"
+	case result.ResourceTCPCongestion:
+		return congestionRemedy(c)
+	case result.ResourceTCPSendBuffer:
+		return "lower --size, or raise net.ipv4.tcp_wmem on real servers"
+	case result.ResourceTCPReceiveWindow:
+		return "lower --size, or raise net.ipv4.tcp_rmem on real servers if the receivers keep up"
 	case result.ResourceDisk:
 		return diskRemedy(c, b)
 	case result.ResourceApply:
@@ -187,6 +200,21 @@ func remedy(c *config.Config, b *result.Bottleneck) string {
 		return "use more or faster CPUs"
 	}
 	return "use faster CPUs, or separate machines with --cluster"
+}
+
+// congestionRemedy is [remedy] for TCP's congestion control. BBR does not take random loss for congestion.
+func congestionRemedy(c *config.Config) string {
+	switch {
+	case c.Packets == "":
+		return "the network is full or loses packets, so use a better one or a smaller --size"
+	case c.Loss == 0:
+		return "lower --size"
+	case c.Packets == "bbr":
+		return "lower --loss or --size"
+	case c.Network == config.NetworkSim:
+		return "lower --loss or --size, or try --packets bbr with --network tcp"
+	}
+	return "lower --loss or --size, or try --packets bbr"
 }
 
 func diskRemedy(c *config.Config, b *result.Bottleneck) string {
@@ -258,6 +286,9 @@ func PeriodLimit(p *result.Period) string {
 		name = "CPUs"
 	case result.ResourceGenerator:
 		name = "client CPU"
+	}
+	if p.Limit.Resource.IsTCP() {
+		name = "TCP"
 	}
 	if p.PartlyLimited() {
 		return "partly " + name
