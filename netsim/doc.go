@@ -41,4 +41,6 @@
 //     over TCP, where closing resets the connections.
 //   - Queues have size limits. A frame that does not fit is dropped and counted in [Stats],
 //     so sending never blocks and memory use is bounded.
+//
+// After [Virtual.UseTCP], the link model applies to the packets of simulated TCP connections instead.
 package netsim

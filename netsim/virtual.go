@@ -34,6 +34,7 @@ type Virtual struct {
 	ports  Table[*virtualPort]
 	lines  Table[*Table[*Line]] // by sender, by receiver
 	flight slab[virtualFrame]
+	tcp    *tcpNetwork // nil unless UseTCP was called
 
 	tracing bool
 	trace   trace
@@ -77,11 +78,18 @@ func (v *Virtual) Open(id smr.NodeID, w Waker) (Port, error) {
 	}
 	p := &virtualPort{net: v, id: id, waker: w}
 	v.ports.Put(id, p)
+	if v.tcp != nil {
+		return v.tcp.open(p), nil
+	}
 	return p, nil
 }
 
 // SetLink implements Network.
 func (v *Virtual) SetLink(from, to smr.NodeID, l Link) {
+	if v.tcp != nil {
+		v.tcp.end(from, to).out.set(l)
+		return
+	}
 	line := v.line(from, to)
 	was, busy := line.link.Bandwidth, max(line.free, line.last) > v.sim.Now()
 	line.Set(l)
@@ -171,13 +179,9 @@ func (v *Virtual) Fire(now smr.Time, n uint64) {
 	p, from := f.to, f.from.id
 	switch {
 	case p.closed || f.from.closed && f.from.closedAt < f.left:
-		p.pending -= f.mail.Size() + frameCost
-		v.lose(now, p, from, p.id, DropDown, f.mail.Data, f.mail.Body)
-		f.mail.release()
+		p.discard(&f.mail, DropDown)
 	case !f.received && v.line(from, p.id).link.Cut:
-		p.pending -= f.mail.Size() + frameCost
-		v.lose(now, p, from, p.id, DropCut, f.mail.Data, f.mail.Body)
-		f.mail.release()
+		p.discard(&f.mail, DropCut)
 	case !f.received && v.Receive != nil:
 		f.received = true
 		v.launch(v.Receive(now, p.id, f.mail.Size()), f)
@@ -285,17 +289,29 @@ func (p *virtualPort) Lend(now smr.Time, to smr.NodeID, channel uint8, head, bod
 		}
 		dst.pending += size + frameCost
 		m := Mail{From: p.id, Channel: channel}
-		if at.Block != nil {
-			at.Block.Hold()
-			m.lender, m.Body = at.Block, body
-			m.block = v.memory.Get(len(head))
-			m.Data = append(m.block.Bytes[:0], head...)
-		} else {
-			m.block = v.memory.Get(size)
-			m.Data = append(append(m.block.Bytes[:0], head...), body...)
-		}
+		v.retain(&m, head, body, at)
 		v.launch(fate.Due[i], virtualFrame{from: p, to: dst, left: now, mail: m, sent: max(now, line.free), reordered: fate.Reordered[i], duplicate: i > 0})
 	}
+}
+
+// retain gives m its contents. It copies the head, and the body unless that is lent.
+func (v *Virtual) retain(m *Mail, head, body []byte, at arena.Place) {
+	if at.Block != nil {
+		at.Block.Hold()
+		m.lender, m.Body = at.Block, body
+		m.block = v.memory.Get(len(head))
+		m.Data = append(m.block.Bytes[:0], head...)
+	} else {
+		m.block = v.memory.Get(len(head) + len(body))
+		m.Data = append(append(m.block.Bytes[:0], head...), body...)
+	}
+}
+
+// discard loses a frame that was on its way to p.
+func (p *virtualPort) discard(m *Mail, why Reason) {
+	p.pending -= m.Size() + frameCost
+	p.net.lose(p.net.sim.Now(), p, m.From, p.id, why, m.Data, m.Body)
+	m.release()
 }
 
 // Drop counts a frame that the sender dropped because its own queue was full.
@@ -328,5 +344,8 @@ func (p *virtualPort) Close() error {
 	p.release(p.taken)
 	p.release(p.mail)
 	p.taken, p.mail, p.next = nil, nil, 0
+	if p.net.tcp != nil {
+		p.net.tcp.close(p.id)
+	}
 	return nil
 }
