@@ -23,6 +23,10 @@ type Options struct {
 	Seed uint64      // seed of the link model and of the backoff jitter
 	Link netsim.Link // initial state of all links from local nodes
 
+	// LinkStats, if not nil, returns the cumulative counters of a link model below TCP for the links from a node.
+	// That node's port then reports the model's Delay, Waited and Transmitting as its own.
+	LinkStats func(from smr.NodeID) netsim.Stats
+
 	MaxFrame   int // maximum size of a frame, head and body together; default 16 MiB
 	QueueBound int // bytes that may wait for one peer's socket; default 32 MiB; at least MaxFrame
 	ChunkSize  int // size of a read buffer; default 256 KiB

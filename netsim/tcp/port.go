@@ -24,6 +24,8 @@ type port struct {
 	wg     sync.WaitGroup
 	peers  netsim.Table[*peer] // does not change
 
+	linksAtOpen netsim.Stats // the first result of Options.LinkStats
+
 	// Only the event loop uses these fields.
 	stats  netsim.Stats
 	dirty  []*writer
@@ -70,6 +72,9 @@ func newPort(n *Network, id smr.NodeID, w netsim.Waker) *port {
 		net: n, id: id, waker: w,
 		held:  netsim.NewHoldBack(netsim.DefaultMailBound),
 		socks: make(map[*net.TCPConn]uint64),
+	}
+	if n.opt.LinkStats != nil {
+		p.linksAtOpen = n.opt.LinkStats(id)
 	}
 	p.ctx, p.cancel = context.WithCancel(context.Background())
 	for other := range n.opt.Addrs {
@@ -341,7 +346,18 @@ func (p *port) PeerChanges(f func(id smr.NodeID, up bool)) {
 	}
 }
 
-func (p *port) Stats() netsim.Stats { return p.stats }
+func (p *port) Stats() netsim.Stats {
+	stats := p.stats
+	if read := p.net.opt.LinkStats; read != nil {
+		links := read(p.id)
+		stats.Delay = links.Delay - p.linksAtOpen.Delay
+		stats.Waited = links.Waited - p.linksAtOpen.Waited
+		for id, busy := range links.Transmitting {
+			stats.Transmitting[id] = busy - p.linksAtOpen.Transmitting[id]
+		}
+	}
+	return stats
+}
 
 func (p *port) Close() error {
 	p.mu.Lock()
