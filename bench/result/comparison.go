@@ -346,6 +346,9 @@ type Line struct {
 	// AllMessages is the ratio by which this difference alone changes the messages of all kinds. It is set for
 	// heartbeats and catch-up messages, if their difference is significant and changes that total by 5% or more.
 	AllMessages *float64 `json:"all_messages_ratio,omitempty"`
+	// TotalMessages is the ratio of the sums of messages/commit, heartbeats/commit and catch_up/commit. It accompanies
+	// AllMessages, except in older files.
+	TotalMessages *float64 `json:"total_messages_ratio,omitempty"`
 }
 
 // Ranked reports whether the verdict of l is "better" or "worse".

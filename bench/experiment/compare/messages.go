@@ -10,33 +10,37 @@ import (
 // key result. Both kinds are usually rare, so their own ratios can be large and mean nothing.
 const notableShare = 0.05
 
-// weighBackgroundMessages sets [result.Line.AllMessages] for the kinds that messages/commit leaves out.
+// weighBackgroundMessages sets [result.Line.AllMessages] and [result.Line.TotalMessages] for the kinds that
+// messages/commit leaves out.
 func weighBackgroundMessages(lines []result.Line) {
 	var background []*result.Line
-	total := 0.0
+	var baseTotal, sideTotal float64
 	for i := range lines {
 		l := &lines[i]
-		base, _ := figuresOf(l)
+		base, side := figuresOf(l)
 		switch l.Metric {
 		case "messages/commit":
-			total += base
+			baseTotal += base
+			sideTotal += side
 		case "heartbeats/commit", "catch_up/commit":
-			total += base
+			baseTotal += base
+			sideTotal += side
 			background = append(background, l)
 		}
 	}
 	for _, l := range background {
 		base, side := figuresOf(l)
-		share := (side - base) / total
+		share := (side - base) / baseTotal
 		if l.Ranked() && math.Abs(share) >= notableShare {
 			l.AllMessages = finite(1 + share)
+			l.TotalMessages = finite(sideTotal / baseTotal)
 		}
 	}
 }
 
 // figuresOf returns the means of both sides of l, or their medians if it has no means.
 func figuresOf(l *result.Line) (base, side float64) {
-	if l.Arithmetic {
+	if l.MeanA != nil && l.MeanB != nil {
 		return *l.MeanA, *l.MeanB
 	}
 	return l.A.Median, l.B.Median

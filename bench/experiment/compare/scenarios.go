@@ -89,7 +89,8 @@ func correctForRows(c *result.Comparison, rows int) {
 			}
 			claimsDifference := l.Ranked() || l.Verdict == stat.Different.String()
 			if claimsDifference && strictLines[j].Verdict != l.Verdict {
-				l.Verdict, l.Lacks, l.AllMessages = stat.CannotTell.String(), result.LacksTableSignificance, nil
+				l.Verdict, l.Lacks = stat.CannotTell.String(), result.LacksTableSignificance
+				l.AllMessages, l.TotalMessages = nil, nil
 			}
 		}
 	}

@@ -117,9 +117,9 @@ func ChangeText(c *finding.Change) string {
 	}
 	figures := changedFigures(c)
 	switch {
-	case c.Line.AllMessages != nil:
-		return "all messages " + RatioInWords(*c.Line.AllMessages) + " (" + text + " " + doc.Keep(figures) + ")"
-	case c.Line.Ratio == nil || *c.Line.Ratio == 0:
+	case c.Line.TotalMessages != nil:
+		return text + " from " + doc.Keep(figures) + " (all messages " + RatioInWords(*c.Line.TotalMessages) + ")"
+	case c.Line.AllMessages != nil || c.Line.Ratio == nil || *c.Line.Ratio == 0:
 		return text + " from " + figures
 	}
 	return text + " " + doc.Keep(PercentChange(c.Line)) + " (" + doc.Keep(figures) + ")"
