@@ -88,6 +88,21 @@ func keepClosedLoop(c *result.Comparison, rerun []string) []string {
 	return append(rerun, fmt.Sprint("--clients ", cfg.Clients))
 }
 
+// keepSimultaneous adds --think-time 0s to the command of a file from a version whose clients never paused, if they
+// would pause now.
+func keepSimultaneous(f *export.Document, rerun []string) []string {
+	namesPause := func(part string) bool { return strings.Contains(part, "think-time") }
+	if f.Advice != nil || f.Elections != nil || slices.ContainsFunc(rerun, namesPause) {
+		return rerun
+	}
+	for _, raw := range storedConfigs(f) {
+		if c, _ := config.Read(raw); c.PausesByDefault() && c.ThinkMax == 0 {
+			return append(slices.Clip(rerun), "--think-time 0s")
+		}
+	}
+	return rerun
+}
+
 // keepSweepDefaults adds the settings that have the default of consbench run to the command of a sweep, if the
 // sweep would otherwise choose them. The user set them, or the version that wrote the file did not choose them.
 func keepSweepDefaults(s *result.Sweep, rerun []string) []string {

@@ -32,3 +32,17 @@ func TestRerunOfFiles(t *testing.T) {
 		}
 	}
 }
+
+func TestRerunKeepsSimultaneousClients(t *testing.T) {
+	cfg, _ := config.NewInput(config.RunSettings).With("like", "etcd", "sync-latency", "1ms").Resolve()
+	added := func() string {
+		return strings.Join(keepSimultaneous(&export.Document{Result: &result.File{Config: cfg.JSON()}}, nil), " ")
+	}
+	if got := added(); got != "" {
+		t.Errorf("a current result gets %q", got)
+	}
+	cfg.ThinkMax = 0
+	if got := added(); got != "--think-time 0s" {
+		t.Errorf("an older result gets %q", got)
+	}
+}

@@ -28,6 +28,7 @@ const (
 	IndependentSyncs                       // the simulated syncs of separate logs do not compete for a device
 	DrawnSyncs                             // the latency of each sync is drawn independently
 	HiddenDisk                             // a fault slowed down the disk of a leader that does not wait for it
+	SimultaneousClients                    // the clients of a closed loop share their syncs, because they send together
 	FreeWork                               // the sides differ in how much work they do, which takes no time
 	FreeGroupWork                          // the same with several groups, which rule out a cost model
 	FreeBandwidth                          // the sides differ in how many bytes they send, which takes no time

@@ -14,7 +14,7 @@ import (
 func (k CaveatKind) LimitsModel() bool {
 	return slices.Contains([]CaveatKind{
 		FreeSyncs, IndependentSyncs, DrawnSyncs, FreeWork, FreeGroupWork, FreeBandwidth, HiddenByClosedLoop,
-		HiddenDisk, LiveOnlySetting, NoPauses, NoFailover, NoConflicts,
+		HiddenDisk, SimultaneousClients, LiveOnlySetting, NoPauses, NoFailover, NoConflicts,
 	}, k)
 }
 
@@ -37,6 +37,7 @@ func modelLimits(configs []config.Config, sides []result.Side) []Caveat {
 	add(DrawnSyncs, some(drawsSyncs))
 	hitLeader := slices.ContainsFunc(sides, func(s result.Side) bool { return leaderHitsOf(&s).Hits > 0 })
 	add(HiddenDisk, hitLeader && !some(waitsForDisk) && some(func(c config.Config) bool { return c.SlowsDisks() }))
+	add(SimultaneousClients, slices.ContainsFunc(sides, sideSharedSyncs))
 	add(LiveOnlySetting, differ("gogc", "verify-all"))
 	add(NoPauses, differ("election-timeout") && chosenSettings(configs)["election-timeout"])
 	return out
@@ -55,6 +56,31 @@ func HidLeadersDisk(c *config.Config, r *result.Run) bool {
 		slowsDisk := f.Action == fault.DiskSlow.String() || f.Action == fault.DiskStall.String()
 		return slowsDisk && f.HitLeader != nil && *f.HitLeader && r.Nodes-len(f.Nodes) >= quorum
 	})
+}
+
+// SharedSyncs reports whether the clients of a run sent together, and spent most of their time waiting for one sync.
+func SharedSyncs(c *config.Config, r *result.Run) bool {
+	sync := float64(c.SyncLatency)
+	if r.Storage != nil && r.Storage.Sync.Mean != nil {
+		sync = *r.Storage.Sync.Mean
+	}
+	median := r.Latency.Response.P50
+	return median != nil && sharedSyncs(c, r.Limit, sync, float64(*median))
+}
+
+func sideSharedSyncs(side result.Side) bool {
+	c, _ := config.Read(side.Config)
+	return slices.ContainsFunc(side.Samples, func(s result.Sample) bool {
+		return sharedSyncs(&c, s.Limit, float64(c.SyncLatency), s.Values["response.p50"])
+	})
+}
+
+// sharedSyncs takes the time of a sync and of a response. Pauses would change nothing if a resource is the limit.
+func sharedSyncs(c *config.Config, limit *result.Bottleneck, sync, response float64) bool {
+	simultaneous := isClosedLoop(*c) && c.Clients > 1 && c.ThinkMax == 0
+	// Independent clients wait for two syncs: the one that is under way, and their own.
+	waitsForOne := response > sync/2 && response < 1.9*sync
+	return simultaneous && waitsForOne && limit.WhileServing().Is(result.ResourceClients)
 }
 
 func drawsSyncs(c config.Config) bool { return c.SyncDistribution != nil && !c.Elsewhere() }

@@ -21,6 +21,7 @@ var caveats = map[finding.CaveatKind]string{
 	finding.IndependentSyncs:     "Simulated logs do not compete for a disk, so separate logs can be far slower than shown. Use --network tcp --storage disk.",
 	finding.DrawnSyncs:           DrawnSyncs,
 	finding.HiddenDisk:           HiddenDisk,
+	finding.SimultaneousClients:  SimultaneousClients,
 	finding.FreeWork:             "CPU time is not simulated here, so the cost of more messages or entries is missing. Add --cost epyc, or use --network tcp.",
 	finding.FreeGroupWork:        "CPU time is not simulated for groups, so the cost of more messages and the gain from more CPUs are missing. Use --network tcp.",
 	finding.FreeBandwidth:        "Bandwidth is unlimited here, so the cost of sending more bytes is missing. Set --bandwidth.",

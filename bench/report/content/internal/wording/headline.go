@@ -89,6 +89,9 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 		if c.Inflight > 1 {
 			loop += " x " + strconv.Itoa(c.Inflight)
 		}
+		if c.ThinkMax > 0 {
+			loop += " pausing " + config.RunSettings.Find("think-time").Value(c).String()
+		}
 		add(AboutLoad, loop)
 	}
 	if n := len(c.Propose); n > 0 {

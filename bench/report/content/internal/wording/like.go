@@ -10,6 +10,10 @@ import (
 const HiddenDisk = "These replicas keep working while they sync, so a quorum can hide the leader's slow disk. " +
 	"Servers with blocking syncs differ; simulate them with --like etcd or --blocking-sync."
 
+// SimultaneousClients is the note of every report whose clients shared their syncs.
+const SimultaneousClients = "These clients send at the same instant and so share one sync. " +
+	"Independent clients would wait longer; add --think-time " + config.IndependentClients + "."
+
 // Like lists the settings that --like has supplied, and says what it leaves out. It is empty without that flag.
 func Like(c *config.Config) doc.Facts {
 	if c.Like == "" {

@@ -31,7 +31,7 @@ func otherSettings(c *config.Config) (flags []string) {
 	}
 	omitted := slices.Concat(wordedSettings, accessSettings)
 	if c.Rate == 0 && len(c.Phases) == 0 {
-		omitted = append(omitted, "clients", "inflight") // They describe a closed loop.
+		omitted = append(omitted, "clients", "inflight", "think-time") // They describe a closed loop.
 	}
 	if c.Network == config.NetworkSim {
 		omitted = append(omitted, "gogc", "verify-all", "check") // They take no simulated time.

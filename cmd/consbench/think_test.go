@@ -1,0 +1,69 @@
+package main
+
+import (
+	"math"
+	"path/filepath"
+	"testing"
+
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
+)
+
+// expectFigure checks that a metric of a run is within a share of want.
+func expectFigure(t *testing.T, run *result.Run, metric string, want, share float64) {
+	t.Helper()
+	if got, _ := values.Of(run, metric); math.Abs(got.Value/want-1) > share {
+		t.Errorf("%s is %g, want %g within %g%%", metric, got.Value, want, 100*share)
+	}
+}
+
+// TestThinkTimeClosedForm checks that 40 places with a response of 2 ms and a mean pause of 38 ms send 1,000/s.
+func TestThinkTimeClosedForm(t *testing.T) {
+	for _, flags := range []string{
+		"--clients 40 --think-time 38ms",
+		"--clients 40 --think-time 8ms-68ms --check linearizable",
+		"--clients 10 --inflight 4 --think-time 8ms-68ms",
+		"--clients 10 --inflight 4 --think-time 8ms-68ms --mix ycsb-f",
+		"--clients 40 --think-time 8ms-68ms --groups 40",
+		"--clients 40 --think-time 8ms-68ms --groups 4 --mix ycsb-a",
+		"--clients 10000 --think-time 5s-15s", // The run is shorter than a pause.
+	} {
+		t.Run(flags, func(t *testing.T) {
+			run, _ := runWithReport(t, "--delay 1ms -d 3s --warmup 100ms "+flags, "pausing")
+			expectFigure(t, run, "throughput", 1000, 0.04)
+			expectFigure(t, run, "response.max", 2e6, 0.01)
+			if run.Unavailable > 2e6 {
+				t.Errorf("a pause counts as unavailability of %d ns", run.Unavailable)
+			}
+		})
+	}
+}
+
+func TestIndependentClients(t *testing.T) {
+	const flags, note = "--clients 16 --sync-latency 50ms --delay 100us -d 15s", "Independent clients would wait longer"
+	run, _ := runWithReport(t, flags, note)
+	expectFigure(t, run, "response.p50", 50e6, 0.01)
+
+	run, report := runWithReport(t, flags+" --think-time 0s-10us")
+	expectFigure(t, run, "response.p50", 100e6, 0.01)
+	lacks(t, report, note)
+
+	run, _ = runWithReport(t, flags+" --like etcd") // The figures are those of real etcd.
+	expectFigure(t, run, "throughput", 76, 0.25)
+	expectFigure(t, run, "response.p50", 210e6, 0.25)
+
+	runLine(t, 0, "compare raft raft:blocking-sync=true --pairs 6 "+flags, "100ms to 150ms")
+}
+
+func TestResultWithoutThinkTimeKeepsItsClients(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "old.json")
+	runLine(t, 0, "run --like etcd --clients 16 --sync-latency 50ms --delay 100us --think-time 0s -o '"+path+"'")
+	run, _ := runWithReport(t, "'"+path+"'")
+	expectFigure(t, run, "throughput", 160, 0.03)
+}
+
+func TestThinkTimeInput(t *testing.T) {
+	runLine(t, 2, "run --think-time 2m", "--think-time", "use 0s to 1m")
+	runLine(t, 0, "run --think-time 1ms --rate 100/s -d 1s", "has no effect without a closed loop")
+	runLine(t, 0, "run --think-time 10ms -n 1 -d 1s", "6,400")
+}
