@@ -22,6 +22,8 @@ func (g *Group) drain(now smr.Time) {
 			}
 			if rd.Baseline {
 				g.snapshot.rebased(rd.Records)
+			} else if g.snapshot.file != nil && rd.Sync != smr.SyncNone {
+				g.snapshot.backlog.logged(rd, g.durable.Number)
 			}
 		}
 		frames := rd.Frames

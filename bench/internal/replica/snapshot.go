@@ -31,6 +31,8 @@ type snapshotter struct {
 	due  bool        // the next snapshot does not wait for the log to grow
 	ids  uint64      // the ID of the last outgoing transfer
 
+	backlog diskBacklog // measured only if the log is on disk
+
 	writing *encoder // the local snapshot that is being written to file
 	buffer  []byte   // scratch; the part of it that is written next
 
@@ -80,7 +82,7 @@ func (s *snapshotter) sharesValues() bool { return s.g.KeyValue && s.file == nil
 
 // threshold returns how many bytes are logged between snapshots. It is large enough that
 // snapshots and checkpoints are a minority of the writes, and on disk it is at least twice
-// Retain. Under overload, a checkpoint repeats all in-flight entries and may exceed that.
+// Retain. A backlog raises it; see [snapshotter.worthCheckpoint].
 func (s *snapshotter) threshold() uint64 {
 	g := s.g
 	least := uint64(cmp.Or(s.g.Compact, defaultCompact))
@@ -92,9 +94,9 @@ func (s *snapshotter) threshold() uint64 {
 	case g.InMemory:
 		return max(least, 16*s.size, 8*s.kept)
 	case g.KeyValue: // A longer log would multiply the disk space for a large state.
-		return max(least, s.size, uint64(2*g.Core.Retain), s.kept)
+		return max(least, s.size, uint64(2*g.Core.Retain), s.worthCheckpoint())
 	}
-	return max(least, 4*s.size, uint64(2*g.Core.Retain), s.kept)
+	return max(least, 4*s.size, uint64(2*g.Core.Retain), s.worthCheckpoint())
 }
 
 // maxPrefaulted limits the bytes of log that all replicas of a cluster prefault together.
@@ -120,10 +122,8 @@ func (s *snapshotter) prefault() {
 // growth; otherwise one larger than the threshold would trigger another in every iteration.
 func (s *snapshotter) rebased(records []smr.Record) {
 	s.mark = s.g.log.Stats().Bytes
-	s.kept = 0
-	for _, r := range records {
-		s.kept += uint64(len(r.Head) + len(r.Body))
-	}
+	s.kept = recordBytes(records)
+	s.backlog.peak = 0
 }
 
 // stepSize returns how many bytes an iteration without writes adds to a stream.
