@@ -1,6 +1,6 @@
 // Package flow implements flow control and selective retransmission. The built-in protocols
 // and the snapshot transfer share it, so that differences in their results under overload or
-// packet loss come from the protocols and not from their flow control. It affects only when
+// message loss come from the protocols and not from their flow control. It affects only when
 // and how often data is sent, never whether an entry may be accepted or committed.
 //
 // A sender keeps one [Link] for each peer. It numbers its messages with [Link.Send]. Every
@@ -11,7 +11,7 @@
 //
 // A link is not limited until there is evidence of a queue, so flow control has no effect on
 // a network with spare capacity. The evidence is a round-trip time that keeps rising. A
-// single jump does not count, because a pause or a change of route also causes one. Packet
+// single jump does not count, because a pause or a change of route also causes one. Message
 // loss does not count either. A peer that delays its echoes until its log is durable must report
 // that delay ([Link.AckedAfter]), as a QUIC receiver does (RFC 9002), because it varies by a whole sync.
 // Jitter grows with the length of a route, so the rise must also exceed half of the shortest round trip.

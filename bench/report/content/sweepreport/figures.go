@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
@@ -156,10 +157,24 @@ func (s plotter) settingFigure(all []series) doc.Block {
 		return nil
 	}
 	f.Title = "Over " + axis.Setting
-	f.Heading += " by " + wording.SettingOnChart(axis.Setting)
+	f.Heading += " by " + s.settingName()
 	f.File += " by " + axis.Setting
 	f.X = doc.Axis{Title: axis.Setting, Unit: kinds[axis.Kind], Scale: doc.Log, Ticks: ticks}
 	return f
+}
+
+// settingName returns the name of the swept setting for a title. It says what --loss drops, unless the curves differ
+// in that.
+func (s plotter) settingName() string {
+	setting := s.Over[0].Setting
+	sweepsPackets := len(s.Over) > 1 && s.Over[1].Setting == "packets"
+	if setting != "loss" || sweepsPackets {
+		return wording.SettingOnChart(setting)
+	}
+	if base, _ := config.Read(s.Config); base.Packets != "" {
+		return "packet loss"
+	}
+	return "message loss"
 }
 
 // rangeTicks places values such as 150ms-300ms at their midpoints. It returns nil unless the axis has several ranges of
@@ -191,7 +206,7 @@ func (s plotter) wordCharts(all []series) (out []doc.Block) {
 	for _, one := range all {
 		t := &doc.Table{Title: one.axis.Title, Folded: true, Columns: []doc.Column{{}}}
 		t.Chart = doc.Chart{
-			Kind: doc.ScaledBars, Title: wording.Title(one.axis.Title) + " by " + wording.SettingOnChart(axis.Setting),
+			Kind: doc.ScaledBars, Title: wording.Title(one.axis.Title) + " by " + s.settingName(),
 			Caption: pointsCaption(s.Sweep), File: one.file + " by " + axis.Setting,
 		}
 		for i := range s.Curves {

@@ -34,7 +34,7 @@ func MetricOnChart(metric string) string {
 // settingNames holds the plain names of the settings whose flags are too short for a title.
 var settingNames = map[string]string{
 	"nodes": "cluster size", "size": "command size", "rate": "offered rate", "delay": "network delay",
-	"batch": "batch size", "clients": "number of clients", "groups": "number of groups", "loss": "packet loss",
+	"batch": "batch size", "clients": "number of clients", "groups": "number of groups",
 	"inflight": "commands in flight per client", "heartbeat": "heartbeat interval",
 	"pre-vote": "use of pre-vote", "check-quorum": "use of check-quorum",
 }
