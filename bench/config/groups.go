@@ -32,7 +32,7 @@ func (c *Config) Grouping(processors int) command.Groups {
 		Loops:  min(cmp.Or(c.Loops, processors), c.Groups, maxLoops),
 		Sleep:  c.Sleep,
 
-		FreeLinks: !c.limitsBandwidth() && len(c.Cluster) == 0,
+		FreeLinks: !c.limitsBandwidth() && len(c.Cluster) == 0 && c.Packets == "",
 	}
 }
 
