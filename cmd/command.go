@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/consbench/consbench/bench/cluster/packets"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/config/scenario"
 	"github.com/consbench/consbench/bench/fault"
@@ -69,6 +70,7 @@ type invocation struct {
 	noEffect []string           // the warnings about settings without an effect; printed if the command line is valid
 
 	allProtocols bool // --protocol was "all"
+	repeating    bool // the process that started this one has already printed the warnings so far
 }
 
 // warnOfMisreadings prints a warning for each value in settings that may not mean what the user intended, such as a
@@ -86,7 +88,9 @@ func (in *invocation) warn(warnings ...string) {
 	for _, text := range warnings {
 		if text != "" && !slices.Contains(in.warned, text) {
 			in.warned = append(in.warned, text)
-			say(in.stderr, "warning: "+text)
+			if !in.repeating {
+				say(in.stderr, "warning: "+text)
+			}
 		}
 	}
 }
@@ -118,6 +122,9 @@ func (p program) cobraCommand(k command) *cobra.Command {
 		},
 		RunE: func(c *cobra.Command, args []string) error {
 			in.args, in.stdin = args, c.InOrStdin()
+			in.repeating = packets.Restarted()
+			var needs networkNeeds
+			in.Observe(needs.add)
 			if err := in.readLowerSources(&k); err != nil {
 				return in.withExecAdvice(args, err)
 			}
@@ -140,6 +147,10 @@ func (p program) cobraCommand(k command) *cobra.Command {
 			if err := in.checkTargets(); err != nil {
 				return err
 			}
+			if err := in.usePrivateNetwork(&needs); err != nil {
+				return err
+			}
+			in.repeating = false
 			in.warn(in.noEffect...)
 			if in.IsSet("rate-file") {
 				cfg, _ := in.Resolve()

@@ -72,12 +72,17 @@ type Input struct {
 	misnamed []error      // errors for environment variables that look like misspelled settings
 	varied   []string     // the settings that [Input.Variant] gave to this variant alone
 	defaults func() Config
+	observer func(*Config) // see [Input.Observe]; may be nil
 }
 
 // NewInput returns an Input for the given settings, with no values assigned.
 func NewInput(s Settings) *Input {
 	return &Input{Settings: s, defaults: sync.OnceValue(s.defaults)}
 }
+
+// Observe passes to f each valid result of [Input.Config], for this input and its later copies. f may be called
+// concurrently.
+func (in *Input) Observe(f func(*Config)) { in.observer = f }
 
 // Assign adds an assignment, unless a higher source has already set the same setting or one that
 // replaces it. Callers must add sources from the highest to the lowest.
@@ -162,7 +167,7 @@ func IsVariable(entry string) bool {
 // in the command's variables, but keeps those that name output files so that no run reads such a
 // file.
 func (in *Input) With(flags ...string) *Input {
-	out := &Input{Settings: in.Settings, misnamed: in.misnamed, defaults: in.defaults}
+	out := &Input{Settings: in.Settings, misnamed: in.misnamed, defaults: in.defaults, observer: in.observer}
 	var names []string
 	for i := 0; i < len(flags); i += 2 {
 		out.AssignFlag(flags[i], flags[i+1])

@@ -44,11 +44,16 @@ func (v *congestionControl) Set(s string) error {
 func (v *congestionControl) String() string { return cmp.Or(string(*v), noPackets) }
 func (*congestionControl) Type() string     { return "name" }
 
+// RealPackets reports whether the links of the run act below the TCP of the kernel.
+func (c *Config) RealPackets() bool { return c.Packets != "" && c.Network != NetworkSim }
+
 // validatePackets refuses --packets for replicas that have no TCP connections.
 func (c *Config) validatePackets(v *validation, known []smr.Protocol) {
 	if c.Packets == "" {
 		return
 	}
+	v.refuse(c.RealPackets() && c.Listen != "", "listen",
+		"cannot be combined with --packets, whose replicas are in a private network; remove it")
 	for _, system := range c.Systems(known) {
 		if system.Backend == capability.InProcess && c.Network != NetworkTCP {
 			v.refuse(true, "packets", "%s sends no packets with --network %s; use --network tcp",

@@ -80,7 +80,11 @@ func (in *Input) Config(protocols []smr.Protocol, others ...error) (Config, erro
 		_, err := c.Schedule()
 		r.addFaults(Flatten(err))
 	}
-	return c, in.Locate(append(append(r.errs, in.CheckWritten()), others...)...)
+	err := in.Locate(append(append(r.errs, in.CheckWritten()), others...)...)
+	if err == nil && in.observer != nil {
+		in.observer(&c)
+	}
+	return c, err
 }
 
 // checkLoad rejects conflicting descriptions of the load.

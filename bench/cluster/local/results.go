@@ -77,6 +77,9 @@ func (c *Cluster) Stop() *cluster.Outcome {
 	events := c.Simulated()
 	o.AddFacts = func(run *result.Run) { run.Totals.Events = events }
 	c.Report(o)
+	if network, ok := c.networks[0].(ReportingNetwork); ok {
+		network.Report(o)
+	}
 	if d, ok := c.driver.(*driver.Polling); ok {
 		c.reportPolling(d, o)
 	}
@@ -90,6 +93,12 @@ func (c *Cluster) Stop() *cluster.Outcome {
 		o.ClientWork = append(o.ClientWork, workOf(cpu))
 	}
 	return o
+}
+
+// ReportingNetwork is an optional interface of a network. That of the first worker loop reports for all.
+type ReportingNetwork interface {
+	// Report adds the network's own measurements and warnings to o.
+	Report(o *cluster.Outcome)
 }
 
 // liveDriver is a driver whose event loops run in real time.

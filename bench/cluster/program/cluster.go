@@ -227,7 +227,8 @@ func (c *Cluster) refuse(format string, args ...any) {
 func (c *Cluster) Uses(e Extension) bool { return slices.Contains(c.extensions, e) }
 
 // ownNetwork is the advice for nodes whose messages consbench cannot delay or drop.
-const ownNetwork = `use the extension "proxy" (see docs/node-protocol.md), or remove --topology, --delay, --loss, --bandwidth and the link faults`
+const ownNetwork = `use the extension "proxy" (see docs/node-protocol.md) or --packets cubic, ` +
+	`or remove --topology, --delay, --loss, --bandwidth and the link faults`
 
 // declare takes the extensions from the body of an init_ok, and checks them against the other nodes and the run.
 func (c *Cluster) declare(id smr.NodeID, body []byte) error {
@@ -253,6 +254,8 @@ func (c *Cluster) declare(id smr.NodeID, body []byte) error {
 		c.refuse("--fault: "+lacks+"a restart would lose its log; use a pause, such as 'pause leader at 2s for 1s', or a lasting crash, such as 'crash leader at 2s'", DataDir)
 	case c.Uses(Transport) || c.Uses(Proxy):
 		c.checkTransport()
+	case o.Packets != "" && !o.Simulated:
+		c.refuse("--packets: "+lacks+"it has no TCP connections of its own; remove the flag", Transport)
 	}
 	return nil
 }

@@ -182,7 +182,7 @@ func (n *node) hindered() bool { return n.paused || n.cluster.disks.Impaired(n.i
 func (c *Cluster) bypassed() bool {
 	queued := func(n *node) bool { return len(n.ready.Frames) > 0 }
 	carried := slices.Max(c.totals.Frames[:]) > 0 || slices.ContainsFunc(c.nodes, queued) || c.proxyStats().SentBytes > 0
-	return c.Uses(Transport) || len(c.nodes) > 1 && !carried
+	return c.Uses(Transport) && !c.usesCarrier() || len(c.nodes) > 1 && !carried
 }
 
 // Stats implements [cluster.System]. Its Usage is that of consbench, without the nodes.

@@ -15,7 +15,7 @@ import (
 // transport is the state for nodes that open their own connections, with the extension [Transport] or [Proxy].
 type transport struct {
 	ports   cluster.Reservation // on which the nodes listen
-	proxy   *proxy.Proxy        // nil in simulation, or if noPorts is set
+	proxy   proxy.Carrier       // nil in simulation, or if noPorts is set
 	noPorts error               // why there are no addresses; nodes that use only stdin and stdout can still run
 	callers *proxy.Callers
 
@@ -41,10 +41,14 @@ func (c *Cluster) openTransport() {
 	if c.noPorts != nil {
 		return
 	}
-	c.proxy, c.noPorts = proxy.New(proxy.Options{
-		Listen: c.ports.Addresses, Seed: o.Replica.Core.Seed, Link: o.Link, ConnectTimeout: proxy.ConnectTimeout,
-		Caller: c.callers.Identify, Failed: func(err error) { c.refuse("%w", err) },
-	})
+	failed := func(err error) { c.refuse("%w", err) }
+	c.proxy, c.noPorts = proxy.NewCarrier(&o.Options, c.ports.Addresses, o.Link, c.callers, failed)
+}
+
+// usesCarrier reports whether the nodes' own connections should pass through the proxy or the packet device. The
+// device needs no help from the nodes, so it also serves the extension [Transport].
+func (c *Cluster) usesCarrier() bool {
+	return c.proxy != nil && (c.Uses(Proxy) || c.Uses(Transport) && c.opts.Packets != "")
 }
 
 // closeTransport stops the proxy after a last search for a bypass. The nodes must still be running.
@@ -55,7 +59,7 @@ func (c *Cluster) closeTransport() {
 	}
 	c.searching.Lock()
 	defer c.searching.Unlock()
-	if c.Uses(Proxy) {
+	if c.usesCarrier() {
 		c.findBypass()
 	}
 	c.proxy.Close()
@@ -105,10 +109,11 @@ func (c *Cluster) checkTransport() {
 		c.refuse("the nodes use their own transport, which cannot be simulated; use --network inproc")
 	case c.noPorts != nil:
 		c.refuse("cannot open loopback ports for the nodes: %w", c.noPorts)
-	case o.NeedsNetwork && c.Uses(Transport):
+	case o.NeedsNetwork && !c.usesCarrier():
 		c.refuse("the nodes use their own transport, which consbench cannot delay or cut; " + ownNetwork)
-	case o.NeedsMessages != "":
-		c.refuse("%s: the nodes use TCP connections, whose bytes cannot be lost, duplicated or reordered; use a fault such as delay, slow, cut or isolate instead", o.NeedsMessages)
+	case o.NeedsMessages != "" && o.Packets == "":
+		c.refuse("%s: the nodes use TCP connections, whose bytes cannot be lost, duplicated or reordered; "+
+			"add --packets cubic, or use a fault such as delay, slow, cut or isolate instead", o.NeedsMessages)
 	case o.NeedsCallers && !proxy.SocketsVisible():
 		c.refuse("%w", proxy.ErrSocketsHidden)
 	}
@@ -120,8 +125,9 @@ func (c *Cluster) checkRoute(by smr.NodeID) {
 	switch {
 	case !c.opts.NeedsNetwork || !c.bypassed():
 		c.watchForBypass()
-	case c.Uses(Proxy):
-		c.refuse("the nodes bypass the proxy: %v acknowledged a write before any byte had passed through it; "+dialAdvertised, by)
+	case c.usesCarrier():
+		c.refuse("the nodes bypass the %s: %v acknowledged a write before any byte had passed through it; "+dialAdvertised,
+			c.proxy.Name(), by)
 	default:
 		c.refuse("%v acknowledged a write before any node had sent a message through consbench; if the nodes use their own transport, "+ownNetwork, by)
 	}
@@ -129,7 +135,7 @@ func (c *Cluster) checkRoute(by smr.NodeID) {
 
 // watchForBypass runs findBypass in the background, unless it is already running.
 func (c *Cluster) watchForBypass() {
-	if c.Uses(Proxy) && c.searching.TryLock() {
+	if c.usesCarrier() && c.searching.TryLock() {
 		go func() {
 			defer c.searching.Unlock()
 			c.findBypass()
@@ -143,7 +149,8 @@ func (c *Cluster) findBypass() {
 	if !found {
 		return
 	}
-	text := fmt.Sprintf("the nodes bypass the proxy: %v and %v have a direct connection, which consbench cannot delay, cut or count; %s", a, b, dialAdvertised)
+	text := fmt.Sprintf("the nodes bypass the %s: %v and %v have a direct connection, which consbench cannot delay, cut or count; %s",
+		c.proxy.Name(), a, b, dialAdvertised)
 	c.bypass.Store(&text)
 	if c.opts.NeedsNetwork {
 		c.refuse("%s", text)
@@ -152,7 +159,7 @@ func (c *Cluster) findBypass() {
 
 // proxyStats returns the counters of the proxy, if the nodes use it.
 func (c *Cluster) proxyStats() netsim.Stats {
-	if c.proxy == nil || !c.Uses(Proxy) {
+	if !c.usesCarrier() {
 		return netsim.Stats{}
 	}
 	return c.proxy.Stats()
@@ -167,22 +174,27 @@ func (c *Cluster) addProxyStats(t *cluster.Totals) {
 }
 
 // proxied reports whether all known connections between the nodes have passed through the proxy.
-func (c *Cluster) proxied() bool { return c.Uses(Proxy) && !c.bypassed() && c.bypass.Load() == nil }
+func (c *Cluster) proxied() bool { return c.usesCarrier() && !c.bypassed() && c.bypass.Load() == nil }
 
 // reportTransport adds to o what could not be counted or carried.
 func (c *Cluster) reportTransport(o *cluster.Outcome) {
-	o.Opaque = c.Uses(Proxy) || c.bypassed()
+	o.Opaque = c.usesCarrier() || c.bypassed()
+	if c.usesCarrier() {
+		c.proxy.Report(o)
+	}
 	switch bypass := c.bypass.Load(); {
 	case c.proxied():
-		o.Setup = append(o.Setup, "the proxy counted all bytes between the nodes, including heartbeats, but cannot count messages")
+		o.Setup = append(o.Setup, "the "+c.proxy.Name()+" counted all bytes between the nodes, "+
+			"including heartbeats, but cannot count messages")
 	case bypass != nil:
 		o.Warn(result.WarnOther, *bypass)
-	case c.Uses(Proxy):
-		o.Warn(result.WarnOther, "the nodes bypass the proxy: no byte passed through it; "+dialAdvertised)
+	case c.usesCarrier():
+		o.Warn(result.WarnOther, "the nodes bypass the "+c.proxy.Name()+": no byte passed through it; "+dialAdvertised)
 	case o.Opaque:
 		o.Setup = append(o.Setup, "no messages between nodes were counted, because they do not pass through consbench")
 	}
 	if n := c.callers.Unidentified(); n > 0 {
-		o.Warn(result.WarnOther, fmt.Sprintf("the proxy reset %d of the connections, because it could not tell which node had opened them; %s", n, keepOpen))
+		o.Warn(result.WarnOther, fmt.Sprintf("the %s refused %d of the connections, because it could not tell "+
+			"which node had opened them; %s", c.proxy.Name(), n, keepOpen))
 	}
 }

@@ -3,6 +3,7 @@ package proxy
 import (
 	"errors"
 	"net"
+	"net/netip"
 	"sync/atomic"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -17,6 +18,7 @@ type Callers struct {
 	pids        processIDs
 	linksDiffer bool
 	failed      func(error)
+	diverted    []int // the ports whose direct connections pass through a packet device
 
 	admitted, unidentified atomic.Uint64
 
@@ -37,7 +39,17 @@ func (c *Callers) SetProcess(id smr.NodeID, pid int) { c.pids[id-1].Store(int64(
 // Identify implements [Options.Caller]. An unknown caller could cross a partition, so it is admitted
 // only if all links are alike.
 func (c *Callers) Identify(conn net.Conn) (id smr.NodeID, admit bool) {
-	id = c.caller(conn)
+	return c.identify(endsOf(conn))
+}
+
+// endsOf returns the addresses of the caller and the listener of an accepted connection.
+func endsOf(conn net.Conn) (from, to netip.AddrPort) {
+	return conn.RemoteAddr().(*net.TCPAddr).AddrPort(), conn.LocalAddr().(*net.TCPAddr).AddrPort()
+}
+
+// identify is like [Callers.Identify] for a connection that need not be established yet.
+func (c *Callers) identify(from, to netip.AddrPort) (id smr.NodeID, admit bool) {
+	id = c.caller(from, to)
 	if id != smr.None || !c.linksDiffer {
 		c.admitted.Add(1)
 		return id, true
@@ -53,4 +65,4 @@ func (c *Callers) Identify(conn net.Conn) (id smr.NodeID, admit bool) {
 func (c *Callers) Unidentified() uint64 { return c.unidentified.Load() }
 
 // Bypass returns two nodes that have a direct connection, if there are any. The search takes milliseconds.
-func (c *Callers) Bypass() (a, b smr.NodeID, found bool) { return c.pids.directlyConnected() }
+func (c *Callers) Bypass() (a, b smr.NodeID, found bool) { return c.pids.directlyConnected(c.diverted) }

@@ -1,7 +1,8 @@
 package proxy
 
 import (
-	"net"
+	"net/netip"
+	"slices"
 	"sync/atomic"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -30,14 +31,13 @@ func (p processIDs) owners(tree bool) map[inode]smr.NodeID {
 	return owners
 }
 
-// caller returns the node that has the other end of an accepted connection open, or None.
-func (c *Callers) caller(conn net.Conn) smr.NodeID {
-	theirs, ours := conn.RemoteAddr().(*net.TCPAddr), conn.LocalAddr().(*net.TCPAddr)
-	socket, ok := querySocket(theirs.AddrPort(), ours.AddrPort())
+// caller returns the node that has the calling end of a connection open, or None.
+func (c *Callers) caller(from, to netip.AddrPort) smr.NodeID {
+	socket, ok := querySocket(from, to)
 	if ok {
 		c.queriesWork.Store(true)
 	} else if !c.queriesWork.Load() {
-		socket = c.searchSocket(ports{local: theirs.Port, remote: ours.Port})
+		socket = c.searchSocket(ports{local: int(from.Port()), remote: int(to.Port())})
 	}
 	if closed := socket == "" || socket == "0"; closed {
 		return smr.None
@@ -68,13 +68,14 @@ func socketTable() map[ports]inode {
 	return table
 }
 
-// directlyConnected returns two nodes that have the two ends of one TCP connection, if there are any.
-func (p processIDs) directlyConnected() (a, b smr.NodeID, found bool) {
+// directlyConnected returns two nodes that have the two ends of one TCP connection, if there are any. It ignores
+// the connections to the given ports.
+func (p processIDs) directlyConnected(ignored []int) (a, b smr.NodeID, found bool) {
 	owners := p.owners(true)
 	ends := map[ports]smr.NodeID{}
 	for socket, end := range tcpSockets() {
 		id, ok := owners[socket]
-		if !ok {
+		if !ok || slices.Contains(ignored, end.local) {
 			continue
 		}
 		if peer, ok := ends[ports{local: end.remote, remote: end.local}]; ok && peer != id {

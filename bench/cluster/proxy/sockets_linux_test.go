@@ -31,7 +31,7 @@ func connectToSelf(t testing.TB) (net.Conn, *Callers) {
 func TestCallerIsIdentified(t *testing.T) {
 	conn, c := connectToSelf(t)
 	searched := c.searchSocket(ports{conn.RemoteAddr().(*net.TCPAddr).Port, conn.LocalAddr().(*net.TCPAddr).Port})
-	if caller, owner := c.caller(conn), c.pids.owners(false)[searched]; caller != 2 || owner != 2 {
+	if caller, owner := c.caller(endsOf(conn)), c.pids.owners(false)[searched]; caller != 2 || owner != 2 {
 		t.Errorf("the caller is %v, and %v by the table of sockets; want n2", caller, owner)
 	}
 }
@@ -56,6 +56,6 @@ func TestUnknownCallerNeedsEqualLinks(t *testing.T) {
 func BenchmarkCaller(b *testing.B) {
 	conn, c := connectToSelf(b)
 	for b.Loop() {
-		c.caller(conn)
+		c.caller(endsOf(conn))
 	}
 }

@@ -13,6 +13,8 @@ type Network interface {
 	Repair(from, to smr.NodeID, f cluster.LinkFault)
 	// CheckRoute returns an error if the servers bypass the network. They must have acknowledged a write.
 	CheckRoute() error
+	// Report adds a description of the network and its warnings to o.
+	Report(o *cluster.Outcome)
 }
 
 // impair starts a link fault on the modelled network. The first fault on the links of a member starts its aimed reads.

@@ -366,7 +366,7 @@ func (c *Cluster) Stop() *cluster.Outcome {
 		}
 	}
 	if c.opts.Network != nil {
-		o.Setup = append(o.Setup, "a proxy carries the connections between the servers")
+		c.opts.Network.Report(o)
 	}
 	c.describeKeyValue(o)
 	if err := c.failure.Load(); open > 0 && err != nil {

@@ -25,7 +25,7 @@ func copying(c *config.Config, logs string) (o copyonly.Options, ok bool) {
 		Nodes: c.Nodes, Size: c.Size, Clients: c.Clients, TCP: c.Network == config.NetworkTCP, For: copyFor, Dir: logs,
 	}
 	liveHere := c.Network != config.NetworkSim && len(c.Cluster) == 0
-	perfectLinks := c.Delay == 0 && c.Jitter == 0 && c.Loss == 0 && c.Bandwidth == 0 && c.Topology == ""
+	perfectLinks := c.Delay == 0 && c.Jitter == 0 && c.Loss == 0 && c.Bandwidth == 0 && c.Topology == "" && c.Packets == ""
 	fullSpeed := c.Rate == 0 && c.ThinkMax == 0 && len(c.Faults) == 0 && perfectLinks && c.SyncLatency == 0
 	sameWork := c.Durable() && !c.Operations().HasReads() && c.Groups <= 1 && c.Sizes == ""
 	affordable := c.Duration >= copyLeast && o.Memory() <= copyonly.MaxMemory

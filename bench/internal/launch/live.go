@@ -54,6 +54,9 @@ func Processes(run *Setup) (cluster.System, error) {
 // InProcess starts a live cluster whose replicas all run in this process.
 func InProcess(run *Setup) (cluster.System, error) {
 	c := run.Plan
+	if c.RealPackets() {
+		return run.acrossPackets()
+	}
 	s, err := system(local.NewLive(run.localOptions(), run.network))
 	if err != nil && c.Listen != "" {
 		err = fmt.Errorf("--listen %s: %w", c.Listen, err)

@@ -57,7 +57,7 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 		}
 		o.NeedsRestarts = o.NeedsRestarts || f.Verb.Subject() == fault.OnProcess && (f.For > 0 || f.UntilHealed)
 	}
-	o.NeedsNetwork = o.NeedsCallers || !o.Link.Perfect()
+	o.NeedsNetwork = o.NeedsCallers || !o.Link.Perfect() || c.RealPackets()
 	return system(program.New(o))
 }
 

@@ -35,7 +35,7 @@ func External(run *Setup) (_ cluster.System, err error) {
 	if c.Start != "" {
 		local, err := servers.Start(p.Service.Server, servers.Options{
 			Nodes: c.Nodes, Dir: c.Dir, ElectionMin: o.Replica.Core.ElectionMin, Heartbeat: o.Replica.Core.Heartbeat,
-			PreVote: c.PreVote, Network: run.serverNetwork(), Disks: run.diskControl(), Explore: run.Explore,
+			PreVote: c.PreVote, Network: run.serverNetwork(&o.Options), Disks: run.diskControl(), Explore: run.Explore,
 		})
 		if err != nil {
 			return nil, err
@@ -101,10 +101,10 @@ func External(run *Setup) (_ cluster.System, err error) {
 }
 
 // serverNetwork returns the network between the servers of --start, or nil if they can connect directly.
-func (run *Setup) serverNetwork() *servers.NetworkOptions {
+func (run *Setup) serverNetwork(common *cluster.Options) *servers.NetworkOptions {
 	c := run.Plan
-	o := &servers.NetworkOptions{Seed: c.Seed, Link: c.Link(), Links: c.Links(), LinksDiffer: run.linksDiffer()}
-	if !o.LinksDiffer && o.Link.Perfect() {
+	o := &servers.NetworkOptions{Run: common, Link: c.Link(), Links: c.Links(), LinksDiffer: run.linksDiffer()}
+	if !o.LinksDiffer && o.Link.Perfect() && !c.RealPackets() {
 		return nil
 	}
 	return o

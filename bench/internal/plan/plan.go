@@ -43,6 +43,9 @@ func (c Plan) Processors(has machine.Processors) int {
 	if c.Storage == config.StorageDisk && c.Network != config.NetworkSim && !c.Processes && (has.Quota == 0 || n >= has.Allowed) {
 		n += c.Replicas() * c.GroupLayout().Hosts()
 	}
+	if c.RealPackets() && (has.Quota == 0 || n >= has.Allowed) {
+		n++ // The packet device blocks in system calls too, and must not wait for a busy replica.
+	}
 	return n
 }
 
@@ -191,11 +194,11 @@ func (c Plan) Together() bool {
 	return c.Network == config.NetworkInproc && limitedByProcessor
 }
 
-// Pollers returns the number of goroutines that run all actors over TCP. It is 0 with logs on disk,
-// whose goroutines need processors too, and on systems other than Linux, where polling has not
+// Pollers returns the number of goroutines that run all actors over TCP. It is 0 with logs on disk or a
+// packet device, whose goroutines need processors too, and on systems other than Linux, where polling has not
 // been measured.
 func (c Plan) Pollers() int {
-	if c.Network != config.NetworkTCP || c.Storage != config.StorageMemory || runtime.GOOS != "linux" {
+	if c.Network != config.NetworkTCP || c.Storage != config.StorageMemory || c.RealPackets() || runtime.GOOS != "linux" {
 		return 0
 	}
 	return c.pollersOn(machine.AtOnce())

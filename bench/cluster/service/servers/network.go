@@ -1,7 +1,6 @@
 package servers
 
 import (
-	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -15,16 +14,17 @@ import (
 
 // NetworkOptions describe the links between the servers.
 type NetworkOptions struct {
-	Seed        uint64
+	Run         *cluster.Options
 	Link        netsim.Link
 	Links       func(from, to smr.NodeID) netsim.Link // nil uses Link for all pairs
 	LinksDiffer bool                                  // the proxy must know the caller of each connection
 }
 
-// Network carries the connections between local servers through the proxy. It implements [service.Network].
+// Network carries the connections between local servers through the proxy or the packet device. It implements
+// [service.Network].
 type Network struct {
 	links      cluster.Links
-	proxy      *proxy.Proxy
+	proxy      proxy.Carrier
 	callers    *proxy.Callers
 	advertised []string
 
@@ -39,10 +39,7 @@ func newNetwork(listen []string, o *NetworkOptions) (n *Network, err error) {
 	}
 	n = new(Network)
 	n.callers = proxy.NewCallers(len(listen), o.LinksDiffer, n.fail)
-	n.proxy, err = proxy.New(proxy.Options{
-		Listen: listen, Seed: o.Seed, Link: o.Link, ConnectTimeout: proxy.ConnectTimeout,
-		Caller: n.callers.Identify, Failed: n.fail,
-	})
+	n.proxy, err = proxy.NewCarrier(o.Run, listen, o.Link, n.callers, n.fail)
 	if err != nil {
 		return nil, err
 	}
@@ -72,14 +69,22 @@ func (n *Network) CheckRoute() error {
 	defer n.searching.Unlock()
 	n.findBypass()
 	if len(n.advertised) > 1 && n.proxy.Stats().SentBytes == 0 {
-		n.fail(errors.New("the servers bypass the proxy: they acknowledged a write before any byte had passed through it"))
+		n.fail(fmt.Errorf("the servers bypass the %s: they acknowledged a write before any byte had passed through it",
+			n.proxy.Name()))
 	}
 	return n.err()
 }
 
+// Report implements [service.Network].
+func (n *Network) Report(o *cluster.Outcome) {
+	o.Setup = append(o.Setup, "a "+n.proxy.Name()+" carries the connections between the servers")
+	n.proxy.Report(o)
+}
+
 func (n *Network) findBypass() {
 	if a, b, found := n.callers.Bypass(); found {
-		n.fail(fmt.Errorf("the servers bypass the proxy: %v and %v have a direct connection, which consbench cannot delay or cut", a, b))
+		n.fail(fmt.Errorf("the servers bypass the %s: %v and %v have a direct connection, which consbench cannot delay or cut",
+			n.proxy.Name(), a, b))
 	}
 }
 
