@@ -37,6 +37,8 @@ type Outcome struct {
 	Hosts []Host // the parts of Recorded
 	Loops []Loop // the event loops of a live run, as far as they were observed
 
+	DeviceBusy float64 // the share of the time in which the packet device had work; 0 if there was none
+
 	// Checks are the checks of a backend that cannot inspect the replicas. If there are any, they
 	// replace the checks of States, Digests, Problems and Restarts.
 	Checks     []result.Check
@@ -62,6 +64,9 @@ type Outcome struct {
 	// common figures are complete. It may be nil.
 	AddFacts func(*result.Run)
 }
+
+// MaxDeviceBusy is the [Outcome.DeviceBusy] above which packets mostly wait for each other.
+const MaxDeviceBusy = 0.7
 
 // Host holds the measurements of a node, or of one of its worker loops.
 type Host struct {

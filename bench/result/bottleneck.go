@@ -28,6 +28,7 @@ const (
 	ResourceDisk      Resource = "disk"           // the log devices of a quorum
 	ResourceApply     Resource = "apply"          // the state machine
 	ResourceGenerator Resource = "load_generator" // the CPU of a load generator
+	ResourceDevice    Resource = "packet_device"  // the CPU that carries the packets of a live run with --packets
 	ResourceOutage    Resource = "outage"         // the cluster, or some of its groups, acknowledged no writes
 	ResourceUnknown   Resource = "unknown"        // the evidence is missing
 )
@@ -152,6 +153,8 @@ func (b *Bottleneck) Name() string {
 		return "an outage"
 	case ResourceApply:
 		return "the state machine"
+	case ResourceDevice:
+		return "the packet device of consbench"
 	case ResourceGenerator:
 		return "the load generator's CPU"
 	case ResourceSharedCPUs:

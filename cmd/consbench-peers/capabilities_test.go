@@ -244,10 +244,16 @@ func unusedAddress(t *testing.T) string {
 	return l.Addr().String()
 }
 
+// asProcess returns a command that runs this program in a process of its own.
+func asProcess(args ...string) *exec.Cmd {
+	command := exec.Command(os.Args[0], args...)
+	command.Env = append(os.Environ(), mainEnv+"=1")
+	return command
+}
+
 // startAgent starts consbench node or consbench load, and returns its address.
 func startAgent(t *testing.T, command string) string {
-	agent := exec.Command(os.Args[0], command, "--listen", "127.0.0.1:0", "--http", "none")
-	agent.Env = append(os.Environ(), mainEnv+"=1")
+	agent := asProcess(command, "--listen", "127.0.0.1:0", "--http", "none")
 	stderr, err := agent.StderrPipe()
 	must(t, err)
 	must(t, agent.Start())
@@ -313,6 +319,9 @@ func (w *walk) cell(t *testing.T, r row) {
 	if gap := w.refusal(r, &c); gap != nil {
 		wantRefused(t, args, gap)
 		return
+	}
+	if c.RealPackets() {
+		t.Skip("this needs its own process and nodes that use TCP; see packets_linux_test.go")
 	}
 	if _, err := in.Config(w.known); err != nil {
 		t.Fatalf("%q is refused: %v", args, err)

@@ -32,7 +32,7 @@ type Options struct {
 	// is dropped. It is called concurrently, and may block. If it is nil, nodes must dial from [Device.Source].
 	Caller func(from, to netip.AddrPort) (id smr.NodeID, admit bool)
 
-	// Measured tells the device when the warmup has ended; see [Device.Report]. It may be nil.
+	// Measured is the period that [Device.Report] describes. It may be nil.
 	Measured *measure.Period
 }
 
@@ -180,9 +180,7 @@ func (d *Device) turn() (due smr.Time, open bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	began := d.clock.Now()
-	if period := d.opts.Measured; period != nil && period.From() != smr.Never {
-		d.accuracy.endWarmup(began)
-	}
+	d.accuracy.follow(d.opts.Measured, began)
 	for range maxReceived {
 		if !d.wire.receive(d.take) {
 			d.drained = began

@@ -81,9 +81,9 @@ func (r *routes) create(congestion string) (err error) {
 func unknownCongestion(name string) error {
 	choices := "reno" // Every kernel has it, and older ones hide the list in a namespace.
 	if list, err := os.ReadFile("/proc/sys/net/ipv4/tcp_available_congestion_control"); err == nil {
-		choices = strings.Join(strings.Fields(string(list)), " or ")
+		choices = strings.Join(strings.Fields(string(list)), ", ")
 	}
-	return fmt.Errorf("this kernel has no congestion control %q; use %s, or load its module with modprobe", name, choices)
+	return fmt.Errorf("this kernel has no congestion control %q, only %s; modprobe can load others", name, choices)
 }
 
 // disableOffloads makes the kernel compute the checksums of an interface. That also turns off segmentation offload,

@@ -1,6 +1,7 @@
 package collect
 
 import (
+	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/internal/activity"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
@@ -51,6 +52,9 @@ func (d *diagnosis) tcpWaits() (waits result.TCP, node smr.NodeID) {
 
 // tcp returns the most frequent reason for which TCP held back data. Its utilization covers all reasons.
 func (d *diagnosis) tcp() result.Bottleneck {
+	if busy := d.Outcome.DeviceBusy; busy > cluster.MaxDeviceBusy { // TCP takes the device's queue for congestion.
+		return result.Bottleneck{Resource: result.ResourceDevice, Busy: busy}
+	}
 	if d.run.TCP == nil {
 		return result.Bottleneck{}
 	}

@@ -38,6 +38,7 @@ func (run *Setup) networkOn(device *packets.Device) (netsim.Network, error) {
 	}
 	opts.Link = netsim.Link{} // The device applies the links.
 	opts.Source = device.Source
+	opts.LinkStats = device.SentBy
 	opts.Report = run.Connections.report
 	network, err := tcp.New(opts)
 	if err != nil {

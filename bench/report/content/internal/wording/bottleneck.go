@@ -58,6 +58,7 @@ var resourceNouns = map[result.Resource]string{
 	result.ResourceInterface:  "a network interface",
 	result.ResourceSharedCPUs: "the shared CPU capacity",
 	result.ResourceGenerator:  "the load generator's CPU",
+	result.ResourceDevice:     "the packet device of consbench",
 	result.ResourceLink:       "a link",
 	result.ResourceDisk:       "a disk",
 	result.ResourceApply:      "the state machine",
@@ -183,6 +184,8 @@ func remedy(c *config.Config, b *result.Bottleneck) string {
 		return "lower --apply-latency"
 	case result.ResourceInterface:
 		return "lower --size, or use a faster interface in --cost"
+	case result.ResourceDevice:
+		return "the cluster could do more, so set --bandwidth or remove --packets"
 	case result.ResourceGenerator:
 		if len(c.Cluster) > 0 || c.Processes {
 			return "add load generators with --load"
@@ -286,6 +289,8 @@ func PeriodLimit(p *result.Period) string {
 		name = "CPUs"
 	case result.ResourceGenerator:
 		name = "client CPU"
+	case result.ResourceDevice:
+		name = "packet device"
 	}
 	if p.Limit.Resource.IsTCP() {
 		name = "TCP"

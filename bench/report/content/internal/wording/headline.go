@@ -53,8 +53,13 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 	if r.Network == config.NetworkSim {
 		add(aboutOther, costOf(c))
 	}
+	lost := "message"
+	if c.Packets != "" {
+		lost = "packet"
+		add(aboutOther, "packets with TCP "+c.Packets)
+	}
 	if c.Loss > 0 {
-		add(aboutOther, strconv.FormatFloat(c.Loss*100, 'f', -1, 64)+"% loss")
+		add(aboutOther, strconv.FormatFloat(c.Loss*100, 'f', -1, 64)+"% "+lost+" loss")
 	}
 	if c.Bandwidth > 0 {
 		add(aboutOther, workload.Bandwidth(c.Bandwidth).String()+" links")
