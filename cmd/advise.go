@@ -20,9 +20,13 @@ import (
 const adviseAbout = `Recommend how to deploy a replicated log: which regions to use for the replicas
 and the leader, whether to run three or five replicas, and which timeouts to
 set. The report also estimates failover time and maximum load. It recommends a
-protocol too, unless you name one with --protocol.`
+protocol too, unless you name one with --protocol.
+
+SCENARIO is a scenario or a result of consbench run that describes the regions,
+the disk and the load. Flags override its settings.`
 
 const adviseExamples = `  consbench advise --topology regions.csv --sync-latency 2ms
+  consbench advise cluster.yaml
   consbench advise --topology wan5 --protocol raft         # for Consul
   consbench advise --like etcd --topology regions.csv --sync-latency fio.json
   consbench advise --topology 'rome oslo 45ms; rome bonn 20ms; oslo bonn 30ms'
@@ -40,19 +44,6 @@ Exit status: 0 success, 1 failed, 2 usage error, 3 a run was INCORRECT,
 130 interrupted.
 `
 
-// The settings of run that advise lists in its help, and those that it chooses itself.
-var (
-	advised = []string{
-		"protocol", "topology", "replica-regions", "client-regions", "delay", "jitter", "loss", "bandwidth", "cost", "nodes", "rate", "arrival", "size", "seed",
-		"mix", "read-mode", "read-ratio", "key-distribution", "max-clock-drift", "apply-latency", "keys", "conflicts",
-		"sync-latency", "like", "blocking-sync", "db-sync-interval", "disk-bandwidth", "client-delay",
-	}
-	chosenByAdvise = []string{
-		"leader", "network", "processes", "proposers", "listen", "clients", "phase", "duration", "warmup", "cold-start", "propose", "repeat",
-		"election-timeout", "heartbeat", "fault", "out-of-order", "rate-file",
-	}
-)
-
 // lightRate is the default load.
 const lightRate = "100/s"
 
@@ -61,28 +52,21 @@ func (p program) adviseCommand() command {
 	out := &output{saves: "the advice and its measurements", isModel: true}
 	verbose := new(bool)
 	return command{
-		use: "advise [flags]", short: "recommend replica placement, cluster size and timeouts",
+		use: "advise [SCENARIO ...] [flags]", short: "recommend replica placement, cluster size and timeouts",
 		about: adviseAbout, examples: adviseExamples, ending: adviseEnding,
-		groups: []string{"Cluster", "Network", config.GroupServer, "Workload", config.GroupReads, "Output"},
+		groups: []string{"Cluster", "Network", config.GroupServer, "Workload", config.GroupReads, "Timers", "Output"},
 		settings: slices.Concat(adviseSettings(), config.Settings{diskSetting(disk)}, out.settings(), grouped("Output", config.Settings{
 			verboseSetting(verbose, "add all placements, timeouts and failures, the commands that reproduce them, and the machine"),
 		})),
-		output:           out,
-		allByDefault:     true,
-		ignoresVariables: func(name string) bool { return slices.Contains(chosenByAdvise, name) },
+		output:        out,
+		allByDefault:  true,
+		takesScenario: true,
+		checkArgs:     p.checkScenarios,
+		settingsUse:   config.InAdvise,
 		prepare: func(c *invocation) (action, error) {
 			o := advise.Options{Nodes: []int{3, 5}, Config: c.advisedConfig(disk, "")}
 			var errs flagErrors
-			for _, name := range chosenByAdvise {
-				why := "cannot be set, because advise chooses it; remove the flag"
-				if name == "rate-file" {
-					why = "advise needs a constant load; give the peak of the trace as --rate"
-				}
-				errs.addIf(c.IsSet(name), name, "%s", why)
-			}
 			errs.addIf(c.HasFlag("disk") && c.HasFlag("sync-latency"), "disk", "is another name for --sync-latency; remove one of them")
-			given, _ := c.Resolve()
-			errs.addIf(given.Groups > 1, "groups", "advise places a single group; remove the flag")
 			if err := c.Check(append(errs, out.check(c.Input))...); err != nil {
 				return nil, err
 			}
@@ -158,8 +142,8 @@ func diskSetting(v config.Value) config.Setting {
 
 // adviseSettings returns the settings of consbench run with this command's defaults.
 func adviseSettings() config.Settings {
-	return withoutExec().With(func(s *config.Setting) {
-		s.Hidden = s.Hidden || !slices.Contains(advised, s.Name)
+	return config.RunSettings.With(func(s *config.Setting) {
+		s.Hidden = s.Hidden || s.Group == config.GroupService
 		switch s.Name {
 		case "protocol":
 			s.Help, s.DefaultHelp = "comma-separated protocols that you can run; the advice considers no others", "all that apply"
@@ -220,7 +204,7 @@ func (in *invocation) advise(ctx context.Context, ex *execution, o advise.Option
 				return nil, err
 			}
 		}
-		file, err := elections.All(ctx, settings, elections.Options{Protocols: in.protocols})
+		file, err := runTrials(ctx, settings, elections.Options{Protocols: in.protocols})
 		if err == nil {
 			file.Rerun = electionsAgain(file)
 		}
@@ -233,6 +217,6 @@ func (in *invocation) advise(ctx context.Context, ex *execution, o advise.Option
 	case err != nil:
 		return nil, ex.stoppedBy(err)
 	}
-	file.Rerun = config.Command("advise", in.CommandFlags(), in.RunFlags())
+	file.Rerun = in.commandLine("advise", in.CommandFlags(), in.RunFlags())
 	return &outcome{file: file, document: advicereport.Advice(file, verbose)}, nil
 }

@@ -5,6 +5,7 @@ package cmd
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -45,16 +46,23 @@ type command struct {
 	settings config.Settings // in the order of the help
 	output   *output         // where the result goes; its settings are among the others
 
-	takesScenario    bool                      // the argument is a scenario that supplies settings
-	allByDefault     bool                      // without --protocol or a scenario, the command uses all protocols that apply
-	checkArgs        func(args []string) error // may be nil
-	completeArgs     completion                // nil if the command takes no arguments or a scenario
-	ignoresVariables func(setting string) bool // reports the settings that environment variables cannot set; may be nil
+	takesScenario bool                      // the argument is a scenario that supplies settings
+	allByDefault  bool                      // without --protocol or a scenario, the command uses all protocols that apply
+	checkArgs     func(args []string) error // may be nil
+	completeArgs  completion                // nil if the command takes no arguments or a scenario
+
+	// These decide which settings reach the command; see sources.go. The functions may be nil.
+	settingsUse config.Use                                // selects the exclusions that the settings declare
+	ignores     func(*invocation, config.Assignment) bool // reports the variables and keys that its flags leave unused
+	varies      func(setting string) bool                 // reports the settings to which a flag gives several values
 
 	// Exactly one of prepare and run is set. Both return all errors in the command line at once.
 	prepare func(*invocation) (action, error) // for long-running commands; see [program.execute]
 	run     func(*invocation) error           // for commands that finish at once
 }
+
+// name returns the word that selects the command.
+func (k *command) name() string { return strings.Fields(k.use)[0] }
 
 // completion offers words for a shell to complete.
 type completion = func(c *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective)
@@ -67,6 +75,7 @@ type invocation struct {
 	stdin    io.Reader
 	scenario *scenario.Scenario // nil: none
 	warned   []string           // the warnings about settings that were printed
+	unused   []string           // the variables and keys that the command does not use
 	noEffect []string           // the warnings about settings without an effect; printed if the command line is valid
 
 	allProtocols bool // --protocol was "all"
@@ -105,7 +114,7 @@ func (p program) cobraCommand(k command) *cobra.Command {
 		}
 		return c
 	}
-	settings := slices.Clone(k.settings)
+	settings := k.settings.With(func(s *config.Setting) { s.Hidden = s.Hidden || s.ExcludedFrom(k.settingsUse) != nil })
 	if s := settings.Find("protocol"); s != nil && s.Var == nil {
 		s.Default = defaultProtocol(p.protocols)
 	}
@@ -125,6 +134,7 @@ func (p program) cobraCommand(k command) *cobra.Command {
 			in.repeating = packets.Restarted()
 			var needs networkNeeds
 			in.Observe(needs.add)
+			refused := in.refuseFlags(&k)
 			if err := in.readLowerSources(&k); err != nil {
 				return in.withExecAdvice(args, err)
 			}
@@ -138,10 +148,11 @@ func (p program) cobraCommand(k command) *cobra.Command {
 			in.warnOfResult(in.scenario, in.Input)
 			in.expandAll(&k)
 			if k.run != nil {
+				in.warnOfUnused(k.name())
 				return k.run(in)
 			}
 			do, err := k.prepare(in)
-			if err != nil {
+			if err := errors.Join(refused, err); err != nil {
 				return err
 			}
 			if err := in.checkTargets(); err != nil {
@@ -151,6 +162,7 @@ func (p program) cobraCommand(k command) *cobra.Command {
 				return err
 			}
 			in.repeating = false
+			in.warnOfUnused(k.name())
 			in.warn(in.noEffect...)
 			if in.IsSet("rate-file") {
 				cfg, _ := in.Resolve()
@@ -204,23 +216,6 @@ func (k *command) refuseArgs(c *cobra.Command, args []string) error {
 		return fmt.Errorf("unexpected argument %q%s", args[0], orHelp("", c))
 	}
 	return fmt.Errorf("unexpected argument %q: settings must be given as flags%s", args[0], orHelp("", c))
-}
-
-// readLowerSources adds the settings from the environment and the scenario. Flags, which take
-// precedence, have already been read.
-func (in *invocation) readLowerSources(k *command) (err error) {
-	if k.takesScenario && len(in.args) == 1 {
-		if in.scenario, err = scenario.Load(in.args[0]); err != nil {
-			return err
-		}
-	}
-	if slices.ContainsFunc(in.Settings, func(s config.Setting) bool { return !s.FlagOnly }) {
-		in.AssignVariables(os.Environ(), variableSettings(in.commands()), k.ignoresVariables)
-	}
-	if in.scenario != nil {
-		in.scenario.Assign(in.Input)
-	}
-	return nil
 }
 
 // files returns the parts of the arguments that may be file names, as in old.json or

@@ -18,7 +18,7 @@ func TestElectionsAgain(t *testing.T) {
 	settings := func(args string) ([]elections.Config, []result.Published) {
 		t.Helper()
 		k := &electing{config: elections.Defaults()}
-		c := &invocation{program: program{protocols: []smr.Protocol{{Name: "raft"}, {Name: "multipaxos"}}}, Input: config.NewInput(k.settings())}
+		c := &invocation{program: program{protocols: []smr.Protocol{{Name: "raft"}, {Name: "multipaxos", Flexible: true}}}, Input: config.NewInput(k.settings())}
 		flags := pflag.NewFlagSet("elections", pflag.ContinueOnError)
 		addFlags(flags, c.Input, "")
 		if err := flags.Parse(strings.Fields(args)); err != nil {
@@ -40,6 +40,8 @@ func TestElectionsAgain(t *testing.T) {
 		"-n 7 --down 2 --start fresh --logs distinct --candidate-persist 1ms-2ms --voter-persist 3ms --give-up 5s",
 		"--sync-latency 1ms-5ms",
 		"--sync-latency 2ms",
+		"--like etcd --sync-latency 2ms",
+		"-p multipaxos --q1 4 --q2 2",
 		"--sync-latency 2ms --voter-persist 0s",
 		"--sync-latency 1ms-5ms --voter-persist 0s",
 		"--sync-latency 1ms-5ms --candidate-persist 0s",

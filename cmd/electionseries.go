@@ -34,9 +34,9 @@ func (k *electing) chooseServers(c *invocation) error {
 		return err
 	}
 	var errs flagErrors
-	errs.addIf(c.IsSet("nodes") && k.config.Nodes != run.Nodes, "nodes", "differs from the number of servers in --start; remove this setting")
+	errs.addIf(c.IsSet("nodes") && !slices.Equal(k.sizes, sizesValue{run.Nodes}),
+		"nodes", "differs from the number of servers in --start; remove this setting")
 	k.servers = config.Find(c.protocols, run.Protocols[0])
-	k.place.Start, k.place.System = run.Start, run.System
 	if !c.IsSet("protocol") {
 		k.names = nil
 	}
@@ -60,16 +60,42 @@ func (k *electing) onServers(c *invocation, one elections.Config) elections.Conf
 	one.Network = bench.NetworkTCP
 	one.PreVote = k.servers.Service.PreVote && (one.PreVote || !c.IsSet("pre-vote"))
 	one.CheckQuorum = false
+	one.BlockingSync = one.BlockingSync && c.IsSet("blocking-sync") // --like is for the simulations beside the servers.
+	return asSeries(c, one)
+}
+
+// asSeries gives a setting of real processes its load and its default number of trials.
+func asSeries(c *invocation, one elections.Config) elections.Config {
+	given, _ := c.Resolve()
+	one.Rate = given.Rate
 	if !c.IsSet("trials") {
 		one.Trials = seriesTrials
 	}
 	return one
 }
 
+// checkRate refuses or lists a rate that none of the settings uses.
+func (k *electing) checkRate(c *invocation, settings []elections.Config) (errs flagErrors) {
+	isUsed := slices.ContainsFunc(settings, func(s elections.Config) bool { return s.Rate > 0 })
+	if !c.IsSet("rate") || isUsed || k.mayTurnLive(c) {
+		return nil
+	}
+	errs.addIf(c.HasFlag("rate"), "rate", "applies only to the trials of servers or a live --exec; "+
+		"for other failovers under load, use consbench run leader-crash")
+	c.noteUnused(c.Origin("rate"))
+	c.Unset("rate")
+	return errs
+}
+
+// mayTurnLive reports whether the nodes of --exec will run in real time if they cannot be simulated.
+func (k *electing) mayTurnLive(c *invocation) bool {
+	return k.exec != "" && !k.liveExec && !c.IsSet("network")
+}
+
 // needsRealTime reports whether the trials failed because the nodes of --exec lack simulated time, and the user has
 // left the network open.
 func (k *electing) needsRealTime(ctx context.Context, c *invocation) bool {
-	if k.exec == "" || k.liveExec || c.IsSet("network") {
+	if !k.mayTurnLive(c) {
 		return false
 	}
 	_, err := swarm.Prepare(ctx, smr.Exec(k.exec))

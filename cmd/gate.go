@@ -64,8 +64,10 @@ func (p program) gateCommand() command {
 			}
 			return fmt.Errorf("unexpected argument %q: did you mean --baseline %s?", args[0], config.Quote(args[0]))
 		},
-		settings:         slices.Concat(k.runSettings(), out.settings(), k.settings()),
-		ignoresVariables: func(string) bool { return !k.live() }, // a baseline contains its own settings
+		settings:    slices.Concat(k.runSettings(), out.settings(), k.settings()),
+		settingsUse: config.InGate,
+		// A baseline and the standard suite contain their own settings.
+		ignores: func(in *invocation, _ config.Assignment) bool { return !k.live() && len(in.args) == 0 },
 		prepare: func(c *invocation) (action, error) {
 			k.invocation = c
 			if c.scenario != nil { // as in consbench run, a scenario defaults to simulation

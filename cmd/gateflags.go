@@ -147,10 +147,6 @@ func (k *gating) check(out *output) (bench.Config, error) {
 		errs.addIf((k.live() || k.save != "") && p != nil && !capability.CanSimulate(p), "protocol",
 			"%s cannot be simulated, and the gate needs simulated runs; save a result with each build (run -o) and use consbench compare", name)
 	}
-	errs.addIf(k.IsSet("listen"), "listen", "is not supported by gate, because each run picks free ports")
-	for _, flag := range []string{"cluster", "load"} {
-		errs.addIf(k.IsSet(flag), flag, "is not supported by gate, because remote processes accept requests only from their own build; save a result with each build (run -o) and use consbench compare")
-	}
 	return cfg, k.Locate(append(errs, k.CheckDir(), out.check(k.Input))...)
 }
 

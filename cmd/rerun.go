@@ -6,10 +6,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
-	"time"
 
-	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/elections"
 	"github.com/consbench/consbench/bench/report/export"
@@ -106,6 +105,9 @@ func keepSimultaneous(f *export.Document, rerun []string) []string {
 // keepSweepDefaults adds the settings that have the default of consbench run to the command of a sweep, if the
 // sweep would otherwise choose them. The user set them, or the version that wrote the file did not choose them.
 func keepSweepDefaults(s *result.Sweep, rerun []string) []string {
+	if hasScenario := len(rerun) > 2 && !strings.HasPrefix(rerun[2], "-"); hasScenario {
+		return rerun // Such a command has every flag that the user gave.
+	}
 	cfg, _ := config.Read(s.Config)
 	has := func(names ...string) bool {
 		return slices.ContainsFunc(names, func(name string) bool {
@@ -163,63 +165,83 @@ func gateAgain(g *result.Gate) []string {
 // electionsAgain is the command of trials: its flags are those whose values in the file
 // are not the defaults.
 func electionsAgain(e *result.Elections) []string {
-	want, have := &electing{config: e.Settings[0].Config}, &electing{config: elections.Defaults()}
-	want.place = *want.config.Place()
-	have.place = want.place
-	have.place.Leader = ""
-	flags, defaults := want.settings(), have.settings()
-	have.config.Jitter = want.config.Jitter // the default timers of a topology depend on it
-	have.settle(func(string) bool { return false })
-	have.config.Jitter = 0
-	have.place.Topology, have.place.ReplicaRegions = "", nil
-	have.place.SyncLatency, have.place.SyncDistribution, have.place.SyncFile = 0, nil, ""
-	have.config.SetSyncs(&want.place, true, true)
-	if want.place.SyncDistribution != nil { // Whoever does not use it needs a flag, even for 0s.
-		if want.config.CandidateSyncs == nil {
-			have.config.CandidatePersistMax = -1
+	first := &e.Settings[0].Config
+	usual := usualTrials(e)
+	values := map[string]string{}
+	for _, o := range result.ElectionOptions {
+		distinct := lists.Distinct(e.Settings, func(s result.ElectionSetting) string { return o.Of(&s.Config) })
+		if o.Name != "network" && o.Name != "election-timeout" { // Other differences follow from these two.
+			distinct = distinct[:1]
 		}
-		if want.config.VoterSyncs == nil {
-			have.config.VoterPersist = -1
+		if value := strings.Join(distinct, ","); value != o.Of(&usual) {
+			values[o.Name] = value
 		}
 	}
-	if want.place.Leader == "" { // nobody is to lead at first
-		have.place.Leader = ""
+	protocols := lists.Distinct(e.Settings, func(s result.ElectionSetting) string { return s.Config.Protocol })
+	if list := strings.Join(protocols, ","); list != usual.Protocol {
+		values["protocol"] = list
 	}
-	want.names, want.networks, want.timeouts = nil, nil, nil
-	virtual, live := 0, 0 // trials
-	for i := range e.Settings {
-		s := &e.Settings[i]
-		want.names = append(want.names, s.Config.Protocol)
-		network := s.Config.Network
-		if network == elections.NetworkSim {
-			network, virtual = bench.NetworkSim, max(virtual, s.Config.Trials) // of Figure 16 one range has fewer
-		} else {
-			live = s.Config.Trials
-		}
-		want.networks = append(want.networks, network)
-		want.timeouts = append(want.timeouts, [2]time.Duration{s.Config.ElectionMin, s.Config.ElectionMax})
-		want.figure16 = want.figure16 || s.Published != nil
-		want.raw = want.raw || s.Samples != nil
+	if first.EntrySyncs != nil {
+		values["sync-latency"] = config.RunSettings.Find("sync-latency").Value(first.Place()).String()
 	}
-	want.names, want.networks, want.timeouts = lists.Unique(want.names), lists.Unique(want.networks), lists.Unique(want.timeouts)
-	if want.config.Topology == "" || !slices.Equal(want.timeouts, have.timeouts) {
-		have.config.Heartbeat = want.config.ElectionMin / 2
+	k := &electing{figure16: e.Settings[0].Published != nil}
+	if k.figure16 {
+		values["figure16"] = "true"
 	}
-	want.config.Trials = max(virtual, live)
-	switch {
-	case want.figure16:
-		have.config.Trials = figureTrials
-	case virtual == 0:
-		have.config.Trials = liveTrials
-	case virtual == live: // --trials has said so
-		have.config.Trials = 0
-	}
-	var given []config.Flag
-	for i := range flags {
-		f := &flags[i]
-		if value := f.Value(nil).String(); f.Group != "Output" && value != defaults[i].Value(nil).String() && (!want.figure16 || slices.Contains(figureFlags, f.Name)) {
-			given = append(given, config.Flag{Setting: f, Value: value})
+	values["trials"] = chosenTrials(e)
+	var flags []config.Flag
+	for _, s := range lists.Pointers(k.settings()) {
+		if value := values[s.Name]; value != "" && !k.setByFigure(s) {
+			flags = append(flags, config.Flag{Setting: s, Value: value})
 		}
 	}
-	return config.Command("elections", given)
+	return config.Command("elections", flags)
+}
+
+// usualTrials returns the default that each option of the first setting has, given the other options.
+func usualTrials(e *result.Elections) elections.Config {
+	first, usual := &e.Settings[0].Config, elections.Defaults()
+	usual.SetSyncs(first.Place(), true, true)
+	usual.Heartbeat = first.ElectionMin / 2
+	if first.Topology == "" {
+		return usual
+	}
+	derived := func(name string) *config.Config {
+		run := first.Place()
+		config.RunSettings.Find(name).Derive(run, func(string) bool { return false })
+		return run
+	}
+	timers := derived("election-timeout")
+	usual.ElectionMin, usual.ElectionMax = timers.ElectionMin, timers.ElectionMax
+	usual.Nodes, usual.DelayMin, usual.DelayMax = derived("nodes").Nodes, 0, 0
+	if first.Leader != "" {
+		usual.Leader = derived("leader").Leader
+	}
+	hasOtherTimeout := func(s result.ElectionSetting) bool {
+		return s.Config.ElectionMin != usual.ElectionMin || s.Config.ElectionMax != usual.ElectionMax
+	}
+	if !slices.ContainsFunc(e.Settings, hasOtherTimeout) {
+		usual.Heartbeat = derived("heartbeat").Heartbeat
+	}
+	return usual
+}
+
+// chosenTrials returns the value of --trials, or "" if all settings have their default.
+func chosenTrials(e *result.Elections) string {
+	most, isUsual := 0, true
+	for _, s := range lists.Pointers(e.Settings) {
+		usual := elections.Defaults().Trials
+		if s.Config.Live() {
+			usual = liveTrials
+		}
+		most = max(most, s.Config.Trials)
+		isUsual = isUsual && s.Config.Trials == usual
+	}
+	if e.Settings[0].Published != nil { // One range of Figure 16 has fewer trials.
+		isUsual = most == figureTrials
+	}
+	if isUsual {
+		return ""
+	}
+	return strconv.Itoa(most)
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/config/scenario"
 	"github.com/consbench/consbench/bench/experiment/sweep"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/content/sweepreport"
@@ -48,9 +49,12 @@ load at which latency starts to rise (the knee) and the load at which the
 cluster is overloaded. A plot follows. --verbose adds a table for each curve.
 
 With --find-max, the sweep instead searches for the highest value of one setting
-at which the run meets an objective, such as a latency limit.`
+at which the run meets an objective, such as a latency limit.
+
+SCENARIO is a scenario or a result of consbench run with the other settings.`
 
 const sweepExamples = `  consbench sweep -p raft,multipaxos --over clients=1..1024:log11
+  consbench sweep cluster.yaml --over nodes=3,5,7
   consbench sweep --network inproc --over rate=10k..1M:log8
   consbench sweep --cost epyc --over rate=10k..1M:log8
   consbench sweep --network tcp --over clients=1,4,16 --over size=64B,16KiB
@@ -88,19 +92,24 @@ left the cluster UNHEALTHY.
 func (p program) sweepCommand() command {
 	k, out := &sweeping{jobs: runtime.GOMAXPROCS(0)}, &output{saves: "the sweep and all samples", hasPlots: true, hasCharts: true}
 	return command{
-		use: "sweep --over SETTING=VALUES [flags]", short: "vary a setting and plot throughput and latency",
+		use: "sweep [SCENARIO ...] --over SETTING=VALUES [flags]", short: "vary a setting and plot throughput and latency",
 		about: sweepAbout, examples: sweepExamples, ending: sweepEnding,
 		intro:  func(int) string { return sweepGrammar },
 		groups: slices.Concat([]string{"Sweep"}, config.Groups, []string{"Output"}),
 		output: out,
 		checkArgs: func(args []string) error {
-			if len(args) > 0 && strings.Contains(args[0], "=") {
-				return fmt.Errorf("unexpected argument %q: did you mean --over %s?", args[0], config.Quote(args[0]))
+			for _, arg := range args {
+				if strings.Contains(arg, "=") && !scenario.Is(arg) {
+					return fmt.Errorf("unexpected argument %q: did you mean --over %s?", arg, config.Quote(arg))
+				}
 			}
-			return nil
+			return p.checkScenarios(args)
 		},
-		settings:         slices.Concat(k.runSettings(), out.settings(), k.settings()),
-		ignoresVariables: k.decides,
+		settings:      slices.Concat(k.runSettings(), out.settings(), k.settings()),
+		takesScenario: true,
+		settingsUse:   config.InSweep,
+		varies:        k.varies,
+		ignores:       k.replaces,
 		prepare: func(c *invocation) (action, error) {
 			k.invocation = c
 			o, err := k.options(out)
@@ -113,8 +122,6 @@ func (p program) sweepCommand() command {
 func (k *sweeping) runSettings() config.Settings {
 	return config.RunSettings.With(func(s *config.Setting) {
 		switch s.Name {
-		case "listen": // runs would share the ports
-			s.Hidden = true
 		case "duration":
 			s.DefaultLive(liveDuration, hasFaults)
 		case "warmup":
@@ -183,7 +190,10 @@ func (k *sweeping) run(ctx context.Context, ex *execution, o sweep.Options) (*ou
 	if o.Base.Saturate { // A search chooses the duration and the warm-up unless a flag sets them, even to their defaults.
 		flags = k.With("seed", fmt.Sprint(o.Base.Seed)).RunFlags()
 	}
-	file.Rerun = keepSweepDefaults(file, config.Command("sweep", k.CommandFlags(), flags))
+	if k.scenario != nil {
+		flags = k.RunFlags()
+	}
+	file.Rerun = keepSweepDefaults(file, k.commandLine("sweep", k.CommandFlags(), flags))
 	file.Rerun = ex.loops.appendFlag(file.Rerun)
 	file.Notes = append(file.Notes, ex.loops.notes()...)
 	if out.document, err = sweepreport.Sweep(file, o.Metrics, k.verbose, file.Rerun); err != nil {

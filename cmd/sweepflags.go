@@ -19,35 +19,15 @@ import (
 	"github.com/consbench/consbench/bench/workload"
 )
 
-// unswept lists the settings that cannot be swept, with the reason or an alternative.
-var unswept = map[string]string{
-	"protocol":  "list protocols with --protocol to get one curve for each",
-	"exec":      "use consbench compare exec=./one exec=./other",
-	"maelstrom": "use --maelstrom to set it at every point",
-	"repeat":    "use --repeat to set the number of runs per point",
-	"seed":      "use --repeat to run each point with several seeds",
-	"fault":     "use --fault to inject the same faults at every point",
-	"listen":    "each run picks free ports",
-	"dir":       "it does not affect the measurements", "keep": "it does not affect the measurements",
-	"propose":         "use --propose to propose the same values at every point",
-	"phase":           "its values contain commas and spaces",
-	"rate-file":       "use --rate-file to replay the same load at every point",
-	"client-regions":  "its values contain commas",
-	"replica-regions": "its values contain commas",
-	"network":         "simulated and live runs cannot share a curve; run one sweep per network",
-	"processes":       "run one sweep per value, or use consbench compare",
-}
-
 // kindOf returns the type of a setting's values, or an error if it cannot be swept.
 func kindOf(setting string) (sweep.Kind, error) {
 	o := config.RunSettings.Find(setting)
-	why := unswept[setting]
 	switch {
 	case o == nil:
-		names := slices.DeleteFunc(config.RunSettings.Names(), func(name string) bool { return unswept[name] != "" })
+		names := config.RunSettings.UsableIn(config.InAxis).Names()
 		return 0, fmt.Errorf("%q is not a setting%s", setting, cmp.Or(suggest.Hint(setting, names), ": use the name of a flag of run, such as rate or clients"))
-	case why != "":
-		return 0, fmt.Errorf("%s cannot be swept: %s", setting, why)
+	case o.ExcludedFrom(config.InAxis) != nil:
+		return 0, fmt.Errorf("%s cannot be swept: %s", setting, o.ExcludedFrom(config.InAxis).Reason)
 	}
 	return map[string]sweep.Kind{
 		"number": sweep.Whole, "rate": sweep.Rate, "size": sweep.Size, "duration": sweep.Duration, "probability": sweep.Share, "percent": sweep.Share,
@@ -81,7 +61,6 @@ func (k *sweeping) options(out *output) (o sweep.Options, err error) {
 	wrong(k.jobs < 1 || k.jobs > 1024, "jobs", "%d is out of range: use 1 to 1024", k.jobs)
 	wrong(k.IsSet("precision") && len(k.objective) == 0, "precision", "applies only to --find-max")
 	wrong(k.IsSet("precision") && !(k.precision >= 0.001 && k.precision <= 1), "precision", "%g%% is out of range: use 0.1%% to 100%%", 100*k.precision)
-	wrong(k.IsSet("listen"), "listen", "is not supported by sweep, because each run picks free ports")
 	for _, name := range k.metrics {
 		m, err := measure.Find(name)
 		wrong(err != nil, "metrics", "%v", err)
@@ -131,7 +110,7 @@ func (k *sweeping) options(out *output) (o sweep.Options, err error) {
 	o.Curves = k.curves(o.Over)
 	o.Base, _ = k.Resolve() // it may now have an open loop
 	o.ChooseSeeds = !k.IsSet("repeat")
-	o.ChooseWarmup = !k.IsSet("warmup") && !k.decides("warmup")
+	o.ChooseWarmup = !k.IsSet("warmup") && !k.varies("warmup")
 	o.ChooseDuration = !slices.ContainsFunc(scheduleSettings, func(name string) bool {
 		return k.IsSet(name) || slices.ContainsFunc(o.Over, func(a sweep.Axis) bool { return a.Setting == name })
 	}) &&
@@ -139,16 +118,25 @@ func (k *sweeping) options(out *output) (o sweep.Options, err error) {
 	return o, k.Check(k.refused(o)...)
 }
 
-// decides reports whether --over controls a setting. Its environment variable is then ignored.
-func (k *sweeping) decides(name string) bool {
-	over := k.over
-	if len(over) == 0 && len(k.objective) > 0 {
-		over = []string{"rate"}
+// swept returns the names of the settings that the sweep varies. They may be invalid.
+func (k *sweeping) swept() []string {
+	if len(k.over) == 0 && len(k.objective) > 0 {
+		return []string{"rate"}
 	}
-	return slices.ContainsFunc(over, func(text string) bool {
-		swept, _, _ := strings.Cut(text, "=")
-		s := config.RunSettings.Find(swept)
-		return swept == name || s != nil && slices.Contains(s.Replaces, name)
+	return lists.Map(k.over, func(text string) string {
+		name, _, _ := config.CutSetting(text)
+		return name
+	})
+}
+
+// varies implements [command.varies].
+func (k *sweeping) varies(name string) bool { return slices.Contains(k.swept(), name) }
+
+// replaces reports whether a swept setting takes the place of an assignment, as a delay does that of a topology.
+func (k *sweeping) replaces(_ *invocation, a config.Assignment) bool {
+	return slices.ContainsFunc(k.swept(), func(name string) bool {
+		s := config.RunSettings.Find(name)
+		return s != nil && s.Overrides(a.Name)
 	})
 }
 

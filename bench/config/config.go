@@ -3,6 +3,7 @@
 //
 //	run_settings.go   lists every setting with its flag, scenario key, help text, default and field
 //	input.go          collects the values that the user gave, each with its origin
+//	uses.go           lets a setting declare the commands that cannot use it
 //	resolve.go        turns those values and the defaults into a [Config] or a list of errors
 //	validate.go       checks a configuration, wherever it came from
 //	needs.go          checks what its settings and faults need against the table in package capability

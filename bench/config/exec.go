@@ -15,16 +15,18 @@ var execSetting = Setting{
 	Name: "exec", Group: "Cluster", FlagOnly: true,
 	Help: "shell command that starts one node of your own implementation, in any language (see docs/exec.md). It runs as the protocol 'exec', in addition to any in --protocol. The defaults are then --network inproc --keys 100 --size 8B",
 	Kind: "command", Example: "./my-node", DefaultHelp: "-",
-	Field: func(c *Config) any { return &c.Exec },
-	Needs: needsNothing,
+	Field:  func(c *Config) any { return &c.Exec },
+	Needs:  needsNothing,
+	Except: except(onlySimulated, unswept("use consbench compare exec=./one exec=./other")),
 }
 
 // maelstromSetting selects the variant of that protocol for nodes that rely on the details of Maelstrom.
 var maelstromSetting = Setting{
 	Name: "maelstrom", Group: "Cluster", FlagOnly: true, Example: "true",
-	Help:  "with --exec, use Maelstrom's exact message format: nodes are named from n0, each message has an id, and init offers no extensions",
-	Field: func(c *Config) any { return &c.Maelstrom },
-	Needs: needsNothing,
+	Help:   "with --exec, use Maelstrom's exact message format: nodes are named from n0, each message has an id, and init offers no extensions",
+	Field:  func(c *Config) any { return &c.Maelstrom },
+	Needs:  needsNothing,
+	Except: except(simpleTrials, onlySimulated, unswept("use --maelstrom to set it at every point")),
 }
 
 // ErrNoProgram reports that the protocol "exec" was requested without a command to start.

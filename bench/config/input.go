@@ -72,7 +72,8 @@ type Input struct {
 	misnamed []error      // errors for environment variables that look like misspelled settings
 	varied   []string     // the settings that [Input.Variant] gave to this variant alone
 	defaults func() Config
-	observer func(*Config) // see [Input.Observe]; may be nil
+	observer func(*Config)         // see [Input.Observe]; may be nil
+	skip     func(Assignment) bool // see [Input.AssignExcept]; may be nil
 }
 
 // NewInput returns an Input for the given settings, with no values assigned.
@@ -88,10 +89,12 @@ func (in *Input) Observe(f func(*Config)) { in.observer = f }
 // replaces it. Callers must add sources from the highest to the lowest.
 func (in *Input) Assign(a Assignment) {
 	for _, have := range in.assigned {
-		answered := have.Name == a.Name || slices.Contains(in.Settings.Find(have.Name).Replaces, a.Name)
-		if answered && have.Origin.Source > a.Origin.Source {
+		if have.Origin.Source > a.Origin.Source && in.Settings.Find(have.Name).Overrides(a.Name) {
 			return
 		}
+	}
+	if in.skip != nil && in.skip(a) {
+		return
 	}
 	s := in.Settings.Find(a.Name)
 	a.Value = s.spelling(a.Value)

@@ -32,8 +32,9 @@ var readSettings = Settings{
 		Name: "mix", Group: GroupReads, Key: "workload.mix",
 		Help: "run a YCSB workload on a key-value store: ycsb-a (50% reads), ycsb-b (95%), ycsb-c (100%), ycsb-d (95%, of recent inserts) or ycsb-f (read-modify-write)",
 		Kind: "name", Example: "ycsb-b", DefaultHelp: "-", Choices: workload.MixNames(),
-		Field: func(c *Config) any { return (*mixValue)(&c.Mix) },
-		Needs: needsNothing,
+		Field:  func(c *Config) any { return (*mixValue)(&c.Mix) },
+		Needs:  needsNothing,
+		Except: except(idleTrials),
 	},
 	{
 		Name: "read-mode", Group: GroupReads, Key: "cluster.read-mode",
@@ -44,6 +45,7 @@ var readSettings = Settings{
 			return Need{Capability: capability.Reads(mode), Value: string(mode)}
 		}),
 		Derive: defaultReadMode,
+		Except: except(idleTrials),
 	},
 	{
 		Name: "read-ratio", Group: GroupReads, Key: "workload.read-ratio",
@@ -52,13 +54,15 @@ var readSettings = Settings{
 		Field:  func(c *Config) any { return (*percent)(&c.ReadRatio) },
 		Needs:  needsNothing,
 		Derive: defaultReadRatio,
+		Except: except(idleTrials),
 	},
 	{
 		Name: "conflicts", Group: GroupReads, Key: "workload.conflicts",
 		Help: "send this share of the commands to one hot key, and give each client its own keys for the others. With --mix, it replaces the key distribution",
 		Kind: "percent", Example: "2%", DefaultHelp: "-",
-		Field: func(c *Config) any { return optionalPercent{&c.Conflicts} },
-		Needs: needsNothing,
+		Field:  func(c *Config) any { return optionalPercent{&c.Conflicts} },
+		Needs:  needsNothing,
+		Except: except(idleTrials),
 	},
 	{
 		Name: "key-distribution", Group: GroupReads, Key: "workload.key-distribution",
@@ -67,6 +71,7 @@ var readSettings = Settings{
 		Field:  func(c *Config) any { return (*string)(&c.KeyDistribution) },
 		Needs:  needsNothing,
 		Derive: defaultKeyDistribution,
+		Except: except(idleTrials),
 	},
 	{
 		Name: "max-clock-drift", Group: GroupReads, Key: "cluster.max-clock-drift",
@@ -76,13 +81,15 @@ var readSettings = Settings{
 		Needs:   needsNothing,
 		Derive:  defaultMaxClockDrift,
 		Applies: func(c *Config) bool { return c.ReadMode == smr.ReadLease },
+		Except:  except(idleTrials),
 	},
 	{
 		Name: "apply-latency", Group: GroupReads, Key: "cluster.apply-latency",
 		Help:    "time that the state machine takes to apply each write",
 		Example: "100us", Default: "0s",
-		Field: func(c *Config) any { return &c.ApplyLatency },
-		Needs: needs(capability.ApplyLatency),
+		Field:  func(c *Config) any { return &c.ApplyLatency },
+		Needs:  needs(capability.ApplyLatency),
+		Except: except(simpleTrials),
 	},
 }
 

@@ -75,6 +75,9 @@ func (in *Input) CommandFlags() []Flag {
 	return in.flags(func(s *Setting) bool { return s.Var != nil && !s.Aside })
 }
 
+// Flags returns those of [Input.RunFlags] and [Input.CommandFlags] in the order of the settings.
+func (in *Input) Flags() []Flag { return in.flags(func(s *Setting) bool { return !s.Aside }) }
+
 func (in *Input) flags(wanted func(*Setting) bool) (flags []Flag) {
 	c, _ := in.Resolve()
 	for i := range in.Settings {

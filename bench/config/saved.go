@@ -12,10 +12,6 @@ type restorer interface {
 	restore(saved *Config) error
 }
 
-// harmless lists the settings that a result may supply although a scenario file cannot. Any other setting without a
-// scenario key may name a program, an address or a directory, so only the user can give it.
-var harmless = []string{"fsync", "gogc", "processes", "check", "verify-all"}
-
 // accompanies maps the settings that a result supplies only if the user gives one of the listed ones.
 var accompanies = map[string][]string{
 	"maelstrom":      {"exec"},
@@ -24,9 +20,10 @@ var accompanies = map[string][]string{
 	"probe-interval": {"start", "endpoints"},
 }
 
-// takesFromResult reports whether a saved result may supply a setting.
+// takesFromResult reports whether a saved result may supply a setting. One without a scenario key may name a program,
+// an address or a directory, so only the user can give it.
 func (in *Input) takesFromResult(s *Setting) bool {
-	return s.Key != "" || slices.Contains(harmless, s.Name) || slices.ContainsFunc(accompanies[s.Name], in.IsSet)
+	return s.Key != "" || slices.ContainsFunc(accompanies[s.Name], in.IsSet)
 }
 
 // SavedFlags returns the flags that in can take from the configuration of a result. Defaults are left out, so that

@@ -50,20 +50,23 @@ var serverSettings = Settings{
 		Needs:  needsModel(func(c *Config) bool { return c.DatabaseSync != 0 }),
 		Derive: defaultDatabaseSync,
 		Unused: withInstantSyncs,
+		Except: except(idleTrials),
 	},
 	{
 		Name: "disk-bandwidth", Group: GroupServer, Key: "storage.bandwidth",
 		Help:    "write bandwidth of each replica's disk, such as 125MB/s; it selects --storage disk",
 		Example: "125MB/s", Default: "0", DefaultHelp: "unlimited",
-		Field: func(c *Config) any { return byteRate{(*workload.Bandwidth)(&c.DiskBandwidth)} },
-		Needs: needs(capability.ServerModels),
+		Field:  func(c *Config) any { return byteRate{(*workload.Bandwidth)(&c.DiskBandwidth)} },
+		Needs:  needs(capability.ServerModels),
+		Except: except(idleTrials),
 	},
 	{
 		Name: "client-delay", Group: GroupServer, Key: "network.client-delay",
 		Help:    "one-way delay between a client and a replica in its own region, or any replica without --topology",
 		Example: "150us", DefaultHelp: "none, or the topology's delay within the region",
-		Field: func(c *Config) any { return optionalDuration{&c.ClientDelay} },
-		Needs: needs(capability.ServerModels),
+		Field:  func(c *Config) any { return optionalDuration{&c.ClientDelay} },
+		Needs:  needs(capability.ServerModels),
+		Except: except(idleTrials),
 	},
 }
 
@@ -159,8 +162,16 @@ func (c *Config) ExtraWait() time.Duration {
 // leastDiskBandwidth keeps the time for the largest write far from an overflow, in bytes per second.
 const leastDiskBandwidth = 1000
 
+// CheckLike returns an error if Like names a server that has no model.
+func (c *Config) CheckLike() error {
+	if c.Like == "" || c.Like == LikeEtcd {
+		return nil
+	}
+	return wrong("like", "%q is not %s, the only server that has a model", c.Like, LikeEtcd)
+}
+
 func (c *Config) validateServer(v *validation) {
-	v.refuse(c.Like != "" && c.Like != LikeEtcd, "like", "%q is not %s, the only server that has a model", c.Like, LikeEtcd)
+	*v = append(*v, Flatten(c.CheckLike())...)
 	v.refuse(c.DatabaseSync != 0 && (c.DatabaseSync < time.Millisecond || c.DatabaseSync > time.Hour),
 		"db-sync-interval", "%v is out of range: use 1ms to 1h, or 0s for no database", workload.FormatDuration(c.DatabaseSync))
 	v.refuse(c.DatabaseSync > 0 && c.OutOfOrder, "out-of-order",

@@ -76,8 +76,9 @@ var serviceSettings = Settings{
 	{
 		Name: "start", Help: "start this many local servers for the run, using the program found on PATH",
 		Kind: "name:number", Example: "etcd:3", FlagOnly: true, // consbench elections has the variable
-		Field: func(c *Config) any { return startValue{c} },
-		Needs: needsNothing,
+		Field:  func(c *Config) any { return startValue{c} },
+		Needs:  needsNothing,
+		Except: except(onlySimulated),
 	},
 	{
 		Name: "system", Help: "benchmark an external cluster of this system, in addition to any protocols in --protocol",
@@ -89,36 +90,42 @@ var serviceSettings = Settings{
 				c.System, _, _ = strings.Cut(c.Start, ":")
 			}
 		},
+		Except: except(simpleTrials, onlySimulated),
 	},
 	{
 		Name: "endpoints", Help: "addresses of all servers in the cluster, in the format of the system's own tools",
 		Kind: "list", Example: "10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379",
-		Field: func(c *Config) any { return &c.Endpoints },
-		Needs: needsNothing,
+		Field:  func(c *Config) any { return &c.Endpoints },
+		Needs:  needsNothing,
+		Except: except(simpleTrials, onlySimulated),
 	},
 	{
 		Name: "read", Help: "send reads with this consistency instead of writes, such as linearizable or serializable for etcd; see also --read-mode",
 		Kind: "consistency", Example: "serializable",
-		Field: func(c *Config) any { return &c.Read },
-		Needs: needs(capability.NamedReads),
+		Field:  func(c *Config) any { return &c.Read },
+		Needs:  needs(capability.NamedReads),
+		Except: except(idleTrials, onlySimulated),
 	},
 	{
 		Name: "key-prefix", Help: "write all keys below this prefix (default " + defaultKeyPrefix + "); each run adds a random component and deletes only its own keys",
 		Kind: "prefix", Example: "team/bench/",
-		Field: func(c *Config) any { return &c.Service.KeyPrefix },
-		Needs: needs(capability.DriverOptions),
+		Field:  func(c *Config) any { return &c.Service.KeyPrefix },
+		Needs:  needs(capability.DriverOptions),
+		Except: except(simpleTrials, onlySimulated),
 	},
 	{
 		Name: "probe-interval", Help: "shortest time between the small requests that detect outages when the load does not (default 10ms with faults; otherwise at most one per second or 1% of the load)",
 		Kind: "duration", Example: "50ms",
-		Field: func(c *Config) any { return &c.ProbeInterval },
-		Needs: needs(capability.DriverOptions),
+		Field:  func(c *Config) any { return &c.ProbeInterval },
+		Needs:  needs(capability.DriverOptions),
+		Except: except(simpleTrials, onlySimulated),
 	},
 	{
 		Name: "storage-limit", Help: "how much each server can hold; the load stops at 80% of it; replaces the limit that is assumed for a cluster that reports none",
 		Example: "4GiB",
 		Field:   func(c *Config) any { return (*workload.Size)(&c.Service.StorageLimit) },
 		Needs:   needs(capability.DriverOptions),
+		Except:  except(simpleTrials, onlySimulated),
 	},
 	hook("kill", "crash", "kills a server; {node} is the server's name and {host} is the host of its endpoint", "docker kill {node}", func(c *Config) *string { return &c.Service.Kill }),
 	hook("restart", "crash", "restarts a killed server", "docker start {node}", func(c *Config) *string { return &c.Service.Restart }),
@@ -129,38 +136,44 @@ var serviceSettings = Settings{
 	{
 		Name: "cacert", Help: "PEM file with the CA certificate that signed the server certificates",
 		Kind: "file", Example: "ca.crt",
-		Field: func(c *Config) any { return &c.Service.CACert },
-		Needs: needs(capability.Authentication),
+		Field:  func(c *Config) any { return &c.Service.CACert },
+		Needs:  needs(capability.Authentication),
+		Except: except(simpleTrials),
 	},
 	{
 		Name: "cert", Help: "PEM file with the client certificate",
 		Kind: "file", Example: "client.crt",
-		Field: func(c *Config) any { return &c.Service.Cert },
-		Needs: needs(capability.Authentication),
+		Field:  func(c *Config) any { return &c.Service.Cert },
+		Needs:  needs(capability.Authentication),
+		Except: except(simpleTrials),
 	},
 	{
 		Name: "key", Help: "PEM file with the private key of the client certificate",
 		Kind: "file", Example: "client.key",
-		Field: func(c *Config) any { return &c.Service.Key },
-		Needs: needs(capability.Authentication),
+		Field:  func(c *Config) any { return &c.Service.Key },
+		Needs:  needs(capability.Authentication),
+		Except: except(simpleTrials),
 	},
 	{
 		Name: "insecure-skip-tls-verify", Help: "do not verify the server certificates",
 		Example: "true",
 		Field:   func(c *Config) any { return &c.Service.SkipVerify },
 		Needs:   needs(capability.Authentication),
+		Except:  except(simpleTrials),
 	},
 	{
 		Name: "user", Help: "user name and password for authentication; set CONSBENCH_USER instead to keep the password out of the process list",
 		Kind: "name:password", Example: "bench:secret", Aside: true,
-		Field: func(c *Config) any { return &c.Service.User },
-		Needs: needs(capability.Authentication),
+		Field:  func(c *Config) any { return &c.Service.User },
+		Needs:  needs(capability.Authentication),
+		Except: except(simpleTrials),
 	},
 	{
 		Name: "credentials", Help: "NATS credentials file, which holds a user JWT and its seed",
 		Kind: "file", Example: "bench.creds",
-		Field: func(c *Config) any { return &c.Service.Credentials },
-		Needs: needs(capability.DriverOptions),
+		Field:  func(c *Config) any { return &c.Service.Credentials },
+		Needs:  needs(capability.DriverOptions),
+		Except: except(simpleTrials, onlySimulated),
 	},
 }.With(func(s *Setting) { s.Group, s.DefaultHelp = GroupService, "-" })
 
@@ -169,8 +182,9 @@ func hook(name, verb, does, example string, field func(*Config) *string) Setting
 	return Setting{
 		Name: name, Help: "shell command for " + verb + " faults that " + does,
 		Kind: "command", Example: example, FlagOnly: true,
-		Field: func(c *Config) any { return field(c) },
-		Needs: needs(capability.FaultCommands),
+		Field:  func(c *Config) any { return field(c) },
+		Needs:  needs(capability.FaultCommands),
+		Except: except(simpleTrials),
 	}
 }
 

@@ -44,6 +44,9 @@ type Setting struct {
 	// Needs lists the capabilities that the setting needs. It must not be nil in a run setting.
 	Needs []Need
 
+	// Except lists where a run setting cannot be given. Every other command that measures must apply it.
+	Except []Exclusion
+
 	// Unused returns why the other settings leave this one without an effect, such as "without --groups", or "" if
 	// they do not. It may be nil.
 	Unused func(*Config) string

@@ -32,6 +32,7 @@ var thinkSetting = Setting{
 		}
 		return "without a closed loop (--clients)"
 	},
+	Except: except(idleTrials, chosenByAdvise),
 }
 
 func (c *Config) closedLoop() bool { return c.Rate == 0 && c.RateTrace == nil && c.Clients > 0 }

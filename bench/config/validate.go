@@ -173,6 +173,13 @@ func (c *Config) Quorums() (q1, q2 int) {
 	return s.Quorums()
 }
 
+// ValidateQuorums checks that the quorum sizes suit the number of nodes.
+func (c *Config) ValidateQuorums() []error {
+	var v validation
+	c.validateQuorums(&v)
+	return v
+}
+
 func (c *Config) validateQuorums(v *validation) {
 	q1, q2 := c.Quorums()
 	flag := "q1"

@@ -27,7 +27,19 @@ type Elections struct {
 	Exit        int               `json:"exit"`            // exit status
 	Rerun       []string          `json:"rerun,omitempty"` // command that repeats it, split into parts that must not be wrapped
 
+	Expectations []ElectionExpectation `json:"expectations,omitempty"` // one for each --threshold and setting
+
 	RunWarnings []CountedWarning `json:"run_warnings,omitempty"` // the trials of one setting count as one run
+}
+
+// ElectionExpectation is the result of checking the trials of one setting against a threshold.
+type ElectionExpectation struct {
+	Setting   string   `json:"setting"` // see [ElectionConfig.Name]
+	Metric    string   `json:"metric"`
+	Threshold string   `json:"threshold"`
+	Value     *float64 `json:"value"` // in the metric's unit; null if the trials have no value for the metric
+	Met       bool     `json:"met"`
+	AtLeast   bool     `json:"at_least,omitempty"` // Value is only a lower bound
 }
 
 // Values of [ElectionConfig.Start] and [ElectionConfig.Logs].
@@ -72,6 +84,14 @@ type ElectionConfig struct {
 	// time, as in a run. If it is nil, those syncs take no time and the others overlap, as in the Raft paper.
 	EntrySyncs *synctime.Distribution `json:"entry_syncs,omitempty"`
 
+	// These are as in a run.
+	Packets      string `json:"packets,omitempty"`
+	BlockingSync bool   `json:"blocking_sync,omitempty"`
+	Q1           int    `json:"q1,omitempty"`
+	Q2           int    `json:"q2,omitempty"`
+
+	Rate float64 `json:"rate,omitempty"` // writes per second in an [ElectionSeries]; 0 selects the default
+
 	PreVote     bool          `json:"pre_vote"`
 	CheckQuorum bool          `json:"check_quorum"`
 	GiveUp      time.Duration `json:"give_up_ns"` // a trial that takes longer is unfinished
@@ -84,13 +104,37 @@ type ElectionConfig struct {
 	Leader         string           `json:"leader,omitempty"`          // the leader that crashes; empty means any node
 }
 
-// Place returns a run configuration that holds only the placement of the servers and their distribution of syncs.
+// SetCluster gives the trials the seed and the cluster of a run, except for its protocol, its kind of network and
+// its sync latency; see [ElectionConfig.SetSyncs].
+func (c *ElectionConfig) SetCluster(run *config.Config) {
+	c.Nodes, c.Seed, c.Q1, c.Q2 = run.Nodes, run.Seed, run.Q1, run.Q2
+	c.ElectionMin, c.ElectionMax, c.Heartbeat = run.ElectionMin, run.ElectionMax, run.Heartbeat
+	c.PreVote, c.CheckQuorum, c.BlockingSync = run.PreVote, run.CheckQuorum, run.BlockingSync
+	c.DelayMin, c.DelayMax, c.Jitter = run.Delay, run.Delay, run.Jitter
+	c.Loss, c.Bandwidth, c.Packets = run.Loss, run.Bandwidth, run.Packets
+	c.Topology, c.Matrix, c.Leader = run.Topology, run.Matrix, run.Leader
+	c.ReplicaRegions = strings.Join(run.ReplicaRegions, ",")
+}
+
+// ApplyTo is the reverse of [ElectionConfig.SetCluster]. A range of delays becomes its middle and a jitter.
+func (c *ElectionConfig) ApplyTo(run *config.Config) {
+	run.Nodes, run.Seed, run.Q1, run.Q2 = c.Nodes, c.Seed, c.Q1, c.Q2
+	run.ElectionMin, run.ElectionMax, run.Heartbeat = c.ElectionMin, c.ElectionMax, c.Heartbeat
+	run.PreVote, run.CheckQuorum, run.BlockingSync = c.PreVote, c.CheckQuorum, c.BlockingSync
+	run.Delay, run.Jitter = (c.DelayMin+c.DelayMax)/2, (c.DelayMax-c.DelayMin)/2+c.Jitter
+	run.Loss, run.Bandwidth, run.Packets = c.Loss, c.Bandwidth, c.Packets
+	run.Topology, run.Matrix, run.Leader = c.Topology, c.Matrix, c.Leader
+	run.ReplicaRegions = strings.FieldsFunc(c.ReplicaRegions, func(r rune) bool { return r == ',' })
+}
+
+// Place returns a run configuration that holds only the cluster of the trials, with their longest delay.
 func (c *ElectionConfig) Place() *config.Config {
 	place := &config.Config{
-		Nodes: c.Nodes, Delay: c.DelayMax, Topology: c.Topology, Matrix: c.Matrix, Leader: c.Leader,
-		ReplicaRegions:   strings.FieldsFunc(c.ReplicaRegions, func(r rune) bool { return r == ',' }),
+		Protocols: []string{c.Protocol}, Network: cmp.Or(c.Network, config.NetworkSim),
 		SyncDistribution: cmp.Or(c.CandidateSyncs, c.VoterSyncs), SyncFile: c.SyncFile,
 	}
+	c.ApplyTo(place)
+	place.Delay, place.Jitter = c.DelayMax, c.Jitter
 	if c.EntrySyncs != nil {
 		place.SetSyncs(c.EntrySyncs, c.SyncFile)
 	}
@@ -174,6 +218,22 @@ var ElectionOptions = []ElectionOption{
 	{"voter-persist", func(c *ElectionConfig) string { return c.VoterLatency().String() }},
 	{"pre-vote", func(c *ElectionConfig) string { return strconv.FormatBool(c.PreVote) }},
 	{"check-quorum", func(c *ElectionConfig) string { return strconv.FormatBool(c.CheckQuorum) }},
+	optionOfRun("packets"),
+	optionOfRun("blocking-sync"),
+	optionOfRun("q1"),
+	optionOfRun("q2"),
+	{"rate", func(c *ElectionConfig) string { return workload.Rate(c.SeriesRate()).String() }},
+}
+
+// optionOfRun returns an option that has the same values as the run setting with its name.
+func optionOfRun(name string) ElectionOption {
+	return ElectionOption{name, func(c *ElectionConfig) string { return config.RunSettings.Find(name).InWords(c.Place()) }}
+}
+
+// SeriesRate returns the writes per second that an [ElectionSeries] with this configuration has.
+func (c *ElectionConfig) SeriesRate() float64 {
+	const usual = 100 // It times the first commit to 10 ms, and is a light load for most nodes.
+	return cmp.Or(c.Rate, usual)
 }
 
 // ElectionSetting holds the results of the trials of one setting. Times are in nanoseconds since

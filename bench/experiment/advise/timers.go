@@ -3,7 +3,6 @@ package advise
 import (
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/consbench/consbench/bench"
@@ -84,17 +83,12 @@ func (a *advisor) quiet(i int) []string {
 // outages takes the leader away from the place, again and again, with each timers and protocol.
 func (a *advisor) outages(cfg *bench.Config) error {
 	one := result.ElectionConfig{
-		Nodes: cfg.Nodes, Start: result.StartCrash, Logs: result.LogsEqual, Trials: trials, Seed: cfg.Seed,
-		Heartbeat: time.Duration(a.advice.Timers[0].Heartbeat),
-		DelayMin:  cfg.Delay, DelayMax: cfg.Delay, Jitter: cfg.Jitter, Loss: cfg.Loss, Bandwidth: cfg.Bandwidth,
-		PreVote: cfg.PreVote, CheckQuorum: cfg.CheckQuorum,
-		GiveUp:   20 * time.Duration(a.advice.Timers[len(factors)-1].ElectionMax),
-		Topology: cfg.Topology, Matrix: cfg.Matrix, ReplicaRegions: strings.Join(cfg.ReplicaRegions, ","), Leader: cfg.Leader,
+		Start: result.StartCrash, Logs: result.LogsEqual, Trials: trials,
+		GiveUp: 20 * time.Duration(a.advice.Timers[len(factors)-1].ElectionMax),
 	}
+	one.SetCluster(cfg)
 	one.SetSyncs(cfg, true, true)
-	if cfg.Topology != "" {
-		one.DelayMin, one.DelayMax = 0, 0
-	}
+	one.Heartbeat = time.Duration(a.advice.Timers[0].Heartbeat)
 	var settings []result.ElectionConfig
 	for _, name := range a.names() {
 		for _, t := range lists.Pointers(a.advice.Timers) { // a copy would race with the runs that fill in t

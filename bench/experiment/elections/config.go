@@ -78,6 +78,8 @@ func Check(c *Config, p *smr.Protocol) error {
 	add(c.Jitter > max(c.DelayMin, 0) && c.Topology == "",
 		"jitter", "%s is more than the delay of %s; raise --delay", d(c.Jitter), d(c.DelayMin))
 	add(!(c.Loss >= 0 && c.Loss < 1), "loss", "%g%% is out of range; it must be at least 0%% and less than 100%%", 100*c.Loss)
+	add(c.Packets != "" && c.Live(),
+		"packets", "live trials do not have this option; use --network sim, or consbench run leader-crash")
 	add(c.Bandwidth < 0, "bandwidth", "%d bytes per second is negative; use 0 for no limit", c.Bandwidth)
 	add(c.CandidatePersistMin < 0 || c.CandidatePersistMax < c.CandidatePersistMin || c.CandidatePersistMax > maxTime,
 		"candidate-persist", "%s must be a range within 0s to %s, lower end first", workload.FormatRange(c.CandidatePersistMin, c.CandidatePersistMax), d(maxTime))
@@ -105,8 +107,40 @@ func Check(c *Config, p *smr.Protocol) error {
 	most := c.Nodes - c.Nodes/2 - 1 - (c.Nodes - c.Down - survivors(c))
 	add(most < 0, "nodes", "a cluster of %d has no majority after its leader crashes; use at least 3 nodes", c.Nodes)
 	add(most >= 0 && c.Down > most, "down", "with %d replicas down%s, a cluster of %d has no majority; use at most %d", c.Down, crashed, c.Nodes, most)
-	if len(errs) == 0 && IsSeries(c, p) {
+	switch {
+	case len(errs) > 0:
+		return errors.Join(errs...)
+	case IsSeries(c, p):
 		return checkSeries(c, p)
+	}
+	return checkOptions(c, p)
+}
+
+// checkOptions returns the errors in the options that only some protocols and networks have, for a setting that is
+// otherwise valid and is not a series.
+func checkOptions(c *Config, p *smr.Protocol) error {
+	var errs []error
+	run := c.Place()
+	run.Exec = p.Command
+	require := func(used bool, flag string, needed *capability.Capability) {
+		if refusal := run.Refusal([]smr.Protocol{*p}, needed); used && refusal != "" {
+			errs = append(errs, &bench.FieldError{Flag: flag, Msg: refusal})
+		}
+	}
+	require(c.Q1 != 0, "q1", capability.FlexibleQuorums)
+	require(c.Q2 != 0, "q2", capability.FlexibleQuorums)
+	require(c.BlockingSync, "blocking-sync", capability.ServerModels)
+	require(c.Packets != "", "packets", capability.Packets)
+	if len(errs) == 0 {
+		errs = run.ValidateQuorums()
+	}
+	if q1, q2 := run.Quorums(); len(errs) == 0 && max(q1, q2) > survivors(c) {
+		flag := "q1"
+		if q2 > q1 {
+			flag = "q2"
+		}
+		return &bench.FieldError{Flag: flag, Msg: fmt.Sprintf(
+			"a quorum of %d is impossible, because only %d replicas take part in the election", max(q1, q2), survivors(c))}
 	}
 	return errors.Join(errs...)
 }

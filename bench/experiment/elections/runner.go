@@ -120,7 +120,7 @@ func (r *runner) begin(seed uint64) error {
 		Replica: replica.Options{
 			Protocol: smr.Protocol{Name: r.protocol.Name, New: r.newCore},
 			Core: smr.Config{
-				Peers: r.peers, Seed: seed, PreVote: c.PreVote, CheckQuorum: c.CheckQuorum,
+				Peers: r.peers, Seed: seed, PreVote: c.PreVote, CheckQuorum: c.CheckQuorum, Q1: c.Q1, Q2: c.Q2,
 				ElectionMin: smr.Time(c.ElectionMin), ElectionMax: smr.Time(c.ElectionMax), Heartbeat: smr.Time(c.Heartbeat),
 				MaxFrame: maxFrame, Inflight: maxFrame, Retain: entrySize * (c.Nodes + 8), Bandwidth: c.Bandwidth,
 			},
@@ -130,7 +130,9 @@ func (r *runner) begin(seed uint64) error {
 	if r.protocol.Command != "" {
 		return r.beginProgram(o, d, network)
 	}
-	r.cluster = local.NewManual(local.Options{Options: o, Hold: func() { r.violated = true }}, d, network, r.logs, r)
+	own := local.Options{Options: o, Hold: func() { r.violated = true }}
+	own.Disks.Blocking = c.BlockingSync
+	r.cluster = local.NewManual(own, d, network, r.logs, r)
 	return nil
 }
 

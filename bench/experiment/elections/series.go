@@ -19,7 +19,6 @@ import (
 
 // The runs of a series.
 const (
-	seriesRate      = 100              // writes per second
 	seriesLength    = 10 * time.Minute // after which a new cluster continues the series
 	seriesFruitless = 5                // runs in a row without a failover, after which the series fails
 )
@@ -33,7 +32,8 @@ func IsSeries(c *Config, p *smr.Protocol) bool {
 // seriesConfig returns the configuration of the runs of a series.
 func seriesConfig(c *Config, p *smr.Protocol) bench.Config {
 	in := config.NewInput(config.RunSettings).With(
-		"rate", fmt.Sprintf("%d/s", seriesRate), "arrival", "constant", "size", "8B", "warmup", "0s", "fault", "crash leader at 0s")
+		"rate", workload.Rate(c.SeriesRate()).String(),
+		"arrival", "constant", "size", "8B", "warmup", "0s", "fault", "crash leader at 0s")
 	if p.Service != nil {
 		in = in.With("start", fmt.Sprintf("%s:%d", config.SystemName(p), c.Nodes))
 	} else {
@@ -43,12 +43,8 @@ func seriesConfig(c *Config, p *smr.Protocol) bench.Config {
 		}
 	}
 	run, _ := in.Resolve() // Only the number of servers can be invalid, and then the run does not pass validation.
-	run.Nodes, run.Network, run.Seed, run.Duration = c.Nodes, c.Network, c.Seed, seriesLength+c.GiveUp
-	run.ElectionMin, run.ElectionMax, run.Heartbeat = c.ElectionMin, c.ElectionMax, c.Heartbeat
-	run.PreVote, run.CheckQuorum = c.PreVote, c.CheckQuorum
-	run.Delay, run.Jitter = (c.DelayMin+c.DelayMax)/2, (c.DelayMax-c.DelayMin)/2+c.Jitter
-	run.Loss, run.Bandwidth = c.Loss, c.Bandwidth
-	run.Topology, run.Matrix, run.ReplicaRegions, run.Leader = c.Topology, c.Matrix, c.Place().ReplicaRegions, c.Leader
+	c.ApplyTo(&run)
+	run.Network, run.Duration = c.Network, seriesLength+c.GiveUp
 	if run.Regions() > 0 {
 		run.ClientRegions = run.NodeRegions()[:1] // One load generator keeps the intervals equal.
 	}
@@ -96,7 +92,7 @@ type series struct {
 
 // runSeries is like [Run] for a setting for which [IsSeries] is true.
 func runSeries(ctx context.Context, c Config, p smr.Protocol, progress func(done int)) (*series, error) {
-	s := &series{ElectionSeries: result.ElectionSeries{Rate: seriesRate}}
+	s := &series{ElectionSeries: result.ElectionSeries{Rate: c.SeriesRate()}}
 	cfg := seriesConfig(&c, &p)
 	progress(0)
 	for fruitless := 0; len(s.samples) < c.Trials; cfg.Seed++ {

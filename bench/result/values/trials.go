@@ -20,6 +20,9 @@ var ofTrials = func() map[string]ofSetting {
 	return m
 }()
 
+// InTrials reports whether election trials measure a metric.
+func InTrials(metric string) bool { return ofTrials[metric] != nil }
+
 // meanRounds reads the rounds per trial. That is a lower bound if a trial was abandoned without a leader.
 func meanRounds(s *result.ElectionSetting) (Figure, bool) {
 	return Figure{Value: s.Rounds.Mean, AtLeast: abandoned(s, &s.Phases.Elected)}, s.Trials > 0

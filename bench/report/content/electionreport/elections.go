@@ -45,12 +45,14 @@ func Elections(e *result.Elections, rerun []string) *doc.Document {
 	}
 	s.Add(histograms(all)...)
 	s.Add(trialsFigure(all))
+	s.Add(thresholds(e)...)
 	s.Add(wording.Interrupted(e.Interrupted))
+	opening := wording.Opening(wording.Sentences(missedThresholds(e), electionsFinding(all)), electionsCaveat(e))
 	protocols := lists.Distinct(all, func(s result.ElectionSetting) string { return s.Config.Protocol })
 	return &doc.Document{
 		Kind: "Elections", Title: doc.And(protocols), Keys: keysOfElections(e),
 		Conditions: lists.Map(conditions, func(f doc.Fact) string { return f.Text() }),
-		Sections:   []doc.Section{wording.Opening(electionsFinding(all), electionsCaveat(e)), top, s, content.MeasuredOn(&e.Environment, rerun)},
+		Sections:   []doc.Section{opening, top, s, content.MeasuredOn(&e.Environment, rerun)},
 	}
 }
 
@@ -243,6 +245,15 @@ func settings(all []result.ElectionSetting) *doc.Table {
 	return t
 }
 
+// quorums describes the quorum sizes of the protocols that do not use majorities.
+func quorums(all []result.ElectionSetting) []string {
+	flexible := lists.Filter(all, func(s result.ElectionSetting) bool { return s.Config.Q1+s.Config.Q2 > 0 })
+	return lists.Distinct(flexible, func(s result.ElectionSetting) string {
+		q1, q2 := s.Config.Place().Quorums()
+		return fmt.Sprintf("q1 %d and q2 %d for %s", q1, q2, s.Config.Protocol)
+	})
+}
+
 // electionConditions describes what the trials of all settings share. all must not be empty.
 func electionConditions(all []result.ElectionSetting) doc.Facts {
 	c := &all[0].Config
@@ -286,10 +297,21 @@ func electionConditions(all []result.ElectionSetting) doc.Facts {
 		parts = append(parts, doc.Short(int64(c.Jitter))+" jitter")
 	}
 	if c.Loss > 0 {
-		parts = append(parts, fmt.Sprintf("%.6g%% loss", 100*c.Loss))
+		unit := "message"
+		if c.Packets != "" {
+			unit = "packet"
+		}
+		parts = append(parts, fmt.Sprintf("%.6g%% %s loss", 100*c.Loss, unit))
 	}
 	if c.Bandwidth > 0 {
 		parts = append(parts, workload.Bandwidth(c.Bandwidth).String()+" links")
+	}
+	if c.Packets != "" {
+		parts = append(parts, "TCP packets with "+c.Packets)
+	}
+	parts = append(parts, quorums(all)...)
+	if slices.ContainsFunc(all, func(s result.ElectionSetting) bool { return s.Config.BlockingSync }) {
+		parts = append(parts, "blocking syncs")
 	}
 	usual := c.EntryLatency()
 	if usual.Longest() > 0 {

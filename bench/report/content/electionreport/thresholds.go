@@ -1,0 +1,51 @@
+package electionreport
+
+import (
+	"fmt"
+
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// Found returns the figure that a threshold was checked against, or the reason why there is none.
+func Found(x *result.ElectionExpectation) string {
+	if x.Value == nil {
+		return "too few trials, or not observed"
+	}
+	return doc.Bound(doc.Unit(measure.Lookup(x.Metric).Unit).Format(*x.Value), x.AtLeast)
+}
+
+// missedThresholds returns a sentence about the thresholds that were missed, or "" if there are none.
+func missedThresholds(e *result.Elections) string {
+	missed := lists.Count(e.Expectations, func(x result.ElectionExpectation) bool { return !x.Met })
+	if missed == 0 {
+		return ""
+	}
+	return fmt.Sprintf("The trials missed %d of %s.", missed, doc.Plural(len(e.Expectations), "expectation"))
+}
+
+// thresholds returns the outcome of each threshold in each setting.
+func thresholds(e *result.Elections) []doc.Block {
+	if len(e.Expectations) == 0 {
+		return nil
+	}
+	t := &doc.Table{Title: "Expected", Columns: []doc.Column{
+		{}, {Name: "setting", Words: true}, {Name: "expected", Words: true}, {Name: "found", Words: true},
+	}}
+	for _, s := range lists.Pointers(e.Settings) {
+		name := doc.Words(shortSettingName(e.Settings, s))
+		for _, x := range lists.Pointers(e.Expectations) {
+			if x.Setting != s.Config.Name() {
+				continue
+			}
+			verdict := doc.Cell{Text: "MISSED", Tone: doc.Bad}
+			if x.Met {
+				verdict = doc.Cell{Text: "met", Tone: doc.Good}
+			}
+			t.Rows = append(t.Rows, []doc.Cell{verdict, name, doc.Words(x.Threshold), doc.Words(Found(x))})
+		}
+	}
+	return []doc.Block{t}
+}

@@ -1,0 +1,105 @@
+//go:build !js
+
+package cmd
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/config/scenario"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// This file leads from the flags, the variables and the scenarios of any command to its [config.Input]. A setting
+// that the command cannot use is refused if it is a flag. Otherwise it is only listed, because a file or a variable
+// serves many commands.
+
+// refuseFlags removes the flags that the command cannot use, and returns an error for each.
+func (in *invocation) refuseFlags(k *command) error {
+	var errs flagErrors
+	for _, s := range lists.Pointers(in.Settings) {
+		if in.HasFlag(s.Name) && !s.Accepts(k.settingsUse, in.Text(s.Name)) {
+			reason := s.ExcludedFrom(k.settingsUse).Reason
+			errs.addIf(true, s.Name, "is not supported by %s, because %s", k.name(), reason)
+			in.Unset(s.Name)
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// readLowerSources adds the settings from the environment and the scenarios. Flags, which take
+// precedence, have already been read.
+func (in *invocation) readLowerSources(k *command) (err error) {
+	skip := func(a config.Assignment) bool {
+		if k.varies != nil && k.varies(a.Name) {
+			return true
+		}
+		s := in.Settings.Find(a.Name)
+		isOwnFlag := s.FlagOnly && s.Var != nil // The command gives the name another meaning.
+		isUnused := isOwnFlag || !s.Accepts(k.settingsUse, a.Value) || (k.ignores != nil && k.ignores(in, a))
+		if isUnused {
+			in.noteUnused(a.Origin)
+		}
+		return isUnused
+	}
+	if slices.ContainsFunc(in.Settings, func(s config.Setting) bool { return !s.FlagOnly }) {
+		in.AssignExcept(skip, func(*config.Input) { in.readVariables(k) })
+	}
+	if !k.takesScenario || len(in.args) == 0 {
+		return nil
+	}
+	if in.scenario, err = scenario.Load(in.args[0]); err != nil {
+		return err
+	}
+	in.AssignExcept(skip, in.scenario.Assign)
+	if len(in.scenario.Expect) > 0 && k.settingsUse&withoutExpectations != 0 {
+		in.unused = append(in.unused, "expect")
+	}
+	return nil
+}
+
+// withoutExpectations are the commands whose runs are not those for which the expectations of a scenario were written.
+const withoutExpectations = config.InSweep | config.InAdvise | config.InElections
+
+// readVariables adds the settings from the environment.
+func (in *invocation) readVariables(k *command) {
+	environ, known := os.Environ(), variableSettings(in.commands())
+	for _, s := range lists.Pointers(in.Settings) {
+		variable := config.Variable(s.Name)
+		isRunFlag := s.FlagOnly && config.RunSettings.Find(s.Name) != nil
+		isForOthers := slices.Contains(known, s.Name) || s.ExcludedFrom(k.settingsUse) != nil
+		if isRunFlag && isForOthers && os.Getenv(variable) != "" && !in.HasFlag(s.Name) {
+			in.unused = append(in.unused, variable)
+			environ = slices.DeleteFunc(environ, func(entry string) bool { return strings.HasPrefix(entry, variable+"=") })
+		}
+	}
+	in.AssignVariables(environ, known, nil)
+}
+
+// noteUnused records that the command does not use a variable or a key.
+func (in *invocation) noteUnused(from config.Origin) {
+	key, _, _ := strings.Cut(from.Path, "[") // The items of a list count as one.
+	in.unused = append(in.unused, cmp.Or(key, from.Text))
+}
+
+// warnOfUnused lists the variables and keys that the command does not use.
+func (in *invocation) warnOfUnused(name string) {
+	if len(in.unused) > 0 {
+		in.warn(fmt.Sprintf("%s does not use %s", name, doc.And(lists.Unique(in.unused))))
+	}
+	in.unused = nil
+}
+
+// checkScenarios refuses the first argument that is neither a scenario nor a result.
+func (p program) checkScenarios(args []string) error {
+	if i := slices.IndexFunc(args, func(arg string) bool { return !scenario.Is(arg) }); i >= 0 {
+		return unexpectedArgument(args[i:], p.protocols)
+	}
+	return nil
+}
