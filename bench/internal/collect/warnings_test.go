@@ -50,7 +50,7 @@ func TestForeign(t *testing.T) {
 func TestLimits(t *testing.T) {
 	l := client.Ledger{Response: measure.NewHistogram(), Lateness: measure.NewHistogram()}
 	l.Lateness.RecordN(5*smr.Time(time.Millisecond), 10_000)
-	r := Run{generators: []cluster.GeneratorStatus{{Address: "l1:7100", Busy: .97}}}
+	r := Run{Config: new(config.Config), generators: []cluster.GeneratorStatus{{Address: "l1:7100", Busy: .97}}}
 	record := &client.Record{Clients: 3, Unsure: smr.Time(20 * time.Millisecond)}
 	r.load = append(r.load, r.generator(0, record, &l))
 	want := []string{
@@ -174,5 +174,20 @@ func TestClientCPU(t *testing.T) {
 	r := Run{Config: &config.Config{}, Outcome: &cluster.Outcome{}, Wall: 2 * time.Second, CPU: smr.Time(time.Second), Processors: machine.Processors{Online: 1, Allowed: 1}}
 	if got, want := *r.clientCPU(1000), (result.ClientCPU{Used: 0.5, Available: 1, PerOperation: 1e6}); got != want {
 		t.Errorf("got %+v, want %+v", got, want)
+	}
+}
+
+func TestLatePauses(t *testing.T) {
+	late := measure.NewHistogram()
+	late.RecordN(smr.Time(50*time.Microsecond), 100)
+	for pause, want := range map[time.Duration]string{
+		time.Millisecond: "",
+		10 * time.Microsecond: "it could not keep --think-time: its pauses took 60µs on average instead of 10µs, " +
+			"so the clients sent less often",
+	} {
+		r := Run{Config: &config.Config{Clients: 1, ThinkMin: pause, ThinkMax: pause}}
+		if got := r.lateness("it", late); got != want {
+			t.Errorf("pauses of %v: got %q, want %q", pause, got, want)
+		}
 	}
 }

@@ -10,6 +10,9 @@ const (
 	logPerCheckpoint = 16
 	// mostWindows bounds the log that a backlog can cause, in multiples of the group's window.
 	mostWindows = 2 * logPerCheckpoint
+	// If every replica proposes, each has its own window. Only this many count, because the logs of a cluster would
+	// otherwise grow with the square of its size.
+	mostProposers = 3
 )
 
 // diskBacklog measures how many bytes a group logs while it waits for one sync. It predicts the size of the first
@@ -45,6 +48,9 @@ func (s *snapshotter) worthCheckpoint() uint64 {
 	window := s.g.Core.Inflight
 	if share := s.g.Core.Share; share != nil {
 		window = share.Window
+	}
+	if s.g.Protocol.Nearest {
+		window *= min(len(s.g.Core.Peers), mostProposers)
 	}
 	// The checkpoint has the entries that waited before the snapshot, and those that arrive during its sync.
 	expected := max(s.kept, 2*s.backlog.peak)
