@@ -72,7 +72,7 @@
 //
 //	bench                runs the phases of a benchmark
 //
-//	experiment           compare, gate, sweep, elections, advise, calibrate, and swarm for the check command
+//	experiment           compare, gate, sweep, elections, advise, calibrate, diagnosis, and swarm for the check command
 //
 //	play                 step-by-step replay, lessons, their WebAssembly build, and the files of a failing case
 //

@@ -131,12 +131,16 @@ const StallEvidence = "no response in the last "
 // Stalled is the word with which reports mark such runs.
 const Stalled = "stalled"
 
-// IsStall reports whether the evidence in [Sample.Overload] is that of a stalled run.
+// IsStall reports whether the evidence in [Sample.Overload] is that of a stalled run. Only older files need it,
+// because they lack [Sample.Stalled].
 func IsStall(evidence string) bool { return strings.HasPrefix(evidence, StallEvidence) }
+
+// HasStalled reports whether the run of s ended in a long outage.
+func (s *Sample) HasStalled() bool { return s.Stalled || IsStall(s.Overload) }
 
 // MostlyStalled reports whether most of the runs that [Side.Overloaded] counts ended in a long outage.
 func (s *Side) MostlyStalled() bool {
-	stalled := lists.Count(s.Samples, func(s Sample) bool { return s.Status == Good && IsStall(s.Overload) })
+	stalled := lists.Count(s.Samples, func(s Sample) bool { return s.Status == Good && s.HasStalled() })
 	return 2*stalled > s.Overloaded()
 }
 
@@ -229,6 +233,10 @@ type Sample struct {
 	Caused    int                `json:"elections_caused"`    // elections caused by faults
 
 	Overload string `json:"overload,omitempty"` // the evidence that the run was overloaded or never recovered from a fault
+	Stalled  bool   `json:"stalled,omitempty"`  // Overload describes the long outage in which the run ended
+
+	// OrdinaryGap is the longest time without an acknowledgement that was no outage in this run. Older files lack it.
+	OrdinaryGap int64 `json:"ordinary_gap_ns,omitempty"`
 
 	UntilHealed bool `json:"until_healed,omitempty"` // an outage ended only when its fault did
 
@@ -343,6 +351,9 @@ type Line struct {
 	MeanB      *float64 `json:"mean_b,omitempty"`
 	Arithmetic bool     `json:"arithmetic,omitempty"`
 
+	// OrdinaryGap is the highest [Sample.OrdinaryGap] of the compared runs. Only the lines of outages have it.
+	OrdinaryGap int64 `json:"ordinary_gap_ns,omitempty"`
+
 	// AllMessages is the ratio by which this difference alone changes the messages of all kinds. It is set for
 	// heartbeats and catch-up messages, if their difference is significant and changes that total by 5% or more.
 	AllMessages *float64 `json:"all_messages_ratio,omitempty"`
@@ -364,5 +375,5 @@ type Middle struct {
 	AtLeast bool `json:"at_least,omitempty"` // Median, or the mean if the line has one, is only a lower bound
 
 	Overloaded bool `json:"overloaded,omitempty"` // this side is a reason for the verdict [Overloaded]
-	Stalled    bool `json:"stalled,omitempty"`    // most of the runs behind Overloaded stalled; see [IsStall]
+	Stalled    bool `json:"stalled,omitempty"`    // most of the runs behind Overloaded stalled; see [Sample.Stalled]
 }

@@ -9,10 +9,11 @@ const (
 	FindingLivelock          WarningCode = "livelock"           // see [Livelock]
 	FindingShortTimeout      WarningCode = "short_timeout"      // a fault's delay was too long for the election timeout
 	FindingOverloaded        WarningCode = "overloaded"         // the cluster fell behind its load
-	FindingFellBehind        WarningCode = "fell_behind"        // the cluster fell behind a part of a recorded load
+	FindingFellBehind        WarningCode = "fell_behind"        // the cluster fell behind a part of a varying load
 	FindingSlowRecovery      WarningCode = "slow_recovery"      // responses were still slow at the end
 	FindingDegraded          WarningCode = "degraded"           // a period was far worse than the time before the faults
 	FindingNeedlessElections WarningCode = "needless_elections" // a healthy leader was replaced
+	FindingUnscheduledOutage WarningCode = "unscheduled_outage" // there was an outage while no fault was in force
 	FindingOutage            WarningCode = "outage"             // a fault caused an outage
 	FindingSlowTakeover      WarningCode = "slow_takeover"      // a new leader first had to apply its backlog
 	FindingLastingChange     WarningCode = "lasting_change"     // a median improved, or rose moderately, until the end
@@ -26,6 +27,7 @@ var findingSeverities = map[WarningCode]Severity{
 	FindingOverloaded:        SeverityQualifies,
 	FindingFellBehind:        SeverityQualifies,
 	FindingSlowRecovery:      SeverityQualifies,
+	FindingUnscheduledOutage: SeverityQualifies,
 	FindingDegraded:          SeverityQualifies,
 	FindingNeedlessElections: SeverityQualifies,
 

@@ -45,6 +45,12 @@ type Period struct {
 	Limit *Bottleneck `json:"limit,omitempty"`
 }
 
+// Overload is a time in which most commands waited in a queue that grew, including the time that it took to drain.
+type Overload struct {
+	From  int64 `json:"from_ns"`
+	Until int64 `json:"until_ns"`
+}
+
 // PartlyLimited reports whether the limit of p held for clearly less than its length. A backlog takes some time to
 // form, so four fifths count as all.
 func (p *Period) PartlyLimited() bool { return p.Limit != nil && 5*p.Limit.Length < 4*p.Length }

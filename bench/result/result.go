@@ -133,6 +133,9 @@ type Run struct {
 	// Capacity is the search that chose the clients of this run. It is nil without --clients max.
 	Capacity *Capacity `json:"capacity,omitempty"`
 
+	// Diagnosis holds the measured effects of changes to this run. It is nil without --diagnose.
+	Diagnosis *Diagnosis `json:"diagnosis,omitempty"`
+
 	// SkippedSettings names the settings of the file that are options of its other protocols. This run had their defaults.
 	SkippedSettings []string `json:"skipped_settings,omitempty"`
 
@@ -171,6 +174,9 @@ type Run struct {
 	// CombinedPeriods has the figures for each name that covers several of them. Older files have neither.
 	Periods         []Period `json:"periods,omitempty"`
 	CombinedPeriods []Period `json:"combined_periods,omitempty"`
+
+	// Overloads are the times in which the cluster was behind a varying load. Older files mark only their periods.
+	Overloads []Overload `json:"overloads,omitempty"`
 
 	Faults        []Fault        `json:"faults"`
 	Operations    []Operation    `json:"operations,omitempty"`

@@ -27,6 +27,7 @@ var seriousFindings = []struct {
 	{result.FindingOverloaded, "--apply-latency 2ms --rate 1k/s -d 1s", "did not keep up", " grow"},
 	{result.FindingFellBehind, "--apply-latency 2ms --rate-file 'every 500ms: 100 900 100 100'", "fell behind the recorded", ""},
 	{result.FindingSlowRecovery, "--apply-latency 2ms --rate 400/s -d 3s --fault 'pause all at 500ms for 1s'", "backlog was shrinking", ""},
+	{result.FindingUnscheduledOutage, "--disk-bandwidth 2MB/s --size 200B=99.8%,1MiB=0.2% --rate 200/s -d 8s", "no scheduled fault was in force", ""},
 	{result.FindingDegraded, "--clients 2 -d 1s --fault 'delay 10ms all at 500ms'", "0.50s on, throughput was", ""},
 	{result.FindingNeedlessElections, "--rate 200/s -d 2s --pre-vote=false --fault 'isolate follower at 100ms for 1s'", "cluster held 1 election", ""},
 	{result.WarnOperation, "--rate 200/s -d 1s --leader 1 --fault 'crash node 2 at 0s; transfer to node 2 at 500ms'", "did not complete", ""},
@@ -81,7 +82,7 @@ func TestSeriousFindingsReachEveryOutput(t *testing.T) {
 			}
 			words := cmp.Or(c.inVerdicts, c.words)
 			check("compare", "compare run.json run.json", words)
-			check("sweep", "sweep --over size=64B,256B --repeat 1"+flags, words)
+			check("sweep", "sweep --over retain=16MiB,32MiB --repeat 1"+flags, words)
 		})
 	}
 }

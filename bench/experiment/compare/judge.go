@@ -276,6 +276,9 @@ func (b *both) values(m measure.Metric, of func(s, other *result.Sample) (values
 		}
 	}
 	d := newDraft(m, all)
+	if m.Concern == measure.Outage {
+		d.OrdinaryGap = lists.MaxOf(b.pairs, func(p [2]*result.Sample) int64 { return max(p[0].OrdinaryGap, p[1].OrdinaryGap) })
+	}
 	switch n := len(paired[0]); {
 	case n < min(len(b.pairs), stat.MinPairs) && b.measures(0, m.Name) && b.measures(1, m.Name):
 		d.Verdict, d.Lacks = stat.CannotTell.String(), result.LacksSamples

@@ -15,6 +15,7 @@ import (
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -177,10 +178,12 @@ func SampleOf(run *result.Run, cfg *bench.Config, pair int) result.Sample {
 	if s.Status != result.Good {
 		return s
 	}
-	s.Overload = overload.Evidence(run, cfg)
+	state, evidence := overload.Judge(run, cfg)
+	s.Overload, s.Stalled = evidence, state == overload.Stalled
+	s.OrdinaryGap = outage.Ordinary(cfg, run)
 	s.Findings = slices.DeleteFunc(finding.Serious(cfg, run), func(f result.Finding) bool {
 		// Verdicts depend on Overload, so reports state these findings from there.
-		return f.Code == result.FindingOverloaded || f.Code == result.FindingUnrecovered && result.IsStall(s.Overload)
+		return f.Code == result.FindingOverloaded || f.Code == result.FindingUnrecovered && s.Stalled
 	})
 	s.Parts = run.Parts
 	s.Bottleneck, s.Limit, s.Hidden = run.Bottleneck(), run.Limit, run.Hidden

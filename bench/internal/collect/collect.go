@@ -142,7 +142,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 		r.Outcome.AddFacts(run)
 	}
 	run.TCP = r.tcpFigures(run)
-	run.Limit = r.limit(run, periods)
+	run.Limit = r.withUnscheduledOutages(run, r.limit(run, periods))
 	if len(run.Periods) == 1 && run.Periods[0].Names == nil && r.Config.RateTrace != nil && !run.Periods[0].Overload {
 		run.Periods = nil // Nothing has divided the trace, so the period only served to find the limit.
 	}

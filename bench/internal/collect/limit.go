@@ -53,8 +53,8 @@ type diagnosis struct {
 // complete.
 func (r *Run) limit(run *result.Run, periods *divider) *result.Bottleneck {
 	d := r.diagnosisOfRun(run)
-	evidence := overload.Evidence(run, r.Config)
-	d.overloaded = evidence != "" && !result.IsStall(evidence)
+	state, _ := overload.Judge(run, r.Config)
+	d.overloaded = state == overload.Overloaded
 	if periods != nil && r.Activity != nil {
 		d.diagnosePeriods(periods)
 		load := result.ResourceClients
@@ -62,12 +62,12 @@ func (r *Run) limit(run *result.Run, periods *divider) *result.Bottleneck {
 			load = result.ResourceRate
 		}
 		// A slight overload may show only over several periods.
-		if b := limitOfPeriods(run.Periods, load); b != nil && (evidence == "" || !b.Is(load)) {
+		if b := limitOfPeriods(run.Periods, load); b != nil && (state == overload.Steady || !b.Is(load)) {
 			return b
 		}
 	}
 	switch {
-	case result.IsStall(evidence):
+	case state == overload.Stalled:
 		return d.complete(result.Bottleneck{Resource: result.ResourceOutage})
 	case d.serving <= 0 || run.Throughput == 0:
 		return d.complete(result.Bottleneck{Resource: result.ResourceUnknown})

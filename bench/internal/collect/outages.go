@@ -9,6 +9,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -172,14 +173,14 @@ func (r *Run) addGaps(run *result.Run, o *measure.Outages, kind string) {
 	if shortest == smr.Never {
 		shortest = 0
 	}
-	long := r.shortestOutage(shortest)
+	long := outage.Shortest(r.Config, shortest)
 	gaps := lists.Filter(o.Gaps(2*shortest), func(g measure.Gap) bool {
 		return g.Length() >= long || reported[int64(g.Length())]
 	})
-	gaps = outermost(gaps)
+	gaps = outage.Outermost(gaps)
 	if most := spareGaps + len(run.Faults) + len(run.Operations); len(gaps) > most {
 		slices.SortStableFunc(gaps, func(a, b measure.Gap) int { return cmp.Compare(b.Length(), a.Length()) })
-		gaps = outermost(gaps[:most]) // in the order of time again
+		gaps = outage.Outermost(gaps[:most]) // in the order of time again
 	}
 	for _, g := range gaps {
 		run.Gaps = append(run.Gaps, result.Gap{From: int64(g.From), Until: int64(g.To), Of: kind, AtLeast: o.IsUnfinished(g)})

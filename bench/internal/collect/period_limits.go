@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/activity"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -47,7 +48,7 @@ func (d *diagnosis) diagnosePeriods(periods *divider) {
 func (g *periodDiagnoser) limitOf(p *result.Period, members []int) *result.Bottleneck {
 	times := lists.Map(members, func(i int) measure.Gap { return g.spans[i].Gap })
 	down := intersection(times, g.outages)
-	hasOutage := p.Outage || totalLength(down) >= certainOutage
+	hasOutage := p.Outage || totalLength(down) >= outage.Certain
 	mostlyDown := 2*totalLength(down) > totalLength(times) && !g.whole.Groups.Many() // Other groups may have been busy.
 
 	var limit *result.Bottleneck
@@ -261,4 +262,21 @@ func intersection(a, b []measure.Gap) (both []measure.Gap) {
 		}
 	}
 	return both
+}
+
+// withUnscheduledOutages returns the limit of a run whose diagnosis gave b. Outages that nothing scheduled come first,
+// unless b already names an outage or an exhausted resource.
+func (r *Run) withUnscheduledOutages(run *result.Run, b *result.Bottleneck) *result.Bottleneck {
+	gaps := outage.Unscheduled(r.Config, run)
+	if len(gaps) == 0 || b.Saturated || b.Is(result.ResourceOutage) {
+		return b
+	}
+	times := lists.Map(gaps, func(g result.Gap) measure.Gap {
+		return measure.Gap{From: smr.Time(g.From), To: smr.Time(min(g.Until, run.Measured))}
+	})
+	limit := &result.Bottleneck{Resource: result.ResourceOutage, FreeCPU: b.FreeCPU}
+	if b.Is(result.ResourceRate) || r.Config.Rate == 0 { // The backlog of the outage can explain any other limit.
+		limit.Otherwise = b
+	}
+	return during(limit, outage.Outermost(times))
 }

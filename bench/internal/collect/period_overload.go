@@ -9,7 +9,7 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// This file finds the times in which a cluster fell behind a recorded load; see "Periods" in docs/metrics.md.
+// This file finds the times in which a cluster fell behind a varying load; see "Periods" in docs/metrics.md.
 
 const (
 	overloadSlot     = smr.Time(100 * time.Millisecond) // the commands that are due in this time are judged together
@@ -19,17 +19,13 @@ const (
 	mostListedOverloads = 4
 )
 
-// overloadEdges returns the start and the end of each overload in ascending order. outages are those that a fault may
-// have caused.
-func (d *divider) overloadEdges(outages []measure.Gap) (edges []smr.Time) {
+// findOverloads sets d.overloads. outages are those that a fault may have caused.
+func (d *divider) findOverloads(outages []measure.Gap) {
 	slots := d.responses.Slots(overloadSlot, measure.OnlyWrites) // Fast reads would hide a queue of writes.
 	if len(slots) == 0 {
 		slots = d.responses.Slots(overloadSlot, measure.OnlyReads)
 	}
-	for _, g := range overloads(slots, d.unqueued, outages) {
-		edges = append(edges, g.From, g.To)
-	}
-	return edges
+	d.overloads = overloads(slots, d.unqueued, outages)
 }
 
 // overloads returns the ascending, disjoint times in which most commands waited in a queue that grew at some point.

@@ -4,11 +4,12 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/outage"
+	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -111,15 +112,18 @@ func (r *Run) spans(operations []result.Operation, gaps *measure.Outages, times 
 	}
 	scheduled, unique = boundaries(scheduled, length), boundaries(unique, length)
 
-	outages := outagesAmong(gaps, scheduled, r.shortestOutage(times.shortest))
+	outages := outage.Dividing(gaps, scheduled, outage.Shortest(r.Config, times.shortest))
 	ends := lists.Map(outages, func(g measure.Gap) smr.Time { return g.To })
 	starts := boundaries(slices.Concat(scheduled, ends), length)
 	after := starts[len(starts)-1]
 
+	if r.Config.Rate > 0 && !overload.ConstantRate(r.Config) {
+		ofFaults := lists.Filter(outages, func(g measure.Gap) bool { return len(waiting) > 0 && g.To > firstDisturbance })
+		times.findOverloads(ofFaults)
+	}
 	var overloadEdges []smr.Time
-	if r.Config.RateTrace != nil {
-		ofFaults := lists.Filter(outages, func(g measure.Gap) bool { return hasSchedule && g.To > firstDisturbance })
-		overloadEdges = times.overloadEdges(ofFaults)
+	if r.Config.RateTrace != nil { // Phases already divide a run where its load changes.
+		overloadEdges = lists.FlatMap(times.overloads, func(g measure.Gap) []smr.Time { return []smr.Time{g.From, g.To} })
 		starts = boundaries(slices.Concat(starts, overloadEdges), length)
 		if len(overloadEdges) <= 2*mostListedOverloads {
 			unique = boundaries(slices.Concat(unique, overloadEdges), length)
@@ -198,74 +202,4 @@ func boundaries(times []smr.Time, length smr.Time) []smr.Time {
 func passed(times []smr.Time, t smr.Time) int {
 	n, _ := slices.BinarySearch(times, t+1)
 	return n
-}
-
-// Limits that distinguish an outage from the ordinary wait for the next response.
-const (
-	certainOutage = smr.Time(100 * time.Millisecond) // long enough, whatever the election timeout is
-	usualRank     = 4                                // a gap that occurs this often under the same conditions is ordinary
-)
-
-// shortestOutage returns the length from which a gap can be an outage. shortest is the shortest response time.
-func (r *Run) shortestOutage(shortest smr.Time) smr.Time {
-	least := max(min(smr.Time(r.Config.ElectionMin)/2, certainOutage), 2*shortest)
-	if r.Groups.Many() && r.Config.Topology != "" {
-		// A group with few commands is silent for a whole response time. For a distant client, that is a round trip to
-		// the leader and one to its quorum, which is far more than the shortest response of any group.
-		least = max(least, 2*smr.Time(r.Config.Trip()))
-	}
-	return least
-}
-
-// outagesAmong returns the gaps of at least the given length that stand out from the others that end between the
-// same two scheduled boundaries. A slow disk, for example, makes all gaps long without causing an outage. The
-// overlapping outages of several groups are joined, so the result is sorted by both ends.
-func outagesAmong(gaps *measure.Outages, scheduled []smr.Time, least smr.Time) (joined []measure.Gap) {
-	var outages []measure.Gap
-	interval := func(g measure.Gap) int { return passed(scheduled, g.To-1) }
-	for _, group := range lists.GroupBy(outermost(gaps.Gaps(least/2)), interval) {
-		usual := usualGap(group.Values)
-		for _, g := range group.Values {
-			if g.Length() >= least && g.Length() > 2*usual {
-				outages = append(outages, g)
-			}
-		}
-	}
-	slices.SortFunc(outages, func(a, b measure.Gap) int { return cmp.Compare(a.From, b.From) })
-	for _, g := range outages {
-		if last := len(joined) - 1; last >= 0 && g.From < joined[last].To {
-			joined[last].To = max(joined[last].To, g.To)
-		} else {
-			joined = append(joined, g)
-		}
-	}
-	return joined
-}
-
-// outermost sorts gaps, and returns those that do not lie within another. Only several groups have nested gaps. They
-// must not affect the outages, because the workers do not keep all of them.
-func outermost(gaps []measure.Gap) (outer []measure.Gap) {
-	slices.SortFunc(gaps, func(a, b measure.Gap) int { return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(b.To, a.To)) })
-	for _, g := range gaps {
-		if len(outer) == 0 || g.To > outer[len(outer)-1].To {
-			outer = append(outer, g)
-		}
-	}
-	return outer
-}
-
-// usualGap returns the length of the gap of rank [usualRank], or 0 if there are fewer. It skips a gap that overlaps
-// a longer one, because that is the same event in another group.
-func usualGap(gaps []measure.Gap) smr.Time {
-	longerFirst := func(a, b measure.Gap) int { return cmp.Compare(b.Length(), a.Length()) }
-	var longest []measure.Gap
-	for _, g := range slices.SortedStableFunc(slices.Values(gaps), longerFirst) {
-		if slices.ContainsFunc(longest, func(other measure.Gap) bool { return g.From < other.To && other.From < g.To }) {
-			continue
-		}
-		if longest = append(longest, g); len(longest) == usualRank {
-			return g.Length()
-		}
-	}
-	return 0
 }

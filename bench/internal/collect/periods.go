@@ -21,6 +21,7 @@ type divider struct {
 	outcomes   []measure.Outcomes // by span
 	due        []uint64           // by span, the commands that were due in it, wherever they belong
 	outages    []measure.Gap
+	overloads  []measure.Gap
 	shortest   smr.Time // the shortest response time, by which the window of the throughput is shifted
 	resolution smr.Time // the shortest time that is diagnosed
 	unqueued   smr.Time // a command that takes longer has waited in a queue
@@ -49,6 +50,9 @@ func (r *Run) addPeriods(run *result.Run, l *client.Ledger, responses *measure.R
 	d.unqueued = max(d.resolution, smr.Time(overload.Unqueued(run, r.Config)))
 	if d.spans, d.outages = r.spans(run.Operations, gaps, d); d.spans == nil {
 		return nil
+	}
+	for _, g := range d.overloads {
+		run.Overloads = append(run.Overloads, result.Overload{From: int64(g.From), Until: min(int64(g.To), run.Measured)})
 	}
 	assign := assignment(d.spans)
 	d.assigned = responses.Moved(assign)

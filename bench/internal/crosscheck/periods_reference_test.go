@@ -23,6 +23,7 @@ type schedule struct {
 	names   map[int]string // likewise; the occurrences of a repeating fault have the same name
 
 	unqueued int64 // with a recorded load, the longest response time without a queue; otherwise 0
+	varies   bool  // a recorded load has more than one rate
 }
 
 // scheduledTimes returns the starts of the phases, and the starts and ends of the faults that include selects.
@@ -78,14 +79,17 @@ func (r *recording) periodOutages(scheduled []int64) (outages []span) {
 		if isNested(g) {
 			continue
 		}
-		var longest []span // of the gaps that end between the same two scheduled times
-		for _, other := range gaps {
-			sameInterval := !between(scheduled, min(g.to, other.to), max(g.to, other.to))
-			if len(longest) < 4 && sameInterval && !slices.ContainsFunc(longest, other.overlaps) && !isNested(other) {
-				longest = append(longest, other.span)
+		standsOutAt := func(t int64) bool {
+			var longest []span // of the gaps that end between the same two scheduled times as t
+			for _, other := range gaps {
+				sameInterval := !between(scheduled, min(t, other.to), max(t, other.to))
+				if len(longest) < 4 && sameInterval && !slices.ContainsFunc(longest, other.overlaps) && !isNested(other) {
+					longest = append(longest, other.span)
+				}
 			}
+			return len(longest) < 4 || g.length() > 2*longest[3].length()
 		}
-		if len(longest) < 4 || g.length() > 2*longest[3].length() {
+		if standsOutAt(g.from) && standsOutAt(g.to) {
 			outages = append(outages, g.span)
 		}
 	}
@@ -103,7 +107,7 @@ func (r *recording) overloads(s schedule, outages []span) (all []span) {
 		}
 	}
 	var queued []span
-	for from := int64(0); from < r.period && s.unqueued > 0; from += slot {
+	for from := int64(0); from < r.period && s.varies; from += slot {
 		if w := slices.Sorted(slices.Values(waits[from])); len(w) > 0 && w[(len(w)-1)/2] > s.unqueued {
 			queued = append(queued, span{from, from + slot + w[(len(w)-1)/2]})
 		}

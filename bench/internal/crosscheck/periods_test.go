@@ -17,6 +17,7 @@ func (c *checker) schedule() schedule {
 	s := schedule{repeats: map[int]bool{}, names: map[int]string{}}
 	if c.cfg.RateTrace != nil {
 		s.unqueued = max(50e6, 3*c.shortestResponse(), int64(overload.Unqueued(c.run, &c.cfg)))
+		s.varies = !overload.ConstantRate(&c.cfg)
 	}
 	var at int64
 	for _, phase := range c.cfg.Load() {

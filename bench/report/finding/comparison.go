@@ -179,7 +179,7 @@ func SideOf(c *result.Comparison, i int) Side {
 	for _, sample := range s.Samples {
 		switch {
 		case sample.Status != result.Good || sample.Overload == "":
-		case result.IsStall(sample.Overload):
+		case sample.HasStalled():
 			side.Stalls = append(side.Stalls, sample.Overload)
 		default:
 			side.Overloads = append(side.Overloads, sample.Overload)

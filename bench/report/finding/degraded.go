@@ -2,6 +2,7 @@ package finding
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -51,14 +52,37 @@ func degraded(c *config.Config, r *result.Run) (found []Finding) {
 		}
 	}
 	for _, g := range lists.GroupBy(candidates, func(f Finding) string { return f.Metrics[0] }) {
-		worst := slices.MaxFunc(g.Values, func(a, b Finding) int { return cmp.Compare(worsening(a), worsening(b)) })
-		found = append(found, worst)
+		stated := []Finding{slices.MaxFunc(g.Values, byWorsening)}
 		// A change that lasts matters even if an earlier period was worse.
-		if first := g.Values[0]; first.Until >= r.Measured && first.From != worst.From {
-			found = append(found, first)
+		if first := g.Values[0]; first.Until >= r.Measured && first.From != stated[0].From {
+			stated = append(stated, first)
 		}
+		stated[0].Detail = otherIncidents(g.Values, stated)
+		found = append(found, stated...)
 	}
 	return found
+}
+
+func byWorsening(a, b Finding) int { return cmp.Compare(worsening(a), worsening(b)) }
+
+// otherIncidents returns a clause about the degraded periods that lie outside the stated ones, or "" if there are none.
+func otherIncidents(all, stated []Finding) string {
+	others := lists.Filter(all, func(f Finding) bool {
+		return !slices.ContainsFunc(stated, func(s Finding) bool { return s.From <= f.From && f.Until <= s.Until })
+	})
+	if len(others) == 0 {
+		return ""
+	}
+	next := slices.MaxFunc(others, byWorsening)
+	value := timeText(next.Value)
+	if next.Metrics[0] == "throughput" {
+		value = doc.Number(next.Value.Value) + "/s"
+	}
+	text := ", and it was " + value + " " + next.Subject
+	if len(others) > 1 {
+		text += fmt.Sprintf(" (%d periods were degraded)", len(others)+len(stated))
+	}
+	return text
 }
 
 // changesInPeriod returns the figures of period i that can be compared with those before the faults.

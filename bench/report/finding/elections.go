@@ -70,12 +70,30 @@ func electionsFailed(r *result.Run, from, until int64) bool {
 }
 
 // needlessElections finds the elections that replaced a healthy leader.
-func needlessElections(_ *config.Config, r *result.Run) []Finding {
+func needlessElections(c *config.Config, r *result.Run) []Finding {
 	n, known := values.NeedlessElections(r)
 	if !known || n == 0 {
 		return nil
 	}
-	return []Finding{{Metrics: []string{"needless_elections"}, Evidence: Evidence{Count: n, Detail: causeOfNeedless(r, n)}}}
+	evidence := Evidence{Count: n, Detail: causeOfNeedless(r, n) + slowDisk(c, r)}
+	return []Finding{{Metrics: []string{"needless_elections"}, Evidence: evidence}}
+}
+
+// slowDisk returns a further sentence if a sync outlasted the election timeout without a fault, and otherwise "".
+func slowDisk(c *config.Config, r *result.Run) string {
+	if r.Storage == nil || r.Hidden.Has(result.AspectTimers) || slices.ContainsFunc(r.Faults, wasInjected) {
+		return ""
+	}
+	longest, known := values.OfLatency(&r.Storage.Sync, "max")
+	if !known || longest.Value < float64(c.ElectionMin) {
+		return ""
+	}
+	what := "A sync"
+	if c.DiskBandwidth > 0 && float64(c.Size)/float64(c.DiskBandwidth) >= c.ElectionMin.Seconds() {
+		what = fmt.Sprintf("With commands of %v, a sync", workload.Size(c.Size))
+	}
+	return fmt.Sprintf(". %s took up to %s, which is longer than the minimum election timeout of %s",
+		what, timeText(longest), doc.Short(int64(c.ElectionMin)))
 }
 
 // causeOfNeedless says what is known about the cause of the n needless elections of a run.

@@ -39,10 +39,18 @@ var kinds = []kind{
 		return "the cluster did not keep up with the load, so its latencies grow with the length of the run"
 	}},
 	{result.FindingFellBehind, fellBehind, func(f Finding) string {
-		return "the cluster fell behind the recorded load " + f.Subject + ", and the response time rose to " + timeText(f.Value)
+		return fmt.Sprintf("the cluster fell behind %s %s, and the response time rose to %s", f.Detail, f.Subject, timeText(f.Value))
 	}},
 	{result.FindingSlowRecovery, slowRecovery, func(f Finding) string { return notRecovered + f.Detail }},
-	{result.FindingDegraded, degraded, changeText},
+	{result.FindingUnscheduledOutage, unscheduledOutage, func(f Finding) string {
+		text := fmt.Sprintf("no %s were acknowledged for %s from %s, although no scheduled fault was in force",
+			f.Subject, timeText(f.Value), doc.Seconds(f.From))
+		if f.Count > 1 {
+			text += fmt.Sprintf(" (the longest of %d such outages)", f.Count)
+		}
+		return text
+	}},
+	{result.FindingDegraded, degraded, func(f Finding) string { return changeText(f) + f.Detail }},
 	{result.FindingNeedlessElections, needlessElections, func(f Finding) string {
 		return "the cluster held " + doc.Plural(f.Count, "election") + " " + f.Detail
 	}},

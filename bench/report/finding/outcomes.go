@@ -1,24 +1,18 @@
 package finding
 
 import (
+	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-const (
-	// A pause between responses is an outage if it is longer than longestPause, and than outageResponses
-	// median response times.
-	longestPause    = 50 * time.Millisecond
-	outageResponses = 3
-
-	// A key metric stands for a related outcome, unless the change in that outcome is this many times as large.
-	muchLarger = 2
-)
+// A key metric stands for a related outcome, unless the change in that outcome is muchLarger times as large.
+const muchLarger = 2
 
 // KeyLines returns the lines of the metrics that matter most in a. These are the usual ones, and every other
 // outcome with a significant change that the usual ones do not show.
@@ -98,13 +92,15 @@ func isOutage(l *result.Line, peers []*result.Line) bool {
 	if m := measure.Lookup(l.Metric); m.Concern != measure.Outage || m.Unit != measure.Nanoseconds {
 		return l.Metric == "election.unavailable"
 	}
-	ordinary := float64(longestPause)
+	var median float64
 	for _, peer := range peers {
 		m := measure.Lookup(peer.Metric)
 		if m.Kind == measure.ClientLatency && m.Quantile == 0.5 && peer.Region == "" {
-			ordinary = max(ordinary, outageResponses*max(peer.A.Median, peer.B.Median))
+			median = max(median, peer.A.Median, peer.B.Median)
 		}
 	}
+	ordinary := cmp.Or(l.OrdinaryGap, outage.OrdinaryAt(int64(median), true))
 	base, side := Values(l)
-	return max(base.Value, side.Value) > ordinary
+	// An outage that the pauses of a real machine would hide does not decide a comparison.
+	return max(base.Value, side.Value) > float64(max(ordinary, int64(outage.Pause)))
 }

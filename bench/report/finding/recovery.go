@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
@@ -79,20 +80,24 @@ func overloaded(c *config.Config, r *result.Run) []Finding {
 	if c.Rate == 0 || r.Interrupted || unrecovered(c, r) != nil {
 		return nil
 	}
-	evidence := overload.Evidence(r, c)
-	if evidence == "" {
+	state, evidence := overload.Judge(r, c)
+	if state != overload.Overloaded {
 		return nil
 	}
 	return []Finding{{Metrics: []string{"throughput"}, Evidence: Evidence{Detail: evidence}}}
 }
 
-// fellBehind finds the periods in which a recorded load overloaded the cluster. Its value is their longest response time.
-func fellBehind(_ *config.Config, r *result.Run) []Finding {
-	periods := lists.Filter(r.Periods, func(p result.Period) bool { return p.Overload })
+// fellBehind finds the times in which a varying load overloaded the cluster. Its value is the longest response time of
+// their periods.
+func fellBehind(c *config.Config, r *result.Run) []Finding {
+	periods := lists.Filter(r.Periods, func(p result.Period) bool {
+		overlaps := func(o result.Overload) bool { return o.From < p.Until && p.From < o.Until }
+		return p.Overload || len(c.Phases) > 0 && slices.ContainsFunc(r.Overloads, overlaps)
+	})
 	if len(periods) == 0 {
 		return nil
 	}
-	f := Finding{Metrics: []string{"response.max"}, From: periods[0].From}
+	f := Finding{Metrics: []string{"response.max"}, From: periods[0].From, Evidence: Evidence{Detail: "the recorded load"}}
 	var length int64
 	for _, p := range periods {
 		f.Until = max(f.Until, p.Until)
@@ -100,6 +105,10 @@ func fellBehind(_ *config.Config, r *result.Run) []Finding {
 		if longest, known := values.OfLatency(new(p.Latencies().Response), "max"); known && longest.Value > f.Value.Value {
 			f.Value = longest
 		}
+	}
+	if n := len(r.Overloads); n > 0 && len(c.Phases) > 0 { // Overloads do not divide phases.
+		f.From, f.Until, f.Detail = r.Overloads[0].From, r.Overloads[n-1].Until, "the load"
+		length = lists.SumOf(r.Overloads, func(o result.Overload) int64 { return o.Until - o.From })
 	}
 	from, until := doc.Seconds(f.From), doc.Seconds(f.Until)
 	if f.Until >= r.Measured {
@@ -131,13 +140,14 @@ func endsInOutage(c *config.Config, r *result.Run) bool {
 	if last := lists.Find(r.Faults, func(f result.Fault) bool { return f.UnavailableAtLeast }); last != nil {
 		gap = last.Unavailable
 	}
-	return r.UnavailableAtLeast && isFinalOutage(c, r, gap)
+	state, _ := overload.Judge(r, c)
+	return state == overload.Stalled || r.UnavailableAtLeast && isFinalOutage(c, r, gap)
 }
 
 // isFinalOutage reports whether a gap that was open at the end of a run is more than an ordinary one.
 func isFinalOutage(c *config.Config, r *result.Run, gap int64) bool {
 	last := r.NamedPeriod(measure.After)
-	return last == nil || last.Outage || gap > ordinaryGap(c, r)
+	return last == nil || last.Outage || gap > outage.Ordinary(c, r)
 }
 
 // endsInPartialOutage reports whether an outage of one region, or of reads or writes alone, had not ended.
@@ -177,7 +187,7 @@ func endsInFailover(r *result.Run) bool {
 // election timeout are never slow, because noise or a more distant leader can cause them.
 func endsSlow(c *config.Config, r *result.Run) bool {
 	first := lists.Find(r.Faults, wasInjected)
-	if first == nil || c.LoadVaries() { // A higher load may be the cause.
+	if first == nil || c.LoadVaries() && !overload.ConstantRate(c) { // A higher load may be the cause.
 		return false
 	}
 	var before, after []int64

@@ -8,8 +8,8 @@
 //
 // A run is therefore overloaded if its second half acknowledges less than 98% of the offered rate,
 // by a margin of three standard deviations of Poisson arrivals, or if more than one command in a
-// thousand never gets a response. A load with phases or a trace is not stationary and is not
-// classified in this way. A closed loop cannot be overloaded, because it waits for responses.
+// thousand never gets a response. A load whose rate varies is not classified in this way; see
+// [result.Run.Overloads]. A closed loop cannot be overloaded, because it waits for responses.
 //
 // Counting responses is unreliable just above the capacity, because they then come in large
 // batches. The growth of the response time remains reliable. If the offered rate is L and the
@@ -21,7 +21,7 @@
 // failover. If it is not, the test of the rate applies to the time before the first fault. A run with faults is
 // also overloaded if its response time grew from each quarter to the next. With any kind of load, it
 // stalled if it ended in an outage that is too long for a failover. A lost quorum or split votes can cause
-// that at any load, so reports do not call it overload; see [result.IsStall].
+// that at any load, so reports do not call it overload; see [Stalled].
 package overload
 
 import (
@@ -33,6 +33,7 @@ import (
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -48,27 +49,66 @@ const (
 	longestPause  = 200 * time.Millisecond // for which a busy machine may stop a healthy live run
 )
 
-// Stationary reports whether cfg offers the same open-loop load under the same conditions throughout.
-func Stationary(cfg *config.Config) bool {
-	return cfg.Rate > 0 && !cfg.LoadVaries() && len(cfg.Faults) == 0
+// State says whether a run was in a steady state, and if not, why.
+type State uint8
+
+// The states of a run.
+const (
+	Steady     State = iota // there is no evidence to the contrary beyond the noise of the arrivals
+	Overloaded              // it fell behind a constant rate
+	Stalled                 // it ended in an outage that is too long for a failover
+)
+
+// ConstantRate reports whether cfg offers one rate throughout, whether as --rate, as phases or as a trace.
+func ConstantRate(cfg *config.Config) bool {
+	if cfg.RateTrace != nil {
+		const rounding = 1e-9 // of the sum that gives the mean
+		mean, peak := cfg.RateTrace.Rates(0, cfg.Duration)
+		return mean > (1-rounding)*peak
+	}
+	phases := cfg.Load()
+	differs := func(p workload.Phase) bool { return p.Kind != workload.Steady || p.From != phases[0].From }
+	return cfg.Rate > 0 && !slices.ContainsFunc(phases, differs)
 }
 
-// Evidence describes how a run of cfg was overloaded or failed to recover. It returns "" if there is no
-// evidence beyond the noise of the arrivals.
-func Evidence(run *result.Run, cfg *config.Config) string {
-	switch {
-	case run.Commands.Offered == 0 || run.Measured <= 0:
-		return ""
-	case Stationary(cfg):
-		evidence := cmp.Or(fallsBehind(run, cfg, 0), lost(&run.Commands))
-		if evidence != "" && lostLeader(run) {
-			return cmp.Or(stall(run, cfg), evidence)
-		}
-		return evidence
-	case len(cfg.Faults) > 0:
-		return withFaults(run, cfg)
+// Stationary reports whether cfg offers the same open-loop load under the same conditions throughout.
+func Stationary(cfg *config.Config) bool { return ConstantRate(cfg) && len(cfg.Faults) == 0 }
+
+// Judge returns the state of a run of cfg. Unless that is Steady, it also describes the evidence.
+func Judge(run *result.Run, cfg *config.Config) (state State, evidence string) {
+	if run.Commands.Offered == 0 || run.Measured <= 0 {
+		return Steady, ""
 	}
-	return ""
+	disturbed := len(cfg.Faults)+len(externalOutages(run, cfg)) > 0
+	switch {
+	case !ConstantRate(cfg):
+	case disturbed:
+		evidence = withFaults(run, cfg)
+	default:
+		evidence = cmp.Or(fallsBehind(run, cfg, 0), lost(&run.Commands))
+	}
+	mayHaveStalled := disturbed || evidence != "" && lostLeader(run)
+	switch stalled := stall(run, cfg); {
+	case mayHaveStalled && stalled != "":
+		return Stalled, stalled
+	case evidence != "":
+		return Overloaded, evidence
+	}
+	return Steady, ""
+}
+
+// Evidence returns only the evidence of [Judge].
+func Evidence(run *result.Run, cfg *config.Config) string {
+	_, evidence := Judge(run, cfg)
+	return evidence
+}
+
+// externalOutages returns the outages that count as faults, because something outside a live run may have caused them.
+func externalOutages(run *result.Run, cfg *config.Config) []result.Gap {
+	if cfg.Network == config.NetworkSim {
+		return nil
+	}
+	return outage.Unscheduled(cfg, run)
 }
 
 // Probed is like [Evidence] for a stationary simulation that is so long and smooth that it needs no margin.
@@ -92,7 +132,7 @@ func Suspected(run *result.Run, cfg *config.Config) bool {
 // CatchingUp reports whether the backlog of an open loop was shrinking after the last fault and its outage. The
 // response time then falls, and more commands are acknowledged than are offered.
 func CatchingUp(run *result.Run, cfg *config.Config) bool {
-	from := lastChange(run)
+	from := lastChange(run, cfg)
 	g, known := growth(run, from, 1, 3)
 	rate, _ := acknowledgedRate(run, from+(run.Measured-from)/2, run.Measured)
 	return cfg.Rate > 0 && known && g < 0 && rate > OfferedRate(run)
@@ -106,11 +146,11 @@ func failoverTime(run *result.Run, cfg *config.Config) int64 {
 // stall describes the outage in which a run ended, if that is too long for a failover. An outage of half the run
 // counts whatever the timeouts are.
 func stall(run *result.Run, cfg *config.Config) string {
-	outage := finalOutage(run)
-	if outage < min(failoverTime(run, cfg), run.Measured/2) {
+	length := finalOutage(run)
+	if length < min(failoverTime(run, cfg), run.Measured/2) {
 		return ""
 	}
-	return result.StallEvidence + workload.FormatDuration(time.Duration(outage).Round(time.Millisecond))
+	return result.StallEvidence + workload.FormatDuration(time.Duration(length).Round(time.Millisecond))
 }
 
 // lostLeader reports whether a run had elections and ended without a leader.
@@ -119,17 +159,11 @@ func lostLeader(run *result.Run) bool {
 }
 
 func withFaults(run *result.Run, cfg *config.Config) string {
-	if evidence := stall(run, cfg); evidence != "" {
-		return evidence
-	}
-	if cfg.Rate == 0 || cfg.LoadVaries() {
-		return ""
-	}
-	if from := lastChange(run); run.Measured-from >= failoverTime(run, cfg) {
+	if from := lastChange(run, cfg); run.Measured-from >= failoverTime(run, cfg) {
 		if evidence := fallsBehind(run, cfg, from); evidence != "" {
 			return evidence
 		}
-	} else if evidence := acknowledgesTooFew(run, cfg, 0, firstChange(run)); evidence != "" {
+	} else if evidence := acknowledgesTooFew(run, cfg, 0, firstChange(run, cfg)); evidence != "" {
 		return evidence
 	}
 	// A fault that adds a delay raises the response time once, but overload raises it in every quarter.
@@ -176,7 +210,7 @@ func finalOutage(run *result.Run) int64 {
 }
 
 // firstChange returns when the first fault or operation began.
-func firstChange(run *result.Run) int64 {
+func firstChange(run *result.Run, cfg *config.Config) int64 {
 	first := run.Measured
 	for _, f := range run.Faults {
 		if f.Skipped == "" {
@@ -188,12 +222,15 @@ func firstChange(run *result.Run) int64 {
 			first = min(first, *op.At)
 		}
 	}
+	for _, g := range externalOutages(run, cfg) {
+		first = min(first, g.From)
+	}
 	return first
 }
 
 // lastChange returns the last time in the measured period at which a fault began or ended, or at which
 // the outage that followed it ended.
-func lastChange(run *result.Run) (last int64) {
+func lastChange(run *result.Run, cfg *config.Config) (last int64) {
 	for _, f := range run.Faults {
 		if f.Skipped != "" {
 			continue
@@ -205,6 +242,9 @@ func lastChange(run *result.Run) (last int64) {
 		if f.Until != nil && *f.Until < run.Measured {
 			last = max(last, *f.Until)
 		}
+	}
+	for _, g := range externalOutages(run, cfg) {
+		last = max(last, min(g.Until, run.Measured))
 	}
 	return last
 }

@@ -68,6 +68,7 @@ func runsOpening(files []RunFile, runs []namedRun) doc.Section {
 	s.Add(interruption(files, runs))
 	searched := peaks(runs)
 	s.Add(searched.Caveats(), searched.Table(), searched.Figure())
+	s.Add(diagnoses(runs)...)
 	return s
 }
 

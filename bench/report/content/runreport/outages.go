@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/report/doc"
-	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -16,7 +16,7 @@ func addOutages(f *doc.Figure, r namedRun) {
 	lane := doc.Lane{Name: "outage", Outages: true}
 	throughput := &f.Panels[0].Curves[0]
 	waits := longWaits(r)
-	outages := finding.Outages(&r.file.config, r.Run)
+	outages := outage.Of(&r.file.config, r.Run)
 	anyPartial := len(waits) > 0 || slices.ContainsFunc(outages, func(g result.Gap) bool { return g.Of != "" })
 	for _, g := range outages {
 		// While some commands wait, every pause between the arrivals of the others is a gap.

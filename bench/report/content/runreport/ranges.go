@@ -30,7 +30,15 @@ func rangesOfRuns(runs []namedRun) string {
 	text = wording.Sentences(text+".", limitedByLoad(runs))
 	allHadFaults := !slices.ContainsFunc(runs, func(r namedRun) bool { return applied(r.Run) == 0 })
 	someHadOutage := slices.ContainsFunc(runs, namedRun.hadOutage)
-	if gap := rangeOf(runs, "unavailable", wording.Time); gap != "" && allHadFaults && someHadOutage {
+	if !allHadFaults || !someHadOutage {
+		return text
+	}
+	reads, writes := rangeOf(runs, "read.unavailable", wording.Time), rangeOf(runs, "write.unavailable", wording.Time)
+	gap := rangeOf(runs, "unavailable", wording.Time)
+	if reads != "" && writes != "" { // Either kind can stop while the other is served.
+		gap = reads + " for reads and " + writes + " for writes"
+	}
+	if gap != "" {
 		text += " The longest time without an acknowledgement was " + gap + inOneGroup(runs[0].Run) + "."
 	}
 	return text

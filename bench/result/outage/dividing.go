@@ -1,0 +1,86 @@
+package outage
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// Limits of the outages that divide a run into periods.
+const (
+	// Certain is long enough for an outage, whatever the election timeout is.
+	Certain = smr.Time(100 * time.Millisecond)
+	// A gap that occurs usualRank times under the same conditions is ordinary.
+	usualRank = 4
+)
+
+// Shortest returns the length from which a gap can end a period. response is the shortest response time.
+func Shortest(c *config.Config, response smr.Time) smr.Time {
+	least := max(min(smr.Time(c.ElectionMin)/2, Certain), 2*response)
+	if c.Groups > 1 && c.Topology != "" {
+		// A group with few commands is silent for a whole response time. For a distant client, that is a round trip to
+		// the leader and one to its quorum, which is far more than the shortest response of any group.
+		least = max(least, 2*smr.Time(c.Trip()))
+	}
+	return least
+}
+
+// Dividing returns the gaps of at least the given length that stand out from the others, both in the interval of the
+// schedule in which they begin and in the one in which they end. A slow disk, for example, makes all gaps long without
+// causing an outage, and its last gap ends after the fault. scheduled holds the ascending boundaries of the intervals.
+// The overlapping outages of several groups are joined, so the result is sorted by both ends.
+func Dividing(gaps *measure.Outages, scheduled []smr.Time, least smr.Time) (joined []measure.Gap) {
+	intervalBefore := func(t smr.Time) int {
+		n, _ := slices.BinarySearch(scheduled, t)
+		return n
+	}
+	candidates := Outermost(gaps.Gaps(least / 2))
+	usual := map[int]smr.Time{}
+	for _, group := range lists.GroupBy(candidates, func(g measure.Gap) int { return intervalBefore(g.To) }) {
+		usual[group.Key] = usualGap(group.Values)
+	}
+	for _, g := range candidates {
+		ordinary := 2 * max(usual[intervalBefore(g.From)], usual[intervalBefore(g.To)])
+		switch last := len(joined) - 1; {
+		case g.Length() < least || g.Length() <= ordinary:
+		case last >= 0 && g.From < joined[last].To:
+			joined[last].To = max(joined[last].To, g.To)
+		default:
+			joined = append(joined, g)
+		}
+	}
+	return joined
+}
+
+// Outermost sorts gaps, and returns those that do not lie within another. Only several groups have nested gaps. They
+// must not affect the outages, because the workers do not keep all of them.
+func Outermost(gaps []measure.Gap) (outer []measure.Gap) {
+	slices.SortFunc(gaps, func(a, b measure.Gap) int { return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(b.To, a.To)) })
+	for _, g := range gaps {
+		if len(outer) == 0 || g.To > outer[len(outer)-1].To {
+			outer = append(outer, g)
+		}
+	}
+	return outer
+}
+
+// usualGap returns the length of the gap of rank [usualRank], or 0 if there are fewer. It skips a gap that overlaps
+// a longer one, because that is the same event in another group.
+func usualGap(gaps []measure.Gap) smr.Time {
+	longerFirst := func(a, b measure.Gap) int { return cmp.Compare(b.Length(), a.Length()) }
+	var longest []measure.Gap
+	for _, g := range slices.SortedStableFunc(slices.Values(gaps), longerFirst) {
+		if slices.ContainsFunc(longest, func(other measure.Gap) bool { return g.From < other.To && other.From < g.To }) {
+			continue
+		}
+		if longest = append(longest, g); len(longest) == usualRank {
+			return g.Length()
+		}
+	}
+	return 0
+}

@@ -1,0 +1,54 @@
+package main
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestOneLoadHasOneFinding(t *testing.T) {
+	for _, test := range []struct {
+		loads                []string
+		inRun, inExperiments string // in the JSON result
+	}{
+		{
+			[]string{"--rate 2k/s -d 2s", "--phase 'steady 2k/s for 2s'", "--rate-file 'every 1s: 2000 2000'"},
+			`"overloaded"`, `"overload":`,
+		},
+		{
+			[]string{"--phase 'steady 2k/s for 1s; steady 100/s for 2s'", "--rate-file 'every 1s: 2000 100 100'"},
+			`"fell_behind"`, `"fell_behind"`,
+		},
+	} {
+		for _, load := range test.loads {
+			flags := " --apply-latency 1ms --warmup 0s --format json " + load
+			runLine(t, 0, "run"+flags, test.inRun)
+			if both := runLine(t, 0, "run -p raft,multipaxos"+flags); strings.Count(both, test.inRun) != 2 {
+				t.Errorf("%s: not both protocols have the finding %s", load, test.inRun)
+			}
+			runLine(t, 0, "compare raft multipaxos --pairs 1"+flags, test.inExperiments)
+			runLine(t, 0, "sweep --over size=64B,256B --repeat 1"+flags, test.inExperiments)
+		}
+	}
+}
+
+func TestLastGapOfSlowPeriodIsNoOutage(t *testing.T) {
+	const run = "run --like etcd --sync-latency 2ms --rate 500/s --fault 'disk slow 50ms leader at 2s for 2s'"
+	lacks(t, runLine(t, 0, run, "From 2.00s to 4.00s, the median"), "outage", "no command was acknowledged")
+}
+
+func TestSeveralRunsNameAnOutageOfWrites(t *testing.T) {
+	const run = "run -p raft,multipaxos --read-ratio 90% --read-mode index --rate 500/s -d 8s "
+	runLine(t, 0, run+"--fault 'disk stall all at 2s for 2400ms'", "for reads and 2.38s for writes.")
+}
+
+func TestReportNamesBothIncidents(t *testing.T) {
+	const faults = "--fault 'slow 2MB/s leader at 1s for 2s; disk slow 400ms all at 5s for 2s'"
+	report := runLine(t, 0, "run --size 4KiB --rate 1k/s -d 8s "+faults)
+	mustMatch(t, report, `^From 5.00s to 7.00s, the median [^,]*, and it was \d+ms from 1.00s to 3.00s`)
+}
+
+const largeWrites = "--blocking-sync --disk-bandwidth 3MB/s --size 200B=99.8%,1MiB=0.2% --rate 200/s -d 20s"
+
+func TestElectionsNameTheSlowWrite(t *testing.T) {
+	runLine(t, 0, "run "+largeWrites, "With commands of 1MiB, a sync took up to 350ms, which is longer than", "BOTTLENECK an outage")
+}
